@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// document returns line with the cursor at its end.
+// document returns a go-prompt Document that contains the given text, with the cursor at the end.
 func document(line string) prompt.Document {
 	b := prompt.NewBuffer()
 	b.InsertText(line, false, true)
@@ -98,8 +98,8 @@ func TestOldSuggestionsStayUntilNewOnesArrive(t *testing.T) {
 	shows(document("a"), "a2")
 }
 
-// The suggestions become stale before the editor has drawn them. The redraw requests for their arrival and their
-// invalidation are merged into one, so the completer must request another redraw.
+// If suggestions arrive and become stale before the editor draws them, the two events cause only one redraw. The
+// completer must request a second redraw, so that fresh suggestions appear.
 func TestSuggestionsAreReloadedIfInvalidatedBeforeBeingDrawn(t *testing.T) {
 	answers, woken := make(chan string, 1), make(chan struct{}, 1)
 	c := newCompleter(t.Context(), func(ctx context.Context, words []string) []Suggestion {

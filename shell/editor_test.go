@@ -129,7 +129,7 @@ func TestAltBackspaceDeletesAPathComponent(t *testing.T) {
 	s.quit()
 }
 
-func TestCtrlZWithoutJobControlKeepsTheLine(t *testing.T) {
+func TestCtrlZKeepsTypedTextWhenJobControlIsUnavailable(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say be")
 	s.Expect("say be")
@@ -164,7 +164,7 @@ func TestShellRunsCommandLongEnoughToFillTheWindow(t *testing.T) {
 	s.quit()
 }
 
-func TestCtrlDExitsDespitePendingInput(t *testing.T) {
+func TestCtrlDExitsShellEvenIfMoreKeystrokesFollow(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("\x04\rsay never\r")
 	s.expectExit(0)
@@ -185,7 +185,7 @@ func TestSIGINTActsLikeCtrlC(t *testing.T) {
 	s.quit()
 }
 
-func TestClosingTheTerminalDuringACommandExits(t *testing.T) {
+func TestShellExitsWhenTerminalClosesDuringACommand(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("sleep\r")
 	s.Expect("sleeping")

@@ -9,7 +9,8 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// highlighted lists lines with their expected highlighting. In x‹text›, x is a letter from styleLetters.
+// highlighted lists command lines with their expected syntax highlighting. The notation c‹get› means that "get" has the
+// style that styleLetters abbreviates as c.
 var highlighted = []string{
 	`c‹get› f‹-s› /a`,
 	`b‹gte› /a`,

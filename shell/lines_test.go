@@ -109,7 +109,7 @@ func TestLastCommandCanBeRecalledAfterSwitchingHistoryFiles(t *testing.T) {
 	assert.Equal(t, []string{"rm /old", "use prod"}, s.history.withPrefix(""), "lines that Up recalls")
 }
 
-func TestEvalRunsNothingIfNonexistentPathContainsSemicolonAndCommand(t *testing.T) {
+func TestEvalRejectsLineIfSemicolonCouldBeCommandSeparatorOrPartOfPath(t *testing.T) {
 	s, ran := recordingShell(nil)
 	s.FindCommand = func([]string) ([]int, bool) { return []int{0}, true }
 	s.IsMissingPath = func([]string, string) bool { return true }

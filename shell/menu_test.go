@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// Loading the descriptions of the suggestions must not change the menu's layout. The test covers a complete list of
-// suggestions and a truncated list, which stores its full length in a hidden entry.
+// Loading the descriptions of the suggestions must not change the completion menu's layout, whether the list of
+// suggestions is complete or truncated.
 func TestCompletionMenuKeepsItsLayoutWhenDescriptionsLoad(t *testing.T) {
 	for _, truncated := range []bool{false, true} {
 		draw := func(description string) []string {

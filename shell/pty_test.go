@@ -142,7 +142,7 @@ func start(t *testing.T, dir string) session {
 	return s
 }
 
-// expectExit waits for the process to exit, and checks the value that Interactive returned.
+// expectExit waits for the shell process to exit, and checks that Shell.Interactive returned status.
 func (s session) expectExit(status int) {
 	s.t.Helper()
 	require.Zero(s.t, s.Ends(), "exit code of the process")
@@ -298,7 +298,7 @@ func TestPanicRestoresTheTerminal(t *testing.T) {
 	}
 }
 
-func TestClosingTheTerminalAtThePromptExits(t *testing.T) {
+func TestShellExitsWhenTerminalClosesAtThePrompt(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say x")
 	s.Expect("x")
@@ -389,7 +389,7 @@ func TestUnclosedQuotePromptsForAnotherLine(t *testing.T) {
 	s.quit()
 }
 
-func TestUpArrowRecallsSecretCommandOnlyUntilNextCommandRuns(t *testing.T) {
+func TestCommandContainingSecretCanBeRecalledButIsNotSavedToHistoryFile(t *testing.T) {
 	dir := t.TempDir()
 	s := start(t, dir)
 	s.runSteps([][2]string{
@@ -405,7 +405,7 @@ func TestUpArrowRecallsSecretCommandOnlyUntilNextCommandRuns(t *testing.T) {
 	assert.Equal(t, "say first\n", string(must.Get(os.ReadFile(filepath.Join(dir, "history")))(t)), "history file")
 }
 
-func TestHistoryPersistsAcrossShells(t *testing.T) {
+func TestHistoryPersistsAcrossShellRestarts(t *testing.T) {
 	dir := t.TempDir()
 	s := start(t, dir)
 	s.Send("say remembered\r")

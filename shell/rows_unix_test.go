@@ -25,7 +25,7 @@ func TestArrowKeysMoveCursorBetweenRowsOfMultiLineInput(t *testing.T) {
 	})
 }
 
-func TestTabPastedInsideQuotesIsKeptWithoutBracketedPasteMode(t *testing.T) {
+func TestPastedTabInsideQuotesIsInsertedLiterallyEvenWithoutBracketedPaste(t *testing.T) {
 	t.Parallel()
 	start(t, t.TempDir()).runSteps([][2]string{{"say /a 'x\t\ty'", "said [/a|x\t\ty]"}})
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-func TestSplit(t *testing.T) {
+func TestSplitBreaksCommandLineIntoWords(t *testing.T) {
 	for _, k := range []struct {
 		line string
 		want []string

@@ -190,7 +190,7 @@ func TestRollingRestartTakesDownAtMostTwoServicesAtOnce(t *testing.T) {
 	}
 }
 
-func TestRolloutPausesAfterAFailureUntilTheBarrierIsCleared(t *testing.T) {
+func TestRollingRestartExamplePausesAfterAFailureUntilItsBarrierIsCleared(t *testing.T) {
 	testkind.Slow(t)
 	ws := newWorkspace(t)
 	ws.env = append(ws.env, "PAUSE=0")
@@ -238,9 +238,9 @@ func TestMapReduceExampleFailsOnAllMachinesIfATaskFails(t *testing.T) {
 	assert.Equal(t, 3, ws.runConcurrently(3, "mapreduce.sh", "/counts", texts), "failed machines")
 }
 
-// TestFleetExampleFinishesTasksWhenWorkersAreKilled checks that all tasks finish and that no task runs on two workers
-// at once.
-func TestFleetExampleFinishesTasksWhenWorkersAreKilled(t *testing.T) {
+// TestWorkerPoolExampleFinishesTasksWhenWorkersAreKilled checks that all tasks finish and that no task runs on two
+// workers at once.
+func TestWorkerPoolExampleFinishesTasksWhenWorkersAreKilled(t *testing.T) {
 	testkind.Slow(t)
 	ws := newWorkspace(t)
 	testkind.Linux(t, "the program flock")

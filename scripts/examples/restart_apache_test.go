@@ -55,8 +55,6 @@ func writeUntil(ctx context.Context, conn *ops.Conn) (acknowledged []string) {
 	return acknowledged
 }
 
-// TestRollingRestartOfApacheKeepsSessionAndAcknowledgedWrites checks that a rolling restart preserves a client's
-// session and all its acknowledged writes.
 func TestRollingRestartOfApacheKeepsSessionAndAcknowledgedWrites(t *testing.T) {
 	testkind.SlowOnApache(t)
 	testkind.Apache(t, "it tests Apache's default zoo.cfg")

@@ -86,8 +86,8 @@ func newTestEnsemble(t *testing.T, size int, mix chaos.Mix) *testEnsemble {
 	return &testEnsemble{cluster: c, servers: st.Servers, mix: mix, seed: seed}
 }
 
-// runRound records and checks one history. It stops after length, or after the given number of kills if that is not
-// 0. It returns the fault injector, which has counted the kills.
+// runRound records client operations while it injects faults, and checks them for consistency. It runs for the given
+// duration or, if kills is nonzero, for that many server kills. It returns the fault injector.
 func (s *testEnsemble) runRound(t *testing.T, length time.Duration, kills int) *nemesis {
 	t.Helper()
 	s.rounds++
@@ -134,7 +134,7 @@ func (s *testEnsemble) prepare(t *testing.T, root string, log *recorder, seed ui
 	w.close()
 }
 
-// finish reads the final state from every server.
+// finish reads the test's znodes from every server after the clients have stopped.
 func (s *testEnsemble) finish(t *testing.T, root string, log *recorder) error {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
@@ -150,7 +150,7 @@ func (s *testEnsemble) finish(t *testing.T, root string, log *recorder) error {
 	return nil
 }
 
-// readFinalState reads all znodes of a round, and waits until the clients' ephemeral znodes have been deleted.
+// readFinalState reads all znodes that the test clients used, and waits until their ephemeral znodes have been deleted.
 func (w *worker) readFinalState(ctx context.Context) error {
 	defer w.disconnect()
 	w.longTimeout = true

@@ -56,7 +56,7 @@ func validHistory() (names []string, h []record) {
 // noVisualizer discards the visualization of a failed check.
 func noVisualizer(string, porcupine.Model, porcupine.LinearizationInfo) {}
 
-func TestValidHistoryHasNoViolations(t *testing.T) {
+func TestConsistencyCheckerAcceptsValidOperationHistory(t *testing.T) {
 	_, h := validHistory()
 	boundUnknownOutcomes(h)
 	assert.Empty(t, findViolations(h, nil, noVisualizer), "violations in a valid history")
@@ -143,9 +143,9 @@ func TestCheckerReportsUnacknowledgedWriteThatTakesEffectAfterReconnect(t *testi
 	}
 }
 
-// TestCheckerAcceptsEarlySessionExpiryDuringAFault checks that an early session expiry is accepted if a fault may
-// have prevented a server from forwarding the client's heartbeats.
-func TestCheckerAcceptsEarlySessionExpiryDuringAFault(t *testing.T) {
+// TestConsistencyCheckerAllowsEarlySessionExpiryDuringInjectedFault checks that an early session expiry is accepted if
+// a fault may have prevented a server from forwarding the client's heartbeats.
+func TestConsistencyCheckerAllowsEarlySessionExpiryDuringInjectedFault(t *testing.T) {
 	names, h := validHistory()
 	h[slices.Index(names, "expired")].Return = 3 * time.Second
 	assert.Empty(t, checkExpiry(h, []span{{0, time.Second}}), "expiry violations")

@@ -80,7 +80,7 @@ func runHelper(name string, args []string) int {
 	return 0
 }
 
-// user runs zooctl with a private home directory, a private temporary directory and an optional ensemble.
+// A user is a test fixture that runs zooctl with private home and temporary directories and an optional ensemble.
 type user struct {
 	*testing.T
 	home, servers string
@@ -163,13 +163,13 @@ func (u user) awaitNoFiles() {
 	})
 }
 
-func TestPlatform_DemoSurvivesLeaderKillAndCleansUp(t *testing.T) {
+func TestPlatform_DemoKeepsWorkingAfterLeaderIsKilledAndRemovesItsFilesOnExit(t *testing.T) {
 	u := newUser(t, 0)
 	u.assertContains(u.run(0, "create /a hello\r\ncluster kill leader\r\nget /a\r\n", "demo"), "hello")
 	u.awaitNoFiles()
 }
 
-func TestPlatform_ClusterIsRemovedWhenZooctlIsKilled(t *testing.T) {
+func TestPlatform_TemporaryClusterIsRemovedWhenZooctlIsKilled(t *testing.T) {
 	u := newUser(t, 0)
 	c, pids := u.firstLine("cluster", "run", "-n", "3", "--", self, "as", "survivor")
 	if len(strings.Fields(pids)) != 3 {

@@ -12,8 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestPlatform_WorkerLeavesItemsQueuedWhenStdoutIsClosed checks that a worker whose stdout is closed exits without
-// using up the attempts of its items.
+// A worker whose stdout is closed must exit, instead of failing each queue item until the item reaches its retry limit.
 func TestPlatform_WorkerLeavesItemsQueuedWhenStdoutIsClosed(t *testing.T) {
 	u := newUser(t, 1)
 	u.run(0, "1\n2\n3\n", "queue", "push", "/todo", "--lines")

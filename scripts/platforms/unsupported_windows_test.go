@@ -2,9 +2,7 @@ package platforms
 
 import "testing"
 
-// TestPlatform_LockHoldSuggestsWSLInsteadOfReportingMissingPID checks that 'lock hold' suggests WSL instead of
-// reporting the missing --pid flag.
-func TestPlatform_LockHoldSuggestsWSLInsteadOfReportingMissingPID(t *testing.T) {
+func TestPlatform_LockHoldCommandSuggestsWSLEvenIfPIDFlagIsMissing(t *testing.T) {
 	u := newUser(t, 0)
 	u.assertContains(u.run(69, "", "lock", "hold", "/l"), "WSL")
 }

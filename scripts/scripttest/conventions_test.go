@@ -31,7 +31,7 @@ func shellsWithoutErrexit(script string) (lines []int) {
 	return lines
 }
 
-func TestShellWithoutErrexitIsDetected(t *testing.T) {
+func TestLintReportsShellInvocationWithoutErrexitOption(t *testing.T) {
 	for script, want := range map[string][]int{
 		"exec sh a.sh":                     {1},
 		"exec true\nexits 1 bash -x a.sh":  {2},
@@ -47,9 +47,9 @@ func TestShellWithoutErrexitIsDetected(t *testing.T) {
 	}
 }
 
-// TestAllTxtarScriptsHaveValidMarkersAndSetErrexitExplicitly checks that every txtar script has valid marker
+// TestAllTxtarScriptsHaveValidDirectiveCommentsAndSetErrexitExplicitly checks that every txtar script has valid marker
 // comments, such as "# servers: 3", and passes -e or +e to each shell that runs several commands.
-func TestAllTxtarScriptsHaveValidMarkersAndSetErrexitExplicitly(t *testing.T) {
+func TestAllTxtarScriptsHaveValidDirectiveCommentsAndSetErrexitExplicitly(t *testing.T) {
 	for _, dir := range []string{"cmd/testdata", "cmd/testdata/*", "cmd/*/testdata/script", "testdata/hints"} {
 		files := must.Get(filepath.Glob("../../" + dir + "/*.txtar"))(t)
 		require.NotEmpty(t, files, "scripts in %s", dir)

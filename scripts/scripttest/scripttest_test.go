@@ -55,7 +55,7 @@ func TestEachScriptGetsItsOwnServers(t *testing.T) {
 	})
 }
 
-func TestDaemonDoesNotOutliveItsScript(t *testing.T) {
+func TestDaemonStartedByTxtarScriptIsKilledWhenTheScriptEnds(t *testing.T) {
 	testkind.Linux(t, "/proc")
 	testkind.Embedded(t, "the test does not depend on the servers")
 	pidFile := filepath.Join(t.TempDir(), "pid")

@@ -69,7 +69,8 @@ type goExample struct {
 	correctOutput *regexp.Regexp
 }
 
-// interrupt injects the fault at the nth write, and reports whether the example has that many writes.
+// interrupt runs the example, and kills it or expires its session at its nth write request. It returns false if the
+// example sends fewer than n writes.
 func (e goExample) interrupt(t *testing.T, ensemble *clustertest.Ensemble, fault string, n int) bool {
 	chroot, proxy, conn := fmt.Sprint("/", e.name, fault, n), ensemble.Proxy(), ensemble.Connect()
 	defer conn.Close()
@@ -111,7 +112,8 @@ func expireOwners(t *testing.T, ensemble *clustertest.Ensemble, conn *ops.Conn, 
 	}
 }
 
-// goExamplesMain runs the example that its first argument names, with the servers and chroot that follow.
+// goExamplesMain is the source of a program that runs one Example function. Its arguments are the example's name, the
+// server addresses and a chroot.
 const goExamplesMain = `package main
 
 import (
@@ -134,7 +136,8 @@ func dial() (*ops.Conn, func() error) {
 func main() { map[string]func(){%s}[os.Args[1]]() }
 `
 
-// buildGoExamples copies the examples into one program, and returns it with their documented outputs.
+// buildGoExamples compiles the Example functions of the recipe packages into one program. It returns the program's path
+// and each example's expected output.
 func buildGoExamples(t *testing.T) (program string, outputs map[string]string) {
 	top, _ := filepath.Glob("../../../recipes/example*_test.go")
 	nested, _ := filepath.Glob("../../../recipes/*/example*_test.go")

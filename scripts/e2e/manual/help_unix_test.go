@@ -22,9 +22,9 @@ import (
 	"github.com/zooctl/zooctl/scripts/internal/transcript"
 )
 
-// TestHelpExamples runs the examples of each help page in bash, with a separate ensemble per page. The examples must
-// succeed in order. testdata/help_pages.txtar declares any extra setup and expected failures.
-func TestHelpExamples(t *testing.T) {
+// TestHelpExamplesRunAsDocumented runs the examples of each help page in bash, with a separate ensemble per page. The
+// examples must succeed in order. testdata/help_pages.txtar declares any extra setup and expected failures.
+func TestHelpExamplesRunAsDocumented(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

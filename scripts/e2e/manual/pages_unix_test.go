@@ -20,8 +20,9 @@ var update = flag.Bool("update", false, "write the real output into the transcri
 
 func TestMain(m *testing.M) { os.Exit(transcript.Main(m)) }
 
-// TestTranscripts runs the terminal sessions shown in the manual and compares their output with the text.
-func TestTranscripts(t *testing.T) {
+// TestTranscriptsInTheManualMatchActualOutput runs the terminal sessions shown in the manual and compares their output
+// with the text.
+func TestTranscriptsInTheManualMatchActualOutput(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

@@ -15,7 +15,7 @@ import (
 
 func console(lines ...string) string { return "```console\n" + strings.Join(lines, "\n") + "\n```\n" }
 
-func TestWrongTranscriptOutputIsDetectedAndCorrected(t *testing.T) {
+func TestDocumentationCheckerFindsAndCorrectsWrongExampleOutput(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	page := func(value string) string {
@@ -28,7 +28,7 @@ func TestWrongTranscriptOutputIsDetectedAndCorrected(t *testing.T) {
 	assert.Equal(t, page("blue"), transcript.Correct(page("red"), differences), "corrected page")
 }
 
-func TestDocExamplePassesOnlyIfAccurate(t *testing.T) {
+func TestDocumentationCheckerAcceptsCorrectExamplesAndRejectsWrongOnes(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

@@ -11,9 +11,9 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// TestShellRecipeExamplesSurviveFaults runs each check in testdata/recipes.bash twice: with a participant that is
-// killed and restarted, and with a participant whose session expires.
-func TestShellRecipeExamplesSurviveFaults(t *testing.T) {
+// Each scenario in testdata/recipes.bash runs twice. In one run, a client process is killed and restarted. In the other
+// run, the client's session expires.
+func TestShellRecipeExamplesRecoverFromKillAndSessionExpiry(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "it expires sessions")
 	testkind.Program(t, "bash")

@@ -97,12 +97,12 @@ func (c *remoteClient) checkSemaphore(ctx context.Context, t *testing.T, conn *o
 	assert.ErrorIs(t, err, recipes.ErrBusy, "acquiring a third permit out of two")
 	c.send(t, "try")
 	c.expectReply(t, "none")
-	// Curator waits for zooctl's permit.
+	// Curator must block until zooctl releases its semaphore permit.
 	c.send(t, "acquire")
 	awaitWaiter()
 	release(ours)
 	c.expectReply(t, "acquire")
-	// zooctl waits for one of Curator's two permits.
+	// zooctl must block until Curator releases one of the two semaphore permits that it holds.
 	acquired := make(chan error, 1)
 	go func() {
 		var err error

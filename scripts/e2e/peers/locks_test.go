@@ -114,7 +114,8 @@ func exclusionTables(t *testing.T, e ensemble, c *ops.Conn, kazoo, curator *part
 	return tables.String() + "\n"
 }
 
-// exclusionRow lists the contenders that can acquire a lock while holder has it.
+// exclusionRow is a row of the lock compatibility table. It lists the lock implementations that can acquire a lock
+// while the implementation named by holder holds it.
 type exclusionRow struct {
 	holder              string
 	readers, notBlocked []string
@@ -155,7 +156,7 @@ func list(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// zooctlLock returns a contender that locks in the same way as the named zooctl command.
+// zooctlLock adapts zooctl's lock, with the given options, for the lock compatibility test.
 func zooctlLock(c *ops.Conn, name string, opts recipes.LockOptions) contender {
 	opts.Try = true
 	var held *recipes.Held
@@ -176,8 +177,7 @@ func zooctlLock(c *ops.Conn, name string, opts recipes.LockOptions) contender {
 	}
 }
 
-// lock returns a contender that acquires and releases a lock of the given kind through the kazoo or Curator process
-// p.
+// lock adapts a kazoo or Curator lock of the given kind for the lock compatibility test.
 func (p *partner) lock(name, kind string) contender {
 	return contender{name: name, reader: strings.HasPrefix(strings.ToLower(kind), "read"),
 		acquire: func(t *testing.T, path string) bool {
@@ -192,7 +192,8 @@ func (p *partner) lock(name, kind string) contender {
 	}
 }
 
-// latch returns a contender for Curator's LeaderLatch. A latch that watches another candidate counts as blocked.
+// latch adapts Curator's LeaderLatch for the lock compatibility test. The latch is considered blocked once it watches
+// another candidate's znode.
 func (p *partner) latch(e ensemble) contender {
 	resign := func(t *testing.T, path string) {
 		t.Helper()
@@ -215,8 +216,8 @@ func (p *partner) latch(e ensemble) contender {
 	}
 }
 
-// goLock returns a contender for go-zookeeper's Lock, which has no non-blocking mode. A client that sets a watch
-// counts as blocked, and is cancelled by closing its session.
+// goLock adapts go-zookeeper's Lock for the lock compatibility test. Lock has no non-blocking mode, so an attempt is
+// considered blocked once it sets a watch. Closing the session then cancels the attempt.
 func goLock(e ensemble) contender {
 	var session *zk.Conn
 	return contender{name: "go-zookeeper's Lock",

@@ -47,8 +47,8 @@ func TestProxyIsTransparentToThirdPartyClients(t *testing.T) {
 		})
 	}
 	t.Run("a lost reply", func(t *testing.T) { checkLocksAfterLostReply(t, apache, zooctl) })
-	// A restart or an election resets the servers' counters, so stop these clients before they kill a server. They run
-	// last, because they leave znodes behind.
+	// Some client programs kill a server, which resets the servers' request counters. Count their requests only up to the
+	// first kill. These programs run last, because they leave znodes behind.
 	for _, p := range withTools {
 		if p.killsServers && *allThroughProxy {
 			t.Run(p.name+" until it kills a server", func(t *testing.T) { countUntilFirstKill(t, p, apache, zooctl) })
@@ -68,11 +68,12 @@ func countUntilFirstKill(t *testing.T, p peer, e ensemble, zooctl string) {
 	e.compareCounts(t, before, counted, lost)
 }
 
-// compareCounts compares the proxy's request count with the increase in the servers' count since before.
+// compareCounts checks that the proxy and the servers counted the same number of requests, apart from lost ones. The
+// argument before is the servers' initial count.
 func (e ensemble) compareCounts(t *testing.T, before, counted, lost int) {
 	t.Helper()
-	// Subtract the one srvr request per server that fetches the count. Lost requests may or may not have reached a
-	// server.
+	// Reading the counters sends one srvr request to each server, so subtract those requests. A request that the proxy
+	// reports as lost may or may not have reached a server.
 	got := e.received(t) - before - len(strings.Split(e.servers, ","))
 	t.Logf("the proxy counts %d requests, of which %d are lost; the servers count %d", counted, lost, got)
 	assert.LessOrEqual(t, got, counted, "requests that the servers received")

@@ -95,8 +95,6 @@ func (s *sharedQueue) done(want string) {
 	assert.NoError(s.t, s.take(want).Done(s.t.Context()))
 }
 
-// TestQueueItemsCanBeExchangedWithCuratorAndKazoo checks that kazoo and Curator can exchange queue items with zooctl
-// in both directions.
 func TestQueueItemsCanBeExchangedWithCuratorAndKazoo(t *testing.T) {
 	testkind.Tools(t)
 	testkind.Repeated(t)

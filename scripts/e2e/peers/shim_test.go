@@ -34,12 +34,10 @@ var oneShots = [][]string{
 	{"deleteall", "/one"},
 }
 
-// sessionEvent matches zkCli's connection notice. It is ignored, because a command that needs no session may exit
-// before it appears.
+// sessionEvent matches the message that zkCli prints when it connects. Comparisons ignore the message, because zkCli
+// may exit before printing it.
 var sessionEvent = regexp.MustCompile(`\nWATCHER::\n\nWatchedEvent state:\w+ type:None .*\n`)
 
-// TestZkCliShimHasTheSameOutputAndExitCodesAsApacheZkCli checks that zooctl's replacement for zkCli.sh has the same
-// stdout and exit codes as the original.
 func TestZkCliShimHasTheSameOutputAndExitCodesAsApacheZkCli(t *testing.T) {
 	testkind.Tools(t)
 	apache := start(t, localcluster.Spec{Size: 1, Engine: "apache"})

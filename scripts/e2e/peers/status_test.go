@@ -18,8 +18,8 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// busyRecipes is the expected output of 'zooctl status', without timestamps. The recipes belong to curator/Busy.java,
-// kazoo/busy.py and the test itself.
+// busyRecipes is the expected output of 'zooctl status', without timestamps, for the locks, queues and other recipes
+// that curator/Busy.java, kazoo/busy.py and this test create.
 const busyRecipes = `curator/barrier barrier waiting members 1: c
 curator/delay queue waiting backlog 1, delayed 1
 curator/election election led leader c1, waiters 1

@@ -28,7 +28,7 @@ func TestFaultInjectionFindsNoBugInKazooLock(t *testing.T) {
 	expectSweep(t, 0, `\A\d+ runs: \d+ passed, 0 failed, 0 missed`, "--sweep", "--", "../../../.cache/venv/bin/python", "-B", "kazoo/check_lock.py")
 }
 
-func TestFaultInjectionFindsLeakedLockOnApacheZooKeeper(t *testing.T) {
+func TestFaultInjectionFindsGoClientLockLeakAgainstApacheServer(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Tools(t)
 	const want = `(?s)\AFAILED getChildren.*the lock is still held.*cluster run -n 1 --engine=apache -- .*1 run: 0 passed, 1 failed`

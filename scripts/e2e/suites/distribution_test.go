@@ -27,7 +27,8 @@ type distribution struct {
 	env     []string // environment variables for the suites
 }
 
-// distributionFor prepares the distribution that ZOOCTL_TEST_ENGINE selects.
+// distributionFor prepares a server installation of either Apache ZooKeeper or zooctl's embedded server, as selected by
+// ZOOCTL_TEST_ENGINE.
 func distributionFor(t *testing.T) distribution {
 	t.Helper()
 	dir := t.TempDir()

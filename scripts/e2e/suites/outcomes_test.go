@@ -84,7 +84,8 @@ func (e expectation) check() error {
 	return nil
 }
 
-// unexpectedFailures returns the sorted names of the failed tests that the table does not list as failing.
+// unexpectedFailures returns the sorted names of the failed tests that are not listed as failing in the table of known
+// failures.
 func unexpectedFailures(suite, engine string, got map[string]outcome, table []expectation) []string {
 	var all []string
 	for _, test := range slices.Sorted(maps.Keys(got)) {

@@ -27,7 +27,8 @@ var steps = map[string]string{
 	"slow":  `touch ready; until [ -e finish ]; do sleep 0.1; done; echo ends >> log; exit 7`,
 }
 
-// keystrokes holds keys to type once the file named by after exists. A shell command must end with \r.
+// keystrokes holds keys that a test types into the terminal, and the name of a file to wait for first. Keys that form a
+// shell command must end with \r.
 type keystrokes struct{ after, keys string }
 
 var (
@@ -78,7 +79,8 @@ var interactiveCases = []struct {
 	{`nohup HOLD ./slow &`, []keystrokes{{"ready", "kill -HUP %1; touch finish; wait $!\r"}}},
 }
 
-// lockScripts returns the text of the scripts HOLD and INNER, which lock with either flock or zooctl.
+// lockScripts returns two shell scripts that each run their arguments under a lock, using either flock or zooctl. Tests
+// combine the scripts to nest locks.
 func lockScripts(withFlock bool) (outer, inner string) {
 	if withFlock {
 		return `exec flock lockfile "$@"`, `exec flock inner "$@"`
@@ -86,7 +88,8 @@ func lockScripts(withFlock bool) (outer, inner string) {
 	return `exec zooctl lock run $P -- "$@"`, `exec zooctl lock run $P-inner -- "$@"`
 }
 
-// newLockFixture returns a fixture that contains the job scripts and the lock wrappers HOLD and INNER.
+// newLockFixture returns a fixture with the test scripts installed. Two of the scripts, HOLD and INNER, run their
+// arguments under a lock, using flock if withFlock is set and zooctl otherwise.
 func newLockFixture(t *testing.T, servers string, withFlock bool) *fixture {
 	f := newFixture(t, servers)
 	outer, inner := lockScripts(withFlock)
@@ -116,8 +119,8 @@ func (f *fixture) awaitPrompts(n int) {
 	f.until("the prompt", func() bool { return strings.Count(f.read("statuses"), "\n") >= n })
 }
 
-// runInteractively types a command line and then the inputs into a new shell. It returns the exit codes that the
-// shell saw.
+// runInteractively starts an interactive bash, types line, and then types the given keystrokes. It returns the exit
+// codes that bash recorded.
 func (f *fixture) runInteractively(line string, inputs []keystrokes) (statuses []string) {
 	f.startShell()
 	f.terminal.Send(line + "\r")
@@ -164,9 +167,9 @@ func TestLockRunInInteractiveShellGivesSameExitCodesAndEffectsAsFlock(t *testing
 	}
 }
 
-// TestJobThatHandlesCtrlCKeepsRunning simulates psql, which cancels a query on each Ctrl-C and keeps running. Unlike
-// flock, zooctl must keep running too.
-func TestJobThatHandlesCtrlCKeepsRunning(t *testing.T) {
+// TestChildCommandThatTrapsCtrlCKeepsRunning simulates psql, which cancels a query on each Ctrl-C and keeps running.
+// Unlike flock, zooctl must keep running too.
+func TestChildCommandThatTrapsCtrlCKeepsRunning(t *testing.T) {
 	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
 	f.script("psql", dashScript+`trap 'echo >> cancelled' INT; touch ready; until [ -s cancelled ]; do sleep 0.1; done
@@ -185,7 +188,7 @@ func TestSigintFromKillIsNotTreatedAsCtrlC(t *testing.T) {
 	assert.Equal(t, "step a\ncleans up\nstatus 1\n", f.read("log"), "log after kill -INT")
 }
 
-func TestSigintSentByTheJobDoesNotKillTheCaller(t *testing.T) {
+func TestSigintSentByChildCommandDoesNotKillTheScriptThatRanZooctl(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, c := range []struct {
@@ -238,9 +241,9 @@ func TestTerminalIsRestoredAfterZooctlIsKilled(t *testing.T) {
 	assert.Equal(t, "got yes\nsame modes\n", f.read("log"), "the caller's log")
 }
 
-// TestWorkerJobCanReadFromTheTerminal checks that a queue worker's job can prompt for input, even through a wrapper,
-// and that a pager and Ctrl-C still work afterwards.
-func TestWorkerJobCanReadFromTheTerminal(t *testing.T) {
+// TestCommandRunByQueueWorkerCanReadFromTheTerminal checks that a queue worker's job can prompt for input, even through
+// a wrapper, and that a pager and Ctrl-C still work afterwards.
+func TestCommandRunByQueueWorkerCanReadFromTheTerminal(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, c := range []struct {
@@ -262,10 +265,9 @@ func TestWorkerJobCanReadFromTheTerminal(t *testing.T) {
 	}
 }
 
-// TestSigttinDuringJobStartupDoesNotBlockTheWorker checks that a worker does not hang if SIGTTIN suspends its
-// signal-detecting helper process while that process is starting. The jobs send SIGTTIN to their process group
-// continuously to trigger the race.
-func TestSigttinDuringJobStartupDoesNotBlockTheWorker(t *testing.T) {
+// A queue worker starts a helper process to detect terminal signals, and must not hang if SIGTTIN suspends the helper
+// during startup. To trigger this race, the child commands send SIGTTIN to their process group continuously.
+func TestQueueWorkerDoesNotHangWhenChildCommandsSendSigttin(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, flag := range []string{"--no-guard=false", "--no-guard"} {
@@ -281,10 +283,10 @@ func TestSigttinDuringJobStartupDoesNotBlockTheWorker(t *testing.T) {
 	}
 }
 
-// TestQueueWorkerResumesItsSupervisorProcessesAfterSigstopButNotTheJob sends SIGSTOP to a job, its parent (the
-// keeper) and its grandparent (the watchdog). The worker must resume the keeper and the watchdog, because they
-// terminate the job if its lease is lost. The job must stay suspended, because it is not waiting for terminal input.
-func TestQueueWorkerResumesItsSupervisorProcessesAfterSigstopButNotTheJob(t *testing.T) {
+// A queue worker runs the user's command below two helper processes, and the test sends SIGSTOP to all three. The
+// worker must resume the helpers, because they terminate the command if the worker loses its queue item. The command
+// must stay suspended, because it is not waiting for terminal input.
+func TestQueueWorkerResumesSuspendedHelperProcessesButLeavesUserCommandSuspended(t *testing.T) {
 	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
 	f.script("idle", `trap '' TTIN; echo $$ > pid.new; mv pid.new pid; exec sleep 600`)

@@ -11,7 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// parent is a way to start zooctl, such as cron or sudo. Its bash command runs the script ./line.
+// parent is a program that starts zooctl, such as cron or sudo. The field line is the bash command that runs this
+// program.
 type parent struct{ name, line string }
 
 const onTerminal = "terminal"
@@ -33,7 +34,7 @@ var parents = []parent{
 		tail -f cron.out & (exit $(cat cron.status))`},
 }
 
-// child is a way for a job to start its child process, "work $slot".
+// child describes one way in which the script that zooctl runs can start a long-running subprocess.
 type child struct {
 	name, line string
 	relays     bool // an intermediate program forwards SIGTERM, so the child may receive it twice
@@ -50,7 +51,7 @@ var children = []child{
 	{"zooctl", `zooctl lock run "$P-$$" -- ./work "$slot"; exit $?`, false},
 }
 
-// command is a zooctl command that runs a job.
+// command describes a zooctl subcommand that runs a child process, such as "lock run".
 type command struct {
 	name             string
 	setup            string
@@ -76,7 +77,7 @@ var commands = []command{
 	{name: "update", setup: "zooctl create $P", args: "update $P"},
 }
 
-// stopReason is an event that ends a job.
+// stopReason is an event, such as a signal or a network partition, that terminates zooctl's child command.
 type stopReason struct {
 	name     string
 	commands string        // names of the zooctl commands to test with this event; empty means all
@@ -122,7 +123,8 @@ func (e stopReason) appliesTo(c command) bool {
 	return e.commands == "" || strings.Contains(e.commands, c.name)
 }
 
-// terminate sends SIGTERM to zooctl. Under timeout(1), it makes the timer expire instead, which sends SIGTERM twice.
+// terminate sends SIGTERM to zooctl. If zooctl runs under timeout(1), terminate triggers the timeout instead, and
+// timeout(1) sends SIGTERM twice.
 func (c *scenario) terminate() {
 	if _, parent := c.holderPIDs(); c.parent.name == "timeout" {
 		require.NoError(c.t, syscall.Kill(parent, syscall.SIGALRM))
@@ -137,8 +139,8 @@ func (c *scenario) terminate() {
 	}
 }
 
-// partition disconnects zooctl from the servers. It estimates the time of the resulting SIGTERM from the job's log,
-// allowing for a delay of two seconds.
+// partition disconnects zooctl from the servers and waits until zooctl's child command logs a SIGTERM. It sets
+// c.earliestStop to two seconds before the log entry, because the logging may be delayed.
 func (c *scenario) partition() {
 	c.proxy.Close()
 	c.proxy.Sever()

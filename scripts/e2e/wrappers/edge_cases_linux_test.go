@@ -9,7 +9,8 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// newPipelineScenario returns a scenario in which zooctl runs in a shell pipeline and its job runs line.
+// newPipelineScenario sets up a test in which zooctl runs in a shell pipeline. line is the shell code that zooctl's
+// child process executes.
 func newPipelineScenario(t *testing.T, line string) *scenario {
 	t.Helper()
 	servers := ensemble(t)
@@ -17,7 +18,7 @@ func newPipelineScenario(t *testing.T, line string) *scenario {
 	return &scenario{fixture: newFixture(t, servers), parent: parents[1], child: child{line: line}}
 }
 
-func TestScriptKeepsItsLockAfterSigtermUntilItExits(t *testing.T) {
+func TestScriptThatTrapsSigtermHoldsItsLockUntilExit(t *testing.T) {
 	c := newPipelineScenario(t, `trap : TERM; zooctl lock hold $P-held --pid $$; ./work "$slot"`)
 	c.launch("zooctl lock run $P --")
 	c.signalHolder(syscall.SIGTERM)
@@ -27,7 +28,7 @@ func TestScriptKeepsItsLockAfterSigtermUntilItExits(t *testing.T) {
 	c.run("zooctl lock run $P-held -- true")
 }
 
-func TestQueueWorkerRunByALeaderTerminatesItsJobWhenTheLeaderResigns(t *testing.T) {
+func TestResigningLeadershipTerminatesCommandStartedByNestedQueueWorker(t *testing.T) {
 	c := newPipelineScenario(t, `zooctl queue push $P-queue item; zooctl queue work $P-queue -- ./work "$slot"`)
 	c.launch("zooctl elect run $P --")
 	c.run("zooctl elect resign $P")
@@ -46,7 +47,7 @@ func TestSighupAndSigusr1AreNotForwardedToDaemonizedChildren(t *testing.T) {
 	c.await("slot-a/terms")
 }
 
-func TestWorkerWaitsForAllJobsAfterItsWatchdogIsKilled(t *testing.T) {
+func TestQueueWorkerWaitsForAllChildCommandsIfTheirSupervisorProcessIsKilled(t *testing.T) {
 	c := newPipelineScenario(t, "")
 	c.run(`printf 'a\nb\n' | zooctl queue push $P --lines; mkdir slot-a slot-b`)
 	c.writeHolder(`zooctl queue work $P -j 2 -- sh -c 'exec ./work slot-$ZOOCTL_ITEM'`)
@@ -60,7 +61,7 @@ func TestWorkerWaitsForAllJobsAfterItsWatchdogIsKilled(t *testing.T) {
 	assert.False(t, c.isWorking("slot-b"), "a job is still running after zooctl exited")
 }
 
-func TestLockStaysHeldIfZooctlAndItsWatchdogAreKilled(t *testing.T) {
+func TestLockIsNotReleasedEarlyIfZooctlAndItsSupervisorProcessAreKilled(t *testing.T) {
 	c := newPipelineScenario(t, `./work "$slot"; exit`)
 	c.launch("zooctl lock run $P --grace 9s --")
 	c.killWatchdog()
@@ -69,8 +70,8 @@ func TestLockStaysHeldIfZooctlAndItsWatchdogAreKilled(t *testing.T) {
 	c.run("zooctl lock run $P -w 2s -E 0 -- false")
 }
 
-// TestRepeatedlySuspendedJobIsTerminatedBeforeItsLockExpires suspends zooctl, and then suspends and resumes the job
-// many times. The watchdog reports each suspension to zooctl, and must not block when those reports go unread.
+// The test suspends zooctl, and then suspends and resumes zooctl's child command many times. A helper process reports
+// each suspension to zooctl, and must not block when zooctl does not read the reports.
 func TestRepeatedlySuspendedJobIsTerminatedBeforeItsLockExpires(t *testing.T) {
 	c := newPipelineScenario(t, `echo $$ > pid; exec ./work "$slot"`)
 	c.launch("zooctl lock run $P --session-timeout 20s --")
@@ -81,7 +82,7 @@ func TestRepeatedlySuspendedJobIsTerminatedBeforeItsLockExpires(t *testing.T) {
 	assert.NoFileExists(t, c.path("slot-a/overlap"), "the next lock holder started while the job was running")
 }
 
-func TestJobIsTerminatedAtTimeLimitEvenIfProcfsShowsAnotherPIDNamespace(t *testing.T) {
+func TestLockRunEnforcesTimeLimitEvenIfProcfsBelongsToAnotherPIDNamespace(t *testing.T) {
 	c := newPipelineScenario(t, "")
 	c.run(`status=0; timeout -s KILL 60 unshare --pid --fork --kill-child zooctl lock run $P --max-hold 1s -- sh -c 'sleep 1000; exit' || status=$?
 		[ $status = 75 ]`)

@@ -50,7 +50,8 @@ var shared struct {
 	err     error
 }
 
-// ensemble returns the shared ensemble's connection string. It skips the test unless 'make wrappers' runs it.
+// ensemble returns the connection string of the ensemble that all tests share. It skips the test unless the test was
+// started by 'make wrappers'.
 func ensemble(t *testing.T) string {
 	t.Helper()
 	testkind.Target(t, "wrappers")
@@ -153,13 +154,14 @@ func (f *fixture) script(name, text string) {
 	require.NoError(f.t, os.WriteFile(f.path(name), []byte(text+"\n"), 0o755))
 }
 
-// writeHolder writes the script "line", which restores the fixture's environment, records its PID, and execs the
-// given command.
+// writeHolder writes a launch script for the given command to the file "line". The script sets the test's environment
+// variables, records its own PID, and execs the command.
 func (f *fixture) writeHolder(line string) {
 	f.script("line", fmt.Sprintf("cd %s; export %s; echo $$ $PPID > pids\nexec %s 2>> stderr", f.dir, strings.Join(f.env, " "), line))
 }
 
-// holderPIDs returns the PIDs that the script from writeHolder recorded: its own and its parent's.
+// holderPIDs returns the PID and parent PID of the zooctl process under test, which its launch script wrote to the file
+// "pids".
 func (f *fixture) holderPIDs() (pid, parent int) {
 	_, err := fmt.Sscan(f.read("pids"), &pid, &parent)
 	require.NoError(f.t, err)
@@ -226,7 +228,7 @@ func (f *fixture) await(name string) {
 	f.until(name, func() bool { return f.exists(name) })
 }
 
-// isWorking reports whether the work script is still running in the directory slot.
+// isWorking reports whether the long-running test script "work" is running in the given directory.
 func (f *fixture) isWorking(slot string) bool {
 	syscall.ForkLock.RLock() // a forked child would inherit the file lock
 	defer syscall.ForkLock.RUnlock()

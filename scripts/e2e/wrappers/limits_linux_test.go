@@ -21,9 +21,9 @@ const (
 	unblockJobsAtLimit = `until grep -qs 'process limit is reached' stderr; do kill -0 $!; sleep 0.1; done; flock -u 9`
 )
 
-// TestWorkerFinishesAllItemsUnderAProcessLimit runs a worker under 'ulimit -u', which also counts threads. A limit of
-// 64 must be enough for 20 concurrent jobs, as it is for xargs.
-func TestWorkerFinishesAllItemsUnderAProcessLimit(t *testing.T) {
+// TestQueueWorkerFinishesAllItemsUnderAProcessLimit runs a worker under 'ulimit -u', which also counts threads. A limit
+// of 64 must be enough for 20 concurrent jobs, as it is for xargs.
+func TestQueueWorkerFinishesAllItemsUnderAProcessLimit(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for i, c := range []struct {
@@ -72,7 +72,7 @@ func TestQueueWorkersDoNotCrashUnderALowProcessLimit(t *testing.T) {
 
 // If a worker starts jobs until it hits the process limit, it crashes when the Go runtime next needs a thread. The
 // crash is rare, so this test uses strace to check that no fork fails with EAGAIN.
-func TestWorkerStaysBelowTheProcessLimit(t *testing.T) {
+func TestQueueWorkerStaysBelowTheProcessLimit(t *testing.T) {
 	f := newFixture(t, ensemble(t))
 	t.Parallel()
 	f.run(fmt.Sprintf(`cp zooctl copy; seq 20 | zooctl queue push $P --lines; `+blockJobs+`
@@ -101,8 +101,8 @@ func TestZooctlSurvivesAJobThatExhaustsTheProcessLimit(t *testing.T) {
 		done`, 200_000_000+os.Getpid()*10))
 }
 
-// The test tries process limits from 13 to 20. At some of them, zooctl can start its watchdog process but then has no
-// room left for the command. The command must run anyway.
+// The test tries process limits from 13 to 20. At some limits, zooctl's helper process leaves no capacity to start the
+// user's command. zooctl must run the command anyway.
 func TestLockRunSucceedsUnderALowProcessLimit(t *testing.T) {
 	f := newFixture(t, ensemble(t))
 	t.Parallel()
@@ -124,10 +124,9 @@ func TestZooctlReapsOrphansAsPID1(t *testing.T) {
 	f.until("the orphans to be reaped", func() bool { return f.bash("pgrep -P $(cat first)").Run() != nil })
 }
 
-// TestLostLockMessageWarnsOfOverlapOnlyIfJobProcessesCannotBeListed checks the message after a lost lock. If /proc
-// belongs to another PID namespace, zooctl cannot find all of the job's processes, so it must warn of a possible
-// overlap.
-func TestLostLockMessageWarnsOfOverlapOnlyIfJobProcessesCannotBeListed(t *testing.T) {
+// If /proc belongs to another PID namespace, zooctl cannot find all of its descendant processes. After losing a lock,
+// zooctl must then warn that another client may have acquired the lock before those processes exited.
+func TestLosingALockWarnsOfConcurrentHoldersOnlyIfChildProcessesCannotBeListed(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for wrapper, inTime := range map[string]bool{"": true, "unshare --pid --fork --kill-child": false} {

@@ -17,8 +17,8 @@ import (
 const cleanupJob = `trap 'echo term >> log; sleep 1.5 & wait $! && echo clean >> log; eval "$CHECK"; touch ended; exit' TERM
 sleep 1; touch ready; while :; do sleep 0.1; done 2> /dev/null`
 
-// stopUnit sends SIGTERM to all of the fixture's processes, as systemd does when it stops a unit. It signals zooctl
-// last, so that a busy machine cannot delay the job's signal until long after zooctl's.
+// stopUnit sends SIGTERM to all processes of the test case, as systemd does when it stops a unit. zooctl is signalled
+// last, so that its child command never gets the signal much later than zooctl does.
 func (f *fixture) stopUnit() {
 	all := testproc.WithEnvironment("FIXTURE=" + f.dir + "\x00")
 	slices.SortStableFunc(all, func(a, b testproc.Process) int { return rank(a) - rank(b) })
@@ -34,7 +34,7 @@ func rank(p testproc.Process) int {
 	return 0
 }
 
-func TestJobReceivesExactlyOneSigtermWhenItsServiceIsStopped(t *testing.T) {
+func TestChildCommandReceivesExactlyOneSigtermOnSystemdStyleShutdown(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, line := range []string{"HOLD ./job", "HOLD INNER ./job", "HOLD setsid ./job", "HOLD sh -c './job; exit'"} {
@@ -55,9 +55,9 @@ func TestJobReceivesExactlyOneSigtermWhenItsServiceIsStopped(t *testing.T) {
 	}
 }
 
-// TestOrphanedChildReceivesExactlyOneSigtermWhenItsServiceIsStopped checks that a job gets only one SIGTERM if its
+// TestOrphanedChildReceivesExactlyOneSigtermOnSystemdStyleShutdown checks that a job gets only one SIGTERM if its
 // parent shell exits before the service manager has signalled the job.
-func TestOrphanedChildReceivesExactlyOneSigtermWhenItsServiceIsStopped(t *testing.T) {
+func TestOrphanedChildReceivesExactlyOneSigtermOnSystemdStyleShutdown(t *testing.T) {
 	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
 	f.script("job", cleanupJob)
@@ -68,9 +68,8 @@ func TestOrphanedChildReceivesExactlyOneSigtermWhenItsServiceIsStopped(t *testin
 	assert.Equal(t, []string{"clean\n", "term\n"}, f.sortedLog(), "the job's log")
 }
 
-// TestSigtermToAllZooctlProcessesIsForwardedToTheJob simulates 'kill $(pidof zooctl)', which signals zooctl and its
-// watchdog but not the job.
-func TestSigtermToAllZooctlProcessesIsForwardedToTheJob(t *testing.T) {
+// The test simulates 'kill $(pidof zooctl)', which signals zooctl and its helper processes but not the user's command.
+func TestSigtermToAllZooctlProcessesIsForwardedToTheChildCommand(t *testing.T) {
 	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
 	f.script("job", cleanupJob)
@@ -82,9 +81,9 @@ func TestSigtermToAllZooctlProcessesIsForwardedToTheJob(t *testing.T) {
 	assert.Equal(t, []string{"clean\n", "term\n"}, f.sortedLog(), "the job's log")
 }
 
-// TestScriptsGetSameResultsWithLockHoldAsWithFlockOnAFileDescriptor runs each script with 'flock 9' and with 'zooctl
-// lock hold'. $TAKE acquires the lock, and $TRY logs whether it is free.
-func TestScriptsGetSameResultsWithLockHoldAsWithFlockOnAFileDescriptor(t *testing.T) {
+// TestLockHoldCommandBehavesLikeFlockOnAFileDescriptor runs each script with 'flock 9' and with 'zooctl lock hold'.
+// $TAKE acquires the lock, and $TRY logs whether it is free.
+func TestLockHoldCommandBehavesLikeFlockOnAFileDescriptor(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for name, script := range map[string]string{

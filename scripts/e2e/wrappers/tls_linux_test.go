@@ -2,9 +2,9 @@ package wrappers
 
 import "testing"
 
-// TestWatchdogProcessReleasesLockOverTLSAfterZooctlIsKilled checks that the watchdog process honours SSL_CERT_FILE.
-// It must connect over TLS to release the lock of a killed zooctl before the session expires.
-func TestWatchdogProcessReleasesLockOverTLSAfterZooctlIsKilled(t *testing.T) {
+// When zooctl is killed, its helper process connects to the server to release the lock before the session expires. The
+// helper must use SSL_CERT_FILE for this TLS connection.
+func TestLockIsReleasedOverTLSAfterZooctlIsKilled(t *testing.T) {
 	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
 	f.script("inside", `set -e; ca=$ZOOCTL_TLS_CA cert=$ZOOCTL_TLS_CERT; unset ZOOCTL_TLS_CA ZOOCTL_TLS_CERT

@@ -47,7 +47,7 @@ func TestJobRunsItsExitTrapWhenOnlyZooctlIsSentSigterm(t *testing.T) {
 	assert.Equal(t, []string{"clean\n"}, f.sortedLog(), "the job's log")
 }
 
-func TestGraceFlagOrTrapKeepsLockHeldAfterSigtermUntilChildExits(t *testing.T) {
+func TestLockIsHeldUntilChildExitsAfterSigtermGivenGracePeriodOrShellTrap(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -73,7 +73,7 @@ func TestGraceFlagOrTrapKeepsLockHeldAfterSigtermUntilChildExits(t *testing.T) {
 	}
 }
 
-func TestLeftoversFlagKeepsBackgroundProcessesRunning(t *testing.T) {
+func TestBackgroundProcessesOutliveZooctlWhenUserAsksToLeaveThemRunning(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, command := range []string{"watch $P --initial --count 1", "find $P", "update $P", "proxy", "cluster run"} {
@@ -89,7 +89,7 @@ func TestLeftoversFlagKeepsBackgroundProcessesRunning(t *testing.T) {
 	}
 }
 
-func TestShellEscapeDoesNotSuggestTheLeftoversFlag(t *testing.T) {
+func TestShellWarnsOfLeftoverProcessesWithoutSuggestingAnInapplicableFlag(t *testing.T) {
 	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
 	f.script("restart", "nohup ./slow &> /dev/null &")

@@ -12,13 +12,14 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
 )
 
-// workers lists, for queues and pools, the commands that submit and process one item with a single attempt.
+// workers lists, for "zooctl queue" and "zooctl pool", a command that submits one item and a command that processes the
+// item without retries.
 var workers = []struct{ submit, work string }{
 	{"zooctl queue push $P item", "zooctl queue work $P --tries 1"},
 	{"echo item | zooctl pool submit $P --lines --tries 1", "zooctl pool worker $P"},
 }
 
-func TestJobIsRetriedAfterWorkerShutdownOnlyIfItWasInterrupted(t *testing.T) {
+func TestWorkerShutdownCausesRetryOnlyOfInterruptedJobs(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	drain := func(f *fixture) {
@@ -66,7 +67,7 @@ func TestJobIsRetriedAfterWorkerShutdownOnlyIfItWasInterrupted(t *testing.T) {
 	}
 }
 
-func TestCtrlZSuspendsOnlyAnIdleWorker(t *testing.T) {
+func TestCtrlZSuspendsWorkerOnlyWhileItIsRunningNoCommand(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, w := range workers {
@@ -89,7 +90,7 @@ func TestCtrlZSuspendsOnlyAnIdleWorker(t *testing.T) {
 }
 
 // The worker's cost is counted in read calls, which unlike CPU time do not depend on the machine's load.
-func TestWorkerOnATerminalAvoidsQuadraticProcessScans(t *testing.T) {
+func TestQueueWorkerOnATerminalDoesNotScanProcfsExcessively(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	const jobs = 30

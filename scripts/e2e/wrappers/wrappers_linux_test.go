@@ -17,8 +17,8 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// scenario combines a zooctl command, the program that starts it, the job's child process and a reason for the job to
-// stop.
+// A scenario is one test case: a zooctl subcommand, the program that starts zooctl, the way zooctl's child starts a
+// subprocess, and the event that terminates the child.
 type scenario struct {
 	*fixture
 	parent     parent
@@ -47,7 +47,8 @@ func TestJobsStopGracefullyUnderSudoCronAndOtherWrappers(t *testing.T) {
 	}
 }
 
-// launch starts a command under the scenario's parent program, and waits until its job is running.
+// launch starts the zooctl command line through c.parent, such as cron or sudo, and waits until zooctl's child command
+// is running.
 func (c *scenario) launch(line string) {
 	c.script("job", job+c.child.line)
 	c.writeHolder(line + " ./job")
@@ -132,8 +133,8 @@ func (c *scenario) awaitSigterm() (slot string) {
 	return slot
 }
 
-// checkGrace waits for the job to exit and checks that it got its full grace period. zooctl does not kill a job after
-// forwarding a signal, so in that case the test tells the job to finish.
+// checkGrace waits for zooctl's child command to exit, and checks that the child was not killed before the grace period
+// ended. If zooctl only forwarded a signal, it never kills the child, so the test tells the child to exit.
 func (c *scenario) checkGrace(slot string) {
 	killed := c.stopReason.name == "zooctl killed"
 	c.until("the job to exit", func() bool {
@@ -149,8 +150,9 @@ func (c *scenario) checkGrace(slot string) {
 	assert.GreaterOrEqual(c.t, time.Since(c.earliestStop), runner.DefaultGrace, "the job's grace period")
 }
 
-// TestWarningNamesAProcessThatCannotBeSignalled drops CAP_KILL to simulate an ordinary user whose job runs sudo.
-func TestWarningNamesAProcessThatCannotBeSignalled(t *testing.T) {
+// TestWarningIdentifiesProcessThatZooctlHasNoPermissionToSignal drops CAP_KILL to simulate an ordinary user whose job
+// runs sudo.
+func TestWarningIdentifiesProcessThatZooctlHasNoPermissionToSignal(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	c := scenario{fixture: newFixture(t, servers), parent: parents[1], child: child{line: `setpriv --reuid nobody ./work "$slot"`}}
@@ -176,9 +178,9 @@ func TestWarningNamesAProcessThatCannotBeSignalled(t *testing.T) {
 	assert.NotContains(t, c.read("stderr"), "not permitted", "zooctl's stderr with full privileges")
 }
 
-// TestWatchdogTerminatesJobWhileZooctlIsSuspended checks that a job exits before its lock expires, even if su has
-// moved it to another user and session.
-func TestWatchdogTerminatesJobWhileZooctlIsSuspended(t *testing.T) {
+// While zooctl is suspended, its helper process must terminate the child command before the lock expires, even if su
+// runs the command as another user in another Unix session.
+func TestChildCommandIsTerminatedBeforeLockExpiresIfZooctlIsSuspended(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	c := scenario{fixture: newFixture(t, servers), parent: parents[1], child: children[2]}

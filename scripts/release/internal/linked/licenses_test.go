@@ -46,7 +46,7 @@ func TestModuleWithoutLicenseIsRejected(t *testing.T) {
 	}
 }
 
-func TestModuleVersionMismatchIsRejected(t *testing.T) {
+func TestLicenseLookupFailsIfBinaryWasBuiltWithDifferentModuleVersion(t *testing.T) {
 	testkind.Program(t, "go")
 	_, err := sourcesOf(&debug.BuildInfo{Deps: []*debug.Module{{Path: "github.com/spf13/cobra", Version: "v0.0.1"}}})
 	assert.ErrorContains(t, err, "cobra v0.0.1", "sourcesOf with a different version of cobra")
