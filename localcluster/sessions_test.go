@@ -14,9 +14,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestDisconnectKeepsSessionAndExpireClosesIt checks that a client can resume its session after Disconnect, but not
-// after Expire.
-func TestDisconnectKeepsSessionAndExpireClosesIt(t *testing.T) {
+// TestSessionResumesAfterDisconnectButNotAfterExpiry checks that a client can resume its session after Disconnect, but
+// not after Expire.
+func TestSessionResumesAfterDisconnectButNotAfterExpiry(t *testing.T) {
 	testkind.Embedded(t, "the test does not use the Apache engine")
 	ctx := useTempStateDir(t)
 	c, st := startCluster(t, ctx, localcluster.Spec{Name: "sessions", Size: 3})

@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// The supervisor process shuts down if its lock file disappears. Deleting a cluster removes that file, so a second
-// shutdown can start during the first. The second call must not block forever.
+// The supervisor, a background process that manages a local cluster, shuts down if its lock file disappears. Deleting
+// the cluster both stops the supervisor and removes that file, so two shutdowns can overlap.
 func TestSecondSupervisorShutdownDoesNotDeadlock(t *testing.T) {
 	dir := t.TempDir()
 	lock := must.Get(lockDir(dir))(t)

@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// TestClientRejectsControlSocketOfAnotherUser replaces the supervisor's control socket with one on which another user
-// listens. The client must not trust that socket.
+// The background process that manages a local cluster takes commands on a Unix socket. The test replaces that socket
+// with another user's socket, which the client must refuse to use.
 func TestClientRejectsControlSocketOfAnotherUser(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can listen as another user")
@@ -41,8 +41,8 @@ func TestClientRejectsControlSocketOfAnotherUser(t *testing.T) {
 	require.NoError(t, os.Remove(filepath.Join(st.Dir, "control")))
 }
 
-// TestSupervisorRejectsRequestFromAnotherUser makes the control socket accessible to all users. The supervisor must
-// still ignore another user's request.
+// The background process that manages a local cluster takes commands on a Unix socket. The process must ignore another
+// user's command even if the socket's permissions let every user connect.
 func TestSupervisorRejectsRequestFromAnotherUser(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can connect as another user")

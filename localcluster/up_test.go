@@ -141,7 +141,7 @@ func TestKilledServerKeepsItsPortReserved(t *testing.T) {
 	}
 }
 
-func TestConcurrentCallsToUpStartClusterOnlyOnce(t *testing.T) {
+func TestConcurrentAttemptsToStartAClusterStartItOnce(t *testing.T) {
 	testkind.Embedded(t, "the test does not use the Apache engine")
 	ctx := useTempStateDir(t)
 	var (
@@ -165,8 +165,7 @@ func TestConcurrentCallsToUpStartClusterOnlyOnce(t *testing.T) {
 	assert.Equal(t, 1, started, "number of Up calls that started the cluster")
 }
 
-// TestStartingClusterFailsIfContextIsCancelled checks that a cancelled Up fails. The test's cleanup checks that no
-// process remains.
+// The test's cleanup function checks that the cancelled start leaves no process running.
 func TestStartingClusterFailsIfContextIsCancelled(t *testing.T) {
 	testkind.Embedded(t, "the test does not use the Apache engine")
 	ctx := useTempStateDir(t)
@@ -201,8 +200,8 @@ func TestStartingApacheClusterFailsIfZooKeeperIsNotInstalled(t *testing.T) {
 	assert.ErrorIs(t, err, localcluster.ErrNoCluster, "Open after a failed Up")
 }
 
-// TestApacheInstallationPathIsResolvedAgainstWorkingDirectory checks that restarting a cluster resolves Spec.Dist
-// against the caller's working directory.
+// A relative path to the Apache ZooKeeper installation must be resolved against the working directory of the process
+// that restarts the cluster.
 func TestApacheInstallationPathIsResolvedAgainstWorkingDirectory(t *testing.T) {
 	ctx := useTempStateDir(t)
 	c, st := startCluster(t, ctx, localcluster.Spec{Name: "java", Size: 1})

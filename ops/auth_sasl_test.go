@@ -23,8 +23,8 @@ func TestDigestResponseEscapesUserAndOmitsPassword(t *testing.T) {
 	}
 }
 
-// FuzzAnswerDigest checks that a DIGEST-MD5 response echoes the server's nonce and realm, and that both proofs are
-// derived from the password.
+// FuzzAnswerDigest checks that a DIGEST-MD5 response echoes the server's nonce and realm. The client's digest and the
+// digest expected from the server must both be derived from the password.
 func FuzzAnswerDigest(f *testing.F) {
 	for _, s := range []string{`realm="r",nonce="n"`, `nonce="\"\\"`, `nonce=a,realm=" "`, "nonce", `nonce="é",nc=7,username=x`} {
 		f.Add(s, "bob")

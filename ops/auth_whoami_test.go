@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-func TestEphemeralsOmitsZnodesOutsideTheChroot(t *testing.T) {
+func TestListingEphemeralZnodesOmitsThoseOutsideTheChroot(t *testing.T) {
 	t.Parallel()
 	server := clustertest.Dial(t, clustertest.Start(t, 1)).Server()
 	p := faultproxy.New(t, server, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {

@@ -7,7 +7,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-// behindProxy opens a session on the same server as direct, through a new proxy with the given rules.
+// behindProxy opens a second session to the server of the given connection, through a proxy that injects the faults
+// described by rules.
 func behindProxy(t *testing.T, direct *ops.Conn, rules faultproxy.Rules) (*ops.Conn, *faultproxy.Proxy) {
 	t.Helper()
 	p := faultproxy.New(t, direct.Server(), rules)

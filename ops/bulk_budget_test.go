@@ -82,7 +82,7 @@ func TestScanLimitsBytesInFlightWhenLargeValuesFollowSmallOnes(t *testing.T) {
 }
 
 // Apache ZooKeeper caches getData replies on its heap. Using multiRead keeps a bulk read from filling that cache.
-func TestReadAllSendsMultiReadRequestEvenForASingleZnode(t *testing.T) {
+func TestBulkReadUsesMultiReadEvenForASingleZnode(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	paths := createZnodes(t, dial(t, servers), "/t/a", 20, 10)
@@ -95,7 +95,7 @@ func TestReadAllSendsMultiReadRequestEvenForASingleZnode(t *testing.T) {
 	assert.GreaterOrEqual(t, proxy.Counts()[wire.OpMultiRead], len(paths)-1, "number of multiRead requests")
 }
 
-func TestReadAllLimitsBytesInFlightWhenLongChildListsFollowShortOnes(t *testing.T) {
+func TestBulkReadLimitsBytesInFlightWhenLongChildListsFollowShortOnes(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	direct := dial(t, clustertest.Start(t, 1))
@@ -150,7 +150,7 @@ func TestScanObeysRateLimit(t *testing.T) {
 	assert.GreaterOrEqual(t, took, 400*time.Millisecond, "scan at 1000 znodes per second: duration")
 }
 
-func TestScanBatchesSmallValues(t *testing.T) {
+func TestTreeScanReadsSmallValuesInBatches(t *testing.T) {
 	t.Parallel()
 	const n = 3000
 	direct := dial(t, clustertest.Start(t, 1))
@@ -163,7 +163,8 @@ func TestScanBatchesSmallValues(t *testing.T) {
 			}
 			return faultproxy.Fate{}
 		}})
-		// The request limit below allows for up to 240 individual requests, which Scan may send to estimate value sizes.
+		// Scan may send up to 240 extra requests to estimate the size of the values. The assertion on the number of
+		// requests allows for them.
 		znodes, _ := scanSize(t.Context(), t, c, opts)
 		assert.Equal(t, n, znodes, "Scan, %+v: znodes visited", opts)
 		assert.LessOrEqual(t, frames.Load(), int32(100), "Scan, %+v: frames", opts)

@@ -14,7 +14,7 @@ import (
 
 var sampledPasses = flag.Int("sampled-passes", 20, "simulated passes for each layout of large values")
 
-func TestStratifiedShuffleDrawsItsFirstItemsFromAllPartsOfTheInput(t *testing.T) {
+func TestFirstItemsOfAStratifiedShuffleAreSpreadAcrossTheOriginalList(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, n := range []int{1, 2, 17, 64, 1000, 1024, 1025} {

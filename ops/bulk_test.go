@@ -15,9 +15,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestReadAllContinuesAfterPerZnodeErrors reads a thousand znodes at once. Some are missing, one is unreadable, and
-// a few have values that almost fill a frame.
-func TestReadAllContinuesAfterPerZnodeErrors(t *testing.T) {
+// The test reads a thousand znodes at once. Some are missing, one is unreadable, and a few have values close to the
+// maximum packet size.
+func TestBulkReadContinuesPastMissingAndUnreadableZnodes(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)

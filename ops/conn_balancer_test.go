@@ -28,7 +28,7 @@ var deadBackends = map[string]func(context.Context) (net.Conn, error){
 	"retrying haproxy": func(context.Context) (net.Conn, error) { return closeAfter(3 * time.Second), nil },
 }
 
-// closeAfter returns a connection whose peer never answers.
+// closeAfter returns a connection whose peer never answers and closes the connection after d.
 func closeAfter(d time.Duration) net.Conn {
 	client, server := net.Pipe()
 	time.AfterFunc(d, func() { server.Close() })
@@ -36,7 +36,8 @@ func closeAfter(d time.Duration) net.Conn {
 	return client
 }
 
-// forEachDeadBackend runs test in simulated time. The test must not be parallel, because it replaces the network.
+// forEachDeadBackend calls test, with a fake clock, once for each kind of server failure in deadBackends. Callers must
+// not use t.Parallel, because this function replaces a global dial function.
 func forEachDeadBackend(t *testing.T, test func(t *testing.T, dials *atomic.Int32)) {
 	for name, backend := range deadBackends {
 		t.Run(name, func(t *testing.T) {

@@ -142,7 +142,7 @@ func TestReadOnlyServerIsUsedOnlyWithoutQuorum(t *testing.T) {
 	c.Close()
 }
 
-func TestDialErrorMentionsDisabledLocalSessions(t *testing.T) {
+func TestDialErrorMentionsLocalSessionsSettingIfReadOnlyServerRejectsTheSession(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	addr := startGate(t, clustertest.Start(t, 1), func(client, _ net.Conn) bool {

@@ -22,8 +22,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestDialReachesHighLatencyServers checks that the client connects and reconnects when a round trip takes almost a
-// second. It must also close the extra sessions that its parallel attempts opened.
+// The client must connect and reconnect when a round trip takes almost a second. Because it makes several connection
+// attempts in parallel, it can open surplus sessions, which it must close.
 func TestDialReachesHighLatencyServers(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
@@ -56,8 +56,8 @@ func countSessions(t *testing.T, server string) int {
 	return strings.Count(tracked, "0x")
 }
 
-// The host name resolves to two addresses. One closes every connection, like a server without a quorum. Dial must
-// find the other in either order.
+// The host name resolves to two addresses, one of which closes every connection. Dial must connect to the working
+// address, whether it is listed first or second.
 func TestDialTriesEveryAddressOfAHostName(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("needs 127.0.0.2")

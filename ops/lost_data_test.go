@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-func TestDialErrorMentionsServerDataLoss(t *testing.T) {
+func TestDialReportsDataLossIfClientHasSeenANewerZxidThanTheServer(t *testing.T) {
 	t.Parallel()
 	config := ops.Config{Servers: []string{clustertest.First(clustertest.Start(t, 1))}, Seen: 1 << 60, ConnectTimeout: 500 * time.Millisecond}
 	testwait.Until(t, "Dial reports the data loss", func() bool { // a busy server may not reply before the timeout

@@ -54,8 +54,8 @@ func TestFileSizeLimitStopsServerWithoutDataLoss(t *testing.T) {
 		func() { require.NoError(t, unix.Setrlimit(unix.RLIMIT_FSIZE, &old)) })
 }
 
-// fillDisk checks that a server stops with an error when its disk is full, and that all acknowledged writes are present
-// once it can restart.
+// fillDisk checks that a server stops with an error when its disk is full. It then frees the space, restarts the
+// server and checks that no acknowledged write was lost.
 func fillDisk(t *testing.T, dir string, want error, fill, relieve func()) {
 	e := startEnsemble(t, 1, tick)
 	e.stop(0)
@@ -81,8 +81,8 @@ func fillDisk(t *testing.T, dir string, want error, fill, relieve func()) {
 
 func largeValue() string { return strings.Repeat("x", 256<<10) }
 
-// writeUntilStopped calls limit and then writes to the first server until that server fails. It returns the number of
-// acknowledged writes.
+// writeUntilStopped calls the limit function to restrict disk space, and then creates znodes until the first server
+// fails. It returns the number of acknowledged writes.
 func (e *ensemble) writeUntilStopped(limit func()) (acked int) {
 	e.t.Helper()
 	c := e.connect(0)

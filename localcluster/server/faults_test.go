@@ -53,9 +53,9 @@ func (e *ensemble) isolate(i int) {
 	e.servers[i].SetLinks(cut)
 }
 
-// TestHandshakeCompletesAfterElection checks that a client can open or resume a session during an election without
-// reconnecting. The server may disconnect clients if an election takes too long, so the test allows several elections.
-func TestHandshakeCompletesAfterElection(t *testing.T) {
+// A client that opens or resumes a session during an election must not have to reconnect. The test makes several
+// attempts, because the server may disconnect clients if an election is slow.
+func TestSessionRequestedDuringAnElectionIsEstablishedWithoutReconnecting(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 3, 10*tick)

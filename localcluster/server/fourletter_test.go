@@ -83,7 +83,8 @@ func TestMostFourLetterWordsReportNotServingIfThereIsNoLeader(t *testing.T) {
 	}
 }
 
-// waitForResponse polls the four-letter command w until its response contains part, and returns that response.
+// waitForResponse repeats the four-letter command w until the response contains the given substring, and returns that
+// response.
 func waitForResponse(t *testing.T, addr, w, part string) string {
 	t.Helper()
 	got := ""

@@ -18,8 +18,8 @@ import (
 // exceed the duration of any test, which can be minutes with the race detector.
 const sessionMillis = 3_600_000
 
-// peerTick sets the election timeout to 2.5 s. Other tests in this process can delay a leader for longer than the
-// default of 0.5 s, and an election would abort pending writes.
+// peerTick is the Raft tick interval, which results in an election timeout of 2.5 s. Parallel tests can stall a leader
+// for longer than the default timeout of 0.5 s, and an election would abort pending writes.
 const peerTick = 100 * time.Millisecond
 
 // ensemble is a group of servers that run in the test process.
@@ -108,10 +108,8 @@ func (e *ensemble) stop(i int) {
 	}
 }
 
-// loseQuorum stops the followers, waits until the leader has stopped serving, and returns its index.
-//
-// Stopping the leader instead would start an election. The survivor could then win with a vote that is still
-// in flight, and serve again after it has reported that it has no leader.
+// loseQuorum stops the followers, waits until the leader has stopped serving, and returns the leader's index. It does
+// not stop the leader, because a follower could then win an election with a delayed vote and briefly resume serving.
 func (e *ensemble) loseQuorum(t *testing.T) (survivor int) {
 	t.Helper()
 	survivor = e.leader()

@@ -17,8 +17,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestGlobalOutstandingLimitBoundsPendingRequests checks that the number of pending requests never exceeds the limit
-// plus one per connection. As a control, the same load must exceed that number with the default limit.
+// The number of pending requests must not exceed globalOutstandingLimit plus one per connection. A second run with the
+// much higher default limit proves that the load is heavy enough to exceed that number.
 func TestGlobalOutstandingLimitBoundsPendingRequests(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -39,8 +39,8 @@ func TestGlobalOutstandingLimitBoundsPendingRequests(t *testing.T) {
 				all = append(all, wiretest.Connect(t, addr, sessionMillis))
 			}
 			most := 0
-			// With the default limit, keep sending until mntr reports more pending requests than the low limit would
-			// allow.
+			// When globalOutstandingLimit has its default value, keep sending until mntr reports more than
+			// limit+clients pending requests. That proves that the load is heavy enough to test the limit.
 			for round, end := 0, time.Now().Add(testwait.Timeout); round < 20 || (bound == 0 && most <= limit+clients && time.Now().Before(end)); round++ {
 				for i, c := range all {
 					for n := range each {

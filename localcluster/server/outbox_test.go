@@ -17,8 +17,7 @@ type closeSignalConn struct {
 
 func (c closeSignalConn) Close() error { close(c.closed); return nil }
 
-// TestGracefulCloseWaitsForConcurrentFlush checks that a connection stays open while another goroutine is sending its
-// last reply.
+// A graceful close must keep the connection open until another goroutine has finished sending the last reply.
 func TestGracefulCloseWaitsForConcurrentFlush(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

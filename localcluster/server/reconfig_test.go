@@ -79,9 +79,9 @@ func TestConfigZnodeInitiallyListsMembersWithVersionZero(t *testing.T) {
 	assert.Zero(t, stat.Version, "/zookeeper/config on a standalone server: Version")
 }
 
-// TestReconfigChangesMembers adds a server, removes one, and turns a voter into an observer. Each reply must contain
-// the new configuration, and a watch on the configuration must fire.
-func TestReconfigChangesMembers(t *testing.T) {
+// TestReconfigAddsAndRemovesServersAndTurnsAVoterIntoAnObserver adds a server, removes one, and turns a voter into an
+// observer. Each reply must contain the new configuration, and a watch on the configuration must fire.
+func TestReconfigAddsAndRemovesServersAndTurnsAVoterIntoAnObserver(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startWith(t, 3, tick, allowReconfig)
@@ -127,8 +127,8 @@ func TestReconfigChangesMembers(t *testing.T) {
 	c.Must(wire.OpSync, &wire.PathRequest{Path: "/"}) // the connection is still usable
 }
 
-// TestReconfigRemovesLeader checks that a removed leader transfers its leadership and that the client still gets its
-// reply.
+// When a reconfig removes the leader, another server must take over, and the client must receive the reply to the
+// reconfig.
 func TestReconfigRemovesLeader(t *testing.T) {
 	t.Parallel()
 	e := startWith(t, 3, tick, allowReconfig)
@@ -148,9 +148,9 @@ func TestReconfigRemovesLeader(t *testing.T) {
 	assert.NotEqual(t, lead, e.leader(lead), "leader after the reconfig")
 }
 
-// The client removes the leader through a lagging follower, which learns of the new leader before it receives the
-// reconfig. The follower must not disconnect the client.
-func TestReconfigClientStaysConnectedDuringLeaderTransfer(t *testing.T) {
+// A client connected to a lagging follower sends a reconfig that removes the leader. The follower learns of the new
+// leader before it applies the reconfig, and must not disconnect the client.
+func TestClientThatRemovesTheLeaderByReconfigStaysConnected(t *testing.T) {
 	t.Parallel()
 	e := startWith(t, 3, tick, allowReconfig)
 	e.connect(0)

@@ -17,7 +17,6 @@ import (
 
 const tick = 100 * time.Millisecond
 
-// TestPipelinedReadSeesPrecedingWrite checks that a pipelined read sees the write that precedes it.
 func TestPipelinedReadSeesPrecedingWrite(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
@@ -43,9 +42,9 @@ func TestPipelinedReadSeesPrecedingWrite(t *testing.T) {
 	}
 }
 
-// TestNewConnectionSeesOlderWrites checks that a write acknowledged by one server is visible to a client that later
-// connects to another server.
-func TestNewConnectionSeesOlderWrites(t *testing.T) {
+// TestNewConnectionSeesWritesAlreadyAcknowledgedByAnotherServer checks that a write acknowledged by one server is
+// visible to a client that later connects to another server.
+func TestNewConnectionSeesWritesAlreadyAcknowledgedByAnotherServer(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)
@@ -56,9 +55,9 @@ func TestNewConnectionSeesOlderWrites(t *testing.T) {
 	}
 }
 
-// TestServerAnswersReadThatArrivesWhileItRepliesToWrite varies the delay between a write and a read, so that some reads
-// arrive just as the server replies to the write.
-func TestServerAnswersReadThatArrivesWhileItRepliesToWrite(t *testing.T) {
+// TestReadRequestIsAnsweredIfItArrivesWhileAWriteReplyIsBeingSent varies the delay between a write and a read, so that
+// some reads arrive just as the server replies to the write.
+func TestReadRequestIsAnsweredIfItArrivesWhileAWriteReplyIsBeingSent(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)

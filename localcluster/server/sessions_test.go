@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-func TestSessionTimeoutIsClamped(t *testing.T) {
+func TestRequestedSessionTimeoutIsClampedToServerLimits(t *testing.T) {
 	t.Parallel()
 	e := startWith(t, 1, tick, func(_ int, cfg *server.Config) { cfg.MaxTimeout = 0 })
 	for ask, want := range map[int32]int32{1: 200, 1000: 1000, 100_000_000: 2000} {

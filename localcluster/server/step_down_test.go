@@ -38,8 +38,8 @@ func (c closeHookConn) Close() error {
 	return c.Conn.Close()
 }
 
-// The test pauses an isolated leader just after it disconnects a client. The srvr command that follows therefore always
-// arrives before the leader has finished stepping down.
+// The test cuts the leader off from its peers and pauses it just after it disconnects a client. At that point, the
+// leader must already answer the srvr command with "not serving".
 func TestLeaderStopsServingBeforeItDisconnectsClients(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

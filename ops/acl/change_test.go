@@ -17,7 +17,7 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-func TestChangePreservesConcurrentACLUpdate(t *testing.T) {
+func TestEditingAnACLKeepsAnEntryThatWasAddedConcurrently(t *testing.T) {
 	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
 	must.Get(c.Create(ctx, "/a", nil, ops.CreateOptions{}))(t)
 	ours := wire.ACL{Perms: wire.PermRead, Scheme: "ip", ID: "127.0.0.1"}

@@ -13,15 +13,15 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// restrictions lists backups whose ACL for /r denies a permission that the import itself needs. The key names the
-// permission. The tests create /r and /r/old before importing.
+// restrictions maps a permission to a backup whose import needs that permission on /r, although the ACL in the backup
+// denies it. The tests create /r and /r/old before importing.
 var restrictions = map[string][]string{
 	"write":  {"{path: /r, data: new, acl: ['world:anyone:cdra']}", "path: /r/old"},
 	"create": {"{path: /r, acl: ['world:anyone:drwa']}", "path: /r/new", "path: /r/old"},
 	"delete": {"{path: /r, acl: ['world:anyone:crwa']}"},
 }
 
-func TestImportSucceedsEvenIfTheImportedACLForbidsTheImportsOwnWrites(t *testing.T) {
+func TestImportSucceedsEvenIfACLInBackupDeniesAPermissionThatImportNeeds(t *testing.T) {
 	for name, records := range restrictions {
 		t.Run(name, func(t *testing.T) {
 			_, c := startWithAuth(t, alice)
@@ -63,7 +63,7 @@ func TestImportOfBackupWithoutACLsKeepsExistingACLs(t *testing.T) {
 	}
 }
 
-func TestResumedImportReplacesTemporaryACLWithFinalACL(t *testing.T) {
+func TestResumingAnInterruptedImportSetsTheACLFromTheBackup(t *testing.T) {
 	_, c := startWithAuth(t, alice)
 	final := []wire.ACL{{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}
 	create(t, c, "/r", "old", backup.Temporary(c.Identities(), final)...)

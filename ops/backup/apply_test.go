@@ -51,7 +51,8 @@ func mutate(t *testing.T, c *ops.Conn, rng *rand.Rand, size int) {
 	}
 }
 
-// assertMatchesTree checks that neither NewPlan nor Diff finds a difference between /r and tree.
+// assertMatchesTree checks that the subtree /r on the server equals the given backup, according to both NewPlan and
+// Diff.
 func assertMatchesTree(t *testing.T, c *ops.Conn, tree backup.Tree) {
 	t.Helper()
 	plan, err := backup.NewPlan(t.Context(), c, tree, exact)
@@ -111,8 +112,8 @@ func TestRepeatedlyInterruptedImportEventuallyRestoresTheWholeTree(t *testing.T)
 	assertMatchesTree(t, c, file)
 }
 
-// applyUntilSecondWrite applies a tree, but cancels the call at its second write. It reports whether Apply
-// succeeded.
+// applyUntilSecondWrite imports tree, but cancels the import at the second write request. It reports whether the
+// import succeeded.
 func applyUntilSecondWrite(t *testing.T, proxy *wiretest.Proxy, tree backup.Tree) bool {
 	t.Helper()
 	c := dial(t, proxy.Addr, alice)
@@ -190,7 +191,8 @@ func TestImportReportsConflictInsteadOfOverwritingConcurrentWrites(t *testing.T)
 		assert.NoError(t, err, "Get, %s", path)
 		assert.Equal(t, want, string(data), "Get, %s", path)
 	}
-	// Pruning must also keep a znode that has changed since the plan was made.
+	// The import deletes znodes that are missing from the backup, but it must keep one that is modified after NewPlan
+	// has computed the deletions.
 	plan, err = backup.NewPlan(ctx, c, file, exact)
 	require.NoError(t, err)
 	must.Get(c.Set(ctx, "/r/extra", []byte("theirs"), ops.Any))(t)
@@ -201,7 +203,7 @@ func TestImportReportsConflictInsteadOfOverwritingConcurrentWrites(t *testing.T)
 	assertMatchesTree(t, c, file)
 }
 
-func TestPruneKeepsEphemeralZnodesAndTheirParents(t *testing.T) {
+func TestImportThatDeletesExtraZnodesKeepsEphemeralZnodesAndTheirParents(t *testing.T) {
 	_, c := startWithAuth(t, alice)
 	must.Get(c.Create(t.Context(), "/r/locks/holder", nil, ops.CreateOptions{Parents: true, Ephemeral: true}))(t)
 	create(t, c, "/r/extra", "")
@@ -238,7 +240,7 @@ func TestConcurrentImportsOfTheSameBackupBothSucceed(t *testing.T) {
 	}
 }
 
-func TestImportFailsIfSourceFileIsEditedAfterTheImportWasPlanned(t *testing.T) {
+func TestImportFailsIfBackupFileChangesAfterItWasComparedWithTheServer(t *testing.T) {
 	_, c := startWithAuth(t, alice)
 	dir := t.TempDir()
 	edit := func(text string) {
@@ -289,7 +291,7 @@ func treeOf(t *testing.T, records ...string) backup.Tree {
 	return file
 }
 
-func TestParentIsNotCreatedTwiceAfterLostReply(t *testing.T) {
+func TestImportDoesNotCreateParentZnodeTwiceIfTheReplyIsLost(t *testing.T) {
 	servers, _ := startWithAuth(t, alice)
 	proxy := wiretest.NewProxy(t, servers)
 	c := dial(t, proxy.Addr, alice)

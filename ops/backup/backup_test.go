@@ -40,8 +40,8 @@ func dial(t *testing.T, servers string, who ...ops.Auth) *ops.Conn {
 	return c
 }
 
-// startWithAuth starts a server and opens an authenticated session. That session deletes all znodes when the test
-// finishes, because the server may be shared and other clients lack the permission.
+// startWithAuth starts a server and opens an authenticated session. The session deletes all znodes when the test
+// finishes, because other tests may reuse the server and would not have permission to delete them.
 func startWithAuth(t *testing.T, who ops.Auth) (servers string, c *ops.Conn) {
 	t.Helper()
 	servers = clustertest.Start(t, 1)
@@ -211,7 +211,7 @@ func importWithWriteLimit(t *testing.T, server string, file []byte, writes int, 
 	proxy.Close()
 	proxy.Sever()
 	require.Error(t, <-done, "Import with a dropped write")
-	// Sync on the same session, so that none of its writes is still pending during the next attempt.
+	// Sync on the importer's session, so that all writes of the cancelled import finish before the next import starts.
 	free()
 	proxy.Open()
 	testwait.Until(t, "the importer is connected", func() bool { return importer.Sync(t.Context(), "/") == nil })
@@ -219,8 +219,8 @@ func importWithWriteLimit(t *testing.T, server string, file []byte, writes int, 
 	return false
 }
 
-// The import runs as bob, who appears in none of the file's ACLs. Before each write, an unauthenticated client
-// tries to read the secrets.
+// The import runs as the user bob, who appears in none of the backup's ACLs. Before each write of the import, an
+// unauthenticated client tries to read the protected znodes.
 func TestInterruptedImportResumesWithoutExposingSecrets(t *testing.T) {
 	testkind.Slow(t)
 	servers, c := startWithAuth(t, alice)
@@ -360,13 +360,13 @@ func TestRootExportOmitsSystemZnodes(t *testing.T) {
 	assert.Equal(t, backup.Counts{backup.Create: 2, backup.Ephemeral: 1}, counts, "Import: action counts")
 }
 
-// memory implements [backup.Memory] with a map that stores a zxid for each imported tree.
+// memory implements [backup.Memory] with a map. An import records a zxid there, so that a later import can tell
+// whether the imported znodes have changed.
 type memory map[string]int64
 
 func (m memory) Recall(tree string) int64      { return m[tree] }
 func (m memory) Store(tree string, zxid int64) { m[tree] = zxid }
 
-// The imported ACLs deny read access to the importing user. Running the same import again must still succeed.
 func TestRepeatingAnImportSucceedsWhenImporterCannotReadTheImportedZnodes(t *testing.T) {
 	servers, c := startWithAuth(t, alice)
 	create(t, c, "/s", "", c.Identities()...)

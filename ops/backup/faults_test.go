@@ -19,7 +19,7 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// traceFunc adapts a function to io.Writer. As a connection's Trace writer, it is called after each request.
+// traceFunc is an io.Writer that passes each line of a connection's request log to the function.
 type traceFunc func(line string)
 
 func (f traceFunc) Write(line []byte) (int, error) { f(string(line)); return len(line), nil }
@@ -58,7 +58,7 @@ func TestExportAndImportRestoreTheTreeDespiteServerCrashes(t *testing.T) {
 	})
 }
 
-// binaryTree returns a tree with binary values, in which every tenth znode has an ACL with one entry.
+// binaryTree returns a backup of znodes with non-text data. Every tenth znode has the given ACL entry.
 func binaryTree(t *testing.T, znodes int, entry string) backup.Tree {
 	records := []string{"path: /r"}
 	for i := range znodes {
@@ -75,8 +75,8 @@ func binaryTree(t *testing.T, znodes int, entry string) backup.Tree {
 	return treeOf(t, records...)
 }
 
-// withCrash runs work on a new session. After the first reply to a request for op, it kills and restarts all
-// servers.
+// withCrash calls the work function with a new session. It kills and restarts all servers as soon as the first request
+// of type op has been answered.
 func withCrash(t *testing.T, zk *clustertest.Ensemble, op string, work func(*ops.Conn) error) {
 	t.Helper()
 	reached, killed := make(chan struct{}), make(chan struct{})

@@ -98,7 +98,7 @@ func FuzzRead(f *testing.F) {
 	})
 }
 
-func TestReaderRejectsRecordsAfterEndMarker(t *testing.T) {
+func TestReadingABackupFailsIfRecordsFollowItsEndMarker(t *testing.T) {
 	const lines = `{"format":"zooctl-export/1","root":"/a"}` + "\n" + `{"path":"/a"}` + "\n" + `{"end":1}` + "\n"
 	for name, file := range map[string]string{
 		"appended record":   sampleExport + "---\npath: /a/c\n",

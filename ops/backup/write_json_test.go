@@ -12,8 +12,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestCustomZnodeEncoderProducesSameOutputAsEncodingJSON compares the export's own JSON encoder with encoding/json.
-func TestCustomZnodeEncoderProducesSameOutputAsEncodingJSON(t *testing.T) {
+func TestJSONExportEncodesZnodesExactlyAsTheStandardLibraryDoes(t *testing.T) {
 	var all strings.Builder
 	for r := range rune(0x3000) { // this range includes all control characters and U+2028
 		all.WriteRune(r)

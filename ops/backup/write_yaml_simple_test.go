@@ -23,7 +23,7 @@ func compareWithLibrary(t *testing.T, r record) bool {
 	return simple
 }
 
-func TestSimpleYAMLEncoderMatchesLibrary(t *testing.T) {
+func TestFastPathOfYAMLExportProducesSameOutputAsYAMLLibrary(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 2))

@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops/content"
 )
 
-func TestAutoDecodeDistinguishesZlibFromSimilarText(t *testing.T) {
+func TestCompressionDetectionDoesNotMistakeTextForZlibData(t *testing.T) {
 	for _, size := range []int{5, 5 << 20} {
 		want := bytes.Repeat([]byte("z"), size)
 		var packed bytes.Buffer

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestSettingANumericJSONFieldNameCreatesAnObjectKeyRatherThanAnArray(t *testing.T) {
+func TestSettingAJSONFieldWhoseNameIsANumberCreatesAnObjectRatherThanAnArray(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ data, name, want string }{
 		{`{}`, `.ports."8080"`, `{"ports":{"8080":7}}`},

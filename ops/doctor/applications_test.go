@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-func TestTypicalApplicationTreesCauseNoFindings(t *testing.T) {
+func TestDoctorReportsNoProblemsForZnodesOfTypicalApplications(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	const table = "/clickhouse/tables/01/hits"
@@ -56,7 +56,7 @@ func TestTypicalApplicationTreesCauseNoFindings(t *testing.T) {
 	}
 }
 
-func TestAdviceForLeakedSequentialZnodesQuotesPathAndDoesNotSuggestDeletion(t *testing.T) {
+func TestDoctorSuggestsListingRatherThanDeletingOldSequentialZnodes(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	create(t, c, "/a b", 0, ops.CreateOptions{})

@@ -36,8 +36,8 @@ func hasFinding(r *Report, rule, where string) bool {
 	return slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Rule == rule && (f.Where == where || where == "*") })
 }
 
-// assertFinding checks that the rule reported a finding at where. A location of "*" matches any finding of the
-// rule.
+// assertFinding checks that the report contains a problem with the given rule ID and location. The location "*"
+// matches any location.
 func assertFinding(t *testing.T, r *Report, rule, where string) {
 	t.Helper()
 	if !hasFinding(r, rule, where) {
@@ -131,7 +131,7 @@ func TestDoctorReportsOversizedZnodesLeakedZnodesAndStuckLocks(t *testing.T) {
 	assert.Empty(t, again.Findings, "findings that are not in the baseline")
 }
 
-func TestDoctorReportsEachWorldWritableRecipeUnderARestrictedParentOnce(t *testing.T) {
+func TestDoctorReportsOneFindingPerWorldWritableLockOrQueueUnderAProtectedParent(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	closed := ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermAll, Scheme: "ip", ID: "127.0.0.0/8"}}}
@@ -175,7 +175,7 @@ func TestDoctorReportsShortSessionTimeoutsUnevenConnectionsAndExcessiveWatches(t
 	assertFinding(t, r, "heavy-watcher", "*")
 }
 
-func TestDoctorReportsFailedServersEvenVoterCountAndConfigDrift(t *testing.T) {
+func TestDoctorReportsFailedServersAndConfigDriftAndAnEvenNumberOfVoters(t *testing.T) {
 	zk := clustertest.New(t, clustertest.Size(3))
 	zk.Kill("one")
 	var r *Report
@@ -194,7 +194,7 @@ func TestDoctorReportsFailedServersEvenVoterCountAndConfigDrift(t *testing.T) {
 	assertFinding(t, r, "config-drift", "tickTime")
 }
 
-func TestFailureSimulationPredictsQuorumAndAffectedSessions(t *testing.T) {
+func TestDoctorPredictsHowAServerFailureWouldAffectQuorumAndSessions(t *testing.T) {
 	testkind.Timed(t) // timing-sensitive: the session uses the minimum session timeout
 	servers := clustertest.Start(t, 3)
 	all := strings.Split(servers, ",")
@@ -216,7 +216,7 @@ func TestFailureSimulationPredictsQuorumAndAffectedSessions(t *testing.T) {
 	assert.ErrorIs(t, err, ErrNoSuchServer, "Lost error for an unknown server")
 }
 
-func TestExamineReportsUnreadableZnodes(t *testing.T) {
+func TestDoctorReportsZnodesThatItCannotRead(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	create(t, c, "/hidden/below", 0, ops.CreateOptions{})

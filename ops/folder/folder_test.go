@@ -112,7 +112,7 @@ func TestReadConvertsManuallyCreatedFilesToZnodesAndSkipsDotFiles(t *testing.T) 
 	assert.Equal(t, "[.env sub/.swp]", fmt.Sprint(ignored), "reading the directory: ignored files")
 }
 
-func TestWriteRejectsNonEmptyDirectory(t *testing.T) {
+func TestExportingToANonEmptyDirectoryFails(t *testing.T) {
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "mine"), "x")
 	_, err := folder.Write(dir, "/", iterate([]folder.Znode{{}}))

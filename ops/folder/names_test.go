@@ -9,8 +9,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// FuzzName checks that every znode name maps reversibly to an unreserved file name, and that no file name maps to
-// an invalid znode name.
+// FuzzName checks that every znode name can be converted to a file name and back, and that the file name is not one
+// reserved for metadata. No file name may convert to an invalid znode name.
 func FuzzName(f *testing.F) {
 	for _, name := range []string{"a", ".value", "%", "%2E", "..a", "a/b", "%2f", "ü", "\x00", "%zz", "%C3"} {
 		f.Add(name)

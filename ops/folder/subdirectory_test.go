@@ -41,7 +41,7 @@ func TestReadingASubdirectoryOfAnExportReturnsItsACLsAndMetadata(t *testing.T) {
 	}
 }
 
-func TestUnfinishedExportAndItsSubdirectoriesAreRejected(t *testing.T) {
+func TestReadingAnUnfinishedExportDirectoryOrItsSubdirectoryFails(t *testing.T) {
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "a", "b"), "1")
 	top, err := os.OpenRoot(dir)
@@ -61,7 +61,7 @@ func TestUnfinishedExportAndItsSubdirectoriesAreRejected(t *testing.T) {
 	require.NoError(t, err)
 }
 
-func TestExportingAgainToTheSameDirectoryPreservesDotFiles(t *testing.T) {
+func TestOverwritingAnExportDirectoryPreservesDotFiles(t *testing.T) {
 	dir := t.TempDir()
 	before, err := os.Stat(dir)
 	require.NoError(t, err)
@@ -93,7 +93,7 @@ func TestExportingAgainToTheSameDirectoryPreservesDotFiles(t *testing.T) {
 	assert.True(t, os.SameFile(before, after), "Refresh must keep the same directory")
 }
 
-func TestReadingADirectoryIncludesACLsOfAnExportNestedInIt(t *testing.T) {
+func TestReadingADirectoryLoadsACLsThatWereExportedToItsSubdirectory(t *testing.T) {
 	dir, long, restricted := t.TempDir(), "/"+strings.Repeat("x", 300), []string{"digest:ann:h:r"}
 	_, err := folder.Write(filepath.Join(dir, "db"), "/app/db", iterate([]folder.Znode{
 		{ACL: restricted, Meta: folder.Meta{Sequence: 7}, Ignored: []string{"/app/db/lock*"}},
@@ -117,7 +117,7 @@ func TestReadingADirectoryIncludesACLsOfAnExportNestedInIt(t *testing.T) {
 	assert.ErrorContains(t, err, `db/.zooctl-acl: this file lists an ACL for the znode "/password", but the directory has no file`, "read after a rename")
 }
 
-func TestInterruptedFirstExportIsNotReadAsEmptyTree(t *testing.T) {
+func TestDirectoryLeftByAnInterruptedExportIsNotReadAsAnEmptyTree(t *testing.T) {
 	dir := t.TempDir()
 	volume := filepath.Join(dir, "volume")
 	require.NoError(t, os.Mkdir(volume, 0o700))
@@ -133,7 +133,7 @@ func TestInterruptedFirstExportIsNotReadAsEmptyTree(t *testing.T) {
 	require.NoError(t, err)
 }
 
-func TestExportingAgainReplacesACLsOfAnExportInASubdirectory(t *testing.T) {
+func TestExportToADirectoryReplacesACLsPreviouslyExportedToItsSubdirectory(t *testing.T) {
 	dir := t.TempDir()
 	_, err := folder.Write(dir, "/app", iterate([]folder.Znode{{}}))
 	require.NoError(t, err)

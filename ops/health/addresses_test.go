@@ -64,7 +64,7 @@ func TestServerWithTwoAddressesIsCountedOnce(t *testing.T) {
 	}
 }
 
-func TestServersBehindLoadBalancerAreDistinguished(t *testing.T) {
+func TestHealthCheckIdentifiesEachServerBehindALoadBalancer(t *testing.T) {
 	var list string
 	if clustertest.Engine() == "embedded" {
 		_, list = clustertest.Cluster(t, 3) // in-process servers do not publish their client addresses
@@ -90,7 +90,7 @@ func TestServersBehindLoadBalancerAreDistinguished(t *testing.T) {
 	assert.Empty(t, p.Gaps(), "Examine with discovery, verdict %+v: gaps in the report", v)
 }
 
-func TestEachAddressOfAHostNameIsExamined(t *testing.T) {
+func TestHealthCheckQueriesEveryAddressOfAHostName(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("needs several loopback addresses")
 	}

@@ -34,10 +34,9 @@ func forward(c net.Conn, address string) {
 	}
 }
 
-// Examine queries all servers a second time when it sees two leaders. In this test, a hung server uses up the
-// timeout in the first round. In the second round, the other servers reply so late that Examine would get their
-// replies only if it restarted the timeout.
-func TestHealthCheckDoesNotRestartItsTimeoutWhenItQueriesServersAgain(t *testing.T) {
+// The health check repeats its queries if two servers claim to be the leader. Here, a hung server uses up the whole
+// timeout during the first round of queries. The health check must not wait for the slow replies of the second round.
+func TestHealthCheckSharesOneTimeoutBetweenAllRoundsOfQueries(t *testing.T) {
 	testkind.Timed(t)
 	testkind.Embedded(t, "it starts two ensembles")
 	t.Parallel()
@@ -65,7 +64,7 @@ func TestHealthCheckDoesNotRestartItsTimeoutWhenItQueriesServersAgain(t *testing
 	testwait.Until(t, "the second sample has reached the servers", func() bool { return delayed.Load() > 0 })
 }
 
-func TestHungLeaderIsDistinguishedFromWaitingFollowers(t *testing.T) {
+func TestHealthCheckBlamesAHungLeaderRatherThanItsFollowers(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	follower := func(c net.Conn) {
@@ -87,7 +86,7 @@ func TestHungLeaderIsDistinguishedFromWaitingFollowers(t *testing.T) {
 	}
 }
 
-func TestAwaitWaitsForSingleServerToBecomeHealthy(t *testing.T) {
+func TestHealthCheckCanWaitUntilASingleServerBecomesHealthy(t *testing.T) {
 	testkind.Slow(t)
 	address := clustertest.First(clustertest.Start(t, 3))
 	var open atomic.Bool
@@ -107,7 +106,7 @@ func TestAwaitWaitsForSingleServerToBecomeHealthy(t *testing.T) {
 	assert.Equal(t, health.Healthy, v.Level, "Await after the server became reachable returned %+v", v)
 }
 
-func TestAwaitTimeoutIsNotReportedAsLostQuorum(t *testing.T) {
+func TestTimeoutWhileWaitingForAHealthyEnsembleIsNotReportedAsLostQuorum(t *testing.T) {
 	t.Parallel()
 	server, _, _ := strings.Cut(clustertest.Start(t, 3), ",")
 	p := faultproxy.New(t, server, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {

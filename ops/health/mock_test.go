@@ -18,7 +18,8 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// startMock starts a server that calls f for each connection and then closes it. It returns the address.
+// startMock starts a TCP server and returns its address. The server passes each connection to f and closes the
+// connection when f returns.
 func startMock(t *testing.T, f func(net.Conn)) string {
 	t.Helper()
 	return serveMock(t, testport.Listen(t), f)
@@ -58,7 +59,7 @@ const srvr = "Zookeeper version: 3.9.4-72, built on 2025-08-19 19:53 UTC\nLatenc
 	"Connections: 1\nOutstanding: 0\nZxid: 0x100000003\nMode: leader\nNode count: 5\n"
 
 // Each broken server must be reported with its cause, without affecting the result for the healthy server.
-func TestExamineExplainsWhyServerIsNotServing(t *testing.T) {
+func TestHealthCheckExplainsWhyAServerIsNotServing(t *testing.T) {
 	testkind.Timed(t)
 	good := clustertest.Start(t, 1)
 	secure := httptest.NewTLSServer(nil)
@@ -107,8 +108,7 @@ func TestExamineExplainsWhyServerIsNotServing(t *testing.T) {
 	}
 }
 
-// A server that is known to hang must not delay later samples of the other servers.
-func TestHealthPollingDoesNotWaitAgainForAServerKnownToHang(t *testing.T) {
+func TestServerKnownToHangDoesNotDelayLaterHealthChecks(t *testing.T) {
 	release := make(chan struct{})
 	hangs := startMock(t, func(net.Conn) { <-release })
 	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: []string{hangs, clustertest.Start(t, 1)}, ConnectTimeout: time.Hour}})

@@ -10,7 +10,7 @@ import (
 )
 
 // The metrics page was recorded from the leader of a three-server Apache ZooKeeper 3.9.4 ensemble.
-func TestReadsMetricsOfApacheZooKeeper(t *testing.T) {
+func TestPrometheusMetricsFromApacheZooKeeperAreParsed(t *testing.T) {
 	page, err := os.ReadFile("testdata/metrics-3.9.txt")
 	require.NoError(t, err)
 	s := Server{Metrics: Metrics{}}

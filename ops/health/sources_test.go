@@ -15,9 +15,9 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// The server allows only the srvr command. The monitor must get the remaining data from the AdminServer or the
-// metrics endpoint, and list whatever is still unavailable.
-func TestMonitorFallsBackWhenFourLetterCommandsAreDisabled(t *testing.T) {
+// The server allows no four-letter command except srvr. The monitor must query the AdminServer or the metrics endpoint
+// instead, and list the data that it could not obtain.
+func TestHealthMonitorUsesHTTPEndpointsWhenFourLetterCommandsAreDisabled(t *testing.T) {
 	listen := func() (net.Listener, int) {
 		l := testport.Listen(t)
 		return l, l.Addr().(*net.TCPAddr).Port

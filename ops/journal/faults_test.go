@@ -23,9 +23,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestUndoRestoresTheTreeWhileLeaderIsRepeatedlyKilled undoes the deletion of one subtree and the modification of
-// another while the leader is killed repeatedly. In the last round, a concurrent write to one of the znodes must
-// survive.
+// The test deletes one subtree and modifies another. It then undoes the changes while the leader is killed repeatedly.
+// In the last iteration, one znode is written concurrently, and the undo must not overwrite it.
 func TestUndoRestoresTheTreeWhileLeaderIsRepeatedlyKilled(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
@@ -141,7 +140,7 @@ func firstDifference(got, want string) string {
 	return fmt.Sprintf("%d lines, want %d", len(a), len(b))
 }
 
-// afterWrite adapts a function to io.Writer. As a connection's Trace writer, it is called after each write request.
+// afterWrite is an io.Writer for a connection's request log. It calls the function whenever a write request is logged.
 type afterWrite func()
 
 func (f afterWrite) Write(line []byte) (int, error) {

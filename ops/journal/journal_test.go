@@ -49,10 +49,11 @@ func export(t *testing.T, c *ops.Conn) string {
 	return counterFields.ReplaceAllString(b.String(), "")
 }
 
-// counterFields matches the fields of an export that an undo does not reset.
+// counterFields matches the sequence and version numbers in a JSON export. Undoing a change does not reset these
+// numbers.
 var counterFields = regexp.MustCompile(`,"(sequence|version)":\w+`)
 
-// applyRandomChange makes a random change below /t. Like a real command, it saves the journal entry first.
+// applyRandomChange records a random change below /t in the undo journal and then applies the change.
 func applyRandomChange(t *testing.T, c *ops.Conn, j journal.Journal, rng *rand.Rand) journal.Entry {
 	t.Helper()
 	ctx := t.Context()
@@ -99,7 +100,7 @@ func applyRandomChange(t *testing.T, c *ops.Conn, j journal.Journal, rng *rand.R
 	return e
 }
 
-func TestUndoRestoresBytesAndACLs(t *testing.T) {
+func TestUndoRestoresZnodeDataAndACLsAfterRandomChanges(t *testing.T) {
 	seed := uint64(clustertest.EnvInt(t, "UNDO_SEED", 1))
 	rng := rand.New(rand.NewPCG(seed, 0))
 	c, j, ctx := start(t), journal.New(filepath.Join(t.TempDir(), "undo")), t.Context()
@@ -126,7 +127,7 @@ func TestUndoRestoresBytesAndACLs(t *testing.T) {
 	assert.Equal(t, last, export(t, c), "tree after undoing every undo, seed %d", seed)
 }
 
-func TestUndoChangesNothingIfAZnodeWasModifiedAfterTheOriginalCommand(t *testing.T) {
+func TestUndoChangesNothingIfAZnodeWasModifiedSinceTheCommandBeingUndone(t *testing.T) {
 	c, j, ctx := start(t), journal.New(t.TempDir()), t.Context()
 	for _, path := range []string{"/t", "/t/gone", "/t/set"} {
 		must.Get(c.Create(ctx, path, []byte("old"), ops.CreateOptions{}))(t)
@@ -180,7 +181,7 @@ func TestJournalIsReadableOnlyByOwner(t *testing.T) {
 	}
 }
 
-func TestSaveRejectsChangeAboveSizeLimit(t *testing.T) {
+func TestSavingAnUndoJournalEntryFailsIfItExceedsTheSizeLimit(t *testing.T) {
 	var d journal.Draft
 	state := &journal.State{Data: make([]byte, 1<<20), ACL: wire.WorldACL()}
 	for i := range 64 {

@@ -12,8 +12,8 @@ import (
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
-// A client recreates a queue's parent during a recursive delete, which resets the parent's counters. Whether or
-// not the delete removes that parent again, the undo must restore the counters, so that no number is issued twice.
+// A client recreates a queue's parent znode during a recursive delete, which resets the parent's sequence counter.
+// Undoing the delete must restore the counter, so that no sequence number is issued twice.
 func TestUndoRestoresSequenceCounterOfParentThatWasRecreatedDuringDelete(t *testing.T) {
 	for name, deletedAgain := range map[string]bool{"parent survives": false, "parent is deleted again": true} {
 		t.Run(name, func(t *testing.T) {
@@ -22,7 +22,8 @@ func TestUndoRestoresSequenceCounterOfParentThatWasRecreatedDuringDelete(t *test
 				return must.Get(c.Create(ctx, "/t/item-", nil, ops.CreateOptions{Sequential: true}))(t)
 			}
 			must.Get(c.Create(ctx, "/t", nil, ops.CreateOptions{}))(t)
-			// Delete the newest item, so that the counter cannot be inferred from the remaining names.
+			// Delete the newest sequential child, so that the parent's sequence counter cannot be inferred from the
+			// names of its children.
 			item, consumed := push(), push()
 			require.NoError(t, c.Delete(ctx, consumed, ops.Any))
 

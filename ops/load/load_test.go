@@ -123,7 +123,7 @@ func waitForLoad(t *testing.T, c *ops.Conn) {
 }
 
 // On a busy server, Close can time out before the session's ephemeral znodes have been deleted.
-func TestLoadRunCleansUpWhenSessionsCloseSlowly(t *testing.T) {
+func TestLoadTestDeletesItsZnodesEvenIfSessionsCloseSlowly(t *testing.T) {
 	testkind.Slow(t)
 	server := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, server)
@@ -141,7 +141,7 @@ func TestLoadRunCleansUpWhenSessionsCloseSlowly(t *testing.T) {
 	assert.Equal(t, before, after, "children of / after Run")
 }
 
-func TestInterruptedRunDeletesItsZnodes(t *testing.T) {
+func TestInterruptedLoadTestDeletesItsZnodes(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	before := clustertest.Children(t, conn, "/")

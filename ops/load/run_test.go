@@ -7,9 +7,9 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// A load test can end just before a worker sends its next request. The unsent request counts as missed only if the
-// load test runs at a fixed rate.
-func TestLoadTestCountsUnsentRequestsAsMissedOnlyAtAFixedRate(t *testing.T) {
+// A load test can end just before a request is sent. If a target request rate is set, the unsent request is counted as
+// a failure to keep up with that rate.
+func TestLoadTestReportsUnsentRequestsOnlyIfARequestRateIsSet(t *testing.T) {
 	for rate, want := range map[float64]bool{0: false, 100: true} {
 		r := run{plan: &Plan{Rate: rate}, end: time.Now()}
 		assert.Equal(t, want, r.missed(r.end.Add(-time.Millisecond)), "missed, rate %v", rate)

@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-func TestReconfigCountsAsAppliedOnlyIfClientAddressesMatch(t *testing.T) {
+func TestReconfigIsConsideredAppliedOnlyIfStoredClientAddressesMatchTheRequest(t *testing.T) {
 	for _, c := range []struct {
 		asked, stored string
 		want          bool
@@ -28,7 +28,7 @@ func TestReconfigCountsAsAppliedOnlyIfClientAddressesMatch(t *testing.T) {
 	}
 }
 
-func TestReconfigCountsAsAppliedOnlyIfGroupsAndWeightsMatch(t *testing.T) {
+func TestReconfigIsConsideredAppliedOnlyIfStoredGroupsAndWeightsMatchTheRequest(t *testing.T) {
 	const servers = "server.1=a:1:2;3\nserver.2=b:1:2;3\n"
 	var change Change
 	require.NoError(t, change.Replace(strings.Fields(servers+"group.1=2:1 weight.1=3")))

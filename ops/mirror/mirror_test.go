@@ -46,8 +46,7 @@ func files(t *testing.T, dir string) map[string]string {
 	return all
 }
 
-// TestMirrorUpdatesFilesAsZnodesAreCreatedAndDeleted changes a subtree step by step, so that files turn into
-// directories and back.
+// The test adds and removes children, so that the local copy of a znode changes from a file to a directory and back.
 func TestMirrorUpdatesFilesAsZnodesAreCreatedAndDeleted(t *testing.T) {
 	servers := strings.Split(clustertest.Start(t, 3), ",")
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)

@@ -156,14 +156,14 @@ func TestMirrorKeepsFilesOfUnreadableZnodes(t *testing.T) {
 	delete(all, "cert")
 	k.expect(all)
 
-	// A new mirror skips the unreadable znodes and still copies the rest.
+	// Mirroring into a new directory skips the unreadable znodes and copies the readable ones.
 	k.dir = filepath.Join(t.TempDir(), "new")
 	k.open(mirror.Options{}, "sub"+denied)
 	k.expect(map[string]string{".value": "/m", "z": "/m/z"})
 }
 
-// Older versions did not record which files they wrote. A mirror must still be able to reuse their directories.
-func TestMirrorReusesDirectoryWrittenByOlderVersionWithoutAFileList(t *testing.T) {
+// Older zooctl releases did not record which files they wrote. The mirror must accept a directory without that record.
+func TestMirrorAcceptsDirectoryWrittenByAnOlderRelease(t *testing.T) {
 	k := start(t, "/m/a", "/m/b", "/m/sub", "/m/sub/c")
 	require.NoError(t, os.MkdirAll(filepath.Join(k.dir, "sub"), 0o700))
 	for name, text := range map[string]string{
@@ -181,7 +181,8 @@ func TestMirrorReusesDirectoryWrittenByOlderVersionWithoutAFileList(t *testing.T
 	k.expect(now)
 }
 
-// The znode name exceeds the 255-byte limit for file names. The other znodes must still be copied.
+// One znode name exceeds the 255-byte limit for file names. That error must not prevent other znodes from being
+// copied.
 func TestMirrorReportsZnodeNameThatIsTooLongForAFileName(t *testing.T) {
 	long := strings.Repeat("n", 256)
 	k := start(t, "/m/a", "/m/"+long, "/m/"+long+"/below", "/m/z")
@@ -192,8 +193,6 @@ func TestMirrorReportsZnodeNameThatIsTooLongForAFileName(t *testing.T) {
 	k.expect(map[string]string{".value": "/m", "a": "/m/a", "z": "/m/z"})
 }
 
-// TestMirrorCreatesAndDeletesFilesForDeeplyNestedZnodes mirrors a long chain of nested znodes, and then its
-// deletion.
 func TestMirrorCreatesAndDeletesFilesForDeeplyNestedZnodes(t *testing.T) {
 	testkind.Slow(t)
 	k := start(t)
@@ -213,7 +212,7 @@ func TestMirrorCreatesAndDeletesFilesForDeeplyNestedZnodes(t *testing.T) {
 
 // The marker file .zooctl-mirror records which znode a directory mirrors. The file is empty if the process was
 // killed between creating and writing it.
-func TestMirrorStartsInDirectoryWhereACrashLeftAnEmptyMarkerFile(t *testing.T) {
+func TestMirrorStartsEvenIfACrashLeftItsMetadataFileEmpty(t *testing.T) {
 	k := start(t, "/m/a")
 	require.NoError(t, os.Mkdir(k.dir, 0o700))
 	k.write(".zooctl-mirror", "")

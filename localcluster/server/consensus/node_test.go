@@ -22,8 +22,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server/consensus"
 )
 
-// TestProposalsKeepTheirOrder checks that each node's proposals are applied in the order in which it made them, even on
-// followers.
+// Log entries proposed by one node must be applied in the order of their proposal, even if that node is a follower.
 func TestProposalsKeepTheirOrder(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, withLongTick)
@@ -61,8 +60,8 @@ func TestSendDeliversMessageToPeerAndFailsForUnknownPeer(t *testing.T) {
 	assert.Error(t, g.nodes[0].Send(9, nil), "Send to an unknown node")
 }
 
-// TestStoppingLeaderLosesNoAppliedEntry checks that stopping the leader loses no applied entry, and that the other
-// state machines are notified.
+// When the leader stops, no applied log entry may be lost, and a follower's state machine must be notified of the
+// leader change.
 func TestStoppingLeaderLosesNoAppliedEntry(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
@@ -113,8 +112,7 @@ func TestEntriesSurviveRestartOfAllNodes(t *testing.T) {
 	}
 }
 
-// TestLaggingFollowerCatchesUpFromSnapshot checks that a follower receives a snapshot if the leader no longer has the
-// entries that it needs.
+// The leader must send a snapshot if it has discarded log entries that the follower needs.
 func TestLaggingFollowerCatchesUpFromSnapshot(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -171,8 +169,8 @@ func TestTotalSnapshotBytesAreProportionalToLogSize(t *testing.T) {
 	assert.LessOrEqual(t, w, 4*logged, "total snapshot bytes for a log of %d bytes", logged)
 }
 
-// A restarted follower may connect to the leader before the leader can connect back. The leader must send the pending
-// snapshot when its own connection succeeds.
+// A restarted follower may need a snapshot before the leader has a connection on which to send it. The leader must
+// send the snapshot once it has connected to the follower.
 func TestSnapshotThatCouldNotBeSentIsSentLater(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -307,8 +305,8 @@ func TestStartRejectsUnknownDataFormat(t *testing.T) {
 	assert.ErrorContains(t, err, file, "start without a VERSION file")
 }
 
-// A node must not start another election while the votes of the previous one are being written to disk. Otherwise the
-// term would climb to about 100.
+// A node must not start a new election while votes are being written to a slow disk. Repeated elections would raise
+// the Raft term to about 100 in this test.
 func TestSlowDiskDoesNotCauseRepeatedElections(t *testing.T) {
 	t.Parallel()
 	slow := func(*os.File) error {
@@ -328,7 +326,7 @@ func TestSlowDiskDoesNotCauseRepeatedElections(t *testing.T) {
 	}
 }
 
-func TestPreviousDataFormatIsUpgraded(t *testing.T) {
+func TestNodeUpgradesDataStoredInThePreviousOnDiskFormat(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 1, nil)
 	g.put(0, "before")

@@ -48,8 +48,8 @@ func TestLeadershipTransferToUnavailableNodeFails(t *testing.T) {
 	assert.Equal(t, uint64(lead+1), g.nodes[lead].Status().Leader, "leader after the failed transfers")
 }
 
-// Joint consensus changes the voters with two log entries. A leader that applies the first entry during a leadership
-// transfer must still propose the second.
+// Raft's joint consensus needs two log entries to change the voters. The leader must propose the second entry even if
+// it applies the first during a leadership transfer.
 func TestMembershipChangeCompletesDuringLeadershipTransfer(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -70,7 +70,7 @@ func TestMembershipChangeCompletesDuringLeadershipTransfer(t *testing.T) {
 	}
 }
 
-func TestHandOverElectsNewLeaderInNextTerm(t *testing.T) {
+func TestLeadershipTransferElectsANewLeaderInTheNextTerm(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, withLongTick)
 	lead := g.leader()

@@ -14,9 +14,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestHistogramBucketsApproximateDurationsWithinOneSixteenth checks that bucket indexes increase with the duration, and
+// TestHistogramBucketsHaveARelativeErrorOfAtMostOneSixteenth checks that bucket indexes increase with the duration, and
 // that a bucket's midpoint is within 1/16 of each duration in it.
-func TestHistogramBucketsApproximateDurationsWithinOneSixteenth(t *testing.T) {
+func TestHistogramBucketsHaveARelativeErrorOfAtMostOneSixteenth(t *testing.T) {
 	last := -1
 	for n := int64(1); n > 0 && n < 1<<61; n += max(n/97, 1) {
 		b := bucketIndex(n)

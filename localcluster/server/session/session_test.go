@@ -45,9 +45,9 @@ func TestSessionExpiresAfterTimeoutSinceLastActivity(t *testing.T) {
 	assert.Zero(t, c.Len(), "the clock must be empty after Reset: Len")
 }
 
-// TestClockExpiresSameSessionsAsReferenceModel applies random operations to a Clock and to a simple map of deadlines,
-// and compares the expired sessions.
-func TestClockExpiresSameSessionsAsReferenceModel(t *testing.T) {
+// TestSessionExpiryAgreesWithASimpleMapOfDeadlines applies random operations to a Clock and to a simple map of
+// deadlines, and compares the expired sessions.
+func TestSessionExpiryAgreesWithASimpleMapOfDeadlines(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	rnd := rand.New(rand.NewPCG(seed, 0))

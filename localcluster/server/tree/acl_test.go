@@ -78,8 +78,8 @@ func assertInvariants(t *testing.T, d *driver) {
 	assert.NoError(t, d.tree.CheckInvariants())
 }
 
-// TestEachOperationRequiresItsPermission checks the ACL permission that each write needs. Create and delete need it on
-// the parent, and NoAuth takes precedence over a missing child.
+// Creating or deleting a znode requires a permission on its parent. Without that permission, the error is NoAuth even
+// if the znode does not exist.
 func TestEachOperationRequiresItsPermission(t *testing.T) {
 	only := func(p wire.Perm) []wire.ACL { return []wire.ACL{{Perms: p, Scheme: "digest", ID: "u:h"}} }
 	u, v := identities("ip", "1.2.3.4", "digest", "u:h"), identities("ip", "1.2.3.4", "digest", "v:h")
@@ -153,7 +153,7 @@ func TestIPSchemeMatchesAddressesAndNetworks(t *testing.T) {
 	}
 }
 
-func TestRedactedHidesDigestHashes(t *testing.T) {
+func TestRedactingAnACLHidesDigestPasswordHashes(t *testing.T) {
 	kept := []wire.ACL{{Perms: 31, Scheme: "digest", ID: "u:secret="}, {Perms: 1, Scheme: "world", ID: "anyone"}}
 	assert.Equal(t, "[{31 digest u:x} {1 world anyone}]", fmt.Sprint(tree.Redacted(kept)), "redacted ACL")
 	assert.Equal(t, "u:secret=", kept[0].ID, "Redacted must not modify its argument")

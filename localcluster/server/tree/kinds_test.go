@@ -95,8 +95,8 @@ func collectable(tr *tree.Tree, now, unused int64) string {
 	return fmt.Sprint(all)
 }
 
-// A container is deleted after its last child, and a TTL znode after its TTL has passed. Neither is deleted if it has
-// changed since it was selected for deletion.
+// A container is deleted once its last child has been deleted. A TTL znode is deleted once its TTL has passed. The
+// deletion is skipped if the znode changes after the server has found it to be empty or expired.
 func TestEmptyContainersAndExpiredTTLZnodesAreCollected(t *testing.T) {
 	d := newDriver(t, 1)
 	d.write(wire.OpCreateContainer, create("/c", wire.FlagContainer))
@@ -196,9 +196,9 @@ func TestQuotaUsageCountsZnodesAndBytesInSubtree(t *testing.T) {
 	stats("count=5,bytes=4")
 }
 
-// As in Apache ZooKeeper, each operation in a multi is checked against the usage before the multi, so a multi can
-// exceed a hard limit.
-func TestMultiComparesQuotaWithUsageFromBeforeTransaction(t *testing.T) {
+// As in Apache ZooKeeper, the quota check for each operation uses the usage from before the multi began. A multi can
+// therefore exceed a hard quota.
+func TestQuotaCheckIgnoresEarlierOperationsInTheSameMulti(t *testing.T) {
 	d := newDriver(t, 1)
 	for _, r := range []*wire.CreateRequest{
 		create("/q", 0), create("/zookeeper/quota/q", 0),

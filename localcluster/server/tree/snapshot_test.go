@@ -97,9 +97,8 @@ func randomTxns(seed uint64, n int) []tree.Txn {
 	return txns
 }
 
-// TestApplyIsDeterministicAndSnapshotsAreConsistent applies the same random transactions to two trees and compares the
-// results. Snapshots are written while the transactions continue, and each must contain the state at which it was
-// started.
+// The test applies the same random transactions to two trees and compares the results. It writes snapshots meanwhile.
+// Each snapshot must contain the tree as it was when that snapshot began.
 func TestApplyIsDeterministicAndSnapshotsAreConsistent(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
@@ -130,7 +129,8 @@ func TestApplyIsDeterministicAndSnapshotsAreConsistent(t *testing.T) {
 		later := dumpTree(t, a)
 		second := a.Snapshot() // two snapshots are now in progress
 		var one, two bytes.Buffer
-		// WriteTo calls its callback only every few hundred znodes, so modify the tree before WriteTo starts as well.
+		// Modify the tree both before and while the snapshot is written. The callback alone is not enough, because
+		// WriteTo calls it only once per few hundred znodes.
 		step(rnd.IntN(30))
 		require.NoError(t, first.WriteTo(&one, func() { step(5) }))
 		require.NoError(t, second.WriteTo(&two, func() { step(5) }))
@@ -147,7 +147,7 @@ func TestApplyIsDeterministicAndSnapshotsAreConsistent(t *testing.T) {
 
 // Writing a snapshot must pause for other work after a certain number of bytes, even if few znodes were written.
 // Otherwise large znodes could block the leader long enough to cause an election.
-func TestSnapshotYieldsBetweenLargeZnodes(t *testing.T) {
+func TestWritingASnapshotLetsOtherWorkRunBetweenLargeZnodes(t *testing.T) {
 	d := newDriver(t, 1)
 	for i := range 100 {
 		c := create(fmt.Sprintf("/n%d", i), 0)
@@ -165,9 +165,9 @@ func TestSnapshotYieldsBetweenLargeZnodes(t *testing.T) {
 	assert.LessOrEqual(t, most, 1<<20, "bytes written between two yields")
 }
 
-// TestSnapshotIgnoresConcurrentWrites checks that a snapshot omits changes made while it is being written, and that
-// Load rejects a corrupt or truncated snapshot.
-func TestSnapshotIgnoresConcurrentWrites(t *testing.T) {
+// TestSnapshotOmitsChangesMadeWhileItIsBeingWritten checks that a snapshot omits changes made while it is being
+// written, and that Load rejects a corrupt or truncated snapshot.
+func TestSnapshotOmitsChangesMadeWhileItIsBeingWritten(t *testing.T) {
 	d := newDriver(t, 1)
 	for i := range 3000 {
 		d.write(wire.OpCreate, create(fmt.Sprintf("/n%d", i), 0))

@@ -22,7 +22,7 @@ func fire(t *watch.Table[string], typ wire.EventType, path string) string {
 	return strings.Join(got, " ")
 }
 
-func TestFireNotifiesEachMatchingWatcherOnce(t *testing.T) {
+func TestZnodeChangeNotifiesEachMatchingWatcherOnce(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		typ  wire.EventType
@@ -79,8 +79,8 @@ func TestRemovingWatcherDropsItsWatchesAndUpdatesCounts(t *testing.T) {
 	assertCounts(t, tb, 0, 0, 0)
 }
 
-// TestPersistentWatchFiresForEveryChange checks that a persistent watch fires for every change, and that several
-// watches of one watcher share one event.
+// A persistent watch must fire for every change. A client with several matching watches must receive only one event
+// per change.
 func TestPersistentWatchFiresForEveryChange(t *testing.T) {
 	tb := watch.New[string]()
 	tb.Add(watch.Data, watch.Persistent, "/a", "p")

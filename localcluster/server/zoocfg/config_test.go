@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
 )
 
-// files maps the paths of files that a configuration refers to onto their contents.
+// files is a fake file system that maps each path to the file's content.
 type files map[string]string
 
 func (f files) read(name string) (string, error) {
@@ -303,8 +303,7 @@ Server {
 	}
 }
 
-// TestUnusableSASLSettingsAreReported checks that there is an error or a warning if the users in a JAAS file could not
-// log in.
+// Parse must return an error or a warning if the settings would prevent SASL logins.
 func TestUnusableSASLSettingsAreReported(t *testing.T) {
 	other := files{"/jaas": `Server { org.apache.kafka.common.security.plain.PlainLoginModule required user_ann="${pw}"; };`, "/empty": ""}
 	jaas := zoocfg.Property{Key: "java.security.auth.login.config", Value: "=file:///jaas"}

@@ -46,8 +46,7 @@ func TestQuorumRequiresAMajorityOfVotersOrOfWeightedGroups(t *testing.T) {
 	}
 }
 
-// TestNumberOfTolerableServerFailuresMatchesBruteForceSearch compares Spare with a brute-force search over all sets
-// of failed servers.
+// The expected number of tolerable failures is computed by trying every set of failed servers.
 func TestNumberOfTolerableServerFailuresMatchesBruteForceSearch(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // the same cases each time
 	for range 200 {
@@ -100,7 +99,7 @@ func TestQuorumAfterServerLossIsPredictedOnlyIfEnoughServerStatesAreKnown(t *tes
 	}
 }
 
-func TestComparePeersRecognizesEquivalentAddresses(t *testing.T) {
+func TestDifferentSpellingsOfAPeerAddressCompareAsEqual(t *testing.T) {
 	ip := func(text string) []netip.Addr { return []netip.Addr{netip.MustParseAddr(text)} }
 	hosts := Hosts{"a": ip("192.0.2.1"), "a.other": ip("192.0.2.2")}
 	for pair, want := range map[[2]string]Match{

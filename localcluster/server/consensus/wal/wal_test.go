@@ -220,7 +220,7 @@ func TestOpenIgnoresUnfinishedSegment(t *testing.T) {
 	assert.Equal(t, want, have, "records after reopening the log")
 }
 
-func TestDropBeforeDeletesOldSegmentsAndKeepsNewerRecords(t *testing.T) {
+func TestTrimmingTheLogDeletesOldSegmentsAndKeepsNewerRecords(t *testing.T) {
 	dir := t.TempDir()
 	want := fill(t, dir, 512, 100)
 	l, _, err := open(t, dir, 512)
@@ -236,9 +236,9 @@ func TestDropBeforeDeletesOldSegmentsAndKeepsNewerRecords(t *testing.T) {
 	assert.Equal(t, 1, len(segments(t, dir)), "number of segments after dropping all records")
 }
 
-// TestDropBeforeKeepsRecordAtCutoff uses each record in turn as the cutoff, so that some cutoffs fall on the last
-// record of a segment.
-func TestDropBeforeKeepsRecordAtCutoff(t *testing.T) {
+// The test passes each record's number to DropBefore in turn, to cover the case in which the oldest record to keep is
+// the last one in its segment file.
+func TestTrimmingTheLogBeforeARecordKeepsThatRecord(t *testing.T) {
 	dir := t.TempDir()
 	for i, record := range fill(t, dir, 256, 8) {
 		l, _, err := open(t, dir, 256)
@@ -265,7 +265,7 @@ func TestLogRejectsAppendsAfterOneAppendFails(t *testing.T) {
 	assert.Equal(t, want, have, "records after reopening the log")
 }
 
-func TestOpenReturnsReplayError(t *testing.T) {
+func TestOpeningTheLogFailsIfTheReplayCallbackReturnsAnError(t *testing.T) {
 	dir := t.TempDir()
 	fill(t, dir, 512, 4)
 	_, err := wal.Open(dir, wal.Options{}, func([]byte) error { return errors.New("not mine") })
