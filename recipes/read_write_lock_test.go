@@ -46,8 +46,8 @@ func TestReadersShareALock(t *testing.T) {
 	release(t, late.awaitHeld(t))
 }
 
-// TestWriterExcludesAllOtherHolders requests read and write locks with random znode layouts, and checks that a
-// writer never shares the lock.
+// TestWriterExcludesAllOtherHolders checks that a writer never shares the lock, even if clients choose at random
+// between Curator-style and kazoo-style znode names.
 func TestWriterExcludesAllOtherHolders(t *testing.T) {
 	t.Parallel()
 	const clients = 20

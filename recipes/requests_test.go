@@ -16,8 +16,8 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// assertRequests checks the requests that p has seen since its counts were last reset. Lease heartbeats are multi
-// requests whose number depends on elapsed time, so extra multi requests are ignored.
+// assertRequests checks the requests that p has seen since its counts were last reset. It ignores extra multi
+// requests, because a lock holder sends those periodically as heartbeats.
 func assertRequests(t *testing.T, what string, p *wiretest.Proxy, want wiretest.Counts) {
 	t.Helper()
 	got := p.Counts()
@@ -67,7 +67,7 @@ func TestAcquiringAndReleasingLockSendFixedNumberOfRequests(t *testing.T) {
 	release(t, h)
 	p.Counts()
 
-	// Acquiring several locks takes one transaction, even with both znode layouts.
+	// One transaction creates the znodes for all three locks, even with the option for Curator and kazoo compatibility.
 	h = must.Get(recipes.AcquireAll(t.Context(), c, []string{"/b", "/a", "/l"}, recipes.LockOptions{Layout: recipes.Both}))(t)
 	assertRequests(t, "three locks", p, wiretest.Counts{wire.OpMulti: 1, wire.OpGetACL: 3, wire.OpGetChildren2: 3})
 	release(t, h)

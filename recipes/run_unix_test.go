@@ -71,8 +71,8 @@ func (r *lockedScript) wait(t *testing.T) runner.Outcome {
 	return r.outcome
 }
 
-// assertExitsBeforeRelease calls act and waits until the holder's znode is deleted. It checks that the process has
-// exited by then.
+// assertExitsBeforeRelease calls act and waits until the lock znode is deleted. The process with the given PID must
+// have exited by then.
 func assertExitsBeforeRelease(t *testing.T, c *ops.Conn, pid int, act func()) {
 	t.Helper()
 	nodes := queuedNodes(t, c, "/l")

@@ -24,11 +24,9 @@ import (
 )
 
 // TestClientNeverOverestimatesSessionLifetimeWhenFollowerDies kills a follower just before it reports its active
-// sessions to the leader. The leader then measures their timeouts from the previous report, which is three seconds
-// old with a tick of six seconds. No client may consider its session valid after the leader has expired it.
-//
-// The leader rounds expiry times up to a whole tick. The test uses many different session timeouts, so that some
-// sessions gain almost nothing from the rounding.
+// sessions to the leader. The leader then measures the session timeouts from the previous report, half a tick earlier.
+// No client may consider its session valid after the leader has expired it. The leader rounds expiry times up to a
+// whole tick, which could hide an overestimate, so the test uses many different session timeouts.
 func TestClientNeverOverestimatesSessionLifetimeWhenFollowerDies(t *testing.T) {
 	testkind.SlowOnApache(t)
 	t.Parallel()
@@ -103,8 +101,8 @@ func TestClientNeverOverestimatesSessionLifetimeWhenFollowerDies(t *testing.T) {
 		}
 		return all
 	}
-	// Wait until just before the follower next reports its active sessions, when the leader's information is oldest. If
-	// a busy machine sleeps past that report, try again.
+	// The follower periodically reports its active sessions to the leader. Wait until just before the next report, when
+	// the leader's information is oldest. Retry if the sleep overshoots that report.
 	for missed := true; missed; {
 		before := expiryTimes()
 		testwait.Until(t, "the follower reports", func() bool { return expiryTimes() != before })

@@ -20,7 +20,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// monitoredCommand is a command that runs under a lock and whose lease events the test receives.
+// monitoredCommand is a command that runs under a lock. The test is notified when the state of the lock changes.
 type monitoredCommand struct {
 	pid     string
 	events  chan string
@@ -28,7 +28,7 @@ type monitoredCommand struct {
 	err     error
 }
 
-// nextEvent returns the next lease event, or "" once RunLocked has returned.
+// nextEvent returns the next notification about the state of the command's lock, or "" once RunLocked has returned.
 func (d *monitoredCommand) nextEvent(t *testing.T) string {
 	t.Helper()
 	select {
@@ -46,11 +46,11 @@ func (d *monitoredCommand) isStopped() bool {
 	return strings.HasPrefix(strings.TrimSpace(string(out)), "T")
 }
 
-// TestCommandContinuesPausesOrTerminatesAsConfiguredDuringOutage interrupts the connection for more than half of the
+// TestOutagePausesOrTerminatesCommandOrLeavesItRunningAsConfigured interrupts the connection for more than half of the
 // session timeout. Depending on Command.OnSuspend, the command must keep running, be paused or be terminated. A
-// running or paused command must finish normally if the connection returns before the lock is lost. On a busy
-// machine the lock can be lost first, in which case the test tries again.
-func TestCommandContinuesPausesOrTerminatesAsConfiguredDuringOutage(t *testing.T) {
+// running or paused command must finish normally if the connection returns before the lock is lost. On a busy machine
+// the lock can be lost first, in which case the test tries again.
+func TestOutagePausesOrTerminatesCommandOrLeavesItRunningAsConfigured(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	s := startEnsemble(t)

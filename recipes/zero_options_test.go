@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/shard"
 )
 
-func TestPoolShardAndReactPackagesReturnErrorIfCallbackIsNil(t *testing.T) {
+func TestRecipesThatRequireACallbackReturnErrorIfItIsNil(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	assert.ErrorIs(t, pool.Work(ctx, c, "/pool", pool.WorkerOptions{}), recipes.ErrBadData, "pool.Work without Do")

@@ -16,9 +16,9 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// TestLockWaitsOnlyForRecognizedZnodeNames checks that a client waits for the lock znodes of known client
-// libraries. It must neither wait for other znodes nor delete them.
-func TestLockWaitsOnlyForRecognizedZnodeNames(t *testing.T) {
+// TestAcquireIgnoresChildrenThatAreNotNamedLikeLockZnodes checks that a client waits for the lock znodes of known
+// client libraries. It must neither wait for other znodes nor delete them.
+func TestAcquireIgnoresChildrenThatAreNotNamedLikeLockZnodes(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	c, other := dial(t, s), dial(t, s)
@@ -102,9 +102,9 @@ func TestAcquireRejectsOverflowedSequenceNumbers(t *testing.T) {
 	release(t, acquire(t, c, "/l"))
 }
 
-// TestAcquireRejectsMalformedReadOnlyOrEphemeralPath checks that Acquire fails without waiting if the path is
-// malformed, read-only or ephemeral.
-func TestAcquireRejectsMalformedReadOnlyOrEphemeralPath(t *testing.T) {
+// TestAcquireFailsIfLockPathIsMalformedOrUnwritableOrEphemeral checks that Acquire fails without waiting if the path
+// is malformed, read-only or ephemeral.
+func TestAcquireFailsIfLockPathIsMalformedOrUnwritableOrEphemeral(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	leaf := create(t, c, "/ephemeral", ops.CreateOptions{Ephemeral: true})
@@ -122,9 +122,9 @@ func TestAcquireRejectsMalformedReadOnlyOrEphemeralPath(t *testing.T) {
 	release(t, acquire(t, c, "/"))
 }
 
-// TestWaiterDeletesItsDuplicateZnode simulates a create request that is applied after the client has already
-// retried it. The client must delete the duplicate znode instead of waiting for it.
-func TestWaiterDeletesItsDuplicateZnode(t *testing.T) {
+// TestLockWaiterDeletesDuplicateZnodeLeftByRetriedCreateRequest simulates a create request that is applied after the
+// client has already retried it. The client must delete the duplicate znode instead of waiting for it.
+func TestLockWaiterDeletesDuplicateZnodeLeftByRetriedCreateRequest(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	c := dial(t, s)

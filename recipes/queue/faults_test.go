@@ -30,8 +30,8 @@ func TestConsumerSkipsItemCompletedByAnotherConsumer(t *testing.T) {
 	a, b := openQueue(t, c, queue.Kazoo).NewConsumer(), openQueue(t, other, queue.Kazoo).NewConsumer()
 	push(t, openQueue(t, c, queue.Kazoo), queue.PushOptions{}, "1", "2", "3")
 	assert.Equal(t, "1", complete(t, claimNext(t, a)), "first item")
-	// Sync, because a lagging server would still list item 1. Consumer b would fail to claim it, and would then pick an
-	// item at random to avoid contention.
+	// Sync, so that consumer b does not see the deleted item 1 on a lagging server. After failing to claim that item, b
+	// would pick the next one at random instead of in order.
 	require.NoError(t, other.Sync(t.Context(), "/q"))
 	assert.Equal(t, "2", complete(t, claimNext(t, b)), "second item")
 	assert.Equal(t, "3", complete(t, claimNext(t, a)), "third item") // consumer a must skip item 2, which is still in its cached list
@@ -191,7 +191,8 @@ func TestOnePushWakesOneConsumer(t *testing.T) {
 			}
 			got <- err
 		}()
-		// The first consumer watches the queue. Each of the others watches up to three predecessors.
+		// The first waiting consumer watches the queue. Each later consumer watches the znodes of up to three consumers
+		// ahead of it.
 		watches += max(1, min(n-1, 3))
 		testwait.Until(t, "the new consumer is waiting", func() bool { return len(children(t, c, "/q/idle")) == n && clustertest.Watches(t, s) == watches })
 	}
@@ -254,9 +255,9 @@ func TestKilledIdleConsumerDoesNotBlockOthers(t *testing.T) {
 	assert.NoError(t, <-got, "Next of the surviving consumer")
 }
 
-// A command can be terminated because its session seems lost, for example with SuspendTerm. If the session then
-// recovers, the worker must release its claim so that the item runs again.
-func TestItemIsRequeuedIfSessionRecoversAfterCommandIsTerminated(t *testing.T) {
+// A worker can be configured to terminate its command when the connection is interrupted. If the session survives the
+// interruption, the worker must unlock the item so that the item is redelivered.
+func TestItemIsRequeuedIfBriefOutageMakesWorkerTerminateItsCommand(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	if !runner.Supported() {

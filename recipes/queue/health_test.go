@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/job"
 )
 
-func TestItemRemovedByClearingQueueDoesNotCountAsDoneByAnotherWorker(t *testing.T) {
+func TestWorkerDistinguishesItemDeletedByClearFromItemCompletedByAnotherWorker(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	q := must.Get(Open(clustertest.Dial(t, clustertest.Start(t, 1)), Place{Path: "/q"}))(t)

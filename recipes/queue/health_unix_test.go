@@ -71,7 +71,7 @@ func TestWorkerThatAlwaysFailsBacksOffWithoutDeadLetteringItems(t *testing.T) {
 	testwait.Until(t, "one worker backs off", func() bool { return backedOff.Load() == 1 })
 }
 
-func TestFailingItemRotatesThroughWorkersUntilAttemptsRunOut(t *testing.T) {
+func TestWorkersTakeTurnsRetryingFailedItemUntilAttemptLimitIsReached(t *testing.T) {
 	t.Parallel()
 	servers, log := startEnsemble(t), newLog(t)
 	c := dial(t, servers)
@@ -87,7 +87,7 @@ func TestFailingItemRotatesThroughWorkersUntilAttemptsRunOut(t *testing.T) {
 	assert.Equal(t, 2, strings.Count(string(got), "a"), "attempts by worker a in %q", got)
 }
 
-func TestBrokenStdoutPipeDoesNotIncreaseAttemptCountOfItem(t *testing.T) {
+func TestWorkerDoesNotCountBrokenStdoutPipeAsFailedAttempt(t *testing.T) {
 	t.Parallel()
 	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")

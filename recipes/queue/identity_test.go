@@ -39,7 +39,7 @@ func TestRetryingItemFailsIfItsLockZnodeWasDeleted(t *testing.T) {
 	assert.ErrorIs(t, item.Retry(t.Context(), time.Minute), queue.ErrNotClaimed, "Retry")
 }
 
-func TestDeliverDoesNotDeleteNewItemWithSameName(t *testing.T) {
+func TestConsumingDeletedItemDoesNotDeleteNewItemWithSameName(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
@@ -88,7 +88,7 @@ func TestDeletedDelayedItemLeavesNoZnodes(t *testing.T) {
 	})
 }
 
-func TestDeliverDeletesRestOfBatchIfOneItemIsMissing(t *testing.T) {
+func TestConsumingBatchRemovesAllItsItemsEvenIfAnotherClientDeletedOne(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c, popper := clustertest.Dial(t, servers), clustertest.Dial(t, servers)

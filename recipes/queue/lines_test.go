@@ -17,8 +17,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// assertLineFlags consumes one item for each element of want and checks IsLine, which reports whether the item was
-// pushed as a line of text.
+// assertLineFlags consumes one item for each element of want, and compares the element with Item.IsLine. IsLine
+// reports whether a worker should append a newline to the item's data.
 func assertLineFlags(t *testing.T, k *queue.Consumer, want ...bool) {
 	t.Helper()
 	for _, want := range want {
@@ -30,7 +30,7 @@ func assertLineFlags(t *testing.T, k *queue.Consumer, want ...bool) {
 	}
 }
 
-func TestPushMarksItemsAsTextLinesEvenIfReplyIsLost(t *testing.T) {
+func TestPushRecordsWhichItemsNeedTrailingNewlineEvenIfReplyIsLost(t *testing.T) {
 	t.Parallel()
 	p := wiretest.NewProxy(t, clustertest.First(startEnsemble(t)))
 	c := dial(t, p.Addr)
@@ -48,8 +48,9 @@ func TestPushMarksItemsAsTextLinesEvenIfReplyIsLost(t *testing.T) {
 	assert.Empty(t, children(t, c, "/q/lines"), "line markers of the empty queue")
 }
 
-// Older zooctl releases mark an item as a line of text by adding a redundant entry to its ACL.
-func TestItemIsRecognizedAsTextLineByACLEntryThatOlderVersionsAdd(t *testing.T) {
+// Item.IsLine reports whether a worker should append a newline to the item's data. Older zooctl releases store that
+// flag as a redundant entry in the item's ACL.
+func TestConsumerReadsTrailingNewlineFlagThatOlderReleasesStoreInItemACL(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)
@@ -87,7 +88,7 @@ func TestPushDeletesMetadataOfItemsThatOtherClientsConsumed(t *testing.T) {
 	}
 }
 
-func TestPushAddsACLEntryForOlderVersionsOnlyIfQueueHasOpenACL(t *testing.T) {
+func TestPushStoresTrailingNewlineFlagInItemACLOnlyIfQueueHasOpenACL(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)

@@ -9,7 +9,7 @@ import (
 )
 
 func TestForEachConcurrentlyReturnsErrOutcomeUnknownEvenIfAnotherCallFailedFirst(t *testing.T) {
-	// The last call starts only after one of the others has returned its error.
+	// Make one more call than the concurrency limit allows, so that the last call starts only after another has failed.
 	results := make([]error, maxInFlight+1)
 	for i := range results {
 		results[i] = ops.ErrSessionExpired

@@ -52,8 +52,9 @@ func TestPushLeavesNoTemporaryZnodes(t *testing.T) {
 	check("a push without delete permission", one, nil, 3)
 }
 
-// An idempotency token or a deduplication ID lets a new session find out whether the push was applied. Without
-// either, the outcome is unknown if any item has been added in the meantime.
+// The session expires during a push, so the client must find out whether its item was added. It uses an idempotency
+// token (a znode) or PushOptions.ID for that. If it has neither and the queue has a new item, Push must return
+// ErrOutcomeUnknown.
 func TestPushThatLosesItsSessionAddsItsItemOnce(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
@@ -100,8 +101,9 @@ func TestPushThatLosesItsSessionAddsItsItemOnce(t *testing.T) {
 	}
 }
 
-// If ZooKeeper uses local sessions without upgrading them, it rejects ephemeral znodes. A follower reports that as
-// an expired session, unless the request is a plain create. Push must work with both errors.
+// ZooKeeper rejects ephemeral znodes if localSessionsEnabled is set without localSessionsUpgradingEnabled. A follower
+// returns EphemeralOnLocalSession for a plain create request, and SessionExpired for other requests. Push must succeed
+// in both cases.
 func TestPushSucceedsIfServerRejectsEphemeralZnodes(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))

@@ -23,7 +23,7 @@ func queueWithTokens(t *testing.T, names ...string) *Queue {
 	return q
 }
 
-func TestIdempotencyTokenExpiresOnlyIfDateInItsNameAndServerTimestampAreOld(t *testing.T) {
+func TestIdempotencyTokenIsDeletedOnlyIfOldByBothClientAndServerClocks(t *testing.T) {
 	t.Parallel()
 	old, recent := "ticket-2001-01-01-A", "ticket-"+utcDate(time.Now(), 0)+"-B"
 	q := queueWithTokens(t, "1000a", old, recent)

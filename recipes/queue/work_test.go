@@ -28,7 +28,7 @@ func drainWithCommand(t *testing.T, q *queue.Queue, o queue.WorkOptions, argv ..
 	return string(b)
 }
 
-func TestItemRestoredFromDeadLetterQueueIsStillMarkedAsTextLine(t *testing.T) {
+func TestItemRestoredFromDeadLetterQueueKeepsItsTrailingNewlineFlag(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
@@ -51,7 +51,7 @@ func TestItemRestoredFromDeadLetterQueueIsStillMarkedAsTextLine(t *testing.T) {
 	}
 }
 
-func TestWorkerAppendsNewlineToStdinOnlyIfItemWasPushedAsTextLine(t *testing.T) {
+func TestWorkerAppendsNewlineToItemOnStdinOnlyIfPushedWithLinesOption(t *testing.T) {
 	t.Parallel()
 	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{Lines: true}, "a line")
@@ -72,7 +72,7 @@ func TestWorkerReplacesPlaceholderInCommandArgumentsWithItemData(t *testing.T) {
 	assert.Contains(t, letters[0].Reason, "contains a NUL", "reason of the dead letter")
 }
 
-func TestCommandReceivesRunCountInEnvironment(t *testing.T) {
+func TestWorkerTellsCommandInEnvironmentHowManyTimesItemHasBeenDelivered(t *testing.T) {
 	t.Parallel()
 	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")

@@ -61,9 +61,9 @@ func readLog(t *testing.T, dir string) string {
 	return strings.Join(strings.Fields(string(text)), " ")
 }
 
-// TestRunQueuesSkipsOrRestartsCommandIfZnodeChangesWhileCommandIsRunning checks that changes that arrive while the
+// TestZnodeChangeDuringCommandIsQueuedOrIgnoredOrRestartsCommandAsConfigured checks that changes that arrive while the
 // command is running are queued, are skipped or restart the command, depending on Options.Busy.
-func TestRunQueuesSkipsOrRestartsCommandIfZnodeChangesWhileCommandIsRunning(t *testing.T) {
+func TestZnodeChangeDuringCommandIsQueuedOrIgnoredOrRestartsCommandAsConfigured(t *testing.T) {
 	testkind.Unix(t, "sh")
 	t.Parallel()
 	for _, c := range []struct {
@@ -97,8 +97,8 @@ func TestRunQueuesSkipsOrRestartsCommandIfZnodeChangesWhileCommandIsRunning(t *t
 	}
 }
 
-// TestRunRetriesFailedCommand checks that Run retries a failed command, continues with the next batch, and returns
-// the exit code of the last failure.
+// TestRunRetriesFailedCommand checks that Run retries a failed command, goes on to handle later watch events, and
+// returns the exit code of the last failure.
 func TestRunRetriesFailedCommand(t *testing.T) {
 	testkind.Unix(t, "sh")
 	t.Parallel()

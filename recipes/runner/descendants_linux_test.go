@@ -111,8 +111,8 @@ func TestWatchdogProcessStartsWithoutInitializingUnneededGoPackages(t *testing.T
 	assert.NotContains(t, string(trace), "init unicode ", "initialized packages")
 }
 
-// Even a job without a lease has a watchdog process, which terminates the job if the program that called Run is
-// killed.
+// If the program that called Run is killed, a separate supervisor process must terminate the command, even if the
+// command was not running under a ZooKeeper lock.
 func TestJobWithoutLeaseIsTerminatedWhenCallerIsKilled(t *testing.T) {
 	t.Parallel()
 	cmd := runnerProcess(t, `(env -i setsid sh -c 'trap "echo got; exit" TERM; echo ready; while :; do sleep 0.01; done' &); exec sleep 1000`)

@@ -2,7 +2,7 @@
 
 package runner
 
-// AwaitSpareGuard returns the PID of the spare watchdog process that PrepareGuard started.
+// AwaitSpareGuard returns the PID of the supervisor process that PrepareGuard started in advance for a later Run call.
 func AwaitSpareGuard() (int, error) {
 	g, err := unclaimedSpare.Load().startOnce()
 	if err != nil {

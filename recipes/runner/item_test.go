@@ -52,7 +52,7 @@ func TestWorkItemIsPassedToCommandInEnvironmentStdinAndArguments(t *testing.T) {
 	}
 }
 
-func TestCheckPlaceholderRejectsShellInjection(t *testing.T) {
+func TestArgumentPlaceholderIsRejectedWhereItWouldAllowShellInjection(t *testing.T) {
 	for _, test := range []struct {
 		argv string
 		ok   bool
@@ -76,7 +76,7 @@ func TestCheckPlaceholderRejectsShellInjection(t *testing.T) {
 	}
 }
 
-func TestPlaceholderInShellScriptCausesWarningIfExtraOptionsPrecedeTheScript(t *testing.T) {
+func TestPlaceholderInShellScriptCausesWarningIfScriptDoesNotDirectlyFollowDashC(t *testing.T) {
 	t.Parallel()
 	for _, argv := range []string{
 		"sh -c -- rm|{}",

@@ -105,7 +105,7 @@ func (l *overdueLease) Deadline() time.Time {
 	}
 }
 
-func TestOutcomeReportsWhetherJobOutlivedLease(t *testing.T) {
+func TestRunReportsWhetherCommandWasRunningAfterItsLeaseExpired(t *testing.T) {
 	t.Parallel()
 	for _, late := range []bool{false, true} {
 		l := &overdueLease{fakeLease{deadline: time.Now().Add(time.Hour), lost: make(chan struct{}), err: errTest}}

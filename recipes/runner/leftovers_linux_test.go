@@ -31,10 +31,10 @@ func TestDaemonSurvivesCommandThatStartedIt(t *testing.T) {
 	}
 }
 
-// TestRunKillsReportsOrIgnoresLeftoverProcessesAsConfigured runs a command that leaves two processes behind: a
-// daemon, and a child in the command's process group. For each value of Command.Survivors, it checks which processes
-// keep running and which are reported to the user.
-func TestRunKillsReportsOrIgnoresLeftoverProcessesAsConfigured(t *testing.T) {
+// TestProcessesLeftBehindByCommandAreKilledOrReportedOrIgnoredAsConfigured runs a command that leaves two processes
+// behind: a daemon, and a child in the command's process group. For each value of Command.Survivors, it checks which
+// processes keep running and which are reported to the user.
+func TestProcessesLeftBehindByCommandAreKilledOrReportedOrIgnoredAsConfigured(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	type state struct{ daemonLives, otherLives, daemonNamed, warned bool }
@@ -69,8 +69,8 @@ func (k *runningCommand) pid() int {
 	return pid
 }
 
-// TestRunReportsLeftoverDaemonEvenWhileDaemonIsCallingExec checks that the message about surviving daemons includes
-// one that is in the middle of an exec call, as setsid often is when this command exits.
+// TestRunReportsLeftoverDaemonEvenWhileDaemonIsCallingExec checks the message in which Run lists the daemons that a
+// command left running. A daemon must be listed even if it is in the middle of an exec call when the command exits.
 func TestRunReportsLeftoverDaemonEvenWhileDaemonIsCallingExec(t *testing.T) {
 	testkind.Slow(t)
 	for range 20 {

@@ -16,8 +16,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// stalledWriter creates a file on its first write, and then blocks for longer than Run waits for daemons to close
-// the output pipe.
+// stalledWriter simulates a slow destination for output. Its first Write creates a file, and then blocks for longer
+// than Run's timeout for the output pipe to close.
 type stalledWriter struct {
 	file string
 	got  bytes.Buffer

@@ -285,7 +285,7 @@ func TestRepeatedSignalKillsCommandOnlyAfterOneSecondHasPassed(t *testing.T) {
 	}
 }
 
-func TestOutcomeReportsTerminationByForwardedSignal(t *testing.T) {
+func TestRunReportsThatForwardedSignalTerminatedCommand(t *testing.T) {
 	k := start(t, t.Context(), `echo ready; exec sleep 1000`, runner.Command{}, nil)
 	k.expect("ready")
 	require.NoError(t, syscall.Kill(os.Getpid(), syscall.SIGQUIT))

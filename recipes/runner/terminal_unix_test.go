@@ -20,7 +20,8 @@ func TestCommandReadsFromTheTerminal(t *testing.T) {
 		"stdout is a pipe":       {script, " | cat"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			// Compare the modes in a wrapper shell, because macOS revokes the terminal when the session leader exits.
+			// Compare the terminal settings before and after the command from within a wrapper shell, because macOS revokes
+			// the terminal when the session leader exits.
 			cmd := runnerProcess(t, c.script)
 			cmd.Path = "/bin/sh"
 			cmd.Args = append([]string{"sh", "-c", `modes=$(stty -g); "$0" "$@"` + c.pipe + ` && test "$(stty -g)" = "$modes"`}, cmd.Args...)

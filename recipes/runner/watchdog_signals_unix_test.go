@@ -16,8 +16,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// When the lease holder is killed, its shell script must get exactly one SIGTERM, and must get it before its
-// current child exits. Otherwise the script would go on to its next command.
+// The test kills a process that is running a shell script through Run. The shell must get exactly one SIGTERM before
+// the shell's current child exits. Otherwise the shell would start the script's next command.
 func TestScriptRunsNoFurtherCommandAfterLeaseHolderIsKilled(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -43,7 +43,7 @@ func TestJobIsTerminatedEvenIfWatchdogGetsSIGSTOP(t *testing.T) {
 	assert.Equal(t, syscall.SIGTERM, o.Signal, "signal that terminated the command")
 }
 
-func TestSignalToWatchdogIsForwardedToCaller(t *testing.T) {
+func TestSIGTERMToSupervisorProcessTerminatesCommandAndNotifiesCallerOfRun(t *testing.T) {
 	var got syscall.Signal
 	k := start(t, t.Context(), "kill $PPID; exec sleep 1000", runner.Command{Interrupted: func(s syscall.Signal) { got = s }}, nil)
 	o, err := k.wait()

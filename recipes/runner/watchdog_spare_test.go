@@ -16,8 +16,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// envSpareWatchdog names the environment variable that makes a holder process start a spare watchdog and print its
-// PID. The value selects whether that watchdog is then used, stopped or killed.
+// envSpareWatchdog names the environment variable that makes the helper process start its command supervisor
+// (watchdog) in advance and print the supervisor's PID. The value selects whether the supervisor is then used, stopped
+// or killed.
 const envSpareWatchdog = "RUNNER_TEST_PREPARED"
 
 func prepareWatchdog(state string) {

@@ -26,14 +26,16 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// envHolder names the environment variable that makes the test binary run its arguments under a lease on /held. Its
-// value is the connection string.
+// envHolder names the environment variable that turns the test binary into a helper process, which creates the
+// ephemeral znode /held and runs its arguments as a command. The variable's value is the connection string.
 const envHolder = "RUNNER_TEST_HOLD"
 
-// envLongGrace names the environment variable that gives the holder's job ample time to handle SIGTERM.
+// envLongGrace names the environment variable that makes the helper process (holderMain) wait much longer between
+// sending SIGTERM and SIGKILL to its command.
 const envLongGrace = "RUNNER_TEST_LONG_GRACE"
 
-// envShortSession names the environment variable that reduces the holder's session timeout to ten seconds.
+// envShortSession names the environment variable that makes the helper process (holderMain) use a session timeout of
+// ten seconds.
 const envShortSession = "RUNNER_TEST_SHORT"
 
 func holderMain(servers string) int {
@@ -71,7 +73,7 @@ func holderMain(servers string) int {
 	return o.Code
 }
 
-// holder is a child process that runs holderMain.
+// holder is a child process that owns the ephemeral znode /held while it runs a command. See holderMain.
 type holder struct {
 	*exec.Cmd
 	lines  *bufio.Reader
@@ -99,7 +101,7 @@ func startHolder(t *testing.T, script string, env ...string) *holder {
 	return h
 }
 
-// pids reads n PIDs from the script's output, one per line, and then sets a watch on /held.
+// pids reads n PIDs from the child process's output, one per line. It then watches the child's ephemeral znode, /held.
 func (h *holder) pids(t *testing.T, n int) (pids []int) {
 	t.Helper()
 	for range n {
@@ -119,8 +121,8 @@ func (h *holder) pids(t *testing.T, n int) (pids []int) {
 	return pids
 }
 
-// assertExitBeforeRelease waits until /held is deleted and checks that the given processes have exited by then. It
-// also checks that the session was closed instead of being left to expire.
+// assertExitBeforeRelease waits until h's ephemeral znode, /held, is deleted. The given processes must have exited by
+// then, and h's session must have been closed instead of expiring.
 func (h *holder) assertExitBeforeRelease(t *testing.T, pids []int) {
 	t.Helper()
 	select {
@@ -159,8 +161,8 @@ func TestJobIsTerminatedBeforeSessionExpiresIfLeaseHolderGetsSIGSTOP(t *testing.
 	assert.Equal(t, 79, h.ProcessState.ExitCode(), "exit code of the holder (Wait returned %v)", err)
 }
 
-// TestSIGTERMTerminatesCommandAndDaemonsThatItStarted checks that SIGTERM to the holder also terminates a process
-// that has left the command's process group.
+// TestSIGTERMTerminatesCommandAndDaemonsThatItStarted sends SIGTERM to the process that called Run. The command's
+// descendants must be terminated even if they have left its process group.
 func TestSIGTERMTerminatesCommandAndDaemonsThatItStarted(t *testing.T) {
 	testkind.Linux(t, "elsewhere a job is only its process group")
 	t.Parallel()
@@ -170,8 +172,8 @@ func TestSIGTERMTerminatesCommandAndDaemonsThatItStarted(t *testing.T) {
 	h.assertExitBeforeRelease(t, pids)
 }
 
-// TestKillingLeaseHolderTerminatesItsJobAndClosesItsSession checks that after the holder gets SIGKILL, its watchdog
-// terminates all of the job's processes and then closes the session.
+// TestKillingLeaseHolderTerminatesItsJobAndClosesItsSession sends SIGKILL to the process that called Run. A separate
+// supervisor process must then terminate the command and its descendants, and close the ZooKeeper session.
 func TestKillingLeaseHolderTerminatesItsJobAndClosesItsSession(t *testing.T) {
 	t.Parallel()
 	for name, script := range map[string]string{

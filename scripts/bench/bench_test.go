@@ -34,7 +34,7 @@ func TestSpliceResultsReplacesOnlyTheMarkedSection(t *testing.T) {
 	assert.Equal(t, begin+"a\nb\n"+resultsEndMarker, must.Get(spliceResults(begin+resultsEndMarker, "load", "a\nb"))(t), "splicing into an empty section")
 }
 
-func TestReplaceResultsRewritesOnlyFilesWithValidMarkers(t *testing.T) {
+func TestBenchmarkResultsAreWrittenToMarkdownFileOnlyIfItHasBeginAndEndMarkers(t *testing.T) {
 	dir := t.TempDir()
 	file, begin := filepath.Join(dir, "README.md"), resultsBeginMarker("load")
 	for _, bad := range []string{"no mark at all\n", "<!-- end -->\n" + begin + "no end\n"} {
@@ -51,7 +51,7 @@ func TestReplaceResultsRewritesOnlyFilesWithValidMarkers(t *testing.T) {
 	assert.Len(t, must.Get(os.ReadDir(dir))(t), 1, "files in the directory")
 }
 
-func TestEveryBenchmarkHasADocumentedTable(t *testing.T) {
+func TestEveryBenchmarkHasAResultTableInDocs(t *testing.T) {
 	for _, s := range sections() {
 		if slices.Contains(optInParts(), s.name()) {
 			continue
@@ -63,7 +63,7 @@ func TestEveryBenchmarkHasADocumentedTable(t *testing.T) {
 
 var resultPages = []string{"../../docs/reference/benchmarks.md", "README.md"}
 
-func TestEveryDocumentedTableHasABenchmark(t *testing.T) {
+func TestEveryResultTableInDocsIsProducedByABenchmark(t *testing.T) {
 	var text []byte
 	for _, page := range resultPages {
 		text = append(text, must.Get(os.ReadFile(page))(t)...)
@@ -138,7 +138,7 @@ func TestResultTableShowsMediansAndRatios(t *testing.T) {
 	}
 }
 
-func TestCommandTableShowsTimesAndRatios(t *testing.T) {
+func TestBenchmarkReportShowsTimesAndRatiosForCLICommands(t *testing.T) {
 	got := commandTable(
 		[]command{{title: "small", times: []float64{0.004, 0.005, 0.006}}, {title: "get", times: []float64{0.006, 0.006, 0.012}}, {title: "cli", times: []float64{0.4}}},
 		[]command{{times: []float64{0.095}}, {times: []float64{0.066}}, {times: []float64{0.475}}},
@@ -150,7 +150,7 @@ func TestCommandTableShowsTimesAndRatios(t *testing.T) {
 	}
 }
 
-func TestWorkerTableShowsEachRowsRatioToTheBaselineAboveIt(t *testing.T) {
+func TestWorkerBenchmarkReportShowsThroughputRelativeToBaseline(t *testing.T) {
 	f := new(sampleSet)
 	for i, row := range []string{rowXargs, "queue", rowOneSlot, "many"} {
 		f.add(row, perSecond, float64(10*(i+1)))
@@ -261,7 +261,7 @@ func TestLoadGeneratorStopsOnErrorOrCancellation(t *testing.T) {
 	assert.ErrorIs(t, err, why, "cancelled run")
 }
 
-func TestFailoverWriterReportsWritesAndClosesItsSession(t *testing.T) {
+func TestFailoverBenchmarkClientReportsAcknowledgedWritesAndClosesItsSession(t *testing.T) {
 	addr := clustertest.Start(t, 1)
 	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	defer cancel()

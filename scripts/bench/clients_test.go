@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestWarmUpContinuesUntilTheCostLevelsOff(t *testing.T) {
+func TestBenchmarkWarmUpEndsOnlyWhenMeasurementsStopImproving(t *testing.T) {
 	costs := []float64{9, 9, 9, 9, 9, 9, 9, 9, 8, 7, 6, 5, 4, 9, 4, 4, 4, 4, 4, 4}
 	for n := range 18 {
 		assert.False(t, hasLevelledOff(costs[:n]), "hasLevelledOff(%v)", costs[:n])
@@ -35,7 +35,7 @@ func TestOrderOfClientsAndServersRotatesBetweenBenchmarkRounds(t *testing.T) {
 	assert.Equal(t, "E1 A1 E2 A2 E3 A3 A2 E2 A3 E3 A1 E1", strings.Join(order, " "), "order of the measurements")
 }
 
-func TestTableShowsTheRangeOfNoisyResults(t *testing.T) {
+func TestBenchmarkReportShowsRangeIfMeasurementsVaryWidely(t *testing.T) {
 	var r results
 	for row, ratios := range map[string][]float64{"noise": {0.3, 1, 3}, "equal": {0.9, 1, 1.1}, "faster": {2, 5, 20}} {
 		for _, ratio := range ratios {

@@ -38,7 +38,7 @@ func TestServerAcceptsWritesWhileAnotherClientMisbehaves(t *testing.T) {
 	}
 }
 
-func TestHostileClientTableShowsLatencyAndMemory(t *testing.T) {
+func TestBenchmarkReportShowsServerLatencyAndMemoryWhileClientMisbehaves(t *testing.T) {
 	var r results
 	f := &sampleSet{title: "E"}
 	f.add("wait | random bytes", seconds, 0.001, 2*time.Millisecond, 30*time.Millisecond)

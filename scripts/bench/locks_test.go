@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-func TestLockTableShowsEachLibrarysTimeRelativeToZooctl(t *testing.T) {
+func TestLockBenchmarkReportComparesOtherLibrariesWithZooctl(t *testing.T) {
 	var r results
 	assert.Empty(t, r.lockTable([]string{engineEmbedded}), "lock table without results")
 	f := &sampleSet{title: engineEmbedded}
@@ -38,7 +38,7 @@ func TestLockBenchmarkReturnsPositiveMeasurements(t *testing.T) {
 	assert.Greater(t, slices.Min(got), 0.0, "smallest of the measurements %v", got)
 }
 
-func TestLockHolderReportsThePIDOfItsCommand(t *testing.T) {
+func TestLockBenchmarkLearnsPIDOfCommandThatRunsUnderLock(t *testing.T) {
 	h, err := startLockHolder(t.Context(), []string{"env"})
 	require.NoError(t, err)
 	defer h.stop()

@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-func TestScaleTableShowsSlowdownFromSmallToLargeTree(t *testing.T) {
+func TestBenchmarkReportShowsSlowdownFromSmallToLargeTree(t *testing.T) {
 	var r results
 	for _, f := range []struct {
 		engine    string
@@ -29,7 +29,7 @@ func TestScaleTableShowsSlowdownFromSmallToLargeTree(t *testing.T) {
 	assert.Empty(t, new(results).scaleTable([]string{engineEmbedded}), "scale table without results")
 }
 
-func TestSessionPoolCountsWatchEvents(t *testing.T) {
+func TestBenchmarkSessionsReceiveExpectedNumberOfWatchEvents(t *testing.T) {
 	server := clustertest.Start(t, 1)
 	conn, err := connect(t.Context(), server)
 	require.NoError(t, err)
@@ -48,7 +48,7 @@ func TestSessionPoolCountsWatchEvents(t *testing.T) {
 	}
 }
 
-func TestFillCreatesTheRequestedNumberOfZnodes(t *testing.T) {
+func TestBenchmarkSetupCreatesTheRequestedNumberOfZnodes(t *testing.T) {
 	server := clustertest.Start(t, 1)
 	conn, err := connect(t.Context(), server)
 	require.NoError(t, err)

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestTreeTableShowsEachRowsRatioToTheBaselineAboveIt(t *testing.T) {
+func TestTreeBenchmarkReportShowsResultsRelativeToBaseline(t *testing.T) {
 	var r results
 	f := &sampleSet{title: "embedded"}
 	for _, row := range []struct {

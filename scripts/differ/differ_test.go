@@ -64,9 +64,9 @@ func startApache(t *testing.T) *ensemble {
 	return e
 }
 
-// TestApache sends the same random request sequences to the embedded servers and to Apache ZooKeeper, and compares
-// the replies.
-func TestApache(t *testing.T) {
+// TestApacheZooKeeperAndEmbeddedServerGiveSameRepliesToRandomRequests sends the same random request sequences to the
+// embedded servers and to Apache ZooKeeper, and compares the replies.
+func TestApacheZooKeeperAndEmbeddedServerGiveSameRepliesToRandomRequests(t *testing.T) {
 	testkind.Tools(t)
 	p := ensemblePair{startEmbedded(t, "embedded", func(*server.Config) {}), startApache(t)}
 	p.first.isZK38 = p.second.isZK38
@@ -82,7 +82,6 @@ func TestApache(t *testing.T) {
 		p.second.name, c.seed, c.done.Load(), c.steps.Load(), c.alone.Load(), time.Since(began).Round(time.Second), c.found.Load(), c.unreproducible.Load())
 }
 
-// compareStates checks that both ensembles report the same server state.
 func (p ensemblePair) compareStates(t *testing.T) {
 	t.Helper()
 	one, err := p.first.describeServerState()

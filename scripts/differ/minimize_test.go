@@ -42,7 +42,7 @@ func TestDifferenceBetweenEnsemblesIsReducedToAMinimalRequestSequence(t *testing
 	t.Logf("%s", report(short, found))
 }
 
-func TestOutcomeLogNormalizesZxidsAndPaths(t *testing.T) {
+func TestRecordedServerRepliesAreEqualIfOnlyAbsoluteZxidsAndRootPathDiffer(t *testing.T) {
 	text := func(name string, zxids ...int64) string {
 		tp := newOutcomeLog(name, false)
 		for _, z := range zxids {

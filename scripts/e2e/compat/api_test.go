@@ -14,8 +14,7 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the list of new exported names")
 
-// TestAPI checks that the exported Go API is compatible with the newest release.
-func TestAPI(t *testing.T) {
+func TestAPIIsBackwardCompatibleWithNewestRelease(t *testing.T) {
 	testkind.Target(t, "compat")
 	t.Parallel()
 	old := releasedModule(t)

@@ -29,7 +29,8 @@ func setVariables(t *testing.T, variables map[string]string) {
 	writeFile(t, variablesFile, text.String())
 }
 
-// bashCommand returns a command that inherits the variables and the working directory of the previous one.
+// bashCommand prepares a bash process that runs command with the variables and working directory that the previous
+// bash process left behind.
 func bashCommand(command string) *exec.Cmd {
 	// Discard bash's errors about restoring read-only variables such as UID. They would pollute every command's stderr.
 	c := exec.Command("bash", "-a", "-c", `. `+variablesFile+` 2>/dev/null; cd "$PWD"; trap 'export -p >`+variablesFile+`' EXIT`+"\n"+command)

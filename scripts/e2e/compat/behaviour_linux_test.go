@@ -27,12 +27,12 @@ var (
 	seed       = flag.Uint64("seed", 1, "chooses the sample")
 	inputShare = flag.Float64("inputs", defaultShare(0.25), "the `SHARE` of the release's inputs that are compared")
 	varyShare  = flag.Float64("variants", defaultShare(0.06), "the `SHARE` of their variants that are compared")
-	// A difference is reported only if it occurs in every round. With ten rounds, output that varies at random between
-	// two values causes about two false reports in a million runs.
+	// A comparison of two builds is repeated, and a difference is reported only if it occurs every time. With ten
+	// repetitions, output that varies at random between two values causes about two false reports in a million.
 	rounds = flag.Int("rounds", 10, "how many times a difference must occur before it is reported")
 )
 
-// defaultShare returns the fraction of cases to test: all of them in the nightly run, and share otherwise.
+// defaultShare returns the fraction of test cases to run: 1 in nightly CI, and the given fraction otherwise.
 func defaultShare(share float64) float64 {
 	if testkind.Nightly() {
 		return 1
@@ -40,9 +40,10 @@ func defaultShare(share float64) float64 {
 	return share
 }
 
-// TestBehaviour runs the last release and the current program on the same inputs. It compares each command's status
-// and stdout, and the final znodes and files. Messages may be reworded, but a silent success must stay silent, and a
-// command may send at most twice as many requests. The current program must also pass every release's scripts.
+// TestBehaviour runs the same commands with the last release and with the current build. It compares exit codes,
+// stdout, and the final znodes and files. Messages may be reworded, but a command that succeeded without a message
+// must not gain one, and its number of requests may at most double. The current build must also pass the test scripts
+// of every release.
 func TestBehaviour(t *testing.T) {
 	if os.Getenv(inSandbox) != "" {
 		runJob(t)
@@ -123,9 +124,9 @@ func TestComparingTwoReleasesDetectsAKnownRegression(t *testing.T) {
 	assert.Equal(t, changes[1:], unusedIn(log, changes), "unused entries according to the log:%s", log)
 }
 
-// TestComparingReleasesDetectsChangesOnTerminalInStderrAndInRequestCount compares two releases whose differences show
-// only on a terminal, on stderr or in the request count.
-func TestComparingReleasesDetectsChangesOnTerminalInStderrAndInRequestCount(t *testing.T) {
+// TestReleaseComparisonDetectsChangedTerminalBehaviorAndStderrAndRequestCount compares two releases whose differences
+// show only on a terminal, on stderr or in the request count.
+func TestReleaseComparisonDetectsChangedTerminalBehaviorAndStderrAndRequestCount(t *testing.T) {
 	j := newJob(t, "37b91ebb", "77963e77")
 	all := idioms(t)
 	for name, reports := range map[string][]string{
@@ -146,7 +147,7 @@ func TestSandboxBlocksAccessToHostNetworkAndFiles(t *testing.T) {
 	l := testport.Listen(t)
 	defer l.Close()
 	j := newJob(t, "37b91ebb", "37b91ebb")
-	// The input is a testscript script, because a plain list of bash commands cannot assert that a command fails.
+	// Use testscript syntax, whose "!" prefix asserts that a command fails.
 	j.Input.Script = fmt.Sprintf("! exec bash -c ': >/dev/tcp/%s'\n! exec test -w /var\nexec zooctl exists /\n",
 		strings.Replace(l.Addr().String(), ":", "/", 1))
 	log, passed := j.run(t)
@@ -175,8 +176,8 @@ func buildCommit(t *testing.T, commit string) string {
 	return program
 }
 
-// isSampled reports whether name is in the random sample. It hashes the name, so that adding an input does not change
-// which other inputs are selected.
+// isSampled reports whether the named test case is in a random sample of the given fraction of all cases. It hashes
+// the name, so that adding a test case does not change which others are selected.
 func isSampled(seed uint64, name string, share float64) bool {
 	h := fnv.New64a()
 	h.Write([]byte(name))
@@ -197,8 +198,8 @@ func newKnownScripts(t *testing.T) knownScripts {
 	return known
 }
 
-// add marks an input as seen, and reports whether it is a test script that still needs to run. Callers add the newest
-// release's scripts first. Older versions of a script are mostly redundant, so only the nightly CI run includes them.
+// add records a test case, and reports whether the case is a script that should run. Duplicate scripts never run. Of
+// several versions of one script, only the first one added (the newest) runs, except in nightly CI.
 func (known knownScripts) add(in input) bool {
 	checks := checksOf(in.Script)
 	isNew := in.Script != "" && !known[checks] && (!known[in.Name] || testkind.Nightly())

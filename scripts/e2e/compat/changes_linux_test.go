@@ -22,8 +22,8 @@ type change struct {
 	sections                []section
 }
 
-// section is the part of a changes.txt entry that lists which lines may be removed from or added to one result, such
-// as stdout.
+// section is a group of rules in the allowlist changes.txt. The rules say which lines a new build may add to or remove
+// from one kind of output, such as stdout.
 type section struct {
 	what           *regexp.Regexp
 	removed, added []*regexp.Regexp
@@ -63,7 +63,7 @@ func parseChanges(text string) ([]*change, error) {
 	return all, nil
 }
 
-// parseRule adds an indented line to the entry.
+// parseRule parses one indented line of the allowlist file changes.txt, and adds the rule on that line to c.
 func (c *change) parseRule(rule string) (err error) {
 	keyword, expression, _ := strings.Cut(rule, " ")
 	selector := map[string]**regexp.Regexp{"input:": &c.input, "variant:": &c.variant, "$": &c.command}[keyword]
@@ -127,8 +127,8 @@ func applyChanges(changes []*change, input, variant string, all []difference) (l
 	return left, used
 }
 
-// usageNote returns the line that the sandboxed child process prints to tell its parent that this changes.txt entry
-// matched a difference.
+// usageNote returns the log line that says that allowlist entry c matched a difference between two zooctl builds. The
+// parent test process searches the log for these lines to find unused entries.
 func (c *change) usageNote() string {
 	return fmt.Sprintf("changes.txt:%d accepts a difference\n", c.line)
 }
@@ -138,8 +138,7 @@ func unusedIn(log string, changes []*change) []*change {
 	return slices.DeleteFunc(slices.Clone(changes), func(c *change) bool { return strings.Contains(log, c.usageNote()) })
 }
 
-// checkInputSelectors fails the test for each changes.txt entry whose "input:" pattern matches the name of no test
-// case.
+// checkInputSelectors fails the test if an entry in the allowlist changes.txt refers to a nonexistent test case.
 func checkInputSelectors(t *testing.T, changes []*change, inputs []input) {
 	t.Helper()
 	for _, c := range changes {

@@ -26,7 +26,7 @@ type release string
 
 func (r release) file(name string) string { return filepath.Join(records, string(r), name) }
 
-// releases returns all releases, the oldest first. It skips the test unless 'make compat' runs it.
+// releases returns all zooctl releases, oldest first. It skips the test unless the test was started by 'make compat'.
 func releases(t *testing.T) []release {
 	t.Helper()
 	testkind.Target(t, "compat")

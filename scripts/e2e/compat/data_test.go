@@ -28,7 +28,8 @@ func checkData(t *testing.T, r release) {
 	home, err := os.MkdirTemp("", "zh-") // t.TempDir would be too long for a Unix socket path
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(home) })
-	// tar -m sets the modification times to now. Otherwise zooctl would discard the extracted undo history as too old.
+	// tar -m gives the extracted files the current time. Otherwise zooctl would treat the files that it saved for
+	// 'zooctl undo' as expired and discard them.
 	output(t, ".", "tar", "-xmzf", r.file("data.tar.gz"), "-C", home)
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
@@ -58,9 +59,9 @@ func checkData(t *testing.T, r release) {
 	}
 }
 
-// omitEmptyContainers removes three empty container znodes from the expected listing of the cluster. The output of
-// release 554a660 was recorded just before the servers deleted those znodes, whereas read.sh now waits for the
-// deletion. The standalone server keeps empty containers, so its listing is not changed.
+// omitEmptyContainers removes three empty container znodes from the expected output of the script read.sh. That output
+// was recorded with release 554a660 just before the ensemble deleted those znodes, but read.sh waits for their
+// deletion. Output from the standalone server is left unchanged, because that server keeps empty containers.
 func omitEmptyContainers(t *testing.T, commands [][]string) {
 	t.Helper()
 	i := slices.IndexFunc(commands, func(lines []string) bool { return strings.HasPrefix(lines[0], "$ zooctl get -o json ") })

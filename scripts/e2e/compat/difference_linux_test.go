@@ -23,7 +23,8 @@ func differences(old, now *result) (all []difference) {
 		if _, known := index[f.subject]; !known {
 			index[f.subject], all = len(all), append(all, difference{subject: f.subject})
 		}
-		// Several znodes can have the same name after their random parts are masked, so concatenate their texts.
+		// Random IDs in znode names have been replaced by placeholders, so several znodes can have the same name.
+		// Concatenate the values recorded under one name.
 		if d := &all[index[f.subject]]; i < len(old.observations) {
 			d.old += f.text
 		} else {
@@ -52,8 +53,8 @@ func differences(old, now *result) (all []difference) {
 	return slices.DeleteFunc(slices.Clone(all), isHarmless)
 }
 
-// isAmong reports whether d recurs in others, the differences found by a repeated run. The release's output must be
-// the same in both runs, except for request counts, which depend on timing.
+// isAmong reports whether the difference d was reproduced in others, the results of another run. The old build's value
+// must be the same in both runs, unless the value is a request count, which depends on timing.
 func (d difference) isAmong(others []difference) bool {
 	return slices.ContainsFunc(others, func(o difference) bool { return o.subject == d.subject && (o.old == d.old || d.what == "requests") })
 }
@@ -121,7 +122,7 @@ func TestComparingReleasesIgnoresOnlyBackwardCompatibleOutputChanges(t *testing.
 	}
 }
 
-func TestComparingReleasesReportsNewWarningsAndMoreThanTwiceTheRequests(t *testing.T) {
+func TestReleaseComparisonFailsIfCommandPrintsNewWarningOrRequestCountMoreThanDoubles(t *testing.T) {
 	const warning = "zooctl: a warning\n"
 	for name, c := range map[string]struct {
 		old, now outcome

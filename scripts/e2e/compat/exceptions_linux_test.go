@@ -10,7 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// applyExceptions edits a release's test scripts according to its exceptions.txt.
+// applyExceptions patches the test scripts of release r where zooctl's behavior has since changed on purpose. The
+// patches are in the release's exceptions.txt.
 func applyExceptions(t *testing.T, r release, scripts map[string]string) {
 	t.Helper()
 	exceptions, err := parseExceptions(readFile(t, r.file("exceptions.txt")))
@@ -26,8 +27,8 @@ var (
 	noCheck     = regexp.MustCompile(`(?m)^(#.*|\[apache\] skip .*)?\n`)
 )
 
-// checksOf returns a script without the lines that the compatibility tests ignore: stderr assertions, comments and
-// skips for Apache ZooKeeper.
+// checksOf returns a test script without the lines that the compatibility tests ignore: stderr assertions, comments,
+// and commands that skip the test on Apache ZooKeeper.
 func checksOf(script string) string { return withoutCommands(withoutStderr(script), noCheck) }
 
 // withoutStderr removes the stderr assertions from a script.
@@ -42,10 +43,11 @@ func withoutCommands(script string, lines *regexp.Regexp) string {
 	return lines.ReplaceAllString(script[:end], "") + script[end:]
 }
 
-// exception is an entry of exceptions.txt. It replaces lines of a released script that intentionally no longer pass.
+// exception is a patch for a test script of an earlier release, read from exceptions.txt. It replaces lines that fail
+// because zooctl's behavior has changed on purpose.
 type exception struct{ script, old, now string }
 
-// apply edits the script that the entry names. An entry that has no effect is an error.
+// apply applies the patch e to the test script named e.script. It returns an error if the patch has no effect.
 func (e exception) apply(scripts map[string]string) error {
 	edited := strings.ReplaceAll(scripts[e.script], e.old, e.now)
 	if checksOf(edited) == checksOf(scripts[e.script]) {
@@ -80,7 +82,7 @@ func parseExceptions(text string) ([]exception, error) {
 	return all, nil
 }
 
-func TestPatchForReleasedTestScriptIsRejectedIfItHasNoEffect(t *testing.T) {
+func TestPatchingTestScriptOfEarlierReleaseFailsIfPatchChangesNothing(t *testing.T) {
 	scripts := map[string]string{"a.txtar": "stdout old\nstderr warning\n"}
 	for name, e := range map[string]exception{
 		"a missing script":     {script: "b.txtar", old: "stdout old\n"},

@@ -20,9 +20,9 @@ import (
 
 const firstWithFixtures release = "77963e77"
 
-// TestFixtures runs the last release's pytest and JUnit examples and plugin tests with the current plugins and the
-// current program. The nightly run covers all releases. It also pairs the released plugins with the current program,
-// as a user can with ZOOCTL_BIN.
+// TestFixtures checks that the pytest and JUnit tests from the last release pass with the current zooctl executable
+// and its current pytest and JUnit plugins. Nightly CI checks every release, and runs each release's own plugins with
+// the current executable too.
 func TestFixtures(t *testing.T) {
 	all := releases(t)
 	needHistory(t)
@@ -44,32 +44,33 @@ func TestFixtures(t *testing.T) {
 	}
 }
 
-// checkPytest runs the Python tests from the source tree released, using the pytest plugin from the source tree
-// plugin.
+// checkPytest runs an earlier release's Python tests. The arguments released and plugin are the zooctl source
+// directories that supply the tests and the pytest plugin, respectively.
 func checkPytest(t *testing.T, released, plugin string) {
 	dir := exampleProject(t, released, `\.py$`)
 	require.NoError(t, os.CopyFS(dir, os.DirFS(released+"/localcluster/python/tests")))
 	require.NoError(t, os.CopyFS(dir+"/pytest_zooctl", os.DirFS(plugin+"/localcluster/python/pytest_zooctl")))
-	// Skip the test that blocks until scripts/e2e/fixtures kills it.
+	// Skip the Python test waits_to_be_killed, which blocks until it is killed.
 	runSuite(t, dir, "results.xml", absolute(t, root+"/.cache/fixtures/bin/python"), "-m", "pytest", "-p", "pytest_zooctl.plugin",
 		"-W", "error", "--strict-markers", "--tb=short", "--junitxml=results.xml", "-k", "not waits_to_be_killed")
 }
 
 var extensionDependency = regexp.MustCompile(`(?s)<dependency>\s*<groupId>io\.github\.zooctl<.*?</dependency>`)
 
-// springDependencies are the libraries with which the released Spring tests ran.
+// springDependencies lists the Maven dependencies that the Spring tests of earlier zooctl releases need.
 const springDependencies = `
 <dependency><groupId>org.springframework</groupId><artifactId>spring-context</artifactId><version>5.3.39</version></dependency>
 <dependency><groupId>org.springframework</groupId><artifactId>spring-test</artifactId><version>5.3.39</version></dependency>`
 
-// junitParallel enables concurrency, because some released tests wait for each other.
+// junitParallel configures JUnit to run tests in parallel, because some Java tests of earlier releases wait for each
+// other.
 const junitParallel = `junit.jupiter.execution.parallel.enabled=true
 junit.jupiter.execution.parallel.config.strategy=fixed
 junit.jupiter.execution.parallel.config.fixed.parallelism=4
 `
 
-// checkJUnit runs a release's Java tests with the JUnit extension from the source tree plugin. It compiles the
-// extension together with the tests, which avoids building the jars.
+// checkJUnit runs an earlier release's Java tests. The plugin argument is the zooctl source directory that supplies
+// the JUnit extension. The extension is compiled together with the tests, so no jars need to be built.
 func checkJUnit(t *testing.T, released, plugin string) {
 	dir := exampleProject(t, released, `\.java$|^pom\.xml$`)
 	writeFile(t, dir+"/pom.xml", extensionDependency.ReplaceAllString(readFile(t, dir+"/pom.xml"), springDependencies))
@@ -79,7 +80,7 @@ func checkJUnit(t *testing.T, released, plugin string) {
 	runSuite(t, dir, "target/surefire-reports/*.xml", "mvn", "-q", "-B", "test")
 }
 
-// namedCodeBlock matches a code block that follows its file name.
+// namedCodeBlock matches a file name in backquotes followed by a fenced Markdown code block, and captures both.
 var namedCodeBlock = regexp.MustCompile("(?s)`([\\w./-]+)`:\n\n```\\w+\n(.*?)```")
 
 // exampleProject returns a directory with the manual's example files whose names match expression.
@@ -113,7 +114,8 @@ var (
 	intendedFailure = regexp.MustCompile(`never fired|NoNode(Error|Exception)|IllegalStateException outage`)
 )
 
-// runSuite runs a test runner in dir, and checks the JUnit XML reports that match the glob reports.
+// runSuite runs a test runner such as pytest in dir, and checks the JUnit XML files that the runner writes. The
+// reports argument is a glob that matches those files.
 func runSuite(t *testing.T, dir, reports, runner string, args ...string) {
 	program, err := exec.LookPath("zooctl") // TestMain has put the current build first on the PATH
 	require.NoError(t, err)

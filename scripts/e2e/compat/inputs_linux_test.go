@@ -70,11 +70,11 @@ func scriptsOf(t *testing.T, r release, source string) (all []input) {
 	return all
 }
 
-// idiomCommand matches a command in an idiom script, including its indented continuation lines.
+// idiomCommand matches one shell command, including indented continuation lines, in a file of the idioms directory.
 var idiomCommand = regexp.MustCompile(`(?m)^[^#\s].*(\n[ \t].*)*`)
 
-// alwaysDirective matches an "# always: VARIANT" comment in a script. Normally only a random sample of a command's
-// variants is tested, but the named variant always is.
+// alwaysDirective matches an "# always: NAME" comment in a script. Each command is normally tested with a random
+// sample of modifications, such as changed arguments. The comment adds the named modification to the sample.
 var alwaysDirective = regexp.MustCompile(`(?m)^# always: (.+)`)
 
 // idioms returns an input for each script in the idioms directory. These scripts contain typical user commands.
@@ -118,7 +118,8 @@ var (
 	exampleHosts   = regexp.MustCompile(`(-z|--servers) (zk[\w.]*|localhost)[\w.:,]*`)
 )
 
-// examplesOf extracts the help examples from a release's source. It returns one input per Go file that has examples.
+// examplesOf extracts the example commands from the help texts in a release's source code. It returns one test case
+// per Go file that has examples.
 func examplesOf(t *testing.T, source string) (all []input) {
 	t.Helper()
 	fixture := readFile(t, "help_fixture.sh")

@@ -124,8 +124,8 @@ const (
 	expire    fault = "expire"     // the session expires before the write is applied
 )
 
-// startFaultProxy starts a proxy that injects f at the given write. Calling end disables the fault and returns the
-// writes seen so far.
+// startFaultProxy starts a proxy that injects the failure f into one write request, whose number is given by at. The
+// returned function disables the injection and returns the write requests seen so far.
 func (s *servers) startFaultProxy(f fault, at int) (address string, end func() []string) {
 	var mu sync.Mutex
 	var seen []string
@@ -155,8 +155,8 @@ func (s *servers) startFaultProxy(f fault, at int) (address string, end func() [
 	}
 }
 
-// maxFaults limits how many of a command's writes are tested with a fault. Later writes usually repeat earlier ones
-// in a loop.
+// maxFaults is the maximum number of write requests per command at which the test injects a failure. Later requests
+// usually repeat earlier ones in a loop.
 const maxFaults = 8
 
 // differencesUnderFaults runs a command repeatedly with the release and the current build, injecting the fault at a

@@ -22,7 +22,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// result holds everything that a user's script could observe about a run.
+// result holds the observable effects of one test case, such as its commands' output and the final znodes.
 type result struct {
 	observations []observation
 	commands     int
@@ -73,7 +73,8 @@ func (res *result) addCommand(command string, o outcome) {
 	}
 }
 
-// isRacy reports whether the messages and the request count of shell code depend on timing.
+// isRacy reports whether timing can affect the stderr output of the given shell code or the number of ZooKeeper
+// requests that the code sends.
 func isRacy(code string) bool {
 	return timingDependent.MatchString(code) || background.MatchString(code) || polls.MatchString(code)
 }
@@ -95,7 +96,7 @@ func maskMetrics(text string) string {
 	return spaces.ReplaceAllString(metricValue.ReplaceAllString(masked(text), "#"), " ")
 }
 
-// masks replace values that vary between runs, such as times, random IDs and transaction IDs.
+// masks lists the regexp replacements that hide values that vary between runs, such as times, random IDs and zxids.
 var masks = []struct {
 	text *regexp.Regexp
 	with string
@@ -105,7 +106,7 @@ var masks = []struct {
 	{regexp.MustCompile(`\b(\d+(\.\d+)?(ns|µs|ms|s|m|h))*\d+(\.\d+)?(ns|µs|ms)\b|\b(\d+[hm])*\d+\.\d+s\b`), "<duration>"},
 	{regexp.MustCompile(`("\w*(seconds|_ns|_ms|pid|ready_in|took)\\?": ?|_seconds\{.*\} )[\d.e-]+`), "${1}0"},
 	{regexp.MustCompile(`\b0x[0-9a-f]{9,}\b|[0-9a-f]{8}(-?[0-9a-f]{4}){4}[0-9a-f]{8}|\b[A-Z2-7]{26}\b|\b[a-z2-7]{26}\b`), "<id>"},
-	// The random parts of the names of tasks, workers, delayed items, secrets, temporary clusters and temporary files.
+	// Hide the random IDs that zooctl puts in the names of znodes, files and temporary clusters.
 	{regexp.MustCompile(`\b[a-z0-9]{15}(-\d{5})\b`), "<id>$1"},
 	{regexp.MustCompile(`((?:"worker":"|/given/|/workers/)[^"/\s]*\.)[a-z2-7]{8}\b|(\d{10}-|imported-secrets/\S*\.)[A-Z2-7]{8}\b|\b(run-)[a-z2-7]{10}\b|\b(zooctl-(?:[a-z]+-)?)\d+`), "$1$2$3$4<id>"},
 	{regexp.MustCompile(`\b[1-9]\d{9,}\b`), "9999999999"}, // zxids, fencing tokens, session IDs and timestamps; a number keeps JSON valid
@@ -123,7 +124,7 @@ func applyMasks(text string) string {
 	return text
 }
 
-// maskedTexts caches the results of masked, because the regular expressions are slow and most texts repeat.
+// maskedTexts caches the results of the function masked, whose regular expressions are slow.
 var maskedTexts sync.Map
 
 func masked(text string) string {

@@ -44,7 +44,7 @@ var (
 	background = regexp.MustCompile(`[^&>|]&(\w+&)?(\s|$|['")])`)
 )
 
-// runJob is the part of TestBehaviour that runs inside the sandbox. It reads its job from stdin.
+// runJob runs inside the sandboxed child process of TestBehaviour. It reads one test case from stdin and runs it.
 func runJob(t *testing.T) {
 	r := &jobRunner{t: t, size: 1, shapes: map[string]bool{}}
 	require.NoError(t, json.NewDecoder(os.Stdin).Decode(&r.job))
@@ -74,8 +74,8 @@ func runJob(t *testing.T) {
 		old := r.runInput(oldProgram, r.chroot, round, round == 0)
 		return differences(old, r.runInput(newProgram, r.chroot, round, false))
 	})
-	// Repeat the comparison with the chroot added or removed. Skip scripts with background commands, which could then
-	// wait forever.
+	// Compare the two builds with the opposite chroot setting: none if the test case normally uses a chroot, and vice
+	// versa. Skip scripts with background commands, which could hang under the other setting.
 	if in.Examples == nil && !background.MatchString(in.Script) && r.isSampled(variant) {
 		r.compare(variant, func(round int) []difference {
 			return differences(r.runInput(oldProgram, otherRoot, round, false), r.runInput(newProgram, otherRoot, round, false))
@@ -140,8 +140,8 @@ func (r *jobRunner) runInput(program, chroot string, round int, collect bool) *r
 	return res
 }
 
-// timeoutForRound doubles the timeout in each of the first rounds, so that a slow command is not repeatedly mistaken
-// for a blocked one.
+// timeoutForRound returns the timeout for the given repetition of a test case. The timeout doubles up to three times,
+// so that a slow command is not repeatedly mistaken for a blocked one.
 func timeoutForRound(round int, first time.Duration) time.Duration { return first << min(round, 3) }
 
 // unlisted returns the differences that changes.txt does not list as intentional. It prints a line for each
@@ -154,8 +154,8 @@ func (r *jobRunner) unlisted(variant string, all []difference) []difference {
 	return left
 }
 
-// compare reports the reproducible differences that changes.txt does not list. A difference is reproducible if it
-// occurs in every round, with the same result for the release.
+// compare calls run to find differences between the old and new builds. It reports those that are not in the allowlist
+// changes.txt and that occur in every repetition, with the same result from the old build.
 func (r *jobRunner) compare(variant string, run func(round int) []difference) {
 	r.compared++
 	heading := "input: " + r.Input.Name + "\nvariant: " + variant + "\n"

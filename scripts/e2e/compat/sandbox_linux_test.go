@@ -19,8 +19,9 @@ import (
 	"github.com/zooctl/zooctl/scripts/internal/eventually"
 )
 
-// Each job runs in a sandbox with its own network, processes, host name and /tmp. All other files are read-only. An
-// input can therefore reach only the job's servers, and both executables see the same paths and ports.
+// Each test case runs in a sandbox with its own network, processes, host name and /tmp. All other files are read-only.
+// The tested commands can therefore reach only the servers in the sandbox, and the old and new zooctl executables see
+// the same paths and ports.
 const (
 	inSandbox = "ZOOCTL_TEST_SANDBOX" // environment variable that holds the parent's namespace IDs
 
@@ -44,7 +45,7 @@ type job struct {
 	Variants float64 // the fraction of variants to run
 }
 
-// run re-executes the test binary in a new sandbox to run the job.
+// run executes the test case j by starting a copy of the test binary in a new sandbox.
 func (j job) run(t *testing.T) (log string, passed bool) {
 	text, err := json.Marshal(j)
 	require.NoError(t, err)

@@ -21,8 +21,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// scriptRun is one run of a released test script. It implements the custom commands and conditions that those scripts
-// use.
+// scriptRun is one execution of a testscript file from an earlier zooctl release. It implements the custom testscript
+// commands and conditions that such files use.
 type scriptRun struct {
 	*jobRunner
 	servers   *servers
@@ -112,7 +112,7 @@ func (s *scriptRun) observe(ts *testscript.TestScript, args []string) (status in
 	} else if err != nil {
 		status = 127
 	}
-	// The output of concurrent commands varies between runs, so only the script's own assertions check it.
+	// Do not compare the stdout of concurrent commands between the two builds, because it varies from run to run.
 	stdout := ts.ReadFile("stdout")
 	if s.result.raced = s.result.raced || races; races || unstableOutput.MatchString(text) {
 		stdout = ""
@@ -126,7 +126,7 @@ func (s *scriptRun) observe(ts *testscript.TestScript, args []string) (status in
 	return status
 }
 
-// textOfFiles returns the contents of the embedded shell scripts that a command's words refer to.
+// textOfFiles returns the contents of the shell scripts in the txtar archive whose file names appear in words.
 func (s *scriptRun) textOfFiles(words []string) (text string) {
 	for _, file := range txtar.Parse([]byte(s.Input.Script)).Files {
 		if strings.HasSuffix(file.Name, "sh") && slices.ContainsFunc(words, func(w string) bool { return strings.Contains(w, file.Name) }) {
@@ -168,8 +168,8 @@ func (s *scriptRun) hide(ts *testscript.TestScript, neg bool, paths []string) {
 	ts.Check(err)
 }
 
-// scriptT is a testscript.T that records failures without failing the test, because only the current build has to
-// pass.
+// scriptT is a testscript.T that records failures without failing the Go test. A script is allowed to fail when it
+// runs with an earlier zooctl release.
 type scriptT struct {
 	log    strings.Builder
 	failed bool

@@ -20,8 +20,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// servers is the ensemble for one run. Both executables are tested against the current server code, which stores its
-// data in stateDir.
+// servers is the ensemble for one run of a test case. It always uses the current server code, whichever zooctl release
+// is the client, and stores its data in stateDir.
 type servers struct {
 	t         *testing.T
 	addresses []string

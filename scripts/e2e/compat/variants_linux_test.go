@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// variant is a command with one change to its arguments, its znodes or its environment. changes.txt refers to
-// variants by name.
+// variant is a modified copy of a tested shell command, with different arguments, znodes or environment. The allowlist
+// of intentional differences, changes.txt, refers to variants by name.
 type variant struct {
 	name     string
 	command  string
@@ -155,7 +155,7 @@ func copyZnodes(from, to string) func(context.Context, *ops.Conn) error {
 	}
 }
 
-// scan returns the znodes that can be read.
+// scan returns the readable znodes in the tree at root, with their data.
 func scan(ctx context.Context, c *ops.Conn, root string) (all []ops.Visit) {
 	for v, err := range c.Scan(ctx, root, ops.ScanOptions{Data: true}) {
 		if err == nil && v.Err == nil {

@@ -19,14 +19,16 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// startClients starts one zooctl command for each job length, given in seconds.
+// startClients runs "zooctl COMMAND -- job ..." in the background once for each element of lengths. The element is the
+// number of seconds for which the job script sleeps.
 func (w *workload) startClients(command string, lengths ...int) {
 	for _, seconds := range lengths {
 		w.start("zooctl %s -- job %s %d", command, w.newJob(strings.Fields(command)[0]), seconds)
 	}
 }
 
-// startWorker starts a queue or pool worker immediately, and submits work items to it after a delay of wait seconds.
+// startWorker starts the zooctl subcommand given by work. After a delay in seconds given by wait, it submits work
+// items with the subcommand given by push.
 func (w *workload) startWorker(work, push string, wait, items, seconds int) {
 	var jobs []string
 	for range items {
@@ -37,7 +39,8 @@ func (w *workload) startWorker(work, push string, wait, items, seconds int) {
 	w.start(`sleep %d; printf '%%s\n' %s | zooctl %s --lines`, wait, all, push)
 }
 
-// startSingleJobs starts the commands that run a single job immediately, without competing for a lock.
+// startSingleJobs starts the zooctl commands that need not compete for a lock, such as 'group join' and 'watch'. Each
+// runs the job script once.
 func (w *workload) startSingleJobs(seconds int) {
 	w.run("zooctl create /conf; zooctl create /conf/a 1")
 	w.startClients("group join /group", seconds)
@@ -48,7 +51,7 @@ func (w *workload) startSingleJobs(seconds int) {
 	w.start(`service %[1]s zooctl mirror /conf copy -- job %[1]s %[2]d`, w.newJob("mirror"), seconds)
 }
 
-func TestJobsFinishOnHealthyServers(t *testing.T) {
+func TestCommandsRunUnderLocksAndQueuesFinishExactlyOnceOnHealthyEnsemble(t *testing.T) {
 	testkind.Target(t, "everyday")
 	_, servers := clustertest.Cluster(t, 3)
 	w := newWorkload(t, servers)
@@ -68,7 +71,7 @@ func TestJobsFinishOnHealthyServers(t *testing.T) {
 	w.waitAndCheck()
 }
 
-func TestJobsFinishWhileServersFail(t *testing.T) {
+func TestCommandsRunUnderLocksAndQueuesFinishExactlyOnceDespiteServerFailures(t *testing.T) {
 	testkind.Target(t, "everyday")
 	cluster, servers := clustertest.Cluster(t, 3)
 	w := newWorkload(t, servers)
@@ -87,7 +90,8 @@ func TestJobsFinishWhileServersFail(t *testing.T) {
 		must.Get(f(t.Context(), []string{server}))(t)
 	}
 	fault := func(name string, f func()) {
-		// Wait until the clients have renewed their leases. Otherwise consecutive faults would act as one long outage.
+		// Give the clients time to confirm that their sessions are alive. Otherwise they would treat consecutive server
+		// failures as one long outage.
 		time.Sleep(leasetime.Budget{Timeout: leasetime.DefaultTimeout}.ReportDelay())
 		n := w.running()
 		t.Logf("%s: %d jobs run", name, n)

@@ -44,7 +44,7 @@ var programs = map[string]string{
 // workloadTimeout limits how long all commands of a test may run.
 const workloadTimeout = 4 * time.Minute
 
-// workload runs bash commands concurrently and checks that their jobs finish.
+// workload runs zooctl commands concurrently, and checks that the child commands that they start run to completion.
 type workload struct {
 	t    *testing.T
 	ctx  context.Context
@@ -71,7 +71,8 @@ func newWorkload(t *testing.T, servers string) *workload {
 	return w
 }
 
-// newJob registers a job that must run exactly once, and returns its unique name.
+// newJob returns a unique name for one invocation of the "job" helper script. It records the name, so that the test
+// can check that the invocation ran exactly once.
 func (w *workload) newJob(kind string) string {
 	w.jobs = append(w.jobs, fmt.Sprintf("%s-%d", kind, len(w.jobs)))
 	return w.jobs[len(w.jobs)-1]

@@ -7,7 +7,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/dnstest"
 )
 
-// A fault lasts longer than a session timeout, so that a job would be stopped if zooctl did not reconnect.
+// faultDuration is how long an injected failure lasts. It exceeds the session timeout, so a client that fails to
+// reconnect loses its locks.
 const faultDuration = 40 * time.Second
 
 // effect is the most severe consequence that a fault is allowed to have.
@@ -55,16 +56,16 @@ var faults = []fault{
 		f.startServers(serverHosts...)
 	}},
 
-	// After this restore, the servers start a higher epoch than any client has seen, so they do not reject clients for
-	// having a newer zxid.
+	// Restore a backup that is so recent that the servers restart in a higher epoch than any client has seen. The
+	// servers then do not reject clients for having seen a newer zxid.
 	{name: "restored-recent-backup", nightly: true, effect: losesData, prepare: func(f *fleet) { f.backUp(0) }, inject: func(f *fleet) {
 		f.stopServers(serverHosts...)
 		time.Sleep(faultDuration) // let the lock holders stop before the restore, as the manual instructs
 		f.restore()
 	}},
 	{name: "acl-mistake", nightly: true, effect: stopsJobs, inject: func(f *fleet) {
-		// Make the election leader's znode unreadable. ZooKeeper then sends the standby no watch event when that znode is
-		// deleted.
+		// Make the election leader's znode unreadable. ZooKeeper then does not notify the next candidate, which watches
+		// that znode, when the znode is deleted.
 		f.sh(`node=$(zooctl grep -l web1 /leader); SECRET=operator:secret zooctl --auth digest:env:SECRET -y acl set "$node" auth::cdrwa`)
 		f.awaitJob("leader", "web2", true)
 	}},
@@ -90,7 +91,8 @@ var faults = []fault{
 		f.checkCommandsSucceed()
 		f.startServers(host)
 	}},
-	// When the frozen server resumes, it handles stale connect requests and takes their sessions from other servers.
+	// Pause a server behind the load balancer. When the server resumes, it handles old connect requests, and so takes
+	// over sessions whose clients have since connected to other servers.
 	{name: "frozen-backend", nightly: true, servers: balancer, prepare: (*fleet).startHAProxy, inject: func(f *fleet) {
 		host := f.follower()
 		f.signalHosts("STOP", host)
@@ -141,7 +143,7 @@ func (f *fleet) backUp(epochs int) {
 	}
 }
 
-// restore restarts the ensemble from a backup that has none of the workload's znodes.
+// restore restarts the ensemble from a backup that was taken before the clients created their znodes.
 func (f *fleet) restore() {
 	f.stopServers(serverHosts...)
 	f.sh("rm -r data; mv backup data")

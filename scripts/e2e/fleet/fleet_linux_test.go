@@ -19,7 +19,7 @@ import (
 // isolatedVariable is set in the copy of the test program that runs inside the namespaces.
 const isolatedVariable = "ZOOCTL_TEST_ISOLATED"
 
-// TestMain runs zooctl if the test program is called by that name.
+// TestMain runs the zooctl CLI instead of the tests if the test binary is invoked as "zooctl".
 func TestMain(m *testing.M) {
 	if filepath.Base(os.Args[0]) == "zooctl" {
 		os.Exit(cmd.Main(os.Args[1:]))
@@ -39,8 +39,8 @@ func TestClientsRecoverFromServerNetworkAndDNSFaults(t *testing.T) {
 	}
 }
 
-// runIsolated runs the test again in new network, mount and PID namespaces. The kernel removes all of its
-// processes and hosts when it exits.
+// runIsolated re-executes the current test in a child process with new network, mount and PID namespaces. When the
+// child exits, the kernel removes all processes and simulated hosts that the child created.
 func (fault fault) runIsolated(t *testing.T) {
 	t.Parallel()
 	home := t.TempDir()

@@ -20,7 +20,8 @@ const (
 	namedServers    = "zk1.test:2181,zk2.test:2181,zk3.test:2181"
 	balancer        = "10.0.0.100:2181"
 
-	// recoveryTimeout limits each wait. The longest recoveries take two session timeouts.
+	// recoveryTimeout is how long the test waits for any one condition. Clients can need two session timeouts to recover
+	// from a failure.
 	recoveryTimeout = 150 * time.Second
 )
 
@@ -85,7 +86,7 @@ func newFleet(t *testing.T) *fleet {
 	return f
 }
 
-// zone resolves each server's name to prefix followed by the server's ID.
+// zone returns DNS records for the three servers. Each IP address is prefix followed by the server's ID.
 func zone(prefix string) dnstest.Zone {
 	return dnstest.Zone{Hosts: map[string][]string{"zk1.test": {prefix + "1"}, "zk2.test": {prefix + "2"}, "zk3.test": {prefix + "3"}}}
 }
@@ -114,7 +115,7 @@ func (f *fleet) sh(script string) string {
 	return out
 }
 
-// await waits for a condition. It fails early if a service has exited.
+// await waits until holds returns true. It fails the test at once if a command that must keep running has exited.
 func (f *fleet) await(what string, holds func() bool) {
 	f.t.Helper()
 	for deadline := time.Now().Add(recoveryTimeout); !holds(); time.Sleep(500 * time.Millisecond) {
@@ -151,7 +152,7 @@ func (f *fleet) stopServers(hosts ...string) {
 	}
 }
 
-// signalHosts sends a signal to all processes on the hosts. Short-lived ones may have exited by then.
+// signalHosts sends a signal to all processes on the hosts. A process may exit before the signal is sent.
 func (f *fleet) signalHosts(signal string, hosts ...string) {
 	for _, host := range hosts {
 		f.sh("kill -" + signal + " $(ip netns pids " + host + ") || true")
@@ -178,8 +179,8 @@ func (f *fleet) nft(command string, hosts ...string) {
 	}
 }
 
-// resetConnections makes every client reconnect, by answering its packets with TCP resets for three seconds. That is
-// long enough, because zooctl sends a packet every two seconds.
+// resetConnections forces all clients to reconnect by answering their packets with TCP resets for three seconds. Every
+// client is affected, because zooctl sends a packet every two seconds.
 func (f *fleet) resetConnections() {
 	defer f.filter("ip saddr 10.0.0.41-10.0.0.42 tcp dport 2181 reject with tcp reset", serverHosts...)()
 	time.Sleep(3 * time.Second)

@@ -11,7 +11,8 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 )
 
-// services run on every client host and must never exit. The loops simulate cron or a service manager.
+// services lists the shell commands that run on every client host and must never exit. Those that contain a loop
+// simulate cron or a service manager.
 var services = map[string]string{
 	"elect":       `zooctl elect run /leader --id $HOST --rejoin -- job leader`,
 	"lock":        `while :; do zooctl lock run /lock -- job lock || sleep 1; done`,
@@ -33,7 +34,7 @@ var observers = map[string]string{
 	"status":      `zooctl status -f /observed`,
 }
 
-// waiters lists zooctl commands that block, each with the release script that unblocks it.
+// waiters lists zooctl commands that block, each with a shell script that unblocks it.
 var waiters = map[string]struct {
 	command, release string
 	needsData        bool // the command must fail if the ensemble has lost its znodes
@@ -60,7 +61,8 @@ func (f *fleet) startServices(commands map[string]string) {
 	}
 }
 
-// startWorkload starts the commands that are not running yet, and waits until they process work.
+// startWorkload starts the long-running zooctl commands on the client hosts, skipping any that are running. It waits
+// until the commands respond to test data, such as a new queue item.
 func (f *fleet) startWorkload() {
 	f.sh(`zooctl create -p /app/config/version first; zooctl create /observed; zooctl queue push /queue first
 		zooctl barrier set /gates/a; zooctl barrier set /gates/b; zooctl latch create /latch 1; zooctl pool submit /batch task`)
@@ -85,7 +87,7 @@ type job struct {
 
 func unixTime(t time.Time) float64 { return float64(t.UnixMicro()) / 1e6 }
 
-// jobs returns the jobs that have logged activity after since.
+// jobs returns the runs of the script testdata/job that wrote to jobs.log after the given time.
 func (f *fleet) jobs(since time.Time) []job {
 	byPID := make(map[int]job)
 	for line := range strings.Lines(f.sh("cat jobs.log")) {
@@ -106,8 +108,8 @@ func (f *fleet) jobs(since time.Time) []job {
 	return slices.DeleteFunc(slices.Collect(maps.Values(byPID)), func(j job) bool { return j.last < unixTime(since) })
 }
 
-// awaitJob waits until host is running a job for a resource whose name starts with resource. If handOver is set, it
-// crashes the job on the other host, so that host can take over.
+// awaitJob waits until the given host runs testdata/job while holding a lock or other resource whose name has the
+// given prefix. If handOver is set, awaitJob frees the resource by crashing that script on any other host.
 func (f *fleet) awaitJob(resource, host string, handOver bool) (found job) {
 	f.t.Helper()
 	since := time.Now()
@@ -151,8 +153,8 @@ func (f *fleet) checkServicesWork(tag string) {
 	f.checkServicesRun()
 }
 
-// produce submits a queue item or a pool task every second until stop is called. stop returns the names of those that
-// were submitted successfully.
+// produce submits work to 'zooctl queue' or 'zooctl pool' every second until stop is called. stop returns the names of
+// the work items that were accepted.
 func (f *fleet) produce() (stop func() []string) {
 	ctx, cancel := context.WithCancel(f.t.Context())
 	result := make(chan []string, 1)
@@ -176,7 +178,7 @@ func (f *fleet) checkExclusion(dataLost bool) {
 	all := f.jobs(time.Time{})
 	for i, a := range all {
 		for _, b := range all[:i] {
-			// After a data loss, the lock znodes are gone, so one host may take a shard that the other still runs.
+			// If the ensemble has lost data, the lock znodes are gone, so two hosts may work on the same shard at once.
 			excused := dataLost && strings.HasPrefix(a.resource, "shard")
 			if a.resource == b.resource && a.first < b.last && b.first < a.last && !excused {
 				f.t.Errorf("jobs %+v and %+v overlap, want one at a time", a, b)

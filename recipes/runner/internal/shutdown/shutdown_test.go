@@ -35,8 +35,7 @@ type process struct {
 	terms    []time.Duration
 }
 
-// event is an input to the simulation at a given time. It delivers a signal to the job's supervisor or, if signal is
-// 0, calls Terminate.
+// event is an action scheduled at a simulated time: the arrival of a signal or, if signal is 0, a call to Terminate.
 type event struct {
 	at     time.Duration
 	signal syscall.Signal
@@ -250,7 +249,7 @@ func randomSimulation(r *rand.Rand) *simulation {
 	return w
 }
 
-func TestRandomJobsAreNeverKilledEarlyOrLeftRunningPastTheirLease(t *testing.T) {
+func TestSimulatedShutdownsKillProcessesNeitherTooEarlyNorAfterLeaseExpires(t *testing.T) {
 	testkind.Slow(t)
 	for seed := range uint64(20000) {
 		w := randomSimulation(rand.New(rand.NewPCG(seed, 0)))
