@@ -69,6 +69,7 @@ var commandSuggestions = []struct{ commands, words, flag string }{
 	{"find", "--count", ""},                                      // --children and --size are conditions
 	{"grep|top", "--limit|--max", ""},                            // --count does not limit the rows
 	{"grep", "--once", ""},
+	{"cluster run", "--concurrency|--parallel|--workers", "--jobs"},
 }
 
 // FlagSynonym returns the flag of cmd that typed is another name for, or "". Both names include their dashes.
