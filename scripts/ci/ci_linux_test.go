@@ -55,7 +55,7 @@ func TestEveryRunPatternInCIAndDocsMatchesAnExistingTest(t *testing.T) {
 			}
 		}
 	}
-	for _, file := range []string{"Makefile", "scripts/ci/apache.sh", "CONTRIBUTING.md", "docs/development/testing.md"} {
+	for _, file := range []string{"Makefile", "scripts/ci/apache.sh", "scripts/bench/README.md", "CONTRIBUTING.md", "docs/development/testing.md"} {
 		check(file, `run[ =]'?\^?(Test[\w(|)$]+)`, "")
 	}
 	for _, file := range []string{"scripts/platforms/macos.txt", "scripts/platforms/windows.txt"} {
@@ -79,6 +79,6 @@ func TestLeftoverProcessIsReportedAndKilled(t *testing.T) {
 	cmd := exec.Command("./kill-leftovers.sh", "env", "-i", variable, "sh", "-ec", "setsid sleep 600 >/dev/null 2>&1 & exit 3")
 	output, err := cmd.CombinedOutput()
 	require.EqualError(t, err, "exit status 3", "result of kill-leftovers.sh")
-	assert.Contains(t, string(output), "sleep 600", "output of kill-leftovers.sh")
+	assert.Contains(t, string(output), "killing process", "output of kill-leftovers.sh")
 	testwait.Until(t, "the leftover process has exited", func() bool { return testproc.WithEnvironment(variable) == nil })
 }

@@ -7,15 +7,18 @@ import (
 	"runtime/debug"
 	"sync"
 	"testing"
+	"time"
 )
 
 // Each test binary reserves whole blocks of ports. Listening on a block's first port reserves the block.
 const (
 	firstPort, lastPort = 10_000, 20_000
 	blockSize           = 125
-	// A client can keep reconnecting for a while after its test has finished. A test binary therefore uses this
-	// many blocks before it reuses a port.
-	blocksBeforeReuse = 4
+	// quarantine is how long a released port stays unused. A client of a finished test, such as the watchdog of a
+	// killed zooctl, can keep reconnecting until its session times out.
+	quarantine = time.Minute
+	// maxBlocks keeps the quarantine of one test binary from using up the ports of the others.
+	maxBlocks = 24
 )
 
 var ports portPool
@@ -30,20 +33,26 @@ type portPool struct {
 	mu       sync.Mutex
 	blocks   []net.Listener // listeners that reserve the blocks; they stay open until the program exits
 	unused   []int
-	released []int // least recently used first
+	released []releasedPort // least recently used first
+}
+
+type releasedPort struct {
+	port int
+	at   time.Time
 }
 
 func (p *portPool) reserve() (port int, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if len(p.unused) == 0 && (len(p.blocks) < blocksBeforeReuse || len(p.released) < blockSize) {
+	canReuse := len(p.released) > 0 && (time.Since(p.released[0].at) >= quarantine || len(p.blocks) >= maxBlocks)
+	if len(p.unused) == 0 && !canReuse {
 		err = p.addBlock()
 	}
 	switch {
 	case len(p.unused) > 0:
 		port, p.unused = p.unused[0], p.unused[1:]
 	case len(p.released) > 0:
-		port, p.released = p.released[0], p.released[1:]
+		port, p.released = p.released[0].port, p.released[1:]
 	default:
 		return 0, err
 	}
@@ -82,7 +91,7 @@ func (p *portPool) addBlock() (err error) {
 func (p *portPool) release(port int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.released = append(p.released, port)
+	p.released = append(p.released, releasedPort{port, time.Now()})
 }
 
 func listen(port int) (net.Listener, error) {

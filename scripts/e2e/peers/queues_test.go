@@ -136,7 +136,7 @@ func checkCuratorQueues(t *testing.T, servers string) {
 	classes := t.TempDir()
 	path := strings.Join([]string{classes, filepath.Join(jars, "*")}, string(filepath.ListSeparator))
 	if out, err := exec.Command("javac", "-nowarn", "-d", classes, "-cp", path, "queues/Queues.java").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
+		t.Fatalf("the client program failed: %v: %s", err, out)
 	}
 	curator := startQueueClient(t, exec.Command("java", "-XX:TieredStopAtLevel=1", "-cp", path, "Queues", servers))
 	for _, q := range []struct {
