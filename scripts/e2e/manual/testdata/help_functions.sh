@@ -1,4 +1,4 @@
-# Setup and helper functions for the scripts in help_pages.txtar. TestHelpExamples sets the variables page, at_prompt
+# Setup and helper functions for the scripts in help_pages.txtar. TestHelpExamplesRunAsDocumented sets the variables page, at_prompt
 # and examples (indexed from 1). If the script mentions ports, it also sets ports to a list of free ones.
 
 set -o pipefail
