@@ -110,9 +110,9 @@ func checkWriteProtection(o *operator, line string, undoable bool) {
 	o.requireTree(before, "the undo of "+line)
 }
 
-// TestEveryCommandThatWritesZnodesIsSubjectToWriteProtection searches the source for commands that write to
+// TestZnodeCommandsThatWriteDirectlyDeclareWriteAccess searches the source for commands that write to
 // ZooKeeper directly without declaring write access.
-func TestEveryCommandThatWritesZnodesIsSubjectToWriteProtection(t *testing.T) {
+func TestZnodeCommandsThatWriteDirectlyDeclareWriteAccess(t *testing.T) {
 	t.Parallel()
 	writes := strings.Fields("Create Set SetUnchanged Update Delete DeleteUnchanged Remove Multi Commit SetACL SetQuota RemoveQuota " +
 		"Apply Import Change AtOnce DeleteSource Undo UndoWith")

@@ -47,7 +47,7 @@ func TestReadersShareALock(t *testing.T) {
 }
 
 // TestWriterExcludesAllOtherHolders checks that a writer never shares the lock, even if clients choose at random
-// between Curator-style and kazoo-style znode names.
+// among the three values of LockOptions.Layout.
 func TestWriterExcludesAllOtherHolders(t *testing.T) {
 	t.Parallel()
 	const clients = 20

@@ -28,7 +28,7 @@ func clearScreen(w *screentest.Screen) {
 	w.Until("an empty screen", func() bool { return !strings.Contains(strings.TrimSpace(w.Text()), "\n") })
 }
 
-func TestShellRunsNothingIfPathTouchesAnOperatorSuchAsSemicolon(t *testing.T) {
+func TestShellRunsNothingIfOperatorWithoutSpacesIsAmbiguous(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)

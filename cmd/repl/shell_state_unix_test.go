@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-func TestShellKeepsReadOnlyModeAndLoginWhenSwitchingServerInEnsemble(t *testing.T) {
+func TestShellKeepsWriteProtectionAndLoginForServersListedInConnectionProfile(t *testing.T) {
 	t.Parallel()
 	servers, home := clustertest.Start(t, 3), t.TempDir()
 	members, secret := strings.Split(servers, ","), filepath.Join(home, "secret")

@@ -86,7 +86,7 @@ func TestRejoiningBarrierReturnsErrOutcomeUnknownIfClientMayNotHaveBeenCounted(t
 	}
 }
 
-func TestCancelingWaitAsBarrierOpensReturnsErrOutcomeUnknown(t *testing.T) {
+func TestCancelingBarrierWaitReturnsErrOutcomeUnknownIfClientMayNotHaveBeenCounted(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	c, proxy := clustertest.Dial(t, s), wiretest.NewProxy(t, s)

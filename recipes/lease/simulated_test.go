@@ -118,8 +118,8 @@ func (*simulatedSession) Lost() <-chan struct{}    { return nil }
 func (*simulatedSession) Err() error               { return nil }
 func (*simulatedSession) Cut()                     {}
 
-// start creates a lease and waits until the lease is usable. The seed selects when the wait begins: during an
-// outage, after an idle period, or immediately.
+// start creates a lease and waits until the lease is usable. The seed selects when the wait begins: after an
+// outage has begun, after an idle period, or immediately.
 func (s *simulatedSession) start(t *testing.T, seed uint64) *Lease {
 	timeout := s.SessionTimeout()
 	time.Sleep(s.upTo(2 * timeout))

@@ -266,7 +266,7 @@ func TestQueueItemGoesToNextConsumerIfFirstLosesSessionBeforeDeletingIt(t *testi
 	assert.Equal(t, "item", second.stdout, "output of the second queue pop")
 }
 
-func TestLockAndSemaphoreAndQueueCommandsFailIfSessionIsClosedBeforeTheirLastWrite(t *testing.T) {
+func TestLockAndSemaphoreAndQueuePopFailIfSessionIsClosedBeforeTheirLastWrite(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
@@ -292,7 +292,7 @@ func TestLockAndSemaphoreAndQueueCommandsFailIfSessionIsClosedBeforeTheirLastWri
 	}
 }
 
-func TestLockAndSemaphoreAndQueueCommandsFailIfAnotherClientDeletesTheirZnode(t *testing.T) {
+func TestLockAndSemaphoreAndQueuePopFailIfAnotherClientDeletesTheirZnode(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)

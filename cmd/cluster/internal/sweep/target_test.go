@@ -25,7 +25,7 @@ func targetFor(t *testing.T, rule string, baseline ...*traffic.Request) *target 
 	return new(newTarget(record(baseline...), baseline[0], must.Get(fault.Parse(rule))(t)))
 }
 
-func TestFaultIsNotInjectedIfZnodeNameOrResultDiffersFromRecordedRequest(t *testing.T) {
+func TestInjectedFaultCountsAsMissedIfZnodeNameOrResultDiffersFromRecordedRequest(t *testing.T) {
 	rejected := createRequest("/q/0000000001")
 	rejected.Answered, rejected.Code = true, wire.CodeNoNode
 	for _, rule := range []string{"lose-reply", "disconnect", "delay 1s"} {
@@ -41,7 +41,7 @@ func TestFaultInjectionDistinguishesReadsWithAndWithoutAWatch(t *testing.T) {
 	assert.False(t, want.is(&traffic.Request{Step: traffic.Step{Op: wire.OpExists, Path: "/a"}}), "a read without a watch")
 }
 
-func TestFaultIsInjectedIntoMultiOnlyIfItsOperationsMatchRecordedMulti(t *testing.T) {
+func TestMultiIsRecognizedAcrossRunsOnlyIfItHasTheSameSetOfOperations(t *testing.T) {
 	check, job := traffic.Step{Op: wire.OpCheck, Path: "/leader"}, create("/jobs/j-")
 	want := targetFor(t, "lose-reply", multi(check, job, create("/by/17")))
 	assert.Equal(t, "lose-reply create /jobs/j- at 1", want.rule.Text, "planned rule")
@@ -53,7 +53,7 @@ func TestFaultIsInjectedIntoMultiOnlyIfItsOperationsMatchRecordedMulti(t *testin
 	assert.False(t, want.is(multi(check, job, create("/other/19"))), "another parent in the last operation")
 }
 
-func TestFaultIsNotInjectedIntoPathOutsideUserSpecifiedGlob(t *testing.T) {
+func TestInjectedFaultCountsAsMissedIfPathIsOutsideUserSpecifiedGlob(t *testing.T) {
 	request := createRequest("/acct/1000000002")
 	assert.Equal(t, "expire create /acct/1000000002 at 1", targetFor(t, "expire /acct/1000000002", request).rule.Text, "planned rule")
 	assert.False(t, targetFor(t, "expire /acct/*2", request).is(createRequest("/acct/1000000001")), "a znode that the rule excludes")
