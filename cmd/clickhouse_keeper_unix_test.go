@@ -40,7 +40,7 @@ func TestACLsThatClickHouseKeeperWouldAlterAreRejected(t *testing.T) {
 	o.requireTree(before, "undo")
 }
 
-func TestEmulatedClickHouseKeeperIncrementsParentCversionWhenChildIsSet(t *testing.T) {
+func TestClickHouseKeeperEmulatorIncrementsParentCversionOnSetData(t *testing.T) {
 	t.Parallel()
 	o := newKeeperOperator(t)
 	o.create("/one/a", "")

@@ -98,7 +98,8 @@ func allPages(t *testing.T) map[string]string {
 	return pages
 }
 
-func TestHelpPagesAreShortAndUseGlossaryTerms(t *testing.T) {
+// A help page must fit in a tall terminal, and must avoid words for which the manual's glossary has a standard term.
+func TestHelpPagesMeetStyleRules(t *testing.T) {
 	t.Parallel()
 	const maxRows = 60 // the height of a tall terminal
 	avoided := regexp.MustCompile(`(?i)[^-]\b(guards?|(a|the|two) sides?|overrules?|blanks?|yet)\b`)
@@ -159,7 +160,7 @@ func TestHelpListsOnlyExitCodesThatTheCommandDeclares(t *testing.T) {
 	})
 }
 
-func TestHelpListsFlagsUsedInExamplesFirst(t *testing.T) {
+func TestHelpListsFlagsFromExamplesBeforeOtherFlags(t *testing.T) {
 	t.Parallel()
 	c := &cobra.Command{Use: "wash PATH [-w TIME]", Long: "Wash it.\n\nDetails.\n\nExit codes:\n  1  dirty", Example: "  zooctl wash /a --soap | sort -b"}
 	(&cobra.Command{Use: "zooctl"}).AddCommand(c)

@@ -18,8 +18,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// selectorCase tests a selector, which is a flag or argument that picks znodes or ACL entries, such as --ignore. The
-// % in args is replaced with each value in hits, which match something, and in misses, which match nothing.
+// selectorCase is a test case for a flag or argument that selects znodes or ACL entries, such as --ignore. The hits
+// field lists values that match something, and the misses field lists values that match nothing. Each value in turn
+// replaces the % in the args field.
 type selectorCase struct{ args, hits, misses string }
 
 // selectorCases holds the test cases for flags and arguments that select znodes or ACL entries. The key is "COMMAND
@@ -142,7 +143,9 @@ func TestIgnoreFlagExcludesZnodeByEitherItsSourceOrItsTargetPath(t *testing.T) {
 	o.mustRun("diff /app /tmp/app")
 }
 
-func TestApplyWithPruneRejectsIgnorePatternThatIsRelativeToDestination(t *testing.T) {
+// When the destination is /stage, "--ignore /extra" does not match /stage/extra. "apply --prune" must fail instead of
+// deleting the znode that the user meant to keep.
+func TestApplyCommandRejectsIgnorePatternThatOmitsDestinationPrefix(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
@@ -161,7 +164,8 @@ func TestApplyWithPruneRejectsIgnorePatternThatIsRelativeToDestination(t *testin
 	o.expectExit(1, "exists /stage/extra", &dialog{})
 }
 
-func TestImportAndCopyAndApplyReplaceWorldACLWhenGivenMapACLFlag(t *testing.T) {
+// The test covers the --map-acl flag of the "import", "cp" and "apply" commands.
+func TestMapACLFlagReplacesWorldACL(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
@@ -176,8 +180,8 @@ func TestImportAndCopyAndApplyReplaceWorldACLWhenGivenMapACLFlag(t *testing.T) {
 		o.expectExit(77, "set "+target+"/locks/a stranger", &dialog{})
 		o.mustRun("set " + target + "/locks/a ann --auth digest:@~/ann")
 	}
-	// Applying a directory does not change the ACLs of existing znodes. The command must warn about that for /app,
-	// which anyone can still write, but not for /d, which is already restricted.
+	// When "zooctl apply" reads from a local directory, it leaves the ACLs of existing znodes unchanged. The command
+	// must warn about world-writable /app, but not about /d, whose ACL is already restricted.
 	o.checkMentions("apply ~/dir /app --map-acl world:anyone=auth: --auth digest:@~/ann", "keeps its own", true)
 	o.checkMentions("apply ~/dir /d --map-acl world:anyone=auth: --auth digest:@~/ann", "keeps its own", false)
 }

@@ -155,7 +155,8 @@ func TestHelpFindsPagesByKeyword(t *testing.T) {
 	}
 }
 
-func TestErrorForValueStartingWithDashSuggestsDoubleDashAndOmitsValue(t *testing.T) {
+// The error message must not include the rejected znode value, which may be a secret.
+func TestErrorForValueThatLooksLikeAFlagSuggestsDoubleDash(t *testing.T) {
 	t.Parallel()
 	for _, command := range []string{"set", "create", "queue push", "pool submit"} {
 		for _, value := range []string{
@@ -180,7 +181,8 @@ func TestEveryCommandHasAnExampleToShowInUsageErrors(t *testing.T) {
 	})
 }
 
-func TestAliasesAreUniqueAndDestructiveCommandsHaveNone(t *testing.T) {
+// A command that can delete or overwrite data must have no aliases. No name or alias may refer to two commands.
+func TestDestructiveCommandsHaveNoAliases(t *testing.T) {
 	t.Parallel()
 	seen := map[string]bool{}
 	for all := slices.Clone(Tree().Commands()); len(all) > 0; all = append(all[1:], all[0].Commands()...) {

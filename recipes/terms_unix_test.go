@@ -65,10 +65,9 @@ func TestSuccessfulCommandIsNotRunAgainWithinConfiguredPeriod(t *testing.T) {
 	assert.ErrorIs(t, err, recipes.ErrBadData, "RunLocked with an invalid success record")
 }
 
-// TestMinimumIntervalBetweenRunsIsMeasuredFromWhenJobWasFirstRequested tests Terms.OncePer, which allows one
-// successful run per period. The period must start when the job was first requested, even if the job ran or
-// succeeded much later.
-func TestMinimumIntervalBetweenRunsIsMeasuredFromWhenJobWasFirstRequested(t *testing.T) {
+// Terms.OncePer allows one successful run of a job per period. The period must start when the job was first requested,
+// even if the job ran or succeeded much later.
+func TestOncePerPeriodScheduleDoesNotDriftAfterLateRun(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	first := time.Now().Add(-100 * time.Hour)
@@ -226,8 +225,9 @@ func TestCommandDoesNotStartIfLockIsLostDuringSetup(t *testing.T) {
 						}
 						return faultproxy.Fate{}
 					},
-					// The proxy runs only one callback at a time. This no-op Connect callback therefore keeps the lock holder from
-					// reconnecting while the Request callback closes its session.
+					// The lock holder must not reconnect while the Request callback is closing the holder's session.
+					// This no-op Connect callback delays the reconnection, because the proxy runs only one callback at
+					// a time.
 					Connect: func(*wire.ConnectRequest) *wire.ConnectResponse { return nil },
 				})
 				holder.Store(dial(t, proxy.Addr))

@@ -251,7 +251,7 @@ func TestPipelineReturnsExitCodeOfLastFailedStage(t *testing.T) {
 }
 
 // The commands in this test are fakes. A command whose name is a number exits with that code, and all others succeed.
-func TestEvalRunsCommandListsInOrderAndShortCircuitsLogicalOperators(t *testing.T) {
+func TestEvalRunsCommandsJoinedByShellOperators(t *testing.T) {
 	for line, want := range map[string]string{
 		"a; b": "a b", "a ; b": "a b", "a;b": "a;b", "a\nb\n\nc": "a b c", "1; b": "1 b", "1 && b": "1", "a && b": "a b", "1 || b": "1 b", "a || b && c": "a c",
 		"a ;": "a", "a;": "a", "a # b; c": "a", "a & b": "&a b", "a &": "&a", "say '&'": "say", "; a": "", "a ; ; b": "", "a &&": "", "a; b > c": "", "&": "",

@@ -13,7 +13,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-func TestTopShowsStoppedServersAsDownAndRemainingServerAsLackingQuorum(t *testing.T) {
+// After two of three servers are killed, "zooctl top" must show those two as "down" and the third as "no quorum".
+func TestTopCommandShowsLossOfQuorum(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	ensemble := clustertest.New(t, clustertest.Size(3))

@@ -62,8 +62,8 @@ func TestDoctorPredictsWhetherEnsembleAcceptsWritesAfterServerIsKilled(t *testin
 	}
 }
 
-// checkLoss kills victim and compares the result with the predictions of --whatif. It reports whether the ensemble
-// still accepts writes.
+// checkLoss kills the server identified by the victim argument, and checks that 'doctor --whatif' predicted the effect.
+// It reports whether the ensemble accepts writes afterwards.
 func checkLoss(t *testing.T, e *processEnsemble, l layout, balancer, victim string) bool {
 	t.Helper()
 	running := slices.Sorted(maps.Keys(e.running))
@@ -134,9 +134,9 @@ func acceptsWrites(t *testing.T, e *processEnsemble, expected bool) bool {
 	return false
 }
 
-// TestAdminCommandsReportServersTheyDidNotQueryInEveryOutputFormat gives each command the address of only one of three
-// servers. The servers use the default whitelist of four-letter words.
-func TestAdminCommandsReportServersTheyDidNotQueryInEveryOutputFormat(t *testing.T) {
+// Each command gets the address of only one of three servers, and must report the other two regardless of the output
+// format. The servers use the default whitelist of four-letter words.
+func TestAdminCommandsReportWhichServersWereNotQueried(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	testkind.Embedded(t, "the formats are the same for all servers")

@@ -244,7 +244,9 @@ func TestBrowseSurvivesCtrlZWithoutJobControl(t *testing.T) {
 	s.Ends()
 }
 
-func TestBrowseConfirmsWritesToProtectedEnsembleAndRejectsWritesInReadOnlyMode(t *testing.T) {
+// "zooctl browse" must ask before writing if the connection profile has "protected: true", and must refuse to write if
+// the profile has "read_only: true".
+func TestBrowseEnforcesWriteProtection(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/text": "original"})
@@ -293,7 +295,9 @@ func TestSearchFindsZnodesInCollapsedSubtrees(t *testing.T) {
 	s.Ends()
 }
 
-func TestBrowseRunsInThreeRowWindowButRejectsDumbTerminal(t *testing.T) {
+// "zooctl browse" must be usable in a window of three rows. It must refuse to start on a terminal that cannot move the
+// cursor (TERM=dumb).
+func TestBrowseRunsInTinyWindow(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/app": "", "/text": ""})
 	s := browse(t, 40, 3, servers, "", "/text")

@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// Errors other than a cancellation must be returned unchanged.
-func TestTimeoutCauseReplacesCancellationErrorWithCauseOfContext(t *testing.T) {
+// TimeoutCause must replace context.Canceled with the context's cause, and return other errors unchanged.
+func TestTimeoutCauseReturnsWhyContextWasCanceled(t *testing.T) {
 	timeout := errors.New("the lock did not become free in time")
 	ctx, cancel := context.WithCancelCause(t.Context())
 	assert.Same(t, recipes.ErrBusy, TimeoutCause(ctx, recipes.ErrBusy), "TimeoutCause before the context is cancelled")
@@ -21,7 +21,8 @@ func TestTimeoutCauseReplacesCancellationErrorWithCauseOfContext(t *testing.T) {
 	assert.NoError(t, TimeoutCause(ctx, nil))
 }
 
-func TestTrimPathRemovesPrefixFromErrorMessageOnlyIfPathMatches(t *testing.T) {
+// TrimPath must remove the "OPERATION PATH:" prefix of an error message only if the prefix names the given path.
+func TestTrimPathRemovesRedundantPathFromErrorMessage(t *testing.T) {
 	held := errors.New("it is held")
 	for _, c := range []struct {
 		err  error

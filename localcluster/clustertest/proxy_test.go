@@ -59,7 +59,7 @@ func TestFaultRuleThatNeverFiresFailsTheTestUnlessOptional(t *testing.T) {
 	assert.Contains(t, recorded.log, "fault: error NoAuth create /jobs", "trace in the test log")
 }
 
-func TestClosingSessionAtEndOfTestTriggersNoInjectedFault(t *testing.T) {
+func TestProxyInjectsNoFaultsDuringTestCleanup(t *testing.T) {
 	testkind.Embedded(t, "the servers do not matter")
 	recorded := &recordingTB{TB: t}
 	proxy := clustertest.New(recorded).Proxy()

@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// restrictions maps a permission to a backup whose import needs that permission on /r, although the ACL in the backup
-// denies it. The tests create /r and /r/old before importing.
+// restrictions holds backups in which the ACL of /r denies a permission that the import itself needs. Each key names
+// the denied permission. The tests create /r and /r/old before importing.
 var restrictions = map[string][]string{
 	"write":  {"{path: /r, data: new, acl: ['world:anyone:cdra']}", "path: /r/old"},
 	"create": {"{path: /r, acl: ['world:anyone:drwa']}", "path: /r/new", "path: /r/old"},

@@ -229,7 +229,8 @@ func (expiredSession) Confirm(context.Context, ...string) error { return ops.Err
 func (expiredSession) Err() error                               { return ops.ErrSessionExpired }
 func (e expiredSession) Lost() <-chan struct{}                  { return e.lost }
 
-// Ready must return ErrSessionExpired, because callers retry on a new session only after that error.
+// Lease.Ready waits until the lease is usable. If the session has expired, Ready must return ErrSessionExpired, because
+// only that error makes callers retry on a new session.
 func TestWaitingForLeaseFailsIfHeartbeatFindsSessionExpired(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -245,8 +246,8 @@ func TestWaitingForLeaseFailsIfHeartbeatFindsSessionExpired(t *testing.T) {
 	})
 }
 
-// lateSteadySession is a simulated session that does not report itself safe from expiry before a given time. A real
-// session behaves like this until the client learns that the ensemble has no observers.
+// lateSteadySession is a simulated session whose Steady method returns false ("the session may be about to expire")
+// until a given time. It imitates a real client that has not yet learned whether the ensemble has observers.
 type lateSteadySession struct {
 	*simulatedSession
 	from time.Duration

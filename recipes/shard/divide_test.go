@@ -24,7 +24,7 @@ func numberedNames(prefix string, n int) []string {
 
 // Every key must have an owner, no member may get much more than its fair share, and few keys may move when a
 // member leaves.
-func TestDivideSpreadsKeysEvenlyAndMovesFewWhenMemberLeaves(t *testing.T) {
+func TestDivideSpreadsKeysEvenlyAmongMembers(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	for _, size := range []struct{ keys, members int }{{1, 3}, {7, 3}, {12, 4}, {100, 7}, {1000, 10}} {

@@ -45,7 +45,7 @@ func TestProposalsKeepTheirOrder(t *testing.T) {
 	}
 }
 
-func TestSendDeliversMessageToPeerAndFailsForUnknownPeer(t *testing.T) {
+func TestSendDeliversMessageOnlyToKnownPeer(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	g.leader()
@@ -153,7 +153,7 @@ func TestIdleNodeTrimsItsInMemoryLog(t *testing.T) {
 	g.waitForEntries(many + 1)
 }
 
-func TestTotalSnapshotBytesAreProportionalToLogSize(t *testing.T) {
+func TestBytesWrittenToSnapshotsGrowLinearlyWithLogSize(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	const limit, size, count = 16 << 10, 4 << 10, 500

@@ -22,7 +22,9 @@ type writerFunc func([]byte) (int, error)
 
 func (f writerFunc) Write(b []byte) (int, error) { return f(b) }
 
-func TestNewlineIsInsertedBetweenJobOutputsOnlyWithLineBufferOrPrefixOption(t *testing.T) {
+// If a job's output lacks a final newline, the LineBuffer and Prefix options add one before the next job's output. The
+// Group option adds none.
+func TestOutputOptionsDetermineWhetherNewlineSeparatesJobs(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		streams runner.Streams

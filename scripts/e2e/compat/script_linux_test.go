@@ -112,7 +112,8 @@ func (s *scriptRun) observe(ts *testscript.TestScript, args []string) (status in
 	} else if err != nil {
 		status = 127
 	}
-	// Do not compare the stdout of concurrent commands between the two builds, because it varies from run to run.
+	// The stdout of concurrent commands varies from run to run, so omit it from the comparison of the old and new
+	// zooctl executables.
 	stdout := ts.ReadFile("stdout")
 	if s.result.raced = s.result.raced || races; races || unstableOutput.MatchString(text) {
 		stdout = ""

@@ -28,7 +28,9 @@ func TestScriptThatTrapsSigtermHoldsItsLockUntilExit(t *testing.T) {
 	c.run("zooctl lock run $P-held -- true")
 }
 
-func TestResigningLeadershipTerminatesCommandStartedByNestedQueueWorker(t *testing.T) {
+// "zooctl elect run" starts "zooctl queue work", which starts a job. When the leader resigns, the job must receive
+// exactly one SIGTERM and must not keep running.
+func TestResigningLeadershipTerminatesNestedCommands(t *testing.T) {
 	c := newPipelineScenario(t, `zooctl queue push $P-queue item; zooctl queue work $P-queue -- ./work "$slot"`)
 	c.launch("zooctl elect run $P --")
 	c.run("zooctl elect resign $P")
@@ -47,7 +49,9 @@ func TestSighupAndSigusr1AreNotForwardedToDaemonizedChildren(t *testing.T) {
 	c.await("slot-a/terms")
 }
 
-func TestQueueWorkerWaitsForAllChildCommandsIfTheirSupervisorProcessIsKilled(t *testing.T) {
+// The test kills the helper process that supervises the two jobs of "zooctl queue work". When zooctl exits, neither job
+// may be left running.
+func TestQueueWorkerDoesNotExitWhileAJobIsRunning(t *testing.T) {
 	c := newPipelineScenario(t, "")
 	c.run(`printf 'a\nb\n' | zooctl queue push $P --lines; mkdir slot-a slot-b`)
 	c.writeHolder(`zooctl queue work $P -j 2 -- sh -c 'exec ./work slot-$ZOOCTL_ITEM'`)
@@ -61,7 +65,9 @@ func TestQueueWorkerWaitsForAllChildCommandsIfTheirSupervisorProcessIsKilled(t *
 	assert.False(t, c.isWorking("slot-b"), "a job is still running after zooctl exited")
 }
 
-func TestLockIsNotReleasedEarlyIfZooctlAndItsSupervisorProcessAreKilled(t *testing.T) {
+// The test kills the helper process that supervises the command under the lock, and then kills zooctl. The command may
+// keep running, so another client must not get the lock immediately.
+func TestKillingZooctlProcessesDoesNotReleaseLockEarly(t *testing.T) {
 	c := newPipelineScenario(t, `./work "$slot"; exit`)
 	c.launch("zooctl lock run $P --grace 9s --")
 	c.killWatchdog()

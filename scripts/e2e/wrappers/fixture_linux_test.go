@@ -75,8 +75,9 @@ until [ -e finish ] || [ ! -e busy ]; do sleep 0.2 9>&-; done 2> /dev/null
 exit 7
 `
 
-// job is the common prefix of all job scripts. The first lock holder creates a directory and runs the rest of the
-// script. The next holder finds that directory, creates the file "overlap" if the first is still running, and exits.
+// job is shell code that detects two simultaneous holders of a lock. It is prepended to the scripts that run under the
+// lock. The first holder runs the rest of its script. A later holder exits at once, and creates the file "overlap" if
+// the first holder has not finished.
 const job = `slot=$PWD/slot-${ZOOCTL_KEY:-a}
 if ! mkdir -m 777 "$slot" 2> /dev/null; then
 	flock -sn "$slot/busy" true || : > "$slot/overlap"

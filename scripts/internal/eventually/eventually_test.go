@@ -9,7 +9,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-func TestEventuallyRetriesCommandUntilSuccessTimeoutOrProcessExit(t *testing.T) {
+// The "eventually" script must give up when its timeout expires or when the process given with -p exits.
+func TestEventuallyRetriesCommandUntilItSucceeds(t *testing.T) {
 	testkind.Unix(t, "sh")
 	for _, tt := range []struct {
 		name   string

@@ -78,7 +78,8 @@ func TestPlannedFaultRulesReplaceSequenceNumbersAndUUIDsWithWildcards(t *testing
 	}
 }
 
-func TestPlanDerivesFaultDurationsFromSessionTimeoutAndOrdersShortestFirst(t *testing.T) {
+// The session timeout in this test is 30s. The plan must list the faults from shortest to longest.
+func TestPlannedFaultDurationsDependOnSessionTimeout(t *testing.T) {
 	s := sweepWithRule(t, "delay 20s")
 	s.All = true
 	var want []string
@@ -88,7 +89,9 @@ func TestPlanDerivesFaultDurationsFromSessionTimeoutAndOrdersShortestFirst(t *te
 	assert.Equal(t, want, plannedRules(planFor(t, s, create("/a"))), "planned rules")
 }
 
-func TestRunTimeoutIncludesFaultDurationAndTimeForSessionExpiry(t *testing.T) {
+// The command's time limit must include the duration of the fault. If the command creates ephemeral znodes, the limit
+// must include the session timeout too.
+func TestTimeLimitOfTestedCommandAllowsForInjectedFault(t *testing.T) {
 	s, step := sweepWithRule(t, "delay 1m"), create("/a")
 	assert.Equal(t, 195*time.Second, planFor(t, s, step).runs[0].timeout, "time limit without ephemeral znodes")
 	step.Mode = "ephemeral"

@@ -25,9 +25,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestCheckPredictsWhetherZooKeeperStartsOrLosesDataWithDamagedFiles starts a server on each damaged directory, and
-// compares its behaviour with the prediction of Check.
-func TestCheckPredictsWhetherZooKeeperStartsOrLosesDataWithDamagedFiles(t *testing.T) {
+// Check predicts whether a server will fail to start or will lose data. The test starts a real server on each damaged
+// data directory to verify the prediction.
+func TestCheckPredictsHowZooKeeperReactsToDamagedFiles(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
 	for _, in := range damageCases() {
@@ -165,8 +165,8 @@ func killLeaderUnderLoad(t *testing.T, version string) {
 	}
 }
 
-// removeUnfinishedSnapshot removes the snapshot that a server was writing when it was killed, if any.
-// Apache ZooKeeper never completes or deletes that file, so stop would wait for it forever.
+// removeUnfinishedSnapshot removes the snapshot that a server was writing when it was killed, if any. Apache ZooKeeper
+// never completes or deletes that file, so a test that waits for all snapshots to be complete would hang.
 func removeUnfinishedSnapshot(t *testing.T, s *apachetest.Server) {
 	t.Helper()
 	d := open(t, s.DataDir())

@@ -219,7 +219,7 @@ func TestCheckReportsFilesWithWrongOwner(t *testing.T) {
 
 // The test simulates a follower that missed the end of the first epoch, and then received a snapshot named after the
 // first zxid of the second epoch.
-func TestMissingTransactionsAreReportedWhenFollowerCaughtUpFromLeaderSnapshot(t *testing.T) {
+func TestGapInFollowerTransactionLogIsReported(t *testing.T) {
 	for _, script := range []string{"", "rm log.2* snapshot.20000001*"} {
 		dir := filepath.Join(copySample(t, "3.9"), "data", versionDir)
 		d := open(t, dir)
@@ -253,7 +253,8 @@ func TestSuggestedRepairMovesMisplacedLogsAndSnapshotsBack(t *testing.T) {
 	}
 }
 
-func TestCheckReportsDataLossIfLogInWrongDirectoryIsNewerThanSnapshot(t *testing.T) {
+// The transaction log that the test moves out of the version-2 directory is newer than the snapshot.
+func TestCheckReportsMisplacedTransactionLogAsDataLoss(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9", "data"))))
 	runScript(t, dir, "rm version-2/log.200000020; mv version-2/log.200000012 .")

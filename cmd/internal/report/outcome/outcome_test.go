@@ -23,7 +23,8 @@ func TestServerRejectionsHaveSpecificExitCodes(t *testing.T) {
 	}
 }
 
-func TestErrorHintsThatStartWithAFlagHaveTheirFlagFieldSet(t *testing.T) {
+// If the text of a hint starts with a command-line flag, the hint's Flag field must be set.
+func TestErrorHintsDeclareTheFlagThatTheySuggest(t *testing.T) {
 	for _, o := range outcomes {
 		if strings.HasPrefix(o.hint.Text, "-") && o.hint.Flag == "" {
 			t.Errorf("%v: the hint %q needs a Flag", o.err, o.hint.Text)
@@ -31,7 +32,7 @@ func TestErrorHintsThatStartWithAFlagHaveTheirFlagFieldSet(t *testing.T) {
 	}
 }
 
-func TestErrorForRepeatedDisconnectsDuringWriteSuggestsCheckingLogs(t *testing.T) {
+func TestRepeatedDisconnectErrorSuggestsCheckingLogs(t *testing.T) {
 	code, hint := Of(session.ErrWriteKeepsDisconnecting)
 	assert.Equal(t, exit.Unavailable, code, "exit code for ErrWriteKeepsDisconnecting")
 	assert.Contains(t, hint.TextFor(0, "/a"), "logs", "hint for ErrWriteKeepsDisconnecting")

@@ -112,9 +112,9 @@ func TestCopyRefusesToOverwriteBackupIfServerHidesPasswordHashesInACLs(t *testin
 	}
 }
 
-// When cp or mirror updates a local directory, it deletes the files whose znodes no longer exist. Znodes that were
-// moved into such a directory would therefore be lost at the next update.
-func TestMoveRefusesLocalDirectoryThatMirrorOrCopyCommandMayOverwrite(t *testing.T) {
+// When "zooctl cp" or "zooctl mirror" updates a local directory, it deletes the files whose znodes no longer exist.
+// Znodes that were moved into such a directory would therefore be lost at the next update.
+func TestMoveRefusesDestinationDirectoryThatMayBeOverwrittenLater(t *testing.T) {
 	e := newEnsemble(t)
 	e.create("/app/a/b")
 	_, err := e.copy("/app", "conf")
