@@ -21,7 +21,7 @@ func hasCommand(root *cobra.Command, name string) bool {
 	return slices.ContainsFunc(root.Commands(), func(c *cobra.Command) bool { return c.Name() == name })
 }
 
-func TestUsageTextIsTheSameWhetherCommandIsConstructedAloneOrWithAllOthers(t *testing.T) {
+func TestLazyLoadingOfCommandsDoesNotChangeUsageText(t *testing.T) {
 	t.Parallel()
 	whole := treeFor("")
 	for _, e := range allCommands() {

@@ -9,7 +9,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
-func TestCommandsThatRunProgramsDefaultToWarningAboutLeftoverProcesses(t *testing.T) {
+// Every command that runs a program has the --leftovers flag, which determines what happens to processes that outlive
+// the program.
+func TestLeftoversFlagDefaultsToWarn(t *testing.T) {
 	t.Parallel()
 	forEachCommand(Tree(), func(c *cobra.Command) {
 		if f := c.Flags().Lookup("leftovers"); spec.Has(c, spec.Program) && assert.NotNil(t, f, "--leftovers flag of %s", c.CommandPath()) {

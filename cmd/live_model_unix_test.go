@@ -49,7 +49,8 @@ func forEachLiveTree(t *testing.T, lines []string, check func(m *liveModel, line
 	}
 }
 
-// buildTree creates a random tree and returns line with its placeholders replaced.
+// buildTree creates a random tree. It returns the given command line with the placeholders P, Q and N replaced by
+// random paths, and V by a random value.
 func (m *liveModel) buildTree(line, perms string) string {
 	m.refill()
 	p, q := m.oneOf(m.existing()...), m.oneOf(m.existing()...)

@@ -136,8 +136,8 @@ func TestRemoveContinuesAfterLostReply(t *testing.T) {
 	assert.Equal(t, 5001, n, "Remove /a: znodes deleted")
 }
 
-// A delete whose reply was lost must not be retried if another client has recreated the znode.
-func TestConditionalDeleteKeepsZnodeRecreatedAfterReplyWasLost(t *testing.T) {
+// The reply to a delete is lost, and another client recreates the znode. DeleteUnchanged must keep the new znode.
+func TestDeleteRetriedAfterLostReplyDoesNotRemoveRecreatedZnode(t *testing.T) {
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
 	other := dial(t, servers)

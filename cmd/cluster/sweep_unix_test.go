@@ -17,7 +17,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 )
 
-func TestInterruptedSweepPrintsItsResultsAndCleansUp(t *testing.T) {
+// After Ctrl-C, "cluster run --sweep" must print the results so far and remove its temporary cluster.
+func TestInterruptedFaultInjectionRunPrintsPartialResults(t *testing.T) {
 	testkind.Embedded(t, "it starts its own servers")
 	t.Parallel()
 	// zooctl runs this script once per injected fault. The first such run fails. The second passes, slowly enough for
@@ -40,7 +41,7 @@ func TestInterruptedSweepPrintsItsResultsAndCleansUp(t *testing.T) {
 	assert.Empty(t, must.Get(os.ReadDir(filepath.Join(w.Home, ".local/state/zooctl/clusters")))(t), "remaining clusters")
 }
 
-func TestPortsFlagSetsPortOfFaultProxy(t *testing.T) {
+func TestPortsFlagSetsListenPortOfFaultInjectionProxy(t *testing.T) {
 	testkind.Embedded(t, "it starts its own servers")
 	t.Parallel()
 	port, err := testport.Reserve()

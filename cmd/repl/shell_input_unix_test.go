@@ -28,7 +28,9 @@ func clearScreen(w *screentest.Screen) {
 	w.Until("an empty screen", func() bool { return !strings.Contains(strings.TrimSpace(w.Text()), "\n") })
 }
 
-func TestShellRunsNothingIfOperatorWithoutSpacesIsAmbiguous(t *testing.T) {
+// In "rm /old;get /keep", the semicolon could separate two commands or belong to a znode name. The shell must run no
+// command from such a line.
+func TestShellRejectsOperatorThatCouldBePartOfZnodeName(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)

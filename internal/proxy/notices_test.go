@@ -8,7 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestWarningAboutSlowTraceOutputIsExemptFromLimitOnNumberOfWarnings(t *testing.T) {
+// The proxy limits the number of warnings. The warning that its request trace is read too slowly is exempt from the
+// limit.
+func TestWarningAboutSlowOutputIsNeverDropped(t *testing.T) {
 	t.Parallel()
 	var shown []string
 	read := make(chan struct{})

@@ -62,7 +62,7 @@ func TestScheduleIsolatesServersOnlyIfPartitionsAreSupported(t *testing.T) {
 	}
 }
 
-func TestLeaderAndFollowersAreNotIdentifiedWhileClusterIsUnhealthy(t *testing.T) {
+func TestServerRolesAreUnknownWhileClusterIsUnhealthy(t *testing.T) {
 	for _, third := range []localcluster.NodeStatus{{State: "killed"}, {State: "paused"}, {State: "waiting"}, {State: "leader"}, {State: "follower", CutTo: []int{1}}} {
 		status := localcluster.Status{Nodes: []localcluster.NodeStatus{{ID: 1, State: "leader"}, {ID: 2, State: "follower"}, third}}
 		assert.Nil(t, rolesOf(status), "rolesOf with the server %+v", third)

@@ -110,7 +110,7 @@ func TestExportSavesSequenceAndVersionNumbersOnlyForZnodesUsedAsCounters(t *test
 	}
 }
 
-func TestImportOptionToSkipLargeCountersDoesNotSkipSmallSequenceCounters(t *testing.T) {
+func TestImportRestoresSmallCountersWhenSkippingLargeOnes(t *testing.T) {
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	file := `{"format":"zooctl-export/1","root":"/app"}
 {"path":"/app"}

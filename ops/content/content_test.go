@@ -50,7 +50,7 @@ func TestDecodeDetectsCompression(t *testing.T) {
 	}
 }
 
-func TestDecodeRejectsOversizedOutput(t *testing.T) {
+func TestDecodeLimitsDecompressedSize(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	zeros := make([]byte, content.MaxDecoded+1)

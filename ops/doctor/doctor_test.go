@@ -131,7 +131,8 @@ func TestDoctorReportsOversizedZnodesLeakedZnodesAndStuckLocks(t *testing.T) {
 	assert.Empty(t, again.Findings, "findings that are not in the baseline")
 }
 
-func TestDoctorReportsOneFindingPerWorldWritableLockOrQueueUnderAProtectedParent(t *testing.T) {
+// A world-writable lock or queue is reported once, and only if an ancestor has a restricted ACL.
+func TestDoctorReportsWorldWritableLocksAndQueues(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	closed := ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermAll, Scheme: "ip", ID: "127.0.0.0/8"}}}
@@ -175,7 +176,8 @@ func TestDoctorReportsShortSessionTimeoutsUnevenConnectionsAndExcessiveWatches(t
 	assertFinding(t, r, "heavy-watcher", "*")
 }
 
-func TestDoctorReportsFailedServersAndConfigDriftAndAnEvenNumberOfVoters(t *testing.T) {
+// The test covers a failed server, an even number of voters, and servers with different tickTime settings.
+func TestDoctorReportsEnsembleProblems(t *testing.T) {
 	zk := clustertest.New(t, clustertest.Size(3))
 	zk.Kill("one")
 	var r *Report

@@ -23,8 +23,8 @@ func mustCreate(t *testing.T, c *ops.Conn, path, data string) {
 	require.NoError(t, err)
 }
 
-// completeRoundWithGap creates a gap in the sequence numbers of path's children, and then passes a one-participant
-// barrier at path. It returns once the barrier znode has no children.
+// completeRoundWithGap creates and deletes a child of path, so that a sequence number is skipped. It then enters the
+// barrier at path as the only participant, closes that session, and waits until path has no children.
 func completeRoundWithGap(t *testing.T, servers, path string) {
 	t.Helper()
 	c, member := clustertest.Dial(t, servers), clustertest.Dial(t, servers)
@@ -35,7 +35,7 @@ func completeRoundWithGap(t *testing.T, servers, path string) {
 	awaitChildren(t, c, path, 0)
 }
 
-func TestBarrierDeletesItsAuxiliaryZnodeWhenOpenedManually(t *testing.T) {
+func TestOpeningBarrierLeavesNoZnodesBehind(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, s)
@@ -58,10 +58,10 @@ func TestBarrierNeedsNoCreatePermissionOnParent(t *testing.T) {
 	completeRoundWithGap(t, s, "/job/b")
 }
 
-// When more clients arrive than the barrier admits, the extra clients normally delete their znodes and try again
-// later. Older zooctl versions would mistake such a deletion for a crash, so all clients enter if any of them runs
-// an older version.
-func TestBarrierAdmitsExtraParticipantsIfOneRunsOlderZooctl(t *testing.T) {
+// When more clients arrive than the barrier admits, the extra clients normally delete their znodes and try again later.
+// Older zooctl versions would mistake such a deletion for a crash, so all clients enter if any of them runs an older
+// version.
+func TestBarrierAdmitsExtraParticipantsForCompatibilityWithOlderZooctl(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	for name, op := range map[string]wire.Op{"old member arrives before the count": wire.OpGetData, "old member arrives after the count": wire.OpMulti} {
@@ -94,7 +94,8 @@ func TestBarrierAdmitsExtraParticipantsIfOneRunsOlderZooctl(t *testing.T) {
 	}
 }
 
-func TestBarrierCannotBeCreatedAtLockPathButCanBeCreatedAtParentOfLock(t *testing.T) {
+// A barrier may use the parent of a lock's path, but not the lock's path itself.
+func TestBarrierCannotBeCreatedAtPathOfLock(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	mustCreate(t, c, "/g/l/lock-0000000000", "")

@@ -134,7 +134,8 @@ func TestCounterLosesNoUpdateWhenZnodeVersionWrapsAround(t *testing.T) {
 	})
 }
 
-func TestNextReturnsUniqueNumbersAndRejectsZnodeThatHoldsData(t *testing.T) {
+// The numbers that each client gets must increase. Next must reject a znode that holds data.
+func TestConcurrentCallsToNextReturnUniqueNumbers(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	var mu sync.Mutex
@@ -221,7 +222,8 @@ func TestSetNeedsNoReadOrCreatePermission(t *testing.T) {
 	}
 }
 
-func TestCounterAtZnodeThatOnceHadChildrenCanBeDeletedNonRecursively(t *testing.T) {
+// A non-recursive delete must be able to remove the counter, even if its znode had children in the past.
+func TestAddCreatesNoChildrenUnderCounterZnode(t *testing.T) {
 	t.Parallel()
 	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
 	_, err := c.Create(ctx, "/d/x", nil, ops.CreateOptions{Parents: true})

@@ -161,9 +161,9 @@ func TestLeaderStaysTheSameWhenCandidatesReconnect(t *testing.T) {
 	assert.Equal(t, "d", leaderID(t, observer), "leader after the session expiry")
 }
 
-// TestForcingLeaderToResignDeletesItsZnodeOnlyIfItDoesNotRespond checks that a forced Resign waits for a leader that
+// TestForcedResignationDeletesZnodeOfUnresponsiveLeader checks that a forced Resign waits for a leader that
 // acknowledges the request, and deletes the znode of a leader that does not.
-func TestForcingLeaderToResignDeletesItsZnodeOnlyIfItDoesNotRespond(t *testing.T) {
+func TestForcedResignationDeletesZnodeOfUnresponsiveLeader(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -353,7 +353,7 @@ func TestWatchingElectionNeverReportsFormerLeader(t *testing.T) {
 	}
 }
 
-func TestLeadersContextIsCanceledWhenLeadershipIsLost(t *testing.T) {
+func TestLosingLeadershipCancelsContext(t *testing.T) {
 	for _, loss := range []string{"deleted", "expired"} {
 		t.Run(loss, func(t *testing.T) {
 			ensemble := clustertest.New(t)

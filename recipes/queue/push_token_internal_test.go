@@ -23,7 +23,9 @@ func queueWithTokens(t *testing.T, names ...string) *Queue {
 	return q
 }
 
-func TestIdempotencyTokenIsDeletedOnlyIfOldByBothClientAndServerClocks(t *testing.T) {
+// A token has expired only if both the date in its name (client clock) and its znode's timestamp (server clock) are
+// old.
+func TestOnlyExpiredIdempotencyTokensAreDeleted(t *testing.T) {
 	t.Parallel()
 	old, recent := "ticket-2001-01-01-A", "ticket-"+utcDate(time.Now(), 0)+"-B"
 	q := queueWithTokens(t, "1000a", old, recent)
@@ -37,7 +39,9 @@ func TestIdempotencyTokenIsDeletedOnlyIfOldByBothClientAndServerClocks(t *testin
 	assert.NotContains(t, names, old, "tokens after removeOldTokens")
 }
 
-func TestIdempotencyTokenLookupFailsIfAnotherClientMayHaveDeletedTheToken(t *testing.T) {
+// A successful push deletes its token znode. If another client may have deleted the token, isTokenUsed must return an
+// error.
+func TestMissingIdempotencyTokenDoesNotAlwaysProveThatPushSucceeded(t *testing.T) {
 	t.Parallel()
 	q := queueWithTokens(t, "1000a")
 	own := q.createToken(t.Context())

@@ -120,7 +120,7 @@ func TestPushDeduplicatesByIDEvenAfterItemIsDone(t *testing.T) {
 	push(t, q, queue.PushOptions{ID: ".."}, "y")
 }
 
-func TestExceedingItemOrQueueSizeLimitRequiresForce(t *testing.T) {
+func TestPushEnforcesSizeLimitsUnlessForced(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, startEnsemble(t))

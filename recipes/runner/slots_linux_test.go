@@ -26,10 +26,10 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
-// TestParallelJobsShareOneWatchdogProcessButCanBeTerminatedSeparately checks that one watchdog process supervises
-// all parallel jobs, and that terminating one job does not affect the others. Each job's parent is a separate
-// subreaper process, which adopts that job's orphans.
-func TestParallelJobsShareOneWatchdogProcessButCanBeTerminatedSeparately(t *testing.T) {
+// TestParallelJobsCanBeTerminatedIndividually checks that one watchdog process supervises all parallel jobs, and that
+// terminating one job does not affect the others. Each job's parent is a separate subreaper process, which adopts that
+// job's orphans.
+func TestParallelJobsCanBeTerminatedIndividually(t *testing.T) {
 	testkind.Slow(t)
 	servers := clustertest.Start(t, 1)
 	for name, test := range map[string]func(*testing.T, runner.Lease){

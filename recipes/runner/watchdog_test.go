@@ -140,9 +140,9 @@ func (h *holder) assertExitBeforeRelease(t *testing.T, pids []int) {
 // PID.
 const startDaemon = `exec 3>&1; setsid sh -c 'echo $$ >&3; exec sleep 1000' & `
 
-// TestJobIsTerminatedBeforeSessionExpiresIfLeaseHolderGetsSIGSTOP sends SIGSTOP to the lease holder. Its watchdog
-// process must terminate the job before the session expires.
-func TestJobIsTerminatedBeforeSessionExpiresIfLeaseHolderGetsSIGSTOP(t *testing.T) {
+// The test sends SIGSTOP to the process that called Run. A separate watchdog process must terminate the command before
+// the ZooKeeper session expires.
+func TestCommandIsTerminatedIfLockHolderIsSuspended(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	h := startHolder(t, `echo $$; sleep 1000 & echo $!; wait`, envShortSession+"=1")
@@ -172,9 +172,9 @@ func TestSIGTERMTerminatesCommandAndDaemonsThatItStarted(t *testing.T) {
 	h.assertExitBeforeRelease(t, pids)
 }
 
-// TestKillingLeaseHolderTerminatesItsJobAndClosesItsSession sends SIGKILL to the process that called Run. A separate
-// supervisor process must then terminate the command and its descendants, and close the ZooKeeper session.
-func TestKillingLeaseHolderTerminatesItsJobAndClosesItsSession(t *testing.T) {
+// TestCommandIsTerminatedIfLockHolderIsKilled sends SIGKILL to the process that called Run. A separate supervisor
+// process must then terminate the command and its descendants, and close the ZooKeeper session.
+func TestCommandIsTerminatedIfLockHolderIsKilled(t *testing.T) {
 	t.Parallel()
 	for name, script := range map[string]string{
 		"process group": `echo $$; sleep 1000 & echo $!; wait`,

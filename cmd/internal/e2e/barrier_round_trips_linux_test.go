@@ -66,7 +66,7 @@ func TestEnteringBarrierTakesAtMostSevenNetworkRoundTrips(t *testing.T) {
 	res.checkExit(t, 0)
 }
 
-func TestLastBarrierMemberPassesIfAnotherClientOpensBarrierFirst(t *testing.T) {
+func TestEnteringBarrierSucceedsIfAnotherClientOpensItConcurrently(t *testing.T) {
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
 	first := fixture.join(t.Context(), t, "/barrier", 2)
@@ -110,7 +110,9 @@ func TestBarrierStaysClosedIfOneMemberLeavesJustAsTheLastArrives(t *testing.T) {
 	}
 }
 
-func TestEnteringBarrierSucceedsAfterLostReplyEvenIfBarrierIsAlreadyBeingReused(t *testing.T) {
+// The last participant loses the reply to the request that opens the barrier. That participant must proceed even if
+// another group of clients has since reused the barrier.
+func TestEnteringBarrierSucceedsAfterLostReply(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)

@@ -256,8 +256,8 @@ func TestLongRunningCommandsReloadRenewedCertificates(t *testing.T) {
 		}
 	}
 
-	// The sessions last ten minutes, so the ephemeral znodes disappear in time only if the sessions are closed
-	// explicitly. Closing a session requires a working TLS connection.
+	// The session timeout is ten minutes, so the test would time out unless zooctl closes the sessions. Issue a valid
+	// certificate, because closing a session requires a working TLS connection.
 	ca.issue(t, client, 24*time.Hour)
 	all["holder"].Signal(syscall.SIGKILL)
 	all["member"].Signal(syscall.SIGTERM)

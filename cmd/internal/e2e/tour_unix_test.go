@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
-// The tour constant lists a sample command line for every zooctl command. Later lines depend on earlier ones. A final …
-// marks a command that runs until it is interrupted.
+// The tour constant lists a sample command line for every zooctl command. Later lines depend on earlier ones. A line
+// ends with an ellipsis if its command runs until it is interrupted.
 const tour = `
 version
 cluster up tour -n 3 --ports PORTS
@@ -164,7 +164,7 @@ var omittedFromTour = map[string][]string{
 	"it needs servers with a zoo.cfg":               {"server", "server status", "server shim", "reconfig add", "reconfig rm"},
 }
 
-// A stop holds one parsed sample command line.
+// The stop type holds a parsed sample invocation of one zooctl command.
 type stop struct {
 	command *cobra.Command
 	name    string

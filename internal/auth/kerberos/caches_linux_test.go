@@ -12,7 +12,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/kdctest"
 )
 
-// testCollection fills an empty collection of ticket caches with kinit, and checks which cache the client selects.
+// testCollection runs kinit for two users in the named Kerberos cache collection, which must be empty. It checks which
+// user's ticket cache each login selects.
 func testCollection(t *testing.T, r *kdctest.Realm, name string) {
 	t.Helper()
 	as := func(principal string) Settings { return Settings{Config: r.Config, Cache: name, Principal: principal} }

@@ -32,7 +32,8 @@ func withACL(path string, flags int32, list ...wire.ACL) *wire.CreateRequest {
 
 func formatACL(r *tree.Tree, path string) string { return fmt.Sprint(r.ACL(r.Node(path))) }
 
-// An ACL is invalid if it is empty, has an unknown scheme, or has the scheme auth without a login.
+// An ACL is invalid if it is empty, has an unknown scheme, or uses the "auth" scheme when the client has not
+// authenticated.
 func TestCreateStoresValidACLsAndRejectsInvalidOnes(t *testing.T) {
 	me := identities("ip", "10.0.0.7", "digest", "u:h", "digest", "v:k")
 	for i, c := range []struct {

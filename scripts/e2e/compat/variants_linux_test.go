@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// variant is a modified copy of a tested shell command, with different arguments, znodes or environment. The allowlist
-// of intentional differences, changes.txt, refers to variants by name.
+// A variant is a test case derived from a shell command by changing its arguments, znodes or environment. The file
+// changes.txt, which lists the intended differences between zooctl versions, refers to variants by name.
 type variant struct {
 	name     string
 	command  string

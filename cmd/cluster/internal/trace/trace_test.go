@@ -21,7 +21,8 @@ func TestTraceCountsEventsDroppedForSlowReader(t *testing.T) {
 	notices := 0
 	trace := Start(render.Printer{Out: w, Format: "text"}, func() { notices++ })
 	const n = 1000
-	// A large value fills the queue quickly. The output stays small, because the text format truncates values.
+	// A large znode value quickly fills the trace's buffer of unwritten events. The output stays small, because the
+	// text format truncates values.
 	event := &traffic.Request{Step: traffic.Step{Op: wire.OpGetData, Path: "/a", Value: make([]byte, maxQueuedBytes/100)}}
 	for range n { // the pipe has no reader yet, so this loop hangs if Add blocks
 		trace.Add(event)
@@ -77,7 +78,7 @@ func TestTraceEscapesControlCharacters(t *testing.T) {
 	}
 }
 
-func TestTruncatedMultiReportsOmittedOperations(t *testing.T) {
+func TestTraceOfHugeMultiRequestReportsNumberOfOmittedOperations(t *testing.T) {
 	const maxParts = 60_000
 	multi := &traffic.Request{Step: traffic.Step{Op: wire.OpMulti}, Parts: make([]traffic.Step, maxParts+7)}
 	lines := traffic.Lines(multi, formatSize)

@@ -88,7 +88,7 @@ func compareWithPflag(t *testing.T, line string) string {
 	return want.errorKind
 }
 
-func TestSplitMatchesPflagOnRandomLines(t *testing.T) {
+func TestSplitParsesRandomCommandLinesLikePflag(t *testing.T) {
 	t.Parallel()
 	parts := []string{" ", " ", " ", " -", " -", " --", " -s", " -w", " --wait", " --id", " --chaos", "-", "=", "s", "w", "c", "0", "5", "shared", "é"}
 	random, seen := rand.New(rand.NewPCG(1, 2)), map[string]int{}

@@ -16,7 +16,9 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-func TestInitialWatchEventsAreReturnedButNotPassedToCallbackIfAlreadyApplied(t *testing.T) {
+// If InitialIsApplied is set, Batches yields the events that describe the existing znodes, but does not pass them to
+// the Apply callback.
+func TestInitialWatchEventsAreNotAppliedTwice(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	create := func(path string) {
