@@ -16,9 +16,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// lockouts lists, for each command that modifies existing znodes through package mutation, arguments that remove the
-// user bob's admin permission on /app/x. Commands that cannot change an ACL map to nil. The znodes must remain
-// deletable, because the tests share one ensemble on Apache ZooKeeper.
+// lockouts maps commands that modify znodes to arguments that remove the user bob's admin permission on /app/x.
+// Commands that cannot change an ACL map to nil. The new ACLs must allow the znodes to be cleaned up, because tests may
+// share an ensemble.
 var lockouts = map[string][]string{
 	"acl set": {"-r /app world:anyone:dr digest:bob:@~/wrong", "/app/x world:anyone:r ip:10.0.0.0/8"},
 	"acl add": {"/app/x digest:bob:@~/right:r"},

@@ -14,7 +14,8 @@ import (
 
 var sampledPasses = flag.Int("sampled-passes", 20, "simulated passes for each layout of large values")
 
-func TestFirstItemsOfAStratifiedShuffleAreSpreadAcrossTheOriginalList(t *testing.T) {
+// The first 16 shuffled items must include one item from each sixteenth of the original list.
+func TestStratifiedShuffleSamplesTheWholeListEvenly(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, n := range []int{1, 2, 17, 64, 1000, 1024, 1025} {

@@ -40,7 +40,7 @@ func recordingShell(in io.Reader) (*Shell, *[]string) {
 	return s, &ran
 }
 
-func TestScriptRunsLineByLineUntilACommandFailsOrExits(t *testing.T) {
+func TestScriptStopsAtFirstFailureOrExitCommand(t *testing.T) {
 	for _, k := range []struct {
 		in     string
 		ran    []string
@@ -82,7 +82,8 @@ func TestCancellationInterruptsReadingAScript(t *testing.T) {
 	assert.Same(t, why, reported, "reported error")
 }
 
-func TestHistoryFileOmitsRepeatedLinesAndHasMode0600AndASizeLimit(t *testing.T) {
+// The history file must omit consecutive duplicates, have mode 0600, and keep only the newest lines.
+func TestHistoryIsSavedToFileAndReloaded(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "dir", "history")
 	h := openHistory(file, nil)
 	for _, line := range []string{"a", "b", "b", "", " secret", "c"} {
@@ -109,7 +110,8 @@ func TestLastCommandCanBeRecalledAfterSwitchingHistoryFiles(t *testing.T) {
 	assert.Equal(t, []string{"rm /old", "use prod"}, s.history.withPrefix(""), "lines that Up recalls")
 }
 
-func TestEvalRejectsLineIfSemicolonCouldBeCommandSeparatorOrPartOfPath(t *testing.T) {
+// In "rm /old;get /keep", the semicolon could either separate two commands or belong to a znode name.
+func TestShellRejectsAmbiguousSemicolon(t *testing.T) {
 	s, ran := recordingShell(nil)
 	s.FindCommand = func([]string) ([]int, bool) { return []int{0}, true }
 	s.IsMissingPath = func([]string, string) bool { return true }

@@ -151,7 +151,8 @@ func TestCompletionMenuSuggestsFlagsAndLocalFiles(t *testing.T) {
 	w.Ends()
 }
 
-func TestTabCompletesJobIDsAndArgumentsAfterPipesAndRedirections(t *testing.T) {
+// Tab must complete arguments after a pipe, file names after a redirection, and the IDs of background jobs.
+func TestTabCompletionUnderstandsShellSyntax(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	cmdtest.Create(t, clustertest.Dial(t, servers), "/app/config")

@@ -48,7 +48,8 @@ func TestCtrlZSuspendsShellAfterAPipelineHasRun(t *testing.T) {
 	w.Send("exit\r")
 }
 
-func TestShellCanPrintHelpAndSwitchChrootAndListHistory(t *testing.T) {
+// The test runs the "help", "use", "clear" and "history" commands.
+func TestShellRunsBuiltinCommandsOnATerminal(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
 	cmdtest.Create(t, clustertest.Dial(t, server), "/app/n10", "/app/n9")

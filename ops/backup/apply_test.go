@@ -191,8 +191,8 @@ func TestImportReportsConflictInsteadOfOverwritingConcurrentWrites(t *testing.T)
 		assert.NoError(t, err, "Get, %s", path)
 		assert.Equal(t, want, string(data), "Get, %s", path)
 	}
-	// The import deletes znodes that are missing from the backup, but it must keep one that is modified after NewPlan
-	// has computed the deletions.
+	// The import deletes znodes that are missing from the backup. If such a znode is modified after the import was
+	// planned, the import must report a conflict instead of deleting the znode.
 	plan, err = backup.NewPlan(ctx, c, file, exact)
 	require.NoError(t, err)
 	must.Get(c.Set(ctx, "/r/extra", []byte("theirs"), ops.Any))(t)

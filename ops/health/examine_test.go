@@ -106,7 +106,7 @@ func TestHealthCheckCanWaitUntilASingleServerBecomesHealthy(t *testing.T) {
 	assert.Equal(t, health.Healthy, v.Level, "Await after the server became reachable returned %+v", v)
 }
 
-func TestTimeoutWhileWaitingForAHealthyEnsembleIsNotReportedAsLostQuorum(t *testing.T) {
+func TestHealthCheckDoesNotReportTimeoutAsLostQuorum(t *testing.T) {
 	t.Parallel()
 	server, _, _ := strings.Cut(clustertest.Start(t, 3), ",")
 	p := faultproxy.New(t, server, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {

@@ -47,7 +47,8 @@ func TestWatcherDoesNotStoreAnEventForEachPreexistingZnode(t *testing.T) {
 	const znodes, least, most = 10_000, 100, 400
 	servers := clustertest.Start(t, 1)
 	createMany(t, dial(t, servers), znodes)
-	// Keep the sessions open until the test ends, so that their buffers are not measured as the watcher's memory.
+	// The watcher's size is measured as the memory that is freed when it is garbage collected. Keep the sessions open
+	// until the test ends, so that their buffers are not counted.
 	connect := func(context.Context, int64) (*ops.Conn, error) { return dial(t, servers), nil }
 	for _, when := range []string{"before", "after"} {
 		w := must.Get(watch.Open(t.Context(), connect, watch.Options{Paths: []string{"/many"}, Recursive: true, Initial: true}))(t)

@@ -24,8 +24,8 @@ func Example() {
 	term, endTerm := election.Term(held.Context(ctx), conn, held.Node())
 	defer endTerm()
 
-	// Work that only the leader may do should use the context named term, which is canceled when this client must stop
-	// being the leader.
+	// The "term" context is canceled when this client must stop being the leader. Use it for all work that requires
+	// leadership.
 	leader, err := election.Current(term, conn, "/scheduler")
 	if err != nil {
 		log.Fatal(err)

@@ -20,7 +20,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// deliver calls Deliver with the given limit, and returns the items that f accepted.
+// deliver passes up to limit queue items to the callback f, and returns the items for which f returned nil.
 func deliver(t *testing.T, k *queue.Consumer, limit int, f func(item string) error) (got []string, err error) {
 	t.Helper()
 	err = k.Deliver(t.Context(), claimNext(t, k), limit, func(i *queue.Item) error {

@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-func TestForEachConcurrentlyReturnsErrOutcomeUnknownEvenIfAnotherCallFailedFirst(t *testing.T) {
+func TestUnknownOutcomeTakesPrecedenceOverOtherConcurrentErrors(t *testing.T) {
 	// Make one more call than the concurrency limit allows, so that the last call starts only after another has failed.
 	results := make([]error, maxInFlight+1)
 	for i := range results {

@@ -129,8 +129,8 @@ func (c *comparison) run(t *testing.T, from, n uint64) {
 	}
 }
 
-// compareSequence runs one sequence on both ensembles. If the results differ reproducibly, it reports a minimized
-// sequence.
+// compareSequence sends one random sequence of requests to both ensembles. If the replies differ reproducibly, it
+// reports a minimized sequence.
 func (c *comparison) compareSequence(t *testing.T, number uint64) {
 	s := newSequence(c.seed, number, c.second.isZK38)
 	c.done.Add(1)

@@ -163,7 +163,8 @@ func (u user) awaitNoFiles() {
 	})
 }
 
-func TestPlatform_DemoKeepsWorkingAfterLeaderIsKilledAndRemovesItsFilesOnExit(t *testing.T) {
+// "zooctl demo" must serve reads after its leader is killed, and must remove its files when it exits.
+func TestPlatform_DemoClusterSurvivesLeaderFailure(t *testing.T) {
 	u := newUser(t, 0)
 	u.assertContains(u.run(0, "create /a hello\r\ncluster kill leader\r\nget /a\r\n", "demo"), "hello")
 	u.awaitNoFiles()
@@ -216,7 +217,8 @@ func TestPlatform_WatchExitsWhenStdoutIsClosed(t *testing.T) {
 	assert.Equal(t, 141, c.ProcessState.ExitCode(), "exit code of watch after its stdout was closed (%v)", err)
 }
 
-func TestPlatform_EditFindAndWatchCanRunExternalPrograms(t *testing.T) {
+// The test covers the "edit", "find" and "watch" commands.
+func TestPlatform_CommandsCanRunExternalPrograms(t *testing.T) {
 	u := newUser(t, 1)
 	const path = "/a b&c"
 	u.run(0, "", "create", path, "one")

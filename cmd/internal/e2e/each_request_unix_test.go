@@ -30,7 +30,8 @@ const (
 	givenQueue = "zooctl queue push /q old; zooctl queue pop /q; zooctl queue push /q a; zooctl queue push /q b"
 	givenDead  = "zooctl queue push /q a; zooctl queue work /q --tries 1 --until-empty -- false || true"
 	givenTask  = "zooctl pool submit /p task --id a"
-	// Create the parent as a persistent znode, because the server may delete an empty container znode at any time.
+	// givenPermits creates the parent of a semaphore's lease znodes in advance. zooctl would create it as a container
+	// znode, which the server may delete whenever it is empty.
 	givenPermits = "zooctl create -p /s/leases"
 )
 
@@ -189,7 +190,7 @@ func TestCommandsRecoverOrReportFailureWhenAnySingleRequestFails(t *testing.T) {
 }
 
 // sweep runs a command many times, and injects one fault into one request each time. Every write is tested with every
-// fault. To save time, a read is either throttled or dropped; only the nightly tests try both.
+// fault. To save time, each read is tested with only one of the two faults that apply to reads, except in nightly runs.
 func (fx *faultFixture) sweep(t *testing.T, line faultCase) {
 	defer stopOrphans(t)
 	plain := faultproxy.New(t, fx.conn.Server(), faultproxy.Rules{})

@@ -25,7 +25,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// roundTripFixture runs commands against one server, each through its own roundTripProxy.
+// roundTripFixture runs zooctl commands against one server. Each command connects through its own proxy, which records
+// the network round trips.
 type roundTripFixture struct {
 	server string
 	conn   *ops.Conn
@@ -86,7 +87,8 @@ func (fixture roundTripFixture) runLosingDeletion(t *testing.T, line string, l l
 	return fixture.startWith(t, line, func(r *roundTripProxy) { r.lossAt, r.loss = containsWrite(wire.OpDelete), l })()
 }
 
-// startWith starts a command through a proxy that setUp configures. The command's stdin contains two queue items.
+// startWith starts a zooctl command that connects through a proxy, which the setUp function configures. Stdin contains
+// two items, in case the command is "queue push".
 func (fixture roundTripFixture) startWith(t *testing.T, line string, setUp func(*roundTripProxy)) (wait func() tripResult) {
 	t.Helper()
 	r := newRoundTripProxy(t, fixture.server)
@@ -213,7 +215,8 @@ func TestGetAndLsRetryTheirReadAfterConnectionLoss(t *testing.T) {
 	}
 }
 
-func TestCounterUpdatesQueuePushesAndTaskSubmissionsApplyOnceDespiteSessionLoss(t *testing.T) {
+// The test covers "counter next", "queue push" and "pool submit".
+func TestRecipeWritesApplyExactlyOnceDespiteSessionLoss(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
@@ -251,7 +254,8 @@ func TestQueuePopSucceedsIfConnectionIsLostDuringDelete(t *testing.T) {
 	}
 }
 
-func TestQueueItemGoesToNextConsumerIfFirstLosesSessionBeforeDeletingIt(t *testing.T) {
+// The first consumer loses its session after it has read the item, but before it has deleted the item.
+func TestQueueItemIsRedeliveredIfConsumerLosesSession(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
@@ -266,7 +270,8 @@ func TestQueueItemGoesToNextConsumerIfFirstLosesSessionBeforeDeletingIt(t *testi
 	assert.Equal(t, "item", second.stdout, "output of the second queue pop")
 }
 
-func TestLockAndSemaphoreAndQueuePopFailIfSessionIsClosedBeforeTheirLastWrite(t *testing.T) {
+// The session is closed just before "lock run", "semaphore run" or "queue pop" deletes its znode.
+func TestRecipeCommandsFailIfSessionIsClosedPrematurely(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
@@ -292,7 +297,9 @@ func TestLockAndSemaphoreAndQueuePopFailIfSessionIsClosedBeforeTheirLastWrite(t 
 	}
 }
 
-func TestLockAndSemaphoreAndQueuePopFailIfAnotherClientDeletesTheirZnode(t *testing.T) {
+// "lock run", "semaphore run" and "queue pop" must fail if their ephemeral znode is deleted. "queue push" must succeed,
+// because it holds no lock.
+func TestRecipeCommandsFailIfAnotherClientDeletesTheirZnode(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
@@ -322,7 +329,8 @@ func TestLockAndSemaphoreAndQueuePopFailIfAnotherClientDeletesTheirZnode(t *test
 	assert.Len(t, clustertest.Children(t, fixture.conn, "/queue/entries"), 2, "queue items")
 }
 
-func TestQueuePushAddsItemOnceAndLeavesNoTemporaryZnodeAfterLostReply(t *testing.T) {
+// After a lost reply, "queue push" must neither duplicate the item nor leave a temporary znode behind.
+func TestQueuePushAddsItemOnceDespiteLostReply(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
@@ -380,8 +388,8 @@ func TestQueueWorkerDoesNotRereadAnItemThatItProcessedQuickly(t *testing.T) {
 			rereads++
 		}
 	}
-	// The worker rereads an item if much time has passed since it set the watch, so allow some rereads on a busy
-	// machine.
+	// A worker rereads a queue item before deleting it only if processing took a long time. That can happen on a busy
+	// machine, so allow some rereads.
 	assert.NotEqual(t, items, rereads, "the worker should not reread every item before deleting it: %v", res.roundTrips)
 }
 

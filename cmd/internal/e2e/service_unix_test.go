@@ -47,7 +47,7 @@ func TestSIGHUPDoesNotTerminateElectionCandidateOrLeader(t *testing.T) {
 	l.ExpectExit(143)
 }
 
-func TestServicesNotifySystemdWhenReady(t *testing.T) {
+func TestLongRunningCommandsNotifySystemdWhenReady(t *testing.T) {
 	testkind.Linux(t, "systemd")
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
@@ -100,7 +100,7 @@ func TestIdleWorkersAndWaitingElectionCandidatesSendNoTransactions(t *testing.T)
 	})
 }
 
-func TestOpeningNewSessionClosesPreviousSessionThatWasLeftOpen(t *testing.T) {
+func TestReconnectingClosesTheAbandonedSession(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	proxy := wiretest.NewProxy(t, clustertest.First(servers))

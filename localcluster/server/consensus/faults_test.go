@@ -129,9 +129,9 @@ func TestLeaderIsReplacedIfItCanOnlySendOrOnlyReceive(t *testing.T) {
 	}
 }
 
-// TestStateMachineIsNotifiedIfLinkFailureDropsItsProposal checks that the state machine is notified when a brief link
+// TestRaftNodeNotifiesStateMachineOfLostProposal checks that the state machine is notified when a brief link
 // failure drops its proposal, even though the leader and term are unchanged.
-func TestStateMachineIsNotifiedIfLinkFailureDropsItsProposal(t *testing.T) {
+func TestRaftNodeNotifiesStateMachineOfLostProposal(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	// Each subtest uses a 200 ms Raft tick, so that the brief link failure cannot cause an election.
@@ -189,7 +189,7 @@ func TestNodeStartedDuringPartitionStaysIsolated(t *testing.T) {
 	g.waitForEntries(2)
 }
 
-func TestDelayedFramesKeepTheirOrder(t *testing.T) {
+func TestDelayedRaftMessagesKeepTheirOrder(t *testing.T) {
 	t.Parallel()
 	const late = 30 * time.Millisecond
 	g := newGroup(t, 3, withLongTick)

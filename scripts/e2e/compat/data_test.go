@@ -59,9 +59,8 @@ func checkData(t *testing.T, r release) {
 	}
 }
 
-// omitEmptyContainers removes three empty container znodes from the expected output of the script read.sh. That output
-// was recorded with release 554a660 just before the ensemble deleted those znodes, but read.sh waits for their
-// deletion. Output from the standalone server is left unchanged, because that server keeps empty containers.
+// omitEmptyContainers removes three empty container znodes from the expected output. That output was recorded with
+// release 554a660 just before the ensemble deleted those znodes, whereas the test lists the znodes after the deletion.
 func omitEmptyContainers(t *testing.T, commands [][]string) {
 	t.Helper()
 	i := slices.IndexFunc(commands, func(lines []string) bool { return strings.HasPrefix(lines[0], "$ zooctl get -o json ") })

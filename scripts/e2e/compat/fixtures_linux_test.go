@@ -44,8 +44,8 @@ func TestFixtures(t *testing.T) {
 	}
 }
 
-// checkPytest runs an earlier release's Python tests. The arguments released and plugin are the zooctl source
-// directories that supply the tests and the pytest plugin, respectively.
+// checkPytest runs an earlier release's Python tests. The tests come from the source directory given as "released", and
+// zooctl's pytest plugin comes from the one given as "plugin".
 func checkPytest(t *testing.T, released, plugin string) {
 	dir := exampleProject(t, released, `\.py$`)
 	require.NoError(t, os.CopyFS(dir, os.DirFS(released+"/localcluster/python/tests")))
@@ -83,7 +83,8 @@ func checkJUnit(t *testing.T, released, plugin string) {
 // namedCodeBlock matches a file name in backquotes followed by a fenced Markdown code block, and captures both.
 var namedCodeBlock = regexp.MustCompile("(?s)`([\\w./-]+)`:\n\n```\\w+\n(.*?)```")
 
-// exampleProject returns a directory with the manual's example files whose names match expression.
+// exampleProject extracts example files from zooctl's manual into a new directory, and returns that directory. It
+// extracts only files whose names match the given regular expression.
 func exampleProject(t *testing.T, source, expression string) string {
 	dir, wanted, found := t.TempDir(), regexp.MustCompile(expression), false
 	for _, page := range filesIn(t, source, manualPages) {

@@ -20,8 +20,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// servers is the ensemble for one run of a test case. It always uses the current server code, whichever zooctl release
-// is the client, and stores its data in stateDir.
+// servers is the ensemble for one test case. The servers always run the current code, even if the client is an earlier
+// zooctl release.
 type servers struct {
 	t         *testing.T
 	addresses []string
@@ -80,7 +80,7 @@ func fourLetterWord(address, word string) string {
 	return string(answer)
 }
 
-// stop kills the processes that the run started, and then stops the servers.
+// stop kills the processes that the test case started, and then stops the servers.
 func (s *servers) stop() {
 	for killStarted() {
 		time.Sleep(time.Millisecond)

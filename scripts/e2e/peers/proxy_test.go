@@ -47,8 +47,8 @@ func TestProxyIsTransparentToThirdPartyClients(t *testing.T) {
 		})
 	}
 	t.Run("a lost reply", func(t *testing.T) { checkLocksAfterLostReply(t, apache, zooctl) })
-	// Some client programs kill a server, which resets the servers' request counters. Count their requests only up to the
-	// first kill. These programs run last, because they leave znodes behind.
+	// Some client programs kill a server, which resets the servers' request counters. Compare the request counts only
+	// up to that point. These programs run last, because they leave znodes behind.
 	for _, p := range withTools {
 		if p.killsServers && *allThroughProxy {
 			t.Run(p.name+" until it kills a server", func(t *testing.T) { countUntilFirstKill(t, p, apache, zooctl) })
@@ -68,8 +68,8 @@ func countUntilFirstKill(t *testing.T, p peer, e ensemble, zooctl string) {
 	e.compareCounts(t, before, counted, lost)
 }
 
-// compareCounts checks that the proxy and the servers counted the same number of requests, apart from lost ones. The
-// argument before is the servers' initial count.
+// compareCounts checks that the proxy and the servers counted the same number of requests, allowing for requests that
+// got no reply. The "before" argument is the servers' count when the proxy started.
 func (e ensemble) compareCounts(t *testing.T, before, counted, lost int) {
 	t.Helper()
 	// Reading the counters sends one srvr request to each server, so subtract those requests. A request that the proxy
@@ -136,7 +136,7 @@ func (e ensemble) throughProxy(t *testing.T, zooctl string) (through ensemble, s
 			}
 		}
 		require.NoError(t, lines.Decode(&summary))
-		// The shortest run is the Node.js client's, which sends 48 requests before it kills a server.
+		// Every client under test sends at least 48 requests, so a much lower count means that the proxy missed some.
 		assert.GreaterOrEqual(t, summary.Total.Count, 40, "requests through the proxy")
 		return summary.Total.Count, summary.Total.Errors.Lost
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// runGoZooKeeper runs the go-zookeeper tests named in only, or all tests if only is empty. It uses a copy of the
-// module, because the module cache is read-only.
+// runGoZooKeeper runs the named tests of the go-zookeeper library, or all of its tests if no names are given. It uses a
+// copy of the module, because the module cache is read-only.
 func runGoZooKeeper(t *testing.T, d distribution, only []string) map[string]outcome {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), suiteTimeout)

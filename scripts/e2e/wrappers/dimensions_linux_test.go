@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// parent is a program that starts zooctl, such as cron or sudo. The field line is the bash command that runs this
+// parent is a program that starts zooctl, such as cron or sudo. The "line" field is the bash command that runs this
 // program.
 type parent struct{ name, line string }
 
@@ -139,8 +139,8 @@ func (c *scenario) terminate() {
 	}
 }
 
-// partition disconnects zooctl from the servers and waits until zooctl's child command logs a SIGTERM. It sets
-// c.earliestStop to two seconds before the log entry, because the logging may be delayed.
+// partition disconnects zooctl from the servers and waits until zooctl's child command logs a SIGTERM. Logging may be
+// delayed, so the grace period is measured from two seconds before the log entry.
 func (c *scenario) partition() {
 	c.proxy.Close()
 	c.proxy.Sever()

@@ -6,8 +6,8 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// TestLockRunGivesTheSameOutputAndExitCodeAsFlock runs each command line with "flock FILE" and with "zooctl lock run
-// PATH" in place of HOLD. OTHER is a second client of the same lock.
+// Each test script runs twice: the placeholder HOLD stands first for "flock FILE" and then for "zooctl lock run PATH".
+// The placeholder OTHER stands for a second client of the same lock.
 func TestLockRunGivesTheSameOutputAndExitCodeAsFlock(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()

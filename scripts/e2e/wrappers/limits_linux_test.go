@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// On a busy machine, short jobs can exit as fast as a worker starts them, so that it never reaches the process limit.
-// The jobs therefore wait for a file lock, which is released once the background worker has reported the limit.
+// These shell snippets keep jobs blocked on a file lock until the queue worker reports that it has reached the process
+// limit. Otherwise, on a busy machine, jobs could exit as fast as they start and the limit would never be reached.
 const (
 	blockJobs          = `exec 9> gate; chmod a+r gate; flock 9`
 	blockedJob         = `flock --no-fork --shared gate sleep`
@@ -126,7 +126,7 @@ func TestZooctlReapsOrphansAsPID1(t *testing.T) {
 
 // If /proc belongs to another PID namespace, zooctl cannot find all of its descendant processes. After losing a lock,
 // zooctl must then warn that another client may have acquired the lock before those processes exited.
-func TestLosingALockWarnsOfConcurrentHoldersOnlyIfChildProcessesCannotBeListed(t *testing.T) {
+func TestLockLossWarnsIfChildProcessesMayHaveOutlivedTheLock(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for wrapper, inTime := range map[string]bool{"": true, "unshare --pid --fork --kill-child": false} {

@@ -19,7 +19,7 @@ var workers = []struct{ submit, work string }{
 	{"echo item | zooctl pool submit $P --lines --tries 1", "zooctl pool worker $P"},
 }
 
-func TestWorkerShutdownCausesRetryOnlyOfInterruptedJobs(t *testing.T) {
+func TestOnlyInterruptedJobsAreRetriedAfterWorkerShutdown(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	drain := func(f *fixture) {
@@ -67,7 +67,7 @@ func TestWorkerShutdownCausesRetryOnlyOfInterruptedJobs(t *testing.T) {
 	}
 }
 
-func TestCtrlZSuspendsWorkerOnlyWhileItIsRunningNoCommand(t *testing.T) {
+func TestCtrlZSuspendsWorkerOnlyWhenIdle(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, w := range workers {
@@ -89,7 +89,7 @@ func TestCtrlZSuspendsWorkerOnlyWhileItIsRunningNoCommand(t *testing.T) {
 	}
 }
 
-// The worker's cost is counted in read calls, which unlike CPU time do not depend on the machine's load.
+// The test counts the worker's read system calls instead of measuring CPU time, which depends on the machine's load.
 func TestQueueWorkerOnATerminalDoesNotScanProcfsExcessively(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()

@@ -134,7 +134,8 @@ func (c *scenario) awaitSigterm() (slot string) {
 }
 
 // checkGrace waits for zooctl's child command to exit, and checks that the child was not killed before the grace period
-// ended. If zooctl only forwarded a signal, it never kills the child, so the test tells the child to exit.
+// ended. In scenarios where zooctl forwards a signal and then waits indefinitely, checkGrace itself tells the child to
+// exit.
 func (c *scenario) checkGrace(slot string) {
 	killed := c.stopReason.name == "zooctl killed"
 	c.until("the job to exit", func() bool {

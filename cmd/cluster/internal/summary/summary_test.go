@@ -85,7 +85,7 @@ func TestRepeatedUnchangedReadsAreReportedAsPolling(t *testing.T) {
 	}
 }
 
-func TestSummaryDetectsThunderingHerds(t *testing.T) {
+func TestTrafficSummaryDetectsThunderingHerds(t *testing.T) {
 	herd := []Herd{{RowKey{"NodeDeleted", "/lock"}, 4, 8}}
 	for name, k := range map[string]struct {
 		sessions, msApart int

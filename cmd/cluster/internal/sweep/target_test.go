@@ -25,7 +25,8 @@ func targetFor(t *testing.T, rule string, baseline ...*traffic.Request) *target 
 	return new(newTarget(record(baseline...), baseline[0], must.Get(fault.Parse(rule))(t)))
 }
 
-func TestInjectedFaultCountsAsMissedIfZnodeNameOrResultDiffersFromRecordedRequest(t *testing.T) {
+// A request differs from the intended one if it has another znode name or result. Sequence numbers are ignored.
+func TestFaultInjectionDetectsThatItHitTheWrongRequest(t *testing.T) {
 	rejected := createRequest("/q/0000000001")
 	rejected.Answered, rejected.Code = true, wire.CodeNoNode
 	for _, rule := range []string{"lose-reply", "disconnect", "delay 1s"} {
@@ -41,7 +42,7 @@ func TestFaultInjectionDistinguishesReadsWithAndWithoutAWatch(t *testing.T) {
 	assert.False(t, want.is(&traffic.Request{Step: traffic.Step{Op: wire.OpExists, Path: "/a"}}), "a read without a watch")
 }
 
-func TestMultiIsRecognizedAcrossRunsOnlyIfItHasTheSameSetOfOperations(t *testing.T) {
+func TestFaultInjectionIdentifiesMultiRequestByItsOperations(t *testing.T) {
 	check, job := traffic.Step{Op: wire.OpCheck, Path: "/leader"}, create("/jobs/j-")
 	want := targetFor(t, "lose-reply", multi(check, job, create("/by/17")))
 	assert.Equal(t, "lose-reply create /jobs/j- at 1", want.rule.Text, "planned rule")
@@ -53,13 +54,15 @@ func TestMultiIsRecognizedAcrossRunsOnlyIfItHasTheSameSetOfOperations(t *testing
 	assert.False(t, want.is(multi(check, job, create("/other/19"))), "another parent in the last operation")
 }
 
-func TestInjectedFaultCountsAsMissedIfPathIsOutsideUserSpecifiedGlob(t *testing.T) {
+func TestFaultInjectionDoesNotMatchPathsOutsideTheGivenGlob(t *testing.T) {
 	request := createRequest("/acct/1000000002")
 	assert.Equal(t, "expire create /acct/1000000002 at 1", targetFor(t, "expire /acct/1000000002", request).rule.Text, "planned rule")
 	assert.False(t, targetFor(t, "expire /acct/*2", request).is(createRequest("/acct/1000000001")), "a znode that the rule excludes")
 }
 
-func TestZnodeNameIsTreatedAsRandomOnlyIfItDiffersInEveryRun(t *testing.T) {
+// If a program creates a differently named znode in each run, the fault's path pattern must match new names. A name
+// that repeats is not random, so it must not match.
+func TestFaultInjectionMatchesRandomZnodeNamesWithAWildcard(t *testing.T) {
 	want := targetFor(t, "expire", createRequest("/app/worker-kq"))
 	want.widen(record(createRequest("/app/worker-xw")))
 	assert.Equal(t, "expire create /app/worker-* at 1", want.rule.Text, "widened rule")
@@ -67,14 +70,15 @@ func TestZnodeNameIsTreatedAsRandomOnlyIfItDiffersInEveryRun(t *testing.T) {
 	assert.False(t, want.is(createRequest("/app/worker-xw")), "the second name again")
 }
 
-func TestRequestIsRecognizedAcrossRunsEvenIfNumberInItsPathChanges(t *testing.T) {
+func TestFaultInjectionMatchesPathWhoseNumberChangesBetweenRuns(t *testing.T) {
 	want := targetFor(t, "expire", createRequest("/runs/1159"), createRequest("/runs/1"))
 	want.widen(record(createRequest("/runs/1200")))
 	assert.True(t, want.is(createRequest("/runs/1200")), "the second name again")
 	assert.False(t, want.is(createRequest("/runs/1")), "another znode of the baseline")
 }
 
-func TestWildcardForProcessIDDoesNotMatchZnodesWithADifferentSuffix(t *testing.T) {
+// A fault meant for worker-123-result must match worker-126-result in a later run, but not worker-125-heartbeat.
+func TestFaultInjectionIgnoresProcessIDInZnodeName(t *testing.T) {
 	want := targetFor(t, "expire", createRequest("/w/worker-123-result"), createRequest("/w/worker-123-heartbeat"))
 	want.widen(record(createRequest("/w/worker-124-heartbeat")))
 	assert.False(t, want.is(createRequest("/w/worker-125-heartbeat")), "a heartbeat after a run without a result")

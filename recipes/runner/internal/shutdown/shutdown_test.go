@@ -53,8 +53,8 @@ type simulation struct {
 
 const grace = 10 * s
 
-// run simulates the job until it is over. It steps the state machine only after an event, after a process exit, or
-// at the time that the previous step requested.
+// run simulates a job until its shutdown is complete. The simulated clock jumps straight to the next scheduled event,
+// process exit or shutdown deadline.
 func (w *simulation) run(t *testing.T) {
 	t.Helper()
 	lease := w.lease
@@ -147,7 +147,7 @@ func (w *simulation) record(now time.Duration, what string) {
 	w.log = append(w.log, fmt.Sprintf("%v %s", now.Seconds(), what))
 }
 
-func TestShutdownSendsSignalsToJobProcessesInOrderAndOnSchedule(t *testing.T) {
+func TestShutdownSendsEachSignalAtTheExpectedTime(t *testing.T) {
 	const term, interrupt, hangup = syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP
 	script := func(others ...*process) []*process { return append([]*process{{name: "sh"}}, others...) }
 	finished := func(others ...*process) []*process { return append([]*process{{name: "sh", exitAt: s}}, others...) }
@@ -249,7 +249,9 @@ func randomSimulation(r *rand.Rand) *simulation {
 	return w
 }
 
-func TestSimulatedShutdownsKillProcessesNeitherTooEarlyNorAfterLeaseExpires(t *testing.T) {
+// No process may outlive the lock's lease. Each process must get its full grace period, unless the lease expires or the
+// user repeats the request to stop.
+func TestRandomizedShutdownsKillProcessesAtTheRightTime(t *testing.T) {
 	testkind.Slow(t)
 	for seed := range uint64(20000) {
 		w := randomSimulation(rand.New(rand.NewPCG(seed, 0)))
