@@ -127,7 +127,8 @@ func (s lineGenerator) invocation() invocation {
 	return m
 }
 
-// spell returns a random way to write a flag. joins reports whether more short flags can be appended, as in -ab.
+// spell formats a flag and its value in a randomly chosen syntax. The boolean result reports whether more short flags
+// can be appended, as in -ab.
 func (s lineGenerator) spell(f *pflag.Flag, value string) (words []string, joins bool) {
 	long, letter := "--"+f.Name, "-"+f.Shorthand
 	ways := [][]string{{long + "=" + value}}

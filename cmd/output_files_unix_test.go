@@ -52,7 +52,8 @@ var inputFiles = []string{
 	"--kerberos-cache", "--kerberos-config", "--tls-ca", "--tls-cert", "--tls-key",
 }
 
-func TestEveryFileArgumentAppearsInTheTestTableOfInputOrOutputFiles(t *testing.T) {
+// Every argument or flag that names a file must be listed in inputFiles or outputFiles.
+func TestEveryFileArgumentIsClassifiedAsInputOrOutput(t *testing.T) {
 	t.Parallel()
 	unused := slices.AppendSeq(slices.Clone(inputFiles), maps.Keys(outputFiles))
 	checkCommand := func(c *cobra.Command) {
@@ -99,7 +100,7 @@ func TestDashAsOutputFileMeansStdoutOrIsRejected(t *testing.T) {
 	}
 }
 
-func TestResumingFromFileSavedForAnotherChrootPrintsWarning(t *testing.T) {
+func TestReusingOutputFileFromAnotherChrootPrintsWarning(t *testing.T) {
 	testkind.Embedded(t, "the result does not depend on the server implementation")
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))

@@ -14,9 +14,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 )
 
-// checkedSynonyms lists each flag, its alternative spellings, and the commands that may accept those spellings. Adding
-// one of the flags to a command automatically adds the spellings too. Before you list that command here, make sure that
-// no spelling would mislead its users.
+// checkedSynonyms lists flags, their aliases, and the commands that are expected to accept the aliases. A command that
+// defines one of these flags gets its aliases automatically. Before adding a command to this table, check that every
+// alias makes sense for that command.
 var checkedSynonyms = []struct{ flag, synonyms, commands string }{
 	{"--permits", "--limit --max --count --size --slots --leases --max-leases --concurrency", "semaphore run,semaphore take"},
 	{"--members", "--count --size --parties --participants", "barrier enter,barrier run,group wait,reconfig change"},
@@ -81,7 +81,7 @@ func TestFlagCombinedWithItsSynonymIsRejected(t *testing.T) {
 
 // Giving a global flag twice under different names is allowed, because a shell alias may contain '-o yaml' and the user
 // may then add --json.
-func TestGlobalFlagRepeatedUnderAnotherNameIsAcceptedWithWarning(t *testing.T) {
+func TestGlobalFlagCombinedWithItsAliasPrintsWarning(t *testing.T) {
 	t.Parallel()
 	for _, line := range []string{"-o yaml version --json", "-z 127.0.0.1:1 version --server 127.0.0.1:2"} {
 		status, out := runLine(t, noEnsemble, strings.Fields(line)...)

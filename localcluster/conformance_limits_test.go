@@ -107,7 +107,8 @@ func (s *syncBuffer) String() string {
 	return s.b.String()
 }
 
-func TestServerEnforcesLimitsOnConnectionCountSessionTimeoutAndFrameSize(t *testing.T) {
+// The test covers the limits on the number of connections, the session timeout and the frame size.
+func TestServerEnforcesConfiguredLimits(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
 			t.Run("connections per address", func(t *testing.T) { checkPerAddressConnectionLimit(t, engine) })

@@ -83,9 +83,9 @@ func increment(ctx context.Context, c *ops.Conn) error {
 
 var curatorLockName = regexp.MustCompile(`^/l/_c_[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}-lock-[0-9]{10}$`)
 
-// TestAcquiredLockReportsItsPathZnodeAndFencingToken checks the accessors of Held, and the name, owner and data of
-// the lock znode.
-func TestAcquiredLockReportsItsPathZnodeAndFencingToken(t *testing.T) {
+// TestAcquiredLockExposesItsZnodeAndFencingToken checks the accessors of Held, and the name, owner and data of the lock
+// znode.
+func TestAcquiredLockExposesItsZnodeAndFencingToken(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	h := acquire(t, c, "/l")

@@ -87,7 +87,7 @@ func TestRunLockedReturnsExitStatusOfCommandEvenIfAllServersDie(t *testing.T) {
 
 // A command that may run only once in a given period succeeds while the servers are down. The success must be
 // recorded when the servers restart, so that the command does not run a second time.
-func TestCommandThatSucceedsDuringOutageIsRecordedAsDoneAfterServersRestart(t *testing.T) {
+func TestCommandThatSucceedsDuringOutageIsNotRunTwice(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	cluster, servers := clustertest.Cluster(t, 3)

@@ -102,9 +102,9 @@ func TestAcquireRejectsOverflowedSequenceNumbers(t *testing.T) {
 	release(t, acquire(t, c, "/l"))
 }
 
-// TestAcquireFailsIfLockPathIsMalformedOrUnwritableOrEphemeral checks that Acquire fails without waiting if the path
-// is malformed, read-only or ephemeral.
-func TestAcquireFailsIfLockPathIsMalformedOrUnwritableOrEphemeral(t *testing.T) {
+// TestAcquireRejectsUnusableLockPath checks that Acquire fails without waiting if the path is malformed, read-only or
+// ephemeral.
+func TestAcquireRejectsUnusableLockPath(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	leaf := create(t, c, "/ephemeral", ops.CreateOptions{Ephemeral: true})

@@ -10,7 +10,8 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// runSteps types the first string of each step and Enter, and waits until the second string is printed.
+// runSteps takes pairs of keystrokes and expected output. For each pair, it types the keystrokes, presses Enter and
+// waits for the output.
 func (s session) runSteps(steps [][2]string) {
 	s.t.Helper()
 	for _, step := range steps {

@@ -102,7 +102,7 @@ func TestCorruptFileCausesOneLineErrorWithFileName(t *testing.T) {
 	}
 }
 
-func TestCurrentReturnsChosenClusterOrContext(t *testing.T) {
+func TestSelectedClusterOrContextIsSavedAndReadBack(t *testing.T) {
 	d := Dirs{State: filepath.Join(t.TempDir(), "new")}
 	for _, c := range []Choice{{}, {Cluster: "dev"}, {Context: "prod"}, {}, {}} {
 		require.NoError(t, d.Choose(c))

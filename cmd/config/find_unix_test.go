@@ -4,7 +4,7 @@ package config
 
 import "testing"
 
-func TestFindDerivesConfigAndStateDirectoriesFromHomeAndXDGVariables(t *testing.T) {
+func TestConfigAndStateDirectoriesAreDerivedFromEnvironment(t *testing.T) {
 	for _, c := range []struct {
 		env  map[string]string
 		want Dirs

@@ -50,7 +50,8 @@ func TestLongRunningCommandsLogTheStartAndEndOfAnOutage(t *testing.T) {
 	}
 }
 
-func TestErrorForLostLockMentionsProcessPauseAndReducedSessionTimeout(t *testing.T) {
+// The error must say that the process was paused and that the server reduced the session timeout.
+func TestErrorExplainsWhyLockWasLost(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = 10 * time.Second })
@@ -65,7 +66,8 @@ func TestErrorForLostLockMentionsProcessPauseAndReducedSessionTimeout(t *testing
 	}
 }
 
-func TestElectRunCanRestartItsCommandAndExitWhileStderrPipeIsFull(t *testing.T) {
+// "elect run" must be able to restart its child process and to exit on SIGTERM while nothing reads its stderr.
+func TestFullStderrPipeDoesNotBlockElectionCommand(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	r, w, err := os.Pipe()

@@ -31,10 +31,10 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// TestLockRunWaitsForLockAgainIfItsSessionExpiredWhileItWasSuspended suspends a waiting zooctl until its session
-// expires. When zooctl resumes, it reads a stale notification that the lock is free. It must wait for the lock again
-// instead of running its command while another client holds the lock.
-func TestLockRunWaitsForLockAgainIfItsSessionExpiredWhileItWasSuspended(t *testing.T) {
+// TestSuspendedLockWaiterRejoinsQueueAfterSessionExpiry suspends a waiting zooctl until its session expires. When
+// zooctl resumes, it reads a stale notification that the lock is free. It must wait for the lock again instead of
+// running its command while another client holds the lock.
+func TestSuspendedLockWaiterRejoinsQueueAfterSessionExpiry(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
@@ -71,7 +71,7 @@ func TestLockIsReacquiredIfLostBeforeCommandStarts(t *testing.T) {
 
 // The lock is lost after the --wait timeout has expired but before the command starts. Nothing has run, so zooctl must
 // use the exit code for a busy lock (set with -E) rather than the exit code for a lost lock.
-func TestLockRunReportsBusyIfLockIsLostBeforeCommandStartsAndWaitHasExpired(t *testing.T) {
+func TestLockLostBeforeCommandStartsIsReportedAsBusyAfterTimeout(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -139,11 +139,11 @@ func TestSignalCancelsWaitForLock(t *testing.T) {
 	cmdtest.ReleaseLock(t, h)
 }
 
-// TestCommandUnderLockReceivesResizeAndCtrlCAndIsResumedAfterCtrlZ checks that the command sees the terminal size,
-// resizes and Ctrl-C. After Ctrl-Z, zooctl must resume the command, because a suspended holder would block all waiters.
-// The command forks constantly to provoke a difficult case: if a child is suspended during vfork, its parent blocks
-// without being reported as stopped.
-func TestCommandUnderLockReceivesResizeAndCtrlCAndIsResumedAfterCtrlZ(t *testing.T) {
+// TestCommandUnderLockReceivesTerminalSignals checks that the command sees the terminal size, resizes and Ctrl-C. After
+// Ctrl-Z, zooctl must resume the command, because a suspended holder would block all waiters. The command forks
+// constantly to provoke a difficult case: if a child is suspended during vfork, its parent blocks without being
+// reported as stopped.
+func TestCommandUnderLockReceivesTerminalSignals(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.StartOnTerminal(t, "-z", clustertest.Start(t, 3), "lock", "run", "/l", "--", "sh", "-c", `
 		trap 'echo now $(stty size)' WINCH
@@ -162,9 +162,9 @@ func TestCommandUnderLockReceivesResizeAndCtrlCAndIsResumedAfterCtrlZ(t *testing
 	w.ExpectCleanExit(5)
 }
 
-// TestLockRunExitsWith75OrConfiguredCodeIfLockIsBusy checks that a busy lock gives exit code 75 or the value of -E,
-// also in zooctl's shell. -E does not affect the command's own exit code.
-func TestLockRunExitsWith75OrConfiguredCodeIfLockIsBusy(t *testing.T) {
+// TestBusyLockCausesConfigurableExitCode checks that a busy lock gives exit code 75 or the value of -E, also in
+// zooctl's shell. -E does not affect the command's own exit code.
+func TestBusyLockCausesConfigurableExitCode(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
@@ -187,8 +187,8 @@ func TestLockRunExitsWith75OrConfiguredCodeIfLockIsBusy(t *testing.T) {
 	cmdtest.ReleaseLock(t, h)
 }
 
-// TestKilledWaiterDoesNotBlockNextClient kills zooctl while it waits in line or before its first write is
-// acknowledged. The watchdog process must close the session, so that the next client is not blocked.
+// TestKilledWaiterDoesNotBlockNextClient kills zooctl while it waits in line or before its first write is acknowledged.
+// A helper process that outlives zooctl must close the session, so that the next client is not blocked.
 func TestKilledWaiterDoesNotBlockNextClient(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -238,9 +238,8 @@ func TestKilledWaiterDoesNotBlockNextClient(t *testing.T) {
 			waiter.Signal(syscall.SIGKILL)
 			holder.Signal(syscall.SIGTERM)
 			next.ExpectExit(0)
-			// When zooctl is killed, a separate watchdog process closes its session. Poll for that request, because the
-			// next client can finish before it arrives: a semaphore client takes a free permit without checking for
-			// waiters.
+			// When zooctl is killed, a helper process sends closeSession on its behalf. Wait for that request, because
+			// the next client may have taken a free semaphore permit and finished before the request arrives.
 			testwait.Until(t, "the watchdog has closed the session", func() bool { return proxy.Peek()[wire.OpCloseSession] > 0 })
 		})
 	}
@@ -266,7 +265,7 @@ func TestBackgroundProcessStopsWaitingForLockWhenItsParentIsKilled(t *testing.T)
 
 // The background process of 'lock hold' has no terminal. The command must therefore ask for confirmation and for the
 // password first, and pass the answers on.
-func TestLockHoldAsksForConfirmationAndPasswordBeforeMovingToBackground(t *testing.T) {
+func TestBackgroundLockHolderPromptsUserBeforeDetaching(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, err := ops.Dial(t.Context(), ops.Config{

@@ -30,7 +30,7 @@ func TestPromptShowsTheFirstServerAndChroot(t *testing.T) {
 
 // If the configuration marks an ensemble as write-protected, the prompt must be red and the completion menu must show
 // znode details as usual. A command that contains a password must not be saved in the history file.
-func TestWriteProtectedEnsembleGetsRedPromptAndHistoryOmitsPasswords(t *testing.T) {
+func TestPromptIsRedForWriteProtectedEnsemble(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)

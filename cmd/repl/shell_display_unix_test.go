@@ -38,7 +38,8 @@ func TestPastedValueTallerThanWindowScrollsAndIsStoredUnchanged(t *testing.T) {
 	assert.Equal(t, value, string(stored), "stored value")
 }
 
-func TestPromptShortensLongPathAndDoesNotOverwriteOutput(t *testing.T) {
+// The prompt must abbreviate a long path. It must start on a new line if the previous output has no trailing newline.
+func TestPromptAbbreviatesLongPath(t *testing.T) {
 	t.Parallel()
 	server, deep := clustertest.First(clustertest.Start(t, 1)), strings.Repeat("/level", 20)+"/last"
 	cmdtest.Create(t, clustertest.Dial(t, server), deep)

@@ -79,9 +79,9 @@ func TestConfigZnodeInitiallyListsMembersWithVersionZero(t *testing.T) {
 	assert.Zero(t, stat.Version, "/zookeeper/config on a standalone server: Version")
 }
 
-// TestReconfigAddsAndRemovesServersAndTurnsAVoterIntoAnObserver adds a server, removes one, and turns a voter into an
-// observer. Each reply must contain the new configuration, and a watch on the configuration must fire.
-func TestReconfigAddsAndRemovesServersAndTurnsAVoterIntoAnObserver(t *testing.T) {
+// TestReconfigChangesEnsembleMembersAndRoles adds a server, removes one, and turns a voter into an observer. Each reply
+// must contain the new configuration, and a watch on the configuration must fire.
+func TestReconfigChangesEnsembleMembersAndRoles(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startWith(t, 3, tick, allowReconfig)

@@ -15,7 +15,9 @@ func yamlWith(fields string) string {
 	return "format: zooctl-export/1\nroot: /a\n---\npath: /a\n" + fields + "\n---\nend: 1\n"
 }
 
-func TestUnquotedYAMLDataIsReadAsTextAndRejectedIfItIsYAMLSyntax(t *testing.T) {
+// Unquoted tags, anchors, comments, nulls and collections are rejected. Other unquoted values, such as 007, are read as
+// literal text.
+func TestYAMLSyntaxInZnodeDataMustBeQuoted(t *testing.T) {
 	for _, value := range []string{"!Secret99", "!a b", "!", "!!x", "&pw", "#ff0000", "~", "null", `{"a":1}`, "[1]"} {
 		_, err := read(yamlWith("data: " + value))
 		assert.ErrorIs(t, err, backup.ErrFormat, "read, %s", value)

@@ -12,7 +12,7 @@ import (
 )
 
 // The test uses synthetic server states, because the ensembles that it describes span several hosts.
-func TestEnsembleIsRatedHealthyDegradedDownOrUnknownFromMemberStates(t *testing.T) {
+func TestEnsembleHealthIsDerivedFromServerStates(t *testing.T) {
 	const static = "server.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2\n"
 	three := ParseMembers(static)
 	up := func(address string, id int64, role Role, changes ...func(*Server)) Server {

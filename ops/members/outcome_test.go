@@ -10,7 +10,8 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-func TestReconfigIsConsideredAppliedOnlyIfStoredClientAddressesMatchTheRequest(t *testing.T) {
+// A reconfig counts as applied only if the ensemble's configuration has the requested client addresses.
+func TestReconfigVerificationDetectsWrongClientAddress(t *testing.T) {
 	for _, c := range []struct {
 		asked, stored string
 		want          bool
@@ -28,7 +29,8 @@ func TestReconfigIsConsideredAppliedOnlyIfStoredClientAddressesMatchTheRequest(t
 	}
 }
 
-func TestReconfigIsConsideredAppliedOnlyIfStoredGroupsAndWeightsMatchTheRequest(t *testing.T) {
+// A reconfig counts as applied only if the ensemble's configuration has the requested quorum groups and weights.
+func TestReconfigVerificationDetectsWrongGroupsOrWeights(t *testing.T) {
 	const servers = "server.1=a:1:2;3\nserver.2=b:1:2;3\n"
 	var change Change
 	require.NoError(t, change.Replace(strings.Fields(servers+"group.1=2:1 weight.1=3")))

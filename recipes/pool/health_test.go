@@ -70,7 +70,8 @@ func TestWorkerThatAlwaysFailsDoesNotUseUpRetriesOfTasks(t *testing.T) {
 	})
 }
 
-func TestWorkerMalfunctionDoesNotCountTowardTaskRetryLimit(t *testing.T) {
+// The failure is the worker's fault, so it must not count toward the task's retry limit.
+func TestTaskIsRetriedIfWorkerCannotStartItsProgram(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c := dial(t, servers)

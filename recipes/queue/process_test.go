@@ -22,9 +22,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// consumerMain is the main function of a consumer process, which processes items until it is killed. It logs the
-// start of each item and the result of Done. Its session timeout is long, so the tests rely on the watchdog process
-// to release the claims of a killed consumer.
+// consumerMain is the main function of a child process that consumes queue items until it is killed. It logs when it
+// starts an item and whether marking the item as done succeeded. After a kill, a helper process closes the session, so
+// the tests need not wait for the long session timeout.
 func consumerMain(servers, log string) {
 	out, err := os.OpenFile(log, os.O_APPEND|os.O_WRONLY, 0)
 	if err != nil {

@@ -28,7 +28,7 @@ func drainWithCommand(t *testing.T, q *queue.Queue, o queue.WorkOptions, argv ..
 	return string(b)
 }
 
-func TestItemRestoredFromDeadLetterQueueKeepsItsTrailingNewlineFlag(t *testing.T) {
+func TestRequeuedDeadLetterKeepsItsTrailingNewline(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
@@ -51,7 +51,9 @@ func TestItemRestoredFromDeadLetterQueueKeepsItsTrailingNewlineFlag(t *testing.T
 	}
 }
 
-func TestWorkerAppendsNewlineToItemOnStdinOnlyIfPushedWithLinesOption(t *testing.T) {
+// The worker passes each item to its command on stdin. It appends a newline only if the item was pushed with
+// PushOptions.Lines.
+func TestItemPushedAsLineOfTextEndsWithNewlineOnStdin(t *testing.T) {
 	t.Parallel()
 	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{Lines: true}, "a line")
@@ -72,7 +74,7 @@ func TestWorkerReplacesPlaceholderInCommandArgumentsWithItemData(t *testing.T) {
 	assert.Contains(t, letters[0].Reason, "contains a NUL", "reason of the dead letter")
 }
 
-func TestWorkerTellsCommandInEnvironmentHowManyTimesItemHasBeenDelivered(t *testing.T) {
+func TestWorkerPassesDeliveryCountInEnvironmentVariable(t *testing.T) {
 	t.Parallel()
 	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")

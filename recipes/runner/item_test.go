@@ -76,7 +76,9 @@ func TestArgumentPlaceholderIsRejectedWhereItWouldAllowShellInjection(t *testing
 	}
 }
 
-func TestPlaceholderInShellScriptCausesWarningIfScriptDoesNotDirectlyFollowDashC(t *testing.T) {
+// Substituting an item for {} in an "sh -c" script allows shell injection. CheckPlaceholder must find the script even
+// if other options follow -c.
+func TestShellInjectionWarningIsGivenDespiteExtraShellOptions(t *testing.T) {
 	t.Parallel()
 	for _, argv := range []string{
 		"sh -c -- rm|{}",

@@ -42,7 +42,8 @@ func TestDifferenceBetweenEnsemblesIsReducedToAMinimalRequestSequence(t *testing
 	t.Logf("%s", report(short, found))
 }
 
-func TestRecordedServerRepliesAreEqualIfOnlyAbsoluteZxidsAndRootPathDiffer(t *testing.T) {
+// Only the relative order of zxids matters when the replies of two ensembles are compared.
+func TestReplyComparisonIgnoresRootPathAndExactZxidValues(t *testing.T) {
 	text := func(name string, zxids ...int64) string {
 		tp := newOutcomeLog(name, false)
 		for _, z := range zxids {

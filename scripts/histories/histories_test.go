@@ -77,7 +77,7 @@ func newTestEnsemble(t *testing.T, size int, mix chaos.Mix) *testEnsemble {
 	t.Logf("HISTORY_SEED=%d", seed)
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
-	// With fsync, faults also hit servers that are waiting for the disk.
+	// Enable fsync, so that some faults occur while a server is waiting for the disk.
 	c, st, err := localcluster.Temporary(ctx, localcluster.Spec{Size: size, Fsync: true})
 	require.NoError(t, err)
 	t.Cleanup(func() {

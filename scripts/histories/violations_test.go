@@ -122,7 +122,7 @@ func TestConsistencyViolationsAreDetected(t *testing.T) {
 	}
 }
 
-func TestCheckerReportsUnacknowledgedWriteThatTakesEffectAfterReconnect(t *testing.T) {
+func TestUnacknowledgedWriteAppliedAfterReconnectIsAViolation(t *testing.T) {
 	for _, reconnects := range []bool{false, true} {
 		names, h := validHistory()
 		h = h[:slices.Index(names, "get c")]

@@ -65,7 +65,8 @@ func startSystemShell(t *testing.T, name, servers string) systemShell {
 	return w
 }
 
-// expectArgs types a line that runs "show", and checks the arguments that "show" receives.
+// expectArgs types a command line that calls the shell function "show", which records its arguments. It checks that the
+// recorded arguments equal want.
 func (w systemShell) expectArgs(t *testing.T, line string, want ...string) {
 	t.Helper()
 	file := filepath.Join(w.home, "shown")
@@ -89,8 +90,8 @@ var specialFragments = []string{
 	"{a,b}", "~", "#", "(", ")", "^", "=", ":", "%", ",", "@", "-", "ä", "日本", "a", "b1",
 }
 
-// openingQuotes maps each shell's opening quotes to the characters that need escaping inside them. fish does not complete
-// a word that contains * or ?, even in quotes.
+// openingQuotes lists, for each shell and kind of quote, the characters that cannot be typed literally after that
+// quote. The entries for fish include * and ?, because fish does not complete a word that contains them.
 var openingQuotes = map[string]map[string]string{
 	"bash": {"": " `$;&|'\"\\!<>*?[]{}~#()^=:%,@", "'": "'", `"`: "`$\"\\!", "$'": `'\`},
 	"zsh":  {"": " `$;&|'\"\\!<>*?[]{}~#()^=:%,@", "'": "'!", `"`: "`$\"\\!", "$'": `'\!`},
@@ -142,7 +143,8 @@ func TestCompletionQuotesSpecialCharacters(t *testing.T) {
 	}
 }
 
-func TestTabCompletionExpandsVariablesAndOffersFilesAndPrograms(t *testing.T) {
+// To complete a znode path, zooctl must expand a shell variable that holds the connection string, as in "-z $ZK".
+func TestTabCompletesZnodesLocalFilesAndProgramNames(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

@@ -71,9 +71,9 @@ func TestCommandsBackOffIfServerClosesEveryConnection(t *testing.T) {
 	}
 }
 
-// The emulated ClickHouse Keeper has no /keeper/api_version znode, so the client mistakes the server for ZooKeeper.
-// Each unsupported request then costs the client its session.
-func TestLockingFallsBackToOlderOpcodesIfServerDisconnectsOnNewerOpcodes(t *testing.T) {
+// The proxy emulates a ClickHouse Keeper that the client cannot tell from ZooKeeper. It closes the connection whenever
+// it receives a newer opcode, so the client must retry with older opcodes on a new session.
+func TestLockingFallsBackToOlderOpcodesAfterDisconnect(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

@@ -21,8 +21,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// Apache ZooKeeper throttles requests individually but never throttles closeSession, so a session can be closed even
-// though the request before it was rejected.
+// An overloaded Apache ZooKeeper server can reject the last write of "queue pop" and yet accept the closeSession
+// request that follows. Each item must be delivered exactly once even in that case.
 func TestQueuePopDeliversEachItemOnceOnThrottlingServer(t *testing.T) {
 	skipUnlessApache39(t)
 	t.Parallel()
@@ -75,7 +75,7 @@ func TestWriteCommandTimesOutIfServerThrottlesEveryAttempt(t *testing.T) {
 			}
 			return faultproxy.Fate{}
 		}})
-		// The timeout may also expire while a write is in flight, which makes its outcome unknown.
+		// Accept the message "may have been applied", because --timeout can expire while a write is in flight.
 		got, stderr := fixture.run(t.Context(), t, p, faultCase{text: text + " --timeout 1s"})
 		if got.status != exit.NotNow && !strings.Contains(stderr, "may have been applied") {
 			t.Errorf("%q exited with %d, want 75 or a message about an unknown outcome: %s", text, got.status, stderr)

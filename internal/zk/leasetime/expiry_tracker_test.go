@@ -7,7 +7,9 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestLatePingReplyPutsSessionAtRiskOfExpiryOnlyIfSessionTimeoutIsShort(t *testing.T) {
+// A reply that is six seconds late reduces the safety margin before session expiry with the default timeout, but not
+// with a timeout of ten minutes.
+func TestLongSessionTimeoutToleratesLatePingReply(t *testing.T) {
 	t.Parallel()
 	const late = 6 * time.Second
 	for timeout, want := range map[time.Duration]bool{DefaultTimeout: false, 10 * time.Minute: true} {

@@ -115,7 +115,8 @@ func (f *fleet) sh(script string) string {
 	return out
 }
 
-// await waits until holds returns true. It fails the test at once if a command that must keep running has exited.
+// await polls the given condition until it is true. It fails the test immediately if one of the long-running background
+// commands has exited.
 func (f *fleet) await(what string, holds func() bool) {
 	f.t.Helper()
 	for deadline := time.Now().Add(recoveryTimeout); !holds(); time.Sleep(500 * time.Millisecond) {

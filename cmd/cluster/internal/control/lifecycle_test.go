@@ -78,7 +78,7 @@ func TestCleanupAfterATestRevertsOnlyWritesMadeThroughTheProxy(t *testing.T) {
 	wantChildren("/old", "overlapping", "unrestored")
 }
 
-func TestFinishingATestUnblocksWritesStalledByInjectedFaults(t *testing.T) {
+func TestCleanupAfterATestUnblocksWritesDelayedByProxy(t *testing.T) {
 	t.Parallel()
 	b := newControlClient(t)
 	defer b.end()
@@ -108,7 +108,7 @@ func TestFinishingATestUnblocksWritesStalledByInjectedFaults(t *testing.T) {
 	}
 }
 
-func TestFinishingATestEndsSimulatedOutageSoClientCanReconnect(t *testing.T) {
+func TestCleanupAfterATestEndsSimulatedOutage(t *testing.T) {
 	t.Parallel()
 	b := newControlClient(t)
 	defer b.end()
@@ -141,7 +141,7 @@ func TestStartingOrResumingARunningServerSucceeds(t *testing.T) {
 	}
 }
 
-func TestReportListsEarlyInjectedFaultEvenAfterManyLaterFaults(t *testing.T) {
+func TestFaultReportKeepsRareFaultAmongManyFrequentOnes(t *testing.T) {
 	testkind.Embedded(t, "the servers do not matter")
 	t.Parallel()
 	b := newControlClient(t)

@@ -14,7 +14,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-func TestFaultPlanCoversGoTestsThatUseTheProxyAndWarnsAboutOthers(t *testing.T) {
+// Faults are planned only for Go tests that connect through the proxy. A warning must name the tests that connect
+// directly.
+func TestFaultInjectionWarnsAboutTestsThatBypassTheProxy(t *testing.T) {
 	testkind.Embedded(t, "the servers do not matter")
 	s := sweepWithRule(t, "expire exists,getData")
 	s.StartEnsemble = func(context.Context) ([]string, func() error, error) { return nil, func() error { return nil }, nil }
@@ -35,5 +37,5 @@ func TestFaultPlanCoversGoTestsThatUseTheProxyAndWarnsAboutOthers(t *testing.T) 
 	}
 	plan := must.Get(s.Plan(t.Context()))(t)
 	assert.Equal(t, []string{"expire getData /a at 1"}, plannedRules(plan), "planned rules")
-	assert.Equal(t, []string{"the sweep cannot inject faults into tests that do not use Ensemble.Proxy: TestFaultPlanCoversGoTestsThatUseTheProxyAndWarnsAboutOthers/direct"}, plan.Warnings, "warnings")
+	assert.Equal(t, []string{"the sweep cannot inject faults into tests that do not use Ensemble.Proxy: TestFaultInjectionWarnsAboutTestsThatBypassTheProxy/direct"}, plan.Warnings, "warnings")
 }

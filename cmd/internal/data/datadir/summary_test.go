@@ -11,7 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-func TestSummaryFindsBusiestSessionWhenThereAreTooManySessionsToTrack(t *testing.T) {
+// The test uses more sessions than Summarize can count individually.
+func TestSummaryFindsBusiestSessionAmongManyShortSessions(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	const brief, busy = maxSessionsCounted + 1000, 7
