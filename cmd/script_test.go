@@ -17,7 +17,7 @@ func TestMain(m *testing.M) { scripttest.Main(m) }
 // TestScript runs the scripts that test commands from more than one package.
 func TestScript(t *testing.T) { cmdtest.Scripts(t) }
 
-// TestHintScriptsCanRunCommandsSuggestedByErrorMessages runs scripts that provoke an error or warning and then run the command that the message suggests.
+// Each script in testdata/hints provokes an error or warning, and then runs the command that the message suggests.
 func TestHintScriptsCanRunCommandsSuggestedByErrorMessages(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)

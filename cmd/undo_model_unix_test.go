@@ -77,7 +77,7 @@ func (m *model) existing() []string {
 	return paths
 }
 
-// refill keeps the tree between 10 and about 60 znodes, including some with null or empty data.
+// refill adds or deletes znodes so that the test has between 10 and about 60 of them. Some get null or empty data.
 func (m *model) refill() {
 	m.want = m.snapshot()
 	if len(m.want) > 60 {
@@ -163,9 +163,9 @@ func (m *model) step() {
 	}
 }
 
-// writer returns a function that simulates another client by making one random write at or below path. mayRecreate
-// allows that write to delete and recreate the znode. Pass false if the write happens between two requests of the
-// command under test, which cannot detect a recreation after it has checked the znode's czxid.
+// writer returns a function that simulates another client by making one random write at or below path. If mayRecreate
+// is true, the write may delete and recreate the znode. Pass false for a write in the middle of a zooctl command,
+// because zooctl cannot detect that a znode was recreated after its czxid was checked.
 func (m *model) writer(path string, mayRecreate bool) func() {
 	path = "/one" + path
 	next := znodeState{data: m.value(), acl: fmt.Sprint(wire.WorldACL())}

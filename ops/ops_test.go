@@ -243,7 +243,8 @@ func TestDialReportsPreviousFailureWhenItTimesOutDuringARetry(t *testing.T) {
 	assert.GreaterOrEqual(t, requests.Load(), int32(2), "Dial after %d connect requests: requests", requests.Load())
 }
 
-func TestDialReportsNoQuorumRatherThanConnectionLimitForRestartingServer(t *testing.T) {
+// A restarting server closes connections without a reply. Dial must not mistake that for a connection limit.
+func TestDialReportsNoQuorumForRestartingServer(t *testing.T) {
 	testkind.Timed(t) // timing-sensitive: Dial spends at most one second finding out why a server failed
 	t.Parallel()
 	ctx, expire := context.WithCancel(t.Context())
@@ -380,7 +381,7 @@ func TestReadOnlySessionRejectsEveryKindOfWrite(t *testing.T) {
 	assert.Equal(t, before, must.Get(writer.Stat(ctx, "/a"))(t), "Stat /a after the rejected writes")
 }
 
-func TestReadOnlySessionRejectsCreateWithoutLoggingZnodeData(t *testing.T) {
+func TestTraceOmitsDataOfRejectedCreateRequest(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	var b bytes.Buffer

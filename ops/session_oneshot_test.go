@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-func TestSessionOpenedForOneReadRetriesTheReadIfSendingFails(t *testing.T) {
+func TestSingleUseSessionRetriesReadAfterSendFailure(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	ops.FailWrites(c)
@@ -23,7 +23,7 @@ func TestSessionOpenedForOneReadRetriesTheReadIfSendingFails(t *testing.T) {
 
 // The close request must not be pipelined after a write. The server could throttle the write and still close the
 // session, which would prevent a retry.
-func TestSessionOpenedForOneWriteStaysOpenToRetryIfServerThrottlesTheWrite(t *testing.T) {
+func TestSingleUseSessionRetriesThrottledWrite(t *testing.T) {
 	t.Parallel()
 	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
 	c := clustertest.Dial(t, p.Addr)

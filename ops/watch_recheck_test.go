@@ -11,7 +11,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-func TestPollingDeliversWatchEventsThatServerWithheldForUnreadableZnodes(t *testing.T) {
+// The server sends no watch event for a znode that the client may not read. RecheckWatches must poll the watched znodes
+// and generate the missing events.
+func TestPollingDetectsChangesThatWatchesMissed(t *testing.T) {
 	t.Parallel()
 	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
 	open := []wire.ACL{{Perms: wire.PermAll, Scheme: "world", ID: "anyone"}}

@@ -81,7 +81,7 @@ func TestCheckContextName(t *testing.T) {
 	}
 }
 
-func TestSelectingSameContextTwiceDoesNotOverwritePreviousSelection(t *testing.T) {
+func TestReselectingCurrentContextDoesNotChangeSelectionHistory(t *testing.T) {
 	d := Dirs{State: t.TempDir()}
 	for _, c := range []Choice{{Cluster: "dev"}, {Context: "prod"}, {Context: "prod"}} {
 		require.NoError(t, d.Choose(c))

@@ -61,7 +61,7 @@ func runHoldScript(t *testing.T, servers, script string) string {
 
 // 'create -e --pid' leaves a background process to keep the session alive. If that process kept the pipe of a command
 // substitution open, the calling script would wait forever.
-func TestProcessThatKeepsEphemeralZnodeAliveClosesInheritedFileDescriptors(t *testing.T) {
+func TestBackgroundProcessClosesInheritedFileDescriptors(t *testing.T) {
 	t.Parallel()
 	const script = `ulimit -n 400; echo "$(zooctl create -e $P --pid $$ 300>&1 >/dev/null)done"`
 	assert.Equal(t, "done\n", runHoldScript(t, clustertest.Start(t, 1), script), "output of the script")
@@ -69,7 +69,7 @@ func TestProcessThatKeepsEphemeralZnodeAliveClosesInheritedFileDescriptors(t *te
 
 // The background process that holds a lock or ephemeral znode for a script must not keep the script's pipes or working
 // directory open. Signals sent to all background processes must not release the lock or delete the znode.
-func TestBackgroundLockOrZnodeHolderSurvivesSignalsAndClosesInheritedPipes(t *testing.T) {
+func TestBackgroundProcessKeepsItsLockDespiteSignals(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Linux(t, "flock(1) and /proc")
 	testkind.SkipIfShort(t)
@@ -116,7 +116,7 @@ func TestEphemeralZnodeIsDeletedWhenProcessHoldingItsSessionIsTerminated(t *test
 
 // SIGTERM alone must not make the background process of 'lock hold' release its lock. Older versions of 'lock release'
 // send SIGTERM and then wait for a file lock, and that sequence must still release the lock.
-func TestLockHoldIgnoresSIGTERMUnlessItIsPartOfLockRelease(t *testing.T) {
+func TestBackgroundLockHolderIgnoresStraySIGTERM(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Linux(t, "flock(1) and /proc")
 	testkind.SkipIfShort(t)

@@ -23,9 +23,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestWatchAndMirrorDeliverLatestValuesAfterBeingKilledAndRestarted changes znodes while "zooctl watch" and "zooctl
-// mirror" are killed and restarted at random times. Both run a child process that records the changes only if it
-// finishes, so changes given to a killed child must be redelivered.
+// This test changes znodes while "zooctl watch" and "zooctl mirror" are killed and restarted at random times. Both
+// commands pass the changes to a script. If the script is killed before it saves the changes, the restarted command
+// must redeliver them.
 func TestWatchAndMirrorDeliverLatestValuesAfterBeingKilledAndRestarted(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)

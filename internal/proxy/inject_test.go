@@ -24,7 +24,8 @@ func (f *fixture) pipelineCreates(c *wiretest.Client, names ...string) {
 	must.Get(c.Conn.Write(frames))(f.t)
 }
 
-func TestProxyDeliversEarlierRepliesBeforeDroppingRequestAndDisconnecting(t *testing.T) {
+// The proxy drops the second of three pipelined requests. The client must receive the reply to the first.
+func TestProxyDeliversPendingRepliesBeforeDisconnecting(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "lose-request create /*/b")
 	c := f.connect()
@@ -54,7 +55,8 @@ func TestWriteIsAppliedAndSessionSurvivesWhenProxyDropsReply(t *testing.T) {
 	f.awaitState(traffic.Resumed)
 }
 
-func TestRuleToDropOneReplyStaysActiveUntilServerAcceptsAMatchingWrite(t *testing.T) {
+// A rule that drops the reply to one write must stay active until the server accepts a matching write.
+func TestRejectedWriteDoesNotUseUpOneTimeFault(t *testing.T) {
 	t.Parallel()
 	for _, op := range []wire.Op{wire.OpCreate, wire.OpMulti} {
 		f := newFixture(t, proxy.Config{}, "lose-reply create /*/dir/* once")
@@ -89,7 +91,7 @@ func TestProxyKeepsForwardingPipelinedRequestsAfterAnErrorReply(t *testing.T) {
 	requireClosed(t, c) // the third reply is lost, although the delay rule matches it too
 }
 
-func TestHandshakeFailsWhenProxyDropsConnectReplyAndRetrySucceeds(t *testing.T) {
+func TestClientCanReconnectAfterProxyDropsHandshakeReply(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "lose-reply connect once")
 	assert.Error(t, f.dial().Hello(wire.ConnectRequest{Timeout: sessionTimeout}), "first connect")
@@ -180,7 +182,8 @@ func requireNoFrameYet(t *testing.T, c *wiretest.Client) {
 	}
 }
 
-func TestProxyBlackholesOnlyAffectedSessionEvenAfterClientReconnects(t *testing.T) {
+// The proxy is configured to drop all traffic of one session. Other sessions must be unaffected.
+func TestProxyKeepsDroppingTrafficOfBlockedSessionAfterReconnect(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "silence 1h create /*/a once")
 	c, other := f.connect(), f.connect()

@@ -7,7 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestSettingAJSONFieldWhoseNameIsANumberCreatesAnObjectRatherThanAnArray(t *testing.T) {
+// A numeric key such as 8080 must not be treated as an array index unless the array already exists or the key is in
+// brackets.
+func TestSetFieldCreatesJSONObjectForNumericKey(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ data, name, want string }{
 		{`{}`, `.ports."8080"`, `{"ports":{"8080":7}}`},

@@ -52,7 +52,7 @@ func TestParticipantThatMissedBarrierOpeningWaitsForNextOpening(t *testing.T) {
 // When an older zooctl version opens a barrier, it records only the highest sequence number that it admitted. A
 // participant whose session expired therefore cannot always tell whether it was counted. In that case, calling Join
 // on a new session must return ErrOutcomeUnknown.
-func TestRejoiningBarrierReturnsErrOutcomeUnknownIfClientMayNotHaveBeenCounted(t *testing.T) {
+func TestRejoiningBarrierReportsUnknownOutcomeIfAdmissionIsUncertain(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 1)
@@ -86,7 +86,9 @@ func TestRejoiningBarrierReturnsErrOutcomeUnknownIfClientMayNotHaveBeenCounted(t
 	}
 }
 
-func TestCancelingBarrierWaitReturnsErrOutcomeUnknownIfClientMayNotHaveBeenCounted(t *testing.T) {
+// The barrier opens just before the canceled participant deletes its znode. In this test, the barrier's data does not
+// show whether that participant was admitted.
+func TestCancelingWaitWhileBarrierOpensReturnsErrOutcomeUnknown(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	c, proxy := clustertest.Dial(t, s), wiretest.NewProxy(t, s)
@@ -108,7 +110,9 @@ func TestCancelingBarrierWaitReturnsErrOutcomeUnknownIfClientMayNotHaveBeenCount
 	assert.NoError(t, own.Err(), "the session must stay open")
 }
 
-func TestWaiterOnNewSessionDetectsThatBarrierWasOpenedOrDeleted(t *testing.T) {
+// A client resumes waiting on a new session. It must detect that, in the meantime, a barrier was briefly opened or a
+// latch was deleted.
+func TestWaitingClientDetectsBarrierChangesMadeBetweenSessions(t *testing.T) {
 	t.Parallel()
 	s, ctx := clustertest.Start(t, 1), t.Context()
 	before, after := clustertest.Dial(t, s), clustertest.Dial(t, s)

@@ -28,7 +28,7 @@ func TestSubmitReportsDuplicateIDAfterLostReply(t *testing.T) {
 	assert.ErrorIs(t, err, ops.ErrNodeExists, "Submit with a used ID (returned IDs %v)", ids)
 }
 
-func TestRetryingDeletionOfTaskResultKeepsNewerResultWithSameID(t *testing.T) {
+func TestDeletingOldTaskResultKeepsNewerResultWithSameID(t *testing.T) {
 	t.Parallel()
 	proxy := wiretest.NewProxy(t, clustertest.Start(t, 1))
 	c, ctx := dial(t, proxy.Addr), t.Context()

@@ -257,7 +257,7 @@ func TestKilledIdleConsumerDoesNotBlockOthers(t *testing.T) {
 
 // A worker can be configured to terminate its command when the connection is interrupted. If the session survives the
 // interruption, the worker must unlock the item so that the item is redelivered.
-func TestItemIsRequeuedIfBriefOutageMakesWorkerTerminateItsCommand(t *testing.T) {
+func TestItemInterruptedByBriefOutageIsRedelivered(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	if !runner.Supported() {

@@ -30,7 +30,8 @@ func assertLineFlags(t *testing.T, k *queue.Consumer, want ...bool) {
 	}
 }
 
-func TestPushRecordsWhichItemsNeedTrailingNewlineEvenIfReplyIsLost(t *testing.T) {
+// For each item, Push records whether a worker should append a newline to the item's data.
+func TestPushStoresItemMetadataEvenIfReplyIsLost(t *testing.T) {
 	t.Parallel()
 	p := wiretest.NewProxy(t, clustertest.First(startEnsemble(t)))
 	c := dial(t, p.Addr)
@@ -50,7 +51,7 @@ func TestPushRecordsWhichItemsNeedTrailingNewlineEvenIfReplyIsLost(t *testing.T)
 
 // Item.IsLine reports whether a worker should append a newline to the item's data. Older zooctl releases store that
 // flag as a redundant entry in the item's ACL.
-func TestConsumerReadsTrailingNewlineFlagThatOlderReleasesStoreInItemACL(t *testing.T) {
+func TestConsumerReadsItemMetadataWrittenByOlderReleases(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)
@@ -88,7 +89,9 @@ func TestPushDeletesMetadataOfItemsThatOtherClientsConsumed(t *testing.T) {
 	}
 }
 
-func TestPushStoresTrailingNewlineFlagInItemACLOnlyIfQueueHasOpenACL(t *testing.T) {
+// Push adds a redundant ACL entry to an item to tell workers to append a newline to its data. The entry grants read
+// access to everyone, so Push must omit it if the queue's ACL is restricted.
+func TestPushStoresMetadataInItemACLOnlyIfQueueIsWorldAccessible(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)

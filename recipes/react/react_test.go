@@ -61,9 +61,9 @@ func readLog(t *testing.T, dir string) string {
 	return strings.Join(strings.Fields(string(text)), " ")
 }
 
-// TestZnodeChangeDuringCommandIsQueuedOrIgnoredOrRestartsCommandAsConfigured checks that changes that arrive while the
-// command is running are queued, are skipped or restart the command, depending on Options.Busy.
-func TestZnodeChangeDuringCommandIsQueuedOrIgnoredOrRestartsCommandAsConfigured(t *testing.T) {
+// If a znode changes while the command is running, Options.Busy determines whether Run queues the event, skips the
+// event or restarts the command.
+func TestRunAppliesConfiguredPolicyToEventsWhileCommandIsRunning(t *testing.T) {
 	testkind.Unix(t, "sh")
 	t.Parallel()
 	for _, c := range []struct {

@@ -32,9 +32,9 @@ func TestWriteToProtectedEnsembleRequiresYesFlagIfThereIsNoTerminal(t *testing.T
 	assert.Regexp(t, "\n/x\n$", string(out), "output of create --yes")
 }
 
-// TestConfirmationPromptShowsOldAndNewValueOrNumberOfZnodesToDelete checks that each write asks for confirmation once,
-// and that the prompt shows the old and new values or the number of znodes.
-func TestConfirmationPromptShowsOldAndNewValueOrNumberOfZnodesToDelete(t *testing.T) {
+// Each command must ask for confirmation once. The prompt of "zooctl set" shows the old and new values, and the prompt
+// of "zooctl rm -r" shows the number of znodes.
+func TestConfirmationPromptDescribesTheChange(t *testing.T) {
 	t.Parallel()
 	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 3)+"], protected: true}",
 		`"$0" create -p /p/x --yes; "$0" set /p old --yes; "$0" set /p new && "$0" rm -r /p; "$0" exists /p || echo "it is gone"`))

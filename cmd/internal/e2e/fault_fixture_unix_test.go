@@ -126,7 +126,7 @@ func (fx *faultFixture) newTree(t *testing.T, given string) (root string) {
 	return root
 }
 
-// startBackground starts the case's background command and waits until it is ready.
+// startBackground starts the zooctl command in line.background and waits until the znode line.ready has a child.
 func (fx *faultFixture) startBackground(t *testing.T, home, root string, line faultCase) (stop func()) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cmd := zooctlOrScript(ctx, home, fx.conn.Server()+root, "", strings.Fields(line.background)...)

@@ -83,8 +83,8 @@ func newRoundTripProxy(t *testing.T, server string) *roundTripProxy {
 	return &roundTripProxy{server: server, listener: testport.Listen(t).(*net.TCPListener)}
 }
 
-// serve relays the connections of a process until stop is called. It rejects a second concurrent connection, which
-// the client opens only if the machine is slow.
+// serve relays the connections of process pid, one at a time, until stop is called. On a slow machine, the process may
+// connect while its previous connection is being relayed. serve closes such extra connections.
 func (r *roundTripProxy) serve(pid int) {
 	var relaying atomic.Bool
 	r.wg.Go(func() {

@@ -145,7 +145,7 @@ func fired(t *testing.T, n int, seed uint64, texts ...string) (numbers []int) {
 	return numbers
 }
 
-func TestRuleFiresOnceOrOnNthOrEveryNthRequestAsSpecified(t *testing.T) {
+func TestRuleFiresAtTheSpecifiedFrequency(t *testing.T) {
 	for rules, want := range map[string][]int{
 		"expire":                       {1, 2, 3, 4, 5, 6},
 		"expire 100%":                  {1, 2, 3, 4, 5, 6},

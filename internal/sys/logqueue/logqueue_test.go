@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-func TestLoggingToBlockedPipeWaitsOnlyForFirstMessage(t *testing.T) {
+func TestBlockedPipeDelaysOnlyTheFirstLogCall(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, w := io.Pipe()
 		q := &Queue{Out: w}

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-func TestPathPatternDoesNotMatchAncestorsOrDescendantsOfMatchingZnode(t *testing.T) {
+func TestGlobMustMatchTheWholePath(t *testing.T) {
 	for text, paths := range map[string][2]string{
 		"/":            {"/", "/a a"},
 		"/a":           {"/a", "/ /a/b /ab"},

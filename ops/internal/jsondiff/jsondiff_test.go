@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestDiffRejectsJSONThatIsMalformedOrTooLargeOrHasDuplicateKeys(t *testing.T) {
+func TestDiffRejectsInvalidOrOversizedJSON(t *testing.T) {
 	for name, value := range map[string]string{
 		"stray brace":             `{"n":1}}`,
 		"stray bracket":           `[1]]`,

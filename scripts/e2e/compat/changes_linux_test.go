@@ -133,7 +133,7 @@ func (c *change) usageNote() string {
 	return fmt.Sprintf("changes.txt:%d accepts a difference\n", c.line)
 }
 
-// unusedIn returns the changes.txt entries that matched no difference, according to the child process's log.
+// unusedIn returns the allowlist entries in changes that the given test log does not report as used.
 func unusedIn(log string, changes []*change) []*change {
 	return slices.DeleteFunc(slices.Clone(changes), func(c *change) bool { return strings.Contains(log, c.usageNote()) })
 }

@@ -20,7 +20,7 @@ import (
 
 var quote = shellquote.Quote
 
-// jobRunner runs one test case with the release and the current build, inside the sandbox process.
+// jobRunner runs one test case with a released zooctl binary and with the current build, and compares the results.
 type jobRunner struct {
 	job
 	t                *testing.T
@@ -100,8 +100,8 @@ func (r *jobRunner) isSampled(what string) bool {
 	return isSampled(r.Seed, r.Input.Name+" "+what, r.Variants)
 }
 
-// runInput runs all commands of the test case on new servers. If collect is set, it saves snapshots from which
-// modified versions of the commands can run later.
+// runInput runs all commands of the test case on new servers. If collect is true, it saves snapshots of the test state,
+// so that individual commands can be rerun later with modifications.
 func (r *jobRunner) runInput(program, chroot string, round int, collect bool) *result {
 	require.NoError(r.t, errors.Join(os.RemoveAll(stateDir), os.MkdirAll(homeDir, 0o700)))
 	useProgram(r.t, program)
@@ -154,8 +154,8 @@ func (r *jobRunner) unlisted(variant string, all []difference) []difference {
 	return left
 }
 
-// compare calls run to find differences between the old and new builds. It reports those that are not in the allowlist
-// changes.txt and that occur in every repetition, with the same result from the old build.
+// compare reports reproducible differences between the old and new zooctl builds, except those that changes.txt allows.
+// A difference is reproducible if every call to run finds it and the old build's result does not vary.
 func (r *jobRunner) compare(variant string, run func(round int) []difference) {
 	r.compared++
 	heading := "input: " + r.Input.Name + "\nvariant: " + variant + "\n"

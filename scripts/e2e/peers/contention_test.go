@@ -41,8 +41,8 @@ func checkLockContention(t *testing.T, engines []ensemble, classes string) {
 	}
 }
 
-// contend acquires the lock repeatedly until the programs exit. Each holder creates a file in dir, which reveals any
-// overlap.
+// contend starts the given programs and competes with them for the lock at path until they exit. Each lock holder
+// creates a file in dir, so that two simultaneous holders are detected.
 func contend(t *testing.T, e ensemble, path, dir string, programs ...[]string) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()

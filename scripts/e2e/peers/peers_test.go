@@ -49,15 +49,14 @@ var withTools = []peer{
 	{name: "zkcli", lines: 250, run: runZkCli},
 }
 
-// TestGoClientGetsSameResultsOnEmbeddedServersAsRecordedOnApache compares go-zookeeper's results on the embedded
-// servers with a recording from Apache ZooKeeper. It needs only Go.
-func TestGoClientGetsSameResultsOnEmbeddedServersAsRecordedOnApache(t *testing.T) {
+// This test runs the go-zookeeper client against zooctl's built-in servers, so it does not need Java.
+func TestGoClientResultsMatchRecordingFromApacheZooKeeper(t *testing.T) {
 	testkind.Slow(t)
 	gozk.checkTranscript(t, start(t, localcluster.Spec{Size: 3}))
 }
 
-// bothEngines starts an Apache ZooKeeper ensemble and an embedded one. It skips the test unless the tools are
-// installed.
+// bothEngines starts one ensemble of Apache ZooKeeper servers and one of zooctl's built-in servers. It skips the test
+// unless the third-party clients are installed (see 'make tools').
 func bothEngines(t *testing.T) (apache, embedded ensemble) {
 	t.Helper()
 	testkind.Tools(t)
@@ -130,8 +129,7 @@ type ensemble struct {
 	killClientInstead bool     // kill a client when it asks to kill a server
 }
 
-// markRepeated marks a test on the embedded servers as independent of the Apache ZooKeeper version, so that CI runs
-// it only once.
+// markRepeated tells CI not to repeat the test for each Apache ZooKeeper version if e uses zooctl's built-in servers.
 func (e ensemble) markRepeated(t *testing.T) {
 	t.Helper()
 	if e.engine == "embedded" {
@@ -183,7 +181,7 @@ func runNode(_ *testing.T, ctx context.Context, e ensemble) (string, error) {
 	return e.runWithServerControl(ctx, cmd)
 }
 
-// output runs cmd and returns its stdout. If cmd fails, it appends stderr.
+// output runs cmd and returns its stdout. If cmd fails, the returned text is stdout followed by stderr.
 func output(cmd *exec.Cmd) (string, error) {
 	var out, stderr strings.Builder
 	cmd.Stdout, cmd.Stderr = &out, &stderr

@@ -11,7 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-func TestMergeSessionsLeavesWatchesNilOnlyIfServerDidNotReportThem(t *testing.T) {
+// A session's Watches field is empty if the session has no watches, and nil if no server reported its watches.
+func TestMergeSessionsDistinguishesNoWatchesFromUnknownWatches(t *testing.T) {
 	const monitor = 9
 	ephemerals := []string{"/e"}
 	sample := health.Sample{Servers: []health.Server{
@@ -32,7 +33,7 @@ func TestMergeSessionsLeavesWatchesNilOnlyIfServerDidNotReportThem(t *testing.T)
 	assert.Equal(t, want, got, "merged sessions")
 }
 
-func TestCheckAnyServingReportsMissingQuorumRatherThanRefusedConnection(t *testing.T) {
+func TestNoQuorumErrorTakesPrecedenceOverRefusedConnection(t *testing.T) {
 	s := &health.Sample{Servers: []health.Server{{Address: "a:1", Err: errors.New("refused")}, {Address: "b:1", Err: ops.ErrNoQuorum}}}
 	err := CheckAnyServing(t.Context(), s)
 	assert.ErrorIs(t, err, ops.ErrNoQuorum, "CheckAnyServing")

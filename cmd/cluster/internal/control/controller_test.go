@@ -145,7 +145,8 @@ func TestEveryControlOperationIsDocumented(t *testing.T) {
 	}
 }
 
-func TestTestsSharingAnEnsembleGetSeparateChrootsAndInjectedFaults(t *testing.T) {
+// Each test that uses the controller gets its own chroot and its own fault injection rules.
+func TestControllerIsolatesTestsThatShareAnEnsemble(t *testing.T) {
 	t.Parallel()
 	b := newControlClient(t)
 	up := b.call(0, `"op":"up","engine":%q`, clustertest.Engine())
@@ -192,7 +193,7 @@ func TestTestsSharingAnEnsembleGetSeparateChrootsAndInjectedFaults(t *testing.T)
 
 // Removing a fault injection rule that matched no request returns an error, but a user's test that expects an exception
 // may swallow that error. The unused rule must therefore be reported a second time when the user's test ends.
-func TestUnmatchedFaultInjectionRuleIsReportedEvenIfRuleWasRemoved(t *testing.T) {
+func TestUnusedFaultInjectionRuleIsReportedEvenAfterRemoval(t *testing.T) {
 	testkind.Embedded(t, "no request reaches a server")
 	t.Parallel()
 	b := newControlClient(t)
@@ -212,7 +213,9 @@ func TestUnmatchedFaultInjectionRuleIsReportedEvenIfRuleWasRemoved(t *testing.T)
 	assert.Empty(t, b.call(0, `"op":"close","scope":1`).Unfired, "rules that close reports again")
 }
 
-func TestCleanupAfterATestRestoresFailedServersAndExpiresLeftoverSessions(t *testing.T) {
+// When a user's test ends, the controller must restore the servers that the test killed, isolated or paused. It must
+// also expire the sessions that the test left open.
+func TestControllerResetsEnsembleBetweenTests(t *testing.T) {
 	testkind.Embedded(t, "it cuts links and expires sessions")
 	t.Parallel()
 	b := newControlClient(t)
@@ -238,7 +241,7 @@ func TestCleanupAfterATestRestoresFailedServersAndExpiresLeftoverSessions(t *tes
 	b.call(66, `"op":"expire","scope":2,"session":"%#x"`, leaked.SessionID())
 }
 
-func TestRepeatedOpenAndCloseRequestsLeakNoGoroutinesOrFileDescriptors(t *testing.T) {
+func TestControllerLeaksNoGoroutinesOrFileDescriptors(t *testing.T) {
 	testkind.Embedded(t, "the servers do not matter")
 	b := newControlClient(t)
 	defer b.end()

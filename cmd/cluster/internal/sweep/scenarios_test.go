@@ -50,7 +50,7 @@ func (s *scenario) exists(path string) bool {
 
 // Each test case is a client with a typical bug, and returns false if the bug was triggered. The fault in the "foundBy"
 // field must trigger the bug, and the fault in the "harmless" field must not.
-func TestBuggySampleClientsFailUnderRelevantFaultAndPassUnderHarmlessFault(t *testing.T) {
+func TestInjectedFaultsExposeTypicalClientBugs(t *testing.T) {
 	testkind.Embedded(t, "each run starts an ensemble")
 	member := wiretest.Create("/member", "", wire.FlagEphemeral)
 	for _, c := range []struct {
@@ -100,7 +100,7 @@ func TestBuggySampleClientsFailUnderRelevantFaultAndPassUnderHarmlessFault(t *te
 }
 
 // Each test case is a client that stops waiting for a reply and then guesses wrongly whether its write was applied.
-func TestStallingAWriteExposesClientsThatGuessItsOutcomeAfterATimeout(t *testing.T) {
+func TestDelayedWriteExposesClientsThatGuessTheOutcome(t *testing.T) {
 	testkind.Timed(t)
 	testkind.Embedded(t, "each run starts an ensemble")
 	t.Parallel()

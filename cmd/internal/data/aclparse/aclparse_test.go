@@ -26,7 +26,8 @@ func FuzzNoWordBecomesAHash(f *testing.F) {
 	})
 }
 
-func TestRemappingACLIdentitiesPrefersExactMatchAndCanSwapTwoIdentities(t *testing.T) {
+// Each ACL entry must be mapped at most once, so that a pair of mappings can swap two identities.
+func TestACLMappingPrefersExactIdentityOverUserName(t *testing.T) {
 	old := ops.DigestID("bob", "old")
 	long := "ann:" + strings.Repeat("A", 43) + "=" // SHA-256
 	var m Map
@@ -41,7 +42,7 @@ func TestRemappingACLIdentitiesPrefersExactMatchAndCanSwapTwoIdentities(t *testi
 	assert.Equal(t, "a "+long+" bobby:x b", strings.Join(got, " "), "identities after Apply")
 }
 
-func TestRemappingACLIdentitiesWarnsAboutMappingsThatHaveNoEffect(t *testing.T) {
+func TestIneffectiveACLMappingCausesWarning(t *testing.T) {
 	for texts, want := range map[string]string{
 		"world:anyone:cdrwa=auth:":               "without permissions",
 		"digest:bob:hunter2:r=auth:":             "without permissions",

@@ -47,7 +47,7 @@ func TestPointInTimeCanBeATimestampADurationOrAZxid(t *testing.T) {
 
 // To make a failure reproducible, zooctl prints a command line with the current flag values. The flag's Set method must
 // therefore accept the output of its String method.
-func TestPrintedTimeOrZxidFlagParsesBackToTheSameValue(t *testing.T) {
+func TestPointInTimeFlagRoundTripsThroughString(t *testing.T) {
 	for _, typed := range []string{"12:00", "90m", "0x100000007"} {
 		var first, second Point
 		err := errors.Join(first.Set(typed), second.Set(first.String()))
@@ -57,7 +57,7 @@ func TestPrintedTimeOrZxidFlagParsesBackToTheSameValue(t *testing.T) {
 	}
 }
 
-func TestErrorForInvalidTimeFlagMentionsTheAcceptedKeyword(t *testing.T) {
+func TestInvalidTimeErrorListsAcceptedValues(t *testing.T) {
 	err := new(At).Set("yesterday")
 	require.Error(t, err, "Set(yesterday)")
 	assert.Regexp(t, "or before-delete$", err.Error(), "Set(yesterday)")
