@@ -119,7 +119,9 @@ func TestCommandsNeedNoCreatePermissionForExistingPath(t *testing.T) {
 	})
 }
 
-func TestCommandsNeverDestroyExistingZnodeValueUnlessUndoCanRestoreIt(t *testing.T) {
+// Each command must either keep the znode's value or let "zooctl undo" restore it. Commands whose purpose is to replace
+// the value are skipped.
+func TestCommandsLeaveExistingZnodeValueRecoverable(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	const value = "02:00-04:00"
@@ -143,7 +145,8 @@ func TestCommandsNeverDestroyExistingZnodeValueUnlessUndoCanRestoreIt(t *testing
 	})
 }
 
-func TestUndoRestoresUserZnodeWhoseNameCollidedWithABarrierZnode(t *testing.T) {
+// A barrier uses a child znode named "ready". In this test, the user already has a znode with that name.
+func TestUndoRestoresZnodeDestroyedByBarrierCommand(t *testing.T) {
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))
 	o.create("/one/job/ready", "since Monday")

@@ -76,8 +76,8 @@ func (m *mover) runWithHook(onTrace func(trace string, stop func())) (status int
 	return status, d.output.String()
 }
 
-// finish resumes an interrupted mv by running the command that mv suggested in output. If mv suggested no command, mv
-// must not have written anything.
+// finish completes an interrupted "mv" by running the command suggested in its output. If there is no suggestion,
+// finish checks that the target does not exist and repeats the original command.
 func (m *mover) finish(output string) {
 	m.t.Helper()
 	line := "mv " + m.from + " " + m.to

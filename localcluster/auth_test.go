@@ -77,9 +77,9 @@ func readStore(t *testing.T, dir, name string) keystore.Store {
 	return keystore.Store{Name: name, Data: data}
 }
 
-// TestTLSSessionCanBeClosedUsingSerializedCredentialsAndTLSSettings checks that the serialized description of a session
-// includes the TLS settings that another process needs to close the session.
-func TestTLSSessionCanBeClosedUsingSerializedCredentialsAndTLSSettings(t *testing.T) {
+// TestTLSSessionCanBeClosedUsingSerializedHandle checks that the serialized description of a session includes the TLS
+// settings that another process needs to close the session.
+func TestTLSSessionCanBeClosedUsingSerializedHandle(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
 			certs := wiretest.Certificates(t)

@@ -91,7 +91,8 @@ func conformFourLetterFormats(t *testing.T, s *conformanceCluster) {
 	assertFullMatch(t, "the end of conf", conf[strings.LastIndex(conf, "membership"):], `membership: \n(server\.\d=127\.0\.0\.1:\d+(:\d+)?:participant(;\S+)?\n){3}version=[0-9a-f]+`)
 }
 
-// conformConsCommand checks the connection statistics that cons reports, before and after crst resets them.
+// conformConsCommand checks the connection statistics that the "cons" command reports, before and after the "crst"
+// command resets them.
 func conformConsCommand(t *testing.T, s *conformanceCluster) {
 	c := s.connect(t, 0)
 	sid := fmt.Sprintf("0x%x", uint64(c.Resp.SessionID))
@@ -125,8 +126,8 @@ func conformConsCommand(t *testing.T, s *conformanceCluster) {
 	assertFullMatch(t, "cons entry for the connection that sent cons", sendFourLetterWord(t, s.servers[0], "cons"), `(?s).* /127\.0\.0\.1:\d+\[0\]\(queued=0,recved=1,sent=0\)\n.*\n`)
 }
 
-// conformDumpCommand checks the sessions, ephemeral znodes, connections and watches that dump, wchp, wchc and wchs
-// report.
+// conformDumpCommand checks the sessions, ephemeral znodes, connections and watches reported by the commands "dump",
+// "wchp", "wchc" and "wchs".
 func conformDumpCommand(t *testing.T, s *conformanceCluster) {
 	// Connect to the leader, because Apache ZooKeeper's dump command can miss a session that is being renewed. The
 	// leader renews its own clients' sessions before it replies, but renews sessions on followers at a later time.

@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// conformWatches checks which changes trigger each kind of watch. On a missing znode, exists sets a watch, but getData
-// and getChildren do not.
+// conformWatches checks which changes trigger each kind of watch. On a missing znode, an "exists" request sets a watch,
+// but "getData" and "getChildren" requests do not.
 func conformWatches(t *testing.T, s *conformanceCluster) {
 	w, c := s.connect(t, 1), s.connect(t, 0)
 	root := s.createRoot(t, c)

@@ -39,8 +39,9 @@ func serveOnce(ctx context.Context, t *testing.T, port int, log onPortWait) erro
 	return Serve(ctx, ServeOptions{Config: config, Log: log, Started: func(Served) { stop() }})
 }
 
-// This test is not parallel, because a child process of another test could inherit its sockets.
-func TestServeWaitsForBusyPortOnlyIfSameProcessRecentlyUsedIt(t *testing.T) {
+// A server waits for a busy port only if the same process recently used that port. This test is not parallel, because a
+// child process of another test could inherit its sockets.
+func TestRestartedServerWaitsForItsPortToBecomeFree(t *testing.T) {
 	port := must.Get(testport.Reserve())(t)
 	occupy := func() (release func()) {
 		l := must.Get(testport.ListenShared(t.Context(), address("127.0.0.1", port)))(t)

@@ -22,7 +22,8 @@ func touch(t *testing.T, dir, name string) {
 	require.NoError(t, os.WriteFile(filepath.Join(dir, name), nil, 0o600))
 }
 
-func TestGoPromptLibraryDecodesTheKeySequencesThatTheEditorInjects(t *testing.T) {
+// The editor controls the go-prompt library by sending it escape sequences for unused keys, such as F24.
+func TestPromptLibraryRecognizesEditorKeySequences(t *testing.T) {
 	for key, want := range map[string]prompt.Key{redrawKey: prompt.Ignore, exitInputKey: prompt.F23, acceptKey: prompt.F24, firstTabKey: prompt.F21, acceptMatchKey: prompt.F22, cutComponentKey: prompt.F20} {
 		assert.Equal(t, want, prompt.GetKey([]byte(key)), "GetKey(%q)", key)
 	}
@@ -84,8 +85,8 @@ func TestTabAcceptsAUniqueSuggestion(t *testing.T) {
 	s.expectExit(0)
 }
 
-// The first Tab must insert the prefix that all suggestions share. The third and later Tabs must select the suggestions
-// in order.
+// The first Tab must insert the prefix that all suggestions share. Pressing Tab repeatedly must step through the
+// suggestions in order.
 func TestTabCompletesCommonPrefix(t *testing.T) {
 	s := start(t, t.TempDir())
 	s.Send("say /a")

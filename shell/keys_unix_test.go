@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// startWithHistory starts a shell whose history file contains lines.
+// startWithHistory starts a shell whose history file contains the given lines.
 func startWithHistory(t *testing.T, lines ...string) session {
 	t.Helper()
 	dir := t.TempDir()
@@ -81,7 +81,7 @@ func TestDownArrowSelectsEntriesInCompletionMenu(t *testing.T) {
 	s.Expect("said [/app/other]")
 }
 
-func TestHistorySearchRunsMatchedCommandOnlyIfItIsFullyVisible(t *testing.T) {
+func TestHistorySearchDoesNotRunCommandTooLongToDisplay(t *testing.T) {
 	t.Parallel()
 	wraps, overflows := "say wraps"+strings.Repeat("x", 1730)+"END", "say overflows"+strings.Repeat("x", 3000)
 	s := startWithHistory(t, wraps, overflows)

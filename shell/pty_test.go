@@ -142,7 +142,7 @@ func start(t *testing.T, dir string) session {
 	return s
 }
 
-// expectExit waits for the shell process to exit, and checks that Shell.Interactive returned status.
+// expectExit waits for the shell process to exit, and checks that Shell.Interactive returned the given status.
 func (s session) expectExit(status int) {
 	s.t.Helper()
 	require.Zero(s.t, s.Ends(), "exit code of the process")

@@ -156,8 +156,8 @@ func TestReconfigReportsWhetherChangeWasAppliedAfterConnectionLoss(t *testing.T)
 	t.Parallel()
 	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Reconfig, c.SkipACL, c.TickTime = true, true, 100*time.Millisecond })
 	one, _, _ := strings.Cut(servers, ",")
-	// The leader waits one second for the new server, which is not running. It sends no replies on this connection in
-	// the meantime, so the change takes longer than the session timeout.
+	// Make "reconfig add" outlast its 300ms session timeout by adding a server that is not running. The leader waits
+	// one second for that server, and sends the client no replies in the meantime.
 	add, code, text := "reconfig add --force --session-timeout 300ms "+newMember(t, 4).line, 0, ""
 	testwait.Until(t, "the short session survives long enough to send the change", func() bool {
 		if code, text = zooctl(t, one, add); code != 79 {
@@ -176,7 +176,8 @@ func TestReconfigReportsWhetherChangeWasAppliedAfterConnectionLoss(t *testing.T)
 	assert.Contains(t, expectExit(t, 69, proxy.Addr, "reconfig rm 3 --force"), "the members are unchanged", "error after a lost request")
 }
 
-func TestReconfigReportsThatChangeWasNotAppliedEvenIfSessionsExpire(t *testing.T) {
+// The reconfig request is lost with its connection, and the next two reconfig requests fail with SessionExpired.
+func TestFailedReconfigReportsThatMembersAreUnchanged(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Reconfig, c.SkipACL = true, true })
 	var reconfigs atomic.Int32

@@ -101,7 +101,8 @@ func TestEditingKeysProduceSameLineAsInBashAndFish(t *testing.T) {
 	}
 }
 
-// awaitInput waits until the last prompt is followed by line, and the rows below it contain menuText.
+// awaitInput waits until the screen shows the given line after the last prompt, with menuText somewhere below that
+// line.
 func awaitInput(w *screentest.Screen, line, menuText string) {
 	w.Until(fmt.Sprintf("the input %q", line), func() bool {
 		parts := strings.Split(w.Text(), "/>")

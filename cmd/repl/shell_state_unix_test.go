@@ -18,7 +18,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-func TestShellKeepsWriteProtectionAndLoginForServersListedInConnectionProfile(t *testing.T) {
+// A connection profile's write protection and credentials must apply to each server that the profile lists, even if the
+// user selects the server by address.
+func TestShellStaysReadOnlyAfterSwitchingServers(t *testing.T) {
 	t.Parallel()
 	servers, home := clustertest.Start(t, 3), t.TempDir()
 	members, secret := strings.Split(servers, ","), filepath.Join(home, "secret")
@@ -52,7 +54,7 @@ func TestPromptShowsConnectionStateOfCurrentEnsembleOnly(t *testing.T) {
 	w.Shows("(not connected)")
 }
 
-func TestShellKeepsReadOnlySettingForAnotherHostnameOfSameServer(t *testing.T) {
+func TestShellStaysReadOnlyWhenConnectingThroughHostAlias(t *testing.T) {
 	t.Parallel()
 	server, home := clustertest.First(clustertest.Start(t, 1)), t.TempDir()
 	alias, script := strings.Replace(server, "127.0.0.1", "localhost", 1), filepath.Join(home, "script")
@@ -60,8 +62,8 @@ func TestShellKeepsReadOnlySettingForAnotherHostnameOfSameServer(t *testing.T) {
 	w.Send(fmt.Sprintf("context add ro -z %[1]s --read-only; context add rw -z %[1]s; use ro; use rw; use %s\r", server, alias))
 	w.Shows("(read-only) " + alias + " />")
 
-	// The shell's read-only setting does not apply to a sourced script that runs "connect HOST:PORT". The setting must
-	// apply once the script has finished.
+	// A sourced script that runs "connect HOST:PORT" may write to the server, even though the interactive shell is
+	// read-only. When the script finishes, the shell must return to read-only mode.
 	cmdtest.WriteFile(t, script, "connect "+server+"\ncreate /scripted\n")
 	w.Send("source " + script + "\r")
 	w.Shows("\n/scripted\n")
@@ -81,7 +83,7 @@ func TestPromptSaysNotConnectedAfterConnectFails(t *testing.T) {
 	w.Shows("\n/back\n" + server + " />")
 }
 
-func TestCtrlCPrintsCaretCAtEndOfCancelledLine(t *testing.T) {
+func TestCtrlCIsEchoedAtEndOfCancelledLine(t *testing.T) {
 	t.Parallel()
 	w := shellOn(t, clustertest.Start(t, 1))
 	w.Send("rm /config\x01\x03") // Ctrl-A moves the cursor to the start of the line before Ctrl-C cancels it

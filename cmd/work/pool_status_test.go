@@ -8,7 +8,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
-func TestTaskCompletionRateIgnoresFailedStatusReadsAndResetsWhenPoolIsRecreated(t *testing.T) {
+// A failed attempt to read the pool's status must not count as a sample. Recreating the pool must reset the rate.
+func TestTaskCompletionRateIsComputedFromSuccessiveSamples(t *testing.T) {
 	var meter rateMeter
 	for second, c := range []struct {
 		name string

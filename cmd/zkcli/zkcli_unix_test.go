@@ -34,9 +34,9 @@ func TestShellSuggestsNativeCommandOnlyOnFirstUseOfZkCliCommand(t *testing.T) {
 	w.Ends()
 }
 
-// TestInteractiveZkCliEscapesControlCharactersAndHidesSecretsInHistory checks that 'zooctl zkcli' shows the zkCli.sh
-// prompt, escapes control characters in values, and keeps secrets out of its history.
-func TestInteractiveZkCliEscapesControlCharactersAndHidesSecretsInHistory(t *testing.T) {
+// TestInteractiveZkCliSanitizesItsOutput checks that 'zooctl zkcli' shows the zkCli.sh prompt, escapes control
+// characters in values, and keeps secrets out of its history.
+func TestInteractiveZkCliSanitizesItsOutput(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)

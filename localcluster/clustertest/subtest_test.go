@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-func TestInjectedFaultsAreRemovedBeforeCleanupFunctionsOfSubtestRun(t *testing.T) {
+func TestInjectedFaultsDoNotAffectSubtestCleanup(t *testing.T) {
 	testkind.Embedded(t, "it restarts a server")
 	ensemble := clustertest.New(t)
 	proxy := ensemble.Proxy()

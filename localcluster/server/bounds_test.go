@@ -44,7 +44,7 @@ func TestDataDirMayContainGlobCharacters(t *testing.T) {
 }
 
 // The test pipelines reads whose replies exceed the connection's buffer limit, so the server must apply backpressure.
-// Each read must still see the preceding write and not the following one.
+// Each read must see the write that was sent before it, but not the write that was sent after it.
 func TestLargeReadsBetweenWritesAreAllAnsweredInOrder(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

@@ -68,7 +68,7 @@ func finishRound(t *testing.T, all []runningMember) {
 	}
 }
 
-func TestWatchingForCrashedMembersNeedsRoughlyConstantNumberOfRequestsPerMember(t *testing.T) {
+func TestCrashDetectionTrafficGrowsLinearlyWithBarrierSize(t *testing.T) {
 	t.Parallel()
 	var m meter.Meter
 	proxy := m.Proxy(testport.Listen(t), clustertest.First(clustertest.Start(t, 1)))
@@ -84,7 +84,7 @@ func TestWatchingForCrashedMembersNeedsRoughlyConstantNumberOfRequestsPerMember(
 	}
 }
 
-func TestAllMembersPassBarrierWhenOnlySomeWatchForCrashedMembers(t *testing.T) {
+func TestBarrierAllowsMembersWithAndWithoutCrashDetection(t *testing.T) {
 	t.Parallel()
 	finishRound(t, startRound(t, clustertest.Dial(t, clustertest.Start(t, 1)), "/b", 10, 10))
 }

@@ -132,7 +132,7 @@ func TestNewWorkerTakesOverUnstartedTasksFromBusyWorker(t *testing.T) {
 
 // A worker that is shutting down gracefully must finish its running task and return its unstarted tasks to the
 // queue. In the meantime, the same process must be able to start another worker with the same name.
-func TestGracefullyStoppedWorkerFinishesRunningTaskAndRequeuesUnstartedTasks(t *testing.T) {
+func TestGracefulWorkerShutdownRequeuesUnstartedTasks(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)

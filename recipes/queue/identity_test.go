@@ -29,7 +29,7 @@ func TestMarkingOldItemDoneDoesNotDeleteNewItemWithSameName(t *testing.T) {
 	assert.Equal(t, "new", complete(t, claimNext(t, q.NewConsumer())), "next item")
 }
 
-func TestRetryingItemFailsIfItsLockZnodeWasDeleted(t *testing.T) {
+func TestConsumerCannotRetryItemAfterLosingOwnership(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	q := openQueue(t, c, queue.Kazoo)
@@ -58,7 +58,7 @@ func TestConsumingDeletedItemDoesNotDeleteNewItemWithSameName(t *testing.T) {
 	assert.Equal(t, "new", complete(t, claimNext(t, q.NewConsumer())), "next item")
 }
 
-func TestDelayedItemsOfOnePushKeepTheirOrder(t *testing.T) {
+func TestDelayedItemsPushedTogetherKeepTheirOrder(t *testing.T) {
 	t.Parallel()
 	q := openQueue(t, clustertest.Dial(t, clustertest.Start(t, 1)), queue.Kazoo)
 	items := numberedItems(12)
@@ -73,7 +73,7 @@ func TestDelayedItemsOfOnePushKeepTheirOrder(t *testing.T) {
 	}
 }
 
-func TestDeletedDelayedItemLeavesNoZnodes(t *testing.T) {
+func TestDeletingDelayedItemLeavesQueueEmpty(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	q := openQueue(t, c, queue.Kazoo)
@@ -88,7 +88,7 @@ func TestDeletedDelayedItemLeavesNoZnodes(t *testing.T) {
 	})
 }
 
-func TestConsumingBatchRemovesAllItsItemsEvenIfAnotherClientDeletedOne(t *testing.T) {
+func TestConsumerRemovesRestOfBatchIfOneItemIsAlreadyDeleted(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c, popper := clustertest.Dial(t, servers), clustertest.Dial(t, servers)

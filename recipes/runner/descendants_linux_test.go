@@ -24,7 +24,8 @@ import (
 // SIGTERM.
 const detachedProcess = `(env -i setsid sh -c 'trap "echo term; sleep 0.3; echo clean; exit" TERM; echo $$; while :; do sleep 0.01; done' &); `
 
-func TestCancelingJobGivesDetachedProcessOneSIGTERMAndTimeToExit(t *testing.T) {
+// The detached process must get exactly one SIGTERM and enough time to clean up.
+func TestCancellationTerminatesDetachedProcessGracefully(t *testing.T) {
 	for name, noWatchdog := range map[string]bool{"with watchdog": false, "without watchdog": true} {
 		t.Run(name, func(t *testing.T) {
 			ctx, cancel := context.WithCancelCause(t.Context())
@@ -62,7 +63,7 @@ func TestTerminatingOneJobDoesNotAffectAnother(t *testing.T) {
 	}
 }
 
-func TestJobIsTerminatedWhenWatchdogIsKilled(t *testing.T) {
+func TestCommandIsTerminatedWhenSupervisorProcessIsKilled(t *testing.T) {
 	called := false
 	k := start(t, t.Context(), "echo $PPID; "+detachedProcess+"exec sleep 1000", runner.Command{Grace: time.Hour, OnGuardKilled: func() { called = true }}, nil)
 	watchdog, detached := k.pid(), k.line()
@@ -90,7 +91,7 @@ func output(t *testing.T, argv ...string) (string, runner.Outcome) {
 	return strings.TrimSpace(out.String()), o
 }
 
-func TestRunStartsNewWatchdogProcessIfPreviousOneWasKilled(t *testing.T) {
+func TestRunReplacesKilledSupervisorProcess(t *testing.T) {
 	first, _ := output(t, "sh", "-c", "echo $PPID")
 	require.NoError(t, exec.Command("sh", "-c", "kill -9 "+first).Run())
 	second, o := output(t, "sh", "-c", "echo $PPID")
@@ -113,7 +114,7 @@ func TestWatchdogProcessStartsWithoutInitializingUnneededGoPackages(t *testing.T
 
 // If the program that called Run is killed, a separate supervisor process must terminate the command, even if the
 // command was not running under a ZooKeeper lock.
-func TestJobWithoutLeaseIsTerminatedWhenCallerIsKilled(t *testing.T) {
+func TestCommandIsTerminatedWhenCallingProcessIsKilled(t *testing.T) {
 	t.Parallel()
 	cmd := runnerProcess(t, `(env -i setsid sh -c 'trap "echo got; exit" TERM; echo ready; while :; do sleep 0.01; done' &); exec sleep 1000`)
 	out := must.Get(cmd.StdoutPipe())(t)

@@ -18,7 +18,7 @@ import (
 
 // The test kills a process that is running a shell script through Run. The shell must get exactly one SIGTERM before
 // the shell's current child exits. Otherwise the shell would start the script's next command.
-func TestScriptRunsNoFurtherCommandAfterLeaseHolderIsKilled(t *testing.T) {
+func TestShellScriptStopsWhenLockHolderIsKilled(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	for round := range 5 {
@@ -34,7 +34,7 @@ func TestScriptRunsNoFurtherCommandAfterLeaseHolderIsKilled(t *testing.T) {
 	}
 }
 
-func TestJobIsTerminatedEvenIfWatchdogGetsSIGSTOP(t *testing.T) {
+func TestCommandCanBeCancelledAfterSupervisorProcessGetsSIGSTOP(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	k := start(t, ctx, "kill -STOP $PPID; echo stopped; exec sleep 1000", runner.Command{}, nil)
 	k.expect("stopped")
@@ -43,7 +43,8 @@ func TestJobIsTerminatedEvenIfWatchdogGetsSIGSTOP(t *testing.T) {
 	assert.Equal(t, syscall.SIGTERM, o.Signal, "signal that terminated the command")
 }
 
-func TestSIGTERMToSupervisorProcessTerminatesCommandAndNotifiesCallerOfRun(t *testing.T) {
+// Run must report the signal to its caller through the Command.Interrupted callback.
+func TestSupervisorProcessForwardsSIGTERMToCommand(t *testing.T) {
 	var got syscall.Signal
 	k := start(t, t.Context(), "kill $PPID; exec sleep 1000", runner.Command{Interrupted: func(s syscall.Signal) { got = s }}, nil)
 	o, err := k.wait()

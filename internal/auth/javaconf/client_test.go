@@ -28,8 +28,8 @@ type settings struct {
 	Warnings []string
 }
 
-// load parses ZooKeeper client settings from the fake environment variables and files in w. Only files whose names
-// start with "from" are passed to the loader explicitly.
+// load parses ZooKeeper client settings from the fake environment variables in w and from the fake files named "from*".
+// Other files in w are read only if a setting refers to them.
 func (w sources) load() (s settings, err error) {
 	l := javaconf.Loader{
 		Getenv: func(name string) string { return w["$"+name] },

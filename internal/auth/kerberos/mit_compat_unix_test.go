@@ -186,7 +186,7 @@ func TestLoginUsesDefaultClientKeytabIfTicketCacheIsMissing(t *testing.T) {
 	assertLogin(t, "setting", Settings{Config: config + ":" + r.Config, Cache: none}, "bob@ZOO.TEST for")
 }
 
-func TestLoginSucceedsAfterRunningKinitCommandSuggestedForMacOS(t *testing.T) {
+func TestSuggestedMacOSKinitCommandCreatesUsableTicket(t *testing.T) {
 	r, s := startRealm(t)
 	file := t.TempDir() + "/cache"
 	hint := strings.Fields(kinitCommand("darwin", file))
@@ -220,7 +220,7 @@ func TestLoginUsesLastValidKeytabIfKeytabFileBecomesInvalid(t *testing.T) {
 	assert.Equal(t, 1, strings.Count(r.Log(), "PREAUTH_FAILED"), "number of failed logins")
 }
 
-func TestLoginIsRetriedOnlyOnceIfServerRejectsTicketWhileKDCIsDown(t *testing.T) {
+func TestRejectedTicketAllowsOnlyOneRetryWhileKDCIsDown(t *testing.T) {
 	r, _ := startRealm(t)
 	file := r.Cache("alice")
 	r.RunClient(file, "kvno", "zookeeper/localhost")

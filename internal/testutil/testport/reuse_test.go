@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestPackageDetectsThatItRunsInsideZooctlGoModule(t *testing.T) {
+func TestInOwnModuleReturnsTrueInThisRepository(t *testing.T) {
 	assert.True(t, inOwnModule(), "inOwnModule() in a test of zooctl")
 }
 

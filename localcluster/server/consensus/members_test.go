@@ -45,8 +45,8 @@ func (g *group) peersByID(ids ...int) []consensus.Peer {
 	return ps
 }
 
-// changeMembers changes the cluster's members to the nodes with the given IDs, and waits until each of those nodes that
-// is running has applied the change.
+// changeMembers sets the cluster's membership to the given node IDs, and waits until every running member has applied
+// the change.
 func (g *group) changeMembers(ids ...int) {
 	g.t.Helper()
 	want := g.peersByID(ids...)

@@ -99,7 +99,7 @@ func randomTxns(seed uint64, n int) []tree.Txn {
 
 // The test applies the same random transactions to two trees and compares the results. It writes snapshots meanwhile.
 // Each snapshot must contain the tree as it was when that snapshot began.
-func TestApplyIsDeterministicAndSnapshotsAreConsistent(t *testing.T) {
+func TestApplyingTransactionsIsDeterministic(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	rnd := rand.New(rand.NewPCG(seed, 1))
@@ -147,7 +147,7 @@ func TestApplyIsDeterministicAndSnapshotsAreConsistent(t *testing.T) {
 
 // Writing a snapshot must pause for other work after a certain number of bytes, even if few znodes were written.
 // Otherwise large znodes could block the leader long enough to cause an election.
-func TestWritingASnapshotLetsOtherWorkRunBetweenLargeZnodes(t *testing.T) {
+func TestSnapshotWriterYieldsBetweenLargeZnodes(t *testing.T) {
 	d := newDriver(t, 1)
 	for i := range 100 {
 		c := create(fmt.Sprintf("/n%d", i), 0)

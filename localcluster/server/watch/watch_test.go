@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// fire reports a change to the table and returns the resulting events as sorted WATCHER:TYPE:PATH strings.
+// fire triggers the watches that match a znode change, and returns the events as sorted WATCHER:TYPE:PATH strings.
 func fire(t *watch.Table[string], typ wire.EventType, path string) string {
 	var got []string
 	t.Fire(typ, path, func(w string, typ wire.EventType, path string) {

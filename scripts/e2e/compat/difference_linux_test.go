@@ -53,8 +53,8 @@ func differences(old, now *result) (all []difference) {
 	return slices.DeleteFunc(slices.Clone(all), isHarmless)
 }
 
-// isAmong reports whether the difference d was reproduced in others, the results of another run. The old build's value
-// must be the same in both runs, unless the value is a request count, which depends on timing.
+// isAmong reports whether others contains a difference with the same subject and old value as d. Request counts depend
+// on timing, so they are matched by subject alone.
 func (d difference) isAmong(others []difference) bool {
 	return slices.ContainsFunc(others, func(o difference) bool { return o.subject == d.subject && (o.old == d.old || d.what == "requests") })
 }
@@ -75,7 +75,7 @@ func (d difference) lines() (removed, added []string) {
 	return removed, append(added, rest...)
 }
 
-// report formats the difference like an entry of changes.txt.
+// report formats d as a heading followed by the removed and added lines. The file changes.txt uses the same format.
 func (d difference) report(heading string) string {
 	if d.command != "" {
 		heading += "$ " + oneLine(d.command) + "\n"
@@ -122,7 +122,8 @@ func TestComparingReleasesIgnoresOnlyBackwardCompatibleOutputChanges(t *testing.
 	}
 }
 
-func TestReleaseComparisonFailsIfCommandPrintsNewWarningOrRequestCountMoreThanDoubles(t *testing.T) {
+// A command has regressed if it prints a new warning or sends more than twice as many requests as in the old release.
+func TestReleaseComparisonDetectsRegressions(t *testing.T) {
 	const warning = "zooctl: a warning\n"
 	for name, c := range map[string]struct {
 		old, now outcome

@@ -56,8 +56,8 @@ var faults = []fault{
 		f.startServers(serverHosts...)
 	}},
 
-	// Restore a backup that is so recent that the servers restart in a higher epoch than any client has seen. The
-	// servers then do not reject clients for having seen a newer zxid.
+	// Restore a backup from the current epoch. The restart begins a new epoch, so the servers' zxid is higher than any
+	// that a client has seen, and the servers accept the clients despite the data loss.
 	{name: "restored-recent-backup", nightly: true, effect: losesData, prepare: func(f *fleet) { f.backUp(0) }, inject: func(f *fleet) {
 		f.stopServers(serverHosts...)
 		time.Sleep(faultDuration) // let the lock holders stop before the restore, as the manual instructs
@@ -132,9 +132,9 @@ var faults = []fault{
 	}},
 }
 
-// backUp copies the servers' data directories, and then restarts the ensemble epochs times to advance its epoch. The
-// backup includes the parent znodes /gates and /app, because zooctl cannot always detect that a restore removed a
-// top-level znode (see the backup guide).
+// backUp copies the servers' data directories, and then advances the ensemble by the given number of epochs by
+// restarting it. The znodes /gates and /app are created first, because zooctl cannot always detect that a restore
+// removed a top-level znode (see the backup guide).
 func (f *fleet) backUp(epochs int) {
 	f.sh("zooctl create /gates; zooctl create /app; cp -r data backup")
 	for range epochs {

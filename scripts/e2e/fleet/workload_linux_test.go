@@ -99,8 +99,8 @@ func (f *fleet) jobs(since time.Time) []job {
 		if earlier, ok := byPID[j.pid]; ok {
 			j.first = earlier.first
 		}
-		// Ignore web1's log lines for two seconds after the host resumes from SIGSTOP, because its jobs may run briefly
-		// before zooctl can kill them.
+		// When the paused host web1 resumes, its scripts may run briefly before zooctl can kill them. Ignore what they
+		// log in the first two seconds.
 		if thaw := unixTime(f.thawedAt); j.host != "web1" || j.last < thaw || j.last > thaw+2 {
 			byPID[j.pid] = j
 		}
@@ -108,8 +108,9 @@ func (f *fleet) jobs(since time.Time) []job {
 	return slices.DeleteFunc(slices.Collect(maps.Values(byPID)), func(j job) bool { return j.last < unixTime(since) })
 }
 
-// awaitJob waits until the given host runs testdata/job while holding a lock or other resource whose name has the
-// given prefix. If handOver is set, awaitJob frees the resource by crashing that script on any other host.
+// awaitJob waits until the given host runs the script testdata/job under a lock or other resource. The resource
+// argument is a name prefix. If handOver is set and another host holds the resource, awaitJob crashes that host's
+// script to free the resource.
 func (f *fleet) awaitJob(resource, host string, handOver bool) (found job) {
 	f.t.Helper()
 	since := time.Now()

@@ -62,7 +62,8 @@ func checkLockCompatibility(t *testing.T, engines []ensemble, classes string) {
 	checkDocumentedTables(t, measured[0])
 }
 
-// checkDocumentedTables compares tables with the manual. With -update, it rewrites the manual instead.
+// checkDocumentedTables compares the given lock compatibility tables with those in the manual. With -update, it
+// rewrites the manual instead.
 func checkDocumentedTables(t *testing.T, tables string) {
 	t.Helper()
 	text, err := os.ReadFile(locksPage)
@@ -256,7 +257,7 @@ func (c *remoteClient) expectOneOf(t *testing.T, answers ...string) string {
 	return line
 }
 
-// hasWatch reports whether a client watches a path with that prefix.
+// hasWatch reports whether any client watches a path that starts with the given prefix.
 func hasWatch(t *testing.T, servers, prefix string) bool {
 	t.Helper()
 	for addr := range strings.SplitSeq(servers, ",") {

@@ -18,7 +18,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// oneShots are argument lists for non-interactive runs of zkCli.sh. Together they leave no znodes behind.
+// oneShots holds argument lists for non-interactive runs of zkCli.sh. The last runs delete the znode that the first run
+// creates.
 var oneShots = [][]string{
 	{"create", "/one", "two words"},
 	{"create", "/one", "x"},

@@ -96,7 +96,8 @@ func (e ensemble) feedZkCli(ctx context.Context, cmd *exec.Cmd, commands string,
 	return strings.ReplaceAll(out.String(), e.servers, "$SERVERS"), errors.Join(err, cmd.Wait())
 }
 
-// splitEvents sends each line of zkCli's output to either answers or events.
+// splitEvents reads zkCli's output. It sends watch events to the events channel and command output to the answers
+// channel.
 func splitEvents(ctx context.Context, r io.Reader, answers, events chan<- string) {
 	defer close(answers)
 	lines := bufio.NewScanner(r)

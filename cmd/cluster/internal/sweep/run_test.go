@@ -30,7 +30,7 @@ func TestListenReturnsErrPortInUseForBusyPortButNotForInvalidPort(t *testing.T) 
 	}
 }
 
-func TestParallelRunsDoNotInvokeReproCommandCallbackConcurrently(t *testing.T) {
+func TestParallelRunsBuildReproductionCommandsOneAtATime(t *testing.T) {
 	s := sweepWithRule(t, "expire")
 	s.Jobs = 2
 	s.StartEnsemble = func(context.Context) ([]string, func() error, error) { return nil, func() error { return nil }, nil }

@@ -53,7 +53,7 @@ func FuzzSnapshot(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, content []byte) {
 		readEverything(t, "snapshot.1", content)
-		// Most mutations invalidate the checksum, so also try the input with a correct one.
+		// Most fuzzer mutations invalidate the snapshot's checksum, so repeat the test with a corrected checksum.
 		if end := bytes.Index(content, []byte("\x00\x00\x00\x01/")); end >= 0 {
 			sealed := bytes.Clone(content[:end+5])
 			sealed = wire.AppendInt64(sealed, int64(adler32.Checksum(sealed)))
@@ -89,7 +89,7 @@ func withChecksums(log []byte) []byte {
 	return log
 }
 
-func TestTruncatedSnapshotNeverLoadsAsDifferentTree(t *testing.T) {
+func TestTruncatedSnapshotNeverYieldsWrongData(t *testing.T) {
 	for _, s := range samples() {
 		f := open(t, copySample(t, s.version)).snapshots[1]
 		whole, err := startReplay(t.Context(), snapshot{File: f}, subtreeMatcher("/"))

@@ -138,7 +138,8 @@ func TestStatusDistinguishesLocksAndOtherRecipesFromOrdinaryZnodes(t *testing.T)
 	}
 }
 
-func TestStatusAppliesAgeLimitToLocksAndQueuesButNotToElectionsOrGroupMembership(t *testing.T) {
+// Election leaders and group members are expected to be long-lived, so their age must not make them unhealthy.
+func TestStatusReportsOldLocksAndQueueItemsAsUnhealthy(t *testing.T) {
 	t.Parallel()
 	c := connect(t)
 	createZnodes(t, c, "/", "~lock/lock-#0 ~leader/a-latch-#0 ~leader/b-latch-#1 ~group/a closed=2 closed/h-a open=1 open/h-a ~round/U1 "+
@@ -154,7 +155,7 @@ func TestStatusAppliesAgeLimitToLocksAndQueuesButNotToElectionsOrGroupMembership
 	}
 }
 
-func TestStatusShowsCompletedJobEvenIfParentOfItsLockIsUnreadable(t *testing.T) {
+func TestStatusShowsCompletedJobUnderUnreadableParentZnode(t *testing.T) {
 	t.Parallel()
 	c := connect(t)
 	createZnodes(t, c, "/locks", "job.done="+oldRun+" job.0123456789ab.done="+oldRun+" job2.done="+oldRun)
@@ -222,7 +223,7 @@ func TestStatusOfLongQueueNeedsFewRequests(t *testing.T) {
 	}
 }
 
-func TestStatusReadsNonRecipeZnodesInBatches(t *testing.T) {
+func TestStatusReadsOrdinaryZnodesInBatches(t *testing.T) {
 	t.Parallel()
 	c := connect(t)
 	createZnodes(t, c, "/t", "a b")
@@ -234,7 +235,7 @@ func TestStatusReadsNonRecipeZnodesInBatches(t *testing.T) {
 	assert.LessOrEqual(t, singly, 10, "Collect /t: individual reads")
 }
 
-func TestStatusInspectsOnlyASampleOfThousandsOfSimilarSubtrees(t *testing.T) {
+func TestStatusLimitsReadsWhenManySubtreesLookAlike(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c := connect(t)
