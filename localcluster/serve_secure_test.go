@@ -102,7 +102,7 @@ func TestSecurePortUsesOnlyConfiguredCipherSuites(t *testing.T) {
 	assert.ErrorIs(t, err, localcluster.ErrConfig, "Serve with cipher suites that do not match the protocol version")
 }
 
-func TestCertReloadLoadsNewKeyAndIgnoresInvalidStore(t *testing.T) {
+func TestServerReloadsKeyStoreOnlyIfItIsValid(t *testing.T) {
 	store := filepath.Join(t.TempDir(), "store")
 	replace := func(name string) {
 		data, err := os.ReadFile(testStores + name)

@@ -36,8 +36,8 @@ func closeAfter(d time.Duration) net.Conn {
 	return client
 }
 
-// forEachDeadBackend calls test, with a fake clock, once for each kind of server failure in deadBackends. Callers must
-// not use t.Parallel, because this function replaces a global dial function.
+// forEachDeadBackend runs the given test function with a fake clock, once for each kind of server failure in
+// deadBackends. Callers must not use t.Parallel, because forEachDeadBackend replaces a global dial function.
 func forEachDeadBackend(t *testing.T, test func(t *testing.T, dials *atomic.Int32)) {
 	for name, backend := range deadBackends {
 		t.Run(name, func(t *testing.T) {

@@ -25,7 +25,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// startGate starts a listener that passes a connection to server if admit returns true.
+// startGate starts a TCP proxy for the server. The proxy forwards a connection only if the "admit" callback returns
+// true.
 func startGate(t *testing.T, server string, admit func(client, server net.Conn) bool) string {
 	t.Helper()
 	l := testport.Listen(t)
@@ -142,7 +143,8 @@ func TestReadOnlyServerIsUsedOnlyWithoutQuorum(t *testing.T) {
 	c.Close()
 }
 
-func TestDialErrorMentionsLocalSessionsSettingIfReadOnlyServerRejectsTheSession(t *testing.T) {
+// A read-only server rejects sessions unless localSessionsEnabled is set, so the error must name that setting.
+func TestDialErrorExplainsWhyReadOnlyServerRejectedSession(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	addr := startGate(t, clustertest.Start(t, 1), func(client, _ net.Conn) bool {
@@ -156,7 +158,7 @@ func TestDialErrorMentionsLocalSessionsSettingIfReadOnlyServerRejectsTheSession(
 	assert.ErrorContains(t, err, "localSessionsEnabled", "Dial error with local sessions disabled")
 }
 
-func TestCallbackIsNotifiedWhenServersBecomeUnavailableAndWhenTheyRecover(t *testing.T) {
+func TestConnectionReportsStartAndEndOfServerOutage(t *testing.T) {
 	t.Parallel()
 	var noQuorum atomic.Bool
 	addr := startGate(t, clustertest.Start(t, 1), func(client, server net.Conn) bool { return !noQuorum.Load() || asReadOnly(client, server) })

@@ -96,8 +96,8 @@ func startWaiter(t *testing.T, c *ops.Conn, path string, n int) *waiter {
 	return startObservedWaiter(t, c, c, path, n)
 }
 
-// startObservedWaiter requests the lock at path on c in the background. It returns once the session observer sees n
-// clients holding or waiting for the lock.
+// startObservedWaiter requests a lock in the background, using the connection c. It polls through a second
+// connection, observer, and returns once n clients hold or wait for the lock.
 func startObservedWaiter(t *testing.T, c, observer *ops.Conn, path string, n int) *waiter {
 	t.Helper()
 	return startWaiterWith(t, c, observer, path, n, recipes.LockOptions{})

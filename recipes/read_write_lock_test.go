@@ -46,8 +46,8 @@ func TestReadersShareALock(t *testing.T) {
 	release(t, late.awaitHeld(t))
 }
 
-// TestWriterExcludesAllOtherHolders checks that a writer never shares the lock, even if clients choose at random
-// among the three values of LockOptions.Layout.
+// TestWriterExcludesAllOtherHolders checks that a writer never shares the lock, even if some clients are configured
+// for compatibility with Curator and others with kazoo.
 func TestWriterExcludesAllOtherHolders(t *testing.T) {
 	t.Parallel()
 	const clients = 20

@@ -43,7 +43,8 @@ func TestAcquiringAndReleasingLockSendFixedNumberOfRequests(t *testing.T) {
 	p := wiretest.NewProxy(t, firstServer(s))
 	c := dial(t, p.Addr)
 
-	// For a free lock, the client pipelines three requests: create the znodes, list the queue and read the ACL.
+	// To acquire a free lock, the client pipelines three requests: a multi that creates its lock znodes, getChildren2
+	// and getACL.
 	p.Hold()
 	w := startObservedWaiter(t, c, other, "/l", 1)
 	testwait.Until(t, "all three requests are in flight", func() bool { return len(p.Peek()) == 3 })
@@ -53,7 +54,7 @@ func TestAcquiringAndReleasingLockSendFixedNumberOfRequests(t *testing.T) {
 	release(t, h)
 	assertRequests(t, "a release", p, wiretest.Counts{wire.OpMulti: 1})
 
-	// Another client holds the lock.
+	// Count the requests that are sent while another client holds the lock.
 	h = acquire(t, other, "/l")
 	_, err := recipes.Acquire(t.Context(), c, "/l", recipes.LockOptions{Try: true})
 	assert.ErrorIs(t, err, recipes.ErrBusy, "Acquire")

@@ -42,8 +42,8 @@ var habits = map[string][]string{
 // views lists the key sequences that lead from the znode tree to each of the browser's screens and prompts.
 var views = []string{"", "\r", "\r/", "\r?", "?", "/", "f", "a", "aname\r", "aname\rvalue\r", "c", "cache\r", "the", "u", "d"}
 
-// deliberateWrite matches input that is indistinguishable from an intended write: a confirmed delete or undo, or a
-// new znode name that is not an English word.
+// deliberateWrite matches key sequences that the browser cannot tell from an intended write. Such a sequence either
+// confirms a deletion or an undo, or enters a name for a new znode that is not an English word.
 var deliberateWrite = regexp.MustCompile(`(?s)(^|[^a-zA-Z ]|[hjklgGnNy])[du]([^ -~]|\[[A-D]|\[\d~)*y([^ -~]|\[[A-D]|\[\d~)*\r|(a|c|\[2~).*(\x15|0|-N)`)
 
 func TestAccidentalKeystrokesInBrowseChangeNoZnodes(t *testing.T) {

@@ -43,7 +43,7 @@ func expectChildSignal(t *testing.T, file, want string) {
 	}
 }
 
-func TestSignalScopeFlagDeterminesWhetherSignalsReachChildProcessesOfJob(t *testing.T) {
+func TestSignalScopeFlagControlsWhetherChildProcessesGetSignals(t *testing.T) {
 	restoreSIGHUP(t)
 	servers := clustertest.Start(t, 1)
 	for name, c := range map[string]struct {
@@ -71,7 +71,7 @@ func TestSignalScopeFlagDeterminesWhetherSignalsReachChildProcessesOfJob(t *test
 	}
 }
 
-func TestLockRunTerminatesChildProcessesIfSIGHUPKillsTheirParent(t *testing.T) {
+func TestChildProcessesAreTerminatedIfSIGHUPKillsTheirParent(t *testing.T) {
 	restoreSIGHUP(t)
 	file := filepath.Join(t.TempDir(), "signals")
 	_, withoutTrap, _ := strings.Cut(reloadingService, "\n")
@@ -85,7 +85,9 @@ func TestLockRunTerminatesChildProcessesIfSIGHUPKillsTheirParent(t *testing.T) {
 	}
 }
 
-func TestClosingTerminalSendsSIGHUPToChildProcessesDespiteSignalScopeFlag(t *testing.T) {
+// With "--signal-scope command", zooctl forwards SIGHUP only to the user's command. Closing the terminal must
+// nevertheless send SIGHUP to that command's child processes.
+func TestClosingTerminalSendsSIGHUPToChildProcesses(t *testing.T) {
 	restoreSIGHUP(t)
 	file := filepath.Join(t.TempDir(), "signals")
 	terminal := ptytest.Start(t, cmdtest.Command(t.TempDir(), "elect", "run", "/e", "-z", clustertest.Start(t, 1),

@@ -42,7 +42,8 @@ func encodedValues() map[string]string {
 	}
 }
 
-func TestEncodedZnodeValuesAreDecodedForDisplayButPipedUnchanged(t *testing.T) {
+// A value that is written to a pipe must keep its exact bytes.
+func TestZnodeValuesAreDecodedOnlyForDisplay(t *testing.T) {
 	for data, want := range encodedValues() {
 		if got := Readable([]byte(data)); got != want {
 			t.Errorf("%.40q is shown as %.200q, want %.200q", data, got, want)
@@ -97,7 +98,7 @@ func TestPathsShortenedToFitATableRemainDistinguishable(t *testing.T) {
 	}
 }
 
-func TestNarrowTablesDoNotTruncateProse(t *testing.T) {
+func TestNarrowTablesDoNotTruncateSentences(t *testing.T) {
 	table := Table[string]{Rows: Rows([]string{"raise the limit on all of the servers"})}
 	for _, name := range []string{"rule", "evidence", "advice"} {
 		table.Columns = append(table.Columns, Column[string]{Name: name, Cell: func(s string) any { return s }})

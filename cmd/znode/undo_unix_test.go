@@ -50,7 +50,7 @@ func TestPromptWarnsIfRemovalIsTooLargeToUndo(t *testing.T) {
 	w.Ends()
 }
 
-func TestUndoRevertsSetThatReadItsValueFromPipeInInteractiveShell(t *testing.T) {
+func TestUndoRevertsWriteMadeByShellPipeline(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.Bash(t, clustertest.Start(t, 1))
 	w.Send("$zooctl create /piped old; TERM=xterm $zooctl shell\r")

@@ -181,9 +181,9 @@ func TestOnlySomeAdminCommandsSucceedWhileThereIsNoLeader(t *testing.T) {
 	}
 }
 
-// TestAdminServerRejectsRequestsThatAreTooFrequentOrTooLargeOrDisabled checks that snapshots and restores are
-// rate-limited and can be disabled, and that oversized requests are rejected.
-func TestAdminServerRejectsRequestsThatAreTooFrequentOrTooLargeOrDisabled(t *testing.T) {
+// TestAdminServerEnforcesRateAndSizeLimits checks that snapshots and restores are rate-limited and can be disabled,
+// and that oversized requests are rejected.
+func TestAdminServerEnforcesRateAndSizeLimits(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startAdmin(t, 1, func(cfg *server.Config) { cfg.AdminInterval = time.Hour })

@@ -24,7 +24,8 @@ import (
 // dirEnv is the environment variable that passes the data directory to the subprocess.
 const dirEnv = "ZOOCTL_TEST_DIR"
 
-// runInSubprocess reruns the current test in a subprocess with dirEnv set.
+// runInSubprocess reruns the current test in a subprocess, which gets its data directory from an environment
+// variable.
 func runInSubprocess(t *testing.T, attr *syscall.SysProcAttr) error {
 	exe, err := os.Executable()
 	if err != nil {

@@ -41,8 +41,8 @@ var barrierKinds = []struct {
 	}},
 }
 
-// forEachBarrierKind runs f as a subtest for each kind of barrier. f can call enter to start a participant in the
-// background. All participants are canceled when the subtest finishes.
+// forEachBarrierKind runs f as a subtest for each kind of barrier. f receives an "enter" function, which starts a
+// participant in the background. All participants are canceled when the subtest finishes.
 func forEachBarrierKind(t *testing.T, f func(t *testing.T, servers, path string, enter func(c *ops.Conn, n int) *participant)) {
 	s := clustertest.Start(t, 3)
 	for _, k := range barrierKinds {
@@ -168,7 +168,7 @@ func TestParticipantArrivingAtFullBarrierWaitsForNextOpening(t *testing.T) {
 		a.awaitPassed(t)
 		b.awaitPassed(t)
 		late := enter(clustertest.Dial(t, s), 2)
-		// Participant a leaves with a canceled context, so it does not wait for b.
+		// Participant "a" leaves the barrier with a canceled context, so it does not wait for participant "b".
 		ctx, cancel := context.WithCancelCause(t.Context())
 		cancel(errCanceled)
 		if err := a.leave(ctx); err != nil && !errors.Is(err, errCanceled) {

@@ -60,8 +60,8 @@ func TestWaitingAtBarrierSendsFixedNumberOfRequests(t *testing.T) {
 	require.NoError(t, <-met)
 	assertRequests("a process at a meeting", wiretest.Counts{wire.OpGetACL: 2, wire.OpCreate: 1, wire.OpGetData: 4})
 
-	// At a double barrier, the participant creates and watches its znode and counts the members. When the barrier
-	// opens, it reads which members were admitted.
+	// At a double barrier, a participant creates and watches its own znode, and counts the participants. When the
+	// barrier opens, the participant makes one more read to learn who may pass.
 	create("/double", nil)
 	in := runAsync(t, func(ctx context.Context) error {
 		_, err := barrier.Enter(ctx, c, "/double", 2)

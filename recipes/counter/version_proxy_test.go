@@ -49,7 +49,8 @@ func startVersionOffsetProxy(t *testing.T, server string, offset int32) string {
 	return l.Addr().String()
 }
 
-// forwardFrames copies frames between two connections. It applies change to every frame after the handshake.
+// forwardFrames copies frames between two connections. Every frame after the handshake is passed through the "change"
+// callback.
 func forwardFrames(from, to net.Conn, change func([]byte) []byte) {
 	defer from.Close()
 	defer to.Close()

@@ -8,7 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestCuratorEncodingRoundTripsAndRejectsMalformedData(t *testing.T) {
+// Encoded items must decode to the original bytes. Truncated data and negative lengths must be rejected.
+func TestCuratorQueueItemEncodingRoundTrips(t *testing.T) {
 	t.Parallel()
 	one := Curator.encodeItem([]byte("ab"))
 	assert.Equal(t, []byte{0, 1, 0, 1, 1, 0, 0, 0, 2, 'a', 'b', 2}, one, "encodeItem")

@@ -23,7 +23,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// startWorkers starts a worker on /q for each script. The result counts the workers that have backed off.
+// startWorkers starts a worker on the queue /q for each script. It returns a counter that is incremented whenever a
+// worker reports that it is backing off after failures.
 func startWorkers(t *testing.T, servers string, tries int, scripts ...string) *atomic.Int32 {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.WithoutCancel(t.Context()))
@@ -101,7 +102,8 @@ func TestWorkerDoesNotCountBrokenStdoutPipeAsFailedAttempt(t *testing.T) {
 	assert.Equal(t, 1, i.Try, "attempt number")
 }
 
-func TestWorkerExitsAndReleasesClaimIfDeadLetterIsTooLarge(t *testing.T) {
+// The worker must unlock the item before it exits.
+func TestWorkerExitsIfFailedItemIsTooLargeForDeadLetterQueue(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)

@@ -16,9 +16,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// envSpareWatchdog names the environment variable that makes the helper process start its command supervisor
-// (watchdog) in advance and print the supervisor's PID. The value selects whether the supervisor is then used, stopped
-// or killed.
+// envSpareWatchdog is the name of an environment variable. If it is set, the test's subprocess starts a watchdog (the
+// process that supervises a job) ahead of time and prints the watchdog's PID. The value says what then happens to the
+// watchdog: "used", "stopped" or "killed".
 const envSpareWatchdog = "RUNNER_TEST_PREPARED"
 
 func prepareWatchdog(state string) {

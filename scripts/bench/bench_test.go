@@ -34,7 +34,7 @@ func TestSpliceResultsReplacesOnlyTheMarkedSection(t *testing.T) {
 	assert.Equal(t, begin+"a\nb\n"+resultsEndMarker, must.Get(spliceResults(begin+resultsEndMarker, "load", "a\nb"))(t), "splicing into an empty section")
 }
 
-func TestBenchmarkResultsAreWrittenToMarkdownFileOnlyIfItHasBeginAndEndMarkers(t *testing.T) {
+func TestWritingResultsToMarkdownFileRequiresSectionMarkers(t *testing.T) {
 	dir := t.TempDir()
 	file, begin := filepath.Join(dir, "README.md"), resultsBeginMarker("load")
 	for _, bad := range []string{"no mark at all\n", "<!-- end -->\n" + begin + "no end\n"} {
@@ -76,7 +76,7 @@ func TestEveryResultTableInDocsIsProducedByABenchmark(t *testing.T) {
 	}
 }
 
-func TestMedianRatioAndQuantileAreComputedFromSamples(t *testing.T) {
+func TestBenchmarkComputesMediansAndQuantiles(t *testing.T) {
 	for _, c := range []struct {
 		in   []float64
 		want float64
@@ -164,7 +164,7 @@ func TestWorkerBenchmarkReportShowsThroughputRelativeToBaseline(t *testing.T) {
 	}
 }
 
-func TestParseFlagsRejectsInvalidOptionsAndAppliesDefaults(t *testing.T) {
+func TestParseFlagsAcceptsOnlyValidOptions(t *testing.T) {
 	for _, args := range [][]string{
 		{"-rounds", "0"}, {"-engines", "etcd"}, {"-engines", "embedded,apache,apache"}, {"-only", "nothing"}, {"-duration", "0s"}, {"extra"},
 		{"-readme", "R", "-only", "memory"}, {"-readme", "R", "-cold"}, {"-readme", "R", "-zooctl", "old"}, {"-readme", "R", "-rounds", "4"}, {"-readme", "R", "-engines", "embedded"},
@@ -181,7 +181,7 @@ func TestParseFlagsRejectsInvalidOptionsAndAppliesDefaults(t *testing.T) {
 	assert.Equal(t, 3*time.Second, o.duration, "default duration")
 }
 
-func TestSumPSSAddsUpMemoryUsageFromProcSmaps(t *testing.T) {
+func TestMemoryUsageIsSummedFromProcSmaps(t *testing.T) {
 	const rollup = "00400000-7ffe rwxp 00000000 00:00 0 [rollup]\nRss:    900 kB\nPss:    100 kB\nPss_Anon:   60 kB\n"
 	assert.EqualValues(t, 100<<10, must.Get(sumPSS([]byte(rollup), ""))(t), "PSS of the process")
 	const maps = "00400000-00500000 r-xp 00000000 08:01 7 /bin/a b\nPss:  8 kB\nVmFlags: rd ex\n" +
@@ -224,7 +224,8 @@ func TestLoadGeneratorCountsEveryZnodeItCreatesAndDeletes(t *testing.T) {
 	assert.False(t, exists, "%s exists after clear", g.root)
 }
 
-// countNodes returns the number of znodes that the workers created. It syncs first, because the server may lag.
+// countNodes returns the number of znodes that the load generator created. It calls Sync first, because the server
+// may lag behind the leader.
 func countNodes(t *testing.T, c *zk.Conn, g *loadGenerator) int {
 	t.Helper()
 	must.Get(c.Sync(g.root))(t)
@@ -261,7 +262,8 @@ func TestLoadGeneratorStopsOnErrorOrCancellation(t *testing.T) {
 	assert.ErrorIs(t, err, why, "cancelled run")
 }
 
-func TestFailoverBenchmarkClientReportsAcknowledgedWritesAndClosesItsSession(t *testing.T) {
+// The client must report the server and latency of each write. It must close its session when it is canceled.
+func TestFailoverBenchmarkClientReportsAcknowledgedWrites(t *testing.T) {
 	addr := clustertest.Start(t, 1)
 	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	defer cancel()

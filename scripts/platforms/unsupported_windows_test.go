@@ -2,7 +2,8 @@ package platforms
 
 import "testing"
 
-func TestPlatform_LockHoldCommandSuggestsWSLEvenIfPIDFlagIsMissing(t *testing.T) {
+// "lock hold" is not supported on Windows. Its error must suggest WSL instead of reporting the missing --pid flag.
+func TestPlatform_UnsupportedCommandSuggestsWSL(t *testing.T) {
 	u := newUser(t, 0)
 	u.assertContains(u.run(69, "", "lock", "hold", "/l"), "WSL")
 }

@@ -96,7 +96,7 @@ func TestBlockingCommandsTimeOutEvenIfServerStopsReplying(t *testing.T) {
 }
 
 // The server stops replying at the write that would complete the command, so the outcome of that write is unknown.
-func TestBlockingCommandsTimeOutWithUnknownOutcomeIfLastWriteGetsNoReply(t *testing.T) {
+func TestBlockingCommandsReportUnknownOutcomeIfWriteTimesOut(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := &faultFixture{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}

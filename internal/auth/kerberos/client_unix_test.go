@@ -70,7 +70,7 @@ func startRealm(t *testing.T) (*kdctest.Realm, Settings) {
 	return r, Settings{Config: r.Config, Keytab: r.Keytab("alice")}
 }
 
-func TestLoginAcceptsValidKrb5ConfAndRejectsInvalidOne(t *testing.T) {
+func TestLoginSucceedsOnlyWithValidKrb5Conf(t *testing.T) {
 	r, s := startRealm(t)
 	dir := t.TempDir()
 	const defaults = "[libdefaults]\ndns_lookup_kdc = false\n"

@@ -157,7 +157,9 @@ func TestMessagesThatSuggestCommandsAreConstantsOfTypeHint(t *testing.T) {
 	}
 }
 
-func TestLinterFindsSuggestedCommandsThatLackTestOrNamedConstant(t *testing.T) {
+// If a message suggests a command to the user, the message must be a named constant and the command must have a test.
+// The linter must report violations of both rules.
+func TestLinterFindsUntestedCommandSuggestions(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	require.NoError(t, os.MkdirAll(filepath.Join(root, "testdata", "hints"), 0o700))
@@ -180,7 +182,8 @@ func TestLinterFindsSuggestedCommandsThatLackTestOrNamedConstant(t *testing.T) {
 	assert.Len(t, undeclaredHints(t, root), 4, "undeclared hints")
 }
 
-func TestSuggestedCommandIsExtractedOnlyFromOutputThatMatchesMessageTemplate(t *testing.T) {
+// Extraction must fail if the output does not match the message's template.
+func TestSuggestedCommandIsExtractedFromErrorOutput(t *testing.T) {
 	t.Parallel()
 	const hint = "`zooctl ls {path}` lists {what}, `zooctl cp {path} TO`"
 	printed := `hint: 'zooctl --context p ls "/it's"' lists all, 'zooctl --context p cp '/a'\''$' TO'`

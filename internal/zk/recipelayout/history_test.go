@@ -11,7 +11,8 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 )
 
-func TestHistoryOfCommandRunsDropsOldestEntriesAboveCountOrSizeLimit(t *testing.T) {
+// A job's history is limited both in its number of entries and in its size in bytes.
+func TestJobHistoryDropsOldestEntriesWhenFull(t *testing.T) {
 	t.Parallel()
 	var h recipelayout.History
 	for _, fence := range []int64{1, 2, 3, 4, 3} {

@@ -7,7 +7,8 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestWarningSuggestsRepeatingFlagIfValueContainsSeveralPaths(t *testing.T) {
+// The warning must suggest a separate flag for each path.
+func TestSeveralPathsInOneFlagValueProduceWarning(t *testing.T) {
 	for text, isList := range map[string]bool{
 		"/app/a,/app/b": true, "/app/a /app/b": true, "/app/{a,b}": true, "/app/a|/app/b": true, "/app/a,b": false, "/app/{a}": false,
 	} {

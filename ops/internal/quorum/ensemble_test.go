@@ -70,7 +70,8 @@ func TestNumberOfTolerableServerFailuresMatchesBruteForceSearch(t *testing.T) {
 	}
 }
 
-func TestQuorumAfterServerLossIsPredictedOnlyIfEnoughServerStatesAreKnown(t *testing.T) {
+// The prediction must be CannotTell if too little is known about the state of the servers.
+func TestPredictsWhetherQuorumSurvivesLossOfServer(t *testing.T) {
 	three, five := quorum("", 1, 2, 3), quorum("", 1, 2, 3, 4, 5)
 	heavy := quorum("group.1=1:2:3\nweight.1=3", 1, 2, 3)
 	many := quorum("", 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15)

@@ -15,7 +15,8 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// waiting is recorded in place of an exit code for a command that blocked until the test terminated it.
+// The constant "waiting" is recorded in place of an exit code for a command that blocked until the test terminated
+// it.
 const waiting = "still waiting"
 
 const variablesFile = stateDir + "/variables"

@@ -124,9 +124,9 @@ func TestComparingTwoReleasesDetectsAKnownRegression(t *testing.T) {
 	assert.Equal(t, changes[1:], unusedIn(log, changes), "unused entries according to the log:%s", log)
 }
 
-// TestReleaseComparisonDetectsChangedTerminalBehaviorAndStderrAndRequestCount compares two releases whose differences
-// show only on a terminal, on stderr or in the request count.
-func TestReleaseComparisonDetectsChangedTerminalBehaviorAndStderrAndRequestCount(t *testing.T) {
+// TestComparingTwoReleasesDetectsDifferencesBeyondStdout compares two releases whose differences show only on a
+// terminal, on stderr or in the request count.
+func TestComparingTwoReleasesDetectsDifferencesBeyondStdout(t *testing.T) {
 	j := newJob(t, "37b91ebb", "77963e77")
 	all := idioms(t)
 	for name, reports := range map[string][]string{
@@ -198,8 +198,9 @@ func newKnownScripts(t *testing.T) knownScripts {
 	return known
 }
 
-// add records a test case, and reports whether the case is a script that should run. Duplicate scripts never run. Of
-// several versions of one script, only the first one added (the newest) runs, except in nightly CI.
+// The add method records a test script and reports whether it should run. It returns false for an empty script, and
+// for one whose content was added before. Except in nightly CI, it returns false for a repeated script name too, so
+// that only the newest version of each script runs.
 func (known knownScripts) add(in input) bool {
 	checks := checksOf(in.Script)
 	isNew := in.Script != "" && !known[checks] && (!known[in.Name] || testkind.Nightly())

@@ -30,8 +30,9 @@ var (
 	timingDependent = regexp.MustCompile(`\bbench\b|--chaos|--fault|--(for|timeout|max-hold|connect-timeout)[ =]\d+ms|(-w|--wait) \d+ms|\bsleep\b`)
 )
 
-// addProbe chooses which modified versions of command to test later, and saves a snapshot of the current znodes and
-// files for them. It returns false if the test case uses additional servers, which a snapshot cannot capture.
+// addProbe schedules variations of a command line to be tested later. It saves a snapshot of the current znodes and
+// files, from which each variation will start. It returns false if the test case uses more than one server, because a
+// snapshot covers only one.
 func (r *jobRunner) addProbe(command string, asWritten bool) bool {
 	if r.size > 1 || startsServers.MatchString(command) {
 		return false
@@ -75,8 +76,9 @@ func (r *jobRunner) compareVariants(p probe) {
 	}
 }
 
-// runVariant restores the snapshot in p and runs the command in v. If v specifies a fault, runVariant injects it at
-// write request number faultAt, counting from 1, and returns the write requests that the command sent.
+// runVariant restores the znodes and files saved in p, and runs v's command line. If v specifies a failure to inject,
+// faultAt is the number of the write request that fails, counting from 1, and the second result lists the write
+// requests that the command sent.
 func (r *jobRunner) runVariant(program string, p probe, v variant, idleTimeout time.Duration, faultAt int) (res *result, writes []string) {
 	require.NoError(r.t, os.RemoveAll(stateDir))
 	output(r.t, "/tmp", "cp", "-a", p.state, stateDir)
@@ -124,8 +126,8 @@ const (
 	expire    fault = "expire"     // the session expires before the write is applied
 )
 
-// startFaultProxy starts a proxy that injects the failure f into one write request, whose number is given by at. The
-// returned function disables the injection and returns the write requests seen so far.
+// startFaultProxy starts a proxy that injects the failure f into one write request. The argument "at" selects that
+// request, counting from 1. The returned function disables the injection and returns the write requests seen so far.
 func (s *servers) startFaultProxy(f fault, at int) (address string, end func() []string) {
 	var mu sync.Mutex
 	var seen []string
@@ -159,9 +161,9 @@ func (s *servers) startFaultProxy(f fault, at int) (address string, end func() [
 // usually repeat earlier ones in a loop.
 const maxFaults = 8
 
-// differencesUnderFaults runs a command repeatedly with the release and the current build, injecting the fault at a
-// different write request each time. The builds may send different writes, so a result of the current build is
-// reported only if it matches none of the release's results.
+// differencesUnderFaults compares how a released zooctl and the current build react to a failed write. It runs a
+// command repeatedly, and makes a different write request fail each time. The two builds may send different writes,
+// so a result counts as a difference only if the released build never produced it.
 func (r *jobRunner) differencesUnderFaults(p probe, v variant, idleTimeout time.Duration) (all []difference) {
 	plain, writes := r.runVariant(oldProgram, p, v, idleTimeout, 0)
 	if plain.observations[0].text == waiting {

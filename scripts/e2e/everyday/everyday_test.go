@@ -19,16 +19,16 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// startClients runs "zooctl COMMAND -- job ..." in the background once for each element of lengths. The element is the
-// number of seconds for which the job script sleeps.
+// startClients starts one background zooctl process for each number in the lengths argument. Each process runs a job
+// that sleeps for that many seconds.
 func (w *workload) startClients(command string, lengths ...int) {
 	for _, seconds := range lengths {
 		w.start("zooctl %s -- job %s %d", command, w.newJob(strings.Fields(command)[0]), seconds)
 	}
 }
 
-// startWorker starts the zooctl subcommand given by work. After a delay in seconds given by wait, it submits work
-// items with the subcommand given by push.
+// startWorker starts a worker, and submits items to it after a delay. The arguments "work" and "push" are the zooctl
+// subcommands for those two steps, and "wait" is the delay in seconds.
 func (w *workload) startWorker(work, push string, wait, items, seconds int) {
 	var jobs []string
 	for range items {
@@ -39,8 +39,8 @@ func (w *workload) startWorker(work, push string, wait, items, seconds int) {
 	w.start(`sleep %d; printf '%%s\n' %s | zooctl %s --lines`, wait, all, push)
 }
 
-// startSingleJobs starts the zooctl commands that need not compete for a lock, such as 'group join' and 'watch'. Each
-// runs the job script once.
+// startSingleJobs starts the zooctl commands that need not compete for a lock, such as "group join" and "watch". Each
+// command runs one job, which is a script that sleeps.
 func (w *workload) startSingleJobs(seconds int) {
 	w.run("zooctl create /conf; zooctl create /conf/a 1")
 	w.startClients("group join /group", seconds)
@@ -51,7 +51,7 @@ func (w *workload) startSingleJobs(seconds int) {
 	w.start(`service %[1]s zooctl mirror /conf copy -- job %[1]s %[2]d`, w.newJob("mirror"), seconds)
 }
 
-func TestCommandsRunUnderLocksAndQueuesFinishExactlyOnceOnHealthyEnsemble(t *testing.T) {
+func TestJobsRunExactlyOnceOnHealthyEnsemble(t *testing.T) {
 	testkind.Target(t, "everyday")
 	_, servers := clustertest.Cluster(t, 3)
 	w := newWorkload(t, servers)
@@ -71,7 +71,7 @@ func TestCommandsRunUnderLocksAndQueuesFinishExactlyOnceOnHealthyEnsemble(t *tes
 	w.waitAndCheck()
 }
 
-func TestCommandsRunUnderLocksAndQueuesFinishExactlyOnceDespiteServerFailures(t *testing.T) {
+func TestJobsRunExactlyOnceDespiteServerFailures(t *testing.T) {
 	testkind.Target(t, "everyday")
 	cluster, servers := clustertest.Cluster(t, 3)
 	w := newWorkload(t, servers)

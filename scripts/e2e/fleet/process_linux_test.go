@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// process is a command on one of the hosts. It is killed with the PID namespace when the test finishes.
+// A process is a command that runs on a simulated host. The test has its own PID namespace, so the kernel kills every
+// such command when the test exits.
 type process struct {
 	host, name string
 	cmd        *exec.Cmd
@@ -18,13 +19,13 @@ type process struct {
 
 func (p *process) String() string { return p.host + "." + p.name }
 
-// start runs a script on a host. Its stdout goes to HOST.NAME.out. Its stderr goes to logs/HOST.NAME, with
-// timestamps as a system journal would add them.
+// The start method runs a script on a simulated host. The script's stdout goes to the file HOST.NAME.out, and its
+// stderr goes to logs/HOST.NAME with timestamps.
 func (f *fleet) start(host, name, script string) *process {
 	p := &process{host: host, name: name, exited: make(chan struct{})}
 	p.cmd = exec.Command("ip", "netns", "exec", host, "bash", "-ec", fmt.Sprintf("export HOST=%s; exec >>%s.out; %s", host, p, script))
-	// Give each process its own Unix session. Linux can share CPU time per session, so other load could starve the
-	// processes if they all shared one.
+	// Start each process with setsid. Linux can divide CPU time equally among Unix sessions, so processes that shared
+	// one session could be starved on a busy machine.
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	log, err := os.OpenFile("logs/"+p.String(), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {

@@ -22,7 +22,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// otherOutputs maps an example's name to a pattern for the outputs that are also correct after a fault.
+// otherOutputs maps an example's name to a regular expression. If the example has been interrupted, matching output
+// is accepted in place of the documented output.
 var otherOutputs = map[string]string{
 	"recipesExampleAcquire":  `lost: .*\n`,
 	"recipesExampleHeld_Run": `(/locks/\w+\n)*\d+ true\n`,

@@ -26,7 +26,7 @@ const (
 	portsPerEnsemble = 40
 )
 
-// runKazoo runs the kazoo tests named in only, or all tests if only is nil. It starts one pytest process per file.
+// runKazoo runs the given kazoo tests, or all tests if the list is nil. It starts one pytest process per file.
 func runKazoo(t *testing.T, d distribution, only []string) map[string]outcome {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), suiteTimeout)

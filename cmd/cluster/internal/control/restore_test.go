@@ -14,7 +14,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-func TestRevertingProxiedWritesKeepsLaterWritesThatBypassedTheProxy(t *testing.T) {
+// A rollback reverts the writes that a client sent through the proxy. It must keep the changes that a directly
+// connected client made afterwards.
+func TestRollingBackOneClientKeepsLaterWritesByOtherClients(t *testing.T) {
 	t.Parallel()
 	b, ctx := newControlClient(t), t.Context()
 	defer b.end()

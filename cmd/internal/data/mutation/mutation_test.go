@@ -43,7 +43,7 @@ func (f *fixture) create(path, value string) {
 	require.NoError(f.t, err)
 }
 
-// answerWith records each confirmation prompt and answers it by calling answer.
+// answerWith records each confirmation prompt and lets the given callback answer it.
 func (f *fixture) answerWith(answer func() error) {
 	f.Ask = func(question string) error {
 		f.questions = append(f.questions, question)
@@ -74,7 +74,8 @@ func (f *fixture) assertValue(path, value string) {
 
 var errDeclined = errors.New("no")
 
-func TestRemoveDeletesNothingIfEnsembleIsReadOnlyOrConfirmationIsMissing(t *testing.T) {
+// A removal is refused if the connection is read-only, or if the user does not give a required confirmation.
+func TestRefusedRemovalDeletesNoZnodes(t *testing.T) {
 	f := newFixture(t)
 	f.Ensemble.ReadOnly, f.Confirmed = true, true
 	assert.ErrorIs(t, f.removeApp(), ErrReadOnly, "Remove /app, read-only")
@@ -90,7 +91,9 @@ func TestRemoveDeletesNothingIfEnsembleIsReadOnlyOrConfirmationIsMissing(t *test
 	assert.Empty(t, entries, "journal entries after the rejected commands")
 }
 
-func TestUndoRestoresZnodeCreatedDuringConfirmationPrompt(t *testing.T) {
+// /app/c is created while the user is being asked to confirm the removal of /app. The removal deletes /app/c, so Undo
+// must restore it.
+func TestUndoRestoresDeletedZnodeCreatedWhileUserWasPrompted(t *testing.T) {
 	f := newFixture(t)
 	f.answerWith(func() error {
 		f.create("/app/c", "3")
@@ -103,7 +106,9 @@ func TestUndoRestoresZnodeCreatedDuringConfirmationPrompt(t *testing.T) {
 	assert.Len(t, f.questions, 1, "confirmation prompts")
 }
 
-func TestUndoIsRefusedIfLatestWriteSavedNoUndoDataUnlessThatWriteFailed(t *testing.T) {
+// A write that saved no undo data prevents earlier writes from being undone. If that write turns out to have failed,
+// it changed nothing, so Undo must succeed.
+func TestUndoFailsIfLatestWriteWasNotRecorded(t *testing.T) {
 	f := newFixture(t)
 	require.NoError(t, f.removeApp())
 	mark, err := f.Unsaved()

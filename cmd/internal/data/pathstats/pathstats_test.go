@@ -34,7 +34,7 @@ func numbered(format string, n int) (paths []string) {
 	return paths
 }
 
-// word returns a two-letter znode name derived from i.
+// The word function returns a two-letter znode name derived from i.
 func word(i int) string { return string([]byte{'g' + byte(i/20%20), 'g' + byte(i%20)}) }
 
 func named(format string, n int) (paths []string) {
