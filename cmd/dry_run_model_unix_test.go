@@ -107,7 +107,9 @@ func TestDryRunListsSameChangesAsRealRun(t *testing.T) {
 	}
 }
 
-func TestComparingDryRunWithRealRunFindsDeletionsThatDryRunOmitted(t *testing.T) {
+// This test checks the helper that compares a dry run with a real run. The helper must notice deletions that the dry
+// run did not list.
+func TestIncompleteDryRunOutputIsDetected(t *testing.T) {
 	testkind.Embedded(t, "the result does not depend on the server implementation")
 	t.Parallel()
 	m := newDryRunModel(t)
@@ -131,7 +133,8 @@ func newDryRunModel(t *testing.T) dryRunModel {
 	return m
 }
 
-// addRandomChanges changes one znode's value and adds unrelated entries to the directories that cp and mirror write.
+// addRandomChanges changes one znode's value, and adds random files or subdirectories to the output directories of
+// "zooctl cp" and "zooctl mirror".
 func (m dryRunModel) addRandomChanges() {
 	m.other.Set(m.t.Context(), "/one"+m.oneOf(m.existing()...), []byte(m.value()), ops.Any)
 	for _, dir := range []string{"files/copy", "files/mirror"} {
@@ -169,7 +172,8 @@ func (m dryRunModel) state() map[string]string {
 	return all
 }
 
-// changesBetween describes each difference with a string such as "delete /one/a". It omits non-empty directories.
+// changesBetween describes each difference between before and after with a string such as "delete /one/a". For a
+// non-empty directory, it lists only the changes to the directory's contents.
 func changesBetween(before, after map[string]string) (changes []string) {
 	add := func(action, name string, state map[string]string) {
 		isBelow := func(other string) bool { return other != name && strings.HasPrefix(other, name) }

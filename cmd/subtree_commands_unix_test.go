@@ -79,7 +79,9 @@ func TestQuietFlagDoesNotHideWarningAboutLosingAdminPermission(t *testing.T) {
 	o.checkMentions("acl set /app world:anyone:r --quiet", "loses the permission a", true)
 }
 
-func TestNonInteractiveCommandWarnsAboutUnmatchedIgnorePatternOnlyIfItLooksMistyped(t *testing.T) {
+// On a terminal, an --ignore pattern that matches no znode causes a warning. Without a terminal, zooctl warns only if
+// the pattern looks mistyped or the command deletes znodes.
+func TestMistypedIgnorePatternCausesWarning(t *testing.T) {
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
 	for _, line := range []string{"export /app ~/idle.yaml", "apply ~/app.yaml /stage", "apply ~/app.yaml --prune", "cp /app /copy --overwrite"} {
@@ -111,7 +113,7 @@ func TestApplyDoesNotScanUnrelatedZnodesWhenIgnorePatternMatchesNothing(t *testi
 	o.checkMentions("apply ~/app.yaml --trace --ignore /**/idle", "/app/data/n", false)
 }
 
-func TestPruneRejectsSeveralPathsInOneIgnoreFlag(t *testing.T) {
+func TestIgnoreFlagRejectsListOfPathsWhenPruning(t *testing.T) {
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
 	o.create("/one/stage/state/offset", "42")

@@ -60,10 +60,10 @@ func mutationFixture(t *testing.T, servers string) *operator {
 	return o
 }
 
-// TestCommandsThatWriteFailIfReadOnlyAndPromptIfConfirmationIsRequired checks that each command that changes znodes is
-// rejected in read-only mode, and asks for confirmation if the ensemble is configured as protected. Commands that write
-// through package mutation must support undo as well.
-func TestCommandsThatWriteFailIfReadOnlyAndPromptIfConfirmationIsRequired(t *testing.T) {
+// Each command that changes znodes must fail in read-only mode, and must ask before writing if the connection is
+// configured to require confirmation. If the command uses the "mutation" package, "zooctl undo" must revert its
+// changes.
+func TestCommandsThatChangeZnodesFailInReadOnlyMode(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -110,9 +110,9 @@ func checkWriteProtection(o *operator, line string, undoable bool) {
 	o.requireTree(before, "the undo of "+line)
 }
 
-// TestZnodeCommandsThatWriteDirectlyDeclareWriteAccess searches the source for commands that write to
-// ZooKeeper directly without declaring write access.
-func TestZnodeCommandsThatWriteDirectlyDeclareWriteAccess(t *testing.T) {
+// This test searches the source of the znode commands for calls that write to ZooKeeper. Each call must go through a
+// mutation.Gate or belong to a command that declares spec.AccessWrite. Both enforce read-only mode.
+func TestZnodeCommandsDoNotBypassReadOnlyCheck(t *testing.T) {
 	t.Parallel()
 	writes := strings.Fields("Create Set SetUnchanged Update Delete DeleteUnchanged Remove Multi Commit SetACL SetQuota RemoveQuota " +
 		"Apply Import Change AtOnce DeleteSource Undo UndoWith")
@@ -164,7 +164,9 @@ func TestUndoRestoresDataWrittenDuringConfirmationPrompt(t *testing.T) {
 	}
 }
 
-func TestCommandFailsAndKeepsZnodeThatWasRecreatedDuringConfirmationPrompt(t *testing.T) {
+// Another client recreates a znode while zooctl asks whether to delete or overwrite it. The command must fail and leave
+// the new znode unchanged.
+func TestZnodeRecreatedDuringConfirmationPromptIsKept(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	for _, line := range []string{"find /app --name a --delete", "mv /app /new", "mv /app two:/new", "apply ~/b.yaml /app --prune", "cp /app/b /app/a --overwrite"} {
@@ -177,7 +179,7 @@ func TestCommandFailsAndKeepsZnodeThatWasRecreatedDuringConfirmationPrompt(t *te
 	}
 }
 
-func TestCommandWarnsThatUndoIsImpossibleIfAnotherClientKeepsWritingZnode(t *testing.T) {
+func TestCommandWarnsIfConcurrentWritesMakeUndoImpossible(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -204,7 +206,7 @@ func TestApplyInWatchModeAsksForConfirmationEvenIfZnodesAreUpToDate(t *testing.T
 	o.expectExit(64, "apply ~/b.yaml --watch --context protected", &dialog{answer: "n"})
 }
 
-func TestSummaryOfApplyCountsOnlyDeletionsThatSucceeded(t *testing.T) {
+func TestApplyCommandReportsNumberOfZnodesActuallyDeleted(t *testing.T) {
 	t.Parallel()
 	o := mutationFixture(t, clustertest.Start(t, 1))
 	d := &dialog{answer: "y", onQuestion: func() { o.create("/one/app/b/c/late", "theirs") }}

@@ -163,8 +163,8 @@ func TestTreeScanReadsSmallValuesInBatches(t *testing.T) {
 			}
 			return faultproxy.Fate{}
 		}})
-		// Scan may send up to 240 extra requests to estimate the size of the values. The assertion on the number of
-		// requests allows for them.
+		// The limit of 400 requests below includes up to 240 requests that Scan sends to estimate the size of the znode
+		// values.
 		znodes, _ := scanSize(t.Context(), t, c, opts)
 		assert.Equal(t, n, znodes, "Scan, %+v: znodes visited", opts)
 		assert.LessOrEqual(t, frames.Load(), int32(100), "Scan, %+v: frames", opts)

@@ -22,7 +22,8 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-func TestZeroValueOptionsSelectDefaultsOrReturnAnError(t *testing.T) {
+// Given a zero-value options struct, each function must either use defaults or return an error.
+func TestZeroValueOptionsDoNotCausePanics(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	must.Get(c.Create(ctx, "/a/b", []byte("value"), ops.CreateOptions{Parents: true}))(t)

@@ -64,8 +64,8 @@ func startApache(t *testing.T, wrapper []string, id int, client, peers string) {
 }
 
 // startBehindRelays starts servers that communicate through TCP relays, so that a test can drop the traffic between
-// servers. It is the fallback for systems without network namespaces. Isolating a server takes longer this way,
-// because the servers learn each other's real addresses.
+// servers. It is the fallback for systems without network namespaces. Isolating a server takes longer with relays,
+// because servers that learn each other's real addresses can bypass them.
 func startBehindRelays(t *testing.T) partitionableEnsemble {
 	t.Helper()
 	const n = 3

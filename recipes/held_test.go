@@ -60,7 +60,9 @@ func TestLockContextIsCanceledWhenLockIsReleasedOrLost(t *testing.T) {
 	}
 }
 
-func TestLockingNoPathsFailsAndPermitCountOfZeroLeavesSemaphoreUnchanged(t *testing.T) {
+// This test covers two zero-value arguments. An empty list of lock paths is an error. A permit count of zero keeps a
+// semaphore's current number of permits.
+func TestLockingAnEmptyListOfPathsFails(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	_, err := recipes.AcquireAll(ctx, c, nil, recipes.LockOptions{})

@@ -143,7 +143,7 @@ func TestWaiterRejoinsQueueAfterItsZnodesAreDeleted(t *testing.T) {
 
 // A client that acquires several locks must check all of its lock znodes when it has finished waiting. Its znode for
 // one lock may have been deleted while it waited for another lock.
-func TestAcquiringTwoLocksFailsIfZnodeForOneIsDeletedWhileWaitingForTheOther(t *testing.T) {
+func TestAcquiringTwoLocksFailsIfOneLockZnodeIsDeleted(t *testing.T) {
 	t.Parallel()
 	for busy, free := range map[string]string{"/a": "/b", "/b": "/a"} {
 		t.Run("waiting for "+busy[1:], func(t *testing.T) {

@@ -103,7 +103,7 @@ func TestTopRendersServerAndClientPagesAtThreeTerminalSizes(t *testing.T) {
 	}
 }
 
-func TestTopMarksUnresponsiveServerAndShowsResponsiveServers(t *testing.T) {
+func TestTopKeepsWorkingWhenOneServerIsUnresponsive(t *testing.T) {
 	l := testport.Listen(t) // clients can connect, but never get a reply
 	defer l.Close()
 	s := startTop(t, clustertest.Start(t, 2)+","+l.Addr().String(), 120, 24)

@@ -150,7 +150,7 @@ func (f *serverGroup) requireZnode(name string, ids ...int) {
 
 var three = []int{1, 2, 3}
 
-func TestStandaloneDataIsRejectedInMultiServerConfig(t *testing.T) {
+func TestServerWithStandaloneDataRefusesToJoinEnsemble(t *testing.T) {
 	f := newServerGroup(t)
 	f.start(nil, 1)
 	f.write(1, "/kept")
@@ -191,7 +191,7 @@ func TestReconfigAddsMembersToOneServerEnsemble(t *testing.T) {
 	}
 }
 
-func TestSingleServerExitsIfPeersFormedAnotherEnsemble(t *testing.T) {
+func TestFormerSingleServerExitsIfItsNewPeersFormedTheirOwnEnsemble(t *testing.T) {
 	f := newServerGroup(t)
 	f.prepareSingleServer()
 	f.start(three, 2, 3)
@@ -236,7 +236,7 @@ func TestEditingConfigFileUpdatesServerAddressesButNotMembership(t *testing.T) {
 	f.requireZnode("kept", replaced...)
 }
 
-func TestMemberCanBeReplacedByRunningReconfigCommandsFromServerLog(t *testing.T) {
+func TestReconfigCommandsSuggestedInServerLogReplaceAMember(t *testing.T) {
 	f := newServerGroup(t)
 	f.extra = "reconfigEnabled=true\nskipACL=yes\n"
 	f.start(three, three...)

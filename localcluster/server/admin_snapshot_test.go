@@ -140,8 +140,8 @@ func TestRestoringSnapshotSucceedsDespiteLeaderChange(t *testing.T) {
 	assert.Equal(t, int32(2), restores.Load(), "total number of restores on the two connected servers")
 }
 
-// restoreAfter sends a restore request, and calls accepted between the server's "100 Continue" and the upload. It
-// returns the raw HTTP response.
+// restoreAfter sends a request to restore a snapshot and returns the raw HTTP response. It runs the callback "accepted"
+// after the server replies "100 Continue" and before the snapshot is uploaded.
 func restoreAfter(t *testing.T, admin, snapshot string, accepted func()) string {
 	t.Helper()
 	conn := must.Get((&net.Dialer{}).DialContext(t.Context(), "tcp", strings.TrimPrefix(admin, "http://")))(t)

@@ -39,8 +39,8 @@ func TestGlobalOutstandingLimitBoundsPendingRequests(t *testing.T) {
 				all = append(all, wiretest.Connect(t, addr, sessionMillis))
 			}
 			most := 0
-			// When globalOutstandingLimit has its default value, keep sending until mntr reports more than
-			// limit+clients pending requests. That proves that the load is heavy enough to test the limit.
+			// The subtest with the default limit (bound == 0) is a control, which shows that this load can exceed the
+			// lower limit. It keeps sending until mntr reports more than limit+clients pending requests.
 			for round, end := 0, time.Now().Add(testwait.Timeout); round < 20 || (bound == 0 && most <= limit+clients && time.Now().Before(end)); round++ {
 				for i, c := range all {
 					for n := range each {

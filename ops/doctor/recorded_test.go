@@ -96,7 +96,8 @@ func TestDoctorDoesNotReportEquivalentServerAddressesAsConfigDrift(t *testing.T)
 	}
 }
 
-func TestServerWhoseFailureIsSimulatedCanBeSpecifiedByShortHostNameOrLocalhost(t *testing.T) {
+// The Lost method simulates the failure of the server with a given name. This test checks which names it accepts.
+func TestServerCanBeSelectedByShortHostNameOrLocalhost(t *testing.T) {
 	members := health.ParseMembers("server.1=127.0.0.1:1:2;3\nserver.2=zk2.example.com:1:2;3\nserver.3=zk3.example.com:1:2;3\n")
 	s := newServers(&health.Sample{Servers: []health.Server{
 		{Address: "127.0.0.1:3", ID: 1, Role: health.Leader, Members: members},

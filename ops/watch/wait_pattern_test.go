@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestWaitingForPathWithGlobCharactersMatchesZnodeWithExactlyThatPath(t *testing.T) {
+func TestWaitPatternMatchesLiteralPathContainingGlobCharacters(t *testing.T) {
 	for _, name := range []string{"/s/[::1]:8080", "/job[1]", `/a\b/c`} {
 		p := newPatternState(name)
 		assert.NotEmpty(t, p.describeUnmet(false), "unmet condition before %s exists", name)

@@ -34,8 +34,8 @@ func TestSubmitWarnsOnlyOnceAboutLargePayloadsOrTooManyTasks(t *testing.T) {
 	}
 	s.warnOfLimits("/pool", 3, make([]Task, taskCountThreshold-3))
 	assert.Empty(t, warnings, "warnings with exactly the maximum number of tasks")
-	// Together with the three existing tasks, this batch has enough tasks to trigger a warning. The first task reuses
-	// an existing ID, so Submit writes nothing.
+	// This batch and the three existing tasks together trigger the warning about too many tasks. To avoid creating
+	// thousands of znodes, the first task has a duplicate ID, which makes Submit fail after the warning.
 	many := make([]Task, taskCountThreshold-2)
 	many[0].ID = clustertest.Children(t, c, "/pool/tasks")[0]
 	for range 2 {

@@ -12,7 +12,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/job"
 )
 
-func TestWorkerDistinguishesItemDeletedByClearFromItemCompletedByAnotherWorker(t *testing.T) {
+// After a worker fails to process an item, the item can disappear because the queue is cleared or because another
+// worker completes it. The first worker must be able to tell the two cases apart.
+func TestWorkerDistinguishesDeletedItemsFromCompletedItems(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	q := must.Get(Open(clustertest.Dial(t, clustertest.Start(t, 1)), Place{Path: "/q"}))(t)

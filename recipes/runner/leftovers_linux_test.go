@@ -31,10 +31,10 @@ func TestDaemonSurvivesCommandThatStartedIt(t *testing.T) {
 	}
 }
 
-// TestProcessesLeftBehindByCommandAreKilledOrReportedOrIgnoredAsConfigured runs a command that leaves two processes
-// behind: a daemon, and a child in the command's process group. For each value of Command.Survivors, it checks which
-// processes keep running and which are reported to the user.
-func TestProcessesLeftBehindByCommandAreKilledOrReportedOrIgnoredAsConfigured(t *testing.T) {
+// TestHandlingOfLeftoverProcessesIsConfigurable runs a command that leaves two processes behind: a daemon, and a child
+// in the command's process group. For each value of Command.Survivors, it checks which processes keep running and which
+// are reported to the user.
+func TestHandlingOfLeftoverProcessesIsConfigurable(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	type state struct{ daemonLives, otherLives, daemonNamed, warned bool }

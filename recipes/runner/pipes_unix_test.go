@@ -16,8 +16,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// stalledWriter simulates a slow destination for output. Its first Write creates a file, and then blocks for longer
-// than Run's timeout for the output pipe to close.
+// stalledWriter is a slow io.Writer. Its first Write creates a file to tell the command to finish. That Write then
+// blocks for two seconds, which is longer than Run waits for a finished command's output pipe to close.
 type stalledWriter struct {
 	file string
 	got  bytes.Buffer

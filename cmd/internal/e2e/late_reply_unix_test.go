@@ -34,8 +34,9 @@ func withoutReturnedClaims(tree string) string {
 	return queueEntryVersion.ReplaceAllString(tree, "$1 ")
 }
 
-// sweepLateReplies reruns a command once per request, starting at the first write, and delays that request's reply past
-// --timeout. Exit code 75 tells callers to retry, so the command must not use it if a write may have been applied.
+// sweepLateReplies runs a command repeatedly. Each run delays the reply to a different request until --timeout has
+// expired, starting with the first write request. If a write may have been applied, the command must not exit with code
+// 75, which tells callers to retry.
 func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 	const timeout = 300 * time.Millisecond
 	defer stopOrphans(t)
@@ -62,8 +63,8 @@ func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 			if r.N != n {
 				return faultproxy.Fate{}
 			}
-			// On a slow machine, --timeout may have expired before this request. Any write that a queue command sends
-			// after the timeout only cleans up its earlier writes, so it is not counted.
+			// After --timeout expires, a "zooctl queue" command writes only to revert its earlier changes. Such a write
+			// does not make a retry unsafe, so ignore it. On a slow machine, this request may be such a write.
 			mayBeCleanup := strings.HasPrefix(line.text, "queue") && time.Since(began) > timeout
 			write.Store(changesZnodes(r.Op) && !mayBeCleanup)
 			return faultproxy.Fate{Rewrite: func(body []byte) []byte {
@@ -78,8 +79,8 @@ func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 		case exit.OutcomeUnknown:
 			truthful = true
 		case exit.NotNow:
-			// On a busy machine, the command may process the delayed reply before it notices that --timeout has
-			// expired.
+			// This exit code tells the caller to retry. It is acceptable if no znode changed. If the delayed request
+			// was not a write, it is acceptable for an unfinished or idempotent command too.
 			unchanged := withoutReturnedClaims(got.tree) == withoutReturnedClaims(untouched.tree)
 			truthful = unchanged || (!write.Load() && (got.tree != want.tree || line.idempotent))
 			if strings.Contains(stderr, " delivered") { // queue pop must not exit with 75 (try again) after it has delivered an item

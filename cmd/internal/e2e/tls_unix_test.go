@@ -18,7 +18,7 @@ import (
 
 // TLS can be configured with a connection profile, flags or environment variables, and a child process of 'lock run'
 // must inherit the settings. Each misconfiguration must produce a clear error.
-func TestCommandsConnectOverTLSOrExplainWhichSettingIsWrong(t *testing.T) {
+func TestCommandsConnectOverTLS(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	certs := wiretest.Certificates(t)

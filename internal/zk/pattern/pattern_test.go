@@ -66,8 +66,7 @@ func TestSubtreePatternMatchesZnodeAndItsDescendants(t *testing.T) {
 	}
 }
 
-// FuzzCovers checks that if a glob that selects whole subtrees matches a path, then the glob matches a child of that
-// path.
+// FuzzCovers checks that if Covers returns true for a path, it returns true for a child of that path.
 func FuzzCovers(f *testing.F) {
 	f.Add("/a/**/[!k]*", "/a/b/c")
 	f.Add(`/[[:digit:]\]-]?`, "/1a")

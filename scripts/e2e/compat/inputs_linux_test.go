@@ -73,11 +73,12 @@ func scriptsOf(t *testing.T, r release, source string) (all []input) {
 // idiomCommand matches one shell command, including indented continuation lines, in a file of the idioms directory.
 var idiomCommand = regexp.MustCompile(`(?m)^[^#\s].*(\n[ \t].*)*`)
 
-// alwaysDirective matches an "# always: NAME" comment in a script. Each command is normally tested with a random
-// sample of modifications, such as changed arguments. The comment adds the named modification to the sample.
+// alwaysDirective matches an "# always: NAME" line in a test script. The compatibility test reruns each command with
+// randomly chosen variations, such as changed arguments. This line makes the test always choose the variation NAME.
 var alwaysDirective = regexp.MustCompile(`(?m)^# always: (.+)`)
 
-// idioms returns an input for each script in the idioms directory. These scripts contain typical user commands.
+// idioms returns a test case for each shell script in the directory "idioms". The scripts contain typical user
+// commands.
 func idioms(t *testing.T) (all []input) {
 	t.Helper()
 	for name, text := range filesIn(t, "idioms", `\.sh$`) {

@@ -176,9 +176,9 @@ func (f javaFiles) compare(t *testing.T, c javaClient, ports ...string) {
 	}
 }
 
-// TestZkCliAndZkServerShimsAuthenticateLikeApacheGivenTheSameJavaConfig gives the same JAAS files, properties and
-// flags to Apache's programs and to zooctl's replacements. All clients must authenticate with the same identities.
-func TestZkCliAndZkServerShimsAuthenticateLikeApacheGivenTheSameJavaConfig(t *testing.T) {
+// TestZkCliAndZkServerReplacementsAuthenticateLikeApache gives the same JAAS files, properties and flags to Apache's
+// programs and to zooctl's replacements. All clients must authenticate with the same identities.
+func TestZkCliAndZkServerReplacementsAuthenticateLikeApache(t *testing.T) {
 	f := newJavaFiles(t, map[string]string{
 		"jaas.conf": `
 			Server { ` + digestModule + ` user_ann="of ann" user_bob="a\"b\tc;"; };

@@ -72,8 +72,8 @@ var interactiveCases = []struct {
 	{`HOLD sh -c 'INNER ./pages | { less; touch quit; }'`, paging},
 
 	{`HOLD ./ask &`, answerAfterFg},
-	// The job prompts only after the right side of the pipeline has started, because a process that bash has just forked
-	// still ignores SIGTTIN.
+	// A process that bash has just forked ignores SIGTTIN for a moment. To avoid that race, the left side of the
+	// pipeline reads from the terminal only after the right side has created the file "piped".
 	{`HOLD INNER sh -c 'until [ -e piped ]; do sleep 0.1; done; exec ./ask' | { : > piped; exec tee output; } &`, answerAfterFg},
 	{`HOLD ./slow &`, []keystrokes{{"ready", "touch finish; wait $!\r"}}},
 	{`nohup HOLD ./slow &`, []keystrokes{{"ready", "kill -HUP %1; touch finish; wait $!\r"}}},
@@ -137,16 +137,16 @@ func (f *fixture) runInteractively(line string, inputs []keystrokes) (statuses [
 	return strings.Fields(f.read("statuses"))
 }
 
-// sortedLog waits until the lock is free and returns the sorted lines of the log. Their order can vary, because a
-// signal kills flock before its job exits.
+// sortedLog waits until the lock is free and returns the lines of the file "log". It sorts the lines because their
+// order can vary: if a signal kills flock, flock's child and the calling shell run concurrently.
 func (f *fixture) sortedLog() []string {
 	f.run("HOLD true")
 	return slices.Sorted(strings.Lines(f.read("log")))
 }
 
-// TestLockRunInInteractiveShellGivesSameExitCodesAndEffectsAsFlock runs each command line with flock and with zooctl,
-// and compares the exit codes and logs.
-func TestLockRunInInteractiveShellGivesSameExitCodesAndEffectsAsFlock(t *testing.T) {
+// TestLockCommandBehavesLikeFlockInInteractiveShell runs each command line with flock and with zooctl, and compares the
+// exit codes and logs.
+func TestLockCommandBehavesLikeFlockInInteractiveShell(t *testing.T) {
 	servers := ensemble(t)
 	testkind.Program(t, "less")
 	t.Parallel()
@@ -179,8 +179,8 @@ func TestChildCommandThatTrapsCtrlCKeepsRunning(t *testing.T) {
 	assert.Equal(t, "quits\nstatus 0\nstatus 0\n", f.read("log"), "log after two Ctrl-Cs")
 }
 
-// TestSigintFromKillIsNotTreatedAsCtrlC checks that a script that sends SIGINT to zooctl gets the job's exit code,
-// even on a terminal.
+// In this test, a script that runs on a terminal sends SIGINT to zooctl with "kill -INT". Ctrl-C would abort the
+// script, but here the script must continue and receive the exit code of zooctl's child command.
 func TestSigintFromKillIsNotTreatedAsCtrlC(t *testing.T) {
 	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
@@ -221,7 +221,8 @@ func TestCtrlCAbortsTheCallingScriptWhenTheJobRunsInANestedTerminal(t *testing.T
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()
 			f := newLockFixture(t, servers, false)
-			// "sleep 2" gives zooctl time to poll the terminal settings. The test has no way to wait for that poll directly.
+			// zooctl polls the terminal settings to detect a nested terminal. The test cannot observe the polling, so
+			// "sleep 2" allows time for it before Ctrl-C is typed.
 			f.script("step", dashScript+`sleep 2; touch ready; while :; do sleep 0.1; done`)
 			f.script("relay", "script -qec ./step /dev/null; kill -INT $$")
 			f.script("caller", line+"; echo after $? >> log")
@@ -241,8 +242,9 @@ func TestTerminalIsRestoredAfterZooctlIsKilled(t *testing.T) {
 	assert.Equal(t, "got yes\nsame modes\n", f.read("log"), "the caller's log")
 }
 
-// TestCommandRunByQueueWorkerCanReadFromTheTerminal checks that a queue worker's job can prompt for input, even through
-// a wrapper, and that a pager and Ctrl-C still work afterwards.
+// A command that a queue worker runs must be able to read from the terminal, even when started through a program such
+// as runuser. After that read, keystrokes must reach a pager in the same pipeline, and Ctrl-C must interrupt the
+// command.
 func TestCommandRunByQueueWorkerCanReadFromTheTerminal(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
@@ -286,7 +288,7 @@ func TestQueueWorkerDoesNotHangWhenChildCommandsSendSigttin(t *testing.T) {
 // A queue worker runs the user's command below two helper processes, and the test sends SIGSTOP to all three. The
 // worker must resume the helpers, because they terminate the command if the worker loses its queue item. The command
 // must stay suspended, because it is not waiting for terminal input.
-func TestQueueWorkerResumesSuspendedHelperProcessesButLeavesUserCommandSuspended(t *testing.T) {
+func TestQueueWorkerDoesNotResumeCommandSuspendedBySigstop(t *testing.T) {
 	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
 	f.script("idle", `trap '' TTIN; echo $$ > pid.new; mv pid.new pid; exec sleep 600`)

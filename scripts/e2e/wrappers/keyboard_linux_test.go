@@ -52,8 +52,8 @@ func TestCtrlCAbortsTheCallingScript(t *testing.T) {
 	}
 }
 
-// keysReachTheJob reports whether the terminal's foreground process group has a live process. The group is briefly
-// empty after the command moves to a new one.
+// keysReachTheJob reports whether the terminal's foreground process group has a process to receive Ctrl-C. The
+// foreground group is briefly empty after a wrapper such as setsid moves the command to a new process group.
 func (f *fixture) keysReachTheJob(wrapper string) bool {
 	return wrapper == "" || f.bash(`pgrep -r S,R,D -g $(ps -o tpgid= -p `+strconv.Itoa(f.terminal.Cmd.Process.Pid)+`)`).Run() == nil
 }

@@ -47,7 +47,9 @@ func TestJobRunsItsExitTrapWhenOnlyZooctlIsSentSigterm(t *testing.T) {
 	assert.Equal(t, []string{"clean\n"}, f.sortedLog(), "the job's log")
 }
 
-func TestLockIsHeldUntilChildExitsAfterSigtermGivenGracePeriodOrShellTrap(t *testing.T) {
+// With flock, a script that receives SIGTERM keeps its lock until its child process exits. With zooctl, either the
+// --grace flag or a shell trap must give the same result.
+func TestLockCanBeHeldAfterSigtermUntilChildExits(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -73,7 +75,7 @@ func TestLockIsHeldUntilChildExitsAfterSigtermGivenGracePeriodOrShellTrap(t *tes
 	}
 }
 
-func TestBackgroundProcessesOutliveZooctlWhenUserAsksToLeaveThemRunning(t *testing.T) {
+func TestUserCanLetBackgroundProcessesOutliveZooctl(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, command := range []string{"watch $P --initial --count 1", "find $P", "update $P", "proxy", "cluster run"} {
@@ -89,7 +91,8 @@ func TestBackgroundProcessesOutliveZooctlWhenUserAsksToLeaveThemRunning(t *testi
 	}
 }
 
-func TestShellWarnsOfLeftoverProcessesWithoutSuggestingAnInapplicableFlag(t *testing.T) {
+// The warning must not suggest the --leftovers flag, which does not apply to commands run with "!" in "zooctl shell".
+func TestShellWarnsAboutProcessesLeftBehindByACommand(t *testing.T) {
 	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
 	f.script("restart", "nohup ./slow &> /dev/null &")

@@ -96,7 +96,9 @@ func TestRecursiveDeleteIsListedAsOneChange(t *testing.T) {
 	assert.Equal(t, []string{"8 delete /app 5", "9 delete /q/1", "14 create /app", "15 delete /app"}, got, "changes from foldDeletions")
 }
 
-func TestSizeOfRecursiveDeleteIncludesZnodesDeletedBeforeTheListedZxidRange(t *testing.T) {
+// The zxid filter starts in the middle of a recursive delete. FullDeletion must count all the deleted znodes, including
+// those deleted before that zxid.
+func TestRecursiveDeleteIsCountedInFullEvenIfPartlyFilteredOut(t *testing.T) {
 	d := writeLog(t, smallTree+"b-/app/x/1 b-/app/x b-/app/y/1 b-/app/y b-/app")
 	l := d.List(t.Context(), Filter{Path: "/app", Since: Point{Zxid: 8}}, false)
 	for _, err := range l.Changes() {
@@ -108,7 +110,7 @@ func TestSizeOfRecursiveDeleteIncludesZnodesDeletedBeforeTheListedZxidRange(t *t
 	assert.Equal(t, int64(5), whole.Before().Zxid, "FullDeletion: Zxid")
 }
 
-func TestErrorShowsZxidRangeOfLogsWhenNoDeletionOfThePathIsFound(t *testing.T) {
+func TestDeletionNotFoundErrorShowsZxidRangeOfLogs(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9", "data"))))
 	require.NoError(t, os.Remove(filepath.Join(dir, versionDir, "log.100000001")))

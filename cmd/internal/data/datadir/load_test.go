@@ -67,8 +67,8 @@ func assertLoadFails(t *testing.T, d *Dir, at Point, text string) {
 	assert.ErrorContains(t, err, text, "Load at %v", at)
 }
 
-// records returns shallow copies of the transactions in the given log files. Callers must not use txn.steps, which is
-// valid only during iteration.
+// records returns copies of the transactions in the given log files. The copies are shallow, so their "steps" fields
+// are no longer valid and must not be used.
 func records(t testing.TB, d *Dir, logs ...File) []txn {
 	t.Helper()
 	var all []txn
@@ -225,7 +225,7 @@ func removeSnapshotsFrom(t *testing.T, d *Dir, zxid int64) {
 	}
 }
 
-func TestDeletingFilesThatCheckReportsAsUnneededLosesNoData(t *testing.T) {
+func TestDeletingFilesReportedAsUnneededLosesNoData(t *testing.T) {
 	dir := copySample(t, "3.9")
 	report, err := open(t, dir).Check(t.Context())
 	require.NoError(t, err)
@@ -262,7 +262,8 @@ func TestTransactionListCanBeFilteredByPathSessionAndTime(t *testing.T) {
 			assert.Equal(t, lines, got, "changes, %s, %+v", s.version, f)
 			return last
 		}
-		// The delete in the failed multi request must not be listed.
+		// The sample log includes a failed multi request with a delete operation. That operation never took effect, so
+		// it must not be listed.
 		deletion := want(Filter{Path: "/app/config"}, "create /app/config", "setData /app/config", "setData /app/config", "delete /app/config")
 		want(Filter{Session: deletion.Session}, "createSession", "delete /app/config",
 			"delete /app/jobs/j-0000000000", "delete /app/jobs/j-0000000001", "delete /app/jobs", "closeSession")

@@ -24,7 +24,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-var update = flag.Bool("update", false, "let TestTreeLoadedFromDataDirMatchesServersTreeForEachZooKeeperVersion rewrite testdata/datadir")
+var update = flag.Bool("update", false, "let TestDataDirOfEachZooKeeperVersionCanBeLoaded rewrite testdata/datadir")
 
 const samplesDir = "../../../../testdata/datadir"
 
@@ -48,9 +48,9 @@ func samples() []sample {
 	}
 }
 
-// This test has each ZooKeeper version write a data directory, and then loads that directory. With -update, the
-// directories are saved in testdata.
-func TestTreeLoadedFromDataDirMatchesServersTreeForEachZooKeeperVersion(t *testing.T) {
+// This test has each ZooKeeper version write a data directory. The tree loaded from that directory must match the
+// server's tree. With -update, the directories are saved in testdata.
+func TestDataDirOfEachZooKeeperVersionCanBeLoaded(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
 	for _, s := range samples() {
