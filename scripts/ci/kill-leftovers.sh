@@ -11,6 +11,7 @@ status=$?
 
 # There is no grace period, because the next test binary may get the ports that a leftover process connects to.
 grep -ls "^Max file locks  *$mark " /proc/[0-9]*/limits | cut -d/ -f3 | while read -r pid; do
+  grep -qs '^State:.[^Z]' "/proc/$pid/status" || continue # a zombie has already exited
   echo "killing process $pid, which the tests left running: $(tr '\0' ' ' <"/proc/$pid/cmdline")" >&2
   kill -KILL "$pid"
 done
