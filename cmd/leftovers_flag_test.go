@@ -11,7 +11,7 @@ import (
 
 // Every command that runs a program has the --leftovers flag, which determines what happens to processes that outlive
 // the program.
-func TestLeftoversFlagDefaultsToWarn(t *testing.T) {
+func TestDefaultPolicyForLeftoverProcessesIsToWarn(t *testing.T) {
 	t.Parallel()
 	forEachCommand(Tree(), func(c *cobra.Command) {
 		if f := c.Flags().Lookup("leftovers"); spec.Has(c, spec.Program) && assert.NotNil(t, f, "--leftovers flag of %s", c.CommandPath()) {

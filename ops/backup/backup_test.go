@@ -360,8 +360,7 @@ func TestRootExportOmitsSystemZnodes(t *testing.T) {
 	assert.Equal(t, backup.Counts{backup.Create: 2, backup.Ephemeral: 1}, counts, "Import: action counts")
 }
 
-// memory implements [backup.Memory] with a map. An import records a zxid there, so that a later import can tell
-// whether the imported znodes have changed.
+// memory implements [backup.Memory] with a map instead of a file.
 type memory map[string]int64
 
 func (m memory) Recall(tree string) int64      { return m[tree] }

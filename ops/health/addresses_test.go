@@ -123,7 +123,7 @@ func TestServerIsReportedDownIfItCannotCommitWrites(t *testing.T) {
 	assert.Equal(t, health.Down, v.Level, "Examine returned %+v", v)
 }
 
-func TestReadOnlyServerIsReportedDownWithNoQuorumError(t *testing.T) {
+func TestReadOnlyServerIsReportedDownForLackOfQuorum(t *testing.T) {
 	readOnly := startMock(t, replyWith(map[string]string{"srvr": strings.Replace(srvr, "leader", "read-only", 1)}))
 	s, v := newMonitor(t, false, readOnly).Examine(t.Context())
 	err := s.Servers[0].Err

@@ -342,8 +342,8 @@ func TestQueuePushAddsItemOnceDespiteLostReply(t *testing.T) {
 	assert.Empty(t, tickets, "znodes left in /queue/pushing")
 }
 
-// The get command sends closeSession without waiting for the reply to its read. If the znode is missing, get must open
-// a second session to search for a similar path.
+// The get command sends closeSession without waiting for the reply to its read. The session is therefore already
+// closing when get learns that the znode is missing, and the "did you mean" suggestion needs a second session.
 func TestGetOfMissingZnodeSuggestsSimilarPathAndLeavesNoSessionOpen(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
