@@ -30,13 +30,17 @@ func TestEnsembleSurvivesSingleServerFaults(t *testing.T) {
 		})
 	}
 	session := conn.SessionID()
+	// Disconnect comes first, because it needs a connected client. A resumed server can cause an election or process an
+	// old connect request, and either makes the client reconnect.
+	if clustertest.Engine() == "embedded" {
+		zk.Disconnect(session)
+		write()
+	}
 	zk.Pause("1")
 	conn.Cut() // a client of the paused server would wait for two thirds of its session timeout
 	write()
 	zk.Heal()
 	if clustertest.Engine() == "embedded" {
-		zk.Disconnect(session)
-		write()
 		zk.Isolate("leader")
 		write()
 		zk.Heal()
