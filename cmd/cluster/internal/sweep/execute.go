@@ -24,6 +24,23 @@ type Progress struct {
 // concurrently, after each failure and each finished run. If Run returns an error, the report holds the results
 // so far.
 func (s *Sweep) Run(ctx context.Context, plan *Plan, progress func(Progress)) (*Report, error) {
+	report, err := s.runAll(ctx, plan, progress)
+	if err != nil || report.Passed > 0 || report.hasFailure() {
+		return report, err
+	}
+	// No request was recognized. A command whose paths never repeat can still be tested by counting its requests.
+	for i := range plan.runs {
+		plan.runs[i].selectByPosition()
+	}
+	byPosition, err := s.runAll(ctx, plan, progress)
+	if byPosition.hasFailure() {
+		return byPosition, err
+	}
+	report.passedByPosition = byPosition.Passed
+	return report, err
+}
+
+func (s *Sweep) runAll(ctx context.Context, plan *Plan, progress func(Progress)) (*Report, error) {
 	var (
 		mu       sync.Mutex
 		failed   int
@@ -70,7 +87,7 @@ func (s *Sweep) Run(ctx context.Context, plan *Plan, progress func(Progress)) (*
 func (s *Sweep) runUntilHit(ctx context.Context, planned *plannedRun) (*Run, error) {
 	for attempt := 1; ; attempt++ {
 		run, recorded, err := s.runWithFault(ctx, planned)
-		if err != nil || run.Result != Missed || run.failed() || attempt == maxAttempts {
+		if err != nil || run.Result != Missed || run.failed() || attempt == maxAttempts || planned.byPosition {
 			return run, err
 		}
 		planned.widen(recorded)

@@ -52,6 +52,8 @@ type Report struct {
 	Runs    []*Run `json:"runs"` // fewer than Planned if the sweep was interrupted
 
 	UntestedWrites []Injection `json:"untested_writes,omitempty"`
+
+	passedByPosition int // faults that the command survived after every run was missed
 }
 
 // newReport summarizes the planned runs. A nil element is a run that did not finish.
@@ -83,8 +85,10 @@ func (r *Report) add(run *Run) {
 // OK reports whether the command survived at least one fault and never failed. Some missed runs are
 // tolerated, because the number of requests of concurrent clients varies.
 func (r *Report) OK() bool {
-	return r.Passed > 0 && !slices.ContainsFunc(r.Runs, (*Run).failed)
+	return r.Passed+r.passedByPosition > 0 && !r.hasFailure()
 }
+
+func (r *Report) hasFailure() bool { return slices.ContainsFunc(r.Runs, (*Run).failed) }
 
 // View returns the report for printing. The text form omits the runs that passed.
 func (r *Report) View() render.View {
@@ -96,6 +100,9 @@ func (r *Report) View() render.View {
 	}
 	for _, write := range r.UntestedWrites {
 		fmt.Fprintln(&text, "write never tested:", render.Escape(write.label()))
+	}
+	if r.passedByPosition > 0 {
+		fmt.Fprintf(&text, "the command survived %s in other requests, which were selected by position\n", plural(r.passedByPosition, "fault"))
 	}
 	fmt.Fprintf(&text, "%s: %d passed, %d failed, %d missed", plural(r.Planned, "run"), r.Passed, r.Failed, r.Missed)
 	if left := r.Planned - len(r.Runs); left > 0 {

@@ -23,6 +23,8 @@ type target struct {
 	selector *fault.Rule   // the sweep's rule, which has no frequency
 	rule     *fault.Rule   // fires only on this request
 
+	byPosition bool // any request on which the rule fires counts as the intended one
+
 	// These fields are set by widen.
 	renamed    map[operation]*fault.Rule // matches the other names of an operation whose path changes between runs
 	seenShapes map[operation]bool        // the shapes of earlier runs, in which a new random name cannot occur
@@ -83,10 +85,18 @@ func (t *target) setPattern(text string) {
 	t.rule = rule.At(t.baseline.occurrence(rule, t.request))
 }
 
+// selectByPosition makes t identify its request only by the position among the requests that the sweep selects.
+func (t *target) selectByPosition() {
+	t.byPosition, t.rule = true, t.selector.At(t.baseline.occurrence(t.selector, t.request))
+}
+
 // is reports whether hit, the request on which t.rule fired, is the intended request. hit may be nil.
 func (t *target) is(hit *traffic.Request) bool {
 	if hit == nil || t.selector.Match(hit) == nil {
 		return false
+	}
+	if t.byPosition {
+		return true
 	}
 	actsOnReply := slices.Contains([]fault.Action{fault.LoseReply, fault.Disconnect, fault.Delay}, t.rule.Action)
 	if actsOnReply && hit.Writes() && isRejected(hit) && !isRejected(t.request) {
