@@ -68,7 +68,7 @@ keeper: ## run the scripts again, through a proxy that imitates ClickHouse Keepe
 
 # More rounds of the dry-run property test would exceed the timeout.
 race: ## test the concurrent packages with the race detector ('nightly' tests all); needs a C compiler
-	PREVIEW_ROUNDS=4 CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(gotest) -race -short \
+	DRY_RUN_ROUNDS=4 CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(gotest) -race -short \
 		$(if $(ZOOCTL_TEST_NIGHTLY),./cmd/... ./internal/... ./localcluster/... ./ops/... ./recipes/... ./shell/... ./scripts/histories,$(concurrent))
 
 compat: ## check backward compatibility: Go API, scripts, stored data, fixtures and mixed versions

@@ -75,7 +75,7 @@ func TestEveryDryRunFlagHasTestCase(t *testing.T) {
 }
 
 // TestDryRunListsSameChangesAsRealRun runs each command with and without --dry-run on random znodes and files. Set
-// PREVIEW_SEED and PREVIEW_ROUNDS to vary or lengthen the run.
+// DRY_RUN_SEED and DRY_RUN_ROUNDS to vary or lengthen the run.
 func TestDryRunListsSameChangesAsRealRun(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -85,7 +85,7 @@ func TestDryRunListsSameChangesAsRealRun(t *testing.T) {
 	}
 	m := newDryRunModel(t)
 	changing := make(map[dryRunCase]bool)
-	for round := range clustertest.EnvInt(t, "PREVIEW_ROUNDS", rounds) {
+	for round := range clustertest.EnvInt(t, "DRY_RUN_ROUNDS", rounds) {
 		for _, i := range m.random.Perm(len(dryRunCases)) {
 			line := dryRunCases[i]
 			if line.within != "" && round > 0 { // the queue commands use no random paths, so one round is enough
@@ -127,7 +127,7 @@ func TestIncompleteDryRunOutputIsDetected(t *testing.T) {
 type dryRunModel struct{ *model }
 
 func newDryRunModel(t *testing.T) dryRunModel {
-	seed := clustertest.EnvInt(t, "PREVIEW_SEED", 1)
+	seed := clustertest.EnvInt(t, "DRY_RUN_SEED", 1)
 	m := dryRunModel{&model{operator: newOperator(t, clustertest.Start(t, 1)), random: rand.New(rand.NewPCG(uint64(seed), 0))}}
 	require.NoError(t, os.Mkdir(filepath.Join(m.home, "files"), 0o700))
 	return m
