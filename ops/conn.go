@@ -49,7 +49,7 @@ type Config struct {
 	ConnectTimeout time.Duration // limits the wait for a server, initially and on each reconnect, and retries of a throttled request
 	StartTimeout   time.Duration // if set, Dial assumes that unavailable servers are still starting, and retries for max(StartTimeout, ConnectTimeout)
 	Starting       func(error)   // called once, with the connection error, if Dial waits for servers that are starting
-	NoServer       func(error)   // called repeatedly with the cause once an outage lasts two seconds, then with nil on recovery; Dial calls it only if Starting is set
+	NoServer       func(error)   // called repeatedly with the cause once an outage lasts two seconds, then with nil on recovery; Dial calls it only if Starting is set, and later if ConnectTimeout is long
 	ReadOnly       bool          // reject writes locally, and let Dial fall back to a server in read-only mode
 	Name           string        // ensemble name for use in messages
 	Trace          io.Writer     // receives a line per request: operation, path, duration and outcome, but no values

@@ -91,3 +91,19 @@ func TestDialRetriesLessThanOncePerSecondDuringLongOutage(t *testing.T) {
 		}
 	})
 }
+
+func TestDialReportsOutageLaterIfConnectTimeoutIsLong(t *testing.T) {
+	forEachDeadBackend(t, func(t *testing.T, _ *atomic.Int32) {
+		for timeout, delay := range map[time.Duration]time.Duration{10 * time.Second: 2 * time.Second, time.Hour: 10 * time.Second} {
+			ctx, cancel := context.WithCancel(t.Context())
+			due := time.Now().Add(delay)
+			_, err := ops.Dial(ctx, ops.Config{
+				Servers: []string{"127.0.0.1:1"}, ConnectTimeout: timeout, StartTimeout: timeout,
+				Starting: func(error) {}, NoServer: func(error) { cancel() },
+			})
+			assert.ErrorIs(t, err, context.Canceled, "Dial that is canceled by the first report")
+			assert.WithinRange(t, time.Now(), due, due.Add(3*time.Second), "time of the first report with a timeout of %v", timeout)
+			cancel()
+		}
+	})
+}
