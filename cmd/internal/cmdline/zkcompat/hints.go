@@ -115,7 +115,7 @@ func Hint(word string, inShell bool) string {
 		return hint.With()
 	}
 	if inShell && slices.Contains([]string{"for", "while", "until", "do", "done", "if", "then", "else", "fi"}, word) {
-		return "this shell has no loops or conditionals; start the line with ! to run it in sh"
+		return "this shell has no loops or conditionals; start the line with ! to run it in the system shell"
 	}
 	if hint, ok := hintsByWord[word]; ok {
 		return hint.With()
