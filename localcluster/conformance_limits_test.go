@@ -190,7 +190,10 @@ func checkSessionTimeoutLimits(t *testing.T, engine string) {
 	for asked, given := range map[int32]int32{-5: 1500, 0: 1500, 1499: 1500, 1501: 1501, 4000: 4000, 89_999: 89_999, 2_000_000_000: 90_000} {
 		c := wiretest.Connect(t, addr, asked)
 		assert.Equal(t, given, c.Resp.Timeout, "session timeout after requesting %d ms", asked)
-		_ = c.Conn.Close() // closeSession could fail, because the shortest sessions may have expired already
+		if given >= 60_000 { // a shorter session may have expired already
+			c.Must(wire.OpCloseSession, nil)
+		}
+		_ = c.Conn.Close()
 	}
 }
 

@@ -5,6 +5,7 @@ package shell
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -35,6 +36,7 @@ func TestEditingAndHistoryShortcutsProduceExpectedCommandLine(t *testing.T) {
 		"Enter does not accept the hint":      {"say ol\r", "ol"},
 		"Down returns through the history":    {"\x1b[A\x1b[A\x1b[B\r", "newer|line"},
 		"Enter without a match runs nothing":  {"\x12say never\r\x07say next\r", "next"},
+		"Ctrl-C cancels a search":             {"\x12line\x03say next\r", "next"},
 		"Ctrl-G restores the typed text":      {"say mine\x12x\x07\r", "mine"},
 		"Down selects an older search match":  {"\x12line\x1b[B\r", "older|line"},
 		"Up selects a newer search match":     {"\x12line\x12\x1b[A\r", "newer|line"},
@@ -86,7 +88,9 @@ func TestHistorySearchDoesNotRunCommandTooLongToDisplay(t *testing.T) {
 	wraps, overflows := "say wraps"+strings.Repeat("x", 1730)+"END", "say overflows"+strings.Repeat("x", 3000)
 	s := startWithHistory(t, wraps, overflows)
 	s.Send("\x12wraps")
-	s.Expect("xEND")
+	for row := range slices.Chunk([]byte(wraps), 80-1-cellPadding) {
+		s.Expect(reverseText + " " + string(row))
+	}
 	s.Send("\r")
 	s.Expect("said [wraps")
 	s.Expect("test> ")

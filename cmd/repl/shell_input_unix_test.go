@@ -144,6 +144,7 @@ func TestAddauthSecretIsNotSavedInTheHistory(t *testing.T) {
 	w.Send("redo 1\r")
 	w.Shows("create /from-an-earlier-shell.")
 	w.Shows("Go on?")
+	assert.Regexp(t, `create /from-an-earlier-shell\.\s+Go on\?`, w.Text(), "confirmation prompt")
 	w.Send("n\r")
 	w.Shows("not confirmed")
 	assert.NotContains(t, string(must.Get(os.ReadFile(history))(t)), "s3cret", "history file")

@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"io"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -51,7 +52,7 @@ func TestEnsembleSurvivesSingleServerFaults(t *testing.T) {
 	assert.GreaterOrEqual(t, len(clustertest.Children(t, conn, "/")), writes, "znodes after the writes")
 	assert.Equal(t, session, conn.SessionID(), "session after the faults")
 	if clustertest.Engine() == "embedded" {
-		expired := zk.Connect()
+		expired := zk.Connect(20 * time.Second)
 		zk.Expire(expired.SessionID())
 		<-expired.Lost()
 	}

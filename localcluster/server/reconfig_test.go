@@ -145,7 +145,8 @@ func TestReconfigRemovesLeader(t *testing.T) {
 	assert.True(t, strings.HasPrefix(data, strings.Join(want, "\n")+"\nversion="),
 		"configuration after removing the leader: got %q, want the prefix %q", data, strings.Join(want, "\n")+"\nversion=")
 	c.Must(wire.OpCreate, wiretest.Create("/after", "", 0))
-	assert.NotEqual(t, lead, e.leader(lead), "leader after the reconfig")
+	e.leader(lead) // wait until another server leads
+	waitForResponse(t, e.clients[lead], "srvr", "Mode: follower")
 }
 
 // A client connected to a lagging follower sends a reconfig that removes the leader. The follower learns of the new

@@ -38,13 +38,13 @@ var (
 // stableContent returns the text elements of an SVG screenshot with their rows and colours. It omits values that differ
 // between runs, such as ages and measurements.
 func stableContent(file string, svg []byte) string {
-	volatile := measurement
+	volatile, mask := measurement, ""
 	if file == "demo.svg" {
-		volatile = age
+		volatile, mask = age, "(age)"
 	}
 	var b strings.Builder
 	for _, m := range textElement.FindAllStringSubmatch(string(svg), -1) {
-		if text := volatile.ReplaceAllString(strings.TrimSpace(m[2]), ""); text != "" {
+		if text := volatile.ReplaceAllString(strings.TrimSpace(m[2]), mask); text != "" {
 			b.WriteString(m[1] + " " + text + "\n")
 		}
 	}
