@@ -80,7 +80,7 @@ compat-all: ## compare all inputs and all their variants with the last release; 
 	ZOOCTL_TEST_COMPAT=required ZOOCTL_TEST_NIGHTLY=1 $(gotest) -count=1 -timeout 3h -run '^TestBehaviour$$' ./scripts/e2e/compat
 
 compat-fixtures: ## run the fixture tests of all releases, with both the released and the current plugins; needs 'make tools'
-	ZOOCTL_TEST_COMPAT=required ZOOCTL_TEST_NIGHTLY=1 $(gotest) -count=1 -run '^Test(Fixtures|Control)$$' ./scripts/e2e/compat
+	ZOOCTL_TEST_COMPAT=required ZOOCTL_TEST_NIGHTLY=1 $(gotest) -count=1 -run '^(TestReleasedPytestAndJUnitSuitesPassWithCurrentZooctl|TestClusterControlProtocolIsBackwardCompatible)$$' ./scripts/e2e/compat
 
 everyday: ## check that jobs finish, with default flags and many processes; sleeps for two minutes
 	ZOOCTL_TEST_EVERYDAY=required $(gotest) -count=1 -v ./scripts/e2e/everyday
@@ -110,8 +110,8 @@ soak-recipes: ## run the recipes in the simulator: SIM_SEEDS (5000) of each scen
 soak: soak-recipes ## run 'soak-recipes' and 'histories' for hours: SIM_SEEDS, HISTORY_SECONDS, HISTORY_SEED, HISTORY_KILLS, WATCH_CHANGES, SOAK (repetitions)
 	HISTORY_SECONDS=$${HISTORY_SECONDS:-14400} HISTORY_SEED=$${HISTORY_SEED:-$$(date +%s)} HISTORY_KILLS=$${HISTORY_KILLS:-500} \
 		go test -count=1 -timeout 0 -v ./scripts/histories
-	WATCH_CHANGES=$${WATCH_CHANGES:-50000} go test -count=1 -timeout 0 -run TestTailUnderChaos ./ops/watch
-	go test -count=$${SOAK:-200} -timeout 0 -run 'TestKillAllUnderWritesLosesNoAcknowledgedWrite|TestDataSurvives' ./localcluster
+	WATCH_CHANGES=$${WATCH_CHANGES:-50000} go test -count=1 -timeout 0 -run TestWatcherNeverSilentlyMissesChangesWhileServersFail ./ops/watch
+	go test -count=$${SOAK:-200} -timeout 0 -run 'TestKillingAllServersLosesNoAcknowledgedWrite|TestDataSurvives' ./localcluster
 
 fuzz: ## run every fuzz target for FUZZTIME (10s); 'test' runs their known inputs
 	scripts/ci/fuzz.sh

@@ -113,7 +113,7 @@ func TestMistypedPasswordInNewACLCausesWarning(t *testing.T) {
 	}
 }
 
-func TestACLThatKeepsOwnAdminPermissionCausesNoWarning(t *testing.T) {
+func TestSettingACLDoesNotWarnIfUserKeepsAdminPermission(t *testing.T) {
 	t.Parallel()
 	o := lockoutFixture(t, clustertest.Start(t, 1))
 	for _, entries := range []string{"digest:bob:@~/right:ra", "auth::ra", "world:anyone:ra", "ip:127.0.0.1:ra", "ip:127.0.0.0/8"} {

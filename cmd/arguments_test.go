@@ -55,7 +55,8 @@ func commandLineWithArg(c *cobra.Command, i int, word string) []string {
 	return words
 }
 
-func TestAllCommandsParseContextAndFilePrefixesConsistently(t *testing.T) {
+// An argument can name a local file, as in "@dump.yaml", or a znode on a configured ensemble, as in "prod:/x".
+func TestAllCommandsParsePathArgumentsConsistently(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	home := t.TempDir()

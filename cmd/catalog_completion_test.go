@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 )
 
-func TestTabCompletionOfArgumentDoesNotConstructUnrelatedCommands(t *testing.T) {
+func TestTabCompletionDoesNotInitializeUnrelatedSubcommands(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"get", "cat", "cd", "lock"} {
 		a := cli.New(nil, nil, nil, func(string) string { return "" }, newRoot)

@@ -71,7 +71,8 @@ func deprecationProblems(t *testing.T, source fs.FS) (problems []string) {
 	return problems
 }
 
-func TestDeprecatedFunctionsAreInSeparateFileAndUnused(t *testing.T) {
+// A deprecated function must be declared in deprecated.go and must not be called by its own package.
+func TestDeprecatedFunctionsAreIsolatedFromOtherCode(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	assert.Empty(t, deprecationProblems(t, os.DirFS("..")), "problems in the repository")

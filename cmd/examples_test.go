@@ -20,10 +20,9 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// exampleRunner is a shell script that evaluates each of its arguments as a command line. It replaces zooctl with a
-// function that records its arguments in one file per example, and provides stubs for other programs. Commands in a
-// pipeline run concurrently, so each record must be a single write and therefore contains no newline. An example that
-// loops is stopped after five calls.
+// exampleRunner is a shell script that runs the help examples passed as its arguments. A stub for zooctl logs each call
+// to one file per example, and exits after five calls in case the example loops. Log entries contain no newline,
+// because the shell could split the write there and interleave the entries of concurrent calls.
 const exampleRunner = `
 zooctl() { printf '%s\037' "$@" $'\036' >> "$HOME/$number.calls"; [ $((++n)) -lt 5 ] || exit 0; }
 command_not_found_handle() { [[ $1 != [0-9]* ]] || zooctl "cut off before $1"; }

@@ -119,9 +119,9 @@ func TestCommandsNeedNoCreatePermissionForExistingPath(t *testing.T) {
 	})
 }
 
-// Each command must either keep the znode's value or let "zooctl undo" restore it. Commands whose purpose is to replace
-// the value are skipped.
-func TestCommandsLeaveExistingZnodeValueRecoverable(t *testing.T) {
+// When a command runs on an existing znode, it must either keep the znode's value or let "zooctl undo" restore that
+// value. The test skips commands whose purpose is to replace the value.
+func TestCommandsDoNotIrreversiblyOverwriteZnodeData(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	const value = "02:00-04:00"

@@ -98,7 +98,7 @@ func allPages(t *testing.T) map[string]string {
 	return pages
 }
 
-// A help page must fit in a tall terminal, and must avoid words for which the manual's glossary has a standard term.
+// A help page must have at most 60 lines, and must not contain discouraged words such as "overrule".
 func TestHelpPagesMeetStyleRules(t *testing.T) {
 	t.Parallel()
 	const maxRows = 60 // the height of a tall terminal

@@ -59,7 +59,7 @@ func createWithParents(t *testing.T, conn *ops.Conn, path string, o ops.CreateOp
 	assert.NoError(t, err, "create %s", path)
 }
 
-func TestRecursiveRmSuggestsHowToFindClientThatKeepsCreatingZnodes(t *testing.T) {
+func TestRecursiveDeleteSuggestsHowToFindConcurrentWriter(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -90,7 +90,7 @@ func TestReconfigSuggestsListingMembersIfItsOutcomeIsUnknown(t *testing.T) {
 	assert.Equal(t, 3, strings.Count(members, "participant"), "participants after the rejected change:\n%s", members)
 }
 
-func TestRepairCommandIsSuggestedIfACLOfLockZnodeCannotBeSet(t *testing.T) {
+func TestFailureToSetLockACLPrintsRepairCommand(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)

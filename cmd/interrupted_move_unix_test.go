@@ -152,7 +152,9 @@ func (m *mover) stopAtFirstWrite() (output string) {
 	return output
 }
 
-func TestResumedMoveDeletesCopiesOfZnodesThatWereDeletedFromSource(t *testing.T) {
+// The test interrupts "zooctl mv" and deletes a source znode that was already copied. Resuming the move must delete the
+// copy.
+func TestResumedMoveOmitsZnodesDeletedFromSource(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	m := newMover(newOperator(t, clustertest.Start(t, 1)), 1, "/new")
@@ -180,7 +182,7 @@ func TestResumedMovePreservesOtherClientsWritesAtTarget(t *testing.T) {
 	m.check("after writes at the target")
 }
 
-func TestMoveToLocalDirectoryCanBeResumedAfterBeingKilledWhileWritingFiles(t *testing.T) {
+func TestKilledMoveToLocalDirectoryCanBeResumed(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "the result does not depend on the server implementation")
 	t.Parallel()

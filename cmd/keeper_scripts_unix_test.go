@@ -64,7 +64,7 @@ func TestKeeperScripts(t *testing.T) {
 	ensemble.Run(t, "cli", false, slices.DeleteFunc(scripts, func(file string) bool { return slices.Contains(exceptions, file) }))
 }
 
-func TestScriptsSpecificToClickHouseKeeperPassOnEmulatedServer(t *testing.T) {
+func TestKeeperOnlyScriptsPassOnEmulatedClickHouseKeeper(t *testing.T) {
 	t.Parallel()
 	scripts := must.Get(filepath.Glob("testdata/keeper/*.txtar"))(t)
 	require.NotEmpty(t, scripts, "scripts in testdata/keeper")

@@ -30,8 +30,8 @@ type liveModel struct {
 	ephemerals  []string
 }
 
-// forEachLiveTree calls check for each command line on several random trees. In each tree, the ACL of one parent znode
-// grants only the permissions in perms.
+// forEachLiveTree calls check for each command line on several random znode trees. The trees differ in the permissions
+// that one parent znode grants, and check receives those permissions as its last argument.
 func forEachLiveTree(t *testing.T, lines []string, check func(m *liveModel, line, perms string)) {
 	seed := uint64(clustertest.EnvInt(t, "LIVE_SEED", 1))
 	m := &liveModel{
@@ -164,7 +164,7 @@ func TestDryRunPredictsPermissionErrorsWhileAnotherClientChangesTree(t *testing.
 
 // This test deletes a parent of sequential znodes. Another client recreates the parent and adds sequential children,
 // and then the test undoes the deletion. No sequence number may be issued twice.
-func TestSequenceNumbersAreNotReusedAfterUndoingDeletionOfParent(t *testing.T) {
+func TestUndoDoesNotCauseDuplicateSequenceNumbers(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	lines := []string{

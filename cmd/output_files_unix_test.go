@@ -79,7 +79,8 @@ func TestEveryFileArgumentIsClassifiedAsInputOrOutput(t *testing.T) {
 	assert.Empty(t, unused, "unused entries in outputFiles and inputFiles")
 }
 
-func TestDashAsOutputFileMeansStdoutOrIsRejected(t *testing.T) {
+// If the output file is "-", a command must either write to stdout or report a usage error.
+func TestCommandsNeverCreateAnOutputFileNamedDash(t *testing.T) {
 	testkind.Embedded(t, "the result does not depend on the server implementation")
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))
@@ -100,7 +101,7 @@ func TestDashAsOutputFileMeansStdoutOrIsRejected(t *testing.T) {
 	}
 }
 
-func TestReusingOutputFileFromAnotherChrootPrintsWarning(t *testing.T) {
+func TestCommandsWarnIfOutputFileHoldsDataFromAnotherChroot(t *testing.T) {
 	testkind.Embedded(t, "the result does not depend on the server implementation")
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))

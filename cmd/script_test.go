@@ -18,7 +18,7 @@ func TestMain(m *testing.M) { scripttest.Main(m) }
 func TestScript(t *testing.T) { cmdtest.Scripts(t) }
 
 // Each script in testdata/hints provokes an error or warning, and then runs the command that the message suggests.
-func TestHintScriptsCanRunCommandsSuggestedByErrorMessages(t *testing.T) {
+func TestCommandsSuggestedByErrorMessagesCanBeRun(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

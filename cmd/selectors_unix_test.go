@@ -123,7 +123,7 @@ func TestPatternsThatMatchNothingCauseWarning(t *testing.T) {
 	assert.Empty(t, unusedExemptions, "unused entries in exemptSelectors")
 }
 
-func TestIgnoreFlagExcludesZnodeByEitherItsSourceOrItsTargetPath(t *testing.T) {
+func TestIgnoreFlagMatchesBothSourceAndDestinationPaths(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
@@ -145,7 +145,7 @@ func TestIgnoreFlagExcludesZnodeByEitherItsSourceOrItsTargetPath(t *testing.T) {
 
 // When the destination is /stage, "--ignore /extra" does not match /stage/extra. "apply --prune" must fail instead of
 // deleting the znode that the user meant to keep.
-func TestApplyCommandRejectsIgnorePatternThatOmitsDestinationPrefix(t *testing.T) {
+func TestPruningFailsIfExclusionPatternHasWrongPathPrefix(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
@@ -165,7 +165,7 @@ func TestApplyCommandRejectsIgnorePatternThatOmitsDestinationPrefix(t *testing.T
 }
 
 // The test covers the --map-acl flag of the "import", "cp" and "apply" commands.
-func TestMapACLFlagReplacesWorldACL(t *testing.T) {
+func TestWorldACLCanBeReplacedWhileCopyingZnodes(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
@@ -186,8 +186,8 @@ func TestMapACLFlagReplacesWorldACL(t *testing.T) {
 	o.checkMentions("apply ~/dir /d --map-acl world:anyone=auth: --auth digest:@~/ann", "keeps its own", false)
 }
 
-// aclEntryCases has a command line for each flag or argument that accepts an ACL entry. The test replaces % with an ACL
-// entry. Commands that write nothing map to "".
+// aclEntryCases maps each flag or command that accepts an ACL entry to sample arguments, in which % stands for the
+// entry. Read-only commands have an empty string and are not run.
 var aclEntryCases = map[string]string{
 	"acl set":          "/new world:anyone:a %",
 	"acl add":          "/new %",

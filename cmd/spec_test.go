@@ -54,7 +54,7 @@ func fitsPlaceholder(kind spec.Kind, placeholder string) bool {
 	return kind == spec.Word
 }
 
-func TestHelpPlaceholdersMatchDeclaredArgumentKinds(t *testing.T) {
+func TestPlaceholdersInHelpTextMatchArgumentTypes(t *testing.T) {
 	t.Parallel()
 	forEachCommand(Tree(), func(c *cobra.Command) {
 		declared := spec.Of(c)

@@ -34,7 +34,8 @@ func TestUndoAndRedoRestoreTheACLOfAnEphemeralZnode(t *testing.T) {
 	o.requireTree(before, "the second undo")
 }
 
-func TestUndoDeletesCopiedSubtreeEvenIfItsACLForbidsDeletingChildren(t *testing.T) {
+// The ACL of one copied znode forbids deleting that znode's children.
+func TestUndoDeletesCopiedSubtreeDespiteRestrictiveACL(t *testing.T) {
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))
 	defer o.mustRun("acl set -r / world:anyone")
@@ -103,7 +104,8 @@ func TestMistypedIgnorePatternCausesWarning(t *testing.T) {
 	o.checkMentions("apply ~/part.yaml --prune --ignore /app/locks", "--ignore", false)
 }
 
-func TestApplyDoesNotScanUnrelatedZnodesWhenIgnorePatternMatchesNothing(t *testing.T) {
+// If an --ignore pattern matches nothing, "zooctl apply" must not search the whole subtree for a match.
+func TestApplyCommandDoesNotScanUnrelatedZnodes(t *testing.T) {
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
 	for i := range 20 {
@@ -113,7 +115,8 @@ func TestApplyDoesNotScanUnrelatedZnodesWhenIgnorePatternMatchesNothing(t *testi
 	o.checkMentions("apply ~/app.yaml --trace --ignore /**/idle", "/app/data/n", false)
 }
 
-func TestIgnoreFlagRejectsListOfPathsWhenPruning(t *testing.T) {
+// "--ignore /a,/b" matches neither path, so "apply --prune" would delete znodes that the user meant to keep.
+func TestIgnoreFlagRejectsSeveralPathsInOneValue(t *testing.T) {
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
 	o.create("/one/stage/state/offset", "42")

@@ -16,8 +16,9 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// TestTreeOfCommandsHasHelpAndTests checks that every command has well-formed help, annotations and a test script.
-func TestTreeOfCommandsHasHelpAndTests(t *testing.T) {
+// TestTreeHasHelpAndTestScriptForEveryCommand checks that every command has well-formed help, annotations and a test
+// script.
+func TestTreeHasHelpAndTestScriptForEveryCommand(t *testing.T) {
 	t.Parallel()
 	seen := 0
 	forEachCommand(Tree(), func(c *cobra.Command) {

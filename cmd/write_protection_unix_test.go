@@ -60,9 +60,8 @@ func mutationFixture(t *testing.T, servers string) *operator {
 	return o
 }
 
-// Each command that changes znodes must fail in read-only mode, and must ask before writing if the connection is
-// configured to require confirmation. If the command uses the "mutation" package, "zooctl undo" must revert its
-// changes.
+// Besides read-only mode, this test covers two other safeguards. A command must ask before writing if the connection is
+// configured to require confirmation. If the command supports "zooctl undo", undoing it must restore the znodes.
 func TestCommandsThatChangeZnodesFailInReadOnlyMode(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -166,7 +165,7 @@ func TestUndoRestoresDataWrittenDuringConfirmationPrompt(t *testing.T) {
 
 // Another client recreates a znode while zooctl asks whether to delete or overwrite it. The command must fail and leave
 // the new znode unchanged.
-func TestZnodeRecreatedDuringConfirmationPromptIsKept(t *testing.T) {
+func TestCommandsKeepZnodeThatWasRecreatedDuringConfirmationPrompt(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	for _, line := range []string{"find /app --name a --delete", "mv /app /new", "mv /app two:/new", "apply ~/b.yaml /app --prune", "cp /app/b /app/a --overwrite"} {
@@ -200,7 +199,9 @@ func TestUndoRefusesToRestoreEphemeralZnode(t *testing.T) {
 	o.expectExit(65, "undo", &dialog{})
 }
 
-func TestApplyInWatchModeAsksForConfirmationEvenIfZnodesAreUpToDate(t *testing.T) {
+// If the connection is configured to require confirmation, "zooctl apply --watch" must ask even if the znodes are up to
+// date, because it may change them later.
+func TestApplyCommandWithWatchFlagAsksForConfirmationAtStartup(t *testing.T) {
 	t.Parallel()
 	o := mutationFixture(t, clustertest.Start(t, 1))
 	o.expectExit(64, "apply ~/b.yaml --watch --context protected", &dialog{answer: "n"})

@@ -77,9 +77,8 @@ func readStore(t *testing.T, dir, name string) keystore.Store {
 	return keystore.Store{Name: name, Data: data}
 }
 
-// TestTLSSessionCanBeClosedUsingSerializedHandle checks that the serialized description of a session includes the TLS
-// settings that another process needs to close the session.
-func TestTLSSessionCanBeClosedUsingSerializedHandle(t *testing.T) {
+// The JSON encoding of a SessionHandle must include the TLS settings that another process needs to close the session.
+func TestTLSSessionCanBeClosedFromItsSavedCredentials(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
 			certs := wiretest.Certificates(t)
@@ -140,7 +139,7 @@ func TestClientsAuthenticateWithSASL(t *testing.T) {
 	}
 }
 
-func TestStartingApacheClusterWithTLSOptionFails(t *testing.T) {
+func TestTLSOptionIsRejectedForApacheClusters(t *testing.T) {
 	_, _, err := localcluster.Temporary(t.Context(), localcluster.Spec{Size: 1, Engine: "apache", TLS: true})
 	require.ErrorIs(t, err, localcluster.ErrNotForEngine, "start Apache ZooKeeper with TLS")
 	assert.ErrorContains(t, err, "embedded engine", "start Apache ZooKeeper with TLS")

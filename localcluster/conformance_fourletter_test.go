@@ -129,8 +129,8 @@ func conformConsCommand(t *testing.T, s *conformanceCluster) {
 // conformDumpCommand checks the sessions, ephemeral znodes, connections and watches reported by the commands "dump",
 // "wchp", "wchc" and "wchs".
 func conformDumpCommand(t *testing.T, s *conformanceCluster) {
-	// Connect to the leader, because Apache ZooKeeper's dump command can miss a session that is being renewed. The
-	// leader renews its own clients' sessions before it replies, but renews sessions on followers at a later time.
+	// Connect to the leader, because Apache ZooKeeper's "dump" command can omit a session whose expiry time is being
+	// updated. For the leader's own clients, that update finishes before the reply and so cannot race with "dump".
 	leader := slices.IndexFunc(s.servers, func(addr string) bool {
 		return strings.Contains(sendFourLetterWord(t, addr, "srvr"), "Mode: leader")
 	})
@@ -229,7 +229,8 @@ func conformMntrCommand(t *testing.T, s *conformanceCluster) {
 		}
 		modes[got["zk_server_state"]+", "+got["zk_peer_state"]]++
 		c := s.connect(t, i)
-		// Poll, because the ephemeral znodes of other subtests can expire between the requests.
+		// Retry until the znode counts agree, because ephemeral znodes of other subtests can disappear between the
+		// requests.
 		testwait.Until(t, "mntr and srvr report the number of descendants of / plus 2", func() bool {
 			var below wire.CountResponse
 			d := wire.NewDecoder(c.Must(wire.OpGetAllChildrenNumber, &wire.PathRequest{Path: "/"}).Body)

@@ -14,9 +14,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestEnablingReadOnlyModeAllowsIsroCommandEvenIfNotWhitelisted checks that enabling read-only mode also enables the
-// isro ("is read-only") command. Clients need that command to find a writable server.
-func TestEnablingReadOnlyModeAllowsIsroCommandEvenIfNotWhitelisted(t *testing.T) {
+// Clients use the four-letter command "isro" to find a writable server. If read-only mode is enabled, the server must
+// answer "isro" even if the whitelist omits it.
+func TestReadOnlyModeEnablesIsroCommand(t *testing.T) {
 	for _, engine := range engines() {
 		for flag, want := range map[string]string{"true": "rw", "false": "isro is not executed because it is not in the whitelist.\n"} {
 			t.Run(engine+" "+flag, func(t *testing.T) {

@@ -18,8 +18,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// conformFourLetterWords checks the main fields in the responses to ZooKeeper's four-letter commands. A trailing
-// newline is allowed, and an unknown command gets no response.
+// conformFourLetterWords checks the main fields in the responses to ZooKeeper's four-letter commands. The server must
+// accept a newline after a command, and must not respond to an unknown command.
 func conformFourLetterWords(t *testing.T, s *conformanceCluster) {
 	modes := map[string]int{}
 	for _, addr := range s.servers {

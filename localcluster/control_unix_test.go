@@ -19,9 +19,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// TestClusterWithLongSocketPathIsFoundAfterLogout uses a control socket whose path exceeds the system's limit. The
-// cluster must be reachable from other login sessions, which have a different XDG_RUNTIME_DIR.
-func TestClusterWithLongSocketPathIsFoundAfterLogout(t *testing.T) {
+// zooctl manages a local cluster through a Unix socket. Even if the socket's path exceeds the system's length limit,
+// the cluster must be reachable from a login session with a different XDG_RUNTIME_DIR.
+func TestClusterIsReachableDespiteOverlongSocketPath(t *testing.T) {
 	ctx := useTempStateDir(t)
 	t.Setenv("XDG_STATE_HOME", filepath.Join(os.Getenv("XDG_STATE_HOME"), strings.Repeat("long/", 20)))
 	t.Setenv("TMPDIR", t.TempDir())

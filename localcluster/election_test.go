@@ -12,7 +12,7 @@ import (
 )
 
 // Followers detect a paused leader only after a timeout, so the cluster has no leader when Pause returns.
-func TestRequestToKillLeaderWaitsUntilLeaderIsElected(t *testing.T) {
+func TestKillingTheLeaderWaitsForElectionToFinish(t *testing.T) {
 	testkind.Embedded(t, "selectors are the same for both engines")
 	ctx := useTempStateDir(t)
 	c, _ := startCluster(t, ctx, localcluster.Spec{Name: "elect", Size: 3})

@@ -50,9 +50,9 @@ func assertWriteFails(t *testing.T, c *wiretest.Client, path, value string) {
 	}
 }
 
-// TestIsolatedLeaderAcknowledgesNoWritesAndIsReplaced checks that an isolated leader acknowledges no writes, that the
-// other servers elect a new leader, and that all servers agree after the partition heals.
-func TestIsolatedLeaderAcknowledgesNoWritesAndIsReplaced(t *testing.T) {
+// While the leader is cut off from its peers, the other servers must elect a new leader. All servers must have the same
+// data after the partition heals.
+func TestIsolatedLeaderAcknowledgesNoWrites(t *testing.T) {
 	testkind.Embedded(t, "the test does not use the Apache engine")
 	for name, cut := range map[string]func(context.Context, *localcluster.Cluster) (localcluster.Status, error){
 		"both directions": func(ctx context.Context, c *localcluster.Cluster) (localcluster.Status, error) {

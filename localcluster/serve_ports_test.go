@@ -16,8 +16,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 )
 
-// onPortWait is an io.Writer for the server's log. The function is called when the server logs that it is waiting for a
-// busy port.
+// onPortWait adapts a callback to an io.Writer for the server's log. The callback runs when the server logs that it is
+// waiting for a busy port.
 type onPortWait func()
 
 func (f onPortWait) Write(line []byte) (int, error) {

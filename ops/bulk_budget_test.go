@@ -95,7 +95,8 @@ func TestBulkReadUsesMultiReadEvenForASingleZnode(t *testing.T) {
 	assert.GreaterOrEqual(t, proxy.Counts()[wire.OpMultiRead], len(paths)-1, "number of multiRead requests")
 }
 
-func TestBulkReadLimitsBytesInFlightWhenLongChildListsFollowShortOnes(t *testing.T) {
+// The long lists follow thousands of empty ones, so the early replies give no warning of their size.
+func TestBulkReadOfLongChildListsLimitsBytesInFlight(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	direct := dial(t, clustertest.Start(t, 1))
@@ -163,8 +164,8 @@ func TestTreeScanReadsSmallValuesInBatches(t *testing.T) {
 			}
 			return faultproxy.Fate{}
 		}})
-		// The limit of 400 requests below includes up to 240 requests that Scan sends to estimate the size of the znode
-		// values.
+		// Scan sends up to 240 extra requests to estimate value sizes. The request limit asserted below allows for
+		// them.
 		znodes, _ := scanSize(t.Context(), t, c, opts)
 		assert.Equal(t, n, znodes, "Scan, %+v: znodes visited", opts)
 		assert.LessOrEqual(t, frames.Load(), int32(100), "Scan, %+v: frames", opts)

@@ -8,7 +8,7 @@ import "math/bits"
 //
 // After its first requests, a pass never has more values in flight than it has received. A large value is
 // thus at least as likely to be in the sample as in flight. For any tree, the probability that m large values
-// are in flight before one has been seen is at most 2^-m. TestBulkReadRarelyExceedsLimitOnBytesInFlightWithMixedValueSizes checks
+// are in flight before one has been seen is at most 2^-m. TestBulkReadRarelyExceedsItsMemoryBudget checks
 // this rule.
 const (
 	assumedMaxSizeValues = 16 // imaginary maximum-size values added to the sample

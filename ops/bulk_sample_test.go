@@ -70,8 +70,9 @@ func simulatePass(all []*Visit, values [][]byte, random func() uint64) (peak, ba
 	return peak, batches
 }
 
-// Run this test with -v -sampled-passes 2500 to reproduce the figures in the manual.
-func TestBulkReadRarelyExceedsLimitOnBytesInFlightWithMixedValueSizes(t *testing.T) {
+// With a mix of small and large values, the total size of the pending replies should rarely exceed the limit. Run this
+// test with "-v -sampled-passes 2500" to reproduce the figures in the manual.
+func TestBulkReadRarelyExceedsItsMemoryBudget(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 2))

@@ -179,7 +179,7 @@ func TestConnectionReportsStartAndEndOfServerOutage(t *testing.T) {
 	testwait.Until(t, "the recovery is reported", func() bool { return reported.count("over") > over })
 }
 
-func TestReconnectRereadsSecretFile(t *testing.T) {
+func TestCredentialsFileIsRereadOnReconnect(t *testing.T) {
 	t.Parallel()
 	server := clustertest.Start(t, 1)
 	file := filepath.Join(t.TempDir(), "secret")

@@ -61,7 +61,7 @@ func TestDialRejectsMalformedChroot(t *testing.T) {
 	}
 }
 
-func TestRemoveRequiresMatchingVersionOnlyIfOneIsSpecified(t *testing.T) {
+func TestVersionCheckIsOptionalWhenRemovingZnode(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	must.Get(c.Create(ctx, "/a", nil, ops.CreateOptions{}))(t)

@@ -38,9 +38,9 @@ func TestNewRecipeZnodesInheritTheCurrentACLOfTheRecipeRoot(t *testing.T) {
 	createWithACL(t, r, "/quite-another", ops.CreateOptions{}, wire.WorldACL())
 }
 
-// An unauthenticated client sends the create request before it knows the parent's ACL. The lock znode must end up with
-// that ACL.
-func TestLockZnodeIsCreatedWithoutWaitingToReadParentACL(t *testing.T) {
+// To save a round trip, an unauthenticated client sends the request to create a lock znode before it knows the parent's
+// ACL. The lock znode must nevertheless end up with the same ACL as its parent.
+func TestLockZnodeCreationAndParentACLReadArePipelined(t *testing.T) {
 	t.Parallel()
 	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
 	c := clustertest.Dial(t, p.Addr)
@@ -62,7 +62,7 @@ func TestLockZnodeIsCreatedWithoutWaitingToReadParentACL(t *testing.T) {
 
 // ZooKeeper deletes an empty container znode. Under a world-writable parent, any client could then recreate the znode
 // with another ACL, so zooctl creates a persistent znode instead.
-func TestProtectedZnodeUnderWorldWritableParentIsMadePersistent(t *testing.T) {
+func TestPersistentZnodeIsUsedInsteadOfContainerIfParentIsWorldWritable(t *testing.T) {
 	t.Parallel()
 	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
 	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{p.Addr}, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout, DefaultACL: loopbackACL})

@@ -16,7 +16,7 @@ import (
 
 // A transaction cannot check a lock znode on another ensemble, so FenceAt uses a callback to verify before each
 // write that the lock is still held.
-func TestWriteGuardedByLockOnAnotherEnsembleFailsAfterLockIsLost(t *testing.T) {
+func TestWritesCanBeGuardedByALockOnAnotherEnsemble(t *testing.T) {
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 1))
 	must.Get(c.Create(t.Context(), "/a", nil, ops.CreateOptions{}))(t)

@@ -16,7 +16,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Scan prefetches a limited number of znodes and bytes. The subtree in this test exceeds both limits.
+// Scan must visit each parent before its children, even if the subtree has more znodes and bytes than Scan prefetches
+// at a time.
 func TestScanVisitsParentsFirst(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

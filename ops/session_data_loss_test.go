@@ -52,8 +52,8 @@ func TestOneLaggingServerDoesNotExpireSession(t *testing.T) {
 	defer c.Close()
 	down.Store(true)
 	ops.ReconnectWithZxid(c, 1<<60)
-	// Wait long enough for the session to expire by mistake. The client reports its failure to reconnect at most once
-	// every five seconds, so three reports take longer than two session timeouts.
+	// Wait for more than two session timeouts, to check that the client does not give up on its session. The client
+	// logs a connection error at most every five seconds, so waiting for three errors takes long enough.
 	testwait.Until(t, "three reports name each server's cause", func() bool { return reported.count(server+": it lacks") >= 3 || c.Err() != nil })
 	if err := c.Err(); err != nil {
 		t.Errorf("Err() = %v, want the session to keep waiting", err)

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-func TestSingleUseSessionRetriesReadAfterSendFailure(t *testing.T) {
+func TestShortLivedClientRetriesReadThatCouldNotBeSent(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	ops.FailWrites(c)
@@ -21,9 +21,9 @@ func TestSingleUseSessionRetriesReadAfterSendFailure(t *testing.T) {
 	assert.NoError(t, err, "Get /")
 }
 
-// The close request must not be pipelined after a write. The server could throttle the write and still close the
-// session, which would prevent a retry.
-func TestSingleUseSessionRetriesThrottledWrite(t *testing.T) {
+// A short-lived client can save a round trip by sending closeSession together with its last read. It must not do so
+// with a write, because a throttled write cannot be retried on a closed session.
+func TestShortLivedClientRetriesThrottledWrite(t *testing.T) {
 	t.Parallel()
 	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
 	c := clustertest.Dial(t, p.Addr)

@@ -64,8 +64,8 @@ func startApache(t *testing.T, wrapper []string, id int, client, peers string) {
 }
 
 // startBehindRelays starts servers that communicate through TCP relays, so that a test can drop the traffic between
-// servers. It is the fallback for systems without network namespaces. Isolating a server takes longer with relays,
-// because servers that learn each other's real addresses can bypass them.
+// servers. It is only a fallback for systems without network namespaces, because servers can bypass the relays once
+// they learn each other's real addresses.
 func startBehindRelays(t *testing.T) partitionableEnsemble {
 	t.Helper()
 	const n = 3

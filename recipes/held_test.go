@@ -26,7 +26,7 @@ func TestReleaseFreesLockEvenIfContextIsCanceled(t *testing.T) {
 	assert.Empty(t, queuedNodes(t, c, "/l"), "queued clients after Release")
 }
 
-func TestReleaseContinuesInBackgroundAfterTimeout(t *testing.T) {
+func TestLockIsEventuallyFreedAfterReleaseTimesOut(t *testing.T) {
 	t.Parallel()
 	ensemble := clustertest.Start(t, 1)
 	p := wiretest.NewProxy(t, clustertest.First(ensemble))
@@ -60,8 +60,8 @@ func TestLockContextIsCanceledWhenLockIsReleasedOrLost(t *testing.T) {
 	}
 }
 
-// This test covers two zero-value arguments. An empty list of lock paths is an error. A permit count of zero keeps a
-// semaphore's current number of permits.
+// AcquireAll and Enter must reject an empty list of lock paths. In contrast, AcquirePermit accepts a permit count of
+// zero, which means "use the semaphore's current count".
 func TestLockingAnEmptyListOfPathsFails(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()

@@ -190,8 +190,7 @@ func TestWaitersAreOrderedBySequenceNumber(t *testing.T) {
 	release(t, w.awaitHeld(t))
 }
 
-// TestAcquireSucceedsWhileAnotherClientDeletesParentZnodes repeatedly deletes the lock's parent znodes, as the
-// servers do with empty containers. Acquire must still succeed.
+// The test repeatedly deletes the lock's parent znodes, as the servers do with empty containers.
 func TestAcquireSucceedsWhileAnotherClientDeletesParentZnodes(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
@@ -254,9 +253,7 @@ func TestAcquireFailsAndLeavesNoZnodeIfSessionExpires(t *testing.T) {
 	assert.Empty(t, children(t, observer, "/l"), "remaining znodes")
 }
 
-// TestRepeatedTryLocksLeaveNoZnode checks that concurrent and repeated non-blocking Acquire calls delete all their
-// znodes.
-func TestRepeatedTryLocksLeaveNoZnode(t *testing.T) {
+func TestRepeatedNonBlockingLockAttemptsLeaveNoZnode(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	n := clustertest.EnvInt(t, "RECIPES_TURNS", 40)

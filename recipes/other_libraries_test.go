@@ -13,10 +13,9 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// TestOnlyReadersAcquireLockAfterCuratorDowngradesWriteLockToReadLock simulates how Curator 5.5 and later downgrade
-// a write lock: they create a read znode with the same sequence number and then delete the write znode. Only readers
-// may acquire the lock while that read znode exists.
-func TestOnlyReadersAcquireLockAfterCuratorDowngradesWriteLockToReadLock(t *testing.T) {
+// Curator 5.5 and later downgrade a write lock by creating a read-lock znode with the same sequence number and then
+// deleting the write-lock znode. Only readers may acquire the lock while the read-lock znode exists.
+func TestDowngradedCuratorLockAdmitsOnlyReaders(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	curator, observer := dial(t, s), dial(t, s)

@@ -32,8 +32,7 @@ func assertRequests(t *testing.T, what string, p *wiretest.Proxy, want wiretest.
 	assert.Equal(t, want, got, "requests for %v", what)
 }
 
-// TestAcquiringAndReleasingLockSendFixedNumberOfRequests checks exactly which requests each lock operation sends.
-func TestAcquiringAndReleasingLockSendFixedNumberOfRequests(t *testing.T) {
+func TestLockOperationsSendNoUnnecessaryRequests(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	other := dial(t, s)
@@ -43,8 +42,8 @@ func TestAcquiringAndReleasingLockSendFixedNumberOfRequests(t *testing.T) {
 	p := wiretest.NewProxy(t, firstServer(s))
 	c := dial(t, p.Addr)
 
-	// To acquire a free lock, the client pipelines three requests: a multi that creates its lock znodes, getChildren2
-	// and getACL.
+	// To acquire a free lock, the client pipelines three requests: multi (to create the lock znodes), getChildren2 and
+	// getACL.
 	p.Hold()
 	w := startObservedWaiter(t, c, other, "/l", 1)
 	testwait.Until(t, "all three requests are in flight", func() bool { return len(p.Peek()) == 3 })
@@ -68,7 +67,8 @@ func TestAcquiringAndReleasingLockSendFixedNumberOfRequests(t *testing.T) {
 	release(t, h)
 	p.Counts()
 
-	// One transaction creates the znodes for all three locks, even with the option for Curator and kazoo compatibility.
+	// One transaction creates the znodes for all three locks, even with recipes.Both, which makes each lock compatible
+	// with both Curator and kazoo.
 	h = must.Get(recipes.AcquireAll(t.Context(), c, []string{"/b", "/a", "/l"}, recipes.LockOptions{Layout: recipes.Both}))(t)
 	assertRequests(t, "three locks", p, wiretest.Counts{wire.OpMulti: 1, wire.OpGetACL: 3, wire.OpGetChildren2: 3})
 	release(t, h)

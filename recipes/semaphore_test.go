@@ -170,9 +170,9 @@ func TestSemaphoreRejectsPathUsedByKazoo(t *testing.T) {
 	release(t, acquirePermit(t, c, 2))
 }
 
-// TestAcquiringAndReleasingPermitSendFixedNumberOfRequests checks exactly which requests are needed to acquire and
-// release a free permit.
-func TestAcquiringAndReleasingPermitSendFixedNumberOfRequests(t *testing.T) {
+// TestUncontendedSemaphoreSendsOnlyExpectedRequests checks exactly which requests are needed to acquire and release a
+// free permit.
+func TestUncontendedSemaphoreSendsOnlyExpectedRequests(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	release(t, acquirePermit(t, dial(t, s), 2)) // creates the parent znodes

@@ -39,9 +39,9 @@ func runScript(t *testing.T, c *ops.Conn, terms recipes.Terms, script string) (m
 	return lines.String(), o, err
 }
 
-// TestSuccessfulCommandIsNotRunAgainWithinConfiguredPeriod checks that a successful command is skipped for the rest
-// of its period, while a failed command may run again.
-func TestSuccessfulCommandIsNotRunAgainWithinConfiguredPeriod(t *testing.T) {
+// TestCommandSucceedsAtMostOncePerConfiguredPeriod checks that a successful command is skipped for the rest of its
+// period, while a failed command may run again.
+func TestCommandSucceedsAtMostOncePerConfiguredPeriod(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	daily := recipes.Terms{OncePer: 24 * time.Hour}
@@ -67,7 +67,7 @@ func TestSuccessfulCommandIsNotRunAgainWithinConfiguredPeriod(t *testing.T) {
 
 // Terms.OncePer allows one successful run of a job per period. The period must start when the job was first requested,
 // even if the job ran or succeeded much later.
-func TestOncePerPeriodScheduleDoesNotDriftAfterLateRun(t *testing.T) {
+func TestLateRunDoesNotShiftScheduleOfDailyJob(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	first := time.Now().Add(-100 * time.Hour)

@@ -122,9 +122,9 @@ func TestAcquireRejectsUnusableLockPath(t *testing.T) {
 	release(t, acquire(t, c, "/"))
 }
 
-// TestLockWaiterDeletesDuplicateZnodeLeftByRetriedCreateRequest simulates a create request that is applied after the
-// client has already retried it. The client must delete the duplicate znode instead of waiting for it.
-func TestLockWaiterDeletesDuplicateZnodeLeftByRetriedCreateRequest(t *testing.T) {
+// TestWaitingClientDeletesItsDuplicateLockZnode simulates a create request that is applied after the client has already
+// retried it. The client must delete the duplicate znode instead of waiting for it.
+func TestWaitingClientDeletesItsDuplicateLockZnode(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	c := dial(t, s)

@@ -100,7 +100,7 @@ func TestOldSuggestionsStayUntilNewOnesArrive(t *testing.T) {
 
 // If suggestions arrive and become stale before the editor draws them, the two events cause only one redraw. The
 // completer must request a second redraw, so that fresh suggestions appear.
-func TestSuggestionsAreReloadedIfInvalidatedBeforeBeingDrawn(t *testing.T) {
+func TestStaleTabCompletionsAreRefreshed(t *testing.T) {
 	answers, woken := make(chan string, 1), make(chan struct{}, 1)
 	c := newCompleter(t.Context(), func(ctx context.Context, words []string) []Suggestion {
 		Later(ctx)
@@ -188,9 +188,9 @@ func FuzzComplete(f *testing.F) {
 	})
 }
 
-// TestTabCompletedPathWithSpecialCharactersParsesAsOriginalPath simulates completing random paths with special
+// TestTabCompletionQuotesSpecialCharactersInPaths simulates completing random paths with special
 // characters, one component at a time. After each component, the line must parse as the intended path.
-func TestTabCompletedPathWithSpecialCharactersParsesAsOriginalPath(t *testing.T) {
+func TestTabCompletionQuotesSpecialCharactersInPaths(t *testing.T) {
 	testkind.Slow(t)
 	parts := strings.Split(`a,1,2,ä,日, ,',",\,;,&,|,>,<,<<,#,!,$,$?,{,[,*,-,=,~,@`, ",")
 	random := rand.New(rand.NewPCG(1, 2))

@@ -23,7 +23,7 @@ func touch(t *testing.T, dir, name string) {
 }
 
 // The editor controls the go-prompt library by sending it escape sequences for unused keys, such as F24.
-func TestPromptLibraryRecognizesEditorKeySequences(t *testing.T) {
+func TestGoPromptLibraryMapsEscapeSequencesToExpectedKeys(t *testing.T) {
 	for key, want := range map[string]prompt.Key{redrawKey: prompt.Ignore, exitInputKey: prompt.F23, acceptKey: prompt.F24, firstTabKey: prompt.F21, acceptMatchKey: prompt.F22, cutComponentKey: prompt.F20} {
 		assert.Equal(t, want, prompt.GetKey([]byte(key)), "GetKey(%q)", key)
 	}

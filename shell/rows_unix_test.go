@@ -25,12 +25,13 @@ func TestArrowKeysMoveCursorBetweenRowsOfMultiLineInput(t *testing.T) {
 	})
 }
 
-func TestPastedTabInsideQuotesIsInsertedLiterallyEvenWithoutBracketedPaste(t *testing.T) {
+// The text is sent without bracketed-paste escape sequences, as it is by terminals that lack that feature.
+func TestPastedTabInsideQuotesDoesNotTriggerCompletion(t *testing.T) {
 	t.Parallel()
 	start(t, t.TempDir()).runSteps([][2]string{{"say /a 'x\t\ty'", "said [/a|x\t\ty]"}})
 }
 
-func TestZeroWidthJoinerIsOmittedOnScreenButPassedToCommand(t *testing.T) {
+func TestZeroWidthJoinerIsOmittedOnlyFromDisplay(t *testing.T) {
 	t.Parallel()
 	s := start(t, t.TempDir())
 	s.Send("say 👩\u200d💻\r")
@@ -55,7 +56,7 @@ func FuzzRowsCoverTheText(f *testing.F) {
 	})
 }
 
-func TestExtraTabOrDownArrowDoesNotAccidentallySelectACompletion(t *testing.T) {
+func TestTabAndDownArrowDoNotSelectUnwantedCompletion(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ typed, keys, said string }{
 		"Down on the last row":        {pasteBegin + "tty\nsay /app/o" + pasteEnd, keyDown, "/app/o"},

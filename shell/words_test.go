@@ -128,7 +128,7 @@ func TestUnquotedValuesAreParsedLiterally(t *testing.T) {
 
 // If quotes or other special characters in a value could be either shell syntax or literal text, parse must fail. The
 // error must suggest a valid spelling for each meaning.
-func TestParseRejectsQuotesThatCouldBeEitherSyntaxOrLiteralText(t *testing.T) {
+func TestParseRejectsAmbiguousQuoting(t *testing.T) {
 	for value, form := range map[string]string{
 		`it's John's`:       `'it'\''s John'\''s' or 'its Johns'`,
 		`it's`:              `'it'\''s'`,

@@ -176,7 +176,8 @@ func TestReconfigReportsWhetherChangeWasAppliedAfterConnectionLoss(t *testing.T)
 	assert.Contains(t, expectExit(t, 69, proxy.Addr, "reconfig rm 3 --force"), "the members are unchanged", "error after a lost request")
 }
 
-// The reconfig request is lost with its connection, and the next two reconfig requests fail with SessionExpired.
+// A proxy closes the connection instead of forwarding the first reconfig request, and answers the next two with
+// SessionExpired. zooctl must report that the ensemble's membership has not changed.
 func TestFailedReconfigReportsThatMembersAreUnchanged(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Reconfig, c.SkipACL = true, true })

@@ -170,7 +170,7 @@ func TestAdminCommandsReportWhichServersWereNotQueried(t *testing.T) {
 	}
 }
 
-func TestHealthAndDoctorPrintVerdictFirstOnTerminal(t *testing.T) {
+func TestHealthAndDoctorCommandsPrintSummaryFirstOnTerminal(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

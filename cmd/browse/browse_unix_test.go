@@ -38,7 +38,7 @@ func browseOn(t *testing.T, term string, columns, rows int, servers, settings st
 }
 
 // environ returns environment variables that point to a new home directory. The directory contains a fake editor and a
-// configuration file that lists servers under the name "test".
+// configuration file with a connection profile, "test", for the given servers.
 func environ(t *testing.T, term, servers, settings string) []string {
 	t.Helper()
 	home := t.TempDir()
@@ -182,8 +182,7 @@ func TestBrowseDecodesURLEncodedNames(t *testing.T) {
 	s.Shows("?side=provider\nstored as /dubbo%3A")
 }
 
-// TestBrowseCopiesValueOrPathToClipboard checks that y copies the value unless it is too long, and that Y copies the
-// path.
+// The "y" key must copy the znode's value, unless the value is too long. The "Y" key must copy the znode's path.
 func TestBrowseCopiesValueOrPathToClipboard(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/long": strings.Repeat("x", 70_001), "/text": "line 1\nline 2"})

@@ -42,8 +42,8 @@ var habits = map[string][]string{
 // views lists the key sequences that lead from the znode tree to each of the browser's screens and prompts.
 var views = []string{"", "\r", "\r/", "\r?", "?", "/", "f", "a", "aname\r", "aname\rvalue\r", "c", "cache\r", "the", "u", "d"}
 
-// deliberateWrite matches key sequences that the browser cannot tell from an intended write. Such a sequence either
-// confirms a deletion or an undo, or enters a name for a new znode that is not an English word.
+// deliberateWrite matches key sequences that the znode browser must treat as intentional changes. Such a sequence
+// confirms a deletion or an undo, or creates a znode whose name is not an English word.
 var deliberateWrite = regexp.MustCompile(`(?s)(^|[^a-zA-Z ]|[hjklgGnNy])[du]([^ -~]|\[[A-D]|\[\d~)*y([^ -~]|\[[A-D]|\[\d~)*\r|(a|c|\[2~).*(\x15|0|-N)`)
 
 func TestAccidentalKeystrokesInBrowseChangeNoZnodes(t *testing.T) {
@@ -56,7 +56,8 @@ func TestAccidentalKeystrokesInBrowseChangeNoZnodes(t *testing.T) {
 		rounds = 80
 	}
 	s, check := browseWithUndo(t, servers, conn)
-	// Simulate a slow typist, for whom the confirmation prompt appears in the middle of a word.
+	// Simulate a user who slowly types a word such as "body". The "d" opens the prompt to confirm a deletion before the
+	// "y" is typed.
 	for _, word := range [][2]string{{"bod", "y"}, {"stud", "y"}, {"bu", "y"}, {"gu", "y"}, {"d", "yes"}, {"d", ""}, {"d", "eploy\t"}, {"d", "d\ry"}, {"d", "\x19"}} {
 		s.Send(word[0])
 		s.Until("a question", func() bool { return showsConfirmation(s.Text()) })
@@ -94,7 +95,7 @@ func TestAccidentalKeystrokesInBrowseChangeNoZnodes(t *testing.T) {
 	}
 }
 
-func TestAccidentalKeystrokesChangeNoZnodesEvenWithYesFlag(t *testing.T) {
+func TestAccidentalKeystrokesChangeNoZnodesWhenConfirmationIsDisabled(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/app/config": `{"body":"needle"}`})

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestListenAddressesReturnsOneAddressPerServerOrRejectsInvalidInput(t *testing.T) {
+func TestProxyGetsOneListenAddressPerServer(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"":              "127.0.0.1:0 127.0.0.1:0",

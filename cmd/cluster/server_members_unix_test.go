@@ -191,7 +191,9 @@ func TestReconfigAddsMembersToOneServerEnsemble(t *testing.T) {
 	}
 }
 
-func TestFormerSingleServerExitsIfItsNewPeersFormedTheirOwnEnsemble(t *testing.T) {
+// Server 1 has the data of a one-server ensemble. Servers 2 and 3 form a new ensemble while server 1 is down, so its
+// data conflicts with theirs.
+func TestServerExitsIfPeersFormedEnsembleWithoutIt(t *testing.T) {
 	f := newServerGroup(t)
 	f.prepareSingleServer()
 	f.start(three, 2, 3)
@@ -236,7 +238,7 @@ func TestEditingConfigFileUpdatesServerAddressesButNotMembership(t *testing.T) {
 	f.requireZnode("kept", replaced...)
 }
 
-func TestReconfigCommandsSuggestedInServerLogReplaceAMember(t *testing.T) {
+func TestServerLogSuggestsWorkingCommandsForReplacingAMember(t *testing.T) {
 	f := newServerGroup(t)
 	f.extra = "reconfigEnabled=true\nskipACL=yes\n"
 	f.start(three, three...)

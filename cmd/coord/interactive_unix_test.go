@@ -9,9 +9,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// TestLockRunStartedInBackgroundCanReadTerminalOnceBroughtToForeground starts a command in the background, where it
-// blocks on reading the terminal. It must continue after fg.
-func TestLockRunStartedInBackgroundCanReadTerminalOnceBroughtToForeground(t *testing.T) {
+// A command that "zooctl lock run" starts in the background cannot read from the terminal. The read must succeed after
+// the user types "fg".
+func TestBackgroundCommandCanReadTerminalAfterMovingToForeground(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.Bash(t, clustertest.Start(t, 3))
 	w.Send("$zooctl lock run /l -- sh -c 'read x; echo got $x' &\r")
@@ -26,9 +26,9 @@ func TestLockRunStartedInBackgroundCanReadTerminalOnceBroughtToForeground(t *tes
 	w.Ends()
 }
 
-// TestCtrlCDuringLockRunAlsoStopsTheScriptThatStartedIt checks that Ctrl-C also stops the script that called zooctl,
-// whether zooctl is running a command or waiting for the lock.
-func TestCtrlCDuringLockRunAlsoStopsTheScriptThatStartedIt(t *testing.T) {
+// Pressing Ctrl-C during "zooctl lock run" must stop the calling script, whether zooctl is running a command or waiting
+// for the lock.
+func TestCtrlCStopsTheScriptThatCalledZooctl(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	cmdtest.AcquireLock(t, clustertest.Dial(t, servers), "/held")

@@ -67,8 +67,8 @@ func TestBackgroundProcessClosesInheritedFileDescriptors(t *testing.T) {
 	assert.Equal(t, "done\n", runHoldScript(t, clustertest.Start(t, 1), script), "output of the script")
 }
 
-// The background process that holds a lock or ephemeral znode for a script must not keep the script's pipes or working
-// directory open. Signals sent to all background processes must not release the lock or delete the znode.
+// zooctl can leave a background process that holds a lock or ephemeral znode for a script. That process must survive
+// signals such as SIGHUP, and must not keep the script's pipes or working directory open.
 func TestBackgroundProcessKeepsItsLockDespiteSignals(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Linux(t, "flock(1) and /proc")
@@ -96,8 +96,9 @@ func TestBackgroundProcessKeepsItsLockDespiteSignals(t *testing.T) {
 	}
 }
 
-// 'create -e' and 'group join' have no release command, so users terminate the background process instead.
-func TestEphemeralZnodeIsDeletedWhenProcessHoldingItsSessionIsTerminated(t *testing.T) {
+// "zooctl create -e" and "zooctl group join" can leave a background process that keeps an ephemeral znode alive.
+// Terminating that process must delete the znode.
+func TestTerminatingOwnerProcessDeletesEphemeralZnode(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -114,8 +115,8 @@ func TestEphemeralZnodeIsDeletedWhenProcessHoldingItsSessionIsTerminated(t *test
 	}
 }
 
-// SIGTERM alone must not make the background process of 'lock hold' release its lock. Older versions of 'lock release'
-// send SIGTERM and then wait for a file lock, and that sequence must still release the lock.
+// The background process of "zooctl lock hold" must not release its ZooKeeper lock on SIGTERM alone. It must release
+// the lock if the sender then waits in flock, because older versions of "zooctl lock release" work that way.
 func TestBackgroundLockHolderIgnoresStraySIGTERM(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Linux(t, "flock(1) and /proc")
@@ -140,7 +141,9 @@ func TestBackgroundLockHolderIgnoresStraySIGTERM(t *testing.T) {
 	}
 }
 
-func TestGroupJoinResolvesRelativeFilePathsAfterMovingToBackground(t *testing.T) {
+// "zooctl group join --pid" leaves a background process running. That process must resolve the file names in --auth and
+// --health relative to the caller's working directory.
+func TestBackgroundGroupMemberResolvesRelativeFilePaths(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	got := runHoldScript(t, clustertest.Start(t, 3), `

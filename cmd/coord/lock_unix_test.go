@@ -71,7 +71,7 @@ func TestLockIsReacquiredIfLostBeforeCommandStarts(t *testing.T) {
 
 // The lock is lost after the --wait timeout has expired but before the command starts. Nothing has run, so zooctl must
 // use the exit code for a busy lock (set with -E) rather than the exit code for a lost lock.
-func TestLockLostBeforeCommandStartsIsReportedAsBusyAfterTimeout(t *testing.T) {
+func TestLosingLockBeforeCommandStartsIsReportedAsWaitTimeout(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -245,9 +245,9 @@ func TestKilledWaiterDoesNotBlockNextClient(t *testing.T) {
 	}
 }
 
-// TestBackgroundProcessStopsWaitingForLockWhenItsParentIsKilled checks that the background process of 'lock hold' stops
-// waiting for the lock when its parent is killed.
-func TestBackgroundProcessStopsWaitingForLockWhenItsParentIsKilled(t *testing.T) {
+// "zooctl lock hold" starts a background process that waits for the lock. If zooctl is killed, that process must stop
+// waiting and delete its znode.
+func TestKillingLockHoldCommandCancelsItsLockRequest(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, servers)
@@ -263,9 +263,9 @@ func TestBackgroundProcessStopsWaitingForLockWhenItsParentIsKilled(t *testing.T)
 	assert.Positive(t, counts[wire.OpDelete]+counts[wire.OpMulti], "delete requests; the waiter should remove its znode instead of letting the session expire")
 }
 
-// The background process of 'lock hold' has no terminal. The command must therefore ask for confirmation and for the
-// password first, and pass the answers on.
-func TestBackgroundLockHolderPromptsUserBeforeDetaching(t *testing.T) {
+// "zooctl lock hold" starts a background process that has no terminal. zooctl must therefore ask for confirmation and
+// for the password first, and pass the answers to that process.
+func TestLockHoldCommandAsksForPasswordBeforeDaemonizing(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, err := ops.Dial(t.Context(), ops.Config{

@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// TestExportQuotesShellMetacharacters evaluates the output of Export in a real shell.
-func TestExportQuotesShellMetacharacters(t *testing.T) {
+// TestShellMetacharactersAreQuotedInExportStatement evaluates the output of Export in a real shell.
+func TestShellMetacharactersAreQuotedInExportStatement(t *testing.T) {
 	testkind.Unix(t, "sh")
 	dir := t.TempDir()
 	for _, value := range []string{

@@ -110,7 +110,8 @@ func TestBackgroundJobOutputIsHeldUntilFullScreenCommandExits(t *testing.T) {
 	conn := clustertest.Dial(t, servers)
 	w := shellOn(t, servers)
 	for _, page := range []string{"browse", "top"} {
-		// The background job waits until /gates/PAGE exists, prints a line, and then creates /gates/PAGE/done.
+		// Start a background job, and then a full-screen command. The job waits for the test to create a znode under
+		// /gates, prints a line, and then creates a child named "done".
 		w.Send("lock run /lock -- sh -c '" + os.Args[0] + " wait /gates/" + page + "; echo news of $0; " + os.Args[0] + " create /gates/$0/done' " + page + " &\r" + page + "\r")
 		w.Shows("q quit")
 		cmdtest.Create(t, conn, "/gates/"+page)

@@ -92,7 +92,9 @@ func TestCtrlCIsEchoedAtEndOfCancelledLine(t *testing.T) {
 	w.Shows("> pwd\n/\n")
 }
 
-func TestSessionExpiryNoticeNamesEnsembleIfItIsNotTheCurrentOne(t *testing.T) {
+// The session expires after the user has switched to another ensemble, so the message must say which ensemble is
+// affected.
+func TestShellNamesTheEnsembleWhoseSessionExpired(t *testing.T) {
 	t.Parallel()
 	testkind.Embedded(t, "Apache ZooKeeper cannot expire a session on request")
 	other, current := clustertest.New(t, clustertest.Size(1)), clustertest.Start(t, 1)

@@ -19,7 +19,8 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-func TestJobListingsShowPayloadAndHostOnlyIfStdoutIsTerminal(t *testing.T) {
+// Text output includes a job's payload or host name only if stdout is a terminal.
+func TestJobListingsShowExtraDetailsOnATerminal(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers, env := clustertest.Start(t, 1), cmdtest.Env(t.TempDir())

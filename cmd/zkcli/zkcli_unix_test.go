@@ -14,9 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestShellSuggestsNativeCommandOnlyOnFirstUseOfZkCliCommand checks that the shell suggests zooctl's equivalent only
-// the first time that a zkCli.sh command is used.
-func TestShellSuggestsNativeCommandOnlyOnFirstUseOfZkCliCommand(t *testing.T) {
+func TestShellSuggestsReplacementForZkCliCommandOnlyOnce(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.Bash(t, clustertest.Start(t, 1))
 	w.Send("$zooctl shell\r")

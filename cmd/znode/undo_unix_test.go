@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-func TestUndoRevertsSetAndRmThatWereRunOnTerminal(t *testing.T) {
+func TestUndoRevertsInteractiveUpdateAndDeletion(t *testing.T) {
 	t.Parallel()
 	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
 		`"$0" create /typed old; "$0" set /typed new; "$0" rm /typed; "$0" undo; "$0" undo; echo "it is $("$0" get /typed)"; "$0" rm /typed`))

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-func TestLargeBatchOfWatchEventsIsStreamedAsJSONWithLittleAllocation(t *testing.T) {
+func TestEncodingWatchEventsAsJSONAllocatesLittleMemory(t *testing.T) {
 	events := make([]watch.Event, 20_000)
 	for i := range events {
 		events[i] = watch.Event{Kind: watch.Created, Path: fmt.Sprintf("/%0100d", i), Data: []byte("value")}

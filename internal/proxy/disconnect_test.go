@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-func TestInjectedDisconnectClosesConnectionAfterReplyAndKeepsSession(t *testing.T) {
+func TestSessionSurvivesInjectedDisconnect(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "disconnect create /*/b")
 	c := f.connect()
@@ -26,7 +26,7 @@ func TestInjectedDisconnectClosesConnectionAfterReplyAndKeepsSession(t *testing.
 	assert.Equal(t, c.Resp.SessionID, must.Get(f.resume(c))(t).Resp.SessionID, "resumed session")
 }
 
-func TestProxyForwardsNoWatchEventBetweenReplyAndInjectedDisconnect(t *testing.T) {
+func TestInjectedDisconnectPreventsDeliveryOfWatchEvent(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "disconnect getChildren")
 	c := f.connect()
@@ -36,7 +36,7 @@ func TestProxyForwardsNoWatchEventBetweenReplyAndInjectedDisconnect(t *testing.T
 	assert.Error(t, err, "got the frame %q, want a closed connection", frame)
 }
 
-func TestInjectedOutageRefusesNewConnectionsButKeepsOtherClientsConnected(t *testing.T) {
+func TestInjectedOutageRefusesNewConnections(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "disconnect 1h create")
 	c, bystander := f.connect(), f.connect()
@@ -48,7 +48,7 @@ func TestInjectedOutageRefusesNewConnectionsButKeepsOtherClientsConnected(t *tes
 	bystander.Must(wire.OpExists, wiretest.Read(f.root))
 }
 
-func TestProxyKeepsSessionAliveDuringInjectedOutageLongerThanSessionTimeout(t *testing.T) {
+func TestProxyKeepsSessionAliveDuringLongInjectedOutage(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "disconnect 11s create /*/a", "disconnect 1ms create /*/b")

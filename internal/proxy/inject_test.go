@@ -55,8 +55,9 @@ func TestWriteIsAppliedAndSessionSurvivesWhenProxyDropsReply(t *testing.T) {
 	f.awaitState(traffic.Resumed)
 }
 
-// A rule that drops the reply to one write must stay active until the server accepts a matching write.
-func TestRejectedWriteDoesNotUseUpOneTimeFault(t *testing.T) {
+// The proxy is configured to drop the reply to a single write. A write that the server rejects must not use up that
+// rule.
+func TestFaultRuleStaysActiveUntilAWriteSucceeds(t *testing.T) {
 	t.Parallel()
 	for _, op := range []wire.Op{wire.OpCreate, wire.OpMulti} {
 		f := newFixture(t, proxy.Config{}, "lose-reply create /*/dir/* once")

@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The proxy limits the number of warnings. The warning that its request trace is read too slowly is exempt from the
-// limit.
-func TestWarningAboutSlowOutputIsNeverDropped(t *testing.T) {
+// The proxy discards warnings once it has issued too many. However, it must always warn if the program that reads its
+// request log cannot keep up.
+func TestProxyAlwaysWarnsIfItsLogIsReadTooSlowly(t *testing.T) {
 	t.Parallel()
 	var shown []string
 	read := make(chan struct{})

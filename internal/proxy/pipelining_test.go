@@ -20,7 +20,7 @@ import (
 
 // When the proxy drops the reply to a request, it must drop all later requests pipelined on that connection. Otherwise,
 // timing would decide how many of them reach the server, and a failure could not be reproduced.
-func TestProxyDropsRequestsPipelinedBehindRequestWhoseReplyItDrops(t *testing.T) {
+func TestProxyDiscardsPipelinedRequestsAfterDroppingAReply(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "lose-reply create /*/b", "error NoAuth create /*/d")
 	c := f.connect()

@@ -44,7 +44,7 @@ func TestScheduledFaultsAreBriefAndAffectOnlyMinorityOfServers(t *testing.T) {
 	}
 }
 
-func TestFaultScheduleResumesPausedLeaderWithoutWaitingForElection(t *testing.T) {
+func TestScheduledPausesEndWithoutWaitingForLeaderElection(t *testing.T) {
 	for _, r := range rounds(1, 3, false) {
 		if r.Faults[0].Kind == Pause {
 			require.True(t, r.HealFirst, "HealFirst of %v", r.Faults[0])
@@ -52,7 +52,7 @@ func TestFaultScheduleResumesPausedLeaderWithoutWaitingForElection(t *testing.T)
 	}
 }
 
-func TestScheduleIsolatesServersOnlyIfPartitionsAreSupported(t *testing.T) {
+func TestFaultScheduleIncludesNetworkPartitionsOnlyIfSupported(t *testing.T) {
 	for cuts, want := range map[bool]map[Kind]bool{true: {Kill: true, Pause: true, Isolate: true}, false: {Kill: true, Pause: true}} {
 		got := make(map[Kind]bool)
 		for _, r := range rounds(1, 3, cuts) {
@@ -62,7 +62,7 @@ func TestScheduleIsolatesServersOnlyIfPartitionsAreSupported(t *testing.T) {
 	}
 }
 
-func TestServerRolesAreUnknownWhileClusterIsUnhealthy(t *testing.T) {
+func TestRoleLookupReturnsNilForUnhealthyCluster(t *testing.T) {
 	for _, third := range []localcluster.NodeStatus{{State: "killed"}, {State: "paused"}, {State: "waiting"}, {State: "leader"}, {State: "follower", CutTo: []int{1}}} {
 		status := localcluster.Status{Nodes: []localcluster.NodeStatus{{ID: 1, State: "leader"}, {ID: 2, State: "follower"}, third}}
 		assert.Nil(t, rolesOf(status), "rolesOf with the server %+v", third)

@@ -31,8 +31,8 @@ func TestEnsembleSurvivesSingleServerFaults(t *testing.T) {
 		})
 	}
 	session := conn.SessionID()
-	// Disconnect comes first, because it needs a connected client. A resumed server can cause an election or process an
-	// old connect request, and either makes the client reconnect.
+	// Test zk.Disconnect before the other faults, because it needs a connected client. Once a server has been paused
+	// and resumed, an election or a delayed connect request can disconnect the client at any time.
 	if clustertest.Engine() == "embedded" {
 		zk.Disconnect(session)
 		write()

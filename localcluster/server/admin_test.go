@@ -215,7 +215,8 @@ func TestAdminServerEnforcesRateAndSizeLimits(t *testing.T) {
 	assert.Equal(t, http.StatusRequestHeaderFieldsTooLarge, res.StatusCode, "status of an oversized header")
 }
 
-func TestAdminServerRespondsEvenIfUploadExceedsWriteTimeout(t *testing.T) {
+// The client must get a response even if its upload takes longer than the HTTP server's WriteTimeout.
+func TestAdminServerRespondsAfterSlowUpload(t *testing.T) {
 	t.Parallel()
 	e := startAdmin(t, 1, defaultConfig)
 	wiretest.Connect(t, e.clients[0], sessionMillis)

@@ -55,7 +55,7 @@ func (e *ensemble) isolate(i int) {
 
 // A client that opens or resumes a session during an election must not have to reconnect. The test makes several
 // attempts, because the server may disconnect clients if an election is slow.
-func TestSessionRequestedDuringAnElectionIsEstablishedWithoutReconnecting(t *testing.T) {
+func TestClientCanConnectDuringLeaderElection(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 3, 10*tick)
@@ -89,9 +89,9 @@ func TestSessionRequestedDuringAnElectionIsEstablishedWithoutReconnecting(t *tes
 	t.Error("no handshake survived any of five elections")
 }
 
-// TestIsolatedLeaderDisconnectsClientsWhileMajorityKeepsServing checks that an isolated leader disconnects its clients
-// and rejects new ones, while the majority keeps serving with all acknowledged writes.
-func TestIsolatedLeaderDisconnectsClientsWhileMajorityKeepsServing(t *testing.T) {
+// A leader that is cut off from its peers must disconnect its clients and reject new ones. The other servers must keep
+// serving and must lose no acknowledged write.
+func TestIsolatedLeaderDisconnectsItsClients(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)

@@ -105,7 +105,7 @@ func mntrValue(t *testing.T, addr, key string) float64 {
 	return v
 }
 
-func TestMntrCountersMatchRequests(t *testing.T) {
+func TestMntrCountersReflectClientActivity(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)
 	addr := e.clients[0]

@@ -39,8 +39,9 @@ func TestGlobalOutstandingLimitBoundsPendingRequests(t *testing.T) {
 				all = append(all, wiretest.Connect(t, addr, sessionMillis))
 			}
 			most := 0
-			// The subtest with the default limit (bound == 0) is a control, which shows that this load can exceed the
-			// lower limit. It keeps sending until mntr reports more than limit+clients pending requests.
+			// Send at least 20 rounds of requests. If the server has the high default globalOutstandingLimit (bound ==
+			// 0), continue until more than limit+clients requests are pending, to prove that the load is heavy enough
+			// for this test.
 			for round, end := 0, time.Now().Add(testwait.Timeout); round < 20 || (bound == 0 && most <= limit+clients && time.Now().Before(end)); round++ {
 				for i, c := range all {
 					for n := range each {

@@ -55,9 +55,9 @@ func TestNewConnectionSeesWritesAlreadyAcknowledgedByAnotherServer(t *testing.T)
 	}
 }
 
-// TestReadRequestIsAnsweredIfItArrivesWhileAWriteReplyIsBeingSent varies the delay between a write and a read, so that
-// some reads arrive just as the server replies to the write.
-func TestReadRequestIsAnsweredIfItArrivesWhileAWriteReplyIsBeingSent(t *testing.T) {
+// The test varies the delay between a write and a read, so that some reads arrive just as the server replies to the
+// write.
+func TestServerAnswersReadThatRacesWithWriteReply(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)
@@ -136,9 +136,9 @@ func TestWatchEventsRequireReadPermission(t *testing.T) {
 	assert.Equal(t, "/public", watcher.Event().Path, "path of the first event that an anonymous client receives")
 }
 
-// TestSetWatchesReportsMissedChangesAndRestoresOtherWatches restores watches on another server. Events for missed
-// changes must arrive before the reply.
-func TestSetWatchesReportsMissedChangesAndRestoresOtherWatches(t *testing.T) {
+// The server must send events for missed changes before it replies to a setWatches request. Watches on unchanged znodes
+// must fire when those znodes later change.
+func TestSetWatchesRequestReportsMissedChanges(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)

@@ -21,7 +21,8 @@ var restrictions = map[string][]string{
 	"delete": {"{path: /r, acl: ['world:anyone:crwa']}"},
 }
 
-func TestImportSucceedsEvenIfACLInBackupDeniesAPermissionThatImportNeeds(t *testing.T) {
+// The import must succeed even if a restored ACL denies a permission that the import itself needs.
+func TestImportRestoresBackupWithRestrictiveACLs(t *testing.T) {
 	for name, records := range restrictions {
 		t.Run(name, func(t *testing.T) {
 			_, c := startWithAuth(t, alice)

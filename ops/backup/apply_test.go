@@ -64,7 +64,7 @@ func assertMatchesTree(t *testing.T, c *ops.Conn, tree backup.Tree) {
 	}
 }
 
-func TestNoDifferencesRemainAfterRestoringABackupOverAModifiedTree(t *testing.T) {
+func TestRestoringBackupRevertsAllChanges(t *testing.T) {
 	testkind.Slow(t)
 	seed := uint64(clustertest.EnvInt(t, "BACKUP_SEED", 1))
 	rng := rand.New(rand.NewPCG(seed, 1))
@@ -144,7 +144,7 @@ func applyUntilSecondWrite(t *testing.T, proxy *wiretest.Proxy, tree backup.Tree
 	return err == nil
 }
 
-// holdNextWrite makes the proxy hold the next write request until free is called.
+// holdNextWrite makes the proxy delay the next write request until the returned function "free" is called.
 func holdNextWrite(proxy *wiretest.Proxy) (caught <-chan struct{}, free func()) {
 	caughtOne := make(chan struct{}, 5)
 	var all []func()
@@ -203,7 +203,8 @@ func TestImportReportsConflictInsteadOfOverwritingConcurrentWrites(t *testing.T)
 	assertMatchesTree(t, c, file)
 }
 
-func TestImportThatDeletesExtraZnodesKeepsEphemeralZnodesAndTheirParents(t *testing.T) {
+// The Prune option deletes znodes that are missing from the backup, but must keep ephemeral znodes and their parents.
+func TestImportDoesNotDeleteEphemeralZnodes(t *testing.T) {
 	_, c := startWithAuth(t, alice)
 	must.Get(c.Create(t.Context(), "/r/locks/holder", nil, ops.CreateOptions{Parents: true, Ephemeral: true}))(t)
 	create(t, c, "/r/extra", "")
@@ -240,7 +241,8 @@ func TestConcurrentImportsOfTheSameBackupBothSucceed(t *testing.T) {
 	}
 }
 
-func TestImportFailsIfBackupFileChangesAfterItWasComparedWithTheServer(t *testing.T) {
+// The test edits the backup after NewPlan has computed the changes, but before they are applied.
+func TestImportFailsIfBackupIsEditedMidway(t *testing.T) {
 	_, c := startWithAuth(t, alice)
 	dir := t.TempDir()
 	edit := func(text string) {

@@ -211,7 +211,8 @@ func importWithWriteLimit(t *testing.T, server string, file []byte, writes int, 
 	proxy.Close()
 	proxy.Sever()
 	require.Error(t, <-done, "Import with a dropped write")
-	// Sync on the importer's session, so that all writes of the cancelled import finish before the next import starts.
+	// Let the importer reconnect and call Sync, so that all writes of the cancelled import finish before the next
+	// import starts.
 	free()
 	proxy.Open()
 	testwait.Until(t, "the importer is connected", func() bool { return importer.Sync(t.Context(), "/") == nil })
@@ -276,7 +277,7 @@ func (w *hookWriter) Write(p []byte) (int, error) {
 	return w.Buffer.Write(p)
 }
 
-func TestExportIsMarkedStableOnlyIfSubtreeDidNotChangeDuringExport(t *testing.T) {
+func TestExportRecordsWhetherSubtreeChangedWhileBeingRead(t *testing.T) {
 	_, c := startWithAuth(t, alice)
 	for _, path := range []string{"/s", "/s/a", "/s/b"} {
 		create(t, c, path, "old")
@@ -300,8 +301,9 @@ func TestExportIsMarkedStableOnlyIfSubtreeDidNotChangeDuringExport(t *testing.T)
 	}
 }
 
-// A server hides the hash of a digest from clients without ADMIN permission.
-func TestImportRefusesToCreateACLsWhosePasswordHashWasRedactedByServer(t *testing.T) {
+// A server redacts the password hash in a digest ACL for clients without ADMIN permission. An export made by such a
+// client lacks the hash, so Import cannot recreate the ACL.
+func TestImportRejectsACLWithRedactedPasswordHash(t *testing.T) {
 	servers, c := startWithAuth(t, alice)
 	create(t, c, "/h", "")
 	create(t, c, "/h/a", "x", wire.ACL{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}, c.Identities()[0])
@@ -332,7 +334,9 @@ func TestImportRefusesToCreateACLsWhosePasswordHashWasRedactedByServer(t *testin
 	assert.Equal(t, c.Identities()[0], acl[1], "ACL /new/a")
 }
 
-func TestUnauthenticatedImportFailsIfParentACLWouldPreventCreatingChildren(t *testing.T) {
+// The importer has no credentials. After restoring the ACL of a parent znode, it could not create that znode's
+// children.
+func TestImportFailsIfRestoredACLWouldLockImporterOut(t *testing.T) {
 	servers, c := startWithAuth(t, alice)
 	create(t, c, "/l", "", c.Identities()...)
 	create(t, c, "/l/a", "")
@@ -366,7 +370,7 @@ type memory map[string]int64
 func (m memory) Recall(tree string) int64      { return m[tree] }
 func (m memory) Store(tree string, zxid int64) { m[tree] = zxid }
 
-func TestRepeatingAnImportSucceedsWhenImporterCannotReadTheImportedZnodes(t *testing.T) {
+func TestImportCanBeRepeatedWithoutReadPermission(t *testing.T) {
 	servers, c := startWithAuth(t, alice)
 	create(t, c, "/s", "", c.Identities()...)
 	create(t, c, "/s/a", "secret", c.Identities()...)

@@ -75,7 +75,7 @@ func TestImportFailsIfACLPreventsRestoringTheDataVersion(t *testing.T) {
 	assert.ErrorIs(t, err, ops.ErrNoAuth, "Apply error without WRITE permission")
 }
 
-func TestImportAndMoveReportConflictIfAnotherClientRecreatedTheZnode(t *testing.T) {
+func TestRecreatingAZnodeDuringImportOrMoveCausesConflict(t *testing.T) {
 	_, c := startWithAuth(t, alice)
 	ctx := t.Context()
 	create(t, c, "/r", "old")
@@ -92,7 +92,9 @@ func TestImportAndMoveReportConflictIfAnotherClientRecreatedTheZnode(t *testing.
 	assert.ErrorIs(t, plan.Run(ctx), backup.ErrConflict, "overwriting a recreated znode")
 }
 
-func TestExportSavesSequenceAndVersionNumbersOnlyForZnodesUsedAsCounters(t *testing.T) {
+// Applications can generate IDs from a znode's sequence number or data version. An export saves these numbers only for
+// znodes that appear to be used in that way.
+func TestExportSavesCountersOnlyWhereNeeded(t *testing.T) {
 	value := []byte("v")
 	parent := ops.Stat{Version: 2, Cversion: 5, NumChildren: 1}
 	for path, test := range map[string]struct {

@@ -95,7 +95,8 @@ func TestDoctorReportsNoWarningsForHealthyEnsemble(t *testing.T) {
 	assertFinding(t, r, "open-acl", "/tasks")
 }
 
-func TestDoctorReportsOversizedZnodesLeakedZnodesAndStuckLocks(t *testing.T) {
+// The problems include oversized values, leaked sequential znodes and stuck locks.
+func TestDoctorReportsProblemsInZnodeTree(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	create(t, c, "/large", 150_000, ops.CreateOptions{})
@@ -153,7 +154,8 @@ func TestDoctorReportsWorldWritableLocksAndQueues(t *testing.T) {
 	assert.Equal(t, []string{"/team/a/q", "/team/half", "/team/job.done"}, found, "paths with an open-recipe finding")
 }
 
-func TestDoctorReportsShortSessionTimeoutsUnevenConnectionsAndExcessiveWatches(t *testing.T) {
+// The test covers short session timeouts, connections that are spread unevenly across servers, and excessive watches.
+func TestDoctorReportsProblemsCausedByClients(t *testing.T) {
 	testkind.Timed(t) // timing-sensitive: the sessions use the minimum session timeout
 	servers := clustertest.Start(t, 3)
 	one := clustertest.First(servers)
@@ -234,7 +236,8 @@ func TestDoctorReportsZnodesThatItCannotRead(t *testing.T) {
 	assertFinding(t, r, "large-znode", "/seen")
 }
 
-func TestDoctorReportsSequenceCounterThatWouldReuseExistingChildNumbers(t *testing.T) {
+// A znode's sequence counter is too low if a new sequential child could get the same number as an existing child.
+func TestDoctorReportsSequenceCounterThatIsTooLow(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	create(t, c, "/healthy/n-", 0, ops.CreateOptions{Sequential: true})

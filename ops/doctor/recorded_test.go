@@ -96,7 +96,8 @@ func TestDoctorDoesNotReportEquivalentServerAddressesAsConfigDrift(t *testing.T)
 	}
 }
 
-// The Lost method simulates the failure of the server with a given name. This test checks which names it accepts.
+// The Lost method predicts the effect of a server's failure. The caller may identify the server by its host name
+// without the domain, or by "localhost" instead of 127.0.0.1.
 func TestServerCanBeSelectedByShortHostNameOrLocalhost(t *testing.T) {
 	members := health.ParseMembers("server.1=127.0.0.1:1:2;3\nserver.2=zk2.example.com:1:2;3\nserver.3=zk3.example.com:1:2;3\n")
 	s := newServers(&health.Sample{Servers: []health.Server{

@@ -93,7 +93,8 @@ func TestExportDirectoryRoundTrip(t *testing.T) {
 	}
 }
 
-func TestReadConvertsManuallyCreatedFilesToZnodesAndSkipsDotFiles(t *testing.T) {
+// Dot files such as .gitignore must not become znodes.
+func TestReadConvertsManuallyCreatedFilesToZnodes(t *testing.T) {
 	dir := t.TempDir()
 	for name, text := range map[string]string{
 		".git/HEAD": "x", ".gitignore": "x", ".env": "x", "sub/.swp": "x", "sub/%2Eenv": "1", "b": "2", "a/c": "3",

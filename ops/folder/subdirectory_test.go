@@ -93,7 +93,7 @@ func TestOverwritingAnExportDirectoryPreservesDotFiles(t *testing.T) {
 	assert.True(t, os.SameFile(before, after), "Refresh must keep the same directory")
 }
 
-func TestReadLoadsACLsFromNestedExportDirectory(t *testing.T) {
+func TestReadingADirectoryLoadsACLsExportedToItsSubdirectory(t *testing.T) {
 	dir, long, restricted := t.TempDir(), "/"+strings.Repeat("x", 300), []string{"digest:ann:h:r"}
 	_, err := folder.Write(filepath.Join(dir, "db"), "/app/db", iterate([]folder.Znode{
 		{ACL: restricted, Meta: folder.Meta{Sequence: 7}, Ignored: []string{"/app/db/lock*"}},
@@ -133,7 +133,7 @@ func TestDirectoryLeftByAnInterruptedExportIsNotReadAsAnEmptyTree(t *testing.T) 
 	require.NoError(t, err)
 }
 
-func TestExportOverwritesACLsInNestedExportDirectory(t *testing.T) {
+func TestExportingParentUpdatesACLsInEarlierExportOfChild(t *testing.T) {
 	dir := t.TempDir()
 	_, err := folder.Write(dir, "/app", iterate([]folder.Znode{{}}))
 	require.NoError(t, err)

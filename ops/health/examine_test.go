@@ -36,7 +36,7 @@ func forward(c net.Conn, address string) {
 
 // The health check repeats its queries if two servers claim to be the leader. Here, a hung server uses up the whole
 // timeout during the first round of queries. The health check must not wait for the slow replies of the second round.
-func TestHealthCheckSharesOneTimeoutBetweenAllRoundsOfQueries(t *testing.T) {
+func TestHealthCheckTimeoutIncludesRetries(t *testing.T) {
 	testkind.Timed(t)
 	testkind.Embedded(t, "it starts two ensembles")
 	t.Parallel()

@@ -113,6 +113,7 @@ func TestFailedServerIsReportedEvenIfLeaderHasOutdatedMemberList(t *testing.T) {
 	}
 }
 
+// A session ID contains only the low byte of the server ID, so the full ID must be looked up in the member list.
 func TestServerIDAbove255IsRecoveredFromSessionID(t *testing.T) {
 	id := ParseMembers("server.300=a:1:2\nserver.301=b:1:2").serverIDOfSession(301 & 0xff << 56)
 	assert.Equal(t, int64(301), id, "server ID derived from the session ID")

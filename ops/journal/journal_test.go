@@ -127,7 +127,7 @@ func TestUndoRestoresZnodeDataAndACLsAfterRandomChanges(t *testing.T) {
 	assert.Equal(t, last, export(t, c), "tree after undoing every undo, seed %d", seed)
 }
 
-func TestUndoChangesNothingIfAZnodeWasModifiedSinceTheCommandBeingUndone(t *testing.T) {
+func TestUndoRefusesToOverwriteLaterChanges(t *testing.T) {
 	c, j, ctx := start(t), journal.New(t.TempDir()), t.Context()
 	for _, path := range []string{"/t", "/t/gone", "/t/set"} {
 		must.Get(c.Create(ctx, path, []byte("old"), ops.CreateOptions{}))(t)

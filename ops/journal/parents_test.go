@@ -17,7 +17,7 @@ import (
 
 // Undoing a move deletes the destination and recreates the source, so Undo first checks for permission to create the
 // source. If Undo treated a lost reply as permission, it could delete the only copy of the data.
-func TestUndoOfAMoveRetriesItsPermissionCheckIfTheReplyIsLost(t *testing.T) {
+func TestUndoRetriesPermissionCheckAfterLostReply(t *testing.T) {
 	c, ctx, j := start(t), t.Context(), journal.New(t.TempDir())
 	must.Get(c.Create(ctx, "/t/closed/x", []byte("v"), ops.CreateOptions{Parents: true}))(t)
 	must.Get(c.SetACL(ctx, "/t/closed", []wire.ACL{{Perms: wire.PermAll &^ wire.PermCreate, Scheme: "world", ID: "anyone"}}, ops.Any))(t)

@@ -14,7 +14,7 @@ import (
 
 // A client recreates a queue's parent znode during a recursive delete, which resets the parent's sequence counter.
 // Undoing the delete must restore the counter, so that no sequence number is issued twice.
-func TestUndoRestoresSequenceCounterOfParentThatWasRecreatedDuringDelete(t *testing.T) {
+func TestUndoRestoresSequenceCounterOfRecreatedParent(t *testing.T) {
 	for name, deletedAgain := range map[string]bool{"parent survives": false, "parent is deleted again": true} {
 		t.Run(name, func(t *testing.T) {
 			c, ctx, j := start(t), t.Context(), journal.New(t.TempDir())

@@ -84,7 +84,7 @@ func TestLoadTestReportsAsManyRequestsAsTheServerReceived(t *testing.T) {
 
 // The test guards against coordinated omission: requests that were due while the server was paused must count as
 // slow, even though they could not be sent on time.
-func TestLoadTestAtFixedRateIncludesServerPauseInReportedLatency(t *testing.T) {
+func TestLoadGeneratorIncludesServerPauseInReportedLatency(t *testing.T) {
 	testkind.Timed(t)
 	const pause = 600 * time.Millisecond
 	proxy := wiretest.NewProxy(t, clustertest.Start(t, 1))

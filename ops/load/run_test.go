@@ -16,7 +16,9 @@ func TestLoadTestReportsUnsentRequestsOnlyIfARequestRateIsSet(t *testing.T) {
 	}
 }
 
-func TestLoadTestWithNearZeroRateDoesNotScheduleASecondRequest(t *testing.T) {
+// At these rates, the delay before the second request does not fit in a time.Duration. The load generator must not send
+// that request.
+func TestExtremelyLowRequestRateDoesNotOverflowTheDelay(t *testing.T) {
 	for _, rate := range []float64{1e-12, 5e-324} {
 		r := run{plan: &Plan{Rate: rate}, began: time.Now(), end: time.Now().Add(time.Hour)}
 		r.claimedRequests.Store(1)

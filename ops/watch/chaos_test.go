@@ -188,7 +188,7 @@ func restoreCluster(ctx context.Context, cluster *localcluster.Cluster) error {
 // watcher reconnects and stalls. The watcher's cache must end up matching the servers, and znode versions must be
 // reported in order. A version may be skipped only if an event says that changes were missed or combined. The
 // environment variables WATCH_CHANGES and WATCH_SEED set the number of changes and the random seed.
-func TestTailUnderChaosAccountsForEveryChangeWhileServersFail(t *testing.T) {
+func TestWatcherNeverSilentlyMissesChangesWhileServersFail(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()

@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-func TestMergeDropsSupersededEvents(t *testing.T) {
+func TestMergeCoalescesWatchEventsForTheSameZnode(t *testing.T) {
 	got := ""
 	for _, e := range watch.Merge([]watch.Event{
 		{Kind: watch.Created, Path: "/a"}, {Kind: watch.Changed, Path: "/a", Before: []byte("1")}, {Kind: watch.Changed, Path: "/b"},

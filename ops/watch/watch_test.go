@@ -291,7 +291,7 @@ func TestWatchReportsInterruptionAndMissedChangesAfterReconnect(t *testing.T) {
 
 // A server that is read-only or has local sessions enabled can accept a new session while lagging behind the leader.
 // The watcher must therefore ask for a server that has reached the zxid of the last reported event.
-func TestWatcherRequestsUpToDateServerForNewSession(t *testing.T) {
+func TestWatcherAvoidsLaggingServersAfterSessionLoss(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c, ctx := dial(t, servers), t.Context()

@@ -208,7 +208,7 @@ func TestSlowParticipantPassesBarrierAfterOthersStartLeaving(t *testing.T) {
 // The znode "ready" signals that a double barrier is open. In this test, an earlier use of the barrier has left that
 // znode behind, along with the znode of a crashed member. New participants must wait until the crashed member's
 // session is closed.
-func TestDoubleBarrierIsNotOpenedByZnodeLeftFromEarlierUse(t *testing.T) {
+func TestStaleReadyZnodeDoesNotOpenDoubleBarrier(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	c, crashed := clustertest.Dial(t, s), clustertest.Dial(t, s)

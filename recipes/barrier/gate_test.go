@@ -63,7 +63,7 @@ func TestChangingDataOfBarrierZnodeDoesNotUnblockWaiter(t *testing.T) {
 
 // A waiting client must pass the barrier even if the barrier is opened and closed again while the client is
 // disconnected.
-func TestWaiterPassesBarrierThatIsOpenedAndClosedAgain(t *testing.T) {
+func TestWaiterPassesBarrierThatOpensOnlyBriefly(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, s)

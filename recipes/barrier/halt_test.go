@@ -36,8 +36,8 @@ func runConcurrently(ctx context.Context, n int, f func(context.Context, int) er
 	return group.Wait()
 }
 
-// startRound makes members enter the barrier at path, and returns them sorted by znode name. The argument halting is
-// the number of members that watch for crashes of other members, and plain is the number that do not.
+// startRound makes halting+plain members enter the barrier at path, and returns them sorted by znode name. The
+// "halting" argument is the number of members with crash detection, and "plain" is the number without.
 func startRound(t *testing.T, c *ops.Conn, path string, halting, plain int) []runningMember {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
@@ -89,7 +89,7 @@ func TestBarrierAllowsMembersWithAndWithoutCrashDetection(t *testing.T) {
 	finishRound(t, startRound(t, clustertest.Dial(t, clustertest.Start(t, 1)), "/b", 10, 10))
 }
 
-func TestSurvivingMembersOfLargeBarrierGetErrHaltedWhenAnyMemberCrashes(t *testing.T) {
+func TestMemberCrashIsReportedToAllOtherBarrierMembers(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	for name, crashed := range map[string][2]int{"first": {0, 1}, "last": {11, 12}, "all-but-last": {0, 11}} {

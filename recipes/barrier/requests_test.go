@@ -51,8 +51,8 @@ func TestWaitingAtBarrierSendsFixedNumberOfRequests(t *testing.T) {
 	require.NoError(t, <-passed)
 	assertRequests("a process at a gate", wiretest.Counts{wire.OpSync: 1, wire.OpGetData: 1})
 
-	// A client that waits in Join reads the barrier znode and its ACL, creates a child znode, and verifies the ACL.
-	// The client then reads both znodes, and rereads the barrier znode when the barrier opens.
+	// Join waits until two participants have arrived. The first participant sends one create request, two getACL
+	// requests and four getData requests. The last getData request is sent when the barrier opens.
 	create("/meeting", []byte("2 -1"))
 	met := runAsync(t, func(ctx context.Context) error { return barrier.NewMeeting("/meeting", 2).Join(ctx, c) })
 	awaitWatches(t, s, 2)

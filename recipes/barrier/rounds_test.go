@@ -49,10 +49,10 @@ func TestParticipantThatMissedBarrierOpeningWaitsForNextOpening(t *testing.T) {
 	require.NoError(t, <-again)
 }
 
-// When an older zooctl version opens a barrier, it records only the highest sequence number that it admitted. A
-// participant whose session expired therefore cannot always tell whether it was counted. In that case, calling Join
-// on a new session must return ErrOutcomeUnknown.
-func TestRejoiningBarrierReportsUnknownOutcomeIfAdmissionIsUncertain(t *testing.T) {
+// When an older zooctl version opens a barrier, it records only the highest sequence number among the participants that
+// it lets through. A participant whose session expired therefore cannot always tell whether it was let through. In that
+// case, calling Join on a new session must return ErrOutcomeUnknown.
+func TestRejoiningBarrierAfterSessionExpiryCanReturnErrOutcomeUnknown(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 1)
@@ -86,8 +86,8 @@ func TestRejoiningBarrierReportsUnknownOutcomeIfAdmissionIsUncertain(t *testing.
 	}
 }
 
-// The barrier opens just before the canceled participant deletes its znode. In this test, the barrier's data does not
-// show whether that participant was admitted.
+// A participant cancels its wait, but the barrier opens before the participant has deleted its znode. The participant
+// cannot tell whether it was counted, so Join must return ErrOutcomeUnknown.
 func TestCancelingWaitWhileBarrierOpensReturnsErrOutcomeUnknown(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
@@ -110,9 +110,9 @@ func TestCancelingWaitWhileBarrierOpensReturnsErrOutcomeUnknown(t *testing.T) {
 	assert.NoError(t, own.Err(), "the session must stay open")
 }
 
-// A client resumes waiting on a new session. It must detect that, in the meantime, a barrier was briefly opened or a
-// latch was deleted.
-func TestWaitingClientDetectsBarrierChangesMadeBetweenSessions(t *testing.T) {
+// A client that resumes waiting on a new session must detect what happened in the meantime. The test covers a barrier
+// that was opened and closed again, and a countdown latch that was deleted.
+func TestWaiterOnNewSessionDetectsMissedBarrierChanges(t *testing.T) {
 	t.Parallel()
 	s, ctx := clustertest.Start(t, 1), t.Context()
 	before, after := clustertest.Dial(t, s), clustertest.Dial(t, s)
@@ -178,7 +178,7 @@ func TestBarrierRejectsMismatchedSize(t *testing.T) {
 	})
 }
 
-func TestDoubleBarrierAdmitsNoMoreThanItsSizeWhenManyClientsArriveAtOnce(t *testing.T) {
+func TestConcurrentArrivalsDoNotOverfillDoubleBarrier(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	observer := clustertest.Dial(t, s)

@@ -67,7 +67,7 @@ func TestCounterStoresSameBytesAsKazooAndCurator(t *testing.T) {
 	}
 }
 
-func TestBinaryFormatsRejectDecimalText(t *testing.T) {
+func TestBinaryCounterRejectsZnodeThatHoldsDecimalText(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	for _, text := range []string{"1234", "-999", "12345678", "-1234567"} {

@@ -20,9 +20,9 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// Keep writes a status file that describes a held lock. Check reads that file, and must succeed only while the lock
-// is held.
-func TestCheckOfLockStatusFileSucceedsOnlyWhileLockIsHeld(t *testing.T) {
+// hold.Keep writes a status file that describes a held lock. hold.Check reads that file, and must succeed only while
+// the lock is held.
+func TestStatusFileShowsWhetherLockIsHeld(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	servers := clustertest.Start(t, 1)
 	held := must.Get(recipes.Acquire(t.Context(), clustertest.Dial(t, servers), "/l", recipes.LockOptions{}))(t)

@@ -81,8 +81,8 @@ func assertLost(t *testing.T, l *lease.Lease, why error) {
 	assert.ErrorIs(t, l.Err(), why, "reason for the loss of the lease")
 }
 
-// testUnresponsiveServer checks that a lease without heartbeat replies is reported as lost before the servers
-// delete its znode.
+// testUnresponsiveServer checks that a client whose heartbeats get no reply reports its lease as lost before the
+// servers delete the lease's znode.
 func testUnresponsiveServer(t *testing.T, h *holder) {
 	node := h.createNode(clustertest.Shortest)
 	l := h.keep(node)

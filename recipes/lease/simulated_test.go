@@ -19,9 +19,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// simulatedSession is a fake session that runs on synctest's clock and estimates its expiry with the production
-// code. It models the worst case: a follower reports the session's activity to the leader as late as possible, and
-// activity that is unreported when an outage begins never reaches the leader.
+// simulatedSession is a fake session that runs on synctest's clock and uses the real ExpiryTracker. It models the
+// earliest possible expiry: the follower reports the client's heartbeats to the leader as late as possible, and an
+// outage discards all unreported heartbeats.
 type simulatedSession struct {
 	tracker leasetime.ExpiryTracker
 	began   time.Time
@@ -67,7 +67,8 @@ func (s *simulatedSession) startOutage(length time.Duration, repliesToPings bool
 	return slices.Max(append(s.touches, 0)) + s.SessionTimeout()
 }
 
-// remainingOutage returns how much longer the outage blocks a write or, if write is false, a ping.
+// remainingOutage returns the time until the simulated server resumes answering requests. The argument selects the
+// request type: true for writes, false for pings.
 func (s *simulatedSession) remainingOutage(write bool) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -118,8 +119,8 @@ func (*simulatedSession) Lost() <-chan struct{}    { return nil }
 func (*simulatedSession) Err() error               { return nil }
 func (*simulatedSession) Cut()                     {}
 
-// start creates a lease and waits until the lease is usable. The seed selects when the wait begins: after an
-// outage has begun, after an idle period, or immediately.
+// start creates a lease and waits until the lease is usable. Depending on the seed, start creates the lease after a
+// simulated outage has begun, leaves the new lease idle for a while, or does neither.
 func (s *simulatedSession) start(t *testing.T, seed uint64) *Lease {
 	timeout := s.SessionTimeout()
 	time.Sleep(s.upTo(2 * timeout))
@@ -255,7 +256,8 @@ type lateSteadySession struct {
 
 func (s lateSteadySession) Steady() bool { return s.now() >= s.from && s.simulatedSession.Steady() }
 
-func TestLeaseCreatedDuringOutageEventuallyBecomesUsable(t *testing.T) {
+// The lease is created while the servers are unreachable.
+func TestLeaseBecomesUsableAfterServerOutageEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSimulatedSession(t, 1, leasetime.Budget{Timeout: leasetime.DefaultTimeout})
 		s.startOutage(s.SessionTimeout(), false)
@@ -265,7 +267,7 @@ func TestLeaseCreatedDuringOutageEventuallyBecomesUsable(t *testing.T) {
 	})
 }
 
-// expiredSteadySession is a fake session that has expired but claims to be in no danger of expiring.
+// expiredSteadySession is a fake expired session whose Steady method wrongly reports that the session is healthy.
 type expiredSteadySession struct{ expiredSession }
 
 func (expiredSteadySession) Steady() bool { return true }

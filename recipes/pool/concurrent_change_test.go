@@ -15,8 +15,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
-// racingPool returns a pool with the waiting task "t" and the worker "w.1". To simulate a race, a second client
-// applies the given operations just before the first request that satisfies the predicate.
+// racingPool returns a pool with the waiting task "t" and the worker "w.1". To simulate a race, a second client applies
+// the operations in "change" just before the server receives the first request for which "matches" returns true.
 func racingPool(t *testing.T, matches func(faultproxy.Request) bool, change ...wire.MultiOp) pool {
 	other := clustertest.Dial(t, clustertest.Start(t, 1))
 	apply := func(all ...wire.MultiOp) {
@@ -46,7 +46,7 @@ func TestListIncludesConcurrentlyAssignedTask(t *testing.T) {
 	assert.Equal(t, "ready", lines[0].State, "state of the task")
 }
 
-func TestWorkerShutdownDoesNotOverwriteConcurrentHealthStatusUpdate(t *testing.T) {
+func TestWorkerShutdownPreservesConcurrentStatusUpdate(t *testing.T) {
 	t.Parallel()
 	p := racingPool(t, func(r faultproxy.Request) bool { return r.Op == wire.OpSetData },
 		ops.SetOp("/pool/workers/w.1", marshalJSON(workerProfile{Failing: true}), ops.Any))

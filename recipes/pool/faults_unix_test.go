@@ -198,8 +198,8 @@ func TestEveryTaskIsDoneWhileWorkersAndServersFail(t *testing.T) {
 	assertAllDone(t, ids, results, log)
 }
 
-// dispatcherIndex returns the index of the worker that was elected to assign tasks. The last argument is the
-// fallback result, used if that worker is unknown.
+// dispatcherIndex returns the index of the worker that was elected to assign tasks. If that worker is unknown,
+// dispatcherIndex returns the argument "other".
 func dispatcherIndex(ctx context.Context, c *ops.Conn, other int) int {
 	status, err := pool.Look(ctx, c, "/pool")
 	number, _, _ := strings.Cut(status.Leader, "-")

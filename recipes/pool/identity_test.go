@@ -73,7 +73,9 @@ func TestStalledWorkerRunsAResubmittedTaskWithItsNewPayload(t *testing.T) {
 	assert.Equal(t, "new", string(awaitResults(t, c)["job"].Output), "output of the resubmitted task")
 }
 
-func TestReconnectingWorkerDoesNotRecordOldResultForNewTaskWithSameID(t *testing.T) {
+// A worker stores a task's result but never gets the reply. Before the worker reconnects, a new task is submitted with
+// the same ID. The worker must not store the old result for the new task.
+func TestStaleResultIsNotRecordedForResubmittedTask(t *testing.T) {
 	t.Parallel()
 	s, ctx := clustertest.Start(t, 1), t.Context()
 	c, proxy := dial(t, s), wiretest.NewProxy(t, s)

@@ -52,7 +52,8 @@ func TestRequeuingFailedTaskRequeuesTasksThatDependOnIt(t *testing.T) {
 	}
 }
 
-func TestDependentTasksAllFinishIfFailedTaskIsRequeuedImmediately(t *testing.T) {
+// The test requeues the prerequisite task as soon as its failure is reported.
+func TestDependentTasksFinishAfterPrerequisiteIsRequeued(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := clustertest.New(t)

@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-func TestPushInBatchesStaysWithinRequestSizeLimitIfACLIsLarge(t *testing.T) {
+func TestBatchedPushCountsACLsTowardRequestSizeLimit(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	acl := []wire.ACL{{Perms: wire.PermAll, Scheme: "ip", ID: "127.0.0.0/8"}}

@@ -30,8 +30,8 @@ func TestConsumerSkipsItemCompletedByAnotherConsumer(t *testing.T) {
 	a, b := openQueue(t, c, queue.Kazoo).NewConsumer(), openQueue(t, other, queue.Kazoo).NewConsumer()
 	push(t, openQueue(t, c, queue.Kazoo), queue.PushOptions{}, "1", "2", "3")
 	assert.Equal(t, "1", complete(t, claimNext(t, a)), "first item")
-	// Sync, so that consumer b does not see the deleted item 1 on a lagging server. After failing to claim that item, b
-	// would pick the next one at random instead of in order.
+	// Call Sync so that consumer b sees that item 1 is deleted. Otherwise b could try to take item 1, fail, and then
+	// choose a random item instead of item 2.
 	require.NoError(t, other.Sync(t.Context(), "/q"))
 	assert.Equal(t, "2", complete(t, claimNext(t, b)), "second item")
 	assert.Equal(t, "3", complete(t, claimNext(t, a)), "third item") // consumer a must skip item 2, which is still in its cached list
@@ -57,7 +57,7 @@ func TestMarkingItemDoneFailsAfterSessionExpiry(t *testing.T) {
 	assert.Equal(t, "x", complete(t, second), "data of the redelivered item")
 }
 
-func TestQueueWorkersResumeAfterOutageExpiresTheirSession(t *testing.T) {
+func TestQueueWorkersResumeAfterSessionExpiresDuringOutage(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	if !runner.Supported() {

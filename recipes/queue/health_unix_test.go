@@ -72,7 +72,8 @@ func TestWorkerThatAlwaysFailsBacksOffWithoutDeadLetteringItems(t *testing.T) {
 	testwait.Until(t, "one worker backs off", func() bool { return backedOff.Load() == 1 })
 }
 
-func TestWorkersTakeTurnsRetryingFailedItemUntilAttemptLimitIsReached(t *testing.T) {
+// With three workers and a limit of six attempts, each worker must try the item twice.
+func TestWorkersTakeTurnsRetryingAFailedItem(t *testing.T) {
 	t.Parallel()
 	servers, log := startEnsemble(t), newLog(t)
 	c := dial(t, servers)

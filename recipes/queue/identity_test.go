@@ -88,7 +88,7 @@ func TestDeletingDelayedItemLeavesQueueEmpty(t *testing.T) {
 	})
 }
 
-func TestConsumerRemovesRestOfBatchIfOneItemIsAlreadyDeleted(t *testing.T) {
+func TestDeliveredItemsAreDeletedEvenIfOneIsAlreadyGone(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c, popper := clustertest.Dial(t, servers), clustertest.Dial(t, servers)

@@ -49,8 +49,8 @@ func TestPushStoresItemMetadataEvenIfReplyIsLost(t *testing.T) {
 	assert.Empty(t, children(t, c, "/q/lines"), "line markers of the empty queue")
 }
 
-// Item.IsLine reports whether a worker should append a newline to the item's data. Older zooctl releases store that
-// flag as a redundant entry in the item's ACL.
+// Each queue item has a flag that tells workers to append a newline to its data. Older zooctl releases encode that flag
+// as an extra ACL entry, which the consumer must recognize.
 func TestConsumerReadsItemMetadataWrittenByOlderReleases(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
@@ -74,7 +74,8 @@ func TestItemInRecreatedQueueDoesNotInheritMetadataOfOldItem(t *testing.T) {
 	assertLineFlags(t, q.NewConsumer(), false)
 }
 
-func TestPushDeletesMetadataOfItemsThatOtherClientsConsumed(t *testing.T) {
+// Other client libraries delete a queue item without deleting the metadata znode that zooctl created for it.
+func TestPushCleansUpMetadataOfDeletedItems(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
@@ -91,7 +92,7 @@ func TestPushDeletesMetadataOfItemsThatOtherClientsConsumed(t *testing.T) {
 
 // Push adds a redundant ACL entry to an item to tell workers to append a newline to its data. The entry grants read
 // access to everyone, so Push must omit it if the queue's ACL is restricted.
-func TestPushStoresMetadataInItemACLOnlyIfQueueIsWorldAccessible(t *testing.T) {
+func TestPushDoesNotWidenItemACLInRestrictedQueue(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)

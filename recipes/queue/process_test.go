@@ -22,9 +22,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// consumerMain is the main function of a child process that consumes queue items until it is killed. It logs when it
-// starts an item and whether marking the item as done succeeded. After a kill, a helper process closes the session, so
-// the tests need not wait for the long session timeout.
+// consumerMain is the main function of a child process that consumes queue items and logs its progress. When the child
+// is killed, a helper process closes the child's session, so that tests need not wait for the session to expire.
 func consumerMain(servers, log string) {
 	out, err := os.OpenFile(log, os.O_APPEND|os.O_WRONLY, 0)
 	if err != nil {
@@ -91,7 +90,7 @@ func (p *consumerProcess) kill() {
 	}
 }
 
-// eventCounts summarizes the consumers' log. It counts the lines for each item and event.
+// eventCounts records how many times the consumers logged each event for each queue item.
 type eventCounts map[string]map[string]int
 
 func newLog(t *testing.T) string {

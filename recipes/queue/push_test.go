@@ -52,10 +52,9 @@ func TestPushLeavesNoTemporaryZnodes(t *testing.T) {
 	check("a push without delete permission", one, nil, 3)
 }
 
-// The session expires during a push, so the client must find out whether its item was added. It uses an idempotency
-// token (a znode) or PushOptions.ID for that. If it has neither and the queue has a new item, Push must return
-// ErrOutcomeUnknown.
-func TestPushThatLosesItsSessionAddsItsItemOnce(t *testing.T) {
+// The session expires during Push. The client finds out whether its item was added by checking PushOptions.ID or a
+// temporary marker znode. If neither is available and the queue has a new item, Push must return ErrOutcomeUnknown.
+func TestPushDoesNotDuplicateItemAfterSessionExpiry(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
 	c, one := clustertest.Dial(t, server), [][]byte{[]byte("item")}

@@ -39,9 +39,9 @@ func TestOnlyExpiredIdempotencyTokensAreDeleted(t *testing.T) {
 	assert.NotContains(t, names, old, "tokens after removeOldTokens")
 }
 
-// A successful push deletes its token znode. If another client may have deleted the token, isTokenUsed must return an
-// error.
-func TestMissingIdempotencyTokenDoesNotAlwaysProveThatPushSucceeded(t *testing.T) {
+// The idempotency token is a znode that a successful push deletes, so its absence normally proves success. If another
+// client may have deleted the token, isTokenUsed must return an error.
+func TestPushOutcomeIsUnknownIfAnotherClientMayHaveDeletedIdempotencyToken(t *testing.T) {
 	t.Parallel()
 	q := queueWithTokens(t, "1000a")
 	own := q.createToken(t.Context())

@@ -15,7 +15,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-func TestInterruptedPushReportsUnknownOutcomeIfItsIdempotencyTokenIsDeleted(t *testing.T) {
+// After a connection loss, Push checks a temporary marker znode to find out whether its item was added. In this test,
+// another client has deleted that znode.
+func TestPushReportsUnknownOutcomeIfItCannotVerifyItsWrite(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
 	c, proxy, one := clustertest.Dial(t, server), wiretest.NewProxy(t, server), [][]byte{[]byte("item")}

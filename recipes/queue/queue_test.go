@@ -85,7 +85,7 @@ func TestManyItemsWithSameDelayAreAllDelivered(t *testing.T) {
 	assertNothingToClaim(t, k)
 }
 
-func TestMarkingItemDoneFailsIfItemOrItsLockZnodeWasDeleted(t *testing.T) {
+func TestDeletedOrUnlockedItemCannotBeMarkedDone(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)
@@ -187,7 +187,7 @@ func TestPushFailsWithoutWritingIfQueueFormatDoesNotSupportAnOption(t *testing.T
 	assert.Empty(t, children(t, c, "/q"), "znodes written by the rejected calls")
 }
 
-func TestCuratorMultiItemZnodeIsDeliveredAsSeparateItems(t *testing.T) {
+func TestItemsThatCuratorStoresInOneZnodeAreDeliveredSeparately(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Curator)

@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-func TestStoppingConsumerWhileItClaimsItemDoesNotIncreaseAttemptCount(t *testing.T) {
+func TestCanceledDequeueDoesNotCountAsDeliveryAttempt(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	for name, consume := range map[string]func(context.Context, *queue.Queue) error{

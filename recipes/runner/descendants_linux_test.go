@@ -19,12 +19,11 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// detachedProcess is a shell fragment that starts a process with no visible link to its job: it is orphaned, has a
-// new session and has an empty environment. The process prints its PID, and takes a moment to clean up after
-// SIGTERM.
+// detachedProcess is a shell fragment that starts a process whose origin is hard to trace: the process is orphaned,
+// calls setsid and has an empty environment. It prints its PID, and takes 0.3s to clean up after SIGTERM.
 const detachedProcess = `(env -i setsid sh -c 'trap "echo term; sleep 0.3; echo clean; exit" TERM; echo $$; while :; do sleep 0.01; done' &); `
 
-// The detached process must get exactly one SIGTERM and enough time to clean up.
+// A descendant process that has detached itself with setsid must get exactly one SIGTERM and enough time to clean up.
 func TestCancellationTerminatesDetachedProcessGracefully(t *testing.T) {
 	for name, noWatchdog := range map[string]bool{"with watchdog": false, "without watchdog": true} {
 		t.Run(name, func(t *testing.T) {
@@ -91,7 +90,8 @@ func output(t *testing.T, argv ...string) (string, runner.Outcome) {
 	return strings.TrimSpace(out.String()), o
 }
 
-func TestRunReplacesKilledSupervisorProcess(t *testing.T) {
+// Run starts commands through a long-lived helper process. If that process has been killed, Run must start a new one.
+func TestCommandRunsEvenIfHelperProcessWasKilled(t *testing.T) {
 	first, _ := output(t, "sh", "-c", "echo $PPID")
 	require.NoError(t, exec.Command("sh", "-c", "kill -9 "+first).Run())
 	second, o := output(t, "sh", "-c", "echo $PPID")
@@ -99,9 +99,9 @@ func TestRunReplacesKilledSupervisorProcess(t *testing.T) {
 	assert.Equal(t, runner.Outcome{}, o, "outcome of the command")
 }
 
-// The watchdog, a helper process that supervises commands, is started by re-executing the current binary. To start
-// quickly, its code must run before Go initializes most packages.
-func TestWatchdogProcessStartsWithoutInitializingUnneededGoPackages(t *testing.T) {
+// Run starts a helper process that supervises commands by re-executing the current binary. To start quickly, the helper
+// must begin its work before Go has initialized most packages.
+func TestHelperProcessSkipsUnneededPackageInitialization(t *testing.T) {
 	exe, err := os.Executable()
 	require.NoError(t, err, "Executable")
 	watchdog := exec.Command(exe)

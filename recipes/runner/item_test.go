@@ -52,7 +52,8 @@ func TestWorkItemIsPassedToCommandInEnvironmentStdinAndArguments(t *testing.T) {
 	}
 }
 
-func TestArgumentPlaceholderIsRejectedWhereItWouldAllowShellInjection(t *testing.T) {
+// Replacing {} with a queue item inside an "sh -c" script would allow shell injection.
+func TestSubstitutingWorkItemsIntoShellCodeIsRejected(t *testing.T) {
 	for _, test := range []struct {
 		argv string
 		ok   bool
@@ -76,9 +77,9 @@ func TestArgumentPlaceholderIsRejectedWhereItWouldAllowShellInjection(t *testing
 	}
 }
 
-// Substituting an item for {} in an "sh -c" script allows shell injection. CheckPlaceholder must find the script even
-// if other options follow -c.
-func TestShellInjectionWarningIsGivenDespiteExtraShellOptions(t *testing.T) {
+// Replacing {} with a queue item inside an "sh -c" script allows shell injection. CheckPlaceholder must warn about the
+// script even if other shell options follow -c.
+func TestShellInjectionRiskIsDetectedWhenShellHasExtraOptions(t *testing.T) {
 	t.Parallel()
 	for _, argv := range []string{
 		"sh -c -- rm|{}",

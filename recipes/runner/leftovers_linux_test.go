@@ -69,9 +69,8 @@ func (k *runningCommand) pid() int {
 	return pid
 }
 
-// TestRunReportsLeftoverDaemonEvenWhileDaemonIsCallingExec checks the message in which Run lists the daemons that a
-// command left running. A daemon must be listed even if it is in the middle of an exec call when the command exits.
-func TestRunReportsLeftoverDaemonEvenWhileDaemonIsCallingExec(t *testing.T) {
+// The daemon must be reported even if it is in the middle of an exec call when the command exits.
+func TestRunReportsDaemonThatCommandLeftRunning(t *testing.T) {
 	testkind.Slow(t)
 	for range 20 {
 		messages := ""

@@ -105,7 +105,7 @@ func (k *runningCommand) wait() (runner.Outcome, error) {
 	return k.outcome, k.err
 }
 
-// fakeLease is a lease whose deadline and loss the test controls.
+// fakeLease simulates a held lock. The test decides when the lock expires or is lost.
 type fakeLease struct {
 	deadline time.Time
 	lost     chan struct{}
@@ -254,7 +254,7 @@ func TestRunForwardsSignalsToCommand(t *testing.T) {
 // Repeating SIGTERM or SIGINT kills the command, unless the repeat arrives within one second of the first signal.
 // The exception is needed because timeout(1) signals both its child and its process group, so one signal arrives
 // twice.
-func TestRepeatedSignalKillsCommandOnlyAfterOneSecondHasPassed(t *testing.T) {
+func TestRepeatingSigtermOrSigintForceKillsCommand(t *testing.T) {
 	for name, s := range map[string]syscall.Signal{"TERM": syscall.SIGTERM, "INT": syscall.SIGINT} {
 		if signal.Ignored(s) {
 			continue
@@ -377,8 +377,8 @@ func TestRunWaitsForBackgroundProcessToFinishWritingOutput(t *testing.T) {
 	assert.NoError(t, err, "Run")
 }
 
-// TestBlockedCallbacksDoNotDelayTermination checks that a lost lease terminates the command and that Run returns,
-// even while the OnMessage and Notify callbacks are blocked.
+// If the lock is lost, Run must terminate the command and return, even while the OnMessage and Notify callbacks are
+// blocked.
 func TestBlockedCallbacksDoNotDelayTermination(t *testing.T) {
 	full, write := io.Pipe() // nothing reads from this pipe, so writes block
 	l := &fakeLease{deadline: time.Now().Add(time.Hour), lost: make(chan struct{}), err: errTest}

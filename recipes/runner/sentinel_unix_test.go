@@ -18,7 +18,7 @@ import (
 
 // Run starts a helper process to detect signals that are sent to a whole process group. Without a terminal, as under
 // cron or systemd, the helper must stay out of the command's process group.
-func TestSignalMonitorUsesSeparateProcessGroupWithoutTerminal(t *testing.T) {
+func TestHelperProcessStaysOutOfCommandProcessGroup(t *testing.T) {
 	const awaitSentinel = `until pgrep -P $PPID -f 'read [w]itness' >/dev/null; do sleep 0.01; done; `
 	for name, script := range map[string]string{
 		"process group contains no sentinel": `pgrep -g 0 -f 'read [w]itness' || echo fine`,

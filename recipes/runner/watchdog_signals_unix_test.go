@@ -16,8 +16,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// The test kills a process that is running a shell script through Run. The shell must get exactly one SIGTERM before
-// the shell's current child exits. Otherwise the shell would start the script's next command.
+// The test kills a lock holder that is running a shell script. The shell must get exactly one SIGTERM. That signal must
+// arrive before the script's current command exits, or the shell would start the next command.
 func TestShellScriptStopsWhenLockHolderIsKilled(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -34,7 +34,7 @@ func TestShellScriptStopsWhenLockHolderIsKilled(t *testing.T) {
 	}
 }
 
-func TestCommandCanBeCancelledAfterSupervisorProcessGetsSIGSTOP(t *testing.T) {
+func TestCommandCanBeCancelledWhileItsParentProcessIsSuspended(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	k := start(t, ctx, "kill -STOP $PPID; echo stopped; exec sleep 1000", runner.Command{}, nil)
 	k.expect("stopped")

@@ -41,7 +41,9 @@ func prepareWatchdog(state string) {
 	fmt.Println(pid)
 }
 
-func TestRunStartsNewWatchdogProcessIfPrestartedOneHasExited(t *testing.T) {
+// A watchdog is a process that supervises a command, and it can be started before Run is called. Run must use that
+// watchdog if it is alive, and start a new one otherwise.
+func TestRunReplacesDeadWatchdogProcess(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	for _, state := range []string{"used", "stopped", "killed"} {

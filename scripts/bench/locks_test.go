@@ -38,7 +38,7 @@ func TestLockBenchmarkReturnsPositiveMeasurements(t *testing.T) {
 	assert.Greater(t, slices.Min(got), 0.0, "smallest of the measurements %v", got)
 }
 
-func TestLockBenchmarkLearnsPIDOfCommandThatRunsUnderLock(t *testing.T) {
+func TestLockBenchmarkRecordsPIDOfChildCommand(t *testing.T) {
 	h, err := startLockHolder(t.Context(), []string{"env"})
 	require.NoError(t, err)
 	defer h.stop()

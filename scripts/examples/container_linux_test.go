@@ -41,8 +41,8 @@ func (ws *workspace) container(setup string, argv ...string) *exec.Cmd {
 	return c
 }
 
-// pod finds the object of the given kind in kubernetes.yaml, and returns a command that runs the object's container
-// command in a simulated container.
+// pod returns a command that simulates a pod locally. The pod's command line comes from the resource of the given kind
+// in kubernetes.yaml.
 func (ws *workspace) pod(kind, name string) *exec.Cmd {
 	ws.t.Helper()
 	manifest, err := os.Open("kubernetes.yaml")

@@ -55,8 +55,8 @@ func newWorkspaceOn(t *testing.T, servers func(t *testing.T, dir string) string)
 	return &workspace{t: t, dir: dir, env: append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"), "HOME="+dir, "ZOOCTL_SERVERS="+servers(t, dir), "GORACE=atexit_sleep_ms=0")}
 }
 
-// startEnsemble starts three servers. With EXAMPLES_CHAOS=SEED, they suffer the random faults of 'cluster run
-// --chaos=SEED'.
+// startEnsemble starts three servers. If the environment variable EXAMPLES_CHAOS is set, random server faults are
+// injected, and the variable's value is the random seed.
 func startEnsemble(t *testing.T, dir string) (servers string) {
 	t.Helper()
 	seed := os.Getenv("EXAMPLES_CHAOS")
@@ -110,7 +110,7 @@ func (ws *workspace) run(name string, args ...string) (string, error) {
 	return string(out), err
 }
 
-// runConcurrently runs an example n times at the same time and returns how many have failed.
+// runConcurrently runs n copies of an example script in parallel and returns the number of copies that failed.
 func (ws *workspace) runConcurrently(n int, name string, args ...string) (failed int) {
 	ws.t.Helper()
 	errs := make([]error, n)
@@ -190,7 +190,8 @@ func TestRollingRestartTakesDownAtMostTwoServicesAtOnce(t *testing.T) {
 	}
 }
 
-func TestRollingRestartExamplePausesAfterAFailureUntilItsBarrierIsCleared(t *testing.T) {
+// After a restart fails, the example script must restart no other machine until the user runs "zooctl barrier clear".
+func TestRollingRestartPausesAfterAFailure(t *testing.T) {
 	testkind.Slow(t)
 	ws := newWorkspace(t)
 	ws.env = append(ws.env, "PAUSE=0")

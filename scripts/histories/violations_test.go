@@ -122,7 +122,8 @@ func TestConsistencyViolationsAreDetected(t *testing.T) {
 	}
 }
 
-func TestUnacknowledgedWriteAppliedAfterReconnectIsAViolation(t *testing.T) {
+// A write that got no reply may be applied late, but not after its client has reconnected.
+func TestConsistencyCheckerRejectsStaleWriteAfterReconnect(t *testing.T) {
 	for _, reconnects := range []bool{false, true} {
 		names, h := validHistory()
 		h = h[:slices.Index(names, "get c")]

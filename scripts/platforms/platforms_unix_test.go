@@ -31,9 +31,8 @@ func TestPlatform_CreateReadsValueFromNamedPipe(t *testing.T) {
 	u.assertContains(u.run(0, "", "get", "/a"), "new")
 }
 
-// TestPlatform_LockRunKeepsWaitingWhileItsCommandIsSuspended checks that zooctl does not mistake a job's SIGSTOP for
-// an exit.
-func TestPlatform_LockRunKeepsWaitingWhileItsCommandIsSuspended(t *testing.T) {
+// "zooctl lock run" must not assume that its command has exited when the command is suspended by SIGSTOP.
+func TestPlatform_ZooctlKeepsWaitingForSuspendedCommand(t *testing.T) {
 	u := newUser(t, 1)
 	const job = `(until ps -o state= -p $$ | grep -q T; do :; done; sleep 0.2; kill -CONT $$) & kill -STOP $$; wait; echo continued; exit 3`
 	assert.Regexp(t, "^continued", u.run(3, "", "lock", "run", "/l", "--", "sh", "-c", job), "output of the job")

@@ -52,7 +52,8 @@ func TestPlatform_ErrorExplainsThatGitBashRewroteTheZnodePath(t *testing.T) {
 	u.assertContains(u.run(0, "", "get", "/a"), "of a file")
 }
 
-func TestPlatform_FindPreventsCommandInjectionThroughZnodePaths(t *testing.T) {
+// "zooctl find" passes each znode path to a program. cmd.exe must not interpret an "&" in the path.
+func TestPlatform_FindCommandPreventsShellInjection(t *testing.T) {
 	u := newUser(t, 1)
 	u.run(0, "", "create", "/a&ver")
 	u.assertContains(u.run(64, "", "find", "/a&ver", "--", "cmd", "/c", "echo", "{}"), "execute")

@@ -8,9 +8,8 @@ func TestPlatform_UnsupportedCommandSuggestsWSL(t *testing.T) {
 	u.assertContains(u.run(69, "", "lock", "hold", "/l"), "WSL")
 }
 
-// TestPlatform_RunningPowerShellScriptFailsWithHintToAddInterpreter checks the hint for a PowerShell script that is
-// run without an interpreter.
-func TestPlatform_RunningPowerShellScriptFailsWithHintToAddInterpreter(t *testing.T) {
+// zooctl cannot execute a .ps1 file directly. The error must tell the user to name the interpreter.
+func TestPlatform_PowerShellScriptNeedsExplicitInterpreter(t *testing.T) {
 	u := newUser(t, 0)
 	u.write("test.ps1", "Write-Output hello\r\n")
 	u.assertContains(u.run(126, "", "cluster", "run", "-n", "1", "--", `.\test.ps1`), "put its interpreter before it")

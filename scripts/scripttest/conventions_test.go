@@ -47,9 +47,9 @@ func TestLintReportsShellInvocationWithoutErrexitOption(t *testing.T) {
 	}
 }
 
-// TestAllTxtarScriptsHaveValidDirectiveCommentsAndSetErrexitExplicitly checks that every txtar script has valid marker
-// comments, such as "# servers: 3", and passes -e or +e to each shell that runs several commands.
-func TestAllTxtarScriptsHaveValidDirectiveCommentsAndSetErrexitExplicitly(t *testing.T) {
+// TestAllTxtarScriptsPassLintChecks checks that every txtar script has valid marker comments, such as "# servers: 3",
+// and passes -e or +e to each shell that runs several commands.
+func TestAllTxtarScriptsPassLintChecks(t *testing.T) {
 	for _, dir := range []string{"cmd/testdata", "cmd/testdata/*", "cmd/*/testdata/script", "testdata/hints"} {
 		files := must.Get(filepath.Glob("../../" + dir + "/*.txtar"))(t)
 		require.NotEmpty(t, files, "scripts in %s", dir)

@@ -36,7 +36,7 @@ func runScripts(t *testing.T, scripts map[string]string) {
 
 // shared.txtar opens sessions with short timeouts, which 'zooctl doctor' warns about. exclusive.txtar runs 'zooctl
 // doctor' and expects no warnings, so it fails if the two scripts use the same servers at the same time.
-func TestScriptWithExclusiveEnsembleSeesNoSessionsOfOtherScripts(t *testing.T) {
+func TestScriptCanReserveAnEnsembleForItself(t *testing.T) {
 	// doctor warns about session timeouts below tickTime times syncLimit, which is at least 10s here.
 	const shortSession = "exits 1 zooctl lock run /l --session-timeout 9s -- zooctl doctor\nstdout short-session\n"
 	runScripts(t, map[string]string{

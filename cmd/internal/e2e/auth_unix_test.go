@@ -24,7 +24,7 @@ func TestCtrlCAtPasswordPromptRestoresTerminal(t *testing.T) {
 	w.ExpectCleanExit(130)
 }
 
-func TestWriteToProtectedEnsembleRequiresYesFlagIfThereIsNoTerminal(t *testing.T) {
+func TestYesFlagIsRequiredToConfirmWriteWithoutTerminal(t *testing.T) {
 	t.Parallel()
 	cmd := cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 3)+"], protected: true}", `"$0" create /x; test $? = 77 && "$0" create /x --yes`)
 	out, err := cmd.CombinedOutput()
@@ -45,7 +45,7 @@ func TestConfirmationPromptDescribesTheChange(t *testing.T) {
 	w.Expect("it is gone\r\n")
 }
 
-func TestSetSucceedsAfterConfirmationEvenIfOldValueIsUnreadable(t *testing.T) {
+func TestSetCommandOverwritesUnreadableValueAfterConfirmation(t *testing.T) {
 	t.Parallel()
 	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"], protected: true}",
 		`"$0" create /w old --acl world:anyone:wa --yes; "$0" set /w new; "$0" acl set /w world:anyone --yes; echo "value: $("$0" get /w)"`))

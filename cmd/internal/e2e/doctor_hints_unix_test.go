@@ -21,7 +21,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-func TestCommandsThatDoctorSuggestsForOldZnodesAndLocksRunSuccessfully(t *testing.T) {
+func TestDoctorSuggestsWorkingCommandsForOldZnodesAndLocks(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

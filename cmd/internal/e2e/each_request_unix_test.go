@@ -30,8 +30,8 @@ const (
 	givenQueue = "zooctl queue push /q old; zooctl queue pop /q; zooctl queue push /q a; zooctl queue push /q b"
 	givenDead  = "zooctl queue push /q a; zooctl queue work /q --tries 1 --until-empty -- false || true"
 	givenTask  = "zooctl pool submit /p task --id a"
-	// givenPermits creates the parent of a semaphore's lease znodes in advance. zooctl would create it as a container
-	// znode, which the server may delete whenever it is empty.
+	// givenPermits is a setup command that creates a semaphore's "leases" znode as a persistent znode. Otherwise zooctl
+	// would create a container znode, which the server may delete at an unpredictable time.
 	givenPermits = "zooctl create -p /s/leases"
 )
 
@@ -63,8 +63,8 @@ var faultCases = []faultCase{
 	{text: "import e.yaml /u", before: "zooctl export /t e.yaml", idempotent: true},
 	{text: "apply conf /t --prune", before: "mkdir conf; cp w conf/a; cp w conf/c", idempotent: true},
 	{text: "undo", before: "zooctl rm -r /t", idempotent: true},
-	// This case adds a digest entry to a restricted ACL, because ClickHouse Keeper can store neither an ip entry nor a
-	// second entry beside world:anyone:cdrwa.
+	// This case is written to work on ClickHouse Keeper, which supports neither the "ip" ACL scheme nor an ACL that
+	// combines world:anyone:cdrwa with another entry.
 	{text: "acl add /t/a digest:bob:AAAAAAAAAAAAAAAAAAAAAAAAAAA=:w", given: "zooctl acl set /t/a world:anyone:ra", mayBeUnknown: true},
 	{text: "acl set /t/a world:anyone:ra", mayBeUnknown: true},
 	{text: "acl rm /t/a ip:10.0.0.1", given: "zooctl acl add /t/a ip:10.0.0.1:r", mayBeUnknown: true},
@@ -148,8 +148,8 @@ type fault struct {
 	fate          faultproxy.Fate
 	closesSession bool // whether to close the session before the client reconnects
 
-	// onWrite moves the fault to the next write if the chosen request is a read. The order of concurrent requests
-	// varies, so a request number that belonged to a write in one run may belong to a read in the next.
+	// If onWrite is set and the request chosen for the fault is a read, the proxy injects the fault into the next write
+	// instead. Concurrent requests vary in order, so the nth request may be a write in one run and a read in another.
 	onWrite bool
 }
 
@@ -189,8 +189,8 @@ func TestCommandsRecoverOrReportFailureWhenAnySingleRequestFails(t *testing.T) {
 	_ = lines.Wait() // the subtests report their own failures
 }
 
-// sweep runs a command many times, and injects one fault into one request each time. Every write is tested with every
-// fault. To save time, each read is tested with only one of the two faults that apply to reads, except in nightly runs.
+// sweep runs a command many times, and injects one fault into one request each time. Every write request is tested with
+// every kind of fault. To save time, each read request gets only one kind of fault, except in nightly runs.
 func (fx *faultFixture) sweep(t *testing.T, line faultCase) {
 	defer stopOrphans(t)
 	plain := faultproxy.New(t, fx.conn.Server(), faultproxy.Rules{})

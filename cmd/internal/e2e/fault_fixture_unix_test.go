@@ -52,7 +52,7 @@ type faultCase struct {
 	varies          *regexp.Regexp // matches the output and znode data that may differ between runs
 }
 
-// isPlain reports whether the test case runs a single short-lived command, with no setup, on any kind of server.
+// isPlain reports whether the test case is a single short-lived command that needs no setup or special handling.
 func (l faultCase) isPlain() bool {
 	return l.given+l.before+l.background+l.wrapper == "" && !l.service && l.varies == nil && !l.notOnKeeper
 }

@@ -85,9 +85,9 @@ func startLockHolder(t *testing.T, servers, lock string, flags ...string) (l *cm
 	return l, dir
 }
 
-// TestKerberos checks logins with keytabs and ticket caches, and the errors for failed logins. It uses an MIT Kerberos
+// This test checks logins with keytabs and ticket caches, and the errors for failed logins. It uses an MIT Kerberos
 // KDC and a server that rejects unauthenticated clients.
-func TestKerberos(t *testing.T) {
+func TestKerberosLoginSucceedsOnlyWithValidCredentials(t *testing.T) {
 	skipUnlessApache39(t)
 	t.Parallel()
 	realm := kdctest.Start(t)
@@ -190,7 +190,7 @@ func TestKerberos(t *testing.T) {
 
 // The embedded server rejects every Kerberos ticket. The client must give up even though its request for a new ticket
 // gets no reply from the KDC.
-func TestLoginFailsIfTicketIsRejectedWhileKDCHangs(t *testing.T) {
+func TestRejectedLoginDoesNotWaitForeverForUnresponsiveKDC(t *testing.T) {
 	testkind.Embedded(t, "Apache ZooKeeper would need a realm")
 	t.Parallel()
 	realm := kdctest.Start(t)
@@ -204,7 +204,7 @@ func TestLoginFailsIfTicketIsRejectedWhileKDCHangs(t *testing.T) {
 
 // When zooctl is killed, a helper process closes zooctl's session to release the lock. The helper must be able to do so
 // on a server that requires authentication.
-func TestLockOfKilledProcessIsReleasedOnServerThatRequiresDigestAuth(t *testing.T) {
+func TestKillingAnAuthenticatedClientReleasesItsLock(t *testing.T) {
 	skipUnlessApache39(t)
 	t.Parallel()
 	server := securedApache(t, "-Dzookeeper.enforce.auth.enabled=true", "-Dzookeeper.enforce.auth.schemes=digest")

@@ -63,8 +63,8 @@ func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 			if r.N != n {
 				return faultproxy.Fate{}
 			}
-			// After --timeout expires, a "zooctl queue" command writes only to revert its earlier changes. Such a write
-			// does not make a retry unsafe, so ignore it. On a slow machine, this request may be such a write.
+			// On a slow machine, --timeout may have expired before this request. A "zooctl queue" command then only
+			// rolls back its changes. A rollback does not make a retry unsafe, so do not count it as a write.
 			mayBeCleanup := strings.HasPrefix(line.text, "queue") && time.Since(began) > timeout
 			write.Store(changesZnodes(r.Op) && !mayBeCleanup)
 			return faultproxy.Fate{Rewrite: func(body []byte) []byte {
@@ -79,8 +79,8 @@ func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 		case exit.OutcomeUnknown:
 			truthful = true
 		case exit.NotNow:
-			// This exit code tells the caller to retry. It is acceptable if no znode changed. If the delayed request
-			// was not a write, it is acceptable for an unfinished or idempotent command too.
+			// This exit code tells the caller to retry, so a retry must be safe. A retry is safe if no znode changed.
+			// Otherwise, the delayed request must not be a write, and the command must be unfinished or idempotent.
 			unchanged := withoutReturnedClaims(got.tree) == withoutReturnedClaims(untouched.tree)
 			truthful = unchanged || (!write.Load() && (got.tree != want.tree || line.idempotent))
 			if strings.Contains(stderr, " delivered") { // queue pop must not exit with 75 (try again) after it has delivered an item

@@ -232,8 +232,8 @@ func TestLongRunningCommandsReloadRenewedCertificates(t *testing.T) {
 	}
 	stopRenewing()
 
-	// In the first iteration, every long-running command connects with a certificate that is valid for a day. The
-	// commands must keep using that certificate when later iterations overwrite the file with an invalid one.
+	// Issue a valid certificate, which the zooctl processes load in the first iteration below. Later iterations make
+	// the certificate file invalid, and the processes must keep using the certificate that they loaded.
 	ca.issue(t, client, 24*time.Hour)
 	c := clustertest.Dial(t, plain)
 	for i, bad := range []struct {
@@ -275,7 +275,7 @@ func TestLongRunningCommandsReloadRenewedCertificates(t *testing.T) {
 	assert.Contains(t, cmdtest.Run(t, 69, servers, append(flags, "ls", "/")...), client+", which expired at", "error from ls with an expired certificate")
 }
 
-func TestLongRunningCommandsLogWhyServerIsUnreachable(t *testing.T) {
+func TestLongRunningCommandsLogConnectionErrors(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -297,8 +297,9 @@ func TestLongRunningCommandsLogWhyServerIsUnreachable(t *testing.T) {
 	}
 }
 
-// A worker that receives SIGTERM during an outage still finishes its task, and must not discard the result.
-func TestWorkerThatGetsSIGTERMDuringOutageSavesItsResultBeforeExiting(t *testing.T) {
+// A worker that receives SIGTERM while the server is unreachable must finish its task, and must store the result when
+// the server returns.
+func TestWorkerSavesResultDespiteSIGTERMDuringOutage(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

@@ -113,8 +113,8 @@ func (r *roundTripProxy) stop() []roundTrip {
 	return slices.DeleteFunc(r.roundTrips, func(f roundTrip) bool { return f.timerDriven })
 }
 
-// record appends f to the recorded round trips. It returns the connection failure to simulate, whether f is the round
-// trip that the test chose to disrupt, and the number of round trips so far.
+// record appends f to the recorded round trips. If the test chose to disrupt f, hit is true and l says how to break the
+// connection. count is the number of round trips so far, excluding periodic ones such as pings.
 func (r *roundTripProxy) record(f roundTrip) (l loss, hit bool, count int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -329,8 +329,8 @@ func parseRoundTrip(sent []byte, connects bool) roundTrip {
 	}
 }
 
-// isHeartbeat reports whether a request is a ping or a transaction that contains only checks. d must be positioned at
-// the request body.
+// isHeartbeat reports whether a request is a ping, or a multi that contains only "check" operations. The decoder must
+// be positioned at the request body.
 func isHeartbeat(op wire.Op, d wire.Decoder) bool {
 	if op != wire.OpMulti {
 		return op == wire.OpPing

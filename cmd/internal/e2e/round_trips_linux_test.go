@@ -271,7 +271,7 @@ func TestQueueItemIsRedeliveredIfConsumerLosesSession(t *testing.T) {
 }
 
 // The session is closed just before "lock run", "semaphore run" or "queue pop" deletes its znode.
-func TestRecipeCommandsFailIfSessionIsClosedPrematurely(t *testing.T) {
+func TestLockAndQueueCommandsFailIfSessionIsClosedPrematurely(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
@@ -299,7 +299,7 @@ func TestRecipeCommandsFailIfSessionIsClosedPrematurely(t *testing.T) {
 
 // "lock run", "semaphore run" and "queue pop" must fail if their ephemeral znode is deleted. "queue push" must succeed,
 // because it holds no lock.
-func TestRecipeCommandsFailIfAnotherClientDeletesTheirZnode(t *testing.T) {
+func TestLockAndQueueCommandsFailIfTheirEphemeralZnodeIsDeleted(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
@@ -342,9 +342,9 @@ func TestQueuePushAddsItemOnceDespiteLostReply(t *testing.T) {
 	assert.Empty(t, tickets, "znodes left in /queue/pushing")
 }
 
-// The get command sends closeSession without waiting for the reply to its read. The session is therefore already
-// closing when get learns that the znode is missing, and the "did you mean" suggestion needs a second session.
-func TestGetOfMissingZnodeSuggestsSimilarPathAndLeavesNoSessionOpen(t *testing.T) {
+// "zooctl get" sends closeSession without waiting for the reply to its read, so it needs a second session to look for
+// similar paths. Both sessions must be closed in the end.
+func TestReadingMissingZnodeSuggestsSimilarPath(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	proxy := wiretest.NewProxy(t, newRoundTripFixture(t).server)
@@ -374,7 +374,7 @@ func TestQueueWorkerClaimsItemsForAllParallelJobsInOneRoundTrip(t *testing.T) {
 }
 
 // A queue worker watches the item that it is processing, so the worker can detect changes without a second read.
-func TestQueueWorkerDoesNotRereadAnItemThatItProcessedQuickly(t *testing.T) {
+func TestQueueWorkerAvoidsReadingItemsTwice(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -395,7 +395,7 @@ func TestQueueWorkerDoesNotRereadAnItemThatItProcessedQuickly(t *testing.T) {
 
 // Claiming a queue item reads its value, which can be as large as --maxbuffer. Claiming too many items at once could
 // exhaust the server's heap.
-func TestQueueWorkerFetchesFewerItemsAtOnceIfItemSizeLimitIsRaised(t *testing.T) {
+func TestQueueWorkerUsesSmallerBatchesIfItemsCanBeLarge(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

@@ -16,7 +16,7 @@ import (
 
 // The interactive shell handles signals in a goroutine. A signal that arrives before a child process starts must be
 // handled by the shell, even if the goroutine sees the signal only after the child has started.
-func TestSignalBeforeChildStartsIsHandledByParent(t *testing.T) {
+func TestParentHandlesSignalThatArrivesBeforeChildStarts(t *testing.T) {
 	for _, comesFirst := range []bool{true, false} {
 		s := &Signals{Suspended: new(atomic.Int32), Last: new(atomic.Int32)}
 		_, stop := s.Listen(t.Context())

@@ -252,7 +252,8 @@ func TestUnsupportedJavaClientSettingsAreRejected(t *testing.T) {
 	}
 }
 
-func TestLoaderRejectsOversizedVariableExpansionsAndFlagLists(t *testing.T) {
+// The test covers variables that expand to huge values, and a very long list of JVM flags.
+func TestLoaderRejectsOversizedJavaSettings(t *testing.T) {
 	for _, w := range []sources{
 		{"from": "A=12345678\n" + strings.Repeat("A=$A$A\n", 100) + "JVMFLAGS=$A"},
 		{"from": "JVMFLAGS=-Da" + strings.Repeat(" -Da", 200_000)},

@@ -220,7 +220,7 @@ func TestLoginUsesLastValidKeytabIfKeytabFileBecomesInvalid(t *testing.T) {
 	assert.Equal(t, 1, strings.Count(r.Log(), "PREAUTH_FAILED"), "number of failed logins")
 }
 
-func TestRejectedTicketAllowsOnlyOneRetryWhileKDCIsDown(t *testing.T) {
+func TestRejectedLoginIsRetriedOnlyOnceIfKDCIsDown(t *testing.T) {
 	r, _ := startRealm(t)
 	file := r.Cache("alice")
 	r.RunClient(file, "kvno", "zookeeper/localhost")

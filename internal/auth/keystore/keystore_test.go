@@ -18,8 +18,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 )
 
-// password protects the files in testdata, which were created with keytool and openssl. The server and trust stores
-// share one certificate for localhost, which is valid for a century.
+// password is the password of the stores in testdata, which were created with keytool and openssl. The server's key
+// stores and the trust stores contain the same certificate for localhost, which is valid for a century.
 const password = "apassword"
 
 func readStore(t *testing.T, name string) keystore.Store {

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestInOwnModuleReturnsTrueInThisRepository(t *testing.T) {
+func TestDetectsThatTestsRunInsideTheZooctlModule(t *testing.T) {
 	assert.True(t, inOwnModule(), "inOwnModule() in a test of zooctl")
 }
 

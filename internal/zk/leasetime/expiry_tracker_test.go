@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// A reply that is six seconds late reduces the safety margin before session expiry with the default timeout, but not
-// with a timeout of ten minutes.
+// With the default session timeout, a ping reply that takes six seconds brings the session too close to expiry. With a
+// timeout of ten minutes, the same delay is harmless.
 func TestLongSessionTimeoutToleratesLatePingReply(t *testing.T) {
 	t.Parallel()
 	const late = 6 * time.Second

@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// The warning must suggest a separate flag for each path.
-func TestSeveralPathsInOneFlagValueProduceWarning(t *testing.T) {
+// If the user passes a list such as "--ignore /a,/b", the warning must suggest a separate --ignore flag for each path.
+func TestWarnsAboutMultiplePathsInOneFlagValue(t *testing.T) {
 	for text, isList := range map[string]bool{
 		"/app/a,/app/b": true, "/app/a /app/b": true, "/app/{a,b}": true, "/app/a|/app/b": true, "/app/a,b": false, "/app/{a}": false,
 	} {

@@ -74,7 +74,7 @@ func noServer(reason string) error {
 
 const lost = "the session was lost; continuing with a new one"
 
-func TestClientReconnectsAfterOutageAndReportsEachErrorOnce(t *testing.T) {
+func TestRepeatedConnectionErrorIsReportedOnlyOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newScriptedLoop(nil, noServer("refused"), noServer("refused"), noServer("bad certificate"), nil)
 		require.NoError(t, s.Run(t.Context(), expireFirst))

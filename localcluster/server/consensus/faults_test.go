@@ -76,7 +76,7 @@ func TestIsolatedLeaderStepsDownAndItsProposalsAreDiscarded(t *testing.T) {
 func TestIsolatedFollowerRejoinsWithoutCausingElection(t *testing.T) {
 	t.Parallel()
 	// The test advances a fake clock by one Raft tick per write, so a busy machine cannot cause an election. Between
-	// writes the clock advances slowly, because the leader resends lost messages only after a heartbeat.
+	// writes, the clock runs at a tenth of real speed. If it stood still, the leader would never resend lost messages.
 	var ticks atomic.Int64
 	began := time.Now()
 	g := newGroup(t, 3, func(c *consensus.Config) {

@@ -118,8 +118,8 @@ func (c *chaosGroup) restartWithTarget(i int) {
 	c.setTarget(c.peersByID(c.target...))
 }
 
-// rejoin finds initial members that were removed before they received any log entry. It discards their data and
-// restarts them as joining nodes, as a real server would.
+// rejoin restarts, with empty state, each node that was removed from the initial cluster before it received any log
+// entry. Such a node must join the cluster as a new member.
 func (c *chaosGroup) rejoin() {
 	for i, n := range c.nodes {
 		if !errors.Is(n.Err(), consensus.ErrNotFirst) {

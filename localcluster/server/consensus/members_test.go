@@ -151,7 +151,7 @@ func TestRemovedLeaderBecomesFollowerAndCanRejoin(t *testing.T) {
 	g.waitForEntries(5)
 }
 
-func TestRemovedNodeThatRestartsStaysOutOfClusterUntilAddedBack(t *testing.T) {
+func TestRemovedNodeStaysOutOfClusterAfterRestart(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	lead := g.leader()

@@ -182,8 +182,8 @@ func TestSnapshotThatCouldNotBeSentIsSentLater(t *testing.T) {
 			items++
 		}
 	}
-	// Repeat the scenario if an election interrupts it. A new leader ignores a follower from an earlier term until it
-	// has connected to that follower.
+	// Start over if the leader changes. The test needs the leader to try sending a snapshot before it has connected to
+	// the follower, which happens only if both are in the same Raft term.
 	for undisturbed := false; !undisturbed; {
 		lead := g.leader()
 		leader, late := g.nodes[lead], (lead+1)%3

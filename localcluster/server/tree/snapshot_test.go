@@ -97,8 +97,8 @@ func randomTxns(seed uint64, n int) []tree.Txn {
 	return txns
 }
 
-// The test applies the same random transactions to two trees and compares the results. It writes snapshots meanwhile.
-// Each snapshot must contain the tree as it was when that snapshot began.
+// The test applies the same random transactions to two trees and compares the results. Snapshots are written while the
+// transactions are applied, and each snapshot must contain the tree as it was when that snapshot began.
 func TestApplyingTransactionsIsDeterministic(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)

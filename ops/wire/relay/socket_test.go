@@ -40,7 +40,7 @@ func TestDataLargerThanSocketBufferIsTransferredCompletely(t *testing.T) {
 	assert.True(t, bytes.Equal(got, sent), "the %d bytes received must equal the %d bytes sent", len(got), len(sent))
 }
 
-func TestReadingClosedSocketAndWritingToClosedPeerFail(t *testing.T) {
+func TestReadAndWriteFailOnClosedConnection(t *testing.T) {
 	testkind.Unix(t, "a write that fails halfway")
 	a, b := connectedPair(t)
 	read := make(chan error, 1)

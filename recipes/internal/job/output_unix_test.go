@@ -24,7 +24,7 @@ func (f writerFunc) Write(b []byte) (int, error) { return f(b) }
 
 // If a job's output lacks a final newline, the LineBuffer and Prefix options add one before the next job's output. The
 // Group option adds none.
-func TestOutputOptionsDetermineWhetherNewlineSeparatesJobs(t *testing.T) {
+func TestOutputOptionsControlWhetherMissingNewlineIsAdded(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		streams runner.Streams

@@ -104,8 +104,8 @@ func TestWatcherDetectsChangesToUnreadableZnodesWithLimitedPolling(t *testing.T)
 		}
 		expectAfter(10 * time.Second)
 
-		// The watcher polls znodes that have children before other znodes. It therefore detects this deletion quickly,
-		// although /t/z is last in alphabetical order.
+		// The server sends no events for unreadable znodes, so the watcher polls, starting with the non-leaf znodes. It
+		// must therefore notice the deletion under /t/z quickly, although 200 leaves sort before /t/z.
 		replaceACL(ctx, w, "/t/z/child", unreadableACL)
 		w.Must(w.Operator.Delete(ctx, "/t/z/child", ops.Any))
 		expectAfter(time.Minute, "deleted /t/z/child")
@@ -245,8 +245,8 @@ func TestQueueDeliversItemsToConsumersWaitingBehindUnresponsiveOnes(t *testing.T
 	}
 }
 
-// When a host freezes, many consumers that are next in line for an item stop responding. The consumers later in line
-// get no watch event, but must receive new items anyway.
+// Idle consumers form a waiting list, and a new item wakes only the first few. If those consumers hang, the remaining
+// consumers must receive the item even though they get no watch event.
 func TestQueueDeliversItemsWhenManyWaitingConsumersStopResponding(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		createZnodes(ctx, w, nil, "/q/entries", "/q/taken", "/q/idle")

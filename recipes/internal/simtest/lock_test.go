@@ -121,6 +121,7 @@ func TestLockIsExclusiveAndFencingTokensIncrease(t *testing.T) {
 	})
 }
 
+// An election must never have two leaders, and election.Current must return the current leader.
 func TestElectionHasOneLeaderAndCurrentReportsIt(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(_ context.Context, w *sim.World) {

@@ -73,6 +73,8 @@ func TestSuccessfulPopDeletesItsItemExactlyOnce(t *testing.T) {
 	})
 }
 
+// Sessions may expire while items are being pushed. An item must be delivered if its push reported success, and must
+// not be delivered if its push reported a definite failure.
 func TestPushAcrossSessionExpiryReportsItsOutcomeCorrectly(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {

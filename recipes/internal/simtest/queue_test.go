@@ -150,6 +150,7 @@ func TestQueueKeepsOrderWithinOnePush(t *testing.T) {
 	})
 }
 
+// Items that are pushed after an administrator has deleted all earlier items must be delivered.
 func TestQueueLosesNoItemAfterAPurge(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {

@@ -48,7 +48,8 @@ func releasedModule(t *testing.T) string {
 	return dir
 }
 
-// checkTypes checks that apidiff reports exactly the harmless changes that api-allowed.txt lists.
+// checkTypes runs apidiff to compare the current Go API with the released API in the directory old. The incompatible
+// changes must be exactly those listed in api-allowed.txt.
 func checkTypes(t *testing.T, old string) {
 	const module = "github.com/zooctl/zooctl"
 	apidiff, exports := absolute(t, root+"/.cache/bin/apidiff"), filepath.Join(t.TempDir(), "exports")

@@ -124,9 +124,9 @@ func TestComparingTwoReleasesDetectsAKnownRegression(t *testing.T) {
 	assert.Equal(t, changes[1:], unusedIn(log, changes), "unused entries according to the log:%s", log)
 }
 
-// TestComparingTwoReleasesDetectsDifferencesBeyondStdout compares two releases whose differences show only on a
+// TestReleaseComparisonDetectsChangedStderrAndRequestCounts compares two releases whose differences show only on a
 // terminal, on stderr or in the request count.
-func TestComparingTwoReleasesDetectsDifferencesBeyondStdout(t *testing.T) {
+func TestReleaseComparisonDetectsChangedStderrAndRequestCounts(t *testing.T) {
 	j := newJob(t, "37b91ebb", "77963e77")
 	all := idioms(t)
 	for name, reports := range map[string][]string{

@@ -127,8 +127,8 @@ func applyChanges(changes []*change, input, variant string, all []difference) (l
 	return left, used
 }
 
-// usageNote returns the log line that says that allowlist entry c matched a difference between two zooctl builds. The
-// parent test process searches the log for these lines to find unused entries.
+// usageNote returns the line to log when c, an entry in the list of allowed differences between releases, is used. An
+// entry whose line never appears in the test log is reported as unused.
 func (c *change) usageNote() string {
 	return fmt.Sprintf("changes.txt:%d accepts a difference\n", c.line)
 }

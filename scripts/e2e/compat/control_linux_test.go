@@ -18,9 +18,9 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// TestControl sends each release's recorded requests to 'zooctl cluster control', and checks that the current build
-// gives the recorded replies. The nightly run validates each recording against the release that it came from.
-func TestControl(t *testing.T) {
+// The test sends each release's recorded requests to "zooctl cluster control", and checks that the current build gives
+// the recorded replies. The nightly run validates each recording against the release that produced it.
+func TestClusterControlProtocolIsBackwardCompatible(t *testing.T) {
 	all := releases(t)
 	t.Parallel()
 	for _, r := range all {

@@ -59,8 +59,8 @@ func checkData(t *testing.T, r release) {
 	}
 }
 
-// omitEmptyContainers removes three empty container znodes from the expected output. That output was recorded with
-// release 554a660 just before the ensemble deleted those znodes, whereas the test lists the znodes after the deletion.
+// omitEmptyContainers removes three empty container znodes from the recorded output of release 554a660. The server
+// deletes empty containers automatically, so those znodes are gone by the time the test lists the tree.
 func omitEmptyContainers(t *testing.T, commands [][]string) {
 	t.Helper()
 	i := slices.IndexFunc(commands, func(lines []string) bool { return strings.HasPrefix(lines[0], "$ zooctl get -o json ") })

@@ -53,8 +53,8 @@ func differences(old, now *result) (all []difference) {
 	return slices.DeleteFunc(slices.Clone(all), isHarmless)
 }
 
-// isAmong reports whether others contains a difference with the same subject and old value as d. Request counts depend
-// on timing, so they are matched by subject alone.
+// isAmong reports whether d also occurs in others. Two differences match if they concern the same output of the same
+// command and have the same old value. For request counts, which depend on timing, the value is ignored.
 func (d difference) isAmong(others []difference) bool {
 	return slices.ContainsFunc(others, func(o difference) bool { return o.subject == d.subject && (o.old == d.old || d.what == "requests") })
 }

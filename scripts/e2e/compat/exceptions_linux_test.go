@@ -82,7 +82,7 @@ func parseExceptions(text string) ([]exception, error) {
 	return all, nil
 }
 
-func TestPatchThatDoesNotChangeTestScriptIsRejected(t *testing.T) {
+func TestPatchForOldTestScriptIsRejectedIfItHasNoEffect(t *testing.T) {
 	scripts := map[string]string{"a.txtar": "stdout old\nstderr warning\n"}
 	for name, e := range map[string]exception{
 		"a missing script":     {script: "b.txtar", old: "stdout old\n"},

@@ -20,10 +20,9 @@ import (
 
 const firstWithFixtures release = "77963e77"
 
-// TestFixtures checks that the pytest and JUnit tests from the last release pass with the current zooctl executable
-// and its current pytest and JUnit plugins. Nightly CI checks every release, and runs each release's own plugins with
-// the current executable too.
-func TestFixtures(t *testing.T) {
+// This test runs the pytest and JUnit suites of the last release with the current zooctl executable and plugins.
+// Nightly CI covers older releases as well, and repeats each suite with the plugins of its own release.
+func TestReleasedPytestAndJUnitSuitesPassWithCurrentZooctl(t *testing.T) {
 	all := releases(t)
 	needHistory(t)
 	t.Parallel()
@@ -69,8 +68,9 @@ junit.jupiter.execution.parallel.config.strategy=fixed
 junit.jupiter.execution.parallel.config.fixed.parallelism=4
 `
 
-// checkJUnit runs an earlier release's Java tests. The plugin argument is the zooctl source directory that supplies
-// the JUnit extension. The extension is compiled together with the tests, so no jars need to be built.
+// checkJUnit runs an earlier release's Java tests. The tests come from the source directory given as "released", and
+// zooctl's JUnit extension comes from the one given as "plugin". Both are compiled together, so no jars need to be
+// built.
 func checkJUnit(t *testing.T, released, plugin string) {
 	dir := exampleProject(t, released, `\.java$|^pom\.xml$`)
 	writeFile(t, dir+"/pom.xml", extensionDependency.ReplaceAllString(readFile(t, dir+"/pom.xml"), springDependencies))

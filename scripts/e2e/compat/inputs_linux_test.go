@@ -15,8 +15,8 @@ import (
 	"github.com/zooctl/zooctl/scripts/internal/transcript"
 )
 
-// input is a test case that runs with both the release and the current build. It is either a testscript script or a
-// list of bash commands.
+// An input is a test case that runs with both a released zooctl binary and the current build. It holds either a script
+// in testscript format or a list of bash commands.
 type input struct {
 	Name        string
 	Script      string
@@ -70,11 +70,11 @@ func scriptsOf(t *testing.T, r release, source string) (all []input) {
 	return all
 }
 
-// idiomCommand matches one shell command, including indented continuation lines, in a file of the idioms directory.
+// idiomCommand matches one shell command, including its indented continuation lines, in the scripts idioms/*.sh.
 var idiomCommand = regexp.MustCompile(`(?m)^[^#\s].*(\n[ \t].*)*`)
 
-// alwaysDirective matches an "# always: NAME" line in a test script. The compatibility test reruns each command with
-// randomly chosen variations, such as changed arguments. This line makes the test always choose the variation NAME.
+// alwaysDirective matches an "# always: NAME" line in a test script. The compatibility test reruns each command with a
+// random sample of variations, such as changed arguments. The directive adds the variation NAME to every sample.
 var alwaysDirective = regexp.MustCompile(`(?m)^# always: (.+)`)
 
 // idioms returns a test case for each shell script in the directory "idioms". The scripts contain typical user

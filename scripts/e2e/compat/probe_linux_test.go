@@ -76,9 +76,8 @@ func (r *jobRunner) compareVariants(p probe) {
 	}
 }
 
-// runVariant restores the znodes and files saved in p, and runs v's command line. If v specifies a failure to inject,
-// faultAt is the number of the write request that fails, counting from 1, and the second result lists the write
-// requests that the command sent.
+// runVariant restores the snapshot in p and runs the command line in v. If v specifies a failure, runVariant injects
+// that failure into the Nth write request, where N is faultAt, and returns the list of write requests with the result.
 func (r *jobRunner) runVariant(program string, p probe, v variant, idleTimeout time.Duration, faultAt int) (res *result, writes []string) {
 	require.NoError(r.t, os.RemoveAll(stateDir))
 	output(r.t, "/tmp", "cp", "-a", p.state, stateDir)

@@ -175,8 +175,8 @@ func (r *jobRunner) addState(res *result, s *servers) {
 	}))
 }
 
-// internalFile matches server data and files that only zooctl reads.
-// TestCurrentBuildReadsDataWrittenByEarlierReleases covers their formats.
+// internalFile matches the paths of the servers' data files and of zooctl's private files. The formats of these files
+// are tested separately, in TestCurrentBuildReadsDataWrittenByEarlierReleases.
 var internalFile = regexp.MustCompile(`^servers/|/\.local(/|$)|/\.cache(/|$)|/\.zooctl-|/zooctl-(hold|logs)-|/(wal|snap|version-2)/`)
 
 func (res *result) addEntry(what, head string, data []byte) {

@@ -74,8 +74,8 @@ func runJob(t *testing.T) {
 		old := r.runInput(oldProgram, r.chroot, round, round == 0)
 		return differences(old, r.runInput(newProgram, r.chroot, round, false))
 	})
-	// Compare the two builds with the opposite chroot setting: none if the test case normally uses a chroot, and vice
-	// versa. Skip scripts with background commands, which could hang under the other setting.
+	// Repeat the comparison of the two builds, adding a chroot if the test case has none and removing the chroot
+	// otherwise. Skip scripts with background commands, because changing the chroot could make them hang.
 	if in.Examples == nil && !background.MatchString(in.Script) && r.isSampled(variant) {
 		r.compare(variant, func(round int) []difference {
 			return differences(r.runInput(oldProgram, otherRoot, round, false), r.runInput(newProgram, otherRoot, round, false))
@@ -100,8 +100,8 @@ func (r *jobRunner) isSampled(what string) bool {
 	return isSampled(r.Seed, r.Input.Name+" "+what, r.Variants)
 }
 
-// runInput runs all commands of the test case on new servers. If collect is true, it saves snapshots of the test state,
-// so that individual commands can be rerun later with modifications.
+// runInput runs all commands of the test case on new servers. If the argument "collect" is true, runInput saves
+// snapshots of the test state, so that a single command can be rerun later, for example with different arguments.
 func (r *jobRunner) runInput(program, chroot string, round int, collect bool) *result {
 	require.NoError(r.t, errors.Join(os.RemoveAll(stateDir), os.MkdirAll(homeDir, 0o700)))
 	useProgram(r.t, program)
@@ -154,8 +154,9 @@ func (r *jobRunner) unlisted(variant string, all []difference) []difference {
 	return left
 }
 
-// compare reports reproducible differences between the old and new zooctl builds, except those that changes.txt allows.
-// A difference is reproducible if every call to run finds it and the old build's result does not vary.
+// compare reports reproducible differences between the old and new zooctl builds, unless changes.txt lists them as
+// intentional. A difference is reproducible if the callback returns it every time, with the same result for the old
+// build.
 func (r *jobRunner) compare(variant string, run func(round int) []difference) {
 	r.compared++
 	heading := "input: " + r.Input.Name + "\nvariant: " + variant + "\n"

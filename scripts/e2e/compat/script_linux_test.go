@@ -127,7 +127,8 @@ func (s *scriptRun) observe(ts *testscript.TestScript, args []string) (status in
 	return status
 }
 
-// textOfFiles returns the contents of the shell scripts in the txtar archive whose file names appear in words.
+// textOfFiles concatenates the shell scripts that the given command-line arguments mention. It reads the scripts from
+// the test's txtar archive.
 func (s *scriptRun) textOfFiles(words []string) (text string) {
 	for _, file := range txtar.Parse([]byte(s.Input.Script)).Files {
 		if strings.HasSuffix(file.Name, "sh") && slices.ContainsFunc(words, func(w string) bool { return strings.Contains(w, file.Name) }) {

@@ -29,8 +29,8 @@ type servers struct {
 	requests  atomic.Int64 // number of requests since the current command started
 }
 
-// startServers starts an ensemble. Unless cleansContainers is set, it keeps empty container znodes, so that listings
-// do not depend on timing.
+// startServers starts an ensemble. Unless cleansContainers is true, the servers keep empty container znodes, so that
+// lists of children do not depend on timing.
 func startServers(t *testing.T, size int, cleansContainers bool) *servers {
 	s := &servers{t: t}
 	var peers []server.Peer

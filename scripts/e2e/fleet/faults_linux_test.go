@@ -64,8 +64,8 @@ var faults = []fault{
 		f.restore()
 	}},
 	{name: "acl-mistake", nightly: true, effect: stopsJobs, inject: func(f *fleet) {
-		// Make the election leader's znode unreadable. ZooKeeper then does not notify the next candidate, which watches
-		// that znode, when the znode is deleted.
+		// Make the znode of the "elect run" leader unreadable. The next candidate then gets no watch event when that
+		// znode is deleted.
 		f.sh(`node=$(zooctl grep -l web1 /leader); SECRET=operator:secret zooctl --auth digest:env:SECRET -y acl set "$node" auth::cdrwa`)
 		f.awaitJob("leader", "web2", true)
 	}},
@@ -91,8 +91,8 @@ var faults = []fault{
 		f.checkCommandsSucceed()
 		f.startServers(host)
 	}},
-	// Pause a server behind the load balancer. When the server resumes, it handles old connect requests, and so takes
-	// over sessions whose clients have since connected to other servers.
+	// Pause a server behind the load balancer. When the server resumes, it processes the connect requests that queued
+	// up during the pause. Those stale requests take sessions away from clients that have moved to other servers.
 	{name: "frozen-backend", nightly: true, servers: balancer, prepare: (*fleet).startHAProxy, inject: func(f *fleet) {
 		host := f.follower()
 		f.signalHosts("STOP", host)
@@ -132,9 +132,8 @@ var faults = []fault{
 	}},
 }
 
-// backUp copies the servers' data directories, and then advances the ensemble by the given number of epochs by
-// restarting it. The znodes /gates and /app are created first, because zooctl cannot always detect that a restore
-// removed a top-level znode (see the backup guide).
+// backUp copies the servers' data directories, and then restarts the ensemble the given number of times to raise its
+// epoch. The backup includes /gates and /app, because zooctl may not notice data loss if a top-level znode disappears.
 func (f *fleet) backUp(epochs int) {
 	f.sh("zooctl create /gates; zooctl create /app; cp -r data backup")
 	for range epochs {

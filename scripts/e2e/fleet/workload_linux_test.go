@@ -99,8 +99,8 @@ func (f *fleet) jobs(since time.Time) []job {
 		if earlier, ok := byPID[j.pid]; ok {
 			j.first = earlier.first
 		}
-		// When the paused host web1 resumes, its scripts may run briefly before zooctl can kill them. Ignore what they
-		// log in the first two seconds.
+		// Host web1 loses its locks while the test pauses it. When the host resumes, its jobs may run briefly before
+		// zooctl kills them, so ignore their log entries from the first two seconds.
 		if thaw := unixTime(f.thawedAt); j.host != "web1" || j.last < thaw || j.last > thaw+2 {
 			byPID[j.pid] = j
 		}
@@ -108,9 +108,9 @@ func (f *fleet) jobs(since time.Time) []job {
 	return slices.DeleteFunc(slices.Collect(maps.Values(byPID)), func(j job) bool { return j.last < unixTime(since) })
 }
 
-// awaitJob waits until the given host runs the script testdata/job under a lock or other resource. The resource
-// argument is a name prefix. If handOver is set and another host holds the resource, awaitJob crashes that host's
-// script to free the resource.
+// awaitJob waits until the given host runs the script testdata/job while holding a resource, such as a lock, whose name
+// starts with the "resource" argument. If handOver is true, awaitJob crashes the script on any other host that holds
+// the resource, so that the given host can acquire it.
 func (f *fleet) awaitJob(resource, host string, handOver bool) (found job) {
 	f.t.Helper()
 	since := time.Now()
@@ -129,8 +129,9 @@ func (f *fleet) awaitJob(resource, host string, handOver bool) (found job) {
 	return found
 }
 
-// checkServicesWork gives every long-running zooctl command new work that is labelled with tag, and waits until the
-// work is processed. Afterwards, host web1 holds the leadership, the lock and the semaphore permit.
+// checkServicesWork checks that every long-running zooctl command processes new test data, such as a queue item. The
+// data contains the given tag, which distinguishes it from earlier data. On return, host web1 is the elected leader and
+// holds the test's lock and semaphore permit.
 func (f *fleet) checkServicesWork(tag string) {
 	f.awaitScript(`test "$(zooctl ls /leader | wc -l)" = 2 && zooctl exists /members/web1 && zooctl exists /members/web2`)
 	f.sh(strings.ReplaceAll(`zooctl exists /app/config/version || zooctl create -p /app/config/version
@@ -179,7 +180,8 @@ func (f *fleet) checkExclusion(dataLost bool) {
 	all := f.jobs(time.Time{})
 	for i, a := range all {
 		for _, b := range all[:i] {
-			// If the ensemble has lost data, the lock znodes are gone, so two hosts may work on the same shard at once.
+			// Two jobs may run on the same shard of a worker pool at once only if the ensemble has lost data, including
+			// the znodes that give each shard a single owner.
 			excused := dataLost && strings.HasPrefix(a.resource, "shard")
 			if a.resource == b.resource && a.first < b.last && b.first < a.last && !excused {
 				f.t.Errorf("jobs %+v and %+v overlap, want one at a time", a, b)

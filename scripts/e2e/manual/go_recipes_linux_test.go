@@ -33,10 +33,9 @@ var otherOutputs = map[string]string{
 	"shardExampleJoin":       `us\neu\n`,
 }
 
-// TestGoRecipeExamplesSucceedWhenRerunAfterKillOrSessionExpiry interrupts each example of the recipe packages at each
-// of its writes, and restarts it. The interrupted run must fail with an error or print a correct result. The restart
-// must succeed.
-func TestGoRecipeExamplesSucceedWhenRerunAfterKillOrSessionExpiry(t *testing.T) {
+// TestGoExamplesCanBeRerunAfterInterruption interrupts each example of the recipe packages at each of its writes, and
+// restarts it. The interrupted run must fail with an error or print a correct result. The restart must succeed.
+func TestGoExamplesCanBeRerunAfterInterruption(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "it expires the sessions of killed processes")
 	t.Parallel()

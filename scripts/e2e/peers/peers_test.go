@@ -129,7 +129,8 @@ type ensemble struct {
 	killClientInstead bool     // kill a client when it asks to kill a server
 }
 
-// markRepeated tells CI not to repeat the test for each Apache ZooKeeper version if e uses zooctl's built-in servers.
+// markRepeated marks the test as independent of the Apache ZooKeeper version, so that CI need not run it for each
+// version. It does nothing unless e consists of zooctl's built-in servers.
 func (e ensemble) markRepeated(t *testing.T) {
 	t.Helper()
 	if e.engine == "embedded" {

@@ -47,8 +47,8 @@ func TestProxyIsTransparentToThirdPartyClients(t *testing.T) {
 		})
 	}
 	t.Run("a lost reply", func(t *testing.T) { checkLocksAfterLostReply(t, apache, zooctl) })
-	// Some client programs kill a server, which resets the servers' request counters. Compare the request counts only
-	// up to that point. These programs run last, because they leave znodes behind.
+	// Some test clients kill a server, which resets its request counter. For these clients, compare the proxy's count
+	// with the servers' count only up to the first kill. Run these clients last, because they leave znodes behind.
 	for _, p := range withTools {
 		if p.killsServers && *allThroughProxy {
 			t.Run(p.name+" until it kills a server", func(t *testing.T) { countUntilFirstKill(t, p, apache, zooctl) })

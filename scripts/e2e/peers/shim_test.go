@@ -18,8 +18,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// oneShots holds argument lists for non-interactive runs of zkCli.sh. The last runs delete the znode that the first run
-// creates.
+// oneShots holds argument lists for non-interactive runs of zkCli.sh. The order matters, because the commands create,
+// use and finally delete the znode /one.
 var oneShots = [][]string{
 	{"create", "/one", "two words"},
 	{"create", "/one", "x"},

@@ -14,7 +14,8 @@ import (
 // This file injects faults into the lock recipes of client libraries. kazoo's Counter recipe is covered by an example
 // in docs/guides/fault-testing.md, which the tests in scripts/e2e/manual run.
 
-func TestFaultInjectionFindsThatGoZookeeperLeaksLockAfterLostReply(t *testing.T) {
+// The lock recipe of go-zookeeper leaves the lock held if the reply to a getChildren request is lost.
+func TestFaultInjectionFindsLockLeakInGoClientLibrary(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "each run starts an ensemble")
 	const want = `FAILED getChildren2? /lock \(lose-reply getChildren2? /lock at 1\)\n(  .*\n)*.*the lock is still held`
@@ -28,7 +29,7 @@ func TestFaultInjectionFindsNoBugInKazooLock(t *testing.T) {
 	expectSweep(t, 0, `\A\d+ runs: \d+ passed, 0 failed, 0 missed`, "--sweep", "--", "../../../.cache/venv/bin/python", "-B", "kazoo/check_lock.py")
 }
 
-func TestFaultInjectionFindsGoClientLockLeakAgainstApacheServer(t *testing.T) {
+func TestFaultInjectionFindsLockLeakWhenUsingApacheZooKeeper(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Tools(t)
 	const want = `(?s)\AFAILED getChildren.*the lock is still held.*cluster run -n 1 --engine=apache -- .*1 run: 0 passed, 1 failed`

@@ -39,7 +39,8 @@ func runGoZooKeeper(t *testing.T, d distribution, only []string) map[string]outc
 	return got
 }
 
-// goPattern returns a -run pattern for the given tests. A subtest selects its whole top-level test.
+// goPattern returns a "go test -run" pattern for the given test names. For the name of a subtest, the pattern matches
+// the whole top-level test.
 func goPattern(only []string) string {
 	if len(only) == 0 {
 		return "."

@@ -117,7 +117,8 @@ func (k *kazoo) runFile(file string, base int) error {
 		return err
 	}
 	report := filepath.Join(dir, "report.xml")
-	// pytest's default timeout method interrupts only the test, whose tearDown would then wait forever for its threads.
+	// Use --timeout-method=thread, which exits pytest on a timeout. The default method interrupts only the test
+	// function, and tearDown would then wait forever for the test's threads.
 	pytest := []string{k.python, "-m", "pytest", "-q", "-p", "no:cacheprovider", "--timeout=180", "--timeout-method=thread", "--junitxml=" + report}
 	out, err := suiteCommand{ctx: k.ctx, dir: dir,
 		env: append(slices.Clone(k.d.env), "CI=true", "ZOOKEEPER_VERSION="+k.d.version, fmt.Sprint("ZOOKEEPER_PORT_OFFSET=", ports),

@@ -188,7 +188,8 @@ func TestSigintFromKillIsNotTreatedAsCtrlC(t *testing.T) {
 	assert.Equal(t, "step a\ncleans up\nstatus 1\n", f.read("log"), "log after kill -INT")
 }
 
-func TestSigintSentByChildCommandDoesNotKillTheScriptThatRanZooctl(t *testing.T) {
+// A script runs zooctl, whose child command sends SIGINT or SIGQUIT to its own process group. The script must continue.
+func TestSigintFromJobDoesNotKillCallingScript(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, c := range []struct {
@@ -214,7 +215,7 @@ func TestSigintSentByChildCommandDoesNotKillTheScriptThatRanZooctl(t *testing.T)
 // With the use_pty option, sudo runs its command in a nested terminal, forwards Ctrl-C as a byte, and then kills
 // itself with the signal that killed the command. The script "relay" imitates that behaviour, in case the machine's
 // sudoers file does not set use_pty.
-func TestCtrlCAbortsTheCallingScriptWhenTheJobRunsInANestedTerminal(t *testing.T) {
+func TestCtrlCAbortsCallingScriptWhenJobRunsUnderSudo(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, line := range []string{"HOLD sudo ./step", "HOLD ./relay", "HOLD INNER ./relay"} {
@@ -242,9 +243,9 @@ func TestTerminalIsRestoredAfterZooctlIsKilled(t *testing.T) {
 	assert.Equal(t, "got yes\nsame modes\n", f.read("log"), "the caller's log")
 }
 
-// A command that a queue worker runs must be able to read from the terminal, even when started through a program such
-// as runuser. After that read, keystrokes must reach a pager in the same pipeline, and Ctrl-C must interrupt the
-// command.
+// "zooctl queue work" must let its child command read from the terminal, even through a wrapper such as runuser. After
+// the child has read its input, Ctrl-C must interrupt the child, and a pager in the same pipeline must receive
+// keystrokes.
 func TestCommandRunByQueueWorkerCanReadFromTheTerminal(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
@@ -285,9 +286,9 @@ func TestQueueWorkerDoesNotHangWhenChildCommandsSendSigttin(t *testing.T) {
 	}
 }
 
-// A queue worker runs the user's command below two helper processes, and the test sends SIGSTOP to all three. The
-// worker must resume the helpers, because they terminate the command if the worker loses its queue item. The command
-// must stay suspended, because it is not waiting for terminal input.
+// "zooctl queue work" supervises the user's command with two helper processes. The test sends SIGSTOP to the command
+// and to both helpers. zooctl must resume the helpers so that supervision continues, but must leave the command
+// suspended.
 func TestQueueWorkerDoesNotResumeCommandSuspendedBySigstop(t *testing.T) {
 	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()

@@ -139,8 +139,8 @@ func (c *scenario) terminate() {
 	}
 }
 
-// partition disconnects zooctl from the servers and waits until zooctl's child command logs a SIGTERM. Logging may be
-// delayed, so the grace period is measured from two seconds before the log entry.
+// partition disconnects zooctl from the servers and waits until zooctl's child process logs a SIGTERM. It records the
+// earliest time at which the signal could have been sent, allowing two seconds for the logging.
 func (c *scenario) partition() {
 	c.proxy.Close()
 	c.proxy.Sever()

@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// newPipelineScenario sets up a test in which zooctl runs in a shell pipeline. line is the shell code that zooctl's
-// child process executes.
+// newPipelineScenario sets up a test in which zooctl runs in a shell pipeline. The "line" argument is the shell code
+// that zooctl's child process executes.
 func newPipelineScenario(t *testing.T, line string) *scenario {
 	t.Helper()
 	servers := ensemble(t)
@@ -88,7 +88,9 @@ func TestRepeatedlySuspendedJobIsTerminatedBeforeItsLockExpires(t *testing.T) {
 	assert.NoFileExists(t, c.path("slot-a/overlap"), "the next lock holder started while the job was running")
 }
 
-func TestLockRunEnforcesTimeLimitEvenIfProcfsBelongsToAnotherPIDNamespace(t *testing.T) {
+// The test does not remount /proc, so the PIDs listed there belong to a different namespace than the one zooctl runs
+// in.
+func TestLockHoldTimeLimitIsEnforcedInNewPIDNamespace(t *testing.T) {
 	c := newPipelineScenario(t, "")
 	c.run(`status=0; timeout -s KILL 60 unshare --pid --fork --kill-child zooctl lock run $P --max-hold 1s -- sh -c 'sleep 1000; exit' || status=$?
 		[ $status = 75 ]`)

@@ -66,8 +66,8 @@ func ensemble(t *testing.T) string {
 	return strings.Join(shared.status.Servers, ",")
 }
 
-// work is a script that must not outlive its lock. It runs in the directory $1 until the file "finish" appears there.
-// It logs SIGTERM without exiting, so that tests can measure the grace period.
+// work is a script that tests run under a lock. It runs in the directory $1 until the file "finish" appears there. It
+// logs SIGTERM without exiting, so that tests can measure how long zooctl waits before sending SIGKILL.
 const work = `cd "$1" || exit
 trap 'echo >> terms' TERM
 exec 9> busy && flock 9 && echo output && : > started
@@ -75,9 +75,9 @@ until [ -e finish ] || [ ! -e busy ]; do sleep 0.2 9>&-; done 2> /dev/null
 exit 7
 `
 
-// job is shell code that detects two simultaneous holders of a lock. It is prepended to the scripts that run under the
-// lock. The first holder runs the rest of its script. A later holder exits at once, and creates the file "overlap" if
-// the first holder has not finished.
+// job is a shell fragment that detects whether two scripts hold a lock at once. Each script that runs under the lock
+// starts with this fragment. Only the first script continues past it. A later script exits, after creating the file
+// "overlap" if the first script is running.
 const job = `slot=$PWD/slot-${ZOOCTL_KEY:-a}
 if ! mkdir -m 777 "$slot" 2> /dev/null; then
 	flock -sn "$slot/busy" true || : > "$slot/overlap"
@@ -139,8 +139,8 @@ func (f *fixture) exists(name string) bool {
 
 func (f *fixture) touch(name string) { require.NoError(f.t, os.WriteFile(f.path(name), nil, 0o644)) }
 
-// dashScript is the first line of a script that must react to SIGINT while it runs short commands. bash
-// sometimes ignores the signal, even with a trap, if it arrives just as a command exits.
+// dashScript is the shebang line for scripts that must react to SIGINT. They use dash, because bash can ignore a SIGINT
+// that arrives just as a command exits.
 const dashScript = "#!/bin/dash\n"
 
 // script writes an executable script to the fixture's directory. It adds a bash shebang line if text has none.

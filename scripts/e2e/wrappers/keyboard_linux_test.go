@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// TestCtrlCAbortsTheCallingScript checks that Ctrl-C aborts a shell loop, as it does with flock, whichever process
-// group is in the foreground.
+// Ctrl-C must abort a shell loop that calls zooctl, whichever process group is in the foreground. The test runs the
+// same loop with flock(1) for comparison.
 func TestCtrlCAbortsTheCallingScript(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
@@ -90,8 +90,8 @@ func TestCtrlZSuspendsCommandsThatHoldNoLock(t *testing.T) {
 	}
 }
 
-// TestExitCodeOfInteractiveShellIsPreserved runs an interactive shell as the job. Such a shell moves to its own
-// process group, and hands the terminal back when it exits.
+// "zooctl lock run" must exit with the exit code of an interactive shell that it runs. Such a shell is a special case,
+// because it creates its own process group and takes control of the terminal.
 func TestExitCodeOfInteractiveShellIsPreserved(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()

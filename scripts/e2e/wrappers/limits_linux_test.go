@@ -101,8 +101,8 @@ func TestZooctlSurvivesAJobThatExhaustsTheProcessLimit(t *testing.T) {
 		done`, 200_000_000+os.Getpid()*10))
 }
 
-// The test tries process limits from 13 to 20. At some limits, zooctl's helper process leaves no capacity to start the
-// user's command. zooctl must run the command anyway.
+// "lock run" normally starts a watchdog process in addition to the user's command. If the process limit (RLIMIT_NPROC)
+// is too low for both, the user's command must run anyway.
 func TestLockRunSucceedsUnderALowProcessLimit(t *testing.T) {
 	f := newFixture(t, ensemble(t))
 	t.Parallel()

@@ -55,7 +55,7 @@ func pairsOf(row []int) (all []pair) {
 	return all
 }
 
-func TestPairwiseGeneratorCoversEveryValidPairWithFewTestCases(t *testing.T) {
+func TestGeneratedTestCasesCoverEveryValidPairOfValues(t *testing.T) {
 	rows := allPairs([]int{4, 3, 3}, func(row []int) bool { return row[0] != 0 || row[1] != 0 })
 	covered := map[pair]bool{}
 	for _, row := range rows {

@@ -12,8 +12,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
 )
 
-// cleanupJob is a script that logs each SIGTERM, and logs "clean" if its cleanup is not interrupted. It runs for a
-// second before it reports that it is ready.
+// cleanupJob is a shell script that handles SIGTERM by logging "term" and running a slow cleanup. It logs "clean" if
+// the cleanup finishes without interruption.
 const cleanupJob = `trap 'echo term >> log; sleep 1.5 & wait $! && echo clean >> log; eval "$CHECK"; touch ended; exit' TERM
 sleep 1; touch ready; while :; do sleep 0.1; done 2> /dev/null`
 

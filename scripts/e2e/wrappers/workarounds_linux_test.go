@@ -13,7 +13,8 @@ import (
 
 // These tests check the workarounds that docs/guides/locks.md gives for the differences from flock.
 
-func TestCtrlCInterruptsAllParallelJobsWhenTheirStdinIsDevNull(t *testing.T) {
+// The jobs run in parallel, each under its own lock and with stdin redirected from /dev/null.
+func TestCtrlCInterruptsAllJobsRunByMakeOrXargs(t *testing.T) {
 	servers := ensemble(t)
 	testkind.Program(t, "make")
 	t.Parallel()
@@ -37,7 +38,7 @@ func TestCtrlCInterruptsAllParallelJobsWhenTheirStdinIsDevNull(t *testing.T) {
 	}
 }
 
-func TestJobRunsItsExitTrapWhenOnlyZooctlIsSentSigterm(t *testing.T) {
+func TestSigtermToZooctlLetsJobRunItsExitTrap(t *testing.T) {
 	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
 	f.script("nightly.sh", `trap 'sleep 0.5 && echo clean >> log' EXIT; `+steps["slow"])

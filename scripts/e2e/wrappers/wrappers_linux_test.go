@@ -17,8 +17,8 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// A scenario is one test case: a zooctl subcommand, the program that starts zooctl, the way zooctl's child starts a
-// subprocess, and the event that terminates the child.
+// A scenario is a test case in which zooctl runs a child command. It specifies how zooctl and the command are started,
+// and why the command is terminated.
 type scenario struct {
 	*fixture
 	parent     parent
@@ -47,8 +47,8 @@ func TestJobsStopGracefullyUnderSudoCronAndOtherWrappers(t *testing.T) {
 	}
 }
 
-// launch starts the zooctl command line through c.parent, such as cron or sudo, and waits until zooctl's child command
-// is running.
+// launch runs a zooctl command line under the scenario's parent program, such as cron or sudo. It waits until zooctl's
+// child command is running.
 func (c *scenario) launch(line string) {
 	c.script("job", job+c.child.line)
 	c.writeHolder(line + " ./job")
@@ -133,9 +133,8 @@ func (c *scenario) awaitSigterm() (slot string) {
 	return slot
 }
 
-// checkGrace waits for zooctl's child command to exit, and checks that the child was not killed before the grace period
-// ended. In scenarios where zooctl forwards a signal and then waits indefinitely, checkGrace itself tells the child to
-// exit.
+// checkGrace checks that zooctl's child command is given its full grace period before it is killed. If zooctl only
+// forwarded a signal, it never kills the child, so checkGrace tells the child to exit after the grace period.
 func (c *scenario) checkGrace(slot string) {
 	killed := c.stopReason.name == "zooctl killed"
 	c.until("the job to exit", func() bool {
@@ -181,7 +180,7 @@ func TestWarningIdentifiesProcessThatZooctlHasNoPermissionToSignal(t *testing.T)
 
 // While zooctl is suspended, its helper process must terminate the child command before the lock expires, even if su
 // runs the command as another user in another Unix session.
-func TestChildCommandIsTerminatedBeforeLockExpiresIfZooctlIsSuspended(t *testing.T) {
+func TestSuspendingZooctlDoesNotLetCommandOutliveLock(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	c := scenario{fixture: newFixture(t, servers), parent: parents[1], child: children[2]}

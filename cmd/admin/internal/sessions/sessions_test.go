@@ -33,7 +33,7 @@ func TestMergeSessionsDistinguishesNoWatchesFromUnknownWatches(t *testing.T) {
 	assert.Equal(t, want, got, "merged sessions")
 }
 
-func TestNoQuorumErrorTakesPrecedenceOverRefusedConnection(t *testing.T) {
+func TestLostQuorumIsReportedEvenIfOneServerRefusesConnections(t *testing.T) {
 	s := &health.Sample{Servers: []health.Server{{Address: "a:1", Err: errors.New("refused")}, {Address: "b:1", Err: ops.ErrNoQuorum}}}
 	err := CheckAnyServing(t.Context(), s)
 	assert.ErrorIs(t, err, ops.ErrNoQuorum, "CheckAnyServing")

@@ -26,7 +26,7 @@ func (b *controlClient) create(conn *ops.Conn, paths ...string) {
 	}
 }
 
-func TestCleanupAfterATestRevertsOnlyWritesMadeThroughTheProxy(t *testing.T) {
+func TestRollbackRevertsOnlyWritesMadeThroughProxy(t *testing.T) {
 	t.Parallel()
 	b, ctx := newControlClient(t), t.Context()
 	defer b.end()
@@ -78,7 +78,7 @@ func TestCleanupAfterATestRevertsOnlyWritesMadeThroughTheProxy(t *testing.T) {
 	wantChildren("/old", "overlapping", "unrestored")
 }
 
-func TestCleanupAfterATestUnblocksWritesDelayedByProxy(t *testing.T) {
+func TestFinishingATestUnblocksItsDelayedWrites(t *testing.T) {
 	t.Parallel()
 	b := newControlClient(t)
 	defer b.end()
@@ -108,7 +108,7 @@ func TestCleanupAfterATestUnblocksWritesDelayedByProxy(t *testing.T) {
 	}
 }
 
-func TestCleanupAfterATestEndsSimulatedOutage(t *testing.T) {
+func TestFinishingATestEndsItsSimulatedOutage(t *testing.T) {
 	t.Parallel()
 	b := newControlClient(t)
 	defer b.end()
@@ -141,7 +141,8 @@ func TestStartingOrResumingARunningServerSucceeds(t *testing.T) {
 	}
 }
 
-func TestFaultReportKeepsRareFaultAmongManyFrequentOnes(t *testing.T) {
+// One fault is injected once, and another 99 times. The frequent fault must not crowd the rare one out of the report.
+func TestReportOfInjectedFaultsIncludesRareFaults(t *testing.T) {
 	testkind.Embedded(t, "the servers do not matter")
 	t.Parallel()
 	b := newControlClient(t)

@@ -16,7 +16,7 @@ import (
 
 // A rollback reverts the writes that a client sent through the proxy. It must keep the changes that a directly
 // connected client made afterwards.
-func TestRollingBackOneClientKeepsLaterWritesByOtherClients(t *testing.T) {
+func TestRollbackKeepsLaterWritesByOtherClients(t *testing.T) {
 	t.Parallel()
 	b, ctx := newControlClient(t), t.Context()
 	defer b.end()

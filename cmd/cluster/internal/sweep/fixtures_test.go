@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Faults are planned only for Go tests that connect through the proxy. A warning must name the tests that connect
-// directly.
+// Faults can be injected only into Go tests that connect to ZooKeeper through the proxy. A warning must name the tests
+// that connect directly.
 func TestFaultInjectionWarnsAboutTestsThatBypassTheProxy(t *testing.T) {
 	testkind.Embedded(t, "the servers do not matter")
 	s := sweepWithRule(t, "expire exists,getData")

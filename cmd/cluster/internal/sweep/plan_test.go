@@ -91,7 +91,7 @@ func TestPlannedFaultDurationsDependOnSessionTimeout(t *testing.T) {
 
 // The command's time limit must include the duration of the fault. If the command creates ephemeral znodes, the limit
 // must include the session timeout too.
-func TestTimeLimitOfTestedCommandAllowsForInjectedFault(t *testing.T) {
+func TestCommandTimeoutIncludesDurationOfInjectedFault(t *testing.T) {
 	s, step := sweepWithRule(t, "delay 1m"), create("/a")
 	assert.Equal(t, 195*time.Second, planFor(t, s, step).runs[0].timeout, "time limit without ephemeral znodes")
 	step.Mode = "ephemeral"
@@ -123,7 +123,7 @@ func TestRemainingTimeEstimateUsesDurationsOfFinishedRuns(t *testing.T) {
 	assert.Equal(t, 61*time.Second, p.timeLeft(nil), "estimate for parallel runs with one long fault")
 }
 
-func TestTruncatedRequestTraceIncludesTheInjectedFault(t *testing.T) {
+func TestShortenedTraceKeepsLineThatShowsInjectedFault(t *testing.T) {
 	r := newRecorder(nil)
 	r.observe(&traffic.Request{Step: create("/a"), Fault: "expire"})
 	for range 2 * traceLines {

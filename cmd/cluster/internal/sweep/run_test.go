@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-func TestListenReturnsErrPortInUseForBusyPortButNotForInvalidPort(t *testing.T) {
+func TestListenDistinguishesBusyPortFromInvalidPort(t *testing.T) {
 	busy := testport.Listen(t)
 	defer busy.Close()
 	const invalidPort = 1 << 16
@@ -30,7 +30,7 @@ func TestListenReturnsErrPortInUseForBusyPortButNotForInvalidPort(t *testing.T) 
 	}
 }
 
-func TestParallelRunsBuildReproductionCommandsOneAtATime(t *testing.T) {
+func TestReproCommandCallbackIsNeverCalledConcurrently(t *testing.T) {
 	s := sweepWithRule(t, "expire")
 	s.Jobs = 2
 	s.StartEnsemble = func(context.Context) ([]string, func() error, error) { return nil, func() error { return nil }, nil }

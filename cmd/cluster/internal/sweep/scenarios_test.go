@@ -100,7 +100,7 @@ func TestInjectedFaultsExposeTypicalClientBugs(t *testing.T) {
 }
 
 // Each test case is a client that stops waiting for a reply and then guesses wrongly whether its write was applied.
-func TestSweepCatchesClientThatAssumesTheResultOfATimedOutWrite(t *testing.T) {
+func TestFaultInjectionExposesMishandledWriteTimeout(t *testing.T) {
 	testkind.Timed(t)
 	testkind.Embedded(t, "each run starts an ensemble")
 	t.Parallel()

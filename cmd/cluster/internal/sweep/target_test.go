@@ -19,14 +19,15 @@ func multi(parts ...traffic.Step) *traffic.Request {
 
 func record(requests ...*traffic.Request) *recorder { return &recorder{requests: requests} }
 
-// targetFor returns a target that identifies baseline[0] as the request to inject a fault into. baseline lists the
-// requests of a run without faults.
+// targetFor returns a matcher that selects the request baseline[0] for fault injection. The baseline argument lists the
+// requests that a program sent in a run without faults.
 func targetFor(t *testing.T, rule string, baseline ...*traffic.Request) *target {
 	return new(newTarget(record(baseline...), baseline[0], must.Get(fault.Parse(rule))(t)))
 }
 
-// A request differs from the intended one if it has another znode name or result. Sequence numbers are ignored.
-func TestFaultInjectionDetectsThatItHitTheWrongRequest(t *testing.T) {
+// A fault is planned for a request seen in one run of a program, and injected in a later run. The two requests count as
+// the same only if their paths and results match. Sequence numbers in the paths are ignored.
+func TestFaultInjectionDistinguishesRequestsByPathAndResult(t *testing.T) {
 	rejected := createRequest("/q/0000000001")
 	rejected.Answered, rejected.Code = true, wire.CodeNoNode
 	for _, rule := range []string{"lose-reply", "disconnect", "delay 1s"} {
@@ -60,8 +61,8 @@ func TestFaultInjectionDoesNotMatchPathsOutsideTheGivenGlob(t *testing.T) {
 	assert.False(t, targetFor(t, "expire /acct/*2", request).is(createRequest("/acct/1000000001")), "a znode that the rule excludes")
 }
 
-// If a program creates a differently named znode in each run, the fault's path pattern must match new names. A name
-// that repeats is not random, so it must not match.
+// If a program creates worker-kq in one run and worker-xw in the next, the fault injection rule is widened to worker-*.
+// A later request for worker-xw must not match, because a random name would not repeat.
 func TestFaultInjectionMatchesRandomZnodeNamesWithAWildcard(t *testing.T) {
 	want := targetFor(t, "expire", createRequest("/app/worker-kq"))
 	want.widen(record(createRequest("/app/worker-xw")))

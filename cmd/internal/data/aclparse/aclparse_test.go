@@ -26,7 +26,8 @@ func FuzzNoWordBecomesAHash(f *testing.F) {
 	})
 }
 
-// Each ACL entry must be mapped at most once, so that a pair of mappings can swap two identities.
+// A mapping for a full digest identity (user:hash) takes precedence over a mapping for the user name alone. Each ACL
+// entry is mapped at most once, so two mappings can swap two identities.
 func TestACLMappingPrefersExactIdentityOverUserName(t *testing.T) {
 	old := ops.DigestID("bob", "old")
 	long := "ann:" + strings.Repeat("A", 43) + "=" // SHA-256
@@ -42,7 +43,7 @@ func TestACLMappingPrefersExactIdentityOverUserName(t *testing.T) {
 	assert.Equal(t, "a "+long+" bobby:x b", strings.Join(got, " "), "identities after Apply")
 }
 
-func TestIneffectiveACLMappingCausesWarning(t *testing.T) {
+func TestInvalidOrUnusedACLMappingCausesWarning(t *testing.T) {
 	for texts, want := range map[string]string{
 		"world:anyone:cdrwa=auth:":               "without permissions",
 		"digest:bob:hunter2:r=auth:":             "without permissions",

@@ -239,7 +239,7 @@ func underLoad(t *testing.T, servers []*apachetest.Server, steps func(progress f
 	})
 }
 
-// randomWrite performs a random write. Many of them fail, which adds error records to the transaction log.
+// randomWrite sends a random write request. Such requests often fail, which adds error records to the transaction log.
 func randomWrite(ctx context.Context, c *ops.Conn) (err error) {
 	parent := fmt.Sprint("/p", rand.IntN(30))
 	path := fmt.Sprint(parent, "/", rand.IntN(30))

@@ -161,7 +161,7 @@ func TestListingTransactionsContinuesPastACorruptLogRecord(t *testing.T) {
 
 // The log reader buffers a partially written record. The test then writes the rest of the record, as a running
 // server would.
-func TestLogRecordIsNotReportedAsCorruptIfServerFinishesWritingItDuringTheRead(t *testing.T) {
+func TestLogRecordBeingWrittenIsNotReportedAsCorrupt(t *testing.T) {
 	dir := copySample(t, "3.9")
 	v := newDamagedDir(t, dir)
 	whole := readFile(t, v.log)

@@ -67,8 +67,8 @@ func assertLoadFails(t *testing.T, d *Dir, at Point, text string) {
 	assert.ErrorContains(t, err, text, "Load at %v", at)
 }
 
-// records returns copies of the transactions in the given log files. The copies are shallow, so their "steps" fields
-// are no longer valid and must not be used.
+// records returns shallow copies of the transactions in the given log files. Callers must not use the "steps" field of
+// a copy, because reading the next transaction invalidates that field.
 func records(t testing.TB, d *Dir, logs ...File) []txn {
 	t.Helper()
 	var all []txn

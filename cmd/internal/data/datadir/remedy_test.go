@@ -217,8 +217,8 @@ func TestCheckReportsFilesWithWrongOwner(t *testing.T) {
 	assert.Empty(t, checkDir(t, dir).Findings, "Check: Findings")
 }
 
-// The test simulates a follower that missed the end of the first epoch, and then received a snapshot named after the
-// first zxid of the second epoch.
+// The test simulates a follower that missed the end of epoch 1 and caught up by receiving a snapshot at the start of
+// epoch 2. The missed transactions are therefore absent from the follower's logs.
 func TestGapInFollowerTransactionLogIsReported(t *testing.T) {
 	for _, script := range []string{"", "rm log.2* snapshot.20000001*"} {
 		dir := filepath.Join(copySample(t, "3.9"), "data", versionDir)

@@ -28,8 +28,9 @@ var update = flag.Bool("update", false, "let TestDataDirOfEachZooKeeperVersionCa
 
 const samplesDir = "../../../../testdata/datadir"
 
-// sample describes a data directory written by a real server. It comes with two exports: before.yaml was taken at
-// before.zxid, just before some znodes were deleted, and end.yaml is the final state.
+// sample describes a data directory written by a real server. Two exports of the tree accompany the directory:
+// before.yaml was taken just before some znodes were deleted, and end.yaml is the final state. The file before.zxid
+// holds the zxid of the first export.
 type sample struct {
 	version     string
 	members     int // number of ensemble members, or 0 for a standalone server

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// The test uses more sessions than Summarize can count individually.
+// Summarize keeps counters for a limited number of sessions. The test exceeds that limit.
 func TestSummaryFindsBusiestSessionAmongManyShortSessions(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

@@ -75,7 +75,7 @@ func (f *fixture) assertValue(path, value string) {
 var errDeclined = errors.New("no")
 
 // A removal is refused if the connection is read-only, or if the user does not give a required confirmation.
-func TestRefusedRemovalDeletesNoZnodes(t *testing.T) {
+func TestRemoveDeletesNothingIfReadOnlyOrUnconfirmed(t *testing.T) {
 	f := newFixture(t)
 	f.Ensemble.ReadOnly, f.Confirmed = true, true
 	assert.ErrorIs(t, f.removeApp(), ErrReadOnly, "Remove /app, read-only")
@@ -93,7 +93,7 @@ func TestRefusedRemovalDeletesNoZnodes(t *testing.T) {
 
 // /app/c is created while the user is being asked to confirm the removal of /app. The removal deletes /app/c, so Undo
 // must restore it.
-func TestUndoRestoresDeletedZnodeCreatedWhileUserWasPrompted(t *testing.T) {
+func TestUndoRestoresZnodeCreatedDuringDeleteConfirmation(t *testing.T) {
 	f := newFixture(t)
 	f.answerWith(func() error {
 		f.create("/app/c", "3")
@@ -106,9 +106,9 @@ func TestUndoRestoresDeletedZnodeCreatedWhileUserWasPrompted(t *testing.T) {
 	assert.Len(t, f.questions, 1, "confirmation prompts")
 }
 
-// A write that saved no undo data prevents earlier writes from being undone. If that write turns out to have failed,
-// it changed nothing, so Undo must succeed.
-func TestUndoFailsIfLatestWriteWasNotRecorded(t *testing.T) {
+// Undo must fail if the most recent write saved no undo data. However, if the server rejected that write, Undo must
+// skip it and revert the write before it.
+func TestUndoFailsIfLatestWriteSavedNoUndoData(t *testing.T) {
 	f := newFixture(t)
 	require.NoError(t, f.removeApp())
 	mark, err := f.Unsaved()

@@ -15,9 +15,9 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// Count omits the placeholder znodes that zooctl creates for its own use. If the subtree is too large to scan, Count
-// omits only the placeholder directly under the subtree's root.
-func TestZnodeCountOmitsBookkeepingZnodes(t *testing.T) {
+// zooctl creates placeholder znodes for its own use, and Count must not include them. If a subtree is too large to
+// scan, Count omits only the placeholder directly under the subtree's root.
+func TestZnodeCountOmitsZnodesThatZooctlCreatesForItself(t *testing.T) {
 	t.Parallel()
 	conn := clustertest.Dial(t, clustertest.Start(t, 1))
 	for root, c := range map[string]struct {

@@ -72,7 +72,8 @@ var (
 	punctuation = strings.NewReplacer(`"path":`, "", `"kind":`, "", `"state":`, "", `"who":`, "", `"`, "", "{", "", "}", "", ",", " ")
 )
 
-// summarize formats recipes as JSON without timestamps or punctuation, and with paths relative to root.
+// summarize returns a one-line description of the given locks, queues and other recipes. It omits timestamps and makes
+// paths relative to root.
 func summarize(t *testing.T, root string, all []status.Recipe) string {
 	t.Helper()
 	var lines []string
@@ -90,7 +91,7 @@ const (
 	poolTree = "p/tasks p/waiting p/given p/workers p/leader p/done p/dead"
 )
 
-func TestStatusDistinguishesLocksAndOtherRecipesFromOrdinaryZnodes(t *testing.T) {
+func TestStatusIdentifiesRecipesByTheirZnodeLayout(t *testing.T) {
 	t.Parallel()
 	c := connect(t)
 	for i, test := range []struct{ name, znodes, want, unread string }{
@@ -155,7 +156,7 @@ func TestStatusReportsOldLocksAndQueueItemsAsUnhealthy(t *testing.T) {
 	}
 }
 
-func TestStatusShowsCompletedJobUnderUnreadableParentZnode(t *testing.T) {
+func TestStatusShowsCompletedJobEvenIfParentZnodeIsUnreadable(t *testing.T) {
 	t.Parallel()
 	c := connect(t)
 	createZnodes(t, c, "/locks", "job.done="+oldRun+" job.0123456789ab.done="+oldRun+" job2.done="+oldRun)
@@ -235,7 +236,7 @@ func TestStatusReadsOrdinaryZnodesInBatches(t *testing.T) {
 	assert.LessOrEqual(t, singly, 10, "Collect /t: individual reads")
 }
 
-func TestStatusLimitsReadsWhenManySubtreesLookAlike(t *testing.T) {
+func TestStatusOfLargeTreeNeedsFewUnbatchedReads(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c := connect(t)
@@ -250,7 +251,7 @@ func TestStatusLimitsReadsWhenManySubtreesLookAlike(t *testing.T) {
 	assert.Equal(t, 601, len(collect(t, c, "/t", 0).Jobs), "number of groups")
 }
 
-func TestStatusReportsNewHolderWhenLockChangesOwnerWhileBeingRead(t *testing.T) {
+func TestStatusReportsNewHolderAfterConcurrentLockHandover(t *testing.T) {
 	t.Parallel()
 	c := connect(t)
 	createZnodes(t, c, "/l", "~lock-#0=first")

@@ -10,9 +10,9 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/dnstest"
 )
 
-// If several saved connections list the same servers, one read-only setting makes the ensemble read-only. The
-// credentials come from the most recently used of those connections.
-func TestReadOnlySettingWinsIfSavedConnectionsShareServers(t *testing.T) {
+// Several saved connection profiles can list the same servers. If any of those profiles is read-only, zooctl treats the
+// ensemble as read-only. The credentials come from the most recently used profile.
+func TestReadOnlyProfileOverridesWritableProfileForSameServers(t *testing.T) {
 	dnstest.Install(t, dnstest.Zone{}) // use a fake DNS resolver, because comparing ensembles may look up host names
 	r := &Resolver{Getenv: func(string) string { return "" }, Kept: &Kept{}}
 	use := func(name string, readOnly bool, servers ...string) {

@@ -23,8 +23,7 @@ func TestServerRejectionsHaveSpecificExitCodes(t *testing.T) {
 	}
 }
 
-// If the text of a hint starts with a command-line flag, the hint's Flag field must be set.
-func TestErrorHintsDeclareTheFlagThatTheySuggest(t *testing.T) {
+func TestHintThatStartsWithAFlagHasItsFlagFieldSet(t *testing.T) {
 	for _, o := range outcomes {
 		if strings.HasPrefix(o.hint.Text, "-") && o.hint.Flag == "" {
 			t.Errorf("%v: the hint %q needs a Flag", o.err, o.hint.Text)
@@ -32,7 +31,7 @@ func TestErrorHintsDeclareTheFlagThatTheySuggest(t *testing.T) {
 	}
 }
 
-func TestRepeatedDisconnectErrorSuggestsCheckingLogs(t *testing.T) {
+func TestErrorAboutRepeatedDisconnectsSuggestsCheckingLogs(t *testing.T) {
 	code, hint := Of(session.ErrWriteKeepsDisconnecting)
 	assert.Equal(t, exit.Unavailable, code, "exit code for ErrWriteKeepsDisconnecting")
 	assert.Contains(t, hint.TextFor(0, "/a"), "logs", "hint for ErrWriteKeepsDisconnecting")

@@ -20,7 +20,8 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// runSteps runs a Loop that calls the next step each time it applies changes. The test fails unless all steps run.
+// runSteps runs a Loop with a fake apply function, whose nth call runs the nth function in "steps". It returns the
+// messages that the Loop reported. The test fails unless all steps run.
 func runSteps(t *testing.T, cfg Config, steps ...func() error) (notices []string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
@@ -60,7 +61,8 @@ func TestReconcileLoopRunsAgainWhenFileOrZnodeChanges(t *testing.T) {
 	}, succeed)
 }
 
-func TestConflictIsRetriedImmediatelyAndOtherErrorsAfterDelay(t *testing.T) {
+// Errors other than conflicts must be reported and then retried after Config.RetryAfter.
+func TestReconcileLoopRetriesImmediatelyAfterConflict(t *testing.T) {
 	runSteps(t, Config{RetryAfter: time.Hour}, func() error { return backup.ErrConflict }, succeed)
 	notices := runSteps(t, Config{RetryAfter: time.Millisecond}, func() error { return errors.New("bad file") }, succeed)
 	assert.Equal(t, []string{"bad file; trying again"}, notices, "notices after a failed apply")

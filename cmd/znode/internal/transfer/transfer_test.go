@@ -89,7 +89,9 @@ func TestInterruptedMoveResumesUnlessSourceHasNewZnodes(t *testing.T) {
 	}
 }
 
-func TestCopyRefusesToOverwriteBackupIfServerHidesPasswordHashesInACLs(t *testing.T) {
+// The server hides the password hashes in an ACL from clients without the admin permission. Such a client must not
+// overwrite a backup that contains the hashes.
+func TestBackupIsNotOverwrittenWithRedactedACLs(t *testing.T) {
 	e := newEnsemble(t)
 	e.create("/app/secret")
 	for _, to := range []string{"@app.json", "dir"} {
@@ -114,7 +116,7 @@ func TestCopyRefusesToOverwriteBackupIfServerHidesPasswordHashesInACLs(t *testin
 
 // When "zooctl cp" or "zooctl mirror" updates a local directory, it deletes the files whose znodes no longer exist.
 // Znodes that were moved into such a directory would therefore be lost at the next update.
-func TestMoveRefusesDestinationDirectoryThatMayBeOverwrittenLater(t *testing.T) {
+func TestMovingZnodesIntoALocalCopyOfTheTreeIsRejected(t *testing.T) {
 	e := newEnsemble(t)
 	e.create("/app/a/b")
 	_, err := e.copy("/app", "conf")

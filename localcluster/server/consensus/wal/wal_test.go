@@ -236,9 +236,8 @@ func TestTrimmingTheLogDeletesOldSegmentsAndKeepsNewerRecords(t *testing.T) {
 	assert.Equal(t, 1, len(segments(t, dir)), "number of segments after dropping all records")
 }
 
-// The test passes each record's number to DropBefore in turn, to cover the case in which the oldest record to keep is
-// the last one in its segment file.
-func TestTrimmingTheLogBeforeARecordKeepsThatRecord(t *testing.T) {
+// DropBefore(n) must keep record n. The test tries every n, to cover a record that is the last in its segment file.
+func TestTrimmingTheLogKeepsTheRecordAtTheCutoff(t *testing.T) {
 	dir := t.TempDir()
 	for i, record := range fill(t, dir, 256, 8) {
 		l, _, err := open(t, dir, 256)

@@ -249,8 +249,8 @@ func randomSimulation(r *rand.Rand) *simulation {
 	return w
 }
 
-// No process may outlive the lock's lease. Each process must get its full grace period, unless the lease expires or the
-// user repeats the request to stop.
+// Every process that runs under a lock must be dead by the time the lock can expire. A process must get its full grace
+// period before SIGKILL, unless the lock would expire first or the user sends a second SIGTERM or SIGINT.
 func TestRandomizedShutdownsKillProcessesAtTheRightTime(t *testing.T) {
 	testkind.Slow(t)
 	for seed := range uint64(20000) {

@@ -25,7 +25,7 @@ func TestChildProcessIsFoundByDirectLookupAndByScanningProcfs(t *testing.T) {
 	}
 }
 
-func TestProcessInUnrelatedCgroupDoesNotCountAsPartOfSystemdUnit(t *testing.T) {
+func TestSystemdUnitMembershipIsDeterminedByCgroup(t *testing.T) {
 	const unit = "1:cpu:/\n0::/system.slice/job.service\n"
 	for groups, want := range map[string]bool{
 		unit: true,
