@@ -16,9 +16,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// lockouts maps commands that modify znodes to arguments that remove the user bob's admin permission on /app/x.
-// Commands that cannot change an ACL map to nil. The new ACLs must allow the znodes to be cleaned up, because tests may
-// share an ensemble.
+// lockouts maps each command that modifies znodes to arguments that make user bob lose his admin permission on /app/x.
+// The value is nil if the command cannot change an ACL. The znodes must remain deletable, so that the test can clean up
+// a shared ensemble.
 var lockouts = map[string][]string{
 	"acl set": {"-r /app world:anyone:dr digest:bob:@~/wrong", "/app/x world:anyone:r ip:10.0.0.0/8"},
 	"acl add": {"/app/x digest:bob:@~/right:r"},

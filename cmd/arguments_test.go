@@ -60,8 +60,8 @@ func TestAllCommandsParsePathArgumentsConsistently(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	home := t.TempDir()
-	// The test needs a server: if a prefix such as "stage:" names no configured ensemble, read-only commands look for a
-	// znode with that name.
+	// The test needs a server because "stage:/x" is ambiguous. If no ensemble is configured as "stage", read-only
+	// commands ask the server whether the argument is a relative znode path.
 	env := inProcessEnv(home)
 	env["ZOOCTL_SERVERS"] = clustertest.Start(t, 1)
 	status, out := runLine(t, env, "context", "add", "prod", "-z", fmt.Sprint("127.0.0.1:", must.Get(testport.Reserve())(t)))

@@ -32,7 +32,7 @@ var forbiddenPatterns = []struct {
 	{`Line\.Words`, `words := a.Line.Words`, "ask cobra, or token.LineOf", []string{"catalog.go", "cli/parse_line.go", "cli/complete.go", "cli/usage.go"}},
 }
 
-func TestSourceCodeContainsNoForbiddenPatterns(t *testing.T) {
+func TestCommandSourceFilesMatchNoForbiddenRegexp(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	sources := map[string]string{}

@@ -72,7 +72,7 @@ func deprecationProblems(t *testing.T, source fs.FS) (problems []string) {
 }
 
 // A deprecated function must be declared in deprecated.go and must not be called by its own package.
-func TestDeprecatedFunctionsAreIsolatedFromOtherCode(t *testing.T) {
+func TestDeprecatedFunctionsAreInSeparateFileAndUnused(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	assert.Empty(t, deprecationProblems(t, os.DirFS("..")), "problems in the repository")

@@ -25,8 +25,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// dryRunCase is a command line that supports --dry-run. The placeholders P and Q stand for existing paths, and N for
-// an arbitrary path. Commands write their files to ~/files.
+// dryRunCase is a zooctl command line to run with and without --dry-run. In the command line, P and Q are replaced with
+// the paths of existing znodes, and N with a random path. Commands write their local files to ~/files.
 type dryRunCase struct {
 	text   string
 	setup  string // command lines to run first, separated by ";"
@@ -109,7 +109,7 @@ func TestDryRunListsSameChangesAsRealRun(t *testing.T) {
 
 // This test checks the helper that compares a dry run with a real run. The helper must notice deletions that the dry
 // run did not list.
-func TestIncompleteDryRunOutputIsDetected(t *testing.T) {
+func TestComparisonWithRealRunFindsChangesThatDryRunOmitted(t *testing.T) {
 	testkind.Embedded(t, "the result does not depend on the server implementation")
 	t.Parallel()
 	m := newDryRunModel(t)

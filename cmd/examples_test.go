@@ -20,9 +20,9 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// exampleRunner is a shell script that runs the help examples passed as its arguments. A stub for zooctl logs each call
-// to one file per example, and exits after five calls in case the example loops. Log entries contain no newline,
-// because the shell could split the write there and interleave the entries of concurrent calls.
+// exampleRunner is a shell script that runs the help examples passed as its arguments. It replaces zooctl with a stub
+// that logs its arguments to one file per example. The stub stops an example after five calls, in case the example
+// loops. Log entries contain no newline, because the shell could flush at a newline and interleave concurrent entries.
 const exampleRunner = `
 zooctl() { printf '%s\037' "$@" $'\036' >> "$HOME/$number.calls"; [ $((++n)) -lt 5 ] || exit 0; }
 command_not_found_handle() { [[ $1 != [0-9]* ]] || zooctl "cut off before $1"; }

@@ -30,7 +30,8 @@ type existingPathCase struct {
 
 const createEmpty = "mkdir -p /p/r"
 
-// existingPathCases has an entry for each command that writes at or below a path.
+// existingPathCases has a test case for each zooctl command that can create a znode at or below its path argument. The
+// keys are command names.
 var existingPathCases = map[string]existingPathCase{
 	"mkdir":     {setup: createEmpty, args: "-p /p/r"},
 	"create":    {setup: createEmpty, args: "-p /p/r", status: 77},
@@ -71,7 +72,7 @@ var existingPathCases = map[string]existingPathCase{
 	"update":     {skip: "it creates nothing"},
 }
 
-// forEachExistingPathCase calls try for each case, in a subtest with its own chroot.
+// forEachExistingPathCase calls the try function for each entry of existingPathCases, in a subtest with its own chroot.
 func forEachExistingPathCase(t *testing.T, try func(o *operator, line string, tc existingPathCase)) {
 	servers := clustertest.Start(t, 1)
 	unused := maps.Clone(existingPathCases)
@@ -99,7 +100,8 @@ func forEachExistingPathCase(t *testing.T, try func(o *operator, line string, tc
 	assert.Empty(t, unused, "unused entries in existingPathCases")
 }
 
-// runAny runs a command line, using a separate process if the command starts child processes.
+// runAny runs a zooctl command line and returns the exit code. A command that starts child processes, such as "lock
+// run", gets its own process. Other commands run inside the test process.
 func (o *operator) runAny(line string, d *dialog) int {
 	if strings.Contains(line, " -- ") || strings.HasPrefix(line, "barrier enter") {
 		return o.runProcess(line, d)
@@ -121,7 +123,7 @@ func TestCommandsNeedNoCreatePermissionForExistingPath(t *testing.T) {
 
 // When a command runs on an existing znode, it must either keep the znode's value or let "zooctl undo" restore that
 // value. The test skips commands whose purpose is to replace the value.
-func TestCommandsDoNotIrreversiblyOverwriteZnodeData(t *testing.T) {
+func TestCommandsKeepExistingZnodeDataOrLetUndoRestoreIt(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	const value = "02:00-04:00"
@@ -146,7 +148,7 @@ func TestCommandsDoNotIrreversiblyOverwriteZnodeData(t *testing.T) {
 }
 
 // A barrier uses a child znode named "ready". In this test, the user already has a znode with that name.
-func TestUndoRestoresZnodeDestroyedByBarrierCommand(t *testing.T) {
+func TestUndoRestoresUserZnodeDeletedByBarrierCommand(t *testing.T) {
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))
 	o.create("/one/job/ready", "since Monday")

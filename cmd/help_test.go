@@ -141,7 +141,7 @@ func TestHelpListsEveryFlagMentionedInDescription(t *testing.T) {
 	})
 }
 
-func TestHelpListsOnlyExitCodesThatTheCommandDeclares(t *testing.T) {
+func TestHelpListsOnlyExitCodesThatTheCommandCanReturn(t *testing.T) {
 	t.Parallel()
 	forEachCommand(Tree(), func(c *cobra.Command) {
 		declared := spec.Of(c).ExitCodes

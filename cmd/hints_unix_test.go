@@ -24,8 +24,8 @@ import (
 // Some error messages suggest a command to run next. The tests in this file provoke the errors that need a race or a
 // network fault, and run the suggested command. The scripts in testdata/hints cover the other suggestions.
 
-// hookedWriter collects a command's output and calls onWrite before each write. With --trace, the command writes once
-// per request, which lets a test act between two requests.
+// hookedWriter collects zooctl's output and passes each chunk to the onWrite callback. "zooctl --trace" prints a line
+// for each ZooKeeper request, so the callback lets a test act between two requests.
 type hookedWriter struct {
 	mu      sync.Mutex
 	text    []byte

@@ -41,7 +41,7 @@ func keeperExceptions(t *testing.T) (files []string) {
 
 func TestEveryScriptListedAsFailingOnClickHouseKeeperExists(t *testing.T) { keeperExceptions(t) }
 
-// TestKeeperScripts runs the scripts of all commands through the ClickHouse Keeper emulation. The scripts in
+// TestKeeperScripts runs the txtar test scripts against an emulation of ClickHouse Keeper. The scripts listed in
 // testdata/keeper_exceptions.txt must fail, and all others must pass.
 func TestKeeperScripts(t *testing.T) {
 	testkind.Target(t, "keeper")

@@ -30,8 +30,8 @@ type liveModel struct {
 	ephemerals  []string
 }
 
-// forEachLiveTree calls check for each command line on several random znode trees. The trees differ in the permissions
-// that one parent znode grants, and check receives those permissions as its last argument.
+// forEachLiveTree calls the check function several times for each command line, each time with a new random znode tree.
+// The perms argument of that function gives the ACL permissions of one parent znode in the tree, such as "rwa".
 func forEachLiveTree(t *testing.T, lines []string, check func(m *liveModel, line, perms string)) {
 	seed := uint64(clustertest.EnvInt(t, "LIVE_SEED", 1))
 	m := &liveModel{

@@ -45,7 +45,8 @@ var outputFiles = map[string]struct {
 	"server shim 1": {line: "server shim F"},
 }
 
-// inputFiles lists the arguments and flags that name input files. A flag without a command applies to all commands.
+// inputFiles lists the arguments and flags that name input files. For example, "diff 2" is the second argument of
+// "zooctl diff", and "--config" is that flag on any command.
 var inputFiles = []string{
 	"apply 1", "cp 1", "diff 1", "diff 2", "disk check 1", "disk log 1", "import 1", "mv 1", "plan 1", "source 1", "txn 1",
 	"--baseline", "--compare", "--config", "--dist", "--file", "--seed",
@@ -101,7 +102,9 @@ func TestCommandsNeverCreateAnOutputFileNamedDash(t *testing.T) {
 	}
 }
 
-func TestCommandsWarnIfOutputFileHoldsDataFromAnotherChroot(t *testing.T) {
+// Some commands read their output file on the next run, to continue where they stopped. They must warn if the previous
+// run used a different chroot.
+func TestCommandsWarnWhenReusingOutputFileWithDifferentChroot(t *testing.T) {
 	testkind.Embedded(t, "the result does not depend on the server implementation")
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))

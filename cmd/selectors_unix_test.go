@@ -75,7 +75,7 @@ func selectorFixture(t *testing.T, servers string) *operator {
 	return o
 }
 
-func TestPatternsThatMatchNothingCauseWarning(t *testing.T) {
+func TestCommandsWarnIfZnodeOrACLPatternMatchesNothing(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -123,7 +123,7 @@ func TestPatternsThatMatchNothingCauseWarning(t *testing.T) {
 	assert.Empty(t, unusedExemptions, "unused entries in exemptSelectors")
 }
 
-func TestIgnoreFlagMatchesBothSourceAndDestinationPaths(t *testing.T) {
+func TestIgnorePatternCanNameEitherSourceOrDestinationPath(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
@@ -145,7 +145,7 @@ func TestIgnoreFlagMatchesBothSourceAndDestinationPaths(t *testing.T) {
 
 // When the destination is /stage, "--ignore /extra" does not match /stage/extra. "apply --prune" must fail instead of
 // deleting the znode that the user meant to keep.
-func TestPruningFailsIfExclusionPatternHasWrongPathPrefix(t *testing.T) {
+func TestPruneRejectsIgnorePatternThatLacksDestinationPrefix(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
@@ -186,8 +186,8 @@ func TestWorldACLCanBeReplacedWhileCopyingZnodes(t *testing.T) {
 	o.checkMentions("apply ~/dir /d --map-acl world:anyone=auth: --auth digest:@~/ann", "keeps its own", false)
 }
 
-// aclEntryCases maps each flag or command that accepts an ACL entry to sample arguments, in which % stands for the
-// entry. Read-only commands have an empty string and are not run.
+// aclEntryCases maps each flag or command that accepts an ACL entry to sample arguments. The test replaces % with an
+// ACL entry. An empty string marks a read-only command, which the test skips.
 var aclEntryCases = map[string]string{
 	"acl set":          "/new world:anyone:a %",
 	"acl add":          "/new %",

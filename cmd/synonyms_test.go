@@ -41,7 +41,7 @@ var checkedSynonyms = []struct{ flag, synonyms, commands string }{
 	{"--file", "--from-file", "create,pool submit,queue push,reconfig change"},
 }
 
-func TestEachFlagAliasIsAcceptedOnlyByExpectedCommands(t *testing.T) {
+func TestFlagAliasesAreAcceptedOnlyByAllowlistedCommands(t *testing.T) {
 	t.Parallel()
 	root := Tree()
 	for _, row := range checkedSynonyms {
@@ -79,9 +79,8 @@ func TestFlagCombinedWithItsSynonymIsRejected(t *testing.T) {
 	}
 }
 
-// Giving a global flag twice under different names is allowed, because a shell alias may contain '-o yaml' and the user
-// may then add --json.
-func TestGlobalFlagCombinedWithItsAliasPrintsWarning(t *testing.T) {
+// Combining "-o yaml" with "--json" is not an error, because "-o yaml" may come from the user's shell alias.
+func TestGivingGlobalFlagTwiceUnderDifferentNamesPrintsWarning(t *testing.T) {
 	t.Parallel()
 	for _, line := range []string{"-o yaml version --json", "-z 127.0.0.1:1 version --server 127.0.0.1:2"} {
 		status, out := runLine(t, noEnsemble, strings.Fields(line)...)

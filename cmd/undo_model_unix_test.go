@@ -163,9 +163,9 @@ func (m *model) step() {
 	}
 }
 
-// writer returns a function that simulates another client by making one random write at or below path. If mayRecreate
-// is true, the write may delete and recreate the znode. Pass false for a write in the middle of a zooctl command,
-// because zooctl cannot detect that a znode was recreated after its czxid was checked.
+// writer returns a function that makes one random write at or below path, using a second session. If mayRecreate is
+// true, the write may delete and recreate the znode. Pass false if the write will race with a zooctl command, because a
+// version check cannot always tell a recreated znode from the original.
 func (m *model) writer(path string, mayRecreate bool) func() {
 	path = "/one" + path
 	next := znodeState{data: m.value(), acl: fmt.Sprint(wire.WorldACL())}

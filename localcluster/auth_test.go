@@ -78,7 +78,7 @@ func readStore(t *testing.T, dir, name string) keystore.Store {
 }
 
 // The JSON encoding of a SessionHandle must include the TLS settings that another process needs to close the session.
-func TestTLSSessionCanBeClosedFromItsSavedCredentials(t *testing.T) {
+func TestTLSSessionCanBeClosedUsingSerializedSessionHandle(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
 			certs := wiretest.Certificates(t)

@@ -88,8 +88,7 @@ func requireValue(t *testing.T, ctx context.Context, c *ops.Conn, path, want str
 	require.Equal(t, want, string(b), "read %s from %s", path, c.Server())
 }
 
-// TestKillingAllServersLosesNoAcknowledgedWrite checks that no acknowledged write is lost when all servers are killed
-// at once while clients are writing.
+// All servers are killed at once while clients are writing.
 func TestKillingAllServersLosesNoAcknowledgedWrite(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)

@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// conformConfig checks that /zookeeper/config initially lists the members with version 0 on every server. While
-// reconfiguration is disabled, even a malformed request must fail with ReconfigDisabled.
+// conformConfig checks that /zookeeper/config on every server lists the members and ends with "version=0".
+// Reconfiguration is disabled, so even a malformed reconfig request must fail with ReconfigDisabled.
 func conformConfig(t *testing.T, s *conformanceCluster) {
 	member := `server\.%d=127\.0\.0\.1:\d+:\d+:participant(;127\.0\.0\.1:\d+)?\n`
 	want := regexp.MustCompile("^" + fmt.Sprintf(member, 1) + fmt.Sprintf(member, 2) + fmt.Sprintf(member, 3) + "version=0$")

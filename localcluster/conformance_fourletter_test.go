@@ -53,7 +53,8 @@ func keysOf(text, separator string) []string {
 	return keys
 }
 
-// conformFourLetterFormats checks the complete responses to four-letter commands.
+// conformFourLetterFormats checks that the responses to four-letter commands, such as "srvr" and "conf", have Apache
+// ZooKeeper's format.
 func conformFourLetterFormats(t *testing.T, s *conformanceCluster) {
 	for w, want := range map[string]string{
 		"srst": "Server stats reset.\n", "crst": "Connection stats reset.\n", "gtmk": "306", "stmk\x00\x00\x00\x00\x00\x00\x01\x33": "307",
@@ -179,8 +180,8 @@ func setQuota(t *testing.T, c *wiretest.Client, path string) {
 	c.Must(wire.OpCreate, wiretest.Create(dir+"/zookeeper_stats", "count=1,bytes=0", 0))
 }
 
-// conformMntrCommand checks that mntr reports the common metrics, uses only names that Apache ZooKeeper 3.9 has, and
-// agrees with other commands.
+// conformMntrCommand checks the metrics that the "mntr" command reports. The commonly used metrics must be present
+// under Apache ZooKeeper's names, and the znode count must match the count from "srvr".
 func conformMntrCommand(t *testing.T, s *conformanceCluster) {
 	c := s.connect(t, 2)
 	root := s.createRoot(t, c)

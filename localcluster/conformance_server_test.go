@@ -141,8 +141,8 @@ func residentBytes(t *testing.T, pid int) int64 {
 	return 0
 }
 
-// conformQuorum checks that a server without a quorum disconnects its clients and rejects new sessions, and that it
-// still has its data when the quorum returns.
+// conformQuorum checks that a server without a quorum disconnects its clients and rejects new sessions. The server's
+// data must be intact when the quorum returns.
 func conformQuorum(t *testing.T, s *conformanceCluster) {
 	c := s.connect(t, 0)
 	root := s.createRoot(t, c)

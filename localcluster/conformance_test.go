@@ -32,7 +32,6 @@ func (s *conformanceCluster) createRoot(t *testing.T, c *wiretest.Client) string
 	return path
 }
 
-// TestServerRepliesMatchApacheZooKeeper checks that the embedded server and Apache ZooKeeper give the same replies.
 func TestServerRepliesMatchApacheZooKeeper(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {

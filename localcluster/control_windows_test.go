@@ -57,7 +57,8 @@ func TestClusterManagementConnectionRequiresMutualAuthentication(t *testing.T) {
 func TestRemovingClusterDirectoryWaitsUntilLockFileIsClosed(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "cluster")
 	lock := must.Get(lockDir(dir))(t)
-	// Like a virus scanner, OpenInRoot opens the file in a mode that allows deletion.
+	// Simulate a virus scanner that briefly holds the lock file open. os.OpenInRoot uses FILE_SHARE_DELETE, as scanners
+	// do.
 	reader := must.Get(os.OpenInRoot(dir, filepath.Base(lockFile(dir))))(t)
 	time.AfterFunc(100*time.Millisecond, func() { reader.Close() })
 	require.NoError(t, removeLocked(dir, lock))

@@ -19,7 +19,7 @@ import (
 )
 
 // A server closes a rejected connection without giving a reason, so the client has to infer the cause.
-func TestDialErrorMentionsConnectionLimit(t *testing.T) {
+func TestDialErrorMentionsMaxClientCnxnsWhenLimitIsReached(t *testing.T) {
 	testkind.Timed(t) // the server must reject an attempt before the connect timeout expires
 	t.Parallel()
 	for _, engine := range engines() {

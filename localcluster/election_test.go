@@ -11,8 +11,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// Followers detect a paused leader only after a timeout, so the cluster has no leader when Pause returns.
-func TestKillingTheLeaderWaitsForElectionToFinish(t *testing.T) {
+// The test pauses the leader and immediately calls Kill with the argument "leader". No new leader has been elected yet,
+// so Kill must wait for the election and then kill the winner.
+func TestRequestToKillLeaderWaitsUntilALeaderIsElected(t *testing.T) {
 	testkind.Embedded(t, "selectors are the same for both engines")
 	ctx := useTempStateDir(t)
 	c, _ := startCluster(t, ctx, localcluster.Spec{Name: "elect", Size: 3})

@@ -116,7 +116,7 @@ func dial(t *testing.T, ctx context.Context, servers ...string) *ops.Conn {
 	return c
 }
 
-// states returns the state of each server in order.
+// states returns the state of each server, such as "leader" or "killed", in the order of st.Nodes.
 func states(st localcluster.Status) []string {
 	var all []string
 	for _, n := range st.Nodes {

@@ -123,9 +123,9 @@ func TestPausedServersCanBeStoppedOrKilled(t *testing.T) {
 	assert.ErrorIs(t, err, localcluster.ErrNoCluster, "Open after deleting the cluster")
 }
 
-// TestDelayedWriteIsIgnoredAfterSessionSwitchesServers sends a write to a paused server and then resumes the session on
-// another server. The write must have no effect when the paused server finally reads it.
-func TestDelayedWriteIsIgnoredAfterSessionSwitchesServers(t *testing.T) {
+// The test sends a write to a paused server and then resumes the session on another server. The write must have no
+// effect when the paused server finally reads it.
+func TestWriteSentToPausedServerIsIgnoredAfterClientSwitchesServers(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
 			ctx := useTempStateDir(t)

@@ -64,7 +64,7 @@ func seedingMain() int {
 	return notKilled
 }
 
-func TestClusterIsRemovedIfCreatorIsKilledWhileLoadingInitialData(t *testing.T) {
+func TestClusterIsRemovedIfProcessCreatingItIsKilled(t *testing.T) {
 	useTempStateDir(t)
 	owner := exec.Command(os.Args[0])
 	owner.Env = append(os.Environ(), "ZOOCTL_TEST_OWNER=seeding")

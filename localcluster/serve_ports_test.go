@@ -58,7 +58,7 @@ func TestRestartedServerWaitsForItsPortToBecomeFree(t *testing.T) {
 	release()
 	require.NoError(t, serveOnce(t.Context(), t, port, mustNotWait))
 
-	// This listener stands in for a child process that has inherited the stopped server's socket.
+	// Occupy the port to simulate a child process that has inherited the stopped server's socket and keeps it open.
 	release = occupy()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()

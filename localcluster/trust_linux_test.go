@@ -43,7 +43,7 @@ func TestClientRejectsControlSocketOfAnotherUser(t *testing.T) {
 
 // The background process that manages a local cluster takes commands on a Unix socket. The process must ignore another
 // user's command even if the socket's permissions let every user connect.
-func TestSupervisorRejectsRequestFromAnotherUser(t *testing.T) {
+func TestClusterControlSocketRejectsRequestFromAnotherUser(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can connect as another user")
 	}

@@ -17,9 +17,9 @@ import (
 // otherUID is a user ID other than root and the current user.
 const otherUID = 54321
 
-// TestUntrustedStateDirectoriesAreRejected checks that Up and Open reject a directory that another user could have
+// This test checks that Up and Open reject a directory that another user could have
 // modified.
-func TestUntrustedStateDirectoriesAreRejected(t *testing.T) {
+func TestClusterDirectoryWritableByOthersIsRejected(t *testing.T) {
 	for _, level := range []string{"zooctl", "zooctl/clusters", "zooctl/clusters/mine"} {
 		for name, makeUntrusted := range map[string]func(string) error{
 			"world-writable":        func(dir string) error { return os.Chmod(dir, 0o777) },

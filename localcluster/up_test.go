@@ -95,8 +95,7 @@ func TestFailedClusterStartReportsServerLogAndLeavesNoProcess(t *testing.T) {
 	assert.Empty(t, testproc.WithEnvironment(os.Getenv("XDG_STATE_HOME")), "processes left after a failed Up")
 }
 
-// TestStartingClusterWithCorruptStateFileFailsAndKeepsData checks that an invalid state file causes an error that names
-// the file, and that the cluster's data is kept.
+// The error from starting the cluster must name the corrupt state file.
 func TestStartingClusterWithCorruptStateFileFailsAndKeepsData(t *testing.T) {
 	ctx := useTempStateDir(t)
 	c, st := startCluster(t, ctx, localcluster.Spec{Name: "odd", Size: 1})

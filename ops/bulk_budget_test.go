@@ -95,7 +95,8 @@ func TestBulkReadUsesMultiReadEvenForASingleZnode(t *testing.T) {
 	assert.GreaterOrEqual(t, proxy.Counts()[wire.OpMultiRead], len(paths)-1, "number of multiRead requests")
 }
 
-// The long lists follow thousands of empty ones, so the early replies give no warning of their size.
+// The test reads 3000 empty child lists and then 50 lists of about 1 MB each. The client therefore cannot predict the
+// large replies from the earlier ones.
 func TestBulkReadOfLongChildListsLimitsBytesInFlight(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -164,8 +165,8 @@ func TestTreeScanReadsSmallValuesInBatches(t *testing.T) {
 			}
 			return faultproxy.Fate{}
 		}})
-		// Scan sends up to 240 extra requests to estimate value sizes. The request limit asserted below allows for
-		// them.
+		// Besides the batched reads, Scan sends up to 240 requests to estimate the sizes of the znode values. The limit
+		// of 400 requests below includes those 240.
 		znodes, _ := scanSize(t.Context(), t, c, opts)
 		assert.Equal(t, n, znodes, "Scan, %+v: znodes visited", opts)
 		assert.LessOrEqual(t, frames.Load(), int32(100), "Scan, %+v: frames", opts)

@@ -70,8 +70,8 @@ func simulatePass(all []*Visit, values [][]byte, random func() uint64) (peak, ba
 	return peak, batches
 }
 
-// With a mix of small and large values, the total size of the pending replies should rarely exceed the limit. Run this
-// test with "-v -sampled-passes 2500" to reproduce the figures in the manual.
+// The test simulates reading many znodes with a mix of small and large values. The total size of the replies in flight
+// should rarely exceed replyBudget. Run with "-v -sampled-passes 2500" to reproduce the figures in the manual.
 func TestBulkReadRarelyExceedsItsMemoryBudget(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

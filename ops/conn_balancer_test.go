@@ -92,7 +92,7 @@ func TestDialRetriesLessThanOncePerSecondDuringLongOutage(t *testing.T) {
 	})
 }
 
-func TestDialReportsOutageLaterIfConnectTimeoutIsLong(t *testing.T) {
+func TestLongerConnectTimeoutDelaysWarningAboutUnreachableServer(t *testing.T) {
 	forEachDeadBackend(t, func(t *testing.T, _ *atomic.Int32) {
 		for timeout, delay := range map[time.Duration]time.Duration{10 * time.Second: 2 * time.Second, time.Hour: 10 * time.Second} {
 			ctx, cancel := context.WithCancel(t.Context())

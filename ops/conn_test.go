@@ -9,7 +9,8 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// TestConnectErrorListsWhyEachServerFailed checks that the error lists each server's cause instead of the timeout.
+// When connecting times out, the error must give a reason for each server, such as "connection refused", instead of
+// "context deadline exceeded".
 func TestConnectErrorListsWhyEachServerFailed(t *testing.T) {
 	t.Parallel()
 	closed := errors.New("it closed the connection")

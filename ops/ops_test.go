@@ -114,7 +114,8 @@ func TestPathsAreRelativeToChroot(t *testing.T) {
 	assert.EqualError(t, err, "get /none: no such znode", "Get /none")
 }
 
-func TestWatchesFireOnZnodeCreationZnodeDeletionAndSessionClose(t *testing.T) {
+// The test covers ExistsW and GetW. It then checks that closing the session delivers an error to a pending watch.
+func TestWatchesFireWhenZnodeIsCreatedOrDeleted(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 3)), t.Context()
 	_, ok, created, err := c.ExistsW(ctx, "/w")
@@ -225,7 +226,7 @@ func startFakeServer(t *testing.T, f func(net.Conn)) string {
 }
 
 // If Dial times out in the middle of a connection attempt, its error must say why the previous attempt failed.
-func TestDialReportsPreviousFailureWhenItTimesOutDuringARetry(t *testing.T) {
+func TestDialTimeoutErrorSaysWhyPreviousAttemptFailed(t *testing.T) {
 	testkind.Timed(t) // timing-sensitive: Dial spends at most one second finding out why a server failed
 	t.Parallel()
 	ctx, expire := context.WithCancel(t.Context())

@@ -26,7 +26,7 @@ func createWithACL(t *testing.T, r *ops.Recipe, path string, opts ops.CreateOpti
 	assert.Equal(t, want, got, "ACL of %s", path)
 }
 
-func TestNewRecipeZnodesInheritTheCurrentACLOfTheRecipeRoot(t *testing.T) {
+func TestNewQueueZnodesInheritTheCurrentACLOfTheQueue(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	r := c.Recipe("/q").Beside("/q.done")
@@ -40,7 +40,7 @@ func TestNewRecipeZnodesInheritTheCurrentACLOfTheRecipeRoot(t *testing.T) {
 
 // To save a round trip, an unauthenticated client sends the request to create a lock znode before it knows the parent's
 // ACL. The lock znode must nevertheless end up with the same ACL as its parent.
-func TestLockZnodeCreationAndParentACLReadArePipelined(t *testing.T) {
+func TestLockZnodeIsCreatedWithoutWaitingToReadParentACL(t *testing.T) {
 	t.Parallel()
 	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
 	c := clustertest.Dial(t, p.Addr)
@@ -62,7 +62,7 @@ func TestLockZnodeCreationAndParentACLReadArePipelined(t *testing.T) {
 
 // ZooKeeper deletes an empty container znode. Under a world-writable parent, any client could then recreate the znode
 // with another ACL, so zooctl creates a persistent znode instead.
-func TestPersistentZnodeIsUsedInsteadOfContainerIfParentIsWorldWritable(t *testing.T) {
+func TestLocksDoNotUseContainerZnodesUnderWorldWritableParent(t *testing.T) {
 	t.Parallel()
 	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
 	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{p.Addr}, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout, DefaultACL: loopbackACL})
@@ -75,7 +75,7 @@ func TestPersistentZnodeIsUsedInsteadOfContainerIfParentIsWorldWritable(t *testi
 	assert.Equal(t, 1, p.Counts()[wire.OpCreateContainer], "containers created under a restricted parent")
 }
 
-func TestCreatingARecipeZnodeWarnsIfParentACLIsUnreadable(t *testing.T) {
+func TestCreateWarnsIfItCannotReadTheParentACLToInherit(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
 	var warnings []string

@@ -56,8 +56,8 @@ func TestWritesGuardedByLockFailAfterLockZnodeIsDeleted(t *testing.T) {
 	require.Len(t, r, 2, "fenced Multi: results")
 	assert.Equal(t, "/m", r[0].Path, "fenced Multi: Path")
 	assert.Equal(t, int32(2), r[1].Stat.Version, "fenced Multi: Version")
-	// ErrFenced means that the lock was lost. While the lock is held, a write that fails must therefore return its
-	// usual error.
+	// While the lock is held, a failed write must return its usual error, such as ErrNodeExists. It must not return
+	// ErrFenced, which means that the lock was lost.
 	_, exists := c.Create(ctx, "/a", nil, ops.CreateOptions{})
 	_, version := c.Set(ctx, "/a", nil, 9)
 	_, second := c.Multi(ctx, []wire.MultiOp{create("/never"), create("/m")})

@@ -163,7 +163,9 @@ func TestNoRequestIsSentWhenContextIsAlreadyCancelled(t *testing.T) {
 	assert.Zero(t, p.Requests.Load()-1, "requests sent with a cancelled context")
 }
 
-func TestWatchStopsOnCancelButSurvivesReconnect(t *testing.T) {
+// The test sets two watches on one znode and cancels one of them. The other watch must survive a reconnect, even though
+// the server throttles the first setWatches request.
+func TestWatchReportsChangeMadeWhileClientWasDisconnected(t *testing.T) {
 	t.Parallel()
 	direct := dial(t, clustertest.Start(t, 1))
 	var away atomic.Bool

@@ -114,9 +114,9 @@ func TestListReportsUnreadableZnodesAndContinues(t *testing.T) {
 	must.Get(c.SetACL(ctx, "/app/secret", wire.WorldACL(), ops.Any))(t)
 }
 
-// TestScanLimitsReadAhead creates a znode near the end of the tree while the scan is near the start. A scan with
+// This test creates a znode near the end of the tree while the scan is near the start. A scan with
 // unlimited read-ahead would miss that znode.
-func TestScanLimitsReadAhead(t *testing.T) {
+func TestScanDoesNotPrefetchEntireLargeTree(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()

@@ -20,8 +20,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// afterMulti is an io.Writer for a connection's request log. It calls the function whenever a multi request is
-// logged.
+// afterMulti adapts a callback to an io.Writer that receives a client's request log. The callback runs whenever a multi
+// request is logged.
 type afterMulti func()
 
 func (f afterMulti) Write(line []byte) (int, error) {
@@ -169,8 +169,8 @@ func TestDeleteRetriedAfterLostReplyDoesNotRemoveRecreatedZnode(t *testing.T) {
 	assert.ErrorIs(t, kept[0], ops.ErrBadVersion, "DeleteUnchanged: error for the znode that was kept")
 }
 
-// afterRead is an io.Writer for a connection's request log. It calls the function whenever a getChildren request is
-// logged.
+// afterRead adapts a callback to an io.Writer that receives a client's request log. The callback runs whenever a
+// getChildren request is logged.
 type afterRead func()
 
 func (f afterRead) Write(line []byte) (int, error) {

@@ -43,8 +43,8 @@ func startApacheEnsemble(t *testing.T) partitionableEnsemble {
 	return e
 }
 
-// startApache starts one Apache ZooKeeper server. wrapper is an optional command prefix, and peers holds the
-// zoo.cfg lines that list the ensemble's members.
+// startApache starts one Apache ZooKeeper server. The "wrapper" parameter is an optional command that runs java, for
+// example in a network namespace. The "peers" parameter holds the server.N lines for zoo.cfg.
 func startApache(t *testing.T, wrapper []string, id int, client, peers string) {
 	t.Helper()
 	jars := "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar"

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-func TestDeprecatedWarningCallbackIsCalled(t *testing.T) {
+func TestDeprecatedCallbackOptionReceivesSemaphoreWarnings(t *testing.T) {
 	t.Parallel()
 	server := startEnsemble(t)
 	var warnings string

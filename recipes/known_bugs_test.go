@@ -93,9 +93,9 @@ func TestCanceledAcquireLeavesNoZnodeIfCreateReplyIsLost(t *testing.T) {
 	assert.NoError(t, c.Err(), "the session must stay open")
 }
 
-// TestAcquireIgnoresUnrelatedZnodeWhenRecoveringFromLostReply checks that a malformed sibling named "_c_x" does not
-// confuse a client that searches for its own znode after a lost reply.
-func TestAcquireIgnoresUnrelatedZnodeWhenRecoveringFromLostReply(t *testing.T) {
+// After a lost reply, Acquire searches the children of the lock path for its own znode. A child with the malformed name
+// "_c_x" must not disturb that search.
+func TestAcquireIgnoresMalformedSiblingZnodeAfterLostCreateReply(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	p := wiretest.NewProxy(t, firstServer(s))
@@ -151,8 +151,6 @@ func TestFailedTryLockLeavesNoZnode(t *testing.T) {
 	release(t, h)
 }
 
-// TestWaitersKeepOrderAfterReconnect checks that waiters acquire the lock in their original order after they
-// reconnect.
 func TestWaitersKeepOrderAfterReconnect(t *testing.T) {
 	t.Parallel()
 	const n = 8

@@ -41,8 +41,8 @@ func TestLockIsLostWhenItsZnodeIsModifiedThenDeleted(t *testing.T) {
 	release(t, h)
 }
 
-// expireSession closes c's session from a second connection. The client may resume the session before the close
-// request arrives, so this repeats until the client reports the loss.
+// expireSession closes c's session from a second connection. It retries until c reports the session as lost, because c
+// may reconnect and take the session back before the close request arrives.
 func expireSession(t *testing.T, server string, c *ops.Conn) {
 	t.Helper()
 	testwait.Until(t, "the client notices that its session has expired", func() bool {
@@ -106,8 +106,7 @@ func TestDisconnectedHolderReportsLockAsLostBeforeSessionCanExpire(t *testing.T)
 	assert.Empty(t, children(t, other, "/l"), "remaining znodes")
 }
 
-// TestWaiterAcquiresLockAfterBriefDisconnection checks that a waiter still acquires the lock after a disconnection
-// that is shorter than the session timeout.
+// The disconnection is shorter than the session timeout, so the waiting client keeps its session.
 func TestWaiterAcquiresLockAfterBriefDisconnection(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)

@@ -50,7 +50,8 @@ func startInNamespaces(t *testing.T) (e partitionableEnsemble, ok bool) {
 		ip("-n %s link set eth0 up", ns)
 		ip("-n %s link set lo up", ns)
 		startApache(t, []string{"ip", "netns", "exec", ns}, i, "2181", peers.String())
-		// Clients connect from inside the server's namespace, so they can still reach an isolated server.
+		// Clients connect from inside the server's network namespace, so that they can reach the server even when it is
+		// cut off from its peers.
 		port := relayTo(t, func() (net.Conn, error) { return dialIn(ns, "127.0.0.1:2181") }, func() bool { return false })
 		e.servers = append(e.servers, "127.0.0.1:"+port)
 	}

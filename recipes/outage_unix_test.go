@@ -104,7 +104,7 @@ func TestCommandThatSucceedsDuringOutageIsNotRunTwice(t *testing.T) {
 
 // When a lock holder is disconnected, RunLocked terminates the command that runs under the lock. RunLocked must then
 // return without waiting for the session to expire.
-func TestRunLockedReturnsBeforeSessionExpiresIfServerIsUnreachable(t *testing.T) {
+func TestDisconnectedLockHolderGivesUpBeforeItsSessionExpires(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	s := startEnsemble(t)

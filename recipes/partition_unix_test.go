@@ -50,9 +50,9 @@ func startPartitionableEnsemble(t *testing.T) partitionableEnsemble {
 	}
 }
 
-// TestLockStaysExclusiveDuringNetworkPartition isolates a server together with the lock holder. For a while, that
-// server keeps replying and still shows a znode that the majority has deleted. The holder's command must exit
-// before another client acquires the lock.
+// The test cuts off the lock holder and its server from the rest of the ensemble. The isolated server keeps serving
+// stale reads for a while, so the holder cannot see that its lock znode has been deleted. The holder's command must
+// nevertheless exit before another client acquires the lock.
 func TestLockStaysExclusiveDuringNetworkPartition(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)

@@ -67,8 +67,8 @@ func TestLockOperationsSendNoUnnecessaryRequests(t *testing.T) {
 	release(t, h)
 	p.Counts()
 
-	// One transaction creates the znodes for all three locks, even with recipes.Both, which makes each lock compatible
-	// with both Curator and kazoo.
+	// AcquireAll must create the znodes for all three locks in one transaction. The layout recipes.Both makes each lock
+	// compatible with Curator and kazoo, and must not cost an extra transaction.
 	h = must.Get(recipes.AcquireAll(t.Context(), c, []string{"/b", "/a", "/l"}, recipes.LockOptions{Layout: recipes.Both}))(t)
 	assertRequests(t, "three locks", p, wiretest.Counts{wire.OpMulti: 1, wire.OpGetACL: 3, wire.OpGetChildren2: 3})
 	release(t, h)

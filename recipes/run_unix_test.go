@@ -26,7 +26,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// lockedScript is a RunLocked call that runs in the background.
+// lockedScript holds the output and result of a shell script that runs in the background under a lock.
 type lockedScript struct {
 	lines   *bufio.Reader
 	outcome runner.Outcome
@@ -50,7 +50,7 @@ func runLocked(t *testing.T, c *ops.Conn, script string, cmd runner.Command) *lo
 	return r
 }
 
-// pid reads a process id that the script prints.
+// pid reads the next line of the shell script's output and parses it as a process ID.
 func (r *lockedScript) pid(t *testing.T) (pid int) {
 	t.Helper()
 	line, err := r.lines.ReadString('\n')
@@ -186,8 +186,8 @@ func TestRunLockedDoesNotAcquireLockIfCommandIsNotFound(t *testing.T) {
 	release(t, h)
 }
 
-// TestLockIsReleasedEvenIfReplyToDeleteIsLost drops the connection during the release. The znode must still be
-// deleted, and Run must return the command's outcome.
+// The proxy drops the connection instead of delivering the reply to the request that deletes the lock znode. Run must
+// return the command's exit code without an error, and leave no lock znode behind.
 func TestLockIsReleasedEvenIfReplyToDeleteIsLost(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)

@@ -170,9 +170,8 @@ func TestSemaphoreRejectsPathUsedByKazoo(t *testing.T) {
 	release(t, acquirePermit(t, c, 2))
 }
 
-// TestUncontendedSemaphoreSendsOnlyExpectedRequests checks exactly which requests are needed to acquire and release a
-// free permit.
-func TestUncontendedSemaphoreSendsOnlyExpectedRequests(t *testing.T) {
+// The test counts the ZooKeeper requests of each type that a client sends to acquire and release a free permit.
+func TestAcquiringFreePermitTakesSixRequests(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	release(t, acquirePermit(t, dial(t, s), 2)) // creates the parent znodes

@@ -83,8 +83,8 @@ func TestClientNeverOverestimatesSessionLifetimeWhenFollowerDies(t *testing.T) {
 	}
 	t.Cleanup(write.Wait)
 
-	// expiryTimes returns the leader's scheduled expiry times for the sessions. They change with each report from the
-	// follower.
+	// expiryTimes returns the times at which the leader plans to expire the test's sessions. These times advance when
+	// the follower tells the leader that the sessions are active.
 	expiryTimes := func() (all string) {
 		text := must.Get(wiretest.Word(leader, "dump"))(t)
 		text, _, _ = strings.Cut(text, "ephemeral nodes")

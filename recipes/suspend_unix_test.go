@@ -46,11 +46,10 @@ func (d *monitoredCommand) isStopped() bool {
 	return strings.HasPrefix(strings.TrimSpace(string(out)), "T")
 }
 
-// TestConnectionLossAppliesConfiguredPolicyToRunningCommand interrupts the connection for more than half of the session
-// timeout. Depending on Command.OnSuspend, the command must keep running, be paused or be terminated. A running or
-// paused command must finish normally if the connection returns before the lock is lost. On a busy machine the lock can
-// be lost first, in which case the test tries again.
-func TestConnectionLossAppliesConfiguredPolicyToRunningCommand(t *testing.T) {
+// The test disconnects a lock holder for more than half of the session timeout. Command.OnSuspend selects whether the
+// holder's command keeps running, is paused or is terminated. A running or paused command must finish normally after
+// the reconnect. On a busy machine the lock can be lost before the reconnect, in which case the test tries again.
+func TestLockHolderCanPauseOrTerminateItsCommandOnConnectionLoss(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	s := startEnsemble(t)

@@ -39,9 +39,9 @@ func runScript(t *testing.T, c *ops.Conn, terms recipes.Terms, script string) (m
 	return lines.String(), o, err
 }
 
-// TestCommandSucceedsAtMostOncePerConfiguredPeriod checks that a successful command is skipped for the rest of its
+// The test checks that a successful command is skipped for the rest of its
 // period, while a failed command may run again.
-func TestCommandSucceedsAtMostOncePerConfiguredPeriod(t *testing.T) {
+func TestPeriodicJobIsSkippedIfItAlreadySucceededInCurrentPeriod(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	daily := recipes.Terms{OncePer: 24 * time.Hour}
@@ -65,8 +65,8 @@ func TestCommandSucceedsAtMostOncePerConfiguredPeriod(t *testing.T) {
 	assert.ErrorIs(t, err, recipes.ErrBadData, "RunLocked with an invalid success record")
 }
 
-// Terms.OncePer allows one successful run of a job per period. The period must start when the job was first requested,
-// even if the job ran or succeeded much later.
+// Terms.OncePer limits this job to one successful run every 24 hours. If the run at hour 24 fails and a retry succeeds
+// at hour 36, the next run must be allowed at hour 48, not postponed to hour 60.
 func TestLateRunDoesNotShiftScheduleOfDailyJob(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
@@ -114,9 +114,9 @@ func TestOnceOptionSkipsCommandAfterItsFirstSuccess(t *testing.T) {
 	assert.EqualError(t, err, "skipped: the job was done already by db1:7, at 2001-02-03T04:05:06Z", "RunLocked with a very old success record")
 }
 
-// TestCommandIsDelayedOnlyIfPreviousHolderLostTheLock checks that a new holder waits for Terms.Delay only if the
+// The test checks that a new holder waits for Terms.Delay only if the
 // previous holder lost the lock instead of releasing it.
-func TestCommandIsDelayedOnlyIfPreviousHolderLostTheLock(t *testing.T) {
+func TestNewLockHolderDelaysItsCommandIfPreviousHolderLostTheLock(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	terms := recipes.Terms{Delay: 10 * time.Millisecond}

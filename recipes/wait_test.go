@@ -95,9 +95,9 @@ func TestTimedOutOrCanceledAcquireLeavesNoZnode(t *testing.T) {
 	release(t, h)
 }
 
-// TestTimeoutDuringCreateLeavesNoZnode lets Acquire time out before the reply to its create request arrives. The
+// This test lets Acquire time out before the reply to its create request arrives. The
 // client must find and delete the znodes after it reconnects.
-func TestTimeoutDuringCreateLeavesNoZnode(t *testing.T) {
+func TestLockAttemptThatTimesOutDuringCreateLeavesNoZnode(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	k := wiretest.NewProxy(t, firstServer(s))
@@ -120,7 +120,7 @@ func TestTimeoutDuringCreateLeavesNoZnode(t *testing.T) {
 	assert.NoError(t, c.Err(), "the session must stay open")
 }
 
-func TestWaiterRejoinsQueueAfterItsZnodesAreDeleted(t *testing.T) {
+func TestClientKeepsWaitingForLockAfterItsZnodesAreDeleted(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
 	c := dial(t, s)

@@ -68,8 +68,6 @@ func TestAcquireIgnoresChildrenThatAreNotNamedLikeLockZnodes(t *testing.T) {
 	}
 }
 
-// TestLockWaiterIsNotBlockedByKazooClientThatArrivedLater checks that a waiter is not blocked by a kazoo client that
-// joined the queue after it.
 func TestLockWaiterIsNotBlockedByKazooClientThatArrivedLater(t *testing.T) {
 	t.Parallel()
 	s := startEnsemble(t)
@@ -102,9 +100,9 @@ func TestAcquireRejectsOverflowedSequenceNumbers(t *testing.T) {
 	release(t, acquire(t, c, "/l"))
 }
 
-// TestAcquireRejectsUnusableLockPath checks that Acquire fails without waiting if the path is malformed, read-only or
+// The test checks that Acquire fails without waiting if the path is malformed, read-only or
 // ephemeral.
-func TestAcquireRejectsUnusableLockPath(t *testing.T) {
+func TestAcquireRejectsMalformedReadOnlyOrEphemeralPath(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	leaf := create(t, c, "/ephemeral", ops.CreateOptions{Ephemeral: true})

@@ -25,8 +25,8 @@ func document(line string) prompt.Document {
 	return *b.Document()
 }
 
-// TestCompletionRequestsNeverOverlap keeps typing while a completion request is blocked. Only the newest waiting
-// request may run next, and the completer is not idle until that request returns.
+// The test types "ab" and "abc" while the completion request for "a" is blocked. When that request returns, the
+// completer must skip "ab" and request completions for "abc".
 func TestCompletionRequestsNeverOverlap(t *testing.T) {
 	begun, end, woken := make(chan string, 8), make(chan struct{}), make(chan struct{}, 8)
 	var asking, most atomic.Int32
@@ -75,7 +75,7 @@ func TestCancelledCompletionCausesNoRedraw(t *testing.T) {
 	<-ended
 }
 
-func TestOldSuggestionsStayUntilNewOnesArrive(t *testing.T) {
+func TestOldCompletionsStayVisibleUntilNewOnesArrive(t *testing.T) {
 	answers, woken := make(chan string), make(chan struct{}, 8)
 	c := newCompleter(t.Context(), func(ctx context.Context, words []string) []Suggestion {
 		Later(ctx)
@@ -98,8 +98,8 @@ func TestOldSuggestionsStayUntilNewOnesArrive(t *testing.T) {
 	shows(document("a"), "a2")
 }
 
-// If suggestions arrive and become stale before the editor draws them, the two events cause only one redraw. The
-// completer must request a second redraw, so that fresh suggestions appear.
+// Suggestions can become outdated before the line editor has drawn them. The editor then redraws only once, for both
+// their arrival and their invalidation. The completer must request another redraw to show the fresh suggestions.
 func TestStaleTabCompletionsAreRefreshed(t *testing.T) {
 	answers, woken := make(chan string, 1), make(chan struct{}, 1)
 	c := newCompleter(t.Context(), func(ctx context.Context, words []string) []Suggestion {

@@ -16,7 +16,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// touch creates an empty file in dir. The shell subprocess changes its behaviour when certain files exist there.
+// touch creates an empty file in dir. Tests use such files to control the shell subprocess. For example, a file named
+// "slow" makes tab completion block.
 func touch(t *testing.T, dir, name string) {
 	t.Helper()
 	require.NoError(t, os.WriteFile(filepath.Join(dir, name), nil, 0o600))

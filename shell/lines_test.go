@@ -111,7 +111,7 @@ func TestLastCommandCanBeRecalledAfterSwitchingHistoryFiles(t *testing.T) {
 }
 
 // In "rm /old;get /keep", the semicolon could either separate two commands or belong to a znode name.
-func TestShellRejectsAmbiguousSemicolon(t *testing.T) {
+func TestShellRejectsSemicolonInsideUnquotedPath(t *testing.T) {
 	s, ran := recordingShell(nil)
 	s.FindCommand = func([]string) ([]int, bool) { return []int{0}, true }
 	s.IsMissingPath = func([]string, string) bool { return true }

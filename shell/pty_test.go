@@ -33,8 +33,9 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// runTestShell is the main function of the child process that the terminal tests drive. It has a few fake commands
-// and completes a fixed list of paths. If dir contains the file "slow", completion blocks until the file "go" exists.
+// runTestShell runs the shell under test, and is called in a child process. The shell has a few fake commands and
+// tab-completes a fixed list of paths. If dir contains a file named "slow", completion blocks until the test creates a
+// file named "go".
 func runTestShell(dir string) int {
 	if exists(dir, "dumb") {
 		_ = os.Setenv("TERM", "dumb") // Setenv cannot fail with a valid name and value
@@ -224,8 +225,8 @@ func TestSlowCompletionDoesNotBlockTyping(t *testing.T) {
 	s.quit()
 }
 
-// TestBackgroundOutputAppearsAboveTheInputLine checks that background output preserves the line being edited, and is
-// not delayed while a command runs.
+// Output from a background job must not erase the line that the user is typing. If a foreground command is running, the
+// output must appear without waiting for that command to finish.
 func TestBackgroundOutputAppearsAboveTheInputLine(t *testing.T) {
 	dir := t.TempDir()
 	s := start(t, dir)

@@ -31,7 +31,7 @@ func TestPastedTabInsideQuotesDoesNotTriggerCompletion(t *testing.T) {
 	start(t, t.TempDir()).runSteps([][2]string{{"say /a 'x\t\ty'", "said [/a|x\t\ty]"}})
 }
 
-func TestZeroWidthJoinerIsOmittedOnlyFromDisplay(t *testing.T) {
+func TestShellHidesZeroWidthJoinerButPassesItToCommand(t *testing.T) {
 	t.Parallel()
 	s := start(t, t.TempDir())
 	s.Send("say 👩\u200d💻\r")
@@ -56,7 +56,9 @@ func FuzzRowsCoverTheText(f *testing.F) {
 	})
 }
 
-func TestTabAndDownArrowDoNotSelectUnwantedCompletion(t *testing.T) {
+// A second Tab must not select an entry in the completion menu. Neither must the Down arrow, if the cursor is on the
+// last row of multi-line input or the current word is empty.
+func TestPressingTabTwiceCompletesOnlyTheCommonPrefix(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ typed, keys, said string }{
 		"Down on the last row":        {pasteBegin + "tty\nsay /app/o" + pasteEnd, keyDown, "/app/o"},

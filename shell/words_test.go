@@ -112,7 +112,7 @@ func TestKeyDecoderSplitsInputIntoTextAndControlKeys(t *testing.T) {
 	}
 }
 
-func TestUnquotedValuesAreParsedLiterally(t *testing.T) {
+func TestParseKeepsSpecialCharactersInUnquotedValues(t *testing.T) {
 	for _, value := range []string{
 		`{"a":1}`, `{"a": "b c", "d": [1, 2]}`, `["it's","\"x\"",{"y":null}]`, `{ "a": "C:\\temp;" }`, `{}`, `[1,2]`, `{a:b}`, "{\n \"a\": 1\n}",
 		`C:\temp\new`, `C:\Users\x.txt`, `\\server\share`, `^\d+\.\d+$`, `a\nb`, `C:\temp\new;x`,
@@ -126,9 +126,9 @@ func TestUnquotedValuesAreParsedLiterally(t *testing.T) {
 	}
 }
 
-// If quotes or other special characters in a value could be either shell syntax or literal text, parse must fail. The
-// error must suggest a valid spelling for each meaning.
-func TestParseRejectsAmbiguousQuoting(t *testing.T) {
+// For example, in key="value" the user may or may not want to store the quotes. The error must show how to type each
+// alternative.
+func TestParseRejectsQuotesThatCouldBeSyntaxOrLiteralText(t *testing.T) {
 	for value, form := range map[string]string{
 		`it's John's`:       `'it'\''s John'\''s' or 'its Johns'`,
 		`it's`:              `'it'\''s'`,
@@ -168,7 +168,8 @@ func TestParseRemovesQuotesAndBackslashEscapesLikeBash(t *testing.T) {
 	}
 }
 
-// FuzzValue checks that an unquoted value is either kept as typed or parsed exactly as sh would parse it.
+// FuzzValue parses "set /p VALUE" for values that do not start with a quote. The parser must either keep the value as
+// typed or remove its quotes and backslashes as sh would.
 func FuzzValue(f *testing.F) {
 	for _, v := range []string{`{"a":1}`, `C:\temp`, "a&b;c", "<<EOF", "#", ";;", "[[\"", "{"} {
 		f.Add(v)
@@ -186,8 +187,8 @@ func FuzzValue(f *testing.F) {
 	})
 }
 
-// Each case maps a command line to the commands that it must run. In the expected results, "from" introduces a
-// command's input, and "to" introduces the system command that reads its output.
+// Each case maps a command line to a description of what must run. For example, "ls|/ to wc -l" means that the output
+// of "ls /" is piped to "wc -l". Text after "from" is the command's stdin.
 func TestEvalPassesPipesAndOutputRedirectionsToSystemShell(t *testing.T) {
 	for line, want := range map[string]string{
 		"get /a > file": "get|/a to cat > file", "ls / | wc -l": "ls|/ to wc -l", "get /a >> 'a b' 2>&1": "get|/a to cat >> 'a b' 2>&1",

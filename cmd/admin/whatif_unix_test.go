@@ -100,8 +100,9 @@ func checkLoss(t *testing.T, e *processEnsemble, l layout, balancer, victim stri
 	return truth == doctor.GoesOn
 }
 
-// steadyAnswer runs 'doctor --whatif' and returns its prediction. On a busy machine, a server can briefly leave the
-// quorum, so any answer other than "the ensemble keeps running" is accepted only if it occurs twice in a row.
+// steadyAnswer runs "doctor --whatif" and returns its prediction of whether the ensemble would survive a server
+// failure. A negative or uncertain prediction is returned only after it occurs twice in a row, because a server can
+// briefly leave the quorum on a busy machine.
 func steadyAnswer(t *testing.T, e *processEnsemble, servers, line string) string {
 	t.Helper()
 	for last := ""; ; {
@@ -117,8 +118,8 @@ func steadyAnswer(t *testing.T, e *processEnsemble, servers, line string) string
 	}
 }
 
-// acceptsWrites reports whether a write to the ensemble succeeds. If the write is expected to fail, the timeout is
-// only long enough for a few leader elections.
+// acceptsWrites reports whether a write to the ensemble succeeds. If the caller expects the write to fail, it passes
+// expected=false, which shortens the timeout to keep the test fast.
 func acceptsWrites(t *testing.T, e *processEnsemble, expected bool) bool {
 	t.Helper()
 	limit := map[string]string{"embedded": "1s", "apache": "15s"}[clustertest.Engine()]
@@ -134,8 +135,8 @@ func acceptsWrites(t *testing.T, e *processEnsemble, expected bool) bool {
 	return false
 }
 
-// Each command gets the address of only one of three servers, and must report the other two regardless of the output
-// format. The servers use the default whitelist of four-letter words.
+// Commands such as "zooctl health" get the address of only one of three servers. In every output format, they must say
+// that the other two servers were not queried. The servers use the default whitelist of four-letter words.
 func TestAdminCommandsReportWhichServersWereNotQueried(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)

@@ -23,8 +23,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// browse starts 'zooctl browse' in a terminal of the given size. settings is extra YAML for the connection profile
-// ("context") in the configuration file.
+// browse starts "zooctl browse" in a terminal of the given size. The "settings" argument is YAML to append to the
+// connection profile in the configuration file, such as ", read_only: true".
 func browse(t *testing.T, columns, rows int, servers, settings string, args ...string) *screentest.Screen {
 	t.Helper()
 	return browseOn(t, "xterm-256color", columns, rows, servers, settings, args...)
@@ -245,7 +245,7 @@ func TestBrowseSurvivesCtrlZWithoutJobControl(t *testing.T) {
 
 // "zooctl browse" must ask before writing if the connection profile has "protected: true", and must refuse to write if
 // the profile has "read_only: true".
-func TestBrowseEnforcesWriteProtection(t *testing.T) {
+func TestBrowseConfirmsOrRefusesWritesIfProfileRestrictsThem(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/text": "original"})

@@ -42,8 +42,8 @@ var habits = map[string][]string{
 // views lists the key sequences that lead from the znode tree to each of the browser's screens and prompts.
 var views = []string{"", "\r", "\r/", "\r?", "?", "/", "f", "a", "aname\r", "aname\rvalue\r", "c", "cache\r", "the", "u", "d"}
 
-// deliberateWrite matches key sequences that the znode browser must treat as intentional changes. Such a sequence
-// confirms a deletion or an undo, or creates a znode whose name is not an English word.
+// deliberateWrite matches key sequences that are supposed to change a znode, such as "d", "y", Enter (delete and
+// confirm). The test of accidental typing discards random input that matches.
 var deliberateWrite = regexp.MustCompile(`(?s)(^|[^a-zA-Z ]|[hjklgGnNy])[du]([^ -~]|\[[A-D]|\[\d~)*y([^ -~]|\[[A-D]|\[\d~)*\r|(a|c|\[2~).*(\x15|0|-N)`)
 
 func TestAccidentalKeystrokesInBrowseChangeNoZnodes(t *testing.T) {

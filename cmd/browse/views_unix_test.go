@@ -84,7 +84,7 @@ func TestBrowseSortsAndFiltersChildren(t *testing.T) {
 	lists("node-1 node-2 node-3 node-10 node-11 node-100")
 }
 
-func TestValuesHaveColoursUnlessNoColorIsSet(t *testing.T) {
+func TestNoColorVariableDisablesJSONHighlighting(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/json": `{"port":8080}`})
 	for noColor, want := range map[string]bool{"": true, "yes": false} {

@@ -51,7 +51,8 @@ func (f *serverGroup) file(kind string, id int) string {
 }
 func (f *serverGroup) address(id int) string { return fmt.Sprint("127.0.0.1:", f.ports[id]) }
 
-// start starts the servers in ids. The members argument gives the server IDs to list in each configuration file.
+// start launches one server for each of the given ids. Each server's configuration file has a "server.N" line for every
+// ID in the members slice.
 func (f *serverGroup) start(members []int, ids ...int) {
 	for _, id := range ids {
 		text := fmt.Sprintf("initLimit=10\nsyncLimit=5\nadmin.enableServer=false\ndataDir=%s\nclientPort=%d\nzooctl.secretFile=%s\n", f.file("data", id), f.ports[id], f.file("secret", 0))

@@ -19,8 +19,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestRestartedServerCatchesUpOnWrites starts three servers whose configuration files name no shared secret. It checks
-// that writes are replicated, and that a killed server catches up after a restart.
+// The test kills one of three servers, creates a znode, and reads that znode from the restarted server. No secret is
+// configured for authentication between the servers, so they must generate one in a file with mode 0600.
 func TestRestartedServerCatchesUpOnWrites(t *testing.T) {
 	t.Parallel()
 	home := t.TempDir()

@@ -50,7 +50,8 @@ func TestLongRunningCommandsLogTheStartAndEndOfAnOutage(t *testing.T) {
 	}
 }
 
-// The error must say that the process was paused and that the server reduced the session timeout.
+// The test pauses "zooctl lock run" until its session expires. The error must name both causes: the process was paused,
+// and the server granted a shorter session timeout than zooctl requested.
 func TestErrorExplainsWhyLockWasLost(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

@@ -20,8 +20,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// holdFunctions defines two shell functions for each command that can hold a lock or ephemeral znode for a script. The
-// function hold acquires the lock or znode, and is_free tests from another process whether it is available.
+// holdFunctions maps a command, such as "lock hold", to shell code that defines two functions. The function "hold" uses
+// the command to acquire a lock or create an ephemeral znode. The function "is_free" succeeds if the lock is free or
+// the znode is gone.
 var holdFunctions = map[string]string{
 	"flock": `hold() { exec 9>"$HOME/lock"; flock 9; }; is_free() { flock -n "$HOME/lock" true; }`,
 	"lock hold": `hold() { lock=$(zooctl lock hold $P --pid $$) && eval "$lock"; }
@@ -115,9 +116,10 @@ func TestTerminatingOwnerProcessDeletesEphemeralZnode(t *testing.T) {
 	}
 }
 
-// The background process of "zooctl lock hold" must not release its ZooKeeper lock on SIGTERM alone. It must release
-// the lock if the sender then waits in flock, because older versions of "zooctl lock release" work that way.
-func TestBackgroundLockHolderIgnoresStraySIGTERM(t *testing.T) {
+// "zooctl lock hold" leaves a background process that holds the lock. SIGTERM alone must not make that process release
+// the lock. Older versions of "zooctl lock release" send SIGTERM and then call flock on the process's lock file, so
+// that combination must release the lock.
+func TestSIGTERMAloneDoesNotReleaseBackgroundLock(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Linux(t, "flock(1) and /proc")
 	testkind.SkipIfShort(t)
@@ -143,7 +145,7 @@ func TestBackgroundLockHolderIgnoresStraySIGTERM(t *testing.T) {
 
 // "zooctl group join --pid" leaves a background process running. That process must resolve the file names in --auth and
 // --health relative to the caller's working directory.
-func TestBackgroundGroupMemberResolvesRelativeFilePaths(t *testing.T) {
+func TestGroupJoinFindsFilesRelativeToCallersDirectory(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	got := runHoldScript(t, clustertest.Start(t, 3), `

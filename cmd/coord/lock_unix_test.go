@@ -139,10 +139,9 @@ func TestSignalCancelsWaitForLock(t *testing.T) {
 	cmdtest.ReleaseLock(t, h)
 }
 
-// TestCommandUnderLockReceivesTerminalSignals checks that the command sees the terminal size, resizes and Ctrl-C. After
-// Ctrl-Z, zooctl must resume the command, because a suspended holder would block all waiters. The command forks
-// constantly to provoke a difficult case: if a child is suspended during vfork, its parent blocks without being
-// reported as stopped.
+// The child of "zooctl lock run" must receive SIGWINCH when the terminal is resized, and SIGINT on Ctrl-C. After
+// Ctrl-Z, zooctl must resume the child, which would otherwise hold the lock indefinitely. The child forks constantly,
+// because Ctrl-Z during vfork is hard to detect: the forking process blocks but is not reported as stopped.
 func TestCommandUnderLockReceivesTerminalSignals(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.StartOnTerminal(t, "-z", clustertest.Start(t, 3), "lock", "run", "/l", "--", "sh", "-c", `
@@ -187,9 +186,9 @@ func TestBusyLockCausesConfigurableExitCode(t *testing.T) {
 	cmdtest.ReleaseLock(t, h)
 }
 
-// TestKilledWaiterDoesNotBlockNextClient kills zooctl while it waits in line or before its first write is acknowledged.
+// This test kills zooctl while it waits in line or before its first write is acknowledged.
 // A helper process that outlives zooctl must close the session, so that the next client is not blocked.
-func TestKilledWaiterDoesNotBlockNextClient(t *testing.T) {
+func TestClientKilledWhileWaitingForLockDoesNotBlockOthers(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
@@ -247,7 +246,7 @@ func TestKilledWaiterDoesNotBlockNextClient(t *testing.T) {
 
 // "zooctl lock hold" starts a background process that waits for the lock. If zooctl is killed, that process must stop
 // waiting and delete its znode.
-func TestKillingLockHoldCommandCancelsItsLockRequest(t *testing.T) {
+func TestKillingZooctlStopsItsBackgroundWaitForLock(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, servers)
@@ -288,7 +287,7 @@ func TestLockHoldCommandAsksForPasswordBeforeDaemonizing(t *testing.T) {
 		names, err := c.FreshChildren(t.Context(), "/l")
 		return err == nil && len(names) == 0
 	})
-	// Delete /l now. Its ACL admits only this client, so the znode would otherwise remain on an ensemble that tests
-	// share.
+	// Delete /l now, because its ACL admits only this client. Other tests may reuse the ensemble and could not clean up
+	// the znode.
 	assert.NoError(t, c.Delete(t.Context(), "/l", ops.Any))
 }

@@ -71,7 +71,7 @@ func TestSignalScopeFlagControlsWhetherChildProcessesGetSignals(t *testing.T) {
 	}
 }
 
-func TestChildProcessesAreTerminatedIfSIGHUPKillsTheirParent(t *testing.T) {
+func TestLockRunTerminatesLeftoverProcessesAfterSIGHUPKillsCommand(t *testing.T) {
 	restoreSIGHUP(t)
 	file := filepath.Join(t.TempDir(), "signals")
 	_, withoutTrap, _ := strings.Cut(reloadingService, "\n")

@@ -21,7 +21,7 @@ import (
 
 var parent, worker = palette.Parent.Paint("parent"), palette.Ephemeral.Paint("worker")
 
-// colouredLines pairs each command line with coloured text that it must display.
+// colouredLines lists lines to type into the zooctl shell, each with coloured text that must then appear on screen.
 var colouredLines = []struct{ line, shows string }{
 	{"alias l ls", palette.Command.Paint("alias") + " l ls"},
 	{"l", palette.Command.Paint("l")},

@@ -28,8 +28,8 @@ func TestPromptShowsTheFirstServerAndChroot(t *testing.T) {
 	w.Ends()
 }
 
-// If the configuration marks an ensemble as write-protected, the prompt must be red and the completion menu must show
-// znode details as usual. A command that contains a password must not be saved in the history file.
+// Besides the color of the prompt, the test checks that the completion menu shows znode sizes, and that the history
+// file omits a command that contains a password.
 func TestPromptIsRedForWriteProtectedEnsemble(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)

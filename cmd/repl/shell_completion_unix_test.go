@@ -75,9 +75,9 @@ func TestCompletionMenuUpdatesWhenAnotherClientCreatesOrDeletesZnodes(t *testing
 	w.Ends()
 }
 
-// TestCompletionMenuCountsAndFiltersFiftyThousandChildren checks the match count, narrowing by prefix, and fuzzy
-// matching.
-func TestCompletionMenuCountsAndFiltersFiftyThousandChildren(t *testing.T) {
+// The test completes a path below a znode with 50,000 children. The menu must show the number of matches, and must find
+// children both by prefix and by fuzzy matching.
+func TestCompletionMenuFiltersFiftyThousandChildren(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -152,7 +152,7 @@ func TestCompletionMenuSuggestsFlagsAndLocalFiles(t *testing.T) {
 }
 
 // Tab must complete arguments after a pipe, file names after a redirection, and the IDs of background jobs.
-func TestTabCompletionUnderstandsShellSyntax(t *testing.T) {
+func TestTabCompletesAfterPipeOrRedirection(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	cmdtest.Create(t, clustertest.Dial(t, servers), "/app/config")
@@ -173,8 +173,8 @@ func TestTabCompletionUnderstandsShellSyntax(t *testing.T) {
 	w.Shows("kill %1")
 }
 
-// Terminals move a wide character that does not fit the last column to the next row.
-func TestLineWithWideCharactersWraps(t *testing.T) {
+// A double-width character such as 日 does not fit into the last column, so the terminal moves it to the next row.
+func TestShellWrapsLineOfWideCharacters(t *testing.T) {
 	t.Parallel()
 	w := shellOn(t, clustertest.First(clustertest.Start(t, 1)))
 	w.Send("pwd\r")

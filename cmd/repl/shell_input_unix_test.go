@@ -30,7 +30,7 @@ func clearScreen(w *screentest.Screen) {
 
 // In "rm /old;get /keep", the semicolon could separate two commands or belong to a znode name. The shell must run no
 // command from such a line.
-func TestShellRejectsOperatorThatCouldBePartOfZnodeName(t *testing.T) {
+func TestShellRejectsCommandsJoinedByOperatorWithoutSpaces(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)

@@ -54,7 +54,7 @@ func TestPromptShowsConnectionStateOfCurrentEnsembleOnly(t *testing.T) {
 	w.Shows("(not connected)")
 }
 
-func TestShellStaysReadOnlyWhenConnectingThroughHostAlias(t *testing.T) {
+func TestReadOnlySettingForLoopbackIPAppliesToLocalhost(t *testing.T) {
 	t.Parallel()
 	server, home := clustertest.First(clustertest.Start(t, 1)), t.TempDir()
 	alias, script := strings.Replace(server, "127.0.0.1", "localhost", 1), filepath.Join(home, "script")
@@ -83,7 +83,7 @@ func TestPromptSaysNotConnectedAfterConnectFails(t *testing.T) {
 	w.Shows("\n/back\n" + server + " />")
 }
 
-func TestCtrlCIsEchoedAtEndOfCancelledLine(t *testing.T) {
+func TestCtrlCIsEchoedAtEndOfLineRegardlessOfCursorPosition(t *testing.T) {
 	t.Parallel()
 	w := shellOn(t, clustertest.Start(t, 1))
 	w.Send("rm /config\x01\x03") // Ctrl-A moves the cursor to the start of the line before Ctrl-C cancels it
@@ -94,7 +94,7 @@ func TestCtrlCIsEchoedAtEndOfCancelledLine(t *testing.T) {
 
 // The session expires after the user has switched to another ensemble, so the message must say which ensemble is
 // affected.
-func TestShellNamesTheEnsembleWhoseSessionExpired(t *testing.T) {
+func TestSessionExpiryMessageIdentifiesTheEnsemble(t *testing.T) {
 	t.Parallel()
 	testkind.Embedded(t, "Apache ZooKeeper cannot expire a session on request")
 	other, current := clustertest.New(t, clustertest.Size(1)), clustertest.Start(t, 1)

@@ -131,7 +131,7 @@ func plainShell(t *testing.T, servers string) *ptytest.Terminal {
 	return w
 }
 
-func TestShellAcceptsAMegabyteValue(t *testing.T) {
+func TestShellSetsZnodeToOneMegabyteValue(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

@@ -20,7 +20,7 @@ import (
 )
 
 // Text output includes a job's payload or host name only if stdout is a terminal.
-func TestJobListingsShowExtraDetailsOnATerminal(t *testing.T) {
+func TestJobListsShowPayloadAndHostOnlyOnATerminal(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers, env := clustertest.Start(t, 1), cmdtest.Env(t.TempDir())

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-func TestPushWithUnknownOutcomeIsNotRetried(t *testing.T) {
+func TestQueuePushIsNotRetriedIfItMayHaveSucceeded(t *testing.T) {
 	t.Parallel()
 	for err, want := range map[error]bool{
 		ops.ErrSessionExpired: true, ops.ErrConnLost: true, ops.ErrNoAuth: false,

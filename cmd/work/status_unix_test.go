@@ -31,7 +31,7 @@ func statusCommand(t *testing.T, servers string, args ...string) *exec.Cmd {
 	return c
 }
 
-func TestStatusOnEmptyTreeSuggestsHealthCommand(t *testing.T) {
+func TestStatusCommandSuggestsHealthCommandIfThereAreNoZnodes(t *testing.T) {
 	t.Parallel()
 	conn := clustertest.Dial(t, clustertest.Embedded(t, 1, func(*server.Config) {}))
 	w := ptytest.Start(t, statusCommand(t, conn.Server()))

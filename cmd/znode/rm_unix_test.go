@@ -44,7 +44,8 @@ func TestInterruptedRemovalReportsNumberOfDeletedZnodes(t *testing.T) {
 	l.ExpectExit(130)
 	waited := time.Since(interrupted)
 	gone := all - len(clustertest.Children(t, c, "/big"))
-	// zooctl waits one second for pending deletions. If they take longer, it can report only a lower bound.
+	// After SIGINT, "zooctl rm" waits one second for the replies to its pending delete requests. If the replies take
+	// longer, it reports "at least N" deleted znodes instead of an exact count.
 	var least int
 	if _, err := fmt.Sscanf(l.OutputSoFar(), "zooctl: rm /big: stopped after at least %d znodes were deleted\n", &least); err == nil {
 		assert.GreaterOrEqual(t, waited, time.Second, "time that rm waited for pending deletions")

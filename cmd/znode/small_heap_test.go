@@ -24,9 +24,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestRecursiveCommandsDoNotExhaustSmallServerHeap runs each recursive command on about 20,000 small znodes and 72
-// znodes of 1 MB. A third of the large znodes are evenly spaced, a third are adjacent in the middle, and a third are
-// at the end. With -v, the test logs the latency that another client sees.
+// The test runs each recursive command on about 20,000 small znodes and 72 znodes of 1 MB. In name order, some large
+// znodes are far apart and others are adjacent. "go test -v" shows how each command affects another client's latency.
 func TestRecursiveCommandsDoNotExhaustSmallServerHeap(t *testing.T) {
 	testkind.SlowOnApache(t)
 	testkind.Apache(t, "it limits the JVM's heap")

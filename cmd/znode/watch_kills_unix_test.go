@@ -26,7 +26,7 @@ import (
 // This test changes znodes while "zooctl watch" and "zooctl mirror" are killed and restarted at random times. Both
 // commands pass the changes to a script. If the script is killed before it saves the changes, the restarted command
 // must redeliver them.
-func TestRestartedWatchAndMirrorCommandsDeliverLatestValues(t *testing.T) {
+func TestWatchAndMirrorCommandsCatchUpAfterRestart(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

@@ -54,8 +54,8 @@ func TestProxyKeepsSessionAliveDuringLongInjectedOutage(t *testing.T) {
 	f := newFixture(t, proxy.Config{}, "disconnect 11s create /*/a", "disconnect 1ms create /*/b")
 	c, second := wiretest.Connect(t, f.addr, 8000), wiretest.Connect(t, f.addr, 8000)
 	c.Must(wire.OpCreate, wiretest.Create(f.root+"/a", "", wire.FlagEphemeral))
-	// The proxy is configured to disconnect a client for 11s when it creates /a, and for 1ms when it creates /b. The
-	// outages overlap, so neither client can reconnect until the 11s have passed.
+	// Creating /a made the proxy refuse all connections for 11s. Creating /b triggers a second outage of only 1ms, but
+	// the second client cannot reconnect either until the first outage ends.
 	second.Must(wire.OpCreate, wiretest.Create(f.root+"/b", "", wire.FlagEphemeral))
 	requireClosed(t, c)
 	testwait.Until(t, "the outage is over", func() bool {

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// pipelineCreates pipelines create requests in a single write, with the xids 1, 2 and so on.
+// pipelineCreates sends a create request for each name without waiting for replies. The xids are 1, 2 and so on.
 func (f *fixture) pipelineCreates(c *wiretest.Client, names ...string) {
 	var frames []byte
 	for i, name := range names {
@@ -55,9 +55,9 @@ func TestWriteIsAppliedAndSessionSurvivesWhenProxyDropsReply(t *testing.T) {
 	f.awaitState(traffic.Resumed)
 }
 
-// The proxy is configured to drop the reply to a single write. A write that the server rejects must not use up that
-// rule.
-func TestFaultRuleStaysActiveUntilAWriteSucceeds(t *testing.T) {
+// The rule "lose-reply ... once" tells the proxy to drop the reply to one write. If the server rejects that write, the
+// rule must stay active for the next successful write.
+func TestRejectedWriteDoesNotUseUpOneShotFaultRule(t *testing.T) {
 	t.Parallel()
 	for _, op := range []wire.Op{wire.OpCreate, wire.OpMulti} {
 		f := newFixture(t, proxy.Config{}, "lose-reply create /*/dir/* once")
@@ -184,7 +184,7 @@ func requireNoFrameYet(t *testing.T, c *wiretest.Client) {
 }
 
 // The proxy is configured to drop all traffic of one session. Other sessions must be unaffected.
-func TestProxyKeepsDroppingTrafficOfBlockedSessionAfterReconnect(t *testing.T) {
+func TestReconnectingDoesNotBypassSimulatedNetworkPartition(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "silence 1h create /*/a once")
 	c, other := f.connect(), f.connect()
@@ -200,7 +200,7 @@ func TestProxyKeepsDroppingTrafficOfBlockedSessionAfterReconnect(t *testing.T) {
 	assert.Empty(t, f.existing("/a"), "znodes created by the silenced session")
 }
 
-func TestProxyForwardsPendingWriteAfterSimulatedNetworkStallEnds(t *testing.T) {
+func TestWriteSucceedsAfterBriefNetworkStall(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "silence 50ms create")
 	c := f.connect()

@@ -10,7 +10,7 @@ import (
 
 // The proxy discards warnings once it has issued too many. However, it must always warn if the program that reads its
 // request log cannot keep up.
-func TestProxyAlwaysWarnsIfItsLogIsReadTooSlowly(t *testing.T) {
+func TestProxyWarnsAboutSlowLogReaderDespiteWarningLimit(t *testing.T) {
 	t.Parallel()
 	var shown []string
 	read := make(chan struct{})

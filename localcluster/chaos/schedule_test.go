@@ -44,7 +44,8 @@ func TestScheduledFaultsAreBriefAndAffectOnlyMinorityOfServers(t *testing.T) {
 	}
 }
 
-func TestScheduledPausesEndWithoutWaitingForLeaderElection(t *testing.T) {
+// Waiting for a quorum while the leader is paused would take all of syncLimit.
+func TestFaultScheduleResumesPausedServersBeforeWaitingForQuorum(t *testing.T) {
 	for _, r := range rounds(1, 3, false) {
 		if r.Faults[0].Kind == Pause {
 			require.True(t, r.HealFirst, "HealFirst of %v", r.Faults[0])
@@ -62,7 +63,7 @@ func TestFaultScheduleIncludesNetworkPartitionsOnlyIfSupported(t *testing.T) {
 	}
 }
 
-func TestRoleLookupReturnsNilForUnhealthyCluster(t *testing.T) {
+func TestFindingLeaderAndFollowersReturnsNilIfClusterIsUnhealthy(t *testing.T) {
 	for _, third := range []localcluster.NodeStatus{{State: "killed"}, {State: "paused"}, {State: "waiting"}, {State: "leader"}, {State: "follower", CutTo: []int{1}}} {
 		status := localcluster.Status{Nodes: []localcluster.NodeStatus{{ID: 1, State: "leader"}, {ID: 2, State: "follower"}, third}}
 		assert.Nil(t, rolesOf(status), "rolesOf with the server %+v", third)

@@ -180,7 +180,7 @@ func TestRestoredSessionFromAnotherEnsembleCannotBeResumed(t *testing.T) {
 	}
 }
 
-func TestZxidsIncreaseAfterRestoringNewerSnapshot(t *testing.T) {
+func TestWritesAfterRestoreGetHigherZxidsThanTheSnapshot(t *testing.T) {
 	t.Parallel()
 	source := startAdmin(t, 1, defaultConfig)
 	for range 3 { // each restart begins a new term, which raises the zxid

@@ -164,9 +164,9 @@ func TestServerReportsItsConfiguration(t *testing.T) {
 	assert.Contains(t, own, c.Conn.LocalAddr().String(), "secure_connections in %q", got)
 }
 
-// TestOnlySomeAdminCommandsSucceedWhileThereIsNoLeader checks which AdminServer commands succeed without a leader, and
-// which error the remaining commands return.
-func TestOnlySomeAdminCommandsSucceedWhileThereIsNoLeader(t *testing.T) {
+// Commands such as "env" and "mntr" must succeed without a quorum. Others, such as "srvr", must report that the server
+// is not serving requests.
+func TestAdminCommandsThatNeedQuorumReportNotServingWithoutIt(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startAdmin(t, 3, defaultConfig)

@@ -45,7 +45,7 @@ func TestDataDirMayContainGlobCharacters(t *testing.T) {
 
 // The test pipelines reads whose replies exceed the connection's buffer limit, so the server must apply backpressure.
 // Each read must see the write that was sent before it, but not the write that was sent after it.
-func TestLargeReadsBetweenWritesAreAllAnsweredInOrder(t *testing.T) {
+func TestPipelinedRequestsStayInOrderWhenRepliesAreLarge(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	const rounds, reads = 2, 80
@@ -97,7 +97,7 @@ func TestConnectionWithTooManyUnreadRepliesIsClosed(t *testing.T) {
 	t.Errorf("the server buffered %d replies of 1 MB, want it to close the connection", reads)
 }
 
-func TestAllEmptyContainerZnodesAreDeletedInOnePass(t *testing.T) {
+func TestContainerCleanupDeletesThousandsOfEmptyContainersInOneRun(t *testing.T) {
 	t.Parallel()
 	const containers = 2500
 	e := startWith(t, 1, 0, func(_ int, cfg *server.Config) { cfg.ContainerInterval, cfg.NoSync = time.Hour, true })

@@ -82,8 +82,8 @@ func fillDisk(t *testing.T, dir string, want error, fill, relieve func()) {
 
 func largeValue() string { return strings.Repeat("x", 256<<10) }
 
-// writeUntilStopped calls the limit function to restrict disk space, and then creates znodes until the first server
-// fails. It returns the number of acknowledged writes.
+// writeUntilStopped calls limit() to restrict disk space, and then creates znodes until e.servers[0] stops with an
+// error. It returns the number of acknowledged writes.
 func (e *ensemble) writeUntilStopped(limit func()) (acked int) {
 	e.t.Helper()
 	c := e.connect(0)

@@ -108,8 +108,9 @@ func (e *ensemble) stop(i int) {
 	}
 }
 
-// loseQuorum stops the followers, waits until the leader has stopped serving, and returns the leader's index. It does
-// not stop the leader, because a follower could then win an election with a delayed vote and briefly resume serving.
+// loseQuorum stops the followers, waits until the leader has stopped serving, and returns the leader's index. Leaving a
+// follower running instead would be flaky: a late vote from a stopped server could briefly make that follower the
+// leader.
 func (e *ensemble) loseQuorum(t *testing.T) (survivor int) {
 	t.Helper()
 	survivor = e.leader()

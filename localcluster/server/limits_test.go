@@ -39,9 +39,8 @@ func TestGlobalOutstandingLimitBoundsPendingRequests(t *testing.T) {
 				all = append(all, wiretest.Connect(t, addr, sessionMillis))
 			}
 			most := 0
-			// Send at least 20 rounds of requests. If the server has the high default globalOutstandingLimit (bound ==
-			// 0), continue until more than limit+clients requests are pending, to prove that the load is heavy enough
-			// for this test.
+			// Send at least 20 rounds of requests. The case bound == 0 is the control, in which the server keeps its
+			// high default limit. That case continues until the backlog exceeds what the low limit would allow.
 			for round, end := 0, time.Now().Add(testwait.Timeout); round < 20 || (bound == 0 && most <= limit+clients && time.Now().Before(end)); round++ {
 				for i, c := range all {
 					for n := range each {

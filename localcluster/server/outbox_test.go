@@ -18,7 +18,7 @@ type closeSignalConn struct {
 func (c closeSignalConn) Close() error { close(c.closed); return nil }
 
 // A graceful close must keep the connection open until another goroutine has finished sending the last reply.
-func TestGracefulCloseWaitsForConcurrentFlush(t *testing.T) {
+func TestServerFinishesSendingReplyBeforeClosingConnection(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		nc := closeSignalConn{closed: make(chan struct{})}

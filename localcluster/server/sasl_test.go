@@ -16,7 +16,6 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestOnlyConfiguredSASLSuperUsersBypassACLs checks that only the users in Config.SASLSupers bypass ACLs.
 func TestOnlyConfiguredSASLSuperUsersBypassACLs(t *testing.T) {
 	t.Parallel()
 	l := testport.Listen(t)

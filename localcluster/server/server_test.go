@@ -42,8 +42,6 @@ func TestPipelinedReadSeesPrecedingWrite(t *testing.T) {
 	}
 }
 
-// TestNewConnectionSeesWritesAlreadyAcknowledgedByAnotherServer checks that a write acknowledged by one server is
-// visible to a client that later connects to another server.
 func TestNewConnectionSeesWritesAlreadyAcknowledgedByAnotherServer(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
@@ -57,7 +55,7 @@ func TestNewConnectionSeesWritesAlreadyAcknowledgedByAnotherServer(t *testing.T)
 
 // The test varies the delay between a write and a read, so that some reads arrive just as the server replies to the
 // write.
-func TestServerAnswersReadThatRacesWithWriteReply(t *testing.T) {
+func TestServerAnswersReadThatArrivesWhileItRepliesToAWrite(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)
@@ -67,7 +65,7 @@ func TestServerAnswersReadThatRacesWithWriteReply(t *testing.T) {
 		path := fmt.Sprint("/r", k)
 		c.Must(wire.OpCreate, wiretest.Create(path, "", 0))
 		wg.Go(func() {
-			// Limit the total time, because the race detector makes the rounds slow.
+			// Limit the loop's total time, because 1500 iterations can take too long under the race detector.
 			for i, began := 0, time.Now(); i < 1500 && time.Since(began) < wiretest.Patience/4; i++ {
 				write := c.Send(wire.OpSetData, &wire.SetDataRequest{Path: path, Version: -1})
 				for end := time.Now().Add(time.Duration(i%150) * 2 * time.Microsecond); time.Now().Before(end); {
@@ -86,8 +84,8 @@ func TestServerAnswersReadThatRacesWithWriteReply(t *testing.T) {
 	wg.Wait()
 }
 
-// TestWatchEventCarriesZxidOfTriggeringWrite checks that a watch event carries the zxid of the write that caused it, or
-// -1 if setWatches reports a missed change.
+// A watch event must carry the zxid of the write that caused it. The exception is an event that the server sends in
+// response to a setWatches request, whose zxid must be -1.
 func TestWatchEventCarriesZxidOfTriggeringWrite(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)

@@ -51,8 +51,8 @@ func mutate(t *testing.T, c *ops.Conn, rng *rand.Rand, size int) {
 	}
 }
 
-// assertMatchesTree checks that the subtree /r on the server equals the given backup, according to both NewPlan and
-// Diff.
+// assertMatchesTree checks that the subtree /r on the server equals the given backup. Importing the backup must require
+// no changes, and backup.Diff must find no differences.
 func assertMatchesTree(t *testing.T, c *ops.Conn, tree backup.Tree) {
 	t.Helper()
 	plan, err := backup.NewPlan(t.Context(), c, tree, exact)
@@ -285,7 +285,7 @@ func TestImportSucceedsForManyZnodesWithLongPathsOrLongACLs(t *testing.T) {
 	}
 }
 
-// treeOf returns an export with the root /r and the given YAML records.
+// treeOf builds a backup of the subtree /r. Each record is a YAML document that describes one znode.
 func treeOf(t *testing.T, records ...string) backup.Tree {
 	t.Helper()
 	file, err := backup.OpenFile(strings.NewReader("format: zooctl-export/1\nroot: /r\n---\n" + strings.Join(records, "\n---\n") + "\n---\nend: 0\n"))

@@ -151,7 +151,7 @@ func TestExportImportRoundTrip(t *testing.T) {
 	}
 }
 
-func TestImportRequiresOverwriteToChangeExistingZnodes(t *testing.T) {
+func TestImportChangesExistingZnodesOnlyWithOverwriteOption(t *testing.T) {
 	_, c := startWithAuth(t, alice)
 	for _, path := range []string{"/a", "/a/b", "/a/c", "/a/d", "/a/e"} {
 		create(t, c, path, "old")
@@ -222,7 +222,7 @@ func importWithWriteLimit(t *testing.T, server string, file []byte, writes int, 
 
 // The import runs as the user bob, who appears in none of the backup's ACLs. Before each write of the import, an
 // unauthenticated client tries to read the protected znodes.
-func TestInterruptedImportResumesWithoutExposingSecrets(t *testing.T) {
+func TestInterruptedImportNeverMakesProtectedZnodesWorldReadable(t *testing.T) {
 	testkind.Slow(t)
 	servers, c := startWithAuth(t, alice)
 	create(t, c, "/s", "", c.Identities()...)
@@ -364,13 +364,14 @@ func TestRootExportOmitsSystemZnodes(t *testing.T) {
 	assert.Equal(t, backup.Counts{backup.Create: 2, backup.Ephemeral: 1}, counts, "Import: action counts")
 }
 
-// memory implements [backup.Memory] with a map instead of a file.
+// memory implements [backup.Memory] with a map. Import stores a zxid in it, so that a repeated import can recognize the
+// znodes that the first import wrote.
 type memory map[string]int64
 
 func (m memory) Recall(tree string) int64      { return m[tree] }
 func (m memory) Store(tree string, zxid int64) { m[tree] = zxid }
 
-func TestImportCanBeRepeatedWithoutReadPermission(t *testing.T) {
+func TestRepeatedImportSucceedsEvenIfImportedZnodesAreUnreadable(t *testing.T) {
 	servers, c := startWithAuth(t, alice)
 	create(t, c, "/s", "", c.Identities()...)
 	create(t, c, "/s/a", "secret", c.Identities()...)
@@ -384,7 +385,8 @@ func TestImportCanBeRepeatedWithoutReadPermission(t *testing.T) {
 	require.NoError(t, err, "Import")
 	require.Equal(t, 2, n[backup.Create], "Import: znodes created")
 	if _, _, err := importer.Exists(t.Context(), "/s/a"); errors.Is(err, ops.ErrNoAuth) {
-		// This server hides the Stat of an unreadable znode, so the import cannot prove that the znode is unchanged.
+		// Some server versions deny an "exists" request on an unreadable znode. Without the Stat, a second import
+		// cannot tell whether the znode has changed since the first import.
 		n, err := runImport()
 		assert.NoError(t, err, "second Import")
 		assert.Equal(t, backup.Counts{backup.Unread: 2}, n, "action counts of the second Import")

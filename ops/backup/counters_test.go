@@ -75,7 +75,7 @@ func TestImportFailsIfACLPreventsRestoringTheDataVersion(t *testing.T) {
 	assert.ErrorIs(t, err, ops.ErrNoAuth, "Apply error without WRITE permission")
 }
 
-func TestRecreatingAZnodeDuringImportOrMoveCausesConflict(t *testing.T) {
+func TestImportAndMoveFailIfZnodeIsRecreatedConcurrently(t *testing.T) {
 	_, c := startWithAuth(t, alice)
 	ctx := t.Context()
 	create(t, c, "/r", "old")
@@ -94,7 +94,7 @@ func TestRecreatingAZnodeDuringImportOrMoveCausesConflict(t *testing.T) {
 
 // Applications can generate IDs from a znode's sequence number or data version. An export saves these numbers only for
 // znodes that appear to be used in that way.
-func TestExportSavesCountersOnlyWhereNeeded(t *testing.T) {
+func TestExportSavesSequenceAndVersionOnlyForZnodesThatGenerateIDs(t *testing.T) {
 	value := []byte("v")
 	parent := ops.Stat{Version: 2, Cversion: 5, NumChildren: 1}
 	for path, test := range map[string]struct {
@@ -112,7 +112,9 @@ func TestExportSavesCountersOnlyWhereNeeded(t *testing.T) {
 	}
 }
 
-func TestImportRestoresSmallCountersWhenSkippingLargeOnes(t *testing.T) {
+// Restoring the data version of /app/ids would take 1,500,000 writes, so Import skips that version. Import must restore
+// the sequence number of /app/q anyway.
+func TestImportRestoresSequenceNumberEvenIfItSkipsAHugeDataVersion(t *testing.T) {
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	file := `{"format":"zooctl-export/1","root":"/app"}
 {"path":"/app"}

@@ -17,7 +17,7 @@ func yamlWith(fields string) string {
 
 // Unquoted tags, anchors, comments, nulls and collections are rejected. Other unquoted values, such as 007, are read as
 // literal text.
-func TestYAMLSyntaxInZnodeDataMustBeQuoted(t *testing.T) {
+func TestYAMLBackupIsRejectedIfValueHasUnquotedSpecialSyntax(t *testing.T) {
 	for _, value := range []string{"!Secret99", "!a b", "!", "!!x", "&pw", "#ff0000", "~", "null", `{"a":1}`, "[1]"} {
 		_, err := read(yamlWith("data: " + value))
 		assert.ErrorIs(t, err, backup.ErrFormat, "read, %s", value)
@@ -30,7 +30,7 @@ func TestYAMLSyntaxInZnodeDataMustBeQuoted(t *testing.T) {
 	}
 }
 
-func TestUnknownFieldsAreRejectedInEveryFormat(t *testing.T) {
+func TestUnknownFieldsAreRejectedInJSONAndYAMLBackups(t *testing.T) {
 	for _, file := range []string{
 		"format: zooctl-export/1\nroot: /a\nnoacl: true\n---\nend: 0\n",
 		"format: zooctl-export/1\nroot: /a\npath: /a\n---\nend: 1\n",

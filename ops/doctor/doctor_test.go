@@ -85,8 +85,8 @@ func TestDoctorReportsNoWarningsForHealthyEnsemble(t *testing.T) {
 		create(t, c, "/tasks/qn-", 1000, ops.CreateOptions{Sequential: true})
 	}
 	r := examine(t, servers, Options{Deep: true})
-	// Only the replicas-differ rule may be skipped. It compares tree digests, which the embedded server never provides
-	// and Apache ZooKeeper omits for its first transactions.
+	// The doctor may skip only its "replicas-differ" check, which needs a digest of each server's data. zooctl's
+	// built-in server provides no digests, and a new Apache ZooKeeper server has none yet.
 	for _, u := range r.Unchecked {
 		assert.Equal(t, []string{"replicas-differ"}, u.Rules, "unchecked rules")
 	}
@@ -237,7 +237,7 @@ func TestDoctorReportsZnodesThatItCannotRead(t *testing.T) {
 }
 
 // A znode's sequence counter is too low if a new sequential child could get the same number as an existing child.
-func TestDoctorReportsSequenceCounterThatIsTooLow(t *testing.T) {
+func TestDoctorReportsSequenceCounterThatCouldProduceDuplicateNumbers(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	create(t, c, "/healthy/n-", 0, ops.CreateOptions{Sequential: true})

@@ -133,7 +133,8 @@ func TestDirectoryLeftByAnInterruptedExportIsNotReadAsAnEmptyTree(t *testing.T) 
 	require.NoError(t, err)
 }
 
-func TestExportingParentUpdatesACLsInEarlierExportOfChild(t *testing.T) {
+// The test exports /app/db on its own to DIR/db. A later export of /app to DIR must replace the ACLs saved in DIR/db.
+func TestExportUpdatesOutdatedACLsInSubdirectory(t *testing.T) {
 	dir := t.TempDir()
 	_, err := folder.Write(dir, "/app", iterate([]folder.Znode{{}}))
 	require.NoError(t, err)

@@ -58,7 +58,8 @@ func replyWith(answers map[string]string) func(net.Conn) {
 const srvr = "Zookeeper version: 3.9.4-72, built on 2025-08-19 19:53 UTC\nLatency min/avg/max: 0/0.5/3\nReceived: 9\nSent: 8\n" +
 	"Connections: 1\nOutstanding: 0\nZxid: 0x100000003\nMode: leader\nNode count: 5\n"
 
-// Each broken server must be reported with its cause, without affecting the result for the healthy server.
+// The health report must say why each broken server is not serving. The broken servers must not affect the result for
+// the healthy server.
 func TestHealthCheckExplainsWhyAServerIsNotServing(t *testing.T) {
 	testkind.Timed(t)
 	good := clustertest.Start(t, 1)

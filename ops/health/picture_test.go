@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// The test uses synthetic server states, because the ensembles that it describes span several hosts.
-func TestEnsembleHealthIsDerivedFromServerStates(t *testing.T) {
+// The test uses fake server status reports, because real ensembles of these shapes would need several hosts.
+func TestEnsembleIsClassifiedAsHealthyDegradedOrDown(t *testing.T) {
 	const static = "server.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2\n"
 	three := ParseMembers(static)
 	up := func(address string, id int64, role Role, changes ...func(*Server)) Server {

@@ -8,7 +8,8 @@ import (
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
-func TestRepeatedChangesToOneZnodeCountOnceTowardsJournalSizeLimit(t *testing.T) {
+// Repeated changes to the same znode must count only once towards the size limit of the journal.
+func TestUndoJournalStoresRepeatedChangesToAZnodeOnlyOnce(t *testing.T) {
 	var d journal.Draft
 	old := &journal.State{Data: make([]byte, journal.MaxBytes/64)}
 	for range 65 {

@@ -77,7 +77,8 @@ func TestUndoRestoresTheTreeWhileLeaderIsRepeatedlyKilled(t *testing.T) {
 		}
 		must.Get(c.Multi(ctx, writes))(t)
 
-		// Pause the undo at its first write until the leader has been killed. Later kills happen at random times.
+		// Block Undo at its first write until the leader has been killed, so that at least one kill happens while Undo
+		// runs.
 		writing, killed := make(chan struct{}), make(chan struct{})
 		hold := func() {
 			close(writing)
@@ -140,7 +141,8 @@ func firstDifference(got, want string) string {
 	return fmt.Sprintf("%d lines, want %d", len(a), len(b))
 }
 
-// afterWrite is an io.Writer for a connection's request log. It calls the function whenever a write request is logged.
+// afterWrite adapts a callback to an io.Writer that receives a client's request log. The callback runs whenever a
+// ZooKeeper write request, such as setData, is logged.
 type afterWrite func()
 
 func (f afterWrite) Write(line []byte) (int, error) {

@@ -7,9 +7,9 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// A load test can end just before a request is sent. If a target request rate is set, the unsent request is counted as
-// a failure to keep up with that rate.
-func TestLoadTestReportsUnsentRequestsOnlyIfARequestRateIsSet(t *testing.T) {
+// A request is due just before a load test ends, but is never sent. The request counts as missed only if the user asked
+// for a fixed number of requests per second.
+func TestLoadGeneratorCountsOverdueRequestAsMissedOnlyWithTargetRate(t *testing.T) {
 	for rate, want := range map[float64]bool{0: false, 100: true} {
 		r := run{plan: &Plan{Rate: rate}, end: time.Now()}
 		assert.Equal(t, want, r.missed(r.end.Add(-time.Millisecond)), "missed, rate %v", rate)
@@ -18,7 +18,7 @@ func TestLoadTestReportsUnsentRequestsOnlyIfARequestRateIsSet(t *testing.T) {
 
 // At these rates, the delay before the second request does not fit in a time.Duration. The load generator must not send
 // that request.
-func TestExtremelyLowRequestRateDoesNotOverflowTheDelay(t *testing.T) {
+func TestDelayBetweenRequestsDoesNotOverflowAtExtremelyLowRate(t *testing.T) {
 	for _, rate := range []float64{1e-12, 5e-324} {
 		r := run{plan: &Plan{Rate: rate}, began: time.Now(), end: time.Now().Add(time.Hour)}
 		r.claimedRequests.Store(1)

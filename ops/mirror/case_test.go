@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops/mirror"
 )
 
-func TestZnodesThatDifferInCaseNeverShareAFile(t *testing.T) {
+func TestZnodeNamesDifferingOnlyInCaseAreNotMirroredToSameFile(t *testing.T) {
 	k := start(t, "/m/DB", "/m/db", "/m/db/x")
 	if !filetree.IgnoresCase(k.dir) {
 		k.open(mirror.Options{})

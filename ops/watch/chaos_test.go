@@ -289,7 +289,8 @@ func (r *recorder) checkCache(c *ops.Conn, s *testWatcher) {
 	assert.Equal(r.t, len(tree), n, "number of cached znodes")
 }
 
-// checkEvents checks the reported events against the recorded writes.
+// checkEvents checks that the watcher reported each znode's versions in increasing order. A version that the test wrote
+// may be missing only if an event says that changes were missed or combined.
 func (r *recorder) checkEvents(log []watch.Event, faults, moves int) {
 	byPath := make(map[string][]watch.Event)
 	var gaps []watch.Event
@@ -363,8 +364,8 @@ func hasCoalescedChildEvent(events []watch.Event, zxid int64) bool {
 	return slices.ContainsFunc(events, func(e watch.Event) bool { return e.Kind == watch.Children && e.Coalesced && e.Zxid >= zxid })
 }
 
-// findVersion searches a znode's events for version v. The first result says whether an event reported v. If none
-// did, the second result says whether v is covered by an event that combines several changes.
+// findVersion searches a znode's events for version v. The result "reported" is true if an event has that version.
+// Otherwise, "marked" is true if the event that skipped v says that it combines several changes.
 func findVersion(events []watch.Event, v version) (reported, marked bool) {
 	for _, e := range events {
 		at := version{e.Stat.Czxid, e.Stat.Version}

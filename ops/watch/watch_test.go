@@ -307,8 +307,8 @@ func TestWatcherAvoidsLaggingServersAfterSessionLoss(t *testing.T) {
 	assert.GreaterOrEqual(t, s.seen, reported, "minimum zxid requested for the new session")
 }
 
-// Newer servers send no events for unreadable znodes. The watcher must discover such a znode when it rereads the
-// tree after a reconnect.
+// Recent ZooKeeper versions send no watch events for znodes that the client may not read. The watcher must discover
+// such a znode when it rereads the tree after a reconnect.
 func TestWatchReportsUnreadableZnodeAfterReconnect(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)

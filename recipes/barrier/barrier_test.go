@@ -22,8 +22,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
-// barrierKinds lists the two barriers that wait for n participants: the cyclic barrier (Meeting) and the double
-// barrier (Member). Each entry's enter function waits at the barrier and returns a function that leaves it.
+// barrierKinds lists the two barriers that wait for n participants: a cyclic barrier (type barrier.Meeting) and a
+// double barrier (type barrier.Member). The "enter" function blocks until the barrier opens, and returns a function
+// that leaves the barrier.
 var barrierKinds = []struct {
 	name    string
 	watches int // number of watches that a waiting client sets
@@ -86,8 +87,8 @@ func leaveAll(t *testing.T, all ...*participant) {
 	wg.Wait()
 }
 
-// requireBlocked waits until the servers have n watches in total, and then checks that the participant has not
-// passed the barrier.
+// requireBlocked checks that the participant has not passed the barrier. It first waits until the servers have n
+// watches in total, which shows that the participant has started waiting.
 func (e *participant) requireBlocked(t *testing.T, servers string, n int) {
 	t.Helper()
 	awaitWatches(t, servers, n)
@@ -208,7 +209,7 @@ func TestSlowParticipantPassesBarrierAfterOthersStartLeaving(t *testing.T) {
 // The znode "ready" signals that a double barrier is open. In this test, an earlier use of the barrier has left that
 // znode behind, along with the znode of a crashed member. New participants must wait until the crashed member's
 // session is closed.
-func TestStaleReadyZnodeDoesNotOpenDoubleBarrier(t *testing.T) {
+func TestDoubleBarrierIsNotOpenedByZnodeLeftFromPreviousUse(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	c, crashed := clustertest.Dial(t, s), clustertest.Dial(t, s)
@@ -238,7 +239,7 @@ func TestStaleReadyZnodeDoesNotOpenDoubleBarrier(t *testing.T) {
 	awaitChildren(t, c, "/b", 0)
 }
 
-func TestBarrierRoundsStaySynchronizedAcrossDisconnects(t *testing.T) {
+func TestReusedBarrierWaitsForAllParticipantsDespiteDisconnects(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	forEachBarrierKind(t, func(t *testing.T, s, _ string, enter func(*ops.Conn, int) *participant) {

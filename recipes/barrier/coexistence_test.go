@@ -61,7 +61,7 @@ func TestBarrierNeedsNoCreatePermissionOnParent(t *testing.T) {
 // When more clients arrive than the barrier admits, the extra clients normally delete their znodes and try again later.
 // Older zooctl versions would mistake such a deletion for a crash, so all clients enter if any of them runs an older
 // version.
-func TestBarrierAdmitsExtraClientsIfAnyClientRunsOlderZooctl(t *testing.T) {
+func TestBarrierIgnoresParticipantLimitIfAnyClientRunsOlderZooctl(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	for name, op := range map[string]wire.Op{"old member arrives before the count": wire.OpGetData, "old member arrives after the count": wire.OpMulti} {

@@ -12,8 +12,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
-// No worker starts the second phase before all have finished the first. Each phase has its own path, so that
-// a restarted worker cannot open the barrier of a later phase.
+// Two workers use a barrier so that neither starts its "reduce" phase until both have finished "map". Use a separate
+// barrier path for each phase. Otherwise, a worker that restarts and repeats a phase could be counted toward a later
+// phase.
 func ExampleMeeting() {
 	ctx := context.Background()
 	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial

@@ -16,9 +16,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
-// TestWaitingAtBarrierSendsFixedNumberOfRequests checks exactly which requests a waiting participant sends for each
-// kind of barrier.
-func TestWaitingAtBarrierSendsFixedNumberOfRequests(t *testing.T) {
+// The test counts the requests of each type that a waiting participant sends. It covers every kind of barrier.
+func TestWaitingAtBarrierSendsNoUnnecessaryRequests(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 3)
@@ -61,7 +60,7 @@ func TestWaitingAtBarrierSendsFixedNumberOfRequests(t *testing.T) {
 	assertRequests("a process at a meeting", wiretest.Counts{wire.OpGetACL: 2, wire.OpCreate: 1, wire.OpGetData: 4})
 
 	// At a double barrier, a participant creates and watches its own znode, and counts the participants. When the
-	// barrier opens, the participant makes one more read to learn who may pass.
+	// barrier opens, the participant sends one more read request to learn whether it was admitted.
 	create("/double", nil)
 	in := runAsync(t, func(ctx context.Context) error {
 		_, err := barrier.Enter(ctx, c, "/double", 2)

@@ -49,10 +49,10 @@ func TestParticipantThatMissedBarrierOpeningWaitsForNextOpening(t *testing.T) {
 	require.NoError(t, <-again)
 }
 
-// When an older zooctl version opens a barrier, it records only the highest sequence number among the participants that
-// it lets through. A participant whose session expired therefore cannot always tell whether it was let through. In that
-// case, calling Join on a new session must return ErrOutcomeUnknown.
-func TestRejoiningBarrierAfterSessionExpiryCanReturnErrOutcomeUnknown(t *testing.T) {
+// A participant's session expires, and an older zooctl version then opens the barrier. That version records only the
+// highest sequence number that it let through. If that number does not show whether the participant was counted,
+// calling Join on a new session must return ErrOutcomeUnknown.
+func TestJoinReportsUnknownOutcomeIfBarrierMayHaveCountedExpiredSession(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 1)
@@ -88,7 +88,7 @@ func TestRejoiningBarrierAfterSessionExpiryCanReturnErrOutcomeUnknown(t *testing
 
 // A participant cancels its wait, but the barrier opens before the participant has deleted its znode. The participant
 // cannot tell whether it was counted, so Join must return ErrOutcomeUnknown.
-func TestCancelingWaitWhileBarrierOpensReturnsErrOutcomeUnknown(t *testing.T) {
+func TestJoinReportsUnknownOutcomeIfCanceledJustAsBarrierOpens(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	c, proxy := clustertest.Dial(t, s), wiretest.NewProxy(t, s)
@@ -112,7 +112,7 @@ func TestCancelingWaitWhileBarrierOpensReturnsErrOutcomeUnknown(t *testing.T) {
 
 // A client that resumes waiting on a new session must detect what happened in the meantime. The test covers a barrier
 // that was opened and closed again, and a countdown latch that was deleted.
-func TestWaiterOnNewSessionDetectsMissedBarrierChanges(t *testing.T) {
+func TestWaitingClientDetectsThatBarrierOpenedWhileItHadNoSession(t *testing.T) {
 	t.Parallel()
 	s, ctx := clustertest.Start(t, 1), t.Context()
 	before, after := clustertest.Dial(t, s), clustertest.Dial(t, s)
@@ -161,7 +161,7 @@ func TestParticipantsWithSameIDCountOnce(t *testing.T) {
 	}
 }
 
-func TestBarrierRejectsMismatchedSize(t *testing.T) {
+func TestEnteringBarrierFailsIfClientsDisagreeOnParticipantCount(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {

@@ -134,7 +134,8 @@ func TestCounterLosesNoUpdateWhenZnodeVersionWrapsAround(t *testing.T) {
 	})
 }
 
-// The numbers that each client gets must increase. Next must reject a znode that holds data.
+// Each client must get increasing numbers from counter.Next. The function must fail on a znode that stores a value,
+// such as a counter written by Add.
 func TestConcurrentCallsToNextReturnUniqueNumbers(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
@@ -222,7 +223,8 @@ func TestSetNeedsNoReadOrCreatePermission(t *testing.T) {
 	}
 }
 
-// A non-recursive delete must be able to remove the counter, even if its znode had children in the past.
+// The test creates and deletes a child of a znode, and then uses that znode as a counter. A non-recursive delete of the
+// counter must succeed.
 func TestAddCreatesNoChildrenUnderCounterZnode(t *testing.T) {
 	t.Parallel()
 	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()

@@ -161,8 +161,8 @@ func TestLeaderStaysTheSameWhenCandidatesReconnect(t *testing.T) {
 	assert.Equal(t, "d", leaderID(t, observer), "leader after the session expiry")
 }
 
-// TestForcedResignationDeletesZnodeOfUnresponsiveLeader checks that a forced Resign waits for a leader that
-// acknowledges the request, and deletes the znode of a leader that does not.
+// Resign asks the current leader to step down. In forced mode, Resign must delete the leader's znode only if the leader
+// does not acknowledge that request.
 func TestForcedResignationDeletesZnodeOfUnresponsiveLeader(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
@@ -199,7 +199,7 @@ func TestForcedResignationDeletesZnodeOfUnresponsiveLeader(t *testing.T) {
 	testwait.Until(t, "the unresponsive leader has lost its znode", func() bool { return held.Err() != nil })
 }
 
-// leaderIDs converts the leaders that Follow yields to their IDs. It yields "-" when there is no leader.
+// leaderIDs maps a sequence of election leaders to their IDs. A nil leader becomes "-".
 func leaderIDs(leaders iter.Seq2[*election.Leader, error]) iter.Seq2[string, error] {
 	return func(yield func(string, error) bool) {
 		for l, err := range leaders {

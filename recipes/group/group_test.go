@@ -62,8 +62,6 @@ func ownerSession(t *testing.T, c *ops.Conn, id string) int64 {
 	return stat.EphemeralOwner
 }
 
-// TestRestartedMemberJoinsOnlyAfterItsOldZnodeIsDeleted checks that a member that restarts after a crash joins once
-// the znode of its previous session is gone.
 func TestRestartedMemberJoinsOnlyAfterItsOldZnodeIsDeleted(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
@@ -84,8 +82,6 @@ func TestRestartedMemberJoinsOnlyAfterItsOldZnodeIsDeleted(t *testing.T) {
 	assert.Zero(t, ownerSession(t, other, "a"), "owner of the znode after the member has left")
 }
 
-// TestMemberRejoinsGroupAfterItsZnodeIsDeleted checks that a member recreates its znode whenever another client
-// deletes it.
 func TestMemberRejoinsGroupAfterItsZnodeIsDeleted(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
@@ -184,7 +180,7 @@ func TestWatchingGroupReportsEveryMembershipChangeDespiteSessionExpiry(t *testin
 	assert.Equal(t, want, got, "events from Follow")
 }
 
-func TestMemberJoinsWithDefaultsIfIDAndHealthCheckIntervalAreUnset(t *testing.T) {
+func TestJoiningAGroupRequiresNoMemberIDOrHealthCheckInterval(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	s := startMember(t, c, &group.Member{Health: func(context.Context) error { return nil }})

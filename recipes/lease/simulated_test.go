@@ -119,8 +119,8 @@ func (*simulatedSession) Lost() <-chan struct{}    { return nil }
 func (*simulatedSession) Err() error               { return nil }
 func (*simulatedSession) Cut()                     {}
 
-// start creates a lease and waits until the lease is usable. Depending on the seed, start creates the lease after a
-// simulated outage has begun, leaves the new lease idle for a while, or does neither.
+// start creates a lease and waits until the lease is usable. A third of the seeds start a simulated server outage
+// first. Another third pause for a random time between creating the lease and waiting for it.
 func (s *simulatedSession) start(t *testing.T, seed uint64) *Lease {
 	timeout := s.SessionTimeout()
 	time.Sleep(s.upTo(2 * timeout))
@@ -247,8 +247,9 @@ func TestWaitingForLeaseFailsIfHeartbeatFindsSessionExpired(t *testing.T) {
 	})
 }
 
-// lateSteadySession is a simulated session whose Steady method returns false ("the session may be about to expire")
-// until a given time. It imitates a real client that has not yet learned whether the ensemble has observers.
+// lateSteadySession is a simulated session that is considered at risk of expiring until the time in the "from" field.
+// Its Steady method returns false until then. A real client is equally cautious until it knows whether the ensemble has
+// observers, which delay its heartbeats.
 type lateSteadySession struct {
 	*simulatedSession
 	from time.Duration

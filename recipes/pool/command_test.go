@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-func TestCommandReceivesTaskPayload(t *testing.T) {
+func TestWorkerPassesTaskPayloadToChildProcess(t *testing.T) {
 	t.Parallel()
 	if !runner.Supported() {
 		t.Skip("this platform cannot run commands")

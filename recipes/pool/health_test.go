@@ -25,7 +25,8 @@ func numberedTasks(prefix string, n, tries int) []pool.Task {
 	return list
 }
 
-func TestWorkerThatAlwaysFailsDoesNotUseUpRetriesOfTasks(t *testing.T) {
+// The failing worker must not use up the limited number of attempts that each task has.
+func TestTasksSucceedOnHealthyWorkerIfAnotherWorkerAlwaysFails(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)

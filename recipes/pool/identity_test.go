@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
-func TestSubmitReportsDuplicateIDAfterLostReply(t *testing.T) {
+func TestSubmitRejectsDuplicateTaskIDEvenIfServerReplyIsLost(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	submit(t, dial(t, s), pool.Task{ID: "used"})
@@ -45,7 +45,9 @@ func TestDeletingOldTaskResultKeepsNewerResultWithSameID(t *testing.T) {
 	assert.Len(t, awaitResults(t, c), 1, "results after the old result was deleted again")
 }
 
-func TestStalledWorkerRunsAResubmittedTaskWithItsNewPayload(t *testing.T) {
+// While a worker receives no replies from the server, its task is canceled and resubmitted with the same ID but a new
+// payload. The stored result must come from the new payload.
+func TestWorkerUsesNewPayloadIfTaskIsResubmittedDuringNetworkStall(t *testing.T) {
 	t.Parallel()
 	s, ctx := clustertest.Start(t, 1), t.Context()
 	c, proxy := dial(t, s), wiretest.NewProxy(t, s)
@@ -75,7 +77,7 @@ func TestStalledWorkerRunsAResubmittedTaskWithItsNewPayload(t *testing.T) {
 
 // A worker stores a task's result but never gets the reply. Before the worker reconnects, a new task is submitted with
 // the same ID. The worker must not store the old result for the new task.
-func TestStaleResultIsNotRecordedForResubmittedTask(t *testing.T) {
+func TestResubmittedTaskDoesNotGetResultOfOldTaskWithSameID(t *testing.T) {
 	t.Parallel()
 	s, ctx := clustertest.Start(t, 1), t.Context()
 	c, proxy := dial(t, s), wiretest.NewProxy(t, s)

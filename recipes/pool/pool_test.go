@@ -94,9 +94,8 @@ func TestSubmitRejectsInvalidTasks(t *testing.T) {
 	}
 }
 
-// A task that exits with code 65 fails permanently. After code 75, the task is retried and the attempt does not
-// count toward the retry limit. Other failures count. A task whose dependency has failed permanently fails too,
-// until both are requeued.
+// A task that exits with code 65 fails permanently. Exit code 75 causes a retry that does not count toward the retry
+// limit. Any other failure uses up one attempt. When a task fails permanently, so do the tasks that depend on it.
 func TestExitCodeDeterminesWhetherTaskIsRetried(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)

@@ -72,7 +72,7 @@ func TestHighPriorityTaskStartsBeforeTasksSubmittedEarlier(t *testing.T) {
 	}
 }
 
-func TestHighPriorityTaskDoesNotBlockWorkersThatCannotRunIt(t *testing.T) {
+func TestWaitingGPUTasksDoNotStopCPUWorkerFromRunningOtherTasks(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)

@@ -34,8 +34,8 @@ func TestSubmitWarnsOnlyOnceAboutLargePayloadsOrTooManyTasks(t *testing.T) {
 	}
 	s.warnOfLimits("/pool", 3, make([]Task, taskCountThreshold-3))
 	assert.Empty(t, warnings, "warnings with exactly the maximum number of tasks")
-	// This batch and the three existing tasks together trigger the warning about too many tasks. To avoid creating
-	// thousands of znodes, the first task has a duplicate ID, which makes Submit fail after the warning.
+	// Submit enough tasks to trigger the warning about too many tasks; the pool already has three. The first task
+	// reuses an existing ID, so Submit fails after the warning instead of creating thousands of znodes.
 	many := make([]Task, taskCountThreshold-2)
 	many[0].ID = clustertest.Children(t, c, "/pool/tasks")[0]
 	for range 2 {

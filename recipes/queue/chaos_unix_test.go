@@ -23,8 +23,8 @@ import (
 )
 
 // This test kills and pauses consumers and servers while items are pushed and processed. Every item must reach a
-// consumer, and no item may be acknowledged twice. The test tolerates one unconfirmed acknowledgment per consumer for
-// each fault. The environment variable QUEUE_ITEMS sets the number of items.
+// consumer, and no item may be marked as done twice. A few items may be missing from the log of completed items,
+// because a fault can interrupt a consumer before it logs its success. $QUEUE_ITEMS sets the number of items.
 func TestNoItemIsLostWhenConsumersAndServersFail(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

@@ -69,7 +69,7 @@ func TestConsumerIncreasesBatchSizeEvenIfServerIsSlow(t *testing.T) {
 	assert.LessOrEqual(t, transactions.Load(), int32(n), "transactions for %v items", n)
 }
 
-func TestItemsThatWereNotDeliveredStayInTheQueue(t *testing.T) {
+func TestRemainingItemsStayInQueueIfConsumerStopsEarly(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)

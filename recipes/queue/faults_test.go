@@ -30,8 +30,8 @@ func TestConsumerSkipsItemCompletedByAnotherConsumer(t *testing.T) {
 	a, b := openQueue(t, c, queue.Kazoo).NewConsumer(), openQueue(t, other, queue.Kazoo).NewConsumer()
 	push(t, openQueue(t, c, queue.Kazoo), queue.PushOptions{}, "1", "2", "3")
 	assert.Equal(t, "1", complete(t, claimNext(t, a)), "first item")
-	// Call Sync so that consumer b sees that item 1 is deleted. Otherwise b could try to take item 1, fail, and then
-	// choose a random item instead of item 2.
+	// Call Sync so that the second consumer sees that item 1 is deleted. A consumer that fails to take an item picks
+	// the next one at random to reduce contention, which would make this test flaky.
 	require.NoError(t, other.Sync(t.Context(), "/q"))
 	assert.Equal(t, "2", complete(t, claimNext(t, b)), "second item")
 	assert.Equal(t, "3", complete(t, claimNext(t, a)), "third item") // consumer a must skip item 2, which is still in its cached list
@@ -257,7 +257,7 @@ func TestKilledIdleConsumerDoesNotBlockOthers(t *testing.T) {
 
 // A worker can be configured to terminate its command when the connection is interrupted. If the session survives the
 // interruption, the worker must unlock the item so that the item is redelivered.
-func TestItemInterruptedByBriefOutageIsRedelivered(t *testing.T) {
+func TestItemIsRedeliveredIfBriefOutageInterruptsItsWorker(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	if !runner.Supported() {

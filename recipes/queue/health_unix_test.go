@@ -103,7 +103,7 @@ func TestWorkerDoesNotCountBrokenStdoutPipeAsFailedAttempt(t *testing.T) {
 	assert.Equal(t, 1, i.Try, "attempt number")
 }
 
-// The worker must unlock the item before it exits.
+// A worker locks a queue item while processing it. The worker must release that lock even when it exits with an error.
 func TestWorkerExitsIfFailedItemIsTooLargeForDeadLetterQueue(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))

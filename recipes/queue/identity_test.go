@@ -73,7 +73,9 @@ func TestDelayedItemsPushedTogetherKeepTheirOrder(t *testing.T) {
 	}
 }
 
-func TestDeletingDelayedItemLeavesQueueEmpty(t *testing.T) {
+// An item that is scheduled for later delivery has extra bookkeeping znodes. If the item's znode is deleted directly, a
+// consumer must clean up those extra znodes.
+func TestQueueIsEmptyAfterItsOnlyScheduledItemIsDeleted(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	q := openQueue(t, c, queue.Kazoo)

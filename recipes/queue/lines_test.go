@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// assertLineFlags consumes one item for each element of want, and compares the element with Item.IsLine. IsLine
+// assertLineFlags consumes len(want) queue items and checks that IsLine returns want[i] for the ith item. IsLine
 // reports whether a worker should append a newline to the item's data.
 func assertLineFlags(t *testing.T, k *queue.Consumer, want ...bool) {
 	t.Helper()
@@ -30,7 +30,7 @@ func assertLineFlags(t *testing.T, k *queue.Consumer, want ...bool) {
 	}
 }
 
-// For each item, Push records whether a worker should append a newline to the item's data.
+// The metadata in this test is a flag that tells a worker to append a newline to the queue item's data.
 func TestPushStoresItemMetadataEvenIfReplyIsLost(t *testing.T) {
 	t.Parallel()
 	p := wiretest.NewProxy(t, clustertest.First(startEnsemble(t)))
@@ -90,9 +90,9 @@ func TestPushCleansUpMetadataOfDeletedItems(t *testing.T) {
 	}
 }
 
-// Push adds a redundant ACL entry to an item to tell workers to append a newline to its data. The entry grants read
-// access to everyone, so Push must omit it if the queue's ACL is restricted.
-func TestPushDoesNotWidenItemACLInRestrictedQueue(t *testing.T) {
+// With the Lines option, Push normally adds the ACL entry world:anyone:r to an item as a marker for consumers. If the
+// queue has a restricted ACL, Push must omit the entry, which could expose the item to everyone.
+func TestPushedItemGetsSameRestrictedACLAsItsQueue(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)

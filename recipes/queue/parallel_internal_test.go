@@ -8,8 +8,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// ErrOutcomeUnknown means that a write may have been applied, so the errors of other calls must not hide it.
-func TestConcurrentCallsReturnErrOutcomeUnknownIfAnyCallDoes(t *testing.T) {
+// ErrOutcomeUnknown means that a write may have been applied. If several concurrent calls fail, the caller must see
+// that error rather than any other.
+func TestForEachConcurrentlyPrefersErrOutcomeUnknownToOtherErrors(t *testing.T) {
 	// Make one more call than the concurrency limit allows, so that the last call starts only after another has failed.
 	results := make([]error, maxInFlight+1)
 	for i := range results {

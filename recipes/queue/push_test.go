@@ -103,7 +103,7 @@ func TestPushDoesNotDuplicateItemAfterSessionExpiry(t *testing.T) {
 // ZooKeeper rejects ephemeral znodes if localSessionsEnabled is set without localSessionsUpgradingEnabled. A follower
 // returns EphemeralOnLocalSession for a plain create request, and SessionExpired for other requests. Push must succeed
 // in both cases.
-func TestPushSucceedsIfServerRejectsEphemeralZnodes(t *testing.T) {
+func TestPushSucceedsEvenIfServerRejectsEphemeralZnodes(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
 	c := clustertest.Dial(t, server)

@@ -23,8 +23,8 @@ func queueWithTokens(t *testing.T, names ...string) *Queue {
 	return q
 }
 
-// A token has expired only if both the date in its name (client clock) and its znode's timestamp (server clock) are
-// old.
+// An idempotency token is a znode with a date in its name. It may be deleted only if both that date (from the client's
+// clock) and the znode's timestamp (from the server's clock) are old.
 func TestOnlyExpiredIdempotencyTokensAreDeleted(t *testing.T) {
 	t.Parallel()
 	old, recent := "ticket-2001-01-01-A", "ticket-"+utcDate(time.Now(), 0)+"-B"

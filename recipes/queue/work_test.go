@@ -53,7 +53,7 @@ func TestRequeuedDeadLetterKeepsItsTrailingNewline(t *testing.T) {
 
 // The worker passes each item to its command on stdin. It appends a newline only if the item was pushed with
 // PushOptions.Lines.
-func TestItemPushedAsLineOfTextEndsWithNewlineOnStdin(t *testing.T) {
+func TestWorkerAppendsNewlineToItemPushedWithLinesOption(t *testing.T) {
 	t.Parallel()
 	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{Lines: true}, "a line")

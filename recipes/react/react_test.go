@@ -63,7 +63,7 @@ func readLog(t *testing.T, dir string) string {
 
 // If a znode changes while the command is running, Options.Busy determines whether Run queues the event, skips the
 // event or restarts the command.
-func TestBusyOptionControlsHandlingOfEventsWhileCommandRuns(t *testing.T) {
+func TestEventDuringCommandIsQueuedOrSkippedOrRestartsCommand(t *testing.T) {
 	testkind.Unix(t, "sh")
 	t.Parallel()
 	for _, c := range []struct {
@@ -150,7 +150,7 @@ func TestReconnectWithoutChangesDoesNotRunCommand(t *testing.T) {
 	}
 }
 
-func TestFailingCommandDoesNotCausePanicIfOnMessageIsNil(t *testing.T) {
+func TestRunReturnsExitCodeOfFailedCommandEvenWithNilLogCallback(t *testing.T) {
 	testkind.Unix(t, "sh")
 	dir := t.TempDir()
 	code, err := react.Run(t.Context(), batches(t, dir, "/a"), react.Options{Command: shellCommand(dir, "exit 3")})

@@ -12,7 +12,7 @@ import (
 
 // When a whole tree is mirrored to disk, the initial batch of watch events holds one 272-byte event per znode.
 // Copying that batch unnecessarily would waste a lot of memory.
-func TestWatchEventsAreNotCopiedUnnecessarily(t *testing.T) {
+func TestTrackingUnhandledWatchEventsAllocatesLittleMemory(t *testing.T) {
 	first := make([]watch.Event, 10_000)
 	for i := range first {
 		first[i] = watch.Event{Kind: watch.Created, Path: fmt.Sprint("/", i)}

@@ -21,7 +21,7 @@ func TestBatchFileArgumentsAreEscaped(t *testing.T) {
 }
 
 // The arguments of a batch file must be quoted for cmd.exe even if its path has a forward slash or a trailing dot.
-func TestBatchFileIsRecognizedDespiteUnusualPathSpelling(t *testing.T) {
+func TestBatchFileIsRecognizedIfPathHasForwardSlashOrTrailingDot(t *testing.T) {
 	for path, want := range map[string]string{`./a.cmd`: `".\a.cmd "x&y""`, `b\A.BAT.`: `"b\A.BAT. "x&y""`} {
 		cmd := &exec.Cmd{Path: path, Args: []string{path, "x&y"}, SysProcAttr: &syscall.SysProcAttr{}}
 		assert.NoError(t, quoteForCmd(cmd), "quoteForCmd(%q)", path)

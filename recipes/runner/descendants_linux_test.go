@@ -24,7 +24,7 @@ import (
 const detachedProcess = `(env -i setsid sh -c 'trap "echo term; sleep 0.3; echo clean; exit" TERM; echo $$; while :; do sleep 0.01; done' &); `
 
 // A descendant process that has detached itself with setsid must get exactly one SIGTERM and enough time to clean up.
-func TestCancellationTerminatesDetachedProcessGracefully(t *testing.T) {
+func TestCancelingCommandSendsSIGTERMToDaemonizedChild(t *testing.T) {
 	for name, noWatchdog := range map[string]bool{"with watchdog": false, "without watchdog": true} {
 		t.Run(name, func(t *testing.T) {
 			ctx, cancel := context.WithCancelCause(t.Context())
@@ -62,7 +62,7 @@ func TestTerminatingOneJobDoesNotAffectAnother(t *testing.T) {
 	}
 }
 
-func TestCommandIsTerminatedWhenSupervisorProcessIsKilled(t *testing.T) {
+func TestCommandIsTerminatedIfItsWatchdogProcessIsKilled(t *testing.T) {
 	called := false
 	k := start(t, t.Context(), "echo $PPID; "+detachedProcess+"exec sleep 1000", runner.Command{Grace: time.Hour, OnGuardKilled: func() { called = true }}, nil)
 	watchdog, detached := k.pid(), k.line()
@@ -90,8 +90,8 @@ func output(t *testing.T, argv ...string) (string, runner.Outcome) {
 	return strings.TrimSpace(out.String()), o
 }
 
-// Run starts commands through a long-lived helper process. If that process has been killed, Run must start a new one.
-func TestCommandRunsEvenIfHelperProcessWasKilled(t *testing.T) {
+// Run starts commands through a long-lived watchdog process. If that process has been killed, Run must start a new one.
+func TestKilledWatchdogProcessIsRestartedForNextCommand(t *testing.T) {
 	first, _ := output(t, "sh", "-c", "echo $PPID")
 	require.NoError(t, exec.Command("sh", "-c", "kill -9 "+first).Run())
 	second, o := output(t, "sh", "-c", "echo $PPID")
@@ -99,9 +99,9 @@ func TestCommandRunsEvenIfHelperProcessWasKilled(t *testing.T) {
 	assert.Equal(t, runner.Outcome{}, o, "outcome of the command")
 }
 
-// Run starts a helper process that supervises commands by re-executing the current binary. To start quickly, the helper
+// Run re-executes the current binary as a watchdog process that supervises commands. To start quickly, the watchdog
 // must begin its work before Go has initialized most packages.
-func TestHelperProcessSkipsUnneededPackageInitialization(t *testing.T) {
+func TestWatchdogProcessStartsWithoutInitializingUnneededPackages(t *testing.T) {
 	exe, err := os.Executable()
 	require.NoError(t, err, "Executable")
 	watchdog := exec.Command(exe)

@@ -2,7 +2,8 @@
 
 package runner
 
-// AwaitSpareGuard returns the PID of the supervisor process that PrepareGuard started in advance for a later Run call.
+// AwaitSpareGuard waits for the process that PrepareGuard starts, and returns its PID. A later call to Run uses that
+// process to supervise its command.
 func AwaitSpareGuard() (int, error) {
 	g, err := unclaimedSpare.Load().startOnce()
 	if err != nil {

@@ -42,8 +42,8 @@ func TestLostLeaseTerminatesCommand(t *testing.T) {
 	})
 }
 
-// A command that ignores SIGTERM must be killed at the lease deadline, even if its grace period is longer.
-func TestLeaseDeadlineShortensGracePeriod(t *testing.T) {
+// The grace period between SIGTERM and SIGKILL is one hour, but SIGKILL must be sent by the lease deadline.
+func TestCommandThatIgnoresSIGTERMIsKilledWhenLeaseExpires(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	l := &fakeLease{deadline: time.Now().Add(3 * time.Second), lost: make(chan struct{}), err: errTest}
@@ -92,8 +92,8 @@ func TestCommandDoesNotStartUnderLostOrExpiredLease(t *testing.T) {
 	}
 }
 
-// overdueLease is a lease whose deadline moves into the past when it is lost, as if this process had been suspended
-// for a long time.
+// overdueLease is a fake lease that reports a deadline in the past once the lease is lost. It simulates a process that
+// was suspended and noticed the loss too late.
 type overdueLease struct{ fakeLease }
 
 func (l *overdueLease) Deadline() time.Time {

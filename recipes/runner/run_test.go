@@ -52,7 +52,7 @@ func TestMain(m *testing.M) {
 	os.Exit(o.Code)
 }
 
-// runningCommand is a Run call in the background.
+// runningCommand is a command that runner.Run is executing in a separate goroutine.
 type runningCommand struct {
 	t       *testing.T
 	lines   *bufio.Reader
@@ -254,7 +254,7 @@ func TestRunForwardsSignalsToCommand(t *testing.T) {
 // Repeating SIGTERM or SIGINT kills the command, unless the repeat arrives within one second of the first signal.
 // The exception is needed because timeout(1) signals both its child and its process group, so one signal arrives
 // twice.
-func TestRepeatingSigtermOrSigintForceKillsCommand(t *testing.T) {
+func TestSecondSIGTERMOrSIGINTKillsCommand(t *testing.T) {
 	for name, s := range map[string]syscall.Signal{"TERM": syscall.SIGTERM, "INT": syscall.SIGINT} {
 		if signal.Ignored(s) {
 			continue
@@ -379,7 +379,7 @@ func TestRunWaitsForBackgroundProcessToFinishWritingOutput(t *testing.T) {
 
 // If the lock is lost, Run must terminate the command and return, even while the OnMessage and Notify callbacks are
 // blocked.
-func TestBlockedCallbacksDoNotDelayTermination(t *testing.T) {
+func TestRunTerminatesCommandEvenIfItsNotificationCallbacksBlock(t *testing.T) {
 	full, write := io.Pipe() // nothing reads from this pipe, so writes block
 	l := &fakeLease{deadline: time.Now().Add(time.Hour), lost: make(chan struct{}), err: errTest}
 	k := start(t, t.Context(), `trap "" TERM; echo ready; while :; do sleep 0.01; done`, runner.Command{

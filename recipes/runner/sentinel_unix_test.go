@@ -16,9 +16,9 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// Run starts a helper process to detect signals that are sent to a whole process group. Without a terminal, as under
-// cron or systemd, the helper must stay out of the command's process group.
-func TestHelperProcessStaysOutOfCommandProcessGroup(t *testing.T) {
+// Run starts a helper process that monitors signals. When there is no terminal, as under cron, the helper must stay out
+// of the command's process group. Otherwise it would receive the signals that the command sends with "kill 0".
+func TestSignalMonitorRunsOutsideProcessGroupOfCommand(t *testing.T) {
 	const awaitSentinel = `until pgrep -P $PPID -f 'read [w]itness' >/dev/null; do sleep 0.01; done; `
 	for name, script := range map[string]string{
 		"process group contains no sentinel": `pgrep -g 0 -f 'read [w]itness' || echo fine`,

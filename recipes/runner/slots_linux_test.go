@@ -26,9 +26,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
-// TestParallelJobsCanBeTerminatedIndividually checks that one watchdog process supervises all parallel jobs, and that
-// terminating one job does not affect the others. Each job's parent is a separate subreaper process, which adopts that
-// job's orphans.
+// Terminating one of several parallel jobs must not affect the others, although one watchdog process supervises them
+// all. Each job has its own parent process, a Linux subreaper, which adopts that job's orphaned processes.
 func TestParallelJobsCanBeTerminatedIndividually(t *testing.T) {
 	testkind.Slow(t)
 	servers := clustertest.Start(t, 1)

@@ -10,9 +10,8 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// TestCommandReadsFromTheTerminal checks that the command can read from the terminal. The command becomes the
-// foreground process group at once if its stdout is the terminal, and otherwise on its first read. After the command
-// exits, the caller must be able to read again, and the terminal modes must be restored.
+// A command started by Run must be able to read from the terminal, even if its stdout is a pipe. After the command
+// exits, the terminal settings must be restored and the calling program must be able to read from the terminal.
 func TestCommandReadsFromTheTerminal(t *testing.T) {
 	const script = `read a; stty -echo; echo "command: $a" >&2`
 	for name, c := range map[string]struct{ script, pipe string }{

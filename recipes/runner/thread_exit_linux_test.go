@@ -26,9 +26,9 @@ func churnDuration(t *testing.T) time.Duration {
 	return d
 }
 
-// TestCommandOutlivesTheThreadThatForkedIt checks that the command survives when OS threads of this process exit.
-// Linux sends the parent-death signal when the forking thread exits, even if the process lives on. The script keeps
-// creating orphans, so that the goroutine that reaps them wakes up and can move to another thread.
+// Linux sends a child its parent-death signal (PR_SET_PDEATHSIG) when the thread that forked it exits, even if the
+// parent process lives on. The test makes many threads exit, and the child must survive. The child keeps creating
+// orphan processes to wake the goroutine that reaps them, so that Go can move that goroutine to another thread.
 func TestCommandOutlivesTheThreadThatForkedIt(t *testing.T) {
 	testkind.Slow(t)
 	in, end := io.Pipe()

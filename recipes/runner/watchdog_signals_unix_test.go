@@ -43,7 +43,8 @@ func TestCommandCanBeCancelledWhileItsParentProcessIsSuspended(t *testing.T) {
 	assert.Equal(t, syscall.SIGTERM, o.Signal, "signal that terminated the command")
 }
 
-// Run must report the signal to its caller through the Command.Interrupted callback.
+// The command sends SIGTERM to its parent, the process that supervises it. The parent must forward the signal to the
+// command, and Run must pass the signal to the Command.Interrupted callback.
 func TestSupervisorProcessForwardsSIGTERMToCommand(t *testing.T) {
 	var got syscall.Signal
 	k := start(t, t.Context(), "kill $PPID; exec sleep 1000", runner.Command{Interrupted: func(s syscall.Signal) { got = s }}, nil)

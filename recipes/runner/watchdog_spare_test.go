@@ -16,9 +16,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// envSpareWatchdog is the name of an environment variable. If it is set, the test's subprocess starts a watchdog (the
-// process that supervises a job) ahead of time and prints the watchdog's PID. The value says what then happens to the
-// watchdog: "used", "stopped" or "killed".
+// envSpareWatchdog names an environment variable that makes the test's subprocess start a watchdog in advance. A
+// watchdog is a process that supervises a command. The value "used" leaves the watchdog running. The values "stopped"
+// and "killed" end it before the command starts.
 const envSpareWatchdog = "RUNNER_TEST_PREPARED"
 
 func prepareWatchdog(state string) {
@@ -41,8 +41,8 @@ func prepareWatchdog(state string) {
 	fmt.Println(pid)
 }
 
-// A watchdog is a process that supervises a command, and it can be started before Run is called. Run must use that
-// watchdog if it is alive, and start a new one otherwise.
+// A watchdog is a process that supervises a command. If a watchdog was started in advance and is alive, Run must use
+// it. Otherwise, Run must start a new watchdog.
 func TestRunReplacesDeadWatchdogProcess(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

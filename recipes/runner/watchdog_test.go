@@ -101,7 +101,8 @@ func startHolder(t *testing.T, script string, env ...string) *holder {
 	return h
 }
 
-// pids reads n PIDs from the child process's output, one per line. It then watches the child's ephemeral znode, /held.
+// The pids method reads n PIDs from the child process's output, one per line. It also sets a watch on the child's
+// ephemeral znode, so that the caller can wait on h.events for the znode's deletion.
 func (h *holder) pids(t *testing.T, n int) (pids []int) {
 	t.Helper()
 	for range n {
@@ -121,8 +122,8 @@ func (h *holder) pids(t *testing.T, n int) (pids []int) {
 	return pids
 }
 
-// assertExitBeforeRelease waits until h's ephemeral znode, /held, is deleted. The given processes must have exited by
-// then, and h's session must have been closed instead of expiring.
+// assertExitBeforeRelease checks that the given processes exit before the lock holder's ephemeral znode is deleted. It
+// also checks that the holder's session was closed explicitly, rather than left to expire.
 func (h *holder) assertExitBeforeRelease(t *testing.T, pids []int) {
 	t.Helper()
 	select {
@@ -136,8 +137,7 @@ func (h *holder) assertExitBeforeRelease(t *testing.T, pids []int) {
 	assert.NotZero(t, h.proxy.Counts()[wire.OpCloseSession], "closeSession requests")
 }
 
-// startDaemon is a shell fragment that starts a process outside the job's process group. The process prints its
-// PID.
+// startDaemon is a shell fragment that starts a background process in a new process group. The process prints its PID.
 const startDaemon = `exec 3>&1; setsid sh -c 'echo $$ >&3; exec sleep 1000' & `
 
 // The test sends SIGSTOP to the process that called Run. A separate watchdog process must terminate the command before

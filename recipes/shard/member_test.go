@@ -39,7 +39,8 @@ func (l *ownerTracker) handler(name string) func(context.Context, string, *recip
 	}
 }
 
-// awaitAssignment waits until each key has the owner that Divide chooses, and returns the owners.
+// awaitAssignment waits until each key is owned by the member that shard.Divide assigns it to. It returns a map from
+// keys to owners.
 func (l *ownerTracker) awaitAssignment(keys []string, members ...string) map[string]string {
 	l.t.Helper()
 	want := shard.Divide(keys, members)

@@ -84,7 +84,7 @@ func TestBenchmarkComputesMediansAndQuantiles(t *testing.T) {
 		assert.Equal(t, c.want, median(c.in), "median(%v)", c.in)
 	}
 	assert.True(t, math.IsNaN(median(nil)), "median(nil) = %v, want NaN", median(nil))
-	// formatMedianRatio returns the median of the per-round ratios (10), not the ratio of the medians (20/4).
+	// The ratios are 10/5, 20/2 and 90/4, so their median is 10. Dividing the two medians (20/4) would wrongly give 5.
 	if got, want := formatMedianRatio([]float64{10, 20, 90}, []float64{5, 2, 4}), "**10** (2.0–22)"; got != want {
 		t.Errorf("ratio %q, want %q", got, want)
 	}
@@ -262,8 +262,8 @@ func TestLoadGeneratorStopsOnErrorOrCancellation(t *testing.T) {
 	assert.ErrorIs(t, err, why, "cancelled run")
 }
 
-// The client must report the server and latency of each write. It must close its session when it is canceled.
-func TestFailoverBenchmarkClientReportsAcknowledgedWrites(t *testing.T) {
+// The benchmark's client must close its ZooKeeper session when its context is canceled.
+func TestFailoverBenchmarkRecordsServerAndLatencyOfEachWrite(t *testing.T) {
 	addr := clustertest.Start(t, 1)
 	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	defer cancel()

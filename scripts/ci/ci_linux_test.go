@@ -74,7 +74,7 @@ func TestGitHubWorkflowRunsTheSameMakeTargetsAsLocalCI(t *testing.T) {
 	assert.ElementsMatch(t, want, strings.Fields(strings.Join(jobs, " ")), "targets of the GitHub workflow")
 }
 
-func TestLeftoverProcessIsReportedAndKilled(t *testing.T) {
+func TestCleanupScriptKillsProcessLeftRunningByCommand(t *testing.T) {
 	variable := "LEFTOVER=" + t.TempDir()
 	cmd := exec.Command("./kill-leftovers.sh", "env", "-i", variable, "sh", "-ec", "setsid sleep 600 >/dev/null 2>&1 & exit 3")
 	output, err := cmd.CombinedOutput()

@@ -100,7 +100,8 @@ func (p ensemblePair) compareStates(t *testing.T) {
 	}
 }
 
-// comparison runs request sequences on two ensembles and counts the results.
+// comparison sends the same request sequences to two ensembles. It counts the sequences that have run and those whose
+// replies differed.
 type comparison struct {
 	ensemblePair
 	seed                                      uint64
@@ -129,8 +130,8 @@ func (c *comparison) run(t *testing.T, from, n uint64) {
 	}
 }
 
-// compareSequence sends one random sequence of requests to both ensembles. If the replies differ reproducibly, it
-// reports a minimized sequence.
+// compareSequence sends the same random sequence of requests to the two ensembles under comparison. If their replies
+// differ reproducibly, it fails the test and prints a shortened sequence that shows the difference.
 func (c *comparison) compareSequence(t *testing.T, number uint64) {
 	s := newSequence(c.seed, number, c.second.isZK38)
 	c.done.Add(1)

@@ -41,8 +41,8 @@ func (ws *workspace) container(setup string, argv ...string) *exec.Cmd {
 	return c
 }
 
-// pod returns a command that simulates a pod locally. The pod's command line comes from the resource of the given kind
-// in kubernetes.yaml.
+// pod returns a command that simulates a Kubernetes pod locally. It takes the command line from kubernetes.yaml, where
+// the "kind" argument selects a resource such as "CronJob".
 func (ws *workspace) pod(kind, name string) *exec.Cmd {
 	ws.t.Helper()
 	manifest, err := os.Open("kubernetes.yaml")

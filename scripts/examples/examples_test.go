@@ -83,7 +83,8 @@ func (ws *workspace) script(name, text string) {
 	require.NoError(ws.t, os.WriteFile(filepath.Join(ws.dir, name), []byte("#!/usr/bin/env bash\n"+text), 0o700))
 }
 
-// command returns a command that runs an example script (NAME.sh) or a program in the workspace, such as zooctl.
+// command prepares an exec.Cmd that runs in the test's temporary directory. A name that ends in ".sh" refers to an
+// example script. Any other name, such as "zooctl", refers to an executable in the temporary directory.
 func (ws *workspace) command(name string, args ...string) *exec.Cmd {
 	ws.t.Helper()
 	path := filepath.Join(ws.dir, name)

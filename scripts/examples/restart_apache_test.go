@@ -91,8 +91,8 @@ func TestRollingRestartOfApacheKeepsSessionAndAcknowledgedWrites(t *testing.T) {
 	}
 }
 
-// restartAll runs restart-zookeeper.sh and performs each restart that the script requests. It returns the roles that
-// the servers had before their restarts.
+// restartAll runs the example script restart-zookeeper.sh, which decides when to restart each server. restartAll
+// performs those restarts, and returns the role (leader or follower) that each server had just before its restart.
 func restartAll(t *testing.T, ws *workspace, servers []*apachetest.Server) (roles []string) {
 	t.Helper()
 	script := ws.command("restart-zookeeper.sh", `echo "restart $server"; read -r`)

@@ -12,7 +12,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-func TestRestartScriptRestartsLeaderLastAndStopsOnFailure(t *testing.T) {
+// If a server does not come back up, the script must fail without restarting the remaining servers.
+func TestRestartScriptRestartsLeaderLast(t *testing.T) {
 	testkind.Timed(t) // on a busy machine, a delay can trigger an election or exceed the script's WAIT timeout
 	testkind.SkipIfShort(t)
 	ws := newWorkspace(t)

@@ -86,8 +86,9 @@ func newTestEnsemble(t *testing.T, size int, mix chaos.Mix) *testEnsemble {
 	return &testEnsemble{cluster: c, servers: st.Servers, mix: mix, seed: seed}
 }
 
-// runRound records client operations while it injects faults, and checks them for consistency. It runs for the given
-// duration or, if kills is nonzero, for that many server kills. It returns the fault injector.
+// runRound runs clients while it injects faults, and then checks the recorded operations for consistency. The round
+// ends after the given duration or, if "kills" is nonzero, once that many servers have been killed. runRound returns
+// the fault injector.
 func (s *testEnsemble) runRound(t *testing.T, length time.Duration, kills int) *nemesis {
 	t.Helper()
 	s.rounds++
@@ -134,7 +135,8 @@ func (s *testEnsemble) prepare(t *testing.T, root string, log *recorder, seed ui
 	w.close()
 }
 
-// finish reads the test's znodes from every server after the clients have stopped.
+// finish reads the final state of the znodes under root from every server. It records those reads in the log, so that
+// the consistency check includes them.
 func (s *testEnsemble) finish(t *testing.T, root string, log *recorder) error {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
@@ -184,7 +186,8 @@ func (w *worker) readFinalState(ctx context.Context) error {
 	}
 }
 
-// checkHistory reports the violations in a history. If there are any, it saves the history for debugging.
+// checkHistory fails the test if the recorded client operations violate a consistency guarantee. On failure, it saves
+// the operations to disk for debugging.
 func (s *testEnsemble) checkHistory(t *testing.T, h []record, n *nemesis, err error) {
 	t.Helper()
 	dir := os.Getenv("HISTORY_DIR")

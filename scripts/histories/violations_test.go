@@ -12,8 +12,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// validHistory returns a short history without violations, and a name for each record so that tests can modify it.
-// Times are in milliseconds.
+// validHistory returns a short history of client operations that has no consistency violation. names[i] labels the
+// record h[i], so that a test can find the record that it wants to modify.
 func validHistory() (names []string, h []record) {
 	const k, e, s = "/h/k0", "/h/e", "/h/s"
 	ms := func(n int64) time.Duration { return time.Duration(n) * time.Millisecond }
@@ -53,7 +53,7 @@ func validHistory() (names []string, h []record) {
 	return names, h
 }
 
-// noVisualizer discards the visualization of a failed check.
+// noVisualizer is a no-op callback for tests that do not need Porcupine's diagram of a linearizability violation.
 func noVisualizer(string, porcupine.Model, porcupine.LinearizationInfo) {}
 
 func TestConsistencyCheckerAcceptsValidOperationHistory(t *testing.T) {
@@ -62,8 +62,8 @@ func TestConsistencyCheckerAcceptsValidOperationHistory(t *testing.T) {
 	assert.Empty(t, findViolations(h, nil, noVisualizer), "violations in a valid history")
 }
 
-// TestConsistencyViolationsAreDetected introduces one violation at a time into a valid history, and checks that the
-// responsible checker reports it.
+// Each case edits a valid history of client operations to introduce one violation, such as a stale read or a lost
+// write. The consistency check that the case names must report the violation.
 func TestConsistencyViolationsAreDetected(t *testing.T) {
 	type edit = func(r *record)
 	drop := func(r *record) { *r = record{Kind: "nothing", Client: r.Client} }
@@ -122,8 +122,8 @@ func TestConsistencyViolationsAreDetected(t *testing.T) {
 	}
 }
 
-// A write that got no reply may be applied late, but not after its client has reconnected.
-func TestConsistencyCheckerRejectsStaleWriteAfterReconnect(t *testing.T) {
+// A write that got no reply may take effect late, but not after its client has reconnected.
+func TestConsistencyCheckerRejectsOldWriteAppliedAfterClientReconnects(t *testing.T) {
 	for _, reconnects := range []bool{false, true} {
 		names, h := validHistory()
 		h = h[:slices.Index(names, "get c")]
@@ -144,8 +144,8 @@ func TestConsistencyCheckerRejectsStaleWriteAfterReconnect(t *testing.T) {
 	}
 }
 
-// TestConsistencyCheckerAllowsEarlySessionExpiryDuringInjectedFault checks that an early session expiry is accepted if
-// a fault may have prevented a server from forwarding the client's heartbeats.
+// An injected fault can prevent a server from forwarding a client's heartbeats to the leader. A session that expires
+// early because of such a fault is not a consistency violation.
 func TestConsistencyCheckerAllowsEarlySessionExpiryDuringInjectedFault(t *testing.T) {
 	names, h := validHistory()
 	h[slices.Index(names, "expired")].Return = 3 * time.Second

@@ -80,7 +80,8 @@ func runHelper(name string, args []string) int {
 	return 0
 }
 
-// A user is a test fixture that runs zooctl with private home and temporary directories and an optional ensemble.
+// user is a test fixture that runs zooctl with its own home directory and temporary directory. If the "servers" field
+// is set, zooctl connects to those servers.
 type user struct {
 	*testing.T
 	home, servers string
@@ -184,9 +185,8 @@ func TestPlatform_TemporaryClusterIsRemovedWhenZooctlIsKilled(t *testing.T) {
 	u.awaitNoFiles()
 }
 
-// TestPlatform_LeftoverChildProcessIsTerminated checks that a command's leftover child process is terminated after
-// the grace period.
-func TestPlatform_LeftoverChildProcessIsTerminated(t *testing.T) {
+// The command run by "zooctl proxy" starts a subprocess and exits. zooctl must terminate that subprocess.
+func TestPlatform_SubprocessIsTerminatedIfItOutlivesWrappedCommand(t *testing.T) {
 	u := newUser(t, 1)
 	pid, _ := strconv.Atoi(strings.TrimSpace(u.run(0, "", "proxy", "--", self, "as", "leaver")))
 	require.NotZero(t, pid, "PID that the command printed")

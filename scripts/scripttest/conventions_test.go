@@ -21,7 +21,8 @@ var (
 	severalSteps = regexp.MustCompile(`^([\w./-]+\.(ba)?sh\b|'[^']*[;\n]|"[^"]*[;\n]|"\$)`)
 )
 
-// shellsWithoutErrexit returns the numbers of the lines that run several shell commands without -e or +e.
+// shellsWithoutErrexit returns the line numbers of calls such as "sh -c 'a; b'", which would ignore a failure of the
+// first command. A call that passes -e, or opts out with +e, is not reported.
 func shellsWithoutErrexit(script string) (lines []int) {
 	for _, at := range shellCall.FindAllStringSubmatchIndex(script, -1) {
 		if options := script[at[2]:at[3]]; !strings.Contains(options, "e") && severalSteps.MatchString(script[at[1]:]) {

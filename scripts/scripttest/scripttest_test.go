@@ -37,7 +37,8 @@ func runScripts(t *testing.T, scripts map[string]string) {
 // shared.txtar opens sessions with short timeouts, which 'zooctl doctor' warns about. exclusive.txtar runs 'zooctl
 // doctor' and expects no warnings, so it fails if the two scripts use the same servers at the same time.
 func TestScriptCanReserveAnEnsembleForItself(t *testing.T) {
-	// doctor warns about session timeouts below tickTime times syncLimit, which is at least 10s here.
+	// "zooctl doctor" warns about session timeouts below tickTime*syncLimit. That product is at least 10s on the test
+	// servers, so a timeout of 9s triggers the warning.
 	const shortSession = "exits 1 zooctl lock run /l --session-timeout 9s -- zooctl doctor\nstdout short-session\n"
 	runScripts(t, map[string]string{
 		"shared.txtar":    "# servers: 3\n" + strings.Repeat(shortSession, 5),

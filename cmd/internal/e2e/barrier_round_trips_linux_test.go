@@ -59,7 +59,8 @@ func TestEnteringBarrierTakesAtMostSevenNetworkRoundTrips(t *testing.T) {
 		t.Fatalf("the second member exited, want it to wait for the third: %+v", res)
 	}
 	checkRoundTrips(t, "the last member", fixture.mustRun(t, line), 5)
-	// The waiting member needs only two more round trips after the barrier opens.
+	// A member that has to wait may use seven network round trips: five to join the barrier and two after the barrier
+	// opens.
 	res := <-ended
 	checkRoundTrips(t, "a member that waits", res, 7)
 	assert.NoError(t, first(), "first member")

@@ -29,8 +29,8 @@ type systemShell struct {
 	home string
 }
 
-// shells maps each shell to a command that starts it without configuration files, and to a setup line that loads
-// zooctl's completion script and defines the helper function "show".
+// shells describes how to start bash, zsh and fish without their configuration files. Each setup line loads zooctl's
+// completion script and defines "show", a shell function that writes its arguments to a file.
 var shells = map[string]struct {
 	start []string
 	setup string
@@ -90,8 +90,9 @@ var specialFragments = []string{
 	"{a,b}", "~", "#", "(", ")", "^", "=", ":", "%", ",", "@", "-", "ä", "日本", "a", "b1",
 }
 
-// openingQuotes lists, for each shell and kind of quote, the characters that cannot be typed literally after that
-// quote. The entries for fish include * and ?, because fish does not complete a word that contains them.
+// openingQuotes maps a shell and an opening quote to the characters that are special inside that quote. For example, $
+// is special inside double quotes in bash. The entries for fish include * and ?, because fish does not complete a word
+// that contains them.
 var openingQuotes = map[string]map[string]string{
 	"bash": {"": " `$;&|'\"\\!<>*?[]{}~#()^=:%,@", "'": "'", `"`: "`$\"\\!", "$'": `'\`},
 	"zsh":  {"": " `$;&|'\"\\!<>*?[]{}~#()^=:%,@", "'": "'!", `"`: "`$\"\\!", "$'": `'\!`},

@@ -23,15 +23,15 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// longRunningCommands lists the commands that can outlive a ZooKeeper session.
+// longRunningCommands lists the zooctl subcommands that can run for a long time.
 var longRunningCommands = []string{
 	"wait", "watch", "mirror", "bench", "barrier wait", "barrier enter", "barrier run", "latch wait", "lock run", "lock hold",
 	"semaphore run", "semaphore take", "elect run", "elect resign", "elect watch", "group join", "group wait", "group watch",
 	"queue work", "pool wait", "pool drain",
 }
 
-// extraLongRunningLines lists command lines to test in addition to the one sample that every command has. A trailing
-// "…" marks a command that runs until it is interrupted.
+// extraLongRunningLines lists long-running zooctl command lines that the test runs in addition to one basic invocation
+// of each subcommand. A trailing "…" means that the test must interrupt the command.
 const extraLongRunningLines = `
 apply app.yaml /from-file -y --watch …
 apply /app /from-znodes -y --watch …

@@ -21,7 +21,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-func TestDoctorSuggestsWorkingCommandsForOldZnodesAndLocks(t *testing.T) {
+func TestDoctorSuggestsCommandsToInspectOldZnodesAndLocks(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -41,7 +41,7 @@ func TestDoctorSuggestsWorkingCommandsForOldZnodesAndLocks(t *testing.T) {
 		printed += hints.WithTargetFlags(f.Advice, []string{"--servers", servers}) + "\n"
 	}
 	assert.Contains(t, hinttest.Follow(t, "doctor.showHolder", printed), "holds", "the suggested command should show the lock holder")
-	// doctor.Examine saw the znodes as old because it was given a time eight days ahead. The suggested command uses the
-	// real clock, so it must list no old znodes.
+	// The test made the znodes look old by passing a time eight days in the future to doctor.Examine. The command that
+	// the report suggests for listing old znodes uses the real clock, so its output must be empty.
 	assert.Empty(t, hinttest.Follow(t, "doctor.listOld", printed), "old znodes listed by the suggested command")
 }

@@ -63,8 +63,8 @@ var faultCases = []faultCase{
 	{text: "import e.yaml /u", before: "zooctl export /t e.yaml", idempotent: true},
 	{text: "apply conf /t --prune", before: "mkdir conf; cp w conf/a; cp w conf/c", idempotent: true},
 	{text: "undo", before: "zooctl rm -r /t", idempotent: true},
-	// This case is written to work on ClickHouse Keeper, which supports neither the "ip" ACL scheme nor an ACL that
-	// combines world:anyone:cdrwa with another entry.
+	// The setup command reduces the permissions of world:anyone, because ClickHouse Keeper cannot combine
+	// world:anyone:cdrwa with another entry. The new entry uses the "digest" scheme, because Keeper has no "ip" scheme.
 	{text: "acl add /t/a digest:bob:AAAAAAAAAAAAAAAAAAAAAAAAAAA=:w", given: "zooctl acl set /t/a world:anyone:ra", mayBeUnknown: true},
 	{text: "acl set /t/a world:anyone:ra", mayBeUnknown: true},
 	{text: "acl rm /t/a ip:10.0.0.1", given: "zooctl acl add /t/a ip:10.0.0.1:r", mayBeUnknown: true},
@@ -166,9 +166,8 @@ var (
 	}
 )
 
-// TestCommandsRecoverOrReportFailureWhenAnySingleRequestFails checks that a command gives the same result with and
-// without a fault. A command may fail only if it loses its session, or loses its connection during a write, and its
-// exit code must then report that.
+// A command must give the same result with and without an injected network fault. The exceptions are a lost session and
+// a connection lost during a write. In those cases, the command may fail with an exit code that identifies the cause.
 func TestCommandsRecoverOrReportFailureWhenAnySingleRequestFails(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)

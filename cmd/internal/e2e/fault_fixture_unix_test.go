@@ -30,7 +30,7 @@ import (
 )
 
 // faultCase is a command line to run through a fault-injecting proxy. Each run starts with the znodes /t, /t/a and
-// /t/b, and a file named w in its working directory. All scripts are run by sh.
+// /t/b, and with a sample file named "w" in its working directory. The fields that hold scripts use sh syntax.
 type faultCase struct {
 	text   string // the command line; any text after "<" is sent to stdin
 	status int    // the expected exit code
@@ -82,7 +82,8 @@ type runResult struct {
 // varying matches IDs, addresses and times, which differ between runs.
 var varying = regexp.MustCompile(`[0-9a-f-]{20,}|[A-Z2-7]{26}|(?m)^.*(zxid|time|127\.0\.0\.1|\d\d:\d\d:\d\d).*$`)
 
-// zooctlOrScript returns a command that runs zooctl with words as its arguments, or runs script if words is empty.
+// zooctlOrScript returns a command that runs zooctl with the arguments in "words". If there are no arguments, the
+// command runs the given shell script instead.
 func zooctlOrScript(ctx context.Context, home, servers, script string, words ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, os.Args[0], words...)
 	if len(words) == 0 {
@@ -178,7 +179,8 @@ func (fx *faultFixture) run(ctx context.Context, t *testing.T, p *faultproxy.Pro
 	return runResult{cmd.ProcessState.ExitCode(), mask(out), mask(r.tree), r.ephemerals}, errOutput.String()
 }
 
-// captureStdout runs cmd and returns its stdout. If service is true, it reads only the first line and then calls stop.
+// captureStdout runs cmd and returns its stdout. For a command that runs until it is stopped, set "service" to true.
+// captureStdout then calls stop after the first line of output, and returns only that line.
 func captureStdout(t *testing.T, cmd *exec.Cmd, service bool, stop func()) string {
 	if !service {
 		out, _ := cmd.Output() // the caller checks the exit code

@@ -75,7 +75,8 @@ func skipUnlessApache39(t *testing.T) {
 	}
 }
 
-// startLockHolder runs a job under a lock. The job exits when a file named "end" appears in the returned directory.
+// startLockHolder starts "zooctl lock run" and waits until it holds the lock. To release the lock, create a file named
+// "end" in the returned directory.
 func startLockHolder(t *testing.T, servers, lock string, flags ...string) (l *cmdtest.Process, dir string) {
 	t.Helper()
 	dir = t.TempDir()

@@ -28,8 +28,8 @@ func changesZnodes(op wire.Op) bool {
 
 var queueEntryVersion = regexp.MustCompile(`(?m)^(/q/entries/\S+ ".*") \d+ `)
 
-// withoutReturnedClaims removes the version numbers of queue items from a znode listing. A consumer that times out puts
-// its item back in the queue, which changes only the item's version.
+// withoutReturnedClaims removes the version numbers of queue items from a znode listing. An item that a consumer took
+// and then put back has a new version, but should compare as unchanged.
 func withoutReturnedClaims(tree string) string {
 	return queueEntryVersion.ReplaceAllString(tree, "$1 ")
 }
@@ -63,8 +63,9 @@ func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 			if r.N != n {
 				return faultproxy.Fate{}
 			}
-			// On a slow machine, --timeout may have expired before this request. A "zooctl queue" command then only
-			// rolls back its changes. A rollback does not make a retry unsafe, so do not count it as a write.
+			// On a slow machine, --timeout can expire before zooctl sends request n. For a "zooctl queue" command, the
+			// request then only undoes earlier changes. Do not count it as a write, because the command is safe to
+			// retry.
 			mayBeCleanup := strings.HasPrefix(line.text, "queue") && time.Since(began) > timeout
 			write.Store(changesZnodes(r.Op) && !mayBeCleanup)
 			return faultproxy.Fate{Rewrite: func(body []byte) []byte {
@@ -79,8 +80,8 @@ func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 		case exit.OutcomeUnknown:
 			truthful = true
 		case exit.NotNow:
-			// This exit code tells the caller to retry, so a retry must be safe. A retry is safe if no znode changed.
-			// Otherwise, the delayed request must not be a write, and the command must be unfinished or idempotent.
+			// exit.NotNow tells the caller to retry. That is always safe if no znode changed. If znodes did change, the
+			// delayed reply must belong to a read, and the command must either have work left to do or be idempotent.
 			unchanged := withoutReturnedClaims(got.tree) == withoutReturnedClaims(untouched.tree)
 			truthful = unchanged || (!write.Load() && (got.tree != want.tree || line.idempotent))
 			if strings.Contains(stderr, " delivered") { // queue pop must not exit with 75 (try again) after it has delivered an item

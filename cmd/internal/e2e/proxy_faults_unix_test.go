@@ -73,7 +73,7 @@ func TestCommandsBackOffIfServerClosesEveryConnection(t *testing.T) {
 
 // The proxy emulates a ClickHouse Keeper that the client cannot tell from ZooKeeper. It closes the connection whenever
 // it receives a newer opcode, so the client must retry with older opcodes on a new session.
-func TestLockingFallsBackToOlderOpcodesAfterDisconnect(t *testing.T) {
+func TestLockRunUsesOlderOpcodesIfServerDisconnectsOnNewerOnes(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

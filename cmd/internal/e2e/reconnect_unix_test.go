@@ -256,8 +256,8 @@ func TestLongRunningCommandsReloadRenewedCertificates(t *testing.T) {
 		}
 	}
 
-	// The session timeout is ten minutes, so the test would time out unless zooctl closes the sessions. Issue a valid
-	// certificate, because closing a session requires a working TLS connection.
+	// The processes signaled below must have their sessions closed, because waiting ten minutes for the sessions to
+	// expire would make the test time out. Closing a session needs a TLS connection, so issue a valid certificate.
 	ca.issue(t, client, 24*time.Hour)
 	all["holder"].Signal(syscall.SIGKILL)
 	all["member"].Signal(syscall.SIGTERM)

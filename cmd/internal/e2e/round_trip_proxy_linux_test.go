@@ -38,7 +38,8 @@ func (f roundTrip) String() string {
 	return fmt.Sprint(f.requests)
 }
 
-// containsWrite returns a predicate that matches round trips with a write whose first operation is op.
+// containsWrite returns a function that reports whether a round trip contains a write request with opcode op. For a
+// multi request, only the first operation is compared with op.
 func containsWrite(op wire.Op) func(roundTrip) bool {
 	return func(f roundTrip) bool { return slices.Contains(f.writes, op) }
 }
@@ -106,15 +107,15 @@ func (r *roundTripProxy) serve(pid int) {
 	})
 }
 
-// stop shuts down the proxy and returns the recorded round trips. The process must have exited.
+// stop shuts down the proxy and returns the recorded round trips. Call it only after the client process has exited.
 func (r *roundTripProxy) stop() []roundTrip {
 	_ = r.listener.Close()
 	r.wg.Wait()
 	return slices.DeleteFunc(r.roundTrips, func(f roundTrip) bool { return f.timerDriven })
 }
 
-// record appends f to the recorded round trips. If the test chose to disrupt f, hit is true and l says how to break the
-// connection. count is the number of round trips so far, excluding periodic ones such as pings.
+// record appends f to the recorded round trips. If the proxy should break the connection during f, hit is true and l is
+// the kind of failure to simulate. count is the number of round trips so far, excluding periodic ones such as pings.
 func (r *roundTripProxy) record(f roundTrip) (l loss, hit bool, count int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -241,8 +242,8 @@ func readFrames(conn net.Conn) <-chan []byte {
 	return frames
 }
 
-// awaitRequests returns the bytes that the process sends before it goes to sleep. It forwards watch events while it
-// waits.
+// awaitRequests reads from client until all threads of process pid are blocked, and returns the bytes read. Meanwhile,
+// it forwards the server's watch events to the client.
 func awaitRequests(client *net.TCPConn, pid int, events <-chan []byte) (sent []byte, err error) {
 	for ticks := time.Tick(2 * time.Millisecond); ; {
 		asleep := len(sent) > 0 && isAsleep(pid)
@@ -281,9 +282,9 @@ func readAvailable(conn *net.TCPConn) ([]byte, error) {
 	return buf[:n], nil
 }
 
-// isAsleep reports whether all threads of a process are sleeping. It compares two samples, because one thread may
-// wake another that has already been inspected. The check must be fast, or on a busy machine a ping would always wake
-// the process between the samples.
+// isAsleep reports whether all threads of a process are sleeping. It reads their states from /proc twice, because a
+// thread can wake up while the others are being read. Keep this function fast: the process wakes up periodically to
+// send a ping, and both reads must fit between two pings.
 func isAsleep(pid int) bool {
 	states := func() (all string) {
 		threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/status", pid))

@@ -73,22 +73,22 @@ func (r tripResult) checkReconnected(t *testing.T) {
 	assert.True(t, reconnected, "%q made the round trips %v, want a second connect among them", r.line, r.roundTrips)
 }
 
-// start runs a command line in the background. When the command first sends closeSession, the proxy breaks the
-// connection in the way that the last argument specifies.
+// start runs a zooctl command line in the background, connected through a proxy. When zooctl first sends closeSession,
+// the proxy simulates the connection failure l.
 func (fixture roundTripFixture) start(t *testing.T, line string, l loss) (wait func() tripResult) {
 	t.Helper()
 	return fixture.startWith(t, line, func(r *roundTripProxy) { r.loss = l })
 }
 
-// runLosingDeletion runs a command line. When the command first tries to delete a znode, the proxy breaks the
-// connection in the way that the last argument specifies.
+// runLosingDeletion runs a zooctl command line, connected through a proxy. When zooctl first tries to delete a znode,
+// the proxy simulates the connection failure l.
 func (fixture roundTripFixture) runLosingDeletion(t *testing.T, line string, l loss) tripResult {
 	t.Helper()
 	return fixture.startWith(t, line, func(r *roundTripProxy) { r.lossAt, r.loss = containsWrite(wire.OpDelete), l })()
 }
 
-// startWith starts a zooctl command that connects through a proxy, which the setUp function configures. Stdin contains
-// two items, in case the command is "queue push".
+// startWith creates a proxy, configures it with setUp, and starts a zooctl command that connects through it. The
+// command's stdin contains "a" and "b", so that "queue push" has data to push.
 func (fixture roundTripFixture) startWith(t *testing.T, line string, setUp func(*roundTripProxy)) (wait func() tripResult) {
 	t.Helper()
 	r := newRoundTripProxy(t, fixture.server)
@@ -395,7 +395,7 @@ func TestQueueWorkerAvoidsReadingItemsTwice(t *testing.T) {
 
 // Claiming a queue item reads its value, which can be as large as --maxbuffer. Claiming too many items at once could
 // exhaust the server's heap.
-func TestQueueWorkerUsesSmallerBatchesIfItemsCanBeLarge(t *testing.T) {
+func TestLargerMaxbufferFlagMakesQueueWorkerClaimFewerItemsAtOnce(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()

@@ -100,7 +100,7 @@ func TestIdleWorkersAndWaitingElectionCandidatesSendNoTransactions(t *testing.T)
 	})
 }
 
-func TestReconnectingClosesTheAbandonedSession(t *testing.T) {
+func TestOpeningAReplacementSessionClosesThePreviousSession(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	proxy := wiretest.NewProxy(t, clustertest.First(servers))

@@ -86,7 +86,7 @@ func TestServicePingsSystemdWatchdog(t *testing.T) {
 	}
 }
 
-func TestOnlyMainProcessReportsItsLockToSystemd(t *testing.T) {
+func TestOnlyMainProcessOfServiceSendsLockStatusToSystemd(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)

@@ -75,7 +75,8 @@ func TestWriteCommandTimesOutIfServerThrottlesEveryAttempt(t *testing.T) {
 			}
 			return faultproxy.Fate{}
 		}})
-		// Accept the message "may have been applied", because --timeout can expire while a write is in flight.
+		// --timeout can expire while a write is in flight. In that case zooctl reports that the write "may have been
+		// applied", which the test accepts in place of the timeout exit code.
 		got, stderr := fixture.run(t.Context(), t, p, faultCase{text: text + " --timeout 1s"})
 		if got.status != exit.NotNow && !strings.Contains(stderr, "may have been applied") {
 			t.Errorf("%q exited with %d, want 75 or a message about an unknown outcome: %s", text, got.status, stderr)

@@ -30,7 +30,7 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// tourRunner runs the sample command lines against a local test cluster, with a separate home directory.
+// tourRunner runs zooctl commands against a local test cluster, using a temporary home directory.
 type tourRunner struct{ home string }
 
 func newTourRunner(t *testing.T) tourRunner {
@@ -73,9 +73,9 @@ func (u tourRunner) command(t *testing.T, s stop, format string) *exec.Cmd {
 	return u.zooctl(words...)
 }
 
-// TestEveryCommandPrintsValidOutput checks each command's output as JSON, as YAML and on a terminal. Each format has
-// its own ensemble, because most writes cannot be repeated.
-func TestEveryCommandPrintsValidOutput(t *testing.T) {
+// This test runs each command with JSON, YAML and text output. JSON and YAML must parse, and text must fit an 80-column
+// terminal. Each format uses its own ensemble, because a command such as "create" would fail if it ran twice.
+func TestEveryCommandPrintsValidJSONAndYAML(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
@@ -111,7 +111,8 @@ func TestEveryCommandPrintsValidOutput(t *testing.T) {
 	t.Run("PyYAML reads the same data", func(t *testing.T) { checkWithPyYAML(t, documents) })
 }
 
-// output runs c and returns its stdout. It interrupts a long-running command after its first output.
+// output runs c and returns its stdout. If the command would run forever (s.endless), it receives SIGINT as soon as it
+// prints something.
 func output(t *testing.T, s stop, c *exec.Cmd) []byte {
 	messages, _ := os.Create(filepath.Join(c.Dir, "stderr")) // use a file, because the background process of 'lock hold' would keep a pipe open
 	defer messages.Close()
@@ -132,7 +133,8 @@ func output(t *testing.T, s stop, c *exec.Cmd) []byte {
 	return out
 }
 
-// checkDocuments decodes and returns the documents in out. Only a streaming command may print more than one.
+// checkDocuments decodes and returns the JSON or YAML documents in a command's output. It fails the test if there is
+// more than one document, unless the stream argument is true.
 func checkDocuments(t *testing.T, format string, out []byte, decode func(any) error, stream bool) (all []any) {
 	for {
 		var document any

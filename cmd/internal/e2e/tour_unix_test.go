@@ -164,7 +164,7 @@ var omittedFromTour = map[string][]string{
 	"it needs servers with a zoo.cfg":               {"server", "server status", "server shim", "reconfig add", "reconfig rm"},
 }
 
-// The stop type holds a parsed sample invocation of one zooctl command.
+// A stop is one parsed line of the "tour" constant, which lists sample zooctl command lines.
 type stop struct {
 	command *cobra.Command
 	name    string
@@ -183,7 +183,7 @@ func stops(lines string) []stop {
 	return all
 }
 
-func TestEveryCommandHasASampleInvocation(t *testing.T) {
+func TestListOfSampleCommandLinesCoversEveryCommand(t *testing.T) {
 	t.Parallel()
 	var known []string
 	for _, s := range stops(tour) {

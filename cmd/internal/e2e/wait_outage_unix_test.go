@@ -95,7 +95,8 @@ func TestBlockingCommandsTimeOutEvenIfServerStopsReplying(t *testing.T) {
 	lines.Wait()
 }
 
-// The server stops replying at the write that would complete the command, so the outcome of that write is unknown.
+// The server stops replying when zooctl sends the write that claims a semaphore permit or a queue item. zooctl
+// therefore cannot know whether the claim succeeded.
 func TestBlockingCommandsReportUnknownOutcomeIfWriteTimesOut(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

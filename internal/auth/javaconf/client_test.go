@@ -28,8 +28,8 @@ type settings struct {
 	Warnings []string
 }
 
-// load parses ZooKeeper client settings from the fake environment variables in w and from the fake files named "from*".
-// Other files in w are read only if a setting refers to them.
+// load parses ZooKeeper client settings from the fake environment variables and files in w. It loads each file whose
+// name starts with "from", such as "from1". Other files are read only if a setting refers to them.
 func (w sources) load() (s settings, err error) {
 	l := javaconf.Loader{
 		Getenv: func(name string) string { return w["$"+name] },
@@ -115,7 +115,7 @@ func TestZooKeeperAndKafkaTLSPropertiesAreEquivalent(t *testing.T) {
 	}
 }
 
-func TestLaterEnvironmentVariablesAndFilesOverrideEarlierJavaSettings(t *testing.T) {
+func TestLastValueWinsIfJavaPropertyIsSetInSeveralPlaces(t *testing.T) {
 	w := sources{}
 	for _, name := range []string{"$JAVA_TOOL_OPTIONS", "$KAFKA_OPTS", "$CLIENT_JVMFLAGS", "$JVMFLAGS", "$_JAVA_OPTIONS", "from1", "from2"} {
 		w[name] = "-Dzookeeper.ssl.trustStore.location=" + name
@@ -285,7 +285,8 @@ func FuzzFiles(f *testing.F) {
 	})
 }
 
-// FuzzPasswords checks that a quoted JAAS password is read back unchanged, by both the client and the server.
+// FuzzPasswords writes a quoted password into a JAAS file. The parsers for client logins and for server user lists must
+// both return the original password.
 func FuzzPasswords(f *testing.F) {
 	for _, password := range []string{"", ";", "}", `a"b\`, "// x", "/*", "ä\n\r1", "“x”"} {
 		f.Add(password)

@@ -12,8 +12,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/kdctest"
 )
 
-// testCollection runs kinit for two users in the named Kerberos cache collection, which must be empty. It checks which
-// user's ticket cache each login selects.
+// testCollection runs kinit for two users in the named Kerberos cache collection, which must be empty. A login must use
+// the ticket of the requested principal, or the ticket from the latest kinit if no principal is requested.
 func testCollection(t *testing.T, r *kdctest.Realm, name string) {
 	t.Helper()
 	as := func(principal string) Settings { return Settings{Config: r.Config, Cache: name, Principal: principal} }

@@ -169,8 +169,8 @@ func TestLoginReadsTicketsFromFileAndDirectoryCaches(t *testing.T) {
 	assert.Equal(t, aliceLogin, prepareLogin(t, byDefault, localServer), "login with default_ccache_name")
 }
 
-// TestLoginFailsWithExpiredTicketCacheAndSucceedsAfterRenewal checks that the client rereads an expired ticket cache,
-// but rejects the cache once it holds another user's tickets.
+// The client must reread the ticket cache file after its ticket expires. If the file is later replaced with another
+// user's tickets, the login must fail.
 func TestLoginFailsWithExpiredTicketCacheAndSucceedsAfterRenewal(t *testing.T) {
 	r, _ := startRealm(t)
 	file := r.Cache("alice")

@@ -220,7 +220,8 @@ func TestLoginUsesLastValidKeytabIfKeytabFileBecomesInvalid(t *testing.T) {
 	assert.Equal(t, 1, strings.Count(r.Log(), "PREAUTH_FAILED"), "number of failed logins")
 }
 
-func TestRejectedLoginIsRetriedOnlyOnceIfKDCIsDown(t *testing.T) {
+// The ZooKeeper server rejects the cached ticket, and the client cannot get a new ticket because the KDC is down.
+func TestLoginWithRejectedTicketIsRetriedOnlyOnce(t *testing.T) {
 	r, _ := startRealm(t)
 	file := r.Cache("alice")
 	r.RunClient(file, "kvno", "zookeeper/localhost")

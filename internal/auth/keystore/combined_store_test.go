@@ -37,7 +37,7 @@ func TestKeyAndTrustedCertificatesAreReadFromOnePKCS12File(t *testing.T) {
 	}
 }
 
-func TestSuggestedKeytoolCommandMakesLegacyStoreReadable(t *testing.T) {
+func TestErrorForLegacyPKCS12FileSuggestsWorkingConversionCommand(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	testkind.Program(t, "keytool")

@@ -24,7 +24,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-func TestSuggestedOpenSSLCommandMakesLegacyKeyReadable(t *testing.T) {
+func TestErrorForLegacyKeyEncryptionSuggestsWorkingOpenSSLCommand(t *testing.T) {
 	openssl := func(args ...string) []byte {
 		out, err := exec.Command(testkind.Program(t, "openssl"), append(args, "-passin", "pass:"+password, "-passout", "pass:"+password)...).Output()
 		require.NoError(t, err, "openssl %v", args)

@@ -125,8 +125,8 @@ func TestFaultInjectionRuleSelectsRequestsByOperationAndPath(t *testing.T) {
 	}
 }
 
-// fired parses texts as fault injection rules and applies the rules to n getData requests. It returns the 1-based
-// numbers of the requests that trigger the last rule.
+// fired simulates n getData requests under the fault injection rules given in "texts". It returns the positions of the
+// requests that trigger the last rule, for example [2 4] for the second and fourth requests.
 func fired(t *testing.T, n int, seed uint64, texts ...string) (numbers []int) {
 	var rules []*Rule
 	for _, text := range texts {

@@ -20,7 +20,7 @@ func assertContent(t *testing.T, name, want string) {
 	assert.Equal(t, want, string(got), "content of %s", name)
 }
 
-func TestFailedWriteLeavesOnlyTheOldFile(t *testing.T) {
+func TestFailedWriteKeepsOldContentAndRemovesTemporaryFile(t *testing.T) {
 	for _, replace := range []func(string, func(*os.File) error) error{Replace, ReplaceSingleWriter} {
 		dir := t.TempDir()
 		name := filepath.Join(dir, "file")
@@ -38,7 +38,9 @@ func TestFailedWriteLeavesOnlyTheOldFile(t *testing.T) {
 	}
 }
 
-func TestWriteFollowsSymlinkAndMakesTargetPrivate(t *testing.T) {
+// Write must set the target's mode to 0600. WriteNoFollow must replace the symlink itself and leave the target
+// unchanged.
+func TestWritingToSymlinkReplacesItsTarget(t *testing.T) {
 	testkind.Unix(t, "file modes and a symbolic link")
 	target := filepath.Join(t.TempDir(), strings.Repeat("n", 255))
 	link := filepath.Join(t.TempDir(), "link")

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-func TestBlockedPipeDelaysOnlyTheFirstLogCall(t *testing.T) {
+func TestLoggerWaitsOnlyOnceForBlockedOutputPipe(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, w := io.Pipe()
 		q := &Queue{Out: w}

@@ -19,8 +19,8 @@ import (
 
 var endsScript = regexp.MustCompile(`^(-- |(\[\S+\] +)*(skip|stop)\b)`)
 
-// followedInScript returns the NAME of each unconditional 'follow NAME' line in a test script. Such a line runs a
-// command that a zooctl message has suggested.
+// followedInScript returns the NAME of each 'follow NAME' line in a test script, except for lines with a condition such
+// as [linux]. A 'follow' line runs a command that a zooctl message has suggested.
 func followedInScript(script string) (steps []string) {
 	for line := range strings.Lines(script) {
 		words := strings.Fields(line)
@@ -34,8 +34,9 @@ func followedInScript(script string) (steps []string) {
 	return steps
 }
 
-// countStepTests returns the number of tests for each command that zooctl's messages suggest to the user. Each 'follow
-// NAME' line in a test script, and each call to hinttest.Follow or hinttest.Values, counts as one test.
+// countStepTests counts the tests for each command that zooctl's messages suggest to the user. Test scripts run such a
+// command with a 'follow NAME' line, and Go tests call hinttest.Follow or hinttest.Values. Each line or call counts as
+// one test.
 func countStepTests(t *testing.T, root string) map[string]int {
 	tests := map[string]int{}
 	count := func(step string) { tests[strings.TrimSuffix(step, ":1")]++ }
@@ -56,8 +57,8 @@ func countStepTests(t *testing.T, root string) map[string]int {
 	return tests
 }
 
-// untestedSteps returns the names of the commands that zooctl's messages suggest but no test covers, and a summary for
-// the test log.
+// untestedSteps finds the commands that zooctl's messages suggest to the user, and returns the names of those without a
+// test. The second result is a summary for the test log.
 func untestedSteps(t *testing.T, root string) (missing []string, summary string) {
 	hints, tests := must.Get(parseHintsBelow(root))(t), countStepTests(t, root)
 	allSteps, allTests := 0, 0
@@ -182,7 +183,8 @@ func TestLinterFindsUntestedCommandSuggestions(t *testing.T) {
 	assert.Len(t, undeclaredHints(t, root), 4, "undeclared hints")
 }
 
-// Extraction must fail if the output does not match the message's template.
+// The test finds a suggested command in zooctl's output by matching the output against the message's template. Output
+// that does not match the template must cause an error.
 func TestSuggestedCommandIsExtractedFromErrorOutput(t *testing.T) {
 	t.Parallel()
 	const hint = "`zooctl ls {path}` lists {what}, `zooctl cp {path} TO`"

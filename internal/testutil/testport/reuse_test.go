@@ -7,7 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestDetectsThatTestsRunInsideTheZooctlModule(t *testing.T) {
+// Listen uses the port pool only if inOwnModule reports that the test binary was built from zooctl's Go module.
+func TestModuleDetectionRecognizesZooctlTestBinary(t *testing.T) {
 	assert.True(t, inOwnModule(), "inOwnModule() in a test of zooctl")
 }
 

@@ -17,7 +17,9 @@ func TestNamedPlaceholdersInMessageAreReplacedWithValues(t *testing.T) {
 	assert.Equal(t, want, hint.With("/a b", "/c"), "hint with its values")
 }
 
-func TestConnectionFlagsAreAddedOnlyToSuggestedCommandsThatNeedThem(t *testing.T) {
+// A flag such as --context is added to each zooctl command in a message. The exceptions are commands that need no
+// connection, such as "zooctl help", and commands that already specify their servers.
+func TestSuggestedCommandsInheritConnectionFlags(t *testing.T) {
 	for text, want := range map[string]string{
 		"'zooctl health' or 'zooctl ls /'":      "'zooctl --context p health' or 'zooctl --context p ls /'",
 		"zooctl rm /a":                          "zooctl --context p rm /a",
@@ -28,7 +30,7 @@ func TestConnectionFlagsAreAddedOnlyToSuggestedCommandsThatNeedThem(t *testing.T
 	}
 }
 
-func TestCommandWithNestedQuotesIsExtractedWholeFromMessage(t *testing.T) {
+func TestCommandIsExtractedFromHintEvenIfArgumentsContainQuotes(t *testing.T) {
 	const hint Hint = "`zooctl diff disk:{dir} {dir}`"
 	for _, dir := range []string{"plain", "it's here", `it's "$so" `, `'$'`} {
 		before, command, after := CutCommand("the server's " + hint.With(dir) + " shows it's so")

@@ -47,7 +47,8 @@ func TestEstimatedSessionExpiryAdvancesOnlyAfterWriteIsCommitted(t *testing.T) {
 	assert.Equal(t, k.followerBound, k.EarliestTimeoutStart(), "EarliestTimeoutStart without observers")
 }
 
-func TestDefaultSessionTimeoutIsSmallestThatCoversWorstCaseDelays(t *testing.T) {
+// The timeout must also leave time for heartbeats and for the graceful shutdown of a job.
+func TestDefaultSessionTimeoutIsJustLongEnoughForWorstCaseFailover(t *testing.T) {
 	t.Parallel()
 	b := Budget{Timeout: time.Second}
 	for b.ReportDelay()+b.MaxHeartbeatGap()+MaxStall+FailoverTime+DefaultGracePeriod > b.UsableTime() {

@@ -66,7 +66,7 @@ func TestSubtreePatternMatchesZnodeAndItsDescendants(t *testing.T) {
 	}
 }
 
-// FuzzCovers checks that if Covers returns true for a path, it returns true for a child of that path.
+// FuzzCovers checks that a subtree pattern that matches a path, such as /a, matches its child /a/child too.
 func FuzzCovers(f *testing.F) {
 	f.Add("/a/**/[!k]*", "/a/b/c")
 	f.Add(`/[[:digit:]\]-]?`, "/1a")

@@ -8,7 +8,7 @@ import (
 )
 
 // If the user passes a list such as "--ignore /a,/b", the warning must suggest a separate --ignore flag for each path.
-func TestWarnsAboutMultiplePathsInOneFlagValue(t *testing.T) {
+func TestListOfPathsInOneIgnoreFlagCausesWarning(t *testing.T) {
 	for text, isList := range map[string]bool{
 		"/app/a,/app/b": true, "/app/a /app/b": true, "/app/{a,b}": true, "/app/a|/app/b": true, "/app/a,b": false, "/app/{a}": false,
 	} {

@@ -84,7 +84,7 @@ func TestRepeatedConnectionErrorIsReportedOnlyOnce(t *testing.T) {
 	})
 }
 
-func TestPermanentErrorIsReturnedWithoutReconnecting(t *testing.T) {
+func TestNonRetryableErrorIsReturnedWithoutReconnecting(t *testing.T) {
 	denied := errors.New("denied")
 	for name, c := range map[string]struct {
 		dials []error
@@ -117,7 +117,7 @@ func TestReconnectionIsRetriedWithBackoffUntilContextExpires(t *testing.T) {
 	}
 }
 
-func TestSessionSuppliedByCallerIsClosedOnlyIfExpired(t *testing.T) {
+func TestReconnectingDoesNotCloseLiveSessionOwnedByCaller(t *testing.T) {
 	for err, want := range map[error][]string{nil: {"connected"}, session.ErrExpired: {"end 7", "connected"}} {
 		s := newScriptedLoop(nil)
 		s.Borrow(&fakeConn{s: s, id: 7, err: err})

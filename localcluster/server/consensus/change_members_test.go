@@ -28,7 +28,7 @@ func TestLeaderWaitsForNewVoterToReconnectAfterSlowSnapshot(t *testing.T) {
 	}
 }
 
-func TestLeaderKeepsWaitingForNewVoterThatMakesProgress(t *testing.T) {
+func TestAddingVoterDoesNotTimeOutWhileVoterIsCatchingUp(t *testing.T) {
 	t.Parallel()
 	n := &Node{newVoters: map[uint64]*voterProgress{}}
 	n.links.Store(&map[uint64]*link{2: {}})

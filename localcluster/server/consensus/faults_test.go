@@ -129,8 +129,8 @@ func TestLeaderIsReplacedIfItCanOnlySendOrOnlyReceive(t *testing.T) {
 	}
 }
 
-// TestRaftNodeNotifiesStateMachineOfLostProposal checks that the state machine is notified when a brief link
-// failure drops its proposal, even though the leader and term are unchanged.
+// A brief network failure drops a follower's proposal on its way to the leader. The follower must notify its state
+// machine, even though the leader and the term have not changed.
 func TestRaftNodeNotifiesStateMachineOfLostProposal(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

@@ -256,8 +256,8 @@ func (g *group) leader() int {
 	return int(id) - 1
 }
 
-// put proposes s on node i and waits until that node has applied s. An election can discard the proposal, so put
-// proposes s again if the node applies an entry from a later term first.
+// put proposes the Raft entry s on node i, and waits until that node has applied the entry. It retries if the Raft term
+// changes first, because an election can discard the proposal.
 func (g *group) put(i int, s string) {
 	g.t.Helper()
 	for applied := false; !applied; {

@@ -233,8 +233,8 @@ func TestObserverReplicatesButDoesNotVote(t *testing.T) {
 	g.waitForEntries(3)
 }
 
-// TestLeaderReportsUnreachableNewVoters checks that the state machine is notified if the requested voters are
-// unreachable, so that it can abandon the change.
+// If a membership change adds voters that are unreachable, the leader must notify its state machine. The state machine
+// can then abandon the change.
 func TestLeaderReportsUnreachableNewVoters(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)

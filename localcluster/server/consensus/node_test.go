@@ -182,8 +182,8 @@ func TestSnapshotThatCouldNotBeSentIsSentLater(t *testing.T) {
 			items++
 		}
 	}
-	// Start over if the leader changes. The test needs the leader to try sending a snapshot before it has connected to
-	// the follower, which happens only if both are in the same Raft term.
+	// The loop makes the leader try to send a snapshot while it has no connection to the follower. The leader tries
+	// only if the follower is in the same Raft term, so the loop starts over after an election.
 	for undisturbed := false; !undisturbed; {
 		lead := g.leader()
 		leader, late := g.nodes[lead], (lead+1)%3
@@ -341,9 +341,8 @@ func TestNodeUpgradesDataStoredInThePreviousOnDiskFormat(t *testing.T) {
 	assert.Equal(t, "zooctl data 5\n", string(now), "VERSION file after the upgrade")
 }
 
-// TestPeersWithoutSecretAreRejected checks that connections with the wrong secret or protocol are rejected without
-// disrupting the cluster.
-func TestPeersWithoutSecretAreRejected(t *testing.T) {
+// A node must reject connections with the wrong secret or protocol, without disrupting the cluster.
+func TestNodeRejectsPeerWithWrongSharedSecret(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	g := newGroup(t, 3, nil)

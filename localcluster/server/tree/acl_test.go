@@ -11,7 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// identities encodes client identities from alternating schemes and IDs.
+// identities encodes client identities in wire format. The arguments are pairs of a scheme and an ID, as in
+// identities("ip", "127.0.0.1").
 func identities(words ...string) []byte {
 	var ids wire.Identities
 	for i := 0; i < len(words); i += 2 {
@@ -20,7 +21,8 @@ func identities(words ...string) []byte {
 	return ids.Append(nil)
 }
 
-// writeAs applies a write from session 1 with the given encoded identities.
+// writeAs applies a write request from session 1. The "who" argument holds the client's authenticated identities in
+// wire format.
 func (d *driver) writeAs(who []byte, rules tree.Rules, op wire.Op, r wire.Record) *tree.Result {
 	d.seq[1]++
 	return d.apply(&tree.Txn{Session: 1, Conn: 10, Seq: d.seq[1], Op: op, Who: who, Rules: rules, Body: r.Append(nil)})
@@ -162,7 +164,7 @@ func TestRedactingAnACLHidesDigestPasswordHashes(t *testing.T) {
 
 // The server sends a watch event only to clients that may read the znode. A deletion event must therefore keep the
 // deleted znode's ACL, even if no other znode uses that ACL.
-func TestDeletionEventKeepsACLOfDeletedZnode(t *testing.T) {
+func TestWatchEventForDeletionRequiresReadPermissionOnDeletedZnode(t *testing.T) {
 	d := newDriver(t, 1)
 	r := create("/a", 0)
 	r.ACL = []wire.ACL{{Perms: wire.PermAll, Scheme: "ip", ID: "127.0.0.1"}}
@@ -176,7 +178,7 @@ func TestDeletionEventKeepsACLOfDeletedZnode(t *testing.T) {
 	assertInvariants(t, d)
 }
 
-func TestCreateRemovesOnlyDuplicateEntriesFromLongACL(t *testing.T) {
+func TestCreateDeduplicatesEntriesOfLongACL(t *testing.T) {
 	const n = 30_000
 	long := make([]wire.ACL, 0, 2*n)
 	for i := range 2 * n {

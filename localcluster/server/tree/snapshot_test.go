@@ -129,8 +129,8 @@ func TestApplyingTransactionsIsDeterministic(t *testing.T) {
 		later := dumpTree(t, a)
 		second := a.Snapshot() // two snapshots are now in progress
 		var one, two bytes.Buffer
-		// Modify the tree both before and while the snapshot is written. The callback alone is not enough, because
-		// WriteTo calls it only once per few hundred znodes.
+		// Modify the tree here as well as in the callbacks passed to WriteTo. For a small tree the callbacks may never
+		// run, because WriteTo calls them only once per few hundred znodes.
 		step(rnd.IntN(30))
 		require.NoError(t, first.WriteTo(&one, func() { step(5) }))
 		require.NoError(t, second.WriteTo(&two, func() { step(5) }))
@@ -147,7 +147,7 @@ func TestApplyingTransactionsIsDeterministic(t *testing.T) {
 
 // Writing a snapshot must pause for other work after a certain number of bytes, even if few znodes were written.
 // Otherwise large znodes could block the leader long enough to cause an election.
-func TestSnapshotWriterYieldsBetweenLargeZnodes(t *testing.T) {
+func TestWritingSnapshotPausesAtLeastOncePerMegabyte(t *testing.T) {
 	d := newDriver(t, 1)
 	for i := range 100 {
 		c := create(fmt.Sprintf("/n%d", i), 0)

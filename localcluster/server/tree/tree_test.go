@@ -135,8 +135,8 @@ type rawRecord string
 
 func (r rawRecord) Append(b []byte) []byte { return append(b, r...) }
 
-// TestSequenceNumbersAreNotReusedAfterDeletion checks that sequence numbers are not reused after a deletion. Creating
-// or deleting a child must update the parent's cversion and pzxid, but changing a child's data must not.
+// Besides sequence numbers, this test checks the parent's cversion and pzxid. Creating or deleting a child must update
+// both, but changing a child's data must not.
 func TestSequenceNumbersAreNotReusedAfterDeletion(t *testing.T) {
 	d := newDriver(t, 1)
 	d.write(wire.OpCreate, create("/a", 0))

@@ -31,8 +31,7 @@ func parse(text string, f files, flags ...zoocfg.Property) (*zoocfg.Config, []zo
 
 const minimalConfig = "dataDir=/d\nclientPort=2181\n"
 
-// TestMinimalConfigGetsApacheZooKeeperDefaults checks that a minimal configuration gets the defaults of Apache
-// ZooKeeper 3.9.
+// The expected defaults are those of Apache ZooKeeper 3.9.
 func TestMinimalConfigGetsApacheZooKeeperDefaults(t *testing.T) {
 	got, warnings, err := parse(minimalConfig, nil)
 	require.NoError(t, err, "parse a minimal configuration without warnings")
@@ -46,8 +45,6 @@ func TestMinimalConfigGetsApacheZooKeeperDefaults(t *testing.T) {
 	assert.Equal(t, want, got, "default configuration")
 }
 
-// TestEachSupportedKeySetsItsConfigField parses each supported zoo.cfg key and checks the value of the corresponding
-// Config field.
 func TestEachSupportedKeySetsItsConfigField(t *testing.T) {
 	for _, c := range []struct {
 		line string

@@ -24,7 +24,7 @@ func (lostLease) Deadline() time.Time     { return time.Time{} }
 func (l lostLease) Lost() <-chan struct{} { return l.lost }
 func (lostLease) Err() error              { return runner.ErrUnconfirmed }
 
-func TestRunClassifiesJobResultByHowCommandExited(t *testing.T) {
+func TestExitCodeDeterminesWhetherJobIsDoneFailedOrRetried(t *testing.T) {
 	t.Parallel()
 	lost := lostLease{make(chan struct{})}
 	close(lost.lost)

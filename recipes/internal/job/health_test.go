@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/job"
 )
 
-func TestWorkerIsUnhealthyIfItsFailedJobsSucceedElsewhere(t *testing.T) {
+func TestWorkerIsMarkedUnhealthyIfItFailsJobsThatOtherWorkersComplete(t *testing.T) {
 	// Each map key lists the jobs that the worker runs. The job "ok" succeeds, and all others fail. The name of a
 	// failed job says what happens to it later: another worker completes it (done), it fails permanently (dead), or it
 	// stays unfinished (open).

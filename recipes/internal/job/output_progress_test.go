@@ -11,7 +11,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-func TestOutputPrefixIsRepeatedAfterCarriageReturnOnlyOnTerminal(t *testing.T) {
+// Progress bars use a carriage return to overwrite the current line, including the prefix that identifies the job. The
+// prefix is not repeated if the output goes to a file.
+func TestTerminalOutputRepeatsJobPrefixAfterCarriageReturn(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name                 string

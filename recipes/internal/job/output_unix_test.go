@@ -24,7 +24,7 @@ func (f writerFunc) Write(b []byte) (int, error) { return f(b) }
 
 // If a job's output lacks a final newline, the LineBuffer and Prefix options add one before the next job's output. The
 // Group option adds none.
-func TestOutputOptionsControlWhetherMissingNewlineIsAdded(t *testing.T) {
+func TestLineBufferingAddsMissingNewlineBetweenJobOutputs(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		streams runner.Streams
@@ -47,7 +47,7 @@ func TestOutputOptionsControlWhetherMissingNewlineIsAdded(t *testing.T) {
 	}
 }
 
-func TestLongOutputIsNotKeptInMemory(t *testing.T) { // not parallel, because it measures the heap
+func TestLongJobOutputIsNotKeptInMemory(t *testing.T) { // not parallel, because it measures the heap
 	testkind.Slow(t)
 	const size = 32 << 20
 	for _, streams := range []runner.Streams{{Group: true}, {LineBuffer: true}} {

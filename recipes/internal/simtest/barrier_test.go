@@ -13,6 +13,7 @@ import (
 	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 )
 
+// A barrier of size n lets clients pass only in groups of n. For example, if n is 3 and 7 clients arrive, 6 pass.
 func TestCyclicBarrierAdmitsOnlyCompleteRounds(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(_ context.Context, w *sim.World) {
@@ -111,7 +112,8 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 	})
 }
 
-// awaitIdle waits until the process is idle, which means that it has read the current state and set its watch.
+// awaitIdle waits until the simulated client p is idle. By then, the client has read the znodes that it is waiting on
+// and has set a watch.
 func awaitIdle(ctx context.Context, p *sim.Process) {
 	for !p.IsIdle() && await.Sleep(ctx, 100*time.Millisecond) {
 	}

@@ -104,8 +104,8 @@ func TestWatcherDetectsChangesToUnreadableZnodesWithLimitedPolling(t *testing.T)
 		}
 		expectAfter(10 * time.Second)
 
-		// The server sends no events for unreadable znodes, so the watcher polls, starting with the non-leaf znodes. It
-		// must therefore notice the deletion under /t/z quickly, although 200 leaves sort before /t/z.
+		// ZooKeeper sends no events for unreadable znodes, so the watcher has to poll. It must poll znodes with
+		// children first, so that the 200 childless siblings of /t/z do not delay the detection of this deletion.
 		replaceACL(ctx, w, "/t/z/child", unreadableACL)
 		w.Must(w.Operator.Delete(ctx, "/t/z/child", ops.Any))
 		expectAfter(time.Minute, "deleted /t/z/child")
@@ -325,8 +325,8 @@ func TestConsumerReceivesItemsInOrderDespiteCachingQueueListing(t *testing.T) {
 		take(slow, "urgent")
 		w.Must(take(slow, "item0004").Done(ctx))
 
-		// Consumers take items out of order when they detect competition from other consumers. An item that is deleted
-		// by hand must not be mistaken for such competition.
+		// To reduce contention, a consumer takes items out of order if other consumers keep taking items before it can.
+		// Deleting one item manually must not trigger that behavior.
 		w.Must(w.Operator.Delete(ctx, "/q/entries/entry-100-0000000050", ops.Any))
 		take(slow, "item0005")
 		pause = 0

@@ -24,8 +24,8 @@ type holder struct {
 // holders is the set of processes that hold one lock or the permits of one semaphore.
 type holders map[*holder]bool
 
-// conflicting returns the names of the other holders that must not hold the lock together with h. It skips sessions
-// that the simulator expired by force, because their clients had no chance to stop in time.
+// conflicting returns the names of the processes that violate mutual exclusion by holding the lock at the same time as
+// h. It ignores a process whose session the simulator expired early, because that process had no time to stop working.
 func (all holders) conflicting(w *sim.World, h *holder) (names []string) {
 	for other := range all {
 		if other != h && !w.Expired(other.conn) && !w.Expired(h.conn) && (!other.shared || !h.shared) {

@@ -138,6 +138,7 @@ func TestConcurrentSubmitDoesNotOverwritePoolSettings(t *testing.T) {
 	})
 }
 
+// The test cancels a task and submits a new task with the same ID. The result must come from the new task.
 func TestPoolDistinguishesResubmittedTaskWithSameID(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
@@ -162,6 +163,8 @@ func TestPoolDistinguishesResubmittedTaskWithSameID(t *testing.T) {
 	})
 }
 
+// The test deletes the znode that stores a waiting task's payload. The worker pool must go on to run other tasks, and
+// must leave no task unfinished.
 func TestPoolKeepsWorkingAfterPayloadIsDeleted(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
@@ -182,6 +185,8 @@ func TestPoolKeepsWorkingAfterPayloadIsDeleted(t *testing.T) {
 	})
 }
 
+// While a client waits for a task, the test cancels the task and deletes its result. The client must get either the
+// result or an error, never an empty list.
 func TestWaitingForTaskReturnsResultOrErrorIfTaskIsCanceledAndDeleted(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {

@@ -69,8 +69,8 @@ func reportedChanges(report string) []string {
 	return slices.DeleteFunc(strings.Split(report, "\n"), func(line string) bool { return !strings.HasPrefix(line, "- ") })
 }
 
-// checkNewNames checks that new-exports.txt lists exactly the new exported names. This prevents accidental exports,
-// which cannot be removed after a release.
+// checkNewNames checks that new-exports.txt lists exactly the Go identifiers that have been exported since the last
+// release. This catches accidental exports, which cannot be removed once they are released.
 func checkNewNames(t *testing.T, added []string) {
 	const list = root + "/testdata/new-exports.txt"
 	if *rewrite {

@@ -15,13 +15,13 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// The constant "waiting" is recorded in place of an exit code for a command that blocked until the test terminated
-// it.
+// If a command hangs and the test has to terminate it, this text is recorded in place of the exit code.
 const waiting = "still waiting"
 
 const variablesFile = stateDir + "/variables"
 
-// setVariables sets the environment of the next bash command. PWD is its working directory.
+// setVariables saves the environment variables for the next bash command that the test runs. The PWD entry sets that
+// command's working directory.
 func setVariables(t *testing.T, variables map[string]string) {
 	var text strings.Builder
 	for name, value := range variables {
@@ -58,8 +58,8 @@ func (s *servers) bash(command string, idleTimeout time.Duration) outcome {
 	return outcome{status: status, stdout: stdout.String(), stderr: readFile(s.t, stderr.Name()), requests: s.requests.Load()}
 }
 
-// bashOnTerminal runs a command on a pseudo-terminal without input. It discards the output, because terminal output
-// may change between releases.
+// bashOnTerminal runs a bash command on a pseudo-terminal, and returns its exit status and its number of ZooKeeper
+// requests. The output is discarded, because zooctl does not promise stable terminal output across releases.
 func (s *servers) bashOnTerminal(command string, idleTimeout time.Duration) outcome {
 	c := bashCommand("TERM=xterm\n" + command)
 	s.requests.Store(0)
@@ -67,8 +67,9 @@ func (s *servers) bashOnTerminal(command string, idleTimeout time.Duration) outc
 	return outcome{status: waitForExit(c, idleTimeout), requests: s.requests.Load()}
 }
 
-// waitForExit returns the exit status of c, or terminates its process group after idleTimeout. Time during which a
-// process is busy counts only 1/20 towards the timeout, so that a slow command is not mistaken for a blocked one.
+// waitForExit waits for c and returns its exit status. If c does not exit within idleTimeout, its process group is
+// terminated. The timer runs 20 times slower while processes are doing work, so that a slow command is not mistaken for
+// a hung one.
 func waitForExit(c *exec.Cmd, idleTimeout time.Duration) string {
 	exited := make(chan error, 1)
 	go func() { exited <- c.Wait() }()

@@ -27,8 +27,9 @@ var (
 	seed       = flag.Uint64("seed", 1, "chooses the sample")
 	inputShare = flag.Float64("inputs", defaultShare(0.25), "the `SHARE` of the release's inputs that are compared")
 	varyShare  = flag.Float64("variants", defaultShare(0.06), "the `SHARE` of their variants that are compared")
-	// A comparison of two builds is repeated, and a difference is reported only if it occurs every time. With ten
-	// repetitions, output that varies at random between two values causes about two false reports in a million.
+	// Output can vary by chance, so a difference between two zooctl builds is reported only if it occurs in every
+	// repetition. With ten repetitions, output that has two equally likely values is falsely reported about twice in a
+	// million comparisons.
 	rounds = flag.Int("rounds", 10, "how many times a difference must occur before it is reported")
 )
 
@@ -40,10 +41,10 @@ func defaultShare(share float64) float64 {
 	return share
 }
 
-// TestBehaviour runs the same commands with the last release and with the current build. It compares exit codes,
-// stdout, and the final znodes and files. Messages may be reworded, but a command that succeeded without a message
-// must not gain one, and its number of requests may at most double. The current build must also pass the test scripts
-// of every release.
+// TestBehaviour checks that the current build is backward compatible with the last release. It runs the same commands
+// with both, and compares exit codes, stdout, and the resulting znodes and files. A command that used to succeed with
+// empty stderr must keep stderr empty, and may send at most twice as many requests. The current build must also pass
+// the test scripts of every release.
 func TestBehaviour(t *testing.T) {
 	if os.Getenv(inSandbox) != "" {
 		runJob(t)
@@ -107,9 +108,9 @@ func TestBehaviour(t *testing.T) {
 	}
 }
 
-// TestComparingTwoReleasesDetectsAKnownRegression runs the comparison on two releases with a known regression: in the
+// TestCompatibilityCheckDetectsChangedGrepOutput runs the comparison on two releases with a known regression: in the
 // second, \s in a grep pattern no longer matches a newline.
-func TestComparingTwoReleasesDetectsAKnownRegression(t *testing.T) {
+func TestCompatibilityCheckDetectsChangedGrepOutput(t *testing.T) {
 	j := newJob(t, "44c269e", "37b91ebb", `zooctl create /a $'x\ny'`, `zooctl grep -l 'x\sy' /a`)
 	log, passed := j.run(t)
 	assert.False(t, passed, "the comparison passed:%s", log)
@@ -124,9 +125,9 @@ func TestComparingTwoReleasesDetectsAKnownRegression(t *testing.T) {
 	assert.Equal(t, changes[1:], unusedIn(log, changes), "unused entries according to the log:%s", log)
 }
 
-// TestReleaseComparisonDetectsChangedStderrAndRequestCounts compares two releases whose differences show only on a
-// terminal, on stderr or in the request count.
-func TestReleaseComparisonDetectsChangedStderrAndRequestCounts(t *testing.T) {
+// This test checks the compatibility checker itself, using two zooctl releases with known differences. The checker must
+// report a change in stderr, a change in the number of ZooKeeper requests, and a change that occurs only on a terminal.
+func TestCompatibilityCheckDetectsChangedStderrAndRequestCounts(t *testing.T) {
 	j := newJob(t, "37b91ebb", "77963e77")
 	all := idioms(t)
 	for name, reports := range map[string][]string{
@@ -184,7 +185,8 @@ func isSampled(seed uint64, name string, share float64) bool {
 	return rand.New(rand.NewPCG(seed, h.Sum64())).Float64() < share
 }
 
-// knownScripts is the set of names and contents of the scripts seen so far. It avoids running duplicates.
+// knownScripts records the name and content of each test script seen so far, so that a script that appears in several
+// releases runs only once.
 type knownScripts map[string]bool
 
 func newKnownScripts(t *testing.T) knownScripts {
@@ -198,9 +200,8 @@ func newKnownScripts(t *testing.T) knownScripts {
 	return known
 }
 
-// The add method records a test script and reports whether it should run. It returns false for an empty script, and
-// for one whose content was added before. Except in nightly CI, it returns false for a repeated script name too, so
-// that only the newest version of each script runs.
+// add records a test script and reports whether the script should run. Empty scripts and duplicates do not run.
+// An older version of an already recorded script runs only in nightly CI.
 func (known knownScripts) add(in input) bool {
 	checks := checksOf(in.Script)
 	isNew := in.Script != "" && !known[checks] && (!known[in.Name] || testkind.Nightly())

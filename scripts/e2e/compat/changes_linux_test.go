@@ -127,13 +127,13 @@ func applyChanges(changes []*change, input, variant string, all []difference) (l
 	return left, used
 }
 
-// usageNote returns the line to log when c, an entry in the list of allowed differences between releases, is used. An
-// entry whose line never appears in the test log is reported as unused.
+// usageNote returns the message that the test logs when the allowlist entry c matches a difference between two zooctl
+// versions. The log is later searched for these messages to find entries that never matched.
 func (c *change) usageNote() string {
 	return fmt.Sprintf("changes.txt:%d accepts a difference\n", c.line)
 }
 
-// unusedIn returns the allowlist entries in changes that the given test log does not report as used.
+// unusedIn returns the allowlist entries that matched no difference in a test run, according to that run's log.
 func unusedIn(log string, changes []*change) []*change {
 	return slices.DeleteFunc(slices.Clone(changes), func(c *change) bool { return strings.Contains(log, c.usageNote()) })
 }

@@ -18,8 +18,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// The test sends each release's recorded requests to "zooctl cluster control", and checks that the current build gives
-// the recorded replies. The nightly run validates each recording against the release that produced it.
+// A release's control.txt file records requests to "zooctl cluster control" and their replies. The current build must
+// give the same replies. Nightly runs replay the file against the released binary too, to verify the recording.
 func TestClusterControlProtocolIsBackwardCompatible(t *testing.T) {
 	all := releases(t)
 	t.Parallel()

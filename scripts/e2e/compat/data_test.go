@@ -15,9 +15,9 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// TestCurrentBuildReadsDataWrittenByEarlierReleases runs read.sh with the current build on the data that each release
-// stored. The output must match the release's own, except that JSON may have new fields. The test is not parallel,
-// because the recorded cluster uses fixed ports.
+// The test data holds files written by earlier zooctl releases. The script read.sh reads those files with the current
+// build. Its output must match the output recorded with the earlier release, except that JSON may have new fields. The
+// test is not parallel, because the files describe a local cluster with fixed ports.
 func TestCurrentBuildReadsDataWrittenByEarlierReleases(t *testing.T) {
 	for _, r := range releases(t) {
 		t.Run(string(r), func(t *testing.T) { checkData(t, r) })
@@ -59,8 +59,8 @@ func checkData(t *testing.T, r release) {
 	}
 }
 
-// omitEmptyContainers removes three empty container znodes from the recorded output of release 554a660. The server
-// deletes empty containers automatically, so those znodes are gone by the time the test lists the tree.
+// omitEmptyContainers removes three empty container znodes from the expected output, which was recorded with zooctl at
+// commit 554a660. The server deletes empty containers, so those znodes are gone when this test lists the tree.
 func omitEmptyContainers(t *testing.T, commands [][]string) {
 	t.Helper()
 	i := slices.IndexFunc(commands, func(lines []string) bool { return strings.HasPrefix(lines[0], "$ zooctl get -o json ") })
@@ -99,7 +99,8 @@ func isCompatibleLine(want, got string) bool {
 	return covers(w, g, reflect.DeepEqual)
 }
 
-// covers reports whether the JSON value got equals want, apart from additional fields. equal compares scalars.
+// covers reports whether two decoded JSON values match. Objects in "got" may have fields that "want" lacks. Scalars are
+// compared with the "equal" callback.
 func covers(want, got any, equal func(want, got any) bool) bool {
 	switch want := want.(type) {
 	case map[string]any:

@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// difference is a result, such as a command's stdout, that differs between the release (old) and the current build
-// (now). If a build did not produce the result, its text is empty.
+// difference holds two versions of one output, such as a command's stdout. The field "old" comes from an earlier zooctl
+// release, and "now" from the current build. A field is empty if that build produced no such output.
 type difference struct {
 	subject
 	old, now string
@@ -23,8 +23,8 @@ func differences(old, now *result) (all []difference) {
 		if _, known := index[f.subject]; !known {
 			index[f.subject], all = len(all), append(all, difference{subject: f.subject})
 		}
-		// Random IDs in znode names have been replaced by placeholders, so several znodes can have the same name.
-		// Concatenate the values recorded under one name.
+		// Two znodes can be recorded under the same name, because the test replaces random IDs in names with a
+		// placeholder. Append to the recorded text, so that the second znode does not overwrite the first.
 		if d := &all[index[f.subject]]; i < len(old.observations) {
 			d.old += f.text
 		} else {
@@ -53,13 +53,14 @@ func differences(old, now *result) (all []difference) {
 	return slices.DeleteFunc(slices.Clone(all), isHarmless)
 }
 
-// isAmong reports whether d also occurs in others. Two differences match if they concern the same output of the same
-// command and have the same old value. For request counts, which depend on timing, the value is ignored.
+// isAmong reports whether the given list contains a difference that matches d. A match has the same command, the same
+// kind of output (such as stdout) and the same text from the old release. For request counts the text may differ,
+// because the counts depend on timing.
 func (d difference) isAmong(others []difference) bool {
 	return slices.ContainsFunc(others, func(o difference) bool { return o.subject == d.subject && (o.old == d.old || d.what == "requests") })
 }
 
-// lines returns the removed and the added lines. A line that has moved appears in both.
+// lines computes a line diff from d.old to d.now. A line that has moved counts as both removed and added.
 func (d difference) lines() (removed, added []string) {
 	rest := slices.Collect(strings.Lines(d.now))
 	for line := range strings.Lines(d.old) {
@@ -75,7 +76,8 @@ func (d difference) lines() (removed, added []string) {
 	return removed, append(added, rest...)
 }
 
-// report formats d as a heading followed by the removed and added lines. The file changes.txt uses the same format.
+// report formats d as a heading followed by the removed lines (prefixed with "-") and the added lines ("+"). The list
+// of intentional differences, changes.txt, uses the same format.
 func (d difference) report(heading string) string {
 	if d.command != "" {
 		heading += "$ " + oneLine(d.command) + "\n"

@@ -34,7 +34,8 @@ func checksOf(script string) string { return withoutCommands(withoutStderr(scrip
 // withoutStderr removes the stderr assertions from a script.
 func withoutStderr(script string) string { return withoutCommands(script, stderrCheck) }
 
-// withoutCommands removes the matching lines from a txtar script's commands. It does not change the embedded files.
+// withoutCommands removes the lines that match the regular expression from a txtar test script. It does not change the
+// files embedded in the script.
 func withoutCommands(script string, lines *regexp.Regexp) string {
 	end := len(script)
 	if at := firstFile.FindStringIndex(script); at != nil {
@@ -43,8 +44,8 @@ func withoutCommands(script string, lines *regexp.Regexp) string {
 	return lines.ReplaceAllString(script[:end], "") + script[end:]
 }
 
-// exception is a patch for a test script of an earlier release, read from exceptions.txt. It replaces lines that fail
-// because zooctl's behavior has changed on purpose.
+// exception is a patch that lets a test script from an earlier release pass with the current zooctl, after an intended
+// change in behavior. The patches are listed in exceptions.txt.
 type exception struct{ script, old, now string }
 
 // apply applies the patch e to the test script named e.script. It returns an error if the patch has no effect.

@@ -20,8 +20,9 @@ import (
 
 const firstWithFixtures release = "77963e77"
 
-// This test runs the pytest and JUnit suites of the last release with the current zooctl executable and plugins.
-// Nightly CI covers older releases as well, and repeats each suite with the plugins of its own release.
+// zooctl ships plugins for pytest and JUnit. This test runs the last release's tests for those plugins against the
+// current executable and plugins. Nightly CI adds older releases, and tries the old plugins with the current
+// executable.
 func TestReleasedPytestAndJUnitSuitesPassWithCurrentZooctl(t *testing.T) {
 	all := releases(t)
 	needHistory(t)
@@ -43,8 +44,8 @@ func TestReleasedPytestAndJUnitSuitesPassWithCurrentZooctl(t *testing.T) {
 	}
 }
 
-// checkPytest runs an earlier release's Python tests. The tests come from the source directory given as "released", and
-// zooctl's pytest plugin comes from the one given as "plugin".
+// checkPytest runs the Python tests of an earlier zooctl release. Both string arguments are paths of zooctl source
+// trees: "released" supplies the tests, and "plugin" supplies the pytest plugin that the tests use.
 func checkPytest(t *testing.T, released, plugin string) {
 	dir := exampleProject(t, released, `\.py$`)
 	require.NoError(t, os.CopyFS(dir, os.DirFS(released+"/localcluster/python/tests")))
@@ -68,9 +69,8 @@ junit.jupiter.execution.parallel.config.strategy=fixed
 junit.jupiter.execution.parallel.config.fixed.parallelism=4
 `
 
-// checkJUnit runs an earlier release's Java tests. The tests come from the source directory given as "released", and
-// zooctl's JUnit extension comes from the one given as "plugin". Both are compiled together, so no jars need to be
-// built.
+// checkJUnit runs the Java tests of an earlier zooctl release. Both string arguments are paths of zooctl source trees:
+// "released" supplies the tests, and "plugin" supplies the JUnit extension that the tests use.
 func checkJUnit(t *testing.T, released, plugin string) {
 	dir := exampleProject(t, released, `\.java$|^pom\.xml$`)
 	writeFile(t, dir+"/pom.xml", extensionDependency.ReplaceAllString(readFile(t, dir+"/pom.xml"), springDependencies))
@@ -83,8 +83,8 @@ func checkJUnit(t *testing.T, released, plugin string) {
 // namedCodeBlock matches a file name in backquotes followed by a fenced Markdown code block, and captures both.
 var namedCodeBlock = regexp.MustCompile("(?s)`([\\w./-]+)`:\n\n```\\w+\n(.*?)```")
 
-// exampleProject extracts example files from zooctl's manual into a new directory, and returns that directory. It
-// extracts only files whose names match the given regular expression.
+// exampleProject returns a new directory that contains example files extracted from zooctl's manual. The manual comes
+// from the given source tree. The regular expression selects the files by name, for example `\.py$`.
 func exampleProject(t *testing.T, source, expression string) string {
 	dir, wanted, found := t.TempDir(), regexp.MustCompile(expression), false
 	for _, page := range filesIn(t, source, manualPages) {
@@ -115,8 +115,8 @@ var (
 	intendedFailure = regexp.MustCompile(`never fired|NoNode(Error|Exception)|IllegalStateException outage`)
 )
 
-// runSuite runs a test runner such as pytest in dir, and checks the JUnit XML files that the runner writes. The
-// reports argument is a glob that matches those files.
+// runSuite runs pytest or Maven in dir, and reads the results from the JUnit XML files that match the glob "reports".
+// Tests whose names start with "fails" or "test_fails" must fail. All others must pass.
 func runSuite(t *testing.T, dir, reports, runner string, args ...string) {
 	program, err := exec.LookPath("zooctl") // TestMain has put the current build first on the PATH
 	require.NoError(t, err)

@@ -73,8 +73,8 @@ func scriptsOf(t *testing.T, r release, source string) (all []input) {
 // idiomCommand matches one shell command, including its indented continuation lines, in the scripts idioms/*.sh.
 var idiomCommand = regexp.MustCompile(`(?m)^[^#\s].*(\n[ \t].*)*`)
 
-// alwaysDirective matches an "# always: NAME" line in a test script. The compatibility test reruns each command with a
-// random sample of variations, such as changed arguments. The directive adds the variation NAME to every sample.
+// alwaysDirective matches a line such as "# always: on a terminal" in a test script. Scripts are normally rerun under a
+// few randomly chosen conditions. This line names a condition that must be tested every time.
 var alwaysDirective = regexp.MustCompile(`(?m)^# always: (.+)`)
 
 // idioms returns a test case for each shell script in the directory "idioms". The scripts contain typical user

@@ -11,10 +11,10 @@ import (
 	"github.com/zooctl/zooctl/scripts/scripttest"
 )
 
-// TestOldAndNewVersionsCanShareRecipesOnOneEnsemble runs each release alongside the current build on one ensemble, as
-// during an upgrade. Each script in the mixed directory uses two executables, $A and $B, and runs once with the
-// release in each role.
-func TestOldAndNewVersionsCanShareRecipesOnOneEnsemble(t *testing.T) {
+// This test simulates an upgrade, during which an earlier release of zooctl and the current build share an ensemble.
+// Each script in mixed/*.sh uses two executables, $A and $B. The script runs twice: once with the earlier release as
+// $A, and once with that release as $B.
+func TestOldAndNewZooctlVersionsCanShareLocksAndQueues(t *testing.T) {
 	all := releases(t)
 	needHistory(t)
 	t.Parallel()

@@ -17,8 +17,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-// probe holds modified versions (variants) of one command, and a snapshot of the znodes and files from before that
-// command. Each variant starts from the snapshot, so it cannot affect other commands.
+// probe holds test cases derived from one command line, for example by adding "-o json". Every case starts from the
+// same saved copy of the znodes and files, so the cases cannot affect each other.
 type probe struct {
 	state    string
 	variants []variant
@@ -30,9 +30,9 @@ var (
 	timingDependent = regexp.MustCompile(`\bbench\b|--chaos|--fault|--(for|timeout|max-hold|connect-timeout)[ =]\d+ms|(-w|--wait) \d+ms|\bsleep\b`)
 )
 
-// addProbe schedules variations of a command line to be tested later. It saves a snapshot of the current znodes and
-// files, from which each variation will start. It returns false if the test case uses more than one server, because a
-// snapshot covers only one.
+// addProbe derives test cases from a command line, for example by adding "-o json" or replacing a number with 0. The
+// cases run later, so addProbe saves the current znodes and files for them. It returns false if more than one server is
+// involved, because it can save only one server's data.
 func (r *jobRunner) addProbe(command string, asWritten bool) bool {
 	if r.size > 1 || startsServers.MatchString(command) {
 		return false
@@ -76,8 +76,9 @@ func (r *jobRunner) compareVariants(p probe) {
 	}
 }
 
-// runVariant restores the snapshot in p and runs the command line in v. If v specifies a failure, runVariant injects
-// that failure into the Nth write request, where N is faultAt, and returns the list of write requests with the result.
+// runVariant runs v.command with the given zooctl executable, starting from the znodes and files saved in p. If v.fault
+// is set, a proxy makes one write request fail: the first if faultAt is 1, and so on. The "writes" result lists the
+// write requests that the proxy saw.
 func (r *jobRunner) runVariant(program string, p probe, v variant, idleTimeout time.Duration, faultAt int) (res *result, writes []string) {
 	require.NoError(r.t, os.RemoveAll(stateDir))
 	output(r.t, "/tmp", "cp", "-a", p.state, stateDir)
@@ -156,13 +157,13 @@ func (s *servers) startFaultProxy(f fault, at int) (address string, end func() [
 	}
 }
 
-// maxFaults is the maximum number of write requests per command at which the test injects a failure. Later requests
-// usually repeat earlier ones in a loop.
+// maxFaults limits fault injection to a command's first few write requests. Later writes usually come from a loop, so
+// failing them would test nothing new.
 const maxFaults = 8
 
 // differencesUnderFaults compares how a released zooctl and the current build react to a failed write. It runs a
-// command repeatedly, and makes a different write request fail each time. The two builds may send different writes,
-// so a result counts as a difference only if the released build never produced it.
+// command repeatedly with each build, failing the first write, then the second, and so on. The builds may send
+// different writes, so it reports only results of the current build that match no run of the released build.
 func (r *jobRunner) differencesUnderFaults(p probe, v variant, idleTimeout time.Duration) (all []difference) {
 	plain, writes := r.runVariant(oldProgram, p, v, idleTimeout, 0)
 	if plain.observations[0].text == waiting {

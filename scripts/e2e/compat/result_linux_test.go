@@ -35,7 +35,8 @@ type observation struct {
 	text string
 }
 
-// subject identifies a value that is compared between builds, such as the stdout of the third command.
+// subject identifies one result of a test script, such as the stdout of its third command. Results with the same
+// subject are compared between the old and the new zooctl build.
 type subject struct {
 	n       int // the command's number, counting from 1; 0 means the final state
 	command string
@@ -81,11 +82,11 @@ func isRacy(code string) bool {
 
 var (
 	polls = regexp.MustCompile(`(^|[^-])\buntil |\bwhile (! )?zooctl|\beventually `)
-	// unstableOutput matches commands whose output may change between releases: help, messages, logs, the version and
-	// request traces.
+	// unstableOutput matches command lines whose output is allowed to change between releases, such as "zooctl help",
+	// "zooctl version" and commands that print logs or error messages.
 	unstableOutput = regexp.MustCompile(`2>&1|\bhelp\b| -h\b|zooctl( -\S+)*$|\b(__complete\w*|bench|completion|proxy|cluster logs|events\.jsonl|zooctl-logs)\b|zooctl (--)?version`)
-	// printsMetrics matches commands that print server metrics and roles, which depend on elections and on earlier
-	// requests.
+	// printsMetrics matches command lines, such as "zooctl health", that print server metrics or say which server is
+	// the leader. That output varies between runs.
 	printsMetrics = regexp.MustCompile(`\b(admin|cluster|demo|doctor|health|sessions|server|top)\b`)
 
 	metricValue = regexp.MustCompile(`[0-9][0-9a-fx.]*( ?[kKMG]i?B?\b| B\b)?|\b(leader|follower)\b`)
@@ -136,8 +137,8 @@ func masked(text string) string {
 	return result
 }
 
-// addState records the final znodes and files in res. It skips ephemeral znodes, because a command may exit before
-// the servers have closed its session.
+// addState adds to res the znodes and files that exist at the end of a test case. It skips ephemeral znodes, because
+// they may or may not have been deleted yet when their client exits.
 func (r *jobRunner) addState(res *result, s *servers) {
 	if res.raced {
 		return

@@ -44,7 +44,8 @@ var (
 	background = regexp.MustCompile(`[^&>|]&(\w+&)?(\s|$|['")])`)
 )
 
-// runJob runs inside the sandboxed child process of TestBehaviour. It reads one test case from stdin and runs it.
+// runJob reads one backward compatibility test case from stdin and runs it. It is called in a sandboxed child process
+// of the test binary.
 func runJob(t *testing.T) {
 	r := &jobRunner{t: t, size: 1, shapes: map[string]bool{}}
 	require.NoError(t, json.NewDecoder(os.Stdin).Decode(&r.job))
@@ -74,8 +75,8 @@ func runJob(t *testing.T) {
 		old := r.runInput(oldProgram, r.chroot, round, round == 0)
 		return differences(old, r.runInput(newProgram, r.chroot, round, false))
 	})
-	// Repeat the comparison of the two builds, adding a chroot if the test case has none and removing the chroot
-	// otherwise. Skip scripts with background commands, because changing the chroot could make them hang.
+	// Compare the two zooctl builds a second time, so that the test case runs both with and without a chroot. Skip
+	// scripts with background commands, because changing the chroot could make those scripts hang.
 	if in.Examples == nil && !background.MatchString(in.Script) && r.isSampled(variant) {
 		r.compare(variant, func(round int) []difference {
 			return differences(r.runInput(oldProgram, otherRoot, round, false), r.runInput(newProgram, otherRoot, round, false))
@@ -100,8 +101,8 @@ func (r *jobRunner) isSampled(what string) bool {
 	return isSampled(r.Seed, r.Input.Name+" "+what, r.Variants)
 }
 
-// runInput runs all commands of the test case on new servers. If the argument "collect" is true, runInput saves
-// snapshots of the test state, so that a single command can be rerun later, for example with different arguments.
+// runInput starts new servers and runs the commands of the test case with the given zooctl binary. If "collect" is
+// true, it saves the state that precedes a command, so that the command can later be rerun alone.
 func (r *jobRunner) runInput(program, chroot string, round int, collect bool) *result {
 	require.NoError(r.t, errors.Join(os.RemoveAll(stateDir), os.MkdirAll(homeDir, 0o700)))
 	useProgram(r.t, program)
@@ -140,12 +141,12 @@ func (r *jobRunner) runInput(program, chroot string, round int, collect bool) *r
 	return res
 }
 
-// timeoutForRound returns the timeout for the given repetition of a test case. The timeout doubles up to three times,
-// so that a slow command is not repeatedly mistaken for a blocked one.
+// timeoutForRound returns the timeout for the given repetition of a test case. The timeout doubles with each
+// repetition, up to 8 times its initial value, so that a slow command gets enough time to finish.
 func timeoutForRound(round int, first time.Duration) time.Duration { return first << min(round, 3) }
 
-// unlisted returns the differences that changes.txt does not list as intentional. It prints a line for each
-// changes.txt entry that matched.
+// unlisted filters the differences between two zooctl builds, dropping those that changes.txt declares intentional. It
+// prints a line for each matching entry of that file, so that unused entries can be detected.
 func (r *jobRunner) unlisted(variant string, all []difference) []difference {
 	left, used := applyChanges(r.changes, r.Input.Name, variant, all)
 	for _, c := range slices.Compact(used) {
@@ -154,9 +155,9 @@ func (r *jobRunner) unlisted(variant string, all []difference) []difference {
 	return left
 }
 
-// compare reports reproducible differences between the old and new zooctl builds, unless changes.txt lists them as
-// intentional. A difference is reproducible if the callback returns it every time, with the same result for the old
-// build.
+// compare fails the test if the current zooctl build behaves differently from the released one. The callback runs both
+// builds and returns their differences. A difference is ignored if changes.txt lists it as intentional, or if it does
+// not recur each time the callback is rerun.
 func (r *jobRunner) compare(variant string, run func(round int) []difference) {
 	r.compared++
 	heading := "input: " + r.Input.Name + "\nvariant: " + variant + "\n"

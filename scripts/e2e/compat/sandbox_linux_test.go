@@ -45,13 +45,14 @@ type job struct {
 	Variants float64 // the fraction of variants to run
 }
 
-// run executes the test case j by starting a copy of the test binary in a new sandbox.
+// run executes the test case j in a copy of the test binary, which it isolates in new Linux namespaces.
 func (j job) run(t *testing.T) (log string, passed bool) {
 	text, err := json.Marshal(j)
 	require.NoError(t, err)
 	self, err := os.Executable()
 	require.NoError(t, err)
-	// The shell remains PID 1 so that it reaps orphaned processes.
+	// Run the test binary under sh, which is PID 1 in the new PID namespace and reaps orphaned processes. The trailing
+	// "exit" keeps sh from replacing itself with the test binary.
 	c := exec.CommandContext(t.Context(), "sh", "-c", `"$@"; exit`, "sh", self, "-test.run=^TestBehaviour$", "-test.v="+strconv.FormatBool(testing.Verbose()))
 	c.Env = []string{inSandbox + "=" + strings.Join(namespaces(t), " "), "PATH=/tmp/bin:" + os.Getenv("PATH"), "GOMAXPROCS=1"} // many sandboxes run at once
 	c.Stdin = bytes.NewReader(text)
@@ -117,11 +118,11 @@ func setUpSandbox(t *testing.T, j job) {
 	require.NoError(t, errors.Join(unix.IoctlIfreq(socket, unix.SIOCSIFFLAGS, loopback), unix.Close(socket)))
 }
 
-// useProgram installs program as the zooctl on the PATH.
+// useProgram makes the "zooctl" command on the PATH a symlink to the given executable.
 func useProgram(t *testing.T, program string) {
 	require.NoError(t, errors.Join(os.RemoveAll("/tmp/bin/zooctl"), os.Symlink(program, "/tmp/bin/zooctl")))
-	// Randomize the next PID. If each build got the same PIDs on every run, PIDs in the output would look like a
-	// reproducible difference between the builds.
+	// Randomize the next PID. The test reports output that differs reproducibly between two zooctl builds. With
+	// predictable PIDs, a command that prints a PID could be reported by mistake.
 	_ = os.WriteFile("/proc/sys/kernel/ns_last_pid", []byte(strconv.Itoa(10000+rand.N(10000))), 0) // not every kernel has this file
 }
 
@@ -145,7 +146,7 @@ func killStarted() bool {
 	return pids != nil
 }
 
-// isBusy reports whether any process of the tested commands is runnable or waiting for disk I/O.
+// isBusy reports whether any process started by the test case is running, ready to run or waiting for disk I/O.
 func isBusy() bool {
 	for _, pid := range startedProcesses() {
 		threads, _ := filepath.Glob("/proc/" + strconv.Itoa(pid) + "/task/*") // "*/stat" would list each thread's directory

@@ -33,7 +33,8 @@ type scriptRun struct {
 }
 
 var (
-	// testscript's built-in commands cannot be overridden, so scripts are rewritten to call custom ones.
+	// These patterns find the "exec", "stdin" and "env" lines of a script. testscript's "exec" cannot be overridden, so
+	// the test replaces it with a custom command that records the output.
 	execLine  = regexp.MustCompile(`(?m)^((?:\[\S+\] )*(?:! )?)exec (.*(?:[^&\n]))$`)
 	stdinLine = regexp.MustCompile(`(?m)^stdin (.*)$`)
 	envLine   = regexp.MustCompile(`(?m)^env .*`)
@@ -87,7 +88,7 @@ func (s *scriptRun) exits(ts *testscript.TestScript, _ bool, args []string) {
 	}
 }
 
-// observe runs a command, and records its exit code, output and request count in s.result.
+// observe runs a command. It records the exit code, the output and the number of ZooKeeper requests in s.result.
 func (s *scriptRun) observe(ts *testscript.TestScript, args []string) (status int) {
 	var words []string
 	for _, arg := range args {
@@ -112,8 +113,8 @@ func (s *scriptRun) observe(ts *testscript.TestScript, args []string) (status in
 	} else if err != nil {
 		status = 127
 	}
-	// The stdout of concurrent commands varies from run to run, so omit it from the comparison of the old and new
-	// zooctl executables.
+	// This output is later compared between two zooctl releases. Discard it if it can differ from run to run, for
+	// example because a background command is running.
 	stdout := ts.ReadFile("stdout")
 	if s.result.raced = s.result.raced || races; races || unstableOutput.MatchString(text) {
 		stdout = ""
@@ -127,8 +128,8 @@ func (s *scriptRun) observe(ts *testscript.TestScript, args []string) (status in
 	return status
 }
 
-// textOfFiles concatenates the shell scripts that the given command-line arguments mention. It reads the scripts from
-// the test's txtar archive.
+// textOfFiles returns the concatenated contents of the shell scripts named in a command line. For "sh -e run.sh", it
+// returns the file run.sh from the test's txtar archive.
 func (s *scriptRun) textOfFiles(words []string) (text string) {
 	for _, file := range txtar.Parse([]byte(s.Input.Script)).Files {
 		if strings.HasSuffix(file.Name, "sh") && slices.ContainsFunc(words, func(w string) bool { return strings.Contains(w, file.Name) }) {
@@ -138,7 +139,8 @@ func (s *scriptRun) textOfFiles(words []string) (text string) {
 	return text
 }
 
-// saveForBash passes the script's environment variables and working directory to the next bash command.
+// saveForBash saves the testscript's current environment variables and working directory, so that a command from the
+// script can be rerun in bash with the same environment.
 func (s *scriptRun) saveForBash(ts *testscript.TestScript) {
 	now := map[string]string{"PWD": ts.MkAbs("."), "WORK": ts.Getenv("WORK")}
 	for name := range s.variables {

@@ -14,8 +14,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// A variant is a test case derived from a shell command by changing its arguments, znodes or environment. The file
-// changes.txt, which lists the intended differences between zooctl versions, refers to variants by name.
+// A variant is a test case derived from a zooctl command line, for example by adding "-o json" or by running the
+// command on a terminal. Its name identifies it in changes.txt, the list of intended differences between zooctl
+// versions.
 type variant struct {
 	name     string
 	command  string
@@ -70,7 +71,7 @@ func split(command string) (w words, ok bool) {
 	return w, true
 }
 
-// with returns the command with the arguments [i:j] replaced by others.
+// The "with" method returns the command line after replacing zooctl's arguments [i:j] with the given strings.
 func (w words) with(i, j int, others ...string) string {
 	return w.head + " " + strings.Join(slices.Concat(w.all[:i], others, w.all[j:]), " ") + w.tail
 }
@@ -121,7 +122,8 @@ func (w words) variants() []variant {
 	return all
 }
 
-// changeValues returns a setup function that applies change to the non-empty znode values.
+// changeValues returns a setup function that replaces each znode's value v with change(v). It skips system znodes,
+// empty values, and values of 64 KiB or more.
 func changeValues(change func(string) string) func(context.Context, *ops.Conn) error {
 	return func(ctx context.Context, c *ops.Conn) error {
 		for _, v := range scan(ctx, c, "/") {

@@ -19,16 +19,16 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// startClients starts one background zooctl process for each number in the lengths argument. Each process runs a job
-// that sleeps for that many seconds.
+// startClients runs the given zooctl subcommand in the background, once per duration. For example, startClients("lock
+// run /l", 2, 5) starts two clients, which hold /l for 2 and 5 seconds.
 func (w *workload) startClients(command string, lengths ...int) {
 	for _, seconds := range lengths {
 		w.start("zooctl %s -- job %s %d", command, w.newJob(strings.Fields(command)[0]), seconds)
 	}
 }
 
-// startWorker starts a worker, and submits items to it after a delay. The arguments "work" and "push" are the zooctl
-// subcommands for those two steps, and "wait" is the delay in seconds.
+// startWorker starts a consumer and a producer in the background. The "work" and "push" parameters are their zooctl
+// subcommands, such as "pool worker /p" and "pool submit /p". The producer starts after "wait" seconds.
 func (w *workload) startWorker(work, push string, wait, items, seconds int) {
 	var jobs []string
 	for range items {
@@ -39,8 +39,8 @@ func (w *workload) startWorker(work, push string, wait, items, seconds int) {
 	w.start(`sleep %d; printf '%%s\n' %s | zooctl %s --lines`, wait, all, push)
 }
 
-// startSingleJobs starts the zooctl commands that need not compete for a lock, such as "group join" and "watch". Each
-// command runs one job, which is a script that sleeps.
+// startSingleJobs starts zooctl commands that do not compete with each other, such as "group join" and "watch". Each
+// command runs a script that simulates work by sleeping.
 func (w *workload) startSingleJobs(seconds int) {
 	w.run("zooctl create /conf; zooctl create /conf/a 1")
 	w.startClients("group join /group", seconds)
@@ -90,8 +90,8 @@ func TestJobsRunExactlyOnceDespiteServerFailures(t *testing.T) {
 		must.Get(f(t.Context(), []string{server}))(t)
 	}
 	fault := func(name string, f func()) {
-		// Give the clients time to confirm that their sessions are alive. Otherwise they would treat consecutive server
-		// failures as one long outage.
+		// Let the clients recover from the previous server failure before causing the next one. Otherwise they would
+		// treat the two failures as one long outage.
 		time.Sleep(leasetime.Budget{Timeout: leasetime.DefaultTimeout}.ReportDelay())
 		n := w.running()
 		t.Logf("%s: %d jobs run", name, n)

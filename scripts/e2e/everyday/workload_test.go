@@ -22,7 +22,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// TestMain runs zooctl instead of the tests if the binary is invoked under that name.
+// TestMain runs zooctl instead of the tests if the test binary is invoked under the name "zooctl".
 func TestMain(m *testing.M) {
 	if filepath.Base(os.Args[0]) == "zooctl" {
 		os.Exit(cmd.Main(os.Args[1:]))
@@ -32,9 +32,10 @@ func TestMain(m *testing.M) {
 
 // programs are helper scripts that are installed on the PATH.
 var programs = map[string]string{
-	// "job NAME SECONDS" logs "start", sleeps, and logs "end" unless it was interrupted.
+	// "job NAME SECONDS" appends "start" to NAME.log and sleeps. Unless it is interrupted, it then appends "end".
 	"job": `echo start >> "$1.log"; sleep "$2" && echo end >> "$1.log"`,
-	// "service 'NAME…' CMD…" runs CMD until the named jobs have finished. It fails if CMD exits earlier.
+	// "service 'a b' CMD…" runs CMD until the jobs a and b have each logged "end", and then terminates CMD. The script
+	// fails if CMD exits before the jobs finish.
 	"service": `jobs=$1; shift; "$@" & p=$!
 		trap 'kill $p' TERM
 		for j in $jobs; do until grep -qs end "$j.log"; do kill -0 $p || exit 1; sleep 1; done; done

@@ -11,7 +11,7 @@ import (
 // reconnect loses its locks.
 const faultDuration = 40 * time.Second
 
-// effect is the most severe consequence that a fault is allowed to have.
+// effect is the worst consequence that the test accepts from an injected fault: none, stopped jobs or lost data.
 type effect int
 
 const (
@@ -64,8 +64,8 @@ var faults = []fault{
 		f.restore()
 	}},
 	{name: "acl-mistake", nightly: true, effect: stopsJobs, inject: func(f *fleet) {
-		// Make the znode of the "elect run" leader unreadable. The next candidate then gets no watch event when that
-		// znode is deleted.
+		// Host web1 has won a leader election. Make its election znode unreadable, so that host web2 gets no watch
+		// event when the znode is deleted. Host web2 must become the leader anyway.
 		f.sh(`node=$(zooctl grep -l web1 /leader); SECRET=operator:secret zooctl --auth digest:env:SECRET -y acl set "$node" auth::cdrwa`)
 		f.awaitJob("leader", "web2", true)
 	}},
@@ -133,7 +133,8 @@ var faults = []fault{
 }
 
 // backUp copies the servers' data directories, and then restarts the ensemble the given number of times to raise its
-// epoch. The backup includes /gates and /app, because zooctl may not notice data loss if a top-level znode disappears.
+// epoch. It first creates /gates and /app, the parents of znodes that the clients will watch. If the backup lacked
+// those parents, zooctl might not detect the data loss after a restore.
 func (f *fleet) backUp(epochs int) {
 	f.sh("zooctl create /gates; zooctl create /app; cp -r data backup")
 	for range epochs {
@@ -170,7 +171,7 @@ func (f *fleet) reconnectAndQuery() {
 	<-end
 }
 
-// checkCommandsSucceed runs 100 short commands through the load balancer.
+// checkCommandsSucceed runs "zooctl get" 100 times through the load balancer, and checks that at least 99 runs succeed.
 func (f *fleet) checkCommandsSucceed() {
 	end := time.After(faultDuration)
 	out := f.sh(`seq 100 | xargs -P 4 -I N ip netns exec web1 zooctl -z ` + balancer + ` get /app/config/version || true`)

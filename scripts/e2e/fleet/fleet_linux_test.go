@@ -16,7 +16,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// isolatedVariable is set in the copy of the test program that runs inside the namespaces.
+// isolatedVariable is the environment variable that tells the test binary that it has been re-executed in its own Linux
+// namespaces.
 const isolatedVariable = "ZOOCTL_TEST_ISOLATED"
 
 // TestMain runs the zooctl CLI instead of the tests if the test binary is invoked as "zooctl".

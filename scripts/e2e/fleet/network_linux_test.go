@@ -86,7 +86,8 @@ func newFleet(t *testing.T) *fleet {
 	return f
 }
 
-// zone returns DNS records for the three servers. Each IP address is prefix followed by the server's ID.
+// zone returns DNS records for the three ZooKeeper servers. With the prefix "10.0.0.2", zk1.test resolves to 10.0.0.21,
+// zk2.test to 10.0.0.22, and so on.
 func zone(prefix string) dnstest.Zone {
 	return dnstest.Zone{Hosts: map[string][]string{"zk1.test": {prefix + "1"}, "zk2.test": {prefix + "2"}, "zk3.test": {prefix + "3"}}}
 }
@@ -135,8 +136,8 @@ func (f *fleet) awaitScript(script string) {
 	})
 }
 
-// startServers starts servers, and waits until the ensemble is healthy. The servers get a high priority,
-// because real ones do not share their CPUs with the clients.
+// startServers starts a ZooKeeper server on each host and waits until the ensemble is healthy. The servers run at a
+// high CPU priority, so that the clients on the same machine cannot starve them.
 func (f *fleet) startServers(hosts ...string) {
 	for _, host := range hosts {
 		f.servers[host] = f.start(host, "server", fmt.Sprintf(
@@ -153,7 +154,8 @@ func (f *fleet) stopServers(hosts ...string) {
 	}
 }
 
-// signalHosts sends a signal to all processes on the hosts. A process may exit before the signal is sent.
+// signalHosts sends a signal to every process on the given simulated hosts. It ignores errors from "kill", because a
+// process may exit between being listed and being signaled.
 func (f *fleet) signalHosts(signal string, hosts ...string) {
 	for _, host := range hosts {
 		f.sh("kill -" + signal + " $(ip netns pids " + host + ") || true")
@@ -187,7 +189,8 @@ func (f *fleet) resetConnections() {
 	time.Sleep(3 * time.Second)
 }
 
-// startHAProxy balances connections without health checks, so it keeps using dead backends.
+// startHAProxy starts HAProxy in front of the three ZooKeeper servers. Health checks are off, so HAProxy forwards
+// connections even to servers that are down.
 func (f *fleet) startHAProxy() {
 	f.sh(`printf '%s\n' global 'maxconn 400' 'listen zookeeper' 'mode tcp' 'bind ` + balancer + `' 'balance roundrobin' \
 		'timeout connect 5s' 'timeout client 1m' 'timeout server 1m' 'server '{'a 10.0.0.21','b 10.0.0.22','c 10.0.0.23'}:2181 >haproxy.cfg

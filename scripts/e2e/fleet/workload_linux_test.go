@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 )
 
-// services lists the shell commands that run on every client host and must never exit. Those that contain a loop
-// simulate cron or a service manager.
+// services lists the shell commands that run on every client host for the whole test. Some rerun zooctl in a loop, as
+// cron or a service manager would.
 var services = map[string]string{
 	"elect":       `zooctl elect run /leader --id $HOST --rejoin -- job leader`,
 	"lock":        `while :; do zooctl lock run /lock -- job lock || sleep 1; done`,
@@ -78,7 +78,7 @@ func (f *fleet) startWorkload() {
 	f.checkServicesWork("before")
 }
 
-// job describes one run of testdata/job, as recorded in jobs.log.
+// job describes one run of the script testdata/job, which logs to jobs.log while it holds a lock or a similar resource.
 type job struct {
 	resource, host string
 	pid            int
@@ -108,9 +108,8 @@ func (f *fleet) jobs(since time.Time) []job {
 	return slices.DeleteFunc(slices.Collect(maps.Values(byPID)), func(j job) bool { return j.last < unixTime(since) })
 }
 
-// awaitJob waits until the given host runs the script testdata/job while holding a resource, such as a lock, whose name
-// starts with the "resource" argument. If handOver is true, awaitJob crashes the script on any other host that holds
-// the resource, so that the given host can acquire it.
+// awaitJob waits until host holds the named resource, such as "lock", and runs the script testdata/job. If handOver is
+// true and another host holds the resource, awaitJob frees the resource by crashing that host's script.
 func (f *fleet) awaitJob(resource, host string, handOver bool) (found job) {
 	f.t.Helper()
 	since := time.Now()
@@ -129,8 +128,8 @@ func (f *fleet) awaitJob(resource, host string, handOver bool) (found job) {
 	return found
 }
 
-// checkServicesWork checks that every long-running zooctl command processes new test data, such as a queue item. The
-// data contains the given tag, which distinguishes it from earlier data. On return, host web1 is the elected leader and
+// checkServicesWork checks that the long-running zooctl commands respond to new data. For example, it pushes a queue
+// item that contains tag, and waits for a worker to process the item. On return, host web1 is the elected leader and
 // holds the test's lock and semaphore permit.
 func (f *fleet) checkServicesWork(tag string) {
 	f.awaitScript(`test "$(zooctl ls /leader | wc -l)" = 2 && zooctl exists /members/web1 && zooctl exists /members/web2`)
@@ -180,8 +179,8 @@ func (f *fleet) checkExclusion(dataLost bool) {
 	all := f.jobs(time.Time{})
 	for i, a := range all {
 		for _, b := range all[:i] {
-			// Two jobs may run on the same shard of a worker pool at once only if the ensemble has lost data, including
-			// the znodes that give each shard a single owner.
+			// Znodes record which worker owns each shard. If the ensemble loses those znodes, two workers may run jobs
+			// for the same shard at once, so the test accepts that overlap.
 			excused := dataLost && strings.HasPrefix(a.resource, "shard")
 			if a.resource == b.resource && a.first < b.last && b.first < a.last && !excused {
 				f.t.Errorf("jobs %+v and %+v overlap, want one at a time", a, b)

@@ -22,8 +22,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// otherOutputs maps an example's name to a regular expression. If the example has been interrupted, matching output
-// is accepted in place of the documented output.
+// otherOutputs maps the name of an Example function to a regular expression for the output that it may print after the
+// test interrupts it. The test accepts such output as well as the text in the function's "Output:" comment.
 var otherOutputs = map[string]string{
 	"recipesExampleAcquire":  `lost: .*\n`,
 	"recipesExampleHeld_Run": `(/locks/\w+\n)*\d+ true\n`,

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
-// participant is one of the processes that a test starts to run an example from the manual.
+// participant is a running process, started by a test to execute an example from the manual.
 type participant struct {
 	t      *testing.T
 	cmd    *exec.Cmd

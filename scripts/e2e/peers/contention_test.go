@@ -41,8 +41,9 @@ func checkLockContention(t *testing.T, engines []ensemble, classes string) {
 	}
 }
 
-// contend starts the given programs and competes with them for the lock at path until they exit. Each lock holder
-// creates a file in dir, so that two simultaneous holders are detected.
+// contend starts the given programs, which all use the lock at path, and acquires that lock repeatedly until they exit.
+// Each client keeps a file in dir while it holds the lock. The test fails if contend finds another client's file while
+// holding the lock.
 func contend(t *testing.T, e ensemble, path, dir string, programs ...[]string) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()

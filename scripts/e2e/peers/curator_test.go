@@ -38,8 +38,8 @@ func runCurator(t *testing.T, ctx context.Context, e ensemble) (string, error) {
 
 var errClientKilled = errors.New("the program was killed in place of a server")
 
-// runWithServerControl runs a client program and returns its output. Lines that start with "! " are not output, but
-// requests to kill or start a server.
+// runWithServerControl runs a client program and returns its output. The program can ask the test to kill or start a
+// server by printing a line such as "! kill HOST:PORT". Those lines are omitted from the returned output.
 func (e ensemble) runWithServerControl(ctx context.Context, cmd *exec.Cmd) (string, error) {
 	var out, stderr strings.Builder
 	cmd.Stderr = &stderr

@@ -38,8 +38,9 @@ type javaFiles struct {
 	dir, classPath, shim string
 }
 
-// newJavaFiles creates a directory with the given files and the test key stores of package keystore. The server's
-// certificate is for "localhost". both.p12 trusts that certificate, and also holds the key for "client".
+// newJavaFiles creates a directory with the given files and a copy of the TLS key stores in
+// internal/auth/keystore/testdata. The server certificate is issued to "localhost". Clients can use the file both.p12
+// as their key store and as their trust store.
 func newJavaFiles(t *testing.T, files map[string]string) javaFiles {
 	t.Helper()
 	testkind.Tools(t)
@@ -127,8 +128,8 @@ func (f javaFiles) startShim(t *testing.T, flags string) (port string) {
 	return port
 }
 
-// runUntilCleanup starts cmd, which must use the test's context. The returned context is cancelled when the process
-// exits.
+// runUntilCleanup starts cmd and returns a context that is cancelled when the process exits. Create cmd with
+// t.Context(), so that the process is killed when the test finishes.
 func runUntilCleanup(t *testing.T, cmd *exec.Cmd) context.Context {
 	t.Helper()
 	cmd.Stderr = t.Output()
@@ -149,8 +150,8 @@ type javaClient struct {
 
 var identityLine = regexp.MustCompile(`(?m)^(ip|sasl|x509): .*$`)
 
-// compare checks that "whoami" prints the expected identities. It runs Apache's zkCli against the first port, and
-// zooctl's replacement for zkCli.sh against every port.
+// compare runs the zkCli command "whoami" and checks that it prints the identities in c.want. Apache's zkCli is tested
+// against the server on ports[0]. zooctl's replacement for zkCli.sh is tested against the servers on all ports.
 func (f javaFiles) compare(t *testing.T, c javaClient, ports ...string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)

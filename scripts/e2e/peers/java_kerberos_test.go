@@ -37,8 +37,8 @@ func TestZkCliShimGetsTheSameKerberosIdentityAsApacheZkCli(t *testing.T) {
 		f.compare(t, c, port)
 	}
 
-	// A zooctl context (a saved connection profile) that is imported from the Java configuration files must authenticate
-	// from any working directory.
+	// Import the Java configuration files into a saved connection profile. Kerberos authentication with that profile
+	// must succeed even from a different working directory.
 	f.write(t, "flags", login)
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
 	zooctl := filepath.Join(filepath.Dir(f.shim), "../../zooctl")

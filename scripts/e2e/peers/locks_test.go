@@ -22,7 +22,8 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// The manual's lock compatibility tables are between these markers in locksPage.
+// locksPage is the manual page whose tables show which lock implementations exclude each other. The markers tableBegin
+// and tableEnd enclose those tables.
 const (
 	locksPage  = "../../../docs/reference/znode-layouts.md"
 	tableBegin = "<!-- exclusion -->\n"
@@ -115,8 +116,8 @@ func exclusionTables(t *testing.T, e ensemble, c *ops.Conn, kazoo, curator *part
 	return tables.String() + "\n"
 }
 
-// exclusionRow is a row of the lock compatibility table. It lists the lock implementations that can acquire a lock
-// while the implementation named by holder holds it.
+// exclusionRow is a row of the lock compatibility table. The "holder" field names the implementation that acquired the
+// lock first. The other fields list the implementations that could acquire the lock at the same time.
 type exclusionRow struct {
 	holder              string
 	readers, notBlocked []string

@@ -18,8 +18,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// patience limits the run time of a client program. It exceeds testwait.Timeout, because the Curator program alone
-// takes two minutes on a busy machine.
+// patience is the timeout for one run of a third-party client's test program. It exceeds testwait.Timeout, because the
+// Curator program takes two minutes on a busy machine.
 const patience = 5 * time.Minute
 
 var update = flag.Bool("update", false, "record the expected results from Apache ZooKeeper")
@@ -30,7 +30,8 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// peer is a third-party client program that runs against both Apache ZooKeeper and the embedded servers.
+// peer is a test program that uses a third-party ZooKeeper client, such as kazoo or Curator. The tests run it against
+// both Apache ZooKeeper and zooctl's built-in servers.
 type peer struct {
 	name  string
 	lines int // minimum length of a complete transcript
@@ -129,8 +130,8 @@ type ensemble struct {
 	killClientInstead bool     // kill a client when it asks to kill a server
 }
 
-// markRepeated marks the test as independent of the Apache ZooKeeper version, so that CI need not run it for each
-// version. It does nothing unless e consists of zooctl's built-in servers.
+// markRepeated lets CI skip the test when it repeats the suite for other Apache ZooKeeper versions. Only tests on
+// zooctl's built-in servers are marked, because their results do not depend on the Apache version.
 func (e ensemble) markRepeated(t *testing.T) {
 	t.Helper()
 	if e.engine == "embedded" {
@@ -162,7 +163,8 @@ func runGo(t *testing.T, ctx context.Context, e ensemble) (string, error) {
 	return output(exec.CommandContext(ctx, file, e.servers))
 }
 
-// runKazoo runs kazoo/peer.py with the Python that 'make tools' installs.
+// runKazoo runs the test program kazoo/peer.py against e and returns its output. It uses the Python interpreter that
+// 'make tools' installs.
 func runKazoo(_ *testing.T, ctx context.Context, e ensemble) (string, error) {
 	python, err := filepath.Abs("../../../.cache/venv/bin/python")
 	if err != nil {
@@ -171,7 +173,8 @@ func runKazoo(_ *testing.T, ctx context.Context, e ensemble) (string, error) {
 	return output(exec.CommandContext(ctx, python, "-B", "kazoo/peer.py", e.servers))
 }
 
-// runNode runs node/peer.js with the client library that 'make tools' installs.
+// runNode runs the test program node/peer.js against e and returns its output. It uses the Node.js ZooKeeper client
+// that 'make tools' installs.
 func runNode(_ *testing.T, ctx context.Context, e ensemble) (string, error) {
 	modules, err := filepath.Abs("../../../.cache/node/node_modules")
 	if err != nil {

@@ -47,8 +47,9 @@ func TestProxyIsTransparentToThirdPartyClients(t *testing.T) {
 		})
 	}
 	t.Run("a lost reply", func(t *testing.T) { checkLocksAfterLostReply(t, apache, zooctl) })
-	// Some test clients kill a server, which resets its request counter. For these clients, compare the proxy's count
-	// with the servers' count only up to the first kill. Run these clients last, because they leave znodes behind.
+	// Some client programs kill a server, and that server loses its request count. The counts of the proxy and the
+	// servers are therefore comparable only up to the first kill. These programs run last, because they leave znodes
+	// behind.
 	for _, p := range withTools {
 		if p.killsServers && *allThroughProxy {
 			t.Run(p.name+" until it kills a server", func(t *testing.T) { countUntilFirstKill(t, p, apache, zooctl) })
@@ -68,12 +69,13 @@ func countUntilFirstKill(t *testing.T, p peer, e ensemble, zooctl string) {
 	e.compareCounts(t, before, counted, lost)
 }
 
-// compareCounts checks that the proxy and the servers counted the same number of requests, allowing for requests that
-// got no reply. The "before" argument is the servers' count when the proxy started.
+// compareCounts checks that the servers received as many requests as the proxy counted. The servers' count may be lower
+// by up to "lost", the number of requests that got no reply. The argument "before" is the servers' count when the proxy
+// started.
 func (e ensemble) compareCounts(t *testing.T, before, counted, lost int) {
 	t.Helper()
-	// Reading the counters sends one srvr request to each server, so subtract those requests. A request that the proxy
-	// reports as lost may or may not have reached a server.
+	// e.received sends one "srvr" request to each server, so subtract those requests. The expected count is a range,
+	// because a request that got no reply may or may not have reached a server.
 	got := e.received(t) - before - len(strings.Split(e.servers, ","))
 	t.Logf("the proxy counts %d requests, of which %d are lost; the servers count %d", counted, lost, got)
 	assert.LessOrEqual(t, got, counted, "requests that the servers received")
@@ -111,8 +113,8 @@ func ownHome(t *testing.T) []string {
 	return append(os.Environ(), "HOME="+home, "XDG_STATE_HOME="+home, "XDG_CONFIG_HOME="+home)
 }
 
-// throughProxy starts 'zooctl proxy' and returns a copy of e that connects through it. stop terminates the proxy and
-// returns its request counts.
+// throughProxy starts 'zooctl proxy' and returns a copy of e that connects through the proxy. The returned function
+// stops the proxy, and reports how many requests the proxy saw and how many of them got no reply.
 func (e ensemble) throughProxy(t *testing.T, zooctl string) (through ensemble, stop func() (requests, lost int)) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), zooctl, "-z", e.servers, "proxy", "--summary", "-o", "json")

@@ -45,7 +45,7 @@ func startQueueClient(t *testing.T, cmd *exec.Cmd) *queueClient {
 	return &queueClient{t, in, bufio.NewScanner(out)}
 }
 
-// expectReply sends a request and checks that the reply is want.
+// expectReply sends a request to the Java or Python client and checks that the reply equals the "want" argument.
 func (s *queueClient) expectReply(want, request string, args ...any) {
 	s.t.Helper()
 	request = fmt.Sprintf(request, args...)
@@ -58,7 +58,7 @@ func (s *queueClient) expectReply(want, request string, args ...any) {
 	}
 }
 
-// sharedQueue is zooctl's handle on a queue that another library also uses.
+// sharedQueue uses zooctl's queue package to access a queue that a Curator or kazoo client uses too.
 type sharedQueue struct {
 	t *testing.T
 	*queue.Queue

@@ -42,8 +42,8 @@ zk.delete(sys.argv[2], recursive=True)
 zk.stop()
 `
 
-// TestRecursiveDeleteCanBeRestoredFromTheDataDirectory deletes a subtree with each client, and restores it from the
-// data directory of the running Apache server.
+// The test deletes one subtree each with zkCli.sh, kazoo and zooctl. It then restores the subtrees from the data
+// directory of the running Apache ZooKeeper server.
 func TestRecursiveDeleteCanBeRestoredFromTheDataDirectory(t *testing.T) {
 	testkind.Tools(t)
 	testkind.Repeated(t) // kazoo deletes znodes one at a time, which is too slow to repeat for each Apache version

@@ -45,7 +45,8 @@ func checkBarriersGroupsAndCounters(t *testing.T, engines []ensemble, classes st
 	}
 }
 
-// partner is a running kazoo/partner.py or curator/Partner.java. Those files define the requests that it accepts.
+// partner is a child process that operates on barriers, groups and counters with kazoo or Curator when the test asks it
+// to. Its source code is kazoo/partner.py or curator/Partner.java.
 type partner struct {
 	name string
 	*remoteClient
@@ -72,8 +73,9 @@ func checkBarrier(t *testing.T, c *ops.Conn, p *partner) {
 	p.expectReply(t, "True")
 }
 
-// checkDoubleBarrier checks that three members enter and leave a double barrier together, whichever arrives last.
-// Each round uses a new path, as kazoo and Curator require.
+// checkDoubleBarrier checks that a kazoo, a Curator and a zooctl client enter and leave a double barrier together. It
+// runs three rounds, so that each client arrives last once. Each round uses a new path, because kazoo and Curator
+// cannot reuse a barrier.
 func checkDoubleBarrier(t *testing.T, c *ops.Conn, partners []*partner) {
 	for round := range 3 {
 		path := fmt.Sprintf("/together/double-%d", round)
@@ -142,8 +144,8 @@ func checkCounters(t *testing.T, c *ops.Conn, p *partner) {
 	}
 }
 
-// checkGroups checks that Curator's and zooctl's group members see each other, and that kazoo's Party sees a zooctl
-// member whose name follows kazoo's convention.
+// checkGroups checks that Curator and zooctl clients that join the same group see each other. It also checks that
+// Party, kazoo's group recipe, lists a zooctl client whose member ID contains "__party__".
 func checkGroups(t *testing.T, c *ops.Conn, kazoo, curator *partner) {
 	const path, party = "/together/group", "/together/party"
 	ctx, leave := context.WithCancel(t.Context())

@@ -43,8 +43,8 @@ zooctl/election election led leader z
 zooctl/lock lock held holder z
 `
 
-// checkStatusOfAllLibraries runs 'zooctl status' while zooctl, Curator and kazoo clients are using locks, queues and
-// other recipes.
+// checkStatusOfAllLibraries checks that "zooctl status" lists the locks, queues and other recipes that zooctl, Curator
+// and kazoo clients are using.
 func checkStatusOfAllLibraries(t *testing.T, e ensemble, classes string) {
 	testkind.Repeated(t)
 	ctx, cancel := context.WithTimeout(context.Background(), patience)

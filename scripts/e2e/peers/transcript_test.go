@@ -17,12 +17,13 @@ import (
 var (
 	zxid  = regexp.MustCompile(`(?i)xid ?= ?0x([0-9a-f]+)`)
 	owner = regexp.MustCompile(`ephemeralOwner = 0x([0-9a-f]+)`)
-	// noise matches timestamps, and the zxids of watch events, which servers before 3.9 do not send.
+	// noise matches the client output that comparisons ignore: ctime and mtime lines, and the zxid of a watch event.
+	// Servers before ZooKeeper 3.9 do not send that zxid.
 	noise = regexp.MustCompile(`(?m)^[cm]time = .*\n| zxid: -?[0-9]+$`)
 )
 
-// normalize makes transcripts comparable between runs. It removes timestamps, and replaces nonzero zxids and session
-// IDs with their rank.
+// normalize removes the differences between runs from a client's output. It deletes timestamps, and renumbers nonzero
+// zxids and session IDs consecutively in ascending order.
 func normalize(transcript string) string {
 	transcript = noise.ReplaceAllString(transcript, "")
 	transcript = replaceWithRank(transcript, zxid, "z")
@@ -62,8 +63,8 @@ func TestNormalizeRenumbersZxidsAndSessionIDsInAscendingOrder(t *testing.T) {
 	assert.Equal(t, want, got, "normalized transcript")
 }
 
-// checkTranscript compares a transcript with the recording in file. It also requires a minimum number of lines, so
-// that an empty recording cannot pass.
+// checkTranscript checks that a client's output (transcript) equals the content of the given golden file. The output
+// must have at least the given number of lines, so that the test fails if both are empty.
 func checkTranscript(t *testing.T, file, engine, transcript string, lines int) {
 	t.Helper()
 	if n := strings.Count(transcript, "\n"); n < lines {

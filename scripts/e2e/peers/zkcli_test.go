@@ -18,8 +18,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// javaOf returns the java command and class path of a running Apache server, so that clients use the same
-// distribution. It omits JLine, which would make zkCli print a prompt and which Debian's package lacks.
+// javaOf returns the "java -cp CLASSPATH" command of the ZooKeeper server with the given PID, for running Java clients
+// of the same version. It removes JLine from the class path, so that zkCli prints no prompt.
 func javaOf(t *testing.T, pid int) []string {
 	t.Helper()
 	testkind.Linux(t, "the arguments of a process are in /proc")
@@ -48,8 +48,8 @@ func javaOf(t *testing.T, pid int) []string {
 // delimiter.
 const endCommand, endAnswer = "printwatches", "printwatches is on"
 
-// zkCli is a running zkCli process. Watch events have their own channel, because they can appear in the middle of any
-// reply.
+// zkCli is a running instance of Apache's command-line client. Its output is split into two channels, because it can
+// print a watch event in the middle of a command's output.
 type zkCli struct {
 	ctx     context.Context
 	stdin   io.Writer
@@ -146,7 +146,8 @@ func (c zkCli) feed(out *strings.Builder, commands string) error {
 	return nil
 }
 
-// send sends commands and returns their output. The last command must be endCommand.
+// The send method writes commands to zkCli's stdin and returns their output. The caller must pass endCommand last,
+// because its reply marks the end of the output.
 func (c zkCli) send(commands ...string) (string, error) {
 	if _, err := io.WriteString(c.stdin, strings.Join(commands, "\n")+"\n"); err != nil {
 		return "", err

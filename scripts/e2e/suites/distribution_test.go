@@ -40,8 +40,9 @@ func distributionFor(t *testing.T) distribution {
 	return embeddedDistribution(t, dir)
 }
 
-// embeddedDistribution builds zooctl and installs it as an imitation of Apache's distribution. It enables the date
-// format from before ZooKeeper 3.7, because go-zookeeper cannot parse any other in srvr replies.
+// embeddedDistribution builds zooctl and installs replacements for Apache's server scripts that start zooctl's own
+// server. That server prints its build date in the format used before ZooKeeper 3.7, because go-zookeeper cannot parse
+// the newer format in "srvr" replies.
 func embeddedDistribution(t *testing.T, dir string) distribution {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
@@ -61,8 +62,8 @@ func embeddedDistribution(t *testing.T, dir string) distribution {
 	}}
 }
 
-// apacheDistribution writes a zkServer.sh for the jars in ZOOKEEPER_HOME. It patches their build date into the old
-// format that go-zookeeper's tests require.
+// apacheDistribution writes a zkServer.sh that starts Apache ZooKeeper from the jars in ZOOKEEPER_HOME. It makes the
+// server report its build date as MM/DD/YYYY, the format that go-zookeeper's tests require.
 func apacheDistribution(t *testing.T, dir string) distribution {
 	t.Helper()
 	jars, err := filepath.Glob(filepath.Join(os.Getenv("ZOOKEEPER_HOME"), "*.jar"))

@@ -100,12 +100,11 @@ func (k *kazoo) files(t *testing.T) []string {
 	return files
 }
 
-// errHangs means that pytest timed out. kazoo's test_lock has a race: it waits until no thread holds the lock, and
-// hangs if the next thread acquires the lock first.
+// errHangs means that pytest timed out. The test file is then retried, because a race in kazoo's own lock test
+// occasionally makes that test hang.
 var errHangs = errors.New("a test hangs")
 
-// runFile runs one test file. It searches for free ports each time, because another program may have taken the
-// previous ones.
+// runFile runs one of kazoo's test files with pytest. The test servers use free ports at or above base.
 func (k *kazoo) runFile(file string, base int) error {
 	name := strings.TrimSuffix(filepath.Base(file), ".py")
 	ports, err := freePorts(base, portsPerEnsemble)

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// outcome is the result of a third-party test.
+// outcome is the result of one test in the test suite of kazoo or go-zookeeper.
 type outcome string
 
 const (
@@ -29,7 +29,7 @@ type expectation struct {
 	why         string
 }
 
-// expectations reads the table of known failures from the manual.
+// expectations reads the manual's table of kazoo and go-zookeeper tests that are known to fail or be skipped.
 func expectations(t *testing.T) []expectation {
 	t.Helper()
 	text, err := os.ReadFile("../../../docs/reference/embedded-server.md")

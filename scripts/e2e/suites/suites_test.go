@@ -93,8 +93,8 @@ func (s suiteCommand) run() (string, error) {
 	return out.String(), err
 }
 
-// completed reports whether a test runner succeeded or exited with one of the given codes, which mean that some tests
-// failed.
+// completed reports whether a test runner such as pytest ran to the end, given its exit error. The "statuses" argument
+// lists the exit codes that only mean that some tests failed.
 func completed(err error, statuses ...int) bool {
 	if err == nil {
 		return true
@@ -117,7 +117,8 @@ func tail(text string) string {
 	return text[max(0, len(text)-maxBytes):]
 }
 
-// freePorts returns the first of n consecutive free ports from base upward, below the ephemeral range.
+// freePorts finds n consecutive free ports and returns the lowest. It searches from port "base" up to 32000, to stay
+// below the ephemeral port range.
 func freePorts(base, n int) (int, error) {
 	for ; base+n < 32000; base += n {
 		if allFree(base, n) {

@@ -17,7 +17,8 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// steps are the scripts that the interactive tests run as jobs. They record their progress in the file "log".
+// steps maps file names to shell scripts that the tests run under a lock. The scripts record their progress in the file
+// "log".
 var steps = map[string]string{
 	// "careful" handles Ctrl-C and Ctrl-\ by cleaning up and exiting with code 1.
 	"careful": dashScript + `trap 'echo cleans up >> log; exit 1' INT QUIT; echo step $1 >> log
@@ -27,8 +28,8 @@ var steps = map[string]string{
 	"slow":  `touch ready; until [ -e finish ]; do sleep 0.1; done; echo ends >> log; exit 7`,
 }
 
-// keystrokes holds keys that a test types into the terminal, and the name of a file to wait for first. Keys that form a
-// shell command must end with \r.
+// keystrokes describes terminal input: the test waits until the file named by "after" exists, and then types "keys". To
+// run a shell command, the keys must end with \r.
 type keystrokes struct{ after, keys string }
 
 var (
@@ -39,8 +40,8 @@ var (
 	answerAfterFg = []keystrokes{{"asked", ". ./before-fg; touch back; fg\r"}, {"back", "yes\n"}}
 )
 
-// interactiveCases are command lines to type into an interactive bash. HOLD and INNER each run a command under a
-// lock.
+// interactiveCases lists command lines to type into an interactive bash. HOLD and INNER are wrapper scripts: "HOLD
+// ./ask" runs ./ask while holding a lock, and INNER does the same with a second lock.
 var interactiveCases = []struct {
 	line   string
 	inputs []keystrokes
@@ -72,15 +73,15 @@ var interactiveCases = []struct {
 	{`HOLD sh -c 'INNER ./pages | { less; touch quit; }'`, paging},
 
 	{`HOLD ./ask &`, answerAfterFg},
-	// A process that bash has just forked ignores SIGTTIN for a moment. To avoid that race, the left side of the
-	// pipeline reads from the terminal only after the right side has created the file "piped".
+	// Reading from the terminal must suspend this whole background pipeline with SIGTTIN, but a process that bash has
+	// just forked ignores that signal. The left side therefore waits for the right side to create the file "piped".
 	{`HOLD INNER sh -c 'until [ -e piped ]; do sleep 0.1; done; exec ./ask' | { : > piped; exec tee output; } &`, answerAfterFg},
 	{`HOLD ./slow &`, []keystrokes{{"ready", "touch finish; wait $!\r"}}},
 	{`nohup HOLD ./slow &`, []keystrokes{{"ready", "kill -HUP %1; touch finish; wait $!\r"}}},
 }
 
-// lockScripts returns two shell scripts that each run their arguments under a lock, using either flock or zooctl. Tests
-// combine the scripts to nest locks.
+// lockScripts returns two shell scripts that each acquire a different lock and then run a given command. The scripts
+// use flock if withFlock is set, and "zooctl lock run" otherwise.
 func lockScripts(withFlock bool) (outer, inner string) {
 	if withFlock {
 		return `exec flock lockfile "$@"`, `exec flock inner "$@"`
@@ -95,8 +96,9 @@ func newLockFixture(t *testing.T, servers string, withFlock bool) *fixture {
 	outer, inner := lockScripts(withFlock)
 	f.script("HOLD", outer)
 	f.script("INNER", inner)
-	// With flock, wait until bash lists the job as stopped before typing fg. An earlier fg sends no SIGCONT and would
-	// leave flock suspended. zooctl needs no such wait, because it resumes its job itself.
+	// Tests run the script "before-fg" before bash's "fg" command. With flock, the script waits until bash lists the
+	// job as stopped; otherwise "fg" would send no SIGCONT. With zooctl, the script is empty, because zooctl resumes
+	// its child itself.
 	beforeFg := ""
 	if withFlock {
 		beforeFg = `until [ -n "$(jobs -s)" ]; do sleep 0.1; done`
@@ -181,7 +183,7 @@ func TestChildCommandThatTrapsCtrlCKeepsRunning(t *testing.T) {
 
 // In this test, a script that runs on a terminal sends SIGINT to zooctl with "kill -INT". Ctrl-C would abort the
 // script, but here the script must continue and receive the exit code of zooctl's child command.
-func TestSigintFromKillIsNotTreatedAsCtrlC(t *testing.T) {
+func TestSendingSigintToZooctlDoesNotAbortCallingScript(t *testing.T) {
 	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
 	f.runInteractively(`bash -c 'HOLD ./careful a > output & until [ -e ready ]; do sleep 0.1; done; kill -INT $!; wait $!; echo status $? >> log'`, nil)
@@ -212,9 +214,9 @@ func TestSigintFromJobDoesNotKillCallingScript(t *testing.T) {
 	}
 }
 
-// With the use_pty option, sudo runs its command in a nested terminal, forwards Ctrl-C as a byte, and then kills
-// itself with the signal that killed the command. The script "relay" imitates that behaviour, in case the machine's
-// sudoers file does not set use_pty.
+// With the use_pty option, sudo runs its command in a new pseudo-terminal, so Ctrl-C sends SIGINT to that command but
+// not to zooctl. When the command dies, sudo kills itself with the same signal. The script "relay" imitates this
+// behaviour, because the test machine may not have use_pty enabled.
 func TestCtrlCAbortsCallingScriptWhenJobRunsUnderSudo(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
@@ -222,8 +224,8 @@ func TestCtrlCAbortsCallingScriptWhenJobRunsUnderSudo(t *testing.T) {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()
 			f := newLockFixture(t, servers, false)
-			// zooctl polls the terminal settings to detect a nested terminal. The test cannot observe the polling, so
-			// "sleep 2" allows time for it before Ctrl-C is typed.
+			// zooctl polls the terminal settings to detect that a child such as sudo has opened its own
+			// pseudo-terminal. "sleep 2" gives zooctl time to detect this before the test types Ctrl-C.
 			f.script("step", dashScript+`sleep 2; touch ready; while :; do sleep 0.1; done`)
 			f.script("relay", "script -qec ./step /dev/null; kill -INT $$")
 			f.script("caller", line+"; echo after $? >> log")

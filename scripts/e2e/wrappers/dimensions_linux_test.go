@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// parent is a program that starts zooctl, such as cron or sudo. The "line" field is the bash command that runs this
-// program.
+// parent describes a program, such as cron or sudo, from which a test starts zooctl. The "line" field is the bash
+// command that runs the program.
 type parent struct{ name, line string }
 
 const onTerminal = "terminal"
@@ -34,7 +34,8 @@ var parents = []parent{
 		tail -f cron.out & (exit $(cat cron.status))`},
 }
 
-// child describes one way in which the script that zooctl runs can start a long-running subprocess.
+// child is a test case for the script that zooctl runs. Each case starts a subprocess in a different way, for example
+// through sudo, setsid or timeout(1).
 type child struct {
 	name, line string
 	relays     bool // an intermediate program forwards SIGTERM, so the child may receive it twice
@@ -123,8 +124,8 @@ func (e stopReason) appliesTo(c command) bool {
 	return e.commands == "" || strings.Contains(e.commands, c.name)
 }
 
-// terminate sends SIGTERM to zooctl. If zooctl runs under timeout(1), terminate triggers the timeout instead, and
-// timeout(1) sends SIGTERM twice.
+// terminate sends SIGTERM to zooctl. If zooctl runs under timeout(1), terminate instead makes the timeout expire, so
+// that the signal comes from timeout(1).
 func (c *scenario) terminate() {
 	if _, parent := c.holderPIDs(); c.parent.name == "timeout" {
 		require.NoError(c.t, syscall.Kill(parent, syscall.SIGALRM))
@@ -139,8 +140,8 @@ func (c *scenario) terminate() {
 	}
 }
 
-// partition disconnects zooctl from the servers and waits until zooctl's child process logs a SIGTERM. It records the
-// earliest time at which the signal could have been sent, allowing two seconds for the logging.
+// partition disconnects zooctl from the servers and waits until zooctl's child process logs a SIGTERM. It sets
+// c.earliestStop to two seconds before the log entry, because the child may be slow to log the signal.
 func (c *scenario) partition() {
 	c.proxy.Close()
 	c.proxy.Sever()

@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// newPipelineScenario sets up a test in which zooctl runs in a shell pipeline. The "line" argument is the shell code
-// that zooctl's child process executes.
+// newPipelineScenario returns a fixture that runs zooctl in the pipeline "true | zooctl ... | cat". zooctl's child
+// process executes the shell code in the "line" argument.
 func newPipelineScenario(t *testing.T, line string) *scenario {
 	t.Helper()
 	servers := ensemble(t)
@@ -18,6 +18,8 @@ func newPipelineScenario(t *testing.T, line string) *scenario {
 	return &scenario{fixture: newFixture(t, servers), parent: parents[1], child: child{line: line}}
 }
 
+// The script runs under "lock run" and acquires a second lock with "lock hold". When "lock run" forwards SIGTERM, the
+// script traps the signal and keeps running, so the second lock must stay held.
 func TestScriptThatTrapsSigtermHoldsItsLockUntilExit(t *testing.T) {
 	c := newPipelineScenario(t, `trap : TERM; zooctl lock hold $P-held --pid $$; ./work "$slot"`)
 	c.launch("zooctl lock run $P --")
@@ -30,7 +32,7 @@ func TestScriptThatTrapsSigtermHoldsItsLockUntilExit(t *testing.T) {
 
 // "zooctl elect run" starts "zooctl queue work", which starts a job. When the leader resigns, the job must receive
 // exactly one SIGTERM and must not keep running.
-func TestResigningLeadershipTerminatesNestedCommands(t *testing.T) {
+func TestResigningLeadershipTerminatesLeadersDescendantProcesses(t *testing.T) {
 	c := newPipelineScenario(t, `zooctl queue push $P-queue item; zooctl queue work $P-queue -- ./work "$slot"`)
 	c.launch("zooctl elect run $P --")
 	c.run("zooctl elect resign $P")
@@ -67,7 +69,7 @@ func TestQueueWorkerDoesNotExitWhileAJobIsRunning(t *testing.T) {
 
 // The test kills the helper process that supervises the command under the lock, and then kills zooctl. The command may
 // keep running, so another client must not get the lock immediately.
-func TestKillingZooctlProcessesDoesNotReleaseLockEarly(t *testing.T) {
+func TestLockIsNotReleasedImmediatelyWhenZooctlIsKilled(t *testing.T) {
 	c := newPipelineScenario(t, `./work "$slot"; exit`)
 	c.launch("zooctl lock run $P --grace 9s --")
 	c.killWatchdog()
@@ -76,8 +78,9 @@ func TestKillingZooctlProcessesDoesNotReleaseLockEarly(t *testing.T) {
 	c.run("zooctl lock run $P -w 2s -E 0 -- false")
 }
 
-// The test suspends zooctl, and then suspends and resumes zooctl's child command many times. A helper process reports
-// each suspension to zooctl, and must not block when zooctl does not read the reports.
+// zooctl's watchdog process sends zooctl a message whenever the command under the lock is suspended. The test suspends
+// zooctl, and then suspends and resumes the command 600 times. The unread messages must not block the watchdog, which
+// has to terminate the command before another client gets the lock.
 func TestRepeatedlySuspendedJobIsTerminatedBeforeItsLockExpires(t *testing.T) {
 	c := newPipelineScenario(t, `echo $$ > pid; exec ./work "$slot"`)
 	c.launch("zooctl lock run $P --session-timeout 20s --")
@@ -88,9 +91,9 @@ func TestRepeatedlySuspendedJobIsTerminatedBeforeItsLockExpires(t *testing.T) {
 	assert.NoFileExists(t, c.path("slot-a/overlap"), "the next lock holder started while the job was running")
 }
 
-// The test does not remount /proc, so the PIDs listed there belong to a different namespace than the one zooctl runs
-// in.
-func TestLockHoldTimeLimitIsEnforcedInNewPIDNamespace(t *testing.T) {
+// zooctl must terminate its command when --max-hold elapses, even if it cannot look up processes in /proc. The test
+// creates a PID namespace without remounting /proc, so /proc lists the PIDs of the outer namespace.
+func TestMaxHoldFlagTerminatesCommandInNewPIDNamespace(t *testing.T) {
 	c := newPipelineScenario(t, "")
 	c.run(`status=0; timeout -s KILL 60 unshare --pid --fork --kill-child zooctl lock run $P --max-hold 1s -- sh -c 'sleep 1000; exit' || status=$?
 		[ $status = 75 ]`)

@@ -66,8 +66,9 @@ func ensemble(t *testing.T) string {
 	return strings.Join(shared.status.Servers, ",")
 }
 
-// work is a script that tests run under a lock. It runs in the directory $1 until the file "finish" appears there. It
-// logs SIGTERM without exiting, so that tests can measure how long zooctl waits before sending SIGKILL.
+// work is a shell script that simulates a long-running command under a lock. The script exits when the file "finish"
+// appears in the directory $1. It logs SIGTERM and keeps running, so that tests can measure how long zooctl waits
+// before sending SIGKILL.
 const work = `cd "$1" || exit
 trap 'echo >> terms' TERM
 exec 9> busy && flock 9 && echo output && : > started
@@ -75,9 +76,9 @@ until [ -e finish ] || [ ! -e busy ]; do sleep 0.2 9>&-; done 2> /dev/null
 exit 7
 `
 
-// job is a shell fragment that detects whether two scripts hold a lock at once. Each script that runs under the lock
-// starts with this fragment. Only the first script continues past it. A later script exits, after creating the file
-// "overlap" if the first script is running.
+// job is the preamble of each test script that runs under a lock. It lets the first lock holder run the rest of the
+// script, and makes later holders exit at once. If the first holder is running at that time, the later holder creates
+// the file "overlap" to record that mutual exclusion failed.
 const job = `slot=$PWD/slot-${ZOOCTL_KEY:-a}
 if ! mkdir -m 777 "$slot" 2> /dev/null; then
 	flock -sn "$slot/busy" true || : > "$slot/overlap"
@@ -155,8 +156,8 @@ func (f *fixture) script(name, text string) {
 	require.NoError(f.t, os.WriteFile(f.path(name), []byte(text+"\n"), 0o755))
 }
 
-// writeHolder writes a launch script for the given command to the file "line". The script sets the test's environment
-// variables, records its own PID, and execs the command.
+// writeHolder creates a shell script named "line" that execs the given command in the fixture's directory and
+// environment. The script first writes its PID and parent PID to the file "pids".
 func (f *fixture) writeHolder(line string) {
 	f.script("line", fmt.Sprintf("cd %s; export %s; echo $$ $PPID > pids\nexec %s 2>> stderr", f.dir, strings.Join(f.env, " "), line))
 }
@@ -214,7 +215,8 @@ func (f *fixture) output() string {
 	return f.read("stdout")
 }
 
-// until is like testwait.Until but polls less often, because many conditions start processes or type keys.
+// until polls ok until it returns true, and fails the test on timeout. It polls less often than testwait.Until, because
+// a call to ok can be expensive, for example if it starts a process.
 func (f *fixture) until(what string, ok func() bool) {
 	f.t.Helper()
 	for end := time.Now().Add(testwait.Timeout); !ok(); time.Sleep(50 * time.Millisecond) {
@@ -229,7 +231,8 @@ func (f *fixture) await(name string) {
 	f.until(name, func() bool { return f.exists(name) })
 }
 
-// isWorking reports whether the long-running test script "work" is running in the given directory.
+// isWorking reports whether the shell script in the constant "work" is running in the given directory. While that
+// script runs, it holds a flock on the file "busy".
 func (f *fixture) isWorking(slot string) bool {
 	syscall.ForkLock.RLock() // a forked child would inherit the file lock
 	defer syscall.ForkLock.RUnlock()

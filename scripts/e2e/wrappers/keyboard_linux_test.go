@@ -12,7 +12,7 @@ import (
 
 // Ctrl-C must abort a shell loop that calls zooctl, whichever process group is in the foreground. The test runs the
 // same loop with flock(1) for comparison.
-func TestCtrlCAbortsTheCallingScript(t *testing.T) {
+func TestCtrlCAbortsShellLoopThatCallsZooctl(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	holders := append([]command{{name: "flock"}}, commands...)
@@ -92,7 +92,7 @@ func TestCtrlZSuspendsCommandsThatHoldNoLock(t *testing.T) {
 
 // "zooctl lock run" must exit with the exit code of an interactive shell that it runs. Such a shell is a special case,
 // because it creates its own process group and takes control of the terminal.
-func TestExitCodeOfInteractiveShellIsPreserved(t *testing.T) {
+func TestLockRunCommandReturnsExitCodeOfInteractiveShell(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for _, shell := range []string{"dash", "bash --norc"} {
@@ -104,8 +104,8 @@ func TestExitCodeOfInteractiveShellIsPreserved(t *testing.T) {
 	}
 }
 
-// TestCtrlZDoesNotSuspendAPipelineThatHoldsALock checks that the rest of a pipeline keeps running after Ctrl-Z,
-// because zooctl cannot be suspended while it holds a lock.
+// zooctl refuses to be suspended while it holds a lock. After Ctrl-Z in "zooctl lock run … | cat", the cat process must
+// therefore keep running too.
 func TestCtrlZDoesNotSuspendAPipelineThatHoldsALock(t *testing.T) {
 	f := newFixture(t, ensemble(t))
 	t.Parallel()

@@ -21,8 +21,8 @@ const (
 	unblockJobsAtLimit = `until grep -qs 'process limit is reached' stderr; do kill -0 $!; sleep 0.1; done; flock -u 9`
 )
 
-// TestQueueWorkerFinishesAllItemsUnderAProcessLimit runs a worker under 'ulimit -u', which also counts threads. A limit
-// of 64 must be enough for 20 concurrent jobs, as it is for xargs.
+// The test runs "zooctl queue work" under RLIMIT_NPROC, which counts both processes and threads. With a limit of 64,
+// the worker must be able to run 20 jobs at once. With the lower limits, it must print a warning and finish all items.
 func TestQueueWorkerFinishesAllItemsUnderAProcessLimit(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
@@ -53,9 +53,8 @@ func TestQueueWorkerFinishesAllItemsUnderAProcessLimit(t *testing.T) {
 	}
 }
 
-// TestQueueWorkersDoNotCrashUnderALowProcessLimit checks that workers do not use up the process limit, because the Go
-// runtime crashes if it cannot start a thread. Many workers run at once, since the runtime needs more threads under
-// load.
+// The Go runtime crashes if RLIMIT_NPROC prevents it from starting a thread, so a queue worker must stay below that
+// limit. The test runs many workers at once, because the runtime starts more threads on a busy machine.
 func TestQueueWorkersDoNotCrashUnderALowProcessLimit(t *testing.T) {
 	f := newFixture(t, ensemble(t))
 	t.Parallel()
@@ -126,7 +125,7 @@ func TestZooctlReapsOrphansAsPID1(t *testing.T) {
 
 // If /proc belongs to another PID namespace, zooctl cannot find all of its descendant processes. After losing a lock,
 // zooctl must then warn that another client may have acquired the lock before those processes exited.
-func TestLockLossWarnsIfChildProcessesMayHaveOutlivedTheLock(t *testing.T) {
+func TestZooctlWarnsIfChildProcessesMayHaveRunAfterLockWasLost(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for wrapper, inTime := range map[string]bool{"": true, "unshare --pid --fork --kill-child": false} {

@@ -17,8 +17,9 @@ import (
 const cleanupJob = `trap 'echo term >> log; sleep 1.5 & wait $! && echo clean >> log; eval "$CHECK"; touch ended; exit' TERM
 sleep 1; touch ready; while :; do sleep 0.1; done 2> /dev/null`
 
-// stopUnit sends SIGTERM to all processes of the test case, as systemd does when it stops a unit. zooctl is signalled
-// last, so that its child command never gets the signal much later than zooctl does.
+// stopUnit sends SIGTERM to all processes of the test case, as systemd does when it stops a unit. It signals zooctl
+// last. Otherwise, on a slow machine, zooctl could conclude that its child was not signalled and forward a duplicate
+// SIGTERM.
 func (f *fixture) stopUnit() {
 	all := testproc.WithEnvironment("FIXTURE=" + f.dir + "\x00")
 	slices.SortStableFunc(all, func(a, b testproc.Process) int { return rank(a) - rank(b) })
@@ -55,8 +56,8 @@ func TestChildCommandReceivesExactlyOneSigtermOnSystemdStyleShutdown(t *testing.
 	}
 }
 
-// TestOrphanedChildReceivesExactlyOneSigtermOnSystemdStyleShutdown checks that a job gets only one SIGTERM if its
-// parent shell exits before the service manager has signalled the job.
+// zooctl runs a shell, which starts a script. The test kills the shell, and then sends SIGTERM to all remaining
+// processes, as systemd would. zooctl must not send the script a second SIGTERM.
 func TestOrphanedChildReceivesExactlyOneSigtermOnSystemdStyleShutdown(t *testing.T) {
 	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()
@@ -81,8 +82,8 @@ func TestSigtermToAllZooctlProcessesIsForwardedToTheChildCommand(t *testing.T) {
 	assert.Equal(t, []string{"clean\n", "term\n"}, f.sortedLog(), "the job's log")
 }
 
-// TestLockHoldCommandBehavesLikeFlockOnAFileDescriptor runs each script with 'flock 9' and with 'zooctl lock hold'.
-// $TAKE acquires the lock, and $TRY logs whether it is free.
+// Each script must write the same log whether it takes its lock with "flock 9" or with "zooctl lock hold". In the
+// scripts, $TAKE is the command that takes the lock, and $TRY is a command that logs whether the lock is free.
 func TestLockHoldCommandBehavesLikeFlockOnAFileDescriptor(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()

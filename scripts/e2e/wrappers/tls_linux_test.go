@@ -2,8 +2,8 @@ package wrappers
 
 import "testing"
 
-// When zooctl is killed, its helper process connects to the server to release the lock before the session expires. The
-// helper must use SSL_CERT_FILE for this TLS connection.
+// zooctl starts a watchdog process, which releases the lock if zooctl is killed. The watchdog opens its own TLS
+// connection, so it must trust the CA certificate that the user gave zooctl in SSL_CERT_FILE.
 func TestLockIsReleasedOverTLSAfterZooctlIsKilled(t *testing.T) {
 	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()

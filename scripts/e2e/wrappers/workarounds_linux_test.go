@@ -48,9 +48,9 @@ func TestSigtermToZooctlLetsJobRunItsExitTrap(t *testing.T) {
 	assert.Equal(t, []string{"clean\n"}, f.sortedLog(), "the job's log")
 }
 
-// With flock, a script that receives SIGTERM keeps its lock until its child process exits. With zooctl, either the
-// --grace flag or a shell trap must give the same result.
-func TestLockCanBeHeldAfterSigtermUntilChildExits(t *testing.T) {
+// With flock, a script that receives SIGTERM keeps its lock until its child process exits. A zooctl user must be able
+// to get the same behaviour with "lock run --grace", or by trapping SIGTERM in the script.
+func TestScriptThatGetsSigtermCanKeepLockUntilItsChildExits(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -92,7 +92,8 @@ func TestUserCanLetBackgroundProcessesOutliveZooctl(t *testing.T) {
 	}
 }
 
-// The warning must not suggest the --leftovers flag, which does not apply to commands run with "!" in "zooctl shell".
+// In "zooctl shell", the line "!./restart" runs a script that leaves a background process running. The shell must warn
+// about that process. It must not suggest the --leftovers flag of "lock run", which does not apply here.
 func TestShellWarnsAboutProcessesLeftBehindByACommand(t *testing.T) {
 	f := newLockFixture(t, ensemble(t), false)
 	t.Parallel()

@@ -12,8 +12,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
 )
 
-// workers lists, for "zooctl queue" and "zooctl pool", a command that submits one item and a command that processes the
-// item without retries.
+// workers has one entry for "zooctl queue" and one for "zooctl pool". The submit field is a command that adds one work
+// item. The work field is a command that processes the item. Retries are disabled.
 var workers = []struct{ submit, work string }{
 	{"zooctl queue push $P item", "zooctl queue work $P --tries 1"},
 	{"echo item | zooctl pool submit $P --lines --tries 1", "zooctl pool worker $P"},

@@ -133,8 +133,9 @@ func (c *scenario) awaitSigterm() (slot string) {
 	return slot
 }
 
-// checkGrace checks that zooctl's child command is given its full grace period before it is killed. If zooctl only
-// forwarded a signal, it never kills the child, so checkGrace tells the child to exit after the grace period.
+// checkGrace checks that zooctl's child command stays alive for the whole grace period after SIGTERM. When the signal
+// comes from the user, zooctl forwards it and never follows up with SIGKILL. In that case, checkGrace tells the command
+// to exit.
 func (c *scenario) checkGrace(slot string) {
 	killed := c.stopReason.name == "zooctl killed"
 	c.until("the job to exit", func() bool {
@@ -150,9 +151,9 @@ func (c *scenario) checkGrace(slot string) {
 	assert.GreaterOrEqual(c.t, time.Since(c.earliestStop), runner.DefaultGrace, "the job's grace period")
 }
 
-// TestWarningIdentifiesProcessThatZooctlHasNoPermissionToSignal drops CAP_KILL to simulate an ordinary user whose job
-// runs sudo.
-func TestWarningIdentifiesProcessThatZooctlHasNoPermissionToSignal(t *testing.T) {
+// The test runs zooctl without CAP_KILL and its child command as another user. This simulates an ordinary user whose
+// command gains root privileges through sudo.
+func TestWarningNamesProcessThatZooctlCannotKill(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	c := scenario{fixture: newFixture(t, servers), parent: parents[1], child: child{line: `setpriv --reuid nobody ./work "$slot"`}}
@@ -168,8 +169,8 @@ func TestWarningIdentifiesProcessThatZooctlHasNoPermissionToSignal(t *testing.T)
 	assert.NotContains(t, c.read("stderr"), "exited before another client", "zooctl's stderr")
 	assert.Contains(t, c.read("stderr"), "may have taken over", "zooctl's stderr")
 
-	// Check that the advice in the warning is correct: when zooctl runs with full root privileges, it can terminate the
-	// job.
+	// The warning advises running zooctl as a user who may signal the child command. Check that zooctl can terminate
+	// the command when it has full root privileges.
 	hinttest.Values(t, "runner.runAsOwner", c.read("stderr"))
 	c.fixture = newFixture(t, servers)
 	c.launch("zooctl lock run $P --quiet --")
@@ -178,8 +179,8 @@ func TestWarningIdentifiesProcessThatZooctlHasNoPermissionToSignal(t *testing.T)
 	assert.NotContains(t, c.read("stderr"), "not permitted", "zooctl's stderr with full privileges")
 }
 
-// While zooctl is suspended, its helper process must terminate the child command before the lock expires, even if su
-// runs the command as another user in another Unix session.
+// A suspended zooctl sends no pings, so it eventually loses its lock. Before that happens, a separate watchdog process
+// must terminate the command that zooctl started. The test uses "su" to run that command as another user.
 func TestSuspendingZooctlDoesNotLetCommandOutliveLock(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()

@@ -9,7 +9,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// The "eventually" script must give up when its timeout expires or when the process given with -p exits.
+// The "eventually" script reruns a command until the command succeeds. The script must give up when its timeout
+// expires, or when the process given with its -p flag exits.
 func TestEventuallyRetriesCommandUntilItSucceeds(t *testing.T) {
 	testkind.Unix(t, "sh")
 	for _, tt := range []struct {

@@ -134,7 +134,7 @@ func FuzzRequest(f *testing.F) {
 	})
 }
 
-func TestEveryControlOperationIsDocumented(t *testing.T) {
+func TestEveryControlProtocolRequestIsDocumented(t *testing.T) {
 	page, err := os.ReadFile("../../../../docs/reference/control-protocol.md")
 	require.NoError(t, err)
 	for name, op := range operations {
@@ -145,8 +145,7 @@ func TestEveryControlOperationIsDocumented(t *testing.T) {
 	}
 }
 
-// Each test that uses the controller gets its own chroot and its own fault injection rules.
-func TestControllerIsolatesTestsThatShareAnEnsemble(t *testing.T) {
+func TestControllerGivesEachUserTestItsOwnChrootAndFaultRules(t *testing.T) {
 	t.Parallel()
 	b := newControlClient(t)
 	up := b.call(0, `"op":"up","engine":%q`, clustertest.Engine())
@@ -193,7 +192,7 @@ func TestControllerIsolatesTestsThatShareAnEnsemble(t *testing.T) {
 
 // Removing a fault injection rule that matched no request returns an error, but a user's test that expects an exception
 // may swallow that error. The unused rule must therefore be reported a second time when the user's test ends.
-func TestUnusedFaultInjectionRuleIsReportedEvenAfterRemoval(t *testing.T) {
+func TestFaultRuleThatMatchedNoRequestIsReportedEvenIfRemoved(t *testing.T) {
 	testkind.Embedded(t, "no request reaches a server")
 	t.Parallel()
 	b := newControlClient(t)
@@ -215,7 +214,7 @@ func TestUnusedFaultInjectionRuleIsReportedEvenAfterRemoval(t *testing.T) {
 
 // When a user's test ends, the controller must restore the servers that the test killed, isolated or paused. It must
 // also expire the sessions that the test left open.
-func TestControllerResetsEnsembleBetweenTests(t *testing.T) {
+func TestControllerRestoresFailedServersWhenAUserTestEnds(t *testing.T) {
 	testkind.Embedded(t, "it cuts links and expires sessions")
 	t.Parallel()
 	b := newControlClient(t)

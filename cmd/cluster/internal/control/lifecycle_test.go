@@ -26,7 +26,9 @@ func (b *controlClient) create(conn *ops.Conn, paths ...string) {
 	}
 }
 
-func TestRollbackRevertsOnlyWritesMadeThroughProxy(t *testing.T) {
+// The ZooKeeper test fixture connects a user's test to the servers through a proxy. Afterwards, the fixture must revert
+// the writes that passed through the proxy, and keep the writes of clients that connected directly.
+func TestFixtureCleanupDoesNotRevertWritesOfUnrelatedClients(t *testing.T) {
 	t.Parallel()
 	b, ctx := newControlClient(t), t.Context()
 	defer b.end()
@@ -78,7 +80,9 @@ func TestRollbackRevertsOnlyWritesMadeThroughProxy(t *testing.T) {
 	wantChildren("/old", "overlapping", "unrestored")
 }
 
-func TestFinishingATestUnblocksItsDelayedWrites(t *testing.T) {
+// The ZooKeeper test fixture sends the "finish" request when a user's test ends. A create request that the proxy was
+// told to delay for an hour must then complete.
+func TestFixtureTeardownCancelsInjectedNetworkDelay(t *testing.T) {
 	t.Parallel()
 	b := newControlClient(t)
 	defer b.end()
@@ -108,7 +112,9 @@ func TestFinishingATestUnblocksItsDelayedWrites(t *testing.T) {
 	}
 }
 
-func TestFinishingATestEndsItsSimulatedOutage(t *testing.T) {
+// The ZooKeeper test fixture sends the "finish" request when a user's test ends. A client that the proxy was told to
+// disconnect for an hour must then be able to reconnect.
+func TestFixtureTeardownEndsSimulatedServerOutage(t *testing.T) {
 	t.Parallel()
 	b := newControlClient(t)
 	defer b.end()
@@ -141,8 +147,8 @@ func TestStartingOrResumingARunningServerSucceeds(t *testing.T) {
 	}
 }
 
-// One fault is injected once, and another 99 times. The frequent fault must not crowd the rare one out of the report.
-func TestReportOfInjectedFaultsIncludesRareFaults(t *testing.T) {
+// The proxy injects one NoAuth error and 99 NoNode errors. The report of injected faults must include the NoAuth error.
+func TestFrequentFaultDoesNotCrowdRareFaultOutOfReport(t *testing.T) {
 	testkind.Embedded(t, "the servers do not matter")
 	t.Parallel()
 	b := newControlClient(t)

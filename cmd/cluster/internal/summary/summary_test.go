@@ -66,7 +66,7 @@ func TestSummaryShowsErrorColumnEvenOnNarrowTerminal(t *testing.T) {
 	assert.Contains(t, out.String(), "1 NoAuth", "summary in 72 columns")
 }
 
-func TestRepeatedUnchangedReadsAreReportedAsPolling(t *testing.T) {
+func TestRepeatedReadsOfUnchangedZnodeAreReportedAsPolling(t *testing.T) {
 	for name, k := range map[string]struct {
 		nth  func(i int) *traffic.Request
 		want []Polling

@@ -89,8 +89,8 @@ func TestPlannedFaultDurationsDependOnSessionTimeout(t *testing.T) {
 	assert.Equal(t, want, plannedRules(planFor(t, s, create("/a"))), "planned rules")
 }
 
-// The command's time limit must include the duration of the fault. If the command creates ephemeral znodes, the limit
-// must include the session timeout too.
+// A command that runs with an injected fault, such as a one-minute delay, must get extra time for that fault. If the
+// command creates ephemeral znodes, its time limit must also allow for a session to expire.
 func TestCommandTimeoutIncludesDurationOfInjectedFault(t *testing.T) {
 	s, step := sweepWithRule(t, "delay 1m"), create("/a")
 	assert.Equal(t, 195*time.Second, planFor(t, s, step).runs[0].timeout, "time limit without ephemeral znodes")
@@ -102,7 +102,7 @@ func TestCommandTimeoutIncludesDurationOfInjectedFault(t *testing.T) {
 	assert.True(t, r.hasEphemerals, "whether an ephemeral create inside a multi is noticed")
 }
 
-func TestFaultPlanWarnsIfInjectedFaultLastsLongerThanTimeout(t *testing.T) {
+func TestPlanningWarnsIfInjectedFaultWouldOutlastCommandTimeout(t *testing.T) {
 	warnings := func(timeout time.Duration) string {
 		return strings.Join(planFor(t, &Sweep{All: true, Timeout: timeout}, create("/a")).Warnings, "\n")
 	}

@@ -30,7 +30,8 @@ func TestListenDistinguishesBusyPortFromInvalidPort(t *testing.T) {
 	}
 }
 
-func TestReproCommandCallbackIsNeverCalledConcurrently(t *testing.T) {
+// The ReproCommand callback formats the command line that reproduces a failed fault injection run.
+func TestParallelRunsDoNotInvokeReproCommandCallbackConcurrently(t *testing.T) {
 	s := sweepWithRule(t, "expire")
 	s.Jobs = 2
 	s.StartEnsemble = func(context.Context) ([]string, func() error, error) { return nil, func() error { return nil }, nil }

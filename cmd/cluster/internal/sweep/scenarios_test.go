@@ -48,8 +48,9 @@ func (s *scenario) exists(path string) bool {
 	return s.direct.Call(wire.OpExists, wiretest.Read(path)).Err == wire.CodeOK
 }
 
-// Each test case is a client with a typical bug, and returns false if the bug was triggered. The fault in the "foundBy"
-// field must trigger the bug, and the fault in the "harmless" field must not.
+// Each test case simulates a buggy client, such as one that blindly retries a sequential create. The "foundBy" field
+// names a fault that must trigger the bug, and "harmless" names one that must not. The "run" function returns false if
+// the bug was triggered.
 func TestInjectedFaultsExposeTypicalClientBugs(t *testing.T) {
 	testkind.Embedded(t, "each run starts an ensemble")
 	member := wiretest.Create("/member", "", wire.FlagEphemeral)
@@ -100,7 +101,7 @@ func TestInjectedFaultsExposeTypicalClientBugs(t *testing.T) {
 }
 
 // Each test case is a client that stops waiting for a reply and then guesses wrongly whether its write was applied.
-func TestFaultInjectionExposesMishandledWriteTimeout(t *testing.T) {
+func TestFaultInjectionCatchesClientThatGuessesOutcomeOfTimedOutWrite(t *testing.T) {
 	testkind.Timed(t)
 	testkind.Embedded(t, "each run starts an ensemble")
 	t.Parallel()

@@ -25,9 +25,9 @@ func targetFor(t *testing.T, rule string, baseline ...*traffic.Request) *target 
 	return new(newTarget(record(baseline...), baseline[0], must.Get(fault.Parse(rule))(t)))
 }
 
-// A fault is planned for a request seen in one run of a program, and injected in a later run. The two requests count as
-// the same only if their paths and results match. Sequence numbers in the paths are ignored.
-func TestFaultInjectionDistinguishesRequestsByPathAndResult(t *testing.T) {
+// The test plans a fault for a successful request to create /q/0000000001. The fault must match a request that differs
+// only in its sequence number. It must not match a request for /q/config, or a request that the server rejects.
+func TestFaultInjectionSkipsRequestWithDifferentPathOrErrorCode(t *testing.T) {
 	rejected := createRequest("/q/0000000001")
 	rejected.Answered, rejected.Code = true, wire.CodeNoNode
 	for _, rule := range []string{"lose-reply", "disconnect", "delay 1s"} {
@@ -61,8 +61,9 @@ func TestFaultInjectionDoesNotMatchPathsOutsideTheGivenGlob(t *testing.T) {
 	assert.False(t, targetFor(t, "expire /acct/*2", request).is(createRequest("/acct/1000000001")), "a znode that the rule excludes")
 }
 
-// If a program creates worker-kq in one run and worker-xw in the next, the fault injection rule is widened to worker-*.
-// A later request for worker-xw must not match, because a random name would not repeat.
+// A program creates the znode worker-kq in its first run and worker-xw in its second. The name looks random, so the
+// fault must match a new name, such as worker-pz, in the third run. It must not match worker-xw, because a name that
+// repeats is not random.
 func TestFaultInjectionMatchesRandomZnodeNamesWithAWildcard(t *testing.T) {
 	want := targetFor(t, "expire", createRequest("/app/worker-kq"))
 	want.widen(record(createRequest("/app/worker-xw")))
@@ -71,7 +72,7 @@ func TestFaultInjectionMatchesRandomZnodeNamesWithAWildcard(t *testing.T) {
 	assert.False(t, want.is(createRequest("/app/worker-xw")), "the second name again")
 }
 
-func TestFaultInjectionMatchesPathWhoseNumberChangesBetweenRuns(t *testing.T) {
+func TestFaultInjectionMatchesZnodeWhoseNumericNameChangesBetweenRuns(t *testing.T) {
 	want := targetFor(t, "expire", createRequest("/runs/1159"), createRequest("/runs/1"))
 	want.widen(record(createRequest("/runs/1200")))
 	assert.True(t, want.is(createRequest("/runs/1200")), "the second name again")

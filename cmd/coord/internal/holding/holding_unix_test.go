@@ -22,7 +22,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// recorder records a Client's messages and its most recent connection.
+// recorder collects the notices and events that a Client reports. It keeps the Client's latest connection, so that a
+// test can close the session.
 type recorder struct {
 	mu    sync.Mutex
 	lines []string

@@ -74,7 +74,8 @@ func readTokens(tokens []Token) parseResult {
 	return r
 }
 
-// compareWithPflag checks that Split and pflag parse the line alike. It returns the kind of parse error, or "".
+// compareWithPflag checks that Split and the pflag library parse a command line identically. It returns the kind of
+// error that pflag reported, or "" if the line is valid.
 func compareWithPflag(t *testing.T, line string) string {
 	t.Helper()
 	words := strings.Split(line, " ")

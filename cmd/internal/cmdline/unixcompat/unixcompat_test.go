@@ -53,7 +53,7 @@ func TestFlagsOfUnixToolsAreTranslatedToZooctlFlags(t *testing.T) {
 	}
 }
 
-func TestUnsupportedFlagsSuggestAnAlternative(t *testing.T) {
+func TestErrorForUnsupportedUnixFlagSuggestsAnAlternative(t *testing.T) {
 	for line, want := range map[string]string{
 		"ls -ltr /a": "--reverse", "grep -o x /a": "--only-matching", "grep -iC2 x": "get PATH", "grep -b x": "cp PATH",
 		"find /a -name a -o -name b": "--regex", "find /a ( -name a )": "--regex", "find ! /a": "! -name", "find /a ! --delete": "! -name",

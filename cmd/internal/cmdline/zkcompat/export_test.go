@@ -1,6 +1,7 @@
 package zkcompat
 
-// Hints maps the command names of other tools to the hints that suggest a zooctl equivalent.
+// Hints returns the advice that zooctl prints when a user types another tool's command, such as "rmdir". The map is
+// keyed by command name.
 func Hints() map[string]string {
 	all := make(map[string]string)
 	for word, hint := range hintsByWord {

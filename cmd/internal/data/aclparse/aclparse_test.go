@@ -43,7 +43,7 @@ func TestACLMappingPrefersExactIdentityOverUserName(t *testing.T) {
 	assert.Equal(t, "a "+long+" bobby:x b", strings.Join(got, " "), "identities after Apply")
 }
 
-func TestInvalidOrUnusedACLMappingCausesWarning(t *testing.T) {
+func TestInvalidOrUnmatchedACLRewriteRuleCausesWarning(t *testing.T) {
 	for texts, want := range map[string]string{
 		"world:anyone:cdrwa=auth:":               "without permissions",
 		"digest:bob:hunter2:r=auth:":             "without permissions",

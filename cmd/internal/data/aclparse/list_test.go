@@ -42,7 +42,8 @@ func TestParseListsDoesNotSplitAnIdentityThatContainsASpace(t *testing.T) {
 	}
 }
 
-func TestAmbiguousIPv6EntryIsParsedWithWarning(t *testing.T) {
+// In "ip:fe80::1:cda", the suffix "cda" could be either the permissions or the last group of the address.
+func TestParserWarnsIfACLPermissionsCouldBePartOfIPv6Address(t *testing.T) {
 	for _, entry := range []string{"ip:::1:a", "ip:fe80::1:cda"} {
 		got, warnings, err := readList(entry)
 		assert.NoError(t, err, "ParseLists, %s", entry)

@@ -59,7 +59,8 @@ func TestCheckPredictsHowZooKeeperReactsToDamagedFiles(t *testing.T) {
 	}
 }
 
-func TestLoadSupportsServerSettingsThatChangeFileFormat(t *testing.T) {
+// Each of these ZooKeeper settings, when set to false, omits a field from the snapshots or the transaction logs.
+func TestDataDirIsReadableIfServerOmitsOptionalFields(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
 	for _, setting := range []string{"digest.enabled", "closeSessionTxn.enabled", "serializeLastProcessedZxid.enabled"} {
@@ -201,8 +202,8 @@ func checkWhileInUse(t *testing.T, s *apachetest.Server) {
 	}
 }
 
-// underLoad writes to all servers continuously until the callback returns. The callback receives a function that blocks
-// until 3,000 more writes have completed.
+// underLoad sends random writes to the ensemble while the "steps" callback runs. The callback can call progress() to
+// wait for another 3,000 successful writes.
 func underLoad(t *testing.T, servers []*apachetest.Server, steps func(progress func())) {
 	var writes atomic.Int64
 	var writers sync.WaitGroup

@@ -106,7 +106,7 @@ func damageCases() []damageCase {
 // logWith returns the index of the last log that starts at or before zxid.
 func (v damagedDir) logWith(zxid int64) int { return len(v.logs) - len(v.logsAfter(zxid)) }
 
-func TestCheckReportsEachKindOfDamage(t *testing.T) {
+func TestCheckReportsDamagedOrMissingFilesInDataDirectory(t *testing.T) {
 	testkind.Slow(t)
 	for _, in := range damageCases() {
 		t.Run(in.name, func(t *testing.T) {

@@ -98,7 +98,7 @@ func TestRecursiveDeleteIsListedAsOneChange(t *testing.T) {
 
 // The test lists transactions from a zxid in the middle of a recursive delete. FullDeletion must count all the deleted
 // znodes, including those deleted before that zxid.
-func TestZxidFilterDoesNotReduceReportedSizeOfDeletedSubtree(t *testing.T) {
+func TestDeletedZnodeCountIsCompleteIfListingStartsMidDeletion(t *testing.T) {
 	d := writeLog(t, smallTree+"b-/app/x/1 b-/app/x b-/app/y/1 b-/app/y b-/app")
 	l := d.List(t.Context(), Filter{Path: "/app", Since: Point{Zxid: 8}}, false)
 	for _, err := range l.Changes() {
@@ -110,7 +110,7 @@ func TestZxidFilterDoesNotReduceReportedSizeOfDeletedSubtree(t *testing.T) {
 	assert.Equal(t, int64(5), whole.Before().Zxid, "FullDeletion: Zxid")
 }
 
-func TestFailedSearchForDeletedZnodeReportsZxidRangeOfLogs(t *testing.T) {
+func TestErrorShowsSearchedZxidRangeIfDeletionIsNotInTransactionLogs(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9", "data"))))
 	require.NoError(t, os.Remove(filepath.Join(dir, versionDir, "log.100000001")))

@@ -67,8 +67,8 @@ func assertLoadFails(t *testing.T, d *Dir, at Point, text string) {
 	assert.ErrorContains(t, err, text, "Load at %v", at)
 }
 
-// records returns shallow copies of the transactions in the given log files. Callers must not use the "steps" field of
-// a copy, because reading the next transaction invalidates that field.
+// records returns shallow copies of the transactions in the given log files. Callers must not use txn.steps, because
+// that slice is valid only until the next transaction is read.
 func records(t testing.TB, d *Dir, logs ...File) []txn {
 	t.Helper()
 	var all []txn
@@ -190,9 +190,9 @@ func TestLoadRejectsZxidsAndTimesOutsideTheLogs(t *testing.T) {
 	assertLoadFails(t, open(t, dir), Point{Zxid: first.Zxid}, "before the oldest snapshot")
 }
 
-// TestEveryMissingLogIsDetected removes each log except the newest, along with all later snapshots. The last log of
-// an epoch is the hard case, because its absence leaves no gap in the zxids.
-func TestEveryMissingLogIsDetected(t *testing.T) {
+// Each iteration deletes one transaction log (never the newest) and all snapshots taken after that log began. The last
+// log of an epoch is the hard case, because its absence leaves no gap in the zxids.
+func TestMissingTransactionLogIsDetected(t *testing.T) {
 	testkind.Slow(t)
 	for _, s := range samples() {
 		for i := range len(open(t, filepath.Join(samplesDir, s.version)).logs) - 1 {

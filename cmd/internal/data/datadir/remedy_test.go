@@ -118,7 +118,7 @@ func TestSuggestedDataDirRepairsLoseNoData(t *testing.T) {
 	}
 }
 
-func TestZooKeeperStartsWithAllDataAfterEachSuggestedRepair(t *testing.T) {
+func TestZooKeeperStartsWithAllDataAfterDataDirIsRepaired(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
 	for _, version := range []string{"3.8", "3.9"} {
@@ -253,7 +253,8 @@ func TestSuggestedRepairMovesMisplacedLogsAndSnapshotsBack(t *testing.T) {
 	}
 }
 
-// The transaction log that the test moves out of the version-2 directory is newer than the snapshot.
+// The test moves a transaction log out of the version-2 directory, where ZooKeeper looks for logs. No snapshot covers
+// the transactions in that log, so a server would lose them.
 func TestCheckReportsMisplacedTransactionLogAsDataLoss(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9", "data"))))

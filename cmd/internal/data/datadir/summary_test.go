@@ -12,7 +12,7 @@ import (
 )
 
 // Summarize keeps counters for a limited number of sessions. The test exceeds that limit.
-func TestSummaryFindsBusiestSessionAmongManyShortSessions(t *testing.T) {
+func TestTransactionLogSummaryFindsSessionWithMostWrites(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	const brief, busy = maxSessionsCounted + 1000, 7

@@ -93,7 +93,7 @@ func TestRemoveDeletesNothingIfReadOnlyOrUnconfirmed(t *testing.T) {
 
 // /app/c is created while the user is being asked to confirm the removal of /app. The removal deletes /app/c, so Undo
 // must restore it.
-func TestUndoRestoresZnodeCreatedDuringDeleteConfirmation(t *testing.T) {
+func TestUndoOfDeleteRestoresChildCreatedWhilePromptWasOpen(t *testing.T) {
 	f := newFixture(t)
 	f.answerWith(func() error {
 		f.create("/app/c", "3")
@@ -131,7 +131,7 @@ func TestConfirmationPromptWarnsWhenUndoJournalCannotBeWritten(t *testing.T) {
 	assert.Contains(t, f.questions[0], "This cannot be undone", "Remove /app: confirmation prompt")
 }
 
-func TestPartialUndoCanBeCompletedLater(t *testing.T) {
+func TestUndoCanRestoreOneDeletedZnodeFirstAndTheRestLater(t *testing.T) {
 	f := newFixture(t)
 	require.NoError(t, f.removeApp())
 	removal, err := f.Journal.Last(f.Ensemble.Servers)

@@ -132,7 +132,7 @@ func TestAggregatingTenMillionPathsUsesAtMost20MiB(t *testing.T) {
 	assert.Equal(t, 1, all["/app/config"], "count for /app/config")
 }
 
-func TestAggregatorSizeStaysBoundedForDeepRandomPaths(t *testing.T) {
+func TestPathStatisticsUseBoundedMemoryForDeepRandomPaths(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	r := rand.New(rand.NewPCG(1, 0))

@@ -15,8 +15,8 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// zooctl creates placeholder znodes for its own use, and Count must not include them. If a subtree is too large to
-// scan, Count omits only the placeholder directly under the subtree's root.
+// zooctl creates internal placeholder znodes, which Count must exclude. In a subtree that is too large to scan, Count
+// cannot find them all, so it excludes only a placeholder that is a direct child of the subtree's root.
 func TestZnodeCountOmitsZnodesThatZooctlCreatesForItself(t *testing.T) {
 	t.Parallel()
 	conn := clustertest.Dial(t, clustertest.Start(t, 1))

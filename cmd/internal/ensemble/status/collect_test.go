@@ -178,7 +178,7 @@ func TestLockThatBecomesUnreadableIsReportedAsUnknownRatherThanDeleted(t *testin
 	}
 }
 
-// createMany creates n znodes. It builds each path by formatting the index with format.
+// createMany creates n znodes. The path of znode i is fmt.Sprintf(format, i).
 func createMany(t *testing.T, c *ops.Conn, format string, n int, opts ops.CreateOptions) {
 	var writes []wire.MultiOp
 	for i := range n {

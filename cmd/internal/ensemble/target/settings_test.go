@@ -66,7 +66,7 @@ func TestChildProcessInheritsConnectionSettingsOnlyForTheSameEnsemble(t *testing
 	assert.Equal(t, want, got.settings, "LockTarget, the outer lock: connection settings")
 }
 
-func TestSessionsWithDifferentSettingsAreNotShared(t *testing.T) {
+func TestEveryConnectionSettingChangesSessionCacheKey(t *testing.T) {
 	for name, values := range everySetting(t).toLayer() {
 		var one Target
 		one.settings.override(Layer{name: values})

@@ -23,7 +23,8 @@ func TestServerRejectionsHaveSpecificExitCodes(t *testing.T) {
 	}
 }
 
-func TestHintThatStartsWithAFlagHasItsFlagFieldSet(t *testing.T) {
+// zooctl uses the Flag field to omit a hint if the suggested flag is unavailable or already set.
+func TestErrorHintsDeclareWhichCommandLineFlagTheySuggest(t *testing.T) {
 	for _, o := range outcomes {
 		if strings.HasPrefix(o.hint.Text, "-") && o.hint.Flag == "" {
 			t.Errorf("%v: the hint %q needs a Flag", o.err, o.hint.Text)

@@ -16,9 +16,9 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-// If InitialIsApplied is set, Batches yields the events that describe the existing znodes, but does not pass them to
-// the Apply callback.
-func TestInitialWatchEventsAreNotAppliedTwice(t *testing.T) {
+// A watch begins with one event for each existing znode. If the InitialIsApplied option is set, the Batches iterator
+// yields those events without passing them to the Apply callback.
+func TestWatchCallbackCanBeSkippedForPreexistingZnodes(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	create := func(path string) {

@@ -61,7 +61,8 @@ func TestReconcileLoopRunsAgainWhenFileOrZnodeChanges(t *testing.T) {
 	}, succeed)
 }
 
-// Errors other than conflicts must be reported and then retried after Config.RetryAfter.
+// The loop must retry at once after backup.ErrConflict. After any other error, it must report the error and wait for
+// Config.RetryAfter before it retries.
 func TestReconcileLoopRetriesImmediatelyAfterConflict(t *testing.T) {
 	runSteps(t, Config{RetryAfter: time.Hour}, func() error { return backup.ErrConflict }, succeed)
 	notices := runSteps(t, Config{RetryAfter: time.Millisecond}, func() error { return errors.New("bad file") }, succeed)

@@ -71,7 +71,7 @@ func (e *ensemble) move(from, to string) error {
 	return err
 }
 
-func TestInterruptedMoveResumesUnlessSourceHasNewZnodes(t *testing.T) {
+func TestResumingMoveFailsIfSourceHasNewZnodes(t *testing.T) {
 	e := newEnsemble(t)
 	for i, to := range []string{"@app.json", "dir", "/copy"} {
 		e.create("/app/a", "/app/b/c")
@@ -91,7 +91,7 @@ func TestInterruptedMoveResumesUnlessSourceHasNewZnodes(t *testing.T) {
 
 // The server hides the password hashes in an ACL from clients without the admin permission. Such a client must not
 // overwrite a backup that contains the hashes.
-func TestBackupIsNotOverwrittenWithRedactedACLs(t *testing.T) {
+func TestBackupWithPasswordHashesIsNotOverwrittenByBackupWithoutThem(t *testing.T) {
 	e := newEnsemble(t)
 	e.create("/app/secret")
 	for _, to := range []string{"@app.json", "dir"} {
@@ -116,7 +116,7 @@ func TestBackupIsNotOverwrittenWithRedactedACLs(t *testing.T) {
 
 // When "zooctl cp" or "zooctl mirror" updates a local directory, it deletes the files whose znodes no longer exist.
 // Znodes that were moved into such a directory would therefore be lost at the next update.
-func TestMovingZnodesIntoALocalCopyOfTheTreeIsRejected(t *testing.T) {
+func TestMoveRejectsTargetDirectoryCreatedByCopyOrMirrorCommand(t *testing.T) {
 	e := newEnsemble(t)
 	e.create("/app/a/b")
 	_, err := e.copy("/app", "conf")

@@ -211,7 +211,7 @@ func TestOpenRejectsInvalidSegments(t *testing.T) {
 }
 
 // A crash while a segment is being created leaves a partial file under a temporary name.
-func TestOpenIgnoresUnfinishedSegment(t *testing.T) {
+func TestOpenIgnoresTemporarySegmentFileLeftByCrash(t *testing.T) {
 	dir := t.TempDir()
 	want := fill(t, dir, 512, 10)
 	write(t, filepath.Join(dir, "unfinished"), []byte("half a hea"))
@@ -237,7 +237,7 @@ func TestTrimmingTheLogDeletesOldSegmentsAndKeepsNewerRecords(t *testing.T) {
 }
 
 // DropBefore(n) must keep record n. The test tries every n, to cover a record that is the last in its segment file.
-func TestTrimmingTheLogKeepsTheRecordAtTheCutoff(t *testing.T) {
+func TestDroppingRecordsBeforeAnIndexKeepsTheRecordAtThatIndex(t *testing.T) {
 	dir := t.TempDir()
 	for i, record := range fill(t, dir, 256, 8) {
 		l, _, err := open(t, dir, 256)

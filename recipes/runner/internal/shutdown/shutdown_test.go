@@ -147,7 +147,9 @@ func (w *simulation) record(now time.Duration, what string) {
 	w.log = append(w.log, fmt.Sprintf("%v %s", now.Seconds(), what))
 }
 
-func TestShutdownSendsEachSignalAtTheExpectedTime(t *testing.T) {
+// Each case lists the signals that the processes must receive. For example, "1 TERM sh" means that the process "sh"
+// receives SIGTERM after one second.
+func TestShutdownSendsSIGTERMAndThenSIGKILLAfterGracePeriod(t *testing.T) {
 	const term, interrupt, hangup = syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP
 	script := func(others ...*process) []*process { return append([]*process{{name: "sh"}}, others...) }
 	finished := func(others ...*process) []*process { return append([]*process{{name: "sh", exitAt: s}}, others...) }
@@ -251,7 +253,7 @@ func randomSimulation(r *rand.Rand) *simulation {
 
 // Every process that runs under a lock must be dead by the time the lock can expire. A process must get its full grace
 // period before SIGKILL, unless the lock would expire first or the user sends a second SIGTERM or SIGINT.
-func TestRandomizedShutdownsKillProcessesAtTheRightTime(t *testing.T) {
+func TestRandomizedShutdownsKillProcessesBeforeTheirLockExpires(t *testing.T) {
 	testkind.Slow(t)
 	for seed := range uint64(20000) {
 		w := randomSimulation(rand.New(rand.NewPCG(seed, 0)))

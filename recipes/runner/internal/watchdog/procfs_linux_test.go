@@ -11,7 +11,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestChildProcessIsFoundByDirectLookupAndByScanningProcfs(t *testing.T) {
+// Children normally reads a process's "children" files in /proc. Some kernels lack those files, so the fallback,
+// snapshotChildren, scans all processes. Both functions must find the child.
+func TestListingChildProcessesFindsRunningChild(t *testing.T) {
 	child := exec.Command("sleep", "1000")
 	require.NoError(t, child.Start())
 	defer child.Wait()

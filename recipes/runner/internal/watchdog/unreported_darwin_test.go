@@ -16,7 +16,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/shutdown"
 )
 
-// startSleeper runs a script in a new process group, and returns the process id that it prints.
+// startSleeper runs a shell script in a new process group. The script must start "sleep" and print that process's PID,
+// which startSleeper returns.
 func startSleeper(t *testing.T, script string) int {
 	t.Helper()
 	sh := exec.Command("sh", "-c", script)
@@ -41,7 +42,7 @@ func isRunning(pid int) bool {
 	return err == nil && !strings.Contains(string(state), "Z")
 }
 
-func TestJobIsTerminatedIfWatchdogDiesBeforeReportingItsPID(t *testing.T) {
+func TestOrphanedJobIsTerminatedEvenIfItsPIDIsUnknown(t *testing.T) {
 	const inOwnSession = "GUARD_TEST_SESSION"
 	if os.Getenv(inOwnSession) == "" { // rerun in a new session, so that other tests' orphans are not mistaken for the job
 		again := exec.Command(os.Args[0], "-test.run", "^"+t.Name()+"$")

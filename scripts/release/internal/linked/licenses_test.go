@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// moduleWith returns a module whose files each hold "text of NAME".
+// moduleWith returns a fake Go module with the named files. A file named LICENSE contains "text of LICENSE".
 func moduleWith(names ...string) source {
 	files := fstest.MapFS{}
 	for _, name := range names {
