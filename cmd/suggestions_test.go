@@ -155,7 +155,7 @@ func TestHelpFindsPagesByKeyword(t *testing.T) {
 	}
 }
 
-// The error message must not include the rejected znode value, which may be a secret.
+// The error must suggest "--" without repeating the rejected znode value, which may be a secret.
 func TestErrorForValueThatLooksLikeAFlagSuggestsDoubleDash(t *testing.T) {
 	t.Parallel()
 	for _, command := range []string{"set", "create", "queue push", "pool submit"} {

@@ -267,9 +267,9 @@ func TestPastedLinesRunInOrder(t *testing.T) {
 	s.quit()
 }
 
-// TestInteractiveShellReturnsToCallerOnSIGTERMOrSIGHUP checks that Interactive returns after SIGTERM or SIGHUP, both at
+// TestInteractiveShellExitsOnSIGTERMOrSIGHUP checks that Interactive returns after SIGTERM or SIGHUP, both at
 // the prompt and during a command.
-func TestInteractiveShellReturnsToCallerOnSIGTERMOrSIGHUP(t *testing.T) {
+func TestInteractiveShellExitsOnSIGTERMOrSIGHUP(t *testing.T) {
 	for _, sig := range []syscall.Signal{syscall.SIGTERM, syscall.SIGHUP} {
 		for _, line := range []string{"say half a li", "sleep\r"} {
 			t.Run(sig.String()+" "+line, func(t *testing.T) {

@@ -364,8 +364,7 @@ func TestRootExportOmitsSystemZnodes(t *testing.T) {
 	assert.Equal(t, backup.Counts{backup.Create: 2, backup.Ephemeral: 1}, counts, "Import: action counts")
 }
 
-// memory implements [backup.Memory] with a map. Import stores a zxid in it, so that a repeated import can recognize the
-// znodes that the first import wrote.
+// memory implements [backup.Memory] with a map that holds one zxid for each imported tree.
 type memory map[string]int64
 
 func (m memory) Recall(tree string) int64      { return m[tree] }

@@ -38,7 +38,7 @@ func runConcurrently(ctx context.Context, n int, f func(context.Context, int) er
 
 // startRound makes several members enter the barrier at path, and returns them sorted by znode name. The "halting"
 // argument is the number of members that stop if another member crashes. The "plain" argument is the number of
-// additional members without that option.
+// members that keep running after such a crash.
 func startRound(t *testing.T, c *ops.Conn, path string, halting, plain int) []runningMember {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
