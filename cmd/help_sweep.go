@@ -28,7 +28,8 @@ frequency; see 'zooctl help faults'. The default rules are "lose-reply" and "los
 
 A run passes only if the fault hit the intended request. Otherwise zooctl retries the run, and then
 reports it as missed. The summary names the writes that were never tested, and --require-faults
-makes them a failure.
+makes them a failure. If every run is missed, zooctl repeats the sweep and selects the requests by
+position.
 
 A run that hangs is terminated and counts as a failure. The time limit is derived from the first
 run, and --timeout overrides it. Ctrl-C stops the sweep and prints the results so far.`

@@ -34,9 +34,10 @@ func (s *Sweep) Run(ctx context.Context, plan *Plan, progress func(Progress)) (*
 	}
 	byPosition, err := s.runAll(ctx, plan, progress)
 	if byPosition.hasFailure() {
+		byPosition.UntestedWrites = report.UntestedWrites
 		return byPosition, err
 	}
-	report.passedByPosition = byPosition.Passed
+	report.PassedByPosition = byPosition.Passed
 	return report, err
 }
 

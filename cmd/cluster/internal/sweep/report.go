@@ -51,9 +51,8 @@ type Report struct {
 	Missed  int    `json:"missed"`
 	Runs    []*Run `json:"runs"` // fewer than Planned if the sweep was interrupted
 
-	UntestedWrites []Injection `json:"untested_writes,omitempty"`
-
-	passedByPosition int // faults that the command survived after every run was missed
+	UntestedWrites   []Injection `json:"untested_writes,omitempty"`
+	PassedByPosition int         `json:"passed_by_position,omitempty"` // faults that the command survived after every run was missed
 }
 
 // newReport summarizes the planned runs. A nil element is a run that did not finish.
@@ -85,7 +84,7 @@ func (r *Report) add(run *Run) {
 // OK reports whether the command survived at least one fault and never failed. Some missed runs are
 // tolerated, because the number of requests of concurrent clients varies.
 func (r *Report) OK() bool {
-	return r.Passed+r.passedByPosition > 0 && !r.hasFailure()
+	return r.Passed+r.PassedByPosition > 0 && !r.hasFailure()
 }
 
 func (r *Report) hasFailure() bool { return slices.ContainsFunc(r.Runs, (*Run).failed) }
@@ -101,8 +100,8 @@ func (r *Report) View() render.View {
 	for _, write := range r.UntestedWrites {
 		fmt.Fprintln(&text, "write never tested:", render.Escape(write.label()))
 	}
-	if r.passedByPosition > 0 {
-		fmt.Fprintf(&text, "the command survived %s in other requests, which were selected by position\n", plural(r.passedByPosition, "fault"))
+	if r.PassedByPosition > 0 {
+		fmt.Fprintf(&text, "the command survived %s in other requests, which were selected by position\n", plural(r.PassedByPosition, "fault"))
 	}
 	fmt.Fprintf(&text, "%s: %d passed, %d failed, %d missed", plural(r.Planned, "run"), r.Passed, r.Failed, r.Missed)
 	if left := r.Planned - len(r.Runs); left > 0 {

@@ -23,7 +23,7 @@ type target struct {
 	selector *fault.Rule   // the sweep's rule, which has no frequency
 	rule     *fault.Rule   // fires only on this request
 
-	byPosition bool // any request on which the rule fires counts as the intended one
+	byPosition bool // any request that the sweep selects counts as the intended one
 
 	// These fields are set by widen.
 	renamed    map[operation]*fault.Rule // matches the other names of an operation whose path changes between runs
@@ -85,7 +85,7 @@ func (t *target) setPattern(text string) {
 	t.rule = rule.At(t.baseline.occurrence(rule, t.request))
 }
 
-// selectByPosition makes t identify its request only by the position among the requests that the sweep selects.
+// selectByPosition makes t identify its request only by the position among the matches of the sweep's rule.
 func (t *target) selectByPosition() {
 	t.byPosition, t.rule = true, t.selector.At(t.baseline.occurrence(t.selector, t.request))
 }
@@ -95,12 +95,12 @@ func (t *target) is(hit *traffic.Request) bool {
 	if hit == nil || t.selector.Match(hit) == nil {
 		return false
 	}
-	if t.byPosition {
-		return true
-	}
 	actsOnReply := slices.Contains([]fault.Action{fault.LoseReply, fault.Disconnect, fault.Delay}, t.rule.Action)
 	if actsOnReply && hit.Writes() && isRejected(hit) && !isRejected(t.request) {
 		return false // a rejected write changes nothing, so this says nothing about a write that is applied
+	}
+	if t.byPosition {
+		return selection{rule: t.selector}.selects(hit)
 	}
 	// Compare sets of operations, because the size and order of a batch may vary.
 	wanted, found, before := operations(t.request), make(map[operation]bool), operations(t.baseline.requests...)
