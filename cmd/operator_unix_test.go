@@ -24,7 +24,7 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// operator simulates a zooctl user by running commands in the test process. The user has four connection profiles.
+// operator simulates a zooctl user by running commands in the test process. The user has four connection contexts.
 // "one" and "two" are separate chroots on one ensemble. "protected" and "read-only" use the same chroot as "one", but
 // restrict writes.
 type operator struct {

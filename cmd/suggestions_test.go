@@ -69,7 +69,7 @@ func TestCommandAndFlagAliasesAreParsedLikeTheirStandardSpellings(t *testing.T) 
 	}
 }
 
-// noEnsemble is an environment that selects an undefined connection profile, so that a command line that is accepted by
+// noEnsemble is an environment that selects an undefined connection context, so that a command line that is accepted by
 // mistake cannot reach a server.
 var noEnsemble = map[string]string{"ZOOCTL_CONTEXT": "missing"}
 

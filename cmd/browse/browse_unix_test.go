@@ -24,7 +24,7 @@ import (
 )
 
 // browse starts "zooctl browse" in a terminal of the given size. The "settings" argument is YAML to append to the
-// connection profile in the configuration file, such as ", read_only: true".
+// connection context in the configuration file, such as ", read_only: true".
 func browse(t *testing.T, columns, rows int, servers, settings string, args ...string) *screentest.Screen {
 	t.Helper()
 	return browseOn(t, "xterm-256color", columns, rows, servers, settings, args...)
@@ -38,7 +38,7 @@ func browseOn(t *testing.T, term string, columns, rows int, servers, settings st
 }
 
 // environ returns environment variables that point to a new home directory. The directory contains a fake editor and a
-// configuration file with a connection profile, "test", for the given servers.
+// configuration file with a connection context, "test", for the given servers.
 func environ(t *testing.T, term, servers, settings string) []string {
 	t.Helper()
 	home := t.TempDir()
@@ -243,8 +243,8 @@ func TestBrowseSurvivesCtrlZWithoutJobControl(t *testing.T) {
 	s.Ends()
 }
 
-// "zooctl browse" must ask before writing if the connection profile has "protected: true", and must refuse to write if
-// the profile has "read_only: true".
+// "zooctl browse" must ask before writing if the connection context has "protected: true", and must refuse to write if
+// the context has "read_only: true".
 func TestBrowseConfirmsOrRefusesWritesIfProfileRestrictsThem(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)

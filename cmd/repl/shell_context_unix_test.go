@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// TestSwitchingEnsembleChangesPromptAndHistoryFile switches between two connection profiles ("contexts"), each of which
+// TestSwitchingEnsembleChangesPromptAndHistoryFile switches between two connection contexts, each of which
 // has its own prompt and history file. The first switch uses an alias from the shell's startup file.
 func TestSwitchingEnsembleChangesPromptAndHistoryFile(t *testing.T) {
 	t.Parallel()

@@ -59,7 +59,7 @@ func TestShellRejectsCommandsJoinedByOperatorWithoutSpaces(t *testing.T) {
 }
 
 // Tab completion must escape znode names that the shell would otherwise parse as flags, local files, connection
-// profiles or operators.
+// contexts or operators.
 func TestTabEscapesSpecialZnodeNames(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)

@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// A connection profile's write protection and credentials must apply to each server that the profile lists, even if the
+// A connection context's write protection and credentials must apply to each server that the context lists, even if the
 // user selects the server by address.
 func TestShellStaysReadOnlyAfterSwitchingServers(t *testing.T) {
 	t.Parallel()

@@ -52,7 +52,8 @@ type faultCase struct {
 	varies          *regexp.Regexp // matches the output and znode data that may differ between runs
 }
 
-// isPlain reports whether the test case is a single short-lived command that needs no setup or special handling.
+// isPlain reports whether the test case is a single short-lived command that needs no setup, has stable output
+// and runs on any kind of server.
 func (l faultCase) isPlain() bool {
 	return l.given+l.before+l.background+l.wrapper == "" && !l.service && l.varies == nil && !l.notOnKeeper
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TLS can be configured with a connection profile, flags or environment variables, and a child process of 'lock run'
+// TLS can be configured with a connection context, flags or environment variables, and a child process of 'lock run'
 // must inherit the settings. Each misconfiguration must produce a clear error.
 func TestCommandsConnectOverTLS(t *testing.T) {
 	testkind.Slow(t)

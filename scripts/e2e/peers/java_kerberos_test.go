@@ -37,7 +37,7 @@ func TestZkCliShimGetsTheSameKerberosIdentityAsApacheZkCli(t *testing.T) {
 		f.compare(t, c, port)
 	}
 
-	// Import the Java configuration files into a saved connection profile. Kerberos authentication with that profile
+	// Import the Java configuration files into a saved connection context. Kerberos authentication with that context
 	// must succeed even from a different working directory.
 	f.write(t, "flags", login)
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir())

@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/dnstest"
 )
 
-// Several saved connection profiles can list the same servers. If any of those profiles is read-only, zooctl treats the
-// ensemble as read-only. The credentials come from the most recently used profile.
+// Several saved connection contexts can list the same servers. If any of those contexts is read-only, zooctl treats the
+// ensemble as read-only. The credentials come from the most recently used context.
 func TestReadOnlyProfileOverridesWritableProfileForSameServers(t *testing.T) {
 	dnstest.Install(t, dnstest.Zone{}) // use a fake DNS resolver, because comparing ensembles may look up host names
 	r := &Resolver{Getenv: func(string) string { return "" }, Kept: &Kept{}}
