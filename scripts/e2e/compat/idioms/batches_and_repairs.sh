@@ -13,6 +13,6 @@ zooctl rm -r /p
 for n in 0 1 2; do zooctl create -p -s /app/j- "$n"; done
 zooctl rm /app/j-0000000000 /app/j-0000000001
 zooctl rm -r /app
-zooctl mkdir /app
+XDG_STATE_HOME=$HOME/.local/application zooctl mkdir /app
 zooctl undo
 zooctl create -s /app/j- new | tail -c 2
