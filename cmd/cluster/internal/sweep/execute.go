@@ -28,7 +28,8 @@ func (s *Sweep) Run(ctx context.Context, plan *Plan, progress func(Progress)) (*
 	if err != nil || report.Passed > 0 || report.hasFailure() {
 		return report, err
 	}
-	// No request was recognized. A command whose paths never repeat can still be tested by counting its requests.
+	// No fault hit its intended request, which happens if the command uses different paths in every run. Repeat the
+	// sweep, and inject each fault into the Nth matching request instead.
 	for i := range plan.runs {
 		plan.runs[i].selectByPosition()
 	}

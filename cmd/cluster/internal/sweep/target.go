@@ -85,7 +85,8 @@ func (t *target) setPattern(text string) {
 	t.rule = rule.At(t.baseline.occurrence(rule, t.request))
 }
 
-// selectByPosition makes t identify its request only by the position among the matches of the sweep's rule.
+// selectByPosition stops comparing paths between runs. If the target was the third request that matched the sweep's
+// rule in the run without faults, the fault now hits the third match of each run.
 func (t *target) selectByPosition() {
 	t.byPosition, t.rule = true, t.selector.At(t.baseline.occurrence(t.selector, t.request))
 }
