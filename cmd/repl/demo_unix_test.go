@@ -15,6 +15,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
 // TestDemoRunsTypedCommandsAndExitsCleanly simulates a new user who runs commands, completes paths, interrupts a
@@ -112,4 +113,23 @@ func TestDemoCleansUpAfterCtrlCDuringStartup(t *testing.T) {
 		return
 	}
 	w.ExpectCleanExit(130)
+}
+
+// TestSignalBeforeFirstPromptDeterminesExitCode blocks the shell in its shellrc file, so that the signal always
+// arrives before the line editor starts.
+func TestSignalBeforeFirstPromptDeterminesExitCode(t *testing.T) {
+	t.Parallel()
+	for sig, want := range map[syscall.Signal]int{syscall.SIGINT: 130, syscall.SIGTERM: 143} {
+		t.Run(sig.String(), func(t *testing.T) {
+			config := t.TempDir()
+			require.NoError(t, os.Mkdir(config+"/zooctl", 0o700))
+			require.NoError(t, os.WriteFile(config+"/zooctl/shellrc", []byte("create /started\nwait /never\n"), 0o600))
+			cmd := cmdtest.Command(t.TempDir(), "demo", "-n", "1", "--empty")
+			cmd.Env = append(cmd.Env, "XDG_CONFIG_HOME="+config)
+			w := ptytest.Start(t, cmd)
+			w.Expect("/started")
+			require.NoError(t, cmd.Process.Signal(sig))
+			assert.Equal(t, want, w.Ends(), "exit code of the shell")
+		})
+	}
 }

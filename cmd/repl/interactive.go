@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/subprocess"
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/shell"
 )
@@ -43,7 +44,12 @@ func runInteractive(ctx context.Context, a *cli.App, s *shell.Shell, history str
 	if a.Shell.Exited {
 		return a.Shell.ExitStatus
 	}
-	return s.Interactive(ctx)
+	status := s.Interactive(ctx)
+	// A signal that arrives before the first prompt cancels ctx. The shell reports any cancellation as SIGTERM.
+	if signalled, ok := errors.AsType[subprocess.Signalled](context.Cause(ctx)); ok {
+		return cli.SignalBase + int(signalled.Signal)
+	}
+	return status
 }
 
 // startFreshRow moves the cursor to the next row unless it is already in the first column. It prints a full
