@@ -25,7 +25,7 @@ func (p *helpPage) writeShellHelp(*cli.App, *cobra.Command) {
 	const column = 18
 	p.writeProse(`Type commands without the word zooctl: ls, get, set, create, rm, watch, lock. Run 'cd
 PATH' to change the current znode, and 'use NAME' to switch ensembles. Pipes (|) and redirection (>)
-need spaces around them. End a command with & to run it in the background, or start it with ! to run it in sh.`)
+need spaces around them. End a command with & to run it in the background, or start it with ! for the system shell.`)
 	p.writeHeading("Keys")
 	for _, key := range promptKeys {
 		p.writeItem(key[0], column, key[1])
