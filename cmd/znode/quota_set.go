@@ -36,9 +36,10 @@ func newQuotaSet(a *cli.App) *cobra.Command {
 		Short:      "Set a quota on a subtree",
 		Long: `Limit the znode count or data size of a subtree.
 
-Exceeding a soft limit only logs a warning, while a hard limit can reject writes. Limits that you do
-not specify are unchanged. A value of -1 means no limit. Quotas cannot be nested.`,
-		Example: `  zooctl quota set /app --znodes 10000 --hard-znodes 20000
+Exceeding a soft limit only logs a warning, while a hard limit can reject writes. The servers ignore
+a soft limit if the quota has a hard limit of the same kind. Limits that you do not specify are
+unchanged. A value of -1 means no limit. Quotas cannot be nested.`,
+		Example: `  zooctl quota set /app --znodes 10000
   zooctl quota set /app --hard-bytes 50M`,
 		Annotations: spec.Writes(spec.Znode, spec.Exits(exit.CannotCreate), spec.CreatesNothing),
 	}
