@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"runtime"
+	"runtime/pprof"
 	"strings"
 	"testing"
 
@@ -252,6 +253,12 @@ func TestControllerLeaksNoGoroutinesOrFileDescriptors(t *testing.T) {
 			b.dial(scope.Connect).Close()
 			b.call(0, `"op":"close","scope":%d`, scope.Scope)
 		}
+		// go-zookeeper takes up to a second to close a client. Those goroutines belong to this test, not to the controller.
+		testwait.Until(t, "the clients have finished closing", func() bool {
+			var stacks strings.Builder
+			require.NoError(t, pprof.Lookup("goroutine").WriteTo(&stacks, 1))
+			return !strings.Contains(stacks.String(), "zk.(*Conn).Close")
+		})
 		if runtime.GOOS == "windows" { // skip file descriptors, because Wine would report those of its wineserver process
 			return runtime.NumGoroutine()
 		}
