@@ -79,6 +79,8 @@ type Conn struct {
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 
+	dialTimeout time.Duration // the time that Dial has, which its context may shorten
+
 	zxid            atomic.Int64 // highest zxid seen in any reply
 	eventsReadZxid  atomic.Int64 // all events up to this zxid have been read
 	expiry          expiryState
@@ -146,9 +148,14 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	if !await.Sleep(ctx, c.reconnects.firstDelay(cfg.Servers)) {
 		return nil, wrapError("connect", strings.Join(cfg.Servers, ","), ctx.Err())
 	}
+	c.dialTimeout = max(cfg.ConnectTimeout, cfg.StartTimeout)
+	if deadline, ok := ctx.Deadline(); ok {
+		c.dialTimeout = min(c.dialTimeout, time.Until(deadline))
+	}
 	c.zxid.Store(cfg.Seen)
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	lib, _, err := zk.Connect([]string{"ensemble"}, cfg.SessionTimeout,
+		zk.WithMaxBufferSize(4<<10), zk.WithMaxConnBufferSize(4<<10), // the library sends only pings, and would keep 3 MB
 		zk.WithDialer(c.newTransport), zk.WithHostProvider(singleHostProvider{c.ctx}), zk.WithLogger(discardLogger{}), zk.WithLogInfo(false))
 	if err != nil {
 		c.cancel()

@@ -14,12 +14,8 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/session"
 )
 
-const (
-	// redialInterval is how long a TCP connect may be pending before another one is started.
-	redialInterval = 400 * time.Millisecond
-	// maxRedials limits the repeated connects that are pending at the same time.
-	maxRedials = 3
-)
+// maxRedials limits the repeated connects that are pending at the same time.
+const maxRedials = 3
 
 // dialTCP connects to server, which has the form HOST:PORT. Its errors omit the address.
 func dialTCP(ctx context.Context, server string) (net.Conn, error) {

@@ -1,6 +1,7 @@
 package fleet
 
 import (
+	"fmt"
 	"strings"
 	"time"
 
@@ -100,7 +101,7 @@ var faults = []fault{
 		f.signalHosts("CONT", host)
 		f.sh("zooctl health -w 2m")
 		f.signalHosts("STOP", host)
-		f.checkCommandsSucceed()
+		f.checkSuccessRate(588, 600) // one command in 243 reaches the frozen server with all five attempts
 		f.signalHosts("CONT", host)
 	}},
 	{name: "rolling-restart", nightly: true, inject: func(f *fleet) {
@@ -171,14 +172,17 @@ func (f *fleet) reconnectAndQuery() {
 	<-end
 }
 
-// checkCommandsSucceed runs "zooctl get" 100 times through the load balancer, and checks that at least 99 runs succeed.
-func (f *fleet) checkCommandsSucceed() {
+// checkCommandsSucceed checks that at least 99 of 100 commands succeed through the load balancer.
+func (f *fleet) checkCommandsSucceed() { f.checkSuccessRate(99, 100) }
+
+// checkSuccessRate runs "zooctl get" total times through the load balancer. At least want runs must succeed.
+func (f *fleet) checkSuccessRate(want, total int) {
 	end := time.After(faultDuration)
-	out := f.sh(`seq 100 | xargs -P 4 -I N ip netns exec web1 zooctl -z ` + balancer + ` get /app/config/version || true`)
+	out := f.sh(fmt.Sprintf(`seq %d | xargs -P %d -I N ip netns exec web1 zooctl -z %s get /app/config/version || true`, total, total/25, balancer))
 	got := strings.Count(out, "before")
-	f.t.Logf("%d of 100 commands succeeded", got)
-	if got < 99 {
-		f.t.Errorf("%d of 100 commands succeeded, want at least 99:\n%s", got, out)
+	f.t.Logf("%d of %d commands succeeded", got, total)
+	if got < want {
+		f.t.Errorf("%d of %d commands succeeded, want at least %d:\n%s", got, total, want, out)
 	}
 	<-end
 }

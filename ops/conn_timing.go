@@ -1,0 +1,113 @@
+package ops
+
+import (
+	"time"
+
+	"github.com/zooctl/zooctl/internal/await"
+)
+
+// This file has the timing rules of serverSearch. A client cannot tell a slow server from a frozen one, so a
+// change that helps in one scenario often harms another. The test in internal/scorecard checks them together.
+
+const (
+	// tcpHeadStart is how long an address gets to accept a connection before the next one is tried in
+	// parallel. It is short, because a TCP connect costs a server almost nothing.
+	tcpHeadStart = 300 * time.Millisecond
+	// redialInterval is how long a TCP connect may be pending before another one to the same address starts.
+	// A load balancer may pass the new one to a live server.
+	redialInterval = 400 * time.Millisecond
+	// These bound the time for a server to open a session before the next one is asked in parallel. The
+	// time is longer than tcpHeadStart, because an unneeded session costs two transactions.
+	minSessionHeadStart, maxSessionHeadStart = 500 * time.Millisecond, 3 * time.Second
+	// slowRetryInterval is the time between retries in a long outage. Faster retries from a large fleet would
+	// flood the servers while they recover.
+	slowRetryInterval = 2 * time.Second
+	// maxLongAttempts is the number of pending attempts at which redials get at most DefaultConnectTimeout.
+	// With a long connect timeout, they would otherwise use up the host's maxClientCnxns.
+	maxLongAttempts = 4
+	// minRefusals is the number of refused connections that Dial needs to conclude that no server is running.
+	// Behind a load balancer, each connection may reach a different server.
+	minRefusals = 8
+	// outageReportDelay is the time without a server after which Config.NoServer is called. Most elections are shorter.
+	outageReportDelay = 2 * time.Second
+	// diagnosisInterval is the minimum time between diagnoses of a server, each of which needs a connection.
+	diagnosisInterval = 5 * time.Second
+)
+
+// stepTimeout returns the usual time limit for each step of an attempt.
+func (f *serverSearch) stepTimeout() time.Duration {
+	return max(f.transport.c.cfg.ConnectTimeout, minSessionHeadStart)
+}
+
+// attemptTimeout returns the time limit for each step of the next attempt at addr. A resuming session waits
+// for at least a third of its timeout, because a repeated request joins the end of the server's queue.
+func (f *serverSearch) attemptTimeout(addr string) time.Duration {
+	timeout := max(f.stepTimeout(), f.transport.c.SessionTimeout()/3)
+	if f.pending[addr] != nil && f.pendingCount >= maxLongAttempts {
+		return min(timeout, DefaultConnectTimeout)
+	}
+	return timeout
+}
+
+// resetHeadStarts lets a new session ask every server within half of the connect timeout. A resuming session
+// must reconnect before it expires, so it allows little more than its usual handshake time.
+func (f *serverSearch) resetHeadStarts() {
+	c := f.transport.c
+	share := c.cfg.ConnectTimeout / time.Duration(max(2*len(c.cfg.Servers), 5))
+	f.sessionHeadStart, f.tcpHeadStart = min(max(share, minSessionHeadStart), maxSessionHeadStart), tcpHeadStart
+	if f.resuming {
+		usual := min(c.handshakeTime()*3/2, f.stepTimeout()/2)
+		f.sessionHeadStart, f.tcpHeadStart = max(minSessionHeadStart, usual), max(tcpHeadStart, usual)
+	}
+}
+
+// mayFindAnotherBackend reports whether a new session should retry refused connections without a pause.
+func (f *serverSearch) mayFindAnotherBackend() bool {
+	return !f.resuming && f.refusals < minRefusals && time.Since(f.startedAt) < time.Second
+}
+
+// isLongOutage reports whether fast retries can no longer save a lease.
+func (f *serverSearch) isLongOutage() bool { return time.Since(f.startedAt) > f.sessionTimeout }
+
+// retryInterval returns usual, or a longer interval in a long outage. A resuming session always retries about
+// three times per timeout, because a restarted ensemble keeps each session for one more timeout.
+func (f *serverSearch) retryInterval(usual time.Duration) time.Duration {
+	if f.isLongOutage() {
+		usual = await.Jitter(slowRetryInterval)
+	}
+	if f.resuming {
+		return min(usual, await.Jitter(f.sessionTimeout/3))
+	}
+	return usual
+}
+
+func (f *serverSearch) redialInterval() time.Duration { return f.retryInterval(redialInterval) }
+
+// untilRedial returns the time until the silence of attempt a justifies another connection to its address. A
+// load balancer may have passed the attempt to a frozen server, and Apache ZooKeeper forgets connections that
+// arrive while it loads its database. But if the server is just slow, each request occupies a connection slot.
+//
+// A new session therefore waits for half of the time that Dial has left. A resuming session waits longer as
+// the search goes on, because each request undoes a slow server's progress. Silent addresses take turns.
+func (f *serverSearch) untilRedial(a *connectAttempt) time.Duration {
+	spent, silent := a.startedAt.Sub(f.startedAt), time.Duration(len(f.pending))
+	wait := maxSessionHeadStart
+	if f.resuming {
+		wait = max(2*f.sessionHeadStart, min(f.sessionTimeout/16, slowRetryInterval), min(spent, f.sessionTimeout)/5)
+	} else if f.isLongOutage() { // after this long, the servers are not just slow
+		silent = 1
+	} else if left := f.transport.c.dialTimeout - spent; left > 0 {
+		wait = min(wait, max(left/(silent+1), redialInterval))
+	}
+	return silent*wait - time.Since(a.startedAt)
+}
+
+// limitToRedial shortens a wait so that it ends when the next redial is due.
+func (f *serverSearch) limitToRedial(wait time.Duration) time.Duration {
+	for _, a := range f.pending {
+		if d := f.untilRedial(a); d > 0 {
+			wait = min(wait, d)
+		}
+	}
+	return wait
+}
