@@ -75,6 +75,7 @@ recipes() {
     run zooctl lock run /named-once --once -- echo again
     run zooctl lock run /named-failed --once-per 36500d -- echo again
   fi
+  if since b90323e4; then run zooctl queue len /queues/empty; fi
   run zooctl semaphore run /semaphore --permits 2 --try -- echo permitted
 }
 
@@ -96,6 +97,10 @@ trees() {
     run zooctl undo show 3 -o json
     run zooctl undo 5 -o json
     run zooctl acl get /acl-only
+  fi
+  if since b90323e4; then
+    run zooctl undo 6 -o json
+    run zooctl create -s /counted/member-
   fi
 
   for file in tree.yaml tree.jsonl tree.yaml.zst tree.jsonl.zst no-acl.yaml folder; do
@@ -138,6 +143,16 @@ sources() {
   run recorded_source watch -r /znodes --values --state watched-copy --count 1
 }
 
+lost_mirrors() {
+  zooctl cluster up lost -n 1 --ports 24181 >/dev/null || exit
+  run zooctl --cluster lost mirror /lost before-loss --once
+  for _ in {1..20}; do zooctl --cluster lost create -s /hides-the-loss- >/dev/null; done
+  run zooctl --cluster lost mirror /lost after-loss --once
+  run grep "" before-loss/file after-loss/file
+  zooctl cluster down lost
+}
+
+if since b90323e4; then lost_mirrors; fi
 run zooctl cluster ls
 zooctl cluster up kept >/dev/null || exit
 run zooctl cluster env kept

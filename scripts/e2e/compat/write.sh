@@ -62,6 +62,7 @@ recipes() {
   zooctl lock run /kept -- zooctl set /kept 'set under its lock'
   zooctl queue push /queues/tickets before
   kill_a_push /queues/tickets
+  zooctl queue push /queues/empty --lines </dev/null
   zooctl semaphore run /semaphore --permits 2 -- true
   zooctl create -p /znodes/text 'größer'
   printf '\0\377' | zooctl create /znodes/bytes -
@@ -104,6 +105,9 @@ trees() {
   zooctl acl set /acl-only world:anyone:rwa
   zooctl undo
 
+  # This entry has the sequence counter of a parent whose only child is ephemeral.
+  printf 'create -p -e -s /counted/member-\nrm -r /counted\n' | zooctl shell
+
   # Each command adds an entry to the undo journal. Keep them last, because read.sh undoes the newest entries.
   for name in removed changed moved undone; do zooctl cp /tree "/$name"; done
   zooctl rm -r /undone
@@ -117,6 +121,22 @@ trees() {
   zooctl context add added -z 127.0.0.1:24181/tree --session-timeout 10 --auth digest:env:IDENTITY --maxbuffer 2m --read-only
 }
 
+# lose_mirrored_data leaves two mirrors of a lost ensemble. Only the second one has recorded the loss.
+lose_mirrored_data() {
+  zooctl cluster up lost -n 1 --ports 24181
+  zooctl create -p /lost/file value
+  zooctl mirror /lost before-loss --once
+  cp -R before-loss after-loss
+  zooctl cluster down lost
+  zooctl cluster up lost -n 1 --ports 24181
+  zooctl mirror /lost after-loss & mirror=$!
+  until grep -q /data-lost after-loss/.zooctl-files; do sleep 0.05; done
+  kill "$mirror"
+  wait "$mirror" || true
+  zooctl cluster down lost
+}
+
+lose_mirrored_data
 zooctl cluster up kept -n 3 --ports 24181,24182,24183
 recipes
 interrupt_move copying 'error NoAuth create /moves/copying-moved/f'
