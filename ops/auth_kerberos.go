@@ -33,24 +33,24 @@ type Kerberos struct {
 	Canonicalize *bool `json:",omitempty"`
 }
 
-// keytabs maps a weak pointer to a Kerberos value to its *kerberos.LastKeytab. The entry is removed when the
+// sharedLogins maps a weak pointer to a Kerberos value to its *kerberos.Shared. The entry is removed when the
 // value is garbage collected.
-var keytabs sync.Map
+var sharedLogins sync.Map
 
-// client returns a Kerberos client for a new session. Sessions that use the same k share the last good
-// content of the keytab.
-func (k *Kerberos) client(warn func(string)) *kerberos.Client {
+// client returns a Kerberos client for a new session. Sessions that use the same k share their tickets, and the
+// last good content of the keytab.
+func (k *Kerberos) client(ctx context.Context, warn func(string)) *kerberos.Client {
 	if k == nil {
 		return nil
 	}
 	key := weak.Make(k)
-	last, found := keytabs.LoadOrStore(key, new(kerberos.LastKeytab))
+	shared, found := sharedLogins.LoadOrStore(key, new(kerberos.Shared))
 	if !found {
-		runtime.AddCleanup(k, keytabs.Delete, any(key))
+		runtime.AddCleanup(k, sharedLogins.Delete, any(key))
 	}
-	c := kerberos.New(kerberos.Settings(*k))
-	c.LastKeytab, c.Warn = last.(*kerberos.LastKeytab), warn //nolint:errcheck // the map holds only this type
-	return c
+	ctx, cancel := context.WithTimeout(ctx, time.Second) // the daemon of a ticket cache may hang
+	defer cancel()
+	return shared.(*kerberos.Shared).NewClient(ctx, kerberos.Settings(*k), warn) //nolint:errcheck // the map holds only this type
 }
 
 var errMultipleSASLIdentities = errors.New("a session can have only one SASL identity: use either Kerberos or a SASL password")

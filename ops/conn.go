@@ -142,7 +142,7 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	c := &Conn{
 		cfg: cfg, changed: make(chan struct{}), lost: make(chan struct{}), pendingCalls: make(map[int32]*call),
 		nextServer: rand.IntN(len(cfg.Servers)), serverErrs: make(map[string]error),
-		features: newServerFeatures(), budget: newReadBudget(cfg.MaxBuffer), kerberos: cfg.Kerberos.client(cfg.OnMessage),
+		features: newServerFeatures(), budget: newReadBudget(cfg.MaxBuffer), kerberos: cfg.Kerberos.client(ctx, cfg.OnMessage),
 		reloader: reloaderFor(cfg.TLS, cfg.Auth),
 	}
 	if !await.Sleep(ctx, c.reconnects.firstDelay(cfg.Servers)) {

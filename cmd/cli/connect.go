@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -50,7 +51,15 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 	conn, err := a.dial(ctx, 0, func(c *ops.Config) {
 		if a.Shell.InShell {
 			c.Trace = &a.Shell.trace
-		} else if c.Starting != nil { // share the reporter, because a later session may see the end of an outage
+			return
+		}
+		if c.Kerberos != nil { // sessions with the same pointer share their tickets
+			first, _ := a.Shell.kerberos.LoadOrStore(key, c.Kerberos)
+			if first, _ := first.(*ops.Kerberos); reflect.DeepEqual(first, c.Kerberos) {
+				c.Kerberos = first
+			}
+		}
+		if c.Starting != nil { // share the reporter, because a later session may see the end of an outage
 			if a.Line.onOutage == nil {
 				a.Line.onOutage = c.Starting
 			}

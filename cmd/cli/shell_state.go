@@ -24,6 +24,7 @@ type ShellState struct {
 	newRoot          func(*App) *cobra.Command // builds the command tree for one invocation
 	mu               sync.Mutex                // guards conns, sessionKeys, dialFailed and Secrets, which completion reads, too
 	conns            map[string]*ops.Conn      // open sessions, by target key
+	kerberos         sync.Map                  // the *ops.Kerberos of each ensemble, outside a shell
 	sessionKeys      map[Ensemble]string       // the key in conns that was last used for each ensemble
 	dialFailed       map[string]bool           // the keys for which the last attempt to open a session failed
 	trace            traceSwitch               // the trace output of conns

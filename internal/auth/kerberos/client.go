@@ -3,7 +3,6 @@ package kerberos
 import (
 	"cmp"
 	"context"
-	"errors"
 	"os"
 	"sync"
 	"time"
@@ -29,12 +28,19 @@ type Client struct {
 	LastKeytab *LastKeytab
 	Warn       func(string)
 
+	*ticketStore
+	createdAt time.Time
+}
+
+// ticketStore is the part of a Client that several sessions can share.
+type ticketStore struct {
 	settings     Settings
 	clientKeytab string // KRB5_CLIENT_KTNAME
 
 	mu       sync.Mutex
-	identity principal          // fixed by the first ticket, so a later kinit cannot change the session's identity
-	tickets  map[Server]*ticket // the key's IP is "" if the ticket is valid for all of the host's addresses
+	identity principal                 // fixed by the first ticket, so a later kinit cannot change the session's identity
+	tickets  map[Server]*ticket        // the key's IP is "" if the ticket is valid for all of the host's addresses
+	requests map[Server]*ticketRequest // the running requests
 }
 
 // ticket is a service ticket for a ZooKeeper server, with its renewal state.
@@ -43,6 +49,8 @@ type ticket struct {
 	RenewAt time.Time
 	Refused bool // the server rejected the ticket, perhaps because its key changed
 	Cached  bool // the ticket came from the ticket cache rather than the KDC
+
+	fetchedAt time.Time
 }
 
 // Absolute fills in defaults from KRB5_CONFIG and KRB5CCNAME and makes file names absolute, so that later
@@ -57,10 +65,13 @@ func (s Settings) Absolute() Settings {
 // New returns a client. It resolves file names with [Settings.Absolute], but does not read the files yet.
 func New(s Settings) *Client {
 	s = s.Absolute()
-	return &Client{
-		settings: s, clientKeytab: keytabFile(os.Getenv("KRB5_CLIENT_KTNAME")),
-		identity: parsePrincipal(s.Principal), tickets: map[Server]*ticket{},
-	}
+	return newClient(s, keytabFile(os.Getenv("KRB5_CLIENT_KTNAME")), parsePrincipal(s.Principal))
+}
+
+func newClient(s Settings, clientKeytab string, identity principal) *Client {
+	return &Client{createdAt: time.Now(), ticketStore: &ticketStore{
+		settings: s, clientKeytab: clientKeytab, identity: identity, tickets: map[Server]*ticket{}, requests: map[Server]*ticketRequest{},
+	}}
 }
 
 // renewTimeout is how long a login waits for a new ticket if it can fall back to an old one.
@@ -105,19 +116,6 @@ func (c *Client) withTicket(server Server, f func(*ticket)) bool {
 	return t != nil
 }
 
-// fetch gets a new ticket for a server. It reads all files again: kinit or an operator may have replaced them.
-func (c *Client) fetch(ctx context.Context, server Server) (ticket, error) {
-	p, err := loadProfile(c.settings.Config)
-	if err != nil {
-		return ticket{}, err
-	}
-	got, err := c.fetchFrom(ctx, newKDCClient(p), server)
-	if errors.Is(err, errTGTRefused) { // with a keytab, the retry obtains a new ticket-granting ticket
-		got, err = c.fetchFrom(ctx, newKDCClient(p), server)
-	}
-	return got, err
-}
-
 func (c *Client) fetchFrom(ctx context.Context, k kdcClient, server Server) (ticket, error) {
 	from, err := c.chooseSource(ctx, k)
 	if err != nil {
@@ -128,7 +126,7 @@ func (c *Client) fetchFrom(ctx context.Context, k kdcClient, server Server) (tic
 	if err != nil {
 		return ticket{}, err
 	}
-	got.RenewAt = halfwayTo(got.End)
+	got.RenewAt, got.fetchedAt = halfwayTo(got.End), time.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.identity = from.client

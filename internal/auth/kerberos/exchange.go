@@ -54,13 +54,13 @@ func (k kdcClient) loginAt(ctx context.Context, routes []route, keys *clientKeys
 	}
 	request := newRequest(kindASRequest, service, append(keytabEnctypes, others...))
 	request.Body.Client = keys.client.wireName()
-	got, err := send(ctx, routes, request, hedgeDelay)
+	got, err := k.send(ctx, routes, request, hedgeDelay)
 	if err == nil && got.krbErr != nil && got.krbErr.Code == errorcode.KDC_ERR_PREAUTH_REQUIRED {
 		key, ok := keys.preauthKey(got.krbErr, keytabEnctypes)
 		if !ok || recoverPanic(func() error { return addTimestamp(&request, key) }) != nil {
 			return credential{}, got.from, staleKeytabError(keys.client)
 		}
-		got, err = send(ctx, startingWith(got.from, routes), request, preauthHedgeDelay)
+		got, err = k.send(ctx, startingWith(got.from, routes), request, preauthHedgeDelay)
 	}
 	if err != nil {
 		return credential{}, route{}, err
@@ -175,7 +175,7 @@ func (k kdcClient) tgsExchange(ctx context.Context, tgt credential, service prin
 	if err != nil {
 		return credential{}, err
 	}
-	got, err := send(ctx, routes, request, hedgeDelay)
+	got, err := k.send(ctx, routes, request, hedgeDelay)
 	if err != nil {
 		return credential{}, err
 	}
@@ -221,10 +221,13 @@ func addTicket(request *kdcRequest, tgt credential) error {
 	return err
 }
 
-func send(ctx context.Context, routes []route, request kdcRequest, delay time.Duration) (kdcResponse, error) {
+func (k kdcClient) send(ctx context.Context, routes []route, request kdcRequest, delay time.Duration) (kdcResponse, error) {
 	data, err := messageType(request.Kind).encode(request)
 	if err != nil {
 		return kdcResponse{}, loginErrorf("cannot encode a request to the realm %s; check the names of the principals", request.Body.Realm)
+	}
+	if k.timeoutErr != nil {
+		k.timeoutErr.Store(unansweredError(request.Body.Realm, routes[0], errTimedOut))
 	}
 	return sendHedged(ctx, request.Body.Realm, routes, data, delay)
 }

@@ -22,6 +22,8 @@ const (
 	preauthHedgeDelay = 2 * time.Second
 	// udpRetryDelay is the time before the first retransmission of a UDP request.
 	udpRetryDelay = time.Second
+	// exchangeTimeout limits the wait for any KDC to answer. It leaves time for two silent name servers.
+	exchangeTimeout = 20 * time.Second
 	// maxResponseBytes is the maximum length of a KDC's answer, in bytes.
 	maxResponseBytes = 1 << 20
 )
@@ -38,7 +40,7 @@ type kdcResponse struct {
 func sendHedged(ctx context.Context, realm string, routes []route, request []byte, delay time.Duration) (kdcResponse, error) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithTimeout(ctx, exchangeTimeout)
 	defer cancel()
 	type outcome struct {
 		kdcResponse
@@ -69,7 +71,13 @@ func sendHedged(ctx context.Context, realm string, routes []route, request []byt
 		case <-hedgeTimer:
 		}
 	}
-	return kdcResponse{}, noKDCErrorf("no KDC of the realm %s answers (%s: %v); check the KDC and its address in krb5.conf", realm, first.from.addr, first.err).withCause(first.err)
+	return kdcResponse{}, unansweredError(realm, first.from, first.err)
+}
+
+var errTimedOut = errors.New("timed out")
+
+func unansweredError(realm string, r route, cause error) *Error {
+	return noKDCErrorf("no KDC of the realm %s answers (%s: %v); check the KDC and its address in krb5.conf", realm, r.addr, cause).withCause(cause)
 }
 
 // exchange sends a request to one KDC and returns its response. System errors are stripped of the address,
@@ -81,7 +89,7 @@ func (r route) exchange(ctx context.Context, request []byte) (kdcResponse, error
 	}
 	switch {
 	case err != nil && ctx.Err() != nil:
-		return kdcResponse{}, errors.New("timed out")
+		return kdcResponse{}, errTimedOut
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		return kdcResponse{}, errors.New("the KDC closed the connection")
 	case err != nil:
@@ -125,11 +133,11 @@ func (r route) roundTrip(ctx context.Context, request []byte) ([]byte, error) {
 	return reply, err
 }
 
-// exchangeDatagrams sends a UDP request and retransmits it with exponential backoff until a reply arrives or
+// exchangeDatagrams sends a UDP request and retransmits it until a reply arrives or
 // conn is closed. Retransmission is safe because KDCs detect duplicate requests.
 func exchangeDatagrams(conn net.Conn, request []byte) ([]byte, error) {
 	reply := make([]byte, 64<<10)
-	for wait := udpRetryDelay; ; wait *= 2 {
+	for wait := udpRetryDelay; ; wait = 2 * udpRetryDelay {
 		if _, err := conn.Write(request); err != nil {
 			return nil, err
 		}

@@ -103,7 +103,7 @@ func TestKDCIsDiscoveredThroughTCPOrUDPRecordInDNS(t *testing.T) {
 	r, s := startRealm(t)
 	addr := netip.MustParseAddrPort(r.Addr)
 	for _, published := range []string{"tcp", "udp"} {
-		k := kdcClient{profile{}, func(_ context.Context, service, network, name string) (string, []*net.SRV, error) {
+		k := kdcClient{profile: profile{}, lookupSRV: func(_ context.Context, service, network, name string) (string, []*net.SRV, error) {
 			if service != "kerberos" || network != published || name != "ZOO.TEST." {
 				return "", nil, &net.DNSError{IsNotFound: true}
 			}

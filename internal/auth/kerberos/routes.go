@@ -7,15 +7,19 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 )
 
 // kdcClient locates and queries the KDCs of any realm.
 type kdcClient struct {
 	profile
-	lookupSRV func(ctx context.Context, service, network, name string) (string, []*net.SRV, error)
+	lookupSRV  func(ctx context.Context, service, network, name string) (string, []*net.SRV, error)
+	timeoutErr *atomic.Pointer[Error] // if set, receives the error to report while a KDC is awaited
 }
 
-func newKDCClient(p profile) kdcClient { return kdcClient{p, net.DefaultResolver.LookupSRV} }
+func newKDCClient(p profile) kdcClient {
+	return kdcClient{profile: p, lookupSRV: net.DefaultResolver.LookupSRV}
+}
 
 // route is a KDC's transport protocol and address.
 type route struct{ network, addr string }

@@ -35,7 +35,7 @@ func Restore(data []byte) *Client {
 	if json.Unmarshal(data, &s) != nil {
 		return nil
 	}
-	c := &Client{settings: s.Settings, clientKeytab: s.ClientKeytab, identity: s.Self, tickets: map[Server]*ticket{}}
+	c := newClient(s.Settings, s.ClientKeytab, s.Self)
 	for _, saved := range s.Tickets {
 		saved.Ticket.Key.KeyValue = saved.Key
 		c.tickets[saved.Server] = &saved.Ticket

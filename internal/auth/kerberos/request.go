@@ -1,0 +1,58 @@
+package kerberos
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+)
+
+// requestTimeout limits a ticket request, which consists of several DNS lookups and exchanges with a KDC.
+const requestTimeout = 2 * time.Minute
+
+// ticketRequest is a request that runs in the background. If it were cancelled with each connection attempt,
+// a request that takes longer than an attempt would never finish.
+type ticketRequest struct {
+	timeoutErr atomic.Pointer[Error] // for a caller that stops waiting; it names the KDC once that is known
+	done       chan struct{}
+	ticket     ticket
+	err        error
+}
+
+// fetch waits for a new ticket for a server until ctx is done. It joins the running request, if there is one.
+func (c *Client) fetch(ctx context.Context, server Server) (ticket, error) {
+	c.mu.Lock()
+	r := c.requests[server]
+	if r == nil {
+		r = &ticketRequest{done: make(chan struct{})}
+		r.timeoutErr.Store(noKDCErrorf("no KDC answers in time; check DNS, the KDC and its address in krb5.conf"))
+		c.requests[server] = r
+		go c.runRequest(r, server) // exits after requestTimeout at the latest
+	}
+	c.mu.Unlock()
+	select {
+	case <-r.done:
+		return r.ticket, r.err
+	case <-ctx.Done():
+		return ticket{}, r.timeoutErr.Load()
+	}
+}
+
+// runRequest reads all files again, because kinit or an operator may have replaced them.
+func (c *Client) runRequest(r *ticketRequest, server Server) {
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
+	defer cancel()
+	var p profile
+	if p, r.err = loadProfile(c.settings.Config); r.err == nil {
+		k := newKDCClient(p)
+		k.timeoutErr = &r.timeoutErr
+		r.ticket, r.err = c.fetchFrom(ctx, k, server)
+		if errors.Is(r.err, errTGTRefused) { // with a keytab, the retry obtains a new ticket-granting ticket
+			r.ticket, r.err = c.fetchFrom(ctx, k, server)
+		}
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.requests, server)
+	close(r.done)
+}

@@ -1,0 +1,39 @@
+package kerberos
+
+import (
+	"cmp"
+	"context"
+	"sync/atomic"
+)
+
+// Shared passes tickets and keys from one session to the next, so that a new session needs no KDC. The zero
+// value is ready to use, and it is safe for concurrent use.
+type Shared struct {
+	keytab LastKeytab
+	store  atomic.Pointer[ticketStore]
+}
+
+// NewClient is like [New], but the client shares the previous client's tickets if both log in alike.
+func (sh *Shared) NewClient(ctx context.Context, s Settings, warn func(string)) *Client {
+	c := New(s)
+	c.LastKeytab, c.Warn = &sh.keytab, warn
+	if old := sh.store.Load(); old != nil && old.settings == c.settings && old.clientKeytab == c.clientKeytab && !old.userHasChanged(ctx) {
+		c.ticketStore = old
+	}
+	sh.store.Store(c.ticketStore)
+	return c
+}
+
+// userHasChanged reports whether kinit has put another principal into the ticket cache.
+func (ts *ticketStore) userHasChanged(ctx context.Context) bool {
+	s := ts.settings
+	p, err := loadProfile(s.Config)
+	if err != nil || (s.Keytab != "" && !s.CacheFirst) {
+		return false
+	}
+	k := newKDCClient(p)
+	found, err := k.loadCache(ctx, cmp.Or(s.Cache, k.defaultCache()), parsePrincipal(s.Principal))
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	return err == nil && len(ts.tickets) > 0 && found.client != ts.identity
+}
