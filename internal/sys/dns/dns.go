@@ -52,16 +52,50 @@ func refresh(host string) entry {
 	if e.pending == nil && time.Since(e.answeredAt) >= freshFor {
 		e.pending, e.startedAt = make(chan struct{}), time.Now()
 		entries[host] = e
-		go query(net.DefaultResolver, host) // the resolver's own timeouts end the lookup
+		go query(net.DefaultResolver, host, e) // the resolver's own timeouts end the lookup
 	}
 	return e
 }
 
-func query(r *net.Resolver, host string) {
-	addrs, err := r.LookupNetIP(context.Background(), "ip", host)
+func lookUp(r *net.Resolver, network, host string) ([]netip.Addr, error) {
+	addrs, err := r.LookupNetIP(context.Background(), network, host)
 	for i := range addrs {
 		addrs[i] = addrs[i].Unmap()
 	}
+	return addrs, err
+}
+
+// lookUpKeeping resolves host, and keeps the old addresses of a family whose query fails.
+//
+// Package net hides such a failure if the other family has an answer. It also reports "no such host" if a search
+// domain fails and the bare name does not exist. A strict lookup of the missing family reveals both failures.
+func lookUpKeeping(r *net.Resolver, host string, old entry) ([]netip.Addr, error) {
+	addrs, err := lookUp(r, "ip", host)
+	if old.removed || (err != nil && !IsNotFound(err)) {
+		return addrs, err
+	}
+	strict := &net.Resolver{PreferGo: r.PreferGo, Dial: r.Dial, StrictErrors: true}
+	for network, inFamily := range map[string]func(netip.Addr) bool{"ip4": netip.Addr.Is4, "ip6": netip.Addr.Is6} {
+		kept := slices.DeleteFunc(slices.Clone(old.addrs), func(a netip.Addr) bool { return !inFamily(a) })
+		if len(kept) == 0 || slices.ContainsFunc(addrs, inFamily) {
+			continue
+		}
+		found, strictErr := lookUp(strict, network, host)
+		if failure, ok := errors.AsType[*net.DNSError](strictErr); ok && !failure.IsNotFound {
+			if len(addrs) == 0 {
+				return nil, failure
+			}
+			found = kept
+		}
+		if len(found) > 0 {
+			addrs, err = append(addrs, found...), nil
+		}
+	}
+	return addrs, err
+}
+
+func query(r *net.Resolver, host string, old entry) {
+	addrs, err := lookUpKeeping(r, host, old)
 	if failure, ok := errors.AsType[*net.DNSError](err); ok && failure.IsTimeout {
 		err = timeoutError(host) // the original text has a port number that differs on every attempt
 	}
@@ -94,6 +128,9 @@ func IsNotFound(err error) bool {
 
 // LastError returns the error of the last finished lookup of host.
 func LastError(host string) error { return current(host).err }
+
+// IsRemoved reports whether DNS has denied that host exists since its last good answer.
+func IsRemoved(host string) bool { return current(host).removed }
 
 // Lookup is a lookup that may still be running.
 type Lookup struct {

@@ -15,6 +15,11 @@ const host = "zk.test"
 
 func zone(ip string) dnstest.Zone { return dnstest.Zone{Hosts: map[string][]string{host: {ip}}} }
 
+func failing(kind uint16, z dnstest.Zone) dnstest.Zone {
+	z.FailType = kind
+	return z
+}
+
 // lookUpAgain marks the cached DNS answer as stale and waits for a new DNS lookup.
 func lookUpAgain() Lookup {
 	mu.Lock()
@@ -39,6 +44,10 @@ func TestCachedAddressesSurviveDNSFailures(t *testing.T) {
 		{"NXDOMAIN", dnstest.Zone{}, "[]", "[127.0.0.1]"},
 		{"SERVFAIL following NXDOMAIN", dnstest.Zone{Fail: true}, "[]", "[127.0.0.1]"},
 		{"a new answer", zone("127.0.0.2"), "[127.0.0.2]", "[127.0.0.2]"},
+		{"a new answer while AAAA fails", failing(dnstest.TypeAAAA, zone("127.0.0.3")), "[127.0.0.3]", "[127.0.0.3]"},
+		{"SERVFAIL for A and NXDOMAIN for AAAA", failing(dnstest.TypeA, dnstest.Zone{}), "[127.0.0.3]", "[127.0.0.3]"},
+		{"an IPv6 answer while A fails", failing(dnstest.TypeA, zone("::1")), "[::1 127.0.0.3]", "[::1 127.0.0.3]"},
+		{"the removal of the A record", zone("::1"), "[::1]", "[::1]"},
 	} {
 		server.Set(step.zone)
 		l := lookUpAgain()

@@ -5,18 +5,23 @@ import (
 	"context"
 	"encoding/binary"
 	"net"
+	"net/netip"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 )
 
+// The types of address queries.
+const TypeA, TypeAAAA = 1, 28
+
 // Zone describes the behaviour of a name server.
 type Zone struct {
-	Hosts  map[string][]string // IPv4 addresses by name; other names do not exist
-	Delay  time.Duration
-	Fail   bool // answer SERVFAIL
-	Silent bool // do not answer
+	Hosts    map[string][]string // addresses by name; other names do not exist
+	Delay    time.Duration
+	Fail     bool   // answer SERVFAIL
+	FailType uint16 // answer SERVFAIL to the queries of this type
+	Silent   bool   // do not answer
 }
 
 // Server is a name server on UDP.
@@ -75,7 +80,7 @@ func (s *Server) serve() {
 
 // answer answers a query with one question. RFC 1035, section 4.1, defines the format.
 func (z Zone) answer(query []byte) []byte {
-	const header, typeA, serverFailure, noSuchName = 12, 1, 2, 3
+	const header, serverFailure, noSuchName = 12, 2, 3
 	var labels []string
 	end := header
 	for ; query[end] != 0; end += 1 + int(query[end]) {
@@ -84,16 +89,19 @@ func (z Zone) answer(query []byte) []byte {
 	reply := query[:end+5]       // the question ends with the root label, a type and a class
 	reply[2], reply[3] = 0x84, 0 // an authoritative response
 	clear(reply[6:header])
+	kind := binary.BigEndian.Uint16(query[end+1:])
 	switch ips := z.Hosts[strings.Join(labels, ".")]; {
-	case z.Fail:
+	case z.Fail, z.FailType == kind:
 		reply[3] = serverFailure
 	case ips == nil:
 		reply[3] = noSuchName
-	case binary.BigEndian.Uint16(query[end+1:]) == typeA:
-		reply[7] = byte(len(ips))
-		for _, ip := range ips {
-			reply = append(reply, 0xc0, header, 0, typeA, 0, 1, 0, 0, 0, 0, 0, 4)
-			reply = append(reply, net.ParseIP(ip).To4()...)
+	case kind == TypeA, kind == TypeAAAA:
+		for _, text := range ips {
+			if ip := netip.MustParseAddr(text); ip.Is4() == (kind == TypeA) {
+				reply[7]++
+				reply = append(reply, 0xc0, header, 0, byte(kind), 0, 1, 0, 0, 0, 0, 0, byte(ip.BitLen()/8))
+				reply = append(reply, ip.AsSlice()...)
+			}
 		}
 	}
 	return reply
