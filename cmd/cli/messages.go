@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"os"
@@ -20,10 +21,23 @@ import (
 var (
 	stderrQueue    = logqueue.Queue{Out: os.Stderr}
 	stderrIsQueued atomic.Bool
+	errorBacklog   atomic.Value // the queue's Backlog after the last error
 )
 
-// maxFlushTime is how long queued messages may delay the exit.
-const maxFlushTime = time.Second
+// These limit how long queued messages may delay the exit. An error gets longer, because it explains the exit
+// code, and a slow reader may first have to take a full pipe of the job's output.
+const maxFlushTime, maxErrorFlushTime = time.Second, 30 * time.Second
+
+// flushError continues the wait of [ShellState.Close] if an error is still queued.
+func flushError(ctx context.Context) {
+	if written, _ := errorBacklog.Load().(<-chan struct{}); written != nil {
+		select {
+		case <-written:
+		case <-ctx.Done():
+		case <-time.After(maxErrorFlushTime - maxFlushTime):
+		}
+	}
+}
 
 // messageWriter writes messages to an invocation's stderr, through the queue if that is in use.
 type messageWriter struct{ stderr io.Writer }

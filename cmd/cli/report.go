@@ -218,6 +218,7 @@ func (a *App) ShowProblem(p Problem) {
 		return
 	}
 	stderr := messageWriter{a.Err}
+	defer func() { errorBacklog.Store(stderrQueue.Backlog()) }()
 	if a.wantsFormat("json") {
 		p.Notices = append(p.Notices, a.Line.errorNotices.close()...)
 		enc := json.NewEncoder(render.JSONWriter(stderr))

@@ -8,10 +8,16 @@ import (
 )
 
 // Listen returns a context that is cancelled by the first termination signal. stop stops listening and waits
-// for the signal goroutine.
+// for the signal goroutine. Unless a signal has arrived, it first lets a slow stderr take the final error.
 func (s *ShellState) Listen(parent context.Context) (ctx context.Context, stop func()) {
 	s.signals = &subprocess.Signals{Suspended: &s.Muted, Last: &s.LastSignal}
-	return s.signals.Listen(parent)
+	ctx, stopListening := s.signals.Listen(parent)
+	return ctx, func() {
+		if !s.signals.AnyReceived() && s.exitSignal.Signal == 0 {
+			flushError(ctx)
+		}
+		stopListening()
+	}
 }
 
 // Signals returns the invocation's signal handler.

@@ -3,6 +3,7 @@
 package coord_test
 
 import (
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -87,4 +88,24 @@ func TestFullStderrPipeDoesNotBlockElectionCommand(t *testing.T) {
 	if err := c.Wait(); c.ProcessState.ExitCode() != 143 {
 		t.Errorf("Wait: %v, want exit code 143", err)
 	}
+}
+
+func TestFinalErrorWaitsForSlowStderrAfterLockIsReleased(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	r, w, err := os.Pipe()
+	require.NoError(t, err)
+	defer r.Close()
+	server, home := clustertest.Start(t, 1), t.TempDir()
+	c := cmdtest.Command(home, "-z", server, "lock", "run", "/l", "--max-hold", "3s", "--", "sh", "-c", "touch started; exec yes >&2")
+	c.Dir, c.Stderr = home, w
+	require.NoError(t, c.Start())
+	defer c.Wait()
+	defer c.Process.Kill()
+	w.Close()
+	testwait.Until(t, "the job starts", cmdtest.FileExists(filepath.Join(home, "started")))
+	cmdtest.Run(t, 0, server, "lock", "run", "/l", "--", "sleep", "3") // longer than zooctl waits for a notice
+	log, err := io.ReadAll(r)
+	require.NoError(t, err)
+	assert.Contains(t, strings.ReplaceAll(string(log), "y\n", ""), "exceeded the time limit", "stderr")
 }

@@ -52,6 +52,7 @@ type Signals struct {
 	suspendRequests chan chan struct{} // asks the listener to handle pending signals and then suspend
 	stopped         chan struct{}      // closed when the goroutine started by Listen has exited
 	reloadModeCount atomic.Int32       // number of active OutlastReloads calls
+	received        atomic.Bool        // a termination signal has arrived
 	shellMustExit   atomic.Bool        // SIGTERM or SIGHUP arrived while only the interactive shell had suspended handling
 	hadTerminal     atomic.Bool        // there was a controlling terminal when OutlastReloads was called
 }
@@ -71,6 +72,7 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 		number, _ := sig.(syscall.Signal)
 		switch {
 		case sig == syscall.SIGPIPE, sig == syscall.SIGHUP && s.isReload():
+			return
 		case s.Suspended.Load() > 0:
 			if s.Suspended.Load() == 1 && (sig == syscall.SIGTERM || sig == syscall.SIGHUP) {
 				s.shellMustExit.Store(true)
@@ -83,6 +85,7 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 			ownprocess.Raise(number)
 			KillSelf() // fallback for systems without signals
 		}
+		s.received.Store(true)
 	}
 	s.suspendRequests, s.stopped = make(chan chan struct{}), make(chan struct{})
 	go func() { // exits when stop closes the received channel
@@ -110,6 +113,9 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 		cancel(nil)
 	}
 }
+
+// AnyReceived reports whether a termination signal has arrived, even while handling was suspended.
+func (s *Signals) AnyReceived() bool { return s.received.Load() }
 
 // Suspend leaves signals to the line editor or a child process until restore is called. Pending signals are
 // handled first, so a command that is interrupted just as it acquires a lock does not start its job.

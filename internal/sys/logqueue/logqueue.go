@@ -57,12 +57,16 @@ func (q *Queue) drain() {
 	q.drained = nil
 }
 
+// Backlog returns a channel that is closed when all messages are written. It returns nil if they already are.
+func (q *Queue) Backlog() <-chan struct{} {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.drained
+}
+
 // Flush waits until all messages are written, but not longer than limit.
 func (q *Queue) Flush(limit time.Duration) {
-	q.mu.Lock()
-	drained := q.drained
-	q.mu.Unlock()
-	if drained != nil {
+	if drained := q.Backlog(); drained != nil {
 		select {
 		case <-drained:
 		case <-time.After(limit):
