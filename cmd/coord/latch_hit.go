@@ -35,7 +35,7 @@ The Nth hit opens the latch, and later hits have no effect.`,
 				if guess.SynonymUsed(cmd, "id") != "" {
 					hit := ops.Join(a.Path(args[0]), recipelayout.LatchHitPrefix+id)
 					if _, exists, _ := conn.Exists(ctx, hit); exists { // Hit reports any error
-						guess.WarnOfDuplicateID(cmd, a.Warn, "the hit is not counted")
+						guess.WarnOfDuplicateID(cmd, a.Notice, "the hit is not counted")
 					}
 				}
 				// Disposable lets the hit be retried on a new session. The user could not retry it safely,

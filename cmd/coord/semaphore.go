@@ -29,11 +29,12 @@ with Curator's InterProcessSemaphoreV2.
 	}, newSemaphoreRun(a), newSemaphoreTake(a), newSemaphoreGive(a), newSemaphoreLs(a))
 }
 
-// protectStoredPermits keeps a synonym of --permits from changing the limit for all clients. For example, the
-// user may have meant --limit as a time limit.
+// protectStoredPermits keeps an ambiguous synonym of --permits from changing the limit for all clients. For
+// example, the user may have meant --limit as a time limit.
 func protectStoredPermits(cmd *cobra.Command) {
 	synonym := guess.SynonymUsed(cmd, "permits")
-	if synonym == "" {
+	switch synonym {
+	case "", "--max-leases", "--slots", "--concurrency":
 		return
 	}
 	cmd.SetContext(permitlimit.Protect(cmd.Context(), func(stored int) error {

@@ -80,7 +80,7 @@ Exit codes:
 				return err
 			}
 			if !p.Changed {
-				guess.WarnOfDuplicateID(cmd, a.Warn, "no further permit was taken")
+				guess.WarnOfDuplicateID(cmd, a.Notice, "no further permit was taken")
 			}
 			return a.Print(render.Silent{Value: p})
 		},

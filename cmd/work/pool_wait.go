@@ -66,7 +66,7 @@ zooctl reports on stderr if output was truncated, or if the pool has no workers.
 its session expires.
 
 JSON and YAML output include the input of each dead task. With --text or --forget, other formats
-show it on stderr.
+show it on stderr, unless you pass --quiet.
 
 Exit codes:
   1   at least one task is dead (permanently failed)`,
@@ -129,14 +129,17 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn
 // reportDeadTasks prints the reason and input of each dead task, unless stdout shows enough. After --forget, this
 // is the only copy of the input, so it bypasses the message queue, which may drop lines, and must be written.
 func (w *poolWait) reportDeadTasks(a *cli.App, list []pool.Result) error {
-	if !w.outputOnly && (!w.forget || a.Output == "json" || a.Output == "yaml") {
+	if !w.outputOnly && (!w.forget || a.Quiet || a.Output == "json" || a.Output == "yaml") {
 		return nil
 	}
 	for _, r := range list {
 		if !isDead(r) {
 			continue
 		}
-		line := fmt.Sprintf("zooctl: task %q is dead (it failed permanently): %s; its input was %q", r.Task, r.Why, r.Payload)
+		line := fmt.Sprintf("zooctl: task %q is dead (it failed permanently): %s", r.Task, r.Why)
+		if !a.Quiet { // the input may be a secret
+			line += fmt.Sprintf("; its input was %q", r.Payload)
+		}
 		if _, err := fmt.Fprintln(a.Err, render.Escape(line)); err != nil && w.forget {
 			return err
 		}
