@@ -113,6 +113,10 @@ func (m *Mirror) recordPzxid(events []watch.Event) (err error) {
 	if root.Stat.NumChildren == 0 && len(root.Data) == 0 {
 		pzxid = 0
 	}
+	if m.pzxid != 0 && !m.written.filesChanged { // a child that came and went must not change the directory
+		pzxid = min(pzxid, m.pzxid)
+	}
+	m.written.filesChanged = false
 	if pzxid != m.pzxid {
 		err = m.written.remove(fmt.Sprint(pzxidEntryPrefix, m.pzxid))
 	}

@@ -21,6 +21,8 @@ type manifest struct {
 	names map[string]bool
 	file  *os.File
 	lines int // number of lines in the log
+
+	filesChanged bool // a file was added or removed since the Pzxid was recorded
 }
 
 // openManifest reads a directory's manifest. If there is none, it returns an empty manifest and false.
@@ -71,6 +73,7 @@ func (l *manifest) remove(name string) error {
 }
 
 func (l *manifest) append(line string) error {
+	l.filesChanged = l.filesChanged || !strings.HasPrefix(line[1:], "/")
 	if l.file == nil {
 		return nil
 	}
