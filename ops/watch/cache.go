@@ -20,6 +20,7 @@ type cacheEntry struct {
 	cachedChildren map[string]bool // names of the cached children
 	listedChildren map[string]bool // child names as last listed by the server; see usesChildLists
 	denied         bool            // the last read was denied
+	polledAversion int32           // the ACL version when the descendants were last read
 	expected       *ops.Stat       // if set, the Stat that a poll will find unless a change was hidden; see dropUnchanged
 }
 

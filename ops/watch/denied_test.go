@@ -1,6 +1,7 @@
 package watch_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -119,4 +120,24 @@ func TestWatchReportsChildChangesAfterParentBecomesUnreadable(t *testing.T) {
 	assert.True(t, ok, "Get /app/sub/x: whether the znode is cached")
 	assert.Equal(t, "2", string(z.Data), "Get /app/sub/x: Data")
 	setPermissions(t, servers, "/app/sub", wire.PermAll)
+}
+
+// Without rotation, only the root's ACL version can reveal a change that a recursive ACL mistake has hidden.
+func TestWatchRereadsLargeTreeAfterItsRootACLChanges(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	c, ctx := dial(t, servers), t.Context()
+	for i := range 30 {
+		must.Get(c.Create(ctx, fmt.Sprint("/app/sub/", i), nil, ops.CreateOptions{Parents: true}))(t)
+	}
+	s := open(t, servers, watch.Options{Paths: []string{"/app"}, Recursive: true, Values: true, NoRotation: true})
+	setPermissions(t, servers, "/app", unreadable)
+	setPermissions(t, servers, "/app/sub/9", unreadable)
+	must.Get(c.Set(ctx, "/app/sub/9", []byte("new"), ops.Any))(t)
+	setPermissions(t, servers, "/app", wire.PermAll)
+	setPermissions(t, servers, "/app/sub/9", wire.PermAll)
+	must.Get(c.Set(ctx, "/app", []byte("refreshes the cached Stat"), ops.Any))(t)
+	e, _ := s.waitFor(watch.Changed, "/app/sub/9")
+	assert.Equal(t, "new", string(e.Data), "change event: Data")
 }

@@ -11,11 +11,14 @@ import (
 
 // pollChanges reads the given znodes without their values, and returns those that have changed without a
 // pending notice. It also reads any children that have appeared or disappeared, and adds them to polled.
+//
+// A changed ACL may be part of a recursive change that has hidden events, so the znode's descendants are read too.
 func (w *Watcher) pollChanges(ctx context.Context, polled map[string]bool) (silent []ops.Notice, err error) {
 	paths, err := w.dropUnchanged(ctx, slices.Collect(maps.Keys(polled)))
 	if err != nil {
 		return nil, err
 	}
+	aclVersions, swept := make(map[*cacheEntry]int32), make(map[string]bool)
 	for len(paths) > 0 {
 		some := paths[:min(len(paths), pathsPerRead)]
 		paths = paths[len(some):]
@@ -29,6 +32,9 @@ func (w *Watcher) pollChanges(ctx context.Context, polled map[string]bool) (sile
 			if differs && w.tail.Pending(p) == (ops.Notice{Path: p}) {
 				silent = append(silent, ops.Notice{Path: p})
 			}
+			if n := w.nodes[p]; n != nil && f.Err == nil && n.polledAversion != f.Stat.Aversion {
+				aclVersions[n], children = f.Stat.Aversion, w.appendDescendants(children, p, swept)
+			}
 			if !differs && len(children) == 0 && len(f.Children) > smallTree {
 				w.nodes[p].expected = new(f.Stat)
 			}
@@ -39,7 +45,22 @@ func (w *Watcher) pollChanges(ctx context.Context, polled map[string]bool) (sile
 			}
 		}
 	}
+	for n, version := range aclVersions { // only now, so that an interrupted poll is repeated
+		n.polledAversion = version
+	}
 	return silent, nil
+}
+
+// appendDescendants appends the cached descendants of path, except for the subtrees that were visited before.
+func (w *Watcher) appendDescendants(paths []string, path string, visited map[string]bool) []string {
+	if !visited[path] {
+		visited[path] = true
+		for name := range w.nodes[path].cachedChildren {
+			child := ops.Join(path, name)
+			paths = w.appendDescendants(append(paths, child), child, visited)
+		}
+	}
+	return paths
 }
 
 // dropUnchanged returns the paths that must be listed. It leaves out a znode with many children if the delivered

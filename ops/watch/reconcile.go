@@ -139,7 +139,7 @@ func (d *reconciler) isOutdated(s readResult) bool {
 }
 
 func (d *reconciler) applyCreate(s readResult, recreated bool) {
-	n := &cacheEntry{everRead: true, stat: s.Stat, data: bytes.Clone(s.Data)}
+	n := &cacheEntry{everRead: true, stat: s.Stat, data: bytes.Clone(s.Data), polledAversion: s.Stat.Aversion}
 	d.addToCache(s.path, n)
 	if d.usesChildLists() {
 		n.listedChildren = toSet(s.Children)
