@@ -9,9 +9,9 @@ import (
 )
 
 const (
-	minEntriesToReuse = 100 // a shorter list is not worth the extra round trips
-	namesPerProbe     = 2   // checking one entry transfers about as many bytes as this many names in a listing
-	extraProbes       = 16  // consumers that have collided take entries from behind the front
+	minEntriesToReuse = 2000 // a shorter list costs the servers less than the reads that check its entries
+	namesPerProbe     = 2    // checking one entry transfers about as many bytes as this many names in a listing
+	extraProbes       = 16   // consumers that have collided take entries from behind the front
 )
 
 // updateListing is like readListing, but reuses the entries of old if nothing has been pushed since. It always

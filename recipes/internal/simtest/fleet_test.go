@@ -297,9 +297,22 @@ func TestConsumersDoNotListWholeQueueForEachItem(t *testing.T) {
 	})
 }
 
+func TestConsumersOfAShortBacklogSendFewReads(t *testing.T) {
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		pushItems(ctx, w, numberedNames("item", 1000)...)
+		all, started := startConsumers(ctx, w, 40, 15*time.Second)
+		await.Sleep(ctx, time.Minute)
+		reads := 0
+		for _, p := range all {
+			reads += p.TakeLoad().Reads
+		}
+		wantAtMost(w, "reads per item", reads/max(int(started.Load()), 1), 20)
+	})
+}
+
 func TestConsumerReceivesItemsInOrderDespiteCachingQueueListing(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
-		pushItems(ctx, w, numberedNames("item", 500)...)
+		pushItems(ctx, w, numberedNames("item", 2500)...)
 		q := openQueue(w, w.Operator)
 		slow, other := q.NewConsumer(), q.NewConsumer()
 		pause := 5 * time.Second // the consumer's cached list of items expires during this pause
