@@ -1,20 +1,26 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/sys/dns"
+	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // A server refuses a client that has seen a later zxid than its own. An ensemble that was restored from a
 // backup may therefore refuse a session forever, without ever reporting that the session has expired. The
-// client has to give the session up itself. It first waits for a full session timeout, so that every lease
-// from before the restore has ended by the time it competes for a lock again.
+// client has to give the session up itself. The session must not resume even if the servers accept it later,
+// because it would own the znodes that it had at the time of the backup.
+
+// longestUsualTimeout is the longest session timeout that servers grant by default.
+const longestUsualTimeout = 40 * time.Second
 
 // ErrDataLost means that the ensemble lacks transactions that this client has seen.
 var ErrDataLost = session.ErrDataLost
@@ -24,10 +30,12 @@ var errSessionAhead = fmt.Errorf("%w: %w", ErrSessionExpired, ErrDataLost)
 // checkDataLoss is called when a server has refused the session because the server is behind. It records
 // whether the whole ensemble is behind.
 //
-// A server that merely lags catches up when a new session syncs with its leader. A standalone server has no
-// leader, so it speaks only for itself: a majority of the configured servers must then be behind.
+// A standalone server speaks only for itself, so a majority of the configured servers must then be behind.
 func (f *serverSearch) checkDataLoss(server string, standalone bool) {
 	c := f.transport.c
+	if usesRememberedAddress(server) {
+		return
+	}
 	f.mu.Lock()
 	f.serversBehind[server] = true
 	isMinority := 2*len(f.serversBehind) <= len(c.cfg.Servers)
@@ -35,48 +43,56 @@ func (f *serverSearch) checkDataLoss(server string, standalone bool) {
 	if !f.resuming || f.dataLostAt.Load() != nil || (standalone && isMinority) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(f.ctx, f.stepTimeout())
+	ctx, cancel := context.WithTimeout(f.ctx, 2*f.stepTimeout())
 	defer cancel()
-	probe, err := Dial(ctx, Config{Servers: []string{server}, Auth: c.currentAuth(), Kerberos: c.cfg.Kerberos, TLS: c.cfg.TLS, ConnectTimeout: f.stepTimeout()})
+	probe, err := Dial(ctx, Config{
+		Servers: []string{server}, Auth: c.currentAuth(), Kerberos: c.cfg.Kerberos, TLS: c.cfg.TLS,
+		ConnectTimeout: f.stepTimeout(), SessionTimeout: longestUsualTimeout,
+	})
 	if err != nil {
 		return // the next diagnosis tries again
 	}
-	if probe.Sync(ctx, "/") == nil && probe.Seen() < c.Seen() {
+	if lost, _ := probe.RolledBack(ctx, "", c.Seen()); lost {
+		rollback.RecordOldLeases(c.cfg.Servers, max(c.SessionTimeout(), probe.SessionTimeout()))
 		f.dataLostAt.CompareAndSwap(nil, new(time.Now()))
 	}
 	_ = probe.Close() // the session owns nothing
 }
 
-// endAfterDataLoss ends the session if the ensemble lost data a session timeout ago, and reports whether it
-// did. winner is the attempt that a server has answered, or nil.
-//
-// New writes can take the ensemble past the session's zxid before that time, and the servers then report an
-// expiry. A lock holder that has seen a later zxid is still refused and still runs, so the wait continues.
+// usesRememberedAddress reports whether DNS fails for a server, whose address may then belong to another ensemble.
+func usesRememberedAddress(server string) bool { return dns.LastError(hostOf(server)) != nil }
+
+// endAfterDataLoss reports whether the ensemble has lost data. If so, it first ends the session, one session
+// timeout after the loss was detected. winner is the attempt that a server has answered, or nil.
 func (f *serverSearch) endAfterDataLoss(winner *connectAttempt) bool {
 	c, lostAt := f.transport.c, f.dataLostAt.Load()
 	if lostAt == nil {
 		return false
 	}
-	left := c.SessionTimeout() - time.Since(*lostAt)
-	if winner != nil && checkSession(winner.resp, c.SessionID()) != nil {
-		winner.mayOwnSession = winner.resp.SessionID != 0
+	if winner != nil {
+		winner.mayOwnSession = errors.Is(checkSession(winner.resp, c.SessionID()), errSessionReplaced)
 		winner.abandon()
-		await.Sleep(f.ctx, left)
-	} else if winner != nil || left > 0 {
-		return false
 	}
+	if c.cfg.NoServer != nil {
+		c.cfg.NoServer(&session.OutageError{Err: c.connectError(ErrNoServer), Since: f.startedAt})
+	}
+	await.Sleep(f.ctx, c.SessionTimeout()-time.Since(*lostAt))
 	c.markEnded(errSessionAhead)
 	return true
 }
 
 // RolledBack reports whether the servers have returned to a state from before the znode at path had the given
 // [Stat.Pzxid], as after a restore from a backup. It distinguishes lost znodes from deleted ones: a deletion
-// raises the Pzxid of the nearest remaining ancestor.
+// raises the Pzxid of the nearest remaining ancestor. If path is empty, pzxid may be any value of [Conn.Seen].
 //
 // Later changes to that ancestor's children can hide a rollback, so false is not a proof.
 func (c *Conn) RolledBack(ctx context.Context, path string, pzxid int64) (bool, error) {
-	if err := c.Sync(ctx, path); err != nil || c.Seen() < pzxid {
-		return err == nil, err
+	lost, err := c.ensembleLacks(ctx, pzxid)
+	if lost && path == "" && usesRememberedAddress(c.Server()) {
+		return false, fmt.Errorf("%w: %w", ErrNoServer, errServerBehind)
+	}
+	if lost || err != nil || path == "" {
+		return lost, err
 	}
 	for full := addChroot(c.cfg.Chroot, path); ; full = Parent(full) { // the chroot may be lost too
 		var stat wire.Stat
@@ -89,4 +105,26 @@ func (c *Conn) RolledBack(ctx context.Context, path string, pzxid int64) (bool, 
 			return false, ignoreZnodeError(err)
 		}
 	}
+}
+
+// ensembleLacks reports whether the whole ensemble is behind zxid.
+//
+// A lower zxid after a sync is no proof. A new leader reports the first zxid of its epoch, which its followers
+// pass only with the next transaction, and opening a local session is not a transaction. A sync also succeeds
+// on a leader that has just been deposed. A transaction that changes nothing settles both cases, because an
+// intact ensemble gives it a zxid above all earlier ones.
+func (c *Conn) ensembleLacks(ctx context.Context, zxid int64) (bool, error) {
+	err := c.Sync(ctx, "/")
+	synced := c.Seen()
+	if err != nil || synced >= zxid {
+		return false, err
+	}
+	_, err = c.Multi(ctx, []Op{CheckOp("/", Any)}) // gets a zxid even if the check fails
+	switch {
+	case Unanswered(err) || ctx.Err() != nil || c.Err() != nil:
+		return false, cmp.Or(ctx.Err(), c.Err(), ErrConnLost)
+	case c.Seen() == synced: // the connection is read-only, so only a real transaction counts as evidence
+		return uint32(zxid) != 0, nil
+	}
+	return c.Seen() <= zxid, nil
 }

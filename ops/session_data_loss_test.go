@@ -1,8 +1,10 @@
 package ops_test
 
 import (
+	"context"
 	"errors"
 	"net"
+	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -11,17 +13,22 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/apachetest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
 )
 
 func TestSessionExpiresAfterEnsembleLosesData(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1), 5*time.Second)
+	defer rollback.RecordOldLeases([]string{c.Server()}, 0) // later tests may use this address
 	began := time.Now()
 	ops.ReconnectWithZxid(c, 1<<60)
 	testwait.Until(t, "the session ends", func() bool { return c.Err() != nil })
@@ -76,5 +83,56 @@ func TestClientDistinguishesServerDataLossFromOrdinaryDeletion(t *testing.T) {
 		got, err := c.RolledBack(t.Context(), path, seen)
 		assert.NoError(t, err, "RolledBack(%s)", path)
 		assert.Equal(t, want, got, "RolledBack(%s)", path)
+	}
+}
+
+func TestDetectedDataLossEndsSessionAndDelaysLocks(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	server := clustertest.Start(t, 1)
+	gate := startGate(t, server, func(net.Conn, net.Conn) bool { return true })
+	c := clustertest.Dial(t, gate, 5*time.Second)
+	defer rollback.RecordOldLeases([]string{gate}, 0)
+	cancelled, cancel := context.WithCancel(t.Context())
+	cancel()
+	ops.ReconnectWithZxid(c, 1<<60)
+	testwait.Until(t, "the loss is detected", func() bool { return rollback.AwaitOldLeases(cancelled, gate) != nil })
+	ops.ReconnectWithZxid(c, 0) // the servers would now accept the session
+	testwait.Until(t, "the session ends", func() bool { return c.Err() != nil })
+	assert.ErrorIs(t, c.Err(), ops.ErrDataLost, "session error")
+
+	_, err := recipes.Acquire(t.Context(), clustertest.Dial(t, gate), "/lock", recipes.LockOptions{Wait: time.Second})
+	assert.ErrorIs(t, err, recipes.ErrWaitTimeout, "Acquire while a lease with a longer timeout may still be valid")
+	assert.NoError(t, rollback.AwaitOldLeases(cancelled, server), "wait for servers that have lost nothing")
+}
+
+// Until the first transaction of an epoch, the leader reports a higher zxid than its follower.
+func TestElectionWithLocalSessionsIsNotADataLoss(t *testing.T) {
+	testkind.Apache(t, "needs local sessions")
+	jars := os.Getenv("ZOOCTL_TEST_DIST")
+	if jars == "" {
+		t.Skip("needs the jars of ZOOCTL_TEST_DIST")
+	}
+	t.Parallel()
+	servers := must.Get(apachetest.New(t.TempDir(), jars, 2))(t)
+	for _, s := range servers {
+		s.Config = append(s.Config, "localSessionsEnabled=true")
+		t.Cleanup(s.Kill)
+		require.NoError(t, s.Start())
+	}
+	leader, follower := servers[0], servers[1]
+	if strings.Contains(must.Get(follower.WaitReady(t.Context()))(t), "leader") {
+		leader, follower = follower, leader
+	}
+	onLeader := clustertest.Dial(t, leader.Address)
+	require.NoError(t, onLeader.Sync(t.Context(), "/"))
+	epochStart := onLeader.Seen()
+	for _, readOnly := range []bool{true, false} {
+		c := must.Get(ops.Dial(t.Context(), ops.Config{Servers: []string{follower.Address}, ReadOnly: readOnly, ConnectTimeout: testwait.Timeout}))(t)
+		defer c.Close()
+		require.NoError(t, c.Sync(t.Context(), "/"))
+		require.Less(t, c.Seen(), epochStart, "the follower's zxid")
+		assert.False(t, must.Get(c.RolledBack(t.Context(), "", epochStart))(t), "RolledBack after an election (read-only: %v)", readOnly)
+		assert.True(t, must.Get(c.RolledBack(t.Context(), "", epochStart+100))(t), "RolledBack for a missing transaction (read-only: %v)", readOnly)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -69,6 +70,9 @@ func Enter(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions) (
 // lock.
 func enterWithRoot(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions, root *recipeRoot) (*Place, error) {
 	if err := checkPaths(paths); err != nil {
+		return nil, err
+	}
+	if err := rollback.AwaitOldLeases(ctx, c.Server()); err != nil {
 		return nil, err
 	}
 	if opts.Data == nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/internal/sys/sdnotify"
+	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/pool"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -71,9 +72,14 @@ func runPoolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.Worker
 	opts.Do, opts.Drain = pool.CommandWithStreams(run, replace, streams), acceptCtx.Done()
 	opts.OnMessage = a.Notice
 	sessions := a.Keep(ctx, !opts.UntilEmpty)
-	sessions.FailAfterDataLoss = opts.UntilEmpty
+	if opts.UntilEmpty {
+		sessions.FailAfterDataLoss, ctx = true, rollback.WithDetector(ctx)
+	}
 	defer sessions.Close()
 	err = sessions.Run(acceptCtx, func(conn *ops.Conn) error {
+		if err := rollback.AwaitOldLeases(acceptCtx, conn.Server()); err != nil { // Work would wait despite a signal
+			return err
+		}
 		a.StartGuard(conn)
 		sdnotify.Ready("working in the pool " + path)
 		return pool.Work(ctx, conn, path, opts)

@@ -65,7 +65,9 @@ func (w *Watcher) resume(ctx context.Context) ([]Event, error) {
 	}
 	if w.dataLost {
 		w.dataLost = false
-		w.dataLosses++
+		if w.onDataLoss != nil {
+			w.onDataLoss()
+		}
 	}
 	events := w.reconcileFullRead(reads, tail.Seen())
 	w.polls = pollSchedule{}
@@ -155,16 +157,16 @@ func (w *Watcher) dialUpToDate(ctx context.Context, _ func(error)) (*ops.Conn, e
 		if err != nil {
 			return nil, err
 		}
-		synced := conn.Sync(ctx, "/") == nil
+		lost, err := conn.RolledBack(ctx, "", seen)
 		switch {
-		case conn.Seen() >= seen:
+		case !lost && conn.Seen() >= seen, !lost && err == nil:
 			return conn, nil
-		case refused > 1 && synced && conn.Seen() < seen:
+		case lost && refused > 1:
 			w.acceptDataLoss()
 			return conn, nil
 		}
 		_ = conn.Close() // this session was only a probe
-		requireZxid = requireZxid || !synced
+		requireZxid = requireZxid || err != nil
 		if !await.Sleep(ctx, retryPause) {
 			return nil, ctx.Err()
 		}

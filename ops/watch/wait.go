@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/callback"
-	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -38,7 +37,7 @@ type WaitOptions struct {
 
 // Wait blocks until the conditions in opts hold. If the deadline of ctx passes first, it returns an
 // [ErrNotYet] that describes an unmet condition, or [ops.ErrNoServer] if no server was ever reached. It also
-// fails if the servers lose znodes whose absence could satisfy the conditions, as in a restore from a backup.
+// fails if the conditions may hold only because the servers have lost znodes, as in a restore from a backup.
 func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 	values := slices.ContainsFunc(opts.All, Condition.Valued)
 	w, err := Open(ctx, dial, Options{Paths: opts.Paths, Patterns: opts.Patterns, Values: values, HideKeepers: true, OnMessage: callback.Or(opts.OnMessage, opts.Tell)})
@@ -46,10 +45,16 @@ func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 		return opts.timeoutError(ctx, err, "")
 	}
 	defer w.Close()
+	return waitOn(ctx, w, opts)
+}
+
+func waitOn(ctx context.Context, w *Watcher, opts WaitOptions) error {
 	now, err := opts.initialState(w)
 	if err != nil {
 		return err
 	}
+	lost := lostZnodes{}
+	w.onDataLoss = func() { lost.addRelevant(w, opts) }
 	var since time.Time // when the conditions became true; zero while they are false
 	evaluate := func(broken bool) string {
 		missing := opts.unmetConditions(now)
@@ -63,37 +68,25 @@ func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 	}
 	for missing := evaluate(false); ; {
 		if !since.IsZero() && time.Since(since) >= opts.Stable {
-			return nil
+			return lost.check(w)
 		}
 		if opts.Once {
 			return opts.unmetError(missing)
 		}
-		losses := w.dataLosses
 		events, err := opts.nextEvents(ctx, w, since)
 		if err != nil {
 			return opts.timeoutError(ctx, err, missing)
-		}
-		if w.dataLosses > losses && slices.ContainsFunc(events, opts.gainsFromRemoval) {
-			return session.ErrDataLost
 		}
 		for _, e := range events { // check every event, because a condition may be fulfilled only briefly
 			if err := opts.applyEvent(now, e); err != nil {
 				return err
 			}
-			if missing = evaluate(e.Coalesced || e.Kind == Gap); missing == "" && opts.Stable == 0 {
+			if missing = evaluate(e.Coalesced || e.Kind == Gap); missing == "" && opts.Stable == 0 && len(lost) == 0 {
 				return nil
 			}
 		}
+		lost.dropExisting(w)
 	}
-}
-
-// gainsFromRemoval reports whether e removes znodes whose absence could satisfy the conditions.
-func (o WaitOptions) gainsFromRemoval(e Event) bool {
-	if e.Kind == Deleted && (o.Gone || len(o.Patterns) > 0) {
-		return true
-	}
-	limitsChildren := func(c Condition) bool { return c.field == "children" && c.op != ">" && c.op != ">=" }
-	return (e.Kind == Deleted || len(e.Removed) > 0) && slices.ContainsFunc(o.All, limitsChildren)
 }
 
 // nextEvents waits for events. If since is not zero, it returns no later than Stable after since.

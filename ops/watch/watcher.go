@@ -78,8 +78,8 @@ type Watcher struct {
 	limits        Limits // set by Follow
 	polls         pollSchedule
 	calledOnEmpty bool
-	dataLost      bool // the servers have lost data since the last full read
-	dataLosses    int  // the number of full reads that followed a data loss
+	dataLost      bool   // the servers have lost data since the last full read
+	onDataLoss    func() // if set, called while the cache still has the state from before the loss
 
 	closeTail context.CancelFunc
 }

@@ -88,7 +88,7 @@ func (w *Waiter) PassGate(ctx context.Context, c *ops.Conn, try bool) error {
 		if err != nil || missing {
 			return err == nil, nil, err
 		}
-		w.rollback.Observe(w.Path, stat)
+		w.rollback.Observe(w.Path, stat.Pzxid)
 		return w.wasRecreated(stat), change, nil // a recreated znode means that the gate was open in between
 	})
 }

@@ -3,8 +3,8 @@ package barrier
 import (
 	"cmp"
 
+	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes/internal/rollback"
 )
 
 // Waiter waits at a gate or a latch and can resume on a new session. It remembers the znode's czxid, so it

@@ -9,10 +9,10 @@ import (
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/internal/reread"
-	"github.com/zooctl/zooctl/recipes/internal/rollback"
 )
 
 // Wait blocks until the tasks with the given IDs have finished, and returns their results. If ids is empty,
@@ -116,7 +116,7 @@ func (w *Waiter) awaitFinished(ctx context.Context, p pool) (halted bool, err er
 		if err != nil {
 			return false, nil, err
 		}
-		w.rollback.Observe(p.subpath(tasksDir), stat)
+		w.rollback.Observe(p.subpath(tasksDir), stat.Pzxid)
 		remaining := toSet(names)
 		if w.outstanding != nil {
 			maps.Copy(w.outstanding, remaining)

@@ -17,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -184,6 +185,12 @@ func (w *worker) notify(format string, args ...any) {
 // join opens the pool and registers the worker by creating workers/WORKER and given/WORKER. The znode name
 // has a random suffix, so that a restarted worker is not mistaken for its dead predecessor.
 func (w *worker) join(ctx context.Context) (err error) {
+	if err := rollback.DetectorOf(ctx).Check(ctx, w.conn); err != nil { // recreating the pool would hide a loss
+		return err
+	}
+	if err := rollback.AwaitOldLeases(ctx, w.conn.Server()); err != nil {
+		return err
+	}
 	_, w.settings, err = openPool(ctx, w.conn.Conn, w.path, false)
 	if errors.Is(err, ops.ErrNoNode) {
 		if _, w.settings, err = openPool(ctx, w.conn.Conn, w.path, true); err == nil && w.UntilEmpty { // warn, because the path may be a typo
@@ -333,10 +340,14 @@ func (w *worker) watchLocalDrain(ctx context.Context, drainRequested <-chan stru
 func (w *worker) awaitEmpty(ctx context.Context) error {
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		for {
-			remaining, err := w.children(ctx, tasksDir)
+			remaining, stat, err := w.conn.Children(ctx, w.subpath(tasksDir))
+			if err == nil || errors.Is(err, ops.ErrNoNode) {
+				err = rollback.DetectorOf(ctx).Check(ctx, w.conn)
+			}
 			if err != nil || len(remaining) == 0 {
 				return err == nil, nil, err
 			}
+			rollback.DetectorOf(ctx).Observe(w.subpath(tasksDir), stat.Pzxid)
 			_, _, change, err := w.conn.GetW(ctx, w.subpath(tasksDir, slices.Max(remaining)))
 			if !errors.Is(err, ops.ErrNoNode) {
 				return false, change, err

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
@@ -107,9 +108,13 @@ func (k *Consumer) refresh(ctx context.Context) error {
 	}
 	n, err := k.q.updateListing(ctx, k.listing)
 	acl.Wait()
+	if err == nil {
+		err = k.q.retryRead(ctx, func() error { return rollback.DetectorOf(ctx).Check(ctx, k.q.conn) })
+	}
 	if err != nil {
 		return err
 	}
+	rollback.DetectorOf(ctx).Observe(k.q.entriesDir, n.entriesStat.Pzxid)
 	k.q.removeLineMarks(ctx, marks, n.entries)
 	k.candidates = k.candidates[:0]
 	k.cursor = 0

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/zooctl/zooctl/internal/callback"
+	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -16,6 +17,9 @@ import (
 // first call to dial fails, Serve returns the error; later calls are retried until they succeed.
 func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), at Place, cmd runner.Command, o WorkOptions) error {
 	o.OnMessage = callback.Or(o.OnMessage, o.Tell)
+	if o.Drain {
+		ctx = rollback.WithDetector(ctx)
+	}
 	dialing, stop := context.WithCancel(ctx)
 	defer stop()
 	done := make(chan struct{})
@@ -88,6 +92,9 @@ func (q *Queue) awaitQueue(ctx context.Context, o WorkOptions) (exists bool, err
 	err = q.retryRead(ctx, func() (err error) {
 		if err = q.conn.Sync(ctx, q.path); err == nil {
 			_, exists, err = q.conn.Exists(ctx, q.path)
+		}
+		if err == nil {
+			err = rollback.DetectorOf(ctx).Check(ctx, q.conn)
 		}
 		return err
 	})

@@ -13,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -180,7 +181,7 @@ func (w *worker) claimLoop(ctx context.Context) error {
 		}
 		return min(1+w.Jobs-len(running), maxClaimsAtOnce)
 	}
-	var err error
+	err := rollback.AwaitOldLeases(claimCtx, w.q.conn.Server())
 	for err == nil {
 		select {
 		case running <- struct{}{}:

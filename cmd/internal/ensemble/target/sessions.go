@@ -133,10 +133,10 @@ func (s *Sessions) OpenWith(ctx context.Context, adjust func(*ops.Config)) (*ops
 }
 
 func checkNoDataLoss(ctx context.Context, previous, next *ops.Conn) error {
-	switch err := next.Sync(ctx, "/"); {
-	case ops.Transient(err), errors.Is(err, ops.ErrSessionExpired):
+	switch lost, err := next.RolledBack(ctx, "", previous.Seen()); {
+	case ops.Transient(err), errors.Is(err, ops.ErrSessionExpired), errors.Is(err, ops.ErrNoServer):
 		return fmt.Errorf("%w: %w", ops.ErrNoServer, err) // the Loop dials again
-	case errors.Is(previous.Err(), ops.ErrDataLost), err == nil && next.Seen() < previous.Seen():
+	case errors.Is(previous.Err(), ops.ErrDataLost), lost:
 		return ops.ErrDataLost
 	}
 	return nil

@@ -1,0 +1,30 @@
+package rollback
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/await"
+)
+
+// oldLeasesEnd maps a server to the time at which the leases from before its data loss have ended. It belongs
+// to the process, because the session that detects the loss does not survive it.
+var oldLeasesEnd sync.Map
+
+// RecordOldLeases notes that the servers have forgotten leases whose jobs may run for another timeout.
+func RecordOldLeases(servers []string, timeout time.Duration) {
+	for _, server := range servers {
+		oldLeasesEnd.Store(server, time.Now().Add(timeout))
+	}
+}
+
+// AwaitOldLeases blocks until the process may compete for a lease on the server. If ctx is done first, it
+// returns the cause.
+func AwaitOldLeases(ctx context.Context, server string) error {
+	value, _ := oldLeasesEnd.Load(server)
+	if end, _ := value.(time.Time); time.Now().Before(end) && !await.Sleep(ctx, time.Until(end)) {
+		return context.Cause(ctx)
+	}
+	return nil
+}
