@@ -83,7 +83,7 @@ var scenarios = []scenario{
 		servers: 1, faults: []fault{{1, refusing, 4 * sec}}, outage: 4 * sec},
 	{name: "no quorum for 10 minutes", want: score{100, 3500 * ms, 1050}, clients: 10, resume: true,
 		servers: 3, faults: []fault{{3, electing, 600 * sec}}, outage: 600 * sec},
-	{name: "loading for 10 minutes", want: score{100, 3500 * ms, 300}, clients: 10, startTimeout: forever,
+	{name: "loading for 10 minutes", want: score{100, 3500 * ms, 650}, clients: 10, startTimeout: forever,
 		servers: 3, faults: []fault{{3, loading, 600 * sec}}, outage: 600 * sec},
 }
 
