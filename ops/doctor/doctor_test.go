@@ -25,7 +25,7 @@ import (
 func examine(t *testing.T, servers string, o Options) *Report {
 	t.Helper()
 	cfg := ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout}
-	o.Root, o.InLine = "/", recipes.InLine
+	o.InLine = recipes.InLine
 	reported := Ask(t.Context(), health.Config{Ensemble: cfg}, o.Deep)
 	report, err := Examine(t.Context(), clustertest.Dial(t, servers), reported, o)
 	require.NoError(t, err)
@@ -247,5 +247,39 @@ func TestDoctorReportsSequenceCounterThatCouldProduceDuplicateNumbers(t *testing
 	r := examine(t, servers, Options{})
 	for path, want := range map[string]bool{"/copied": true, "/healthy": false, "/times": false, "/q/taken": false} {
 		assert.Equal(t, want, hasFinding(r, "counter-behind", path), "counter-behind finding at %s in:%s", path, formatReport(r))
+	}
+}
+
+func TestDoctorReportsOnlyNearlyFullHardQuotas(t *testing.T) {
+	servers := clustertest.Start(t, 1)
+	c := clustertest.Dial(t, servers)
+	for _, q := range []ops.Quota{
+		{Path: "/teams/bytes", SoftZnodes: -1, SoftBytes: -1, HardZnodes: -1, HardBytes: 100},
+		{Path: "/teams/znodes", SoftZnodes: -1, SoftBytes: -1, HardZnodes: 2, HardBytes: -1},
+		{Path: "/teams/roomy", SoftZnodes: -1, SoftBytes: -1, HardZnodes: 3, HardBytes: 101},
+		{Path: "/teams/soft", SoftZnodes: 1, SoftBytes: 1, HardZnodes: -1, HardBytes: -1},
+	} {
+		create(t, c, q.Path+"/a", 90, ops.CreateOptions{})
+		require.NoError(t, c.SetQuota(t.Context(), q))
+	}
+	for root, want := range map[string][]string{"/": {"/teams/bytes", "/teams/znodes"}, "/teams/bytes/a": {"/teams/bytes"}, "/teams/roomy": nil} {
+		var got []string
+		for _, f := range examine(t, servers, Options{Root: root}).Findings {
+			if f.Rule == "quota-nearly-full" {
+				got = append(got, f.Where)
+			}
+		}
+		assert.Equal(t, want, got, "nearly full quotas for the subtree %s", root)
+	}
+}
+
+func TestDoctorReportsStoredResultsOnlyForPools(t *testing.T) {
+	s := newExamination(&Servers{}, Options{})
+	for path, children := range map[string][]string{"/pool": {"dead", "done", "given", "leader", "tasks", "waiting", "workers"}, "/app": {"dead", "done"}} {
+		parent := &parentZnode{znode: znode{path: path, children: children}}
+		parent.add(s, &znode{path: path + "/done", stat: ops.Stat{NumChildren: 6000}})
+		parent.add(s, &znode{path: path + "/dead", stat: ops.Stat{NumChildren: 6000}})
+		s.finishParent(parent)
+		assert.Equal(t, path == "/pool", hasFinding(&Report{Findings: s.findings()}, "pool-results", path), "whether %s is reported", path)
 	}
 }

@@ -73,6 +73,9 @@ type examination struct {
 
 	znodes   int
 	sessions map[int64]*sessionEphemerals
+
+	quotas       []ops.Quota
+	unreadQuotas []Unchecked
 }
 
 func newExamination(servers *Servers, o Options) *examination {
@@ -102,6 +105,9 @@ func Examine(ctx context.Context, conn *ops.Conn, servers *Servers, o Options) (
 	s := newExamination(servers, o)
 	err := s.walk(ctx, conn)
 	if _, partial := err.(ops.Failures); err != nil && !partial { //nolint:errorlint // walk returns it bare
+		return nil, err
+	}
+	if err := s.readQuotas(ctx, conn); err != nil {
 		return nil, err
 	}
 	return s.applyFinalRules(), err

@@ -92,7 +92,7 @@ func (r *Rule) adviceFor(subject string) string {
 
 // Rules returns all rules, grouped by topic.
 func Rules() []Rule {
-	rules := slices.Concat(serverRules, certificateRules, clientRules, znodeRules, lockRules)
+	rules := slices.Concat(serverRules, certificateRules, clientRules, znodeRules, capacityRules, lockRules)
 	for i := range rules {
 		rules[i].Advice = rules[i].adviceFor("")
 	}

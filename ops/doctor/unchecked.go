@@ -11,7 +11,7 @@ import (
 
 // uncheckedRules returns the rules that could not be checked, with the reasons.
 func (s *examination) uncheckedRules() []Unchecked {
-	return slices.Concat(s.unansweredRules(), s.unaskedServers(), s.servers.unlistedWatches())
+	return slices.Concat(s.unansweredRules(), s.unaskedServers(), s.servers.unlistedWatches(), s.unreadQuotas)
 }
 
 // unansweredRules returns the rules for which a server did not provide data, grouped by reason.

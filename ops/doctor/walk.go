@@ -5,6 +5,7 @@ import (
 	"context"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/sequence"
 )
@@ -23,6 +24,7 @@ type parentZnode struct {
 
 	oldSequentials int   // number of persistent sequential children older than leakedSequentialAge
 	minCounter     int64 // one more than the highest sequence number among persistent children
+	results        int64 // number of stored results, if the znode is a pool
 	queue          lockQueue
 	appManaged     bool // a well-known application cleans up its children
 }
@@ -128,6 +130,9 @@ func (s *examination) finishParent(f *parentZnode) {
 // add updates the parent's summary with one child.
 func (f *parentZnode) add(s *examination, child *znode) {
 	name := child.path[strings.LastIndexByte(child.path, '/')+1:]
+	if name == recipelayout.PoolDone || name == recipelayout.PoolDead {
+		f.results += int64(child.stat.NumChildren)
+	}
 	if !sequence.HasSuffix(name) {
 		return
 	}
