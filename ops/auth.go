@@ -31,5 +31,11 @@ func authFrame(id Auth) []byte {
 func (c *Conn) currentAuth() []Auth {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.credentials.identities(c.cfg.Auth)
+	ids := c.credentials.identities(c.cfg.Auth)
+	for i, id := range c.rotation.fallback {
+		if id.hasPasswordFile() {
+			ids[i] = id
+		}
+	}
+	return ids
 }

@@ -232,10 +232,22 @@ func (p *readPass) readBatchOnce(ctx context.Context, batch []*Visit, size int, 
 	if p.c.budget.batchDivisor() > divisor {
 		return batch, nil // a connection was lost meanwhile, so the batch is too large now
 	}
+	var before []Visit // a denial erases the results of earlier passes
+	if p.c.rotation.turn != nil {
+		for _, v := range batch {
+			before = append(before, *v)
+		}
+	}
 	if multi {
 		remaining, err = p.readMulti(ctx, s, batch)
 	} else {
 		remaining, err = p.readPipelined(ctx, s, batch)
+	}
+	if before != nil && p.regainsAccess(ctx, s, batch) {
+		for i, v := range batch {
+			v.Found, v.ACL = before[i].Found, before[i].ACL
+		}
+		return batch, errUnsent
 	}
 	if len(batch) > 1 && errors.Is(err, errDisconnected) && !s.hitUnsupportedOp.Load() {
 		p.c.budget.recordDisconnect(s)
@@ -244,6 +256,15 @@ func (p *readPass) readBatchOnce(ctx context.Context, batch []*Visit, size int, 
 		p.updateEstimates(batch, len(batch)-len(remaining))
 	}
 	return remaining, err
+}
+
+// regainsAccess reports whether a read in batch was denied on s, but is allowed with another password.
+func (p *readPass) regainsAccess(ctx context.Context, s *zkTransport, batch []*Visit) bool {
+	i := slices.IndexFunc(batch, func(v *Visit) bool { return errors.Is(v.Err, ErrNoAuth) })
+	return i >= 0 && p.c.retryDenied(ctx, s.connNumber, batch[i].Path, func(ctx context.Context) bool {
+		_, err := p.c.roundTripWithRetry(ctx, p.c.readRequest(p.reads[0], batch[i].Path, false))
+		return errors.Is(err, ErrNoAuth)
+	})
 }
 
 // updateEstimates refines the size estimates after a batch. answered is the number of znodes that got a

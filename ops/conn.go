@@ -33,7 +33,7 @@ const (
 type Auth struct {
 	Scheme string // "digest", or SchemeSASL
 	Data   []byte // in the format of the scheme, such as "user:password"; never logged
-	File   string `json:",omitempty"` // optional source file of Data, reread for each connection
+	File   string `json:",omitempty"` // optional source file of Data, reread for each connection and, for digest, after a denied request
 }
 
 func (id Auth) isSASL() bool { return id.Scheme == SchemeSASL }
@@ -85,6 +85,7 @@ type Conn struct {
 	features        *serverFeatures
 	kerberos        *kerberos.Client // nil without Kerberos
 	reloader        *credentialReloader
+	rotation        passwordRotation
 	budget          *readBudget
 	watches         watchTable
 	reconnects      reconnectLimiter
@@ -141,7 +142,7 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 		cfg: cfg, changed: make(chan struct{}), lost: make(chan struct{}), pendingCalls: make(map[int32]*call),
 		nextServer: rand.IntN(len(cfg.Servers)), serverErrs: make(map[string]error),
 		features: newServerFeatures(), budget: newReadBudget(cfg.MaxBuffer), kerberos: cfg.Kerberos.client(cfg.OnMessage),
-		reloader: reloaderFor(cfg.TLS, cfg.Auth),
+		reloader: reloaderFor(cfg.TLS, cfg.Auth), rotation: newPasswordRotation(cfg.Auth),
 	}
 	if !await.Sleep(ctx, c.reconnects.firstDelay(cfg.Servers)) {
 		return nil, wrapError("connect", strings.Join(cfg.Servers, ","), ctx.Err())

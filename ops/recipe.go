@@ -130,6 +130,15 @@ func (s *recipeScope) cachedACL(path string) (pathACL, bool) {
 	return r.pathACL, ok && MonotonicNow()-r.readAt < aclMaxAge
 }
 
+func (s *recipeScope) forgetACLs() {
+	if s == nil {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	clear(s.aclCache)
+}
+
 // cacheACL caches the ACL of path. A missing znode is not cached, because another client may create it with
 // any ACL.
 func (s *recipeScope) cacheACL(path string, found pathACL) {

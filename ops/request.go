@@ -80,9 +80,11 @@ func (r request) outlastsSession() bool {
 
 // roundTripWithRetry sends a request, retries it while that is safe, and returns the reply body.
 func (c *Conn) roundTripWithRetry(ctx context.Context, r request) (body []byte, err error) {
-	err = c.withRetry(ctx, func(s *zkTransport) (err error) {
-		body, err = s.roundTrip(ctx, r)
-		return err
+	err = c.withPasswordRotation(ctx, r.path, func(ctx context.Context) error {
+		return c.withRetry(ctx, func(s *zkTransport) (err error) {
+			body, err = s.roundTrip(ctx, r)
+			return err
+		})
 	})
 	return body, err
 }

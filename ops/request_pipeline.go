@@ -17,14 +17,16 @@ func (c *Conn) FreshChildren(ctx context.Context, path string) ([]string, error)
 	}
 	sync := request{op: wire.OpSync, path: path, body: &wire.PathRequest{Path: addChroot(c.cfg.Chroot, path)}}
 	var list childrenAndStat
-	err := c.withRetry(ctx, func(s *zkTransport) error {
-		calls := s.send(ctx, sync, c.readRequest(wire.OpGetChildren2, path, false))
-		_, syncErr := calls[0].receive(ctx)
-		body, listErr := calls[1].receive(ctx)
-		if err := cmp.Or(syncErr, listErr); err != nil {
-			return err
-		}
-		return decode(body, &list)
+	err := c.withPasswordRotation(ctx, path, func(ctx context.Context) error {
+		return c.withRetry(ctx, func(s *zkTransport) error {
+			calls := s.send(ctx, sync, c.readRequest(wire.OpGetChildren2, path, false))
+			_, syncErr := calls[0].receive(ctx)
+			body, listErr := calls[1].receive(ctx)
+			if err := cmp.Or(syncErr, listErr); err != nil {
+				return err
+			}
+			return decode(body, &list)
+		})
 	})
 	return list.names, wrapError("ls", path, err)
 }

@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -30,6 +31,27 @@ type txnWithReads struct {
 // replies in s. If a default was based on a cached or assumed ACL, submit rereads that ACL in the same round
 // trip, and corrects the new znodes if it differs.
 func (c *Conn) submit(ctx context.Context, s *txnWithReads) error {
+	connection := c.connectionCount.Load()
+	err := c.submitOnce(ctx, s)
+	if len(s.txn) > 0 && s.wasDenied(err) {
+		c.retryDenied(ctx, connection, cmp.Or(s.txn[0].Path, s.txn[0].Create.Path), func(ctx context.Context) bool {
+			c.newACLResolver(ctx).recipe.forgetACLs() // a cached ACL may contain the hash of the revoked password
+			err = c.submitOnce(ctx, s)
+			return s.wasDenied(err)
+		})
+	}
+	return err
+}
+
+// wasDenied reports whether the transaction was not authorized. err is the result of submitOnce.
+func (s *txnWithReads) wasDenied(err error) bool {
+	if err != nil {
+		return errors.Is(err, ErrNoAuth)
+	}
+	return slices.ContainsFunc(s.results, func(r wire.MultiResult) bool { return r.Err == wire.CodeNoAuth })
+}
+
+func (c *Conn) submitOnce(ctx context.Context, s *txnWithReads) error {
 	plain := ctx.Value(recipeKey{}) == nil && !c.hasACLSetting()
 	if plain || c.cfg.ReadOnly || dryrun.From(ctx) != nil || !slices.ContainsFunc(s.txn, lacksACL) {
 		return c.sendTxnAndReads(ctx, s, s.txn, s.reads)
