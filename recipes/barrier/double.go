@@ -110,6 +110,9 @@ func (m *Member) awaitPreviousRound(ctx context.Context) error {
 // retry.
 func (m *Member) create(ctx context.Context) error {
 	name := newGUID(m.n, m.id)
+	for isHaltingName(name) { // the prefix is reserved for halting members
+		name = newGUID(m.n, m.id)
+	}
 	if m.isHalting() {
 		name = supervisorPrefix + name[len(supervisorPrefix):]
 	}

@@ -51,8 +51,7 @@ func (m *Member) watchVerdict(ctx context.Context) (_ context.Context, stop func
 	if !m.isHalting() {
 		return ctx, func() { end(nil) }
 	}
-	// List the peers before the command starts, because a peer that crashes before any supervisor has read it
-	// is never noticed.
+	// List the peers before the command starts, because a crashed peer's name can no longer be read.
 	err := retryWhileUnreachable(ctx, func() error { return m.findPeers(ctx) })
 	done := make(chan struct{})
 	go func() { // exits when ctx is done
@@ -109,15 +108,19 @@ func (m *Member) readNamedMembers(ctx context.Context, names []string) (all map[
 }
 
 // haltingMembers returns the round's halting members among names, as a map from znode name to display name.
-func (m *Member) haltingMembers(ctx context.Context, names []string) (round map[string]string, err error) {
+// It also counts the round's members in the same way as formatHaltingCount.
+func (m *Member) haltingMembers(ctx context.Context, names []string) (round map[string]string, count int, err error) {
 	all, admitted, err := m.readNamedMembers(ctx, names)
 	round = make(map[string]string)
 	for name, f := range all {
 		if who, halts := strings.CutSuffix(string(f.Data), recipelayout.HaltOnFailureSuffix); halts && f.Stat.Czxid <= admitted {
 			round[name] = who
 		}
+		if isHaltingName(name) && !errors.Is(f.Err, ops.ErrNoNode) && f.Stat.Czxid <= admitted {
+			count++
+		}
 	}
-	return round, err
+	return round, count, err
 }
 
 // checkVerdict returns the verdict as an error. If there is none yet, it writes the verdict if it can, waits
@@ -144,6 +147,9 @@ func (m *Member) checkVerdict(ctx context.Context) error {
 	}
 	for _, who := range gone {
 		return m.writeVerdict(ctx, who+leftEarly)
+	}
+	if m.peers.incomplete {
+		return m.writeVerdict(ctx, "a member"+leftEarly)
 	}
 	var progressed <-chan ops.Event
 	if m.peers.supervising {

@@ -90,6 +90,24 @@ func TestBarrierAllowsMembersWithAndWithoutCrashDetection(t *testing.T) {
 	finishRound(t, startRound(t, clustertest.Dial(t, clustertest.Start(t, 1)), "/b", 10, 10))
 }
 
+// Only a halting member must stay until the verdict. Any other member may finish and leave before the
+// supervisor has read it.
+func TestMemberThatDisappearsAtTheOpeningFailsTheRoundOnlyIfItHalts(t *testing.T) {
+	t.Parallel()
+	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	for halts, want := range map[bool]error{true: recipes.ErrHalted, false: nil} {
+		var all [2]*Member
+		require.NoError(t, runConcurrently(t.Context(), len(all), func(ctx context.Context, i int) (err error) {
+			all[i], err = EnterWith(ctx, c, fmt.Sprint("/", halts), len(all), Options{Halt: i == 0 || halts})
+			return err
+		}))
+		all[1].withdraw(t.Context())
+		round, stop := all[0].watchVerdict(t.Context())
+		assert.ErrorIs(t, all[0].publishAndAwaitVerdict(t.Context(), round, ""), want, "result of the round if the other member has Halt=%v", halts)
+		stop()
+	}
+}
+
 func TestMemberCrashIsReportedToAllOtherBarrierMembers(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))

@@ -21,8 +21,8 @@ import (
 // admittedPrefix starts that line. Other libraries do not write it, and admit all members.
 const admittedPrefix = recipelayout.ReadyAdmitsPrefix
 
-// formatReady returns the data of the ready znode. verdict is the round's outcome (see halt.go), or "" if
-// there is none yet. admitted is the highest czxid in the round.
+// formatReady returns the data of the ready znode. verdict is the round's outcome (see halt.go). Until there
+// is one, the result of formatHaltingCount takes its place. admitted is the highest czxid in the round.
 func formatReady(verdict string, admitted int64) []byte {
 	return fmt.Appendf(nil, "%s\n%s%d", verdict, admittedPrefix, admitted)
 }
@@ -93,6 +93,9 @@ func (m *Member) checkOpened(ctx context.Context, own ops.Stat, created bool) (o
 	}
 	verdict, admitted := parseReady(data, stat)
 	m.openedZxid, m.admittedZxid = stat.Czxid, admitted
+	if m.isHalting() && stat.Version == 0 {
+		m.peers.admitted = parseHaltingCount(verdict)
+	}
 	if admitted < own.Czxid && own.Czxid < m.openedZxid {
 		if _, admitted, err = m.readMembers(ctx); err != nil {
 			return false, false, nil, err
@@ -129,7 +132,7 @@ func (m *Member) tryOpen(ctx context.Context, change <-chan ops.Event) (<-chan o
 	var ready []byte
 	if !slices.ContainsFunc(round, arrival.isLegacyClient) {
 		round = round[:m.n]
-		ready = formatReady("", round[m.n-1].order)
+		ready = formatReady(formatHaltingCount(round), round[m.n-1].order)
 	}
 	txn := append(admitOps(m.path, all, round), ops.CreateOp(m.readyPath(), ready, ops.CreateOptions{}))
 	// Bump the parent's version to distinguish this ready znode from the previous round's; see deleteReady.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/zooctl/zooctl/ops"
@@ -28,6 +29,28 @@ type haltingPeers struct {
 	names       map[string]string // maps znode name to display name
 	supervising bool              // names has all halting members of the round, rather than the supervisors
 	unfinished  []string          // if supervising, the paths of the members that are not known to have succeeded
+	admitted    int               // the number of halting members at the opening; 0 if it was not recorded
+	incomplete  bool              // a halting member disappeared before this supervisor could read it
+}
+
+func isHaltingName(name string) bool { return strings.HasPrefix(name, supervisorPrefix) }
+
+// haltingCountPrefix starts the first line of a ready znode that has no verdict yet. The count lets a supervisor
+// notice a member that crashed right after the opening. Older releases ignore the line at version 0.
+const haltingCountPrefix = "halting members: "
+
+// formatHaltingCount returns the first line of a new ready znode, which is empty if no member halts.
+func formatHaltingCount(round []arrival) string {
+	halting := slices.DeleteFunc(slices.Clone(round), func(a arrival) bool { return !isHaltingName(a.name) })
+	if len(halting) == 0 {
+		return ""
+	}
+	return haltingCountPrefix + strconv.Itoa(len(halting))
+}
+
+func parseHaltingCount(line string) int {
+	count, _ := strconv.Atoi(strings.TrimPrefix(line, haltingCountPrefix)) // 0 if the line has no count
+	return count
 }
 
 // findPeers decides whether this member is a supervisor, and sets m.peers.
@@ -36,17 +59,18 @@ func (m *Member) findPeers(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	first := slices.DeleteFunc(memberNames(names), func(name string) bool { return !strings.HasPrefix(name, supervisorPrefix) })
+	first := slices.DeleteFunc(memberNames(names), func(name string) bool { return !isHaltingName(name) })
 	if slices.Index(first, ops.Base(m.node)) >= maxSupervisors {
 		// Some of these may be waiting for the next round. If too few remain, this member supervises as well.
-		if m.peers.names, err = m.haltingMembers(ctx, first[:maxSupervisors]); err != nil || len(m.peers.names) >= minSupervisors {
+		if m.peers.names, _, err = m.haltingMembers(ctx, first[:maxSupervisors]); err != nil || len(m.peers.names) >= minSupervisors {
 			return err
 		}
 	}
-	if m.peers.names, err = m.haltingMembers(ctx, names); err != nil {
+	var count int
+	if m.peers.names, count, err = m.haltingMembers(ctx, names); err != nil {
 		return err
 	}
-	m.peers.supervising = true
+	m.peers.supervising, m.peers.incomplete = true, count < m.peers.admitted
 	m.peers.unfinished = []string{m.node} // even if the znode has been deleted, so that its absence is not taken for success
 	for name := range m.peers.names {
 		if node := ops.Join(m.path, name); node != m.node {

@@ -23,6 +23,13 @@ done
 wait "$other"
 [ -e b.done ]
 
+# The count of halting members in the ready znode does not fail a round in which only one member halts.
+if since 5bf8e039; then
+  "$A" barrier run /partly -n 2 -w 90s --halt -- true & other=$!
+  "$B" barrier run /partly -n 2 -w 90s -- true
+  wait "$other"
+fi
+
 # A large halting round reaches the same verdict in both versions, whichever version finishes last.
 if since 5bf8e039; then
   for ending in succeeds crashes; do
