@@ -43,9 +43,22 @@ func (n recordNode) writeOp(data []byte) wire.MultiOp {
 const periodToleranceDivisor = 10
 
 // inSamePeriod reports whether the recorded run falls into the same period as a request made at the given time.
-// With Terms.Once, any recorded run does.
-func (t Terms) inSamePeriod(n recordNode, requestedAt time.Time) bool {
-	return n.exists && !n.copyOnly && (t.Once || requestedAt.Sub(n.Tick) < t.OncePer-t.OncePer/periodToleranceDivisor)
+// With Terms.Once, any recorded run does. Otherwise a record from the far future is ignored with a warning,
+// because one run under a wrong clock would suspend the job until that time.
+func (h *Held) inSamePeriod(n recordNode, requestedAt time.Time) bool {
+	period := h.runPolicy.OncePer
+	switch {
+	case !n.exists || n.copyOnly:
+		return false
+	case h.runPolicy.Once:
+		return true
+	case min(n.Tick.Sub(h.serverNow()), n.Tick.Sub(requestedAt)) > max(period, time.Hour):
+		if h.onMessage != nil {
+			h.onMessage(fmt.Sprintf("ignoring %s, because its time %s is in the future; check the servers' clocks", n.path, n.Tick.Format(time.RFC3339)))
+		}
+		return false
+	}
+	return requestedAt.Sub(n.Tick) < period-period/periodToleranceDivisor
 }
 
 func (h *Held) recordPath(suffix string) string { return recipelayout.RecordBasePath(h.paths) + suffix }
@@ -111,8 +124,7 @@ func (h *Held) beginOnceRun(ctx context.Context) (run *onceRun, err error) {
 	if err := cmp.Or(err, clockErr); err != nil {
 		return nil, err
 	}
-	// Round strips the monotonic clock reading, which does not advance while the machine sleeps.
-	next := recipelayout.RunRecord{Began: h.serverNow(), Who: h.clientName, Process: h.processLabel(), Tick: h.runPolicy.Asked.Round(0).Add(h.clock.offset()), Paths: h.paths, Once: h.runPolicy.Once}
+	next := recipelayout.RunRecord{Began: h.serverNow(), Who: h.clientName, Process: h.processLabel(), Tick: h.clock.at(h.runPolicy.Asked), Paths: h.paths, Once: h.runPolicy.Once}
 	if err := h.checkDone(ctx, run.lastSuccess, next.Tick); err != nil {
 		return nil, err
 	}
@@ -120,7 +132,7 @@ func (h *Held) beginOnceRun(ctx context.Context) (run *onceRun, err error) {
 		return nil, triedErr
 	}
 	run.recordsAttempts = !h.runPolicy.Once || (triedErr == nil && (!tried.exists || !tried.Began.IsZero()))
-	if !h.runPolicy.Once && h.runPolicy.inSamePeriod(tried, next.Tick) {
+	if !h.runPolicy.Once && h.inSamePeriod(tried, next.Tick) {
 		next.Tick = tried.Tick
 	}
 	run.record = next
@@ -168,11 +180,11 @@ func (h *Held) checkDone(ctx context.Context, done recordNode, requestedAt time.
 		if err != nil {
 			return err
 		}
-		if first.Paths == nil && h.runPolicy.inSamePeriod(first, requestedAt) {
+		if first.Paths == nil && h.inSamePeriod(first, requestedAt) {
 			last, remark = first, "; "+first.path+" does not name its locks: delete it if it is about another job"
 		}
 	}
-	if h.runPolicy.inSamePeriod(last, requestedAt) {
+	if h.inSamePeriod(last, requestedAt) {
 		return errtext.New(ErrDone, "skipped: the job was done already by %s, at %s%s", last.Who, last.Began.Format(time.RFC3339), remark)
 	}
 	return nil

@@ -122,7 +122,7 @@ func (p *Place) enter(ctx context.Context) error {
 	for {
 		p.createSent = true
 		results, found, err := p.conn.CreateThenRead(ctx, p.createOps(parent, node, missing), lists, values)
-		p.clock.createdAt = time.Now()
+		p.clock.createdAt, p.clock.uptime = time.Now(), ops.MonotonicNow()
 		survey.Wait()
 		at := ""
 		if cause, ok := errors.AsType[*ops.Error](err); ok {

@@ -8,24 +8,30 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// serverClock estimates the offset between the local clock and the server clock from a lock znode's creation
-// time.
+// serverClock estimates the server's time from a lock znode's creation time. It measures elapsed time on
+// monotonic clocks, so a step of the local wall clock has no effect.
 type serverClock struct {
-	createdAt time.Time // local time when the create request returned; ctime may be read much later
-	ctime     int64     // the znode's creation time on the server; 0 if not yet known
+	createdAt time.Time     // local time when the create request returned; ctime may be read much later
+	uptime    time.Duration // ops.MonotonicNow at createdAt; unlike Go's monotonic clock, it includes sleep
+	ctime     int64         // the znode's creation time on the server; 0 if not yet known
 }
 
-// offset returns the servers' clock minus the local one, or 0 if that is not known.
-func (k serverClock) offset() time.Duration {
+// at converts a local time to the server's time, if that is known.
+func (k serverClock) at(local time.Time) time.Time {
 	if k.ctime == 0 {
-		return 0
+		return local
 	}
-	return time.UnixMilli(k.ctime).Sub(k.createdAt)
+	return time.UnixMilli(k.ctime).Add(local.Sub(k.createdAt))
 }
 
 // serverNow estimates the current time on the server clock. Call readClock first if the result will be
 // stored.
-func (h *Held) serverNow() time.Time { return time.Now().Add(h.clock.offset()) }
+func (h *Held) serverNow() time.Time {
+	if h.clock.ctime == 0 {
+		return time.Now()
+	}
+	return time.UnixMilli(h.clock.ctime).Add(ops.MonotonicNow() - h.clock.uptime)
+}
 
 // readClock fetches the lock znode's creation time, unless it is already known.
 func (h *Held) readClock(ctx context.Context) error {

@@ -91,6 +91,33 @@ func TestLateRunDoesNotShiftScheduleOfDailyJob(t *testing.T) {
 	}
 }
 
+func TestRecordFromTheFarFutureDoesNotSuspendAPeriodicJob(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		terms  recipes.Terms
+		ahead  time.Duration
+		script string // the run under the wrong clock
+		want   error
+	}{
+		"success far ahead": {recipes.Terms{OncePer: time.Hour}, 720 * time.Hour, "true", nil},
+		"failure far ahead": {recipes.Terms{OncePer: time.Hour}, 720 * time.Hour, "false", nil},
+		"within an hour":    {recipes.Terms{OncePer: time.Minute}, 50 * time.Minute, "true", recipes.ErrDone},
+		"within the period": {recipes.Terms{OncePer: 24 * time.Hour}, 8 * time.Hour, "true", recipes.ErrDone},
+		"once":              {recipes.Terms{Once: true}, 720 * time.Hour, "true", recipes.ErrDone},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c, wrong := dial(t, startEnsemble(t)), test.terms
+			wrong.Asked = time.Now().Add(test.ahead)
+			_, _, err := runScript(t, c, wrong, test.script)
+			require.NoError(t, err, "the run under the wrong clock")
+			_, _, err = runScript(t, c, test.terms, "true")
+			assert.ErrorIs(t, err, test.want, "the first run under the correct clock")
+			_, _, err = runScript(t, c, test.terms, "true")
+			assert.ErrorIs(t, err, recipes.ErrDone, "the second run under the correct clock")
+		})
+	}
+}
+
 // TestOnceOptionSkipsCommandAfterItsFirstSuccess checks that with Terms.Once, a command runs until its first success
 // and is then skipped forever.
 func TestOnceOptionSkipsCommandAfterItsFirstSuccess(t *testing.T) {

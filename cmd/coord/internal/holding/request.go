@@ -100,7 +100,8 @@ const maxTrySessions = 3
 // whileHeld rejoins the wait queue with a new session. It calls onWait before each attempt.
 func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work func(*ops.Conn, *recipes.Held) error) (wasHeld bool, err error) {
 	opts := r.LockOptions
-	opts.Wait, opts.OnMessage, opts.Terms.Asked = 0, c.Notice, time.Now()
+	opts.Wait, opts.OnMessage = 0, c.Notice
+	asked := ops.MonotonicNow() // includes sleep, and ignores steps of the wall clock
 	c.OnEvent(runner.EventWaiting, r.Paths[0])
 	timeout := errtext.New(recipes.ErrWaitTimeout, "%s did not become free in time", r.Resource.Name)
 	sessions := 0
@@ -112,6 +113,7 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 			c.Notice(why)
 		}
 		onWait()
+		opts.Terms.Asked = time.Now().Add(asked - ops.MonotonicNow())
 		hide := r.showPosition(c, conn)
 		held, err := r.Resource.acquire(waitCtx, conn, r.Paths, opts)
 		hide()
