@@ -23,7 +23,7 @@ This command deletes the barrier's znode. If the znode had a value, you can rest
 Clearing a barrier that is already open succeeds.`,
 		Example: `  zooctl barrier clear /maintenance
   zooctl barrier clear /maintenance && echo "the services may start"`,
-		Annotations: spec.Writes(spec.Znode, spec.CreatesNothing),
+		Annotations: spec.ReleasesWaiters(spec.Writes(spec.Znode, spec.CreatesNothing)),
 	}, false, func(ctx context.Context, conn *ops.Conn, path string) error {
 		if err := a.SaveForeignValue(ctx, conn, path, nil, isCountingBarrierValue); err != nil {
 			return err

@@ -26,7 +26,7 @@ func newLatchHit(a *cli.App) *cobra.Command {
 The Nth hit opens the latch, and later hits have no effect.`,
 		Example: `  ./load.sh part1 && zooctl latch hit /loaded --id part1
   zooctl latch hit -o json /loaded`,
-		Annotations: spec.Writes(spec.Znode),
+		Annotations: spec.ReleasesWaiters(spec.Writes(spec.Znode)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := cli.CheckName(cmd, "--id", id, func(string) {}); err != nil {
 				return err

@@ -24,7 +24,7 @@ If the ID holds no permit, zooctl prints a notice and succeeds. The command is i
 machine can run it at every boot.`,
 		Example: `  zooctl semaphore give /reboots --id "$(hostname)"
   zooctl semaphore give /reboots --id web1 -o json`,
-		Annotations: spec.Writes(spec.Znode, spec.CreatesNothing),
+		Annotations: spec.ReleasesWaiters(spec.Writes(spec.Znode, spec.CreatesNothing)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := p.validateID(cmd); err != nil {
 				return err

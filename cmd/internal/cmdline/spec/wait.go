@@ -55,11 +55,21 @@ func UntilEmptyVar(cmd *cobra.Command, untilEmpty *bool, when string) {
 	cmd.Flags().BoolVar(untilEmpty, "until-empty", false, "exit when "+when)
 }
 
-// WaitsForOthers reports whether this invocation of cmd waits for other clients even without -w.
+const releasesWaitersKey = "releases-waiters"
+
+// ReleasesWaiters marks the annotations of a command that other clients wait for, and returns them. If such a
+// command gave up during a brief outage, those clients would stay blocked.
+func ReleasesWaiters(annotations map[string]string) map[string]string {
+	annotations[releasesWaitersKey] = "yes"
+	return annotations
+}
+
+// WaitsForOthers reports whether this invocation of cmd waits for other clients even without -w. A command
+// that [ReleasesWaiters] counts too, because it must outlast the same outages.
 func WaitsForOthers(cmd *cobra.Command) bool {
 	isOn := func(name string) bool { on, _ := cmd.Flags().GetBool(name); return on }
 	if !HasWaitFlag(cmd) {
-		return isOn("until-empty")
+		return isOn("until-empty") || cmd.Annotations[releasesWaitersKey] != ""
 	}
 	_, optional := cmd.Flags().Lookup("wait").Annotations[optionalWaitKey]
 	return !optional && !isOn("try")
