@@ -24,15 +24,16 @@ func waitThroughOutages(ctx context.Context, sessions *target.Sessions, limit ti
 		if errors.Is(err, ops.ErrOutcomeUnknown) { // f may have claimed an item; a retry is safe only if the session, and with it the ephemeral claim, is gone
 			return conn.Err() != nil
 		}
-		return isOutage(err)
+		return lacksServerOrSession(err)
 	}, f)
-	if isOutage(err) {
+	if lacksServerOrSession(err) {
 		return cli.TimeoutCause(waitCtx, err)
 	}
 	return err
 }
 
-func isOutage(err error) bool {
+// lacksServerOrSession reports whether err can be resolved by waiting for a server or opening a new session.
+func lacksServerOrSession(err error) bool {
 	return ops.Transient(err) || errors.Is(err, ops.ErrSessionExpired) || errors.Is(err, ops.ErrNoServer)
 }
 

@@ -27,7 +27,7 @@ func Cancel(ctx context.Context, c *ops.Conn, path string, ids []string) error {
 		err := p.cancel(ctx, id)
 		if errors.Is(err, ops.ErrOutcomeUnknown) && len(ids) > 1 {
 			err = errtext.New(ops.ErrOutcomeUnknown, "task %q may or may not have been cancelled: no server has confirmed the request", id)
-		} else if p.isOutage(ctx, err) && len(ids) > 1 {
+		} else if p.affectsAllTasks(ctx, err) && len(ids) > 1 {
 			return errors.Join(append(failures, err, errors.New("because of this error, these tasks were not cancelled: "+strings.Join(ids[i:], " ")))...)
 		}
 		failures = append(failures, err)
@@ -52,7 +52,7 @@ func CancelAll(ctx context.Context, c *ops.Conn, path string) (cancelled []strin
 		errs, done := make([]error, len(ids)), make([]bool, len(ids))
 		outage := await.ForEach(ctx, len(ids), func(_ context.Context, i int) error { // use the outer ctx, so that one failure does not abandon in-flight writes
 			err := p.cancel(ctx, ids[i])
-			if p.isOutage(ctx, err) {
+			if p.affectsAllTasks(ctx, err) {
 				return err
 			}
 			if done[i] = err == nil; !errors.Is(err, ops.ErrNoNode) {
@@ -98,8 +98,8 @@ func (p pool) tasksByStage(ctx context.Context) (stages [3][]string, err error) 
 	return stages, err
 }
 
-// isOutage reports whether err indicates that further requests would fail too.
-func (p pool) isOutage(ctx context.Context, err error) bool {
+// affectsAllTasks reports whether err indicates that further requests would fail too.
+func (p pool) affectsAllTasks(ctx context.Context, err error) bool {
 	return err != nil && (ctx.Err() != nil || p.conn.Err() != nil || ops.Transient(err) || errors.Is(err, ops.ErrNoServer))
 }
 
@@ -137,6 +137,6 @@ func (p pool) tryCancel(ctx context.Context, id string) (moved bool, err error) 
 	}
 	e := list[0]
 	e.desc.Why = "cancelled"
-	_, err = p.conn.Multi(ctx, append(p.withdrawOps(e, ops.Any), p.markDeadOps(e, resultHeader{}, payload, nil)...))
+	_, err = p.commitResult(ctx, append(p.withdrawOps(e, ops.Any), p.markDeadOps(e, resultHeader{}, payload, nil)...))
 	return errors.Is(err, ops.ErrNoNode), err
 }

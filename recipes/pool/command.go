@@ -45,7 +45,7 @@ func CommandWithStreams(c runner.Command, placeholder string, s runner.Streams) 
 		if j.Lease != nil {
 			try.Lease, try.FenceNodes = j.Lease, []string{j.Lease.Node(), j.Node}
 		}
-		r := try.Run(ctx)
+		r := runAttempt(ctx, try)
 		e := Ending{Code: r.Code, Why: r.Why, Err: r.Err}
 		if r.Verdict == job.Interrupted {
 			e.Err = errtext.New(context.Canceled, "%s", r.Why) // with this error, Work requeues the task and returns nil

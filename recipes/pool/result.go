@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
@@ -140,10 +141,8 @@ func Forget(ctx context.Context, c *ops.Conn, path string, list []Result) error 
 func ForgetInBatches(ctx context.Context, c *ops.Conn, path string, list []Result) (n int, err error) {
 	p := newPool(c, path)
 	for batch := range slices.Chunk(list, 2*assignBatchSize) {
-		began := time.Now()
-		retryable := func(err error) bool {
-			return errors.Is(err, ops.ErrNoNode) || (ops.Unanswered(err) && time.Since(began) < c.SessionTimeout())
-		}
+		isBriefOutage := reread.ForOneSessionTimeout(c, ops.Unanswered)
+		retryable := func(err error) bool { return errors.Is(err, ops.ErrNoNode) || isBriefOutage(err) }
 		if err := ops.Retry(ctx, retryable, func() error { return p.deleteResults(ctx, batch) }); err != nil {
 			return n, err
 		}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -22,6 +23,9 @@ type finishedAttempt struct {
 	node      string // path of the task's descriptor, which the first of resultOps deletes
 	job       *assignment
 	resultOps []wire.MultiOp // the operations that store the result or requeue the task
+
+	opsWithoutOutput []wire.MultiOp // replaces resultOps if a quota rejects them; nil if they store no output
+	quotaRetries     int
 }
 
 // runSlot is the loop of one of the worker's slots. It runs tasks one at a time until the worker stops taking
@@ -30,6 +34,15 @@ func (w *worker) runSlot(ctx context.Context, stop context.CancelCauseFunc) {
 	var last *finishedAttempt
 	for {
 		next := w.assignments.next(last == nil)
+		if w.slots.Backlog.IsBlocked() {
+			w.assignments.putBack(next)
+			if err := w.pauseForOutput(ctx, last); err != nil {
+				stop(err)
+				return
+			}
+			last = nil
+			continue
+		}
 		if last == nil && next == nil {
 			return
 		}
@@ -60,7 +73,7 @@ func (w *worker) finishAndStart(ctx context.Context, last *finishedAttempt, next
 			all = append(all, w.stillOwnedOp(next), ops.SetOp(next.Node, marshalJSON(next.entry.desc), 0))
 		}
 		// The worker needs the outcome even if it is being stopped.
-		results, err := w.conn.Multi(context.WithoutCancel(ctx), all)
+		results, err := w.commitResult(context.WithoutCancel(ctx), all)
 		at := failedPath(err)
 		switch {
 		case err == nil && next != nil:
@@ -83,6 +96,8 @@ func (w *worker) finishAndStart(ctx context.Context, last *finishedAttempt, next
 				}
 			}
 		case ops.Transient(err):
+		case last != nil && errors.Is(err, wire.CodeQuotaExceeded):
+			w.handleFullQuota(ctx, last)
 		case next != nil && at == next.Node:
 			w.assignments.remove(next)
 			next = nil
@@ -106,6 +121,32 @@ func (w *worker) finishAndStart(ctx context.Context, last *finishedAttempt, next
 		}
 	}
 	return false, nil
+}
+
+// quotaBackoff paces the attempts to store a result under a full quota.
+var quotaBackoff = job.Backoff{First: 100 * time.Millisecond, Longest: 5 * time.Second}
+
+// handleFullQuota prepares the next attempt to store a result that a hard quota has rejected. The worker keeps
+// the task meanwhile, because giving up would make another worker run it again.
+func (w *worker) handleFullQuota(ctx context.Context, last *finishedAttempt) {
+	if last.opsWithoutOutput != nil {
+		w.notify("the output of task %s is not stored, because it would exceed a hard quota", last.job.Task)
+		last.resultOps, last.opsWithoutOutput = last.opsWithoutOutput, nil
+		return
+	}
+	if last.quotaRetries++; last.quotaRetries == 1 {
+		w.notify("cannot store the result of task %s, because a hard quota is full; retrying until there is room", last.job.Task)
+	}
+	await.Sleep(ctx, quotaBackoff.DelayAfter(last.quotaRetries))
+}
+
+// setResult adds the operations that store a final result. toOps returns them for a header and an output.
+func (a *finishedAttempt) setResult(end resultHeader, output []byte, toOps func(resultHeader, []byte) []wire.MultiOp) {
+	if short := end; len(output) > 0 {
+		short.Cut += int64(len(output))
+		a.opsWithoutOutput = slices.Concat(a.resultOps, toOps(short, nil))
+	}
+	a.resultOps = append(a.resultOps, toOps(end, output)...)
 }
 
 // wasApplied reports whether a finishAndStart transaction whose reply was lost took effect. After a sync, it
@@ -165,7 +206,7 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 	defer cancel()
 	w.assignments.setCancel(j, cancel)
 	began := time.Now()
-	e := w.callDo(ctx, j.Job)
+	e, started := w.callDo(ctx, j.Job)
 	w.assignments.remove(j) // do this before storing the result, because a failed task may be assigned to this worker again immediately
 	if ctx.Err() != nil || j.Lease.Err() != nil {
 		return nil
@@ -180,6 +221,8 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 		w.notify("task %q is returned to the pool, and this worker stops taking tasks: %v", j.Task, e.Err)
 		w.assignments.close()
 		w.beginDrain(e.Err)
+	}
+	if e.Err != nil || !started {
 		last.resultOps = append(last.resultOps, txn.Create(w.subpath(waitingDir, j.Task), marshalJSON(o)))
 		return last
 	}
@@ -187,7 +230,9 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 	w.health.Record(j.Task, verdict)
 	switch verdict {
 	case job.Done:
-		last.resultOps = append(last.resultOps, txn.Delete(w.subpath(tasksDir, j.Task)), txn.Create(w.subpath(doneDir, j.Task), end.encode(nil, e.Output)))
+		last.setResult(end, e.Output, func(end resultHeader, output []byte) []wire.MultiOp {
+			return []wire.MultiOp{txn.Delete(w.subpath(tasksDir, j.Task)), txn.Create(w.subpath(doneDir, j.Task), end.encode(nil, output))}
+		})
 		return last
 	case job.RetryLater:
 		o.Later++
@@ -195,7 +240,9 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 		o.recordFailure(w.name, cmp.Or(e.Why, fmt.Sprintf("exit code %d", e.Code)))
 	}
 	if verdict == job.BadInput || o.Failed >= o.Tries {
-		last.resultOps = append(last.resultOps, w.markDeadOps(&taskEntry{id: j.Task, worker: w.name, desc: *o}, end, j.Payload, e.Output)...)
+		last.setResult(end, e.Output, func(end resultHeader, output []byte) []wire.MultiOp {
+			return w.markDeadOps(&taskEntry{id: j.Task, worker: w.name, desc: *o}, end, j.Payload, output)
+		})
 		w.notify("task %s is dead after %d tries: %s", j.Task, o.Failed, o.Why)
 	} else {
 		last.resultOps = append(last.resultOps, txn.Create(w.subpath(waitingDir, j.Task), marshalJSON(o)))
@@ -203,20 +250,20 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 	return last
 }
 
-// callDo calls WorkerOptions.Do with a slot number and the per-task timeout. A failure after the timeout is
-// reported as a timeout.
-func (w *worker) callDo(ctx context.Context, j Job) Ending {
-	ctx, cancel := await.WithOptionalTimeout(ctx, w.Limit, context.DeadlineExceeded)
-	defer cancel()
-	slot, release := w.slots.Acquire()
-	defer release()
-	j.Slot = slot
-	e := w.Do(ctx, j)
-	if ctx.Err() != nil && e.Code != 0 {
-		timedOut := job.TimedOut(w.Limit)
-		e.Code, e.Why = timedOut.Code, timedOut.Why
+// commitResult applies a transaction that may store a task's result. It replaces an earlier result, which
+// exists if an import has brought back a finished task.
+func (p pool) commitResult(ctx context.Context, all []wire.MultiOp) ([]wire.MultiResult, error) {
+	for {
+		results, err := p.conn.Multi(ctx, all)
+		at := failedPath(err)
+		if !errors.Is(err, ops.ErrNodeExists) || (ops.Parent(at) != p.subpath(doneDir) && ops.Parent(at) != p.subpath(deadDir)) {
+			return results, err
+		}
+		results, err = p.conn.Multi(ctx, append([]wire.MultiOp{txn.Delete(at)}, all...))
+		if !errors.Is(err, ops.ErrNoNode) || failedPath(err) != at { // otherwise another client has just deleted the earlier result
+			return results[min(1, len(results)):], err
+		}
 	}
-	return e
 }
 
 // markDeadOps returns the operations that mark a task as dead, except for the deletion of its descriptor. The

@@ -18,6 +18,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
@@ -240,9 +241,7 @@ func (p pool) commitBatch(ctx context.Context, batch []Task, all []wire.MultiOp)
 		switch {
 		case errors.Is(err, ops.ErrOutcomeUnknown) && ctx.Err() == nil:
 			var applied bool
-			began := time.Now()
-			hasTime := func(err error) bool { return ops.Transient(err) && time.Since(began) < p.conn.SessionTimeout() }
-			readErr := ops.Retry(ctx, hasTime, func() (err error) {
+			readErr := ops.Retry(ctx, reread.ForOneSessionTimeout(p.conn.Conn, ops.Transient), func() (err error) {
 				applied, err = p.wasSubmitted(ctx, batch, before)
 				return err
 			})

@@ -38,6 +38,7 @@ type Waiter struct {
 
 	outstanding        map[string]bool // IDs seen as unfinished whose results are still outstanding; used only if Tasks is empty
 	removedDeadAtStart uint32          // the result of removedDeadTasks when the wait began
+	deadCzxid          int64           // czxid of dead/, which is normally created together with tasks/
 }
 
 // Wait is like the function [Wait]. If the session is lost, call it again with a new session to resume.
@@ -54,9 +55,11 @@ func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]
 		return nil, err
 	}
 	if w.outstanding == nil && len(w.Tasks) == 0 {
-		if w.removedDeadAtStart, err = p.removedDeadTasks(ctx); err != nil {
+		dead, err := c.Stat(ctx, p.subpath(deadDir))
+		if err != nil {
 			return nil, err
 		}
+		w.removedDeadAtStart, w.deadCzxid = removedDeadTasks(dead), dead.Czxid
 		w.outstanding = make(map[string]bool)
 	}
 	waiting, cancel := await.WithOptionalTimeout(ctx, limit, errtext.New(recipes.ErrWaitTimeout, "not all tasks finished in time"))
@@ -83,9 +86,25 @@ func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]
 
 // removedDeadTasks returns how many znodes have ever been deleted from dead/, normally by [Forget] or
 // [Revive].
-func (p pool) removedDeadTasks(ctx context.Context) (uint32, error) {
-	stat, err := p.conn.Stat(ctx, p.subpath(deadDir))
-	return childrenEverCreated(stat) - uint32(stat.NumChildren), err
+func removedDeadTasks(dead ops.Stat) uint32 {
+	return childrenEverCreated(dead) - uint32(dead.NumChildren)
+}
+
+// checkNoLostPayloads fails if tasks are waiting or assigned although tasks/ is empty. That happens if a user
+// deletes tasks/ and another client recreates it. empty is the Stat of the empty listing.
+func (p pool) checkNoLostPayloads(ctx context.Context, empty ops.Stat) error {
+	waiting, err := p.children(ctx, waitingDir)
+	if err != nil {
+		return err
+	}
+	assigned, err := p.listAssigned(ctx)
+	if err != nil || len(waiting)+len(assigned) == 0 {
+		return err
+	}
+	if now, err := p.conn.Stat(ctx, p.subpath(tasksDir)); err != nil || now.Pzxid != empty.Pzxid {
+		return err // the tasks were submitted after the listing, or a worker has already marked one as dead
+	}
+	return errtext.New(ops.ErrNoNode, "some tasks cannot finish, because their payloads in %s were deleted", p.subpath(tasksDir))
 }
 
 // checkNoMissedFailure prevents Wait from overlooking a failed task. It fails if a task that the waiter saw
@@ -97,7 +116,7 @@ func (w *Waiter) checkNoMissedFailure(ctx context.Context, p pool, list []Result
 	if len(w.outstanding) == 0 {
 		return nil
 	}
-	if removed, err := p.removedDeadTasks(ctx); err != nil || removed == w.removedDeadAtStart {
+	if dead, err := p.conn.Stat(ctx, p.subpath(deadDir)); err != nil || removedDeadTasks(dead) == w.removedDeadAtStart {
 		return err
 	}
 	return errtext.New(ops.ErrNoNode, "task %q may have failed: another client deleted its result before it could be read", sortedKeys(w.outstanding)[0])
@@ -112,6 +131,9 @@ func (w *Waiter) awaitFinished(ctx context.Context, p pool) (halted bool, err er
 		names, stat, change, err := p.conn.ChildrenW(ctx, p.subpath(tasksDir))
 		if err == nil {
 			err = w.rollback.Check(ctx, p.conn.Conn)
+		}
+		if mayBeRecreated := stat.Czxid != w.deadCzxid || stat.Cversion == 0; err == nil && len(names) == 0 && len(w.Tasks) == 0 && mayBeRecreated {
+			err = p.checkNoLostPayloads(ctx, stat)
 		}
 		if err != nil {
 			return false, nil, err

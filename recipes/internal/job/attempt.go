@@ -39,6 +39,9 @@ type Attempt struct {
 	Output *Output // if set, the command's stdout and stderr are printed through it
 	Label  []byte  // the line prefix that Output uses for this attempt
 
+	// Backlog, if set, takes over the output that is still not printed at Limit, so that Run can return.
+	Backlog *Backlog
+
 	// Result, if set, receives the command's stdout, which is then not printed. Messages, if set, receives a
 	// copy of its stderr.
 	Result, Messages io.Writer
@@ -90,22 +93,66 @@ func (t Attempt) Run(ctx context.Context) Result {
 	if t.NoStdin {
 		cmd.Stdin = nil
 	}
-	if t.Output == nil {
-		return t.execute(ctx, cmd)
-	}
-	printing, stop := context.WithCancelCause(ctx) // stops the command on a print error, since it gets no SIGPIPE
+	running, stop := context.WithCancelCause(ctx) // stops the command on a print error, since it gets no SIGPIPE
 	defer stop(nil)
-	p := t.Output.newPrinter(ctx, t.Label, stop)
-	cmd.Stdout, cmd.Stderr = &p.stdout, &p.stderr
-	r := t.execute(printing, cmd)
-	switch err := p.finish(); {
+	finish := func() error { return nil }
+	if t.Output != nil {
+		printing, abandon := context.WithCancelCause(context.WithoutCancel(ctx)) // output in the Backlog outlives ctx
+		defer context.AfterFunc(ctx, func() { abandon(context.Cause(ctx)) })()
+		p := t.Output.newPrinter(printing, t.Label, stop)
+		cmd.Stdout, cmd.Stderr, finish = &p.stdout, &p.stderr, p.finish
+	}
+	if t.Limit > 0 && t.Backlog != nil {
+		finish = t.limitPrinting(&cmd, finish)
+	}
+	r := t.execute(running, cmd)
+	switch err := finish(); {
 	case err == nil, r.Verdict == LeaseLost:
 		return r
 	case ctx.Err() != nil:
 		return Result{Verdict: Cancelled, Code: max(r.Code, 1), Why: err.Error()}
 	default:
-		err = fmt.Errorf("the output of the command cannot be printed: %w", err)
+		err = printError(err)
 		return Result{Verdict: WorkerFault, Code: max(r.Code, 1), Why: err.Error(), Err: err}
+	}
+}
+
+func printError(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("the output of the command cannot be printed: %w", err)
+}
+
+// limitPrinting sends the output that this process copies for cmd through a writeQueue. It returns a version of
+// finish that waits only until t.Limit, and then leaves the rest to t.Backlog.
+func (t Attempt) limitPrinting(cmd *runner.Command, finish func() error) func() error {
+	q := &writeQueue{deadline: time.Now().Add(t.Limit)}
+	switch {
+	case t.Output != nil:
+		cmd.Stdout = queuedWriter{q, cmd.Stdout}
+	case t.Messages == nil || cmd.Stderr == nil:
+		return finish // the command prints its output itself
+	}
+	cmd.Stderr = queuedWriter{q, cmd.Stderr}
+	cmd.OnStart = func() func(bool, error) {
+		q.deadline = time.Now().Add(t.Limit) // waiting for a process does not count
+		if t.Command.OnStart == nil {
+			return func(bool, error) {}
+		}
+		return t.Command.OnStart()
+	}
+	return func() error {
+		var err error
+		printed := q.enqueue(func() { err = finish() })
+		if isClosedWithin(printed, max(time.Until(q.deadline), minPrintWait)) {
+			return err
+		}
+		t.Backlog.add(func() error {
+			<-printed
+			return printError(err)
+		})
+		return nil
 	}
 }
 

@@ -8,6 +8,8 @@ import (
 // Slots assigns a distinct slot number to each of a worker's running commands. The zero value is ready to
 // use.
 type Slots struct {
+	Backlog Backlog // while it is blocked, no slot may start an attempt
+
 	mu   sync.Mutex
 	used []bool
 }

@@ -5,6 +5,7 @@ package reread
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
@@ -17,6 +18,13 @@ var ErrBusy = errors.New("another client holds the lock")
 // done and either no server is reachable or the connection was lost during a write.
 func ShouldRetry(ctx context.Context, err error) bool {
 	return ctx.Err() == nil && ops.Unanswered(err)
+}
+
+// ForOneSessionTimeout returns a retry policy that accepts the same errors as retryable, until one session
+// timeout from now. After that the session has probably expired. Use it only for requests that are safe to repeat.
+func ForOneSessionTimeout(c *ops.Conn, retryable func(error) bool) func(error) bool {
+	began := time.Now()
+	return func(err error) bool { return retryable(err) && time.Since(began) < c.SessionTimeout() }
 }
 
 // Until calls check until it reports done. Between calls it waits for an event on the channel that check

@@ -37,3 +37,18 @@ wait "$a" "$b"
 prints 7 eval 'sort -u order | wc -l'
 prints 7 eval 'wc -l <order'
 if [ "$A" = zooctl ]; then prints urgent sed -n 2p order; fi
+
+# A worker with blocked output advertises no slots, and the other version's dispatcher moves its tasks.
+if [ "$B" = zooctl ]; then
+  mkfifo log
+  exec 7<>log
+  seq 4 | "$A" pool submit /blocked --lines --tags b >/dev/null
+  "$A" pool worker /blocked -- false & a=$!
+  "$B" pool worker /blocked --tags b --may-lead=false --limit 1s -- sh -c 'seq 100000 >&2' 2>log 7<&- & b=$!
+  await 'zooctl pool status /blocked -o json | grep -Eq "\"slots\": ?0"'
+  "$A" pool status /blocked
+  "$A" pool worker /blocked --tags b --until-empty -- true
+  "$A" pool wait /blocked -w 90s
+  kill -9 "$b"
+  kill "$a"
+fi
