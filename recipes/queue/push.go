@@ -270,12 +270,17 @@ func utcDate(now time.Time, offsetDays int) string {
 }
 
 // removeOldIDs deletes the deduplication records of days that pushes no longer check. It is called when a
-// push creates the parent znode for a new day. Errors are ignored, because the next such call deletes any
-// leftovers.
-func (q *Queue) removeOldIDs(ctx context.Context, now time.Time) {
+// push has created newDay, the parent znode for a day. The creation time of newDay gives the server's clock.
+// Both clocks must agree that a day is over, so that one wrong clock cannot delete every producer's IDs. Errors
+// are ignored, because the next such call deletes any leftovers.
+func (q *Queue) removeOldIDs(ctx context.Context, newDay string, now time.Time) {
 	days, err := q.children(ctx, q.metaPath(recipelayout.QueueIDs))
+	if err != nil || len(days) == 0 || slices.Min(days) >= utcDate(now, -2) {
+		return
+	}
+	stat, err := q.conn.Stat(ctx, newDay)
 	for _, d := range days {
-		if err == nil && d < utcDate(now, -2) {
+		if err == nil && d < min(utcDate(now, -2), utcDate(stat.Created(), -2)) {
 			_, err = q.conn.Remove(ctx, q.metaPath(recipelayout.QueueIDs, d), ops.RemoveOptions{Recursive: true})
 		}
 	}

@@ -78,14 +78,7 @@ func (q *Queue) claimPath(name string) string { return ops.Join(q.claimsDir, nam
 // retryRead retries a read while no server is reachable, until ctx is done or the session timeout has
 // elapsed.
 func (q *Queue) retryRead(ctx context.Context, f func() error) error {
-	began := time.Now()
-	return ops.Retry(ctx, func(err error) bool { return q.isRetryable(err, began) }, f)
-}
-
-// isRetryable reports whether a request failed because no server is reachable, and the session may still be
-// alive.
-func (q *Queue) isRetryable(err error, began time.Time) bool {
-	return ops.Transient(err) && time.Since(began) < q.conn.SessionTimeout()
+	return ops.Retry(ctx, reread.ForOneSessionTimeout(q.conn.Conn, ops.Transient), f)
 }
 
 // write applies a transaction exactly once. If the reply is lost, it syncs, calls applied, and resends the
@@ -107,7 +100,8 @@ func (q *Queue) writeWithResults(ctx context.Context, all []wire.MultiOp, applie
 
 // writeFunc is like write, but calls send to send the transaction.
 func (q *Queue) writeFunc(ctx context.Context, all []wire.MultiOp, applied func() (bool, error), send func() error) error {
-	for began := time.Now(); ; {
+	isBriefOutage := reread.ForOneSessionTimeout(q.conn.Conn, ops.Transient)
+	for {
 		err := send()
 		if err == nil {
 			return nil
@@ -134,7 +128,7 @@ func (q *Queue) writeFunc(ctx context.Context, all []wire.MultiOp, applied func(
 			}
 			continue
 		}
-		if !q.isRetryable(err, began) || !await.Sleep(ctx, ops.RetryPause) {
+		if !isBriefOutage(err) || !await.Sleep(ctx, ops.RetryPause) {
 			return q.wrapError(err)
 		}
 	}
@@ -178,9 +172,6 @@ func (q *Queue) missingParent(all []wire.MultiOp, err error) (dir string, ok boo
 }
 
 func (q *Queue) createParent(ctx context.Context, dir string) error {
-	if strings.HasPrefix(dir, q.metaPath(recipelayout.QueueIDs, "")) {
-		q.removeOldIDs(ctx, time.Now())
-	}
 	if dir == q.entriesDir { // sequence numbers will restart at 0, so old marks under lines/ would match new items
 		q.removeOldLineMarks(ctx)
 	}
@@ -188,6 +179,9 @@ func (q *Queue) createParent(ctx context.Context, dir string) error {
 		_, err := q.conn.Create(ctx, dir, nil, ops.CreateOptions{Parents: true})
 		return err
 	})
+	if strings.HasPrefix(dir, q.metaPath(recipelayout.QueueIDs, "")) {
+		q.removeOldIDs(ctx, dir, time.Now())
+	}
 	if errors.Is(err, ops.ErrNodeExists) || isOutcomeUnknown(err) || ops.Transient(err) {
 		return nil // if it is still missing, the next attempt creates it
 	}
