@@ -36,11 +36,12 @@ func TestDeniedRequestSwitchesToTheRotatedPassword(t *testing.T) {
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
 	must.Get(clustertest.Dial(t, servers).Create(ctx, "/app", nil, ops.CreateOptions{ACL: aclForPassword("new")}))(t)
+	ephemeral := ops.CreateOptions{Ephemeral: true} // the next test on a shared ensemble could not delete a child of /app
 	get := func(c *ops.Conn) error { _, _, err := c.Get(ctx, "/app"); return err }
 	for name, request := range map[string]func(*ops.Conn) error{
 		"get":       get,
 		"set":       func(c *ops.Conn) error { _, err := c.Set(ctx, "/app", nil, ops.Any); return err },
-		"create":    func(c *ops.Conn) error { _, err := c.Create(ctx, "/app/a", nil, ops.CreateOptions{}); return err },
+		"create":    func(c *ops.Conn) error { _, err := c.Create(ctx, "/app/a", nil, ephemeral); return err },
 		"list":      func(c *ops.Conn) error { _, err := c.FreshChildren(ctx, "/app"); return err },
 		"heartbeat": func(c *ops.Conn) error { return c.Confirm(ctx, "/app") },
 		"bulk": func(c *ops.Conn) error {
@@ -72,7 +73,7 @@ func TestRetriedRecipeZnodeDoesNotAdmitTheRevokedPassword(t *testing.T) {
 	c, ctx := dialAndReplacePassword(t, clustertest.Start(t, 1), "new"), t.Context()
 	want := append(aclForPassword("new"), wire.ACL{Perms: wire.PermRead, Scheme: "world", ID: "anyone"})
 	must.Get(c.Create(ctx, "/app", nil, ops.CreateOptions{ACL: want}))(t)
-	must.Get(c.Recipe("/app").Create(ctx, "/app/item", nil, ops.CreateOptions{}))(t)
+	must.Get(c.Recipe("/app").Create(ctx, "/app/item", nil, ops.CreateOptions{Ephemeral: true}))(t)
 	got, _, err := c.ACL(ctx, "/app/item")
 	require.NoError(t, err)
 	assert.ElementsMatch(t, want, got, "ACL of the new znode")
