@@ -110,12 +110,20 @@ func (m *Member) awaitPreviousRound(ctx context.Context) error {
 // retry.
 func (m *Member) create(ctx context.Context) error {
 	name := newGUID(m.n, m.id)
+	for isHaltingName(name) { // the prefix is reserved for halting members
+		name = newGUID(m.n, m.id)
+	}
 	if m.isHalting() {
 		name = supervisorPrefix + name[len(supervisorPrefix):]
 	}
 	m.node = ops.Join(m.path, name)
 	for {
-		_, err := m.conn.Recipe(m.path).Create(ctx, m.node, m.nodeData(), ops.CreateOptions{Ephemeral: true, Parents: true})
+		_, err := m.conn.Recipe(m.path).Create(ctx, m.node, m.nodeData(), ops.CreateOptions{Ephemeral: true})
+		if errors.Is(err, ops.ErrNoNode) {
+			if err = createBarrier(ctx, m.conn, m.path, nil); err == nil {
+				continue
+			}
+		}
 		switch {
 		case err == nil, errors.Is(err, ops.ErrNodeExists):
 			return nil

@@ -33,7 +33,7 @@ func TestUntilEmptyDistinguishesARestoreFromDeletedWork(t *testing.T) {
 			run("pool", "init", "/p")
 			run("create", "-p", "/q/entries")
 			require.NoError(t, os.CopyFS(data+".backup", os.DirFS(data)))
-			run("pool", "submit", "/p", "task", "--id", "last", "--needs", "gpu")
+			run("pool", "submit", "/p", "task", "--id", "last", "--tags", "gpu")
 			run("queue", "push", "/q", "item", "--delay", "1h")
 			pool := cmdtest.Start(t, addr, "pool", "worker", "/p", "--until-empty", "--trace", "--", "true")
 			queue := cmdtest.Start(t, addr, "queue", "work", "/q", "--until-empty", "--trace", "--", "true")
