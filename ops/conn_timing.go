@@ -61,6 +61,26 @@ func (f *serverSearch) resetHeadStarts() {
 	}
 }
 
+// winnerHeadStart returns how long no other request is sent when the winner must be contacted again. Another
+// request would move the session once more. But a single address may lead to a frozen backend this time.
+func (f *serverSearch) winnerHeadStart() time.Duration {
+	if len(f.attemptCounts) == 1 {
+		return f.stepTimeout()
+	}
+	return f.attemptTimeout("")
+}
+
+// mayBeOneFrozenBackend reports whether it is too early to report the silence of the only address. Behind a
+// load balancer, a third of all successful cron jobs would otherwise print a warning.
+func (f *serverSearch) mayBeOneFrozenBackend() bool {
+	for addr, a := range f.pending {
+		if a.isConnected() && len(f.attemptCounts) == 1 && f.attemptCounts[addr] < 3 {
+			return true
+		}
+	}
+	return false
+}
+
 // mayFindAnotherBackend reports whether a new session should retry refused connections without a pause.
 func (f *serverSearch) mayFindAnotherBackend() bool {
 	return !f.resuming && f.refusals < minRefusals && time.Since(f.startedAt) < time.Second

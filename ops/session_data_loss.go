@@ -109,15 +109,15 @@ func (c *Conn) RolledBack(ctx context.Context, path string, pzxid int64) (bool, 
 
 // ensembleLacks reports whether the whole ensemble is behind zxid.
 //
-// A lower zxid after a sync is no proof. A new leader reports the first zxid of its epoch, which its followers
+// An older epoch after a sync is no proof. A new leader reports the first zxid of its epoch, which its followers
 // pass only with the next transaction, and opening a local session is not a transaction. A sync also succeeds
 // on a leader that has just been deposed. A transaction that changes nothing settles both cases, because an
 // intact ensemble gives it a zxid above all earlier ones.
 func (c *Conn) ensembleLacks(ctx context.Context, zxid int64) (bool, error) {
 	err := c.Sync(ctx, "/")
 	synced := c.Seen()
-	if err != nil || synced >= zxid {
-		return false, err
+	if err != nil || synced >= zxid || synced>>32 == zxid>>32 {
+		return err == nil && synced < zxid, err
 	}
 	_, err = c.Multi(ctx, []Op{CheckOp("/", Any)}) // gets a zxid even if the check fails
 	switch {

@@ -103,6 +103,8 @@ func TestDetectedDataLossEndsSessionAndDelaysLocks(t *testing.T) {
 
 	_, err := recipes.Acquire(t.Context(), clustertest.Dial(t, gate), "/lock", recipes.LockOptions{Wait: time.Second})
 	assert.ErrorIs(t, err, recipes.ErrWaitTimeout, "Acquire while a lease with a longer timeout may still be valid")
+	_, err = recipes.Acquire(t.Context(), clustertest.Dial(t, gate), "/lock", recipes.LockOptions{Try: true})
+	assert.ErrorIs(t, err, recipes.ErrBusy, "Acquire with Try")
 	assert.NoError(t, rollback.AwaitOldLeases(cancelled, server), "wait for servers that have lost nothing")
 }
 

@@ -72,6 +72,9 @@ func enterWithRoot(ctx context.Context, c *ops.Conn, paths []string, opts LockOp
 	if err := checkPaths(paths); err != nil {
 		return nil, err
 	}
+	if opts.Try && rollback.OldLeasesLeft(c.Server()) > 0 {
+		return nil, ErrBusy
+	}
 	if err := rollback.AwaitOldLeases(ctx, c.Server()); err != nil {
 		return nil, err
 	}

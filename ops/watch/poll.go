@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
@@ -22,6 +23,7 @@ const (
 	statBytes       = 200      // estimated reply size without the value
 	smallTree       = 20       // up to this many znodes, every poll reads all of them
 	rotationSize    = 60       // znodes of a larger tree that are polled per maxPollInterval
+	topParents      = 10       // this many of them are always the parents nearest to the root
 )
 
 // pollSchedule determines when to poll next.
@@ -73,7 +75,13 @@ func (s *pollSchedule) rotate(nodes map[string]*cacheEntry) (paths []string) {
 			return cmp.Or(len(nodes[b].cachedChildren)-len(nodes[a].cachedChildren), cmp.Compare(a, b))
 		})
 	}
-	for ; len(s.rotation) > 0 && len(paths) < rotationSize; s.rotation = s.rotation[1:] {
+	for p, n := range nodes { // a recursive ACL mistake usually starts near the root
+		if len(n.cachedChildren) > 0 && nodes[ops.Parent(p)] != nil {
+			paths = append(paths, p)
+		}
+	}
+	slices.SortFunc(paths, func(a, b string) int { return strings.Count(a, "/") - strings.Count(b, "/") })
+	for paths = paths[:min(len(paths), topParents)]; len(s.rotation) > 0 && len(paths) < rotationSize; s.rotation = s.rotation[1:] {
 		if nodes[s.rotation[0]] != nil {
 			paths = append(paths, s.rotation[0])
 		}

@@ -28,6 +28,8 @@ func (k kdcClient) login(ctx context.Context, keys *clientKeys) (credential, err
 	if err == nil || asked == (route{}) {
 		return tgt, err
 	}
+	ctx, cancel := context.WithTimeout(ctx, 3*time.Second) // report the replica's answer before the caller gives up
+	defer cancel()
 	primary := k.primaryRoutes(ctx, realm)
 	if len(primary) == 0 || slices.ContainsFunc(primary, asked.sameKDC) {
 		return tgt, err

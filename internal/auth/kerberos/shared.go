@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"sync/atomic"
+	"time"
 )
 
 // Shared passes tickets and keys from one session to the next, so that a new session needs no KDC. The zero
@@ -17,11 +18,24 @@ type Shared struct {
 func (sh *Shared) NewClient(ctx context.Context, s Settings, warn func(string)) *Client {
 	c := New(s)
 	c.LastKeytab, c.Warn = &sh.keytab, warn
-	if old := sh.store.Load(); old != nil && old.settings == c.settings && old.clientKeytab == c.clientKeytab && !old.userHasChanged(ctx) {
+	old := sh.store.Load()
+	if old != nil && old.settings == c.settings && old.clientKeytab == c.clientKeytab && old.isUseful() && !old.userHasChanged(ctx) {
 		c.ticketStore = old
 	}
 	sh.store.Store(c.ticketStore)
 	return c
+}
+
+// isUseful reports whether the store has a valid ticket or is about to get one.
+func (ts *ticketStore) isUseful() bool {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	for _, t := range ts.tickets {
+		if !t.Refused && time.Now().Before(t.End) {
+			return true
+		}
+	}
+	return len(ts.requests) > 0
 }
 
 // userHasChanged reports whether kinit has put another principal into the ticket cache.

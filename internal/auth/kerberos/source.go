@@ -113,11 +113,17 @@ func (c *Client) logIn(ctx context.Context, k kdcClient, file string, keys *clie
 // than old, unless the server rejected old.
 func (s ticketSource) ticket(ctx context.Context, names iter.Seq2[principal, bool], old ticket) (_ ticket, byAddress bool, err error) {
 	saved, savedByAddress := s.cached(names)
-	if saved.Cached && !old.Refused && saved.End.After(old.End) {
+	usable := saved.Cached && saved.End.After(old.End)
+	if usable && !old.Refused {
 		return saved, savedByAddress, nil
 	}
+	if usable { // a silent KDC must not delay the fallback
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, renewTimeout)
+		defer cancel()
+	}
 	got, byAddress, err := s.fromKDC(ctx, names)
-	if err != nil && saved.Cached && saved.End.After(old.End) {
+	if err != nil && usable {
 		return saved, savedByAddress, nil
 	}
 	return ticket{credential: got}, byAddress, err

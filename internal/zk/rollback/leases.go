@@ -19,11 +19,17 @@ func RecordOldLeases(servers []string, timeout time.Duration) {
 	}
 }
 
+// OldLeasesLeft returns how long jobs may still run under leases that the server has forgotten.
+func OldLeasesLeft(server string) time.Duration {
+	value, _ := oldLeasesEnd.Load(server)
+	end, _ := value.(time.Time)
+	return max(time.Until(end), 0)
+}
+
 // AwaitOldLeases blocks until the process may compete for a lease on the server. If ctx is done first, it
 // returns the cause.
 func AwaitOldLeases(ctx context.Context, server string) error {
-	value, _ := oldLeasesEnd.Load(server)
-	if end, _ := value.(time.Time); time.Now().Before(end) && !await.Sleep(ctx, time.Until(end)) {
+	if left := OldLeasesLeft(server); left > 0 && !await.Sleep(ctx, left) {
 		return context.Cause(ctx)
 	}
 	return nil

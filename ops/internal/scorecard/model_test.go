@@ -50,6 +50,7 @@ type ensemble struct {
 	balancers       map[uint16]*rand.Rand // seeded for each client, so that scheduling cannot change the choices
 	openConns       [5]int
 	requests, conns int
+	warnedClients   int
 }
 
 func (e *ensemble) locked(f func()) {

@@ -61,6 +61,8 @@ var scenarios = []scenario{
 	{name: "frozen backend", want: score{99, 4500 * ms, 1.6}, clients: 3000, servers: 3, balancer: true, faults: []fault{{1, frozen, forever}}},
 	{name: "frozen backend and a short deadline", want: score{96, 2 * sec, 1.6}, clients: 300, deadline: 2 * sec,
 		servers: 3, balancer: true, faults: []fault{{1, frozen, forever}}},
+	{name: "frozen backend and a cron job", want: score{100, 13 * sec, 1.6}, clients: 300, startTimeout: 24 * sec,
+		servers: 3, balancer: true, faults: []fault{{1, frozen, forever}}},
 	{name: "loading for 3 s", want: score{100, 2600 * ms, 2.5}, clients: 300, servers: 1, faults: []fault{{1, loading, 3 * sec}}, outage: 3 * sec},
 	{name: "loading for 20 s", want: score{100, 3100 * ms, 8}, clients: 100, every: 50 * ms, startTimeout: 60 * sec,
 		servers: 1, faults: []fault{{1, loading, 20 * sec}}, outage: 20 * sec},
@@ -102,6 +104,9 @@ func TestScorecard(t *testing.T) {
 				assert.GreaterOrEqual(t, got.success, s.want.success, "percentage of connected clients")
 				assert.LessOrEqual(t, got.p99, s.want.p99, "99th percentile of the time to connect")
 				assert.LessOrEqual(t, got.requests, s.want.requests, "session requests per client")
+				if s.balancer {
+					assert.Less(t, e.warnedClients, s.clients/10, "clients that reported an outage")
+				}
 				if s.outage > time.Minute {
 					assert.LessOrEqual(t, float64(e.conns)/float64(s.clients*s.servers)/s.outage.Seconds(), 0.75, "connections per second, client and server")
 				}
@@ -120,6 +125,10 @@ func (e *ensemble) runClients(subnet int) score {
 	}
 	for client := range e.clients {
 		cfg := ops.Config{SessionTimeout: e.sessionTimeout, StartTimeout: e.startTimeout}
+		warn := sync.OnceFunc(func() { e.locked(func() { e.warnedClients++ }) })
+		if cfg.NoServer = func(error) { warn() }; e.startTimeout > 0 {
+			cfg.Starting = cfg.NoServer
+		}
 		for server := range e.servers {
 			if server == 0 || !e.balancer {
 				cfg.Servers = append(cfg.Servers, fmt.Sprintf("127.0.%d.%d:%d", subnet, server+1, client+1))

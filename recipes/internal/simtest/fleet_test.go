@@ -79,7 +79,7 @@ func TestWatchingLargeGroupSendsFewReadsWhenIdleOrWhenMemberJoins(t *testing.T) 
 
 func TestWatcherDetectsChangesToUnreadableZnodesWithLimitedPolling(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
-		createZnodes(ctx, w, nil, append(numberedNames("/t/n", 200), "/t/z/child")...)
+		createZnodes(ctx, w, nil, append(numberedNames("/t/n", 200), "/t/z/child", "/t/z/other")...)
 		var events []string
 		p := w.StartService("watcher", 0, func(ctx context.Context, p *sim.Process) {
 			watcher, err := watch.Open(ctx, watchDialer(p), watch.Options{Paths: []string{"/t"}, Recursive: true})
@@ -124,6 +124,17 @@ func TestWatcherDetectsChangesToUnreadableZnodesWithLimitedPolling(t *testing.T)
 		p.TakeLoad()
 		expectAfter(5 * time.Minute)
 		wantAtMost(w, "reads in five idle minutes", p.TakeLoad().Reads, 5*65)
+
+		// A brief ACL mistake below the root is noticed within a minute, at any point of the rotation.
+		for range 4 {
+			replaceACL(ctx, w, "/t/z", unreadableACL)
+			replaceACL(ctx, w, "/t/z/other", unreadableACL)
+			_, err = w.Operator.Set(ctx, "/t/z/other", nil, ops.Any)
+			w.Must(err)
+			replaceACL(ctx, w, "/t/z", wire.WorldACL())
+			replaceACL(ctx, w, "/t/z/other", wire.WorldACL())
+			expectAfter(62*time.Second, "changed /t/z/other")
+		}
 
 		replaceACL(ctx, w, "/t", unreadableACL)
 		expectAfter(61*time.Second, "denied /t")
