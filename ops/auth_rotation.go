@@ -82,6 +82,9 @@ func (c *Conn) retryDenied(ctx context.Context, connection int32, path string, r
 	if samePasswords(old, next) || !r.mayTry(path, next) {
 		return false
 	}
+	if kind, err := c.serverKind(ctx); err != nil || kind == kindClickHouseKeeper {
+		return false // Keeper cannot resume a session, so a trial would stop healthy jobs
+	}
 	c.reconnectWith(ctx, nil)
 	defer c.wg.Go(c.recheckWatches) // the server drops watch events while a password is denied
 	if !resend(ctx) {

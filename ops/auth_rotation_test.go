@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
 func aclForPassword(password string) []wire.ACL {
@@ -95,4 +96,14 @@ func TestSessionKeepsItsPasswordIfTheNewOneIsDeniedToo(t *testing.T) {
 		assert.True(t, before == c.Changed(), "%s: the session reconnected, want no reconnect", name)
 	}
 	assert.NoError(t, get(c, "/new"), "reading a znode that admits the new password after a failed trial")
+}
+
+func TestDeniedRequestKeepsTheSessionOnClickHouseKeeper(t *testing.T) {
+	t.Parallel()
+	keeper, ctx := faultproxy.New(t, clustertest.Dial(t, clustertest.Start(t, 1)).Server(), faultproxy.Keeper(false)), t.Context()
+	c := dialAndReplacePassword(t, keeper.Addr, "new")
+	must.Get(c.Create(ctx, "/other", nil, ops.CreateOptions{ACL: aclForPassword("other")}))(t)
+	_, _, err := c.Get(ctx, "/other")
+	assert.ErrorIs(t, err, ops.ErrNoAuth, "reading a znode that admits neither password")
+	assert.NoError(t, c.Err(), "state of the session")
 }
