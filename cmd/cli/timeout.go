@@ -99,3 +99,17 @@ func explainInterruption(ctx context.Context, cmd *cobra.Command, err error) err
 	}
 	return &Failure{Op: CommandName(cmd), Err: cause}
 }
+
+// retryWithinTimeout shortens limit, the time for which a command retries unavailable servers, so that the retries
+// end before --timeout. The command then reports the unavailable servers rather than a timeout.
+func (a *App) retryWithinTimeout(limit time.Duration) time.Duration {
+	const margin = 2 * time.Second // for loading credentials and resolving host names
+	switch left := time.Duration(a.timeout) - margin; {
+	case a.timeout == 0:
+		return limit
+	case left < ops.DefaultConnectTimeout: // Dial cannot retry for less than that
+		return 0
+	default:
+		return min(limit, left)
+	}
+}

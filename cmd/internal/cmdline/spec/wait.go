@@ -64,12 +64,14 @@ func ReleasesWaiters(annotations map[string]string) map[string]string {
 	return annotations
 }
 
-// WaitsForOthers reports whether this invocation of cmd waits for other clients even without -w. A command
-// that [ReleasesWaiters] counts too, because it must outlast the same outages.
+// IsAwaited reports whether cmd is marked with [ReleasesWaiters].
+func IsAwaited(cmd *cobra.Command) bool { return cmd.Annotations[releasesWaitersKey] != "" }
+
+// WaitsForOthers reports whether this invocation of cmd waits for other clients even without -w.
 func WaitsForOthers(cmd *cobra.Command) bool {
 	isOn := func(name string) bool { on, _ := cmd.Flags().GetBool(name); return on }
 	if !HasWaitFlag(cmd) {
-		return isOn("until-empty") || cmd.Annotations[releasesWaitersKey] != ""
+		return isOn("until-empty")
 	}
 	_, optional := cmd.Flags().Lookup("wait").Annotations[optionalWaitKey]
 	return !optional && !isOn("try")
