@@ -96,14 +96,14 @@ func (t Attempt) Run(ctx context.Context) Result {
 	running, stop := context.WithCancelCause(ctx) // stops the command on a print error, since it gets no SIGPIPE
 	defer stop(nil)
 	finish := func() error { return nil }
+	printing, abandon := context.WithCancelCause(context.WithoutCancel(ctx)) // output in the Backlog outlives ctx
+	defer context.AfterFunc(ctx, func() { abandon(context.Cause(ctx)) })()
 	if t.Output != nil {
-		printing, abandon := context.WithCancelCause(context.WithoutCancel(ctx)) // output in the Backlog outlives ctx
-		defer context.AfterFunc(ctx, func() { abandon(context.Cause(ctx)) })()
 		p := t.Output.newPrinter(printing, t.Label, stop)
 		cmd.Stdout, cmd.Stderr, finish = &p.stdout, &p.stderr, p.finish
 	}
 	if t.Limit > 0 && t.Backlog != nil {
-		finish = t.limitPrinting(&cmd, finish)
+		finish = t.limitPrinting(printing, &cmd, finish)
 	}
 	r := t.execute(running, cmd)
 	switch err := finish(); {
@@ -126,7 +126,7 @@ func printError(err error) error {
 
 // limitPrinting sends the output that this process copies for cmd through a writeQueue. It returns a version of
 // finish that waits only until t.Limit, and then leaves the rest to t.Backlog.
-func (t Attempt) limitPrinting(cmd *runner.Command, finish func() error) func() error {
+func (t Attempt) limitPrinting(printing context.Context, cmd *runner.Command, finish func() error) func() error {
 	q := &writeQueue{deadline: time.Now().Add(t.Limit)}
 	switch {
 	case t.Output != nil:
@@ -149,7 +149,9 @@ func (t Attempt) limitPrinting(cmd *runner.Command, finish func() error) func() 
 			return err
 		}
 		t.Backlog.add(func() error {
-			<-printed
+			if <-printed; printing.Err() != nil {
+				return nil // the attempt was canceled, which must not stop the worker
+			}
 			return printError(err)
 		})
 		return nil

@@ -64,9 +64,19 @@ func (b *Backlog) Wait(ctx context.Context) error {
 	return b.err
 }
 
+// WaitAfterLoss is [Backlog.Wait] for a worker that has given up its session. The next session would not know
+// about the output, and could exit without printing it. If there is any output, the session is closed first, so
+// that it holds no work during the wait.
+func (b *Backlog) WaitAfterLoss(ctx context.Context, session io.Closer) {
+	if b.IsBlocked() {
+		_ = session.Close() // if Close fails, the session expires
+		_ = b.Wait(ctx)     // the caller reports the lost session instead
+	}
+}
+
 const (
-	// maxQueuedBytes exceeds what an exited command can leave in its two pipes. Only a command that keeps
-	// printing after its timeout can lose output.
+	// maxQueuedBytes exceeds what an exited command can leave in its two pipes. Beyond it, a command that
+	// keeps printing during its grace period is throttled to one write per minPrintWait.
 	maxQueuedBytes = 8 << 20
 	writeOverhead  = 2 << 10 // the approximate memory that a queued write needs besides its data
 	// minPrintWait keeps the last output of a terminated command from counting as blocked.
@@ -78,7 +88,6 @@ const (
 type writeQueue struct {
 	deadline time.Time // not modified while the command runs
 	queued   atomic.Int64
-	stalled  atomic.Bool // the buffer is full and the reader has stopped
 
 	mu   sync.Mutex
 	last chan struct{} // closed when the most recently queued function has returned
@@ -110,19 +119,16 @@ type queuedWriter struct {
 // do not affect an attempt.
 func (w queuedWriter) Write(b []byte) (int, error) {
 	q := w.queue
-	if q.stalled.Load() {
-		return len(b), nil
-	}
 	data, size := bytes.Clone(b), int64(len(b)+writeOverhead)
-	isFull := q.queued.Add(size) > maxQueuedBytes
+	wait := time.Until(q.deadline)
+	if q.queued.Add(size) > maxQueuedBytes {
+		wait = minPrintWait
+	}
 	written := q.enqueue(func() {
 		_, _ = w.to.Write(data)
 		q.queued.Add(-size)
-		q.stalled.Store(false)
 	})
-	if !isClosedWithin(written, time.Until(q.deadline)) && isFull && !isClosedWithin(written, finalPrintTimeout) {
-		q.stalled.Store(true)
-	}
+	isClosedWithin(written, wait)
 	return len(b), nil
 }
 

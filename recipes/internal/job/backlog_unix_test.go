@@ -65,3 +65,19 @@ func TestSlowReaderGetsAllOutputBeforeTheResultWithinTheLimit(t *testing.T) {
 	assert.False(t, backlog.IsBlocked(), "IsBlocked")
 	assert.Equal(t, "text\n", printed.String(), "output")
 }
+
+func TestCanceledAttemptWithBlockedOutputIsNotAWorkerFault(t *testing.T) {
+	testkind.Timed(t)
+	t.Parallel()
+	var backlog job.Backlog
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	cmd := shell("echo text")
+	cmd.Stdout = writerFunc(func(b []byte) (int, error) {
+		cancel()
+		<-t.Context().Done()
+		return len(b), nil
+	})
+	job.Attempt{Command: cmd, Limit: 2 * time.Second, Backlog: &backlog, Output: job.NewOutput(cmd, runner.Streams{Group: true})}.Run(ctx)
+	assert.NoError(t, backlog.Wait(t.Context()), "Wait")
+}
