@@ -14,6 +14,7 @@ import (
 	"syscall"
 	"testing"
 	"time"
+	"unsafe"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -87,6 +88,35 @@ func TestLateRunDoesNotShiftScheduleOfDailyJob(t *testing.T) {
 	} {
 		terms := recipes.Terms{OncePer: 24 * time.Hour, Asked: first.Add(time.Duration(step.hour) * time.Hour)}
 		_, _, err := runScript(t, c, terms, step.script)
+		assert.ErrorIs(t, err, step.err, "RunLocked: %v", step.what)
+	}
+}
+
+// nowBeforeClockStep returns what time.Now would have returned just before the wall clock was set forward by
+// step. Package time has no way to change the wall clock reading without the monotonic reading.
+func nowBeforeClockStep(t *testing.T, step time.Duration) time.Time {
+	t.Helper()
+	now := time.Now()
+	before := now.Add(-step)
+	(*struct{ _, monotonic int64 })(unsafe.Pointer(&before)).monotonic += int64(step)
+	require.Zero(t, now.Sub(before), "difference of the monotonic readings")
+	require.Equal(t, step, now.Round(0).Sub(before), "difference of the wall clock readings")
+	return before
+}
+
+func TestStepOfTheClientClockDoesNotSkipAPeriodicJob(t *testing.T) {
+	t.Parallel()
+	c, day := dial(t, startEnsemble(t)), 24*time.Hour
+	for _, step := range []struct {
+		what  string
+		asked time.Time
+		err   error
+	}{
+		{"yesterday, with a step back", nowBeforeClockStep(t, -8*time.Hour).Add(-day), nil},
+		{"today, with a step forward", nowBeforeClockStep(t, 8*time.Hour), nil},
+		{"today again, with a step back", nowBeforeClockStep(t, -day), recipes.ErrDone},
+	} {
+		_, _, err := runScript(t, c, recipes.Terms{OncePer: day, Asked: step.asked}, "true")
 		assert.ErrorIs(t, err, step.err, "RunLocked: %v", step.what)
 	}
 }

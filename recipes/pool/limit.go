@@ -21,7 +21,8 @@ type doCall struct {
 	limit   time.Duration
 	backlog *job.Backlog
 
-	ranCommand, notStarted atomic.Bool
+	commands   atomic.Int32 // number of commands; only the first applies the timeout itself
+	notStarted atomic.Bool
 }
 
 type doCallKey struct{}
@@ -36,7 +37,7 @@ func (w *worker) callDo(ctx context.Context, j Job) (e Ending, started bool) {
 	defer release()
 	j.Slot = slot
 	e = w.Do(ctx, j)
-	if ctx.Err() != nil && e.Code != 0 && !call.ranCommand.Load() {
+	if ctx.Err() != nil && e.Code != 0 && call.commands.Load() != 1 {
 		timedOut := job.TimedOut(w.Limit)
 		e.Code, e.Why = timedOut.Code, timedOut.Why
 	}
@@ -46,15 +47,11 @@ func (w *worker) callDo(ctx context.Context, j Job) (e Ending, started bool) {
 // runAttempt runs try. If ctx comes from callDo, the timeout of ctx becomes the timeout of try.
 func runAttempt(ctx context.Context, try job.Attempt) job.Result {
 	call, ok := ctx.Value(doCallKey{}).(*doCall)
-	if !ok {
+	if !ok || (ctx.Err() != nil && call.commands.Load() == 0) || call.commands.Add(1) > 1 { // several commands in one call share the timeout
 		return try.Run(ctx)
 	}
 	unlimited, cancel := context.WithCancelCause(call.task)
 	defer cancel(nil)
-	if ctx.Err() != nil || call.ranCommand.Swap(true) { // several commands in one call share the timeout
-		call.ranCommand.Store(false)
-		return try.Run(ctx)
-	}
 	defer context.AfterFunc(ctx, func() { // a function that wraps Command may cancel ctx for its own reasons
 		if cause := context.Cause(ctx); !errors.Is(cause, errLimit) {
 			cancel(cause)
