@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/zk/session"
 )
 
 // A server drops a watch event if the client may not read the znode at that moment. The watch is used up, so
@@ -39,6 +40,7 @@ func (c *Conn) recheckWatches() {
 			if c.cfg.OnMessage != nil {
 				c.cfg.OnMessage("not authorized to read " + watchers[0].path + " any more; waiting until its ACL allows it")
 			}
+			t.reportDenial(key, watchers, err)
 			continue
 		case err != nil:
 			return
@@ -50,6 +52,17 @@ func (c *Conn) recheckWatches() {
 			}
 		}
 		t.mu.Unlock()
+	}
+}
+
+// reportDenial fails the watches whose owners block other processes while they wait.
+func (t *watchTable) reportDenial(key watchKey, watchers []*watcher, denial error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, w := range watchers {
+		if session.ReportsDenial(w.ctx) {
+			t.finish(key, w, Event{Err: denial})
+		}
 	}
 }
 

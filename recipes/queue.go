@@ -10,7 +10,9 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/lockout"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -34,17 +36,25 @@ func (p *Place) First(ctx context.Context) error {
 }
 
 func (p *Place) awaitFirst(ctx context.Context, s *queueEntry) (waited bool, err error) {
+	var ahead []string // one znode of each client ahead, unless the queue belongs to a larger recipe
 	for ; ; waited = true {
 		before, err := p.blockers(ctx, s)
 		switch {
+		case waited && len(ahead) != 1 && errors.Is(err, ops.ErrNoAuth) && session.IsOwnedByProgram(ctx):
+			return true, p.access(s.path, ahead).StepAside(err, ahead...) // it is not this client's turn; its predecessor may have stepped aside
 		case err != nil, len(before) == 0:
 			return waited, err
 		case p.opts.Try:
 			return waited, ErrBusy
 		}
+		if ahead = nil; p.opts.Within == "" {
+			for _, c := range slices.CompactFunc(slices.Clone(before), func(a, b contender) bool { return a.clientID == b.clientID }) {
+				ahead = append(ahead, ops.Join(s.path, c.name))
+			}
+		}
 		// Reread the queue afterwards, even if there was only one predecessor: when Curator downgrades a
 		// write lock to a read lock, it creates a new znode with its old sequence number.
-		if err := p.awaitDeletion(ctx, ops.Join(s.path, before[len(before)-1].name), len(before) <= maxAheadForPolling); err != nil {
+		if err := p.awaitDeletion(ctx, ops.Join(s.path, before[len(before)-1].name), ahead, len(before) <= maxAheadForPolling); err != nil {
 			return true, err
 		}
 	}
@@ -57,7 +67,7 @@ const maxAheadForPolling = 10
 
 // awaitEvent returns the next event from either watch and sets the watch that fired to nil. If pollOwnNodes
 // is set, it also polls the Place's znodes and fails with [lease.ErrDeleted] if one is deleted. It sends no
-// writes.
+// writes. After a temporary loss of permissions, it returns an empty event, and the caller must reread.
 func (p *Place) awaitEvent(ctx context.Context, watches *waitWatches, pollOwnNodes bool) (ops.Event, error) {
 	p.startWatchdog()
 	times := leasetime.Budget{Timeout: p.conn.SessionTimeout()}
@@ -66,35 +76,41 @@ func (p *Place) awaitEvent(ctx context.Context, watches *waitWatches, pollOwnNod
 		tick = time.Tick(times.HeartbeatInterval())
 	}
 	for {
+		var ev ops.Event
 		select {
-		case ev := <-watches.holders:
+		case ev = <-watches.holders:
 			watches.holders = nil
-			return ev, ev.Err
-		case ev := <-watches.limit:
+		case ev = <-watches.limit:
 			watches.limit = nil
-			return ev, ev.Err
 		case <-tick:
-			if p.isOwnNodeDeleted(ctx, times.ReplyTimeout()) {
-				return ops.Event{}, lease.ErrDeleted
+			if ev = p.checkOwnNodes(ctx, times.ReplyTimeout()); ev.Err == nil {
+				continue
 			}
 		case <-ctx.Done():
-			return ops.Event{}, context.Cause(ctx)
+			return ev, context.Cause(ctx)
 		}
+		if !errors.Is(ev.Err, ops.ErrNoAuth) {
+			return ev, ev.Err
+		}
+		watches.holders, watches.limit = nil, nil // the servers may have dropped their events
+		return ops.Event{}, p.awaitAccess(ctx, ev.Path, watches.ahead)
 	}
 }
 
-// isOwnNodeDeleted reports whether one of the Place's znodes is known to be deleted. It disconnects from a server that
-// does not reply within limit.
-func (p *Place) isOwnNodeDeleted(ctx context.Context, limit time.Duration) bool {
+// checkOwnNodes returns an event with an error if one of the Place's znodes is known to be deleted, or if the
+// client may have to step aside. It disconnects from a server that does not reply within limit.
+func (p *Place) checkOwnNodes(ctx context.Context, limit time.Duration) ops.Event {
 	if !p.conn.Connected() {
-		return false
+		return ops.Event{}
 	}
 	changed := p.conn.Changed()
 	requestCtx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	for _, node := range p.firstNodePerPath() {
 		if _, exists, err := p.conn.Exists(requestCtx, node); err == nil && !exists {
-			return true
+			return ops.Event{Err: lease.ErrDeleted}
+		} else if errors.Is(err, ops.ErrNoAuth) && session.IsOwnedByProgram(ctx) {
+			return ops.Event{Path: node, Err: err}
 		}
 	}
 	select {
@@ -104,14 +120,14 @@ func (p *Place) isOwnNodeDeleted(ctx context.Context, limit time.Duration) bool 
 			p.conn.Cut()
 		}
 	}
-	return false
+	return ops.Event{}
 }
 
 // awaitDeletion blocks until the znode at path is deleted. It sets the watch with getData instead of exists.
 // If the znode were already deleted, exists would leave a watch on the server until the session ends.
-func (p *Place) awaitDeletion(ctx context.Context, path string, pollOwnNodes bool) error {
+func (p *Place) awaitDeletion(ctx context.Context, path string, ahead []string, pollOwnNodes bool) error {
 	for {
-		_, _, events, err := p.conn.GetW(ctx, path)
+		_, _, events, err := p.conn.GetW(lockout.Watching(ctx), path)
 		switch {
 		case errors.Is(err, ops.ErrNoNode):
 			return nil
@@ -120,7 +136,7 @@ func (p *Place) awaitDeletion(ctx context.Context, path string, pollOwnNodes boo
 		case err != nil:
 			return err
 		}
-		if ev, err := p.awaitEvent(ctx, &waitWatches{holders: events}, pollOwnNodes); err != nil || ev.Type == "deleted" {
+		if ev, err := p.awaitEvent(ctx, &waitWatches{holders: events, ahead: ahead}, pollOwnNodes); err != nil || ev.Type == "deleted" {
 			return err
 		}
 	}
@@ -156,6 +172,7 @@ func (p *Place) Before(ctx context.Context) (n int, err error) {
 
 // blockers returns the znodes that the Place has to wait for, in queue order.
 func (p *Place) blockers(ctx context.Context, s *queueEntry) ([]contender, error) {
+	session.MarkBlocking(p.conn.Conn)
 	names, err := p.listChildren(ctx, s)
 	if err != nil {
 		return nil, err

@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/permitlimit"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/lockout"
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 	"github.com/zooctl/zooctl/recipes/lease"
 )
@@ -304,10 +305,14 @@ func (s *semaphore) awaitPermit(ctx context.Context, p *Place, wait bool) error 
 // waitWatches holds the watches that a waiter blocks on. holders watches the predecessor in a lock queue or
 // the list of permits, and limit watches the number of permits. A nil channel means that the watch is not
 // set.
-type waitWatches struct{ holders, limit <-chan ops.Event }
+type waitWatches struct {
+	holders, limit <-chan ops.Event
+	ahead          []string // see awaitFirst
+}
 
 // setWatches sets any watches that are nil and reads the state that they cover.
 func (s *semaphore) setWatches(ctx context.Context, entry *queueEntry, watches *waitWatches) (err error) {
+	ctx = lockout.Watching(ctx)
 	if watches.limit == nil {
 		var data []byte
 		if data, _, watches.limit, err = s.conn.GetW(ctx, s.path); err == nil {

@@ -3,6 +3,7 @@ package work
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"time"
 
@@ -36,9 +37,9 @@ below PATH, including those created by Curator and kazoo. It prints one line for
 such as the holder, waiters, backlog, failed items, workers or last successful run.
 
 --older reports lock holders, waiting clients, work items and unopened latches that are older than
-the given time. It also reports --once-per jobs that have not succeeded within that time, and --once
-or --once-per jobs whose last attempt failed. Leaders and group members are never reported as too
-old.
+the given time, and shard keys that have been failing for that long. It also reports --once-per jobs
+that have not succeeded within that time or are recorded far in the future, and --once or --once-per
+jobs whose last attempt failed. Leaders and group members are never reported as too old.
 
 Use -o prometheus to print metrics. With -o nagios, zooctl acts as a Nagios plugin and exits with
 code 0 (OK), 1 (stuck, failed or overdue), 2 (overdue after a failed attempt) or 3 (unknown state or
@@ -116,6 +117,11 @@ func collectStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlag
 	return report, err
 }
 
+// manyResults is the number of a pool's stored results above which 'status' suggests deleting them.
+const manyResults = 10_000
+
+const forgetStoredResults hints.Hint = "run `zooctl pool wait {path} --forget` to print and delete them"
+
 // checkServers explains an empty result, since users often expect 'status' to describe the ensemble.
 const checkServers hints.Hint = "no recipe is in use here or below; to check the servers, run `zooctl health`"
 
@@ -155,6 +161,11 @@ func printReport(a *cli.App, root string, report *status.Report) error {
 // recipe is unhealthy.
 func printStatus(a *cli.App, root string, report *status.Report, flags statusFlags) error {
 	err := printReport(a, root, report)
+	for _, j := range report.Jobs {
+		if done, _ := j.Done.Get(); done > manyResults && a.Output != monitoring.FormatPrometheus { // metrics have the count, and often run under cron
+			a.Notice(fmt.Sprintf("the pool %s keeps %d results in the servers' memory; %s", j.Path, done, a.Addressed(forgetStoredResults.With(j.Path))))
+		}
+	}
 	switch {
 	case err != nil:
 		return err

@@ -94,6 +94,7 @@ func (w recipeFormatter) details(j status.Recipe) string {
 		add("hits", formatCount(j.Hits), totalSuffix(j.Needed)+w.ageSuffix(j.Since))
 	case recipelayout.Group, recipelayout.Shards:
 		add("keys", formatCount(j.Keys), "")
+		add("failing", w.failingKeys(j.FailingKeys), "")
 		add("members", clientCount(j.Members), w.namesSuffix(j.Members))
 	case recipelayout.Once:
 		add("last success", w.lastSuccess(j), "")
@@ -107,6 +108,18 @@ func (w recipeFormatter) details(j status.Recipe) string {
 		parts = append(parts, "no session owns the first znode")
 	}
 	return cmp.Or(strings.Join(parts, ", "), "-")
+}
+
+// failingKeys names the first keys, with the age of the oldest failure.
+func (w recipeFormatter) failingKeys(keys []status.FailingKey) string {
+	if len(keys) == 0 {
+		return ""
+	}
+	names := make([]status.Client, len(keys))
+	for i, k := range keys {
+		names[i].Who = k.Key
+	}
+	return w.clientNames(status.Known(names)) + w.ageSuffix(status.Known(keys[0].Since))
 }
 
 func holderNoun(j status.Recipe) string {
@@ -212,6 +225,9 @@ func (w recipeFormatter) ageSuffix(f status.Metric[time.Time]) string {
 
 func (w recipeFormatter) timestamp(f status.Metric[time.Time]) string {
 	return formatMetric(f, func(t time.Time) string {
+		if w.terminal && t.Sub(w.now) > time.Hour {
+			return shortAge(t.Sub(w.now)) + " in the future"
+		}
 		if w.terminal {
 			return shortAge(w.now.Sub(t)) + " ago"
 		}

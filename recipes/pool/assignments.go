@@ -8,9 +8,12 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/lockout"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
@@ -39,12 +42,13 @@ func (s *assignmentSet) init() {
 	s.byID = make(map[string]*assignment)
 }
 
-// close makes all current and future calls to next return nil.
-func (s *assignmentSet) close() {
+// close makes all current and future calls to next return nil. It reports whether this is the first call.
+func (s *assignmentSet) close() (first bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.closed = true
+	first, s.closed = !s.closed, true
 	s.changed.Broadcast()
+	return first
 }
 
 // next removes and returns the next pending task. If there is none and wait is set, it blocks until a task is
@@ -141,9 +145,10 @@ func (s *assignmentSet) reconcile(names []string) (fresh []string) {
 // stop if that znode is deleted.
 func (w *worker) watchAssignments(ctx context.Context, stop context.CancelCauseFunc) {
 	var pause await.Backoff
+	var stall session.Stall
 	reported := ""
 	for ctx.Err() == nil {
-		names, dir, events, err := w.conn.ChildrenW(ctx, w.subpath(assignedDir, w.name))
+		names, dir, events, err := w.conn.ChildrenW(lockout.Watching(ctx), w.subpath(assignedDir, w.name))
 		if errors.Is(err, ops.ErrNoNode) {
 			stop(errWorkerRemoved)
 			return
@@ -159,9 +164,14 @@ func (w *worker) watchAssignments(ctx context.Context, stop context.CancelCauseF
 				reported = err.Error()
 				w.notify("cannot take tasks: %v", err)
 			}
+			if errors.Is(err, ops.ErrNoAuth) && stall.Fail(w.conn) {
+				w.stepAsideIfLockedOut(ctx, err)
+				await.Sleep(ctx, time.Second)
+			}
 			await.Sleep(ctx, pause.Next())
 			continue
 		}
+		stall.Reset()
 		select {
 		case <-events:
 		case <-ctx.Done():

@@ -3,25 +3,32 @@ package pool
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/lockout"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
 // campaign takes part in the dispatcher election, and assigns tasks whenever this worker is elected. It
 // returns when ctx is done or the session has ended.
-func campaign(ctx context.Context, p pool, name string, onMessage func(string, ...any)) {
+func (w *worker) campaign(ctx context.Context) {
 	var pause await.Backoff
-	for ctx.Err() == nil && p.conn.Err() == nil {
-		err := serveTerm(ctx, p, name, onMessage)
-		if err != nil && ctx.Err() == nil && p.conn.Err() == nil && !ops.Transient(err) && !errors.Is(err, lease.ErrDeleted) {
-			onMessage("not distributing tasks: %v", err)
+	for ctx.Err() == nil && w.conn.Err() == nil {
+		err := w.serveTerm(ctx)
+		if err != nil && ctx.Err() == nil && w.conn.Err() == nil && !ops.Transient(err) && !errors.Is(err, lease.ErrDeleted) {
+			w.notify("not distributing tasks: %v", err)
+		}
+		if errors.Is(err, errResigned) {
+			access := lockout.Access{Parents: []string{w.subpath(electionDir)}}
+			session.AwaitRepair(ctx, func() bool { return access.Check(ctx, w.conn.Conn) == nil })
 		}
 		await.Sleep(ctx, pause.Next())
 	}
@@ -29,20 +36,53 @@ func campaign(ctx context.Context, p pool, name string, onMessage func(string, .
 
 // serveTerm waits until this worker is elected, and then runs the dispatcher. The dispatcher needs no lease
 // or heartbeat, because each of its transactions checks that its election znode still exists.
-func serveTerm(ctx context.Context, p pool, name string, onMessage func(string, ...any)) error {
-	place, err := recipes.Enter(ctx, p.conn.Conn, []string{p.subpath(electionDir)}, recipes.LockOptions{Data: []byte(name), Within: p.path})
+func (w *worker) serveTerm(ctx context.Context) error {
+	place, err := recipes.Enter(ctx, w.conn.Conn, []string{w.subpath(electionDir)}, recipes.LockOptions{Data: []byte(w.name), Within: w.path})
 	if err != nil {
 		return err
 	}
+	resigned := false
 	defer func() {
-		if ctx.Err() == nil || p.conn.Connected() { // a worker that stops while disconnected abandons its session, and the znode with it
+		if !resigned && (ctx.Err() == nil || w.conn.Connected()) { // a worker that stops while disconnected abandons its session, and the znode with it
 			place.Leave()
 		}
 	}()
-	if err := place.First(ctx); err != nil {
-		return err
+	var failures failureState
+	for {
+		err := place.First(session.Shared(ctx))
+		if err == nil {
+			d := newDispatcher(w.pool, place.Nodes()[0], w.notify)
+			d.failureState = failures
+			err = d.serve(ctx)
+			failures = d.failureState
+		} else if errors.Is(err, ops.ErrNoAuth) && failures.stall.Fail(w.conn) {
+			err = fmt.Errorf("%w; %w", err, errResigned)
+		}
+		switch {
+		case errors.Is(err, errResigned):
+			// If Leave cannot delete the znode, it closes the session, even under running tasks.
+			refusal := w.conn.DeleteSurely(ctx, place.Nodes()...)
+			if refusal == nil {
+				resigned = true
+				return err
+			}
+			w.stepAsideIfLockedOut(ctx, refusal, electionDir)
+		case !errors.Is(err, ops.ErrNoAuth):
+			return err
+		}
+		if !await.Sleep(ctx, time.Second) {
+			return nil
+		}
 	}
-	return newDispatcher(p, place.Nodes()[0], onMessage).serve(ctx)
+}
+
+// errResigned means that the dispatcher has been failing for a session timeout.
+var errResigned = errors.New("resigning, so that another worker can try")
+
+// failureState describes a dispatcher's failures since its last success.
+type failureState struct {
+	stall    session.Stall
+	reported string // the last error shown to the user
 }
 
 // errDeposed means that this dispatcher's election znode no longer exists, so it is no longer the leader.
@@ -53,6 +93,7 @@ var errDeposed = errors.New("another worker has been elected to assign tasks")
 // so it fails if the task has moved or another dispatcher has been elected.
 type dispatcher struct {
 	*view
+	failureState
 
 	electionNode string // path of this dispatcher's election znode
 	notify       func(string, ...any)
@@ -63,13 +104,14 @@ func newDispatcher(p pool, election string, onMessage func(string, ...any)) *dis
 	return &dispatcher{view: newView(p), electionNode: election, notify: onMessage}
 }
 
-// serve assigns tasks until ctx is done, the session ends, or this dispatcher is no longer the leader.
+// serve assigns tasks until ctx is done, the session ends, or this dispatcher is no longer the leader. It
+// returns errResigned if it keeps failing.
 func (d *dispatcher) serve(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer d.watches.Wait()
 	defer cancel()
 	d.done = ctx.Done()
-	started, reported := false, ""
+	started := false
 	var pause await.Backoff
 	for ctx.Err() == nil {
 		var err error
@@ -83,16 +125,19 @@ func (d *dispatcher) serve(ctx context.Context) error {
 		}
 		switch {
 		case err == nil:
-			d.failedRounds, reported = 0, ""
+			d.failedRounds, d.failureState = 0, failureState{}
 			d.wait(ctx)
 		case errors.Is(err, errDeposed), d.conn.Err() != nil:
 			return err
 		default: // typically the view was stale or no server is reachable; reread the pool and retry
 			d.failedRounds++
 			if ctx.Err() == nil && !ops.Transient(err) && (!isConflict(err) || d.failedRounds > maxConflicts) {
-				if err.Error() != reported {
-					reported = err.Error()
+				if err.Error() != d.reported {
+					d.reported = err.Error()
 					d.notify("cannot distribute tasks: %v", err)
+				}
+				if d.stall.Fail(d.conn) {
+					return fmt.Errorf("%w; %w", err, errResigned)
 				}
 				await.Sleep(ctx, pause.Next())
 			}
@@ -162,6 +207,7 @@ func (d *dispatcher) commit(ctx context.Context, all []wire.MultiOp) error {
 	}
 	if err == nil {
 		d.failedRounds = 0
+		d.stall.Reset()
 	}
 	return err
 }

@@ -11,12 +11,14 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -90,7 +92,7 @@ type workerProfile struct {
 	Failing bool     `json:"failing,omitempty"` // tasks that failed here succeeded elsewhere, so the dispatcher throttles this worker
 }
 
-// worker holds the state of one call to [Work].
+// worker holds the state of one membership in the pool.
 type worker struct {
 	pool
 	WorkerOptions
@@ -103,6 +105,9 @@ type worker struct {
 
 	health     *job.Health
 	beginDrain context.CancelCauseFunc // stops taking tasks; Work returns the cause, which may be nil, after the running tasks finish
+
+	drainedRemotely bool                   // another process has asked the worker to exit
+	awaitedTask     atomic.Pointer[string] // the path that awaitEmpty watches
 }
 
 // Work runs a worker for the pool at path, and creates the pool if necessary. It returns nil when the worker
@@ -117,7 +122,24 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	if opts.Do == nil {
 		return errtext.New(recipes.ErrBadData, "WorkerOptions.Do is not set")
 	}
-	w := &worker{pool: newPool(c, path), WorkerOptions: opts, health: job.NewHealth()}
+	for {
+		w := &worker{pool: newPool(c, path), WorkerOptions: opts, health: job.NewHealth()}
+		if err := w.run(ctx); !errors.Is(err, job.ErrNoProcesses) {
+			return err
+		}
+		if w.drainedRemotely {
+			return nil
+		}
+		if rejoin, err := w.awaitProcesses(ctx); !rejoin {
+			return err
+		}
+		w.notify(session.RejoinMessage)
+	}
+}
+
+// run joins the pool, runs tasks, and leaves the pool.
+func (w *worker) run(ctx context.Context) error {
+	c, opts := w.conn.Conn, w.WorkerOptions
 	w.assignments.init()
 	err := w.join(ctx)
 	for reread.ShouldRetry(ctx, err) { // retry while no server is reachable
@@ -148,7 +170,7 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	helpers.Go(func() { w.watchRemoteDrain(work, stop) })
 	helpers.Go(func() { w.watchAssignments(work, stop) })
 	if !opts.NeverLead {
-		helpers.Go(func() { campaign(work, w.pool, w.name, w.notify) })
+		helpers.Go(func() { w.campaign(work) })
 	}
 	for range w.profile.Slots {
 		slots.Go(func() { w.runSlot(work, stop) })
@@ -159,6 +181,9 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	helpers.Wait()
 	if ctx.Err() == nil && stopCause != nil {
 		return stopCause
+	}
+	if ctx.Err() == nil && errors.Is(drainCause, session.ErrSteppedAside) {
+		return drainCause // a locked-out worker cannot delete its znodes
 	}
 	w.leave(context.WithoutCancel(ctx))
 	if ctx.Err() != nil || errors.Is(drainCause, context.Canceled) {
@@ -300,7 +325,7 @@ func (w *worker) watchRemoteDrain(ctx context.Context, stop context.CancelCauseF
 		}
 		var current workerProfile
 		if json.Unmarshal(data, &current) == nil && current.Drain {
-			w.assignments.close()
+			w.drainedRemotely = w.assignments.close()
 			w.requeueTasks(ctx, func(e *taskEntry) bool { return !e.started() }) // do not make them wait for the running tasks
 			return
 		}
@@ -337,7 +362,9 @@ func (w *worker) awaitEmpty(ctx context.Context) error {
 			if err != nil || len(remaining) == 0 {
 				return err == nil, nil, err
 			}
-			_, _, change, err := w.conn.GetW(ctx, w.subpath(tasksDir, slices.Max(remaining)))
+			task := w.subpath(tasksDir, slices.Max(remaining))
+			w.awaitedTask.Store(&task)
+			_, _, change, err := w.conn.GetW(ctx, task)
 			if !errors.Is(err, ops.ErrNoNode) {
 				return false, change, err
 			}

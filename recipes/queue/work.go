@@ -13,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -94,6 +95,28 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 	if o.ID != "" {
 		q = q.withClientName(o.ID)
 	}
+	for {
+		if err := q.runWorker(ctx, cmd, o); !errors.Is(err, job.ErrNoProcesses) {
+			return err
+		}
+		if !job.AwaitProcesses(ctx, o.Stop, func(ctx context.Context) bool { return o.Drain && q.hasNoEntries(ctx) }) {
+			return context.Cause(ctx)
+		}
+		if o.OnMessage != nil {
+			o.OnMessage(session.RejoinMessage)
+		}
+	}
+}
+
+// hasNoEntries reports whether the queue is empty. It also returns true if the session has ended, so that the
+// caller stops polling.
+func (q *Queue) hasNoEntries(ctx context.Context) bool {
+	entries, _, err := q.conn.Exists(ctx, q.entriesDir)
+	return (err == nil && entries.NumChildren == 0) || q.conn.Err() != nil
+}
+
+// runWorker registers a worker, processes items, and unregisters the worker.
+func (q *Queue) runWorker(ctx context.Context, cmd runner.Command, o WorkOptions) error {
 	w := &worker{q: q, cmd: cmd, WorkOptions: o, health: job.NewHealth(), output: job.NewOutput(cmd, o.Streams)}
 	if !cmd.NoGuard {
 		// Start the watchdog before the first claim. It is a helper process that closes the session if the
@@ -120,7 +143,7 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 	return errors.Join(err, q.unregister(node))
 }
 
-// worker holds the state of one call to Work.
+// worker holds the state of one call to runWorker.
 type worker struct {
 	WorkOptions
 	q    *Queue

@@ -3,6 +3,7 @@ package shard
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/zooctl/zooctl/internal/callback"
@@ -17,6 +18,9 @@ const envKey = "ZOOCTL_KEY"
 // Command returns a function for [Options.Do] that runs a command for each key. The command's environment
 // contains the key in ZOOCTL_KEY and the variables that describe the key's lock. If the command exits on its
 // own, a message is sent to c.OnMessage.
+//
+// The member publishes the keys whose command keeps failing. If no command can start for a session timeout, the
+// member leaves its keys to the other members until the fault is over.
 func Command(c runner.Command) func(ctx context.Context, key string, lock *recipes.Held) {
 	onMessage := callback.Or(c.OnMessage, c.Tell) //nolint:staticcheck // callers may still set it
 	return func(ctx context.Context, key string, lock *recipes.Held) {
@@ -24,6 +28,12 @@ func Command(c runner.Command) func(ctx context.Context, key string, lock *recip
 			Command: c, Lease: lock, Env: []string{envKey + "=" + key},
 			Lock: job.Lock{Path: lock.Path(), Node: lock.Node(), Fence: lock.Fence()}, FenceNodes: []string{lock.Node()},
 		}.Run(ctx)
+		if report, ok := ctx.Value(resultKey{}).(*result); ok && r.Verdict != job.LeaseLost && r.Verdict != job.Cancelled {
+			report.failure = r.Why
+			if r.Verdict == job.WorkerFault && !errors.Is(r.Err, runner.ErrGuardKilled) {
+				report.unstartable = &c
+			}
+		}
 		if ctx.Err() == nil && lock.Err() == nil && onMessage != nil {
 			onMessage(fmt.Sprintf("the command for %s has ended; starting it again: %s", key, cmp.Or(r.Why, "exit code 0")))
 		}

@@ -19,9 +19,11 @@ import (
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/internal/job"
+	"github.com/zooctl/zooctl/recipes/internal/lockout"
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
@@ -40,23 +42,28 @@ type Options struct {
 	Tell func(line string)
 }
 
-// memberData is the data of a member's znode, as JSON.
-type memberData struct {
-	Keys string `json:"keys"` // a digest of the keys, which must be the same for all members
-}
-
 // member is this process's membership in a shard group.
 type member struct {
 	Options
 
-	conn    *ops.Conn
-	path    string
-	keys    []string
-	name    string // name of the member's znode
-	profile memberData
+	conn        *ops.Conn
+	path        string
+	keys        []string
+	name        string // name of the member's znode
+	digest      string // identifies the set of keys
+	ownsSession bool   // the member may give up the session
 
 	wg          sync.WaitGroup
 	cancelByKey map[string]context.CancelFunc // stops the work on each key that this member owns
+	stop        context.CancelCauseFunc       // stops all work
+	failed      chan struct{}                 // wakes publishFailures
+
+	mu      sync.Mutex
+	states  map[*keyState]bool // one for each call of serveKey
+	running int                // calls of Do in progress
+	peer    string             // the name of any other member
+	stall   session.Stall
+	fault   *result // why the member is stepping aside; no job starts while it is set
 }
 
 // Join makes this process a member of the shard group at path and calls opts.Do for each key assigned to it.
@@ -74,24 +81,49 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 		return errtext.New(recipes.ErrBadData, "Options.Do is not set")
 	}
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
-	m := &member{Options: opts, conn: c, path: path, keys: slices.Compact(slices.Sorted(slices.Values(keys))), cancelByKey: make(map[string]context.CancelFunc)}
+	m := &member{Options: opts, conn: c, path: path, keys: slices.Compact(slices.Sorted(slices.Values(keys)))}
+	m.ownsSession, m.states, m.failed = session.IsOwnedByProgram(ctx), make(map[*keyState]bool), make(chan struct{}, 1)
 	sum := sha256.Sum256([]byte(strings.Join(m.keys, "\x00")))
-	m.profile.Keys = hex.EncodeToString(sum[:8])
+	m.digest = hex.EncodeToString(sum[:8])
 	if m.name = opts.Name; m.name == "" {
 		host, _ := os.Hostname() // "" if unknown
 		m.name = fmt.Sprintf("%s:%d", host, os.Getpid())
 	}
-	node := ops.Join(membersPath(path), m.name)
+	for {
+		if err := m.run(ctx); m.fault == nil || ctx.Err() != nil {
+			return err
+		}
+		if err := m.standAside(ctx); ctx.Err() != nil {
+			return nil
+		} else if err != nil {
+			return err
+		}
+	}
+}
+
+// node returns the path of the member's znode.
+func (m *member) node() string { return ops.Join(membersPath(m.path), m.name) }
+
+// run joins the group and works until ctx is done, an error occurs, or the member steps aside.
+func (m *member) run(ctx context.Context) error {
+	c, node := m.conn, m.node()
+	m.cancelByKey, m.fault = make(map[string]context.CancelFunc), nil
+	m.stall.Reset()
 	if err := m.register(ctx, node); err != nil {
 		return err
 	}
 	work, stop := context.WithCancelCause(ctx)
+	m.stop = stop
+	m.wg.Go(func() { m.publishFailures(work) })
 	m.wg.Go(func() { // exits when work is canceled
 		if err := job.AwaitSessionLoss(work, c); err != nil {
 			stop(errtext.New(ops.ErrSessionExpired, "%v", err))
 		}
 	})
 	err := m.watchMembers(work)
+	if errors.Is(err, ops.ErrClosed) { // a lock request that cannot clean up closes the session
+		err = errtext.New(errors.Join(ops.ErrSessionExpired, err), "%v", err)
+	}
 	stop(err)
 	m.wg.Wait()
 	if ctx.Err() == nil && !errors.Is(err, recipes.ErrBadData) {
@@ -112,7 +144,7 @@ func membersPath(path string) string { return ops.Join(path, recipelayout.ShardM
 // register creates the znode of the member. If the name is in use, register waits until that znode is deleted,
 // so that a restarted member gets the same keys again.
 func (m *member) register(ctx context.Context, node string) error {
-	data, err := json.Marshal(m.profile)
+	data, err := json.Marshal(recipelayout.ShardMember{Keys: m.digest})
 	if err != nil {
 		return err
 	}
@@ -153,7 +185,7 @@ func deletedEvent() <-chan ops.Event {
 func (m *member) watchMembers(work context.Context) error {
 	var r roster
 	return reread.Until(work, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		names, parent, change, err := m.conn.ChildrenW(ctx, membersPath(m.path))
+		names, parent, change, err := m.conn.ChildrenW(lockout.Watching(ctx), membersPath(m.path))
 		if err != nil {
 			return false, nil, err
 		}
@@ -165,13 +197,17 @@ func (m *member) watchMembers(work context.Context) error {
 			return false, nil, err
 		}
 		m.rebalance(work, slices.Collect(maps.Keys(r.czxids)))
-		if !r.inDoubt {
-			return false, change, nil
+		var quiet <-chan time.Time
+		if r.inDoubt {
+			quiet = time.After(await.Jitter(quietPeriod))
 		}
 		select {
 		case ev := <-change:
+			if errors.Is(ev.Err, ops.ErrNoAuth) {
+				ev.Err = m.awaitReadable(ctx)
+			}
 			return false, nil, ev.Err
-		case <-time.After(await.Jitter(quietPeriod)):
+		case <-quiet:
 			return false, nil, nil
 		}
 	})
@@ -179,14 +215,20 @@ func (m *member) watchMembers(work context.Context) error {
 
 // rebalance starts work on newly assigned keys, and stops work on keys that have moved to other members.
 func (m *member) rebalance(ctx context.Context, members []string) {
+	m.mu.Lock()
+	m.peer = ""
+	if i := slices.IndexFunc(members, func(name string) bool { return name != m.name }); i >= 0 {
+		m.peer = members[i]
+	}
+	m.mu.Unlock()
 	owner := Divide(m.keys, members)
 	for _, key := range m.keys {
 		stop, has := m.cancelByKey[key]
 		switch {
 		case owner[key] == m.name && !has:
-			owned, cancel := context.WithCancel(ctx) //nolint:gosec // m.stop keeps cancel
+			owned, cancel := context.WithCancel(ctx) //nolint:gosec // m.cancelByKey keeps cancel
 			m.cancelByKey[key] = cancel
-			m.wg.Go(func() { m.serveKey(owned, key) }) // exits when owned is canceled
+			m.wg.Go(func() { m.serveKey(owned, ctx, key) }) // exits when owned is canceled
 		case owner[key] != m.name && has:
 			stop()
 			delete(m.cancelByKey, key)
@@ -197,19 +239,34 @@ func (m *member) rebalance(ctx context.Context, members []string) {
 // restartPause is the delay before Do is called again for the same key, or a failed lock request is retried.
 const restartPause = time.Second
 
-// serveKey calls Do for a key while holding the key's lock, repeatedly, until ctx is done.
-func (m *member) serveKey(ctx context.Context, key string) {
+// serveKey calls Do for a key while holding the key's lock, repeatedly, until ctx is done. work is done when
+// the membership ends.
+func (m *member) serveKey(ctx, work context.Context, key string) {
+	state, path := &keyState{key: key}, Lock(m.path, key)
+	m.mu.Lock()
+	m.states[state] = true
+	m.mu.Unlock()
+	defer func() {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		delete(m.states, state)
+	}()
 	for ctx.Err() == nil && m.conn.Err() == nil {
-		lock, err := recipes.Acquire(ctx, m.conn, Lock(m.path, key), recipes.LockOptions{Data: []byte(m.name), Within: m.path})
+		lock, err := recipes.Acquire(session.Shared(ctx), m.conn, path, recipes.LockOptions{Data: []byte(m.name), Within: m.path})
 		if err != nil {
-			if ctx.Err() == nil && !ops.Transient(err) && m.OnMessage != nil {
-				m.OnMessage(err.Error())
+			if ctx.Err() == nil && !ops.Transient(err) {
+				m.notify("%v", err)
+				m.record(work, state, m.lockFailure(path, err))
 			}
 			await.Sleep(ctx, restartPause)
 			continue
 		}
 		for ctx.Err() == nil && lock.Err() == nil {
-			m.callDo(ctx, key, lock)
+			if m.beginRun(state) {
+				var r result
+				m.callDo(context.WithValue(ctx, resultKey{}, &r), key, lock)
+				m.record(work, state, r)
+			}
 			if lock.Err() == nil {
 				await.Sleep(ctx, restartPause)
 			}
@@ -218,8 +275,12 @@ func (m *member) serveKey(ctx context.Context, key string) {
 			m.OnMessage(fmt.Sprintf("lost the lock for key %s: %v", key, lock.Err()))
 		}
 		cleanupCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), m.conn.SessionTimeout())
-		_ = lock.Release(cleanupCtx) // on failure, session expiry releases the lock
+		err = lock.Release(cleanupCtx) // after an outage, the release continues in the background
 		cancel()
+		for errors.Is(err, ops.ErrNoAuth) && lock.Err() == nil && await.Sleep(work, restartPause) { // the key's next owner is waiting
+			m.record(work, state, m.lockFailure(path, err))
+			err = m.conn.DeleteSurely(work, lock.Nodes()...)
+		}
 	}
 }
 

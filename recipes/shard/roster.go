@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -64,12 +65,12 @@ func (m *member) membersWithSameKeys(ctx context.Context, names []string, known 
 	}
 	stranger := -1 // the oldest member with other keys
 	for i, f := range found {
-		var other memberData
+		var other recipelayout.ShardMember
 		switch {
 		case errors.Is(f.Err, ops.ErrNoNode):
 		case f.Err != nil:
 			return nil, &ops.Error{Op: "get", Path: nodes[i], Err: f.Err}
-		case json.Unmarshal(f.Data, &other) == nil && other == m.profile:
+		case json.Unmarshal(f.Data, &other) == nil && other.Keys == m.digest:
 			same[ops.Base(nodes[i])] = f.Stat.Czxid
 		case stranger < 0 || f.Stat.Czxid < found[stranger].Stat.Czxid:
 			stranger = i

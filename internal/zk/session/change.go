@@ -36,6 +36,8 @@ func (c Change) String() string {
 		return "connected"
 	case c.State == Lost && errors.Is(c.Why, ErrDataLost):
 		return ErrDataLost.Error() + "; giving up the session"
+	case c.State == Lost && errors.Is(c.Why, ErrSteppedAside):
+		return c.Why.Error()
 	case c.State == Lost:
 		return "the session was lost; continuing with a new one"
 	case c.First:

@@ -34,6 +34,12 @@ func withLifetime(ctx context.Context, to lifetime) context.Context {
 // that may keep using them.
 func OwnedByProgram(ctx context.Context) context.Context { return withLifetime(ctx, ownedByProgram) }
 
+// IsOwnedByProgram reports whether [OwnedByProgram] is in effect.
+func IsOwnedByProgram(ctx context.Context) bool { return lifetimeOf(ctx) >= ownedByProgram }
+
+// Shared undoes [OwnedByProgram], for a wait on a session under which jobs may be running.
+func Shared(ctx context.Context) context.Context { return withLifetime(ctx, shared) }
+
 // OneShot marks the session as needed only for the work done with ctx. It has no effect without
 // [OwnedByProgram]. If the session is closed early or expires, the next request opens a new one, at most
 // once. The work must therefore not rely on ephemeral znodes or watches.

@@ -55,6 +55,7 @@ type Loop[C Conn[C]] struct {
 	HoldsNothing bool
 
 	current  C
+	isAside  bool // standAside is waiting
 	previous C    // the last session, after Close
 	borrowed bool // another owner closes current
 	outage   OutageLimiter
@@ -81,6 +82,9 @@ func (l *Loop[C]) Run(ctx context.Context, work func(C) error) error {
 		}
 		l.Close()
 		l.report(Change{State: Lost, Why: err})
+		if err := l.standAside(ctx, err); err != nil {
+			return err
+		}
 		if !await.Sleep(ctx, backoff.Next()) {
 			return context.Cause(ctx)
 		}
@@ -88,6 +92,9 @@ func (l *Loop[C]) Run(ctx context.Context, work func(C) error) error {
 }
 
 func (l *Loop[C]) isLost(conn C, err error) bool {
+	if _, isStalled := errors.AsType[*StalledError[C]](err); isStalled {
+		return true
+	}
 	if l.IsLost != nil {
 		return l.IsLost(conn, err)
 	}
@@ -114,6 +121,7 @@ func (l *Loop[C]) Conn(ctx context.Context) (C, error) {
 		}
 	}
 	began := time.Now()
+	steppedAside := l.isAside || (!first && errors.Is(l.previous.Err(), ErrSteppedAside))
 	var backoff await.Backoff
 	for {
 		conn, err := l.Dial(ctx, waiting)
@@ -125,12 +133,14 @@ func (l *Loop[C]) Conn(ctx context.Context) (C, error) {
 			return conn, nil
 		case ctx.Err() != nil:
 			return none, context.Cause(ctx)
+		case steppedAside && !errors.Is(err, ErrNoServer) && !errors.Is(err, ErrDataLost):
+			err = fmt.Errorf("%w: %w", ErrNoServer, err) // a refused login must not end a process that stands aside
 		case first || !errors.Is(err, ErrNoServer):
 			return none, err
 		}
 		waiting(err)
 		pause := backoff.Next()
-		if time.Since(began) > leasetime.DefaultTimeout {
+		if steppedAside || time.Since(began) > leasetime.DefaultTimeout {
 			pause = await.Jitter(longOutagePause)
 		}
 		if !await.Sleep(ctx, pause) {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/session"
+	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
@@ -24,17 +26,22 @@ const limitIncreaseInterval = 2 * time.Second
 type processLimiter struct {
 	mu                sync.Mutex
 	running           int
-	limited           bool      // a command has failed to start with EAGAIN
-	limit             int       // the concurrency limit, if limited is set
-	waiting           list.List // holds chan struct{} values, each closed when its command may start
-	increaseScheduled bool      // a timer is pending that will raise limit
+	limited           bool          // a command has failed to start with EAGAIN
+	limit             int           // the concurrency limit, if limited is set
+	waiting           list.List     // holds chan error values, which receive the results of acquire
+	increaseScheduled bool          // a timer is pending that will raise limit
+	stall             session.Stall // runs while no command can start, and none is running that could free a process
 	warnOnce          sync.Once
 }
+
+// ErrNoProcesses means that the worker must return its work, and then call [AwaitProcesses].
+var ErrNoProcesses = errors.New("no command can start at the process limit; " + session.ErrSteppedAside.Error())
 
 var globalLimiter processLimiter
 
 // runThrottled runs the attempt's command with its timeout. If the command processes an item and hits the OS
 // process limit, it waits and starts again. The wait counts neither as an attempt nor towards the timeout.
+// It ends with [ErrNoProcesses] when the worker has to step aside.
 func (t Attempt) runThrottled(ctx context.Context, cmd runner.Command) (runner.Outcome, error) {
 	once := func() (runner.Outcome, error) {
 		limited, cancel := await.WithOptionalTimeout(ctx, t.Limit, errTimeout)
@@ -49,11 +56,16 @@ func (t Attempt) runThrottled(ctx context.Context, cmd runner.Command) (runner.O
 		lost = t.Lease.Lost()
 	}
 	for isRetry := false; ; isRetry = true {
-		globalLimiter.acquire(ctx, lost, isRetry)
+		if err := globalLimiter.acquire(ctx, lost, isRetry); err != nil {
+			return runner.Outcome{}, err
+		}
 		out, err := once()
 		hitLimit := errors.Is(err, syscall.EAGAIN)
 		if globalLimiter.release(hitLimit); !hitLimit {
 			return out, err
+		}
+		if held, ok := t.Lease.(*lease.Lease); ok && globalLimiter.giveUpIfStalled(held.Conn()) {
+			return out, ErrNoProcesses
 		}
 		stopDetectorOf(ctx).close() // free the process that the stop detector uses, to make room for a command
 		globalLimiter.warnOnce.Do(func() { warnProcessLimit(cmd) })
@@ -71,10 +83,10 @@ func warnProcessLimit(cmd runner.Command) {
 }
 
 // acquire blocks until a command may start, and counts it as running. It also returns if ctx is done or lost
-// is closed; the caller must call release in every case. If isRetry is set, the command has already hit the
-// OS process limit and goes to the front of the queue.
-func (r *processLimiter) acquire(ctx context.Context, lost <-chan struct{}, isRetry bool) {
-	turn := make(chan struct{})
+// is closed; the caller must call release unless acquire fails. If isRetry is set, the command has already hit
+// the OS process limit and goes to the front of the queue.
+func (r *processLimiter) acquire(ctx context.Context, lost <-chan struct{}, isRetry bool) error {
+	turn := make(chan error, 1)
 	r.mu.Lock()
 	place := r.waiting.PushBack(turn)
 	if isRetry {
@@ -83,19 +95,36 @@ func (r *processLimiter) acquire(ctx context.Context, lost <-chan struct{}, isRe
 	r.admit()
 	r.mu.Unlock()
 	select {
-	case <-turn:
-		return
+	case err := <-turn:
+		return err
 	case <-ctx.Done():
 	case <-lost:
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	select {
-	case <-turn:
+	case err := <-turn:
+		return err
 	default:
 		r.waiting.Remove(place)
 		r.running++
+		return nil
 	}
+}
+
+// giveUpIfStalled is called after a command has hit the OS process limit. If it is time to step aside, it fails
+// the waiting commands and returns true.
+func (r *processLimiter) giveUpIfStalled(c session.Link) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.running > 0 || !r.stall.Fail(c) {
+		return false
+	}
+	for r.waiting.Len() > 0 {
+		turn, _ := r.waiting.Remove(r.waiting.Front()).(chan error)
+		turn <- ErrNoProcesses
+	}
+	return true
 }
 
 // release stops counting a command. If hitLimit is set, the command failed to start because of the OS process
@@ -105,6 +134,8 @@ func (r *processLimiter) release(hitLimit bool) {
 	defer r.mu.Unlock()
 	if r.running--; hitLimit {
 		r.limited, r.limit = true, r.running
+	} else {
+		r.stall.Reset()
 	}
 	r.admit()
 }
@@ -113,7 +144,7 @@ func (r *processLimiter) release(hitLimit bool) {
 // the limit. r.mu must be held.
 func (r *processLimiter) admit() {
 	for r.waiting.Len() > 0 && (!r.limited || r.running < r.limit) {
-		turn, _ := r.waiting.Remove(r.waiting.Front()).(chan struct{})
+		turn, _ := r.waiting.Remove(r.waiting.Front()).(chan error)
 		close(turn)
 		r.running++
 	}

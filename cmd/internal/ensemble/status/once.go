@@ -27,6 +27,7 @@ func (r *reader) readOnce(basePath string) *Recipe {
 			recipe.Trouble = "the last try, by " + recipe.Failure.Who + ", has failed: " + recipe.Failure.Reason
 		}
 	}
+	recipe.lastRecord = last.Began.UTC()
 	if len(last.Paths) > 1 {
 		recipe.Locks = last.Paths
 	}

@@ -86,5 +86,27 @@ func (r *reader) readShards(path string) *Recipe {
 	if len(members) == 0 {
 		recipe.State = Idle
 	}
+	recipe.FailingKeys = r.failingKeys(ops.Join(path, recipelayout.ShardMembers), members)
 	return recipe
+}
+
+// failingKeys returns the failures that the shard members below path have published.
+func (r *reader) failingKeys(path string, members []znode) (keys []FailingKey) {
+	var changed []string
+	for _, z := range members {
+		if z.Stat.Version != 0 { // a member joins without failures
+			changed = append(changed, z.name)
+		}
+	}
+	members, _ = r.readZnodes(childPaths(path, changed), wantValue) // a failure makes the state unknown
+	for _, z := range members {
+		var member recipelayout.ShardMember
+		_ = json.Unmarshal(z.Data, &member) // an invalid value reports no failures
+		for _, f := range member.Failing {
+			since := z.Stat.Modified().Add(-time.Duration(f.Millis) * time.Millisecond).UTC()
+			keys = append(keys, FailingKey{Key: sanitizeName(f.Key), Who: sanitizeName(z.name), Since: since, Reason: sanitizeName(f.Reason)})
+		}
+	}
+	slices.SortStableFunc(keys, func(a, b FailingKey) int { return a.Since.Compare(b.Since) })
+	return keys
 }

@@ -58,6 +58,8 @@ type Recipe struct {
 	Failing Metric[[]Client]  `json:"failing,omitzero"` // workers that are backing off after failures
 	Keys    Metric[int]       `json:"keys,omitzero"`    // shard keys that are held by a member
 
+	FailingKeys []FailingKey `json:"failing_keys,omitempty"` // the longest failing first
+
 	Success Metric[time.Time] `json:"last_success,omitzero"`  // start of the last successful --once or --once-per run
 	By      string            `json:"by,omitempty"`           // the client that made the last successful run
 	Process string            `json:"process,omitempty"`      // that client's HOST:PID, if By is a custom name
@@ -65,6 +67,16 @@ type Recipe struct {
 	Failure *Failure          `json:"last_failure,omitempty"` // the latest failure since the last success
 	Locks   []string          `json:"locks,omitempty"`        // lock paths, if the run held several
 	Final   bool              `json:"final,omitempty"`        // a --once run has succeeded, so no further run is due
+
+	lastRecord time.Time // the latest start time in the --once or --once-per records
+}
+
+// FailingKey describes a shard key whose command keeps failing or cannot start.
+type FailingKey struct {
+	Key    string    `json:"key"`
+	Who    string    `json:"who"`
+	Since  time.Time `json:"since"`
+	Reason string    `json:"reason"`
 }
 
 // Failure describes a failed run.

@@ -9,16 +9,22 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 )
 
+// maxClockSkew is how far a run record may always be in the future.
+const maxClockSkew = time.Hour
+
 // markIfStuck marks the recipe stuck or overdue if a client, an item or its last success is older than limit.
 // A zero limit disables the check.
 func (j *Recipe) markIfStuck(now time.Time, limit time.Duration) {
 	if limit <= 0 || j.State == Blocked {
 		return
 	}
+	mark := func(at time.Time, state State, format string) {
+		j.State = state
+		j.Trouble = strings.TrimSuffix(fmt.Sprintf(format, at.Format(time.RFC3339))+"; "+j.Trouble, "; ")
+	}
 	check := func(f Metric[time.Time], state State, format string) {
 		if since, ok := f.Get(); ok && now.Sub(since) > limit && j.State != state {
-			j.State = state
-			j.Trouble = strings.TrimSuffix(fmt.Sprintf(format, since.Format(time.RFC3339))+"; "+j.Trouble, "; ")
+			mark(since, state, format)
 		}
 	}
 	switch j.Kind {
@@ -33,10 +39,18 @@ func (j *Recipe) markIfStuck(now time.Time, limit time.Duration) {
 	case recipelayout.Queue, recipelayout.Pool:
 		check(j.Oldest, Stuck, "an item has waited since %s")
 		check(j.Since, Stuck, "an item has run since %s")
+	case recipelayout.Shards:
+		if len(j.FailingKeys) > 0 && now.Sub(j.FailingKeys[0].Since) > limit {
+			k := j.FailingKeys[0]
+			j.State, j.Trouble = Stuck, fmt.Sprintf("key %s has been failing on %s since %s: %s", k.Key, k.Who, k.Since.Format(time.RFC3339), k.Reason)
+		}
 	case recipelayout.Once:
 		if !j.Final {
 			check(j.Success, Overdue, "the last success began at %s")
 			check(j.Tried, Overdue, "no run has succeeded since the first try at %s")
+			if j.lastRecord.Sub(now) > max(limit, maxClockSkew) {
+				mark(j.lastRecord, Overdue, "the last run is recorded in the future, at %s, so a clock is or was wrong")
+			}
 		}
 	}
 }

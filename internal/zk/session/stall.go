@@ -1,0 +1,124 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/await"
+)
+
+// Stall decides when a process steps aside. A process is stalled if the servers answer, but it cannot do its
+// duty. After one session timeout, it gives up whatever blocks other processes. Any success resets the clock,
+// and outages do not count.
+//
+// The zero value is ready to use. It is not safe for concurrent use.
+type Stall struct {
+	elapsed     time.Duration
+	lastFailure time.Time
+	connection  <-chan struct{} // identifies the connection at the last failure
+}
+
+// Link is the part of *ops.Conn that a [Stall] needs.
+type Link interface {
+	SessionTimeout() time.Duration
+	Connected() bool
+	Changed() <-chan struct{}
+}
+
+// Reset records a success.
+func (s *Stall) Reset() { *s = Stall{} }
+
+// Fail records a failed attempt, and reports whether it is time to step aside.
+func (s *Stall) Fail(c Link) bool {
+	if connection := c.Changed(); connection != s.connection || !c.Connected() {
+		s.connection, s.lastFailure = connection, time.Time{}
+	}
+	return s.FailUnconnected(c.SessionTimeout())
+}
+
+// FailUnconnected is like Fail for a refused login, which proves that a server answers but leaves no connection.
+func (s *Stall) FailUnconnected(sessionTimeout time.Duration) bool {
+	if !s.lastFailure.IsZero() {
+		// A long interval between two failures may hide an outage or a pause of this process.
+		s.elapsed += min(time.Since(s.lastFailure), sessionTimeout/3)
+	}
+	s.lastFailure = time.Now()
+	return s.elapsed >= sessionTimeout
+}
+
+// ErrSteppedAside means that a stalled process has given up its session.
+var ErrSteppedAside = errors.New("stepping aside for other processes until this is fixed")
+
+// StalledError makes a [Loop] close the session, and restart the work only when the fault is over. No job may
+// be running when the work returns it.
+type StalledError[C any] struct {
+	Err       error
+	MayRejoin func(context.Context, C) bool // is polled on a session that holds nothing
+}
+
+func (e *StalledError[C]) Error() string   { return fmt.Sprintf("%v; %v", e.Err, ErrSteppedAside) }
+func (e *StalledError[C]) Unwrap() []error { return []error{e.Err, ErrSteppedAside} }
+
+// RejoinMessage tells the user that a process no longer stands aside.
+const RejoinMessage = "rejoining after stepping aside"
+
+// AwaitRepair polls isOver with a backoff until it returns true twice in a row, because a repair such as a
+// recursive ACL change is not atomic. It returns false if ctx is done first.
+func AwaitRepair(ctx context.Context, isOver func() bool) bool {
+	const minPause, maxPause = time.Second, 4 * time.Second
+	for pause := minPause; await.Sleep(ctx, await.Jitter(pause)); pause = min(2*pause, maxPause) {
+		if isOver() && await.Sleep(ctx, minPause) && isOver() {
+			return true
+		}
+	}
+	return false
+}
+
+// standAside waits until the work may restart, if it has failed with a [StalledError].
+func (l *Loop[C]) standAside(ctx context.Context, failure error) (err error) {
+	stalled, ok := errors.AsType[*StalledError[C]](failure)
+	if !ok {
+		return nil
+	}
+	l.isAside = true
+	defer func() { l.isAside = false }()
+	if !AwaitRepair(ctx, func() bool {
+		var conn C
+		conn, err = l.Conn(ctx)
+		return err != nil || stalled.MayRejoin(ctx, conn)
+	}) {
+		return context.Cause(ctx)
+	}
+	return err
+}
+
+// blocking is the set of sessions that were passed to MarkBlocking and have not ended.
+var blocking sync.Map
+
+// MarkBlocking records that other processes may wait for the znodes of session c. Package ops ends such a
+// session if the servers keep refusing its login.
+func MarkBlocking(c interface{ AtEnd(func()) }) {
+	if _, known := blocking.LoadOrStore(c, true); !known {
+		c.AtEnd(func() { blocking.Delete(c) })
+	}
+}
+
+// IsBlocking reports whether [MarkBlocking] was called for c.
+func IsBlocking(c any) bool {
+	_, found := blocking.Load(c)
+	return found
+}
+
+type reportDenialKey struct{}
+
+// ReportDenial returns a context whose watches fail with ops.ErrNoAuth within a minute if the session may no
+// longer read their znode. Other watches wait until the ACL is repaired.
+func ReportDenial(ctx context.Context) context.Context {
+	return context.WithValue(ctx, reportDenialKey{}, true)
+}
+
+// ReportsDenial reports whether ctx is from [ReportDenial].
+func ReportsDenial(ctx context.Context) bool { return ctx.Value(reportDenialKey{}) != nil }

@@ -1,0 +1,151 @@
+package shard
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/session"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes/internal/job"
+	"github.com/zooctl/zooctl/recipes/internal/lockout"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// result is the outcome of one attempt to work on a key. [Options.Do] returns nothing, so [Command] finds the
+// result in its context and fills it in.
+type result struct {
+	failure     string          // empty after a success
+	unstartable *runner.Command // the command, if this process cannot run it
+	denied      *lockout.Access // the required permissions, if this process lacks them
+}
+
+type resultKey struct{}
+
+// lockFailure returns the result of a failed request for the lock at path.
+func (m *member) lockFailure(path string, err error) result {
+	r := result{failure: err.Error()}
+	if errors.Is(err, ops.ErrNoAuth) && m.ownsSession {
+		r.denied = &lockout.Access{Parents: []string{membersPath(m.path), path}}
+	}
+	return r
+}
+
+// beginRun counts a job as running, unless the member is stepping aside.
+func (m *member) beginRun(k *keyState) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.fault == nil {
+		k.runningSince = time.Now()
+		m.running++
+	}
+	return m.fault == nil
+}
+
+// record ends an attempt, and steps aside if the member has been stalled for too long.
+func (m *member) record(ctx context.Context, k *keyState, r result) {
+	m.mu.Lock()
+	if !k.runningSince.IsZero() {
+		m.running--
+	}
+	if k.record(r.failure); k.isFailing() && len(m.failed) == 0 {
+		m.failed <- struct{}{}
+	}
+	isStalled := r.unstartable != nil || r.denied != nil
+	if !isStalled {
+		m.stall.Reset()
+	}
+	isDue := isStalled && m.stall.Fail(m.conn)
+	m.mu.Unlock()
+	if isDue {
+		m.stepAside(ctx, r)
+	}
+}
+
+// stepAside ends the membership if no job is running and another member exists. The transaction checks for
+// that member, so that one member remains to report a fault that affects all of them.
+func (m *member) stepAside(ctx context.Context, fault result) {
+	m.mu.Lock()
+	peer := m.peer
+	mayLeave := m.running == 0 && m.fault == nil && peer != ""
+	if mayLeave {
+		m.fault = &fault
+	}
+	m.mu.Unlock()
+	if !mayLeave {
+		return
+	}
+	_, err := m.conn.Multi(ctx, []wire.MultiOp{txn.CheckExists(ops.Join(membersPath(m.path), peer)), txn.Delete(m.node())})
+	if errors.Is(err, ops.ErrNoNode) || ops.Transient(err) || (errors.Is(err, ops.ErrNoAuth) && !m.ownsSession) {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		m.fault = nil
+		return
+	}
+	m.stop(nil)
+}
+
+// awaitReadable blocks until the member list is readable again. It steps aside if that takes too long.
+func (m *member) awaitReadable(ctx context.Context) error {
+	for {
+		err := lockout.AwaitReadable(ctx, m.conn, membersPath(m.path))
+		if !errors.Is(err, ops.ErrNoAuth) {
+			return err
+		}
+		m.mu.Lock()
+		isIdle := m.running == 0
+		if isIdle { // the member cannot see whether others exist
+			m.fault = &result{failure: err.Error(), denied: &lockout.Access{Read: []string{m.path}, Parents: []string{membersPath(m.path)}}}
+		}
+		m.mu.Unlock()
+		if isIdle {
+			return err
+		}
+	}
+}
+
+// standAside waits until m.fault is over or ctx is done. It returns an error if the wait needs a new session.
+// The member also rejoins an empty group, where it blocks nobody and can report the keys as failing.
+func (m *member) standAside(ctx context.Context) error {
+	fault := m.fault
+	if fault.denied != nil {
+		return fault.denied.StepAside(errors.New(fault.failure))
+	}
+	isRepaired := job.RepairCheck(*fault.unstartable)
+	stalled := &session.StalledError[*ops.Conn]{
+		Err: errtext.New(ops.ErrSessionExpired, "%s", fault.failure),
+		MayRejoin: func(ctx context.Context, c *ops.Conn) bool {
+			members, _, err := c.Exists(ctx, membersPath(m.path))
+			return err == nil && (members.NumChildren == 0 || isRepaired())
+		},
+	}
+	if !m.hasLeft(ctx) {
+		return stalled
+	}
+	m.notify("%v", stalled)
+	if !session.AwaitRepair(ctx, func() bool { return m.conn.Err() != nil || stalled.MayRejoin(ctx, m.conn) }) {
+		return nil
+	}
+	if m.conn.Err() != nil {
+		return stalled
+	}
+	m.notify(session.RejoinMessage)
+	return nil
+}
+
+// hasLeft deletes the member's znode if the transaction in stepAside did not, and reports whether it is gone.
+// Another process may have taken the name since.
+func (m *member) hasLeft(ctx context.Context) bool {
+	stat, _, err := m.conn.Exists(ctx, m.node())
+	return err == nil && (stat.EphemeralOwner != m.conn.SessionID() || m.conn.DeleteSurely(ctx, m.node()) == nil)
+}
+
+func (m *member) notify(format string, args ...any) {
+	if m.OnMessage != nil {
+		m.OnMessage(fmt.Sprintf(format, args...))
+	}
+}

@@ -1,0 +1,30 @@
+package recipes
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/lockout"
+)
+
+// awaitAccess blocks a waiter that may not read the znode denied, until it can use its queues again. It steps
+// aside if that takes too long.
+func (p *Place) awaitAccess(ctx context.Context, denied string, ahead []string) error {
+	access := p.access(denied, ahead)
+	err := lockout.AwaitReadable(ctx, p.conn.Conn, access.Read...)
+	if errors.Is(err, ops.ErrNoAuth) {
+		return access.StepAside(err, ahead...)
+	}
+	return err
+}
+
+// access returns the permissions that the waiter needs in order to continue.
+func (p *Place) access(denied string, ahead []string) lockout.Access {
+	paths := slices.Concat(p.paths(), []string{denied}, ahead[max(len(ahead)-1, 0):])
+	if p.opts.Within != "" {
+		paths = append(paths, p.opts.Within)
+	}
+	return lockout.Access{Read: paths, Parents: p.paths()}
+}
