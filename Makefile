@@ -91,6 +91,9 @@ wrappers: ## run jobs under wrappers such as su, sudo, timeout and cron, and sto
 fleet: ## run the long-running commands on several hosts under faults ('nightly' runs all faults); needs 'make tools' and root
 	ZOOCTL_TEST_FLEET=required $(gotest) -count=1 -parallel 6 $(flags) ./scripts/e2e/fleet
 
+stalls: ## check that a half-broken host does not block a healthy one ('nightly' runs all faults); needs Linux and root
+	ZOOCTL_TEST_STALLS=required $(gotest) -count=1 -parallel 25 -timeout 30m $(flags) ./scripts/e2e/stalls
+
 systemd: ## run the example units under systemd in an emulated guest; needs Debian on amd64, and root
 	scripts/ci/install.sh systemd-guest
 	ZOOCTL_TEST_SYSTEMD=required $(gotest) -count=1 -timeout 30m ./scripts/e2e/systemd

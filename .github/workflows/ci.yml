@@ -23,7 +23,7 @@ jobs:
           - { name: Race detector, targets: race }
           - { name: Apache ZooKeeper, targets: apache-3.9 }
           - { name: Compatibility, targets: compat fixtures suites }
-          - { name: Jobs and networks, targets: wrappers everyday fleet }
+          - { name: Jobs and networks, targets: wrappers everyday fleet stalls }
           - { name: Packages and platforms, targets: cross packages macos windows }
     runs-on: ubuntu-24.04
     timeout-minutes: 90

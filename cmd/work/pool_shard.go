@@ -26,7 +26,10 @@ when a key moves, the old CMD exits before the new CMD starts.
 
 Only a few keys move when a process joins or leaves. No process gets more than 1.25 times the
 average number of keys, rounded up. No process is idle while another has two or more keys. With
---name, a restarted process gets the same keys again.`,
+--name, a restarted process gets the same keys again.
+
+If a process cannot start CMD for a session timeout and runs no other CMD, it leaves its keys to the
+other processes until the fault is over.`,
 		Example: `  zooctl pool shard /tenants acme globex initech -- ./sync-tenant.sh
   zooctl pool shard /parts $(seq 0 7) --name "$(hostname)" -- ./consume`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.Program, spec.Topic("fencing")),

@@ -173,7 +173,10 @@ func (w *worker) watchAssignments(ctx context.Context, stop context.CancelCauseF
 		}
 		stall.Reset()
 		select {
-		case <-events:
+		case ev := <-events:
+			if errors.Is(ev.Err, ops.ErrNoAuth) {
+				stall.Backdate(w.conn)
+			}
 		case <-ctx.Done():
 		}
 	}

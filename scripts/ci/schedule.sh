@@ -33,6 +33,7 @@ each_change() {
     niceness=10 part packages &
     part everyday &
     part suites &
+    part stalls &
     part wrappers
     wait
   )
@@ -62,6 +63,7 @@ nightly() {
   # apache-slow runs early because it mostly waits, which leaves the CPU to the background targets.
   part apache-slow
   part fleet
+  part stalls
   part test
   part test-slow
   part test-shell

@@ -31,6 +31,10 @@ type Link interface {
 // Reset records a success.
 func (s *Stall) Reset() { *s = Stall{} }
 
+// Backdate records a fault that only the periodic check of the watches has revealed. The fault began up to a
+// minute earlier, so a part of that time counts.
+func (s *Stall) Backdate(c Link) { s.elapsed = min(c.SessionTimeout(), time.Minute) / 3 }
+
 // Fail records a failed attempt, and reports whether it is time to step aside.
 func (s *Stall) Fail(c Link) bool {
 	if connection := c.Changed(); connection != s.connection || !c.Connected() {

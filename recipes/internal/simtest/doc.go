@@ -22,6 +22,8 @@
 //   - One of the recipe's parent znodes loses a permission for a few seconds.
 //   - An operator deletes and recreates part of the recipe.
 //
+// Some scenarios then lock clients out of the recipe for minutes.
+//
 // # Scenarios
 //
 // Each test is one scenario, named after the guarantee that it checks. In every scenario, a client must make

@@ -124,6 +124,22 @@ func (w *World) MaybeRevokePermission(paths ...string) {
 	})
 }
 
+// AllowOnly locks all processes out of a subtree, except the named ones, which must use [Process.RunCommand].
+func (w *World) AllowOnly(ctx context.Context, root string, names ...string) {
+	w.Logf("FAULT only %q may use %s", names, root)
+	var acl []wire.ACL
+	for _, name := range append([]string{"operator"}, names...) {
+		acl = append(acl, wire.ACL{Perms: wire.PermAll, Scheme: "digest", ID: ops.DigestID(name, name)})
+	}
+	for paths := []string{root}; len(paths) > 0; paths = paths[1:] {
+		_, _ = w.Operator.SetACL(ctx, paths[0], acl, ops.Any) // fails if the znode has been deleted, which is harmless
+		children, _, _ := w.Operator.Children(ctx, paths[0])
+		for _, child := range children {
+			paths = append(paths, ops.Join(paths[0], child))
+		}
+	}
+}
+
 // AwaitQuiet blocks until no client has a reply or a write in flight, so that none is between a read and a
 // write that depends on it. Call it before deleting and recreating a znode. Clients cannot detect a
 // replacement within that round trip, because a transaction cannot compare a czxid.

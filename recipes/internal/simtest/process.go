@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -51,7 +52,11 @@ func (p *Process) Done() bool { return p.done.Load() }
 
 // Dial opens a session. Its timeout is long enough to outlast every simulated fault.
 func (p *Process) Dial(ctx context.Context) (*ops.Conn, error) {
-	c, err := ops.Dial(ctx, ops.Config{Servers: []string{p.addr}, SessionTimeout: SessionTimeout, StartTimeout: time.Hour})
+	return p.dialAs(ctx)
+}
+
+func (p *Process) dialAs(ctx context.Context, ids ...ops.Auth) (*ops.Conn, error) {
+	c, err := ops.Dial(ctx, ops.Config{Auth: ids, Servers: []string{p.addr}, SessionTimeout: SessionTimeout, StartTimeout: time.Hour})
 	if err == nil {
 		p.conn.Store(c)
 	}
@@ -79,6 +84,19 @@ func (p *Process) RetryOnExpiry(ctx context.Context, f func(*ops.Conn) error) er
 			return err
 		}
 	}
+}
+
+// RunCommand runs f in the session loop of a zooctl command, so f may step aside. The sessions log in with the
+// name of the process; see [World.AllowOnly].
+func (p *Process) RunCommand(ctx context.Context, f func(context.Context, *ops.Conn) error) error {
+	sessions := session.Loop[*ops.Conn]{
+		Dial: func(ctx context.Context, _ func(error)) (*ops.Conn, error) {
+			return p.dialAs(ctx, ops.Auth{Scheme: "digest", Data: []byte(p.Name + ":" + p.Name)})
+		},
+		OnChange: func(c session.Change) { p.Logf("says: %v", c) },
+	}
+	defer sessions.Close()
+	return sessions.Run(ctx, func(c *ops.Conn) error { return f(session.OwnedByProgram(ctx), c) })
 }
 
 // RestartOnFailure calls f, each time with a new session, until f succeeds or ctx is done. It imitates a

@@ -1,0 +1,77 @@
+//go:build unix
+
+package shard_test
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/runner"
+	"github.com/zooctl/zooctl/recipes/shard"
+)
+
+// The fault is a missing interpreter, so the executable itself looks healthy.
+func TestMemberLeavesAfterItsLastJobAndRejoinsAfterTheRepair(t *testing.T) {
+	testkind.Slow(t)
+	testkind.SkipIfShort(t)
+	t.Parallel()
+	c := clustertest.Dial(t, clustertest.Start(t, 1), 10*time.Second)
+	dir, keys := t.TempDir(), numberedNames("k", 6)
+	shell, program := filepath.Join(dir, "sh"), filepath.Join(dir, "job")
+	require.NoError(t, os.Symlink("/bin/sh", shell))
+	require.NoError(t, os.WriteFile(program, []byte("#!./sh\necho $$ >$ZOOCTL_KEY; exec sleep 300\n"), 0o700))
+	var members sync.WaitGroup
+	t.Cleanup(members.Wait)
+	awaitMembers := func(n int) {
+		testwait.Until(t, "the member count is "+strconv.Itoa(n), func() bool {
+			names, _, _ := c.Children(t.Context(), "/s/members")
+			return len(names) == n
+		})
+	}
+	join := func(name string, do func(context.Context, string, *recipes.Held)) {
+		members.Go(func() { shard.Join(t.Context(), c, "/s", keys, shard.Options{Name: name, Do: do}) })
+	}
+	join("peer", func(ctx context.Context, _ string, _ *recipes.Held) { <-ctx.Done() })
+	awaitMembers(1)
+	join("sick", shard.Command(runner.Command{Argv: []string{program}, Dir: dir, IgnoreSignals: true}))
+	var pids []int
+	for key, owner := range shard.Divide(keys, []string{"peer", "sick"}) {
+		testwait.Until(t, key+" is running", func() bool {
+			text, _ := os.ReadFile(filepath.Join(dir, key))
+			pid, err := strconv.Atoi(strings.TrimSpace(string(text)))
+			if err == nil {
+				pids = append(pids, pid)
+			}
+			return err == nil || owner == "peer"
+		})
+	}
+
+	require.NoError(t, os.Remove(shell))
+	for _, pid := range pids[1:] {
+		syscall.Kill(pid, syscall.SIGKILL)
+	}
+	time.Sleep(c.SessionTimeout() * 3 / 2)
+	require.True(t, testproc.IsAlive(pids[0]), "the remaining job is running")
+	syscall.Kill(pids[0], syscall.SIGKILL)
+	awaitMembers(1)
+	time.Sleep(c.SessionTimeout() / 2)
+	assert.EqualValues(t, 1, must.Get(c.Stat(t.Context(), "/s/members"))(t).NumChildren, "members before the repair")
+	require.NoError(t, os.Symlink("/bin/sh", shell))
+	awaitMembers(2)
+}
