@@ -27,7 +27,7 @@ var faults = []fault{
 	{name: "tmp-deleted", inject: sh("rm -r tmp"), repair: sh("mkdir tmp"), outlasts: "shard", alerts: "shard"},
 	{name: "unwritable", inject: sh("chmod -R u-w cwd tmp"), repair: sh("chmod -R u+w cwd tmp"), outlasts: "shard", alerts: "shard"},
 	{name: "nofile", inject: limit("nofile", 3), repair: limit("nofile", 1024), outlasts: "shard"},
-	{name: "nproc", inject: limit("nproc", 1), repair: limit("nproc", 1024), outlasts: "shard dispatcher worker queue"},
+	{name: "nproc", inject: limit("nproc", 1), repair: limit("nproc", 1024), outlasts: "shard dispatcher worker queue", stops: "holder waiter group barrier mirror"},
 	{
 		name: "blocked", outlasts: "shard holder waiter", hangs: "shard",
 		inject: func(h *host) { h.stdout.block(); h.stderr.block() },

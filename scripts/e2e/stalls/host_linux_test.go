@@ -90,6 +90,7 @@ func (h *host) launch() {
 	} else if h.fault.name == "maxbuffer" && h == h.sick {
 		zooctl += " --maxbuffer 64k"
 	}
+	h.exited.Store(false)
 	h.process = h.command("exec >out 2>err; cd cwd; " + h.role.script)
 	h.process.Env = append(h.process.Env, "Z="+zooctl, "P="+h.path, "NAME="+h.name, "JOB="+h.file("job"))
 	h.process.SysProcAttr.Pdeathsig = syscall.SIGKILL
@@ -108,6 +109,12 @@ func (h *host) launch() {
 			h.t.Logf("%s (%v) said:\n%.2000s", h.name, h.process.ProcessState, h.stderr.text())
 		}
 	})
+}
+
+// ranOutOfThreads reports whether the Go runtime has aborted zooctl, which it does if it happens to need
+// another thread at the process limit.
+func (h *host) ranOutOfThreads() bool {
+	return h.exited.Load() && strings.Contains(h.stderr.text(), "failed to create new OS thread")
 }
 
 // processTree returns zooctl and its descendants.

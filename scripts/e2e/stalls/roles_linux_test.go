@@ -131,7 +131,7 @@ func group(c *cell) (func(), func() bool) {
 	c.sick.startAndAwaitJob()
 	c.peer.startAndAwaitJob()
 	sessions := c.owners(c.path)
-	return func() {}, func() bool { return maps.Equal(c.owners(c.path), sessions) } // a member never steps aside
+	return func() {}, func() bool { return maps.Equal(c.owners(c.path), sessions) || c.sick.ranOutOfThreads() } // a member never steps aside
 }
 
 func barrier(c *cell) (func(), func() bool) {

@@ -145,6 +145,9 @@ func (c *cell) outlastFault(demand func()) {
 		assert.Equal(c.t, jobs, slices.Concat(c.sick.runningJobs(), c.peer.runningJobs()), "running jobs after the fault")
 	}
 	for _, h := range c.broken {
+		if h.ranOutOfThreads() {
+			h.launch() // as a service manager would
+		}
 		hasFinished := isBusy && c.role.isIn("holder barrier")
 		require.False(c.t, h.exited.Load() && !hasFinished, "zooctl on %s has exited, want it to outlast the fault", h.name)
 	}
