@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"syscall"
 
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/recipes"
@@ -31,7 +32,7 @@ func Command(c runner.Command) func(ctx context.Context, key string, lock *recip
 		if report, ok := ctx.Value(resultKey{}).(*result); ok && r.Verdict != job.LeaseLost && r.Verdict != job.Cancelled {
 			report.failure = r.Why
 			if r.Verdict == job.WorkerFault && !errors.Is(r.Err, runner.ErrGuardKilled) {
-				report.unstartable = &c
+				report.unstartable, report.hitLimit = &c, errors.Is(r.Err, syscall.EAGAIN)
 			}
 		}
 		if ctx.Err() == nil && lock.Err() == nil && onMessage != nil {

@@ -21,6 +21,7 @@ import (
 type result struct {
 	failure     string          // empty after a success
 	unstartable *runner.Command // the command, if this process cannot run it
+	hitLimit    bool            // the cause is the process limit
 	denied      *lockout.Access // the required permissions, if this process lacks them
 }
 
@@ -123,7 +124,8 @@ func (m *member) standAside(ctx context.Context) error {
 			return err == nil && (members.NumChildren == 0 || isRepaired())
 		},
 	}
-	if !m.hasLeft(ctx) {
+	// After the process limit, a session runs only one job at a time for a while, so rejoin with a new one.
+	if (fault.hitLimit && m.ownsSession) || !m.hasLeft(ctx) {
 		return stalled
 	}
 	m.notify("%v", stalled)
