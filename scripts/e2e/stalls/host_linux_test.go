@@ -114,7 +114,7 @@ func (h *host) launch() {
 // ranOutOfThreads reports whether the Go runtime has aborted zooctl, which it does if it happens to need
 // another thread at the process limit.
 func (h *host) ranOutOfThreads() bool {
-	return h.exited.Load() && strings.Contains(h.stderr.text(), "failed to create new OS thread")
+	return strings.Contains(h.stderr.text(), "failed to create new OS thread")
 }
 
 // processTree returns zooctl and its descendants.

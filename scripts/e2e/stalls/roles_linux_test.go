@@ -96,6 +96,9 @@ func workers(c *cell) (func(), func() bool) {
 	case "queue":
 		push = []string{"queue", "push"}
 	}
+	if c.fault.name == "nproc" && c.role.name != "queue" { // a task that never starts must not use its only attempt
+		c.zooctl("pool", "init", c.path, "--tries", "1")
+	}
 	for _, h := range []*host{first, second} {
 		h.start()
 		testwait.Until(c.t, h.name+" is a candidate", func() bool {
@@ -109,7 +112,8 @@ func workers(c *cell) (func(), func() bool) {
 			}
 		}, func() bool {
 			tasks, _, err := c.admin.Exists(c.t.Context(), c.path+"/tasks")
-			return err == nil && tasks.NumChildren == 0 && countInputs(c.sick.jobs(), c.peer.jobs()) == items
+			hasCrashed := c.sick.ranOutOfThreads() || c.peer.ranOutOfThreads() // a crash does use an attempt
+			return err == nil && tasks.NumChildren == 0 && (hasCrashed || countInputs(c.sick.jobs(), c.peer.jobs()) == items)
 		}
 }
 

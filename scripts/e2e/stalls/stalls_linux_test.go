@@ -145,7 +145,7 @@ func (c *cell) outlastFault(demand func()) {
 		assert.Equal(c.t, jobs, slices.Concat(c.sick.runningJobs(), c.peer.runningJobs()), "running jobs after the fault")
 	}
 	for _, h := range c.broken {
-		if h.ranOutOfThreads() {
+		if h.exited.Load() && h.ranOutOfThreads() {
 			h.launch() // as a service manager would
 		}
 		hasFinished := isBusy && c.role.isIn("holder barrier")
