@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
@@ -18,6 +19,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/internal/zk/rollback"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -91,7 +93,7 @@ type workerProfile struct {
 	Failing bool     `json:"failing,omitempty"` // tasks that failed here succeeded elsewhere, so the dispatcher throttles this worker
 }
 
-// worker holds the state of one call to [Work].
+// worker holds the state of one membership in the pool.
 type worker struct {
 	pool
 	WorkerOptions
@@ -104,6 +106,9 @@ type worker struct {
 
 	health     *job.Health
 	beginDrain context.CancelCauseFunc // stops taking tasks; Work returns the cause, which may be nil, after the running tasks finish
+
+	drainedRemotely bool                   // another process has asked the worker to exit
+	awaitedTask     atomic.Pointer[string] // the path that awaitEmpty watches
 }
 
 // Work runs a worker for the pool at path, and creates the pool if necessary. It returns nil when the worker
@@ -118,7 +123,24 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	if opts.Do == nil {
 		return errtext.New(recipes.ErrBadData, "WorkerOptions.Do is not set")
 	}
-	w := &worker{pool: newPool(c, path), WorkerOptions: opts, health: job.NewHealth()}
+	for {
+		w := &worker{pool: newPool(c, path), WorkerOptions: opts, health: job.NewHealth()}
+		if err := w.run(ctx); !errors.Is(err, job.ErrNoProcesses) {
+			return err
+		}
+		if w.drainedRemotely {
+			return nil
+		}
+		if rejoin, err := w.awaitProcesses(ctx); !rejoin {
+			return err
+		}
+		w.notify(session.RejoinMessage)
+	}
+}
+
+// run joins the pool, runs tasks, and leaves the pool.
+func (w *worker) run(ctx context.Context) error {
+	c, opts := w.conn.Conn, w.WorkerOptions
 	w.assignments.init()
 	err := w.join(ctx)
 	for reread.ShouldRetry(ctx, err) { // retry while no server is reachable
@@ -149,7 +171,7 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	helpers.Go(func() { w.watchRemoteDrain(work, stop) })
 	helpers.Go(func() { w.watchAssignments(work, stop) })
 	if !opts.NeverLead {
-		helpers.Go(func() { campaign(work, w.pool, w.name, w.notify) })
+		helpers.Go(func() { w.campaign(work) })
 	}
 	for range w.profile.Slots {
 		slots.Go(func() { w.runSlot(work, stop) })
@@ -160,6 +182,9 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	helpers.Wait()
 	if ctx.Err() == nil && stopCause != nil {
 		return stopCause
+	}
+	if ctx.Err() == nil && errors.Is(drainCause, session.ErrSteppedAside) {
+		return drainCause // a locked-out worker cannot delete its znodes
 	}
 	w.leave(context.WithoutCancel(ctx))
 	if ctx.Err() != nil || errors.Is(drainCause, context.Canceled) {
@@ -307,7 +332,7 @@ func (w *worker) watchRemoteDrain(ctx context.Context, stop context.CancelCauseF
 		}
 		var current workerProfile
 		if json.Unmarshal(data, &current) == nil && current.Drain {
-			w.assignments.close()
+			w.drainedRemotely = w.assignments.close()
 			w.requeueTasks(ctx, func(e *taskEntry) bool { return !e.started() }) // do not make them wait for the running tasks
 			return
 		}
@@ -348,7 +373,9 @@ func (w *worker) awaitEmpty(ctx context.Context) error {
 				return err == nil, nil, err
 			}
 			rollback.DetectorOf(ctx).Observe(w.subpath(tasksDir), stat.Pzxid)
-			_, _, change, err := w.conn.GetW(ctx, w.subpath(tasksDir, slices.Max(remaining)))
+			task := w.subpath(tasksDir, slices.Max(remaining))
+			w.awaitedTask.Store(&task)
+			_, _, change, err := w.conn.GetW(ctx, task)
 			if !errors.Is(err, ops.ErrNoNode) {
 				return false, change, err
 			}
