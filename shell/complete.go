@@ -9,6 +9,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/c-bata/go-prompt"
+
+	"github.com/zooctl/zooctl/internal/completion"
 )
 
 // suggestionWait is how long a key press waits for suggestions before the line is drawn without them. See also
@@ -46,14 +48,16 @@ type completer struct {
 	// The suggestions on the screen.
 	shownFor          string
 	shown             []prompt.Suggest
-	sourceSuggestions []Suggestion // the suggestions from which shown was made
-	tabPressed        bool         // Tab was pressed on shownFor, so even an empty line has suggestions
+	sourceSuggestions []Suggestion      // the suggestions from which shown was made
+	status            completion.Status // Pending until the suggestions for shownFor have arrived
+	tabPressed        bool              // Tab was pressed on shownFor, so even an empty line has suggestions
 }
 
 // completionResult contains the suggestions for a line.
 type completionResult struct {
-	line string
-	list []Suggestion
+	line   string
+	list   []Suggestion
+	status completion.Status
 }
 
 func newCompleter(ctx context.Context, ask func(context.Context, []string) []Suggestion, wake func()) *completer {
@@ -81,6 +85,23 @@ func (c *completer) hide() {
 	c.suggestionsOutdated, c.hiddenUntilNextKey = true, true
 	c.mu.Unlock()
 	c.wake()
+}
+
+// unhide ends the effect of hide.
+func (c *completer) unhide() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.hiddenUntilNextKey = false
+}
+
+// retry makes the next call to suggest request the suggestions again, unless a request is already pending.
+func (c *completer) retry() {
+	c.status = completion.Pending
+	if !c.isPending(c.shownFor) {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.suggestionsOutdated = true
+	}
 }
 
 // cancelPending cancels the pending request, so that its result causes no redraw.
@@ -113,20 +134,23 @@ func (c *completer) suggest(doc prompt.Document) []prompt.Suggest {
 	line := lastLine(doc.TextBeforeCursor())
 	if line != c.shownFor {
 		c.shownFor, c.shown, c.sourceSuggestions, c.tabPressed = line, nil, nil, false
+		c.status = completion.Pending
 	} else if c.shown != nil && !c.isOutdated() {
 		return c.shown
 	}
-	if doc.LastKeyStroke() == prompt.Ignore && c.isHidden() {
+	if c.isHidden() {
 		c.shown, c.sourceSuggestions = nil, nil
 		return nil
 	}
 	words, raw := splitPartial(line)
 	if c.completeFunc == nil || words == nil || (strings.TrimSpace(line) == "" && !c.tabPressed) {
 		c.cancelPending()
+		c.status = completion.Final
 		return nil
 	}
-	if list, ok := c.lookup(line, words); ok {
-		c.shown, c.sourceSuggestions = toMenu(list, raw)
+	if result := c.lookup(line, words); result != nil {
+		c.shown, c.sourceSuggestions = toMenu(result.list, raw)
+		c.status = result.status
 	}
 	return c.shown
 }
@@ -152,9 +176,9 @@ func (c *completer) isPending(line string) bool {
 	return line != "" && (c.pendingLine == line || (c.lateResult != nil && c.lateResult.line == line))
 }
 
-// lookup returns the suggestions for line. It returns false if they do not arrive within suggestionWait; the
+// lookup returns the suggestions for line. It returns nil if they do not arrive within suggestionWait; the
 // editor is then woken when they do.
-func (c *completer) lookup(line string, words []string) ([]Suggestion, bool) {
+func (c *completer) lookup(line string, words []string) *completionResult {
 	c.mu.Lock()
 	lateResult, pending := c.lateResult, c.pendingLine == line && line != "" && !c.suggestionsOutdated
 	c.mu.Unlock()
@@ -167,9 +191,9 @@ func (c *completer) lookup(line string, words []string) ([]Suggestion, bool) {
 		if outdated { // the wake-ups for the result and for a later invalidation may have been coalesced
 			c.wake()
 		}
-		return lateResult.list, true
+		return lateResult
 	case pending:
-		return nil, false
+		return nil
 	}
 	q := c.startRequest(line, words)
 	t := time.NewTimer(suggestionWait)
@@ -181,17 +205,16 @@ func (c *completer) lookup(line string, words []string) ([]Suggestion, bool) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	q.abandoned = !q.answered
-	return q.list, q.answered
+	q.abandoned = q.result == nil
+	return q.result
 }
 
 // completionRequest is one call to Shell.Complete. Its result fields are guarded by completer.mu.
 type completionRequest struct {
 	done      chan struct{}
-	willBlock chan struct{} // closed when Complete calls Later
-	list      []Suggestion
-	answered  bool
-	abandoned bool // the editor no longer waits for it
+	willBlock chan struct{}     // closed when Complete calls Later
+	result    *completionResult // nil until Complete has returned
+	abandoned bool              // the editor no longer waits for it
 }
 
 // startRequest cancels the pending request and starts a new one.
@@ -207,9 +230,10 @@ func (c *completer) startRequest(line string, words []string) *completionRequest
 		if !c.acquireToken(ctx) {
 			return
 		}
-		list := c.completeFunc(ctx, words)
+		result := &completionResult{line: line}
+		result.list = c.completeFunc(completion.WithStatus(ctx, &result.status), words)
 		<-c.callToken
-		if c.storeResult(ctx, q, line, list) {
+		if c.storeResult(ctx, q, result) {
 			c.wake()
 		}
 	})
@@ -231,17 +255,17 @@ func (c *completer) acquireToken(ctx context.Context) bool {
 }
 
 // storeResult stores a request's result unless it was cancelled. It reports whether the editor must redraw.
-func (c *completer) storeResult(ctx context.Context, q *completionRequest, line string, list []Suggestion) (wake bool) {
+func (c *completer) storeResult(ctx context.Context, q *completionRequest, result *completionResult) (wake bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if ctx.Err() != nil {
 		return false
 	}
-	q.list, q.answered = list, true
+	q.result = result
 	c.pendingLine = ""
 	c.cancel() // releases the context
 	if q.abandoned {
-		c.lateResult = &completionResult{line, list}
+		c.lateResult = result
 	}
 	return q.abandoned
 }

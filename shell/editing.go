@@ -49,7 +49,6 @@ func (e *editor) editingKeys() []prompt.ASCIICodeBind {
 			e.editMatch(b)
 			e.wantsEditor = true
 			e.term.inject(exitInputKey)
-			e.term.unblockKeys(false)
 		},
 		replaceLineKey: func(b *prompt.Buffer) { replaceLine(b, e.replacementLine) },
 	} {
@@ -143,8 +142,7 @@ func (e *editor) insertLastArgument(b *prompt.Buffer) {
 
 // paste inserts pasted text. None of its characters acts as a key.
 func (e *editor) paste(b *prompt.Buffer) {
-	defer e.term.unblockKeys(e.search != nil)
-	text := e.term.takePasted()
+	text := e.term.pasted
 	if len(text) > maxLine {
 		fmt.Fprintf(e.background, "the pasted text has more than %d bytes; the line is dropped\n", maxLine)
 		e.term.inject(string(rune(keyInterrupt)))
@@ -157,11 +155,12 @@ func (e *editor) paste(b *prompt.Buffer) {
 	b.InsertText(toEditor(text), false, true)
 }
 
-// trackChange resets the state of the menu when the line changes.
+// trackChange resets the state of the menu and the history keys when the line changes.
 func (e *editor) trackChange(doc prompt.Document) {
 	e.menuExpanded = e.menuExpanded && e.expandedFor == lastLine(doc.TextBeforeCursor())
 	e.menuClosed = e.menuClosed && doc.Text == e.previousText
 	e.previousText = doc.Text
+	e.browsing = e.browsing && e.input.after == "" && e.isRecalled(doc.Text)
 }
 
 // closeMenu hides the suggestions until the line changes or Tab asks for them.

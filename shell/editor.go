@@ -6,6 +6,7 @@ import (
 	"context"
 	"os"
 	"strings"
+	"sync/atomic"
 
 	"github.com/c-bata/go-prompt"
 
@@ -31,20 +32,24 @@ type editor struct {
 	normalPrompt  string // the prompt while there is no search
 	warningPrompt bool   // draw the prompt as a warning; see Shell.Warn
 
+	// Other goroutines set these flags for handleEvents.
+	suggestionsChanged, repaintScheduled, repaintDue atomic.Bool
+
 	// Only go-prompt's loop and its callbacks use the fields below.
-	input              lineState // the text being edited
-	drawn              lineState // the input before the current key
-	menuRows           []string  // the menu to draw
-	lineSubmitted      bool      // the line was submitted with Enter
-	exitInput          bool      // make go-prompt's Input return without submitting the line
-	isContinuationLine bool      // the line continues a statement
-	statementDiscarded bool      // Ctrl-C discarded a multi-line statement
-	suspendRequested   bool      // Ctrl-Z was pressed
-	acceptedLine       string    // the line after a single suggestion is accepted
-	suffix             string    // text to insert after the accepted suggestion
-	pendingTabLine     string    // the line when Tab was pressed, if its suggestions were still pending
-	recalledLine       string    // the expansion of !! or !N, which prefills the next line
-	search             *search   // the active Ctrl-R search, or nil
+	input              lineState       // the text being edited
+	doc                prompt.Document // the same text, as go-prompt represents it
+	typedText          bool            // the current key is a run of printable characters
+	drawn              lineState       // the input before the current key
+	menuRows           []string        // the menu to draw
+	lineSubmitted      bool            // the line was submitted with Enter
+	exitInput          bool            // make go-prompt's Input return without submitting the line
+	isContinuationLine bool            // the line continues a statement
+	statementDiscarded bool            // Ctrl-C discarded a multi-line statement
+	suspendRequested   bool            // Ctrl-Z was pressed
+	acceptedLine       string          // the line after a single suggestion is accepted
+	suffix             string          // text to insert after the accepted suggestion
+	recalledLine       string          // the expansion of !! or !N, which prefills the next line
+	search             *search         // the active Ctrl-R search, or nil
 	editing
 
 	foreground foreground
@@ -52,10 +57,13 @@ type editor struct {
 
 func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 	e := &editor{Shell: s, term: term, display: display{out: s.Out}, foreground: foreground{childHasSignals: s.Busy}}
-	e.completer = newCompleter(ctx, term.restoreOnPanic(s.completeWords), func() { term.inject(redrawKey) })
+	e.completer = newCompleter(ctx, term.restoreOnPanic(s.completeWords), func() {
+		e.suggestionsChanged.Store(true)
+		term.wake()
+	})
 	options := []prompt.Option{
 		prompt.OptionParser(term),
-		prompt.OptionWriter(&writer{term: term, draw: e.draw}),
+		prompt.OptionWriter(&writer{term: term, draw: e.draw, nextKey: e.nextKey}),
 		prompt.OptionBreakLineCallback(e.endLine),
 		prompt.OptionAddKeyBind(
 			prompt.KeyBind{Key: prompt.ControlM, Fn: func(*prompt.Buffer) { e.lineSubmitted = true }},
@@ -63,7 +71,7 @@ func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 			prompt.KeyBind{Key: prompt.ControlLeft, Fn: moveWordLeft},
 			prompt.KeyBind{Key: prompt.ControlRight, Fn: e.moveWordRight},
 			prompt.KeyBind{Key: prompt.F21, Fn: e.handleFirstTab},
-			prompt.KeyBind{Key: prompt.Tab, Fn: e.handleTab},
+			prompt.KeyBind{Key: prompt.Tab, Fn: e.selectNext},
 			prompt.KeyBind{Key: prompt.F24, Fn: e.finishCompletion},
 			prompt.KeyBind{Key: prompt.ControlC, Fn: e.discardStatement},
 			prompt.KeyBind{Key: prompt.ControlZ, Fn: func(*prompt.Buffer) { e.suspendRequested, e.exitInput = true, true }},
@@ -100,7 +108,7 @@ func (e *editor) read(ctx context.Context, continuing bool) (line string, more b
 	}
 	defer e.background.setInterrupt(nil)
 	for {
-		e.background.setInterrupt(func() { e.term.inject(exitInputKey) })
+		e.background.setInterrupt(e.scheduleRepaint)
 		e.lineSubmitted, e.exitInput = false, false
 		e.updatePrompt()
 		e.display.columns, e.display.rows = e.term.windowSize()
@@ -117,11 +125,22 @@ func (e *editor) read(ctx context.Context, continuing bool) (line string, more b
 			return "", false
 		case e.suspendRequested:
 			e.suspendRequested = false
+			e.term.restore()
 			Stop()
+			e.makeRaw()
 		case e.wantsEditor:
 			e.wantsEditor = false
+			e.term.restore()
 			e.editExternally(ctx)
+			e.makeRaw()
 		}
+	}
+}
+
+// makeRaw takes the terminal back from a command or another program.
+func (e *editor) makeRaw() {
+	if err := e.term.makeRaw(); err != nil {
+		e.lastStatus = e.fail(err)
 	}
 }
 
@@ -178,16 +197,19 @@ func (e *editor) endLine(doc *prompt.Document) {
 	default:
 		e.display.finish(e.styled())
 	}
+	if e.exitInput || doc.LastKeyStroke() != prompt.ControlC { // Input continues after Ctrl-C
+		close(e.term.ended)
+	}
 }
 
-// interruptInput makes go-prompt's Input return, which erases the line. The text is kept for the next call. This is
-// needed to print above the line, and after a resize.
+// interruptInput makes go-prompt's Input return, which erases the line. The text is kept for the next call.
 func (e *editor) interruptInput(*prompt.Buffer) { e.exitInput = true }
 
 // beforeDraw prepares the hint and the menu after each key. It is go-prompt's completion callback, but returns no
 // suggestions because the editor draws the menu.
 func (e *editor) beforeDraw(doc prompt.Document) []prompt.Suggest {
-	e.input, e.menuRows = stateOf(&doc), nil
+	e.setDocument(&doc)
+	e.menuRows = nil
 	switch {
 	case doc.Text == "" && doc.LastKeyStroke() == 0:
 		return nil // go-prompt passes an empty document to reset its list
@@ -199,17 +221,34 @@ func (e *editor) beforeDraw(doc prompt.Document) []prompt.Suggest {
 		e.menu = nil
 		if e.search != nil {
 			e.search.update(fromEditor(doc.Text))
-			columns, rows := e.menuArea(doc.Text)
-			e.menuRows = e.search.draw(columns, rows, e.compactMenuRows())
-			return nil
+		} else {
+			e.changes.record(e.input, e.typedText)
 		}
-		e.changes.record(doc)
-		e.menu = e.suggest(doc)
+	}
+	e.updateMenu()
+	return nil
+}
+
+func (e *editor) setDocument(doc *prompt.Document) { e.doc, e.input = *doc, stateOf(doc) }
+
+func (e *editor) hasSelection() bool { return e.menu != nil && e.menu.selected != noSelection }
+
+// updateMenu prepares the rows below the input. A menu with a selection keeps its entries.
+func (e *editor) updateMenu() {
+	e.menuRows = nil
+	if e.search != nil {
+		columns, rows := e.menuArea(e.doc.Text)
+		e.menuRows = e.search.draw(columns, rows, e.compactMenuRows())
+		return
+	}
+	if !e.hasSelection() {
+		e.menu = e.suggest(e.doc)
 	}
 	if e.menu != nil {
-		e.menuRows = e.drawMenu(doc)
+		// Use the typed text, so that a long selected entry does not change the columns.
+		e.menu.arrange(e.menuArea(strings.TrimSuffix(e.input.before, e.menu.line()) + e.menu.typed + e.input.after))
+		e.menuRows = e.drawMenu(e.doc)
 	}
-	return nil
 }
 
 // suggest returns the menu for a line, or nil if it has none.
@@ -218,18 +257,10 @@ func (e *editor) suggest(doc prompt.Document) *menu {
 		return nil
 	}
 	line, list := lastLine(doc.TextBeforeCursor()), e.completer.suggest(doc)
-	if e.pendingTabLine != "" && !e.completer.isPending(e.pendingTabLine) {
-		if e.pendingTabLine == line && list != nil {
-			e.term.inject(firstTabKey)
-		}
-		e.pendingTabLine = ""
-		e.term.releaseDelayed()
-	}
 	m := newMenu(line, list, e.completer.sourceSuggestions)
 	if m == nil || e.menuClosed || wordAfterCursor(&doc) != "" {
 		return nil
 	}
-	m.arrange(e.menuArea(doc.Text))
 	return m
 }
 

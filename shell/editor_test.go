@@ -100,7 +100,7 @@ func TestTabCompletesCommonPrefix(t *testing.T) {
 	s.Send("\t")
 	s.Expect("say /app/o")
 	s.Expect("/app/other")
-	s.Send("\t\t\t\r")
+	s.Send("\t\t\t\r\r")
 	s.Expect("said [/app/other]")
 	s.quit()
 }

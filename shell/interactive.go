@@ -18,7 +18,7 @@ import (
 // The line editor requires a capable terminal, and Out must be os.Stdout.
 // Otherwise lines are read without an editor.
 func (s *Shell) Interactive(ctx context.Context) int {
-	s.history = openHistory(s.History, s.warnNoHistory)
+	s.history, s.interactive = openHistory(s.History, s.warnNoHistory), true
 	term, ok := s.openEditorTerminal()
 	if !ok {
 		return s.runWithoutEditor(ctx)
@@ -70,8 +70,8 @@ func (e *editor) loop(ctx context.Context) int {
 			e.lastStatus = e.fail(err)
 		case recalled != "":
 			e.recalledLine = recalled
-		default:
-			e.run(ctx, line)
+		case e.run(ctx, line):
+			e.term.keys = keyDecoder{} // the terminal driver has discarded only the input that was still unread
 		}
 		if status, ok := e.exitRequested(); ok {
 			return status
@@ -84,6 +84,8 @@ func (e *editor) loop(ctx context.Context) int {
 
 // readStatement lets the user edit lines until the statement is complete. Ctrl-C drops all of them.
 func (e *editor) readStatement(ctx context.Context) (text string, more bool) {
+	e.makeRaw()
+	defer e.term.restore()
 	var st statement
 	for {
 		line, more := e.read(ctx, st.text.Len() > 0)
@@ -101,12 +103,14 @@ func (e *editor) readStatement(ctx context.Context) (text string, more bool) {
 }
 
 // run runs a line as the interruptible foreground activity. It first waits for any completion call to return.
-func (e *editor) run(ctx context.Context, line string) {
+func (e *editor) run(ctx context.Context, line string) (interrupted bool) {
 	ctx, leave := e.foreground.enter(ctx)
 	defer leave()
 	if e.completer.awaitIdle(ctx) && e.evalEntered(ctx, line) == exitInterrupted {
 		fmt.Fprintln(e.Out) // start a new line after the ^C that the terminal echoed
+		return true
 	}
+	return ctx.Err() != nil
 }
 
 // evalEntered runs the submitted text, which may contain several pasted statements. A syntax error in any of
@@ -119,6 +123,7 @@ func (e *editor) evalEntered(ctx context.Context, text string) (status int) {
 	for _, line := range all {
 		if _, status := e.parseAndCheck(line); status != 0 {
 			e.addToHistory(line)
+			e.history.latest = text // Up recalls the whole paste
 			return status
 		}
 	}
@@ -139,7 +144,7 @@ func (e *editor) evalEntered(ctx context.Context, text string) (status int) {
 // exitStatus returns the code with which the shell must exit, or 0 to keep running.
 func (e *editor) exitStatus() int {
 	status := e.foreground.exitStatus()
-	if status == 0 && e.term.isHungUp() {
+	if status == 0 && e.term.hungUp {
 		return 128 + int(syscall.SIGHUP)
 	}
 	return status
@@ -153,8 +158,10 @@ func (e *editor) handleSignal(sig syscall.Signal) {
 	case isStopSignal(sig):
 		e.term.inject(string(rune(keySuspend)))
 	case sig == syscall.SIGINT:
-		e.term.inject(string(rune(keyInterrupt)))
-	default:
+		e.term.inject(interruptSignalKey)
+	case sig == syscall.SIGTERM, sig == syscall.SIGHUP:
 		e.term.inject(exitInputKey)
+	default: // the window was resized
+		e.term.wake()
 	}
 }

@@ -2,6 +2,7 @@ package shell
 
 import (
 	"bytes"
+	"slices"
 	"unicode/utf8"
 
 	"github.com/c-bata/go-prompt"
@@ -48,6 +49,9 @@ const (
 	nextPageKey       = "\x1b[next-page"
 	previousPageKey   = "\x1b[previous-page"
 )
+
+// interruptSignalKey is injected for SIGINT. It acts like a Ctrl-C at the end of the queued input.
+const interruptSignalKey = "\x1b[interrupt"
 
 // These sequences turn bracketed paste mode on and off.
 const (
@@ -111,33 +115,76 @@ func (k *keyDecoder) inPaste() bool {
 	return bytes.HasPrefix(k.pending, []byte(pasteBegin)) && !bytes.Contains(k.pending, []byte(pasteEnd))
 }
 
-// nextPaste returns pasteBegin and the whole pasted text as one key, or nil if the paste is incomplete. Ctrl-C
-// aborts a paste whose end marker never arrives.
-func (k *keyDecoder) nextPaste(timedOut bool) []byte {
-	key, rest, ended := bytes.Cut(k.pending, []byte(pasteEnd))
-	switch {
-	case ended:
-		k.pending = rest
-		return key
-	case timedOut && key[len(key)-1] == keyInterrupt:
-		k.pending = nil
-		return []byte{keyInterrupt}
+// awaitsPause reports whether the meaning of the last byte depends on whether more input follows at once. That applies
+// to Esc, and to Ctrl-C in a paste whose end marker may never arrive.
+func (k *keyDecoder) awaitsPause() bool {
+	n := len(k.pending)
+	if n == 0 || (k.pending[n-1] != keyEscape && k.pending[n-1] != keyInterrupt) {
+		return false
 	}
-	return nil
+	pasting := bytes.LastIndex(k.pending, []byte(pasteBegin)) > bytes.LastIndex(k.pending, []byte(pasteEnd))
+	return pasting == (k.pending[n-1] == keyInterrupt)
 }
 
-// next returns the next key: a control character, an escape sequence, or a run of printable characters. It
-// returns nil if the key is incomplete, since an escape sequence may span reads. If timedOut is set, no more
-// bytes are expected, and an incomplete sequence counts as a key, such as Escape.
-func (k *keyDecoder) next(timedOut bool) []byte {
+// pause records that no input has followed for a while. See awaitsPause.
+func (k *keyDecoder) pause() {
+	switch {
+	case !k.awaitsPause():
+	case k.pending[len(k.pending)-1] == keyEscape:
+		k.pending = append(k.pending, 0) // separates Esc from the next key
+	default:
+		k.pending = []byte{keyInterrupt}
+	}
+}
+
+// leadingText returns the queued text before the first control key.
+func (k *keyDecoder) leadingText() []byte {
+	if len(k.pending) == 0 || !isText(k.pending[0]) {
+		return nil
+	}
+	return k.pending[:keyLen(k.pending)]
+}
+
+// skipToInterrupt reports whether a Ctrl-C is queued. If so, it discards the keys before it, as the terminal driver
+// does. Leading text is kept, so that the cancelled line is shown as it was typed.
+func (k *keyDecoder) skipToInterrupt() bool {
+	if bytes.IndexByte(k.pending, keyInterrupt) < 0 {
+		return false
+	}
+	ahead := *k
+	for key := ahead.next(); key != nil; key = ahead.next() {
+		if key[0] == keyInterrupt {
+			k.pending = slices.Concat(k.leadingText(), key, ahead.pending)
+			return true
+		}
+	}
+	return false
+}
+
+// discardCommands discards the queued keys except for leading text, and reports whether they included Enter. An
+// incomplete key or paste is kept, because its remainder would otherwise be read as keys.
+func (k *keyDecoder) discardCommands() (hadEnter bool) {
+	text := k.leadingText()
+	for key := k.next(); key != nil; key = k.next() {
+		hadEnter = hadEnter || key[0] == '\r'
+	}
+	k.pending = slices.Concat(text, k.pending)
+	return hadEnter
+}
+
+// next returns the next key: a control character, an escape sequence, a run of printable characters, or pasteBegin
+// followed by a whole pasted text. It returns nil if the key is incomplete, since any of them may span reads.
+func (k *keyDecoder) next() []byte {
 	for {
 		if bytes.HasPrefix(k.pending, []byte(pasteBegin)) {
-			return k.nextPaste(timedOut)
+			key, rest, ended := bytes.Cut(k.pending, []byte(pasteEnd))
+			if !ended {
+				return nil
+			}
+			k.pending = rest
+			return key
 		}
 		n := keyLen(k.pending)
-		if n == 0 && timedOut {
-			n = len(k.pending)
-		}
 		if n == 0 {
 			return nil
 		}
@@ -146,7 +193,7 @@ func (k *keyDecoder) next(timedOut bool) []byte {
 		afterCtrlX := k.afterCtrlX
 		k.afterCtrlX = string(key) == "\x18"
 		switch {
-		case string(key) == pasteEnd:
+		case string(key) == pasteEnd, key[0] == 0: // to go-prompt, a zero byte means that there is no key
 			continue
 		case afterCtrlX && string(key) == "\x05": // Ctrl-X Ctrl-E, as in bash
 			return []byte(editorKey)
@@ -161,6 +208,8 @@ func (k *keyDecoder) next(timedOut bool) []byte {
 	}
 }
 
+func isText(c byte) bool { return c >= 0x20 && c != 0x7f }
+
 // keyLen returns the length of the first key in b, or 0 if it is incomplete.
 func keyLen(b []byte) int {
 	switch {
@@ -168,7 +217,7 @@ func keyLen(b []byte) int {
 		return 0
 	case b[0] == keyEscape:
 		return escapeLen(b)
-	case b[0] < 0x20 || b[0] == 0x7f:
+	case !isText(b[0]):
 		return 1
 	}
 	n := bytes.IndexFunc(b, func(r rune) bool { return r < 0x20 || r == 0x7f })
@@ -192,19 +241,23 @@ func escapeLen(b []byte) int {
 	if len(b) == 1 {
 		return 0
 	}
-	if b[1] == keyEscape { // Esc, and then another key
+	if b[1] == keyEscape || b[1] == keyInterrupt || b[1] == 0 { // Esc, and then another key
 		return 1
 	}
 	if b[1] != '[' && b[1] != 'O' {
-		return 2
+		if !utf8.FullRune(b[1:]) {
+			return 0
+		}
+		_, size := utf8.DecodeRune(b[1:])
+		return 1 + size
 	}
 	for i := 2; i < len(b); i++ {
+		if !isText(b[i]) || b[i] >= utf8.RuneSelf || i == longestEscape { // not a sequence after all, as after Alt-[
+			return i
+		}
 		if b[i] >= 0x40 && b[i] <= 0x7e && !(i == 2 && b[i] == '[') { // the Linux console sends ESC [ [ A
 			return i + 1
 		}
-	}
-	if len(b) > longestEscape {
-		return len(b)
 	}
 	return 0
 }

@@ -79,7 +79,7 @@ func TestDownArrowSelectsEntriesInCompletionMenu(t *testing.T) {
 	s.Expect("/app/other")
 	s.Send("\x1b[B\x1b[B")
 	s.Expect(reverseText + " /app/other")
-	s.Send("\r")
+	s.Send("\r\r")
 	s.Expect("said [/app/other]")
 }
 

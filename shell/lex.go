@@ -1,10 +1,7 @@
 package shell
 
 import (
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"strings"
 	"unicode/utf8"
 
@@ -30,6 +27,7 @@ type token struct {
 	operator        bool
 	quote           string       // the quote that is still open at the end of the line: ' or " or $'
 	err             *SyntaxError // why the word is invalid
+	jsonErr         *SyntaxError // why the multi-line JSON value that starts with this word is unusable
 	hereDoc         bool         // the token starts a here-document, and text is its delimiter
 	body            string       // the here-document's content
 	operatorOffsets []int        // line offsets of unquoted operator characters in the word, up to maxUnspaced
@@ -139,7 +137,8 @@ func (l *lexer) startsComment(i int, first bool) bool {
 
 // readWord reads the word at offset from.
 func (l *lexer) readWord(from int, first bool) token {
-	if to := l.jsonEnd(from); to > 0 {
+	to, jsonErr := l.jsonEnd(from)
+	if to > 0 {
 		return token{text: l.line[from:to], from: from, to: to}
 	}
 	if m := hereDocument().FindStringSubmatch(l.line[from:min(len(l.line), from+maxDelimiter)]); m != nil && l.dialect == native {
@@ -151,7 +150,7 @@ func (l *lexer) readWord(from int, first bool) token {
 	}
 	w := wordReader{lexer: l, from: from, at: from, isCommandName: first, ambiguousAt: -1}
 	w.read()
-	t := token{text: w.text.String(), from: from, to: w.at, quote: w.quote, operatorOffsets: w.operatorOffsets}
+	t := token{text: w.text.String(), from: from, to: w.at, quote: w.quote, jsonErr: jsonErr, operatorOffsets: w.operatorOffsets}
 	raw := l.line[from:w.at]
 	if l.dialect == native {
 		t.operator = operators[raw]
@@ -181,28 +180,6 @@ func redirection(text string) string {
 		return ""
 	}
 	return m[1]
-}
-
-// jsonEnd returns the end offset of the JSON object or array that starts at offset from, or 0 if there is
-// none. JSON is lexed as one literal word so that it keeps its quotes. JSON that contains no quotes does not
-// need that, and also yields 0.
-func (l *lexer) jsonEnd(from int) int {
-	if l.dialect != native || from < l.skipJSONUntil || (l.line[from] != '{' && l.line[from] != '[') {
-		return 0
-	}
-	var value json.RawMessage
-	d := json.NewDecoder(strings.NewReader(l.line[from:]))
-	err := d.Decode(&value)
-	if bad, ok := errors.AsType[*json.SyntaxError](err); ok {
-		l.skipJSONUntil = from + int(bad.Offset)
-	} else if errors.Is(err, io.ErrUnexpectedEOF) {
-		l.skipJSONUntil = len(l.line)
-	}
-	to := from + int(d.InputOffset())
-	if err != nil || !strings.Contains(string(value), `"`) || !l.isWordEnd(to) {
-		return 0
-	}
-	return to
 }
 
 // isWordEnd reports whether a word can end at offset i: before a blank, or before a semicolon and a blank.

@@ -79,6 +79,7 @@ func (m *menu) arrange(areaWidth, areaHeight int) {
 	room := max(areaWidth-cellPadding-reservedDescriptionWidth, areaWidth/2)
 	long := len(m.entries) > areaHeight
 	list := stripTypedPrefix(m.entries, m.typed, room, long)
+	m.labels, m.labelWidth, m.descriptionWidth = nil, 0, 0
 	for _, entry := range list {
 		m.labels = append(m.labels, entry.Text)
 		m.labelWidth = max(m.labelWidth, min(displayWidth(entry.Text), room))

@@ -22,12 +22,11 @@ var menuMoves = map[string]func(*menu){
 func (e *editor) menuKeys() (binds []prompt.ASCIICodeBind) {
 	for key, move := range menuMoves {
 		binds = append(binds, prompt.ASCIICodeBind{ASCIICode: []byte(key), Fn: func(b *prompt.Buffer) {
-			if e.search == nil {
-				e.moveSelection(b, move)
-			} else {
+			if e.search != nil {
 				move(&e.search.menu)
+			} else if e.awaitMenu(b) {
+				e.moveSelection(b, move)
 			}
-			e.term.unblockKeys(e.search != nil)
 		}})
 	}
 	return binds
@@ -45,6 +44,5 @@ func (e *editor) moveSelection(b *prompt.Buffer, move func(*menu)) bool {
 	b.InsertText(m.line(), false, true)
 	e.menuExpanded, e.expandedFor, e.tabInserted = true, m.typed, false
 	e.justSelected = m.selected != noSelection
-	e.term.setSelection(e.justSelected, m.columns > 1)
 	return true
 }

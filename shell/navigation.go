@@ -12,6 +12,7 @@ import (
 type navigation struct {
 	recallable  []string // the history lines that start with the typed text, followed by that text
 	recallIndex int      // the index of the line being shown
+	browsing    bool     // the user has neither changed the recalled line nor moved the cursor in it
 
 	goalColumn int       // the column that consecutive moves return to after passing a shorter row
 	goalFor    lineState // the input after the last of those moves
@@ -22,23 +23,24 @@ func (e *editor) moveVertically(b *prompt.Buffer, step int) {
 	switch {
 	case e.search != nil:
 		e.search.move(step)
-	case e.moveToRow(b, step):
-	case step > 0 && e.downEntersMenu(b.Text()):
-		e.selectNext(b)
+	case !e.browsing && e.moveToRow(b, step):
+	case step > 0 && e.downEntersMenu(b.Document()):
+		if e.awaitMenu(b) {
+			e.selectNext(b)
+		}
 	default:
 		e.recall(b, step)
 	}
-	e.term.unblockKeys(e.search != nil)
 }
 
 // downEntersMenu reports whether Down selects a suggestion. If the menu opened by itself on an empty word or in
 // multi-line input, a stray Down would add an operand that the user never asked for.
-func (e *editor) downEntersMenu(text string) bool {
-	if e.menu == nil || e.isRecalled(text) {
+func (e *editor) downEntersMenu(doc *prompt.Document) bool {
+	if e.isRecalled(doc.Text) {
 		return false
 	}
-	_, word := splitPartial(e.menu.typed)
-	return e.menuExpanded || (word != "" && !strings.Contains(text, editorNewline))
+	_, word := splitPartial(lastLine(doc.TextBeforeCursor()))
+	return e.menuExpanded || (word != "" && !strings.Contains(doc.Text, editorNewline))
 }
 
 // moveToRow moves the cursor to an adjacent row of multi-line input, and reports whether there is such a row. As in
@@ -89,7 +91,7 @@ func (e *editor) recall(b *prompt.Buffer, step int) {
 		e.recallIndex = len(e.recallable) - 1
 	}
 	if i := e.recallIndex + step; i >= 0 && i < len(e.recallable) {
-		e.recallIndex = i
+		e.recallIndex, e.browsing = i, true
 		replaceLine(b, toEditor(e.recallable[i]))
 	}
 }

@@ -21,8 +21,12 @@ type command struct {
 // empty reports whether the command has no text.
 func (c *command) empty() bool { return len(c.words) == 0 && c.systemCommand == "" }
 
-// parse splits a line into commands.
-func parse(line string) ([]command, error) {
+// parse splits a line of a script into commands.
+func parse(line string) ([]command, error) { return parseWith(line, startsWithName) }
+
+// parseWith splits a line into commands. If startsCommand is nil, unfinished JSON is always an error. Otherwise see
+// [endsAtFirstLine].
+func parseWith(line string, startsCommand func(line string) bool) ([]command, error) {
 	l := lexer{line: line, dialect: native}
 	tokens := l.tokens()
 	var all []command
@@ -39,6 +43,8 @@ func parse(line string) ([]command, error) {
 				return nil, &SyntaxError{Column: t.from + 1, Reason: "!! and !N recall a command only at the start of a line in an interactive shell"}
 			}
 			return append(all, c), nil
+		case t.jsonErr != nil && (startsCommand == nil || !endsAtFirstLine(line[t.from:], startsCommand)):
+			return nil, t.jsonErr
 		case t.err != nil:
 			return nil, t.err
 		case streamRedirectPattern().MatchString(line[t.from:t.to]):
@@ -132,10 +138,35 @@ func splitPartial(line string) (words []string, raw string) {
 }
 
 // statement accumulates input lines until they form a complete command. A command continues across lines
-// inside quotes, in a here-document, or after a backslash.
+// inside quotes or JSON, in a here-document, or after a backslash.
 type statement struct {
 	text       strings.Builder
 	terminator string // if set, only a line containing this text can complete the statement
+
+	// These fields describe an unfinished JSON value.
+	openBrackets int
+	jsonColumn   int // where the value starts
+	jsonLines    int // the lines after its first one, excluding blank lines and comments
+	firstLineEnd int // the offset in text at which its first line ends
+}
+
+// maxCheckedJSONLines is the number of lines of a JSON value that are validated as they arrive. The rest is validated
+// when the brackets are closed, because parsing after every line takes quadratic time.
+const maxCheckedJSONLines = 100
+
+// endsBefore reports whether the statement is complete without the next line of a script. See [endsAtFirstLine].
+func (s *statement) endsBefore(line string, startsCommand func(line string) bool) bool {
+	return s.openBrackets > 0 && s.jsonLines == 0 && !isBlankOrComment(line) && startsCommand(line)
+}
+
+// take returns the text of a script's statement, and resets s.
+func (s *statement) take() string {
+	text := s.text.String()
+	if s.openBrackets > 0 && s.jsonLines == 0 {
+		text = text[:s.firstLineEnd]
+	}
+	*s = statement{}
+	return text
 }
 
 // add appends a line. It returns true if no more lines are needed, because the statement is either complete
@@ -149,10 +180,21 @@ func (s *statement) add(line string) bool {
 	if begun && !strings.Contains(line+"\n", s.terminator) {
 		return false
 	}
-	s.terminator = ""
-	if _, err := parse(s.text.String()); err != nil {
-		if bad, ok := errors.AsType[*SyntaxError](err); ok {
-			s.terminator = bad.terminator
+	if s.openBrackets > 0 {
+		if isBlankOrComment(line) {
+			return false
+		}
+		s.jsonLines++
+		if s.openBrackets += bracketBalance(line); s.openBrackets > 0 && s.jsonLines > maxCheckedJSONLines {
+			return false
+		}
+	}
+	s.terminator, s.openBrackets = "", 0
+	_, err := parseWith(s.text.String(), nil)
+	if bad, ok := errors.AsType[*SyntaxError](err); ok {
+		s.terminator, s.openBrackets = bad.terminator, bad.openBrackets
+		if bad.Column != s.jsonColumn {
+			s.jsonColumn, s.jsonLines, s.firstLineEnd = bad.Column, 0, s.text.Len()
 		}
 	}
 	return s.terminator == ""

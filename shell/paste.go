@@ -137,6 +137,9 @@ func splitThroughShellEscape(text string) (all []string, rest string) {
 			line, rest, _ := strings.Cut(text[t.from:], "\n")
 			return append(all, text[start:t.from]+line), rest
 		}
+		if t.jsonErr != nil { // the end of the value is unknown
+			break
+		}
 		ended = t.operator && t.text == "\n" && !first
 		first = t.operator
 	}

@@ -41,6 +41,9 @@ func runTestShell(dir string) int {
 		_ = os.Setenv("TERM", "dumb") // Setenv cannot fail with a valid name and value
 	}
 	tabTimeout = testwait.Timeout
+	if exists(dir, "impatient") {
+		tabTimeout = 50 * time.Millisecond
+	}
 	left := false
 	s := &Shell{
 		In: os.Stdin, Out: os.Stdout, Err: os.Stderr, History: filepath.Join(dir, "history"),
@@ -220,7 +223,7 @@ func TestSlowCompletionDoesNotBlockTyping(t *testing.T) {
 	}
 	touch(t, dir, "go")
 	s.Expect("/app/other")
-	s.Send("\t\t\r")
+	s.Send("\t\t\r\r")
 	s.Expect("said [/app/one]")
 	s.quit()
 }

@@ -16,7 +16,8 @@ func TestArrowKeysMoveCursorBetweenRowsOfMultiLineInput(t *testing.T) {
 	start(t, t.TempDir()).runSteps([][2]string{
 		{"say old", "said [old]"},
 		{paste("say '\n日本語\n\nabc'") + keyUp + keyUp + "X", "said [\r\n日本X語\r\n\r\nabc]"},
-		{strings.Repeat(keyUp, 5), "said [old]"}, // Up moves through the previous command's four rows before it recalls "say old"
+		{keyUp + keyUp, "said [old]"},
+		{keyUp + keyUp + keyLeft + keyRight + keyUp + "Y", "語\r\nY\r\nabc]"}, // moving the cursor starts editing
 		{paste("say 'a\nbb\nc'") + keyUp + keyUp + keyDown + keyHome + "<" + keyEnd + ">", "said [a\r\n<bb>\r\nc]"},
 		{paste("say '\n"+long+"y'") + keyUp + "X", "said [\r\nxxX" + long[2:] + "y]"},
 		{paste("say 'a\nb") + "\x17\tc'", "said [a\r\n\tc]"},

@@ -110,7 +110,6 @@ func (e *editor) searchKeys() []prompt.KeyBind {
 			} else {
 				e.search.move(1)
 			}
-			e.term.unblockKeys(true)
 		}},
 		{Key: prompt.F22, Fn: e.runMatch},
 		{Key: prompt.ControlC, Fn: func(*prompt.Buffer) { e.endSearch() }},
@@ -130,13 +129,10 @@ func (e *editor) searchKeys() []prompt.KeyBind {
 // runMatch handles Enter during a search. It runs the match only if it was shown in full, and never runs the
 // search text itself.
 func (e *editor) runMatch(b *prompt.Buffer) {
-	if e.search == nil { // the previous key ended the search
-		e.term.inject("\r")
-		e.term.unblockKeys(false)
+	if e.search == nil {
 		return
 	}
 	if _, ok := e.search.match(); !ok && b.Text() != "" {
-		e.term.unblockKeys(true)
 		return
 	}
 	if e.search.shownInFull {
@@ -160,7 +156,6 @@ func (e *editor) editMatch(b *prompt.Buffer) {
 func (e *editor) endSearch() {
 	if e.search != nil {
 		e.search, e.prefix = nil, e.normalPrompt
-		e.term.unblockKeys(false)
 	}
 }
 

@@ -90,7 +90,8 @@ type Shell struct {
 	// Busy reports whether the running command handles signals.
 	Busy func() bool
 
-	lastStatus      int // the status of the last command
+	lastStatus      int  // the status of the last command
+	interactive     bool // the lines are typed at a prompt
 	history         *history
 	warnedNoHistory bool // the warning that the history cannot be saved was printed
 	backgroundOnce  sync.Once
@@ -153,7 +154,11 @@ func (s *Shell) Eval(ctx context.Context, line string) (status int) {
 // parseAndCheck parses and validates a line. If the line is invalid, it reports the error and returns a
 // nonzero exit code.
 func (s *Shell) parseAndCheck(line string) ([]command, int) {
-	commands, err := parse(line)
+	startsCommand := s.startsCommand
+	if s.interactive {
+		startsCommand = nil
+	}
+	commands, err := parseWith(line, startsCommand)
 	if err == nil {
 		err = s.checkSupported(commands)
 	}
@@ -290,7 +295,7 @@ func (s *Shell) Lines(ctx context.Context) int {
 	return 0
 }
 
-// statements yields the lines of In, joined where a quote or <<EOF continues. An incomplete statement at the
+// statements yields the lines of In, joined where a quote, JSON or <<EOF continues. An incomplete statement at the
 // end is included.
 func (s *Shell) statements(ctx context.Context) func(yield func(string, error) bool) {
 	return func(yield func(string, error) bool) {
@@ -300,24 +305,25 @@ func (s *Shell) statements(ctx context.Context) func(yield func(string, error) b
 			case err != nil:
 				yield("", err)
 				return
+			case st.endsBefore(line, s.startsCommand) && !yield(st.take(), nil):
+				return
 			case !st.add(line) && st.text.Len() <= maxLine:
 				continue
 			case st.text.Len() > maxLine:
 				yield("", errTooLong)
 				return
-			case !yield(st.text.String(), nil):
+			case !yield(st.take(), nil):
 				return
 			}
-			st = statement{}
 		}
 		if st.text.Len() > 0 && ctx.Err() == nil {
-			yield(st.text.String(), nil)
+			yield(st.take(), nil)
 		}
 	}
 }
 
 // errTooLong is the error of a line that exceeds maxLine.
-var errTooLong = fmt.Errorf("a line has more than %d bytes", maxLine)
+var errTooLong error = &SyntaxError{Reason: fmt.Sprintf("a line has more than %d bytes", maxLine)}
 
 // readResult is the result of reading a line.
 type readResult struct {

@@ -45,9 +45,6 @@ func (s *Shell) runStages(ctx context.Context, c command, in io.Reader, stages [
 	return 0
 }
 
-// hasResizeSignal reports whether window resizes are delivered as SIGWINCH.
-const hasResizeSignal = true
-
 // hasCapableTerminal reports whether TERM is set and there is a controlling terminal, without which go-prompt
 // panics.
 func hasCapableTerminal() bool {

@@ -77,8 +77,5 @@ func (s *Shell) runStages(ctx context.Context, c command, in io.Reader, stages [
 	return 0
 }
 
-// hasResizeSignal is false because on Windows a resize only wakes the keyboard read.
-const hasResizeSignal = false
-
 // hasCapableTerminal returns true, because every Windows console supports the editor without setting TERM.
 func hasCapableTerminal() bool { return true }

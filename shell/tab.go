@@ -11,17 +11,16 @@ import (
 
 // handleFirstTab handles Tab when no suggestion is selected. For an ambiguous word, it inserts only the common prefix
 // of the suggestions. It selects one only if the previous Tab inserted nothing. Otherwise a habitual double Tab after
-// "rm a" would pick an arbitrary operand. If the suggestions are still pending, it briefly delays further keys.
+// "rm a" would pick an arbitrary operand.
 func (e *editor) handleFirstTab(b *prompt.Buffer) {
-	defer e.term.unblockKeys(false)
-	e.menuClosed, e.pendingTabLine = false, ""
+	e.menuClosed = false
 	if e.search != nil {
 		e.editMatch(b)
 		return
 	}
 	before := b.Document().TextBeforeCursor()
 	line := lastLine(before)
-	if e.continuesStatement(before) || e.isPastingValue(line) {
+	if e.continuesStatement(before) {
 		b.InsertText(toEditor("\t"), false, true)
 		return
 	}
@@ -30,14 +29,13 @@ func (e *editor) handleFirstTab(b *prompt.Buffer) {
 		e.term.inject(firstTabKey)
 		return
 	}
-	if e.menu == nil {
-		e.completer.tabPressed = true
-		e.menu = e.suggest(*b.Document())
+	e.completer.tabPressed = true
+	if !e.awaitMenu(b) {
+		return
 	}
 	switch rest := e.completer.commonPrefixRemainder(line); {
-	case e.completer.isPending(line):
-		e.pendingTabLine = line
-		e.term.delayKeys()
+	case e.menu == nil && endsInOpenValue(line):
+		b.InsertText(toEditor("\t"), false, true)
 	case e.menu != nil && rest == "" && (len(e.menu.entries) == 1 || (e.menuExpanded && !e.tabInserted)):
 		e.selectNext(b)
 	default:
@@ -53,21 +51,15 @@ func (e *editor) continuesStatement(before string) bool {
 	return e.isContinuationLine || (end >= 0 && isUnfinished(before[:end]))
 }
 
-// isPastingValue reports whether a Tab after line belongs to a quoted value that is being pasted. Without bracketed
-// paste, the only sign of a paste is that more input is already waiting.
-func (e *editor) isPastingValue(line string) bool {
+// endsInOpenValue reports whether line ends inside a quoted or JSON value. A Tab there is text, because without
+// bracketed paste a pasted tab looks like a typed one.
+func endsInOpenValue(line string) bool {
 	words, _ := splitPartial(line)
-	return e.menu == nil && e.term.hasPendingInput() && len(words) >= valuePosition && isUnfinished(line)
+	return len(words) >= valuePosition && isUnfinished(line)
 }
 
 // isUnfinished reports whether the editor's text needs more lines, for example to close a quote.
 func isUnfinished(text string) bool { return !new(statement).add(fromEditor(text)) }
-
-// handleTab handles Tab while a suggestion is selected.
-func (e *editor) handleTab(b *prompt.Buffer) {
-	e.selectNext(b)
-	e.term.unblockKeys(false)
-}
 
 // selectNext selects the next suggestion, and accepts it if it is the only one.
 func (e *editor) selectNext(b *prompt.Buffer) {
@@ -81,7 +73,7 @@ func (e *editor) selectNext(b *prompt.Buffer) {
 		e.suffix = ""
 	case s.Parent:
 		e.suffix = "/"
-		e.term.swallowSlash()
+		e.term.addedSlash = true
 	case s.Open:
 		e.suffix = ""
 	default:

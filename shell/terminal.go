@@ -3,11 +3,11 @@
 package shell
 
 import (
-	"bytes"
 	"context"
 	"math"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -17,27 +17,26 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/input"
 )
 
-// terminal implements go-prompt's ConsoleParser. go-prompt's own parser cannot restore the terminal settings,
-// because it modifies its saved copy.
+// terminal queues the user's keys, and implements go-prompt's ConsoleParser. go-prompt's own parser cannot restore the
+// terminal settings, because it modifies its saved copy.
+//
+// go-prompt calls Read in a separate goroutine, which would read ahead. Read therefore only returns the keys that the
+// editor passes to handOver, one at a time.
 type terminal struct {
-	keyboard      *input.Keyboard
-	columns, rows int // the size at the last read, to detect resizes without SIGWINCH
+	keyboard *input.Keyboard
+	handoff  chan string   // carries a key from handOver to Read
+	ended    chan struct{} // closed when go-prompt's Input is about to return
+	reading  atomic.Bool   // go-prompt has called Read since Setup
 
-	firstKeyDelivered atomic.Bool   // Read has returned a key since Setup
-	keyReady          chan struct{} // receives a token for each key after the first; see awaitKey
+	// Only the editor's goroutine uses these fields.
+	keys       keyDecoder
+	lastInput  time.Time // when the last byte arrived
+	pasted     string    // the text of the latest pasteBegin key
+	hungUp     bool      // the terminal was closed
+	addedSlash bool      // Tab has added a / to a word, so ignore a typed one
 
-	mu                 sync.Mutex
-	keys               keyDecoder
-	injectedKeys       []string    // keys that the shell generates
-	pendingPastes      []string    // texts that the editor has yet to insert
-	hungUp             bool        // the terminal was closed
-	awaitingKeyHandler bool        // a key in blockingKeys is still being handled
-	inHistorySearch    bool        // Enter accepts the line that Ctrl-R has found
-	hasSelection       bool        // a suggestion is selected, so Tab, Up and Down move the selection
-	menuHasColumns     bool        // the menu has several columns, so Left and Right move the selection too
-	addedSlash         bool        // Tab has added a / to a word, so ignore a typed one
-	delayTimer         *time.Timer // non-nil while keys are delayed after Tab; see delayKeys
-	awaitingSetup      bool        // return no keys until the next Setup
+	mu           sync.Mutex
+	injectedKeys []string // keys that the shell generates
 }
 
 func openTerminal(f *os.File) (*terminal, error) {
@@ -45,39 +44,49 @@ func openTerminal(f *os.File) (*terminal, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &terminal{keyboard: keyboard, keyReady: make(chan struct{}, maxReadAheadKeys)}, nil
+	return &terminal{keyboard: keyboard, handoff: make(chan string)}, nil
 }
 
 // close restores the terminal.
 func (t *terminal) close() {
-	_ = t.TearDown() // cannot fail
+	t.restore()
 	t.keyboard.Close()
 }
 
-// Setup sets the terminal to raw mode.
-func (t *terminal) Setup() error {
-	t.mu.Lock()
-	t.awaitingSetup, t.awaitingKeyHandler = false, false
-	t.pendingPastes = nil // go-prompt has dropped the keys that it read ahead
-	t.mu.Unlock()
-	t.firstKeyDelivered.Store(false)
-	for len(t.keyReady) > 0 { // drain the tokens left over from the previous line
-		<-t.keyReady
-	}
-	t.releaseDelayed()
-	t.inject(redrawKey) // see awaitKey
-	t.updateSize()
+// makeRaw sets the terminal to raw mode and queues the input that was typed ahead. If the terminal may have truncated
+// that input, makeRaw discards all of it and returns an error.
+func (t *terminal) makeRaw() error {
 	t.keyboard.Raw()
 	_, _ = os.Stdout.WriteString(enableBracketedPaste)
+	b := make([]byte, readSize)
+	n, _, _ := t.keyboard.Read(b, 0) // the next read returns the error again
+	if !input.MayBeTruncated(b[:n]) {
+		t.queue(b[:n])
+		return nil
+	}
+	t.keys = keyDecoder{}
+	var err error
+	for woken := false; err == nil && (n > 0 || woken); {
+		n, woken, err = t.keyboard.Read(b, input.PasteGap)
+	}
+	return input.ErrTruncated
+}
+
+// restore restores the original terminal settings without discarding type-ahead input.
+func (t *terminal) restore() {
+	_, _ = os.Stdout.WriteString(disableBracketedPaste) // commands that read the terminal must not see paste markers
+	t.keyboard.Restore()
+}
+
+// Setup is called at the start of go-prompt's Input.
+func (t *terminal) Setup() error {
+	t.ended = make(chan struct{})
+	t.reading.Store(false)
 	return nil
 }
 
-// TearDown restores the original terminal settings without discarding type-ahead input.
-func (t *terminal) TearDown() error {
-	_, _ = os.Stdout.WriteString(disableBracketedPaste) // commands that read the terminal must not see paste markers
-	t.keyboard.Restore()
-	return nil
-}
+// TearDown does nothing, because the terminal must stay in raw mode between the lines of a statement.
+func (*terminal) TearDown() error { return nil }
 
 // restoreOnPanic wraps ask so that a panic restores the terminal. ask runs in its own goroutine, where a
 // panic terminates the process.
@@ -89,7 +98,7 @@ func (t *terminal) restoreOnPanic(ask func(context.Context, []string) []Suggesti
 		returned := false
 		defer func() {
 			if !returned {
-				_ = t.TearDown() // cannot fail
+				t.restore()
 			}
 		}()
 		list := ask(ctx, words)
@@ -111,66 +120,35 @@ func (t *terminal) windowSize() (columns, rows int) {
 	return columns, rows
 }
 
-// updateSize records the size of the window, and reports whether it has changed.
-func (t *terminal) updateSize() bool {
-	columns, rows := t.columns, t.rows
-	t.columns, t.rows = t.windowSize()
-	return t.columns != columns || t.rows != rows
-}
-
-// maxReadAheadKeys is the capacity of terminal.keyReady. It is larger than the number of keys that go-prompt
-// reads ahead, so that sending on that channel never blocks.
-const maxReadAheadKeys = 1024
-
-// Read returns the next key, or a zero byte if there is none yet.
+// Read returns the next key, or a zero byte if go-prompt is waiting for its reading goroutine to exit.
 func (t *terminal) Read() ([]byte, error) {
-	key := t.read()
-	if key[0] != 0 && t.firstKeyDelivered.Swap(true) {
-		t.keyReady <- struct{}{}
+	if !t.reading.Swap(true) {
+		return []byte(redrawKey), nil // the editor gets control after each redraw
 	}
-	return key, nil
-}
-
-// awaitKey blocks go-prompt's main loop until Read has returned another key. Left alone, that loop polls
-// every 10 ms, which delays the echo. awaitKey is reached only after a redraw, so Setup injects a first key
-// to trigger one.
-func (t *terminal) awaitKey() {
-	if t.firstKeyDelivered.Load() {
-		<-t.keyReady
-		time.Sleep(handoffDelay)
+	select {
+	case key := <-t.handoff:
+		return []byte(key), nil
+	case <-t.ended:
+		return []byte{0}, nil
 	}
 }
 
-// handoffDelay allows time for a key returned by Read to reach go-prompt's main loop.
+// handOver passes a key to go-prompt.
+func (t *terminal) handOver(key string) {
+	t.handoff <- key
+	time.Sleep(handoffDelay)
+}
+
+// handoffDelay allows time for a key returned by Read to reach go-prompt's main loop. If that loop finds no key, it
+// sleeps for 10 ms, which delays the echo.
 const handoffDelay = 50 * time.Microsecond
 
-// escapeTimeout limits the wait for the rest of an incomplete key sequence.
-const escapeTimeout = 50 * time.Millisecond
-
-// read waits for a key or a wake-up.
-func (t *terminal) read() []byte {
-	if key, ok := t.nextKey(false); ok {
-		return key
-	}
-	pause := time.Duration(-1)
-	if t.hasPendingInput() {
-		pause = escapeTimeout
-	}
-	b := make([]byte, 4096)
-	n, woken, err := t.keyboard.Read(b, pause)
-	if err != nil {
-		t.hangUp()
-	}
-	if !hasResizeSignal && t.updateSize() {
-		t.inject(exitInputKey)
-	}
-	t.mu.Lock()
-	t.keys.add(b[:n])
-	t.mu.Unlock()
-	t.readPaste(n)
-	key, _ := t.nextKey(n == 0 && !woken)
-	return key
-}
+const (
+	// escapeTimeout is the pause after which an escape byte counts as the Esc key.
+	escapeTimeout = 50 * time.Millisecond
+	noTimeout     = time.Duration(-1)
+	readSize      = 4096
+)
 
 // A read of more than minPasteBytes is assumed to be part of a paste. The rest of the paste is expected
 // within pasteTimeout.
@@ -179,152 +157,71 @@ const (
 	pasteTimeout  = 5 * time.Millisecond
 )
 
-// readPaste reads the rest of a paste after an initial read of n bytes. go-prompt redraws the line for each
-// key, so delivering the paste in many pieces would be slow.
-func (t *terminal) readPaste(n int) {
-	b := make([]byte, 4096)
-	for n > minPasteBytes || (n > 0 && t.inPaste()) {
-		n, _, _ = t.keyboard.Read(b, pasteTimeout) // ignore the error, which the next read returns again, and a wake-up, since nextKey checks for injected keys
-		t.mu.Lock()
-		t.keys.add(b[:n])
-		t.mu.Unlock()
+// readInput waits up to timeout for input or a wake-up, and queues the input. It reads a whole paste at once, because
+// redrawing the line after each piece would be slow.
+func (t *terminal) readInput(timeout time.Duration) {
+	ambiguous := t.keys.awaitsPause()
+	if ambiguous && timeout != 0 {
+		timeout = escapeTimeout
+	}
+	b := make([]byte, readSize)
+	n, woken, err := t.keyboard.Read(b, timeout)
+	t.hungUp = t.hungUp || err != nil
+	if ambiguous && n == 0 && !woken && time.Since(t.lastInput) >= escapeTimeout {
+		t.keys.pause()
+	}
+	for t.queue(b[:n]); n > minPasteBytes || (n > 0 && t.keys.inPaste()); t.queue(b[:n]) {
+		n, _, _ = t.keyboard.Read(b, pasteTimeout) // the next read returns the error again
 	}
 }
 
-// nextKey returns the next injected or typed key, or a zero byte if there is none. The second result is false
-// if the caller should wait for more input.
-//
-// After a key that makes go-prompt's Input return, nextKey delivers no keys until the next Setup, because
-// go-prompt would read them ahead and lose them. timedOut is set if the wait for the rest of a partial key
-// has expired.
-func (t *terminal) nextKey(timedOut bool) ([]byte, bool) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.awaitingSetup || t.awaitingKeyHandler {
-		return []byte{0}, true
+func (t *terminal) queue(b []byte) {
+	if len(b) > 0 {
+		t.keys.add(b)
+		t.lastInput = time.Now()
 	}
-	if !timedOut && !t.hungUp && t.keys.inPaste() { // deliver no key during a paste: it could make Input return and leave raw mode before the rest is read
-		return []byte{0}, false
-	}
-	if t.hasSelection { // a redraw would accept the selected suggestion
-		t.injectedKeys = slices.DeleteFunc(t.injectedKeys, func(key string) bool { return key == redrawKey })
-	}
-	var key []byte
-	pressed := len(t.injectedKeys) > 0
-	if pressed {
-		key = []byte(t.injectedKeys[0])
-		t.injectedKeys = t.injectedKeys[1:]
-	} else if t.delayTimer == nil {
-		key = t.nextTypedKey(timedOut)
-	}
-	if !pressed {
-		key = t.translate(key)
-	}
-	if len(key) == 0 {
-		return []byte{0}, false
-	}
-	t.hasSelection = false // the handler of a menu key sets it again
-	t.awaitingKeyHandler = blockingKeys[string(key)] || menuMoves[string(key)] != nil
-	t.awaitingSetup = key[0] == '\r' || key[0] == keySuspend || string(key) == exitInputKey
-	return key, true
 }
 
-// translate replaces a typed key whose meaning depends on the search or the menu.
-func (t *terminal) translate(key []byte) []byte {
-	switch k := string(key); {
-	case k == "\t" && !t.hasSelection:
-		return []byte(firstTabKey)
-	case k == keyDown && !t.hasSelection:
-		return []byte(unselectedDownKey)
-	case k == keyDown:
-		return []byte(nextEntryKey)
-	case k == keyUp && t.hasSelection, k == keyShiftTab:
-		return []byte(previousEntryKey)
-	case k == keyRight && t.hasSelection && t.menuHasColumns:
-		return []byte(nextColumnKey)
-	case k == keyLeft && t.hasSelection && t.menuHasColumns:
-		return []byte(previousColumnKey)
-	case k == keyPageDown:
-		return []byte(nextPageKey)
-	case k == keyPageUp:
-		return []byte(previousPageKey)
-	case k == keyUp:
-		return []byte(unselectedUpKey)
-	case k == "\r" && t.inHistorySearch:
-		return []byte(acceptMatchKey)
-	}
-	return key
-}
-
-// setSelection records whether a suggestion is selected, and whether its menu has several columns.
-func (t *terminal) setSelection(choosing, inColumns bool) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.hasSelection, t.menuHasColumns = choosing, inColumns
-}
-
-// blockingKeys are the keys whose handlers may inject a key or change the meaning of later keys. No further
-// key is delivered until the handler calls unblockKeys. The same applies to the keys in menuMoves.
-var blockingKeys = map[string]bool{"\t": true, firstTabKey: true, string(rune(keySearch)): true, acceptMatchKey: true, pasteBegin: true, unselectedUpKey: true, unselectedDownKey: true, editorKey: true}
-
-// nextTypedKey returns the next typed key. It skips a slash if Tab has already added one.
-func (t *terminal) nextTypedKey(timedOut bool) []byte {
-	key := t.keys.next(timedOut)
-	if t.addedSlash && len(key) > 0 {
+// takeTyped dequeues a typed key, or returns "". It skips a slash if Tab has already added one.
+func (t *terminal) takeTyped() string {
+	t.keys.skipToInterrupt()
+	key := string(t.keys.next())
+	if t.addedSlash && key != "" {
 		t.addedSlash = false
-		key = bytes.TrimPrefix(key, []byte("/"))
+		if key = strings.TrimPrefix(key, "/"); key == "" {
+			return t.takeTyped()
+		}
 	}
-	if text, ok := bytes.CutPrefix(key, []byte(pasteBegin)); ok {
-		t.pendingPastes = append(t.pendingPastes, string(text))
-		return []byte(pasteBegin)
+	if text, ok := strings.CutPrefix(key, pasteBegin); ok {
+		t.pasted = text
+		return pasteBegin
 	}
 	return key
 }
 
-// takePasted dequeues the text of the oldest unhandled paste.
-func (t *terminal) takePasted() string {
+// takeInjected dequeues a synthetic key, or returns "".
+func (t *terminal) takeInjected() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	text := t.pendingPastes[0]
-	t.pendingPastes = slices.Delete(t.pendingPastes, 0, 1)
-	return text
-}
-
-func (t *terminal) inPaste() bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.keys.inPaste()
-}
-
-// tabTimeout limits how long keys typed after Tab are delayed. They wait for the suggestions so that they are
-// inserted after the completed text. Tests increase it.
-var tabTimeout = 500 * time.Millisecond
-
-// delayKeys delays the following keys until releaseDelayed is called, or for tabTimeout.
-func (t *terminal) delayKeys() {
-	t.releaseDelayed()
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.delayTimer = time.AfterFunc(tabTimeout, t.releaseDelayed)
-}
-
-// releaseDelayed releases the delayed keys, and discards repeated Tabs.
-func (t *terminal) releaseDelayed() {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.delayTimer != nil {
-		t.delayTimer.Stop()
-		t.delayTimer = nil
-		t.keys.pending = bytes.TrimLeft(t.keys.pending, "\t")
-		t.wake()
+	switch {
+	case t.hungUp:
+		return exitInputKey
+	case len(t.injectedKeys) == 0:
+		return ""
 	}
+	key := t.injectedKeys[0]
+	t.injectedKeys = t.injectedKeys[1:]
+	if key == interruptSignalKey {
+		t.keys = keyDecoder{}
+		return string(rune(keyInterrupt))
+	}
+	return key
 }
 
-// swallowSlash discards the next typed character if it is a slash, because Tab has just inserted one.
-func (t *terminal) swallowSlash() {
+func (t *terminal) hasInjected() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.addedSlash = true
+	return t.hungUp || len(t.injectedKeys) > 0
 }
 
 // inject queues a synthetic key, unless the same key is already queued.
@@ -339,31 +236,3 @@ func (t *terminal) inject(key string) {
 
 // wake interrupts a blocked keyboard read.
 func (t *terminal) wake() { t.keyboard.Wake() }
-
-// unblockKeys resumes key delivery after a key in blockingKeys. searching reports whether a history search is
-// active.
-func (t *terminal) unblockKeys(searching bool) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.awaitingKeyHandler, t.inHistorySearch = false, searching
-}
-
-func (t *terminal) hangUp() {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.hungUp = true
-	t.injectedKeys = []string{exitInputKey}
-}
-
-// hasPendingInput reports whether input has been read but not yet delivered as a key.
-func (t *terminal) hasPendingInput() bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return len(t.keys.pending) > 0
-}
-
-func (t *terminal) isHungUp() bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.hungUp
-}

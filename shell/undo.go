@@ -28,20 +28,35 @@ type undoStack struct {
 	lastChangeAddedChar bool // the last change has added one character
 }
 
-// record notes the state of the line after a key.
-func (u *undoStack) record(doc prompt.Document) {
+// record notes the state of the line after a key. Typed text is recorded character by character, so that the changes do
+// not depend on how many characters arrived together.
+func (u *undoStack) record(state lineState, typed bool) {
+	if added, grown := strings.CutPrefix(state.before, u.current.before); typed && grown {
+		start := len(u.current.before)
+		for _, r := range added {
+			start += utf8.RuneLen(r)
+			u.push(lineState{state.before[:start], state.after}, string(r))
+		}
+	}
 	last := u.current
-	u.current = stateOf(&doc)
-	if doc.Text == last.text() {
+	if state.text() == last.text() {
+		u.current = state
 		u.lastChangeAddedChar = u.lastChangeAddedChar && u.current == last
 		return
 	}
-	added, grown := strings.CutPrefix(u.current.before, last.before)
-	typed := grown && u.current.after == last.after && utf8.RuneCountInString(added) == 1
-	if !typed || !u.lastChangeAddedChar || added == " " || added == "/" {
-		u.earlier = append(u.earlier[max(0, len(u.earlier)+1-maxUndo):], last)
+	added, grown := strings.CutPrefix(state.before, last.before)
+	if !grown || state.after != last.after || utf8.RuneCountInString(added) != 1 {
+		added = ""
 	}
-	u.lastChangeAddedChar = typed
+	u.push(state, added)
+}
+
+// push records a change. char is the character that it added, or "" for any other change.
+func (u *undoStack) push(state lineState, char string) {
+	if char == "" || char == " " || char == "/" || !u.lastChangeAddedChar {
+		u.earlier = append(u.earlier[max(0, len(u.earlier)+1-maxUndo):], u.current)
+	}
+	u.current, u.lastChangeAddedChar = state, char != ""
 }
 
 // undo restores the line before its last change.

@@ -39,6 +39,8 @@ func (s *Shell) runWithoutEditor(ctx context.Context) int {
 		switch {
 		case errors.Is(err, io.EOF):
 			return f.exitStatus()
+		case errors.Is(err, input.ErrTruncated):
+			s.lastStatus = s.fail(err)
 		case err != nil && !cancelled:
 			return s.fail(err)
 		}

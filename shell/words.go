@@ -11,15 +11,19 @@ import (
 
 // SyntaxError is an error in a line.
 type SyntaxError struct {
-	Column int // 1-based position of the error
+	Column int // 1-based position of the error, or 0 if it concerns the whole line
 	Reason string
 
-	fix        string // a suggested correction, or ""
-	terminator string // if set, the input is only incomplete, and a later line containing this text can complete it
+	fix          string // a suggested correction, or ""
+	terminator   string // if set, the input is only incomplete, and a later line containing this text can complete it
+	openBrackets int    // the nesting depth at the end of an unfinished JSON value
 }
 
 func (e *SyntaxError) Error() string {
-	text := fmt.Sprintf("column %d: %s", e.Column, e.Reason)
+	text := e.Reason
+	if e.Column > 0 {
+		text = fmt.Sprintf("column %d: %s", e.Column, text)
+	}
 	if e.fix != "" && len(e.fix) <= maxFixLength {
 		text += ": type " + e.fix
 	}
@@ -82,7 +86,7 @@ func quote(w string) string {
 // needsQuotes reports whether name, or a prefix of it that Tab may have inserted, must be quoted at the start
 // of a path.
 func needsQuotes(name string) bool {
-	return quote(name) != name || strings.IndexByte("<>|&;", name[0]) >= 0 || strings.HasPrefix(name, "$?") || strings.Index(name, ">") == 1
+	return quote(name) != name || isOpenJSON(name) || strings.IndexByte("<>|&;", name[0]) >= 0 || strings.HasPrefix(name, "$?") || strings.Index(name, ">") == 1
 }
 
 func singleQuoted(w string) string {

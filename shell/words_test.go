@@ -101,11 +101,12 @@ func TestKeyDecoderSplitsInputIntoTextAndControlKeys(t *testing.T) {
 		var got []string
 		for _, in := range c.in {
 			k.add([]byte(in))
-			for key := k.next(false); key != nil; key = k.next(false) {
+			for key := k.next(); key != nil; key = k.next() {
 				got = append(got, string(key))
 			}
 		}
-		for key := k.next(true); key != nil; key = k.next(true) { // simulate the timeout for an incomplete key
+		k.pause()
+		for key := k.next(); key != nil; key = k.next() {
 			got = append(got, string(key))
 		}
 		assert.Equal(t, c.want, got, "keys decoded from %q", c.in)

@@ -10,22 +10,23 @@ type writer struct {
 	prompt.VT100Writer
 	term     *terminal
 	draw     func()
+	nextKey  func() string
 	rendered bool // go-prompt has rendered the line since the last Flush
 }
 
 // ShowCursor is go-prompt's last call before it flushes a rendered line.
 func (w *writer) ShowCursor() { w.rendered = true }
 
-// Flush draws the line if go-prompt has rendered it, and then blocks until the next key. Otherwise it wakes the
-// keyboard read, because go-prompt may be about to wait for that read to return.
+// Flush draws the line if go-prompt has rendered it, and then blocks until the next key.
 func (w *writer) Flush() error {
 	w.VT100Writer = prompt.VT100Writer{}
 	if !w.rendered {
-		w.term.wake()
 		return nil
 	}
 	w.rendered = false
 	w.draw()
-	w.term.awaitKey()
+	if w.term.reading.Load() { // go-prompt renders once before it starts to read
+		w.term.handOver(w.nextKey())
+	}
 	return nil
 }

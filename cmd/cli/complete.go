@@ -23,6 +23,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/unixcompat"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
+	"github.com/zooctl/zooctl/internal/completion"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell"
@@ -55,7 +56,11 @@ func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.She
 	if err := a.resolveSettings(cmd); err != nil {
 		return nil, cobra.ShellCompDirectiveError
 	}
-	ctx, cancel := context.WithTimeout(cmd.Context(), completionTimeout)
+	timeout := completionTimeout
+	if a.Shell.Interactive { // zooctl's own shell completes in the background
+		timeout = completion.Timeout
+	}
+	ctx, cancel := context.WithTimeout(cmd.Context(), timeout)
 	defer cancel()
 	cut := strings.LastIndexByte(word, '/') + 1
 	typed, stem := word[:cut], word[cut:]
@@ -70,10 +75,12 @@ func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.She
 	}
 	conn, err := a.Conn(ctx)
 	if err != nil {
+		children.ReportToCompletion(ctx, err)
 		return nil, cobra.ShellCompDirectiveError
 	}
 	known, _, err := conn.Children(ctx, dir)
 	if err != nil {
+		children.ReportToCompletion(ctx, err)
 		return nil, directive
 	}
 	known = children.Visible(known)

@@ -3,6 +3,7 @@ package repl
 import (
 	"bytes"
 	"context"
+	"errors"
 	"maps"
 	"sync"
 	"time"
@@ -10,13 +11,14 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/completion"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell"
 )
 
 const (
 	// listTimeout limits how long reading a child list may take.
-	listTimeout = 10 * time.Second
+	listTimeout = completion.Timeout
 	// cacheIdleTimeout is how long the watches are kept after completion last used them.
 	cacheIdleTimeout = time.Minute
 	// maxCachedLists is the maximum number of cached child lists, each of which has a watch.
@@ -31,11 +33,11 @@ type childCache struct {
 
 	mu           sync.Mutex
 	ensemble     cli.Ensemble
-	secrets      map[string][]byte // the secrets that the session was opened with
-	session      *listSession      // nil until one is needed
-	lists        map[string]*znodeList
-	last         *znodeList // the most recently requested list
-	descriptions descriptions
+	secrets      map[string][]byte     // the secrets that the session was opened with
+	session      *listSession          // nil until one is needed
+	lists        map[string]*znodeList // nil for an invalidated list, whose watch the server still has
+	last         *znodeList            // the most recently requested list
+	descriptions *descriptions
 	timer        *time.Timer // closes the session when it is idle
 	wg           sync.WaitGroup
 }
@@ -51,6 +53,8 @@ type znodeList struct {
 	ready chan struct{} // closed once names and err are set
 	names []string      // sorted
 	err   error
+
+	outdated chan struct{} // closed by childCache.invalidate
 }
 
 // listSession is the session for completion, which may still be connecting.
@@ -63,7 +67,7 @@ type listSession struct {
 }
 
 func newChildCache(s suggestionView) *childCache {
-	return &childCache{view: s, idleTimeout: cacheIdleTimeout}
+	return &childCache{view: s, idleTimeout: cacheIdleTimeout, descriptions: &descriptions{}}
 }
 
 // children returns the sorted child names of path. On a cache miss it calls [shell.Later] before blocking, so
@@ -96,13 +100,14 @@ func (z *childCache) list(a *cli.App, path string) (*znodeList, error) {
 	z.mu.Lock()
 	defer z.mu.Unlock()
 	secrets := a.Shell.TypedSecrets()
-	if chosen != z.ensemble || !maps.EqualFunc(secrets, z.secrets, bytes.Equal) || (z.lists[path] == nil && len(z.lists) >= maxCachedLists) {
+	_, watched := z.lists[path]
+	if chosen != z.ensemble || !maps.EqualFunc(secrets, z.secrets, bytes.Equal) || (!watched && len(z.lists) >= maxCachedLists) {
 		z.clearLocked()
 		z.ensemble, z.secrets = chosen, secrets
 	}
 	l := z.lists[path]
 	if l == nil {
-		l = &znodeList{ready: make(chan struct{})}
+		l = &znodeList{ready: make(chan struct{}), outdated: make(chan struct{})}
 		if z.lists == nil {
 			z.lists = make(map[string]*znodeList)
 		}
@@ -166,6 +171,8 @@ func (z *childCache) loadAndWatch(s *listSession, path string, l *znodeList) {
 	if err == nil {
 		select {
 		case <-list.Stale():
+		case <-l.outdated:
+			return
 		case <-ctx.Done():
 		}
 	}
@@ -180,16 +187,39 @@ func (z *childCache) loadAndWatch(s *listSession, path string, l *znodeList) {
 	}
 }
 
-// read lists and watches the children of path. It syncs first, so the list reflects earlier writes from other
+// read lists and watches the children of path. It also syncs, so the list reflects earlier writes from other
 // sessions even on a lagging server.
+//
+// Both requests share one round trip, in either order. If the list missed a write, its watch fires before the sync
+// returns, and the list is read again. So is a missing znode, which has no watch.
 func (s *listSession) read(ctx context.Context, path string) (children.List, error) {
 	if s.err != nil {
 		return children.List{}, s.err
 	}
-	if err := s.conn.Sync(ctx, path); err != nil {
+	synced := make(chan error, 1)
+	go func() { synced <- s.conn.Sync(ctx, path) }()
+	list, err := children.Watch(ctx, s.conn, path)
+	if err := <-synced; err != nil {
 		return children.List{}, err
 	}
-	return children.Watch(ctx, s.conn, path)
+	if errors.Is(err, ops.ErrNoNode) || len(list.Stale()) > 0 {
+		return children.Watch(ctx, s.conn, path)
+	}
+	return list, err
+}
+
+// invalidate forgets the lists and descriptions after a command that may have changed them. The watch events for
+// those changes could arrive after the next Tab.
+func (z *childCache) invalidate() {
+	z.mu.Lock()
+	defer z.mu.Unlock()
+	for path, l := range z.lists {
+		if l != nil {
+			close(l.outdated)
+			z.lists[path] = nil
+		}
+	}
+	z.descriptions = &descriptions{}
 }
 
 // clearLocked closes the session and clears the cache. The caller holds mu.
@@ -199,7 +229,7 @@ func (z *childCache) clearLocked() {
 	}
 	z.session = nil
 	z.lists = nil
-	z.descriptions = descriptions{}
+	z.descriptions = &descriptions{}
 }
 
 // reload clears the cache and refreshes the suggestions after an outage. Pending reads are restarted, because

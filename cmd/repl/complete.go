@@ -18,6 +18,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
+	"github.com/zooctl/zooctl/internal/completion"
 	"github.com/zooctl/zooctl/shell"
 )
 
@@ -170,7 +171,8 @@ func (z *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, st
 	c.handled = true
 	all, err := z.children(cmd.Context(), a, dir)
 	if err != nil {
-		return true // completion shows no errors
+		children.ReportToCompletion(cmd.Context(), err)
+		return true
 	}
 	names := cli.WithPrefix(all, stem)
 	if len(names) == 0 {
@@ -184,10 +186,10 @@ func (z *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, st
 		names = slices.SortedFunc(slices.Values(names[:min(total, maxSorted)]), children.Compare)
 	}
 	names = names[:min(len(names), maxSuggested)]
-	if total == 1 {
-		z.awaitDescription(cmd.Context(), dir, names[0])
-	}
 	about := z.describe(dir, names)
+	if total == 1 && about[0].fetchedAt.IsZero() { // the description determines whether Tab appends a space or a slash
+		completion.Report(cmd.Context(), completion.Pending)
+	}
 	locations := spec.Of(cmd).Takes(spec.Location)
 	for i, name := range names {
 		if strings.ContainsFunc(name, unicode.IsControl) {

@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/subprocess"
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/shell"
@@ -32,6 +34,7 @@ func runInteractive(ctx context.Context, a *cli.App, s *shell.Shell, history str
 		reporter.afterCommand(a.PromptState().Session)
 		return prompt(a)
 	}
+	invalidateAfterWrites(a, s, lists)
 	run := s.Run
 	s.Run = func(ctx context.Context, words []string) int {
 		status := run(ctx, words)
@@ -50,6 +53,22 @@ func runInteractive(ctx context.Context, a *cli.App, s *shell.Shell, history str
 		return cli.SignalBase + int(signalled.Signal)
 	}
 	return status
+}
+
+// invalidateAfterWrites makes s invalidate lists after every command that is not known to be read-only.
+func invalidateAfterWrites(a *cli.App, s *shell.Shell, lists *childCache) {
+	redirect, system := s.Redirect, s.System
+	s.Redirect = func(ctx context.Context, words []string, in io.Reader, out io.Writer) int {
+		if spec.Of(a.Nested(a.Streams()).Command(expandAlias(a, words))).Access != spec.AccessRead {
+			defer lists.invalidate()
+		}
+		return redirect(ctx, words, in, out)
+	}
+	s.Run = func(ctx context.Context, words []string) int { return s.Redirect(ctx, words, nil, nil) }
+	s.System = func(ctx context.Context, line string, in io.Reader) int {
+		defer lists.invalidate()
+		return system(ctx, line, in)
+	}
 }
 
 // startFreshRow moves the cursor to the next row unless it is already in the first column. It prints a full

@@ -45,7 +45,7 @@ the shell exits. A relative path always refers to a znode. To refer to a local f
   ; && ||      separate commands
   &            run the command in the background; see 'jobs' and 'kill'
   | > !        pipe, redirect or run a program; sh handles the rest of the line
-  <<EOF        start a here-document; quoted text can also span lines
+  <<EOF        start a here-document; quoted text and JSON can also span lines
 
 You can pipe output back into a zooctl command, as in: get /a | sed s/x/y/ | set /a -. Put spaces
 around operators, because znode names can contain the same characters. Pasted text runs only after
@@ -86,6 +86,9 @@ func runShell(ctx context.Context, a *cli.App, history string) int {
 		return runInteractive(ctx, a, s, history)
 	}
 	a.Shell.Script = true
+	if a.CanPrompt() {
+		s.In = input.Reader(ctx, s.In) // detects lines that the terminal has truncated
+	}
 	script := plaintext.NewReader(s.In)
 	script.MaxLine = maxSourceLine
 	s.In = script
@@ -192,8 +195,8 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 		},
 		CompleteFile: func(_ context.Context, word string) []shell.Suggestion { return suggestFiles(line, word) },
 		Fail: func(err error) int {
-			if bad, ok := errors.AsType[*shell.SyntaxError](err); ok {
-				err = &cli.Failure{Op: "shell", Err: &cli.UsageError{Reason: bad.Error()}}
+			if _, ok := errors.AsType[*shell.SyntaxError](err); ok || errors.Is(err, input.ErrTruncated) {
+				err = &cli.Failure{Op: "shell", Err: &cli.UsageError{Reason: err.Error()}}
 			}
 			return line.Report(context.Background(), err)
 		},

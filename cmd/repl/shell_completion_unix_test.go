@@ -123,7 +123,7 @@ func TestCompletionMenuShowsOnlyChildNamesIfParentPathIsLong(t *testing.T) {
 	w.Send("ls " + parent + "/e")
 	w.Shows(" endpoints ")
 	w.Shows(" errors ")
-	w.Send(down + down + "\r")
+	w.Send(down + down + "\r\r")
 	w.Shows("\nlatest\n")
 	w.Send("exit\r")
 	w.Ends()

@@ -8,14 +8,11 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/shell"
 )
 
 const (
 	// descriptionTTL is the age after which the next key press refetches a description.
 	descriptionTTL = 2 * time.Second
-	// descriptionWait is the maximum wait for the description of a unique match.
-	descriptionWait = 300 * time.Millisecond
 	// maxDescriptions limits the cached descriptions.
 	maxDescriptions = 10000
 )
@@ -25,7 +22,6 @@ const (
 type descriptions struct {
 	byPath   map[string]description // by path
 	fetching bool
-	fetched  chan struct{} // closed when the latest fetch completes
 }
 
 type description struct {
@@ -54,38 +50,14 @@ func (z *childCache) describe(dir string, names []string) []description {
 	}
 	if s := z.session; len(old) > 0 && !z.descriptions.fetching && s != nil {
 		z.descriptions.fetching = true
-		answered := make(chan struct{})
-		z.descriptions.fetched = answered
-		z.wg.Go(func() { // exits on the reply, after listTimeout, or when the session is closed
-			defer close(answered)
-			z.fetchDescriptions(s, old)
-		})
+		cache := z.descriptions
+		z.wg.Go(func() { z.fetchDescriptions(s, cache, old) }) // exits on the reply, after listTimeout, or when the session is closed
 	}
 	return all
 }
 
-// awaitDescription waits briefly for the description of a unique match, which determines whether Tab appends
-// a space or a slash.
-func (z *childCache) awaitDescription(ctx context.Context, dir, name string) {
-	ctx, cancel := context.WithTimeout(ctx, descriptionWait)
-	defer cancel()
-	for range 2 { // the fetch in flight may be for other znodes
-		if !z.describe(dir, []string{name})[0].fetchedAt.IsZero() {
-			return
-		}
-		z.mu.Lock()
-		answered := z.descriptions.fetched
-		z.mu.Unlock()
-		shell.Later(ctx)
-		select {
-		case <-answered:
-		case <-ctx.Done():
-		}
-	}
-}
-
 // fetchDescriptions reads descriptions and redraws the suggestions.
-func (z *childCache) fetchDescriptions(s *listSession, paths []string) {
+func (z *childCache) fetchDescriptions(s *listSession, cache *descriptions, paths []string) {
 	var found []ops.Found
 	<-s.dialDone // does not block: the session has returned a list
 	if s.err == nil {
@@ -93,17 +65,17 @@ func (z *childCache) fetchDescriptions(s *listSession, paths []string) {
 		defer cancel()
 		found, _ = s.conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true}) // on error, show the names without descriptions
 	}
-	if z.cacheDescriptions(s, paths, found) {
+	if z.cacheDescriptions(cache, paths, found) {
 		z.view.Renew()
 	}
 }
 
-// cacheDescriptions stores the fetched descriptions and reports whether it stored any.
-func (z *childCache) cacheDescriptions(s *listSession, paths []string, found []ops.Found) bool {
+// cacheDescriptions stores the fetched descriptions and reports whether the suggestions must be computed again.
+func (z *childCache) cacheDescriptions(cache *descriptions, paths []string, found []ops.Found) bool {
 	z.mu.Lock()
 	defer z.mu.Unlock()
-	if z.session != s {
-		return false
+	if z.descriptions != cache { // the cache was cleared, and Tab may be waiting for another fetch
+		return true
 	}
 	if z.descriptions.byPath == nil || len(z.descriptions.byPath) > maxDescriptions {
 		z.descriptions.byPath = make(map[string]description)

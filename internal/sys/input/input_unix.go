@@ -17,7 +17,12 @@ func readFile(ctx context.Context, f *os.File, b []byte) (int, error) {
 		return 0, err
 	}
 	var waitErr error
-	if err := raw.Control(func(fd uintptr) { waitErr = awaitInput(ctx, int(fd)) }); err != nil {
+	wait := func(fd uintptr) {
+		if waitErr = awaitInput(ctx, int(fd)); waitErr == nil {
+			waitErr = rejectTruncatedLine(int(fd))
+		}
+	}
+	if err := raw.Control(wait); err != nil {
 		return 0, err
 	}
 	if waitErr != nil {

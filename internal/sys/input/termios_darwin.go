@@ -11,3 +11,6 @@ const (
 // minimumRead is VMIN in raw mode. It is 1 so that a zero-byte read means a hangup, which [pollInput] cannot
 // detect on macOS.
 const minimumRead = 1
+
+// rejectTruncatedLine returns nil, because a full terminal buffer on macOS also drops the newline.
+func rejectTruncatedLine(int) error { return nil }

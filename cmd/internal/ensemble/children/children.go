@@ -4,9 +4,11 @@ package children
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/completion"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -40,3 +42,10 @@ func (l List) Stale() <-chan ops.Event { return l.events }
 
 // Cooldown returns how long to wait before the next automatic refresh.
 func (l List) Cooldown() time.Duration { return max(0, time.Until(l.nextRead)) }
+
+// ReportToCompletion tells the shell's line editor that a child list is unknown, unless err is a definite answer.
+func ReportToCompletion(ctx context.Context, err error) {
+	if !errors.Is(err, ops.ErrNoNode) && !errors.Is(err, ops.ErrNoAuth) && !errors.Is(err, ops.ErrBadPath) {
+		completion.Report(ctx, completion.Failed)
+	}
+}

@@ -1,0 +1,129 @@
+package shell
+
+import (
+	"encoding/json"
+	"errors"
+	"io"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// scanJSON returns the length of the JSON value at the start of text, or the length up to the error. The error is
+// io.ErrUnexpectedEOF if more lines could complete the value.
+func scanJSON(text string) (int, error) {
+	d := json.NewDecoder(io.MultiReader(strings.NewReader(text), strings.NewReader("\n")))
+	err := d.Decode(new(json.RawMessage))
+	if bad, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return min(int(bad.Offset), len(text)), err
+	} else if err != nil {
+		return len(text), err
+	}
+	return int(d.InputOffset()), nil
+}
+
+// isOpenJSON reports whether line, which must not be empty, is the first line of a longer JSON object or array.
+func isOpenJSON(line string) bool {
+	if line[0] != '{' && line[0] != '[' {
+		return false
+	}
+	_, err := scanJSON(line)
+	return errors.Is(err, io.ErrUnexpectedEOF)
+}
+
+// jsonEnd returns the end offset of the JSON object or array that starts at offset from, or 0 if there is none. JSON is
+// lexed as one literal word so that it keeps its quotes and newlines. JSON that contains neither also yields 0.
+//
+// The error describes an argument that is still open at the end of its first line, and is unfinished or invalid.
+func (l *lexer) jsonEnd(from int) (int, *SyntaxError) {
+	if l.dialect != native || from < l.skipJSONUntil || (l.line[from] != '{' && l.line[from] != '[') {
+		return 0, nil
+	}
+	n, err := scanJSON(l.line[from:])
+	value, to := l.line[from:from+n], from+n
+	if err != nil {
+		l.skipJSONUntil = to
+	} else if l.isWordEnd(to) && strings.ContainsAny(value, "\"\n") {
+		return to, nil
+	}
+	unfinished := errors.Is(err, io.ErrUnexpectedEOF)
+	switch first, _, multiLine := strings.Cut(value, "\n"); {
+	case !unfinished && (!multiLine || !isOpenJSON(first)), !l.argumentCanContinue():
+		return 0, nil
+	case unfinished:
+		return 0, &SyntaxError{Column: from + 1, Reason: "the JSON value is not closed", terminator: "\n", openBrackets: bracketBalance(value)}
+	case err == nil:
+		err = errors.New("text follows the closing bracket")
+	}
+	return 0, &SyntaxError{Column: from + 1, Reason: "the multi-line value is not valid JSON: " + err.Error() + "; quote a value that is not JSON"}
+}
+
+// argumentCanContinue reports whether the next word is an argument that may span lines. That excludes command names,
+// text for the system shell, and lines that a here-document follows.
+func (l *lexer) argumentCanContinue() bool {
+	if len(l.scanned) == 0 || len(l.pendingHereDocs) > 0 {
+		return false
+	}
+	for i, t := range slices.Backward(l.scanned) {
+		if t.operator {
+			return i < len(l.scanned)-1 && systemPrefixByOperator[t.text] == ""
+		}
+	}
+	return true
+}
+
+// bracketBalance returns the number of brackets that some lines of JSON open, minus the number that they close.
+func bracketBalance(lines string) (open int) {
+	inString := false
+	for i := 0; i < len(lines); i++ {
+		switch c := lines[i]; {
+		case c == '\\':
+			i++
+		case c == '"':
+			inString = !inString
+		case inString:
+		case c == '{', c == '[':
+			open++
+		case c == '}', c == ']':
+			open--
+		}
+	}
+	return open
+}
+
+func isBlankOrComment(line string) bool {
+	line = strings.TrimSpace(line)
+	return line == "" || line[0] == '#'
+}
+
+// endsAtFirstLine reports whether a command or the end of the script follows the first line of text. An open bracket in
+// that line is then an ordinary character, as in "set /separator [".
+func endsAtFirstLine(text string, startsCommand func(line string) bool) bool {
+	_, rest, _ := strings.Cut(text, "\n")
+	for line := range strings.Lines(rest) {
+		if !isBlankOrComment(line) {
+			return startsCommand(line)
+		}
+	}
+	return true
+}
+
+// startsCommand reports whether line, which must not be blank, starts with a command. Quotes are not removed, because
+// "get" in quotes is a JSON string.
+func (s *Shell) startsCommand(line string) bool {
+	words := strings.Fields(strings.ReplaceAll(line, ";", " ;"))
+	if words[0][0] == '!' {
+		return true
+	}
+	if s.FindCommand == nil {
+		return startsWithName(line)
+	}
+	names, known := s.FindCommand(words)
+	return known && len(names) > 0
+}
+
+// startsWithName replaces [Shell.startsCommand] where the commands are unknown.
+func startsWithName(line string) bool {
+	word := strings.Fields(line)[0]
+	return strings.TrimFunc(word, unicode.IsLetter) == "" && !json.Valid([]byte(word))
+}
