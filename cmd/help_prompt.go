@@ -8,7 +8,7 @@ import (
 
 var promptKeys = [][2]string{
 	{"Tab", "complete a word; Tab again or Down selects a menu item"},
-	{"Up, Down", "move between rows, then recall matching commands"},
+	{"Up, Down", "recall matching commands, or move between rows"},
 	{"Right", "accept the grey suggestion; Alt-F accepts one word"},
 	{"Ctrl-R", "search the history; Enter runs, Tab edits, Ctrl-G cancels"},
 	{"Alt-B, Alt-F", "move by one word; Alt-Backspace and Alt-D cut one word"},

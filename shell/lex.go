@@ -175,6 +175,9 @@ var (
 // redirection returns the operator if text begins like >FILE or >>FILE. A comparison with a number,
 // such as >3 or >=1k, is a word.
 func redirection(text string) string {
+	if !strings.HasPrefix(text, ">") { // the cost of a match grows with the rest of the line
+		return ""
+	}
 	m := fileRedirectPattern().FindStringSubmatch(text)
 	if m == nil || comparisonPattern().MatchString(text) {
 		return ""

@@ -134,7 +134,9 @@ func (z *childCache) connect(a *cli.App) *listSession {
 	z.session = s
 	own := *a        // copy, because the session outlives this completion request
 	z.wg.Go(func() { // exits when the session is closed or lost
-		s.conn, s.err = own.Keep(s.ctx, false).Open(s.ctx)
+		s.conn, s.err = own.Keep(s.ctx, false).OpenWith(s.ctx, func(c *ops.Config) {
+			c.ConnectTimeout = max(c.ConnectTimeout, listTimeout)
+		})
 		close(s.dialDone)
 		if s.err == nil {
 			select {

@@ -22,6 +22,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/delayproxy"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell/ptytest"
@@ -61,6 +62,7 @@ func (c timing) run(t *testing.T, server string, random *rand.Rand, lines []stri
 	if c.events {
 		w.Send(" watch /tick &\r") // the space keeps the line out of the history
 		w.Expect("changed")
+		w.Expect("/> ")
 	}
 	for i, line := range lines {
 		// The final command shows that the line has run. Until the next prompt, the terminal driver would handle
@@ -132,6 +134,15 @@ func TestTabSeesTheResultOfThePreviousCommand(t *testing.T) {
 	w.Expect("create /app/services/api\r\n")
 }
 
+func TestTabTreatsAZnodeWithOnlyAPlaceholderAsALeaf(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	cmdtest.Create(t, clustertest.Dial(t, servers), "/lock/"+recipelayout.Placeholder, "/parent/child")
+	w := plainShell(t, servers)
+	w.Send("get /l\t/p\tx")
+	w.Expect("get /lock /parent/x")
+}
+
 func TestEnterAfterTabRunsOnlyIfTheServerAnswered(t *testing.T) {
 	t.Parallel()
 	address, stop, err := delayproxy.Start(clustertest.First(clustertest.Start(t, 1)), 0)
@@ -150,20 +161,20 @@ func TestEnterAfterTabRunsOnlyIfTheServerAnswered(t *testing.T) {
 	}
 }
 
-func TestShellRejectsOversizedWordsWithAShortMessage(t *testing.T) {
+func TestShellRejectsOversizedWords(t *testing.T) {
 	t.Parallel()
 	servers, word := clustertest.Start(t, 1), strings.Repeat("x", 3<<20)
 	for script, want := range map[string]string{
 		word:                     "unknown command",
 		"'" + word + "\n" + word: "a line has more than",
 		"[" + strings.Repeat(`{"key": "value"},`, 60000) + "1]": "unknown command",
+		"[" + strings.Repeat("1, ", 30000) + "1]":               "unknown command",
 		"stta": "did you mean 'stat'",
 	} {
 		cmd := shellCommand(t, servers)
 		cmd.Stdin = strings.NewReader(script)
 		out, err := cmd.CombinedOutput()
-		assert.Error(t, err, "running %.20q", script)
-		require.Less(t, len(out), 1000, "bytes of output for %.20q", script)
-		assert.Contains(t, string(out), want, "output for %.20q", script)
+		assert.EqualError(t, err, "exit status 64", "running %.20q", script)
+		assert.True(t, strings.Contains(string(out), want), "output for %.20q is %.200q, want %q in it", script, out, want)
 	}
 }

@@ -3,16 +3,20 @@ package repl
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
 const (
 	// descriptionTTL is the age after which the next key press refetches a description.
 	descriptionTTL = 2 * time.Second
+	// maxPipelined is the number of znodes up to which readStats sends extra requests to save a round trip.
+	maxPipelined = 50
 	// maxDescriptions limits the cached descriptions.
 	maxDescriptions = 10000
 )
@@ -63,11 +67,33 @@ func (z *childCache) fetchDescriptions(s *listSession, cache *descriptions, path
 	if s.err == nil {
 		ctx, cancel := context.WithTimeout(s.ctx, listTimeout)
 		defer cancel()
-		found, _ = s.conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true}) // on error, show the names without descriptions
+		found, _ = readStats(ctx, s.conn, paths) // on error, show the names without descriptions
 	}
 	if z.cacheDescriptions(cache, paths, found) {
 		z.view.Renew()
 	}
+}
+
+// readStats reads Stats whose child counts exclude placeholder znodes. HideKeepers looks for those in a second round
+// trip, which would delay Tab.
+func readStats(ctx context.Context, conn *ops.Conn, paths []string) ([]ops.Found, error) {
+	if len(paths) > maxPipelined {
+		return conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true})
+	}
+	all := slices.Clone(paths)
+	for _, path := range paths {
+		all = append(all, ops.Join(path, recipelayout.Placeholder))
+	}
+	found, err := conn.ReadAll(ctx, all, ops.Want{Stat: true})
+	if err != nil {
+		return nil, err
+	}
+	for i, placeholder := range found[len(paths):] {
+		if placeholder.Err == nil && placeholder.Stat.Czxid <= found[i].Stat.Pzxid { // a newer one is not in the count
+			found[i].Stat.NumChildren--
+		}
+	}
+	return found[:len(paths)], nil
 }
 
 // cacheDescriptions stores the fetched descriptions and reports whether the suggestions must be computed again.
