@@ -113,6 +113,12 @@ func TestUsageErrorsSuggestCorrectCommand(t *testing.T) {
 		"ls --limit x":             "run 'zooctl help ls' for usage\nhint: example: zooctl ls ",
 		"pool submit /p x --after": "example: zooctl pool submit /jobs video.webm --after render",
 
+		"lock run --max 3 /l -- job":      "'zooctl semaphore run --permits 3 /l -- job'",
+		"lock /l --permits=3 -- job":      "'zooctl semaphore run /l --permits",
+		"lock run /l -j 3 -- job":         "'zooctl semaphore run /l --permits 3 -- job'",
+		"lock run /l --max 3 -s -- job":   "use 'semaphore run'",
+		"lock run /l --max 3m -- job":     "'zooctl lock run /l --max-hold 3m -- job'",
+		"lock run /l make -j 3":           "'zooctl lock run /l -- make ARGS'",
 		"lock acquire try /l -- job":      `unknown command "acquire"`,
 		"lock acquire try -- job":         `unknown command "acquire"`,
 		"elect /e sudo -- job":            "'zooctl elect run /e --id sudo -- job'",

@@ -26,7 +26,8 @@ func newLockRun(a *cli.App) *cobra.Command {
 		Long: `Wait for a lock, run a command, and release the lock, as flock does on one machine.
 
 Locks are granted in request order. With several paths, zooctl acquires all the locks or none, which
-prevents deadlocks. zooctl returns CMD's exit code, or one of the codes below.
+prevents deadlocks. zooctl returns CMD's exit code, or one of the codes below. To let several
+commands run at once, use 'semaphore run'.
 
 The lock works with Curator, kazoo and go-zookeeper locks on the same path. zooctl warns if
 kazoo's plain Lock ignores a --shared --layout kazoo holder.

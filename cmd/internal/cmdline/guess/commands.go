@@ -26,6 +26,10 @@ const OperatorSpacingHint = "the zooctl shell recognizes operators only as separ
 // maxSuggestedPages limits the number of help pages in a hint.
 const maxSuggestedPages = 3
 
+// maxWordLength is the length in bytes above which a word gets no suggestions. Such a word is usually misplaced data,
+// and comparing it with every command would take too much time and memory.
+const maxWordLength = 4096
+
 // Suggestion holds the hint and example that accompany a usage error.
 type Suggestion struct {
 	Hint    string
@@ -46,6 +50,8 @@ func SuggestCommand(parent *cobra.Command, word string, topics ...Page) Suggesti
 		return Suggestion{Hint: hint}
 	}
 	switch {
+	case len(word) > maxWordLength:
+		return Suggestion{Hint: listCommands.With("commands")}
 	case strings.ContainsAny(word, "|>;&"):
 		return Suggestion{Hint: OperatorSpacingHint}
 	case parent.HasParent():
@@ -125,6 +131,9 @@ func SubcommandNames(group *cobra.Command) string {
 // SimilarCommands returns the visible subcommands of parent that word could be a misspelling or a prefix of,
 // or that list word in SuggestFor.
 func SimilarCommands(parent *cobra.Command, word string) []*cobra.Command {
+	if len(word) > maxWordLength {
+		return nil
+	}
 	for _, c := range visibleSubcommands(parent) {
 		for i, name := 1, c.Name(); i < len(name); i++ {
 			if word == name[:i-1]+name[i:i+1]+name[i-1:i]+name[i+1:] {
@@ -163,7 +172,8 @@ func confusedWith(cmd *cobra.Command) []*cobra.Command {
 
 // filterByKeyword filters commands in place, keeping those that declare word as a name, an alias or in SuggestFor.
 func filterByKeyword(commands []*cobra.Command, word string) []*cobra.Command {
-	return slices.DeleteFunc(commands, func(c *cobra.Command) bool { return !slices.Contains(keywords(c), strings.ToLower(word)) })
+	word = strings.ToLower(word)
+	return slices.DeleteFunc(commands, func(c *cobra.Command) bool { return !slices.Contains(keywords(c), word) })
 }
 
 func keywords(c *cobra.Command) []string {

@@ -65,6 +65,9 @@ func (c corrector) search(globals []string, t translation, depth int) (found []t
 	if len(t.words) == 0 || passesFlagsOn(cmd) {
 		return nil
 	}
+	if c.suggests() && asksForSemaphore(cmd, rest) { // the similar --max-hold would terminate the job
+		return c.search(globals, translation{words: slices.Concat([]string{"semaphore", "run"}, rest)}, depth)
+	}
 	if !spec.Has(cmd, spec.Group) {
 		tokens := c.correctFlags(cmd, rest)
 		if t.needsPath && !startsWithPath(cmd, tokens) {

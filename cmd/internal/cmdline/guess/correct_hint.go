@@ -16,6 +16,10 @@ const correctedLine hints.Hint = "did you mean `zooctl {words}`?"
 // maxCorrections is the largest number of alternatives that still makes a useful hint.
 const maxCorrections = 3
 
+// maxCorrectedLine is the length in bytes above which a line is not corrected. The search takes quadratic time, and
+// the hint would repeat the whole line.
+const maxCorrectedLine = 8 << 10
+
 // HintOptions describes the circumstances of a failed command line.
 type HintOptions struct {
 	HasInput    bool // stdin is a pipe or a file
@@ -27,6 +31,9 @@ type HintOptions struct {
 // CorrectionHint returns a hint that shows the user's own command line with its mistakes corrected, or "" if it
 // finds no correction. root must be the complete command tree.
 func CorrectionHint(root *cobra.Command, words []string, opts HintOptions) string {
+	if len(strings.Join(words, " ")) > maxCorrectedLine {
+		return ""
+	}
 	c, typed := corrector{root, &opts}, token.Read(root, words)
 	globals, rest := c.cutGlobalFlags(words)
 	var alternatives []token.Line

@@ -17,7 +17,7 @@ import (
 // Add new guesses only as suggestions. An accepted synonym can never be withdrawn, and it may mean something
 // else to the user than it does here.
 var flagSynonyms = []struct{ flag, accepted, suggested string }{
-	{"--permits", "--limit --max --count --size --slots --leases --max-leases --concurrency", "-j"},
+	{"--permits", "--limit --max --count --size --slots --leases --max-leases --concurrency", "-j --jobs --parallel --holders --max-holders"},
 	{"--members", "--count --size --parties --participants", "--min --nodes"},
 	{"--jobs", "--concurrency --parallel --workers", "--threads"},
 	{"--connections", "--clients", "--concurrency --threads -c"},
@@ -114,11 +114,41 @@ func replaceSynonyms(cmd *cobra.Command, words []string) []string {
 	return words
 }
 
+// LimitsHolders reports whether an unknown flag of cmd may ask for a lock with several holders, which is a semaphore.
+func LimitsHolders(cmd *cobra.Command, typed string) bool {
+	for _, row := range flagSynonyms {
+		if row.flag == "--permits" && fullName(cmd) == "lock run" {
+			return slices.Contains(strings.Fields(row.flag+" "+row.accepted+" "+row.suggested), typed)
+		}
+	}
+	return false
+}
+
+// asksForSemaphore reports whether the words after cmd's name give a number to a flag that [LimitsHolders] accepts.
+func asksForSemaphore(cmd *cobra.Command, words []string) bool {
+	for tokens := []token.Token(nil); len(words) > 0 && !startsProgram(cmd, tokens, words); {
+		next, rest := token.Next(token.FlagsOf(cmd), words)
+		if next[0].Kind == token.Unknown {
+			name, value, attached := strings.Cut(words[0], "=")
+			if !attached && len(rest) > 0 {
+				value = rest[0]
+			}
+			return LimitsHolders(cmd, name) && token.IsNumber(value)
+		}
+		tokens, words = append(tokens, next...), rest
+	}
+	return false
+}
+
 // SuggestFlagOwner is called for a flag that cmd does not have. It suggests the subcommands or sibling
 // commands that do have it, if any.
 func SuggestFlagOwner(cmd *cobra.Command, typed string) Suggestion {
 	if !cmd.HasParent() {
 		return Suggestion{}
+	}
+	if LimitsHolders(cmd, typed) {
+		owner := subcommand(subcommand(cmd.Root(), "semaphore"), "run")
+		return Suggestion{"to allow several holders, use '" + fullName(owner) + "' with --permits", Example(owner, "--permits")}
 	}
 	candidates := [][]*cobra.Command{visibleSubcommands(cmd), confusedWith(cmd)}
 	if run := ImpliedRun(cmd); run != nil {
