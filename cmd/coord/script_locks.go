@@ -88,21 +88,24 @@ func remainingLockEnv(getenv func(string) string, files []string) string {
 	return lockenv.Filter(getenv(lockenv.LocksVariable), kept)
 }
 
-// shellCommand returns the unset and export commands that apply v in a POSIX shell.
+// shellCommand returns the commands that apply v in a POSIX shell or in fish. fish has no unset command, so it gets
+// empty values instead.
 func (v envVars) shellCommand() string {
-	export, unset := "", ""
+	export, unset, empty := "", "", ""
 	for _, name := range slices.Sorted(maps.Keys(v)) {
 		if v[name] == "" {
 			unset += " " + name
+			empty += " " + name + "="
 		} else {
 			export += " " + name + "=" + shellquote.Quote(v[name])
 		}
 	}
-	switch {
-	case export == "":
-		return "unset" + unset
-	case unset == "":
-		return "export" + export
+	var commands []string
+	if unset != "" {
+		commands = append(commands, "command -v unset >/dev/null && unset"+unset+" || export"+empty)
 	}
-	return "unset" + unset + "; export" + export
+	if export != "" {
+		commands = append(commands, "export"+export)
+	}
+	return strings.Join(commands, "; ")
 }
