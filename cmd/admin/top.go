@@ -57,7 +57,7 @@ each sample.
 			}
 			every := time.Duration(interval)
 			if !a.Terminal || !a.CanPrompt() || a.Output != "text" || count > 0 || a.Shell.Getenv("TERM") == "dumb" {
-				return a.Print(render.Stream[serverLoad]{Events: streamLoads(cmd.Context(), a, m, every, timeout, count), Columns: loadColumns})
+				return a.Print(render.Stream[serverLoad]{Events: streamLoads(cmd.Context(), a, m, every, timeout, count), Columns: loadColumns(a.Terminal)})
 			}
 			if trace, _ := cmd.Flags().GetBool("trace"); trace {
 				return cli.UsageErrorf(cmd, "--trace cannot be used with the full-screen display; add -n to print lines instead")

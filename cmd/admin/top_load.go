@@ -50,6 +50,14 @@ func (n metricValue) MarshalJSON() ([]byte, error) { return []byte(n.text("null"
 // String formats n for a table.
 func (n metricValue) String() string { return n.text("-") }
 
+// milliseconds is like String, but adds the unit.
+func (n metricValue) milliseconds() string {
+	if math.IsNaN(float64(n)) {
+		return n.String()
+	}
+	return n.String() + "ms"
+}
+
 func (n metricValue) text(missing string) string {
 	if math.IsNaN(float64(n)) {
 		return missing
@@ -105,15 +113,27 @@ func serverLoads(s, earlier *health.Picture) []serverLoad {
 	return all
 }
 
-// loadColumns are the columns of top's non-interactive output.
-var loadColumns = []render.Column[serverLoad]{
-	{Name: "time", Cell: func(l serverLoad) any { return l.Time }},
-	{Name: "server", Cell: func(l serverLoad) any { return l.Server }},
-	{Name: "role", Cell: func(l serverLoad) any { return cmp.Or(l.Role, "-") }},
-	{Name: "requests", Cell: func(l serverLoad) any { return l.Requests }},
-	{Name: "latency", Cell: func(l serverLoad) any { return l.Latency }},
-	{Name: "outstanding", Cell: func(l serverLoad) any { return l.Outstanding }},
-	{Name: "connections", Cell: func(l serverLoad) any { return l.Connections }},
-	{Name: "watches", Cell: func(l serverLoad) any { return l.Watches }},
-	{Name: "behind", Cell: func(l serverLoad) any { return l.Behind }},
+// loadColumns returns the columns of top's non-interactive output.
+func loadColumns(terminal bool) []render.Column[serverLoad] {
+	return []render.Column[serverLoad]{
+		{Name: "time", Cell: func(l serverLoad) any {
+			if terminal { // a relative time is useless in a stream
+				return l.Time.Local().Format(time.TimeOnly)
+			}
+			return l.Time
+		}},
+		{Name: "server", Cell: func(l serverLoad) any { return l.Server }},
+		{Name: "role", Cell: func(l serverLoad) any { return cmp.Or(l.Role, "-") }},
+		{Name: "requests", Cell: func(l serverLoad) any { return l.Requests }},
+		{Name: "latency", Cell: func(l serverLoad) any {
+			if terminal {
+				return l.Latency.milliseconds()
+			}
+			return l.Latency
+		}},
+		{Name: "outstanding", Cell: func(l serverLoad) any { return l.Outstanding }},
+		{Name: "connections", Cell: func(l serverLoad) any { return l.Connections }},
+		{Name: "watches", Cell: func(l serverLoad) any { return l.Watches }},
+		{Name: "behind", Cell: func(l serverLoad) any { return l.Behind }},
+	}
 }

@@ -175,7 +175,11 @@ func (p *topPage) serverRows(width, height int) []screen.Row {
 		return rows
 	}
 	rows = append(rows, nil, screen.Row{{Text: fmt.Sprintf("%-*s%-*s  %s", name, "", each, "   PEAK REQUESTS", "   PEAK LATENCY"), Style: screen.Bold}})
-	for _, l := range all {
+	spaced := len(rows)+2*len(all)-1 <= height
+	for i, l := range all {
+		if spaced && i > 0 { // tall bars would touch the graph above them
+			rows = append(rows, nil)
+		}
 		requests, latency := p.historyCharts(l.Server, each)
 		row := screen.Text(l.Server).Beside(name, screen.Row{{Text: requests, Style: screen.Green}})
 		rows = append(rows, row.Beside(name+each+2, screen.Row{{Text: latency, Style: screen.Cyan}}))
@@ -240,6 +244,8 @@ func serverColumnsForWidth(window int) []screen.Column[serverLoad] {
 			Compare: func(a, b serverLoad) int { return of(a).compare(of(b)) },
 		}
 	}
+	latency := numberColumn("LATENCY", 8, func(u serverLoad) metricValue { return u.Latency })
+	latency.Cell = func(u serverLoad) screen.Span { return screen.Span{Text: u.Latency.milliseconds()} }
 	return []screen.Column[serverLoad]{
 		{
 			Name: "SERVER", Width: 20,
@@ -248,7 +254,7 @@ func serverColumnsForWidth(window int) []screen.Column[serverLoad] {
 		},
 		{Name: "ROLE", Width: 10, Cell: roleSpan, Compare: func(a, b serverLoad) int { return cmp.Compare(a.Role, b.Role) }},
 		numberColumn("REQ/S", 6, func(u serverLoad) metricValue { return u.Requests }),
-		numberColumn("LATENCY", 8, func(u serverLoad) metricValue { return u.Latency }),
+		latency,
 		numberColumn(outstanding, len(outstanding)+1, func(u serverLoad) metricValue { return u.Outstanding }),
 		numberColumn(connections, len(connections)+1, func(u serverLoad) metricValue { return u.Connections }),
 		numberColumn("WATCHES", 8, func(u serverLoad) metricValue { return u.Watches }),

@@ -39,7 +39,7 @@ func startTop(t *testing.T, servers string, columns, rows int, flags ...string) 
 }
 
 var (
-	metricColumn   = regexp.MustCompile(`  +(-|[0-9.]+)`)
+	metricColumn   = regexp.MustCompile(`  +(-|[0-9.]+(ms)?)`)
 	trailingSpaces = regexp.MustCompile(`(?m) +$`)
 	sparkline      = regexp.MustCompile(`(?m) +[0-9.]+/s [▁▂▃▄▅▆▇█ ].*$`)
 )

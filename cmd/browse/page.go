@@ -19,6 +19,7 @@ type page struct {
 	root             *branch
 	selected         string // the path of the selected znode
 	pendingSelection string // a new znode to select when it appears; cleared by the next key press
+	justExpanded     string // the znode that was expanded last, until the selection leaves it
 	row              int    // the last known row of the selected znode
 	top              int    // the first row in view
 	height           int    // the number of rows available to the tree or the pager
@@ -110,6 +111,11 @@ func (p *page) visibleRows() []treeRow {
 	if p.height == 0 {
 		return nil // nothing was drawn yet
 	}
+	if d := p.root.find(p.selected); d != nil && p.selected == p.justExpanded { // also show as many children as fit
+		p.top = max(p.top, row+d.rowsBelow()-p.height+1)
+	} else if p.selected != p.justExpanded {
+		p.justExpanded = ""
+	}
 	p.top = min(p.top, row, max(0, 1+p.root.rowsBelow()-p.height))
 	p.top = max(p.top, row-p.height+1)
 	var all []treeRow
@@ -131,6 +137,7 @@ func (p *page) expand() {
 	case known && found.Err == nil && found.Stat.NumChildren == 0:
 		p.addMessage(p.selected + " has no children")
 	default:
+		p.justExpanded = p.selected
 		p.watchChildren(p.root.find(ops.Parent(p.selected)).expand(p.selected))
 	}
 }

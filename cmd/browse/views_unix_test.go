@@ -94,3 +94,13 @@ func TestNoColorVariableDisablesJSONHighlighting(t *testing.T) {
 		assert.Equal(t, want, regexp.MustCompile(`[\[;]35m8080`).MatchString(s.Seen()), "use of colour with NO_COLOR=%q in %q", noColor, s.Seen())
 	}
 }
+
+func TestBrowseScrollsToTheChildrenOfItsArgument(t *testing.T) {
+	t.Parallel()
+	servers, znodes := clustertest.Start(t, 1), map[string]string{"/z/first-child": "", "/z/last-child": ""}
+	for name := 'a'; name < 'z'; name++ {
+		znodes["/"+string(name)] = ""
+	}
+	createZnodes(t, clustertest.Dial(t, servers), znodes)
+	browse(t, 60, 12, servers, "", "/z").Shows("last-child")
+}

@@ -57,9 +57,11 @@ func newEventOutput(e watch.Event, values, diff bool) eventOutput {
 }
 
 // note returns the text of an event's note column.
-func (c eventOutput) note() string {
+func (c eventOutput) note(terminal bool) string {
 	switch {
-	case c.Event == string(watch.Gap):
+	case c.Event == string(watch.Gap) && terminal:
+		return "some changes since " + c.Since.Local().Format(time.TimeOnly) + " may not be shown"
+	case c.Event == string(watch.Gap): // scripts match this text
 		return "single steps may be missing since " + c.Since.Local().Format(time.TimeOnly)
 	case c.Coalesced && c.Synthetic:
 		return "synthetic, coalesced"
@@ -100,7 +102,7 @@ func eventsView(a *cli.App, events func(func(eventOutput, error) bool), values b
 			}
 			return render.Hex(c.Zxid)
 		}, Wide: true},
-		{Name: "note", Cell: func(c eventOutput) any { return c.note() }},
+		{Name: "note", Cell: func(c eventOutput) any { return c.note(a.Terminal) }},
 	}
 	if values {
 		columns = append(columns, render.Column[eventOutput]{Name: "value", Cell: func(c eventOutput) any {

@@ -32,7 +32,7 @@ func TestMain(m *testing.M) {
 var (
 	textElement = regexp.MustCompile(`<text x="[^"]*" (y=.*) xml:space="preserve" textLength="[^"]*">(.*)</text>`)
 	age         = regexp.MustCompile(`\(\d+[sm]\)`)
-	measurement = regexp.MustCompile(`0x[0-9a-f]+|[-0-9.▁-█ ]+`)
+	measurement = regexp.MustCompile(`0x[0-9a-f]+|[-0-9.▁-█ ]*\dms|[-0-9.▁-█ ]+`)
 )
 
 // stableContent returns the text elements of an SVG screenshot with their rows and colours. It omits values that differ
