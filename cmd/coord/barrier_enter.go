@@ -32,7 +32,8 @@ func (c *barrierFlags) addFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&c.id, "id", "", "count processes with the same `ID` only once, for example after a restart")
 }
 
-// barrierPath validates the flags and returns the barrier's path, including --round.
+// barrierPath validates the flags and returns the barrier's path, including --round. It marks the command's
+// context if the path is a named round.
 func (c *barrierFlags) barrierPath(cmd *cobra.Command, path string) (string, error) {
 	if c.memberCount < 1 {
 		return "", cli.UsageErrorf(cmd, "-n N is missing or less than 1; specify the number of processes to wait for")
@@ -43,6 +44,7 @@ func (c *barrierFlags) barrierPath(cmd *cobra.Command, path string) (string, err
 	if !cmd.Flags().Changed("round") {
 		return path, nil
 	}
+	cmd.SetContext(recipelayout.AsNamedRound(cmd.Context()))
 	return path, cli.CheckName(cmd, "--round", c.round, func(name string) { path = ops.Join(path, name) })
 }
 

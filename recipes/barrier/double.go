@@ -115,7 +115,12 @@ func (m *Member) create(ctx context.Context) error {
 	}
 	m.node = ops.Join(m.path, name)
 	for {
-		_, err := m.conn.Recipe(m.path).Create(ctx, m.node, m.nodeData(), ops.CreateOptions{Ephemeral: true, Parents: true})
+		_, err := m.conn.Recipe(m.path).Create(ctx, m.node, m.nodeData(), ops.CreateOptions{Ephemeral: true})
+		if errors.Is(err, ops.ErrNoNode) {
+			if err = createBarrier(ctx, m.conn, m.path, nil); err == nil {
+				continue
+			}
+		}
 		switch {
 		case err == nil, errors.Is(err, ops.ErrNodeExists):
 			return nil

@@ -143,7 +143,7 @@ func (m *Meeting) readState(ctx context.Context, c *ops.Conn, deleted <-chan ops
 	data, stat, change, err := c.GetW(ctx, m.path)
 	acl.Wait()
 	if errors.Is(err, ops.ErrNoNode) && len(deleted) == 0 {
-		return false, nil, m.createParent(ctx, c)
+		return false, nil, createBarrier(ctx, c, m.path, recipelayout.FormatMeeting(m.n, -1))
 	}
 	if len(deleted) > 0 { // this process's znode may have been deleted before the read; return a channel that never fires, so that the caller handles that event
 		return false, make(chan ops.Event), nil
@@ -164,14 +164,6 @@ func (m *Meeting) readState(ctx context.Context, c *ops.Conn, deleted <-chan ops
 		return m.tryOpen(ctx, recipe, n, last, stat.Version, change)
 	}
 	return m.sequence <= last, change, err
-}
-
-func (m *Meeting) createParent(ctx context.Context, c *ops.Conn) error {
-	_, err := c.Recipe(m.path).Create(ctx, m.path, recipelayout.FormatMeeting(m.n, -1), ops.CreateOptions{Parents: true})
-	if errors.Is(err, ops.ErrNodeExists) {
-		return nil
-	}
-	return err
 }
 
 var errMayBeCounted = errtext.New(ops.ErrOutcomeUnknown, "cannot tell whether this process passed the barrier: the session ended before the servers confirmed the arrival of this process")
