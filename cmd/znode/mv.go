@@ -35,7 +35,7 @@ includes any changes made at FROM in the meantime.
 
 Exit codes:
   65  some znodes changed during the move; zooctl lists them and leaves them at FROM until you rerun the command
-  73  TO already exists with different contents or extra children; nothing was changed`,
+  73  TO already exists with different contents or extra znodes at any depth; nothing was changed`,
 		Example: `  zooctl mv /app/old /app/new
   zooctl mv /app/retired @retired.yaml`,
 		GroupID:     cli.GroupZnode,

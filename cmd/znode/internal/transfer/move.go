@@ -138,7 +138,7 @@ func (m *move) finish(err error) error {
 		return err
 	}
 	if m.record.saveFailed {
-		m.to.Notice("no record of the move could be written under XDG_STATE_HOME or HOME, so repeating the command finishes the move only if the source has not changed")
+		m.to.Notice("no record of the move could be written under XDG_STATE_HOME or HOME, so repeating the command finishes the move only if no source znode has been changed or deleted")
 	}
 	hint := finishMove.With(moveArguments(m.from, m.to, m.opts))
 	if errors.Is(err, ops.ErrOutcomeUnknown) { // replace the default hint, which warns against retrying

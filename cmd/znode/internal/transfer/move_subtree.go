@@ -8,16 +8,19 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/cmd/internal/data/location"
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
 const (
-	moveBelow  hints.Hint = "run `zooctl mv {from} {below}` to move the znode into the destination, or `zooctl cp {from} {to}` to merge the two subtrees"
-	mergeFirst hints.Hint = "compare the subtrees with `zooctl diff {from} {to}`; to merge them and keep the source's values, run `zooctl cp {from} {to} --overwrite` and then `zooctl mv {from} {to}`"
+	moveBelow      hints.Hint = "run `zooctl mv {from} {below}` to move the znode into the destination, or `zooctl cp {from} {to}` to merge the two subtrees"
+	mergeFirst     hints.Hint = "compare the subtrees with `zooctl diff {from} {to}`; to merge them and keep the source's values, run `zooctl cp {from} {to} --overwrite` and then `zooctl mv {from} {to}`"
+	mergeOrReplace hints.Hint = "to merge the subtrees, run `zooctl cp {from} {to} --overwrite` and then `zooctl {removeSource}`; if the destination is a stale copy, run `zooctl {removeDestination}` and move again, but after an interrupted move the destination may be the only copy"
 )
 
 // toSubtree moves the subtree within its ensemble or to another one.
@@ -48,39 +51,65 @@ func (m *move) toSubtree(ctx context.Context) error {
 	return err
 }
 
-// planNewMove plans a new move. It fails rather than overwrite znodes or merge the source with unrelated
-// children at the destination.
+// planNewMove plans a new move. It fails rather than overwrite znodes or merge the source with extra
+// znodes at the destination. Without a move record, a stale copy looks the same as an interrupted move.
 func (m *move) planNewMove(ctx context.Context, target *ops.Conn) (*mutation.Plan, error) {
-	unrelatedChild, shared, err := compareChildren(ctx, target, m.to.Path, m.source)
+	extra, shared, err := compareChildren(ctx, target, m.to.Path, m.source)
+	if err == nil && extra == "" && shared {
+		extra, err = findExtraZnode(ctx, target, m.to.Path, m.source)
+	}
 	if err != nil {
 		return nil, err
 	}
 	plan, err := planSubtree(ctx, m.to, m.source, m.opts)
 	bad, differs := errors.AsType[*backup.DiffersError](err)
-	if unrelatedChild == "" && differs {
+	if extra == "" && differs {
 		return nil, m.to.Fail(m.to.Path, differsFromSourceError(bad), mergeFirst.With(m.from.Arg, m.to.Arg))
 	}
-	if unrelatedChild == "" || (err != nil && !differs) || (err == nil && m.looksInterrupted(plan)) {
+	if extra == "" || (err != nil && !differs) {
 		return plan, err
 	}
-	var hint string
-	switch {
-	case !shared && ops.Base(m.from.Path) != ops.Base(m.to.Path): // the user probably meant the destination as the parent
+	hint := mergeOrReplace.With(m.from.Arg, m.to.Arg, rmCommand(m.from), rmCommand(m.to))
+	emptied := m.source.Len() == 1 && m.source.RootStat().Cversion > 0 && !differs // as by an interrupted move
+	if !shared && !emptied && ops.Base(m.from.Path) != ops.Base(m.to.Path) {       // the user probably meant the destination as the parent
 		hint = moveBelow.With(m.from.Arg, strings.TrimSuffix(m.to.Arg, "/")+"/"+ops.Base(m.from.Path), m.to.Arg)
-	case m.hasHadChildren():
-		hint = mergeFirst.With(m.from.Arg, m.to.Arg)
 	}
-	err = errtext.New(ops.ErrNodeExists, "the destination already exists and has children that the source lacks, such as %q; unlike Unix mv, this command does not move the source into an existing destination", unrelatedChild)
+	err = errtext.New(ops.ErrNodeExists, "the destination already exists and has children that the source lacks, such as %q; unlike Unix mv, this command does not move the source into an existing destination", extra)
 	return nil, m.to.Fail(m.to.Path, err, hint)
 }
 
-// looksInterrupted detects an interrupted move whose record was lost. It reports whether the destination
-// already contains the entire source, and the source has or once had children.
-func (m *move) looksInterrupted(plan *mutation.Plan) bool {
-	return plan.Changes() == 0 && m.hasHadChildren()
+// rmCommand returns the words of a command that deletes the subtree s. Unlike mv, rm expands globs and works on
+// one ensemble, so a prefix of the location becomes a flag.
+func rmCommand(s location.Location) []string {
+	var flags []string
+	if name, isContext := strings.CutSuffix(strings.TrimSuffix(s.Arg, s.Path), ":"); name != "" && isContext {
+		flags = []string{"--context", name}
+	} else if name != "" {
+		flags = []string{"--servers", name}
+	}
+	return append(flags, "rm", "-r", pattern.Escape(s.Path))
 }
 
-func (m *move) hasHadChildren() bool { return m.source.Len() > 1 || m.source.RootStat().Cversion > 0 }
+// findExtraZnode returns the relative path of a znode below root that the source lacks, or "".
+func findExtraZnode(ctx context.Context, conn *ops.Conn, root string, source backup.Tree) (string, error) {
+	relative := func(path, root string) string { return strings.TrimPrefix(path[len(root):], "/") }
+	own := make(map[string]bool)
+	for n, err := range source.Nodes(ctx) {
+		if err != nil {
+			return "", err
+		}
+		own[relative(n.Path, source.Root())] = true
+	}
+	for v, err := range conn.Scan(ctx, root, ops.ScanOptions{HideKeepers: true}) {
+		if err != nil {
+			return "", err
+		}
+		if below := relative(v.Path, root); !own[below] {
+			return below, nil
+		}
+	}
+	return "", nil
+}
 
 // compareChildren compares the children of the znode at path with those of the source root. other is a child
 // that exists only at path, or "". shared reports whether they have a child in common.
