@@ -62,6 +62,9 @@ func (i *importer) readACLs(ctx context.Context, batch []sourceNode, found []ops
 // acceptsAnyACL reports whether any existing ACL is acceptable for n.
 func (i *importer) acceptsAnyACL(n Node) bool { return n.AnyACL || i.Ignore.ACL }
 
+// keepsData reports whether any existing value is acceptable for n.
+func (i *importer) keepsData(n Node) bool { return n.anyData && !i.Prune }
+
 // compareNode decides what to do with the source znode n, given the data and ACL read from the destination.
 func (i *importer) compareNode(ctx context.Context, n Node, f ops.Found, acl ops.FoundACL) (comparison, error) {
 	f.Err = cmp.Or(f.Err, acl.Err)
@@ -88,6 +91,9 @@ func (i *importer) compareNode(ctx context.Context, n Node, f ops.Found, acl ops
 		version: f.Stat.Version, aversion: f.Stat.Aversion, czxid: f.Stat.Czxid,
 		accessible: true, sequence: uint32(sequence.Next(f.Stat)),
 		writeData: !i.Ignore.sameData(f.Data, n.Data), trimNewline: i.Ignore.Newline && !endsWithNewline(f.Data),
+	}
+	if i.keepsData(n) {
+		t.writeData, t.trimNewline = false, false
 	}
 	if acl.ACL != nil {
 		old.ACL, t.aversion = acl.ACL, acl.Stat.Aversion

@@ -136,6 +136,9 @@ func (i *importer) plan(ctx context.Context) error {
 			t := found[k].task
 			t.checksum = i.sourceChecksum(n.Node)
 			i.hashNode(n.Node, found[k])
+			if old := found[k].old; old != nil && i.keepsData(n.Node) { // the report and the undo journal need the resulting value
+				n.Data, n.Null = old.Data, old.Null
+			}
 			if err := i.validateNode(ctx, known, n, &t); err != nil {
 				return err
 			}

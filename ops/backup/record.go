@@ -35,6 +35,7 @@ type Node struct {
 	Omitted bool // the exporter excluded the znode and its descendants
 	Counters
 
+	anyData         bool     // the tree does not specify a value for the znode
 	usesDefaultACL  bool     // an import has chosen the ACL, because the tree has none
 	ignoredPatterns []string // patterns that the exporter excluded; set only on the root
 }

@@ -139,7 +139,7 @@ func (f *Folder) toNode(z folder.Znode) (Node, error) {
 	} else if len(z.Ignored) > 0 {
 		n.ignoredPatterns = pattern.Rebase(z.Ignored, cmp.Or(z.Origin, n.Path), n.Path)
 	}
-	n.AnyACL = z.ACL == nil
+	n.AnyACL, n.anyData = z.ACL == nil, z.AnyData
 	n.Counters = Counters{Sequence: z.Sequence, Version: z.Version}
 	if err := n.validate(); err != nil {
 		return n, &folder.Error{File: folder.Metadata, Err: err}

@@ -65,3 +65,13 @@ func (f *Folder) nearestACLFile(znode string) (file, below string) {
 	}
 	return ACLs, znode
 }
+
+// isHandMade reports whether a znode's directory lies outside every directory with an [Owner] file.
+func (f *Folder) isHandMade(znode string) bool {
+	for top := znode; top != ""; top = top[:strings.LastIndexByte(top, '/')] {
+		if f.nested[top].origin != "" {
+			return false
+		}
+	}
+	return f.origin == ""
+}

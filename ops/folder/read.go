@@ -23,6 +23,7 @@ type Znode struct {
 	ACL  []string // entries formatted by [ops.FormatACL]; nil if no ACL is recorded
 	Meta
 
+	AnyData   bool   // the znode is a hand-made directory without a value file, so its value is unspecified
 	Ephemeral bool   // set only in directories written by package mirror
 	Chroot    string // set on the root for [Write]; see [Folder.Chroot]
 
@@ -192,6 +193,7 @@ func (f *Folder) load(e entry, znode string) (z Znode, children []entry, err err
 			return Znode{}, nil, &Error{value, errorWithoutPath(err)}
 		}
 	}
+	z.AnyData = value == "" && !z.Null && f.isHandMade(znode)
 	z.Null = z.Null && len(z.Data) == 0
 	if absent := f.metadata.missingChildren[znode]; len(absent) > 0 {
 		children = slices.DeleteFunc(children, func(c entry) bool { return f.metadata.missing[znode+"/"+c.znodeName] != "" })
