@@ -34,6 +34,10 @@ func newUpdate(a *cli.App) *cobra.Command {
 zooctl reads the value, changes it and writes it back. If another client has written meanwhile, it
 starts over.
 
+Protect double quotes from your shell, as in --field '.config."retention.ms"="5000"'. zooctl rejects
+a NAME that splits an existing key at its dots. It warns if a VALUE changes the type of a field,
+unless VALUE is a JSON string, array, object or null.
+
 CMD receives the current value on stdin and must print the new value. CMD may run more than once. If
 CMD fails, nothing is written and zooctl returns CMD's exit code. If the output exceeds the maximum
 znode size, zooctl terminates CMD and exits with code 65 (bad data).`,
@@ -53,7 +57,8 @@ znode size, zooctl terminates CMD and exits with code 65 (bad data).`,
 			}
 			path := a.Path(args[0])
 			code := 0
-			edit, err := setFields(cmd, fields)
+			var warnings []string
+			edit, err := setFields(cmd, fields, &warnings)
 			if err == nil && argv != nil {
 				edit, err = filterThrough(a, cmd, argv, path, &code)
 			}
@@ -72,6 +77,9 @@ znode size, zooctl terminates CMD and exits with code 65 (bad data).`,
 			if err != nil {
 				return err
 			}
+			for _, warning := range warnings {
+				a.Notice("update " + path + ": " + warning)
+			}
 			return a.Print(render.Silent{Value: statResult{Path: path, Stat: stat}})
 		},
 	}
@@ -80,8 +88,9 @@ znode size, zooctl terminates CMD and exits with code 65 (bad data).`,
 	return cmd
 }
 
-// setFields returns a function that sets fields of a JSON value.
-func setFields(cmd *cobra.Command, assignments []string) (func([]byte) ([]byte, error), error) {
+// setFields returns a function that sets fields of a JSON value. The function may be retried, so each call
+// replaces *warnings.
+func setFields(cmd *cobra.Command, assignments []string, warnings *[]string) (func([]byte) ([]byte, error), error) {
 	type assignment struct {
 		field content.FieldPath
 		value string
@@ -105,8 +114,15 @@ func setFields(cmd *cobra.Command, assignments []string) (func([]byte) ([]byte, 
 		all = append(all, assignment{field, value})
 	}
 	return func(data []byte) ([]byte, error) {
-		var err error
+		*warnings = nil
 		for _, f := range all {
+			warning, err := content.CheckField(data, f.field, f.value)
+			if err != nil {
+				return nil, cli.UsageErrorf(cmd, "%v", err)
+			}
+			if warning != "" {
+				*warnings = append(*warnings, warning)
+			}
 			if data, err = content.SetField(data, f.field, f.value); err != nil {
 				return nil, err
 			}
