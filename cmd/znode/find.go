@@ -15,11 +15,15 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
+
+const undoFind hints.Hint = "find: no PATH was given, so --delete searched the whole ensemble and deleted {znodes}; run `zooctl undo` if that was a mistake, or pass / as PATH to avoid this warning"
 
 // findFlags holds the flags of find.
 type findFlags struct {
@@ -145,7 +149,13 @@ func (w *findFlags) deleteFound(a *cli.App, cmd *cobra.Command, roots []string, 
 		targets, err := g.PreviewDeleteFound(a.Paths(roots), filter, w.noPreserveRoot)
 		return printDeletions(a, targets, err)
 	}
+	asks := g.Ask != nil && !g.Confirmed
 	n, err := g.DeleteFound(a.Paths(roots), filter, w.noPreserveRoot)
+	// A script's PATH disappears if it comes from an unset variable.
+	impliedRoot := len(roots) == 0 && a.Shell.Dir == "/" && a.Line.Target.Chroot == "" && !w.noPreserveRoot
+	if n > 0 && impliedRoot && !asks && !w.filter.selectsByName() {
+		a.ErrorWarning(a.Addressed(undoFind.With(mutation.FormatZnodeCount(n))))
+	}
 	if !hasResult(err) {
 		return err
 	}
