@@ -130,7 +130,7 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 	if exists {
 		return c.doAndDecode(ctx, "quota set", wire.OpSetData, q.Path, &wire.SetDataRequest{Path: quotaRoot + fullPath + limitsName, Data: limits, Version: Any}, nil)
 	}
-	if err := c.ensurePath(ctx, quotaRoot+fullPath, nil); err != nil {
+	if err := c.ensureQuotaPath(ctx, quotaRoot+fullPath); err != nil {
 		return wrapError("quota set", q.Path, err)
 	}
 	// The servers start to count when the second of these znodes is created.
@@ -145,6 +145,29 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 		}
 	}
 	return nil
+}
+
+// ensureQuotaPath creates the znode that holds a quota's limits. Other users' quotas share its parents, so missing
+// parents copy the ACL of their nearest existing ancestor, unless the servers hide that ACL. The znode itself gets
+// the default ACL if there is one, because its ACL decides who may remove the quota.
+func (c *Conn) ensureQuotaPath(ctx context.Context, path string) (err error) {
+	ancestor, found := path, pathACL{missing: true}
+	for found.missing && ancestor != "/" {
+		ancestor = Parent(ancestor)
+		if found, err = c.parsePathACL(c.roundTripWithRetry(ctx, aclRequest(ancestor))); err != nil {
+			return err
+		}
+	}
+	switch {
+	case found.redacted:
+	case !c.hasACLSetting():
+		return c.ensurePath(ctx, path, found.entries)
+	case ancestor != Parent(path):
+		if err := c.ensurePath(ctx, Parent(path), found.entries); err != nil {
+			return err
+		}
+	}
+	return c.ensurePath(ctx, path, nil)
 }
 
 // RemoveQuota removes the quota of the subtree at path.
