@@ -218,6 +218,7 @@ func (a *App) ShowProblem(p Problem) {
 		return
 	}
 	stderr := messageWriter{a.Err}
+	p.Reason = shortenMessage(p.Reason)
 	if a.wantsFormat("json") {
 		p.Notices = append(p.Notices, a.Line.errorNotices.close()...)
 		enc := json.NewEncoder(render.JSONWriter(stderr))
@@ -225,7 +226,7 @@ func (a *App) ShowProblem(p Problem) {
 		_ = enc.Encode(p) // stderr may be closed
 		return
 	}
-	fmt.Fprintln(stderr, a.paintMessage(palette.Bad, a.wrapMessage("zooctl: "+render.Escape(Label(p.Op, p.Path)+p.Reason))))
+	fmt.Fprintln(stderr, a.paintMessage(palette.Bad, a.wrapMessage("zooctl: "+render.Escape(Label(p.Op, shortenMessage(p.Path))+p.Reason))))
 	if len(p.Log) > 0 {
 		fmt.Fprintln(stderr, "its log ends with:")
 	}
@@ -238,6 +239,16 @@ func (a *App) ShowProblem(p Problem) {
 	if p.example != "" {
 		fmt.Fprintln(stderr, a.paintMessage(palette.Hint, "hint:"), "example:", p.example)
 	}
+}
+
+// shortenMessage omits the middle of a text that is so long that it must be quoting oversized input. The ends
+// usually name the input and the cause.
+func shortenMessage(text string) string {
+	const limit, kept = 8 << 10, 200
+	if len(text) <= limit {
+		return text
+	}
+	return strings.ToValidUTF8(text[:kept]+"…"+text[len(text)-kept:], "")
 }
 
 // showProblems prints problems, omitting repeated hints.

@@ -55,6 +55,7 @@ Pass the payload as an argument, on stdin with "-", or in a file with --file. Us
 submit many tasks from stdin, as with 'queue push'. With --json, each input line is an object with a
 "payload" or "payload_b64" field, and optional "id", "priority", "tags", "after" and "tries" fields.
 A task may depend on tasks on earlier or later lines, but dependency cycles are not allowed.
+--json accepts up to 500000 tasks and 256 MiB at a time.
 
 If a task is dead (permanently failed), the tasks that depend on it are also marked dead. --again
 retries the specified dead tasks, or all dead tasks by default. It also retries tasks that are dead
@@ -235,6 +236,12 @@ func (s *submission) submitFromStdin(ctx context.Context, a *cli.App, first *ops
 // limit of a znode.
 const maxJSONTaskSize = 64 << 20
 
+// Limits on all tasks with --json. The tasks are held in memory, because one may depend on a later line.
+const (
+	maxJSONTasks = 500_000
+	maxJSONBytes = 256 << 20
+)
+
 // readJSONTasks reads one task from each JSON object in the input. The priority, tags, dependencies and
 // number of attempts default to the flag values.
 func (s *submission) readJSONTasks(in io.Reader) ([]pool.Task, error) {
@@ -245,6 +252,7 @@ func (s *submission) readJSONTasks(in io.Reader) ([]pool.Task, error) {
 	limited := &io.LimitedReader{R: text} // MaxLine is not enough, because a task may span many lines
 	lines := json.NewDecoder(limited)
 	lines.DisallowUnknownFields()
+	size := 0
 	for n := 1; ; n++ {
 		t := struct {
 			ID       string         `json:"id"`
@@ -269,6 +277,13 @@ func (s *submission) readJSONTasks(in io.Reader) ([]pool.Task, error) {
 			payload = *t.Payload.value
 		} else if t.Bytes == nil && (t.Payload.present || t.ID == "") { // an ID alone can describe the work
 			s.withoutPayload++
+		}
+		size += len(t.ID) + len(payload) + len(t.Bytes)
+		for _, name := range slices.Concat(t.Tags, t.After) {
+			size += len(name) + 32 // even an empty name takes memory
+		}
+		if n > maxJSONTasks || size > maxJSONBytes {
+			return nil, errtext.New(cli.ErrInput, "stdin has more than %d tasks or %d MiB, so nothing was submitted: split the input", maxJSONTasks, maxJSONBytes>>20)
 		}
 		list = append(list, pool.Task{
 			ID: t.ID, Payload: bytes.Join([][]byte{[]byte(payload), t.Bytes}, nil), Priority: t.Priority, Tags: t.Tags, After: t.After, Tries: t.Tries,

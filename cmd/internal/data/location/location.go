@@ -114,15 +114,18 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 		t.Explain = explain
 		return t, f.Close, nil
 	}
-	file, err := e.openSeekable(ctx, name)
-	if err != nil {
+	file, err := e.openSeekable(ctx, name, maxValue)
+	if file == nil {
 		return nil, nil, e.Fail("", err, "")
 	}
 	if kind := datadir.Sniff(file); kind != "" {
 		_ = file.Close()
 		return nil, nil, e.missingDiskPrefixError(name, kind)
 	}
-	t, err := backup.OpenFileLimit(file, maxValue)
+	var t *backup.File
+	if err == nil {
+		t, err = backup.OpenFileLimit(file, maxValue)
+	}
 	if err != nil && datadir.IsArchive(file) {
 		_ = file.Close()
 		return nil, nil, e.archiveError(name)
@@ -163,10 +166,10 @@ func (e *Env) wrapFormatError(name string, err error) error {
 }
 
 // openSeekable opens an input file. It spools stdin or a named pipe to a temporary file, because an import
-// reads its input several times.
-func (e *Env) openSeekable(ctx context.Context, name string) (*os.File, error) {
+// reads its input several times. Like [spool], it may return a file together with a format error.
+func (e *Env) openSeekable(ctx context.Context, name string, maxValue int) (*os.File, error) {
 	if name == "-" {
-		return spool(e.In, "stdin")
+		return spool(e.In, "stdin", maxValue)
 	}
 	f, err := input.Open(ctx, name)
 	if err != nil {
@@ -176,20 +179,7 @@ func (e *Env) openSeekable(ctx context.Context, name string) (*os.File, error) {
 		return f, nil
 	}
 	defer f.Close()
-	return spool(input.Reader(ctx, f), name)
-}
-
-// spool copies r to an unlinked temporary file. name describes r in errors.
-func spool(r io.Reader, name string) (*os.File, error) {
-	f, err := localfile.CreateTemp()
-	if err != nil {
-		return nil, err
-	}
-	if _, err := io.Copy(f, r); err != nil {
-		_ = f.Close()
-		return nil, localfile.WriteError("the copy of "+name, localfile.TempError(err))
-	}
-	return f, nil
+	return spool(input.Reader(ctx, f), name, maxValue)
 }
 
 // Snapshot returns a stable view of the tree at s. A live subtree is first copied to a temporary file,
