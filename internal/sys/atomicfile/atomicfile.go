@@ -104,12 +104,15 @@ func WriteUnsyncedMode(root *os.Root, name, temp string, data []byte, mode fs.Fi
 	return err
 }
 
-// setAccess gives temp the mode, and the owner and group of the file that it will replace. The group is set
+// setAccess gives temp the mode, and the owner, group and ACL of the file that it will replace. The group is set
 // first, so that the mode never applies to the wrong group. The owner is set last, because this process may
 // not be able to change the file afterwards.
 func setAccess(root *os.Root, name, temp string, mode fs.FileMode) error {
 	if uid, gid, ok := ownerOf(root, name); ok {
 		_ = root.Lchown(temp, -1, gid) // an unprivileged process must still replace the file
+		if mode&0o070 != 0 {           // otherwise the mask disables the ACL
+			copyACL(root, name, temp)
+		}
 		defer func() { _ = root.Lchown(temp, uid, -1) }()
 	}
 	if mode == 0o600 {
