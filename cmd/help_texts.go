@@ -8,7 +8,7 @@ const flagsHelp = `Every command accepts these flags, before or after the comman
 connects to the ensemble given by the first of these that is set:
 
   1. --servers, --cluster or --context
-  2. ZOOCTL_SERVERS, ZOOCTL_CLUSTER or ZOOCTL_CONTEXT
+  2. ZOOCTL_SERVERS, ZOOCTL_CLUSTER or ZOOCTL_CONTEXT, in this order
   3. your last 'context use', 'cluster use' or 'cluster up'
   4. 127.0.0.1:2181
 

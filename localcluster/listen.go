@@ -110,7 +110,7 @@ func (s *clusterState) hasClientAddress(addr string) bool {
 		host = loopback
 	}
 	port, err := strconv.Atoi(digits)
-	return err == nil && slices.Contains(s.Ports, port) && slices.Contains(s.reachableHosts(), host)
+	return err == nil && slices.Contains(slices.Concat(s.Ports, s.SecurePorts), port) && slices.Contains(s.reachableHosts(), host)
 }
 
 // listenAt listens on host and port. If port is 0, the system chooses a free port.

@@ -1,6 +1,7 @@
 package localcluster
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -163,8 +164,8 @@ func (s *clusterState) checkCompatible(spec Spec) error {
 }
 
 // WithServer returns the name of the current user's cluster, running or not, that has a server at one of
-// addrs. It returns "" if there is none.
-func WithServer(addrs []string) (string, error) {
+// addrs. It returns "" if there is none. If several clusters have the same ports, it prefers the running one.
+func WithServer(addrs []string) (found string, err error) {
 	all, err := clusterNames()
 	if err != nil {
 		return "", err
@@ -178,11 +179,17 @@ func WithServer(addrs []string) (string, error) {
 		if err != nil {
 			continue // an unreadable cluster can still be found by its name
 		}
-		if slices.ContainsFunc(addrs, s.hasClientAddress) {
+		if !slices.ContainsFunc(addrs, s.hasClientAddress) {
+			continue
+		}
+		if found == "" {
+			found = name
+		} else if supervisor, err := dialControl(context.Background(), dir); err == nil {
+			_ = supervisor.Close()
 			return name, nil
 		}
 	}
-	return "", nil
+	return found, nil
 }
 
 // clusterNames returns the names of this user's clusters by listing their directories.

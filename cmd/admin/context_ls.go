@@ -25,7 +25,9 @@ func newContextLs(a *cli.App) *cobra.Command {
 		Use:     "ls",
 		Aliases: []string{"list"},
 		Short:   "List the contexts",
-		Long:    `List the stored contexts. An asterisk marks the current context.`,
+		Long: `List the stored contexts. An asterisk marks the current context.
+
+If an environment variable overrides that context, zooctl says so on stderr.`,
 		Example: `  zooctl context ls
   zooctl context ls -o json`,
 		Annotations: spec.Local(spec.Exits(exit.BadData), spec.IfEmpty("no contexts")),
@@ -37,6 +39,9 @@ func newContextLs(a *cli.App) *cobra.Command {
 			used, err := currentContextName(a)
 			if err != nil {
 				return err
+			}
+			if override := a.DefaultOverride(cli.Ensemble{Context: used}); used != "" && override != "" {
+				a.Notice("the default is context " + used + override)
 			}
 			rows := make([]listedContext, len(names))
 			for i, name := range names {

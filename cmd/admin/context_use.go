@@ -45,13 +45,18 @@ are already open do not switch.`,
 				}
 				choice = config.Choice{Context: named.Context, Cluster: named.Cluster}
 			}
+			saved := cli.Ensemble{Context: choice.Context, Cluster: choice.Cluster}
 			if a.Shell.InShell {
-				a.UseEnsemble(cli.Ensemble{Context: choice.Context, Cluster: choice.Cluster})
+				a.UseEnsemble(saved)
 			}
 			if err := a.Dirs().Choose(choice); err != nil {
 				return err
 			}
-			a.Notice("commands now use " + choice.String())
+			if override := a.DefaultOverride(saved); override != "" {
+				a.Notice("the default is now " + choice.String() + override)
+			} else {
+				a.Notice("commands now use " + choice.String())
+			}
 			return nil
 		},
 	}

@@ -118,6 +118,7 @@ func (a *App) DialConfig(ctx context.Context, fallback time.Duration) (ops.Confi
 	if err != nil {
 		return ops.Config{}, err
 	}
+	a.warnOfEnsembleConflict()
 	c, err := credentialsOf(a).Config(ctx, t)
 	if err != nil {
 		return c, err

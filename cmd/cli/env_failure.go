@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -8,12 +9,20 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/text/shellquote"
 )
 
 // printEnvFailureScript prints shell code that exits the calling script when a command with '-o env' fails. An
 // eval of empty output succeeds, so the script would otherwise continue against the previous ensemble. An
 // interactive shell does not exit; it is pointed at a nonexistent cluster instead.
+//
+// The text format never exits, because a script may go on to start the cluster. It selects the requested cluster
+// by name, so that commands fail until that cluster runs.
 func (a *App) printEnvFailureScript(cmd *cobra.Command, status int) {
+	if status != 0 && spec.Has(cmd, spec.ExportsCluster) && a.wantsFormat("text") && (cmd.Flags().NArg() > 0 || cmd.Flags().Changed("cluster")) {
+		name := cmp.Or(cmd.Flags().Arg(0), a.Line.Ensemble.Cluster, "failed-to-start") // an empty name would select the default
+		fmt.Fprintf(a.Out, "export ZOOCTL_SERVERS= ZOOCTL_CONTEXT= ZOOCTL_CLUSTER=%s; false\n", shellquote.Word(name))
+	}
 	if status == 0 || !a.wantsFormat(render.FormatEnv) || !slices.Contains(spec.Of(cmd).Formats, render.FormatEnv) {
 		return
 	}

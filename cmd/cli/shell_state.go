@@ -34,6 +34,7 @@ type ShellState struct {
 	Ensemble         Ensemble                  // the shell's current ensemble
 	PreviousEnsemble Ensemble                  // where 'use -' goes
 	pinnedEnsemble   *target.Kept              // the ensemble fixed by [App.KeepEnsemble]; nil outside a shell and browse
+	checkedVariables atomic.Bool               // the variables that select the ensemble were checked for a conflict
 	originIgnored    bool                      // a script selected servers of a context without that context's safeguards
 	Interactive      bool                      // a user enters the commands, at a prompt or in browse
 	Background       bool                      // this is a holder process; see [App.InBackground]

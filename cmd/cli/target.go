@@ -38,14 +38,14 @@ func (l *invocation) boundFlags() target.BoundFlags {
 func (a *App) Target(ctx context.Context) (*Target, error) {
 	if a.Line.Target == nil {
 		r := resolverOf(a)
-		chosen, stored, err := r.Choose()
+		chosen, err := r.Choose()
 		if err != nil {
 			return nil, err
 		}
-		if a.Line.Target, err = r.Resolve(ctx, chosen); err != nil {
+		if a.Line.Target, err = r.Resolve(ctx, chosen.Ensemble); err != nil {
 			return nil, err
 		}
-		a.Line.usesSavedContext = stored
+		a.Line.usesSavedContext = chosen.SavedContext
 	}
 	return a.Line.Target, nil
 }
@@ -53,8 +53,32 @@ func (a *App) Target(ctx context.Context) (*Target, error) {
 // ChosenEnsemble returns the ensemble selected by flags, the shell, the environment or an earlier command
 // such as 'context use'. It returns the zero value if none is selected.
 func (a *App) ChosenEnsemble() (Ensemble, error) {
-	chosen, _, err := resolverOf(a).Choose()
-	return chosen, err
+	chosen, err := resolverOf(a).Choose()
+	return chosen.Ensemble, err
+}
+
+// EnsembleConflict describes how the environment variables that select the ensemble contradict each other. It
+// returns "" if they agree, or if a flag selects the ensemble.
+func (a *App) EnsembleConflict() string { return resolverOf(a).Conflict() }
+
+// warnOfEnsembleConflict checks the environment variables the first time that they select an ensemble. Shells
+// and the parents of holder processes have done so at their start.
+func (a *App) warnOfEnsembleConflict() {
+	if a.Line.Ensemble.Count() > 0 || a.Shell.InShell || a.Shell.Background || a.Shell.checkedVariables.Swap(true) {
+		return
+	}
+	if conflict := a.EnsembleConflict(); conflict != "" {
+		a.ErrorWarning(conflict + "; unset one of the variables, or select the ensemble with a flag")
+	}
+}
+
+// DefaultOverride returns the end of a message about saved, the default ensemble, if an environment variable
+// directs later commands elsewhere. Otherwise it returns "".
+func (a *App) DefaultOverride(saved Ensemble) string {
+	if name := resolverOf(a).OverridingVariable(saved); name != "" {
+		return ", but " + name + " takes precedence while it is set"
+	}
+	return ""
 }
 
 // NamedEnsemble resolves name as a stored context or, if there is no such context, as a local cluster.
@@ -63,6 +87,7 @@ func (a *App) NamedEnsemble(name string) (Ensemble, error) { return resolverOf(a
 // KeepEnsemble pins the current ensemble for subsequent commands, even if another process changes the
 // default. restore undoes this.
 func (a *App) KeepEnsemble() (restore func()) {
+	a.warnOfEnsembleConflict()
 	ensemble, before := a.Shell.Ensemble, a.Shell.pinnedEnsemble
 	if kept, named := resolverOf(a).KeepChosen(); kept != nil {
 		a.Shell.pinEnsemble(kept)

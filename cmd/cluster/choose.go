@@ -30,6 +30,13 @@ type clusterSelection struct {
 	// guessReason, if not empty, explains why name is only a guess. A guess is enough to start or show a
 	// cluster, but not to delete it or inject faults.
 	guessReason string
+	conflict    bool // the reason is that environment variables name different ensembles
+}
+
+func (s clusterSelection) warnOfConflict(a *cli.App) {
+	if s.conflict {
+		a.ErrorWarning(s.guessReason + "; using cluster " + s.name)
+	}
 }
 
 // selectCluster returns the local cluster that a command should act on. A name in args takes precedence.
@@ -42,6 +49,14 @@ func selectCluster(a *cli.App, args []string) (clusterSelection, error) {
 	if len(args) > 0 {
 		return clusterSelection{name: args[0]}, nil
 	}
+	chosen, err := selectClusterByEnsemble(a)
+	if conflict := a.EnsembleConflict(); conflict != "" && clusterExists(chosen.name) { // a missing cluster has its own error
+		chosen.guessReason, chosen.conflict = conflict, true
+	}
+	return chosen, err
+}
+
+func selectClusterByEnsemble(a *cli.App) (clusterSelection, error) {
 	c, err := a.ChosenEnsemble()
 	switch {
 	case err == nil && c.Cluster != "" && hasEmptyClusterEnvVar(a):
@@ -154,6 +169,7 @@ type clusterFunc func(ctx context.Context, c *localcluster.Cluster, name string)
 // onCluster runs f on the selected cluster, within --timeout.
 func onCluster(a *cli.App, cmd *cobra.Command, args []string, f clusterFunc) error {
 	c, chosen, err := openCluster(a, args)
+	chosen.warnOfConflict(a)
 	return runClusterFunc(a, cmd, c, chosen.name, err, f)
 }
 

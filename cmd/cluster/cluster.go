@@ -27,9 +27,9 @@ selected, up, status, env and logs use the cluster named "dev", while down and t
 (such as kill) fail. SERVER is one of: ` + localcluster.Selectors + `.
 
 down and the fault commands exit with code 66 (not found) if the cluster no longer exists, the
-current ensemble is not a local cluster, or ZOOCTL_CLUSTER is set but empty. After 'up --unique'
-without -o env, these commands require an explicit cluster name until you remove the new cluster or
-select a cluster.
+current ensemble is not a local cluster, environment variables name different ensembles, or
+ZOOCTL_CLUSTER is set but empty. After 'up --unique' without -o env, these commands require an
+explicit cluster name until you remove the new cluster or select a cluster.
 
 A context that points at the servers of "dev" selects that cluster. A context that points at any
 other local cluster selects it only if you pass --context NAME.`,

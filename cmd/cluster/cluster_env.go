@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
 )
@@ -27,11 +28,15 @@ func newClusterEnv(a *cli.App) *cobra.Command {
 		Short: "Print the environment variables for a local cluster",
 		Long: `Print a shell command that sets ZOOCTL_SERVERS to the connection string of a local cluster.
 
-Use -o env to print all the environment variables that 'cluster run' sets. JSON output contains the
-servers both as a list and as a connection string.`,
+In scripts, use -o env. It prints all the environment variables that 'cluster run' sets, and makes
+the script exit if the cluster is not running. Without -o env, a failure selects the cluster NAME
+anyway, so that later zooctl commands cannot reach another ensemble.
+
+JSON output contains the servers both as a list and as a connection string.`,
 		Example: `  eval "$(zooctl cluster env)"
+  eval "$(zooctl cluster env dev -o env)"
   zooctl cluster env -o json`,
-		Annotations:       spec.LocalCluster(spec.Word.Optional(), spec.Formats(render.FormatEnv)),
+		Annotations:       spec.LocalCluster(spec.Word.Optional(), spec.ExportsCluster, spec.Formats(render.FormatEnv)),
 		ValidArgsFunction: a.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return onCluster(a, cmd, args, func(ctx context.Context, c *localcluster.Cluster, _ string) error {
@@ -44,7 +49,10 @@ servers both as a list and as a connection string.`,
 				}
 				connect := strings.Join(s.Servers, ",")
 				view := render.Text{Text: render.Export("ZOOCTL_SERVERS", connect), Value: clusterEnvRecord{s.Name, s.Servers, connect, s.Engine}}
-				return a.Print(withEnvVariables(view, s))
+				for _, marker := range target.OverrideMarkers(a.Shell.Getenv, cli.Ensemble{Servers: connect}) {
+					view.Text += "\nexport " + marker + "="
+				}
+				return a.Print(withEnvVariables(a, view, s))
 			})
 		},
 	}
@@ -52,14 +60,18 @@ servers both as a list and as a connection string.`,
 
 // withEnvVariables attaches the environment variables that select the cluster to view. They are printed by
 // '-o env'.
-func withEnvVariables(view render.View, s localcluster.Status) render.View {
+func withEnvVariables(a *cli.App, view render.View, s localcluster.Status) render.View {
 	// ZOOCTL_CLUSTER is not among the ensembleEnvVars, because 'cluster run' must not set it: a command in
 	// the run that unsets ZOOCTL_SERVERS expects to reach the user's default cluster.
 	name := render.Variable{Name: "ZOOCTL_CLUSTER", Value: s.Name}
 	// Clear ZOOCTL_RUN_LINE, which an enclosing 'cluster run' may have set. Otherwise 'zooctl proxy' would
 	// assume that these servers belong to that run, and print a wrong reproduction command.
 	noRunLine := render.Variable{Name: runLineEnvVar}
-	return render.Exported{View: view, Env: append(ensembleEnvVars(s), noRunLine, name)}
+	env := ensembleEnvVars(s)
+	for _, marker := range target.OverrideMarkers(a.Shell.Getenv, cli.Ensemble{Cluster: s.Name}) {
+		env = append(env, render.Variable{Name: marker})
+	}
+	return render.Exported{View: view, Env: append(env, noRunLine, name)}
 }
 
 // connectionStringEnvVars lists the environment variables from which other programs read a connection string.

@@ -3,7 +3,6 @@ package cluster
 import (
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -60,6 +59,7 @@ cluster fails to start, the printed code makes your script exit.`,
 				if err != nil {
 					return err
 				}
+				chosen.warnOfConflict(a)
 				clusterSpec.Name = chosen.name
 			}
 			if cmd.Flags().Changed("size") && clusterSpec.Size < 1 {
@@ -96,7 +96,7 @@ cluster fails to start, the printed code makes your script exit.`,
 			if unique {
 				view = render.Text{Text: clusterSpec.Name, Value: status}
 			}
-			return a.Print(withEnvVariables(view, status))
+			return a.Print(withEnvVariables(a, view, status))
 		},
 	}
 	cmd.Flags().IntVarP(&clusterSpec.Size, "size", "n", 0, "start `N` servers (default 3)")
@@ -113,25 +113,7 @@ func printClusterReady(a *cli.App, s localcluster.Status, wasRunning, current bo
 		fmt.Fprintf(a.Err, "cluster %s is ready after %v\n", s.Name, s.ReadyIn.Round(time.Millisecond))
 	}
 	if current {
-		fmt.Fprintf(a.Err, "cluster %s is now the current ensemble%s\n", s.Name, envOverrideSuffix(a, s))
+		fmt.Fprintf(a.Err, "cluster %s is now the current ensemble%s\n", s.Name, a.DefaultOverride(cli.Ensemble{Cluster: s.Name}))
 	}
 	warnIfExposed(a, s)
-}
-
-// envOverrideSuffix returns a message suffix if an environment variable will direct later commands to
-// another ensemble, and "" otherwise.
-func envOverrideSuffix(a *cli.App, s localcluster.Status) string {
-	if a.Shell.InShell {
-		return ""
-	}
-	for _, name := range []string{"ZOOCTL_SERVERS", "ZOOCTL_CLUSTER", "ZOOCTL_CONTEXT"} {
-		switch a.Shell.Getenv(name) {
-		case "":
-		case s.Name, strings.Join(s.Servers, ","):
-			return ""
-		default:
-			return ", but " + name + " takes precedence while it is set"
-		}
-	}
-	return ""
 }

@@ -20,7 +20,13 @@ func newClusterUse(a *cli.App) *cobra.Command {
 		Annotations:       spec.LocalCluster(spec.Word),
 		ValidArgsFunction: a.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return onCluster(a, cmd, args, func(context.Context, *localcluster.Cluster, string) error { return setCurrentCluster(a, args[0]) })
+			return onCluster(a, cmd, args, func(context.Context, *localcluster.Cluster, string) error {
+				err := setCurrentCluster(a, args[0])
+				if override := a.DefaultOverride(cli.Ensemble{Cluster: args[0]}); err == nil && override != "" {
+					a.Notice("the default is now cluster " + args[0] + override)
+				}
+				return err
+			})
 		},
 	}
 }

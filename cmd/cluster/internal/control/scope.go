@@ -70,6 +70,9 @@ func (d *controller) openScope(parent context.Context, r *request) (jsonObject, 
 	for _, name := range d.Variables {
 		env[name] = connect
 	}
+	for _, marker := range target.OverrideMarkers(d.Getenv, target.Ensemble{Servers: connect}) {
+		env[marker] = ""
+	}
 	return jsonObject{"scope": s.id, "connect": connect, "direct": direct, "chroot": s.chroot, "env": env}, nil
 }
 

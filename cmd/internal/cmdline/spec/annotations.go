@@ -37,6 +37,7 @@ var traitAnnotations = [...]struct {
 	{rateLimited, "walks", "yes"},
 	{FiniteStream, "stream", "finite"},
 	{OutputForEval, "answer", "evaluated"},
+	{ExportsCluster, "exports", "cluster"},
 	{NegativeNumbers, "numbers", "yes"},
 	{ReadsInput, "input", "stdin"},
 	{ShellOnly, "shell", "only"},

@@ -64,6 +64,8 @@ const (
 	// OutputForEval marks a command whose output is meant for `eval "$(…)"`. That construct discards the exit
 	// code, so on failure the command prints "(exit N)".
 	OutputForEval
+	// ExportsCluster marks a command whose text output is shell code that selects the cluster in its argument.
+	ExportsCluster
 	// NegativeNumbers marks a command for which words such as -1 are arguments, not flags.
 	NegativeNumbers
 	// ReadsInput marks a command that accepts "-" for stdin.

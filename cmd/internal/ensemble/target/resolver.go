@@ -48,31 +48,6 @@ func (r *Resolver) Resolve(ctx context.Context, chosen Ensemble) (*Target, error
 	return t, nil
 }
 
-// Choose returns the selected ensemble. In order of precedence, it comes from:
-//
-//   - this invocation's flags
-//   - the shell
-//   - ZOOCTL_SERVERS, ZOOCTL_CLUSTER or ZOOCTL_CONTEXT
-//   - the choice stored by 'use' or 'cluster up'
-//
-// stored is true if the result is a context that comes from the stored choice.
-func (r *Resolver) Choose() (chosen Ensemble, stored bool, err error) {
-	if r.Named.Count() > 0 {
-		return r.Named, false, nil
-	}
-	if r.Shell.Count() > 0 {
-		return r.Shell, r.Kept != nil && r.Kept.fromStoredChoice && r.Kept.Ensemble == r.Shell, nil
-	}
-	if named := r.ensembleSelectedByEnv(); named.Count() > 0 {
-		return named, false, nil
-	}
-	if r.Kept != nil { // ignore the stored choice, which another process may have changed
-		return Ensemble{}, false, nil
-	}
-	current, err := r.dirs().Current()
-	return Ensemble{Cluster: current.Cluster, Context: current.Context}, current.Context != "", err
-}
-
 func (r *Resolver) dirs() config.Dirs { return config.Find(r.Getenv) }
 
 // defaultEnsemble is the connection string used when no ensemble is selected.

@@ -12,11 +12,11 @@ import (
 // Kept is a snapshot of the ensemble selection, taken when the shell or the browse command chose its
 // ensemble. It keeps the selection stable if other processes change the configuration files.
 type Kept struct {
-	Ensemble         Ensemble
-	fromStoredChoice bool            // the ensemble was chosen by 'context use'
-	Demo             bool            // the ensemble is the one that 'zooctl demo' started with
-	formerCluster    string          // cluster to mention in the error if nothing is selected any more
-	context          *config.Context // the definition of Ensemble.Context
+	Ensemble      Ensemble
+	selection     Selection       // how the ensemble was selected at the start; zero after a switch
+	Demo          bool            // the ensemble is the one that 'zooctl demo' started with
+	formerCluster string          // cluster to mention in the error if nothing is selected any more
+	context       *config.Context // the definition of Ensemble.Context
 
 	usedContexts []*Target // the contexts that the shell has selected, oldest first
 	origins      []*Target // contexts that the selected servers belong to, newest first; see Resolver.KeepAsMember
@@ -46,7 +46,8 @@ func (r *Resolver) Keep(e Ensemble) *Kept {
 // if r.Kept already covers the selection, or on an error, which the next command reports. named is false if
 // no ensemble was selected.
 func (r *Resolver) KeepChosen() (kept *Kept, named bool) {
-	chosen, stored, err := r.Choose()
+	selection, err := r.Choose()
+	chosen := selection.Ensemble
 	if err != nil || (r.Kept != nil && chosen == r.Shell) {
 		return nil, false
 	}
@@ -56,7 +57,7 @@ func (r *Resolver) KeepChosen() (kept *Kept, named bool) {
 		chosen.Servers = defaultEnsemble
 	}
 	kept = r.Keep(chosen)
-	kept.fromStoredChoice, kept.formerCluster = stored, cmp.Or(kept.formerCluster, former)
+	kept.selection, kept.formerCluster = selection, cmp.Or(kept.formerCluster, former)
 	return kept, named
 }
 

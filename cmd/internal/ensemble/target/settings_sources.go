@@ -100,33 +100,6 @@ func (r *Resolver) UserValues(flag string) []string {
 	return nil
 }
 
-// ensembleSelectedByEnv returns the ensemble selected by ZOOCTL_SERVERS, ZOOCTL_CLUSTER or ZOOCTL_CONTEXT, in that
-// order. As an exception, a ZOOCTL_SERVERS set by a parent zooctl does not override a cluster or context that
-// a script selected afterwards.
-func (r *Resolver) ensembleSelectedByEnv() Ensemble {
-	named := readEnsembleEnv(r.Getenv)
-	h, _ := r.readInheritedSettings() // CheckEnvironment reports the error
-	if parent := h.Named; named.Servers != "" && named.Servers == parent.Servers {
-		switch {
-		case named.Cluster != "" && named.Cluster != parent.Cluster:
-			return Ensemble{Cluster: named.Cluster}
-		case named.Context != "" && named.Context != parent.Context:
-			return Ensemble{Context: named.Context}
-		}
-	}
-	switch {
-	case named.Servers != "":
-		return Ensemble{Servers: named.Servers}
-	case named.Cluster != "":
-		return Ensemble{Cluster: named.Cluster}
-	}
-	return named
-}
-
-func readEnsembleEnv(getenv func(string) string) Ensemble {
-	return Ensemble{Servers: getenv("ZOOCTL_SERVERS"), Cluster: getenv("ZOOCTL_CLUSTER"), Context: getenv("ZOOCTL_CONTEXT")}
-}
-
 // settingsFor returns the inherited settings for t. If t is a context, only settings for the same context
 // match.
 func (h inheritedSettings) settingsFor(t *Target) (Layer, bool) {

@@ -33,9 +33,9 @@ func resolverIn(env []string) *Resolver {
 
 func resolve(t *testing.T, r *Resolver) *Target {
 	t.Helper()
-	chosen, _, err := r.Choose()
+	chosen, err := r.Choose()
 	require.NoError(t, err)
-	found, err := r.Resolve(t.Context(), chosen)
+	found, err := r.Resolve(t.Context(), chosen.Ensemble)
 	require.NoError(t, err)
 	return found
 }

@@ -1,0 +1,181 @@
+package target
+
+import (
+	"os"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/localcluster"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// Selection is the selected ensemble, with the setting that selected it.
+type Selection struct {
+	Ensemble
+	Variable     string // the environment variable that selected the ensemble, or ""
+	SavedContext bool   // the ensemble is the context saved by 'context use'
+
+	overridden []ensembleVariable // the user's variables that rank below Variable
+}
+
+// ensembleVariable is an environment variable that names an ensemble.
+type ensembleVariable struct {
+	name, value string
+	ensemble    Ensemble
+}
+
+// variables returns the environment variables for the fields of c that are set, in order of precedence.
+func (c Ensemble) variables() (set []ensembleVariable) {
+	for _, v := range []ensembleVariable{
+		{"ZOOCTL_SERVERS", c.Servers, Ensemble{Servers: c.Servers}},
+		{"ZOOCTL_CLUSTER", c.Cluster, Ensemble{Cluster: c.Cluster}},
+		{"ZOOCTL_CONTEXT", c.Context, Ensemble{Context: c.Context}},
+	} {
+		if v.value != "" {
+			set = append(set, v)
+		}
+	}
+	return set
+}
+
+func readEnsembleEnv(getenv func(string) string) Ensemble {
+	return Ensemble{Servers: getenv("ZOOCTL_SERVERS"), Cluster: getenv("ZOOCTL_CLUSTER"), Context: getenv("ZOOCTL_CONTEXT")}
+}
+
+// Choose returns the selected ensemble. In order of precedence, it comes from:
+//
+//   - this invocation's flags
+//   - the shell
+//   - ZOOCTL_SERVERS, ZOOCTL_CLUSTER or ZOOCTL_CONTEXT
+//   - the choice stored by 'use' or 'cluster up'
+func (r *Resolver) Choose() (Selection, error) {
+	if r.Named.Count() > 0 {
+		return Selection{Ensemble: r.Named}, nil
+	}
+	if r.Shell.Count() > 0 {
+		var s Selection
+		if r.Kept != nil && r.Kept.Ensemble == r.Shell {
+			s = r.Kept.selection
+		}
+		s.Ensemble = r.Shell
+		return s, nil
+	}
+	if s := r.selectByEnv(); s.Count() > 0 || r.Kept != nil { // a shell ignores the stored choice, which another process may have changed
+		return s, nil
+	}
+	current, err := r.dirs().Current()
+	return Selection{Ensemble: Ensemble{Cluster: current.Cluster, Context: current.Context}, SavedContext: current.Context != ""}, err
+}
+
+// selectByEnv returns the selection of the first variable that is set. As an exception, a ZOOCTL_SERVERS set by
+// a parent zooctl does not override a cluster or context that a script selected afterwards.
+func (r *Resolver) selectByEnv() Selection {
+	named := readEnsembleEnv(r.Getenv)
+	h, _ := r.readInheritedSettings() // CheckEnvironment reports the error
+	if parent := h.Named; named.Servers != "" {
+		if named.Cluster == parent.Cluster {
+			named.Cluster = ""
+		}
+		if named.Context == parent.Context {
+			named.Context = ""
+		}
+		if named.Servers == parent.Servers && named.Count() > 1 {
+			named.Servers = ""
+		}
+	}
+	set := named.variables()
+	if len(set) == 0 {
+		return Selection{}
+	}
+	return Selection{Ensemble: set[0].ensemble, Variable: set[0].name, overridden: set[1:]}
+}
+
+// Conflict describes the overridden environment variables that name other servers than the selected ones. It
+// returns "" if there are none.
+func (r *Resolver) Conflict() string {
+	s, _ := r.Choose() // only the stored choice can fail, and it overrides nothing
+	var ignored []string
+	for _, v := range s.overridden {
+		if !r.isOverriddenByZooctl(v) && !r.sameServers(s.Ensemble, v.ensemble) {
+			ignored = append(ignored, v.name+"="+v.value)
+		}
+	}
+	if len(ignored) == 0 {
+		return ""
+	}
+	return s.Variable + "=" + r.Getenv(s.Variable) + " takes precedence over " + strings.Join(ignored, " and ") + ", but they name different ensembles"
+}
+
+// isOverriddenByZooctl reports whether the output of zooctl, rather than the user, has overridden v.
+func (r *Resolver) isOverriddenByZooctl(v ensembleVariable) bool {
+	if _, marked := os.LookupEnv(v.marker()); marked {
+		return true
+	}
+	// '-o env' sets these three variables together. Its cluster cannot be compared with the servers once it is
+	// deleted, or from another home directory.
+	if servers := r.Getenv("ZOOCTL_SERVERS"); v.ensemble.Cluster != "" && servers == r.Getenv("ZOOKEEPER_SERVERS") {
+		_, err := localcluster.Open(v.value)
+		return err != nil
+	}
+	return false
+}
+
+// OverridingVariable returns the environment variable that keeps later commands from using saved, the default
+// ensemble, or "" if there is none. The servers of a context are no substitute for that context, because they
+// lack its credentials and safeguards.
+func (r *Resolver) OverridingVariable(saved Ensemble) string {
+	later := *r
+	later.Named = Ensemble{}
+	s, _ := later.Choose() // only the stored choice can fail, and it is not a variable
+	if s.Ensemble == saved || (saved.Cluster != "" && r.sameServers(s.Ensemble, saved)) {
+		return ""
+	}
+	return s.Variable
+}
+
+// OverrideMarkers returns the names of the empty environment variables to export together with the variables for
+// e. Each marker records that zooctl has overridden one of the user's values, so that the value is no conflict.
+//
+// Clearing the user's variable instead would send a script to the wrong ensemble once it unsets ZOOCTL_SERVERS.
+// A marker is empty because scripts take the text after "=" in the output of 'cluster env' for the servers.
+func OverrideMarkers(getenv func(string) string, e Ensemble) (names []string) {
+	r, old := Resolver{Getenv: getenv}, readEnsembleEnv(getenv)
+	if old.Servers = ""; e.Cluster != "" {
+		old.Cluster = ""
+	}
+	for _, v := range old.variables() {
+		if !r.sameServers(e, v.ensemble) {
+			names = append(names, v.marker())
+		}
+	}
+	return names
+}
+
+var invalidInVariableName = lazyregexp.New(`\W`)
+
+func (v ensembleVariable) marker() string {
+	return v.name + "_OVERRIDDEN_" + invalidInVariableName().ReplaceAllString(v.value, "_")
+}
+
+// sameServers reports whether a and b lead to the same servers, regardless of chroots. It contacts no server, so
+// it also works for a cluster that is stopped or paused.
+func (r *Resolver) sameServers(a, b Ensemble) bool {
+	clusterA, serversA := r.locate(a)
+	clusterB, serversB := r.locate(b)
+	return (clusterA != "" && clusterA == clusterB) || shareServer(serversA, serversB)
+}
+
+// locate returns the local cluster and the servers that e leads to, as far as they are known. An invalid e
+// leads nowhere.
+func (r *Resolver) locate(e Ensemble) (cluster string, servers []string) {
+	if e.Context != "" {
+		c, _ := r.ContextNamed(e.Context)
+		e, _ = r.NamedEnsemble(e.Context)
+		e.Servers = strings.Join(c.Servers, ",")
+	}
+	servers, _, _ = ops.ParseServers(BehindProxy(r.Getenv, e.Servers))
+	if e.Cluster == "" && len(servers) > 0 {
+		e.Cluster, _ = localcluster.WithServer(servers)
+	}
+	return e.Cluster, servers
+}
