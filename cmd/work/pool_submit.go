@@ -55,7 +55,7 @@ Pass the payload as an argument, on stdin with "-", or in a file with --file. Us
 submit many tasks from stdin, as with 'queue push'. With --json, each input line is an object with a
 "payload" or "payload_b64" field, and optional "id", "priority", "tags", "after" and "tries" fields.
 A task may depend on tasks on earlier or later lines, but dependency cycles are not allowed.
---json accepts up to 500000 tasks and 256 MiB at a time.
+--json accepts up to 500000 tasks and 128 MiB at a time.
 
 If a task is dead (permanently failed), the tasks that depend on it are also marked dead. --again
 retries the specified dead tasks, or all dead tasks by default. It also retries tasks that are dead
@@ -239,7 +239,7 @@ const maxJSONTaskSize = 64 << 20
 // Limits on all tasks with --json. The tasks are held in memory, because one may depend on a later line.
 const (
 	maxJSONTasks = 500_000
-	maxJSONBytes = 256 << 20
+	maxJSONBytes = 128 << 20
 )
 
 // readJSONTasks reads one task from each JSON object in the input. The priority, tags, dependencies and

@@ -160,7 +160,7 @@ func (e *Env) wrapFormatError(name string, err error) error {
 		return err
 	}
 	if errors.Is(err, ops.ErrTooLarge) {
-		return e.Fail(name, err, "if the data is from servers with a larger jute.maxbuffer, pass that limit with --maxbuffer")
+		return e.Fail(name, err, "check that the input is an export; if the data is from servers with a larger jute.maxbuffer, pass that limit with --maxbuffer")
 	}
 	return e.Fail(name, err, "")
 }
