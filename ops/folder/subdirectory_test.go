@@ -103,7 +103,7 @@ func TestReadingADirectoryLoadsACLsExportedToItsSubdirectory(t *testing.T) {
 	}))
 	require.NoError(t, err)
 	want := []folder.Znode{
-		{},
+		{AnyData: true},
 		{Path: "/db", ACL: restricted, Meta: folder.Meta{Sequence: 7}, Ignored: []string{"/app/db/lock*"}, Origin: "/app/db"},
 		{Path: "/db/locks", Absence: folder.Omitted},
 		{Path: "/db/password", Data: []byte("1"), ACL: restricted},

@@ -148,7 +148,7 @@ var outcomes = []struct {
 	{config.ErrNoContext, exit.NotFound, Hint{Advice: addContext}},
 	{config.ErrContextExists, exit.CannotCreate, Hint{Text: "use --replace to overwrite the existing context", Flag: "replace"}},
 	{syscall.EROFS, exit.CannotCreate, Hint{}},
-	{exec.ErrNotFound, exit.NoProgram, Hint{Text: "the command must be a program; to use a shell function, a built-in or NAME=VALUE, run it through bash -c"}},
+	{exec.ErrNotFound, exit.NoProgram, Hint{Text: "the command must be a program; to use a shell function, a built-in or NAME=VALUE, run it through bash -c", Only: spec.Program}},
 }
 
 // Hint describes the next step to suggest to the user after an error.
