@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/internal/text/shellquote"
@@ -116,7 +117,7 @@ func setFields(cmd *cobra.Command, assignments []string, warnings *[]string) (fu
 	return func(data []byte) ([]byte, error) {
 		*warnings = nil
 		for _, f := range all {
-			warning, err := content.CheckField(data, f.field, f.value)
+			warning, err := mutation.CheckField(data, f.field, f.value)
 			if err != nil {
 				return nil, cli.UsageErrorf(cmd, "%v", err)
 			}

@@ -1,10 +1,12 @@
-package content
+package mutation
 
 import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/ops/content"
 )
 
 func TestCheckFieldReportsOnlyLikelyMistakes(t *testing.T) {
@@ -31,7 +33,7 @@ func TestCheckFieldReportsOnlyLikelyMistakes(t *testing.T) {
 		{name: ".z.inner", value: "1"},
 	} {
 		t.Run(c.name+"="+c.value, func(t *testing.T) {
-			field, err := ParseField(c.name)
+			field, err := content.ParseField(c.name)
 			require.NoError(t, err)
 			warning, err := CheckField([]byte(data), field, c.value)
 			if c.err != "" {

@@ -1,0 +1,116 @@
+package mutation
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/text/shellquote"
+	"github.com/zooctl/zooctl/ops/content"
+)
+
+// CheckField looks for missing quotes in the arguments of a call to [content.SetField].
+//
+// It fails if field would create nested objects beside an existing key that contains dots. It returns a warning
+// if a field that is not null would change its JSON type, unless value is a JSON string, array, object or null.
+func CheckField(data []byte, field content.FieldPath, value string) (warning string, err error) {
+	keys := fieldKeys(field)
+	old, newType := decodeJSON(data), impliedType(value)
+	for i, key := range keys {
+		switch parent := old.(type) {
+		case map[string]any:
+			var exists bool
+			old, exists = parent[key]
+			for end := len(keys); !exists && end > i+1; end-- {
+				dotted := strings.Join(keys[i:end], ".")
+				if _, split := parent[dotted]; split {
+					quoted := fieldName(keys[:i]...) + fieldName(dotted) + fieldName(keys[end:]...)
+					return "", fmt.Errorf("%w %s: the dots belong to an existing key, so quote that key, as in %s", content.ErrBadField, fieldName(keys...), shellquote.Quote(quoted+"=VALUE"))
+				}
+			}
+		case []any:
+			old = nil
+			if n, err := strconv.Atoi(key); err == nil && n >= 0 && n < len(parent) {
+				old = parent[n]
+			}
+		default:
+			if old == nil || newType == "" || i == 0 {
+				return "", nil
+			}
+			return fmt.Sprintf("%s was %s and is replaced to hold %s", fieldName(keys[:i]...), typeOf(old), fieldName(keys...)), nil
+		}
+	}
+	if old == nil || newType == "" || newType == typeOf(old) {
+		return "", nil
+	}
+	name := fieldName(keys...)
+	example := map[string]string{"a string": `"VALUE"`, "a number": "1", "a boolean": "true", "an array": `["VALUE"]`, "an object": `{"KEY":"VALUE"}`}[typeOf(old)]
+	return fmt.Sprintf("%s changes from %s to %s; to keep its type, write the value as in %s", name, typeOf(old), newType, shellquote.Quote(name+"="+example)), nil
+}
+
+// decodeJSON returns nil for invalid JSON. It accepts numbers of any size.
+func decodeJSON(data []byte) (v any) {
+	dec := json.NewDecoder(bytes.NewReader(data))
+	dec.UseNumber()
+	if !json.Valid(data) || dec.Decode(&v) != nil {
+		return nil
+	}
+	return v
+}
+
+// impliedType returns the type that SetField gives a bare value. It returns "" if the value's syntax shows which
+// type the user wants.
+func impliedType(value string) string {
+	if !json.Valid([]byte(value)) {
+		return "a string"
+	}
+	switch v := decodeJSON([]byte(value)).(type) {
+	case json.Number, bool:
+		return typeOf(v)
+	}
+	return ""
+}
+
+// typeOf describes the type of a decoded value that is not null.
+func typeOf(v any) string {
+	switch v.(type) {
+	case map[string]any:
+		return "an object"
+	case []any:
+		return "an array"
+	case bool:
+		return "a boolean"
+	case json.Number:
+		return "a number"
+	}
+	return "a string"
+}
+
+var (
+	escapedKeyRegexp = lazyregexp.New(`(?s)(\\.|[^.\\])+`)
+	escapeRegexp     = lazyregexp.New(`(?s)\\(.)`)
+	plainKeyRegexp   = lazyregexp.New(`^\w+$`)
+)
+
+// fieldKeys returns the object keys and array indexes that lead to field.
+func fieldKeys(field content.FieldPath) (keys []string) {
+	for _, escaped := range escapedKeyRegexp().FindAllString(string(field), -1) {
+		keys = append(keys, escapeRegexp().ReplaceAllString(escaped, "$1"))
+	}
+	return keys
+}
+
+// fieldName formats keys in the syntax of [content.ParseField].
+func fieldName(keys ...string) (name string) {
+	for _, key := range keys {
+		if !plainKeyRegexp().MatchString(key) {
+			quoted, _ := json.Marshal(key) // cannot fail for a string
+			key = string(quoted)
+		}
+		name += "." + key
+	}
+	return name
+}
