@@ -40,7 +40,7 @@ If an environment variable overrides that context, zooctl says so on stderr.`,
 			if err != nil {
 				return err
 			}
-			if override := a.DefaultOverride(cli.Ensemble{Context: used}); used != "" && override != "" {
+			if override := target.DefaultOverride(a.Shell.Getenv, a.Shell.InShell, cli.Ensemble{Context: used}); used != "" && override != "" {
 				a.Notice("the default is context " + used + override)
 			}
 			rows := make([]listedContext, len(names))

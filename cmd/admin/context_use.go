@@ -8,6 +8,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 )
 
@@ -52,7 +53,7 @@ are already open do not switch.`,
 			if err := a.Dirs().Choose(choice); err != nil {
 				return err
 			}
-			if override := a.DefaultOverride(saved); override != "" {
+			if override := target.DefaultOverride(a.Shell.Getenv, a.Shell.InShell, saved); override != "" {
 				a.Notice("the default is now " + choice.String() + override)
 			} else {
 				a.Notice("commands now use " + choice.String())

@@ -19,7 +19,8 @@ import (
 // The text format never exits, because a script may go on to start the cluster. It selects the requested cluster
 // by name, so that commands fail until that cluster runs.
 func (a *App) printEnvFailureScript(cmd *cobra.Command, status int) {
-	if status != 0 && spec.Has(cmd, spec.ExportsCluster) && a.wantsFormat("text") && (cmd.Flags().NArg() > 0 || cmd.Flags().Changed("cluster")) {
+	isText := slices.ContainsFunc([]string{"text", "table", "wide"}, a.wantsFormat)
+	if status != 0 && spec.Has(cmd, spec.ExportsCluster) && isText && (cmd.Flags().NArg() > 0 || cmd.Flags().Changed("cluster")) {
 		name := cmp.Or(cmd.Flags().Arg(0), a.Line.Ensemble.Cluster, "failed-to-start") // an empty name would select the default
 		fmt.Fprintf(a.Out, "export ZOOCTL_SERVERS= ZOOCTL_CONTEXT= ZOOCTL_CLUSTER=%s; false\n", shellquote.Word(name))
 	}

@@ -72,15 +72,6 @@ func (a *App) warnOfEnsembleConflict() {
 	}
 }
 
-// DefaultOverride returns the end of a message about saved, the default ensemble, if an environment variable
-// directs later commands elsewhere. Otherwise it returns "".
-func (a *App) DefaultOverride(saved Ensemble) string {
-	if name := resolverOf(a).OverridingVariable(saved); name != "" {
-		return ", but " + name + " takes precedence while it is set"
-	}
-	return ""
-}
-
 // NamedEnsemble resolves name as a stored context or, if there is no such context, as a local cluster.
 func (a *App) NamedEnsemble(name string) (Ensemble, error) { return resolverOf(a).NamedEnsemble(name) }
 

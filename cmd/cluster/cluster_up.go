@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/locationflags"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/localcluster"
@@ -113,7 +114,7 @@ func printClusterReady(a *cli.App, s localcluster.Status, wasRunning, current bo
 		fmt.Fprintf(a.Err, "cluster %s is ready after %v\n", s.Name, s.ReadyIn.Round(time.Millisecond))
 	}
 	if current {
-		fmt.Fprintf(a.Err, "cluster %s is now the current ensemble%s\n", s.Name, a.DefaultOverride(cli.Ensemble{Cluster: s.Name}))
+		fmt.Fprintf(a.Err, "cluster %s is now the current ensemble%s\n", s.Name, target.DefaultOverride(a.Shell.Getenv, a.Shell.InShell, cli.Ensemble{Cluster: s.Name}))
 	}
 	warnIfExposed(a, s)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -22,7 +23,7 @@ func newClusterUse(a *cli.App) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return onCluster(a, cmd, args, func(context.Context, *localcluster.Cluster, string) error {
 				err := setCurrentCluster(a, args[0])
-				if override := a.DefaultOverride(cli.Ensemble{Cluster: args[0]}); err == nil && override != "" {
+				if override := target.DefaultOverride(a.Shell.Getenv, a.Shell.InShell, cli.Ensemble{Cluster: args[0]}); err == nil && override != "" {
 					a.Notice("the default is now cluster " + args[0] + override)
 				}
 				return err

@@ -1,6 +1,7 @@
 package target
 
 import (
+	"fmt"
 	"os"
 	"strings"
 
@@ -120,17 +121,16 @@ func (r *Resolver) isOverriddenByZooctl(v ensembleVariable) bool {
 	return false
 }
 
-// OverridingVariable returns the environment variable that keeps later commands from using saved, the default
-// ensemble, or "" if there is none. The servers of a context are no substitute for that context, because they
-// lack its credentials and safeguards.
-func (r *Resolver) OverridingVariable(saved Ensemble) string {
-	later := *r
-	later.Named = Ensemble{}
-	s, _ := later.Choose() // only the stored choice can fail, and it is not a variable
-	if s.Ensemble == saved || (saved.Cluster != "" && r.sameServers(s.Ensemble, saved)) {
+// DefaultOverride returns the end of a message about saved, the default ensemble, if an environment variable
+// directs later commands elsewhere. Otherwise it returns "". A shell's own selection overrides the variables.
+// The servers of a context are no substitute for that context, because they lack its credentials and safeguards.
+func DefaultOverride(getenv func(string) string, inShell bool, saved Ensemble) string {
+	r := Resolver{Getenv: getenv}
+	s := r.selectByEnv()
+	if inShell || s.Variable == "" || s.Ensemble == saved || (saved.Cluster != "" && r.sameServers(s.Ensemble, saved)) {
 		return ""
 	}
-	return s.Variable
+	return ", but " + s.Variable + " takes precedence while it is set"
 }
 
 // OverrideMarkers returns the names of the empty environment variables to export together with the variables for
@@ -151,10 +151,11 @@ func OverrideMarkers(getenv func(string) string, e Ensemble) (names []string) {
 	return names
 }
 
-var invalidInVariableName = lazyregexp.New(`\W`)
+var escapedInMarker = lazyregexp.New(`[^a-zA-Z0-9]`)
 
+// marker returns a valid variable name that differs for each value, even for prod-eu and prod.eu.
 func (v ensembleVariable) marker() string {
-	return v.name + "_OVERRIDDEN_" + invalidInVariableName().ReplaceAllString(v.value, "_")
+	return v.name + "_OVERRIDDEN_" + escapedInMarker().ReplaceAllStringFunc(v.value, func(c string) string { return fmt.Sprintf("_%X", c) })
 }
 
 // sameServers reports whether a and b lead to the same servers, regardless of chroots. It contacts no server, so
