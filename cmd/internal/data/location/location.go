@@ -169,7 +169,7 @@ func (e *Env) wrapFormatError(name string, err error) error {
 // reads its input several times. Like [spool], it may return a file together with a format error.
 func (e *Env) openSeekable(ctx context.Context, name string, maxValue int) (*os.File, error) {
 	if name == "-" {
-		return spool(e.In, "stdin", maxValue)
+		return spool(e.In, "stdin", maxValue, maxForeignStream)
 	}
 	f, err := input.Open(ctx, name)
 	if err != nil {
@@ -179,7 +179,7 @@ func (e *Env) openSeekable(ctx context.Context, name string, maxValue int) (*os.
 		return f, nil
 	}
 	defer f.Close()
-	return spool(input.Reader(ctx, f), name, maxValue)
+	return spool(input.Reader(ctx, f), name, maxValue, maxForeignStream)
 }
 
 // Snapshot returns a stable view of the tree at s. A live subtree is first copied to a temporary file,
