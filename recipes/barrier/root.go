@@ -15,7 +15,7 @@ func createBarrier(ctx context.Context, c *ops.Conn, path string, data []byte) e
 	root := path
 	if recipelayout.IsNamedRound(ctx) {
 		// After any other error, Create reads the ACL again and handles the error.
-		if acl, _, err := c.ACL(ctx, ops.Parent(path)); !errors.Is(err, ops.ErrNoNode) && ops.WorldPerms(acl) != wire.PermAll {
+		if acl, _, err := c.ACL(ctx, ops.Parent(path)); !errors.Is(err, ops.ErrNoNode) && roundsInherit(acl) {
 			root = ops.Parent(path)
 		}
 	}
@@ -24,4 +24,11 @@ func createBarrier(ctx context.Context, c *ops.Conn, path string, data []byte) e
 		return nil
 	}
 	return err
+}
+
+// roundsInherit reports whether named rounds copy acl from their parent. An ACL such as world:anyone:cr lets
+// everyone start a round, but a copy of it would keep them from finishing that round.
+func roundsInherit(acl []wire.ACL) bool {
+	world := ops.WorldPerms(acl)
+	return world&wire.PermCreate == 0 || world == wire.PermAll&^wire.PermAdmin
 }
