@@ -3,6 +3,7 @@ package barrier
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
@@ -14,8 +15,11 @@ import (
 func createBarrier(ctx context.Context, c *ops.Conn, path string, data []byte) error {
 	root := path
 	if recipelayout.IsNamedRound(ctx) {
-		// After any other error, Create reads the ACL again and handles the error.
-		if acl, _, err := c.ACL(ctx, ops.Parent(path)); !errors.Is(err, ops.ErrNoNode) && roundsInherit(acl) {
+		acl, _, err := c.ACL(ctx, ops.Parent(path))
+		if err != nil && !errors.Is(err, ops.ErrNoNode) && !errors.Is(err, ops.ErrNoAuth) {
+			return err
+		}
+		if err == nil && !slices.ContainsFunc(acl, preventsInheritance) {
 			root = ops.Parent(path)
 		}
 	}
@@ -26,9 +30,12 @@ func createBarrier(ctx context.Context, c *ops.Conn, path string, data []byte) e
 	return err
 }
 
-// roundsInherit reports whether named rounds copy acl from their parent. An ACL such as world:anyone:cr lets
-// everyone start a round, but a copy of it would keep them from finishing that round.
-func roundsInherit(acl []wire.ACL) bool {
-	world := ops.WorldPerms(acl)
-	return world&wire.PermCreate == 0 || world == wire.PermAll&^wire.PermAdmin
+// preventsInheritance reports whether entry lets every client create rounds, or lets a user create rounds that
+// the user could not use with the same permissions.
+func preventsInheritance(entry ops.ACL) bool {
+	perms := entry.Perms
+	if entry.Scheme != "digest" { // only copying a password hash needs the admin permission
+		perms |= wire.PermAdmin
+	}
+	return perms&wire.PermCreate != 0 && (entry.Scheme == "world" || perms != wire.PermAll)
 }
