@@ -8,6 +8,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 )
 
@@ -45,13 +46,18 @@ are already open do not switch.`,
 				}
 				choice = config.Choice{Context: named.Context, Cluster: named.Cluster}
 			}
+			saved := cli.Ensemble{Context: choice.Context, Cluster: choice.Cluster}
 			if a.Shell.InShell {
-				a.UseEnsemble(cli.Ensemble{Context: choice.Context, Cluster: choice.Cluster})
+				a.UseEnsemble(saved)
 			}
 			if err := a.Dirs().Choose(choice); err != nil {
 				return err
 			}
-			a.Notice("commands now use " + choice.String())
+			if override := target.DefaultOverride(a.Shell.Getenv, a.Shell.InShell, saved); override != "" {
+				a.Notice("the default is now " + choice.String() + override)
+			} else {
+				a.Notice("commands now use " + choice.String())
+			}
 			return nil
 		},
 	}
