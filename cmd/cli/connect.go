@@ -164,8 +164,8 @@ const maxSilentWait = 10 * time.Second
 
 // serverStartTimeout returns how long to retry servers that refuse connections, as they do while starting. An
 // explicit --connect-timeout takes precedence, then -w. Otherwise a service retries forever, and a command
-// that waits for other clients retries for the longest outage that a lock holder can survive. Other commands
-// do not retry.
+// that waits for other clients, or releases them, retries for the longest outage that a lock holder can survive.
+// Other commands do not retry.
 func (a *App) serverStartTimeout(t *Target) time.Duration {
 	if t.WaitsForStart {
 		return t.ConnectTimeout
@@ -178,8 +178,12 @@ func (a *App) serverStartTimeout(t *Target) time.Duration {
 	if a.Line.isService {
 		return target.Forever
 	}
+	maxOutage := leasetime.Budget{Timeout: cmp.Or(t.SessionTimeout, ops.DefaultSessionTimeout)}.MaxOutage()
 	if a.Line.cmd != nil && spec.WaitsForOthers(a.Line.cmd) {
-		return leasetime.Budget{Timeout: cmp.Or(t.SessionTimeout, ops.DefaultSessionTimeout)}.MaxOutage()
+		return maxOutage
+	}
+	if a.Line.cmd != nil && spec.IsAwaited(a.Line.cmd) {
+		return a.retryWithinTimeout(maxOutage)
 	}
 	return 0
 }

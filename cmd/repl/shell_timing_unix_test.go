@@ -175,6 +175,7 @@ func TestShellRejectsOversizedWords(t *testing.T) {
 		cmd.Stdin = strings.NewReader(script)
 		out, err := cmd.CombinedOutput()
 		assert.EqualError(t, err, "exit status 64", "running %.20q", script)
+		assert.Less(t, len(out), 1000, "bytes of output for %.20q", script)
 		assert.True(t, strings.Contains(string(out), want), "output for %.20q is %.200q, want %q in it", script, out, want)
 	}
 }

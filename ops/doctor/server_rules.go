@@ -61,7 +61,14 @@ var serverRules = []Rule{
 				return nil
 			}
 			if c.Weighted() {
-				return []evidence{{"", fmt.Sprintf("%d voting, and the weights leave no quorum without one of them", len(c.Voters))}}
+				var essential []string
+				for _, id := range c.Voters {
+					others := setOf(c.Voters)
+					if delete(others, id); !c.Holds(others) {
+						essential = append(essential, fmt.Sprint("server ", id))
+					}
+				}
+				return []evidence{{"", fmt.Sprintf("%d voting, and the weights leave no quorum without %s", len(c.Voters), strings.Join(essential, " or "))}}
 			}
 			return []evidence{{"", fmt.Sprintf("%d voting", len(c.Voters))}}
 		},

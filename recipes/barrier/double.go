@@ -8,6 +8,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -109,6 +110,7 @@ func (m *Member) awaitPreviousRound(ctx context.Context) error {
 // create creates the member's znode. The name is unique, so a request with an unknown outcome is safe to
 // retry.
 func (m *Member) create(ctx context.Context) error {
+	session.MarkBlocking(m.conn)
 	name := newGUID(m.n, m.id)
 	for isHaltingName(name) { // the prefix is reserved for halting members
 		name = newGUID(m.n, m.id)

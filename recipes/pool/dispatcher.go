@@ -201,7 +201,7 @@ const assignBatchSize = 100
 // commit applies the operations in one transaction, together with a check that the dispatcher's election
 // znode exists. It returns errDeposed if that check fails.
 func (d *dispatcher) commit(ctx context.Context, all []wire.MultiOp) error {
-	_, err := d.conn.Multi(ctx, append([]wire.MultiOp{txn.CheckExists(d.electionNode)}, all...))
+	_, err := d.commitResult(ctx, append([]wire.MultiOp{txn.CheckExists(d.electionNode)}, all...))
 	if errors.Is(err, ops.ErrNoNode) && failedPath(err) == d.electionNode {
 		return errDeposed
 	}

@@ -180,6 +180,9 @@ func (w *worker) run(ctx context.Context) error {
 	stopCause, drainCause := context.Cause(work), context.Cause(active)
 	stop(nil)
 	helpers.Wait()
+	if errors.Is(stopCause, ops.ErrSessionExpired) {
+		w.slots.Backlog.WaitAfterLoss(ctx, c)
+	}
 	if ctx.Err() == nil && stopCause != nil {
 		return stopCause
 	}

@@ -124,11 +124,13 @@ func (q *Queue) runWorker(ctx context.Context, cmd runner.Command, o WorkOptions
 		// worker is killed. Without it, the worker's claims would last until the session expired.
 		_ = runner.Guard(q.conn.Conn) // retried, with error reporting, when the first command starts
 	}
+	began := time.Now()
 	node, err := q.register(ctx, recipelayout.QueueWorkers)
 	if err != nil {
 		return err
 	}
 	w.node = node
+	w.checkClock(ctx, began)
 	w.sessionCtx, w.abandonSession = context.WithCancelCause(context.Background())
 	defer w.abandonSession(nil)
 	ctx, release := job.WithStopDetector(ctx, o.Stop)
@@ -214,7 +216,7 @@ func (w *worker) claimLoop(ctx context.Context) error {
 		}
 		w.backOff(claimCtx)
 		var items []*Item
-		if err = w.checkHalt(claimCtx); err == nil {
+		if err = cmp.Or(w.pauseForOutput(claimCtx, k), w.checkHalt(claimCtx)); err == nil {
 			items, err = k.nextItems(claimCtx, w.Drain, freeSlots)
 		}
 		if err != nil && claimCtx.Err() != nil {
@@ -237,6 +239,11 @@ func (w *worker) claimLoop(ctx context.Context) error {
 		k.Close() // leave the idle wait queue now, so that other consumers are not blocked while the commands finish
 	}
 	w.wg.Wait()
+	if w.sessionCtx.Err() == nil { // the process may exit next, which would discard the output
+		err = cmp.Or(w.slots.Backlog.Wait(ctx), err)
+	} else {
+		w.slots.Backlog.WaitAfterLoss(ctx, w.q.conn)
+	}
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
@@ -246,6 +253,16 @@ func (w *worker) claimLoop(ctx context.Context) error {
 		return nil
 	}
 	return err
+}
+
+// pauseForOutput waits until the worker's blocked output is printed.
+func (w *worker) pauseForOutput(ctx context.Context, k *Consumer) error {
+	if !w.slots.Backlog.IsBlocked() {
+		return nil
+	}
+	k.Close() // leave the idle wait queue, so that other consumers get the new items
+	w.notify(job.BlockedMessage)
+	return cmp.Or(w.slots.Backlog.Wait(ctx), context.Cause(ctx))
 }
 
 // errStopped is the cancellation cause when WorkOptions.Stop is closed.
@@ -281,19 +298,19 @@ func (w *worker) processItem(ctx, claimCtx context.Context, held *lease.Lease, i
 	}
 	line, err := i.IsLine(ctx)
 	if err != nil {
-		if ctx.Err() != nil || w.isOutage(err) {
+		if ctx.Err() != nil || w.isUnansweredOrEnded(err) {
 			err = nil // not fatal here: if the session is lost, the lease reports it
 		}
 		return cmp.Or(w.finishItem(i, "given back", i.Release), err)
 	}
-	if claimCtx.Err() != nil {
+	if claimCtx.Err() != nil || w.slots.Backlog.IsBlocked() {
 		return w.finishItem(i, "given back", i.Release)
 	}
 	slot, release := w.slots.Acquire()
 	r := job.Attempt{
 		Command: w.cmd, Lease: held, Limit: w.Limit, Number: i.Runs, Slot: slot,
 		Item: &runner.Item{Data: i.Data, Line: line}, Placeholder: w.Placeholder, NoStdin: w.Streams.NoStdin,
-		Output: w.output, Label: i.Data,
+		Output: w.output, Label: i.Data, Backlog: &w.slots.Backlog,
 		FenceNodes: []string{w.node, w.q.claimPath(i.Name)}, // the claim alone is not enough, because the next worker creates a claim at the same path
 		Env:        []string{EnvPath + "=" + w.q.path, EnvNode + "=" + i.Path()},
 	}.Run(ctx)
@@ -358,7 +375,7 @@ func (w *worker) finishItem(i *Item, newState string, f func(context.Context) er
 		w.notify("%v", err)
 	default:
 		w.notify("%s may be tried again, because it could not be marked as %s: %v", i.Name, newState, err)
-		outage := ctx.Err() != nil || w.isOutage(err)
+		outage := ctx.Err() != nil || w.isUnansweredOrEnded(err)
 		w.q.dropClaimsIfHeld(i.Name)
 		if !outage {
 			return err
@@ -367,7 +384,10 @@ func (w *worker) finishItem(i *Item, newState string, f func(context.Context) er
 	return nil
 }
 
-func (w *worker) isOutage(err error) bool { return ops.Unanswered(err) || w.q.conn.Err() != nil }
+// isUnansweredOrEnded reports whether a request got no reply or the session has ended.
+func (w *worker) isUnansweredOrEnded(err error) bool {
+	return ops.Unanswered(err) || w.q.conn.Err() != nil
+}
 
 // retryDelay returns the pause before an item that was put back n times is tried again.
 func (w *worker) retryDelay(n int) time.Duration {

@@ -73,7 +73,7 @@ func (r *Resolver) defaultTarget(ctx context.Context) (*Target, error) {
 			up = append(up, s.Name)
 		}
 	}
-	others := "no other is running"
+	others := "there are no running local clusters"
 	if len(up) > 0 {
 		others = "running: " + strings.Join(up, ", ")
 	}
