@@ -8,6 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/zk/session"
 )
 
 // Backlog tracks the attempts of one worker that reached their timeout before their output was printed. The
@@ -65,13 +67,13 @@ func (b *Backlog) Wait(ctx context.Context) error {
 }
 
 // WaitAfterLoss is [Backlog.Wait] for a worker that has given up its session. The next session would not know
-// about the output, and could exit without printing it. If there is any output, the session is closed first, so
-// that it holds no work during the wait.
-func (b *Backlog) WaitAfterLoss(ctx context.Context, session io.Closer) {
-	if b.IsBlocked() {
-		_ = session.Close() // if Close fails, the session expires
-		_ = b.Wait(ctx)     // the caller reports the lost session instead
+// about the output, and could exit without printing it. If there is any output, zooctl first closes its own
+// session, so that the session holds no work during the wait.
+func (b *Backlog) WaitAfterLoss(ctx context.Context, conn io.Closer) {
+	if b.IsBlocked() && session.IsOwnedByProgram(ctx) {
+		_ = conn.Close() // if Close fails, the session expires
 	}
+	_ = b.Wait(ctx) // the caller reports the lost session instead
 }
 
 const (
