@@ -24,6 +24,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
 	"github.com/zooctl/zooctl/internal/zk/selector"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -84,12 +85,14 @@ type invocation struct {
 	timeoutUse   *timeoutUse     // nil without --timeout
 	errorNotices *pendingNotices // see [App.ErrorWarning]
 
+	outages *session.OutageLimiter // shared by all sessions on the Target
+
 	offlineExit      *subprocess.OfflineExit
-	lastSession      *ops.Conn       // the previous session, for the dialer in deprecated.go
-	isService        bool            // the command is a long-running service, so it waits for servers indefinitely
-	onOutage         func(why error) // reports the outages of the session of App.Do; may be nil
-	usesSavedContext bool            // the ensemble comes from 'context use', not from a flag or environment variable
-	Running          runFlags        // flags for running a child command under a lock
+	lastSession      *ops.Conn // the previous session, for the dialer in deprecated.go
+	isService        bool      // the command is a long-running service, so it waits for servers indefinitely
+	reportsOutages   bool      // see [ReportOutages]
+	usesSavedContext bool      // the ensemble comes from 'context use', not from a flag or environment variable
+	Running          runFlags  // flags for running a child command under a lock
 }
 
 // New returns a top-level App with default settings. newRoot builds the command tree for each invocation.
@@ -97,6 +100,7 @@ func New(in io.Reader, out, err io.Writer, getenv func(string) string, newRoot f
 	return App{
 		In: in, Out: out, Err: err,
 		settings: settings{Output: "text", connectTimeout: Duration(5 * time.Second)},
+		Line:     invocation{outages: &session.OutageLimiter{}},
 		Shell:    &ShellState{Getenv: getenv, newRoot: newRoot, Dir: "/"},
 	}
 }
@@ -110,6 +114,7 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	words = a.withoutProgramName(words)
 	a.outerFlags = append(slices.Clip(a.outerFlags), a.Line.boundFlags())
 	a.Line = invocation{startedAt: time.Now(), offlineExit: subprocess.NewOfflineExit(), Words: slices.Clone(words), errorNotices: &pendingNotices{}}
+	a.Line.outages = &session.OutageLimiter{}
 	a.IsSet = maps.Collect(maps.All(a.IsSet)) // unlike maps.Clone, this never returns nil
 	a.auth = slices.Clone(a.auth)
 	defer a.Shell.trace.save()()

@@ -51,19 +51,11 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 	conn, err := a.dial(ctx, 0, func(c *ops.Config) {
 		if a.Shell.InShell {
 			c.Trace = &a.Shell.trace
-			return
-		}
-		if c.Kerberos != nil { // sessions with the same pointer share their tickets
+		} else if c.Kerberos != nil { // sessions with the same pointer share their tickets
 			first, _ := a.Shell.kerberos.LoadOrStore(key, c.Kerberos)
 			if first, _ := first.(*ops.Kerberos); reflect.DeepEqual(first, c.Kerberos) {
 				c.Kerberos = first
 			}
-		}
-		if c.Starting != nil { // share the reporter, because a later session may see the end of an outage
-			if a.Line.onOutage == nil {
-				a.Line.onOutage = c.Starting
-			}
-			c.Starting, c.NoServer = a.Line.onOutage, a.Line.onOutage
 		}
 	})
 	a.Shell.recordDial(key, err)
@@ -135,10 +127,9 @@ func (a *App) DialConfig(ctx context.Context, fallback time.Duration) (ops.Confi
 	a.warnIfTimeoutNotApplied(ctx)
 	c.SessionTimeout = cmp.Or(c.SessionTimeout, fallback)
 	if c.StartTimeout = a.serverStartTimeout(t); c.StartTimeout > maxSilentWait {
-		c.Starting = outageReporter(a)
-		c.NoServer = c.Starting
-	} else if !a.Shell.InShell { // a shell's session outlives the command
-		c.NoServer = a.Line.onOutage
+		c.Starting, c.NoServer = a.reportOutage, a.reportOutage
+	} else if a.Line.reportsOutages && !a.Shell.InShell { // a shell's session outlives the command
+		c.NoServer = a.reportOutage
 	}
 	if !t.WaitsForStart && (a.Line.cmd == nil || !spec.WaitOf(a.Line.cmd).Given) {
 		resolving, cancel := await.WithOptionalTimeout(ctx, time.Duration(a.timeout), nil)

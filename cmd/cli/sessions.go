@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"sync/atomic"
 
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/subprocess"
@@ -30,15 +29,11 @@ func (a *App) Keep(ctx context.Context, service bool) *target.Sessions {
 func (a *App) newSessions() *target.Sessions {
 	s := &target.Sessions{
 		Config:         func(ctx context.Context) (ops.Config, error) { return a.DialConfig(ctx, ops.DefaultSessionTimeout) },
-		AllowDeparture: a.allowOfflineExit, WaitLeft: a.WaitLeft, OnOutage: outageReporter(a),
+		AllowDeparture: a.allowOfflineExit, WaitLeft: a.WaitLeft, OnOutage: a.reportOutage, Loop: session.Loop[*ops.Conn]{Outages: a.Line.outages},
 	}
-	borrowedOutage := a.Line.onOutage // the loop may replace the session of App.Do
 	s.Dial, s.OnChange = s.OpenForLoop, func(c session.Change) {
 		stderrIsQueued.Store(true)
 		reportSession(a, c)
-		if c.State == session.Connected && borrowedOutage != nil {
-			borrowedOutage(nil)
-		}
 	}
 	return s
 }
@@ -86,19 +81,13 @@ func reportSession(a *App, c session.Change) {
 
 // ReportOutages makes the session of [App.Do] report its outages, as the sessions of [App.Keep] do. It is for
 // long-running commands, and must be called before the session is opened.
-func ReportOutages(a *App) { a.Line.onOutage = outageReporter(a) }
+func ReportOutages(a *App) { a.Line.reportsOutages = true }
 
-// outageReporter returns a function that reports why no server is reachable, at increasing intervals. Called
-// with nil, the function reports the end of the outage.
-func outageReporter(a *App) func(why error) {
-	var outage session.OutageLimiter
-	var wasConnected atomic.Bool
-	return func(why error) {
-		if change, ok := outage.Observe(why); ok {
-			change.First = !wasConnected.Load()
-			wasConnected.CompareAndSwap(false, why == nil)
-			reportSession(a, change)
-		}
+// reportOutage reports why no server is reachable, at increasing intervals. Called with nil, it reports the end
+// of the outage, even if another session of the invocation has seen its start.
+func (a *App) reportOutage(why error) {
+	if change, ok := a.Line.outages.Observe(why); ok {
+		reportSession(a, change)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
+	"github.com/zooctl/zooctl/internal/zk/session"
 )
 
 type (
@@ -45,7 +46,7 @@ func (a *App) Target(ctx context.Context) (*Target, error) {
 		if a.Line.Target, err = r.Resolve(ctx, chosen.Ensemble); err != nil {
 			return nil, err
 		}
-		a.Line.usesSavedContext = chosen.SavedContext
+		a.Line.usesSavedContext, a.Line.outages = chosen.SavedContext, &session.OutageLimiter{}
 	}
 	return a.Line.Target, nil
 }

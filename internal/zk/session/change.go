@@ -76,11 +76,12 @@ const (
 // OutageLimiter rate-limits messages about a server outage. The zero value is ready to use, and it is safe for
 // concurrent use.
 type OutageLimiter struct {
-	mu         sync.Mutex
-	reasons    []string // errors already reported
-	reportedAt time.Time
-	interval   time.Duration
-	since      time.Time // the start of the reported outage; zero if there is none
+	mu           sync.Mutex
+	reasons      []string // errors already reported
+	reportedAt   time.Time
+	interval     time.Duration
+	since        time.Time // the start of the reported outage; zero if there is none
+	wasConnected bool
 }
 
 // Observe returns the change to report for the connection error why, if any. Passing nil marks the end of
@@ -89,6 +90,7 @@ func (o *OutageLimiter) Observe(why error) (c Change, ok bool) {
 	ok = o.ShouldReport(why)
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	o.wasConnected = o.wasConnected || why == nil
 	switch {
 	case why == nil && o.since.IsZero():
 		return Change{State: Connected}, true
@@ -101,7 +103,7 @@ func (o *OutageLimiter) Observe(why error) (c Change, ok bool) {
 			o.since = outage.Since
 		}
 	}
-	return Change{State: NoServer, Why: why}, ok
+	return Change{State: NoServer, Why: why, First: !o.wasConnected}, ok
 }
 
 // ShouldReport reports whether the connection error why should be shown to the user. A new error is shown

@@ -53,12 +53,13 @@ type Loop[C Conn[C]] struct {
 	// HoldsNothing indicates that the sessions create no ephemeral znodes, so a lost session can be left to
 	// expire.
 	HoldsNothing bool
+	// Outages may be set to share the outage state with other sessions on the same ensemble.
+	Outages *OutageLimiter
 
 	current  C
 	isAside  bool // standAside is waiting
 	previous C    // the last session, after Close
 	borrowed bool // another owner closes current
-	outage   OutageLimiter
 }
 
 // Borrow makes conn the current session. The loop does not close it.
@@ -114,8 +115,11 @@ func (l *Loop[C]) Conn(ctx context.Context) (C, error) {
 		l.report(Change{State: Lost, Why: why})
 	}
 	first := l.previous == none
+	if l.Outages == nil {
+		l.Outages = &OutageLimiter{}
+	}
 	waiting := func(why error) {
-		if change, ok := l.outage.Observe(why); ok {
+		if change, ok := l.Outages.Observe(why); ok {
 			change.First = first
 			l.report(change)
 		}

@@ -58,6 +58,7 @@ func (s *Sessions) RunFor(ctx context.Context, wait time.Duration, timeout error
 // Repeat calls f and retries after each error that mayRepeat accepts. It opens a new session only if the
 // current one is lost.
 func (s *Sessions) Repeat(ctx context.Context, mayRepeat func(*ops.Conn, error) bool, f func(*ops.Conn) error) error {
+	defer func(usual func(*ops.Conn, error) bool) { s.IsLost = usual }(s.IsLost)
 	s.IsLost = func(conn *ops.Conn, err error) bool { return mayRepeat(conn, err) && conn.Err() != nil }
 	return s.Run(ctx, func(conn *ops.Conn) error {
 		return ops.Retry(ctx, func(err error) bool { return mayRepeat(conn, err) && conn.Err() == nil }, func() error { return f(conn) })
