@@ -81,6 +81,10 @@ func TestResumingMoveFailsIfSourceHasNewZnodes(t *testing.T) {
 		e.create("/app/b/new")
 		require.Error(t, e.move("/app", to), "Move should fail because %s lacks a source znode", to)
 		require.NoError(t, e.conn.Delete(t.Context(), "/app/b/new", ops.Any))
+		if to == "/copy" { // without a move record, the extra znode may belong to a stale copy
+			require.ErrorIs(t, e.move("/app", to), ops.ErrNodeExists)
+			e.create("/app/a")
+		}
 		require.NoError(t, e.move("/app", to))
 		assert.EqualValues(t, 4, must.Get(e.copy(to, fmt.Sprint("/back", i)))(t).Created, "znodes copied back from %s", to)
 		_, exists, err := e.conn.Exists(t.Context(), "/app")
