@@ -94,7 +94,7 @@ func (w recipeFormatter) details(j status.Recipe) string {
 		add("hits", formatCount(j.Hits), totalSuffix(j.Needed)+w.ageSuffix(j.Since))
 	case recipelayout.Group, recipelayout.Shards:
 		add("keys", formatCount(j.Keys), "")
-		add("failing", w.failingKeys(j.FailingKeys), "")
+		add("failing keys:", w.failingKeys(j.FailingKeys), "")
 		add("members", clientCount(j.Members), w.namesSuffix(j.Members))
 	case recipelayout.Once:
 		add("last success", w.lastSuccess(j), "")
