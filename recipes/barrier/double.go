@@ -58,6 +58,8 @@ func EnterWith(ctx context.Context, c *ops.Conn, path string, n int, opts Option
 	if err := checkSize(m.path, m.n); err != nil {
 		return nil, err
 	}
+	unmark := session.MarkBlocking(c)
+	defer unmark() // an admitted member cannot rejoin its round, so stepping aside would make it fail
 	for {
 		err := m.awaitPreviousRound(ctx)
 		if err == nil {
@@ -110,7 +112,6 @@ func (m *Member) awaitPreviousRound(ctx context.Context) error {
 // create creates the member's znode. The name is unique, so a request with an unknown outcome is safe to
 // retry.
 func (m *Member) create(ctx context.Context) error {
-	session.MarkBlocking(m.conn)
 	name := newGUID(m.n, m.id)
 	for isHaltingName(name) { // the prefix is reserved for halting members
 		name = newGUID(m.n, m.id)

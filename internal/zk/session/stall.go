@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
@@ -99,21 +100,26 @@ func (l *Loop[C]) standAside(ctx context.Context, failure error) (err error) {
 	return err
 }
 
-// blocking is the set of sessions that were passed to MarkBlocking and have not ended.
+// blocking maps each open session that was passed to MarkBlocking to the number of its marks, an *atomic.Int64.
 var blocking sync.Map
 
 // MarkBlocking records that other processes may wait for the znodes of session c. Package ops ends such a
-// session if the servers keep refusing its login.
-func MarkBlocking(c interface{ AtEnd(func()) }) {
-	if _, known := blocking.LoadOrStore(c, true); !known {
+// session if the servers keep refusing its login. The mark lasts until unmark is called or the session ends.
+func MarkBlocking(c interface{ AtEnd(func()) }) (unmark func()) {
+	value, known := blocking.LoadOrStore(c, new(atomic.Int64))
+	if !known {
 		c.AtEnd(func() { blocking.Delete(c) })
 	}
+	marks, _ := value.(*atomic.Int64)
+	marks.Add(1)
+	return func() { marks.Add(-1) }
 }
 
-// IsBlocking reports whether [MarkBlocking] was called for c.
+// IsBlocking reports whether c has a mark from [MarkBlocking].
 func IsBlocking(c any) bool {
-	_, found := blocking.Load(c)
-	return found
+	value, _ := blocking.Load(c)
+	marks, found := value.(*atomic.Int64)
+	return found && marks.Load() > 0
 }
 
 type reportDenialKey struct{}
