@@ -312,7 +312,6 @@ type waitWatches struct {
 
 // setWatches sets any watches that are nil and reads the state that they cover.
 func (s *semaphore) setWatches(ctx context.Context, entry *queueEntry, watches *waitWatches) (err error) {
-	ctx = lockout.Watching(ctx)
 	if watches.limit == nil {
 		var data []byte
 		if data, _, watches.limit, err = s.conn.GetW(ctx, s.path); err == nil {
@@ -323,7 +322,8 @@ func (s *semaphore) setWatches(ctx context.Context, entry *queueEntry, watches *
 		}
 	}
 	if watches.holders == nil && err == nil {
-		entry.cachedChildren, _, watches.holders, err = s.conn.ChildrenW(ctx, entry.path)
+		// Only this watch reports a denial, because the waiter can take a permit without rereading their number.
+		entry.cachedChildren, _, watches.holders, err = s.conn.ChildrenW(lockout.Watching(ctx), entry.path)
 	}
 	if errors.Is(err, ops.ErrNoNode) {
 		return lease.ErrDeleted

@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
 	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 	"github.com/zooctl/zooctl/recipes/pool"
@@ -91,6 +92,28 @@ func TestLockedOutWaitersLetOthersPassAndRejoin(t *testing.T) {
 			w.Failf("%s is still waiting after %v, want it to get the permit", last.Name, handOverTime)
 		}
 		w.AllowOnly(ctx, "/app", names...)
+	})
+}
+
+func TestWaitersOutlastUnreadablePermitCount(t *testing.T) {
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		held, err := recipes.AcquirePermit(ctx, w.Operator, "/s", 1, recipes.LockOptions{})
+		w.Must(err)
+		for _, name := range []string{"a", "b"} {
+			w.StartClient(name, 0, func(ctx context.Context, p *sim.Process) {
+				if err := p.RunCommand(ctx, func(ctx context.Context, c *ops.Conn) error {
+					_, err := recipes.AcquirePermit(ctx, c, "/s", 1, recipes.LockOptions{})
+					return err
+				}); err != nil {
+					w.Failf("AcquirePermit() = %v, want it to outlast the fault", err)
+				}
+			})
+		}
+		await.Sleep(ctx, sim.SessionTimeout)
+		replaceACL(ctx, w, "/s", unreadableACL)
+		await.Sleep(ctx, handOverTime)
+		replaceACL(ctx, w, "/s", wire.WorldACL())
+		w.Must(held.Release(ctx))
 	})
 }
 
