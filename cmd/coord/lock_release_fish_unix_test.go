@@ -22,3 +22,13 @@ func TestFishCanEvaluateTheOutputOfLockRelease(t *testing.T) {
 	end' 2>&1`
 	assert.Equal(t, "0 []\n0 []\n", runHoldScript(t, clustertest.Start(t, 1), script), "output of the script")
 }
+
+func TestLockReleasePrintsAPlainUnsetCommandForOtherShells(t *testing.T) {
+	testkind.SkipIfShort(t)
+	t.Parallel()
+	script := `export SHELL=/usr/bin/fish
+		eval "$(zooctl lock hold /l --pid $$)"
+		$(zooctl lock release)
+		echo "$? ${ZOOCTL_HOLD-removed}"`
+	assert.Equal(t, "0 removed\n", runHoldScript(t, clustertest.Start(t, 1), script), "output of the script")
+}

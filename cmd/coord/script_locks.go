@@ -88,24 +88,23 @@ func remainingLockEnv(getenv func(string) string, files []string) string {
 	return lockenv.Filter(getenv(lockenv.LocksVariable), kept)
 }
 
-// shellCommand returns the commands that apply v in a POSIX shell or in fish. fish has no unset command, so it gets
-// empty values instead.
+// shellCommand returns the unset and export commands that apply v in a POSIX shell. fish has no unset command, so it
+// gets empty values instead. The parent process identifies fish, because fish also passes $SHELL on to sh scripts.
 func (v envVars) shellCommand() string {
-	export, unset, empty := "", "", ""
+	export, unset := "", ""
+	canUnset := parentName() != "fish"
 	for _, name := range slices.Sorted(maps.Keys(v)) {
-		if v[name] == "" {
+		if v[name] == "" && canUnset {
 			unset += " " + name
-			empty += " " + name + "="
 		} else {
 			export += " " + name + "=" + shellquote.Quote(v[name])
 		}
 	}
-	var commands []string
-	if unset != "" {
-		commands = append(commands, "command -v unset >/dev/null && unset"+unset+" || export"+empty)
+	switch {
+	case export == "":
+		return "unset" + unset
+	case unset == "":
+		return "export" + export
 	}
-	if export != "" {
-		commands = append(commands, "export"+export)
-	}
-	return strings.Join(commands, "; ")
+	return "unset" + unset + "; export" + export
 }
