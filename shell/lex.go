@@ -2,6 +2,7 @@ package shell
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -43,6 +44,7 @@ const maxDelimiter = 80
 type lexer struct {
 	line            string
 	dialect         dialect
+	limit           int  // if nonzero, stop after this many tokens
 	skipJSONUntil   int  // do not retry JSON parsing before this offset
 	endsInComment   bool // the line ends with a comment
 	scanned         []token
@@ -51,9 +53,22 @@ type lexer struct {
 
 func isBlank(c byte) bool { return c == ' ' || c == '\t' || c == '\n' || c == '\r' }
 
+// maxWords limits the words and operators of a statement, because each one takes far more memory than its text.
+const maxWords = 250000
+
+// statementTokens splits a statement that is about to run.
+func statementTokens(line string) ([]token, error) {
+	l := lexer{line: line, dialect: native, limit: maxWords + 1}
+	tokens := l.tokens()
+	if len(tokens) > maxWords {
+		return nil, &SyntaxError{Reason: fmt.Sprintf("a line has more than %d words; quote a value that contains spaces", maxWords)}
+	}
+	return tokens, nil
+}
+
 // tokens splits the line. Invalid words are included with their errors.
 func (l *lexer) tokens() []token {
-	for i := 0; i < len(l.line); {
+	for i := 0; i < len(l.line) && (l.limit == 0 || len(l.scanned) < l.limit); {
 		c := l.line[i]
 		switch first := len(l.scanned) == 0 || l.scanned[len(l.scanned)-1].operator; {
 		case c == '\n' && l.dialect == native:
@@ -80,6 +95,9 @@ func (l *lexer) tokens() []token {
 			i += end
 		default:
 			t := l.readWord(i, first)
+			if n := len(l.scanned); n == cap(l.scanned) { // append grows a long slice in small steps, which is slow
+				l.scanned = slices.Grow(l.scanned, n+1)
+			}
 			l.scanned = append(l.scanned, t)
 			i = t.to
 		}

@@ -118,3 +118,14 @@ func TestShellRejectsSemicolonInsideUnquotedPath(t *testing.T) {
 	assert.Equal(t, 64, s.Eval(t.Context(), "rm /first ; rm /old;get /keep"), "exit code")
 	assert.Empty(t, *ran, "commands run")
 }
+
+func TestOnlyLinesWithTooManyWordsAreRejected(t *testing.T) {
+	t.Parallel()
+	longest := strings.Repeat("1 ", maxWords)
+	_, err := statementTokens(longest)
+	assert.NoError(t, err, "splitting %d words", maxWords)
+	_, err = parse(longest + "1")
+	assert.ErrorContains(t, err, "a line has more than 250000 words", "parsing %d words", maxWords+1)
+	_, err = parse("set /a '" + longest + "'")
+	assert.NoError(t, err, "parsing a quoted value of %d words", maxWords)
+}

@@ -27,8 +27,10 @@ func parse(line string) ([]command, error) { return parseWith(line, startsWithNa
 // parseWith splits a line into commands. If startsCommand is nil, unfinished JSON is always an error. Otherwise see
 // [endsAtFirstLine].
 func parseWith(line string, startsCommand func(line string) bool) ([]command, error) {
-	l := lexer{line: line, dialect: native}
-	tokens := l.tokens()
+	tokens, err := statementTokens(line)
+	if err != nil {
+		return nil, err
+	}
 	var all []command
 	var c command
 	for i := 0; i < len(tokens); i++ {
@@ -62,7 +64,6 @@ func parseWith(line string, startsCommand func(line string) bool) ([]command, er
 		case t.text == "<":
 			return nil, &SyntaxError{Column: t.from + 1, Reason: "< is not supported in this shell; use --file to read a file, or quote < to pass it literally"}
 		case systemPrefixByOperator[t.text] != "":
-			var err error
 			if c.systemCommand, i, err = systemCommandAt(line, tokens, i); err != nil {
 				return nil, err
 			}

@@ -42,8 +42,11 @@ func Words(text string, f func(line int, words []string) error) (line int, err e
 
 func plainWords(line string) ([]string, error) {
 	var words []string
-	l := lexer{line: line, dialect: native}
-	for _, t := range l.tokens() {
+	tokens, err := statementTokens(line)
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range tokens {
 		if t.operator || t.hereDoc {
 			return nil, &SyntaxError{Column: t.from + 1, Reason: "shell operators are not supported in this input", fix: quote(line[t.from:t.to])}
 		}
