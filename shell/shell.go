@@ -174,7 +174,7 @@ func (s *Shell) parseAndCheck(line string) ([]command, int) {
 
 // reject reports why line is invalid, and returns the exit code.
 func (s *Shell) reject(line string, err error) int {
-	if bad, ok := errors.AsType[*SyntaxError](err); ok && s.Secret != nil && s.Secret(line) {
+	if bad, ok := errors.AsType[*SyntaxError](err); ok && bad.fix != "" && s.Secret != nil && s.Secret(line) {
 		bad.fix = "" // the suggested fix would repeat the secret
 	}
 	s.lastStatus = s.fail(err)
