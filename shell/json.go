@@ -108,13 +108,14 @@ func endsAtFirstLine(text string, startsCommand func(line string) bool) bool {
 	return true
 }
 
-// startsCommand reports whether line, which must not be blank, starts with a command. Quotes are not removed, because
-// "get" in quotes is a JSON string.
+// startsCommand reports whether line, which must not be blank, starts with a command. Double quotes are not removed,
+// because "get" is a JSON string.
 func (s *Shell) startsCommand(line string) bool {
 	words := strings.Fields(strings.ReplaceAll(line, ";", " ;"))
-	if words[0][0] == '!' {
+	if words[0][0] == '!' || strings.HasPrefix(words[0], "--") {
 		return true
 	}
+	words[0] = strings.Trim(words[0], "'")
 	if s.FindCommand == nil {
 		return startsWithName(line)
 	}

@@ -58,3 +58,10 @@ func TestOpenBracketBeforeACommandIsAnOrdinaryValue(t *testing.T) {
 		assert.True(t, new(statement).add(line), "%q must not continue on the next line", line)
 	}
 }
+
+func TestQuotedCommandOrFlagDoesNotContinueJSON(t *testing.T) {
+	s := &Shell{FindCommand: func(words []string) ([]int, bool) { return []int{0}, words[0] == "get" }}
+	for line, want := range map[string]bool{"'get' /a": true, "--help": true, `"get"`: false, "'get': 1": false, "-1": false} {
+		assert.Equal(t, want, s.startsCommand(line), "startsCommand(%q)", line)
+	}
+}
