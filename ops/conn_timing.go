@@ -110,16 +110,16 @@ func (f *serverSearch) redialInterval() time.Duration { return f.retryInterval(r
 // A new session therefore waits for half of the time that Dial has left. A resuming session waits longer as
 // the search goes on, because each request undoes a slow server's progress. Silent addresses take turns.
 func (f *serverSearch) untilRedial(a *connectAttempt) time.Duration {
-	spent, silent := a.startedAt.Sub(f.startedAt), time.Duration(len(f.pending))
+	spent, silent := a.startedAt.Sub(f.startedAt), len(f.pending)
 	wait := maxSessionHeadStart
 	if f.resuming {
 		wait = max(2*f.sessionHeadStart, min(f.sessionTimeout/16, slowRetryInterval), min(spent, f.sessionTimeout)/5)
 	} else if f.isLongOutage() { // after this long, the servers are not just slow
 		silent = 1
 	} else if left := f.transport.c.dialTimeout - spent; left > 0 {
-		wait = min(wait, max(left/(silent+1), redialInterval))
+		wait = min(wait, max(left/time.Duration(silent+1), redialInterval))
 	}
-	return silent*wait - time.Since(a.startedAt)
+	return time.Duration(silent)*wait - time.Since(a.startedAt)
 }
 
 // limitToRedial shortens a wait so that it ends when the next redial is due.

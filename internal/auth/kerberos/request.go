@@ -27,7 +27,7 @@ func (c *Client) fetch(ctx context.Context, server Server) (ticket, error) {
 		r = &ticketRequest{done: make(chan struct{})}
 		r.timeoutErr.Store(noKDCErrorf("no KDC answers in time; check DNS, the KDC and its address in krb5.conf"))
 		c.requests[server] = r
-		go c.runRequest(r, server) // exits after requestTimeout at the latest
+		go c.runRequest(context.WithoutCancel(ctx), r, server) // exits after requestTimeout at the latest
 	}
 	c.mu.Unlock()
 	select {
@@ -39,8 +39,8 @@ func (c *Client) fetch(ctx context.Context, server Server) (ticket, error) {
 }
 
 // runRequest reads all files again, because kinit or an operator may have replaced them.
-func (c *Client) runRequest(r *ticketRequest, server Server) {
-	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
+func (c *Client) runRequest(ctx context.Context, r *ticketRequest, server Server) {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	var p profile
 	if p, r.err = loadProfile(c.settings.Config); r.err == nil {

@@ -25,7 +25,7 @@ func TestSpoolLimitsOnlyForeignBackups(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			in := strings.NewReader(c.start + strings.Repeat("\n", c.size-len(c.start)))
 			f, err := spool(in, "stdin", ops.MaxRequest, limit)
-			defer f.Close()
+			t.Cleanup(func() { f.Close() })
 			require.ErrorIs(t, err, c.want, "spool")
 			info, err := f.Stat()
 			require.NoError(t, err)
