@@ -8,9 +8,9 @@ import (
 
 // parentName returns the program name of the parent process, or "" if it is unknown.
 func parentName() string {
-	parent, err := unix.SysctlKinfoProc("kern.proc.pid", os.Getppid())
-	if err != nil {
+	found, err := unix.SysctlKinfoProcSlice("kern.proc.pid", os.Getppid())
+	if err != nil || len(found) == 0 {
 		return ""
 	}
-	return unix.ByteSliceToString(parent.Proc.P_comm[:])
+	return unix.ByteSliceToString(found[0].Proc.P_comm[:])
 }

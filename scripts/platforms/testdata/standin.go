@@ -94,14 +94,20 @@ func Bind(fd int, at unix.Sockaddr) error {
 type KinfoProc struct {
 	Proc struct {
 		P_pid       int32
+		P_comm      [17]byte
 		P_starttime unix.Timeval
 	}
 	Eproc  struct{ Ppid, Pgid int32 }
 	zombie bool
 }
 
-// SysctlKinfoProcSlice lists processes from /proc. It supports only "kern.proc.all" and "kern.proc.pgrp".
+// SysctlKinfoProcSlice lists processes from /proc. It supports only "kern.proc.all", "kern.proc.pgrp" and
+// "kern.proc.pid".
 func SysctlKinfoProcSlice(name string, group ...int) (members []KinfoProc, err error) {
+	if name == "kern.proc.pid" {
+		p, _ := inspect(strconv.Itoa(group[0]))
+		return []KinfoProc{p}, nil
+	}
 	entries, err := os.ReadDir("/proc")
 	for _, entry := range entries {
 		if p, exists := inspect(entry.Name()); exists && (name == "kern.proc.all" || int(p.Eproc.Pgid) == group[0]) {
@@ -127,6 +133,7 @@ func inspect(pid string) (p KinfoProc, exists bool) {
 	if err != nil || len(fields) < 20 {
 		return p, false
 	}
+	copy(p.Proc.P_comm[:16], stat[bytes.IndexByte(stat, '(')+1:bytes.LastIndexByte(stat, ')')])
 	parent, _ := strconv.Atoi(fields[1])
 	group, _ := strconv.Atoi(fields[2])
 	ticks, _ := strconv.ParseInt(fields[19], 10, 64)
