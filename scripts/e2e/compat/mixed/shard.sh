@@ -16,9 +16,9 @@ await '[ "$(owned two)" = 4 ]'
 [ ! -e overlap ]
 
 # A member that has published a failing key still counts as a member with the same keys.
-"$A" pool shard /f k1 k2 --name one -- sh -c 'echo >>"crashes.$ZOOCTL_KEY"; exit 1' 2>/dev/null &
+"$A" pool shard /f k1 k2 k3 k4 --name one -- sh -c 'echo >>"crashes.$ZOOCTL_KEY"; exit 1' 2>/dev/null &
 await '[ -e crashes.k1 ] && [ "$(wc -l <crashes.k1)" -ge 4 ]'
-"$B" pool shard /f k1 k2 --name two -- sh -c 'touch "ran.$ZOOCTL_KEY"' 2>/dev/null &
-await '[ -e ran.k1 ] || [ -e ran.k2 ]'
+"$B" pool shard /f k1 k2 k3 k4 --name two -- sh -c 'touch "ran.$ZOOCTL_KEY"' 2>/dev/null &
+await 'compgen -G "ran.*" >/dev/null'
 if since b90323e4; then "$B" status /f >/dev/null; fi
-[ ! -e ran.k1 ] || [ ! -e ran.k2 ]
+[ "$(compgen -G "ran.*" | wc -l)" -lt 4 ]
