@@ -47,8 +47,8 @@ if [ "$B" = zooctl ]; then
   "$B" pool worker /blocked --tags b --may-lead=false --limit 1s -- sh -c 'seq 100000 >&2' 2>log 7<&- & b=$!
   await 'zooctl pool status /blocked -o json | grep -Eq "\"slots\": ?0"'
   "$A" pool status /blocked
-  "$A" pool worker /blocked --tags b --until-empty -- true
+  "$A" pool worker /blocked --tags b -- true & healthy=$!
   "$A" pool wait /blocked -w 90s
   kill -9 "$b"
-  kill "$a"
+  kill "$a" "$healthy"
 fi
