@@ -53,17 +53,18 @@ type member struct {
 	digest      string // identifies the set of keys
 	ownsSession bool   // the member may give up the session
 
-	wg          sync.WaitGroup
-	cancelByKey map[string]context.CancelFunc // stops the work on each key that this member owns
-	stop        context.CancelCauseFunc       // stops all work
-	failed      chan struct{}                 // wakes publishFailures
+	wg     sync.WaitGroup
+	stop   context.CancelCauseFunc // stops all work
+	failed chan struct{}           // wakes publishFailures
 
-	mu      sync.Mutex
-	states  map[*keyState]bool // one for each call of serveKey
-	running int                // calls of Do in progress
-	peer    string             // the name of any other member
-	stall   session.Stall
-	fault   *result // why the member is stepping aside; no job starts while it is set
+	mu          sync.Mutex
+	owners      map[string]string             // the result of Divide
+	cancelByKey map[string]context.CancelFunc // stops the work on each key that this member serves
+	states      map[*keyState]bool            // one for each call of serveKey
+	running     int                           // calls of Do in progress
+	peer        string                        // the name of any other member
+	stall       session.Stall
+	fault       *result // why the member is stepping aside; no job starts while it is set
 }
 
 // Join makes this process a member of the shard group at path and calls opts.Do for each key assigned to it.
@@ -196,7 +197,7 @@ func (m *member) watchMembers(work context.Context) error {
 		if r.czxids, err = m.membersWithSameKeys(ctx, names, r.czxids); err != nil {
 			return false, nil, err
 		}
-		m.rebalance(work, slices.Collect(maps.Keys(r.czxids)))
+		m.rebalance(work, slices.Collect(maps.Keys(r.czxids)), parent.Mzxid >= parent.Pzxid) // see stepAside
 		var quiet <-chan time.Time
 		if r.inDoubt {
 			quiet = time.After(await.Jitter(quietPeriod))
@@ -214,25 +215,37 @@ func (m *member) watchMembers(work context.Context) error {
 }
 
 // rebalance starts work on newly assigned keys, and stops work on keys that have moved to other members.
-func (m *member) rebalance(ctx context.Context, members []string) {
+// After a member has stepped aside, running jobs stay, because their new owners may have the same fault.
+func (m *member) rebalance(ctx context.Context, members []string, afterStepAside bool) {
+	owners := Divide(m.keys, members)
 	m.mu.Lock()
-	m.peer = ""
+	defer m.mu.Unlock()
+	m.owners, m.peer = owners, ""
 	if i := slices.IndexFunc(members, func(name string) bool { return name != m.name }); i >= 0 {
 		m.peer = members[i]
 	}
-	m.mu.Unlock()
-	owner := Divide(m.keys, members)
+	stays := make(map[string]bool)
+	for k := range m.states {
+		if afterStepAside && !k.runningSince.IsZero() {
+			stays[k.key] = true
+		}
+	}
 	for _, key := range m.keys {
-		stop, has := m.cancelByKey[key]
-		switch {
-		case owner[key] == m.name && !has:
+		if owners[key] == m.name && m.cancelByKey[key] == nil {
 			owned, cancel := context.WithCancel(ctx) //nolint:gosec // m.cancelByKey keeps cancel
 			m.cancelByKey[key] = cancel
 			m.wg.Go(func() { m.serveKey(owned, ctx, key) }) // exits when owned is canceled
-		case owner[key] != m.name && has:
-			stop()
-			delete(m.cancelByKey, key)
+		} else if !stays[key] {
+			m.stopIfMoved(key)
 		}
+	}
+}
+
+// stopIfMoved stops the work on a key that belongs to another member. The caller must hold m.mu.
+func (m *member) stopIfMoved(key string) {
+	if stop := m.cancelByKey[key]; stop != nil && m.owners[key] != m.name {
+		stop()
+		delete(m.cancelByKey, key)
 	}
 }
 

@@ -52,6 +52,7 @@ func (m *member) record(ctx context.Context, k *keyState, r result) {
 	m.mu.Lock()
 	if !k.runningSince.IsZero() {
 		m.running--
+		m.stopIfMoved(k.key)
 	}
 	if k.record(r.failure); k.isFailing() && len(m.failed) == 0 {
 		m.failed <- struct{}{}
@@ -68,7 +69,8 @@ func (m *member) record(ctx context.Context, k *keyState, r result) {
 }
 
 // stepAside ends the membership if no job is running and another member exists. The transaction checks for
-// that member, so that one member remains to report a fault that affects all of them.
+// that member, so that one member remains to report a fault that affects all of them. It also writes to the
+// members' parent, so that the others can tell this departure from an ordinary one.
 func (m *member) stepAside(ctx context.Context, fault result) {
 	m.mu.Lock()
 	peer := m.peer
@@ -80,7 +82,11 @@ func (m *member) stepAside(ctx context.Context, fault result) {
 	if !mayLeave {
 		return
 	}
-	_, err := m.conn.Multi(ctx, []wire.MultiOp{txn.CheckExists(ops.Join(membersPath(m.path), peer)), txn.Delete(m.node())})
+	leave := []wire.MultiOp{txn.CheckExists(ops.Join(membersPath(m.path), peer)), txn.Delete(m.node()), ops.SetOp(membersPath(m.path), nil, ops.Any)}
+	_, err := m.conn.Multi(ctx, leave)
+	if errors.Is(err, ops.ErrNoAuth) { // members do not need the write permission
+		_, err = m.conn.Multi(ctx, leave[:2])
+	}
 	if errors.Is(err, ops.ErrNoNode) || ops.Transient(err) || (errors.Is(err, ops.ErrNoAuth) && !m.ownsSession) {
 		m.mu.Lock()
 		defer m.mu.Unlock()

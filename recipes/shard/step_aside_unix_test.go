@@ -6,6 +6,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -74,4 +75,87 @@ func TestMemberLeavesAfterItsLastJobAndRejoinsAfterTheRepair(t *testing.T) {
 	assert.EqualValues(t, 1, must.Get(c.Stat(t.Context(), "/s/members"))(t).NumChildren, "members before the repair")
 	require.NoError(t, os.Symlink("/bin/sh", shell))
 	awaitMembers(2)
+}
+
+// A departure can move a key between the remaining members, whose new owner may be unable to start it.
+func TestSteppingAsideStopsNoJobOfAnotherMember(t *testing.T) {
+	testkind.Slow(t)
+	testkind.SkipIfShort(t)
+	t.Parallel()
+	all := []string{"a", "b", "sick"}
+	var keys []string
+	var moved string
+	for n := 4; moved == ""; n++ {
+		keys = numberedNames("k", n)
+		before, after := shard.Divide(keys, all), shard.Divide(keys, all[:2])
+		for _, key := range keys {
+			if before[key] != "sick" && before[key] != after[key] {
+				moved = key
+			}
+		}
+	}
+	for _, departure := range []string{"steps aside", "exits"} {
+		t.Run(departure, func(t *testing.T) {
+			t.Parallel()
+			c := clustertest.Dial(t, clustertest.Start(t, 1), 10*time.Second)
+			var members sync.WaitGroup
+			t.Cleanup(members.Wait)
+			var runsOn sync.Map
+			awaitOwners := func(want map[string]string) {
+				for key, owner := range want {
+					testwait.Until(t, key+" runs on "+owner, func() bool { got, _ := runsOn.Load(key); return got == owner })
+				}
+			}
+			fault, endMovedJob := make(chan struct{}), make(chan struct{})
+			sickCtx, exit := context.WithCancel(t.Context())
+			defer exit()
+			for _, name := range all {
+				ctx := t.Context()
+				if name == "sick" {
+					ctx = sickCtx
+				}
+				do := func(ctx context.Context, key string, lock *recipes.Held) {
+					runsOn.Store(key, name)
+					defer runsOn.Delete(key)
+					var broken, end <-chan struct{}
+					if name == "sick" {
+						broken = fault
+					} else if key == moved {
+						end = endMovedJob
+					}
+					select {
+					case <-ctx.Done():
+					case <-end:
+					case <-broken:
+						shard.Command(runner.Command{Argv: []string{"/missing/program"}, IgnoreSignals: true})(ctx, key, lock)
+					}
+				}
+				members.Go(func() { shard.Join(ctx, c, "/s", keys, shard.Options{Name: name, Do: do}) })
+			}
+			before, after := shard.Divide(keys, all), shard.Divide(keys, all[:2])
+			awaitOwners(before)
+			if departure == "exits" {
+				exit()
+				awaitOwners(after)
+				return
+			}
+			close(fault)
+			for key, owner := range before {
+				if owner == "sick" {
+					awaitOwners(map[string]string{key: after[key]})
+				}
+			}
+			testwait.Until(t, "the new owner has requested the lock", func() bool {
+				nodes, _, _ := c.Children(t.Context(), shard.Lock("/s", moved))
+				return slices.ContainsFunc(nodes, func(node string) bool {
+					name, _, _ := c.Get(t.Context(), shard.Lock("/s", moved)+"/"+node)
+					return string(name) == after[moved]
+				})
+			})
+			got, _ := runsOn.Load(moved)
+			require.Equal(t, before[moved], got, "the member that runs %s", moved)
+			endMovedJob <- struct{}{}
+			awaitOwners(map[string]string{moved: after[moved]})
+		})
+	}
 }
