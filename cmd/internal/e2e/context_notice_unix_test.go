@@ -50,6 +50,7 @@ func TestLongRunningCommandsPrintNameOfConnectionProfileOnce(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	home := t.TempDir()
+	defer stopOrphans(t) // the owner given to --pid outlives this test
 	cmdtest.WriteFile(t, filepath.Join(home, "changes.txt"), "create /together 1\n")
 	run := func(endless bool, words ...string) (messages string) {
 		c := cmdtest.Command(home, words...)

@@ -39,6 +39,7 @@ func newTourRunner(t *testing.T) tourRunner {
 	u := tourRunner{home}
 	t.Cleanup(func() {
 		u.zooctl("cluster", "down", "--all").Run()
+		cmdtest.StopOrphans(t, home) // the owner given to --pid outlives this test
 		os.RemoveAll(home)
 	})
 	cmdtest.WriteFile(t, filepath.Join(home, "changes.txt"), "create /together 1\n")
