@@ -1,16 +1,19 @@
 // Package election implements leader election. The leader is the first candidate in the wait queue at a path.
 //
-// To become a candidate, acquire a lock of kind [recipes.Latch], with the candidate's name as the data:
-//
-//	h, err := recipes.Acquire(ctx, conn, "/leaders/billing", recipes.LockOptions{Kind: recipes.Latch, Data: []byte("db2")})
+// [Run] campaigns, and calls a function while the candidate is the leader.
 //
 // There is at most one leader at a time, even if some candidates use Curator's LeaderLatch. A leader learns
 // that it has lost leadership before another candidate can take over. [Current] returns the leader, and
 // [Follow] reports changes. Neither returns a stale leader, even if the connected server lags behind the
 // others.
 //
-// A leader must run its work with a context that combines [recipes.Held.Context] and [Term]:
+// For options such as a wait limit, acquire a lock of kind [recipes.Latch], with the candidate's name as the data.
+// The leader must then run its work with a context that combines [recipes.Held.Context] and [Term]:
 //
+//	h, err := recipes.Acquire(ctx, conn, "/leaders/billing", recipes.LockOptions{Kind: recipes.Latch, Data: []byte("db2")})
+//	if err != nil {
+//		return err
+//	}
 //	defer h.Release(ctx)
 //	term, stop := election.Term(h.Context(ctx), conn, h.Node())
 //	defer stop()

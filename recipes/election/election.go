@@ -86,7 +86,13 @@ var errAckTimeout = errors.New("the leader did not acknowledge the request to re
 // If now is set, Resign deletes the znode of a leader that does not acknowledge the request within 3 seconds.
 // Curator's LeaderLatch never acknowledges. The old leader then notices the loss only after its successor has
 // taken over. If both now and try are set, Resign deletes the znode without asking.
+//
+// Resign does nothing if l is nil, as [Current] returns for an empty election. A leader must not call Resign for
+// itself. It steps down by returning from the function passed to [Run], or by calling [recipes.Held.Release].
 func Resign(ctx context.Context, c *ops.Conn, l *Leader, now, try bool) error {
+	if l == nil {
+		return nil
+	}
 	if !now {
 		return l.requestResignation(ctx, c, try, false)
 	}

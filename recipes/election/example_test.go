@@ -6,9 +6,26 @@ import (
 	"log"
 
 	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/election"
 )
+
+func ExampleRun() {
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
+	defer stop()
+
+	err := election.Run(context.Background(), conn, "/billing", "web1", func(ctx context.Context, _ int64) error {
+		// The servers apply this write only while web1 is the leader. A service would keep working until ctx is done.
+		_, err := conn.Create(ctx, "/invoice-", []byte("42 EUR"), ops.CreateOptions{Sequential: true})
+		return err
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println("the leader created an invoice")
+	// Output: the leader created an invoice
+}
 
 // A candidate is the leader once Acquire returns. Any client can look up the leader's ID with Current.
 func Example() {
