@@ -8,7 +8,7 @@ godebug x509negativeserial=1
 require (
 	charm.land/bubbletea/v2 v2.3.0
 	github.com/HdrHistogram/hdrhistogram-go v1.4.0
-	github.com/VictoriaMetrics/metrics v1.35.1
+	github.com/VictoriaMetrics/metrics v1.35.1 // pinned: later versions read system files at startup, which slows every command
 	github.com/anishathalye/porcupine v1.3.1
 	github.com/aymanbagabas/go-udiff v0.4.2
 	github.com/c-bata/go-prompt v0.2.6
