@@ -132,31 +132,7 @@ func (a *App) Explain(err error) Problem {
 	if bad, ok := errors.AsType[*localcluster.StartError](err); ok {
 		p.Reason, p.Log = bad.Summary(), bad.Log
 	}
-	var traits spec.Trait
-	if a.Line.cmd != nil {
-		traits = spec.Of(a.Line.cmd).Traits
-	}
-	if text := hint.TextFor(traits, p.Path); hintApplies(a.Line.cmd, text, hint.Flag) {
-		p.Hint = text
-	}
-	if hint.Advice != "" {
-		p.Hint = hints.WithTargetFlags(p.Hint, destinationFlags(a.Line.cmd))
-	}
-	if t := a.Line.Target; t != nil {
-		if hint.Flag == "auth" && p.Op != "connect" {
-			p.Hint = cmp.Or(target.DeniedHint(t), p.Hint)
-		}
-		p.Hint = cmp.Or(t.Hint(err, p.Path), p.Hint)
-	}
-	if p.busyOrTimedOut && guess.TimeoutLimitsWait(a.Line.parsed) {
-		p.Hint = cmp.Or(p.Hint, "in this form of the command, --timeout limits the wait, as -w does")
-	}
-	if errors.Is(err, ops.ErrNoNode) {
-		p.Hint = cmp.Or(p.Hint, argument.DiskHint(p.Path))
-	}
-	if errors.Is(err, ops.ErrNoNode) && a.Shell.InShell && strings.ContainsAny(p.Path, "|>") {
-		p.Hint = cmp.Or(p.Hint, guess.OperatorSpacingHint)
-	}
+	p.Hint = a.chooseHint(err, p, hint)
 	if a.Line.suggestedPath != "" && p.Path == a.Line.missingPath {
 		p.Hint = strings.TrimSpace("did you mean '" + a.Line.suggestedPath + "'? " + p.Hint)
 	}
@@ -178,6 +154,45 @@ func (a *App) Explain(err error) Problem {
 		p.Reason = a.adaptForShell(a.Addressed(p.Reason))
 	}
 	return p
+}
+
+// chooseHint returns the most specific hint for err. own is the hint that the error itself carries.
+func (a *App) chooseHint(err error, p Problem, own outcome.Hint) string {
+	t, missing := a.Line.Target, errors.Is(err, ops.ErrNoNode)
+	var ranked []string // the first hint that is not empty wins
+	if t != nil {
+		ranked = append(ranked, t.Hint(err, p.Path))
+	}
+	if t != nil && own.Flag == "auth" && p.Op != "connect" {
+		ranked = append(ranked, target.DeniedHint(t))
+	}
+	ranked = append(ranked, hintForCommand(a.Line.cmd, own, p.Path))
+	if p.busyOrTimedOut && guess.TimeoutLimitsWait(a.Line.parsed) {
+		ranked = append(ranked, "in this form of the command, --timeout limits the wait, as -w does")
+	}
+	if missing {
+		ranked = append(ranked, argument.DiskHint(p.Path))
+	}
+	if missing && a.Shell.InShell && strings.ContainsAny(p.Path, "|>") {
+		ranked = append(ranked, guess.OperatorSpacingHint)
+	}
+	return cmp.Or(ranked...)
+}
+
+// hintForCommand returns the text of hint, or "" if the hint does not apply to cmd.
+func hintForCommand(cmd *cobra.Command, hint outcome.Hint, path string) string {
+	var traits spec.Trait
+	if cmd != nil {
+		traits = spec.Of(cmd).Traits
+	}
+	text := hint.TextFor(traits, path)
+	if !hintApplies(cmd, text, hint.Flag) {
+		return ""
+	}
+	if hint.Advice != "" {
+		return hints.WithTargetFlags(text, destinationFlags(cmd))
+	}
+	return text
 }
 
 // exampleFor returns the example to show for a usage error, or "" if its hint is more specific. An example has
