@@ -17,8 +17,10 @@ import (
 
 // Node is one member of the ensemble.
 type Node struct {
+	mailbox
+	loopState
+
 	cfg          Config
-	rawNode      *raft.RawNode // owned by the Raft loop
 	log          *storage
 	disk         *disk
 	links        atomic.Pointer[map[uint64]*link] // by peer ID; copy-on-write
@@ -28,19 +30,6 @@ type Node struct {
 	wg           sync.WaitGroup
 	wakeLoop     chan struct{}
 	wakeAppender chan struct{}
-
-	mu                   sync.Mutex
-	inbox                []*pb.Message
-	batches              [][]byte // queued proposals; each batch becomes one log entry
-	lastBatchSize        int      // in bytes
-	disconnectedPeers    []uint64 // peers whose link broke since the last processInputs
-	connectedPeers       []uint64 // peers whose link connected since the last processInputs
-	snapshotSentTo       []uint64 // peers to which a snapshot was sent
-	pendingAppends       []*pb.Message
-	transferTarget       uint64          // target of a requested leadership transfer, or 0
-	statusChanged        chan struct{}   // closed when the status changes
-	snapshot             *snapshotResult // result posted by a snapshot goroutine
-	pendingSnapshotMarks []snapshotMark  // new snapshots for the appender to record
 
 	ticks               atomic.Int64                    // Raft ticks since the node started
 	faults              atomic.Pointer[map[uint64]Link] // simulated faults by peer; nil for none
@@ -54,15 +43,35 @@ type Node struct {
 	rejoining           atomic.Bool   // this node is rejoining after losing its data
 	loggedBootstrapVote atomic.Bool   // rejectsBootstrapVote has already logged its message
 	lastIndexAtStart    uint64        // index of the last log entry at startup
-	removedBeforeStart  bool          // this node was removed before it was started; owned by the loop
 
 	failed   chan struct{}
 	failErr  error
 	failOnce sync.Once
 
 	lastAck ack // last acknowledgement sent; owned by the appender
+}
 
-	earlyElectionStart     time.Time // see campaignEarly; the Raft loop owns this and all following fields
+// mailbox holds what a node's goroutines pass to each other. mu protects all its fields.
+type mailbox struct {
+	mu                   sync.Mutex
+	inbox                []*pb.Message
+	batches              [][]byte // queued proposals; each batch becomes one log entry
+	lastBatchSize        int      // in bytes
+	disconnectedPeers    []uint64 // peers whose link broke since the last processInputs
+	connectedPeers       []uint64 // peers whose link connected since the last processInputs
+	snapshotSentTo       []uint64 // peers to which a snapshot was sent
+	pendingAppends       []*pb.Message
+	transferTarget       uint64          // target of a requested leadership transfer, or 0
+	statusChanged        chan struct{}   // closed when the status changes
+	snapshot             *snapshotResult // result posted by a snapshot goroutine
+	pendingSnapshotMarks []snapshotMark  // new snapshots for the appender to record
+}
+
+// loopState is the state that only the Raft loop uses, so it needs no lock.
+type loopState struct {
+	rawNode                *raft.RawNode
+	removedBeforeStart     bool      // this node was removed before it was started
+	earlyElectionStart     time.Time // see campaignEarly
 	campaignIntervals      int       // earlyElectionIntervals counted towards the next campaign; negative while waiting for votes
 	campaignTerm           uint64    // term at the last early election
 	voteWaitIntervals      int       // number of earlyElectionIntervals to wait for votes; doubles with each term
@@ -101,7 +110,8 @@ func Start(cfg Config) (n *Node, err error) {
 	}
 	n = &Node{
 		cfg: cfg, inbounds: make(map[*inboundConn]struct{}), wakeLoop: make(chan struct{}, 1), wakeAppender: make(chan struct{}, 1),
-		failed: make(chan struct{}), leaderLostAt: -1, statusChanged: make(chan struct{}), refusals: socket.Refusals{OnMessage: cfg.OnMessage},
+		failed: make(chan struct{}), refusals: socket.Refusals{OnMessage: cfg.OnMessage},
+		mailbox: mailbox{statusChanged: make(chan struct{})}, loopState: loopState{leaderLostAt: -1},
 	}
 	if _, err := os.Stat(rejoinMarkerFile(cfg.Dir)); err == nil {
 		cfg.Join = true // the node has lost its data before, and must not bootstrap even if it crashed before rejoining
