@@ -148,19 +148,19 @@ func findUnknownNamesInCall(root *cobra.Command, words []string) (mistakes []str
 	return mistakes
 }
 
-func TestArchitectureDocListsTopTwoDirectoryLevels(t *testing.T) {
+func TestPackageListHasTopTwoDirectoryLevels(t *testing.T) {
 	t.Parallel()
-	page := manualPages(t)["../ARCHITECTURE.md"]
+	page := manualPages(t)["../docs/development/packages.md"]
 	for _, top := range []string{"cmd", "docs", "internal", "localcluster", "ops", "recipes", "scripts", "shell", "testdata"} {
 		entries, err := os.ReadDir("../" + top)
 		require.NoError(t, err)
 		part := regexp.MustCompile(`(?m)^` + top + `  .*\n([├└│ ].*\n)*`).FindString(page)
 		if part == "" {
-			t.Errorf("the directory tree in ARCHITECTURE.md does not list %s", top)
+			t.Errorf("the directory tree in docs/development/packages.md does not list %s", top)
 		}
 		for _, e := range entries {
 			if e.IsDir() && e.Name() != "testdata" && !regexp.MustCompile(`\b`+regexp.QuoteMeta(e.Name())+`\b`).MatchString(part) {
-				t.Errorf("the directory tree in ARCHITECTURE.md does not list %s/%s", top, e.Name())
+				t.Errorf("the directory tree in docs/development/packages.md does not list %s/%s", top, e.Name())
 			}
 		}
 	}
