@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/watches"
-	"github.com/zooctl/zooctl/cmd/internal/report/statrecord"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/serverline"
@@ -76,7 +76,7 @@ For the settings of a server, such as tickTime, use 'admin conf'.`,
 				if err := a.Print(view); err != nil || !stat {
 					return err
 				}
-				return a.Print(statrecord.Of(configPath, status))
+				return a.Print(display.Stat(configPath, status))
 			})
 		},
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/javafiles"
-	"github.com/zooctl/zooctl/cmd/internal/report/statrecord"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/members"
 )
@@ -56,7 +56,7 @@ In the zooctl shell, reconfig with -add, -remove, -members or -file runs this co
 				if err != nil {
 					return err
 				}
-				return a.Print(statrecord.Of(configPath, stat))
+				return a.Print(display.Stat(configPath, stat))
 			})
 		},
 	}

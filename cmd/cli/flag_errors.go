@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/zooctl/zooctl/cmd/cli/internal/nearest"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
@@ -20,6 +19,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/text/similar"
 )
 
 const valueAfterDash hints.Hint = "as in `zooctl {command} PATH -- VALUE`"
@@ -106,7 +106,7 @@ func similarFlag(cmd *cobra.Command, word string) string {
 			names = append(names, f.Name, f.Shorthand)
 		}
 	})
-	near := nearest.Name(name, names)
+	near := similar.Closest(name, names)
 	return strings.Repeat("-", min(len(near), 2)) + near
 }
 

@@ -11,7 +11,6 @@ import (
 	"golang.org/x/term"
 
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/sys/logqueue"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
@@ -19,7 +18,7 @@ import (
 // Once a command keeps a session alive, the process's messages go through a queue, so that a stalled log
 // collector delays neither a reconnect nor the release of a lease. Until then, no message can be dropped.
 var (
-	stderrQueue    = logqueue.Queue{Out: os.Stderr}
+	stderrQueue    = logQueue{out: os.Stderr}
 	stderrIsQueued atomic.Bool
 	errorBacklog   atomic.Value // the queue's Backlog after the last error
 )
@@ -43,7 +42,7 @@ func flushError(ctx context.Context) {
 type messageWriter struct{ stderr io.Writer }
 
 func (w messageWriter) Write(message []byte) (int, error) {
-	if stderrIsQueued.Load() && w.stderr == stderrQueue.Out {
+	if stderrIsQueued.Load() && w.stderr == stderrQueue.out {
 		return stderrQueue.Write(message)
 	}
 	return w.stderr.Write(message)

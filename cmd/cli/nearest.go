@@ -4,9 +4,10 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/cmd/cli/internal/nearest"
+	"github.com/zooctl/zooctl/internal/text/similar"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -28,7 +29,44 @@ func (a *App) findNearestPath(ctx context.Context, err error) {
 	// A suggestion is worth only a short wait: one second by default, and more where the user expects slow servers.
 	ctx, cancel := context.WithTimeout(ctx, max(time.Second, a.Line.Target.ConnectTimeout/5))
 	defer cancel()
-	if near := nearest.Path(ctx, conn, path); near != "" && near != path {
+	if near := nearestPath(ctx, conn, path); near != "" && near != path {
 		a.Line.missingPath, a.Line.suggestedPath = path, near
 	}
+}
+
+// These limits keep the search for a suggestion cheap for both the user and the server.
+const (
+	maxNearestChildren = 1000
+	maxNearestDepth    = 12
+)
+
+// nearestPath returns an existing path that is spelled similarly to path, or "".
+func nearestPath(ctx context.Context, conn *ops.Conn, path string) string {
+	if ops.CheckPath(path) != nil || strings.Count(path, "/") > maxNearestDepth {
+		return ""
+	}
+	at := "/"
+	for name := range strings.SplitSeq(path[1:], "/") {
+		_, found, err := conn.Exists(ctx, ops.Join(at, name))
+		if err != nil {
+			return ""
+		}
+		if !found {
+			name = nearestChild(ctx, conn, at, name)
+		}
+		if name == "" {
+			return ""
+		}
+		at = ops.Join(at, name)
+	}
+	return at
+}
+
+func nearestChild(ctx context.Context, conn *ops.Conn, parent, name string) string {
+	stat, err := conn.Stat(ctx, parent)
+	if err != nil || stat.NumChildren == 0 || stat.NumChildren > maxNearestChildren {
+		return ""
+	}
+	names, _, _ := conn.Children(ctx, parent) // on error, suggest nothing
+	return similar.Closest(name, names)
 }

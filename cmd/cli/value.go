@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
-	"github.com/zooctl/zooctl/cmd/internal/report/statrecord"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/sys/input"
 	"github.com/zooctl/zooctl/internal/text/shellquote"
@@ -115,7 +115,7 @@ func readLimited(r io.Reader, limit int) ([]byte, error) {
 }
 
 // OwnerOf formats the session ID that owns an ephemeral znode, or "-" for other znodes.
-func OwnerOf(s *ops.Stat) string { return statrecord.Owner(s) }
+func OwnerOf(s *ops.Stat) string { return display.Owner(s) }
 
 // pathResult is the JSON and YAML output of [App.PrintPath].
 type pathResult struct {

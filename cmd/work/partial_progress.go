@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/report/partial"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/internal/sys/pipe"
 )
 
@@ -16,7 +16,7 @@ import (
 // pastTense describe the work, as in "item" and "deleted". It prints nothing if err is nil or n is 0.
 func reportPartialProgress(ctx context.Context, a *cli.App, cmd *cobra.Command, err error, n int, noun, pastTense string) {
 	if err != nil && n > 0 {
-		a.ErrorWarning(partial.Message(ctx, cli.CommandName(cmd), a.Path(cmd.Flags().Arg(0)), partial.CountPhrase(n, noun, pastTense), err))
+		a.ErrorWarning(display.PartialProgress(ctx, cli.CommandName(cmd), a.Path(cmd.Flags().Arg(0)), display.CountPhrase(n, noun, pastTense), err))
 	}
 }
 

@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
-	"github.com/zooctl/zooctl/cmd/internal/report/separator"
 	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/errtext"
@@ -51,7 +51,7 @@ type poolWait struct {
 
 	wait                       spec.Wait
 	outputOnly, follow, forget bool
-	separators                 separator.Detector
+	separators                 display.SeparatorDetector
 }
 
 func newPoolWait(a *cli.App) *cobra.Command {

@@ -13,8 +13,8 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
-	"github.com/zooctl/zooctl/cmd/internal/report/separator"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/hints"
@@ -153,7 +153,7 @@ type valueIterator struct {
 	current          render.Datum
 	stats            []statResult
 	failures         ops.Failures
-	missingSeparator separator.Detector
+	missingSeparator display.SeparatorDetector
 }
 
 // next moves to the next value that can be shown, and reports whether there is one.

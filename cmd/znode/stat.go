@@ -8,7 +8,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
-	"github.com/zooctl/zooctl/cmd/internal/report/statrecord"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -78,7 +78,7 @@ Multiple znodes are shown as a table. ` + clientAddressHelp,
 }
 
 func statRecord(s statResult, owner bool) render.View {
-	fields := statrecord.Of(s.Path, s.Stat).Fields
+	fields := display.Stat(s.Path, s.Stat).Fields
 	if owner {
 		fields = append(fields, render.Field{Name: "client", Value: cmp.Or(s.Client, "-")})
 	}
@@ -87,7 +87,7 @@ func statRecord(s statResult, owner bool) render.View {
 
 func statsTable(all []statResult, owner bool) render.View {
 	columns := []render.Column[statResult]{{Name: "path", Cell: func(s statResult) any { return s.Path }}}
-	for _, f := range statrecord.Fields {
+	for _, f := range display.StatFields {
 		columns = append(columns, render.Column[statResult]{Name: f.Name, Cell: func(s statResult) any { return f.Cell(&s.Stat) }})
 	}
 	if owner {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
-	"github.com/zooctl/zooctl/cmd/internal/report/partial"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops"
@@ -43,7 +43,7 @@ change by another client.`,
 						all = append(all, statResult{Path: path, Stat: stat})
 					} else if err = failures.Add(err); err != nil {
 						if len(all) > 0 {
-							a.ErrorWarning(partial.Message(ctx, "touch", path, partial.CountPhrase(len(all), "znode", "touched"), err))
+							a.ErrorWarning(display.PartialProgress(ctx, "touch", path, display.CountPhrase(len(all), "znode", "touched"), err))
 						}
 						return err
 					}

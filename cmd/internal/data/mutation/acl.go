@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/cmd/internal/report/partial"
 	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/acl"
@@ -62,7 +62,7 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 		bar.Stop()
 		if err := failures.AddAll(err); err != nil {
 			if len(selected) > 1 {
-				g.reportPartialProgress(ctx, c.subject, partial.CountPhrase(countModified(changed), "ACL", "changed"), err)
+				g.reportPartialProgress(ctx, c.subject, display.CountPhrase(countModified(changed), "ACL", "changed"), err)
 			}
 			if version == ops.Any && errors.Is(err, ops.ErrOutcomeUnknown) { // override the default hint, which advises against retrying
 				return &failure.Failure{Op: g.Command, Err: err, Hint: "run the command again to finish; repeating an ACL change is safe"}

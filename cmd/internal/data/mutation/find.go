@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"iter"
 
-	"github.com/zooctl/zooctl/cmd/internal/report/partial"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
@@ -41,8 +41,8 @@ func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoo
 		bar := g.Progress("deleted", len(targets))
 		deleted, err = conn.DeleteUnchanged(ctx, targets, ops.RemoveOptions{Progress: bar})
 		bar.Stop()
-		if partial.Aborted(err) && deleted > 0 {
-			g.reportPartialProgress(ctx, c.subject, partial.CountPhrase(deleted, "znode", "deleted"), err)
+		if display.Aborted(err) && deleted > 0 {
+			g.reportPartialProgress(ctx, c.subject, display.CountPhrase(deleted, "znode", "deleted"), err)
 		}
 		g.forgetUndeleted(c, c.draft, err)
 		return failures.AddAll(err)

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/zooctl/zooctl/cmd/internal/report/partial"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/journal"
@@ -113,7 +113,7 @@ func (g *Gate) deleteSource(ctx context.Context, source *backup.Move) error {
 	})
 	bar.Stop()
 	if err != nil && deleted > 0 {
-		g.reportPartialProgress(ctx, source.Root(), partial.CountPhrase(deleted, "source znode", "deleted"), err)
+		g.reportPartialProgress(ctx, source.Root(), display.CountPhrase(deleted, "source znode", "deleted"), err)
 	}
 	return err
 }

@@ -3,12 +3,12 @@ package mutation
 import (
 	"context"
 
-	"github.com/zooctl/zooctl/cmd/internal/report/partial"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 )
 
 // reportPartialProgress tells the user how far a change got before it failed with err.
 func (g *Gate) reportPartialProgress(ctx context.Context, subject, progress string, err error) {
 	if g.DryRun == nil {
-		g.Warn(partial.Message(ctx, g.Command, subject, progress, err))
+		g.Warn(display.PartialProgress(ctx, g.Command, subject, progress, err))
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/zooctl/zooctl/cmd/internal/report/partial"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/journal"
@@ -174,7 +174,7 @@ func (p *Plan) run(ctx context.Context, conn *ops.Conn) error {
 	p.started = true
 	err := p.plan.Run(ctx)
 	p.bar.Stop()
-	if created, changed := p.plan.Written(); partial.Aborted(err) && created+changed+p.pruned > 0 {
+	if created, changed := p.plan.Written(); display.Aborted(err) && created+changed+p.pruned > 0 {
 		progress := fmt.Sprintf("%s: created %d, changed %d, deleted %d", FormatZnodeCount(created+changed+p.pruned), created, changed, p.pruned)
 		p.gate.reportPartialProgress(ctx, p.subject, progress, err)
 	}

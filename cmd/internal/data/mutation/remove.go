@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/zooctl/zooctl/cmd/internal/report/partial"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
@@ -161,7 +161,7 @@ func (r *removal) deleteAll(ctx context.Context, conn *ops.Conn) error {
 		if err != nil {
 			r.bar.Stop()
 			if r.deleted > 0 || (r.opts.Recursive && ctx.Err() != nil) {
-				r.gate.reportPartialProgress(ctx, r.subject, partial.CountPhrase(r.deleted, "znode", "deleted"), err)
+				r.gate.reportPartialProgress(ctx, r.subject, display.CountPhrase(r.deleted, "znode", "deleted"), err)
 			}
 			return err
 		}

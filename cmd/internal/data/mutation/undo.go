@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"sync/atomic"
 
-	"github.com/zooctl/zooctl/cmd/internal/report/partial"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
 )
@@ -33,7 +33,7 @@ func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (st
 		opts.OnRevert = func(znodes int) { reverted.Add(int64(znodes)) }
 		err := undo(ctx, conn)
 		if n := int(reverted.Load()); err != nil && n > 0 {
-			g.reportPartialProgress(ctx, strconv.Itoa(e.ID), partial.CountPhrase(n, "znode", "reverted"), err)
+			g.reportPartialProgress(ctx, strconv.Itoa(e.ID), display.CountPhrase(n, "znode", "reverted"), err)
 		}
 		return err
 	}

@@ -1,5 +1,4 @@
-// Package logqueue writes log messages without letting a stalled reader block the program.
-package logqueue
+package cli
 
 import (
 	"io"
@@ -8,16 +7,17 @@ import (
 )
 
 const (
-	// maxPending is the number of bytes that wait for a stalled reader. Beyond it, the older messages
+	// maxPendingLog is the number of bytes that wait for a stalled reader. Beyond it, the older messages
 	// are dropped, because the last one usually explains an exit.
-	maxPending = 1 << 20
-	// stallAfter is how long a write may take before the reader counts as stalled.
-	stallAfter = 100 * time.Millisecond
+	maxPendingLog = 1 << 20
+	// logStallAfter is how long a write may take before the reader counts as stalled.
+	logStallAfter = 100 * time.Millisecond
 )
 
-// Queue is an io.Writer that passes messages to Out in order. It is safe for concurrent use.
-type Queue struct {
-	Out io.Writer
+// logQueue is an io.Writer that passes messages to out in order, without letting a stalled reader block the
+// program. It is safe for concurrent use.
+type logQueue struct {
+	out io.Writer
 
 	mu        sync.Mutex
 	pending   []byte
@@ -27,9 +27,9 @@ type Queue struct {
 
 // Write queues one message. Unless the reader is stalled, it waits until the message is written, so that the
 // message keeps its place among the output of child processes.
-func (q *Queue) Write(message []byte) (int, error) {
+func (q *logQueue) Write(message []byte) (int, error) {
 	q.mu.Lock()
-	if len(q.pending) >= maxPending {
+	if len(q.pending) >= maxPendingLog {
 		q.pending = []byte("zooctl: earlier messages were dropped because stderr was blocked\n")
 	}
 	q.pending = append(q.pending, message...)
@@ -37,20 +37,20 @@ func (q *Queue) Write(message []byte) (int, error) {
 		q.drained, q.busySince = make(chan struct{}), time.Now()
 		go q.drain() // exits when nothing is pending
 	}
-	limit := stallAfter - time.Since(q.busySince)
+	limit := logStallAfter - time.Since(q.busySince)
 	q.mu.Unlock()
 	q.Flush(limit)
 	return len(message), nil
 }
 
-func (q *Queue) drain() {
+func (q *logQueue) drain() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for len(q.pending) > 0 {
 		text := q.pending
 		q.pending = nil
 		q.mu.Unlock()
-		_, _ = q.Out.Write(text) // there is nowhere to report the error
+		_, _ = q.out.Write(text) // there is nowhere to report the error
 		q.mu.Lock()
 	}
 	close(q.drained)
@@ -58,14 +58,14 @@ func (q *Queue) drain() {
 }
 
 // Backlog returns a channel that is closed when all messages are written. It returns nil if they already are.
-func (q *Queue) Backlog() <-chan struct{} {
+func (q *logQueue) Backlog() <-chan struct{} {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return q.drained
 }
 
 // Flush waits until all messages are written, but not longer than limit.
-func (q *Queue) Flush(limit time.Duration) {
+func (q *logQueue) Flush(limit time.Duration) {
 	if drained := q.Backlog(); drained != nil {
 		select {
 		case <-drained:

@@ -1,5 +1,4 @@
-// Package partial tells the user how far a bulk command got before it was aborted.
-package partial
+package display
 
 import (
 	"context"
@@ -17,9 +16,9 @@ func Aborted(err error) bool {
 	return err != nil && !finished
 }
 
-// Message describes the progress of a command that failed with err. progress starts with the number of
+// PartialProgress describes the progress of a command that failed with err. progress starts with the number of
 // confirmed changes, which is only a lower bound if a write went unanswered.
-func Message(ctx context.Context, command, subject, progress string, err error) string {
+func PartialProgress(ctx context.Context, command, subject, progress string, err error) string {
 	if errors.Is(err, ops.ErrOutcomeUnknown) || session.WriteTrackerOf(ctx).AnyUnanswered() {
 		progress = "at least " + progress
 	}

@@ -1,5 +1,4 @@
-// Package separator detects values that run together when they are printed one after another.
-package separator
+package display
 
 import (
 	"bytes"
@@ -7,16 +6,16 @@ import (
 	"unicode/utf8"
 )
 
-// Detector finds text values that end up on the same line. It ignores binary values, which are probably chunks
+// SeparatorDetector finds text values that end up on the same line. It ignores binary values, which are probably chunks
 // of one large value, and adjacent JSON objects and arrays, which programs such as jq read as a stream.
-type Detector struct {
+type SeparatorDetector struct {
 	midLine   bool // the last non-empty value is text without a final newline
 	afterJSON bool // the last non-empty value is a JSON object or array
 	missing   bool
 }
 
 // Add records the next printed value.
-func (d *Detector) Add(value []byte) {
+func (d *SeparatorDetector) Add(value []byte) {
 	if d.missing || len(value) == 0 {
 		return
 	}
@@ -27,4 +26,4 @@ func (d *Detector) Add(value []byte) {
 }
 
 // Missing reports whether two of the values have run together.
-func (d *Detector) Missing() bool { return d.missing }
+func (d *SeparatorDetector) Missing() bool { return d.missing }

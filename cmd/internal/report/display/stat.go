@@ -1,5 +1,6 @@
-// Package statrecord formats a znode's Stat for display.
-package statrecord
+// Package display helps commands present their results. It formats a znode's Stat, describes the progress of an
+// aborted command, and detects printed values that run together.
+package display
 
 import (
 	"fmt"
@@ -8,8 +9,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Fields lists the fields of a Stat, in the order in which ZooKeeper's own tools print them.
-var Fields = []struct {
+// StatFields lists the fields of a Stat, in the order in which ZooKeeper's own tools print them.
+var StatFields = []struct {
 	Name string
 	Cell func(*ops.Stat) any
 }{
@@ -34,10 +35,10 @@ func Owner(s *ops.Stat) string {
 	return fmt.Sprintf("0x%x", uint64(s.EphemeralOwner))
 }
 
-// Of returns a printable record with a znode's path and Stat.
-func Of(path string, s ops.Stat) render.Record {
+// Stat returns a printable record with a znode's path and Stat.
+func Stat(path string, s ops.Stat) render.Record {
 	fields := []render.Field{{Name: "path", Value: path}}
-	for _, f := range Fields {
+	for _, f := range StatFields {
 		fields = append(fields, render.Field{Name: f.Name, Value: f.Cell(&s)})
 	}
 	return render.Record{Value: map[string]any{"path": path, "stat": s}, Fields: fields}

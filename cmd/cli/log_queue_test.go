@@ -1,4 +1,4 @@
-package logqueue
+package cli
 
 import (
 	"fmt"
@@ -12,14 +12,14 @@ import (
 func TestLoggerWaitsOnlyOnceForBlockedOutputPipe(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, w := io.Pipe()
-		q := &Queue{Out: w}
-		large := strings.Repeat("x", maxPending)
+		q := &logQueue{out: w}
+		large := strings.Repeat("x", maxPendingLog)
 		began := time.Now()
 		for _, message := range []string{"first", "second", large, "next", "last"} {
 			fmt.Fprintln(q, message)
 		}
 		q.Flush(time.Second)
-		if got, want := time.Since(began), stallAfter+time.Second; got != want {
+		if got, want := time.Since(began), logStallAfter+time.Second; got != want {
 			t.Errorf("five writes and a flush took %v of simulated time, want %v", got, want)
 		}
 		go func() {
