@@ -6,10 +6,8 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"net"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -20,9 +18,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/apachetest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
-	"github.com/zooctl/zooctl/internal/testutil/testproc"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -241,13 +239,13 @@ func waitUntilServing(t *testing.T, clients []string) {
 	}
 }
 
-// apacheJars returns a class path for Apache ZooKeeper that includes the AdminServer's dependencies.
+// apacheJars returns the directory of Apache ZooKeeper's jars, which must include the AdminServer's dependencies.
 func apacheJars(t *testing.T) string {
 	t.Helper()
 	home := os.Getenv("ZOOKEEPER_HOME")
 	for _, dir := range []string{filepath.Join(home, "lib"), home} {
 		if found, _ := filepath.Glob(filepath.Join(dir, "jetty-server-*.jar")); len(found) > 0 {
-			return filepath.Join(dir, "*")
+			return dir
 		}
 	}
 	t.Fatalf("%s has no Jetty, which the AdminServer needs: 'make tools' installs it", home)
@@ -257,38 +255,16 @@ func apacheJars(t *testing.T) string {
 // startApacheAdmin starts n Apache ZooKeeper servers and returns their client addresses and AdminServer URLs.
 func startApacheAdmin(t *testing.T, n int) (clients, admins []string) {
 	t.Helper()
-	cp := apacheJars(t)
-	port := func() string {
-		l := testport.Listen(t)
-		defer l.Close()
-		_, p, _ := net.SplitHostPort(l.Addr().String())
-		return p
+	if n == 1 {
+		n = 0 // a standalone server
 	}
-	members := ""
-	dirs := make([]string, n)
-	for i := range n {
-		dirs[i] = t.TempDir()
-		if n > 1 {
-			members += fmt.Sprintf("server.%d=127.0.0.1:%s:%s\n", i+1, port(), port())
-		}
-	}
-	for i, dir := range dirs {
-		client, admin := port(), port()
-		clients, admins = append(clients, "127.0.0.1:"+client), append(admins, "http://127.0.0.1:"+admin)
-		for name, text := range map[string]string{
-			"myid": fmt.Sprintln(i + 1),
-			"zoo.cfg": fmt.Sprintf("tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir=%s\nclientPort=%s\nclientPortAddress=127.0.0.1\nadmin.serverAddress=127.0.0.1\n"+
-				"admin.serverPort=%s\nadmin.rateLimiterIntervalInMS=0\n4lw.commands.whitelist=*\n%s", dir, client, admin, members),
-		} {
-			require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
-		}
-		cmd := exec.Command("java", "-Xmx200m", "-XX:TieredStopAtLevel=1", "-cp", cp, "org.apache.zookeeper.server.quorum.QuorumPeerMain", filepath.Join(dir, "zoo.cfg"))
-		testproc.KillOnTestExit(cmd)
-		require.NoError(t, cmd.Start())
-		t.Cleanup(func() {
-			_ = cmd.Process.Kill() // the process may have exited already
-			_ = cmd.Wait()
-		})
+	for _, s := range must.Get(apachetest.New(t.TempDir(), apacheJars(t), n))(t) {
+		port := must.Get(testport.Reserve())(t)
+		clients, admins = append(clients, s.Address), append(admins, fmt.Sprint("http://127.0.0.1:", port))
+		s.Config = append(s.Config, "initLimit=10", "syncLimit=5", "4lw.commands.whitelist=*", "admin.enableServer=true",
+			"admin.serverAddress=127.0.0.1", fmt.Sprint("admin.serverPort=", port), "admin.rateLimiterIntervalInMS=0")
+		s.JVM = []string{"-Xmx200m", "-XX:TieredStopAtLevel=1"}
+		s.Run(t)
 	}
 	waitUntilServing(t, clients)
 	return clients, admins

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/zooctl/zooctl/internal/testutil/tcptest"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -19,23 +20,17 @@ import (
 // session.
 func TestCloseDoesNotReconnect(t *testing.T) {
 	server := clustertest.Start(t, 1)
-	l := testport.Listen(t)
-	defer l.Close()
 	var askedAgain atomic.Int32
-	go func() { // the goroutine exits when l is closed
-		for client, err := l.Accept(); err == nil; client, err = l.Accept() {
-			go func() {
-				from := bufio.NewReader(client)
-				if head, err := from.Peek(28); err == nil && binary.BigEndian.Uint64(head[20:]) != 0 { // a nonzero session ID resumes a session
-					askedAgain.Add(1)
-				}
-				forward(bufferedConn{client, from}, server)
-			}()
+	addr := tcptest.Serve(t, testport.Listen(t), func(client net.Conn) {
+		from := bufio.NewReader(client)
+		if head, err := from.Peek(28); err == nil && binary.BigEndian.Uint64(head[20:]) != 0 { // a nonzero session ID resumes a session
+			askedAgain.Add(1)
 		}
-	}()
+		tcptest.Forward(bufferedConn{client, from}, server)
+	})
 	var sessions []*ops.Conn
 	for range 100 {
-		sessions = append(sessions, clustertest.Dial(t, l.Addr().String()))
+		sessions = append(sessions, clustertest.Dial(t, addr))
 	}
 	before := askedAgain.Load()
 	var wg sync.WaitGroup
@@ -43,7 +38,7 @@ func TestCloseDoesNotReconnect(t *testing.T) {
 		wg.Go(func() { _ = c.Close() }) // Close may time out on a busy machine
 	}
 	wg.Wait()
-	clustertest.Dial(t, l.Addr().String()) // the listener accepts this connection only after any pending reconnect attempts
+	clustertest.Dial(t, addr) // the listener accepts this connection only after any pending reconnect attempts
 	assert.Zero(t, askedAgain.Load()-before, "attempts to resume a closed session")
 }
 

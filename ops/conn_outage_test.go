@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/tcptest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
@@ -29,29 +30,16 @@ import (
 // true.
 func startGate(t *testing.T, server string, admit func(client, server net.Conn) bool) string {
 	t.Helper()
-	l := testport.Listen(t)
-	var wg sync.WaitGroup
-	t.Cleanup(func() {
-		l.Close()
-		wg.Wait()
-	})
-	wg.Go(func() {
-		for client, err := l.Accept(); err == nil; client, err = l.Accept() {
-			wg.Go(func() {
-				defer client.Close()
-				behind, err := net.Dial("tcp", server)
-				if err != nil {
-					return
-				}
-				defer behind.Close()
-				if admit(client, behind) {
-					wg.Go(func() { io.Copy(client, behind); client.Close() })
-					io.Copy(behind, client)
-				}
-			})
+	return tcptest.Serve(t, testport.Listen(t), func(client net.Conn) {
+		behind, err := net.Dial("tcp", server)
+		if err != nil {
+			return
+		}
+		defer behind.Close()
+		if admit(client, behind) {
+			tcptest.Join(client, behind)
 		}
 	})
-	return l.Addr().String()
 }
 
 // messages collects the messages that a session passes to its callbacks.

@@ -2,7 +2,6 @@ package ops_test
 
 import (
 	"errors"
-	"io"
 	"net"
 	"runtime"
 	"strings"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/dnstest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/tcptest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
@@ -67,18 +67,7 @@ func TestDialTriesEveryAddressOfAHostName(t *testing.T) {
 	require.NoError(t, err)
 	l, err := net.Listen("tcp", "127.0.0.2:"+port)
 	require.NoError(t, err)
-	done := make(chan struct{})
-	go func() { // the goroutine exits when l is closed
-		defer close(done)
-		for {
-			c, err := l.Accept()
-			if err != nil {
-				return
-			}
-			_ = c.Close()
-		}
-	}()
-	defer func() { _ = l.Close(); <-done }()
+	tcptest.Serve(t, l, func(net.Conn) {})
 	dnstest.Install(t, dnstest.Zone{Hosts: map[string][]string{"zookeeper.test": {"127.0.0.1", "127.0.0.2"}}})
 	for range 10 {
 		c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{"zookeeper.test:" + port}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout})
@@ -119,28 +108,8 @@ func TestDialWaitsForStartingServer(t *testing.T) {
 	}
 	l, err = net.Listen("tcp", addr)
 	require.NoError(t, err)
-	defer l.Close()
-	go func() { // the goroutine exits when l is closed
-		for {
-			client, err := l.Accept()
-			if err != nil {
-				return
-			}
-			go forward(client, server)
-		}
-	}()
+	tcptest.Serve(t, l, func(client net.Conn) { tcptest.Forward(client, server) })
 	assert.NoError(t, <-dialed, "Dial after the server has started")
-}
-
-func forward(client net.Conn, addr string) {
-	defer client.Close()
-	server, err := net.Dial("tcp", addr)
-	if err != nil {
-		return
-	}
-	defer server.Close()
-	go func() { _, _ = io.Copy(server, client) }()
-	_, _ = io.Copy(client, server)
 }
 
 // A server without a quorum accepts connections but does not open sessions.

@@ -7,15 +7,14 @@ import (
 	"io"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/require"
-
+	"github.com/zooctl/zooctl/internal/testutil/apachetest"
+	"github.com/zooctl/zooctl/internal/testutil/tcptest"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
@@ -51,16 +50,11 @@ func startApache(t *testing.T, wrapper []string, id int, client, peers string) {
 	if dist := os.Getenv("ZOOCTL_TEST_DIST"); dist != "" {
 		jars = filepath.Join(dist, "*") + ":" + filepath.Join(dist, "lib", "*") // dist is a directory of jars or an unpacked release
 	}
-	dir := t.TempDir()
-	cfg := fmt.Sprintf("tickTime=1000\ninitLimit=10\nsyncLimit=5\ndataDir=%s\nclientPort=%s\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n4lw.commands.whitelist=*\n%s", dir, client, peers)
-	for name, text := range map[string]string{"zoo.cfg": cfg, "myid": fmt.Sprintln(id)} {
-		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
+	server := apachetest.Server{
+		Dir: t.TempDir(), ID: id, ClassPath: jars, Prefix: wrapper, JVM: []string{"-Xmx200m", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"},
+		Config: []string{"tickTime=1000", "initLimit=10", "syncLimit=5", "dataDir=./data", "clientPort=" + client, "clientPortAddress=127.0.0.1", "4lw.commands.whitelist=*", peers},
 	}
-	argv := append(wrapper, "java", "-Xmx200m", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp", jars,
-		"org.apache.zookeeper.server.quorum.QuorumPeerMain", filepath.Join(dir, "zoo.cfg"))
-	cmd := exec.Command(argv[0], argv[1:]...)
-	require.NoError(t, cmd.Start())
-	t.Cleanup(func() { _ = cmd.Process.Kill(); _ = cmd.Wait() })
+	server.Run(t)
 }
 
 // startBehindRelays starts servers that communicate through TCP relays, so that a test can drop the traffic between
@@ -123,39 +117,24 @@ func relay(t *testing.T, to string, silent func() bool) (port string) {
 // all traffic while silent returns true.
 func relayTo(t *testing.T, dial func() (net.Conn, error), silent func() bool) (port string) {
 	t.Helper()
-	l := testport.Listen(t)
-	t.Cleanup(func() { _ = l.Close() })
-	carry := func(to, from net.Conn) {
-		defer to.Close()
-		b := make([]byte, 64<<10)
-		for {
-			n, err := from.Read(b)
-			if err != nil {
-				return
-			}
-			if silent() {
-				continue
-			}
-			if _, err := to.Write(b[:n]); err != nil {
-				return
-			}
+	addr := tcptest.Serve(t, testport.Listen(t), func(client net.Conn) {
+		if server, err := dial(); err == nil {
+			tcptest.Join(lossyConn{client, silent}, lossyConn{server, silent})
 		}
-	}
-	go func() { // exits when the listener is closed; the copying goroutines exit when the servers stop
-		for {
-			from, err := l.Accept()
-			if err != nil {
-				return
-			}
-			there, err := dial()
-			if err != nil {
-				_ = from.Close()
-				continue
-			}
-			go carry(there, from)
-			go carry(from, there)
-		}
-	}()
-	_, port, _ = net.SplitHostPort(l.Addr().String())
+	})
+	_, port, _ = net.SplitHostPort(addr)
 	return port
+}
+
+// lossyConn discards writes while silent returns true.
+type lossyConn struct {
+	net.Conn
+	silent func() bool
+}
+
+func (c lossyConn) Write(b []byte) (int, error) {
+	if c.silent() {
+		return len(b), nil
+	}
+	return c.Conn.Write(b)
 }

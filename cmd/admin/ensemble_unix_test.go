@@ -5,11 +5,11 @@ package admin_test
 import (
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/tcptest"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
@@ -139,33 +140,9 @@ func (e *processEnsemble) awaitLeader() (leader int) {
 
 // balancer starts a round-robin TCP load balancer for the running servers and returns its address.
 func (e *processEnsemble) balancer() string {
-	l := testport.Listen(e.t)
-	e.t.Cleanup(func() { _ = l.Close() })
 	var turn atomic.Int64
-	forward := func(c net.Conn) {
-		defer c.Close()
-		first := int(turn.Add(1))
-		for i := range e.clients {
-			to, err := net.Dial("tcp", e.clients[(first+i)%len(e.clients)])
-			if err != nil {
-				continue
-			}
-			go func() { // exits when either connection is closed
-				_, _ = io.Copy(to, c)
-				_ = to.Close()
-			}()
-			_, _ = io.Copy(c, to)
-			return
-		}
-	}
-	go func() { // exits when the listener is closed
-		for {
-			c, err := l.Accept()
-			if err != nil {
-				return
-			}
-			go forward(c)
-		}
-	}()
-	return l.Addr().String()
+	return tcptest.Serve(e.t, testport.Listen(e.t), func(c net.Conn) {
+		first := int(turn.Add(1)) % len(e.clients)
+		tcptest.Forward(c, slices.Concat(e.clients[first:], e.clients[:first])...)
+	})
 }

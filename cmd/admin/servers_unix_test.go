@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -19,6 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/tcptest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
@@ -54,24 +56,15 @@ func expectExit(t *testing.T, want int, servers, line string) string {
 // TestCommandsReportThatServerIsNotZooKeeper points each command at an HTTP server. The error must explain the
 // problem without echoing the server's response.
 func TestCommandsReportThatServerIsNotZooKeeper(t *testing.T) {
-	l := testport.Listen(t)
-	defer l.Close()
-	go func() { // exits when the listener is closed
-		for {
-			c, err := l.Accept()
-			if err != nil {
-				return
-			}
-			_, _ = io.ReadFull(c, make([]byte, 4))
-			_, _ = io.WriteString(c, "HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n")
-			_ = c.Close()
-		}
-	}()
+	addr := tcptest.Serve(t, testport.Listen(t), func(c net.Conn) {
+		_, _ = io.ReadFull(c, make([]byte, 4))
+		_, _ = io.WriteString(c, "HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n")
+	})
 	for line, want := range map[string]int{
 		"health": 1, "health -o nagios": 2, "doctor": 69, "sessions": 69, "admin mntr": 69, "config": 69,
 		"top -n 1 --interval 10ms -o json --connect-timeout 1m": 0,
 	} {
-		status, out := zooctl(t, l.Addr().String(), line)
+		status, out := zooctl(t, addr, line)
 		assert.Equal(t, want, status, "exit code of %q:\n%s", line, out)
 		assert.NotContains(t, out, "HTTP", "output of %q", line)
 		assert.Contains(t, out, "the peer does not speak ZooKeeper's protocol", "output of %q", line)

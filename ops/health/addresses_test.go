@@ -1,7 +1,6 @@
 package health_test
 
 import (
-	"io"
 	"net"
 	"net/netip"
 	"runtime"
@@ -14,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/tcptest"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -26,17 +26,7 @@ import (
 // roundRobin returns a handler that forwards each connection to the next server, like a load balancer.
 func roundRobin(servers ...string) func(net.Conn) {
 	var turn atomic.Int64
-	return func(c net.Conn) {
-		to, err := net.Dial("tcp", servers[int(turn.Add(1))%len(servers)])
-		if err != nil {
-			return
-		}
-		go func() { // the goroutine exits when either connection closes
-			_, _ = io.Copy(to, c)
-			_ = to.Close()
-		}()
-		_, _ = io.Copy(c, to)
-	}
+	return func(c net.Conn) { tcptest.Forward(c, servers[int(turn.Add(1))%len(servers)]) }
 }
 
 func newMonitor(t *testing.T, discover bool, servers ...string) *health.Monitor {
@@ -100,7 +90,7 @@ func TestHealthCheckQueriesEveryAddressOfAHostName(t *testing.T) {
 	var ips []netip.Addr
 	for i, server := range strings.Split(clustertest.Start(t, 3), ",") {
 		ips = append(ips, netip.AddrFrom4([4]byte{127, 0, 0, byte(i + 2)}))
-		serveMock(t, must.Get(net.Listen("tcp", net.JoinHostPort(ips[i].String(), port)))(t), roundRobin(server))
+		tcptest.Serve(t, must.Get(net.Listen("tcp", net.JoinHostPort(ips[i].String(), port)))(t), roundRobin(server))
 	}
 	m := newMonitor(t, false, "zk.test:"+port)
 	m.ResolveTo(ips...)

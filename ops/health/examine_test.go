@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/testutil/tcptest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -23,16 +24,6 @@ import (
 )
 
 func hang(c net.Conn) { _, _ = io.Copy(io.Discard, c) }
-
-func forward(c net.Conn, address string) {
-	if to, err := net.Dial("tcp", address); err == nil {
-		go func() { // the goroutine exits when either connection closes
-			_, _ = io.Copy(to, c)
-			_ = to.Close()
-		}()
-		_, _ = io.Copy(c, to)
-	}
-}
 
 // The health check repeats its queries if two servers claim to be the leader. Here, a hung server uses up the whole
 // timeout during the first round of queries. The health check must not wait for the slow replies of the second round.
@@ -51,7 +42,7 @@ func TestHealthCheckTimeoutIncludesRetries(t *testing.T) {
 				delayed.Add(1)
 				await.Sleep(t.Context(), max(time.Until(firstSampleEnds.Add(delay)), 0))
 			}
-			forward(c, address)
+			tcptest.Forward(c, address)
 		}))
 	}
 	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: servers, ConnectTimeout: limit}})
@@ -92,7 +83,7 @@ func TestHealthCheckCanWaitUntilASingleServerBecomesHealthy(t *testing.T) {
 	var open atomic.Bool
 	gate := startMock(t, func(c net.Conn) {
 		if open.Load() {
-			forward(c, address)
+			tcptest.Forward(c, address)
 		}
 	})
 	const timeout = 3 * time.Second

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/zooctl/zooctl/internal/testutil/tcptest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
@@ -22,25 +23,7 @@ import (
 // connection when f returns.
 func startMock(t *testing.T, f func(net.Conn)) string {
 	t.Helper()
-	return serveMock(t, testport.Listen(t), f)
-}
-
-func serveMock(t *testing.T, l net.Listener, f func(net.Conn)) string {
-	t.Helper()
-	t.Cleanup(func() { _ = l.Close() })
-	go func() { // the goroutine exits when l is closed
-		for {
-			c, err := l.Accept()
-			if err != nil {
-				return
-			}
-			go func() {
-				defer c.Close()
-				f(c)
-			}()
-		}
-	}()
-	return l.Addr().String()
+	return tcptest.Serve(t, testport.Listen(t), f)
 }
 
 // readCommand reads a four-letter command, such as srvr.
@@ -77,15 +60,7 @@ func TestHealthCheckExplainsWhyAServerIsNotServing(t *testing.T) {
 			_ = readCommand(c)
 			_, _ = io.WriteString(c, "HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n")
 		}, reason: "does not speak ZooKeeper's protocol"},
-		"it accepts only TLS": {serve: func(c net.Conn) {
-			if to, err := net.Dial("tcp", secure.Listener.Addr().String()); err == nil {
-				go func() { // the goroutine exits when either connection closes
-					_, _ = io.Copy(to, c)
-					_ = to.Close()
-				}()
-				_, _ = io.Copy(c, to)
-			}
-		}, reason: "expects TLS"},
+		"it accepts only TLS": {serve: func(c net.Conn) { tcptest.Forward(c, secure.Listener.Addr().String()) }, reason: "expects TLS"},
 		"it has no quorum": {serve: func(c net.Conn) {
 			if w := readCommand(c); w[0] != 0 {
 				_, _ = io.WriteString(c, "This ZooKeeper instance is not currently serving requests\n")

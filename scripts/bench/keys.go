@@ -11,13 +11,12 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 
-	"github.com/creack/pty"
 	"github.com/go-zookeeper/zk"
 
+	"github.com/zooctl/zooctl/internal/testutil/ptyproc"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
@@ -80,7 +79,7 @@ func typeKeys(ctx context.Context, o *options, b *testbed, servers string, befor
 	defer cancel() // kills the shell
 	cmd := exec.CommandContext(ctx, b.zooctl, "-z", servers, "shell")
 	cmd.Env = append(os.Environ(), "HOME="+filepath.Join(b.dir, "home"), "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "TERM=xterm", "NO_COLOR=")
-	master, err := pty.StartWithSize(cmd, &pty.Winsize{Rows: 24, Cols: 80})
+	master, err := ptyproc.Start(cmd, 24, 80)
 	if err != nil {
 		return nil, err
 	}
@@ -90,7 +89,7 @@ func typeKeys(ctx context.Context, o *options, b *testbed, servers string, befor
 		_ = cmd.Wait() // it was killed
 	}()
 	t := &terminalDriver{master: master, output: make(chan []byte, 1024)}
-	go t.read() // until the terminal is closed
+	go ptyproc.ReadChunks(master, t.output)
 	if _, err := t.press("ls /\r", "zookeeper/\r\n"); err != nil {
 		return nil, err
 	}
@@ -122,18 +121,6 @@ type terminalDriver struct {
 	master *os.File
 	output chan []byte
 	seen   []byte // output since the last call to press
-}
-
-func (t *terminalDriver) read() {
-	defer close(t.output)
-	b := make([]byte, 64<<10)
-	for {
-		n, err := t.master.Read(b)
-		if err != nil {
-			return
-		}
-		t.output <- slices.Clone(b[:n])
-	}
 }
 
 var colourEscapes = regexp.MustCompile(`\x1b\[[0-9;]*m`)

@@ -6,8 +6,8 @@ import (
 	"errors"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/raw"
 	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/scripts/internal/raw"
 )
 
 // rawSession is a minimal protocol client. It sends no pings and does not retry or reconnect by itself.

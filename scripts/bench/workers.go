@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/creack/pty"
+	"github.com/zooctl/zooctl/internal/testutil/ptyproc"
 )
 
 // The number of work items in each benchmark.
@@ -129,7 +129,7 @@ func (b *testbed) drainQueue(onTerminal bool, items int, slots string, job ...st
 		worker := b.command(ctx, append(b.zooctlArgv("queue", "work", path, "-j", slots, "--until-empty", "--"), job...)...)
 		worker.SysProcAttr = newSessionProcAttr(onTerminal)
 		if onTerminal {
-			master, terminal, err := pty.Open()
+			master, terminal, err := ptyproc.Open()
 			if err != nil {
 				return 0, 0, err
 			}

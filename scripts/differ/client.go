@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/raw"
 	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/scripts/internal/raw"
 )
 
 // frameTimeout limits the wait for one frame. A timeout is blamed on an overloaded server, and is not

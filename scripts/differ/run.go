@@ -9,8 +9,8 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/zooctl/zooctl/internal/testutil/raw"
 	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/scripts/internal/raw"
 )
 
 // ensemble is a running ensemble under comparison: either zooctl's embedded servers or Apache ZooKeeper.

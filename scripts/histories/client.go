@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/testutil/raw"
 	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/scripts/internal/raw"
 )
 
 // Each request has a random timeout between these bounds, after which the client abandons the connection, for

@@ -15,7 +15,8 @@ import (
 	"time"
 
 	"github.com/charmbracelet/x/vt"
-	"github.com/creack/pty"
+
+	"github.com/zooctl/zooctl/internal/testutil/ptyproc"
 )
 
 const (
@@ -81,7 +82,7 @@ type acceptFunc func(file string, svg []byte, waited time.Duration) bool
 func takeScreenshots(exe, dir string, accept acceptFunc) (map[string][]byte, error) {
 	cmd := exec.Command(exe, "demo")
 	cmd.Env = append(os.Environ(), "HOME="+dir, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "TERM=xterm-256color", "NO_COLOR=")
-	master, err := pty.StartWithSize(cmd, &pty.Winsize{Rows: rows, Cols: columns})
+	master, err := ptyproc.Start(cmd, rows, columns)
 	if err != nil {
 		return nil, err
 	}
@@ -92,17 +93,7 @@ func takeScreenshots(exe, dir string, accept acceptFunc) (map[string][]byte, err
 		_, _ = io.Copy(master, screen)
 	}()
 	output := make(chan []byte)
-	go func() { // exits when the demo closes the terminal
-		defer close(output)
-		for {
-			b := make([]byte, 4096)
-			n, err := master.Read(b)
-			if err != nil {
-				return
-			}
-			output <- b[:n]
-		}
-	}()
+	go ptyproc.ReadChunks(master, output)
 	pictures, err := runScript(screen, master, output, accept)
 	if err != nil {
 		_ = cmd.Process.Kill() // its servers exit with it

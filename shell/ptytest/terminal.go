@@ -22,6 +22,8 @@ import (
 
 	"golang.org/x/sys/unix"
 	"golang.org/x/term"
+
+	"github.com/zooctl/zooctl/internal/testutil/ptyproc"
 )
 
 // waitTimeout is the limit for every wait.
@@ -53,7 +55,7 @@ func Start(t testing.TB, cmd *exec.Cmd) *Terminal {
 // StartSized is like [Start] with the given terminal size.
 func StartSized(t testing.TB, cmd *exec.Cmd, rows, columns uint16) *Terminal {
 	t.Helper()
-	master, tty, err := open()
+	master, tty, err := ptyproc.Open()
 	if err != nil {
 		t.Fatal(err)
 	}

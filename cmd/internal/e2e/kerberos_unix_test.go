@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -17,10 +16,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/apachetest"
 	"github.com/zooctl/zooctl/internal/testutil/kdctest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
-	"github.com/zooctl/zooctl/internal/testutil/testproc"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -46,21 +46,10 @@ func securedApache(t *testing.T, flags ...string) string {
 // startApache starts Apache ZooKeeper 3.9 with the configuration file cfg and waits until it serves requests at addr.
 func startApache(t *testing.T, cfg, addr string, flags ...string) {
 	t.Helper()
-	log, err := os.Create(cfg + ".log")
-	require.NoError(t, err)
-	defer log.Close()
-	flags = append(flags, "-Xmx128m", "-cp", os.Getenv("ZOOCTL_TEST_DIST")+"/*", "org.apache.zookeeper.server.quorum.QuorumPeerMain", cfg)
-	server := exec.Command(testkind.Program(t, "java"), flags...)
-	server.Stdout, server.Stderr = log, log
-	testproc.KillOnTestExit(server)
-	require.NoError(t, server.Start())
-	t.Cleanup(func() {
-		_ = server.Process.Kill()
-		_ = server.Wait()
-		if text, _ := os.ReadFile(log.Name()); t.Failed() {
-			t.Logf("the server's log ends with:\n%s", text[max(0, len(text)-3000):])
-		}
-	})
+	testkind.Program(t, "java")
+	settings := string(must.Get(os.ReadFile(cfg))(t))
+	server := apachetest.Server{Dir: t.TempDir(), Jars: os.Getenv("ZOOCTL_TEST_DIST"), Config: []string{settings}, JVM: append(flags, "-Xmx128m")}
+	server.Run(t)
 	testwait.Until(t, "Apache ZooKeeper is ready", func() bool {
 		answer, _ := wiretest.Word(addr, "srvr")
 		return strings.Contains(answer, "Mode:")

@@ -10,7 +10,6 @@ import (
 	"crypto/x509/pkix"
 	"encoding/pem"
 	"fmt"
-	"io"
 	"math/big"
 	"net"
 	"os"
@@ -26,6 +25,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/sys/atomicfile"
+	"github.com/zooctl/zooctl/internal/testutil/tcptest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
@@ -71,29 +71,13 @@ type relay struct {
 
 func newRelay(t *testing.T, server string) *relay {
 	r := &relay{Listener: testport.Listen(t)}
-	var copying sync.WaitGroup
-	accepted := make(chan struct{})
-	t.Cleanup(func() {
-		r.Close()
-		<-accepted
-		r.cut()
-		copying.Wait()
+	t.Cleanup(r.cut)
+	tcptest.Serve(t, r, func(client net.Conn) {
+		r.mu.Lock()
+		r.conns = append(r.conns, client)
+		r.mu.Unlock()
+		tcptest.Forward(client, server)
 	})
-	go func() {
-		defer close(accepted)
-		for client, err := r.Accept(); err == nil; client, err = r.Accept() {
-			upstream, err := net.Dial("tcp", server)
-			if err != nil {
-				client.Close()
-				continue
-			}
-			r.mu.Lock()
-			r.conns = append(r.conns, client, upstream)
-			r.mu.Unlock()
-			copying.Go(func() { io.Copy(client, upstream); client.Close() })
-			copying.Go(func() { io.Copy(upstream, client); upstream.Close() })
-		}
-	}()
 	return r
 }
 

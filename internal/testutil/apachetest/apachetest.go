@@ -3,6 +3,7 @@
 package apachetest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/testutil/testport"
@@ -27,8 +29,10 @@ type Server struct {
 	Config    []string // further lines of zoo.cfg
 	JVM       []string // JVM flags
 	Address   string   // client address
+	ID        int      // written to the myid file
+	ClassPath string   // the default is every jar in the directory Jars
+	Prefix    []string // a command that executes java, such as "ip netns exec NAME"
 
-	id     int
 	cmd    *exec.Cmd
 	exited chan struct{}
 }
@@ -50,7 +54,7 @@ func New(dir, jars string, n int) (servers []*Server, err error) {
 		own := []string{fmt.Sprint("clientPort=", ports[0]), "clientPortAddress=127.0.0.1", "dataDir=./data", "tickTime=2000", "initLimit=30", "syncLimit=30"}
 		servers = append(servers, &Server{
 			Dir: filepath.Join(dir, fmt.Sprint(id)), Jars: jars, Config: own,
-			Address: fmt.Sprint("127.0.0.1:", ports[0]), id: id,
+			Address: fmt.Sprint("127.0.0.1:", ports[0]), ID: id,
 		})
 	}
 	if n == 1 {
@@ -79,7 +83,7 @@ const killOnEOFScript = `exec 3<&0; (read -r _ <&3; kill -9 $$) >/dev/null 2>&1 
 func (s *Server) Start() error {
 	err := errors.Join(
 		os.MkdirAll(s.DataDir(), 0o700),
-		os.WriteFile(filepath.Join(s.DataDir(), "myid"), fmt.Appendln(nil, s.id), 0o600),
+		os.WriteFile(filepath.Join(s.DataDir(), "myid"), fmt.Appendln(nil, s.ID), 0o600),
 		os.WriteFile(filepath.Join(s.Dir, "zoo.cfg"), []byte(strings.Join(s.Config, "\n")+"\n"), 0o600))
 	if err != nil {
 		return err
@@ -89,9 +93,9 @@ func (s *Server) Start() error {
 		return err
 	}
 	defer log.Close()
-	java := []string{"-c", killOnEOFScript, "sh", "java", "-Dzookeeper.admin.enableServer=false", "-Dzookeeper.jmx.log4j.disable=true", "-Dfile.encoding=UTF-8"}
-	main := []string{"-cp", filepath.Join(s.Jars, "*"), "org.apache.zookeeper.server.quorum.QuorumPeerMain", "./zoo.cfg"}
-	cmd := exec.Command("sh", slices.Concat(java, s.JVM, main)...)
+	java := []string{"java", "-Dzookeeper.admin.enableServer=false", "-Dzookeeper.jmx.log4j.disable=true", "-Dfile.encoding=UTF-8"}
+	main := []string{"-cp", cmp.Or(s.ClassPath, filepath.Join(s.Jars, "*")), "org.apache.zookeeper.server.quorum.QuorumPeerMain", "./zoo.cfg"}
+	cmd := exec.Command("sh", slices.Concat([]string{"-c", killOnEOFScript, "sh"}, s.Prefix, java, s.JVM, main)...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = s.Dir, log, log
 	if _, err := cmd.StdinPipe(); err != nil { // Wait closes it
 		return err
@@ -106,6 +110,21 @@ func (s *Server) Start() error {
 		close(ended)
 	}()
 	return nil
+}
+
+// Run starts the server and kills it when the test finishes. If the test fails, Run prints the end of the log.
+func (s *Server) Run(t testing.TB) {
+	t.Helper()
+	if err := s.Start(); err != nil {
+		t.Fatalf("start Apache ZooKeeper: %v", err)
+	}
+	t.Cleanup(func() {
+		s.Kill()
+		if t.Failed() {
+			text := s.Log()
+			t.Logf("the server's log ends with:\n%s", text[max(0, len(text)-3000):])
+		}
+	})
 }
 
 // WaitReady waits until the server is ready, and returns its response to the srvr command.

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/raw"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -54,21 +55,9 @@ func (c *Client) Encrypt(cfg *tls.Config) {
 }
 
 // Hello opens or resumes a session.
-func (c *Client) Hello(req wire.ConnectRequest) error {
-	if req.Password == nil {
-		req.Password = make([]byte, wire.PasswordLen)
-	}
-	req.HasReadOnly = true
-	if _, err := c.Conn.Write(wire.Frame(&req)); err != nil {
-		return err
-	}
-	frame, err := c.Frame()
-	if err != nil {
-		return err
-	}
-	d := wire.NewDecoder(frame)
-	c.Resp.Decode(&d)
-	return d.Err()
+func (c *Client) Hello(req wire.ConnectRequest) (err error) {
+	c.Resp, err = raw.Handshake(c.Conn, c.Frame, req)
+	return err
 }
 
 // Connect opens a session, trying again while the ensemble has no leader.
@@ -117,15 +106,8 @@ func (c *Client) Frame() ([]byte, error) { return wire.ReadFrame(c.br, 64<<20, n
 
 // TryRecv reads the next reply or watch event.
 func (c *Client) TryRecv() (Reply, error) {
-	frame, err := c.Frame()
-	if err != nil {
-		return Reply{}, err
-	}
-	var r Reply
-	d := wire.NewDecoder(frame)
-	r.Decode(&d)
-	r.Body = d.Rest()
-	return r, d.Err()
+	r, err := raw.ReadReply(c.Frame)
+	return Reply(r), err
 }
 
 // Recv is like TryRecv, but fails the test on an error.

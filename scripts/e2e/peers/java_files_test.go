@@ -20,6 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/auth/keystore"
+	"github.com/zooctl/zooctl/internal/testutil/apachetest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
@@ -81,15 +82,14 @@ func (f javaFiles) java(ctx context.Context, flags string, words ...string) *exe
 	return f.command(ctx, slices.Concat([]string{"java", "-cp", f.classPath}, strings.Fields(flags), words)...)
 }
 
-// writeZooCfg configures a server that accepts only TLS connections.
-func (f javaFiles) writeZooCfg(t *testing.T, port string) {
-	t.Helper()
-	f.write(t, "zoo.cfg", strings.Join([]string{
+// tlsOnlyConfig returns the zoo.cfg lines of a server that accepts only TLS connections.
+func tlsOnlyConfig(t *testing.T, port string) []string {
+	return []string{
 		"dataDir=" + t.TempDir(), "secureClientPort=" + port, "secureClientPortAddress=127.0.0.1", "admin.enableServer=false", "forceSync=no",
 		"serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory", "ssl.clientAuth=want",
 		"ssl.keyStore.location=server.jks", "ssl.keyStore.password=apassword", "ssl.trustStore.location=issuer.pem",
 		"authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider",
-	}, "\n"))
+	}
 }
 
 // startApache starts an Apache ZooKeeper server and returns its port.
@@ -100,12 +100,11 @@ func (f javaFiles) startApache(t *testing.T, flags string) (port string) {
 	f.write(t, "errors.xml", `<configuration><appender name="E" class="ch.qos.logback.core.ConsoleAppender"><target>System.err</target>
 		<encoder><pattern>%m%n</pattern></encoder></appender><root level="ERROR"><appender-ref ref="E"/></root></configuration>`)
 	port = fmt.Sprint(must.Get(testport.Reserve())(t))
-	f.writeZooCfg(t, port)
-	cmd := f.java(t.Context(), flags, "-Dlogback.configurationFile=errors.xml", "org.apache.zookeeper.server.ZooKeeperServerMain", "zoo.cfg")
-	running := runUntilCleanup(t, cmd)
+	jvm := append(strings.Fields(flags), "-Dlogback.configurationFile=errors.xml")
+	server := apachetest.Server{Dir: f.dir, ClassPath: f.classPath, Config: tlsOnlyConfig(t, port), JVM: jvm}
+	server.Run(t)
 	testwait.Until(t, "Apache ZooKeeper serves requests", func() bool {
-		require.NoError(t, running.Err(), "Apache ZooKeeper exited during startup")
-		ctx, cancel := context.WithTimeout(running, 20*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 		defer cancel()
 		reply, _ := ops.FourLetterWord(ctx, "127.0.0.1:"+port, &ops.TLS{Roots: roots, ServerName: "localhost"}, "srvr")
 		return strings.Contains(reply, "Mode: standalone")
@@ -116,31 +115,18 @@ func (f javaFiles) startApache(t *testing.T, flags string) (port string) {
 // startShim starts a server with zooctl's replacement for zkServer.sh, and returns its port.
 func (f javaFiles) startShim(t *testing.T, flags string) (port string) {
 	t.Helper()
-	f.writeZooCfg(t, fmt.Sprint(must.Get(testport.Reserve())(t)))
+	f.write(t, "zoo.cfg", strings.Join(tlsOnlyConfig(t, fmt.Sprint(must.Get(testport.Reserve())(t))), "\n"))
 	cmd := f.command(t.Context(), filepath.Join(filepath.Dir(f.shim), "zkServer.sh"), "start-foreground", "./zoo.cfg")
 	cmd.Env = append(cmd.Env, "SERVER_JVMFLAGS="+flags)
 	stdout, err := cmd.StdoutPipe()
 	require.NoError(t, err)
-	runUntilCleanup(t, cmd)
+	cmd.Stderr = t.Output()
+	require.NoError(t, cmd.Start())
+	t.Cleanup(func() { _ = cmd.Wait() }) // the process is killed when the test finishes
 	addr, err := bufio.NewReader(stdout).ReadString('\n')
 	require.NoError(t, err, "read the address of the shim's server")
 	_, port, _ = net.SplitHostPort(strings.TrimSpace(addr))
 	return port
-}
-
-// runUntilCleanup starts cmd and returns a context that is cancelled when the process exits. Create cmd with
-// t.Context(), so that the process is killed when the test finishes.
-func runUntilCleanup(t *testing.T, cmd *exec.Cmd) context.Context {
-	t.Helper()
-	cmd.Stderr = t.Output()
-	require.NoError(t, cmd.Start())
-	running, ended := context.WithCancel(context.Background())
-	go func() {
-		_ = cmd.Wait() // the process is killed when the test finishes
-		ended()
-	}()
-	t.Cleanup(func() { <-running.Done() })
-	return running
 }
 
 // javaClient is a zkCli.sh configuration and the identities that it should authenticate as.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/creack/pty"
+	"github.com/zooctl/zooctl/internal/testutil/ptyproc"
 )
 
 // columns is the terminal width. It matches the manual's line width.
@@ -45,34 +45,22 @@ type screen struct {
 func (s *Sandbox) openTerminal() (*terminal, error) {
 	bash := s.Command("--norc", "--noprofile", "--noediting", "+H", "-i")
 	bash.Env = append(bash.Env, "PS1="+exitCodeMarker+bashPrompt, "PS2=> ", "HISTFILE=")
-	master, err := pty.StartWithSize(bash, &pty.Winsize{Rows: 50, Cols: columns})
+	master, err := ptyproc.Start(bash, 50, columns)
 	if err != nil {
 		return nil, err
 	}
 	t := &terminal{master: master, chunks: make(chan []byte)}
-	go t.read()
+	go ptyproc.ReadChunks(master, t.chunks)
 	s.t.Cleanup(func() {
 		s.killProcesses()
 		_ = bash.Process.Kill() // for systems without /proc, where killProcesses may miss it
 		_ = bash.Wait()         // the error only reports the kill signal
 		master.Close()
-		for range t.chunks { // drain until read returns
+		for range t.chunks { // drain until ReadChunks returns
 		}
 	})
 	_, err = t.await(func(s screen) bool { return s.prompt != "" }, s.Patience)
 	return t, err
-}
-
-func (t *terminal) read() {
-	defer close(t.chunks)
-	for {
-		chunk := make([]byte, 4096)
-		n, err := t.master.Read(chunk)
-		t.chunks <- chunk[:n]
-		if err != nil {
-			return
-		}
-	}
 }
 
 func (t *terminal) send(keys string) error {

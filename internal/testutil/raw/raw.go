@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"time"
@@ -53,24 +54,41 @@ func (c *Conn) Read(b []byte) (int, error) { return c.in.Read(b) }
 
 // Handshake performs the connect handshake, which opens a session or resumes req.SessionID.
 func (c *Conn) Handshake(req wire.ConnectRequest) (wire.ConnectResponse, error) {
-	var resp wire.ConnectResponse
+	resp, err := Handshake(c, c.readFrame, req)
+	if err == nil && resp.SessionID == 0 {
+		err = ErrExpired
+	}
+	return resp, err
+}
+
+// Handshake writes a connect request to w and decodes the next frame as its response.
+func Handshake(w io.Writer, nextFrame func() ([]byte, error), req wire.ConnectRequest) (resp wire.ConnectResponse, err error) {
 	if req.Password == nil {
 		req.Password = make([]byte, wire.PasswordLen)
 	}
 	req.HasReadOnly = true
-	if _, err := c.Write(wire.Frame(&req)); err != nil {
+	if _, err := w.Write(wire.Frame(&req)); err != nil {
 		return resp, err
 	}
-	frame, err := c.readFrame()
+	frame, err := nextFrame()
 	if err != nil {
 		return resp, err
 	}
 	d := wire.NewDecoder(frame)
 	resp.Decode(&d)
-	if d.Err() == nil && resp.SessionID == 0 {
-		return resp, ErrExpired
-	}
 	return resp, d.Err()
+}
+
+// ReadReply decodes the next frame as a reply or a watch event.
+func ReadReply(nextFrame func() ([]byte, error)) (r Reply, err error) {
+	frame, err := nextFrame()
+	if err != nil {
+		return r, err
+	}
+	d := wire.NewDecoder(frame)
+	r.Decode(&d)
+	r.Body = d.Rest()
+	return r, d.Err()
 }
 
 // NextXid returns the xid for the next request. Ping, auth and setWatches use the fixed xids that the
@@ -100,16 +118,9 @@ func (c *Conn) Send(op wire.Op, body []byte) (int32, error) {
 // onEvent is nil, an event is an error.
 func (c *Conn) Receive(xid int32, onEvent func(Reply) error) (Reply, error) {
 	for {
-		var r Reply
-		frame, err := c.readFrame()
-		if err != nil {
+		r, err := ReadReply(c.readFrame)
+		if err != nil || r.Xid == xid {
 			return r, err
-		}
-		d := wire.NewDecoder(frame)
-		r.Decode(&d)
-		r.Body = d.Rest()
-		if d.Err() != nil || r.Xid == xid {
-			return r, d.Err()
 		}
 		if r.Xid != wire.XidNotification || onEvent == nil {
 			return r, fmt.Errorf("reply has xid %d, want %d", r.Xid, xid)
