@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/election"
@@ -95,14 +96,21 @@ func TestRunLeavesElectionWhenCanceledWhileWaiting(t *testing.T) {
 }
 
 func TestRunCancelsAndFencesWorkAfterLoss(t *testing.T) {
-	t.Parallel()
-	ensemble := clustertest.New(t)
-	observer := dial(t, ensemble.Servers())
+	server := clustertest.First(clustertest.Start(t, 1))
+	observer, proxy := dial(t, server), wiretest.NewProxy(t, server)
 	for loss, lose := range map[string]func(*ops.Conn){
-		"session expiry": func(c *ops.Conn) { ensemble.Expire(c.SessionID()) },
+		"session expiry": func(c *ops.Conn) {
+			proxy.Close() // keeps c from resuming the session before it is closed
+			defer proxy.Open()
+			resume := wire.ConnectRequest{SessionID: c.SessionID(), Password: c.Password(), Timeout: int32(c.SessionTimeout().Milliseconds())}
+			other := must.Get(wiretest.Dial(t, server))(t)
+			require.NoError(t, other.Hello(resume), "resume the leader's session")
+			other.Send(wire.OpCloseSession, nil)
+			other.Closed()
+		},
 		"znode deletion": func(c *ops.Conn) { require.NoError(t, recipes.Break(t.Context(), observer, candidates(t, c)[0])) },
 	} {
-		c := dial(t, ensemble.Servers())
+		c := dial(t, proxy.Addr)
 		err := election.Run(t.Context(), c, "/e", "a", func(term context.Context, _ int64) error {
 			lose(c)
 			awaitEndOfTerm(term, t)
