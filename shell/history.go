@@ -2,6 +2,7 @@ package shell
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -134,10 +135,10 @@ func (h *history) add(line string) {
 	if h.file == "" || len(line) > maxStoredLineBytes {
 		return
 	}
-	_ = os.MkdirAll(filepath.Dir(h.file), 0o700) // if it fails, opening the file fails too
+	mkdirErr := os.MkdirAll(filepath.Dir(h.file), 0o700)
 	f, err := openOwned(h.file, os.O_WRONLY|os.O_CREATE|os.O_APPEND)
 	if err != nil {
-		h.disableSaving(err)
+		h.disableSaving(cmp.Or(mkdirErr, err))
 		return
 	}
 	if info, err := f.Stat(); err == nil && info.Mode().Perm()&0o077 != 0 {

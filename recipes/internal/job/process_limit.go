@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-const raiseProcessLimit hints.Hint = "the process limit is reached, so this worker runs fewer commands at a time: raise 'ulimit -u' or TasksMax, or lower -j"
+const raiseProcessLimit hints.Hint = "the process limit is reached, so this worker runs fewer commands at a time: raise 'ulimit -u', TasksMax or the container's PID limit, or lower -j"
 
 // limitIncreaseInterval is the interval at which a reduced concurrency limit is raised by one. Other programs may have
 // used up the OS process limit only temporarily.
