@@ -77,6 +77,9 @@ Exit codes:
 			path := a.Path(args[0])
 			h.Data = []byte(strings.TrimSuffix(recipes.Who(), strconv.Itoa(os.Getpid())) + strconv.Itoa(script.PID))
 			return a.InBackground(cmd, script, []string{path}, func(_ context.Context, answer func()) error {
+				if term && holding.IsInitWithoutTermHandler(script.PID) {
+					a.Notice("warning: --term cannot stop the script, because PID 1 ignores SIGTERM unless it has a handler; begin the script with: trap 'exit 143' TERM")
+				}
 				dir, err := lockFileDir()
 				if err != nil {
 					return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "set TMPDIR to a writable directory"}

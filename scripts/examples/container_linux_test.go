@@ -41,9 +41,15 @@ func (ws *workspace) container(setup string, argv ...string) *exec.Cmd {
 	return c
 }
 
-// pod returns a command that simulates a Kubernetes pod locally. It takes the command line from kubernetes.yaml, where
-// the "kind" argument selects a resource such as "CronJob".
-func (ws *workspace) pod(kind, name string) *exec.Cmd {
+// containerSpec is a container in kubernetes.yaml.
+type containerSpec struct {
+	Command         []string
+	StartupProbe    struct{ Exec struct{ Command []string } } `yaml:"startupProbe"`
+	SecurityContext map[string]any                            `yaml:"securityContext"`
+}
+
+// containerOf returns the container of a resource in kubernetes.yaml, such as "CronJob".
+func (ws *workspace) containerOf(kind string) containerSpec {
 	ws.t.Helper()
 	manifest, err := os.Open("kubernetes.yaml")
 	require.NoError(ws.t, err)
@@ -53,7 +59,7 @@ func (ws *workspace) pod(kind, name string) *exec.Cmd {
 		Spec struct {
 			JobTemplate *object `yaml:"jobTemplate"`
 			Template    *object
-			Containers  []struct{ Command []string }
+			Containers  []containerSpec
 		}
 	}
 	o := new(object)
@@ -65,11 +71,67 @@ func (ws *workspace) pod(kind, name string) *exec.Cmd {
 	if o.Spec.JobTemplate != nil {
 		o = o.Spec.JobTemplate
 	}
-	argv := o.Spec.Template.Spec.Containers[0].Command
+	return o.Spec.Template.Spec.Containers[0]
+}
+
+// pod returns a command that simulates a pod of a resource in kubernetes.yaml locally.
+func (ws *workspace) pod(kind, name string) *exec.Cmd {
+	ws.t.Helper()
+	argv := ws.containerOf(kind).Command
 	if i := slices.Index(argv, "$(POD_NAME)"); i >= 0 {
 		argv[i] = name
 	}
 	return ws.container("export POD_NAME="+name, argv...)
+}
+
+func TestPodsMeetTheRestrictedSecurityLevel(t *testing.T) {
+	ws := &workspace{t: t}
+	for _, kind := range []string{"Deployment", "CronJob"} {
+		assert.Subset(t, ws.containerOf(kind).SecurityContext, map[string]any{
+			"runAsNonRoot":             true,
+			"allowPrivilegeEscalation": false,
+			"capabilities":             map[string]any{"drop": []any{"ALL"}},
+			"seccompProfile":           map[string]any{"type": "RuntimeDefault"},
+		}, "security context of the %s", kind)
+	}
+}
+
+func TestStartupProbeFailsOnlyWithoutZooKeeper(t *testing.T) {
+	ws := newWorkspace(t)
+	argv := ws.containerOf("Deployment").StartupProbe.Exec.Command
+	out, err := ws.container("", argv...).CombinedOutput()
+	require.NoError(t, err, "probe with reachable servers: %s", out)
+	probe := ws.container("export ZOOCTL_CONNECT_TIMEOUT=100ms", argv...)
+	probe.SysProcAttr.Cloneflags |= syscall.CLONE_NEWNET
+	out, _ = probe.CombinedOutput()
+	assert.Equal(t, 69, probe.ProcessState.ExitCode(), "exit code of the probe without a network: %s", out)
+}
+
+func TestLockHoldWarnsOnlyIfTermCannotStopTheScript(t *testing.T) {
+	ws := newWorkspace(t)
+	const (
+		trap = "trap 'exit 143' TERM"
+		hold = `lock=$(zooctl lock hold /l --try --pid $$ $1) || exit; eval "$lock"; trap 'zooctl lock release' EXIT`
+	)
+	ws.script("child", hold)
+	for _, shell := range []string{"sh", "bash"} {
+		// With --try, each script also checks that the previous one released the lock.
+		for _, c := range []struct {
+			script, flag string
+			warns        bool
+			code         int
+		}{
+			{hold, "--term", true, 0},
+			{hold, "", false, 0},
+			{"child $1; exit", "--term", false, 0},
+			{trap + ";" + hold + `; zooctl rm "$ZOOCTL_LOCK_NODE"; while :; do sleep 0.05; done`, "--term", false, 143},
+		} {
+			command := ws.container("", shell, "-c", c.script, shell, c.flag)
+			out, _ := command.CombinedOutput()
+			assert.Equal(t, c.code, command.ProcessState.ExitCode(), "exit code of %s -c %q %s: %s", shell, c.script, c.flag, out)
+			assert.Equal(t, c.warns, strings.Contains(string(out), trap), "whether %s -c %q %s warns: %s", shell, c.script, c.flag, out)
+		}
+	}
 }
 
 func TestStandbyPodBecomesLeaderWhenLeaderPodGetsSigterm(t *testing.T) {

@@ -23,12 +23,18 @@ spec:
             - name: POD_NAME
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
+          # A pod that cannot reach ZooKeeper never becomes ready, so a bad rollout keeps the old leader.
+          startupProbe:
+            exec: {command: [zooctl, exists, /]}
+            timeoutSeconds: 30
+            failureThreshold: 30
           securityContext:
             runAsNonRoot: true
             runAsUser: 12345
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
+            seccompProfile: {type: RuntimeDefault}
 ---
 apiVersion: batch/v1
 kind: CronJob
@@ -57,3 +63,4 @@ spec:
                 readOnlyRootFilesystem: true
                 allowPrivilegeEscalation: false
                 capabilities: {drop: [ALL]}
+                seccompProfile: {type: RuntimeDefault}
