@@ -64,6 +64,11 @@ func Serve(ctx context.Context, o ServeOptions) error {
 	if err := s.configure(o); err != nil {
 		return err
 	}
+	if inServerImage() {
+		if err := s.checkImageVariables(); err != nil {
+			return err
+		}
+	}
 	if err := s.loadSecret(ctx); err != nil {
 		return err
 	}
@@ -168,7 +173,7 @@ func (s *serverRunner) configure(o ServeOptions) error {
 	if err != nil {
 		return configFileError(err)
 	}
-	zoo, warnings, err := zoocfg.Parse(zoocfg.Input{Name: o.Config, Text: text, Flags: flags, ID: o.ID, Read: readConfigFile})
+	zoo, warnings, err := parseConfig(zoocfg.Input{Name: o.Config, Text: text, Flags: flags, ID: o.ID, Read: readConfigFile})
 	for _, w := range warnings {
 		s.logf("%s", w)
 	}
@@ -219,7 +224,13 @@ func parseProperties(words []string) ([]zoocfg.Property, error) {
 func (s *serverRunner) listen(ctx context.Context) error {
 	var err error
 	if s.zooCfg.Client != nil {
-		if s.cfg.Client, err = s.listenAt(ctx, "clients", *s.zooCfg.Client); err != nil {
+		setting := "clientPortAddress=0.0.0.0"
+		for _, m := range s.zooCfg.Members {
+			if m.ID == s.zooCfg.ID && m.Client != nil { // this address overrides clientPortAddress
+				setting = fmt.Sprintf("the client address of server.%d to 0.0.0.0:%d", m.ID, m.Client.Port)
+			}
+		}
+		if s.cfg.Client, err = s.listenAt(ctx, "clients", setting, *s.zooCfg.Client); err != nil {
 			return err
 		}
 	}
@@ -241,7 +252,7 @@ func (s *serverRunner) listen(ctx context.Context) error {
 	if s.zooCfg.ListenAll {
 		me.Host = "0.0.0.0"
 	}
-	s.cfg.Peer, err = s.listenAt(ctx, "the other servers", me)
+	s.cfg.Peer, err = s.listenAt(ctx, "the other servers", "quorumListenOnAllIPs=true", me)
 	return err
 }
 
@@ -251,20 +262,20 @@ func (s *serverRunner) listen(ctx context.Context) error {
 func (s *serverRunner) listenOptional(ctx context.Context) error {
 	var err error
 	if s.tls != nil {
-		if s.cfg.Secure, err = s.listenAt(ctx, "clients with TLS", *s.zooCfg.Secure); err != nil {
+		if s.cfg.Secure, err = s.listenAt(ctx, "clients with TLS", "secureClientPortAddress=0.0.0.0", *s.zooCfg.Secure); err != nil {
 			return err
 		}
 		s.cfg.TLS = s.tls
 	}
 	if s.zooCfg.Metrics != nil {
-		if s.cfg.Metrics, err = s.listenAt(ctx, "metrics", *s.zooCfg.Metrics); err != nil {
+		if s.cfg.Metrics, err = s.listenAt(ctx, "metrics", "metricsProvider.httpHost=0.0.0.0", *s.zooCfg.Metrics); err != nil {
 			return err
 		}
 	}
 	if !s.zooCfg.Admin.Enabled {
 		return nil
 	}
-	s.cfg.Admin, err = s.listenAt(ctx, "the AdminServer", s.zooCfg.Admin.Address)
+	s.cfg.Admin, err = s.listenAt(ctx, "the AdminServer", "admin.serverAddress=0.0.0.0", s.zooCfg.Admin.Address)
 	if err != nil && !s.zooCfg.Admin.Given {
 		s.logf("cannot start the AdminServer: %v", err)
 		s.cfg.Admin, err = nil, nil
@@ -282,11 +293,16 @@ func peerOf(m zoocfg.Member) server.Peer {
 	return p
 }
 
-// listenAt listens on a, or on the loopback address if a has no host.
-func (s *serverRunner) listenAt(ctx context.Context, purpose string, a zoocfg.Address) (net.Listener, error) {
+// listenAt listens on a. If a has no host, it listens on the loopback address, and logs the setting that opens
+// the port. The server image listens on all addresses instead, because a published port cannot reach loopback.
+func (s *serverRunner) listenAt(ctx context.Context, purpose, setting string, a zoocfg.Address) (net.Listener, error) {
+	if a.Host == "" && inServerImage() {
+		a.Host = "0.0.0.0"
+	}
 	if a.Host == "" {
 		a.Host = "127.0.0.1"
 		s.logf("no address is named for %s: listening on %s alone", purpose, a.Host)
+		s.logf("to open that port to other hosts and containers, set %s", setting)
 	}
 	l, err := s.bind(ctx, a.Host, a.Port)
 	if err != nil {

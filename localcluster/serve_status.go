@@ -42,7 +42,7 @@ func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
 		key := strings.ToLower(p.Key)
 		return !strings.HasPrefix(key, "zookeeper.ssl.") || !strings.Contains(key, "store.")
 	})
-	zoo, _, err := zoocfg.Parse(zoocfg.Input{Name: o.Config, Text: text, Flags: flags, ID: o.ID, Read: readConfigFile})
+	zoo, _, err := parseConfig(zoocfg.Input{Name: o.Config, Text: text, Flags: flags, ID: o.ID, Read: readConfigFile})
 	if err != nil {
 		return Running{}, fmt.Errorf("%w: %w", ErrConfig, err)
 	}

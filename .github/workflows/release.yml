@@ -79,6 +79,12 @@ jobs:
 
   image:
     needs: github
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { target: client, suffix: "" }
+          - { target: server, suffix: -server }
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     environment: release
@@ -89,6 +95,8 @@ jobs:
       attestations: write
     env:
       IMAGE: ${{ vars.IMAGE }}
+      SUFFIX: ${{ matrix.suffix }}
+      TARGET: ${{ matrix.target }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -106,11 +114,11 @@ jobs:
           docker login --username "$GITHUB_ACTOR" --password-stdin "${IMAGE%%/*}" <<<"$TOKEN"
           docker buildx create --use
           docker buildx build --file Containerfile --platform linux/amd64,linux/arm64 --push --metadata-file pushed.json \
-            --tag "$IMAGE:${GITHUB_REF_NAME#v}" --tag "$IMAGE:latest" dist
+            --target "$TARGET" --tag "$IMAGE$SUFFIX:${GITHUB_REF_NAME#v}" --tag "$IMAGE$SUFFIX:latest" dist
           echo "digest=$(jq -r '."containerimage.digest"' pushed.json)" >>"$GITHUB_OUTPUT"
       - uses: actions/attest@1e69f48acb82d1966a394da916b4c1698aa569d6 # v4.2.2
         with:
-          subject-name: ${{ vars.IMAGE }}
+          subject-name: ${{ vars.IMAGE }}${{ matrix.suffix }}
           subject-digest: ${{ steps.push.outputs.digest }}
 
   pypi:

@@ -31,9 +31,10 @@ Settings that have no effect cause a warning, and unsupported features cause an 
 properties are read from -D flags and from the environment variables JVMFLAGS, SERVER_JVMFLAGS and
 KAFKA_OPTS.
 
-The server listens on 127.0.0.1 unless zoo.cfg specifies an address. The servers of an ensemble
-authenticate each other with a shared secret, read from the file set by zooctl.secretFile. Without
-that setting, all servers must use loopback addresses and run as the same user.`,
+The server listens on 127.0.0.1 unless zoo.cfg specifies an address. To accept clients from other
+hosts or containers, set clientPortAddress=0.0.0.0. The servers of an ensemble authenticate each
+other with a shared secret, read from the file set by zooctl.secretFile. Without that setting, all
+servers must use loopback addresses and run as the same user.`,
 		Example: `  zooctl server --config zoo.cfg
   zooctl server --config zoo.cfg --myid 2 -D zookeeper.extendedTypesEnabled=true`,
 		GroupID:     cli.GroupCluster,

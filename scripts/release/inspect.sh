@@ -39,7 +39,10 @@ platform() {
     [[ $package == *.whl || $package == *.jar || -n $(find "$tmp/unpacked" -name 'zooctl-lock-run.1*') ]] ||
       fail "$package lacks the manual pages"
   done
-  if [[ $target == linux_* ]]; then holds "the image" "image/${target#*_}" "$target"; fi
+  if [[ $target == linux_* ]]; then
+    holds "the image" "image/${target#*_}" "$target"
+    [ -s "image/server-${target#*_}/conf/zoo.cfg" ] || fail "the server image for $target lacks zoo.cfg"
+  fi
   diff <(linked programs/"$target"/zooctl* | sed 's/^Go go/stdlib /') <(jq -r '.components[] | .name + " " + .version' "$sbom") ||
     fail "$sbom is not the list of its program"
   echo "$target: $(($# - 1)) packages and the SBOM have all $(linked programs/"$target"/zooctl* | wc -l) linked works"
