@@ -21,11 +21,14 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/sys/userdir"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/lockenv"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/hold"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
+
+const trapTerm hints.Hint = "--term cannot stop the script, because PID 1 ignores SIGTERM unless it has a handler; begin the script with: trap 'exit 143' TERM"
 
 // heldLock is the JSON output of 'lock hold'.
 type heldLock struct {
@@ -78,7 +81,7 @@ Exit codes:
 			h.Data = []byte(strings.TrimSuffix(recipes.Who(), strconv.Itoa(os.Getpid())) + strconv.Itoa(script.PID))
 			return a.InBackground(cmd, script, []string{path}, func(_ context.Context, answer func()) error {
 				if term && holding.IsInitWithoutTermHandler(script.PID) {
-					a.Notice("warning: --term cannot stop the script, because PID 1 ignores SIGTERM unless it has a handler; begin the script with: trap 'exit 143' TERM")
+					a.Notice("warning: " + trapTerm.With())
 				}
 				dir, err := lockFileDir()
 				if err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"gopkg.in/yaml.v3"
 
+	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
@@ -130,6 +131,9 @@ func TestLockHoldWarnsOnlyIfTermCannotStopTheScript(t *testing.T) {
 			out, _ := command.CombinedOutput()
 			assert.Equal(t, c.code, command.ProcessState.ExitCode(), "exit code of %s -c %q %s: %s", shell, c.script, c.flag, out)
 			assert.Equal(t, c.warns, strings.Contains(string(out), trap), "whether %s -c %q %s warns: %s", shell, c.script, c.flag, out)
+			if c.warns {
+				hinttest.Values(t, "coord.trapTerm", string(out)) // the last script follows this hint
+			}
 		}
 	}
 }
