@@ -98,6 +98,10 @@ systemd: ## run the example units under systemd in an emulated guest; needs Debi
 	scripts/ci/install.sh systemd-guest
 	ZOOCTL_TEST_SYSTEMD=required $(gotest) -count=1 -timeout 30m ./scripts/e2e/systemd
 
+images: ## build and run the container images under Docker in the same guest; needs Debian on amd64, and root
+	scripts/ci/install.sh systemd-guest
+	ZOOCTL_TEST_IMAGES=required $(gotest) -count=1 -v -timeout 30m ./scripts/e2e/systemd
+
 suites: ## run the tests of kazoo and go-zookeeper on embedded servers; needs 'make tools'
 	ZOOCTL_TEST_SUITES=required $(gotest) -count=1 -v ./scripts/e2e/suites
 

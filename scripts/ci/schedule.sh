@@ -69,6 +69,7 @@ nightly() {
   part test-shell
   part keeper
   part systemd
+  part images
   part compat-fixtures
   part histories
   ZOOCTL_TEST_REPEATED=skip part apache-3.8

@@ -1,22 +1,13 @@
 # Runs in the guest, where /mnt holds zooctl and the example units. Each check_ function starts with stopped units,
 # no znodes, and an empty /run/test, in which the units' programs record what happens to them.
 [ "$0" = /mnt/checks.sh ] || { echo "this script changes the system, so run it only through 'make systemd'" && exit 1; }
+. /mnt/assert.sh
 export ZOOCTL_SERVERS=zk1 HOME=/root SYSTEMD_PAGER='' SYSTEMD_COLORS=0
 units=(leader standby worker mirror)
 queue=/queues/thumbnails
 
 program() { printf '#!/bin/bash -e\n%s\n' "$2" | install -D /dev/stdin "$1"; }
 property() { systemctl show --value -p "$2" "$1"; }
-same() { [ "$2" = "$3" ] || { echo "$1: got '$2', want '$3'" && false; }; }
-has_lines() { [ -e "$1" ] && [ "$(wc -l <"$1")" = "$2" ]; }
-shows() { "${@:2}" | grep -q "$1"; }
-await() {
-  local deadline=$((SECONDS + 60))
-  until "$@"; do
-    ((SECONDS < deadline)) || { echo "timed out waiting for: $*" && return 1; }
-    sleep 0.5
-  done
-}
 
 install /mnt/zooctl /usr/bin
 cp /mnt/*.service /etc/systemd/system

@@ -1,5 +1,6 @@
 // Package systemd tests the units in scripts/examples under real systemd, in a Debian guest that QEMU emulates.
-// The guest has no network device. 'make systemd' builds the guest and runs the test.
+// It tests the container images under Docker in the same guest, which has no network device. 'make systemd' and
+// 'make images' build the guest and run one test each.
 //
 // This package is an implementation detail of zooctl and is not meant for other programs.
 package systemd
