@@ -15,6 +15,9 @@ The syntax of a rule is ` + fault.Grammar + `. ACTION is one of:
   error CODE     return an error, such as NoAuth, without forwarding the request
   silence TIME   block the session's traffic in both directions for TIME; a new session is not blocked
   expire         expire the session before the server receives the request
+  silence-after TIME
+                 deliver the reply, and then block the session's traffic for TIME
+  expire-after   deliver the reply, and then expire the session
 
 OPERATION is read, write, or an operation name shown in the proxy's trace. The name create matches
 all variants of the create request. Rules also match the operations inside a multi request.

@@ -26,11 +26,12 @@ type connection struct {
 
 	sawRequest      bool  // the client has sent a frame; written by Request, read by End
 	decodeErr       error // error from decoding a request; written by Request, read by End
-	mayCloseOnReply bool  // a fault may close the connection, depending on the reply to the last request; used only by Request
+	mayFaultOnReply bool  // a fault may start at the reply to the last request, so the next one waits; used only by Request
 	sawReply        bool  // the server has sent a frame; written by Reply, read by End
 	sessionEnded    bool  // the session was reported as closed or expired; written by Reply, read by End
 
-	granted wire.ConnectResponse // the session's ID, password and timeout; used only by Reply
+	granted      wire.ConnectResponse // the session's ID, password and timeout; used only by Reply
+	expiringRule *fault.ActiveRule    // the expire-after fault in progress, or nil; used only by Reply
 }
 
 // pendingRequest holds the state of a request until its reply has been handled.
@@ -70,9 +71,9 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *pendingRequest) 
 	request.Origin, request.Sent, request.FromFixture = c.origin(), frame.Size, c.proxy.cfg.behindFixture
 	pending := &pendingRequest{Request: request, startedAt: request.Time, tracksConfig: tracksConfig(request)}
 	c.proxy.cfg.removeChroot(request, requestedPath)
-	if c.mayCloseOnReply {
+	if c.mayFaultOnReply {
 		c.deliverEarlierReplies(&frame)
-		c.mayCloseOnReply = false
+		c.mayFaultOnReply = false
 	}
 	if c.closing.Load() { // otherwise timing would decide which later requests reach the server and the fault rules
 		c.reportLost(pending)
@@ -93,7 +94,7 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *pendingRequest) 
 		return relay.Fate{Answer: &relay.Answer{Code: wire.CodeNotReadOnly}}, pending
 	}
 	pending.choice = c.proxy.cfg.Faults.Choose(request)
-	c.mayCloseOnReply = pending.choice.AwaitsReply()
+	c.mayFaultOnReply = pending.choice.AwaitsReply()
 	if pending.choice.Active == nil {
 		return relay.Fate{}, pending
 	}
@@ -125,6 +126,11 @@ func (c *connection) Reply(frame *relay.Reply, pending *pendingRequest) relay.Ac
 		c.sawReply = true
 		c.server.isFailing.Store(false)
 	}
+	if c.expiringRule != nil && frame.Xid == expiryXid {
+		c.reportEndOfSession(traffic.Closed, "by the proxy")
+		c.expiringRule.MarkEffect()
+		return relay.Cut
+	}
 	if pending == nil {
 		return c.handleNotification(frame)
 	}
@@ -137,8 +143,8 @@ func (c *connection) Reply(frame *relay.Reply, pending *pendingRequest) relay.Ac
 		c.reportEndOfSession(traffic.Closed, "by the proxy")
 		return action
 	}
-	if pending.rule != nil && pending.rule.Action == fault.Disconnect {
-		defer c.disconnectAfterReply(pending.activeRule) // deferred, because this reply may be the one that grants the session
+	if pending.rule != nil && pending.rule.Action.FollowsReply() {
+		defer c.injectAfterReply(pending.activeRule) // deferred, because this reply may be the one that grants the session
 		pending.activeRule = nil
 	}
 	if pending.tracksConfig {

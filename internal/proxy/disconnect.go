@@ -8,9 +8,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// settleTime is how long a disconnect fault leaves the connection open after the reply. Requests and watch events
-// are dropped meanwhile. Without this pause, a race in the client would decide whether its next request fails or
-// waits for the new connection, and a failure would be hard to reproduce.
+// settleTime is how long a disconnect or expire-after fault leaves the connection open after the reply. Requests and
+// watch events are dropped meanwhile. Without this pause, a race in the client would decide whether its next request
+// fails or waits for the new connection, and a failure would be hard to reproduce.
 const settleTime = 100 * time.Millisecond
 
 // disconnectAfterReply closes the connection once the current reply has been delivered. If the rule has a

@@ -16,8 +16,10 @@ func (c *connection) injectOnRequest(frame *relay.Request, pending *pendingReque
 		c.deliverEarlierReplies(frame)
 		c.reportLost(pending)
 		return relay.Fate{Action: relay.Cut}
-	case fault.LoseReply, fault.Disconnect:
+	case fault.LoseReply, fault.Disconnect, fault.ExpireAfter:
 		c.closing.Store(true)
+	case fault.SilenceAfter:
+		c.mayFaultOnReply = true
 	case fault.Expire:
 		// Simulate expiry by sending closeSession on the client's own connection. No request can close
 		// another client's session, and this connection already has the necessary rights.
@@ -27,15 +29,33 @@ func (c *connection) injectOnRequest(frame *relay.Request, pending *pendingReque
 		return relay.Fate{Instead: &relay.Substitute{Op: wire.OpCloseSession}}
 	case fault.Silence:
 		c.deliverEarlierReplies(frame)
-		s := silencePeriod{pending.activeRule.Context(), time.Now().Add(pending.rule.Time)}
-		c.link.SilenceContext(s.ctx, s.until)
-		c.proxy.addSilence(c.sessionID.Load(), s)
-		c.reportChange(traffic.SessionChange{State: traffic.Silenced, Reason: "for " + pending.rule.Time.String()})
-		pending.activeRule.MarkEffect()
+		c.beginSilence(pending.activeRule)
 	case fault.Error:
 		return relay.Fate{Answer: errorReply(pending)}
 	}
 	return relay.Fate{}
+}
+
+// injectAfterReply starts a fault that lets the client receive the current reply.
+func (c *connection) injectAfterReply(rule *fault.ActiveRule) {
+	switch {
+	case rule.Rule.Action == fault.Disconnect:
+		c.disconnectAfterReply(rule)
+	case c.sessionEnded: // there is no session left to lose
+		rule.MarkEffect()
+	case rule.Rule.Action == fault.ExpireAfter:
+		c.expireAfterReply(rule)
+	default:
+		c.beginSilence(rule)
+	}
+}
+
+func (c *connection) beginSilence(rule *fault.ActiveRule) {
+	s := silencePeriod{rule.Context(), time.Now().Add(rule.Rule.Time)}
+	c.link.SilenceContext(s.ctx, s.until)
+	c.proxy.addSilence(c.sessionID.Load(), s)
+	c.reportChange(traffic.SessionChange{State: traffic.Silenced, Reason: "for " + rule.Rule.Time.String()})
+	rule.MarkEffect()
 }
 
 // deliverEarlierReplies waits for the replies to all earlier requests, so that a fault starts exactly at this

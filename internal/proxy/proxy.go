@@ -49,7 +49,7 @@ type Proxy struct {
 
 	ctx         context.Context // cancelled by Close
 	cancel      context.CancelFunc
-	disconnects sync.WaitGroup // disconnect faults in progress
+	disconnects sync.WaitGroup // disconnect and expire-after faults in progress
 	outages     atomic.Int64   // number of disconnect faults that currently refuse connections
 
 	advertisedAddrs []string // indexed by server; see advertisedAddresses

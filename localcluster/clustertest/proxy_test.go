@@ -91,3 +91,14 @@ func TestFaultIsInjectedEvenIfTestingTBLacksContextMethod(t *testing.T) {
 		t.Errorf("Get(/) = %v, want %v", err, ops.ErrNoAuth)
 	}
 }
+
+func TestWaitReturnsOnceExpireAfterHasDeletedEphemeralZnode(t *testing.T) {
+	zk := clustertest.New(t)
+	proxy := zk.Proxy()
+	expiry := proxy.Fault("expire-after create /member")
+	_, err := proxy.Connect().Create(t.Context(), "/member", nil, ops.CreateOptions{Ephemeral: true})
+	assert.NoError(t, err, "create /member")
+	expiry.Wait()
+	_, _, err = zk.Connect().Get(t.Context(), "/member")
+	assert.ErrorIs(t, err, ops.ErrNoNode, "get /member")
+}

@@ -187,7 +187,7 @@ func FuzzParse(f *testing.F) {
 		require.Equal(t, r, mustParse(t, r.Text), "round trip of %q", text)
 		require.Contains(t, exampleRules, r.Action, "action of %q", text)
 		if r.Action != Disconnect {
-			require.Equal(t, r.Action == Delay || r.Action == Silence, r.Time > 0, "whether %q has a duration", text)
+			require.Equal(t, r.Action == Delay || r.Action == Silence || r.Action == SilenceAfter, r.Time > 0, "whether %q has a duration", text)
 		}
 		require.Equal(t, r.Action == Error, r.Code < 0, "whether %q has an error code", text)
 		NewInjector([]*Rule{r}, 0).Choose(request(wire.OpCreate, path))

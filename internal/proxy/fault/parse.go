@@ -33,6 +33,9 @@ var exampleRules = map[Action]string{
 	Silence:     "silence 30s setData /app/state once",
 	Disconnect:  "disconnect 10s getChildren /locks/* at 1",
 	Expire:      "expire getChildren /locks/* once",
+
+	SilenceAfter: "silence-after 30s create /leader at 1",
+	ExpireAfter:  "expire-after getChildren /locks/* at 1",
 }
 
 // Parse parses a fault rule with the syntax in [Grammar]. Any error is a [*SyntaxError].
@@ -73,8 +76,8 @@ func (p *parser) next() string {
 func (p *parser) parseAction() (err error) {
 	r := &p.rule
 	switch r.Action = Action(p.next()); r.Action {
-	case LoseRequest, LoseReply, Expire:
-	case Delay, Silence, Disconnect:
+	case LoseRequest, LoseReply, Expire, ExpireAfter:
+	case Delay, Silence, SilenceAfter, Disconnect:
 		if r.Action == Disconnect && !looksLikeTime(p.peek()) {
 			break
 		}
@@ -85,7 +88,7 @@ func (p *parser) parseAction() (err error) {
 	case Error:
 		r.Code, err = parseCode(p.next())
 	default:
-		return fmt.Errorf("the action must be lose-request, lose-reply, disconnect [TIME], delay TIME, error CODE, silence TIME or expire, got %s", quoteWord(string(r.Action)))
+		return fmt.Errorf("the action must be lose-request, lose-reply, disconnect [TIME], delay TIME, error CODE, silence TIME, silence-after TIME, expire or expire-after, got %s", quoteWord(string(r.Action)))
 	}
 	r.actionText = strings.TrimSpace(strings.TrimSuffix(r.Text, strings.Join(p.words, " ")))
 	return err

@@ -23,6 +23,7 @@ type Action string
 //   - Error fails the request with [Rule.Code].
 //   - Silence blocks the session's traffic for [Rule.Time], without closing the connection.
 //   - Expire closes the session behind the client's back, so that the client finds it expired.
+//   - SilenceAfter and ExpireAfter deliver the reply, and then act like Silence and Expire.
 const (
 	LoseRequest Action = "lose-request"
 	LoseReply   Action = "lose-reply"
@@ -31,13 +32,19 @@ const (
 	Error       Action = "error"
 	Silence     Action = "silence"
 	Expire      Action = "expire"
+
+	SilenceAfter Action = "silence-after"
+	ExpireAfter  Action = "expire-after"
 )
+
+// FollowsReply reports whether the fault starts only after the client has been sent the reply.
+func (a Action) FollowsReply() bool { return a == Disconnect || a == SilenceAfter || a == ExpireAfter }
 
 // Rule describes a fault and the requests to inject it into.
 type Rule struct {
 	Text   string
 	Action Action
-	Time   time.Duration // duration for Delay, Silence and Disconnect
+	Time   time.Duration // duration for Delay, Silence, SilenceAfter and Disconnect
 	Code   wire.Code     // error code for Error
 
 	actionText  string        // the start of Text: the action and its argument

@@ -6,6 +6,8 @@ import (
 	"net"
 	"sync/atomic"
 	"time"
+
+	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // The usual reasons why a link is closed. Others are [*DialError] and [*FrameError].
@@ -136,6 +138,16 @@ func (l *Link) attach(server net.Conn) {
 	l.server.Store(&server)
 	if l.ctx.Err() != nil {
 		_ = server.Close()
+	}
+}
+
+// SendLast sends the handler's own request, which has no body, to the server. The last forwarded request must have
+// been answered, and the handler must drop all later ones. [Handler.Reply] gets the reply with a zero T, and must
+// return [Cut].
+func (l *Link) SendLast(header wire.RequestHeader) {
+	l.undelivered.Add(1) // makes the link linger for the reply if the client has disconnected
+	if _, err := (*l.server.Load()).Write(wire.Frame(&header)); err != nil {
+		l.closeWithCause(ErrServerClosed)
 	}
 }
 
