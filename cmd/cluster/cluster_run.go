@@ -59,7 +59,7 @@ Exit codes:
   65  with --sweep, CMD failed without faults`,
 		Example: `  zooctl cluster run -- pytest
   zooctl cluster run --ports 2181 -- mvn test
-  zooctl cluster run -n 3 --tick 10ms -- go test ./...
+  zooctl cluster run -n 3 --tick 10ms -- go test -count=1 ./...
   zooctl cluster run -n 3 --chaos --seed app.yaml -- ./job.sh
   zooctl cluster run --sweep -- python check_counter.py`,
 		Annotations: spec.LocalCluster(spec.Program, spec.Exits(exit.No, exit.BadData)),

@@ -52,13 +52,12 @@ func runSweep(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec, fla
 		return err
 	}
 	defer source.Close()
-	s.Env = withContainerInterval(r.command.Env, clusterSpec)
+	s.Env, s.Stderr = withContainerInterval(r.command.Env, clusterSpec), a.Err
 	s.StartEnsemble, s.RunCommand, s.ReproCommand = r.startEnsemble, r.runCommand, r.reproCommand
 
 	a.Notice("running the command without faults")
 	plan, err := s.Plan(ctx)
-	if baseline, ok := errors.AsType[*sweep.BaselineError](err); ok {
-		fmt.Fprint(a.Err, baseline.QuotedOutput())
+	if _, ok := errors.AsType[*sweep.BaselineError](err); ok {
 		return &cli.Failure{Op: "--sweep", Err: err}
 	}
 	if err != nil {
@@ -77,6 +76,9 @@ func runSweep(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec, fla
 	}
 	switch {
 	case !report.OK():
+		if report.Passed == 0 && report.Failed > 1 {
+			a.Notice("no run passed; check that the command allows connection errors, and fails only if an invariant is broken")
+		}
 		return cli.Exit(exit.No)
 	case flags.requireFaults && len(report.UntestedWrites) > 0:
 		a.Warn("--require-faults: the sweep fails, because at least one write was never tested")

@@ -110,7 +110,7 @@ func (s *Sweep) runWithFault(ctx context.Context, planned *plannedRun) (*Run, *r
 	} else if planned.request.Writes() {
 		run.untested = new(run.Injection)
 	}
-	if outcome.failed() {
+	if outcome.failed() || outcome.NeverConnected {
 		run.Outcome, run.Trace = outcome, recorded.traceTail()
 		if hit != nil { // a failure is worth reporting even if the fault hit another request
 			run.Result = Failed

@@ -11,9 +11,10 @@ import (
 
 // presets are the faults of --sweep=all. A fault with a scale lasts for that multiple of the session timeout.
 var presets = []struct {
-	rule      string
-	isDefault bool // a plain --sweep uses it too
-	scale     float64
+	rule        string
+	isDefault   bool // a plain --sweep uses it too
+	scale       float64
+	holdersOnly bool
 }{
 	// To a client, a lost read request looks the same as a lost reply, so only writes need both faults.
 	{rule: "lose-reply", isDefault: true},
@@ -25,13 +26,18 @@ var presets = []struct {
 	// A server expires a session up to one tick late, and a tick is at most half of the timeout.
 	{rule: "silence 1s", scale: 1.5},
 	{rule: "disconnect 1s", scale: 1.5},
+	// With expire and silence, a request fails and thereby alerts the client. These faults hit a client that has
+	// its result and is working. Any request may be the last one before the work, such as the read that grants a lock.
+	{rule: "expire-after", holdersOnly: true},
+	{rule: "silence-after 1s", scale: 1.5, holdersOnly: true},
 }
 
 // selection is a fault and the requests to try it on.
 type selection struct {
-	rule      *fault.Rule
-	mustMatch bool
-	scale     float64 // if not 0, this multiple of the session timeout replaces the rule's duration
+	rule        *fault.Rule
+	mustMatch   bool
+	scale       float64 // if not 0, this multiple of the session timeout replaces the rule's duration
+	holdersOnly bool    // skip a request unless its session then owns an ephemeral znode or a watch
 }
 
 func (s *Sweep) selections() (all []selection, err error) {
@@ -44,7 +50,7 @@ func (s *Sweep) selections() (all []selection, err error) {
 			if err != nil {
 				return nil, err
 			}
-			all = append(all, selection{rule: rule, scale: preset.scale})
+			all = append(all, selection{rule: rule, scale: preset.scale, holdersOnly: preset.holdersOnly})
 		}
 	}
 	return all, nil

@@ -38,12 +38,11 @@ func (b *tailBuffer) String() string {
 	return string(b.data)
 }
 
-// QuotedOutput returns the command's output with each line indented and prefixed by "|", and with control
+// quotedOutput returns the lines of the command's output, indented and prefixed by "|", and with control
 // characters escaped.
-func (o *Outcome) QuotedOutput() string {
-	var quoted strings.Builder
+func (o *Outcome) quotedOutput() (lines []string) {
 	for line := range strings.Lines(strings.ReplaceAll(o.Output, "\t", "    ")) {
-		fmt.Fprintln(&quoted, "  |", render.Escape(strings.TrimRight(line, "\r\n")))
+		lines = append(lines, "  | "+render.Escape(strings.TrimRight(line, "\r\n"))+"\n")
 	}
-	return quoted.String()
+	return lines
 }

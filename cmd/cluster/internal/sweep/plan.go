@@ -9,7 +9,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 )
 
-// maxRuns is the maximum number of runs in a sweep. A larger sweep is rejected.
+// maxRuns is the maximum number of runs in a sweep. A larger sweep is rejected. The runs that --sweep=all adds for
+// owners of ephemeral znodes and watches do not count.
 const maxRuns = 1000
 
 // A run with a fault may take slowdownFactor times as long as the baseline (the initial run without faults),
@@ -71,7 +72,7 @@ func (s *Sweep) newPlan(baseline *recorder, elapsed time.Duration) (*Plan, error
 			p.requests++
 		}
 	}
-	limit := s.timeLimit(baseline, elapsed)
+	limit, counted := s.timeLimit(baseline, elapsed), 0
 	for _, sel := range baseline.selections {
 		if sel.mustMatch && len(baseline.requests) > 0 && !slices.ContainsFunc(baseline.requests, sel.selects) {
 			return nil, &failure.UsageError{
@@ -80,28 +81,36 @@ func (s *Sweep) newPlan(baseline *recorder, elapsed time.Duration) (*Plan, error
 			}
 		}
 		for _, request := range baseline.requests {
-			if !sel.selects(request) || len(p.runs) > maxRuns {
+			if !sel.selects(request) || (sel.holdersOnly && !baseline.byHolder[request]) || counted > maxRuns {
 				continue
 			}
 			t := newTarget(baseline, request, sel.ruleFor(baseline.sessionTimeouts[request.Session]))
 			if !slices.ContainsFunc(p.runs, func(other plannedRun) bool { return other.rule.Text == t.rule.Text }) {
 				// A client with exponential backoff may notice the end of a fault only after as long again.
 				p.runs = append(p.runs, plannedRun{t, cmp.Or(s.Timeout, (limit + 2*t.rule.Time).Round(time.Second))})
+				if !sel.holdersOnly {
+					counted++
+				}
 			}
 		}
 	}
 	switch {
-	case len(p.runs) > maxRuns || baseline.isFull():
+	case counted > maxRuns || baseline.isFull():
 		return nil, &failure.UsageError{
 			Reason: fmt.Sprintf("--sweep runs the command once for each combination of a request and a fault, and %d requests are too many: the limit is %d runs", p.requests, maxRuns),
 			Hint:   "select fewer requests with a rule such as --sweep='lose-reply write /app/**', or connect setup code to $ZOOCTL_DIRECT_SERVERS, which bypasses fault injection",
 		}
 	case len(p.runs) == 0:
-		return nil, &failure.UsageError{
+		err := &failure.UsageError{
 			Reason: "--sweep found no request to inject a fault into: the command sent none through the fault-injection proxy",
 			Hint: "the code under test must connect to $ZK_HOSTS, $ZOOCTL_SERVERS or the proxy of an up-to-date test fixture (Ensemble.Proxy in Go); " +
 				"direct connections, TLS ports and other ensembles cannot be swept",
 		}
+		if baseline.neverConnected() {
+			err.Reason += ", and never connected to it"
+			err.Hint = testCacheAdvice + "; " + err.Hint
+		}
+		return nil, err
 	case s.All:
 		slices.SortStableFunc(p.runs, func(a, b plannedRun) int { return cmp.Compare(a.rule.Time, b.rule.Time) })
 		if longest := p.runs[len(p.runs)-1].rule.Time; s.Timeout > 0 && s.Timeout <= longest {
@@ -118,10 +127,13 @@ func (s *Sweep) timeLimit(baseline *recorder, elapsed time.Duration) time.Durati
 	for _, rule := range s.Rules {
 		longestRule = max(longestRule, rule.Time)
 	}
-	if baseline.hasEphemerals || s.All { // correct code may have to wait until an abandoned session expires
-		for _, timeout := range baseline.sessionTimeouts {
-			expiry = max(expiry, timeout)
-		}
+	for _, timeout := range baseline.sessionTimeouts { // a client may need this long to give up on a lost request
+		expiry = max(expiry, timeout)
+	}
+	// A scenario that waits for a session to expire has deadlines of more than 1.5 timeouts. It must reach them to
+	// print what went wrong.
+	if baseline.hasEphemerals || s.All {
+		expiry *= 2
 	}
 	// The baseline had the machine to itself, but parallel runs compete for the CPU.
 	return time.Duration(slowdownFactor+min(max(s.Jobs, 1), maxRuns)-1)*elapsed + reconnectTime + longestRule + expiry

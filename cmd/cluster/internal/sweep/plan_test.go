@@ -89,13 +89,13 @@ func TestPlannedFaultDurationsDependOnSessionTimeout(t *testing.T) {
 	assert.Equal(t, want, plannedRules(planFor(t, s, create("/a"))), "planned rules")
 }
 
-// A command that runs with an injected fault, such as a one-minute delay, must get extra time for that fault. If the
-// command creates ephemeral znodes, its time limit must also allow for a session to expire.
+// A command that runs with an injected fault, such as a one-minute delay, must get extra time for that fault. The
+// limit includes one session timeout, or two if the command creates ephemeral znodes.
 func TestCommandTimeoutIncludesDurationOfInjectedFault(t *testing.T) {
 	s, step := sweepWithRule(t, "delay 1m"), create("/a")
-	assert.Equal(t, 195*time.Second, planFor(t, s, step).runs[0].timeout, "time limit without ephemeral znodes")
+	assert.Equal(t, 225*time.Second, planFor(t, s, step).runs[0].timeout, "time limit without ephemeral znodes")
 	step.Mode = "ephemeral"
-	assert.Equal(t, 225*time.Second, planFor(t, s, step).runs[0].timeout, "time limit with ephemeral znodes")
+	assert.Equal(t, 255*time.Second, planFor(t, s, step).runs[0].timeout, "time limit with ephemeral znodes")
 
 	r := newRecorder(nil)
 	r.observe(&traffic.Request{Parts: []traffic.Step{step}})

@@ -31,10 +31,15 @@ type recorder struct {
 	lastEvents      []traffic.Event
 	sessionTimeouts map[int64]time.Duration
 	hasEphemerals   bool
+	holdings        map[int64]holdings        // by session
+	byHolder        map[*traffic.Request]bool // the requests after which the session had holdings
 }
 
 func newRecorder(selections []selection) *recorder {
-	return &recorder{selections: selections, sessionTimeouts: make(map[int64]time.Duration)}
+	return &recorder{
+		selections: selections, sessionTimeouts: make(map[int64]time.Duration),
+		holdings: make(map[int64]holdings), byHolder: make(map[*traffic.Request]bool),
+	}
 }
 
 func (r *recorder) observe(event traffic.Event) {
@@ -43,6 +48,8 @@ func (r *recorder) observe(event traffic.Event) {
 	switch e := event.(type) {
 	case *traffic.SessionChange:
 		r.sessionTimeouts[e.Session] = max(r.sessionTimeouts[e.Session], e.Timeout)
+	case *traffic.Notification:
+		r.holdings[e.Session].applyEvent(e)
 	case *traffic.Request:
 		r.addRequest(e)
 		if e.Op == wire.OpPing && e.Fault == "" {
@@ -62,12 +69,19 @@ func (r *recorder) addRequest(request *traffic.Request) {
 		return
 	}
 	r.bytes += traffic.SizeOf(request)
+	if r.holdings[request.Session] == nil {
+		r.holdings[request.Session] = make(holdings)
+	}
+	r.holdings[request.Session].applyRequest(request)
+	r.byHolder[request] = len(r.holdings[request.Session]) > 0
 	i := len(r.requests)
 	for i > 0 && arrival(r.requests[i-1]).After(arrival(request)) { // the proxy reports requests as they complete
 		i--
 	}
 	r.requests = slices.Insert(r.requests, i, request)
 }
+
+func (r *recorder) neverConnected() bool { return len(r.requests) == 0 }
 
 func (r *recorder) isFull() bool { return r.bytes > 2*maxRecordedBytes }
 

@@ -8,6 +8,15 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
+const (
+	// longReportLines is the length above which a report repeats even a single failure at its end.
+	longReportLines = 50
+	// missedOutputLines is the number of output lines shown for a run that succeeded without connecting.
+	missedOutputLines = 10
+
+	testCacheAdvice = "if the test runner reused a cached result, disable its cache (-count=1 for go test, --rerun-tasks for Gradle)"
+)
+
 // Result classifies one run of the user's command with an injected fault.
 type Result string
 
@@ -36,7 +45,7 @@ type Run struct {
 
 	untested *Injection // the write that the fault should have hit but did not, or nil
 
-	// The remaining fields are set only if the command failed.
+	// The remaining fields are set only if the command failed. Outcome is also set if it never connected.
 	Outcome
 	Repeated  *bool    `json:"repeated,omitempty"` // whether a rerun with the same fault failed too; nil if there was no rerun
 	Reproduce string   `json:"reproduce,omitempty"`
@@ -92,9 +101,13 @@ func (r *Report) hasFailure() bool { return slices.ContainsFunc(r.Runs, (*Run).f
 // View returns the report for printing. The text form omits the runs that passed.
 func (r *Report) View() render.View {
 	var text strings.Builder
+	var failures []string
 	for _, run := range r.Runs {
 		if run.Result != Passed {
 			text.WriteString(run.details() + "\n")
+		}
+		if run.failed() {
+			failures = append(failures, render.Escape(run.label()))
 		}
 	}
 	for _, write := range r.UntestedWrites {
@@ -102,6 +115,9 @@ func (r *Report) View() render.View {
 	}
 	if r.PassedByPosition > 0 {
 		fmt.Fprintf(&text, "the command survived %s in other requests, which were selected by position\n", plural(r.PassedByPosition, "fault"))
+	}
+	if len(failures) > 1 || (len(failures) == 1 && strings.Count(text.String(), "\n") > longReportLines) {
+		fmt.Fprintf(&text, "failures:\n  %s\n", strings.Join(failures, "\n  "))
 	}
 	fmt.Fprintf(&text, "%s: %d passed, %d failed, %d missed", plural(r.Planned, "run"), r.Passed, r.Failed, r.Missed)
 	if left := r.Planned - len(r.Runs); left > 0 {
@@ -117,7 +133,13 @@ func (r *Run) Headline() string {
 
 func (r *Run) details() string {
 	text := strings.ToUpper(string(r.Result)) + " " + render.Escape(r.label()) + "\n"
-	if r.Result == Missed {
+	output := r.quotedOutput()
+	if r.NeverConnected {
+		text += "  the fault did not hit this request, because the command never connected to the proxy\n"
+		if !r.failed() {
+			text += strings.Join(output[max(0, len(output)-missedOutputLines):], "") + "  " + testCacheAdvice + "\n"
+		}
+	} else if r.Result == Missed {
 		text += "  the fault did not hit this request, because the requests differed from those of the run without faults\n"
 	}
 	if !r.failed() {
@@ -127,7 +149,10 @@ func (r *Run) details() string {
 	if r.Repeated != nil && !*r.Repeated {
 		text += "; a second run did not reproduce this"
 	}
-	text += "\n" + r.QuotedOutput()
+	text += "\n" + strings.Join(output, "")
+	if r.TimedOut {
+		text += "  if the command was only slow, raise the limit with --timeout\n"
+	}
 	if r.usedFixtures && r.Result == Failed {
 		text += "  the fixture's own trace shows this fault as coming from the server\n"
 	}

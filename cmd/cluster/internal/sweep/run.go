@@ -26,6 +26,8 @@ type Outcome struct {
 	TimedOut bool   `json:"timed_out,omitempty"`
 	Output   string `json:"output,omitempty"` // the end of stdout and stderr, interleaved
 
+	NeverConnected bool `json:"never_connected,omitempty"` // no client tried to open a session through the proxy
+
 	elapsed, timeout time.Duration
 	usedFixtures     bool
 	unsweptTests     []string
@@ -94,8 +96,9 @@ func (s *Sweep) runOnce(ctx context.Context, recorded *recorder, timeout time.Du
 	p.Close(drainTimeout)
 	host.Close()
 	outcome.Output, outcome.usedFixtures, outcome.unsweptTests = output.String(), host.Used(), host.TestsWithoutProxy()
+	outcome.NeverConnected = recorded.neverConnected()
 	if err != nil && !outcome.TimedOut {
-		return Outcome{}, err
+		return outcome, err
 	}
 	// Return an error if the sweep was interrupted. The same signal may have killed the command, and that
 	// must not be blamed on the injected fault.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"os"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -111,6 +112,55 @@ func TestFaultInjectionCatchesClientThatGuessesOutcomeOfTimedOutWrite(t *testing
 			assert.Equal(t, Failed, sweepScenario(t, rule, func(s *scenario) bool {
 				defer time.AfterFunc(4*time.Second, func() { s.client.Conn.Close() }).Stop()
 				return s.try(wire.OpCreate, wiretest.Create("/a", "", 0)) || s.exists("/a") == guess
+			}), "result of the sweep")
+		})
+	}
+}
+
+// The lock is acquired by a read after the create. Only a careful holder stops working when its connection closes.
+func TestExpiryAfterReplyExposesHolderThatOutlivesItsSession(t *testing.T) {
+	testkind.Embedded(t, "each run starts an ensemble")
+	t.Parallel()
+	for _, c := range []struct {
+		fault   string
+		careful bool
+		want    Result
+	}{
+		{"expire", false, Passed},
+		{"expire-after", false, Failed},
+		{"expire-after", true, Passed},
+	} {
+		got := sweepScenario(t, c.fault+" getChildren", func(s *scenario) bool {
+			acquired := s.try(wire.OpCreate, wiretest.Create("/lock", "", wire.FlagEphemeral)) && s.try(wire.OpGetChildren, wiretest.Read("/"))
+			working := acquired && (s.try(wire.OpExists, wiretest.Read("/")) || !c.careful)
+			return !working || s.exists("/lock")
+		})
+		assert.Equal(t, c.want, got, "result with %s, careful: %t", c.fault, c.careful)
+	}
+}
+
+// The leader resigns after one read. Only a careful leader limits its wait for the reply.
+func TestSilenceAfterReplyExposesLeaderThatIgnoresSilentNetwork(t *testing.T) {
+	testkind.Timed(t)
+	testkind.Embedded(t, "each run starts an ensemble")
+	t.Parallel()
+	for careful, want := range map[bool]Result{false: Failed, true: Passed} {
+		t.Run(string(want), func(t *testing.T) {
+			t.Parallel()
+			assert.Equal(t, want, sweepScenario(t, "silence-after 1h create", func(s *scenario) bool {
+				s.client.Conn.Close()
+				s.client = wiretest.Connect(t, s.proxy, 4000)
+				s.client.Must(wire.OpCreate, wiretest.Create("/leader", "", wire.FlagEphemeral))
+				if careful {
+					defer time.AfterFunc(time.Second, func() { s.client.Conn.Close() }).Stop()
+				}
+				var resigned atomic.Bool
+				go func() {
+					s.try(wire.OpExists, wiretest.Read("/"))
+					resigned.Store(true)
+				}()
+				testwait.Until(t, "the leader resigns or loses its znode", func() bool { return resigned.Load() || !s.exists("/leader") })
+				return resigned.Load()
 			}), "result of the sweep")
 		})
 	}

@@ -23,6 +23,7 @@ type Sweep struct {
 	Timeout time.Duration // time limit of each run; 0 derives it from the duration of the run without faults
 	Ports   []int         // the proxy's port for each server; nil picks free ports
 	Env     []string      // the command's environment
+	Stderr  io.Writer     // if not nil, receives the output of a run without faults that cannot be swept
 
 	// StartEnsemble starts a fresh ensemble and returns a function that removes it.
 	StartEnsemble func(context.Context) (servers []string, remove func() error, err error)
@@ -40,7 +41,11 @@ const baselineTimeout = 5 * time.Minute
 type BaselineError struct{ Outcome }
 
 func (e *BaselineError) Error() string {
-	return fmt.Sprintf("the command must succeed without faults, but it %s", e.describe())
+	text := "the command must succeed without faults, but it " + e.describe()
+	if e.NeverConnected {
+		text += "; it never connected to the proxy"
+	}
+	return text
 }
 
 // Unwrap returns failure.ErrInput, which maps to an exit code other than 1. Scripts can therefore distinguish
@@ -55,6 +60,9 @@ func (s *Sweep) Plan(ctx context.Context) (*Plan, error) {
 	}
 	baseline, began := newRecorder(selections), time.Now()
 	outcome, err := s.runOnce(ctx, baseline, cmp.Or(s.Timeout, baselineTimeout))
+	if s.Stderr != nil && (err != nil || outcome.failed() || outcome.NeverConnected) {
+		fmt.Fprint(s.Stderr, strings.Join(outcome.quotedOutput(), ""))
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -3,7 +3,6 @@ package sweep
 import (
 	"cmp"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"unicode"
@@ -96,7 +95,7 @@ func (t *target) is(hit *traffic.Request) bool {
 	if hit == nil || t.selector.Match(hit) == nil {
 		return false
 	}
-	actsOnReply := slices.Contains([]fault.Action{fault.LoseReply, fault.Disconnect, fault.Delay}, t.rule.Action)
+	actsOnReply := t.rule.Action == fault.LoseReply || t.rule.Action == fault.Delay || t.rule.Action.FollowsReply()
 	if actsOnReply && hit.Writes() && isRejected(hit) && !isRejected(t.request) {
 		return false // a rejected write changes nothing, so this says nothing about a write that is applied
 	}
