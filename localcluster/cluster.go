@@ -77,6 +77,7 @@ func tryUp(ctx context.Context, dir string, spec Spec) (st *Status, already bool
 	if err := known.checkCompatible(spec); err != nil {
 		return nil, false, err
 	}
+	spec.Seed = nil // seeding again would overwrite the current data
 	next, moved, err := known.withAddresses(spec)
 	if err != nil {
 		return nil, false, err
@@ -123,7 +124,7 @@ func absolutePath(dir string) string {
 func (s *Spec) initialState() clusterState {
 	return clusterState{
 		Format: stateFormat, Name: s.Name, Engine: s.Engine, Size: s.Size, Dist: absolutePath(s.Dist), Ports: s.Ports, Tick: s.Tick, SuperDigest: superDigest(s.Super), TLS: s.TLS,
-		Listen: s.Listen, Seeded: s.Seed != nil, SkipACL: s.SkipACL, ContainerInterval: s.ContainerInterval,
+		Listen: s.Listen, Seeded: s.Seed != nil, SeedID: s.SeedID, SkipACL: s.SkipACL, ContainerInterval: s.ContainerInterval,
 	}
 }
 

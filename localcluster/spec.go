@@ -39,9 +39,12 @@ type Spec struct {
 	// be changed while the cluster is stopped.
 	Listen string
 	// Seed, if set, is called to populate a new cluster with znodes. Setting it for an existing cluster is an
-	// error. The cluster is ready once the znodes have reached every server. If Seed fails, or this process
-	// exits first, the cluster is removed.
+	// error, unless SeedID matches. The cluster is ready once the znodes have reached every server. If Seed
+	// fails, or this process exits first, the cluster is removed.
 	Seed func(ctx context.Context, servers []string) error
+	// SeedID optionally identifies the content that Seed writes, for example by a hash. If an existing cluster
+	// was seeded with the same SeedID, [Up] keeps the cluster's current data and does not call Seed.
+	SeedID string
 	// SkipACL makes the servers of a new cluster store ACLs without enforcing them.
 	SkipACL bool
 	// AnyPorts makes a new cluster avoid port 2181, where clients with default settings would find it. It

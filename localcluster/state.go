@@ -19,7 +19,10 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-const replaceCluster hints.Hint = "choose another name, or run `zooctl cluster down {name}` to delete the existing cluster and its data"
+const (
+	omitSeed       hints.Hint = "to keep its data, run `zooctl cluster up {name}` without --seed"
+	replaceCluster hints.Hint = "choose another name, or run `zooctl cluster down {name}` to delete the existing cluster and its data"
+)
 
 // stateFormat is the format version of cluster.json.
 const stateFormat = 1
@@ -41,6 +44,7 @@ type clusterState struct {
 	Attached    bool          `json:"attached,omitempty"`     // the cluster is removed when the process that started it exits
 	Listen      string        `json:"listen,omitempty"`       // bind address of the client ports, or "" for the loopback address
 	Seeded      bool          `json:"seeded,omitempty"`
+	SeedID      string        `json:"seed_id,omitempty"`
 	SkipACL     bool          `json:"skip_acl,omitempty"`
 
 	ContainerInterval time.Duration `json:"container_interval,omitempty"`
@@ -143,8 +147,9 @@ func superDigest(credentials string) string {
 func (s *clusterState) checkCompatible(spec Spec) error {
 	var difference string
 	switch {
-	case spec.Seed != nil:
-		difference = ", and only a new cluster can be seeded"
+	case spec.Seed != nil && (!s.Seeded || spec.SeedID == "" || spec.SeedID != s.SeedID):
+		return fmt.Errorf("%w: cluster %s exists, and only a new cluster can be seeded with different content; %s; to load the seed, %s",
+			ErrBadSpec, s.Name, omitSeed.With(s.Name), replaceCluster.With(s.Name))
 	case spec.SkipACL && !s.SkipACL:
 		difference = ", and enforces ACLs"
 	case spec.Size != 0 && spec.Size != s.Size:

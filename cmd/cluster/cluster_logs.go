@@ -13,19 +13,33 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
+// maxServerID is the highest server ID that a local cluster can have.
+const maxServerID = 9
+
 func newClusterLogs(a *cli.App) *cobra.Command {
 	var follow bool
 	cmd := &cobra.Command{
-		Use:     "logs [-f] [SERVER…]",
+		Use:     "logs [-f] [NAME] [SERVER…]",
 		Aliases: []string{"log"},
 		Short:   "Print the logs of servers",
-		Long:    `Print the logs of a local cluster's servers, even if they are down.`,
+		Long: `Print the logs of a local cluster's servers, even if they are down.
+
+NAME selects the cluster. If a cluster's name is also a SERVER, such as 1 or all, use --cluster.`,
 		Example: `  zooctl cluster logs 2
+  zooctl cluster logs dev leader
   zooctl cluster logs -f`,
-		Annotations:       spec.LocalCluster(spec.Word.ZeroOrMore()),
-		ValidArgsFunction: completeNodes(a),
+		Annotations: spec.LocalCluster(spec.Word.ZeroOrMore()),
+		ValidArgsFunction: func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
+			servers, directive := completeNodes(a)(cmd, args, word)
+			clusters, _ := a.CompleteClusters(cmd, args, word)
+			return append(servers, clusters...), directive
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			c, chosen, err := openCluster(a, nil)
+			var name []string
+			if len(args) > 0 && !isServerWord(args[0], maxServerID) && clusterExists(args[0]) {
+				name, args = args[:1], args[1:]
+			}
+			c, chosen, err := openCluster(a, name)
 			if err != nil {
 				return a.ClusterError(cmd.Context(), cmd, chosen.name, err)
 			}
@@ -70,10 +84,16 @@ func selectedServerIDs(cmd *cobra.Command, c *localcluster.Cluster, words []stri
 		}
 	}
 	for _, w := range words {
-		if n, err := strconv.Atoi(w); (err == nil && n >= 1 && n <= size) || slices.Contains([]string{"all", "leader", "followers"}, w) {
+		if isServerWord(w, size) {
 			continue
 		}
-		return nil, cli.UsageErrorf(cmd, "%s is not a server: expected 1 to %d, leader, followers or all", w, size)
+		return nil, cli.UsageErrorf(cmd, "%s is not a server: expected 1 to %d, leader, followers or all, optionally after the name of an existing cluster", w, size)
 	}
 	return ids, nil
+}
+
+// isServerWord reports whether word selects servers in a cluster of the given size.
+func isServerWord(word string, size int) bool {
+	n, err := strconv.Atoi(word)
+	return (err == nil && n >= 1 && n <= size) || slices.Contains([]string{"all", "leader", "followers"}, word)
 }

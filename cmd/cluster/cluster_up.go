@@ -3,6 +3,9 @@ package cluster
 import (
 	"errors"
 	"fmt"
+	"os"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -17,8 +20,9 @@ import (
 )
 
 const (
-	seedElsewhere hints.Hint = "choose another name, or run `zooctl cluster down {name}` to delete the existing cluster and its data"
-	movePorts     hints.Hint = "a cluster keeps its ports across restarts: stop the program that uses this port, or change the ports with `zooctl cluster up {name} --ports PORTS`"
+	healCluster      hints.Hint = "run `zooctl cluster heal {name}` to resume paused servers and remove partitions"
+	stayInForeground hints.Hint = "to keep a server in the foreground, see `zooctl server --help`"
+	movePorts        hints.Hint = "a cluster keeps its ports across restarts: stop the program that uses this port, or change the ports with `zooctl cluster up {name} --ports PORTS`"
 )
 
 func newClusterUp(a *cli.App) *cobra.Command {
@@ -32,8 +36,9 @@ func newClusterUp(a *cli.App) *cobra.Command {
 		Long: `Start an ensemble on this machine, wait until it is ready, and make it the default.
 
 The cluster keeps running until you run 'cluster down', even if you log out. If the cluster already
-exists, its stopped servers are restarted with their data. You cannot use --seed with an existing
-cluster.
+exists, its stopped servers are restarted with their data. Repeating --seed with the same content
+keeps the current data, and other content is rejected. Pauses and partitions remain, and zooctl
+warns if they leave the cluster without a quorum.
 
 The servers listen on 127.0.0.1. Client ports start at 2181, unless those ports are in use or you
 pass --unique. After 'down --keep-data', the cluster keeps its address and ports, and by default
@@ -68,10 +73,11 @@ cluster fails to start, the printed code makes your script exit.`,
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
-			if locationflags.HasSeed(cmd) && clusterExists(clusterSpec.Name) { // fail early; Up would reject this only after the seed data has been read
-				return cli.UsageErrorf(cmd, "cluster %s exists, and --seed can only be used for a new cluster: %s", clusterSpec.Name, seedElsewhere.With(clusterSpec.Name))
-			}
 			source, err := locationflags.OpenSeed(ctx, a, cmd, &clusterSpec)
+			if err != nil && ctx.Err() == nil && locationflags.HasSeed(cmd) && clusterExists(clusterSpec.Name) {
+				return cli.UsageErrorf(cmd, "cluster %s exists, and the seed cannot be read (%s); omit --seed to start the cluster with its data",
+					clusterSpec.Name, strings.TrimPrefix(err.Error(), cli.CommandName(cmd)+": "))
+			}
 			if err != nil {
 				return err
 			}
@@ -89,7 +95,13 @@ cluster fails to start, the printed code makes your script exit.`,
 			if err != nil {
 				return a.ClusterError(ctx, cmd, clusterSpec.Name, err)
 			}
+			if source.Skipped() {
+				a.Notice(fmt.Sprintf("cluster %s was already seeded from the same content, and keeps its current data", status.Name))
+			}
 			printClusterReady(a, status, wasRunning, !unique)
+			if os.Getpid() == 1 && !a.Shell.InShell {
+				a.Warn("warning: zooctl is PID 1, so the container stops and the servers are killed when this command exits; " + stayInForeground.With())
+			}
 			if clusterSpec.Dist != "" && status.Engine != "apache" {
 				a.Notice(fmt.Sprintf("--dist is not used: the engine of cluster %s is %s", clusterSpec.Name, status.Engine))
 			}
@@ -108,13 +120,31 @@ cluster fails to start, the printed code makes your script exit.`,
 
 // printClusterReady prints that a cluster is ready, and whether it has become the current ensemble.
 func printClusterReady(a *cli.App, s localcluster.Status, wasRunning, current bool) {
-	if wasRunning {
+	switch {
+	case !canFormQuorum(s) || (wasRunning && !clusterStateCell(s).Good):
+		a.Warn(fmt.Sprintf("warning: cluster %s is running, but has no quorum and cannot serve clients; %s", s.Name, healCluster.With(s.Name)))
+	case wasRunning:
 		fmt.Fprintf(a.Err, "cluster %s is up already\n", s.Name)
-	} else {
+	default:
 		fmt.Fprintf(a.Err, "cluster %s is ready after %v\n", s.Name, s.ReadyIn.Round(time.Millisecond))
 	}
 	if current {
 		fmt.Fprintf(a.Err, "cluster %s is now the current ensemble%s\n", s.Name, target.DefaultOverride(a.Shell.Getenv, a.Shell.InShell, cli.Ensemble{Cluster: s.Name}))
 	}
 	warnIfExposed(a, s)
+}
+
+// canFormQuorum reports whether the injected faults let some server reach a majority. The servers' roles alone
+// would not do, because a server keeps its role until it notices a pause or a partition through a timeout.
+func canFormQuorum(s localcluster.Status) bool {
+	awake := slices.DeleteFunc(slices.Clone(s.Nodes), func(n localcluster.NodeStatus) bool { return n.State == "paused" })
+	return slices.ContainsFunc(awake, func(n localcluster.NodeStatus) bool {
+		reachable := 0
+		for _, peer := range awake {
+			if !slices.Contains(n.CutTo, peer.ID) && !slices.Contains(n.CutFrom, peer.ID) {
+				reachable++
+			}
+		}
+		return reachable > len(s.Nodes)/2
+	})
 }

@@ -6,6 +6,9 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
+	"crypto/subtle"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"os"
@@ -28,6 +31,7 @@ type Seed struct {
 	closeTree        func()
 	superCredentials string // superuser credentials as USER:PASSWORD, or ""
 	acls             aclPolicy
+	written          bool
 }
 
 // Open reads the entire --seed source, so that invalid input fails before any server starts, and configures
@@ -44,7 +48,7 @@ func Open(ctx context.Context, env *location.Env, name string, spec *localcluste
 	if err != nil {
 		return nil, err
 	}
-	if err := s.scanACLs(ctx); err != nil {
+	if spec.SeedID, err = s.scan(ctx); err != nil {
 		s.Close()
 		return nil, err
 	}
@@ -68,6 +72,9 @@ func expandEnsembleName(env *location.Env, arg string) string {
 	return arg
 }
 
+// Skipped reports whether the source was read but not written to a cluster.
+func (s *Seed) Skipped() bool { return s.tree != nil && !s.written }
+
 // Close releases the source.
 func (s *Seed) Close() {
 	if s.closeTree != nil {
@@ -86,17 +93,26 @@ func (s *Seed) incompleteError(unread ops.Failures) error {
 	return s.env.Fail("", err, seedFromExport.With(s.name))
 }
 
-// scanACLs reads the entire tree, which validates it, and collects statistics about its ACLs.
-func (s *Seed) scanACLs(ctx context.Context) error {
+// scan reads the entire tree, which validates it, and collects statistics about its ACLs. It returns a hash of
+// the paths, values and ACLs. The hash ignores order, counters and ephemeral znodes, because those vary in a live
+// source whose content stays the same.
+func (s *Seed) scan(ctx context.Context) (string, error) {
+	sum := make([]byte, sha256.Size)
 	for n, err := range s.tree.Nodes(ctx) {
 		if err != nil {
-			return err
+			return "", err
 		}
 		if !n.Ephemeral {
 			s.acls.count(n.ACL)
+			h := sha256.New()
+			fmt.Fprintf(h, "%q %t %d %s", n.Path, n.Null, len(n.Data), n.Data)
+			for _, e := range n.ACL {
+				fmt.Fprintf(h, " %d %q %q", e.Perms, e.Scheme, e.ID)
+			}
+			subtle.XORBytes(sum, sum, h.Sum(nil))
 		}
 	}
-	return nil
+	return hex.EncodeToString(sum), nil
 }
 
 // populate writes the tree to the servers. It bypasses package mutation, since a new cluster has nothing to
@@ -114,6 +130,7 @@ func (s *Seed) populate(ctx context.Context, servers []string) error {
 	if err != nil {
 		return fmt.Errorf("--seed %s: %w", s.name, err)
 	}
+	s.written = true
 	s.env.Notice(s.summary(counts))
 	for _, line := range append(s.acls.notices(s.superCredentials != ""), warnings...) {
 		s.env.Notice(line)

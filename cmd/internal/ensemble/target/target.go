@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	startServers hints.Hint = "run `zooctl cluster status {name}` to check the servers, or `zooctl cluster up {name}` to start those that are down"
+	startServers hints.Hint = "run `zooctl cluster status {name}` to check the servers, `zooctl cluster heal {name}` to end pauses and partitions, or `zooctl cluster up {name}` to start those that are down"
 	createChroot hints.Hint = "the chroot {chroot} is missing: `zooctl create -p PATH` creates it with its first znode"
 )
 
