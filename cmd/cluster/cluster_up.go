@@ -1,10 +1,10 @@
 package cluster
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
@@ -83,6 +83,10 @@ cluster fails to start, the printed code makes your script exit.`,
 			}
 			defer source.Close()
 			status, wasRunning, err := localcluster.Up(ctx, clusterSpec)
+			if wasRunning {
+				status = awaitElection(ctx, status)
+				err = context.Cause(cmd.Context())
+			}
 			if err == nil && !unique { // parallel jobs must not change each other's current cluster
 				err = setCurrentCluster(a, clusterSpec.Name)
 			}
@@ -132,19 +136,4 @@ func printClusterReady(a *cli.App, s localcluster.Status, wasRunning, current bo
 		fmt.Fprintf(a.Err, "cluster %s is now the current ensemble%s\n", s.Name, target.DefaultOverride(a.Shell.Getenv, a.Shell.InShell, cli.Ensemble{Cluster: s.Name}))
 	}
 	warnIfExposed(a, s)
-}
-
-// canFormQuorum reports whether the injected faults let some server reach a majority. The servers' roles alone
-// would not do, because a server keeps its role until it notices a pause or a partition through a timeout.
-func canFormQuorum(s localcluster.Status) bool {
-	awake := slices.DeleteFunc(slices.Clone(s.Nodes), func(n localcluster.NodeStatus) bool { return n.State == "paused" })
-	return slices.ContainsFunc(awake, func(n localcluster.NodeStatus) bool {
-		reachable := 0
-		for _, peer := range awake {
-			if !slices.Contains(n.CutTo, peer.ID) && !slices.Contains(n.CutFrom, peer.ID) {
-				reachable++
-			}
-		}
-		return reachable > len(s.Nodes)/2
-	})
 }
