@@ -24,9 +24,9 @@ func newClusterLogs(a *cli.App) *cobra.Command {
 		Short:   "Print the logs of servers",
 		Long: `Print the logs of a local cluster's servers, even if they are down.
 
-NAME selects the cluster. If a cluster's name is also a SERVER, such as 1 or all, use --cluster.`,
+NAME selects the cluster, as in 'cluster logs dev leader'. If the name is also a SERVER, such as 1
+or all, use --cluster.`,
 		Example: `  zooctl cluster logs 2
-  zooctl cluster logs dev leader
   zooctl cluster logs -f`,
 		Annotations: spec.LocalCluster(spec.Word.ZeroOrMore()),
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
