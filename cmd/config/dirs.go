@@ -71,6 +71,7 @@ func writeFileAtomically(dir, name string, content []byte) error {
 	if dir == "" {
 		return errNoHome
 	}
+	defer userdir.ReturnToSudoUser(filepath.Join(dir, name))()
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/gofrs/flock"
 	"gopkg.in/yaml.v3"
 
+	"github.com/zooctl/zooctl/internal/sys/userdir"
 	"github.com/zooctl/zooctl/internal/text/yamltext"
 )
 
@@ -85,10 +86,13 @@ func (d Dirs) edit(change func(all map[string]Context, contexts *yaml.Node) erro
 	if d.Config == "" {
 		return errNoHome
 	}
+	lockFile := filepath.Join(d.Config, "."+contextFile+".lock")
+	defer userdir.ReturnToSudoUser(lockFile)()
+	defer userdir.ReturnToSudoUser(d.ContextFile())() // a new directory still belongs to root when the file is written
 	if err := os.MkdirAll(d.Config, 0o700); err != nil {
 		return err
 	}
-	lock := flock.New(filepath.Join(d.Config, "."+contextFile+".lock"), flock.SetPermissions(0o600))
+	lock := flock.New(lockFile, flock.SetPermissions(0o600))
 	if err := lock.Lock(); err != nil {
 		return err
 	}

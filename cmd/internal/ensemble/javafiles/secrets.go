@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/sys/atomicfile"
+	"github.com/zooctl/zooctl/internal/sys/userdir"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
@@ -71,6 +72,7 @@ func (s *Secrets) write(kind, description, secret string) (string, error) {
 		return "", errtext.New(failure.ErrNotWritten, "cannot determine the home directory: set HOME")
 	}
 	file := filepath.Join(s.dir(), fmt.Sprintf("%.60s.%s.%.8s", url.QueryEscape(s.context), kind, rand.Text()))
+	defer userdir.ReturnToSudoUser(file)()
 	err := os.MkdirAll(s.dir(), 0o700)
 	if err == nil {
 		s.files = append(s.files, file)
