@@ -24,7 +24,22 @@ If zooctl detects that the servers have lost data, as after a restore, it exits 
 		Example: `  zooctl barrier wait /maintenance && ./start.sh
   zooctl barrier wait /maintenance -w 10m`,
 		Annotations: spec.Reads(spec.Znode),
-	}, "the barrier is still closed", (*barrier.Waiter).PassGate)
+	}, "the barrier is still closed", func(w *barrier.Waiter, ctx context.Context, conn *ops.Conn, try bool) error {
+		suspicious := isChrootMissing(ctx, conn)
+		err := w.PassGate(ctx, conn, try)
+		if err == nil && suspicious && isChrootMissing(ctx, conn) { // the first answer may have come from a lagging server
+			a.Notice("barrier wait: the chroot " + conn.Absolute("/") + " does not exist, so every barrier is open; check the connection string")
+		}
+		return err
+	})
+}
+
+func isChrootMissing(ctx context.Context, conn *ops.Conn) bool {
+	if conn.Absolute("/") == "/" {
+		return false
+	}
+	_, exists, err := conn.Exists(ctx, "/")
+	return err == nil && !exists
 }
 
 // waiterCommand sets up cmd to wait for a barrier or latch by calling pass.

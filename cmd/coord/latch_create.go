@@ -18,6 +18,8 @@ import (
 
 const inspectTaken hints.Hint = "run `zooctl tree {path}` to inspect the existing znode; if it is an old latch, delete it with `zooctl rm -r {path}`"
 
+const convertToLatch hints.Hint = "if the empty znode was created for this latch, run `zooctl set {path} {count}` to make it a latch and keep its ACL; otherwise use another path"
+
 func newLatchCreate(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:        "create PATH N",
@@ -41,7 +43,11 @@ Exit codes:
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				l, err := barrier.MakeLatch(ctx, conn, a.Path(args[0]), n)
 				if errors.Is(err, ops.ErrNodeExists) && !errors.Is(err, ops.ErrNoAuth) { // do not suggest removing a latch that the user has no permission to recreate
-					return &cli.Failure{Err: err, Hint: inspectTaken.With(a.Path(args[0]))}
+					hint := inspectTaken.With(l.Path)
+					if stat, err := conn.Stat(ctx, l.Path); err == nil && stat.DataLength == 0 && stat.Cversion == 0 {
+						hint = convertToLatch.With(l.Path, strconv.Itoa(n))
+					}
+					return &cli.Failure{Err: err, Hint: hint}
 				}
 				if err != nil {
 					return err

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/monitoring"
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -40,6 +42,8 @@ such as the holder, waiters, backlog, failed items, workers or last successful r
 the given time, and shard keys that have been failing for that long. It also reports --once-per jobs
 that have not succeeded within that time or are recorded far in the future, and --once or --once-per
 jobs whose last attempt failed. Leaders and group members are never reported as too old.
+
+To monitor a --once-per job, check its record PATH.done, which is missing until the job succeeds.
 
 Use -o prometheus to print metrics. With -o nagios, zooctl acts as a Nagios plugin and exits with
 code 0 (OK), 1 (stuck, failed or overdue), 2 (overdue after a failed attempt) or 3 (unknown state or
@@ -108,13 +112,19 @@ func collectStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlag
 		return err
 	})
 	if errors.Is(err, ops.ErrNoNode) {
-		hint := keepIdlePath
-		if a.Output == monitoring.FormatNagios {
-			hint = keepIdlePathForNagios
-		}
-		err = &cli.Failure{Op: "status", Path: root, Err: err, Hint: hint.With(root)}
+		err = &cli.Failure{Op: "status", Path: root, Err: err, Hint: missingPathHint(root, a.Output)}
 	}
 	return report, err
+}
+
+func missingPathHint(path, format string) string {
+	switch {
+	case strings.HasSuffix(path, recipelayout.DoneSuffix): // creating the record by hand would hide the problem
+		return "no successful run of this job is recorded"
+	case format == monitoring.FormatNagios:
+		return keepIdlePathForNagios.With(path)
+	}
+	return keepIdlePath.With(path)
 }
 
 // manyResults is the number of a pool's stored results above which 'status' suggests deleting them.

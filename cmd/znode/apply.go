@@ -43,6 +43,9 @@ apply makes the changes that 'plan' shows. On a terminal, it shows the plan and 
 confirmation. If the command is interrupted, run it again to finish. Use 'undo' to restore the
 previous state.
 
+apply also restores the ACLs that the source records, including passwords that you have revoked
+since. Pass --ignore acl to keep the current ACLs.
+
 With --watch, zooctl keeps running, applies changes from the source as they happen, and reverts
 changes made by other clients. Outages and invalid source files do not make it exit.
 

@@ -253,7 +253,7 @@ func (l *loader) setTargetBeforeDeletion(ctx context.Context, root string) error
 		if !span.FromTheStart {
 			older = "; an earlier delete would be in older logs, of another server or a backup"
 		}
-		return errtext.New(ErrBadData, "no client has deleted %s or a znode below it in these logs; %v%s", root, span, older)
+		return errtext.New(ErrBadData, "no client has deleted %s or a znode below it in these logs; %v%s; if the client used a chroot, include it in the path", root, span, older)
 	}
 	l.target = found.Before().Zxid
 	l.notes = slices.Concat(l.notes, []string{found.String()}, notes)

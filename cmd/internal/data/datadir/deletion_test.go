@@ -116,5 +116,6 @@ func TestErrorShowsSearchedZxidRangeIfDeletionIsNotInTransactionLogs(t *testing.
 	require.NoError(t, os.Remove(filepath.Join(dir, versionDir, "log.100000001")))
 	_, err := open(t, dir).Load(t.Context(), "/never", Point{BeforeDelete: true})
 	assert.ErrorContains(t, err, "the logs cover 0x10000000d", "Load /never")
+	assert.ErrorContains(t, err, "chroot", "Load /never")
 	assert.ErrorContains(t, err, "older logs", "Load /never")
 }
