@@ -76,6 +76,23 @@ func TestEveryResultTableInDocsIsProducedByABenchmark(t *testing.T) {
 	}
 }
 
+func TestFleetResultsAreWrittenToBothPages(t *testing.T) {
+	read := func(file string) string { return string(must.Get(os.ReadFile(file))(t)) }
+	var copies []string
+	for i, section := range []string{fleetSummarySection, partFleet} {
+		file := filepath.Join(t.TempDir(), "page.md")
+		outdated := must.Get(spliceResults(read(resultPages[i]), section, "outdated"))(t)
+		require.NoError(t, os.WriteFile(file, []byte(outdated), 0o600), "copy %s", resultPages[i])
+		copies = append(copies, file)
+	}
+	_, tables, _ := strings.Cut(read("README.md"), resultsBeginMarker(partFleet))
+	tables, _, _ = strings.Cut(tables, resultsEndMarker)
+	require.NoError(t, publishResults(copies, partFleet, tables), "publish the fleet tables")
+	for i, page := range resultPages {
+		assert.Equal(t, read(page), read(copies[i]), "%s after publishing the recorded fleet tables", page)
+	}
+}
+
 func TestBenchmarkComputesMediansAndQuantiles(t *testing.T) {
 	for _, c := range []struct {
 		in   []float64

@@ -172,20 +172,18 @@ func (o *options) wantsAny(parts ...string) bool { return slices.ContainsFunc(pa
 // bench runs the selected measurements, and prints the results or writes them to the -readme file.
 func bench(ctx context.Context, o options, out, stderr io.Writer) error {
 	wanted := slices.DeleteFunc(sections(), func(s section) bool { return !o.wantsAny(s.parts...) })
-	pages := make(map[string]string)
+	pages := strings.Split(o.resultsFile, ",")
 	if o.resultsFile != "" { // fail before measuring if the results cannot be written
 		for _, s := range wanted {
-			page, err := findPage(strings.Split(o.resultsFile, ","), s.name())
-			if err != nil {
+			if _, err := findPage(pages, s.name()); err != nil {
 				return err
 			}
-			pages[s.name()] = page
 		}
 	}
 	for _, s := range wanted {
 		text, err := s.measure(ctx, &o, stderr)
 		if err == nil && o.resultsFile != "" {
-			err = replaceResults(pages[s.name()], s.name(), text)
+			err = publishResults(pages, s.name(), text)
 		} else if err == nil {
 			_, err = fmt.Fprintln(out, text)
 		}

@@ -75,3 +75,15 @@ func replaceResults(file, section, newResults string) error {
 		return errors.Join(err, f.Chmod(info.Mode().Perm()))
 	})
 }
+
+// publishResults writes a section's results, and any excerpt of them, to the files that have their markers.
+func publishResults(files []string, section, newResults string) error {
+	page, err := findPage(files, section)
+	if err == nil {
+		err = replaceResults(page, section, newResults)
+	}
+	if err == nil && section == partFleet {
+		return publishResults(files, fleetSummarySection, fleetSummary(newResults))
+	}
+	return err
+}
