@@ -170,7 +170,10 @@ func TestNightlyJobIsSkippedOnceAnotherMachineHasCompletedIt(t *testing.T) {
 
 func TestNightlyJobThatFailsRaisesAnAlert(t *testing.T) {
 	ws := newWorkspace(t)
-	_, code := ws.exitCode("nightly.sh", "/jobs/report", "sh", "-c", "exit 3")
+	must.Get(ws.run("zooctl", "create", "-p", "/jobs/report"))(t)
+	_, code := ws.exitCode("nightly.sh", "/jobs/report")
+	assert.Equal(t, 3, code, "exit code of the monitoring check before the first run")
+	_, code = ws.exitCode("nightly.sh", "/jobs/report", "sh", "-c", "exit 3")
 	assert.Equal(t, 3, code, "exit code of the failing job")
 	for overdue, want := range map[string]int{"26h": 1, "1ms": 2} {
 		ws.env = append(ws.env, "OVERDUE="+overdue)

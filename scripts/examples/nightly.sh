@@ -17,7 +17,11 @@
 set -euo pipefail
 path=$1 skipped=100
 shift
-[ $# -gt 0 ] || exec zooctl status "$path" --older "${OVERDUE:-26h}" -o nagios
+if [ $# -eq 0 ]; then
+  # An empty lock path counts as healthy, so require the record of an attempt or a success.
+  zooctl exists "$path.tried" >/dev/null 2>&1 || path=$path.done
+  exec zooctl status "$path" --older "${OVERDUE:-26h}" -o nagios
+fi
 
 zooctl lock run "$path" --once-per 1d --max-hold 4h --history 30 --skip-exit-code $skipped -- "$@" || {
   status=$?
