@@ -2,6 +2,7 @@ package kerberos
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -28,8 +29,10 @@ func (k kdcClient) login(ctx context.Context, keys *clientKeys) (credential, err
 	if err == nil || asked == (route{}) {
 		return tgt, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, 3*time.Second) // report the replica's answer before the caller gives up
-	defer cancel()
+	if refusal, ok := errors.AsType[*Error](err); ok && k.timeoutErr != nil {
+		k.timeoutErr.Store(refusal) // a caller that cannot wait for the primary KDC gets the replica's answer
+		k.timeoutErr = nil
+	}
 	primary := k.primaryRoutes(ctx, realm)
 	if len(primary) == 0 || slices.ContainsFunc(primary, asked.sameKDC) {
 		return tgt, err
@@ -231,6 +234,8 @@ func (k kdcClient) send(ctx context.Context, routes []route, request kdcRequest,
 	if k.timeoutErr != nil {
 		k.timeoutErr.Store(unansweredError(request.Body.Realm, routes[0], errTimedOut))
 	}
+	ctx, cancel := context.WithTimeout(ctx, max(exchangeTimeout, time.Until(k.callerDeadline)))
+	defer cancel()
 	return sendHedged(ctx, request.Body.Realm, routes, data, delay)
 }
 

@@ -40,7 +40,7 @@ type kdcResponse struct {
 func sendHedged(ctx context.Context, realm string, routes []route, request []byte, delay time.Duration) (kdcResponse, error) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	ctx, cancel := context.WithTimeout(ctx, exchangeTimeout)
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	type outcome struct {
 		kdcResponse

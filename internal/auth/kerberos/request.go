@@ -27,7 +27,7 @@ func (c *Client) fetch(ctx context.Context, server Server) (ticket, error) {
 		r = &ticketRequest{done: make(chan struct{})}
 		r.timeoutErr.Store(noKDCErrorf("no KDC answers in time; check DNS, the KDC and its address in krb5.conf"))
 		c.requests[server] = r
-		go c.runRequest(context.WithoutCancel(ctx), r, server) // exits after requestTimeout at the latest
+		go c.runRequest(ctx, r, server) // exits after requestTimeout or at the deadline of ctx, whichever is later
 	}
 	c.mu.Unlock()
 	select {
@@ -40,12 +40,13 @@ func (c *Client) fetch(ctx context.Context, server Server) (ticket, error) {
 
 // runRequest reads all files again, because kinit or an operator may have replaced them.
 func (c *Client) runRequest(ctx context.Context, r *ticketRequest, server Server) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	deadline, _ := ctx.Deadline()
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), max(requestTimeout, time.Until(deadline)))
 	defer cancel()
 	var p profile
 	if p, r.err = loadProfile(c.settings.Config); r.err == nil {
 		k := newKDCClient(p)
-		k.timeoutErr = &r.timeoutErr
+		k.timeoutErr, k.callerDeadline = &r.timeoutErr, deadline
 		r.ticket, r.err = c.fetchFrom(ctx, k, server)
 		if errors.Is(r.err, errTGTRefused) { // with a keytab, the retry obtains a new ticket-granting ticket
 			r.ticket, r.err = c.fetchFrom(ctx, k, server)

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"sync/atomic"
+	"time"
 )
 
 // kdcClient locates and queries the KDCs of any realm.
@@ -15,6 +16,8 @@ type kdcClient struct {
 	profile
 	lookupSRV  func(ctx context.Context, service, network, name string) (string, []*net.SRV, error)
 	timeoutErr *atomic.Pointer[Error] // if set, receives the error to report while a KDC is awaited
+
+	callerDeadline time.Time // no exchange times out before this time
 }
 
 func newKDCClient(p profile) kdcClient {
