@@ -128,6 +128,13 @@ func (a *App) DialConfig(ctx context.Context, fallback time.Duration) (ops.Confi
 	c.SessionTimeout = cmp.Or(c.SessionTimeout, fallback)
 	if c.StartTimeout = a.serverStartTimeout(t); c.StartTimeout > maxSilentWait {
 		c.Starting, c.NoServer = a.reportOutage, a.reportOutage
+		if !t.WaitsForStart && a.Line.cmd != nil && spec.IsAwaited(a.Line.cmd) {
+			c.NoServer = func(why error) { // like other single writes, stay silent about servers that are only slow
+				if outage, ok := errors.AsType[*session.OutageError](why); !ok || time.Since(outage.Since) > t.ConnectTimeout {
+					a.reportOutage(why)
+				}
+			}
+		}
 	} else if a.Line.reportsOutages && !a.Shell.InShell { // a shell's session outlives the command
 		c.NoServer = a.reportOutage
 	}
