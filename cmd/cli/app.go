@@ -23,6 +23,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
+	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
@@ -129,7 +130,7 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	}()
 	root := a.Shell.newRoot(&a)
 	root.SetArgs(a.wordsForCobra(root))
-	cmd, err := root.ExecuteContextC(token.WithLine(ctx, a.Line.parsed))
+	cmd, err := root.ExecuteContextC(token.WithLine(rollback.WithNotice(ctx, a.Notice), a.Line.parsed))
 	a.Line.cmd = cmd
 	a.restoreSafeguards()
 	a.warnIfTimeoutExceeded()

@@ -2,7 +2,9 @@ package rollback
 
 import (
 	"context"
+	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
@@ -26,10 +28,27 @@ func OldLeasesLeft(server string) time.Duration {
 	return max(time.Until(end), 0)
 }
 
+type noticeKey struct{}
+
+// WithNotice returns a context under which [AwaitOldLeases] explains its wait to notify. Concurrent waits, as for
+// the keys of a shard member, share one message.
+func WithNotice(ctx context.Context, notify func(string)) context.Context {
+	var reported atomic.Value
+	return context.WithValue(ctx, noticeKey{}, func(server string) {
+		if end, _ := oldLeasesEnd.Load(server); reported.Swap(end) != end {
+			notify(fmt.Sprintf("waiting %v, because jobs from before the data loss may still be running", OldLeasesLeft(server).Round(time.Second)))
+		}
+	})
+}
+
 // AwaitOldLeases blocks until the process may compete for a lease on the server. If ctx is done first, it
 // returns the cause.
 func AwaitOldLeases(ctx context.Context, server string) error {
-	if left := OldLeasesLeft(server); left > 0 && !await.Sleep(ctx, left) {
+	left := OldLeasesLeft(server)
+	if report, ok := ctx.Value(noticeKey{}).(func(string)); ok && left >= time.Second {
+		report(server)
+	}
+	if left > 0 && !await.Sleep(ctx, left) {
 		return context.Cause(ctx)
 	}
 	return nil
