@@ -242,6 +242,18 @@ const (
 	maxJSONBytes = 128 << 20
 )
 
+// shareOrMeasure returns the memory that names needs. A list that equals the flag's list shares its memory.
+func shareOrMeasure(names *[]string, flag []string) (size int) {
+	if slices.Equal(*names, flag) {
+		*names = flag
+		return 0
+	}
+	for _, name := range *names {
+		size += len(name) + 32 // even an empty name takes memory
+	}
+	return size
+}
+
 // readJSONTasks reads one task from each JSON object in the input. The priority, tags, dependencies and
 // number of attempts default to the flag values.
 func (s *submission) readJSONTasks(in io.Reader) ([]pool.Task, error) {
@@ -278,10 +290,7 @@ func (s *submission) readJSONTasks(in io.Reader) ([]pool.Task, error) {
 		} else if t.Bytes == nil && (t.Payload.present || t.ID == "") { // an ID alone can describe the work
 			s.withoutPayload++
 		}
-		size += len(t.ID) + len(payload) + len(t.Bytes)
-		for _, name := range slices.Concat(t.Tags, t.After) {
-			size += len(name) + 32 // even an empty name takes memory
-		}
+		size += len(t.ID) + len(payload) + len(t.Bytes) + shareOrMeasure(&t.Tags, s.Tags) + shareOrMeasure(&t.After, s.After)
 		if n > maxJSONTasks || size > maxJSONBytes {
 			return nil, errtext.New(cli.ErrInput, "stdin has more than %d tasks or %d MiB, so nothing was submitted: split the input", maxJSONTasks, maxJSONBytes>>20)
 		}
