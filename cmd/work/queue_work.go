@@ -35,7 +35,7 @@ command-line argument becomes a dead letter immediately.
 
 Exit codes:
   1    with --halt, the queue has a dead letter, even one from another worker or an earlier run
-  141  the output pipe was closed, and CMD failed or its output was lost; the item is requeued without counting an attempt`,
+  141  the output pipe was closed, and CMD failed or its output was lost; the item is requeued without counting an attempt, unless --limit has passed`,
 		Example: `  zooctl queue work /todo -j 4 --prefix --until-empty -- ./convert.sh
   zooctl queue work /videos --no-stdin -I {} -- ffmpeg -i {} {}.webm`,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.Exits(exit.No)),
