@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 
 // scanJSON returns the length of the JSON value at the start of text, or the length up to the error. The error is
@@ -108,9 +110,13 @@ func endsAtFirstLine(text string, startsCommand func(line string) bool) bool {
 	return true
 }
 
-// startsCommand reports whether line, which must not be blank, starts with a command. Double quotes are not removed,
-// because "get" is a JSON string.
+// quotedCommand matches a quoted word that a path follows, which cannot be JSON.
+var quotedCommand = lazyregexp.New(`^\s*["'](\w+)["'](\s+/([^/*]|$))`)
+
+// startsCommand reports whether line, which must not be blank, starts with a command. Double quotes are removed only
+// before a path, because "get" is also a JSON string.
 func (s *Shell) startsCommand(line string) bool {
+	line = quotedCommand().ReplaceAllString(line, "$1$2")
 	words := strings.Fields(strings.ReplaceAll(line, ";", " ;"))
 	if words[0][0] == '!' || strings.HasPrefix(words[0], "--") {
 		return true
@@ -125,6 +131,6 @@ func (s *Shell) startsCommand(line string) bool {
 
 // startsWithName replaces [Shell.startsCommand] where the commands are unknown.
 func startsWithName(line string) bool {
-	word := strings.Fields(line)[0]
+	word := strings.Fields(quotedCommand().ReplaceAllString(line, "$1$2"))[0]
 	return strings.TrimFunc(word, unicode.IsLetter) == "" && !json.Valid([]byte(word))
 }

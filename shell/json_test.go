@@ -61,7 +61,14 @@ func TestOpenBracketBeforeACommandIsAnOrdinaryValue(t *testing.T) {
 
 func TestQuotedCommandOrFlagDoesNotContinueJSON(t *testing.T) {
 	s := &Shell{FindCommand: func(words []string) ([]int, bool) { return []int{0}, words[0] == "get" }}
-	for line, want := range map[string]bool{"'get' /a": true, "--help": true, `"get"`: false, "'get': 1": false, "-1": false} {
+	for line, want := range map[string]bool{"'get' /a": true, `"get" /a`: true, "--help": true, `"get"`: false, "'get': 1": false, "-1": false} {
 		assert.Equal(t, want, s.startsCommand(line), "startsCommand(%q)", line)
+	}
+}
+
+func TestQuotedCommandWithPathEndsOpenBracket(t *testing.T) {
+	for _, name := range []string{`"get"`, "'get'"} {
+		checkScript(t, "set /a [\n"+name+" /a\n", []string{"set|/a|[", "get|/a"})
+		checkScript(t, "set /a [\n"+name+" // note\n]\n", nil)
 	}
 }
