@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
@@ -158,9 +159,11 @@ func (c *Conn) ensureQuotaPath(ctx context.Context, path string) (err error) {
 			return err
 		}
 	}
+	const manage = wire.PermRead | wire.PermDelete
+	mayLockOutCreator := slices.ContainsFunc(found.entries, func(e ACL) bool { return e.Perms&wire.PermCreate != 0 && e.Perms&manage != manage })
 	switch {
 	case found.redacted:
-	case !c.hasACLSetting():
+	case !c.hasACLSetting() && !mayLockOutCreator:
 		return c.ensurePath(ctx, path, found.entries)
 	case ancestor != Parent(path):
 		if err := c.ensurePath(ctx, Parent(path), found.entries); err != nil {
