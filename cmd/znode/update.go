@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/internal/text/shellquote"
@@ -119,7 +120,7 @@ func setFields(cmd *cobra.Command, assignments []string, warnings *[]string) (fu
 		for _, f := range all {
 			warning, err := mutation.CheckField(data, f.field, f.value)
 			if err != nil {
-				return nil, cli.UsageErrorf(cmd, "%v", err)
+				return nil, &cli.UsageError{Reason: err.Error(), Hint: failure.HelpHint(cli.CommandName(cmd))}
 			}
 			if warning != "" {
 				*warnings = append(*warnings, warning)
