@@ -130,6 +130,11 @@ func DefaultOverride(getenv func(string) string, inShell bool, saved Ensemble) s
 	if inShell || s.Variable == "" || s.Ensemble == saved || (saved.Cluster != "" && r.sameServers(s.Ensemble, saved)) {
 		return ""
 	}
+	if h, _ := r.readInheritedSettings(); saved.Context != "" && s.Servers != "" && s.Servers == h.Named.Servers {
+		if n := len(h.Ensembles); n > 0 && h.Ensembles[n-1].Context == saved.Context && r.sameServers(s.Ensemble, saved) {
+			return "" // a parent zooctl has passed on that context with its settings
+		}
+	}
 	return ", but " + s.Variable + " takes precedence while it is set"
 }
 
