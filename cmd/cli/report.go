@@ -234,7 +234,10 @@ func (a *App) ShowProblem(p Problem) {
 	}
 	stderr := messageWriter{a.Err}
 	defer func() { errorBacklog.Store(stderrQueue.Backlog()) }()
-	p.Reason = shortenMessage(p.Reason)
+	// These errors quote the input. Other long errors list names that the user needs, such as uncancelled tasks.
+	if p.Code == exit.Usage || p.Code == exit.BadData || p.Code == exit.NotFound || p.Code == exit.NoProgram {
+		p.Reason = shortenMessage(p.Reason)
+	}
 	if a.wantsFormat("json") {
 		p.Notices = append(p.Notices, a.Line.errorNotices.close()...)
 		enc := json.NewEncoder(render.JSONWriter(stderr))
