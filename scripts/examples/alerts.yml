@@ -42,7 +42,7 @@ groups:
 
       # List each ensemble and path, because one working check would hide the absence of another.
       - alert: ZooctlCheckMissing
-        expr: absent(zooctl_ensemble_health{ensemble="prod"}) or absent(zooctl_status{path="/locks/report"})
+        expr: absent(zooctl_ensemble_health{ensemble="prod"}) or absent(zooctl_status{path="/locks/report.done"})
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -4,7 +4,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'zooctl_ensemble_health{ensemble="prod"}', values: 0x12 1 1 2}
-      - {series: 'zooctl_status{path="/locks/report"}', values: 0x14 3}
+      - {series: 'zooctl_status{path="/locks/report.done"}', values: 0x14 3}
       - {series: 'zooctl_recipe_holders{path="/leaders/billing"}', values: 1x14 0}
       - {series: 'node_textfile_mtime_seconds{file="/metrics/zooctl-prod.prom"}', values: 0+60x15}
       - {series: 'node_textfile_mtime_seconds{file="/metrics/apt.prom"}', values: 0x15}
@@ -18,7 +18,7 @@ tests:
     input_series:
       - {series: 'zooctl_ensemble_health{ensemble="prod"}', values: 2x15}
       - {series: 'zooctl_ensemble_health{ensemble="changing"}', values: 1x7 3x7}
-      - {series: 'zooctl_status{path="/locks/report"}', values: 1x15}
+      - {series: 'zooctl_status{path="/locks/report.done"}', values: 1x15}
       - {series: 'zooctl_recipe_holders{path="/leaders/billing"}', values: 0x15}
       - {series: 'node_textfile_mtime_seconds{file="/metrics/zooctl-prod.prom"}', values: 0x15}
     promql_expr_test:
@@ -28,7 +28,7 @@ tests:
           - {labels: '{alertname="ZooKeeperDown", ensemble="prod"}', value: 1}
           - {labels: '{alertname="ZooKeeperNotHealthy", ensemble="prod"}', value: 1}
           - {labels: '{alertname="ZooKeeperNotHealthy", ensemble="changing"}', value: 1}
-          - {labels: '{alertname="ZooctlJobNotHealthy", path="/locks/report"}', value: 1}
+          - {labels: '{alertname="ZooctlJobNotHealthy", path="/locks/report.done"}', value: 1}
           - {labels: '{alertname="ZooctlNoLeader"}', value: 1}
           - {labels: '{alertname="ZooctlCheckStale"}', value: 1}
 
@@ -41,5 +41,5 @@ tests:
         eval_time: 15m
         exp_samples:
           - {labels: '{alertname="ZooctlCheckMissing", ensemble="prod"}', value: 1}
-          - {labels: '{alertname="ZooctlCheckMissing", path="/locks/report"}', value: 1}
+          - {labels: '{alertname="ZooctlCheckMissing", path="/locks/report.done"}', value: 1}
           - {labels: '{alertname="ZooctlNoLeader"}', value: 1}
