@@ -183,7 +183,9 @@ func (s *semaphore) createPermit(ctx context.Context, wait bool) (*Held, error) 
 	root := &recipeRoot{path: s.path, data: []byte(strconv.Itoa(s.limit)), missingParents: s.missingParents, wantChildren: s.hasOtherChildren && !wait}
 	s.missingParents = nil
 	p, err := enterWithRoot(ctx, s.conn, []string{ops.Join(s.path, recipelayout.Permits)}, opts, root)
-	if err != nil {
+	if err != nil && wait {
+		return nil, s.stepAsideIfDenied(ctx, err)
+	} else if err != nil {
 		return nil, err
 	}
 	err = s.syncLimit(ctx, root.snapshot, !wait)
@@ -284,6 +286,8 @@ func (s *semaphore) awaitPermit(ctx context.Context, p *Place, wait bool) error 
 		}
 		before, err := p.blockers(ctx, entry)
 		switch {
+		case err != nil && wait && !watching:
+			return s.stepAsideIfDenied(ctx, err)
 		case err != nil:
 			return err
 		case slices.ContainsFunc(before, func(c contender) bool { return s.isOwnPersistentPermit(c.name) }):

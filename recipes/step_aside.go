@@ -5,6 +5,8 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/internal/lockout"
 )
@@ -27,4 +29,13 @@ func (p *Place) access(denied string, ahead []string) lockout.Access {
 		paths = append(paths, p.opts.Within)
 	}
 	return lockout.Access{Read: paths, Parents: p.paths()}
+}
+
+// stepAsideIfDenied handles the error of a waiter that has just reached the front of the wait queue. A denial must
+// not end the wait, because the predecessor may have stepped aside for the same fault.
+func (s *semaphore) stepAsideIfDenied(ctx context.Context, err error) error {
+	if !errors.Is(err, ops.ErrNoAuth) || !session.IsOwnedByProgram(ctx) {
+		return err
+	}
+	return lockout.Access{Parents: []string{ops.Join(s.path, recipelayout.Permits)}}.StepAside(err)
 }

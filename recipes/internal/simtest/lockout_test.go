@@ -95,7 +95,12 @@ func TestLockedOutWaitersLetOthersPassAndRejoin(t *testing.T) {
 	})
 }
 
-func TestWaitersOutlastUnreadablePermitCount(t *testing.T) {
+func TestWaitersOutlastUnreadablePermitCount(t *testing.T) { checkWaitersOutlastDenial(t, "/s") }
+
+// The first waiter steps aside, so the second one reaches the front while it cannot create its permit.
+func TestWaitersOutlastDeniedPermits(t *testing.T) { checkWaitersOutlastDenial(t, "/s/leases") }
+
+func checkWaitersOutlastDenial(t *testing.T, path string) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		held, err := recipes.AcquirePermit(ctx, w.Operator, "/s", 1, recipes.LockOptions{})
 		w.Must(err)
@@ -110,9 +115,9 @@ func TestWaitersOutlastUnreadablePermitCount(t *testing.T) {
 			})
 		}
 		await.Sleep(ctx, sim.SessionTimeout)
-		replaceACL(ctx, w, "/s", unreadableACL)
+		replaceACL(ctx, w, path, unreadableACL)
 		await.Sleep(ctx, handOverTime)
-		replaceACL(ctx, w, "/s", wire.WorldACL())
+		replaceACL(ctx, w, path, wire.WorldACL())
 		w.Must(held.Release(ctx))
 	})
 }
