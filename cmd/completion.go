@@ -108,8 +108,8 @@ func completeBash(a *cli.App, cmd *cobra.Command, t bashCompletionRequest) error
 
 // candidates formats the suggestions for bash to insert or list. rawWord is the current word as typed,
 // including quotes and backslashes.
-func (t bashCompletionRequest) candidates(rawWord string, list []shell.Suggestion) []string {
-	kept, ok := strings.CutSuffix(rawWord, t.word) // the prefix that bash does not replace
+func (r bashCompletionRequest) candidates(rawWord string, list []shell.Suggestion) []string {
+	kept, ok := strings.CutSuffix(rawWord, r.word) // the prefix that bash does not replace
 	if !ok {
 		return nil
 	}
@@ -125,9 +125,9 @@ func (t bashCompletionRequest) candidates(rawWord string, list []shell.Suggestio
 		}
 		texts = append(texts, s.Text)
 		switch {
-		case t.width > 0 && len(list) > 1 && s.Description != "":
+		case r.width > 0 && len(list) > 1 && s.Description != "":
 			line := s.Text + strings.Repeat(" ", longest-render.Width(s.Text)) + "  (" + s.Description + ")"
-			answers = append(answers, render.Truncate(line, t.width-1))
+			answers = append(answers, render.Truncate(line, r.width-1))
 			continue
 		case quote != "" && strings.HasSuffix(text, quote): // bash mistakes this character for the closing quote
 			text += quote
@@ -138,7 +138,7 @@ func (t bashCompletionRequest) candidates(rawWord string, list []shell.Suggestio
 	}
 	// bash inserts the common prefix of all suggestions, which could end in the middle of a backslash escape.
 	// Add the correctly escaped prefix as an extra suggestion to prevent that.
-	if common, _, ok := shell.Complete(rawWord, cli.CommonPrefix(texts...)); ok && len(answers) > 1 && t.width == 0 {
+	if common, _, ok := shell.Complete(rawWord, cli.CommonPrefix(texts...)); ok && len(answers) > 1 && r.width == 0 {
 		if common = strings.TrimPrefix(common, kept); cli.CommonPrefix(answers...) != common {
 			answers = append(answers, common)
 		}

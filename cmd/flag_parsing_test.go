@@ -25,8 +25,8 @@ type invocation struct {
 	program []string
 }
 
-func (m invocation) equal(other invocation) bool {
-	return m.command == other.command && maps.Equal(m.flags, other.flags) && slices.Equal(m.args, other.args) && slices.Equal(m.program, other.program)
+func (in invocation) equal(other invocation) bool {
+	return in.command == other.command && maps.Equal(in.flags, other.flags) && slices.Equal(in.args, other.args) && slices.Equal(in.program, other.program)
 }
 
 // anyValue is a flag value that accepts and records any text.
@@ -90,38 +90,38 @@ type lineGenerator struct {
 	cmd *cobra.Command
 }
 
-func (s lineGenerator) oneOf(words ...string) string { return words[s.IntN(len(words))] }
+func (g lineGenerator) oneOf(words ...string) string { return words[g.IntN(len(words))] }
 
 // invocation returns random flags and arguments. The flag values are chosen to resemble flags or command names.
-func (s lineGenerator) invocation() invocation {
-	m := invocation{command: cli.CommandName(s.cmd), flags: map[string]string{}}
+func (g lineGenerator) invocation() invocation {
+	m := invocation{command: cli.CommandName(g.cmd), flags: map[string]string{}}
 	choose := func(f *pflag.Flag) {
 		odds := 10
 		if f.Shorthand != "" {
 			odds = 2
 		}
 		switch {
-		case s.IntN(odds) > 0, f.Name == "regexp": // never pick grep's --regexp, which changes the number of arguments
+		case g.IntN(odds) > 0, f.Name == "regexp": // never pick grep's --regexp, which changes the number of arguments
 		case f.NoOptDefVal != "":
-			m.flags[f.Name] = s.oneOf(f.NoOptDefVal, f.NoOptDefVal, f.NoOptDefVal, "false")
+			m.flags[f.Name] = g.oneOf(f.NoOptDefVal, f.NoOptDefVal, f.NoOptDefVal, "false")
 		case f.Name == "output": // use a valid format, or grep and find would read -o as the GNU option
 			m.flags[f.Name] = "json"
 		case strings.HasPrefix(f.Value.Type(), "int"):
-			m.flags[f.Name] = s.oneOf("5", "-1")
+			m.flags[f.Name] = g.oneOf("5", "-1")
 		default:
-			m.flags[f.Name] = s.oneOf("5", "-1", "", "--", "-h", "-n", "-t", "!", "a=b", "get", "--quiet")
+			m.flags[f.Name] = g.oneOf("5", "-1", "", "--", "-h", "-n", "-t", "!", "a=b", "get", "--quiet")
 		}
 	}
-	s.cmd.LocalFlags().VisitAll(choose)
-	s.cmd.InheritedFlags().VisitAll(choose)
-	for _, arg := range spec.Of(s.cmd).Args {
-		if arg.Kind == spec.Word && spec.Has(s.cmd, spec.NegativeNumbers) {
-			m.args = append(m.args, s.oneOf("-1", "-20", "3"))
+	g.cmd.LocalFlags().VisitAll(choose)
+	g.cmd.InheritedFlags().VisitAll(choose)
+	for _, arg := range spec.Of(g.cmd).Args {
+		if arg.Kind == spec.Word && spec.Has(g.cmd, spec.NegativeNumbers) {
+			m.args = append(m.args, g.oneOf("-1", "-20", "3"))
 		} else {
-			m.args = append(m.args, s.oneOf("/a", "b", "7"))
+			m.args = append(m.args, g.oneOf("/a", "b", "7"))
 		}
 	}
-	if spec.Has(s.cmd, spec.Program) {
+	if spec.Has(g.cmd, spec.Program) {
 		m.program = []string{"sleep", "-w", "-1", "--", "-o"}
 	}
 	return m
@@ -129,7 +129,7 @@ func (s lineGenerator) invocation() invocation {
 
 // spell formats a flag and its value in a randomly chosen syntax. The boolean result reports whether more short flags
 // can be appended, as in -ab.
-func (s lineGenerator) spell(f *pflag.Flag, value string) (words []string, joins bool) {
+func (g lineGenerator) spell(f *pflag.Flag, value string) (words []string, joins bool) {
 	long, letter := "--"+f.Name, "-"+f.Shorthand
 	ways := [][]string{{long + "=" + value}}
 	if f.Shorthand != "" && value != "" {
@@ -140,32 +140,32 @@ func (s lineGenerator) spell(f *pflag.Flag, value string) (words []string, joins
 		ways = append(ways, []string{long, value}, []string{letter, value}, []string{letter + value})
 	case f.NoOptDefVal == "":
 		ways = append(ways, []string{long, value})
-	case value == f.NoOptDefVal && f.Shorthand != "" && s.IntN(3) > 0:
+	case value == f.NoOptDefVal && f.Shorthand != "" && g.IntN(3) > 0:
 		return []string{letter}, true
 	case value == f.NoOptDefVal:
 		ways = append(ways, []string{long})
 	}
-	return ways[s.IntN(len(ways))], false
+	return ways[g.IntN(len(ways))], false
 }
 
 // line returns a random command line that should be parsed as m.
-func (s lineGenerator) line(m invocation) []string {
+func (g lineGenerator) line(m invocation) []string {
 	names := strings.Fields(m.command)
 	fixed := slices.Concat(names, m.args)
 	before := make([][]string, len(fixed)+1) // the flags to insert before each word of fixed, and at the end
 	joins := make([]bool, len(before))
 	order := slices.Sorted(maps.Keys(m.flags))
-	s.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
+	g.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
 	for _, name := range order {
 		first, last := len(names), len(fixed)
-		if s.cmd.Root().PersistentFlags().Lookup(name) != nil {
+		if g.cmd.Root().PersistentFlags().Lookup(name) != nil {
 			first = 0
 		}
-		if spec.Has(s.cmd, spec.ShellOnly) { // put flags before the arguments, which may form a nested command line
+		if spec.Has(g.cmd, spec.ShellOnly) { // put flags before the arguments, which may form a nested command line
 			last = len(names)
 		}
-		at := first + s.IntN(last-first+1)
-		words, open := s.spell(s.cmd.Flag(name), m.flags[name])
+		at := first + g.IntN(last-first+1)
+		words, open := g.spell(g.cmd.Flag(name), m.flags[name])
 		if joins[at] && !strings.HasPrefix(words[0], "--") {
 			before[at][len(before[at])-1] += words[0][1:]
 			words = words[1:]

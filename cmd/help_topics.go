@@ -17,7 +17,7 @@ type topic struct {
 	keywords    string // space-separated search terms that the title lacks
 	text        string
 	write       func(p *helpPage, a *cli.App, root *cobra.Command) // adds generated content after text
-	appliesTo   func(*cobra.Command) bool                          // selects commands that link to the topic without declaring spec.Topic
+	appliesTo   func(*cobra.Command) bool                          // selects commands that link to the topic without declaring spec.HelpTopic
 	flags       []string                                           // flags documented here instead of on those commands' pages
 }
 

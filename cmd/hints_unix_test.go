@@ -32,13 +32,13 @@ type hookedWriter struct {
 	onWrite func(line string)
 }
 
-func (s *hookedWriter) Write(line []byte) (int, error) {
-	if s.onWrite != nil {
-		s.onWrite(string(line))
+func (w *hookedWriter) Write(line []byte) (int, error) {
+	if w.onWrite != nil {
+		w.onWrite(string(line))
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.text = append(s.text, line...)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.text = append(w.text, line...)
 	return len(line), nil
 }
 

@@ -192,10 +192,10 @@ func (o *operator) snapshot() snapshot {
 	return all
 }
 
-func (c snapshot) differences(other snapshot) []string {
-	both := maps.Clone(c)
+func (s snapshot) differences(other snapshot) []string {
+	both := maps.Clone(s)
 	maps.Copy(both, other)
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(both)), func(path string) bool { return c[path] == other[path] })
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(both)), func(path string) bool { return s[path] == other[path] })
 }
 
 // requireTree fails the test unless the current znodes match want. The string argument describes the preceding step and

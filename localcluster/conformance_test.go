@@ -19,13 +19,13 @@ type conformanceCluster struct {
 }
 
 // connect opens a session on server i. The connection is closed when the test finishes.
-func (s *conformanceCluster) connect(t *testing.T, i int) *wiretest.Client {
+func (cc *conformanceCluster) connect(t *testing.T, i int) *wiretest.Client {
 	t.Helper()
-	return wiretest.Connect(t, s.servers[i], sessionMillis)
+	return wiretest.Connect(t, cc.servers[i], sessionMillis)
 }
 
 // createRoot creates a unique parent znode for one test and returns its path.
-func (s *conformanceCluster) createRoot(t *testing.T, c *wiretest.Client) string {
+func (cc *conformanceCluster) createRoot(t *testing.T, c *wiretest.Client) string {
 	t.Helper()
 	path := fmt.Sprintf("/c%x", c.Resp.SessionID)
 	c.Must(wire.OpCreate, wiretest.Create(path, "", 0))

@@ -9,7 +9,7 @@ import (
 
 // seed runs [Spec.Seed] on a new cluster, and returns the status once the seed data has reached every server.
 // On failure it removes the cluster.
-func (o *supervisorHandle) seed(ctx context.Context, spec Spec, st *Status) (*Status, error) {
+func (h *supervisorHandle) seed(ctx context.Context, spec Spec, st *Status) (*Status, error) {
 	if spec.Seed == nil {
 		return st, nil
 	}
@@ -17,7 +17,7 @@ func (o *supervisorHandle) seed(ctx context.Context, spec Spec, st *Status) (*St
 	if err == nil {
 		return st, nil
 	}
-	_ = o.shutdown(context.WithoutCancel(ctx)) // cannot fail, because the context is never canceled
+	_ = h.shutdown(context.WithoutCancel(ctx)) // cannot fail, because the context is never canceled
 	return nil, err
 }
 

@@ -20,9 +20,9 @@ import (
 // waiting for a busy port.
 type onPortWait func()
 
-func (f onPortWait) Write(line []byte) (int, error) {
+func (w onPortWait) Write(line []byte) (int, error) {
 	if bytes.Contains(line, []byte("to be released")) {
-		f()
+		w()
 	}
 	return len(line), nil
 }

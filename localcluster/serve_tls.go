@@ -32,7 +32,7 @@ func tlsConfig(z zoocfg.TLS) (*tls.Config, error) {
 		if err != nil {
 			return nil, err
 		}
-		if c.ClientCAs, err = keystore.Trusted(trust); err != nil {
+		if c.ClientCAs, err = keystore.CertPool(trust); err != nil {
 			return nil, fmt.Errorf("%w: %w", ErrConfig, err)
 		}
 	}

@@ -82,14 +82,14 @@ func startDetached(model *exec.Cmd) (cmd *exec.Cmd, stdin io.WriteCloser, stdout
 }
 
 // detach lets the supervisor outlive this process.
-func (o *supervisorHandle) detach() { _ = o.stdin.Close() }
+func (h *supervisorHandle) detach() { _ = h.stdin.Close() }
 
 // shutdown closes the supervisor's stdin and waits for it to exit. The cluster must be temporary or still
 // being seeded, in which case the supervisor stops and removes it.
-func (o *supervisorHandle) shutdown(ctx context.Context) error {
-	_ = o.stdin.Close() // it may already be closed
+func (h *supervisorHandle) shutdown(ctx context.Context) error {
+	_ = h.stdin.Close() // it may already be closed
 	select {
-	case <-o.done:
+	case <-h.done:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()

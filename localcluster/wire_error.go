@@ -39,21 +39,21 @@ func toWireError(err error) *wireError {
 	return &wireError{Text: err.Error()}
 }
 
-// decode decodes f. It returns nil if f is nil.
-func (f *wireError) decode() error {
-	if f == nil {
+// decode decodes e. It returns nil if e is nil.
+func (e *wireError) decode() error {
+	if e == nil {
 		return nil
 	}
-	switch f.Kind {
+	switch e.Kind {
 	case "start":
-		return &StartError{f.Node, f.Text, f.Log}
+		return &StartError{e.Node, e.Text, e.Log}
 	case "state":
-		return &StateError{f.File, errors.New(f.Text)}
+		return &StateError{e.File, errors.New(e.Text)}
 	}
-	if sentinel, ok := sentinelErrors[f.Kind]; ok {
-		return &remoteError{f.Text, sentinel}
+	if sentinel, ok := sentinelErrors[e.Kind]; ok {
+		return &remoteError{e.Text, sentinel}
 	}
-	return errors.New(f.Text)
+	return errors.New(e.Text)
 }
 
 // remoteError wraps a sentinel error and keeps the message received from the other process.
@@ -62,5 +62,5 @@ type remoteError struct {
 	err  error
 }
 
-func (w *remoteError) Error() string { return strings.TrimSpace(w.text) }
-func (w *remoteError) Unwrap() error { return w.err }
+func (e *remoteError) Error() string { return strings.TrimSpace(e.text) }
+func (e *remoteError) Unwrap() error { return e.err }

@@ -33,7 +33,7 @@ type Kerberos struct {
 	Canonicalize *bool `json:",omitempty"`
 }
 
-// sharedLogins maps a weak pointer to a Kerberos value to its *kerberos.Shared. The entry is removed when the
+// sharedLogins maps a weak pointer to a Kerberos value to its *kerberos.SharedCredentials. The entry is removed when the
 // value is garbage collected.
 var sharedLogins sync.Map
 
@@ -44,13 +44,13 @@ func (k *Kerberos) client(ctx context.Context, warn func(string)) *kerberos.Clie
 		return nil
 	}
 	key := weak.Make(k)
-	shared, found := sharedLogins.LoadOrStore(key, new(kerberos.Shared))
+	shared, found := sharedLogins.LoadOrStore(key, new(kerberos.SharedCredentials))
 	if !found {
 		runtime.AddCleanup(k, sharedLogins.Delete, any(key))
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second) // the daemon of a ticket cache may hang
 	defer cancel()
-	return shared.(*kerberos.Shared).NewClient(ctx, kerberos.Settings(*k), warn) //nolint:errcheck // the map holds only this type
+	return shared.(*kerberos.SharedCredentials).NewClient(ctx, kerberos.Settings(*k), warn) //nolint:errcheck // the map holds only this type
 }
 
 var errMultipleSASLIdentities = errors.New("a session can have only one SASL identity: use either Kerberos or a SASL password")

@@ -38,7 +38,7 @@ type failedTrial struct {
 
 type passwordTrialKey struct{}
 
-func (id Auth) hasPasswordFile() bool { return id.Scheme == "digest" && id.File != "" }
+func (a Auth) hasPasswordFile() bool { return a.Scheme == "digest" && a.File != "" }
 
 func newPasswordRotation(ids []Auth) passwordRotation {
 	if !slices.ContainsFunc(ids, Auth.hasPasswordFile) {
@@ -64,7 +64,7 @@ func (c *Conn) withPasswordRotation(ctx context.Context, path string, send func(
 // of connectionCount before that request. The result is true if a retry was not denied.
 func (c *Conn) retryDenied(ctx context.Context, connection int32, path string, resend func(context.Context) (denied bool)) bool {
 	r := &c.rotation
-	if r.turn == nil || ctx.Value(passwordTrialKey{}) != nil || session.IsLastRead(ctx) || dryrun.From(ctx) != nil || c.Err() != nil {
+	if r.turn == nil || ctx.Value(passwordTrialKey{}) != nil || session.ClosesAfterRead(ctx) || dryrun.From(ctx) != nil || c.Err() != nil {
 		return false
 	}
 	select {

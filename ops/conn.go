@@ -36,7 +36,7 @@ type Auth struct {
 	File   string `json:",omitempty"` // optional source file of Data, reread for each connection and, for digest, after a denied request
 }
 
-func (id Auth) isSASL() bool { return id.Scheme == SchemeSASL }
+func (a Auth) isSASL() bool { return a.Scheme == SchemeSASL }
 
 // Config describes the ensemble and the session.
 type Config struct {

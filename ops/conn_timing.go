@@ -35,15 +35,15 @@ const (
 )
 
 // stepTimeout returns the usual time limit for each step of an attempt.
-func (f *serverSearch) stepTimeout() time.Duration {
-	return max(f.transport.c.cfg.ConnectTimeout, minSessionHeadStart)
+func (s *serverSearch) stepTimeout() time.Duration {
+	return max(s.transport.c.cfg.ConnectTimeout, minSessionHeadStart)
 }
 
 // attemptTimeout returns the time limit for each step of the next attempt at addr. A resuming session waits
 // for at least a third of its timeout, because a repeated request joins the end of the server's queue.
-func (f *serverSearch) attemptTimeout(addr string) time.Duration {
-	timeout := max(f.stepTimeout(), f.transport.c.SessionTimeout()/3)
-	if f.pending[addr] != nil && f.pendingCount >= maxLongAttempts {
+func (s *serverSearch) attemptTimeout(addr string) time.Duration {
+	timeout := max(s.stepTimeout(), s.transport.c.SessionTimeout()/3)
+	if s.pending[addr] != nil && s.pendingCount >= maxLongAttempts {
 		return min(timeout, DefaultConnectTimeout)
 	}
 	return timeout
@@ -51,30 +51,30 @@ func (f *serverSearch) attemptTimeout(addr string) time.Duration {
 
 // resetHeadStarts lets a new session ask every server within half of the connect timeout. A resuming session
 // must reconnect before it expires, so it allows little more than its usual handshake time.
-func (f *serverSearch) resetHeadStarts() {
-	c := f.transport.c
+func (s *serverSearch) resetHeadStarts() {
+	c := s.transport.c
 	share := c.cfg.ConnectTimeout / time.Duration(max(2*len(c.cfg.Servers), 5))
-	f.sessionHeadStart, f.tcpHeadStart = min(max(share, minSessionHeadStart), maxSessionHeadStart), tcpHeadStart
-	if f.resuming {
-		usual := min(c.handshakeTime()*3/2, f.stepTimeout()/2)
-		f.sessionHeadStart, f.tcpHeadStart = max(minSessionHeadStart, usual), max(tcpHeadStart, usual)
+	s.sessionHeadStart, s.tcpHeadStart = min(max(share, minSessionHeadStart), maxSessionHeadStart), tcpHeadStart
+	if s.resuming {
+		usual := min(c.handshakeTime()*3/2, s.stepTimeout()/2)
+		s.sessionHeadStart, s.tcpHeadStart = max(minSessionHeadStart, usual), max(tcpHeadStart, usual)
 	}
 }
 
 // winnerHeadStart returns how long no other request is sent when the winner must be contacted again. Another
 // request would move the session once more. But a single address may lead to a frozen backend this time.
-func (f *serverSearch) winnerHeadStart() time.Duration {
-	if len(f.attemptCounts) == 1 {
-		return f.stepTimeout()
+func (s *serverSearch) winnerHeadStart() time.Duration {
+	if len(s.attemptCounts) == 1 {
+		return s.stepTimeout()
 	}
-	return f.attemptTimeout("")
+	return s.attemptTimeout("")
 }
 
 // mayBeOneFrozenBackend reports whether it is too early to report the silence of the only address. Behind a
 // load balancer, a third of all successful cron jobs would otherwise print a warning.
-func (f *serverSearch) mayBeOneFrozenBackend() bool {
-	for addr, a := range f.pending {
-		if a.isConnected() && len(f.attemptCounts) == 1 && f.attemptCounts[addr] < 3 {
+func (s *serverSearch) mayBeOneFrozenBackend() bool {
+	for addr, a := range s.pending {
+		if a.isConnected() && len(s.attemptCounts) == 1 && s.attemptCounts[addr] < 3 {
 			return true
 		}
 	}
@@ -82,26 +82,26 @@ func (f *serverSearch) mayBeOneFrozenBackend() bool {
 }
 
 // mayFindAnotherBackend reports whether a new session should retry refused connections without a pause.
-func (f *serverSearch) mayFindAnotherBackend() bool {
-	return !f.resuming && f.refusals < minRefusals && time.Since(f.startedAt) < time.Second
+func (s *serverSearch) mayFindAnotherBackend() bool {
+	return !s.resuming && s.refusals < minRefusals && time.Since(s.startedAt) < time.Second
 }
 
 // isLongOutage reports whether fast retries can no longer save a lease.
-func (f *serverSearch) isLongOutage() bool { return time.Since(f.startedAt) > f.sessionTimeout }
+func (s *serverSearch) isLongOutage() bool { return time.Since(s.startedAt) > s.sessionTimeout }
 
 // retryInterval returns usual, or a longer interval in a long outage. A resuming session always retries about
 // three times per timeout, because a restarted ensemble keeps each session for one more timeout.
-func (f *serverSearch) retryInterval(usual time.Duration) time.Duration {
-	if f.isLongOutage() {
+func (s *serverSearch) retryInterval(usual time.Duration) time.Duration {
+	if s.isLongOutage() {
 		usual = await.Jitter(slowRetryInterval)
 	}
-	if f.resuming {
-		return min(usual, await.Jitter(f.sessionTimeout/3))
+	if s.resuming {
+		return min(usual, await.Jitter(s.sessionTimeout/3))
 	}
 	return usual
 }
 
-func (f *serverSearch) redialInterval() time.Duration { return f.retryInterval(redialInterval) }
+func (s *serverSearch) redialInterval() time.Duration { return s.retryInterval(redialInterval) }
 
 // untilRedial returns the time until the silence of attempt a justifies another connection to its address. A
 // load balancer may have passed the attempt to a frozen server, and Apache ZooKeeper forgets connections that
@@ -109,23 +109,23 @@ func (f *serverSearch) redialInterval() time.Duration { return f.retryInterval(r
 //
 // A new session therefore waits for half of the time that Dial has left. A resuming session waits longer as
 // the search goes on, because each request undoes a slow server's progress. Silent addresses take turns.
-func (f *serverSearch) untilRedial(a *connectAttempt) time.Duration {
-	spent, silent := a.startedAt.Sub(f.startedAt), len(f.pending)
+func (s *serverSearch) untilRedial(a *connectAttempt) time.Duration {
+	spent, silent := a.startedAt.Sub(s.startedAt), len(s.pending)
 	wait := maxSessionHeadStart
-	if f.resuming {
-		wait = max(2*f.sessionHeadStart, min(f.sessionTimeout/16, slowRetryInterval), min(spent, f.sessionTimeout)/5)
-	} else if f.isLongOutage() { // after this long, the servers are not just slow
+	if s.resuming {
+		wait = max(2*s.sessionHeadStart, min(s.sessionTimeout/16, slowRetryInterval), min(spent, s.sessionTimeout)/5)
+	} else if s.isLongOutage() { // after this long, the servers are not just slow
 		silent = 1
-	} else if left := f.transport.c.dialTimeout - spent; left > 0 {
+	} else if left := s.transport.c.dialTimeout - spent; left > 0 {
 		wait = min(wait, max(left/time.Duration(silent+1), redialInterval))
 	}
 	return time.Duration(silent)*wait - time.Since(a.startedAt)
 }
 
 // limitToRedial shortens a wait so that it ends when the next redial is due.
-func (f *serverSearch) limitToRedial(wait time.Duration) time.Duration {
-	for _, a := range f.pending {
-		if d := f.untilRedial(a); d > 0 {
+func (s *serverSearch) limitToRedial(wait time.Duration) time.Duration {
+	for _, a := range s.pending {
+		if d := s.untilRedial(a); d > 0 {
 			wait = min(wait, d)
 		}
 	}

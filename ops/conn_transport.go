@@ -63,44 +63,44 @@ func (c *Conn) newTransport(string, string, time.Duration) (net.Conn, error) {
 
 // Write sends b, which must consist of whole frames, as go-zookeeper's writes do. The first write is the
 // connect request, which is saved until Read selects a server.
-func (s *zkTransport) Write(b []byte) (int, error) {
-	s.mu.Lock()
-	inner, ended := s.socket, s.closed
-	s.mu.Unlock()
+func (z *zkTransport) Write(b []byte) (int, error) {
+	z.mu.Lock()
+	inner, ended := z.socket, z.closed
+	z.mu.Unlock()
 	switch {
 	case ended:
 		return 0, net.ErrClosed
 	case inner == nil:
-		s.connectRequest = append([]byte(nil), b...)
+		z.connectRequest = append([]byte(nil), b...)
 		return len(b), nil
 	}
 	if len(b) >= 8 && int32(binary.BigEndian.Uint32(b[4:])) == wire.XidPing {
-		s.pingSent()
+		z.pingSent()
 	}
-	s.writeMu.Lock()
-	defer s.writeMu.Unlock()
+	z.writeMu.Lock()
+	defer z.writeMu.Unlock()
 	return inner.Write(b)
 }
 
 // Read returns the frames that go-zookeeper must see, such as the connect response, and dispatches all other
 // frames itself. The first call connects to a server.
-func (s *zkTransport) Read(b []byte) (int, error) {
-	if s.br == nil {
-		if !s.c.awaitSessionNeeded() {
+func (z *zkTransport) Read(b []byte) (int, error) {
+	if z.br == nil {
+		if !z.c.awaitSessionNeeded() {
 			return 0, ErrClosed
 		}
-		if err := s.connect(); err != nil {
+		if err := z.connect(); err != nil {
 			return 0, err
 		}
 	}
-	for len(s.unread) == 0 {
-		if err := s.readFrame(); err != nil {
-			s.disconnect()
+	for len(z.unread) == 0 {
+		if err := z.readFrame(); err != nil {
+			z.disconnect()
 			return 0, err
 		}
 	}
-	n := copy(b, s.unread)
-	s.unread = s.unread[n:]
+	n := copy(b, z.unread)
+	z.unread = z.unread[n:]
 	return n, nil
 }
 
@@ -126,10 +126,10 @@ func (r deadlineReader) Read(b []byte) (int, error) {
 }
 
 // readFrame reads and dispatches one frame. After an error, the caller must close the connection.
-func (s *zkTransport) readFrame() error {
-	frame, err := wire.ReadFrame(s.br, maxReplyBytes, nil)
+func (z *zkTransport) readFrame() error {
+	frame, err := wire.ReadFrame(z.br, maxReplyBytes, nil)
 	if long, ok := errors.AsType[*wire.FrameTooLongError](err); ok && long.Length > 0 {
-		return s.skipOversized(long)
+		return z.skipOversized(long)
 	}
 	if err != nil {
 		return err
@@ -140,30 +140,30 @@ func (s *zkTransport) readFrame() error {
 	if d.Err() != nil {
 		return d.Err()
 	}
-	s.c.zxid.Store(max(h.Zxid, s.c.zxid.Load())) // only one connection reads at a time
+	z.c.zxid.Store(max(h.Zxid, z.c.zxid.Load())) // only one connection reads at a time
 	if h.Xid == wire.XidNotification {
-		return s.dispatchEvent(h, d)
+		return z.dispatchEvent(h, d)
 	}
-	s.noteZxid(h.Zxid)
+	z.noteZxid(h.Zxid)
 	switch {
 	case h.Xid >= firstOwnXid:
-		s.c.completeCall(h.Xid, callOutcome{code: h.Err, zxid: h.Zxid, body: d.Rest()})
+		z.c.completeCall(h.Xid, callOutcome{code: h.Err, zxid: h.Zxid, body: d.Rest()})
 	case h.Xid == wire.XidAuth:
-		err := s.applyReplyCode(h.Err, false)
+		err := z.applyReplyCode(h.Err, false)
 		if err != nil && !isRetryable(err) {
-			s.c.markEnded(fmt.Errorf("%w: the server rejected the credentials", ErrNoAuth))
+			z.c.markEnded(fmt.Errorf("%w: the server rejected the credentials", ErrNoAuth))
 		}
 		return err
 	case h.Xid == wire.XidSetWatches:
-		s.pendingSetWatches--
-		return s.applyReplyCode(h.Err, false) // on failure, the next connection restores the watches
+		z.pendingSetWatches--
+		return z.applyReplyCode(h.Err, false) // on failure, the next connection restores the watches
 	case h.Xid == wire.XidPing:
 		if replyCodes[h.Err].effect == effectReconnect || replyCodes[h.Err].effect == effectExpired {
-			return s.applyReplyCode(h.Err, false)
+			return z.applyReplyCode(h.Err, false)
 		}
-		s.pingAnswered()
+		z.pingAnswered()
 	default:
-		s.unread = append(binary.BigEndian.AppendUint32(nil, uint32(len(frame))), frame...)
+		z.unread = append(binary.BigEndian.AppendUint32(nil, uint32(len(frame))), frame...)
 	}
 	return nil
 }
@@ -171,17 +171,17 @@ func (s *zkTransport) readFrame() error {
 // noteZxid records the zxid of a reply. A server sends a transaction's watch events before any reply with
 // that zxid, but only for watches that are already registered. So eventsReadZxid must not advance while
 // watches are being restored.
-func (s *zkTransport) noteZxid(zxid int64) {
-	seen := max(zxid, s.lastReply.Load().Zxid)
-	s.lastReply.Store(&Mark{seen, time.Now()})
-	if s.pendingSetWatches == 0 {
-		s.c.eventsReadZxid.Store(max(seen, s.c.eventsReadZxid.Load()))
+func (z *zkTransport) noteZxid(zxid int64) {
+	seen := max(zxid, z.lastReply.Load().Zxid)
+	z.lastReply.Store(&Mark{seen, time.Now()})
+	if z.pendingSetWatches == 0 {
+		z.c.eventsReadZxid.Store(max(seen, z.c.eventsReadZxid.Load()))
 	}
 }
 
-func (s *zkTransport) noteRoundTrip(d time.Duration) {
-	if fastest := s.minRoundTrip.Load(); fastest == 0 || int64(d) < fastest {
-		s.minRoundTrip.Store(int64(d))
+func (z *zkTransport) noteRoundTrip(d time.Duration) {
+	if fastest := z.minRoundTrip.Load(); fastest == 0 || int64(d) < fastest {
+		z.minRoundTrip.Store(int64(d))
 	}
 }
 
@@ -196,76 +196,76 @@ func (c *Conn) minRoundTrip() time.Duration {
 }
 
 // skipOversized skips a reply that is too long, and fails its call.
-func (s *zkTransport) skipOversized(long *wire.FrameTooLongError) error {
+func (z *zkTransport) skipOversized(long *wire.FrameTooLongError) error {
 	var head [4]byte
-	if _, err := io.ReadFull(s.br, head[:]); err != nil {
+	if _, err := io.ReadFull(z.br, head[:]); err != nil {
 		return err
 	}
 	xid := int32(binary.BigEndian.Uint32(head[:]))
 	if xid < firstOwnXid {
 		return long
 	}
-	if _, err := io.CopyN(io.Discard, s.br, long.Length-int64(len(head))); err != nil {
+	if _, err := io.CopyN(io.Discard, z.br, long.Length-int64(len(head))); err != nil {
 		return err
 	}
-	s.c.completeCall(xid, callOutcome{err: fmt.Errorf("%w: the reply has %d bytes", ErrTooLarge, long.Length)})
+	z.c.completeCall(xid, callOutcome{err: fmt.Errorf("%w: the reply has %d bytes", ErrTooLarge, long.Length)})
 	return nil
 }
 
 // disconnect closes this connection. Its pending requests fail.
-func (s *zkTransport) disconnect() {
-	c := s.c
+func (z *zkTransport) disconnect() {
+	c := z.c
 	c.mu.Lock()
 	var calls map[int32]*call
-	if c.liveTransport == s {
+	if c.liveTransport == z {
 		c.liveTransport = nil
 		close(c.changed)
 		c.changed = make(chan struct{})
 		calls = c.takeCalls()
 	}
 	c.mu.Unlock()
-	s.closeSocket()
+	z.closeSocket()
 	for _, k := range calls {
 		k.done <- callOutcome{err: errDisconnected}
 	}
 }
 
-func (s *zkTransport) closeSocket() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if !s.closed {
-		for _, t := range s.tails {
+func (z *zkTransport) closeSocket() {
+	z.mu.Lock()
+	defer z.mu.Unlock()
+	if !z.closed {
+		for _, t := range z.tails {
 			close(t.ended)
 		}
 	}
-	s.closed = true
-	if s.pingTimer != nil {
-		s.pingTimer.Stop()
+	z.closed = true
+	if z.pingTimer != nil {
+		z.pingTimer.Stop()
 	}
-	if s.socket != nil {
-		_ = s.socket.Close() // nothing is left to send
+	if z.socket != nil {
+		_ = z.socket.Close() // nothing is left to send
 	}
 }
 
 // Close closes the connection. It is called by go-zookeeper.
-func (s *zkTransport) Close() error {
-	s.disconnect()
+func (z *zkTransport) Close() error {
+	z.disconnect()
 	return nil
 }
 
 // zkTransport sets the deadlines of its socket itself.
 
 // SetDeadline does nothing.
-func (s *zkTransport) SetDeadline(time.Time) error { return nil }
+func (z *zkTransport) SetDeadline(time.Time) error { return nil }
 
 // SetReadDeadline does nothing.
-func (s *zkTransport) SetReadDeadline(time.Time) error { return nil }
+func (z *zkTransport) SetReadDeadline(time.Time) error { return nil }
 
 // SetWriteDeadline does nothing.
-func (s *zkTransport) SetWriteDeadline(time.Time) error { return nil }
+func (z *zkTransport) SetWriteDeadline(time.Time) error { return nil }
 
 // LocalAddr returns no address.
-func (s *zkTransport) LocalAddr() net.Addr { return nil }
+func (z *zkTransport) LocalAddr() net.Addr { return nil }
 
 // RemoteAddr returns no address.
-func (s *zkTransport) RemoteAddr() net.Addr { return nil }
+func (z *zkTransport) RemoteAddr() net.Addr { return nil }

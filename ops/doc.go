@@ -39,7 +39,7 @@
 //     the session has credentials, TLS or a default ACL.
 //   - session.OwnedByProgram followed by session.OneShot marks a one-shot session. Unlike any other session,
 //     it is replaced, once, if it expires.
-//   - session.LastRead pipelines the close of a one-shot session after a read, which saves a round trip.
+//   - session.CloseAfterRead pipelines the close of a one-shot session after a read, which saves a round trip.
 //   - session.ReportDenial makes a watch fail if its znode becomes unreadable.
 //   - selector.With tracks which of the user's patterns have matched. Package ops/backup reads it; this
 //     package does not.

@@ -268,8 +268,8 @@ func TestDialReportsNoQuorumForRestartingServer(t *testing.T) {
 // timedOut is a context that reports cancellation as an expired deadline.
 type timedOut struct{ context.Context }
 
-func (c timedOut) Err() error {
-	if c.Context.Err() != nil {
+func (o timedOut) Err() error {
+	if o.Context.Err() != nil {
 		return context.DeadlineExceeded
 	}
 	return nil

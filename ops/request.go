@@ -90,31 +90,31 @@ func (c *Conn) roundTripWithRetry(ctx context.Context, r request) (body []byte, 
 }
 
 // roundTrip sends a request on this connection and waits for its reply.
-func (s *zkTransport) roundTrip(ctx context.Context, r request) ([]byte, error) {
-	return s.send(ctx, r)[0].receive(ctx)
+func (z *zkTransport) roundTrip(ctx context.Context, r request) ([]byte, error) {
+	return z.send(ctx, r)[0].receive(ctx)
 }
 
 // send pipelines requests in one socket write, and the server executes them in order. If any request fails
 // validation, none is sent. The caller must call receive on every returned call; all errors are reported
 // there.
-func (s *zkTransport) send(ctx context.Context, requests ...request) []call {
+func (z *zkTransport) send(ctx context.Context, requests ...request) []call {
 	if log := dryrun.From(ctx); log != nil && slices.ContainsFunc(requests, func(r request) bool { return isWriteOp(r.op) }) {
-		return s.sendDryRun(ctx, log, requests)
+		return z.sendDryRun(ctx, log, requests)
 	}
 	asked := len(requests)
-	closes := s.c.shouldPipelineClose(ctx, requests)
+	closes := z.c.shouldPipelineClose(ctx, requests)
 	if closes {
 		requests = append(slices.Clip(requests), request{op: wire.OpCloseSession})
 	}
 	calls := make([]call, len(requests))
 	began := time.Now()
 	for i, r := range requests {
-		calls[i] = call{request: r, transport: s, startedAt: began, done: make(chan callOutcome, 1)}
+		calls[i] = call{request: r, transport: z, startedAt: began, done: make(chan callOutcome, 1)}
 	}
 	written := 0
-	frames, err := s.c.encode(ctx, calls)
+	frames, err := z.c.encode(ctx, calls)
 	if err == nil {
-		written, err = s.transmit(ctx, calls, frames, closes)
+		written, err = z.transmit(ctx, calls, frames, closes)
 	}
 	calls = calls[:asked]
 	if err == nil {
@@ -168,65 +168,65 @@ func (c *Conn) encode(ctx context.Context, calls []call) (frames []byte, err err
 
 // transmit registers calls as pending and writes their frames. closes indicates that the last call is a
 // closeSession pipelined after a read.
-func (s *zkTransport) transmit(ctx context.Context, calls []call, frames []byte, closes bool) (written int, err error) {
-	c := s.c
+func (z *zkTransport) transmit(ctx context.Context, calls []call, frames []byte, closes bool) (written int, err error) {
+	c := z.c
 	sent := MonotonicNow()
 	c.mu.Lock()
-	if c.liveTransport != s || c.oneShot.closeSentOn == s {
+	if c.liveTransport != z || c.oneShot.closeSentOn == z {
 		c.mu.Unlock()
 		return 0, errUnsent
 	}
 	c.oneShot.enabled = c.oneShot.enabled || session.IsOneShot(ctx)
 	if closes {
-		c.oneShot.closeSentOn = s
+		c.oneShot.closeSentOn = z
 	}
 	for i := range calls {
 		calls[i].sentAt, calls[i].closesSession = sent, closes
 		c.pendingCalls[calls[i].xid] = &calls[i]
 	}
 	c.mu.Unlock()
-	if written, err = s.Write(frames); err != nil {
-		s.disconnect()
+	if written, err = z.Write(frames); err != nil {
+		z.disconnect()
 		return written, errUnsent
 	}
 	return written, nil
 }
 
 // receive waits for the reply. A write that may have been applied fails with [ErrOutcomeUnknown].
-func (k *call) receive(ctx context.Context) (body []byte, err error) {
-	if k.isDryRun {
-		return k.dryRunReply, k.err
+func (c *call) receive(ctx context.Context) (body []byte, err error) {
+	if c.isDryRun {
+		return c.dryRunReply, c.err
 	}
-	err = k.err
+	err = c.err
 	if err == nil {
-		out := k.wait(ctx)
-		k.zxid = out.zxid
-		body, err = k.handleOutcome(out)
-		if k.outlastsSession() {
-			session.WriteTrackerOf(ctx).Record(k.sentAt, MonotonicNow(), !errors.Is(err, ErrOutcomeUnknown))
+		out := c.wait(ctx)
+		c.zxid = out.zxid
+		body, err = c.handleOutcome(out)
+		if c.outlastsSession() {
+			session.WriteTrackerOf(ctx).Record(c.sentAt, MonotonicNow(), !errors.Is(err, ErrOutcomeUnknown))
 		}
 	}
-	k.trace(err)
+	c.trace(err)
 	return body, err
 }
 
-func (k *call) wait(ctx context.Context) callOutcome {
+func (c *call) wait(ctx context.Context) callOutcome {
 	select {
-	case out := <-k.done:
+	case out := <-c.done:
 		return out
 	case <-ctx.Done():
-		k.transport.c.completeCall(k.xid, callOutcome{err: ctx.Err()}) // no effect if the reply has already arrived
-		return <-k.done
+		c.transport.c.completeCall(c.xid, callOutcome{err: ctx.Err()}) // no effect if the reply has already arrived
+		return <-c.done
 	}
 }
 
 // handleOutcome converts the outcome of a call into the reply body or error for the caller. It also updates
 // the session's state, such as the known server features and the bound on the session's expiry.
-func (k *call) handleOutcome(out callOutcome) ([]byte, error) {
-	k.recordOpSupport(out)
-	write := isWriteOp(k.op)
+func (c *call) handleOutcome(out callOutcome) ([]byte, error) {
+	c.recordOpSupport(out)
+	write := isWriteOp(c.op)
 	if write {
-		k.transport.c.poisonDetector.recordOutcome(k, out)
+		c.transport.c.poisonDetector.recordOutcome(c, out)
 	}
 	switch {
 	case out.err != nil && write:
@@ -235,21 +235,21 @@ func (k *call) handleOutcome(out callOutcome) ([]byte, error) {
 		return nil, out.err
 	}
 	code := out.code
-	if code == wire.CodeOK && k.outgoing.op == wire.OpMulti {
+	if code == wire.CodeOK && c.outgoing.op == wire.OpMulti {
 		code = multiFailureCode(out.body)
-		if replyCodes[code].effect == effectExpired && k.transport.rejectsEphemerals() {
+		if replyCodes[code].effect == effectExpired && c.transport.rejectsEphemerals() {
 			return nil, errLocalSession
 		}
 	}
 	if write && replyCodes[code].effect == effectQuorumAck {
-		k.transport.c.expiry.RecordQuorumAck(k.sentAt)
+		c.transport.c.expiry.RecordQuorumAck(c.sentAt)
 	}
-	err := k.transport.applyReplyCode(code, write)
+	err := c.transport.applyReplyCode(code, write)
 	class := replyCodes[code].class
 	if out.code != wire.CodeOK || class == classTemporary || class == classOutcomeUnknown || code == wire.CodeRuntimeInconsistency {
 		return nil, err
 	}
-	return k.outgoing.unwrapReply(out.body) // for a failed multi, the caller finds the failing operation in the body
+	return c.outgoing.unwrapReply(out.body) // for a failed multi, the caller finds the failing operation in the body
 }
 
 // completeCall passes an outcome to the call that waits for it, if there is one.
@@ -277,16 +277,16 @@ func (c *Conn) completeCall(xid int32, out callOutcome) {
 }
 
 // trace logs the call to Config.Trace. The line contains the quoted path, but no values.
-func (k *call) trace(err error) {
-	w := k.transport.c.cfg.Trace
-	if w == nil || k.op == wire.OpCloseSession {
+func (c *call) trace(err error) {
+	w := c.transport.c.cfg.Trace
+	if w == nil || c.op == wire.OpCloseSession {
 		return
 	}
 	result := "ok"
 	if err != nil {
 		result = err.Error()
 	}
-	k.transport.c.traceMu.Lock()
-	defer k.transport.c.traceMu.Unlock()
-	fmt.Fprintf(w, "%s %q %.3fms %s\n", k.op, k.path, float64(time.Since(k.startedAt).Microseconds())/1000, result)
+	c.transport.c.traceMu.Lock()
+	defer c.transport.c.traceMu.Unlock()
+	fmt.Fprintf(w, "%s %q %.3fms %s\n", c.op, c.path, float64(time.Since(c.startedAt).Microseconds())/1000, result)
 }

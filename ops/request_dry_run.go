@@ -17,15 +17,15 @@ type dryRunRecorder struct {
 }
 
 // sendDryRun replaces [zkTransport.send] during a dry run. It records the writes and sends only the reads.
-func (s *zkTransport) sendDryRun(ctx context.Context, log *dryrun.Log, requests []request) []call {
+func (z *zkTransport) sendDryRun(ctx context.Context, log *dryrun.Log, requests []request) []call {
 	calls := make([]call, len(requests))
 	for i, r := range requests {
 		if !isWriteOp(r.op) {
-			calls[i] = s.send(ctx, r)[0]
+			calls[i] = z.send(ctx, r)[0]
 			continue
 		}
-		calls[i] = call{request: r, transport: s, isDryRun: true}
-		calls[i].dryRunReply, calls[i].err = dryRunRecorder{s.c, log}.simulateReply(ctx, r)
+		calls[i] = call{request: r, transport: z, isDryRun: true}
+		calls[i].dryRunReply, calls[i].err = dryRunRecorder{z.c, log}.simulateReply(ctx, r)
 	}
 	return calls
 }

@@ -153,13 +153,13 @@ func decodeFound(op wire.Op, reply callOutcome) Found {
 
 // fillCzxids sets missing Czxids of created znodes to the zxid in the reply header. The protocol does not
 // guarantee that this is the transaction's own zxid, so it is used only if it equals the Pzxid of a parent.
-func (s *txnWithReads) fillCzxids(parents []Found) {
-	if s.zxid <= 0 || !slices.ContainsFunc(parents, func(f Found) bool { return f.Stat.Pzxid == s.zxid }) {
+func (t *txnWithReads) fillCzxids(parents []Found) {
+	if t.zxid <= 0 || !slices.ContainsFunc(parents, func(f Found) bool { return f.Stat.Pzxid == t.zxid }) {
 		return
 	}
-	for i := range s.results {
-		if r := &s.results[i]; isCreate(r.Op) && r.Stat.Czxid == 0 {
-			r.Stat.Czxid = s.zxid
+	for i := range t.results {
+		if r := &t.results[i]; isCreate(r.Op) && r.Stat.Czxid == 0 {
+			r.Stat.Czxid = t.zxid
 		}
 	}
 }

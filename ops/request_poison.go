@@ -44,35 +44,35 @@ type disconnectCount struct {
 
 // checkLimit rejects a write during which too many connections were lost. It then resets the count, so a later
 // call may try again.
-func (h *poisonWriteDetector) checkLimit(k *call) error {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if len(h.disconnects) == 0 {
+func (d *poisonWriteDetector) checkLimit(k *call) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if len(d.disconnects) == 0 {
 		return nil
 	}
 	sum := crc32.ChecksumIEEE(k.encoded)
-	if h.disconnects[sum].n < maxUnansweredAttempts {
+	if d.disconnects[sum].n < maxUnansweredAttempts {
 		return nil
 	}
-	delete(h.disconnects, sum)
+	delete(d.disconnects, sum)
 	return poisonWriteError(len(k.encoded))
 }
 
 // recordOutcome increments a write's count if the connection was lost, and resets it if the write got a
 // reply.
-func (h *poisonWriteDetector) recordOutcome(k *call, out callOutcome) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
+func (d *poisonWriteDetector) recordOutcome(k *call, out callOutcome) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
 	switch {
-	case out.err == nil && len(h.disconnects) > 0:
-		delete(h.disconnects, crc32.ChecksumIEEE(k.encoded))
+	case out.err == nil && len(d.disconnects) > 0:
+		delete(d.disconnects, crc32.ChecksumIEEE(k.encoded))
 	case errors.Is(out.err, errDisconnected) && !k.onlyChecks():
-		if h.disconnects == nil || len(h.disconnects) >= maxPoisonWrites {
-			h.disconnects = make(map[uint32]disconnectCount)
+		if d.disconnects == nil || len(d.disconnects) >= maxPoisonWrites {
+			d.disconnects = make(map[uint32]disconnectCount)
 		}
 		sum := crc32.ChecksumIEEE(k.encoded)
-		if was := h.disconnects[sum]; was.lastConn != k.transport.connNumber {
-			h.disconnects[sum] = disconnectCount{was.n + 1, k.transport.connNumber}
+		if was := d.disconnects[sum]; was.lastConn != k.transport.connNumber {
+			d.disconnects[sum] = disconnectCount{was.n + 1, k.transport.connNumber}
 		}
 	}
 }

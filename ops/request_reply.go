@@ -88,16 +88,16 @@ func (e busyError) Error() string { return e.code.Error() }
 
 // applyReplyCode drops the connection or marks the session as expired if code requires it. It returns the
 // error to report for the request.
-func (s *zkTransport) applyReplyCode(code wire.Code, write bool) error {
+func (z *zkTransport) applyReplyCode(code wire.Code, write bool) error {
 	if code == wire.CodeOK {
 		return nil
 	}
 	reply := replyCodes[code]
 	switch reply.effect {
 	case effectReconnect:
-		s.disconnect()
+		z.disconnect()
 	case effectExpired:
-		s.c.markEnded(ErrSessionExpired)
+		z.c.markEnded(ErrSessionExpired)
 	}
 	switch {
 	case reply.class == classResult, reply.class == classPermanent:

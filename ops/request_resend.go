@@ -34,7 +34,7 @@ func isConnectionLoss(err error) bool {
 
 // wait backs off if necessary and returns nil if a request that failed with err may be retried. Otherwise it
 // returns the error to report.
-func (a *retryBudget) wait(ctx context.Context, c *Conn, err error) error {
+func (b *retryBudget) wait(ctx context.Context, c *Conn, err error) error {
 	if !isRetryable(err) {
 		return err
 	}
@@ -43,18 +43,18 @@ func (a *retryBudget) wait(ctx context.Context, c *Conn, err error) error {
 	}
 	busy, ok := errors.AsType[busyError](err)
 	if !ok {
-		a.disconnects++
-		if a.disconnects >= maxDisconnects {
+		b.disconnects++
+		if b.disconnects >= maxDisconnects {
 			return errTooManyDisconnects
 		}
 		return nil // no backoff is needed: reconnectLimiter already delays the next connection
 	}
-	if a.busySince.IsZero() {
-		a.busySince = time.Now()
-	} else if time.Since(a.busySince) >= c.cfg.ConnectTimeout {
+	if b.busySince.IsZero() {
+		b.busySince = time.Now()
+	} else if time.Since(b.busySince) >= c.cfg.ConnectTimeout {
 		return fmt.Errorf("%w: %w", ErrOverloaded, codeError(busy.code))
 	}
-	await.Sleep(ctx, a.backoff.Next())
+	await.Sleep(ctx, b.backoff.Next())
 	return ctx.Err()
 }
 

@@ -44,11 +44,11 @@ func (c *Conn) submit(ctx context.Context, s *txnWithReads) error {
 }
 
 // wasDenied reports whether the transaction was not authorized. err is the result of submitOnce.
-func (s *txnWithReads) wasDenied(err error) bool {
+func (t *txnWithReads) wasDenied(err error) bool {
 	if err != nil {
 		return errors.Is(err, ErrNoAuth)
 	}
-	return slices.ContainsFunc(s.results, func(r wire.MultiResult) bool { return r.Err == wire.CodeNoAuth })
+	return slices.ContainsFunc(t.results, func(r wire.MultiResult) bool { return r.Err == wire.CodeNoAuth })
 }
 
 func (c *Conn) submitOnce(ctx context.Context, s *txnWithReads) error {

@@ -246,17 +246,17 @@ func (s *scan) pushChildren(p pendingZnode) {
 type pathArena struct{ strings.Builder }
 
 // join is like [Join], but allocates from the arena.
-func (b *pathArena) join(parent, name string) string {
+func (a *pathArena) join(parent, name string) string {
 	const blockBytes = 4 << 10
-	if need := len(parent) + 1 + len(name); b.Cap()-b.Len() < need {
-		b.Reset()
-		b.Grow(max(need, blockBytes))
+	if need := len(parent) + 1 + len(name); a.Cap()-a.Len() < need {
+		a.Reset()
+		a.Grow(max(need, blockBytes))
 	}
-	from := b.Len()
+	from := a.Len()
 	if parent != "/" {
-		b.WriteString(parent)
+		a.WriteString(parent)
 	}
-	b.WriteByte('/')
-	b.WriteString(name)
-	return b.String()[from:]
+	a.WriteByte('/')
+	a.WriteString(name)
+	return a.String()[from:]
 }

@@ -37,19 +37,19 @@ const (
 
 // diagnoseClose finds the reason why a server has closed the connection instead of opening a session. Apache
 // ZooKeeper does that in several cases without a message.
-func (f *serverSearch) diagnoseClose(a *connectAttempt) error {
-	if known := a.previousCloseReason(); !a.mayDiagnose && (known != nil || f.resuming) {
+func (s *serverSearch) diagnoseClose(a *connectAttempt) error {
+	if known := a.previousCloseReason(); !a.mayDiagnose && (known != nil || s.resuming) {
 		return cmp.Or(known, errClosedByServer) // skip the probes, each of which needs a new connection
 	}
 	secure := a.credentials.tls
-	text := querySrvr(f.ctx, a.server, a.addr, secure)
-	if text == "" && !f.resuming { // for an existing session, the port is known to work
-		if secure == nil && speaksTLS(f.ctx, a.addr) {
+	text := querySrvr(s.ctx, a.server, a.addr, secure)
+	if text == "" && !s.resuming { // for an existing session, the port is known to work
+		if secure == nil && speaksTLS(s.ctx, a.addr) {
 			return ErrNeedsTLS
 		}
 		// Probe again to distinguish a connection limit from a restart. A stopping server also closes
 		// connections, but the next connection is then either refused or answered.
-		ctx, cancel := context.WithTimeout(f.ctx, diagnosisTimeout)
+		ctx, cancel := context.WithTimeout(s.ctx, diagnosisTimeout)
 		defer cancel()
 		var err error
 		if text, err = sendFourLetterWord(ctx, a.server, a.addr, secure, "srvr", maxSrvrResponse); text == "" && !tcp.IsRefused(err) {
@@ -61,8 +61,8 @@ func (f *serverSearch) diagnoseClose(a *connectAttempt) error {
 		return ErrNoQuorum
 	case strings.Contains(text, readOnlyModeText):
 		return errReadOnlyServer
-	case isBehind(text, f.transport.c.Seen()):
-		f.checkDataLoss(a.server, strings.Contains(text, "Mode: standalone"))
+	case isBehind(text, s.transport.c.Seen()):
+		s.checkDataLoss(a.server, strings.Contains(text, "Mode: standalone"))
 		return errServerBehind
 	}
 	return errClosedByServer

@@ -81,7 +81,7 @@ var lastUnresumedSession atomic.Pointer[Conn]
 // inheritFromLastSession copies the feature state from lastUnresumedSession if that session used the same
 // servers. On servers that cannot resume sessions, every connection loss also loses the session, so no single
 // session would reach unsupportedAfterDisconnects.
-func (a *serverFeatures) inheritFromLastSession(servers []string) {
+func (f *serverFeatures) inheritFromLastSession(servers []string) {
 	last := lastUnresumedSession.Load()
 	if last == nil || !slices.Equal(last.cfg.Servers, servers) {
 		return
@@ -91,9 +91,9 @@ func (a *serverFeatures) inheritFromLastSession(servers []string) {
 		known := *last.features.ops[op]
 		last.features.mu.Unlock()
 		known.lastLostConn = nil
-		a.mu.Lock()
-		*a.ops[op] = known
-		a.mu.Unlock()
+		f.mu.Lock()
+		*f.ops[op] = known
+		f.mu.Unlock()
 	}
 }
 
@@ -151,14 +151,14 @@ func (c *Conn) DetectServers(ctx context.Context) { _, _ = c.serverKind(ctx) }
 // it returns false until [Conn.DetectServers] or another operation has detected the kind of server.
 func (c *Conn) IsClickHouseKeeper() bool { return c.features.knownKind() == kindClickHouseKeeper }
 
-func (a *serverFeatures) knownKind() serverKind {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return a.kind
+func (f *serverFeatures) knownKind() serverKind {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.kind
 }
 
 // probe detects the server kind from its built-in znodes. A four-letter word would need another connection.
-func (a *serverFeatures) probe(ctx context.Context, s *zkTransport) error {
+func (f *serverFeatures) probe(ctx context.Context, s *zkTransport) error {
 	read := func(op wire.Op, path string) request {
 		return request{op: op, path: path, body: &wire.PathWatchRequest{Path: path}}
 	}
@@ -178,17 +178,17 @@ func (a *serverFeatures) probe(ctx context.Context, s *zkTransport) error {
 			return err
 		}
 	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	switch {
 	case keeperErr == nil:
-		a.kind = kindClickHouseKeeper
-		a.limitToKeeper(flags.Data)
+		f.kind = kindClickHouseKeeper
+		f.limitToKeeper(flags.Data)
 	case errors.Is(configErr, ErrNoNode):
-		a.kind = kindZooKeeper34
-		a.disableOpsSince(5)
+		f.kind = kindZooKeeper34
+		f.disableOpsSince(5)
 	default:
-		a.kind = kindZooKeeper
+		f.kind = kindZooKeeper
 	}
 	return nil
 }
@@ -202,9 +202,9 @@ func ignoreZnodeError(err error) error {
 
 // limitToKeeper restricts the session to the operations of ZooKeeper 3.4, plus multiRead if ClickHouse
 // Keeper's feature flags include it. Reconfig stays enabled because it has no fallback.
-func (a *serverFeatures) limitToKeeper(flags []byte) {
+func (f *serverFeatures) limitToKeeper(flags []byte) {
 	multiRead := len(flags) > 0 && flags[0]&keeperMultiReadBit != 0
-	for op, known := range a.ops {
+	for op, known := range f.ops {
 		if op != wire.OpReconfig && (op != wire.OpMultiRead || !multiRead) {
 			known.unsupportedErr = errtext.New(ErrUnsupported, "%v is not supported on ClickHouse Keeper", op)
 		}
@@ -213,8 +213,8 @@ func (a *serverFeatures) limitToKeeper(flags []byte) {
 
 // disableOpsSince marks the operations added in release 3.minor or later as unsupported, unless they have been
 // answered before.
-func (a *serverFeatures) disableOpsSince(minor int) {
-	for op, known := range a.ops {
+func (f *serverFeatures) disableOpsSince(minor int) {
+	for op, known := range f.ops {
 		if addedInMinorVersion[op] >= minor && !known.everAnswered {
 			known.unsupportedErr = fmt.Errorf("%w: %v needs ZooKeeper 3.%d or later", ErrUnsupported, op, addedInMinorVersion[op])
 		}
@@ -222,8 +222,8 @@ func (a *serverFeatures) disableOpsSince(minor int) {
 }
 
 // recordOpSupport updates the known server features from the outcome of a call.
-func (k *call) recordOpSupport(out callOutcome) {
-	op := k.newestOp()
+func (c *call) recordOpSupport(out callOutcome) {
+	op := c.newestOp()
 	if addedInMinorVersion[op] == 0 {
 		return
 	}
@@ -231,10 +231,10 @@ func (k *call) recordOpSupport(out callOutcome) {
 	// return it if the feature is disabled.
 	refused := out.code == wire.CodeUnimplemented && addedInMinorVersion[op] > 5
 	if refused {
-		k.transport.hitUnsupportedOp.Store(true)
-		defer k.transport.disconnect() // the server is about to hang up, which would leave a later write's outcome unknown
+		c.transport.hitUnsupportedOp.Store(true)
+		defer c.transport.disconnect() // the server is about to hang up, which would leave a later write's outcome unknown
 	}
-	a := k.transport.c.features
+	a := c.transport.c.features
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	switch known := a.ops[op]; {
@@ -243,8 +243,8 @@ func (k *call) recordOpSupport(out callOutcome) {
 		a.disableOpsSince(addedInMinorVersion[op])
 	case out.err == nil:
 		known.everAnswered = true
-	case errors.Is(out.err, errDisconnected) && !known.everAnswered && known.lastLostConn != k.transport:
-		known.lastLostConn = k.transport
+	case errors.Is(out.err, errDisconnected) && !known.everAnswered && known.lastLostConn != c.transport:
+		known.lastLostConn = c.transport
 		known.lostConnections++
 		if known.lostConnections == unsupportedAfterDisconnects {
 			known.unsupportedErr = fmt.Errorf("%w: the server closes the connection when it receives %v", ErrUnsupported, op)

@@ -27,8 +27,8 @@ func checkSession(resp wire.ConnectResponse, id int64) error {
 }
 
 // adoptConnection installs the connection of a successful attempt as the session's live connection.
-func (s *zkTransport) adoptConnection(a *connectAttempt) error {
-	c := s.c
+func (z *zkTransport) adoptConnection(a *connectAttempt) error {
+	c := z.c
 	if err := checkSession(a.resp, c.SessionID()); err != nil {
 		if errors.Is(err, errSessionReplaced) {
 			lastUnresumedSession.Store(c)
@@ -45,7 +45,7 @@ func (s *zkTransport) adoptConnection(a *connectAttempt) error {
 	c.mu.Lock()
 	c.credentials = a.credentials
 	c.mu.Unlock()
-	if first := s.restoreRequests(); len(first) > 0 {
+	if first := z.restoreRequests(); len(first) > 0 {
 		_ = a.conn.SetDeadline(time.Now().Add(readTimeout(timeout)))
 		if _, err := a.conn.Write(first); err != nil {
 			_ = a.conn.Close() // the first read fails, and the session reconnects
@@ -59,19 +59,19 @@ func (s *zkTransport) adoptConnection(a *connectAttempt) error {
 		return c.err
 	}
 	c.expiry.RecordConnect(a.requestSentAt, timeout)
-	s.unread = append(binary.BigEndian.AppendUint32(nil, uint32(len(a.respFrame))), a.respFrame...)
-	s.mu.Lock()
-	s.socket = a.conn
-	s.br = bufio.NewReaderSize(deadlineReader{a.conn, a.br, readTimeout(timeout)}, 64<<10)
-	s.mu.Unlock()
-	c.session, c.liveTransport = a.resp, s
+	z.unread = append(binary.BigEndian.AppendUint32(nil, uint32(len(a.respFrame))), a.respFrame...)
+	z.mu.Lock()
+	z.socket = a.conn
+	z.br = bufio.NewReaderSize(deadlineReader{a.conn, a.br, readTimeout(timeout)}, 64<<10)
+	z.mu.Unlock()
+	c.session, c.liveTransport = a.resp, z
 	c.server = a.server
 	if took := MonotonicNow() - a.requestSentAt; c.fastestHandshake == 0 || took < c.fastestHandshake {
 		c.fastestHandshake = took
 	}
 	c.nextServer = slices.Index(c.cfg.Servers, a.server) + 1
 	c.fatalErr = nil
-	s.schedulePing(MonotonicNow() - a.requestSentAt)
+	z.schedulePing(MonotonicNow() - a.requestSentAt)
 	clear(c.serverErrs)
 	close(c.changed)
 	c.changed = make(chan struct{})
@@ -80,16 +80,16 @@ func (s *zkTransport) adoptConnection(a *connectAttempt) error {
 
 // restoreRequests returns the frames that must be sent first on a new connection: the auth requests, and then
 // the setWatches requests that restore the session's watches.
-func (s *zkTransport) restoreRequests() []byte {
+func (z *zkTransport) restoreRequests() []byte {
 	var frames []byte
-	for _, id := range s.c.currentAuth() {
+	for _, id := range z.c.currentAuth() {
 		if !id.isSASL() { // SASL was already done during the handshake
 			frames = append(frames, authFrame(id)...)
 		}
 	}
-	for _, r := range s.c.watches.setWatchesRequests(s.c.eventsReadZxid.Load(), s.c.batchBytes()/2) {
+	for _, r := range z.c.watches.setWatchesRequests(z.c.eventsReadZxid.Load(), z.c.batchBytes()/2) {
 		frames = append(frames, wire.Frame(&wire.RequestHeader{Xid: wire.XidSetWatches, Op: wire.OpSetWatches}, r)...)
-		s.pendingSetWatches++
+		z.pendingSetWatches++
 	}
 	return frames
 }

@@ -31,30 +31,30 @@ var errSessionAhead = fmt.Errorf("%w: %w", ErrSessionExpired, ErrDataLost)
 // whether the whole ensemble is behind.
 //
 // A standalone server speaks only for itself, so a majority of the configured servers must then be behind.
-func (f *serverSearch) checkDataLoss(server string, standalone bool) {
-	c := f.transport.c
+func (s *serverSearch) checkDataLoss(server string, standalone bool) {
+	c := s.transport.c
 	if usesRememberedAddress(server) {
 		return
 	}
-	f.mu.Lock()
-	f.serversBehind[server] = true
-	isMinority := 2*len(f.serversBehind) <= len(c.cfg.Servers)
-	f.mu.Unlock()
-	if !f.resuming || f.dataLostAt.Load() != nil || (standalone && isMinority) {
+	s.mu.Lock()
+	s.serversBehind[server] = true
+	isMinority := 2*len(s.serversBehind) <= len(c.cfg.Servers)
+	s.mu.Unlock()
+	if !s.resuming || s.dataLostAt.Load() != nil || (standalone && isMinority) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(f.ctx, 2*f.stepTimeout())
+	ctx, cancel := context.WithTimeout(s.ctx, 2*s.stepTimeout())
 	defer cancel()
 	probe, err := Dial(ctx, Config{
 		Servers: []string{server}, Auth: c.currentAuth(), Kerberos: c.cfg.Kerberos, TLS: c.cfg.TLS,
-		ConnectTimeout: f.stepTimeout(), SessionTimeout: longestUsualTimeout,
+		ConnectTimeout: s.stepTimeout(), SessionTimeout: longestUsualTimeout,
 	})
 	if err != nil {
 		return // the next diagnosis tries again
 	}
 	if lost, _ := probe.RolledBack(ctx, "", c.Seen()); lost {
 		rollback.RecordOldLeases(c.cfg.Servers, max(c.SessionTimeout(), probe.SessionTimeout()))
-		f.dataLostAt.CompareAndSwap(nil, new(time.Now()))
+		s.dataLostAt.CompareAndSwap(nil, new(time.Now()))
 	}
 	_ = probe.Close() // the session owns nothing
 }
@@ -64,8 +64,8 @@ func usesRememberedAddress(server string) bool { return dns.LastError(hostOf(ser
 
 // endAfterDataLoss reports whether the ensemble has lost data. If so, it first ends the session, one session
 // timeout after the loss was detected. winner is the attempt that a server has answered, or nil.
-func (f *serverSearch) endAfterDataLoss(winner *connectAttempt) bool {
-	c, lostAt := f.transport.c, f.dataLostAt.Load()
+func (s *serverSearch) endAfterDataLoss(winner *connectAttempt) bool {
+	c, lostAt := s.transport.c, s.dataLostAt.Load()
 	if lostAt == nil {
 		return false
 	}
@@ -74,9 +74,9 @@ func (f *serverSearch) endAfterDataLoss(winner *connectAttempt) bool {
 		winner.abandon()
 	}
 	if c.cfg.NoServer != nil {
-		c.cfg.NoServer(&session.OutageError{Err: c.connectError(ErrNoServer), Since: f.startedAt})
+		c.cfg.NoServer(&session.OutageError{Err: c.connectError(ErrNoServer), Since: s.startedAt})
 	}
-	await.Sleep(f.ctx, c.SessionTimeout()-time.Since(*lostAt))
+	await.Sleep(s.ctx, c.SessionTimeout()-time.Since(*lostAt))
 	c.markEnded(errSessionAhead)
 	return true
 }

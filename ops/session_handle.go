@@ -46,16 +46,16 @@ func (c *Conn) SessionHandle() SessionHandle {
 
 // End closes the session and returns once its ephemeral znodes are deleted. It tries the servers in turn
 // until ctx is done. End takes over the session, so the original owner must no longer be using it.
-func (t SessionHandle) End(ctx context.Context) error {
-	login := kerberos.Restore(t.Kerberos)
-	files := reloaderFor(t.TLS, slices.Concat(t.SASL, t.Auth))
+func (s SessionHandle) End(ctx context.Context) error {
+	login := kerberos.Restore(s.Kerberos)
+	files := reloaderFor(s.TLS, slices.Concat(s.SASL, s.Auth))
 	err := Retry(ctx, func(err error) bool { return !errors.Is(err, errNotResumed) }, func() error {
 		err := errors.New("no servers specified")
-		for _, server := range t.Servers {
+		for _, server := range s.Servers {
 			present := files.read(nil)
-			err = t.withCredentials(present).closeOnServer(ctx, server, login)
+			err = s.withCredentials(present).closeOnServer(ctx, server, login)
 			if old, found := files.fallback(present, err); found {
-				err = t.withCredentials(old).closeOnServer(ctx, server, login)
+				err = s.withCredentials(old).closeOnServer(ctx, server, login)
 			}
 			if err == nil || errors.Is(err, errNotResumed) {
 				return err
@@ -69,9 +69,9 @@ func (t SessionHandle) End(ctx context.Context) error {
 	return wrapError("close", "", err)
 }
 
-func (t SessionHandle) withCredentials(c credentials) SessionHandle {
-	t.TLS, t.SASL, t.Auth = c.tls, c.identities(t.SASL), c.identities(t.Auth)
-	return t
+func (s SessionHandle) withCredentials(c credentials) SessionHandle {
+	s.TLS, s.SASL, s.Auth = c.tls, c.identities(s.SASL), c.identities(s.Auth)
+	return s
 }
 
 // EndPrevious closes an earlier session that c replaces, using c's server. If Close was called during an
@@ -90,7 +90,7 @@ var errNotResumed = errtext.New(ErrUnsupported, "the session cannot be closed, b
 // closeAttemptTimeout limits each attempt of [SessionHandle.End] to close the session on one server.
 const closeAttemptTimeout = 2 * time.Second
 
-func (t SessionHandle) closeOnServer(ctx context.Context, server string, login *kerberos.Client) error {
+func (s SessionHandle) closeOnServer(ctx context.Context, server string, login *kerberos.Client) error {
 	ctx, cancel := context.WithTimeout(ctx, closeAttemptTimeout)
 	defer cancel()
 	tcp, err := dialTCP(ctx, server)
@@ -101,20 +101,20 @@ func (t SessionHandle) closeOnServer(ctx context.Context, server string, login *
 	stop := context.AfterFunc(ctx, func() { _ = tcp.Close() })
 	defer stop()
 	nc := tcp
-	if t.TLS != nil {
-		if nc, err = t.TLS.handshake(ctx, tcp, server); err != nil {
-			return cmp.Or(t.TLS.tlsError(ctx, server, err), err)
+	if s.TLS != nil {
+		if nc, err = s.TLS.handshake(ctx, tcp, server); err != nil {
+			return cmp.Or(s.TLS.tlsError(ctx, server, err), err)
 		}
 	}
-	hello := wire.ConnectRequest{Timeout: int32(t.Timeout.Milliseconds()), SessionID: t.Session, Password: t.Password}
+	hello := wire.ConnectRequest{Timeout: int32(s.Timeout.Milliseconds()), SessionID: s.Session, Password: s.Password}
 	a := &connectAttempt{server: server, addr: tcp.RemoteAddr().String(), conn: nc, br: bufio.NewReader(nc)}
 	_ = a.fetchTicket(ctx, login, closeAttemptTimeout/2) // most servers allow closing a session without a login
-	if err := a.handshake(&hello, t.SASL); isClosedByPeer(err) {
+	if err := a.handshake(&hello, s.SASL); isClosedByPeer(err) {
 		return errClosedByServer
 	} else if err != nil {
-		return cmp.Or(t.TLS.tlsError(ctx, a.addr, err), err)
+		return cmp.Or(s.TLS.tlsError(ctx, a.addr, err), err)
 	}
-	switch err := checkSession(a.resp, t.Session); {
+	switch err := checkSession(a.resp, s.Session); {
 	case errors.Is(err, errSessionReplaced):
 		a.mayOwnSession = true
 		a.abandon()
@@ -123,7 +123,7 @@ func (t SessionHandle) closeOnServer(ctx context.Context, server string, login *
 		return nil // the session has already ended
 	}
 	var frames []byte
-	for _, id := range t.Auth {
+	for _, id := range s.Auth {
 		frames = append(frames, authFrame(id)...)
 	}
 	frames = append(frames, wire.Frame(&wire.RequestHeader{Xid: 1, Op: wire.OpCloseSession})...)

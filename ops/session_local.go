@@ -15,10 +15,10 @@ var errLocalSession = errtext.New(wire.CodeEphemeralOnLocalSession,
 // Apache ZooKeeper answers an ephemeral create inside a transaction with "session expired"; only a plain
 // create returns the real error. The probe sent here never creates anything, because its parent does not
 // exist.
-func (s *zkTransport) rejectsEphemerals() bool {
-	ctx, cancel := context.WithTimeout(s.c.ctx, s.c.cfg.ConnectTimeout)
+func (z *zkTransport) rejectsEphemerals() bool {
+	ctx, cancel := context.WithTimeout(z.c.ctx, z.c.cfg.ConnectTimeout)
 	defer cancel()
 	create := wire.CreateRequest{Path: ensembleConfigPath + "/none/none", ACL: wire.WorldACL(), Flags: wire.FlagEphemeral}
-	_, err := s.roundTrip(ctx, request{op: wire.OpCreate, path: create.Path, body: &create})
+	_, err := z.roundTrip(ctx, request{op: wire.OpCreate, path: create.Path, body: &create})
 	return errors.Is(err, wire.CodeEphemeralOnLocalSession)
 }

@@ -17,7 +17,7 @@ func TestShortLivedClientRetriesReadThatCouldNotBeSent(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	ops.FailWrites(c)
-	_, _, err := c.Get(session.LastRead(session.OneShot(session.OwnedByProgram(t.Context()))), "/")
+	_, _, err := c.Get(session.CloseAfterRead(session.OneShot(session.OwnedByProgram(t.Context()))), "/")
 	assert.NoError(t, err, "Get /")
 }
 
@@ -29,6 +29,6 @@ func TestShortLivedClientRetriesThrottledWrite(t *testing.T) {
 	c := clustertest.Dial(t, p.Addr)
 	must.Get(c.Create(t.Context(), "/own", nil, ops.CreateOptions{Ephemeral: true}))(t)
 	p.Refuse(wire.OpSetData, wire.CodeThrottled)
-	_, err := c.Set(session.LastRead(session.OneShot(session.OwnedByProgram(t.Context()))), "/own", nil, ops.Any)
+	_, err := c.Set(session.CloseAfterRead(session.OneShot(session.OwnedByProgram(t.Context()))), "/own", nil, ops.Any)
 	assert.NoError(t, err, "Set /own")
 }

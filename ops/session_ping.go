@@ -12,20 +12,20 @@ import (
 // The bound on the session's expiry (see [Conn.Elapsed]) is computed from answered requests, and
 // go-zookeeper's pings are too infrequent to keep it tight. Without the extra pings, an idle client would
 // need many seconds, rather than a single write, before [Conn.Steady] became true.
-func (s *zkTransport) schedulePing(elapsed time.Duration) {
-	interval := s.c.expiry.Budget().HeartbeatInterval() - elapsed
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.closed {
+func (z *zkTransport) schedulePing(elapsed time.Duration) {
+	interval := z.c.expiry.Budget().HeartbeatInterval() - elapsed
+	z.mu.Lock()
+	defer z.mu.Unlock()
+	if z.closed {
 		return
 	}
-	s.pingTimer = time.AfterFunc(interval, func() {
-		if s.pingTimedOut() {
-			s.disconnect()
+	z.pingTimer = time.AfterFunc(interval, func() {
+		if z.pingTimedOut() {
+			z.disconnect()
 			return
 		}
-		_, _ = s.Write(wire.Frame(&wire.RequestHeader{Xid: wire.XidPing, Op: wire.OpPing})) // the reader notices a failure
-		s.schedulePing(0)
+		_, _ = z.Write(wire.Frame(&wire.RequestHeader{Xid: wire.XidPing, Op: wire.OpPing})) // the reader notices a failure
+		z.schedulePing(0)
 	})
 }
 
@@ -36,29 +36,29 @@ const minPingTimeout = 5 * time.Second
 // pingTimedOut reports whether an idle session should switch servers because its pings go unanswered, so
 // it may be missing watch events. It returns false while a request is pending, since the pings may be queued
 // behind that request.
-func (s *zkTransport) pingTimedOut() bool {
-	s.c.mu.Lock()
-	idle := len(s.c.pendingCalls) == 0
-	s.c.mu.Unlock()
-	limit := max(s.c.expiry.Budget().ReplyTimeout(), minPingTimeout)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return idle && len(s.unansweredPings) > 1 && MonotonicNow()-s.unansweredPings[0] >= limit
+func (z *zkTransport) pingTimedOut() bool {
+	z.c.mu.Lock()
+	idle := len(z.c.pendingCalls) == 0
+	z.c.mu.Unlock()
+	limit := max(z.c.expiry.Budget().ReplyTimeout(), minPingTimeout)
+	z.mu.Lock()
+	defer z.mu.Unlock()
+	return idle && len(z.unansweredPings) > 1 && MonotonicNow()-z.unansweredPings[0] >= limit
 }
 
 // pingSent records the time of a ping before it is written.
-func (s *zkTransport) pingSent() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.unansweredPings = append(s.unansweredPings, MonotonicNow())
+func (z *zkTransport) pingSent() {
+	z.mu.Lock()
+	defer z.mu.Unlock()
+	z.unansweredPings = append(z.unansweredPings, MonotonicNow())
 }
 
 // pingAnswered records the answer to the oldest ping. All pings have the same xid.
-func (s *zkTransport) pingAnswered() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if len(s.unansweredPings) > 0 {
-		s.c.expiry.RecordReply(s.unansweredPings[0])
-		s.unansweredPings = s.unansweredPings[1:]
+func (z *zkTransport) pingAnswered() {
+	z.mu.Lock()
+	defer z.mu.Unlock()
+	if len(z.unansweredPings) > 0 {
+		z.c.expiry.RecordReply(z.unansweredPings[0])
+		z.unansweredPings = z.unansweredPings[1:]
 	}
 }

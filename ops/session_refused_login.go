@@ -10,14 +10,14 @@ import (
 // stepAsideIfRefused ends a session that blocks other processes once its logins have been refused for a
 // session timeout. A server renews the session at the connect request, before the login, so the retries would
 // otherwise keep its znodes alive forever. All leases of the session have run out by then.
-func (f *serverSearch) stepAsideIfRefused(a *connectAttempt) {
-	c := f.transport.c
+func (s *serverSearch) stepAsideIfRefused(a *connectAttempt) {
+	c := s.transport.c
 	isRefused := a.respFrame != nil && (errors.Is(a.err, ErrNoAuth) || isKerberosError(a.err))
-	if !isRefused || !session.IsBlocking(c) || !f.refusedLogins.FailUnconnected(c.SessionTimeout()) {
+	if !isRefused || !session.IsBlocking(c) || !s.refusedLogins.FailUnconnected(c.SessionTimeout()) {
 		return
 	}
 	handle := c.SessionHandle()
 	handle.SASL = nil
-	_ = handle.closeOnServer(f.ctx, a.server, nil) // if the server requires a login for this, the session expires
+	_ = handle.closeOnServer(s.ctx, a.server, nil) // if the server requires a login for this, the session expires
 	c.markEnded(errtext.New(errors.Join(ErrSessionExpired, session.ErrSteppedAside), "cannot log in: %v; %v", a.err, session.ErrSteppedAside))
 }

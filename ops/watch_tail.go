@@ -306,33 +306,33 @@ func (t *Tail) readAndWatch(ctx context.Context, all []*Visit, want Want) error 
 }
 
 // addTail registers t to receive events.
-func (s *zkTransport) addTail(t *Tail) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.closed {
+func (z *zkTransport) addTail(t *Tail) error {
+	z.mu.Lock()
+	defer z.mu.Unlock()
+	if z.closed {
 		return errDisconnected
 	}
-	s.tails = append(s.tails, t)
+	z.tails = append(z.tails, t)
 	return nil
 }
 
-func (s *zkTransport) removeTail(t *Tail) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.tails = slices.DeleteFunc(s.tails, func(other *Tail) bool { return other == t })
+func (z *zkTransport) removeTail(t *Tail) {
+	z.mu.Lock()
+	defer z.mu.Unlock()
+	z.tails = slices.DeleteFunc(z.tails, func(other *Tail) bool { return other == t })
 }
 
 // dispatchEvent passes an event to the watches and Tails without blocking.
-func (s *zkTransport) dispatchEvent(h wire.ReplyHeader, d wire.Decoder) error {
+func (z *zkTransport) dispatchEvent(h wire.ReplyHeader, d wire.Decoder) error {
 	var e wire.WatcherEvent
 	e.Decode(&d)
 	if d.Err() != nil {
 		return d.Err()
 	}
-	s.c.watches.fire(e)
-	path := stripChroot(s.c.cfg.Chroot, e.Path)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.tails = slices.DeleteFunc(s.tails, func(t *Tail) bool { return !t.addEvent(e.Type, path, h.Zxid) })
+	z.c.watches.fire(e)
+	path := stripChroot(z.c.cfg.Chroot, e.Path)
+	z.mu.Lock()
+	defer z.mu.Unlock()
+	z.tails = slices.DeleteFunc(z.tails, func(t *Tail) bool { return !t.addEvent(e.Type, path, h.Zxid) })
 	return nil
 }

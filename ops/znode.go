@@ -96,9 +96,9 @@ type childrenAndStat struct {
 }
 
 // Decode reads a reply to getChildren2.
-func (r *childrenAndStat) Decode(d *wire.Decoder) {
-	r.names = d.Strings()
-	r.stat.Decode(d)
+func (s *childrenAndStat) Decode(d *wire.Decoder) {
+	s.names = d.Strings()
+	s.stat.Decode(d)
 }
 
 // Sync waits until the connected server has applied all transactions that were committed before the call.

@@ -24,9 +24,9 @@ import (
 // request is logged.
 type afterMulti func()
 
-func (f afterMulti) Write(line []byte) (int, error) {
+func (m afterMulti) Write(line []byte) (int, error) {
 	if bytes.HasPrefix(line, []byte("multi ")) {
-		f()
+		m()
 	}
 	return len(line), nil
 }
@@ -173,9 +173,9 @@ func TestDeleteRetriedAfterLostReplyDoesNotRemoveRecreatedZnode(t *testing.T) {
 // getChildren request is logged.
 type afterRead func()
 
-func (f afterRead) Write(line []byte) (int, error) {
+func (r afterRead) Write(line []byte) (int, error) {
 	if bytes.HasPrefix(line, []byte("getChildren")) {
-		f()
+		r()
 	}
 	return len(line), nil
 }
@@ -207,4 +207,4 @@ func TestRateLimitedRemoveUsesSmallTransactions(t *testing.T) {
 // progressRecorder stores the number of deleted znodes that Remove last reported.
 type progressRecorder int
 
-func (s *progressRecorder) Set(done int) { *s = progressRecorder(done) }
+func (r *progressRecorder) Set(done int) { *r = progressRecorder(done) }

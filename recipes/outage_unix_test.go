@@ -49,14 +49,14 @@ func runUnderLock(t *testing.T, servers, path string, timeout time.Duration, ter
 }
 
 // awaitSuccess waits for RunLocked to return and checks that the command succeeded.
-func (u *blockedCommand) awaitSuccess(t *testing.T) {
+func (c *blockedCommand) awaitSuccess(t *testing.T) {
 	t.Helper()
 	select {
-	case <-u.done:
+	case <-c.done:
 	case <-time.After(testwait.Timeout):
 		t.Fatal("timed out waiting until RunLocked returns")
 	}
-	assert.Equal(t, runner.Outcome{}, u.outcome, "outcome of the command")
+	assert.Equal(t, runner.Outcome{}, c.outcome, "outcome of the command")
 }
 
 func onAllServers(t *testing.T, f func(context.Context, []string) (localcluster.Status, error)) {

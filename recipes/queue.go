@@ -127,7 +127,7 @@ func (p *Place) checkOwnNodes(ctx context.Context, limit time.Duration) ops.Even
 // If the znode were already deleted, exists would leave a watch on the server until the session ends.
 func (p *Place) awaitDeletion(ctx context.Context, path string, ahead []string, pollOwnNodes bool) error {
 	for {
-		_, _, events, err := p.conn.GetW(lockout.Watching(ctx), path)
+		_, _, events, err := p.conn.GetW(lockout.WatchContext(ctx), path)
 		switch {
 		case errors.Is(err, ops.ErrNoNode):
 			return nil

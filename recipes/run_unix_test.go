@@ -51,11 +51,11 @@ func runLocked(t *testing.T, c *ops.Conn, script string, cmd runner.Command) *lo
 }
 
 // pid reads the next line of the shell script's output and parses it as a process ID.
-func (r *lockedScript) pid(t *testing.T) (pid int) {
+func (s *lockedScript) pid(t *testing.T) (pid int) {
 	t.Helper()
-	line, err := r.lines.ReadString('\n')
+	line, err := s.lines.ReadString('\n')
 	if err != nil {
-		t.Fatalf("reading the script's PID: %v (RunLocked returned %v)", err, r.err)
+		t.Fatalf("reading the script's PID: %v (RunLocked returned %v)", err, s.err)
 	}
 	_, err = fmt.Sscan(line, &pid)
 	require.NoError(t, err, "parsing the PID in %q", line)
@@ -63,12 +63,12 @@ func (r *lockedScript) pid(t *testing.T) (pid int) {
 	return pid
 }
 
-func (r *lockedScript) wait(t *testing.T) runner.Outcome {
+func (s *lockedScript) wait(t *testing.T) runner.Outcome {
 	t.Helper()
-	_, _ = io.Copy(io.Discard, r.lines)
-	<-r.done
-	require.NoError(t, r.err, "RunLocked")
-	return r.outcome
+	_, _ = io.Copy(io.Discard, s.lines)
+	<-s.done
+	require.NoError(t, s.err, "RunLocked")
+	return s.outcome
 }
 
 // assertExitsBeforeRelease calls act and waits until the lock znode is deleted. The process with the given PID must

@@ -327,7 +327,7 @@ func (s *semaphore) setWatches(ctx context.Context, entry *queueEntry, watches *
 	}
 	if watches.holders == nil && err == nil {
 		// Only this watch reports a denial, because the waiter can take a permit without rereading their number.
-		entry.cachedChildren, _, watches.holders, err = s.conn.ChildrenW(lockout.Watching(ctx), entry.path)
+		entry.cachedChildren, _, watches.holders, err = s.conn.ChildrenW(lockout.WatchContext(ctx), entry.path)
 	}
 	if errors.Is(err, ops.ErrNoNode) {
 		return lease.ErrDeleted

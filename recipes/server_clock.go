@@ -17,11 +17,11 @@ type serverClock struct {
 }
 
 // at converts a local time to the server's time, if that is known.
-func (k serverClock) at(local time.Time) time.Time {
-	if k.ctime == 0 {
+func (c serverClock) at(local time.Time) time.Time {
+	if c.ctime == 0 {
 		return local
 	}
-	return time.UnixMilli(k.ctime).Add(local.Sub(k.createdAt))
+	return time.UnixMilli(c.ctime).Add(local.Sub(c.createdAt))
 }
 
 // serverNow estimates the current time on the server clock. Call readClock first if the result will be

@@ -29,10 +29,10 @@ type monitoredCommand struct {
 }
 
 // nextEvent returns the next notification about the state of the command's lock, or "" once RunLocked has returned.
-func (d *monitoredCommand) nextEvent(t *testing.T) string {
+func (c *monitoredCommand) nextEvent(t *testing.T) string {
 	t.Helper()
 	select {
-	case e := <-d.events:
+	case e := <-c.events:
 		return e
 	case <-time.After(testwait.Timeout):
 		t.Fatal("timed out waiting for a lease event")
@@ -41,8 +41,8 @@ func (d *monitoredCommand) nextEvent(t *testing.T) string {
 }
 
 // isStopped reports whether a signal has stopped the command.
-func (d *monitoredCommand) isStopped() bool {
-	out, _ := exec.Command("ps", "-o", "stat=", "-p", d.pid).Output() // ps fails if the process does not exist
+func (c *monitoredCommand) isStopped() bool {
+	out, _ := exec.Command("ps", "-o", "stat=", "-p", c.pid).Output() // ps fails if the process does not exist
 	return strings.HasPrefix(strings.TrimSpace(string(out)), "T")
 }
 

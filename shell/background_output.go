@@ -49,21 +49,21 @@ func (s *Shell) HoldBeside() (release func()) {
 }
 
 // Write prints b, or buffers it while the terminal is in use. It blocks if the buffer is full.
-func (w *backgroundOutput) Write(b []byte) (int, error) {
-	w.mu.Lock()
-	w.pending = append(w.pending, b...)
+func (o *backgroundOutput) Write(b []byte) (int, error) {
+	o.mu.Lock()
+	o.pending = append(o.pending, b...)
 	limit := maxPendingBytes
 	switch {
-	case w.holds > 0:
+	case o.holds > 0:
 		limit = maxHeldBytes
-	case w.interruptEditor != nil:
-		w.interruptEditor()
-	case w.busy == nil || !w.busy():
-		defer w.mu.Unlock()
-		return len(b), w.flushLocked()
+	case o.interruptEditor != nil:
+		o.interruptEditor()
+	case o.busy == nil || !o.busy():
+		defer o.mu.Unlock()
+		return len(b), o.flushLocked()
 	}
-	full, taken := len(w.pending) > limit, w.flushed
-	w.mu.Unlock()
+	full, taken := len(o.pending) > limit, o.flushed
+	o.mu.Unlock()
 	if full {
 		<-taken
 	}
@@ -71,23 +71,23 @@ func (w *backgroundOutput) Write(b []byte) (int, error) {
 }
 
 // flushLocked writes the complete lines in the buffer and wakes blocked writers. The caller holds mu.
-func (w *backgroundOutput) flushLocked() error {
-	close(w.flushed)
-	w.flushed = make(chan struct{})
-	n := bytes.LastIndexByte(w.pending, '\n') + 1
+func (o *backgroundOutput) flushLocked() error {
+	close(o.flushed)
+	o.flushed = make(chan struct{})
+	n := bytes.LastIndexByte(o.pending, '\n') + 1
 	if n == 0 {
 		return nil
 	}
-	_, err := w.out.Write(w.pending[:n])
-	w.pending = append([]byte(nil), w.pending[n:]...)
+	_, err := o.out.Write(o.pending[:n])
+	o.pending = append([]byte(nil), o.pending[n:]...)
 	return err
 }
 
 // setInterrupt registers the function that interrupts the line editor, and flushes the buffered output. Pass
 // nil when no line is being edited.
-func (w *backgroundOutput) setInterrupt(typing func()) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.interruptEditor = typing
-	_ = w.flushLocked() // the next Write reports the error
+func (o *backgroundOutput) setInterrupt(typing func()) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.interruptEditor = typing
+	_ = o.flushLocked() // the next Write reports the error
 }

@@ -98,15 +98,15 @@ func singleQuoted(w string) string {
 // with the unquoted value of raw.
 func Complete(raw, word string) (text, quote string, ok bool) { return posix.complete(raw, word) }
 
-// complete implements [Complete] with the quoting rules of dialect r.
-func (r dialect) complete(raw, word string) (text, quote string, ok bool) {
-	w := wordReader{lexer: &lexer{line: raw, dialect: r}, ambiguousAt: -1}
+// complete implements [Complete] with the quoting rules of dialect d.
+func (d dialect) complete(raw, word string) (text, quote string, ok bool) {
+	w := wordReader{lexer: &lexer{line: raw, dialect: d}, ambiguousAt: -1}
 	w.read()
 	if w.endsInBackslash {
 		raw = strings.TrimSuffix(raw, `\`)
 	}
 	begun := w.text.String()
-	if r == native && w.at > 0 {
+	if d == native && w.at > 0 {
 		begun, _ = w.interpret(begun)
 	}
 	rest, ok := strings.CutPrefix(word, begun)
@@ -115,12 +115,12 @@ func (r dialect) complete(raw, word string) (text, quote string, ok bool) {
 		rest = shellquote.Escape(rest)
 	case w.quote == `"`:
 		rest = escape(rest, "\"\\$`")
-		if r == posix { // bash performs history expansion even inside double quotes
+		if d == posix { // bash performs history expansion even inside double quotes
 			rest = strings.ReplaceAll(rest, "!", `"'!'"`)
 		}
 	case w.quote == "$'":
 		rest = escape(rest, `\'`)
-	case r == native:
+	case d == native:
 		rest = escape(rest, ` '"\`)
 		if name, ends := strings.CutSuffix(rest, ";"); ends {
 			rest = name + `\;`

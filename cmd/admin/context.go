@@ -24,7 +24,7 @@ for all later commands, including those in scripts.`,
 		Example: `  zooctl context add prod -z zk1,zk2,zk3/app --auth digest:@~/.zk
   zooctl context use prod`,
 		GroupID:     cli.GroupMore,
-		Annotations: spec.Parent(spec.Topic("contexts")),
+		Annotations: spec.Parent(spec.HelpTopic("contexts")),
 	}, newContextAdd(a), newContextLs(a), newContextShow(a), newContextUse(a), newContextRm(a), newContextCheck(a))
 }
 

@@ -41,7 +41,7 @@ unsupported security setting causes an error.`,
 		Example: `  zooctl context add dev -z localhost:2181
   zooctl context add prod -z zk1,zk2,zk3/app --auth digest:@~/.zk --protected
   zooctl context add kafka --from server.properties jaas.conf`,
-		Annotations: spec.Local(spec.Word, spec.Exits(exit.BadData, exit.NotFound, exit.CannotCreate), spec.Topic("contexts")),
+		Annotations: spec.Local(spec.Word, spec.ExitCodes(exit.BadData, exit.NotFound, exit.CannotCreate), spec.HelpTopic("contexts")),
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(o.from.files) > 0 {
 				return cli.AtLeast(1)(cmd, args)
@@ -70,9 +70,9 @@ unsupported security setting causes an error.`,
 	return cmd
 }
 
-func (o *contextAddFlags) run(a *cli.App, cmd *cobra.Command, args []string, secrets *javafiles.Secrets) error {
+func (f *contextAddFlags) run(a *cli.App, cmd *cobra.Command, args []string, secrets *javafiles.Secrets) error {
 	name := args[0]
-	files := o.from.mergeArgs(args)
+	files := f.from.mergeArgs(args)
 	for i, file := range files {
 		var err error
 		if files[i], err = (argument.Reader{Getenv: a.Shell.Getenv}).File(file); err != nil {
@@ -92,11 +92,11 @@ func (o *contextAddFlags) run(a *cli.App, cmd *cobra.Command, args []string, sec
 	if err != nil {
 		return err
 	}
-	c.Protected = o.protected
+	c.Protected = f.protected
 	if err := imported.Fill(&c); err != nil {
 		return contextError(cmd, name, err)
 	}
-	if err := a.Dirs().PutContext(name, c, o.replace); err != nil {
+	if err := a.Dirs().PutContext(name, c, f.replace); err != nil {
 		return contextError(cmd, name, err)
 	}
 	for _, note := range imported.Notes() {

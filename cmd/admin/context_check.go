@@ -30,7 +30,7 @@ chroot, and prints which server responded. If several contexts fail, the most se
 determines the exit code.`,
 		Example: `  zooctl context check
   zooctl context check dev prod`,
-		Annotations:       spec.Reads(spec.Word.ZeroOrMore(), spec.Exits(exit.BadData)),
+		Annotations:       spec.Reads(spec.Word.ZeroOrMore(), spec.ExitCodes(exit.BadData)),
 		ValidArgsFunction: a.CompleteContexts,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {

@@ -30,7 +30,7 @@ func newContextLs(a *cli.App) *cobra.Command {
 If an environment variable overrides that context, zooctl says so on stderr.`,
 		Example: `  zooctl context ls
   zooctl context ls -o json`,
-		Annotations: spec.Local(spec.Exits(exit.BadData), spec.IfEmpty("no contexts")),
+		Annotations: spec.Local(spec.ExitCodes(exit.BadData), spec.IfEmpty("no contexts")),
 		RunE: func(*cobra.Command, []string) error {
 			names, all, err := a.Dirs().Contexts()
 			if err != nil {

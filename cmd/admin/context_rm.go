@@ -22,7 +22,7 @@ func newContextRm(a *cli.App) *cobra.Command {
 The data in ZooKeeper is not affected.`,
 		Example: `  zooctl context rm stage
   zooctl context rm dev && zooctl context ls`,
-		Annotations:       spec.Local(spec.Word, spec.Exits(exit.BadData, exit.NotFound, exit.CannotCreate)),
+		Annotations:       spec.Local(spec.Word, spec.ExitCodes(exit.BadData, exit.NotFound, exit.CannotCreate)),
 		ValidArgsFunction: a.CompleteContexts,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			secrets := javafiles.SecretsOf(a.Dirs(), args[0])

@@ -53,7 +53,7 @@ func newContextShow(a *cli.App) *cobra.Command {
 The output shows where secrets are stored, but never the secrets themselves.`,
 		Example: `  zooctl context show
   zooctl context show prod -o json`,
-		Annotations:       spec.Local(spec.Word.Optional(), spec.Exits(exit.BadData, exit.NotFound)),
+		Annotations:       spec.Local(spec.Word.Optional(), spec.ExitCodes(exit.BadData, exit.NotFound)),
 		ValidArgsFunction: a.CompleteContexts,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name, err := currentContextName(a)

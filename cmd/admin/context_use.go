@@ -26,7 +26,7 @@ NAME is a context or a local cluster. Use "-" to return to the previous default.
 are already open do not switch.`,
 		Example: `  zooctl context use prod
   zooctl context use -`,
-		Annotations:       spec.Local(spec.Word, spec.Exits(exit.BadData, exit.NotFound)),
+		Annotations:       spec.Local(spec.Word, spec.ExitCodes(exit.BadData, exit.NotFound)),
 		ValidArgsFunction: a.CompleteEnsembles,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			choice := config.Choice{Context: args[0]}

@@ -62,7 +62,7 @@ Exit codes:
   1   at least one finding is more severe than info`,
 		Example: `  zooctl disk check /var/lib/zookeeper
   zooctl disk check /data,/datalog -o json`,
-		Annotations: spec.Local(spec.File, spec.Exits(exit.No, exit.BadData, exit.NotFound, exit.NotNow)),
+		Annotations: spec.Local(spec.File, spec.ExitCodes(exit.No, exit.BadData, exit.NotFound, exit.NotNow)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name, path, err := parseDirArgument(a, cmd, args[0])
 			if err != nil {

@@ -64,7 +64,7 @@ Exit codes:
 		Example: `  zooctl disk log /var/lib/zookeeper /app/config
   zooctl disk log zoo.cfg --session 0x100000a2f3c0001 --since 11:55
   zooctl disk log /var/lib/zookeeper --summary --since 1h`,
-		Annotations: spec.Local(spec.File, spec.Pattern.Optional(), spec.Exits(exit.BadData, exit.NotFound, exit.NotNow), spec.IfEmpty("no change in the logs")),
+		Annotations: spec.Local(spec.File, spec.Pattern.Optional(), spec.ExitCodes(exit.BadData, exit.NotFound, exit.NotNow), spec.IfEmpty("no change in the logs")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name, filter, err := flags.parse(a, cmd, args)
 			if err != nil {

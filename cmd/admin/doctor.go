@@ -55,7 +55,7 @@ Exit codes:
   # Report only the findings that are new since an earlier run.
   zooctl doctor -o json > known.json; zooctl doctor --baseline known.json`,
 		GroupID:     cli.GroupHealth,
-		Annotations: spec.Reads(spec.Znode.Optional(), spec.Exits(exit.No, exit.BadData)),
+		Annotations: spec.Reads(spec.Znode.Optional(), spec.ExitCodes(exit.No, exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if flags.explain != "" {
 				return explainRule(a, cmd, flags.explain)

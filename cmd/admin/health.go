@@ -45,7 +45,7 @@ Exit codes:
   zooctl health -z localhost --alone -w 2m
   zooctl health --context prod -o nagios`,
 		GroupID:     cli.GroupHealth,
-		Annotations: spec.Reads(spec.Formats(monitoring.FormatPrometheus, monitoring.FormatNagios), spec.Exits(exit.No)),
+		Annotations: spec.Reads(spec.Formats(monitoring.FormatPrometheus, monitoring.FormatNagios), spec.ExitCodes(exit.No)),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			s, v, err := checkEnsembleHealth(a, cmd, p, alone)
 			switch {

@@ -21,22 +21,22 @@ const sourcesHelp = `Servers reject most four-letter words that are not listed i
 4lw.commands.whitelist. If statistics are missing for that reason, use --admin-port or
 --metrics-port to read them over HTTP.`
 
-func (p *sourceFlags) register(flags *pflag.FlagSet) {
-	p.registerAdminPort(flags)
-	p.registerDiscover(flags)
-	flags.Uint16Var(&p.metricsPort, "metrics-port", 0, "also read Prometheus metrics at port `N`, usually 7000")
+func (f *sourceFlags) register(flags *pflag.FlagSet) {
+	f.registerAdminPort(flags)
+	f.registerDiscover(flags)
+	flags.Uint16Var(&f.metricsPort, "metrics-port", 0, "also read Prometheus metrics at port `N`, usually 7000")
 }
 
-func (p *sourceFlags) registerAdminPort(flags *pflag.FlagSet) {
-	flags.Uint16Var(&p.adminPort, "admin-port", 0, "also query each server's AdminServer on port `N`, usually 8080")
+func (f *sourceFlags) registerAdminPort(flags *pflag.FlagSet) {
+	flags.Uint16Var(&f.adminPort, "admin-port", 0, "also query each server's AdminServer on port `N`, usually 8080")
 }
 
-func (p *sourceFlags) registerDiscover(flags *pflag.FlagSet) {
-	flags.BoolVar(&p.discover, "discover", false, "discover the other members of the ensemble and query them too")
+func (f *sourceFlags) registerDiscover(flags *pflag.FlagSet) {
+	flags.BoolVar(&f.discover, "discover", false, "discover the other members of the ensemble and query them too")
 }
 
-func (p *sourceFlags) healthConfig(cfg ops.Config) health.Config {
-	return health.Config{Ensemble: cfg, AdminPort: int(p.adminPort), MetricsPort: int(p.metricsPort), Discover: p.discover}
+func (f *sourceFlags) healthConfig(cfg ops.Config) health.Config {
+	return health.Config{Ensemble: cfg, AdminPort: int(f.adminPort), MetricsPort: int(f.metricsPort), Discover: f.discover}
 }
 
 // newEnsembleMonitor returns a health.Monitor for the selected ensemble.

@@ -45,32 +45,32 @@ func metricIfKnown(value float64, ok bool) metricValue {
 }
 
 // MarshalJSON writes null for a missing metric.
-func (n metricValue) MarshalJSON() ([]byte, error) { return []byte(n.text("null")), nil }
+func (v metricValue) MarshalJSON() ([]byte, error) { return []byte(v.text("null")), nil }
 
-// String formats n for a table.
-func (n metricValue) String() string { return n.text("-") }
+// String formats v for a table.
+func (v metricValue) String() string { return v.text("-") }
 
 // milliseconds is like String, but adds the unit.
-func (n metricValue) milliseconds() string {
-	if math.IsNaN(float64(n)) {
-		return n.String()
+func (v metricValue) milliseconds() string {
+	if math.IsNaN(float64(v)) {
+		return v.String()
 	}
-	return n.String() + "ms"
+	return v.String() + "ms"
 }
 
-func (n metricValue) text(missing string) string {
-	if math.IsNaN(float64(n)) {
+func (v metricValue) text(missing string) string {
+	if math.IsNaN(float64(v)) {
 		return missing
 	}
 	digits := 0
-	if n < 10 && n != metricValue(math.Trunc(float64(n))) {
+	if v < 10 && v != metricValue(math.Trunc(float64(v))) {
 		digits = 2
 	}
-	return strconv.FormatFloat(float64(n), 'f', digits, 64)
+	return strconv.FormatFloat(float64(v), 'f', digits, 64)
 }
 
 // compare sorts high values first and missing ones last.
-func (n metricValue) compare(other metricValue) int { return cmp.Compare(float64(other), float64(n)) }
+func (v metricValue) compare(other metricValue) int { return cmp.Compare(float64(other), float64(v)) }
 
 // serverLoads computes the load of each server between the samples earlier and s.
 func serverLoads(s, earlier *health.Picture) []serverLoad {

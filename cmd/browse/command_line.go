@@ -50,41 +50,41 @@ type commandIO struct {
 
 // Write displays the command's output as a message. Output without a final newline is displayed as a
 // confirmation prompt. Once the window has closed, output is saved in page.outputAfterClose instead.
-func (t *commandIO) Write(b []byte) (int, error) {
+func (c *commandIO) Write(b []byte) (int, error) {
 	text := string(b)
 	show := func() {
 		if strings.HasSuffix(text, "\n") {
-			t.page.addMessage(text)
+			c.page.addMessage(text)
 			return
 		}
-		strict := t.keyInWord || t.page.keyCount != t.keyCount // more keys followed the command key, so it may have been the start of a word such as "deploy"
-		t.lastQuestion = &question{text: strings.TrimSuffix(text, " [y/N] "), strict: strict, onAnswer: func(yes bool) {
-			t.keyCount = t.page.keyCount
+		strict := c.keyInWord || c.page.keyCount != c.keyCount // more keys followed the command key, so it may have been the start of a word such as "deploy"
+		c.lastQuestion = &question{text: strings.TrimSuffix(text, " [y/N] "), strict: strict, onAnswer: func(yes bool) {
+			c.keyCount = c.page.keyCount
 			answer := "n\n"
 			if yes {
 				answer = "y\n"
 			}
-			t.answers <- answer
+			c.answers <- answer
 		}}
-		t.page.question = t.lastQuestion
+		c.page.question = c.lastQuestion
 	}
-	if !t.page.window.Update(show) {
-		t.page.outputAfterClose.WriteString(text)
+	if !c.page.window.Update(show) {
+		c.page.outputAfterClose.WriteString(text)
 	}
 	return len(b), nil
 }
 
 // Read blocks until the user answers the confirmation prompt, and then supplies "y\n" or "n\n".
-func (t *commandIO) Read(b []byte) (int, error) {
-	if t.unread == "" {
+func (c *commandIO) Read(b []byte) (int, error) {
+	if c.unread == "" {
 		select {
-		case t.unread = <-t.answers:
-		case <-t.ctx.Done():
+		case c.unread = <-c.answers:
+		case <-c.ctx.Done():
 			return 0, io.EOF
 		}
 	}
-	n := copy(b, t.unread)
-	t.unread = t.unread[n:]
+	n := copy(b, c.unread)
+	c.unread = c.unread[n:]
 	return n, nil
 }
 

@@ -36,17 +36,17 @@ func (p *page) promptFilter() {
 }
 
 // setFilter shows only the children whose names contain filter, ignoring case.
-func (d *branch) setFilter(filter string) {
-	d.filter = filter
-	d.setChildren(d.allChildren)
+func (b *branch) setFilter(filter string) {
+	b.filter = filter
+	b.setChildren(b.allChildren)
 }
 
 // firstFiltered returns the first expanded znode that has a filter, or nil.
-func (d *branch) firstFiltered() *branch {
-	if d.filter != "" {
-		return d
+func (b *branch) firstFiltered() *branch {
+	if b.filter != "" {
+		return b
 	}
-	for _, sub := range d.expanded {
+	for _, sub := range b.expanded {
 		if found := sub.firstFiltered(); found != nil {
 			return found
 		}
@@ -54,9 +54,9 @@ func (d *branch) firstFiltered() *branch {
 	return nil
 }
 
-// clearFilters removes the filters of d and its expanded descendants.
-func (d *branch) clearFilters() {
-	for n := d.firstFiltered(); n != nil; n = d.firstFiltered() {
+// clearFilters removes the filters of b and its expanded descendants.
+func (b *branch) clearFilters() {
+	for n := b.firstFiltered(); n != nil; n = b.firstFiltered() {
 		n.setFilter("")
 	}
 }

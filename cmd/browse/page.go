@@ -88,8 +88,8 @@ func (p *page) selectedRow() int {
 	return p.row
 }
 
-// isLoading reports whether the children of d are not known yet.
-func (d *branch) isLoading() bool { return d != nil && !d.loaded && d.err == nil }
+// isLoading reports whether the children of b are not known yet.
+func (b *branch) isLoading() bool { return b != nil && !b.loaded && b.err == nil }
 
 // rows yields the rows of the tree, starting at row index from.
 func (p *page) rows(from int) func(yield func(treeRow) bool) {

@@ -49,13 +49,13 @@ func (p *page) Paste(text string) {
 	}
 }
 
-func (q *prompt) setInput(typed string) {
-	q.input = typed
-	if q.onChange != nil {
-		q.onChange(typed)
+func (p *prompt) setInput(typed string) {
+	p.input = typed
+	if p.onChange != nil {
+		p.onChange(typed)
 	}
 }
 
-func (q *prompt) rows(width int) []screen.Row {
-	return wrapToRows(q.question+q.input+"█", width, palette.Bold)
+func (p *prompt) rows(width int) []screen.Row {
+	return wrapToRows(p.question+p.input+"█", width, palette.Bold)
 }

@@ -32,33 +32,33 @@ type treeRow struct {
 
 func newBranch(path string) *branch { return &branch{path: path, collapsed: make(chan struct{})} }
 
-// index returns the sorted position of name in d.names and whether it is present.
-func (d *branch) index(name string) (int, bool) {
-	return slices.BinarySearchFunc(d.names, name, children.Compare)
+// index returns the sorted position of name in b.names and whether it is present.
+func (b *branch) index(name string) (int, bool) {
+	return slices.BinarySearchFunc(b.names, name, children.Compare)
 }
 
-// rowsBelow returns the number of rows that the displayed descendants of d occupy.
-func (d *branch) rowsBelow() int {
-	n := len(d.names)
-	for _, sub := range d.expanded {
+// rowsBelow returns the number of rows that the displayed descendants of b occupy.
+func (b *branch) rowsBelow() int {
+	n := len(b.names)
+	for _, sub := range b.expanded {
 		n += sub.rowsBelow()
 	}
 	return n
 }
 
-// descendantRows yields the rows of d's displayed descendants, omitting the first skip rows. depth is the
-// indentation level of d's children.
-func (d *branch) descendantRows(skip, depth int) iter.Seq[treeRow] {
-	return func(yield func(treeRow) bool) { d.yieldRows(&skip, depth, yield) }
+// descendantRows yields the rows of b's displayed descendants, omitting the first skip rows. depth is the
+// indentation level of b's children.
+func (b *branch) descendantRows(skip, depth int) iter.Seq[treeRow] {
+	return func(yield func(treeRow) bool) { b.yieldRows(&skip, depth, yield) }
 }
 
 // yieldRows implements descendantRows. It decrements *skip for each row that it omits, and returns false if
 // the consumer stopped the iteration.
-func (d *branch) yieldRows(skip *int, depth int, yield func(treeRow) bool) bool {
+func (b *branch) yieldRows(skip *int, depth int, yield func(treeRow) bool) bool {
 	next := 0
-	for _, sub := range d.expanded {
-		i, _ := d.index(ops.Base(sub.path))
-		if !d.yieldCollapsed(next, i, skip, depth, yield) {
+	for _, sub := range b.expanded {
+		i, _ := b.index(ops.Base(sub.path))
+		if !b.yieldCollapsed(next, i, skip, depth, yield) {
 			return false
 		}
 		next = i + 1
@@ -73,28 +73,28 @@ func (d *branch) yieldRows(skip *int, depth int, yield func(treeRow) bool) bool 
 			return false
 		}
 	}
-	return d.yieldCollapsed(next, len(d.names), skip, depth, yield)
+	return b.yieldCollapsed(next, len(b.names), skip, depth, yield)
 }
 
-// yieldCollapsed yields the rows of the collapsed children d.names[from:to].
-func (d *branch) yieldCollapsed(from, to int, skip *int, depth int, yield func(treeRow) bool) bool {
+// yieldCollapsed yields the rows of the collapsed children b.names[from:to].
+func (b *branch) yieldCollapsed(from, to int, skip *int, depth int, yield func(treeRow) bool) bool {
 	skipped := min(*skip, to-from)
 	*skip -= skipped
-	for _, name := range d.names[from+skipped : to] {
-		if !yield(treeRow{path: ops.Join(d.path, name), depth: depth}) {
+	for _, name := range b.names[from+skipped : to] {
+		if !yield(treeRow{path: ops.Join(b.path, name), depth: depth}) {
 			return false
 		}
 	}
 	return true
 }
 
-// rowIndex returns the index of path among the rows of d's descendants, and whether path has a row. If it has
+// rowIndex returns the index of path among the rows of b's descendants, and whether path has a row. If it has
 // none, the index is that of a nearby row.
-func (d *branch) rowIndex(path string) (int, bool) {
-	name, rest, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(path, d.path), "/"), "/")
-	i, found := d.index(name)
+func (b *branch) rowIndex(path string) (int, bool) {
+	name, rest, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(path, b.path), "/"), "/")
+	i, found := b.index(name)
 	n := i
-	for _, sub := range d.expanded {
+	for _, sub := range b.expanded {
 		switch at := children.Compare(ops.Base(sub.path), name); {
 		case at < 0:
 			n += sub.rowsBelow()
@@ -107,11 +107,11 @@ func (d *branch) rowIndex(path string) (int, bool) {
 }
 
 // find returns the expanded znode at path, or nil.
-func (d *branch) find(path string) *branch {
-	if d.path == path {
-		return d
+func (b *branch) find(path string) *branch {
+	if b.path == path {
+		return b
 	}
-	for _, sub := range d.expanded {
+	for _, sub := range b.expanded {
 		if zpath.Within(path, sub.path) {
 			return sub.find(path)
 		}
@@ -120,34 +120,34 @@ func (d *branch) find(path string) *branch {
 }
 
 // expand expands the collapsed child at path.
-func (d *branch) expand(path string) *branch {
+func (b *branch) expand(path string) *branch {
 	sub := newBranch(path)
-	i, _ := slices.BinarySearchFunc(d.expanded, ops.Base(path), func(s *branch, name string) int {
+	i, _ := slices.BinarySearchFunc(b.expanded, ops.Base(path), func(s *branch, name string) int {
 		return children.Compare(ops.Base(s.path), name)
 	})
-	d.expanded = slices.Insert(d.expanded, i, sub)
+	b.expanded = slices.Insert(b.expanded, i, sub)
 	return sub
 }
 
 // collapse collapses the child sub and stops watching it.
-func (d *branch) collapse(sub *branch) {
-	d.expanded = slices.DeleteFunc(d.expanded, func(s *branch) bool { return s == sub })
+func (b *branch) collapse(sub *branch) {
+	b.expanded = slices.DeleteFunc(b.expanded, func(s *branch) bool { return s == sub })
 	sub.stopWatching()
 }
 
-// stopWatching stops the watches of d and its expanded descendants.
-func (d *branch) stopWatching() {
-	close(d.collapsed)
-	for _, sub := range d.expanded {
+// stopWatching stops the watches of b and its expanded descendants.
+func (b *branch) stopWatching() {
+	close(b.collapsed)
+	for _, sub := range b.expanded {
 		sub.stopWatching()
 	}
 }
 
 // setChildren replaces the child list and collapses children that were deleted or filtered out.
-func (d *branch) setChildren(all listing) {
-	d.allChildren, d.names = all, all.namesContaining(d.filter)
-	d.expanded = slices.DeleteFunc(d.expanded, func(sub *branch) bool {
-		_, found := d.index(ops.Base(sub.path))
+func (b *branch) setChildren(all listing) {
+	b.allChildren, b.names = all, all.namesContaining(b.filter)
+	b.expanded = slices.DeleteFunc(b.expanded, func(sub *branch) bool {
+		_, found := b.index(ops.Base(sub.path))
 		if !found {
 			sub.stopWatching()
 		}

@@ -79,9 +79,9 @@ type invocation struct {
 	printedYAML                bool   // a YAML document was printed
 	missingPath, suggestedPath string // a path that does not exist, and a similar existing path to suggest
 
-	writesConfirmed bool            // the user has confirmed the command's writes
-	journalMark     *mutation.Mark  // journal mark for a command whose writes are not saved for undo, or nil
-	selectors       *selector.Tally // match counts of the command's patterns and other selectors, or nil
+	writesConfirmed bool                 // the user has confirmed the command's writes
+	journalMark     *mutation.NoUndoMark // journal mark for a command whose writes are not saved for undo, or nil
+	selectors       *selector.Tally      // match counts of the command's patterns and other selectors, or nil
 
 	timeoutUse   *timeoutUse     // nil without --timeout
 	errorNotices *pendingNotices // see [App.ErrorWarning]
@@ -257,10 +257,10 @@ type newlineTracker struct {
 	wroteAny bool // a byte was written
 }
 
-func (e *newlineTracker) Write(b []byte) (int, error) {
-	n, err := e.w.Write(b)
+func (t *newlineTracker) Write(b []byte) (int, error) {
+	n, err := t.w.Write(b)
 	if n > 0 {
-		e.midLine, e.wroteAny = b[n-1] != '\n', true
+		t.midLine, t.wroteAny = b[n-1] != '\n', true
 	}
 	return n, err
 }

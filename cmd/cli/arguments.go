@@ -82,39 +82,39 @@ func ownArguments(cmd *cobra.Command) []string {
 	return args
 }
 
-func (l *argumentResolver) resolve(kind spec.Kind, arg string) (string, error) {
+func (r *argumentResolver) resolve(kind spec.Kind, arg string) (string, error) {
 	switch kind {
 	case spec.Znode, spec.Pattern:
-		path, on, err := l.Znode(arg)
-		l.ensembles = append(l.ensembles, on)
+		path, on, err := r.Znode(arg)
+		r.ensembles = append(r.ensembles, on)
 		return path, err
 	case spec.File:
-		return l.File(arg)
+		return r.File(arg)
 	case spec.Source:
 		if strings.HasPrefix(arg, ":/") {
-			l.ensembles = append(l.ensembles, Ensemble{})
+			r.ensembles = append(r.ensembles, Ensemble{})
 		}
-		return l.Source(arg), nil
+		return r.Source(arg), nil
 	case spec.Location:
-		return l.Location(arg)
+		return r.Location(arg)
 	}
 	return arg, nil
 }
 
 // chooseEnsemble converts the CONTEXT: prefix of the znode arguments into --context. All paths must refer to
 // the same ensemble.
-func (l *argumentResolver) chooseEnsemble(cmd *cobra.Command, byFlag Ensemble) error {
-	i := slices.IndexFunc(l.ensembles, func(e Ensemble) bool { return e.Count() > 0 })
+func (r *argumentResolver) chooseEnsemble(cmd *cobra.Command, byFlag Ensemble) error {
+	i := slices.IndexFunc(r.ensembles, func(e Ensemble) bool { return e.Count() > 0 })
 	if i < 0 {
 		return nil
 	}
-	on := l.ensembles[i]
+	on := r.ensembles[i]
 	switch name := on.Context; {
 	case spec.Of(cmd).Access == spec.AccessLocal, spec.Has(cmd, spec.ShellOnly):
 		return UsageErrorf(cmd, "this command does not accept an ensemble prefix: remove '%[1]s:', or type ./%[1]s:/PATH if the prefix is really a znode name", name)
-	case byFlag == on && !slices.ContainsFunc(l.ensembles, func(e Ensemble) bool { return e != on && e.Count() > 0 }):
+	case byFlag == on && !slices.ContainsFunc(r.ensembles, func(e Ensemble) bool { return e != on && e.Count() > 0 }):
 		return nil
-	case byFlag.Count() > 0, slices.ContainsFunc(l.ensembles, func(e Ensemble) bool { return e != on }):
+	case byFlag.Count() > 0, slices.ContainsFunc(r.ensembles, func(e Ensemble) bool { return e != on }):
 		if byFlag.Count() == 0 {
 			return UsageErrorf(cmd, "all paths must be on one ensemble, but only some of them have the prefix '%[1]s:', which selects the context (saved connection) %[1]s: put '%[1]s:' before every path, or run a separate command for each ensemble; if the prefix is part of a znode name, type ./%[1]s:/PATH", name)
 		}

@@ -57,28 +57,28 @@ func (a *App) TwoStepSignals(parent context.Context) (ctx, begin context.Context
 //
 // Deprecated: zooctl declares its commands through an internal package.
 func Reads(codes ...int) map[string]string {
-	return spec.WithoutArgs(spec.Reads(spec.Exits(codes...)))
+	return spec.WithoutArgs(spec.Reads(spec.ExitCodes(codes...)))
 }
 
 // Writes returns the annotations of a command that writes znodes.
 //
 // Deprecated: see [Reads].
 func Writes(codes ...int) map[string]string {
-	return spec.WithoutArgs(spec.Writes(spec.Exits(codes...)))
+	return spec.WithoutArgs(spec.Writes(spec.ExitCodes(codes...)))
 }
 
 // Local returns the annotations of a command that opens no ZooKeeper session.
 //
 // Deprecated: see [Reads].
 func Local(codes ...int) map[string]string {
-	return spec.WithoutArgs(spec.Local(spec.Exits(codes...)))
+	return spec.WithoutArgs(spec.Local(spec.ExitCodes(codes...)))
 }
 
 // LocalCluster returns the annotations of a command about local clusters.
 //
 // Deprecated: see [Reads].
 func LocalCluster(more ...int) map[string]string {
-	return spec.WithoutArgs(spec.LocalCluster(spec.Exits(more...)))
+	return spec.WithoutArgs(spec.LocalCluster(spec.ExitCodes(more...)))
 }
 
 // WithEnv makes a command accept '-o env'.

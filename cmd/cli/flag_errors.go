@@ -76,7 +76,7 @@ func (a *App) unknownFlag(cmd *cobra.Command, flag string) error {
 	case token.IsNumber(flag), takesText && similar == "" && !isLong && !shortFlagsPattern().MatchString(word):
 		return dashValueError(cmd, reason)
 	case s.Hint != "":
-	case similar != "" && !guess.LimitsHolders(cmd, flag):
+	case similar != "" && !guess.MayMeanSemaphore(cmd, flag):
 		s = guess.Suggestion{Hint: "did you mean '" + similar + "'?", Example: guess.Example(cmd, similar)}
 	default:
 		// This invocation's tree has only one top-level command, so look for siblings in a complete tree.

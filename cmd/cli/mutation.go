@@ -121,7 +121,7 @@ func (a *App) CheckWritable(cmd *cobra.Command) error {
 }
 
 // SaveForeignValue journals a value that a recipe did not write but is about to delete or replace. See
-// [mutation.Mark.SaveForeignValue].
+// [mutation.NoUndoMark.SaveForeignValue].
 func (a *App) SaveForeignValue(ctx context.Context, conn *ops.Conn, path string, next []byte, isOwn func([]byte) bool) error {
 	return a.Line.journalMark.SaveForeignValue(ctx, conn, path, next, isOwn)
 }

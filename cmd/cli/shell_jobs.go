@@ -17,7 +17,7 @@ import (
 )
 
 // Job is a command running in the background of a shell.
-type Job = subprocess.Line
+type Job = subprocess.BackgroundJob
 
 // StartJob runs a command line in the background on its own sessions. Its stdout goes to out, as does its
 // stderr on a terminal.

@@ -34,7 +34,7 @@ type ShellState struct {
 	InShell          bool                      // commands are run by zooctl's shell
 	Ensemble         Ensemble                  // the shell's current ensemble
 	PreviousEnsemble Ensemble                  // where 'use -' goes
-	pinnedEnsemble   *target.Kept              // the ensemble fixed by [App.KeepEnsemble]; nil outside a shell and browse
+	pinnedEnsemble   *target.PinnedEnsemble    // the ensemble fixed by [App.KeepEnsemble]; nil outside a shell and browse
 	checkedVariables atomic.Bool               // the variables that select the ensemble were checked for a conflict
 	originIgnored    bool                      // a script selected servers of a context without that context's safeguards
 	Interactive      bool                      // a user enters the commands, at a prompt or in browse
@@ -46,7 +46,7 @@ type ShellState struct {
 	Typed            func() []string           // the lines typed at the prompt, oldest first
 	Exited           bool                      // 'exit' has run
 	ExitStatus       int                       // the status that 'exit' was given
-	Jobs             subprocess.Lines          // background jobs
+	Jobs             subprocess.BackgroundJobs // background jobs
 	isBackgroundJob  bool                      // this is a background job, which receives no signals
 	shownEquivalents map[string]bool           // the zooctl equivalents of zkCli.sh commands that were shown already
 	Muted            atomic.Int32              // while above 0, a child or the line editor handles signals

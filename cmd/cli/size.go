@@ -10,21 +10,21 @@ import (
 type byteSize config.Size
 
 // Set parses s.
-func (n *byteSize) Set(s string) error {
+func (b *byteSize) Set(s string) error {
 	v, err := config.ParseSize(s)
 	if err == nil {
-		*n = byteSize(v)
+		*b = byteSize(v)
 	}
 	return err
 }
 
-// String formats n, or returns "" if n is zero.
-func (n *byteSize) String() string {
-	if *n == 0 {
+// String formats b, or returns "" if b is zero.
+func (b *byteSize) String() string {
+	if *b == 0 {
 		return ""
 	}
-	return strconv.Itoa(int(*n))
+	return strconv.Itoa(int(*b))
 }
 
 // Type returns the value's type name for help.
-func (n *byteSize) Type() string { return "size" }
+func (b *byteSize) Type() string { return "size" }

@@ -21,7 +21,7 @@ type (
 // resolverOf returns an ensemble resolver configured from the invocation's flags and shell state.
 func resolverOf(a *App) *target.Resolver {
 	return &target.Resolver{
-		Getenv: a.Shell.Getenv, Named: a.Line.Ensemble, Shell: a.Shell.Ensemble, Kept: a.Shell.pinnedEnsemble,
+		Getenv: a.Shell.Getenv, Named: a.Line.Ensemble, Shell: a.Shell.Ensemble, Pinned: a.Shell.pinnedEnsemble,
 		Flags:          append(slices.Clip(a.outerFlags), a.Line.boundFlags()),
 		ConnectTimeout: target.Timeout{Value: time.Duration(a.connectTimeout), Given: a.IsSet["connect-timeout"]},
 		SessionTimeout: target.Timeout{Value: time.Duration(a.sessionTimeout), Given: a.IsSet["session-timeout"]},
@@ -31,8 +31,8 @@ func resolverOf(a *App) *target.Resolver {
 
 // boundFlags returns the invocation's explicit connection flags and the ensemble that they are restricted to,
 // if any.
-func (l *invocation) boundFlags() target.BoundFlags {
-	return target.BoundFlags{Settings: explicitConnectionFlags(l.flags), For: l.authFlagsScope}
+func (in *invocation) boundFlags() target.BoundFlags {
+	return target.BoundFlags{Settings: explicitConnectionFlags(in.flags), For: in.authFlagsScope}
 }
 
 // Target resolves the invocation's ensemble and caches the result.
@@ -81,10 +81,10 @@ func (a *App) NamedEnsemble(name string) (Ensemble, error) { return resolverOf(a
 func (a *App) KeepEnsemble() (restore func()) {
 	a.warnOfEnsembleConflict()
 	ensemble, before := a.Shell.Ensemble, a.Shell.pinnedEnsemble
-	if kept, named := resolverOf(a).KeepChosen(); kept != nil {
-		a.Shell.pinEnsemble(kept)
+	if pinned, named := resolverOf(a).PinChosen(); pinned != nil {
+		a.Shell.pinEnsemble(pinned)
 		if named {
-			a.Line.authFlagsScope = kept.Ensemble // authentication and TLS flags do not carry over to another ensemble after 'use'
+			a.Line.authFlagsScope = pinned.Ensemble // authentication and TLS flags do not carry over to another ensemble after 'use'
 		}
 	}
 	return func() { a.Shell.Ensemble, a.Shell.pinnedEnsemble = ensemble, before }
@@ -94,12 +94,12 @@ func (a *App) KeepEnsemble() (restore func()) {
 // used, an interactive shell keeps that context's safeguards and credentials. A script drops them with a warning.
 func (a *App) UseEnsemble(e Ensemble) {
 	r := resolverOf(a)
-	kept, origin := r.KeepAsMember(e)
+	pinned, origin := r.PinAsMember(e)
 	a.Shell.originIgnored = origin != nil && !a.atPrompt()
 	if a.Shell.originIgnored {
-		kept = r.Keep(e)
+		pinned = r.Pin(e)
 	}
-	a.Shell.pinEnsemble(kept)
+	a.Shell.pinEnsemble(pinned)
 	if origin == nil || (!origin.ReadOnly && !origin.Protected) {
 		return
 	}
@@ -121,9 +121,9 @@ func (a *App) restoreSafeguards() {
 	}
 }
 
-func (s *ShellState) pinEnsemble(kept *target.Kept) {
-	kept.Demo = s.Demo != nil && s.pinnedEnsemble == nil
-	s.Ensemble, s.pinnedEnsemble = kept.Ensemble, kept
+func (s *ShellState) pinEnsemble(pinned *target.PinnedEnsemble) {
+	pinned.Demo = s.Demo != nil && s.pinnedEnsemble == nil
+	s.Ensemble, s.pinnedEnsemble = pinned.Ensemble, pinned
 }
 
 // isDemo reports whether servers is the connection string of this shell's demo cluster.

@@ -62,7 +62,7 @@ Exit codes:
   zooctl cluster run -n 3 --tick 10ms -- go test -count=1 ./...
   zooctl cluster run -n 3 --chaos --seed app.yaml -- ./job.sh
   zooctl cluster run --sweep -- python check_counter.py`,
-		Annotations: spec.LocalCluster(spec.Program, spec.Exits(exit.No, exit.BadData)),
+		Annotations: spec.LocalCluster(spec.Program, spec.ExitCodes(exit.No, exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			before, argv, err := cli.CutAtDash(cmd, args)
 			if clusterSpec.Ports != nil && !cmd.Flags().Changed("size") {

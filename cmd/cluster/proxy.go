@@ -56,7 +56,7 @@ Exit codes:
   zooctl proxy --listen 3181 --summary
   zooctl proxy --require-faults --fault 'lose-reply create /locks/** at 1' -- pytest`,
 		GroupID:     cli.GroupHealth,
-		Annotations: spec.MayWrite(spec.Program, spec.Exits(exit.No, exit.CannotCreate)),
+		Annotations: spec.MayWrite(spec.Program, spec.ExitCodes(exit.No, exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			before, argv, err := cli.CutAtDash(cmd, args)
 			if err == nil {

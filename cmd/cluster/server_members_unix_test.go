@@ -46,78 +46,78 @@ func newServerGroup(t *testing.T) *serverGroup {
 	return f
 }
 
-func (f *serverGroup) file(kind string, id int) string {
-	return filepath.Join(f.dir, fmt.Sprint(kind, id))
+func (g *serverGroup) file(kind string, id int) string {
+	return filepath.Join(g.dir, fmt.Sprint(kind, id))
 }
-func (f *serverGroup) address(id int) string { return fmt.Sprint("127.0.0.1:", f.ports[id]) }
+func (g *serverGroup) address(id int) string { return fmt.Sprint("127.0.0.1:", g.ports[id]) }
 
 // start launches one server for each of the given ids. Each server's configuration file has a "server.N" line for every
 // ID in the members slice.
-func (f *serverGroup) start(members []int, ids ...int) {
+func (g *serverGroup) start(members []int, ids ...int) {
 	for _, id := range ids {
-		text := fmt.Sprintf("initLimit=10\nsyncLimit=5\nadmin.enableServer=false\ndataDir=%s\nclientPort=%d\nzooctl.secretFile=%s\n", f.file("data", id), f.ports[id], f.file("secret", 0))
+		text := fmt.Sprintf("initLimit=10\nsyncLimit=5\nadmin.enableServer=false\ndataDir=%s\nclientPort=%d\nzooctl.secretFile=%s\n", g.file("data", id), g.ports[id], g.file("secret", 0))
 		for _, m := range members {
-			text += fmt.Sprintf("server.%d=127.0.0.1:%d:%d\n", m, f.ports[5+m], f.ports[10+m])
+			text += fmt.Sprintf("server.%d=127.0.0.1:%d:%d\n", m, g.ports[5+m], g.ports[10+m])
 		}
-		cmdtest.WriteFile(f.t, f.file("cfg", id), text+f.extra)
-		log, err := os.Create(f.file("log", id))
-		require.NoError(f.t, err)
+		cmdtest.WriteFile(g.t, g.file("cfg", id), text+g.extra)
+		log, err := os.Create(g.file("log", id))
+		require.NoError(g.t, err)
 		ctx, stop := context.WithCancel(context.Background())
 		s := &runningServer{stop: stop, ended: make(chan struct{})}
-		f.running[id] = s
+		g.running[id] = s
 		go func() {
 			defer close(s.ended)
 			defer log.Close()
-			s.err = localcluster.Serve(ctx, localcluster.ServeOptions{Config: f.file("cfg", id), ID: id, Log: log})
+			s.err = localcluster.Serve(ctx, localcluster.ServeOptions{Config: g.file("cfg", id), ID: id, Log: log})
 		}()
 	}
 }
 
-func (f *serverGroup) stop(ids ...int) {
+func (g *serverGroup) stop(ids ...int) {
 	for _, id := range ids {
-		if s := f.running[id]; s != nil {
+		if s := g.running[id]; s != nil {
 			s.stop()
 			<-s.ended
-			delete(f.running, id)
-			if f.t.Failed() {
-				f.t.Logf("server %d: %v\n%s", id, s.err, f.awaitLog(id, ""))
+			delete(g.running, id)
+			if g.t.Failed() {
+				g.t.Logf("server %d: %v\n%s", id, s.err, g.awaitLog(id, ""))
 			}
 		}
 	}
 }
 
 // awaitDataError waits for a server to exit because its data is unusable, and returns the error message.
-func (f *serverGroup) awaitDataError(id int) string {
-	f.t.Helper()
-	<-f.running[id].ended
-	err := f.running[id].err
-	require.ErrorIs(f.t, err, localcluster.ErrData, "exit of server %d", id)
+func (g *serverGroup) awaitDataError(id int) string {
+	g.t.Helper()
+	<-g.running[id].ended
+	err := g.running[id].err
+	require.ErrorIs(g.t, err, localcluster.ErrData, "exit of server %d", id)
 	return err.Error()
 }
 
-func (f *serverGroup) awaitLog(id int, text string) (log string) {
-	f.t.Helper()
-	testwait.Until(f.t, fmt.Sprintf("server %d logs %q", id, text), func() bool {
-		b, _ := os.ReadFile(f.file("log", id))
+func (g *serverGroup) awaitLog(id int, text string) (log string) {
+	g.t.Helper()
+	testwait.Until(g.t, fmt.Sprintf("server %d logs %q", id, text), func() bool {
+		b, _ := os.ReadFile(g.file("log", id))
 		log = string(b)
 		return strings.Contains(log, text)
 	})
 	return log
 }
 
-func (f *serverGroup) moveAway(folder string) {
-	f.t.Helper()
-	require.NoError(f.t, os.Rename(folder, filepath.Join(f.t.TempDir(), "old")))
+func (g *serverGroup) moveAway(folder string) {
+	g.t.Helper()
+	require.NoError(g.t, os.Rename(folder, filepath.Join(g.t.TempDir(), "old")))
 }
 
-func (f *serverGroup) wipe(id int) { f.moveAway(filepath.Join(f.file("data", id), "zooctl")) }
+func (g *serverGroup) wipe(id int) { g.moveAway(filepath.Join(g.file("data", id), "zooctl")) }
 
 // retryOn runs op on a connection to one server. It retries until op succeeds, because membership changes
 // interrupt connections.
-func (f *serverGroup) retryOn(id int, op func(*ops.Conn) error) {
-	f.t.Helper()
-	testwait.Until(f.t, fmt.Sprintf("server %d serves", id), func() bool {
-		conn, err := ops.Dial(f.t.Context(), ops.Config{Servers: []string{f.address(id)}})
+func (g *serverGroup) retryOn(id int, op func(*ops.Conn) error) {
+	g.t.Helper()
+	testwait.Until(g.t, fmt.Sprintf("server %d serves", id), func() bool {
+		conn, err := ops.Dial(g.t.Context(), ops.Config{Servers: []string{g.address(id)}})
 		if err != nil {
 			return false
 		}
@@ -126,23 +126,23 @@ func (f *serverGroup) retryOn(id int, op func(*ops.Conn) error) {
 	})
 }
 
-func (f *serverGroup) write(id int, path string) {
-	f.t.Helper()
-	f.retryOn(id, func(conn *ops.Conn) error {
-		if _, err := conn.Create(f.t.Context(), path, nil, ops.CreateOptions{}); !errors.Is(err, ops.ErrNodeExists) {
+func (g *serverGroup) write(id int, path string) {
+	g.t.Helper()
+	g.retryOn(id, func(conn *ops.Conn) error {
+		if _, err := conn.Create(g.t.Context(), path, nil, ops.CreateOptions{}); !errors.Is(err, ops.ErrNodeExists) {
 			return err
 		}
 		return nil
 	})
 }
 
-func (f *serverGroup) requireZnode(name string, ids ...int) {
-	f.t.Helper()
+func (g *serverGroup) requireZnode(name string, ids ...int) {
+	g.t.Helper()
 	for _, id := range ids {
-		f.retryOn(id, func(conn *ops.Conn) error {
-			names, err := conn.FreshChildren(f.t.Context(), "/")
+		g.retryOn(id, func(conn *ops.Conn) error {
+			names, err := conn.FreshChildren(g.t.Context(), "/")
 			if err == nil {
-				require.Contains(f.t, names, name, "children of / on server %d", id)
+				require.Contains(g.t, names, name, "children of / on server %d", id)
 			}
 			return err
 		})
@@ -171,11 +171,11 @@ func TestServerWithStandaloneDataRefusesToJoinEnsemble(t *testing.T) {
 }
 
 // prepareSingleServer creates the data directory of a one-server ensemble that allows reconfiguration.
-func (f *serverGroup) prepareSingleServer() {
-	f.extra = "reconfigEnabled=true\nstandaloneEnabled=false\nskipACL=yes\n"
-	f.start([]int{1}, 1)
-	f.write(1, "/kept")
-	f.stop(1)
+func (g *serverGroup) prepareSingleServer() {
+	g.extra = "reconfigEnabled=true\nstandaloneEnabled=false\nskipACL=yes\n"
+	g.start([]int{1}, 1)
+	g.write(1, "/kept")
+	g.stop(1)
 }
 
 func TestReconfigAddsMembersToOneServerEnsemble(t *testing.T) {

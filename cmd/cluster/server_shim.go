@@ -32,7 +32,7 @@ zooctl binary, or $ZOOCTL if it is set.
 		Example: `  zooctl server shim ~/zookeeper
   PATH=$HOME/zookeeper/bin:$PATH ZOOKEEPER_PATH=$HOME/zookeeper pytest
   ~/zookeeper/bin/zkCli.sh -server zk1:2181 ls /`,
-		Annotations: spec.Local(spec.File, spec.WritesLastArgument, spec.Exits(exit.BadData)),
+		Annotations: spec.Local(spec.File, spec.WritesLastArgument, spec.ExitCodes(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			dir, err := filepath.Abs(args[0])
 			if err != nil {

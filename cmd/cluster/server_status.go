@@ -27,7 +27,7 @@ Exit codes:
   1   the server is unreachable or is not serving clients`,
 		Example: `  zooctl server status --config zoo.cfg
   zooctl server status --config zoo.cfg -o json`,
-		Annotations: spec.Local(spec.Exits(exit.No, exit.BadData, exit.NotFound)),
+		Annotations: spec.Local(spec.ExitCodes(exit.No, exit.BadData, exit.NotFound)),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.Config == "" {
 				return cli.UsageErrorf(cmd, "--config is missing: expected the path of a zoo.cfg")

@@ -42,25 +42,25 @@ func (f *sweepFlags) addTo(cmd *cobra.Command) {
 type sweepRules []string
 
 // Set adds a rule without validating it. Validation happens in [sweepFlags.parse].
-func (f *sweepRules) Set(text string) error {
-	*f = append(*f, text)
+func (r *sweepRules) Set(text string) error {
+	*r = append(*r, text)
 	return nil
 }
 
 // Append, Replace and GetSlice implement pflag.SliceValue, which marks the flag as a list.
-func (f *sweepRules) Append(text string) error { return f.Set(text) }
+func (r *sweepRules) Append(text string) error { return r.Set(text) }
 
-func (f *sweepRules) Replace(texts []string) error {
-	*f = texts
+func (r *sweepRules) Replace(texts []string) error {
+	*r = texts
 	return nil
 }
 
-func (f *sweepRules) GetSlice() []string { return *f }
+func (r *sweepRules) GetSlice() []string { return *r }
 
-func (f *sweepRules) String() string { return strings.Join(*f, "; ") }
+func (r *sweepRules) String() string { return strings.Join(*r, "; ") }
 
 // Type returns "" so that help does not show the rule as a separate argument.
-func (f *sweepRules) Type() string { return "" }
+func (r *sweepRules) Type() string { return "" }
 
 // parse returns the sweep that the command's flags describe. It also applies the defaults of --sweep=all to
 // clusterSpec.

@@ -26,26 +26,26 @@ type barrierFlags struct {
 	id          string
 }
 
-func (c *barrierFlags) addFlags(cmd *cobra.Command) {
-	cmd.Flags().IntVarP(&c.memberCount, "members", "n", 0, "wait for `N` processes, including this one")
-	cmd.Flags().StringVar(&c.round, "round", "", "`NAME`: wait only for processes that use the same round name; each round has its own znode below PATH")
-	cmd.Flags().StringVar(&c.id, "id", "", "count processes with the same `ID` only once, for example after a restart")
+func (f *barrierFlags) addFlags(cmd *cobra.Command) {
+	cmd.Flags().IntVarP(&f.memberCount, "members", "n", 0, "wait for `N` processes, including this one")
+	cmd.Flags().StringVar(&f.round, "round", "", "`NAME`: wait only for processes that use the same round name; each round has its own znode below PATH")
+	cmd.Flags().StringVar(&f.id, "id", "", "count processes with the same `ID` only once, for example after a restart")
 }
 
 // barrierPath validates the flags and returns the barrier's path, including --round. It marks the command's
 // context if the path is a named round.
-func (c *barrierFlags) barrierPath(cmd *cobra.Command, path string) (string, error) {
-	if c.memberCount < 1 {
+func (f *barrierFlags) barrierPath(cmd *cobra.Command, path string) (string, error) {
+	if f.memberCount < 1 {
 		return "", cli.UsageErrorf(cmd, "-n N is missing or less than 1; specify the number of processes to wait for")
 	}
-	if c.id == "" && cmd.Flags().Changed("id") {
+	if f.id == "" && cmd.Flags().Changed("id") {
 		return "", cli.UsageErrorf(cmd, "--id is empty")
 	}
 	if !cmd.Flags().Changed("round") {
 		return path, nil
 	}
 	cmd.SetContext(recipelayout.AsNamedRound(cmd.Context()))
-	return path, cli.CheckName(cmd, "--round", c.round, func(name string) { path = ops.Join(path, name) })
+	return path, cli.CheckName(cmd, "--round", f.round, func(name string) { path = ops.Join(path, name) })
 }
 
 // listArrivalsOnTimeout calls enter. If enter times out, it prints the members that have arrived at the

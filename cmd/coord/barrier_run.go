@@ -46,7 +46,7 @@ Exit codes:
   75  the -w timeout expired, or CMD succeeded but the --leave-wait timeout expired`,
 		Example: `  zooctl barrier run /job/reduce -n 3 -- ./reduce.sh
   zooctl barrier run /job/nightly -n 3 --round "$(date +%F)" -w 10m -- ./job.sh`,
-		Annotations: spec.Writes(spec.Znode, spec.Program, spec.Exits(exit.No)),
+		Annotations: spec.Writes(spec.Znode, spec.Program, spec.ExitCodes(exit.No)),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		path, err := barrierOpts.barrierPath(cmd, paths[0])
 		if err != nil {

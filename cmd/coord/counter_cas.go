@@ -26,7 +26,7 @@ Exit codes:
   66  the counter does not exist`,
 		Example: `  zooctl counter cas /schema/version 4 5 && ./migrate-to-5.sh
   zooctl counter cas /schema/version 4 5 --format int64`,
-		Annotations: spec.Writes(spec.Znode, spec.Word, spec.Word, spec.Exits(exit.No)),
+		Annotations: spec.Writes(spec.Znode, spec.Word, spec.Word, spec.ExitCodes(exit.No)),
 	}, func(ctx context.Context, _ *ops.Conn, k *counter.Counter, n []int64) (int64, error) {
 		now, swapped, err := k.Swap(ctx, n[0], n[1])
 		if err == nil && !swapped {

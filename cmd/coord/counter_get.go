@@ -26,7 +26,7 @@ Exit codes:
   66  the counter does not exist`,
 		Example: `  zooctl counter get /stats/done
   zooctl counter get /stock/apples --format int64`,
-		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
+		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData)),
 	}, func(ctx context.Context, _ *ops.Conn, k *counter.Counter, _ []int64) (int64, error) {
 		return k.Get(ctx)
 	})

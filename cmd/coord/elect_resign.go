@@ -34,7 +34,7 @@ Exit codes:
   1   there is no leader, or the leader's ID does not match --id`,
 		Example: `  zooctl elect resign /leaders/billing
   zooctl elect resign /leaders/billing --id db2 -w 30s`,
-		Annotations: spec.Writes(spec.Znode, spec.Exits(exit.No), spec.CreatesNothing),
+		Annotations: spec.Writes(spec.Znode, spec.ExitCodes(exit.No), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			var leader *election.Leader // kept across retries, so that a retry does not ask the next leader to resign

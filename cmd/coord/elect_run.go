@@ -42,7 +42,7 @@ Exit codes:
   79  leadership was lost`,
 		Example: `  zooctl elect run /leaders/billing --id "$(hostname)" -- ./billing
   zooctl elect run /leaders/cron --rejoin --on-lost ./alert.sh -- ./cron`,
-		Annotations: spec.Writes(spec.Znode, spec.Program, spec.TemporaryWritesOnly, spec.Topic("fencing")),
+		Annotations: spec.Writes(spec.Znode, spec.Program, spec.TemporaryWritesOnly, spec.HelpTopic("fencing")),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		electionFlags.Kind = recipes.Latch
 		if selector {

@@ -35,7 +35,7 @@ stale leader. If the output is read slowly, intermediate leaders may be skipped,
 leader is always printed.`,
 		Example: `  zooctl elect watch /leaders/db
   zooctl elect watch /leaders/db | while read -r id _; do ./dns.sh "$id"; done`,
-		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
+		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
 			defer stop()

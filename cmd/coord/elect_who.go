@@ -28,7 +28,7 @@ Exit codes:
   1   there is no leader`,
 		Example: `  zooctl elect who /leaders/billing
   test "$(zooctl elect who /leaders/billing)" = "$(hostname)" && echo "I lead"`,
-		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.No, exit.BadData), spec.IfEmpty("no leader")),
+		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.No, exit.BadData), spec.IfEmpty("no leader")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				l, err := election.Current(ctx, conn, a.Path(args[0]))

@@ -34,7 +34,7 @@ Exit codes:
   73  a znode exists at PATH`,
 		Example: `  zooctl latch create /loaded 4
   zooctl rm -r /loaded; zooctl latch create /loaded 4`,
-		Annotations: spec.Writes(spec.Znode, spec.Word, spec.Exits(exit.CannotCreate)),
+		Annotations: spec.Writes(spec.Znode, spec.Word, spec.ExitCodes(exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			n, err := strconv.Atoi(args[1])
 			if err != nil || n < 1 {

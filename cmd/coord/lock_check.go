@@ -33,7 +33,7 @@ Exit codes:
   79  a lock is lost`,
 		Example: `  zooctl lock check || exit
   for f in *.csv; do zooctl lock check || exit; ./load "$f"; done`,
-		Annotations: spec.Reads(spec.Exits(exit.Lost)),
+		Annotations: spec.Reads(spec.ExitCodes(exit.Lost)),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if a.Shell.Getenv(hold.EnvHold) == "" && len(a.EnclosingLocks()) > 0 {
 				return checkInheritedLocks(a, cmd)

@@ -38,7 +38,7 @@ Exit codes:
   79  the lock was lost`,
 		Example: `  for f in *.csv; do ./load "$f"; if zooctl lock contended; then break; fi; done
   zooctl lock contended || echo "nobody is waiting"`,
-		Annotations: spec.Reads(spec.Exits(exit.No)),
+		Annotations: spec.Reads(spec.ExitCodes(exit.No)),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			nodes := a.Shell.Getenv(recipes.EnvLockNode)
 			if nodes == "" {

@@ -43,7 +43,7 @@ Exit codes:
   1   a problem was found (informational notes do not count)`,
 		Example: `  zooctl lock doctor /locks/nightly
   zooctl lock doctor /locks/nightly --session-timeout 4s -o json`,
-		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.No), spec.IfEmpty("no problem found")),
+		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.No), spec.IfEmpty("no problem found")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				found, err := recipes.Examine(ctx, conn, a.Path(args[0]))

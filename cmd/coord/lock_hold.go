@@ -70,7 +70,7 @@ Exit codes:
   75  the lock is busy (with --try), or the -w timeout expired`,
 		Example: `  lock=$(zooctl lock hold /locks/nightly --pid $$ -w 30s) || exit; eval "$lock"
   for f in *.csv; do zooctl lock check || exit; ./load "$f"; done`,
-		Annotations: spec.Writes(spec.Znode, spec.OutputForEval, spec.TemporaryWritesOnly, spec.Exits(exit.CannotCreate), spec.Topic("fencing")),
+		Annotations: spec.Writes(spec.Znode, spec.OutputForEval, spec.TemporaryWritesOnly, spec.ExitCodes(exit.CannotCreate), spec.HelpTopic("fencing")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if a.CanPrompt() { // the background process has no terminal, so it shows its queue position only with --verbose
 				if err := cmd.Flags().Set("verbose", "true"); err != nil {

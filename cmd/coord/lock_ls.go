@@ -39,7 +39,7 @@ interrupted, timed out (exceeded --max-hold), aborted (the command did not start
 was lost or the machine failed).`,
 		Example: `  zooctl lock ls /locks/nightly
   zooctl lock ls /locks/nightly --history`,
-		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no holder and no waiter")),
+		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData), spec.IfEmpty("no holder and no waiter")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				if history {

@@ -41,7 +41,7 @@ Exit codes:
   79  a lock was lost earlier, so another client may have held it meanwhile`,
 		Example: `  lock=$(zooctl lock hold /locks/nightly --pid $$) || exit; eval "$lock"
   ./load *.csv; eval "$(zooctl lock release)"; ./report`,
-		Annotations: spec.Local(spec.Znode.ZeroOrMore(), spec.OutputForEval, spec.Exits(exit.NotFound, exit.Unavailable, exit.NotNow, exit.Lost)),
+		Annotations: spec.Local(spec.Znode.ZeroOrMore(), spec.OutputForEval, spec.ExitCodes(exit.NotFound, exit.Unavailable, exit.NotNow, exit.Lost)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			files, err := scriptLockFiles(a, cmd)
 			if err != nil {

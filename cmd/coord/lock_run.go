@@ -38,7 +38,7 @@ Exit codes:
 		Example: `  zooctl lock run /locks/nightly -w 30s -- ./nightly.sh
   zooctl lock run /locks/schema-42 --once -- ./migrate.sh 42
   zooctl lock run /locks/report --once-per 1d -- ./report`,
-		Annotations: spec.Writes(spec.Znode.OneOrMore(), spec.Program, spec.TemporaryWritesOnly, spec.Topic("fencing")),
+		Annotations: spec.Writes(spec.Znode.OneOrMore(), spec.Program, spec.TemporaryWritesOnly, spec.HelpTopic("fencing")),
 	}, cli.ManyPaths, func(cmd *cobra.Command, paths, argv []string) error {
 		if err := checkDurationAfterTryFlag(a, cmd, paths); err != nil {
 			return err

@@ -63,7 +63,7 @@ Waiting clients are listed in queue order. JSON output also includes the total a
 counts.`,
 		Example: `  zooctl semaphore ls /limits/downloads
   zooctl semaphore ls -o json /limits/downloads`,
-		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no holder and no waiter")),
+		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData), spec.IfEmpty("no holder and no waiter")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				n, holders, waiters, err := recipes.Permits(ctx, conn, a.Path(args[0]))

@@ -30,7 +30,7 @@ Exit codes:
   79  the permit was lost and CMD was terminated; zooctl reports whether CMD stopped before another client acquired the permit`,
 		Example: `  zooctl semaphore run /limits/downloads --permits 3 -- ./download.sh
   zooctl semaphore run /limits/reindex --permits 1 -w 10m -- ./reindex.sh`,
-		Annotations: spec.Writes(spec.Znode, spec.Program, spec.TemporaryWritesOnly, spec.Topic("fencing")),
+		Annotations: spec.Writes(spec.Znode, spec.Program, spec.TemporaryWritesOnly, spec.HelpTopic("fencing")),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		if permits < 1 {
 			return cli.UsageErrorf(cmd, "--permits N is required and must be at least 1")

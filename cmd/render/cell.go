@@ -44,16 +44,16 @@ func styledCell(t palette.Text) cell { return cell{text: t.Plain, spans: t.Spans
 func (c cell) styled() palette.Text { return palette.Text{Plain: c.text, Spans: c.spans} }
 
 // formatCell formats v: readable on a terminal, exact in a pipe.
-func (p *textWriter) formatCell(v any) cell {
+func (w *textWriter) formatCell(v any) cell {
 	switch v := v.(type) {
 	case nil:
 		return cell{}
 	case cell:
 		return v
 	case string:
-		return cell{text: p.sanitize(v)}
+		return cell{text: w.sanitize(v)}
 	case palette.Text:
-		return styledCell(v.Map(p.sanitize))
+		return styledCell(v.Map(w.sanitize))
 	case State:
 		style := palette.Plain
 		if v.Bad {
@@ -61,21 +61,21 @@ func (p *textWriter) formatCell(v any) cell {
 		} else if v.Good {
 			style = palette.Good
 		}
-		return styledCell(style.Text(p.sanitize(v.Word)))
+		return styledCell(style.Text(w.sanitize(v.Word)))
 	case Size:
-		return cell{text: v.Text(p.terminal), isNumber: true}
+		return cell{text: v.Text(w.terminal), isNumber: true}
 	case Hex:
 		return cell{text: string(v.appendTo(nil))}
 	case Span:
-		return cell{text: p.formatDuration(time.Duration(v)), isNumber: true}
+		return cell{text: w.formatDuration(time.Duration(v)), isNumber: true}
 	case Age:
-		return cell{text: p.formatAge(time.Time(v))}
+		return cell{text: w.formatAge(time.Time(v))}
 	case time.Time:
-		return cell{text: p.formatTime(v)}
+		return cell{text: w.formatTime(v)}
 	case bool:
 		return cell{text: strconv.FormatBool(v)}
 	}
-	return cell{text: p.sanitize(fmt.Sprint(v)), isNumber: true}
+	return cell{text: w.sanitize(fmt.Sprint(v)), isNumber: true}
 }
 
 func (h Hex) appendTo(b []byte) []byte { return strconv.AppendUint(append(b, "0x"...), uint64(h), 16) }
@@ -89,8 +89,8 @@ func (s Size) Text(terminal bool) string {
 }
 
 // sanitize keeps s on one line, and escapes control characters on a terminal.
-func (p *textWriter) sanitize(s string) string {
-	if p.terminal {
+func (w *textWriter) sanitize(s string) string {
+	if w.terminal {
 		return Escape(s)
 	}
 	for i := range len(s) {
@@ -145,13 +145,13 @@ func isControl(r rune) bool {
 }
 
 // paint applies style to s if colour is enabled.
-func (p *textWriter) paint(style palette.Style, s string) string {
-	return p.renderStyled(style.Text(s))
+func (w *textWriter) paint(style palette.Style, s string) string {
+	return w.renderStyled(style.Text(s))
 }
 
 // renderStyled renders t, with its styles if colour is enabled.
-func (p *textWriter) renderStyled(t palette.Text) string {
-	if !p.colour {
+func (w *textWriter) renderStyled(t palette.Text) string {
+	if !w.colour {
 		return t.Plain
 	}
 	return t.Painted()
@@ -159,32 +159,32 @@ func (p *textWriter) renderStyled(t palette.Text) string {
 
 // formatTime formats t: relative to now on a terminal, exact in a pipe. The zero time and ZooKeeper's time 0 mean
 // never.
-func (p *textWriter) formatTime(t time.Time) string {
+func (w *textWriter) formatTime(t time.Time) string {
 	if t.IsZero() || t.UnixMilli() == 0 {
 		return "-"
 	}
-	if !p.terminal {
+	if !w.terminal {
 		return t.UTC().Format("2006-01-02T15:04:05.000Z")
 	}
-	d := p.now.Sub(t)
+	d := w.now.Sub(t)
 	if d < 0 {
 		return "in " + roughDuration(-d)
 	}
 	return roughDuration(d) + " ago"
 }
 
-func (p *textWriter) formatAge(born time.Time) string {
-	if !p.terminal || born.IsZero() {
-		return p.formatTime(born)
+func (w *textWriter) formatAge(born time.Time) string {
+	if !w.terminal || born.IsZero() {
+		return w.formatTime(born)
 	}
-	if d := p.now.Sub(born); d >= time.Second {
+	if d := w.now.Sub(born); d >= time.Second {
 		return roughDuration(d)
 	}
 	return "0s"
 }
 
-func (p *textWriter) formatDuration(d time.Duration) string {
-	if !p.terminal {
+func (w *textWriter) formatDuration(d time.Duration) string {
+	if !w.terminal {
 		return d.String()
 	}
 	for _, unit := range []time.Duration{time.Second, time.Millisecond, time.Microsecond} {

@@ -19,10 +19,10 @@ import (
 
 // writeBorderedTable draws a bordered table for -o table. The format is meant for humans, so cells are escaped even in a
 // pipe. Nothing is drawn until all rows have been read.
-func (p *textWriter) writeBorderedTable(head []string, rows iter.Seq2[[]any, error]) error {
-	p.terminal, p.colour = true, false
+func (w *textWriter) writeBorderedTable(head []string, rows iter.Seq2[[]any, error]) error {
+	w.terminal, w.colour = true, false
 	const borders = 4
-	return p.layout(head, rows, math.MaxInt, &tableFit{windowWidth: p.width - borders, gap: 3}, func(name string) string { return name })
+	return w.layout(head, rows, math.MaxInt, &tableFit{windowWidth: w.width - borders, gap: 3}, func(name string) string { return name })
 }
 
 // batchRows is the number of rows laid out at once in a borderless table, so that output starts before all
@@ -30,16 +30,16 @@ func (p *textWriter) writeBorderedTable(head []string, rows iter.Seq2[[]any, err
 const batchRows = 500
 
 // writeBorderlessTable draws a borderless table for a terminal. An empty table has no heading.
-func (p *textWriter) writeBorderlessTable(head []string, rows iter.Seq2[[]any, error]) error {
-	fit := &tableFit{windowWidth: p.width, gap: 2, wrapAll: head == nil}
-	return p.layout(head, rows, batchRows, fit, strings.ToUpper,
-		tablewriter.WithRenderer(&borderlessRenderer{out: p.Writer, fit: fit}), tablewriter.WithPadding(tw.PaddingNone))
+func (w *textWriter) writeBorderlessTable(head []string, rows iter.Seq2[[]any, error]) error {
+	fit := &tableFit{windowWidth: w.width, gap: 2, wrapAll: head == nil}
+	return w.layout(head, rows, batchRows, fit, strings.ToUpper,
+		tablewriter.WithRenderer(&borderlessRenderer{out: w.Writer, fit: fit}), tablewriter.WithPadding(tw.PaddingNone))
 }
 
 // layout lays out a table with tablewriter, in batches of rows. It turns off the library's formatting of
 // headings ("data_version" becomes "DATA VERSION") and its wrapping of long cells.
-func (p *textWriter) layout(head []string, rows iter.Seq2[[]any, error], batchSize int, fit *tableFit, title func(string) string, style ...tablewriter.Option) error {
-	table := tablewriter.NewTable(p, append(style,
+func (w *textWriter) layout(head []string, rows iter.Seq2[[]any, error], batchSize int, fit *tableFit, title func(string) string, style ...tablewriter.Option) error {
+	table := tablewriter.NewTable(w, append(style,
 		tablewriter.WithHeaderAutoFormat(tw.Off),
 		tablewriter.WithHeaderAutoWrap(tw.WrapNone),
 		tablewriter.WithRowAutoWrap(tw.WrapNone),
@@ -52,13 +52,13 @@ func (p *textWriter) layout(head []string, rows iter.Seq2[[]any, error], batchSi
 		fit.measure(head, batch)
 		defer func() { batch = batch[:0] }()
 		if fit.asRecords {
-			return p.writeAsRecords(head, batch)
+			return w.writeAsRecords(head, batch)
 		}
 		if first {
-			p.setHeader(table, fit, head, title, batch)
+			w.setHeader(table, fit, head, title, batch)
 		}
 		for _, row := range batch {
-			if err := table.Append(p.fitRow(fit, row)); err != nil {
+			if err := table.Append(w.fitRow(fit, row)); err != nil {
 				return err
 			}
 		}
@@ -72,11 +72,11 @@ func (p *textWriter) layout(head []string, rows iter.Seq2[[]any, error], batchSi
 		empty = false
 		line := make([]cell, len(row))
 		for i, v := range row {
-			line[i] = p.formatCell(v)
+			line[i] = w.formatCell(v)
 		}
 		batch = append(batch, line)
 		if len(batch) == batchSize {
-			if err := errors.Join(draw(), p.Flush()); err != nil {
+			if err := errors.Join(draw(), w.Flush()); err != nil {
 				return err
 			}
 			table.Reset()
@@ -85,36 +85,36 @@ func (p *textWriter) layout(head []string, rows iter.Seq2[[]any, error], batchSi
 	}
 	err := draw()
 	if note := fit.omissionNote(head); note != "" && !empty {
-		for _, line := range Wrap(note, p.width) {
-			p.WriteString(p.paint(palette.Faint, line) + "\n")
+		for _, line := range Wrap(note, w.width) {
+			w.WriteString(w.paint(palette.Faint, line) + "\n")
 		}
 	}
 	return err
 }
 
 // writeAsRecords shows each row as a record.
-func (p *textWriter) writeAsRecords(head []string, rows [][]cell) error {
+func (w *textWriter) writeAsRecords(head []string, rows [][]cell) error {
 	for _, row := range rows {
 		var r Record
 		for i, c := range row {
 			r.Fields = append(r.Fields, Field{head[i], c})
 		}
-		if err := r.text(p); err != nil {
+		if err := r.text(w); err != nil {
 			return err
 		}
-		p.WriteByte('\n')
+		w.WriteByte('\n')
 	}
 	return nil
 }
 
 // setHeader sets the table's heading and alignment. Columns that are numeric in the first row are
 // right-aligned.
-func (p *textWriter) setHeader(table *tablewriter.Table, fit *tableFit, head []string, title func(string) string, rows [][]cell) {
+func (w *textWriter) setHeader(table *tablewriter.Table, fit *tableFit, head []string, title func(string) string, rows [][]cell) {
 	var titles []string
 	align := make([]tw.Align, len(fit.visibleColumns))
 	for at, i := range fit.visibleColumns {
 		if head != nil {
-			titles = append(titles, p.paint(palette.Bold, ellipsize(title(head[i]), fit.widths[at])))
+			titles = append(titles, w.paint(palette.Bold, ellipsize(title(head[i]), fit.widths[at])))
 		}
 		align[at] = tw.AlignLeft
 		if len(rows) > 0 && rows[0][i].isNumber {
@@ -126,12 +126,12 @@ func (p *textWriter) setHeader(table *tablewriter.Table, fit *tableFit, head []s
 }
 
 // fitRow returns the text of each visible cell in row, wrapped or truncated to its column width.
-func (p *textWriter) fitRow(fit *tableFit, row []cell) []string {
+func (w *textWriter) fitRow(fit *tableFit, row []cell) []string {
 	texts := make([]string, len(fit.visibleColumns))
 	for at, i := range fit.visibleColumns {
 		var lines []string
 		for _, line := range fit.fitCell(row[i], i, fit.widths[at]) {
-			lines = append(lines, p.renderStyled(line))
+			lines = append(lines, w.renderStyled(line))
 		}
 		texts[at] = strings.Join(lines, "\n")
 	}
@@ -146,43 +146,43 @@ type borderlessRenderer struct {
 	fit  *tableFit
 }
 
-func (t *borderlessRenderer) Header(_ [][]string, head tw.Formatting) { t.head = head.Row.Current }
+func (r *borderlessRenderer) Header(_ [][]string, head tw.Formatting) { r.head = head.Row.Current }
 
-func (t *borderlessRenderer) Row(_ []string, row tw.Formatting) {
+func (r *borderlessRenderer) Row(_ []string, row tw.Formatting) {
 	cells := row.Row.Current
-	if t.head != nil {
-		t.writeLine(t.head, cells)
-		t.head = nil
+	if r.head != nil {
+		r.writeLine(r.head, cells)
+		r.head = nil
 	}
-	t.writeLine(cells, cells)
+	r.writeLine(cells, cells)
 }
 
 // writeLine writes one table line. It takes the content from texts and the alignment from cells, so that a
 // heading is aligned like the rows below it.
-func (t *borderlessRenderer) writeLine(texts, cells map[int]tw.CellContext) {
-	for i, width := range t.fit.widths {
+func (r *borderlessRenderer) writeLine(texts, cells map[int]tw.CellContext) {
+	for i, width := range r.fit.widths {
 		text := texts[i].Data
 		blanks := strings.Repeat(" ", max(0, width-twwidth.Width(text)))
 		if i > 0 {
-			t.out.WriteString("  ")
+			r.out.WriteString("  ")
 		}
 		if cells[i].Align == tw.AlignRight {
 			text, blanks = blanks+text, ""
 		}
-		t.out.WriteString(text)
-		if i < len(t.fit.widths)-1 {
-			t.out.WriteString(blanks)
+		r.out.WriteString(text)
+		if i < len(r.fit.widths)-1 {
+			r.out.WriteString(blanks)
 		}
 	}
-	t.out.WriteByte('\n')
+	r.out.WriteByte('\n')
 }
 
-func (t *borderlessRenderer) Config() tw.Rendition {
+func (r *borderlessRenderer) Config() tw.Rendition {
 	return tw.Rendition{Borders: tw.BorderNone, Settings: tw.Settings{Separators: tw.SeparatorsNone, Lines: tw.LinesNone}}
 }
 
-func (t *borderlessRenderer) Start(io.Writer) error            { return nil }
-func (t *borderlessRenderer) Footer([][]string, tw.Formatting) {}
-func (t *borderlessRenderer) Line(tw.Formatting)               {}
-func (t *borderlessRenderer) Close() error                     { return nil }
-func (t *borderlessRenderer) Logger(*ll.Logger)                {}
+func (r *borderlessRenderer) Start(io.Writer) error            { return nil }
+func (r *borderlessRenderer) Footer([][]string, tw.Formatting) {}
+func (r *borderlessRenderer) Line(tw.Formatting)               {}
+func (r *borderlessRenderer) Close() error                     { return nil }
+func (r *borderlessRenderer) Logger(*ll.Logger)                {}

@@ -8,13 +8,13 @@ type Parts struct {
 	Views []View
 }
 
-func (s Parts) values() (shape, iter.Seq2[any, error]) { return singleValue(s.Value) }
+func (parts Parts) values() (shape, iter.Seq2[any, error]) { return singleValue(parts.Value) }
 
 // rows returns nil, because the parts have different columns and cannot form one table.
-func (s Parts) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
+func (parts Parts) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 
-func (s Parts) text(p *textWriter) error {
-	for i, v := range s.Views {
+func (parts Parts) text(p *textWriter) error {
+	for i, v := range parts.Views {
 		if i > 0 && p.terminal {
 			p.WriteByte('\n')
 		}

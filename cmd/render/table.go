@@ -123,15 +123,15 @@ func rowCells[T any](rows iter.Seq2[T, error], columns []Column[T]) iter.Seq2[[]
 
 // writeTable writes tab-separated rows to a pipe, and aligned columns with a heading to a terminal. A single
 // column is always written as a plain list.
-func (p *textWriter) writeTable(head []string, rows iter.Seq2[[]any, error]) error {
-	if p.terminal && len(head) > 1 {
-		return p.writeBorderlessTable(head, rows)
+func (w *textWriter) writeTable(head []string, rows iter.Seq2[[]any, error]) error {
+	if w.terminal && len(head) > 1 {
+		return w.writeBorderlessTable(head, rows)
 	}
 	for row, err := range rows {
 		if err != nil {
 			return err
 		}
-		if err := p.writeTabbed(row); err != nil {
+		if err := w.writeTabbed(row); err != nil {
 			return err
 		}
 	}
@@ -139,22 +139,22 @@ func (p *textWriter) writeTable(head []string, rows iter.Seq2[[]any, error]) err
 }
 
 // writeTabbed writes a row with a tab between its cells.
-func (p *textWriter) writeTabbed(row []any) error {
-	line := p.AvailableBuffer()
+func (w *textWriter) writeTabbed(row []any) error {
+	line := w.AvailableBuffer()
 	for i, v := range row {
 		if i > 0 {
 			line = append(line, '\t')
 		}
 		switch v := v.(type) { // the first two cases are fast paths for very large results
 		case string:
-			line = append(line, p.sanitize(v)...)
+			line = append(line, w.sanitize(v)...)
 		case Hex:
 			line = v.appendTo(line)
 		default:
-			c := p.formatCell(v)
-			line = append(line, p.renderStyled(c.styled())...)
+			c := w.formatCell(v)
+			line = append(line, w.renderStyled(c.styled())...)
 		}
 	}
-	_, err := p.Write(append(line, '\n'))
+	_, err := w.Write(append(line, '\n'))
 	return err
 }

@@ -41,8 +41,8 @@ func Readable(data []byte) string { return decodeForDisplay(data).styled(false).
 // Styled is [Readable] with colours.
 func Styled(data []byte) palette.Text { return decodeForDisplay(data).styled(true) }
 
-func (p *textWriter) formatData(data []byte) string {
-	return p.renderStyled(decodeForDisplay(data).styled(p.colour))
+func (w *textWriter) formatData(data []byte) string {
+	return w.renderStyled(decodeForDisplay(data).styled(w.colour))
 }
 
 // styled returns the text for display, preceded by a line of notes if there are any.

@@ -36,7 +36,7 @@ the same directory as config.yaml. The interactive shell runs that file at start
   alias t='tree --values'
   alias --delete ll`,
 		GroupID:           cli.GroupShell,
-		Annotations:       spec.Local(spec.Word.ZeroOrMore(), spec.ShellOnly, spec.Exits(exit.NotFound), spec.IfEmpty("no aliases")),
+		Annotations:       spec.Local(spec.Word.ZeroOrMore(), spec.ShellOnly, spec.ExitCodes(exit.NotFound), spec.IfEmpty("no aliases")),
 		ValidArgsFunction: completeCommand(a, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, err := splitDefinition(args)

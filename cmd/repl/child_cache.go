@@ -72,8 +72,8 @@ func newChildCache(s suggestionView) *childCache {
 
 // children returns the sorted child names of path. On a cache miss it calls [shell.Later] before blocking, so
 // that the editor does not wait.
-func (z *childCache) children(ctx context.Context, a *cli.App, path string) ([]string, error) {
-	l, err := z.list(a, path)
+func (cc *childCache) children(ctx context.Context, a *cli.App, path string) ([]string, error) {
+	l, err := cc.list(a, path)
 	if err != nil {
 		return nil, err
 	}
@@ -92,48 +92,48 @@ func (z *childCache) children(ctx context.Context, a *cli.App, path string) ([]s
 }
 
 // list returns the cache entry for path, which may still be loading.
-func (z *childCache) list(a *cli.App, path string) (*znodeList, error) {
+func (cc *childCache) list(a *cli.App, path string) (*znodeList, error) {
 	chosen, err := a.ChosenEnsemble()
 	if err != nil {
 		return nil, err
 	}
-	z.mu.Lock()
-	defer z.mu.Unlock()
+	cc.mu.Lock()
+	defer cc.mu.Unlock()
 	secrets := a.Shell.TypedSecrets()
-	_, watched := z.lists[path]
-	if chosen != z.ensemble || !maps.EqualFunc(secrets, z.secrets, bytes.Equal) || (!watched && len(z.lists) >= maxCachedLists) {
-		z.clearLocked()
-		z.ensemble, z.secrets = chosen, secrets
+	_, watched := cc.lists[path]
+	if chosen != cc.ensemble || !maps.EqualFunc(secrets, cc.secrets, bytes.Equal) || (!watched && len(cc.lists) >= maxCachedLists) {
+		cc.clearLocked()
+		cc.ensemble, cc.secrets = chosen, secrets
 	}
-	l := z.lists[path]
+	l := cc.lists[path]
 	if l == nil {
 		l = &znodeList{ready: make(chan struct{}), outdated: make(chan struct{})}
-		if z.lists == nil {
-			z.lists = make(map[string]*znodeList)
+		if cc.lists == nil {
+			cc.lists = make(map[string]*znodeList)
 		}
-		z.lists[path] = l
-		s := z.connect(a)
-		z.wg.Go(func() { z.loadAndWatch(s, path, l) }) // exits when the list is invalidated
+		cc.lists[path] = l
+		s := cc.connect(a)
+		cc.wg.Go(func() { cc.loadAndWatch(s, path, l) }) // exits when the list is invalidated
 	}
-	z.last = l
-	if z.timer == nil {
-		z.timer = time.AfterFunc(z.idleTimeout, z.expire)
+	cc.last = l
+	if cc.timer == nil {
+		cc.timer = time.AfterFunc(cc.idleTimeout, cc.expire)
 	} else {
-		z.timer.Reset(z.idleTimeout)
+		cc.timer.Reset(cc.idleTimeout)
 	}
 	return l, nil
 }
 
 // connect returns the session, which may still be opening. The caller holds mu.
-func (z *childCache) connect(a *cli.App) *listSession {
-	if z.session != nil {
-		return z.session
+func (cc *childCache) connect(a *cli.App) *listSession {
+	if cc.session != nil {
+		return cc.session
 	}
 	s := &listSession{dialDone: make(chan struct{})}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
-	z.session = s
-	own := *a        // copy, because the session outlives this completion request
-	z.wg.Go(func() { // exits when the session is closed or lost
+	cc.session = s
+	own := *a         // copy, because the session outlives this completion request
+	cc.wg.Go(func() { // exits when the session is closed or lost
 		s.conn, s.err = own.Keep(s.ctx, false).OpenWith(s.ctx, func(c *ops.Config) {
 			c.ConnectTimeout = max(c.ConnectTimeout, listTimeout)
 		})
@@ -145,10 +145,10 @@ func (z *childCache) connect(a *cli.App) *listSession {
 			}
 			_ = s.conn.Close() // the error does not matter, since the session has no ephemeral znodes
 		}
-		z.mu.Lock()
-		defer z.mu.Unlock()
-		if z.session == s {
-			z.clearLocked()
+		cc.mu.Lock()
+		defer cc.mu.Unlock()
+		if cc.session == s {
+			cc.clearLocked()
 		}
 	})
 	return s
@@ -156,7 +156,7 @@ func (z *childCache) connect(a *cli.App) *listSession {
 
 // loadAndWatch reads the children of path into l and waits for them to change. It then evicts l from the
 // cache, and refreshes the suggestions if they came from l.
-func (z *childCache) loadAndWatch(s *listSession, path string, l *znodeList) {
+func (cc *childCache) loadAndWatch(s *listSession, path string, l *znodeList) {
 	<-s.dialDone // the dial has its own timeout and is cancelled with the session
 	ctx, cancel := context.WithCancelCause(s.ctx)
 	defer cancel(nil)
@@ -178,14 +178,14 @@ func (z *childCache) loadAndWatch(s *listSession, path string, l *znodeList) {
 		case <-ctx.Done():
 		}
 	}
-	z.mu.Lock()
-	if z.lists[path] == l {
-		delete(z.lists, path)
+	cc.mu.Lock()
+	if cc.lists[path] == l {
+		delete(cc.lists, path)
 	}
-	shown := z.last == l
-	z.mu.Unlock()
+	shown := cc.last == l
+	cc.mu.Unlock()
 	if err == nil && shown && await.Sleep(s.ctx, list.Cooldown()) {
-		z.view.Renew()
+		cc.view.Renew()
 	}
 }
 
@@ -212,52 +212,52 @@ func (s *listSession) read(ctx context.Context, path string) (children.List, err
 
 // invalidate forgets the lists and descriptions after a command that may have changed them. The watch events for
 // those changes could arrive after the next Tab.
-func (z *childCache) invalidate() {
-	z.mu.Lock()
-	defer z.mu.Unlock()
-	for path, l := range z.lists {
+func (cc *childCache) invalidate() {
+	cc.mu.Lock()
+	defer cc.mu.Unlock()
+	for path, l := range cc.lists {
 		if l != nil {
 			close(l.outdated)
-			z.lists[path] = nil
+			cc.lists[path] = nil
 		}
 	}
-	z.descriptions = &descriptions{}
+	cc.descriptions = &descriptions{}
 }
 
 // clearLocked closes the session and clears the cache. The caller holds mu.
-func (z *childCache) clearLocked() {
-	if z.session != nil {
-		z.session.cancel()
+func (cc *childCache) clearLocked() {
+	if cc.session != nil {
+		cc.session.cancel()
 	}
-	z.session = nil
-	z.lists = nil
-	z.descriptions = &descriptions{}
+	cc.session = nil
+	cc.lists = nil
+	cc.descriptions = &descriptions{}
 }
 
 // reload clears the cache and refreshes the suggestions after an outage. Pending reads are restarted, because
 // they may be about to time out.
-func (z *childCache) reload() {
-	z.mu.Lock()
-	z.clearLocked()
-	z.mu.Unlock()
-	z.view.Renew()
+func (cc *childCache) reload() {
+	cc.mu.Lock()
+	cc.clearLocked()
+	cc.mu.Unlock()
+	cc.view.Renew()
 }
 
 // expire clears the idle cache and hides the suggestions.
-func (z *childCache) expire() {
-	z.mu.Lock()
-	z.clearLocked()
-	z.mu.Unlock()
-	z.view.Hide()
+func (cc *childCache) expire() {
+	cc.mu.Lock()
+	cc.clearLocked()
+	cc.mu.Unlock()
+	cc.view.Hide()
 }
 
 // close closes the session and waits for all goroutines.
-func (z *childCache) close() {
-	z.mu.Lock()
-	if z.timer != nil {
-		z.timer.Stop()
+func (cc *childCache) close() {
+	cc.mu.Lock()
+	if cc.timer != nil {
+		cc.timer.Stop()
 	}
-	z.clearLocked()
-	z.mu.Unlock()
-	z.wg.Wait()
+	cc.clearLocked()
+	cc.mu.Unlock()
+	cc.wg.Wait()
 }

@@ -161,7 +161,7 @@ func suggestZkCli(text string) []shell.Suggestion {
 // completePath suggests the znodes in dir whose names begin with stem, or fuzzy matches if there are none.
 // typed is the text before the stem. It returns false for a line with its own settings, such as another
 // ensemble.
-func (z *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, stem string) bool {
+func (cc *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, stem string) bool {
 	c, ok := cmd.Context().Value(completionKey{}).(*pathCompletion)
 	cmd.Root().PersistentFlags().VisitAll(func(f *pflag.Flag) { ok = ok && !f.Changed })
 	if !ok || a.Line.Ensemble.Count() > 0 {
@@ -169,7 +169,7 @@ func (z *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, st
 		return false
 	}
 	c.handled = true
-	all, err := z.children(cmd.Context(), a, dir)
+	all, err := cc.children(cmd.Context(), a, dir)
 	if err != nil {
 		children.ReportToCompletion(cmd.Context(), err)
 		return true
@@ -186,7 +186,7 @@ func (z *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, st
 		names = slices.SortedFunc(slices.Values(names[:min(total, maxSorted)]), children.Compare)
 	}
 	names = names[:min(len(names), maxSuggested)]
-	about := z.describe(dir, names)
+	about := cc.describe(dir, names)
 	if total == 1 && about[0].fetchedAt.IsZero() { // the description determines whether Tab appends a space or a slash
 		completion.Report(cmd.Context(), completion.Pending)
 	}

@@ -27,7 +27,7 @@ responds.`,
 		Example: `  connect zk1:2181
   connect`,
 		GroupID:           cli.GroupShell,
-		Annotations:       spec.Reads(spec.Word.Optional(), spec.ShellOnly, spec.Exits(exit.BadData)),
+		Annotations:       spec.Reads(spec.Word.Optional(), spec.ShellOnly, spec.ExitCodes(exit.BadData)),
 		ValidArgsFunction: a.CompleteEnsembles,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			var next cli.Ensemble

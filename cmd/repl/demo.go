@@ -36,7 +36,7 @@ and files when it exits, even after a signal.`,
   zooctl demo --seed disk:/backups/zookeeper --at 12:00
   printf 'create /a hello\nget /a\n' | zooctl demo -n 1`,
 		GroupID:     cli.GroupCluster,
-		Annotations: spec.LocalCluster(spec.Topic("keys")),
+		Annotations: spec.LocalCluster(spec.HelpTopic("keys")),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if a.Shell.InShell {
 				return cli.UsageErrorf(cmd, "this command opens its own zooctl shell, and cannot start a shell inside a shell")

@@ -23,7 +23,7 @@ func newKill(a *cli.App) *cobra.Command {
 		Example: `  kill %1
   kill %2 %3`,
 		GroupID:     cli.GroupShell,
-		Annotations: spec.Local(spec.Word.OneOrMore(), spec.ShellOnly, spec.Exits(exit.NotFound)),
+		Annotations: spec.Local(spec.Word.OneOrMore(), spec.ShellOnly, spec.ExitCodes(exit.NotFound)),
 		ValidArgsFunction: func(_ *cobra.Command, _ []string, word string) (jobs []string, _ cobra.ShellCompDirective) {
 			for _, j := range a.Shell.Jobs.List() {
 				if name := "%" + strconv.Itoa(j.Number); strings.HasPrefix(name, word) {

@@ -45,30 +45,30 @@ type redoHistory struct {
 	running   []int // line numbers being redone, to detect recursion
 }
 
-func (e *redoHistory) add(line string) {
-	if strings.TrimSpace(line) == "" || e.size > maxRedoBytes {
+func (h *redoHistory) add(line string) {
+	if strings.TrimSpace(line) == "" || h.size > maxRedoBytes {
 		return
 	}
-	if e.size += len(line); e.size <= maxRedoBytes {
-		e.lines = append(e.lines, line)
+	if h.size += len(line); h.size <= maxRedoBytes {
+		h.lines = append(h.lines, line)
 	}
 }
 
-func (e *redoHistory) redo(cmd *cobra.Command, a *cli.App, n int) error {
-	lines, first := e.lines, 0
+func (h *redoHistory) redo(cmd *cobra.Command, a *cli.App, n int) error {
+	lines, first := h.lines, 0
 	if a.Shell.Typed != nil {
 		lines, first = a.Shell.Typed(), 1
 	}
 	switch {
-	case n >= len(lines) && first == 0 && e.size > maxRedoBytes:
+	case n >= len(lines) && first == 0 && h.size > maxRedoBytes:
 		return cli.UsageErrorf(cmd, "the line is not in the history, which keeps only the first %d MiB of input", maxRedoBytes>>20)
 	case n < first || n-first >= len(lines):
 		return cli.UsageErrorf(cmd, "there is no line %d in the command history", n)
-	case slices.Contains(e.running, n):
+	case slices.Contains(h.running, n):
 		return cli.UsageErrorf(cmd, "history line %d is a redo command that would repeat itself forever", n)
 	}
 	line := lines[n-first]
-	if !slices.Contains(e.lines, line) { // from an earlier shell; zkCli.sh restarts its numbering each run, so the user may mean another line
+	if !slices.Contains(h.lines, line) { // from an earlier shell; zkCli.sh restarts its numbering each run, so the user may mean another line
 		if !a.CanPrompt() {
 			return cli.UsageErrorf(cmd, "line %d is from an earlier shell session: use !%[1]d to recall it", n)
 		}
@@ -78,9 +78,9 @@ func (e *redoHistory) redo(cmd *cobra.Command, a *cli.App, n int) error {
 	} else if a.Shell.Typed != nil {
 		a.Notice("redo: " + line)
 	}
-	e.running = append(e.running, n)
-	defer func() { e.running = e.running[:len(e.running)-1] }()
+	h.running = append(h.running, n)
+	defer func() { h.running = h.running[:len(h.running)-1] }()
 	s := newCommandShell(cmd.Context(), a) // inherits this command's streams
-	s.Start = e.mainShell.Start
+	s.Start = h.mainShell.Start
 	return cli.Exit(s.Eval(cmd.Context(), line))
 }

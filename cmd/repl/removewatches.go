@@ -26,7 +26,7 @@ A watch that runs a command is not removed. Use 'kill' to stop it.`,
 		Example: `  get -w /app/config; removewatches /app/config
   ls -w /app; removewatches /app -c`,
 		GroupID:     cli.GroupShell,
-		Annotations: spec.Local(spec.Znode, spec.ShellOnly, spec.Exits(exit.NotFound)),
+		Annotations: spec.Local(spec.Znode, spec.ShellOnly, spec.ExitCodes(exit.NotFound)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			znode := path.Clean(a.Path(args[0]))
 			all = all || !slices.Contains(only[:], true)

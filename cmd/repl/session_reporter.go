@@ -51,74 +51,74 @@ func newSessionReporter(out io.Writer, window func() (columns, rows int), colour
 }
 
 // afterCommand sets the current session, and triggers a new lookup of the sessions' ephemeral znodes.
-func (n *sessionReporter) afterCommand(current *ops.Conn) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.current = current
-	close(n.commandDone)
-	n.commandDone = make(chan struct{})
+func (r *sessionReporter) afterCommand(current *ops.Conn) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.current = current
+	close(r.commandDone)
+	r.commandDone = make(chan struct{})
 }
 
-func (n *sessionReporter) isCurrent(conn *ops.Conn) bool {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.current == conn
+func (r *sessionReporter) isCurrent(conn *ops.Conn) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.current == conn
 }
 
-func (n *sessionReporter) nextCommandDone() <-chan struct{} {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.commandDone
+func (r *sessionReporter) nextCommandDone() <-chan struct{} {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.commandDone
 }
 
 // close stops the reports.
-func (n *sessionReporter) close() {
-	n.cancel()
-	n.wg.Wait()
+func (r *sessionReporter) close() {
+	r.cancel()
+	r.wg.Wait()
 }
 
 // onSessionOpened starts monitoring a new session.
-func (n *sessionReporter) onSessionOpened(a *cli.App, conn *ops.Conn) {
-	c, err := a.DialConfig(n.ctx, 0)
+func (r *sessionReporter) onSessionOpened(a *cli.App, conn *ops.Conn) {
+	c, err := a.DialConfig(r.ctx, 0)
 	if err != nil {
 		return // unlikely: the session was just opened with these settings
 	}
 	if a.Line.Ensemble.Count() == 0 { // make it current now rather than at the next prompt, since the command may run for a long time
-		n.afterCommand(conn)
+		r.afterCommand(conn)
 	}
 	ensemble := a.Line.Target.Label()
-	n.wg.Go(func() { n.monitor(c, conn, ensemble) }) // exits when the session is lost or the reporter is closed
+	r.wg.Go(func() { r.monitor(c, conn, ensemble) }) // exits when the session is lost or the reporter is closed
 }
 
 // monitor reports outages and reconnections of conn until the session ends. It keeps track of the session's
 // ephemeral znodes, so that it can list them if the session expires.
-func (n *sessionReporter) monitor(c ops.Config, conn *ops.Conn, ensemble string) {
+func (r *sessionReporter) monitor(c ops.Config, conn *ops.Conn, ensemble string) {
 	var ephemerals []string
 	reportedReason := "" // why no server is connected
 	for {
-		changed, ran := conn.Changed(), n.nextCommandDone()
+		changed, ran := conn.Changed(), r.nextCommandDone()
 		var again <-chan time.Time
 		switch {
 		case conn.Err() != nil:
 			if errors.Is(conn.Err(), ops.ErrSessionExpired) {
-				n.reportExpiry(conn, ensemble, ephemerals)
+				r.reportExpiry(conn, ensemble, ephemerals)
 			}
 			return
-		case !n.isCurrent(conn):
+		case !r.isCurrent(conn):
 			reportedReason = ""
 			if conn.Connected() {
-				ephemerals = n.ephemerals(conn, ephemerals)
+				ephemerals = r.ephemerals(conn, ephemerals)
 			}
 		case conn.Connected():
 			if reportedReason != "" {
-				n.print("connected to " + conn.Server())
-				n.onReconnect()
+				r.print("connected to " + conn.Server())
+				r.onReconnect()
 				reportedReason = ""
 			}
-			ephemerals = n.ephemerals(conn, ephemerals)
+			ephemerals = r.ephemerals(conn, ephemerals)
 		default:
-			if why := n.describeOutage(c); why != "" && why != reportedReason && !conn.Connected() && n.isCurrent(conn) {
-				n.print(why)
+			if why := r.describeOutage(c); why != "" && why != reportedReason && !conn.Connected() && r.isCurrent(conn) {
+				r.print(why)
 				reportedReason = why
 			}
 			again = time.After(probeInterval)
@@ -127,31 +127,31 @@ func (n *sessionReporter) monitor(c ops.Config, conn *ops.Conn, ensemble string)
 		case <-changed:
 		case <-ran:
 		case <-again:
-		case <-n.ctx.Done():
+		case <-r.ctx.Done():
 			return
 		}
 	}
 }
 
-func (n *sessionReporter) reportExpiry(conn *ops.Conn, ensemble string, ephemerals []string) {
-	if n.isCurrent(conn) {
-		n.print("the session was lost" + describeLost(ephemerals) + "; the next command starts a new one")
-		n.onReconnect()
+func (r *sessionReporter) reportExpiry(conn *ops.Conn, ensemble string, ephemerals []string) {
+	if r.isCurrent(conn) {
+		r.print("the session was lost" + describeLost(ephemerals) + "; the next command starts a new one")
+		r.onReconnect()
 	} else if len(ephemerals) > 0 {
-		n.print("a session with " + ensemble + " was lost" + describeLost(ephemerals))
+		r.print("a session with " + ensemble + " was lost" + describeLost(ephemerals))
 	}
 }
 
-func (n *sessionReporter) print(text string) {
+func (r *sessionReporter) print(text string) {
 	const label = "zooctl:"
-	columns, _ := n.window()
+	columns, _ := r.window()
 	message := hints.Wrap(label+" "+render.Escape(text), columns, render.Width)
-	fmt.Fprintln(n.out, n.label+message[len(label):]) // the terminal may be gone
+	fmt.Fprintln(r.out, r.label+message[len(label):]) // the terminal may be gone
 }
 
 // ephemerals returns the ephemeral znodes of a session, or the last known ones if no server answers.
-func (n *sessionReporter) ephemerals(conn *ops.Conn, known []string) []string {
-	ctx, cancel := context.WithTimeout(n.ctx, probeTimeout)
+func (r *sessionReporter) ephemerals(conn *ops.Conn, known []string) []string {
+	ctx, cancel := context.WithTimeout(r.ctx, probeTimeout)
 	defer cancel()
 	all, err := conn.Ephemerals(ctx)
 	if err != nil {
@@ -175,8 +175,8 @@ func describeLost(ephemerals []string) string {
 
 // describeOutage probes all servers and describes the outage. It returns "" if any server may be serving
 // requests.
-func (n *sessionReporter) describeOutage(c ops.Config) string {
-	ctx, cancel := context.WithTimeout(n.ctx, probeTimeout)
+func (r *sessionReporter) describeOutage(c ops.Config) string {
+	ctx, cancel := context.WithTimeout(r.ctx, probeTimeout)
 	defer cancel()
 	failures := make([]error, len(c.Servers))
 	var wg sync.WaitGroup
@@ -194,7 +194,7 @@ func (n *sessionReporter) describeOutage(c ops.Config) string {
 		}
 	}
 	switch {
-	case n.ctx.Err() != nil || len(withoutQuorum)+len(silent) < len(c.Servers):
+	case r.ctx.Err() != nil || len(withoutQuorum)+len(silent) < len(c.Servers):
 		return "" // cancelled, or at least one server is up
 	case len(withoutQuorum) == 0:
 		return "not connected: no server answers at " + strings.Join(silent, ", ")

@@ -58,7 +58,7 @@ value does not end with one.`,
   zooctl shell -c 'get /app/config | wc -c'
   zooctl shell < commands.txt`,
 		GroupID:     cli.GroupShell,
-		Annotations: spec.Local(spec.ExitsLikeAnyCommand(), spec.Topic("keys")),
+		Annotations: spec.Local(spec.ExitsLikeAnyCommand(), spec.HelpTopic("keys")),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if a.Shell.InShell {
 				return cli.UsageErrorf(cmd, "cannot start a shell inside a shell")

@@ -50,8 +50,8 @@ type timing struct {
 }
 
 // run types lines into a new shell, and returns its history.
-func (c timing) run(t *testing.T, server string, random *rand.Rand, lines []string) string {
-	address, stop, err := delayproxy.Start(server, c.roundTrip/2)
+func (tm timing) run(t *testing.T, server string, random *rand.Rand, lines []string) string {
+	address, stop, err := delayproxy.Start(server, tm.roundTrip/2)
 	require.NoError(t, err)
 	defer stop()
 	home := t.TempDir()
@@ -59,7 +59,7 @@ func (c timing) run(t *testing.T, server string, random *rand.Rand, lines []stri
 	cmd.Env = cmdtest.Env(home)
 	w := ptytest.Start(t, cmd)
 	w.Expect("/> ")
-	if c.events {
+	if tm.events {
 		w.Send(" watch /tick &\r") // the space keeps the line out of the history
 		w.Expect("changed")
 		w.Expect("/> ")
@@ -69,13 +69,13 @@ func (c timing) run(t *testing.T, server string, random *rand.Rand, lines []stri
 		// the editing keys.
 		for rest := fmt.Sprintf("%s\r\r !echo done$((%d))\r", line, i); rest != ""; {
 			n := len(rest)
-			if c.maxPause > 0 {
+			if tm.maxPause > 0 {
 				for n = min(n, 1+random.IntN(5)); rest[n-1] == '\x1b'; {
 					n++
 				}
-				time.Sleep(time.Duration(random.Int64N(int64(c.maxPause))))
+				time.Sleep(time.Duration(random.Int64N(int64(tm.maxPause))))
 			}
-			if c.events {
+			if tm.events {
 				w.Resize(24, uint16(80+random.IntN(10)))
 			}
 			w.Send(rest[:n])

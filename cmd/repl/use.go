@@ -33,7 +33,7 @@ safeguards do not apply, and zooctl prints a warning.`,
 		Example: `  use prod
   use zk1:2181/app`,
 		GroupID:           cli.GroupShell,
-		Annotations:       spec.Local(spec.Word, spec.ShellOnly, spec.Exits(exit.BadData, exit.NotFound)),
+		Annotations:       spec.Local(spec.Word, spec.ShellOnly, spec.ExitCodes(exit.BadData, exit.NotFound)),
 		ValidArgsFunction: a.CompleteEnsembles,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			named, err := ensembleToUse(a, cmd, args[0], strings.Contains(args[0], ":"))

@@ -39,29 +39,29 @@ func (d description) isLeaf() bool { return d.text != "" && !d.hasChildren }
 
 // describe returns the cached descriptions of the named children of dir. Missing or stale ones are fetched in
 // the background, and the menu is redrawn when they arrive.
-func (z *childCache) describe(dir string, names []string) []description {
-	z.mu.Lock()
-	defer z.mu.Unlock()
+func (cc *childCache) describe(dir string, names []string) []description {
+	cc.mu.Lock()
+	defer cc.mu.Unlock()
 	var old []string
 	all := make([]description, 0, len(names))
 	for _, name := range names {
 		path := strings.TrimSuffix(dir, "/") + "/" + name
-		d := z.descriptions.byPath[path]
+		d := cc.descriptions.byPath[path]
 		all = append(all, d)
 		if time.Since(d.fetchedAt) > descriptionTTL {
 			old = append(old, path)
 		}
 	}
-	if s := z.session; len(old) > 0 && !z.descriptions.fetching && s != nil {
-		z.descriptions.fetching = true
-		cache := z.descriptions
-		z.wg.Go(func() { z.fetchDescriptions(s, cache, old) }) // exits on the reply, after listTimeout, or when the session is closed
+	if s := cc.session; len(old) > 0 && !cc.descriptions.fetching && s != nil {
+		cc.descriptions.fetching = true
+		cache := cc.descriptions
+		cc.wg.Go(func() { cc.fetchDescriptions(s, cache, old) }) // exits on the reply, after listTimeout, or when the session is closed
 	}
 	return all
 }
 
 // fetchDescriptions reads descriptions and redraws the suggestions.
-func (z *childCache) fetchDescriptions(s *listSession, cache *descriptions, paths []string) {
+func (cc *childCache) fetchDescriptions(s *listSession, cache *descriptions, paths []string) {
 	var found []ops.Found
 	<-s.dialDone // does not block: the session has returned a list
 	if s.err == nil {
@@ -69,8 +69,8 @@ func (z *childCache) fetchDescriptions(s *listSession, cache *descriptions, path
 		defer cancel()
 		found, _ = readStats(ctx, s.conn, paths) // on error, show the names without descriptions
 	}
-	if z.cacheDescriptions(cache, paths, found) {
-		z.view.Renew()
+	if cc.cacheDescriptions(cache, paths, found) {
+		cc.view.Renew()
 	}
 }
 
@@ -97,18 +97,18 @@ func readStats(ctx context.Context, conn *ops.Conn, paths []string) ([]ops.Found
 }
 
 // cacheDescriptions stores the fetched descriptions and reports whether the suggestions must be computed again.
-func (z *childCache) cacheDescriptions(cache *descriptions, paths []string, found []ops.Found) bool {
-	z.mu.Lock()
-	defer z.mu.Unlock()
-	if z.descriptions != cache { // the cache was cleared, and Tab may be waiting for another fetch
+func (cc *childCache) cacheDescriptions(cache *descriptions, paths []string, found []ops.Found) bool {
+	cc.mu.Lock()
+	defer cc.mu.Unlock()
+	if cc.descriptions != cache { // the cache was cleared, and Tab may be waiting for another fetch
 		return true
 	}
-	if z.descriptions.byPath == nil || len(z.descriptions.byPath) > maxDescriptions {
-		z.descriptions.byPath = make(map[string]description)
+	if cc.descriptions.byPath == nil || len(cc.descriptions.byPath) > maxDescriptions {
+		cc.descriptions.byPath = make(map[string]description)
 	}
-	z.descriptions.fetching = false
+	cc.descriptions.fetching = false
 	for i, f := range found {
-		z.descriptions.byPath[paths[i]] = newDescription(f)
+		cc.descriptions.byPath[paths[i]] = newDescription(f)
 	}
 	return len(found) > 0
 }

@@ -165,8 +165,8 @@ type callbackMsg func()
 // terminalTask is a function that runs with exclusive use of the terminal.
 type terminalTask func()
 
-func (f terminalTask) Run() error {
-	f()
+func (t terminalTask) Run() error {
+	t()
 	return nil
 }
 

@@ -40,22 +40,22 @@ type panickingPage struct {
 	typed  bool
 }
 
-func (f *panickingPage) Key(string) {
-	f.typed = true
-	switch f.where {
+func (p *panickingPage) Key(string) {
+	p.typed = true
+	switch p.where {
 	case "key":
 		panic("oops")
 	case "task":
-		f.window.Do(func(context.Context) func() { panic("oops") })
+		p.window.Do(func(context.Context) func() { panic("oops") })
 	case "lend":
-		f.window.Lend(func(context.Context) { panic("oops") }, nil)
+		p.window.Lend(func(context.Context) { panic("oops") }, nil)
 	}
 }
 
-func (f *panickingPage) Paste(string) {}
+func (p *panickingPage) Paste(string) {}
 
-func (f *panickingPage) Rows(int, int) []screen.Row {
-	if f.typed && f.where == "rows" {
+func (p *panickingPage) Rows(int, int) []screen.Row {
+	if p.typed && p.where == "rows" {
 		panic("oops")
 	}
 	return []screen.Row{screen.Text("ready")}

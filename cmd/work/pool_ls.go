@@ -28,7 +28,7 @@ done or dead (permanently failed). Terminal and JSON output also show the beginn
 task's input.`,
 		Example: `  zooctl pool ls /jobs
   zooctl pool ls /jobs --state dead -o json`,
-		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no task in these states; use --state to select other states")),
+		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData), spec.IfEmpty("no task in these states; use --state to select other states")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return runPoolOp(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {

@@ -32,7 +32,7 @@ If a process cannot start CMD for a session timeout and runs no other CMD, it le
 other processes until the fault is over.`,
 		Example: `  zooctl pool shard /tenants acme globex initech -- ./sync-tenant.sh
   zooctl pool shard /parts $(seq 0 7) --name "$(hostname)" -- ./consume`,
-		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.Program, spec.Topic("fencing")),
+		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.Program, spec.HelpTopic("fencing")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, argv, err := cli.CutAtDash(cmd, args)
 			switch {

@@ -72,7 +72,7 @@ Exit codes:
   zooctl pool submit /jobs video.mp4 --id render --tags gpu
   zooctl pool submit /jobs video.webm --after render
   zooctl pool submit /jobs --again`,
-		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Exits(exit.CannotCreate), spec.ReadsInput),
+		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.ExitCodes(exit.CannotCreate), spec.ReadsInput),
 		Args:        cli.AtLeast(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])

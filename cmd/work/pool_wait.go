@@ -72,7 +72,7 @@ Exit codes:
   1   at least one task is dead (permanently failed)`,
 		Example: `  zooctl pool wait /jobs -w 1h
   zooctl pool wait /counts --text --forget | awk '{ sum += $1 } END { print sum }'`,
-		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore(), spec.Exits(exit.No)),
+		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore(), spec.ExitCodes(exit.No)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if w.forget && len(args) > 1 {
 				return cli.UsageErrorf(cmd, "--forget cannot be used with task names: another process may be waiting for those tasks")

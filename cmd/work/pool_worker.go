@@ -35,7 +35,7 @@ failed task is retried up to the pool's attempt limit. If a worker dies, each ta
 running uses up one attempt, so a task that crashes workers is not retried forever.`,
 		Example: `  zooctl pool worker /jobs -j 4 -- ./job.sh
   zooctl pool worker /jobs --tags gpu --no-stdin -I {} -- ./render --input {}`,
-		Annotations: spec.Writes(spec.Znode, spec.Program, spec.Topic("fencing")),
+		Annotations: spec.Writes(spec.Znode, spec.Program, spec.HelpTopic("fencing")),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		if opts.Slots < 1 {
 			return cli.UsageErrorf(cmd, "-j must be at least 1")

@@ -26,7 +26,7 @@ JSON output has a separate count for each state and for dead letters. Counting i
 long queue.`,
 		Example: `  zooctl queue len /todo
   zooctl queue len /todo -o json`,
-		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
+		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return runQueueOp(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
 				n, err := q.Count(ctx)

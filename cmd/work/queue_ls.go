@@ -27,7 +27,7 @@ func newQueueLs(a *cli.App) *cobra.Command {
 An item's state is waiting, taken (being processed by a consumer) or delayed.`,
 		Example: `  zooctl queue ls /todo
   zooctl queue ls -l /todo`,
-		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no items")),
+		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData), spec.IfEmpty("no items")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return runQueueOp(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
 				all, err := q.List(ctx, long)

@@ -25,7 +25,7 @@ Exit codes:
   75  no item is available`,
 		Example: `  zooctl queue peek /todo
   zooctl queue peek /todo -o json`,
-		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
+		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return runQueueOp(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
 				e, data, err := q.Peek(ctx)

@@ -38,7 +38,7 @@ Exit codes:
   141  the output pipe was closed, and CMD failed or its output was lost; the item is requeued without counting an attempt, unless --limit has passed`,
 		Example: `  zooctl queue work /todo -j 4 --prefix --until-empty -- ./convert.sh
   zooctl queue work /videos --no-stdin -I {} -- ffmpeg -i {} {}.webm`,
-		Annotations: spec.Writes(spec.Znode, spec.Program, spec.Exits(exit.No)),
+		Annotations: spec.Writes(spec.Znode, spec.Program, spec.ExitCodes(exit.No)),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		switch {
 		case opts.Jobs < 1:

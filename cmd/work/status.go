@@ -56,7 +56,7 @@ Exit codes:
   zooctl status /jobs -f
   zooctl status /locks/nightly --older 26h -o nagios`,
 		GroupID:     cli.GroupRecipe,
-		Annotations: spec.Reads(spec.Znode.Optional(), spec.Formats(monitoring.FormatPrometheus, monitoring.FormatNagios), spec.Exits(exit.No, exit.BadData), spec.IfEmpty(checkServers.With())),
+		Annotations: spec.Reads(spec.Znode.Optional(), spec.Formats(monitoring.FormatPrometheus, monitoring.FormatNagios), spec.ExitCodes(exit.No, exit.BadData), spec.IfEmpty(checkServers.With())),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			root := a.Paths(args)[0]
 			err := flags.validate(cmd, a.Output)

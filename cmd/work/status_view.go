@@ -44,19 +44,19 @@ type recipeFormatter struct {
 
 // columns returns the table's columns. There are few, because the kinds of recipe share few metrics and the
 // table must fit in 80 characters.
-func (w recipeFormatter) columns() []render.Column[status.Recipe] {
+func (r recipeFormatter) columns() []render.Column[status.Recipe] {
 	return []render.Column[status.Recipe]{
 		{Name: "path", Cell: func(j status.Recipe) any { return j.Path }},
 		{Name: "kind", Cell: func(j status.Recipe) any { return string(j.Kind) }},
 		{Name: "state", Cell: func(j status.Recipe) any {
 			return render.State{Word: string(j.State), Bad: j.Trouble != "" || j.State == status.Unknown}
 		}},
-		{Name: "details", Cell: func(j status.Recipe) any { return w.details(j) }},
+		{Name: "details", Cell: func(j status.Recipe) any { return r.details(j) }},
 	}
 }
 
 // details lists the metrics that apply to a recipe. It omits minor metrics that are zero.
-func (w recipeFormatter) details(j status.Recipe) string {
+func (r recipeFormatter) details(j status.Recipe) string {
 	var parts []string
 	add := func(name, value, remark string) {
 		if value != "" {
@@ -65,42 +65,42 @@ func (w recipeFormatter) details(j status.Recipe) string {
 	}
 	switch j.Kind {
 	case recipelayout.Pool, recipelayout.Queue: // add skips the metrics that do not apply to this kind
-		add("backlog", formatCount(j.Backlog), w.ageSuffix(j.Oldest))
-		add("running", formatNonZero(j.Running), w.ageSuffix(j.Since))
+		add("backlog", formatCount(j.Backlog), r.ageSuffix(j.Oldest))
+		add("running", formatNonZero(j.Running), r.ageSuffix(j.Since))
 		add("delayed", formatNonZero(j.Delayed), "")
 		add("done", formatNonZero(j.Done), "")
 		add("dead", formatNonZero(j.Dead), "")
 		add("workers", formatCount(j.Workers), "")
-		add("failing", w.clientNames(j.Failing), "")
+		add("failing", r.clientNames(j.Failing), "")
 		if leader, known := j.Holders.Get(); !j.Holders.IsZero() && (!known || len(leader) > 0) {
-			add("leader", w.clientNames(j.Holders), "")
+			add("leader", r.clientNames(j.Holders), "")
 		}
 	case recipelayout.Lock, recipelayout.Election:
-		age := w.ageSuffix(j.Since)
-		if _, known := j.Since.Get(); known && w.terminal && j.Kind == recipelayout.Election { // no znode records the time of a takeover
-			age = " (joined " + w.timestamp(j.Since) + ")"
+		age := r.ageSuffix(j.Since)
+		if _, known := j.Since.Get(); known && r.terminal && j.Kind == recipelayout.Election { // no znode records the time of a takeover
+			age = " (joined " + r.timestamp(j.Since) + ")"
 		}
-		add(holderNoun(j), w.clientNames(j.Holders), age)
-		add("waiters", formatNonZero(j.Waiters), w.ageSuffix(j.Oldest))
+		add(holderNoun(j), r.clientNames(j.Holders), age)
+		add("waiters", formatNonZero(j.Waiters), r.ageSuffix(j.Oldest))
 	case recipelayout.Semaphore:
 		add("permits", clientCount(j.Holders), totalSuffix(j.Permits))
 		if holders, _ := j.Holders.Get(); len(holders) > 0 {
-			add(holderNoun(j), w.clientNames(j.Holders), w.ageSuffix(j.Since))
+			add(holderNoun(j), r.clientNames(j.Holders), r.ageSuffix(j.Since))
 		}
-		add("waiters", formatNonZero(j.Waiters), w.ageSuffix(j.Oldest))
+		add("waiters", formatNonZero(j.Waiters), r.ageSuffix(j.Oldest))
 	case recipelayout.Barrier:
-		add("members", clientCount(j.Members), totalSuffix(j.Needed)+w.ageSuffix(j.Since)+w.ageSuffix(j.Oldest)+w.namesSuffix(j.Members))
+		add("members", clientCount(j.Members), totalSuffix(j.Needed)+r.ageSuffix(j.Since)+r.ageSuffix(j.Oldest)+r.namesSuffix(j.Members))
 	case recipelayout.Latch:
-		add("hits", formatCount(j.Hits), totalSuffix(j.Needed)+w.ageSuffix(j.Since))
+		add("hits", formatCount(j.Hits), totalSuffix(j.Needed)+r.ageSuffix(j.Since))
 	case recipelayout.Group, recipelayout.Shards:
 		add("keys", formatCount(j.Keys), "")
-		add("failing keys:", w.failingKeys(j.FailingKeys), "")
-		add("members", clientCount(j.Members), w.namesSuffix(j.Members))
+		add("failing keys:", r.failingKeys(j.FailingKeys), "")
+		add("members", clientCount(j.Members), r.namesSuffix(j.Members))
 	case recipelayout.Once:
-		add("last success", w.lastSuccess(j), "")
-		add("first try", w.timestamp(j.Tried), "")
+		add("last success", r.lastSuccess(j), "")
+		add("first try", r.timestamp(j.Tried), "")
 		if f := j.Failure; f != nil {
-			add("last failure", w.timestamp(status.Known(f.At))+" by "+w.runClient(f.Who, f.Process), " ("+f.Reason+")")
+			add("last failure", r.timestamp(status.KnownMetric(f.At))+" by "+r.runClient(f.Who, f.Process), " ("+f.Reason+")")
 		}
 		add("locks", strings.Join(j.Locks, " "), "")
 	}
@@ -111,7 +111,7 @@ func (w recipeFormatter) details(j status.Recipe) string {
 }
 
 // failingKeys names the first keys, with the age of the oldest failure.
-func (w recipeFormatter) failingKeys(keys []status.FailingKey) string {
+func (r recipeFormatter) failingKeys(keys []status.FailingKey) string {
 	if len(keys) == 0 {
 		return ""
 	}
@@ -119,7 +119,7 @@ func (w recipeFormatter) failingKeys(keys []status.FailingKey) string {
 	for i, k := range keys {
 		names[i].Who = k.Key
 	}
-	return w.clientNames(status.Known(names)) + w.ageSuffix(status.Known(keys[0].Since))
+	return r.clientNames(status.KnownMetric(names)) + r.ageSuffix(status.KnownMetric(keys[0].Since))
 }
 
 func holderNoun(j status.Recipe) string {
@@ -171,11 +171,11 @@ const (
 	maxNameWidth  = 32
 )
 
-func (w recipeFormatter) clientNames(f status.Metric[[]status.Client]) string {
+func (r recipeFormatter) clientNames(f status.Metric[[]status.Client]) string {
 	return formatMetric(f, func(all []status.Client) string {
 		var names []string
 		for _, c := range all[:min(len(all), maxNamesShown)] {
-			names = append(names, w.shortenName(cmp.Or(c.Who, c.Session, "(unnamed)")))
+			names = append(names, r.shortenName(cmp.Or(c.Who, c.Session, "(unnamed)")))
 		}
 		if more := len(all) - len(names); more > 0 {
 			names = append(names, fmt.Sprint("+", more))
@@ -184,8 +184,8 @@ func (w recipeFormatter) clientNames(f status.Metric[[]status.Client]) string {
 	})
 }
 
-func (w recipeFormatter) shortenName(who string) string {
-	if w.terminal && render.Width(who) > maxNameWidth {
+func (r recipeFormatter) shortenName(who string) string {
+	if r.terminal && render.Width(who) > maxNameWidth {
 		return render.Truncate(who, maxNameWidth-1) + "…"
 	}
 	return who
@@ -193,56 +193,56 @@ func (w recipeFormatter) shortenName(who string) string {
 
 // runClient formats the client that ran a --once or --once-per job. On a terminal, it adds the host and PID
 // of a client that used --id.
-func (w recipeFormatter) runClient(who, process string) string {
-	if w.terminal && process != "" {
-		return w.shortenName(who) + " on " + process
+func (r recipeFormatter) runClient(who, process string) string {
+	if r.terminal && process != "" {
+		return r.shortenName(who) + " on " + process
 	}
-	return w.shortenName(who)
+	return r.shortenName(who)
 }
 
-func (w recipeFormatter) namesSuffix(f status.Metric[[]status.Client]) string {
+func (r recipeFormatter) namesSuffix(f status.Metric[[]status.Client]) string {
 	if all, _ := f.Get(); len(all) == 0 {
 		return ""
 	}
-	return ": " + w.clientNames(f)
+	return ": " + r.clientNames(f)
 }
 
 // pipedTimeLayout is the time format that all tables use in piped output.
 const pipedTimeLayout = "2006-01-02T15:04:05.000Z"
 
 // ageSuffix formats the age of the oldest client or item as a parenthesized suffix.
-func (w recipeFormatter) ageSuffix(f status.Metric[time.Time]) string {
+func (r recipeFormatter) ageSuffix(f status.Metric[time.Time]) string {
 	if f.IsZero() {
 		return ""
 	}
 	return " (" + formatMetric(f, func(t time.Time) string {
-		if w.terminal {
-			return shortAge(w.now.Sub(t))
+		if r.terminal {
+			return shortAge(r.now.Sub(t))
 		}
 		return "since " + t.Format(pipedTimeLayout)
 	}) + ")"
 }
 
-func (w recipeFormatter) timestamp(f status.Metric[time.Time]) string {
+func (r recipeFormatter) timestamp(f status.Metric[time.Time]) string {
 	return formatMetric(f, func(t time.Time) string {
-		if w.terminal && t.Sub(w.now) > time.Hour {
-			return shortAge(t.Sub(w.now)) + " in the future"
+		if r.terminal && t.Sub(r.now) > time.Hour {
+			return shortAge(t.Sub(r.now)) + " in the future"
 		}
-		if w.terminal {
-			return shortAge(w.now.Sub(t)) + " ago"
+		if r.terminal {
+			return shortAge(r.now.Sub(t)) + " ago"
 		}
 		return t.Format(pipedTimeLayout)
 	})
 }
 
-func (w recipeFormatter) lastSuccess(j status.Recipe) string {
+func (r recipeFormatter) lastSuccess(j status.Recipe) string {
 	switch {
 	case j.Success.IsZero() && !j.Tried.IsZero():
 		return "never"
 	case j.By == "":
-		return w.timestamp(j.Success)
+		return r.timestamp(j.Success)
 	}
-	return w.timestamp(j.Success) + " by " + w.runClient(j.By, j.Process)
+	return r.timestamp(j.Success) + " by " + r.runClient(j.By, j.Process)
 }
 
 // shortAge formats d in its largest unit. d may be negative if the server's clock is ahead.

@@ -20,12 +20,12 @@ import (
 // stdinFlags holds --lines and -0, which read newline- or NUL-terminated items from stdin.
 type stdinFlags struct{ lines, null bool }
 
-func (i *stdinFlags) addFlags(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&i.lines, "lines", false, "read an item from each line of stdin; skip empty lines")
-	cmd.Flags().BoolVarP(&i.null, "null", "0", false, "read NUL-terminated items from stdin")
+func (s *stdinFlags) addFlags(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&s.lines, "lines", false, "read an item from each line of stdin; skip empty lines")
+	cmd.Flags().BoolVarP(&s.null, "null", "0", false, "read NUL-terminated items from stdin")
 }
 
-func (i *stdinFlags) enabled() bool { return i.lines || i.null }
+func (s *stdinFlags) enabled() bool { return s.lines || s.null }
 
 // Limits on one batch of stdin items. Packages queue and pool split a batch further into transactions.
 const (
@@ -39,8 +39,8 @@ type itemReader interface {
 	mayBlock() bool // reading the next item may block
 }
 
-func (i *stdinFlags) newItemReader(r io.Reader) itemReader {
-	if i.null {
+func (s *stdinFlags) newItemReader(r io.Reader) itemReader {
+	if s.null {
 		return &nulReader{bufio.NewReaderSize(r, 64<<10)}
 	}
 	text := plaintext.NewReader(r)
@@ -52,9 +52,9 @@ func (i *stdinFlags) newItemReader(r io.Reader) itemReader {
 // whenever an item empties the input buffer or stdin stalls, so that a slow producer does not delay earlier
 // items. With --lines, it finally warns about empty lines and invalid UTF-8. If there are no items, f
 // gets one empty batch, so that it can create the queue or pool.
-func (i *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
+func (s *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
 	in := &stallReader{in: a.Input()}
-	from := i.newItemReader(in)
+	from := s.newItemReader(in)
 	if lines, ok := from.(*lineReader); ok {
 		defer func() {
 			if lines.empty > 0 {
@@ -151,29 +151,29 @@ type lineReader struct {
 	nonUTF8 int // number of lines with invalid UTF-8, which file names may contain
 }
 
-func (s *lineReader) next() ([]byte, error) {
+func (r *lineReader) next() ([]byte, error) {
 	for {
-		line, err := s.text.Line()
+		line, err := r.text.Line()
 		if err == nil && len(line) == 0 {
-			s.empty++
+			r.empty++
 			continue
 		}
 		if err == nil && !utf8.Valid(line) {
-			s.nonUTF8++
+			r.nonUTF8++
 		}
 		return line, err
 	}
 }
 
-func (s *lineReader) mayBlock() bool { return s.text.Waits() }
+func (r *lineReader) mayBlock() bool { return r.text.Waits() }
 
 // nulReader is an itemReader for NUL-terminated items, which it returns byte for byte.
 type nulReader struct{ in *bufio.Reader }
 
-func (s *nulReader) next() ([]byte, error) {
+func (r *nulReader) next() ([]byte, error) {
 	item := []byte{}
 	for {
-		part, err := s.in.ReadSlice(0)
+		part, err := r.in.ReadSlice(0)
 		if err == nil {
 			part = part[:len(part)-1]
 		}
@@ -191,4 +191,4 @@ func (s *nulReader) next() ([]byte, error) {
 	}
 }
 
-func (s *nulReader) mayBlock() bool { return s.in.Buffered() == 0 }
+func (r *nulReader) mayBlock() bool { return r.in.Buffered() == 0 }

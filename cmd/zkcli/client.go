@@ -43,7 +43,7 @@ type exitError struct {
 	text string
 }
 
-func (s exitError) Error() string { return s.text }
+func (e exitError) Error() string { return e.text }
 
 func commandErrorf(format string, args ...any) error {
 	return exitError{1, fmt.Sprintf(format, args...)}
@@ -268,10 +268,10 @@ func (c *client) usage() {
 }
 
 // intFlag parses a flag's integer value, which defaults to -1.
-func (c parsedArgs) intFlag(flag byte, bits int) (int64, error) {
-	n, err := strconv.ParseInt(cmp.Or(c.flags[flag], "-1"), 10, bits)
+func (a parsedArgs) intFlag(flag byte, bits int) (int64, error) {
+	n, err := strconv.ParseInt(cmp.Or(a.flags[flag], "-1"), 10, bits)
 	if err != nil {
-		return 0, commandErrorf("-%c %s: want a number", flag, c.flags[flag])
+		return 0, commandErrorf("-%c %s: want a number", flag, a.flags[flag])
 	}
 	return n, nil
 }

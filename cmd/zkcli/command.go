@@ -36,7 +36,7 @@ Exit codes:
   zooctl zkcli -server zk1:2181 < commands.txt`,
 		Hidden:             true,
 		DisableFlagParsing: true, // zkCli.sh's long flags have a single dash
-		Annotations:        spec.Reads(spec.Word.ZeroOrMore(), spec.Exits(exit.No, exit.NoProgram)),
+		Annotations:        spec.Reads(spec.Word.ZeroOrMore(), spec.ExitCodes(exit.No, exit.NoProgram)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o, err := parseOptions(args)
 			if err != nil {

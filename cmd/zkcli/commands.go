@@ -34,11 +34,11 @@ func withPathCheck(run action) action {
 }
 
 // runWithSafeguards runs the command, applying the read-only and protected-context safeguards if it writes.
-func (known command) runWithSafeguards(ctx context.Context, c *client, line parsedArgs) error {
-	if !known.writes {
-		return known.run(ctx, c, line)
+func (cmd command) runWithSafeguards(ctx context.Context, c *client, line parsedArgs) error {
+	if !cmd.writes {
+		return cmd.run(ctx, c, line)
 	}
-	return c.app.WriteUnsaved(func() error { return known.run(ctx, c, line) })
+	return c.app.WriteUnsaved(func() error { return cmd.run(ctx, c, line) })
 }
 
 // commands returns all commands by name. It is a function because a package variable would create an

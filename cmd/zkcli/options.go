@@ -106,8 +106,8 @@ type parsedArgs struct {
 	args  []string
 }
 
-func (c parsedArgs) hasFlag(flag byte) bool {
-	_, ok := c.flags[flag]
+func (a parsedArgs) hasFlag(flag byte) bool {
+	_, ok := a.flags[flag]
 	return ok
 }
 

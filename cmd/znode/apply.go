@@ -27,8 +27,8 @@ func toApplyCounts(n backup.Counts) applyCounts {
 	return applyCounts{n[backup.Create], n[backup.Change], n[backup.Delete]}
 }
 
-func (n applyCounts) String() string {
-	return fmt.Sprintf("created %d, changed %d, deleted %d", n.Created, n.Changed, n.Deleted)
+func (c applyCounts) String() string {
+	return fmt.Sprintf("created %d, changed %d, deleted %d", c.Created, c.Changed, c.Deleted)
 }
 
 func newApply(a *cli.App) *cobra.Command {
@@ -55,7 +55,7 @@ Exit codes:
 		Example: `  zooctl apply conf/ /app --prune
   zooctl apply app.yaml --watch --yes`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Source, spec.Znode.Optional(), spec.UsesMutationPipeline, spec.Exits(exit.No, exit.CannotCreate), spec.ReadsInput),
+		Annotations: spec.Writes(spec.Source, spec.Znode.Optional(), spec.UsesMutationPipeline, spec.ExitCodes(exit.No, exit.CannotCreate), spec.ReadsInput),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := w.parse(a, cmd, args); err != nil {
 				return err
@@ -95,9 +95,9 @@ Exit codes:
 }
 
 // apply makes the ensemble match the source. If confirmation is needed, it first shows the plan and prompts.
-func (w *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *mutation.Gate) (applyCounts, error) {
+func (f *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *mutation.Gate) (applyCounts, error) {
 	ask := a.CanPrompt() && !g.Confirmed
-	tree, closeTree, err := w.open(a, cmd)
+	tree, closeTree, err := f.open(a, cmd)
 	if err != nil {
 		return applyCounts{}, err
 	}
@@ -105,15 +105,15 @@ func (w *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *mutation.Gate) (ap
 	var plan *mutation.Plan
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
 		if !ask {
-			plan, err = g.NewPlan(ctx, conn, tree, w.opts, nil)
+			plan, err = g.NewPlan(ctx, conn, tree, f.opts, nil)
 			return err
 		}
 		shown := a.Nested(cli.Streams{In: a.In, Out: a.Err, Err: a.Err, Terminal: a.Terminal, CanPrompt: true}) // show the plan on stderr; stdout is for the result
 		shown.Output = "text"
-		plan, err = w.compareAndPrint(ctx, shown, g, conn, tree)
+		plan, err = f.compareAndPrint(ctx, shown, g, conn, tree)
 		return err
 	})
-	if err == nil && !w.noPreserveRoot {
+	if err == nil && !f.noPreserveRoot {
 		err = plan.PreserveRoot()
 	}
 	if err != nil {
@@ -123,5 +123,5 @@ func (w *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *mutation.Gate) (ap
 	if !hasResult(err) {
 		return applyCounts{}, err
 	}
-	return toApplyCounts(plan.Counts()), cmp.Or(err, w.sourceReadErr)
+	return toApplyCounts(plan.Counts()), cmp.Or(err, f.sourceReadErr)
 }

@@ -30,26 +30,26 @@ func parseSource(env *location.Env, args []string) location.Location {
 }
 
 // openSource opens the current state of the source. If a live source has unreadable znodes, it stores that
-// error in w.sourceReadErr and returns the rest.
-func (w *applyFlags) openSource(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), error) {
-	env := w.source.Env
-	if w.source.IsLocal() {
-		return env.OpenLocal(cmd.Context(), w.source.Path, w.opts.Path)
+// error in f.sourceReadErr and returns the rest.
+func (f *applyFlags) openSource(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), error) {
+	env := f.source.Env
+	if f.source.IsLocal() {
+		return env.OpenLocal(cmd.Context(), f.source.Path, f.opts.Path)
 	}
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
-	if w.source.Disk != "" {
-		return location.RejectDiverged(w.source.Snapshot(ctx, env.File(""), backup.Ignore{}))
+	if f.source.Disk != "" {
+		return location.RejectDiverged(f.source.Snapshot(ctx, env.File(""), backup.Ignore{}))
 	}
-	target := env.Subtree(cmp.Or(w.opts.Path, w.source.Path))
-	if err := rejectOverlap(ctx, cmd, w.source, target); err != nil {
+	target := env.Subtree(cmp.Or(f.opts.Path, f.source.Path))
+	if err := rejectOverlap(ctx, cmd, f.source, target); err != nil {
 		return nil, nil, err
 	}
-	tree, closeTree, err := w.source.Snapshot(ctx, target, backup.Ignore{Paths: w.opts.Ignore.Paths})
+	tree, closeTree, err := f.source.Snapshot(ctx, target, backup.Ignore{Paths: f.opts.Ignore.Paths})
 	if !hasResult(err) {
 		return nil, nil, err
 	}
-	w.sourceReadErr = err
+	f.sourceReadErr = err
 	return tree, closeTree, nil
 }
 

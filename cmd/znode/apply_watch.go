@@ -14,10 +14,10 @@ import (
 
 // applyContinuously implements --watch. It reapplies the source whenever the source or destination changes, until
 // the command is cancelled.
-func (w *applyFlags) applyContinuously(a *cli.App, cmd *cobra.Command, g *mutation.Gate) error {
-	home, source := a.Keep(cmd.Context(), true), w.source.Ensemble.Keep(cmd.Context(), true)
-	w.source.SkipQuotas = true // the warnings would repeat on every apply
-	first, firstErr := w.apply(a, cmd, g)
+func (f *applyFlags) applyContinuously(a *cli.App, cmd *cobra.Command, g *mutation.Gate) error {
+	home, source := a.Keep(cmd.Context(), true), f.source.Ensemble.Keep(cmd.Context(), true)
+	f.source.SkipQuotas = true // the warnings would repeat on every apply
+	first, firstErr := f.apply(a, cmd, g)
 	if firstErr != nil && !reconcile.IsRace(firstErr) { // probably a usage error, so do not retry
 		return firstErr
 	}
@@ -26,30 +26,30 @@ func (w *applyFlags) applyContinuously(a *cli.App, cmd *cobra.Command, g *mutati
 	if err := g.Admit(); err != nil {
 		return err
 	}
-	cfg := reconcile.Config{File: w.file, FilePause: time.Second, RetryAfter: 10 * time.Second, Notice: a.Notice}
-	cfg.Subtrees = []reconcile.Subtree{{Dial: home.OpenForWatch, Path: w.opts.Path}}
-	if w.source.Znode {
-		cfg.Subtrees = append(cfg.Subtrees, reconcile.Subtree{Dial: source.OpenForWatch, Path: w.source.Path})
+	cfg := reconcile.Config{File: f.file, FilePause: time.Second, RetryAfter: 10 * time.Second, Notice: a.Notice}
+	cfg.Subtrees = []reconcile.Subtree{{Dial: home.OpenForWatch, Path: f.opts.Path}}
+	if f.source.Znode {
+		cfg.Subtrees = append(cfg.Subtrees, reconcile.Subtree{Dial: source.OpenForWatch, Path: f.source.Path})
 	}
 	loop, err := reconcile.Start(cmd.Context(), cfg)
 	if err != nil {
 		return err
 	}
 	defer loop.Close()
-	sdnotify.Ready("applying " + w.source.Path)
+	sdnotify.Ready("applying " + f.source.Path)
 	return a.Print(render.Stream[applyCounts]{
 		Columns: []render.Column[applyCounts]{{Name: "applied", Cell: func(n applyCounts) any { return n.String() }}},
-		Events:  reconcile.Results(loop, first, firstErr, func() (applyCounts, error) { return w.applyConfirmed(a, cmd) }),
+		Events:  reconcile.Results(loop, first, firstErr, func() (applyCounts, error) { return f.applyConfirmed(a, cmd) }),
 	})
 }
 
 // applyConfirmed runs one apply with a fresh timeout. It does not prompt, because the first confirmation
 // covers all later runs.
-func (w *applyFlags) applyConfirmed(a *cli.App, cmd *cobra.Command) (applyCounts, error) {
+func (f *applyFlags) applyConfirmed(a *cli.App, cmd *cobra.Command) (applyCounts, error) {
 	g, err := a.Gate(cmd)
 	if err != nil {
 		return applyCounts{}, err
 	}
 	g.Confirmed = true
-	return w.apply(a, cmd, g)
+	return f.apply(a, cmd, g)
 }

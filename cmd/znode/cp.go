@@ -42,7 +42,7 @@ Exit codes:
   zooctl cp prod:/app conf/
   zooctl cp disk:/var/lib/zookeeper:/app /app --at before-delete`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.MayWrite(spec.Location, spec.Location, spec.WritesLastArgument, spec.LikeUnixTool("cp"), spec.UsesMutationPipeline, spec.Exits(exit.CannotCreate), spec.IfEmpty("nothing would change")),
+		Annotations: spec.MayWrite(spec.Location, spec.Location, spec.WritesLastArgument, spec.LikeUnixTool("cp"), spec.UsesMutationPipeline, spec.ExitCodes(exit.CannotCreate), spec.IfEmpty("nothing would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := cmp.Or(rejectEmptyArgs(cmd, args), rejectKeepWithOverwrite(cmd, opts)); err != nil {
 				return err

@@ -53,7 +53,7 @@ Exit codes:
   zooctl create -p -s /app/jobs/job- - < job.json
   zooctl create -p -e /services/web/1 10.0.0.7:8080 --pid $$`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Exits(exit.CannotCreate), spec.ReadsInput, spec.NamesNewZnodes, spec.Creates),
+		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.ExitCodes(exit.CannotCreate), spec.ReadsInput, spec.NamesNewZnodes, spec.Creates),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := c.validate(cmd, args); err != nil {
 				return err

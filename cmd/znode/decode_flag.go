@@ -40,14 +40,14 @@ type decompressor struct {
 }
 
 // decompressAll yields the visits with their values decompressed. A corrupt or oversized value is added to
-// e.failures.
-func (e *decompressor) decompressAll(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
+// d.failures.
+func (d *decompressor) decompressAll(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
 	return func(yield func(ops.Visit, error) bool) {
 		for v, err := range visits {
-			data, failed := e.decompress(v.Data)
+			data, failed := d.decompress(v.Data)
 			if v.Data = data; failed != nil {
 				v.Data, v.Err = nil, failed
-				*e.failures = append(*e.failures, &ops.Error{Op: "read", Path: v.Path, Err: failed})
+				*d.failures = append(*d.failures, &ops.Error{Op: "read", Path: v.Path, Err: failed})
 			}
 			large := failed != nil || len(v.Data) > maxFormattedBytes
 			if !yield(v, err) {
@@ -60,14 +60,14 @@ func (e *decompressor) decompressAll(visits iter.Seq2[ops.Visit, error]) iter.Se
 	}
 }
 
-func (e *decompressor) decompress(data []byte) ([]byte, error) {
-	switch found, asked := content.EncodingOf(data), e.transformer.compression; {
+func (d *decompressor) decompress(data []byte) ([]byte, error) {
+	switch found, asked := content.EncodingOf(data), d.transformer.compression; {
 	case found != "" && (asked == found || asked == "auto"):
-		return e.transformer.transform(data)
+		return d.transformer.transform(data)
 	case found != "":
-		e.skipped++
+		d.skipped++
 	case asked == "snappy": // raw snappy blocks have no magic number, so just try to decode
-		if plain, err := e.transformer.transform(data); err == nil {
+		if plain, err := d.transformer.transform(data); err == nil {
 			return plain, nil
 		}
 	}
@@ -75,12 +75,12 @@ func (e *decompressor) decompress(data []byte) ([]byte, error) {
 }
 
 // warning returns a message about skipped compressed values, or "".
-func (e *decompressor) warning() string {
-	switch e.skipped {
+func (d *decompressor) warning() string {
+	switch d.skipped {
 	case 0:
 		return ""
 	case 1:
 		return "note: 1 value is compressed, so its text was not searched; use --decode auto to search it"
 	}
-	return fmt.Sprintf("note: %d values are compressed, so their text was not searched; use --decode auto to search them", e.skipped)
+	return fmt.Sprintf("note: %d values are compressed, so their text was not searched; use --decode auto to search them", d.skipped)
 }

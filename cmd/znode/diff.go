@@ -35,7 +35,7 @@ Exit codes:
 		Example: `  zooctl diff prod:/app stage:/app --ignore .host --ignore '/app/*/lock'
   zooctl diff /app @yesterday.yaml`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Location, spec.Location, spec.LikeUnixTool("diff"), spec.FiniteStream, spec.Exits(exit.No, exit.BadData)),
+		Annotations: spec.Reads(spec.Location, spec.Location, spec.LikeUnixTool("diff"), spec.FiniteStream, spec.ExitCodes(exit.No, exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := rejectEmptyArgs(cmd, args); err != nil {
 				return err

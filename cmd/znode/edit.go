@@ -43,7 +43,7 @@ and prints the file name.`,
 		Example: `  zooctl edit /app/config
   EDITOR='code --wait' zooctl edit /app/config`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Znode, spec.UsesMutationPipeline, spec.Exits(exit.CannotRun, exit.NoProgram), spec.CreatesNothing, spec.ChecksVersion),
+		Annotations: spec.Writes(spec.Znode, spec.UsesMutationPipeline, spec.ExitCodes(exit.CannotRun, exit.NoProgram), spec.CreatesNothing, spec.ChecksVersion),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			g, err := a.OpenGate(cmd)
 			if err != nil {
@@ -104,12 +104,12 @@ func newEditBuffer(data []byte) editBuffer {
 
 // toZnodeData converts edited text back to znode data. It undoes the indentation and removes a final newline added
 // by the editor.
-func (d editBuffer) toZnodeData(text []byte) []byte {
-	if !d.finalNewline {
+func (b editBuffer) toZnodeData(text []byte) []byte {
+	if !b.finalNewline {
 		text = bytes.TrimSuffix(text, []byte("\n"))
 	}
 	var compact bytes.Buffer
-	if d.compactJSON && json.Compact(&compact, text) == nil {
+	if b.compactJSON && json.Compact(&compact, text) == nil {
 		return compact.Bytes()
 	}
 	return text
@@ -117,7 +117,7 @@ func (d editBuffer) toZnodeData(text []byte) []byte {
 
 // writeTempFile writes the text to a private temporary file. The file is named after the znode so that the
 // editor can detect the syntax.
-func (d editBuffer) writeTempFile(name string) (string, error) {
+func (b editBuffer) writeTempFile(name string) (string, error) {
 	dir, err := os.MkdirTemp("", "zooctl-edit-")
 	if err != nil {
 		return "", err
@@ -125,11 +125,11 @@ func (d editBuffer) writeTempFile(name string) (string, error) {
 	if name = strings.TrimLeft(name, "/-"); name == "" || len(name) > 100 || (runtime.GOOS == "windows" && (strings.ContainsAny(name, `<>:"\|?*%`) || !filepath.IsLocal(name))) {
 		name = "value"
 	}
-	if d.isJSON && filepath.Ext(name) == "" {
+	if b.isJSON && filepath.Ext(name) == "" {
 		name += ".json"
 	}
 	file := filepath.Join(dir, name)
-	if err := os.WriteFile(file, d.text, 0o600); err != nil {
+	if err := os.WriteFile(file, b.text, 0o600); err != nil {
 		return "", errors.Join(err, os.RemoveAll(dir))
 	}
 	return file, nil

@@ -31,7 +31,7 @@ Exit codes:
 		Example: `  zooctl exists /app/ready && ./start.sh
   zooctl exists /app/config /app/ready -o json`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Exits(exit.No)),
+		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.ExitCodes(exit.No)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []existsResult

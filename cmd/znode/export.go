@@ -57,7 +57,7 @@ Exit codes:
 		Example: `  zooctl export /app app.yaml --stable
   zooctl export / -o json | zstd > everything.jsonl.zst`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Znode, spec.File.Optional(), spec.Exits(exit.No, exit.CannotCreate)),
+		Annotations: spec.Reads(spec.Znode, spec.File.Optional(), spec.ExitCodes(exit.No, exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			opts.Format.YAML = a.Output != "json"

@@ -134,8 +134,8 @@ func printWithNULs(w io.Writer, found iter.Seq2[ops.Visit, error]) error {
 	return out.Flush()
 }
 
-func (w *findFlags) deleteFound(a *cli.App, cmd *cobra.Command, roots []string, filter *find.Filter) error {
-	if len(roots) == 0 && filter.SelectsAll() && !w.noPreserveRoot {
+func (f *findFlags) deleteFound(a *cli.App, cmd *cobra.Command, roots []string, filter *find.Filter) error {
+	if len(roots) == 0 && filter.SelectsAll() && !f.noPreserveRoot {
 		return cli.UsageErrorf(cmd, "--delete needs a PATH or a condition")
 	}
 	g, err := a.OpenGate(cmd)
@@ -146,15 +146,15 @@ func (w *findFlags) deleteFound(a *cli.App, cmd *cobra.Command, roots []string, 
 	if err != nil {
 		return err
 	}
-	if w.dryRun {
-		targets, err := g.PreviewDeleteFound(a.Paths(roots), filter, w.noPreserveRoot)
+	if f.dryRun {
+		targets, err := g.PreviewDeleteFound(a.Paths(roots), filter, f.noPreserveRoot)
 		return printDeletions(a, targets, err)
 	}
 	asks := g.Ask != nil && !g.Confirmed
-	n, err := g.DeleteFound(a.Paths(roots), filter, w.noPreserveRoot)
+	n, err := g.DeleteFound(a.Paths(roots), filter, f.noPreserveRoot)
 	// A script's PATH disappears if it comes from an unset variable.
-	impliedRoot := len(roots) == 0 && a.Shell.Dir == "/" && a.Line.Target.Chroot == "" && !w.noPreserveRoot
-	if n > 0 && impliedRoot && !asks && !w.filter.selectsByName() {
+	impliedRoot := len(roots) == 0 && a.Shell.Dir == "/" && a.Line.Target.Chroot == "" && !f.noPreserveRoot
+	if n > 0 && impliedRoot && !asks && !f.filter.selectsByName() {
 		a.ErrorWarning(a.Addressed(undoFind.With(mutation.FormatZnodeCount(n))))
 	}
 	if !hasResult(err) {

@@ -50,7 +50,7 @@ base64-encoded in "data_b64".`,
 		Example: `  zooctl get /app/config
   zooctl get --field .port '/brokers/ids/*'`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Exits(exit.BadData)),
+		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.ExitCodes(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			v := valueTransformer{compression: encoding, textEncoding: as, rawOutput: isRawOutput(a)}
 			if err := validateDecodeFlag(cmd, encoding); err != nil {
@@ -157,29 +157,29 @@ type valueIterator struct {
 }
 
 // next moves to the next value that can be shown, and reports whether there is one.
-func (s *valueIterator) next() bool {
-	large := len(s.current.Bytes) > maxFormattedBytes
-	s.current = render.Datum{}
-	for len(s.paths) > 0 {
+func (v *valueIterator) next() bool {
+	large := len(v.current.Bytes) > maxFormattedBytes
+	v.current = render.Datum{}
+	for len(v.paths) > 0 {
 		if large {
 			runtime.GC() // otherwise several large values accumulate between collections
 		}
-		path, f := s.paths[0], s.found[0]
-		s.paths, s.found = s.paths[1:], s.found[1:]
+		path, f := v.paths[0], v.found[0]
+		v.paths, v.found = v.paths[1:], v.found[1:]
 		data, err := f.Data, f.Err
 		if err == nil {
-			data, err = s.transformer.transform(data)
+			data, err = v.transformer.transform(data)
 		}
 		if err != nil {
-			s.failures = append(s.failures, &ops.Error{Op: "get", Path: path, Err: err})
+			v.failures = append(v.failures, &ops.Error{Op: "get", Path: path, Err: err})
 			large = errors.Is(err, content.ErrEncoding)
 			continue
 		}
-		s.stats = append(s.stats, statResult{Path: path, Stat: f.Stat})
-		s.current = render.Datum{Name: path, Bytes: data}
-		s.missingSeparator.Add(data)
-		if !s.transformer.rawOutput {
-			s.current.Value = getResult{path, render.Bytes(data), f.Stat}
+		v.stats = append(v.stats, statResult{Path: path, Stat: f.Stat})
+		v.current = render.Datum{Name: path, Bytes: data}
+		v.missingSeparator.Add(data)
+		if !v.transformer.rawOutput {
+			v.current.Value = getResult{path, render.Bytes(data), f.Stat}
 		}
 		return true
 	}
@@ -187,9 +187,9 @@ func (s *valueIterator) next() bool {
 }
 
 // all yields the current value and the following ones.
-func (s *valueIterator) all(yield func(render.Datum) bool) {
-	for yield(s.current) {
-		if !s.next() {
+func (v *valueIterator) all(yield func(render.Datum) bool) {
+	for yield(v.current) {
+		if !v.next() {
 			return
 		}
 	}

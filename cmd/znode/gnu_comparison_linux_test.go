@@ -52,14 +52,14 @@ func newGNUFixture(t *testing.T, program string) gnuFixture {
 	return w
 }
 
-func (w gnuFixture) pick(choices ...string) string { return choices[w.IntN(len(choices))] }
+func (f gnuFixture) pick(choices ...string) string { return choices[f.IntN(len(choices))] }
 
 // compare checks that zooctl and the GNU program give the same result for a command line. It returns false if zooctl
 // rejects the command line with a usage error.
-func (w gnuFixture) compare(t *testing.T, words []string, normalize func(line string) string) bool {
+func (f gnuFixture) compare(t *testing.T, words []string, normalize func(line string) string) bool {
 	t.Helper()
-	zooctl := cmdtest.Command(w.home, words...)
-	zooctl.Env = append(zooctl.Env, "ZOOCTL_SERVERS="+w.servers)
+	zooctl := cmdtest.Command(f.home, words...)
+	zooctl.Env = append(zooctl.Env, "ZOOCTL_SERVERS="+f.servers)
 	got, _ := zooctl.CombinedOutput() // the exit code is checked below
 	status := zooctl.ProcessState.ExitCode()
 	if status == exit.Usage {

@@ -47,7 +47,7 @@ Exit codes:
 		Example: `  zooctl grep 'host(name)?=db1' /app
   zooctl grep -l -F 10.0.0.7 /`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Word, spec.Pattern.ZeroOrMore(), spec.LikeUnixTool("grep"), spec.Exits(exit.No, exit.BadData), spec.IfEmpty("no match")),
+		Annotations: spec.Reads(spec.Word, spec.Pattern.ZeroOrMore(), spec.LikeUnixTool("grep"), spec.ExitCodes(exit.No, exit.BadData), spec.IfEmpty("no match")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			m, err := g.compile(cmd, args[0])
 			if err := cmp.Or(err, validateDecodeFlag(cmd, g.encoding)); err != nil {

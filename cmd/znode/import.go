@@ -56,7 +56,7 @@ Exit codes:
   zooctl import app.yaml --overwrite
   zooctl export /app -o json | zooctl --context stage import - /copies/app`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.File, spec.Znode.Optional(), spec.UsesMutationPipeline, spec.Exits(exit.CannotCreate), spec.ReadsInput, spec.IfEmpty("nothing would change")),
+		Annotations: spec.Writes(spec.File, spec.Znode.Optional(), spec.UsesMutationPipeline, spec.ExitCodes(exit.CannotCreate), spec.ReadsInput, spec.IfEmpty("nothing would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := cmp.Or(rejectEmptyArgs(cmd, args), rejectKeepWithOverwrite(cmd, opts)); err != nil {
 				return err

@@ -72,7 +72,7 @@ Exit codes:
 		Example: `  zooctl mirror /nginx conf.d --once
   zooctl mirror /nginx conf.d --mode 644 --settle 1s -- nginx -s reload`,
 		GroupID: cli.GroupZnode,
-		Annotations: spec.Reads(spec.Znode, spec.File, spec.Program, spec.ChangesFiles, spec.WritesLastArgument, spec.Exits(exit.BadData, exit.CannotCreate),
+		Annotations: spec.Reads(spec.Znode, spec.File, spec.Program, spec.ChangesFiles, spec.WritesLastArgument, spec.ExitCodes(exit.BadData, exit.CannotCreate),
 			spec.IfEmpty("no file would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, argv, err := cli.CutAtDash(cmd, args)

@@ -23,7 +23,7 @@ Every znode can have both a value and children. To create a znode with a value, 
 		Example: `  zooctl mkdir /app /locks
   zooctl mkdir -p /app/jobs/done`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Znode.OneOrMore(), spec.Exits(exit.CannotCreate), spec.NamesNewZnodes),
+		Annotations: spec.Writes(spec.Znode.OneOrMore(), spec.ExitCodes(exit.CannotCreate), spec.NamesNewZnodes),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				for _, path := range a.Paths(args) {

@@ -39,7 +39,7 @@ Exit codes:
 		Example: `  zooctl mv /app/old /app/new
   zooctl mv /app/retired @retired.yaml`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Location, spec.Location, spec.WritesLastArgument, spec.LikeUnixTool("mv"), spec.UsesMutationPipeline, spec.Exits(exit.CannotCreate)),
+		Annotations: spec.Writes(spec.Location, spec.Location, spec.WritesLastArgument, spec.LikeUnixTool("mv"), spec.UsesMutationPipeline, spec.ExitCodes(exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := rejectEmptyArgs(cmd, args); err != nil {
 				return err

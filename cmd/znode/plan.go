@@ -31,36 +31,36 @@ type applyFlags struct {
 	noPreserveRoot bool
 }
 
-func (w *applyFlags) register(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&w.opts.Prune, "prune", false, "also delete znodes that are not in the source, except ephemeral znodes")
-	cmd.Flags().StringArrayVar(&w.ignore, "ignore", nil, ignoreHelp+"; may be repeated")
-	addMapACLFlag(cmd, &w.aclMappings)
-	addMaxAdvanceFlag(cmd, &w.opts.MaxAdvance)
+func (f *applyFlags) register(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&f.opts.Prune, "prune", false, "also delete znodes that are not in the source, except ephemeral znodes")
+	cmd.Flags().StringArrayVar(&f.ignore, "ignore", nil, ignoreHelp+"; may be repeated")
+	addMapACLFlag(cmd, &f.aclMappings)
+	addMaxAdvanceFlag(cmd, &f.opts.MaxAdvance)
 	locationflags.AddAtFlag(cmd)
 }
 
-// parse validates the arguments and flags, and fills in w.source and w.opts.
-func (w *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error {
-	w.opts.Overwrite = true
+// parse validates the arguments and flags, and fills in f.source and f.opts.
+func (f *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error {
+	f.opts.Overwrite = true
 	env := locationflags.Env(a, cmd)
-	w.source = parseSource(env, args)
-	if w.source.IsLocal() {
-		w.file = w.source.Path
+	f.source = parseSource(env, args)
+	if f.source.IsLocal() {
+		f.file = f.source.Path
 	}
-	if err := env.CheckAtFlag(w.source); err != nil {
+	if err := env.CheckAtFlag(f.source); err != nil {
 		return err
 	}
 	if err := rejectEmptyArgs(cmd, args); err != nil {
 		return err
 	}
 	if len(args) == 2 {
-		w.opts.Path = a.Path(args[1])
+		f.opts.Path = a.Path(args[1])
 	}
-	ignore, err := parseIgnoreForCompare(a, cmd, w.ignore, false)
+	ignore, err := parseIgnoreForCompare(a, cmd, f.ignore, false)
 	if err == nil {
-		w.opts.MapACL, err = parseACLMap(a, cmd, w.aclMappings)
+		f.opts.MapACL, err = parseACLMap(a, cmd, f.aclMappings)
 	}
-	w.opts.Ignore = ignore.Ignore
+	f.opts.Ignore = ignore.Ignore
 	return err
 }
 
@@ -74,26 +74,26 @@ func rejectEmptyArgs(cmd *cobra.Command, args []string) error {
 }
 
 // open opens the source tree and determines the destination path.
-func (w *applyFlags) open(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), error) {
-	tree, closeTree, err := w.openSource(a, cmd)
+func (f *applyFlags) open(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), error) {
+	tree, closeTree, err := f.openSource(a, cmd)
 	if err != nil {
 		return nil, nil, err
 	}
-	w.opts.Path = cmp.Or(w.opts.Path, tree.Root())
-	if w.opts.Path == "" {
+	f.opts.Path = cmp.Or(f.opts.Path, tree.Root())
+	if f.opts.Path == "" {
 		closeTree()
-		return nil, nil, cli.UsageErrorf(cmd, "%s does not record which znode it was exported from: specify a destination path after the directory", w.file)
+		return nil, nil, cli.UsageErrorf(cmd, "%s does not record which znode it was exported from: specify a destination path after the directory", f.file)
 	}
 	return tree, closeTree, nil
 }
 
 // compareAndPrint compares the tree with the ensemble, and prints what would change.
-func (w *applyFlags) compareAndPrint(ctx context.Context, a *cli.App, g *mutation.Gate, conn *ops.Conn, tree backup.Tree) (plan *mutation.Plan, err error) {
+func (f *applyFlags) compareAndPrint(ctx context.Context, a *cli.App, g *mutation.Gate, conn *ops.Conn, tree backup.Tree) (plan *mutation.Plan, err error) {
 	printed := a.Print(differencesView(func(yield func(difference, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		more := true
-		plan, err = g.NewPlan(ctx, conn, tree, w.opts, func(s backup.Step) {
+		plan, err = g.NewPlan(ctx, conn, tree, f.opts, func(s backup.Step) {
 			if !more {
 				return
 			}
@@ -110,27 +110,27 @@ func (w *applyFlags) compareAndPrint(ctx context.Context, a *cli.App, g *mutatio
 }
 
 // runPlan prints the changes that apply would make. The exit code is 1 if there are any.
-func (w *applyFlags) runPlan(a *cli.App, cmd *cobra.Command) error {
+func (f *applyFlags) runPlan(a *cli.App, cmd *cobra.Command) error {
 	cmd.SetContext(dryrun.With(cmd.Context(), &dryrun.Log{}))
 	g, err := a.Gate(cmd)
 	if err != nil {
 		return err
 	}
-	tree, closeTree, err := w.open(a, cmd)
+	tree, closeTree, err := f.open(a, cmd)
 	if err != nil {
 		return err
 	}
 	defer closeTree()
 	var plan *mutation.Plan
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
-		plan, err = w.compareAndPrint(ctx, a, g, conn, tree)
+		plan, err = f.compareAndPrint(ctx, a, g, conn, tree)
 		return err
 	})
 	if err != nil {
 		return err
 	}
 	differs := plan.Changes() > 0
-	if err := cmp.Or(plan.Run(false), w.sourceReadErr); err != nil {
+	if err := cmp.Or(plan.Run(false), f.sourceReadErr); err != nil {
 		return err
 	}
 	if plan.Advances() > 0 {
@@ -159,7 +159,7 @@ Exit codes:
 		Example: `  zooctl plan conf/ /app
   zooctl plan app.yaml --prune --ignore /app/locks`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Source, spec.Znode.Optional(), spec.FiniteStream, spec.Exits(exit.No, exit.BadData, exit.CannotCreate), spec.ReadsInput, spec.IfEmpty("nothing would change")),
+		Annotations: spec.Reads(spec.Source, spec.Znode.Optional(), spec.FiniteStream, spec.ExitCodes(exit.No, exit.BadData, exit.CannotCreate), spec.ReadsInput, spec.IfEmpty("nothing would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := w.parse(a, cmd, args); err != nil {
 				return err

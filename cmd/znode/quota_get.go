@@ -25,7 +25,7 @@ Exit codes:
   1   there is no quota`,
 		Example: `  zooctl quota get /app
   zooctl quota get -o json`,
-		Annotations: spec.Reads(spec.Znode.Optional(), spec.Exits(exit.No), spec.IfEmpty("no quota")),
+		Annotations: spec.Reads(spec.Znode.Optional(), spec.ExitCodes(exit.No), spec.IfEmpty("no quota")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				if err := syncIfRequested(ctx, cmd, conn); err != nil {

@@ -41,7 +41,7 @@ a soft limit if the quota has a hard limit of the same kind. Limits that you do 
 unchanged. A value of -1 means no limit. Quotas cannot be nested.`,
 		Example: `  zooctl quota set /app --znodes 10000
   zooctl quota set /app --hard-bytes 50M`,
-		Annotations: spec.Writes(spec.Znode, spec.Exits(exit.CannotCreate), spec.CreatesNothing),
+		Annotations: spec.Writes(spec.Znode, spec.ExitCodes(exit.CannotCreate), spec.CreatesNothing),
 	}
 	for _, f := range quotaLimits {
 		if strings.HasSuffix(f.name, "bytes") {

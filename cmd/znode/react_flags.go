@@ -14,16 +14,16 @@ type onChangeFlags struct {
 	skip, restart bool
 }
 
-func (r *onChangeFlags) register(cmd *cobra.Command) {
+func (o *onChangeFlags) register(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.BoolVar(&r.skip, "skip", false, "drop the changes that arrive while CMD runs")
-	f.BoolVar(&r.restart, "restart", false, "if changes arrive while CMD runs, restart CMD with both the old and the new changes")
+	f.BoolVar(&o.skip, "skip", false, "drop the changes that arrive while CMD runs")
+	f.BoolVar(&o.restart, "restart", false, "if changes arrive while CMD runs, restart CMD with both the old and the new changes")
 	f.Bool("queue", false, "save changes that arrive while CMD runs for its next run (default)")
-	f.IntVar(&r.Retry, "retry", 0, "retry a failed CMD up to `N` times")
+	f.IntVar(&o.Retry, "retry", 0, "retry a failed CMD up to `N` times")
 }
 
 // validate rejects flags that conflict, or that need a command.
-func (r *onChangeFlags) validate(cmd *cobra.Command, argv []string) error {
+func (o *onChangeFlags) validate(cmd *cobra.Command, argv []string) error {
 	f := cmd.Flags()
 	chosen := 0
 	for _, name := range []string{"skip", "restart", "queue"} {
@@ -36,12 +36,12 @@ func (r *onChangeFlags) validate(cmd *cobra.Command, argv []string) error {
 		return cli.UsageErrorf(cmd, "specify only one of --skip, --restart and --queue")
 	case argv == nil && (chosen > 0 || f.Changed("retry")):
 		return cli.UsageErrorf(cmd, "--skip, --restart, --queue and --retry require a command after --")
-	case r.Retry < 0:
+	case o.Retry < 0:
 		return cli.UsageErrorf(cmd, "--retry must not be negative")
-	case r.skip:
-		r.Busy = react.Skip
-	case r.restart:
-		r.Busy = react.Restart
+	case o.skip:
+		o.Busy = react.Skip
+	case o.restart:
+		o.Busy = react.Restart
 	}
 	return nil
 }

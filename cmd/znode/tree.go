@@ -142,17 +142,17 @@ func newTreeNode(a *cli.App, v ops.Visit, opts treeOptions) *treeNode {
 }
 
 // spans returns the styles for the name, size and value parts of the label.
-func (b *treeNode) spans() []palette.Span {
-	value := cmp.Or(b.valueStart, len(b.label))
-	return append(b.style.Text(b.label[:b.nameLength]).Spans,
-		palette.Span{From: b.nameLength, To: value, Style: palette.Faint}, palette.Span{From: value, To: len(b.label), Style: palette.String})
+func (n *treeNode) spans() []palette.Span {
+	value := cmp.Or(n.valueStart, len(n.label))
+	return append(n.style.Text(n.label[:n.nameLength]).Spans,
+		palette.Span{From: n.nameLength, To: value, Style: palette.Faint}, palette.Span{From: value, To: len(n.label), Style: palette.String})
 }
 
-// readStyles sets the colour style of b and its descendants. Only leaves need a Stat request for that, and
+// readStyles sets the colour style of n and its descendants. Only leaves need a Stat request for that, and
 // they stay unstyled if there are too many.
-func (b *treeNode) readStyles(ctx context.Context, conn *ops.Conn) error {
+func (n *treeNode) readStyles(ctx context.Context, conn *ops.Conn) error {
 	var leaves []*treeNode
-	for queue := []*treeNode{b}; len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
+	for queue := []*treeNode{n}; len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
 		if len(queue[0].Children) > 0 {
 			queue[0].style = palette.Parent
 		} else {
@@ -173,9 +173,9 @@ func (b *treeNode) readStyles(ctx context.Context, conn *ops.Conn) error {
 	return err
 }
 
-func (b *treeNode) sortNaturally() {
-	slices.SortFunc(b.Children, func(x, y *treeNode) int { return children.Compare(x.Name, y.Name) })
-	for _, c := range b.Children {
+func (n *treeNode) sortNaturally() {
+	slices.SortFunc(n.Children, func(x, y *treeNode) int { return children.Compare(x.Name, y.Name) })
+	for _, c := range n.Children {
 		c.sortNaturally()
 	}
 }

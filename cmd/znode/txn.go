@@ -50,7 +50,7 @@ failed.`,
 		Example: `  zooctl txn changes.txt
   printf 'check -v 3 /app/config\nset /app/state ready\n' | zooctl txn`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.File.Optional(), spec.UsesMutationPipeline, spec.Exits(exit.CannotCreate), spec.ReadsInput),
+		Annotations: spec.Writes(spec.File.Optional(), spec.UsesMutationPipeline, spec.ExitCodes(exit.CannotCreate), spec.ReadsInput),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			in, name := a.In, "stdin"
 			if len(args) == 1 && args[0] != "-" {

@@ -59,7 +59,7 @@ Exit codes:
   zooctl undo 12
   zooctl undo 12 /app/config`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Word.Optional(), spec.Pattern.Optional(), spec.UsesMutationPipeline, spec.Exits(exit.CannotCreate), spec.IfEmpty("nothing would change")),
+		Annotations: spec.Writes(spec.Word.Optional(), spec.Pattern.Optional(), spec.UsesMutationPipeline, spec.ExitCodes(exit.CannotCreate), spec.IfEmpty("nothing would change")),
 		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 			if len(args) > 0 {
 				return nil, cobra.ShellCompDirectiveNoFileComp

@@ -33,7 +33,7 @@ This command reads only the local undo journal. Use -o wide or -o json to includ
 previous data and ACL.`,
 		Example: `  zooctl undo show 12
   zooctl undo show 12 -o json`,
-		Annotations: spec.Local(spec.Word, spec.Exits(exit.NotFound)),
+		Annotations: spec.Local(spec.Word, spec.ExitCodes(exit.NotFound)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			n, err := parseEntryNumber(cmd, args[0])
 			if err != nil {

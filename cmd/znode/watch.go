@@ -60,7 +60,7 @@ Exit codes:
   zooctl watch /app/config --initial --settle 1s -- ./reload.sh
   zooctl watch '/services/*/config' --event created,deleted`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Program, spec.Watches, spec.Exits(exit.BadData)),
+		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Program, spec.Watches, spec.ExitCodes(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			paths, argv, err := w.parseAndValidate(cmd, args)
 			if err != nil {

@@ -57,17 +57,17 @@ func newEventOutput(e watch.Event, values, diff bool) eventOutput {
 }
 
 // note returns the text of an event's note column.
-func (c eventOutput) note(terminal bool) string {
+func (o eventOutput) note(terminal bool) string {
 	switch {
-	case c.Event == string(watch.Gap) && terminal:
-		return "some changes since " + c.Since.Local().Format(time.TimeOnly) + " may not be shown"
-	case c.Event == string(watch.Gap): // scripts match this text
-		return "single steps may be missing since " + c.Since.Local().Format(time.TimeOnly)
-	case c.Coalesced && c.Synthetic:
+	case o.Event == string(watch.Gap) && terminal:
+		return "some changes since " + o.Since.Local().Format(time.TimeOnly) + " may not be shown"
+	case o.Event == string(watch.Gap): // scripts match this text
+		return "single steps may be missing since " + o.Since.Local().Format(time.TimeOnly)
+	case o.Coalesced && o.Synthetic:
 		return "synthetic, coalesced"
-	case c.Coalesced:
+	case o.Coalesced:
 		return "coalesced"
-	case c.Synthetic:
+	case o.Synthetic:
 		return "synthetic"
 	}
 	return ""

@@ -31,15 +31,15 @@ type eventJSONReader struct {
 	lines  bytes.Buffer
 }
 
-func (l *eventJSONReader) Read(p []byte) (int, error) {
-	enc := json.NewEncoder(&l.lines)
+func (r *eventJSONReader) Read(p []byte) (int, error) {
+	enc := json.NewEncoder(&r.lines)
 	enc.SetEscapeHTML(false)
-	for ; len(l.events) > 0 && l.lines.Len() < len(p); l.events = l.events[1:] {
-		if err := enc.Encode(newEventOutput(l.events[0], true, l.diff)); err != nil {
+	for ; len(r.events) > 0 && r.lines.Len() < len(p); r.events = r.events[1:] {
+		if err := enc.Encode(newEventOutput(r.events[0], true, r.diff)); err != nil {
 			return 0, err
 		}
 	}
-	return l.lines.Read(p)
+	return r.lines.Read(p)
 }
 
 // eventEnv returns the environment variables that describe a batch of events.

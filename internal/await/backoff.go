@@ -22,13 +22,13 @@ type Backoff struct {
 }
 
 // Next returns the delay before the next retry.
-func (p *Backoff) Next() time.Duration {
-	if time.Since(p.lastFailure) > resetAfter {
-		p.lastDelay = 0
+func (b *Backoff) Next() time.Duration {
+	if time.Since(b.lastFailure) > resetAfter {
+		b.lastDelay = 0
 	}
-	p.lastDelay = min(max(2*p.lastDelay, MinBackoff), MaxBackoff)
-	p.lastFailure = time.Now()
-	return Jitter(p.lastDelay)
+	b.lastDelay = min(max(2*b.lastDelay, MinBackoff), MaxBackoff)
+	b.lastFailure = time.Now()
+	return Jitter(b.lastDelay)
 }
 
 // Jitter adds a random 0 to 25% to d, so that clients that failed together do not all retry together.

@@ -57,7 +57,7 @@ func (c *connection) decoder() traffic.Decoder {
 // it is known to change nothing.
 func (c *connection) Word(word string) (text string, answered bool) {
 	refused := c.proxy.cfg.ReadOnly && !isReadOnlyWord(word)
-	c.proxy.cfg.Observe(&traffic.Word{Origin: c.origin(), Word: word, Refused: refused})
+	c.proxy.cfg.Observe(&traffic.FourLetterCommand{Origin: c.origin(), Word: word, Refused: refused})
 	return word + " is not executed because it is not in the whitelist of a read-only proxy.\n", refused
 }
 

@@ -74,16 +74,16 @@ func reachesListener(server string, listener *net.TCPAddr) bool {
 }
 
 // Close closes the listeners.
-func (all Listeners) Close() {
-	for _, l := range all {
+func (ls Listeners) Close() {
+	for _, l := range ls {
 		_ = l.Close()
 	}
 }
 
 // Addresses returns the addresses at which local clients can reach the listeners.
-func (all Listeners) Addresses() []string {
-	addresses := make([]string, len(all))
-	for i, l := range all {
+func (ls Listeners) Addresses() []string {
+	addresses := make([]string, len(ls))
+	for i, l := range ls {
 		addresses[i] = l.Addr().String()
 		if a := addressOf(l); a.IP.IsUnspecified() {
 			addresses[i] = net.JoinHostPort(loopback, strconv.Itoa(a.Port))
@@ -93,6 +93,6 @@ func (all Listeners) Addresses() []string {
 }
 
 // AreLoopbackOnly reports whether only this machine can connect.
-func (all Listeners) AreLoopbackOnly() bool {
-	return !slices.ContainsFunc(all, func(l net.Listener) bool { return !addressOf(l).IP.IsLoopback() })
+func (ls Listeners) AreLoopbackOnly() bool {
+	return !slices.ContainsFunc(ls, func(l net.Listener) bool { return !addressOf(l).IP.IsLoopback() })
 }

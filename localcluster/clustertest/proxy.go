@@ -92,7 +92,7 @@ func (l TraceLine) String() string { return l.text }
 // Trace returns the traffic so far, excluding pings. Only about the last 30,000 events are kept.
 func (p *Proxy) Trace() (lines []TraceLine) {
 	events, _ := p.proxy.Trace(0)
-	for _, l := range fixture.Lines(events) {
+	for _, l := range fixture.TraceLines(events) {
 		lines = append(lines, TraceLine{l.Time, l.Session, l.Op, l.Path, l.Result, l.String()})
 	}
 	return lines

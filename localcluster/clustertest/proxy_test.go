@@ -22,10 +22,10 @@ type recordingTB struct {
 	errors, log string
 }
 
-func (j *recordingTB) Cleanup(f func())  { j.cleanups = append(j.cleanups, f) }
-func (j *recordingTB) Error(args ...any) { j.errors += fmt.Sprintln(args...) }
-func (j *recordingTB) Log(args ...any)   { j.log += fmt.Sprintln(args...) }
-func (j *recordingTB) Failed() bool      { return j.errors != "" }
+func (r *recordingTB) Cleanup(f func())  { r.cleanups = append(r.cleanups, f) }
+func (r *recordingTB) Error(args ...any) { r.errors += fmt.Sprintln(args...) }
+func (r *recordingTB) Log(args ...any)   { r.log += fmt.Sprintln(args...) }
+func (r *recordingTB) Failed() bool      { return r.errors != "" }
 
 func TestFaultRuleThatNeverFiresFailsTheTestUnlessOptional(t *testing.T) {
 	recorded := &recordingTB{TB: t}

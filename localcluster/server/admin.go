@@ -50,8 +50,8 @@ func (s *Server) newHTTPServer(h http.Handler) *http.Server {
 // logWriter is an io.Writer that passes each line to the log.
 type logWriter func(string, ...any)
 
-func (f logWriter) Write(b []byte) (int, error) {
-	f("admin: %q", bytes.TrimSpace(b))
+func (w logWriter) Write(b []byte) (int, error) {
+	w("admin: %q", bytes.TrimSpace(b))
 	return len(b), nil
 }
 
@@ -231,9 +231,9 @@ type deadlineWriter struct {
 	ctrl *http.ResponseController
 }
 
-func (p deadlineWriter) Write(b []byte) (int, error) {
-	if err := p.ctrl.SetWriteDeadline(time.Now().Add(adminIdleTimeout)); err != nil {
+func (w deadlineWriter) Write(b []byte) (int, error) {
+	if err := w.ctrl.SetWriteDeadline(time.Now().Add(adminIdleTimeout)); err != nil {
 		return 0, err
 	}
-	return p.w.Write(b)
+	return w.w.Write(b)
 }

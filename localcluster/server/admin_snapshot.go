@@ -153,11 +153,11 @@ type deadlineReader struct {
 	ctrl *http.ResponseController
 }
 
-func (p deadlineReader) Read(b []byte) (int, error) {
-	if err := p.ctrl.SetReadDeadline(time.Now().Add(adminIdleTimeout)); err != nil {
+func (r deadlineReader) Read(b []byte) (int, error) {
+	if err := r.ctrl.SetReadDeadline(time.Now().Add(adminIdleTimeout)); err != nil {
 		return 0, err
 	}
-	return p.r.Read(b)
+	return r.r.Read(b)
 }
 
 // parseSnapshot loads a snapshot and fails if any bytes follow it.

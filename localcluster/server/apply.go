@@ -279,19 +279,19 @@ type chunkWriter struct {
 	err error
 }
 
-func (p *chunkWriter) Write(b []byte) (int, error) {
-	if p.err != nil {
-		return 0, p.err
+func (w *chunkWriter) Write(b []byte) (int, error) {
+	if w.err != nil {
+		return 0, w.err
 	}
-	p.buf = append(p.buf, b...)
+	w.buf = append(w.buf, b...)
 	return len(b), nil
 }
 
-func (p *chunkWriter) send() {
-	if p.err == nil && len(p.buf) > 0 {
-		_, p.err = p.to.Write(p.buf)
+func (w *chunkWriter) send() {
+	if w.err == nil && len(w.buf) > 0 {
+		_, w.err = w.to.Write(w.buf)
 	}
-	p.buf = p.buf[:0]
+	w.buf = w.buf[:0]
 }
 
 // Restore replaces the tree with a snapshot. No watch events fire for the changes that the snapshot skips

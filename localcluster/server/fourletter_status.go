@@ -159,19 +159,19 @@ func (s *Server) cons(b *strings.Builder, requester *conn) {
 }
 
 // lastZxid returns the zxid in the last reply, or -1.
-func (x *connStats) lastZxid() int64 {
-	if x.count == 0 {
+func (s *connStats) lastZxid() int64 {
+	if s.count == 0 {
 		return -1
 	}
-	return x.zxid
+	return s.zxid
 }
 
 // lastOp returns Apache ZooKeeper's abbreviation for the connection's last operation.
-func (x *connStats) lastOp() string {
-	if x.count == 0 {
+func (s *connStats) lastOp() string {
+	if s.count == 0 {
 		return "NA"
 	}
-	switch x.op {
+	switch s.op {
 	case wire.OpPing:
 		return "PING"
 	case wire.OpCreateSession:

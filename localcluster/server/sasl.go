@@ -72,23 +72,23 @@ func (cfg *Config) saslIdentities(user string) wire.Identities {
 
 // step processes a token from the client and returns the server's reply token. users maps user names to
 // passwords. user is empty until authentication has succeeded.
-func (x *saslExchange) step(token []byte, users map[string]string) (next []byte, user string, err error) {
+func (e *saslExchange) step(token []byte, users map[string]string) (next []byte, user string, err error) {
 	switch {
-	case x.done || len(token) > maxSASLTokenSize:
+	case e.done || len(token) > maxSASLTokenSize:
 		return nil, "", errSASL
-	case x.nonce == "":
+	case e.nonce == "":
 		var b [24]byte
 		_, _ = rand.Read(b[:]) // crypto/rand.Read never returns an error
-		x.nonce = base64.StdEncoding.EncodeToString(b[:])
-		return fmt.Appendf(nil, `realm="%s",nonce="%s",charset=utf-8,algorithm=md5-sess`, saslRealm, x.nonce), "", nil
+		e.nonce = base64.StdEncoding.EncodeToString(b[:])
+		return fmt.Appendf(nil, `realm="%s",nonce="%s",charset=utf-8,algorithm=md5-sess`, saslRealm, e.nonce), "", nil
 	}
-	x.done = true
+	e.done = true
 	f, err := wire.ParseDigest(string(token))
 	if err != nil {
 		return nil, "", fmt.Errorf("%w: %w", errSASL, err)
 	}
 	password, known := users[f["username"]]
-	good := known && f["nonce"] == x.nonce && f["nc"] == "00000001" && f["realm"] == saslRealm && f["cnonce"] != "" &&
+	good := known && f["nonce"] == e.nonce && f["nc"] == "00000001" && f["realm"] == saslRealm && f["cnonce"] != "" &&
 		(f["qop"] == "" || f["qop"] == "auth") && (f["authzid"] == "" || f["authzid"] == f["username"]) &&
 		strings.HasPrefix(f["digest-uri"], saslService+"/")
 	want := f.Proof("AUTHENTICATE", password)

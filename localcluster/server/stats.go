@@ -129,49 +129,49 @@ func (s *Server) recordLeaderChange(st *consensus.Status, now time.Time) {
 // as leader.
 type atomicSizeStats struct{ last, min, max atomic.Int64 }
 
-func (z *atomicSizeStats) add(n int) {
-	z.last.Store(int64(n))
-	if m := z.min.Load(); m == 0 || int64(n) < m {
-		z.min.Store(int64(n)) // no compare-and-swap is needed, because only one goroutine calls add
+func (s *atomicSizeStats) add(n int) {
+	s.last.Store(int64(n))
+	if m := s.min.Load(); m == 0 || int64(n) < m {
+		s.min.Store(int64(n)) // no compare-and-swap is needed, because only one goroutine calls add
 	}
-	if int64(n) > z.max.Load() {
-		z.max.Store(int64(n))
+	if int64(n) > s.max.Load() {
+		s.max.Store(int64(n))
 	}
 }
 
-func (z *atomicSizeStats) reset() {
-	z.last.Store(0)
-	z.min.Store(0)
-	z.max.Store(0)
+func (s *atomicSizeStats) reset() {
+	s.last.Store(0)
+	s.min.Store(0)
+	s.max.Store(0)
 }
 
 // load returns a copy without atomics.
-func (z *atomicSizeStats) load() sizeStats {
-	return sizeStats{last: int(z.last.Load()), min: int(z.min.Load()), max: int(z.max.Load())}
+func (s *atomicSizeStats) load() sizeStats {
+	return sizeStats{last: int(s.last.Load()), min: int(s.min.Load()), max: int(s.max.Load())}
 }
 
 // sizeStats holds the last, smallest and largest observed size in bytes. last is 0 if there are no
 // observations.
 type sizeStats struct{ last, min, max int }
 
-func (b *sizeStats) add(n int) {
-	b.last, b.max = n, max(b.max, n)
-	if b.min == 0 || n < b.min {
-		b.min = n
+func (s *sizeStats) add(n int) {
+	s.last, s.max = n, max(s.max, n)
+	if s.min == 0 || n < s.min {
+		s.min = n
 	}
 }
 
 // lastMinMax returns the sizes as Apache ZooKeeper reports them, with -1 if there are no observations.
-func (b sizeStats) lastMinMax() (last, lo, hi int) {
-	if b.last == 0 {
+func (s sizeStats) lastMinMax() (last, lo, hi int) {
+	if s.last == 0 {
 		return -1, -1, -1
 	}
-	return b.last, b.min, b.max
+	return s.last, s.min, s.max
 }
 
 // String formats the sizes for srvr.
-func (b sizeStats) String() string {
-	last, lo, hi := b.lastMinMax()
+func (s sizeStats) String() string {
+	last, lo, hi := s.lastMinMax()
 	return fmt.Sprintf("%d/%d/%d", last, lo, hi)
 }
 
@@ -194,55 +194,55 @@ type replyInfo struct {
 }
 
 // add records a reply.
-func (x *connStats) add(op wire.Op, xid int32, r replyInfo, at, took time.Duration) {
-	if x.count == 0 || took < x.min {
-		x.min = took
+func (s *connStats) add(op wire.Op, xid int32, r replyInfo, at, took time.Duration) {
+	if s.count == 0 || took < s.min {
+		s.min = took
 	}
-	x.count++
-	x.total += took
-	x.max = max(x.max, took)
-	x.lastReplyAt = at
-	x.latency = took
-	x.op = op
-	x.zxid = r.zxid
+	s.count++
+	s.total += took
+	s.max = max(s.max, took)
+	s.lastReplyAt = at
+	s.latency = took
+	s.op = op
+	s.zxid = r.zxid
 	if xid >= 0 {
-		x.cxid = int64(xid) + 1
+		s.cxid = int64(xid) + 1
 	}
-	x.replySizes.add(r.size)
+	s.replySizes.add(r.size)
 }
 
-// merge adds o to x. The fields that describe the last reply are taken from whichever has the more recent
+// merge adds o to s. The fields that describe the last reply are taken from whichever has the more recent
 // reply.
-func (x *connStats) merge(o connStats) {
+func (s *connStats) merge(o connStats) {
 	if o.replySizes.last != 0 {
-		if x.replySizes.last == 0 || o.lastReplyAt >= x.lastReplyAt {
-			x.replySizes.last = o.replySizes.last
+		if s.replySizes.last == 0 || o.lastReplyAt >= s.lastReplyAt {
+			s.replySizes.last = o.replySizes.last
 		}
-		if x.replySizes.min == 0 || o.replySizes.min < x.replySizes.min {
-			x.replySizes.min = o.replySizes.min
+		if s.replySizes.min == 0 || o.replySizes.min < s.replySizes.min {
+			s.replySizes.min = o.replySizes.min
 		}
-		x.replySizes.max = max(x.replySizes.max, o.replySizes.max)
+		s.replySizes.max = max(s.replySizes.max, o.replySizes.max)
 	}
 	if o.count == 0 {
 		return
 	}
-	if x.count == 0 || o.min < x.min {
-		x.min = o.min
+	if s.count == 0 || o.min < s.min {
+		s.min = o.min
 	}
-	if x.count == 0 || o.lastReplyAt >= x.lastReplyAt {
-		x.lastReplyAt = o.lastReplyAt
-		x.latency = o.latency
-		x.op = o.op
-		x.zxid = o.zxid
+	if s.count == 0 || o.lastReplyAt >= s.lastReplyAt {
+		s.lastReplyAt = o.lastReplyAt
+		s.latency = o.latency
+		s.op = o.op
+		s.zxid = o.zxid
 	}
-	x.count = x.count + o.count
-	x.total = x.total + o.total
-	x.max = max(x.max, o.max)
-	x.cxid = max(x.cxid, o.cxid)
+	s.count = s.count + o.count
+	s.total = s.total + o.total
+	s.max = max(s.max, o.max)
+	s.cxid = max(s.cxid, o.cxid)
 }
 
 // average returns the mean latency.
-func (x *connStats) average() time.Duration { return x.total / time.Duration(max(x.count, 1)) }
+func (s *connStats) average() time.Duration { return s.total / time.Duration(max(s.count, 1)) }
 
 // recordDirect updates the statistics for a request that was answered immediately, without being queued. It
 // also returns the size of the send buffer, which saves the caller from locking the buffer again.

@@ -28,10 +28,10 @@ type cachedTree struct {
 }
 
 // Nodes yields the znodes of the tree.
-func (r *cachedTree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
+func (t *cachedTree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 	return func(yield func(Node, error) bool) {
-		if r.complete {
-			for _, n := range r.nodes {
+		if t.complete {
+			for _, n := range t.nodes {
 				n.ACL = slices.Clone(n.ACL) // the caller may change it
 				if !yield(n, nil) {
 					return
@@ -39,14 +39,14 @@ func (r *cachedTree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 			}
 			return
 		}
-		r.nodes, r.bytes = nil, 0
-		for n, err := range r.File.Nodes(ctx) {
-			r.addToCache(n)
+		t.nodes, t.bytes = nil, 0
+		for n, err := range t.File.Nodes(ctx) {
+			t.addToCache(n)
 			if !yield(n, err) || err != nil {
 				return
 			}
 		}
-		r.complete = r.bytes <= maxCachedBytes
+		t.complete = t.bytes <= maxCachedBytes
 	}
 }
 
@@ -61,12 +61,12 @@ func (n *Node) memorySize() int {
 }
 
 // addToCache adds n to the cache, or drops the whole cache once it exceeds maxCachedBytes.
-func (r *cachedTree) addToCache(n Node) {
-	r.bytes += n.memorySize()
-	if r.bytes > maxCachedBytes {
-		r.nodes = nil
+func (t *cachedTree) addToCache(n Node) {
+	t.bytes += n.memorySize()
+	if t.bytes > maxCachedBytes {
+		t.nodes = nil
 		return
 	}
 	n.ACL = slices.Clone(n.ACL)
-	r.nodes = append(r.nodes, n)
+	t.nodes = append(t.nodes, n)
 }

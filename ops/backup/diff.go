@@ -181,23 +181,23 @@ func newCursor(ctx context.Context, t Tree, p Progress) (*cursor, error) {
 	return s, s.advance()
 }
 
-func (s *cursor) advance() error {
-	s.head = nil
-	n, err, ok := s.next()
+func (c *cursor) advance() error {
+	c.head = nil
+	n, err, ok := c.next()
 	if ok && err == nil {
-		s.head = &n
+		c.head = &n
 	}
 	return err
 }
 
-// compare compares the relative paths at two cursors. The result is negative if s comes first, positive if
+// compare compares the relative paths at two cursors. The result is negative if c comes first, positive if
 // other does, and 0 if they are equal. An exhausted cursor sorts last.
-func (s *cursor) compare(other *cursor) int {
+func (c *cursor) compare(other *cursor) int {
 	switch {
-	case s.head == nil:
+	case c.head == nil:
 		return 1
 	case other.head == nil:
 		return -1
 	}
-	return comparePaths(relativePath(s.head.Path, s.root), relativePath(other.head.Path, other.root))
+	return comparePaths(relativePath(c.head.Path, c.root), relativePath(other.head.Path, other.root))
 }

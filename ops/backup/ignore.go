@@ -25,8 +25,8 @@ type Ignore struct {
 }
 
 // Check returns an error if a pattern is malformed.
-func (g Ignore) Check() error {
-	_, err := parseSubtrees(g.Paths)
+func (ig Ignore) Check() error {
+	_, err := parseSubtrees(ig.Paths)
 	return err
 }
 
@@ -128,8 +128,8 @@ func (f *filteredTree) filter(ctx context.Context, nodes iter.Seq2[Node, error])
 	}
 }
 
-func (g Ignore) sameData(a, b []byte) bool {
-	if g.Newline {
+func (ig Ignore) sameData(a, b []byte) bool {
+	if ig.Newline {
 		a, b = withoutNewline(a), withoutNewline(b)
 	}
 	return bytes.Equal(a, b)

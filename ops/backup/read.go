@@ -88,16 +88,16 @@ func newReader(r io.Reader, maxValue int) (*Reader, error) {
 	return f, nil
 }
 
-func (f *Reader) readHeader() error {
+func (rd *Reader) readHeader() error {
 	var first record
-	err := f.readRecord(&first)
+	err := rd.readRecord(&first)
 	if errors.Is(err, io.EOF) {
 		err = nil
 	}
 	if _, ok := errors.AsType[*fieldError](err); err != nil && !ok {
 		return err
 	}
-	f.root, f.chroot, f.noACL = first.Root, first.chroot(), first.NoACL
+	rd.root, rd.chroot, rd.noACL = first.Root, first.chroot(), first.NoACL
 	return first.checkHeader(err)
 }
 
@@ -116,77 +116,77 @@ func jsonRecordDecoder(in io.Reader) func(*record) error {
 }
 
 // Root returns the path of the exported subtree.
-func (f *Reader) Root() string { return f.root }
+func (rd *Reader) Root() string { return rd.root }
 
 // Stable reports whether the file is a consistent point-in-time snapshot. The result is valid once Next has
 // returned [io.EOF].
-func (f *Reader) Stable() bool { return f.stable }
+func (rd *Reader) Stable() bool { return rd.stable }
 
 // Close releases the Reader's resources. It does not close the underlying file.
-func (f *Reader) Close() {
-	if f.zstd != nil {
-		f.zstd.Close()
+func (rd *Reader) Close() {
+	if rd.zstd != nil {
+		rd.zstd.Close()
 	}
 }
 
 // Next returns the next znode, and [io.EOF] after the last one.
-func (f *Reader) Next() (Node, error) {
+func (rd *Reader) Next() (Node, error) {
 	var r record
 	err := io.EOF
-	if !f.sawEndRecord {
-		err = f.readRecord(&r)
+	if !rd.sawEndRecord {
+		err = rd.readRecord(&r)
 	}
 	switch {
-	case errors.Is(err, io.EOF) && !f.sawEndRecord:
-		return Node{}, f.errorAtPosition(fmt.Errorf("%w, or its final 'end' record is missing", errTruncated))
+	case errors.Is(err, io.EOF) && !rd.sawEndRecord:
+		return Node{}, rd.errorAtPosition(fmt.Errorf("%w, or its final 'end' record is missing", errTruncated))
 	case err != nil:
 		return Node{}, err
 	case r.End != nil:
-		f.sawEndRecord, f.stable = true, r.Stable != nil && *r.Stable
-		return Node{}, f.checkEnd(r)
+		rd.sawEndRecord, rd.stable = true, r.Stable != nil && *r.Stable
+		return Node{}, rd.checkEnd(r)
 	case r.Format != "":
-		return Node{}, f.errorAtPosition(errors.New("found the header of a second export before the end of the first: the first export is truncated here"))
+		return Node{}, rd.errorAtPosition(errors.New("found the header of a second export before the end of the first: the first export is truncated here"))
 	case r.Path == "":
-		return Node{}, f.errorAtPosition(errors.New("the record has no path, or the file is truncated here"))
+		return Node{}, rd.errorAtPosition(errors.New("the record has no path, or the file is truncated here"))
 	}
-	n, err := r.toNode(f.maxValue)
-	if err == nil && !zpath.Within(n.Path, f.root) {
-		err = fmt.Errorf("%s is not below %s, the root path in the file header", n.Path, f.root)
+	n, err := r.toNode(rd.maxValue)
+	if err == nil && !zpath.Within(n.Path, rd.root) {
+		err = fmt.Errorf("%s is not below %s, the root path in the file header", n.Path, rd.root)
 	}
 	if err != nil {
-		return Node{}, f.errorAtPosition(err)
+		return Node{}, rd.errorAtPosition(err)
 	}
-	f.lastPath, n.AnyACL = n.Path, f.noACL && n.ACL == nil
+	rd.lastPath, n.AnyACL = n.Path, rd.noACL && n.ACL == nil
 	return n, nil
 }
 
 // checkEnd returns [io.EOF] if only empty records follow the end. An appended znode or a second export would
 // otherwise be dropped silently. Reading to the end also verifies the checksum of a compressed file.
-func (f *Reader) checkEnd(r record) error {
+func (rd *Reader) checkEnd(r record) error {
 	var err error
 	for err == nil && r.Path == "" && r.Format == "" {
-		err = f.readRecord(&r)
+		err = rd.readRecord(&r)
 	}
-	if err == nil || (errors.Is(err, errTruncated) && f.limit.err == nil) {
-		return f.errorAtPosition(errors.New("the 'end' record must be the last one: move it to the end of the file"))
+	if err == nil || (errors.Is(err, errTruncated) && rd.limit.err == nil) {
+		return rd.errorAtPosition(errors.New("the 'end' record must be the last one: move it to the end of the file"))
 	}
 	return err
 }
 
-func (f *Reader) readRecord(r *record) error {
-	f.limit.bytesRead = 0
-	err := f.decode(r)
-	if f.recordsRead++; f.limit.err != nil { // the YAML library treats a read error as the end of a value and continues
-		err = f.limit.err
+func (rd *Reader) readRecord(r *record) error {
+	rd.limit.bytesRead = 0
+	err := rd.decode(r)
+	if rd.recordsRead++; rd.limit.err != nil { // the YAML library treats a read error as the end of a value and continues
+		err = rd.limit.err
 	}
 	if err == nil || errors.Is(err, io.EOF) {
 		return err
 	}
-	return f.errorAtPosition(err)
+	return rd.errorAtPosition(err)
 }
 
 // errorAtPosition adds the current file position to an error.
-func (f *Reader) errorAtPosition(err error) error {
+func (rd *Reader) errorAtPosition(err error) error {
 	if unclear, ok := errors.AsType[*plaintext.Error](err); ok {
 		if errors.Is(err, plaintext.ErrTooLong) { // the line limit derives from the value size limit
 			err = fmt.Errorf("%w: %w", ops.ErrTooLarge, err)
@@ -200,11 +200,11 @@ func (f *Reader) errorAtPosition(err error) error {
 		err = fmt.Errorf("%w, like a tab or a backquote", err)
 	}
 	where := "near the start of the file"
-	if f.recordsRead > 1 {
-		where = fmt.Sprintf("in record %d", f.recordsRead)
+	if rd.recordsRead > 1 {
+		where = fmt.Sprintf("in record %d", rd.recordsRead)
 	}
-	if f.lastPath != "" {
-		where += " (after the znode " + f.lastPath + ")"
+	if rd.lastPath != "" {
+		where += " (after the znode " + rd.lastPath + ")"
 	}
 	text := strings.NewReplacer("yaml: ", "", "json: ", "", "unmarshal errors:\n  ", "", " in type backup.record", "", " into backup.record", "", " Go struct field record.Counters.", " field ", " Go struct field record.", " field ", "\n", ";").Replace(err.Error())
 	if _, wrongType := errors.AsType[*yaml.TypeError](err); !wrongType && strings.HasPrefix(err.Error(), "yaml: ") {

@@ -26,11 +26,11 @@ type Tree interface {
 // Explain is an optional function that wraps a read error with context for the user, such as the file name.
 type Explain func(error) error
 
-func (f Explain) wrap(err error) error {
-	if f == nil || err == nil {
+func (e Explain) wrap(err error) error {
+	if e == nil || err == nil {
 		return err
 	}
-	return f(err)
+	return e(err)
 }
 
 // File is a [Tree] backed by an export file.

@@ -35,19 +35,19 @@ var capacityRules = []Rule{
 }
 
 // readQuotas reads the quotas that apply to the examined subtree, including a quota on one of its ancestors.
-func (s *examination) readQuotas(ctx context.Context, conn *ops.Conn) error {
-	root := cmp.Or(s.Root, "/")
+func (exam *examination) readQuotas(ctx context.Context, conn *ops.Conn) error {
+	root := cmp.Or(exam.Root, "/")
 	top := root
 	for top != "/" && ops.Parent(top) != "/" {
 		top = ops.Parent(top)
 	}
 	all, err := conn.Quotas(ctx, top)
 	if errors.Is(err, ops.ErrNoAuth) {
-		s.unreadQuotas = []Unchecked{{Rules: []string{"quota-nearly-full"}, Servers: []string{conn.Server()}, Words: []string{}, Why: "this session may not read the quotas"}}
+		exam.unreadQuotas = []Unchecked{{Rules: []string{"quota-nearly-full"}, Servers: []string{conn.Server()}, Words: []string{}, Why: "this session may not read the quotas"}}
 		return nil
 	}
-	s.quotas = slices.DeleteFunc(all, func(q ops.Quota) bool { return !zpath.Within(q.Path, root) && !zpath.Within(root, q.Path) })
-	slices.SortFunc(s.quotas, func(a, b ops.Quota) int { return cmp.Compare(a.Path, b.Path) })
+	exam.quotas = slices.DeleteFunc(all, func(q ops.Quota) bool { return !zpath.Within(q.Path, root) && !zpath.Within(root, q.Path) })
+	slices.SortFunc(exam.quotas, func(a, b ops.Quota) int { return cmp.Compare(a.Path, b.Path) })
 	return err
 }
 

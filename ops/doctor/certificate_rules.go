@@ -53,9 +53,9 @@ func serverCertificates(ctx context.Context, cfg *ops.Config, server string) (al
 	return all
 }
 
-func (s *examination) expiringCertificates(days int64) (found []evidence) {
-	for _, c := range s.servers.certificates {
-		left, verb := c.NotAfter.Sub(s.Now), "ends"
+func (exam *examination) expiringCertificates(days int64) (found []evidence) {
+	for _, c := range exam.servers.certificates {
+		left, verb := c.NotAfter.Sub(exam.Now), "ends"
 		if left < 0 {
 			verb = "has ended"
 		}

@@ -183,19 +183,19 @@ func (s *Servers) watchHerds(limit int64) []evidence {
 }
 
 // heavyWatchers reports sessions whose watched paths add up to at least limit percent of jute.maxbuffer.
-func (s *examination) heavyWatchers(limit int64) []evidence {
+func (exam *examination) heavyWatchers(limit int64) []evidence {
 	type load struct{ paths, bytes int }
 	loads := make(map[int64]load)
-	for path, sessions := range s.servers.watches {
+	for path, sessions := range exam.servers.watches {
 		for session := range sessions {
 			l := loads[session]
 			loads[session] = load{l.paths + 1, l.bytes + len(path) + lengthPrefixBytes}
 		}
 	}
 	var all []evidence
-	addresses := s.servers.addressesBySession()
+	addresses := exam.servers.addressesBySession()
 	for _, session := range slices.Sorted(maps.Keys(loads)) {
-		if l := loads[session]; s.reachesBufferPercent(l.bytes, limit) {
+		if l := loads[session]; exam.reachesBufferPercent(l.bytes, limit) {
 			all = append(all, evidence{
 				cmp.Or(addresses[session], fmt.Sprintf("session 0x%x", uint64(session))),
 				fmt.Sprintf("session 0x%x watches %s znodes, whose paths have %s", uint64(session), formatNumber(int64(l.paths)), formatBytes(int64(l.bytes))),

@@ -115,36 +115,36 @@ func Examine(ctx context.Context, conn *ops.Conn, servers *Servers, o Options) (
 
 // applyFinalRules applies the ensemble-wide rules and returns the report. It must run after any tree scan,
 // because the session rules use data that the scan collects.
-func (s *examination) applyFinalRules() *Report {
-	for i := range s.rules {
-		if r := &s.rules[i]; r.checkEnsemble != nil {
-			for _, e := range r.checkEnsemble(s, r.limit) {
-				s.addFinding(r, e.subject, e.description)
+func (exam *examination) applyFinalRules() *Report {
+	for i := range exam.rules {
+		if r := &exam.rules[i]; r.checkEnsemble != nil {
+			for _, e := range r.checkEnsemble(exam, r.limit) {
+				exam.addFinding(r, e.subject, e.description)
 			}
 		}
 	}
-	return &Report{Findings: s.findings(), Znodes: s.znodes, Unchecked: s.uncheckedRules()}
+	return &Report{Findings: exam.findings(), Znodes: exam.znodes, Unchecked: exam.uncheckedRules()}
 }
 
 // addFinding adds a finding, unless the evidence is empty or the finding is in the baseline.
-func (s *examination) addFinding(r *Rule, subject, what string) {
-	if what == "" || s.truncatedInBaseline[r.ID] || s.baseline[[2]string{r.ID, subject}] {
+func (exam *examination) addFinding(r *Rule, subject, what string) {
+	if what == "" || exam.truncatedInBaseline[r.ID] || exam.baseline[[2]string{r.ID, subject}] {
 		return
 	}
-	found := s.findingsByRule[r.ID]
+	found := exam.findingsByRule[r.ID]
 	if len(found) == maxFindingsPerRule {
 		found[maxFindingsPerRule-1].More++
 		return
 	}
-	s.findingsByRule[r.ID] = append(found, Finding{
+	exam.findingsByRule[r.ID] = append(found, Finding{
 		Rule: r.ID, Severity: r.Severity, Where: subject, Evidence: what, Threshold: r.Threshold(), Source: r.Source, Advice: r.adviceFor(subject),
 	})
 }
 
-func (s *examination) findings() []Finding {
+func (exam *examination) findings() []Finding {
 	all := []Finding{}
-	for _, r := range s.rules {
-		all = append(all, s.findingsByRule[r.ID]...)
+	for _, r := range exam.rules {
+		all = append(all, exam.findingsByRule[r.ID]...)
 	}
 	slices.SortStableFunc(all, func(a, b Finding) int { return int(b.Severity - a.Severity) })
 	return all

@@ -116,7 +116,7 @@ func (q *lockQueue) recordWaits(s *examination, path string) {
 }
 
 // findDeadlocks finds deadlocks by a depth-first search of the sessions' wait-for graph.
-func (s *examination) findDeadlocks() []evidence {
+func (exam *examination) findDeadlocks() []evidence {
 	var all []evidence
 	done := make(map[int64]bool)
 	var trail []int64
@@ -127,7 +127,7 @@ func (s *examination) findDeadlocks() []evidence {
 			all = append(all, describeCycle(trail[i:], taken[i:]))
 			return
 		}
-		h := s.sessions[session]
+		h := exam.sessions[session]
 		if done[session] || h == nil {
 			return
 		}
@@ -140,7 +140,7 @@ func (s *examination) findDeadlocks() []evidence {
 		trail = trail[:len(trail)-1]
 		done[session] = true
 	}
-	for _, session := range slices.Sorted(maps.Keys(s.sessions)) {
+	for _, session := range slices.Sorted(maps.Keys(exam.sessions)) {
 		follow(session)
 	}
 	return all
@@ -158,10 +158,10 @@ func describeCycle(sessions []int64, waits []lockWait) evidence {
 }
 
 // eachSession calls describe for each session and returns the non-empty results as evidence.
-func (s *examination) eachSession(describe func(*sessionEphemerals) string) []evidence {
+func (exam *examination) eachSession(describe func(*sessionEphemerals) string) []evidence {
 	var all []evidence
-	for _, session := range slices.Sorted(maps.Keys(s.sessions)) {
-		if what := describe(s.sessions[session]); what != "" {
+	for _, session := range slices.Sorted(maps.Keys(exam.sessions)) {
+		if what := describe(exam.sessions[session]); what != "" {
 			all = append(all, evidence{fmt.Sprintf("session 0x%x", uint64(session)), what})
 		}
 	}

@@ -10,12 +10,12 @@ import (
 )
 
 // uncheckedRules returns the rules that could not be checked, with the reasons.
-func (s *examination) uncheckedRules() []Unchecked {
-	return slices.Concat(s.unansweredRules(), s.unaskedServers(), s.servers.unlistedWatches(), s.unreadQuotas)
+func (exam *examination) uncheckedRules() []Unchecked {
+	return slices.Concat(exam.unansweredRules(), exam.unaskedServers(), exam.servers.unlistedWatches(), exam.unreadQuotas)
 }
 
 // unansweredRules returns the rules for which a server did not provide data, grouped by reason.
-func (s *examination) unansweredRules() []Unchecked {
+func (exam *examination) unansweredRules() []Unchecked {
 	var all []Unchecked
 	add := func(to []string, what string) []string {
 		if slices.Contains(to, what) {
@@ -23,9 +23,9 @@ func (s *examination) unansweredRules() []Unchecked {
 		}
 		return append(to, what)
 	}
-	for _, x := range s.servers.picture().Servers {
-		for _, u := range slices.Concat(x.Unseen, s.servers.unanswered[x.Address], s.servers.omittedMetrics(&x)) {
-			for _, r := range s.rules {
+	for _, x := range exam.servers.picture().Servers {
+		for _, u := range slices.Concat(x.Unseen, exam.servers.unanswered[x.Address], exam.servers.omittedMetrics(&x)) {
+			for _, r := range exam.rules {
 				if !slices.Contains(r.requiredData, u.What) {
 					continue
 				}
@@ -42,15 +42,15 @@ func (s *examination) unansweredRules() []Unchecked {
 }
 
 // unaskedServers reports the servers that were not queried at all, and the rules affected.
-func (s *examination) unaskedServers() []Unchecked {
-	p := s.servers.picture()
+func (exam *examination) unaskedServers() []Unchecked {
+	p := exam.servers.picture()
 	u := Unchecked{Words: []string{}, Why: strings.Join(p.Gaps(), "; ")}
 	if p.Unasked() > 0 {
 		for _, id := range p.Missing {
 			u.Servers = append(u.Servers, quorum.FormatServerIDs([]int64{id}))
 		}
 	}
-	for _, t := range s.servers.Verdict.Troubles {
+	for _, t := range exam.servers.Verdict.Troubles {
 		if t.Level == health.Unknown && t.Server != "" {
 			u.Servers, u.Why = append(u.Servers, t.Server), t.What
 		}
@@ -58,8 +58,8 @@ func (s *examination) unaskedServers() []Unchecked {
 	if len(u.Servers) == 0 {
 		return nil
 	}
-	for _, r := range s.rules {
-		if r.ID == "server-trouble" || (r.checkEnsemble != nil && len(r.requiredData) > 0 && s.needsAllServers(&r)) {
+	for _, r := range exam.rules {
+		if r.ID == "server-trouble" || (r.checkEnsemble != nil && len(r.requiredData) > 0 && exam.needsAllServers(&r)) {
 			u.Rules = append(u.Rules, r.ID)
 		}
 	}
@@ -67,8 +67,8 @@ func (s *examination) unaskedServers() []Unchecked {
 }
 
 // needsAllServers reports whether a rule's result depends on the servers that were not queried.
-func (s *examination) needsAllServers(r *Rule) bool {
-	c := s.servers.picture().Census
+func (exam *examination) needsAllServers(r *Rule) bool {
+	c := exam.servers.picture().Census
 	switch {
 	case c == nil:
 		return true

@@ -39,23 +39,23 @@ type sessionEphemerals struct {
 
 // walk scans the tree. It applies the znode rules to each znode, and the parent rules once a znode's children
 // have been visited.
-func (s *examination) walk(ctx context.Context, conn *ops.Conn) error {
+func (exam *examination) walk(ctx context.Context, conn *ops.Conn) error {
 	var failures ops.Failures
 	var open []*parentZnode // stack of parent znodes whose children are still being visited
 	popTo := func(depth int) {
 		for len(open) > 0 && open[len(open)-1].depth >= depth {
-			s.finishParent(open[len(open)-1])
+			exam.finishParent(open[len(open)-1])
 			open = open[:len(open)-1]
 		}
 	}
-	acls := aclReader{exam: s, conn: conn, failures: &failures}
-	recipes := recipeACLChecker{exam: s, conn: conn}
-	for v, err := range conn.Scan(ctx, cmp.Or(s.Root, "/"), ops.ScanOptions{Stat: true}) {
+	acls := aclReader{exam: exam, conn: conn, failures: &failures}
+	recipes := recipeACLChecker{exam: exam, conn: conn}
+	for v, err := range conn.Scan(ctx, cmp.Or(exam.Root, "/"), ops.ScanOptions{Stat: true}) {
 		if err != nil {
 			return err
 		}
 		popTo(v.Depth)
-		s.znodes++
+		exam.znodes++
 		if v.Err != nil {
 			failures = append(failures, &ops.Error{Op: "doctor", Path: v.Path, Err: v.Err})
 			continue
@@ -64,19 +64,19 @@ func (s *examination) walk(ctx context.Context, conn *ops.Conn) error {
 			continue
 		}
 		z := znode{path: v.Path, depth: v.Depth, stat: v.Stat, children: v.Children}
-		s.visit(&z)
+		exam.visit(&z)
 		if err := recipes.add(ctx, &z); err != nil {
 			return err
 		}
 		var parent *parentZnode
 		if len(open) > 0 {
 			parent = open[len(open)-1]
-			parent.add(s, &z)
+			parent.add(exam, &z)
 		}
 		if len(v.Children) > 0 {
 			open = append(open, &parentZnode{znode: z, appManaged: isAppManaged(&z, parent)})
 		}
-		if s.Deep {
+		if exam.Deep {
 			if err := acls.add(ctx, v.Path); err != nil {
 				return err
 			}
@@ -92,16 +92,16 @@ func (s *examination) walk(ctx context.Context, conn *ops.Conn) error {
 	return failures.OrNil()
 }
 
-func (s *examination) visit(z *znode) {
+func (exam *examination) visit(z *znode) {
 	if owner := z.stat.EphemeralOwner; owner != 0 {
-		h := s.ephemeralsOf(owner)
+		h := exam.ephemeralsOf(owner)
 		h.znodes++
 		h.bytes += len(z.path) + lengthPrefixBytes
 		h.example = z.path
 	}
-	for i := range s.rules {
-		if r := &s.rules[i]; r.checkZnode != nil {
-			s.addFinding(r, z.path, r.checkZnode(s, z, r.limit))
+	for i := range exam.rules {
+		if r := &exam.rules[i]; r.checkZnode != nil {
+			exam.addFinding(r, z.path, r.checkZnode(exam, z, r.limit))
 		}
 	}
 }
@@ -109,42 +109,42 @@ func (s *examination) visit(z *znode) {
 // lengthPrefixBytes is the size of the length prefix of a string in a list.
 const lengthPrefixBytes = 4
 
-func (s *examination) ephemeralsOf(session int64) *sessionEphemerals {
-	h := s.sessions[session]
+func (exam *examination) ephemeralsOf(session int64) *sessionEphemerals {
+	h := exam.sessions[session]
 	if h == nil {
 		h = &sessionEphemerals{}
-		s.sessions[session] = h
+		exam.sessions[session] = h
 	}
 	return h
 }
 
-func (s *examination) finishParent(f *parentZnode) {
-	f.queue.recordWaits(s, f.path)
-	for i := range s.rules {
-		if r := &s.rules[i]; r.checkParent != nil {
-			s.addFinding(r, f.path, r.checkParent(s, f, r.limit))
+func (exam *examination) finishParent(f *parentZnode) {
+	f.queue.recordWaits(exam, f.path)
+	for i := range exam.rules {
+		if r := &exam.rules[i]; r.checkParent != nil {
+			exam.addFinding(r, f.path, r.checkParent(exam, f, r.limit))
 		}
 	}
 }
 
 // add updates the parent's summary with one child.
-func (f *parentZnode) add(s *examination, child *znode) {
+func (z *parentZnode) add(s *examination, child *znode) {
 	name := child.path[strings.LastIndexByte(child.path, '/')+1:]
 	if name == recipelayout.PoolDone || name == recipelayout.PoolDead {
-		f.results += int64(child.stat.NumChildren)
+		z.results += int64(child.stat.NumChildren)
 	}
 	if !sequence.HasSuffix(name) {
 		return
 	}
 	if after := sequence.NextAfterName(name); after > 0 && child.stat.EphemeralOwner == 0 {
-		if !strings.Contains(f.path, "/overseer/") { // in Solr's overseer, numeric suffixes are user-chosen request IDs
-			f.minCounter = max(f.minCounter, after)
+		if !strings.Contains(z.path, "/overseer/") { // in Solr's overseer, numeric suffixes are user-chosen request IDs
+			z.minCounter = max(z.minCounter, after)
 		}
-		if !f.appManaged && s.Now.Sub(child.stat.Created()) > leakedSequentialAge {
-			f.oldSequentials++
+		if !z.appManaged && s.Now.Sub(child.stat.Created()) > leakedSequentialAge {
+			z.oldSequentials++
 		}
 	}
-	f.queue.add(s, f.path, name, &child.stat)
+	z.queue.add(s, z.path, name, &child.stat)
 }
 
 // aclBatchSize is how many ACLs are read together.

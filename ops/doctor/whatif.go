@@ -208,24 +208,24 @@ func findLostServers(p *health.Picture, names string) (*lostServers, error) {
 	return v, nil
 }
 
-func (v *lostServers) add(name string) {
-	if !slices.Contains(v.names, name) {
-		v.names = append(v.names, name)
+func (s *lostServers) add(name string) {
+	if !slices.Contains(s.names, name) {
+		s.names = append(s.names, name)
 	}
 }
 
 // addQueried adds the directly queried servers that match name.
-func (v *lostServers) addQueried(p *health.Picture, name string) (found bool) {
+func (s *lostServers) addQueried(p *health.Picture, name string) (found bool) {
 	for _, x := range p.Servers {
 		id, isMember := x.Member()
 		if len(x.Behind) > 0 || (!isMember && x.Err != nil) || !matchesName(&x, name) {
 			continue
 		}
 		found = true
-		v.addresses[x.Address] = true
-		v.add(x.Address)
+		s.addresses[x.Address] = true
+		s.add(x.Address)
 		if isMember {
-			v.members[id] = true
+			s.members[id] = true
 		}
 	}
 	return found
@@ -233,7 +233,7 @@ func (v *lostServers) addQueried(p *health.Picture, name string) (found bool) {
 
 // addFromMemberList adds the servers that match name in the member list, which includes members that were not
 // queried.
-func (v *lostServers) addFromMemberList(p *health.Picture, name string) (found bool) {
+func (s *lostServers) addFromMemberList(p *health.Picture, name string) (found bool) {
 	if p.Members == nil {
 		return false
 	}
@@ -245,14 +245,14 @@ func (v *lostServers) addFromMemberList(p *health.Picture, name string) (found b
 		}
 		found = true
 		i := slices.IndexFunc(p.Servers, func(x health.Server) bool { id, known := x.Member(); return known && id == m.ID })
-		v.members[m.ID] = true
+		s.members[m.ID] = true
 		if i < 0 {
-			v.includesUnqueried = true
-			v.add(quorum.FormatServerIDs([]int64{m.ID}))
+			s.includesUnqueried = true
+			s.add(quorum.FormatServerIDs([]int64{m.ID}))
 			continue
 		}
-		v.addresses[p.Servers[i].Address] = true
-		v.add(p.Servers[i].Address)
+		s.addresses[p.Servers[i].Address] = true
+		s.add(p.Servers[i].Address)
 	}
 	return found
 }

@@ -107,8 +107,8 @@ var znodeRules = []Rule{
 }
 
 // reachesBufferPercent reports whether size, in bytes, is at least the given percentage of jute.maxbuffer.
-func (s *examination) reachesBufferPercent(size int, percent int64) bool {
-	return int64(size)*100 >= int64(s.MaxBuffer)*percent
+func (exam *examination) reachesBufferPercent(size int, percent int64) bool {
+	return int64(size)*100 >= int64(exam.MaxBuffer)*percent
 }
 
 func nearMaxBuffer(s *examination, z *znode, limit int64) string {

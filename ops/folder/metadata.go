@@ -93,13 +93,13 @@ func readMetadata(top *os.Root) (*metadata, error) {
 	)
 }
 
-func (l *metadata) readChroot(top *os.Root) error {
+func (m *metadata) readChroot(top *os.Root) error {
 	text, err := top.ReadFile(chrootFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	if l.chroot = parsePathFile(text); err == nil {
-		err = ops.CheckPath(l.chroot)
+	if m.chroot = parsePathFile(text); err == nil {
+		err = ops.CheckPath(m.chroot)
 	}
 	if err != nil {
 		return &Error{chrootFile, errorWithoutPath(err)}
@@ -108,7 +108,7 @@ func (l *metadata) readChroot(top *os.Root) error {
 }
 
 // readEphemerals replays a mirror's [Written] log to find the files that represent ephemeral znodes.
-func (l *metadata) readEphemerals(top *os.Root) error {
+func (m *metadata) readEphemerals(top *os.Root) error {
 	file, err := top.Open(Written)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -121,9 +121,9 @@ func (l *metadata) readEphemerals(top *os.Root) error {
 	lines.Buffer(nil, maxLineBytes)
 	for lines.Scan() {
 		if name, ok := strings.CutPrefix(lines.Text(), "+"+EphemeralMark); ok {
-			l.ephemeral[name] = true
+			m.ephemeral[name] = true
 		} else if name, ok := strings.CutPrefix(lines.Text(), "-"+EphemeralMark); ok {
-			delete(l.ephemeral, name)
+			delete(m.ephemeral, name)
 		}
 	}
 	if err := lines.Err(); err != nil {
@@ -132,33 +132,33 @@ func (l *metadata) readEphemerals(top *os.Root) error {
 	return nil
 }
 
-func (l *metadata) addACL(line aclLine) error {
+func (m *metadata) addACL(line aclLine) error {
 	znode := strings.TrimSuffix(line.Path, "/")
 	if len(line.ACL) == 0 {
 		return errors.New("the ACL is empty")
 	}
-	if old, ok := l.acls[znode]; ok && !slices.Equal(old, line.ACL) {
+	if old, ok := m.acls[znode]; ok && !slices.Equal(old, line.ACL) {
 		return fmt.Errorf("an earlier line sets a different ACL for %q", line.Path)
 	}
-	l.acls[znode] = line.ACL
+	m.acls[znode] = line.ACL
 	return nil
 }
 
-func (l *metadata) addMeta(line metaLine) error {
+func (m *metadata) addMeta(line metaLine) error {
 	znode, err := relativePath(line.Path)
 	if err != nil {
 		return err
 	}
-	l.meta[znode] = line.Meta
-	l.ignored = append(l.ignored, line.Ignored...)
+	m.meta[znode] = line.Meta
+	m.ignored = append(m.ignored, line.Ignored...)
 	if isNameTooLong(znode) {
 		name := ops.Base(znode)
-		l.longNames[shortName(name)] = name
+		m.longNames[shortName(name)] = name
 	}
 	return nil
 }
 
-func (l *metadata) addMissing(line missingLine) error {
+func (m *metadata) addMissing(line missingLine) error {
 	znode, err := relativePath(line.Path)
 	if err != nil {
 		return err
@@ -166,16 +166,16 @@ func (l *metadata) addMissing(line missingLine) error {
 	if line.Reason != Denied && line.Reason != Omitted && (line.Reason != Unfinished || znode != "") {
 		return fmt.Errorf("the 'reason' field must be %q or %q", Denied, Omitted)
 	}
-	l.markMissing(znode, line.Reason)
+	m.markMissing(znode, line.Reason)
 	return nil
 }
 
-func (l *metadata) markMissing(znode string, reason Absence) {
-	if znode != "" && l.missing[znode] == "" {
+func (m *metadata) markMissing(znode string, reason Absence) {
+	if znode != "" && m.missing[znode] == "" {
 		parent := strings.TrimSuffix(ops.Parent(znode), "/")
-		l.missingChildren[parent] = append(l.missingChildren[parent], ops.Base(znode))
+		m.missingChildren[parent] = append(m.missingChildren[parent], ops.Base(znode))
 	}
-	l.missing[znode] = reason
+	m.missing[znode] = reason
 }
 
 // relativePath validates and normalizes a path from a metadata file. The root may be written as "" or "/".
@@ -185,8 +185,8 @@ func relativePath(text string) (string, error) {
 }
 
 // isMissing reports whether a znode or one of its ancestors is listed in the [Missing] file.
-func (l *metadata) isMissing(znode string) bool {
-	for l.missing[znode] == "" {
+func (m *metadata) isMissing(znode string) bool {
+	for m.missing[znode] == "" {
 		slash := strings.LastIndexByte(znode, '/')
 		if slash < 0 {
 			return false

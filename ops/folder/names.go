@@ -120,8 +120,8 @@ func isEditorBackup(file string) bool {
 }
 
 // znodeName returns the znode name for a file name, which may be shortened.
-func (l *metadata) znodeName(file string) (string, error) {
-	if name, ok := l.longNames[file]; ok {
+func (m *metadata) znodeName(file string) (string, error) {
+	if name, ok := m.longNames[file]; ok {
 		return name, nil
 	}
 	if strings.Contains(file, shortNameSeparator) {

@@ -101,17 +101,17 @@ func (f *Folder) inheritFrom(dir string, names []string) error {
 }
 
 // addSubtree merges the metadata that the enclosing export, outer, holds for one subtree. below is the
-// subtree's path within that export. ACLs and Meta already in l take precedence.
-func (l *metadata) addSubtree(outer *metadata, below string) {
-	copySubtree(l.acls, outer.acls, below)
-	copySubtree(l.meta, outer.meta, below)
-	maps.Copy(l.longNames, outer.longNames)
-	l.ignored = append(l.ignored, outer.ignored...)
+// subtree's path within that export. ACLs and Meta already in m take precedence.
+func (m *metadata) addSubtree(outer *metadata, below string) {
+	copySubtree(m.acls, outer.acls, below)
+	copySubtree(m.meta, outer.meta, below)
+	maps.Copy(m.longNames, outer.longNames)
+	m.ignored = append(m.ignored, outer.ignored...)
 	for znode, reason := range outer.missing {
 		if rest, ok := cutSubtree(znode, below); ok {
-			l.markMissing(rest, reason)
+			m.markMissing(rest, reason)
 		} else if _, ok := cutSubtree(below, znode); ok {
-			l.markMissing("", reason)
+			m.markMissing("", reason)
 		}
 	}
 }

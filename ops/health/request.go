@@ -17,7 +17,7 @@ type unresponsiveError struct{ error }
 func (unresponsiveError) Is(target error) bool { return target == ErrSilent }
 
 // Unwrap returns the underlying error.
-func (s unresponsiveError) Unwrap() error { return s.error }
+func (e unresponsiveError) Unwrap() error { return e.error }
 
 // pendingRequest is a server query that runs in the background. It may outlive the sample that started it.
 type pendingRequest struct {

@@ -103,7 +103,7 @@ func (followerStalled) Error() string {
 	return "it answers as a follower, but waits for the leader to confirm a session"
 }
 
-func (e followerStalled) Unwrap() error { return e.cause }
+func (s followerStalled) Unwrap() error { return s.cause }
 
 // appendUnseen appends an entry for a failed query. It skips nil errors and ErrNoQuorum, which Server.Err
 // already reports.
@@ -114,23 +114,23 @@ func appendUnseen(all []Unseen, what string, err error) []Unseen {
 	return append(all, Unseen{what, err.Error()})
 }
 
-// mergeReply parses text into a.Server with the read function. err is the error from fetching text. A partial
+// mergeReply parses text into c.Server with the read function. err is the error from fetching text. A partial
 // reply is still parsed, but err takes precedence over a parse error.
-func (a *replyCollector) mergeReply(text string, err error, read func(*Server, string) error) error {
+func (c *replyCollector) mergeReply(text string, err error, read func(*Server, string) error) error {
 	if text == "" && err != nil {
 		return err
 	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.Time = time.Now()
-	bad := read(&a.Server, text)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.Time = time.Now()
+	bad := read(&c.Server, text)
 	return cmp.Or(err, bad)
 }
 
-func (a *replyCollector) addUnseen(unseen ...Unseen) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.Unseen = append(a.Unseen, unseen...)
+func (c *replyCollector) addUnseen(unseen ...Unseen) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.Unseen = append(c.Unseen, unseen...)
 }
 
 func (t *target) fourLetterWord(ctx context.Context, word string) (string, error) {

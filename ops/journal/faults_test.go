@@ -145,10 +145,10 @@ func firstDifference(got, want string) string {
 // ZooKeeper write request, such as setData, is logged.
 type afterWrite func()
 
-func (f afterWrite) Write(line []byte) (int, error) {
+func (w afterWrite) Write(line []byte) (int, error) {
 	for _, op := range []string{"multi ", "create", "setACL", "setData", "delete"} {
 		if bytes.HasPrefix(line, []byte(op)) {
-			f()
+			w()
 		}
 	}
 	return len(line), nil

@@ -69,16 +69,16 @@ func recordOf(c Change) changeRecord {
 	return l
 }
 
-func (l changeRecord) toChange() (Change, error) {
-	c := Change{Path: l.Path, OnlyACL: l.OnlyACL, Parent: l.Parent, atSource: l.AtSource}
-	if l.Old != nil {
-		c.Old = &State{Data: l.Old.Data, ACL: l.Old.ACL, counters: l.Old.Counters}
-		if c.Old.Data == nil && !l.Old.Null {
+func (r changeRecord) toChange() (Change, error) {
+	c := Change{Path: r.Path, OnlyACL: r.OnlyACL, Parent: r.Parent, atSource: r.AtSource}
+	if r.Old != nil {
+		c.Old = &State{Data: r.Old.Data, ACL: r.Old.ACL, counters: r.Old.Counters}
+		if c.Old.Data == nil && !r.Old.Null {
 			c.Old.Data = []byte{}
 		}
 	}
-	if l.New != nil {
-		c.New = &State{hash: l.New.Hash, ACL: l.New.ACL}
+	if r.New != nil {
+		c.New = &State{hash: r.New.Hash, ACL: r.New.ACL}
 	}
 	return c, ops.CheckPath(c.Path)
 }

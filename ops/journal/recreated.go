@@ -23,7 +23,7 @@ type recreatedZnode struct {
 // a client recreated during a recursive delete. No undo step creates such a znode, so no step restores its
 // counters either. A znode is returned if its version or its sequence counter would still be below the saved value
 // after the given steps have restored its children.
-func (s *ensembleChanges) findRecreated(ctx context.Context, steps []Step) ([]recreatedZnode, error) {
+func (e *ensembleChanges) findRecreated(ctx context.Context, steps []Step) ([]recreatedZnode, error) {
 	toCreate, newChildren, hasSequential := make(map[string]bool), make(map[string]int64), make(map[string]bool)
 	for _, step := range steps {
 		if step.current == nil {
@@ -33,7 +33,7 @@ func (s *ensembleChanges) findRecreated(ctx context.Context, steps []Step) ([]re
 	}
 	var candidates []Change
 	var paths []string
-	for _, c := range deletions(slices.Concat(s.changes, s.existingParents)) {
+	for _, c := range deletions(slices.Concat(e.changes, e.existingParents)) {
 		if sequence.HasSuffix(c.Path) {
 			hasSequential[ops.Parent(c.Path)] = true
 		}
@@ -41,7 +41,7 @@ func (s *ensembleChanges) findRecreated(ctx context.Context, steps []Step) ([]re
 			candidates, paths = append(candidates, c), append(paths, c.Path)
 		}
 	}
-	found, err := s.conn.ReadAll(ctx, paths, ops.Want{Stat: true})
+	found, err := e.conn.ReadAll(ctx, paths, ops.Want{Stat: true})
 	var behind []recreatedZnode
 	for i, f := range found {
 		c, want := candidates[i], candidates[i].Old.counters

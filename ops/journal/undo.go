@@ -137,41 +137,41 @@ type ensembleChanges struct {
 
 // checkRestorable fails, before anything is written, if restoring the counters would take more than limit
 // increments, or if the saved ACLs do not let the session recreate a subtree.
-func (s *ensembleChanges) checkRestorable(ctx context.Context, limit int64) error {
-	for _, z := range s.recreated {
-		if err := z.raiseCounters(ctx, s.conn, UndoOptions{DryRun: true, MaxAdvance: limit}); err != nil {
+func (e *ensembleChanges) checkRestorable(ctx context.Context, limit int64) error {
+	for _, z := range e.recreated {
+		if err := z.raiseCounters(ctx, e.conn, UndoOptions{DryRun: true, MaxAdvance: limit}); err != nil {
 			return err
 		}
 	}
-	for _, tree := range subtreesOf(s.steps) {
+	for _, tree := range subtreesOf(e.steps) {
 		if !tree.hasCounters() && (len(tree) == 1 || !tree.isRestricted()) {
 			continue
 		}
-		tree, _ := tree.withRelaxedParents(ctx, s.conn)
-		if _, err := backup.NewPlan(ctx, s.conn, tree, backup.ImportOptions{MaxAdvance: limit}); err != nil {
+		tree, _ := tree.withRelaxedParents(ctx, e.conn)
+		if _, err := backup.NewPlan(ctx, e.conn, tree, backup.ImportOptions{MaxAdvance: limit}); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// undo executes s.steps. It plans them again first if stale is true, and after a lost reply.
-func (s *ensembleChanges) undo(ctx context.Context, stale bool, o UndoOptions) error {
-	for _, step := range s.steps {
-		s.redo.Add(Change{Path: step.Path, Old: step.current, New: step.desired, OnlyACL: step.onlyACL})
+// undo executes e.steps. It plans them again first if stale is true, and after a lost reply.
+func (e *ensembleChanges) undo(ctx context.Context, stale bool, o UndoOptions) error {
+	for _, step := range e.steps {
+		e.redo.Add(Change{Path: step.Path, Old: step.current, New: step.desired, OnlyACL: step.onlyACL})
 	}
-	left := s.steps
+	left := e.steps
 	return ops.Retry(ctx, ops.Unanswered, func() (err error) {
 		if stale {
-			if left, err = planUndo(ctx, s.conn, s.changes); err != nil {
+			if left, err = planUndo(ctx, e.conn, e.changes); err != nil {
 				return err
 			}
-			if s.recreated, err = s.findRecreated(ctx, left); err != nil {
+			if e.recreated, err = e.findRecreated(ctx, left); err != nil {
 				return err
 			}
 		}
 		stale = true
-		return applySteps(ctx, s.conn, left, s.recreated, o)
+		return applySteps(ctx, e.conn, left, e.recreated, o)
 	})
 }
 

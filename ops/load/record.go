@@ -123,13 +123,13 @@ func (r *recorder) result(plan *Plan, took time.Duration) *Result {
 	return result
 }
 
-func (k *opStats) summarize(op Op, took time.Duration) Requests {
-	at := func(percentile float64) float64 { return millis(k.latencies.ValueAtPercentile(percentile)) }
+func (s *opStats) summarize(op Op, took time.Duration) Requests {
+	at := func(percentile float64) float64 { return millis(s.latencies.ValueAtPercentile(percentile)) }
 	return Requests{
-		Op: op, Answered: k.succeeded, Failed: k.failed, Unsent: k.unsent, Why: k.firstFailure,
-		Rate: float64(k.succeeded) / took.Seconds(), Mean: k.latencies.Mean() / 1000,
-		P50: at(50), P90: at(90), P99: at(99), P999: at(99.9), Max: millis(k.latencies.Max()),
-		Spread: k.histogram(),
+		Op: op, Answered: s.succeeded, Failed: s.failed, Unsent: s.unsent, Why: s.firstFailure,
+		Rate: float64(s.succeeded) / took.Seconds(), Mean: s.latencies.Mean() / 1000,
+		P50: at(50), P90: at(90), P99: at(99), P999: at(99.9), Max: millis(s.latencies.Max()),
+		Spread: s.histogram(),
 	}
 }
 
@@ -137,11 +137,11 @@ func millis(micros int64) float64 { return float64(micros) / 1000 }
 
 // histogram counts the latencies up to 1, 2, 5, 10, 20, 50 µs and so on. It leaves out empty buckets at
 // both ends.
-func (k *opStats) histogram() []Bucket {
+func (s *opStats) histogram() []Bucket {
 	var buckets []Bucket
 	limit := func(i int) int64 { return []int64{1, 2, 5}[i%3] * int64(math.Pow10(i/3)) }
 	i := 0
-	for _, bar := range k.latencies.Distribution() {
+	for _, bar := range s.latencies.Distribution() {
 		if bar.Count == 0 {
 			continue
 		}

@@ -131,7 +131,7 @@ func (m *Mirror) recordPzxid(events []watch.Event) (err error) {
 }
 
 // pzxid returns the recorded Pzxid, or 0 if the entry is missing or damaged.
-func (l *manifest) pzxid() int64 {
-	n, _ := strconv.ParseInt(l.value(pzxidEntryPrefix), 10, 64)
+func (m *manifest) pzxid() int64 {
+	n, _ := strconv.ParseInt(m.value(pzxidEntryPrefix), 10, 64)
 	return n
 }

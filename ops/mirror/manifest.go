@@ -54,57 +54,57 @@ func openManifest(root *os.Root) (l *manifest, hasManifest bool, err error) {
 	return l, hasManifest, nil
 }
 
-func (l *manifest) has(name string) bool { return l.names[name] }
+func (m *manifest) has(name string) bool { return m.names[name] }
 
-func (l *manifest) add(name string) error {
-	if l.names[name] {
+func (m *manifest) add(name string) error {
+	if m.names[name] {
 		return nil
 	}
-	l.names[name] = true
-	return l.append("+" + name)
+	m.names[name] = true
+	return m.append("+" + name)
 }
 
-func (l *manifest) remove(name string) error {
-	if !l.names[name] {
+func (m *manifest) remove(name string) error {
+	if !m.names[name] {
 		return nil
 	}
-	delete(l.names, name)
-	return l.append("-" + name)
+	delete(m.names, name)
+	return m.append("-" + name)
 }
 
-func (l *manifest) append(line string) error {
-	l.filesChanged = l.filesChanged || !strings.HasPrefix(line[1:], "/")
-	if l.file == nil {
+func (m *manifest) append(line string) error {
+	m.filesChanged = m.filesChanged || !strings.HasPrefix(line[1:], "/")
+	if m.file == nil {
 		return nil
 	}
-	if l.lines > 1000+2*len(l.names) {
-		return l.compact()
+	if m.lines > 1000+2*len(m.names) {
+		return m.compact()
 	}
-	l.lines++
-	_, err := l.file.WriteString(line + "\n")
+	m.lines++
+	_, err := m.file.WriteString(line + "\n")
 	return err
 }
 
 // compact rewrites the log with one line per name, and opens it for appending.
-func (l *manifest) compact() error {
+func (m *manifest) compact() error {
 	var text []byte
-	for _, name := range slices.Sorted(maps.Keys(l.names)) { // sorted, so that an unchanged mirror keeps the same file
+	for _, name := range slices.Sorted(maps.Keys(m.names)) { // sorted, so that an unchanged mirror keeps the same file
 		text = append(text, "+"+name+"\n"...)
 	}
-	l.close() // Windows cannot replace an open file
-	if err := atomicfile.WriteUnsynced(l.root, folder.Written, filetree.TempFileName, text); err != nil {
+	m.close() // Windows cannot replace an open file
+	if err := atomicfile.WriteUnsynced(m.root, folder.Written, filetree.TempFileName, text); err != nil {
 		return err
 	}
-	f, err := l.root.OpenFile(folder.Written, os.O_WRONLY|os.O_APPEND, 0)
+	f, err := m.root.OpenFile(folder.Written, os.O_WRONLY|os.O_APPEND, 0)
 	if err != nil {
 		return err
 	}
-	l.file, l.lines = f, len(l.names)
+	m.file, m.lines = f, len(m.names)
 	return nil
 }
 
-func (l *manifest) close() {
-	if l != nil && l.file != nil {
-		_ = l.file.Close() // writes are unbuffered, so there is nothing to flush
+func (m *manifest) close() {
+	if m != nil && m.file != nil {
+		_ = m.file.Close() // writes are unbuffered, so there is nothing to flush
 	}
 }

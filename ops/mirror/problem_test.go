@@ -43,60 +43,60 @@ func start(t *testing.T, znodes ...string) fixture {
 }
 
 // create makes a znode whose value is its path.
-func (k fixture) create(p string) {
-	k.t.Helper()
-	_, err := k.c.Create(k.ctx, p, []byte(p), ops.CreateOptions{})
-	require.NoError(k.t, err)
+func (f fixture) create(p string) {
+	f.t.Helper()
+	_, err := f.c.Create(f.ctx, p, []byte(p), ops.CreateOptions{})
+	require.NoError(f.t, err)
 }
 
 // setPermissions sets the permissions of world:anyone on a znode. It restores them when the test finishes, so that
 // a shared ensemble can be cleaned up.
-func (k fixture) setPermissions(path string, perms wire.Perm) {
-	k.t.Helper()
-	ctx := context.WithoutCancel(k.ctx) // k.ctx is cancelled before the cleanup runs
+func (f fixture) setPermissions(path string, perms wire.Perm) {
+	f.t.Helper()
+	ctx := context.WithoutCancel(f.ctx) // f.ctx is cancelled before the cleanup runs
 	set := func(perms wire.Perm) error {
-		_, err := k.c.SetACL(ctx, path, []wire.ACL{{Perms: perms, Scheme: "world", ID: "anyone"}}, ops.Any)
+		_, err := f.c.SetACL(ctx, path, []wire.ACL{{Perms: perms, Scheme: "world", ID: "anyone"}}, ops.Any)
 		return err
 	}
-	require.NoError(k.t, set(perms))
-	k.t.Cleanup(func() {
+	require.NoError(f.t, set(perms))
+	f.t.Cleanup(func() {
 		err := set(wire.PermAll)
 		if err != nil {
-			assert.ErrorIs(k.t, err, ops.ErrNoNode, "restoring the ACL of %s", path)
+			assert.ErrorIs(f.t, err, ops.ErrNoNode, "restoring the ACL of %s", path)
 		}
 	})
 }
 
-func (k fixture) write(name, text string) {
-	k.t.Helper()
-	require.NoError(k.t, os.WriteFile(filepath.Join(k.dir, name), []byte(text), 0o600))
+func (f fixture) write(name, text string) {
+	f.t.Helper()
+	require.NoError(f.t, os.WriteFile(filepath.Join(f.dir, name), []byte(text), 0o600))
 }
 
 // open starts a mirror and checks that it reports the given problems, each in the form "FILE: reason".
-func (k fixture) open(opts mirror.Options, problems ...string) (*watch.Watcher, *mirror.Mirror) {
-	k.t.Helper()
-	w, err := watch.Open(k.ctx, func(ctx context.Context, seen int64) (*ops.Conn, error) {
-		return ops.Dial(ctx, ops.Config{Servers: strings.Split(k.servers, ","), ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Seen: seen})
+func (f fixture) open(opts mirror.Options, problems ...string) (*watch.Watcher, *mirror.Mirror) {
+	f.t.Helper()
+	w, err := watch.Open(f.ctx, func(ctx context.Context, seen int64) (*ops.Conn, error) {
+		return ops.Dial(ctx, ops.Config{Servers: strings.Split(f.servers, ","), ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Seen: seen})
 	}, watch.Options{Paths: []string{"/m"}, Recursive: true, Values: true})
-	require.NoError(k.t, err)
-	k.t.Cleanup(w.Close)
+	require.NoError(f.t, err)
+	f.t.Cleanup(w.Close)
 	var reported []string
 	opts.Report = func(p mirror.Problem) { reported = append(reported, p.File) }
-	m, err := mirror.New(w, "/m", k.dir, opts)
-	require.NoError(k.t, err)
-	k.t.Cleanup(m.Close)
+	m, err := mirror.New(w, "/m", f.dir, opts)
+	require.NoError(f.t, err)
+	f.t.Cleanup(m.Close)
 	var got []string
 	for _, p := range m.Problems() {
 		got = append(got, fmt.Sprintf("%s: %v", p.File, p.Err))
 	}
-	assert.Equal(k.t, fmt.Sprint(problems), fmt.Sprint(got), "problems reported by the mirror")
-	assert.Len(k.t, reported, len(got), "problems reported by the mirror")
+	assert.Equal(f.t, fmt.Sprint(problems), fmt.Sprint(got), "problems reported by the mirror")
+	assert.Len(f.t, reported, len(got), "problems reported by the mirror")
 	return w, m
 }
 
-func (k fixture) expect(want map[string]string) {
-	k.t.Helper()
-	assert.Equal(k.t, want, files(k.t, k.dir), "files in the mirror")
+func (f fixture) expect(want map[string]string) {
+	f.t.Helper()
+	assert.Equal(f.t, want, files(f.t, f.dir), "files in the mirror")
 }
 
 // Files that the mirror did not write are kept unless DeleteExtra is set, even if a znode with the same name

@@ -58,11 +58,11 @@ func SetSource(dir, source string) error {
 	return written.compact()
 }
 
-func (l *manifest) source() string { return l.value(sourceEntryPrefix) }
+func (m *manifest) source() string { return m.value(sourceEntryPrefix) }
 
 // value returns the rest of the entry that begins with prefix, or "".
-func (l *manifest) value(prefix string) string {
-	for name := range l.names {
+func (m *manifest) value(prefix string) string {
+	for name := range m.names {
 		if rest, ok := strings.CutPrefix(name, prefix); ok {
 			return rest
 		}
@@ -71,15 +71,15 @@ func (l *manifest) value(prefix string) string {
 }
 
 // setSource replaces the recorded source. An empty source is ignored.
-func (l *manifest) setSource(source string) error {
-	old := l.source()
+func (m *manifest) setSource(source string) error {
+	old := m.source()
 	if source == "" || includesSource(old, source) {
 		return nil
 	}
-	if err := l.remove(sourceEntryPrefix + old); err != nil {
+	if err := m.remove(sourceEntryPrefix + old); err != nil {
 		return err
 	}
-	return l.add(sourceEntryPrefix + source)
+	return m.add(sourceEntryPrefix + source)
 }
 
 // includesSource reports whether source adds nothing to the recorded connection string: it has the same chroot

@@ -24,11 +24,11 @@ type cacheEntry struct {
 	expected       *ops.Stat       // if set, the Stat that a poll will find unless a change was hidden; see dropUnchanged
 }
 
-// countChild records in n.expected that a child was created (+1) or deleted (-1).
-func (n *cacheEntry) countChild(delta int32) {
-	if n.expected != nil {
-		n.expected.Cversion++
-		n.expected.NumChildren += delta
+// countChild records in e.expected that a child was created (+1) or deleted (-1).
+func (e *cacheEntry) countChild(delta int32) {
+	if e.expected != nil {
+		e.expected.Cversion++
+		e.expected.NumChildren += delta
 	}
 }
 
@@ -209,8 +209,8 @@ func (w *Watcher) eventOrder(s readResult) int64 {
 
 // isSameZnode reports whether s belongs to this znode rather than to a recreated one. It compares Ctime too,
 // because servers that have lost their data reuse zxids.
-func (n *cacheEntry) isSameZnode(s ops.Stat) bool {
-	return n.everRead && n.stat.Czxid == s.Czxid && n.stat.Ctime == s.Ctime
+func (e *cacheEntry) isSameZnode(s ops.Stat) bool {
+	return e.everRead && e.stat.Czxid == s.Czxid && e.stat.Ctime == s.Ctime
 }
 
 // usesChildLists reports whether new znodes can be discovered only by listing children.

@@ -26,11 +26,11 @@ func setPermissions(t testing.TB, servers, path string, perms wire.Perm) {
 const unreadable = wire.PermAll &^ wire.PermRead
 
 // waitFor waits for an event of the given kind and path. It also returns descriptions of the preceding events.
-func (s *testWatcher) waitFor(kind watch.Kind, path string) (e watch.Event, before []string) {
-	s.t.Helper()
+func (w *testWatcher) waitFor(kind watch.Kind, path string) (e watch.Event, before []string) {
+	w.t.Helper()
 	for {
-		events, err := s.Next(s.ctx)
-		require.NoError(s.t, err, "waiting for %s %s after %q", kind, path, before)
+		events, err := w.Next(w.ctx)
+		require.NoError(w.t, err, "waiting for %s %s after %q", kind, path, before)
 		for _, e := range events {
 			if e.Kind == kind && e.Path == path {
 				return e, before

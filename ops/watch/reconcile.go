@@ -33,22 +33,22 @@ func (w *Watcher) newReconciler() *reconciler {
 //
 // It returns the reads that must be deferred to the next batch, because the creation or deletion of an
 // ancestor has to be reported first.
-func (d *reconciler) compareAll(reads []readResult) (deferred []readResult) {
+func (r *reconciler) compareAll(reads []readResult) (deferred []readResult) {
 	reads = slices.DeleteFunc(reads, func(s readResult) bool {
-		wait := d.mustDefer(s)
+		wait := r.mustDefer(s)
 		if wait {
 			deferred = append(deferred, s)
 		}
 		return wait
 	})
 	for _, s := range reads {
-		if old := d.nodes[s.path]; old != nil && (errors.Is(s.Err, ops.ErrNoNode) || (s.Err == nil && !old.isSameZnode(s.Stat))) {
-			d.remove(s.path, s.Stat)
+		if old := r.nodes[s.path]; old != nil && (errors.Is(s.Err, ops.ErrNoNode) || (s.Err == nil && !old.isSameZnode(s.Stat))) {
+			r.remove(s.path, s.Stat)
 		}
 	}
-	slices.SortStableFunc(reads, func(a, b readResult) int { return cmp.Compare(d.eventOrder(a), d.eventOrder(b)) })
+	slices.SortStableFunc(reads, func(a, b readResult) int { return cmp.Compare(r.eventOrder(a), r.eventOrder(b)) })
 	for i, s := range reads {
-		d.compareOne(s)
+		r.compareOne(s)
 		reads[i] = readResult{} // the cache has a copy; avoid holding the subtree in memory twice
 	}
 	return deferred
@@ -57,108 +57,108 @@ func (d *reconciler) compareAll(reads []readResult) (deferred []readResult) {
 // mustDefer reports whether s is a new znode with an ancestor whose creation or deletion has not been
 // processed yet. Any such notice is already pending, because the ancestor's events arrive before the reply
 // that shows the new znode.
-func (d *reconciler) mustDefer(s readResult) bool {
-	if old := d.nodes[s.path]; s.Err != nil || (old != nil && old.isSameZnode(s.Stat)) {
+func (r *reconciler) mustDefer(s readResult) bool {
+	if old := r.nodes[s.path]; s.Err != nil || (old != nil && old.isSameZnode(s.Stat)) {
 		return false
 	}
-	return s.path != "/" && !slices.Contains(d.opts.Paths, s.path) && d.hasPendingCreateOrDelete(ops.Parent(s.path))
+	return s.path != "/" && !slices.Contains(r.opts.Paths, s.path) && r.hasPendingCreateOrDelete(ops.Parent(s.path))
 }
 
 // hasPendingCreateOrDelete reports whether path or a watched ancestor was created or deleted after the
 // current batch of notices was taken. Results are memoized, so that a deep tree takes no longer than a flat
 // one.
-func (d *reconciler) hasPendingCreateOrDelete(path string) bool {
-	is, known := d.pending[path]
+func (r *reconciler) hasPendingCreateOrDelete(path string) bool {
+	is, known := r.pending[path]
 	if known {
 		return is
 	}
-	n := d.tail.Pending(path)
-	is = n.Created+n.Deleted > 0 || (path != "/" && !slices.Contains(d.opts.Paths, path) && d.hasPendingCreateOrDelete(ops.Parent(path)))
-	d.pending[path] = is
+	n := r.tail.Pending(path)
+	is = n.Created+n.Deleted > 0 || (path != "/" && !slices.Contains(r.opts.Paths, path) && r.hasPendingCreateOrDelete(ops.Parent(path)))
+	r.pending[path] = is
 	return is
 }
 
 // eventCounts returns a znode's event counts from the current batch, plus any events that have arrived since.
-func (d *reconciler) eventCounts(path string) ops.Notice {
-	n := d.notices[path]
-	if d.synthetic {
+func (r *reconciler) eventCounts(path string) ops.Notice {
+	n := r.notices[path]
+	if r.synthetic {
 		return n // the Gap event accounts for missed changes
 	}
-	more := d.tail.Pending(path)
+	more := r.tail.Pending(path)
 	return ops.Notice{
 		Path: path, Created: n.Created + more.Created, Changed: n.Changed + more.Changed, Deleted: n.Deleted + more.Deleted,
 		Children: n.Children + more.Children, Zxid: max(n.Zxid, more.Zxid),
 	}
 }
 
-func (d *reconciler) emit(e Event) {
-	if d.onlyDenied && e.Kind != Denied {
-		if d.opts.Initial && e.Kind == Created {
-			d.initialPaths = append(d.initialPaths, e.Path)
+func (r *reconciler) emit(e Event) {
+	if r.onlyDenied && e.Kind != Denied {
+		if r.opts.Initial && e.Kind == Created {
+			r.initialPaths = append(r.initialPaths, e.Path)
 		}
 		return
 	}
-	e.Time, e.Synthetic = time.Now(), d.synthetic
-	if n, ok := d.notices[e.Path]; ok && n == (ops.Notice{Path: e.Path}) { // an empty notice comes from pollChanges
+	e.Time, e.Synthetic = time.Now(), r.synthetic
+	if n, ok := r.notices[e.Path]; ok && n == (ops.Notice{Path: e.Path}) { // an empty notice comes from pollChanges
 		e.Synthetic, e.Coalesced = true, e.Kind != Denied
 	}
-	d.events = append(d.events, e)
+	r.events = append(r.events, e)
 }
 
 // compareOne compares one read with the cache. Deleted znodes must already have been removed from the cache.
-func (d *reconciler) compareOne(s readResult) {
-	old := d.nodes[s.path]
+func (r *reconciler) compareOne(s readResult) {
+	old := r.nodes[s.path]
 	switch {
 	case errors.Is(s.Err, ops.ErrNoNode):
-		if n := d.notices[s.path]; n.Created > 0 && d.removed[s.path] == nil { // deleted before it could be read
-			d.emit(Event{Kind: Created, Path: s.path, Coalesced: true})
-			d.emit(Event{Kind: Deleted, Path: s.path, Coalesced: true, Zxid: max(n.Zxid, 0)})
+		if n := r.notices[s.path]; n.Created > 0 && r.removed[s.path] == nil { // deleted before it could be read
+			r.emit(Event{Kind: Created, Path: s.path, Coalesced: true})
+			r.emit(Event{Kind: Deleted, Path: s.path, Coalesced: true, Zxid: max(n.Zxid, 0)})
 		}
 	case s.Err != nil:
 		if old == nil {
 			old = &cacheEntry{}
-			d.addToCache(s.path, old)
+			r.addToCache(s.path, old)
 		}
 		if !old.denied {
 			old.denied = true
-			d.emit(Event{Kind: Denied, Path: s.path, Stat: old.stat, Zxid: max(d.notices[s.path].Zxid, 0)})
+			r.emit(Event{Kind: Denied, Path: s.path, Stat: old.stat, Zxid: max(r.notices[s.path].Zxid, 0)})
 		}
-	case d.isOutdated(s):
+	case r.isOutdated(s):
 	case old == nil:
-		d.applyCreate(s, d.eventCounts(s.path).Created > 1)
+		r.applyCreate(s, r.eventCounts(s.path).Created > 1)
 	default:
-		d.applyChange(s, old)
+		r.applyChange(s, old)
 	}
 }
 
 // isOutdated reports whether s was read just before its znode was deleted, as shown by a later read of an
 // ancestor.
-func (d *reconciler) isOutdated(s readResult) bool {
-	old := d.removed[s.path]
-	return old != nil && old.isSameZnode(s.Stat) && d.nodes[ops.Parent(s.path)] == nil
+func (r *reconciler) isOutdated(s readResult) bool {
+	old := r.removed[s.path]
+	return old != nil && old.isSameZnode(s.Stat) && r.nodes[ops.Parent(s.path)] == nil
 }
 
-func (d *reconciler) applyCreate(s readResult, recreated bool) {
+func (r *reconciler) applyCreate(s readResult, recreated bool) {
 	n := &cacheEntry{everRead: true, stat: s.Stat, data: bytes.Clone(s.Data), polledAversion: s.Stat.Aversion}
-	d.addToCache(s.path, n)
-	if d.usesChildLists() {
+	r.addToCache(s.path, n)
+	if r.usesChildLists() {
 		n.listedChildren = toSet(s.Children)
 	}
 	missed := s.Stat.Version != 0 || recreated
-	d.emit(Event{Kind: Created, Path: s.path, Zxid: s.Stat.Czxid, Stat: s.Stat, Data: n.data, Coalesced: missed && !d.synthetic})
+	r.emit(Event{Kind: Created, Path: s.path, Zxid: s.Stat.Czxid, Stat: s.Stat, Data: n.data, Coalesced: missed && !r.synthetic})
 }
 
 // applyChange emits events for changes to a znode's data and child list.
-func (d *reconciler) applyChange(s readResult, old *cacheEntry) {
+func (r *reconciler) applyChange(s readResult, old *cacheEntry) {
 	was, before := old.stat, old.data
 	old.stat, old.denied = s.Stat, false
 	if was.Mzxid != s.Stat.Mzxid {
 		old.data = bytes.Clone(s.Data)
-		d.emit(Event{
+		r.emit(Event{
 			Kind: Changed, Path: s.path, Zxid: s.Stat.Mzxid, Stat: s.Stat, Data: old.data, Before: before, Coalesced: s.Stat.Version != was.Version+1,
 		})
 	}
-	if !d.usesChildLists() {
+	if !r.usesChildLists() {
 		return
 	}
 	listed := toSet(s.Children)
@@ -168,7 +168,7 @@ func (d *reconciler) applyChange(s readResult, old *cacheEntry) {
 		return
 	}
 	missed := int(s.Stat.Cversion-was.Cversion) != len(added)+len(removed)
-	if d.conn != nil && d.conn.IsClickHouseKeeper() {
+	if r.conn != nil && r.conn.IsClickHouseKeeper() {
 		// Keeper also counts writes to a child's value in cversion, so only pzxid can reveal a child that was
 		// created and deleted between two reads.
 		missed = len(added)+len(removed) == 0
@@ -176,43 +176,43 @@ func (d *reconciler) applyChange(s readResult, old *cacheEntry) {
 			return
 		}
 	}
-	if d.opts.Recursive && (!missed || d.synthetic) {
+	if r.opts.Recursive && (!missed || r.synthetic) {
 		return // the children have events of their own
 	}
-	d.emit(Event{
+	r.emit(Event{
 		Kind: Children, Path: s.path, Zxid: s.Stat.Pzxid, Stat: s.Stat, Data: old.data, Added: added, Removed: removed, Coalesced: missed,
 	})
 }
 
 // remove deletes a znode and its descendants from the cache, and emits their events. If the znode was
 // recreated, recreated is the new Stat.
-func (d *reconciler) remove(path string, recreated ops.Stat) {
-	old := d.nodes[path]
-	if d.opts.Recursive {
+func (r *reconciler) remove(path string, recreated ops.Stat) {
+	old := r.nodes[path]
+	if r.opts.Recursive {
 		for _, name := range slices.Sorted(maps.Keys(old.cachedChildren)) {
-			d.remove(ops.Join(path, name), ops.Stat{})
+			r.remove(ops.Join(path, name), ops.Stat{})
 		}
 	}
-	delete(d.nodes, path)
-	if up := d.nodes[ops.Parent(path)]; up != nil && path != "/" && d.opts.Recursive {
+	delete(r.nodes, path)
+	if up := r.nodes[ops.Parent(path)]; up != nil && path != "/" && r.opts.Recursive {
 		delete(up.cachedChildren, ops.Base(path))
 		up.countChild(-1)
 	}
-	d.removed[path] = old
+	r.removed[path] = old
 	if !old.everRead { // the znode was never readable, so there is no Stat or value to report
 		if recreated == (ops.Stat{}) {
-			d.emit(Event{Kind: Deleted, Path: path})
+			r.emit(Event{Kind: Deleted, Path: path})
 		}
 		return
 	}
-	n := d.eventCounts(path)
+	n := r.eventCounts(path)
 	creations, changes := 0, int(recreated.Version)
 	if recreated.Czxid != 0 {
 		creations = 1
 	}
-	d.emit(Event{
+	r.emit(Event{
 		Kind: Deleted, Path: path, Zxid: max(n.Zxid, 0), Stat: old.stat, Before: old.data,
-		Coalesced: !d.synthetic && (n.Created > creations || n.Changed > changes),
+		Coalesced: !r.synthetic && (n.Created > creations || n.Changed > changes),
 	})
 }
 

@@ -66,29 +66,29 @@ func describe(e watch.Event) string {
 }
 
 // expectAny waits for at least n events, not counting events that report a change to a znode's list of children.
-func (s *testWatcher) expectAny(n int) (events []watch.Event) {
-	s.t.Helper()
+func (w *testWatcher) expectAny(n int) (events []watch.Event) {
+	w.t.Helper()
 	for len(events) < n {
-		next, err := s.Next(s.ctx)
-		require.NoError(s.t, err, "Next after the events %+v", events)
+		next, err := w.Next(w.ctx)
+		require.NoError(w.t, err, "Next after the events %+v", events)
 		events = append(events, slices.DeleteFunc(next, func(e watch.Event) bool { return e.Kind == watch.Children })...)
 	}
 	return events
 }
 
 // expect checks that the next events are exactly those in want, and returns them.
-func (s *testWatcher) expect(want ...string) (events []watch.Event) {
-	s.t.Helper()
+func (w *testWatcher) expect(want ...string) (events []watch.Event) {
+	w.t.Helper()
 	var got []string
 	for len(got) < len(want) {
-		next, err := s.Next(s.ctx)
-		require.NoError(s.t, err, "Next after the events %q, want %q", got, want)
+		next, err := w.Next(w.ctx)
+		require.NoError(w.t, err, "Next after the events %q, want %q", got, want)
 		for _, e := range next {
 			got = append(got, describe(e))
 		}
 		events = append(events, next...)
 	}
-	require.Equal(s.t, want, got, "events from Next")
+	require.Equal(w.t, want, got, "events from Next")
 	return events
 }
 

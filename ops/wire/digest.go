@@ -47,16 +47,16 @@ func ParseDigest(s string) (Digest, error) {
 
 // Proof returns the hash by which one side shows that it knows the password. The verb is
 // "AUTHENTICATE" for the client and "" for the server.
-func (f Digest) Proof(verb, password string) string {
+func (d Digest) Proof(verb, password string) string {
 	sum := func(s string) [md5.Size]byte { return md5.Sum([]byte(s)) } //nolint:gosec // DIGEST-MD5 requires MD5
 	text := func(h [md5.Size]byte) string { return hex.EncodeToString(h[:]) }
-	first := sum(latin1(f["username"]) + ":" + latin1(f["realm"]) + ":" + latin1(password))
-	a1 := string(first[:]) + ":" + f["nonce"] + ":" + f["cnonce"]
-	if f["authzid"] != "" {
-		a1 += ":" + f["authzid"]
+	first := sum(latin1(d["username"]) + ":" + latin1(d["realm"]) + ":" + latin1(password))
+	a1 := string(first[:]) + ":" + d["nonce"] + ":" + d["cnonce"]
+	if d["authzid"] != "" {
+		a1 += ":" + d["authzid"]
 	}
-	a2 := verb + ":" + f["digest-uri"]
-	return text(sum(text(sum(a1)) + ":" + f["nonce"] + ":" + f["nc"] + ":" + f["cnonce"] + ":auth:" + text(sum(a2))))
+	a2 := verb + ":" + d["digest-uri"]
+	return text(sum(text(sum(a1)) + ":" + d["nonce"] + ":" + d["nc"] + ":" + d["cnonce"] + ":auth:" + text(sum(a2))))
 }
 
 // latin1 converts s to ISO 8859-1 if all its characters can be represented, as RFC 2831 requires.

@@ -129,15 +129,15 @@ type WatcherEvent struct {
 }
 
 // Decode reads the record.
-func (r *WatcherEvent) Decode(d *Decoder) {
-	r.Type = EventType(d.Int32())
-	r.State = d.Int32()
-	r.Path = d.String()
+func (e *WatcherEvent) Decode(d *Decoder) {
+	e.Type = EventType(d.Int32())
+	e.State = d.Int32()
+	e.Path = d.String()
 }
 
 // Append encodes the record.
-func (r *WatcherEvent) Append(b []byte) []byte {
-	return AppendString(AppendInt32(AppendInt32(b, int32(r.Type)), r.State), r.Path)
+func (e *WatcherEvent) Append(b []byte) []byte {
+	return AppendString(AppendInt32(AppendInt32(b, int32(e.Type)), e.State), e.Path)
 }
 
 // SetWatches restores a client's watches on a new connection. The server sends an event for each watch that
@@ -148,16 +148,16 @@ type SetWatches struct {
 }
 
 // Decode reads the record.
-func (r *SetWatches) Decode(d *Decoder) {
-	r.RelativeZxid = d.Int64()
-	r.Data = d.Strings()
-	r.Exist = d.Strings()
-	r.Child = d.Strings()
+func (w *SetWatches) Decode(d *Decoder) {
+	w.RelativeZxid = d.Int64()
+	w.Data = d.Strings()
+	w.Exist = d.Strings()
+	w.Child = d.Strings()
 }
 
 // Append encodes the record.
-func (r *SetWatches) Append(b []byte) []byte {
-	return AppendStrings(AppendStrings(AppendStrings(AppendInt64(b, r.RelativeZxid), r.Data), r.Exist), r.Child)
+func (w *SetWatches) Append(b []byte) []byte {
+	return AppendStrings(AppendStrings(AppendStrings(AppendInt64(b, w.RelativeZxid), w.Data), w.Exist), w.Child)
 }
 
 // SetWatches2 extends SetWatches with persistent watches. These are only restored; they do not fire for
@@ -169,14 +169,14 @@ type SetWatches2 struct {
 }
 
 // Decode reads the record.
-func (r *SetWatches2) Decode(d *Decoder) {
-	r.SetWatches.Decode(d)
-	r.Persistent, r.Recursive = d.Strings(), d.Strings()
+func (w *SetWatches2) Decode(d *Decoder) {
+	w.SetWatches.Decode(d)
+	w.Persistent, w.Recursive = d.Strings(), d.Strings()
 }
 
 // Append encodes the record.
-func (r *SetWatches2) Append(b []byte) []byte {
-	return AppendStrings(AppendStrings(r.SetWatches.Append(b), r.Persistent), r.Recursive)
+func (w *SetWatches2) Append(b []byte) []byte {
+	return AppendStrings(AppendStrings(w.SetWatches.Append(b), w.Persistent), w.Recursive)
 }
 
 // AddWatchMode is the kind of watch that addWatch sets.
@@ -248,10 +248,10 @@ func (r *AuthRequest) Append(b []byte) []byte {
 type SASLToken struct{ Token []byte }
 
 // Decode reads the record. Token aliases the frame.
-func (r *SASLToken) Decode(d *Decoder) { r.Token = d.Bytes() }
+func (t *SASLToken) Decode(d *Decoder) { t.Token = d.Bytes() }
 
 // Append encodes the record.
-func (r *SASLToken) Append(b []byte) []byte { return AppendBytes(b, r.Token) }
+func (t *SASLToken) Append(b []byte) []byte { return AppendBytes(b, t.Token) }
 
 // Identity is an authenticated identity of a connection.
 type Identity struct{ Scheme, ID string }
@@ -260,18 +260,18 @@ type Identity struct{ Scheme, ID string }
 type Identities []Identity
 
 // Decode reads the record.
-func (r *Identities) Decode(d *Decoder) {
+func (identities *Identities) Decode(d *Decoder) {
 	n := d.Count(8)
-	*r = make(Identities, 0, n)
+	*identities = make(Identities, 0, n)
 	for range n {
-		*r = append(*r, Identity{d.String(), d.String()})
+		*identities = append(*identities, Identity{d.String(), d.String()})
 	}
 }
 
 // Append encodes the record.
-func (r Identities) Append(b []byte) []byte {
-	b = AppendInt32(b, int32(len(r)))
-	for _, id := range r {
+func (identities Identities) Append(b []byte) []byte {
+	b = AppendInt32(b, int32(len(identities)))
+	for _, id := range identities {
 		b = AppendString(AppendString(b, id.Scheme), id.ID)
 	}
 	return b

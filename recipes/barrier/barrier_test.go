@@ -70,9 +70,9 @@ type participant struct {
 }
 
 // awaitPassed waits until the participant has passed the barrier, and fails the test after an error or a timeout.
-func (e *participant) awaitPassed(t *testing.T) {
+func (p *participant) awaitPassed(t *testing.T) {
 	t.Helper()
-	require.NoError(t, <-e.done, "entering the barrier")
+	require.NoError(t, <-p.done, "entering the barrier")
 }
 
 // leaveAll makes the participants leave the barrier concurrently.
@@ -89,11 +89,11 @@ func leaveAll(t *testing.T, all ...*participant) {
 
 // requireBlocked checks that the participant has not passed the barrier. It first waits until the servers have n
 // watches in total, which shows that the participant has started waiting.
-func (e *participant) requireBlocked(t *testing.T, servers string, n int) {
+func (p *participant) requireBlocked(t *testing.T, servers string, n int) {
 	t.Helper()
 	awaitWatches(t, servers, n)
 	select {
-	case err := <-e.done:
+	case err := <-p.done:
 		t.Fatalf("entering the barrier returned %v, want it to block", err)
 	default:
 	}

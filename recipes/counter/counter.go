@@ -25,55 +25,55 @@ func New(c *ops.Conn, path string, format Format) *Counter {
 }
 
 // Path returns the path of the counter.
-func (k *Counter) Path() string { return k.path }
+func (c *Counter) Path() string { return c.path }
 
 // Format returns the format of the counter.
-func (k *Counter) Format() Format { return k.format }
+func (c *Counter) Format() Format { return c.format }
 
 // Get returns the value.
-func (k *Counter) Get(ctx context.Context) (int64, error) {
-	v, _, err := k.read(ctx)
+func (c *Counter) Get(ctx context.Context) (int64, error) {
+	v, _, err := c.read(ctx)
 	return v, err
 }
 
-func (k *Counter) read(ctx context.Context) (v int64, _ ops.Stat, err error) {
+func (c *Counter) read(ctx context.Context) (v int64, _ ops.Stat, err error) {
 	for {
-		data, stat, err := k.conn.Get(ctx, k.path)
+		data, stat, err := c.conn.Get(ctx, c.path)
 		if reread.ShouldRetry(ctx, err) {
 			continue
 		}
 		if err == nil {
-			v, err = k.format.Decode(data)
+			v, err = c.format.Decode(data)
 		}
-		return v, stat, wrapError(k.path, err)
+		return v, stat, wrapError(c.path, err)
 	}
 }
 
 // ensurePersistent must be called before the first write. A lock may have created the znode as a container,
 // which the servers would delete together with the counter's value.
-func (k *Counter) ensurePersistent(ctx context.Context, stat ops.Stat) error {
+func (c *Counter) ensurePersistent(ctx context.Context, stat ops.Stat) error {
 	if stat.Version != 0 || stat.DataLength > 0 {
 		return nil
 	}
-	return container.PreventDeletion(ctx, k.conn, k.path, stat)
+	return container.PreventDeletion(ctx, c.conn, c.path, stat)
 }
 
 // Set replaces the value, whatever the znode contains, and creates the znode if it is missing.
-func (k *Counter) Set(ctx context.Context, v int64) error {
-	data, err := k.format.Encode(v)
+func (c *Counter) Set(ctx context.Context, v int64) error {
+	data, err := c.format.Encode(v)
 	if err != nil {
-		return wrapError(k.path, err)
+		return wrapError(c.path, err)
 	}
 	for {
-		stat, err := k.conn.Stat(ctx, k.path)
+		stat, err := c.conn.Stat(ctx, c.path)
 		if err == nil {
-			err = k.ensurePersistent(ctx, stat)
+			err = c.ensurePersistent(ctx, stat)
 		}
 		if err == nil || errors.Is(err, ops.ErrNoAuth) { // writers are not required to have read permission
-			_, err = k.conn.Set(ctx, k.path, data, ops.Any)
+			_, err = c.conn.Set(ctx, c.path, data, ops.Any)
 		}
 		if errors.Is(err, ops.ErrNoNode) {
-			_, err = k.conn.Recipe(k.path).Create(ctx, k.path, data, ops.CreateOptions{Parents: true})
+			_, err = c.conn.Recipe(c.path).Create(ctx, c.path, data, ops.CreateOptions{Parents: true})
 			if errors.Is(err, ops.ErrNodeExists) {
 				continue // another client has created it
 			}
@@ -88,14 +88,14 @@ func (k *Counter) Set(ctx context.Context, v int64) error {
 //
 // If the connection is lost during the write and the znode turns out to have changed, Add cannot know whether
 // its own write or another client's was applied. It then fails with ops.ErrOutcomeUnknown and does not retry.
-func (k *Counter) Add(ctx context.Context, delta int64) (int64, error) {
+func (c *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 	for {
-		v, stat, err := k.read(ctx)
+		v, stat, err := c.read(ctx)
 		if err == nil {
-			err = k.ensurePersistent(ctx, stat)
+			err = c.ensurePersistent(ctx, stat)
 		}
 		if errors.Is(err, ops.ErrNoNode) {
-			if err = k.create(ctx); err == nil {
+			if err = c.create(ctx); err == nil {
 				continue
 			}
 		}
@@ -104,9 +104,9 @@ func (k *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 		}
 		sum := v + delta
 		if delta != 0 && (sum > v) != (delta > 0) {
-			return 0, wrapError(k.path, errtext.New(ErrRange, "the sum of %d and %d is outside the range of a 64-bit integer", v, delta))
+			return 0, wrapError(c.path, errtext.New(ErrRange, "the sum of %d and %d is outside the range of a 64-bit integer", v, delta))
 		}
-		if done, err := k.compareAndSet(ctx, sum, stat.Version); done || err != nil {
+		if done, err := c.compareAndSet(ctx, sum, stat.Version); done || err != nil {
 			return sum, err
 		}
 	}
@@ -114,16 +114,16 @@ func (k *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 
 // Swap is a compare-and-swap: it sets the value to v if it equals old. It returns the resulting value, and
 // handles an unknown outcome as Add does.
-func (k *Counter) Swap(ctx context.Context, old, v int64) (now int64, swapped bool, err error) {
+func (c *Counter) Swap(ctx context.Context, old, v int64) (now int64, swapped bool, err error) {
 	for {
-		now, stat, err := k.read(ctx)
+		now, stat, err := c.read(ctx)
 		if err != nil || now != old {
 			return now, false, err
 		}
-		if err := k.ensurePersistent(ctx, stat); err != nil {
+		if err := c.ensurePersistent(ctx, stat); err != nil {
 			return now, false, err
 		}
-		if done, err := k.compareAndSet(ctx, v, stat.Version); done || err != nil {
+		if done, err := c.compareAndSet(ctx, v, stat.Version); done || err != nil {
 			return v, done, err
 		}
 	}
@@ -131,12 +131,12 @@ func (k *Counter) Swap(ctx context.Context, old, v int64) (now int64, swapped bo
 
 // create creates the znode with the value 0. It returns nil if the znode already exists or the request should
 // be retried, because the caller rereads the znode anyway.
-func (k *Counter) create(ctx context.Context) error {
-	zero, err := k.format.Encode(0)
+func (c *Counter) create(ctx context.Context) error {
+	zero, err := c.format.Encode(0)
 	if err != nil {
 		return err
 	}
-	_, err = k.conn.Recipe(k.path).Create(ctx, k.path, zero, ops.CreateOptions{Parents: true})
+	_, err = c.conn.Recipe(c.path).Create(ctx, c.path, zero, ops.CreateOptions{Parents: true})
 	if errors.Is(err, ops.ErrNodeExists) || reread.ShouldRetry(ctx, err) {
 		return nil
 	}
@@ -144,16 +144,16 @@ func (k *Counter) create(ctx context.Context) error {
 }
 
 // compareAndSet sets the value if the znode has the given version, and reports whether it did.
-func (k *Counter) compareAndSet(ctx context.Context, v int64, version int32) (done bool, err error) {
-	data, err := k.format.Encode(v)
+func (c *Counter) compareAndSet(ctx context.Context, v int64, version int32) (done bool, err error) {
+	data, err := c.format.Encode(v)
 	if err != nil {
-		return false, wrapError(k.path, err)
+		return false, wrapError(c.path, err)
 	}
 	// At most one write per version is applied, so a write that got no reply is safe to retry. If the retry
 	// is rejected, either the first attempt or another client has changed the znode.
 	var unknownErr error
 	for {
-		err := k.write(ctx, data, version)
+		err := c.write(ctx, data, version)
 		switch {
 		case err == nil:
 			return true, nil
@@ -173,19 +173,19 @@ func (k *Counter) compareAndSet(ctx context.Context, v int64, version int32) (do
 // A znode's version eventually wraps around to negative numbers. Compare-and-set is impossible at version -1,
 // because ZooKeeper treats -1 as "any version". At version -2, write therefore sets the data twice in one
 // transaction, which advances the version to 0.
-func (k *Counter) write(ctx context.Context, data []byte, version int32) error {
-	set := ops.SetOp(k.path, data, version)
+func (c *Counter) write(ctx context.Context, data []byte, version int32) error {
+	set := ops.SetOp(c.path, data, version)
 	switch version {
 	case ops.Any:
-		return wrapError(k.path, errtext.New(ErrRange, "cannot update the counter safely: the znode version has wrapped around to -1, which disables the version check; "+
+		return wrapError(c.path, errtext.New(ErrRange, "cannot update the counter safely: the znode version has wrapped around to -1, which disables the version check; "+
 			"set the counter once while no other client uses it"))
 	case ops.Any - 1:
 		secondSet := set
 		secondSet.Version = ops.Any
-		_, err := k.conn.Multi(ctx, []wire.MultiOp{set, secondSet})
+		_, err := c.conn.Multi(ctx, []wire.MultiOp{set, secondSet})
 		return err
 	}
-	_, err := k.conn.Set(ctx, k.path, data, version)
+	_, err := c.conn.Set(ctx, c.path, data, version)
 	return err
 }
 

@@ -69,10 +69,10 @@ func startCandidate(t *testing.T, servers, id string, observer *ops.Conn) *candi
 }
 
 // awaitLeadership waits until the candidate becomes the leader.
-func (k *candidate) awaitLeadership(t *testing.T) *recipes.Held {
+func (c *candidate) awaitLeadership(t *testing.T) *recipes.Held {
 	t.Helper()
 	select {
-	case h := <-k.held:
+	case h := <-c.held:
 		return h
 	case <-time.After(testwait.Timeout):
 		t.Fatal("timed out waiting until the candidate becomes the leader")
@@ -80,7 +80,7 @@ func (k *candidate) awaitLeadership(t *testing.T) *recipes.Held {
 	}
 }
 
-func (k *candidate) isWaiting() bool { return len(k.held) == 0 }
+func (c *candidate) isWaiting() bool { return len(c.held) == 0 }
 
 func candidates(t *testing.T, c *ops.Conn) []recipes.Queued {
 	t.Helper()

@@ -45,11 +45,11 @@ func startMember(t *testing.T, c *ops.Conn, m *group.Member) *runningMember {
 	return s
 }
 
-func (s *runningMember) awaitJoined(t *testing.T) {
+func (m *runningMember) awaitJoined(t *testing.T) {
 	t.Helper()
 	select {
-	case <-s.joined:
-	case err := <-s.done:
+	case <-m.joined:
+	case err := <-m.done:
 		t.Fatalf("Stay returned %v, want the member to join", err)
 	}
 }

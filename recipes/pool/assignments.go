@@ -148,7 +148,7 @@ func (w *worker) watchAssignments(ctx context.Context, stop context.CancelCauseF
 	var stall session.Stall
 	reported := ""
 	for ctx.Err() == nil {
-		names, dir, events, err := w.conn.ChildrenW(lockout.Watching(ctx), w.subpath(assignedDir, w.name))
+		names, dir, events, err := w.conn.ChildrenW(lockout.WatchContext(ctx), w.subpath(assignedDir, w.name))
 		if errors.Is(err, ops.ErrNoNode) {
 			stop(errWorkerRemoved)
 			return

@@ -49,7 +49,7 @@ func (w *worker) serveTerm(ctx context.Context) error {
 	}()
 	var failures failureState
 	for {
-		err := place.First(session.Shared(ctx))
+		err := place.First(session.SharedWithJobs(ctx))
 		if err == nil {
 			d := newDispatcher(w.pool, place.Nodes()[0], w.notify)
 			d.failureState = failures

@@ -80,15 +80,15 @@ func startWorker(t testing.TB, servers string, opts pool.WorkerOptions) *localWo
 }
 
 // drainAndWait asks the worker to stop taking tasks, waits for Work to return, and returns its error.
-func (h *localWorker) drainAndWait(t testing.TB) error {
+func (w *localWorker) drainAndWait(t testing.TB) error {
 	t.Helper()
-	h.once.Do(func() { close(h.drain) })
+	w.once.Do(func() { close(w.drain) })
 	select {
-	case <-h.done:
+	case <-w.done:
 	case <-time.After(testwait.Timeout):
 		t.Fatal("timed out waiting until the drained worker returns")
 	}
-	return h.err
+	return w.err
 }
 
 // echo returns the payload of a task as its output.

@@ -14,16 +14,16 @@ import (
 const maxFailedOn = 8
 
 // recordFailure records a failed attempt on the given worker.
-func (o *descriptor) recordFailure(worker, why string) {
+func (d *descriptor) recordFailure(worker, why string) {
 	name := recipelayout.WorkerName(worker)
-	others := slices.DeleteFunc(slices.Clone(o.FailedOn), func(n string) bool { return n == name })
-	o.Failed, o.Why, o.FailedOn = o.Failed+1, why, append(others[max(len(others)+1-maxFailedOn, 0):], name)
+	others := slices.DeleteFunc(slices.Clone(d.FailedOn), func(n string) bool { return n == name })
+	d.Failed, d.Why, d.FailedOn = d.Failed+1, why, append(others[max(len(others)+1-maxFailedOn, 0):], name)
 }
 
-// failureRank returns -1 if the task has not failed on m. Otherwise, the more recent the failure, the higher
+// failureRank returns -1 if the task has not failed on s. Otherwise, the more recent the failure, the higher
 // the rank.
-func (m *workerState) failureRank(o descriptor) int {
-	return slices.Index(o.FailedOn, recipelayout.WorkerName(m.name))
+func (s *workerState) failureRank(o descriptor) int {
+	return slices.Index(o.FailedOn, recipelayout.WorkerName(s.name))
 }
 
 // eligibleFor returns a predicate that reports whether a worker may be assigned the task, regardless of its
@@ -59,13 +59,13 @@ func (v *view) eligibleFor(o descriptor) func(*workerState) bool {
 }
 
 // startBackoff delays the next assignment to a failing worker, with exponential backoff.
-func (m *workerState) startBackoff() {
-	if !m.profile.Failing {
-		m.backoffCount = 0
+func (s *workerState) startBackoff() {
+	if !s.profile.Failing {
+		s.backoffCount = 0
 		return
 	}
-	m.backoffCount++
-	m.backoffUntil = time.Now().Add(job.FailingWorkerBackoff.DelayAfter(m.backoffCount))
+	s.backoffCount++
+	s.backoffUntil = time.Now().Add(job.FailingWorkerBackoff.DelayAfter(s.backoffCount))
 }
 
 // finalStates looks up the eventual result of each task, for [job.Health].

@@ -9,23 +9,23 @@ import (
 // freeCapacity returns how many more tasks may be assigned to the worker; the result may be negative. A
 // healthy worker is assigned up to two tasks per slot, plus one, so that it can start the next task without
 // waiting for the dispatcher. A failing worker (see job.Health) gets one task at a time.
-func (m *workerState) freeCapacity() int {
+func (s *workerState) freeCapacity() int {
 	switch {
-	case !m.takesTasks(), m.profile.Failing && time.Now().Before(m.backoffUntil):
+	case !s.takesTasks(), s.profile.Failing && time.Now().Before(s.backoffUntil):
 		return 0
-	case m.profile.Failing:
-		return 1 - len(m.assigned)
+	case s.profile.Failing:
+		return 1 - len(s.assigned)
 	}
-	return 2*m.profile.Slots + 1 - len(m.assigned)
+	return 2*s.profile.Slots + 1 - len(s.assigned)
 }
 
 // freeSlots returns how many more tasks the worker could start now.
-func (m *workerState) freeSlots() int { return min(m.freeCapacity(), m.profile.Slots-len(m.assigned)) }
+func (s *workerState) freeSlots() int { return min(s.freeCapacity(), s.profile.Slots-len(s.assigned)) }
 
-func (m *workerState) takesTasks() bool { return !m.exited && !m.profile.Drain && m.profile.Slots > 0 }
+func (s *workerState) takesTasks() bool { return !s.exited && !s.profile.Drain && s.profile.Slots > 0 }
 
-func (m *workerState) hasTags(o descriptor) bool {
-	return !slices.ContainsFunc(o.Tags, func(tag string) bool { return !slices.Contains(m.profile.Tags, tag) })
+func (s *workerState) hasTags(o descriptor) bool {
+	return !slices.ContainsFunc(o.Tags, func(tag string) bool { return !slices.Contains(s.profile.Tags, tag) })
 }
 
 // chooseWorker sets e.chosenWorker to the eligible worker with spare capacity that has the fewest tasks per
@@ -49,10 +49,10 @@ func (v *view) chooseWorkerBy(e *taskEntry, capacity func(*workerState) int) {
 	}
 }
 
-// isLessLoaded reports whether m has fewer tasks per slot than o. Ties are broken by name.
-func (m *workerState) isLessLoaded(o *workerState) bool {
-	a, b := len(m.assigned)*o.profile.Slots, len(o.assigned)*m.profile.Slots
-	return a < b || (a == b && m.name < o.name)
+// isLessLoaded reports whether s has fewer tasks per slot than o. Ties are broken by name.
+func (s *workerState) isLessLoaded(o *workerState) bool {
+	a, b := len(s.assigned)*o.profile.Slots, len(o.assigned)*s.profile.Slots
+	return a < b || (a == b && s.name < o.name)
 }
 
 // planAssignments chooses workers for up to maxTasks waiting tasks, as capacity allows. It removes these tasks from the

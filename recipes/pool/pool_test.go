@@ -47,10 +47,10 @@ type startOrder struct {
 	ids []string
 }
 
-func (j *startOrder) do(_ context.Context, job pool.Job) pool.Ending {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	j.ids = append(j.ids, job.Task)
+func (o *startOrder) do(_ context.Context, job pool.Job) pool.Ending {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.ids = append(o.ids, job.Task)
 	return pool.Ending{}
 }
 

@@ -28,8 +28,8 @@ import (
 type priorityCutoffs map[*workerState]int
 
 // hasMoreUrgent reports whether m is eligible for a task that is more urgent than the given priority.
-func (b priorityCutoffs) hasMoreUrgent(m *workerState, priority int) bool {
-	best, ok := b[m]
+func (c priorityCutoffs) hasMoreUrgent(m *workerState, priority int) bool {
+	best, ok := c[m]
 	return ok && best < priority
 }
 
@@ -55,7 +55,7 @@ func (v *view) cutoffsFor(list []*taskEntry) priorityCutoffs {
 }
 
 // hasQueuedTasks reports whether the worker has more tasks than slots.
-func (m *workerState) hasQueuedTasks() bool { return !m.exited && len(m.assigned) > m.profile.Slots }
+func (s *workerState) hasQueuedTasks() bool { return !s.exited && len(s.assigned) > s.profile.Slots }
 
 // forEachMaybeQueued calls f for each task of every worker that has more tasks than slots, skipping tasks
 // that are known to have started. known is nil if the task's descriptor is not cached.
@@ -179,11 +179,11 @@ func (v *view) readQueuedDescriptors(ctx context.Context) error {
 }
 
 // cacheDescriptor caches the descriptor of a task assigned to the worker.
-func (m *workerState) cacheDescriptor(e *taskEntry) {
-	if m.descriptors == nil {
-		m.descriptors = make(map[string]*taskEntry)
+func (s *workerState) cacheDescriptor(e *taskEntry) {
+	if s.descriptors == nil {
+		s.descriptors = make(map[string]*taskEntry)
 	}
-	m.descriptors[e.id] = e
+	s.descriptors[e.id] = e
 }
 
 // fixPriorityInversions carries out the moves that planPriorityMoves selects, and reports whether it selected

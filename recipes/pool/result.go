@@ -49,9 +49,9 @@ type resultHeader struct {
 	Payload int           `json:"payload,omitempty"` // payload length in bytes
 }
 
-func (e resultHeader) encode(payload, output []byte) []byte {
-	e.Payload = len(payload)
-	return bytes.Join([][]byte{marshalJSON(e), []byte("\n"), payload, output}, nil)
+func (h resultHeader) encode(payload, output []byte) []byte {
+	h.Payload = len(payload)
+	return bytes.Join([][]byte{marshalJSON(h), []byte("\n"), payload, output}, nil)
 }
 
 // parseResult decodes f, the contents of the result znode at path.

@@ -95,39 +95,39 @@ type faultInjector struct {
 	done      []string
 }
 
-func (h *faultInjector) injectRandom() {
-	h.t.Helper()
-	ctx, cancel := context.WithTimeout(h.t.Context(), testwait.Timeout)
+func (f *faultInjector) injectRandom() {
+	f.t.Helper()
+	ctx, cancel := context.WithTimeout(f.t.Context(), testwait.Timeout)
 	defer cancel()
 	server := func(do, undo func(context.Context, []string) (localcluster.Status, error), which string) error {
 		_, err := do(ctx, []string{which})
-		h.wait()
+		f.wait()
 		_, back := undo(ctx, []string{"all"})
 		return errors.Join(err, back)
 	}
-	one := h.rng.IntN(len(h.consumers))
+	one := f.rng.IntN(len(f.consumers))
 	var err error
-	what := []string{"kill a consumer", "stop a consumer", "kill the leader", "kill a follower", "kill all servers", "stop the leader"}[h.rng.IntN(6)]
+	what := []string{"kill a consumer", "stop a consumer", "kill the leader", "kill a follower", "kill all servers", "stop the leader"}[f.rng.IntN(6)]
 	switch what {
 	case "kill a consumer":
-		h.consumers[one].kill()
-		h.consumers[one] = startConsumer(h.t, h.servers, h.log)
+		f.consumers[one].kill()
+		f.consumers[one] = startConsumer(f.t, f.servers, f.log)
 	case "stop a consumer":
-		err = h.consumers[one].Process.Signal(syscall.SIGSTOP)
-		h.wait()
-		err = errors.Join(err, h.consumers[one].Process.Signal(syscall.SIGCONT))
+		err = f.consumers[one].Process.Signal(syscall.SIGSTOP)
+		f.wait()
+		err = errors.Join(err, f.consumers[one].Process.Signal(syscall.SIGCONT))
 	case "kill the leader":
-		err = server(h.cluster.Kill, h.cluster.Start, "leader")
+		err = server(f.cluster.Kill, f.cluster.Start, "leader")
 	case "kill a follower":
-		err = server(h.cluster.Kill, h.cluster.Start, "minority")
+		err = server(f.cluster.Kill, f.cluster.Start, "minority")
 	case "kill all servers":
-		err = server(h.cluster.Kill, h.cluster.Start, "all")
+		err = server(f.cluster.Kill, f.cluster.Start, "all")
 	case "stop the leader":
-		err = server(h.cluster.Pause, h.cluster.Resume, "leader")
+		err = server(f.cluster.Pause, f.cluster.Resume, "leader")
 	}
-	assert.NoError(h.t, err, "injecting the fault %q", what)
-	h.done = append(h.done, what)
+	assert.NoError(f.t, err, "injecting the fault %q", what)
+	f.done = append(f.done, what)
 }
 
 // wait sleeps for a random time while a fault is in effect.
-func (h *faultInjector) wait() { time.Sleep(time.Duration(h.rng.IntN(500)) * time.Millisecond) }
+func (f *faultInjector) wait() { time.Sleep(time.Duration(f.rng.IntN(500)) * time.Millisecond) }

@@ -61,8 +61,8 @@ func (q *Queue) NewConsumer() *Consumer {
 }
 
 // TryNext claims the next item. It fails with ErrEmpty if there is none.
-func (k *Consumer) TryNext(ctx context.Context) (*Item, error) {
-	return firstItem(k.tryClaim(ctx, true, 1))
+func (c *Consumer) TryNext(ctx context.Context) (*Item, error) {
+	return firstItem(c.tryClaim(ctx, true, 1))
 }
 
 func firstItem(items []*Item, err error) (*Item, error) {
@@ -75,33 +75,33 @@ func firstItem(items []*Item, err error) (*Item, error) {
 // tryClaim claims up to limit items without waiting. It may return items together with the error from another
 // claim. If sync is set, it syncs before returning ErrEmpty, so that it cannot miss an earlier push by
 // another client.
-func (k *Consumer) tryClaim(ctx context.Context, sync bool, limit int) ([]*Item, error) {
+func (c *Consumer) tryClaim(ctx context.Context, sync bool, limit int) ([]*Item, error) {
 	for {
-		e, ok := k.pick()
+		e, ok := c.pick()
 		for tries := 0; !ok; tries++ {
 			if (tries > 0 && !sync) || tries > 1 {
-				return nil, cmp.Or(k.checkLayout(ctx), ErrEmpty)
+				return nil, cmp.Or(c.checkLayout(ctx), ErrEmpty)
 			}
 			if tries == 1 {
-				if err := k.q.retryRead(ctx, func() error { return k.q.conn.Sync(ctx, k.q.path) }); err != nil {
+				if err := c.q.retryRead(ctx, func() error { return c.q.conn.Sync(ctx, c.q.path) }); err != nil {
 					return nil, err
 				}
 			}
-			if err := k.refreshAndFilter(ctx); err != nil {
+			if err := c.refreshAndFilter(ctx); err != nil {
 				return nil, err
 			}
-			e, ok = k.pick()
+			e, ok = c.pick()
 		}
-		if items, err := k.claimEach(ctx, append([]string{e.name}, k.pickNames(limit-1)...)); len(items) > 0 || err != nil {
+		if items, err := c.claimEach(ctx, append([]string{e.name}, c.pickNames(limit-1)...)); len(items) > 0 || err != nil {
 			return items, err
 		}
 	}
 }
 
 // pickNames removes up to limit entries from the cached list and returns their names.
-func (k *Consumer) pickNames(limit int) (names []string) {
+func (c *Consumer) pickNames(limit int) (names []string) {
 	for len(names) < limit {
-		e, ok := k.pick()
+		e, ok := c.pick()
 		if !ok {
 			break
 		}
@@ -112,14 +112,14 @@ func (k *Consumer) pickNames(limit int) (names []string) {
 
 // claimEach claims entries in one round trip and returns the usable items, in order. Each claim is a separate
 // transaction, so that losing one entry to another consumer does not fail the rest.
-func (k *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, error) {
+func (c *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, error) {
 	if len(names) > 1 {
-		k.q.conn.Prepare(ctx) // prefetch the queue's ACL, so that the concurrent claims do not each read it
+		c.q.conn.Prepare(ctx) // prefetch the queue's ACL, so that the concurrent claims do not each read it
 	}
 	items := make([]*Item, len(names))
 	var collided, replaced atomic.Bool
 	err := forEachConcurrently(names, func(n int, name *string) error {
-		item, err := k.q.claimEntry(ctx, *name)
+		item, err := c.q.claimEntry(ctx, *name)
 		if errors.Is(err, errTaken) {
 			collided.Store(true)
 			return nil
@@ -137,16 +137,16 @@ func (k *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, erro
 	})
 	items = slices.DeleteFunc(items, func(i *Item) bool { return i == nil })
 	for _, name := range names { // this consumer or another has claimed them; see dropDeleted
-		k.listing.claimed[name] = true
+		c.listing.claimed[name] = true
 	}
 	if collided.Load() {
-		k.recordCollision()
+		c.recordCollision()
 	}
 	if len(items) > 0 {
-		k.collisions = 0
+		c.collisions = 0
 	}
 	if replaced.Load() { // an entry may have been split into new entries
-		k.readAt = time.Time{}
+		c.readAt = time.Time{}
 	}
 	return items, err
 }
@@ -155,71 +155,71 @@ func (k *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, erro
 const minRecheckDelay = 250 * time.Millisecond
 
 // refreshAndFilter rereads the cached list and then removes the entries selected by entriesToSkip.
-func (k *Consumer) refreshAndFilter(ctx context.Context) error {
+func (c *Consumer) refreshAndFilter(ctx context.Context) error {
 	began := time.Now()
-	k.recheckDelay = 0
-	if err := k.refresh(ctx); err != nil || k.entriesToSkip == nil {
+	c.recheckDelay = 0
+	if err := c.refresh(ctx); err != nil || c.entriesToSkip == nil {
 		return err
 	}
-	skipped, err := k.entriesToSkip(ctx, k.candidates)
+	skipped, err := c.entriesToSkip(ctx, c.candidates)
 	if len(skipped) > 0 {
-		k.candidates = slices.DeleteFunc(k.candidates, func(e entry) bool { return skipped[e.name] })
-		k.recheckDelay = minRecheckDelay + 9*time.Since(began)
+		c.candidates = slices.DeleteFunc(c.candidates, func(e entry) bool { return skipped[e.name] })
+		c.recheckDelay = minRecheckDelay + 9*time.Since(began)
 	}
 	return err
 }
 
 // waitForItems returns when there may be an item to take.
-func (k *Consumer) waitForItems(ctx context.Context) error {
-	if k.recheckDelay == 0 {
-		return k.idle.wait(ctx, &k.listing, k.nextDue)
+func (c *Consumer) waitForItems(ctx context.Context) error {
+	if c.recheckDelay == 0 {
+		return c.idle.wait(ctx, &c.listing, c.nextDue)
 	}
 	// Only the first idle consumer watches the queue. This consumer is skipping entries, so it must not block
 	// the idle consumers behind it.
-	if err := k.idle.leave(ctx); err != nil {
+	if err := c.idle.leave(ctx); err != nil {
 		return err
 	}
-	await.Sleep(ctx, k.recheckDelay)
+	await.Sleep(ctx, c.recheckDelay)
 	return context.Cause(ctx)
 }
 
 // checkLayout is called when the queue appears to be empty. It fails with ErrLayout if the items are stored
 // in a different layout, and with ErrNone if the queue does not exist.
-func (k *Consumer) checkLayout(ctx context.Context) error {
-	if k.layoutChecked {
+func (c *Consumer) checkLayout(ctx context.Context) error {
+	if c.layoutChecked {
 		return nil
 	}
-	err := k.q.checkLayout(ctx, len(k.listing.entries))
-	k.layoutChecked = err == nil
+	err := c.q.checkLayout(ctx, len(c.listing.entries))
+	c.layoutChecked = err == nil
 	return noNodeAsErrNone(err)
 }
 
 // pick removes and returns the next entry in the cached list. It reports false if the list is exhausted or
 // stale.
-func (k *Consumer) pick() (entry, bool) {
-	if k.collisions >= maxCollisions || time.Since(k.readAt) > listMaxAge+time.Duration(len(k.candidates))*maxAgePerItem {
+func (c *Consumer) pick() (entry, bool) {
+	if c.collisions >= maxCollisions || time.Since(c.readAt) > listMaxAge+time.Duration(len(c.candidates))*maxAgePerItem {
 		return entry{}, false
 	}
-	if k.bucketCount > 1 && time.Since(k.collidedAt) > bucketDecayInterval {
-		k.bucketCount = k.bucketCount / 2
-		k.collidedAt = time.Now()
-		k.cursor = 0
+	if c.bucketCount > 1 && time.Since(c.collidedAt) > bucketDecayInterval {
+		c.bucketCount = c.bucketCount / 2
+		c.collidedAt = time.Now()
+		c.cursor = 0
 	}
-	if e, ok := k.pickFromBucket(); ok || k.pickedSinceRead || len(k.candidates) == 0 {
+	if e, ok := c.pickFromBucket(); ok || c.pickedSinceRead || len(c.candidates) == 0 {
 		return e, ok
 	}
 	// There are entries, but none in this consumer's bucket, so switch buckets.
-	k.bucket, k.cursor = k.candidates[rand.IntN(min(len(k.candidates), int(2*k.bucketCount)))].hash, 0
-	return k.pickFromBucket()
+	c.bucket, c.cursor = c.candidates[rand.IntN(min(len(c.candidates), int(2*c.bucketCount)))].hash, 0
+	return c.pickFromBucket()
 }
 
 // pickFromBucket removes and returns the first entry in this consumer's bucket.
-func (k *Consumer) pickFromBucket() (entry, bool) {
-	for ; k.cursor < len(k.candidates); k.cursor++ {
-		e := &k.candidates[k.cursor]
-		if e.name != "" && e.hash%k.bucketCount == k.bucket%k.bucketCount {
+func (c *Consumer) pickFromBucket() (entry, bool) {
+	for ; c.cursor < len(c.candidates); c.cursor++ {
+		e := &c.candidates[c.cursor]
+		if e.name != "" && e.hash%c.bucketCount == c.bucket%c.bucketCount {
 			found := *e
-			e.name, k.pickedSinceRead = "", true
+			e.name, c.pickedSinceRead = "", true
 			return found, true
 		}
 	}
@@ -227,11 +227,11 @@ func (k *Consumer) pickFromBucket() (entry, bool) {
 }
 
 // recordCollision notes a lost race for an entry. It increases the number of buckets and picks a new one.
-func (k *Consumer) recordCollision() {
-	k.collisions++
-	k.collidedAt = time.Now()
-	k.bucketCount = min(4*k.bucketCount, maxBuckets)
-	k.bucket, k.cursor = rand.Uint32(), 0
+func (c *Consumer) recordCollision() {
+	c.collisions++
+	c.collidedAt = time.Now()
+	c.bucketCount = min(4*c.bucketCount, maxBuckets)
+	c.bucket, c.cursor = rand.Uint32(), 0
 }
 
 // decodeOrReplace decodes an item that was just claimed, and reports whether the caller can work on it. It
@@ -262,28 +262,28 @@ func (i *Item) decodeOrReplace(ctx context.Context) (bool, error) {
 
 // Next claims the next item, blocking until one is available. If drain is set, it fails with ErrEmpty once
 // the queue has no waiting, claimed or delayed items.
-func (k *Consumer) Next(ctx context.Context, drain bool) (*Item, error) {
-	return firstItem(k.nextItems(ctx, drain, func() int { return 1 }))
+func (c *Consumer) Next(ctx context.Context, drain bool) (*Item, error) {
+	return firstItem(c.nextItems(ctx, drain, func() int { return 1 }))
 }
 
 // nextItems is like Next, but claims up to capacity() items. Like tryClaim, it may return both items and an
 // error.
-func (k *Consumer) nextItems(ctx context.Context, drain bool, capacity func() int) ([]*Item, error) {
+func (c *Consumer) nextItems(ctx context.Context, drain bool, capacity func() int) ([]*Item, error) {
 	for {
-		items, err := k.tryClaim(ctx, drain, capacity()) // without drain, a watch reports later pushes
+		items, err := c.tryClaim(ctx, drain, capacity()) // without drain, a watch reports later pushes
 		switch {
-		case err == nil, !errors.Is(err, ErrEmpty), drain && len(k.listing.entries) == 0:
+		case err == nil, !errors.Is(err, ErrEmpty), drain && len(c.listing.entries) == 0:
 			// Leave the wait queue of idle consumers, so that the next one starts watching for items.
-			if cause := k.idle.leave(ctx); cause != nil && err == nil {
+			if cause := c.idle.leave(ctx); cause != nil && err == nil {
 				_ = forEachConcurrently(items, func(_ int, i **Item) error {
-					k.q.undoClaims(ctx, (*i).Name)
+					c.q.undoClaims(ctx, (*i).Name)
 					return nil
 				})
 				return nil, cause
 			}
 			return items, err
 		case errors.Is(err, ErrNone):
-			switch created := k.q.awaitCreation(ctx); {
+			switch created := c.q.awaitCreation(ctx); {
 			case errors.Is(created, ErrEmpty):
 				return nil, err // the caller's wait has timed out
 			case created != nil:
@@ -291,19 +291,19 @@ func (k *Consumer) nextItems(ctx context.Context, drain bool, capacity func() in
 			}
 			continue
 		}
-		if err := k.waitForItems(ctx); err != nil {
+		if err := c.waitForItems(ctx); err != nil {
 			return nil, err
 		}
 	}
 }
 
 // Close removes the consumer from the queue of idle consumers. Closing the session has the same effect.
-func (k *Consumer) Close() {
-	if k.idle.node == "" {
+func (c *Consumer) Close() {
+	if c.idle.node == "" {
 		return
 	}
-	_ = cleanup.Run(k.q.conn, k.idle.processExit, k.q.path, func(ctx context.Context) error {
-		if err := k.idle.leave(ctx); k.idle.processExit != nil {
+	_ = cleanup.Run(c.q.conn, c.idle.processExit, c.q.path, func(ctx context.Context) error {
+		if err := c.idle.leave(ctx); c.idle.processExit != nil {
 			return err
 		}
 		return nil // the caller may have other uses for the session, so a failure must not close it

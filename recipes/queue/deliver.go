@@ -23,7 +23,7 @@ const (
 // queue. It stops after limit items in total or when the queue is empty; a limit of 0 means no limit. An item
 // is deleted after f returns nil for it. If f fails, that item and all later ones stay in the queue, and
 // Deliver returns the error. Claims and deletions are batched into transactions.
-func (k *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*Item) error) error {
+func (c *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*Item) error) error {
 	batch, delivered := []*Item{item}, 0
 	var openErr error // reported after the usable items of the same batch are delivered
 	for {
@@ -39,11 +39,11 @@ func (k *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*I
 		}
 		keptUp := n == len(batch) && time.Since(began) < maxBatchTime // measured here to exclude server latency
 		// Delete the delivered items even if ctx is done, so that they are not redelivered.
-		last, cancel := k.q.cleanupContext(ctx)
-		err = errors.Join(err, openErr, k.q.deleteClaimedItems(last, batch[:n]), forEachConcurrently(batch[n:], func(_ int, i **Item) error { return (*i).Release(last) }))
+		last, cancel := c.q.cleanupContext(ctx)
+		err = errors.Join(err, openErr, c.q.deleteClaimedItems(last, batch[:n]), forEachConcurrently(batch[n:], func(_ int, i **Item) error { return (*i).Release(last) }))
 		cancel()
 		if n < len(batch) {
-			k.readAt = time.Time{} // force a reread, so that the released items are delivered next
+			c.readAt = time.Time{} // force a reread, so that the released items are delivered next
 		}
 		delivered += n
 		if err != nil || delivered == limit {
@@ -56,7 +56,7 @@ func (k *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*I
 		if limit > 0 {
 			size = min(size, limit-delivered)
 		}
-		batch, openErr = k.tryClaimBatch(ctx, size)
+		batch, openErr = c.tryClaimBatch(ctx, size)
 		if errors.Is(openErr, ErrEmpty) {
 			return nil
 		}
@@ -68,17 +68,17 @@ func (k *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*I
 
 // tryClaimBatch claims up to size items without waiting, or fails with ErrEmpty if there are none. If
 // decodeOrReplace fails for an item, tryClaimBatch returns that error together with the usable items.
-func (k *Consumer) tryClaimBatch(ctx context.Context, size int) ([]*Item, error) {
-	first, err := k.TryNext(ctx)
+func (c *Consumer) tryClaimBatch(ctx context.Context, size int) ([]*Item, error) {
+	first, err := c.TryNext(ctx)
 	if err != nil {
 		return nil, err
 	}
-	extra, err := k.q.claimAll(ctx, k.pickNames(size-1))
+	extra, err := c.q.claimAll(ctx, c.pickNames(size-1))
 	if err != nil {
 		// Another consumer has probably claimed one of the entries. The rest are still in the queue, so
 		// reread the list to take them in order. A persistent error will surface on the next claim.
-		k.recordCollision()
-		k.readAt = time.Time{}
+		c.recordCollision()
+		c.readAt = time.Time{}
 	}
 	batch := []*Item{first}
 	var openErr error

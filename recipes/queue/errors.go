@@ -46,8 +46,8 @@ func newError(kind error, format string, args ...any) error {
 	return &queueError{fmt.Sprintf(format, args...), kind}
 }
 
-func (r *queueError) Error() string { return r.text }
-func (r *queueError) Unwrap() error { return r.kind }
+func (e *queueError) Error() string { return e.text }
+func (e *queueError) Unwrap() error { return e.kind }
 
 // noNodeAsErrNone maps ErrNoNode to ErrNone, so that consumers treat a missing queue as empty and wait for
 // the first push.

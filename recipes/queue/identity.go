@@ -39,11 +39,11 @@ const maxWatchAge = time.Second
 
 // provesUnchanged reports whether the znode can be assumed to be unchanged: the watch is recent, it has not
 // fired, and the connection has not changed since it was set.
-func (s entryWatch) provesUnchanged() bool {
+func (w entryWatch) provesUnchanged() bool {
 	select {
-	case <-s.reconnected:
+	case <-w.reconnected:
 		return false
 	default:
-		return len(s.change) == 0 && time.Since(s.setAt) < maxWatchAge
+		return len(w.change) == 0 && time.Since(w.setAt) < maxWatchAge
 	}
 }

@@ -72,8 +72,8 @@ func (q *Queue) readClaims(ctx context.Context, n *listing) (err error) {
 }
 
 // dueAt returns the time at which a delayed entry becomes available, or the zero time if it has no delay.
-func (n *listing) dueAt(e entry) time.Time {
-	if _, due := recipelayout.ParseDelay(n.delayed[e.name]); !due.IsZero() {
+func (l *listing) dueAt(e entry) time.Time {
+	if _, due := recipelayout.ParseDelay(l.delayed[e.name]); !due.IsZero() {
 		return due
 	}
 	return e.due
@@ -81,16 +81,16 @@ func (n *listing) dueAt(e entry) time.Time {
 
 // orphanedDelays returns the entries that were deleted while they were delayed, once the delay has elapsed. A
 // delay hides its entry with a persistent claim, which would otherwise stay forever.
-func (n *listing) orphanedDelays() (orphans []entry) {
-	if len(n.delayed) == 0 {
+func (l *listing) orphanedDelays() (orphans []entry) {
+	if len(l.delayed) == 0 {
 		return nil
 	}
-	delayNames := maps.Clone(n.delayed)
-	for _, e := range n.entries {
+	delayNames := maps.Clone(l.delayed)
+	for _, e := range l.entries {
 		delete(delayNames, e.name)
 	}
 	for name := range delayNames {
-		if e := (entry{name: name}); time.Now().After(n.dueAt(e)) {
+		if e := (entry{name: name}); time.Now().After(l.dueAt(e)) {
 			orphans = append(orphans, e)
 		}
 	}
@@ -99,38 +99,38 @@ func (n *listing) orphanedDelays() (orphans []entry) {
 
 // refresh rereads the consumer's cached list of unclaimed entries. It also makes up to maxInFlight entries
 // available again whose delay has elapsed.
-func (k *Consumer) refresh(ctx context.Context) error {
-	marks := k.q.lineCache.get().names
+func (c *Consumer) refresh(ctx context.Context) error {
+	marks := c.q.lineCache.get().names
 	var acl sync.WaitGroup
-	if !k.aclPrefetched { // prefetch the queue's ACL for the first claim; later claims read it along with their write
-		k.aclPrefetched = true
-		acl.Go(func() { k.q.conn.Prepare(ctx) })
+	if !c.aclPrefetched { // prefetch the queue's ACL for the first claim; later claims read it along with their write
+		c.aclPrefetched = true
+		acl.Go(func() { c.q.conn.Prepare(ctx) })
 	}
-	n, err := k.q.updateListing(ctx, k.listing)
+	n, err := c.q.updateListing(ctx, c.listing)
 	acl.Wait()
 	if err == nil {
-		err = k.q.retryRead(ctx, func() error { return rollback.DetectorOf(ctx).Check(ctx, k.q.conn) })
+		err = c.q.retryRead(ctx, func() error { return rollback.DetectorOf(ctx).Check(ctx, c.q.conn) })
 	}
 	if err != nil {
 		return err
 	}
-	rollback.DetectorOf(ctx).Observe(k.q.entriesDir, n.entriesStat.Pzxid)
-	k.q.removeLineMarks(ctx, marks, n.entries)
-	k.candidates = k.candidates[:0]
-	k.cursor = 0
-	k.readAt = time.Now()
-	k.pickedSinceRead = false
-	k.listing = n
-	k.nextDue = time.Time{}
-	k.collisions = 0
+	rollback.DetectorOf(ctx).Observe(c.q.entriesDir, n.entriesStat.Pzxid)
+	c.q.removeLineMarks(ctx, marks, n.entries)
+	c.candidates = c.candidates[:0]
+	c.cursor = 0
+	c.readAt = time.Now()
+	c.pickedSinceRead = false
+	c.listing = n
+	c.nextDue = time.Time{}
+	c.collisions = 0
 	var elapsed []entry
 	for _, e := range n.entries {
 		due := n.dueAt(e)
 		delayed := n.delayed[e.name] != ""
 		switch {
 		case time.Now().Before(due):
-			if k.nextDue.IsZero() || due.Before(k.nextDue) {
-				k.nextDue = due
+			if c.nextDue.IsZero() || due.Before(c.nextDue) {
+				c.nextDue = due
 			}
 			continue
 		case delayed && len(elapsed) == maxInFlight, !delayed && n.claimed[e.name]:
@@ -138,10 +138,10 @@ func (k *Consumer) refresh(ctx context.Context) error {
 		case delayed:
 			elapsed = append(elapsed, e)
 		}
-		k.candidates = append(k.candidates, e)
+		c.candidates = append(c.candidates, e)
 	}
 	elapsed = append(elapsed, n.orphanedDelays()...)
-	return forEachConcurrently(elapsed, func(_ int, e *entry) error { return k.q.endDelay(ctx, e.name, n.delayed[e.name]) })
+	return forEachConcurrently(elapsed, func(_ int, e *entry) error { return c.q.endDelay(ctx, e.name, n.delayed[e.name]) })
 }
 
 // endDelay makes a delayed entry available by deleting its delay znode and its persistent claim. It is not an

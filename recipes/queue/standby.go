@@ -27,20 +27,20 @@ const (
 
 // standBy waits until a predecessor leaves or a poll finds an item. It reports whether the consumer should
 // reread the queue. last is its latest listing, and due is when the first delay in it ends, if there is one.
-func (l *idleWaiter) standBy(ctx context.Context, last *listing, due time.Time) (bool, error) {
+func (w *idleWaiter) standBy(ctx context.Context, last *listing, due time.Time) (bool, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel() // releases the watches
 	var left [watchedPredecessors]<-chan ops.Event
-	for i, name := range l.ahead[:min(len(l.ahead), len(left))] {
+	for i, name := range w.ahead[:min(len(w.ahead), len(left))] {
 		var err error
-		if _, _, left[i], err = l.q.conn.GetW(ctx, ops.Join(ops.Parent(l.node), name)); errors.Is(err, ops.ErrNoNode) {
-			return l.predecessorLeft(ctx, i, last, due)
+		if _, _, left[i], err = w.q.conn.GetW(ctx, ops.Join(ops.Parent(w.node), name)); errors.Is(err, ops.ErrNoNode) {
+			return w.predecessorLeft(ctx, i, last, due)
 		} else if err != nil {
 			return false, err
 		}
 	}
-	interval := min(standbyDelay+time.Duration(len(l.ahead))*standbyDelayPerPlace, maxIdleWait)
-	if len(l.ahead) < frontPlaces || strings.HasSuffix(l.node, "0") {
+	interval := min(standbyDelay+time.Duration(len(w.ahead))*standbyDelayPerPlace, maxIdleWait)
+	if len(w.ahead) < frontPlaces || strings.HasSuffix(w.node, "0") {
 		interval = min(interval, lookoutDelay)
 	}
 	for {
@@ -53,7 +53,7 @@ func (l *idleWaiter) standBy(ctx context.Context, last *listing, due time.Time) 
 		case ev = <-left[2]:
 			i = 2
 		case <-time.After(interval):
-			if found, err := l.mayHaveItems(ctx, last, due); found || err != nil {
+			if found, err := w.mayHaveItems(ctx, last, due); found || err != nil {
 				return found, err
 			}
 			continue
@@ -61,31 +61,31 @@ func (l *idleWaiter) standBy(ctx context.Context, last *listing, due time.Time) 
 		if ev.Type != "deleted" {
 			return false, ev.Err
 		}
-		return l.predecessorLeft(ctx, i, last, due)
+		return w.predecessorLeft(ctx, i, last, due)
 	}
 }
 
-// predecessorLeft handles the departure of l.ahead[i]. The results are those of standBy.
-func (l *idleWaiter) predecessorLeft(ctx context.Context, i int, last *listing, due time.Time) (bool, error) {
-	if i > 0 && len(l.ahead) <= watchedPredecessors { // all predecessors are watched, so no listing is needed
-		l.ahead = slices.Delete(l.ahead, i, i+1)
+// predecessorLeft handles the departure of w.ahead[i]. The results are those of standBy.
+func (w *idleWaiter) predecessorLeft(ctx context.Context, i int, last *listing, due time.Time) (bool, error) {
+	if i > 0 && len(w.ahead) <= watchedPredecessors { // all predecessors are watched, so no listing is needed
+		w.ahead = slices.Delete(w.ahead, i, i+1)
 		return false, nil
 	}
-	l.placeKnownAt = time.Time{}
-	if i > 0 || len(l.ahead) == 1 {
+	w.placeKnownAt = time.Time{}
+	if i > 0 || len(w.ahead) == 1 {
 		return false, nil
 	}
 	// The immediate predecessor may have passed a silent consumer. Follow it at once, so that a burst of
 	// items is delayed only once.
-	return l.mayHaveItems(ctx, last, due)
+	return w.mayHaveItems(ctx, last, due)
 }
 
 // mayHaveItems reports whether an item may have become available since the last listing.
-func (l *idleWaiter) mayHaveItems(ctx context.Context, last *listing, due time.Time) (bool, error) {
-	entries, _, err := l.q.conn.Exists(ctx, l.q.entriesDir)
+func (w *idleWaiter) mayHaveItems(ctx context.Context, last *listing, due time.Time) (bool, error) {
+	entries, _, err := w.q.conn.Exists(ctx, w.q.entriesDir)
 	var claims ops.Stat
 	if err == nil && entries.NumChildren > 0 {
-		claims, _, err = l.q.conn.Exists(ctx, l.q.claimsDir)
+		claims, _, err = w.q.conn.Exists(ctx, w.q.claimsDir)
 	}
 	switch {
 	case errors.Is(err, ops.ErrNoAuth): // the first consumer reports this; a brief ACL change must not stop them all
@@ -94,11 +94,11 @@ func (l *idleWaiter) mayHaveItems(ctx context.Context, last *listing, due time.T
 		return false, err
 	case entries.NumChildren == 0:
 		return len(last.entries) > 0, nil // a draining consumer can exit now
-	case !due.IsZero() && time.Now().After(due) && len(l.ahead) <= watchedPredecessors: // a due item must not wake the whole fleet
+	case !due.IsZero() && time.Now().After(due) && len(w.ahead) <= watchedPredecessors: // a due item must not wake the whole fleet
 		return true, nil
 	case entries.Pzxid == last.entriesStat.Pzxid && claims.Pzxid == last.claimsStat.Pzxid:
 		return false, nil
 	}
 	// The counts do not reveal new delayed items, so consumers near the front reread the queue after any change.
-	return entries.NumChildren > claims.NumChildren || len(l.ahead) < watchedPredecessors, nil
+	return entries.NumChildren > claims.NumChildren || len(w.ahead) < watchedPredecessors, nil
 }

@@ -42,25 +42,25 @@ const maxIdleWait = time.Minute
 
 // wait blocks until an item may be available. last is the consumer's latest listing, which has no available
 // item. due, if not zero, is when the next delayed item is due.
-func (l *idleWaiter) wait(ctx context.Context, last *listing, due time.Time) error {
+func (w *idleWaiter) wait(ctx context.Context, last *listing, due time.Time) error {
 	for {
 		// The first consumer lists idle/ again now and then, to rejoin if its znode was deleted.
-		if l.node == "" || l.placeKnownAt.IsZero() || (len(l.ahead) == 0 && time.Since(l.placeKnownAt) >= maxIdleWait) {
-			wasInLine, before := l.node != "", l.ahead
-			if err := l.findPlace(ctx); err != nil {
+		if w.node == "" || w.placeKnownAt.IsZero() || (len(w.ahead) == 0 && time.Since(w.placeKnownAt) >= maxIdleWait) {
+			wasInLine, before := w.node != "", w.ahead
+			if err := w.findPlace(ctx); err != nil {
 				return err
 			}
 			// In a burst, the immediate predecessor can pass a silent consumer before this one sees the event.
-			if wasInLine && len(before) > 0 && len(l.ahead) > 0 && before[0] != l.ahead[0] {
-				if found, _ := l.mayHaveItems(ctx, last, due); found { // standBy reports an error
+			if wasInLine && len(before) > 0 && len(w.ahead) > 0 && before[0] != w.ahead[0] {
+				if found, _ := w.mayHaveItems(ctx, last, due); found { // standBy reports an error
 					return nil
 				}
 			}
 		}
-		if len(l.ahead) == 0 {
-			return l.awaitChange(ctx, len(last.entries) > 0, due)
+		if len(w.ahead) == 0 {
+			return w.awaitChange(ctx, len(last.entries) > 0, due)
 		}
-		if found, err := l.standBy(ctx, last, due); found || (err != nil && !reread.ShouldRetry(ctx, err)) {
+		if found, err := w.standBy(ctx, last, due); found || (err != nil && !reread.ShouldRetry(ctx, err)) {
 			return cmp.Or(context.Cause(ctx), err)
 		}
 	}
@@ -71,17 +71,17 @@ func (l *idleWaiter) wait(ctx context.Context, last *listing, due time.Time) err
 //
 // If awaitChange has to set a new watch, it returns immediately. The caller must then reread the queue, because
 // the watch does not report earlier changes.
-func (l *idleWaiter) awaitChange(ctx context.Context, claimed bool, due time.Time) error {
-	dirs := []string{l.q.entriesDir}
+func (w *idleWaiter) awaitChange(ctx context.Context, claimed bool, due time.Time) error {
+	dirs := []string{w.q.entriesDir}
 	if claimed {
-		dirs = append(dirs, l.q.claimsDir)
+		dirs = append(dirs, w.q.claimsDir)
 	}
 	addedWatch := false
 	for _, dir := range dirs {
-		if l.events[dir] != nil {
+		if w.events[dir] != nil {
 			continue
 		}
-		if err := l.watch(ctx, dir); err != nil {
+		if err := w.watch(ctx, dir); err != nil {
 			return err
 		}
 		addedWatch = true
@@ -96,95 +96,95 @@ func (l *idleWaiter) awaitChange(ctx context.Context, claimed bool, due time.Tim
 	timer := time.NewTimer(limit)
 	defer timer.Stop()
 	var ev ops.Event
-	dir := l.q.entriesDir
+	dir := w.q.entriesDir
 	select {
-	case ev = <-l.events[l.q.entriesDir]:
-	case ev = <-l.events[l.q.claimsDir]:
-		dir = l.q.claimsDir
+	case ev = <-w.events[w.q.entriesDir]:
+	case ev = <-w.events[w.q.claimsDir]:
+		dir = w.q.claimsDir
 	case <-timer.C:
 		return nil
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
-	delete(l.events, dir)
+	delete(w.events, dir)
 	if ev.Err != nil { // not necessarily fatal: the watch may have been canceled with the context of an earlier call
-		return cmp.Or(context.Cause(ctx), l.q.conn.Err())
+		return cmp.Or(context.Cause(ctx), w.q.conn.Err())
 	}
-	l.spuriousWakeups = min(l.spuriousWakeups+1, maxWakeups)
+	w.spuriousWakeups = min(w.spuriousWakeups+1, maxWakeups)
 	// Throttle: every claim or deletion by another consumer fires the watch, but rarely makes an item
 	// available.
-	if l.spuriousWakeups > 1 && !await.Sleep(ctx, time.Duration(l.spuriousWakeups)*wakeupPause) {
+	if w.spuriousWakeups > 1 && !await.Sleep(ctx, time.Duration(w.spuriousWakeups)*wakeupPause) {
 		return context.Cause(ctx)
 	}
 	return nil
 }
 
-func (l *idleWaiter) watch(ctx context.Context, dir string) error {
+func (w *idleWaiter) watch(ctx context.Context, dir string) error {
 	for {
 		var events <-chan ops.Event
-		err := l.q.retryRead(ctx, func() (err error) {
-			_, _, events, err = l.q.conn.ChildrenW(ctx, dir)
+		err := w.q.retryRead(ctx, func() (err error) {
+			_, _, events, err = w.q.conn.ChildrenW(ctx, dir)
 			return err
 		})
 		if errors.Is(err, ops.ErrNoNode) {
-			if err = l.q.createParent(ctx, dir); err == nil {
+			if err = w.q.createParent(ctx, dir); err == nil {
 				continue
 			}
 		}
 		if err != nil {
 			return err
 		}
-		if l.events == nil {
-			l.events = make(map[string]<-chan ops.Event)
+		if w.events == nil {
+			w.events = make(map[string]<-chan ops.Event)
 		}
-		l.events[dir] = events
+		w.events[dir] = events
 		return nil
 	}
 }
 
 // findPlace joins the wait queue under idle/ if necessary, and lists the consumers ahead of this one.
-func (l *idleWaiter) findPlace(ctx context.Context) error {
-	l.placeKnownAt = time.Time{}
+func (w *idleWaiter) findPlace(ctx context.Context) error {
+	w.placeKnownAt = time.Time{}
 	for {
-		if l.node == "" {
-			if !l.noWatchdog {
-				_ = runner.Guard(l.q.conn.Conn) // start a watchdog that closes the session if this process is killed, which unblocks the next consumer
+		if w.node == "" {
+			if !w.noWatchdog {
+				_ = runner.Guard(w.q.conn.Conn) // start a watchdog that closes the session if this process is killed, which unblocks the next consumer
 			}
-			l.processExit = cleanup.ExitOf(ctx)
-			node, err := l.q.register(ctx, recipelayout.QueueIdle)
+			w.processExit = cleanup.ExitOf(ctx)
+			node, err := w.q.register(ctx, recipelayout.QueueIdle)
 			if err != nil {
 				return err
 			}
-			l.node = node
+			w.node = node
 		}
-		names, err := l.q.children(ctx, ops.Parent(l.node))
+		names, err := w.q.children(ctx, ops.Parent(w.node))
 		if err == nil {
-			names, err = l.removeDuplicates(ctx, names)
+			names, err = w.removeDuplicates(ctx, names)
 		}
 		if err != nil {
 			return err
 		}
 		slices.SortFunc(names, ops.BySequence)
-		if place := slices.Index(names, ops.Base(l.node)); place >= 0 {
-			l.ahead, l.placeKnownAt = names[:place], time.Now()
-			slices.Reverse(l.ahead)
+		if place := slices.Index(names, ops.Base(w.node)); place >= 0 {
+			w.ahead, w.placeKnownAt = names[:place], time.Now()
+			slices.Reverse(w.ahead)
 			return nil
 		}
-		l.node = "" // another client has deleted the znode, so rejoin
+		w.node = "" // another client has deleted the znode, so rejoin
 	}
 }
 
 // removeDuplicates deletes this consumer's duplicate znodes and returns the remaining names. A create request
 // from a lost connection may be applied in addition to its retry, and the consumer would then wait behind its
 // own znode.
-func (l *idleWaiter) removeDuplicates(ctx context.Context, names []string) ([]string, error) {
-	own := ops.Base(l.node)
+func (w *idleWaiter) removeDuplicates(ctx context.Context, names []string) ([]string, error) {
+	own := ops.Base(w.node)
 	guid := own[:len(own)-recipelayout.SequenceDigits]
 	var rest []string
 	for _, name := range names {
 		if name == own || !strings.HasPrefix(name, guid) {
 			rest = append(rest, name)
-		} else if err := l.q.conn.DeleteSurely(ctx, ops.Join(ops.Parent(l.node), name)); err != nil {
+		} else if err := w.q.conn.DeleteSurely(ctx, ops.Join(ops.Parent(w.node), name)); err != nil {
 			return nil, err
 		}
 	}
@@ -192,14 +192,14 @@ func (l *idleWaiter) removeDuplicates(ctx context.Context, names []string) ([]st
 }
 
 // leave deletes the consumer's znode, so that the next waiting consumer watches the queue.
-func (l *idleWaiter) leave(ctx context.Context) error {
-	l.spuriousWakeups = 0
-	if l.node == "" {
+func (w *idleWaiter) leave(ctx context.Context) error {
+	w.spuriousWakeups = 0
+	if w.node == "" {
 		return nil
 	}
-	err := l.q.conn.DeleteSurely(ctx, l.node)
+	err := w.q.conn.DeleteSurely(ctx, w.node)
 	if err == nil {
-		l.node = ""
+		w.node = ""
 	}
 	return err
 }

@@ -33,12 +33,12 @@ func superviseInProcess(job *orphanTracker, f func(*watchdog.Supervisor)) *inPro
 	return o
 }
 
-func (o *inProcessSupervisor) send(r watchdog.Request) error {
+func (s *inProcessSupervisor) send(r watchdog.Request) error {
 	select {
-	case o.requests <- r:
-	case <-o.done:
+	case s.requests <- r:
+	case <-s.done:
 	}
 	return nil
 }
 
-func (o *inProcessSupervisor) reports() <-chan watchdog.Report { return o.inbox }
+func (s *inProcessSupervisor) reports() <-chan watchdog.Report { return s.inbox }

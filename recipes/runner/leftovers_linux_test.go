@@ -60,11 +60,11 @@ func TestHandlingOfLeftoverProcessesIsConfigurable(t *testing.T) {
 }
 
 // pid reads a PID from the command's output. That process is killed when the test finishes.
-func (k *runningCommand) pid() int {
-	k.t.Helper()
-	pid := must.Get(strconv.Atoi(k.line()))(k.t)
+func (c *runningCommand) pid() int {
+	c.t.Helper()
+	pid := must.Get(strconv.Atoi(c.line()))(c.t)
 	if p, err := os.FindProcess(pid); err == nil { // the handle is a pidfd, so it is safe against PID reuse
-		k.t.Cleanup(func() { _ = p.Kill() })
+		c.t.Cleanup(func() { _ = p.Kill() })
 	}
 	return pid
 }

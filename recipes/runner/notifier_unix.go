@@ -17,50 +17,50 @@ type notifier struct {
 }
 
 // enqueue schedules f and waits briefly for it, unless an earlier call is still running.
-func (s *notifier) enqueue(f func()) {
-	if s.calls == nil {
-		s.calls = make(chan func(), maxPendingCallbacks)
+func (n *notifier) enqueue(f func()) {
+	if n.calls == nil {
+		n.calls = make(chan func(), maxPendingCallbacks)
 		go func(calls <-chan func()) { // exits once finish has been called and the queue is empty
 			for call := range calls {
 				call()
 			}
-		}(s.calls)
+		}(n.calls)
 	}
-	waits := s.isIdle()
+	waits := n.isIdle()
 	returned := make(chan struct{})
 	select {
-	case s.calls <- func() { defer close(returned); f() }:
-		s.lastDone = returned
+	case n.calls <- func() { defer close(returned); f() }:
+		n.lastDone = returned
 	default:
 		return
 	}
 	if waits {
-		s.wait(callbackTimeout)
+		n.wait(callbackTimeout)
 	}
 }
 
-func (s *notifier) isIdle() bool {
+func (n *notifier) isIdle() bool {
 	select {
-	case <-s.lastDone:
+	case <-n.lastDone:
 		return true
 	default:
-		return s.lastDone == nil
+		return n.lastDone == nil
 	}
 }
 
-func (s *notifier) wait(limit time.Duration) {
+func (n *notifier) wait(limit time.Duration) {
 	timer := time.NewTimer(limit)
 	defer timer.Stop()
 	select {
-	case <-s.lastDone:
+	case <-n.lastDone:
 	case <-timer.C:
 	}
 }
 
 // finish closes the queue, and waits up to drainTimeout for the queued callbacks to return.
-func (s *notifier) finish() {
-	if s.calls != nil {
-		close(s.calls)
-		s.wait(drainTimeout)
+func (n *notifier) finish() {
+	if n.calls != nil {
+		close(n.calls)
+		n.wait(drainTimeout)
 	}
 }

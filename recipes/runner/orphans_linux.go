@@ -58,20 +58,20 @@ func adoptOrphans(mark string) *orphanTracker {
 	return a
 }
 
-func (a *orphanTracker) stopTracking() {
+func (t *orphanTracker) stopTracking() {
 	orphanTrackers.mu.Lock()
 	defer orphanTrackers.mu.Unlock()
-	orphanTrackers.all = slices.DeleteFunc(orphanTrackers.all, func(other *orphanTracker) bool { return other == a })
+	orphanTrackers.all = slices.DeleteFunc(orphanTrackers.all, func(other *orphanTracker) bool { return other == t })
 	if len(orphanTrackers.all) == 0 && orphanTrackers.setByUs {
 		_ = unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 0, 0, 0, 0)
 	}
 }
 
 // setNoWatchdog records that the job has no watchdog. group is the job's initial process group, or 0 if unknown.
-func (a *orphanTracker) setNoWatchdog(group int) {
+func (t *orphanTracker) setNoWatchdog(group int) {
 	orphanTrackers.mu.Lock()
 	defer orphanTrackers.mu.Unlock()
-	a.noWatchdog, a.group = true, group
+	t.noWatchdog, t.group = true, group
 }
 
 // lacksProcfs reports whether /proc is unusable. In that case only the process group of a job without a
@@ -91,21 +91,21 @@ func awaitProcessExit(pid int) {
 }
 
 // children returns the children of this program that belong to the job.
-func (a *orphanTracker) children() []int {
+func (t *orphanTracker) children() []int {
 	ownChildren.forking.Lock() // wait until concurrent startChild calls have registered their children
 	children := watchdog.Children(os.Getpid())
 	ownChildren.forking.Unlock()
 	orphanTrackers.mu.Lock()
-	group := a.group
-	alone := !slices.ContainsFunc(orphanTrackers.all, func(other *orphanTracker) bool { return other != a && other.noWatchdog })
+	group := t.group
+	alone := !slices.ContainsFunc(orphanTrackers.all, func(other *orphanTracker) bool { return other != t && other.noWatchdog })
 	orphanTrackers.mu.Unlock()
 	return slices.DeleteFunc(children, func(pid int) bool {
 		p, exists := watchdog.Inspect(pid)
-		if !exists || !a.belongsToJob(p, group, alone) {
-			delete(a.known, pid)
+		if !exists || !t.belongsToJob(p, group, alone) {
+			delete(t.known, pid)
 			return true
 		}
-		a.known[pid] = p.Began
+		t.known[pid] = p.Began
 		return false
 	})
 }
@@ -113,17 +113,17 @@ func (a *orphanTracker) children() []int {
 // belongsToJob reports whether child p belongs to the job whose initial process group is group. An orphan
 // that cannot be identified by its group or its EnvRun marker counts only if alone is set, meaning that every
 // other job has a watchdog.
-func (a *orphanTracker) belongsToJob(p watchdog.Process, group int, alone bool) bool {
-	switch began, known := a.known[p.PID]; {
+func (t *orphanTracker) belongsToJob(p watchdog.Process, group int, alone bool) bool {
+	switch began, known := t.known[p.PID]; {
 	case p.PID == group, p.Group == group, known && began == p.Began:
 		return true
-	case isOwnChild(p.PID), p.Group == syscall.Getpgrp(), p.Began > 0 && p.Began+watchdog.ClockTick < a.startedAt:
+	case isOwnChild(p.PID), p.Group == syscall.Getpgrp(), p.Began > 0 && p.Began+watchdog.ClockTick < t.startedAt:
 		return false
 	}
 	inherited := EnvRun + "=" + os.Getenv(EnvRun)
 	for _, v := range watchdog.Environ(p.PID) {
 		if strings.HasPrefix(v, EnvRun+"=") && v != inherited {
-			return strings.HasPrefix(v, a.jobMarker)
+			return strings.HasPrefix(v, t.jobMarker)
 		}
 	}
 	return alone && !hasPidfd(p.PID)

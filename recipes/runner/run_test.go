@@ -82,27 +82,27 @@ func start(t *testing.T, ctx context.Context, script string, c runner.Command, l
 }
 
 // expect checks the next line of the command's output.
-func (k *runningCommand) expect(want string) {
-	k.t.Helper()
-	if got := k.line(); got != want {
-		k.t.Fatalf("the command wrote %q, want %q", got, want)
+func (c *runningCommand) expect(want string) {
+	c.t.Helper()
+	if got := c.line(); got != want {
+		c.t.Fatalf("the command wrote %q, want %q", got, want)
 	}
 }
 
-func (k *runningCommand) line() string {
-	k.t.Helper()
-	line, err := k.lines.ReadString('\n')
+func (c *runningCommand) line() string {
+	c.t.Helper()
+	line, err := c.lines.ReadString('\n')
 	if err != nil {
-		k.t.Fatalf("reading a line from the command: %v (Run returned %+v, %v)", err, k.outcome, k.err)
+		c.t.Fatalf("reading a line from the command: %v (Run returned %+v, %v)", err, c.outcome, c.err)
 	}
 	return strings.TrimSuffix(line, "\n")
 }
 
 // wait discards the remaining output and returns the result of Run.
-func (k *runningCommand) wait() (runner.Outcome, error) {
-	_, _ = io.Copy(io.Discard, k.lines)
-	<-k.done
-	return k.outcome, k.err
+func (c *runningCommand) wait() (runner.Outcome, error) {
+	_, _ = io.Copy(io.Discard, c.lines)
+	<-c.done
+	return c.outcome, c.err
 }
 
 // fakeLease simulates a held lock. The test decides when the lock expires or is lost.

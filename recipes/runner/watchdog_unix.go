@@ -82,30 +82,30 @@ func startWatchdog(handle string, files [2]*os.File) (*watchdogProcess, error) {
 }
 
 // addSlot adds a slot to a shared watchdog, which runs jobs only in slots.
-func (g *watchdogProcess) addSlot() (*watchdogProcess, error) {
+func (p *watchdogProcess) addSlot() (*watchdogProcess, error) {
 	link, childEnd, err := watchdog.NewLink(0)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = syscall.Close(childEnd) }() // the watchdog receives its own copy of the descriptor
-	if err := g.send(watchdog.Request{Kind: watchdog.AddSlot, Job: watchdog.Job{Files: []int{childEnd}}}); err != nil {
+	if err := p.send(watchdog.Request{Kind: watchdog.AddSlot, Job: watchdog.Job{Files: []int{childEnd}}}); err != nil {
 		_ = link.Close()
 		return nil, err
 	}
-	slot := &watchdogProcess{pid: g.pid, dir: g.dir, link: link, inbox: make(chan watchdog.Report, supervisorQueueSize), isSlot: true}
+	slot := &watchdogProcess{pid: p.pid, dir: p.dir, link: link, inbox: make(chan watchdog.Report, supervisorQueueSize), isSlot: true}
 	go slot.receive() // runs until the watchdog exits or stop is called
 	return slot, nil
 }
 
 // closeSlot asks the watchdog to kill the slot's subreaper, and waits for it to exit. If the watchdog was
 // killed, the subreaper dies with it.
-func (g *watchdogProcess) closeSlot() {
-	_ = g.send(watchdog.Request{Kind: watchdog.CloseSlot}) // the watchdog may have exited
+func (p *watchdogProcess) closeSlot() {
+	_ = p.send(watchdog.Request{Kind: watchdog.CloseSlot}) // the watchdog may have exited
 	for alive := true; alive; {
-		_, alive = g.awaitReport()
+		_, alive = p.awaitReport()
 	}
-	_ = g.link.Close()
-	awaitProcessExit(g.subreaperPID)
+	_ = p.link.Close()
+	awaitProcessExit(p.subreaperPID)
 }
 
 func workingDir() string {
@@ -113,66 +113,66 @@ func workingDir() string {
 	return dir
 }
 
-func (g *watchdogProcess) receive() {
-	defer close(g.inbox)
+func (p *watchdogProcess) receive() {
+	defer close(p.inbox)
 	for {
 		var r watchdog.Report
-		if g.lastErr = g.link.Receive(&r); g.lastErr != nil {
+		if p.lastErr = p.link.Receive(&r); p.lastErr != nil {
 			return
 		}
-		g.inbox <- r
+		p.inbox <- r
 	}
 }
 
-func (g *watchdogProcess) send(r watchdog.Request) error {
-	g.wake()
-	return g.link.Send(&r)
+func (p *watchdogProcess) send(r watchdog.Request) error {
+	p.wake()
+	return p.link.Send(&r)
 }
 
 // wake resumes the watchdog in case it was suspended, since it could not terminate a job in that state.
-func (g *watchdogProcess) wake() { _ = syscall.Kill(g.pid, syscall.SIGCONT) }
+func (p *watchdogProcess) wake() { _ = syscall.Kill(p.pid, syscall.SIGCONT) }
 
 // awaitReport returns the next report, or false if the watchdog has exited.
-func (g *watchdogProcess) awaitReport() (watchdog.Report, bool) {
-	for ticks := time.Tick(slowPollInterval); ; g.wake() {
+func (p *watchdogProcess) awaitReport() (watchdog.Report, bool) {
+	for ticks := time.Tick(slowPollInterval); ; p.wake() {
 		select {
-		case r, alive := <-g.inbox:
+		case r, alive := <-p.inbox:
 			return r, alive
 		case <-ticks:
 		}
 	}
 }
 
-func (g *watchdogProcess) reports() <-chan watchdog.Report { return g.inbox }
+func (p *watchdogProcess) reports() <-chan watchdog.Report { return p.inbox }
 
 // missedRequest reports whether the watchdog is known to have exited without reading the last request.
-func (g *watchdogProcess) missedRequest() bool { return errors.Is(g.lastErr, syscall.ECONNRESET) }
+func (p *watchdogProcess) missedRequest() bool { return errors.Is(p.lastErr, syscall.ECONNRESET) }
 
 // stop kills the watchdog and waits for it. Its children are reparented.
-func (g *watchdogProcess) stop() {
-	if g.isSlot {
-		g.closeSlot()
+func (p *watchdogProcess) stop() {
+	if p.isSlot {
+		p.closeSlot()
 		return
 	}
-	_ = syscall.Kill(g.pid, syscall.SIGKILL) // it may have exited
+	_ = syscall.Kill(p.pid, syscall.SIGKILL) // it may have exited
 	for {
-		if _, err := syscall.Wait4(g.pid, nil, 0, nil); !errors.Is(err, syscall.EINTR) {
+		if _, err := syscall.Wait4(p.pid, nil, 0, nil); !errors.Is(err, syscall.EINTR) {
 			break
 		}
 	}
-	forgetChild(g.pid)
-	_ = g.link.Close()
-	for range g.inbox { // drain until the receive goroutine exits
+	forgetChild(p.pid)
+	_ = p.link.Close()
+	for range p.inbox { // drain until the receive goroutine exits
 	}
 }
 
 // canTakeJob reports whether an idle watchdog is alive and has the same working directory as this program.
-func (g *watchdogProcess) canTakeJob() bool { return g.isAlive() && g.dir == workingDir() }
+func (p *watchdogProcess) canTakeJob() bool { return p.isAlive() && p.dir == workingDir() }
 
 // isAlive reports whether an idle watchdog is still running.
-func (g *watchdogProcess) isAlive() bool {
+func (p *watchdogProcess) isAlive() bool {
 	select {
-	case <-g.inbox:
+	case <-p.inbox:
 		return false
 	default:
 		return true

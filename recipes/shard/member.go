@@ -186,7 +186,7 @@ func deletedEvent() <-chan ops.Event {
 func (m *member) watchMembers(work context.Context) error {
 	var r roster
 	return reread.Until(work, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		names, parent, change, err := m.conn.ChildrenW(lockout.Watching(ctx), membersPath(m.path))
+		names, parent, change, err := m.conn.ChildrenW(lockout.WatchContext(ctx), membersPath(m.path))
 		if err != nil {
 			return false, nil, err
 		}
@@ -265,7 +265,7 @@ func (m *member) serveKey(ctx, work context.Context, key string) {
 		delete(m.states, state)
 	}()
 	for ctx.Err() == nil && m.conn.Err() == nil {
-		lock, err := recipes.Acquire(session.Shared(ctx), m.conn, path, recipes.LockOptions{Data: []byte(m.name), Within: m.path})
+		lock, err := recipes.Acquire(session.SharedWithJobs(ctx), m.conn, path, recipes.LockOptions{Data: []byte(m.name), Within: m.path})
 		if err != nil {
 			if ctx.Err() == nil && !ops.Transient(err) {
 				m.notify("%v", err)

@@ -25,37 +25,37 @@ type ownerTracker struct {
 	fence map[string]int64
 }
 
-func (l *ownerTracker) handler(name string) func(context.Context, string, *recipes.Held) {
+func (o *ownerTracker) handler(name string) func(context.Context, string, *recipes.Held) {
 	return func(ctx context.Context, key string, lock *recipes.Held) {
-		l.mu.Lock()
-		assert.Empty(l.t, l.owner[key], "other owner of %v when %v starts on it", key, name)
-		assert.Greater(l.t, lock.Fence(), l.fence[key], "fencing token of %v", key)
-		l.owner[key], l.fence[key] = name, lock.Fence()
-		l.mu.Unlock()
+		o.mu.Lock()
+		assert.Empty(o.t, o.owner[key], "other owner of %v when %v starts on it", key, name)
+		assert.Greater(o.t, lock.Fence(), o.fence[key], "fencing token of %v", key)
+		o.owner[key], o.fence[key] = name, lock.Fence()
+		o.mu.Unlock()
 		<-ctx.Done()
-		l.mu.Lock()
-		delete(l.owner, key)
-		l.mu.Unlock()
+		o.mu.Lock()
+		delete(o.owner, key)
+		o.mu.Unlock()
 	}
 }
 
 // awaitAssignment waits until each key is owned by the member that shard.Divide assigns it to. It returns a map from
 // keys to owners.
-func (l *ownerTracker) awaitAssignment(keys []string, members ...string) map[string]string {
-	l.t.Helper()
+func (o *ownerTracker) awaitAssignment(keys []string, members ...string) map[string]string {
+	o.t.Helper()
 	want := shard.Divide(keys, members)
-	testwait.Until(l.t, fmt.Sprintf("the key owners are %v", want), func() bool {
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		return maps.Equal(l.owner, want)
+	testwait.Until(o.t, fmt.Sprintf("the key owners are %v", want), func() bool {
+		o.mu.Lock()
+		defer o.mu.Unlock()
+		return maps.Equal(o.owner, want)
 	})
 	return want
 }
 
-func (l *ownerTracker) fences() map[string]int64 {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return maps.Clone(l.fence)
+func (o *ownerTracker) fences() map[string]int64 {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return maps.Clone(o.fence)
 }
 
 // A key must never have two owners, even while it moves between members.

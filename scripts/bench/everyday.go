@@ -70,7 +70,7 @@ func withClients(ctx context.Context, o *options, e *ensemble, use func([]client
 
 // recordLibraryMetrics returns a function that runs measure once, records its values under libraryRows and
 // cpuCostRows, and deletes the test znodes.
-func (s *benchEnv) recordLibraryMetrics(measure func(context.Context) ([]float64, error)) func(context.Context, *sampleSet) error {
+func (e *benchEnv) recordLibraryMetrics(measure func(context.Context) ([]float64, error)) func(context.Context, *sampleSet) error {
 	return func(ctx context.Context, f *sampleSet) error {
 		values, err := measure(ctx)
 		if err != nil {
@@ -80,33 +80,33 @@ func (s *benchEnv) recordLibraryMetrics(measure func(context.Context) ([]float64
 		for i, v := range values {
 			f.add(rows[i].title, rows[i].unit, v)
 		}
-		return s.deleteZnodes(ctx)
+		return e.deleteZnodes(ctx)
 	}
 }
 
-func (s *benchEnv) measureExternalClient(p *externalClient) func(context.Context) ([]float64, error) {
+func (e *benchEnv) measureExternalClient(p *externalClient) func(context.Context) ([]float64, error) {
 	return func(context.Context) ([]float64, error) {
 		values := make([]float64, len(libraryRows))
 		var numbers []any
 		for i := range values {
 			numbers = append(numbers, &values[i])
 		}
-		return values, p.runMeasurement(s.path, numbers...)
+		return values, p.runMeasurement(e.path, numbers...)
 	}
 }
 
 // measureGoClient is the go-zookeeper equivalent of everyday.py and Everyday.java.
-func (s *benchEnv) measureGoClient(ctx context.Context) ([]float64, error) {
+func (e *benchEnv) measureGoClient(ctx context.Context) ([]float64, error) {
 	var clients []*zk.Conn
-	for i := range s.consumers {
-		c, err := connect(ctx, s.Servers[i%len(s.Servers)])
+	for i := range e.consumers {
+		c, err := connect(ctx, e.Servers[i%len(e.Servers)])
 		if err != nil {
 			return nil, err
 		}
 		defer c.Close()
 		clients = append(clients, c)
 	}
-	top := s.path
+	top := e.path
 	if err := create(clients[0], top, nil); err != nil {
 		return nil, err
 	}
@@ -118,31 +118,31 @@ func (s *benchEnv) measureGoClient(ctx context.Context) ([]float64, error) {
 	value := slices.Repeat([]byte("v"), valueSize)
 	of := func(i int) *zk.Conn { return clients[i%len(clients)] }
 	node := func(i int) string { return fmt.Sprintf("%s/%d", top, i) }
-	made, creates, err := s.saturate(ctx, math.MaxInt, func(i int) error { return create(of(i), node(i), value) })
+	made, creates, err := e.saturate(ctx, math.MaxInt, func(i int) error { return create(of(i), node(i), value) })
 	if err != nil {
 		return nil, err
 	}
 	whole := made - made%len(clients) // round down, so that each znode is always accessed by the same client
 	if whole == 0 {
-		return nil, fmt.Errorf("%d znodes were created in %v", made, s.duration)
+		return nil, fmt.Errorf("%d znodes were created in %v", made, e.duration)
 	}
-	sets, perSet, err := s.saturateWithCost(ctx, func(i int) error { _, err := of(i).Set(node(i%whole), value, -1); return err })
+	sets, perSet, err := e.saturateWithCost(ctx, func(i int) error { _, err := of(i).Set(node(i%whole), value, -1); return err })
 	if err != nil {
 		return nil, err
 	}
-	_, gets, err := s.saturate(ctx, math.MaxInt, func(i int) error { _, _, err := of(i).Get(node(i % whole)); return err })
+	_, gets, err := e.saturate(ctx, math.MaxInt, func(i int) error { _, _, err := of(i).Get(node(i % whole)); return err })
 	if err != nil {
 		return nil, err
 	}
-	_, deletes, err := s.saturate(ctx, made, func(i int) error { return of(i).Delete(node(i), -1) })
+	_, deletes, err := e.saturate(ctx, made, func(i int) error { return of(i).Delete(node(i), -1) })
 	if err != nil {
 		return nil, err
 	}
-	one, err := s.medianLatency(ctx, func(i int) error { return create(of(0), fmt.Sprintf("%s/one-%d", top, i), value) })
+	one, err := e.medianLatency(ctx, func(i int) error { return create(of(0), fmt.Sprintf("%s/one-%d", top, i), value) })
 	if err != nil {
 		return nil, err
 	}
-	get, err := s.medianLatency(ctx, func(int) error { _, _, err := of(0).Get(top + "/one-0"); return err })
+	get, err := e.medianLatency(ctx, func(int) error { _, _, err := of(0).Get(top + "/one-0"); return err })
 	return []float64{creates, sets, gets, deletes, one, get, perSet.servers, perSet.client}, err
 }
 
@@ -150,22 +150,22 @@ func (s *benchEnv) measureGoClient(ctx context.Context) ([]float64, error) {
 type cpuCost struct{ servers, client float64 }
 
 // saturateWithCost is like saturate without a request limit. It also returns the CPU time per request.
-func (s *benchEnv) saturateWithCost(ctx context.Context, op func(i int) error) (rate float64, each cpuCost, err error) {
-	before, err := s.costSoFar()
+func (e *benchEnv) saturateWithCost(ctx context.Context, op func(i int) error) (rate float64, each cpuCost, err error) {
+	before, err := e.costSoFar()
 	if err != nil {
 		return 0, each, err
 	}
-	sent, rate, err := s.saturate(ctx, math.MaxInt, op)
+	sent, rate, err := e.saturate(ctx, math.MaxInt, op)
 	if err != nil {
 		return 0, each, err
 	}
-	after, err := s.costSoFar()
+	after, err := e.costSoFar()
 	n := float64(sent)
 	return rate, cpuCost{(after.servers - before.servers) / n, (after.client - before.client) / n}, err
 }
 
-func (s *benchEnv) costSoFar() (cpuCost, error) {
-	servers, err := s.cpuTime()
+func (e *benchEnv) costSoFar() (cpuCost, error) {
+	servers, err := e.cpuTime()
 	if err != nil {
 		return cpuCost{}, err
 	}
@@ -173,13 +173,13 @@ func (s *benchEnv) costSoFar() (cpuCost, error) {
 	return cpuCost{servers.Seconds(), client.Seconds()}, err
 }
 
-// saturate keeps inFlight calls of op running until s.duration has elapsed or limit calls have been made. It
+// saturate keeps inFlight calls of op running until e.duration has elapsed or limit calls have been made. It
 // returns the number of calls and the calls per second.
-func (s *benchEnv) saturate(ctx context.Context, limit int, op func(i int) error) (sent int, rate float64, err error) {
+func (e *benchEnv) saturate(ctx context.Context, limit int, op func(i int) error) (sent int, rate float64, err error) {
 	var next atomic.Int64
 	var over atomic.Bool
 	began := time.Now()
-	timer := time.AfterFunc(s.duration, func() { over.Store(true) })
+	timer := time.AfterFunc(e.duration, func() { over.Store(true) })
 	defer timer.Stop()
 	errs := make([]error, inFlight)
 	var wg sync.WaitGroup
@@ -206,9 +206,9 @@ func (s *benchEnv) saturate(ctx context.Context, limit int, op func(i int) error
 }
 
 // medianLatency calls op sequentially and returns its median latency in seconds.
-func (s *benchEnv) medianLatency(ctx context.Context, op func(i int) error) (float64, error) {
+func (e *benchEnv) medianLatency(ctx context.Context, op func(i int) error) (float64, error) {
 	var times []float64
-	for end := time.Now().Add(s.duration / 4); time.Now().Before(end); {
+	for end := time.Now().Add(e.duration / 4); time.Now().Before(end); {
 		if ctx.Err() != nil {
 			return 0, context.Cause(ctx)
 		}

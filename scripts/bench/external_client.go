@@ -35,16 +35,16 @@ func startExternalClient(ctx context.Context, name string, args ...string) (*ext
 }
 
 // runMeasurement sends line to the client and scans its reply into the pointers in numbers.
-func (p *externalClient) runMeasurement(line any, numbers ...any) error {
-	_, err := fmt.Fprintln(p.in, line)
+func (c *externalClient) runMeasurement(line any, numbers ...any) error {
+	_, err := fmt.Fprintln(c.in, line)
 	if err == nil {
-		_, err = fmt.Fscanln(p.out, numbers...)
+		_, err = fmt.Fscanln(c.out, numbers...)
 	}
 	if err != nil {
-		p.stop()
-		return fmt.Errorf("%w: %s", err, p.stderr.String())
+		c.stop()
+		return fmt.Errorf("%w: %s", err, c.stderr.String())
 	}
 	return nil
 }
 
-func (p *externalClient) stop() { _ = errors.Join(p.in.Close(), p.cmd.Wait()) } // the results have already been read
+func (c *externalClient) stop() { _ = errors.Join(c.in.Close(), c.cmd.Wait()) } // the results have already been read

@@ -146,12 +146,12 @@ type untilDone struct {
 	to  *os.File
 }
 
-func (w untilDone) Write(b []byte) (int, error) {
+func (d untilDone) Write(b []byte) (int, error) {
 	select {
-	case <-w.ctx.Done():
+	case <-d.ctx.Done():
 		return len(b), nil
 	default:
-		return w.to.Write(b)
+		return d.to.Write(b)
 	}
 }
 

@@ -83,7 +83,7 @@ func (b *testbed) measureFootprint(ctx context.Context, jobs int, argv []string)
 }
 
 // add adds a process and its descendants, unless it is a job.
-func (w *footprint) add(pid int) error {
+func (f *footprint) add(pid int) error {
 	proc := fmt.Sprintf("/proc/%d/", pid)
 	if env, _ := os.ReadFile(proc + "environ"); bytes.Contains(env, []byte(jobEnvMarker)) {
 		return nil
@@ -97,18 +97,18 @@ func (w *footprint) add(pid int) error {
 		var kB int64
 		switch _, _ = fmt.Sscan(line, &name, &kB); name { // the first line is a heading
 		case "Rss:":
-			w.rss += kB << 10
+			f.rss += kB << 10
 		case "Pss:":
-			w.pss += kB << 10
+			f.pss += kB << 10
 		}
 	}
 	threads, _ := filepath.Glob(proc + "task/*") // the pattern is well-formed
-	w.processes, w.threads = w.processes+1, w.threads+len(threads)
+	f.processes, f.threads = f.processes+1, f.threads+len(threads)
 	for _, thread := range threads {
 		children, _ := os.ReadFile(thread + "/children") // the thread may have ended
 		for _, child := range strings.Fields(string(children)) {
 			pid, _ := strconv.Atoi(child) // the kernel writes numbers
-			if err := w.add(pid); err != nil {
+			if err := f.add(pid); err != nil {
 				return err
 			}
 		}

@@ -72,9 +72,9 @@ func measureLatency(ctx context.Context, o *options, e *ensemble, f *sampleSet) 
 }
 
 // runZooctlLoad generates the same load as 'zooctl bench' and returns the combined metrics of all requests.
-func (s *benchEnv) runZooctlLoad(ctx context.Context, plan load.Plan) (load.Requests, error) {
+func (e *benchEnv) runZooctlLoad(ctx context.Context, plan load.Plan) (load.Requests, error) {
 	dialed := 0
-	result, err := load.Run(ctx, func(ctx context.Context) (*ops.Conn, error) { dialed++; return s.dial(ctx, dialed) }, "/", plan)
+	result, err := load.Run(ctx, func(ctx context.Context) (*ops.Conn, error) { dialed++; return e.dial(ctx, dialed) }, "/", plan)
 	if err != nil {
 		return load.Requests{}, err
 	}
@@ -86,8 +86,8 @@ func (s *benchEnv) runZooctlLoad(ctx context.Context, plan load.Plan) (load.Requ
 }
 
 // runAtRate has the client send requests at the given rate for one run, and returns its metrics.
-func (p *externalClient) runAtRate(rate float64) (r load.Requests, err error) {
-	err = p.runMeasurement(rate, &r.P50, &r.P99, &r.Rate)
+func (c *externalClient) runAtRate(rate float64) (r load.Requests, err error) {
+	err = c.runMeasurement(rate, &r.P50, &r.P99, &r.Rate)
 	r.P50, r.P99 = 1000*r.P50, 1000*r.P99
 	return r, err
 }

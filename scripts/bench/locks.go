@@ -81,24 +81,24 @@ func measureLocks(ctx context.Context, o *options, e *ensemble, f *sampleSet) er
 	})
 }
 
-func (s *benchEnv) measureExternalLock(ctx context.Context, program, script string, flags ...string) ([]float64, error) {
+func (e *benchEnv) measureExternalLock(ctx context.Context, program, script string, flags ...string) ([]float64, error) {
 	v := make([]float64, 3)
-	return v, s.runAndScanNumbers(ctx, []any{&v[0], &v[1], &v[2]}, program, script, "", flags...)
+	return v, e.runAndScanNumbers(ctx, []any{&v[0], &v[1], &v[2]}, program, script, "", flags...)
 }
 
 // measureZooctlLibraryLock measures [recipes.Acquire] in the same scenarios as locks.py and Locks.java: one
 // client without contention, a handover between two clients, and contention among all clients.
-func (s *benchEnv) measureZooctlLibraryLock(ctx context.Context) ([]float64, error) {
+func (e *benchEnv) measureZooctlLibraryLock(ctx context.Context) ([]float64, error) {
 	var waits []float64
-	for _, clients := range []int{1, 2, s.consumers} {
+	for _, clients := range []int{1, 2, e.consumers} {
 		var times []float64    // time to acquire once the lock is both free and requested; appended by the lock holder
 		var freed atomic.Int64 // time of the last release since start; also synchronizes access to times
 		start := time.Now()
-		s.consumers = clients
-		n, took, err := s.runConsumers(ctx, func(c *ops.Conn) (func(context.Context) error, error) {
+		e.consumers = clients
+		n, took, err := e.runConsumers(ctx, func(c *ops.Conn) (func(context.Context) error, error) {
 			return func(ctx context.Context) error {
 				began := time.Since(start)
-				h, err := recipes.Acquire(ctx, c, s.path, recipes.LockOptions{})
+				h, err := recipes.Acquire(ctx, c, e.path, recipes.LockOptions{})
 				if err != nil {
 					return err
 				}
@@ -122,29 +122,29 @@ func (s *benchEnv) measureZooctlLibraryLock(ctx context.Context) ([]float64, err
 	return waits, nil
 }
 
-func (s *benchEnv) measureZooctlLockRun(ctx context.Context) ([]float64, error) {
-	zooctl, err := s.options.installZooctl(ctx, s.dir)
+func (e *benchEnv) measureZooctlLockRun(ctx context.Context) ([]float64, error) {
+	zooctl, err := e.options.installZooctl(ctx, e.dir)
 	if err != nil {
 		return nil, err
 	}
-	return s.measureLockCommand(ctx, zooctl, "-z", strings.Join(s.Servers, ","), "lock", "run", s.path, "--")
+	return e.measureLockCommand(ctx, zooctl, "-z", strings.Join(e.Servers, ","), "lock", "run", e.path, "--")
 }
 
-func (s *benchEnv) measureEtcdLock(ctx context.Context) ([]float64, error) {
+func (e *benchEnv) measureEtcdLock(ctx context.Context) ([]float64, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	url, err := startEtcd(ctx, s.dir)
+	url, err := startEtcd(ctx, e.dir)
 	if err != nil {
 		return nil, err
 	}
-	return s.measureLockCommand(ctx, etcdctl(url, "lock", s.path, "--")...)
+	return e.measureLockCommand(ctx, etcdctl(url, "lock", e.path, "--")...)
 }
 
 // measureLockCommand measures a program that runs a command under a lock. The command is appended to argv.
-func (s *benchEnv) measureLockCommand(ctx context.Context, argv ...string) ([]float64, error) {
+func (e *benchEnv) measureLockCommand(ctx context.Context, argv ...string) ([]float64, error) {
 	argv = argv[:len(argv):len(argv)]
 	short := command{argv: append(argv, "true"), exact: true}
-	n, took, err := s.runConsumers(ctx, func(*ops.Conn) (func(context.Context) error, error) { // each process opens its own session
+	n, took, err := e.runConsumers(ctx, func(*ops.Conn) (func(context.Context) error, error) { // each process opens its own session
 		return func(ctx context.Context) error {
 			_, err := short.run(ctx, "", nil)
 			return err

@@ -114,7 +114,7 @@ func (e *ensemble) leaderAndFollower() (leader, follower localcluster.NodeStatus
 type ensembleBenchmark func(ctx context.Context, o *options, e *ensemble, f *sampleSet) error
 
 // runOn starts an ensemble with the given engine, runs the benchmark once and returns its samples.
-func (measure ensembleBenchmark) runOn(ctx context.Context, o *options, engine string) (_ *sampleSet, err error) {
+func (b ensembleBenchmark) runOn(ctx context.Context, o *options, engine string) (_ *sampleSet, err error) {
 	e, err := startEnsemble(ctx, engine, o.apacheDir)
 	if err != nil {
 		return nil, err
@@ -131,7 +131,7 @@ func (measure ensembleBenchmark) runOn(ctx context.Context, o *options, engine s
 			return nil, err
 		}
 	}
-	return f, measure(ctx, o, e, f)
+	return f, b(ctx, o, e, f)
 }
 
 // measureBasics measures startup time, memory use and failover time.

@@ -101,17 +101,17 @@ func withJavaClient(ctx context.Context, o *options, e *ensemble, source string,
 	return measure(benchEnv{ensemble: e, options: o, duration: o.duration, dir: dir, classpath: path})
 }
 
-func (s *benchEnv) dial(ctx context.Context, i int) (*ops.Conn, error) {
-	return ops.Dial(ctx, ops.Config{Servers: []string{s.Servers[i%len(s.Servers)]}, SessionTimeout: time.Minute, ConnectTimeout: ensembleTimeout})
+func (e *benchEnv) dial(ctx context.Context, i int) (*ops.Conn, error) {
+	return ops.Dial(ctx, ops.Config{Servers: []string{e.Servers[i%len(e.Servers)]}, SessionTimeout: time.Minute, ConnectTimeout: ensembleTimeout})
 }
 
-func (s *benchEnv) fillQueue(ctx context.Context, l queue.Layout) error {
-	c, err := s.dial(ctx, 0)
+func (e *benchEnv) fillQueue(ctx context.Context, l queue.Layout) error {
+	c, err := e.dial(ctx, 0)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = c.Close() }() // best effort
-	q, err := queue.Open(c, queue.Place{Path: s.path, Layout: l})
+	q, err := queue.Open(c, queue.Place{Path: e.path, Layout: l})
 	if err != nil {
 		return err
 	}
@@ -122,24 +122,24 @@ func (s *benchEnv) fillQueue(ctx context.Context, l queue.Layout) error {
 	return err
 }
 
-func (s *benchEnv) deleteZnodes(ctx context.Context) error {
-	c, err := s.dial(ctx, 0)
+func (e *benchEnv) deleteZnodes(ctx context.Context) error {
+	c, err := e.dial(ctx, 0)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = c.Close() }() // best effort
-	_, err = c.Remove(ctx, s.path, ops.RemoveOptions{Recursive: true})
+	_, err = c.Remove(ctx, e.path, ops.RemoveOptions{Recursive: true})
 	return err
 }
 
 // runConsumers opens a session for each consumer and passes it to begin, which returns a function that
 // performs one operation, such as consuming an item or taking a lock. Each consumer then calls its function
-// in a loop, until s.duration has elapsed or the call fails. An empty queue is not reported as an error.
+// in a loop, until e.duration has elapsed or the call fails. An empty queue is not reported as an error.
 // runConsumers returns the number of successful calls and the time until the last of them returned.
-func (s *benchEnv) runConsumers(ctx context.Context, begin func(*ops.Conn) (f func(context.Context) error, err error)) (int, time.Duration, error) {
+func (e *benchEnv) runConsumers(ctx context.Context, begin func(*ops.Conn) (f func(context.Context) error, err error)) (int, time.Duration, error) {
 	var takers []func(context.Context) error
-	for i := range s.consumers {
-		c, err := s.dial(ctx, i)
+	for i := range e.consumers {
+		c, err := e.dial(ctx, i)
 		if err != nil {
 			return 0, 0, err
 		}
@@ -157,7 +157,7 @@ func (s *benchEnv) runConsumers(ctx context.Context, begin func(*ops.Conn) (f fu
 	began := time.Now()
 	for i, take := range takers {
 		wg.Go(func() { // exits when the time is up
-			for time.Since(began) < s.duration {
+			for time.Since(began) < e.duration {
 				if errs[i] = take(ctx); errs[i] != nil {
 					break
 				}
@@ -177,9 +177,9 @@ func (s *benchEnv) runConsumers(ctx context.Context, begin func(*ops.Conn) (f fu
 	return sum, slices.Max(ends), firstError(errs)
 }
 
-func (s *benchEnv) consumeWithZooctl(ctx context.Context) (int, time.Duration, error) {
-	return s.runConsumers(ctx, func(c *ops.Conn) (func(context.Context) error, error) {
-		q, err := queue.Open(c, queue.Place{Path: s.path})
+func (e *benchEnv) consumeWithZooctl(ctx context.Context) (int, time.Duration, error) {
+	return e.runConsumers(ctx, func(c *ops.Conn) (func(context.Context) error, error) {
+		q, err := queue.Open(c, queue.Place{Path: e.path})
 		if err != nil {
 			return nil, err
 		}
@@ -196,17 +196,17 @@ func (s *benchEnv) consumeWithZooctl(ctx context.Context) (int, time.Duration, e
 
 // consumeWithStandardRecipe consumes items with ZooKeeper's standard queue recipe: each consumer lists the
 // queue and races the others to delete the first item.
-func (s *benchEnv) consumeWithStandardRecipe(ctx context.Context) (int, time.Duration, error) {
-	return s.runConsumers(ctx, func(c *ops.Conn) (func(context.Context) error, error) {
+func (e *benchEnv) consumeWithStandardRecipe(ctx context.Context) (int, time.Duration, error) {
+	return e.runConsumers(ctx, func(c *ops.Conn) (func(context.Context) error, error) {
 		return func(ctx context.Context) error {
-			names, _, err := c.Children(ctx, s.path)
+			names, _, err := c.Children(ctx, e.path)
 			if err != nil {
 				return err
 			}
 			slices.Sort(names)
 			for _, name := range names {
-				if _, _, err = c.Get(ctx, ops.Join(s.path, name)); err == nil {
-					err = c.Delete(ctx, ops.Join(s.path, name), ops.Any)
+				if _, _, err = c.Get(ctx, ops.Join(e.path, name)); err == nil {
+					err = c.Delete(ctx, ops.Join(e.path, name), ops.Any)
 				}
 				if !errors.Is(err, ops.ErrNoNode) {
 					return err
@@ -219,15 +219,15 @@ func (s *benchEnv) consumeWithStandardRecipe(ctx context.Context) (int, time.Dur
 
 // runExternalConsumer runs a client written in another language, which prints the number of items consumed and the elapsed
 // seconds.
-func (s *benchEnv) runExternalConsumer(ctx context.Context, program, script, kind string, flags ...string) (n int, took time.Duration, err error) {
+func (e *benchEnv) runExternalConsumer(ctx context.Context, program, script, kind string, flags ...string) (n int, took time.Duration, err error) {
 	var seconds float64
-	err = s.runAndScanNumbers(ctx, []any{&n, &seconds}, program, script, kind, flags...)
+	err = e.runAndScanNumbers(ctx, []any{&n, &seconds}, program, script, kind, flags...)
 	return n, time.Duration(seconds * float64(time.Second)), err
 }
 
 // runAndScanNumbers runs a client in another language and reads the numbers that it prints.
-func (s *benchEnv) runAndScanNumbers(ctx context.Context, numbers []any, program, script, kind string, flags ...string) error {
-	args := append(flags, script, strings.Join(s.Servers, ","), s.path, fmt.Sprint(s.consumers), fmt.Sprint(s.duration.Seconds()))
+func (e *benchEnv) runAndScanNumbers(ctx context.Context, numbers []any, program, script, kind string, flags ...string) error {
+	args := append(flags, script, strings.Join(e.Servers, ","), e.path, fmt.Sprint(e.consumers), fmt.Sprint(e.duration.Seconds()))
 	if kind != "" {
 		args = append(args, kind)
 	}

@@ -40,15 +40,15 @@ func newSessionPool(servers []string, path string) *sessionPool {
 }
 
 // grow opens sessions until there are n, spread over the servers.
-func (c *sessionPool) grow(ctx context.Context, n int) error {
+func (p *sessionPool) grow(ctx context.Context, n int) error {
 	const abreast = 16
-	fresh := make([]*rawSession, n-len(c.sessions))
+	fresh := make([]*rawSession, n-len(p.sessions))
 	errs := make([]error, abreast)
 	var wg sync.WaitGroup
 	for w := range abreast {
 		wg.Go(func() {
 			for i := w; i < len(fresh) && errs[w] == nil; i += abreast {
-				fresh[i] = &rawSession{addr: c.servers[i%len(c.servers)], replyTimeout: sessionTimeout}
+				fresh[i] = &rawSession{addr: p.servers[i%len(p.servers)], replyTimeout: sessionTimeout}
 				errs[w] = fresh[i].connect(ctx)
 			}
 		})
@@ -61,16 +61,16 @@ func (c *sessionPool) grow(ctx context.Context, n int) error {
 		if err := r.conn.SetDeadline(time.Time{}); err != nil {
 			return err
 		}
-		c.wg.Go(func() { c.readFrames(r) }) // exits when the connection is closed
+		p.wg.Go(func() { p.readFrames(r) }) // exits when the connection is closed
 	}
-	c.mu.Lock()
-	c.sessions = append(c.sessions, fresh...)
-	c.mu.Unlock()
+	p.mu.Lock()
+	p.sessions = append(p.sessions, fresh...)
+	p.mu.Unlock()
 	return nil
 }
 
 // readFrames counts the frames that a session receives.
-func (c *sessionPool) readFrames(r *rawSession) {
+func (p *sessionPool) readFrames(r *rawSession) {
 	var frame []byte
 	for {
 		var err error
@@ -80,19 +80,19 @@ func (c *sessionPool) readFrames(r *rawSession) {
 		if err == nil {
 			h.Decode(&d)
 		}
-		c.mu.Lock()
+		p.mu.Lock()
 		switch {
 		case err != nil:
-			if c.err == nil && !c.closed {
-				c.err = err
+			if p.err == nil && !p.closed {
+				p.err = err
 			}
 		case h.Xid == wire.XidNotification:
-			c.events++
+			p.events++
 		case h.Xid != wire.XidPing:
-			c.replies++
+			p.replies++
 		}
-		c.changed.Broadcast()
-		c.mu.Unlock()
+		p.changed.Broadcast()
+		p.mu.Unlock()
 		if err != nil {
 			return
 		}
@@ -100,71 +100,71 @@ func (c *sessionPool) readFrames(r *rawSession) {
 }
 
 // setWatches sets a data watch and a child watch from every session.
-func (c *sessionPool) setWatches(ctx context.Context) error {
-	c.mu.Lock()
-	want := c.replies + 2*len(c.sessions)
-	c.mu.Unlock()
-	for _, r := range c.sessions {
-		if err := r.send(wire.OpGetData, &wire.PathWatchRequest{Path: c.path, Watch: true}); err != nil {
+func (p *sessionPool) setWatches(ctx context.Context) error {
+	p.mu.Lock()
+	want := p.replies + 2*len(p.sessions)
+	p.mu.Unlock()
+	for _, r := range p.sessions {
+		if err := r.send(wire.OpGetData, &wire.PathWatchRequest{Path: p.path, Watch: true}); err != nil {
 			return err
 		}
-		if err := r.send(wire.OpGetChildren2, &wire.PathWatchRequest{Path: c.path, Watch: true}); err != nil {
+		if err := r.send(wire.OpGetChildren2, &wire.PathWatchRequest{Path: p.path, Watch: true}); err != nil {
 			return err
 		}
 	}
-	return c.waitUntil(ctx, func() bool { return c.replies >= want })
+	return p.waitUntil(ctx, func() bool { return p.replies >= want })
 }
 
 // expectedEvents returns the total event count that is reached once every watch has fired.
-func (c *sessionPool) expectedEvents() int {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.events + 2*len(c.sessions)
+func (p *sessionPool) expectedEvents() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.events + 2*len(p.sessions)
 }
 
 // waitForEvents blocks until the sessions have received the given total number of watch events.
-func (c *sessionPool) waitForEvents(ctx context.Context, events int) error {
-	return c.waitUntil(ctx, func() bool { return c.events >= events })
+func (p *sessionPool) waitForEvents(ctx context.Context, events int) error {
+	return p.waitUntil(ctx, func() bool { return p.events >= events })
 }
 
-// waitUntil waits until done returns true. It calls done with c.mu held.
-func (c *sessionPool) waitUntil(ctx context.Context, done func() bool) error {
+// waitUntil waits until done returns true. It calls done with p.mu held.
+func (p *sessionPool) waitUntil(ctx context.Context, done func() bool) error {
 	ctx, cancel := context.WithTimeout(ctx, ensembleTimeout)
 	defer cancel()
 	stop := context.AfterFunc(ctx, func() {
 		// Without the mutex, the broadcast could come between the check of ctx and Wait, and be lost.
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		c.changed.Broadcast()
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.changed.Broadcast()
 	})
 	defer stop()
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	for !done() {
-		if c.err != nil {
-			return fmt.Errorf("watching session: %w", c.err)
+		if p.err != nil {
+			return fmt.Errorf("watching session: %w", p.err)
 		}
 		if ctx.Err() != nil {
-			return fmt.Errorf("received only %d watch events and %d replies: %w", c.events, c.replies, context.Cause(ctx))
+			return fmt.Errorf("received only %d watch events and %d replies: %w", p.events, p.replies, context.Cause(ctx))
 		}
-		c.changed.Wait()
+		p.changed.Wait()
 	}
 	return nil
 }
 
-// keepAlive sends pings on all sessions until c.stop is closed.
-func (c *sessionPool) keepAlive() {
+// keepAlive sends pings on all sessions until p.stop is closed.
+func (p *sessionPool) keepAlive() {
 	t := time.NewTicker(pingInterval)
 	defer t.Stop()
 	for {
 		select {
-		case <-c.stop:
+		case <-p.stop:
 			return
 		case <-t.C:
 		}
-		c.mu.Lock()
-		all := c.sessions
-		c.mu.Unlock()
+		p.mu.Lock()
+		all := p.sessions
+		p.mu.Unlock()
 		for _, r := range all {
 			_, _ = r.conn.Write(wire.Frame(&wire.RequestHeader{Xid: wire.XidPing, Op: wire.OpPing})) // readFrames reports a broken connection
 		}
@@ -172,15 +172,15 @@ func (c *sessionPool) keepAlive() {
 }
 
 // close closes all connections and waits for their reader goroutines.
-func (c *sessionPool) close() {
-	c.mu.Lock()
-	c.closed = true
-	c.mu.Unlock()
-	close(c.stop)
-	for _, r := range c.sessions {
+func (p *sessionPool) close() {
+	p.mu.Lock()
+	p.closed = true
+	p.mu.Unlock()
+	close(p.stop)
+	for _, r := range p.sessions {
 		_ = r.conn.Close() // disconnect would clear r.conn, which the goroutines still use
 	}
-	c.wg.Wait()
+	p.wg.Wait()
 }
 
 // send writes one request without waiting for the reply.

@@ -34,8 +34,8 @@ type sampleSet struct {
 	samples     []sample
 }
 
-func (f *sampleSet) add(row string, u unit, v float64, notes ...time.Duration) {
-	f.samples = append(f.samples, sample{row, u, v, notes})
+func (s *sampleSet) add(row string, u unit, v float64, notes ...time.Duration) {
+	s.samples = append(s.samples, sample{row, u, v, notes})
 }
 
 // results holds the samples of all rounds, by engine. Benchmarks that compare commands or proxy routes use

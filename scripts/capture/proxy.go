@@ -112,8 +112,8 @@ func (p *proxy) dropOnOutput(cmd *exec.Cmd) { cmd.Stdout = dropOnWrite{p} }
 
 type dropOnWrite struct{ p *proxy }
 
-func (c dropOnWrite) Write(b []byte) (int, error) {
-	c.p.dropConnections()
+func (w dropOnWrite) Write(b []byte) (int, error) {
+	w.p.dropConnections()
 	return len(b), nil
 }
 

@@ -24,17 +24,17 @@ func newOutcomeLog(root string, isZK38 bool) *outcomeLog {
 	return &outcomeLog{root: root, isZK38: isZK38, times: make(map[int64]int64), sessions: make(map[int64]int)}
 }
 
-func (t *outcomeLog) beginStep() { t.lines = append(t.lines, "") }
+func (l *outcomeLog) beginStep() { l.lines = append(l.lines, "") }
 
-func (t *outcomeLog) printf(format string, args ...any) {
-	t.lines[len(t.lines)-1] += fmt.Sprintf(format, args...)
+func (l *outcomeLog) printf(format string, args ...any) {
+	l.lines[len(l.lines)-1] += fmt.Sprintf(format, args...)
 }
 
 var zxidMarker = regexp.MustCompile(`<z\d+>`)
 
 // normalizedLines returns the text of all steps, with each zxid replaced by its rank.
-func (t *outcomeLog) normalizedLines() []string {
-	text := strings.ReplaceAll(strings.Join(t.lines, "\n"), t.root, root)
+func (l *outcomeLog) normalizedLines() []string {
+	text := strings.ReplaceAll(strings.Join(l.lines, "\n"), l.root, root)
 	number := func(s string) int64 {
 		n, _ := strconv.ParseInt(s[2:len(s)-1], 10, 64) // markZxid writes only valid numbers
 		return n
@@ -62,7 +62,7 @@ func markZxid(z int64) string {
 // recordReply records a reply. Its zxid is recorded only if exact is true. Otherwise a concurrent sequence
 // may have advanced the zxid, so recordReply notes only whether it is lower than last, the zxid of this
 // sequence's latest write.
-func (t *outcomeLog) recordReply(op wire.Op, r reply, exact bool, last int64) {
+func (l *outcomeLog) recordReply(op wire.Op, r reply, exact bool, last int64) {
 	at := markZxid(r.Zxid)
 	switch {
 	case exact || r.Zxid <= 0:
@@ -71,75 +71,75 @@ func (t *outcomeLog) recordReply(op wire.Op, r reply, exact bool, last int64) {
 	default:
 		at = "any"
 	}
-	t.printf("%d at %s", int32(r.Err), at)
+	l.printf("%d at %s", int32(r.Err), at)
 	d := wire.NewDecoder(r.Body)
 	if r.Err == wire.CodeOK {
-		t.recordBody(op, &d)
+		l.recordBody(op, &d)
 	}
 	if d.Err() != nil || d.Len() > 0 {
-		t.printf(" and %d bytes %v", d.Len(), d.Err())
+		l.printf(" and %d bytes %v", d.Len(), d.Err())
 	}
 }
 
-func (t *outcomeLog) recordBody(op wire.Op, d *wire.Decoder) {
+func (l *outcomeLog) recordBody(op wire.Op, d *wire.Decoder) {
 	switch op {
 	case wire.OpCreate, wire.OpSync:
-		t.printf(" %q", d.String())
+		l.printf(" %q", d.String())
 	case wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL:
-		t.printf(" %q %s", d.String(), t.formatStat(d))
+		l.printf(" %q %s", d.String(), l.formatStat(d))
 	case wire.OpExists, wire.OpSetData, wire.OpSetACL:
-		t.printf(" %s", t.formatStat(d))
+		l.printf(" %s", l.formatStat(d))
 	case wire.OpGetData, wire.OpReconfig:
-		t.printf(" %s %s", formatData(d.Bytes()), t.formatStat(d))
+		l.printf(" %s %s", formatData(d.Bytes()), l.formatStat(d))
 	case wire.OpGetACL:
 		n := d.Count(12)
 		for range n {
 			var a wire.ACL
 			a.Decode(d)
-			t.printf(" %d:%s:%s", a.Perms, a.Scheme, a.ID)
+			l.printf(" %d:%s:%s", a.Perms, a.Scheme, a.ID)
 		}
-		t.printf(" %s", t.formatStat(d))
+		l.printf(" %s", l.formatStat(d))
 	case wire.OpGetChildren:
-		t.printf(" %q", d.Strings())
+		l.printf(" %q", d.Strings())
 	case wire.OpGetChildren2:
-		t.printf(" %q %s", d.Strings(), t.formatStat(d))
+		l.printf(" %q %s", d.Strings(), l.formatStat(d))
 	case wire.OpGetEphemerals:
-		t.printf(" %q", sortedNames(d))
+		l.printf(" %q", sortedNames(d))
 	case wire.OpGetAllChildrenNumber, wire.OpAddWatch:
-		t.printf(" %d", d.Int32())
+		l.printf(" %d", d.Int32())
 	case wire.OpWhoAmI:
 		var ids wire.Identities
 		ids.Decode(d)
 		slices.SortFunc(ids, func(a, b wire.Identity) int { return strings.Compare(a.Scheme+a.ID, b.Scheme+b.ID) })
-		t.printf(" %v", ids)
+		l.printf(" %v", ids)
 	case wire.OpMulti, wire.OpMultiRead:
-		t.recordMultiResults(d)
+		l.recordMultiResults(d)
 	}
 }
 
 // recordMultiResults records the results of a multi in wire order.
-func (t *outcomeLog) recordMultiResults(d *wire.Decoder) {
+func (l *outcomeLog) recordMultiResults(d *wire.Decoder) {
 	for d.Err() == nil {
 		op := wire.Op(d.Int32())
 		done := d.Bool()
 		code := d.Int32()
-		plain := t.isZK38 && op == wire.OpCreate2
+		plain := l.isZK38 && op == wire.OpCreate2
 		if plain { // before 3.8.2, create2 in a multi was treated as create and returned no Stat
 			op = wire.OpCreate
 		}
-		t.printf(" [%v %t %d", op, done, code)
+		l.printf(" [%v %t %d", op, done, code)
 		switch op {
 		case wire.OpError:
 			if !done {
-				t.printf(" %d", d.Int32())
+				l.printf(" %d", d.Int32())
 			}
 		default:
-			t.recordBody(op, d)
+			l.recordBody(op, d)
 		}
 		if plain {
-			t.formatStat(d)
+			l.formatStat(d)
 		}
-		t.printf("]")
+		l.printf("]")
 		if done {
 			return
 		}
@@ -148,34 +148,34 @@ func (t *outcomeLog) recordMultiResults(d *wire.Decoder) {
 
 // formatStat decodes and formats a Stat. It flags timestamps that disagree with earlier replies about the same
 // transaction.
-func (t *outcomeLog) formatStat(d *wire.Decoder) string {
+func (l *outcomeLog) formatStat(d *wire.Decoder) string {
 	var s wire.Stat
 	s.Decode(d)
 	owner := "nobody"
 	if s.EphemeralOwner != 0 {
-		client, ok := t.sessions[s.EphemeralOwner]
+		client, ok := l.sessions[s.EphemeralOwner]
 		owner = fmt.Sprint(client, ok)
 	}
 	return fmt.Sprintf("{c%s m%s p%s versions %d %d %d owner %s length %d children %d%s}", markZxid(s.Czxid), markZxid(s.Mzxid), markZxid(s.Pzxid),
-		s.Version, s.Cversion, s.Aversion, owner, s.DataLength, s.NumChildren, t.checkTimestamp(s.Czxid, s.Ctime)+t.checkTimestamp(s.Mzxid, s.Mtime))
+		s.Version, s.Cversion, s.Aversion, owner, s.DataLength, s.NumChildren, l.checkTimestamp(s.Czxid, s.Ctime)+l.checkTimestamp(s.Mzxid, s.Mtime))
 }
 
 // checkTimestamp remembers the timestamp of a transaction. It returns a note if an earlier reply gave another
 // timestamp for the same zxid, and "" otherwise.
-func (t *outcomeLog) checkTimestamp(zxid, ms int64) string {
-	if known, ok := t.times[zxid]; ok && known != ms {
+func (l *outcomeLog) checkTimestamp(zxid, ms int64) string {
+	if known, ok := l.times[zxid]; ok && known != ms {
 		return fmt.Sprintf(" of another time by %d ms", ms-known)
 	}
-	t.times[zxid] = ms
+	l.times[zxid] = ms
 	return ""
 }
 
-func (t *outcomeLog) formatEvent(r reply) string {
+func (l *outcomeLog) formatEvent(r reply) string {
 	var e wire.WatcherEvent
 	d := wire.NewDecoder(r.Body)
 	e.Decode(&d)
 	at := markZxid(r.Zxid)
-	if t.isZK38 {
+	if l.isZK38 {
 		at = "" // events carry a zxid only since 3.9
 	}
 	return fmt.Sprintf("%d %d %q %s %d", e.Type, e.State, e.Path, at, d.Len())

@@ -54,65 +54,65 @@ func pick[T any](m generator, all ...T) T { return all[m.IntN(len(all))] }
 
 // path returns a random path from a small set, so that steps often touch the same znodes. Occasionally it
 // returns an invalid path or a system path.
-func (m generator) path() string {
-	if m.IntN(25) == 0 {
-		return pick(m, "", "x", root+"/", root+"//a", root+"/a/", root+"/.", root+"/a/..", root+"/\x01", root+"/\u009f", root+"/\uf8ff", root+"/a\x00b",
+func (g generator) path() string {
+	if g.IntN(25) == 0 {
+		return pick(g, "", "x", root+"/", root+"//a", root+"/a/", root+"/.", root+"/a/..", root+"/\x01", root+"/\u009f", root+"/\uf8ff", root+"/a\x00b",
 			"/", "/zookeeper", "/zookeeper/quota", "/zookeeper/config")
 	}
-	return root + pick(m, "", "/a", "/a", "/a", "/b", "/b", "/a/a", "/a/a", "/a/b", "/b/a", "/a/a/a", "/c d", "/é",
+	return root + pick(g, "", "/a", "/a", "/a", "/b", "/b", "/a/a", "/a/a", "/a/b", "/b/a", "/a/a/a", "/c d", "/é",
 		"/0000000000", "/s0000000000", "/s0000000001", "/a/s0000000001", "/a/s0000000002")
 }
 
 // privatePath is like path, but excludes the znodes that all sequences share, whose Stat a concurrent
 // sequence could change.
-func (m generator) privatePath() string {
+func (g generator) privatePath() string {
 	for {
-		if p := m.path(); p != "/" && p != "/zookeeper" && p != "/zookeeper/quota" && p != "/zookeeper/config" && p != "" {
+		if p := g.path(); p != "/" && p != "/zookeeper" && p != "/zookeeper/quota" && p != "/zookeeper/config" && p != "" {
 			return p
 		}
 	}
 }
 
-func (m generator) data() []byte {
-	return pick(m, nil, []byte{}, []byte("x"), []byte("some text"), slices.Repeat([]byte("y"), 40))
+func (g generator) data() []byte {
+	return pick(g, nil, []byte{}, []byte("x"), []byte("some text"), slices.Repeat([]byte("y"), 40))
 }
 
-func (m generator) version() int32 { return pick[int32](m, -1, -1, -1, 0, 0, 1, 2, 7, -2) }
+func (g generator) version() int32 { return pick[int32](g, -1, -1, -1, 0, 0, 1, 2, 7, -2) }
 
 // acl returns a random ACL. Before 3.8.4 and 3.9.2, watchers received events for unreadable znodes, so for
 // older servers the ACL always lets everyone read.
-func (m generator) acl() []wire.ACL {
-	if m.IntN(3) > 0 {
+func (g generator) acl() []wire.ACL {
+	if g.IntN(3) > 0 {
 		return wire.WorldACL()
 	}
-	perms := pick(m, wire.PermAll, wire.PermAll, wire.PermRead, wire.PermRead|wire.PermWrite|wire.PermAdmin, wire.PermCreate|wire.PermDelete, 0)
-	one := pick(m, wire.ACL{Perms: perms, Scheme: "world", ID: "anyone"}, wire.ACL{Perms: perms, Scheme: "auth"}, wire.ACL{Perms: perms, Scheme: "digest", ID: annsDigest},
+	perms := pick(g, wire.PermAll, wire.PermAll, wire.PermRead, wire.PermRead|wire.PermWrite|wire.PermAdmin, wire.PermCreate|wire.PermDelete, 0)
+	one := pick(g, wire.ACL{Perms: perms, Scheme: "world", ID: "anyone"}, wire.ACL{Perms: perms, Scheme: "auth"}, wire.ACL{Perms: perms, Scheme: "digest", ID: annsDigest},
 		wire.ACL{Perms: perms, Scheme: "ip", ID: "127.0.0.0/8"}, wire.ACL{Perms: perms, Scheme: "ip", ID: "10.0.0.1"}, wire.ACL{Perms: perms, Scheme: "digest", ID: "x"},
 		wire.ACL{Perms: perms, Scheme: "world", ID: "x"}, wire.ACL{Perms: perms, Scheme: "nobody", ID: "x"})
-	if m.isZK38 {
+	if g.isZK38 {
 		return []wire.ACL{one, {Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}
 	}
-	return pick(m, []wire.ACL{one}, []wire.ACL{one}, []wire.ACL{one, one}, []wire.ACL{one, {Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}, nil)
+	return pick(g, []wire.ACL{one}, []wire.ACL{one}, []wire.ACL{one, one}, []wire.ACL{one, {Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}, nil)
 }
 
-func (m generator) create() (wire.Op, wire.CreateRequest, int64) {
-	r := wire.CreateRequest{Path: m.path(), Data: m.data(), ACL: m.acl()}
-	op := pick(m, wire.OpCreate, wire.OpCreate, wire.OpCreate, wire.OpCreate2, wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL)
+func (g generator) create() (wire.Op, wire.CreateRequest, int64) {
+	r := wire.CreateRequest{Path: g.path(), Data: g.data(), ACL: g.acl()}
+	op := pick(g, wire.OpCreate, wire.OpCreate, wire.OpCreate, wire.OpCreate2, wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL)
 	switch op {
 	case wire.OpCreateContainer:
 		r.Flags = wire.FlagContainer
 	case wire.OpCreateTTL:
-		r.Flags = pick(m, wire.FlagTTL, wire.FlagTTLSeq)
+		r.Flags = pick(g, wire.FlagTTL, wire.FlagTTLSeq)
 	default:
-		r.Flags = pick(m, 0, 0, 0, wire.FlagEphemeral, wire.FlagSequential, wire.FlagEphemeral|wire.FlagSequential)
+		r.Flags = pick(g, 0, 0, 0, wire.FlagEphemeral, wire.FlagSequential, wire.FlagEphemeral|wire.FlagSequential)
 	}
-	if m.IntN(40) == 0 {
-		r.Flags = pick[int32](m, 0, 1, 2, 3, 4, 5, 6, 7, -1)
+	if g.IntN(40) == 0 {
+		r.Flags = pick[int32](g, 0, 1, 2, 3, 4, 5, 6, 7, -1)
 	}
 	if r.Flags == wire.FlagSequential || r.Flags == wire.FlagTTLSeq || r.Flags == wire.FlagEphemeral|wire.FlagSequential {
-		r.Path = root + pick(m, "/", "/s", "/a/s")
+		r.Path = root + pick(g, "/", "/s", "/a/s")
 	}
-	ttl := pick[int64](m, 1<<39, 1<<39, 1<<39, 1<<39, 0, -1, 1<<40)
+	ttl := pick[int64](g, 1<<39, 1<<39, 1<<39, 1<<39, 0, -1, 1<<40)
 	if op == wire.OpCreateTTL && r.Flags != wire.FlagTTL && r.Flags != wire.FlagTTLSeq {
 		ttl = max(ttl, 0) // otherwise Apache's servers would log a transaction that they cannot apply
 	}
@@ -120,28 +120,28 @@ func (m generator) create() (wire.Op, wire.CreateRequest, int64) {
 }
 
 // writeOp returns a random create, setData or delete, to be sent alone or in a multi.
-func (m generator) writeOp() wire.MultiOp {
-	switch m.IntN(10) {
+func (g generator) writeOp() wire.MultiOp {
+	switch g.IntN(10) {
 	case 0, 1, 2, 3, 4:
-		op, r, ttl := m.create()
+		op, r, ttl := g.create()
 		return wire.MultiOp{Op: op, Create: r, TTL: ttl}
 	case 5, 6:
-		return wire.MultiOp{Op: wire.OpSetData, Path: m.privatePath(), Data: m.data(), Version: m.version()}
+		return wire.MultiOp{Op: wire.OpSetData, Path: g.privatePath(), Data: g.data(), Version: g.version()}
 	}
-	return wire.MultiOp{Op: wire.OpDelete, Path: m.path(), Version: m.version()}
+	return wire.MultiOp{Op: wire.OpDelete, Path: g.path(), Version: g.version()}
 }
 
 // multi returns a random multi request. For ZooKeeper 3.8 it avoids creates whose opcode contradicts their
 // flags, because before 3.8.2 only the flags determined the kind of znode.
-func (m generator) multi() wire.Record {
+func (g generator) multi() wire.Record {
 	var r wire.MultiRequest
-	for range m.IntN(6) {
-		op := m.writeOp()
-		for m.isZK38 && !opMatchesFlags(op) {
-			op = m.writeOp()
+	for range g.IntN(6) {
+		op := g.writeOp()
+		for g.isZK38 && !opMatchesFlags(op) {
+			op = g.writeOp()
 		}
-		if m.IntN(6) == 0 {
-			op = wire.MultiOp{Op: wire.OpCheck, Path: m.path(), Version: m.version()}
+		if g.IntN(6) == 0 {
+			op = wire.MultiOp{Op: wire.OpCheck, Path: g.path(), Version: g.version()}
 		}
 		r.Ops = append(r.Ops, op)
 	}
@@ -159,65 +159,65 @@ func opMatchesFlags(op wire.MultiOp) bool {
 	return true
 }
 
-func (m generator) multiRead() wire.Record {
+func (g generator) multiRead() wire.Record {
 	var r wire.MultiRequest
-	for range m.IntN(5) {
-		r.Ops = append(r.Ops, wire.MultiOp{Op: pick(m, wire.OpGetData, wire.OpGetChildren), Path: m.privatePath()})
+	for range g.IntN(5) {
+		r.Ops = append(r.Ops, wire.MultiOp{Op: pick(g, wire.OpGetData, wire.OpGetChildren), Path: g.privatePath()})
 	}
 	return &r
 }
 
 // setQuotaStep returns a step that sets a random quota on the sequence's root, by creating the same znodes as
 // zkCli.sh.
-func (m generator) setQuotaStep() step {
+func (g generator) setQuotaStep() step {
 	one := func(path, data string) wire.MultiOp {
 		return wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: path, Data: []byte(data), ACL: wire.WorldACL()}}
 	}
-	return step{client: m.IntN(clientCount), op: wire.OpMulti, record: &wire.MultiRequest{Ops: []wire.MultiOp{
-		one(quotaPath, ""), one(quotaPath+"/zookeeper_limits", m.quotaLimits()), one(quotaPath+"/zookeeper_stats", "count=1,bytes=0")}}}
+	return step{client: g.IntN(clientCount), op: wire.OpMulti, record: &wire.MultiRequest{Ops: []wire.MultiOp{
+		one(quotaPath, ""), one(quotaPath+"/zookeeper_limits", g.quotaLimits()), one(quotaPath+"/zookeeper_stats", "count=1,bytes=0")}}}
 }
 
-func (m generator) quotaLimits() string {
-	return pick(m, "count=5,bytes=50", "count=-1,bytes=-1=;byteHardLimit=60;countHardLimit=-1", "count=4,bytes=-1=;byteHardLimit=-1;countHardLimit=6", "count=3,bytes=30=;byteHardLimit=90;countHardLimit=5")
+func (g generator) quotaLimits() string {
+	return pick(g, "count=5,bytes=50", "count=-1,bytes=-1=;byteHardLimit=60;countHardLimit=-1", "count=4,bytes=-1=;byteHardLimit=-1;countHardLimit=6", "count=3,bytes=30=;byteHardLimit=90;countHardLimit=5")
 }
 
-func (m generator) step() step {
-	s := step{client: m.IntN(clientCount)}
-	watch := m.oneShot && m.IntN(2) == 0
-	switch n := m.IntN(100); {
+func (g generator) step() step {
+	s := step{client: g.IntN(clientCount)}
+	watch := g.oneShot && g.IntN(2) == 0
+	switch n := g.IntN(100); {
 	case n < 40:
-		s.op, s.record = asSingleRequest(m.writeOp())
+		s.op, s.record = asSingleRequest(g.writeOp())
 	case n < 50:
-		s.op, s.record = wire.OpMulti, m.multi()
+		s.op, s.record = wire.OpMulti, g.multi()
 	case n < 70:
-		s.op = pick(m, wire.OpExists, wire.OpGetData, wire.OpGetChildren, wire.OpGetChildren2)
-		s.record = &wire.PathWatchRequest{Path: m.privatePath(), Watch: watch}
+		s.op = pick(g, wire.OpExists, wire.OpGetData, wire.OpGetChildren, wire.OpGetChildren2)
+		s.record = &wire.PathWatchRequest{Path: g.privatePath(), Watch: watch}
 	case n < 74:
-		s.op, s.record = wire.OpSetACL, &wire.SetACLRequest{Path: m.privatePath(), ACL: m.acl(), Version: m.version()}
-	case n < 77 && m.persistent:
-		s.op, s.record = wire.OpAddWatch, &wire.AddWatchRequest{Path: m.privatePath(), Mode: wire.WatchPersistent}
-	case n < 79 && m.recursive:
-		s.op, s.record = wire.OpAddWatch, &wire.AddWatchRequest{Path: m.privatePath(), Mode: wire.WatchRecursive}
-	case n < 82 && !m.isZK38: // skipped for 3.8.0, whose result also depends on other clients' watches and other watch types
-		s.op, s.record = pick(m, wire.OpRemoveWatches, wire.OpCheckWatches), &wire.WatchesRequest{Path: m.privatePath(), Type: wire.WatcherType(1 + m.IntN(3))}
+		s.op, s.record = wire.OpSetACL, &wire.SetACLRequest{Path: g.privatePath(), ACL: g.acl(), Version: g.version()}
+	case n < 77 && g.persistent:
+		s.op, s.record = wire.OpAddWatch, &wire.AddWatchRequest{Path: g.privatePath(), Mode: wire.WatchPersistent}
+	case n < 79 && g.recursive:
+		s.op, s.record = wire.OpAddWatch, &wire.AddWatchRequest{Path: g.privatePath(), Mode: wire.WatchRecursive}
+	case n < 82 && !g.isZK38: // skipped for 3.8.0, whose result also depends on other clients' watches and other watch types
+		s.op, s.record = pick(g, wire.OpRemoveWatches, wire.OpCheckWatches), &wire.WatchesRequest{Path: g.privatePath(), Type: wire.WatcherType(1 + g.IntN(3))}
 	case n < 84:
-		s.op, s.record = opRestoreWatches, m.watches()
-		s.lastSeenWrite = m.IntN(15)
+		s.op, s.record = opRestoreWatches, g.watches()
+		s.lastSeenWrite = g.IntN(15)
 	case n < 88:
-		s.op, s.server = opMove, m.IntN(serverCount)
+		s.op, s.server = opMove, g.IntN(serverCount)
 	case n < 90:
 		s.op = wire.OpCloseSession
 	case n < 92:
-		s.op, s.record = wire.OpAuth, &wire.AuthRequest{Scheme: pick(m, "digest", "digest", "digest", "digest", "ip", "nobody"), Auth: []byte(pick(m, "ann:a", "ann:a", "bob:b", superuserAuth))}
+		s.op, s.record = wire.OpAuth, &wire.AuthRequest{Scheme: pick(g, "digest", "digest", "digest", "digest", "ip", "nobody"), Auth: []byte(pick(g, "ann:a", "ann:a", "bob:b", superuserAuth))}
 	case n < 93:
-		s.op, s.record = wire.OpMultiRead, m.multiRead()
-	case n < 94 && m.IntN(4) == 0:
-		s.op = pick(m, wire.Op(500), wire.OpReconfig)
+		s.op, s.record = wire.OpMultiRead, g.multiRead()
+	case n < 94 && g.IntN(4) == 0:
+		s.op = pick(g, wire.Op(500), wire.OpReconfig)
 		if s.op == wire.OpReconfig {
 			s.record = &wire.ReconfigRequest{Leaving: "3", Config: -1}
 		}
 	default:
-		s.op, s.record = m.uncommonRequest()
+		s.op, s.record = g.uncommonRequest()
 	}
 	return s
 }
@@ -239,31 +239,31 @@ func asSingleRequest(c wire.MultiOp) (wire.Op, wire.Record) {
 }
 
 // watches returns a random setWatches2 request. It avoids paths that other sequences change.
-func (m generator) watches() wire.Record {
+func (g generator) watches() wire.Record {
 	some := func(kind bool) []string {
 		var all []string
-		for range m.IntN(3) {
+		for range g.IntN(3) {
 			if kind {
-				all = append(all, m.privatePath())
+				all = append(all, g.privatePath())
 			}
 		}
 		return all
 	}
-	return &wire.SetWatches2{SetWatches: wire.SetWatches{Data: some(m.oneShot), Exist: some(m.oneShot), Child: some(m.oneShot)},
-		Persistent: some(m.persistent), Recursive: some(m.recursive)}
+	return &wire.SetWatches2{SetWatches: wire.SetWatches{Data: some(g.oneShot), Exist: some(g.oneShot), Child: some(g.oneShot)},
+		Persistent: some(g.persistent), Recursive: some(g.recursive)}
 }
 
-func (m generator) uncommonRequest() (wire.Op, wire.Record) {
-	path := &wire.PathRequest{Path: m.privatePath()}
-	switch op := pick(m, wire.OpGetACL, wire.OpGetACL, wire.OpSync, wire.OpPing, wire.OpGetEphemerals, wire.OpGetAllChildrenNumber, wire.OpWhoAmI, wire.OpGetData, wire.OpSetData); op {
+func (g generator) uncommonRequest() (wire.Op, wire.Record) {
+	path := &wire.PathRequest{Path: g.privatePath()}
+	switch op := pick(g, wire.OpGetACL, wire.OpGetACL, wire.OpSync, wire.OpPing, wire.OpGetEphemerals, wire.OpGetAllChildrenNumber, wire.OpWhoAmI, wire.OpGetData, wire.OpSetData); op {
 	case wire.OpPing, wire.OpWhoAmI:
 		return op, nil
 	case wire.OpGetEphemerals:
-		return op, &wire.PathRequest{Path: pick(m, "", "/", root, root+"/a")}
+		return op, &wire.PathRequest{Path: pick(g, "", "/", root, root+"/a")}
 	case wire.OpGetData: // read the quota's usage statistics
 		return op, &wire.PathWatchRequest{Path: quotaPath + "/zookeeper_stats"}
 	case wire.OpSetData:
-		return op, &wire.SetDataRequest{Path: quotaPath + "/zookeeper_limits", Data: []byte(m.quotaLimits()), Version: -1}
+		return op, &wire.SetDataRequest{Path: quotaPath + "/zookeeper_limits", Data: []byte(g.quotaLimits()), Version: -1}
 	default:
 		return op, path
 	}

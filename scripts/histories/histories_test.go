@@ -89,39 +89,39 @@ func newTestEnsemble(t *testing.T, size int, mix chaos.Mix) *testEnsemble {
 // runRound runs clients while it injects faults, and then checks the recorded operations for consistency. The round
 // ends after the given duration or, if "kills" is nonzero, once that many servers have been killed. runRound returns
 // the fault injector.
-func (s *testEnsemble) runRound(t *testing.T, length time.Duration, kills int) *nemesis {
+func (e *testEnsemble) runRound(t *testing.T, length time.Duration, kills int) *nemesis {
 	t.Helper()
-	s.rounds++
-	root := fmt.Sprintf("/h%d", s.rounds)
+	e.rounds++
+	root := fmt.Sprintf("/h%d", e.rounds)
 	log := &recorder{began: time.Now()}
-	seed := s.seed + uint64(s.rounds)
-	s.prepare(t, root, log, seed)
-	n := &nemesis{cluster: s.cluster, schedule: chaos.Schedule(seed, s.mix), log: log}
+	seed := e.seed + uint64(e.rounds)
+	e.prepare(t, root, log, seed)
+	n := &nemesis{cluster: e.cluster, schedule: chaos.Schedule(seed, e.mix), log: log}
 	deadline, cancel := context.WithTimeout(t.Context(), length)
 	defer cancel()
 	var wg sync.WaitGroup
 	working, stop := context.WithCancel(t.Context())
 	defer stop()
-	for id := range clientsPerServer * len(s.servers) {
-		w := &worker{client: newClient(id+1, s.servers, seed, log), root: root}
+	for id := range clientsPerServer * len(e.servers) {
+		w := &worker{client: newClient(id+1, e.servers, seed, log), root: root}
 		wg.Go(func() { w.run(working) })
 	}
 	err := n.run(t.Context(), deadline, func() bool { return kills > 0 && n.kills >= kills })
 	stop()
 	wg.Wait()
 	if err == nil {
-		err = s.finish(t, root, log)
+		err = e.finish(t, root, log)
 	}
-	s.checkHistory(t, log.history(), n, err)
+	e.checkHistory(t, log.history(), n, err)
 	return n
 }
 
 // prepare creates the znodes under root that the clients use during one round of the test.
-func (s *testEnsemble) prepare(t *testing.T, root string, log *recorder, seed uint64) {
+func (e *testEnsemble) prepare(t *testing.T, root string, log *recorder, seed uint64) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
-	w := &worker{client: newClient(0, s.servers, seed, log), root: root}
+	w := &worker{client: newClient(0, e.servers, seed, log), root: root}
 	w.longTimeout = true
 	require.NoError(t, w.ensureConnected(ctx))
 	defer w.disconnect()
@@ -137,12 +137,12 @@ func (s *testEnsemble) prepare(t *testing.T, root string, log *recorder, seed ui
 
 // finish reads the final state of the znodes under root from every server. It records those reads in the log, so that
 // the consistency check includes them.
-func (s *testEnsemble) finish(t *testing.T, root string, log *recorder) error {
+func (e *testEnsemble) finish(t *testing.T, root string, log *recorder) error {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
-	for i, addr := range s.servers {
-		w := &worker{client: newClient(1000+i, []string{addr}, s.seed, log), root: root}
+	for i, addr := range e.servers {
+		w := &worker{client: newClient(1000+i, []string{addr}, e.seed, log), root: root}
 		err := w.readFinalState(ctx)
 		w.disconnect()
 		if err != nil {
@@ -188,18 +188,18 @@ func (w *worker) readFinalState(ctx context.Context) error {
 
 // checkHistory fails the test if the recorded client operations violate a consistency guarantee. On failure, it saves
 // the operations to disk for debugging.
-func (s *testEnsemble) checkHistory(t *testing.T, h []record, n *nemesis, err error) {
+func (e *testEnsemble) checkHistory(t *testing.T, h []record, n *nemesis, err error) {
 	t.Helper()
 	dir := os.Getenv("HISTORY_DIR")
 	if dir == "" {
 		dir = filepath.Join(os.TempDir(), "zooctl-histories")
 	}
-	dir = filepath.Join(dir, fmt.Sprintf("%d-servers-seed-%d-round-%d", len(s.servers), s.seed, s.rounds))
+	dir = filepath.Join(dir, fmt.Sprintf("%d-servers-seed-%d-round-%d", len(e.servers), e.seed, e.rounds))
 	bad := findViolations(h, n.faults, visualizer(dir))
 	if err != nil {
 		bad = append(bad, err.Error())
 	}
-	t.Logf("round %d: %d faults; %s", s.rounds, len(n.actions), summary(h))
+	t.Logf("round %d: %d faults; %s", e.rounds, len(n.actions), summary(h))
 	if len(bad) == 0 {
 		return
 	}

@@ -83,19 +83,19 @@ type recorder struct {
 	all   []record
 }
 
-func (l *recorder) now() time.Duration { return time.Since(l.began) }
+func (rec *recorder) now() time.Duration { return time.Since(rec.began) }
 
-func (l *recorder) add(r ...record) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.all = append(l.all, r...)
+func (rec *recorder) add(r ...record) {
+	rec.mu.Lock()
+	defer rec.mu.Unlock()
+	rec.all = append(rec.all, r...)
 }
 
 // history returns a copy of the records, with return times set by boundUnknownOutcomes.
-func (l *recorder) history() []record {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	h := slices.Clone(l.all)
+func (rec *recorder) history() []record {
+	rec.mu.Lock()
+	defer rec.mu.Unlock()
+	h := slices.Clone(rec.all)
 	boundUnknownOutcomes(h)
 	return h
 }

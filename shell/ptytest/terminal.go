@@ -89,14 +89,14 @@ func StartSized(t testing.TB, cmd *exec.Cmd, rows, columns uint16) *Terminal {
 	return k
 }
 
-func (k *Terminal) read() {
-	defer close(k.done)
+func (tm *Terminal) read() {
+	defer close(tm.done)
 	b := make([]byte, 4096)
 	for {
-		n, err := k.master.Read(b)
-		k.mu.Lock()
-		k.seen.Write(b[:n])
-		k.mu.Unlock()
+		n, err := tm.master.Read(b)
+		tm.mu.Lock()
+		tm.seen.Write(b[:n])
+		tm.mu.Unlock()
 		if err != nil {
 			return
 		}
@@ -104,41 +104,41 @@ func (k *Terminal) read() {
 }
 
 // Close closes the pseudo-terminal, as if its window were closed.
-func (k *Terminal) Close() {
-	_ = k.tty.Close()
-	_ = k.master.Close()
+func (tm *Terminal) Close() {
+	_ = tm.tty.Close()
+	_ = tm.master.Close()
 }
 
 // Resize changes the size of the window.
-func (k *Terminal) Resize(rows, columns uint16) {
-	k.t.Helper()
-	if err := unix.IoctlSetWinsize(k.fd, unix.TIOCSWINSZ, &unix.Winsize{Row: rows, Col: columns}); err != nil {
-		k.t.Fatal(err)
+func (tm *Terminal) Resize(rows, columns uint16) {
+	tm.t.Helper()
+	if err := unix.IoctlSetWinsize(tm.fd, unix.TIOCSWINSZ, &unix.Winsize{Row: rows, Col: columns}); err != nil {
+		tm.t.Fatal(err)
 	}
 }
 
 // Send types text.
-func (k *Terminal) Send(text string) {
-	k.t.Helper()
-	if _, err := io.WriteString(k.master, text); err != nil {
-		k.t.Fatal(err)
+func (tm *Terminal) Send(text string) {
+	tm.t.Helper()
+	if _, err := io.WriteString(tm.master, text); err != nil {
+		tm.t.Fatal(err)
 	}
 }
 
 // Answer sends the terminal's reply to a query. Unlike [Terminal.Send] it ignores errors, since the program
 // may have exited.
-func (k *Terminal) Answer(text string) { _, _ = io.WriteString(k.master, text) }
+func (tm *Terminal) Answer(text string) { _, _ = io.WriteString(tm.master, text) }
 
 // Expect waits until text appears in the output, and discards the output through the match. Colour sequences
 // in the output are ignored unless text contains an escape character. A line break after a space is ignored too,
 // because zooctl wraps its messages there.
-func (k *Terminal) Expect(text string) {
-	k.t.Helper()
-	k.Until("output of "+text, func() bool {
-		k.mu.Lock()
-		defer k.mu.Unlock()
-		end, found := findMatchEnd(k.seen.Bytes(), text)
-		k.seen.Next(end)
+func (tm *Terminal) Expect(text string) {
+	tm.t.Helper()
+	tm.Until("output of "+text, func() bool {
+		tm.mu.Lock()
+		defer tm.mu.Unlock()
+		end, found := findMatchEnd(tm.seen.Bytes(), text)
+		tm.seen.Next(end)
 		return found
 	})
 }
@@ -169,43 +169,43 @@ func findMatchEnd(output []byte, text string) (int, bool) {
 }
 
 // Seen returns the output that has not been discarded.
-func (k *Terminal) Seen() string {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	return k.seen.String()
+func (tm *Terminal) Seen() string {
+	tm.mu.Lock()
+	defer tm.mu.Unlock()
+	return tm.seen.String()
 }
 
 // Until waits until ok returns true. what names the condition for the failure message.
-func (k *Terminal) Until(what string, ok func() bool) {
-	k.t.Helper()
+func (tm *Terminal) Until(what string, ok func() bool) {
+	tm.t.Helper()
 	for end := time.Now().Add(waitTimeout); !ok(); time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(end) {
-			seen := k.Seen()
-			k.t.Fatalf("timed out waiting for %s; last terminal output: %q", what, seen[max(0, len(seen)-maxFailureOutput):])
+			seen := tm.Seen()
+			tm.t.Fatalf("timed out waiting for %s; last terminal output: %q", what, seen[max(0, len(seen)-maxFailureOutput):])
 		}
 	}
 }
 
 // Note saves the current terminal settings, so that [Terminal.Ends] can check that the program restored them.
-func (k *Terminal) Note() {
-	k.t.Helper()
+func (tm *Terminal) Note() {
+	tm.t.Helper()
 	var err error
-	if k.savedState, err = term.GetState(int(k.tty.Fd())); err != nil {
-		k.t.Fatal(err)
+	if tm.savedState, err = term.GetState(int(tm.tty.Fd())); err != nil {
+		tm.t.Fatal(err)
 	}
 }
 
 // Ends waits for the program to exit and returns its exit code, or 128+n after signal n. If the terminal is
 // still open, Ends also checks that it has the settings saved by [Terminal.Note].
-func (k *Terminal) Ends() int {
-	k.t.Helper()
-	timer := time.AfterFunc(waitTimeout, func() { _ = k.Cmd.Process.Kill() })
+func (tm *Terminal) Ends() int {
+	tm.t.Helper()
+	timer := time.AfterFunc(waitTimeout, func() { _ = tm.Cmd.Process.Kill() })
 	defer timer.Stop()
-	_ = k.Cmd.Wait() // the exit code is returned below
-	if after, err := term.GetState(int(k.tty.Fd())); err == nil && !reflect.DeepEqual(after, k.savedState) {
-		k.t.Errorf("the terminal settings were not restored:\n%+v\n%+v", k.savedState, after)
+	_ = tm.Cmd.Wait() // the exit code is returned below
+	if after, err := term.GetState(int(tm.tty.Fd())); err == nil && !reflect.DeepEqual(after, tm.savedState) {
+		tm.t.Errorf("the terminal settings were not restored:\n%+v\n%+v", tm.savedState, after)
 	}
-	return Status(k.Cmd.ProcessState)
+	return Status(tm.Cmd.ProcessState)
 }
 
 // Status returns the exit status like a shell: 128+n after signal n.

@@ -5,11 +5,11 @@ package ptytest
 import "golang.org/x/sys/unix"
 
 // Unread returns the number of typed bytes that the program could read, and has not read yet.
-func (k *Terminal) Unread() int {
-	k.t.Helper()
-	n, err := unix.IoctlGetInt(int(k.tty.Fd()), ioctlUnreadBytes)
+func (tm *Terminal) Unread() int {
+	tm.t.Helper()
+	n, err := unix.IoctlGetInt(int(tm.tty.Fd()), ioctlUnreadBytes)
 	if err != nil {
-		k.t.Fatal(err)
+		tm.t.Fatal(err)
 	}
 	return n
 }

@@ -67,12 +67,12 @@ func startSystemShell(t *testing.T, name, servers string) systemShell {
 
 // expectArgs types a command line that calls the shell function "show", which records its arguments. It checks that the
 // recorded arguments equal want.
-func (w systemShell) expectArgs(t *testing.T, line string, want ...string) {
+func (s systemShell) expectArgs(t *testing.T, line string, want ...string) {
 	t.Helper()
-	file := filepath.Join(w.home, "shown")
-	w.Send(line + "\r")
+	file := filepath.Join(s.home, "shown")
+	s.Send(line + "\r")
 	var got string
-	w.Until("the arguments of "+line, func() bool {
+	s.Until("the arguments of "+line, func() bool {
 		b, err := os.ReadFile(file)
 		got = string(b)
 		return err == nil && strings.HasSuffix(got, "end\n")

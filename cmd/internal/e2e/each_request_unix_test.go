@@ -140,7 +140,7 @@ func commandsWithoutFaultCase(c *cobra.Command) (missing []string) {
 }
 
 // runsJob reports whether zooctl starts a child process that must stop if the session is lost.
-func (l faultCase) runsJob() bool { return strings.Contains(l.text+l.wrapper, "echo ran") }
+func (c faultCase) runsJob() bool { return strings.Contains(c.text+c.wrapper, "echo ran") }
 
 // fault describes a failure that the proxy injects into one request.
 type fault struct {
@@ -225,7 +225,7 @@ type baseline struct {
 }
 
 // try runs the command with fault f injected into request n, and reports whether that request was a write.
-func (s baseline) try(t *testing.T, n int, f fault) (write bool) {
+func (b baseline) try(t *testing.T, n int, f fault) (write bool) {
 	var (
 		mu  sync.Mutex
 		hit faultproxy.Request
@@ -251,28 +251,28 @@ func (s baseline) try(t *testing.T, n int, f fault) (write bool) {
 		connecting = true
 		mu.Unlock()
 		if f.closesSession && hello.SessionID != 0 {
-			handle := ops.SessionHandle{Servers: []string{s.fixture.conn.Server()}, Session: hello.SessionID, Password: hello.Password, Timeout: s.fixture.conn.SessionTimeout()}
+			handle := ops.SessionHandle{Servers: []string{b.fixture.conn.Server()}, Session: hello.SessionID, Password: hello.Password, Timeout: b.fixture.conn.SessionTimeout()}
 			assert.NoError(t, handle.End(t.Context()), "closing the command's session")
 		}
 		return nil
 	}
-	p := faultproxy.New(t, s.fixture.conn.Server(), rules)
+	p := faultproxy.New(t, b.fixture.conn.Server(), rules)
 	began := time.Now()
-	got, stderr := s.fixture.run(t.Context(), t, p, s.line)
+	got, stderr := b.fixture.run(t.Context(), t, p, b.line)
 	mu.Lock()
 	defer mu.Unlock()
-	if hit.Op == wire.OpCloseSession || (s.line.abandonsSession && f.fate.Code != wire.CodeThrottled) { // the session may still be open, so ignore its ephemeral znodes
-		got.ephemerals = s.want.ephemerals
+	if hit.Op == wire.OpCloseSession || (b.line.abandonsSession && f.fate.Code != wire.CodeThrottled) { // the session may still be open, so ignore its ephemeral znodes
+		got.ephemerals = b.want.ephemerals
 	}
 	write = changesZnodes(hit.Op)
-	mayDiffer, connections := false, s.connections+2
+	mayDiffer, connections := false, b.connections+2
 	switch got.status {
 	case exit.OutcomeUnknown:
-		mayDiffer = (write || hit.WithWrite) && f.fate.Code == wire.CodeOK && (s.line.mayBeUnknown || f.closesSession)
+		mayDiffer = (write || hit.WithWrite) && f.fate.Code == wire.CodeOK && (b.line.mayBeUnknown || f.closesSession)
 	case exit.Lost: // "session lost" may follow an applied write only if the write is ephemeral or safe to repeat
-		mayDiffer = f.closesSession && (!f.fate.CutReply || !write || s.line.runsJob() || s.line.idempotent)
-	case s.want.status:
-		mayDiffer = f.closesSession && s.line.startsOver && strings.Contains(stderr, "the session was lost")
+		mayDiffer = f.closesSession && (!f.fate.CutReply || !write || b.line.runsJob() || b.line.idempotent)
+	case b.want.status:
+		mayDiffer = f.closesSession && b.line.startsOver && strings.Contains(stderr, "the session was lost")
 	}
 	if f.closesSession {
 		connections++ // the client connects once more to confirm that its old session is closed
@@ -282,7 +282,7 @@ func (s baseline) try(t *testing.T, n int, f fault) (write bool) {
 	connections += min(redials, int32(time.Since(began)/(500*time.Millisecond)))
 	injected := fmt.Sprintf("fault %q at request %d (%v %s)", f.name, hit.N, hit.Op, hit.Path)
 	if !mayDiffer {
-		assert.Equal(t, s.want, got, "result after %s: %s", injected, stderr)
+		assert.Equal(t, b.want, got, "result after %s: %s", injected, stderr)
 	}
 	assert.LessOrEqual(t, p.Connections.Load(), connections, "number of connections after %s: %s", injected, stderr)
 	return write

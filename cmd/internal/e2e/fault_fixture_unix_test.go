@@ -54,8 +54,8 @@ type faultCase struct {
 
 // isPlain reports whether the test case is a single short-lived command that needs no setup, has stable output
 // and runs on any kind of server.
-func (l faultCase) isPlain() bool {
-	return l.given+l.before+l.background+l.wrapper == "" && !l.service && l.varies == nil && !l.notOnKeeper
+func (c faultCase) isPlain() bool {
+	return c.given+c.before+c.background+c.wrapper == "" && !c.service && c.varies == nil && !c.notOnKeeper
 }
 
 // faultFixture runs each command in a separate chroot, through a proxy that injects network faults.

@@ -17,9 +17,9 @@ import (
 )
 
 // withFlags returns a copy of the case with additional flags.
-func (l faultCase) withFlags(flags string) faultCase {
-	l.text = flags + " " + l.text
-	return l
+func (c faultCase) withFlags(flags string) faultCase {
+	c.text = flags + " " + c.text
+	return c
 }
 
 func changesZnodes(op wire.Op) bool {

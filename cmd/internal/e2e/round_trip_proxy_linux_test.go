@@ -31,11 +31,11 @@ type roundTrip struct {
 	work        []byte // the request frames, excluding heartbeats
 }
 
-func (f roundTrip) String() string {
-	if f.connects {
-		return "connect" + fmt.Sprint(f.requests)
+func (r roundTrip) String() string {
+	if r.connects {
+		return "connect" + fmt.Sprint(r.requests)
 	}
-	return fmt.Sprint(f.requests)
+	return fmt.Sprint(r.requests)
 }
 
 // containsWrite returns a function that reports whether a round trip contains a write request with opcode op. For a

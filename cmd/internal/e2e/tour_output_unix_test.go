@@ -47,14 +47,14 @@ func newTourRunner(t *testing.T) tourRunner {
 	return u
 }
 
-func (u tourRunner) zooctl(args ...string) *exec.Cmd {
-	c := cmdtest.Command(u.home, args...)
-	c.Dir = u.home
+func (r tourRunner) zooctl(args ...string) *exec.Cmd {
+	c := cmdtest.Command(r.home, args...)
+	c.Dir = r.home
 	c.Env = append(c.Env, "ZOOCTL_CLUSTER=tour", "VISUAL=true", "ZOOCTL_PAGER=cat", "NO_COLOR=1")
 	return c
 }
 
-func (u tourRunner) command(t *testing.T, s stop, format string) *exec.Cmd {
+func (r tourRunner) command(t *testing.T, s stop, format string) *exec.Cmd {
 	words := slices.Concat(strings.Fields(s.name), []string{"-o", format}, s.args)
 	for i, word := range words {
 		switch word {
@@ -64,14 +64,14 @@ func (u tourRunner) command(t *testing.T, s stop, format string) *exec.Cmd {
 			ports := cmdtest.FreePorts(t, 3)
 			words[i] = fmt.Sprintf("%d,%d,%d", ports[0], ports[1], ports[2])
 		case "SERVERS":
-			out, _ := u.zooctl("cluster", "env").Output()
+			out, _ := r.zooctl("cluster", "env").Output()
 			words[i] = regexp.MustCompile(`127\.0\.0\.1:\d+`).FindString(string(out))
 		}
 	}
 	if spec.Has(s.command, spec.ShellOnly) {
 		words = []string{"shell", "-c", shell.Quote(words)}
 	}
-	return u.zooctl(words...)
+	return r.zooctl(words...)
 }
 
 // This test runs each command with JSON, YAML and text output. JSON and YAML must parse, and text must fit an 80-column

@@ -32,17 +32,17 @@ func NewOfflineExit() *OfflineExit {
 }
 
 // Watch starts monitoring the command's new session. Cancelling ctx has the same effect as Begin.
-func (d *OfflineExit) Watch(ctx context.Context, conn *ops.Conn) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.conn = conn
-	go d.closeIfUnreachable(ctx, conn) // runs until the session ends
+func (e *OfflineExit) Watch(ctx context.Context, conn *ops.Conn) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.conn = conn
+	go e.closeIfUnreachable(ctx, conn) // runs until the session ends
 }
 
-func (d *OfflineExit) closeIfUnreachable(ctx context.Context, conn *ops.Conn) {
+func (e *OfflineExit) closeIfUnreachable(ctx context.Context, conn *ops.Conn) {
 	select {
 	case <-ctx.Done():
-	case <-d.exitRequested:
+	case <-e.exitRequested:
 	case <-conn.Lost():
 		return
 	}
@@ -53,38 +53,38 @@ func (d *OfflineExit) closeIfUnreachable(ctx context.Context, conn *ops.Conn) {
 		case <-conn.Lost():
 			return
 		case <-ticker.C:
-			if !conn.Connected() && !d.needsSession() {
+			if !conn.Connected() && !e.needsSession() {
 				_ = conn.Close() // the servers will expire the session
 			}
 		}
 	}
 }
 
-func (d *OfflineExit) needsSession() bool {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.runningJobs > 0 || (d.outageEnded != nil && !isClosed(d.outageEnded))
+func (e *OfflineExit) needsSession() bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.runningJobs > 0 || (e.outageEnded != nil && !isClosed(e.outageEnded))
 }
 
 // OnJobStart records that a job is running, and returns the function to call when the job exits. It is meant
 // as the OnStart callback of a runner.Command.
-func (d *OfflineExit) OnJobStart() (onEnd func(interrupted bool, err error)) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.runningJobs++
-	return d.onJobExit
+func (e *OfflineExit) OnJobStart() (onEnd func(interrupted bool, err error)) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.runningJobs++
+	return e.onJobExit
 }
 
-func (d *OfflineExit) onJobExit(interrupted bool, err error) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.runningJobs--
+func (e *OfflineExit) onJobExit(interrupted bool, err error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.runningJobs--
 	switch {
 	case interrupted:
-		d.Begin()
-	case err == nil && d.conn != nil:
-		if changed := d.conn.Changed(); !d.conn.Connected() {
-			d.outageEnded = changed
+		e.Begin()
+	case err == nil && e.conn != nil:
+		if changed := e.conn.Changed(); !e.conn.Connected() {
+			e.outageEnded = changed
 		}
 	}
 }

@@ -36,14 +36,14 @@ func ExitForOutcome(o runner.Outcome) SignalExit {
 
 // Raise terminates this program with the signal. It returns only if no signal is set or the signal has no
 // effect.
-func (d SignalExit) Raise() {
-	if d.Signal == 0 {
+func (e SignalExit) Raise() {
+	if e.Signal == 0 {
 		return
 	}
-	if d.Group {
-		signalOwnGroup(d.Signal)
+	if e.Group {
+		signalOwnGroup(e.Signal)
 	}
-	ownprocess.Raise(d.Signal)
+	ownprocess.Raise(e.Signal)
 }
 
 // KillSelf kills this process immediately. Its watchdog processes then terminate its jobs and close its

@@ -28,13 +28,13 @@ type settings struct {
 	Warnings []string
 }
 
-// load parses ZooKeeper client settings from the fake environment variables and files in w. It loads each file whose
+// load parses ZooKeeper client settings from the fake environment variables and files in src. It loads each file whose
 // name starts with "from", such as "from1". Other files are read only if a setting refers to them.
-func (w sources) load() (s settings, err error) {
+func (src sources) load() (s settings, err error) {
 	l := javaconf.Loader{
-		Getenv: func(name string) string { return w["$"+name] },
+		Getenv: func(name string) string { return src["$"+name] },
 		Read: func(name string) (string, error) {
-			if text, found := w[name]; found {
+			if text, found := src[name]; found {
 				return text, nil
 			}
 			return "", fs.ErrNotExist
@@ -43,7 +43,7 @@ func (w sources) load() (s settings, err error) {
 	if err := l.AddEnvironment(javaconf.ClientFlags); err != nil {
 		return s, err
 	}
-	for _, name := range slices.Sorted(maps.Keys(w)) {
+	for _, name := range slices.Sorted(maps.Keys(src)) {
 		if !strings.HasPrefix(name, "from") {
 			continue
 		}
@@ -69,10 +69,10 @@ func (w sources) load() (s settings, err error) {
 	return s, err
 }
 
-func (w sources) mustLoad(t *testing.T) settings {
+func (src sources) mustLoad(t *testing.T) settings {
 	t.Helper()
-	s, err := w.load()
-	assert.NoError(t, err, "load %q", w)
+	s, err := src.load()
+	assert.NoError(t, err, "load %q", src)
 	return s
 }
 

@@ -34,8 +34,8 @@ const kcmIDBytes = 16
 // implementations.
 type kcmError int32
 
-func (code kcmError) Error() string {
-	return fmt.Sprint("the daemon answers with error ", int32(code))
+func (e kcmError) Error() string {
+	return fmt.Sprint("the daemon answers with error ", int32(e))
 }
 
 // kcm is a connection to a KCM daemon. It implements cacheCollection for the current user's ticket caches.

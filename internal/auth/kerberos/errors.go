@@ -87,9 +87,9 @@ func explainKRBError(r *krbError, client, service principal) *Error {
 
 // rejectsTGT reports whether the error is about the ticket-granting ticket presented, rather than the
 // ticket requested.
-func (r *krbError) rejectsTGT() bool {
-	return r.Code == errorcode.KDC_ERR_TGT_REVOKED || (r.Code >= errorcode.KRB_AP_ERR_BAD_INTEGRITY && r.Code <= errorcode.KRB_AP_ERR_NOKEY) ||
-		r.Code == errorcode.KRB_ERR_GENERIC
+func (e *krbError) rejectsTGT() bool {
+	return e.Code == errorcode.KDC_ERR_TGT_REVOKED || (e.Code >= errorcode.KRB_AP_ERR_BAD_INTEGRITY && e.Code <= errorcode.KRB_AP_ERR_NOKEY) ||
+		e.Code == errorcode.KRB_ERR_GENERIC
 }
 
 func unknownServiceError(names string) *Error {

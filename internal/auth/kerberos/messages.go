@@ -116,14 +116,14 @@ type krbError struct {
 	Hints        []byte              `asn1:"explicit,optional,tag:12"`
 }
 
-func (k messageType) encode(message any) ([]byte, error) {
+func (t messageType) encode(message any) ([]byte, error) {
 	data, err := asn1.Marshal(message)
-	return asn1tools.AddASNAppTag(data, int(k)), err
+	return asn1tools.AddASNAppTag(data, int(t)), err
 }
 
-func (k messageType) decode(data []byte, message any) error {
+func (t messageType) decode(data []byte, message any) error {
 	return recoverPanic(func() error {
-		_, err := asn1.UnmarshalWithParams(data, message, "application,explicit,tag:"+strconv.Itoa(int(k)))
+		_, err := asn1.UnmarshalWithParams(data, message, "application,explicit,tag:"+strconv.Itoa(int(t)))
 		return err
 	})
 }

@@ -154,53 +154,53 @@ type parserState struct {
 	pendingKey string   // key of a preceding "NAME =" line, whose opening brace may be on this line
 }
 
-func (at *parserState) parseLine(p profile, line string) error {
+func (s *parserState) parseLine(p profile, line string) error {
 	if line == "" || line[0] == '#' || line[0] == ';' {
 		return nil
 	}
-	empty := at.pendingKey
-	at.pendingKey = ""
+	empty := s.pendingKey
+	s.pendingKey = ""
 	switch {
 	case line[0] == '[':
 		section, _, closed := strings.Cut(line[1:], "]")
 		if !closed {
 			return errors.New("] is missing")
 		}
-		if len(at.openKeys) > 1 {
+		if len(s.openKeys) > 1 {
 			return errors.New("a section begins inside a block: } is missing")
 		}
-		at.openKeys = []string{section}
-	case len(at.openKeys) == 0: // kinit ignores text before the first section
+		s.openKeys = []string{section}
+	case len(s.openKeys) == 0: // kinit ignores text before the first section
 	case line[0] == '{' && empty != "":
-		at.openKeys = append(at.openKeys, empty)
+		s.openKeys = append(s.openKeys, empty)
 	case line[0] == '}':
-		if len(at.openKeys) == 1 {
+		if len(s.openKeys) == 1 {
 			return errors.New("unexpected } outside a block")
 		}
-		at.openKeys = at.openKeys[:len(at.openKeys)-1]
+		s.openKeys = s.openKeys[:len(s.openKeys)-1]
 	default:
-		return at.parseAssignment(p, line)
+		return s.parseAssignment(p, line)
 	}
 	return nil
 }
 
 // parseAssignment reads NAME = VALUE or NAME = {.
-func (at *parserState) parseAssignment(p profile, line string) error {
+func (s *parserState) parseAssignment(p profile, line string) error {
 	name, value, ok := strings.Cut(line, "=")
 	name = strings.TrimRight(name, " \t*")
 	if !ok || name == "" {
 		return errors.New("expected NAME = VALUE")
 	}
-	key := at.openKeys[len(at.openKeys)-1] + "\n" + name
+	key := s.openKeys[len(s.openKeys)-1] + "\n" + name
 	if len(key) > maxKeyBytes {
 		return errors.New("the setting name is too long or nested too deeply")
 	}
 	value = strings.TrimSpace(value)
 	switch {
 	case value == "":
-		at.pendingKey = key
+		s.pendingKey = key
 	case firstWord(value) == "{":
-		at.openKeys = append(at.openKeys, key)
+		s.openKeys = append(s.openKeys, key)
 	default:
 		p[key] = append(p[key], unquoted(value))
 	}

@@ -7,15 +7,15 @@ import (
 	"time"
 )
 
-// Shared passes tickets and keys from one session to the next, so that a new session needs no KDC. The zero
+// SharedCredentials passes tickets and keys from one session to the next, so that a new session needs no KDC. The zero
 // value is ready to use, and it is safe for concurrent use.
-type Shared struct {
+type SharedCredentials struct {
 	keytab LastKeytab
 	store  atomic.Pointer[ticketStore]
 }
 
 // NewClient is like [New], but the client shares the previous client's tickets if both log in alike.
-func (sh *Shared) NewClient(ctx context.Context, s Settings, warn func(string)) *Client {
+func (sh *SharedCredentials) NewClient(ctx context.Context, s Settings, warn func(string)) *Client {
 	c := New(s)
 	c.LastKeytab, c.Warn = &sh.keytab, warn
 	old := sh.store.Load()

@@ -33,7 +33,7 @@ func TestTicketRequestFinishesAfterItsCallerGivesUp(t *testing.T) {
 
 func TestNewSessionReusesTicketUntilItIsRefused(t *testing.T) {
 	r, s := startRealm(t)
-	var shared Shared
+	var shared SharedCredentials
 	require.Equal(t, aliceLogin, prepareLogin(t, shared.NewClient(t.Context(), s, nil), localServer), "first login")
 	r.Stop()
 	login := must.Get(shared.NewClient(t.Context(), s, nil).Prepare(t.Context(), localServer))(t)
@@ -45,7 +45,7 @@ func TestNewSessionReusesTicketUntilItIsRefused(t *testing.T) {
 func TestNewSessionFollowsKinitOfAnotherUser(t *testing.T) {
 	r, s := startRealm(t)
 	s.Keytab, s.Cache = "", r.Cache("carol")
-	var shared Shared
+	var shared SharedCredentials
 	assert.Contains(t, prepareLogin(t, shared.NewClient(t.Context(), s, nil), localServer), "carol@ZOO.TEST for", "first login")
 	r.Keytab("bob")
 	r.Kinit(s.Cache, "bob")

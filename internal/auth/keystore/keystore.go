@@ -120,8 +120,8 @@ func checkKeyMatchesCert(c *tls.Certificate) error {
 	return nil
 }
 
-// Trusted returns the certificates in a store as a pool.
-func Trusted(s Store) (*x509.CertPool, error) {
+// CertPool returns the certificates in a store as a pool.
+func CertPool(s Store) (*x509.CertPool, error) {
 	certs, err := Certificates(s)
 	if err != nil {
 		return nil, err

@@ -34,7 +34,7 @@ func TestTLSHandshakeSucceedsWithEveryKeyStoreFormat(t *testing.T) {
 	for _, key := range []string{"server.jks", "server.pem", "server.p12"} {
 		for _, trust := range []string{"trust.jks", "cert.pem", "trust.p12"} {
 			cert := must.Get(keystore.Key(readStore(t, key)))(t)
-			pool := must.Get(keystore.Trusted(readStore(t, trust)))(t)
+			pool := must.Get(keystore.CertPool(readStore(t, trust)))(t)
 			a, b := net.Pipe()
 			var wg sync.WaitGroup
 			wg.Go(func() {
@@ -86,7 +86,7 @@ func TestUnreadableKeyStoresAreRejectedWithoutRevealingPassword(t *testing.T) {
 		assert.True(t, strings.HasPrefix(err.Error(), want), "Key(%s): got %q, want the prefix %q", s.Name, err.Error(), want)
 		assert.NotContains(t, err.Error(), password, "Key(%s)", s.Name)
 	}
-	_, err := keystore.Trusted(readStore(t, "server.jks"))
+	_, err := keystore.CertPool(readStore(t, "server.jks"))
 	require.Error(t, err, "use a key store as a trust store")
 	assert.Equal(t, "server.jks: the file contains no certificate", err.Error(), "use a key store as a trust store: Error")
 	_, err = keystore.Key(keystore.Store{Name: "x", Type: "pkcs12", Data: jks.Data, Password: password})
@@ -106,7 +106,7 @@ func FuzzStores(f *testing.F) {
 		if err == nil {
 			assert.NotNil(t, c.Leaf, "certificate returned by Key")
 		}
-		pool, err := keystore.Trusted(s)
+		pool, err := keystore.CertPool(s)
 		if err == nil {
 			assert.NotNil(t, pool, "pool returned by Trusted")
 		}
@@ -122,7 +122,7 @@ func FuzzJKS(f *testing.F) {
 	f.Fuzz(func(t *testing.T, body []byte) {
 		s := keystore.Store{Name: "f.jks", Password: password, Data: withJKSChecksum(body)}
 		_, err1 := keystore.Key(s)
-		_, err2 := keystore.Trusted(s)
+		_, err2 := keystore.CertPool(s)
 		if err1 == nil && err2 == nil {
 			assert.GreaterOrEqual(t, len(body), 200, "size of a file that contains both a key and a certificate")
 		}

@@ -81,8 +81,8 @@ func (r *Rule) For(op wire.Op, pathPattern string) (*Rule, error) {
 	return Parse(r.actionText + " " + traffic.OpName(op) + " " + pathPattern)
 }
 
-// Lasting returns a copy of r whose fault lasts for d. The action of r must accept a duration.
-func (r *Rule) Lasting(d time.Duration) *Rule {
+// WithDuration returns a copy of r whose fault lasts for d. The action of r must accept a duration.
+func (r *Rule) WithDuration(d time.Duration) *Rule {
 	timed := *r
 	timed.Time, timed.actionText = d, fmt.Sprint(r.Action, " ", d)
 	timed.Text = timed.actionText + r.Text[len(r.actionText):]

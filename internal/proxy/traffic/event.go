@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Event is a [*Request], a [*Notification], a [*SessionChange], a [*Word] or a [*Gap].
+// Event is a [*Request], a [*Notification], a [*SessionChange], a [*FourLetterCommand] or a [*Gap].
 type Event interface{ Source() *Origin }
 
 // Origin records when an event completed, and on which connection.
@@ -126,8 +126,8 @@ type SessionChange struct {
 	Reason         string
 }
 
-// Word reports a four-letter command, such as "ruok". Refused is set if a read-only proxy rejected it.
-type Word struct {
+// FourLetterCommand reports a four-letter command, such as "ruok". Refused is set if a read-only proxy rejected it.
+type FourLetterCommand struct {
 	Origin
 
 	Word    string

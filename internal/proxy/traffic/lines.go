@@ -49,7 +49,7 @@ func Lines(event Event, size func(int) string) []Line {
 		} else if e.Reason != "" {
 			l.Details = []string{e.Reason}
 		}
-	case *Word:
+	case *FourLetterCommand:
 		l.Op, l.Details = "word", []string{e.Word}
 		if e.Refused {
 			l.Result = "refused"

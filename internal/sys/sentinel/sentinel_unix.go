@@ -120,7 +120,7 @@ func (s *Sentinel) wait(options int) (seen syscall.Signal, exited bool) {
 
 // HandleWaitStatus is like Poll for a caller that has already collected the sentinel's wait status.
 func (s *Sentinel) HandleWaitStatus(status syscall.WaitStatus) (seen syscall.Signal, exited bool) {
-	if by, stopped := StoppedBy(status); stopped {
+	if by, stopped := StopSignal(status); stopped {
 		_ = syscall.Kill(s.PID, syscall.SIGCONT) // signalling our own child cannot fail
 		return by, false
 	}
@@ -136,8 +136,8 @@ func (s *Sentinel) HandleWaitStatus(status syscall.WaitStatus) (seen syscall.Sig
 	return syscall.Signal(max(status.ExitStatus()-128, 0)), true
 }
 
-// StoppedBy returns the signal that has stopped a process. On macOS, status.Stopped is false for SIGSTOP.
-func StoppedBy(status syscall.WaitStatus) (s syscall.Signal, stopped bool) {
+// StopSignal returns the signal that has stopped a process. On macOS, status.Stopped is false for SIGSTOP.
+func StopSignal(status syscall.WaitStatus) (s syscall.Signal, stopped bool) {
 	return syscall.Signal(status >> 8 & 0xff), status&0xff == 0x7f
 }
 

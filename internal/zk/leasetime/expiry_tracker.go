@@ -29,96 +29,96 @@ type ExpiryTracker struct {
 
 // minRequestSpacing returns the minimum time between two entries of answeredRequests, which bounds its
 // length.
-func (k *ExpiryTracker) minRequestSpacing() time.Duration {
-	return min(k.timeout/200, 200*time.Millisecond)
+func (t *ExpiryTracker) minRequestSpacing() time.Duration {
+	return min(t.timeout/200, 200*time.Millisecond)
 }
 
 // RecordConnect records a successful connect request and the granted timeout. The first connect creates the session
 // and starts the leader's expiry timer.
-func (k *ExpiryTracker) RecordConnect(sent, timeout time.Duration) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.timeout == 0 {
-		k.followerBound, k.observerBound = sent, sent
+func (t *ExpiryTracker) RecordConnect(sent, timeout time.Duration) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.timeout == 0 {
+		t.followerBound, t.observerBound = sent, sent
 	}
-	k.timeout = timeout
+	t.timeout = timeout
 }
 
 // SetObservers records whether the ensemble has observers.
-func (k *ExpiryTracker) SetObservers(hasObservers bool) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	k.hasObservers, k.observersKnown = hasObservers, true
+func (t *ExpiryTracker) SetObservers(hasObservers bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.hasObservers, t.observersKnown = hasObservers, true
 }
 
 // Budget returns the lease timing for the session's timeout.
-func (k *ExpiryTracker) Budget() Budget {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	return k.budget()
+func (t *ExpiryTracker) Budget() Budget {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.budget()
 }
 
-func (k *ExpiryTracker) budget() Budget { return Budget{Timeout: k.timeout, Observers: k.hasObservers} }
+func (t *ExpiryTracker) budget() Budget { return Budget{Timeout: t.timeout, Observers: t.hasObservers} }
 
 // RecordReply records that the request sent at the given time was answered.
-func (k *ExpiryTracker) RecordReply(sent time.Duration) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	k.rememberRequest(sent)
+func (t *ExpiryTracker) RecordReply(sent time.Duration) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.rememberRequest(sent)
 }
 
 // RecordQuorumAck records that a quorum has acknowledged a write.
-func (k *ExpiryTracker) RecordQuorumAck(sent time.Duration) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	for _, at := range k.answeredRequests {
-		if at+k.reportDelay(false) > sent {
+func (t *ExpiryTracker) RecordQuorumAck(sent time.Duration) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, at := range t.answeredRequests {
+		if at+t.reportDelay(false) > sent {
 			break
 		}
-		k.followerBound = max(k.followerBound, at)
-		if at+k.reportDelay(true) <= sent {
-			k.observerBound = max(k.observerBound, at)
+		t.followerBound = max(t.followerBound, at)
+		if at+t.reportDelay(true) <= sent {
+			t.observerBound = max(t.observerBound, at)
 		}
 	}
-	k.rememberRequest(sent)
+	t.rememberRequest(sent)
 }
 
-func (k *ExpiryTracker) reportDelay(observers bool) time.Duration {
-	return Budget{Timeout: k.timeout, Observers: observers}.ReportDelay()
+func (t *ExpiryTracker) reportDelay(observers bool) time.Duration {
+	return Budget{Timeout: t.timeout, Observers: observers}.ReportDelay()
 }
 
 // rememberRequest records a send time, and drops old ones that no future write can use.
-func (k *ExpiryTracker) rememberRequest(sent time.Duration) {
-	if n := len(k.answeredRequests); n == 0 || sent >= k.answeredRequests[n-1]+k.minRequestSpacing() {
-		k.answeredRequests = append(k.answeredRequests, sent)
+func (t *ExpiryTracker) rememberRequest(sent time.Duration) {
+	if n := len(t.answeredRequests); n == 0 || sent >= t.answeredRequests[n-1]+t.minRequestSpacing() {
+		t.answeredRequests = append(t.answeredRequests, sent)
 	}
-	for len(k.answeredRequests) > 1 && k.answeredRequests[1]+k.reportDelay(true) <= sent {
-		k.answeredRequests = k.answeredRequests[1:]
+	for len(t.answeredRequests) > 1 && t.answeredRequests[1]+t.reportDelay(true) <= sent {
+		t.answeredRequests = t.answeredRequests[1:]
 	}
 }
 
 // EarliestTimeoutStart returns the earliest time at which the session timeout may have started.
-func (k *ExpiryTracker) EarliestTimeoutStart() time.Duration {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	return k.timeoutStart()
+func (t *ExpiryTracker) EarliestTimeoutStart() time.Duration {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.timeoutStart()
 }
 
-func (k *ExpiryTracker) timeoutStart() time.Duration {
-	if k.observersKnown && !k.hasObservers {
-		return k.followerBound
+func (t *ExpiryTracker) timeoutStart() time.Duration {
+	if t.observersKnown && !t.hasObservers {
+		return t.followerBound
 	}
-	return k.observerBound
+	return t.observerBound
 }
 
 // HasFullMargin reports whether the session is as far from expiry as is normal on healthy servers, and will
 // remain so while they stay healthy. A recent gap between replies already makes it false, because
 // EarliestTimeoutStart lags behind the replies and will later stop advancing for the length of that gap.
-func (k *ExpiryTracker) HasFullMargin(now time.Duration) bool {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	b := k.budget()
-	last := k.timeoutStart()
+func (t *ExpiryTracker) HasFullMargin(now time.Duration) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	b := t.budget()
+	last := t.timeoutStart()
 	// gap is the longest tolerated time between replies. The second term is for short timeouts, where a round
 	// trip or a busy machine can take longer than a heartbeat interval. The third is for very long timeouts,
 	// which have margin to spare, and where one late ping would otherwise make the result false for minutes.
@@ -126,7 +126,7 @@ func (k *ExpiryTracker) HasFullMargin(now time.Duration) bool {
 	if now-last > b.ReportDelay()+gap {
 		return false
 	}
-	for _, at := range k.answeredRequests {
+	for _, at := range t.answeredRequests {
 		if at-last > gap {
 			return false
 		}
@@ -138,13 +138,13 @@ func (k *ExpiryTracker) HasFullMargin(now time.Duration) bool {
 // NextHeartbeatAt returns when the next heartbeat write should be sent: the earliest time at which a write
 // would advance EarliestTimeoutStart by about one heartbeat interval, or past a gap in the replies. The
 // result is at most [Budget.MaxHeartbeatGap] after now.
-func (k *ExpiryTracker) NextHeartbeatAt(now time.Duration) time.Duration {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	b := k.budget()
-	since := k.timeoutStart()
+func (t *ExpiryTracker) NextHeartbeatAt(now time.Duration) time.Duration {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	b := t.budget()
+	since := t.timeoutStart()
 	next := since
-	for _, at := range k.answeredRequests {
+	for _, at := range t.answeredRequests {
 		if next > since && at > since+b.MaxHeartbeatGap() {
 			break
 		}

@@ -41,11 +41,11 @@ type RunResult struct {
 }
 
 // Reason returns a short description of the outcome.
-func (e RunResult) Reason() string {
-	if e.Status == RunFailed {
-		return "exit code " + strconv.Itoa(e.Code)
+func (r RunResult) Reason() string {
+	if r.Status == RunFailed {
+		return "exit code " + strconv.Itoa(r.Code)
 	}
-	return string(e.Status)
+	return string(r.Status)
 }
 
 // PastRun is one entry in a history. Its times use the servers' clock.

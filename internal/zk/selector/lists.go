@@ -54,7 +54,7 @@ func expandBraces(text string) (expanded []string) {
 // FromLists suggests corrections for unmatched patterns that look like a list of paths, such as
 // "/a,/b". It returns each possible meaning of each path: as written, rebased from the source tree at other
 // to the tree at root, and relative to root.
-func (t *Tally) FromLists(root, other string) (all []Misspelt) {
+func (t *Tally) FromLists(root, other string) (all []PatternSuggestion) {
 	for _, s := range t.patterns() {
 		members := splitPathList(s.text)
 		if s.matched.Load() || slices.Equal(members, []string{s.text}) {
@@ -69,7 +69,7 @@ func (t *Tally) FromLists(root, other string) (all []Misspelt) {
 		list := strings.Join(flags, " ")
 		for _, meant := range meanings {
 			if p, err := pattern.ParseSubtrees(meant); err == nil {
-				all = append(all, Misspelt{Flag: s.flag, Given: s.text, Meant: meant, List: list, Path: p})
+				all = append(all, PatternSuggestion{Flag: s.flag, Given: s.text, Meant: meant, List: list, Path: p})
 			}
 		}
 	}

@@ -135,9 +135,9 @@ func (t *Tally) ForBothTrees(patterns []string, root, other string) []string {
 	return both
 }
 
-// Misspelt pairs an unmatched pattern (Given) with the pattern that the user probably intended (Meant).
+// PatternSuggestion pairs an unmatched pattern (Given) with the pattern that the user probably intended (Meant).
 // Typically the user wrote it relative to the tree's root, as git and rsync would interpret it.
-type Misspelt struct {
+type PatternSuggestion struct {
 	Flag, Given, Meant string
 	List               string // if Given lists several paths: the flag repeated for each path, quoted for sh
 
@@ -146,14 +146,14 @@ type Misspelt struct {
 
 // FromRoot suggests a correction for each unmatched pattern. It strips a leading chroot if there is one, and
 // otherwise interprets the pattern relative to root.
-func (t *Tally) FromRoot(root, chroot string) (all []Misspelt) {
+func (t *Tally) FromRoot(root, chroot string) (all []PatternSuggestion) {
 	for _, s := range t.patterns() {
 		meant := pattern.JoinRoot(root, s.text)
 		if rest, ok := strings.CutPrefix(s.text, pattern.Escape(chroot)+"/"); ok && strings.HasPrefix("/"+rest, strings.TrimSuffix(pattern.Escape(root), "/")+"/") {
 			meant = "/" + rest
 		}
 		if p, err := pattern.ParseSubtrees(meant); err == nil && !s.matched.Load() {
-			all = append(all, Misspelt{Flag: s.flag, Given: s.text, Meant: meant, Path: p})
+			all = append(all, PatternSuggestion{Flag: s.flag, Given: s.text, Meant: meant, Path: p})
 		}
 	}
 	return all

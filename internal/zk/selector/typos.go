@@ -49,20 +49,20 @@ func (t *Tally) SeePath(znode string) {
 	}
 }
 
-func (n *patternComponent) observe(znode string) {
-	if n.matched || !n.isChildOfParent(znode) {
+func (c *patternComponent) observe(znode string) {
+	if c.matched || !c.isChildOfParent(znode) {
 		return
 	}
 	name := path.Base(znode)
-	n.matched = n.name.Match(name)
-	n.sawSimilarName = n.sawSimilarName || similar.Closest(n.text, []string{name}) != ""
+	c.matched = c.name.Match(name)
+	c.sawSimilarName = c.sawSimilarName || similar.Closest(c.text, []string{name}) != ""
 }
 
-func (n *patternComponent) isChildOfParent(znode string) bool {
-	if parts := n.parent.Parts; len(parts) > 0 && parts[len(parts)-1].AnyLevels() {
-		return n.parent.Match(znode) // a final "**" needs at least one level, which is the znode itself
+func (c *patternComponent) isChildOfParent(znode string) bool {
+	if parts := c.parent.Parts; len(parts) > 0 && parts[len(parts)-1].AnyLevels() {
+		return c.parent.Match(znode) // a final "**" needs at least one level, which is the znode itself
 	}
-	return n.parent.Match(path.Dir(znode))
+	return c.parent.Match(path.Dir(znode))
 }
 
 // looksLikeTypo reports whether a component of s matched no znode, although a znode in its position has a

@@ -11,7 +11,7 @@ const (
 	shared         lifetime = iota // the default: other code may keep using the session
 	ownedByProgram                 // set by OwnedByProgram
 	oneShot                        // set by OneShot
-	closeAfterRead                 // set by LastRead
+	closeAfterRead                 // set by CloseAfterRead
 )
 
 type lifetimeKey struct{}
@@ -37,8 +37,8 @@ func OwnedByProgram(ctx context.Context) context.Context { return withLifetime(c
 // IsOwnedByProgram reports whether [OwnedByProgram] is in effect.
 func IsOwnedByProgram(ctx context.Context) bool { return lifetimeOf(ctx) >= ownedByProgram }
 
-// Shared undoes [OwnedByProgram], for a wait on a session under which jobs may be running.
-func Shared(ctx context.Context) context.Context { return withLifetime(ctx, shared) }
+// SharedWithJobs undoes [OwnedByProgram], for a wait on a session under which jobs may be running.
+func SharedWithJobs(ctx context.Context) context.Context { return withLifetime(ctx, shared) }
 
 // OneShot marks the session as needed only for the work done with ctx. It has no effect without
 // [OwnedByProgram]. If the session is closed early or expires, the next request opens a new one, at most
@@ -48,9 +48,9 @@ func OneShot(ctx context.Context) context.Context { return withLifetime(ctx, one
 // IsOneShot reports whether [OneShot] is in effect.
 func IsOneShot(ctx context.Context) bool { return lifetimeOf(ctx) >= oneShot }
 
-// LastRead saves a round trip by pipelining the close of a one-shot session after the first read with ctx.
+// CloseAfterRead saves a round trip by pipelining the close of a one-shot session after the first read with ctx.
 // There is no equivalent for writes, because a server may reject the write and still execute the close.
-func LastRead(ctx context.Context) context.Context { return withLifetime(ctx, closeAfterRead) }
+func CloseAfterRead(ctx context.Context) context.Context { return withLifetime(ctx, closeAfterRead) }
 
-// IsLastRead reports whether [LastRead] is in effect.
-func IsLastRead(ctx context.Context) bool { return lifetimeOf(ctx) == closeAfterRead }
+// ClosesAfterRead reports whether [CloseAfterRead] is in effect.
+func ClosesAfterRead(ctx context.Context) bool { return lifetimeOf(ctx) == closeAfterRead }

@@ -24,7 +24,7 @@ type Link struct {
 
 // isCut reports whether frames are dropped in either direction. New connections are then impossible, because
 // the handshake needs both directions.
-func (f Link) isCut() bool { return f.Mute || f.Deaf }
+func (l Link) isCut() bool { return l.Mute || l.Deaf }
 
 // SetLinks replaces the faults of this node's links. It also applies to later connections and peers.
 func (n *Node) SetLinks(faults []Link) {

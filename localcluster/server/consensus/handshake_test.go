@@ -68,10 +68,10 @@ type cannedConn struct {
 	io.Reader
 }
 
-func (a cannedConn) Read(b []byte) (int, error)  { return a.Reader.Read(b) }
-func (a cannedConn) Write(b []byte) (int, error) { return len(b), nil }
-func (a cannedConn) SetDeadline(time.Time) error { return nil }
-func (a cannedConn) Close() error                { return nil }
+func (c cannedConn) Read(b []byte) (int, error)  { return c.Reader.Read(b) }
+func (c cannedConn) Write(b []byte) (int, error) { return len(b), nil }
+func (c cannedConn) SetDeadline(time.Time) error { return nil }
+func (c cannedConn) Close() error                { return nil }
 
 // FuzzHandshake checks that no input passes the handshake without the shared secret.
 func FuzzHandshake(f *testing.F) {

@@ -64,48 +64,48 @@ func formatPeerLine(id uint64, peer peerData) string {
 }
 
 // dataIDOf returns the data ID recorded for a member, or 0 if there is none.
-func (a *knownPeers) dataIDOf(m *member) uint64 {
+func (p *knownPeers) dataIDOf(m *member) uint64 {
 	if m == nil {
 		return 0
 	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if peer := a.byID[m.ID]; peer.addedIndex >= m.addedIndex { // the record can be newer than m while the log is being replayed
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if peer := p.byID[m.ID]; peer.addedIndex >= m.addedIndex { // the record can be newer than m while the log is being replayed
 		return peer.dataID
 	}
 	return 0
 }
 
 // record persists a member's data ID. It fails if the member previously had a different data ID.
-func (a *knownPeers) record(m *member, dataID uint64) error {
+func (p *knownPeers) record(m *member, dataID uint64) error {
 	if m == nil {
 		return nil // not a member yet
 	}
 	peer := peerData{m.addedIndex, dataID}
-	if known, err := a.lookUp(m.ID, peer, false); known || err != nil {
+	if known, err := p.lookUp(m.ID, peer, false); known || err != nil {
 		return err
 	}
-	f, err := os.OpenFile(a.file, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
+	f, err := os.OpenFile(p.file, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
 	if err != nil {
 		return err
 	}
 	_, err = f.WriteString("\n" + formatPeerLine(m.ID, peer) + "\n") // the first newline ends a truncated line
-	if err == nil && !a.noSync {
+	if err == nil && !p.noSync {
 		err = f.Sync()
 	}
 	if err = errors.Join(err, f.Close()); err != nil {
 		return err
 	}
-	_, err = a.lookUp(m.ID, peer, true) // another connection to the same peer may have raced with this call
+	_, err = p.lookUp(m.ID, peer, true) // another connection to the same peer may have raced with this call
 	return err
 }
 
 // lookUp reports whether a member is recorded with the given data ID, and fails if it is recorded with a
 // different one. If insert is set, an unknown member is added to the in-memory table.
-func (a *knownPeers) lookUp(id uint64, peer peerData, insert bool) (known bool, err error) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	switch old := a.byID[id]; {
+func (p *knownPeers) lookUp(id uint64, peer peerData, insert bool) (known bool, err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	switch old := p.byID[id]; {
 	case old.addedIndex < peer.addedIndex || old.dataID == 0:
 	case old.dataID == peer.dataID:
 		return true, nil
@@ -113,7 +113,7 @@ func (a *knownPeers) lookUp(id uint64, peer peerData, insert bool) (known bool, 
 		return false, &lostDataError{id, ErrLostData}
 	}
 	if insert {
-		a.byID[id] = peer
+		p.byID[id] = peer
 	}
 	return false, nil
 }

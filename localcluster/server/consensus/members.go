@@ -142,29 +142,29 @@ func appendMembers(b []byte, ms []member) []byte {
 }
 
 // membership decodes the output of [membership.append].
-func (r *decoder) membership() *membership {
-	return &membership{version: r.uint(), current: r.members(), next: r.members()}
+func (d *decoder) membership() *membership {
+	return &membership{version: d.uint(), current: d.members(), next: d.members()}
 }
 
-func (r *decoder) members() []member {
-	b := r.readBytes(4)
+func (d *decoder) members() []member {
+	b := d.readBytes(4)
 	if b == nil {
 		return nil
 	}
 	n := binary.LittleEndian.Uint32(b)
 	if n > maxMembers {
-		r.truncated = true
+		d.truncated = true
 		return nil
 	}
 	var ms []member
 	for range n {
-		m := member{Peer: Peer{ID: r.uint()}, addedIndex: r.uint()}
-		role := r.byte()
+		m := member{Peer: Peer{ID: d.uint()}, addedIndex: d.uint()}
+		role := d.byte()
 		m.Observer, m.removed = role != roleVoter, role == roleRemoved
-		m.Addr = string(r.bytes())
-		m.Election = string(r.bytes())
-		m.Client = string(r.bytes())
-		if r.truncated {
+		m.Addr = string(d.bytes())
+		m.Election = string(d.bytes())
+		m.Client = string(d.bytes())
+		if d.truncated {
 			return nil
 		}
 		ms = append(ms, m)

@@ -72,7 +72,7 @@ type replayedLog struct {
 }
 
 // replayRecord replays one record. It does not retain data.
-func (p *replayedLog) replayRecord(data []byte) error {
+func (l *replayedLog) replayRecord(data []byte) error {
 	r := decoder{b: data}
 	for len(r.b) > 0 && !r.truncated {
 		switch kind := r.byte(); kind {
@@ -80,7 +80,7 @@ func (p *replayedLog) replayRecord(data []byte) error {
 			term := r.uint()
 			vote := r.uint()
 			commit := r.uint()
-			p.hardState = &pb.HardState{Term: &term, Vote: &vote, Commit: &commit}
+			l.hardState = &pb.HardState{Term: &term, Vote: &vote, Commit: &commit}
 		case itemEntry:
 			index := r.uint()
 			term := r.uint()
@@ -89,7 +89,7 @@ func (p *replayedLog) replayRecord(data []byte) error {
 			if r.truncated {
 				break
 			}
-			if err := p.addEntry(e); err != nil {
+			if err := l.addEntry(e); err != nil {
 				return err
 			}
 		case itemSnapshotMark:
@@ -98,9 +98,9 @@ func (p *replayedLog) replayRecord(data []byte) error {
 			if m.members = r.membership(); err != nil || r.truncated {
 				return errors.Join(errors.New("cannot decode a snapshot marker in the log"), err)
 			}
-			p.addMark(m)
+			l.addMark(m)
 		case itemDataID:
-			p.dataID = r.uint()
+			l.dataID = r.uint()
 		default:
 			return fmt.Errorf("a log item has the unknown kind %d", kind)
 		}
@@ -113,10 +113,10 @@ func (p *replayedLog) replayRecord(data []byte) error {
 
 // addEntry appends an entry. If its index is already present, a new leader has overwritten the log from that
 // index on, so the old entry and all later entries are discarded.
-func (p *replayedLog) addEntry(e *pb.Entry) error {
-	n := len(p.entries)
+func (l *replayedLog) addEntry(e *pb.Entry) error {
+	n := len(l.entries)
 	if n > 0 {
-		first, last := p.entries[0].GetIndex(), p.entries[n-1].GetIndex()
+		first, last := l.entries[0].GetIndex(), l.entries[n-1].GetIndex()
 		switch {
 		case e.GetIndex() > last+1:
 			return fmt.Errorf("entry %d follows entry %d", e.GetIndex(), last)
@@ -126,54 +126,54 @@ func (p *replayedLog) addEntry(e *pb.Entry) error {
 			n = int(e.GetIndex() - first)
 		}
 	}
-	p.entries = append(p.entries[:n], e)
+	l.entries = append(l.entries[:n], e)
 	return nil
 }
 
 // addMark records a snapshot. Entries after the previous snapshot are kept, in case the new snapshot is
 // damaged.
-func (p *replayedLog) addMark(m snapshotMark) {
-	for _, old := range p.marks {
+func (l *replayedLog) addMark(m snapshotMark) {
+	for _, old := range l.marks {
 		if old.index == m.index {
 			return // each segment starts with a copy of the marks
 		}
 	}
-	p.marks = append(p.marks, m)
+	l.marks = append(l.marks, m)
 	if m.replacesLog {
-		p.entries = nil
+		l.entries = nil
 	}
-	if n := len(p.marks); n > 1 {
-		p.dropEntriesThrough(p.marks[n-2].index)
+	if n := len(l.marks); n > 1 {
+		l.dropEntriesThrough(l.marks[n-2].index)
 	}
 }
 
 // dropEntriesThrough drops the entries up to an index.
-func (p *replayedLog) dropEntriesThrough(index uint64) {
+func (l *replayedLog) dropEntriesThrough(index uint64) {
 	k := 0
-	for k < len(p.entries) && p.entries[k].GetIndex() <= index {
+	for k < len(l.entries) && l.entries[k].GetIndex() <= index {
 		k++
 	}
-	p.entries = p.entries[k:]
+	l.entries = l.entries[k:]
 }
 
 // toStorage validates the replayed entries that follow snapshot m and returns them as Raft's in-memory log.
-func (p *replayedLog) toStorage(m snapshotMark) (*storage, error) {
-	p.dropEntriesThrough(m.index)
+func (l *replayedLog) toStorage(m snapshotMark) (*storage, error) {
+	l.dropEntriesThrough(m.index)
 	last := m.index
-	if n := len(p.entries); n > 0 {
-		if first := p.entries[0].GetIndex(); first != m.index+1 {
+	if n := len(l.entries); n > 0 {
+		if first := l.entries[0].GetIndex(); first != m.index+1 {
 			return nil, fmt.Errorf("the log continues with entry %d after the snapshot at %d", first, m.index)
 		}
-		last = p.entries[n-1].GetIndex()
+		last = l.entries[n-1].GetIndex()
 	}
-	if p.hardState == nil {
+	if l.hardState == nil {
 		return nil, errors.New("the log has no term")
 	}
-	if commit := p.hardState.GetCommit(); commit > last {
+	if commit := l.hardState.GetCommit(); commit > last {
 		return nil, fmt.Errorf("the log ends at entry %d, but entry %d was committed", last, commit)
 	}
-	if p.hardState.GetCommit() < m.index {
-		p.hardState.Commit = &m.index // a snapshot holds committed entries only
+	if l.hardState.GetCommit() < m.index {
+		l.hardState.Commit = &m.index // a snapshot holds committed entries only
 	}
 	st := &storage{MemoryStorage: raft.NewMemoryStorage(), startSnapshot: m.meta(), conf: m.conf, members: m.members}
 	var err error
@@ -181,10 +181,10 @@ func (p *replayedLog) toStorage(m snapshotMark) (*storage, error) {
 		err = st.ApplySnapshot(&pb.Snapshot{Metadata: m.meta()})
 	}
 	if err == nil {
-		err = st.SetHardState(p.hardState)
+		err = st.SetHardState(l.hardState)
 	}
 	if err == nil {
-		err = st.Append(p.entries)
+		err = st.Append(l.entries)
 	}
 	return st, err
 }
@@ -196,37 +196,37 @@ type decoder struct {
 	truncated bool
 }
 
-func (r *decoder) readBytes(n int) []byte {
-	if n > len(r.b) {
-		r.truncated, r.b = true, nil
+func (d *decoder) readBytes(n int) []byte {
+	if n > len(d.b) {
+		d.truncated, d.b = true, nil
 		return nil
 	}
-	b := r.b[:n]
-	r.b = r.b[n:]
+	b := d.b[:n]
+	d.b = d.b[n:]
 	return b
 }
 
-func (r *decoder) byte() byte {
-	if b := r.readBytes(1); b != nil {
+func (d *decoder) byte() byte {
+	if b := d.readBytes(1); b != nil {
 		return b[0]
 	}
 	return 0
 }
 
-func (r *decoder) uint() uint64 {
-	if b := r.readBytes(8); b != nil {
+func (d *decoder) uint() uint64 {
+	if b := d.readBytes(8); b != nil {
 		return binary.LittleEndian.Uint64(b)
 	}
 	return 0
 }
 
 // bytes returns a copy of the next length-prefixed byte string.
-func (r *decoder) bytes() []byte {
-	b := r.readBytes(4)
+func (d *decoder) bytes() []byte {
+	b := d.readBytes(4)
 	if b == nil {
 		return nil
 	}
-	if b = r.readBytes(int(binary.LittleEndian.Uint32(b))); len(b) == 0 {
+	if b = d.readBytes(int(binary.LittleEndian.Uint32(b))); len(b) == 0 {
 		return nil
 	}
 	return append([]byte(nil), b...)

@@ -108,17 +108,17 @@ func (s *storage) trimWhenIdle(applied uint64) {
 // raftLogger passes warnings and errors of the Raft library to the node's log.
 type raftLogger struct{ logf func(string, ...any) }
 
-func (q raftLogger) Debug(...any)                {}
-func (q raftLogger) Debugf(string, ...any)       {}
-func (q raftLogger) Info(...any)                 {}
-func (q raftLogger) Infof(string, ...any)        {}
-func (q raftLogger) Warning(v ...any)            { q.logf("raft: %s", fmt.Sprint(v...)) }
-func (q raftLogger) Warningf(f string, v ...any) { q.logf("raft: "+f, v...) }
-func (q raftLogger) Error(v ...any)              { q.logf("raft: %s", fmt.Sprint(v...)) }
-func (q raftLogger) Errorf(f string, v ...any)   { q.logf("raft: "+f, v...) }
+func (l raftLogger) Debug(...any)                {}
+func (l raftLogger) Debugf(string, ...any)       {}
+func (l raftLogger) Info(...any)                 {}
+func (l raftLogger) Infof(string, ...any)        {}
+func (l raftLogger) Warning(v ...any)            { l.logf("raft: %s", fmt.Sprint(v...)) }
+func (l raftLogger) Warningf(f string, v ...any) { l.logf("raft: "+f, v...) }
+func (l raftLogger) Error(v ...any)              { l.logf("raft: %s", fmt.Sprint(v...)) }
+func (l raftLogger) Errorf(f string, v ...any)   { l.logf("raft: "+f, v...) }
 
 // The library calls Fatal and Panic when its state is inconsistent, so the process must not continue.
-func (q raftLogger) Fatal(v ...any)            { panic(fmt.Sprint(v...)) }
-func (q raftLogger) Fatalf(f string, v ...any) { panic(fmt.Sprintf(f, v...)) }
-func (q raftLogger) Panic(v ...any)            { panic(fmt.Sprint(v...)) }
-func (q raftLogger) Panicf(f string, v ...any) { panic(fmt.Sprintf(f, v...)) }
+func (l raftLogger) Fatal(v ...any)            { panic(fmt.Sprint(v...)) }
+func (l raftLogger) Fatalf(f string, v ...any) { panic(fmt.Sprintf(f, v...)) }
+func (l raftLogger) Panic(v ...any)            { panic(fmt.Sprint(v...)) }
+func (l raftLogger) Panicf(f string, v ...any) { panic(fmt.Sprintf(f, v...)) }

@@ -14,14 +14,14 @@ type StoredMembers struct {
 	Changed bool   // the membership has changed since bootstrap
 }
 
-// storedMembers returns the latest membership on disk. It searches the log, because st.members reflects only
+// storedMembers returns the latest membership on disk. It searches the log, because s.members reflects only
 // the snapshot.
-func (st *storage) storedMembers() StoredMembers {
-	first, _ := st.FirstIndex() // a log in memory never fails
-	last, _ := st.LastIndex()
+func (s *storage) storedMembers() StoredMembers {
+	first, _ := s.FirstIndex() // a log in memory never fails
+	last, _ := s.LastIndex()
 	var entries []*pb.Entry
 	if first <= last {
-		entries, _ = st.Entries(first, last+1, math.MaxUint64)
+		entries, _ = s.Entries(first, last+1, math.MaxUint64)
 	}
 	for _, e := range slices.Backward(entries) {
 		change := new(pb.ConfChangeV2)
@@ -33,5 +33,5 @@ func (st *storage) storedMembers() StoredMembers {
 			return StoredMembers{toPeers(ms), true}
 		}
 	}
-	return StoredMembers{toPeers(st.members.current), st.members.version > 1}
+	return StoredMembers{toPeers(s.members.current), s.members.version > 1}
 }

@@ -26,7 +26,7 @@ type Store struct {
 func Key(s Store) (tls.Certificate, error) { return keystore.Key(s.toInternal()) }
 
 // Trusted returns the certificates in a store as a pool.
-func Trusted(s Store) (*x509.CertPool, error) { return keystore.Trusted(s.toInternal()) }
+func Trusted(s Store) (*x509.CertPool, error) { return keystore.CertPool(s.toInternal()) }
 
 // Certificates returns the trusted certificates in a store.
 func Certificates(s Store) ([]*x509.Certificate, error) {

@@ -106,24 +106,24 @@ func (c *Clock) Next() (time.Time, bool) {
 // deadlineHeap is a min-heap of sessions, ordered by heapDeadline.
 type deadlineHeap []*entry
 
-func (q deadlineHeap) Len() int           { return len(q) }
-func (q deadlineHeap) Less(i, j int) bool { return q[i].heapDeadline.Before(q[j].heapDeadline) }
-func (q deadlineHeap) Swap(i, j int) {
-	q[i], q[j] = q[j], q[i]
-	q[i].heapIndex, q[j].heapIndex = i, j
+func (h deadlineHeap) Len() int           { return len(h) }
+func (h deadlineHeap) Less(i, j int) bool { return h[i].heapDeadline.Before(h[j].heapDeadline) }
+func (h deadlineHeap) Swap(i, j int) {
+	h[i], h[j] = h[j], h[i]
+	h[i].heapIndex, h[j].heapIndex = i, j
 }
 
-func (q *deadlineHeap) Push(x any) {
+func (h *deadlineHeap) Push(x any) {
 	e := x.(*entry)
-	e.heapIndex = len(*q)
-	*q = append(*q, e)
+	e.heapIndex = len(*h)
+	*h = append(*h, e)
 }
 
-func (q *deadlineHeap) Pop() any {
-	old := *q
+func (h *deadlineHeap) Pop() any {
+	old := *h
 	e := old[len(old)-1]
 	old[len(old)-1] = nil
-	*q = old[:len(old)-1]
+	*h = old[:len(old)-1]
 	e.heapIndex = -1
 	return e
 }

@@ -95,7 +95,7 @@ func (a *aclTable) set(id int32, key string, list []wire.ACL) {
 func (a *aclTable) addRef(id int32) { a.entries[id].refs++ }
 
 // String formats the ACL entries.
-func (e *Guard) String() string { return fmt.Sprint(e.list) }
+func (g *Guard) String() string { return fmt.Sprint(g.list) }
 
 // release removes a reference.
 func (a *aclTable) release(id int32) {
@@ -122,8 +122,8 @@ func (t *Tree) aclOf(n *Node) *Guard { return t.acls.entries[n.acl] }
 
 // Permits reports whether this ACL grants a client at least one of the permissions in perm. The who argument
 // contains the client's encoded [wire.Identities].
-func (e *Guard) Permits(perm wire.Perm, who []byte) bool {
-	if e.worldPerms&perm != 0 {
+func (g *Guard) Permits(perm wire.Perm, who []byte) bool {
+	if g.worldPerms&perm != 0 {
 		return true
 	}
 	var ids wire.Identities
@@ -135,7 +135,7 @@ func (e *Guard) Permits(perm wire.Perm, who []byte) bool {
 	if slices.ContainsFunc(ids, func(id wire.Identity) bool { return id.Scheme == superScheme }) {
 		return true
 	}
-	return slices.ContainsFunc(e.list, func(a wire.ACL) bool {
+	return slices.ContainsFunc(g.list, func(a wire.ACL) bool {
 		return a.Perms&perm != 0 && slices.ContainsFunc(ids, func(id wire.Identity) bool { return aclEntryMatches(a, id) })
 	})
 }

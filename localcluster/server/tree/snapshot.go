@@ -165,33 +165,33 @@ type recordWriter struct {
 
 // yieldPeriodically calls yield after each chunk, so that the caller can release the tree lock. Holding the
 // lock for longer would block the Raft loop, which applies writes and also sends the leader's heartbeats.
-func (o *recordWriter) yieldPeriodically(yield func()) {
-	if o.nodes >= chunkSize || o.bytes >= chunkBytes {
-		o.nodes, o.bytes = 0, 0
+func (w *recordWriter) yieldPeriodically(yield func()) {
+	if w.nodes >= chunkSize || w.bytes >= chunkBytes {
+		w.nodes, w.bytes = 0, 0
 		yield()
 	}
 }
 
-func (o *recordWriter) begin(kind byte) { o.b = append(o.b[:0], 0, 0, 0, 0, kind) }
+func (w *recordWriter) begin(kind byte) { w.b = append(w.b[:0], 0, 0, 0, 0, kind) }
 
-func (o *recordWriter) end() {
-	wire.PutLength(o.b, 0)
-	o.crc = crc32.Update(o.crc, castagnoli(), o.b)
-	if o.err == nil {
-		_, o.err = o.w.Write(o.b)
+func (w *recordWriter) end() {
+	wire.PutLength(w.b, 0)
+	w.crc = crc32.Update(w.crc, castagnoli(), w.b)
+	if w.err == nil {
+		_, w.err = w.w.Write(w.b)
 	}
 }
 
-func (o *recordWriter) writeNode(s savedNode) {
-	o.begin(recNode)
-	o.b = wire.AppendInt32(wire.AppendBytes(wire.AppendString(o.b, s.path), s.data), s.acl)
+func (w *recordWriter) writeNode(s savedNode) {
+	w.begin(recNode)
+	w.b = wire.AppendInt32(wire.AppendBytes(wire.AppendString(w.b, s.path), s.data), s.acl)
 	for _, v := range [...]int64{s.czxid, s.mzxid, s.pzxid, s.ctime, s.mtime, s.owner} {
-		o.b = wire.AppendInt64(o.b, v)
+		w.b = wire.AppendInt64(w.b, v)
 	}
 	for _, v := range [...]int32{s.version, s.aversion, s.childrenCreated} {
-		o.b = wire.AppendInt32(o.b, v)
+		w.b = wire.AppendInt32(w.b, v)
 	}
-	o.end()
-	o.nodes++
-	o.bytes += len(o.b)
+	w.end()
+	w.nodes++
+	w.bytes += len(w.b)
 }

@@ -94,31 +94,31 @@ type collisionChecker struct {
 }
 
 // check fails if any element of name collides with an existing name.
-func (a *collisionChecker) check(name string) error {
+func (c *collisionChecker) check(name string) error {
 	dir, base := path.Dir(name), path.Base(name)
 	if name == dir {
 		return nil
 	}
-	if err := a.check(dir); err != nil {
+	if err := c.check(dir); err != nil {
 		return err
 	}
-	known, listed := a.namesByDir[dir][foldCase(base)], a.namesByDir[dir] != nil
+	known, listed := c.namesByDir[dir][foldCase(base)], c.namesByDir[dir] != nil
 	if known == base {
 		return nil
 	}
-	_, statErr := a.Target.Lstat(name)
+	_, statErr := c.Target.Lstat(name)
 	if listed && known == "" && statErr != nil {
 		return nil
 	}
-	entries, err := a.ReadDir(dir) // refresh the cache; another process may have changed the directory
+	entries, err := c.ReadDir(dir) // refresh the cache; another process may have changed the directory
 	if err != nil {
 		return nil //nolint:nilerr // the operation that follows reports an unusable directory
 	}
-	a.namesByDir[dir] = make(map[string]string, len(entries))
+	c.namesByDir[dir] = make(map[string]string, len(entries))
 	for _, e := range entries {
-		a.namesByDir[dir][foldCase(e.Name())] = e.Name()
+		c.namesByDir[dir][foldCase(e.Name())] = e.Name()
 	}
-	switch known = a.namesByDir[dir][foldCase(base)]; {
+	switch known = c.namesByDir[dir][foldCase(base)]; {
 	case known != "" && known != base:
 		return &NameCollisionError{path.Join(dir, known)}
 	case known == "" && statErr == nil:
@@ -127,52 +127,52 @@ func (a *collisionChecker) check(name string) error {
 	return nil
 }
 
-func (a *collisionChecker) create(name string, write func() error) error {
-	err := a.check(name)
+func (c *collisionChecker) create(name string, write func() error) error {
+	err := c.check(name)
 	if err == nil {
 		err = write()
 	}
-	if names := a.namesByDir[path.Dir(name)]; err == nil && names != nil {
+	if names := c.namesByDir[path.Dir(name)]; err == nil && names != nil {
 		names[foldCase(path.Base(name))] = path.Base(name)
 	}
 	return err
 }
 
-func (a *collisionChecker) remove(name string, remove func(string) error) error {
-	if err := a.check(name); err != nil {
+func (c *collisionChecker) remove(name string, remove func(string) error) error {
+	if err := c.check(name); err != nil {
 		return errors.Join(fs.ErrNotExist, err)
 	}
-	delete(a.namesByDir[path.Dir(name)], foldCase(path.Base(name)))
-	if a.namesByDir[name] != nil {
-		maps.DeleteFunc(a.namesByDir, func(dir string, _ map[string]string) bool { return strings.HasPrefix(dir+"/", name+"/") })
+	delete(c.namesByDir[path.Dir(name)], foldCase(path.Base(name)))
+	if c.namesByDir[name] != nil {
+		maps.DeleteFunc(c.namesByDir, func(dir string, _ map[string]string) bool { return strings.HasPrefix(dir+"/", name+"/") })
 	}
 	return remove(name)
 }
 
-func (a *collisionChecker) Lstat(name string) (fs.FileInfo, error) {
-	if err := a.check(name); err != nil {
+func (c *collisionChecker) Lstat(name string) (fs.FileInfo, error) {
+	if err := c.check(name); err != nil {
 		return nil, err
 	}
-	return a.Target.Lstat(name)
+	return c.Target.Lstat(name)
 }
 
-func (a *collisionChecker) Mkdir(name string) error {
-	return a.create(name, func() error { return a.Target.Mkdir(name) })
+func (c *collisionChecker) Mkdir(name string) error {
+	return c.create(name, func() error { return c.Target.Mkdir(name) })
 }
 
-func (a *collisionChecker) Create(name string, data []byte) error {
-	return a.create(name, func() error { return a.Target.Create(name, data) })
+func (c *collisionChecker) Create(name string, data []byte) error {
+	return c.create(name, func() error { return c.Target.Create(name, data) })
 }
 
-func (a *collisionChecker) Replace(name string, data []byte, mode fs.FileMode) error {
-	return a.create(name, func() error { return a.Target.Replace(name, data, mode) })
+func (c *collisionChecker) Replace(name string, data []byte, mode fs.FileMode) error {
+	return c.create(name, func() error { return c.Target.Replace(name, data, mode) })
 }
 
-func (a *collisionChecker) Remove(name string) error    { return a.remove(name, a.Target.Remove) }
-func (a *collisionChecker) RemoveAll(name string) error { return a.remove(name, a.Target.RemoveAll) }
+func (c *collisionChecker) Remove(name string) error    { return c.remove(name, c.Target.Remove) }
+func (c *collisionChecker) RemoveAll(name string) error { return c.remove(name, c.Target.RemoveAll) }
 
-func (a *collisionChecker) Rename(from, to string) error {
-	return a.create(to, func() error {
-		return a.remove(from, func(string) error { return a.Target.Rename(from, to) })
+func (c *collisionChecker) Rename(from, to string) error {
+	return c.create(to, func() error {
+		return c.remove(from, func(string) error { return c.Target.Rename(from, to) })
 	})
 }

@@ -40,16 +40,16 @@ type Target interface {
 	RemoveAll(name string) error
 }
 
-// Dirs opens the directories of a [Disk]. Each result is valid until the next call.
-type Dirs interface {
+// DirOpener opens the directories of a [Disk]. Each result is valid until the next call.
+type DirOpener interface {
 	Dir(name string) (*os.Root, error)
 	Parent(name string) (dir *os.Root, base string, err error)
 }
 
 // Disk is a [Target] backed by the file system.
-type Disk struct{ Dirs Dirs }
+type Disk struct{ Dirs DirOpener }
 
-// parent wraps Dirs.Parent. On Windows it checks the name length itself, because the system's errors do not
+// parent wraps DirOpener.Parent. On Windows it checks the name length itself, because the system's errors do not
 // identify that cause.
 func (d Disk) parent(name string) (dir *os.Root, base string, err error) {
 	tooLong := func(part string) bool { return len(utf16.Encode([]rune(part))) > MaxNameLength }

@@ -72,64 +72,64 @@ type flattener struct {
 	memoryUsed int
 }
 
-func (l *flattener) nextToken() (json.Token, bool) {
-	from := l.in.InputOffset()
-	token, err := l.in.Token()
+func (f *flattener) nextToken() (json.Token, bool) {
+	from := f.in.InputOffset()
+	token, err := f.in.Token()
 	if s, ok := token.(string); ok && strings.ContainsRune(s, utf8.RuneError) {
 		// The decoder replaces an unpaired surrogate escape with U+FFFD, so different strings could compare
 		// as equal. Reject the string if its source may contain such an escape.
-		raw := bytes.ToLower(l.data[from:l.in.InputOffset()])
+		raw := bytes.ToLower(f.data[from:f.in.InputOffset()])
 		return token, !bytes.Contains(raw, []byte(`\ud`))
 	}
 	return token, err == nil
 }
 
-func (l *flattener) readValue(path string, depth int) bool {
-	l.memoryUsed += fieldOverheadBytes + len(path)
-	token, ok := l.nextToken()
-	if !ok || depth > maxDepth || l.memoryUsed > maxBytes {
+func (f *flattener) readValue(path string, depth int) bool {
+	f.memoryUsed += fieldOverheadBytes + len(path)
+	token, ok := f.nextToken()
+	if !ok || depth > maxDepth || f.memoryUsed > maxBytes {
 		return false
 	}
 	switch token {
 	case json.Delim('{'):
-		ok = l.readObject(path, depth)
+		ok = f.readObject(path, depth)
 	case json.Delim('['):
-		ok = l.readArray(path, depth)
+		ok = f.readArray(path, depth)
 	default:
-		l.fields[path] = EncodeScalar(token)
+		f.fields[path] = EncodeScalar(token)
 		return true
 	}
 	if ok {
-		_, ok = l.nextToken() // the closing bracket
+		_, ok = f.nextToken() // the closing bracket
 	}
 	return ok
 }
 
-func (l *flattener) readObject(path string, depth int) bool {
-	if !l.in.More() {
-		l.fields[cmp.Or(path, ".")] = "{}"
+func (f *flattener) readObject(path string, depth int) bool {
+	if !f.in.More() {
+		f.fields[cmp.Or(path, ".")] = "{}"
 	}
 	seen := make(map[string]bool)
-	for l.in.More() {
-		token, ok := l.nextToken()
+	for f.in.More() {
+		token, ok := f.nextToken()
 		name, _ := token.(string)
 		if !ok || seen[name] { // parsers disagree on the value of a repeated name
 			return false
 		}
 		seen[name] = true
-		if !l.readValue(path+fieldSelector(name), depth+1) {
+		if !f.readValue(path+fieldSelector(name), depth+1) {
 			return false
 		}
 	}
 	return true
 }
 
-func (l *flattener) readArray(path string, depth int) bool {
-	if !l.in.More() {
-		l.fields[cmp.Or(path, ".")] = "[]"
+func (f *flattener) readArray(path string, depth int) bool {
+	if !f.in.More() {
+		f.fields[cmp.Or(path, ".")] = "[]"
 	}
-	for i := 0; l.in.More(); i++ {
-		if !l.readValue(path+"["+strconv.Itoa(i)+"]", depth+1) {
+	for i := 0; f.in.More(); i++ {
+		if !f.readValue(path+"["+strconv.Itoa(i)+"]", depth+1) {
 			return false
 		}
 	}

@@ -42,13 +42,13 @@ func streamOf(conn net.Conn) io.ReadWriter {
 	return s
 }
 
-// trySyscall performs the read or write and stores the result in t. It returns false if the socket is not
+// trySyscall performs the read or write and stores the result in s. It returns false if the socket is not
 // ready.
-func (t *syscallState) trySyscall(fd uintptr) bool {
+func (s *syscallState) trySyscall(fd uintptr) bool {
 	for {
-		n, _, errno := syscall.RawSyscall(t.syscallNumber, fd, uintptr(unsafe.Pointer(&t.buf[0])), uintptr(len(t.buf))) //nolint:gosec // as package syscall does
+		n, _, errno := syscall.RawSyscall(s.syscallNumber, fd, uintptr(unsafe.Pointer(&s.buf[0])), uintptr(len(s.buf))) //nolint:gosec // as package syscall does
 		if errno != syscall.EINTR {
-			t.transferred, t.errno = int(n), errno //nolint:gosec // at most len(buf), unless errno is set
+			s.transferred, s.errno = int(n), errno //nolint:gosec // at most len(buf), unless errno is set
 			return errno != syscall.EAGAIN
 		}
 	}
@@ -56,19 +56,19 @@ func (t *syscallState) trySyscall(fd uintptr) bool {
 
 // run performs one read or write with buf, which must not be empty. whenReady is the RawConn's Read or Write
 // method.
-func (t *syscallState) run(whenReady func(func(uintptr) bool) error, buf []byte) (int, error) {
-	t.buf = buf
-	err := whenReady(t.attempt)
-	t.buf = nil
+func (s *syscallState) run(whenReady func(func(uintptr) bool) error, buf []byte) (int, error) {
+	s.buf = buf
+	err := whenReady(s.attempt)
+	s.buf = nil
 	switch {
 	case err != nil:
 		return 0, err
-	case t.errno != 0:
-		return 0, t.errno
-	case t.transferred == 0:
+	case s.errno != 0:
+		return 0, s.errno
+	case s.transferred == 0:
 		return 0, io.EOF
 	}
-	return t.transferred, nil
+	return s.transferred, nil
 }
 
 func (s *socket) Read(buf []byte) (int, error) {

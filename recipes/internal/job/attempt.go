@@ -81,16 +81,16 @@ func TimedOut(limit time.Duration) Result {
 }
 
 // Run runs the command, and terminates it if ctx is done.
-func (t Attempt) Run(ctx context.Context) Result {
-	cmd := t.Command
-	if t.Item != nil {
+func (a Attempt) Run(ctx context.Context) Result {
+	cmd := a.Command
+	if a.Item != nil {
 		var err error
-		if cmd, err = cmd.WithItem(*t.Item, t.Placeholder); err != nil {
+		if cmd, err = cmd.WithItem(*a.Item, a.Placeholder); err != nil {
 			return Result{Verdict: BadInput, Code: CodeBadInput, Why: err.Error()}
 		}
 	}
-	cmd.Env = t.environment(cmd.Env)
-	if t.NoStdin {
+	cmd.Env = a.environment(cmd.Env)
+	if a.NoStdin {
 		cmd.Stdin = nil
 	}
 	running, stop := context.WithCancelCause(ctx) // stops the command on a print error, since it gets no SIGPIPE
@@ -98,14 +98,14 @@ func (t Attempt) Run(ctx context.Context) Result {
 	finish := func() error { return nil }
 	printing, abandon := context.WithCancelCause(context.WithoutCancel(ctx)) // output in the Backlog outlives ctx
 	defer context.AfterFunc(ctx, func() { abandon(context.Cause(ctx)) })()
-	if t.Output != nil {
-		p := t.Output.newPrinter(printing, t.Label, stop)
+	if a.Output != nil {
+		p := a.Output.newPrinter(printing, a.Label, stop)
 		cmd.Stdout, cmd.Stderr, finish = &p.stdout, &p.stderr, p.finish
 	}
-	if t.Limit > 0 && t.Backlog != nil {
-		finish = t.limitPrinting(printing, &cmd, finish)
+	if a.Limit > 0 && a.Backlog != nil {
+		finish = a.limitPrinting(printing, &cmd, finish)
 	}
-	r := t.execute(running, cmd)
+	r := a.execute(running, cmd)
 	switch err := finish(); {
 	case err == nil, r.Verdict == LeaseLost:
 		return r
@@ -125,22 +125,22 @@ func printError(err error) error {
 }
 
 // limitPrinting sends the output that this process copies for cmd through a writeQueue. It returns a version of
-// finish that waits only until t.Limit, and then leaves the rest to t.Backlog.
-func (t Attempt) limitPrinting(printing context.Context, cmd *runner.Command, finish func() error) func() error {
-	q := &writeQueue{deadline: time.Now().Add(t.Limit)}
+// finish that waits only until a.Limit, and then leaves the rest to a.Backlog.
+func (a Attempt) limitPrinting(printing context.Context, cmd *runner.Command, finish func() error) func() error {
+	q := &writeQueue{deadline: time.Now().Add(a.Limit)}
 	switch {
-	case t.Output != nil:
+	case a.Output != nil:
 		cmd.Stdout = queuedWriter{q, cmd.Stdout}
-	case t.Messages == nil || cmd.Stderr == nil:
+	case a.Messages == nil || cmd.Stderr == nil:
 		return finish // the command prints its output itself
 	}
 	cmd.Stderr = queuedWriter{q, cmd.Stderr}
 	cmd.OnStart = func() func(bool, error) {
-		q.deadline = time.Now().Add(t.Limit) // waiting for a process does not count
-		if t.Command.OnStart == nil {
+		q.deadline = time.Now().Add(a.Limit) // waiting for a process does not count
+		if a.Command.OnStart == nil {
 			return func(bool, error) {}
 		}
-		return t.Command.OnStart()
+		return a.Command.OnStart()
 	}
 	return func() error {
 		var err error
@@ -148,7 +148,7 @@ func (t Attempt) limitPrinting(printing context.Context, cmd *runner.Command, fi
 		if isClosedWithin(printed, max(time.Until(q.deadline), minPrintWait)) {
 			return err
 		}
-		t.Backlog.add(func() error {
+		a.Backlog.add(func() error {
 			if <-printed; printing.Err() != nil {
 				return nil // the attempt was canceled, which must not stop the worker
 			}
@@ -158,28 +158,28 @@ func (t Attempt) limitPrinting(printing context.Context, cmd *runner.Command, fi
 	}
 }
 
-// execute runs cmd and classifies its outcome. cmd is t.Command with the item and the environment already
+// execute runs cmd and classifies its outcome. cmd is a.Command with the item and the environment already
 // applied.
-func (t Attempt) execute(ctx context.Context, cmd runner.Command) Result {
-	if t.Result != nil {
-		cmd.Stdout = t.Result
+func (a Attempt) execute(ctx context.Context, cmd runner.Command) Result {
+	if a.Result != nil {
+		cmd.Stdout = a.Result
 	}
-	if t.Messages != nil && cmd.Stderr != nil {
-		cmd.Stderr = io.MultiWriter(cmd.Stderr, t.Messages)
-	} else if t.Messages != nil {
-		cmd.Stderr = t.Messages
+	if a.Messages != nil && cmd.Stderr != nil {
+		cmd.Stderr = io.MultiWriter(cmd.Stderr, a.Messages)
+	} else if a.Messages != nil {
+		cmd.Stderr = a.Messages
 	}
 	stop, began := stopDetectorOf(ctx), time.Now()
 	stop.ensureSentinel()
-	out, err := t.runThrottled(ctx, cmd)
+	out, err := a.runThrottled(ctx, cmd)
 	switch {
 	case out.Lost, errors.Is(err, runner.ErrNoLease):
 		return Result{Verdict: LeaseLost, Code: max(out.Code, 1), Why: "the session was lost while the command ran", NoStart: errors.Is(err, runner.ErrNoLease)}
 	case errors.Is(err, errTimeout):
-		return TimedOut(t.Limit)
+		return TimedOut(a.Limit)
 	case err != nil && ctx.Err() != nil:
 		return Result{Verdict: Cancelled, Code: max(out.Code, 1), Why: err.Error()}
-	case errors.Is(err, syscall.E2BIG) && t.Item != nil: // the item is too large for exec; as a WorkerFault, it would stop every worker in turn
+	case errors.Is(err, syscall.E2BIG) && a.Item != nil: // the item is too large for exec; as a WorkerFault, it would stop every worker in turn
 		return Result{Verdict: Failed, Code: codeCannotRun, Why: err.Error()}
 	case errors.Is(err, runner.ErrNotFound):
 		return Result{Verdict: WorkerFault, Code: codeNotFound, Why: err.Error(), Err: err}
@@ -189,7 +189,7 @@ func (t Attempt) execute(ctx context.Context, cmd runner.Command) Result {
 		return Result{Verdict: Done, Ran: true}
 	case out.Code != CodeRetryLater && stop.wasInterrupted(ctx, out, time.Since(began)):
 		return Result{Verdict: Interrupted, Code: out.Code, Why: "the command was stopped together with the worker"}
-	case VerdictOf(out.Code) == Failed && (pipe.ReaderIsGone(cmd.Stdout) || pipe.ReaderIsGone(t.Command.Stderr)):
+	case VerdictOf(out.Code) == Failed && (pipe.ReaderIsGone(cmd.Stdout) || pipe.ReaderIsGone(a.Command.Stderr)):
 		return Result{Verdict: WorkerFault, Code: out.Code, Why: errNoReader.Error(), Err: errNoReader}
 	case out.Signal != 0:
 		return Result{Verdict: Failed, Ran: true, Code: out.Code, Why: "the command was ended by signal: " + out.Signal.String()}
@@ -199,25 +199,25 @@ func (t Attempt) execute(ctx context.Context, cmd runner.Command) Result {
 
 // environment returns a copy of env with the attempt's variables added. env is shared between concurrent
 // attempts and must not be modified.
-func (t Attempt) environment(env []string) []string {
+func (a Attempt) environment(env []string) []string {
 	if env == nil {
 		env = os.Environ()
 	}
-	if len(t.FenceNodes) > 0 {
-		env = lockenv.Add(env, t.FenceNodes...)
+	if len(a.FenceNodes) > 0 {
+		env = lockenv.Add(env, a.FenceNodes...)
 	}
-	env = slices.Concat(env, t.Env)
-	if t.Number > 0 {
-		env = append(env, EnvTry+"="+strconv.Itoa(t.Number))
+	env = slices.Concat(env, a.Env)
+	if a.Number > 0 {
+		env = append(env, EnvTry+"="+strconv.Itoa(a.Number))
 	}
-	if t.Slot > 0 {
-		env = append(env, EnvSlot+"="+strconv.Itoa(t.Slot))
+	if a.Slot > 0 {
+		env = append(env, EnvSlot+"="+strconv.Itoa(a.Slot))
 	}
-	if t.Lock.Path != "" {
-		env = append(env, recipes.EnvLockPath+"="+t.Lock.Path)
+	if a.Lock.Path != "" {
+		env = append(env, recipes.EnvLockPath+"="+a.Lock.Path)
 	}
-	if t.Lock.Node != "" {
-		env = append(env, recipes.EnvLockNode+"="+t.Lock.Node, recipes.EnvFence+"="+strconv.FormatInt(t.Lock.Fence, 10))
+	if a.Lock.Node != "" {
+		env = append(env, recipes.EnvLockNode+"="+a.Lock.Node, recipes.EnvFence+"="+strconv.FormatInt(a.Lock.Fence, 10))
 	}
 	return env
 }

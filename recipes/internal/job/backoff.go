@@ -13,11 +13,11 @@ type Backoff struct {
 
 // DelayAfter returns the delay after the nth attempt. Jitter shortens it by up to 25%, so that work that failed
 // together is not retried together.
-func (p Backoff) DelayAfter(n int) time.Duration {
-	d := p.First
-	for ; n > 1 && d < p.Longest; n-- {
+func (b Backoff) DelayAfter(n int) time.Duration {
+	d := b.First
+	for ; n > 1 && d < b.Longest; n-- {
 		d *= 2
 	}
-	d = min(d, max(p.Longest, p.First))
+	d = min(d, max(b.Longest, b.First))
 	return d - rand.N(d/4+1)
 }

@@ -42,18 +42,18 @@ var globalLimiter processLimiter
 // runThrottled runs the attempt's command with its timeout. If the command processes an item and hits the OS
 // process limit, it waits and starts again. The wait counts neither as an attempt nor towards the timeout.
 // It ends with [ErrNoProcesses] when the worker has to step aside.
-func (t Attempt) runThrottled(ctx context.Context, cmd runner.Command) (runner.Outcome, error) {
+func (a Attempt) runThrottled(ctx context.Context, cmd runner.Command) (runner.Outcome, error) {
 	once := func() (runner.Outcome, error) {
-		limited, cancel := await.WithOptionalTimeout(ctx, t.Limit, errTimeout)
+		limited, cancel := await.WithOptionalTimeout(ctx, a.Limit, errTimeout)
 		defer cancel()
-		return runner.Run(limited, cmd, t.Lease)
+		return runner.Run(limited, cmd, a.Lease)
 	}
-	if t.Item == nil {
+	if a.Item == nil {
 		return once()
 	}
 	var lost <-chan struct{}
-	if t.Lease != nil {
-		lost = t.Lease.Lost()
+	if a.Lease != nil {
+		lost = a.Lease.Lost()
 	}
 	for isRetry := false; ; isRetry = true {
 		if err := globalLimiter.acquire(ctx, lost, isRetry); err != nil {
@@ -64,7 +64,7 @@ func (t Attempt) runThrottled(ctx context.Context, cmd runner.Command) (runner.O
 		if globalLimiter.release(hitLimit); !hitLimit {
 			return out, err
 		}
-		if held, ok := t.Lease.(*lease.Lease); ok && globalLimiter.giveUpIfStalled(held.Conn()) {
+		if held, ok := a.Lease.(*lease.Lease); ok && globalLimiter.giveUpIfStalled(held.Conn()) {
 			return out, ErrNoProcesses
 		}
 		stopDetectorOf(ctx).close() // free the process that the stop detector uses, to make room for a command
@@ -85,43 +85,43 @@ func warnProcessLimit(cmd runner.Command) {
 // acquire blocks until a command may start, and counts it as running. It also returns if ctx is done or lost
 // is closed; the caller must call release unless acquire fails. If isRetry is set, the command has already hit
 // the OS process limit and goes to the front of the queue.
-func (r *processLimiter) acquire(ctx context.Context, lost <-chan struct{}, isRetry bool) error {
+func (l *processLimiter) acquire(ctx context.Context, lost <-chan struct{}, isRetry bool) error {
 	turn := make(chan error, 1)
-	r.mu.Lock()
-	place := r.waiting.PushBack(turn)
+	l.mu.Lock()
+	place := l.waiting.PushBack(turn)
 	if isRetry {
-		r.waiting.MoveToFront(place)
+		l.waiting.MoveToFront(place)
 	}
-	r.admit()
-	r.mu.Unlock()
+	l.admit()
+	l.mu.Unlock()
 	select {
 	case err := <-turn:
 		return err
 	case <-ctx.Done():
 	case <-lost:
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	select {
 	case err := <-turn:
 		return err
 	default:
-		r.waiting.Remove(place)
-		r.running++
+		l.waiting.Remove(place)
+		l.running++
 		return nil
 	}
 }
 
 // giveUpIfStalled is called after a command has hit the OS process limit. If it is time to step aside, it fails
 // the waiting commands and returns true.
-func (r *processLimiter) giveUpIfStalled(c session.Link) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.running > 0 || !r.stall.Fail(c) {
+func (l *processLimiter) giveUpIfStalled(c session.Link) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.running > 0 || !l.stall.Fail(c) {
 		return false
 	}
-	for r.waiting.Len() > 0 {
-		turn, _ := r.waiting.Remove(r.waiting.Front()).(chan error)
+	for l.waiting.Len() > 0 {
+		turn, _ := l.waiting.Remove(l.waiting.Front()).(chan error)
 		turn <- ErrNoProcesses
 	}
 	return true
@@ -129,35 +129,35 @@ func (r *processLimiter) giveUpIfStalled(c session.Link) bool {
 
 // release stops counting a command. If hitLimit is set, the command failed to start because of the OS process
 // limit, and the concurrency limit drops to the number of commands still running.
-func (r *processLimiter) release(hitLimit bool) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.running--; hitLimit {
-		r.limited, r.limit = true, r.running
+func (l *processLimiter) release(hitLimit bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.running--; hitLimit {
+		l.limited, l.limit = true, l.running
 	} else {
-		r.stall.Reset()
+		l.stall.Reset()
 	}
-	r.admit()
+	l.admit()
 }
 
 // admit lets waiting commands start as far as the limit allows. If any remain, it schedules an increase of
-// the limit. r.mu must be held.
-func (r *processLimiter) admit() {
-	for r.waiting.Len() > 0 && (!r.limited || r.running < r.limit) {
-		turn, _ := r.waiting.Remove(r.waiting.Front()).(chan error)
+// the limit. l.mu must be held.
+func (l *processLimiter) admit() {
+	for l.waiting.Len() > 0 && (!l.limited || l.running < l.limit) {
+		turn, _ := l.waiting.Remove(l.waiting.Front()).(chan error)
 		close(turn)
-		r.running++
+		l.running++
 	}
-	if r.waiting.Len() > 0 && !r.increaseScheduled {
-		r.increaseScheduled = true
-		time.AfterFunc(limitIncreaseInterval, r.increaseLimit)
+	if l.waiting.Len() > 0 && !l.increaseScheduled {
+		l.increaseScheduled = true
+		time.AfterFunc(limitIncreaseInterval, l.increaseLimit)
 	}
 }
 
-func (r *processLimiter) increaseLimit() {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.increaseScheduled = false
-	r.limit++
-	r.admit()
+func (l *processLimiter) increaseLimit() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.increaseScheduled = false
+	l.limit++
+	l.admit()
 }

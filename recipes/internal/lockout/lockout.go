@@ -16,9 +16,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
-// Watching returns the context for a watch of a process that blocks others while it waits. If the watch fails
+// WatchContext returns the context for a watch of a process that blocks others while it waits. If the watch fails
 // with ops.ErrNoAuth, the caller must call [AwaitReadable].
-func Watching(ctx context.Context) context.Context {
+func WatchContext(ctx context.Context) context.Context {
 	if session.IsOwnedByProgram(ctx) {
 		return session.ReportDenial(ctx)
 	}

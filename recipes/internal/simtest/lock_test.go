@@ -26,8 +26,8 @@ type holders map[*holder]bool
 
 // conflicting returns the names of the processes that violate mutual exclusion by holding the lock at the same time as
 // h. It ignores a process whose session the simulator expired early, because that process had no time to stop working.
-func (all holders) conflicting(w *sim.World, h *holder) (names []string) {
-	for other := range all {
+func (hs holders) conflicting(w *sim.World, h *holder) (names []string) {
+	for other := range hs {
 		if other != h && !w.Expired(other.conn) && !w.Expired(h.conn) && (!other.shared || !h.shared) {
 			names = append(names, other.name)
 		}

@@ -46,15 +46,15 @@ func startQueueClient(t *testing.T, cmd *exec.Cmd) *queueClient {
 }
 
 // expectReply sends a request to the Java or Python client and checks that the reply equals the "want" argument.
-func (s *queueClient) expectReply(want, request string, args ...any) {
-	s.t.Helper()
+func (c *queueClient) expectReply(want, request string, args ...any) {
+	c.t.Helper()
 	request = fmt.Sprintf(request, args...)
-	must.Get(io.WriteString(s.in, request+"\n"))(s.t)
-	if !s.out.Scan() {
-		s.t.Fatalf("%s: no answer: %v", request, s.out.Err())
+	must.Get(io.WriteString(c.in, request+"\n"))(c.t)
+	if !c.out.Scan() {
+		c.t.Fatalf("%s: no answer: %v", request, c.out.Err())
 	}
-	if got := s.out.Text(); got != want {
-		s.t.Errorf("%s: %q, want %q", request, got, want)
+	if got := c.out.Text(); got != want {
+		c.t.Errorf("%s: %q, want %q", request, got, want)
 	}
 }
 

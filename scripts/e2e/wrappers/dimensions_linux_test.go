@@ -117,41 +117,41 @@ var stopReasons = []stopReason{
 
 func starting(line string) func(*scenario) { return func(c *scenario) { c.start(line) } }
 
-func (e stopReason) appliesTo(c command) bool {
-	if e.name == byItself {
+func (r stopReason) appliesTo(c command) bool {
+	if r.name == byItself {
 		return c.forwardsExitCode
 	}
-	return e.commands == "" || strings.Contains(e.commands, c.name)
+	return r.commands == "" || strings.Contains(r.commands, c.name)
 }
 
 // terminate sends SIGTERM to zooctl. If zooctl runs under timeout(1), terminate instead makes the timeout expire, so
 // that the signal comes from timeout(1).
-func (c *scenario) terminate() {
-	if _, parent := c.holderPIDs(); c.parent.name == "timeout" {
-		require.NoError(c.t, syscall.Kill(parent, syscall.SIGALRM))
+func (s *scenario) terminate() {
+	if _, parent := s.holderPIDs(); s.parent.name == "timeout" {
+		require.NoError(s.t, syscall.Kill(parent, syscall.SIGALRM))
 	} else {
-		c.signalHolder(syscall.SIGTERM)
+		s.signalHolder(syscall.SIGTERM)
 	}
-	if c.command.worker {
-		c.until("the worker to wait for its job", func() bool { return strings.Contains(c.read("stderr"), "another signal ends them") })
-		assert.NoFileExists(c.t, c.path("slot-a/terms"), "a worker must not forward the first SIGTERM to its job")
-		c.earliestStop = time.Now()
-		c.signalHolder(syscall.SIGTERM)
+	if s.command.worker {
+		s.until("the worker to wait for its job", func() bool { return strings.Contains(s.read("stderr"), "another signal ends them") })
+		assert.NoFileExists(s.t, s.path("slot-a/terms"), "a worker must not forward the first SIGTERM to its job")
+		s.earliestStop = time.Now()
+		s.signalHolder(syscall.SIGTERM)
 	}
 }
 
 // partition disconnects zooctl from the servers and waits until zooctl's child process logs a SIGTERM. It sets
-// c.earliestStop to two seconds before the log entry, because the child may be slow to log the signal.
-func (c *scenario) partition() {
-	c.proxy.Close()
-	c.proxy.Sever()
-	c.await("slot-a/terms")
-	noticed, err := os.Stat(c.path("slot-a/terms"))
-	require.NoError(c.t, err)
-	c.earliestStop = noticed.ModTime().Add(-2 * time.Second)
+// s.earliestStop to two seconds before the log entry, because the child may be slow to log the signal.
+func (s *scenario) partition() {
+	s.proxy.Close()
+	s.proxy.Sever()
+	s.await("slot-a/terms")
+	noticed, err := os.Stat(s.path("slot-a/terms"))
+	require.NoError(s.t, err)
+	s.earliestStop = noticed.ModTime().Add(-2 * time.Second)
 }
 
-func (c *scenario) killWatchdog() {
-	pid, _ := c.holderPIDs()
-	c.run(fmt.Sprintf("pkill -KILL -P %d -fx 'guard of %[1]d'", pid))
+func (s *scenario) killWatchdog() {
+	pid, _ := s.holderPIDs()
+	s.run(fmt.Sprintf("pkill -KILL -P %d -fx 'guard of %[1]d'", pid))
 }

@@ -49,84 +49,84 @@ func TestJobsStopGracefullyUnderSudoCronAndOtherWrappers(t *testing.T) {
 
 // launch runs a zooctl command line under the scenario's parent program, such as cron or sudo. It waits until zooctl's
 // child command is running.
-func (c *scenario) launch(line string) {
-	c.script("job", job+c.child.line)
-	c.writeHolder(line + " ./job")
-	script := c.parent.line + "\necho status $?; exec sleep 1000"
-	if c.parent.name == onTerminal {
-		c.terminal = ptytest.Start(c.t, c.bash(script))
+func (s *scenario) launch(line string) {
+	s.script("job", job+s.child.line)
+	s.writeHolder(line + " ./job")
+	script := s.parent.line + "\necho status $?; exec sleep 1000"
+	if s.parent.name == onTerminal {
+		s.terminal = ptytest.Start(s.t, s.bash(script))
 	} else {
-		c.start("exec > stdout 2>> stderr\n" + script)
+		s.start("exec > stdout 2>> stderr\n" + script)
 	}
-	c.await("slot-a/started")
+	s.await("slot-a/started")
 }
 
 // compareWithFlock checks that a job that exits normally has the same output and exit code under zooctl as under
 // flock.
-func (c scenario) compareWithFlock(t *testing.T, servers string) {
+func (s scenario) compareWithFlock(t *testing.T, servers string) {
 	result := func(line string) []string {
-		c.fixture = newFixture(t, servers)
-		c.launch(line)
-		c.touch("slot-a/finish")
+		s.fixture = newFixture(t, servers)
+		s.launch(line)
+		s.touch("slot-a/finish")
 		last := "output"
-		if c.child.name == "substitution" { // flock does not wait for a process substitution
+		if s.child.name == "substitution" { // flock does not wait for a process substitution
 			last = "last words"
 		}
-		c.until("the status and "+last, func() bool { return strings.Contains(c.output(), "status") && strings.Contains(c.output(), last) })
-		assert.NoFileExists(t, c.path("slot-a/terms"), "%s: a healthy job received SIGTERM", line)
-		return slices.Sorted(strings.Lines(c.output()))
+		s.until("the status and "+last, func() bool { return strings.Contains(s.output(), "status") && strings.Contains(s.output(), last) })
+		assert.NoFileExists(t, s.path("slot-a/terms"), "%s: a healthy job received SIGTERM", line)
+		return slices.Sorted(strings.Lines(s.output()))
 	}
-	assert.Equal(t, result("flock lockfile"), result("zooctl "+c.command.args+" --"), "output with flock (expected) and zooctl (actual)")
+	assert.Equal(t, result("flock lockfile"), result("zooctl "+s.command.args+" --"), "output with flock (expected) and zooctl (actual)")
 }
 
 // checkStop checks that the job receives SIGTERM, gets its full grace period, and exits before the next lock holder
 // starts.
-func (c *scenario) checkStop(t *testing.T, servers string) {
-	c.fixture = newFixture(t, servers)
-	c.run(c.command.setup)
-	line := "zooctl " + c.command.args + " " + c.stopReason.flags
-	if c.stopReason.name == leaseLost {
-		c.proxy = wiretest.NewProxy(t, clustertest.First(servers))
-		line = "env ZOOCTL_SERVERS=" + c.proxy.Addr + " " + line
+func (s *scenario) checkStop(t *testing.T, servers string) {
+	s.fixture = newFixture(t, servers)
+	s.run(s.command.setup)
+	line := "zooctl " + s.command.args + " " + s.stopReason.flags
+	if s.stopReason.name == leaseLost {
+		s.proxy = wiretest.NewProxy(t, clustertest.First(servers))
+		line = "env ZOOCTL_SERVERS=" + s.proxy.Addr + " " + line
 	}
-	c.start(c.stopReason.before)
-	c.earliestStop = time.Now().Add(c.stopReason.limit)
-	c.launch(line + " --")
-	if c.stopReason.name == keyTaken {
-		c.await("slot-b/started")
+	s.start(s.stopReason.before)
+	s.earliestStop = time.Now().Add(s.stopReason.limit)
+	s.launch(line + " --")
+	if s.stopReason.name == keyTaken {
+		s.await("slot-b/started")
 	}
-	if c.stopReason.cause != nil {
-		c.earliestStop = time.Now() // record the time before a second zooctl starts, because that process may take over the shard immediately
+	if s.stopReason.cause != nil {
+		s.earliestStop = time.Now() // record the time before a second zooctl starts, because that process may take over the shard immediately
 	}
-	if c.stopReason.name != keyTaken && c.command.next && c.stopReason.then == "" {
-		c.start("zooctl " + c.command.args + " -- ./job")
+	if s.stopReason.name != keyTaken && s.command.next && s.stopReason.then == "" {
+		s.start("zooctl " + s.command.args + " -- ./job")
 	}
-	if c.stopReason.cause != nil {
-		c.stopReason.cause(c)
+	if s.stopReason.cause != nil {
+		s.stopReason.cause(s)
 	}
-	slot := c.awaitSigterm()
-	c.start(c.stopReason.then)
-	c.checkGrace(slot)
-	if c.command.next || c.stopReason.name == "restart" {
-		c.await(slot + "/next")
+	slot := s.awaitSigterm()
+	s.start(s.stopReason.then)
+	s.checkGrace(slot)
+	if s.command.next || s.stopReason.name == "restart" {
+		s.await(slot + "/next")
 	} else {
-		c.until("zooctl to exit", func() bool { return !c.holderIsAlive() })
+		s.until("zooctl to exit", func() bool { return !s.holderIsAlive() })
 	}
-	assert.NoFileExists(t, c.path(slot+"/overlap"), "the next lock holder started while the job was running")
-	if !c.child.relays && c.stopReason.name != "watchdog killed" {
-		assert.LessOrEqual(t, len(c.read(slot+"/terms")), 1, "SIGTERMs that the job received")
+	assert.NoFileExists(t, s.path(slot+"/overlap"), "the next lock holder started while the job was running")
+	if !s.child.relays && s.stopReason.name != "watchdog killed" {
+		assert.LessOrEqual(t, len(s.read(slot+"/terms")), 1, "SIGTERMs that the job received")
 	}
 }
 
-func (c *scenario) awaitSigterm() (slot string) {
-	c.until("SIGTERM", func() bool {
+func (s *scenario) awaitSigterm() (slot string) {
+	s.until("SIGTERM", func() bool {
 		for _, slot = range []string{"slot-a", "slot-b"} {
-			if c.exists(slot + "/terms") {
+			if s.exists(slot + "/terms") {
 				return true
 			}
 		}
-		if c.exists("slot-a/overlap") || !c.isWorking("slot-a") {
-			c.t.Fatalf("the job exited or lost its lock without receiving SIGTERM; overlap with the next holder: %v", c.exists("slot-a/overlap"))
+		if s.exists("slot-a/overlap") || !s.isWorking("slot-a") {
+			s.t.Fatalf("the job exited or lost its lock without receiving SIGTERM; overlap with the next holder: %v", s.exists("slot-a/overlap"))
 		}
 		return false
 	})
@@ -136,19 +136,19 @@ func (c *scenario) awaitSigterm() (slot string) {
 // checkGrace checks that zooctl's child command stays alive for the whole grace period after SIGTERM. When the signal
 // comes from the user, zooctl forwards it and never follows up with SIGKILL. In that case, checkGrace tells the command
 // to exit.
-func (c *scenario) checkGrace(slot string) {
-	killed := c.stopReason.name == "zooctl killed"
-	c.until("the job to exit", func() bool {
-		if c.stopReason.name == bySignal && time.Since(c.earliestStop) > runner.DefaultGrace {
-			c.touch(slot + "/finish")
+func (s *scenario) checkGrace(slot string) {
+	killed := s.stopReason.name == "zooctl killed"
+	s.until("the job to exit", func() bool {
+		if s.stopReason.name == bySignal && time.Since(s.earliestStop) > runner.DefaultGrace {
+			s.touch(slot + "/finish")
 		}
-		holderIsAlive, isWorking := c.holderIsAlive(), c.isWorking(slot)
+		holderIsAlive, isWorking := s.holderIsAlive(), s.isWorking(slot)
 		if isWorking && !holderIsAlive && !killed {
-			c.t.Fatal("zooctl has exited before its job")
+			s.t.Fatal("zooctl has exited before its job")
 		}
 		return !isWorking
 	})
-	assert.GreaterOrEqual(c.t, time.Since(c.earliestStop), runner.DefaultGrace, "the job's grace period")
+	assert.GreaterOrEqual(s.t, time.Since(s.earliestStop), runner.DefaultGrace, "the job's grace period")
 }
 
 // The test runs zooctl without CAP_KILL and its child command as another user. This simulates an ordinary user whose

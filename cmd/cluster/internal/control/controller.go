@@ -87,17 +87,17 @@ func version() string {
 
 // serveRequests handles requests until EOF, and then returns nil. Reads from in must unblock when ctx is
 // cancelled.
-func (d *controller) serveRequests(ctx context.Context, in io.Reader) error {
+func (c *controller) serveRequests(ctx context.Context, in io.Reader) error {
 	lines := bufio.NewReaderSize(in, maxLineBytes+1)
 	for ctx.Err() == nil {
 		line, err := lines.ReadSlice('\n')
 		if errors.Is(err, bufio.ErrBufferFull) {
-			d.reply(ctx, recoverRequestID(line), nil, usageErrorf("the line has more than %d bytes", maxLineBytes))
+			c.reply(ctx, recoverRequestID(line), nil, usageErrorf("the line has more than %d bytes", maxLineBytes))
 			for errors.Is(err, bufio.ErrBufferFull) {
 				_, err = lines.ReadSlice('\n')
 			}
 		} else if len(line) > 0 && ctx.Err() == nil {
-			d.handleRequest(ctx, bytes.TrimPrefix(line, []byte("\ufeff")))
+			c.handleRequest(ctx, bytes.TrimPrefix(line, []byte("\ufeff")))
 		}
 		if errors.Is(err, io.EOF) {
 			return nil
@@ -109,30 +109,30 @@ func (d *controller) serveRequests(ctx context.Context, in io.Reader) error {
 	return nil
 }
 
-func (d *controller) handleRequest(ctx context.Context, line []byte) {
+func (c *controller) handleRequest(ctx context.Context, line []byte) {
 	r, err := parseRequest(line)
 	var result jsonObject
 	if err == nil {
-		result, err = operations[r.Op].run(d, ctx, r)
+		result, err = operations[r.Op].run(c, ctx, r)
 	}
 	if !errors.Is(err, errRepliesLater) {
-		d.reply(ctx, r.ID, result, err)
+		c.reply(ctx, r.ID, result, err)
 	}
 }
 
-func (d *controller) reply(ctx context.Context, id json.RawMessage, result jsonObject, err error) {
+func (c *controller) reply(ctx context.Context, id json.RawMessage, result jsonObject, err error) {
 	if err != nil {
 		result = jsonObject{"error": toReplyError(err)}
 	} else if result == nil {
 		result = jsonObject{}
 	}
 	result["id"] = id
-	d.send(ctx, result)
+	c.send(ctx, result)
 }
 
-func (d *controller) send(ctx context.Context, line jsonObject) {
+func (c *controller) send(ctx context.Context, line jsonObject) {
 	select {
-	case d.replies <- line:
+	case c.replies <- line:
 	case <-ctx.Done():
 	}
 }

@@ -60,29 +60,29 @@ func newControlClient(t *testing.T) *controlClient {
 	return b
 }
 
-func (b *controlClient) receive() (r reply) {
-	b.t.Helper()
-	require.NoError(b.t, b.replies.Decode(&r))
+func (c *controlClient) receive() (r reply) {
+	c.t.Helper()
+	require.NoError(c.t, c.replies.Decode(&r))
 	return r
 }
 
 // call sends a request with the given JSON fields. It checks the reply's error code, where 0 means success.
-func (b *controlClient) call(code int, format string, args ...any) reply {
-	b.t.Helper()
-	fmt.Fprintf(b.in, `{"id":0,`+format+"}\n", args...)
-	r := b.receive()
+func (c *controlClient) call(code int, format string, args ...any) reply {
+	c.t.Helper()
+	fmt.Fprintf(c.in, `{"id":0,`+format+"}\n", args...)
+	r := c.receive()
 	if (r.Error == nil) != (code == 0) || (r.Error != nil && r.Error.Code != code) {
-		b.t.Fatalf("%s: got %+v, want the code %d", fmt.Sprintf(format, args...), r.Error, code)
+		c.t.Fatalf("%s: got %+v, want the code %d", fmt.Sprintf(format, args...), r.Error, code)
 	}
 	return r
 }
 
-func (b *controlClient) dial(connect string) *ops.Conn {
-	b.t.Helper()
+func (c *controlClient) dial(connect string) *ops.Conn {
+	c.t.Helper()
 	servers, chroot, err := ops.ParseServers(connect)
-	require.NoError(b.t, err)
-	conn, err := ops.Dial(b.t.Context(), ops.Config{Servers: servers, Chroot: chroot, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout})
-	require.NoError(b.t, err)
+	require.NoError(c.t, err)
+	conn, err := ops.Dial(c.t.Context(), ops.Config{Servers: servers, Chroot: chroot, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout})
+	require.NoError(c.t, err)
 	return conn
 }
 

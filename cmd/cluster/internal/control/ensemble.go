@@ -27,7 +27,7 @@ type ensemble struct {
 	faultOwner    *scope    // the test scope whose server faults have not been repaired yet, or nil
 }
 
-func (d *controller) handleUp(ctx context.Context, r *request) (jsonObject, error) {
+func (c *controller) handleUp(ctx context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	tick, err := r.Tick.duration("tick", 0)
@@ -48,7 +48,7 @@ func (d *controller) handleUp(ctx context.Context, r *request) (jsonObject, erro
 	case isMissingFile(*r.Seed):
 		return nil, &replyError{Code: exit.NotFound, Message: "the seed " + *r.Seed + ": no such file or folder"}
 	default:
-		source, err := d.OpenSeed(ctx, *r.Seed, &clusterSpec)
+		source, err := c.OpenSeed(ctx, *r.Seed, &clusterSpec)
 		if err != nil {
 			return nil, err
 		}
@@ -59,7 +59,7 @@ func (d *controller) handleUp(ctx context.Context, r *request) (jsonObject, erro
 		return nil, err
 	}
 	e := &ensemble{cluster: cluster, servers: status.Servers, hasSeedData: r.Seed != nil, superuserAuth: clusterSpec.Super}
-	return jsonObject{"ensemble": d.ensembles.add(e), "servers": e.servers, "folder": cluster.Folder()}, nil
+	return jsonObject{"ensemble": c.ensembles.add(e), "servers": e.servers, "folder": cluster.Folder()}, nil
 }
 
 // isMissingFile reports whether seed, the location of an ensemble's initial data, is an absolute path that is
@@ -73,27 +73,27 @@ func isMissingFile(seed string) bool {
 	return err != nil
 }
 
-func (d *controller) handleDown(ctx context.Context, r *request) (jsonObject, error) {
-	if _, err := d.ensembles.get("ensemble", r.Ensemble); err != nil {
+func (c *controller) handleDown(ctx context.Context, r *request) (jsonObject, error) {
+	if _, err := c.ensembles.get("ensemble", r.Ensemble); err != nil {
 		return nil, err
 	}
-	return nil, d.removeEnsemble(ctx, r.Ensemble)
+	return nil, c.removeEnsemble(ctx, r.Ensemble)
 }
 
-func (d *controller) removeEnsembles(ctx context.Context) (err error) {
-	for id := range d.ensembles.items {
-		err = errors.Join(err, d.removeEnsemble(ctx, id))
+func (c *controller) removeEnsembles(ctx context.Context) (err error) {
+	for id := range c.ensembles.items {
+		err = errors.Join(err, c.removeEnsemble(ctx, id))
 	}
 	return err
 }
 
-func (d *controller) removeEnsemble(ctx context.Context, id int64) error {
+func (c *controller) removeEnsemble(ctx context.Context, id int64) error {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
-	e := d.ensembles.items[id]
-	delete(d.ensembles.items, id)
-	for _, s := range d.scopesOn(e) {
-		d.dropScope(s)
+	e := c.ensembles.items[id]
+	delete(c.ensembles.items, id)
+	for _, s := range c.scopesOn(e) {
+		c.dropScope(s)
 	}
 	e.closeAdmin()
 	return e.cluster.Down(ctx, false)

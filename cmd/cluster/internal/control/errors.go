@@ -17,7 +17,7 @@ type replyError struct {
 	Hint    string `json:"hint,omitempty"`
 }
 
-func (p *replyError) Error() string { return p.Message }
+func (e *replyError) Error() string { return e.Message }
 
 func usageErrorf(format string, args ...any) error {
 	return &replyError{Code: exit.Usage, Message: fmt.Sprintf(format, args...)}

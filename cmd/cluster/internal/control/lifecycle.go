@@ -11,10 +11,10 @@ const chrootNote = "note: the connection string ends in a chroot; if the client 
 // beginTest handles the "begin" request, which marks the start of a test in a scope (a proxy and chroot that
 // consecutive tests may share). With the "restore" option, it first takes a snapshot of all znodes, so that
 // writes outside the chroot can be reverted when the scope is closed.
-func (d *controller) beginTest(ctx context.Context, r *request) (jsonObject, error) {
+func (c *controller) beginTest(ctx context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
-	s, err := d.scopes.get("scope", r.Scope)
+	s, err := c.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
 	}
@@ -36,10 +36,10 @@ func (d *controller) beginTest(ctx context.Context, r *request) (jsonObject, err
 
 // finishTest handles the "finish" request. It reports the fault rules that never fired and then undoes all
 // faults, so that the test's teardown code cannot hang on an outage. Znodes and sessions are kept.
-func (d *controller) finishTest(ctx context.Context, r *request) (jsonObject, error) {
+func (c *controller) finishTest(ctx context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
-	s, err := d.scopes.get("scope", r.Scope)
+	s, err := c.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
 	}

@@ -19,10 +19,10 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-func (b *controlClient) create(conn *ops.Conn, paths ...string) {
-	b.t.Helper()
+func (c *controlClient) create(conn *ops.Conn, paths ...string) {
+	c.t.Helper()
 	for _, path := range paths {
-		must.Get(conn.Create(b.t.Context(), path, []byte("initial"), ops.CreateOptions{}))(b.t)
+		must.Get(conn.Create(c.t.Context(), path, []byte("initial"), ops.CreateOptions{}))(c.t)
 	}
 }
 

@@ -96,22 +96,22 @@ var fieldTypes = map[string]string{
 // where the field is used.
 type stringOrNumber string
 
-func (w *stringOrNumber) UnmarshalJSON(text []byte) error {
-	if json.Unmarshal(text, (*string)(w)) != nil {
-		*w = stringOrNumber(text)
+func (n *stringOrNumber) UnmarshalJSON(text []byte) error {
+	if json.Unmarshal(text, (*string)(n)) != nil {
+		*n = stringOrNumber(text)
 	}
 	return nil
 }
 
 // duration parses the value as a duration such as "200ms", or as a number of seconds. It returns defaultValue
 // if the request omitted the field. The field name is used in the error message.
-func (w stringOrNumber) duration(field string, defaultValue time.Duration) (time.Duration, error) {
-	if w == "" {
+func (n stringOrNumber) duration(field string, defaultValue time.Duration) (time.Duration, error) {
+	if n == "" {
 		return defaultValue, nil
 	}
-	d, err := duration.Parse(string(w))
+	d, err := duration.Parse(string(n))
 	if err != nil {
-		return 0, usageErrorf(`%s is %q: expected a time such as "200ms", or a number of seconds`, field, w)
+		return 0, usageErrorf(`%s is %q: expected a time such as "200ms", or a number of seconds`, field, n)
 	}
 	return d, nil
 }

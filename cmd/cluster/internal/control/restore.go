@@ -44,21 +44,21 @@ func readTree(ctx context.Context, conn *ops.Conn, opts ops.ScanOptions) (znodes
 //
 // Deleted znodes are not recreated. On a reused ensemble they are leftovers of earlier tests, and a test may
 // have deleted them so that they can be created again.
-func (b treeSnapshot) restore(ctx context.Context, conn *ops.Conn, writes fixture.Writes) error {
+func (s treeSnapshot) restore(ctx context.Context, conn *ops.Conn, writes fixture.Writes) error {
 	znodes, err := readTree(ctx, conn, ops.ScanOptions{Stat: true})
 	if err != nil {
 		return err
 	}
 	for _, v := range slices.Backward(znodes) {
-		if err := b.restoreZnode(ctx, conn, &v, writes.ForPath(v.Path)); err != nil && !errors.Is(err, ops.ErrNoNode) {
+		if err := s.restoreZnode(ctx, conn, &v, writes.ForPath(v.Path)); err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return err
 		}
 	}
 	return nil
 }
 
-func (b treeSnapshot) restoreZnode(ctx context.Context, conn *ops.Conn, v *ops.Visit, w fixture.Write) error {
-	old, existed := b[v.Path]
+func (s treeSnapshot) restoreZnode(ctx context.Context, conn *ops.Conn, v *ops.Visit, w fixture.Write) error {
+	old, existed := s[v.Path]
 	if !existed {
 		old.ACL = wire.WorldACL()
 	}

@@ -25,8 +25,8 @@ type scopeRule struct {
 	scope *scope
 }
 
-func (d *controller) addRule(ctx context.Context, r *request) (jsonObject, error) {
-	s, err := d.scopes.get("scope", r.Scope)
+func (c *controller) addRule(ctx context.Context, r *request) (jsonObject, error) {
+	s, err := c.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
 	}
@@ -34,15 +34,15 @@ func (d *controller) addRule(ctx context.Context, r *request) (jsonObject, error
 	if bad, ok := errors.AsType[*fault.SyntaxError](err); ok {
 		return nil, &replyError{Code: exit.Usage, Message: fmt.Sprintf("the rule %q: %s", r.Rule, bad.Reason), Hint: "for example: " + bad.Example}
 	}
-	id := d.rules.add(&scopeRule{rule, s})
+	id := c.rules.add(&scopeRule{rule, s})
 	s.ruleIDs = append(s.ruleIDs, id)
 	return jsonObject{"fault": id}, nil
 }
 
 // awaitRule handles the "await" request. It waits in the background for a rule to fire, so that other
 // requests can be served meanwhile.
-func (d *controller) awaitRule(ctx context.Context, r *request) (jsonObject, error) {
-	rule, err := d.rules.get("fault", r.Fault)
+func (c *controller) awaitRule(ctx context.Context, r *request) (jsonObject, error) {
+	rule, err := c.rules.get("fault", r.Fault)
 	if err != nil {
 		return nil, err
 	}
@@ -51,20 +51,20 @@ func (d *controller) awaitRule(ctx context.Context, r *request) (jsonObject, err
 		return nil, err
 	}
 	select {
-	case d.awaitSemaphore <- struct{}{}:
+	case c.awaitSemaphore <- struct{}{}:
 	default:
 		return nil, &replyError{Code: exit.NotNow, Message: fmt.Sprintf("%d requests are waiting already", maxPendingAwaits)}
 	}
-	d.pendingAwaits.Go(func() { // exits at the latest when the scope is closed
+	c.pendingAwaits.Go(func() { // exits at the latest when the scope is closed
 		err := rule.Wait(rule.scope.waitCtx, limit)
-		d.reply(ctx, r.ID, rule.counts(), err)
-		<-d.awaitSemaphore
+		c.reply(ctx, r.ID, rule.counts(), err)
+		<-c.awaitSemaphore
 	})
 	return nil, errRepliesLater
 }
 
-func (d *controller) removeRule(_ context.Context, r *request) (jsonObject, error) {
-	rule, err := d.rules.get("fault", r.Fault)
+func (c *controller) removeRule(_ context.Context, r *request) (jsonObject, error) {
+	rule, err := c.rules.get("fault", r.Fault)
 	if err != nil {
 		return nil, err
 	}

@@ -37,14 +37,14 @@ type scope struct {
 	cancelWaits context.CancelCauseFunc
 }
 
-func (d *controller) openScope(parent context.Context, r *request) (jsonObject, error) {
+func (c *controller) openScope(parent context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(parent, operationTimeout)
 	defer cancel()
-	e, err := d.ensembles.get("ensemble", r.Ensemble)
+	e, err := c.ensembles.get("ensemble", r.Ensemble)
 	if err != nil {
 		return nil, err
 	}
-	seed, err := fault.DefaultSeed(d.Getenv)
+	seed, err := fault.DefaultSeed(c.Getenv)
 	switch {
 	case err != nil:
 		return nil, usageErrorf("%v", err)
@@ -64,13 +64,13 @@ func (d *controller) openScope(parent context.Context, r *request) (jsonObject, 
 		return nil, err
 	}
 	s.waitCtx, s.cancelWaits = context.WithCancelCause(parent)
-	s.id = d.scopes.add(s)
+	s.id = c.scopes.add(s)
 	connect, direct := strings.Join(s.proxy.Addresses(), ",")+s.chroot, strings.Join(e.servers, ",")+s.chroot
 	env := map[string]string{target.EnvDirect: direct}
-	for _, name := range d.Variables {
+	for _, name := range c.Variables {
 		env[name] = connect
 	}
-	for _, marker := range target.OverrideMarkers(d.Getenv, target.Ensemble{Servers: connect}) {
+	for _, marker := range target.OverrideMarkers(c.Getenv, target.Ensemble{Servers: connect}) {
 		env[marker] = ""
 	}
 	return jsonObject{"scope": s.id, "connect": connect, "direct": direct, "chroot": s.chroot, "env": env}, nil
@@ -85,8 +85,8 @@ func (s *scope) createChroot(ctx context.Context) error {
 	})
 }
 
-func (d *controller) scopesOn(e *ensemble) (all []*scope) {
-	for _, s := range d.scopes.items {
+func (c *controller) scopesOn(e *ensemble) (all []*scope) {
+	for _, s := range c.scopes.items {
 		if s.ensemble == e {
 			all = append(all, s)
 		}
@@ -98,18 +98,18 @@ func (s *scope) addToHistory(format string, args ...any) {
 	s.faultHistory = append(s.faultHistory[max(0, len(s.faultHistory)+1-maxHistory):], fmt.Sprintf(format, args...))
 }
 
-func (d *controller) handleTrace(_ context.Context, r *request) (jsonObject, error) {
-	s, err := d.scopes.get("scope", r.Scope)
+func (c *controller) handleTrace(_ context.Context, r *request) (jsonObject, error) {
+	s, err := c.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
 	}
 	events, next := s.proxy.Trace(r.After)
-	records, err := d.Records(events)
+	records, err := c.Records(events)
 	return jsonObject{"records": records, "next": next}, err
 }
 
-func (d *controller) handleVerdict(_ context.Context, r *request) (jsonObject, error) {
-	s, err := d.scopes.get("scope", r.Scope)
+func (c *controller) handleVerdict(_ context.Context, r *request) (jsonObject, error) {
+	s, err := c.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
 	}
@@ -130,19 +130,19 @@ func (s *scope) checkRulesAndReport() jsonObject {
 	return jsonObject{"unfired": unfired, "report": report.String() + s.proxy.Report()}
 }
 
-func (d *controller) closeScope(ctx context.Context, r *request) (jsonObject, error) {
+func (c *controller) closeScope(ctx context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
-	s, err := d.scopes.get("scope", r.Scope)
+	s, err := c.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
 	}
 	verdict := s.checkRulesAndReport()
-	d.dropScope(s)
+	c.dropScope(s)
 	err = s.cleanUp(ctx)
 	// Revert the writes outside the chroot only if no other scope is open, because another test may depend on
 	// that data.
-	if writes := s.proxy.Writes(); err == nil && len(writes) > 0 && len(d.scopesOn(s.ensemble)) == 0 {
+	if writes := s.proxy.Writes(); err == nil && len(writes) > 0 && len(c.scopesOn(s.ensemble)) == 0 {
 		err = s.ensemble.withAdminConn(ctx, func(conn *ops.Conn) error { return s.snapshot.restore(ctx, conn, writes) })
 	}
 	if err != nil {
@@ -152,12 +152,12 @@ func (d *controller) closeScope(ctx context.Context, r *request) (jsonObject, er
 }
 
 // dropScope releases the scope's resources in this process. It does not change the ensemble.
-func (d *controller) dropScope(s *scope) {
+func (c *controller) dropScope(s *scope) {
 	s.cancelWaits(errScopeClosed)
 	s.proxy.Close()
-	delete(d.scopes.items, s.id)
+	delete(c.scopes.items, s.id)
 	for _, id := range s.ruleIDs {
-		delete(d.rules.items, id)
+		delete(c.rules.items, id)
 	}
 }
 

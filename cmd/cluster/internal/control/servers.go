@@ -36,15 +36,15 @@ func sharedEnsembleError(message string) error {
 	return &replyError{Code: exit.NotNow, Message: message, Hint: "parallel tests that disturb servers each need their own ensemble: send another up request"}
 }
 
-func (d *controller) changeServers(ctx context.Context, r *request) (jsonObject, error) {
+func (c *controller) changeServers(ctx context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
-	s, err := d.scopes.get("scope", r.Scope)
+	s, err := c.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
 	}
 	e, change := s.ensemble, serverChanges[r.Op]
-	if change.isFault && len(d.scopesOn(e)) > 1 {
+	if change.isFault && len(c.scopesOn(e)) > 1 {
 		return nil, sharedEnsembleError(r.Op + " would disturb another scope that is open on this ensemble")
 	}
 	selectors := make([]string, len(r.Servers))

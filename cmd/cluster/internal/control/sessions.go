@@ -17,10 +17,10 @@ import (
 var equivalentRules = map[string]string{"expire": "expire ping once", "disconnect": "lose-request ping once"}
 
 // injectSessionFault handles the "expire" and "disconnect" requests.
-func (d *controller) injectSessionFault(ctx context.Context, r *request) (jsonObject, error) {
+func (c *controller) injectSessionFault(ctx context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
-	s, err := d.scopes.get("scope", r.Scope)
+	s, err := c.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
 	}

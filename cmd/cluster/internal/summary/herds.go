@@ -43,11 +43,11 @@ func (h *herdStats) merge(from herdStats) {
 }
 
 // add records a watch event and returns its contribution to the herd statistics of its path.
-func (all *herdDetector) add(n *traffic.Notification) herdStats {
+func (d *herdDetector) add(n *traffic.Notification) herdStats {
 	key := maphash.String(hashSeed, n.Path) + uint64(n.Type)
 	// The slot depends on the zxid, if the event has one, so interleaved events from two changes are counted
 	// separately.
-	w := &all[(key+uint64(n.Zxid))%uint64(len(all))]
+	w := &d[(key+uint64(n.Zxid))%uint64(len(d))]
 	if w.key != key || w.zxid != n.Zxid || n.Time.Sub(w.lastEventAt) > maxBurstGap || slices.Contains(w.sessions, n.Session) {
 		*w = eventBurst{key: key, zxid: n.Zxid, sessions: w.sessions[:0]}
 	}

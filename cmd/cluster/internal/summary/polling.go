@@ -37,13 +37,13 @@ var hashSeed = maphash.MakeSeed()
 // add records a read that completed at the given time since the start of the summary. It returns the reads
 // that newly count as polling: none until the session has seen an unchanged result MinRepeats times, then all
 // of those at once, and after that each unchanged read.
-func (r *pollDetector) add(session int64, s *traffic.Step, at time.Duration) (found pollStats) {
+func (d *pollDetector) add(session int64, s *traffic.Step, at time.Duration) (found pollStats) {
 	key := maphash.Comparable(hashSeed, struct {
 		session int64
 		op      wire.Op
 		path    string
 	}{session, s.Op, s.Path})
-	e := &r[key%uint64(len(r))]
+	e := &d[key%uint64(len(d))]
 	switch {
 	case e.key != key:
 		e.key, e.repeats, e.held = key, 0, pollStats{}

@@ -15,9 +15,9 @@ type Report struct {
 	Events   int64          `json:"events"`
 	Total    RequestMetrics `json:"total"` // all requests; a multi counts as one
 
-	Rows    []Row     `json:"rows"`    // sorted by Count, descending
-	Polling []Polling `json:"polling"` // sorted by Repeats, descending
-	Herds   []Herd    `json:"herds"`   // sorted by Largest, descending
+	Rows    []Row            `json:"rows"`    // sorted by Count, descending
+	Polling []Polling        `json:"polling"` // sorted by Repeats, descending
+	Herds   []ThunderingHerd `json:"herds"`   // sorted by Largest, descending
 }
 
 // RowKey identifies a row by its operation or event type and its path pattern.
@@ -57,8 +57,8 @@ type Polling struct {
 	Interval Milliseconds `json:"interval_ms"` // mean time between reads
 }
 
-// Herd describes a thundering herd: changes that each woke many sessions.
-type Herd struct {
+// ThunderingHerd describes changes that each woke many sessions.
+type ThunderingHerd struct {
 	RowKey
 
 	Changes int64 `json:"changes"`
@@ -76,7 +76,7 @@ func (s *Summary) Report() Report {
 	defer s.mu.Unlock()
 	r := Report{
 		Type: "summary", Seconds: float64(time.Since(s.startedAt).Milliseconds()) / 1000, Sessions: s.sessions, Events: s.events,
-		Total: s.total.metrics(), Rows: []Row{}, Polling: []Polling{}, Herds: []Herd{},
+		Total: s.total.metrics(), Rows: []Row{}, Polling: []Polling{}, Herds: []ThunderingHerd{},
 	}
 	for pattern, rows := range s.patterns.All() {
 		r.add(pattern, *rows)
@@ -84,7 +84,7 @@ func (s *Summary) Report() Report {
 	r.add("", s.rowsWithoutPath)
 	slices.SortStableFunc(r.Rows, func(a, b Row) int { return cmp.Compare(b.Count, a.Count) })
 	slices.SortStableFunc(r.Polling, func(a, b Polling) int { return cmp.Compare(b.Repeats, a.Repeats) })
-	slices.SortStableFunc(r.Herds, func(a, b Herd) int { return cmp.Compare(b.Largest, a.Largest) })
+	slices.SortStableFunc(r.Herds, func(a, b ThunderingHerd) int { return cmp.Compare(b.Largest, a.Largest) })
 	return r
 }
 
@@ -96,7 +96,7 @@ func (r *Report) add(pattern string, all rows) {
 			r.Polling = append(r.Polling, Polling{subject, p.count, milliseconds(p.totalInterval / time.Duration(p.count))})
 		}
 		if h := row.herds; h.changes > 0 {
-			r.Herds = append(r.Herds, Herd{subject, h.changes, h.maxSessions})
+			r.Herds = append(r.Herds, ThunderingHerd{subject, h.changes, h.maxSessions})
 		}
 	}
 }

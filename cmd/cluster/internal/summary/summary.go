@@ -69,17 +69,17 @@ type row struct {
 	counters
 }
 
-func (all *rows) getOrAdd(o operation) *counters {
-	for _, r := range *all {
+func (rs *rows) getOrAdd(o operation) *counters {
+	for _, r := range *rs {
 		if r.operation == o {
 			return &r.counters
 		}
 	}
-	if len(*all) >= maxRows && o != (operation{}) {
-		return all.getOrAdd(operation{})
+	if len(*rs) >= maxRows && o != (operation{}) {
+		return rs.getOrAdd(operation{})
 	}
 	r := &row{operation: o}
-	*all = append(*all, r)
+	*rs = append(*rs, r)
 	return &r.counters
 }
 
@@ -140,7 +140,7 @@ func (s *Summary) Add(event traffic.Event) {
 		c := s.countersFor(e.Path, operation{kind: kindEvent, event: e.Type})
 		c.count, c.receivedBytes = c.count+1, c.receivedBytes+int64(e.Received)
 		c.herds.merge(s.herdDetector.add(e))
-	case *traffic.Word: // servers also count four-letter words as requests
+	case *traffic.FourLetterCommand: // servers also count four-letter words as requests
 		s.total.count++
 		s.rowsWithoutPath.getOrAdd(operation{kind: kindFourLetterWord, fourLetterWord: e.Word}).count++
 	case *traffic.SessionChange:

@@ -37,7 +37,7 @@ func TestSummaryAggregatesCountsAndLatenciesOfSimilarPaths(t *testing.T) {
 		s.Add(r)
 	}
 	s.Add(&traffic.Request{Step: traffic.Step{Op: wire.OpMulti}, Lost: true, Sent: 50, Parts: []traffic.Step{{Op: wire.OpCreate, Path: "/x", ValueSize: new(7)}}})
-	s.Add(&traffic.Word{Word: "ruok"})
+	s.Add(&traffic.FourLetterCommand{Word: "ruok"})
 	report := s.Report()
 	first := &report.Rows[0]
 	assert.InDelta(t, 52.5, float64(first.P50), 2.5, "median of 1 to 100 ms")
@@ -86,17 +86,17 @@ func TestRepeatedReadsOfUnchangedZnodeAreReportedAsPolling(t *testing.T) {
 }
 
 func TestTrafficSummaryDetectsThunderingHerds(t *testing.T) {
-	herd := []Herd{{RowKey{"NodeDeleted", "/lock"}, 4, 8}}
+	herd := []ThunderingHerd{{RowKey{"NodeDeleted", "/lock"}, 4, 8}}
 	for name, k := range map[string]struct {
 		sessions, msApart int
 		ownPath, zxids    bool
-		want              []Herd
+		want              []ThunderingHerd
 	}{
 		"with zxids":          {sessions: 8, zxids: true, want: herd},
 		"without zxids":       {sessions: 8, want: herd},
-		"few sessions":        {sessions: MinHerdSessions - 1, want: []Herd{}},
-		"one after the other": {sessions: 8, msApart: 2000, want: []Herd{}},
-		"separate znodes":     {sessions: 8, ownPath: true, want: []Herd{}},
+		"few sessions":        {sessions: MinHerdSessions - 1, want: []ThunderingHerd{}},
+		"one after the other": {sessions: 8, msApart: 2000, want: []ThunderingHerd{}},
+		"separate znodes":     {sessions: 8, ownPath: true, want: []ThunderingHerd{}},
 	} {
 		s := New()
 		for change := range 4 { // each change notifies one session fewer, as when waiters acquire a lock in turn

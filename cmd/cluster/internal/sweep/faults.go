@@ -80,5 +80,5 @@ func (s selection) ruleFor(sessionTimeout time.Duration) *fault.Rule {
 	if s.scale == 0 {
 		return s.rule
 	}
-	return s.rule.Lasting(max(time.Duration(s.scale*float64(sessionTimeout)), time.Millisecond))
+	return s.rule.WithDuration(max(time.Duration(s.scale*float64(sessionTimeout)), time.Millisecond))
 }

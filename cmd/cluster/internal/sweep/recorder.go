@@ -101,12 +101,12 @@ func (r *recorder) occurrence(rule *fault.Rule, request *traffic.Request) (n int
 
 // traceTail returns the end of the trace, preceded by the faulted request if that is older.
 func (r *recorder) traceTail() (tail []string) {
-	lines := fixture.Lines(r.lastEvents)
+	lines := fixture.TraceLines(r.lastEvents)
 	for _, line := range lines[max(0, len(lines)-traceLines):] {
 		tail = append(tail, line.String())
 	}
 	if r.faulted != nil {
-		if line := fixture.Lines([]traffic.Event{r.faulted})[0].String(); !slices.Contains(tail, line) {
+		if line := fixture.TraceLines([]traffic.Event{r.faulted})[0].String(); !slices.Contains(tail, line) {
 			return append([]string{line, "…"}, tail...)
 		}
 	}

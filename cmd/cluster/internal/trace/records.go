@@ -126,7 +126,7 @@ func recordOf(event traffic.Event) any {
 		return eventRecord{headOf("event"), traffic.EventName(e.Type), e.Path, max(e.Zxid, 0)}
 	case *traffic.SessionChange:
 		return sessionRecord{headOf("session"), e.State, e.Client, e.Server, e.Timeout.Milliseconds(), e.Reason}
-	case *traffic.Word:
+	case *traffic.FourLetterCommand:
 		return fourLetterWordRecord{headOf("word"), e.Word, e.Refused}
 	case *traffic.Gap:
 		return gapRecord{headOf("gap"), e.Events}

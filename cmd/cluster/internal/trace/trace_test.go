@@ -53,7 +53,7 @@ func TestTraceStopsAfterWriteError(t *testing.T) {
 	r, w := io.Pipe()
 	r.Close()
 	trace := Start(render.Printer{Out: w, Format: "text"}, func() {})
-	trace.Add(&traffic.Word{Word: "ruok"})
+	trace.Add(&traffic.FourLetterCommand{Word: "ruok"})
 	<-trace.Done()
 	assert.ErrorIs(t, trace.Err(), io.ErrClosedPipe, "error after writing to a closed pipe")
 }

@@ -29,16 +29,16 @@ type Candidate struct {
 
 // Run waits for leadership and runs cmd while leading. With Rejoin, it repeats until an error or a signal
 // occurs.
-func (k Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.Command) (Result, error) {
+func (cand Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.Command) (Result, error) {
 	restarts := restartLog{notice: c.Notice}
-	if k.Rejoin || r.Verbose {
+	if cand.Rejoin || r.Verbose {
 		r.onAcquired = restarts.reportTakeover
 	}
 	for {
 		began := time.Now()
-		k.WasSignalled()
+		cand.WasSignalled()
 		res, err := r.Run(ctx, c, cmd)
-		signalled := k.WasSignalled()
+		signalled := cand.WasSignalled()
 		if sig, ok := errors.AsType[*runner.SignalError](err); ok && sig.Signal == syscall.SIGHUP && !signalled {
 			continue // a reload signal arrived just before the command started
 		}
@@ -47,14 +47,14 @@ func (k Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.Com
 			err = nil
 			c.Notice("resigned, as requested")
 		}
-		if res.Lost && k.OnLost != nil {
-			if err := k.runOnLost(ctx, r.Paths[0], res.LostErr); err != nil {
+		if res.Lost && cand.OnLost != nil {
+			if err := cand.runOnLost(ctx, r.Paths[0], res.LostErr); err != nil {
 				c.Notice(fmt.Sprintf("--on-lost: %v", err))
 			}
-			signalled = k.WasSignalled() || signalled
+			signalled = cand.WasSignalled() || signalled
 		}
 		interrupted := res.Signal == syscall.SIGINT || res.Signal == syscall.SIGQUIT
-		if !k.Rejoin || err != nil || signalled || interrupted || ctx.Err() != nil {
+		if !cand.Rejoin || err != nil || signalled || interrupted || ctx.Err() != nil {
 			return res, err
 		}
 		if res.Lost {
@@ -68,8 +68,8 @@ func (k Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.Com
 	}
 }
 
-func (k Candidate) runOnLost(ctx context.Context, path string, why error) error {
-	cmd := *k.OnLost
+func (cand Candidate) runOnLost(ctx context.Context, path string, why error) error {
+	cmd := *cand.OnLost
 	cmd.Env = append(slices.Clip(cmd.Env), recipes.EnvLockPath+"="+path, fmt.Sprintf("ZOOCTL_LOST=%v", why))
 	out, err := runner.Run(ctx, cmd, nil)
 	if err == nil && out.Code != 0 {

@@ -114,8 +114,8 @@ func replaceSynonyms(cmd *cobra.Command, words []string) []string {
 	return words
 }
 
-// LimitsHolders reports whether an unknown flag of cmd may ask for a lock with several holders, which is a semaphore.
-func LimitsHolders(cmd *cobra.Command, typed string) bool {
+// MayMeanSemaphore reports whether an unknown flag of cmd may ask for a lock with several holders, which is a semaphore.
+func MayMeanSemaphore(cmd *cobra.Command, typed string) bool {
 	for _, row := range flagSynonyms {
 		if row.flag == "--permits" && fullName(cmd) == "lock run" {
 			return slices.Contains(strings.Fields(row.flag+" "+row.accepted+" "+row.suggested), typed)
@@ -124,7 +124,7 @@ func LimitsHolders(cmd *cobra.Command, typed string) bool {
 	return false
 }
 
-// asksForSemaphore reports whether the words after cmd's name give a number to a flag that [LimitsHolders] accepts.
+// asksForSemaphore reports whether the words after cmd's name give a number to a flag that [MayMeanSemaphore] accepts.
 func asksForSemaphore(cmd *cobra.Command, words []string) bool {
 	for tokens := []token.Token(nil); len(words) > 0 && !startsProgram(cmd, tokens, words); {
 		next, rest := token.Next(token.FlagsOf(cmd), words)
@@ -133,7 +133,7 @@ func asksForSemaphore(cmd *cobra.Command, words []string) bool {
 			if !attached && len(rest) > 0 {
 				value = rest[0]
 			}
-			return LimitsHolders(cmd, name) && token.IsNumber(value)
+			return MayMeanSemaphore(cmd, name) && token.IsNumber(value)
 		}
 		tokens, words = append(tokens, next...), rest
 	}
@@ -146,7 +146,7 @@ func SuggestFlagOwner(cmd *cobra.Command, typed string) Suggestion {
 	if !cmd.HasParent() {
 		return Suggestion{}
 	}
-	if LimitsHolders(cmd, typed) {
+	if MayMeanSemaphore(cmd, typed) {
 		owner := subcommand(subcommand(cmd.Root(), "semaphore"), "run")
 		return Suggestion{"to allow several holders, use '" + fullName(owner) + "' with --permits", Example(owner, "--permits")}
 	}

@@ -37,24 +37,24 @@ type appAdapter struct {
 	cmd *cobra.Command
 }
 
-func (l appAdapter) Gate() (*mutation.Gate, error) { return l.App.Gate(l.cmd) }
+func (a appAdapter) Gate() (*mutation.Gate, error) { return a.App.Gate(a.cmd) }
 
-func (l appAdapter) CheckGuards() error {
-	_, err := l.OpenGate(l.cmd)
+func (a appAdapter) CheckGuards() error {
+	_, err := a.OpenGate(a.cmd)
 	return err
 }
 
-func (l appAdapter) InContext(name string) location.Ensemble {
-	return appAdapter{l.App.InContext(name), l.cmd}
+func (a appAdapter) InContext(name string) location.Ensemble {
+	return appAdapter{a.App.InContext(name), a.cmd}
 }
 
-func (l appAdapter) OnServers(servers string) location.Ensemble {
-	other := l.Nested(l.Streams())
+func (a appAdapter) OnServers(servers string) location.Ensemble {
+	other := a.Nested(a.Streams())
 	other.Line.Ensemble, other.Line.Target = cli.Ensemble{Servers: servers}, nil
-	return appAdapter{other, l.cmd}
+	return appAdapter{other, a.cmd}
 }
 
-func (l appAdapter) IsEnsemble(name string) bool {
-	_, err := l.NamedEnsemble(name)
+func (a appAdapter) IsEnsemble(name string) bool {
+	_, err := a.NamedEnsemble(name)
 	return err == nil
 }

@@ -18,27 +18,27 @@ type oneOf[T ~int] struct {
 }
 
 // Choices lists the words for completion.
-func (w *oneOf[T]) Choices() []string { return w.names }
+func (o *oneOf[T]) Choices() []string { return o.names }
 
 // Set parses s.
-func (w *oneOf[T]) Set(s string) error {
-	i := slices.Index(w.names, s)
+func (o *oneOf[T]) Set(s string) error {
+	i := slices.Index(o.names, s)
 	if i < 0 {
-		return fmt.Errorf("must be one of %s", strings.Join(w.names, ", "))
+		return fmt.Errorf("must be one of %s", strings.Join(o.names, ", "))
 	}
-	*w.value = T(i)
+	*o.value = T(i)
 	return nil
 }
 
-func (w *oneOf[T]) String() string {
-	if w.value == nil {
+func (o *oneOf[T]) String() string {
+	if o.value == nil {
 		return ""
 	}
-	return w.names[*w.value]
+	return o.names[*o.value]
 }
 
 // Type returns the value's type name for help.
-func (w *oneOf[T]) Type() string { return "word" }
+func (o *oneOf[T]) Type() string { return "word" }
 
 // NegatedFlag declares a flag that sets value to false. If both it and the positive flag are given, the last one
 // wins.

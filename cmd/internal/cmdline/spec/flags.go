@@ -94,7 +94,7 @@ type aliasValue struct {
 }
 
 // Set sets the target flag. It unwraps the error because pflag wraps it again with the alias name.
-func (s aliasValue) Set(text string) error { return errors.Unwrap(s.flags.Set(s.name, text)) }
+func (v aliasValue) Set(text string) error { return errors.Unwrap(v.flags.Set(v.name, text)) }
 
 func annotate(flags *pflag.FlagSet, name, key string, values ...string) {
 	if err := flags.SetAnnotation(name, key, values); err != nil {

@@ -2,7 +2,7 @@
 // validation, the write safeguards and the cross-command tests all read the same declaration:
 //
 //	Use:         "export PATH [FILE]",
-//	Annotations: spec.Reads(spec.Znode, spec.File.Optional(), spec.Exits(exit.No, exit.CannotCreate)),
+//	Annotations: spec.Reads(spec.Znode, spec.File.Optional(), spec.ExitCodes(exit.No, exit.CannotCreate)),
 package spec
 
 import (
@@ -98,7 +98,7 @@ const (
 )
 
 // Option is a part of a declaration: a [Kind] or an [Arg] for each argument in order, a [Trait], or the
-// result of a function such as [Exits].
+// result of a function such as [ExitCodes].
 type Option interface{ addTo(*Command) }
 
 type option func(*Command)
@@ -112,14 +112,14 @@ func (t Trait) addTo(c *Command) {
 	}
 }
 
-// Exits adds exit codes to those implied by the access level.
-func Exits(codes ...int) Option {
+// ExitCodes adds exit codes to those implied by the access level.
+func ExitCodes(codes ...int) Option {
 	return option(func(c *Command) { c.ExitCodes = append(c.ExitCodes, codes...) })
 }
 
 // ExitsLikeAnyCommand adds the exit codes for a command that runs other zooctl commands.
 func ExitsLikeAnyCommand() Option {
-	return Exits(exit.No, exit.BadData, exit.NotFound, exit.Unavailable, exit.CannotCreate, exit.OutcomeUnknown,
+	return ExitCodes(exit.No, exit.BadData, exit.NotFound, exit.Unavailable, exit.CannotCreate, exit.OutcomeUnknown,
 		exit.NotNow, exit.NotAuthorized, exit.Lost)
 }
 
@@ -138,8 +138,8 @@ func LikeUnixTool(tool string) Option {
 	return option(func(c *Command) { c.Namesake = tool })
 }
 
-// Topic makes the help of a command refer to a topic.
-func Topic(name string) Option {
+// HelpTopic makes the help of a command refer to a topic.
+func HelpTopic(name string) Option {
 	return option(func(c *Command) { c.Topics = append(c.Topics, name) })
 }
 
@@ -148,7 +148,7 @@ func WritesWith(flags ...string) Option {
 	return option(func(c *Command) { c.WriteFlags = append(c.WriteFlags, flags...) })
 }
 
-// Parent declares a command that only groups subcommands. The only valid options are [Topic] and
+// Parent declares a command that only groups subcommands. The only valid options are [HelpTopic] and
 // [ImpliesRun].
 func Parent(options ...Option) map[string]string { return declare(AccessNone, options) }
 
@@ -157,7 +157,7 @@ func Local(options ...Option) map[string]string { return declare(AccessLocal, op
 
 // LocalCluster is like [Local], but adds the exit codes of commands that manage local clusters.
 func LocalCluster(options ...Option) map[string]string {
-	return Local(append(options, Exits(exit.BadData, exit.NotFound, exit.Unavailable, exit.CannotCreate, exit.NotNow, exit.NotAuthorized))...)
+	return Local(append(options, ExitCodes(exit.BadData, exit.NotFound, exit.Unavailable, exit.CannotCreate, exit.NotNow, exit.NotAuthorized))...)
 }
 
 // Reads declares a command that writes no znode.

@@ -83,97 +83,97 @@ func translateFind(flags token.FlagLookup, typed []string) ([]string, error) {
 
 var errNegation = &UnsupportedError{"! must be followed by a condition", "as in: find /app ! -name keep; the znode named ! is ./!"}
 
-func (l *findParser) next() (text string, ok bool) {
-	if len(l.rest) == 0 {
+func (p *findParser) next() (text string, ok bool) {
+	if len(p.rest) == 0 {
 		return "", false
 	}
-	text, l.rest = l.rest[0], l.rest[1:]
+	text, p.rest = p.rest[0], p.rest[1:]
 	return text, true
 }
 
-func (l *findParser) translateNext() error {
-	text, _ := l.next()
+func (p *findParser) translateNext() error {
+	text, _ := p.next()
 	name, _, _ := strings.Cut(text, "=")
 	hint, refused := lookUp(findHints, text)
 	_, isAction := findActions[text]
 	switch {
 	case text == "!", text == "-not":
-		l.negated, l.sawCondition = !l.negated, true
+		p.negated, p.sawCondition = !p.negated, true
 	case findTests[text] != "":
-		l.sawCondition = true
-		return l.addCondition(text, "--"+findTests[text])
+		p.sawCondition = true
+		return p.addCondition(text, "--"+findTests[text])
 	case slices.Contains(strings.Fields(negatableFindFlags), name):
-		return l.addCondition(name, text)
+		return p.addCondition(name, text)
 	case text == "-empty":
-		return l.addCondition(text, "--empty")
+		return p.addCondition(text, "--empty")
 	case refused:
 		return &UnsupportedError{text + " is not supported", hint}
-	case text == "-o" && (len(l.rest) == 0 || strings.IndexAny(l.rest[0], "-!(") == 0):
+	case text == "-o" && (len(p.rest) == 0 || strings.IndexAny(p.rest[0], "-!(") == 0):
 		return &UnsupportedError{"-o selects the output format in zooctl and does not mean OR", alternativesHint}
-	case l.negated:
+	case p.negated:
 		return errNegation
 	case text == "-a", text == "-and":
 	case isAction, text == "-exec":
-		return l.addAction(text)
-	case text == "--" && l.argv == nil:
-		l.argv, l.rest = append([]string{text}, l.rest...), nil
-	case l.sawCondition && !strings.HasPrefix(text, "-"): // probably an unquoted glob that the shell expanded to several names
+		return p.addAction(text)
+	case text == "--" && p.argv == nil:
+		p.argv, p.rest = append([]string{text}, p.rest...), nil
+	case p.sawCondition && !strings.HasPrefix(text, "-"): // probably an unquoted glob that the shell expanded to several names
 		return &UnsupportedError{"unexpected argument '" + text + "': paths go before the conditions", "quote a pattern, as in -name 'keep*'"}
 	default:
-		l.passThrough(text)
+		p.passThrough(text)
 	}
 	return nil
 }
 
 // passThrough emits a path, or a flag that is not a condition together with its value.
-func (l *findParser) passThrough(text string) {
+func (p *findParser) passThrough(text string) {
 	if native, ok := findDepths[text]; ok {
 		text = native
 	}
-	l.out = append(l.out, token.Join(l.tokensOf(text))...)
+	p.out = append(p.out, token.Join(p.tokensOf(text))...)
 }
 
-// tokensOf tokenizes a word in zooctl's syntax, consuming its value from l.rest if necessary.
-func (l *findParser) tokensOf(text string) (tokens []token.Token) {
-	tokens, l.rest = token.Next(l.flags, append([]string{text}, l.rest...))
+// tokensOf tokenizes a word in zooctl's syntax, consuming its value from p.rest if necessary.
+func (p *findParser) tokensOf(text string) (tokens []token.Token) {
+	tokens, p.rest = token.Next(p.flags, append([]string{text}, p.rest...))
 	return tokens
 }
 
 // addCondition emits flag, the zooctl equivalent of the condition typed. A negated condition is wrapped in
 // --not, so "! -name x" becomes "--not=name=x".
-func (l *findParser) addCondition(typed, flag string) error {
-	if l.action != "" {
-		return &UnsupportedError{typed + " comes after " + l.action + ", which it would not restrict", "put all conditions before " + l.action}
+func (p *findParser) addCondition(typed, flag string) error {
+	if p.action != "" {
+		return &UnsupportedError{typed + " comes after " + p.action + ", which it would not restrict", "put all conditions before " + p.action}
 	}
-	tokens := l.tokensOf(flag)
+	tokens := p.tokensOf(flag)
 	if tokens[0].LacksValue() {
 		return &UnsupportedError{typed + " needs a value", failure.HelpHint(Find)}
 	}
 	flag = token.Join(tokens)[0]
-	if l.negated {
+	if p.negated {
 		flag = "--not=" + flag[len("--"):]
 	}
-	l.out, l.negated = append(l.out, flag), false
+	p.out, p.negated = append(p.out, flag), false
 	return nil
 }
 
-func (l *findParser) addAction(text string) error {
-	if l.action != "" && (l.action != "-print" || text != "-quit") {
-		return &UnsupportedError{"only one of " + l.action + " and " + text + " can be used in one command", "run find twice; --delete --dry-run lists what would be deleted"}
+func (p *findParser) addAction(text string) error {
+	if p.action != "" && (p.action != "-print" || text != "-quit") {
+		return &UnsupportedError{"only one of " + p.action + " and " + text + " can be used in one command", "run find twice; --delete --dry-run lists what would be deleted"}
 	}
-	if l.action == "" && text == "-quit" {
+	if p.action == "" && text == "-quit" {
 		return &UnsupportedError{"-quit alone prints nothing", "--limit 1 prints the first znode"}
 	}
-	l.action, l.out = text, append(l.out, findActions[text]...)
+	p.action, p.out = text, append(p.out, findActions[text]...)
 	if text != "-exec" {
 		return nil
 	}
-	l.argv = []string{"--"}
-	for arg, ok := l.next(); ok && arg != ";"; arg, ok = l.next() {
-		if arg == "+" && l.argv[len(l.argv)-1] == "{}" {
+	p.argv = []string{"--"}
+	for arg, ok := p.next(); ok && arg != ";"; arg, ok = p.next() {
+		if arg == "+" && p.argv[len(p.argv)-1] == "{}" {
 			return &UnsupportedError{"-exec runs a command for one znode at a time", "end it with ';', or use: find … -print0 | xargs -0 CMD"}
 		}
-		l.argv = append(l.argv, arg)
+		p.argv = append(p.argv, arg)
 	}
 	return nil
 }

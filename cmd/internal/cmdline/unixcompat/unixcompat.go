@@ -14,7 +14,7 @@ import (
 // UnsupportedError reports a Unix tool's flag that zooctl lacks or interprets differently.
 type UnsupportedError struct{ Reason, Hint string }
 
-func (r *UnsupportedError) Error() string { return r.Reason }
+func (e *UnsupportedError) Error() string { return e.Reason }
 
 // tool describes how to translate one Unix tool's flags. Map keys are space-separated lists of flags, with
 // their dashes.

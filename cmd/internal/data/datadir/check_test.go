@@ -41,27 +41,27 @@ func newDamagedDir(t *testing.T, dir string) damagedDir {
 }
 
 // fromEnd returns the offset of the nth record from the end of the newest log, counting from 1.
-func (v damagedDir) fromEnd(n int) int64 { return v.tail[len(v.tail)-n].offset }
+func (d damagedDir) fromEnd(n int) int64 { return d.tail[len(d.tail)-n].offset }
 
-func (v damagedDir) patch(file string, offset int64, b ...byte) {
-	content := []byte(readFile(v.t, file))
+func (d damagedDir) patch(file string, offset int64, b ...byte) {
+	content := []byte(readFile(d.t, file))
 	copy(content[offset:], b)
-	v.write(file, string(content))
+	d.write(file, string(content))
 }
 
-func (v damagedDir) write(file, content string) {
-	require.NoError(v.t, os.WriteFile(file, []byte(content), 0o600))
+func (d damagedDir) write(file, content string) {
+	require.NoError(d.t, os.WriteFile(file, []byte(content), 0o600))
 }
 
-func (v damagedDir) setLength(offset int64, length int32) {
-	v.patch(v.log, offset+8, binary.BigEndian.AppendUint32(nil, uint32(length))...)
+func (d damagedDir) setLength(offset int64, length int32) {
+	d.patch(d.log, offset+8, binary.BigEndian.AppendUint32(nil, uint32(length))...)
 }
 
-func (v damagedDir) path(name string) string { return filepath.Join(v.dataDir, name) }
+func (d damagedDir) path(name string) string { return filepath.Join(d.dataDir, name) }
 
 // nextLog returns the path of the next log file that the server would create.
-func (v damagedDir) nextLog() string {
-	return v.path("log." + strings.TrimPrefix(Point{Zxid: v.tail[len(v.tail)-1].zxid + 1}.String(), "0x"))
+func (d damagedDir) nextLog() string {
+	return d.path("log." + strings.TrimPrefix(Point{Zxid: d.tail[len(d.tail)-1].zxid + 1}.String(), "0x"))
 }
 
 func damageCases() []damageCase {
@@ -104,7 +104,7 @@ func damageCases() []damageCase {
 }
 
 // logWith returns the index of the last log that starts at or before zxid.
-func (v damagedDir) logWith(zxid int64) int { return len(v.logs) - len(v.logsAfter(zxid)) }
+func (d damagedDir) logWith(zxid int64) int { return len(d.logs) - len(d.logsAfter(zxid)) }
 
 func TestCheckReportsDamagedOrMissingFilesInDataDirectory(t *testing.T) {
 	testkind.Slow(t)

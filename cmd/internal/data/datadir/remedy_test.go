@@ -86,16 +86,16 @@ func followCommand(t *testing.T, command string) {
 }
 
 // damageAndRepair damages the directory, runs the suggested commands verbatim, and checks that no data is lost.
-func (m repairCase) damageAndRepair(t *testing.T, dir string) {
+func (c repairCase) damageAndRepair(t *testing.T, dir string) {
 	config := filepath.Join(dir, "zoo.cfg")
-	require.NoError(t, os.WriteFile(config, []byte("dataDir=./data\n"+m.config), 0o600))
-	if m.do != nil {
-		m.do(newDamagedDir(t, filepath.Join(dir, "data")))
+	require.NoError(t, os.WriteFile(config, []byte("dataDir=./data\n"+c.config), 0o600))
+	if c.do != nil {
+		c.do(newDamagedDir(t, filepath.Join(dir, "data")))
 	}
-	runScript(t, dir, m.script)
+	runScript(t, dir, c.script)
 	report := checkDir(t, config)
 	require.NotEmpty(t, report.Findings, "findings before the repair: Findings")
-	require.Equal(t, m.severity, report.Findings[0].Severity, "findings before the repair: Severity")
+	require.Equal(t, c.severity, report.Findings[0].Severity, "findings before the repair: Severity")
 	for _, f := range report.Findings {
 		followCommand(t, f.Command)
 	}

@@ -27,29 +27,29 @@ const (
 // of 100, the heap could grow to twice the size of the tree.
 const treeGCPercent = 25
 
-// openDataDir loads the subtree at s from a data directory's snapshot and transaction logs.
-func (s Location) openDataDir(ctx context.Context) (backup.Tree, func(), error) {
-	if err := ops.CheckPath(s.Path); err != nil {
-		return nil, nil, s.Fail(s.Path, err, "")
+// openDataDir loads the subtree at l from a data directory's snapshot and transaction logs.
+func (l Location) openDataDir(ctx context.Context) (backup.Tree, func(), error) {
+	if err := ops.CheckPath(l.Path); err != nil {
+		return nil, nil, l.Fail(l.Path, err, "")
 	}
-	dir, err := s.OpenDataDir(ctx, s.Disk)
+	dir, err := l.OpenDataDir(ctx, l.Disk)
 	if err != nil {
 		return nil, nil, err
 	}
 	defer dir.Close()
 	before := debug.SetGCPercent(treeGCPercent)
 	closeTree := func() { debug.SetGCPercent(before) }
-	tree, err := dir.Load(ctx, s.Path, s.At)
+	tree, err := dir.Load(ctx, l.Path, l.At)
 	if err != nil {
 		closeTree()
-		return nil, nil, s.DataDirFailure(s.Disk, err)
+		return nil, nil, l.DataDirFailure(l.Disk, err)
 	}
 	for _, note := range tree.Notes {
-		s.Notice("note: " + note)
+		l.Notice("note: " + note)
 	}
-	s.Notice(fmt.Sprintf("note: reading the server data in '%s' as it was at transaction %v", s.Disk, tree.At))
+	l.Notice(fmt.Sprintf("note: reading the server data in '%s' as it was at transaction %v", l.Disk, tree.At))
 	if tree.Wrong != nil {
-		return tree, closeTree, divergedError{s.DataDirFailure(s.Disk, tree.Wrong)}
+		return tree, closeTree, divergedError{l.DataDirFailure(l.Disk, tree.Wrong)}
 	}
 	return tree, closeTree, nil
 }

@@ -62,32 +62,32 @@ func (e *Env) Parse(arg string) Location {
 	return s
 }
 
-// IsLocal reports whether s is an export file or an export directory.
-func (s Location) IsLocal() bool { return !s.Znode && s.Disk == "" }
+// IsLocal reports whether l is an export file or an export directory.
+func (l Location) IsLocal() bool { return !l.Znode && l.Disk == "" }
 
 func isDirectory(name string) bool {
 	info, err := os.Stat(name)
 	return err == nil && info.IsDir()
 }
 
-// Open returns the tree at s and a function that closes it. other is the command's second location.
+// Open returns the tree at l and a function that closes it. other is the command's second location.
 //
 // An export directory that does not record its znode path uses the path of other, or else the path recorded
 // in an enclosing directory. If [IsDiverged] is true for the error, the tree is still usable and must be
 // closed.
-func (s Location) Open(ctx context.Context, other Location) (backup.Tree, func(), error) {
-	if s.Disk != "" {
-		return s.openDataDir(ctx)
+func (l Location) Open(ctx context.Context, other Location) (backup.Tree, func(), error) {
+	if l.Disk != "" {
+		return l.openDataDir(ctx)
 	}
-	if !s.Znode {
+	if !l.Znode {
 		root := ""
 		if other.Znode {
 			root = other.Path
 		}
-		return s.openLocal(ctx, s.Path, root, "/", other.Ensemble.MaxValue(ctx)) // the size limit comes from the other ensemble
+		return l.openLocal(ctx, l.Path, root, "/", other.Ensemble.MaxValue(ctx)) // the size limit comes from the other ensemble
 	}
-	conn, err := s.Ensemble.Conn(ctx)
-	return &backup.Subtree{Conn: conn, Path: s.Path}, func() {}, err
+	conn, err := l.Ensemble.Conn(ctx)
+	return &backup.Subtree{Conn: conn, Path: l.Path}, func() {}, err
 }
 
 // OpenLocal opens an export file, an export directory, or stdin if name is "-".
@@ -182,12 +182,12 @@ func (e *Env) openSeekable(ctx context.Context, name string, maxValue int) (*os.
 	return spool(input.Reader(ctx, f), name, maxValue, maxForeignStream)
 }
 
-// Snapshot returns a stable view of the tree at s. A live subtree is first copied to a temporary file,
+// Snapshot returns a stable view of the tree at l. A live subtree is first copied to a temporary file,
 // because other clients may change it and the other location may lie inside it.
-func (s Location) Snapshot(ctx context.Context, other Location, ignore backup.Ignore) (backup.Tree, func(), error) {
-	tree, closeTree, err := s.Open(ctx, other)
+func (l Location) Snapshot(ctx context.Context, other Location, ignore backup.Ignore) (backup.Tree, func(), error) {
+	tree, closeTree, err := l.Open(ctx, other)
 	if err != nil && !IsDiverged(err) {
-		return nil, nil, s.addValueHint(other, err)
+		return nil, nil, l.addValueHint(other, err)
 	}
 	if tally := selector.From(ctx); other.Znode && len(ignore.Paths) > 0 {
 		tally.CheckReach(tree.Root(), other.Path)
@@ -197,10 +197,10 @@ func (s Location) Snapshot(ctx context.Context, other Location, ignore backup.Ig
 	}
 	if stored, ok := tree.(*datadir.Subtree); ok {
 		for _, path := range stored.Quotas {
-			s.Notice(copyQuota.With(path))
+			l.Notice(copyQuota.With(path))
 		}
 		if stored.Expiring > 0 {
-			s.Notice(fmt.Sprintf("%d container or TTL znodes are copied as persistent znodes, so the copies will not be deleted automatically", stored.Expiring))
+			l.Notice(fmt.Sprintf("%d container or TTL znodes are copied as persistent znodes, so the copies will not be deleted automatically", stored.Expiring))
 		}
 	}
 	live, ok := tree.(*backup.Subtree)
@@ -208,14 +208,14 @@ func (s Location) Snapshot(ctx context.Context, other Location, ignore backup.Ig
 		return backup.Without(tree, ignore), closeTree, err
 	}
 	live.Omit, live.NoACL = ignore.Paths, ignore.ACL
-	if !s.SkipQuotas {
-		s.WarnOfQuotas(ctx, live.Conn, s.Path)
+	if !l.SkipQuotas {
+		l.WarnOfQuotas(ctx, live.Conn, l.Path)
 	}
 	f, err := localfile.CreateTemp()
 	if err != nil {
 		return nil, nil, err
 	}
-	bar := s.Progress("exported", 0)
+	bar := l.Progress("exported", 0)
 	defer bar.Stop()
 	c, err := live.Snapshot(ctx, f, bar.Show)
 	if c == nil {
@@ -227,14 +227,14 @@ func (s Location) Snapshot(ctx context.Context, other Location, ignore backup.Ig
 
 // addValueHint adds a hint to the error for a file that is not an export. The user may have meant to store
 // the file as the value of other.
-func (s Location) addValueHint(other Location, err error) error {
+func (l Location) addValueHint(other Location, err error) error {
 	bad, ok := errors.AsType[*failure.Failure](err)
-	if ok && bad.Hint == "" && errors.Is(err, backup.ErrFormat) && s.IsLocal() && s.Path != "-" && !isDirectory(s.Path) && other.Znode {
+	if ok && bad.Hint == "" && errors.Is(err, backup.ErrFormat) && l.IsLocal() && l.Path != "-" && !isDirectory(l.Path) && other.Znode {
 		path := other.Path
 		if strings.HasSuffix(path, "/") {
-			path += filepath.Base(s.Path)
+			path += filepath.Base(l.Path)
 		}
-		bad.Hint = storeAsValue.With(path, hints.File(s.Path))
+		bad.Hint = storeAsValue.With(path, hints.File(l.Path))
 	}
 	return err
 }

@@ -37,29 +37,29 @@ func newACLCheck(conn *ops.Conn) *aclCheck {
 }
 
 // checkZnode checks one znode, given its ACL before and after the change. old is nil for a new znode.
-func (k *aclCheck) checkZnode(ctx context.Context, path string, old, next []wire.ACL) {
+func (c *aclCheck) checkZnode(ctx context.Context, path string, old, next []wire.ACL) {
 	for _, e := range next {
 		user, secret, _ := strings.Cut(e.ID, ":")
 		switch {
-		case e.Scheme == "auth" && k.anonymousAuthPath == "" && k.isAnonymous(ctx):
-			k.anonymousAuthPath = path
-		case e.Scheme == "digest" && k.invalidHashWarning == "" && !aclparse.MayBeHash(secret) && !backup.IsHidden(e) && !slices.Contains(old, e):
-			k.invalidHashWarning = fmt.Sprintf("the entry for digest:%s at %s has other text than a hash: servers store it as it is, and no password fits", user, path)
+		case e.Scheme == "auth" && c.anonymousAuthPath == "" && c.isAnonymous(ctx):
+			c.anonymousAuthPath = path
+		case e.Scheme == "digest" && c.invalidHashWarning == "" && !aclparse.MayBeHash(secret) && !backup.IsHidden(e) && !slices.Contains(old, e):
+			c.invalidHashWarning = fmt.Sprintf("the entry for digest:%s at %s has other text than a hash: servers store it as it is, and no password fits", user, path)
 		}
 	}
 	// A new znode may be intended for other clients, so it counts as a lockout only if its ACL lists one of
 	// the session's users with a different password.
-	mistyped := k.userWithOtherPassword(next)
-	if (old == nil && mistyped == "") || k.grantsAdmin(ctx, next) || (old != nil && !k.grantsAdmin(ctx, old)) {
+	mistyped := c.userWithOtherPassword(next)
+	if (old == nil && mistyped == "") || c.grantsAdmin(ctx, next) || (old != nil && !c.grantsAdmin(ctx, old)) {
 		return
 	}
-	if k.lockouts++; k.lockouts == 1 {
-		k.firstLockoutPath = path
+	if c.lockouts++; c.lockouts == 1 {
+		c.firstLockoutPath = path
 	}
-	k.wrongPasswordUser = cmp.Or(mistyped, k.wrongPasswordUser)
+	c.wrongPasswordUser = cmp.Or(mistyped, c.wrongPasswordUser)
 	for _, e := range next {
-		if e.Perms&wire.PermAdmin != 0 && e.Scheme != "digest" && k.serverIDs == nil {
-			k.lockoutUncertain = true
+		if e.Perms&wire.PermAdmin != 0 && e.Scheme != "digest" && c.serverIDs == nil {
+			c.lockoutUncertain = true
 		}
 	}
 }
@@ -67,13 +67,13 @@ func (k *aclCheck) checkZnode(ctx context.Context, path string, old, next []wire
 // userWithOtherPassword detects a mistyped password. It returns a user that the session is authenticated as
 // and to whom entries grant the admin permission under a different password hash. It returns "" if there is
 // none.
-func (k *aclCheck) userWithOtherPassword(entries []wire.ACL) string {
+func (c *aclCheck) userWithOtherPassword(entries []wire.ACL) string {
 	for _, e := range entries {
 		if e.Scheme != "digest" || e.Perms&wire.PermAdmin == 0 || backup.IsHidden(e) {
 			continue
 		}
 		user, _, _ := strings.Cut(e.ID, ":")
-		if slices.ContainsFunc(k.sessionDigests, func(own wire.ACL) bool { return own.ID != e.ID && strings.HasPrefix(own.ID, user+":") }) {
+		if slices.ContainsFunc(c.sessionDigests, func(own wire.ACL) bool { return own.ID != e.ID && strings.HasPrefix(own.ID, user+":") }) {
 			return user
 		}
 	}
@@ -84,42 +84,42 @@ func (k *aclCheck) userWithOtherPassword(entries []wire.ACL) string {
 var errNoIdentity = errtext.New(ops.ErrInvalidACL, "invalid ACL: the auth scheme requires an authenticated session; specify --auth")
 
 // serverIdentities returns the session's identities as the server sees them, or nil before ZooKeeper 3.7.
-func (k *aclCheck) serverIdentities(ctx context.Context) []wire.Identity {
-	if !k.identitiesFetched {
-		k.identitiesFetched = true
-		k.serverIDs, _ = k.conn.WhoAmI(ctx) // without the result, a lockout is reported as uncertain
+func (c *aclCheck) serverIdentities(ctx context.Context) []wire.Identity {
+	if !c.identitiesFetched {
+		c.identitiesFetched = true
+		c.serverIDs, _ = c.conn.WhoAmI(ctx) // without the result, a lockout is reported as uncertain
 	}
-	return k.serverIDs
+	return c.serverIDs
 }
 
-func (k *aclCheck) isAnonymous(ctx context.Context) bool {
+func (c *aclCheck) isAnonymous(ctx context.Context) bool {
 	hasLoggedIn := func(id wire.Identity) bool { return id.Scheme != "ip" }
-	return len(k.sessionDigests) == 0 && k.serverIdentities(ctx) != nil && !slices.ContainsFunc(k.serverIDs, hasLoggedIn)
+	return len(c.sessionDigests) == 0 && c.serverIdentities(ctx) != nil && !slices.ContainsFunc(c.serverIDs, hasLoggedIn)
 }
 
 // grantsAdmin reports whether an ACL is known to grant the session the admin permission.
-func (k *aclCheck) grantsAdmin(ctx context.Context, entries []wire.ACL) bool {
-	return k.permits(ctx, entries, wire.PermAdmin)
+func (c *aclCheck) grantsAdmin(ctx context.Context, entries []wire.ACL) bool {
+	return c.permits(ctx, entries, wire.PermAdmin)
 }
 
 // permits reports whether the session is known to have a permission under an ACL.
-func (k *aclCheck) permits(ctx context.Context, entries []wire.ACL, perm wire.Perm) bool {
-	return ops.GrantedPerms(entries, k.sessionDigests, nil)&perm != 0 || // avoids a request in the common case
-		ops.GrantedPerms(entries, k.sessionDigests, k.serverIdentities(ctx))&perm != 0
+func (c *aclCheck) permits(ctx context.Context, entries []wire.ACL, perm wire.Perm) bool {
+	return ops.GrantedPerms(entries, c.sessionDigests, nil)&perm != 0 || // avoids a request in the common case
+		ops.GrantedPerms(entries, c.sessionDigests, c.serverIdentities(ctx))&perm != 0
 }
 
 // lockoutMessage describes where the session would lose the admin permission. It returns "" if there is no such
 // znode.
-func (k *aclCheck) lockoutMessage() string {
-	if k.lockouts == 0 {
+func (c *aclCheck) lockoutMessage() string {
+	if c.lockouts == 0 {
 		return ""
 	}
-	verb, znodes := "loses", k.firstLockoutPath
-	if k.lockoutUncertain {
+	verb, znodes := "loses", c.firstLockoutPath
+	if c.lockoutUncertain {
 		verb = "may lose"
 	}
-	if k.lockouts > 1 {
-		znodes += fmt.Sprintf(" and %d more", k.lockouts-1)
+	if c.lockouts > 1 {
+		znodes += fmt.Sprintf(" and %d more", c.lockouts-1)
 	}
 	return fmt.Sprintf("this session %s the permission a on %s", verb, znodes)
 }

@@ -79,23 +79,23 @@ type containerDetector struct {
 
 // looksLikeContainer reports whether a znode looks like a lock's container: it has had children and contains only
 // locks.
-func (s *containerDetector) looksLikeContainer(ctx context.Context, path string) bool {
-	if s.readsLeft == 0 {
+func (d *containerDetector) looksLikeContainer(ctx context.Context, path string) bool {
+	if d.readsLeft == 0 {
 		return true // out of reads, and every znode so far belonged to a lock
 	}
-	s.readsLeft--
-	stat, err := s.conn.Stat(ctx, path)
+	d.readsLeft--
+	stat, err := d.conn.Stat(ctx, path)
 	if err != nil || stat.Cversion == 0 || stat.NumChildren > maxChildrenToList || path == "/" {
 		return false
 	}
-	names, _, err := s.conn.Children(ctx, path)
+	names, _, err := d.conn.Children(ctx, path)
 	if err != nil || slices.Contains(names, recipelayout.Placeholder) {
 		return false
 	}
 	if kinds := recipelayout.Recognize(names); len(kinds) > 0 {
-		s.recipesFound++
+		d.recipesFound++
 		return len(kinds) == 1 && slices.Contains([]recipelayout.Kind{recipelayout.Lock, recipelayout.Election, recipelayout.Semaphore}, kinds[0])
 	}
-	isPermanent := func(name string) bool { return !s.looksLikeContainer(ctx, ops.Join(path, name)) }
+	isPermanent := func(name string) bool { return !d.looksLikeContainer(ctx, ops.Join(path, name)) }
 	return stat.DataLength == 0 && !slices.ContainsFunc(names, isPermanent)
 }

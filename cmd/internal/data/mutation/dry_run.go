@@ -98,11 +98,11 @@ func (g *Gate) warnOfRestrictedParents(ctx context.Context, conn *ops.Conn, acti
 }
 
 // denies reports whether the session is known to lack a permission under an ACL.
-func (k *aclCheck) denies(ctx context.Context, entries []wire.ACL, perm wire.Perm) bool {
+func (c *aclCheck) denies(ctx context.Context, entries []wire.ACL, perm wire.Perm) bool {
 	mayBeOwn := func(e wire.ACL) bool {
 		user, _, _ := strings.Cut(e.ID, ":")
 		isUser := func(own wire.ACL) bool { return strings.HasPrefix(own.ID, user+":") }
-		return e.Perms&perm != 0 && ((e.Scheme != "digest" && k.serverIDs == nil) || (backup.IsHidden(e) && slices.ContainsFunc(k.sessionDigests, isUser)))
+		return e.Perms&perm != 0 && ((e.Scheme != "digest" && c.serverIDs == nil) || (backup.IsHidden(e) && slices.ContainsFunc(c.sessionDigests, isUser)))
 	}
-	return !k.permits(ctx, entries, perm) && !slices.ContainsFunc(entries, mayBeOwn)
+	return !c.permits(ctx, entries, perm) && !slices.ContainsFunc(entries, mayBeOwn)
 }

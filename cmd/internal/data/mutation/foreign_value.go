@@ -12,7 +12,7 @@ import (
 // SaveForeignValue protects user data that a recipe is about to overwrite. Call it before the recipe sets the
 // znode to next, or deletes it if next is nil. isRecipeValue reports whether a value was written by the
 // recipe. Any other value is saved in a full undo journal entry, which replaces m.
-func (m *Mark) SaveForeignValue(ctx context.Context, conn *ops.Conn, path string, next []byte, isRecipeValue func([]byte) bool) error {
+func (m *NoUndoMark) SaveForeignValue(ctx context.Context, conn *ops.Conn, path string, next []byte, isRecipeValue func([]byte) bool) error {
 	var data []byte
 	err := ops.Retry(ctx, ops.Unanswered, func() (err error) {
 		data, _, err = conn.Get(ctx, path)

@@ -106,26 +106,26 @@ func (g *Gate) Admit() error {
 	return err
 }
 
-// Mark is a note in the undo journal that a command modified znodes without saving their old state. It lets
+// NoUndoMark is a note in the undo journal that a command modified znodes without saving their old state. It lets
 // "zooctl undo" detect that the most recent change cannot be reverted.
-type Mark struct {
+type NoUndoMark struct {
 	gate   *Gate
 	change change
 }
 
 // Unsaved prepares for a command that writes directly and saves no undo data. It checks the safeguards with
-// [Gate.Admit] and adds a [Mark] to the journal.
-func (g *Gate) Unsaved() (*Mark, error) {
+// [Gate.Admit] and adds a [NoUndoMark] to the journal.
+func (g *Gate) Unsaved() (*NoUndoMark, error) {
 	if err := g.Admit(); err != nil {
 		return nil, err
 	}
-	m := &Mark{gate: g}
+	m := &NoUndoMark{gate: g}
 	g.saveUndo(&m.change)
 	return m, nil
 }
 
 // Done removes the mark if err, the command's result, shows that nothing was written.
-func (m *Mark) Done(err error) {
+func (m *NoUndoMark) Done(err error) {
 	if _, partial := errors.AsType[ops.Failures](err); !partial && isRejection(err) {
 		m.gate.discardUndo(&m.change)
 	}

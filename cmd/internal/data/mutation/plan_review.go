@@ -18,7 +18,7 @@ type planReview struct {
 	acls       *aclCheck
 	matchTally *selector.Tally
 
-	mistypedPatterns []selector.Misspelt
+	mistypedPatterns []selector.PatternSuggestion
 	pruning          bool
 	pruneErr         error // set if --prune would delete a znode that a mistyped exclusion pattern was meant to protect
 }
@@ -55,7 +55,7 @@ func (r *planReview) checkDeletion(path string) {
 }
 
 // correctedFlags returns the flags that the user probably meant.
-func correctedFlags(m selector.Misspelt) string {
+func correctedFlags(m selector.PatternSuggestion) string {
 	if m.List == "" {
 		return m.Flag + " " + shellquote.Word(m.Meant)
 	}

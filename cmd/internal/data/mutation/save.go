@@ -40,7 +40,7 @@ func isDiskFull(err error) bool {
 }
 
 // saveUndo writes the undo data in c.draft to the journal. If there is none or saving fails, it records only
-// that the command ran (see [Mark]), and the command continues.
+// that the command ran (see [NoUndoMark]), and the command continues.
 func (g *Gate) saveUndo(c *change) {
 	if g.DryRun != nil {
 		return

@@ -51,20 +51,20 @@ func NewBelow[C any](root string, merge func(into, from *C)) *Aggregator[C] {
 
 // CountersFor returns the counters for the pattern that path belongs to. New counters start at zero. The pointer is
 // valid until the next call. At does not retain path.
-func (f *Aggregator[C]) CountersFor(path string) *C {
-	if f.nodeCount > maxNodes {
-		f.shrink()
+func (a *Aggregator[C]) CountersFor(path string) *C {
+	if a.nodeCount > maxNodes {
+		a.shrink()
 	}
-	n := f.root
-	rest := strings.TrimPrefix(strings.TrimPrefix(path, f.prefix), "/")
+	n := a.root
+	rest := strings.TrimPrefix(strings.TrimPrefix(path, a.prefix), "/")
 	for depth := 0; rest != ""; depth++ {
 		if depth == maxDepth {
-			n = f.wildcardChild(n)
+			n = a.wildcardChild(n)
 			break
 		}
 		var name string
 		name, rest, _ = strings.Cut(rest, "/")
-		n = f.childOf(n, name)
+		n = a.childOf(n, name)
 	}
 	if n.counters == nil {
 		n.counters = new(C)
@@ -74,8 +74,8 @@ func (f *Aggregator[C]) CountersFor(path string) *C {
 
 // All yields each pattern that has counters. Parents come first, then their literal children in sorted order,
 // then *. A * stands for all siblings that are not listed by name. Glob characters in names are escaped.
-func (f *Aggregator[C]) All() iter.Seq2[string, *C] {
-	return func(yield func(string, *C) bool) { f.root.visit(pattern.Escape(f.prefix), 0, yield) }
+func (a *Aggregator[C]) All() iter.Seq2[string, *C] {
+	return func(yield func(string, *C) bool) { a.root.visit(pattern.Escape(a.prefix), 0, yield) }
 }
 
 // node is a trie node, which represents one element of a pattern.
@@ -106,24 +106,24 @@ func (n *node[C]) visit(path string, depth int, yield func(string, *C) bool) boo
 
 // childOf returns the child of n for name, creating it if necessary. If adding name exceeds a limit, it folds
 // the affected siblings and returns the wildcard child.
-func (f *Aggregator[C]) childOf(n *node[C], name string) *node[C] {
+func (a *Aggregator[C]) childOf(n *node[C], name string) *node[C] {
 	if child := n.literalChildren[name]; child != nil {
 		return child
 	}
 	if n.allFolded || isGenerated(name) {
-		return f.wildcardChild(n)
+		return a.wildcardChild(n)
 	}
 	var buffer [maxLiteralLength]byte
 	stem := appendStem(buffer[:0], name)
 	switch count := n.stemCounts[string(stem)]; {
 	case count > maxNumberedSiblings:
-		return f.wildcardChild(n)
+		return a.wildcardChild(n)
 	case count == maxNumberedSiblings:
-		f.foldStem(n, string(stem))
-		return f.wildcardChild(n)
+		a.foldStem(n, string(stem))
+		return a.wildcardChild(n)
 	case count == 0 && len(n.stemCounts) == maxStems:
-		f.foldAll(n)
-		return f.wildcardChild(n)
+		a.foldAll(n)
+		return a.wildcardChild(n)
 	}
 	if n.literalChildren == nil {
 		n.literalChildren = make(map[string]*node[C])
@@ -134,26 +134,26 @@ func (f *Aggregator[C]) childOf(n *node[C], name string) *node[C] {
 	child := &node[C]{}
 	n.literalChildren[strings.Clone(name)] = child
 	n.stemCounts[string(stem)]++
-	f.nodeCount++
+	a.nodeCount++
 	return child
 }
 
-func (f *Aggregator[C]) wildcardChild(n *node[C]) *node[C] {
+func (a *Aggregator[C]) wildcardChild(n *node[C]) *node[C] {
 	if n.wildcard == nil {
 		n.wildcard = &node[C]{}
-		f.nodeCount++
+		a.nodeCount++
 	}
 	return n.wildcard
 }
 
 // foldStem merges the children of n that have this stem into the wildcard child. Future names with the stem
 // go there too.
-func (f *Aggregator[C]) foldStem(n *node[C], stem string) {
+func (a *Aggregator[C]) foldStem(n *node[C], stem string) {
 	if n.allFolded {
 		return
 	}
 	if n.stemCounts[stem] == 0 && len(n.stemCounts) == maxStems {
-		f.foldAll(n)
+		a.foldAll(n)
 		return
 	}
 	if n.stemCounts == nil {
@@ -163,50 +163,50 @@ func (f *Aggregator[C]) foldStem(n *node[C], stem string) {
 	for name, child := range n.literalChildren {
 		if string(appendStem(nil, name)) == stem {
 			delete(n.literalChildren, name)
-			f.mergeSubtree(f.wildcardChild(n), child)
+			a.mergeSubtree(a.wildcardChild(n), child)
 		}
 	}
 }
 
 // foldAll merges all children of n into the wildcard child. Future names go there too.
-func (f *Aggregator[C]) foldAll(n *node[C]) {
+func (a *Aggregator[C]) foldAll(n *node[C]) {
 	children := n.literalChildren
 	n.literalChildren, n.stemCounts, n.allFolded = nil, nil, true
 	for _, child := range children {
-		f.mergeSubtree(f.wildcardChild(n), child)
+		a.mergeSubtree(a.wildcardChild(n), child)
 	}
 }
 
 // mergeSubtree moves the counters and children of a detached node (from) to a node of the trie (into).
-func (f *Aggregator[C]) mergeSubtree(into, from *node[C]) {
-	f.nodeCount--
+func (a *Aggregator[C]) mergeSubtree(into, from *node[C]) {
+	a.nodeCount--
 	switch {
 	case into.counters == nil:
 		into.counters = from.counters
 	case from.counters != nil:
-		f.merge(into.counters, from.counters)
+		a.merge(into.counters, from.counters)
 	}
 	if from.allFolded {
-		f.foldAll(into)
+		a.foldAll(into)
 	}
 	for stem, count := range from.stemCounts {
 		if count > maxNumberedSiblings {
-			f.foldStem(into, stem)
+			a.foldStem(into, stem)
 		}
 	}
 	for name, child := range from.literalChildren {
-		f.mergeSubtree(f.childOf(into, name), child)
+		a.mergeSubtree(a.childOf(into, name), child)
 	}
 	if from.wildcard != nil {
-		f.mergeSubtree(f.wildcardChild(into), from.wildcard)
+		a.mergeSubtree(a.wildcardChild(into), from.wildcard)
 	}
 }
 
 // shrink folds the largest branches until at most maxNodes/2 nodes remain, so that it rarely has to run.
-func (f *Aggregator[C]) shrink() {
-	for f.nodeCount > maxNodes/2 {
-		_, crowded := f.root.deepestLargeFork(f.nodeCount / 2)
-		f.foldAll(crowded)
+func (a *Aggregator[C]) shrink() {
+	for a.nodeCount > maxNodes/2 {
+		_, crowded := a.root.deepestLargeFork(a.nodeCount / 2)
+		a.foldAll(crowded)
 	}
 }
 

@@ -27,7 +27,7 @@ func (r *reader) readBarrier(path string) *Recipe {
 	recipe := &Recipe{Kind: recipelayout.Barrier, State: Waiting}
 	names := filterNames(top.Children, recipelayout.IsUUID)
 	if needed, last, isCounting := recipelayout.ParseMeeting(top.Data); isCounting {
-		recipe.Needed = Known(needed)
+		recipe.Needed = KnownMetric(needed)
 		names = filterNames(top.Children, func(name string) bool {
 			number, ok := recipelayout.ParseMeetingSequence(name)
 			return ok && number > last // members up to last have passed the barrier
@@ -62,10 +62,10 @@ func (r *reader) readLatch(path string) *Recipe {
 		return nil
 	}
 	hits := len(filterNames(top.Children, func(name string) bool { return strings.HasPrefix(name, recipelayout.LatchHitPrefix) }))
-	recipe := &Recipe{State: Open, Needed: Known(needed), Hits: Known(hits)}
+	recipe := &Recipe{State: Open, Needed: KnownMetric(needed), Hits: KnownMetric(hits)}
 	if hits < needed && !slices.Contains(top.Children, recipelayout.LatchOpen) {
 		recipe.State = Waiting
-		recipe.Since = Known(creationTime(top.Stat))
+		recipe.Since = KnownMetric(creationTime(top.Stat))
 	}
 	return recipe
 }

@@ -110,7 +110,7 @@ func (r *reader) readRecipe(p candidate) *Recipe {
 	return recipe
 }
 
-func (j *Recipe) key() candidate { return candidate{j.Path, j.Kind} }
+func (r *Recipe) key() candidate { return candidate{r.Path, r.Kind} }
 
 func byPathAndKind(a, b Recipe) int {
 	return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Kind, b.Kind))

@@ -92,17 +92,17 @@ func (r *reader) readLock(path string, kind recipelayout.Kind) *Recipe {
 	return recipe
 }
 
-func (j *Recipe) setHolders(holders []znode, ok bool) {
+func (r *Recipe) setHolders(holders []znode, ok bool) {
 	clients := []Client{}
 	for _, c := range holders {
 		who, _ := recipelayout.ParseRevocation(c.Data)
 		clients = append(clients, newClient(who, c.Stat))
 	}
-	j.Holders = knownIf(clients, ok)
-	j.Since = knownTimeIf(oldestCreationTime(holders), ok)
+	r.Holders = knownIf(clients, ok)
+	r.Since = knownTimeIf(oldestCreationTime(holders), ok)
 }
 
-func (j *Recipe) setWaiters(waiters []znode, ok bool) {
-	j.Waiters = knownIf(len(waiters), ok)
-	j.Oldest = knownTimeIf(oldestCreationTime(waiters), ok)
+func (r *Recipe) setWaiters(waiters []znode, ok bool) {
+	r.Waiters = knownIf(len(waiters), ok)
+	r.Oldest = knownTimeIf(oldestCreationTime(waiters), ok)
 }

@@ -123,8 +123,8 @@ type Metric[T any] struct {
 	applies, known bool
 }
 
-// Known returns a Metric with a known value.
-func Known[T any](value T) Metric[T] { return Metric[T]{value, true, true} }
+// KnownMetric returns a Metric with a known value.
+func KnownMetric[T any](value T) Metric[T] { return Metric[T]{value, true, true} }
 
 func unknown[T any]() Metric[T] { return Metric[T]{applies: true} }
 
@@ -133,7 +133,7 @@ func knownIf[T any](value T, ok bool) Metric[T] {
 	if !ok {
 		return unknown[T]()
 	}
-	return Known(value)
+	return KnownMetric(value)
 }
 
 // knownTimeIf is like knownIf, but treats a known zero time as not applicable.
@@ -145,17 +145,17 @@ func knownTimeIf(t time.Time, ok bool) Metric[time.Time] {
 }
 
 // Get returns the value and whether it is known.
-func (f Metric[T]) Get() (T, bool) { return f.value, f.known }
+func (m Metric[T]) Get() (T, bool) { return m.value, m.known }
 
 // IsZero reports whether the metric is not applicable.
-func (f Metric[T]) IsZero() bool { return !f.applies }
+func (m Metric[T]) IsZero() bool { return !m.applies }
 
 // MarshalJSON writes null for an unknown metric.
-func (f Metric[T]) MarshalJSON() ([]byte, error) {
-	if !f.known {
+func (m Metric[T]) MarshalJSON() ([]byte, error) {
+	if !m.known {
 		return []byte("null"), nil
 	}
-	return json.Marshal(f.value)
+	return json.Marshal(m.value)
 }
 
 // earlier returns the earlier of two times, ignoring a zero time.

@@ -14,42 +14,42 @@ const maxClockSkew = time.Hour
 
 // markIfStuck marks the recipe stuck or overdue if a client, an item or its last success is older than limit.
 // A zero limit disables the check.
-func (j *Recipe) markIfStuck(now time.Time, limit time.Duration) {
-	if limit <= 0 || j.State == Blocked {
+func (r *Recipe) markIfStuck(now time.Time, limit time.Duration) {
+	if limit <= 0 || r.State == Blocked {
 		return
 	}
 	mark := func(at time.Time, state State, format string) {
-		j.State = state
-		j.Trouble = strings.TrimSuffix(fmt.Sprintf(format, at.Format(time.RFC3339))+"; "+j.Trouble, "; ")
+		r.State = state
+		r.Trouble = strings.TrimSuffix(fmt.Sprintf(format, at.Format(time.RFC3339))+"; "+r.Trouble, "; ")
 	}
 	check := func(f Metric[time.Time], state State, format string) {
-		if since, ok := f.Get(); ok && now.Sub(since) > limit && j.State != state {
+		if since, ok := f.Get(); ok && now.Sub(since) > limit && r.State != state {
 			mark(since, state, format)
 		}
 	}
-	switch j.Kind {
+	switch r.Kind {
 	case recipelayout.Lock, recipelayout.Semaphore:
-		check(j.Since, Stuck, "a holder has been there since %s")
-		check(j.Oldest, Stuck, "a client has waited since %s")
+		check(r.Since, Stuck, "a holder has been there since %s")
+		check(r.Oldest, Stuck, "a client has waited since %s")
 	case recipelayout.Barrier:
-		check(j.Since, Stuck, "the round has run since %s")
-		check(j.Oldest, Stuck, "a member has waited since %s")
+		check(r.Since, Stuck, "the round has run since %s")
+		check(r.Oldest, Stuck, "a member has waited since %s")
 	case recipelayout.Latch:
-		check(j.Since, Stuck, "it has been closed since %s")
+		check(r.Since, Stuck, "it has been closed since %s")
 	case recipelayout.Queue, recipelayout.Pool:
-		check(j.Oldest, Stuck, "an item has waited since %s")
-		check(j.Since, Stuck, "an item has run since %s")
+		check(r.Oldest, Stuck, "an item has waited since %s")
+		check(r.Since, Stuck, "an item has run since %s")
 	case recipelayout.Shards:
-		if len(j.FailingKeys) > 0 && now.Sub(j.FailingKeys[0].Since) > limit {
-			k := j.FailingKeys[0]
-			j.State, j.Trouble = Stuck, fmt.Sprintf("key %s has been failing on %s since %s: %s", k.Key, k.Who, k.Since.Format(time.RFC3339), k.Reason)
+		if len(r.FailingKeys) > 0 && now.Sub(r.FailingKeys[0].Since) > limit {
+			k := r.FailingKeys[0]
+			r.State, r.Trouble = Stuck, fmt.Sprintf("key %s has been failing on %s since %s: %s", k.Key, k.Who, k.Since.Format(time.RFC3339), k.Reason)
 		}
 	case recipelayout.Once:
-		if !j.Final {
-			check(j.Success, Overdue, "the last success began at %s")
-			check(j.Tried, Overdue, "no run has succeeded since the first try at %s")
-			if j.lastRecord.Sub(now) > max(limit, maxClockSkew) {
-				mark(j.lastRecord, Overdue, "the last run is recorded in the future, at %s, so a clock is or was wrong")
+		if !r.Final {
+			check(r.Success, Overdue, "the last success began at %s")
+			check(r.Tried, Overdue, "no run has succeeded since the first try at %s")
+			if r.lastRecord.Sub(now) > max(limit, maxClockSkew) {
+				mark(r.lastRecord, Overdue, "the last run is recorded in the future, at %s, so a clock is or was wrong")
 			}
 		}
 	}

@@ -6,33 +6,33 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// KeepAsMember is like [Resolver.Keep] for a shell that switches to e. It prevents a user from accidentally
+// PinAsMember is like [Resolver.Pin] for a shell that switches to e. It prevents a user from accidentally
 // bypassing a read-only or protected context by connecting to one of its servers by address.
 //
 // The snapshot inherits the safeguards of every context that the shell has used, if the context shares a server
 // with e and their chroots overlap. origin is the value that [Resolver.Origin] will return.
-func (r *Resolver) KeepAsMember(e Ensemble) (kept *Kept, origin *Target) {
-	kept = r.Keep(e)
+func (r *Resolver) PinAsMember(e Ensemble) (pinned *PinnedEnsemble, origin *Target) {
+	pinned = r.Pin(e)
 	servers, chroot, err := ops.ParseServers(e.Servers)
 	if err != nil {
-		return kept, nil
+		return pinned, nil
 	}
-	for _, used := range slices.Backward(kept.usedContexts) {
-		replaced := slices.ContainsFunc(kept.origins, func(t *Target) bool { return t.Context == used.Context })
+	for _, used := range slices.Backward(pinned.usedContexts) {
+		replaced := slices.ContainsFunc(pinned.origins, func(t *Target) bool { return t.Context == used.Context })
 		if !replaced && chrootsOverlap(chroot, used.Chroot) && shareServer(servers, used.Servers) {
-			kept.origins = append(kept.origins, used)
+			pinned.origins = append(pinned.origins, used)
 		}
 	}
-	return kept, r.strictest(kept.origins)
+	return pinned, r.strictest(pinned.origins)
 }
 
 // Origin returns the context from which e inherits its read-only and protected settings, or nil if there is
-// none. See [Resolver.KeepAsMember].
+// none. See [Resolver.PinAsMember].
 func (r *Resolver) Origin(e Ensemble) *Target {
-	if r.Kept == nil || r.Kept.Ensemble != e {
+	if r.Pinned == nil || r.Pinned.Ensemble != e {
 		return nil
 	}
-	return r.strictest(r.Kept.origins)
+	return r.strictest(r.Pinned.origins)
 }
 
 // strictest returns the first read-only context, or else the first protected one, or else the first one.

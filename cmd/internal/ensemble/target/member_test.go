@@ -14,18 +14,18 @@ import (
 // ensemble as read-only. The credentials come from the most recently used context.
 func TestReadOnlyProfileOverridesWritableProfileForSameServers(t *testing.T) {
 	dnstest.Install(t, dnstest.Zone{}) // use a fake DNS resolver, because comparing ensembles may look up host names
-	r := &Resolver{Getenv: func(string) string { return "" }, Kept: &Kept{}}
+	r := &Resolver{Getenv: func(string) string { return "" }, Pinned: &PinnedEnsemble{}}
 	use := func(name string, readOnly bool, servers ...string) {
 		used, err := contextTarget(name, config.Context{Servers: servers, ReadOnly: readOnly, Auth: []string{"digest:env:" + name}})
 		require.NoError(t, err)
-		r.Kept.usedContexts = append(r.Kept.usedContexts, used)
+		r.Pinned.usedContexts = append(r.Pinned.usedContexts, used)
 	}
 	use("strict", true, "a:1", "b:1")
 	use("latest", false, "a:1", "b:1")
 	use("partial", false, "a:1")
 
 	member := Ensemble{Servers: "a:1,b:1"}
-	r.Kept, _ = r.KeepAsMember(member)
+	r.Pinned, _ = r.PinAsMember(member)
 	got, err := r.lookupTarget(t.Context(), member)
 	require.NoError(t, err)
 	want := []string{"digest:env:latest"}

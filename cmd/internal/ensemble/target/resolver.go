@@ -21,10 +21,10 @@ const chooseCluster hints.Hint = "by default, zooctl connects to the local clust
 // contexts.
 type Resolver struct {
 	Getenv func(string) string
-	Named  Ensemble     // selected by this invocation's flags
-	Shell  Ensemble     // selected in the zooctl shell
-	Kept   *Kept        // snapshot of the selection; nil except in the shell and the browse command
-	Flags  []BoundFlags // flags of the enclosing invocations, outermost first, and then of this one
+	Named  Ensemble        // selected by this invocation's flags
+	Shell  Ensemble        // selected in the zooctl shell
+	Pinned *PinnedEnsemble // snapshot of the selection; nil except in the shell and the browse command
+	Flags  []BoundFlags    // flags of the enclosing invocations, outermost first, and then of this one
 
 	ConnectTimeout, SessionTimeout Timeout
 	ReadOnly                       bool // --read-only
@@ -60,8 +60,8 @@ func (r *Resolver) defaultTarget(ctx context.Context) (*Target, error) {
 	if err != nil {
 		return nil, err
 	}
-	if former == "" && r.Kept != nil {
-		former = r.Kept.formerCluster
+	if former == "" && r.Pinned != nil {
+		former = r.Pinned.formerCluster
 	}
 	if former == "" {
 		return r.lookupTarget(ctx, Ensemble{Servers: defaultEnsemble})
@@ -96,7 +96,7 @@ func (r *Resolver) lookupTarget(ctx context.Context, c Ensemble) (*Target, error
 		t := &Target{Servers: servers, Chroot: chroot, rawServers: c.Servers}
 		if origin := r.Origin(c); origin != nil {
 			t.ReadOnly, t.Protected = origin.ReadOnly, origin.Protected
-			t.inheritSettings(r.Kept.origins)
+			t.inheritSettings(r.Pinned.origins)
 		}
 		return t, nil
 	case c.Cluster != "":

@@ -25,12 +25,12 @@ type ensembleVariable struct {
 	ensemble    Ensemble
 }
 
-// variables returns the environment variables for the fields of c that are set, in order of precedence.
-func (c Ensemble) variables() (set []ensembleVariable) {
+// variables returns the environment variables for the fields of e that are set, in order of precedence.
+func (e Ensemble) variables() (set []ensembleVariable) {
 	for _, v := range []ensembleVariable{
-		{"ZOOCTL_SERVERS", c.Servers, Ensemble{Servers: c.Servers}},
-		{"ZOOCTL_CLUSTER", c.Cluster, Ensemble{Cluster: c.Cluster}},
-		{"ZOOCTL_CONTEXT", c.Context, Ensemble{Context: c.Context}},
+		{"ZOOCTL_SERVERS", e.Servers, Ensemble{Servers: e.Servers}},
+		{"ZOOCTL_CLUSTER", e.Cluster, Ensemble{Cluster: e.Cluster}},
+		{"ZOOCTL_CONTEXT", e.Context, Ensemble{Context: e.Context}},
 	} {
 		if v.value != "" {
 			set = append(set, v)
@@ -55,13 +55,13 @@ func (r *Resolver) Choose() (Selection, error) {
 	}
 	if r.Shell.Count() > 0 {
 		var s Selection
-		if r.Kept != nil && r.Kept.Ensemble == r.Shell {
-			s = r.Kept.selection
+		if r.Pinned != nil && r.Pinned.Ensemble == r.Shell {
+			s = r.Pinned.selection
 		}
 		s.Ensemble = r.Shell
 		return s, nil
 	}
-	if s := r.selectByEnv(); s.Count() > 0 || r.Kept != nil { // a shell ignores the stored choice, which another process may have changed
+	if s := r.selectByEnv(); s.Count() > 0 || r.Pinned != nil { // a shell ignores the stored choice, which another process may have changed
 		return s, nil
 	}
 	current, err := r.dirs().Current()

@@ -102,8 +102,8 @@ func (r *Resolver) UserValues(flag string) []string {
 
 // settingsFor returns the inherited settings for t. If t is a context, only settings for the same context
 // match.
-func (h inheritedSettings) settingsFor(t *Target) (Layer, bool) {
-	for _, e := range slices.Backward(h.Ensembles) {
+func (s inheritedSettings) settingsFor(t *Target) (Layer, bool) {
+	for _, e := range slices.Backward(s.Ensembles) {
 		if t.usesOnlyServers(e.Servers) && (t.Context == "" || t.Context == e.Context) {
 			return e.Settings, true
 		}
@@ -113,8 +113,8 @@ func (h inheritedSettings) settingsFor(t *Target) (Layer, bool) {
 
 // userValue returns the value that the user gave an environment variable. If the current value is the one
 // that a parent zooctl exported, the result is the value that the parent replaced.
-func (h inheritedSettings) userValue(variable, value string) string {
-	if v := h.Variables[variable]; value == v.Shown {
+func (s inheritedSettings) userValue(variable, value string) string {
+	if v := s.Variables[variable]; value == v.Shown {
 		return v.Own
 	}
 	return value

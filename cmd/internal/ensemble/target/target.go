@@ -20,9 +20,9 @@ const (
 type Ensemble struct{ Servers, Cluster, Context string }
 
 // Count returns the number of fields that are set.
-func (c Ensemble) Count() int {
+func (e Ensemble) Count() int {
 	n := 0
-	for _, s := range []string{c.Servers, c.Cluster, c.Context} {
+	for _, s := range []string{e.Servers, e.Cluster, e.Context} {
 		if s != "" {
 			n++
 		}

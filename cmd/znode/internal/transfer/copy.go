@@ -36,8 +36,8 @@ type CopyResult struct {
 	Flaw error `json:"-"`
 }
 
-func (n CopyResult) String() string {
-	return fmt.Sprintf("created %d, changed %d, unchanged %d", n.Created, n.Changed, n.Unchanged)
+func (r CopyResult) String() string {
+	return fmt.Sprintf("created %d, changed %d, unchanged %d", r.Created, r.Changed, r.Unchanged)
 }
 
 // Copy copies the tree at from to the location to, skipping the parts selected by ignore. It never deletes a

@@ -14,5 +14,5 @@
 // holder can also direct a reload signal to the main process alone.
 //
 // Rule 4: When the command exits on its own, daemons keep running. Processes still in its group have the
-// grace period to finish and are then terminated by rule 2. [Leftovers] selects other policies.
+// grace period to finish and are then terminated by rule 2. [LeftoverPolicy] selects other policies.
 package shutdown

@@ -13,12 +13,12 @@ import (
 // configuration reload rather than as a request to exit.
 const reloadWindow = time.Second
 
-// Leftovers selects what happens to processes that remain after the command exits on its own.
-type Leftovers int
+// LeftoverPolicy selects what happens to processes that remain after the command exits on its own.
+type LeftoverPolicy int
 
 // The policies for leftover processes. Their values must match those of runner.Survivors.
 const (
-	ReportDaemons Leftovers = iota // terminate the process group; report daemons and let them run
+	ReportDaemons LeftoverPolicy = iota // terminate the process group; report daemons and let them run
 	WaitForAll
 	TerminateDaemons
 	LeaveAll
@@ -28,7 +28,7 @@ const (
 type Rules struct {
 	Grace         time.Duration
 	LeftoverGrace time.Duration // replaces Grace after the command exits on its own
-	Leftovers     Leftovers
+	Leftovers     LeftoverPolicy
 }
 
 // Lease holds the times at which a job gets SIGTERM and SIGKILL unless the lease is renewed.
@@ -48,8 +48,8 @@ const (
 	Everyone
 )
 
-// Send is a signal to send. SIGTERM goes only to processes that have not received it yet.
-type Send struct {
+// SignalRequest is a signal to send. SIGTERM goes only to processes that have not received it yet.
+type SignalRequest struct {
 	Signal syscall.Signal
 	To     Target
 	// Final marks a SIGTERM that will be followed by SIGKILL. It must also reach the jobs of a nested zooctl,
@@ -78,7 +78,7 @@ type Remaining struct {
 
 // Step lists the actions that the caller must perform now.
 type Step struct {
-	Sends   []Send
+	Sends   []SignalRequest
 	Notices []Notice
 	Over    bool          // the job is over, so its lock may be released
 	Next    time.Duration // when to call Step again if no event occurs first; 0 if nothing is scheduled
@@ -136,14 +136,14 @@ func (m *Machine) Terminate(now time.Duration) {
 
 func (m *Machine) terminate(killAt time.Duration) {
 	m.stage, m.stageDeadline = terminating, killAt
-	m.step.Sends = append(m.step.Sends, Send{Signal: syscall.SIGTERM, To: m.mustExit, Final: true})
+	m.step.Sends = append(m.step.Sends, SignalRequest{Signal: syscall.SIGTERM, To: m.mustExit, Final: true})
 }
 
 // OuterJobTerminating sends SIGTERM because this job is nested in another job that is being terminated. The
 // outer job's supervisor enforces the grace period.
 func (m *Machine) OuterJobTerminating() {
 	m.exitSignal = syscall.SIGTERM
-	m.step.Sends = append(m.step.Sends, Send{Signal: syscall.SIGTERM, To: Everyone, Final: true})
+	m.step.Sends = append(m.step.Sends, SignalRequest{Signal: syscall.SIGTERM, To: Everyone, Final: true})
 }
 
 // Signal handles a signal forwarded by the lease holder (rule 3 in the package comment).
@@ -327,7 +327,7 @@ func (m *Machine) nextTime() (next time.Duration) {
 }
 
 func (m *Machine) send(s syscall.Signal, to Target) {
-	m.step.Sends = append(m.step.Sends, Send{Signal: s, To: to})
+	m.step.Sends = append(m.step.Sends, SignalRequest{Signal: s, To: to})
 }
 
 func (m *Machine) addNotice(n Notice) { m.step.Notices = append(m.step.Notices, n) }

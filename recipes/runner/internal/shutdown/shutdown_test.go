@@ -42,7 +42,7 @@ type event struct {
 }
 
 type simulation struct {
-	leftovers Leftovers
+	leftovers LeftoverPolicy
 	lease     Lease
 	events    []event
 	all       []*process // all[0] is the job's main process
@@ -55,22 +55,22 @@ const grace = 10 * s
 
 // run simulates a job until its shutdown is complete. The simulated clock jumps straight to the next scheduled event,
 // process exit or shutdown deadline.
-func (w *simulation) run(t *testing.T) {
+func (s *simulation) run(t *testing.T) {
 	t.Helper()
-	lease := w.lease
+	lease := s.lease
 	if lease.Kill != never {
 		lease = Lease{boot + lease.Term, boot + lease.Kill}
 	}
-	m := New(Rules{Grace: grace, LeftoverGrace: grace, Leftovers: w.leftovers}, lease)
-	events, firstReported := w.events, false
+	m := New(Rules{Grace: grace, LeftoverGrace: grace, Leftovers: s.leftovers}, lease)
+	events, firstReported := s.events, false
 	for now, steps := time.Duration(0), 0; ; steps++ {
 		if steps > 1000 {
-			t.Fatalf("the job is still running after 1000 steps, want it to finish; log: %q", w.log)
+			t.Fatalf("the job is still running after 1000 steps, want it to finish; log: %q", s.log)
 		}
-		left := w.remaining(now)
-		if w.all[0].dead && !firstReported {
+		left := s.remaining(now)
+		if s.all[0].dead && !firstReported {
 			firstReported = true
-			m.MainExited(boot+now, w.all[0].killedBy)
+			m.MainExited(boot+now, s.all[0].killedBy)
 		}
 		for ; len(events) > 0 && events[0].at <= now; events = events[1:] {
 			if events[0].signal == 0 {
@@ -81,19 +81,19 @@ func (w *simulation) run(t *testing.T) {
 		}
 		step := m.Step(boot+now, left)
 		if step.Over {
-			w.overAt = now
-			w.record(now, "over")
+			s.overAt = now
+			s.record(now, "over")
 			return
 		}
 		for _, send := range step.Sends {
-			w.deliver(now, send)
+			s.deliver(now, send)
 		}
-		now = w.nextChange(t, now, step, events)
+		now = s.nextChange(t, now, step, events)
 	}
 }
 
-func (w *simulation) remaining(now time.Duration) (left Remaining) {
-	for _, p := range w.all {
+func (s *simulation) remaining(now time.Duration) (left Remaining) {
+	for _, p := range s.all {
 		if p.dead = p.dead || (p.exitAt != never && p.exitAt <= now); !p.dead {
 			left = Remaining{Group: left.Group || !p.daemon, Any: true}
 		}
@@ -101,7 +101,7 @@ func (w *simulation) remaining(now time.Duration) (left Remaining) {
 	return left
 }
 
-func (w *simulation) nextChange(t *testing.T, now time.Duration, step Step, events []event) time.Duration {
+func (s *simulation) nextChange(t *testing.T, now time.Duration, step Step, events []event) time.Duration {
 	t.Helper()
 	var times []time.Duration
 	if step.Next != never {
@@ -110,26 +110,26 @@ func (w *simulation) nextChange(t *testing.T, now time.Duration, step Step, even
 	if len(events) > 0 {
 		times = append(times, events[0].at)
 	}
-	for _, p := range w.all {
+	for _, p := range s.all {
 		if !p.dead && p.exitAt != never {
 			times = append(times, p.exitAt)
 		}
 	}
 	if len(times) == 0 {
-		t.Fatalf("the job is stuck at %v, want a pending event or timer; log: %q", now, w.log)
+		t.Fatalf("the job is stuck at %v, want a pending event or timer; log: %q", now, s.log)
 	}
 	return slices.Min(times)
 }
 
 var signalNames = map[syscall.Signal]string{syscall.SIGTERM: "TERM", syscall.SIGINT: "INT", syscall.SIGHUP: "HUP", syscall.SIGKILL: "KILL"}
 
-func (w *simulation) deliver(now time.Duration, send Send) {
-	for _, p := range w.all {
+func (s *simulation) deliver(now time.Duration, send SignalRequest) {
+	for _, p := range s.all {
 		selected := map[Target]bool{Everyone: true, Group: !p.daemon, Daemons: p.daemon, Background: p.background}[send.To]
 		if p.dead || !selected || (send.Signal == syscall.SIGTERM && len(p.terms) > 0) {
 			continue
 		}
-		w.record(now, signalNames[send.Signal]+" "+p.name)
+		s.record(now, signalNames[send.Signal]+" "+p.name)
 		if send.Signal == syscall.SIGTERM {
 			p.terms = append(p.terms, now)
 		}
@@ -143,8 +143,8 @@ func (w *simulation) deliver(now time.Duration, send Send) {
 	}
 }
 
-func (w *simulation) record(now time.Duration, what string) {
-	w.log = append(w.log, fmt.Sprintf("%v %s", now.Seconds(), what))
+func (s *simulation) record(now time.Duration, what string) {
+	s.log = append(s.log, fmt.Sprintf("%v %s", now.Seconds(), what))
 }
 
 // Each case lists the signals that the processes must receive. For example, "1 TERM sh" means that the process "sh"
@@ -235,7 +235,7 @@ func TestShutdownSendsSIGTERMAndThenSIGKILLAfterGracePeriod(t *testing.T) {
 
 func randomSimulation(r *rand.Rand) *simulation {
 	moment := func() time.Duration { return time.Duration(1+r.IntN(80)) * s / 2 }
-	w := &simulation{leftovers: Leftovers(r.IntN(4)), lease: Lease{Term: 2 * moment()}}
+	w := &simulation{leftovers: LeftoverPolicy(r.IntN(4)), lease: Lease{Term: 2 * moment()}}
 	w.lease.Kill = w.lease.Term + moment()/2
 	for i := range 1 + r.IntN(4) {
 		w.all = append(w.all, &process{

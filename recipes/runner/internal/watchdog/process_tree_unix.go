@@ -87,45 +87,45 @@ type subreaperEvent struct {
 
 // reap collects the wait statuses of the job's stopped and exited children, including its signal sentinels.
 // It does not block.
-func (f *processTree) reap() {
-	for _, o := range f.observers() {
+func (t *processTree) reap() {
+	for _, o := range t.observers() {
 		if o.Sentinel != nil {
 			seen, exited := o.Poll()
-			f.recordSentinel(o, seen, exited)
+			t.recordSentinel(o, seen, exited)
 		}
 	}
-	for _, target := range f.waitTargets() {
+	for _, target := range t.waitTargets() {
 		for {
 			var status syscall.WaitStatus
 			pid, err := syscall.Wait4(target, &status, syscall.WNOHANG|syscall.WUNTRACED, nil)
 			if err == syscall.EINTR {
 				continue
 			}
-			if err != nil && f.mainStatus == nil { // other code in this program has reaped the main process, so assume exit code 255
-				pid, status = f.mainPID, syscall.WaitStatus(0xff<<8)
+			if err != nil && t.mainStatus == nil { // other code in this program has reaped the main process, so assume exit code 255
+				pid, status = t.mainPID, syscall.WaitStatus(0xff<<8)
 			}
-			if pid == f.mainPID {
-				f.recordMainStatus(status)
-			} else if o := f.observerOf(pid); o != nil {
+			if pid == t.mainPID {
+				t.recordMainStatus(status)
+			} else if o := t.observerOf(pid); o != nil {
 				seen, exited := o.HandleWaitStatus(status)
-				f.recordSentinel(o, seen, exited)
+				t.recordSentinel(o, seen, exited)
 			}
 			if pid <= 0 || err != nil {
-				f.childless = adoptsOrphans && target == anyChild && err == syscall.ECHILD
+				t.childless = adoptsOrphans && target == anyChild && err == syscall.ECHILD
 				break
 			}
 		}
 	}
 }
 
-func (f *processTree) recordMainStatus(status syscall.WaitStatus) {
-	switch by, stopped := sentinel.StoppedBy(status); {
-	case f.mainStatus != nil:
+func (t *processTree) recordMainStatus(status syscall.WaitStatus) {
+	switch by, stopped := sentinel.StopSignal(status); {
+	case t.mainStatus != nil:
 	case stopped:
-		f.observedSignals = append(f.observedSignals, by)
+		t.observedSignals = append(t.observedSignals, by)
 	default:
-		f.mainStatus = &status
-		f.reapLeader()
+		t.mainStatus = &status
+		t.reapLeader()
 	}
 }
 
@@ -134,65 +134,65 @@ const anyChild = -1
 
 // waitTargets returns the PIDs to pass to wait4. A watchdog waits for any child, unless a subreaper does the
 // reaping. Outside a watchdog only the job's processes may be reaped, because other code has children too.
-func (f *processTree) waitTargets() []int {
+func (t *processTree) waitTargets() []int {
 	switch {
-	case f.subreaper != nil:
+	case t.subreaper != nil:
 		return nil
-	case f.roots == nil:
+	case t.roots == nil:
 		return []int{anyChild}
-	case f.mainStatus == nil:
-		return []int{f.mainPID}
+	case t.mainStatus == nil:
+		return []int{t.mainPID}
 	}
-	return f.roots()
+	return t.roots()
 }
 
-func (f *processTree) reapLeader() {
-	if f.zombieLeader > 0 {
-		reapClone(f.zombieLeader)
-		f.zombieLeader = 0
+func (t *processTree) reapLeader() {
+	if t.zombieLeader > 0 {
+		reapClone(t.zombieLeader)
+		t.zombieLeader = 0
 	}
 }
 
 // inGroup reports whether p is in the command's process group. That includes a new group that the main
 // process has created, as timeout(1) and setsid(1) do.
-func (f *processTree) inGroup(p Process) bool {
-	return p.Group == f.group || p.Group == f.mainPID || slices.Contains(f.candidateGroups, p.Group)
+func (t *processTree) inGroup(p Process) bool {
+	return p.Group == t.group || p.Group == t.mainPID || slices.Contains(t.candidateGroups, p.Group)
 }
 
 // remaining reports which processes still run after the main process. A walk of the process tree can miss a
 // concurrent fork, so the results of wait4 and kill take precedence where available.
-func (f *processTree) remaining() shutdown.Remaining {
-	if f.mainStatus == nil || f.awaitsSentinel() {
+func (t *processTree) remaining() shutdown.Remaining {
+	if t.mainStatus == nil || t.awaitsSentinel() {
 		return shutdown.Remaining{Group: true, Any: true}
 	}
-	if f.childless {
+	if t.childless {
 		return shutdown.Remaining{}
 	}
 	var left shutdown.Remaining
 	var zombies, helpers bool
-	for _, p := range f.processes() {
+	for _, p := range t.processes() {
 		switch {
 		case p.helper != noHelper:
 			helpers = true
-		case p.isZombie && p.Parent != f.parentPID(): // ignore zombies, except direct children of the job's parent, which are about to be reaped
-			zombies = zombies || f.inGroup(p)
+		case p.isZombie && p.Parent != t.parentPID(): // ignore zombies, except direct children of the job's parent, which are about to be reaped
+			zombies = zombies || t.inGroup(p)
 		default:
 			left.Any = true
-			left.Group = left.Group || f.inGroup(p)
+			left.Group = left.Group || t.inGroup(p)
 		}
 	}
-	if !zombies && len(f.liveGroups()) > 0 {
+	if !zombies && len(t.liveGroups()) > 0 {
 		left.Group = true
 	}
-	hasChild := adoptsOrphans && f.roots == nil
+	hasChild := adoptsOrphans && t.roots == nil
 	left.Any = left.Any || left.Group || (hasChild && !helpers)
 	return left
 }
 
 // parentPID returns the PID of the job's parent: its subreaper if it has one, or else this process.
-func (f *processTree) parentPID() int {
-	if f.subreaper != nil {
-		return f.subreaper.pid
+func (t *processTree) parentPID() int {
+	if t.subreaper != nil {
+		return t.subreaper.pid
 	}
 	return os.Getpid()
 }
@@ -200,9 +200,9 @@ func (f *processTree) parentPID() int {
 // liveGroups returns the IDs of the command's process groups that still have members. On Linux it guards
 // against PID reuse: both groups' leaders are gone once the main process has exited, so a process whose PID
 // equals a group ID must be unrelated to the job.
-func (f *processTree) liveGroups() []int {
-	return slices.DeleteFunc([]int{f.group, f.mainPID}, func(id int) bool {
-		return !groupExists(id) || (adoptsOrphans && f.mainStatus != nil && syscall.Kill(id, 0) != syscall.ESRCH)
+func (t *processTree) liveGroups() []int {
+	return slices.DeleteFunc([]int{t.group, t.mainPID}, func(id int) bool {
+		return !groupExists(id) || (adoptsOrphans && t.mainStatus != nil && syscall.Kill(id, 0) != syscall.ESRCH)
 	})
 }
 
@@ -210,22 +210,22 @@ func groupExists(id int) bool { return id > 1 && syscall.Kill(-id, 0) != syscall
 
 // processes returns the job's processes. After the main process exits it omits the sentinels, which must not
 // count as leftovers.
-func (f *processTree) processes() []Process {
-	return slices.DeleteFunc(f.members(), func(p Process) bool { return f.mainStatus != nil && f.observerOf(p.PID) != nil })
+func (t *processTree) processes() []Process {
+	return slices.DeleteFunc(t.members(), func(p Process) bool { return t.mainStatus != nil && t.observerOf(p.PID) != nil })
 }
 
 // liveProcesses returns the live processes that match the target, parents before children. It omits the
 // helper processes of a nested zooctl.
-func (f *processTree) liveProcesses(to shutdown.Target) []Process {
-	return slices.DeleteFunc(f.processes(), func(p Process) bool { return p.isZombie || p.helper != noHelper || !f.matchesTarget(to, p) })
+func (t *processTree) liveProcesses(to shutdown.Target) []Process {
+	return slices.DeleteFunc(t.processes(), func(p Process) bool { return p.isZombie || p.helper != noHelper || !t.matchesTarget(to, p) })
 }
 
-func (f *processTree) matchesTarget(to shutdown.Target, p Process) bool {
+func (t *processTree) matchesTarget(to shutdown.Target, p Process) bool {
 	switch to {
 	case shutdown.Group:
-		return f.inGroup(p)
+		return t.inGroup(p)
 	case shutdown.Daemons:
-		return !f.inGroup(p)
+		return !t.inGroup(p)
 	case shutdown.Background:
 		return p.ignores(syscall.SIGINT) && p.ignores(syscall.SIGQUIT)
 	case shutdown.Nohup:
@@ -234,8 +234,8 @@ func (f *processTree) matchesTarget(to shutdown.Target, p Process) bool {
 	return to == shutdown.Everyone
 }
 
-func (f *processTree) names(to shutdown.Target) (names []string) {
-	for _, p := range f.liveProcesses(to) {
+func (t *processTree) names(to shutdown.Target) (names []string) {
+	for _, p := range t.liveProcesses(to) {
 		names = append(names, p.label())
 	}
 	return names
@@ -246,26 +246,26 @@ func (f *processTree) names(to shutdown.Target) (names []string) {
 //
 // Where possible it signals a whole process group with one call. That also reaches a child that is being
 // forked, and keeps a script from seeing its child die, and continuing, before it is signalled itself.
-func (f *processTree) signal(send shutdown.Send) (denied []string) {
+func (t *processTree) signal(send shutdown.SignalRequest) (denied []string) {
 	if send.To == shutdown.Main {
-		if f.mainStatus == nil { // the PID of a reaped process may have been reused
-			_ = syscall.Kill(f.mainPID, send.Signal) // it may have exited
+		if t.mainStatus == nil { // the PID of a reaped process may have been reused
+			_ = syscall.Kill(t.mainPID, send.Signal) // it may have exited
 		}
 		return nil
 	}
-	if f.sigtermSent == nil {
-		f.sigtermSent, f.signalDenied = map[identity]bool{}, map[identity]bool{}
+	if t.sigtermSent == nil {
+		t.sigtermSent, t.signalDenied = map[identity]bool{}, map[identity]bool{}
 	}
-	members := f.processes()
-	if send.Signal == syscall.SIGTERM && f.unitGotSigterm {
+	members := t.processes()
+	if send.Signal == syscall.SIGTERM && t.unitGotSigterm {
 		for _, p := range members {
-			f.sigtermSent[p.identity()] = f.sigtermSent[p.identity()] || isInOwnUnit(p.PID)
+			t.sigtermSent[p.identity()] = t.sigtermSent[p.identity()] || isInOwnUnit(p.PID)
 		}
 	}
-	targets, wholeGroups := f.targets(send, members)
+	targets, wholeGroups := t.targets(send, members)
 	for _, p := range targets {
-		if isFatal(send.Signal) && !f.signalDenied[p.identity()] && isSignalDenied(p.PID) {
-			f.signalDenied[p.identity()] = true
+		if isFatal(send.Signal) && !t.signalDenied[p.identity()] && isSignalDenied(p.PID) {
+			t.signalDenied[p.identity()] = true
 			denied = append(denied, p.label())
 		}
 	}
@@ -281,7 +281,7 @@ func (f *processTree) signal(send shutdown.Send) (denied []string) {
 		}
 	}
 	for _, p := range members {
-		if p.helper == nestedWatchdog && !p.nested && send.Final && send.To == shutdown.Everyone && !f.unitGotSigterm {
+		if p.helper == nestedWatchdog && !p.nested && send.Final && send.To == shutdown.Everyone && !t.unitGotSigterm {
 			_ = syscall.Kill(p.PID, outerShutdownSignal) // it may have exited
 		}
 	}
@@ -291,8 +291,8 @@ func (f *processTree) signal(send shutdown.Send) (denied []string) {
 func isFatal(s syscall.Signal) bool { return s == syscall.SIGKILL || shutdown.IsTermination(s) }
 
 // targets returns the processes to signal, and the process groups that consist only of such processes.
-func (f *processTree) targets(send shutdown.Send, members []Process) (targets []Process, wholeGroups map[int]bool) {
-	wholeGroups = map[int]bool{f.group: true, f.mainPID: true}
+func (t *processTree) targets(send shutdown.SignalRequest, members []Process) (targets []Process, wholeGroups map[int]bool) {
+	wholeGroups = map[int]bool{t.group: true, t.mainPID: true}
 	var spared []int
 	forwardable := send.Signal != syscall.SIGKILL && send.Signal != syscall.SIGSTOP && send.Signal != syscall.SIGCONT
 	for _, p := range members {
@@ -301,12 +301,12 @@ func (f *processTree) targets(send shutdown.Send, members []Process) (targets []
 		}
 		switch {
 		case p.isZombie:
-		case p.helper != noHelper, !f.matchesTarget(send.To, p), p.nested && forwardable, // the nested zooctl forwards the signal
-			send.Signal == syscall.SIGTERM && f.sigtermSent[p.identity()]:
+		case p.helper != noHelper, !t.matchesTarget(send.To, p), p.nested && forwardable, // the nested zooctl forwards the signal
+			send.Signal == syscall.SIGTERM && t.sigtermSent[p.identity()]:
 			spared = append(spared, p.Group)
 		default:
 			targets = append(targets, p)
-			f.sigtermSent[p.identity()] = f.sigtermSent[p.identity()] || send.Signal == syscall.SIGTERM
+			t.sigtermSent[p.identity()] = t.sigtermSent[p.identity()] || send.Signal == syscall.SIGTERM
 		}
 	}
 	for _, group := range append(spared, 0) { // group 0 means that the group is unknown

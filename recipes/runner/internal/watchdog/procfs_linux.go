@@ -13,7 +13,7 @@ import (
 const ClockTick = 10 * time.Millisecond
 
 // members returns the processes of the job, parents before their children.
-func (f *processTree) members() (all []Process) {
+func (t *processTree) members() (all []Process) {
 	type found struct {
 		pid    int
 		nested bool
@@ -24,7 +24,7 @@ func (f *processTree) members() (all []Process) {
 	// again. The passes are limited because a job may do that continuously.
 	for range 4 {
 		var queue []found
-		for _, pid := range f.rootPIDs(children) {
+		for _, pid := range t.rootPIDs(children) {
 			queue = append(queue, found{pid: pid})
 		}
 		before := len(seen)
@@ -49,18 +49,18 @@ func (f *processTree) members() (all []Process) {
 		}
 	}
 	if !hasProcfs() {
-		for _, id := range f.liveGroups() {
+		for _, id := range t.liveGroups() {
 			all = append(all, groupAsProcess(id))
 		}
 	}
 	return all
 }
 
-func (f *processTree) rootPIDs(children func(int) []int) []int {
-	if f.roots != nil {
-		return f.roots()
+func (t *processTree) rootPIDs(children func(int) []int) []int {
+	if t.roots != nil {
+		return t.roots()
 	}
-	return children(f.parentPID())
+	return children(t.parentPID())
 }
 
 // holderVariable is the environment entry that marks the background process of 'lock hold'. It must not

@@ -18,13 +18,13 @@ type observer struct {
 	group  int
 }
 
-func (f *processTree) observers() [2]*observer {
-	return [2]*observer{&f.terminalObserver, &f.unitObserver}
+func (t *processTree) observers() [2]*observer {
+	return [2]*observer{&t.terminalObserver, &t.unitObserver}
 }
 
 // observerOf returns the observer whose sentinel has the given PID, or nil.
-func (f *processTree) observerOf(pid int) *observer {
-	for _, o := range f.observers() {
+func (t *processTree) observerOf(pid int) *observer {
+	for _, o := range t.observers() {
 		if o.Sentinel != nil && o.PID == pid {
 			return o
 		}
@@ -33,23 +33,23 @@ func (f *processTree) observerOf(pid int) *observer {
 }
 
 // maintainSentinels starts and dismisses sentinels as needed. The job continues if none can be started.
-func (f *processTree) maintainSentinels() {
-	if f.terminalObserver.Sentinel != nil && (f.mainStatus != nil || f.terminalObserver.group != f.commandGroup()) {
-		f.terminalObserver.Dismiss()
+func (t *processTree) maintainSentinels() {
+	if t.terminalObserver.Sentinel != nil && (t.mainStatus != nil || t.terminalObserver.group != t.commandGroup()) {
+		t.terminalObserver.Dismiss()
 	}
 	// Keep the unit sentinel until the whole job has exited, because systemd may terminate the main process
 	// before it signals the sentinel and the other processes.
-	if f.unitObserver.Sentinel != nil && f.mainStatus != nil && len(f.liveProcesses(shutdown.Everyone)) == 0 {
-		f.unitObserver.Dismiss()
+	if t.unitObserver.Sentinel != nil && t.mainStatus != nil && len(t.liveProcesses(shutdown.Everyone)) == 0 {
+		t.unitObserver.Dismiss()
 	}
-	for _, o := range f.observers() {
-		if !o.wanted || o.Sentinel != nil || f.mainStatus != nil {
+	for _, o := range t.observers() {
+		if !o.wanted || o.Sentinel != nil || t.mainStatus != nil {
 			continue
 		}
-		options := sentinel.Options{Group: sentinel.OwnSession, Env: f.env}
-		if o == &f.terminalObserver {
-			options.Group, options.ForkName = f.commandGroup(), processName
-			if f.roots != nil { // a fork of the owner must not be mistaken for a watchdog
+		options := sentinel.Options{Group: sentinel.OwnSession, Env: t.env}
+		if o == &t.terminalObserver {
+			options.Group, options.ForkName = t.commandGroup(), processName
+			if t.roots != nil { // a fork of the owner must not be mistaken for a watchdog
 				options.ForkName = "sentinel"
 			}
 		}
@@ -60,20 +60,20 @@ func (f *processTree) maintainSentinels() {
 }
 
 // commandGroup returns the current process group of the main process.
-func (f *processTree) commandGroup() int {
-	if group, err := syscall.Getpgid(f.mainPID); err == nil && f.mainPID > 0 {
+func (t *processTree) commandGroup() int {
+	if group, err := syscall.Getpgid(t.mainPID); err == nil && t.mainPID > 0 {
 		return group
 	}
-	return f.group
+	return t.group
 }
 
 // recordSentinel records that a sentinel has seen signal s or has exited.
-func (f *processTree) recordSentinel(o *observer, s syscall.Signal, exited bool) {
+func (t *processTree) recordSentinel(o *observer, s syscall.Signal, exited bool) {
 	// Accept SIGTERM only from the unit sentinel, and other signals only from the terminal sentinel. A job's
 	// 'kill 0' does not mean that systemd is stopping the unit, and a signal to the whole unit is not a
 	// keypress.
-	if s != 0 && (s == syscall.SIGTERM) == (o == &f.unitObserver) {
-		f.observedSignals = append(f.observedSignals, s)
+	if s != 0 && (s == syscall.SIGTERM) == (o == &t.unitObserver) {
+		t.observedSignals = append(t.observedSignals, s)
 	}
 	if exited {
 		// Do not restart a sentinel that failed or was terminated with the job, because that could loop.
@@ -84,12 +84,12 @@ func (f *processTree) recordSentinel(o *observer, s syscall.Signal, exited bool)
 }
 
 // awaitsSentinel reports whether a sentinel was asked to exit and is still running.
-func (f *processTree) awaitsSentinel() bool {
-	return f.terminalObserver.IsDismissed() || f.unitObserver.IsDismissed()
+func (t *processTree) awaitsSentinel() bool {
+	return t.terminalObserver.IsDismissed() || t.unitObserver.IsDismissed()
 }
 
-func (f *processTree) killSentinels() {
-	for _, o := range f.observers() {
+func (t *processTree) killSentinels() {
+	for _, o := range t.observers() {
 		if o.Sentinel != nil {
 			_ = syscall.Kill(o.PID, syscall.SIGKILL) // signalling our own child cannot fail
 			o.Finish()

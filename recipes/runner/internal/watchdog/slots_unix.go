@@ -35,14 +35,14 @@ func serveSlots(first Request, further <-chan Request) (allJobsEnded bool) {
 }
 
 // add starts serving the link passed in an AddSlot request.
-func (all *slots) add(r Request) {
+func (ss *slots) add(r Request) {
 	if fd := r.Job.Files[0]; fd >= 0 { // -1 means that the descriptor was dropped; the owner then reads EOF
-		all.serving.Go(func() { all.serve(openLink(fd)) })
+		ss.serving.Go(func() { ss.serve(openLink(fd)) })
 	}
 }
 
 // serve runs the jobs of one slot until the owner closes the link or dies.
-func (all *slots) serve(link *Link) {
+func (ss *slots) serve(link *Link) {
 	requests := receiveAll(link)
 	report, finish := newReporter(link)
 	s := NewSupervisor(requests, report, nil)
@@ -62,7 +62,7 @@ func (all *slots) serve(link *Link) {
 		}
 	}
 	if s.subreaperKilled && !closed {
-		all.jobMayBeRunning.Store(true)
+		ss.jobMayBeRunning.Store(true)
 	}
 	s.Close()
 	finish()

@@ -91,23 +91,23 @@ var jobsFileLimit = sync.OnceValue(func() (original syscall.Rlimit) {
 	return original
 })
 
-func (k *subreaper) receive() {
-	defer close(k.events)
+func (s *subreaper) receive() {
+	defer close(s.events)
 	for {
 		var e subreaperEvent
-		if _, err := io.ReadFull(k.pipe, unsafe.Slice((*byte)(unsafe.Pointer(&e)), unsafe.Sizeof(e))); err != nil {
+		if _, err := io.ReadFull(s.pipe, unsafe.Slice((*byte)(unsafe.Pointer(&e)), unsafe.Sizeof(e))); err != nil {
 			return
 		}
-		k.events <- e
+		s.events <- e
 	}
 }
 
-func (k *subreaper) hasRoomFor(job Job) bool { return sharedMemorySize(job) <= len(k.memory) }
+func (s *subreaper) hasRoomFor(job Job) bool { return sharedMemorySize(job) <= len(s.memory) }
 
 // startJob asks an idle subreaper to start a job. The next event carries the result.
-func (k *subreaper) startJob(job Job) {
-	o := k.shared
-	free := arena{k.memory[unsafe.Sizeof(*o):]}
+func (s *subreaper) startJob(job Job) {
+	o := s.shared
+	free := arena{s.memory[unsafe.Sizeof(*o):]}
 	argv, env := free.words(len(job.Argv)+1), free.words(len(job.Env)+1)
 	for i, text := range job.Argv {
 		argv[i] = free.cString(text)
@@ -135,7 +135,7 @@ func (k *subreaper) startJob(job Job) {
 		syscallSpec{trap: syscall.SYS_EXECVE, a: free.cString(job.Path), b: uintptr(unsafe.Pointer(&argv[0])), c: uintptr(unsafe.Pointer(&env[0]))},
 	)
 	atomic.StoreUint32(&o.startRequested, 1)
-	k.wake()
+	s.wake()
 }
 
 // arena allocates from the shared memory that follows the sharedState.
@@ -157,34 +157,34 @@ func (a *arena) cString(s string) uintptr {
 	return address
 }
 
-func (k *subreaper) wake() { _ = syscall.Kill(k.pid, syscall.SIGCONT) }
+func (s *subreaper) wake() { _ = syscall.Kill(s.pid, syscall.SIGCONT) }
 
 // isAlive reports whether the subreaper is alive, and resumes it if it was suspended.
-func (k *subreaper) isAlive() bool {
-	if k.pid > 0 {
+func (s *subreaper) isAlive() bool {
+	if s.pid > 0 {
 		var status syscall.WaitStatus
-		switch pid, _ := syscall.Wait4(k.pid, &status, syscall.WNOHANG|syscall.WUNTRACED, nil); {
+		switch pid, _ := syscall.Wait4(s.pid, &status, syscall.WNOHANG|syscall.WUNTRACED, nil); {
 		case pid <= 0:
 		case status.Stopped():
-			k.wake()
+			s.wake()
 		default:
-			k.pid = 0
+			s.pid = 0
 		}
 	}
-	return k.pid > 0
+	return s.pid > 0
 }
 
 // stop kills the subreaper and waits for it. Its children are reparented.
-func (k *subreaper) stop() {
-	if k.pid > 0 {
-		_ = syscall.Kill(k.pid, syscall.SIGKILL) // signalling our own child cannot fail
+func (s *subreaper) stop() {
+	if s.pid > 0 {
+		_ = syscall.Kill(s.pid, syscall.SIGKILL) // signalling our own child cannot fail
 		reapMu.Lock()
-		reapClone(k.pid)
+		reapClone(s.pid)
 		reapMu.Unlock()
 	}
-	_ = syscall.Close(k.pipeWriteFD)
-	_ = k.pipe.Close()
-	for range k.events { // drain until the receive goroutine exits
+	_ = syscall.Close(s.pipeWriteFD)
+	_ = s.pipe.Close()
+	for range s.events { // drain until the receive goroutine exits
 	}
-	_ = syscall.Munmap(k.memory) // cannot fail for a valid mapping
+	_ = syscall.Munmap(s.memory) // cannot fail for a valid mapping
 }

@@ -58,15 +58,15 @@ func rawSyscallNoError(trap, a, b, c, d uintptr) uintptr {
 //
 //go:nosplit
 //go:norace
-func (o *sharedState) fork() (pid uintptr, errno syscall.Errno) {
-	o.action[0] = ^uint64(0)
-	rawSyscallNoError(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&o.action)), uintptr(unsafe.Pointer(&o.mask)), maskSize)
+func (ss *sharedState) fork() (pid uintptr, errno syscall.Errno) {
+	ss.action[0] = ^uint64(0)
+	rawSyscallNoError(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&ss.action)), uintptr(unsafe.Pointer(&ss.mask)), maskSize)
 	if pid, errno = rawSyscall(syscall.SYS_CLONE, syscall.CLONE_FILES|uintptr(syscall.SIGCHLD), 0, 0, 0); errno == 0 && pid == 0 {
-		o.prepare()
-		o.dropHeap()
-		o.serve()
+		ss.prepare()
+		ss.dropHeap()
+		ss.serve()
 	}
-	rawSyscallNoError(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&o.mask)), 0, maskSize)
+	rawSyscallNoError(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&ss.mask)), 0, maskSize)
 	return pid, errno
 }
 
@@ -74,35 +74,35 @@ func (o *sharedState) fork() (pid uintptr, errno syscall.Errno) {
 //
 //go:nosplit
 //go:norace
-func (o *sharedState) prepare() {
+func (ss *sharedState) prepare() {
 	rawSyscallNoError(syscall.SYS_PRCTL, syscall.PR_SET_PDEATHSIG, uintptr(syscall.SIGKILL), 0, 0)
-	if rawSyscallNoError(syscall.SYS_GETPPID, 0, 0, 0, 0) != o.watchdogPID {
+	if rawSyscallNoError(syscall.SYS_GETPPID, 0, 0, 0, 0) != ss.watchdogPID {
 		rawSyscallNoError(syscall.SYS_EXIT_GROUP, 0, 0, 0, 0)
 	}
 	rawSyscallNoError(syscall.SYS_PRCTL, setChildSubreaper, 1, 0, 0)
-	rawSyscallNoError(syscall.SYS_PRCTL, syscall.PR_SET_NAME, uintptr(unsafe.Pointer(&o.name)), 0, 0) // the forking thread may be named zooctl
-	rawSyscallNoError(syscall.SYS_SETPGID, 0, 0, 0, 0)                                                // lead a process group, so that an ancestor zooctl recognizes this process as a watchdog
+	rawSyscallNoError(syscall.SYS_PRCTL, syscall.PR_SET_NAME, uintptr(unsafe.Pointer(&ss.name)), 0, 0) // the forking thread may be named zooctl
+	rawSyscallNoError(syscall.SYS_SETPGID, 0, 0, 0, 0)                                                 // lead a process group, so that an ancestor zooctl recognizes this process as a watchdog
 	// Reset all signals that are not ignored to their default action. Otherwise a command could run Go's
 	// signal handlers between unblocking signals and exec.
 	for s := uintptr(1); s <= 8*maskSize; s++ {
-		if rawSyscallNoError(syscall.SYS_RT_SIGACTION, s, 0, uintptr(unsafe.Pointer(&o.action)), maskSize); o.action[0] != sigIgn {
-			o.action[0], o.action[1] = 0, 0
-			rawSyscallNoError(syscall.SYS_RT_SIGACTION, s, uintptr(unsafe.Pointer(&o.action)), 0, maskSize)
+		if rawSyscallNoError(syscall.SYS_RT_SIGACTION, s, 0, uintptr(unsafe.Pointer(&ss.action)), maskSize); ss.action[0] != sigIgn {
+			ss.action[0], ss.action[1] = 0, 0
+			rawSyscallNoError(syscall.SYS_RT_SIGACTION, s, uintptr(unsafe.Pointer(&ss.action)), 0, maskSize)
 		}
 	}
-	o.leaderCalls[0].trap, o.leaderCalls[0].a = syscall.SYS_CLONE, vforkFlags
-	o.leaderCalls[1].trap = syscall.SYS_EXIT_GROUP
+	ss.leaderCalls[0].trap, ss.leaderCalls[0].a = syscall.SYS_CLONE, vforkFlags
+	ss.leaderCalls[1].trap = syscall.SYS_EXIT_GROUP
 }
 
 // dropHeap frees the subreaper's copy of the watchdog's heap, except for the pages of its stack.
 //
 //go:nosplit
 //go:norace
-func (o *sharedState) dropHeap() {
+func (ss *sharedState) dropHeap() {
 	const arenaSize = 64 << 20 // size and alignment of Go's heap arenas
 	var onStack byte
-	page := uintptr(unsafe.Pointer(&onStack)) &^ (o.pageSize - 1)
-	arena, low, high := page&^(arenaSize-1), page-o.pageSize, page+2*o.pageSize
+	page := uintptr(unsafe.Pointer(&onStack)) &^ (ss.pageSize - 1)
+	arena, low, high := page&^(arenaSize-1), page-ss.pageSize, page+2*ss.pageSize
 	if arena < low && high < arena+arenaSize {
 		rawSyscallNoError(syscall.SYS_MADVISE, arena, low-arena, syscall.MADV_DONTNEED, 0)
 		rawSyscallNoError(syscall.SYS_MADVISE, high, arena+arenaSize-high, syscall.MADV_DONTNEED, 0)
@@ -113,18 +113,18 @@ func (o *sharedState) dropHeap() {
 //
 //go:nosplit
 //go:norace
-func (o *sharedState) serve() {
+func (ss *sharedState) serve() {
 	for {
-		if o.startRequested == 1 {
-			o.startRequested = 0
-			o.start()
+		if ss.startRequested == 1 {
+			ss.startRequested = 0
+			ss.start()
 		}
-		switch s, errno := rawSyscall(syscall.SYS_RT_SIGTIMEDWAIT, uintptr(unsafe.Pointer(&o.awaitedSignals)), 0, 0, maskSize); {
+		switch s, errno := rawSyscall(syscall.SYS_RT_SIGTIMEDWAIT, uintptr(unsafe.Pointer(&ss.awaitedSignals)), 0, 0, maskSize); {
 		case errno != 0:
 		case s == uintptr(syscall.SIGCHLD):
-			o.reap()
+			ss.reap()
 		case s != uintptr(syscall.SIGCONT):
-			rawSyscallNoError(syscall.SYS_KILL, o.watchdogPID, s, 0, 0)
+			rawSyscallNoError(syscall.SYS_KILL, ss.watchdogPID, s, 0, 0)
 		}
 	}
 }
@@ -134,14 +134,14 @@ func (o *sharedState) serve() {
 //
 //go:nosplit
 //go:norace
-func (o *sharedState) start() {
-	e := &o.event
+func (ss *sharedState) start() {
+	e := &ss.event
 	e.mainPID, e.statusChanged, e.childless = 0, false, false
-	leader := o.vfork(&o.leaderCalls[0])
+	leader := ss.vfork(&ss.leaderCalls[0])
 	if leader > 0 {
 		rawSyscallNoError(syscall.SYS_SETPGID, leader, leader, 0, 0)
-		e.group, o.startCalls[setpgidIndex].b = int32(leader), leader
-		first := o.vfork(&o.startCalls[0])
+		e.group, ss.startCalls[setpgidIndex].b = int32(leader), leader
+		first := ss.vfork(&ss.startCalls[0])
 		rawSyscallNoError(syscall.SYS_WAIT4, leader, 0, syscall.WALL, 0)
 		if e.errno == 0 {
 			e.mainPID = int32(first)
@@ -149,12 +149,12 @@ func (o *sharedState) start() {
 			rawSyscallNoError(syscall.SYS_WAIT4, first, 0, syscall.WALL, 0)
 		}
 	}
-	rawSyscallNoError(syscall.SYS_WRITE, o.eventFD, uintptr(unsafe.Pointer(e)), unsafe.Sizeof(*e), 0)
+	rawSyscallNoError(syscall.SYS_WRITE, ss.eventFD, uintptr(unsafe.Pointer(e)), unsafe.Sizeof(*e), 0)
 }
 
 // vfork executes an array of system calls that begins at first, which must be a clone. The child executes the
 // remaining calls, up to an exec or an exit. vfork returns the child's PID, or 0 if the clone failed. It stores
-// the error of any failed call in o.event.errno.
+// the error of any failed call in ss.event.errno.
 //
 // The child runs on the subreaper's stack, while the subreaper waits in the clone. All system calls are made
 // from a single call site, so the child overwrites the return addresses on that stack only with identical
@@ -163,9 +163,9 @@ func (o *sharedState) start() {
 //go:nosplit
 //go:norace
 //go:nocheckptr
-func (o *sharedState) vfork(first *syscallSpec) uintptr {
+func (ss *sharedState) vfork(first *syscallSpec) uintptr {
 	const maxChildResult = 2 // no call in the child returns more (dup3 to stderr returns 2), so a larger result is the PID from clone
-	o.event.errno = 0
+	ss.event.errno = 0
 	for c := first; ; {
 		switch result, errno := rawSyscall(c.trap, c.a, c.b, c.c, c.d); {
 		case errno == 0 && result > maxChildResult:
@@ -173,10 +173,10 @@ func (o *sharedState) vfork(first *syscallSpec) uintptr {
 		case errno == 0:
 			c = (*syscallSpec)(unsafe.Add(unsafe.Pointer(c), unsafe.Sizeof(*c)))
 		case c == first:
-			o.event.errno = errno
+			ss.event.errno = errno
 			return 0
 		default:
-			o.event.errno, c = errno, &o.leaderCalls[1]
+			ss.event.errno, c = errno, &ss.leaderCalls[1]
 		}
 	}
 }
@@ -185,22 +185,22 @@ func (o *sharedState) vfork(first *syscallSpec) uintptr {
 //
 //go:nosplit
 //go:norace
-func (o *sharedState) reap() {
-	e := &o.event
+func (ss *sharedState) reap() {
+	e := &ss.event
 	if e.mainPID == 0 || e.childless {
 		return
 	}
 	for e.statusChanged = false; ; {
-		pid, errno := rawSyscall(syscall.SYS_WAIT4, ^uintptr(0), uintptr(unsafe.Pointer(&o.status)), syscall.WNOHANG|syscall.WUNTRACED|syscall.WALL, 0)
+		pid, errno := rawSyscall(syscall.SYS_WAIT4, ^uintptr(0), uintptr(unsafe.Pointer(&ss.status)), syscall.WNOHANG|syscall.WUNTRACED|syscall.WALL, 0)
 		if errno != 0 || pid == 0 {
 			e.childless = errno == syscall.ECHILD
 			break
 		}
 		if pid == uintptr(e.mainPID) {
-			e.statusChanged, e.status = true, o.status
+			e.statusChanged, e.status = true, ss.status
 		}
 	}
 	if e.statusChanged || e.childless {
-		rawSyscallNoError(syscall.SYS_WRITE, o.eventFD, uintptr(unsafe.Pointer(e)), unsafe.Sizeof(*e), 0)
+		rawSyscallNoError(syscall.SYS_WRITE, ss.eventFD, uintptr(unsafe.Pointer(e)), unsafe.Sizeof(*e), 0)
 	}
 }

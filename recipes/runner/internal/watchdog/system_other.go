@@ -40,8 +40,8 @@ func StopsOnTTYAccess(int) bool { return false }
 
 func isInOwnUnit(int) bool { return true }
 
-func (f *processTree) members() (all []Process) {
-	for _, group := range append([]int{f.group}, f.candidateGroups...) {
+func (t *processTree) members() (all []Process) {
+	for _, group := range append([]int{t.group}, t.candidateGroups...) {
 		if groupExists(group) {
 			all = append(all, groupAsProcess(group))
 		}

@@ -10,7 +10,7 @@ import (
 
 // returnTerminal gives the terminal back to the process group of an owner that was killed. Otherwise the
 // owner's caller would be suspended at its next read. It does nothing unless the job has the terminal.
-func (f *processTree) returnTerminal() {
+func (t *processTree) returnTerminal() {
 	tty, err := syscall.Open("/dev/tty", syscall.O_RDWR|syscall.O_CLOEXEC, 0)
 	if err != nil {
 		return
@@ -18,9 +18,9 @@ func (f *processTree) returnTerminal() {
 	defer closeAll([]int{tty})
 	signal.Ignore(syscall.SIGTTOU) // needed to change the terminal from the background; no later job can inherit the ignored signal
 	group := foregroundGroup(tty)
-	ofJob := group == f.group || group == f.mainPID || slices.ContainsFunc(f.members(), func(p Process) bool { return p.Group == group })
-	if ofJob && setForegroundGroup(tty, f.ownerGroup) {
-		restoreModes(tty, f.terminalModes)
-		_ = syscall.Kill(-f.ownerGroup, syscall.SIGCONT) // the owner's caller may already have been suspended by a read
+	ofJob := group == t.group || group == t.mainPID || slices.ContainsFunc(t.members(), func(p Process) bool { return p.Group == group })
+	if ofJob && setForegroundGroup(tty, t.ownerGroup) {
+		restoreModes(tty, t.terminalModes)
+		_ = syscall.Kill(-t.ownerGroup, syscall.SIGCONT) // the owner's caller may already have been suspended by a read
 	}
 }

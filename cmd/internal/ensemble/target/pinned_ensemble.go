@@ -9,9 +9,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// Kept is a snapshot of the ensemble selection, taken when the shell or the browse command chose its
+// PinnedEnsemble is a snapshot of the ensemble selection, taken when the shell or the browse command chose its
 // ensemble. It keeps the selection stable if other processes change the configuration files.
-type Kept struct {
+type PinnedEnsemble struct {
 	Ensemble      Ensemble
 	selection     Selection       // how the ensemble was selected at the start; zero after a switch
 	Demo          bool            // the ensemble is the one that 'zooctl demo' started with
@@ -19,36 +19,36 @@ type Kept struct {
 	context       *config.Context // the definition of Ensemble.Context
 
 	usedContexts []*Target // the contexts that the shell has selected, oldest first
-	origins      []*Target // contexts that the selected servers belong to, newest first; see Resolver.KeepAsMember
+	origins      []*Target // contexts that the selected servers belong to, newest first; see Resolver.PinAsMember
 }
 
-// Keep returns the snapshot that a shell needs to continue using e.
-func (r *Resolver) Keep(e Ensemble) *Kept {
-	kept := &Kept{}
-	if r.Kept != nil {
-		kept.usedContexts = slices.Clip(r.Kept.usedContexts)
+// Pin returns the snapshot that a shell needs to continue using e.
+func (r *Resolver) Pin(e Ensemble) *PinnedEnsemble {
+	pinned := &PinnedEnsemble{}
+	if r.Pinned != nil {
+		pinned.usedContexts = slices.Clip(r.Pinned.usedContexts)
 	}
 	if e.Context != "" {
 		if c, err := r.dirs().Context(e.Context); err == nil {
-			kept.context = &c
+			pinned.context = &c
 			if t, err := contextTarget(e.Context, c); err == nil {
-				kept.usedContexts = append(kept.usedContexts, t)
+				pinned.usedContexts = append(pinned.usedContexts, t)
 			}
 		} else {
 			e, _ = r.NamedEnsemble(e.Context) // the next command reports an error
 		}
 	}
-	kept.Ensemble, kept.formerCluster = e, e.Cluster
-	return kept
+	pinned.Ensemble, pinned.formerCluster = e, e.Cluster
+	return pinned
 }
 
-// KeepChosen returns a snapshot of the currently selected ensemble, as [Resolver.Keep] does. It returns nil
-// if r.Kept already covers the selection, or on an error, which the next command reports. named is false if
+// PinChosen returns a snapshot of the currently selected ensemble, as [Resolver.Pin] does. It returns nil
+// if r.Pinned already covers the selection, or on an error, which the next command reports. named is false if
 // no ensemble was selected.
-func (r *Resolver) KeepChosen() (kept *Kept, named bool) {
+func (r *Resolver) PinChosen() (pinned *PinnedEnsemble, named bool) {
 	selection, err := r.Choose()
 	chosen := selection.Ensemble
-	if err != nil || (r.Kept != nil && chosen == r.Shell) {
+	if err != nil || (r.Pinned != nil && chosen == r.Shell) {
 		return nil, false
 	}
 	named = chosen.Count() > 0
@@ -56,9 +56,9 @@ func (r *Resolver) KeepChosen() (kept *Kept, named bool) {
 	if !named && former == "" {
 		chosen.Servers = defaultEnsemble
 	}
-	kept = r.Keep(chosen)
-	kept.selection, kept.formerCluster = selection, cmp.Or(kept.formerCluster, former)
-	return kept, named
+	pinned = r.Pin(chosen)
+	pinned.selection, pinned.formerCluster = selection, cmp.Or(pinned.formerCluster, former)
+	return pinned, named
 }
 
 // NamedEnsemble looks name up as a context, and then as a local cluster.
@@ -76,11 +76,11 @@ func (r *Resolver) NamedEnsemble(name string) (Ensemble, error) {
 // config.yaml, except that newly added safeguards apply immediately.
 func (r *Resolver) ContextNamed(name string) (config.Context, error) {
 	now, err := r.dirs().Context(name)
-	kept := r.Kept
-	if kept == nil || kept.context == nil || kept.Ensemble.Context != name || r.Shell != kept.Ensemble {
+	pinned := r.Pinned
+	if pinned == nil || pinned.context == nil || pinned.Ensemble.Context != name || r.Shell != pinned.Ensemble {
 		return now, err
 	}
-	c := *kept.context
+	c := *pinned.context
 	c.ReadOnly = c.ReadOnly || now.ReadOnly
 	c.Protected = c.Protected || now.Protected
 	return c, nil
