@@ -3,7 +3,10 @@
 // [Run] campaigns, and calls a function while the candidate is the leader.
 //
 // There is at most one leader at a time, even if some candidates use Curator's LeaderLatch. A leader learns
-// that it has lost leadership before another candidate can take over. [Current] returns the leader, and
+// that it has lost leadership before another candidate can take over, unless its process is paused or another
+// client ends its session.
+//
+// [Current] returns the leader, and
 // [Follow] reports changes. Neither returns a stale leader, even if the connected server lags behind the
 // others.
 //
