@@ -25,9 +25,9 @@ If zooctl detects that the servers have lost data, as after a restore, it exits 
   zooctl barrier wait /maintenance -w 10m`,
 		Annotations: spec.Reads(spec.Znode),
 	}, "the barrier is still closed", func(w *barrier.Waiter, ctx context.Context, conn *ops.Conn, try bool) error {
-		suspicious := isChrootMissing(ctx, conn)
 		err := w.PassGate(ctx, conn, try)
-		if err == nil && suspicious && isChrootMissing(ctx, conn) { // the first answer may have come from a lagging server
+		// A correct chroot is also missing until its first write, so scripts get no notice.
+		if err == nil && a.Terminal && isChrootMissing(ctx, conn) {
 			a.Notice("barrier wait: the chroot " + conn.Absolute("/") + " does not exist, so every barrier is open; check the connection string")
 		}
 		return err
