@@ -31,11 +31,17 @@ func (p *Place) access(denied string, ahead []string) lockout.Access {
 	return lockout.Access{Read: paths, Parents: p.paths()}
 }
 
-// stepAsideIfDenied handles the error of a waiter that has just reached the front of the wait queue. A denial must
-// not end the wait, because the predecessor may have stepped aside for the same fault.
+// stepAsideIfDenied handles the error of a waiter that has just reached the front of the wait queue. Unreadable
+// permits must not end the wait, because the predecessor may have stepped aside for the same fault.
 func (s *semaphore) stepAsideIfDenied(ctx context.Context, err error) error {
 	if !errors.Is(err, ops.ErrNoAuth) || !session.IsOwnedByProgram(ctx) {
 		return err
 	}
-	return lockout.Access{Parents: []string{ops.Join(s.path, recipelayout.Permits)}}.StepAside(err)
+	permits := ops.Join(s.path, recipelayout.Permits)
+	access := lockout.Access{Parents: []string{permits}}
+	// Check the permissions again after the read, because the ACL may just have been repaired.
+	if _, _, readErr := s.conn.Get(ctx, permits); readErr == nil && errors.Is(access.Check(ctx, s.conn), ops.ErrNoAuth) {
+		return err
+	}
+	return access.StepAside(err)
 }

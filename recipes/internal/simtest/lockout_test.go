@@ -122,6 +122,28 @@ func checkWaitersOutlastDenial(t *testing.T, path string) {
 	})
 }
 
+func TestReadOnlySemaphoreWaiterFailsAtFrontOfQueue(t *testing.T) {
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		_, err := w.Operator.Create(ctx, "/s/leases", nil, ops.CreateOptions{Parents: true}) // an empty container would be deleted
+		w.Must(err)
+		held, err := recipes.AcquirePermit(ctx, w.Operator, "/s", 1, recipes.LockOptions{})
+		w.Must(err)
+		for i, want := range []error{nil, ops.ErrNoAuth} { // the first waiter already has its permit znode
+			w.StartClient(fmt.Sprint("waiter", i), 0, func(ctx context.Context, p *sim.Process) {
+				if err := p.RunCommand(ctx, func(ctx context.Context, c *ops.Conn) error {
+					_, err := recipes.AcquirePermit(ctx, c, "/s", 1, recipes.LockOptions{})
+					return err
+				}); !errors.Is(err, want) {
+					w.Failf("AcquirePermit() of %s = %v, want %v", p.Name, err, want)
+				}
+			})
+			await.Sleep(ctx, sim.SessionTimeout)
+		}
+		replaceACL(ctx, w, "/s/leases", []wire.ACL{{Perms: wire.PermAll &^ wire.PermCreate, Scheme: "world", ID: "anyone"}})
+		w.Must(held.Release(ctx))
+	})
+}
+
 func TestLockedOutLockWaiterFailsOnlyWhenItsTurnHasCome(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		held, err := recipes.Acquire(ctx, w.Operator, "/l", recipes.LockOptions{})
