@@ -148,7 +148,7 @@ func (s *clusterState) checkCompatible(spec Spec) error {
 	var difference string
 	switch {
 	case spec.Seed != nil && (!s.Seeded || spec.SeedID == "" || spec.SeedID != s.SeedID):
-		return fmt.Errorf("%w: cluster %s exists, and only a new cluster can be seeded with different content; %s; to load the seed, %s",
+		return fmt.Errorf("%w: cluster %s exists, and only a new cluster can be seeded; it has no record of this seed; %s; to load the seed, %s",
 			ErrBadSpec, s.Name, omitSeed.With(s.Name), replaceCluster.With(s.Name))
 	case spec.SkipACL && !s.SkipACL:
 		difference = ", and enforces ACLs"
