@@ -25,8 +25,8 @@ func request(op wire.Op, path string, parts ...traffic.Step) *traffic.Request {
 }
 
 var malformed = map[string]string{
-	"":                              "or expire, got nothing",
-	"drop create":                   `or expire, got "drop"`,
+	"":                              "or expire-after, got nothing",
+	"drop create":                   `or expire-after, got "drop"`,
 	"delay":                         "needs a time",
 	"delay create /a":               "needs a time",
 	"silence 0":                     "needs a time",
