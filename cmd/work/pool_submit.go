@@ -242,7 +242,8 @@ const (
 	maxJSONBytes = 128 << 20
 )
 
-// shareOrMeasure returns the memory that names needs. A list that equals the flag's list shares its memory.
+// shareOrMeasure returns the number of bytes that a task's list adds to the batch. If the list equals the one from
+// the command-line flag, it is replaced with that slice, and adds nothing.
 func shareOrMeasure(names *[]string, flag []string) (size int) {
 	if slices.Equal(*names, flag) {
 		*names = flag
