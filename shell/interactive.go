@@ -71,6 +71,9 @@ func (e *editor) loop(ctx context.Context) int {
 		case recalled != "":
 			e.recalledLine = recalled
 		case e.run(ctx, line):
+			if e.term.keys.discardCommands() {
+				e.notice("the command was interrupted, so the lines typed after it did not run")
+			}
 			e.term.keys = keyDecoder{} // the terminal driver has discarded only the input that was still unread
 		}
 		if status, ok := e.exitRequested(); ok {

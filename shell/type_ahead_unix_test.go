@@ -43,6 +43,19 @@ func TestCtrlCDiscardsCommandsTypedAhead(t *testing.T) {
 	s.expectNextSaid("next")
 }
 
+// A program that reads keys in raw mode, such as ssh, can report Ctrl-C only through its exit code.
+func TestOnlyExitCode130DiscardsCommandsTypedAhead(t *testing.T) {
+	t.Parallel()
+	s := startWith(t)
+	s.Send("!exit 131\rsay first\r")
+	s.expectNextSaid("first")
+	s.Expect("test> ")
+	s.Send("!exit 130\rsay never\r")
+	s.Expect("typed after it did not run")
+	s.Send("say next\r")
+	s.expectNextSaid("next")
+}
+
 func TestCtrlCEndsTheWaitForSuggestions(t *testing.T) {
 	t.Parallel()
 	s := startWith(t, "slow")
