@@ -109,10 +109,16 @@ func TestStartupProbeFailsOnlyWithoutZooKeeper(t *testing.T) {
 }
 
 func TestLockHoldWarnsOnlyIfTermCannotStopTheScript(t *testing.T) {
+	testkind.Program(t, "python3")
 	ws := newWorkspace(t)
 	const (
 		trap = "trap 'exit 143' TERM"
 		hold = `lock=$(zooctl lock hold /l --try --pid $$ $1) || exit; eval "$lock"; trap 'zooctl lock release' EXIT`
+		// Like tini, this program has no handler, and waits for blocked signals instead.
+		sigwait = `exec python3 -c 'import signal as s, subprocess
+s.pthread_sigmask(s.SIG_BLOCK, [s.SIGTERM, s.SIGCHLD])
+subprocess.Popen(["sh", "-c", "lock=$(zooctl lock hold /l --try --pid 1 --term); eval \"$lock\"; zooctl lock release"])
+s.sigwait([s.SIGTERM, s.SIGCHLD])'`
 	)
 	ws.script("child", hold)
 	for _, shell := range []string{"sh", "bash"} {
@@ -124,6 +130,7 @@ func TestLockHoldWarnsOnlyIfTermCannotStopTheScript(t *testing.T) {
 		}{
 			{hold, "--term", true, 0},
 			{hold, "", false, 0},
+			{sigwait, "", false, 0},
 			{"child $1; exit", "--term", false, 0},
 			{trap + ";" + hold + `; zooctl rm "$ZOOCTL_LOCK_NODE"; while :; do sleep 0.05; done`, "--term", false, 143},
 		} {

@@ -13,6 +13,9 @@ func IsInitWithoutTermHandler(pid int) bool {
 	if pid != 1 {
 		return false
 	}
+	if waitsIn, _ := os.ReadFile("/proc/1/wchan"); strings.Contains(string(waitsIn), "sigtimedwait") {
+		return false // init programs such as tini receive signals without a handler
+	}
 	status, _ := os.ReadFile("/proc/1/status") // without /proc, the result is false
 	_, mask, _ := strings.Cut(string(status), "\nSigCgt:")
 	var caught uint64
