@@ -49,9 +49,7 @@ JSON output contains the servers both as a list and as a connection string.`,
 				}
 				connect := strings.Join(s.Servers, ",")
 				view := render.Text{Text: render.Export("ZOOCTL_SERVERS", connect), Value: clusterEnvRecord{s.Name, s.Servers, connect, s.Engine}}
-				for _, marker := range target.OverrideMarkers(a.Shell.Getenv, cli.Ensemble{Servers: connect}) {
-					view.Text += "\nexport " + marker + "="
-				}
+				target.RecordOverrides(a.Shell.Getenv, connect)
 				return a.Print(withEnvVariables(a, view, s))
 			})
 		},

@@ -34,6 +34,10 @@ func ExitForOutcome(o runner.Outcome) SignalExit {
 	return SignalExit{}
 }
 
+// sharesTerminalWithCaller reports whether a keyboard signal is also meant for this program's caller. It is
+// not if the terminal was created for this program, as by 'ssh -t' or 'docker run -t'.
+func sharesTerminalWithCaller() bool { return ownprocess.Session() != os.Getpid() }
+
 // Raise terminates this program with the signal. It returns only if no signal is set or the signal has no
 // effect.
 func (e SignalExit) Raise() {

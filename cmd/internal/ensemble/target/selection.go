@@ -1,11 +1,8 @@
 package target
 
 import (
-	"fmt"
-	"os"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -107,20 +104,6 @@ func (r *Resolver) Conflict() string {
 	return s.Variable + "=" + r.Getenv(s.Variable) + " takes precedence over " + strings.Join(ignored, " and ") + ", but they name different ensembles"
 }
 
-// isOverriddenByZooctl reports whether the output of zooctl, rather than the user, has overridden v.
-func (r *Resolver) isOverriddenByZooctl(v ensembleVariable) bool {
-	if _, marked := os.LookupEnv(v.marker()); marked {
-		return true
-	}
-	// '-o env' sets these three variables together. Its cluster cannot be compared with the servers once it is
-	// deleted, or from another home directory.
-	if servers := r.Getenv("ZOOCTL_SERVERS"); v.ensemble.Cluster != "" && servers == r.Getenv("ZOOKEEPER_SERVERS") {
-		_, err := localcluster.Open(v.value)
-		return err != nil
-	}
-	return false
-}
-
 // DefaultOverride returns the end of a message about saved, the default ensemble, if an environment variable
 // directs later commands elsewhere. Otherwise it returns "". A shell's own selection overrides the variables.
 // The servers of a context are no substitute for that context, because they lack its credentials and safeguards.
@@ -136,31 +119,6 @@ func DefaultOverride(getenv func(string) string, inShell bool, saved Ensemble) s
 		}
 	}
 	return ", but " + s.Variable + " takes precedence while it is set"
-}
-
-// OverrideMarkers returns the names of the empty environment variables to export together with the variables for
-// e. Each marker records that zooctl has overridden one of the user's values, so that the value is no conflict.
-//
-// Clearing the user's variable instead would send a script to the wrong ensemble once it unsets ZOOCTL_SERVERS.
-// A marker is empty because scripts take the text after "=" in the output of 'cluster env' for the servers.
-func OverrideMarkers(getenv func(string) string, e Ensemble) (names []string) {
-	r, old := Resolver{Getenv: getenv}, readEnsembleEnv(getenv)
-	if old.Servers = ""; e.Cluster != "" {
-		old.Cluster = ""
-	}
-	for _, v := range old.variables() {
-		if !r.sameServers(e, v.ensemble) {
-			names = append(names, v.marker())
-		}
-	}
-	return names
-}
-
-var escapedInMarker = lazyregexp.New(`[^a-zA-Z0-9]`)
-
-// marker returns a valid variable name that differs for each value, even for prod-eu and prod.eu.
-func (v ensembleVariable) marker() string {
-	return v.name + "_OVERRIDDEN_" + escapedInMarker().ReplaceAllStringFunc(v.value, func(c string) string { return fmt.Sprintf("_%X", c) })
 }
 
 // sameServers reports whether a and b lead to the same servers, regardless of chroots. It contacts no server, so
