@@ -7,6 +7,8 @@ import (
 	"os/exec"
 	"runtime"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/await"
 )
 
 // process is the operating system process of one server.
@@ -71,14 +73,7 @@ func (s *processStarter) start(cmd *exec.Cmd, input []byte, log string, onExit f
 	return p, nil
 }
 
-func (p *process) hasExited() bool {
-	select {
-	case <-p.done:
-		return true
-	default:
-		return false
-	}
-}
+func (p *process) hasExited() bool { return await.IsClosed(p.done) }
 
 // pause suspends the process and returns when it has stopped.
 func (p *process) pause(ctx context.Context) error {

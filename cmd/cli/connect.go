@@ -229,11 +229,4 @@ func addVersions(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, err er
 	return &ops.Error{Op: bad.Op, Path: bad.Path, Err: fmt.Errorf("%w: the znode has version %d, not %s", bad.Err, stat.Version, wanted.Value)}
 }
 
-func isSessionLost(conn *ops.Conn) bool {
-	select {
-	case <-conn.Lost():
-		return true
-	default:
-		return false
-	}
-}
+func isSessionLost(conn *ops.Conn) bool { return await.IsClosed(conn.Lost()) }

@@ -49,3 +49,13 @@ func ForEach(ctx context.Context, n int, f func(ctx context.Context, i int) erro
 	}
 	return nil
 }
+
+// IsClosed reports whether c is closed, without blocking. Nothing may be sent on c.
+func IsClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}

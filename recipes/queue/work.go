@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
@@ -268,17 +269,6 @@ func (w *worker) pauseForOutput(ctx context.Context, k *Consumer) error {
 // errStopped is the cancellation cause when WorkOptions.Stop is closed.
 var errStopped = errors.New("the worker was asked to stop")
 
-// isStopRequested reports whether WorkOptions.Stop is closed. The goroutine that cancels the claims may not have
-// run yet.
-func (w *worker) isStopRequested() bool {
-	select {
-	case <-w.Stop:
-		return true
-	default:
-		return false
-	}
-}
-
 // runLeased calls processItem under a per-item lease, so that an idle worker sends no heartbeats. The item is
 // released if claimCtx is done before its command starts.
 func (w *worker) runLeased(ctx, claimCtx context.Context, i *Item) error {
@@ -314,7 +304,8 @@ func (w *worker) processItem(ctx, claimCtx context.Context, held *lease.Lease, i
 		}
 		return cmp.Or(w.finishItem(i, "given back", i.Release), err)
 	}
-	if claimCtx.Err() != nil || w.isStopRequested() || w.slots.Backlog.IsBlocked() {
+	// The goroutine that cancels claimCtx may not have seen a stop request yet.
+	if claimCtx.Err() != nil || await.IsClosed(w.Stop) || w.slots.Backlog.IsBlocked() {
 		return w.finishItem(i, "given back", i.Release)
 	}
 	slot, release := w.slots.Acquire()

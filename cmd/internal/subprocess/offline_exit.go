@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -63,7 +64,7 @@ func (e *OfflineExit) closeIfUnreachable(ctx context.Context, conn *ops.Conn) {
 func (e *OfflineExit) needsSession() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.runningJobs > 0 || (e.outageEnded != nil && !isClosed(e.outageEnded))
+	return e.runningJobs > 0 || (e.outageEnded != nil && !await.IsClosed(e.outageEnded))
 }
 
 // OnJobStart records that a job is running, and returns the function to call when the job exits. It is meant
@@ -86,14 +87,5 @@ func (e *OfflineExit) onJobExit(interrupted bool, err error) {
 		if changed := e.conn.Changed(); !e.conn.Connected() {
 			e.outageEnded = changed
 		}
-	}
-}
-
-func isClosed(c <-chan struct{}) bool {
-	select {
-	case <-c:
-		return true
-	default:
-		return false
 	}
 }

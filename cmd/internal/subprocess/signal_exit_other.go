@@ -1,5 +1,0 @@
-//go:build !unix
-
-package subprocess
-
-func sharesTerminalWithCaller() bool { return true }
