@@ -109,16 +109,10 @@ func TestStartupProbeFailsOnlyWithoutZooKeeper(t *testing.T) {
 }
 
 func TestLockHoldWarnsOnlyIfTermCannotStopTheScript(t *testing.T) {
-	testkind.Program(t, "python3")
 	ws := newWorkspace(t)
 	const (
 		trap = "trap 'exit 143' TERM"
 		hold = `lock=$(zooctl lock hold /l --try --pid $$ $1) || exit; eval "$lock"; trap 'zooctl lock release' EXIT`
-		// Like tini, this program has no handler, and waits for blocked signals instead.
-		sigwait = `exec python3 -c 'import signal as s, subprocess
-s.pthread_sigmask(s.SIG_BLOCK, [s.SIGTERM, s.SIGCHLD])
-subprocess.Popen(["sh", "-c", "lock=$(zooctl lock hold /l --try --pid 1 --term); eval \"$lock\"; zooctl lock release"])
-s.sigwait([s.SIGTERM, s.SIGCHLD])'`
 	)
 	ws.script("child", hold)
 	for _, shell := range []string{"sh", "bash"} {
@@ -130,7 +124,6 @@ s.sigwait([s.SIGTERM, s.SIGCHLD])'`
 		}{
 			{hold, "--term", true, 0},
 			{hold, "", false, 0},
-			{sigwait, "", false, 0},
 			{"child $1; exit", "--term", false, 0},
 			{trap + ";" + hold + `; zooctl rm "$ZOOCTL_LOCK_NODE"; while :; do sleep 0.05; done`, "--term", false, 143},
 		} {
@@ -143,6 +136,15 @@ s.sigwait([s.SIGTERM, s.SIGCHLD])'`
 			}
 		}
 	}
+}
+
+func TestLockHoldTermStopsTheScriptThroughTini(t *testing.T) {
+	tini := testkind.Program(t, "tini")
+	script := `lock=$(zooctl lock hold /l --pid 1 --term) || exit; eval "$lock"; zooctl rm "$ZOOCTL_LOCK_NODE"; exec sleep 180`
+	command := newWorkspace(t).container("", tini, "--", "sh", "-c", script)
+	out, _ := command.CombinedOutput()
+	assert.Equal(t, 143, command.ProcessState.ExitCode(), "exit code of the container: %s", out)
+	assert.NotContains(t, string(out), "cannot stop the script", "messages of lock hold")
 }
 
 func TestStandbyPodBecomesLeaderWhenLeaderPodGetsSigterm(t *testing.T) {
