@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/sys/ownprocess"
@@ -51,7 +52,7 @@ func (v ensembleVariable) marker() string {
 	return v.name + "_OVERRIDDEN_" + escapedInMarker().ReplaceAllStringFunc(v.value, func(c string) string { return fmt.Sprintf("_%X", c) })
 }
 
-// overridesFile is in the state directory. Each line has a terminal session, a connection string and markers.
+// overridesFile is in the state directory. Each line has the calling shell's PID, a connection string and markers.
 const overridesFile = "overrides"
 
 // RecordOverrides stores the markers for the text output of 'cluster env'. They cannot be printed, because scripts
@@ -65,26 +66,26 @@ func RecordOverrides(getenv func(string) string, servers string) {
 	}
 	defer userdir.ReturnToSudoUser(name)()
 	if file, err := os.OpenFile(name, flags, 0o600); err == nil { // after a failure, the conflict is reported
-		fmt.Fprintln(file, ownprocess.Session(), servers, strings.Join(markers, " "))
+		fmt.Fprintln(file, os.Getppid(), servers, strings.Join(markers, " "))
 		_ = file.Close()
 	}
 }
 
-// isRecorded reports whether the last 'cluster env' in this terminal session has overridden v. A session that
-// has only inherited its variables, as under tmux, accepts the record of any session.
-func (r *Resolver) isRecorded(v ensembleVariable) (recorded bool) {
+// isRecorded reports whether 'cluster env' has overridden v. Records of other shells count, because this process
+// may have inherited their variables. They stop counting when this process's shell runs 'cluster env' without v.
+func (r *Resolver) isRecorded(v ensembleVariable) bool {
 	text, _ := os.ReadFile(filepath.Join(r.dirs().State, overridesFile))
-	session, servers := fmt.Sprint(ownprocess.Session()), r.Getenv("ZOOCTL_SERVERS")
+	ownShells := []string{strconv.Itoa(os.Getppid()), strconv.Itoa(ownprocess.Session())}
+	servers, _, _ := strings.Cut(r.Getenv("ZOOCTL_SERVERS"), "/") // the user may have added a chroot
+	marker := v.marker()
 	for _, line := range slices.Backward(strings.Split(string(text), "\n")) {
-		fields := strings.Fields(line)
-		if len(fields) < 2 || !strings.HasPrefix(servers+"/", fields[1]+"/") { // the user may have added a chroot
-			continue
+		switch fields := strings.Fields(line); {
+		case len(fields) < 2 || fields[1] != servers:
+		case slices.Contains(fields[2:], marker):
+			return true
+		case slices.Contains(ownShells, fields[0]):
+			return false
 		}
-		marked := slices.Contains(fields[2:], v.marker())
-		if fields[0] == session {
-			return marked
-		}
-		recorded = recorded || marked
 	}
-	return recorded
+	return false
 }
