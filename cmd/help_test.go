@@ -108,7 +108,7 @@ func TestHelpPagesMeetStyleRules(t *testing.T) {
 			t.Errorf("help %s has %d rows, want at most %d; move shared text into a topic", name, rows, maxRows)
 		}
 		if word := avoided.FindString(page); word != "" {
-			t.Errorf("help %s uses %q, want a term from the glossary in docs/guides/getting-started.md", name, word)
+			t.Errorf("help %s uses %q, want a term from the glossary in docs/reference/glossary.md", name, word)
 		}
 	}
 }

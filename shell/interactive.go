@@ -72,7 +72,7 @@ func (e *editor) loop(ctx context.Context) int {
 			e.recalledLine = recalled
 		case e.run(ctx, line):
 			if e.term.keys.discardCommands() {
-				e.notice("the command was interrupted, so the lines typed after it did not run")
+				e.notice("the command was interrupted, so the lines entered together with it did not run")
 			}
 			e.term.keys = keyDecoder{} // the terminal driver has discarded only the input that was still unread
 		}

@@ -51,7 +51,7 @@ func TestOnlyExitCode130DiscardsCommandsTypedAhead(t *testing.T) {
 	s.expectNextSaid("first")
 	s.Expect("test> ")
 	s.Send("!exit 130\rsay never\r")
-	s.Expect("typed after it did not run")
+	s.Expect("entered together with it did not run")
 	s.Send("say next\r")
 	s.expectNextSaid("next")
 }

@@ -50,7 +50,7 @@ func ForEach(ctx context.Context, n int, f func(ctx context.Context, i int) erro
 	return nil
 }
 
-// IsClosed reports whether c is closed, without blocking. Nothing may be sent on c.
+// IsClosed reports whether c is closed, without blocking. It consumes a value if one is ready.
 func IsClosed(c <-chan struct{}) bool {
 	select {
 	case <-c:
