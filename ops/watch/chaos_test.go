@@ -263,7 +263,14 @@ func TestWatcherNeverSilentlyMissesChangesWhileServersFail(t *testing.T) {
 		}
 	}
 	wg.Wait()
-	r.checkCache(dial(t, servers), s)
+	references := strings.Split(servers, ",")
+	if clustertest.Engine() != "embedded" {
+		// Apache servers can diverge after a crash, and the watcher sees only its own server's tree.
+		references = []string{s.conn.Server()}
+	}
+	for _, server := range references {
+		r.checkCache(dial(t, server), s)
+	}
 	r.checkEvents(log, faults, moves)
 }
 
@@ -281,10 +288,10 @@ func (r *recorder) checkCache(c *ops.Conn, s *testWatcher) {
 		n++
 		is, ok := tree[z.Path]
 		assert.True(r.t, ok, "cached znode %s must match the server", z.Path)
-		assert.Equal(r.t, z.Stat.Mzxid, is.Mzxid, "cached znode %s must match the server: Mzxid", z.Path)
-		assert.Equal(r.t, z.Stat.Czxid, is.Czxid, "cached znode %s must match the server: Czxid", z.Path)
-		assert.Equal(r.t, z.Stat.Version, is.Version, "cached znode %s must match the server: Version", z.Path)
-		assert.Equal(r.t, z.Stat.NumChildren, is.NumChildren, "cached znode %s must match the server: NumChildren", z.Path)
+		assert.Equal(r.t, is.Mzxid, z.Stat.Mzxid, "cached znode %s must match the server: Mzxid", z.Path)
+		assert.Equal(r.t, is.Czxid, z.Stat.Czxid, "cached znode %s must match the server: Czxid", z.Path)
+		assert.Equal(r.t, is.Version, z.Stat.Version, "cached znode %s must match the server: Version", z.Path)
+		assert.Equal(r.t, is.NumChildren, z.Stat.NumChildren, "cached znode %s must match the server: NumChildren", z.Path)
 	}
 	assert.Equal(r.t, len(tree), n, "number of cached znodes")
 }
