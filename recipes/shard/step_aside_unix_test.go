@@ -22,6 +22,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
 	"github.com/zooctl/zooctl/recipes/shard"
@@ -63,6 +65,8 @@ func TestMemberLeavesAfterItsLastJobAndRejoinsAfterTheRepair(t *testing.T) {
 		})
 	}
 
+	// A member needs no write permission to step aside.
+	must.Get(c.SetACL(t.Context(), "/s/members", []ops.ACL{{Scheme: "world", ID: "anyone", Perms: wire.PermAll &^ wire.PermWrite}}, ops.Any))(t)
 	require.NoError(t, os.Remove(shell))
 	for _, pid := range pids[1:] {
 		syscall.Kill(pid, syscall.SIGKILL)
