@@ -4,6 +4,7 @@ import (
 	"os"
 	"syscall"
 
+	"github.com/zooctl/zooctl/internal/sys/input"
 	"github.com/zooctl/zooctl/internal/sys/ownprocess"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -36,7 +37,7 @@ func ExitForOutcome(o runner.Outcome) SignalExit {
 
 // sharesTerminalWithCaller reports whether a keyboard signal is also meant for this program's caller. It is
 // not if the terminal was created for this program, as by 'ssh -t' or 'docker run -t'.
-func sharesTerminalWithCaller() bool { return ownprocess.Session() != os.Getpid() }
+func sharesTerminalWithCaller() bool { return input.SessionLeader() != os.Getpid() }
 
 // Raise terminates this program with the signal. It returns only if no signal is set or the signal has no
 // effect.

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/sys/ownprocess"
+	"github.com/zooctl/zooctl/internal/sys/input"
 	"github.com/zooctl/zooctl/internal/sys/userdir"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/localcluster"
@@ -75,7 +75,7 @@ func RecordOverrides(getenv func(string) string, servers string) {
 // may have inherited their variables. They stop counting when this process's shell runs 'cluster env' without v.
 func (r *Resolver) isRecorded(v ensembleVariable) bool {
 	text, _ := os.ReadFile(filepath.Join(r.dirs().State, overridesFile))
-	ownShells := []string{strconv.Itoa(os.Getppid()), strconv.Itoa(ownprocess.Session())}
+	ownShells := []string{strconv.Itoa(os.Getppid()), strconv.Itoa(input.SessionLeader())}
 	servers, _, _ := strings.Cut(r.Getenv("ZOOCTL_SERVERS"), "/") // the user may have added a chroot
 	marker := v.marker()
 	for _, line := range slices.Backward(strings.Split(string(text), "\n")) {

@@ -1,11 +1,11 @@
 //go:build unix
 
-package ownprocess
+package input
 
 import "golang.org/x/sys/unix"
 
-// Session returns the PID of the leader of this process's terminal session.
-func Session() int {
+// SessionLeader returns the PID of the leader of this process's terminal session.
+func SessionLeader() int {
 	leader, _ := unix.Getsid(0) // cannot fail for the calling process
 	return leader
 }

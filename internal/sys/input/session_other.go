@@ -1,0 +1,8 @@
+//go:build !unix
+
+package input
+
+import "os"
+
+// SessionLeader returns the PID of the parent process, because this system has no terminal sessions.
+func SessionLeader() int { return os.Getppid() }
