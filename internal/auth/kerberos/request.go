@@ -8,12 +8,13 @@ import (
 )
 
 // requestTimeout limits a ticket request, which consists of several DNS lookups and exchanges with a KDC.
-const requestTimeout = 2 * time.Minute
+// It is a variable so that a test can shorten it.
+var requestTimeout = 2 * time.Minute
 
 // ticketRequest is a request that runs in the background. If it were cancelled with each connection attempt,
 // a request that takes longer than an attempt would never finish.
 type ticketRequest struct {
-	timeoutErr atomic.Pointer[Error] // for a caller that stops waiting; it names the KDC once that is known
+	timeoutErr atomic.Pointer[Error] // for a caller that stops waiting; it names what the request is waiting for
 	done       chan struct{}
 	ticket     ticket
 	err        error

@@ -28,14 +28,19 @@ func (c *Client) chooseSource(ctx context.Context, k kdcClient) (ticketSource, e
 	if s.Keytab != "" && !s.CacheFirst {
 		return c.fromKeytab(ctx, k, s.Keytab, self)
 	}
-	from, err := k.fromCache(ctx, cmp.Or(s.Cache, k.defaultCache()), self)
+	name, keytab := cmp.Or(s.Cache, k.defaultCache()), cmp.Or(c.clientKeytab, k.defaultClientKeytab())
+	// A hung daemon must not be reported as a silent KDC. With a keytab to fall back on, the error stays temporary.
+	if kind, _ := splitCacheName(name); kind == "KCM" && s.Keytab == "" && keytab == "" {
+		previous := k.timeoutErr.Swap(silentKCMError(k.pathSetting("kcm_socket", kcmSocket)))
+		defer k.timeoutErr.Store(previous)
+	}
+	from, err := k.fromCache(ctx, name, self)
 	switch {
 	case err == nil && from.tgtErr == nil:
 		return from, nil
 	case s.Keytab != "":
 		return c.fromKeytab(ctx, k, s.Keytab, self)
 	}
-	keytab := cmp.Or(c.clientKeytab, k.defaultClientKeytab())
 	if keytab == "" {
 		return from, err
 	}
