@@ -125,7 +125,7 @@ cluster fails to start, the printed code makes your script exit.`,
 // printClusterReady prints that a cluster is ready, and whether it has become the current ensemble.
 func printClusterReady(a *cli.App, s localcluster.Status, wasRunning, current bool) {
 	switch {
-	case !canFormQuorum(s) || (wasRunning && !clusterStateCell(s).Good):
+	case !canFormQuorum(s) || (wasRunning && !hasLeader(s)):
 		a.Warn(fmt.Sprintf("warning: cluster %s is running, but has no quorum and cannot serve clients; %s", s.Name, healCluster.With(s.Name)))
 	case wasRunning:
 		fmt.Fprintf(a.Err, "cluster %s is up already\n", s.Name)

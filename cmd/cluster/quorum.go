@@ -22,7 +22,7 @@ func awaitElection(ctx context.Context, s localcluster.Status) localcluster.Stat
 	}
 	ctx, cancel := context.WithTimeout(ctx, electionTimeout)
 	defer cancel()
-	for ctx.Err() == nil && canFormQuorum(s) && !clusterStateCell(s).Good {
+	for ctx.Err() == nil && canFormQuorum(s) && !hasLeader(s) {
 		time.Sleep(electionPollInterval)
 		latest, err := c.Status(ctx)
 		if err != nil || !latest.Up {
@@ -31,6 +31,11 @@ func awaitElection(ctx context.Context, s localcluster.Status) localcluster.Stat
 		s = latest
 	}
 	return s
+}
+
+// hasLeader ignores followers, because a follower keeps its role for a while after its leader is gone.
+func hasLeader(s localcluster.Status) bool {
+	return slices.ContainsFunc(s.Nodes, func(n localcluster.NodeStatus) bool { return n.State == "leader" || n.State == "standalone" })
 }
 
 // canFormQuorum reports whether the injected faults let some server reach a majority. The servers' roles alone
