@@ -43,6 +43,16 @@ func TestCtrlCDiscardsCommandsTypedAhead(t *testing.T) {
 	s.expectNextSaid("next")
 }
 
+func TestCtrlCWithNothingTypedAheadPrintsNoNotice(t *testing.T) {
+	t.Parallel()
+	s := startWith(t)
+	s.Send("sleep\r")
+	s.Expect("sleeping")
+	s.Send("\x03")
+	s.Until("the prompt", func() bool { return strings.Contains(s.Seen(), "test> ") })
+	assert.NotContains(t, s.Seen(), "did not run", "output after Ctrl-C")
+}
+
 // A program that reads keys in raw mode, such as ssh, can report Ctrl-C only through its exit code.
 func TestOnlyExitCode130DiscardsCommandsTypedAhead(t *testing.T) {
 	t.Parallel()
