@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// isOverriddenByZooctl reports whether the output of zooctl, rather than the user, has overridden v.
+// isOverriddenByZooctl reports whether 'cluster env', '-o env' or a test fixture has overridden v.
 func (r *Resolver) isOverriddenByZooctl(v ensembleVariable) bool {
 	if _, marked := os.LookupEnv(v.marker()); marked || r.isRecorded(v) {
 		return true
@@ -52,7 +52,8 @@ func (v ensembleVariable) marker() string {
 	return v.name + "_OVERRIDDEN_" + escapedInMarker().ReplaceAllStringFunc(v.value, func(c string) string { return fmt.Sprintf("_%X", c) })
 }
 
-// overridesFile is in the state directory. Each line has the calling shell's PID, a connection string and markers.
+// overridesFile is in the state directory. Each line has the calling shell's PID, a connection string, and the
+// names from [OverrideMarkers], which identify the overridden variables and their values.
 const overridesFile = "overrides"
 
 // RecordOverrides stores the markers for the text output of 'cluster env'. They cannot be printed, because scripts
