@@ -58,13 +58,9 @@ func loadKCM(ctx context.Context, socket, name string, client principal) (*cache
 	defer stop()
 	c, err := chooseCache(&kcm{conn, maxFileBytes}, name, client)
 	if err != nil && ctx.Err() != nil {
-		err = silentKCMError(socket)
+		err = loginErrorf("the KCM daemon at %s does not answer; restart it, or specify another ticket cache with --kerberos-cache", socket)
 	}
 	return c, err
-}
-
-func silentKCMError(socket string) *Error {
-	return loginErrorf("the KCM daemon at %s does not answer; restart it, or specify another ticket cache with --kerberos-cache", socket)
 }
 
 func (k *kcm) call(op kcmOperation, arguments string) ([]byte, error) {

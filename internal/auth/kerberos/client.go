@@ -3,6 +3,7 @@ package kerberos
 import (
 	"cmp"
 	"context"
+	"iter"
 	"os"
 	"sync"
 	"time"
@@ -122,7 +123,10 @@ func (c *Client) fetchFrom(ctx context.Context, k kdcClient, server Server) (tic
 		return ticket{}, err
 	}
 	old, _ := c.heldTicket(server)
-	got, byAddress, err := from.ticket(ctx, c.settings.servicePrincipals(ctx, k.profile, server, from.client.Realm), old)
+	names := func(ctx context.Context) iter.Seq2[principal, bool] {
+		return c.settings.servicePrincipals(ctx, k.profile, server, from.client.Realm)
+	}
+	got, byAddress, err := from.ticket(ctx, names, old)
 	if err != nil {
 		return ticket{}, err
 	}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -24,6 +25,8 @@ const (
 	udpRetryDelay = time.Second
 	// exchangeTimeout limits the wait for any KDC to answer. It leaves time for two silent name servers.
 	exchangeTimeout = 20 * time.Second
+	// maxDials limits the connections to a silent TCP route. They are spread evenly over the exchange.
+	maxDials = 6
 	// maxResponseBytes is the maximum length of a KDC's answer, in bytes.
 	maxResponseBytes = 1 << 20
 )
@@ -36,7 +39,8 @@ type kdcResponse struct {
 }
 
 // sendHedged sends a hedged request to a realm's KDCs and returns the first response. It starts with the
-// first route, and adds the next route whenever delay passes or an attempt fails.
+// first route, and adds the next route whenever delay passes or an attempt fails. It also dials TCP routes again,
+// because a single connection can hang behind a load balancer. Earlier connections stay open for a slow KDC.
 func sendHedged(ctx context.Context, realm string, routes []route, request []byte, delay time.Duration) (kdcResponse, error) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -46,7 +50,10 @@ func sendHedged(ctx context.Context, realm string, routes []route, request []byt
 		kdcResponse
 		err error
 	}
-	outcomes := make(chan outcome, len(routes))
+	tcpRoutes := slices.DeleteFunc(slices.Clone(routes), func(r route) bool { return r.network != "tcp" })
+	deadline, _ := ctx.Deadline()
+	redial, dials := time.Tick(time.Until(deadline)/maxDials), 1
+	outcomes := make(chan outcome, maxDials*len(routes))
 	var first *outcome
 	for started, failed := 0, 0; failed < len(routes); {
 		var hedgeTimer <-chan time.Time
@@ -69,6 +76,10 @@ func sendHedged(ctx context.Context, realm string, routes []route, request []byt
 				first = &o
 			}
 		case <-hedgeTimer:
+		case <-redial:
+			if dials++; dials <= maxDials {
+				routes = slices.Concat(routes, tcpRoutes)
+			}
 		}
 	}
 	return kdcResponse{}, unansweredError(realm, first.from, first.err)
@@ -88,7 +99,7 @@ func (r route) exchange(ctx context.Context, request []byte) (kdcResponse, error
 		return kdcResponse{}, sys
 	}
 	switch {
-	case err != nil && ctx.Err() != nil:
+	case err != nil && ctx.Err() != nil, os.IsTimeout(err): // a dial can notice the deadline before ctx does
 		return kdcResponse{}, errTimedOut
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		return kdcResponse{}, errors.New("the KDC closed the connection")

@@ -58,3 +58,13 @@ func (c *Client) runRequest(ctx context.Context, r *ticketRequest, server Server
 	delete(c.requests, server)
 	close(r.done)
 }
+
+// cacheContext limits a search of the ticket cache, which may wait for a hung KCM daemon or name server. The context
+// ends shortly before the caller stops waiting, so that the caller gets the real error or the fallback's result.
+func (k kdcClient) cacheContext(ctx context.Context) (context.Context, context.CancelFunc) {
+	left := time.Until(k.callerDeadline)
+	if left <= 0 {
+		return context.WithCancel(ctx)
+	}
+	return context.WithTimeout(ctx, left-left/10)
+}

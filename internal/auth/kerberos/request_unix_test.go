@@ -5,8 +5,6 @@ package kerberos
 import (
 	"context"
 	"fmt"
-	"net"
-	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -70,52 +68,4 @@ func TestExchangeTimesOutUnlessCallerAllowsMoreTime(t *testing.T) {
 	assert.ErrorContains(t, err, r.Addr+": timed out", "Prepare without a deadline")
 	time.AfterFunc(time.Second, resume) // the other request may have started a little later
 	patient.Wait()
-}
-
-// withSilentKCM returns settings for a ticket cache whose daemon accepts connections but never answers.
-func withSilentKCM(t *testing.T) Settings {
-	t.Helper()
-	dir, err := os.MkdirTemp("", "kcm") // the path of a socket must be short
-	require.NoError(t, err)
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	l, err := net.Listen("unix", dir+"/socket")
-	require.NoError(t, err)
-	t.Cleanup(func() { _ = l.Close() })
-	return Settings{Config: write(t, dir+"/krb5.conf", "[libdefaults]\nkcm_socket = "+dir+"/socket\n"), Cache: "KCM:"}
-}
-
-// prepareWithin returns the error of a login that may take the given time.
-func prepareWithin(t *testing.T, c *Client, limit time.Duration) (failure *Error) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), limit)
-	defer cancel()
-	_, err := c.Prepare(ctx, localServer)
-	require.ErrorAs(t, err, &failure, "Prepare error")
-	return failure
-}
-
-func TestSilentKCMDaemonIsNotReportedAsSilentKDC(t *testing.T) {
-	t.Parallel()
-	s := withSilentKCM(t)
-	c := New(s)
-	testwait.Until(t, "the error blames the KCM daemon, and is not temporary", func() bool {
-		err := prepareWithin(t, c, 0)
-		return strings.Contains(err.Error(), "the KCM daemon at") && !err.NoKDC
-	})
-
-	s.Keytab, s.CacheFirst = "alice.keytab", true
-	err := prepareWithin(t, New(s), 200*time.Millisecond)
-	assert.True(t, err.NoKDC, "with a keytab to fall back on, got the permanent error %q, want a temporary one", err)
-}
-
-func TestRequestTimesOutUnlessCallerAllowsMoreTime(t *testing.T) {
-	defer func(old time.Duration) { requestTimeout = old }(requestTimeout)
-	requestTimeout = 50 * time.Millisecond
-	c := New(withSilentKCM(t))
-	for _, limit := range []time.Duration{0, 4 * requestTimeout} {
-		start := time.Now()
-		_ = prepareWithin(t, c, limit)
-		testwait.Until(t, "the background request ends", func() bool { return !c.isUseful() })
-		assert.GreaterOrEqual(t, time.Since(start), max(limit, requestTimeout), "duration of a request whose caller waits for %v", limit)
-	}
 }

@@ -28,19 +28,14 @@ func (c *Client) chooseSource(ctx context.Context, k kdcClient) (ticketSource, e
 	if s.Keytab != "" && !s.CacheFirst {
 		return c.fromKeytab(ctx, k, s.Keytab, self)
 	}
-	name, keytab := cmp.Or(s.Cache, k.defaultCache()), cmp.Or(c.clientKeytab, k.defaultClientKeytab())
-	// A hung daemon must not be reported as a silent KDC. With a keytab to fall back on, the error stays temporary.
-	if kind, _ := splitCacheName(name); kind == "KCM" && s.Keytab == "" && keytab == "" {
-		previous := k.timeoutErr.Swap(silentKCMError(k.pathSetting("kcm_socket", kcmSocket)))
-		defer k.timeoutErr.Store(previous)
-	}
-	from, err := k.fromCache(ctx, name, self)
+	from, err := k.fromCache(ctx, cmp.Or(s.Cache, k.defaultCache()), self)
 	switch {
 	case err == nil && from.tgtErr == nil:
 		return from, nil
 	case s.Keytab != "":
 		return c.fromKeytab(ctx, k, s.Keytab, self)
 	}
+	keytab := cmp.Or(c.clientKeytab, k.defaultClientKeytab())
 	if keytab == "" {
 		return from, err
 	}
@@ -68,6 +63,8 @@ func (p profile) defaultClientKeytab() string {
 }
 
 func (k kdcClient) fromCache(ctx context.Context, name string, self principal) (ticketSource, error) {
+	ctx, cancel := k.cacheContext(ctx)
+	defer cancel()
 	found, err := k.loadCache(ctx, name, self)
 	if err != nil {
 		return ticketSource{}, err
@@ -116,18 +113,19 @@ func (c *Client) logIn(ctx context.Context, k kdcClient, file string, keys *clie
 // ticket returns a ticket for the first principal in names that the cache or the KDC knows. byAddress reports
 // whether that principal depends on the server's IP address. A cached ticket is preferred if it expires later
 // than old, unless the server rejected old.
-func (s ticketSource) ticket(ctx context.Context, names iter.Seq2[principal, bool], old ticket) (_ ticket, byAddress bool, err error) {
-	saved, savedByAddress := s.cached(names)
+func (s ticketSource) ticket(ctx context.Context, names func(context.Context) iter.Seq2[principal, bool], old ticket) (_ ticket, byAddress bool, err error) {
+	cacheCtx, cancel := s.kdcs.cacheContext(ctx)
+	defer cancel()
+	saved, savedByAddress := s.cached(names(cacheCtx))
 	usable := saved.Cached && saved.End.After(old.End)
 	if usable && !old.Refused {
 		return saved, savedByAddress, nil
 	}
 	if usable { // a silent KDC must not delay the fallback
-		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, renewTimeout)
 		defer cancel()
 	}
-	got, byAddress, err := s.fromKDC(ctx, names)
+	got, byAddress, err := s.fromKDC(ctx, names(ctx))
 	if err != nil && usable {
 		return saved, savedByAddress, nil
 	}
@@ -160,6 +158,10 @@ func (s ticketSource) fromKDC(ctx context.Context, names iter.Seq2[principal, bo
 			return got, byAddress, err
 		}
 		unknown = append(unknown, service.String())
+		// The next name may need a slow DNS lookup. A caller that stops waiting gets the KDC's answer so far.
+		provisional := unknownServiceError(strings.Join(unknown, " or "))
+		provisional.Retry = true
+		s.kdcs.timeoutErr.Store(provisional)
 	}
 	return credential{}, false, unknownServiceError(strings.Join(unknown, " or "))
 }
