@@ -80,6 +80,13 @@ func lookUpKeeping(r *net.Resolver, host string, old entry) ([]netip.Addr, error
 		if len(kept) == 0 || slices.ContainsFunc(addrs, inFamily) {
 			continue
 		}
+		if len(addrs) > 0 { // a server that has moved must be reachable during a slow strict lookup
+			mu.Lock()
+			e := entries[host]
+			e.addrs = slices.Concat(addrs, kept)
+			entries[host] = e
+			mu.Unlock()
+		}
 		found, strictErr := lookUp(strict, network, host)
 		if failure, ok := errors.AsType[*net.DNSError](strictErr); ok && !failure.IsNotFound {
 			if len(addrs) == 0 {

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -79,5 +81,27 @@ func TestDNSLookupContinuesAfterCallerIsCancelled(t *testing.T) {
 	AwaitFirst(t.Context(), []string{host + ":2181"})
 	if got, err := Resolve(cancelled, host); len(got) != 1 {
 		t.Errorf("Resolve after AwaitFirst = %v, %v, want one address", got, err)
+	}
+}
+
+func TestNewAddressIsUsedWhileTheOtherFamilyIsStillBeingChecked(t *testing.T) {
+	mu.Lock()
+	clear(entries)
+	mu.Unlock()
+	server := dnstest.Install(t, zone("::1"))
+	lookUpAgain()
+	server.Set(zone("127.0.0.2"))
+	var queries atomic.Int32
+	dial := net.DefaultResolver.Dial
+	var got []netip.Addr
+	net.DefaultResolver.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
+		if queries.Add(1) == 3 { // the strict lookup, which follows the queries for A and AAAA
+			got, _ = Start(host).Poll(ctx, false)
+		}
+		return dial(ctx, network, address)
+	}
+	lookUpAgain()
+	if want := "[127.0.0.2 ::1]"; fmt.Sprint(got) != want {
+		t.Errorf("addresses during the strict lookup = %v, want %s", got, want)
 	}
 }
