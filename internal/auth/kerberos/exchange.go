@@ -59,13 +59,14 @@ func (k kdcClient) loginAt(ctx context.Context, routes []route, keys *clientKeys
 	}
 	request := newRequest(kindASRequest, service, append(keytabEnctypes, others...))
 	request.Body.Client = keys.client.wireName()
+	start := time.Now()
 	got, err := k.send(ctx, routes, request, hedgeDelay)
 	if err == nil && got.krbErr != nil && got.krbErr.Code == errorcode.KDC_ERR_PREAUTH_REQUIRED {
 		key, ok := keys.preauthKey(got.krbErr, keytabEnctypes)
 		if !ok || recoverPanic(func() error { return addTimestamp(&request, key) }) != nil {
 			return credential{}, got.from, staleKeytabError(keys.client)
 		}
-		got, err = k.send(ctx, startingWith(got.from, routes), request, preauthHedgeDelay)
+		got, err = k.send(ctx, startingWith(got.from, routes), request, max(preauthHedgeDelay, 2*time.Since(start)))
 	}
 	if err != nil {
 		return credential{}, route{}, err

@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -101,8 +102,12 @@ func TestSilentDNSHidesNeitherCachedTicketNorAnswerOfKDC(t *testing.T) {
 	})
 
 	config := strings.Replace(read(t, r.Config), "dns_canonicalize_hostname = false", "", 1)
-	s = Settings{Config: write(t, t.TempDir()+"/krb5.conf", config), Keytab: r.Keytab("alice")}
-	err := awaitLoginError(t, s, Server{Host: "alias.zoo.test", IP: "127.0.0.77"}, "does not know the service")
+	s.Config, s.Canonicalize = write(t, t.TempDir()+"/krb5.conf", config), nil
+	alias := Server{Host: "alias.zoo.test", IP: "127.0.0.77"}
+	assert.ErrorContains(t, prepareOnce(t, s, alias), "check DNS", "login while DNS may still lead to a cached ticket")
+
+	s.Keytab = r.Keytab("alice")
+	err := awaitLoginError(t, s, alias, "does not know the service")
 	assert.True(t, err.Retry, "Retry of %q; the KDC may know the canonical name", err)
 	assert.False(t, err.NoKDC, "NoKDC of %q", err)
 }
@@ -132,4 +137,23 @@ func TestSilentKDCIsDialedAgainAndEitherConnectionMayAnswer(t *testing.T) {
 			assert.Equal(t, "echo", string(got.reply), "reply")
 		})
 	}
+}
+
+// Each copy of a request with a wrong key may count as a failed login.
+func TestKDCIsNotDialedAgainBeforeTheHedgeDelay(t *testing.T) {
+	t.Parallel()
+	l := testport.Listen(t)
+	defer l.Close()
+	var dials atomic.Int32
+	go func() {
+		for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
+			defer conn.Close()
+			dials.Add(1)
+		}
+	}()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+	defer cancel()
+	_, err := sendHedged(ctx, "ZOO.TEST", []route{{"tcp", l.Addr().String()}}, nil, time.Hour)
+	assert.ErrorIs(t, err, errTimedOut, "error from a silent KDC")
+	assert.LessOrEqual(t, dials.Load(), int32(1), "connections to the KDC")
 }

@@ -19,7 +19,7 @@ const (
 	// hedgeDelay is the time for one KDC to answer before the next one is asked in parallel.
 	hedgeDelay = 300 * time.Millisecond
 	// preauthHedgeDelay replaces hedgeDelay for pre-authenticated requests. It is longer because every KDC
-	// that sees a wrong key counts a failed login.
+	// that sees a wrong key counts a failed login. For a slow KDC, twice its last response time applies instead.
 	preauthHedgeDelay = 2 * time.Second
 	// udpRetryDelay is the time before the first retransmission of a UDP request.
 	udpRetryDelay = time.Second
@@ -52,7 +52,7 @@ func sendHedged(ctx context.Context, realm string, routes []route, request []byt
 	}
 	tcpRoutes := slices.DeleteFunc(slices.Clone(routes), func(r route) bool { return r.network != "tcp" })
 	deadline, _ := ctx.Deadline()
-	redial, dials := time.Tick(time.Until(deadline)/maxDials), 1
+	redial, dials := time.Tick(max(delay, time.Until(deadline)/maxDials)), 1
 	outcomes := make(chan outcome, maxDials*len(routes))
 	var first *outcome
 	for started, failed := 0, 0; failed < len(routes); {

@@ -114,14 +114,13 @@ func (c *Client) logIn(ctx context.Context, k kdcClient, file string, keys *clie
 // whether that principal depends on the server's IP address. A cached ticket is preferred if it expires later
 // than old, unless the server rejected old.
 func (s ticketSource) ticket(ctx context.Context, names func(context.Context) iter.Seq2[principal, bool], old ticket) (_ ticket, byAddress bool, err error) {
-	cacheCtx, cancel := s.kdcs.cacheContext(ctx)
-	defer cancel()
-	saved, savedByAddress := s.cached(names(cacheCtx))
+	saved, savedByAddress := s.cachedInTime(ctx, names)
 	usable := saved.Cached && saved.End.After(old.End)
 	if usable && !old.Refused {
 		return saved, savedByAddress, nil
 	}
 	if usable { // a silent KDC must not delay the fallback
+		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, renewTimeout)
 		defer cancel()
 	}
@@ -130,6 +129,17 @@ func (s ticketSource) ticket(ctx context.Context, names func(context.Context) it
 		return saved, savedByAddress, nil
 	}
 	return ticket{credential: got}, byAddress, err
+}
+
+// cachedInTime searches the ticket cache. It gives up on slow DNS only if it can find a ticket without DNS.
+func (s ticketSource) cachedInTime(ctx context.Context, names func(context.Context) iter.Seq2[principal, bool]) (_ ticket, byAddress bool) {
+	withoutDNS, cancel := context.WithCancel(ctx)
+	cancel()
+	if fallback, _ := s.cached(names(withoutDNS)); fallback.Cached {
+		ctx, cancel = s.kdcs.cacheContext(ctx)
+		defer cancel()
+	}
+	return s.cached(names(ctx))
 }
 
 func (s ticketSource) cached(names iter.Seq2[principal, bool]) (_ ticket, byAddress bool) {
