@@ -31,7 +31,7 @@ test-all: ## run the tests of all tiers
 	$(MAKE) -j 1 -k test test-slow test-timed
 
 lint: ## check formatting, and lint the Go code, the Python and shell scripts, and the GitHub workflows; needs 'make tools'
-	! gofmt -l . | grep .
+	! gofmt -l */ $(wildcard *.go) | grep .
 	$(cache)/bin/actionlint .github/workflows/*.yml
 	$(cache)/fixtures/bin/ruff check --no-cache --config localcluster/python/pyproject.toml scripts/bench/fleet
 	$(cache)/fixtures/bin/ruff check --no-cache scripts/e2e/fleet
