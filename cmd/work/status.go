@@ -3,7 +3,6 @@ package work
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"strings"
 	"time"
@@ -127,11 +126,6 @@ func missingPathHint(path, format string) string {
 	return keepIdlePath.With(path)
 }
 
-// manyResults is the number of a pool's stored results above which 'status' suggests deleting them.
-const manyResults = 10_000
-
-const forgetStoredResults hints.Hint = "run `zooctl pool wait {path} --forget` to print and delete them"
-
 // checkServers explains an empty result, since users often expect 'status' to describe the ensemble.
 const checkServers hints.Hint = "no recipe is in use here or below; to check the servers, run `zooctl health`"
 
@@ -171,11 +165,6 @@ func printReport(a *cli.App, root string, report *status.Report) error {
 // recipe is unhealthy.
 func printStatus(a *cli.App, root string, report *status.Report, flags statusFlags) error {
 	err := printReport(a, root, report)
-	for _, j := range report.Jobs {
-		if done, _ := j.Done.Get(); done > manyResults && a.Output != monitoring.FormatPrometheus { // metrics have the count, and often run under cron
-			a.Notice(fmt.Sprintf("the pool %s keeps %d results in the servers' memory; %s", j.Path, done, a.Addressed(forgetStoredResults.With(j.Path))))
-		}
-	}
 	switch {
 	case err != nil:
 		return err
