@@ -229,7 +229,7 @@ func (w *worker) handleUnreadablePayload(ctx context.Context, e *taskEntry, read
 	e.desc.Why = reasonPayloadDeleted
 	_, err := w.conn.Multi(ctx, append(w.markDeadOps(e, resultHeader{}, nil, nil), txn.Delete(w.descriptorPath(e))))
 	if err == nil {
-		w.notify("task %s is dead: %s", e.id, reasonPayloadDeleted)
+		w.warn("task %s is dead: %s", e.id, reasonPayloadDeleted)
 	}
 	if failedPath(err) == w.descriptorPath(e) || failedPath(err) == w.subpath(deadDir, e.id) { // the task was canceled or moved in the meantime
 		return nil

@@ -51,7 +51,7 @@ func (w *worker) serveTerm(ctx context.Context) error {
 	for {
 		err := place.First(session.SharedWithJobs(ctx))
 		if err == nil {
-			d := newDispatcher(w.pool, place.Nodes()[0], w.notify)
+			d := newDispatcher(w.pool, place.Nodes()[0], w.notify, w.warn)
 			d.failureState = failures
 			err = d.serve(ctx)
 			failures = d.failureState
@@ -96,12 +96,12 @@ type dispatcher struct {
 	failureState
 
 	electionNode string // path of this dispatcher's election znode
-	notify       func(string, ...any)
+	notify, warn func(string, ...any)
 	failedRounds int // number of failed scheduling rounds since the last successful round or transaction
 }
 
-func newDispatcher(p pool, election string, onMessage func(string, ...any)) *dispatcher {
-	return &dispatcher{view: newView(p), electionNode: election, notify: onMessage}
+func newDispatcher(p pool, election string, notify, warn func(string, ...any)) *dispatcher {
+	return &dispatcher{view: newView(p), electionNode: election, notify: notify, warn: warn}
 }
 
 // serve assigns tasks until ctx is done, the session ends, or this dispatcher is no longer the leader. It
@@ -283,7 +283,7 @@ func (d *dispatcher) markDead(ctx context.Context, e *taskEntry) error {
 	if err := d.commit(ctx, append([]wire.MultiOp{txn.Delete(d.descriptorPath(e))}, d.pool.markDeadOps(e, resultHeader{}, payload, nil)...)); err != nil {
 		return err
 	}
-	d.notify("task %s is dead after %d tries: %s", e.id, e.desc.Failed, e.desc.Why)
+	d.warn("task %s is dead after %d tries: %s", e.id, e.desc.Failed, e.desc.Why)
 	return nil
 }
 

@@ -34,7 +34,7 @@ func TestDispatcherCannotAssignTasksAfterLosingLeadership(t *testing.T) {
 	}
 	elect := func() *dispatcher {
 		election := must.Get(c.Create(ctx, p.subpath(electionDir, "election-"), nil, ops.CreateOptions{Sequential: true}))(t)
-		d := newDispatcher(p, election, t.Logf)
+		d := newDispatcher(p, election, t.Logf, t.Logf)
 		d.done = ctx.Done()
 		require.NoError(t, errors.Join(d.loadWorkers(ctx), d.refresh(ctx)))
 		return d

@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
@@ -86,4 +87,23 @@ func TestTaskIsRetriedIfWorkerCannotStartItsProgram(t *testing.T) {
 	s, err := pool.Look(t.Context(), c, "/pool")
 	assert.NoError(t, err, "Look")
 	assert.Equal(t, 5, s.Done, "completed tasks (status %+v)", s)
+}
+
+func TestWorkerWarnsOfEachDeadTask(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	c := dial(t, servers)
+	submit(t, c, pool.Task{ID: "bad", Tries: 1}, pool.Task{ID: "child", After: []string{"bad"}}, pool.Task{ID: "empty"})
+	require.NoError(t, c.Delete(t.Context(), "/pool/tasks/empty", ops.Any), "deleting a payload")
+	warnings := make(chan string, 10)
+	startWorker(t, servers, pool.WorkerOptions{
+		Do:        func(context.Context, pool.Job) pool.Ending { return pool.Ending{Code: 1} },
+		OnWarning: func(line string) { warnings <- line },
+	})
+	testwait.Until(t, "the worker has warned three times", func() bool { return len(warnings) == 3 })
+	assert.ElementsMatch(t, []string{
+		"task bad is dead after 1 tries: exit code 1",
+		"task child is dead after 0 tries: it needs bad, which is dead",
+		"task empty is dead: its payload was deleted",
+	}, []string{<-warnings, <-warnings, <-warnings}, "warnings")
 }

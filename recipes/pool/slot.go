@@ -243,7 +243,7 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 		last.setResult(end, e.Output, func(end resultHeader, output []byte) []wire.MultiOp {
 			return w.markDeadOps(&taskEntry{id: j.Task, worker: w.name, desc: *o}, end, j.Payload, output)
 		})
-		w.notify("task %s is dead after %d tries: %s", j.Task, o.Failed, o.Why)
+		w.warn("task %s is dead after %d tries: %s", j.Task, o.Failed, o.Why)
 	} else {
 		last.resultOps = append(last.resultOps, txn.Create(w.subpath(waitingDir, j.Task), marshalJSON(o)))
 	}

@@ -51,6 +51,8 @@ type WorkerOptions struct {
 	OnMessage func(line string)
 	// Deprecated: use OnMessage.
 	Tell func(line string)
+	// OnWarning, if set, replaces OnMessage for the message that a task is dead.
+	OnWarning func(line string)
 
 	// Deprecated: a worker may lead unless NeverLead is set.
 	MayLead bool
@@ -207,6 +209,12 @@ var errWorkerRemoved = errtext.New(ops.ErrSessionExpired, "this worker was remov
 func (w *worker) notify(format string, args ...any) {
 	if w.OnMessage != nil {
 		w.OnMessage(fmt.Sprintf(format, args...))
+	}
+}
+
+func (w *worker) warn(format string, args ...any) {
+	if warn := callback.Or(w.OnWarning, w.OnMessage); warn != nil {
+		warn(fmt.Sprintf(format, args...))
 	}
 }
 

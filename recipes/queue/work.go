@@ -54,6 +54,8 @@ type WorkOptions struct {
 	OnMessage func(string)
 	// Deprecated: use OnMessage.
 	Tell func(string)
+	// OnWarning, if set, replaces OnMessage for the message that an item has become a dead letter.
+	OnWarning func(string)
 
 	// ID is the worker name that other clients see. It defaults to "host:pid".
 	ID string
@@ -361,7 +363,9 @@ func (w *worker) handleFailure(i *Item, why string) error {
 }
 
 func (w *worker) deadLetter(i *Item, why string) error {
-	w.notify("the item %s will not be retried and is set aside as a dead letter after %d of %d tries: %s; %s", i.Name, i.Try, w.Tries, why, listDeadLetter.With(w.q.path))
+	if warn := callback.Or(w.OnWarning, w.OnMessage); warn != nil {
+		warn(fmt.Sprintf("the item %s will not be retried and is set aside as a dead letter after %d of %d tries: %s; %s", i.Name, i.Try, w.Tries, why, listDeadLetter.With(w.q.path)))
+	}
 	return w.finishItem(i, "given up", func(ctx context.Context) error { return i.Bury(ctx, why) })
 }
 
