@@ -2,6 +2,7 @@ package work
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -267,28 +268,20 @@ func (s *submission) readJSONTasks(in io.Reader) ([]pool.Task, error) {
 	lines.DisallowUnknownFields()
 	size := 0
 	for n := 1; ; n++ {
-		t := struct {
-			ID       string         `json:"id"`
-			Payload  nullableString `json:"payload"`
-			Bytes    []byte         `json:"payload_b64"`
-			Priority int            `json:"priority"`
-			Tags     []string       `json:"tags"`
-			After    []string       `json:"after"`
-			Tries    int            `json:"tries"`
-		}{Priority: s.Priority, Tags: slices.Clone(s.Tags), After: slices.Clone(s.After), Tries: s.Tries} // the slices are cloned because Decode overwrites their elements
+		t := jsonTask{Priority: s.Priority, Tags: slices.Clone(s.Tags), After: slices.Clone(s.After), Tries: s.Tries} // the slices are cloned because decode overwrites their elements
 		limited.N = maxJSONTaskSize
-		switch err := lines.Decode(&t); {
+		switch err := t.decode(lines); {
 		case err != nil && limited.N == 0:
 			return nil, errtext.New(cli.ErrInput, "task number %d on stdin has more than %d bytes", n, maxJSONTaskSize)
 		case errors.Is(err, io.EOF):
 			return list, nil
 		case err != nil:
-			return nil, errtext.New(cli.ErrInput, "task number %d on stdin: %s", n, describeJSONError(err))
+			return nil, errtext.New(cli.ErrInput, "task number %d on stdin: %v", n, err)
 		}
 		payload := ""
-		if t.Payload.value != nil {
-			payload = *t.Payload.value
-		} else if t.Bytes == nil && (t.Payload.present || t.ID == "") { // an ID alone can describe the work
+		if t.Payload != nil {
+			payload = *t.Payload
+		} else if t.Bytes == nil && (t.hasPayloadField || t.ID == "") { // an ID alone can describe the work
 			s.withoutPayload++
 		}
 		size += len(t.ID) + len(payload) + len(t.Bytes) + shareOrMeasure(&t.Tags, s.Tags) + shareOrMeasure(&t.After, s.After)
@@ -301,28 +294,62 @@ func (s *submission) readJSONTasks(in io.Reader) ([]pool.Task, error) {
 	}
 }
 
-// nullableString distinguishes an omitted JSON field from null, which jq produces for a misspelled field name.
-type nullableString struct {
-	value   *string
-	present bool
+// jsonTask is a task in the input of --json.
+type jsonTask struct {
+	ID              string
+	Payload         *string
+	Bytes           []byte
+	Priority, Tries int
+	Tags, After     []string
+
+	hasPayloadField bool // true also for null, which jq produces for a misspelled field name
 }
 
-func (s *nullableString) UnmarshalJSON(data []byte) error {
-	s.present = true
-	return json.Unmarshal(data, &s.value)
+// decode reads the next task. It decodes each field separately, because the errors of encoding/json do not
+// name the field in every Go release.
+func (t *jsonTask) decode(in *json.Decoder) error {
+	var raw struct {
+		ID, Payload, Priority, Tags, After, Tries json.RawMessage
+
+		Bytes json.RawMessage `json:"payload_b64"`
+	}
+	if err := in.Decode(&raw); err != nil {
+		return rewordJSONError(err)
+	}
+	t.hasPayloadField = raw.Payload != nil
+	return cmp.Or(
+		decodeField("id", raw.ID, &t.ID, "a string"),
+		decodeField("payload", raw.Payload, &t.Payload, "a string"),
+		decodeField("payload_b64", raw.Bytes, &t.Bytes, "a base64 string"),
+		decodeField("priority", raw.Priority, &t.Priority, "an integer"),
+		decodeField("tags", raw.Tags, &t.Tags, "an array of strings"),
+		decodeField("after", raw.After, &t.After, "an array of strings"),
+		decodeField("tries", raw.Tries, &t.Tries, "an integer"),
+	)
 }
 
-// describeJSONError describes an error of a JSON decoder without the names of Go types.
-func describeJSONError(err error) string {
+// decodeField stores a field's value in target, unless the field was omitted. want describes the valid values.
+func decodeField(name string, value json.RawMessage, target any, want string) error {
+	if value == nil {
+		return nil
+	}
+	err := json.Unmarshal(value, target)
+	if _, isBytes := target.(*[]byte); err != nil && isBytes && value[0] == '"' {
+		return fmt.Errorf("the field %q is not valid base64", name)
+	}
+	if bad, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return fmt.Errorf("the field %q has the wrong type: got %s, want %s", name, bad.Value, want)
+	}
+	return err
+}
+
+// rewordJSONError describes the failure to decode an object, without the names of Go types.
+func rewordJSONError(err error) error {
 	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
-		return "invalid JSON: " + err.Error()
+		return fmt.Errorf("invalid JSON: %w", err)
 	}
-	bad, ok := errors.AsType[*json.UnmarshalTypeError](err)
-	switch {
-	case !ok:
-		return strings.TrimPrefix(err.Error(), "json: ")
-	case bad.Field == "":
-		return fmt.Sprintf("expected one JSON object per line, got a JSON %s", bad.Value)
+	if bad, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return fmt.Errorf("expected one JSON object per line, got a JSON %s", bad.Value)
 	}
-	return fmt.Sprintf("the field %q has the wrong type: got %s", bad.Field, bad.Value)
+	return errtext.New(err, "%s", strings.TrimPrefix(err.Error(), "json: "))
 }
