@@ -152,6 +152,14 @@ lost_mirrors() {
   zooctl cluster down lost
 }
 
+seeded_cluster() {
+  run zooctl cluster up seeded --seed queue.jsonl.gz
+  run sh -c 'zooctl cluster up seeded --seed tree.yaml >/dev/null'
+  run zooctl --cluster seeded get /after-seed
+  zooctl cluster down seeded
+}
+
+if since 478c3a99; then seeded_cluster; fi
 if since b90323e4; then lost_mirrors; fi
 run zooctl cluster ls
 zooctl cluster up kept >/dev/null || exit

@@ -147,6 +147,10 @@ zooctl mirror /znodes mirrored --once
 printf 'get /znodes/text\nls /\nexit\n' | script -qec 'zooctl shell' /dev/null >/dev/null
 zooctl cluster down kept --keep-data
 
+zooctl cluster up seeded -n 1 --ports 24184 --seed tree.yaml
+zooctl create /after-seed value
+zooctl cluster down seeded --keep-data
+
 printf 'dataDir=server\nclientPort=0\nsnapCount=20\n' >zoo.cfg
 zooctl server --config zoo.cfg >address & server=$!
 until [ -s address ]; do sleep 0.05; done
