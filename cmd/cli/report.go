@@ -66,7 +66,9 @@ func (a *App) Report(ctx context.Context, err error) int {
 			problems = append(problems, more...)
 		}
 	}
-	if interruptSignal != 0 {
+	if unfinished, ok := errors.AsType[subprocess.UnfinishedError](err); ok {
+		a.Shell.setExitSignal(unfinished.SignalExit)
+	} else if interruptSignal != 0 {
 		a.Shell.setExitSignal(subprocess.ExitForSignal(interruptSignal))
 	}
 	a.showProblems(problems)

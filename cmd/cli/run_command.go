@@ -89,7 +89,7 @@ func Child(a *App, argv, env []string) runner.Command {
 	run := runner.Command{
 		Argv: argv, Env: subprocess.WithZooctlOnPath(env), Stdout: a.Out, Stderr: a.Err, Grace: time.Duration(a.Line.Running.Grace),
 		SuspendSignals: a.Shell.signals.Suspend, IgnoreSignals: a.Shell.isBackgroundJob, JobControl: !a.Shell.InShell,
-		OnMessage: a.Notice, OnWarning: a.Warn, SurvivorsHint: keepLeftovers.With(),
+		OnMessage: a.Notice, OnWarning: a.Warn, SurvivorsHint: keepLeftovers.With(), Interrupted: a.Shell.signals.OnJobInterrupted,
 		OnGuardKilled: subprocess.KillSelf, // a job's 'kill -9 $PPID' hits the watchdog but is meant for zooctl
 	}
 	if a.Line.offlineExit != nil {
@@ -111,13 +111,16 @@ func (a *App) ChildCommand(t *Target, argv []string) runner.Command {
 // the child, RunStep returns an error regardless of the exit code.
 func RunStep(ctx context.Context, a *App, run runner.Command) (code int, err error) {
 	var interrupted syscall.Signal
-	run.Interrupted = func(s syscall.Signal) { interrupted = s }
+	run.Interrupted = func(s syscall.Signal) {
+		interrupted = s
+		a.Shell.signals.OnJobInterrupted(s)
+	}
 	o, err := runner.Run(ctx, run, nil)
 	if sig, ok := errors.AsType[*runner.SignalError](err); ok {
-		interrupted = sig.Signal
+		run.Interrupted(sig.Signal)
 	} else if o.Typed || o.CaughtAlone {
 		interrupted = cmp.Or(o.Caught, o.Signal)
-		a.Shell.setExitSignal(subprocess.ExitForOutcome(o))
+		a.Shell.recordKeyboardSignal(o)
 	}
 	if interrupted != 0 {
 		err = subprocess.Signalled{Signal: interrupted}
@@ -129,9 +132,10 @@ func RunStep(ctx context.Context, a *App, run runner.Command) (code int, err err
 // command's error.
 func (a *App) ChildResult(ctx context.Context, cmd *cobra.Command, path string, o runner.Outcome, err error) error {
 	if sig, ok := errors.AsType[*runner.SignalError](err); ok {
+		a.Shell.signals.OnJobInterrupted(sig.Signal)
 		return subprocess.Signalled{Signal: sig.Signal}
 	}
-	a.Shell.setExitSignal(subprocess.ExitForOutcome(o))
+	a.Shell.recordKeyboardSignal(o)
 	if o.Lost {
 		return subprocess.LeaseLostError(CommandName(cmd), path, o)
 	}

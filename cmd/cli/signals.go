@@ -2,9 +2,11 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"syscall"
 
 	"github.com/zooctl/zooctl/cmd/internal/subprocess"
+	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 // Listen returns a context that is cancelled by the first termination signal. stop stops listening and waits
@@ -23,16 +25,34 @@ func (s *ShellState) Listen(parent context.Context) (ctx context.Context, stop f
 // Signals returns the invocation's signal handler.
 func Signals(a *App) *subprocess.Signals { return a.Shell.signals }
 
-// setExitSignal records a signal to re-raise after the command finishes. It does nothing in a shell, which
-// keeps running.
+// setExitSignal records a signal to re-raise after the command finishes. An interactive shell keeps running
+// instead. A script re-raises only a real signal, because it also cancels commands itself.
 func (s *ShellState) setExitSignal(d subprocess.SignalExit) {
-	if !s.InShell && s.exitSignal.Signal == 0 {
+	if s.InShell {
+		received, _ := errors.AsType[subprocess.UnfinishedError](s.signals.Interruption())
+		if s.Interactive || received.Signal != d.Signal {
+			return
+		}
+		d = received.SignalExit
+	}
+	s.mu.Lock() // both sides of a pipe can report the signal
+	defer s.mu.Unlock()
+	if s.exitSignal.Signal == 0 {
 		s.exitSignal = d
 		s.ChildInterrupted = d.Signal == syscall.SIGINT && d.Group
 		s.Interrupted = d.Signal == syscall.SIGINT && !d.Group
 	}
 }
 
-// DieIfInterrupted terminates the process by re-raising the keyboard signal, if any, that interrupted its
-// command.
+// recordKeyboardSignal records the keyboard signal, if any, that made a job fail. In a shell, a job that has
+// chosen its own exit code keeps it.
+func (s *ShellState) recordKeyboardSignal(o runner.Outcome) {
+	d := subprocess.ExitForOutcome(o)
+	s.signals.RecordInterruption(d)
+	if !s.InShell || o.Code == SignalBase+int(d.Signal) {
+		s.setExitSignal(d)
+	}
+}
+
+// DieIfInterrupted terminates the process by re-raising the signal, if any, that interrupted its command.
 func (s *ShellState) DieIfInterrupted() { s.exitSignal.Raise() }

@@ -1,11 +1,13 @@
 package coord
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -71,8 +73,15 @@ func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, ho
 	if cmd.Flags().Changed("grace") {
 		f.Grace = job.Grace
 	}
+	var notRecorded error // an interrupted job is not recorded as done, even if it exits with code 0
+	if f.Terms.Once || f.Terms.OncePer > 0 {
+		job.Interrupted = func(s syscall.Signal) {
+			notRecorded = subprocess.Signalled{Signal: s}
+			cli.Signals(a).OnJobInterrupted(s)
+		}
+	}
 	res, err := hold(cmd.Context(), f.newClient(cmd.Context(), a), job)
-	return f.exitError(a, cmd, paths[0], res, err)
+	return cmp.Or(f.exitError(a, cmd, paths[0], res, err), notRecorded)
 }
 
 func (f *lockFlags) newClient(ctx context.Context, a *cli.App) holding.Client {

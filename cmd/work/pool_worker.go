@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/internal/sys/sdnotify"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/pool"
@@ -87,10 +88,15 @@ func runPoolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.Worker
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
-	case acceptCtx.Err() != nil && errors.Is(err, context.Canceled):
-		return nil // interrupted while connecting, with no task to finish
+	case acceptCtx.Err() == nil, err != nil && !errors.Is(err, context.Canceled): // a signal cancels a connection attempt
+		return err
+	case !opts.UntilEmpty:
+		return nil
 	}
-	return err
+	return interruptedBatchResult(ctx, a, sessions, func(ctx context.Context, conn *ops.Conn) bool {
+		tasks, err := conn.Stat(ctx, ops.Join(path, recipelayout.PoolTasks))
+		return err == nil && tasks.NumChildren == 0
+	})
 }
 
 // parallelCommand returns the command that a worker runs for each item. Several instances may run at once, so

@@ -86,5 +86,16 @@ func runQueueWorker(a *cli.App, cmd *cobra.Command, path string, flags queueFlag
 		}
 		return conn, err
 	}
-	return wrapQueueError(cmd, path, queue.Serve(ctx, dial, flags.location(path), run, opts))
+	err = queue.Serve(ctx, dial, flags.location(path), run, opts)
+	if err != nil || !opts.Drain || acceptCtx.Err() == nil {
+		return wrapQueueError(cmd, path, err)
+	}
+	return interruptedBatchResult(ctx, a, sessions, func(ctx context.Context, conn *ops.Conn) bool {
+		q, err := queue.Open(conn, flags.location(path))
+		if err != nil {
+			return false
+		}
+		n, err := q.Count(ctx)
+		return err == nil && n.Items == 0 && (!opts.Halt || n.Dead == 0)
+	})
 }

@@ -9,12 +9,20 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// SignalExit is a keyboard signal that this program re-raises after cleaning up. After a normal exit, a shell
-// would assume that the signal was handled and continue its script. The zero value means a normal exit.
+// SignalExit is a signal that this program re-raises after cleaning up. After a normal exit, a shell would
+// assume that a keyboard signal was handled and continue its script. The zero value means a normal exit.
 type SignalExit struct {
 	Signal syscall.Signal
 	Group  bool // only the job received the signal, so send it to this program's process group too
 }
+
+// UnfinishedError means that a signal let the running commands finish, but left further work undone. The
+// program then terminates itself with that signal, as it would have without a handler.
+type UnfinishedError struct{ SignalExit }
+
+func (e UnfinishedError) Error() string { return e.Unwrap().Error() }
+
+func (e UnfinishedError) Unwrap() error { return Signalled{e.Signal} }
 
 // ExitForSignal returns how to exit after signal s interrupted this program.
 func ExitForSignal(s syscall.Signal) SignalExit {

@@ -55,6 +55,9 @@ type Signals struct {
 	received        atomic.Bool        // a termination signal has arrived
 	shellMustExit   atomic.Bool        // SIGTERM or SIGHUP arrived while only the interactive shell had suspended handling
 	hadTerminal     atomic.Bool        // there was a controlling terminal when OutlastReloads was called
+	receivedHangup  atomic.Bool        // SIGHUP has arrived, perhaps as a request to reload
+
+	interruption atomic.Pointer[SignalExit] // the latest request to stop
 }
 
 // Listen returns a context that is cancelled by the first termination signal. A later signal kills the
@@ -70,6 +73,9 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 	var first time.Time
 	handle := func(sig os.Signal) {
 		number, _ := sig.(syscall.Signal)
+		if sig == syscall.SIGHUP {
+			s.receivedHangup.Store(true)
+		}
 		switch {
 		case sig == syscall.SIGPIPE, sig == syscall.SIGHUP && s.isReload():
 			return
@@ -77,9 +83,13 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 			if s.Suspended.Load() == 1 && (sig == syscall.SIGTERM || sig == syscall.SIGHUP) {
 				s.shellMustExit.Store(true)
 			}
+			if sig != syscall.SIGHUP { // a job may just reload its configuration; see OnJobInterrupted
+				s.RecordInterruption(SignalExit{Signal: number})
+			}
 			s.Last.Store(int32(number))
 		case first.IsZero():
 			first = time.Now()
+			s.RecordInterruption(SignalExit{Signal: number})
 			cancel(Signalled{number})
 		case time.Since(first) > leasetime.DuplicateSignalWindow:
 			ownprocess.Raise(number)
@@ -116,6 +126,30 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 
 // AnyReceived reports whether a termination signal has arrived, even while handling was suspended.
 func (s *Signals) AnyReceived() bool { return s.received.Load() }
+
+// Interruption returns an [UnfinishedError] if a signal has asked this program to stop, and nil otherwise. Unlike
+// the context of Listen, it includes the signals that were left to a job or a worker.
+func (s *Signals) Interruption() error {
+	if s == nil || s.interruption.Load() == nil {
+		return nil
+	}
+	return UnfinishedError{*s.interruption.Load()}
+}
+
+// RecordInterruption records e for [Signals.Interruption], unless e is the zero value.
+func (s *Signals) RecordInterruption(e SignalExit) {
+	if s != nil && e.Signal != 0 {
+		s.interruption.Store(&e)
+	}
+}
+
+// OnJobInterrupted is the Interrupted callback of a runner.Command. It ignores a SIGHUP that only the job
+// has received.
+func (s *Signals) OnJobInterrupted(sig syscall.Signal) {
+	if s != nil && (sig != syscall.SIGHUP || s.receivedHangup.Load()) {
+		s.RecordInterruption(SignalExit{Signal: sig})
+	}
+}
 
 // Suspend leaves signals to the line editor or a child process until restore is called. Pending signals are
 // handled first, so a command that is interrupted just as it acquires a lock does not start its job.
@@ -179,6 +213,7 @@ func (s *Signals) TwoSteps(parent context.Context, onMessage func(string)) (ctx,
 					return
 				case !draining:
 					draining, duplicateWindow = true, time.After(leasetime.DuplicateSignalWindow)
+					s.RecordInterruption(SignalExit{Signal: number})
 					stopNewWork()
 				case duplicateWindow == nil:
 					cancel(Signalled{number})

@@ -70,6 +70,9 @@ func (s *Sessions) Open(ctx context.Context) (*ops.Conn, error) {
 	return s.OpenWith(ctx, func(*ops.Config) {})
 }
 
+// HasConnected reports whether a session has ever been opened.
+func (s *Sessions) HasConnected() bool { return s.latest.Load() != nil }
+
 // OpenForLoop is the dial function of the embedded Loop.
 func (s *Sessions) OpenForLoop(ctx context.Context, waiting func(error)) (*ops.Conn, error) {
 	conn, err := s.openWaiting(ctx, waiting)
