@@ -7,11 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"os"
 	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/zooctl/zooctl/internal/callback"
 )
@@ -89,6 +91,9 @@ type Shell struct {
 	Muffle func() (restore func())
 	// Busy reports whether the running command handles signals.
 	Busy func() bool
+	// Interrupted returns an error once a signal has asked a script to stop, even if the running command has
+	// handled the signal. If commands remain, the error is passed to Fail instead of running them. It may be nil.
+	Interrupted func() error
 
 	lastStatus      int  // the status of the last command
 	interactive     bool // the lines are typed at a prompt
@@ -184,7 +189,13 @@ func (s *Shell) reject(line string, err error) int {
 // runAll runs the commands of line in order, honouring && and ||. It returns the exit code of the last one that ran.
 func (s *Shell) runAll(ctx context.Context, line string, commands []command) (status int) {
 	for _, c := range commands {
-		if (c.condition == "&&" && status != 0) || (c.condition == "||" && status == 0) {
+		if c.condition == "||" && status == 0 {
+			continue
+		}
+		if err := s.interruption(); err != nil {
+			return s.fail(err)
+		}
+		if c.condition == "&&" && status != 0 {
 			continue
 		}
 		if s.ProbePath != nil {
@@ -195,7 +206,7 @@ func (s *Shell) runAll(ctx context.Context, line string, commands []command) (st
 		}
 		status = s.run(ctx, c)
 		s.lastStatus = status
-		if _, left := s.exitRequested(); left || ctx.Err() != nil {
+		if _, left := s.exitRequested(); left || (ctx.Err() != nil && s.interruption() == nil) {
 			break
 		}
 	}
@@ -277,22 +288,56 @@ func (s *Shell) pipe(ctx context.Context, c command, in io.Reader) int {
 // Lines runs the lines of In as a script. It stops at EOF, at the first failure, when a command exits the
 // shell, or when ctx is done. It returns the last exit code.
 func (s *Shell) Lines(ctx context.Context) int {
-	for text, err := range s.statements(ctx) {
-		if err != nil {
-			return s.fail(err)
+	reading, stopReading := context.WithCancel(context.WithoutCancel(ctx)) // isAtEnd reads after a signal
+	defer stopReading()
+	next, stop := iter.Pull2(s.statements(reading))
+	defer stop()
+	for {
+		detach := context.AfterFunc(ctx, stopReading)
+		text, err, more := next()
+		detach()
+		if err = cmp.Or(context.Cause(ctx), err); err != nil {
+			return s.fail(cmp.Or(s.interruption(), err))
+		}
+		if !more {
+			return 0
 		}
 		status := s.Eval(ctx, text)
 		if left, ok := s.exitRequested(); ok {
 			return left
 		}
-		if status != 0 || ctx.Err() != nil {
+		if err := s.interruption(); err != nil {
+			timeout := time.AfterFunc(endOfScriptTimeout, stopReading)
+			if isAtEnd(next) && timeout.Stop() {
+				return status
+			}
+			return s.fail(err)
+		}
+		if status != 0 || (ctx.Err() != nil && s.interruption() == nil) {
 			return status
 		}
 	}
-	if ctx.Err() != nil {
-		return s.fail(context.Cause(ctx))
+}
+
+// endOfScriptTimeout is how long an interrupted script waits for the end of its input. A pipe that stays open
+// may still deliver commands, so the script then counts as unfinished.
+const endOfScriptTimeout = 500 * time.Millisecond
+
+// isAtEnd reports whether the remaining statements are only blank lines and comments.
+func isAtEnd(next func() (string, error, bool)) bool {
+	for text, err, more := next(); more; text, err, more = next() {
+		if commands, invalid := parse(text); err != nil || invalid != nil || len(commands) > 0 {
+			return false
+		}
 	}
-	return 0
+	return true
+}
+
+func (s *Shell) interruption() error {
+	if s.Interrupted == nil {
+		return nil
+	}
+	return s.Interrupted()
 }
 
 // statements yields the lines of In, joined where a quote, JSON or <<EOF continues. An incomplete statement at the

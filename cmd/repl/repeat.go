@@ -1,6 +1,7 @@
 package repl
 
 import (
+	"cmp"
 	"context"
 	"strconv"
 	"time"
@@ -37,11 +38,14 @@ last run.`,
 			a.NoPager = true
 			status := 0
 			for i := range n {
+				if err := cmp.Or(scriptInterruption(a), context.Cause(cmd.Context())); err != nil {
+					return err
+				}
 				if i > 0 && !await.Sleep(cmd.Context(), time.Duration(pause)) {
 					return context.Cause(cmd.Context())
 				}
 				status = runWithAliases(cmd.Context(), a, args[2:])
-				if a.Shell.Exited || cmd.Context().Err() != nil {
+				if a.Shell.Exited {
 					break
 				}
 			}

@@ -51,9 +51,10 @@ You can pipe output back into a zooctl command, as in: get /a | sed s/x/y/ | set
 around operators, because znode names can contain the same characters. Pasted text runs only after
 you press Enter.
 
-When commands come from -c or stdin, the shell stops at the first failed command and returns its
-exit code. When commands come from stdin, the shell also prints a newline between commands if a
-value does not end with one.`,
+A script on stdin stops at the first line that fails, and returns its exit code. After ; or a
+newline in -c, the next command runs even after a failure, so use && if it depends on success. No
+further command runs after a termination signal. With a script on stdin, the shell prints a newline
+between commands if a value does not end with one.`,
 		Example: `  zooctl shell
   zooctl shell -c 'get /app/config | wc -c'
   zooctl shell < commands.txt`,
@@ -205,12 +206,21 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 		SuspendSignals: cli.Signals(a).Suspend,
 		Secret:         target.HoldsSecret,
 		Busy:           cli.Signals(a).AreLeftToChild,
+		Interrupted:    func() error { return scriptInterruption(a) },
 	}
 	s.Start = func(ctx context.Context, words []string) int {
 		nextCommand()
 		return line.StartJob(ctx, async(), expandAlias(line, words))
 	}
 	return s
+}
+
+// scriptInterruption returns an error if a signal has asked a non-interactive shell to stop.
+func scriptInterruption(a *cli.App) error {
+	if a.Shell.Interactive {
+		return nil
+	}
+	return cli.Signals(a).Interruption()
 }
 
 // readsInput reports whether cmd, or the child command it runs, can read from a pipe. After "|", any other

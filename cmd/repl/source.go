@@ -22,7 +22,8 @@ func newSource(a *cli.App) *cobra.Command {
 		Short: "Run commands from a file in this shell",
 		Long: `Run commands from a file as if you had typed them, including cd and exit.
 
-source stops at the first failed command and returns its exit code.`,
+source stops at the first line that fails, and returns its exit code. Within a line, the command
+after ; runs even after a failure, so use && if it depends on success.`,
 		Example: `  source commands.txt
   source commands.txt > answers`,
 		GroupID:     cli.GroupShell,
