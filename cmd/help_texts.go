@@ -125,8 +125,8 @@ therefore put the same command in every machine's deployment script or crontab.
 When zooctl skips a job, it reports on stderr which machine ran the job, and exits with code 0 or
 --skip-exit-code. If a job fails or is interrupted, the next machine runs it again, and 'zooctl
 status' reports the failure. A job counts as interrupted if zooctl receives SIGTERM, SIGINT or
-SIGQUIT, or if the job exits within a second of SIGHUP. This applies even if the job exits with code
-0.
+SIGQUIT, or if the job exits within a second of SIGHUP. If such a job exits with code 0, zooctl
+exits with 128 plus the signal number.
 
 The period starts when the first machine attempts the job. The job can run again after 90% of the
 period (21 h 36 min for 1d), so that a cron job that starts slightly early is not skipped.
@@ -200,7 +200,10 @@ file. --prefix shows at most the first KiB of the item.
 On the first SIGTERM or SIGINT, a worker stops taking items, waits for its running commands, and
 exits with code 0. A second signal terminates the commands. If the signal also reaches CMD and makes
 it fail, for example when systemd stops a whole unit, the attempt is not counted. An attempt that
-ends in SIGKILL does count, unless zooctl sent that signal.`
+ends in SIGKILL does count, unless zooctl sent that signal.
+
+With --until-empty, a signalled worker exits with code 0 only if no work remains. Otherwise it
+terminates itself with the signal, which a shell reports as 128 plus the signal number.`
 
 const outputHelp = `Output is formatted for people on a terminal, and for scripts when piped. Use -o
 to get JSON or YAML.

@@ -31,6 +31,7 @@ type Held struct {
 	clock            serverClock
 	runPolicy        Terms
 	onMessage        func(line string)
+	onWarning        func(line string)
 	markerNodes      []string // the PATH.held znodes from [Held.Settle]; Release deletes them unless the lock was lost
 	pathsToRecheck   []string // lock paths to check for incompatible clients on release; see watchIncompatibleClients
 

@@ -48,6 +48,8 @@ type LockOptions struct {
 	// OnMessage, if set, receives warnings for the user. It may be called from any goroutine until Acquire or
 	// [Held.Run] returns.
 	OnMessage func(line string)
+	// OnWarning, if set, replaces OnMessage for the warning that another library's client ignores this lock.
+	OnWarning func(line string)
 	// Deprecated: use OnMessage.
 	Tell func(line string)
 }

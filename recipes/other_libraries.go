@@ -103,7 +103,7 @@ func canBeOverlooked(k Kind, l Layout) bool {
 // Paths that have not produced a warning are checked once more on release, since a client may have arrived
 // just before the command exited.
 func (h *Held) watchIncompatibleClients(ctx context.Context) (stop func()) {
-	if h.onMessage == nil || !canBeOverlooked(h.kind, h.layout) {
+	if h.onWarning == nil || !canBeOverlooked(h.kind, h.layout) {
 		return func() {}
 	}
 	watching, cancel := context.WithCancel(ctx)
@@ -115,7 +115,7 @@ func (h *Held) watchIncompatibleClients(ctx context.Context) (stop func()) {
 				names, _, change, err := h.conn.ChildrenW(ctx, path)
 				if warning := incompatibleClientWarning(path, names, h.kind, h.layout); warning != "" {
 					warned[i].Store(true)
-					h.onMessage(path + ": " + warning)
+					h.onWarning(path + ": " + warning)
 				}
 				return warned[i].Load(), change, err
 			})
@@ -138,7 +138,7 @@ func (h *Held) warnIncompatibleClients(listed [][]string) {
 	for i, names := range listed {
 		path := h.pathsToRecheck[i]
 		if warning := incompatibleClientWarning(path, names, h.kind, h.layout); warning != "" {
-			waitBriefly(func() { h.onMessage(path + ": " + warning) })
+			waitBriefly(func() { h.onWarning(path + ": " + warning) })
 		}
 	}
 }

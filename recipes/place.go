@@ -90,6 +90,7 @@ func enterWithRoot(ctx context.Context, c *ops.Conn, paths []string, opts LockOp
 	// name with its sequence numbers. A name that starts with a letter sorts after any number, so Curator
 	// never waits for it.
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
+	opts.OnWarning = callback.Or(opts.OnWarning, opts.OnMessage)
 	p := &Place{conn: c.Recipe(recipePaths...), opts: opts, guid: "f" + recipelayout.NewID()[1:], root: root, processExit: cleanup.ExitOf(ctx)}
 	p.guidHex = strings.ReplaceAll(p.guid, "-", "")
 	for _, path := range slices.Compact(slices.Sorted(slices.Values(paths))) {
@@ -330,7 +331,8 @@ func (p *Place) Hold(ctx context.Context) (*Held, error) {
 		return nil, err
 	}
 	return &Held{Lease: l, conn: p.conn.Conn, paths: p.paths(), firstNodePerPath: p.firstNodePerPath(), kind: p.opts.Kind, layout: p.opts.Layout,
-		clientName: cmp.Or(recipelayout.ClientName(string(p.opts.Data)), Who()), fence: p.fence, clock: p.clock, runPolicy: p.opts.Terms, onMessage: p.opts.OnMessage}, nil
+		clientName: cmp.Or(recipelayout.ClientName(string(p.opts.Data)), Who()), fence: p.fence, clock: p.clock, runPolicy: p.opts.Terms,
+		onMessage: p.opts.OnMessage, onWarning: p.opts.OnWarning}, nil
 }
 
 // Leave deletes the znodes, even if their create request got no answer. It takes at most the session timeout.

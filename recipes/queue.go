@@ -149,7 +149,7 @@ func (p *Place) startWatchdog() {
 		return
 	}
 	if err := runner.Guard(p.conn.Conn); err != nil && !errors.Is(err, runner.ErrUnsupported) {
-		p.warnOnce(fmt.Sprintf("no watchdog: if this program is killed, clients after it wait until its session times out: %v", err))
+		p.warnOnce(p.opts.OnMessage, fmt.Sprintf("no watchdog: if this program is killed, clients after it wait until its session times out: %v", err))
 	}
 }
 
@@ -234,17 +234,17 @@ func (p *Place) checkLockPath(ctx context.Context, path string, names []string, 
 	case there:
 		return &ops.Error{Op: "lock", Path: path, Err: errtext.New(ErrBadLock, "the path is in use by a semaphore; use another path")}
 	}
-	if p.opts.OnMessage == nil && !p.opts.Strict {
+	if p.opts.OnWarning == nil && !p.opts.Strict {
 		return nil
 	}
 	if warning := incompatibleClientWarning(path, names, p.opts.Kind, p.opts.Layout); warning != "" {
 		if p.opts.Strict {
 			return &ops.Error{Op: "lock", Path: path, Err: errtext.New(ErrBadLock, "%s", warning)}
 		}
-		p.warnOnce(path + ": " + warning)
+		p.warnOnce(p.opts.OnWarning, path+": "+warning)
 	}
 	if last := queue[len(queue)-1].sequence; last > 1<<31-sequenceWarningThreshold {
-		p.warnOnce(fmt.Sprintf("%s: %d sequence numbers are left for the clients that queue there; delete the path when it is not in use, and they start again at 0", path, 1<<31-1-last))
+		p.warnOnce(p.opts.OnMessage, fmt.Sprintf("%s: %d sequence numbers are left for the clients that queue there; delete the path when it is not in use, and they start again at 0", path, 1<<31-1-last))
 	}
 	return nil
 }
@@ -273,11 +273,11 @@ func readContenders(ctx context.Context, c *ops.Conn, path string) ([]contender,
 	return parseContenders(path, names)
 }
 
-// warnOnce passes a warning to OnMessage, unless the same warning was already sent.
-func (p *Place) warnOnce(line string) {
-	if p.opts.OnMessage == nil || slices.Contains(p.sentWarnings, line) {
+// warnOnce passes a warning to report, unless the same warning was already sent.
+func (p *Place) warnOnce(report func(string), line string) {
+	if report == nil || slices.Contains(p.sentWarnings, line) {
 		return
 	}
 	p.sentWarnings = append(p.sentWarnings, line)
-	p.opts.OnMessage(line)
+	report(line)
 }

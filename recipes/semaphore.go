@@ -158,7 +158,7 @@ func (s *semaphore) checkAvailable(ctx context.Context) error {
 func (s *semaphore) waitInQueue(ctx context.Context) (*Held, error) {
 	opts := s.opts
 	opts.Kind, opts.Layout = Selector, Curator // a single znode, named as in Curator's mutex; only Curator shares this queue
-	opts.OnMessage, opts.Strict = nil, false
+	opts.OnMessage, opts.OnWarning, opts.Strict = nil, nil, false
 	opts.Within = cmp.Or(opts.Within, s.path)
 	p, err := Enter(ctx, s.conn, []string{ops.Join(s.path, recipelayout.PermitWaiters)}, opts)
 	if err != nil {

@@ -33,7 +33,7 @@ func (a *App) GlobalFlags(flags *pflag.FlagSet) {
 	flags.Var(&a.timeout, "timeout", "`TIME`: time limit for the command's ZooKeeper operations; does not apply to jobs, watches or the shell")
 	flags.BoolVar(&a.readOnly, "read-only", a.readOnly, "reject commands that write")
 	flags.BoolVar(&a.fenced, "fenced", a.fenced, "write only if the calling script still holds its locks; otherwise exit with code 79 (lost)")
-	flags.BoolVar(&a.Quiet, "quiet", a.Quiet, "print only errors, for example under cron; a busy lock or a timeout is reported only by the exit code")
+	flags.BoolVar(&a.Quiet, "quiet", a.Quiet, "print only errors and warnings, as for cron; a busy lock or a timeout is reported only by the exit code")
 	flags.BoolVar(&a.trace, "trace", a.trace, "print each request on stderr")
 }
 

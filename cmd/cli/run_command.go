@@ -80,7 +80,10 @@ func CutAtDash(cmd *cobra.Command, args []string) (before, argv []string, err er
 	}
 }
 
-const keepLeftovers hints.Hint = "to keep them running, use --leftovers leave"
+const (
+	keepLeftovers hints.Hint = "use --leftovers wait to let them finish, or --leftovers leave if they are daemons"
+	extendGrace   hints.Hint = "if its cleanup needs more time, increase --grace"
+)
 
 // Child returns a command that runs argv with the environment env and the invocation's streams and signal
 // handling. If the shell is reading a script from stdin, the child gets no stdin, so that it cannot consume
@@ -91,6 +94,9 @@ func Child(a *App, argv, env []string) runner.Command {
 		SuspendSignals: a.Shell.signals.Suspend, IgnoreSignals: a.Shell.isBackgroundJob, JobControl: !a.Shell.InShell,
 		OnMessage: a.Notice, OnWarning: a.Warn, SurvivorsHint: keepLeftovers.With(), Interrupted: a.Shell.signals.OnJobInterrupted,
 		OnGuardKilled: subprocess.KillSelf, // a job's 'kill -9 $PPID' hits the watchdog but is meant for zooctl
+	}
+	if a.Line.cmd != nil && a.Line.cmd.Flags().Lookup("grace") != nil {
+		run.GraceHint = extendGrace.With()
 	}
 	if a.Line.offlineExit != nil {
 		run.OnStart = a.Line.offlineExit.OnJobStart

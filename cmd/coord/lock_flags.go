@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 
 	"github.com/spf13/cobra"
@@ -89,6 +90,12 @@ func (f *lockFlags) newClient(ctx context.Context, a *cli.App) holding.Client {
 	c := holding.Client{
 		Sessions: sessions, AskedTimeout: a.Line.Target.SessionTimeout,
 		Notice: a.Notice, OnEvent: a.NotifyStatus, SpeaksForUnit: cli.SpeaksForUnit(a),
+	}
+	var warned sync.Map // a lasting condition is found again on every acquisition
+	c.Warn = func(line string) {
+		if _, repeated := warned.LoadOrStore(line, true); !repeated {
+			a.Warn(line)
+		}
 	}
 	if a.CanPrompt() && !a.Quiet {
 		c.Terminal = a.Err

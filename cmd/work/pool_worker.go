@@ -71,7 +71,7 @@ func runPoolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.Worker
 	ctx, acceptCtx, stop := cli.WorkerSignals(a)
 	defer stop()
 	opts.Do, opts.Drain = pool.CommandWithStreams(run, replace, streams), acceptCtx.Done()
-	opts.OnMessage = a.Notice
+	opts.OnMessage, opts.OnWarning = a.Notice, a.Warn
 	sessions := a.Keep(ctx, !opts.UntilEmpty)
 	if opts.UntilEmpty {
 		sessions.FailAfterDataLoss, ctx = true, rollback.WithDetector(ctx)

@@ -77,6 +77,7 @@ func runQueueWorker(a *cli.App, cmd *cobra.Command, path string, flags queueFlag
 	ctx, acceptCtx, stop := cli.WorkerSignals(a)
 	defer stop()
 	opts.Stop, opts.OnMessage = acceptCtx.Done(), func(line string) { a.Notice(a.Addressed(line)) }
+	opts.OnWarning = func(line string) { a.Warn(a.Addressed(line)) }
 	sessions := a.Keep(ctx, !opts.Drain)
 	sessions.FailAfterDataLoss = opts.Drain
 	dial := func(ctx context.Context) (*ops.Conn, error) {

@@ -26,7 +26,7 @@ func (f *applyFlags) applyContinuously(a *cli.App, cmd *cobra.Command, g *mutati
 	if err := g.Admit(); err != nil {
 		return err
 	}
-	cfg := reconcile.Config{File: f.file, FilePause: time.Second, RetryAfter: 10 * time.Second, Notice: a.Notice}
+	cfg := reconcile.Config{File: f.file, FilePause: time.Second, RetryAfter: 10 * time.Second, Notice: a.Notice, Warn: a.Warn}
 	cfg.Subtrees = []reconcile.Subtree{{Dial: home.OpenForWatch, Path: f.opts.Path}}
 	if f.source.Znode {
 		cfg.Subtrees = append(cfg.Subtrees, reconcile.Subtree{Dial: source.OpenForWatch, Path: f.source.Path})

@@ -133,10 +133,12 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 		case errors.Is(p.Err, mirror.ErrExtra):
 			a.Notice(filepath.Join(m.dir, p.File) + " is kept: " + p.Err.Error())
 		case m.dryRun && errors.Is(p.Err, ops.ErrNoAuth): // printDryRun reports unreadable znodes itself
-		case m.once && !m.dryRun:
+		case m.dryRun:
+			a.Notice(p.Znode + " is not copied: " + p.Err.Error())
+		case m.once:
 			failures = append(failures, &ops.Error{Op: "mirror", Path: p.Znode, Err: p.Err})
 		default:
-			a.Notice(p.Znode + " is not copied: " + p.Err.Error())
+			a.Warn(p.Znode + " is not copied: " + p.Err.Error())
 		}
 	}
 	if m.dryRun {
@@ -172,7 +174,8 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	m.onChange.Command, m.onChange.OnMessage = commandForEvents(a, t, m.argv, false), a.Notice
+	m.onChange.OnMessage, m.onChange.OnWarning = a.Notice, a.Warn
+	m.onChange.Command = commandForEvents(a, t, m.argv, false)
 	if !exists && copied.HasRemoved() {
 		changed.First = []watch.Event{{Time: time.Now(), Kind: watch.Deleted, Path: top, Synthetic: true}}
 	}

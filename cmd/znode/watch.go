@@ -50,9 +50,9 @@ Rapid changes may be merged into one event marked "coalesced". The final state i
 'zooctl tail' is short for watch --values.
 
 Only one CMD runs at a time. Each run receives the changes since the previous run as JSON lines on
-stdin, and the changed paths in the environment variable ZOOCTL_PATHS. ZOOCTL_EVENT, ZOOCTL_PATH,
-ZOOCTL_VERSION and ZOOCTL_ZXID describe the latest change. If CMD fails, watch continues, and
-eventually returns the exit code of the last failed run.
+stdin, and the changed paths in the environment variable ZOOCTL_PATHS, which is empty if they exceed
+100 KiB. ZOOCTL_EVENT, ZOOCTL_PATH, ZOOCTL_VERSION and ZOOCTL_ZXID describe the latest change. If
+CMD fails, watch continues, and eventually returns the exit code of the last failed run.
 
 Exit codes:
   75  the --for time elapsed before --count or --until was satisfied`,
@@ -265,7 +265,7 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 	if err != nil {
 		return err
 	}
-	w.onChange.OnMessage = a.Notice
+	w.onChange.OnMessage, w.onChange.OnWarning = a.Notice, a.Warn
 	w.onChange.Command = commandForEvents(a, t, argv, w.diff)
 	code, err := changed.Run(ctx, w.onChange.Options)
 	if err != nil {

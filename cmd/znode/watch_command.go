@@ -3,8 +3,10 @@ package znode
 import (
 	"bytes"
 	"encoding/json"
+	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -14,11 +16,18 @@ import (
 // commandForEvents returns a function that builds the child command for a batch of events. The child receives
 // the events on stdin and in environment variables.
 func commandForEvents(a *cli.App, t *cli.Target, argv []string, diff bool) func([]watch.Event) runner.Command {
+	noticeOmittedPaths := sync.OnceFunc(func() {
+		a.Notice("ZOOCTL_PATHS is empty, because the changed paths exceed 100 KiB; the command can read all changes from stdin")
+	})
 	return func(events []watch.Event) runner.Command {
 		run := a.ChildCommand(t, argv)
 		run.SuspendSignals = nil // a signal that terminates the child also stops the watch
 		run.Stdin = &eventJSONReader{events: events, diff: diff}
-		run.Env = append(run.Env, eventEnv(events)...)
+		paths := pathLines(events)
+		if paths == "" && slices.ContainsFunc(events, func(e watch.Event) bool { return e.Path != "" }) {
+			noticeOmittedPaths()
+		}
+		run.Env = append(run.Env, eventEnv(events, paths)...)
 		return run
 	}
 }
@@ -43,7 +52,7 @@ func (r *eventJSONReader) Read(p []byte) (int, error) {
 }
 
 // eventEnv returns the environment variables that describe a batch of events.
-func eventEnv(events []watch.Event) []string {
+func eventEnv(events []watch.Event, paths string) []string {
 	if len(events) == 0 {
 		return nil
 	}
@@ -51,7 +60,7 @@ func eventEnv(events []watch.Event) []string {
 	return []string{
 		"ZOOCTL_EVENTS=" + strconv.Itoa(len(events)), "ZOOCTL_EVENT=" + string(e.Kind), "ZOOCTL_PATH=" + e.Path,
 		"ZOOCTL_VERSION=" + strconv.Itoa(int(e.Stat.Version)), "ZOOCTL_ZXID=" + strconv.FormatInt(e.Zxid, 10),
-		"ZOOCTL_PATHS=" + pathLines(events),
+		"ZOOCTL_PATHS=" + paths,
 	}
 }
 

@@ -50,6 +50,9 @@ type Options struct {
 
 	// OnMessage, if set, receives status messages and warnings for the user.
 	OnMessage func(line string)
+	// OnWarning, if set, replaces OnMessage when the command fails with no retries left. Further failures go to
+	// OnMessage until the command has succeeded again.
+	OnWarning func(line string)
 	// Deprecated: use OnMessage.
 	Tell func(line string)
 }
@@ -116,6 +119,7 @@ type runState struct {
 	cancel            context.CancelFunc // cancels the most recent command
 	done              chan struct{}      // closed when the most recent command has exited; nil until a command starts
 	exitCode          int
+	isFailing         bool          // a failure was reported, and no run has succeeded since
 	interruptedEvents []watch.Event // the previous run's changes, if it was terminated because of newer ones
 	unfinished        []watch.Event // changes that no successful run has handled; tracked only if OnUnfinished is set
 	err               error
@@ -157,6 +161,7 @@ func (r *runState) start(ctx context.Context, events []watch.Event) {
 				r.OnError(err)
 			}
 		case code == 0 && ctx.Err() == nil: // a terminated command may still exit with 0
+			r.isFailing = false
 			r.markHandled(events)
 		}
 	}()
@@ -178,7 +183,11 @@ func (r *runState) runWithRetries(ctx context.Context, events []watch.Event) (in
 			return 0, err
 		}
 		if remaining <= 0 {
-			r.OnMessage(fmt.Sprintf("the command exited with code %d", o.Code))
+			report := r.OnMessage
+			if r.OnWarning != nil && !r.isFailing && ctx.Err() == nil {
+				report, r.isFailing = r.OnWarning, true
+			}
+			report(fmt.Sprintf("the command exited with code %d", o.Code))
 			return o.Code, nil
 		}
 		r.OnMessage(fmt.Sprintf("the command exited with code %d; running it again in %v", o.Code, pause))

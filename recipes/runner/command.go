@@ -35,6 +35,9 @@ type Command struct {
 	// Grace is the grace period between SIGTERM and SIGKILL whenever the job is terminated. Zero means
 	// DefaultGrace. The period is cut short if the lease expires first.
 	Grace time.Duration
+	// GraceHint, if set, is appended to the warning that the job is killed after the grace period. It tells the
+	// user how to allow more time.
+	GraceHint string
 	// Leftovers is the grace period for processes that remain in the command's process group after the
 	// command exits on its own. They have this long to finish, and as long again after SIGTERM. Zero means
 	// Grace.
@@ -69,6 +72,9 @@ type Command struct {
 	// Interrupted, if set, is called when Run forwards a termination signal to the command. The command may
 	// then exit with code 0 although its work is not done.
 	Interrupted func(syscall.Signal)
+	// OnKeySignal, if set, is called when Ctrl-C or Ctrl-\ reaches only the job, because the job has the
+	// terminal. It must not block.
+	OnKeySignal func(syscall.Signal)
 	// OnStart, if set, is called before the command starts. Run calls onEnd just before it returns err;
 	// interrupted reports whether Run forwarded a termination signal.
 	OnStart func() (onEnd func(interrupted bool, err error))
@@ -113,11 +119,11 @@ func (c Command) withDefaults() Command {
 	return c
 }
 
-func (c Command) withSurvivorsHint(warning string) string {
-	if c.SurvivorsHint == "" {
+func withHint(warning, hint string) string {
+	if hint == "" {
 		return warning
 	}
-	return warning + "; " + c.SurvivorsHint
+	return warning + "; " + hint
 }
 
 // Values of [Event].Event, which describe the life cycle of a lease.

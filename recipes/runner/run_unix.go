@@ -214,10 +214,14 @@ func (r *run) handleNotice(notice shutdown.Notice, processes string) {
 	case shutdown.Interrupted:
 		r.interrupt(syscall.SIGHUP)
 	case shutdown.KilledOnRequest:
-		r.message("second signal: killing the command")
+		r.warn("second signal: killing the command")
+	case shutdown.KilledAfterGrace:
+		r.warn("%s", withHint("killing the job with SIGKILL, because it is still running after the grace period", r.GraceHint))
+	case shutdown.KilledAtLeaseEnd:
+		r.warn("killing the job with SIGKILL, because it is still running at the end of its lease")
 	case shutdown.TerminatingLeftovers:
 		if !r.wasInterrupted && !isKeySignal(r.outcome.Signal) { // Survivors does not apply after a signal
-			processes = r.withSurvivorsHint(processes)
+			processes = withHint(processes, r.SurvivorsHint)
 		}
 		r.warn("the command has exited; terminating its remaining processes: %s", processes)
 	case shutdown.Waiting:

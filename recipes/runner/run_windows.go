@@ -167,7 +167,7 @@ func (r *run) eventLoop(ctx context.Context, mainProcess *os.Process) (cause err
 		case <-check:
 		case <-graceExpired:
 			if r.OnWarning != nil {
-				r.OnWarning(r.withSurvivorsHint("the command has exited; terminating its remaining processes"))
+				r.OnWarning(withHint("the command has exited; terminating its remaining processes", r.SurvivorsHint))
 			}
 			r.job.Kill(killedExitCode)
 		case <-done:
@@ -186,8 +186,8 @@ func (r *run) eventLoop(ctx context.Context, mainProcess *os.Process) (cause err
 // the job.
 func (r *run) interrupt(s os.Signal) {
 	if r.wasInterrupted {
-		if r.OnMessage != nil {
-			r.OnMessage("second signal: killing the command")
+		if r.OnWarning != nil {
+			r.OnWarning("second signal: killing the command")
 		}
 		r.job.Kill(killedExitCode)
 	}

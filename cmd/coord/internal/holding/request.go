@@ -23,6 +23,7 @@ type Client struct {
 	Sessions      *target.Sessions
 	AskedTimeout  time.Duration // the session timeout that the user has set, or 0
 	Notice        func(string)
+	Warn          func(string)             // like Notice, but --quiet does not hide it
 	OnEvent       func(event, path string) // called with runner.EventWaiting and runner.EventReleased
 	Terminal      io.Writer                // if set, shows the queue position in a line that is updated in place
 	SpeaksForUnit bool                     // report the request's state to systemd
@@ -100,7 +101,7 @@ const maxTrySessions = 3
 // whileHeld rejoins the wait queue with a new session. It calls onWait before each attempt.
 func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work func(*ops.Conn, *recipes.Held) error) (wasHeld bool, err error) {
 	opts := r.LockOptions
-	opts.Wait, opts.OnMessage = 0, c.Notice
+	opts.Wait, opts.OnMessage, opts.OnWarning = 0, c.Notice, c.Warn
 	asked := ops.MonotonicNow() // includes sleep, and ignores steps of the wall clock
 	c.OnEvent(runner.EventWaiting, r.Paths[0])
 	timeout := errtext.New(recipes.ErrWaitTimeout, "%s did not become free in time", r.Resource.Name)

@@ -27,7 +27,7 @@ func (g *Gate) warnIfRecipeUnprotected(ctx context.Context, conn *ops.Conn, root
 			g.Notice(keepACL.With(c.Path, ops.Join(c.Path, recipelayout.Placeholder)))
 		}
 		if !recursive && ops.WorldPerms(c.Old) == wire.PermAll && hasRecipeChildren(ctx, conn, c.Path) {
-			g.Notice(fmt.Sprintf("the znodes below %s keep their ACLs, so every client may still use the recipe: add -r", c.Path))
+			g.Warn(fmt.Sprintf("the znodes below %s keep their ACLs, so every client may still use the recipe: add -r", c.Path))
 		}
 		for _, path := range unrestrictedSiblings(ctx, conn, c.Path) {
 			g.Notice(fmt.Sprintf("%s belongs to the recipe at %s, and is still open to every client: set its ACL too", path, c.Path))

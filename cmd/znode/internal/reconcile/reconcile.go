@@ -14,6 +14,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/watch"
 )
@@ -31,6 +32,7 @@ type Config struct {
 	FilePause  time.Duration // polling interval for File
 	RetryAfter time.Duration // delay before a failed apply is retried if nothing changes
 	Notice     func(string)
+	Warn       func(string) // like Notice, but --quiet does not hide it
 }
 
 // Loop watches for changes and schedules the next apply.
@@ -41,6 +43,7 @@ type Loop struct {
 	cancel   context.CancelCauseFunc
 	changed  chan struct{}
 	watchers sync.WaitGroup
+	warnedOf string // the last error that caused a warning, or "" after a successful apply
 }
 
 // Start starts watching. The Loop runs until ctx is done or it is closed.
@@ -95,7 +98,7 @@ func (l *Loop) scheduleApply() {
 }
 
 // Results yields the result of the caller's initial apply, then calls apply after each change and yields its
-// result. It skips zero results and reports apply errors as notices. The last item is the error that stopped
+// result. It skips zero results and reports apply errors to the user. The last item is the error that stopped
 // the Loop.
 func Results[T comparable](l *Loop, first T, firstErr error, apply func() (T, error)) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
@@ -113,8 +116,10 @@ func Results[T comparable](l *Loop, first T, firstErr error, apply func() (T, er
 // if the Loop has stopped.
 func (l *Loop) awaitNextApply(err error) bool {
 	var retry <-chan time.Time
-	if err != nil && l.ctx.Err() == nil {
-		l.Notice(err.Error() + "; trying again")
+	if err == nil {
+		l.warnedOf = ""
+	} else if l.ctx.Err() == nil {
+		l.reportFailure(err)
 		retry = time.After(l.RetryAfter)
 		if IsRace(err) {
 			l.scheduleApply()
@@ -126,6 +131,16 @@ func (l *Loop) awaitNextApply(err error) bool {
 	case <-retry:
 	}
 	return l.awaitQuietFiles()
+}
+
+// reportFailure warns once of an error that the user must fix. Races and outages pass on their own.
+func (l *Loop) reportFailure(err error) {
+	report := l.Notice
+	isOutage := ops.Unanswered(err) || errors.Is(err, ops.ErrNoServer) || errors.Is(err, ops.ErrSessionExpired)
+	if !isOutage && !IsRace(err) && err.Error() != l.warnedOf {
+		report, l.warnedOf = l.Warn, err.Error()
+	}
+	report(err.Error() + "; trying again")
 }
 
 // awaitQuietFiles debounces file changes by waiting for a polling interval without any. Tools such as git

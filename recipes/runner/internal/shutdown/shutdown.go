@@ -68,6 +68,8 @@ const (
 	TerminatingLeftovers                   // processes that outlived the command are being terminated
 	Waiting                                // processes that outlived the command are awaited without a timeout
 	DaemonsLeftRunning                     // the job is over, but processes outside its process group keep running
+	KilledAfterGrace                       // the job gets SIGKILL because its grace period is over
+	KilledAtLeaseEnd                       // the job gets SIGKILL because its lease ends before the grace period does
 )
 
 // Remaining describes the processes that still run after the main process has exited.
@@ -287,7 +289,8 @@ func (m *Machine) applyLease(now time.Duration) {
 		m.addNotice(LeaseExpired)
 		m.Terminate(now)
 	}
-	if killDue {
+	if killDue && m.stage != killing {
+		m.addNotice(KilledAtLeaseEnd)
 		m.stage = killing
 	}
 }
@@ -303,6 +306,7 @@ func (m *Machine) advance(now time.Duration, remainingProcs Remaining) {
 			m.terminate(now + m.Grace)
 		}
 	case m.stage == terminating && now >= m.stageDeadline:
+		m.addNotice(KilledAfterGrace)
 		m.stage = killing
 	}
 	if m.stage == killing { // repeat SIGKILL on every step, because a process may have forked just before it was killed
