@@ -27,6 +27,7 @@ func runSteps(t *testing.T, cfg Config, steps ...func() error) (notices []string
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	cfg.FilePause, cfg.Notice = time.Millisecond, func(line string) { notices = append(notices, line) }
+	cfg.Warn = cfg.Notice
 	l, err := Start(ctx, cfg)
 	require.NoError(t, err)
 	defer l.Close()
