@@ -189,7 +189,8 @@ Delivery is at-least-once, so CMD should be idempotent. If a worker dies or lose
 items go to other workers, even if they were partly processed. A worker that loses its session
 terminates its commands and then rejoins.
 
-A failed item is retried on another worker if possible. If items fail on one worker but succeed on
+A failed item is retried after a pause that starts at one second and doubles. Retries rotate among
+the workers, but the first may run on the same worker. If items fail on one worker but succeed on
 others, 'zooctl status' reports that worker, and the worker receives less work until it succeeds
 again. If CMD cannot start, the worker returns its items without counting an attempt, and exits with
 code 126 (not executable) or 127 (not found).
