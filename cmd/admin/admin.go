@@ -96,7 +96,7 @@ Tab completion covers both kinds of command.`,
 				answer, err := ops.AdminCommand(ctx, server, int(p.adminPort), word)
 				return serverAnswer{server, answer, strings.TrimSpace(string(answer))}, err
 			})
-			return cmp.Or(a.Print(answersView(answers, len(cfg.Servers) > 1)), failures.OrNil())
+			return cmp.Or(a.Print(answersView(answers, len(cfg.Servers) > 1)), context.Cause(cmd.Context()), failures.OrNil())
 		},
 	}
 	p.registerAdminPort(cmd.Flags())
