@@ -33,6 +33,7 @@ type keyState struct {
 	failingSince time.Time
 	lastRunTime  time.Duration
 	reason       string
+	cannotStart  bool
 }
 
 // record ends an attempt. reason is empty if the attempt has succeeded.
@@ -73,7 +74,7 @@ func (m *member) failingKeys() (list []recipelayout.FailingKey) {
 		return cmp.Or(a.failingSince.Compare(b.failingSince), cmp.Compare(a.key, b.key))
 	})
 	for _, k := range failing[:min(len(failing), maxFailingKeys)] {
-		list = append(list, recipelayout.FailingKey{Key: k.key, Reason: k.reason, Millis: time.Since(k.failingSince).Milliseconds()})
+		list = append(list, recipelayout.FailingKey{Key: k.key, Reason: k.reason, Millis: time.Since(k.failingSince).Milliseconds(), CannotStart: k.cannotStart})
 	}
 	return list
 }

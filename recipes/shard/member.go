@@ -62,7 +62,8 @@ type member struct {
 	cancelByKey map[string]context.CancelFunc // stops the work on each key that this member serves
 	states      map[*keyState]bool            // one for each call of serveKey
 	running     int                           // calls of Do in progress
-	peer        string                        // the name of any other member
+	peers       []string                      // the names of the other members
+	sharedFault bool                          // at the last check, no peer could start its command
 	stall       session.Stall
 	fault       *result // why the member is stepping aside; no job starts while it is set
 }
@@ -220,10 +221,7 @@ func (m *member) rebalance(ctx context.Context, members []string, afterStepAside
 	owners := Divide(m.keys, members)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.owners, m.peer = owners, ""
-	if i := slices.IndexFunc(members, func(name string) bool { return name != m.name }); i >= 0 {
-		m.peer = members[i]
-	}
+	m.owners, m.peers = owners, slices.DeleteFunc(members, func(name string) bool { return name == m.name })
 	stays := make(map[string]bool)
 	for k := range m.states {
 		if afterStepAside && !k.runningSince.IsZero() {

@@ -2,11 +2,15 @@ package shard
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -54,12 +58,14 @@ func (m *member) record(ctx context.Context, k *keyState, r result) {
 		m.running--
 		m.stopIfMoved(k.key)
 	}
+	k.cannotStart = r.unstartable != nil
 	if k.record(r.failure); k.isFailing() && len(m.failed) == 0 {
 		m.failed <- struct{}{}
 	}
 	isStalled := r.unstartable != nil || r.denied != nil
 	if !isStalled {
 		m.stall.Reset()
+		m.sharedFault = false
 	}
 	isDue := isStalled && m.stall.Fail(m.conn)
 	m.mu.Unlock()
@@ -73,16 +79,16 @@ func (m *member) record(ctx context.Context, k *keyState, r result) {
 // members' parent, so that the others can tell this departure from an ordinary one.
 func (m *member) stepAside(ctx context.Context, fault result) {
 	m.mu.Lock()
-	peer := m.peer
-	mayLeave := m.running == 0 && m.fault == nil && peer != ""
+	peers := m.peers
+	mayLeave := m.running == 0 && m.fault == nil && len(peers) > 0
 	if mayLeave {
 		m.fault = &fault
 	}
 	m.mu.Unlock()
-	if !mayLeave {
+	if !mayLeave || (fault.unstartable != nil && m.stayIfShared(ctx, peers, fault.failure)) {
 		return
 	}
-	leave := []wire.MultiOp{txn.CheckExists(ops.Join(membersPath(m.path), peer)), txn.Delete(m.node()), ops.SetOp(membersPath(m.path), nil, ops.Any)}
+	leave := []wire.MultiOp{txn.CheckExists(ops.Join(membersPath(m.path), peers[0])), txn.Delete(m.node()), ops.SetOp(membersPath(m.path), nil, ops.Any)}
 	_, err := m.conn.Multi(ctx, leave)
 	if errors.Is(err, ops.ErrNoAuth) { // members do not need the write permission
 		_, err = m.conn.Multi(ctx, leave[:2])
@@ -94,6 +100,32 @@ func (m *member) stepAside(ctx context.Context, fault result) {
 		return
 	}
 	m.stop(nil)
+}
+
+// stayIfShared cancels stepping aside if the peers cannot start their commands either, and reports whether it did.
+// Otherwise the last member would start every key after the repair. When the first peer recovers, the member stays
+// for one more session timeout, because a repair does not reach all hosts at once.
+func (m *member) stayIfShared(ctx context.Context, peers []string, reason string) bool {
+	const sampleSize = 16 // keeps the load independent of the size of the group
+	var nodes []string
+	for _, i := range rand.Perm(len(peers))[:min(len(peers), sampleSize)] {
+		nodes = append(nodes, ops.Join(membersPath(m.path), peers[i]))
+	}
+	found, err := m.conn.ReadAll(ctx, nodes, ops.Want{Data: true})
+	isShared := err == nil && !slices.ContainsFunc(found, func(f ops.Found) bool {
+		var peer recipelayout.ShardMember
+		_ = json.Unmarshal(f.Data, &peer) // an unreadable peer may be healthy
+		// Release 478c3a99 publishes only the reason.
+		return !slices.ContainsFunc(peer.Failing, func(k recipelayout.FailingKey) bool { return k.CannotStart || k.Reason == reason })
+	})
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	stays := isShared || m.sharedFault
+	if m.sharedFault = isShared; stays {
+		m.fault = nil
+		m.stall.Reset()
+	}
+	return stays
 }
 
 // awaitReadable blocks until the member list is readable again. It steps aside if that takes too long.

@@ -163,3 +163,29 @@ func TestSteppingAsideStopsNoJobOfAnotherMember(t *testing.T) {
 		})
 	}
 }
+
+func TestMembersKeepTheirKeysOnlyIfNoPeerCanStartItsCommand(t *testing.T) {
+	testkind.Slow(t)
+	testkind.SkipIfShort(t)
+	t.Parallel()
+	for peerProgram, wantMembers := range map[string]int{"/missing/b": 2, "false": 1} {
+		t.Run(filepath.Base(peerProgram), func(t *testing.T) {
+			t.Parallel()
+			c := clustertest.Dial(t, clustertest.Start(t, 1), 10*time.Second)
+			var members sync.WaitGroup
+			t.Cleanup(members.Wait)
+			for name, program := range map[string]string{"a": "/missing/a", "b": peerProgram} {
+				do := shard.Command(runner.Command{Argv: []string{program}, IgnoreSignals: true})
+				members.Go(func() { shard.Join(t.Context(), c, "/s", numberedNames("k", 2), shard.Options{Name: name, Do: do}) })
+			}
+			count := func() int { names, _, _ := c.Children(t.Context(), "/s/members"); return len(names) }
+			testwait.Until(t, "both members have joined", func() bool { return count() == 2 })
+			if wantMembers == 1 {
+				testwait.Until(t, "a has stepped aside", func() bool { return count() == 1 })
+				return
+			}
+			time.Sleep(c.SessionTimeout() * 3 / 2)
+			assert.Equal(t, wantMembers, count(), "members during a fault on all hosts")
+		})
+	}
+}

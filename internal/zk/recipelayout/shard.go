@@ -13,4 +13,6 @@ type FailingKey struct {
 	// Millis is how long the key had been failing at the znode's mtime. Unlike a timestamp, it does not depend
 	// on the member's clock.
 	Millis int64 `json:"ms"`
+	// CannotStart distinguishes a fault of the host from a command that starts and then fails.
+	CannotStart bool `json:"cannot_start,omitempty"`
 }
