@@ -116,8 +116,7 @@ func acquire(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions)
 				return h, nil
 			}
 		}
-		p.Leave()
-		if !errors.Is(err, lease.ErrDeleted) {
+		if err = p.giveUp(ctx, err); !errors.Is(err, lease.ErrDeleted) {
 			return nil, err
 		}
 		if errors.Is(c.Err(), ops.ErrClosed) {
@@ -132,7 +131,7 @@ func wrapLockError(ctx context.Context, path string, err error) error {
 	if errors.Is(err, ErrBadLock) {
 		return err // the error already includes the path
 	}
-	if ctx.Err() != nil && !errors.Is(err, ErrBusy) {
+	if ctx.Err() != nil && !errors.Is(err, ErrBusy) && !errors.Is(err, ops.ErrNoAuth) {
 		err = context.Cause(ctx)
 	}
 	if cause, ok := errors.AsType[*ops.Error](err); ok {

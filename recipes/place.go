@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/callback"
@@ -16,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes/internal/lockout"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -337,18 +339,27 @@ func (p *Place) Hold(ctx context.Context) (*Held, error) {
 
 // Leave deletes the znodes, even if their create request got no answer. It takes at most the session timeout.
 // If it cannot delete the znodes, it closes the session: orphaned znodes would block every client after them.
-func (p *Place) Leave() {
+func (p *Place) Leave() { p.leave() }
+
+// leave implements Leave. It reports whether the client has lost the permission to read its queues.
+func (p *Place) leave() bool {
 	if !p.createSent {
-		return
+		return false
 	}
+	var lockedOut atomic.Bool                                                                               // the cleanup may continue in the background
 	_ = cleanup.Run(p.conn, p.processExit, strings.Join(p.paths(), ", "), func(ctx context.Context) error { // a failure closes the session
 		if len(p.Nodes()) == 0 {
 			if _, err := p.findUnacknowledged(ctx); len(p.Nodes()) == 0 {
 				return err
 			}
 		}
-		return p.conn.DeleteSurely(ctx, p.Nodes()...)
+		err := p.conn.DeleteSurely(ctx, p.Nodes()...)
+		if errors.Is(err, ops.ErrNoAuth) {
+			lockedOut.Store(errors.Is(lockout.Access{Read: p.paths()}.Check(ctx, p.conn.Conn), ops.ErrNoAuth))
+		}
+		return err
 	})
+	return lockedOut.Load()
 }
 
 // errSessionAbandoned is returned when a client needs to rejoin the queue but [Place.Leave] had to close its

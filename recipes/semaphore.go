@@ -164,13 +164,13 @@ func (s *semaphore) waitInQueue(ctx context.Context) (*Held, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer p.Leave()
 	waiting, stop := s.cancelWhenIDHasPermit(ctx)
 	err = preferContextCause(waiting, p.First(waiting))
 	stop()
 	if err != nil {
-		return nil, err
+		return nil, p.giveUp(ctx, err)
 	}
+	defer p.Leave()
 	return s.createPermit(ctx, true)
 }
 
@@ -199,8 +199,7 @@ func (s *semaphore) createPermit(ctx context.Context, wait bool) (*Held, error) 
 			return h, nil
 		}
 	}
-	p.Leave()
-	return nil, err
+	return nil, p.giveUp(ctx, err)
 }
 
 // checkNoLock fails if a lock has appeared at the path since checkAvailable. A lock that arrives later will

@@ -45,3 +45,12 @@ func (s *semaphore) stepAsideIfDenied(ctx context.Context, err error) error {
 	}
 	return access.StepAside(err)
 }
+
+// giveUp leaves the queues after a wait has failed with err. It replaces a timeout with ops.ErrNoAuth if the waiter
+// is locked out, because such a waiter gets no watch events, and the lock may be free.
+func (p *Place) giveUp(ctx context.Context, err error) error {
+	if p.leave() && errors.Is(ctx.Err(), context.DeadlineExceeded) && session.IsOwnedByProgram(ctx) {
+		return ops.ErrNoAuth
+	}
+	return err
+}

@@ -78,9 +78,10 @@ func (a *App) Await(cmd *cobra.Command, w WaitFlag, path, timeoutText string, f 
 }
 
 // TimeoutCause replaces a non-nil err with the cause of ctx if ctx is done. It preserves
-// ops.ErrOutcomeUnknown.
+// ops.ErrOutcomeUnknown and ops.ErrNoAuth, because a timeout would imply that nothing was written or that the
+// state is known.
 func TimeoutCause(ctx context.Context, err error) error {
-	if err == nil || ctx.Err() == nil || errors.Is(err, ops.ErrOutcomeUnknown) { // a timeout would wrongly imply that nothing was written
+	if err == nil || ctx.Err() == nil || errors.Is(err, ops.ErrOutcomeUnknown) || errors.Is(err, ops.ErrNoAuth) {
 		return err
 	}
 	return context.Cause(ctx)

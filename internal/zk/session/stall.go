@@ -90,11 +90,15 @@ func (l *Loop[C]) standAside(ctx context.Context, failure error) (err error) {
 	}
 	l.isAside = true
 	defer func() { l.isAside = false }()
-	if !AwaitRepair(ctx, func() bool {
+	isOver := AwaitRepair(ctx, func() bool {
 		var conn C
 		conn, err = l.Conn(ctx)
 		return err != nil || stalled.MayRejoin(ctx, conn)
-	}) {
+	})
+	switch {
+	case errors.Is(ctx.Err(), context.DeadlineExceeded): // a timeout would wrongly blame other processes
+		return stalled.Err
+	case !isOver:
 		return context.Cause(ctx)
 	}
 	return err

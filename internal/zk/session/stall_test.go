@@ -1,6 +1,8 @@
 package session_test
 
 import (
+	"context"
+	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -38,6 +40,34 @@ func TestStallCountsOnlyConsecutiveFailuresWhileConnected(t *testing.T) {
 				}
 			}
 			assert.Equal(t, want, got, "Fail() after %s", events)
+		})
+	}
+}
+
+func TestTimeLimitReportsTheFaultOfAProcessThatStandsAside(t *testing.T) {
+	errDenied, errTimeout := errors.New("denied"), errors.New("timeout")
+	for name, c := range map[string]struct {
+		repaired, interrupted bool
+		want                  error
+	}{
+		"still denied": {want: errDenied},
+		"repaired":     {repaired: true, want: errTimeout},
+		"interrupted":  {interrupted: true, want: context.Canceled},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeoutCause(t.Context(), time.Minute, errTimeout)
+			defer cancel()
+			if c.interrupted {
+				time.AfterFunc(time.Second, cancel)
+			}
+			err := newScriptedLoop(nil).Run(ctx, func(conn *fakeConn) error {
+				if conn.id == 1 {
+					return &session.StalledError[*fakeConn]{Err: errDenied, MayRejoin: func(context.Context, *fakeConn) bool { return c.repaired }}
+				}
+				<-ctx.Done()
+				return context.Cause(ctx)
+			})
+			assert.Equal(t, c.want, err, "%s: result of Run", name)
 		})
 	}
 }

@@ -118,7 +118,7 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 		hide := r.showPosition(c, conn)
 		held, err := r.Resource.acquire(waitCtx, conn, r.Paths, opts)
 		hide()
-		if err != nil && waitCtx.Err() != nil {
+		if err != nil && waitCtx.Err() != nil && !errors.Is(err, ops.ErrNoAuth) {
 			return context.Cause(waitCtx)
 		}
 		if err != nil {
