@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -23,11 +24,15 @@ func aclForPassword(password string) []wire.ACL {
 }
 
 // dialAndReplacePassword logs in with the password "old", and then stores another one in the password file.
-func dialAndReplacePassword(t *testing.T, servers, password string) *ops.Conn {
+func dialAndReplacePassword(t *testing.T, servers, password string, onMessage ...func(string)) *ops.Conn {
 	t.Helper()
 	id := ops.Auth{Scheme: "digest", Data: []byte("app:old"), File: filepath.Join(t.TempDir(), "secret")}
 	require.NoError(t, os.WriteFile(id.File, id.Data, 0o600))
-	c := must.Get(ops.Dial(t.Context(), ops.Config{Servers: strings.Split(servers, ","), Auth: []ops.Auth{id}, ConnectTimeout: testwait.Timeout}))(t)
+	config := ops.Config{Servers: strings.Split(servers, ","), Auth: []ops.Auth{id}, ConnectTimeout: testwait.Timeout}
+	if len(onMessage) > 0 {
+		config.OnMessage = onMessage[0]
+	}
+	c := must.Get(ops.Dial(t.Context(), config))(t)
 	t.Cleanup(func() { c.Close() })
 	require.NoError(t, os.WriteFile(id.File, []byte("app:"+password), 0o600))
 	return c
@@ -83,12 +88,14 @@ func TestRetriedRecipeZnodeDoesNotAdmitTheRevokedPassword(t *testing.T) {
 func TestSessionKeepsItsPasswordIfTheNewOneIsDeniedToo(t *testing.T) {
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
-	c := dialAndReplacePassword(t, servers, "new")
+	var message atomic.Value
+	c := dialAndReplacePassword(t, servers, "new", func(line string) { message.Store(line) })
 	for _, password := range []string{"old", "new", "other"} {
 		must.Get(c.Create(ctx, "/"+password, nil, ops.CreateOptions{ACL: aclForPassword(password)}))(t)
 	}
 	get := func(c *ops.Conn, path string) error { _, _, err := c.Get(ctx, path); return err }
 	assert.ErrorIs(t, get(c, "/other"), ops.ErrNoAuth, "reading a znode that admits neither password")
+	assert.Contains(t, message.Load(), "/other", "message after the failed trial")
 	for name, c := range map[string]*ops.Conn{"failed trial": c, "unchanged file": dialAndReplacePassword(t, servers, "old")} {
 		before := c.Changed()
 		assert.ErrorIs(t, get(c, "/other"), ops.ErrNoAuth, "%s: reading a znode that admits neither password", name)
