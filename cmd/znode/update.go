@@ -94,8 +94,8 @@ znode size, zooctl terminates CMD and exits with code 65 (bad data).`,
 // replaces *warnings.
 func setFields(cmd *cobra.Command, assignments []string, warnings *[]string) (func([]byte) ([]byte, error), error) {
 	type assignment struct {
-		field content.FieldPath
-		value string
+		field       content.FieldPath
+		name, value string
 	}
 	var all []assignment
 	for _, text := range assignments {
@@ -113,12 +113,12 @@ func setFields(cmd *cobra.Command, assignments []string, warnings *[]string) (fu
 		if err != nil {
 			return nil, cli.UsageErrorf(cmd, "--field: %v", err)
 		}
-		all = append(all, assignment{field, value})
+		all = append(all, assignment{field, name, value})
 	}
 	return func(data []byte) ([]byte, error) {
 		*warnings = nil
 		for _, f := range all {
-			warning, err := mutation.CheckField(data, f.field, f.value)
+			warning, err := mutation.CheckField(data, f.field, f.name, f.value)
 			if err != nil {
 				return nil, &cli.UsageError{Reason: err.Error(), Hint: failure.HelpHint(cli.CommandName(cmd))}
 			}

@@ -14,9 +14,10 @@ import (
 
 // CheckField looks for missing quotes in the arguments of a call to [content.SetField].
 //
-// It fails if field would create nested objects beside an existing key that contains dots. It returns a warning
-// if a field that is not null would change its JSON type, unless value is a JSON string, array, object or null.
-func CheckField(data []byte, field content.FieldPath, value string) (warning string, err error) {
+// It fails if field would create nested objects beside an existing key that contains dots, unless quotes in typed
+// separate the parts of that key. typed is the field as the user wrote it. CheckField returns a warning if a field
+// that is not null would change its JSON type, unless value is a JSON string, array, object or null.
+func CheckField(data []byte, field content.FieldPath, typed, value string) (warning string, err error) {
 	keys := fieldKeys(field)
 	old, newType := decodeJSON(data), impliedType(value)
 	for i, key := range keys {
@@ -26,7 +27,7 @@ func CheckField(data []byte, field content.FieldPath, value string) (warning str
 			old, exists = parent[key]
 			for end := len(keys); !exists && end > i+1; end-- {
 				dotted := strings.Join(keys[i:end], ".")
-				if _, split := parent[dotted]; split {
+				if _, split := parent[dotted]; split && strings.Contains(typed, dotted) {
 					quoted := fieldName(keys[:i]...) + fieldName(dotted) + fieldName(keys[end:]...)
 					return "", fmt.Errorf("%w %s: the dots belong to an existing key, so quote that key, as in %s", content.ErrBadField, fieldName(keys...), shellquote.Quote(quoted+"=VALUE"))
 				}

@@ -15,6 +15,9 @@ func TestCheckFieldReportsOnlyLikelyMistakes(t *testing.T) {
 		{name: ".list[0].a.b.c.d", value: "1", err: `'.list.0."a.b.c".d=VALUE'`},
 		{name: ".server.1", value: `"h"`, err: `'."server.1"=VALUE'`},
 		{name: ".list[0].a.b", value: "1"},
+		{name: `."list"[0].a.b.c`, value: "1", err: `'.list.0."a.b.c"=VALUE'`},
+		{name: `."server"."1"`, value: "h"},
+		{name: `.server."1"`, value: "h"},
 		{name: ".server.2", value: "h"},
 		{name: ".o.k", value: "3"},
 		{name: ".s", value: "12e4567", warning: "from a string to a number"},
@@ -35,7 +38,7 @@ func TestCheckFieldReportsOnlyLikelyMistakes(t *testing.T) {
 		t.Run(c.name+"="+c.value, func(t *testing.T) {
 			field, err := content.ParseField(c.name)
 			require.NoError(t, err)
-			warning, err := CheckField([]byte(data), field, c.value)
+			warning, err := CheckField([]byte(data), field, c.name, c.value)
 			if c.err != "" {
 				assert.ErrorContains(t, err, c.err)
 				return
