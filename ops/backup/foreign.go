@@ -107,7 +107,8 @@ func readForeign(dec *json.Decoder, limit *limitedReader, compressed bool) ([]re
 
 // asTruncated converts an EOF error into an error that reports a truncated file.
 func asTruncated(err error) error {
-	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+	const sinceGo127 = "unexpected end of JSON input" // this *json.SyntaxError wraps nothing
+	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || err.Error() == sinceGo127 {
 		return errors.New("the file is truncated")
 	}
 	return err
