@@ -37,7 +37,7 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # 'make compat' builds the releases
-      - run: git config --global --add safe.directory '*' # 'make packages' clones the checkout
+      - run: git config --system --add safe.directory '*' # 'make packages' clones the checkout
       - uses: actions/cache@v4
         with:
           path: |

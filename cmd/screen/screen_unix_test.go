@@ -13,6 +13,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/screen"
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
+	_ "github.com/zooctl/zooctl/internal/testutil/testenv"
 )
 
 // TestMain runs a full-screen program instead of the tests if PANIC_IN is set. The variable selects where the program

@@ -44,6 +44,7 @@ func TestWritingResultsToMarkdownFileRequiresSectionMarkers(t *testing.T) {
 		assert.Equal(t, bad, string(must.Get(os.ReadFile(file))(t)), "content of the rejected file")
 	}
 	require.NoError(t, os.WriteFile(file, []byte("a\n"+begin+"b\n"+resultsEndMarker+"\n"), 0o640))
+	require.NoError(t, os.Chmod(file, 0o640)) // WriteFile applies the umask
 	require.NoError(t, checkMarkers(file, "load"))
 	require.NoError(t, replaceResults(file, "load", "| 1 |\n"))
 	assert.Equal(t, "a\n"+begin+"| 1 |\n"+resultsEndMarker+"\n", string(must.Get(os.ReadFile(file))(t)), "content of the rewritten file")

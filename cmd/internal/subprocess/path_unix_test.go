@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	_ "github.com/zooctl/zooctl/internal/testutil/testenv"
 )
 
 func TestDirAddedToPATHContainsZooctlAndIsNotWorldWritable(t *testing.T) {

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	_ "github.com/zooctl/zooctl/internal/testutil/testenv" // isolates the tests from the user's settings
 )
 
 // Get returns the result of a call, and fails the test if the call returned an error:

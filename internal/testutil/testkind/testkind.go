@@ -20,6 +20,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	_ "github.com/zooctl/zooctl/internal/testutil/testenv" // isolates the tests from the user's settings
 )
 
 // SkipIfShort skips the test in runs with -short, which are 'make race' and 'make apache'. Use it for a test that

@@ -178,7 +178,7 @@ func (r *jobRunner) addState(res *result, s *servers) {
 
 // internalFile matches the paths of the servers' data files and of zooctl's private files. The formats of these files
 // are tested separately, in TestCurrentBuildReadsDataWrittenByEarlierReleases.
-var internalFile = regexp.MustCompile(`^servers/|/\.local(/|$)|/\.cache(/|$)|/\.zooctl-|/zooctl/overrides$|/zooctl-(hold|logs)-|/(wal|snap|version-2)/`)
+var internalFile = regexp.MustCompile(`^servers/|/\.local(/|$)|/\.cache(/|$)|/\.zooctl-|/zooctl/(clusters/[^/]+/)?overrides$|/zooctl-(hold|logs)-|/(wal|snap|version-2)/`)
 
 func (res *result) addEntry(what, head string, data []byte) {
 	text := string(data)

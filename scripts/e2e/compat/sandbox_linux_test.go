@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
+	"github.com/zooctl/zooctl/internal/testutil/testenv"
 	"github.com/zooctl/zooctl/scripts/internal/eventually"
 )
 
@@ -54,7 +55,7 @@ func (j job) run(t *testing.T) (log string, passed bool) {
 	// Run the test binary under sh, which is PID 1 in the new PID namespace and reaps orphaned processes. The trailing
 	// "exit" keeps sh from replacing itself with the test binary.
 	c := exec.CommandContext(t.Context(), "sh", "-c", `"$@"; exit`, "sh", self, "-test.run=^TestBehaviour$", "-test.v="+strconv.FormatBool(testing.Verbose()))
-	c.Env = []string{inSandbox + "=" + strings.Join(namespaces(t), " "), "PATH=/tmp/bin:" + os.Getenv("PATH"), "GOMAXPROCS=1"} // many sandboxes run at once
+	c.Env = []string{inSandbox + "=" + strings.Join(namespaces(t), " "), "PATH=/tmp/bin:" + os.Getenv("PATH"), "GOMAXPROCS=1", testenv.Isolated} // many sandboxes run at once
 	c.Stdin = bytes.NewReader(text)
 	c.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags: unix.CLONE_NEWNS | unix.CLONE_NEWNET | unix.CLONE_NEWPID | unix.CLONE_NEWUTS, Setsid: true, Pdeathsig: unix.SIGKILL,

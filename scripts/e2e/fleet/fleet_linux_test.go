@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/cmd"
+	"github.com/zooctl/zooctl/internal/testutil/testenv"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -55,7 +56,7 @@ func (fault fault) runIsolated(t *testing.T) {
 	c := exec.Command("unshare", "--net", "--pid", "--mount-proc", "--kill-child",
 		"bash", "-ec", `PATH=$HOME:$PWD/testdata:$PATH:/usr/sbin "$@"; exit`, "init", self, "-test.v", "-test.timeout=10m", "-test.run=^"+strings.ReplaceAll(t.Name(), "/", "$/^")+"$")
 	c.Env = []string{
-		"PATH=" + os.Getenv("PATH"), "HOME=" + home, "TMPDIR=" + home, "ZOOCTL_TEST_FLEET=required", isolatedVariable + "=1",
+		"PATH=" + os.Getenv("PATH"), "HOME=" + home, "TMPDIR=" + home, "ZOOCTL_TEST_FLEET=required", isolatedVariable + "=1", testenv.Isolated,
 		"ZOOCTL_SERVERS=" + cmp.Or(fault.servers, namedServers),
 	}
 	testproc.KillOnTestExit(c)

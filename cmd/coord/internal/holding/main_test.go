@@ -4,6 +4,7 @@ import (
 	"os"
 	"testing"
 
+	_ "github.com/zooctl/zooctl/internal/testutil/testenv"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 

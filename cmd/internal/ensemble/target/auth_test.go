@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
+	_ "github.com/zooctl/zooctl/internal/testutil/testenv"
 )
 
 func TestSplitIdentities(t *testing.T) {
