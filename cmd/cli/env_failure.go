@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/text/shellquote"
 )
 
 // printEnvFailureScript prints shell code that exits the calling script when a command with '-o env' fails. An
@@ -22,7 +22,7 @@ func (a *App) printEnvFailureScript(cmd *cobra.Command, status int) {
 	isText := slices.ContainsFunc([]string{"text", "table", "wide"}, a.wantsFormat)
 	if status != 0 && spec.Has(cmd, spec.ExportsCluster) && isText && (cmd.Flags().NArg() > 0 || cmd.Flags().Changed("cluster")) {
 		name := cmp.Or(cmd.Flags().Arg(0), a.Line.Ensemble.Cluster, "failed-to-start") // an empty name would select the default
-		fmt.Fprintf(a.Out, "export ZOOCTL_SERVERS= ZOOCTL_CONTEXT= ZOOCTL_CLUSTER=%s; false\n", shellquote.Word(name))
+		fmt.Fprintf(a.Out, "%s; false\n", target.RequestCluster(a.Shell.Getenv, name))
 	}
 	if status == 0 || !a.wantsFormat(render.FormatEnv) || !slices.Contains(spec.Of(cmd).Formats, render.FormatEnv) {
 		return

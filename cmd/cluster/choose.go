@@ -30,12 +30,12 @@ type clusterSelection struct {
 	// guessReason, if not empty, explains why name is only a guess. A guess is enough to start or show a
 	// cluster, but not to delete it or inject faults.
 	guessReason string
-	conflict    bool // the reason is that environment variables name different ensembles
+	conflict    string // describes environment variables that name different ensembles
 }
 
 func (s clusterSelection) warnOfConflict(a *cli.App) {
-	if s.conflict {
-		a.ErrorWarning(s.guessReason + "; using cluster " + s.name)
+	if s.conflict != "" {
+		a.ErrorWarning(s.conflict + "; using cluster " + s.name)
 	}
 }
 
@@ -51,7 +51,10 @@ func selectCluster(a *cli.App, args []string) (clusterSelection, error) {
 	}
 	chosen, err := selectClusterByEnsemble(a)
 	if conflict := a.EnsembleConflict(); conflict != "" && clusterExists(chosen.name) { // a missing cluster has its own error
-		chosen.guessReason, chosen.conflict = conflict, true
+		// These commands cannot act on a remote ensemble, so only another local cluster makes the target ambiguous.
+		if chosen.conflict = conflict; chosen.guessReason != "" || target.ConflictsWithLocalCluster(a.Shell.Getenv) {
+			chosen.guessReason = conflict
+		}
 	}
 	return chosen, err
 }
@@ -79,8 +82,7 @@ func selectClusterByEnsemble(a *cli.App) (clusterSelection, error) {
 // ensemble. This happens when ZOOCTL_CLUSTER=$(zooctl cluster up --unique) fails.
 func hasEmptyClusterEnvVar(a *cli.App) bool {
 	name, set := os.LookupEnv("ZOOCTL_CLUSTER")
-	others := a.Shell.Getenv("ZOOCTL_SERVERS") + a.Shell.Getenv("ZOOCTL_CONTEXT")
-	return set && name == "" && others == "" && a.Line.Ensemble.Count() == 0 && !a.Shell.Interactive
+	return set && name == "" && !target.IsSelectedByEnv(a.Shell.Getenv) && a.Line.Ensemble.Count() == 0 && !a.Shell.Interactive
 }
 
 // selectClusterByContext returns the local cluster that corresponds to a context (a named set of connection
@@ -188,6 +190,7 @@ func onUnambiguousCluster(a *cli.App, cmd *cobra.Command, args []string, f clust
 			Hint: nameCluster.With(),
 		}
 	}
+	chosen.warnOfConflict(a)
 	return runClusterFunc(a, cmd, c, chosen.name, err, f)
 }
 

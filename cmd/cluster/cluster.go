@@ -27,7 +27,7 @@ selected, up, status, env and logs use the cluster named "dev", while down and t
 (such as kill) fail. SERVER is one of: ` + localcluster.Selectors + `.
 
 down and the fault commands exit with code 66 (not found) if the cluster no longer exists, the
-current ensemble is not a local cluster, environment variables name different ensembles, or
+current ensemble is not a local cluster, environment variables name two local clusters, or
 ZOOCTL_CLUSTER is set but empty. After 'up --unique' without -o env, these commands require an
 explicit cluster name until you remove the new cluster or select a cluster.
 

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -30,7 +31,8 @@ func newClusterEnv(a *cli.App) *cobra.Command {
 
 In scripts, use -o env. It prints all the environment variables that 'cluster run' sets, and makes
 the script exit if the cluster is not running. Without -o env, a failure selects the cluster NAME
-anyway, so that later zooctl commands cannot reach another ensemble.
+anyway, so that later zooctl commands cannot reach another ensemble. To undo that, unset
+ZOOCTL_SERVERS.
 
 JSON output contains the servers both as a list and as a connection string.`,
 		Example: `  eval "$(zooctl cluster env)"
@@ -49,7 +51,9 @@ JSON output contains the servers both as a list and as a connection string.`,
 				}
 				connect := strings.Join(s.Servers, ",")
 				view := render.Text{Text: render.Export("ZOOCTL_SERVERS", connect), Value: clusterEnvRecord{s.Name, s.Servers, connect, s.Engine}}
-				target.RecordOverrides(a.Shell.Getenv, connect)
+				if slices.Contains([]string{"text", "table", "wide"}, a.Output) {
+					target.RecordOverrides(a.Shell.Getenv, c, connect)
+				}
 				return a.Print(withEnvVariables(a, view, s))
 			})
 		},

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -21,8 +22,7 @@ func markUnselected(s localcluster.Status) error {
 // newerUnselectedCluster returns the name of a cluster with an unselectedMarker that was started after c became the
 // default. It returns "" if there is none, or if c was selected explicitly rather than by default.
 func newerUnselectedCluster(a *cli.App, c *localcluster.Cluster, name string) string {
-	variables := a.Shell.Getenv("ZOOCTL_SERVERS") + a.Shell.Getenv("ZOOCTL_CLUSTER") + a.Shell.Getenv("ZOOCTL_CONTEXT")
-	if variables != "" || a.Line.Ensemble.Count() > 0 || a.Shell.Interactive {
+	if target.IsSelectedByEnv(a.Shell.Getenv) || a.Line.Ensemble.Count() > 0 || a.Shell.Interactive {
 		return ""
 	}
 	if current, err := a.Dirs().Current(); err == nil && !current.IsZero() && current.Cluster != name { // c was selected in zooctl's shell

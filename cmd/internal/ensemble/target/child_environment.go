@@ -55,7 +55,7 @@ func (r *Resolver) BackgroundEnvironment(t *Target) []string {
 	fromParent, _ := r.readInheritedSettings() // CheckEnvironment reports the error
 	env := r.withInherited(os.Environ(), fromParent, t, settings, settings)
 	if c := r.Shell; c.Count() > 0 && r.Named.Count() == 0 {
-		env = append(env, "ZOOCTL_SERVERS="+c.Servers, "ZOOCTL_CLUSTER="+c.Cluster, "ZOOCTL_CONTEXT="+c.Context)
+		env = append(env, SelectionEnv(c)...)
 	}
 	return env
 }

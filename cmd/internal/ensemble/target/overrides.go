@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/sys/input"
-	"github.com/zooctl/zooctl/internal/sys/userdir"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/localcluster"
 )
@@ -52,40 +52,49 @@ func (v ensembleVariable) marker() string {
 	return v.name + "_OVERRIDDEN_" + escapedInMarker().ReplaceAllStringFunc(v.value, func(c string) string { return fmt.Sprintf("_%X", c) })
 }
 
-// overridesFile is in the state directory. Each line has the calling shell's PID, a connection string, and the
-// names from [OverrideMarkers], which identify the overridden variables and their values.
+// overridesFile is in a cluster's directory, so it is deleted with the cluster. Each line has the calling shell's
+// Unix session and PID, and the names from [OverrideMarkers].
 const overridesFile = "overrides"
 
 // RecordOverrides stores the markers for the text output of 'cluster env'. They cannot be printed, because scripts
 // parse that output.
-func RecordOverrides(getenv func(string) string, servers string) {
-	name := filepath.Join(userdir.State(getenv), overridesFile)
+func RecordOverrides(getenv func(string) string, c *localcluster.Cluster, servers string) {
 	markers := OverrideMarkers(getenv, Ensemble{Servers: servers})
-	flags := os.O_WRONLY | os.O_APPEND
-	if len(markers) > 0 { // most users never need the file
-		flags |= os.O_CREATE
+	if len(markers) == 0 && len(sessionRecords(c)) == 0 {
+		return
 	}
-	defer userdir.ReturnToSudoUser(name)()
-	if file, err := os.OpenFile(name, flags, 0o600); err == nil { // after a failure, the conflict is reported
-		fmt.Fprintln(file, os.Getppid(), servers, strings.Join(markers, " "))
+	name := filepath.Join(c.Folder(), overridesFile)
+	if file, err := os.OpenFile(name, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600); err == nil { // after a failure, the conflict is reported
+		fmt.Fprintln(file, input.SessionLeader(), os.Getppid(), strings.Join(markers, " "))
 		_ = file.Close()
 	}
 }
 
-// isRecorded reports whether 'cluster env' has overridden v. Records of other shells count, because this process
-// may have inherited their variables. They stop counting when this process's shell runs 'cluster env' without v.
+// sessionRecords returns the PID and the markers of each record from this Unix session. Windows has no such
+// sessions, so all records count there.
+func sessionRecords(c *localcluster.Cluster) (records [][]string) {
+	text, _ := os.ReadFile(filepath.Join(c.Folder(), overridesFile))
+	session := strconv.Itoa(input.SessionLeader())
+	for line := range strings.Lines(string(text)) {
+		if fields := strings.Fields(line); len(fields) > 1 && (fields[0] == session || runtime.GOOS == "windows") {
+			records = append(records, fields[1:])
+		}
+	}
+	return records
+}
+
+// isRecorded reports whether 'cluster env' has overridden v. Records of other shells in this Unix session count,
+// because this process may have inherited their variables. They stop counting when this process's shell runs
+// 'cluster env' without v.
 func (r *Resolver) isRecorded(v ensembleVariable) bool {
-	text, _ := os.ReadFile(filepath.Join(r.dirs().State, overridesFile))
+	c := r.localCluster(Ensemble{Servers: r.Getenv("ZOOCTL_SERVERS")})
+	if c == nil {
+		return false
+	}
 	ownShells := []string{strconv.Itoa(os.Getppid()), strconv.Itoa(input.SessionLeader())}
-	servers, _, _ := strings.Cut(r.Getenv("ZOOCTL_SERVERS"), "/") // the user may have added a chroot
-	marker := v.marker()
-	for _, line := range slices.Backward(strings.Split(string(text), "\n")) {
-		switch fields := strings.Fields(line); {
-		case len(fields) < 2 || fields[1] != servers:
-		case slices.Contains(fields[2:], marker):
-			return true
-		case slices.Contains(ownShells, fields[0]):
-			return false
+	for _, record := range slices.Backward(sessionRecords(c)) {
+		if found := slices.Contains(record[1:], v.marker()); found || slices.Contains(ownShells, record[0]) {
+			return found
 		}
 	}
 	return false

@@ -1,6 +1,7 @@
 package target
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/zooctl/zooctl/localcluster"
@@ -66,19 +67,17 @@ func (r *Resolver) Choose() (Selection, error) {
 }
 
 // selectByEnv returns the selection of the first variable that is set. As an exception, a ZOOCTL_SERVERS set by
-// a parent zooctl does not override a cluster or context that a script selected afterwards.
+// a parent zooctl or a failed 'cluster env' does not override a cluster or context that a script selected afterwards.
 func (r *Resolver) selectByEnv() Selection {
 	named := readEnsembleEnv(r.Getenv)
 	h, _ := r.readInheritedSettings() // CheckEnvironment reports the error
 	if parent := h.Named; named.Servers != "" {
-		if named.Cluster == parent.Cluster {
-			named.Cluster = ""
-		}
-		if named.Context == parent.Context {
-			named.Context = ""
-		}
-		if named.Servers == parent.Servers && named.Count() > 1 {
+		if named = named.changedSince(parent); named.Servers == parent.Servers && named.Count() > 1 {
 			named.Servers = ""
+		}
+	} else if name, overridden := r.requestedCluster(); name != "" {
+		if named = named.changedSince(overridden); named.Count() == 0 {
+			return Selection{Ensemble: Ensemble{Cluster: name}, Variable: "ZOOCTL_SERVERS"}
 		}
 	}
 	set := named.variables()
@@ -88,15 +87,47 @@ func (r *Resolver) selectByEnv() Selection {
 	return Selection{Ensemble: set[0].ensemble, Variable: set[0].name, overridden: set[1:]}
 }
 
+// changedSince returns e without the cluster and the context that it shares with old.
+func (e Ensemble) changedSince(old Ensemble) Ensemble {
+	if e.Cluster == old.Cluster {
+		e.Cluster = ""
+	}
+	if e.Context == old.Context {
+		e.Context = ""
+	}
+	return e
+}
+
+// IsSelectedByEnv reports whether an environment variable selects an ensemble.
+func IsSelectedByEnv(getenv func(string) string) bool {
+	return (&Resolver{Getenv: getenv}).selectByEnv().Count() > 0
+}
+
+// SelectionEnv returns the environment entries that make a child select e.
+func SelectionEnv(e Ensemble) []string {
+	return []string{"ZOOCTL_SERVERS=" + e.Servers, "ZOOCTL_CLUSTER=" + e.Cluster, "ZOOCTL_CONTEXT=" + e.Context, envRequested + "="}
+}
+
+// conflicts returns the variables that s overrides although the user set them to other servers.
+func (r *Resolver) conflicts(s Selection) []ensembleVariable {
+	return slices.DeleteFunc(slices.Clone(s.overridden), func(v ensembleVariable) bool {
+		return r.sameServers(s.Ensemble, v.ensemble) || r.isOverriddenByZooctl(v)
+	})
+}
+
+// ConflictsWithLocalCluster reports whether a variable in [Resolver.Conflict] leads to a local cluster.
+func ConflictsWithLocalCluster(getenv func(string) string) bool {
+	r := Resolver{Getenv: getenv}
+	return slices.ContainsFunc(r.conflicts(r.selectByEnv()), func(v ensembleVariable) bool { return r.localCluster(v.ensemble) != nil })
+}
+
 // Conflict describes the overridden environment variables that name other servers than the selected ones. It
 // returns "" if there are none.
 func (r *Resolver) Conflict() string {
 	s, _ := r.Choose() // only the stored choice can fail, and it overrides nothing
 	var ignored []string
-	for _, v := range s.overridden {
-		if !r.isOverriddenByZooctl(v) && !r.sameServers(s.Ensemble, v.ensemble) {
-			ignored = append(ignored, v.name+"="+v.value)
-		}
+	for _, v := range r.conflicts(s) {
+		ignored = append(ignored, v.name+"="+v.value)
 	}
 	if len(ignored) == 0 {
 		return ""
@@ -142,4 +173,12 @@ func (r *Resolver) locate(e Ensemble) (cluster string, servers []string) {
 		e.Cluster, _ = localcluster.WithServer(servers)
 	}
 	return e.Cluster, servers
+}
+
+// localCluster returns the local cluster that e leads to, or nil.
+func (r *Resolver) localCluster(e Ensemble) (c *localcluster.Cluster) {
+	if name, _ := r.locate(e); name != "" {
+		c, _ = localcluster.Open(name)
+	}
+	return c
 }
