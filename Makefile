@@ -8,6 +8,8 @@ export CGO_ENABLED ?= 0
 export GOFLAGS ?= -trimpath -vet=off
 # Every target except 'test', 'test-slow' and 'test-timed' runs all tiers.
 export ZOOCTL_TEST_TIER := all
+# With CDPATH, cd prints the directory and may choose another one.
+unexport CDPATH
 pkg := ./...
 run :=
 cache := $(CURDIR)/.cache
@@ -156,9 +158,14 @@ windows: ## run the platform-specific tests with the Windows build, under Wine; 
 
 ## Checks of the source and the release
 
-cross: ## check the code for other systems; 'packages' builds it
+cross: ## check the code for other systems, and link the debug builds
 	GOOS=darwin GOARCH=arm64 go vet ./...
 	GOOS=windows GOARCH=amd64 go vet ./...
+	for arch in amd64 arm64; do GOOS=linux GOARCH=$$arch go build -gcflags='all=-N -l' -ldflags=-w -o /dev/null ./cmd/zooctl || exit; done
+
+stranger: ## run the README's commands as another user, with the newest Go and unusual settings; needs Debian and root
+	scripts/ci/install.sh locales
+	scripts/ci/stranger.sh
 
 wheel: ## build the plugin for pytest in dist/fixtures
 	go run ./scripts/release/fixtures -only wheel
@@ -180,7 +187,7 @@ reproduce: ## build a release twice, and compare the checksums; needs Debian
 	scripts/ci/install.sh goreleaser fixture-jars
 	scripts/release/reproduce.sh
 
-nightly: ## repeat the tests with more samples, through the shell and on Apache ZooKeeper 3.8; run 'apache-slow', 'compat-all' and 'reproduce'
+nightly: ## repeat the tests with more samples, through the shell and on Apache ZooKeeper 3.8; run 'apache-slow', 'compat-all', 'stranger' and 'reproduce'
 	scripts/ci/schedule.sh nightly
 
 ## Generated files

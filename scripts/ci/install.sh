@@ -146,6 +146,7 @@ if [ $# -gt 0 ]; then
       fixture-jars) need_java; install_needed; fixture_jars ;;
       fixture-python) need_python; install_needed; fixture_python ;;
       packages) need_for_packages; install_needed; fixture_python ;;
+      locales) [ -f /usr/share/i18n/locales/de_DE ] || need+=(locales); install_needed ;;
       systemd-guest) systemd_guest ;;
       *) tool "$name" ;;
     esac

@@ -66,6 +66,7 @@ nightly() {
   part stalls
   part test
   part test-slow
+  part stranger
   part test-shell
   part keeper
   part systemd

@@ -167,7 +167,8 @@ func (ss *sharedState) vfork(first *syscallSpec) uintptr {
 	const maxChildResult = 2 // no call in the child returns more (dup3 to stderr returns 2), so a larger result is the PID from clone
 	ss.event.errno = 0
 	for c := first; ; {
-		switch result, errno := rawSyscall(c.trap, c.a, c.b, c.c, c.d); {
+		// In a debug build, the stack frame of rawSyscall would exceed the nosplit limit.
+		switch result, _, errno := syscall.RawSyscall6(c.trap, c.a, c.b, c.c, c.d, 0, 0); {
 		case errno == 0 && result > maxChildResult:
 			return result
 		case errno == 0:
