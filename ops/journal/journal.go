@@ -18,13 +18,6 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/userdir"
 )
 
-// Retention limits. The oldest entries are deleted first.
-const (
-	maxEntries    = 100
-	maxTotalBytes = 256 << 20 // combined size of all entry files
-	maxAge        = 30 * 24 * time.Hour
-)
-
 // ErrNoEntry means that the journal has no such entry.
 var ErrNoEntry = errors.New("no such entry in the undo journal")
 
@@ -49,6 +42,12 @@ type Entry struct {
 	Source        string `json:"source,omitempty"`
 	SourceContext string `json:"source_context,omitempty"`
 	Context       string `json:"context,omitempty"`
+
+	// Scripted tells Save and Amend that a pipeline or a script made a single write. Such entries evict only
+	// each other.
+	Scripted bool `json:"-"`
+
+	quota quota
 }
 
 // IsOn reports whether the command changed the ensemble with the given connection string.
@@ -76,6 +75,7 @@ const moveFormatName = "zooctl-undo/2"
 
 type header struct {
 	Format string `json:"format"`
+	Quota  quota  `json:"quota,omitempty"`
 	Entry
 }
 
@@ -93,7 +93,7 @@ func (j Journal) Save(e Entry, d *Draft) (Entry, error) {
 	}
 	e.ID = 1
 	e.Time = time.Now()
-	e.Znodes = d.Len()
+	e.Znodes, e.quota = d.Len(), j.quotaFor(e, d)
 	if len(ids) > 0 {
 		e.ID = ids[len(ids)-1] + 1
 	}
@@ -131,7 +131,7 @@ func (j Journal) Amend(e Entry, d *Draft) error {
 	if err := d.Err(); err != nil {
 		return err
 	}
-	e.Znodes = d.Len()
+	e.Znodes, e.quota = d.Len(), j.quotaFor(e, d)
 	return atomicfile.Replace(j.entryPath(e.ID), func(f *os.File) error { return writeEntry(f, e, d) })
 }
 
@@ -152,7 +152,7 @@ func (j Journal) createEntryFile(id *int) (*os.File, error) {
 func writeEntry(f *os.File, e Entry, d *Draft) error {
 	w := bufio.NewWriter(f)
 	enc := json.NewEncoder(w)
-	h := header{formatName, e}
+	h := header{formatName, e.quota, e}
 	if e.Source != "" {
 		h.Format = moveFormatName
 	}
@@ -219,7 +219,7 @@ func (j Journal) readEntry(id int, changes bool) (Entry, []Change, error) {
 	if err := dec.Decode(&h); err != nil || (h.Format != formatName && h.Format != moveFormatName) {
 		return Entry{}, nil, damaged(errors.Join(err, fmt.Errorf("the file does not begin with a %s header", formatName)))
 	}
-	h.ID = id
+	h.ID, h.quota = id, h.Quota
 	if !changes {
 		return h.Entry, nil, nil
 	}
@@ -236,30 +236,6 @@ func (j Journal) readEntry(id int, changes bool) (Entry, []Change, error) {
 		all = append(all, c)
 	}
 	return h.Entry, all, nil
-}
-
-// prune deletes the oldest entries that exceed the retention limits. It always keeps the newest entry.
-func (j Journal) prune(ids []int) error {
-	total := int64(0)
-	pruned := 0
-	for n, id := range slices.Backward(ids) {
-		info, err := os.Stat(j.entryPath(id))
-		if err != nil {
-			continue // another command has deleted it
-		}
-		total += info.Size()
-		newer := len(ids) - 1 - n
-		if newer > 0 && (newer >= maxEntries || total > maxTotalBytes || time.Since(info.ModTime()) > maxAge) {
-			if err := os.Remove(j.entryPath(id)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-				return err
-			}
-			pruned = max(pruned, id)
-		}
-	}
-	if pruned > 0 {
-		j.pruneMarks(pruned)
-	}
-	return nil
 }
 
 // ensureDir creates the journal directory if needed and ensures that only the current user can access it.

@@ -122,6 +122,24 @@ func (j Journal) unsavedMarks() (map[string]int, error) {
 	return marks, err
 }
 
+// markEvicted replaces evicted entries, given newest first, with marks on the older entry kept. Otherwise
+// [Journal.Last] would skip over their commands.
+func (j Journal) markEvicted(kept int, evicted []Entry) {
+	for _, e := range slices.Backward(evicted) {
+		for _, ensemble := range []string{e.Ensemble, e.Source} {
+			if ensemble != "" && !e.isUndo() {
+				_ = os.WriteFile(j.entryPath(kept)+markSuffix(ensemble), []byte(e.Command+"\n"), 0o600)
+			}
+		}
+		marks, _ := j.unsavedMarks() // a mark that is not moved still works
+		for name, after := range marks {
+			if after == e.ID {
+				_ = os.Rename(name, j.entryPath(kept)+filepath.Ext(name))
+			}
+		}
+	}
+}
+
 // pruneMarks deletes the marks attached to the entries up to and including id.
 func (j Journal) pruneMarks(id int) {
 	marks, _ := j.unsavedMarks() // a leftover mark is harmless

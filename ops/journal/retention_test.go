@@ -1,0 +1,41 @@
+package journal_test
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/ops/journal"
+)
+
+func TestLoopsEvictOnlyTheirOwnKindOfEntry(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	j := journal.New(dir)
+	save := func(times int, e journal.Entry, paths ...string) {
+		d := &journal.Draft{}
+		for _, path := range paths {
+			d.Add(journal.Change{Path: path, Old: &journal.State{}})
+		}
+		for range times {
+			must.Get(j.Save(e, d))(t)
+		}
+	}
+	save(1, journal.Entry{Command: "tree", Ensemble: "a"}, "/t", "/t/child")
+	save(102, journal.Entry{Command: "typed", Ensemble: "b"}, "/x")
+	assert.Equal(t, "tree", must.Get(j.Last("a"))(t).Command, "last command after evictions on another ensemble")
+	save(1, journal.Entry{Command: "evicted", Ensemble: "a", Scripted: true}, "/x")
+	save(102, journal.Entry{Command: "scripted", Ensemble: "b", Scripted: true}, "/x")
+	save(1, journal.Entry{Command: "undo", Ensemble: "b", Undoes: 200}, "/x")
+
+	counts := make(map[string]int)
+	for _, e := range must.Get(j.List())(t) {
+		counts[e.Command]++
+	}
+	assert.Equal(t, map[string]int{"tree": 1, "typed": 100, "scripted": 100, "undo": 1}, counts, "entries by command")
+	_, err := j.Last("a")
+	assert.ErrorContains(t, err, "'evicted', cannot be undone", "Last must not skip an evicted command")
+	assert.Len(t, must.Get(filepath.Glob(filepath.Join(dir, "*.then-*")))(t), 3, "marks of the evicted entries")
+}
