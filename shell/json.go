@@ -7,7 +7,9 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 
@@ -54,11 +56,49 @@ func (l *lexer) jsonEnd(from int) (int, *SyntaxError) {
 		return 0, nil
 	case unfinished:
 		return 0, &SyntaxError{Column: from + 1, Reason: "the JSON value is not closed", terminator: "\n", openBrackets: bracketBalance(value)}
-	case err == nil:
-		err = errors.New("text follows the closing bracket")
 	}
-	return 0, &SyntaxError{Column: from + 1, Reason: "the multi-line value is not valid JSON: " + err.Error() + "; quote a value that is not JSON"}
+	return 0, invalidJSON(l.line[:min(to+utf8.UTFMax, len(l.line))], from)
 }
+
+// invalidJSON returns the error for the invalid JSON value that starts at offset from.
+func invalidJSON(line string, from int) *SyntaxError {
+	value := line[from:]
+	offset, reason := errtext.JSON(value)
+	const advice = "; quote a value that is not JSON"
+	if strings.Contains(value[:offset], "\n") {
+		return &SyntaxError{Reason: "the multi-line value is not valid JSON: " + errtext.Position(value, offset) + ": " + reason + advice}
+	}
+	return &SyntaxError{Column: utf8.RuneCountInString(line[:from+offset]) + 1, Reason: "the value is not valid JSON: " + reason + advice}
+}
+
+// wordError returns the error for the last of tokens, which is invalid. A typo makes a JSON value fall apart into
+// words with ambiguous quotes, and then the JSON error is the useful one.
+func wordError(line string, tokens []token) *SyntaxError {
+	bad := tokens[len(tokens)-1]
+	start, open := -1, 0
+	for _, t := range tokens {
+		if open <= 0 || t.operator {
+			start, open = -1, 0
+		}
+		if start < 0 && (line[t.from] == '{' || line[t.from] == '[') {
+			start = t.from
+		}
+		if start >= 0 {
+			open += bracketBalance(line[t.from:t.to])
+		}
+	}
+	if start < 0 || bad.err.terminator != "" || !strings.ContainsAny(line[start:bad.to], `"'`) {
+		return bad.err
+	}
+	err := invalidJSON(line, start)
+	if start == bad.from && open == 0 { // the word is complete, so it may be other text in brackets
+		err.fix = bad.err.fix
+	}
+	return err
+}
+
+// curlyQuotedKey matches the start of a JSON object that a word processor has altered, if a space splits it.
+var curlyQuotedKey = lazyregexp.New(`^\{ *[“‘][^\s}]*[”’] *: `)
 
 // argumentCanContinue reports whether the next word is an argument that may span lines. That excludes command names,
 // text for the system shell, and lines that a here-document follows.

@@ -72,3 +72,19 @@ func TestQuotedCommandWithPathEndsOpenBracket(t *testing.T) {
 		checkScript(t, "set /a [\n"+name+" // note\n]\n", nil)
 	}
 }
+
+func TestInvalidJSONIsReportedWithItsPosition(t *testing.T) {
+	for value, want := range map[string]string{
+		`{"a": 1,}`:        "column 16: the value is not valid JSON: invalid character '}'",
+		`{ "ä": True }`:    "column 15: the value is not valid JSON: invalid character 'T'",
+		`{'a': 1}`:         "column 9: the value is not valid JSON",
+		`{“a”: 1}`:         "column 9: the value is not valid JSON: invalid character '“'",
+		`[1, "a",]`:        "column 16: the value is not valid JSON",
+		`{"a":1}}`:         "column 15: the value is not valid JSON",
+		"{\n\"a\": 1,\n }": "not valid JSON: line 3, column 2",
+		`[x] a"b"`:         "quotes and backslashes inside a word are ambiguous",
+	} {
+		_, err := parse("set /a " + value)
+		assert.ErrorContains(t, err, want, "parsing the value %s", value)
+	}
+}

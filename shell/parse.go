@@ -48,7 +48,9 @@ func parseWith(line string, startsCommand func(line string) bool) ([]command, er
 		case t.jsonErr != nil && (startsCommand == nil || !endsAtFirstLine(line[t.from:], startsCommand)):
 			return nil, t.jsonErr
 		case t.err != nil:
-			return nil, t.err
+			return nil, wordError(line, tokens[:i+1])
+		case line[t.from] == '{' && curlyQuotedKey().MatchString(line[t.from:]):
+			return nil, invalidJSON(line, t.from)
 		case streamRedirectPattern().MatchString(line[t.from:t.to]):
 			return nil, &SyntaxError{Column: t.from + 1, Reason: "this shell supports only the redirections > and >>, which apply to stdout; if this word is a value, it must be quoted", fix: quote(t.text)}
 		case t.hereDoc:

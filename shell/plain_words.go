@@ -46,7 +46,7 @@ func plainWords(line string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, t := range tokens {
+	for i, t := range tokens {
 		if t.operator || t.hereDoc {
 			return nil, &SyntaxError{Column: t.from + 1, Reason: "shell operators are not supported in this input", fix: quote(line[t.from:t.to])}
 		}
@@ -54,7 +54,7 @@ func plainWords(line string) ([]string, error) {
 			return nil, t.jsonErr
 		}
 		if t.err != nil {
-			return nil, t.err
+			return nil, wordError(line, tokens[:i+1])
 		}
 		words = append(words, t.text)
 	}

@@ -106,7 +106,11 @@ func newEditBuffer(data []byte) editBuffer {
 // by the editor.
 func (b editBuffer) toZnodeData(text []byte) []byte {
 	if !b.finalNewline {
-		text = bytes.TrimSuffix(text, []byte("\n"))
+		newline := []byte("\r\n")
+		if !bytes.Contains(b.text, newline) || !bytes.HasSuffix(text, newline) {
+			newline = []byte("\n")
+		}
+		text = bytes.TrimSuffix(text, newline)
 	}
 	var compact bytes.Buffer
 	if b.compactJSON && json.Compact(&compact, text) == nil {
@@ -168,10 +172,12 @@ func edit(a *cli.App, cmd *cobra.Command, g *mutation.Gate, path string, seen op
 		a.Notice("edit " + path + ": nothing was changed")
 		return nil
 	case d.isJSON && !json.Valid(data) && !a.Yes:
+		offset, reason := errtext.JSON(string(text))
+		reason = errtext.Position(string(text), offset) + ": " + reason
 		if !a.CanPrompt() {
-			return &cli.Failure{Op: "edit", Path: path, Err: errtext.New(content.ErrNotJSON, "the text is no longer valid JSON"), Hint: "use --yes to write it anyway"}
+			return &cli.Failure{Op: "edit", Path: path, Err: errtext.New(content.ErrNotJSON, "the text is no longer valid JSON: %s", reason), Hint: "use --yes to write it anyway"}
 		}
-		if err := a.Confirm(cmd.Context(), "The text is no longer valid JSON."); err != nil {
+		if err := a.Confirm(cmd.Context(), "The text is no longer valid JSON: "+reason+"."); err != nil {
 			return err
 		}
 	}
