@@ -7,7 +7,7 @@ import (
 )
 
 var promptKeys = [][2]string{
-	{"Tab", "complete a word; Tab again or Down selects a menu item"},
+	{"Tab", "complete a word; Tab or Down selects, and Enter accepts"},
 	{"Up, Down", "recall matching commands, or move between rows"},
 	{"Right", "accept the grey suggestion; Alt-F accepts one word"},
 	{"Ctrl-R", "search the history; Enter runs, Tab edits, Ctrl-G cancels"},

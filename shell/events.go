@@ -52,8 +52,8 @@ func (e *editor) translate(key string) string {
 		return unselectedUpKey
 	case key == "\r" && e.search != nil:
 		return acceptMatchKey
-	case key == "\r" && selected: // the entry is already in the line, so closing the menu accepts it
-		return string(rune(keyEscape))
+	case key == "\r" && selected:
+		return acceptEntryKey
 	}
 	return key
 }

@@ -34,10 +34,11 @@ const (
 	cutWordKey        = "\x1b[cut-word"
 	cutNextKey        = "\x1b[cut-next"
 	lastArgumentKey   = "\x1b[argument"
-	unselectedUpKey   = "\x1b[up"     // Up while no suggestion is selected
-	unselectedDownKey = "\x1b[down"   // Down while no suggestion is selected
-	editorKey         = "\x1b[editor" // opens the line in $EDITOR
-	replaceLineKey    = "\x1b[edited" // replaces the line with editing.replacementLine
+	unselectedUpKey   = "\x1b[up"           // Up while no suggestion is selected
+	unselectedDownKey = "\x1b[down"         // Down while no suggestion is selected
+	acceptEntryKey    = "\x1b[accept-entry" // Enter while a suggestion is selected
+	editorKey         = "\x1b[editor"       // opens the line in $EDITOR
+	replaceLineKey    = "\x1b[edited"       // replaces the line with editing.replacementLine
 )
 
 // Synthetic keys that move the selection in the menu. menuKeys binds them.

@@ -18,7 +18,7 @@ var menuMoves = map[string]func(*menu){
 	previousPageKey:   func(m *menu) { m.jump(-m.pageSize()) },
 }
 
-// menuKeys returns the bindings for menuMoves.
+// menuKeys returns the bindings for menuMoves and for Enter.
 func (e *editor) menuKeys() (binds []prompt.ASCIICodeBind) {
 	for key, move := range menuMoves {
 		binds = append(binds, prompt.ASCIICodeBind{ASCIICode: []byte(key), Fn: func(b *prompt.Buffer) {
@@ -29,7 +29,7 @@ func (e *editor) menuKeys() (binds []prompt.ASCIICodeBind) {
 			}
 		}})
 	}
-	return binds
+	return append(binds, prompt.ASCIICodeBind{ASCIICode: []byte(acceptEntryKey), Fn: e.acceptSelection})
 }
 
 // moveSelection changes the selection, and reports whether a menu is open. The selected entry is written into the

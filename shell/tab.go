@@ -3,6 +3,7 @@
 package shell
 
 import (
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -66,14 +67,30 @@ func (e *editor) selectNext(b *prompt.Buffer) {
 	if !e.moveSelection(b, menuMoves[nextEntryKey]) || len(e.menu.entries) != 1 || !e.justSelected {
 		return
 	}
-	text := e.menu.entries[0].Text
-	e.acceptedLine = e.menu.line()
-	switch s := e.menu.sources[0]; {
-	case strings.HasSuffix(strings.TrimRight(text, `'"`), "/"):
+	e.accept(e.menu.line(), e.menu.sources[0])
+}
+
+// acceptSelection handles Enter on a menu entry, which is already in the line.
+func (e *editor) acceptSelection(b *prompt.Buffer) {
+	line, chosen := e.menu.line(), e.menu.sources[e.menu.selected]
+	// A menu with a selection is not updated, so it may not know yet whether the entry has children.
+	if e.menu = nil; chosen.Open && chosen.Description == "" && e.awaitMenu(b) && e.menu != nil {
+		if i := slices.IndexFunc(e.menu.sources, func(s Suggestion) bool { return s.Text == chosen.Text }); i >= 0 {
+			chosen = e.menu.sources[i]
+		}
+	}
+	e.closeMenu(b)
+	e.accept(line, chosen)
+}
+
+// accept chooses the text that finishCompletion appends to line, which ends with the suggestion s.
+func (e *editor) accept(line string, s Suggestion) {
+	e.acceptedLine = line
+	switch {
+	case strings.HasSuffix(strings.TrimRight(line, `'"`), "/"):
 		e.suffix = ""
 	case s.Parent:
 		e.suffix = "/"
-		e.term.addedSlash = true
 	case s.Open:
 		e.suffix = ""
 	default:
@@ -91,6 +108,7 @@ func (e *editor) finishCompletion(b *prompt.Buffer) {
 			b.InsertText(form, false, true)
 		}
 		b.InsertText(e.suffix, false, true)
+		e.term.addedSlash = e.suffix == "/"
 	}
 	if strings.HasSuffix(line, "/") && strings.HasPrefix(b.Document().TextAfterCursor(), "/") {
 		b.Delete(1)

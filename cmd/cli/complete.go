@@ -59,9 +59,14 @@ func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.She
 	timeout := completionTimeout
 	if a.Shell.Interactive { // zooctl's own shell completes in the background
 		timeout = completion.Timeout
+		if a.Line.Ensemble.Count() == 0 && a.PromptState().Disconnected {
+			timeout = completion.OutageTimeout
+		}
 	}
 	ctx, cancel := context.WithTimeout(cmd.Context(), timeout)
 	defer cancel()
+	defer cmd.SetContext(cmd.Context())
+	cmd.SetContext(ctx) // for CompletePath
 	cut := strings.LastIndexByte(word, '/') + 1
 	typed, stem := word[:cut], word[cut:]
 	dir := a.Shell.Dir

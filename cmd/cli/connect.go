@@ -58,7 +58,9 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 			}
 		}
 	})
-	a.Shell.recordDial(key, err)
+	if err == nil || !errors.Is(ctx.Err(), context.Canceled) { // each key cancels the dial of a completion, which says nothing about the servers
+		a.Shell.recordDial(key, err)
+	}
 	if err == nil && a.Shell.Opened != nil {
 		a.Shell.Opened(a, conn)
 	}

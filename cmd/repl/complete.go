@@ -187,7 +187,8 @@ func (cc *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, s
 	}
 	names = names[:min(len(names), maxSuggested)]
 	about := cc.describe(dir, names)
-	if total == 1 && about[0].fetchedAt.IsZero() { // the description determines whether Tab appends a space or a slash
+	// The description determines whether a space or a slash follows an accepted name.
+	if i := slices.Index(names, stem); (total == 1 || i >= 0) && about[max(i, 0)].fetchedAt.IsZero() && !a.PromptState().Disconnected {
 		completion.Report(cmd.Context(), completion.Pending)
 	}
 	locations := spec.Of(cmd).Takes(spec.Location)

@@ -10,6 +10,10 @@ import (
 // Timeout limits how long the shell waits for suggestions from a server.
 const Timeout = 10 * time.Second
 
+// OutageTimeout replaces Timeout while the shell is not connected, because keys after Tab wait too. It is not zero,
+// since the servers may have returned without the shell noticing.
+const OutageTimeout = 300 * time.Millisecond
+
 // Status describes a list of suggestions.
 type Status int
 
