@@ -3,6 +3,8 @@ package cli
 import (
 	"context"
 	"fmt"
+	"os"
+	"runtime"
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
@@ -25,4 +27,18 @@ func (a *App) Confirm(ctx context.Context, what string) error {
 		return nil
 	}
 	return &Failure{Op: CommandName(a.Line.cmd), Err: failure.ErrNotConfirmed}
+}
+
+// confirmInPipeline is like [App.Confirm], but reads the answer from the terminal even if stdin is redirected.
+func (a *App) confirmInPipeline(ctx context.Context, what string) error {
+	name := "/dev/tty"
+	if runtime.GOOS == "windows" {
+		name = "CONIN$"
+	}
+	keyboard, err := os.OpenFile(name, os.O_RDWR, 0)
+	if err != nil {
+		return &Failure{Op: CommandName(a.Line.cmd), Err: fmt.Errorf("%w: %w", failure.ErrNotConfirmed, err), Hint: what + " Use --yes to confirm."}
+	}
+	defer keyboard.Close()
+	return a.Nested(Streams{In: keyboard, Out: a.Out, Err: a.Err}).Confirm(ctx, what)
 }

@@ -67,6 +67,7 @@ func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 		Journal:   a.Journal(),
 		Confirmed: a.Yes,
 		Typed:     a.atPrompt(),
+		Attended:  a.Terminal || isTerminal(a.In) || isTerminal(a.Err),
 		Notice:    a.noticeWithHint,
 		Warn:      func(message string) { warn(a.Addressed(message)) },
 		Progress:  func(phase string, total int) mutation.Bar { return a.Progress(phase, total) },
@@ -81,6 +82,13 @@ func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 	}
 	if a.CanPrompt() {
 		g.Ask = func(question string) error { return a.Confirm(cmd.Context(), question) }
+	}
+	switch {
+	case !a.atPrompt() && a.promptDir() == "":
+	case g.Ask != nil:
+		g.AskIfTooLarge = g.Ask
+	case isTerminal(a.Err): // false for a background job, which must leave the keyboard to the line editor
+		g.AskIfTooLarge = func(question string) error { return a.confirmInPipeline(cmd.Context(), question) }
 	}
 	return g, nil
 }

@@ -38,6 +38,7 @@ func (a App) startJob(ctx context.Context, out io.Writer, words []string, line t
 	job.Shell = &ShellState{
 		isBackgroundJob: true, InShell: true, Script: true, Interactive: a.atPrompt(), Getenv: shared.Getenv, newRoot: shared.newRoot,
 		Dir: shared.Dir, Ensemble: shared.Ensemble, pinnedEnsemble: shared.pinnedEnsemble, Demo: shared.Demo, Secrets: shared.TypedSecrets(),
+		RunningLine: shared.RunningLine,
 	}
 	text := shell.Quote(words)
 	if spec.Has(line.Command, spec.ShellOnly) && target.HoldsSecret(text) {

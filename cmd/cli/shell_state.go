@@ -44,6 +44,7 @@ type ShellState struct {
 	MidLine          bool                      // the last output did not end with a newline
 	Demo             *localcluster.Cluster     // the temporary cluster started by 'zooctl demo', or nil
 	Typed            func() []string           // the lines typed at the prompt, oldest first
+	RunningLine      string                    // the line that the top-level shell is running
 	Exited           bool                      // 'exit' has run
 	ExitStatus       int                       // the status that 'exit' was given
 	Jobs             subprocess.BackgroundJobs // background jobs

@@ -1,6 +1,11 @@
 package cli
 
-import "io"
+import (
+	"io"
+	"os"
+
+	"golang.org/x/term"
+)
 
 // Streams holds the standard streams of an invocation.
 type Streams struct {
@@ -25,4 +30,9 @@ func (a *App) Nested(s Streams) *App {
 		In: s.In, Out: s.Out, Err: s.Err, Terminal: s.Terminal, Answerable: s.CanPrompt, NoPager: a.NoPager,
 		settings: a.settings, Line: a.Line, Shell: a.Shell,
 	}
+}
+
+func isTerminal(stream any) bool {
+	f, isFile := stream.(*os.File)
+	return isFile && term.IsTerminal(int(f.Fd()))
 }

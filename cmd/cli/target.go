@@ -25,7 +25,7 @@ func resolverOf(a *App) *target.Resolver {
 		Flags:          append(slices.Clip(a.outerFlags), a.Line.boundFlags()),
 		ConnectTimeout: target.Timeout{Value: time.Duration(a.connectTimeout), Given: a.IsSet["connect-timeout"]},
 		SessionTimeout: target.Timeout{Value: time.Duration(a.sessionTimeout), Given: a.IsSet["session-timeout"]},
-		ReadOnly:       a.readOnly, Confirmed: a.Yes || a.Line.writesConfirmed,
+		ReadOnly:       a.readOnly, Confirmed: a.Yes || a.Line.writesConfirmed, PromptDir: a.promptDir,
 	}
 }
 

@@ -65,13 +65,13 @@ func (a *App) warnOfUTF16(cmd *cobra.Command, path string, data []byte) {
 	}
 }
 
-// checkAtFileValue rejects a value of the form @FILE if that file exists, since the user probably meant
+// checkAtFileValue rejects a value of the form @FILE or <FILE if that file exists, since the user probably meant
 // --file. A script may intend the literal text, so it only gets a warning.
 func (a *App) checkAtFileValue(cmd *cobra.Command, path, value string) error {
-	name, marked := strings.CutPrefix(value, "@")
-	if !marked {
+	if !strings.HasPrefix(value, "@") && !strings.HasPrefix(value, "<") {
 		return nil
 	}
+	name := value[1:]
 	if info, err := os.Stat(a.LocalPath(name)); err != nil || !info.Mode().IsRegular() {
 		return nil //nolint:nilerr // without such a file it is text
 	}

@@ -5,15 +5,20 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
 )
+
+const undoBareName hints.Hint = "rm: a name without a slash refers to a top-level znode, so rm deleted {paths}; run `zooctl undo` if that was a mistake"
 
 func newRm(a *cli.App) *cobra.Command {
 	opts := ops.RemoveOptions{Version: ops.Any, ExactVersion: true}
@@ -49,10 +54,14 @@ prevent ZooKeeper from deleting that path. rm deletes the placeholder together w
 				return err
 			}
 			if dryRun {
-				targets, err := g.PreviewRemove(a.Paths(args), opts)
+				targets, err := g.PreviewRemove(pathsToRemove(a, args), opts)
 				return printDeletions(a, targets, ignoreMissing(force, err))
 			}
-			all, err := g.Remove(a.Paths(args), opts)
+			asks := g.Ask != nil && !g.Confirmed
+			all, err := g.Remove(pathsToRemove(a, args), opts)
+			if opts.Recursive && !asks && !a.Shell.InShell && a.Line.Target.Chroot == "" {
+				reportBareNames(a, args, all)
+			}
 			if !hasResult(err) {
 				return err
 			}
@@ -66,6 +75,32 @@ prevent ZooKeeper from deleting that path. rm deletes the placeholder together w
 	cmd.Flags().BoolVar(&opts.NoPreserveRoot, "no-preserve-root", false, "allow deleting /, /* and /zookeeper")
 	cmd.Flags().IntVar(&opts.Rate, "rate", 0, "with -r, delete at most `N` znodes per second")
 	return cmd
+}
+
+// pathsToRemove is like [cli.App.Paths], but keeps an empty component, so that the path is rejected. With an
+// empty NAME, "app/$NAME/*" must not select the children of app.
+func pathsToRemove(a *cli.App, args []string) []string {
+	paths := a.Paths(args)
+	for i, arg := range args {
+		if before, after, found := strings.Cut(arg, "//"); found && arg[0] != '/' {
+			paths[i] = strings.TrimSuffix(a.Path(before), "/") + "//" + after
+		}
+	}
+	return paths
+}
+
+// reportBareNames names the top-level znodes that were deleted through an argument without a slash. Such
+// arguments often come from the listing of another znode.
+func reportBareNames(a *cli.App, args []string, all []mutation.Removed) {
+	var paths []string
+	for _, r := range all {
+		if r.Removed > 0 && ops.Parent(r.Path) == "/" && slices.Contains(args, ops.Base(r.Path)) {
+			paths = append(paths, r.Path)
+		}
+	}
+	if len(paths) > 0 {
+		a.ErrorNotice(a.Addressed(undoBareName.With(strings.Join(paths, ", "))))
+	}
 }
 
 // ignoreMissing removes the znodes that do not exist from the failures in err, if force is set.

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/argument"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
@@ -145,6 +146,9 @@ func parseTxnOp(a *cli.App, words []string) (wire.MultiOp, error) {
 		return wire.MultiOp{}, errors.New("the check operation requires the expected znode version: add -v N")
 	case *sequential && *container:
 		return wire.MultiOp{}, errors.New("-s and -c cannot be used together")
+	}
+	if err := argument.CheckNestedWrite(a.Shell.Getenv, args[0]); err != nil && !a.Shell.InShell {
+		return wire.MultiOp{}, err
 	}
 	path := a.Path(args[0])
 	sent := path

@@ -6,12 +6,15 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/journal"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
@@ -42,6 +45,19 @@ func TestPromptWarnsIfRemovalIsTooLargeToUndo(t *testing.T) {
 			txn = nil
 		}
 	}
+	// At zooctl's own prompt, every such command asks, even in a pipeline. A small one does not.
+	prompt := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+servers+"]}", `TERM=dumb exec "$0" shell`))
+	for _, line := range []string{"rm -r /many | cat", "rm -r /many > /dev/null", "ls -d /many | xargs zooctl rm -r", "acl set -R /many world:anyone:rwda"} {
+		prompt.Expect("/> ")
+		prompt.Send(line + "\r")
+		prompt.Expect("[y/N] ")
+		prompt.Send("n\r")
+	}
+	prompt.Expect("/> ")
+	prompt.Send("mkdir -p /few/a; rm -r /few | cat; undo; exit\r")
+	prompt.Expect("undone: rm /few")
+	prompt.Ends()
+
 	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+servers+"]}", `"$0" rm -r /many; test -z "$("$0" undo ls)" && echo "nothing to undo"`))
 	w.Expect("(10001 znodes)")
 	w.Expect("This cannot be undone: the change exceeds the undo limit of 10000 znodes or 64 MiB. Go on? [y/N] ")
@@ -57,4 +73,30 @@ func TestUndoRevertsWriteMadeByShellPipeline(t *testing.T) {
 	w.Expect("/> ")
 	w.Send("get /piped | tr a-z A-Z | set /piped - && undo\r")
 	w.Expect("undone: set /piped; created 0, changed 1, deleted 0")
+}
+
+func TestSingleWriteIsSavedIfAnyStreamIsATerminal(t *testing.T) {
+	t.Parallel()
+	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}", `"$0" create /a old
+		"$0" set /a new >/dev/null 2>&1
+		"$0" update /a -- echo newer </dev/null 2>/dev/null
+		echo /a | xargs "$0" rm >/dev/null
+		"$0" undo; "$0" undo; "$0" undo; echo "it is $("$0" get /a)"
+		echo "without a journal: [$(XDG_STATE_HOME=/dev/null "$0" set /a new 2>&1)] $("$0" get /a)"`))
+	w.Expect("it is old")
+	w.Expect("without a journal: [] new")
+	w.Ends()
+}
+
+func TestSetWithoutATerminalSendsOneRequest(t *testing.T) {
+	t.Parallel()
+	server := clustertest.First(clustertest.Start(t, 1))
+	cmdtest.Create(t, clustertest.Dial(t, server), "/a")
+	proxy := wiretest.NewProxy(t, server)
+	for _, script := range []string{`"$0" set /a new`, `echo new | "$0" set /a -`} {
+		must.Get(cmdtest.ScriptInContext(t, "{servers: ["+proxy.Addr+"]}", script).CombinedOutput())(t)
+		counts := proxy.Counts()
+		delete(counts, wire.OpCloseSession)
+		assert.Equal(t, wiretest.Counts{wire.OpSetData: 1}, counts, "requests of %s", script)
+	}
 }

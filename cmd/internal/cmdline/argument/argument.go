@@ -18,10 +18,12 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/userdir"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/text/shellquote"
 )
 
 const (
 	listContexts hints.Hint = "run `zooctl context ls` to list the contexts"
+	typeAbsolute hints.Hint = "a nested zooctl does not share the shell's current znode, so the relative path {arg} is ambiguous: type {absolute}"
 	copyInstead  hints.Hint = "use `zooctl cp FROM TO` to copy between ensembles, or between an ensemble and a file"
 )
 
@@ -64,6 +66,16 @@ func Absolute(dir, arg string) string {
 		}
 	}
 	return dir
+}
+
+// CheckNestedWrite rejects a relative path in a zooctl process that was typed at the shell's prompt after cd. The
+// user means the shell's current znode, but the path would start at the root.
+func CheckNestedWrite(getenv func(string) string, arg string) error {
+	dir := getenv(target.EnvPromptDir)
+	if dir == "" || Absolute(dir, arg) == Absolute("/", arg) {
+		return nil
+	}
+	return &failure.UsageError{Reason: typeAbsolute.With(shellquote.Word(arg), shellquote.Word(Absolute(dir, arg)))}
 }
 
 // Znode splits arg into a path and an optional context.

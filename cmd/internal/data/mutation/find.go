@@ -45,7 +45,10 @@ func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoo
 			g.reportPartialProgress(ctx, c.subject, display.CountPhrase(deleted, "znode", "deleted"), err)
 		}
 		g.forgetUndeleted(c, c.draft, err)
-		return failures.AddAll(err)
+		if err = failures.AddAll(err); err == nil {
+			g.reportPartialDeletion(c.subject, deleted, failures)
+		}
+		return err
 	}
 	err = g.confirmAndApply(c)
 	return deleted, cmp.Or(err, failures.OrNil())

@@ -75,9 +75,14 @@ type Gate struct {
 	Confirmed bool                        // the user passed --yes or confirmed a prompt
 	Ask       func(question string) error // prompts for confirmation; nil without a terminal
 	Typed     bool                        // the command was typed interactively, even if stdin is a pipe
+	Attended  bool                        // stdin, stdout or stderr is a terminal
 	Notice    func(message string)
 	Warn      func(message string) // for irreversible changes; --quiet does not hide it
 	Progress  func(phase string, total int) Bar
+
+	// AskIfTooLarge prompts before a change that is too large to undo. It is set for commands from zooctl's own
+	// prompt, and unlike Ask it works in a pipeline.
+	AskIfTooLarge func(question string) error
 
 	// Do runs work on the session. Prompts happen between calls, so they do not count against the timeout.
 	Do func(Work) error
@@ -147,6 +152,7 @@ type change struct {
 	sourceGate        *Gate  // source ensemble of a move between ensembles
 
 	draft        *journal.Draft // undo data; if nil, the journal gets only a mark
+	scripted     bool           // a single write that was not typed, which must not fail or warn because of the journal
 	setValuePath string         // the znode, if the change only sets one value
 	refresh      Work           // rereads state that may have gone stale during a prompt; may be nil
 	write        Work
@@ -195,8 +201,12 @@ func (g *Gate) checkAndConfirm(c *change) (asked bool, err error) {
 		}
 		asked = asked || side.needsConfirmation(c.alwaysConfirm || (c.lockoutMessage != "" && g.Typed)) // a lockout prompts only for typed commands; scripts get a warning
 	}
+	ask := g.Ask
 	if !asked {
-		return false, nil
+		if g.AskIfTooLarge == nil || g.Confirmed || c.draft == nil || !errors.Is(c.draft.Err(), journal.ErrTooMuch) {
+			return false, nil
+		}
+		ask = g.AskIfTooLarge
 	}
 	question := g.Command + " " + cmp.Or(c.promptDescription, "writes to "+g.Ensemble.String()) + "."
 	if c.lockoutMessage != "" {
@@ -205,7 +215,7 @@ func (g *Gate) checkAndConfirm(c *change) (asked bool, err error) {
 		question += " This cannot be undone: " + err.Error() + "."
 		c.warnedNoUndo = true
 	}
-	err = g.Ask(question)
+	err = ask(question)
 	g.Confirmed = err == nil
 	return true, err
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
@@ -145,4 +146,20 @@ func TestUndoCanRestoreOneDeletedZnodeFirstAndTheRestLater(t *testing.T) {
 	_, err = f.Undo(removal, nil, journal.UndoOptions{})
 	require.NoError(t, err)
 	f.assertValue("/app/b", "2")
+}
+
+func TestScriptedUpdateProceedsSilentlyUnderContention(t *testing.T) {
+	f := newFixture(t)
+	f.Attended = true
+	f.Warn = func(message string) { t.Errorf("got the warning %q, want none", message) }
+	must.Get(f.Set("/app/b", []byte("saved"), ops.Any, false))(t)
+	conflicts := 0
+	must.Get(f.Update("/app/a", func([]byte) ([]byte, error) {
+		if conflicts++; conflicts <= maxSaveAttempts {
+			must.Get(f.conn.Set(t.Context(), "/app/a", []byte("theirs"), ops.Any))(t)
+		}
+		return []byte("mine"), nil
+	}))(t)
+	f.assertValue("/app/a", "mine")
+	assert.ErrorContains(t, f.undoLast(journal.UndoOptions{}), "cannot be undone", "undo after the unsaved update")
 }

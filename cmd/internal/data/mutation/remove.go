@@ -89,7 +89,7 @@ func (r *removal) selectRoots(ctx context.Context, conn *ops.Conn, patterns []st
 
 // preparePrompt counts the znodes for the confirmation prompt and the progress bar.
 func (r *removal) preparePrompt(ctx context.Context, conn *ops.Conn) error {
-	if !r.gate.onTerminal() {
+	if !r.gate.onTerminal() && r.gate.AskIfTooLarge == nil {
 		return nil
 	}
 	r.total = len(r.roots)
@@ -111,12 +111,12 @@ func (r *removal) preparePrompt(ctx context.Context, conn *ops.Conn) error {
 	return nil
 }
 
-// readAllUndoState rebuilds the undo data for all roots. A script that deletes a single znode gets no undo data.
+// readAllUndoState rebuilds the undo data for all roots.
 func (r *removal) readAllUndoState(ctx context.Context, conn *ops.Conn) error {
 	r.nodesByRoot = make(map[string][]ops.Entry)
-	r.draft = r.gate.interactiveDraft()
+	r.gate.prepareSingleWrite(&r.change)
 	if r.alwaysConfirm || len(r.roots) > 1 {
-		r.draft = &journal.Draft{}
+		r.draft, r.scripted = &journal.Draft{}, false
 	}
 	if r.draft == nil {
 		return nil
@@ -131,6 +131,10 @@ func (r *removal) readAllUndoState(ctx context.Context, conn *ops.Conn) error {
 func (r *removal) readUndoState(ctx context.Context, conn *ops.Conn, roots ...string) error {
 	if !r.opts.Recursive {
 		found, err := r.draft.AddDeletions(ctx, conn, roots)
+		if r.toleratesReadError(ctx, err) {
+			r.draft.Fail(err)
+			return nil
+		}
 		for _, e := range found {
 			r.nodesByRoot[e.Path] = []ops.Entry{e}
 		}
@@ -173,7 +177,19 @@ func (r *removal) deleteAll(ctx context.Context, conn *ops.Conn) error {
 	case len(r.failures) > 0:
 		r.gate.saveUndo(&r.change)
 	}
+	if r.opts.Recursive {
+		r.bar.Stop()
+		r.gate.reportPartialDeletion(r.subject, r.deleted, r.failures)
+	}
 	return r.failures.OrNil()
+}
+
+// reportPartialDeletion says how many znodes were deleted if others remain. The errors alone would suggest that
+// nothing has changed.
+func (g *Gate) reportPartialDeletion(subject string, deleted int, failures ops.Failures) {
+	if deleted > 0 && slices.ContainsFunc(failures, func(e *ops.Error) bool { return !errors.Is(e, ops.ErrNoNode) }) {
+		g.Warn(fmt.Sprintf("%s %s: %s, but others remain", g.Command, subject, display.CountPhrase(deleted, "znode", "deleted")))
+	}
 }
 
 // deleteRoot deletes one root. It deletes znodes only at the versions saved in the undo journal, so that undo

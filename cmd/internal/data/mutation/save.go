@@ -50,7 +50,7 @@ func (g *Gate) saveUndo(c *change) {
 		if err == nil {
 			return
 		}
-		if !c.warnedNoUndo && (g.onTerminal() || errors.Is(err, errTooMuchContention) || isDiskFull(err)) {
+		if !c.warnedNoUndo && !c.scripted && (g.onTerminal() || g.Typed || errors.Is(err, errTooMuchContention) || isDiskFull(err)) {
 			g.Warn(g.newJournalEntry(c).Command + ": this cannot be undone: " + err.Error())
 			c.warnedNoUndo = true
 		}
@@ -84,7 +84,7 @@ func (g *Gate) writeJournalEntry(c *change) error {
 }
 
 func (g *Gate) newJournalEntry(c *change) journal.Entry {
-	e := journal.Entry{Command: strings.TrimSpace(g.Command + " " + c.subject), Ensemble: g.Ensemble.Servers}
+	e := journal.Entry{Command: strings.TrimSpace(g.Command + " " + c.subject), Ensemble: g.Ensemble.Servers, Scripted: c.scripted}
 	if c.sourceGate != nil {
 		e.Context = g.Ensemble.Context
 		e.Source = c.sourceGate.Ensemble.Servers
@@ -125,14 +125,18 @@ func (g *Gate) forgetUndeleted(c *change, d *journal.Draft, err error) {
 	g.saveUndo(c)
 }
 
-// interactiveDraft returns an empty draft to collect the undo data of a single-znode change. It returns nil,
-// which disables undo, if a script is making the change. Scripts make such changes in loops, where saving
-// would cost an fsync each and evict all other journal entries.
-func (g *Gate) interactiveDraft() *journal.Draft {
-	if !g.onTerminal() && !g.Typed {
-		return nil
+// prepareSingleWrite decides whether c, which changes one znode, is saved for undo. Without a terminal it is
+// not, because scripts make such changes in loops, where saving would cost several requests and an fsync each.
+func (g *Gate) prepareSingleWrite(c *change) {
+	c.draft, c.scripted = nil, !g.onTerminal() && !g.Typed
+	if !c.scripted || g.Attended {
+		c.draft = &journal.Draft{}
 	}
-	return &journal.Draft{}
+}
+
+// toleratesReadError reports whether c is written although reading its undo data failed with err.
+func (c *change) toleratesReadError(ctx context.Context, err error) bool {
+	return c.scripted && err != nil && ctx.Err() == nil && !errors.Is(err, ops.ErrNoServer)
 }
 
 // missingParents returns the ancestors of path that do not exist, nearest first.

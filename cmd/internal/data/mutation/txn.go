@@ -20,7 +20,10 @@ type transaction struct {
 
 	writes        []wire.MultiOp
 	createParents bool
+	savesOnly     func(*journal.State) bool // if set, it must accept the old state, or nothing is saved
 }
+
+var errNotSaved = errors.New("the old value is not saved without a terminal")
 
 // sendFunc sends the writes of a transaction.
 type sendFunc func(context.Context, *ops.Conn, []wire.MultiOp) error
@@ -87,7 +90,7 @@ func (g *Gate) saveAndSend(ctx context.Context, conn *ops.Conn, t *transaction, 
 	for attempt := 1; t.draft != nil; attempt++ {
 		pinned, err := t.readAndPin(ctx, conn)
 		switch {
-		case errors.Is(err, ops.ErrNoAuth): // the session may still have the permission to write
+		case errors.Is(err, ops.ErrNoAuth), t.toleratesReadError(ctx, err): // the session may still have the permission to write
 			t.draft.Fail(err)
 		case err != nil:
 			return err
@@ -101,7 +104,7 @@ func (g *Gate) saveAndSend(ctx context.Context, conn *ops.Conn, t *transaction, 
 		}
 		g.saveUndo(&t.change)
 		err = t.draft.Verify(ctx, conn)
-		if errors.Is(err, backup.ErrConflict) {
+		if errors.Is(err, backup.ErrConflict) || t.toleratesReadError(ctx, err) {
 			continue
 		}
 		if err == nil {
@@ -135,6 +138,10 @@ func (t *transaction) readAndPin(ctx context.Context, conn *ops.Conn) ([]wire.Mu
 	}
 	now := make(map[string]*journal.State)
 	for i, path := range paths {
+		if t.savesOnly != nil && !t.savesOnly(states[i]) {
+			t.draft.Fail(errNotSaved)
+			return nil, nil
+		}
 		now[path] = states[i]
 	}
 	pinned := slices.Clone(t.writes)

@@ -1,9 +1,11 @@
 package mutation
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/zooctl/zooctl/ops"
@@ -15,7 +17,11 @@ import (
 // If create is true, a missing znode is created together with its parents.
 func (g *Gate) Set(path string, data []byte, version int32, create bool) (stat ops.Stat, err error) {
 	t := &transaction{writes: []wire.MultiOp{ops.SetOp(path, data, version)}, createParents: create}
-	t.change = change{subject: path, setValuePath: path, draft: g.interactiveDraft()}
+	t.change = change{subject: path, setValuePath: path}
+	g.prepareSingleWrite(&t.change)
+	if t.draft == nil && isBlank(data) { // the program that produces the value may have failed
+		t.draft, t.savesOnly = &journal.Draft{}, isPublicValue
+	}
 	if g.needsConfirmation(false) {
 		err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
 			old, _, err := conn.Get(ctx, path)
@@ -51,6 +57,16 @@ func (g *Gate) Set(path string, data []byte, version int32, create bool) (stat o
 	return stat, err
 }
 
+func isBlank(data []byte) bool { return len(bytes.TrimSpace(data)) == 0 }
+
+// isPublicValue reports whether s has a value that everyone may read. A job that erases a secret must not leave
+// a copy in the journal.
+func isPublicValue(s *journal.State) bool {
+	return s != nil && !isBlank(s.Data) && slices.ContainsFunc(s.ACL, func(a wire.ACL) bool {
+		return a.Scheme == "world" && a.Perms&wire.PermRead != 0
+	})
+}
+
 // excerpt quotes the beginning of a value for a confirmation prompt.
 func excerpt(data []byte) string {
 	const maxBytes = 60
@@ -62,12 +78,14 @@ func excerpt(data []byte) string {
 
 // Update replaces the data of a znode with the result of edit. See [ops.Conn.Update].
 func (g *Gate) Update(path string, edit func([]byte) ([]byte, error)) (ops.Stat, error) {
-	return g.update(path, g.interactiveDraft(), func(data []byte, _ ops.Stat) ([]byte, error) { return edit(data) })
+	c := &change{}
+	g.prepareSingleWrite(c)
+	return g.update(path, c, func(data []byte, _ ops.Stat) ([]byte, error) { return edit(data) })
 }
 
 // Replace replaces the data of a znode that still has the czxid and version in seen.
 func (g *Gate) Replace(path string, data []byte, seen ops.Stat) (ops.Stat, error) {
-	return g.update(path, &journal.Draft{}, func(_ []byte, now ops.Stat) ([]byte, error) {
+	return g.update(path, &change{draft: &journal.Draft{}}, func(_ []byte, now ops.Stat) ([]byte, error) {
 		if now.Czxid != seen.Czxid || now.Version != seen.Version {
 			return nil, ops.ErrBadVersion
 		}
@@ -75,18 +93,26 @@ func (g *Gate) Replace(path string, data []byte, seen ops.Stat) (ops.Stat, error
 	})
 }
 
-func (g *Gate) update(path string, draft *journal.Draft, edit func([]byte, ops.Stat) ([]byte, error)) (stat ops.Stat, err error) {
-	c := &change{subject: path, draft: draft, promptDescription: fmt.Sprintf("changes %s in %s", path, g.Ensemble)}
+func (g *Gate) update(path string, c *change, edit func([]byte, ops.Stat) ([]byte, error)) (stat ops.Stat, err error) {
+	c.subject, c.promptDescription = path, fmt.Sprintf("changes %s in %s", path, g.Ensemble)
+	attempts := 0
 	c.write = func(ctx context.Context, conn *ops.Conn) (err error) {
 		stat, err = conn.Update(ctx, path, func(old []byte, seen ops.Stat) ([]byte, error) {
 			data, err := edit(old, seen)
-			if err != nil || draft == nil {
+			if err != nil || c.draft == nil {
 				return data, err
 			}
 			// If this reads a newer version than seen, the write fails and Update starts over.
 			states, err := journal.Current(ctx, conn, path)
+			// Saving makes a conflict more likely, so parallel jobs could run out of retries.
+			if attempts++; c.toleratesReadError(ctx, err) || (c.scripted && attempts > maxSaveAttempts) {
+				c.draft = nil
+				g.discardUndo(c)
+				g.saveUndo(c)
+				return data, nil
+			}
 			if err == nil && states[0] != nil {
-				draft.Add(journal.Change{Path: path, Old: states[0], New: &journal.State{Data: data, ACL: states[0].ACL}})
+				c.draft.Add(journal.Change{Path: path, Old: states[0], New: &journal.State{Data: data, ACL: states[0].ACL}})
 				g.saveUndo(c)
 			}
 			return data, err

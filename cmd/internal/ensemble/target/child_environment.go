@@ -72,10 +72,17 @@ func (r *Resolver) isPromptedIdentity(identity string) bool {
 	return !strings.Contains(strings.TrimSuffix(identity, ":"), ":") && identity != schemeKerberos && !r.isListedInAuthEnv(identity)
 }
 
+// EnvPromptDir is set for a zooctl process that was typed at the prompt of zooctl's shell. It holds the shell's
+// current znode.
+const EnvPromptDir = "ZOOCTL_PROMPT_DIR"
+
 // baseEnvironment returns this process's environment plus t's servers and safeguards (read-only, protected).
 func (r *Resolver) baseEnvironment(t *Target) environment {
 	env := environment(os.Environ())
 	env.set("ZOOCTL_SERVERS", t.String())
+	if r.PromptDir != nil {
+		env.set(EnvPromptDir, r.PromptDir())
+	}
 	for _, safeguard := range r.GuardEnvironment(t) {
 		name, value, _ := strings.Cut(safeguard, "=")
 		env.set(name, value)

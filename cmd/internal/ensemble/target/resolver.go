@@ -29,6 +29,8 @@ type Resolver struct {
 	ConnectTimeout, SessionTimeout Timeout
 	ReadOnly                       bool // --read-only
 	Confirmed                      bool // the user has confirmed this invocation's writes
+
+	PromptDir func() string // returns a child's value of [EnvPromptDir]; may be nil
 }
 
 // Timeout is the value of a timeout flag. Unless Given is true, a context's setting takes precedence.
