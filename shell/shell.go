@@ -69,6 +69,9 @@ type Shell struct {
 	// ProbePath is like IsMissingPath, but it is called just before each command runs, so an earlier command of
 	// the line can create the path. An error is passed to Fail and stops the line. ProbePath may be nil.
 	ProbePath func(ctx context.Context, words []string, word string) (missing bool, err error)
+	// Check is called for each command before any part of the line runs. systemCommand is the text that the
+	// system shell would run, if any, and words is empty after "!". An error rejects the line. Check may be nil.
+	Check func(words []string, systemCommand string) error
 	// OnLine is called with each line before it runs. It may be nil.
 	OnLine func(line string)
 
@@ -164,6 +167,11 @@ func (s *Shell) parseAndCheck(line string) ([]command, int) {
 		startsCommand = nil
 	}
 	commands, err := parseWith(line, startsCommand)
+	if forSh := s.checkShSyntax(line); forSh != nil {
+		if other, ok := errors.AsType[*SyntaxError](err); !ok || forSh.Column <= other.Column { // report the first mistake
+			err = forSh
+		}
+	}
 	if err == nil {
 		err = s.checkSupported(commands)
 	}
@@ -213,7 +221,8 @@ func (s *Shell) runAll(ctx context.Context, line string, commands []command) (st
 	return status
 }
 
-// checkSupported returns an error, before anything runs, if a command needs a function that is nil.
+// checkSupported returns an error, before anything runs, if a command needs a function that is nil, or if Check
+// rejects it.
 func (s *Shell) checkSupported(commands []command) error {
 	for _, c := range commands {
 		switch {
@@ -221,6 +230,10 @@ func (s *Shell) checkSupported(commands []command) error {
 			return &SyntaxError{Column: 1, Reason: "background commands are not supported here"}
 		case c.systemCommand != "" && s.System == nil, (c.systemCommand != "" || c.hereDoc != nil) && len(c.words) > 0 && s.Redirect == nil:
 			return &SyntaxError{Column: 1, Reason: "redirection is not supported here"}
+		case s.Check != nil:
+			if err := s.Check(c.words, c.systemCommand); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

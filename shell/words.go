@@ -77,7 +77,7 @@ func Quote(words []string) string {
 
 // quote returns w unchanged if the shell reads it as a single literal word, and in single quotes otherwise.
 func quote(w string) string {
-	if w != "" && !strings.ContainsAny(w, " \t\n\r'\"\\") && w[0] != '#' && w[0] != '!' && w != "$?" && !strings.HasPrefix(w, "<<") && !strings.HasSuffix(w, ";") && !operators[w] && redirection(w) == "" && !streamRedirectPattern().MatchString(w) {
+	if w != "" && !strings.ContainsAny(w, " \t\n\r'\"\\") && w[0] != '#' && w[0] != '!' && w != "$?" && !strings.HasPrefix(w, "<<") && !strings.HasSuffix(w, ";") && !operators[w] && redirection(w) == "" && !streamRedirectPattern().MatchString(w) && openSubstitution(w) == "" {
 		return w
 	}
 	return singleQuoted(w)

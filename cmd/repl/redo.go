@@ -81,6 +81,7 @@ func (h *redoHistory) redo(cmd *cobra.Command, a *cli.App, n int) error {
 	h.running = append(h.running, n)
 	defer func() { h.running = h.running[:len(h.running)-1] }()
 	s := newCommandShell(cmd.Context(), a) // inherits this command's streams
+	a.Shell.RunningLine += "\n" + line
 	s.Start = h.mainShell.Start
 	return cli.Exit(s.Eval(cmd.Context(), line))
 }

@@ -51,6 +51,9 @@ You can pipe output back into a zooctl command, as in: get /a | sed s/x/y/ | set
 around operators, because znode names can contain the same characters. Pasted text runs only after
 you press Enter.
 
+The shell has no loops and no $(…). For those, start the line with !, and write zooctl before each
+zooctl command. Write zooctl after xargs too, and use absolute paths.
+
 A script on stdin stops at the first line that fails, and returns its exit code. After ; or a
 newline in -c, the next command runs even after a failure, so use && if it depends on success. No
 further command runs after a termination signal. With a script on stdin, the shell prints a newline
@@ -100,7 +103,10 @@ func runShell(ctx context.Context, a *cli.App, history string) int {
 func newTopLevelShell(ctx context.Context, a *cli.App) *shell.Shell {
 	s := newCommandShell(ctx, a)
 	earlier := &redoHistory{mainShell: s}
-	s.OnLine = earlier.add
+	s.OnLine = func(line string) {
+		earlier.add(line)
+		a.Shell.RunningLine = line
+	}
 	async := a.Nested(a.Streams())
 	if a.Terminal {
 		async.Err = s.Beside()
@@ -136,6 +142,7 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 			a.Shell.Watches.AwaitLast = nil
 		}
 	}
+	var writer pipeWriter
 	redirect := func(ctx context.Context, words []string, in io.Reader, out io.Writer) int {
 		nextCommand()
 		ctx = input.WithRedirected(ctx, in != nil)
@@ -155,6 +162,8 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 		}
 		this.Out, this.Terminal, this.CanPrompt = out, false, false // do not prompt, because the program reading the pipe may be using the terminal
 		defer func() { line.Shell.MidLine = false }()               // the output was redirected
+		ctx, done := writer.start(ctx)
+		defer done()
 		return runWithAliases(ctx, line.Nested(this), words)
 	}
 	// The whole command tree is too slow to build on every key press, and most scripts never need it.
@@ -179,7 +188,7 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 					in = line.In
 				}
 			}
-			return runSystem(ctx, line.Nested(line.Streams()), text, in)
+			return runSystem(ctx, line.Nested(line.Streams()), text, in, &writer)
 		},
 		FindCommand: func(words []string) ([]int, bool) { return findCommand(root(), a.Shell.Aliases, words) },
 		IsMissingPath: func(words []string, word string) bool {
@@ -190,6 +199,12 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 				return false, nil
 			}
 			return cli.DeletesMissingPath(ctx, line, expandAlias(line, words), word)
+		},
+		Check: func(words []string, systemCommand string) error {
+			if !atPrompt() {
+				return nil
+			}
+			return checkLocalRemoval(expandAlias(line, words), systemCommand)
 		},
 		Complete: func(ctx context.Context, words []string) []shell.Suggestion {
 			return complete(ctx, line, root(), words)
@@ -231,7 +246,7 @@ func readsInput(cmd *cobra.Command) bool {
 
 // runSystem runs text with the system shell, passing the current ensemble in the environment. The command
 // owns the terminal while it runs, and its processes are cleaned up when it exits.
-func runSystem(ctx context.Context, a *cli.App, text string, in io.Reader) int {
+func runSystem(ctx context.Context, a *cli.App, text string, in io.Reader, writer *pipeWriter) int {
 	var env []string
 	if t, err := a.Target(ctx); err == nil { // the command may not need an ensemble
 		env = a.ShellEnvironment(t)
@@ -240,6 +255,7 @@ func runSystem(ctx context.Context, a *cli.App, text string, in io.Reader) int {
 	}
 	run := cli.Child(a, shellquote.ShellCommand(text), env)
 	run.Stdin = in
+	writer.interruptWith(&run, a.Shell)
 	run.SurvivorsHint = "" // a system command takes no zooctl flags
 	o, err := runner.Run(ctx, run, nil)
 	return a.Report(ctx, a.ChildResult(ctx, nil, "", o, err))

@@ -108,6 +108,9 @@ const timeoutExitCode = 124
 func (r *run) recordKeySignal(s syscall.Signal) {
 	if r.tty.isGivenToJob() && !r.forwarded[s] {
 		r.keyboardSignal = s
+		if r.OnKeySignal != nil {
+			r.OnKeySignal(s)
+		}
 	}
 }
 

@@ -52,7 +52,6 @@ var hintsByWord = map[string]hints.Hint{
 	"semaphore ls -f": followRecipe,
 	"queue ls -f":     followRecipe,
 	"pool ls -f":      followPool,
-	"queue wait":      awaitEmptyQueue,
 	"get -r":          readTree,
 	"get -R":          readTree,
 	"get --recursive": readTree,
@@ -115,7 +114,7 @@ func Hint(word string, inShell bool) string {
 		return hint.With()
 	}
 	if inShell && slices.Contains([]string{"for", "while", "until", "do", "done", "if", "then", "else", "fi"}, word) {
-		return "this shell has no loops or conditionals; start the line with ! to run it in the system shell"
+		return "this shell has no loops or conditionals; start the line with ! to run it in the system shell, and write zooctl before each zooctl command"
 	}
 	if hint, ok := hintsByWord[word]; ok {
 		return hint.With()

@@ -1,0 +1,59 @@
+package repl
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/shell"
+)
+
+const chooseRemoval hints.Hint = "{name} would change local files that are named like the znodes; write {znodes} for znodes, or {files} for local files"
+
+const removal = `(?:sudo\s+)?(rm|rmdir|mv)`
+
+// These patterns recognize common slips. They are not a parser for sh.
+var (
+	// listing matches a command that prints znode names, up to the point where it passes them on.
+	listing = lazyregexp.New(`\bzooctl(?:\s+(?:time|-\S+(?:\s+\S+)?))*?\s+(?:ls2?|list|find|grep|tree|du)\b[^;&>]*?(?:[|)\x60]|\s(?:--|-exec)\s)`)
+	// removalAfter matches a removal that xargs runs, or whose first operand has a variable or a placeholder.
+	removalAfter = lazyregexp.New(`\b(?:xargs|parallel)(?:\s+(?:-[dEIjJLnPs]\s+\S+|-\S+|\d+))*\s+` + removal + `(?:[\s'";|]|$)` +
+		`|(?:^|[;&(]|\b(?:do|then|else)\s|sh\s+-\w*c\s+['"]?)\s*` + removal + `(?:\s+-\S+)*\s+\S*(?:[$%]|\{\})`)
+	// removalBefore matches a removal up to the start of a command substitution.
+	removalBefore = lazyregexp.New(`(?:^|[;&(])\s*` + removal + `(?:\s+-\S+)*\s+"?(?:\$\(|\x60)\s*$`)
+)
+
+// checkLocalRemoval rejects a command that passes znode names to the system's rm, rmdir or mv, as in
+// "ls | xargs rm". At the prompt these names usually mean zooctl's commands, and undo cannot restore a file.
+func checkLocalRemoval(words []string, systemCommand string) error {
+	text := asShText(words) + systemCommand
+	for _, at := range listing().FindAllStringIndex(text, -1) {
+		m := removalAfter().FindStringSubmatch(text[at[1]:])
+		if m == nil {
+			m = removalBefore().FindStringSubmatch(text[:at[0]])
+		}
+		if m != nil {
+			name := cmp.Or(m[1:]...)
+			own := "zooctl " + strings.TrimSuffix(name, "dir")
+			return &shell.SyntaxError{Reason: chooseRemoval.With(name, own, "/bin/"+name)}
+		}
+	}
+	return nil
+}
+
+// asShText returns the start of an sh pipeline that runs words with zooctl. It omits the values and patterns that
+// could be mistaken for sh syntax.
+func asShText(words []string) string {
+	if len(words) == 0 {
+		return ""
+	}
+	kept, inChild := []string{"zooctl"}, false
+	for _, word := range words {
+		inChild = inChild || word == "--" || word == "-exec"
+		if inChild || !strings.ContainsAny(word, " \t\n|;&>)`") {
+			kept = append(kept, word)
+		}
+	}
+	return strings.Join(kept, " ") + " | "
+}

@@ -1,0 +1,39 @@
+package repl
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestOnlyZnodeNamesAreKeptFromLocalRemoval(t *testing.T) {
+	for _, c := range []struct {
+		words, system string // words are separated by commas
+		rejected      bool
+	}{
+		{"ls", "grep x | xargs rm -r", true},
+		{"zooctl,-z,h:1,ls,/a", "xargs -n 1 -I NAME mv NAME old", true},
+		{"grep,-l,a|b,/", "xargs -0 sudo rmdir", true},
+		{"ls", `sh -c 'while read n; do rm -r "$n"; done'`, true},
+		{"find,/a,-exec,rm,-r,{},;", "", true},
+		{"find,/a,--,sh,-c,rm $ZOOCTL_PATH", "", true},
+		{"", "zooctl ls /a | xargs rm", true},
+		{"", "rm -r $(zooctl ls /a)", true},
+		{"", "for n in $(zooctl ls /a); do rm -r /a/$n; done", true},
+		{"ls", "xargs -t zooctl rm", false},
+		{"ls", "xargs /bin/rm", false},
+		{"ls", "xargs echo rm", false},
+		{"ls", "grep rm", false},
+		{"get,/files", "xargs rm", false},
+		{"set,/job,zooctl ls | xargs rm", "", false},
+		{"find,/a,--,zooctl,rm,{}", "", false},
+		{"lock,run,/l,--,rm,file", "", false},
+		{"", "ls | xargs rm", false},
+		{"", "zooctl rm $(zooctl find /a)", false},
+		{"", "zooctl ls / > $tmp; mv $tmp names", false},
+	} {
+		err := checkLocalRemoval(strings.FieldsFunc(c.words, func(r rune) bool { return r == ',' }), c.system)
+		assert.Equal(t, c.rejected, err != nil, "whether %q with the system command %q is rejected; error: %v", c.words, c.system, err)
+	}
+}

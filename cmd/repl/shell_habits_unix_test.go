@@ -1,0 +1,125 @@
+//go:build linux || darwin
+
+package repl_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/completion"
+	"github.com/zooctl/zooctl/internal/testutil/hinttest"
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/shell/ptytest"
+)
+
+// promptIn starts a shell without the line editor in the directory dir. The result runs a line at its prompt, and
+// returns the output.
+func promptIn(t *testing.T, servers, dir string) func(line string) string {
+	t.Helper()
+	cmd := shellCommand(t, servers)
+	cmd.Dir, cmd.Env = dir, append(cmd.Env, "TERM=dumb", "NO_COLOR=1", "VISUAL=sh ./script")
+	w := ptytest.StartSized(t, cmd, 24, 400)
+	w.Expect("/> ")
+	return func(line string) string {
+		t.Helper()
+		w.Send(line + "\r")
+		w.Expect(line + "\r\n")
+		w.Until("the prompt after "+line, func() bool { return strings.HasSuffix(w.Seen(), "> ") })
+		return strings.NewReplacer(" \r\n", " ", "\r", "").Replace(w.Seen())
+	}
+}
+
+func TestNestedZooctlRejectsRelativeWritesAfterCd(t *testing.T) {
+	t.Parallel()
+	servers, dir := clustertest.Start(t, 1), t.TempDir()
+	conn := clustertest.Dial(t, servers)
+	cmdtest.Create(t, conn, "/cfg", "/app/cfg", "/j")
+	cmdtest.WriteFile(t, filepath.Join(dir, "script"), "zooctl set cfg scripted\n")
+	run := promptIn(t, servers, dir)
+	run("cd /app")
+	for _, line := range []string{
+		"ls | xargs zooctl rm -r", "!zooctl set cfg new", "watch /j --initial --count 1 -- zooctl set cfg new",
+		"lock run /l -- zooctl set cfg new", "find /j -- zooctl rm cfg", `find /j -exec zooctl set cfg {} \;`,
+		"update /j -- zooctl set cfg new", "zooctl edit /j", "!echo rm cfg | zooctl txn", "!zooctl mv cfg /moved",
+	} {
+		assert.Contains(t, run(line), "is ambiguous: type /app/cfg", "output of %s", line)
+	}
+	assert.Contains(t, run("!zooctl find --name cfg --delete"), "is ambiguous: type /app", "output of find without a path")
+	assert.Zero(t, must.Get(conn.Stat(t.Context(), "/cfg"))(t).Version, "version of /cfg")
+
+	path := hinttest.Values(t, "argument.typeAbsolute", run("!zooctl set cfg new"))["absolute"]
+	assert.Contains(t, run("!zooctl set "+path+" followed && zooctl get /app/cfg"), "followed", "value after following the hint")
+	for _, line := range []string{
+		"!sh script", "!zooctl get cfg", "!zooctl lock run l -- true", "!zooctl shell -c 'set cfg x'", "cd /; !zooctl set cfg x",
+	} {
+		assert.NotContains(t, run(line), "zooctl: ", "output of %s", line)
+	}
+}
+
+func TestErrorsForBashHabitsShowAWorkingForm(t *testing.T) {
+	t.Parallel()
+	servers, dir := clustertest.Start(t, 1), t.TempDir()
+	cmdtest.Create(t, clustertest.Dial(t, servers), "/app/a", "/app/b", "/app/old1", "/config")
+	file := filepath.Join(dir, "config")
+	cmdtest.WriteFile(t, file, "local")
+	run := promptIn(t, servers, dir)
+	for _, line := range []string{"rm -r $(ls /app | grep old)", "for n in a; do ls; rm /app/a; done"} {
+		example := hinttest.Values(t, "shell.useSystemShell", run(line))["example"]
+		assert.Contains(t, run(example+" && echo worked"), "worked", "output of %s", example)
+	}
+	assert.Contains(t, run("set /config <config"), "--file config reads the file", "output for <FILE")
+	assert.Contains(t, run("set /config <xml/>; get /config"), "<xml/>", "value that names no file")
+
+	const pipeline = "ls | grep config | xargs "
+	forms := hinttest.Values(t, "repl.chooseRemoval", run(pipeline+"rm"))
+	assert.Contains(t, run(pipeline+forms["znodes"]+" && get /config"), "no such znode", "output after deleting the znode")
+	assert.FileExists(t, file)
+	run("undo; " + pipeline + forms["files"])
+	assert.NoFileExists(t, file)
+}
+
+func TestCtrlCStopsCommandWhoseReaderSurvives(t *testing.T) {
+	t.Parallel()
+	w := plainShell(t, clustertest.Start(t, 1))
+	for _, setup := range []string{"true", "stty echo </dev/tty"} { // stty takes the terminal, as less does
+		w.Send(`watch / --initial | sh -c 'trap "" INT; ` + setup + `; cat; echo the reader $((1+1))'` + "\r")
+		w.Expect("created")
+		w.Send("\x03")
+		w.Expect("the reader 2")
+		w.Expect("/> ")
+	}
+}
+
+func TestEnterOnMenuEntryAddsSlashOrSpace(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	cmdtest.Create(t, clustertest.Dial(t, servers), "/app/leaf", "/app/web/a", "/app/web2")
+	w := shellOn(t, servers)
+	w.Send("create /app/" + down + down + "\rapi\r")
+	w.Shows("\n/app/web/api\n")
+	w.Send("set /app/" + down + "\ron")
+	w.Shows("> set /app/leaf on")
+	w.Send("\x15get /app/" + down + down + "\r/x")
+	w.Shows("> get /app/web/x")
+}
+
+func TestTabDoesNotWaitDuringAKnownOutage(t *testing.T) {
+	t.Parallel()
+	cluster := clustertest.New(t, clustertest.Size(1))
+	w := shellOn(t, cluster.Servers())
+	w.Send("ls /\r")
+	w.Shows("zookeeper/\n")
+	cluster.Kill("all")
+	w.Shows("(not connected)")
+	began := time.Now()
+	w.Send("get /zookeeper/\txyz")
+	w.Shows("get /zookeeper/xyz")
+	assert.Less(t, time.Since(began), completion.Timeout, "Tab must not wait for the completion timeout")
+	w.Shows("cannot complete the word")
+}
