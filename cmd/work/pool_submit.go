@@ -59,8 +59,9 @@ A task may depend on tasks on earlier or later lines, but dependency cycles are 
 --json accepts up to 500000 tasks and 128 MiB at a time.
 
 If a task is dead (permanently failed), the tasks that depend on it are also marked dead. --again
-retries the specified dead tasks, or all dead tasks by default. It also retries tasks that are dead
-only because they depend on a retried task.
+retries the dead tasks that you name as arguments or with --id, or all dead tasks by default. It
+also retries tasks that are dead only because they depend on a retried task. A retried task keeps
+its priority, tags, dependencies and attempt limit.
 
 If a server fails, zooctl checks whether the tasks were stored, and exits with code 74 (outcome
 unknown) if it cannot tell. Pools are designed for thousands of small tasks. zooctl prints a warning
@@ -120,10 +121,10 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	if err := s.Check(); err != nil { // the embedded Task holds the flag values
 		return nil, cli.UsageErrorf(cmd, "%v", err)
 	}
-	if cmd.Flags().Changed("id") && s.ID == "" && !s.ifMissing {
+	if cmd.Flags().Changed("id") && s.ID == "" && !s.ifMissing && !s.retryDead {
 		a.ErrorNotice("--id is empty, so this task is not deduplicated; check the variable, or leave --id out")
 	}
-	if cmd.Flags().Changed("after") && len(s.After) == 0 {
+	if cmd.Flags().Changed("after") && len(s.After) == 0 && !s.retryDead {
 		a.ErrorNotice("--after is empty, so the task has no dependencies; check the variable, or leave --after out")
 	}
 	s.submitter.OnMessage = a.Notice
@@ -141,7 +142,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	case inputModes > 1:
 		return nil, cli.UsageErrorf(cmd, "specify only one of --lines, -0, --json, --again and --file")
 	case s.retryDead:
-		return s.yieldNames(pool.Revive(ctx, conn, path, args)), nil
+		return s.yieldNames(pool.Revive(ctx, conn, path, s.tasksToRetry(a, cmd, args))), nil
 	case len(args) > 1 || ((s.stdinItems.enabled() || s.json) && len(args) > 0 && args[0] != "-"):
 		return nil, cli.UsageErrorf(cmd, "too many arguments: expected one task, or tasks from stdin")
 	case s.json:
@@ -167,6 +168,22 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	}
 	s.Payload = data
 	return s.yieldNames(add([]pool.Task{s.Task})), nil
+}
+
+// tasksToRetry returns the task names for --again, and warns of the flags that have no effect.
+func (s *submission) tasksToRetry(a *cli.App, cmd *cobra.Command, args []string) []string {
+	for _, flag := range []string{"priority", "tags", "after", "tries", "file"} {
+		if cmd.Flags().Changed(flag) {
+			a.ErrorWarning("--" + flag + " has no effect with --again, which retries a task unchanged; submit a new task to change it")
+		}
+	}
+	if s.ID != "" {
+		return append(slices.Clone(args), s.ID)
+	}
+	if cmd.Flags().Changed("id") {
+		a.ErrorWarning("--id is empty, so it does not limit which tasks are retried; check the variable, or leave --id out")
+	}
+	return args
 }
 
 // submitMissing submits the tasks that are not in the pool yet. On success it returns the IDs of all tasks,
