@@ -25,6 +25,14 @@ groups:
         annotations:
           summary: "A job at {{ $labels.path }} is stuck, failed or overdue, or cannot be checked."
 
+      # Dead items do not affect zooctl_status. The alert lasts until you retry or remove them.
+      - alert: ZooctlDeadItems
+        expr: zooctl_recipe_dead > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The queue or pool {{ $labels.path }} has {{ $value }} dead items."
+
       # An election without candidates may have no series at all.
       - alert: ZooctlNoLeader
         expr: absent(zooctl_recipe_holders{path="/leaders/billing"} > 0)

@@ -6,6 +6,7 @@ tests:
       - {series: 'zooctl_ensemble_health{ensemble="prod"}', values: 0x12 1 1 2}
       - {series: 'zooctl_status{path="/locks/report.done"}', values: 0x14 3}
       - {series: 'zooctl_recipe_holders{path="/leaders/billing"}', values: 1x14 0}
+      - {series: 'zooctl_recipe_dead{path="/jobs"}', values: 2x7 0x7}
       - {series: 'node_textfile_mtime_seconds{file="/metrics/zooctl-prod.prom"}', values: 0+60x15}
       - {series: 'node_textfile_mtime_seconds{file="/metrics/apt.prom"}', values: 0x15}
     promql_expr_test:
@@ -19,6 +20,7 @@ tests:
       - {series: 'zooctl_ensemble_health{ensemble="prod"}', values: 2x15}
       - {series: 'zooctl_ensemble_health{ensemble="changing"}', values: 1x7 3x7}
       - {series: 'zooctl_status{path="/locks/report.done"}', values: 1x15}
+      - {series: 'zooctl_recipe_dead{path="/jobs"}', values: 28x15}
       - {series: 'zooctl_recipe_holders{path="/leaders/billing"}', values: 0x15}
       - {series: 'node_textfile_mtime_seconds{file="/metrics/zooctl-prod.prom"}', values: 0x15}
     promql_expr_test:
@@ -29,6 +31,7 @@ tests:
           - {labels: '{alertname="ZooKeeperNotHealthy", ensemble="prod"}', value: 1}
           - {labels: '{alertname="ZooKeeperNotHealthy", ensemble="changing"}', value: 1}
           - {labels: '{alertname="ZooctlJobNotHealthy", path="/locks/report.done"}', value: 1}
+          - {labels: '{alertname="ZooctlDeadItems", path="/jobs"}', value: 1}
           - {labels: '{alertname="ZooctlNoLeader"}', value: 1}
           - {labels: '{alertname="ZooctlCheckStale"}', value: 1}
 
