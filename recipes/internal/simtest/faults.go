@@ -142,10 +142,11 @@ func (w *World) AllowOnly(ctx context.Context, root string, names ...string) {
 
 // AwaitQuiet blocks until no client has a reply or a write in flight, so that none is between a read and a
 // write that depends on it. Call it before deleting and recreating a znode. Clients cannot detect a
-// replacement within that round trip, because a transaction cannot compare a czxid.
+// replacement within that round trip, because a transaction cannot compare a czxid. AwaitQuiet also
+// outlasts stalls, which would hold back the watch event that reports the deletion.
 func (w *World) AwaitQuiet(ctx context.Context) {
 	busy := func(p *Process) bool {
-		return slices.ContainsFunc(p.link.allConnections(), func(c *connection) bool {
+		return time.Since(p.link.stallEnd()) < 50*maxLatency || slices.ContainsFunc(p.link.allConnections(), func(c *connection) bool {
 			return c.requests.hasPacketAffectingWrite() || c.replies.hasPacketAffectingWrite()
 		})
 	}

@@ -163,6 +163,8 @@ func TestQueueLosesNoItemAfterAPurge(t *testing.T) {
 		w.AwaitQuiet(ctx)
 		w.Logf("the operator deletes the entries, and pushes new ones")
 		removeTree(ctx, w, "/q/entries")
+		await.Sleep(ctx, 5*time.Millisecond) // a write or a stall can still begin while the watch events travel
+		w.AwaitQuiet(ctx)
 		w.Must(l.push(ctx, w.Operator, queue.PushOptions{}, "new0", "new1"))
 		l.awaitDelivery()
 	})
