@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/zooctl/zooctl/recipes/internal/job"
 )
 
 // backlog holds the tasks that the dispatcher has not assigned yet. It indexes them by the reason for their
@@ -23,11 +25,11 @@ type backlog struct {
 // taskClass groups tasks that are eligible for the same set of workers.
 type taskClass struct {
 	tags, failedOn string // descriptor.Tags and descriptor.FailedOn, joined so that the struct can be a map key
-	lastAttempt    bool   // the task has only one attempt left
+	tries          job.Tries
 }
 
 func classOf(o descriptor) taskClass {
-	return taskClass{strings.Join(o.Tags, "\x00"), strings.Join(o.FailedOn, "\x00"), o.Failed+1 >= o.Tries}
+	return taskClass{strings.Join(o.Tags, "\x00"), strings.Join(o.FailedOn, "\x00"), o.tries()}
 }
 
 func newBacklog() *backlog {

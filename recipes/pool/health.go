@@ -20,6 +20,20 @@ func (d *descriptor) recordFailure(worker, why string) {
 	d.Failed, d.Why, d.FailedOn = d.Failed+1, why, append(others[max(len(others)+1-maxFailedOn, 0):], name)
 }
 
+func (d *descriptor) tries() job.Tries { return job.Tries{Failed: d.Failed, Limit: d.Tries} }
+
+// retryDelay returns the pause before the task's next run. A descriptor does not record whether the last run
+// failed or was postponed, so the longer pause applies.
+func (d *descriptor) retryDelay() (pause time.Duration) {
+	if d.Later > 0 {
+		pause = job.PostponedTaskBackoff.DelayAfter(d.Failed + d.Later)
+	}
+	if d.Failed > 0 {
+		pause = max(pause, job.FailedTaskBackoff.DelayAfter(d.Failed))
+	}
+	return pause
+}
+
 // failureRank returns -1 if the task has not failed on s. Otherwise, the more recent the failure, the higher
 // the rank.
 func (s *workerState) failureRank(o descriptor) int {
@@ -30,32 +44,37 @@ func (s *workerState) failureRank(o descriptor) int {
 // current load. The worker must have the task's tags. Workers on which the task has not failed are preferred,
 // followed by the one on which it failed longest ago.
 //
-// A worker is called failing if tasks that failed on it have succeeded elsewhere; see [job.Health]. As long
-// as a healthy worker could run the task, the task neither waits for a failing worker nor spends its last
-// attempt on one.
+// The worker's [job.Standing] decides the exceptions to this rotation.
 func (v *view) eligibleFor(o descriptor) func(*workerState) bool {
-	const none = math.MaxInt
-	healthy, failing := none, none // the lowest failureRank among the healthy and among the failing workers
+	var fleet job.Fleet
+	lowestRank := [len(fleet)]int{math.MaxInt, math.MaxInt, math.MaxInt} // by standing
 	for _, m := range v.workers {
-		switch {
-		case !m.takesTasks() || !m.hasTags(o):
-		case m.profile.Failing:
-			failing = min(failing, m.failureRank(o))
-		default:
-			healthy = min(healthy, m.failureRank(o))
+		if s := m.profile.standing(); m.takesTasks() && m.hasTags(o) {
+			fleet[s]++
+			lowestRank[s] = min(lowestRank[s], m.failureRank(o))
 		}
+	}
+	tries, turn := o.tries(), lowestRank[job.Trusted]
+	switch {
+	case fleet.Healthy() == 0:
+		turn = lowestRank[job.Failing]
+	case !job.Suspect.MustDecline(tries, fleet):
+		turn = min(turn, lowestRank[job.Suspect])
 	}
 	return func(m *workerState) bool {
-		switch {
-		case !m.hasTags(o):
-			return false
-		case healthy == none:
-			return m.failureRank(o) <= failing
-		case m.profile.Failing && o.Failed+1 >= o.Tries:
-			return false
-		}
-		return m.failureRank(o) <= healthy
+		s := m.profile.standing()
+		return m.hasTags(o) && !s.MustDecline(tries, fleet) && (m.failureRank(o) <= turn || s.MayRunOutOfTurn(tries, fleet))
 	}
+}
+
+func (p *workerProfile) standing() job.Standing {
+	switch {
+	case p.Failing:
+		return job.Failing
+	case p.Suspect:
+		return job.Suspect
+	}
+	return job.Trusted
 }
 
 // startBackoff delays the next assignment to a failing worker, with exponential backoff.
@@ -84,12 +103,7 @@ func (w *worker) finalStates(ctx context.Context, ids []string) (map[string]job.
 	return finalStates, err
 }
 
-// publishHealth stores this worker's health in its znode, which the dispatcher watches, and notifies the
-// user.
-func (w *worker) publishHealth(ctx context.Context, failing bool) error {
-	if err := w.updateProfile(ctx, w.name, func(p *workerProfile) { p.Failing = failing }); err != nil {
-		return err
-	}
-	w.notify("%s", job.HealthMessage(failing))
-	return nil
+// publishStanding stores this worker's standing in its znode, which the dispatcher watches.
+func (w *worker) publishStanding(ctx context.Context, s job.Standing) error {
+	return w.updateProfile(ctx, w.name, func(p *workerProfile) { p.Suspect, p.Failing = s == job.Suspect, s == job.Failing })
 }

@@ -240,6 +240,7 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 		o.recordFailure(w.name, cmp.Or(e.Why, fmt.Sprintf("exit code %d", e.Code)))
 	}
 	if verdict == job.BadInput || o.Failed >= o.Tries {
+		w.health.Forget(j.Task)
 		last.setResult(end, e.Output, func(end resultHeader, output []byte) []wire.MultiOp {
 			return w.markDeadOps(&taskEntry{id: j.Task, worker: w.name, desc: *o}, end, j.Payload, output)
 		})

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes/internal/job"
 )
 
 // view is the dispatcher's cached copy of the pool's state. It has no mutex: it belongs to the dispatcher's
@@ -344,16 +343,13 @@ func (v *view) updateBacklog(ctx context.Context, names []string) error {
 		return err
 	}
 	for _, e := range list {
-		if n := e.desc.Failed + e.desc.Later; n > 0 {
-			e.readyAt = time.Now().Add(retryBackoff.DelayAfter(n))
+		if pause := e.desc.retryDelay(); pause > 0 {
+			e.readyAt = time.Now().Add(pause)
 		}
 		v.backlog.byID[e.id] = e
 	}
 	return nil
 }
-
-// retryBackoff is the delay before retrying a failed or postponed task.
-var retryBackoff = job.Backoff{First: 200 * time.Millisecond, Longest: time.Minute}
 
 // maxIdleWait is the time after which an idle dispatcher looks for changes that no event has reported.
 const maxIdleWait = time.Minute

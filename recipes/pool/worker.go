@@ -93,6 +93,7 @@ type workerProfile struct {
 	Tags    []string `json:"tags,omitempty"`
 	Drain   bool     `json:"drain,omitempty"`   // the worker takes no new tasks
 	Failing bool     `json:"failing,omitempty"` // tasks that failed here succeeded elsewhere, so the dispatcher throttles this worker
+	Suspect bool     `json:"suspect,omitempty"` // several tasks in a row have failed here; see job.Suspect
 }
 
 // worker holds the state of one membership in the pool.
@@ -166,7 +167,7 @@ func (w *worker) run(ctx context.Context) error {
 		w.assignments.close()
 	})
 	helpers.Go(func() { w.watchLocalDrain(work, active.Done()) })
-	helpers.Go(func() { w.health.Monitor(work, w.finalStates, w.publishHealth) })
+	helpers.Go(func() { w.health.Monitor(work, w.finalStates, w.publishStanding, w.notify) })
 	if opts.UntilEmpty {
 		helpers.Go(func() { beginDrain(w.awaitEmpty(work)) })
 	}

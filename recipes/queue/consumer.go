@@ -38,8 +38,8 @@ type Consumer struct {
 	collisions  int       // number of consecutive collisions
 
 	// entriesToSkip, if set, returns the names of the entries that this consumer should leave to other
-	// consumers for now.
-	entriesToSkip func(context.Context, []entry) (map[string]bool, error)
+	// consumers for now, and the minimum time until it should be asked again.
+	entriesToSkip func(context.Context, []entry) (map[string]bool, time.Duration, error)
 	recheckDelay  time.Duration // delay before rereading the list; 0 if no entries were skipped
 
 	aclPrefetched bool // the ACL for the first claim has been prefetched
@@ -161,10 +161,10 @@ func (c *Consumer) refreshAndFilter(ctx context.Context) error {
 	if err := c.refresh(ctx); err != nil || c.entriesToSkip == nil {
 		return err
 	}
-	skipped, err := c.entriesToSkip(ctx, c.candidates)
+	skipped, recheck, err := c.entriesToSkip(ctx, c.candidates)
 	if len(skipped) > 0 {
 		c.candidates = slices.DeleteFunc(c.candidates, func(e entry) bool { return skipped[e.name] })
-		c.recheckDelay = minRecheckDelay + 9*time.Since(began)
+		c.recheckDelay = max(minRecheckDelay, recheck) + 9*time.Since(began)
 	}
 	return err
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
@@ -16,8 +17,8 @@ import (
 // failure for every item of a full queue.
 const maxFailures = 20_000
 
-// failureLog records the items that have failed on this worker, keyed by znode name. It is safe for
-// concurrent use.
+// failureLog records the items that have failed on this worker or that it has declined, keyed by znode name.
+// It is safe for concurrent use.
 type failureLog struct {
 	mu    sync.Mutex
 	items map[string]failure
@@ -26,15 +27,16 @@ type failureLog struct {
 type failure struct {
 	czxid      int64 // the item's czxid
 	claimCount int   // the item's claim count when it failed
+	declined   bool  // the worker gave up its turn without running the item
 }
 
-func (f *failureLog) add(i *Item) {
+func (f *failureLog) add(i *Item, declined bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.items == nil || len(f.items) == maxFailures {
 		f.items = make(map[string]failure)
 	}
-	f.items[i.Name] = failure{i.czxid, i.Runs}
+	f.items[i.Name] = failure{i.czxid, i.Runs, declined}
 }
 
 func (f *failureLog) get(name string) (failure, bool) {
@@ -44,41 +46,56 @@ func (f *failureLog) get(name string) (failure, bool) {
 	return last, ok
 }
 
-// entriesToSkip returns the entries that this worker should leave to other workers for now. If an item has
-// failed here and there are n other healthy workers, this worker skips the item until it has been claimed n
-// more times. Retries therefore rotate among the workers.
-func (w *worker) entriesToSkip(ctx context.Context, list []entry) (map[string]bool, error) {
+// A broken worker can fail thousands of items before it is known to be failing. No peer waits for its turn from
+// then on, so it polls only the first few of those items, and less often.
+const (
+	failingRecheckItems = 4
+	failingRecheckDelay = 3 * time.Second
+)
+
+// entriesToSkip returns the entries that this worker should leave to other workers for now, and the minimum time
+// until it should check again. If an item has failed here and there are n other healthy workers, this worker skips
+// the item until it has been claimed n more times. Retries therefore rotate among the workers.
+func (w *worker) entriesToSkip(ctx context.Context, list []entry) (skipped map[string]bool, recheck time.Duration, err error) {
 	var paths []string
+	skipped = make(map[string]bool)
 	for _, e := range list {
 		if _, failed := w.failures.get(e.name); failed {
-			paths = append(paths, w.q.entryPath(e.name))
+			paths, skipped[e.name] = append(paths, w.q.entryPath(e.name)), true
 		}
 	}
 	if len(paths) == 0 {
-		return nil, nil
+		return nil, 0, nil
 	}
-	others, err := w.countHealthyPeers(ctx)
-	if err != nil || others == 0 {
-		return nil, err
+	standing := w.health.Standing()
+	fleet, err := w.readFleet(ctx, standing)
+	peers := fleet
+	peers[standing]--
+	if err != nil || peers.Healthy() == 0 {
+		return nil, 0, err
+	}
+	if standing == job.Failing {
+		paths, recheck = paths[:min(len(paths), failingRecheckItems)], failingRecheckDelay
 	}
 	found, err := w.q.readAll(ctx, paths, ops.Want{Stat: true})
-	skipped := make(map[string]bool)
 	for i, f := range found {
-		name := ops.Base(paths[i])
-		if last, _ := w.failures.get(name); f.Err == nil && f.Stat.Czxid == last.czxid && claimCount(f.Stat)-last.claimCount < others {
-			skipped[name] = true
+		name, tries := ops.Base(paths[i]), job.Tries{Failed: attemptCount(f.Stat), Limit: w.Tries}
+		last, _ := w.failures.get(name)
+		hasTurn := claimCount(f.Stat)-last.claimCount >= peers.Healthy() || (last.declined && !standing.MustDecline(tries, fleet))
+		if f.Err != nil || f.Stat.Czxid != last.czxid || hasTurn || standing.MayRunOutOfTurn(tries, fleet) {
+			delete(skipped, name)
 		}
 	}
-	return skipped, err
+	return skipped, recheck, err
 }
 
-// countHealthyPeers returns the number of other workers that have not marked themselves as failing; see
-// [job.Health].
-func (w *worker) countHealthyPeers(ctx context.Context) (n int, err error) {
+// readFleet counts the queue's workers, including this one, which has the given standing.
+func (w *worker) readFleet(ctx context.Context, own job.Standing) (fleet job.Fleet, err error) {
+	fleet[own]++
 	dir := ops.Parent(w.node)
 	names, err := w.q.children(ctx, dir)
 	if err != nil {
-		return 0, err
+		return fleet, err
 	}
 	var paths []string
 	for _, name := range names {
@@ -88,11 +105,17 @@ func (w *worker) countHealthyPeers(ctx context.Context) (n int, err error) {
 	}
 	found, err := w.q.readAll(ctx, paths, ops.Want{Data: true})
 	for _, f := range found {
-		if _, failing := recipelayout.ParseQueueWorker(f.Data); f.Err == nil && f.Stat.EphemeralOwner != 0 && !failing {
-			n++
+		switch peer := recipelayout.ParseQueueWorker(f.Data); {
+		case f.Err != nil, f.Stat.EphemeralOwner == 0, peer.Stopping && !own.CountsStoppingPeers():
+		case peer.Failing:
+			fleet[job.Failing]++
+		case peer.Suspect:
+			fleet[job.Suspect]++
+		default:
+			fleet[job.Trusted]++
 		}
 	}
-	return n, err
+	return fleet, err
 }
 
 func (q *Queue) readAll(ctx context.Context, paths []string, want ops.Want) (found []ops.Found, err error) {
@@ -106,14 +129,15 @@ func (q *Queue) readAll(ctx context.Context, paths []string, want ops.Want) (fou
 	return found, err
 }
 
-// shouldSkipLastAttempt reports whether this worker is failing and should leave the item's last attempt to a
-// healthy worker.
-func (w *worker) shouldSkipLastAttempt(ctx context.Context, i *Item) bool {
-	if i.Try != w.Tries || !w.health.IsFailing() {
+// mustDecline reports whether this worker must release a claimed item without running it. Skipping the item
+// instead would stall the rotation, because the peers wait for this worker's claim.
+func (w *worker) mustDecline(ctx context.Context, i *Item) bool {
+	standing, tries := w.health.Standing(), job.Tries{Failed: i.Try - 1, Limit: w.Tries}
+	if standing == job.Trusted || !tries.IsLast() || w.Tries == 1 { // the fleet does not matter, so save the reads
 		return false
 	}
-	others, err := w.countHealthyPeers(ctx)
-	return err != nil || others > 0
+	fleet, err := w.readFleet(ctx, standing)
+	return err != nil || standing.MustDecline(tries, fleet)
 }
 
 // maxNewLetters is the maximum number of new dead letters that a finalStateReader reads at a time.
@@ -180,26 +204,48 @@ func (r *finalStateReader) newLetters(ctx context.Context) (letters []Letter, co
 	return letters, complete, err
 }
 
-// publishHealth stores this worker's health in its znode, where other workers read it, and notifies the user.
-func (w *worker) publishHealth(ctx context.Context, failing bool) error {
-	if _, err := w.q.conn.Set(ctx, w.node, recipelayout.FormatQueueWorker(w.q.clientName, failing), ops.Any); err != nil {
-		return err
-	}
-	w.notify("%s", job.HealthMessage(failing))
-	return nil
+// publishStanding stores this worker's standing in its znode, where other workers read it.
+func (w *worker) publishStanding(ctx context.Context, s job.Standing, stopping bool) error {
+	value := recipelayout.QueueWorker{Name: w.q.clientName, Suspect: s == job.Suspect, Failing: s == job.Failing, Stopping: stopping}
+	_, err := w.q.conn.Set(ctx, w.node, value.Format(), ops.Any)
+	return err
 }
 
-// backOff makes a failing worker wait before its next item, with exponential backoff. In drain mode the wait
+// monitorHealth keeps the published standing up to date until ctx is done.
+func (w *worker) monitorHealth(ctx context.Context) {
+	publish := func(ctx context.Context, s job.Standing) error { return w.publishStanding(ctx, s, false) }
+	w.health.Monitor(ctx, (&finalStateReader{q: w.q, failures: &w.failures}).finalStates, publish, w.notify)
+}
+
+// announceStop tells the peers that this worker takes no more items, unless cancel is called within a second. A
+// worker that exits at once thus sends no request.
+func (w *worker) announceStop() (cancel func() bool) {
+	return time.AfterFunc(time.Second, func() {
+		_ = w.publishStanding(w.sessionCtx, w.health.Standing(), true) // after an error, retries wait until this worker exits
+	}).Stop
+}
+
+// mustBackOff reports whether the worker must pause before each item.
+func (w *worker) mustBackOff(ctx context.Context) bool {
+	standing, failsQuickly := w.health.Standing(), w.failsQuickly.Load()
+	var fleet job.Fleet
+	if standing == job.Suspect && w.Tries == 1 && failsQuickly { // otherwise the fleet does not matter
+		fleet, _ = w.readFleet(ctx, standing) // an unreadable peer is not trusted
+	}
+	return standing.MustBackOff(w.Tries, failsQuickly, fleet)
+}
+
+// backOff makes a broken worker wait before its next item, with exponential backoff. In drain mode the wait
 // ends early when the queue is empty.
 func (w *worker) backOff(ctx context.Context) {
-	if !w.health.IsFailing() {
+	if !w.mustBackOff(ctx) {
 		w.backoffCount = 0
 		return
 	}
 	w.backoffCount++
 	ctx, cancel := context.WithTimeout(ctx, job.FailingWorkerBackoff.DelayAfter(w.backoffCount))
 	defer cancel()
-	for await.Sleep(ctx, job.FailingWorkerBackoff.First) && w.health.IsFailing() {
+	for await.Sleep(ctx, job.FailingWorkerBackoff.First) && w.mustBackOff(ctx) {
 		if w.Drain {
 			if names, err := w.q.children(ctx, w.q.entriesDir); err == nil && len(names) == 0 {
 				return

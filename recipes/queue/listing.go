@@ -140,16 +140,27 @@ func (c *Consumer) refresh(ctx context.Context) error {
 		}
 		c.candidates = append(c.candidates, e)
 	}
-	elapsed = append(elapsed, n.orphanedDelays()...)
-	return forEachConcurrently(elapsed, func(_ int, e *entry) error { return c.q.endDelay(ctx, e.name, n.delayed[e.name]) })
+	for batch := range slices.Chunk(append(elapsed, n.orphanedDelays()...), maxInFlight) {
+		if err := c.q.endDelays(ctx, batch, n.delayed); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// endDelay makes a delayed entry available by deleting its delay znode and its persistent claim. It is not an
-// error if another consumer has already done so.
-func (q *Queue) endDelay(ctx context.Context, name, delayName string) error {
-	path := q.metaPath(recipelayout.QueueDelayed, delayName)
-	err := q.write(ctx, []wire.MultiOp{txn.Delete(path), txn.Delete(q.claimPath(name))}, q.appliedIfDeleted(ctx, path))
-	if errors.Is(err, ops.ErrNoNode) {
+// endDelays makes delayed entries available by deleting their delay znodes and persistent claims. It is not an
+// error if another consumer has already done so. It tries a single transaction first, because a broken worker can
+// leave thousands of delays behind.
+func (q *Queue) endDelays(ctx context.Context, entries []entry, delayNames map[string]string) error {
+	var all []wire.MultiOp
+	for _, e := range entries {
+		all = append(all, txn.Delete(q.metaPath(recipelayout.QueueDelayed, delayNames[e.name])), txn.Delete(q.claimPath(e.name)))
+	}
+	err := q.write(ctx, all, q.appliedIfDeleted(ctx, all[0].Path))
+	switch {
+	case len(entries) > 1 && (errors.Is(err, ops.ErrNoNode) || errors.Is(err, ops.ErrTooLarge)):
+		return forEachConcurrently(entries, func(i int, _ *entry) error { return q.endDelays(ctx, entries[i:i+1], delayNames) })
+	case errors.Is(err, ops.ErrNoNode):
 		return nil
 	}
 	return err

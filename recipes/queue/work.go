@@ -8,6 +8,7 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
@@ -71,9 +72,9 @@ type WorkOptions struct {
 // commands and releases their items. An attempt does not count if Stop is closed because of a signal that
 // also made the command fail.
 //
-// A worker leaves the retries of its failed items to other workers, if there are any, and backs off if the
-// items succeed there. If the command cannot start, or fails after the reader of its output has gone away,
-// Work releases the item and returns the error.
+// The retries of an item rotate among the workers, and a worker backs off if its failed items succeed
+// elsewhere. If the command cannot start, or fails after the reader of its output has gone away, Work releases
+// the item and returns the error.
 //
 // All claims belong to one session, and no command outlives the session's lease. If the session is lost, Work
 // terminates the commands and returns the reason, and the items pass to other workers.
@@ -164,7 +165,8 @@ type worker struct {
 
 	health       *job.Health
 	failures     failureLog
-	backoffCount int // number of backoffs since the worker started failing
+	backoffCount int         // number of backoffs in a row
+	failsQuickly atomic.Bool // the last command failed within job.QuickFailure
 
 	wg sync.WaitGroup
 }
@@ -196,15 +198,13 @@ func (w *worker) claimLoop(ctx context.Context) error {
 	if w.Halt {
 		w.wg.Go(func() { stop(w.awaitHalt(claimCtx)) }) // exits when claimCtx is done
 	}
-	w.wg.Go(func() {
-		w.health.Monitor(claimCtx, (&finalStateReader{q: w.q, failures: &w.failures}).finalStates, w.publishHealth)
-	}) // exits when claimCtx is done
+	w.wg.Go(func() { w.monitorHealth(claimCtx) }) // exits when claimCtx is done
 	k := w.q.NewConsumer()
 	k.entriesToSkip = w.entriesToSkip
 	k.idle.noWatchdog = w.cmd.NoGuard
 	running := make(chan struct{}, w.Jobs)
 	freeSlots := func() int {
-		if w.health.IsFailing() { // a failing worker backs off before each item
+		if s := w.health.Standing(); s == job.Failing || (s == job.Suspect && w.backoffCount > 0) { // the worker backs off before each item
 			return 1
 		}
 		return min(1+w.Jobs-len(running), maxClaimsAtOnce)
@@ -241,6 +241,7 @@ func (w *worker) claimLoop(ctx context.Context) error {
 	if w.sessionCtx.Err() == nil && w.q.conn.Connected() {
 		k.Close() // leave the idle wait queue now, so that other consumers are not blocked while the commands finish
 	}
+	defer w.announceStop()()
 	w.wg.Wait()
 	if w.sessionCtx.Err() == nil { // the process may exit next, which would discard the output
 		err = cmp.Or(w.slots.Backlog.Wait(ctx), err)
@@ -296,7 +297,8 @@ func (w *worker) processItem(ctx, claimCtx context.Context, held *lease.Lease, i
 		i.Try-- // do not count this claim as an attempt
 		return w.deadLetter(i, "its last worker died, or lost its session")
 	}
-	if w.shouldSkipLastAttempt(ctx, i) {
+	if w.mustDecline(ctx, i) {
+		w.failures.add(i, true)
 		return w.finishItem(i, "given back", i.Release)
 	}
 	line, err := i.IsLine(ctx)
@@ -311,6 +313,7 @@ func (w *worker) processItem(ctx, claimCtx context.Context, held *lease.Lease, i
 		return w.finishItem(i, "given back", i.Release)
 	}
 	slot, release := w.slots.Acquire()
+	began := time.Now()
 	r := job.Attempt{
 		Command: w.cmd, Lease: held, Limit: w.Limit, Number: i.Runs, Slot: slot,
 		Item: &runner.Item{Data: i.Data, Line: line}, Placeholder: w.Placeholder, NoStdin: w.Streams.NoStdin,
@@ -319,6 +322,7 @@ func (w *worker) processItem(ctx, claimCtx context.Context, held *lease.Lease, i
 		Env:        []string{EnvPath + "=" + w.q.path, EnvNode + "=" + i.Path()},
 	}.Run(ctx)
 	release()
+	w.failsQuickly.Store(r.Verdict == job.Failed && time.Since(began) < job.QuickFailure)
 	w.health.Record(i.Name, r.Verdict)
 	switch r.Verdict {
 	case job.Done:
@@ -358,11 +362,12 @@ func (w *worker) handleFailure(i *Item, why string) error {
 	if i.Try >= w.Tries {
 		return w.deadLetter(i, why)
 	}
-	w.failures.add(i)
+	w.failures.add(i, false)
 	return w.finishItem(i, "given back", func(ctx context.Context) error { return i.Retry(ctx, w.retryDelay(i.Try)) })
 }
 
 func (w *worker) deadLetter(i *Item, why string) error {
+	w.health.Forget(i.Name)
 	if warn := callback.Or(w.OnWarning, w.OnMessage); warn != nil {
 		warn(fmt.Sprintf("the item %s will not be retried and is set aside as a dead letter after %d of %d tries: %s; %s", i.Name, i.Try, w.Tries, why, listDeadLetter.With(w.q.path)))
 	}

@@ -78,20 +78,39 @@ func CuratorDueTime(name string) time.Time {
 	return time.UnixMilli(ms)
 }
 
-// failingSuffix is appended to a queue worker's znode value while the worker is backing off after failures.
-const failingSuffix = "\nfailing"
-
-// FormatQueueWorker returns the value of a worker's znode below QueueWorkers.
-func FormatQueueWorker(clientName string, failing bool) []byte {
-	if failing {
-		clientName += failingSuffix
-	}
-	return []byte(clientName)
+// QueueWorker is the value of a worker's znode below QueueWorkers.
+type QueueWorker struct {
+	Name     string
+	Suspect  bool // several items in a row have failed on the worker
+	Stopping bool // the worker takes no more items
+	Failing  bool // the worker is backing off, because its failed items have succeeded elsewhere
 }
 
-// ParseQueueWorker parses the output of [FormatQueueWorker].
-func ParseQueueWorker(data []byte) (clientName string, failing bool) {
-	return strings.CutSuffix(string(data), failingSuffix)
+// The lines that can follow a queue worker's name.
+const suspectSuffix, stoppingSuffix, failingSuffix = "\nsuspect", "\nstopping", "\nfailing"
+
+// Format returns the znode's value. A failing worker gets no other suffix, because older versions would show
+// that suffix as part of the name.
+func (w QueueWorker) Format() []byte {
+	value := []byte(w.Name)
+	if w.Failing {
+		return append(value, failingSuffix...)
+	}
+	if w.Suspect {
+		value = append(value, suspectSuffix...)
+	}
+	if w.Stopping {
+		value = append(value, stoppingSuffix...)
+	}
+	return value
+}
+
+// ParseQueueWorker parses the output of [QueueWorker.Format].
+func ParseQueueWorker(data []byte) (w QueueWorker) {
+	w.Name, w.Failing = strings.CutSuffix(string(data), failingSuffix)
+	w.Name, w.Stopping = strings.CutSuffix(w.Name, stoppingSuffix)
+	w.Name, w.Suspect = strings.CutSuffix(w.Name, suspectSuffix)
+	return w
 }
 
 // Names of the fixed children of a worker pool's znode. docs/reference/znode-layouts.md describes their contents.

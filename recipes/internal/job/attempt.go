@@ -80,8 +80,15 @@ func TimedOut(limit time.Duration) Result {
 	return Result{Verdict: Failed, Code: codeTimeout, Why: fmt.Sprintf("the command took longer than %v", limit)}
 }
 
+// SimulatedRun lets the recipe simulator replace [Attempt.Run], because a subprocess cannot run in simulated
+// time. In production it is nil.
+var SimulatedRun func(context.Context, Attempt) Result
+
 // Run runs the command, and terminates it if ctx is done.
 func (a Attempt) Run(ctx context.Context) Result {
+	if SimulatedRun != nil {
+		return SimulatedRun(ctx, a)
+	}
 	cmd := a.Command
 	if a.Item != nil {
 		var err error

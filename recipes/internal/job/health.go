@@ -19,10 +19,8 @@ const (
 	Inconclusive                    // failed permanently or was removed, which says nothing about this worker
 )
 
-const (
-	failingThreshold = 3  // the worker is failing once this many of its failures since its last success have succeeded elsewhere
-	maxTracked       = 16 // maximum number of failures tracked at a time
-)
+// maxTracked is the maximum number of failures tracked at a time.
+const maxTracked = 16
 
 // HealthMessage returns the message to print when a worker's health changes.
 func HealthMessage(failing bool) string {
@@ -32,19 +30,15 @@ func HealthMessage(failing bool) string {
 	return "the command has succeeded; this worker no longer backs off"
 }
 
-// FailingWorkerBackoff is the delay between attempts on a failing worker.
-var FailingWorkerBackoff = Backoff{First: time.Second, Longest: time.Minute}
-
 // pollBackoff is the delay between polls for the final state of failed work.
 var pollBackoff = Backoff{First: 250 * time.Millisecond, Longest: 10 * time.Second}
 
-// Health detects a faulty worker. A worker is failing if, since its last success, several pieces of work have
-// failed on it and then succeeded elsewhere. Failures alone prove nothing, since the work itself may be bad.
-// Health is safe for concurrent use.
+// Health collects the evidence for a worker's [Standing]. It is safe for concurrent use.
 type Health struct {
 	changed chan struct{}
 
 	mu            sync.Mutex
+	streak        []string // IDs of the first few pieces of work that failed since the last success
 	tracked       []string // IDs of unfinished work that failed on this worker
 	doneElsewhere int      // number of failures that then succeeded elsewhere
 }
@@ -58,10 +52,13 @@ func (h *Health) Record(id string, v Verdict) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	switch {
-	case v == Done && (h.doneElsewhere > 0 || len(h.tracked) > 0):
-		h.tracked, h.doneElsewhere = nil, 0
-	case v == Failed && h.doneElsewhere < failingThreshold && len(h.tracked) < maxTracked && !slices.Contains(h.tracked, id):
+	case v == Done && len(h.streak) > 0:
+		h.streak, h.tracked, h.doneElsewhere = nil, nil, 0
+	case v == Failed && h.doneElsewhere < evidenceThreshold && len(h.tracked) < maxTracked && !slices.Contains(h.tracked, id):
 		h.tracked = append(h.tracked, id)
+		if len(h.streak) < evidenceThreshold && !slices.Contains(h.streak, id) {
+			h.streak = append(h.streak, id)
+		}
 	default:
 		return
 	}
@@ -71,29 +68,36 @@ func (h *Health) Record(id string, v Verdict) {
 	}
 }
 
-// IsFailing reports whether the worker must back off.
-func (h *Health) IsFailing() bool {
+// Forget stops tracking work that this worker is about to mark as dead, so that the work never counts as a
+// success elsewhere. Its failure can still make the worker suspect.
+func (h *Health) Forget(id string) { h.applyFinalStates(map[string]FinalState{id: Inconclusive}) }
+
+// Standing returns the worker's current standing.
+func (h *Health) Standing() Standing {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.doneElsewhere >= failingThreshold
+	return standingOf(len(h.streak), h.doneElsewhere)
 }
 
-// Monitor polls finalStates for the work that failed on this worker, and calls publish whenever IsFailing
+// Monitor polls finalStates for the work that failed on this worker, and calls publish whenever the standing
 // changes, until ctx is done. If either callback fails, it is retried. Monitor does not poll while there are
-// no unresolved failures.
-func (h *Health) Monitor(ctx context.Context, finalStates func(context.Context, []string) (map[string]FinalState, error), publish func(ctx context.Context, failing bool) error) {
-	published := false
+// no unresolved failures. It calls notify when the worker starts or stops failing.
+func (h *Health) Monitor(ctx context.Context, finalStates func(context.Context, []string) (map[string]FinalState, error), publish func(context.Context, Standing) error, notify func(string, ...any)) {
+	published := Trusted
 	for rounds := 1; ; rounds++ {
 		if ids := h.unresolvedFailures(); len(ids) > 0 {
 			if found, err := finalStates(ctx, ids); err == nil && h.applyFinalStates(found) {
 				rounds = 1
 			}
 		}
-		if failing := h.IsFailing(); failing != published && publish(ctx, failing) == nil {
-			published = failing
+		if now := h.Standing(); now != published && publish(ctx, now) == nil {
+			if now == Failing || published == Failing {
+				notify("%s", HealthMessage(now == Failing))
+			}
+			published = now
 		}
 		var repeat <-chan time.Time
-		if len(h.unresolvedFailures()) > 0 || h.IsFailing() != published {
+		if len(h.unresolvedFailures()) > 0 || h.Standing() != published {
 			repeat = time.After(pollBackoff.DelayAfter(rounds))
 		}
 		select {
@@ -111,7 +115,7 @@ func (h *Health) Monitor(ctx context.Context, finalStates func(context.Context, 
 func (h *Health) unresolvedFailures() []string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.doneElsewhere >= failingThreshold {
+	if h.doneElsewhere >= evidenceThreshold {
 		return nil
 	}
 	return slices.Clone(h.tracked)

@@ -34,13 +34,18 @@
 // To add a scenario, pass a function to [Run]. It starts processes with [World.StartClient] and [World.StartService],
 // acts through World.Operator, and reports a violated guarantee with [World.Failf].
 //
+// # Retry scorecard
+//
+// TestRetryScorecard runs batches with failing commands, and no other faults. To print its measurements:
+//
+//	go test ./recipes/internal/simtest -run TestRetryScorecard -v
+//
 // # Limits
 //
 //   - There is only one server, so there are no elections or lagging followers. 'make histories' and 'make
 //     everyday' cover those.
-//   - No subprocesses run, so 'queue work' and the runner are not covered. Consumers and pool workers call Go
-//     functions.
+//   - No subprocesses run, so the runner is not covered. Queue and pool workers call Go functions.
 //   - A transaction cannot compare a czxid. A client reads it one round trip before its write, and the
 //     operator never replaces a znode within that round trip. 'queue pop' relies on a watch instead, for at
-//     most a second after its claim.
+//     most a second after its claim, so no connection is stalled across the deletion of a queue.
 package simtest

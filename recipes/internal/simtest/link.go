@@ -40,6 +40,7 @@ type link struct {
 	latencyRand  *rand.Rand
 	faultRand    *rand.Rand // separate from latencyRand, so that an extra ping does not change which faults occur
 	faultsLeft   int
+	extraLatency time.Duration
 	connections  []*connection
 	stalledUntil time.Time
 	downUntil    time.Time
@@ -49,6 +50,13 @@ type link struct {
 
 // TakeLoad returns the process's traffic since the last call, without handshakes and pings.
 func (p *Process) TakeLoad() meter.Load { return p.link.meter.Take() }
+
+// AddLatency lengthens each round trip of the process by d.
+func (p *Process) AddLatency(d time.Duration) {
+	p.link.mu.Lock()
+	defer p.link.mu.Unlock()
+	p.link.extraLatency += d / 2
+}
 
 // connection is a simulated TCP connection, with one pipe for each direction.
 type connection struct {
@@ -63,7 +71,7 @@ func (l *link) latency() time.Duration {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return minLatency + time.Duration(l.latencyRand.Int64N(int64(maxLatency-minLatency)))
+	return l.extraLatency + minLatency + time.Duration(l.latencyRand.Int64N(int64(maxLatency-minLatency)))
 }
 
 func (l *link) stallEnd() time.Time {
@@ -171,7 +179,7 @@ func (l *link) countRequest(description string) {
 	}
 	n := len(l.requestTimes)
 	l.mu.Unlock()
-	if n > busyLoopRequests {
+	if n > busyLoopRequests && !l.world.AllowBursts {
 		l.world.Failf("%s loops without a pause: %d requests in %v, the last is %s", l.name, n, busyLoopWindow, description)
 	}
 }

@@ -4,9 +4,12 @@ import (
 	"os"
 	"runtime/debug"
 	"testing"
+
+	"github.com/zooctl/zooctl/recipes/internal/job"
 )
 
 func TestMain(m *testing.M) {
 	debug.SetGCPercent(1000) // each session allocates megabytes of buffers while the live heap is tiny, so collect less often
+	job.SimulatedRun = runSimulatedCommand
 	os.Exit(m.Run())
 }

@@ -27,6 +27,8 @@ type World struct {
 	Dice
 	// Operator is a superuser session with no faults and no latency.
 	Operator *ops.Conn
+	// AllowBursts disables the check for busy loops. Set it before starting a process.
+	AllowBursts bool
 
 	ctx         context.Context // canceled at the end of the run or on its first failure
 	stop        context.CancelFunc

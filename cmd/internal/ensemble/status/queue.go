@@ -49,7 +49,8 @@ func (r *reader) readQueue(path string) *Recipe {
 		recipe.Dead = r.countChildren(ops.Join(metaPath, recipelayout.QueueDead))
 		recipe.Workers = r.countChildren(ops.Join(metaPath, recipelayout.QueueWorkers))
 		recipe.Failing = r.failingWorkers(ops.Join(metaPath, recipelayout.QueueWorkers), recipe.Workers, func(z znode) (string, bool) {
-			return recipelayout.ParseQueueWorker(z.Data)
+			worker := recipelayout.ParseQueueWorker(z.Data)
+			return worker.Name, worker.Failing
 		})
 	}
 	return recipe

@@ -1,0 +1,43 @@
+# Workers of this version mark themselves as suspect or stopping. The marks neither block nor confuse a release.
+marked() { # marked PATH TEXT succeeds if the value of a worker's znode contains TEXT
+  local worker
+  for worker in $(zooctl ls "$1/workers"); do
+    [[ $(zooctl get "$1/workers/$worker") != *$2* ]] || return 0
+  done
+  return 1
+}
+joined() { [ "$(zooctl ls "$1/workers" 2>/dev/null | wc -l)" = "$2" ]; }
+
+# A release never looks suspect, so the last retries are left to it. It must not wait for the others in turn.
+zooctl create -p /q/entries
+"$A" pool init /p --tries 2
+workers=()
+for program in "$A" "$B" "$B"; do
+  "$program" queue work /q --tries 4 --pause 200ms -- false & workers+=($!)
+  "$program" pool worker /p -- false & workers+=($!)
+  await 'joined /q $((${#workers[@]} / 2)) && joined /p $((${#workers[@]} / 2))'
+done
+seq 12 | "$A" queue push /q --lines
+seq 12 | "$A" pool submit /p --lines >/dev/null
+await '[ "$(zooctl ls /q/dead 2>/dev/null | wc -l)" = 12 ]'
+exits 1 "$B" pool wait /p -w 90s
+"$A" pool status /p
+if since 478c3a99; then # some earlier releases do not rotate retries, and may run all of them
+  await 'marked /q suspect && marked /p suspect'
+  for path in /q /p; do prints '' eval '"$A" status $path | sed -n /suspect/p'; done
+fi
+kill "${workers[@]}"
+
+# The other version works beside a stopping worker.
+"$A" queue push /s long
+"$A" queue work /s -- "${busy[@]}" a & stopping=$!
+await '[ -s a.began ]'
+kill "$stopping"
+if [ "$A" = zooctl ]; then await 'marked /s stopping'; fi
+"$B" queue push /s flaky
+"$B" queue work /s --pause 10ms --until-empty -- sh -c 'echo >>runs; [ "$(wc -l <runs)" -gt 1 ]' & replacement=$!
+await '[ -s runs ]'
+touch a.go
+wait "$stopping"
+wait "$replacement"
+prints 2 eval 'wc -l <runs'
