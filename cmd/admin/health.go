@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/monitoring"
+	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/ops/health"
 )
 
@@ -101,6 +102,7 @@ func checkEnsembleHealth(a *cli.App, cmd *cobra.Command, p sourceFlags, alone bo
 	cfg.Alone = alone
 	m := health.NewMonitor(cfg)
 	defer m.Close()
+	defer waitreason.Show(a.Err, a.Quiet || spec.WaitOf(cmd).Limit == 0, waitreason.Text("waiting for the servers to become healthy"))()
 	s, v := m.Await(ctx, spec.WaitOf(cmd).Limit)
 	return s.Picture(), v, ctx.Err()
 }

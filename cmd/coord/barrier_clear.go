@@ -2,6 +2,7 @@ package coord
 
 import (
 	"context"
+	"errors"
 
 	"github.com/spf13/cobra"
 
@@ -28,7 +29,11 @@ Clearing a barrier that is already open succeeds.`,
 		if err := a.SaveForeignValue(ctx, conn, path, nil, isCountingBarrierValue); err != nil {
 			return err
 		}
-		return barrier.Open(ctx, conn, path)
+		err := barrier.Open(ctx, conn, path)
+		if errors.Is(err, ops.ErrNotEmpty) {
+			return &cli.Failure{Err: err, Hint: "a counting barrier opens only when all its members have arrived; " + showArrivals.With(path)}
+		}
+		return err
 	})
 }
 

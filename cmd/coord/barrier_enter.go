@@ -48,14 +48,20 @@ func (f *barrierFlags) barrierPath(cmd *cobra.Command, path string) (string, err
 	return path, cli.CheckName(cmd, "--round", f.round, func(name string) { path = ops.Join(path, name) })
 }
 
-// listArrivalsOnTimeout calls enter. If enter times out, it prints the members that have arrived at the
-// barrier.
-func listArrivalsOnTimeout(ctx context.Context, a *cli.App, conn *ops.Conn, path, id string, enter func() error) (err error) {
+// reportArrivals calls enter, and shows the members that have arrived at a barrier of n. A terminal shows them during
+// the wait. They are also printed if enter times out.
+func reportArrivals(ctx context.Context, a *cli.App, conn *ops.Conn, path, id string, n int, enter func() error) (err error) {
 	waitreason.ReportArrivalsOnTimeout(ctx, conn, path, cmp.Or(recipelayout.ClientName(id), recipes.Who()), a.ErrorNotice, func() bool {
+		defer waitreason.Show(a.Err, a.Quiet, waitreason.Arrivals(conn, path, n))()
 		err = enter()
-		return errors.Is(cli.TimeoutCause(ctx, err), recipes.ErrWaitTimeout) || errors.Is(err, recipes.ErrBusy)
+		return isTimeout(ctx, err)
 	})
 	return err
+}
+
+// isTimeout reports whether a wait failed with err because of its -w limit.
+func isTimeout(ctx context.Context, err error) bool {
+	return errors.Is(cli.TimeoutCause(ctx, err), recipes.ErrWaitTimeout) || errors.Is(err, recipes.ErrBusy)
 }
 
 func newBarrierEnter(a *cli.App) *cobra.Command {
@@ -88,7 +94,7 @@ run'.
 Exit codes:
   65  the other processes specified a different N, or the value of PATH is empty or is not a barrier's value
   75  the -w timeout expired; the members that arrived are listed on stderr`,
-		Example: `  zooctl barrier enter /job/start -n 3
+		Example: `  zooctl barrier enter /job/start -n 3 -w 10m
   ./map.sh && zooctl barrier enter /job/phase --round map -n 3 -w 1h && ./reduce.sh`,
 		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -100,7 +106,7 @@ Exit codes:
 			m.ID = barrierOpts.id
 			err = a.Await(cmd, w, path, barrierTimeoutMessage(barrierOpts.memberCount), func(ctx context.Context, conn *ops.Conn, _ bool) error {
 				a.StartGuard(conn)
-				return listArrivalsOnTimeout(ctx, a, conn, path, barrierOpts.id, func() error {
+				return reportArrivals(ctx, a, conn, path, barrierOpts.id, barrierOpts.memberCount, func() error {
 					return m.Join(spec.WaitOf(cmd).Context(ctx, recipes.ErrBusy), conn)
 				})
 			})

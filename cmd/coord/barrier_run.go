@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
@@ -44,7 +45,7 @@ Exit codes:
   1   --halt stopped the round
   65  the other processes specified a different N
   75  the -w timeout expired, or CMD succeeded but the --leave-wait timeout expired`,
-		Example: `  zooctl barrier run /job/reduce -n 3 -- ./reduce.sh
+		Example: `  zooctl barrier run /job/reduce -n 3 -w 10m -- ./reduce.sh
   zooctl barrier run /job/nightly -n 3 --round "$(date +%F)" -w 10m -- ./job.sh`,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.ExitCodes(exit.No)),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
@@ -80,19 +81,37 @@ func runInBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.Wait
 		}
 		a.StartGuard(conn)
 		var m *barrier.Member
-		err := listArrivalsOnTimeout(enterCtx, a, conn, path, opts.ID, func() (err error) {
+		err := reportArrivals(enterCtx, a, conn, path, opts.ID, n, func() (err error) {
 			m, err = barrier.EnterWith(spec.WaitOf(cmd).Context(enterCtx, errTimeout), conn, path, n, opts)
 			return err
 		})
 		if err != nil {
 			return cli.TimeoutCause(enterCtx, err)
 		}
-		if o, err = m.Run(ctx, run, leaveTimeout); !o.Lost {
+		job, hide := explainFinalWait(a, run, path)
+		defer hide()
+		if o, err = m.Run(ctx, job, leaveTimeout); !o.Lost {
 			a.NotifyStatus(runner.EventReleased, path)
 		}
 		return err
 	})
 	return o, err
+}
+
+// explainFinalWait returns a copy of run that shows a status line from the time that the job exits until hide is called.
+func explainFinalWait(a *cli.App, run runner.Command, path string) (job runner.Command, hide func()) {
+	job, hideLine := run, func() {}
+	job.OnStart = func() func(bool, error) {
+		onEnd := func(bool, error) {}
+		if run.OnStart != nil {
+			onEnd = run.OnStart()
+		}
+		return func(interrupted bool, err error) {
+			onEnd(interrupted, err)
+			hideLine = waitreason.Show(a.Err, a.Quiet, waitreason.Text("waiting for the other members to finish at "+path))
+		}
+	}
+	return job, func() { hideLine() }
 }
 
 // backUpReadyZnode saves the barrier's only child in the undo journal if the child is named "ready" and holds

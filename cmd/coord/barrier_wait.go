@@ -7,9 +7,13 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
+
+const showArrivals hints.Hint = "run `zooctl status {path}` to see which processes are waiting there"
 
 func newBarrierWait(a *cli.App) *cobra.Command {
 	return waiterCommand(a, &cobra.Command{
@@ -21,11 +25,14 @@ zooctl keeps waiting through outages and session expiry. It also stops waiting i
 opened and then closed again. To wait until N processes have arrived, use 'barrier enter'.
 
 If zooctl detects that the servers have lost data, as after a restore, it exits with code 79.`,
-		Example: `  zooctl barrier wait /maintenance && ./start.sh
-  zooctl barrier wait /maintenance -w 10m`,
+		Example: `  zooctl barrier wait /maintenance -w 10m && ./start.sh
+  zooctl barrier wait /maintenance -w 0 || echo "maintenance is in progress"`,
 		Annotations: spec.Reads(spec.Znode),
 	}, "the barrier is still closed", func(w *barrier.Waiter, ctx context.Context, conn *ops.Conn, try bool) error {
-		err := w.PassGate(ctx, conn, try)
+		notice := func(line string) { a.ErrorNotice(line + "; " + a.Addressed(showArrivals.With(w.Path))) }
+		hide := waitreason.Show(a.Err, a.Quiet, waitreason.Closed(conn, w.Path))
+		err := w.PassGateWith(ctx, conn, try, notice)
+		hide()
 		// A correct chroot is also missing until its first write, so scripts get no notice.
 		if err == nil && a.Terminal && isChrootMissing(ctx, conn) {
 			a.Notice("barrier wait: the chroot " + conn.Absolute("/") + " does not exist, so every barrier is open; check the connection string")

@@ -8,6 +8,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/election"
@@ -32,7 +33,7 @@ overlap briefly.
 
 Exit codes:
   1   there is no leader, or the leader's ID does not match --id`,
-		Example: `  zooctl elect resign /leaders/billing
+		Example: `  zooctl elect resign /leaders/billing -w 1m
   zooctl elect resign /leaders/billing --id db2 -w 30s`,
 		Annotations: spec.Writes(spec.Znode, spec.ExitCodes(exit.No), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -50,6 +51,7 @@ Exit codes:
 				case id != "" && leader.ID != id:
 					notResigned = leader.ID + " leads"
 				default:
+					defer waitreason.Show(a.Err, a.Quiet, waitreason.Text("waiting for the leader "+leader.ID+" to resign from "+path))()
 					err = election.Resign(ctx, conn, leader, now, try)
 				}
 				return err

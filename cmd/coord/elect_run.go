@@ -40,7 +40,8 @@ prints a warning when such a client joins.
 
 Exit codes:
   79  leadership was lost`,
-		Example: `  zooctl elect run /leaders/billing --id "$(hostname)" -- ./billing
+		Example: `  zooctl elect run /leaders/billing --id "$(hostname)" -w 1h -- ./billing
+  # Without -w, a standby waits for as long as it takes.
   zooctl elect run /leaders/cron --rejoin --on-lost ./alert.sh -- ./cron`,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.TemporaryWritesOnly, spec.HelpTopic("fencing")),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {

@@ -30,7 +30,8 @@ func newGroupLs(a *cli.App) *cobra.Command {
 		Short:      "List the members of a group",
 		Long: `List the members of a group.
 
-The command succeeds even if the group is empty.`,
+The command succeeds even if the group is empty. The members' data is included only with -l, also
+in JSON output.`,
 		Example: `  zooctl group ls /services/web
   zooctl group ls -l -o json /services/web`,
 		Annotations: spec.Reads(spec.Znode, spec.IfEmpty("no members")),

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	members "github.com/zooctl/zooctl/recipes/group"
@@ -33,7 +34,9 @@ expiry.`,
 			}
 			path := a.Path(args[0])
 			return a.Await(cmd, w, path, fmt.Sprintf("timed out waiting for the member count to reach %d", n), func(ctx context.Context, conn *ops.Conn, try bool) error {
+				hide := waitreason.Show(a.Err, a.Quiet, waitreason.Members(conn, path, n))
 				count, err := members.Gather(ctx, conn, path, n, try)
+				hide()
 				if err != nil {
 					return err
 				}

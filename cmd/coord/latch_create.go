@@ -28,12 +28,13 @@ func newLatchCreate(a *cli.App) *cobra.Command {
 		Short:      "Create a latch that opens after N hits",
 		Long: `Create a latch that opens after N hits.
 
-Missing parents are created too. Remove a used latch with 'rm -r'.
+Missing parents are created too. A latch stays open, so delete it before the next run. If waiters may
+start before that, give each run its own path.
 
 Exit codes:
   73  a znode exists at PATH`,
-		Example: `  zooctl latch create /loaded 4
-  zooctl rm -r /loaded; zooctl latch create /loaded 4`,
+		Example: `  zooctl rm -rf /loaded && zooctl latch create /loaded 4
+  run=$(zooctl counter next /runs) && zooctl latch create "/loaded-$run" 4`,
 		Annotations: spec.Writes(spec.Znode, spec.Word, spec.ExitCodes(exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			n, err := strconv.Atoi(args[1])

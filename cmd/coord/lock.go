@@ -18,8 +18,11 @@ func newLock(a *cli.App) *cobra.Command {
 Locks are exclusive by default, and are granted in request order. They are compatible with Apache
 Curator, kazoo and go-zookeeper locks on the same path.
 
+A lock ends with the command or script that holds it. To acquire a lock in one step of a CI job and
+release it in another, use 'semaphore take' and 'semaphore give'.
+
 'lock /PATH -- CMD' is short for 'lock run /PATH -- CMD'.`,
-		Example: `  zooctl lock run /locks/nightly -- ./nightly.sh
+		Example: `  zooctl lock run /locks/nightly -w 10m -- ./nightly.sh
   zooctl lock ls /locks/nightly`,
 		GroupID:     cli.GroupRecipe,
 		Annotations: spec.Parent(spec.ImpliesRun),

@@ -56,7 +56,7 @@ func newLockHold(a *cli.App) *cobra.Command {
 
 A background process holds the lock until process PID exits for any reason, or until you run 'lock
 release'. The background process ignores SIGTERM, so the lock is still held while the script's trap
-handlers run.
+handlers run. For a lock that outlasts the script, use 'semaphore take'.
 
 In a subshell, set me=$BASHPID first and pass $me as the PID, because $BASHPID refers to a different
 process inside $(…). If your shell has no BASHPID, as on macOS, use me=$(exec sh -c 'echo $PPID').

@@ -22,7 +22,7 @@ A semaphore has N permits, and clients wait in a queue to acquire one. Semaphore
 with Curator's InterProcessSemaphoreV2.
 
 'semaphore /PATH -- CMD' is short for 'semaphore run /PATH -- CMD'.`,
-		Example: `  zooctl semaphore run /limits/downloads --permits 3 -- ./download.sh
+		Example: `  zooctl semaphore run /limits/downloads --permits 3 -w 1h -- ./download.sh
   zooctl semaphore ls /limits/downloads`,
 		GroupID:     cli.GroupRecipe,
 		Annotations: spec.Parent(spec.ImpliesRun),

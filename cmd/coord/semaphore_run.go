@@ -28,7 +28,7 @@ Exit codes:
   65  PATH is in use by kazoo's Semaphore, which is not compatible
   75  no permit is free (with --try), or the -w timeout expired
   79  the permit was lost and CMD was terminated; zooctl reports whether CMD stopped before another client acquired the permit`,
-		Example: `  zooctl semaphore run /limits/downloads --permits 3 -- ./download.sh
+		Example: `  zooctl semaphore run /limits/downloads --permits 3 -w 1h -- ./download.sh
   zooctl semaphore run /limits/reindex --permits 1 -w 10m -- ./reindex.sh`,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.TemporaryWritesOnly, spec.HelpTopic("fencing")),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {

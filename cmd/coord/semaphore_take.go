@@ -57,8 +57,8 @@ current holders on stderr.
 Exit codes:
   74  the outcome is unknown; run 'semaphore take' again, or run 'semaphore give'
   75  no permit is free (with --try), or the -w timeout expired`,
-		Example: `  zooctl semaphore take /reboots --id "$(hostname)" --permits 2
-  zooctl semaphore take /reboots --id web1 -w 1h`,
+		Example: `  zooctl semaphore take /reboots --id "$(hostname)" --permits 2 -w 1h
+  zooctl semaphore take /reboots --id web1 --try`,
 		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch err := p.validateID(cmd); {

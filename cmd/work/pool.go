@@ -25,13 +25,15 @@ func newPool(a *cli.App) *cobra.Command {
 Unlike a queue, a pool supports task dependencies, tags and stored results. One worker is elected as
 the dispatcher. The dispatcher assigns each task to the least loaded worker, and reassigns the tasks
 of workers that die, so execution is at-least-once. Results are kept until you run 'pool wait
---forget'.
+--forget'. Give each run of a batch its own path, so that it does not meet the tasks of an
+interrupted run.
 
 init, submit and worker create the pool if it does not exist. The other commands exit with code 66
 (not found) if the pool is missing.`,
-		Example: `  zooctl pool submit /jobs --lines < jobs.txt
-  zooctl pool worker /jobs -j 4 --until-empty -- ./job.sh
-  zooctl pool wait /jobs`,
+		Example: `  run=/batches/$(zooctl counter next /runs)
+  zooctl pool submit "$run" --lines < jobs.txt
+  zooctl pool worker "$run" -j 4 --until-empty -- ./job.sh
+  zooctl pool wait "$run" -w 1h --forget`,
 		GroupID: cli.GroupRecipe,
 	}, newPoolInit(a), newPoolSubmit(a), newPoolWorker(a), newPoolLs(a), newPoolStatus(a), newPoolWait(a), newPoolCancel(a), newPoolDrain(a), newPoolShard(a))
 }

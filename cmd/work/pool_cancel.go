@@ -27,7 +27,7 @@ commands are terminated, starting with SIGTERM. Use 'pool submit --again' to ret
 Exit codes:
   66  one of the tasks had already finished; the other tasks were cancelled`,
 		Example: `  zooctl pool cancel /jobs backup
-  zooctl pool ls /jobs --state waiting | cut -f1 | xargs zooctl pool cancel /jobs
+  zooctl pool ls /jobs --state waiting | cut -f1 | xargs -r zooctl pool cancel /jobs
   zooctl pool cancel /jobs --all`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore(), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops"
@@ -28,7 +29,7 @@ workers.
 
 Exit codes:
   75  the -w timeout expired; the workers continue to drain`,
-		Example: `  zooctl pool drain /jobs db1:4711
+		Example: `  zooctl pool drain /jobs db1:4711 -w 5m
   zooctl pool drain /jobs -w 5m`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore(), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -41,6 +42,7 @@ Exit codes:
 				drainer := pool.Drainer{Path: path, Workers: args[1:]}
 				errTimeout := errtext.New(recipes.ErrWaitTimeout, "the workers did not exit in time")
 				err := waitThroughOutages(ctx, sessions, wait, errTimeout, func(conn *ops.Conn) error {
+					defer waitreason.Show(a.Err, a.Quiet, waitreason.Text("waiting for workers to finish their tasks and leave "+path))()
 					return drainer.Drain(spec.WaitOf(cmd).Context(ctx, errTimeout), conn, a.WaitLeft(wait))
 				})
 				if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/pool"
@@ -25,7 +26,8 @@ func newPoolLs(a *cli.App) *cobra.Command {
 
 A task's state is waiting (not assigned to a worker), ready (assigned but not started), running,
 done or dead (permanently failed). Terminal and JSON output also show the beginning of each dead
-task's input.`,
+task's input. On a terminal, the WHY column also says why a task cannot start. For example, "needs
+tags gpu" means that no worker has that tag.`,
 		Example: `  zooctl pool ls /jobs
   zooctl pool ls /jobs --state dead -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData), spec.IfEmpty("no task in these states; use --state to select other states")),
@@ -36,9 +38,13 @@ task's input.`,
 				if err != nil {
 					return err
 				}
+				var backlog *waitreason.Backlog
+				if a.Terminal && slices.ContainsFunc(lines, func(l pool.Line) bool { return l.State == "waiting" || l.State == "ready" }) {
+					backlog, _ = waitreason.ReadBacklog(ctx, conn, path) // the list is useful without the reasons
+				}
 				showInput := a.Terminal && slices.ContainsFunc(lines, func(l pool.Line) bool { return l.Input != "" })
 				input := func(l pool.Line) []byte { return []byte(l.Input) }
-				return a.Print(render.Table[pool.Line]{Rows: render.Rows(lines), Columns: withInputColumn(showInput, input, []render.Column[pool.Line]{
+				columns := []render.Column[pool.Line]{
 					{Name: "task", Cell: func(l pool.Line) any { return l.Task }},
 					{Name: "state", Cell: func(l pool.Line) any { return taskState(l.State) }},
 					{Name: "worker", Cell: func(l pool.Line) any { return l.Worker }},
@@ -47,12 +53,27 @@ task's input.`,
 					{Name: "changed", Cell: func(l pool.Line) any { return l.Changed }},
 					{Name: "tags", Cell: func(l pool.Line) any { return strings.Join(l.Tags, ",") }, Wide: true},
 					{Name: "after", Cell: func(l pool.Line) any { return strings.Join(l.After, ",") }, Wide: true},
-					{Name: "why", Cell: func(l pool.Line) any { return l.Why }},
-				})})
+				}
+				whyAt := len(columns)
+				if backlog != nil {
+					whyAt = 2 // after the state, because a narrow terminal drops the last columns
+				}
+				columns = slices.Insert(columns, whyAt, render.Column[pool.Line]{Name: "why", Cell: func(l pool.Line) any { return whyCell(backlog, l) }})
+				return a.Print(render.Table[pool.Line]{Rows: render.Rows(lines), Columns: withInputColumn(showInput, input, columns)})
 			})
 		},
 	}
 	cmd.Flags().StringSliceVar(&states, "state", []string{"waiting", "ready", "running", "dead"}, "list tasks in these `STATES`: "+strings.Join(pool.States(), ", "))
 	spec.Choices(cmd.Flags(), "state", pool.States()...)
 	return cmd
+}
+
+// whyCell returns why a task cannot start, followed by the reason for its last failure. backlog may be nil.
+func whyCell(backlog *waitreason.Backlog, task pool.Line) string {
+	if backlog != nil {
+		if why, _ := backlog.Why(task); why != "" {
+			return strings.TrimSuffix(why+"; "+task.Why, "; ")
+		}
+	}
+	return task.Why
 }

@@ -61,6 +61,9 @@ func newPoolWait(a *cli.App) *cobra.Command {
 		Short: "Wait for tasks to finish, and show their results",
 		Long: `Wait for the specified tasks (by default, all tasks) to finish, and show their results.
 
+"All tasks" includes the tasks and results of earlier runs, so give each run of a batch its own
+path. On a terminal, a progress bar shows the remaining time, or why a task cannot start.
+
 A pool stores only the last part of a task's output, up to the size set by 'pool init --keep'.
 zooctl reports on stderr if output was truncated, or if the pool has no workers. It keeps waiting if
 its session expires.
@@ -71,7 +74,11 @@ show it on stderr, unless you pass --quiet.
 Exit codes:
   1   at least one task is dead (permanently failed)`,
 		Example: `  zooctl pool wait /jobs -w 1h
-  zooctl pool wait /counts --text --forget | awk '{ sum += $1 } END { print sum }'`,
+  # Add up the results of one run, in a pool of its own.
+  run=/counts/$(zooctl counter next /runs)
+  seq 3 | zooctl pool submit "$run" --lines
+  zooctl pool worker "$run" --until-empty -- cat
+  zooctl pool wait "$run" -w 1h --text --forget | awk '{ n += $1 } END { print n+0 }'`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore(), spec.ExitCodes(exit.No)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if w.forget && len(args) > 1 {
@@ -147,10 +154,20 @@ func (w *poolWait) reportDeadTasks(a *cli.App, list []pool.Result) error {
 	return nil
 }
 
-func (w *poolWait) awaitResults(ctx context.Context, a *cli.App, sessions *target.Sessions) (list []pool.Result, err error) {
+func (w *poolWait) awaitResults(ctx context.Context, a *cli.App, sessions *target.Sessions, onResult func(pool.Result) error) (list []pool.Result, err error) {
 	errTimeout := errtext.New(recipes.ErrWaitTimeout, "not all tasks finished in time")
 	err = waitThroughOutages(ctx, sessions, w.wait.Limit, errTimeout, func(conn *ops.Conn) error {
 		defer waitreason.Report(waitreason.NoWorker(conn, w.Path), func(line string) { a.Notice(a.Addressed(line)) })()
+		progress := waitreason.PoolProgress(conn, w.Path, w.Tasks)
+		hide := waitreason.Show(a.Err, a.Quiet, progress)
+		defer func() { hide() }()
+		if w.OnResult = onResult; onResult != nil && a.Terminal { // each result replaces the progress bar
+			w.OnResult = func(r pool.Result) error {
+				hide()
+				defer func() { hide = waitreason.Show(a.Err, a.Quiet, progress) }()
+				return onResult(r)
+			}
+		}
 		list, err = w.Wait(w.wait.Context(ctx, errTimeout), conn, a.WaitLeft(w.wait.Limit))
 		return err
 	})
@@ -159,7 +176,7 @@ func (w *poolWait) awaitResults(ctx context.Context, a *cli.App, sessions *targe
 
 // printWhenDone waits, and then prints all results.
 func (w *poolWait) printWhenDone(ctx context.Context, a *cli.App, sessions *target.Sessions) ([]pool.Result, error) {
-	list, err := w.awaitResults(ctx, a, sessions)
+	list, err := w.awaitResults(ctx, a, sessions, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -180,7 +197,7 @@ func (w *poolWait) printAsCompleted(ctx context.Context, a *cli.App, sessions *t
 	var list []pool.Result
 	outcomes := func(yield func(taskResult, error) bool) {
 		stopped := false
-		w.OnResult = func(r pool.Result) error {
+		onResult := func(r pool.Result) error {
 			if stopped = !yield(newTaskResult(r), nil); stopped {
 				return errNotPrinted
 			}
@@ -189,7 +206,7 @@ func (w *poolWait) printAsCompleted(ctx context.Context, a *cli.App, sessions *t
 			return nil
 		}
 		var err error
-		if list, err = w.awaitResults(ctx, a, sessions); err != nil && !stopped {
+		if list, err = w.awaitResults(ctx, a, sessions, onResult); err != nil && !stopped {
 			yield(taskResult{}, err)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/sys/pipe"
 	"github.com/zooctl/zooctl/internal/text/errtext"
@@ -93,6 +94,7 @@ func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at
 			return err
 		}
 		k = q.NewConsumer()
+		defer waitreason.Show(a.Err, a.Quiet || opts.wait == 0, waitreason.NoItem(conn, at.Path))()
 		if first, err = claimNext(ctx, k, a.WaitLeft(opts.wait)); err != nil {
 			k.Close()
 		}

@@ -1,14 +1,18 @@
 package znode
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"strconv"
 	"strings"
+	"sync/atomic"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/ops"
@@ -84,6 +88,12 @@ func runWait(a *cli.App, cmd *cobra.Command, opts watch.WaitOptions) error {
 	opts.Once = wait.IsNonBlocking()
 	ctx, cancel := await.WithOptionalTimeout(ctx, a.WaitLeft(wait.Limit), context.DeadlineExceeded)
 	defer cancel()
+	var unmet atomic.Value
+	unmet.Store("the znodes are being read")
+	opts.OnUnmet = func(condition string) {
+		unmet.Store(cmp.Or(condition, "the conditions must hold for "+opts.Stable.String()))
+	}
+	defer waitreason.Show(a.Err, a.Quiet, func(context.Context) (string, error) { return fmt.Sprint("waiting: ", unmet.Load()), nil })()
 	return watch.Wait(ctx, func(ctx context.Context, seen int64) (*ops.Conn, error) {
 		if conn := opened; conn != nil {
 			opened = nil

@@ -29,6 +29,9 @@ type WaitOptions struct {
 	Stable time.Duration
 	Once   bool // check once, without waiting
 
+	// OnUnmet, if set, is called whenever Wait is about to block. It receives a description of the first unmet
+	// condition, or "" during the Stable period.
+	OnUnmet func(condition string)
 	// OnMessage is as in [Options].
 	OnMessage func(line string)
 	// Deprecated: use OnMessage.
@@ -72,6 +75,9 @@ func waitOn(ctx context.Context, w *Watcher, opts WaitOptions) error {
 		}
 		if opts.Once {
 			return opts.unmetError(missing)
+		}
+		if opts.OnUnmet != nil {
+			opts.OnUnmet(missing)
 		}
 		events, err := opts.nextEvents(ctx, w, since)
 		if err != nil {

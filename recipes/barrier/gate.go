@@ -3,6 +3,7 @@ package barrier
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
@@ -69,6 +70,12 @@ func Pass(ctx context.Context, c *ops.Conn, path string, try bool) error {
 
 // PassGate is like [Pass], but also returns if the gate has been open at any time since the first call on w.
 func (w *Waiter) PassGate(ctx context.Context, c *ops.Conn, try bool) error {
+	return w.PassGateWith(ctx, c, try, nil)
+}
+
+// PassGateWith is like [Waiter.PassGate]. If the path belongs to a [Meeting] instead of a gate, it passes one explanation to
+// onMessage, which may be nil.
+func (w *Waiter) PassGateWith(ctx context.Context, c *ops.Conn, try bool, onMessage func(line string)) error {
 	// Sync first, because a lagging server could show a closed gate as open.
 	if err := syncWithRetry(ctx, c, w.Path); err != nil {
 		return err
@@ -80,13 +87,16 @@ func (w *Waiter) PassGate(ctx context.Context, c *ops.Conn, try bool) error {
 			return err == nil, nil, err // the gate was open, even if it is closed again
 		}
 		// Unlike exists, getData leaves no watch on a missing znode.
-		_, stat, change, err := c.GetW(ctx, w.Path)
+		data, stat, change, err := c.GetW(ctx, w.Path)
 		missing := errors.Is(err, ops.ErrNoNode)
 		if err == nil || missing {
 			err = w.rollback.Check(ctx, c)
 		}
 		if err != nil || missing {
 			return err == nil, nil, err
+		}
+		if n, _, isMeeting := recipelayout.ParseMeeting(data); isMeeting && w.czxid == 0 && onMessage != nil {
+			onMessage(fmt.Sprintf("%s is a counting barrier that processes enter in groups of %d, but this wait ends only when the znode is deleted", w.Path, n))
 		}
 		w.rollback.Observe(w.Path, stat.Pzxid)
 		return w.wasRecreated(stat), change, nil // a recreated znode means that the gate was open in between

@@ -47,6 +47,20 @@ func TestTranscriptsInTheManualMatchActualOutput(t *testing.T) {
 	}
 }
 
+// TestBatchGuidesCanBeFollowedTwice checks that the state left by a guide's examples does not change their output.
+func TestBatchGuidesCanBeFollowedTwice(t *testing.T) {
+	testkind.Slow(t)
+	testkind.SkipIfShort(t)
+	t.Parallel()
+	for _, name := range []string{"coordination.md", "queues.md"} {
+		page, err := os.ReadFile("../../../docs/guides/" + name)
+		require.NoError(t, err)
+		differences, err := transcript.NewSandbox(t).Play(strings.Repeat(string(page), 2))
+		require.NoError(t, err, "following %s twice", name)
+		require.Empty(t, differences, "differences after following %s twice", name)
+	}
+}
+
 func checkPage(t *testing.T, file, page string) {
 	if python := ".cache/venv/bin/python"; strings.Contains(page, python) { // 'make tools' installs this interpreter, with kazoo
 		testkind.Program(t, "../../../"+python)

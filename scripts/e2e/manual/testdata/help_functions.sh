@@ -46,6 +46,12 @@ other_examples() {
 	for n in "${!examples[@]}"; do [[ ${handled[n]-} ]] || example "$n"; done
 }
 
+# rerun runs all examples, on the state that the script or an earlier run has left behind.
+rerun() {
+	local n
+	for n in "${!examples[@]}"; do example "$n"; done
+}
+
 # exits CODE[,CODE] N checks that example N exits with one of the codes, and that the help page documents the code.
 exits() {
 	local status=0
