@@ -113,6 +113,14 @@ func TestUsageErrorsSuggestCorrectCommand(t *testing.T) {
 		"ls --limit x":             "run 'zooctl help ls' for usage\nhint: example: zooctl ls ",
 		"pool submit /p x --after": "example: zooctl pool submit /jobs video.webm --after render",
 
+		"queue work /q --exit-when-empty -- job": "'zooctl queue work /q --until-empty -- job'",
+		"barrier create /b -n 3":                 "'zooctl barrier enter /b -n 3'",
+		"barrier wait /b --try":                  "use -w 0",
+		"pool retry /p":                          "'zooctl pool submit --again /p'",
+		"pool submit /p x --wait":                "belongs to 'pool wait'",
+		"queue claer /q":                         "'zooctl queue clear /q'",
+		"cluster dwn":                            "did you mean 'down'?",
+
 		"lock run --max 3 /l -- job":      "'zooctl semaphore run --permits 3 /l -- job'",
 		"lock /l --permits=3 -- job":      "'zooctl semaphore run /l --permits",
 		"lock run /l -j 3 -- job":         "'zooctl semaphore run /l --permits 3 -- job'",
@@ -133,6 +141,29 @@ func TestUsageErrorsSuggestCorrectCommand(t *testing.T) {
 		assert.Equal(t, exit.Usage, status, "exit code of %q:\n%s", line, out)
 		assert.Contains(t, out, want, "output of %q", line)
 	}
+}
+
+func TestHintsAreNoMoreDestructiveThanTheRequest(t *testing.T) {
+	t.Parallel()
+	for line, unwanted := range map[string]string{
+		"cluster stop": "down", "cluster stop --all": "down", "cluster restart --all": "down", "cluster stop --keep-data": "down",
+		"barrier reset /b": "barrier set", "barrier get /b": "barrier set", "queue top /q": "queue pop", "lock read /l": "lock break",
+		"pool ls /p --all": "cancel", "queue ls /q --all": "queue pop", "pool submit /p x --wait": "drain", "lock unlock /l": "lock break",
+		"pool clean /p": "rm -r", "latch delete //": "rm -r /",
+	} {
+		status, out := runLine(t, noEnsemble, strings.Fields(line)...)
+		assert.Equal(t, exit.Usage, status, "exit code of %q:\n%s", line, out)
+		assert.NotContains(t, out, unwanted, "output of %q", line)
+	}
+}
+
+func TestFirstExampleOfEachWaitingCommandLimitsTheWait(t *testing.T) {
+	t.Parallel()
+	forEachCommand(Tree(), func(c *cobra.Command) {
+		if name := cli.CommandName(c); spec.HasWaitFlag(c) && name != "health" { // health waits only with -w
+			assert.Contains(t, guess.Example(c, ""), " -w ", "first example of %s", name)
+		}
+	})
 }
 
 func TestSuggestedCorrectionsOmitSecrets(t *testing.T) {

@@ -29,6 +29,9 @@ func (a *App) correctionFor(err error, p Problem) string {
 		}
 		return ""
 	}
+	if hint := guess.IntentHint(line); hint != "" && p.Code == exit.Usage {
+		return a.adaptForShell(a.Addressed(hint))
+	}
 	switch {
 	case line.FirstUnknownFlag() != "" && a.lacksZnodeValue(cmd): // the flag may be the value, which must not be echoed
 		return ""

@@ -19,7 +19,7 @@ func newClusterDown(a *cli.App) *cobra.Command {
 	var all, keepData bool
 	cmd := &cobra.Command{
 		Use:        "down [NAME]",
-		SuggestFor: []string{"delete", "destroy", "rm", "remove", "stop"},
+		SuggestFor: []string{"delete", "destroy", "rm", "remove"},
 		Short:      "Stop an ensemble and delete its data",
 		Long: `Stop a local cluster and delete its data.
 

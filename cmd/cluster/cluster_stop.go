@@ -14,10 +14,10 @@ func newClusterStop(a *cli.App) *cobra.Command {
 		Short: "Stop servers",
 		Long: `Shut servers down cleanly with SIGTERM, and wait for them to exit.
 
-The servers keep their data, and 'cluster start' starts them again. To remove the ensemble, use
-'cluster down'.`,
-		Example: `  zooctl cluster stop followers
-  zooctl cluster stop all`,
+The servers keep their data, and 'cluster start' starts them again. To remove the ensemble and
+delete its data, use 'cluster down'.`,
+		Example: `  zooctl cluster stop all
+  zooctl cluster stop followers`,
 		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),
 	}, (*localcluster.Cluster).Stop)
 }

@@ -22,7 +22,7 @@ var errNoHolder = errtext.New(ops.ErrNoNode, "no client holds the lock")
 func newLockBreak(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:        "break PATH [CLIENT]",
-		SuggestFor: []string{"unlock", "force-unlock", "steal", "rm", "delete", "clear"},
+		SuggestFor: []string{"force-unlock", "steal", "rm", "delete", "clear"},
 		Short:      "Take a lock away from its holder",
 		Long: `Take a lock away from a holder that is stuck, and print the holder.
 

@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/hold"
 )
 
-const holdLock hints.Hint = "to acquire a lock first, run `zooctl lock hold PATH --pid $$` and pass its output to eval"
+const holdLock hints.Hint = "to acquire a lock first, run `zooctl lock hold PATH --pid $$` and pass its output to eval; for the lock of another process, see `zooctl help lock break`"
 
 var errNotHeld = errtext.New(ops.ErrNoNode, "the calling script does not hold a lock at this path")
 
@@ -35,11 +35,12 @@ func newLockRelease(a *cli.App) *cobra.Command {
 		Long: `Release locks acquired with 'lock hold' before the script exits. Without PATH, all of the
 script's locks are released.
 
-The command returns when other clients can acquire the locks. The output is shell code for eval.
+The command returns when other clients can acquire the locks. The output is shell code for eval. To
+free a lock that another process holds, use 'lock break'.
 
 Exit codes:
   79  a lock was lost earlier, so another client may have held it meanwhile`,
-		Example: `  lock=$(zooctl lock hold /locks/nightly --pid $$) || exit; eval "$lock"
+		Example: `  lock=$(zooctl lock hold /locks/nightly --pid $$ -w 30s) || exit; eval "$lock"
   ./load *.csv; eval "$(zooctl lock release)"; ./report`,
 		Annotations: spec.Local(spec.Znode.ZeroOrMore(), spec.OutputForEval, spec.ExitCodes(exit.NotFound, exit.Unavailable, exit.NotNow, exit.Lost)),
 		RunE: func(cmd *cobra.Command, args []string) error {

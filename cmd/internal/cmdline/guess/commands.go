@@ -79,7 +79,11 @@ func suggestSubcommand(group *cobra.Command, word string) Suggestion {
 		meant = SimilarCommands(group, word)
 	}
 	if len(meant) == 0 {
-		return Suggestion{Example: Example(group, "")}
+		s := Suggestion{Example: Example(group, "")}
+		if name := fullName(group); word != "help" && name != "counter" && isOneOf(name, recipeGroups) { // a counter is a plain znode
+			s.Hint = showRecipe.With() + ";"
+		}
+		return s
 	}
 	s := didYouMean(group, meant)
 	if flag := "--" + word; len(meant) == 1 && meant[0].LocalFlags().Lookup(word) != nil { // the word is a flag of the suggested command: 'lock try' means 'lock run --try'
@@ -145,9 +149,20 @@ func SimilarCommands(parent *cobra.Command, word string) []*cobra.Command {
 	var near []*cobra.Command
 	for _, name := range slices.Compact(parent.SuggestionsFor(word)) {
 		c, _, _ := parent.Find([]string{name})
-		near = append(near, c)
+		if !canDestroy(c) || isSlipFor(c, word) {
+			near = append(near, c)
+		}
 	}
 	return near
+}
+
+// isSlipFor reports whether word is so close to the name of cmd that the user must have meant it. A word such as "get" or
+// "reset" resembles "set", but asks for something else.
+func isSlipFor(cmd *cobra.Command, word string) bool {
+	word = strings.ToLower(word)
+	cmd.Parent().SuggestionsMinimumDistance = 1
+	return slices.Contains(cmd.SuggestFor, word) ||
+		(strings.HasPrefix(word, cmd.Name()[:1]) && slices.Contains(cmd.Parent().SuggestionsFor(word), cmd.Name()))
 }
 
 // SuggestSibling suggests a command in the same group that users often mean when they type cmd with missing
@@ -157,8 +172,11 @@ func SuggestSibling(cmd *cobra.Command) Suggestion {
 	if !cmd.HasParent() || !cmd.Parent().HasParent() {
 		return Suggestion{}
 	}
+	if fullName(cmd) == "cluster stop" {
+		return Suggestion{Hint: stopCluster.With()}
+	}
 	for _, c := range confusedWith(cmd) {
-		if least, _ := spec.Of(c).ArgRange(); least == 0 {
+		if least, _ := spec.Of(c).ArgRange(); least == 0 && !canDestroy(c) {
 			return Suggestion{"did you mean '" + fullName(c) + "' (" + c.Short + ")?", Example(cmd, "")}
 		}
 	}

@@ -39,6 +39,10 @@ func CorrectionHint(root *cobra.Command, words []string, opts HintOptions) strin
 	var alternatives []token.Line
 	for _, line := range c.search(globals, translation{words: rest}, 0) {
 		if line.Command != typed.Command || !slices.Equal(token.Join(line.Tokens), token.Join(typed.Tokens)) {
+			if last := len(line.Words) - 1; line.Words[last] == "-" && !slices.Contains(words, "-") && line.Command.Flags().Lookup("lines") != nil {
+				// The added "-" makes one item of all input, which is more often a list of items.
+				alternatives = append(alternatives, token.Read(root, append(line.Words[:last:last], "--lines")))
+			}
 			alternatives = append(alternatives, timeoutAsWait(line))
 		}
 	}

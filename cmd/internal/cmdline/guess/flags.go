@@ -47,7 +47,8 @@ var flagSynonyms = []struct{ flag, accepted, suggested string }{
 	{"--tries", "", "--retries --retry --attempts --max-retries"},
 	{"--limit", "", "--top --head --max --count"},
 	{"--count", "", "--once --limit --max"},
-	{"--wait", "", "--wait-timeout --block --deadline"},
+	{"--wait", "", "--wait-timeout --block --deadline --max-wait"},
+	{"--until-empty", "", "--exit-when-empty --exit-on-empty --stop-when-empty --until-done --drain --burst"},
 	{"--servers", "--server --endpoints --endpoint --zookeeper", "--host --hosts --zk --connect --addr --address --http-addr --url"},
 	{"--auth", "", "--user --username --password --pass --digest --token --keytab"},
 	{"--tls", "", "--ssl --secure"},
@@ -165,7 +166,9 @@ func SuggestFlagOwner(cmd *cobra.Command, typed string) Suggestion {
 	for _, owners := range candidates {
 		owners = slices.DeleteFunc(owners, func(c *cobra.Command) bool {
 			_, accepted := FlagSynonym(c, typed)
-			return !accepted && token.LookupIn(c.Flags())(typed) == nil
+			// Sharing a flag is no reason to send the user from 'cluster restart' to 'cluster down'.
+			isRiskySibling := canDestroy(c) && c.Parent() != cmd && !slices.Contains(confusedWith(cmd), c)
+			return isRiskySibling || (!accepted && token.LookupIn(c.Flags())(typed) == nil)
 		})
 		if len(owners) > 0 {
 			return Suggestion{"flag " + typed + " belongs to " + quoteNames(cmd.Root(), owners, " and "), Example(owners[0], typed)}

@@ -83,6 +83,8 @@ var suggestedPhrases = []phrase{
 	{"semaphore /", "semaphore ls"},
 	{"barrier /", "barrier wait"},
 	{"barrier wait|barrier await", "barrier enter"},
+	{"barrier create|barrier init", "barrier enter"},
+	{"barrier create|barrier init", "barrier set"},
 	{"counter /", "counter get"},
 	{"counter /", "counter add"},
 	{"counter sub", "counter add -1"},
@@ -95,6 +97,9 @@ var suggestedPhrases = []phrase{
 	{"latch /", "latch wait"},
 	{"latch /", "latch create"},
 	{"pool /", "pool status"},
+	{"pool retry|pool requeue|pool resubmit", "pool submit --again"},
+	{"pool dead|pool failed", "pool ls --state dead"},
+	{"pool stop|pool shutdown", "pool drain"},
 	{"acl /", "acl set"},
 	{"quota /", "quota set"},
 	{"lock ls|lock list|queue ls|queue list|catalog services", "status"},
@@ -119,6 +124,7 @@ var suggestedPhrases = []phrase{
 	{"config current-context", "context show"},
 	{"config delete-context", "context rm"},
 	{"lock -n", "semaphore run --permits"},
+	{"semaphore -n", "semaphore --permits"},
 }
 
 // A translation is the result of applying a phrase to a line.

@@ -75,7 +75,7 @@ func isSafeArgument(line token.Line, n int, arg string) bool {
 // [mayHoldCredentials].
 func isSafeFlagValue(t token.Token) bool {
 	switch name, valueType := t.Declared.Name, t.Declared.Value.Type(); {
-	case isOneOf(name, "servers|context|cluster|id|tags|auth"), isSecretFlag(t), valueType == "bool", spec.KindOf(t.Declared) != spec.Word:
+	case isOneOf(name, "servers|context|cluster|id|tags|state|auth"), isSecretFlag(t), valueType == "bool", spec.KindOf(t.Declared) != spec.Word:
 		return true
 	case name == "output":
 		return render.CheckFormat(t.Value) == nil

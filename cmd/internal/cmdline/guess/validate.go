@@ -74,6 +74,13 @@ func isDestructive(line token.Line) bool {
 		return true
 	case declared.KindAt(1) == spec.File && len(argumentIndexes(cmd, line.Tokens)) > 1: // an output file
 		return true
+	}
+	return canDestroy(cmd)
+}
+
+// canDestroy reports whether cmd can delete or overwrite something even without flags.
+func canDestroy(cmd *cobra.Command) bool {
+	switch {
 	case isOneOf(fullName(cmd), "import|cp"): // they keep existing data without --overwrite
 		return false
 	case spec.Has(cmd, spec.UsesMutationPipeline|spec.ChangesFiles|spec.Deletes|spec.CreatesNothing):
