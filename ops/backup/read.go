@@ -206,7 +206,7 @@ func (rd *Reader) errorAtPosition(err error) error {
 	if rd.lastPath != "" {
 		where += " (after the znode " + rd.lastPath + ")"
 	}
-	text := strings.NewReplacer("yaml: ", "", "json: ", "", "unmarshal errors:\n  ", "", " in type backup.record", "", " into backup.record", "", " Go struct field record.Counters.", " field ", " Go struct field record.", " field ", "\n", ";").Replace(err.Error())
+	text := strings.NewReplacer("yaml: ", "", "json: ", "", "unmarshal errors:\n  ", "", " in type backup.record", "", " into backup.record", "", " Go struct field record.Counters.", " field ", " Go struct field record.", " field ", " into record.", " into field ", "\n", ";").Replace(err.Error())
 	if _, wrongType := errors.AsType[*yaml.TypeError](err); !wrongType && strings.HasPrefix(err.Error(), "yaml: ") {
 		text = "invalid YAML: " + text
 	}
