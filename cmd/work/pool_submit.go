@@ -71,7 +71,7 @@ Exit codes:
   65  with --again, a task depends on a dead task that is not being retried
   73  the task ID has already been used in this pool`,
 		Example: `  zooctl pool submit /jobs --lines < jobs.txt
-  zooctl pool submit /jobs video.mp4 --id render --tags gpu
+  zooctl pool submit /jobs video.mp4 --id render --tags gpu --if-missing
   zooctl pool submit /jobs video.webm --after render
   zooctl pool submit /jobs --again`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.ExitCodes(exit.CannotCreate), spec.ReadsInput),
