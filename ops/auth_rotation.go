@@ -92,7 +92,7 @@ func (c *Conn) retryDenied(ctx context.Context, connection int32, path string, r
 	}
 	r.failed = append(r.failed, failedTrial{path, next, time.Now()})
 	c.reconnectWith(c.ctx, old)
-	c.warn("neither the new nor the previous digest password may access " + path + "; using the previous one until it is denied elsewhere")
+	c.warn("neither the new nor the previous digest password may access " + path + "; keeping the previous password until another znode rejects it")
 	return false
 }
 

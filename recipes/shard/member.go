@@ -62,8 +62,8 @@ type member struct {
 	cancelByKey map[string]context.CancelFunc // stops the work on each key that this member serves
 	states      map[*keyState]bool            // one for each call of serveKey
 	running     int                           // calls of Do in progress
-	peers       []string                      // the names of the other members
-	sharedFault bool                          // at the last check, no peer could start its command
+	peers       []string                      // the members that this one may step aside for
+	sharedFault bool                          // postpones stepping aside once; see stayIfShared
 	stall       session.Stall
 	fault       *result // why the member is stepping aside; no job starts while it is set
 }
@@ -221,7 +221,14 @@ func (m *member) rebalance(ctx context.Context, members []string, afterStepAside
 	owners := Divide(m.keys, members)
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	// An idle member may or may not be healthy. Only the first key's owner steps aside to find out.
+	if len(members) > len(m.keys) && owners[m.keys[0]] != m.name {
+		members = slices.Collect(maps.Values(owners))
+	}
 	m.owners, m.peers = owners, slices.DeleteFunc(members, func(name string) bool { return name == m.name })
+	if afterStepAside && len(m.peers) == len(m.keys)-1 { // an idle member may have got a key, and needs time to report a failure
+		m.sharedFault = true
+	}
 	stays := make(map[string]bool)
 	for k := range m.states {
 		if afterStepAside && !k.runningSince.IsZero() {

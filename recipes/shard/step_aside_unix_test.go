@@ -168,24 +168,24 @@ func TestMembersKeepTheirKeysOnlyIfNoPeerCanStartItsCommand(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	for peerProgram, wantMembers := range map[string]int{"/missing/b": 2, "false": 1} {
-		t.Run(filepath.Base(peerProgram), func(t *testing.T) {
-			t.Parallel()
-			c := clustertest.Dial(t, clustertest.Start(t, 1), 10*time.Second)
-			var members sync.WaitGroup
-			t.Cleanup(members.Wait)
-			for name, program := range map[string]string{"a": "/missing/a", "b": peerProgram} {
-				do := shard.Command(runner.Command{Argv: []string{program}, IgnoreSignals: true})
-				members.Go(func() { shard.Join(t.Context(), c, "/s", numberedNames("k", 2), shard.Options{Name: name, Do: do}) })
-			}
-			count := func() int { names, _, _ := c.Children(t.Context(), "/s/members"); return len(names) }
-			testwait.Until(t, "both members have joined", func() bool { return count() == 2 })
-			if wantMembers == 1 {
-				testwait.Until(t, "a has stepped aside", func() bool { return count() == 1 })
-				return
-			}
-			time.Sleep(c.SessionTimeout() * 3 / 2)
-			assert.Equal(t, wantMembers, count(), "members during a fault on all hosts")
-		})
+	const keys = 3
+	c := clustertest.Dial(t, clustertest.Start(t, 1), 10*time.Second)
+	var members sync.WaitGroup
+	t.Cleanup(members.Wait)
+	dir := t.TempDir()
+	count := func(path string) int { names, _, _ := c.Children(t.Context(), path+"/members"); return len(names) }
+	for path, names := range map[string][]string{"/equal": {"a", "b", "c"}, "/spare": {"d", "e", "f", "g"}} {
+		for _, name := range names {
+			do := shard.Command(runner.Command{Argv: []string{filepath.Join(dir, name)}, IgnoreSignals: true})
+			members.Go(func() { shard.Join(t.Context(), c, path, numberedNames("k", keys), shard.Options{Name: name, Do: do}) })
+		}
+		testwait.Until(t, "all members have joined "+path, func() bool { return count(path) == len(names) })
 	}
+	time.Sleep(c.SessionTimeout() * 3 / 2)
+	assert.Equal(t, keys, count("/equal"), "members during a fault on all hosts")
+	assert.GreaterOrEqual(t, count("/spare"), keys, "members during a fault on all hosts, one of which was idle")
+
+	// A command that starts and then fails does not show a broken host.
+	require.NoError(t, os.Symlink(testkind.Program(t, "false"), filepath.Join(dir, "a")))
+	testwait.Until(t, "the others have stepped aside for a", func() bool { return count("/equal") == 1 })
 }

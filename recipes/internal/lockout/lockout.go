@@ -36,6 +36,9 @@ func AwaitReadable(ctx context.Context, c *ops.Conn, paths ...string) error {
 		case denied && stall.Fail(c):
 			return err
 		case !await.Sleep(ctx, time.Second): // after a success, this lets a recursive ACL change finish
+			if denied && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+				return err
+			}
 			return context.Cause(ctx)
 		case !denied && !ops.Transient(err):
 			return err
