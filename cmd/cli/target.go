@@ -44,6 +44,9 @@ func (a *App) Target(ctx context.Context) (*Target, error) {
 			return nil, err
 		}
 		if a.Line.Target, err = r.Resolve(ctx, chosen.Ensemble); err != nil {
+			if chosen.Cluster != "" && chosen.Variable == "ZOOCTL_SERVERS" && !a.Shell.checkedVariables.Swap(true) {
+				a.Notice("a failed cluster env command has selected cluster " + chosen.Cluster + "; unset ZOOCTL_SERVERS to undo that")
+			}
 			return nil, err
 		}
 		a.Line.usesSavedContext, a.Line.outages = chosen.SavedContext, &session.OutageLimiter{}

@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -51,8 +50,11 @@ JSON output contains the servers both as a list and as a connection string.`,
 				}
 				connect := strings.Join(s.Servers, ",")
 				view := render.Text{Text: render.Export("ZOOCTL_SERVERS", connect), Value: clusterEnvRecord{s.Name, s.Servers, connect, s.Engine}}
-				if slices.Contains([]string{"text", "table", "wide"}, a.Output) {
-					target.RecordOverrides(a.Shell.Getenv, c, connect)
+				switch a.Output {
+				case "text", "table", "wide":
+					target.RecordOverrides(c, target.OverrideMarkers(a.Shell.Getenv, cli.Ensemble{Servers: connect}))
+				case render.FormatEnv: // it prints its markers
+					target.RecordOverrides(c, nil)
 				}
 				return a.Print(withEnvVariables(a, view, s))
 			})

@@ -14,7 +14,7 @@ import (
 	"strings"
 )
 
-// Isolated is an environment entry that turns the isolation off. A test that runs its own binary with test flags
+// Isolated is the entry that marks an environment as already isolated. A test that runs its own binary with test flags
 // and a hand-made environment must add it.
 const Isolated = isolatedVariable + "=1"
 

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/sys/input"
+	"github.com/zooctl/zooctl/internal/sys/userdir"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/localcluster"
 )
@@ -57,13 +58,13 @@ func (v ensembleVariable) marker() string {
 const overridesFile = "overrides"
 
 // RecordOverrides stores the markers for the text output of 'cluster env'. They cannot be printed, because scripts
-// parse that output.
-func RecordOverrides(getenv func(string) string, c *localcluster.Cluster, servers string) {
-	markers := OverrideMarkers(getenv, Ensemble{Servers: servers})
+// parse that output. An empty list cancels the calling shell's earlier records.
+func RecordOverrides(c *localcluster.Cluster, markers []string) {
 	if len(markers) == 0 && len(sessionRecords(c)) == 0 {
 		return
 	}
 	name := filepath.Join(c.Folder(), overridesFile)
+	defer userdir.ReturnToSudoUser(name)()
 	if file, err := os.OpenFile(name, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600); err == nil { // after a failure, the conflict is reported
 		fmt.Fprintln(file, input.SessionLeader(), os.Getppid(), strings.Join(markers, " "))
 		_ = file.Close()

@@ -1,23 +1,21 @@
 package target
 
 import (
-	"encoding/json"
+	"net/url"
 	"os"
-
-	"github.com/zooctl/zooctl/internal/text/shellquote"
+	"strings"
 )
 
-// envRequested holds the cluster name that a failed 'cluster env' was given, followed by the values that
-// ZOOCTL_CLUSTER and ZOOCTL_CONTEXT had at that time. It counts only while ZOOCTL_SERVERS is set and empty, so the
+// envRequested holds the values of ZOOCTL_CLUSTER and ZOOCTL_CONTEXT at the time of a failed 'cluster env',
+// and the cluster name that it was given. It counts only while ZOOCTL_SERVERS is set and empty, so the
 // next 'cluster env' or 'unset ZOOCTL_SERVERS' undoes the failure.
 const envRequested = "ZOOCTL_REQUESTED_CLUSTER"
 
 // RequestCluster returns a shell command that selects a cluster by name, without changing ZOOCTL_CLUSTER or
-// ZOOCTL_CONTEXT.
+// ZOOCTL_CONTEXT. The command has no quotes, because some scripts run it without eval.
 func RequestCluster(getenv func(string) string, name string) string {
 	old := readEnsembleEnv(getenv)
-	request, _ := json.Marshal([]string{name, old.Cluster, old.Context}) // cannot fail for strings
-	return "export ZOOCTL_SERVERS= " + envRequested + "=" + shellquote.Word(string(request))
+	return "export ZOOCTL_SERVERS= " + envRequested + "=" + url.QueryEscape(old.Cluster) + "@" + url.QueryEscape(old.Context) + "@" + url.QueryEscape(name)
 }
 
 // requestedCluster returns the name given to [RequestCluster] and the values that it has overridden. Both are zero
@@ -25,7 +23,9 @@ func RequestCluster(getenv func(string) string, name string) string {
 func (r *Resolver) requestedCluster() (name string, overridden Ensemble) {
 	var request [3]string
 	if _, set := os.LookupEnv("ZOOCTL_SERVERS"); set && r.Getenv("ZOOCTL_SERVERS") == "" {
-		_ = json.Unmarshal([]byte(r.Getenv(envRequested)), &request) // the variable is usually empty
+		for i, escaped := range strings.SplitN(r.Getenv(envRequested), "@", len(request)) {
+			request[i], _ = url.QueryUnescape(escaped)
+		}
 	}
-	return request[0], Ensemble{Cluster: request[1], Context: request[2]}
+	return request[2], Ensemble{Cluster: request[0], Context: request[1]}
 }
