@@ -50,7 +50,6 @@ const (
 	mirrorTree          hints.Hint = "did you mean `zooctl mirror PATH DIR`?"
 	showIdentitiesOfACL hints.Hint = "did you mean `zooctl acl get PATH`? ZooKeeper has no user database; the ACL of each znode lists who may access it"
 	readTree            hints.Hint = "did you mean `zooctl ls -R PATH` or `zooctl export PATH`?"
-	awaitEmptyQueue     hints.Hint = "to wait until the queue is empty, use `zooctl wait PATH/entries --children \"=0\"`"
 	manageContexts      hints.Hint = "this command shows the servers of the ensemble; to manage saved connections, run `zooctl context ls` to list them, or `zooctl context use NAME` to select one"
 	removeSubtree       hints.Hint = "did you mean `zooctl rm -r PATH`?"
 )
