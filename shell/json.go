@@ -57,7 +57,8 @@ func (l *lexer) jsonEnd(from int) (int, *SyntaxError) {
 	case unfinished:
 		return 0, &SyntaxError{Column: from + 1, Reason: "the JSON value is not closed", terminator: "\n", openBrackets: bracketBalance(value)}
 	}
-	return 0, invalidJSON(l.line[:min(to+utf8.UTFMax, len(l.line))], from)
+	rest, _, _ := strings.Cut(l.line[to:], "\n") // later lines are irrelevant, and copying them would take quadratic time
+	return 0, invalidJSON(l.line[:min(to+len(rest)+1, len(l.line))], from)
 }
 
 // invalidJSON returns the error for the invalid JSON value that starts at offset from.

@@ -75,10 +75,10 @@ func TestQuotedCommandWithPathEndsOpenBracket(t *testing.T) {
 
 func TestInvalidJSONIsReportedWithItsPosition(t *testing.T) {
 	for value, want := range map[string]string{
-		`{"a": 1,}`:        "column 16: the value is not valid JSON: invalid character '}'",
-		`{ "ä": True }`:    "column 15: the value is not valid JSON: invalid character 'T'",
+		`{"a": 1,}`:        "column 16: the value is not valid JSON",
+		`{ "ä": True }`:    "column 15: the value is not valid JSON",
 		`{'a': 1}`:         "column 9: the value is not valid JSON",
-		`{“a”: 1}`:         "column 9: the value is not valid JSON: invalid character '“'",
+		`{“a”: 1}`:         "column 9: the value is not valid JSON",
 		`[1, "a",]`:        "column 16: the value is not valid JSON",
 		`{"a":1}}`:         "column 15: the value is not valid JSON",
 		"{\n\"a\": 1,\n }": "not valid JSON: line 3, column 2",

@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
+	"sort"
 	"strings"
 	"unicode/utf8"
 )
@@ -11,15 +13,25 @@ import (
 // JSON explains why text is not one JSON value, and returns the byte offset of the mistake. The reason is "" if
 // text is valid.
 func JSON(text string) (offset int, reason string) {
-	bad, ok := errors.AsType[*json.SyntaxError](json.Unmarshal([]byte(text), new(json.RawMessage)))
-	if !ok {
+	err := json.Unmarshal([]byte(text), new(json.RawMessage))
+	if err == nil {
 		return 0, ""
 	}
-	offset, reason = max(int(bad.Offset)-1, 0), bad.Error()
+	// The meaning of json.SyntaxError.Offset depends on the version of Go, so search for the first bad byte.
+	offset, reason = sort.Search(len(text), func(i int) bool { return !isJSONPrefix(text[:i+1]) }), err.Error()
+	for offset > 0 && offset < len(text) && !utf8.RuneStart(text[offset]) {
+		offset--
+	}
 	if r, size := utf8.DecodeRuneInString(text[offset:]); size > 1 { // package json shows only the first byte of a curly quote
 		reason = strings.Replace(reason, fmt.Sprintf("%q", text[offset]), fmt.Sprintf("%q", r), 1)
 	}
 	return offset, reason
+}
+
+// isJSONPrefix reports whether text is one JSON value or the start of one.
+func isJSONPrefix(text string) bool {
+	err := json.NewDecoder(strings.NewReader(text)).Decode(new(json.RawMessage))
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || json.Valid([]byte(text))
 }
 
 // Position describes a byte offset in text, as in "line 2, column 7".
