@@ -52,6 +52,9 @@ type Shell struct {
 	// ReadsInput reports whether the words after a "|" are one of this shell's own commands that reads stdin.
 	// Such a command is run with Redirect rather than by the system shell. ReadsInput may be nil.
 	ReadsInput func(words []string) bool
+	// MayPrompt reports whether a command may ask a question before it prints anything. The rest of its pipeline
+	// then starts with the first output, because a pager would hide the question and read the answer. It may be nil.
+	MayPrompt func(words []string) bool
 	// Complete returns the completions of the last word, which is "" at the start of a new word. It must call
 	// [Later] before blocking, and return when ctx is done. Calls never overlap with each other or with Run.
 	Complete func(ctx context.Context, words []string) []Suggestion
@@ -282,8 +285,15 @@ func (s *Shell) pipe(ctx context.Context, c command, in io.Reader) int {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	ended := make(chan int, 1)
+	mayPrompt := s.MayPrompt != nil && s.MayPrompt(c.words)
 	go func() { // exits with the system shell; awaited below
-		status := s.runSystemWithInput(ctx, c.systemCommand, r)
+		var output io.Reader = r
+		if mayPrompt {
+			buffered := bufio.NewReader(r)
+			_, _ = buffered.Peek(1) // EOF ends the wait too
+			output = buffered
+		}
+		status := s.runSystemWithInput(ctx, c.systemCommand, output)
 		if status > 128 {
 			cancel() // killed by a signal; only the system shell gets Ctrl-C, since it owns the terminal
 		}

@@ -160,7 +160,7 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 			}
 			return runWithAliases(ctx, line.Nested(this), words)
 		}
-		this.Out, this.Terminal, this.CanPrompt = out, false, false // do not prompt, because the program reading the pipe may be using the terminal
+		this.Out, this.Terminal, this.CanPrompt = out, false, false // prompt only as a last resort, because the program reading the pipe may be using the terminal
 		defer func() { line.Shell.MidLine = false }()               // the output was redirected
 		ctx, done := writer.start(ctx)
 		defer done()
@@ -199,6 +199,9 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 				return false, nil
 			}
 			return cli.DeletesMissingPath(ctx, line, expandAlias(line, words), word)
+		},
+		MayPrompt: func(words []string) bool {
+			return atPrompt() && spec.Has(line.Command(expandAlias(line, words)), spec.UsesMutationPipeline)
 		},
 		Check: func(words []string, systemCommand string) error {
 			if !atPrompt() {
@@ -251,7 +254,7 @@ func runSystem(ctx context.Context, a *cli.App, text string, in io.Reader, write
 	if t, err := a.Target(ctx); err == nil { // the command may not need an ensemble
 		env = a.ShellEnvironment(t)
 	} else if e := a.Shell.Ensemble; e.Count() > 0 { // a nested zooctl must fail too, rather than fall back to another ensemble
-		env = append(os.Environ(), "ZOOCTL_SERVERS="+e.Servers, "ZOOCTL_CLUSTER="+e.Cluster, "ZOOCTL_CONTEXT="+e.Context)
+		env = append(os.Environ(), target.SelectionEnv(e)...)
 	}
 	run := cli.Child(a, shellquote.ShellCommand(text), env)
 	run.Stdin = in

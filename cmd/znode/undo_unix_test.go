@@ -4,6 +4,7 @@ package znode_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -47,10 +48,11 @@ func TestPromptWarnsIfRemovalIsTooLargeToUndo(t *testing.T) {
 	}
 	// At zooctl's own prompt, every such command asks, even in a pipeline. A small one does not.
 	prompt := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+servers+"]}", `TERM=dumb exec "$0" shell`))
-	for _, line := range []string{"rm -r /many | cat", "rm -r /many > /dev/null", "ls -d /many | xargs zooctl rm -r", "acl set -R /many world:anyone:rwda"} {
+	for _, line := range []string{"rm -r /many | echo reader $((1+1))", "rm -r /many > /dev/null", "ls -d /many | xargs zooctl rm -r", "acl set -R /many world:anyone:rwda"} {
 		prompt.Expect("/> ")
 		prompt.Send(line + "\r")
-		prompt.Expect("[y/N] ")
+		prompt.Until("the question", func() bool { return strings.Contains(prompt.Seen(), "[y/N] ") })
+		assert.NotContains(t, prompt.Seen(), "reader 2", "a pager must not start before the question")
 		prompt.Send("n\r")
 	}
 	prompt.Expect("/> ")
