@@ -66,7 +66,7 @@ func (a *App) Report(ctx context.Context, err error) int {
 			problems = append(problems, more...)
 		}
 	}
-	if unfinished, ok := errors.AsType[subprocess.UnfinishedError](err); ok {
+	if unfinished, ok := errors.AsType[subprocess.UnfinishedError](err); ok && unfinished.Postponed {
 		a.Shell.setExitSignal(unfinished.SignalExit)
 	} else if interruptSignal != 0 {
 		a.Shell.setExitSignal(subprocess.ExitForSignal(interruptSignal))

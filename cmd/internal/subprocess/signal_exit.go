@@ -16,9 +16,13 @@ type SignalExit struct {
 	Group  bool // only the job received the signal, so send it to this program's process group too
 }
 
-// UnfinishedError means that a signal let the running commands finish, but left further work undone. The
-// program then terminates itself with that signal, as it would have without a handler.
-type UnfinishedError struct{ SignalExit }
+// UnfinishedError means that a signal has left the rest of a batch or a script undone.
+type UnfinishedError struct {
+	SignalExit
+	// Postponed means that the program has waited for its jobs, and must now re-raise the signal. Otherwise the
+	// signal has cancelled the command, and [ExitForSignal] applies.
+	Postponed bool
+}
 
 func (e UnfinishedError) Error() string { return e.Unwrap().Error() }
 

@@ -55,6 +55,7 @@ type Signals struct {
 	received        atomic.Bool        // a termination signal has arrived
 	shellMustExit   atomic.Bool        // SIGTERM or SIGHUP arrived while only the interactive shell had suspended handling
 	hadTerminal     atomic.Bool        // there was a controlling terminal when OutlastReloads was called
+	cancelled       atomic.Bool        // a signal has cancelled the context of Listen
 	receivedHangup  atomic.Bool        // SIGHUP has arrived, perhaps as a request to reload
 
 	interruption atomic.Pointer[SignalExit] // the latest request to stop
@@ -89,6 +90,7 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 			s.Last.Store(int32(number))
 		case first.IsZero():
 			first = time.Now()
+			s.cancelled.Store(true)
 			s.RecordInterruption(SignalExit{Signal: number})
 			cancel(Signalled{number})
 		case time.Since(first) > leasetime.DuplicateSignalWindow:
@@ -133,7 +135,7 @@ func (s *Signals) Interruption() error {
 	if s == nil || s.interruption.Load() == nil {
 		return nil
 	}
-	return UnfinishedError{*s.interruption.Load()}
+	return UnfinishedError{SignalExit: *s.interruption.Load(), Postponed: !s.cancelled.Load()}
 }
 
 // RecordInterruption records e for [Signals.Interruption], unless e is the zero value.
