@@ -13,7 +13,7 @@ ARG TARGETARCH
 COPY image/server-${TARGETARCH}/ /
 ENV PATH=/ ZOOCTL_SERVER_IMAGE=1
 USER 1000:1000
-VOLUME /data
+VOLUME /data /datalog
 EXPOSE 2181
 HEALTHCHECK --interval=3s --start-period=30s CMD ["/zooctl", "server", "status", "--config", "/conf/zoo.cfg"]
 CMD ["server", "--config", "/conf/zoo.cfg"]

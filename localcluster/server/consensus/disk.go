@@ -60,6 +60,10 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	if isNew && !cfg.Join && len(cfg.Peers) == 1 && d.hadLog() { // a member of an ensemble gets the data from its peers instead
+		return nil, nil, fmt.Errorf("%s has no log, but %s belongs to a server that had one, so the znodes would be lost; "+
+			"if dataLogDir was added, changed or removed, revert that or move the old wal directory to %[1]s; to start empty, move %[2]s away", d.walDir(), d.dir)
+	}
 	if isNew && len(snaps) > 0 {
 		return nil, nil, fmt.Errorf("%s has snapshots, but %s has no log", d.snapDir(), d.walDir())
 	}
@@ -94,6 +98,13 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 	d.dataID = p.dataID
 	st.keepBytes = cfg.KeepBytes
 	return d, st, nil
+}
+
+// hadLog reports whether a node has run in the data directory. Every node creates the peers file, and does so only
+// after its log exists, so a first start that was interrupted earlier does not count.
+func (d *disk) hadLog() bool {
+	_, err := os.Stat(knownPeersFile(d.dir))
+	return err == nil
 }
 
 // setInitialState sets the state of a new data directory. All initial members start with the same empty
