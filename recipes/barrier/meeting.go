@@ -155,6 +155,9 @@ func (m *Meeting) readState(ctx context.Context, c *ops.Conn, deleted <-chan ops
 	if err != nil {
 		return false, nil, err
 	}
+	if last >= nextSequence(stat) {
+		return false, nil, m.rewind(ctx, c, n, stat)
+	}
 	if deleted == nil {
 		admitted, err = m.arrive(ctx, recipe, n, last, stat)
 		return admitted, nil, err
@@ -330,7 +333,7 @@ func (m *Meeting) deleteNode(ctx context.Context, c *ops.Conn) (admitted bool, e
 			return err
 		}
 		data, stat, err := c.Get(ctx, m.path)
-		if n, last, ok := recipelayout.ParseMeeting(data); ok && stat.Czxid == m.parentCzxid && m.sequence >= 0 && m.sequence <= last {
+		if n, last, ok := recipelayout.ParseMeeting(data); ok && stat.Czxid == m.parentCzxid && m.sequence >= 0 && m.sequence <= last && last < nextSequence(stat) {
 			admitted, err = m.wasCounted(ctx, c, n, last, stat.Version)
 		}
 		return err
