@@ -86,12 +86,12 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 // warnIfSequenceLow returns a finding if path has nearly run out of sequence numbers. Every child ever
 // created under the path uses up one number.
 func warnIfSequenceLow(path string, stat ops.Stat) []Finding {
-	used := (int64(stat.Cversion) + int64(stat.NumChildren)) / 2 // Cversion counts both creations and deletions
+	used := int64(uint32(stat.Cversion+stat.NumChildren) / 2) // Cversion counts both creations and deletions, and may have overflowed
 	remaining := math.MaxInt32 - used
-	if used >= 0 && remaining > sequenceWarningThreshold {
+	if remaining > sequenceWarningThreshold {
 		return nil
 	}
-	return []Finding{{true, path, fmt.Sprintf("%d sequence numbers are left; after the last one the order of the queue is lost", max(remaining, 0)), "delete the path when it is not in use, and they start again at 0"}}
+	return []Finding{{true, path, fmt.Sprintf("%d sequence numbers are left; after the last one the order of the queue is lost", remaining), "delete the path when it is not in use, and they start again at 0"}}
 }
 
 // diagnoseForeignChild describes how a child that is not a lock entry can break other client libraries. This package

@@ -241,11 +241,11 @@ func TestDoctorReportsSequenceCounterThatCouldProduceDuplicateNumbers(t *testing
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	create(t, c, "/healthy/n-", 0, ops.CreateOptions{Sequential: true})
-	for _, path := range []string{"/copied/n-0000000001", "/times/1700000000", "/q/taken/entry-100-0000000007"} {
+	for _, path := range []string{"/copied/n-0000000001", "/times/1700000000", "/q/taken/entry-100-0000000007", "/ledgers/urL0000000007"} {
 		create(t, c, path, 0, ops.CreateOptions{})
 	}
 	r := examine(t, servers, Options{})
-	for path, want := range map[string]bool{"/copied": true, "/healthy": false, "/times": false, "/q/taken": false} {
+	for path, want := range map[string]bool{"/copied": true, "/healthy": false, "/times": false, "/q/taken": false, "/ledgers": false} {
 		assert.Equal(t, want, hasFinding(r, "counter-behind", path), "counter-behind finding at %s in:%s", path, formatReport(r))
 	}
 }

@@ -137,7 +137,8 @@ func (z *parentZnode) add(s *examination, child *znode) {
 		return
 	}
 	if after := sequence.NextAfterName(name); after > 0 && child.stat.EphemeralOwner == 0 {
-		if !strings.Contains(z.path, "/overseer/") { // in Solr's overseer, numeric suffixes are user-chosen request IDs
+		// The numbers are user-chosen request IDs in Solr's overseer, and ledger IDs in BookKeeper's "urL" znodes.
+		if !strings.Contains(z.path, "/overseer/") && !strings.HasPrefix(name, "urL") {
 			z.minCounter = max(z.minCounter, after)
 		}
 		if !z.appManaged && s.Now.Sub(child.stat.Created()) > leakedSequentialAge {
