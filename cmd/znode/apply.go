@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -123,5 +124,18 @@ func (f *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *mutation.Gate) (ap
 	if !hasResult(err) {
 		return applyCounts{}, err
 	}
+	warnOfCounters(g.Warn, cmd, f.newlyLost(plan.LostCounters))
 	return toApplyCounts(plan.Counts()), cmp.Or(err, f.sourceReadErr)
+}
+
+// newlyLost removes the counters that an earlier call has returned.
+func (f *applyFlags) newlyLost(lost mutation.LostCounters) mutation.LostCounters {
+	seen := func(path string) bool {
+		warned := f.warnedCounters[path]
+		f.warnedCounters[path] = true
+		return warned
+	}
+	lost.Skipped = slices.DeleteFunc(lost.Skipped, seen)
+	lost.Refused = slices.DeleteFunc(lost.Refused, func(e *ops.Error) bool { return seen(e.Path) })
+	return lost
 }

@@ -37,6 +37,7 @@ of the same subtree. In that case, the earlier files are replaced, and all other
 dotfiles are deleted. An incomplete copy never replaces an existing file or directory.
 
 Exit codes:
+  65  the input is invalid, or the sequence counters need a higher --max-advance; the message says if znodes were written
   73  existing znodes at TO differ from the source; nothing was changed`,
 		Example: `  zooctl cp /app /copies/app
   zooctl cp prod:/app conf/
@@ -86,7 +87,7 @@ Exit codes:
 			if to.IsLocal() && localfile.IsStdout(to.Path) { // stdout carries the export, so print no summary
 				return n.Flaw
 			}
-			return cmp.Or(a.Print(render.Text{Text: n.String(), Value: n}), n.Flaw)
+			return checkCounters(a, cmd, n.LostCounters, cmp.Or(a.Print(render.Text{Text: n.String(), Value: n}), n.Flaw))
 		},
 	}
 	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "overwrite znodes that differ, or replace an existing file or directory")

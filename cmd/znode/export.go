@@ -131,7 +131,7 @@ func exportToStdout(ctx context.Context, a *cli.App, conn *ops.Conn, path string
 
 // reportExportProblems reports hidden password hashes and a failed --stable check.
 func reportExportProblems(a *cli.App, path string, stable bool, s backup.Summary, err error) error {
-	transfer.WarnOfHiddenHashes(a.Notice, s)
+	transfer.WarnOfHiddenHashes(a.ErrorWarning, s)
 	if err != nil || !stable || s.Stable {
 		return err
 	}

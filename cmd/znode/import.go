@@ -50,6 +50,7 @@ temporarily adds your --auth identity to the ACL. Without --auth, such an import
 export lacks a password hash, use --map-acl to supply a replacement identity.
 
 Exit codes:
+  65  the input is invalid, or the sequence counters need a higher --max-advance; the message says if znodes were written
   73  existing znodes differ from the file; nothing was changed
   77  an existing znode is unreadable and cannot be compared; zooctl reports it and leaves it unchanged`,
 		Example: `  zooctl import app.yaml --dry-run
@@ -97,7 +98,7 @@ Exit codes:
 			if err := compare(nil); err != nil {
 				return err
 			}
-			return runImport(a, plan)
+			return runImport(a, cmd, plan)
 		},
 	}
 	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "overwrite existing znodes that differ from the file")
@@ -126,7 +127,7 @@ func openImportSource(a *cli.App, cmd *cobra.Command, name, root string) (backup
 }
 
 // runImport executes a plan and prints its result.
-func runImport(a *cli.App, plan *mutation.Plan) error {
+func runImport(a *cli.App, cmd *cobra.Command, plan *mutation.Plan) error {
 	err := plan.Run(false)
 	if !hasResult(err) {
 		return err
@@ -137,7 +138,7 @@ func runImport(a *cli.App, plan *mutation.Plan) error {
 		Text:  fmt.Sprintf("created %d, changed %d, unchanged %d", result.Created, result.Changed, result.Unchanged),
 		Value: result,
 	})
-	return cmp.Or(err, printed)
+	return checkCounters(a, cmd, plan.LostCounters, cmp.Or(err, printed))
 }
 
 // importFailure adds the file name and a hint to a [backup.DiffersError]. It returns other errors unchanged.

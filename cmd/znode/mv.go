@@ -25,7 +25,8 @@ func newMv(a *cli.App) *cobra.Command {
 
 TO is the new path, not the parent to move into, and must not overlap FROM. FROM must be a subtree
 in a running ensemble. zooctl refuses to move a subtree that contains ephemeral znodes, unreadable
-znodes or ACLs with hidden password hashes, because the copy would be incomplete.
+znodes or ACLs with hidden password hashes, because the copy would be incomplete. It also refuses if
+the sequence counters need a higher --max-advance.
 
 Within one ensemble, a small subtree is moved in one transaction. The subtree must be smaller than
 256 KiB and 1000 znodes, and restoring its sequence counters and versions must take fewer than 1000

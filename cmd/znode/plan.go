@@ -29,6 +29,7 @@ type applyFlags struct {
 	sourceReadErr error // failures for the unreadable znodes of a live source
 
 	noPreserveRoot bool
+	warnedCounters map[string]bool // znodes whose lost counters were reported, so that --watch warns once
 }
 
 func (f *applyFlags) register(cmd *cobra.Command) {
@@ -42,6 +43,7 @@ func (f *applyFlags) register(cmd *cobra.Command) {
 // parse validates the arguments and flags, and fills in f.source and f.opts.
 func (f *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error {
 	f.opts.Overwrite = true
+	f.warnedCounters = make(map[string]bool)
 	env := locationflags.Env(a, cmd)
 	f.source = parseSource(env, args)
 	if f.source.IsLocal() {

@@ -57,7 +57,7 @@ func (c Counters) minus(have Counters) Counters {
 func (c Counters) cost(dataBytes int) int64 { return c.Sequence + c.Version*int64(1+dataBytes>>10) }
 
 // incrementOps returns the operations that perform the increments in c. The sequence counter is advanced by
-// creating and deleting a child, which is never visible outside the transaction.
+// creating and deleting a child, which only watchers can see.
 func (c Counters) incrementOps(path string, data []byte, version int32) []wire.MultiOp {
 	var txn []wire.MultiOp
 	for range c.Version {

@@ -54,6 +54,9 @@ type ImportOptions struct {
 	// SkipCostlyCounters advances as many counters as MaxAdvance allows, instead of failing with [ErrCounters].
 	SkipCostlyCounters bool
 	OnMessage          func(string) // receives warnings; may be nil
+	// OnCounters, if set, replaces the warnings about recorded counters. It is called before the first write. If
+	// the servers refuse to advance a counter, it is called again with only the Refused field set.
+	OnCounters func(CounterReport)
 }
 
 // Action is what Apply does with a znode.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash"
 
+	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -75,7 +76,7 @@ func (i *importer) matchEarlierImport() {
 	}
 	i.failures = append(unread, i.failures[len(i.earlierImport.mzxids):]...) // the remaining failures are for znodes outside the source
 	if len(warnOnly) > 0 {
-		i.warn("%s: imported before, and not compared, because this identity has no READ permission", summarizePaths(warnOnly))
+		i.warn("%s: imported before, and not compared, because this identity has no READ permission", zpath.Summarize(warnOnly))
 	}
 }
 

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"hash/maphash"
 	"slices"
-	"strings"
 
+	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -175,9 +175,9 @@ func (i *importer) plan(ctx context.Context) error {
 	}
 	if len(lacking) > 0 {
 		// Scripts match the word "lacks".
-		i.warn("skipping %s: the source lacks the data, because its znodes were unreadable or ignored", summarizePaths(lacking))
+		i.warn("skipping %s: the source lacks the data, because its znodes were unreadable or ignored", zpath.Summarize(lacking))
 	}
-	if err := i.planCounters(); err != nil {
+	if err := i.planCounters(known); err != nil {
 		return err
 	}
 	if !i.Prune {
@@ -195,15 +195,6 @@ func (i *importer) warn(format string, args ...any) {
 	}
 }
 
-// summarizePaths lists the first few paths and the number of remaining paths.
-func summarizePaths(paths []string) string {
-	const shown = 5
-	if len(paths) <= shown {
-		return strings.Join(paths, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(paths[:shown], ", "), len(paths)-shown)
-}
-
 // pathIndex maps the hash of a path to the znode's position in the tree.
 type pathIndex struct {
 	seed   maphash.Seed
@@ -213,6 +204,11 @@ type pathIndex struct {
 func (p pathIndex) find(path string) (at int, ok bool) {
 	at, ok = p.byHash[maphash.String(p.seed, path)]
 	return at, ok
+}
+
+func (p pathIndex) contains(path string) bool {
+	_, ok := p.find(path)
+	return ok
 }
 
 // validateNode checks that a znode appears only once and after its parent, that it fits into a request, and

@@ -10,6 +10,8 @@ import (
 	"sync"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/sequence"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -21,6 +23,15 @@ const DefaultMaxAdvance = 1_000_000
 // ErrCounters reports that advancing the [Counters] would exceed [ImportOptions.MaxAdvance].
 var ErrCounters = errors.New("cannot preserve the counters of the source znodes, such as the next sequence number")
 
+// CounterReport describes the cost of advancing [Counters], and lists the znodes whose recorded counters stay
+// too low. A low counter is harmless for an idle lock, but an ID generator looks the same.
+type CounterReport struct {
+	Steps   int64        // the steps that the plan spends
+	Needed  int64        // the MaxAdvance with which nothing is skipped
+	Skipped []string     // znodes whose counters do not fit MaxAdvance
+	Refused ops.Failures // znodes whose counters the servers refused to advance
+}
+
 // counterLag describes a destination znode whose counters may be behind the source's.
 type counterLag struct {
 	path             string
@@ -29,6 +40,27 @@ type counterLag struct {
 	cost             int64
 	sequenceRecorded bool // the source records the sequence counter; otherwise it is inferred from child names
 	required         bool // the source records a version, or a sequence counter and sequential children, so the copy would misbehave without them
+	unused           bool // see [recipelayout.IsCounterUnused]
+}
+
+// The kinds of counters, in the order in which they get a share of MaxAdvance.
+const (
+	requiredCounter = iota
+	recordedCounter
+	inferredCounter
+	unusedCounter
+)
+
+func (l *counterLag) kind() int {
+	switch {
+	case l.required:
+		return requiredCounter
+	case l.unused:
+		return unusedCounter
+	case l.sequenceRecorded:
+		return recordedCounter
+	}
+	return inferredCounter
 }
 
 // collectCounters records the counter values that n requires for itself and for its parent.
@@ -59,50 +91,56 @@ func (i *importer) collectCounters(known pathIndex, n sourceNode, t task) {
 	}
 }
 
-// planCounters chooses the counters to advance: all required counters, then the cheapest optional counters
-// that fit the limit. This way an idle lock with a huge sequence counter does not prevent a restore.
-func (i *importer) planCounters() error {
-	var needed, optional []*counterLag
-	var cost int64
+// laggingCounters returns the counters that are behind, sorted by kind and then by cost.
+func (i *importer) laggingCounters(known pathIndex) (lags []*counterLag) {
 	for _, at := range slices.Sorted(maps.Keys(i.counterLags)) {
 		l, t := i.counterLags[at], i.tasks[at]
 		have := Counters{Sequence: int64(t.sequence), Version: int64(uint32(t.version))}
-		l.cost = l.want.minus(have).cost(l.dataBytes)
-		switch {
-		case l.cost == 0:
-		case l.required && i.MaxAdvance >= 0 && !i.SkipCostlyCounters:
-			needed = append(needed, l)
-			cost += l.cost
-		default:
-			optional = append(optional, l)
+		if l.cost = l.want.minus(have).cost(l.dataBytes); l.cost > 0 {
+			l.unused = recipelayout.IsCounterUnused(l.path, known.contains)
+			lags = append(lags, l)
 		}
 	}
-	byCost := func(a, b *counterLag) int { return cmp.Compare(a.cost, b.cost) }
+	slices.SortStableFunc(lags, func(a, b *counterLag) int { return cmp.Or(a.kind()-b.kind(), cmp.Compare(a.cost, b.cost)) })
+	return lags
+}
+
+// planCounters chooses the counters to advance: all required counters, then the other counters that fit the
+// limit. This way an idle lock with a huge sequence counter does not prevent a restore.
+func (i *importer) planCounters(known pathIndex) error {
 	limit := max(cmp.Or(i.MaxAdvance, DefaultMaxAdvance), 0)
-	if cost > limit {
-		err := fmt.Errorf("%w: advancing them at the destination would take %d steps, but the limit is %d", ErrCounters, cost, limit)
-		return &ops.Error{Op: "import", Path: slices.MaxFunc(needed, byCost).path, Err: err}
-	}
-	i.countersToAdvance = needed
-	var skipped []string
-	slices.SortStableFunc(optional, byCost)
-	spent := cost
-	for _, needed := range []bool{true, false} {
-		for _, l := range optional {
-			if l.required != needed {
-				continue
-			}
-			cost += l.cost
-			if spent+l.cost <= limit {
-				spent += l.cost
-				i.countersToAdvance = append(i.countersToAdvance, l)
-			} else {
-				skipped = append(skipped, l.path)
-			}
+	var report CounterReport
+	var inferred []string
+	var costliestRequired string
+	for _, l := range i.laggingCounters(known) {
+		if l.kind() != unusedCounter {
+			report.Needed += l.cost
+		}
+		switch {
+		case report.Steps+l.cost <= limit:
+			report.Steps += l.cost
+			i.countersToAdvance = append(i.countersToAdvance, l)
+		case l.required && i.MaxAdvance >= 0 && !i.SkipCostlyCounters:
+			costliestRequired = l.path
+		case l.kind() == inferredCounter:
+			inferred = append(inferred, l.path)
+		case l.kind() != unusedCounter:
+			report.Skipped = append(report.Skipped, l.path)
 		}
 	}
-	if len(skipped) > 0 {
-		i.warn("sequence numbers may repeat at %s: --max-advance %d advances all counters", summarizePaths(skipped), cost)
+	if costliestRequired != "" {
+		i.countersToAdvance = nil
+		err := fmt.Errorf("%w: advancing them at the destination would take %d steps, but the limit is %d", ErrCounters, report.Needed, limit)
+		return &ops.Error{Op: "import", Path: costliestRequired, Err: err}
+	}
+	unreported := inferred
+	if i.OnCounters != nil {
+		i.OnCounters(report)
+	} else {
+		unreported = slices.Concat(report.Skipped, inferred)
+	}
+	if len(unreported) > 0 {
+		i.warn("sequence numbers may repeat at %s: --max-advance %d advances all counters", zpath.Summarize(unreported), report.Needed)
 	}
 	return nil
 }
@@ -129,15 +167,24 @@ func (i *importer) advanceCounters(ctx context.Context) error {
 		}
 		return err
 	})
+	var refused ops.Failures
 	for k, l := range i.countersToAdvance {
+		if refusals[k] == nil || l.kind() == unusedCounter {
+			continue
+		}
+		reason := fmt.Errorf("cannot restore the znode's sequence counter, so sequence numbers may repeat: %w", refusals[k])
+		failure := &ops.Error{Op: "import", Path: l.path, Err: reason}
 		switch {
-		case refusals[k] == nil:
 		case l.required:
-			reason := fmt.Errorf("cannot restore the znode's sequence counter, so sequence numbers may repeat: %w", refusals[k])
-			i.failures = append(i.failures, &ops.Error{Op: "import", Path: l.path, Err: reason})
+			i.failures = append(i.failures, failure)
+		case l.sequenceRecorded && i.OnCounters != nil:
+			refused = append(refused, failure)
 		default:
 			i.warn("the counter of %s was not advanced, so sequence numbers may repeat: %v", l.path, refusals[k])
 		}
+	}
+	if len(refused) > 0 {
+		i.OnCounters(CounterReport{Refused: refused})
 	}
 	return err
 }

@@ -2,7 +2,9 @@ package journal
 
 import (
 	"slices"
+	"strings"
 
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -16,23 +18,66 @@ import (
 // accidental pairing only skips some numbers.
 //
 // created lists the znodes that the command deleted, including those that another client has recreated.
-func carryCounters(steps []Step, created []Change) {
-	var deleted []Step
+func carryCounters(deleted []*State, created []Change) {
+	for i := range min(len(created), len(deleted)) {
+		from, to := deleted[len(deleted)-1-i], created[len(created)-1-i].Old
+		if !from.hasSameData(to) {
+			return
+		}
+		to.counters.Sequence = max(to.counters.Sequence, from.counters.Sequence)
+		to.counters.Version = max(to.counters.Version, from.counters.Version)
+	}
+}
+
+// statesToDelete returns the current state of each znode that steps delete, including its counters.
+func statesToDelete(steps []Step) (states []*State) {
 	children := make(map[string][]string)
 	for _, s := range slices.Backward(steps) {
 		if s.desired == nil {
-			deleted = append(deleted, s)
+			state := *s.current
+			state.counters = backup.CountersOf(s.Path, ops.Found{Data: state.Data, Stat: state.stat, Children: children[s.Path]})
+			states = append(states, &state)
 			children[ops.Parent(s.Path)] = append(children[ops.Parent(s.Path)], ops.Base(s.Path))
 		}
 	}
-	for i := range min(len(created), len(deleted)) {
-		from, to := deleted[i], created[len(created)-1-i].Old
-		if !from.current.hasSameData(to) {
-			return
+	slices.Reverse(states)
+	return states
+}
+
+// carryCountersOfEarlierUndo serves an undo of a move that is repeated with a higher limit. The first undo has
+// deleted the copy, so only its journal entry has the copy's counters.
+func (j Journal) carryCountersOfEarlierUndo(entry Entry, changes []Change) {
+	if !strings.HasPrefix(entry.Command, "mv ") {
+		return
+	}
+	all, _ := j.List() // after an error, the counters from the time of the move apply
+	for _, undo := range all {
+		if undo.Undoes != entry.ID {
+			continue
 		}
-		used := backup.CountersOf(from.Path, ops.Found{Data: from.current.Data, Stat: from.current.stat, Children: children[from.Path]})
-		to.counters.Sequence = max(to.counters.Sequence, used.Sequence)
-		to.counters.Version = max(to.counters.Version, used.Version)
+		undone, _ := j.Changes(undo.ID)
+		var deleted []*State
+		for _, c := range deletions(undone) {
+			deleted = append(deleted, c.Old)
+		}
+		carryCounters(deleted, deletions(changes))
+	}
+}
+
+// withoutUnusedCounters wraps report, which may be nil, to omit the counters that nothing depends on. If a worker
+// has recreated the root of a queue, each child is imported separately, and no import can recognize the queue.
+func withoutUnusedCounters(report func(backup.CounterReport), changes []Change) func(backup.CounterReport) {
+	if report == nil {
+		return nil
+	}
+	changed := make(map[string]bool)
+	for _, c := range changes {
+		changed[c.Path] = true
+	}
+	exists := func(path string) bool { return changed[path] }
+	return func(r backup.CounterReport) {
+		r.Skipped = slices.DeleteFunc(r.Skipped, func(path string) bool { return recipelayout.IsCounterUnused(path, exists) })
+		report(r)
 	}
 }
 

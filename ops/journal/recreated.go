@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -55,20 +56,23 @@ func (e *ensembleChanges) findRecreated(ctx context.Context, steps []Step) ([]re
 // raiseCounters imports the znode onto itself, which advances its counters and never lowers them. With
 // o.DryRun, it only checks that o.MaxAdvance allows this.
 func (z recreatedZnode) raiseCounters(ctx context.Context, c *ops.Conn, o UndoOptions) error {
-	var warning string
-	plan, err := backup.NewPlan(ctx, c, subtree{{Path: z.Path, desired: z.Old}}, backup.ImportOptions{
-		KeepExisting: true, Ignore: backup.Ignore{ACL: true}, MaxAdvance: o.MaxAdvance, OnMessage: func(line string) { warning = line },
-	})
+	opts := backup.ImportOptions{KeepExisting: true, Ignore: backup.Ignore{ACL: true}, MaxAdvance: o.MaxAdvance, OnMessage: o.OnMessage, OnCounters: o.OnCounters}
+	var lost error
+	if z.required && o.MaxAdvance >= 0 {
+		opts.OnCounters = func(r backup.CounterReport) {
+			switch {
+			case len(r.Skipped) > 0:
+				lost = errtext.New(backup.ErrCounters, "sequence numbers may repeat at %s: --max-advance %d advances its counter", z.Path, r.Needed)
+			case len(r.Refused) > 0:
+				lost = errtext.New(backup.ErrCounters, "%s: %v", z.Path, r.Refused[0].Err)
+			case o.OnCounters != nil:
+				o.OnCounters(r)
+			}
+		}
+	}
+	plan, err := backup.NewPlan(ctx, c, subtree{{Path: z.Path, desired: z.Old}}, opts)
 	if err == nil && !o.DryRun && plan.Counts()[backup.Keep] == 1 { // otherwise it has been deleted again
 		err = plan.Run(ctx)
 	}
-	switch {
-	case err != nil || warning == "":
-		return err
-	case z.required && o.MaxAdvance >= 0:
-		return errtext.New(backup.ErrCounters, "%s", warning)
-	case o.OnMessage != nil:
-		o.OnMessage(warning)
-	}
-	return nil
+	return cmp.Or(err, lost)
 }

@@ -35,9 +35,10 @@ type UndoOptions struct {
 	// called concurrently.
 	OnRevert func(znodes int)
 
-	// MaxAdvance and OnMessage are passed to [backup.ImportOptions] for each recreated subtree.
+	// MaxAdvance, OnMessage and OnCounters are passed to [backup.ImportOptions] for each recreated subtree.
 	MaxAdvance int64
 	OnMessage  func(string)
+	OnCounters func(backup.CounterReport)
 }
 
 // UndoWith is like [Journal.Undo] but takes options. For a move between ensembles, it checks both ensembles
@@ -53,6 +54,8 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 	if entry.Source != "" && o.Source == nil {
 		return nil, fmt.Errorf("%s has also changed %s: UndoOptions.Source is missing", entry.Command, entry.Source)
 	}
+	j.carryCountersOfEarlierUndo(entry, changes)
+	o.OnCounters = withoutUnusedCounters(o.OnCounters, changes)
 	redo := &Draft{}
 	ensembles := []*ensembleChanges{{conn: target, redo: redo}, {conn: o.Source, redo: redo.Source()}}
 	for _, c := range changes {
@@ -74,7 +77,7 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 		slices.Reverse(ensembles)
 	}
 	ensembles = slices.DeleteFunc(ensembles, func(s *ensembleChanges) bool { return len(s.changes) == 0 })
-	steps, err := planEnsembles(ctx, ensembles, o.MaxAdvance)
+	steps, err := planEnsembles(ctx, ensembles, o)
 	if err != nil {
 		return nil, err
 	}
@@ -104,7 +107,7 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 }
 
 // planEnsembles plans the undo on each ensemble, checks that it is feasible, and returns all steps.
-func planEnsembles(ctx context.Context, ensembles []*ensembleChanges, maxAdvance int64) (steps []Step, err error) {
+func planEnsembles(ctx context.Context, ensembles []*ensembleChanges, o UndoOptions) (steps []Step, err error) {
 	var deleted []Change
 	for _, s := range ensembles {
 		if s.steps, err = planUndo(ctx, s.conn, s.changes); err != nil {
@@ -112,12 +115,12 @@ func planEnsembles(ctx context.Context, ensembles []*ensembleChanges, maxAdvance
 		}
 		steps, deleted = append(steps, s.steps...), append(deleted, deletions(s.changes)...)
 	}
-	carryCounters(steps, deleted)
+	carryCounters(statesToDelete(steps), deleted)
 	for _, s := range ensembles {
 		if s.recreated, err = s.findRecreated(ctx, s.steps); err != nil {
 			return nil, err
 		}
-		if err := s.checkRestorable(ctx, maxAdvance); err != nil {
+		if err := s.checkRestorable(ctx, o); err != nil {
 			return nil, err
 		}
 	}
@@ -135,11 +138,15 @@ type ensembleChanges struct {
 	recreated       []recreatedZnode
 }
 
-// checkRestorable fails, before anything is written, if restoring the counters would take more than limit
+// checkRestorable fails, before anything is written, if restoring the counters would take more than o.MaxAdvance
 // increments, or if the saved ACLs do not let the session recreate a subtree.
-func (e *ensembleChanges) checkRestorable(ctx context.Context, limit int64) error {
+func (e *ensembleChanges) checkRestorable(ctx context.Context, o UndoOptions) error {
+	check := UndoOptions{DryRun: true, MaxAdvance: o.MaxAdvance}
+	if o.DryRun { // a real run reports the counters when it restores them
+		check.OnCounters = o.OnCounters
+	}
 	for _, z := range e.recreated {
-		if err := z.raiseCounters(ctx, e.conn, UndoOptions{DryRun: true, MaxAdvance: limit}); err != nil {
+		if err := z.raiseCounters(ctx, e.conn, check); err != nil {
 			return err
 		}
 	}
@@ -148,7 +155,7 @@ func (e *ensembleChanges) checkRestorable(ctx context.Context, limit int64) erro
 			continue
 		}
 		tree, _ := tree.withRelaxedParents(ctx, e.conn)
-		if _, err := backup.NewPlan(ctx, e.conn, tree, backup.ImportOptions{MaxAdvance: limit}); err != nil {
+		if _, err := backup.NewPlan(ctx, e.conn, tree, backup.ImportOptions{MaxAdvance: check.MaxAdvance, OnCounters: check.OnCounters}); err != nil {
 			return err
 		}
 	}
@@ -255,7 +262,7 @@ func restoreSubtree(ctx context.Context, c *ops.Conn, tree subtree, o UndoOption
 	if _, err := c.Stat(ctx, ops.Parent(tree.Root())); err != nil {
 		return err // an import would create the parent, and the journal does not know its ACL
 	}
-	p, err := backup.NewPlan(ctx, c, tree, backup.ImportOptions{MaxAdvance: o.MaxAdvance, OnMessage: o.OnMessage})
+	p, err := backup.NewPlan(ctx, c, tree, backup.ImportOptions{MaxAdvance: o.MaxAdvance, OnMessage: o.OnMessage, OnCounters: o.OnCounters})
 	if err != nil {
 		return err
 	}

@@ -18,6 +18,10 @@ import (
 type Plan struct {
 	change
 
+	// LostCounters is for the command to report. It is empty if the user has waived the counters with a limit of 0.
+	LostCounters LostCounters
+
+	counterSteps  int64
 	gate          *Gate
 	plan          *backup.Plan
 	conn          *ops.Conn
@@ -38,6 +42,12 @@ func (g *Gate) NewPlan(ctx context.Context, conn *ops.Conn, tree backup.Tree, op
 	p.refresh = p.draft.Verify
 	opts.Memory = g.Imports
 	opts.OnMessage = g.Notice
+	if opts.MaxAdvance >= 0 {
+		opts.OnCounters = func(r backup.CounterReport) {
+			p.counterSteps += r.Steps
+			p.LostCounters.add(r)
+		}
+	}
 	opts.RefuseEmpty = true
 	opts.Progress = func(phase string, done int) {
 		if phase == "deleted" {
@@ -156,6 +166,10 @@ func (p *Plan) PreserveRoot() error {
 
 // Run executes the plan. If ask is true, it prompts on a terminal even if the ensemble is not protected.
 func (p *Plan) Run(ask bool) error {
+	p.gate.announceSteps(p.counterSteps)
+	if lost := p.LostCounters; p.gate.DryRun != nil && len(lost.Skipped) > 0 {
+		p.gate.Notice(fmt.Sprintf("%v; --max-advance %d advances all counters", lost.SkippedError(), lost.Needed))
+	}
 	if err := p.gate.Do(p.completeDraft); err != nil {
 		return err
 	}

@@ -8,9 +8,14 @@ import (
 	"sync/atomic"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/journal"
 )
+
+// The hint names the entry, because a second undo without a number would revert the previous command.
+const undoWithCounters hints.Hint = "run `zooctl undo {entry} --max-advance {steps}` to restore all counters"
 
 // Undo reverts the changes of a journal entry on this ensemble. If the entry is a move between ensembles,
 // source is the Gate of the ensemble that the znodes came from. Otherwise it is nil. A dry run skips the
@@ -56,6 +61,15 @@ func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (st
 			return nil, err
 		}
 	}
+	var lost LostCounters
+	var unannounced int64
+	opts.OnCounters = func(r backup.CounterReport) {
+		lost.add(r)
+		if unannounced += r.Steps; g.announceSteps(unannounced) {
+			unannounced = 0
+		}
+	}
+	defer g.reportCountersOfUndo(&lost, e, opts)
 	if opts.DryRun {
 		err = g.Do(func(ctx context.Context, conn *ops.Conn) error {
 			err := undo(ctx, conn)
@@ -78,6 +92,24 @@ func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (st
 		_, err = g.Journal.Save(journal.Entry{Command: fmt.Sprintf("undo %d", e.ID), Ensemble: e.Ensemble, Undoes: e.ID}, c.draft)
 	}
 	return steps, err
+}
+
+// reportCountersOfUndo warns of the counters that the undo of e has left too low.
+func (g *Gate) reportCountersOfUndo(lost *LostCounters, e journal.Entry, opts journal.UndoOptions) {
+	warn := g.Warn
+	if opts.DryRun || opts.MaxAdvance < 0 {
+		warn = g.Notice
+	}
+	if warning := lost.RefusedWarning(); warning != "" {
+		warn(warning)
+	}
+	args := []string{strconv.Itoa(e.ID)}
+	if opts.Part != "" {
+		args = append(args, opts.Part)
+	}
+	if err := lost.SkippedError(); err != nil {
+		warn(err.Error() + "; " + undoWithCounters.With(args, lost.Needed))
+	}
 }
 
 // changedACLs returns the changes in e that modified an ACL.

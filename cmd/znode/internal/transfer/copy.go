@@ -34,6 +34,8 @@ type CopyResult struct {
 
 	// Flaw is a non-fatal error: some znodes were unreadable, or the source does not match its digests.
 	Flaw error `json:"-"`
+
+	LostCounters mutation.LostCounters `json:"-"`
 }
 
 func (r CopyResult) String() string {
@@ -152,7 +154,7 @@ func copyToLocal(ctx context.Context, to location.Location, tree backup.Tree, op
 	if err != nil {
 		return CopyResult{}, err
 	}
-	WarnOfHiddenHashes(to.Notice, written)
+	WarnOfHiddenHashes(to.Warn, written)
 	if written.Denied > 0 {
 		to.Notice(fmt.Sprintf("the copy in '%s' lacks %s that could not be read; any descendants are missing too", to.Path, mutation.FormatZnodeCount(written.Denied)))
 	}
@@ -168,7 +170,8 @@ func copyToSubtree(ctx context.Context, to location.Location, tree backup.Tree, 
 		return CopyResult{}, addParentHint(ctx, to, tree, err)
 	}
 	n := plan.Counts()
-	return CopyResult{Created: n[backup.Create], Changed: n[backup.Change], Unchanged: n[backup.Keep] + n[backup.Finish]}, plan.Run(false)
+	err = plan.Run(false)
+	return CopyResult{Created: n[backup.Create], Changed: n[backup.Change], Unchanged: n[backup.Keep] + n[backup.Finish], LostCounters: plan.LostCounters}, err
 }
 
 // addParentHint replaces the --overwrite hint if the destination differs and has unrelated children. The user

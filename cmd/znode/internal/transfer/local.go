@@ -77,8 +77,8 @@ func FormatOf(name string, format backup.Format) backup.Format {
 }
 
 // WarnOfHiddenHashes warns if a copy lacks password hashes and therefore needs --map-acl to be imported.
-func WarnOfHiddenHashes(notice func(string), s backup.Summary) {
+func WarnOfHiddenHashes(warn func(string), s backup.Summary) {
 	if s.Hidden > 0 {
-		notice(fmt.Sprintf("%d ACL entries have no password hash, because this session has no ADMIN permission: an import needs --map-acl for them", s.Hidden))
+		warn(fmt.Sprintf("%d ACL entries have no password hash, because this session has no ADMIN permission: an import needs --map-acl for them", s.Hidden))
 	}
 }

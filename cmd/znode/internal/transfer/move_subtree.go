@@ -40,10 +40,7 @@ func (m *move) toSubtree(ctx context.Context) error {
 	}
 	plan, err := makePlan(ctx, target)
 	if err == nil {
-		err = m.gate.Move(m.source, plan, mutation.MoveSteps{
-			Copying: func(ctx context.Context) error { return m.recordStart(ctx, target.Identities()) },
-			Copied:  m.markCopied,
-		})
+		err = m.runWithCounters(ctx, target, plan)
 	}
 	if err == nil && !m.opts.DryRun {
 		m.to.Notice(fmt.Sprintf("moved %s to %s", mutation.FormatZnodeCount(m.source.Len()), describeLocation(m.to)))

@@ -1,0 +1,49 @@
+package znode
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
+	"github.com/zooctl/zooctl/internal/text/hints"
+)
+
+const finishCounters hints.Hint = "the znodes are written; before clients use them, run `zooctl {command} --max-advance {steps} {arguments}` to restore all counters"
+
+// checkCounters returns the outcome of an import or cp that has written its znodes and ended with err. A skipped
+// counter is an error, unless the user chose the limit or the command has failed already. It is then a warning.
+func checkCounters(a *cli.App, cmd *cobra.Command, lost mutation.LostCounters, err error) error {
+	if skipped := lost.SkippedError(); skipped != nil && err == nil && !cmd.Flags().Changed("max-advance") {
+		err = &cli.Failure{Op: cmd.Name(), Err: skipped, Hint: finishCountersHint(cmd, lost.Needed) + "; to accept the skipped counters, specify a lower limit"}
+		lost.Skipped = nil
+	}
+	warnOfCounters(func(line string) { a.ErrorWarning(a.Addressed(line)) }, cmd, lost)
+	return err
+}
+
+// warnOfCounters warns of the counters that cmd has left too low.
+func warnOfCounters(warn func(string), cmd *cobra.Command, lost mutation.LostCounters) {
+	if warning := lost.RefusedWarning(); warning != "" {
+		warn(warning)
+	}
+	if err := lost.SkippedError(); err != nil {
+		warn(err.Error() + "; " + finishCountersHint(cmd, lost.Needed))
+	}
+}
+
+// finishCountersHint suggests repeating cmd with a limit of steps.
+func finishCountersHint(cmd *cobra.Command, steps int64) string {
+	// A pipe cannot be read again, and --map-acl may contain a password.
+	if isPipe(cmd.Flags().Arg(0)) || cmd.Flags().Changed("map-acl") {
+		return fmt.Sprintf("the znodes are written; before clients use them, repeat the command with --max-advance %d to restore all counters", steps)
+	}
+	own := slices.DeleteFunc(slices.Clone(token.LineOf(cmd).Tokens), func(t token.Token) bool {
+		global := t.Kind == token.Flag && cmd.InheritedFlags().Lookup(t.Declared.Name) != nil // App.Addressed adds those that matter
+		return (global && !t.Is("yes")) || t.Is("max-advance") || t.Is("watch")
+	})
+	return finishCounters.With(cmd.Name(), steps, token.Join(own))
+}
