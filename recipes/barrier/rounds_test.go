@@ -29,6 +29,16 @@ func expireSession(t *testing.T, c *ops.Conn) {
 	})
 }
 
+// useSequenceNumbers simulates n participants that arrive and exit.
+func useSequenceNumbers(t *testing.T, c *ops.Conn, path string, n int) {
+	t.Helper()
+	for range n {
+		node, err := c.Create(t.Context(), path+"/gone-", nil, ops.CreateOptions{Sequential: true})
+		require.NoError(t, err)
+		require.NoError(t, c.Delete(t.Context(), node, ops.Any))
+	}
+}
+
 func TestParticipantThatMissedBarrierOpeningWaitsForNextOpening(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
@@ -69,17 +79,14 @@ func TestJoinReportsUnknownOutcomeIfBarrierMayHaveCountedExpiredSession(t *testi
 		path := "/" + name
 		_, err := c.Create(t.Context(), path, recipelayout.FormatMeeting(2, -1), ops.CreateOptions{})
 		require.NoError(t, err)
-		for range round.gone {
-			node, err := c.Create(t.Context(), path+"/gone-", nil, ops.CreateOptions{Sequential: true})
-			require.NoError(t, err)
-			require.NoError(t, c.Delete(t.Context(), node, ops.Any))
-		}
+		useSequenceNumbers(t, c, path, round.gone)
 		proxy := wiretest.NewProxy(t, s)
 		lost, m := clustertest.Dial(t, proxy.Addr), barrier.NewMeeting(path, 2)
 		ended := runAsync(t, func(ctx context.Context) error { return m.Join(ctx, lost) })
 		testwait.Until(t, "the participant reads its znode", func() bool { return proxy.Peek()[wire.OpGetData] >= 2 })
 		expireSession(t, lost)
 		require.ErrorIs(t, <-ended, ops.ErrSessionExpired, "Join on an expired session")
+		useSequenceNumbers(t, c, path, round.last-round.gone)
 		_, err = c.Set(t.Context(), path, recipelayout.FormatMeeting(2, int64(round.last)), ops.Any)
 		require.NoError(t, err)
 		assert.ErrorIs(t, m.Join(t.Context(), c), round.want, "%v: Join on a new session", name)
@@ -103,6 +110,7 @@ func TestJoinReportsUnknownOutcomeIfCanceledJustAsBarrierOpens(t *testing.T) {
 	defer free()
 	giveUp()
 	<-caught
+	useSequenceNumbers(t, c, "/b", 2)
 	_, err = c.Set(t.Context(), "/b", recipelayout.FormatMeeting(2, 2), ops.Any)
 	require.NoError(t, err)
 	free()

@@ -121,7 +121,9 @@ func TestEnteringBarrierSucceedsAfterLostReply(t *testing.T) {
 	res := fixture.startWith(t, "barrier enter /barrier -n 2", func(r *roundTripProxy) {
 		r.lossAt, r.loss = isOpening, lostReplies
 		r.afterLoss = func() {
-			_, err := fixture.conn.Set(t.Context(), "/barrier", recipelayout.FormatMeeting(2, 3), ops.Any)
+			arrive, leave := ops.CreateOp("/barrier/later", nil, ops.CreateOptions{}), ops.DeleteOp("/barrier/later", ops.Any)
+			open := ops.SetOp("/barrier", recipelayout.FormatMeeting(2, 3), ops.Any)
+			_, err := fixture.conn.Multi(t.Context(), []wire.MultiOp{arrive, leave, arrive, leave, open})
 			assert.NoError(t, err, "advancing the barrier to a later round")
 		}
 	})()
