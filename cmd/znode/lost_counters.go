@@ -37,7 +37,7 @@ func warnOfCounters(warn func(string), cmd *cobra.Command, lost mutation.LostCou
 
 // finishCountersHint suggests repeating cmd with a limit of steps.
 func finishCountersHint(cmd *cobra.Command, steps int64) string {
-	// A pipe cannot be read again, and --map-acl may contain a password.
+	// A pipe cannot be read again, and --map-acl may contain a password hash.
 	if isPipe(cmd.Flags().Arg(0)) || cmd.Flags().Changed("map-acl") {
 		return fmt.Sprintf("the znodes are written; before clients use them, repeat the command with --max-advance %d to restore all counters", steps)
 	}

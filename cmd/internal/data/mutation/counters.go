@@ -62,7 +62,7 @@ func describeSteps(steps int64) string {
 // are.
 func (g *Gate) announceSteps(steps int64) bool {
 	costly := steps > maxUnannouncedSteps
-	if costly && (g.DryRun != nil || g.onTerminal() || g.Typed) {
+	if costly && (g.DryRun != nil || g.Attended) {
 		g.Notice("advancing the counters takes " + describeSteps(steps) + "; use --max-advance to set a limit")
 	}
 	return costly
