@@ -31,7 +31,9 @@ func (w *pipeWriter) interruptWith(reader *runner.Command, state *cli.ShellState
 		}
 	}
 	reader.OnKeySignal = interrupt
+	recordSignal := reader.Interrupted
 	reader.Interrupted = func(s syscall.Signal) {
+		recordSignal(s)
 		// The prompt and the reader are two signal handlers. A third belongs to a job of the writing command,
 		// which receives the signal too and must be allowed to clean up.
 		if state.Interactive && state.Muted.Load() <= 2 {
