@@ -23,7 +23,7 @@ import (
 
 const (
 	listContexts hints.Hint = "run `zooctl context ls` to list the contexts"
-	typeAbsolute hints.Hint = "a nested zooctl does not share the shell's current znode: type {absolute}"
+	typeAbsolute hints.Hint = "the relative path {arg} is ambiguous: type {absolute}"
 	copyInstead  hints.Hint = "use `zooctl cp FROM TO` to copy between ensembles, or between an ensemble and a file"
 )
 
@@ -75,7 +75,10 @@ func CheckNestedWrite(getenv func(string) string, arg string) error {
 	if dir == "" || Absolute(dir, arg) == Absolute("/", arg) {
 		return nil
 	}
-	return &failure.UsageError{Reason: fmt.Sprintf("the relative path %q is ambiguous", arg), Hint: typeAbsolute.With(shellquote.Word(Absolute(dir, arg)))}
+	return &failure.UsageError{
+		Reason: typeAbsolute.With(shellquote.Word(arg), shellquote.Word(Absolute(dir, arg))),
+		Hint:   "a nested zooctl process does not share the shell's current znode",
+	}
 }
 
 // Znode splits arg into a path and an optional context.
