@@ -119,6 +119,11 @@ func TestUsageErrorsSuggestCorrectCommand(t *testing.T) {
 		"pool retry /p":                          "'zooctl pool submit --again /p'",
 		"pool submit /p x --wait":                "belongs to 'pool wait'",
 		"queue claer /q":                         "'zooctl queue clear /q'",
+		"cluster up --bind 127.0.0.1":            "--listen",
+		"cluster up --host 127.0.0.1":            "--listen",
+		"lock check /l":                          "'zooctl status /l'",
+		"queue work /q --once -- job":            "'zooctl queue work /q --until-empty -- CMD'",
+		"pool unknown":                           "example: run=",
 		"cluster dwn":                            "did you mean 'down'?",
 
 		"lock run --max 3 /l -- job":      "'zooctl semaphore run --permits 3 /l -- job'",
@@ -149,7 +154,7 @@ func TestHintsAreNoMoreDestructiveThanTheRequest(t *testing.T) {
 		"cluster stop": "down", "cluster stop --all": "down", "cluster restart --all": "down", "cluster stop --keep-data": "down",
 		"barrier reset /b": "barrier set", "barrier get /b": "barrier set", "queue top /q": "queue pop", "lock read /l": "lock break",
 		"pool ls /p --all": "cancel", "queue ls /q --all": "queue pop", "pool submit /p x --wait": "drain", "lock unlock /l": "lock break",
-		"pool clean /p": "rm -r", "latch delete //": "rm -r /",
+		"pool clean /p": "rm -r", "latch delete //": "rm -r /", "latch create": "rm -r", "latch unknown": "rm -r",
 	} {
 		status, out := runLine(t, noEnsemble, strings.Fields(line)...)
 		assert.Equal(t, exit.Usage, status, "exit code of %q:\n%s", line, out)

@@ -174,8 +174,11 @@ func (h *Held) recordAttempt(ctx context.Context, run *onceRun, tried recordNode
 // checkDone returns ErrDone if the last successful run makes a request at the given time unnecessary.
 func (h *Held) checkDone(ctx context.Context, done recordNode, requestedAt time.Time) error {
 	last, remark := done, ""
+	if h.runPolicy.Once { // deleting the lock's path does not delete the record, which is its sibling
+		remark = "; to allow another run, delete " + done.path
+	}
 	if len(h.paths) > 1 {
-		remark = "; the record is " + done.path
+		remark = cmp.Or(remark, "; the record is "+done.path)
 		first, err := h.readRecord(ctx, h.Path()+recipelayout.DoneSuffix)
 		if err != nil {
 			return err

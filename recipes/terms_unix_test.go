@@ -168,7 +168,7 @@ func TestOnceOptionSkipsCommandAfterItsFirstSuccess(t *testing.T) {
 	require.NoError(t, err, "Set")
 	_, _, err = runScript(t, c, once, "exit 4")
 	assert.ErrorIs(t, err, recipes.ErrDone, "RunLocked with a very old success record")
-	assert.EqualError(t, err, "skipped: the job was done already by db1:7, at 2001-02-03T04:05:06Z", "RunLocked with a very old success record")
+	assert.EqualError(t, err, "skipped: the job was done already by db1:7, at 2001-02-03T04:05:06Z; to allow another run, delete /j.done", "RunLocked with a very old success record")
 }
 
 // The test checks that a new holder waits for Terms.Delay only if the

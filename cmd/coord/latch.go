@@ -14,7 +14,8 @@ func newLatch(a *cli.App) *cobra.Command {
 
 Processes report events with 'latch hit'. The latch opens after N hits and stays open. 'latch hit'
 does not block, and 'latch wait' does not count as a hit.`,
-		Example: `  zooctl rm -rf /loaded && zooctl latch create /loaded 4
+		Example: `  zooctl rm -rf /loaded
+  zooctl latch create /loaded 4
   zooctl latch wait /loaded -w 10m && ./serve.sh`,
 		GroupID: cli.GroupRecipe,
 	}, newLatchCreate(a), newLatchHit(a), newLatchWait(a))

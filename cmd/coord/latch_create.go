@@ -33,7 +33,8 @@ start before that, give each run its own path.
 
 Exit codes:
   73  a znode exists at PATH`,
-		Example: `  zooctl rm -rf /loaded && zooctl latch create /loaded 4
+		Example: `  zooctl rm -rf /loaded
+  zooctl latch create /loaded 4
   run=$(zooctl counter next /runs) && zooctl latch create "/loaded-$run" 4`,
 		Annotations: spec.Writes(spec.Znode, spec.Word, spec.ExitCodes(exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {

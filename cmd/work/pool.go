@@ -30,8 +30,7 @@ interrupted run.
 
 init, submit and worker create the pool if it does not exist. The other commands exit with code 66
 (not found) if the pool is missing.`,
-		Example: `  run=/batches/$(zooctl counter next /runs)
-  zooctl pool submit "$run" --lines < jobs.txt
+		Example: `  run=/batches/$(zooctl counter next /runs) && zooctl pool submit "$run" --lines < jobs.txt
   zooctl pool worker "$run" -j 4 --until-empty -- ./job.sh
   zooctl pool wait "$run" -w 1h --forget`,
 		GroupID: cli.GroupRecipe,

@@ -3,6 +3,9 @@
 package e2e_test
 
 import (
+	"net"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -23,7 +26,12 @@ func TestWaitsExplainThemselvesOnlyOnATerminal(t *testing.T) {
 		cmd.Env = append(cmd.Env, "TERM=xterm")
 		return ptytest.Start(t, cmd)
 	}
-	for _, line := range []string{"barrier set /gate", "create -p /group/a", "pool submit /pool x --id a --tags cuda", "pool submit /pool x --id second-task-with-a-long-name --after a"} {
+	stubbornJob := filepath.Join(t.TempDir(), "job.sh")
+	require.NoError(t, os.WriteFile(stubbornJob, []byte(`trap '' TERM; echo started >&2; while test -e "$0"; do sleep 0.2; done`), 0o600))
+	silentServer, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer silentServer.Close()
+	for _, line := range []string{"pool submit /busy x", "barrier set /gate", "create -p /group/a", "pool submit /pool x --id a --tags cuda", "pool submit /pool x --id second-task-with-a-long-name --after a"} {
 		run(line)
 	}
 	var piped strings.Builder
@@ -33,21 +41,26 @@ func TestWaitsExplainThemselvesOnlyOnATerminal(t *testing.T) {
 	t.Cleanup(func() { _ = script.Process.Kill() })
 	quiet, latch := onTerminal("latch wait /latch --quiet"), onTerminal("latch wait /latch")
 	onTerminal("barrier run /leave -n 2 -- sleep 600")
+	onTerminal("elect run /leader --id a --grace 5m -- sh " + stubbornJob).Expect("started")
+	onTerminal("pool worker /busy -- sh " + stubbornJob).Expect("started")
 
 	waiting := make(map[string]*ptytest.Terminal) // start all commands first, so that their delays overlap
 	for line, want := range map[string]string{
-		"barrier enter /enter -n 3 --id a":             `1 of 3 processes have arrived at /enter: "a"`,
-		"barrier run /run -n 2 -- true":                "1 of 2 processes have arrived at /run",
-		"barrier run /leave -n 2 -- true":              "other members to finish at /leave",
-		"barrier wait /gate":                           "barrier to be cleared: /gate",
-		"group wait /group -n 2":                       "1 of 2 members have joined /group",
-		"group wait /typo":                             "group that does not exist yet: /typo",
-		"queue pop /typo -w 5m":                        "queue that does not exist yet: /typo",
-		"latch wait /typo -w 0":                        "the latch /typo does not exist",
-		"wait /gate /typo":                             "/typo does not exist",
-		"pool wait /pool":                              "] 0 of 2 finished; no worker has the tags cuda (task a)",
-		"pool wait /pool second-task-with-a-long-name": "] 0 of 1 finished; no worker has the tags cuda (task a)",
-		"pool ls /pool":                                "needs tags cuda",
+		"barrier enter /enter -n 3 --id a":                `1 of 3 processes have arrived at /enter: "a"`,
+		"barrier run /run -n 2 -- true":                   "1 of 2 processes have arrived at /run",
+		"barrier run /leave -n 2 -- true":                 "other members to finish at /leave",
+		"barrier wait /gate":                              "barrier to be cleared: /gate",
+		"group wait /group -n 2":                          "1 of 2 members have joined /group",
+		"group wait /typo":                                "group that does not exist yet: /typo",
+		"queue pop /typo -w 5m":                           "queue that does not exist yet: /typo",
+		"latch wait /typo -w 0":                           "the latch /typo does not exist",
+		"wait /gate /typo":                                "/typo does not exist",
+		"pool wait /pool":                                 "] 0 of 2 finished; no worker has the tags cuda (task a)",
+		"pool wait /pool second-task-with-a-long-name":    "] 0 of 1 finished; no worker has the tags cuda (task a)",
+		"pool drain /busy":                                "finish their tasks and leave /busy",
+		"elect resign /leader":                            "the leader a to resign from /leader",
+		"health -w 5m -z " + silentServer.Addr().String(): "servers to become healthy",
+		"pool ls /pool":                                   "needs tags cuda",
 	} {
 		waiting[want] = onTerminal(line)
 	}

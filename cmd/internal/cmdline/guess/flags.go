@@ -51,6 +51,7 @@ var flagSynonyms = []struct{ flag, accepted, suggested string }{
 	{"--until-empty", "", "--exit-when-empty --exit-on-empty --stop-when-empty --until-done --drain --burst"},
 	{"--servers", "--server --endpoints --endpoint --zookeeper", "--host --hosts --zk --connect --addr --address --http-addr --url"},
 	{"--auth", "", "--user --username --password --pass --digest --token --keytab"},
+	{"--listen", "", "--bind --bind-address --listen-address --interface --ip"},
 	{"--tls", "", "--ssl --secure"},
 	{"--tls-ca", "", "--cacert --ca --ca-file --truststore"},
 	{"--tls-cert", "", "--cert --client-cert --keystore"},
@@ -70,6 +71,7 @@ var commandSuggestions = []struct{ commands, words, flag string }{
 	{"find", "--count", ""},                                      // --children and --size are conditions
 	{"grep|top", "--limit|--max", ""},                            // --count does not limit the rows
 	{"grep", "--once", ""},
+	{"cluster up|cluster run", "--host|--addr|--address", "--listen"},
 	{"cluster run", "--concurrency|--parallel|--workers", "--jobs"},
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-const chooseCluster hints.Hint = "by default, zooctl connects to the local cluster that you used last, and that cluster has stopped; run `zooctl cluster use NAME` to select another cluster, run `zooctl cluster up {name}` to restart the stopped cluster, or connect to other servers with --servers {servers}"
+const chooseCluster hints.Hint = "by default, zooctl connects to the local cluster that you used last, and that cluster was stopped or deleted; run `zooctl cluster use NAME` to select another cluster, run `zooctl cluster up {name}` to restart or recreate it, or connect to other servers with --servers {servers}"
 
 // Resolver selects an ensemble and its settings from flags, shell state, environment variables and stored
 // contexts.
