@@ -14,6 +14,7 @@ import (
 
 	"github.com/gofrs/flock"
 
+	"github.com/zooctl/zooctl/internal/sys/tcp"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
@@ -65,7 +66,7 @@ func Serve(ctx context.Context, o ServeOptions) error {
 		return err
 	}
 	if inServerImage() {
-		if err := s.checkImageVariables(); err != nil {
+		if err := s.applyImageSettings(); err != nil {
 			return err
 		}
 	}
@@ -104,11 +105,14 @@ func (s *serverRunner) serve(ctx context.Context, started func(Served)) error {
 	}
 	srv, err := server.Start(s.cfg)
 	if err != nil {
-		return fmt.Errorf("%w: %w", ErrData, err)
+		return dataError(err)
 	}
 	defer recordClosedPorts(s.ownedListeners)
 	s.handOverListeners()
 	s.logf("binding to port /%s", s.serverInfo().Address) // test fixtures wait for this exact text
+	if inServerImage() {
+		s.logApacheStartup()
+	}
 	s.logf("server %d serves clients on %s; its data is in %s", s.cfg.ID, s.serverInfo().Address, s.cfg.DataDir)
 	if started != nil {
 		started(s.serverInfo())
@@ -149,6 +153,7 @@ type serverRunner struct {
 	locks          []*flock.Flock // locks on the data and log directories
 	ownedListeners []net.Listener // listeners not yet handed over to the server
 	tls            *tls.Config    // nil if there is no secure port
+	extraPort      int            // a second client port, or 0
 }
 
 // close releases the directory locks and closes any listeners that were not handed over.
@@ -233,6 +238,14 @@ func (s *serverRunner) listen(ctx context.Context) error {
 		if s.cfg.Client, err = s.listenAt(ctx, "clients", setting, *s.zooCfg.Client); err != nil {
 			return err
 		}
+	}
+	if s.extraPort != 0 {
+		extra, err := s.listenAt(ctx, "clients", "", zoocfg.Address{Host: s.zooCfg.Client.Host, Port: s.extraPort})
+		if err != nil {
+			return fmt.Errorf("%s: %w", confluentPort, err)
+		}
+		s.cfg.Client = tcp.Merge(s.cfg.Client, extra)
+		s.ownedListeners = append(s.ownedListeners, s.cfg.Client)
 	}
 	if err := s.listenOptional(ctx); err != nil {
 		return err

@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	importApacheData hints.Hint = "start an empty ensemble with another dataDir; then `zooctl --servers SERVERS import disk:{folders} --overwrite` copies the znodes into it"
+	importApacheData hints.Hint = "then `zooctl --servers SERVERS import disk:{folders} --overwrite` copies the znodes to the new server"
 	restrictMode     hints.Hint = "`chmod 600 {file}` makes it private"
 )
 
@@ -71,7 +71,11 @@ func listenError(addr string, err error) error {
 func (s *serverRunner) lockDataDirs() error {
 	for _, dir := range []string{s.zooCfg.DataDir, s.zooCfg.LogDir} {
 		if name := findApacheData(dir); name != "" {
-			return fmt.Errorf("%w: %s contains Apache ZooKeeper data, which this server cannot read; %s", ErrData, name, importApacheData.With(s.apacheDirs()))
+			remedy := "start an empty ensemble with another dataDir; " + importApacheData.With(s.apacheDirs())
+			if inServerImage() {
+				remedy = s.apacheVolumeRemedy()
+			}
+			return fmt.Errorf("%w: %s contains Apache ZooKeeper data, which this server cannot read; %s", ErrData, name, remedy)
 		}
 	}
 	for _, dir := range []string{s.cfg.DataDir, s.cfg.LogDir} {
@@ -83,7 +87,7 @@ func (s *serverRunner) lockDataDirs() error {
 		case errors.Is(err, ErrInUse):
 			return err
 		case err != nil:
-			return fmt.Errorf("%w: %w", ErrData, err)
+			return dataError(err)
 		}
 		s.locks = append(s.locks, lock)
 	}

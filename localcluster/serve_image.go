@@ -13,7 +13,7 @@ import (
 )
 
 // inServerImage reports whether this process runs in the server image, whose Containerfile sets the variable.
-// That image replaces the official and Bitnami images of ZooKeeper, which ZOO_* variables configure.
+// That image replaces the official, Bitnami and Confluent images of ZooKeeper.
 func inServerImage() bool { return os.Getenv("ZOOCTL_SERVER_IMAGE") == "1" }
 
 // parseConfig parses zoo.cfg. In the server image, a variable can replace the myid file of an ensemble member.
@@ -23,27 +23,90 @@ func parseConfig(in zoocfg.Input) (*zoocfg.Config, []zoocfg.Warning, error) {
 	if err == nil || in.ID != 0 || !inServerImage() {
 		return zoo, warnings, err
 	}
-	in.ID, _ = strconv.Atoi(cmp.Or(os.Getenv("ZOO_MY_ID"), os.Getenv("ZOO_SERVER_ID"))) // without a number, the error repeats
+	in.ID, _ = strconv.Atoi(cmp.Or(os.Getenv("ZOO_MY_ID"), os.Getenv("ZOO_SERVER_ID"), os.Getenv("ZOOKEEPER_SERVER_ID"))) // without a number, the error repeats
 	return zoocfg.Parse(in)
 }
 
-// checkImageVariables returns an error if a ZOO_* variable asks for an ensemble, a port or authentication that
+// defaultImageConfig is the zoo.cfg that the server image contains.
+const defaultImageConfig = `# The default configuration of zooctl's server image.
+dataDir=/data
+clientPort=2181
+clientPortAddress=0.0.0.0
+tickTime=2000
+maxClientCnxns=0
+4lw.commands.whitelist=*
+`
+
+// confluentPort is the variable that sets the client port of Confluent's image.
+const confluentPort = "ZOOKEEPER_CLIENT_PORT"
+
+// applyImageSettings handles the volumes, files and variables that were meant for another image. Each one is
+// applied, refused or logged. None is applied if the user has changed zoo.cfg.
+func (s *serverRunner) applyImageSettings() error {
+	defaultConfig := s.zooCfg.Text == defaultImageConfig
+	// The default port stays open, because the other images ignore this variable, and their clients use that port.
+	port, err := strconv.ParseUint(imageVariable(confluentPort), 10, 16)
+	if defaultConfig && err == nil && int(port) != s.zooCfg.Client.Port {
+		s.extraPort = int(port)
+	}
+	if err := s.checkImageVariables(); err != nil {
+		return err
+	}
+	for _, file := range []string{"/opt/bitnami/zookeeper/conf/zoo.cfg", "/bitnami/zookeeper/conf/zoo.cfg", "/etc/kafka/zookeeper.properties"} {
+		if _, err := os.Stat(file); err == nil && defaultConfig {
+			s.logf("warning: ignoring %s: mount it at %s to apply it", file, s.configPath)
+		}
+	}
+	mounts, _ := os.ReadFile("/proc/self/mountinfo") // without /proc, no volume is known
+	s.adoptVolume(mountedDataDirs(string(mounts)), defaultConfig)
+	return nil
+}
+
+// logApacheStartup logs the lines of Apache ZooKeeper that container test fixtures wait for.
+func (s *serverRunner) logApacheStartup() {
+	if s.cfg.Admin != nil {
+		s.logf("Started AdminServer on address %s, port %d", cmp.Or(s.zooCfg.Admin.Address.Host, "0.0.0.0"), portOf(s.cfg.Admin))
+	}
+	if s.cfg.Client != nil {
+		host := cmp.Or(s.zooCfg.Client.Host, "0.0.0.0")
+		s.logf("binding to port %s/%s:%d", host, host, cmp.Or(s.extraPort, portOf(s.cfg.Client)))
+	}
+	if s.extraPort != 0 {
+		s.logf("%s adds the client port %d", confluentPort, s.extraPort)
+	}
+}
+
+// imageVariable returns a variable without the quotes that a compose file's list syntax leaves in it.
+func imageVariable(name string) string { return strings.Trim(os.Getenv(name), `"' `) }
+
+// isUnapplied reports whether a variable is a setting of another image that this server does not apply.
+func (s *serverRunner) isUnapplied(name string) bool {
+	switch name {
+	case "ZOO_MY_ID", "ZOO_SERVER_ID", "ZOOKEEPER_SERVER_ID":
+		return false
+	case confluentPort:
+		return s.extraPort == 0 && (s.zooCfg.Client == nil || imageVariable(name) != strconv.Itoa(s.zooCfg.Client.Port))
+	}
+	return strings.HasPrefix(name, "ZOO_") || strings.HasPrefix(name, "ZOOKEEPER_")
+}
+
+// checkImageVariables returns an error if a variable asks for an ensemble, a port or authentication that
 // zoo.cfg does not provide. Without this check, the compose file of an ensemble would start independent servers
 // that all look healthy. Messages omit the values, which may contain passwords.
 func (s *serverRunner) checkImageVariables() error {
 	var unmet, ignored []string
 	for _, entry := range slices.Sorted(slices.Values(os.Environ())) {
 		name, value, _ := strings.Cut(entry, "=")
-		if !strings.HasPrefix(name, "ZOO_") || value == "" || name == "ZOO_MY_ID" || name == "ZOO_SERVER_ID" {
+		if value == "" || !s.isUnapplied(name) {
 			continue
 		}
-		if request := unmetRequest(s.zooCfg, name, strings.Trim(value, `"' `)); request != "" {
+		if request := unmetRequest(s.zooCfg, name, imageVariable(name)); request != "" {
 			unmet = append(unmet, name+" asks for "+request)
 		}
 		ignored = append(ignored, name)
 	}
 	if len(unmet) > 0 {
-		return fmt.Errorf("%w: %s, which %s does not provide; this image does not apply ZOO_* variables, so remove them or mount a matching zoo.cfg",
+		return fmt.Errorf("%w: %s, which %s does not provide; this image does not apply these variables, so remove them or mount a matching zoo.cfg",
 			ErrConfig, strings.Join(unmet, ", and "), s.configPath)
 	}
 	if len(ignored) > 0 {
@@ -58,9 +121,13 @@ func unmetRequest(zoo *zoocfg.Config, name, value string) string {
 	switch {
 	case name == "ZOO_SERVERS":
 		return unmetServers(zoo, value)
+	case name == "ZOOKEEPER_SERVERS": // applications use the same name for a connection string
+		return unmetServers(zoo, strings.Join(quorumAddress().FindAllString(value, -1), " "))
+	case name == "ZOOKEEPER_SECURE_CLIENT_PORT", name == "ZOO_CFG_secureClientPort":
+		return unmetPort(zoo.Secure, value)
 	case name == "ZOO_CFG_EXTRA":
 		return unmetSettings(zoo, value)
-	case name == "ZOO_PORT", name == "ZOO_PORT_NUMBER":
+	case name == "ZOO_PORT", name == "ZOO_PORT_NUMBER", name == "ZOO_CFG_clientPort":
 		return unmetPort(zoo.Client, value)
 	case name == "ZOO_ADMIN_SERVER_PORT_NUMBER" && !slices.Contains([]string{"no", "false"}, os.Getenv("ZOO_ENABLE_ADMIN_SERVER")):
 		return unmetPort(&zoo.Admin.Address, value)
@@ -89,6 +156,9 @@ func unmetPort(listener *zoocfg.Address, value string) string {
 	}
 	return ""
 }
+
+// quorumAddress matches HOST:PORT:PORT. It does not match inside an IPv6 address in brackets.
+var quorumAddress = lazyregexp.New(`(?:^|[\s,;=])(?:\[[^]]*\]|[\w.-]+):\d+:\d+`)
 
 // memberClientPort matches the ";PORT" or ";HOST:PORT" that ends a member in ZOO_SERVERS.
 var memberClientPort = lazyregexp.New(`;(?:\[[^]]*\]:|[\w.-]*:)?(\d+)(?:[\s,;]|$)`)

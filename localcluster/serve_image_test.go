@@ -31,6 +31,13 @@ func TestImageVariablesMustMatchTheConfiguration(t *testing.T) {
 		"ZOO_SERVERS=server.1=a:2888:3888;2181\nserver.2=b:2888:3888;2181":  "an ensemble of 2 servers",
 		"ZOO_SERVERS=a:2888:3888,b:2888:3888, c:2888:3888":                  "an ensemble of 3 servers",
 		"ZOO_SERVERS=a:2888:3888;b:2888:3888":                               "an ensemble of 2 servers",
+		"ZOOKEEPER_SERVERS=a:2888:3888;10.0.0.2:2888:3888;[::1]:2888:3888":  "an ensemble of 3 servers",
+		"ZOOKEEPER_SERVERS=a:2888:3888":                                     "",
+		"ZOOKEEPER_SERVERS=a:2181,b:2181,[1:2:3::4]:2181,[1:2:3::5]:2181":   "",
+		"ZOOKEEPER_SECURE_CLIENT_PORT=3181":                                 "port 3181",
+		"ZOOKEEPER_CLIENT_PORT=2182":                                        "",
+		"ZOO_CFG_clientPort=2181":                                           "",
+		"ZOO_CFG_clientPort=2182":                                           "port 2182",
 		"ZOO_PORT=2181":                                                     "",
 		"ZOO_PORT=tcp://192.0.2.1:2182":                                     "",
 		"ZOO_PORT=2182":                                                     "port 2182",
@@ -89,4 +96,31 @@ func TestOnlyTheServerImageReadsTheServerIDFromAVariable(t *testing.T) {
 	zoo, _, err := parseConfig(in)
 	require.NoError(t, err, "in the image")
 	assert.Equal(t, 2, zoo.ID, "server ID in the image")
+}
+
+func TestConfluentPortIsAddedOnlyToTheDefaultConfiguration(t *testing.T) {
+	shipped, err := os.ReadFile("../scripts/release/zoo.cfg")
+	require.NoError(t, err)
+	require.Equal(t, defaultImageConfig, strings.ReplaceAll(string(shipped), "\r", ""), "the image's zoo.cfg")
+	for _, c := range []struct {
+		value, addedLine string
+		want             int
+		ignored          bool
+	}{
+		{value: "32181", want: 32181},
+		{value: `"32181"`, want: 32181},
+		{value: "2181"},
+		{value: "99999", ignored: true},
+		{value: "tcp://192.0.2.1:2181", ignored: true},
+		{value: "32181", addedLine: "snapCount=10", ignored: true},
+	} {
+		t.Setenv(confluentPort, c.value)
+		zoo, _, err := parseConfig(zoocfg.Input{Text: defaultImageConfig + c.addedLine, Read: func(string) (string, error) { return "", os.ErrNotExist }})
+		require.NoError(t, err)
+		var log strings.Builder
+		s := serverRunner{logf: logger(&log), zooCfg: zoo}
+		require.NoError(t, s.applyImageSettings(), "%+v", c)
+		assert.Equal(t, c.want, s.extraPort, "second port for %+v", c)
+		assert.Equal(t, c.ignored, strings.Contains(log.String(), confluentPort), "whether the log %q names the variable for %+v", log.String(), c)
+	}
 }
