@@ -11,11 +11,12 @@ ENTRYPOINT ["/zooctl"]
 FROM base AS server
 ARG TARGETARCH
 COPY image/server-${TARGETARCH}/ /
-ENV PATH=/ ZOOCTL_SERVER_IMAGE=1
+ENV PATH=/bin:/ ZOOCFGDIR=/conf ZOOCTL_SERVER_IMAGE=1
 USER 1000:1000
 VOLUME /data /datalog
 EXPOSE 2181
 HEALTHCHECK --interval=3s --start-period=30s CMD ["/zooctl", "server", "status", "--config", "/conf/zoo.cfg"]
+ENTRYPOINT ["/bin/entrypoint.sh"]
 CMD ["server", "--config", "/conf/zoo.cfg"]
 
 # The last stage is the default target.

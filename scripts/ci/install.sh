@@ -3,7 +3,8 @@
 # MIT Kerberos, Wine and the linters. The script is idempotent.
 #
 # Usage: install.sh [PART…], where PART is wine, fixture-jars, fixture-python, packages (the tools that check
-# a release), systemd-guest, or the name of a Go tool. The default is everything except systemd-guest.
+# a release), image-programs (the Debian packages in the server image), systemd-guest, or the name of a Go tool.
+# The default is everything except systemd-guest.
 #
 # Tools that are not Debian packages go into a directory that all clones share. .cache contains links to them.
 set -euo pipefail
@@ -88,6 +89,8 @@ need_for_packages() {
   command -v bsdtar >/dev/null || need+=(libarchive-tools)
   command -v jq >/dev/null || need+=(jq)
   command -v man >/dev/null || need+=(man-db)
+  command -v readelf >/dev/null || need+=(binutils)
+  command -v ip >/dev/null || need+=(iproute2)
   need_python
 }
 
@@ -130,11 +133,48 @@ unpack_promtool() (
   rm prometheus_*.deb
 )
 
+mapfile -t image_packages <scripts/release/image-packages.txt
+need_for_image() {
+  local package
+  for package in "${image_packages[@]}"; do
+    [ -f "/usr/share/doc/$package/copyright" ] || need+=("$package")
+  done
+}
+# unpack_foreign DIR ARCH KEY PACKAGE… unpacks packages of another architecture, and records them for dpkg-query.
+# apt gets private state and no hooks, so that the machine's own package database stays unchanged.
+unpack_foreign() (
+  mkdir -p "$1"/{apt/lists/partial,var/lib/dpkg}
+  cd "$1/apt"
+  cat >apt.conf <<END
+#clear APT::Update;
+#clear APT::Architectures;
+#clear Acquire::IndexTargets::deb::DEP-11;
+APT { Architecture "$2"; Architectures { "$2"; }; Sandbox::User "$(id -un)"; };
+Dir { State "$PWD"; State::status "/dev/null"; Cache "$PWD"; };
+END
+  apt-get -c apt.conf update -qq
+  apt-get -c apt.conf download -qq "${@:4}"
+  for package in *.deb; do
+    dpkg-deb --extract "$package" "$1"
+    printf '%s\nStatus: install ok unpacked\n\n' "$(dpkg-deb --field "$package")" >>"$1/var/lib/dpkg/status"
+  done
+  rm -r "$1/apt"
+)
+# The installed versions are in the cache key, so that upgrading this machine also refreshes the other architecture.
+foreign_image_programs() {
+  local arch
+  for arch in amd64 arm64; do
+    [ "$arch" = "$(dpkg --print-architecture)" ] ||
+      provide "debian-$arch" unpack_foreign "$arch" "$(dpkg-query --show "${image_packages[@]}")" "${image_packages[@]}"
+  done
+}
+
 build_with() { "$2" "$1"; }
 systemd_guest() {
   command -v qemu-system-x86_64 >/dev/null || need+=(qemu-system-x86)
   [ -x /usr/sbin/debootstrap ] || need+=(debootstrap)
   [ -x /sbin/mke2fs ] || need+=(e2fsprogs)
+  need_for_image
   install_needed
   provide systemd-guest build_with scripts/e2e/systemd/build-guest.sh
 }
@@ -146,6 +186,7 @@ if [ $# -gt 0 ]; then
       fixture-jars) need_java; install_needed; fixture_jars ;;
       fixture-python) need_python; install_needed; fixture_python ;;
       packages) need_for_packages; install_needed; fixture_python ;;
+      image-programs) need_for_image; install_needed; foreign_image_programs ;;
       locales) [ -f /usr/share/i18n/locales/de_DE ] || need+=(locales); install_needed ;;
       systemd-guest) systemd_guest ;;
       *) tool "$name" ;;
@@ -156,6 +197,7 @@ fi
 
 need_java
 need_for_packages
+need_for_image
 [ -f /usr/share/java/zookeeper.jar ] || need+=(zookeeper)
 [ -f /usr/share/java/slf4j-simple.jar ] || need+=(libslf4j-java)
 command -v npm >/dev/null || need+=(nodejs npm)
@@ -166,7 +208,6 @@ command -v tini >/dev/null || need+=(tini)
 command -v parallel >/dev/null || need+=(parallel)
 command -v less >/dev/null || need+=(less)
 command -v strace >/dev/null || need+=(strace)
-command -v ip >/dev/null || need+=(iproute2)
 [ -x /usr/sbin/haproxy ] || need+=(haproxy)
 [ -x /usr/sbin/nft ] || need+=(nftables)
 [ -x /usr/sbin/krb5kdc ] || need+=(krb5-kdc)
@@ -189,6 +230,7 @@ trap 'kill "$building" 2>/dev/null || true' EXIT
 fixture_jars
 provide zookeeper-3.9 jars scripts/ci/zookeeper-3.9.xml
 provide others other_versions scripts/ci/zookeeper-others.xml "$(readlink "$cache/zookeeper-3.9")"
+foreign_image_programs
 provide promtool unpack_promtool
 link ../promtool/usr/bin/promtool "$cache/bin/promtool"
 provide curator jars scripts/e2e/peers/curator/pom.xml

@@ -55,6 +55,21 @@ same "$(contained lock run /locks/job -- /zooctl get /app/config)" hello 'lock r
 same "$(printf 'create /a b\nget /a\n' | contained demo | tail -1)" b 'demo in the image'
 echo "the image $version runs a job under a lock, and the demo"
 
+# The server gets a private network, and exits with its PID namespace.
+cp -a "$dist/image/server-$arch/." image
+cp "$root/scripts/release/health-checks.sh" image
+echo '127.0.0.1 localhost' >image/etc/hosts
+unshare --net --pid --kill-child --mount-proc=image/proc sh -ec '
+  ip link set lo up
+  mount --bind /dev image/dev
+  mount --bind image/bitnami image/bitnami
+  exec env -i $(sed -n "s/^ENV //p" "$0/Containerfile") ZOOKEEPER_CLIENT_PORT=32181 "$(command -v chroot)" --userspec=1000:1000 image \
+    entrypoint.sh sh -ec "entrypoint.sh server --config /conf/zoo.cfg & entrypoint.sh /health-checks.sh 32181"
+' "$root" >server.log 2>&1 || { cat server.log >&2; exit 1; }
+same "$(grep -o 'binding to port 0.*' server.log)" 'binding to port 0.0.0.0/0.0.0.0:32181' 'the log of the server image'
+same "$(find image -name wal)" image/bitnami/zookeeper/data/zooctl/wal 'the transaction log of the server image'
+echo "the server image $version uses a Bitnami volume and a Confluent port, and passes the usual health checks"
+
 # pip selects the wheel for this platform. The venv reuses the cached pytest and kazoo, so it works offline.
 tools=$root/.cache/fixtures
 "$tools/bin/python" -m venv --without-pip venv

@@ -3,6 +3,7 @@
 # the right executable, zooctl's licence, and the licence of every dependency that 'go version -m' lists.
 set -euo pipefail
 license=$(realpath "$(dirname "$0")/../../LICENSE")
+packages=$(<"$(dirname "$0")/image-packages.txt")
 cd "${1:?usage: inspect.sh FOLDER}"
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
@@ -27,6 +28,25 @@ holds() {
   [ -z "$missing" ] || fail "$1 lacks the licence of: $missing"
 }
 
+# server_image ARCH checks the size and the licences of the server image, and that its programs can be loaded.
+server_image() {
+  local dir=image/server-$1 size file needed package
+  [ -s "$dir/conf/zoo.cfg" ] || fail "the server image for $1 lacks zoo.cfg"
+  size=$(du -scb "image/$1" "$dir" | awk 'END { print $1 }')
+  ((size < 45000000)) || fail "the server image for $1 has $size bytes, want less than 45 MB"
+  for package in $packages; do
+    [ -s "$dir/licenses/debian/$package" ] || fail "the server image for $1 lacks the licence of $package"
+    grep -q "^$package " "$dir/licenses/debian/SOURCES" || fail "the server image for $1 does not name the source of $package"
+  done
+  for file in "$dir"/bin/{bash,busybox,nc,nohup,printenv} "$dir"/lib/*/*.so.*; do
+    cmp -s -i 18 -n 2 "$file" "image/$1/zooctl" || fail "$file is not for $1" # compares the ELF field e_machine
+    for needed in $(readelf -dl "$file" | sed -nE 's/.*(NEEDED.*\[|interpreter: \/)(.*)\]/\2/p'); do
+      [ -n "$(find "$dir" -type f -path "*/$needed")" ] || fail "$file needs $needed, which the image lacks"
+    done
+  done
+  echo "the server image for $1 has $size bytes"
+}
+
 # platform TARGET PACKAGE… checks the packages and SBOM of one platform. A glob without a match fails.
 platform() {
   local target=$1 package sbom=zooctl_${version}_$1.cdx.json
@@ -41,7 +61,7 @@ platform() {
   done
   if [[ $target == linux_* ]]; then
     holds "the image" "image/${target#*_}" "$target"
-    [ -s "image/server-${target#*_}/conf/zoo.cfg" ] || fail "the server image for $target lacks zoo.cfg"
+    server_image "${target#*_}"
   fi
   diff <(linked programs/"$target"/zooctl* | sed 's/^Go go/stdlib /') <(jq -r '.components[] | .name + " " + .version' "$sbom") ||
     fail "$sbom is not the list of its program"

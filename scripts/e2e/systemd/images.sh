@@ -46,6 +46,40 @@ check_ensemble_is_refused() {
     timeout 60 docker run --network none -e 'ZOO_SERVERS=server.1=zk1:2888:3888;2181 server.2=zk2:2888:3888;2181' zooctl-server
 }
 
+check_settings_of_other_images() {
+  docker run -d --name zk -e ZOOKEEPER_CLIENT_PORT=32181 -v kept:/var/lib/zookeeper -v /mnt/health-checks.sh:/checks:ro zooctl-server
+  docker exec zk /checks 32181
+  same 'user of docker exec -u root' "$(docker exec -u root zk whoami)" root
+  docker rm -fv zk
+  docker run -d -p 2181:2181 -v kept:/bitnami/zookeeper zooctl-server zkServer.sh start-foreground
+  same 'value in a new container' "$(zooctl get /checked)" yes
+}
+
+check_volume_of_released_image() {
+  docker build -q -f released/Containerfile --build-arg TARGETARCH=amd64 -t released --target server released/dist
+  docker run -d --name old -p 2181:2181 -v /bitnami/zookeeper released
+  zooctl create /a released
+  docker stop old
+  docker run -d --name zk -p 2181:2181 --volumes-from old zooctl-server
+  same 'value that the released image wrote' "$(zooctl get /a)" released
+  docker logs zk 2>&1 | grep 'not using the volume at /bitnami.*already has data'
+}
+
+check_remedy_for_unwritable_directory() {
+  fails 65 'docker run --user' timeout 60 docker run --network none -v /srv/data:/data zooctl-server
+  docker run -d -p 2181:2181 --user root -v /srv/data:/data zooctl-server
+  zooctl create /a value
+}
+
+check_remedy_for_apache_volume() {
+  echo 'services: {zk: {image: zooctl-server, network_mode: bridge, ports: ["2181:2181"]}}' >new.yaml
+  echo 'services: {zk: {command: [sh, -c, "mkdir /data/version-2; touch /data/version-2/snapshot.0"]}}' >old.yaml
+  docker-compose -f new.yaml -f old.yaml up
+  fails 65 'renew-anon-volumes.*disk:/data,/datalog' docker-compose -f new.yaml up --exit-code-from zk
+  docker-compose -f new.yaml up -d --renew-anon-volumes
+  zooctl create /a value
+}
+
 check_buildkit() {
   docker rmi zooctl zooctl-server >/dev/null
   DOCKER_BUILDKIT=1 build_as_documented
@@ -70,7 +104,8 @@ check_compose_file() {
 }
 
 systemctl start docker || journalctl -u docker -u containerd | tail -n 30
-for check in classic_builder data_survives_stop_and_kill ensemble_is_refused buildkit own_configuration_and_user compose_file; do
+for check in classic_builder data_survives_stop_and_kill ensemble_is_refused volume_of_released_image buildkit \
+  settings_of_other_images remedy_for_unwritable_directory remedy_for_apache_volume own_configuration_and_user compose_file; do
   echo "@check $check"
   (set -e; "check_$check")
   code=$?

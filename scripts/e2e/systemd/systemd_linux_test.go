@@ -42,8 +42,13 @@ func TestImagesPassTheirChecksUnderDocker(t *testing.T) {
 	testkind.Target(t, "images")
 	runChecks(t, `cp images.sh "$0/files/checks.sh"
 		cd ../../..
-		cp Containerfile docs/guides/install.md docs/guides/server-image.md "$0/files"
-		scripts/release/image.sh "$0/files/dist" amd64 "$0/files/zooctl"`)
+		cp Containerfile docs/guides/install.md docs/guides/server-image.md scripts/release/health-checks.sh "$0/files"
+		scripts/release/image.sh "$0/files/dist" amd64 "$0/files/zooctl"
+		release=478c3a99 old=$0/files/released # the first release with a server image
+		mkdir "$old"
+		git archive $release Containerfile LICENSE scripts/release | tar -x -C "$old"
+		cp "$(CGO_ENABLED=0 scripts/e2e/compat/build.sh $release)" "$old"
+		"$old/scripts/release/image.sh" "$old/dist" amd64 "$old/zooctl"`)
 }
 
 // runChecks boots the guest with the files that the shell code in stage provides.
