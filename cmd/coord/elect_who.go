@@ -25,7 +25,7 @@ LeaderLatch or LeaderSelector are also recognized. If the leader stores no ID, a
 overseer, zooctl derives one from the znode name.
 
 Exit codes:
-  1   there is no leader`,
+  1   there is no leader in a layout that zooctl recognizes`,
 		Example: `  zooctl elect who /leaders/billing
   test "$(zooctl elect who /leaders/billing)" = "$(hostname)" && echo "I lead"`,
 		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.No, exit.BadData), spec.IfEmpty("no leader")),
@@ -36,7 +36,9 @@ Exit codes:
 					return err
 				}
 				if l == nil {
-					cli.AnswerIsEmpty(a)
+					if !noticeUnknownLayout(ctx, a, cmd, conn, a.Path(args[0])) {
+						cli.AnswerIsEmpty(a)
+					}
 					return cli.Reported(exit.No)
 				}
 				return a.Print(render.Text{Text: l.ID, Value: l})

@@ -56,6 +56,9 @@ was lost or the machine failed).`,
 				if err != nil {
 					return err
 				}
+				if len(queue) == 0 && noticeUnknownLayout(ctx, a, cmd, conn, a.Path(args[0])) && a.Output != "table" { // an empty table still has its heading
+					return nil
+				}
 				return a.Print(queueView(queue))
 			})
 		},
