@@ -83,7 +83,9 @@ func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.V
 		timeColumn, zxidColumn, sessionColumn, opColumn, pathColumn,
 		{Name: "details", Cell: func(c change) any { return details(detailsOf(c)) }},
 		{Name: "acl", Wide: true, Cell: func(c change) any { return strings.Join(aclOf(c), ",") }},
-		{Name: "value", Wide: true, Cell: func(c change) any { return render.Preview(c.Data, valuePreviewWidth) }},
+		{Name: "value", Wide: true, Cell: func(c change) any {
+			return render.Value{Bytes: c.Data, Piped: render.Preview(c.Data, valuePreviewWidth)}
+		}},
 	}}
 }
 

@@ -19,6 +19,8 @@ type member struct {
 	ID string `json:"id"`
 	*render.Payload
 	Since *time.Time `json:"since,omitempty"`
+
+	value []byte
 }
 
 func newGroupLs(a *cli.App) *cobra.Command {
@@ -52,18 +54,18 @@ in JSON output.`,
 // setDetails fills in the member's data and join time.
 func (m *member) setDetails(e members.Entry) {
 	data := render.Bytes(e.Data)
-	m.Payload, m.Since = &data, &e.Since
+	m.Payload, m.Since, m.value = &data, &e.Since, e.Data
 }
 
-// dataText returns the member's data as text.
-func (m member) dataText() string {
+// dataCell returns the member's data as a table cell.
+func (m member) dataCell() render.Value {
 	switch {
 	case m.Payload == nil:
-		return ""
+		return render.Value{}
 	case m.Data == nil:
-		return *m.DataB64
+		return render.Value{Bytes: m.value, Piped: *m.DataB64}
 	}
-	return *m.Data
+	return render.Value{Bytes: m.value, Piped: *m.Data}
 }
 
 func membersView(all []members.Entry, long bool) render.View {
@@ -78,7 +80,7 @@ func membersView(all []members.Entry, long bool) render.View {
 	if long {
 		columns = append(columns,
 			render.Column[member]{Name: "since", Cell: func(m member) any { return *m.Since }},
-			render.Column[member]{Name: "data", Cell: func(m member) any { return m.dataText() }})
+			render.Column[member]{Name: "data", Cell: func(m member) any { return m.dataCell() }})
 	}
 	return render.Table[member]{Rows: render.Rows(rows), Columns: columns}
 }

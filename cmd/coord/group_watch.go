@@ -51,7 +51,7 @@ not be reported.`,
 			err := a.Print(render.Stream[memberChange]{Events: changes, Columns: []render.Column[memberChange]{
 				{Name: "member", Cell: func(m memberChange) any { return m.sign() + m.ID }},
 				{Name: "time", Cell: func(m memberChange) any { return m.Time }, Wide: true},
-				{Name: "data", Cell: func(m memberChange) any { return m.dataText() }, Wide: true},
+				{Name: "data", Cell: func(m memberChange) any { return m.dataCell() }, Wide: true},
 			}})
 			return cmp.Or(err, context.Cause(ctx)) // the stream stops only on an error or cancellation
 		},

@@ -54,6 +54,8 @@ func (w *textWriter) formatCell(v any) cell {
 		return cell{text: w.sanitize(v)}
 	case palette.Text:
 		return styledCell(v.Map(w.sanitize))
+	case Value:
+		return cell{text: w.formatValue(v)}
 	case State:
 		style := palette.Plain
 		if v.Bad {

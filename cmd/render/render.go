@@ -56,6 +56,7 @@ type Printer struct {
 type textWriter struct {
 	*bufio.Writer
 	terminal, colour, wide bool
+	piped                  bool // the output is not a terminal; a bordered table sets terminal even then
 	now                    time.Time
 	width                  int // 0 is no limit
 }
@@ -97,7 +98,7 @@ func (p Printer) newTextWriter(w *bufio.Writer, wide bool) *textWriter {
 	if wide || !p.Terminal {
 		p.Width = 0
 	}
-	return &textWriter{width: p.Width, Writer: w, terminal: p.Terminal, colour: p.Colour && p.Terminal, wide: wide, now: now()}
+	return &textWriter{width: p.Width, Writer: w, terminal: p.Terminal, piped: !p.Terminal, colour: p.Colour && p.Terminal, wide: wide, now: now()}
 }
 
 // singleValue implements View.values for a view with a single value.

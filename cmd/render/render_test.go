@@ -72,7 +72,7 @@ func TestPrinterRendersTablesRecordsAndValuesAsTextJSONAndYAML(t *testing.T) {
 		{"data in a pipe is exact", Printer{}, Data{Items: []Datum{{Bytes: []byte("a\x00\x1b")}, {Bytes: []byte("b")}}, Many: true}, "a\x00\x1bb"},
 		{"data on a terminal is escaped", Printer{Terminal: true}, Data{Items: []Datum{{Bytes: []byte("a\tb\n\x1b[2J\xff\u202e")}}}, "a\tb\n\\x1b[2J\\xff\\u202e\n"},
 		{"json on a terminal is indented", Printer{Terminal: true}, Data{Items: []Datum{{Bytes: []byte(`{"n":1.0}`)}}}, "{\n  \"n\": 1.0\n}\n"},
-		{"binary data on a terminal is shortened", Printer{Terminal: true}, Data{Items: []Datum{{Bytes: bytes.Repeat([]byte("\xff"), 2000)}}}, "(2.0 kB of binary data, the first 256 bytes; a pipe gets all)\n" + hex.Dump([]byte(strings.Repeat("\xff", 256)))},
+		{"binary data on a terminal is shortened", Printer{Terminal: true}, Data{Items: []Datum{{Bytes: bytes.Repeat([]byte("\xff"), 2000)}}}, "(2.0 kB of binary data; showing 256 bytes, or all with -o wide)\n" + hex.Dump([]byte(strings.Repeat("\xff", 256)))},
 		{"several values on a terminal", Printer{Terminal: true}, Data{Items: []Datum{{Name: "/a", Bytes: []byte("1")}, {Name: "/b"}}, Many: true}, "/a\n1\n\n/b\n"},
 		{"several values as json", Printer{Format: "json"}, Data{Items: []Datum{{Value: 1}}, Many: true}, "[\n1\n]\n"},
 		{"stream as json", Printer{Format: "json"}, Stream[row]{Events: Rows([]row{a, a})}, strings.Repeat("{\"path\":\"/a\",\"size\":1,\"data\":\"x\\n\"}\n", 2)},

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// maxHexDumpBytes is how many bytes of binary data are shown.
+	// maxHexDumpBytes is how many bytes of binary data are shown, except in the wide format.
 	maxHexDumpBytes = 256
 	// maxDecompressedBytes is the size of the largest decompressed value that is shown without --decode.
 	maxDecompressedBytes = 8 << 20
@@ -28,21 +28,35 @@ const (
 
 // displayValue is znode data formatted for display.
 type displayValue struct {
-	notes     []string // how the text differs from the stored bytes
-	text      string   // safe for a terminal
-	isJSON    bool
-	isHexDump bool
+	notes    []string // how the text differs from the stored bytes
+	text     string   // safe for a terminal
+	isJSON   bool
+	binary   []byte // data in an unknown format, which has no text
+	tooLarge bool   // the value has no text, because it exceeds maxDecompressedBytes
 }
 
 // Readable formats data for a terminal, with control characters escaped. If the text is decoded
 // from another form, its first line says so.
-func Readable(data []byte) string { return decodeForDisplay(data).styled(false).Plain }
+func Readable(data []byte) string {
+	return decodeForDisplay(data).withHexDump(false).styled(false).Plain
+}
 
 // Styled is [Readable] with colours.
-func Styled(data []byte) palette.Text { return decodeForDisplay(data).styled(true) }
+func Styled(data []byte) palette.Text { return decodeForDisplay(data).withHexDump(false).styled(true) }
 
 func (w *textWriter) formatData(data []byte) string {
-	return w.renderStyled(decodeForDisplay(data).styled(w.colour))
+	return w.renderStyled(decodeForDisplay(data).withHexDump(w.wide).styled(w.colour))
+}
+
+// withHexDump gives binary data a hex dump as its text. The dump is truncated unless whole is set.
+func (v displayValue) withHexDump(whole bool) displayValue {
+	shown := v.binary
+	if !whole && len(shown) > maxHexDumpBytes {
+		shown = shown[:maxHexDumpBytes]
+		v.notes = append(v.notes, fmt.Sprintf("showing %d bytes, or all with -o wide", maxHexDumpBytes))
+	}
+	v.text += hex.Dump(shown)
+	return v
 }
 
 // styled returns the text for display, preceded by a line of notes if there are any.
@@ -59,26 +73,6 @@ func (v displayValue) styled(colourJSON bool) palette.Text {
 
 func (v displayValue) notesText() string { return "(" + strings.Join(v.notes, "; ") + ")" }
 
-// Preview returns the beginning of [Readable] on one line of at most width columns.
-func Preview(data []byte, width int) string {
-	v := decodeForDisplay(data)
-	if v.isHexDump || (v.text == "" && len(v.notes) > 0) {
-		note, _, _ := strings.Cut(v.notes[0], hexLimitNote) // a preview omits the hex dump, so drop the remark about its length
-		return ellipsize("("+note+")", width)
-	}
-	var line strings.Builder
-	for word := range strings.FieldsSeq(v.text) {
-		line.WriteString(word + " ")
-		if line.Len() > utf8.UTFMax*width {
-			break
-		}
-	}
-	return strings.Clone(ellipsize(strings.TrimSpace(line.String()), width))
-}
-
-// hexLimitNote starts the remark that a hex dump was truncated. Preview cuts the note there.
-const hexLimitNote = ", the first"
-
 // decodeForDisplay decompresses data if necessary, detects its format and converts it to text.
 func decodeForDisplay(data []byte) displayValue {
 	var v displayValue
@@ -86,6 +80,7 @@ func decodeForDisplay(data []byte) displayValue {
 		v.notes = append(v.notes, formatSize(int64(len(plain)))+", stored compressed in "+formatSize(int64(len(data))))
 		if len(plain) > maxDecompressedBytes {
 			v.notes = append(v.notes, "--decode auto shows it")
+			v.tooLarge = true
 			return v
 		}
 		data = plain
@@ -96,7 +91,7 @@ func decodeForDisplay(data []byte) displayValue {
 	return v
 }
 
-// format sets v.text from uncompressed data. It returns a note on the detected encoding, or "".
+// format sets v.text or v.binary from uncompressed data. It returns a note on the detected encoding, or "".
 func (v *displayValue) format(data []byte) (note string) {
 	if message, ok := cutHBasePrefix(data); ok {
 		if v.text, ok = formatProtobuf(message, 0); ok {
@@ -118,12 +113,8 @@ func (v *displayValue) format(data []byte) (note string) {
 		}
 	}
 	if (!utf8.Valid(data) && !isMostlyText(data)) || bytes.IndexByte(data, 0) >= 0 {
-		v.text, v.isHexDump = hex.Dump(data[:min(maxHexDumpBytes, len(data))]), true
-		note = formatSize(int64(len(data))) + " of binary data"
-		if len(data) > maxHexDumpBytes {
-			note += fmt.Sprintf("%s %d bytes; a pipe gets all", hexLimitNote, maxHexDumpBytes)
-		}
-		return note
+		v.binary = data
+		return formatSize(int64(len(data))) + " of binary data"
 	}
 	if plain, ok := decodeURL(string(data)); ok {
 		data, note = []byte(plain), "URL-decoded"

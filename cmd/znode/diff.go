@@ -73,7 +73,7 @@ Exit codes:
 			defer bar.Stop()
 			found := false
 			err = a.Print(differencesView(func(yield func(difference, error) bool) {
-				for d, err := range significantDifferences(ctx, trees, ignore, bar.Show) {
+				for d, err := range significantDifferences(ctx, a, trees, ignore, bar.Show) {
 					bar.Stop() // from here on the output shows the progress
 					found = found || err == nil
 					if !yield(d, err) {
@@ -101,7 +101,7 @@ Exit codes:
 }
 
 // significantDifferences yields the differences that are not ignored.
-func significantDifferences(ctx context.Context, trees [2]backup.Tree, ignore ignoreFlags, p backup.Progress) func(func(difference, error) bool) {
+func significantDifferences(ctx context.Context, a *cli.App, trees [2]backup.Tree, ignore ignoreFlags, p backup.Progress) func(func(difference, error) bool) {
 	return func(yield func(difference, error) bool) {
 		for d, err := range backup.Diff(ctx, trees[0], trees[1], ignore.Ignore, p) {
 			if err != nil {
@@ -109,6 +109,7 @@ func significantDifferences(ctx context.Context, trees [2]backup.Tree, ignore ig
 				return
 			}
 			shown, differs := d.DescribeMeaning(ignore.Ignore, ignore.fields)
+			shown.Diff = readableDiff(a, shown.Diff, nodeValue(d.A), nodeValue(d.B))
 			if differs && !yield(shown, nil) {
 				return
 			}

@@ -1,6 +1,7 @@
 package znode
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -9,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/content"
+	"github.com/zooctl/zooctl/ops/watch"
 )
 
 // difference is the output of diff and plan for one znode.
@@ -25,6 +27,34 @@ func differencesView(events func(func(difference, error) bool)) render.View {
 		},
 		Below: func(d difference) []string { return d.Diff },
 	}
+}
+
+// isTerminalText reports whether the output is text on a terminal, where values are decoded.
+func isTerminalText(a *cli.App) bool { return a.Terminal && a.Output != "json" && a.Output != "yaml" }
+
+// readableDiff returns diff lines for display. On a terminal, it replaces the leading lines, which compare the stored
+// bytes, with a comparison of the decoded values. It keeps the lines about ACLs.
+func readableDiff(a *cli.App, lines []string, before, after []byte) []string {
+	if len(lines) == 0 || !isTerminalText(a) {
+		return lines
+	}
+	decoded := render.Diff(before, after, a.Output == "wide")
+	if decoded == nil {
+		return lines
+	}
+	stored := watch.Diff(before, after)
+	if len(stored) == 0 || !slices.Equal(stored, lines[:min(len(stored), len(lines))]) { // the values were ignored, or a note describes them
+		return lines
+	}
+	return append(decoded, lines[len(stored):]...)
+}
+
+// nodeValue returns the value of a znode, which may be absent.
+func nodeValue(n *backup.Node) []byte {
+	if n == nil {
+		return nil
+	}
+	return n.Data
 }
 
 // ignoreFlags holds the parsed --ignore values.

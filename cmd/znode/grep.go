@@ -36,7 +36,7 @@ line number.
 RE uses Go's regular expression syntax, which is similar to grep -E. If RE has several lines, each
 line is a separate pattern. A match can span lines only if RE contains \n, [\s\S] or the s flag, as
 in (?is). PATH defaults to the root, or to the current znode in the shell. Long lines are truncated
-on a terminal. -r and -n are accepted but have no effect.
+on a terminal, except with -o wide. -r and -n are accepted but have no effect.
 
 By default, grep does not decompress values, and reports how many compressed values it found. With
 --decode, grep searches both compressed and uncompressed values. The size limit for decompression is
@@ -49,6 +49,7 @@ Exit codes:
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Word, spec.Pattern.ZeroOrMore(), spec.LikeUnixTool("grep"), spec.ExitCodes(exit.No, exit.BadData), spec.IfEmpty("no match")),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			g.Readable, g.Whole = isTerminalText(a) && !g.pathsOnly && !g.silent, a.Output == "wide"
 			m, err := g.compile(cmd, args[0])
 			if err := cmp.Or(err, validateDecodeFlag(cmd, g.encoding)); err != nil {
 				return err

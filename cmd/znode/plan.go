@@ -102,6 +102,7 @@ func (f *applyFlags) compareAndPrint(ctx context.Context, a *cli.App, g *mutatio
 			d := difference{Action: s.Action.String(), Path: s.Path}
 			if s.New != nil {
 				d = backup.Difference{Path: s.Path, A: s.Old, B: s.New}.Describe()
+				d.Diff = readableDiff(a, d.Diff, nodeValue(s.Old), s.New.Data)
 			}
 			if more = yield(d, nil); !more {
 				cancel()

@@ -104,7 +104,7 @@ func readTree(ctx context.Context, a *cli.App, conn *ops.Conn, root string, opts
 		case len(v.Data) > 0:
 			b.label += " = "
 			b.valueStart = len(b.label)
-			b.label += render.Preview(v.Data, max(minPreview, cmp.Or(columns, pipeWidth)-indent*v.Depth-render.Width(b.label)))
+			b.label += previewValue(a, v.Data, max(minPreview, cmp.Or(columns, pipeWidth)-indent*v.Depth-render.Width(b.label)))
 		}
 		if v.Depth > 0 {
 			parent := above[v.Depth-1]
@@ -116,6 +116,17 @@ func readTree(ctx context.Context, a *cli.App, conn *ops.Conn, root string, opts
 		return nil, failures.OrNil()
 	}
 	return above[0], failures.OrNil()
+}
+
+// previewValue formats a value for one line of the tree.
+func previewValue(a *cli.App, data []byte, width int) string {
+	if !a.Terminal {
+		return render.Preview(data, width)
+	}
+	if a.Output == "wide" {
+		width = 0
+	}
+	return render.OneLine(data, width)
 }
 
 func newTreeNode(a *cli.App, v ops.Visit, opts treeOptions) *treeNode {

@@ -51,7 +51,9 @@ previous data and ACL.`,
 				{Name: "action", Cell: func(c savedChange) any { return c.Action }},
 				{Name: "path", Cell: func(c savedChange) any { return c.Path }},
 				{Name: "acl", Wide: true, Cell: func(c savedChange) any { return strings.Join(c.ACL, ",") }},
-				{Name: "value", Wide: true, Cell: func(c savedChange) any { return render.Preview(c.oldData, oldValueWidth) }},
+				{Name: "value", Wide: true, Cell: func(c savedChange) any {
+					return render.Value{Bytes: c.oldData, Piped: render.Preview(c.oldData, oldValueWidth)}
+				}},
 			}})
 		},
 	}

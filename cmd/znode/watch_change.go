@@ -29,13 +29,15 @@ type eventOutput struct {
 	Coalesced bool       `json:"coalesced,omitempty"`
 	After     int64      `json:"after,omitempty"` // for a "gap" event, the last zxid seen before the outage
 	Since     *time.Time `json:"since,omitempty"`
+
+	oldValue, value []byte
 }
 
 // newEventOutput converts an event for output, optionally including the value and a diff.
 func newEventOutput(e watch.Event, values, diff bool) eventOutput {
 	c := eventOutput{
 		Time: e.Time, Event: string(e.Kind), Path: e.Path, Zxid: e.Zxid, Added: e.Added, Removed: e.Removed,
-		Synthetic: e.Synthetic, Coalesced: e.Coalesced,
+		Synthetic: e.Synthetic, Coalesced: e.Coalesced, oldValue: e.Before, value: e.Data,
 	}
 	if e.Kind == watch.Gap {
 		c.After, c.Since = e.After.Zxid, &e.After.Time
@@ -108,15 +110,15 @@ func eventsView(a *cli.App, events func(func(eventOutput, error) bool), values b
 		columns = append(columns, render.Column[eventOutput]{Name: "value", Cell: func(c eventOutput) any {
 			switch {
 			case c.Data != nil:
-				return *c.Data
+				return render.Value{Bytes: c.value, Piped: *c.Data}
 			case c.DataB64 != nil:
-				return "base64:" + *c.DataB64
+				return render.Value{Bytes: c.value, Piped: "base64:" + *c.DataB64}
 			}
 			return ""
 		}})
 	}
 	return render.Stream[eventOutput]{Events: events, Columns: columns, Below: func(c eventOutput) []string {
-		lines := c.Diff
+		lines := readableDiff(a, c.Diff, c.oldValue, c.value)
 		for _, name := range c.Removed {
 			lines = append(lines, "-"+name)
 		}

@@ -1,8 +1,11 @@
 package grep
 
 import (
+	"fmt"
+	"math"
 	"unicode/utf8"
 
+	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
@@ -22,7 +25,7 @@ func (m *Matcher) Excerpt(line Match) palette.Text {
 	if text.Spans == nil || m.opts.Line { // with -w or -x, matchesIn may find only a shorter alternative
 		text.Spans = []palette.Span{{From: line.matchRange[0], To: line.matchRange[1], Style: palette.Match}}
 	}
-	if len(line.Text) <= 3*excerptContext {
+	if m.opts.Whole || len(line.Text) <= 3*excerptContext {
 		return text
 	}
 	from, to := max(0, line.matchRange[0]-excerptContext), min(len(line.Text), min(line.matchRange[1], line.matchRange[0]+excerptContext)+excerptContext)
@@ -40,4 +43,27 @@ func (m *Matcher) Excerpt(line Match) palette.Text {
 		after = palette.Faint.Text("…")
 	}
 	return palette.Join(before, text.Slice(from, to), after)
+}
+
+// summarizeBinary returns the only Match of a binary value. first is the value's first selected line.
+func (m *Matcher) summarizeBinary(first Match, data []byte) Match {
+	summary := Match{Path: first.Path, Line: 1}
+	width := math.MaxInt // Excerpt shortens the text around the match
+	switch {
+	case !m.opts.Readable:
+		summary.Text = fmt.Sprintf("(%d bytes that are no text)", len(data))
+		return summary
+	case m.opts.Whole:
+		width = 0
+	case first.matchRange == nil:
+		width = 3 * excerptContext
+	}
+	summary.Text = render.OneLine(data, width)
+	if first.matchRange != nil {
+		summary.matchRange = m.boundedRegexp.FindStringIndex(summary.Text)
+		if summary.matchRange == nil && !m.opts.Whole { // only the stored bytes show the match
+			return first
+		}
+	}
+	return summary
 }

@@ -3,7 +3,6 @@ package grep
 
 import (
 	"bytes"
-	"fmt"
 	"iter"
 	"regexp"
 	"slices"
@@ -32,6 +31,8 @@ type Options struct {
 	Word, Line   bool // a match must be whole words, or the whole line
 	OnlyMatching bool // yield each match instead of its line
 	MaxCount     int  // maximum number of selected lines per value; 0 means no limit
+	Readable     bool // show the content of a binary value instead of its size
+	Whole        bool // do not shorten lines or values
 }
 
 // Match is a selected line of a value.
@@ -141,10 +142,10 @@ func (m *Matcher) Count(data []byte) int {
 // Matches yields the selected lines of a value. For a binary value it yields a single summary Match.
 func (m *Matcher) Matches(path string, data []byte) iter.Seq[Match] {
 	return func(yield func(Match) bool) {
-		checked := false
+		checked := m.opts.Readable && m.opts.OnlyMatching // such matches are shown as they are
 		for line := range m.selectLines(path, data) {
 			if !checked && !utf8.Valid(data) {
-				yield(Match{Path: path, Line: 1, Text: fmt.Sprintf("(%d bytes that are no text)", len(data))})
+				yield(m.summarizeBinary(line, data))
 				return
 			}
 			checked = true
