@@ -44,8 +44,8 @@ func (s *serverRunner) adoptVolume(dirs []string, defaultConfig bool) {
 	var obstacle string
 	if !defaultConfig {
 		obstacle = s.configPath + " sets another dataDir"
-	} else if _, err := os.Stat(s.cfg.DataDir); err == nil {
-		obstacle = s.cfg.DataDir + " already has data; to use the volume, stop the server and move that directory there"
+	} else if _, err := os.Stat(s.cfg.DataDir); err == nil && len(dirs) > 0 {
+		obstacle = s.cfg.DataDir + " already has data; to use the volume, stop the server and move that directory to " + filepath.Join(dirs[0], dataSubdir)
 	}
 	for _, dir := range dirs {
 		switch data := filepath.Join(dir, dataSubdir); {
@@ -72,7 +72,7 @@ func isWritable(dir string) bool {
 }
 
 func makeWritable() string {
-	return fmt.Sprintf("mount the volume read-write, and either set 'user:' (or 'docker run --user') to its owner or give it to user %d with chown", os.Getuid())
+	return fmt.Sprintf("mount the volume read-write, and either set 'user:' (or 'docker run --user') to its owner or make user %d its owner", os.Getuid())
 }
 
 // dataError wraps a failure to open the data in ErrData. In the server image, it adds the remedy for a container.
