@@ -72,7 +72,7 @@ func isWritable(dir string) bool {
 }
 
 func makeWritable() string {
-	return fmt.Sprintf("mount the volume read-write, and either set 'user:' (or 'docker run --user') to its owner or make user %d its owner", os.Getuid())
+	return fmt.Sprintf("mount the volume read-write, and either run the container as its owner (user: in Compose, or Docker's --user) or make user %d its owner", os.Getuid())
 }
 
 // dataError wraps a failure to open the data in ErrData. In the server image, it adds the remedy for a container.

@@ -58,5 +58,5 @@ func TestVolumeIsAdoptedOrCausesAWarning(t *testing.T) {
 func TestOnlyTheServerImageSuggestsDockerSettings(t *testing.T) {
 	assert.EqualError(t, dataError(fs.ErrPermission), "bad data directory: permission denied", "outside the image")
 	t.Setenv("ZOOCTL_SERVER_IMAGE", "1")
-	assert.ErrorContains(t, dataError(fs.ErrPermission), "docker run --user", "in the image")
+	assert.ErrorContains(t, dataError(fs.ErrPermission), "user: in Compose", "in the image")
 }

@@ -66,7 +66,7 @@ check_volume_of_released_image() {
 }
 
 check_remedy_for_unwritable_directory() {
-  fails 65 'docker run --user' timeout 60 docker run --network none -v /srv/data:/data zooctl-server
+  fails 65 'user: in Compose' timeout 60 docker run --network none -v /srv/data:/data zooctl-server
   docker run -d -p 2181:2181 --user root -v /srv/data:/data zooctl-server
   zooctl create /a value
 }
