@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/internal/sys/sdnotify"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/internal/zk/rollback"
@@ -70,6 +71,8 @@ func runPoolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.Worker
 	}
 	ctx, acceptCtx, stop := cli.WorkerSignals(a)
 	defer stop()
+	idle := waitreason.IdleInPool(path)
+	defer idle.Report(a.Err, a.Quiet, &run, a.Notice)()
 	opts.Do, opts.Drain = pool.CommandWithStreams(run, replace, streams), acceptCtx.Done()
 	opts.OnMessage, opts.OnWarning = a.Notice, a.Warn
 	sessions := a.Keep(ctx, !opts.UntilEmpty)
@@ -82,6 +85,7 @@ func runPoolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.Worker
 			return err
 		}
 		a.StartGuard(conn)
+		idle.Conn.Store(conn)
 		sdnotify.Ready("working in the pool " + path)
 		return pool.Work(ctx, conn, path, opts)
 	})

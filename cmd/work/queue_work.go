@@ -9,6 +9,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/internal/sys/sdnotify"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
@@ -80,9 +81,12 @@ func runQueueWorker(a *cli.App, cmd *cobra.Command, path string, flags queueFlag
 	opts.OnWarning = func(line string) { a.Warn(a.Addressed(line)) }
 	sessions := a.Keep(ctx, !opts.Drain)
 	sessions.FailAfterDataLoss = opts.Drain
+	idle := waitreason.IdleInQueue(flags.location(path))
+	defer idle.Report(a.Err, a.Quiet, &run, a.Notice)()
 	dial := func(ctx context.Context) (*ops.Conn, error) {
 		conn, err := sessions.OpenForLoop(ctx, sessions.OnOutage)
 		if err == nil {
+			idle.Conn.Store(conn)
 			sdnotify.Ready("working on the queue " + path)
 		}
 		return conn, err

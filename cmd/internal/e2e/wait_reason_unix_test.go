@@ -31,7 +31,7 @@ func TestWaitsExplainThemselvesOnlyOnATerminal(t *testing.T) {
 	silentServer, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	defer silentServer.Close()
-	for _, line := range []string{"pool submit /busy x", "barrier set /gate", "create -p /group/a", "pool submit /pool x --id a --tags cuda", "pool submit /pool x --id second-task-with-a-long-name --after a"} {
+	for _, line := range []string{"pool submit /busy x", "queue push /later x --delay 1h", "queue push /once x", "barrier set /gate", "create -p /group/a", "pool submit /pool x --id a --tags cuda", "pool submit /pool x --id second-task-with-a-long-name --after a"} {
 		run(line)
 	}
 	var piped strings.Builder
@@ -42,7 +42,8 @@ func TestWaitsExplainThemselvesOnlyOnATerminal(t *testing.T) {
 	quiet, latch := onTerminal("latch wait /latch --quiet"), onTerminal("latch wait /latch")
 	onTerminal("barrier run /leave -n 2 -- sleep 600")
 	onTerminal("elect run /leader --id a --grace 5m -- sh " + stubbornJob).Expect("started")
-	onTerminal("pool worker /busy -- sh " + stubbornJob).Expect("started")
+	busyWorker := onTerminal("pool worker /busy -- sh " + stubbornJob)
+	busyWorker.Expect("started")
 
 	waiting := make(map[string]*ptytest.Terminal) // start all commands first, so that their delays overlap
 	for line, want := range map[string]string{
@@ -60,6 +61,10 @@ func TestWaitsExplainThemselvesOnlyOnATerminal(t *testing.T) {
 		"pool drain /busy":                                "finish their tasks and leave /busy",
 		"elect resign /leader":                            "the leader a to resign from /leader",
 		"health -w 5m -z " + silentServer.Addr().String(): "servers to become healthy",
+		"pool worker /pool -- true":                       "waiting in /pool: no worker has the tags cuda",
+		"pool worker /empty -- true":                      "the empty pool /empty",
+		"queue work /once -- true":                        "the empty queue /once",
+		"queue work /later --until-empty -- true":         "delayed items or retries in /later",
 		"pool ls /pool":                                   "needs tags cuda",
 	} {
 		waiting[want] = onTerminal(line)
@@ -67,6 +72,7 @@ func TestWaitsExplainThemselvesOnlyOnATerminal(t *testing.T) {
 	for want, terminal := range waiting {
 		terminal.Expect(want)
 	}
+	assert.NotContains(t, busyWorker.Seen(), "waiting", "output of a worker since its job started")
 	assert.NotContains(t, run("pool ls /pool"), "cuda", "piped output of pool ls")
 
 	latch.Expect("latch that does not exist yet: /latch")

@@ -26,8 +26,8 @@ const (
 // Show keeps the reason up to date in a status line on stderr, until hide is called. If stderr is not a terminal or
 // quiet is set, Show never calls reason, so a script sends no additional requests. hide may be called repeatedly.
 func Show(stderr io.Writer, quiet bool, reason Reason) (hide func()) {
-	terminal, ok := stderr.(*os.File)
-	if quiet || !ok || !term.IsTerminal(int(terminal.Fd())) {
+	terminal, ok := asTerminal(stderr)
+	if quiet || !ok {
 		return func() {}
 	}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -49,6 +49,11 @@ func Show(stderr io.Writer, quiet bool, reason Reason) (hide func()) {
 		cancel()
 		wg.Wait()
 	}
+}
+
+func asTerminal(w io.Writer) (*os.File, bool) {
+	file, ok := w.(*os.File)
+	return file, ok && term.IsTerminal(int(file.Fd()))
 }
 
 // statusLine is a line on a terminal that is updated in place.
