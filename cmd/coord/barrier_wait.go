@@ -19,7 +19,8 @@ func newBarrierWait(a *cli.App) *cobra.Command {
 	return waiterCommand(a, &cobra.Command{
 		Use:   "wait PATH [-w TIME]",
 		Short: "Wait until a barrier is open",
-		Long: `Wait until a barrier is open, for example until maintenance is over.
+		Long: `Wait until a barrier is open, for example until maintenance is over. A path that does not exist
+counts as an open barrier.
 
 zooctl keeps waiting through outages and session expiry. It also stops waiting if the barrier was
 opened and then closed again. To wait until N processes have arrived, use 'barrier enter'.

@@ -19,7 +19,9 @@ func newCounter(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "counter",
 		Short: "Share counters and generate unique numbers",
-		Long:  `Share atomic counters between processes, including Java and Python services.`,
+		Long: `Share atomic counters between processes, including Java and Python services.
+
+'counter next' needs a path of its own. It fails on a path that add, set or cas has written to.`,
 		Example: `  zooctl counter add /stats/done
   id=$(zooctl counter next /ids/invoice)`,
 		GroupID: cli.GroupRecipe,

@@ -32,7 +32,7 @@ init, submit and worker create the pool if it does not exist. The other commands
 (not found) if the pool is missing.`,
 		Example: `  run=/batches/$(zooctl counter next /runs) && zooctl pool submit "$run" --lines < jobs.txt
   zooctl pool worker "$run" -j 4 --until-empty -- ./job.sh
-  zooctl pool wait "$run" -w 1h --forget`,
+  zooctl pool wait "$run" -w 1h && zooctl rm -rf "$run"`,
 		GroupID: cli.GroupRecipe,
 	}, newPoolInit(a), newPoolSubmit(a), newPoolWorker(a), newPoolLs(a), newPoolStatus(a), newPoolWait(a), newPoolCancel(a), newPoolDrain(a), newPoolShard(a))
 }

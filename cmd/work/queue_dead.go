@@ -3,14 +3,19 @@ package work
 import (
 	"context"
 	"errors"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
+
+const listLetterNames hints.Hint = "a dead letter has a name of its own; run `zooctl queue dead {path}` to list the names"
 
 // deadLetter is the JSON and YAML form of a dead letter: an item that the workers have given up on.
 type deadLetter struct {
@@ -43,6 +48,9 @@ the error, and can be deleted but not retried.`,
 			if retry && drop {
 				return cli.UsageErrorf(cmd, "--retry and --remove cannot be used together")
 			}
+			if len(args) > 1 && strings.HasPrefix(args[1], "/") { // as in 'queue dead retry /todo'
+				return cli.UsageErrorf(cmd, "the queue's path must be the first argument; to change dead letters, add --retry or --remove")
+			}
 			retry, drop := retry && !dryRun, drop && !dryRun
 			if retry || drop {
 				if err := a.CheckWritable(cmd); err != nil {
@@ -51,6 +59,9 @@ the error, and can be deleted but not retried.`,
 			}
 			return runQueueOp(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
 				letters, err := q.Letters(ctx, args[1:])
+				if len(args) > 1 && errors.Is(err, ops.ErrNoNode) {
+					return &cli.Failure{Err: err, Hint: listLetterNames.With(a.Path(args[0]))}
+				}
 				if err != nil {
 					return err
 				}

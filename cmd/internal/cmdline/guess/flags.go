@@ -71,6 +71,8 @@ var commandSuggestions = []struct{ commands, words, flag string }{
 	{"find", "--count", ""},                                      // --children and --size are conditions
 	{"grep|top", "--limit|--max", ""},                            // --count does not limit the rows
 	{"grep", "--once", ""},
+	{"queue dead", "--again|--requeue|--redrive", "--retry"},
+	{"queue dead", "--clear|--purge|--delete", "--remove"},
 	{"cluster up|cluster run", "--host|--addr|--address", "--listen"},
 	{"cluster run", "--concurrency|--parallel|--workers", "--jobs"},
 }

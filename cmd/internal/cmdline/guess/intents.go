@@ -29,6 +29,7 @@ const (
 	popAtOnce        hints.Hint = "leave the flag out: without -w, `zooctl queue pop {path}` does not wait"
 	processItems     hints.Hint = "`zooctl queue work {path} --until-empty -- CMD` runs a command for each item, and removes the item if the command succeeds"
 	removeItems      hints.Hint = "items cannot be deleted by name; `zooctl queue clear {path} --dry-run` shows what clearing the whole queue would delete"
+	handleDeadItems  hints.Hint = "`zooctl queue dead {path}` lists the items that failed; add --retry to retry them, or --remove to delete them"
 	pushLines        hints.Hint = "quote an item that contains spaces; to add several items, pass one per line on the stdin of `zooctl {command} {path} --lines`"
 	printResults     hints.Hint = "to print the output of the tasks, run `zooctl pool wait {path} --text -w 1h`; add task names to select only those"
 	emptyPool        hints.Hint = "`zooctl pool wait {path} --forget -w 0` deletes the results of a finished batch; to abandon unfinished tasks, run `zooctl pool cancel {path} --all` first"
@@ -64,6 +65,7 @@ var intents = []struct {
 	{"lock|group", "leave|unregister|deregister|renew|refresh|extend|heartbeat|keepalive", endsWithProcess},
 	{"group", deleteWords, endsWithProcess},
 	{"elect", waitWords, awaitLeader},
+	{"elect who", "-w|--wait", awaitLeader},
 
 	{"barrier", "leave|exit|done|finish|depart", leaveBarrier},
 	{"barrier", resetWords, resetBarrier},
@@ -79,6 +81,7 @@ var intents = []struct {
 	{"queue", "join|" + waitWords, awaitEmptyQueue},
 	{"queue", "ack|nack|done|complete|drain", processItems},
 	{"queue", "delete|del|rm|remove|cancel", removeItems},
+	{"queue clear|queue ls|queue len|queue peek|queue pop", "--dead|--failed|--dlq", handleDeadItems},
 	{"queue pop", surplusProgram, processItems},
 	{"queue work", "--once", processItems},
 	{"queue pop", tryFlags, popAtOnce},
