@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/ops/backup"
 )
 
 const finishCounters hints.Hint = "the znodes are written; before clients use them, run `zooctl {command} --max-advance {steps} {arguments}` to restore all counters"
@@ -18,7 +19,8 @@ const finishCounters hints.Hint = "the znodes are written; before clients use th
 // counter is an error, unless the user chose the limit or the command has failed already. It is then a warning.
 func checkCounters(a *cli.App, cmd *cobra.Command, lost mutation.LostCounters, err error) error {
 	if skipped := lost.SkippedError(); skipped != nil && err == nil && !cmd.Flags().Changed("max-advance") {
-		err = &cli.Failure{Op: cmd.Name(), Err: skipped, Hint: finishCountersHint(cmd, lost.Needed) + "; to accept the skipped counters, specify a lower limit"}
+		hint := fmt.Sprintf("%s; with an explicit limit of %d, skipped counters cause only a warning", finishCountersHint(cmd, lost.Needed), backup.DefaultMaxAdvance)
+		err = &cli.Failure{Op: cmd.Name(), Err: skipped, Hint: hint}
 		lost.Skipped = nil
 	}
 	warnOfCounters(func(line string) { a.ErrorWarning(a.Addressed(line)) }, cmd, lost)

@@ -27,7 +27,12 @@ type Memory interface {
 type finishedImport struct {
 	sourceHash hash.Hash // hash of the source; nil without a Memory or a session identity
 	mzxids     []int64   // mzxids of the unreadable znodes; 0 means unknown
+
+	skipsCounters bool // this import skips the counter of a znode that it may be unable to read afterwards
 }
+
+// skippedCountersSuffix ends a second key in [Memory], which has the same zxid if the import skipped counters.
+const skippedCountersSuffix = "-skipped"
 
 // hashNode adds a source znode to the hash that identifies this import in [Memory]. If the destination znode
 // is unreadable, it also records its mzxid.
@@ -46,6 +51,16 @@ func (i *importer) hashNode(n Node, now comparison) {
 }
 
 func (i *importer) memoryKey() string { return hex.EncodeToString(i.earlierImport.sourceHash.Sum(nil)) }
+
+// skippedCountersEarlier reports whether an earlier import of the same tree skipped the counters of znodes that are
+// now unreadable. An import that is repeated with a higher limit must not mistake those znodes for finished ones.
+func (i *importer) skippedCountersEarlier() bool {
+	if i.earlierImport.sourceHash == nil || len(i.earlierImport.mzxids) == 0 {
+		return false
+	}
+	zxid := i.Memory.Recall(i.memoryKey() + skippedCountersSuffix)
+	return zxid > 0 && zxid == i.Memory.Recall(i.memoryKey())
+}
 
 // matchEarlierImport counts an unreadable znode as unchanged if it has not been written since an earlier
 // import of the same tree. If that cannot be determined, the znode remains Unread. For a repeated import that
@@ -84,6 +99,10 @@ func (i *importer) matchEarlierImport() {
 // ACLs are finalized.
 func (i *importer) saveLastZxid() {
 	if i.earlierImport.sourceHash != nil && i.counts[Create]+i.counts[Change] > 0 {
-		i.Memory.Store(i.memoryKey(), i.conn.Seen())
+		zxid := i.conn.Seen()
+		if i.earlierImport.skipsCounters || i.skippedCountersEarlier() {
+			i.Memory.Store(i.memoryKey()+skippedCountersSuffix, zxid)
+		}
+		i.Memory.Store(i.memoryKey(), zxid)
 	}
 }

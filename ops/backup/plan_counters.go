@@ -41,6 +41,7 @@ type counterLag struct {
 	sequenceRecorded bool // the source records the sequence counter; otherwise it is inferred from child names
 	required         bool // the source records a version, or a sequence counter and sequential children, so the copy would misbehave without them
 	unused           bool // see [recipelayout.IsCounterUnused]
+	temporaryAccess  bool // the session may lose access to the znode when the import sets the final ACL
 }
 
 // The kinds of counters, in the order in which they get a share of MaxAdvance.
@@ -65,11 +66,14 @@ func (l *counterLag) kind() int {
 
 // collectCounters records the counter values that n requires for itself and for its parent.
 func (i *importer) collectCounters(known pathIndex, n sourceNode, t task) {
-	if t.keepExisting { // KeepExisting forbids the writes that raise the version; new children still need the sequence counter
+	if t.keepExisting || t.action == Unread { // raising the version rewrites the data; new children still need the sequence counter
 		n.Version = 0
 	}
-	if n.Counters != (Counters{}) && t.accessible {
-		i.counterLags[n.index] = &counterLag{path: n.Path, want: n.Counters, dataBytes: len(n.Data), sequenceRecorded: n.Sequence > 0, required: n.Version > 0}
+	if n.Counters != (Counters{}) && (t.accessible || t.action == Unread) {
+		i.counterLags[n.index] = &counterLag{
+			path: n.Path, want: n.Counters, dataBytes: len(n.Data),
+			sequenceRecorded: n.Sequence > 0, required: n.Version > 0, temporaryAccess: i.hasTemporaryACL(n.Node, t),
+		}
 	}
 	if n.Path == i.root {
 		return
@@ -93,8 +97,12 @@ func (i *importer) collectCounters(known pathIndex, n sourceNode, t task) {
 
 // laggingCounters returns the counters that are behind, sorted by kind and then by cost.
 func (i *importer) laggingCounters(known pathIndex) (lags []*counterLag) {
+	skippedEarlier := i.skippedCountersEarlier()
 	for _, at := range slices.Sorted(maps.Keys(i.counterLags)) {
 		l, t := i.counterLags[at], i.tasks[at]
+		if t.action == Unread && !skippedEarlier {
+			continue
+		}
 		have := Counters{Sequence: int64(t.sequence), Version: int64(uint32(t.version))}
 		if l.cost = l.want.minus(have).cost(l.dataBytes); l.cost > 0 {
 			l.unused = recipelayout.IsCounterUnused(l.path, known.contains)
@@ -126,6 +134,7 @@ func (i *importer) planCounters(known pathIndex) error {
 			inferred = append(inferred, l.path)
 		case l.kind() != unusedCounter:
 			report.Skipped = append(report.Skipped, l.path)
+			i.earlierImport.skipsCounters = i.earlierImport.skipsCounters || l.temporaryAccess
 		}
 	}
 	if costliestRequired != "" {
