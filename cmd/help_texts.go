@@ -126,7 +126,8 @@ When zooctl skips a job, it reports on stderr which machine ran the job, and exi
 --skip-exit-code. If a job fails or is interrupted, the next machine runs it again, and 'zooctl
 status' reports the failure. A job counts as interrupted if zooctl receives SIGTERM, SIGINT or
 SIGQUIT, or if the job exits within a second of SIGHUP. If such a job exits with code 0, zooctl
-exits with 128 plus the signal number.
+exits with 128 plus the signal number. A job that has the terminal receives Ctrl-C instead of
+zooctl, so it is recorded as done if it handles the key and exits with code 0.
 
 The period starts when the first machine attempts the job. The job can run again after 90% of the
 period (21 h 36 min for 1d), so that a cron job that starts slightly early is not skipped.

@@ -48,7 +48,8 @@ type LockOptions struct {
 	// OnMessage, if set, receives warnings for the user. It may be called from any goroutine until Acquire or
 	// [Held.Run] returns.
 	OnMessage func(line string)
-	// OnWarning, if set, replaces OnMessage for the warning that another library's client ignores this lock.
+	// OnWarning, if set, replaces OnMessage if another library's client ignores this lock, or if an interrupted
+	// command is not recorded as done.
 	OnWarning func(line string)
 	// Deprecated: use OnMessage.
 	Tell func(line string)

@@ -104,8 +104,8 @@ func (h *Held) runAndRecord(ctx context.Context, cmd runner.Command, once *onceR
 	case err != nil, o.Lost, o.Code != 0, once == nil:
 	case !interrupted:
 		err = h.recordDone(ctx, once)
-	case h.onMessage != nil:
-		h.onMessage("the command was interrupted, so it is not recorded as done")
+	case h.onWarning != nil:
+		h.onWarning("the command was interrupted, so it is not recorded as done")
 	}
 	return o, err
 }

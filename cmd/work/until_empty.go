@@ -27,5 +27,6 @@ func interruptedBatchResult(ctx context.Context, a *cli.App, sessions *target.Se
 			}
 		}
 	}
+	a.Warn("a signal has stopped the worker, and work may remain; run the command again to finish it")
 	return cmp.Or(cli.Signals(a).Interruption(), context.Cause(ctx))
 }

@@ -54,6 +54,7 @@ type signalCase struct {
 	given    string // see faultCase
 	before   string // shell code that runs before the command line
 	succeeds bool   // whether the exit code is 0 instead of 128 plus the signal number
+	warning  string // text that stderr must contain
 	lines    []string
 }
 
@@ -71,9 +72,11 @@ var signalCases = []signalCase{
 		"counter get /c", "counter add /c 1", "counter set /c 1", "counter cas /c 1 2", "counter next /c",
 		"queue push /q a", "queue len /q", "queue ls /q", "queue peek /q", "queue dead /q", "queue clear /q -y",
 		"pool init /p", "pool submit /p a", "pool ls /p", "pool status /p", "pool cancel /p a", "pool drain /p",
-		"queue work /q --until-empty -- true", "pool worker /p --until-empty -- true",
 		"status /t", "doctor", "health", "health -w 1h", "top -n 100", "admin ruok", "config", "sessions", "sessions kill 0x1 -y",
 		"reconfig add 'server.2=127.0.0.1:1:2;3' -y", "reconfig rm 1 -y",
+	}},
+	{at: whileConnecting, warning: "work may remain", lines: []string{
+		"queue work /q --until-empty --quiet -- true", "pool worker /p --until-empty --quiet -- true",
 	}},
 	{at: whileConnecting, before: "zooctl context add c -z $ZOOCTL_SERVERS", lines: []string{"context check c"}},
 	{at: whileConnecting, before: "export ZOOCTL_LOCK_PATH=/l ZOOCTL_LOCK_NODE=/l/lock-0000000000", lines: []string{"lock check", "lock contended"}},
@@ -88,8 +91,8 @@ var signalCases = []signalCase{
 		"group wait /g -n 1", "queue pop /q -w 1h", "pool wait /p", "bench /t --connections 1 --znodes 1 --rate 10 --duration 1h",
 		"shell -c 'wait /n ; create /next'", "shell -c 'repeat 100000000 0 exists /t'",
 	}},
+	{at: duringJob, warning: "not recorded as done", lines: []string{"lock run /l --once -- sh job", "lock run /l --once-per 1d --quiet -- sh job"}},
 	{at: duringJob, lines: []string{
-		"lock run /l --once -- sh job", "lock run /l --once-per 1d -- sh job",
 		"find /t -- sh job", "update /t -- sh job", "watch /t --initial --count 2 -- sh job", "cluster run --sweep -- sh job",
 		"shell -c 'lock run /l -- sh job ; create /next'", "shell -c 'find /t -- sh job || create /next'",
 		"shell -c 'repeat 2 0 lock run /l -- sh job'", "shell <<E\n!exec sh job\n\ncreate /next\nE",
@@ -208,7 +211,9 @@ func (c signalCase) run(t *testing.T, fx *faultFixture, line string, sig syscall
 	want := 128 + int(sig)
 	if c.succeeds {
 		want = 0
+		assert.NotRegexp(t, "work may remain|not recorded", messages(), "stderr")
 	}
+	assert.Contains(t, messages(), c.warning, "stderr")
 	assert.Equal(t, want, ptytest.Status(p.ProcessState), "exit code; stderr: %s", messages())
 	if !c.succeeds && (sig == syscall.SIGINT || c.at == duringItem) { // bash continues its script after a normal exit
 		assert.False(t, p.ProcessState.Exited(), "got %v, want termination by the signal", p.ProcessState)
