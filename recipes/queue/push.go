@@ -162,7 +162,8 @@ func (q *Queue) statEntries(ctx context.Context) (next int64, count int, err err
 }
 
 func (q *Queue) errSequenceExhausted() error {
-	return newError(ErrBad, "the queue's sequence numbers are used up; to reset them, delete %s when the queue is empty", q.entriesDir)
+	return newError(ErrBad, "the queue's sequence numbers are used up, or the queue was copied without its counter; "+
+		"delete %s when the queue is empty, or repeat the copy with its counters", q.entriesDir)
 }
 
 // delayedPushOps returns the operations that push a delayed item. The item's znode cannot be sequential,

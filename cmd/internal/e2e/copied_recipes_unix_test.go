@@ -78,6 +78,10 @@ func TestRecipesAfterCopyWithoutCounters(t *testing.T) {
 			after: `echo 5 | zooctl queue push $1 --lines; zooctl queue pop $1 --all`, want: "4 5", wantUnadvanced: "5 4",
 		},
 		{
+			name: "queue-lines", before: `echo a | zooctl queue push $1 --lines; zooctl queue pop $1 --all`,
+			after: `zooctl queue push $1 raw; zooctl queue work $1 --until-empty -- wc -c`, want: "4",
+		},
+		{
 			name: "taken-permit", before: `zooctl mkdir -p $1/leases; for i in 1 2; do zooctl semaphore run $1 --permits 1 -- true; done; zooctl semaphore take $1 --id a`,
 			after: `code zooctl semaphore take $1 --id b --try`, want: "75", wantUnadvanced: "0",
 		},

@@ -163,7 +163,7 @@ func (d *disk) prepare() error {
 	case !errors.Is(err, os.ErrNotExist):
 		return err
 	case wal.Exists(d.walDir()):
-		return fmt.Errorf("%s is missing although a log exists: this is not a zooctl data directory", file)
+		return fmt.Errorf("%s is missing although a log exists: this is not a zooctl data directory; restore dataDir, or move %s away to start empty", file, d.walDir())
 	}
 	return atomicfile.ReplaceSingleWriter(file, func(f *os.File) error {
 		_, err := f.WriteString(dataFormat)
