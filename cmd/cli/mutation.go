@@ -87,7 +87,9 @@ func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 	case !a.atPrompt() && a.promptDir() == "":
 	case g.Ask != nil:
 		g.AskIfTooLarge = g.Ask
-	case isTerminal(a.Err): // false for a background job, which must leave the keyboard to the line editor
+	case a.Shell.isBackgroundJob || !isTerminal(a.Err): // the line editor has the keyboard, or the question would be invisible
+		g.AskIfTooLarge, g.NoKeyboard = a.refuseUnconfirmed, true
+	default:
 		g.AskIfTooLarge = func(question string) error { return a.confirmInPipeline(cmd.Context(), question) }
 	}
 	return g, nil

@@ -55,7 +55,17 @@ func TestPromptWarnsIfRemovalIsTooLargeToUndo(t *testing.T) {
 		assert.NotContains(t, prompt.Seen(), "reader 2", "a pager must not start before the question")
 		prompt.Send("n\r")
 	}
+	// A background job cannot ask, so it needs --yes unless it loses no data or can be undone.
 	prompt.Expect("/> ")
+	for _, job := range []struct{ line, want string }{
+		{"rm -r /many &", "Use --yes to confirm."},
+		{"cp /many /copy &", "created 10001"},
+		{"rm -r /copy --yes -o json &", "10001"},
+		{"mkdir /small; rm -r /small -o json &", `"/small"`},
+	} {
+		prompt.Send(job.line + "\r")
+		prompt.Expect(job.want)
+	}
 	prompt.Send("mkdir -p /few/a; rm -r /few | cat; undo; exit\r")
 	prompt.Expect("undone: rm /few")
 	prompt.Ends()
