@@ -51,19 +51,23 @@ func (a *App) CompletePaths(n int) cobra.CompletionFunc {
 	}
 }
 
+// pathCompletionTimeout returns how long the completion of a path may wait for the servers.
+func (a *App) pathCompletionTimeout() time.Duration {
+	switch {
+	case !a.Shell.Interactive:
+		return completionTimeout
+	case a.Line.Ensemble.Count() == 0 && a.PromptState().Disconnected:
+		return completion.OutageTimeout
+	}
+	return completion.Timeout // zooctl's own shell completes in the background
+}
+
 func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.ShellCompDirective) {
 	const directive = cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
 	if err := a.resolveSettings(cmd); err != nil {
 		return nil, cobra.ShellCompDirectiveError
 	}
-	timeout := completionTimeout
-	if a.Shell.Interactive { // zooctl's own shell completes in the background
-		timeout = completion.Timeout
-		if a.Line.Ensemble.Count() == 0 && a.PromptState().Disconnected {
-			timeout = completion.OutageTimeout
-		}
-	}
-	ctx, cancel := context.WithTimeout(cmd.Context(), timeout)
+	ctx, cancel := context.WithTimeout(cmd.Context(), a.pathCompletionTimeout())
 	defer cancel()
 	defer cmd.SetContext(cmd.Context())
 	cmd.SetContext(ctx) // for CompletePath

@@ -1,0 +1,23 @@
+package cli
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/completion"
+	"github.com/zooctl/zooctl/ops"
+)
+
+func TestCompletionTimeoutIsShortOnlyDuringAKnownOutage(t *testing.T) {
+	a := New(nil, nil, nil, func(string) string { return "" }, nil)
+	a.Shell.Interactive, a.Shell.Ensemble = true, Ensemble{Servers: "zk.invalid:2181"}
+	a.Shell.recordSessionKey(a.Shell.Ensemble, "key")
+	assert.Equal(t, completion.Timeout, a.pathCompletionTimeout(), "timeout before the first dial")
+
+	a.Shell.recordDial("key", ops.ErrNoServer)
+	assert.Equal(t, completion.OutageTimeout, a.pathCompletionTimeout(), "timeout after a failed dial")
+
+	a.Shell.recordDial("key", nil)
+	assert.Equal(t, completion.Timeout, a.pathCompletionTimeout(), "timeout after the servers have returned")
+}
