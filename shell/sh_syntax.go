@@ -49,7 +49,10 @@ func (s *Shell) checkShSyntax(line string) *SyntaxError {
 		if first && raw[0] == '!' {
 			break
 		}
-		if first && (slices.Contains(shKeywords, raw) || (compound && shConstruct().MatchString(raw))) && !s.startsCommand(raw) {
+		// A construct fails as an unknown command, so it endangers only the commands that follow it.
+		misleads := first && compound && shConstruct().MatchString(raw) &&
+			slices.ContainsFunc(tokens[i:len(tokens)-1], func(t token) bool { return t.operator })
+		if first && (misleads || slices.Contains(shKeywords, raw)) && !s.startsCommand(raw) {
 			return &SyntaxError{Column: t.from + 1, Reason: useSystemShell.With("loops, conditionals, groups or variables", "!for n in a b; do zooctl get /app/$n; done")}
 		}
 		first = false

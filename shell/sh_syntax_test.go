@@ -39,6 +39,7 @@ func TestTextThatResemblesShSyntaxIsAccepted(t *testing.T) {
 	for _, line := range []string{
 		"set /a $(pwd)", `set /a "$(cat f)"`, "set /a '`a b`'", "set /a ${x} ~ {a,b} $2a$10", "set /a done", "set /a $( # :)",
 		`set /a {"run": "$(a b); done"}`, "set /a - <<E\nif $(a b)\nE", "set /a x`\nset /b y`",
+		"exists /a || (create /a)", "ls | LC_ALL=C sort; ls", "ls | (cat) && ls", "set /a x=1; set /b (c); ls",
 		"ls | grep $(cat f)", "!for n in $(ls /); do ls; done", "until /a; ls", Quote([]string{"set", "$(a", "b)", "`", "`"}),
 	} {
 		_, message := evalWithCommands(t, line)

@@ -20,6 +20,8 @@ var (
 	// removalAfter matches a removal that xargs runs, or whose first operand has a variable or a placeholder.
 	removalAfter = lazyregexp.New(`\b(?:xargs|parallel)(?:\s+(?:-[dEIjJLnPs]\s+\S+|-\S+|\d+))*\s+` + removal + `(?:[\s'";|]|$)` +
 		`|(?:^|[;&(]|\b(?:do|then|else)\s|sh\s+-\w*c\s+['"]?)\s*` + removal + `(?:\s+-\S+)*\s+\S*(?:[$%]|\{\})`)
+	// filtersOnly matches the rest of a pipeline of common filters. Later commands do not receive its input.
+	filtersOnly = lazyregexp.New(`^(?:\|\s*(?:awk|cat|cut|grep|head|jq|sed|sort|tail|tee|tr|uniq|wc)\b(?:'[^']*'|"[^"]*"|[^|;&()\x60'"])*)+(?:;|&&)`)
 	// removalBefore matches a removal up to the start of a command substitution.
 	removalBefore = lazyregexp.New(`(?:^|[;&(])\s*` + removal + `(?:\s+-\S+)*\s+"?(?:\$\(|\x60)\s*$`)
 )
@@ -29,6 +31,9 @@ var (
 func checkLocalRemoval(words []string, systemCommand string) error {
 	text := asShText(words) + systemCommand
 	for _, at := range listing().FindAllStringIndex(text, -1) {
+		if filtersOnly().MatchString(text[at[1]-1:]) {
+			continue
+		}
 		m := removalAfter().FindStringSubmatch(text[at[1]:])
 		if m == nil {
 			m = removalBefore().FindStringSubmatch(text[:at[0]])

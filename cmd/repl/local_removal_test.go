@@ -21,6 +21,8 @@ func TestOnlyZnodeNamesAreKeptFromLocalRemoval(t *testing.T) {
 		{"", "zooctl ls /a | xargs rm", true},
 		{"", "rm -r $(zooctl ls /a)", true},
 		{"", "for n in $(zooctl ls /a); do rm -r /a/$n; done", true},
+		{"", "for n in $(zooctl ls /a | sort); do rm $n; done", true},
+		{"", "zooctl ls /a | sed 's/a//;s/b//' | while read n; do rm $n; done", true},
 		{"ls", "xargs -t zooctl rm", false},
 		{"ls", "xargs /bin/rm", false},
 		{"ls", "xargs echo rm", false},
@@ -30,6 +32,7 @@ func TestOnlyZnodeNamesAreKeptFromLocalRemoval(t *testing.T) {
 		{"find,/a,--,zooctl,rm,{}", "", false},
 		{"lock,run,/l,--,rm,file", "", false},
 		{"", "ls | xargs rm", false},
+		{"", `zooctl ls / | grep 'a|b' | sort > "$tmp" && mv "$tmp" names`, false},
 		{"", "zooctl rm $(zooctl find /a)", false},
 		{"", "zooctl ls / > $tmp; mv $tmp names", false},
 	} {
