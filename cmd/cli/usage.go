@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -75,9 +76,28 @@ func Between(least, most int) cobra.PositionalArgs {
 			s.Hint = cmp.Or(s.Hint, failure.HelpHint(CommandName(cmd)))
 			return s.UsageError(cmd, "an argument is missing: expected "+wanted)
 		}
+		if reason := splitJSONMistake(args); reason != "" && zkcompat.InShell(cmd) { // bash may have removed the quotes
+			return UsageErrorf(cmd, "too many arguments, because the value is not valid JSON: %s; quote a value that is not JSON", reason)
+		}
 		// The extra arguments are not shown, because they may be part of a secret value.
 		return tooManyArgumentsError(cmd, "too many arguments (%d more than allowed): expected %s", len(args)-most, wanted)
 	}
+}
+
+// splitJSONMistake describes the mistake if args end with the words of an invalid JSON object or array, such as
+// {a: 1}. Otherwise it returns "".
+func splitJSONMistake(args []string) string {
+	for i := range len(args) - 1 {
+		value := strings.Join(args[i:], " ")
+		if ends := value[:1] + value[len(value)-1:]; ends != "{}" && ends != "[]" {
+			continue
+		}
+		if offset, reason := errtext.JSON(value); reason != "" {
+			return errtext.Position(value, offset) + ": " + reason
+		}
+		break
+	}
+	return ""
 }
 
 // UnknownCommand returns the usage error for a word that is not a subcommand of cmd.

@@ -107,7 +107,8 @@ func newEditBuffer(data []byte) editBuffer {
 func (b editBuffer) toZnodeData(text []byte) []byte {
 	if !b.finalNewline {
 		newline := []byte("\r\n")
-		if !bytes.Contains(b.text, newline) || !bytes.HasSuffix(text, newline) {
+		ownCR := bytes.HasSuffix(b.text, []byte("\r")) && !bytes.HasSuffix(text, []byte("\r\r\n"))
+		if ownCR || !bytes.HasSuffix(text, newline) {
 			newline = []byte("\n")
 		}
 		text = bytes.TrimSuffix(text, newline)
