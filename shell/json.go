@@ -65,7 +65,7 @@ func (l *lexer) jsonEnd(from int) (int, *SyntaxError) {
 func invalidJSON(line string, from int) *SyntaxError {
 	value := line[from:]
 	offset, reason := errtext.JSON(value)
-	const advice = "; quote a value that is not JSON"
+	const advice = "; correct it, or quote a value that is not JSON"
 	if strings.Contains(value[:offset], "\n") {
 		return &SyntaxError{Reason: "the multi-line value is not valid JSON: " + errtext.Position(value, offset) + ": " + reason + advice}
 	}
@@ -92,7 +92,8 @@ func wordError(line string, tokens []token) *SyntaxError {
 		return bad.err
 	}
 	err := invalidJSON(line, start)
-	if start == bad.from && open == 0 { // the word is complete, so it may be other text in brackets
+	isObject := strings.HasPrefix(line[start:], `{"`) && line[bad.to-1] == '}'
+	if start == bad.from && open == 0 && !isObject { // the word is complete, so it may be other text in brackets
 		err.fix = bad.err.fix
 	}
 	return err

@@ -88,3 +88,8 @@ func TestInvalidJSONIsReportedWithItsPosition(t *testing.T) {
 		assert.ErrorContains(t, err, want, "parsing the value %s", value)
 	}
 }
+
+func TestJSONErrorDoesNotSuggestStoringTheTypo(t *testing.T) {
+	_, err := parse(`set /a {"a":2,}`)
+	assert.Regexp(t, "correct it, or quote a value that is not JSON$", err, "error for a trailing comma")
+}

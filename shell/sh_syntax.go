@@ -52,12 +52,21 @@ func (s *Shell) checkShSyntax(line string) *SyntaxError {
 		// A construct fails as an unknown command, so it endangers only the commands that follow it.
 		misleads := first && compound && shConstruct().MatchString(raw) &&
 			slices.ContainsFunc(tokens[i:len(tokens)-1], func(t token) bool { return t.operator })
-		if first && (misleads || slices.Contains(shKeywords, raw)) && !s.startsCommand(raw) {
+		splitGroup := i > 0 && tokens[i-1].operator && tokens[i-1].text == "|" && isSplitGroup(line, tokens, i)
+		if splitGroup || (first && (misleads || slices.Contains(shKeywords, raw)) && !s.startsCommand(raw)) {
 			return &SyntaxError{Column: t.from + 1, Reason: useSystemShell.With("loops, conditionals, groups or variables", "!for n in a b; do zooctl get /app/$n; done")}
 		}
 		first = false
 	}
 	return nil
+}
+
+// isSplitGroup reports whether tokens[at], which follows a "|", opens a group that the text for the system shell
+// does not close. The rest of the group would run as this shell's commands.
+func isSplitGroup(line string, tokens []token, at int) bool {
+	text, _, _ := systemCommandAt(line, tokens, at-1) // the parser reports the error
+	return (strings.HasPrefix(text, "(") && !strings.Contains(text, ")")) ||
+		(strings.HasPrefix(text, "{ ") && !strings.Contains(text, "}"))
 }
 
 // isOwnReader reports whether this shell runs the words after a "|" itself.

@@ -67,7 +67,7 @@ func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 		Journal:   a.Journal(),
 		Confirmed: a.Yes,
 		Typed:     a.atPrompt(),
-		Attended:  a.Terminal || isTerminal(a.In) || isTerminal(a.Err),
+		Attended:  a.Terminal || isTerminal(a.In) || isTerminal(a.Err) || a.promptDir() != "",
 		Notice:    a.noticeWithHint,
 		Warn:      func(message string) { warn(a.Addressed(message)) },
 		Progress:  func(phase string, total int) mutation.Bar { return a.Progress(phase, total) },

@@ -77,7 +77,7 @@ func Between(least, most int) cobra.PositionalArgs {
 			return s.UsageError(cmd, "an argument is missing: expected "+wanted)
 		}
 		if reason := splitJSONMistake(args); reason != "" && zkcompat.InShell(cmd) { // bash may have removed the quotes
-			return UsageErrorf(cmd, "too many arguments, because the value is not valid JSON: %s; quote a value that is not JSON", reason)
+			return UsageErrorf(cmd, "too many arguments, because the value is not valid JSON: %s; correct it, or quote a value that is not JSON", reason)
 		}
 		// The extra arguments are not shown, because they may be part of a secret value.
 		return tooManyArgumentsError(cmd, "too many arguments (%d more than allowed): expected %s", len(args)-most, wanted)

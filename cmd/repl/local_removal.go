@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/shell"
 )
 
-const chooseRemoval hints.Hint = "{name} would change local files that are named like the znodes; write {znodes} for znodes, or {files} for local files"
+const chooseRemoval hints.Hint = "{name} would change local files that are named like the znodes; write {znodes} with absolute paths for znodes, or {files} for local files"
 
 const removal = `(?:sudo\s+)?(rm|rmdir|mv)`
 

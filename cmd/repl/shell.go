@@ -44,7 +44,8 @@ the shell exits. A relative path always refers to a znode. To refer to a local f
   $?           the last exit code; no other variables are expanded
   ; && ||      separate commands
   &            run the command in the background; see 'jobs' and 'kill'
-  | > !        pipe, redirect or run a program; sh handles the rest of the line
+  | >          pipe or redirect; sh handles the text up to the next ; && or ||
+  !            run the rest of the line in sh, where rm and mv act on local files
   <<EOF        start a here-document; quoted text and JSON can also span lines
 
 You can pipe output back into a zooctl command, as in: get /a | sed s/x/y/ | set /a -. Put spaces

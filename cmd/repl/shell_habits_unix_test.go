@@ -82,6 +82,13 @@ func TestErrorsForBashHabitsShowAWorkingForm(t *testing.T) {
 	assert.NoFileExists(t, file)
 }
 
+func TestNestedWriteWithoutATerminalCanBeUndoneAtThePrompt(t *testing.T) {
+	t.Parallel()
+	run := promptIn(t, clustertest.Start(t, 1), t.TempDir())
+	run("mkdir /a; ls -d /a | xargs zooctl rm 2>&1 | cat")
+	assert.Contains(t, run("undo"), "undone: rm /a", "output of undo")
+}
+
 func TestCtrlCStopsCommandWhoseReaderSurvives(t *testing.T) {
 	t.Parallel()
 	w := plainShell(t, clustertest.Start(t, 1))

@@ -50,7 +50,7 @@ number.
 zooctl saves the previous state in a local journal before rm, find --delete, txn, import, apply, cp,
 mv, edit and ACL changes. A command that affects over ` + fmt.Sprint(journal.MaxZnodes) + ` znodes or ` + fmt.Sprint(journal.MaxBytes>>20) + `
 MiB cannot be undone at all. For set, update and rm of a single znode, the state is saved if stdin,
-stdout or stderr is a terminal. The journal keeps at least the last 100 commands for 30 days, in a
+stdout or stderr is a terminal. The journal keeps the last 100 commands for up to 30 days, in a
 directory that only you can read. A loop of single writes does not evict a larger change.
 
 Exit codes:

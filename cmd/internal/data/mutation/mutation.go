@@ -75,7 +75,7 @@ type Gate struct {
 	Confirmed bool                        // the user passed --yes or confirmed a prompt
 	Ask       func(question string) error // prompts for confirmation; nil without a terminal
 	Typed     bool                        // the command was typed interactively, even if stdin is a pipe
-	Attended  bool                        // stdin, stdout or stderr is a terminal
+	Attended  bool                        // stdin, stdout or stderr is a terminal, or the command comes from zooctl's prompt
 	Notice    func(message string)
 	Warn      func(message string) // for irreversible changes; --quiet does not hide it
 	Progress  func(phase string, total int) Bar
