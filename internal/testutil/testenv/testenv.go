@@ -20,7 +20,7 @@ const Isolated = isolatedVariable + "=1"
 
 const isolatedVariable = "ZOOCTL_TEST_CLEAN"
 
-func init() {
+func init() { //nolint:gochecknoinits // most test packages have no TestMain
 	// Test binaries also act as zooctl and as servers. Those processes must keep the environment that the test chose.
 	runsTests := slices.ContainsFunc(os.Args, func(arg string) bool { return strings.HasPrefix(arg, "-test.") })
 	if runsTests && os.Getenv(isolatedVariable) == "" {
