@@ -141,8 +141,6 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		return nil, cli.UsageErrorf(cmd, "--if-missing needs a task ID to check whether the task exists: use --id, or --json with an ID for each task")
 	case inputModes > 1:
 		return nil, cli.UsageErrorf(cmd, "specify only one of --lines, -0, --json, --again and --file")
-	case s.retryDead && cmd.Flags().Changed("id") && s.ID == "" && len(args) == 0: // an unset variable must not restart cancelled tasks
-		return nil, cli.UsageErrorf(cmd, "--id is empty; specify a task name, or leave --id out to retry all dead tasks")
 	case s.retryDead:
 		return s.yieldNames(pool.Revive(ctx, conn, path, s.tasksToRetry(a, cmd, args))), nil
 	case len(args) > 1 || ((s.stdinItems.enabled() || s.json) && len(args) > 0 && args[0] != "-"):
@@ -183,7 +181,7 @@ func (s *submission) tasksToRetry(a *cli.App, cmd *cobra.Command, args []string)
 		return append(slices.Clone(args), s.ID)
 	}
 	if cmd.Flags().Changed("id") {
-		a.ErrorWarning("--id is empty, so it has no effect; check the variable, or leave --id out")
+		a.ErrorWarning("--id is empty, so it does not limit which tasks are retried; check the variable, or leave --id out")
 	}
 	return args
 }
