@@ -37,17 +37,22 @@ maxClientCnxns=0
 4lw.commands.whitelist=*
 `
 
-// confluentPort is the variable that sets the client port of Confluent's image.
-const confluentPort = "ZOOKEEPER_CLIENT_PORT"
+// The variables that set the client port of Confluent's and Bitnami's images.
+const (
+	confluentPort = "ZOOKEEPER_CLIENT_PORT"
+	bitnamiPort   = "ZOO_CFG_clientPort"
+)
 
 // applyImageSettings handles the volumes, files and variables that were meant for another image. Each one is
 // applied, refused or logged. None is applied if the user has changed zoo.cfg.
 func (s *serverRunner) applyImageSettings() error {
 	defaultConfig := s.zooCfg.Text == defaultImageConfig
-	// The default port stays open, because the other images ignore this variable, and their clients use that port.
-	port, err := strconv.ParseUint(imageVariable(confluentPort), 10, 16)
-	if defaultConfig && err == nil && int(port) != s.zooCfg.Client.Port {
-		s.extraPort = int(port)
+	// The default port stays open, because each variable is ignored by the other images, whose clients use that port.
+	for _, name := range []string{confluentPort, bitnamiPort} {
+		port, err := strconv.ParseUint(imageVariable(name), 10, 16)
+		if defaultConfig && err == nil && s.extraPort == 0 && int(port) != s.zooCfg.Client.Port && int(port) != s.zooCfg.Admin.Address.Port {
+			s.extraPort = int(port)
+		}
 	}
 	if err := s.checkImageVariables(); err != nil {
 		return err
@@ -72,7 +77,7 @@ func (s *serverRunner) logApacheStartup() {
 		s.logf("binding to port %s/%s:%d", host, host, cmp.Or(s.extraPort, portOf(s.cfg.Client)))
 	}
 	if s.extraPort != 0 {
-		s.logf("%s adds the client port %d", confluentPort, s.extraPort)
+		s.logf("also serving clients on port %d", s.extraPort)
 	}
 }
 
@@ -84,11 +89,15 @@ func (s *serverRunner) isUnapplied(name string) bool {
 	switch name {
 	case "ZOO_MY_ID", "ZOO_SERVER_ID", "ZOOKEEPER_SERVER_ID":
 		return false
-	case confluentPort:
-		return s.extraPort == 0 && (s.zooCfg.Client == nil || imageVariable(name) != strconv.Itoa(s.zooCfg.Client.Port))
+	case confluentPort, bitnamiPort:
+		port, _ := strconv.Atoi(imageVariable(name)) // 0 if it is not a number
+		return port == 0 || (port != s.extraPort && (s.zooCfg.Client == nil || port != s.zooCfg.Client.Port))
 	}
-	return strings.HasPrefix(name, "ZOO_") || strings.HasPrefix(name, "ZOOKEEPER_")
+	return strings.HasPrefix(name, "ZOO_") || (strings.HasPrefix(name, "ZOOKEEPER_") && !serviceVariable().MatchString(name+"="+os.Getenv(name)))
 }
+
+// serviceVariable matches the NAME=VALUE pairs that Kubernetes sets for a Service, which is often named zookeeper.
+var serviceVariable = lazyregexp.New(`^\w*_(?:SERVICE_(?:HOST|PORT)|PORT_\d+_TCP|PORT=tcp://)`)
 
 // checkImageVariables returns an error if a variable asks for an ensemble, a port or authentication that
 // zoo.cfg does not provide. Without this check, the compose file of an ensemble would start independent servers
@@ -123,11 +132,11 @@ func unmetRequest(zoo *zoocfg.Config, name, value string) string {
 		return unmetServers(zoo, value)
 	case name == "ZOOKEEPER_SERVERS": // applications use the same name for a connection string
 		return unmetServers(zoo, strings.Join(quorumAddress().FindAllString(value, -1), " "))
-	case name == "ZOOKEEPER_SECURE_CLIENT_PORT", name == "ZOO_CFG_secureClientPort":
+	case name == "ZOOKEEPER_SECURE_CLIENT_PORT":
 		return unmetPort(zoo.Secure, value)
 	case name == "ZOO_CFG_EXTRA":
 		return unmetSettings(zoo, value)
-	case name == "ZOO_PORT", name == "ZOO_PORT_NUMBER", name == "ZOO_CFG_clientPort":
+	case name == "ZOO_PORT", name == "ZOO_PORT_NUMBER":
 		return unmetPort(zoo.Client, value)
 	case name == "ZOO_ADMIN_SERVER_PORT_NUMBER" && !slices.Contains([]string{"no", "false"}, os.Getenv("ZOO_ENABLE_ADMIN_SERVER")):
 		return unmetPort(&zoo.Admin.Address, value)

@@ -37,7 +37,8 @@ func TestImageVariablesMustMatchTheConfiguration(t *testing.T) {
 		"ZOOKEEPER_SECURE_CLIENT_PORT=3181":                                 "port 3181",
 		"ZOOKEEPER_CLIENT_PORT=2182":                                        "",
 		"ZOO_CFG_clientPort=2181":                                           "",
-		"ZOO_CFG_clientPort=2182":                                           "port 2182",
+		"ZOO_CFG_clientPort=2182":                                           "",
+		"ZOO_CFG_secureClientPort=3181":                                     "",
 		"ZOO_PORT=2181":                                                     "",
 		"ZOO_PORT=tcp://192.0.2.1:2182":                                     "",
 		"ZOO_PORT=2182":                                                     "port 2182",
@@ -98,7 +99,7 @@ func TestOnlyTheServerImageReadsTheServerIDFromAVariable(t *testing.T) {
 	assert.Equal(t, 2, zoo.ID, "server ID in the image")
 }
 
-func TestConfluentPortIsAddedOnlyToTheDefaultConfiguration(t *testing.T) {
+func TestClientPortIsAddedOnlyToTheDefaultConfiguration(t *testing.T) {
 	shipped, err := os.ReadFile("../scripts/release/zoo.cfg")
 	require.NoError(t, err)
 	require.Equal(t, defaultImageConfig, strings.ReplaceAll(string(shipped), "\r", ""), "the image's zoo.cfg")
@@ -110,17 +111,35 @@ func TestConfluentPortIsAddedOnlyToTheDefaultConfiguration(t *testing.T) {
 		{value: "32181", want: 32181},
 		{value: `"32181"`, want: 32181},
 		{value: "2181"},
+		{value: "8080", ignored: true}, // the AdminServer has this port
 		{value: "99999", ignored: true},
 		{value: "tcp://192.0.2.1:2181", ignored: true},
 		{value: "32181", addedLine: "snapCount=10", ignored: true},
 	} {
-		t.Setenv(confluentPort, c.value)
-		zoo, _, err := parseConfig(zoocfg.Input{Text: defaultImageConfig + c.addedLine, Read: func(string) (string, error) { return "", os.ErrNotExist }})
-		require.NoError(t, err)
-		var log strings.Builder
-		s := serverRunner{logf: logger(&log), zooCfg: zoo}
-		require.NoError(t, s.applyImageSettings(), "%+v", c)
-		assert.Equal(t, c.want, s.extraPort, "second port for %+v", c)
-		assert.Equal(t, c.ignored, strings.Contains(log.String(), confluentPort), "whether the log %q names the variable for %+v", log.String(), c)
+		for _, name := range []string{confluentPort, bitnamiPort} {
+			t.Setenv(name, c.value)
+			zoo, _, err := parseConfig(zoocfg.Input{Text: defaultImageConfig + c.addedLine, Read: func(string) (string, error) { return "", os.ErrNotExist }})
+			require.NoError(t, err)
+			var log strings.Builder
+			s := serverRunner{logf: logger(&log), zooCfg: zoo}
+			require.NoError(t, s.applyImageSettings(), "%+v", c)
+			assert.Equal(t, c.want, s.extraPort, "second port for %s and %+v", name, c)
+			assert.Equal(t, c.ignored, strings.Contains(log.String(), name), "whether the log %q names the variable for %+v", log.String(), c)
+			t.Setenv(name, "")
+		}
+	}
+}
+
+func TestKubernetesServiceVariablesCauseNoWarning(t *testing.T) {
+	for entry, want := range map[string]bool{
+		"ZOOKEEPER_SERVICE_HOST=192.0.2.1":    false,
+		"ZOOKEEPER_PORT=tcp://192.0.2.1:2181": false,
+		"ZOOKEEPER_PORT_2181_TCP_PORT=2181":   false,
+		"ZOOKEEPER_PORT=2182":                 true,
+		"ZOOKEEPER_TICK_TIME=2000":            true,
+	} {
+		name, value, _ := strings.Cut(entry, "=")
+		t.Setenv(name, value)
+		assert.Equal(t, want, new(serverRunner).isUnapplied(name), "whether %s is logged as ignored", entry)
 	}
 }
