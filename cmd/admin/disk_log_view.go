@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/data/datadir"
+	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -84,7 +85,7 @@ func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.V
 		{Name: "details", Cell: func(c change) any { return details(detailsOf(c)) }},
 		{Name: "acl", Wide: true, Cell: func(c change) any { return strings.Join(aclOf(c), ",") }},
 		{Name: "value", Wide: true, Cell: func(c change) any {
-			return render.Value{Bytes: c.Data, Piped: render.Preview(c.Data, valuePreviewWidth)}
+			return valuetext.Cell{Bytes: c.Data, Piped: render.Preview(c.Data, valuePreviewWidth)}
 		}},
 	}}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	members "github.com/zooctl/zooctl/recipes/group"
@@ -58,14 +59,14 @@ func (m *member) setDetails(e members.Entry) {
 }
 
 // dataCell returns the member's data as a table cell.
-func (m member) dataCell() render.Value {
+func (m member) dataCell() valuetext.Cell {
 	switch {
 	case m.Payload == nil:
-		return render.Value{}
+		return valuetext.Cell{}
 	case m.Data == nil:
-		return render.Value{Bytes: m.value, Piped: *m.DataB64}
+		return valuetext.Cell{Bytes: m.value, Piped: *m.DataB64}
 	}
-	return render.Value{Bytes: m.value, Piped: *m.Data}
+	return valuetext.Cell{Bytes: m.value, Piped: *m.Data}
 }
 
 func membersView(all []members.Entry, long bool) render.View {

@@ -5,11 +5,10 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/mattn/go-runewidth"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
@@ -54,8 +53,11 @@ func (w *textWriter) formatCell(v any) cell {
 		return cell{text: w.sanitize(v)}
 	case palette.Text:
 		return styledCell(v.Map(w.sanitize))
-	case Value:
-		return cell{text: w.formatValue(v)}
+	case valuetext.Cell:
+		if w.piped {
+			return cell{text: w.sanitize(v.Piped)}
+		}
+		return cell{text: v.TerminalText(w.wide)}
 	case State:
 		style := palette.Plain
 		if v.Bad {
@@ -85,7 +87,7 @@ func (h Hex) appendTo(b []byte) []byte { return strconv.AppendUint(append(b, "0x
 // Text formats s with a unit for a terminal, and as an exact byte count otherwise.
 func (s Size) Text(terminal bool) string {
 	if terminal {
-		return formatSize(int64(s))
+		return valuetext.FormatSize(int64(s))
 	}
 	return strconv.FormatInt(int64(s), 10)
 }
@@ -105,46 +107,7 @@ func (w *textWriter) sanitize(s string) string {
 
 // Escape makes s safe for a terminal. Control characters, invalid UTF-8 and bidirectional marks become Go
 // escapes.
-func Escape(s string) string { return escape(s, "") }
-
-// escape is like Escape but leaves the characters in keep unchanged.
-func escape(s, keep string) string {
-	if isPrintableASCII(s) {
-		return s
-	}
-	var b strings.Builder
-	for len(s) > 0 {
-		r, n := utf8.DecodeRuneInString(s)
-		switch {
-		case r == utf8.RuneError && n == 1:
-			fmt.Fprintf(&b, `\x%02x`, s[0])
-		case r < utf8.RuneSelf && strings.ContainsRune(keep, r):
-			b.WriteRune(r)
-		case isControl(r):
-			quoted := strconv.QuoteRuneToASCII(r)
-			b.WriteString(quoted[1 : len(quoted)-1])
-		default:
-			b.WriteString(s[:n])
-		}
-		s = s[n:]
-	}
-	return b.String()
-}
-
-// isPrintableASCII reports whether s is printable ASCII, the common case.
-func isPrintableASCII(s string) bool {
-	for i := range len(s) {
-		if s[i] < ' ' || s[i] > '~' {
-			return false
-		}
-	}
-	return true
-}
-
-// isControl reports whether a terminal may interpret r instead of showing it.
-func isControl(r rune) bool {
-	return unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) || r == '\u2028' || r == '\u2029'
-}
+func Escape(s string) string { return valuetext.Escape(s, "") }
 
 // paint applies style to s if colour is enabled.
 func (w *textWriter) paint(style palette.Style, s string) string {
@@ -213,19 +176,6 @@ func roughDuration(d time.Duration) string {
 		return strconv.Itoa(int(d/day)) + "d"
 	}
 	return strconv.Itoa(int(d/(365*day))) + "y"
-}
-
-// formatSize formats n in its largest decimal unit.
-func formatSize(n int64) string {
-	if n < 1000 {
-		return strconv.FormatInt(n, 10) + " B"
-	}
-	f, unit := float64(n), 0
-	for f >= 999.95 && unit < 4 {
-		f /= 1000
-		unit++
-	}
-	return strconv.FormatFloat(f, 'f', 1, 64) + " " + [...]string{"B", "kB", "MB", "GB", "TB"}[unit]
 }
 
 // Width is the number of columns that s takes on a terminal: 2 for most characters of

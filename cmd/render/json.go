@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"unicode/utf8"
+
+	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 )
 
 // writeJSON writes v as JSON. A list is an array with one element per line, so that it can be written
@@ -122,4 +124,4 @@ func escapeQuoted(b []byte) []byte {
 
 // isUnescapedControl reports whether r is a control character that an encoder may leave unescaped. Characters
 // below U+0020 are excluded: they are either already escaped or whitespace between values.
-func isUnescapedControl(r rune) bool { return r >= ' ' && isControl(r) }
+func isUnescapedControl(r rune) bool { return r >= ' ' && valuetext.IsControl(r) }

@@ -3,6 +3,7 @@ package render
 import (
 	"iter"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
@@ -60,7 +61,7 @@ func (t Text) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 func (t Text) text(p *textWriter) error {
 	s := t.Text
 	if p.terminal {
-		s = escape(s, "\n\t")
+		s = valuetext.Escape(s, "\n\t")
 	}
 	p.WriteString(s)
 	return p.WriteByte('\n')

@@ -14,6 +14,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"gopkg.in/yaml.v3"
+
+	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 )
 
 type row struct {
@@ -170,7 +172,7 @@ func TestUnknownOutputFormatsAreRejected(t *testing.T) {
 
 func TestSizesAndTimesAreFormattedInHumanReadableUnits(t *testing.T) {
 	for n, want := range map[int64]string{0: "0 B", 999: "999 B", 1000: "1.0 kB", 999_950: "1.0 MB", 1 << 20: "1.0 MB", 1 << 60: "1152921.5 TB"} {
-		assert.Equal(t, want, formatSize(n), "formatSize(%d)", n)
+		assert.Equal(t, want, valuetext.FormatSize(n), "valuetext.FormatSize(%d)", n)
 	}
 	p := textWriter{terminal: true, now: now}
 	for d, want := range map[time.Duration]string{
@@ -187,11 +189,11 @@ func FuzzEscape(f *testing.F) {
 	f.Add("\x1b]0;title\x07\u009b31m\xc3\u2028")
 	f.Fuzz(func(t *testing.T, s string) {
 		for _, r := range Escape(s) {
-			if isControl(r) || (r == '\uFFFD' && !strings.ContainsRune(s, '\uFFFD')) {
+			if valuetext.IsControl(r) || (r == '\uFFFD' && !strings.ContainsRune(s, '\uFFFD')) {
 				t.Errorf("Escape(%q) = %q, want %q to be escaped", s, Escape(s), r)
 			}
 		}
-		if isPrintableASCII(s) && Escape(s) != s {
+		if !strings.ContainsFunc(s, func(r rune) bool { return r < ' ' || r > '~' }) && Escape(s) != s {
 			t.Errorf("Escape(%q) = %q, want it unchanged", s, Escape(s))
 		}
 	})
@@ -230,7 +232,7 @@ func FuzzTerminalFormats(f *testing.F) {
 			for name, v := range map[string]View{"record": Record{Value: row{Path: s}}, "table": table(row{Path: s})} {
 				text := show(t, Printer{Format: format, Terminal: true}, v)
 				for _, r := range text {
-					if r != '\n' && isControl(r) {
+					if r != '\n' && valuetext.IsControl(r) {
 						t.Errorf("the %s %s of %q contains %q, want it escaped", format, name, s, r)
 					}
 				}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 )
 
 func printed(t *testing.T, p Printer, v View) string {
@@ -58,7 +60,7 @@ func FuzzReadable(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		text, line := Readable(data), Preview(data, 20)
-		assert.Equal(t, escape(text, "\n\t"), text, "Readable must escape control characters")
+		assert.Equal(t, valuetext.Escape(text, "\n\t"), text, "Readable must escape control characters")
 		assert.Equal(t, Escape(line), line, "Preview must escape control characters")
 		assert.LessOrEqual(t, Width(line), 20, "width of the preview %q", line)
 	})

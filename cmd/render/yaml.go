@@ -11,6 +11,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/text/yamltext"
 )
 
@@ -114,7 +115,7 @@ var ambiguousScalar = sync.OnceValue(func() *regexp.Regexp {
 // yamlStringStyle returns the quoting style for s. Strings with control characters or leading whitespace are
 // double-quoted, because the other styles may not preserve them. So are strings that resemble another type.
 func yamlStringStyle(s string) yaml.Style {
-	if escape(s, "\n\t") != s || strings.HasPrefix(s, "\n") || strings.HasPrefix(s, "\t") || strings.HasPrefix(s, " ") {
+	if valuetext.Escape(s, "\n\t") != s || strings.HasPrefix(s, "\n") || strings.HasPrefix(s, "\t") || strings.HasPrefix(s, " ") {
 		return yaml.DoubleQuotedStyle
 	}
 	if ambiguousScalar().MatchString(s) {

@@ -26,6 +26,7 @@ func startWithForeignZnodes(t *testing.T) string {
 	checkpoint := "\xac\xed\x00\x1b" + strings.Repeat("\x00", 268)
 	for path, value := range map[string]string{
 		"/hbase/master": "PBUF\n\x0c\n\x07master2\x10\x80\x7d", "/old": checkpoint + "file:/chk-18", "/new": checkpoint + "file:/chk-19",
+		"/latin1": "caf\xe9\nport=1",
 	} {
 		must.Get(conn.Create(t.Context(), path, []byte(value), ops.CreateOptions{Ephemeral: path == "/hbase/master"}))(t)
 	}
@@ -50,6 +51,8 @@ func TestBinaryValuesAreDecodedOnlyOnATerminal(t *testing.T) {
 		{"grep -v other /new", "file:/chk-19 (284 B of binary data)"},
 		{"grep --only-matching 'chk-[0-9]+' /new", " chk-19\n"},
 		{"grep chk /new | cat", "(284 bytes that are no text)"},
+		{"grep -v caf /latin1", " 2  port=1"},
+		{"grep port /latin1 | cat", "(11 bytes that are no text)"},
 		{"tree --values /new", "= file:/chk-19"},
 		{"tree --values /new -o wide", `= \xac\xed\x00\x1b`},
 		{"tree --values /new | cat", "= (284 B of binary data)"},

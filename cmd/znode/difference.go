@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/content"
@@ -38,7 +39,7 @@ func readableDiff(a *cli.App, lines []string, before, after []byte) []string {
 	if len(lines) == 0 || !isTerminalText(a) {
 		return lines
 	}
-	decoded := render.Diff(before, after, a.Output == "wide")
+	decoded := valuetext.Diff(before, after, a.Output == "wide")
 	if decoded == nil {
 		return lines
 	}

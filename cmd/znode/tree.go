@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
+	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/ops"
@@ -120,13 +121,15 @@ func readTree(ctx context.Context, a *cli.App, conn *ops.Conn, root string, opts
 
 // previewValue formats a value for one line of the tree.
 func previewValue(a *cli.App, data []byte, width int) string {
-	if !a.Terminal {
-		return render.Preview(data, width)
+	if a.Terminal {
+		switch v := valuetext.Decode(data); {
+		case a.Output == "wide":
+			return v.Line(valuetext.Whole)
+		case v.IsBinary():
+			return v.Line(width)
+		}
 	}
-	if a.Output == "wide" {
-		width = 0
-	}
-	return render.OneLine(data, width)
+	return render.Preview(data, width)
 }
 
 func newTreeNode(a *cli.App, v ops.Visit, opts treeOptions) *treeNode {

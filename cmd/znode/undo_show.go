@@ -8,6 +8,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
@@ -52,7 +53,7 @@ previous data and ACL.`,
 				{Name: "path", Cell: func(c savedChange) any { return c.Path }},
 				{Name: "acl", Wide: true, Cell: func(c savedChange) any { return strings.Join(c.ACL, ",") }},
 				{Name: "value", Wide: true, Cell: func(c savedChange) any {
-					return render.Value{Bytes: c.oldData, Piped: render.Preview(c.oldData, oldValueWidth)}
+					return valuetext.Cell{Bytes: c.oldData, Piped: render.Preview(c.oldData, oldValueWidth)}
 				}},
 			}})
 		},

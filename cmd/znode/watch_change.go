@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -110,9 +111,9 @@ func eventsView(a *cli.App, events func(func(eventOutput, error) bool), values b
 		columns = append(columns, render.Column[eventOutput]{Name: "value", Cell: func(c eventOutput) any {
 			switch {
 			case c.Data != nil:
-				return render.Value{Bytes: c.value, Piped: *c.Data}
+				return valuetext.Cell{Bytes: c.value, Piped: *c.Data}
 			case c.DataB64 != nil:
-				return render.Value{Bytes: c.value, Piped: "base64:" + *c.DataB64}
+				return valuetext.Cell{Bytes: c.value, Piped: "base64:" + *c.DataB64}
 			}
 			return ""
 		}})

@@ -2,10 +2,9 @@ package grep
 
 import (
 	"fmt"
-	"math"
 	"unicode/utf8"
 
-	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
@@ -48,17 +47,17 @@ func (m *Matcher) Excerpt(line Match) palette.Text {
 // summarizeBinary returns the only Match of a binary value. first is the value's first selected line.
 func (m *Matcher) summarizeBinary(first Match, data []byte) Match {
 	summary := Match{Path: first.Path, Line: 1}
-	width := math.MaxInt // Excerpt shortens the text around the match
+	width := valuetext.Whole - 1 // all printable runs; Excerpt shortens the text around the match
 	switch {
 	case !m.opts.Readable:
 		summary.Text = fmt.Sprintf("(%d bytes that are no text)", len(data))
 		return summary
 	case m.opts.Whole:
-		width = 0
+		width = valuetext.Whole
 	case first.matchRange == nil:
 		width = 3 * excerptContext
 	}
-	summary.Text = render.OneLine(data, width)
+	summary.Text = valuetext.Decode(data).Line(width)
 	if first.matchRange != nil {
 		summary.matchRange = m.boundedRegexp.FindStringIndex(summary.Text)
 		if summary.matchRange == nil && !m.opts.Whole { // only the stored bytes show the match

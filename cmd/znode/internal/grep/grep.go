@@ -142,9 +142,9 @@ func (m *Matcher) Count(data []byte) int {
 // Matches yields the selected lines of a value. For a binary value it yields a single summary Match.
 func (m *Matcher) Matches(path string, data []byte) iter.Seq[Match] {
 	return func(yield func(Match) bool) {
-		checked := m.opts.Readable && m.opts.OnlyMatching // such matches are shown as they are
+		checked := false
 		for line := range m.selectLines(path, data) {
-			if !checked && !utf8.Valid(data) {
+			if !checked && m.needsSummary(data) {
 				yield(m.summarizeBinary(line, data))
 				return
 			}
@@ -156,6 +156,16 @@ func (m *Matcher) Matches(path string, data []byte) iter.Seq[Match] {
 			}
 		}
 	}
+}
+
+// needsSummary reports whether a value is shown as one summary instead of its selected lines. A terminal can show
+// single matches, and the lines of text in an encoding such as Latin-1.
+func (m *Matcher) needsSummary(data []byte) bool {
+	if utf8.Valid(data) {
+		return false
+	}
+	isBinary := func(b byte) bool { return b < ' ' && b != '\t' && b != '\n' && b != '\r' }
+	return !m.opts.Readable || (!m.opts.OnlyMatching && slices.ContainsFunc(data, isBinary))
 }
 
 // outputMatches returns the line or, with OnlyMatching, its matches.

@@ -1,10 +1,11 @@
-package render
+package valuetext
 
 import (
 	"bytes"
 	"compress/gzip"
 	"strings"
 	"testing"
+	"unicode/utf8"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -32,18 +33,27 @@ func TestDiffComparesDecodedValues(t *testing.T) {
 	}
 }
 
-func FuzzOneLine(f *testing.F) {
+func TestLineShowsShortBinaryValuesInFull(t *testing.T) {
+	for data, want := range map[string]string{
+		"\x00\x00\x00\x05":                    `\x00\x00\x00\x05`,
+		"\x00\x00\x00\xc8":                    `\x00\x00\x00\xc8`,
+		"\x00first\x00\x00\x00\x00\x00second": "first · second (17 B of binary data)",
+		strings.Repeat("\x00", 17):            "(17 B of binary data)",
+	} {
+		assert.Equal(t, want, Decode([]byte(data)).Line(100), "line for %q", data)
+	}
+}
+
+func FuzzLine(f *testing.F) {
 	f.Add([]byte("\x00\x1b[2J\xc2\x9b\n" + strings.Repeat("text", 40)))
-	for data := range encodedValues() {
+	for _, data := range []string{"\x00\x1b[2J", "PBUF\n\x02\x1b[", "Gr\xf6\xdfe", "dubbo%3A%2F%2Fh%3A1%2F%1b", `{"a":[1]}`} {
 		f.Add([]byte(data))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		for _, width := range []int{0, 20, 100} {
-			line := OneLine(data, width)
-			assert.Equal(t, Escape(line), line, "OneLine must escape control characters")
-			if width > 0 {
-				assert.LessOrEqual(t, Width(line), width, "width of %q", line)
-			}
+		for _, width := range []int{20, 100, Whole} {
+			line := Decode(data).Line(width)
+			assert.Equal(t, Escape(line, ""), line, "Line must escape control characters")
+			assert.LessOrEqual(t, utf8.RuneCountInString(line), width, "length of %q", line)
 		}
 	})
 }

@@ -1,4 +1,4 @@
-package render
+package valuetext
 
 import (
 	"bytes"
@@ -18,7 +18,7 @@ func Diff(before, after []byte, whole bool) []string {
 	if bytes.Equal(before, after) {
 		return nil
 	}
-	a, b := decodeForDisplay(before), decodeForDisplay(after)
+	a, b := Decode(before), Decode(after)
 	if a.tooLarge || b.tooLarge || (len(a.notes)+len(b.notes) == 0 && utf8.Valid(before) && utf8.Valid(after)) {
 		return nil
 	}
