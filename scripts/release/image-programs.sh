@@ -49,8 +49,11 @@ while read -r package; do
   copy 644 "share/doc/$package/copyright" "licenses/debian/$package"
 done <"$here/image-packages.txt"
 {
-  echo 'This image contains unmodified files from these Debian packages. Each address has the source code.'
+  echo 'This image contains unmodified files from the Debian packages below. The licence texts that their copyright'
+  echo "files refer to are in /usr/share/common-licenses. Debian's snapshot archive keeps the source code of every"
+  echo "version. To download it, install Debian's devscripts package and run the command beside the package."
+  echo
   # shellcheck disable=SC2016 # dpkg-query expands the fields
   xargs dpkg-query --admindir="$root/var/lib/dpkg" --show <"$here/image-packages.txt" \
-    --showformat '${Package} ${Version} https://snapshot.debian.org/package/${source:Package}/${source:Version}/\n' | uniq
+    --showformat '${Package} ${Version}: debsnap ${source:Package} ${source:Version}\n' | uniq
 } >"$dir/licenses/debian/SOURCES"
