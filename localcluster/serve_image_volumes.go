@@ -53,8 +53,12 @@ func (s *serverRunner) adoptVolume(dirs []string, defaultConfig bool) {
 		case obstacle != "":
 			s.logf("warning: not using the volume at %s, because %s", dir, obstacle)
 		case !isWritable(data):
+			remedy := makeWritable()
+			if findApacheData(dir) != "" {
+				remedy = "it also contains Apache ZooKeeper data, which this server cannot read, so " + useNewVolumes
+			}
 			s.logf("warning: not using the volume at %s, because it is not writable, so the znodes last only as long as %s; %s",
-				dir, s.zooCfg.DataDir, makeWritable())
+				dir, s.zooCfg.DataDir, remedy)
 		default:
 			s.zooCfg.DataDir, s.cfg.DataDir = dir, data
 			obstacle = "the data is in " + dir

@@ -55,6 +55,18 @@ func TestVolumeIsAdoptedOrCausesAWarning(t *testing.T) {
 	}
 }
 
+func TestUnwritableVolumeWithApacheDataMustBeReplaced(t *testing.T) {
+	testkind.Linux(t, "the server image")
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.MkdirAll("volume/data/version-2", 0o700))
+	require.NoError(t, os.WriteFile("volume/data/version-2/snapshot.0", nil, 0o600))
+	require.NoError(t, os.WriteFile("volume/data/zooctl", nil, 0o600)) // a file blocks even root
+	var log strings.Builder
+	s := serverRunner{logf: logger(&log), zooCfg: &zoocfg.Config{DataDir: "data"}, cfg: server.Config{DataDir: "data/zooctl"}}
+	s.adoptVolume([]string{"volume/data"}, true)
+	assert.Contains(t, log.String(), useNewVolumes, "log")
+}
+
 func TestOnlyTheServerImageSuggestsDockerSettings(t *testing.T) {
 	assert.EqualError(t, dataError(fs.ErrPermission), "bad data directory: permission denied", "outside the image")
 	t.Setenv("ZOOCTL_SERVER_IMAGE", "1")

@@ -32,7 +32,7 @@ func newLockLs(a *cli.App) *cobra.Command {
 
 Each client chooses its own name, which for zooctl defaults to HOST:PID. Use -o wide to include each
 client's znode and session. JSON output also shows which clients share the lock and which were asked
-to release it.
+to release it. A lock in a layout that zooctl does not recognize is not listed.
 
 --history lists recorded runs, oldest first. The status of a run is ok, failed, running,
 interrupted, timed out (exceeded --max-hold), aborted (the command did not start) or lost (the lock

@@ -6,12 +6,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
-const showUnknownLayout hints.Hint = "found ephemeral znodes in a layout that this command does not recognize; run `zooctl tree --values {path}` to see them"
+const showUnknownLayout hints.Hint = "run `zooctl tree --values {path}` to see them"
 
 // maxLayoutChildren limits how many children noticeUnknownLayout examines.
 const maxLayoutChildren = 1000
@@ -29,7 +30,8 @@ func noticeUnknownLayout(ctx context.Context, a *cli.App, cmd *cobra.Command, co
 			continue
 		}
 		if _, _, justJoined := recipelayout.SplitLockName(ops.Base(v.Path)); v.Depth == 0 || !justJoined {
-			a.Notice(a.Addressed(cli.Label(cli.CommandName(cmd), path) + showUnknownLayout.With(path)))
+			found := "found ephemeral znodes, such as " + render.Escape(v.Path) + ", in a layout that this command does not recognize; "
+			a.Notice(cli.Label(cli.CommandName(cmd), path) + found + a.Addressed(showUnknownLayout.With(path)))
 			return true
 		}
 	}

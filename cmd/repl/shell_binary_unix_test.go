@@ -76,7 +76,7 @@ func TestUnknownLayoutIsNotReportedAsUnused(t *testing.T) {
 		{"elect who /idle", "no leader", 1},
 		{"lock ls /missing", "no holder", 0},
 		{"elect who /hbase/master", "found ephemeral znodes", 1},
-		{"lock ls /hbase", "found ephemeral znodes", 0},
+		{"lock ls /hbase", "found ephemeral znodes, such as /hbase/master", 0},
 	} {
 		command := cmdtest.Command(t.TempDir(), append(strings.Fields(c.command), "-z", servers)...)
 		command.Env = append(command.Env, "NO_COLOR=1")

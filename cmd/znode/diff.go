@@ -27,7 +27,7 @@ A to B.
 JSON values are compared field by field, so formatting differences are ignored. ACLs are compared
 only where both A and B include them. For example, a file from 'export --no-acl' has no ACLs, and a
 directory may have none. A hand-made directory without a .value file matches any value of its znode,
-unless A and B are both directories.
+unless A and B are both directories. --ignore does not apply to the fields of compressed JSON.
 
 Exit codes:
   1   A and B differ

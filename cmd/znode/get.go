@@ -42,8 +42,8 @@ func newGet(a *cli.App) *cobra.Command {
 		Long: `Print the values of znodes.
 
 When output is piped, values are written byte for byte, with no separator between them. Use -o json
-to keep multiple values apart. On a terminal, zooctl indents JSON, truncates binary data and escapes
-control characters.
+to keep multiple values apart. On a terminal, zooctl indents JSON, decodes compressed data and
+protobuf, and escapes control characters. Other binary data is truncated, except with -o wide.
 
 JSON output includes the Stat. A UTF-8 value is in the "data" field, and any other value is
 base64-encoded in "data_b64".`,

@@ -57,7 +57,7 @@ func (m *Matcher) summarizeBinary(first Match, data []byte) Match {
 	case first.matchRange == nil:
 		width = 3 * excerptContext
 	}
-	summary.Text = valuetext.Decode(data).Line(width)
+	summary.Line, summary.Text = first.Line, valuetext.Decode(data).Line(width)
 	if first.matchRange != nil {
 		summary.matchRange = m.boundedRegexp.FindStringIndex(summary.Text)
 		if summary.matchRange == nil && !m.opts.Whole { // only the stored bytes show the match
