@@ -21,7 +21,7 @@ func (a *App) promptDir() string {
 	case !a.Shell.InShell:
 		return a.Shell.Getenv(target.EnvPromptDir)
 	case !a.atPrompt():
-	case programName().MatchString(a.Shell.RunningLine), slices.Contains(a.Line.Words, "zooctl"): // an alias may have added the word
+	case programName().MatchString(a.Shell.RunningLine), slices.Contains(a.Line.parsed.Words, "zooctl"): // an alias may have added the word
 		return a.Shell.Dir
 	}
 	return ""

@@ -39,7 +39,8 @@ tags gpu" means that no worker has that tag.`,
 					return err
 				}
 				var backlog *waitreason.Backlog
-				if a.Terminal && slices.ContainsFunc(lines, func(l pool.Line) bool { return l.State == "waiting" || l.State == "ready" }) {
+				forPeople := a.Terminal && a.Output != "json" && a.Output != "yaml"
+				if forPeople && slices.ContainsFunc(lines, func(l pool.Line) bool { return l.State == "waiting" || l.State == "ready" }) {
 					backlog, _ = waitreason.ReadBacklog(ctx, conn, path) // the list is useful without the reasons
 				}
 				showInput := a.Terminal && slices.ContainsFunc(lines, func(l pool.Line) bool { return l.Input != "" })

@@ -159,10 +159,10 @@ func SimilarCommands(parent *cobra.Command, word string) []*cobra.Command {
 // isSlipFor reports whether word is so close to the name of cmd that the user must have meant it. A word such as "get" or
 // "reset" resembles "set", but asks for something else.
 func isSlipFor(cmd *cobra.Command, word string) bool {
-	word = strings.ToLower(word)
+	word, name := strings.ToLower(word), cmd.Name()
 	cmd.Parent().SuggestionsMinimumDistance = 1
 	return slices.Contains(cmd.SuggestFor, word) ||
-		(strings.HasPrefix(word, cmd.Name()[:1]) && slices.Contains(cmd.Parent().SuggestionsFor(word), cmd.Name()))
+		(strings.HasPrefix(word, name[:1]) && slices.Contains(cmd.Parent().SuggestionsFor(word), name))
 }
 
 // SuggestSibling suggests a command in the same group that users often mean when they type cmd with missing

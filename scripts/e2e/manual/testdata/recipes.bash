@@ -231,15 +231,16 @@ check_latch() {
 
 # A counter's client holds nothing, so being killed amounts to losing the reply.
 check_counters() {
-  local proxy="zooctl proxy --quiet --fault '${fault/kill/lose-reply} setData once' --" first
+  local proxy="zooctl proxy --quiet --fault '${fault/kill/lose-reply} setData once' --" first next
+  next=$(from coordination 'counter next' | tr -d ')') # the guide runs it in a command substitution
   eval "$(from coordination 'counter set')"
   if eval "$proxy $(from coordination 'counter add')"; then
     expect stock "$(zooctl counter get /stock)" 117
   else
     expect "exit code and stock" "$? $(zooctl counter get /stock)" '74 117|7[49] 120'
   fi
-  first=$(eval "$proxy $(from coordination 'counter next')") || first=0
-  (($(eval "$(from coordination 'counter next')") > first)) || fail "the number $first was issued twice"
+  first=$(eval "$proxy $next") || first=0
+  (($(eval "$next") > first)) || fail "the number $first was issued twice"
 }
 
 check_group() {
