@@ -118,7 +118,7 @@ func TestUsageErrorsSuggestCorrectCommand(t *testing.T) {
 		"barrier wait /b --try":                  "use -w 0",
 		"pool retry /p":                          "'zooctl pool submit --again /p'",
 		"pool submit /p x --wait":                "belongs to 'pool wait'",
-		"queue claer /q":                         "'zooctl queue clear /q'",
+		"queue celar /q":                         "'zooctl queue clear /q'",
 		"cluster up --bind 127.0.0.1":            "--listen",
 		"cluster up --host 127.0.0.1":            "--listen",
 		"lock check /l":                          "'zooctl status /l'",
