@@ -34,6 +34,9 @@ func isolate() {
 	if out, err := exec.Command("go", "env", "-json", "GOCACHE", "GOMODCACHE", "GOPATH", "GOENV").Output(); err == nil {
 		_ = json.Unmarshal(out, &env)
 	}
+	if options := os.Getenv("JAVA_TOOL_OPTIONS"); options != "" && os.Getenv("ZOOCTL_TEST_APACHE") != "" {
+		env["JAVA_TOOL_OPTIONS"] = options // scripts/ci/apache.sh tunes the JVMs
+	}
 	self, err := os.Executable()
 	if err != nil {
 		panic(err)
