@@ -13,7 +13,7 @@ entries() { lines | awk -v kind="$1" '$1 == kind { print $2 }'; }
 # pattern KIND joins the names of tests for -run or -skip.
 pattern() { entries "$1" | sed 's#/#$/^#g; s/.*/^&$/' | paste -sd'|' -; }
 
-arguments=(-count=1 -skip "$(pattern without)")
+arguments=(-count=1 -timeout 30m -skip "$(pattern without)")
 if [ -n "${ZOOCTL_TEST_NIGHTLY:-}" ]; then
   packages=$(GOOS=${system/macos/darwin} go list ./... | sed "s#^$(go list -m)#.#" | grep -vxF "$(entries without-package; echo .)")
 else
@@ -31,7 +31,7 @@ Linux/macos) scripts/platforms/macos.sh test "${arguments[@]}" $packages ;;
 Linux/windows)
   trap 'scripts/platforms/wine.sh stop' EXIT
   # wineserver is single-threaded and handles every socket call, so more parallelism only adds latency.
-  scripts/platforms/wine.sh test -p 4 -parallel 3 -timeout 30m "${arguments[@]}" $packages
+  scripts/platforms/wine.sh test -p 4 -parallel 3 "${arguments[@]}" $packages
   ;;
-*) MSYS_NO_PATHCONV=1 env -u MSYSTEM go test -timeout 30m "${arguments[@]}" $packages ;;
+*) MSYS_NO_PATHCONV=1 env -u MSYSTEM go test "${arguments[@]}" $packages ;;
 esac
