@@ -85,7 +85,8 @@ func conformFrameLimit(t *testing.T, s *conformanceCluster) {
 	root := s.createRoot(t, c)
 	c.Must(wire.OpSetData, &wire.SetDataRequest{Path: root, Data: make([]byte, 1_048_000), Version: -1})
 	big := wire.Frame(&wire.RequestHeader{Xid: 9, Op: wire.OpSetData}, &wire.SetDataRequest{Path: root, Data: make([]byte, 1_048_577), Version: -1})
-	_, _ = c.Conn.Write(big) // the server may close the connection during the write
+	// The server may reset the connection during the write. Wine does not always wake a blocked writer then.
+	go func() { _, _ = c.Conn.Write(big) }()
 	c.Closed()
 	got, _ := wiretest.Data(t, s.connect(t, 0).Must(wire.OpGetData, wiretest.Read(root)))
 	assert.Equal(t, 1_048_000, len(got), "data length after an oversized write")

@@ -131,7 +131,8 @@ func TestServerClosesConnectionOnOversizedRequest(t *testing.T) {
 	e := startEnsemble(t, 1, tick)
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/big", strings.Repeat("x", 1_048_000), 0))
-	// The server may close the connection during the write.
-	_, _ = c.Conn.Write(wire.Frame(&wire.RequestHeader{Xid: 9, Op: wire.OpSetData}, &wire.SetDataRequest{Path: "/big", Data: make([]byte, 1_048_577), Version: -1}))
+	big := wire.Frame(&wire.RequestHeader{Xid: 9, Op: wire.OpSetData}, &wire.SetDataRequest{Path: "/big", Data: make([]byte, 1_048_577), Version: -1})
+	// The server may reset the connection during the write. Wine does not always wake a blocked writer then.
+	go func() { _, _ = c.Conn.Write(big) }()
 	c.Closed()
 }
