@@ -18,12 +18,14 @@ var (
 	// listing matches a command that prints znode names, up to the point where it passes them on.
 	listing = lazyregexp.New(`\bzooctl(?:\s+(?:time|-\S+(?:\s+\S+)?))*?\s+(?:ls2?|list|find|grep|tree|du)\b[^;&>]*?(?:[|)\x60]|\s(?:--|-exec)\s)`)
 	// removalByXargs matches a removal that xargs runs. The second group matches an operand such as "{}.json", which
-	// names a file.
-	removalByXargs = lazyregexp.New(`\b(?:xargs|parallel)(?:\s+(?:-[dEIjJLnPs]\s+\S+|-\S+|\d+))*\s+` + removal + `(?:(?:\s+-\S+)*\s+(\S*(?:\{\}|%)\.\w)|[\s'";|]|$)`)
+	// names a file. The third group matches any other first operand with a placeholder.
+	removalByXargs = lazyregexp.New(`\b(?:xargs|parallel)(?:\s+(?:-[dEIjJLnPs]\s+\S+|-\S+|\d+))*\s+` + removal + `(?:(?:\s+-\S+)*\s+(?:(\S*(?:\{\}|%)\.\w)|(\S*(?:\{\}|%)))|[\s'";|]|$)`)
 	// removalWithOperand matches a removal and its first operand.
 	removalWithOperand = lazyregexp.New(`(?:^|[;&(]|\b(?:do|then|else)\s|sh\s+-\w*c\s+['"]?)\s*` + removal + `(?:\s+-\S+)*\s+([^\s;&]+)`)
 	// reference matches a placeholder, a parameter or a named variable. With an extension, it names a file instead.
 	reference = lazyregexp.New(`(?:\{\}|%|\$\{?(?:[\d@*]|(\w+))\}?)"?(?:$|[^\w.}"])`)
+	// relativeDirectory matches the last directory name before the placeholder or variable of a relative path.
+	relativeDirectory = lazyregexp.New(`^["']?(?:[\w.~-]+/)*(\w[\w.-]*)/"?[{%$]`)
 	// binding matches the variables that a loop or an assignment fills from a listing.
 	binding = lazyregexp.New(`\bfor\s+(\w+)|\bread\s([-\w ]+)|(\w+)="?(?:\$\(|\x60)\s*zooctl\b`)
 	// filtersOnly matches the rest of a pipeline of common filters. Later commands do not receive its input.
@@ -34,13 +36,13 @@ var (
 
 // checkLocalRemoval rejects a command that passes znode names to the system's rm, rmdir or mv, as in
 // "ls | xargs rm". At the prompt these names usually mean zooctl's commands, and undo cannot restore a file.
-func checkLocalRemoval(words []string, systemCommand string) error {
+func checkLocalRemoval(words []string, systemCommand, currentZnode string) error {
 	text := asShText(words) + systemCommand
 	for _, at := range listing().FindAllStringIndex(text, -1) {
 		if filtersOnly().MatchString(text[at[1]-1:]) {
 			continue
 		}
-		m := removalAfter(text, at[1])
+		m := removalAfter(text, at[1], currentZnode)
 		if m == nil {
 			m = removalBefore().FindStringSubmatch(text[:at[0]])
 		}
@@ -55,18 +57,27 @@ func checkLocalRemoval(words []string, systemCommand string) error {
 
 // removalAfter returns the submatches of a removal that receives the names of the listing that ends at offset end.
 // It returns nil for other removals, such as that of a temporary file.
-func removalAfter(text string, end int) []string {
+func removalAfter(text string, end int, currentZnode string) []string {
 	variables := []string{"ZOOCTL_PATH", "REPLY"}
 	for _, m := range binding().FindAllStringSubmatch(text, -1) {
 		variables = append(variables, strings.Fields(strings.Join(m[1:], " "))...)
 	}
 	holdsName := func(m []string) bool { return m[1] == "" || slices.Contains(variables, m[1]) }
+	// Assume that "cache/$name" is a local path, unless "cache" appears in the listing command or in the current
+	// znode's path. An absolute path is ambiguous, because containers often have directories such as /config.
+	isLocal := func(operand string) bool {
+		dir := relativeDirectory().FindStringSubmatch(operand)
+		return dir != nil && !strings.Contains(text[:end]+currentZnode, dir[1])
+	}
 	for _, m := range removalWithOperand().FindAllStringSubmatch(text[end:], -1) {
+		if isLocal(m[2]) {
+			continue
+		}
 		if strings.Contains(m[2], "$(cat)") || slices.ContainsFunc(reference().FindAllStringSubmatch(m[2], -1), holdsName) {
 			return m
 		}
 	}
-	if m := removalByXargs().FindStringSubmatch(text[end:]); m != nil && m[2] == "" {
+	if m := removalByXargs().FindStringSubmatch(text[end:]); m != nil && m[2] == "" && !isLocal(m[3]) {
 		return m
 	}
 	return nil

@@ -34,6 +34,17 @@ func TestOnlyZnodeNamesAreKeptFromLocalRemoval(t *testing.T) {
 		{"ls", "rm $(cat)", true},
 		{"ls", "xargs -I{} mv {} {}.old", true},
 		{"ls", "xargs -I{} rm -f cache/{}.json", false},
+		{"ls", "xargs -I{} rm -r cache/{}", false},
+		{"ls", "xargs -I{} rm -r ./{}", true},
+		{"ls", "xargs -I{} rm -r /stage/{}", true},
+		{"ls,/hosts", "xargs -I{} rm -r hosts/{}", true},
+		{"ls,/hosts", "xargs -I{} rm -r /config/{}", true},
+		{"ls", "xargs -I{} rm -r {}_old", true},
+		{"ls", "xargs -I{} rm -f {}/{}.json", false},
+		{"", `for n in $(zooctl ls /hosts); do rm -r "./var/cache/$n"; rm ~/logs/$n; done`, false},
+		{"", `for n in $(zooctl ls /hosts); do rm -r cache/$n; rm -r $n; done`, true},
+		{"", `dir=/hosts; for n in $(zooctl ls $dir); do rm -r $dir/$n; done`, true},
+		{"", `for n in $(zooctl ls /hosts); do rm -r /hosts/$n/state/$n; done`, true},
 		{"ls", "xargs -t zooctl rm", false},
 		{"ls", "xargs /bin/rm", false},
 		{"ls", "xargs echo rm", false},
@@ -47,7 +58,7 @@ func TestOnlyZnodeNamesAreKeptFromLocalRemoval(t *testing.T) {
 		{"", "zooctl rm $(zooctl find /a)", false},
 		{"", "zooctl ls / > $tmp; mv $tmp names", false},
 	} {
-		err := checkLocalRemoval(strings.FieldsFunc(c.words, func(r rune) bool { return r == ',' }), c.system)
+		err := checkLocalRemoval(strings.FieldsFunc(c.words, func(r rune) bool { return r == ',' }), c.system, "/stage")
 		assert.Equal(t, c.rejected, err != nil, "whether %q with the system command %q is rejected; error: %v", c.words, c.system, err)
 	}
 }

@@ -212,7 +212,7 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 			if !atPrompt() {
 				return nil
 			}
-			return checkLocalRemoval(expandAlias(line, words), systemCommand)
+			return checkLocalRemoval(expandAlias(line, words), systemCommand, a.Shell.Dir)
 		},
 		Complete: func(ctx context.Context, words []string) []shell.Suggestion {
 			return complete(ctx, line, root(), words)

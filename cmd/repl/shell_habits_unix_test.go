@@ -82,6 +82,18 @@ func TestErrorsForBashHabitsShowAWorkingForm(t *testing.T) {
 	assert.NoFileExists(t, file)
 }
 
+func TestPromptAllowsLocalRemovalInUnrelatedDirectory(t *testing.T) {
+	t.Parallel()
+	servers, dir := clustertest.Start(t, 1), t.TempDir()
+	cmdtest.Create(t, clustertest.Dial(t, servers), "/hosts/web")
+	run := promptIn(t, servers, dir)
+	run("cd /hosts; !mkdir -p cache/web hosts/web")
+	run("ls | xargs -I{} rm -r cache/{}")
+	assert.NoDirExists(t, filepath.Join(dir, "cache", "web"))
+	assert.Contains(t, run("ls | xargs -I{} rm -r hosts/{}"), "would change local files", "output for the current znode's name")
+	assert.DirExists(t, filepath.Join(dir, "hosts", "web"))
+}
+
 func TestNestedWriteWithoutATerminalCanBeUndoneAtThePrompt(t *testing.T) {
 	t.Parallel()
 	run := promptIn(t, clustertest.Start(t, 1), t.TempDir())
