@@ -62,6 +62,10 @@ test-slow: ## run the slow and exhaustive tests, which 'test' skips
 test-timed: ## run the tests that depend on real timers; needs an idle machine
 	scripts/ci/tier.sh Timed $(flags)
 
+# The server allows 30 s for restoring the fixture, which is too little beside other tests.
+aged: ## follow the guides on an old ensemble with a very wide znode; needs an idle machine
+	AGED_CHILDREN=312763 $(gotest) -count=1 -run '^TestGuidesOnAgedEnsemble$$' ./cmd/internal/e2e
+
 test-shell: ## run the scripts again, with each command sent through 'zooctl shell'
 	ZOOCTL_TEST_VIA=shell $(gotest) -run '^TestScript$$' $(scripted)
 

@@ -56,6 +56,7 @@ each_change() {
 nightly() {
   export ZOOCTL_TEST_NIGHTLY=1
   part test-timed
+  part aged
   # These targets can run in the background: compat-all uses private network namespaces, and reproduce opens no ports.
   niceness=12 part compat-all &
   niceness=19 part reproduce &

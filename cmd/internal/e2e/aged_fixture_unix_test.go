@@ -16,7 +16,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
-	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -32,7 +31,8 @@ type agedZnode struct {
 }
 
 // agedZnodes returns the znodes of a three-year-old ensemble, by path. Ancestors without counters are omitted.
-func agedZnodes() map[string]agedZnode {
+// children is the number of children of /wide/jobs.
+func agedZnodes(children int32) map[string]agedZnode {
 	all := map[string]agedZnode{
 		"/kafka/brokers/seqid":           {version: 14},
 		"/kafka/consumers/old/offsets/0": {data: "991", version: 9_400_000},
@@ -63,10 +63,6 @@ func agedZnodes() map[string]agedZnode {
 	backlog("/storm/errors/bolt", "e", 2_500_000, 10)
 	backlog("/clickhouse/log", "log-", 17_030_135, 10)
 	backlog("/fleet/q/entries", "entry-100-", 3_000_000, 3)
-	children := int32(1000)
-	if testkind.Nightly() {
-		children = 312_763
-	}
 	backlog("/wide/jobs", "qn-", children+1000, children)
 	for month := range int32(36) {
 		all[fmt.Sprint("/clickhouse/block_numbers/", month)] = agedZnode{sequence: 300_000 + 1000*month}
@@ -92,7 +88,8 @@ func startAgedEnsemble(t *testing.T) (servers string) {
 		require.Equal(t, http.StatusOK, res.StatusCode, "status of %s", url)
 		return must.Get(io.ReadAll(res.Body))(t)
 	}
-	call(http.MethodPost, "restore", addToSnapshot(call(http.MethodGet, "snapshot", nil), agedZnodes()))
+	znodes := agedZnodes(int32(clustertest.EnvInt(t, "AGED_CHILDREN", 1000)))
+	call(http.MethodPost, "restore", addToSnapshot(call(http.MethodGet, "snapshot", nil), znodes))
 	return servers
 }
 

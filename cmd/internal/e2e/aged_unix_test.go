@@ -22,11 +22,7 @@ func TestGuidesOnAgedEnsemble(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	testkind.Embedded(t, "the fixture is a snapshot of the embedded server")
-	// The server runs in this process, and must restore the fixture within 30 s. Parallel tests would leave it too
-	// little CPU time for the large nightly fixture.
-	if !testkind.Nightly() {
-		t.Parallel()
-	}
+	t.Parallel()
 	old, fresh := startAgedEnsemble(t), clustertest.Start(t, 1)
 	guide := string(must.Get(os.ReadFile("../../../docs/guides/backup.md"))(t))
 	excerpt := func(pattern string) string {
