@@ -82,8 +82,9 @@ compat: ## check backward compatibility: Go API, scripts, stored data, fixtures 
 	scripts/ci/install.sh apidiff fixture-jars fixture-python
 	ZOOCTL_TEST_COMPAT=required $(gotest) -count=1 ./scripts/e2e/compat
 
+# 'nightly' runs this at low priority, so the timeout must cover the other nightly targets too.
 compat-all: ## compare all inputs and all their variants with the last release; takes about an hour
-	ZOOCTL_TEST_COMPAT=required ZOOCTL_TEST_NIGHTLY=1 $(gotest) -count=1 -timeout 3h -run '^TestBehaviour$$' ./scripts/e2e/compat
+	ZOOCTL_TEST_COMPAT=required ZOOCTL_TEST_NIGHTLY=1 $(gotest) -count=1 -timeout 270m -run '^TestBehaviour$$' ./scripts/e2e/compat
 
 compat-fixtures: ## run the fixture tests of all releases, with both the released and the current plugins; needs 'make tools'
 	ZOOCTL_TEST_COMPAT=required ZOOCTL_TEST_NIGHTLY=1 $(gotest) -count=1 -run '^(TestReleasedPytestAndJUnitSuitesPassWithCurrentZooctl|TestClusterControlProtocolIsBackwardCompatible)$$' ./scripts/e2e/compat
