@@ -159,6 +159,13 @@ seeded_cluster() {
   zooctl cluster down seeded
 }
 
+single_writes() (
+  export XDG_STATE_HOME=$HOME/single-writes
+  run zooctl undo ls -o json
+  for entry in 4 2 1; do run zooctl undo "$entry" -o json; done
+  run content /single
+)
+
 if since 478c3a99; then seeded_cluster; fi
 if since b90323e4; then lost_mirrors; fi
 run zooctl cluster ls
@@ -170,6 +177,7 @@ if ! since 5b216d0; then # the first release left empty containers, which the cl
 fi
 run znodes
 if since 5b216d0; then trees; fi
+if since 272bd949; then single_writes; fi
 if since 44c269e; then
   run zooctl import queue.jsonl.gz /from-queue -o json
   run zooctl queue push /from-queue last

@@ -136,12 +136,24 @@ lose_mirrored_data() {
   zooctl cluster down lost
 }
 
+# single_writes fills a separate undo journal with one entry for each quota of single writes.
+single_writes() (
+  export XDG_STATE_HOME=$HOME/single-writes ZOOCTL_SERVERS=127.0.0.1:24181,127.0.0.1:24182,127.0.0.1:24183
+  for name in typed scripted undone; do zooctl create -p "/single/$name" before; done
+  script -qec 'zooctl set /single/typed after' /dev/null >/dev/null
+  zooctl set /single/scripted ''
+  script -qec 'zooctl set /single/undone after' /dev/null >/dev/null
+  zooctl undo
+)
+
 lose_mirrored_data
 zooctl cluster up kept -n 3 --ports 24181,24182,24183
 recipes
 interrupt_move copying 'error NoAuth create /moves/copying-moved/f'
 interrupt_move deleting 'error NoAuth delete /moves/deleting/a'
 trees
+single_writes
+ZOOCTL_CONTEXT=dev zooctl cluster env kept # records the overridden variable in the cluster's directory
 zooctl watch -r /znodes --values --state watched --for 1ms
 zooctl mirror /znodes mirrored --once
 printf 'get /znodes/text\nls /\nexit\n' | script -qec 'zooctl shell' /dev/null >/dev/null
