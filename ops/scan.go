@@ -48,33 +48,50 @@ func (c *Conn) Scan(ctx context.Context, root string, opts ScanOptions) iter.Seq
 //
 // Most programs want [Conn.Scan].
 func (c *Conn) ScanSome(ctx context.Context, root string, opts ScanOptions, choose func(path string, children []string) []string) iter.Seq2[Visit, error] {
+	return c.scanRoots(ctx, []string{root}, opts, choose)
+}
+
+// ScanAll yields what [Conn.Scan] would yield for each root in turn. It reads ahead across the roots, so it
+// needs about as many round trips as one scan of their parent. Roots may repeat or contain each other.
+//
+// For a missing root, ScanAll yields [ErrNoNode] in that root's place and continues with the next root. Any
+// other error stops the scan.
+func (c *Conn) ScanAll(ctx context.Context, roots []string, opts ScanOptions) iter.Seq2[Visit, error] {
+	return c.scanRoots(ctx, roots, opts, nil)
+}
+
+// scanRoots implements [Conn.ScanSome] and [Conn.ScanAll].
+func (c *Conn) scanRoots(ctx context.Context, roots []string, opts ScanOptions, choose func(path string, children []string) []string) iter.Seq2[Visit, error] {
 	return func(yield func(Visit, error) bool) {
-		if err := CheckPath(root); err != nil {
-			yield(Visit{}, wrapError("read", root, err))
-			return
-		}
 		ctx, cancel := context.WithCancel(ctx)
-		s := scan{c: c, opts: opts, chooseChildren: choose, order: zpath.OrderOf(ctx), stack: []pendingZnode{{path: root}}}
+		s := scan{c: c, opts: opts, chooseChildren: choose, order: zpath.OrderOf(ctx)}
 		batches := make(chan []*Visit)
 		var failed error
 		go func() { // exits when the scan is complete or ctx is cancelled
 			defer close(batches)
-			failed = s.run(ctx, batches)
+			failed = s.run(ctx, roots, batches)
 		}()
 		defer func() {
 			cancel()
 			for range batches { // wait for the goroutine to exit
 			}
 		}()
+
 		for batch := range batches {
 			for _, next := range batch {
 				v := *next
 				*next = Visit{} // so that its value can be freed
-				if !yield(v, nil) {
+
+				var err error
+				if v.Depth == 0 && errors.Is(v.Err, ErrNoNode) {
+					v, err = Visit{}, wrapError("ls", v.Path, ErrNoNode)
+				}
+				if !yield(v, err) {
 					return
 				}
 			}
 		}
+
 		if failed != nil {
 			yield(Visit{}, failed)
 		}
@@ -101,7 +118,7 @@ type pendingZnode struct {
 	visit *Visit // nil until it has been read
 }
 
-// scan is the state of one Scan.
+// scan is the state of one Scan or ScanAll.
 type scan struct {
 	c              *Conn
 	opts           ScanOptions
@@ -113,43 +130,57 @@ type scan struct {
 	sizes          valueSample // recent value sizes, if the scan reads only Stats
 }
 
-// run reads the subtree and sends the znodes to batches.
-func (s *scan) run(ctx context.Context, batches chan<- []*Visit) error {
+// run reads the subtrees at roots and sends the znodes to batches.
+func (s *scan) run(ctx context.Context, roots []string, batches chan<- []*Visit) error {
+	// An invalid root stops the scan, but only after the roots before it have been visited.
+	valid, invalid := validPrefix("read", roots)
+	s.stack = make([]pendingZnode, 0, len(valid))
+	for _, root := range slices.Backward(valid) {
+		s.stack = append(s.stack, pendingZnode{path: root})
+	}
+
 	for len(s.stack) > 0 {
 		if err := s.readAhead(ctx); err != nil {
 			return err
 		}
-		batch, err := s.popReady()
-		if err != nil {
-			return err
-		}
 		select {
-		case batches <- batch:
+		case batches <- s.popReady():
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
 	}
-	return nil
+	return invalid
 }
 
-// popReady pops znodes off the stack until it reaches an unread znode. It returns those that still exist.
-func (s *scan) popReady() ([]*Visit, error) {
+// validPrefix returns the paths before the first invalid one, and the error for that path. op is the operation
+// name to use in the error.
+func validPrefix(op string, paths []string) ([]string, error) {
+	for i, path := range paths {
+		if err := CheckPath(path); err != nil {
+			return paths[:i], wrapError(op, path, err)
+		}
+	}
+	return paths, nil
+}
+
+// popReady pops znodes off the stack until it reaches an unread znode. It returns those that still exist, and
+// any missing roots.
+func (s *scan) popReady() []*Visit {
 	first := len(s.stack)
 	for first > 0 && s.stack[first-1].visit != nil {
 		first--
 	}
+
 	batch := make([]*Visit, 0, len(s.stack)-first)
 	for _, p := range slices.Backward(s.stack[first:]) {
-		switch {
-		case !errors.Is(p.visit.Err, ErrNoNode):
+		if p.depth == 0 || !errors.Is(p.visit.Err, ErrNoNode) {
 			batch = append(batch, p.visit)
-		case p.depth == 0:
-			return nil, wrapError("ls", p.path, ErrNoNode)
 		}
 	}
+
 	clear(s.stack[first:])
 	s.stack = s.stack[:first]
-	return batch, nil
+	return batch
 }
 
 // estimatedSize returns the expected memory use in bytes of a znode at depth. Znodes at the same depth are
@@ -207,12 +238,19 @@ func (s *scan) readAhead(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
+	// Put the znodes back, which takes them in the reverse order of visits and filled. The results are matched by
+	// pointer, because a path can be on the stack twice if the roots overlap.
 	s.stack = s.stack[:top]
 	for _, p := range taken {
-		if last := len(filled) - 1; last >= 0 && filled[last].Path == p.path {
-			p.visit = filled[last]
-			filled = filled[:last]
-			s.pushChildren(p)
+		if p.visit == nil {
+			unread--
+			last := len(filled) - 1
+			if last >= 0 && filled[last] == &visits[unread] {
+				p.visit = filled[last]
+				filled = filled[:last]
+				s.pushChildren(p)
+			}
 		}
 		s.stack = append(s.stack, p)
 	}

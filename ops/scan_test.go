@@ -3,6 +3,8 @@ package ops_test
 import (
 	"errors"
 	"fmt"
+	"iter"
+	"slices"
 	"strings"
 	"testing"
 
@@ -11,9 +13,12 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
 // Scan must visit each parent before its children, even if the subtree has more znodes and bytes than Scan prefetches
@@ -70,6 +75,101 @@ func TestScanVisitsParentsFirst(t *testing.T) {
 	for _, err := range c.Scan(ctx, "/none", ops.ScanOptions{}) {
 		assert.ErrorIs(t, err, ops.ErrNoNode, "Scan /none, a missing root")
 	}
+}
+
+// describeScan returns one line for each result of a scan.
+func describeScan(visits iter.Seq2[ops.Visit, error]) []string {
+	var lines []string
+	for v, err := range visits {
+		if err != nil {
+			lines = append(lines, err.Error())
+			continue
+		}
+		lines = append(lines, fmt.Sprintf("%s depth=%d bytes=%d stat=%v acl=%v err=%v", v.Path, v.Depth, len(v.Data), v.Stat, v.ACL, v.Err))
+	}
+	return lines
+}
+
+func TestScanAllYieldsWhatScanYieldsForEachRoot(t *testing.T) {
+	t.Parallel()
+	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
+	for _, p := range []string{"/app/a/b", "/app/secret/below", "/app/z"} {
+		must.Get(c.Create(ctx, p, []byte(p), ops.CreateOptions{Parents: true}))(t)
+	}
+	unreadable := []wire.ACL{{Perms: wire.PermAll &^ wire.PermRead, Scheme: "world", ID: "anyone"}}
+	must.Get(c.SetACL(ctx, "/app/secret", unreadable, ops.Any))(t)
+	defer func() { must.Get(c.SetACL(ctx, "/app/secret", wire.WorldACL(), ops.Any))(t) }()
+
+	for name, roots := range map[string][]string{
+		"no":       nil,
+		"unsorted": {"/app/z", "/app/a"},
+		"missing":  {"/none", "/app/a", "/app/none", "/app/z", "/none"},
+		"denied":   {"/app/secret", "/app/secret/below", "/app/z"},
+		"repeated": {"/app", "/app", "/app/z", "/app/z"},
+		"nested":   {"/app/a/b", "/app", "/app/a", "/app/a/b"},
+	} {
+		for _, opts := range []ops.ScanOptions{{}, {Stat: true, Depth: 1}, {Data: true, ACL: true, HideKeepers: true}} {
+			var want []string
+			for _, root := range roots {
+				want = append(want, describeScan(c.Scan(ctx, root, opts))...)
+			}
+
+			got := describeScan(c.ScanAll(ctx, roots, opts))
+			assert.Equal(t, want, got, "ScanAll of %s roots with %+v", name, opts)
+		}
+	}
+}
+
+func TestScanAllStopsAtInvalidRoot(t *testing.T) {
+	t.Parallel()
+	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
+	paths := createZnodes(t, c, "/t/n", 2, 0)
+
+	var visited []string
+	var errs []error
+	for v, err := range c.ScanAll(ctx, []string{paths[0], "relative", paths[1]}, ops.ScanOptions{}) {
+		visited = append(visited, v.Path)
+		errs = append(errs, err)
+	}
+
+	require.Equal(t, []string{paths[0], ""}, visited, "paths yielded by ScanAll")
+	assert.NoError(t, errs[0], "result for the root before the invalid one")
+	assert.ErrorIs(t, errs[1], ops.ErrBadPath, "result for the invalid root")
+}
+
+func TestScanAllReadsRootsTogether(t *testing.T) {
+	t.Parallel()
+	direct := dial(t, clustertest.Start(t, 1))
+	roots := createZnodes(t, direct, "/t/n", 3, 0)
+	proxy := wiretest.NewProxy(t, direct.Server())
+	c := dial(t, proxy.Addr)
+
+	proxy.Hold()
+	results := make(chan []string, 1)
+	go func() { results <- describeScan(c.ScanAll(t.Context(), roots, ops.ScanOptions{Stat: true})) }()
+	testwait.Until(t, "all roots are requested before the first reply", func() bool { return proxy.Peek()[wire.OpExists] >= len(roots) })
+	proxy.Release()
+
+	assert.Len(t, <-results, len(roots), "results of ScanAll")
+}
+
+// A batch of large values is only partly read. Each result must still go to the right occurrence of a repeated root.
+func TestScanAllLimitsBytesInFlightAcrossRepeatedRoots(t *testing.T) {
+	t.Parallel()
+	const size = 1_000_000
+	direct := dial(t, clustertest.Start(t, 1))
+	roots := slices.Repeat(createZnodes(t, direct, "/t/n", 2, size), 20)
+	c, proxy := behindProxy(t, direct, faultproxy.Rules{})
+
+	var got []string
+	for v, err := range c.ScanAll(t.Context(), roots, ops.ScanOptions{Data: true}) {
+		require.NoError(t, err)
+		assert.Equal(t, size, len(v.Data), "bytes in the value of %s", v.Path)
+		got = append(got, v.Path)
+	}
+
+	assert.Equal(t, roots, got, "paths visited by ScanAll")
+	assert.LessOrEqual(t, proxy.Peak(), 16<<20, "peak reply bytes in flight")
 }
 
 // List must report unreadable and missing znodes, and still return all the others.
