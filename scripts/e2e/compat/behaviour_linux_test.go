@@ -44,7 +44,8 @@ func defaultShare(share float64) float64 {
 // TestBehaviour checks that the current build is backward compatible with the last release. It runs the same commands
 // with both, and compares exit codes, stdout, and the resulting znodes and files. A command that used to succeed with
 // empty stderr must keep stderr empty, and may send at most twice as many requests. The current build must also pass
-// the test scripts of every release.
+// the test scripts of every release. Its own new and changed scripts run with the last release too, which reveals new
+// refusals and warnings.
 func TestBehaviour(t *testing.T) {
 	if os.Getenv(inSandbox) != "" {
 		runJob(t)
@@ -63,6 +64,11 @@ func TestBehaviour(t *testing.T) {
 		Old: buildCommit(t, string(last)), New: buildCommit(t, *newCommit), Changes: readFile(t, last.file("changes.txt")),
 		Seed: *seed, Rounds: *rounds, Variants: *varyShare,
 	}
+	newSource := absolute(t, root)
+	if *newCommit != "" {
+		newSource = unpackRelease(t, release(*newCommit))
+	}
+
 	unused, err := parseChanges(base.Changes)
 	require.NoError(t, err)
 	var mu sync.Mutex // guards unused and finished
@@ -75,13 +81,19 @@ func TestBehaviour(t *testing.T) {
 		base.Source = unpackRelease(t, r)
 		inputs := scriptsOf(t, r, base.Source)
 		if r == last {
-			inputs = slices.Concat(idioms(t), inputs, transcriptsOf(t, base.Source), examplesOf(t, base.Source))
+			unreleased := unreleasedScripts(t, base.Source, newSource)
+			inputs = slices.Concat(idioms(t), inputs, unreleased, transcriptsOf(t, base.Source), examplesOf(t, base.Source))
 			checkInputSelectors(t, unused, inputs)
 		}
 		for _, in := range inputs {
 			j := base
 			j.Input = in
-			j.Compare = r == last && (strings.HasPrefix(in.Name, "idioms/") || isSampled(*seed, in.Name, *inputShare))
+			if in.Unreleased {
+				j.Source = newSource
+			}
+
+			always := in.Unreleased || strings.HasPrefix(in.Name, "idioms/")
+			j.Compare = r == last && (always || isSampled(*seed, in.Name, *inputShare))
 			if isNew := known.add(in); !j.Compare && !isNew {
 				continue
 			}

@@ -17,8 +17,9 @@ type difference struct {
 	old, now string
 }
 
-func differences(old, now *result) (all []difference) {
-	index := map[subject]int{}
+// pairs matches the observations of two results. index gives the position of each subject in all.
+func pairs(old, now *result) (all []difference, index map[subject]int) {
+	index = map[subject]int{}
 	for i, f := range slices.Concat(old.observations, now.observations) {
 		if _, known := index[f.subject]; !known {
 			index[f.subject], all = len(all), append(all, difference{subject: f.subject})
@@ -31,6 +32,11 @@ func differences(old, now *result) (all []difference) {
 			d.now += f.text
 		}
 	}
+	return all, index
+}
+
+func differences(old, now *result) []difference {
+	all, index := pairs(old, now)
 	isHarmless := func(d difference) bool {
 		switch {
 		case d.what != "status" && (old.statusOnly || now.statusOnly):

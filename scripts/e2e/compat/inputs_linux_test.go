@@ -24,6 +24,7 @@ type input struct {
 	Examples    []string      // examples from the help text; each runs on the znodes and files that Commands left
 	Always      []string      // names of command variants that are exempt from random sampling
 	IdleTimeout time.Duration // how long a command may be idle before it is terminated
+	Unreleased  bool          // the script was added or changed after the release
 }
 
 // unpackRelease extracts a release's source into a temporary directory and returns the directory.
@@ -54,7 +55,8 @@ func byName(inputs []input) []input {
 	return inputs
 }
 
-func scriptsOf(t *testing.T, r release, source string) (all []input) {
+// scriptsIn returns the test scripts of a source tree, keyed by file name.
+func scriptsIn(t *testing.T, source string) map[string]string {
 	t.Helper()
 	scripts := map[string]string{}
 	for path, text := range filesIn(t, source, `testdata/script/[^/]+\.txtar$`) {
@@ -63,6 +65,12 @@ func scriptsOf(t *testing.T, r release, source string) (all []input) {
 		}
 		scripts[filepath.Base(path)] = text
 	}
+	return scripts
+}
+
+func scriptsOf(t *testing.T, r release, source string) (all []input) {
+	t.Helper()
+	scripts := scriptsIn(t, source)
 	applyExceptions(t, r, scripts)
 	for _, name := range slices.Sorted(maps.Keys(scripts)) {
 		all = append(all, input{Name: "scripts/" + strings.TrimSuffix(name, ".txtar"), Script: withoutStderr(scripts[name])})

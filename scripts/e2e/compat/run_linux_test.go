@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/text/shellquote"
 )
 
@@ -29,6 +30,7 @@ type jobRunner struct {
 	size             int    // the number of servers
 	cleansContainers bool
 	stderrFiles      []string // files to which the input sends stderr
+	scriptTimeout    time.Duration
 
 	probes []probe
 	shapes map[string]bool // the combinations of subcommand, flags and argument count seen so far
@@ -47,7 +49,7 @@ var (
 // runJob reads one backward compatibility test case from stdin and runs it. It is called in a sandboxed child process
 // of the test binary.
 func runJob(t *testing.T) {
-	r := &jobRunner{t: t, size: 1, shapes: map[string]bool{}}
+	r := &jobRunner{t: t, size: 1, scriptTimeout: testwait.Timeout, shapes: map[string]bool{}}
 	require.NoError(t, json.NewDecoder(os.Stdin).Decode(&r.job))
 	setUpSandbox(t, r.job)
 	debug.SetGCPercent(800) // servers restart often, and replaying their logs creates much garbage
@@ -67,6 +69,10 @@ func runJob(t *testing.T) {
 		r.stderrFiles = append(r.stderrFiles, found[1]+found[2]+found[3])
 	}
 
+	if in.Unreleased {
+		r.compareUnreleased()
+		return
+	}
 	if !r.Compare {
 		r.runInput(newProgram, r.chroot, 0, false)
 		return
@@ -117,7 +123,8 @@ func (r *jobRunner) runInput(program, chroot string, round int, collect bool) *r
 	res := &result{}
 	if r.Input.Script != "" {
 		script := &scriptRun{jobRunner: r, servers: s, result: res, variables: variables, collect: collect}
-		if log, passed := script.run(); !passed && program == newProgram && chroot == r.chroot {
+		mustPass := program == newProgram && chroot == r.chroot && !r.Input.Unreleased // 'make test' checks unreleased scripts
+		if log, passed := script.run(); !passed && mustPass {
 			r.t.Errorf("the released script fails with the current build:\n%s", log)
 		}
 	} else {

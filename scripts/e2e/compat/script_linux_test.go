@@ -15,7 +15,6 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"golang.org/x/tools/txtar"
 
-	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/text/shellquote"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -66,10 +65,10 @@ func (s *scriptRun) run() (log string, passed bool) {
 		defer close(ended)
 		testscript.RunT(t, params)
 	}()
-	for wait := testwait.Timeout; ; wait = time.Second {
+	for wait := s.scriptTimeout; ; wait = time.Second {
 		select {
 		case <-ended:
-			return t.log.String(), !t.failed && wait == testwait.Timeout
+			return t.log.String(), !t.failed && wait == s.scriptTimeout
 		case <-time.After(wait):
 			killStarted()
 		}
