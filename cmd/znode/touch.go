@@ -10,9 +10,9 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -59,12 +59,13 @@ change by another client.`,
 // createIfMissing creates an empty znode and returns its Stat. It also succeeds if another client creates the
 // znode first.
 func createIfMissing(ctx context.Context, conn *ops.Conn, path string) (ops.Stat, error) {
-	if _, err := conn.Create(ctx, path, nil, ops.CreateOptions{Parents: true}); err != nil && !errors.Is(err, ops.ErrNodeExists) {
+	_, err := conn.Create(ctx, path, nil, ops.CreateOptions{Parents: true})
+	if errors.Is(err, ops.ErrNodeExists) {
+		stat, _, err := conn.Exists(ctx, path) // the znode may already be gone again
+		return stat, err
+	}
+	if err != nil {
 		return ops.Stat{}, err
 	}
-	stat, err := conn.Stat(ctx, path)
-	if err != nil && ctx.Err() != nil { // a plain timeout would imply that nothing was written
-		err = &ops.Error{Op: "touch", Path: path, Err: errtext.New(ops.ErrOutcomeUnknown, "%v after the znode was created", context.Cause(ctx))}
-	}
-	return stat, err
+	return mutation.StatAtCreation(ctx, conn, path, 0), nil
 }

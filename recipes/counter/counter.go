@@ -106,7 +106,12 @@ func (c *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 		if delta != 0 && (sum > v) != (delta > 0) {
 			return 0, wrapError(c.path, errtext.New(ErrRange, "the sum of %d and %d is outside the range of a 64-bit integer", v, delta))
 		}
-		if done, err := c.compareAndSet(ctx, sum, stat.Version); done || err != nil {
+
+		done, err := c.compareAndSet(ctx, sum, stat.Version)
+		if errors.Is(err, ops.ErrNoNode) {
+			continue // another client has deleted the counter
+		}
+		if done || err != nil {
 			return sum, err
 		}
 	}

@@ -36,25 +36,44 @@ func (g *Gate) Set(path string, data []byte, version int32, create bool) (stat o
 			return stat, err
 		}
 	}
+
+	created := false
 	err = g.commit(t, func(ctx context.Context, conn *ops.Conn, writes []wire.MultiOp) (err error) {
-		defer func() { g.preserveContainerValue(ctx, conn, path, stat) }()
-		stat, err = conn.Set(ctx, path, data, writes[0].Version)
-		if !create || !errors.Is(err, ops.ErrNoNode) {
-			return err
-		}
-		_, err = conn.Create(ctx, path, data, ops.CreateOptions{Parents: true})
-		if errors.Is(err, ops.ErrNodeExists) { // another client created it first
+		for {
 			stat, err = conn.Set(ctx, path, data, writes[0].Version)
+			if !create || !errors.Is(err, ops.ErrNoNode) {
+				g.preserveContainerValue(ctx, conn, path, stat)
+				return err
+			}
+
+			// If another client creates the znode first, start over.
+			_, err = conn.Create(ctx, path, data, ops.CreateOptions{Parents: true})
+			if !errors.Is(err, ops.ErrNodeExists) {
+				created = err == nil
+				return err
+			}
 		}
-		return err
 	})
-	if created := stat == (ops.Stat{}); err == nil && created {
-		err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
-			stat, err = conn.Stat(ctx, path)
-			return err
+
+	if created {
+		_ = g.Do(func(ctx context.Context, conn *ops.Conn) error { // the write has succeeded in any case
+			stat = StatAtCreation(ctx, conn, path, len(data))
+			return nil
 		})
 	}
 	return stat, err
+}
+
+// StatAtCreation returns the Stat with which the caller has just created a znode of the given size. It omits the
+// later changes of other clients. The zxids and times are zero if the znode is gone or cannot be read: the write
+// has succeeded, so that is no error.
+func StatAtCreation(ctx context.Context, conn *ops.Conn, path string, size int) ops.Stat {
+	now, _ := conn.Stat(ctx, path)
+	return ops.Stat{
+		Czxid: now.Czxid, Mzxid: now.Czxid, Pzxid: now.Czxid,
+		Ctime: now.Ctime, Mtime: now.Ctime,
+		DataLength: int32(size),
+	}
 }
 
 func isBlank(data []byte) bool { return len(bytes.TrimSpace(data)) == 0 }
