@@ -18,6 +18,10 @@ type ScanOptions struct {
 	ACL   bool
 	Depth int // maximum levels below the root; 0 means no limit
 
+	// RootsOnly omits all descendants, and implies Stat. Unlike [Conn.ReadAll], such a scan can read ACLs, and
+	// keeps only a few batches of values in memory.
+	RootsOnly bool
+
 	// HideKeepers omits placeholder ("keeper") znodes from the results and from Stat.NumChildren. A
 	// placeholder is a child named zooctl_keep__2147483647. It stops the servers from deleting a lock's
 	// container znode once that holds a value. The name is unrelated to ClickHouse Keeper.
@@ -62,6 +66,8 @@ func (c *Conn) ScanAll(ctx context.Context, roots []string, opts ScanOptions) it
 
 // scanRoots implements [Conn.ScanSome] and [Conn.ScanAll].
 func (c *Conn) scanRoots(ctx context.Context, roots []string, opts ScanOptions, choose func(path string, children []string) []string) iter.Seq2[Visit, error] {
+	opts.Stat = opts.Stat || opts.RootsOnly
+
 	return func(yield func(Visit, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)
 		s := scan{c: c, opts: opts, chooseChildren: choose, order: zpath.OrderOf(ctx)}

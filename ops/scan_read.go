@@ -12,6 +12,13 @@ import (
 // take too much memory, it leaves some znodes for a later call, but never the first.
 func (s *scan) readZnodes(ctx context.Context, all []*Visit) (filled []*Visit, err error) {
 	r := bulkReader{c: s.c}
+
+	// A lone znode needs no size estimate, so one round trip is enough. The ACL is read last, because it must not
+	// be older than the Stat.
+	if s.opts.RootsOnly && s.opts.Data && s.opts.ACL && len(s.stack) == 1 {
+		return all, r.readEach(ctx, all, wire.OpGetData, wire.OpGetACL)
+	}
+
 	if s.opts.ACL { // read ACLs first, because the Stat in the reply gives the size of the value
 		if err := r.readEach(ctx, all, wire.OpGetACL); err != nil {
 			return nil, err
@@ -79,7 +86,9 @@ func (s *scan) readStats(ctx context.Context, all []*Visit) (withValue, without 
 	return withValue, without, nil
 }
 
-func (s *scan) atLastLevel(v *Visit) bool { return s.opts.Depth > 0 && v.Depth >= s.opts.Depth }
+func (s *scan) atLastLevel(v *Visit) bool {
+	return s.opts.RootsOnly || (s.opts.Depth > 0 && v.Depth >= s.opts.Depth)
+}
 
 // readValues reads values up to the read-ahead limit, and returns the znodes that it has read.
 func (s *scan) readValues(ctx context.Context, all []*Visit) ([]*Visit, error) {

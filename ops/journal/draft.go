@@ -1,10 +1,10 @@
 package journal
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 
@@ -55,25 +55,35 @@ type Change struct {
 
 // Current reads the states of the znodes at paths, in order. The state of a nonexistent znode is nil.
 func Current(ctx context.Context, c *ops.Conn, paths ...string) ([]*State, error) {
-	found, err := c.ReadAll(ctx, paths, ops.Want{Data: true})
-	if err != nil {
-		return nil, err
-	}
-	acls, err := c.ACLs(ctx, paths)
-	if err != nil {
-		return nil, err
-	}
-	states := make([]*State, len(paths))
-	for i, f := range found {
-		switch err := cmp.Or(f.Err, acls[i].Err); {
-		case errors.Is(err, ops.ErrNoNode):
-		case err != nil:
-			return nil, &ops.Error{Op: "get", Path: paths[i], Err: err}
-		default:
-			states[i] = &State{Data: f.Data, ACL: acls[i].ACL, stat: f.Stat}
+	states := make([]*State, 0, len(paths))
+	for state, err := range readStates(ctx, c, paths) {
+		if err != nil {
+			return nil, err
 		}
+		states = append(states, state)
 	}
 	return states, nil
+}
+
+// readStates is like [Current], but keeps only a few batches of values in memory. It stops after an error.
+func readStates(ctx context.Context, c *ops.Conn, paths []string) iter.Seq2[*State, error] {
+	return func(yield func(*State, error) bool) {
+		for v, err := range c.ScanAll(ctx, paths, ops.ScanOptions{Data: true, ACL: true, RootsOnly: true}) {
+			var state *State
+			switch {
+			case errors.Is(err, ops.ErrNoNode):
+				err = nil
+			case v.Err != nil:
+				err = &ops.Error{Op: "get", Path: v.Path, Err: v.Err}
+			case err == nil:
+				state = &State{Data: v.Data, ACL: v.ACL, stat: v.Stat}
+			}
+
+			if !yield(state, err) || err != nil {
+				return
+			}
+		}
+	}
 }
 
 // Draft collects the changes that a command is about to make. If they turn out not to be undoable, the Draft
@@ -185,61 +195,93 @@ func (d *Draft) AddSubtree(ctx context.Context, c *ops.Conn, root string) ([]ops
 	if d.err == nil {
 		d.Expect(ctx, c, root)
 	}
+
+	byRoot, err := d.AddSubtrees(ctx, c, []string{root})
+	if err == nil && d.err == nil && len(byRoot) == 0 {
+		err = &ops.Error{Op: "ls", Path: root, Err: ops.ErrNoNode}
+	}
+	return byRoot[root], err
+}
+
+// AddSubtrees is like AddSubtree for several disjoint subtrees, which it reads together. The result has no key for
+// a root that does not exist. AddSubtrees does not call [Draft.Expect], because each count makes Apache ZooKeeper
+// examine all of its znodes.
+func (d *Draft) AddSubtrees(ctx context.Context, c *ops.Conn, roots []string) (map[string][]ops.Entry, error) {
 	if d.err != nil {
 		return nil, nil
 	}
-	var all []ops.Entry
-	for v, err := range c.Scan(ctx, root, ops.ScanOptions{Data: true, ACL: true}) {
+
+	byRoot := make(map[string][]ops.Entry)
+	var root string
+	for v, err := range c.ScanAll(ctx, roots, ops.ScanOptions{Data: true, ACL: true}) {
+		if errors.Is(err, ops.ErrNoNode) {
+			continue
+		}
 		if err != nil {
 			return nil, err
 		}
-		old := &State{Data: v.Data, ACL: v.ACL, stat: v.Stat}
-		switch {
-		case v.Path == "/": // the root is never deleted
-		case v.Err != nil:
-			d.Fail(&ops.Error{Op: "get", Path: v.Path, Err: v.Err})
-		case c.IsInternal(v.Path), old.isEphemeral(): // never restored, so any version may be deleted
-			d.skippedEphemerals = d.skippedEphemerals || old.isEphemeral()
-			all = append(all, ops.Entry{Path: v.Path})
-		default:
-			// If a client has recreated a parent during the removal, the first state has the data and counters.
-			if first := d.changes[v.Path].Old; first == nil || first.stat.Czxid == v.Stat.Czxid || len(v.Data) > 0 {
-				d.Add(Change{Path: v.Path, Old: old})
-			}
-			all = append(all, ops.Entry{Path: v.Path, Stat: &old.stat})
+
+		if v.Depth == 0 {
+			root = v.Path
+			byRoot[root] = nil
+		}
+		if v.Path != "/" { // the root znode is never deleted
+			byRoot[root] = append(byRoot[root], d.addVisit(c, v))
 		}
 		if d.err != nil {
 			return nil, nil
 		}
 	}
-	return all, nil
+	return byRoot, nil
 }
 
-// readBatchSize limits how many values are read before the size of the draft is checked.
-const readBatchSize = 100
+// addVisit records the deletion of a znode of a subtree, and returns its entry for [ops.Conn.DeleteUnchanged].
+func (d *Draft) addVisit(c *ops.Conn, v ops.Visit) ops.Entry {
+	if v.Err != nil {
+		d.Fail(&ops.Error{Op: "get", Path: v.Path, Err: v.Err})
+		return ops.Entry{}
+	}
+
+	// These znodes are never restored, so any version may be deleted.
+	old := &State{Data: v.Data, ACL: v.ACL, stat: v.Stat}
+	if c.IsInternal(v.Path) || old.isEphemeral() {
+		d.skippedEphemerals = d.skippedEphemerals || old.isEphemeral()
+		return ops.Entry{Path: v.Path}
+	}
+
+	// If a client has recreated a parent during the removal, the first state has the data and counters.
+	first := d.changes[v.Path].Old
+	if first == nil || first.stat.Czxid == v.Stat.Czxid || len(v.Data) > 0 {
+		d.Add(Change{Path: v.Path, Old: old})
+	}
+	return ops.Entry{Path: v.Path, Stat: &old.stat}
+}
 
 // AddDeletions is like AddSubtree for individual znodes. It skips znodes that do not exist.
 func (d *Draft) AddDeletions(ctx context.Context, c *ops.Conn, paths []string) ([]ops.Entry, error) {
 	if len(d.changes)+len(paths) > MaxZnodes {
 		d.Fail(ErrTooMuch)
 	}
+	if d.err != nil {
+		return nil, nil
+	}
+
 	var all []ops.Entry
-	for batch := range slices.Chunk(paths, readBatchSize) {
+	next := 0
+	for old, err := range readStates(ctx, c, paths) {
+		switch {
+		case errors.Is(err, ops.ErrNoAuth):
+			d.Fail(err)
+		case err != nil:
+			return nil, err
+		case old != nil:
+			d.Add(Change{Path: paths[next], Old: old})
+			all = append(all, ops.Entry{Path: paths[next], Stat: new(old.stat)})
+		}
 		if d.err != nil {
 			return nil, nil
 		}
-		states, err := Current(ctx, c, batch...)
-		if errors.Is(err, ops.ErrNoAuth) {
-			d.Fail(err)
-		} else if err != nil {
-			return nil, err
-		}
-		for i, old := range states {
-			if old != nil {
-				d.Add(Change{Path: batch[i], Old: old})
-				all = append(all, ops.Entry{Path: batch[i], Stat: &old.stat})
-			}
-		}
+		next++
 	}
 	return all, nil
 }
