@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/zk/deletion"
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -37,6 +38,7 @@ type bulkDeleter struct {
 	requestCtx context.Context // outlives the caller's context, so that in-flight deletions are counted
 	cancel     context.CancelFunc
 	began      time.Time
+	observer   *deletion.Observer // nil unless the caller is a zooctl command
 
 	removed         int
 	undeleted       Failures // znodes that still exist, with the reasons
@@ -56,6 +58,7 @@ type deleteBatch struct {
 
 func (c *Conn) newBulkDeleter(ctx context.Context, opts RemoveOptions) *bulkDeleter {
 	d := &bulkDeleter{c: c, opts: opts, began: time.Now(), maxRequestBytes: c.batchBytes()}
+	d.observer, _ = opts.Progress.(*deletion.Observer)
 	d.requestCtx, d.cancel = withGracePeriod(ctx, deleteGracePeriod)
 	return d
 }
@@ -175,7 +178,7 @@ func (d *bulkDeleter) receive(ctx context.Context) error {
 	}
 	switch {
 	case err == nil:
-		d.countRemoved(len(t.targets))
+		d.countRemoved(t.targets...)
 		return nil
 	case errors.Is(err, ErrOutcomeUnknown):
 		remaining, err := d.stillExisting(t.targets)
@@ -189,9 +192,15 @@ func (d *bulkDeleter) receive(ctx context.Context) error {
 	return d.deleteSingly(ctx, t.targets) // a single znode can fail the whole transaction
 }
 
-func (d *bulkDeleter) countRemoved(n int) {
+func (d *bulkDeleter) countRemoved(targets ...deleteTarget) {
 	d.lostConnections = 0
-	d.removed += n
+	d.removed += len(targets)
+
+	if d.observer != nil {
+		for _, v := range targets {
+			d.observer.OnDeleted(v.path)
+		}
+	}
 	if d.opts.Progress != nil {
 		d.opts.Progress.Set(d.removed)
 	}
@@ -216,20 +225,19 @@ func (d *bulkDeleter) stillExisting(targets []deleteTarget) ([]deleteTarget, err
 	if err != nil {
 		return nil, wrapError("rm", paths[0], ErrOutcomeUnknown)
 	}
-	var remaining []deleteTarget
-	gone := 0
+	var remaining, gone []deleteTarget
 	for i, f := range found {
 		switch v := targets[i]; {
 		case errors.Is(f.Err, ErrNoNode):
-			gone++
+			gone = append(gone, v)
 		case v.czxid != 0 && f.Err == nil && f.Stat.Czxid != v.czxid:
 			d.recordFailure(v, ErrBadVersion) // another client has recreated the znode
 		default:
 			remaining = append(remaining, v)
 		}
 	}
-	if gone > 0 {
-		d.countRemoved(gone)
+	if len(gone) > 0 {
+		d.countRemoved(gone...)
 	}
 	return remaining, nil
 }
@@ -291,7 +299,7 @@ func (d *bulkDeleter) deleteEachOnce(targets []deleteTarget) (remaining []delete
 func (d *bulkDeleter) recordOutcome(v deleteTarget, err error) error {
 	switch {
 	case err == nil:
-		d.countRemoved(1)
+		d.countRemoved(v)
 	case errors.Is(err, ErrNoNode):
 	case errors.Is(err, ErrBadArguments): // a znode that the servers protect
 	case errors.Is(err, ErrNotEmpty) && v.listErr != nil:

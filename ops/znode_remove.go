@@ -164,10 +164,11 @@ func (d *bulkDeleter) unchangedTargets(ctx context.Context, entries []Entry) ite
 	}
 }
 
-// currentStats rereads the Stats of entries. A dry run cannot race with other writers, so it reuses the known
-// Stats.
+// currentStats rereads the Stats of entries. It reuses the known Stats if they are fresh, or in a dry run, which
+// cannot race with other writers.
 func (d *bulkDeleter) currentStats(ctx context.Context, entries []Entry) ([]Found, error) {
-	if dryrun.From(ctx) != nil {
+	justRead := d.observer != nil && d.observer.JustRead
+	if justRead || dryrun.From(ctx) != nil {
 		seen := make([]Found, len(entries))
 		for i, e := range entries {
 			if e.Stat != nil {

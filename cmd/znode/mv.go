@@ -36,6 +36,7 @@ includes any changes made at FROM in the meantime.
 
 Exit codes:
   65  some znodes changed during the move; zooctl lists them and leaves them at FROM until you rerun the command
+  66  FROM does not exist, or another client has moved or deleted it first
   73  TO already exists with different contents or extra znodes at any depth; nothing was changed`,
 		Example: `  zooctl mv /app/old /app/new
   zooctl mv /app/retired @retired.yaml`,

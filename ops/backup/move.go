@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/zk/deletion"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -71,37 +72,58 @@ func (m *Move) AtOnce(ctx context.Context, to string) (moved bool, err error) {
 	if m.dataBytes > maxBatchBytes || len(m.sourceEntries) > maxBatchNodes {
 		return false, nil
 	}
-	txn, err := m.copyWrites(ctx, to)
-	if err != nil || len(m.conn.Batches(txn)) != 1 {
+	copies, err := m.copyWrites(ctx, to)
+	if err != nil || len(m.conn.Batches(copies)) != 1 {
 		return false, err
 	}
+
+	// The deletions come first. Otherwise the loser of a race would fail on the winner's copy, and take it for
+	// the result of an interrupted move.
+	var txn []wire.MultiOp
 	for _, e := range slices.Backward(m.sourceEntries) {
 		txn = append(txn, ops.DeleteOp(e.Path, e.Stat.Version))
 	}
+	txn = append(txn, copies...)
+
 	if err := makeParents(ctx, m.conn, to); err != nil {
 		return false, err
 	}
-	first := true
+
+	unanswered := false // an attempt was sent and got no reply
 	err = ops.Retry(ctx, ops.Unanswered, func() error {
-		if !first {
+		if unanswered {
 			if gone, err := m.isSourceDeleted(ctx); gone || err != nil {
 				return err
 			}
 		}
-		first = false
 		if err := verifyUnchanged(ctx, m.conn, m.sourceEntries, func(was, is ops.Stat) bool { return was == is }); err != nil {
 			return err
 		}
+
 		_, err := m.conn.Multi(ctx, txn)
+		unanswered = unanswered || errors.Is(err, ops.ErrOutcomeUnknown)
 		return err
 	})
+
 	switch {
 	case errors.Is(err, ops.ErrNoAuth), errors.Is(err, ops.ErrNodeExists), errors.Is(err, ops.ErrTooLarge):
 		return false, nil
-	case errors.Is(err, ops.ErrBadVersion), errors.Is(err, ops.ErrNotEmpty), errors.Is(err, ops.ErrNoNode):
-		return false, &ops.Error{Op: "mv", Path: m.Root(), Err: ErrConflict}
+	case errors.Is(err, ErrConflict), errors.Is(err, ops.ErrBadVersion), errors.Is(err, ops.ErrNotEmpty), errors.Is(err, ops.ErrNoNode):
+		return false, m.conflict(err, unanswered)
 	}
 	return err == nil, err
+}
+
+// conflict returns the error for an atomic move that failed with cause because the source had changed.
+func (m *Move) conflict(cause error, afterLostReply bool) error {
+	conflict := &ops.Error{Op: "mv", Path: m.Root(), Err: ErrConflict}
+	if changed, ok := errors.AsType[*ops.Error](cause); ok && errors.Is(changed, ErrConflict) {
+		conflict.Path = changed.Path
+	}
+	if afterLostReply {
+		conflict.Err = &deletion.RetryError{Err: ErrConflict}
+	}
+	return conflict
 }
 
 // copyWrites returns the operations that create the copy at the path to. It returns nil if restoring the

@@ -31,6 +31,20 @@ func Escape(text string) string {
 	return escaped.String()
 }
 
+// Unescape returns the only text that a pattern matches. It returns false if the pattern has a wildcard.
+func Unescape(pattern string) (text string, ok bool) {
+	var plain strings.Builder
+	for i := 0; i < len(pattern); i++ {
+		if pattern[i] == '\\' && i+1 < len(pattern) {
+			i++
+		} else if HasMeta(pattern[i : i+1]) {
+			return "", false
+		}
+		plain.WriteByte(pattern[i])
+	}
+	return plain.String(), true
+}
+
 // Name is a pattern for the name of one znode.
 type Name struct {
 	text string

@@ -6,11 +6,16 @@ import (
 	"fmt"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/deletion"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/journal"
 	"github.com/zooctl/zooctl/ops/wire"
 )
+
+// ErrSourceGone reports a move that has copied its source, but found nothing left to delete.
+var ErrSourceGone = errtext.New(ops.ErrNoNode, "%v: another client has moved or deleted the source", ops.ErrNoNode)
 
 // MoveSteps holds callbacks that record the progress of a move, so that it can be resumed after an
 // interruption. A move done in one transaction calls them only if the transaction's outcome is unknown.
@@ -43,7 +48,7 @@ func (g *Gate) Move(source *backup.Move, to *Plan, steps MoveSteps) error {
 	to.write = func(ctx context.Context, conn *ops.Conn) error {
 		if to.sourceGate == nil {
 			if moved, err := source.AtOnce(ctx, to.subject); moved || err != nil {
-				to.discardIfRejected(ctx, conn, err)
+				to.discardFailedMove(ctx, conn, err)
 				if mayBeApplied(err) && steps.Copying(context.WithoutCancel(ctx)) == nil {
 					_ = steps.Copied() // the move's own error is the one to report
 				}
@@ -60,10 +65,31 @@ func (g *Gate) Move(source *backup.Move, to *Plan, steps MoveSteps) error {
 			return err
 		}
 		err := g.deleteSource(ctx, source)
-		to.gate.forgetUndeleted(&to.change, removal, err)
+		to.gate.forgetUnmoved(&to.change, removal, err)
 		return err
 	}
 	return to.gate.confirmAndApply(&to.change)
+}
+
+// discardFailedMove removes the journal entry of an atomic move that was definitely not applied. Otherwise undo
+// would revert the move of the client that won the race.
+func (p *Plan) discardFailedMove(ctx context.Context, conn *ops.Conn, err error) {
+	_, afterLostReply := errors.AsType[*deletion.RetryError](err)
+	if errors.Is(err, backup.ErrConflict) && !afterLostReply {
+		p.gate.discardUndo(&p.change)
+		return
+	}
+	p.discardIfRejected(ctx, conn, err)
+}
+
+// forgetUnmoved updates the journal entry of a move after deleteSource has returned err.
+func (g *Gate) forgetUnmoved(c *change, removal *journal.Draft, err error) {
+	// Undo must neither recreate the source nor delete the copy, which may be the winner's.
+	if errors.Is(err, ErrSourceGone) {
+		g.discardUndo(c)
+		return
+	}
+	g.forgetUndeleted(c, removal, err)
 }
 
 // mayBeApplied reports whether a transaction may have been applied although its retries finally failed with
@@ -90,7 +116,7 @@ func (g *Gate) MoveOut(source *backup.Move, name string, store func(context.Cont
 			return err
 		}
 		err := g.deleteSource(ctx, source)
-		g.forgetUndeleted(c, c.draft, err)
+		g.forgetUnmoved(c, c.draft, err)
 		return err
 	}
 	return g.confirmAndApply(c)
@@ -105,6 +131,7 @@ func (g *Gate) recordSourceRemoval(ctx context.Context, conn *ops.Conn, d *journ
 	return d.AddRemoval(ctx, conn, source.Root())
 }
 
+// deleteSource deletes the source of a move. It returns [ErrSourceGone] if another client has deleted all of it.
 func (g *Gate) deleteSource(ctx context.Context, source *backup.Move) error {
 	bar := g.newWriteProgressBar("deleted", source.Len())
 	deleted := 0
@@ -113,6 +140,10 @@ func (g *Gate) deleteSource(ctx context.Context, source *backup.Move) error {
 		bar.Show(phase, done)
 	})
 	bar.Stop()
+
+	if err == nil && deleted == 0 && g.DryRun == nil {
+		return ErrSourceGone
+	}
 	if err != nil && deleted > 0 {
 		g.reportPartialProgress(ctx, source.Root(), display.CountPhrase(deleted, "source znode", "deleted"), err)
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
@@ -26,29 +25,38 @@ type removal struct {
 	gate        *Gate
 	opts        ops.RemoveOptions
 	roots       []string
+	isLiteral   map[string]bool        // paths that the user named without a wildcard
 	nodesByRoot map[string][]ops.Entry // znodes to delete under each root, at the versions saved for undo
+	everSaved   map[string][]ops.Entry // like nodesByRoot, but also with the znodes of earlier attempts
 	total       int                    // number of znodes to delete; counted only on a terminal
-	deleted     int
-	bar         Bar
-	results     []Removed
-	failures    ops.Failures
+
+	deleted      int
+	deletedBelow map[string]bool // paths at or below which this command has deleted a znode
+	lostRoots    bool            // another client has deleted a root that is in the saved journal entry
+	bar          Bar
+	results      []Removed
+	failures     ops.Failures
 }
 
 // Remove deletes the znodes that patterns select. If some remain, the error is of the type [ops.Failures].
+//
+// Scripts claim a znode by deleting it. A literal path therefore fails with [ops.ErrNoNode] unless this call has
+// deleted a znode at or below it.
 func (g *Gate) Remove(patterns []string, opts ops.RemoveOptions) ([]Removed, error) {
-	r := &removal{gate: g, opts: opts}
+	r := &removal{gate: g, opts: opts, isLiteral: literalPaths(patterns), deletedBelow: make(map[string]bool)}
 	r.opts.Progress = r
 	r.opts.ExactVersion = true // version 0 is a real version, as in rm -v 0
 	r.refresh = r.readAllUndoState
 	r.write = r.deleteAll
+
 	err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
 		if err := r.selectRoots(ctx, conn, patterns); err != nil {
 			return err
 		}
-		if err := r.preparePrompt(ctx, conn); err != nil {
+		if err := r.readAllUndoState(ctx, conn); err != nil {
 			return err
 		}
-		return r.readAllUndoState(ctx, conn)
+		return r.preparePrompt(ctx, conn)
 	})
 	if err == nil {
 		err = g.confirmAndApply(&r.change)
@@ -92,28 +100,63 @@ func (r *removal) preparePrompt(ctx context.Context, conn *ops.Conn) error {
 	if !r.gate.onTerminal() && r.gate.AskIfTooLarge == nil {
 		return nil
 	}
-	r.total = len(r.roots)
-	if r.opts.Recursive {
-		var unread ops.Failures // ignored here; the deletion reports the same failures
-		for _, root := range r.roots {
-			below, err := conn.Count(ctx, root)
-			if errors.Is(err, ops.ErrNoNode) {
-				r.total--
-			}
-			if err := unread.AddAll(err); err != nil {
-				return err
-			}
-			r.total += below
-		}
+
+	var err error
+	r.total, err = r.countZnodes(ctx, conn)
+	if err != nil {
+		return err
 	}
+
 	r.alwaysConfirm = r.alwaysConfirm && r.total > 0
 	r.promptDescription = fmt.Sprintf("deletes %s (%s) from %s", listPaths(r.roots, maxPromptPaths), FormatZnodeCount(r.total), r.gate.Ensemble)
 	return nil
 }
 
+// maxCountedRoots is the number of roots above which one walk is cheaper than a count of each root. A count makes
+// Apache ZooKeeper examine all of its znodes.
+const maxCountedRoots = 3
+
+// countZnodes returns the number of znodes to delete. It ignores unreadable znodes, which the deletion reports.
+func (r *removal) countZnodes(ctx context.Context, conn *ops.Conn) (total int, err error) {
+	var unread ops.Failures
+	switch {
+	case !r.opts.Recursive:
+		return len(r.roots), nil
+
+	case r.hasUndoData():
+		for _, nodes := range r.nodesByRoot {
+			total += len(nodes)
+		}
+
+	case len(r.roots) > maxCountedRoots:
+		for _, err := range find.Subtrees(ctx, conn, r.roots, ops.ScanOptions{}, &unread) {
+			if err != nil {
+				return 0, err
+			}
+			total++
+		}
+
+	default:
+		for _, root := range r.roots {
+			below, err := conn.Count(ctx, root)
+			if !errors.Is(err, ops.ErrNoNode) {
+				total += 1 + below
+			}
+			if err := unread.AddAll(err); err != nil {
+				return 0, err
+			}
+		}
+	}
+	return total, nil
+}
+
+// hasUndoData reports whether r.draft and r.nodesByRoot hold the znodes to delete.
+func (r *removal) hasUndoData() bool { return r.draft != nil && r.draft.Err() == nil }
+
 // readAllUndoState rebuilds the undo data for all roots.
 func (r *removal) readAllUndoState(ctx context.Context, conn *ops.Conn) error {
 	r.nodesByRoot = make(map[string][]ops.Entry)
+	r.everSaved = make(map[string][]ops.Entry)
 	r.gate.prepareSingleWrite(&r.change)
 	if r.alwaysConfirm || len(r.roots) > 1 {
 		r.draft, r.scripted = &journal.Draft{}, false
@@ -121,130 +164,38 @@ func (r *removal) readAllUndoState(ctx context.Context, conn *ops.Conn) error {
 	if r.draft == nil {
 		return nil
 	}
+
 	if slices.ContainsFunc(r.roots, conn.IsReserved) {
 		r.draft.Fail(errors.New("the znodes are reserved by ZooKeeper"))
+	} else if r.opts.Recursive && len(r.roots) == 1 {
+		r.draft.Expect(ctx, conn, r.roots[0]) // avoids reading the values of a subtree that is too large
 	}
 	return r.readUndoState(ctx, conn, r.roots...)
 }
 
 // readUndoState saves the znodes to delete under roots in the undo data (r.draft) and in r.nodesByRoot.
 func (r *removal) readUndoState(ctx context.Context, conn *ops.Conn, roots ...string) error {
-	if !r.opts.Recursive {
-		found, err := r.draft.AddDeletions(ctx, conn, roots)
-		if r.toleratesReadError(ctx, err) {
-			r.draft.Fail(err)
-			return nil
-		}
-		for _, e := range found {
-			r.nodesByRoot[e.Path] = []ops.Entry{e}
+	if r.opts.Recursive {
+		byRoot, err := r.draft.AddSubtrees(ctx, conn, roots)
+		for root, nodes := range byRoot {
+			r.remember(root, nodes)
 		}
 		return err
 	}
-	for _, root := range roots {
-		found, err := r.draft.AddSubtree(ctx, conn, root)
-		switch {
-		case err == nil:
-			r.nodesByRoot[root] = found
-		case !errors.Is(err, ops.ErrNoNode):
-			return err
-		}
-	}
-	return nil
-}
 
-// Set updates the progress bar. done counts only the znodes deleted under the current root.
-func (r *removal) Set(done int) { r.bar.Set(r.deleted + done) }
-
-func (r *removal) deleteAll(ctx context.Context, conn *ops.Conn) error {
-	r.bar = r.gate.Progress("deleted", r.total)
-	defer r.bar.Stop()
-	for _, root := range r.roots {
-		before := r.deleted
-		err := r.failures.AddAll(r.deleteRoot(ctx, conn, root))
-		n := r.deleted - before
-		if err != nil {
-			r.bar.Stop()
-			if r.deleted > 0 || (r.opts.Recursive && ctx.Err() != nil) {
-				r.gate.reportPartialProgress(ctx, r.subject, display.CountPhrase(r.deleted, "znode", "deleted"), err)
-			}
-			return err
-		}
-		r.results = append(r.results, Removed{root, n})
+	found, err := r.draft.AddDeletions(ctx, conn, roots)
+	if r.toleratesReadError(ctx, err) {
+		r.draft.Fail(err)
+		return nil
 	}
-	switch {
-	case r.deleted == 0:
-		r.gate.discardUndo(&r.change)
-	case len(r.failures) > 0:
-		r.gate.saveUndo(&r.change)
+	for _, e := range found {
+		r.remember(e.Path, []ops.Entry{e})
 	}
-	if r.opts.Recursive {
-		r.bar.Stop()
-		r.gate.reportPartialDeletion(r.subject, r.deleted, r.failures)
-	}
-	return r.failures.OrNil()
-}
-
-// reportPartialDeletion says how many znodes were deleted if others remain. The errors alone would suggest that
-// nothing has changed.
-func (g *Gate) reportPartialDeletion(subject string, deleted int, failures ops.Failures) {
-	if deleted > 0 && slices.ContainsFunc(failures, func(e *ops.Error) bool { return !errors.Is(e, ops.ErrNoNode) }) {
-		g.Warn(fmt.Sprintf("%s %s: %s, but others remain", g.Command, subject, display.CountPhrase(deleted, "znode", "deleted")))
-	}
-}
-
-// deleteRoot deletes one root. It deletes znodes only at the versions saved in the undo journal, so that undo
-// restores the latest data. If another client writes in between, it saves again and retries. If no undo data
-// can be saved, it falls back to a plain removal.
-func (r *removal) deleteRoot(ctx context.Context, conn *ops.Conn, root string) error {
-	for attempt := 1; r.draft != nil && r.draft.Err() == nil; attempt++ {
-		retry, err := r.deleteSavedVersions(ctx, conn, root)
-		if attempt > 1 && errors.Is(err, ops.ErrNoNode) {
-			return nil
-		}
-		if !retry {
-			return err
-		}
-		if attempt == maxSaveAttempts {
-			r.draft.Fail(errTooMuchContention)
-		}
-		delete(r.nodesByRoot, root)
-		if err := r.readUndoState(ctx, conn, root); err != nil {
-			return err
-		}
-		r.gate.saveUndo(&r.change)
-	}
-	n, err := conn.Remove(ctx, root, r.opts)
-	r.deleted += n
 	return err
 }
 
-// deleteSavedVersions deletes the znodes under root at the versions saved for undo. It reports whether the caller
-// should reread them and retry, because another client changed a znode or added a child.
-func (r *removal) deleteSavedVersions(ctx context.Context, conn *ops.Conn, root string) (retry bool, err error) {
-	targets, exists := r.nodesByRoot[root]
-	switch {
-	case !exists:
-		return false, &ops.Error{Op: "rm", Path: root, Err: ops.ErrNoNode}
-	case !r.opts.Recursive && r.opts.Version != ops.Any && r.opts.Version != targets[0].Stat.Version:
-		r.draft.CancelDeletion(root)
-		return false, &ops.Error{Op: "rm", Path: root, Err: ops.ErrBadVersion}
-	}
-	n, err := conn.DeleteUnchanged(ctx, targets, r.opts)
-	r.deleted += n
-	kept, finished := errors.AsType[ops.Failures](err)
-	if !finished {
-		return false, err
-	}
-	var final ops.Failures
-	changed := false
-	for _, k := range kept {
-		r.draft.CancelDeletion(k.Path)
-		switch {
-		case errors.Is(k, ops.ErrBadVersion):
-			changed = true
-		case !r.opts.Recursive || !errors.Is(k, ops.ErrNotEmpty):
-			final = append(final, k)
-		}
-	}
-	return changed || len(final) == 0, final.OrNil()
+// remember records the znodes under root that were saved for undo.
+func (r *removal) remember(root string, nodes []ops.Entry) {
+	r.nodesByRoot[root] = nodes
+	r.everSaved[root] = append(r.everSaved[root], nodes...)
 }

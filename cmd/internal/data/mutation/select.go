@@ -46,6 +46,19 @@ func mergePaths(paths []string, recursive bool) ([]string, error) {
 	}), nil
 }
 
+// literalPaths returns the paths that patterns name without a wildcard. It also includes the text of each pattern,
+// which selects a znode of exactly that name, and stands for a pattern without matches.
+func literalPaths(patterns []string) map[string]bool {
+	paths := make(map[string]bool)
+	for _, text := range patterns {
+		paths[text] = true
+		if path, ok := pattern.Unescape(text); ok {
+			paths[path] = true
+		}
+	}
+	return paths
+}
+
 // sortChildrenFirst moves the paths that have a child among paths to the end, the deepest first.
 func sortChildrenFirst(paths []string) {
 	isParent := make(map[string]bool)

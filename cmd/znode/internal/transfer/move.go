@@ -78,6 +78,9 @@ func Move(ctx context.Context, from, to location.Location, opts backup.ImportOpt
 	} else {
 		err = m.toLocal(ctx)
 	}
+	if errors.Is(err, mutation.ErrSourceGone) {
+		return m.source.Len(), m.finishWithoutSource(err)
+	}
 	if err == nil && opts.Report != nil {
 		err = reportDeletions(ctx, m.source, opts.Report)
 	}
@@ -128,11 +131,7 @@ func (m *move) finish(err error) error {
 		_ = m.record.remove() // a leftover record cannot match another subtree
 	}
 	if err != nil && m.record.Copied && !m.opts.DryRun {
-		target := m.to.Path
-		if m.to.Znode {
-			target = describeLocation(m.to)
-		}
-		m.gate.Warn(fmt.Sprintf("warning: do not delete %s: it may hold the only complete copy, because mv may already have deleted part of the source %s", target, m.from.Path))
+		m.gate.Warn(fmt.Sprintf("warning: do not delete %s: it may hold the only complete copy, because mv may already have deleted part of the source %s", m.describeTarget(), m.from.Path))
 	}
 	if bad, ok := errors.AsType[*failure.Failure](err); err == nil || !m.startedWriting || (ok && bad.Hint == newDestinationHint) {
 		return err
@@ -146,6 +145,25 @@ func (m *move) finish(err error) error {
 	}
 	m.to.Notice(hint) // print the hint separately, because the error is not printed after a signal such as Ctrl-C
 	return err
+}
+
+// finishWithoutSource ends a move whose source disappeared after it was copied. The copy always stays.
+func (m *move) finishWithoutSource(err error) error {
+	_ = m.record.remove() // with the record, a second run would report success
+
+	// The interrupted run may have deleted part of the source, so this copy may be the only complete one.
+	if m.previousRecord.Copied {
+		return nil
+	}
+	return m.from.Fail(m.from.Path, fmt.Errorf("%w; the copy at %s was kept", err, m.describeTarget()), "")
+}
+
+// describeTarget names the destination in a message.
+func (m *move) describeTarget() string {
+	if m.to.Znode {
+		return describeLocation(m.to)
+	}
+	return m.to.Path
 }
 
 // moveArguments returns the arguments of the mv command that resumes this move, for use in hints.

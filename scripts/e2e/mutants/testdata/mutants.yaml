@@ -147,6 +147,13 @@
 
 # Safeguards and output
 
+- promise: Exactly one of several racing deletions succeeds.
+  file: cmd/internal/data/mutation/remove_delete.go
+  old: 'if n > 0 || r.deletedBelow[root] {'
+  new: 'if err == nil || n > 0 || r.deletedBelow[root] {'
+  package: ./cmd
+  test: TestUndoAfterLostRaceKeepsTheWinnersDeletion
+
 - promise: A move never loses a concurrent write.
   file: ops/backup/move.go
   old: ops.DeleteOp(e.Path, e.Stat.Version)
