@@ -30,22 +30,23 @@ var (
 	binding = lazyregexp.New(`\bfor\s+(\w+)|\bread\s([-\w ]+)|(\w+)="?(?:\$\(|\x60)\s*zooctl\b`)
 	// filtersOnly matches the rest of a pipeline of common filters. Later commands do not receive its input.
 	filtersOnly = lazyregexp.New(`^(?:\|\s*(?:awk|cat|cut|grep|head|jq|sed|sort|tail|tee|tr|uniq|wc)\b(?:'[^']*'|"[^"]*"|[^|;&()\x60'"])*)+(?:;|&&)`)
-	// removalBefore matches a removal up to the start of a command substitution.
-	removalBefore = lazyregexp.New(`(?:^|[;&(])\s*` + removal + `(?:\s+-\S+)*\s+"?(?:\$\(|\x60)\s*$`)
 )
 
 // checkLocalRemoval rejects a command that passes znode names to the system's rm, rmdir or mv, as in
 // "ls | xargs rm". At the prompt these names usually mean zooctl's commands, and undo cannot restore a file.
 func checkLocalRemoval(words []string, systemCommand, currentZnode string) error {
+	// A line that starts with "!" has no words. The user has asked for sh, and for its commands.
+	if len(words) == 0 {
+		return nil
+	}
+
 	text := asShText(words) + systemCommand
 	for _, at := range listing().FindAllStringIndex(text, -1) {
 		if filtersOnly().MatchString(text[at[1]-1:]) {
 			continue
 		}
+
 		m := removalAfter(text, at[1], currentZnode)
-		if m == nil {
-			m = removalBefore().FindStringSubmatch(text[:at[0]])
-		}
 		if m != nil {
 			name := m[1]
 			own := "zooctl " + strings.TrimSuffix(name, "dir")
@@ -86,9 +87,6 @@ func removalAfter(text string, end int, currentZnode string) []string {
 // asShText returns the start of an sh pipeline that runs words with zooctl. It omits the values and patterns that
 // could be mistaken for sh syntax.
 func asShText(words []string) string {
-	if len(words) == 0 {
-		return ""
-	}
 	kept, inChild := []string{"zooctl"}, false
 	for _, word := range words {
 		inChild = inChild || word == "--" || word == "-exec"

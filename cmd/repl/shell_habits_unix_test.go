@@ -60,6 +60,20 @@ func TestNestedZooctlRejectsRelativeWritesAfterCd(t *testing.T) {
 	}
 }
 
+func TestPromptLeavesLocalRemovalAfterExclamationMarkToSh(t *testing.T) {
+	t.Parallel()
+	servers, dir := clustertest.Start(t, 1), t.TempDir()
+	cmdtest.Create(t, clustertest.Dial(t, servers), "/hosts/web")
+	saved := filepath.Join(dir, "out", "web")
+	run := promptIn(t, servers, dir)
+
+	run("!mkdir out; for n in $(zooctl ls /hosts); do zooctl get /hosts/$n > $n; mv $n out/; done")
+	assert.FileExists(t, saved)
+
+	run("!cd out && zooctl ls /hosts | xargs rm")
+	assert.NoFileExists(t, saved)
+}
+
 func TestErrorsForBashHabitsShowAWorkingForm(t *testing.T) {
 	t.Parallel()
 	servers, dir := clustertest.Start(t, 1), t.TempDir()
