@@ -2,6 +2,7 @@ package cli
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -25,6 +26,18 @@ func (a *App) promptDir() string {
 		return a.Shell.Dir
 	}
 	return ""
+}
+
+// limitPromptDir returns the environment of the job argv. A nested zooctl passes the shell's current znode on only
+// if argv names zooctl, for the same reason as in promptDir. At the prompt, promptDir has already decided.
+func (a *App) limitPromptDir(env, argv []string) []string {
+	if a.atPrompt() || slices.ContainsFunc(argv, programName().MatchString) {
+		return env
+	}
+
+	return slices.DeleteFunc(slices.Clone(env), func(entry string) bool {
+		return strings.HasPrefix(entry, target.EnvPromptDir+"=")
+	})
 }
 
 // checkNestedWrite applies [argument.CheckNestedWrite] to the paths that a znode command writes. Recipes are

@@ -89,6 +89,8 @@ const (
 // handling. If the shell is reading a script from stdin, the child gets no stdin, so that it cannot consume
 // the rest of the script.
 func Child(a *App, argv, env []string) runner.Command {
+	env = a.limitPromptDir(env, argv)
+
 	run := runner.Command{
 		Argv: argv, Env: subprocess.WithZooctlOnPath(env), Stdout: a.Out, Stderr: a.Err, Grace: time.Duration(a.Line.Running.Grace),
 		SuspendSignals: a.Shell.signals.Suspend, IgnoreSignals: a.Shell.isBackgroundJob, JobControl: !a.Shell.InShell,

@@ -60,6 +60,42 @@ func TestNestedZooctlRejectsRelativeWritesAfterCd(t *testing.T) {
 	}
 }
 
+func TestNestedZooctlChecksOnlyJobsThatNameZooctl(t *testing.T) {
+	t.Parallel()
+	servers, dir := clustertest.Start(t, 1), t.TempDir()
+	conn := clustertest.Dial(t, servers)
+	cmdtest.Create(t, conn, "/cfg", "/app/cfg", "/j")
+	cmdtest.WriteFile(t, filepath.Join(dir, "script"), "zooctl set cfg scripted\n")
+	cmdtest.WriteFile(t, filepath.Join(dir, "zooctl-deploy.sh"), "sh script\n")
+	version := func() int32 { return must.Get(conn.Stat(t.Context(), "/cfg"))(t).Version }
+
+	run := promptIn(t, servers, dir)
+	run("cd /app")
+
+	for _, line := range []string{
+		"!zooctl lock run /l -- zooctl set cfg new",
+		"!zooctl lock run /l -- sh -c 'zooctl set cfg new'",
+		"!zooctl lock run /l -- zooctl lock run /m -- zooctl set cfg new",
+		"!zooctl find /j -- zooctl set cfg new",
+	} {
+		assert.Contains(t, run(line), ": type /app/cfg", "output of %s", line)
+	}
+	assert.Zero(t, version(), "version of /cfg after the rejected writes")
+
+	for _, line := range []string{
+		"!zooctl lock run /l -- sh script",
+		"!zooctl lock run /l -- sh zooctl-deploy.sh",
+		"!zooctl lock run /l -- zooctl lock run /m -- sh script",
+		"!zooctl watch /j --initial --count 1 -- sh script",
+		"!zooctl proxy -- sh script",
+		"ls -d /j | xargs -I@ zooctl find @ -- sh script",
+	} {
+		want := version() + 1
+		output := run(line)
+		assert.Equal(t, want, version(), "version of /cfg after %s, which printed %q", line, output)
+	}
+}
+
 func TestPromptLeavesLocalRemovalAfterExclamationMarkToSh(t *testing.T) {
 	t.Parallel()
 	servers, dir := clustertest.Start(t, 1), t.TempDir()
