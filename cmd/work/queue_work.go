@@ -28,7 +28,8 @@ func newQueueWork(a *cli.App) *cobra.Command {
 		Long: `Run a command for each item of a queue, on as many machines as you like.
 
 CMD receives the item on stdin. A failed item is retried after a pause. After --tries failures, the
-item becomes a dead letter, which you can list with 'queue dead'.
+item becomes a dead letter, which you can list with 'queue dead'. With --tries 1, a worker slows
+down after 30 quick failures in a row if another worker appears healthy.
 
 An attempt does not count as a failure if CMD exits with code 75 (try again later), or if you
 terminate CMD by signalling the worker twice. With -I, an item that cannot be passed as a

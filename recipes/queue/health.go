@@ -227,9 +227,15 @@ func (w *worker) announceStop() (cancel func() bool) {
 	}).Stop
 }
 
+// quickFailureLimit is the number of quick failures in a row after which a worker with one try per item may be
+// broken. Shorter series are common in healthy batches, for example if the command is a search.
+const quickFailureLimit = 30
+
+func (w *worker) failsQuickly() bool { return w.quickFailures.Load() >= quickFailureLimit }
+
 // mustBackOff reports whether the worker must pause before each item.
 func (w *worker) mustBackOff(ctx context.Context) bool {
-	standing, failsQuickly := w.health.Standing(), w.failsQuickly.Load()
+	standing, failsQuickly := w.health.Standing(), w.failsQuickly()
 	var all fleet
 	if standing == job.Suspect && w.Tries == 1 && failsQuickly { // otherwise the fleet does not matter
 		all, _ = w.readFleet(ctx, standing) // an unreadable peer is not trusted
@@ -240,10 +246,21 @@ func (w *worker) mustBackOff(ctx context.Context) bool {
 // backOff makes a broken worker wait before its next item, with exponential backoff. In drain mode the wait
 // ends early when the queue is empty.
 func (w *worker) backOff(ctx context.Context) {
+	if !w.failsQuickly() {
+		w.reportedSlowdown = false
+	}
 	if !w.mustBackOff(ctx) {
 		w.backoffCount = 0
 		return
 	}
+
+	// monitorHealth reports only a worker that is known to be failing. backoffCount cannot limit this notice to one,
+	// because it starts again whenever the peers become suspect too.
+	if w.health.Standing() == job.Suspect && !w.reportedSlowdown {
+		w.reportedSlowdown = true
+		w.notify("%d items in a row have failed within a second each, so this worker may be broken; it backs off until its command succeeds", quickFailureLimit)
+	}
+
 	w.backoffCount++
 	ctx, cancel := context.WithTimeout(ctx, job.FailingWorkerBackoff.DelayAfter(w.backoffCount))
 	defer cancel()

@@ -165,8 +165,10 @@ type worker struct {
 
 	health       *job.Health
 	failures     failureLog
-	backoffCount int         // number of backoffs in a row
-	failsQuickly atomic.Bool // the last command failed within job.QuickFailure
+	backoffCount int // number of backoffs in a row
+
+	quickFailures    atomic.Int64 // number of commands in a row that failed within job.QuickFailure
+	reportedSlowdown bool         // the user has been told that those failures slow the worker down
 
 	wg sync.WaitGroup
 }
@@ -318,8 +320,14 @@ func (w *worker) processItem(ctx, claimCtx context.Context, held *lease.Lease, i
 		Env:        []string{EnvPath + "=" + w.q.path, EnvNode + "=" + i.Path()},
 	}.Run(ctx)
 	release()
-	w.failsQuickly.Store(r.Verdict == job.Failed && time.Since(began) < job.QuickFailure)
+
+	if r.Verdict == job.Failed && time.Since(began) < job.QuickFailure {
+		w.quickFailures.Add(1)
+	} else {
+		w.quickFailures.Store(0)
+	}
 	w.health.Record(i.Name, r.Verdict)
+
 	switch r.Verdict {
 	case job.Done:
 		return w.finishItem(i, "done", i.Done)

@@ -83,8 +83,9 @@ func (s Standing) CountsStoppingPeers() bool { return s != Trusted }
 const QuickFailure = time.Second
 
 // MustBackOff reports whether a queue worker must pause before each item. With a limit of one attempt, no failure
-// can succeed elsewhere, so no worker is ever known to be failing. Quick failures beside a trusted peer are then
-// the only sign. If every worker is suspect, the items are probably bad, and the batch runs at full speed.
+// can succeed elsewhere, so no worker is ever known to be failing. The only sign is then a long series of quick
+// failures, which failsQuickly reports, beside a trusted peer. If every worker is suspect, the items are probably
+// bad, and the batch runs at full speed.
 func (s Standing) MustBackOff(limit int, failsQuickly bool, f Fleet) bool {
 	return s == Failing || (s == Suspect && limit == 1 && failsQuickly && f[Trusted] > 0)
 }

@@ -159,6 +159,12 @@ var scorecard = []struct {
 		b.push(0, 20)
 		b.atMost("seconds", b.finish(20), 23)
 	}},
+	{name: "quick bad items beside a busy worker", only: "queue", tries: 1, run: func(b *batch) {
+		b.startBusy(60, healthy(0))
+		b.start(1, fails(0, func(i int) bool { return i%30 != 29 })) // each series is one failure short of a pause
+		b.push(0, 60)
+		b.atMost("seconds", b.finish(60), 5)
+	}},
 	{name: "outage of eight seconds", run: func(b *batch) {
 		end := time.Now().Add(8300 * time.Millisecond) // the workers need 300 ms to start
 		b.startSeveral(3, 2, func(int) (float64, int) {
