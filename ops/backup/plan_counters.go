@@ -82,7 +82,10 @@ func (i *importer) collectCounters(known pathIndex, n sourceNode, t task) {
 	if t.action == Create {
 		i.tasks[at].sequence++
 	}
-	if !sequence.HasSuffix(n.Path) || n.Ephemeral || !i.tasks[at].accessible {
+
+	// A placeholder's name ends in digits, but does not come from the counter.
+	isSequential := sequence.HasSuffix(n.Path) && !recipelayout.IsPlaceholder(n.Path)
+	if !isSequential || n.Ephemeral || !i.tasks[at].accessible {
 		return
 	}
 	if i.counterLags[at] == nil {

@@ -6,13 +6,27 @@ import (
 	"strings"
 )
 
-// IsCounterUnused reports whether znode is a part of a queue or pool whose sequence counter nothing depends on.
-// Such a counter grows with every item, but may start again at 0. Applications use the same znode names, so the
-// recipe is recognized by the siblings for which exists returns true.
+// IsCounterUnused reports whether znode is a lock, or a part of a queue or pool, whose sequence counter nothing
+// depends on. Such a counter grows with every run or item, but may start again at 0. Applications use the same
+// znode names, so the recipe is recognized by the siblings for which exists returns true.
+func IsCounterUnused(znode string, exists func(path string) bool) bool {
+	return hasRunRecord(znode, exists) || isWorkBookkeeping(znode, exists)
+}
+
+// hasRunRecord reports whether znode has a record of the jobs that ran under it as a lock. Without one, an idle lock
+// cannot be told from an ID generator.
+func hasRunRecord(znode string, exists func(path string) bool) bool {
+	if znode == "/" { // the root has no siblings
+		return false
+	}
+	return exists(znode+DoneSuffix) || exists(znode+TriedSuffix) || exists(znode+HistorySuffix)
+}
+
+// isWorkBookkeeping reports whether znode is a part of a queue or pool, other than the parent of a queue's items.
 //
 // The counter of a queue's items matters even if the queue is empty. Commands receive an item's path as a unique
 // ID, and the records in [QueueLines] refer to items by number.
-func IsCounterUnused(znode string, exists func(path string) bool) bool {
+func isWorkBookkeeping(znode string, exists func(path string) bool) bool {
 	isRoot := func(root string, kind Kind) bool {
 		children := slices.DeleteFunc(ParentZnodes(kind), func(name string) bool { return !exists(path.Join(root, name)) })
 		return slices.Contains(Recognize(children), kind)
@@ -21,7 +35,7 @@ func IsCounterUnused(znode string, exists func(path string) bool) bool {
 	if path.Base(parent) == PoolAssigned { // the tasks of one worker
 		return isRoot(path.Dir(parent), Pool)
 	}
-	if path.Base(parent) == QueueIDs && IsCounterUnused(parent, exists) { // the IDs of one day
+	if path.Base(parent) == QueueIDs && isWorkBookkeeping(parent, exists) { // the IDs of one day
 		return true
 	}
 	if slices.Contains(ParentZnodes(Pool), name) && isRoot(parent, Pool) {
