@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,8 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/localcluster"
 )
@@ -35,6 +38,13 @@ fail until you specify or select another ensemble.`,
 					if c == a.Shell.Demo {
 						return cli.UsageErrorf(cmd, "%s", endDemo.With())
 					}
+
+					if len(args) == 0 {
+						err := checkRequestedCluster(ctx, a, cmd, c, name)
+						if err != nil {
+							return err
+						}
+					}
 					return takeClusterDown(ctx, a, c, name, keepData)
 				})
 			}
@@ -60,6 +70,51 @@ fail until you specify or select another ensemble.`,
 	cmd.Flags().BoolVar(&all, "all", false, "stop and remove all your local clusters")
 	cmd.Flags().BoolVar(&keepData, "keep-data", false, "keep the data for the next 'cluster up'")
 	return cmd
+}
+
+// checkRequestedCluster fails if only a failed 'cluster env' selects the stopped cluster c, and the script has also
+// used another cluster. Such a script has probably fallen back to the other one, and wants to keep the data of c.
+func checkRequestedCluster(ctx context.Context, a *cli.App, cmd *cobra.Command, c *localcluster.Cluster, name string) error {
+	// ZOOCTL_SERVERS selects a cluster by name only after a failed 'cluster env'.
+	resolver := target.Resolver{Getenv: a.Shell.Getenv, Named: a.Line.Ensemble}
+	selected, _ := resolver.Choose() // only the stored choice can fail
+	if selected.Cluster != name || selected.Variable != "ZOOCTL_SERVERS" {
+		return nil
+	}
+
+	rival := describeRivalCluster(a, c, name)
+	if rival == "" {
+		return nil
+	}
+
+	status, err := c.Status(ctx)
+	isStopped := err == nil && !status.Up // Down reports a missing cluster, and can stop one that does not respond
+	if !isStopped {
+		return nil
+	}
+
+	return &cli.Failure{
+		Op:   cli.CommandName(cmd),
+		Err:  errtext.New(localcluster.ErrNoCluster, "a failed cluster env command has selected the stopped cluster %s, but %s, so the target is ambiguous", name, rival),
+		Hint: nameCluster.With(),
+	}
+}
+
+// describeRivalCluster says why the user may mean another cluster than c, or returns "".
+func describeRivalCluster(a *cli.App, c *localcluster.Cluster, name string) string {
+	named := a.Shell.Getenv("ZOOCTL_CLUSTER")
+	if named != "" && named != name && clusterExists(named) {
+		return "ZOOCTL_CLUSTER names cluster " + named
+	}
+
+	// An unreadable choice names no cluster.
+	current, _ := a.Dirs().Current()
+	former, _ := a.Dirs().Former()
+	last := cmp.Or(unselectedSinceLastChoice(a, c), current.Cluster, former, name)
+	if last != name {
+		return "cluster " + last + " was used last"
+	}
+	return ""
 }
 
 func takeClusterDown(ctx context.Context, a *cli.App, c *localcluster.Cluster, name string, keepData bool) error {

@@ -28,6 +28,12 @@ func newerUnselectedCluster(a *cli.App, c *localcluster.Cluster, name string) st
 	if current, err := a.Dirs().Current(); err == nil && !current.IsZero() && current.Cluster != name { // c was selected in zooctl's shell
 		return ""
 	}
+	return unselectedSinceLastChoice(a, c)
+}
+
+// unselectedSinceLastChoice returns the name of a cluster that got an unselectedMarker after the default last
+// changed, or "". c is any local cluster.
+func unselectedSinceLastChoice(a *cli.App, c *localcluster.Cluster) string {
 	chosenAt := a.Dirs().ChosenAt()
 	all := filepath.Dir(c.Folder())
 	clusters, _ := os.ReadDir(all) // if this directory is missing, c is gone too

@@ -203,6 +203,13 @@
   package: ./cmd
   test: TestDryRunChangesNeitherZnodesNorLocalState
 
+- promise: After a failed cluster env, cluster down does not delete the stopped cluster instead of the one in use.
+  file: cmd/cluster/cluster_down.go
+  old: if last != name {
+  new: if last == "" {
+  package: ./cmd/cluster
+  test: TestScript/cli/cluster_down_after_failed_env
+
 - promise: stdout carries only the result.
   file: cmd/znode/apply.go
   old: 'Out: a.Err, Err'
