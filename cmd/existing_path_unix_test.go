@@ -151,13 +151,18 @@ func TestCommandsKeepExistingZnodeDataOrLetUndoRestoreIt(t *testing.T) {
 func TestUndoRestoresUserZnodeDeletedByBarrierCommand(t *testing.T) {
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))
-	o.create("/one/job/ready", "since Monday")
-	d := &dialog{}
-	require.Zero(t, o.runAny("barrier run /job -n 1 -- true", d), "exit code of barrier run:\n%s", &d.output)
-	o.mustRun("undo")
-	data, _, err := o.other.Get(t.Context(), "/one/job/ready")
-	require.NoError(t, err)
-	assert.Equal(t, "since Monday", string(data), "value of /job/ready after undo")
+	o.create("/one/kept/zooctl_keep__2147483647", "")
+
+	for _, path := range []string{"/job", "/kept"} {
+		o.create("/one"+path+"/ready", "since Monday")
+		d := &dialog{}
+		require.Zero(t, o.runAny("barrier run "+path+" -n 1 -- true", d), "exit code of barrier run %s:\n%s", path, &d.output)
+
+		o.mustRun("undo")
+		data, _, err := o.other.Get(t.Context(), "/one"+path+"/ready")
+		require.NoError(t, err)
+		assert.Equal(t, "since Monday", string(data), "value of %s/ready after undo", path)
+	}
 }
 
 func TestCreateWithParentsIsAllOrNothing(t *testing.T) {

@@ -120,7 +120,7 @@ func explainFinalWait(a *cli.App, run runner.Command, path string) (job runner.C
 // for a leftover of a crashed round and delete it.
 func backUpReadyZnode(ctx context.Context, a *cli.App, conn *ops.Conn, path string) error {
 	names, _, _ := conn.Children(ctx, path) // entering the barrier hits the same error and handles it
-	if !slices.Equal(names, []string{recipelayout.BarrierReady}) {
+	if !slices.Equal(recipelayout.WithoutPlaceholders(names), []string{recipelayout.BarrierReady}) {
 		return nil
 	}
 	return a.SaveForeignValue(ctx, conn, ops.Join(path, recipelayout.BarrierReady), nil, recipelayout.IsReadyValue)

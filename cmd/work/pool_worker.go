@@ -98,8 +98,8 @@ func runPoolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.Worker
 		return nil
 	}
 	return interruptedBatchResult(ctx, a, sessions, func(ctx context.Context, conn *ops.Conn) bool {
-		tasks, err := conn.Stat(ctx, ops.Join(path, recipelayout.PoolTasks))
-		return err == nil && tasks.NumChildren == 0
+		tasks, err := conn.ReadAll(ctx, []string{ops.Join(path, recipelayout.PoolTasks)}, ops.Want{Stat: true, HideKeepers: true})
+		return err == nil && tasks[0].Err == nil && tasks[0].Stat.NumChildren == 0
 	})
 }
 

@@ -144,9 +144,10 @@ func (m *Member) create(ctx context.Context) error {
 	}
 }
 
-// memberNames returns the barrier's children without the ready znode, sorted by name.
+// memberNames returns the barrier's children without the ready znode and a placeholder, sorted by name.
 func memberNames(names []string) []string {
 	all := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == recipelayout.BarrierReady })
+	all = recipelayout.WithoutPlaceholders(all)
 	slices.Sort(all)
 	return all
 }

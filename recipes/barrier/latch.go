@@ -53,9 +53,16 @@ func Hit(ctx context.Context, c *ops.Conn, path, id string) (Latch, error) {
 		if err != nil && !errors.Is(err, ops.ErrNodeExists) {
 			return false, nil, err
 		}
-		if _, err = l.countHits(ctx, c); err != nil || l.Open || l.Hits < l.N {
-			return err == nil, nil, err
+
+		stat, err := l.countHits(ctx, c)
+		if err != nil {
+			return false, nil, err
 		}
+		if l.Open || l.Hits < l.N {
+			l.discountPlaceholder(ctx, c, stat)
+			return true, nil, nil
+		}
+
 		_, err = latch.Create(ctx, ops.Join(path, recipelayout.LatchOpen), nil, ops.CreateOptions{})
 		l.Open = err == nil || errors.Is(err, ops.ErrNodeExists)
 		return l.Open, nil, err
@@ -152,4 +159,18 @@ func (l *Latch) countHits(ctx context.Context, c *ops.Conn) (ops.Stat, error) {
 		l.Open = l.Open || name == recipelayout.LatchOpen
 	}
 	return stat, nil
+}
+
+// discountPlaceholder corrects l.Hits after a hit, if countHits took it from the child count in stat. The number is
+// only reported, so an error must not fail the hit.
+func (l *Latch) discountPlaceholder(ctx context.Context, c *ops.Conn, stat ops.Stat) {
+	wasListed := int(stat.NumChildren) >= l.N
+	if wasListed || l.Hits <= 1 { // a single child is the caller's own hit
+		return
+	}
+
+	_, exists, _ := c.Exists(ctx, ops.Join(l.Path, recipelayout.Placeholder))
+	if exists {
+		l.Hits--
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
@@ -24,6 +25,8 @@ func List(ctx context.Context, c *ops.Conn, path string, long bool) ([]Entry, er
 	if err != nil {
 		return nil, err
 	}
+
+	names = recipelayout.WithoutPlaceholders(names)
 	slices.Sort(names)
 	all := make([]Entry, len(names))
 	for i, name := range names {
@@ -65,7 +68,7 @@ func Gather(ctx context.Context, c *ops.Conn, path string, n int, try bool) (cou
 			}
 			return false, created, err
 		}
-		count = len(names)
+		count = len(recipelayout.WithoutPlaceholders(names))
 		return err == nil && count >= n, change, err
 	})
 	return count, err

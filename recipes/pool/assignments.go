@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/internal/lockout"
@@ -149,6 +150,7 @@ func (w *worker) watchAssignments(ctx context.Context, stop context.CancelCauseF
 	reported := ""
 	for ctx.Err() == nil {
 		names, dir, events, err := w.conn.ChildrenW(lockout.WatchContext(ctx), w.subpath(assignedDir, w.name))
+		names = recipelayout.WithoutPlaceholders(names)
 		if errors.Is(err, ops.ErrNoNode) {
 			stop(errWorkerRemoved)
 			return

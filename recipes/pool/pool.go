@@ -216,13 +216,31 @@ func failedPath(err error) string {
 	return ""
 }
 
-// children returns the sorted children of the znode at p.subpath(names...). A missing znode is treated as
-// having no children.
+// children returns the sorted children of the znode at p.subpath(names...), without a placeholder. A missing
+// znode is treated as having no children.
 func (p pool) children(ctx context.Context, names ...string) ([]string, error) {
 	list, _, err := p.conn.Children(ctx, p.subpath(names...))
 	if errors.Is(err, ops.ErrNoNode) {
 		err = nil
 	}
+
+	list = recipelayout.WithoutPlaceholders(list)
 	slices.Sort(list)
 	return list, err
+}
+
+// statDir returns the Stat of one of the pool's children, with a child count that excludes a placeholder. The Stat
+// of a missing znode is zero.
+func (p pool) statDir(ctx context.Context, dir string) (ops.Stat, error) {
+	path := p.subpath(dir)
+	found, err := p.conn.ReadAll(ctx, []string{path}, ops.Want{Stat: true, HideKeepers: true})
+	if err != nil {
+		return ops.Stat{}, err
+	}
+
+	z := found[0]
+	if z.Err != nil && !errors.Is(z.Err, ops.ErrNoNode) {
+		return ops.Stat{}, &ops.Error{Op: "exists", Path: path, Err: z.Err}
+	}
+	return z.Stat, nil
 }

@@ -49,7 +49,7 @@ func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 	}
 	var s Status
 	for dir, n := range map[string]*int{waitingDir: &s.Waiting, doneDir: &s.Done, deadDir: &s.Dead} {
-		stat, _, err := c.Exists(ctx, p.subpath(dir))
+		stat, err := p.statDir(ctx, dir)
 		if err != nil {
 			return Status{}, err
 		}

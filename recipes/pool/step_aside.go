@@ -52,7 +52,7 @@ func (w *worker) awaitProcesses(ctx context.Context) (rejoin bool, err error) {
 		if !w.UntilEmpty {
 			return false
 		}
-		tasks, _, err := w.conn.Exists(ctx, w.subpath(tasksDir))
+		tasks, err := w.statDir(ctx, tasksDir)
 		return err == nil && tasks.NumChildren == 0
 	})
 	if ctx.Err() != nil {

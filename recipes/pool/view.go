@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -201,7 +202,7 @@ func (v *view) watchChildren(ctx context.Context, s *cacheState, names ...string
 		s.stale.Store(true)
 		return nil, err
 	}
-	return list, v.markStaleOnEvent(s, events, err)
+	return recipelayout.WithoutPlaceholders(list), v.markStaleOnEvent(s, events, err)
 }
 
 // findMissedEvents invalidates the whole view if a watched child list has changed since it was read, or

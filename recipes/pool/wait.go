@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -129,6 +130,7 @@ func (w *Waiter) awaitFinished(ctx context.Context, p pool) (halted bool, err er
 		await.Sleep(ctx, pause)
 		began := time.Now()
 		names, stat, change, err := p.conn.ChildrenW(ctx, p.subpath(tasksDir))
+		names = recipelayout.WithoutPlaceholders(names)
 		if err == nil {
 			err = w.rollback.Check(ctx, p.conn.Conn)
 		}

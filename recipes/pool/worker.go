@@ -378,6 +378,7 @@ func (w *worker) awaitEmpty(ctx context.Context) error {
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		for {
 			remaining, stat, err := w.conn.Children(ctx, w.subpath(tasksDir))
+			remaining = recipelayout.WithoutPlaceholders(remaining)
 			if err == nil || errors.Is(err, ops.ErrNoNode) {
 				err = rollback.DetectorOf(ctx).Check(ctx, w.conn)
 			}

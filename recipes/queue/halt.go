@@ -20,8 +20,8 @@ func (w *worker) checkHalt(ctx context.Context) error {
 		return nil
 	}
 	return w.q.retryRead(ctx, func() error {
-		stat, _, err := w.q.conn.Exists(ctx, w.q.metaPath(recipelayout.QueueDead))
-		if stat.NumChildren > 0 {
+		letters, err := w.q.countChildren(ctx, w.q.metaPath(recipelayout.QueueDead))
+		if letters > 0 {
 			return errHalted
 		}
 		return err
@@ -36,7 +36,7 @@ func (w *worker) awaitHalt(ctx context.Context) error {
 		if errors.Is(err, ops.ErrNoNode) {
 			return false, nil, w.q.createParent(ctx, dir)
 		}
-		if len(names) > 0 {
+		if len(recipelayout.WithoutPlaceholders(names)) > 0 {
 			err = errHalted
 		}
 		return false, change, err

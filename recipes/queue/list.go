@@ -94,9 +94,8 @@ type Counts struct {
 func (q *Queue) Count(ctx context.Context) (Counts, error) {
 	dirs := []string{q.entriesDir, q.claimsDir, q.metaPath(recipelayout.QueueDelayed), q.metaPath(recipelayout.QueueDead)}
 	n := make([]int, len(dirs))
-	err := forEachConcurrently(dirs, func(i int, dir *string) error {
-		stat, _, err := q.conn.Exists(ctx, *dir)
-		n[i] = int(stat.NumChildren)
+	err := forEachConcurrently(dirs, func(i int, dir *string) (err error) {
+		n[i], err = q.countChildren(ctx, *dir)
 		return err
 	})
 	if err == nil {

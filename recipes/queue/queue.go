@@ -188,7 +188,7 @@ func (q *Queue) createParent(ctx context.Context, dir string) error {
 	return err
 }
 
-// children returns the names of dir's children, or nil if dir does not exist.
+// children returns the names of dir's children without a placeholder, or nil if dir does not exist.
 func (q *Queue) children(ctx context.Context, dir string) ([]string, error) {
 	names, _, err := q.childrenAndStat(ctx, dir)
 	return names, err
@@ -203,7 +203,21 @@ func (q *Queue) childrenAndStat(ctx context.Context, dir string) (names []string
 	if errors.Is(err, ops.ErrNoNode) {
 		err = nil
 	}
-	return names, stat, err
+	return recipelayout.WithoutPlaceholders(names), stat, err
+}
+
+// countChildren returns the number of names that children would return, without listing them.
+func (q *Queue) countChildren(ctx context.Context, dir string) (int, error) {
+	found, err := q.conn.ReadAll(ctx, []string{dir}, ops.Want{Stat: true, HideKeepers: true})
+	if err != nil {
+		return 0, err
+	}
+
+	z := found[0]
+	if z.Err != nil && !errors.Is(z.Err, ops.ErrNoNode) {
+		return 0, &ops.Error{Op: "exists", Path: dir, Err: z.Err}
+	}
+	return int(z.Stat.NumChildren), nil
 }
 
 // awaitCreation blocks until the queue exists. It does not create the queue, because the path may be a typo.

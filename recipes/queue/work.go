@@ -116,8 +116,8 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 // hasNoEntries reports whether the queue is empty. It also returns true if the session has ended, so that the
 // caller stops polling.
 func (q *Queue) hasNoEntries(ctx context.Context) bool {
-	entries, _, err := q.conn.Exists(ctx, q.entriesDir)
-	return (err == nil && entries.NumChildren == 0) || q.conn.Err() != nil
+	entries, err := q.countChildren(ctx, q.entriesDir)
+	return (err == nil && entries == 0) || q.conn.Err() != nil
 }
 
 // runWorker registers a worker, processes items, and unregisters the worker.

@@ -153,6 +153,7 @@ func (m *member) register(ctx context.Context, node string) error {
 	warned := false
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		names, _, err := m.conn.Children(ctx, membersPath(m.path))
+		names = recipelayout.WithoutPlaceholders(names)
 		if err == nil { // check the key set before joining: older zooctl releases would assign keys even to a member with a different set
 			_, err = m.membersWithSameKeys(ctx, slices.DeleteFunc(names, func(name string) bool { return name == m.name }), nil)
 		}
@@ -194,6 +195,8 @@ func (m *member) watchMembers(work context.Context) error {
 		if !slices.Contains(names, m.name) {
 			return false, nil, errtext.New(ops.ErrSessionExpired, "the znode of this member was deleted")
 		}
+
+		names = recipelayout.WithoutPlaceholders(names)
 		r.update(names, parent)
 		if r.czxids, err = m.membersWithSameKeys(ctx, names, r.czxids); err != nil {
 			return false, nil, err

@@ -158,8 +158,11 @@ func (m *member) standAside(ctx context.Context) error {
 	stalled := &session.StalledError[*ops.Conn]{
 		Err: errtext.New(ops.ErrSessionExpired, "%s", fault.failure),
 		MayRejoin: func(ctx context.Context, c *ops.Conn) bool {
-			members, _, err := c.Exists(ctx, membersPath(m.path))
-			return err == nil && (members.NumChildren == 0 || isRepaired())
+			found, err := c.ReadAll(ctx, []string{membersPath(m.path)}, ops.Want{Stat: true, HideKeepers: true})
+			if err != nil || errors.Is(found[0].Err, ops.ErrNoAuth) {
+				return false
+			}
+			return found[0].Stat.NumChildren == 0 || isRepaired()
 		},
 	}
 	// After the process limit, a session runs only one job at a time for a while, so rejoin with a new one.

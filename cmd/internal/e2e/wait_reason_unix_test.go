@@ -34,6 +34,7 @@ func TestWaitsExplainThemselvesOnlyOnATerminal(t *testing.T) {
 	for _, line := range []string{"pool submit /busy x", "queue push /later x --delay 1h", "queue push /once x", "barrier set /gate", "create -p /group/a", "pool submit /pool x --id a --tags cuda", "pool submit /pool x --id second-task-with-a-long-name --after a"} {
 		run(line)
 	}
+	run("create /group/zooctl_keep__2147483647") // a placeholder is not a member
 	var piped strings.Builder
 	script := cmdtest.Command(t.TempDir(), "-z", servers, "latch", "wait", "/latch", "-w", "5m")
 	script.Stderr = &piped
@@ -77,6 +78,7 @@ func TestWaitsExplainThemselvesOnlyOnATerminal(t *testing.T) {
 
 	latch.Expect("latch that does not exist yet: /latch")
 	run("latch create /latch 2")
+	run("create /latch/zooctl_keep__2147483647") // a placeholder is not a hit
 	run("latch hit /latch")
 	latch.Expect("1 of 2 hits")
 	run("latch hit /latch")

@@ -38,10 +38,16 @@ func Recognize(children []string) []Kind {
 		}
 	}
 	has := func(name string) bool { return slices.Contains(children, name) }
+
+	count := len(children)
+	if has(Placeholder) {
+		count--
+	}
+
 	for _, name := range children {
 		switch name {
 		case Permits:
-			add(Semaphore, len(children) == 1 || (len(children) == 2 && has(PermitWaiters)))
+			add(Semaphore, count == 1 || (count == 2 && has(PermitWaiters)))
 		case QueueEntries:
 			add(Queue, has(QueueTaken) || has(QueuePushing) || has(QueueIdle) || has(QueueWorkers))
 		case QueueIdle:

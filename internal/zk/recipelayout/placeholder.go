@@ -14,10 +14,15 @@ import (
 // zooctl treats a placeholder as part of its parent rather than as user data. Unless the user names it
 // explicitly, it is not listed, counted, matched or compared, and it is deleted only with its parent. It is
 // included in copies, and in the Stat that the servers return.
+//
+// A user can add a placeholder below any recipe. A recipe that accepts children of any name must therefore pass its
+// listings through [WithoutPlaceholders], and read its child counts with the HideKeepers option of package ops.
 const Placeholder = "zooctl_keep__2147483647"
 
-// IsPlaceholder reports whether the last component of path is [Placeholder].
-func IsPlaceholder(path string) bool { return strings.HasSuffix(path, "/"+Placeholder) }
+// IsPlaceholder reports whether the last component of path, which may be a bare name, is [Placeholder].
+func IsPlaceholder(path string) bool {
+	return path == Placeholder || strings.HasSuffix(path, "/"+Placeholder)
+}
 
 // MentionsPlaceholder reports whether any of the paths, globs or regular expressions spells out part of
 // [Placeholder], as opposed to matching it only through wildcards.
@@ -29,8 +34,8 @@ func MentionsPlaceholder(selectors ...string) bool {
 	})
 }
 
-// WithoutPlaceholders removes placeholders from matches, except where one of the patterns asks for them
-// explicitly.
+// WithoutPlaceholders removes placeholders from a list of paths or names, in place, except where one of the
+// patterns asks for them explicitly.
 func WithoutPlaceholders(matches []string, patterns ...string) []string {
 	return slices.DeleteFunc(matches, func(path string) bool {
 		return IsPlaceholder(path) && !slices.ContainsFunc(patterns, func(text string) bool {

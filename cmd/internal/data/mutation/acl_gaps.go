@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-const keepACL hints.Hint = "if a lock has created {path}, it is a container znode, and the servers delete it and its ACL when it has no children: run `zooctl create {keeper} --default-acl parent` to prevent that"
+const keepACL hints.Hint = "if a lock has created {path}, it is a container znode, and the servers delete it and its ACL when it has no children: run `zooctl create {keeper} --default-acl parent` to prevent that; do this only for a lock, because other libraries count that child as a member of a barrier, group, semaphore or queue"
 
 // warnIfRecipeUnprotected warns when a newly restricted ACL on one of roots does not fully protect a recipe. The znode may
 // be a container that is deleted together with its ACL, or the recipe's children or sibling znodes may still

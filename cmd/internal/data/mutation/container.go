@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-const keepContainer hints.Hint = "if a lock has created {path}, it is a container znode, and the servers delete it and its value when it has no children: run `zooctl create {keeper}` to prevent that"
+const keepContainer hints.Hint = "if a lock has created {path}, it is a container znode, and the servers delete it and its value when it has no children: run `zooctl create {keeper}` to prevent that; do this only for a lock, because other libraries count that child as a member of a barrier, group, semaphore or queue"
 
 // preserveContainerValue protects a value that was just written to path. stat is the result of that write.
 //

@@ -27,7 +27,7 @@ type finder struct {
 // walk finds the candidates in the subtree at root.
 func (f *finder) walk(ctx context.Context, root string) error {
 	groups := newGroupFinder(f.conn)
-	for v, err := range f.conn.ScanSome(ctx, root, ops.ScanOptions{}, f.childrenToVisit) {
+	for v, err := range f.conn.ScanSome(ctx, root, ops.ScanOptions{HideKeepers: true}, f.childrenToVisit) {
 		if err != nil {
 			return err
 		}
@@ -111,7 +111,7 @@ func (f *finder) checkSiblings(ctx context.Context, root string) error {
 	if err != nil {
 		return err
 	}
-	all, err := f.conn.ReadAll(ctx, paths, ops.Want{Children: true})
+	all, err := f.conn.ReadAll(ctx, paths, wantNames)
 	for i, sibling := range all {
 		if errors.Is(sibling.Err, ops.ErrNoNode) {
 			continue

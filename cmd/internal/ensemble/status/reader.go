@@ -74,11 +74,12 @@ func (r *reader) readZnode(path string, want ops.Want) (z znode, ok bool) {
 	return all[0], ok
 }
 
-// The parts of a znode to read.
+// The parts of a znode to read. Lists and counts of children exclude a lock's placeholder.
 var (
 	wantStat  = ops.Want{Stat: true}
 	wantValue = ops.Want{Data: true}
-	wantNames = ops.Want{Children: true}
+	wantNames = ops.Want{Children: true, HideKeepers: true}
+	wantCount = ops.Want{Stat: true, HideKeepers: true}
 )
 
 // listChildren returns the names of a znode's children, unsorted.
@@ -89,7 +90,7 @@ func (r *reader) listChildren(path string) (names []string, ok bool) {
 
 // countChildren returns the number of children without listing them.
 func (r *reader) countChildren(path string) Metric[int] {
-	z, ok := r.readZnode(path, wantStat)
+	z, ok := r.readZnode(path, wantCount)
 	return knownIf(int(z.Stat.NumChildren), ok)
 }
 

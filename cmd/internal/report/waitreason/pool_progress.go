@@ -58,11 +58,11 @@ func countTasks(ctx context.Context, conn *ops.Conn, path string, ids []string) 
 		return countNamedTasks(ctx, conn, path, ids)
 	}
 	for _, dir := range []string{recipelayout.PoolDone, recipelayout.PoolDead, recipelayout.PoolTasks} {
-		stat, err := conn.Stat(ctx, ops.Join(path, dir))
+		n, err := countChildren(ctx, conn, ops.Join(path, dir))
 		if err != nil {
 			return 0, 0, err
 		}
-		finished, total = total, total+int(stat.NumChildren) // the last znode holds the unfinished tasks
+		finished, total = total, total+n // the last znode holds the unfinished tasks
 	}
 	return finished, total, nil
 }

@@ -34,6 +34,15 @@ func ofZnode(conn *ops.Conn, kind recipelayout.Kind, path string, describe func(
 	}
 }
 
+// countChildren returns the number of a znode's children, without a placeholder.
+func countChildren(ctx context.Context, conn *ops.Conn, path string) (int, error) {
+	found, err := conn.ReadAll(ctx, []string{path}, ops.Want{Stat: true, HideKeepers: true})
+	if err != nil {
+		return 0, err
+	}
+	return int(found[0].Stat.NumChildren), found[0].Err
+}
+
 // Arrivals returns a Reason that lists the processes at a barrier of n members.
 func Arrivals(conn *ops.Conn, path string, n int) Reason {
 	return ofZnode(conn, recipelayout.Barrier, path, func(ctx context.Context, _ ops.Stat) (string, error) {
@@ -66,19 +75,22 @@ func Closed(conn *ops.Conn, path string) Reason {
 // Hits returns a Reason that counts the hits of a closed latch.
 func Hits(conn *ops.Conn, path string) Reason {
 	return ofZnode(conn, recipelayout.Latch, path, func(ctx context.Context, _ ops.Stat) (string, error) {
-		data, stat, err := conn.Get(ctx, path)
+		data, _, err := conn.Get(ctx, path)
 		needed, ok := recipelayout.ParseCount(data)
 		if !ok {
 			return "waiting at a znode that is not a latch: " + path, err
 		}
-		return fmt.Sprintf("waiting: %d of %d hits have arrived at %s", stat.NumChildren, needed, path), nil
+
+		hits, err := countChildren(ctx, conn, path)
+		return fmt.Sprintf("waiting: %d of %d hits have arrived at %s", hits, needed, path), err
 	})
 }
 
 // Members returns a Reason that counts the members of a group that needs n.
 func Members(conn *ops.Conn, path string, n int) Reason {
-	return ofZnode(conn, recipelayout.Group, path, func(_ context.Context, stat ops.Stat) (string, error) {
-		return fmt.Sprintf("waiting: %d of %d members have joined %s", stat.NumChildren, n, path), nil
+	return ofZnode(conn, recipelayout.Group, path, func(ctx context.Context, _ ops.Stat) (string, error) {
+		members, err := countChildren(ctx, conn, path)
+		return fmt.Sprintf("waiting: %d of %d members have joined %s", members, n, path), err
 	})
 }
 

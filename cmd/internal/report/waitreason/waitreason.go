@@ -51,8 +51,8 @@ func Report(reason Reason, notice func(string)) (stop func()) {
 // NoWorker returns a Reason that reports when a pool has no workers.
 func NoWorker(conn *ops.Conn, pool string) Reason {
 	return func(ctx context.Context) (string, error) {
-		stat, err := conn.Stat(ctx, ops.Join(pool, recipelayout.PoolWorkers))
-		if err != nil || stat.NumChildren > 0 {
+		workers, err := countChildren(ctx, conn, ops.Join(pool, recipelayout.PoolWorkers))
+		if err != nil || workers > 0 {
 			return "", err
 		}
 		return "the pool " + pool + " has no worker; " + startWorker.With(pool), nil

@@ -92,9 +92,11 @@ func IdleInQueue(at queue.Place) *IdleWorker {
 // IdleInPool returns an IdleWorker for a pool.
 func IdleInPool(path string) *IdleWorker {
 	return &IdleWorker{reason: func(ctx context.Context, conn *ops.Conn) (string, error) {
-		if stat, err := conn.Stat(ctx, ops.Join(path, recipelayout.PoolTasks)); err != nil || stat.NumChildren == 0 {
+		tasks, err := countChildren(ctx, conn, ops.Join(path, recipelayout.PoolTasks))
+		if err != nil || tasks == 0 {
 			return "waiting for tasks in the empty pool " + path, err
 		}
+
 		backlog, err := ReadBacklog(ctx, conn, path)
 		if err != nil {
 			return "", err
