@@ -57,20 +57,19 @@ type glob struct {
 // matchChildren returns the children of parents whose names match one pattern component.
 func (g *glob) matchChildren(ctx context.Context, parents []string, part pattern.Name) ([]string, error) {
 	var found []string
-	for _, parent := range parents {
-		for v, err := range g.c.Scan(ctx, parent, ScanOptions{Depth: 1}) {
-			if errors.Is(err, ErrNoNode) {
-				break
-			}
-			if err != nil {
-				return nil, err
-			}
-			if v.Err != nil {
-				g.failures = append(g.failures, &Error{"ls", v.Path, v.Err})
-			}
-			if v.Depth == 1 && part.Match(Base(v.Path)) {
-				found = append(found, v.Path)
-			}
+	for v, err := range g.c.ScanAll(ctx, parents, ScanOptions{Depth: 1}) {
+		if errors.Is(err, ErrNoNode) {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+
+		if v.Err != nil {
+			g.failures = append(g.failures, &Error{"ls", v.Path, v.Err})
+		}
+		if v.Depth == 1 && part.Match(Base(v.Path)) {
+			found = append(found, v.Path)
 		}
 	}
 	return found, nil
@@ -80,21 +79,20 @@ func (g *glob) matchChildren(ctx context.Context, parents []string, part pattern
 func (g *glob) descendants(ctx context.Context, roots []string, includeRoots bool) ([]string, error) {
 	var found []string
 	seen := make(map[string]bool) // with several "**", a path can be found twice
-	for _, top := range roots {
-		for v, err := range g.c.Scan(ctx, top, ScanOptions{}) {
-			if errors.Is(err, ErrNoNode) {
-				break
-			}
-			if err != nil {
-				return nil, err
-			}
-			if v.Err != nil && !seen[v.Path] {
-				g.failures = append(g.failures, &Error{"ls", v.Path, v.Err})
-			}
-			if !seen[v.Path] && (v.Depth > 0 || includeRoots) {
-				seen[v.Path] = true
-				found = append(found, v.Path)
-			}
+	for v, err := range g.c.ScanAll(ctx, roots, ScanOptions{}) {
+		if errors.Is(err, ErrNoNode) {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+
+		if v.Err != nil && !seen[v.Path] {
+			g.failures = append(g.failures, &Error{"ls", v.Path, v.Err})
+		}
+		if !seen[v.Path] && (v.Depth > 0 || includeRoots) {
+			seen[v.Path] = true
+			found = append(found, v.Path)
 		}
 	}
 	return found, nil

@@ -190,6 +190,7 @@ func TestListReportsUnreadableZnodesAndContinues(t *testing.T) {
 		{[]string{"/app"}, ops.ListOptions{Recursive: true}, "/app/a /app/a/b /app/secret /app/z", "ls /app/secret: not authorized"},
 		{[]string{"/app"}, ops.ListOptions{Recursive: true, Long: true}, "/app/a /app/a/b /app/secret /app/z", "ls /app/secret: not authorized"},
 		{[]string{"/app/a", "/none", "/app/secret", "/app"}, ops.ListOptions{}, "/app/a/b /app/a /app/secret /app/z", "ls /none: no such znode\nls /app/secret: not authorized"},
+		{[]string{"/app/a", "/app/secret", "/none", "/app/a"}, ops.ListOptions{Long: true}, "/app/a/b /app/a/b", "ls /app/secret: not authorized\nls /none: no such znode"},
 		{[]string{"/none", "/app/a"}, ops.ListOptions{Recursive: true}, "/app/a/b", "ls /none: no such znode"},
 	} {
 		entries, err := c.List(ctx, k.paths, k.opts)

@@ -2,8 +2,9 @@ package ops
 
 import (
 	"context"
-	"errors"
 	"slices"
+
+	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // Entry is one znode of a listing.
@@ -24,12 +25,27 @@ type WalkOptions struct {
 // are deleted during the walk, but root must exist. If some znodes cannot be read, Walk returns the rest of
 // the tree and [Failures].
 func (c *Conn) Walk(ctx context.Context, root string, opts WalkOptions) (*Entry, error) {
-	var failures Failures
+	trees, failures, err := c.walkAll(ctx, []string{root}, opts)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(trees) == 0:
+		return nil, failures[0] // the root is missing
+	}
+	return trees[0], failures.OrNil()
+}
+
+// walkAll returns a tree for each root that exists. The failures are the missing roots and the unreadable znodes.
+func (c *Conn) walkAll(ctx context.Context, roots []string, opts WalkOptions) (trees []*Entry, failures Failures, err error) {
 	var above []*Entry // stack of the last znode and its ancestors
-	for v, err := range c.Scan(ctx, root, ScanOptions{Stat: opts.Stat, Depth: opts.Depth}) {
+	for v, err := range c.ScanAll(ctx, roots, ScanOptions{Stat: opts.Stat, Depth: opts.Depth}) {
 		if err != nil {
-			return nil, err
+			if err := failures.Add(err); err != nil {
+				return nil, nil, err
+			}
+			continue
 		}
+
 		e := &Entry{Path: v.Path, Name: Base(v.Path)}
 		if opts.Stat && v.Err == nil {
 			e.Stat = &v.Stat
@@ -37,13 +53,16 @@ func (c *Conn) Walk(ctx context.Context, root string, opts WalkOptions) (*Entry,
 		if v.Err != nil {
 			failures = append(failures, &Error{"ls", v.Path, v.Err})
 		}
-		if v.Depth > 0 {
+
+		if v.Depth == 0 {
+			trees = append(trees, e)
+		} else {
 			up := above[v.Depth-1]
 			up.Children = append(up.Children, e)
 		}
 		above = append(above[:v.Depth], e)
 	}
-	return above[0], failures.OrNil()
+	return trees, failures, nil
 }
 
 // Flat returns the entries below e, parents before children.
@@ -65,39 +84,46 @@ type ListOptions struct {
 // List returns the children of the znodes at paths, sorted by name. If some znodes cannot be read, the error
 // is of the type [Failures], and the list contains all others.
 func (c *Conn) List(ctx context.Context, paths []string, opts ListOptions) ([]Entry, error) {
+	if !opts.Recursive && !opts.Long {
+		return c.listNames(ctx, paths)
+	}
+
+	walk := WalkOptions{Stat: opts.Long}
+	if !opts.Recursive {
+		walk.Depth = 1
+	}
+	trees, failures, err := c.walkAll(ctx, paths, walk)
+	if err != nil {
+		return nil, err
+	}
+
 	var all []Entry
-	var failures Failures
-	for _, p := range paths {
-		some, err := c.list(ctx, p, opts)
-		all = append(all, some...)
-		if partial, ok := errors.AsType[Failures](err); ok {
-			failures = append(failures, partial...)
-			continue
-		}
-		if err := failures.Add(err); err != nil {
-			return nil, err
-		}
+	for _, tree := range trees {
+		all = tree.appendDescendants(all)
 	}
 	return all, failures.OrNil()
 }
 
-func (c *Conn) list(ctx context.Context, path string, opts ListOptions) ([]Entry, error) {
-	if !opts.Recursive && !opts.Long {
-		names, _, err := c.Children(ctx, path)
-		slices.Sort(names)
-		all := make([]Entry, len(names))
-		for i, n := range names {
-			all[i] = Entry{Path: Join(path, n), Name: n}
-		}
-		return all, err
-	}
-	o := WalkOptions{Stat: opts.Long}
-	if !opts.Recursive {
-		o.Depth = 1
-	}
-	top, err := c.Walk(ctx, path, o)
-	if top == nil {
+// listNames implements [Conn.List] without options.
+func (c *Conn) listNames(ctx context.Context, paths []string) ([]Entry, error) {
+	parents, err := newVisits("ls", paths)
+	if err != nil {
 		return nil, err
 	}
-	return top.Flat(), err
+	if err := (bulkReader{c: c}).readEach(ctx, parents, wire.OpGetChildren2); err != nil {
+		return nil, err
+	}
+
+	var all []Entry
+	var failures Failures
+	for _, v := range parents {
+		if v.Err != nil {
+			failures = append(failures, &Error{"ls", v.Path, v.Err})
+		}
+		slices.Sort(v.Children)
+		for _, name := range v.Children {
+			all = append(all, Entry{Path: Join(v.Path, name), Name: name})
+		}
+	}
+	return all, failures.OrNil()
 }

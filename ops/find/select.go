@@ -34,21 +34,20 @@ func Matches(ctx context.Context, conn *ops.Conn, patterns []string) (paths []st
 // its Err field set.
 func Subtrees(ctx context.Context, conn *ops.Conn, roots []string, opts ops.ScanOptions, failures *ops.Failures) iter.Seq2[ops.Visit, error] {
 	return func(yield func(ops.Visit, error) bool) {
-		for _, root := range roots {
-			for v, err := range conn.Scan(ctx, root, opts) {
-				if err != nil {
-					if err = failures.Add(err); err != nil {
-						yield(v, err)
-						return
-					}
-					break
-				}
-				if v.Err != nil {
-					*failures = append(*failures, &ops.Error{Op: "read", Path: v.Path, Err: v.Err})
-				}
-				if !yield(v, nil) {
+		for v, err := range conn.ScanAll(ctx, roots, opts) {
+			if err != nil {
+				if err := failures.Add(err); err != nil {
+					yield(v, err)
 					return
 				}
+				continue // the root is missing
+			}
+
+			if v.Err != nil {
+				*failures = append(*failures, &ops.Error{Op: "read", Path: v.Path, Err: v.Err})
+			}
+			if !yield(v, nil) {
+				return
 			}
 		}
 	}
