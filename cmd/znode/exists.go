@@ -2,6 +2,7 @@ package znode
 
 import (
 	"context"
+	"errors"
 
 	"github.com/spf13/cobra"
 
@@ -36,14 +37,14 @@ Exit codes:
 			return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []existsResult
 				missing := false
-				for _, path := range paths {
-					_, ok, err := conn.Exists(lastReadContext(ctx, a, paths), path)
-					if err != nil {
+				for result, err := range statEach(lastReadContext(ctx, a, paths), conn, "exists", paths) {
+					if err != nil && !errors.Is(err, ops.ErrNoNode) {
 						return err
 					}
-					all = append(all, existsResult{path, ok})
-					missing = missing || !ok
+					all = append(all, existsResult{result.Path, err == nil})
+					missing = missing || err != nil
 				}
+
 				if err := a.Print(existsView(a, all)); err != nil {
 					return err
 				}

@@ -3,6 +3,9 @@ package znode
 import (
 	"cmp"
 	"context"
+	"errors"
+	"iter"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -43,10 +46,9 @@ Multiple znodes are shown as a table. ` + clientAddressHelp,
 				if !owner {
 					ctx = lastReadContext(ctx, a, paths)
 				}
-				for _, path := range paths {
-					stat, err := conn.Stat(ctx, path)
+				for result, err := range statEach(ctx, conn, "stat", paths) {
 					if err == nil {
-						all = append(all, statResult{Path: path, Stat: stat})
+						all = append(all, result)
 					} else if err := failures.Add(err); err != nil {
 						return err
 					}
@@ -75,6 +77,41 @@ Multiple znodes are shown as a table. ` + clientAddressHelp,
 	addWatchFlag(a, cmd, existsWatchKeys)
 	addSyncFlag(cmd)
 	return cmd
+}
+
+// statEach yields what [ops.Conn.Stat] would return for each path, but sends the requests together. op is the
+// operation name to use in errors. The caller must stop at an error that is not specific to one znode.
+func statEach(ctx context.Context, conn *ops.Conn, op string, paths []string) iter.Seq2[statResult, error] {
+	return func(yield func(statResult, error) bool) {
+		// ReadAll would reject the whole list for one invalid path, and hide the errors before it.
+		valid := paths
+		invalid := slices.IndexFunc(paths, func(path string) bool { return ops.CheckPath(path) != nil })
+		if invalid >= 0 {
+			valid = paths[:invalid]
+		}
+
+		found, err := conn.ReadAll(ops.WithPace(ctx, ops.Pace{}), valid, ops.Want{Stat: true}) // --rate applies only to walks
+		if err != nil {
+			if failed, ok := errors.AsType[*ops.Error](err); ok {
+				failed.Op = op
+			}
+			yield(statResult{}, err)
+			return
+		}
+		if invalid >= 0 {
+			found = append(found, ops.Found{Err: ops.CheckPath(paths[invalid])})
+		}
+
+		for i, f := range found {
+			var err error
+			if f.Err != nil {
+				err = &ops.Error{Op: op, Path: paths[i], Err: f.Err}
+			}
+			if !yield(statResult{Path: paths[i], Stat: f.Stat}, err) {
+				return
+			}
+		}
+	}
 }
 
 func statRecord(s statResult, owner bool) render.View {

@@ -57,12 +57,11 @@ func readAndPrintStatsIfRequested(ctx context.Context, a *cli.App, cmd *cobra.Co
 
 func readStats(ctx context.Context, conn *ops.Conn, paths []string) ([]statResult, error) {
 	var all []statResult
-	for _, path := range paths {
-		stat, err := conn.Stat(ctx, path)
+	for result, err := range statEach(ctx, conn, "stat", paths) {
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, statResult{Path: path, Stat: stat})
+		all = append(all, result)
 	}
 	return all, nil
 }
