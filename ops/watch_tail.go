@@ -109,13 +109,12 @@ func (t *Tail) Close() {
 
 // setPersistentWatches sets persistent watches if the servers support them.
 func (t *Tail) setPersistentWatches(ctx context.Context) error {
-	mode := wire.WatchPersistent
-	if t.recursive {
-		mode = wire.WatchRecursive
-	}
-	for _, p := range t.paths {
-		body := &wire.AddWatchRequest{Path: addChroot(t.c.cfg.Chroot, p), Mode: mode}
-		_, err := t.transport.roundTrip(ctx, request{op: wire.OpAddWatch, path: p, body: body})
+	// The first request goes alone, because a server that lacks the operation closes the connection.
+	batches := [][]string{t.paths[:1]}
+	batches = slices.AppendSeq(batches, slices.Chunk(t.paths[1:], maxPipelinedReads))
+
+	for _, paths := range batches {
+		err := t.addWatches(ctx, paths)
 		switch {
 		case t.transport.hitUnsupportedOp.Load():
 			return errDisconnected
@@ -125,8 +124,31 @@ func (t *Tail) setPersistentWatches(ctx context.Context) error {
 			return err
 		}
 	}
+
 	t.persistent = true
 	return nil
+}
+
+// addWatches sets persistent watches on paths in one round trip, and returns the first error.
+func (t *Tail) addWatches(ctx context.Context, paths []string) error {
+	mode := wire.WatchPersistent
+	if t.recursive {
+		mode = wire.WatchRecursive
+	}
+
+	requests := make([]request, len(paths))
+	for i, p := range paths {
+		body := &wire.AddWatchRequest{Path: addChroot(t.c.cfg.Chroot, p), Mode: mode}
+		requests[i] = request{op: wire.OpAddWatch, path: p, body: body}
+	}
+
+	var first error
+	calls := t.transport.send(ctx, requests...)
+	for i := range calls {
+		_, err := calls[i].receive(ctx)
+		first = cmp.Or(first, err)
+	}
+	return first
 }
 
 // Stays reports whether the Tail uses persistent watches. If so, new znodes are reported without the caller
