@@ -90,6 +90,15 @@ type bulkReader struct {
 	c               *Conn
 	pinnedTransport *zkTransport // if set, use only this connection and fail with ErrMissed if it is lost
 	watch           bool         // each read sets a one-time watch
+	ignoreChroot    bool         // the paths are the servers' own, and may lie outside the chroot
+}
+
+// chroot returns the prefix to add to each path.
+func (r bulkReader) chroot() string {
+	if r.ignoreChroot {
+		return ""
+	}
+	return r.c.cfg.Chroot
 }
 
 // read fills in the fields that want selects.

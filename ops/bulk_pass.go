@@ -134,7 +134,7 @@ func (p *readPass) batchSize(some []*Visit) (n, size int) {
 	likely := 0
 	for _, v := range some {
 		const overhead = 14 // bytes of a read, besides the path
-		room -= len(p.reads) * (overhead + len(p.c.cfg.Chroot) + len(v.Path))
+		room -= len(p.reads) * (overhead + len(p.chroot()) + len(v.Path))
 		next := p.expectedBytes(v, value)
 		if p.knowsSize(v) {
 			likely += next
@@ -262,7 +262,7 @@ func (p *readPass) readBatchOnce(ctx context.Context, batch []*Visit, size int, 
 func (p *readPass) regainsAccess(ctx context.Context, s *zkTransport, batch []*Visit) bool {
 	i := slices.IndexFunc(batch, func(v *Visit) bool { return errors.Is(v.Err, ErrNoAuth) })
 	return i >= 0 && p.c.retryDenied(ctx, s.connNumber, batch[i].Path, func(ctx context.Context) bool {
-		_, err := p.c.roundTripWithRetry(ctx, p.c.readRequest(p.reads[0], batch[i].Path, false))
+		_, err := p.c.roundTripWithRetry(ctx, p.request(p.reads[0], batch[i].Path, false))
 		return errors.Is(err, ErrNoAuth)
 	})
 }

@@ -10,7 +10,12 @@ import (
 
 // readRequest returns a request that reads one znode.
 func (c *Conn) readRequest(op wire.Op, path string, watch bool) request {
-	fullPath := addChroot(c.cfg.Chroot, path)
+	return bulkReader{c: c}.request(op, path, watch)
+}
+
+// request is like [Conn.readRequest], but observes r.ignoreChroot.
+func (r bulkReader) request(op wire.Op, path string, watch bool) request {
+	fullPath := addChroot(r.chroot(), path)
 	if op == wire.OpGetACL {
 		return request{op: op, path: path, body: &wire.PathRequest{Path: fullPath}}
 	}
@@ -58,7 +63,7 @@ func (u *unansweredReads) add(v *Visit, err error) {
 
 // readMulti reads znodes with one multiRead.
 func (p *readPass) readMulti(ctx context.Context, s *zkTransport, batch []*Visit) ([]*Visit, error) {
-	body, err := s.roundTrip(ctx, request{op: wire.OpMultiRead, path: batch[0].Path, body: &multiRead{p.c.cfg.Chroot, batch, p.reads}})
+	body, err := s.roundTrip(ctx, request{op: wire.OpMultiRead, path: batch[0].Path, body: &multiRead{p.chroot(), batch, p.reads}})
 	if err != nil {
 		return batch, err
 	}
@@ -92,7 +97,7 @@ func (p *readPass) readPipelined(ctx context.Context, s *zkTransport, batch []*V
 			if op == wire.OpGetChildren {
 				op = wire.OpGetChildren2 // returns a Stat that is consistent with the names
 			}
-			requests = append(requests, p.c.readRequest(op, v.Path, p.watch))
+			requests = append(requests, p.request(op, v.Path, p.watch))
 		}
 	}
 	calls := s.send(ctx, requests...)

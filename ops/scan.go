@@ -52,7 +52,7 @@ func (c *Conn) Scan(ctx context.Context, root string, opts ScanOptions) iter.Seq
 //
 // Most programs want [Conn.Scan].
 func (c *Conn) ScanSome(ctx context.Context, root string, opts ScanOptions, choose func(path string, children []string) []string) iter.Seq2[Visit, error] {
-	return c.scanRoots(ctx, []string{root}, opts, choose)
+	return bulkReader{c: c}.scan(ctx, []string{root}, opts, choose)
 }
 
 // ScanAll yields what [Conn.Scan] would yield for each root in turn. It reads ahead across the roots, so it
@@ -61,16 +61,16 @@ func (c *Conn) ScanSome(ctx context.Context, root string, opts ScanOptions, choo
 // For a missing root, ScanAll yields [ErrNoNode] in that root's place and continues with the next root. Any
 // other error stops the scan.
 func (c *Conn) ScanAll(ctx context.Context, roots []string, opts ScanOptions) iter.Seq2[Visit, error] {
-	return c.scanRoots(ctx, roots, opts, nil)
+	return bulkReader{c: c}.scan(ctx, roots, opts, nil)
 }
 
-// scanRoots implements [Conn.ScanSome] and [Conn.ScanAll].
-func (c *Conn) scanRoots(ctx context.Context, roots []string, opts ScanOptions, choose func(path string, children []string) []string) iter.Seq2[Visit, error] {
+// scan implements [Conn.ScanSome] and [Conn.ScanAll].
+func (r bulkReader) scan(ctx context.Context, roots []string, opts ScanOptions, choose func(path string, children []string) []string) iter.Seq2[Visit, error] {
 	opts.Stat = opts.Stat || opts.RootsOnly
 
 	return func(yield func(Visit, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)
-		s := scan{c: c, opts: opts, chooseChildren: choose, order: zpath.OrderOf(ctx)}
+		s := scan{reader: r, opts: opts, chooseChildren: choose, order: zpath.OrderOf(ctx)}
 		batches := make(chan []*Visit)
 		var failed error
 		go func() { // exits when the scan is complete or ctx is cancelled
@@ -126,7 +126,7 @@ type pendingZnode struct {
 
 // scan is the state of one Scan or ScanAll.
 type scan struct {
-	c              *Conn
+	reader         bulkReader
 	opts           ScanOptions
 	chooseChildren func(path string, children []string) []string
 	order          func(x, y string) int // nil means byte order
@@ -239,7 +239,7 @@ func (s *scan) readAhead(ctx context.Context) error {
 	}
 	filled, err := s.readZnodes(ctx, all)
 	if err == nil && s.opts.HideKeepers {
-		err = bulkReader{c: s.c}.hidePlaceholders(ctx, filled)
+		err = s.reader.hidePlaceholders(ctx, filled)
 	}
 	if err != nil {
 		return err

@@ -11,7 +11,7 @@ import (
 // readZnodes reads the fields that s.opts selects, and returns the znodes in the same order. If the values
 // take too much memory, it leaves some znodes for a later call, but never the first.
 func (s *scan) readZnodes(ctx context.Context, all []*Visit) (filled []*Visit, err error) {
-	r := bulkReader{c: s.c}
+	r := s.reader
 
 	// A lone znode needs no size estimate, so one round trip is enough. The ACL is read last, because it must not
 	// be older than the Stat.
@@ -62,9 +62,9 @@ const (
 // readStats reads the Stats of znodes. If recent values were small, it uses multiRead and discards the
 // values. It returns the znodes that were read this way separately from the rest.
 func (s *scan) readStats(ctx context.Context, all []*Visit) (withValue, without []*Visit, err error) {
-	r := bulkReader{c: s.c}
+	r := s.reader
 	without = all
-	if s.sizes.count >= minSizeSamples && s.sizes.bytes <= s.sizes.count*smallValueBytes && s.c.checkOpSupported(ctx, wire.OpMultiRead) == nil {
+	if s.sizes.count >= minSizeSamples && s.sizes.bytes <= s.sizes.count*smallValueBytes && r.c.checkOpSupported(ctx, wire.OpMultiRead) == nil {
 		p := readPass{bulkReader: r, reads: []wire.Op{wire.OpGetData}, unread: all, byteLimit: len(all) * smallValueBytes}
 		if err := p.run(ctx); err != nil && !errors.Is(err, ErrTooLarge) {
 			return nil, nil, err
@@ -92,7 +92,7 @@ func (s *scan) atLastLevel(v *Visit) bool {
 
 // readValues reads values up to the read-ahead limit, and returns the znodes that it has read.
 func (s *scan) readValues(ctx context.Context, all []*Visit) ([]*Visit, error) {
-	r := bulkReader{c: s.c}
+	r := s.reader
 	if err := r.readSizes(ctx, all); err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,54 +44,96 @@ func (c *Conn) Quotas(ctx context.Context, path string) ([]Quota, error) {
 	return c.quotas(ctx, strings.TrimSuffix(addChroot(c.cfg.Chroot, path), "/"))
 }
 
+// quotas is like [Conn.Quotas] for a path that includes the chroot. The root is "".
 func (c *Conn) quotas(ctx context.Context, fullPath string) ([]Quota, error) {
-	var r childrenAndStat
-	err := c.doAndDecode(ctx, "quota get", wire.OpGetChildren2, fullPath, &wire.PathWatchRequest{Path: quotaRoot + fullPath}, &r)
-	if errors.Is(err, ErrNoNode) {
-		return nil, nil
-	}
-	if err != nil {
+	reader := bulkReader{c: c, ignoreChroot: true}
+	owners, err := findQuotas(ctx, reader, fullPath)
+	if err != nil || len(owners) == 0 {
 		return nil, err
 	}
+
+	var records []*Visit
+	for _, owner := range owners {
+		records = append(records, &Visit{Path: quotaRoot + owner + limitsName}, &Visit{Path: quotaRoot + owner + statsName})
+	}
+	if err := reader.read(ctx, records, Want{Data: true}); err != nil {
+		return nil, quotaReadError(fullPath, err)
+	}
+
 	var all []Quota
-	for _, name := range r.names {
-		var some []Quota
-		switch "/" + name {
-		case limitsName:
-			q, err := c.quota(ctx, fullPath)
-			if errors.Is(err, ErrNoNode) { // another client is setting or removing the quota
-				continue
-			}
-			if err != nil {
-				return nil, err
-			}
-			some = []Quota{q}
-		case statsName:
+	for i, owner := range owners {
+		path := stripChroot(c.cfg.Chroot, owner)
+		limits, stats := records[2*i], records[2*i+1]
+		switch err := cmp.Or(limits.Err, stats.Err); {
+		case errors.Is(err, ErrNoNode): // another client is setting or removing the quota
+		case err != nil:
+			return nil, wrapError("quota get", path, err)
 		default:
-			if some, err = c.quotas(ctx, fullPath+"/"+name); err != nil {
-				return nil, err
-			}
+			all = append(all, parseQuota(path, limits.Data, stats.Data))
 		}
-		all = append(all, some...)
 	}
 	return all, nil
 }
 
-// quota reads the quota of one znode.
-func (c *Conn) quota(ctx context.Context, fullPath string) (Quota, error) {
-	q := Quota{Path: stripChroot(c.cfg.Chroot, fullPath)}
-	var limits, stats wire.GetDataResponse
-	err := c.doAndDecode(ctx, "quota get", wire.OpGetData, q.Path, &wire.PathWatchRequest{Path: quotaRoot + fullPath + limitsName}, &limits)
-	if err == nil {
-		err = c.doAndDecode(ctx, "quota get", wire.OpGetData, q.Path, &wire.PathWatchRequest{Path: quotaRoot + fullPath + statsName}, &stats)
+// findQuotas returns the full paths of the znodes at and below fullPath that have a quota, in the order in which
+// the server lists them.
+func findQuotas(ctx context.Context, reader bulkReader, fullPath string) ([]string, error) {
+	withoutRecords := func(_ string, names []string) []string {
+		return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return "/"+name == limitsName || "/"+name == statsName })
 	}
-	l, s := quotadata.Parse(limits.Data), quotadata.Parse(stats.Data)
-	q.Znodes, q.Bytes = s.Get("count"), s.Get("bytes")
-	q.SoftZnodes = l.Get("count")
-	q.SoftBytes = l.Get("bytes")
-	q.HardZnodes = l.Get("countHardLimit")
-	q.HardBytes = l.Get("byteHardLimit")
-	return q, err
+
+	children := make(map[string][]string) // by the full path of the znode that a directory stands for
+	unpaced := WithPace(ctx, Pace{})      // a rate limit is meant for the user's znodes
+	for v, err := range reader.scan(unpaced, []string{quotaRoot + fullPath}, ScanOptions{}, withoutRecords) {
+		if errors.Is(err, ErrNoNode) {
+			return nil, nil
+		}
+		if err != nil {
+			return nil, quotaReadError(fullPath, err)
+		}
+
+		path := strings.TrimPrefix(v.Path, quotaRoot)
+		if v.Err != nil {
+			return nil, wrapError("quota get", path, v.Err)
+		}
+		children[path] = v.Children
+	}
+
+	var owners []string
+	var collect func(path string)
+	collect = func(path string) {
+		for _, name := range children[path] {
+			if "/"+name == limitsName {
+				owners = append(owners, path)
+			} else {
+				collect(path + "/" + name)
+			}
+		}
+	}
+	collect(fullPath)
+	return owners, nil
+}
+
+// quotaReadError makes the error of a bulk read name the user's path instead of a znode below quotaRoot.
+func quotaReadError(fullPath string, err error) error {
+	if failed, ok := errors.AsType[*Error](err); ok {
+		return &Error{"quota get", fullPath, failed.Err}
+	}
+	return wrapError("quota get", fullPath, err)
+}
+
+// parseQuota returns the quota of path, given the values of its two znodes.
+func parseQuota(path string, limits, stats []byte) Quota {
+	l, s := quotadata.Parse(limits), quotadata.Parse(stats)
+	return Quota{
+		Path:       path,
+		Znodes:     s.Get("count"),
+		Bytes:      s.Get("bytes"),
+		SoftZnodes: l.Get("count"),
+		HardZnodes: l.Get("countHardLimit"),
+		SoftBytes:  l.Get("bytes"),
+		HardBytes:  l.Get("byteHardLimit"),
+	}
 }
 
 // SetQuota sets the limits of the subtree at q.Path. It fails with [ErrNested] if there is a quota above or
