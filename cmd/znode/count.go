@@ -32,7 +32,10 @@ PATH defaults to the root, or to the current znode in the shell.
 When you store a value on a lock's path, zooctl may add a placeholder child named zooctl_keep__… to
 prevent ZooKeeper from deleting that path. Placeholders are not counted. To find placeholders deeper
 than the direct children of PATH, zooctl scans at most ` + strconv.Itoa(children.MaxScannedZnodes) + ` znodes
-(or the --rate value, if lower). In a larger subtree, the count includes the deeper placeholders.`,
+(or the --rate value, if lower). In a larger subtree, the count includes the deeper placeholders.
+
+With more than ten paths and no --rate, zooctl also scans up to 100 znodes below each path, so
+that it can count the small subtrees together.`,
 		Example: `  zooctl count /app
   zooctl count '/brokers/*'`,
 		GroupID:     cli.GroupZnode,
@@ -44,7 +47,10 @@ than the direct children of PATH, zooctl scans at most ` + strconv.Itoa(children
 				counter := children.Counter{Walkable: children.MaxScannedZnodes}
 				if rate, _ := spec.RateOf(cmd); rate > 0 {
 					counter.Walkable = min(rate, counter.Walkable)
+				} else if err := counter.Prefetch(ctx, conn, paths); err != nil { // with a rate limit, one count is faster than a walk
+					return err
 				}
+
 				for _, path := range paths {
 					n, err := counter.Count(ctx, conn, path)
 					if err == nil {

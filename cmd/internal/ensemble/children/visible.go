@@ -21,26 +21,36 @@ const MaxScannedZnodes = 1000
 // Counter is like [ops.Conn.Count] but excludes placeholder znodes.
 type Counter struct {
 	Walkable int // remaining read budget in znodes; for a larger subtree, only the root's placeholder is excluded
+
+	prefetched map[string]*smallSubtree // by root
 }
 
 // Count returns the number of znodes below path.
 func (c *Counter) Count(ctx context.Context, conn *ops.Conn, path string) (int, error) {
+	if tree := c.prefetched[path]; tree != nil && !tree.abandoned {
+		if c.searchesSubtree(tree.znodes, tree.children) {
+			return tree.znodes - tree.placeholders, nil
+		}
+		return tree.znodes - tree.ownPlaceholders, nil
+	}
+
 	n, err := conn.Count(ctx, path)
 	if err != nil || n == 0 {
 		return n, err
 	}
+
 	ctx = ops.WithPace(ctx, ops.Pace{}) // no rate limit, since Walkable bounds the load
 	found, err := conn.ReadAll(ctx, []string{path, ops.Join(path, recipelayout.Placeholder)}, ops.Want{Stat: true})
 	if err != nil {
 		return 0, err
 	}
-	if n > c.Walkable || n == int(found[0].Stat.NumChildren) { // without grandchildren, only the root can have a placeholder
+	if !c.searchesSubtree(n, int(found[0].Stat.NumChildren)) {
 		if found[1].Err == nil {
 			n--
 		}
 		return n, nil
 	}
-	c.Walkable -= n
+
 	for v, err := range conn.Scan(ctx, path, ops.ScanOptions{}) {
 		if err != nil {
 			return 0, err
@@ -50,4 +60,14 @@ func (c *Counter) Count(ctx context.Context, conn *ops.Conn, path string) (int, 
 		}
 	}
 	return max(n, 0), nil
+}
+
+// searchesSubtree reports whether the placeholders at all levels of a subtree are to be excluded, and if so, takes
+// its znodes from the budget. Without grandchildren, only the root can have a placeholder.
+func (c *Counter) searchesSubtree(znodes, children int) bool {
+	if znodes > c.Walkable || znodes == children {
+		return false
+	}
+	c.Walkable -= znodes
+	return true
 }

@@ -6,11 +6,14 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
@@ -40,4 +43,49 @@ func TestZnodeCountOmitsZnodesThatZooctlCreatesForItself(t *testing.T) {
 		assert.NoError(t, err, "Count %s", root)
 		assert.Equal(t, c.want, n, "Count %s", root)
 	}
+}
+
+func TestPrefetchChangesNoCountAndNoError(t *testing.T) {
+	t.Parallel()
+	direct, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
+	const keeper = "/" + recipelayout.Placeholder
+
+	created := []string{"/leaf", "/flat", "/flat/a", "/flat" + keeper, "/denied", "/part", "/part/denied", "/part/denied/a", "/wide", "/wide/a"}
+	for i := range maxPrefetchedZnodes {
+		created = append(created, fmt.Sprint("/wide/a/", i))
+	}
+	paths := []string{"/leaf", "/none", "/flat", "/denied", "relative", "/part", "/wide", "/flat", "/n0/a"}
+	for i := range maxPathsWithoutPrefetch {
+		root := fmt.Sprint("/n", i)
+		created = append(created, root, root+keeper, root+"/a", root+"/a"+keeper, root+"/a/b")
+		paths = append(paths, root)
+	}
+
+	var txn []ops.Op
+	for _, path := range created {
+		txn = append(txn, ops.CreateOp(path, nil, ops.CreateOptions{}))
+	}
+	must.Get(direct.Multi(ctx, txn))(t)
+	for _, path := range []string{"/denied", "/part/denied"} {
+		must.Get(direct.SetACL(ctx, path, []wire.ACL{{Perms: wire.PermAll &^ wire.PermRead, Scheme: "world", ID: "anyone"}}, ops.Any))(t)
+		defer func() { must.Get(direct.SetACL(ctx, path, wire.WorldACL(), ops.Any))(t) }()
+	}
+
+	countAll := func(c *Counter, conn *ops.Conn) (results []string) {
+		for _, path := range paths {
+			n, err := c.Count(ctx, conn, path)
+			results = append(results, fmt.Sprintf("%s: %d, %v", path, n, err))
+		}
+		return results
+	}
+	const budget = 20 // runs out halfway through the list
+	want := countAll(&Counter{Walkable: budget}, direct)
+
+	proxy := wiretest.NewProxy(t, direct.Server())
+	conn := clustertest.Dial(t, proxy.Addr)
+	counter := &Counter{Walkable: budget}
+	require.NoError(t, counter.Prefetch(ctx, conn, paths), "Prefetch")
+
+	assert.Equal(t, want, countAll(counter, conn), "counts after Prefetch")
+	assert.Equal(t, 4, proxy.Counts()[wire.OpGetAllChildrenNumber], "counts requested from the server, for /none, /denied, /part and /wide")
 }
