@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -118,15 +119,47 @@ func setACL(ctx context.Context, c *client, line parsedArgs) error {
 		}
 		return err
 	}
-	for v, err := range c.conn.Scan(ctx, path, ops.ScanOptions{}) {
+	return c.setSubtreeACL(ctx, path, acl, int32(version))
+}
+
+// aclBatchSize is how many znodes of a subtree are collected before their ACLs are set together.
+const aclBatchSize = 1024
+
+// setSubtreeACL implements setAcl -R. Unlike the acl commands, it does not read the ACLs first, because zkCli.sh
+// also writes those that would not change.
+func (c *client) setSubtreeACL(ctx context.Context, root string, acl []wire.ACL, version int32) error {
+	var batch []string
+	for v, err := range c.conn.Scan(ctx, root, ops.ScanOptions{}) {
 		if err != nil {
-			return err
+			return cmp.Or(c.setACLs(ctx, batch, acl, version), err)
 		}
-		if _, err := c.conn.SetACL(ctx, v.Path, acl, int32(version)); err != nil {
-			c.printError(errorMessage(err)) // continue with the other znodes
+
+		batch = append(batch, v.Path)
+		if len(batch) == aclBatchSize {
+			if err := c.setACLs(ctx, batch, acl, version); err != nil {
+				return err
+			}
+			batch = batch[:0]
 		}
 	}
-	return nil
+	return c.setACLs(ctx, batch, acl, version)
+}
+
+// setACLs sets the ACLs of paths concurrently, and prints the errors in the order of paths. It fails only if ctx
+// is done.
+func (c *client) setACLs(ctx context.Context, paths []string, acl []wire.ACL, version int32) error {
+	errs := make([]error, len(paths))
+	interrupted := await.ForEach(ctx, len(paths), func(ctx context.Context, i int) error {
+		_, errs[i] = c.conn.SetACL(ctx, paths[i], acl, version)
+		return nil // continue with the other znodes
+	})
+
+	for _, err := range errs {
+		if err != nil {
+			c.printError(errorMessage(err))
+		}
+	}
+	return interrupted
 }
 
 // parseACL parses comma-separated entries, and skips invalid ones.
