@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/await"
@@ -14,25 +15,65 @@ import (
 // maxCancelAttempts limits how many times Cancel looks for a task that keeps moving between workers.
 const maxCancelAttempts = 50
 
+// maxSequentialCancels is the number of tasks up to which Cancel takes one at a time. Sorting so few tasks into
+// stages would cost about as many round trips as it saves.
+const maxSequentialCancels = 3
+
 // Cancel marks unfinished tasks as dead. A worker that is running one of them terminates its command. If a
 // task cannot be canceled, Cancel continues with the rest as long as the servers are reachable, and joins the
-// errors. The error for a finished or unknown task is ops.ErrNoNode.
+// errors in the order of ids. The error for a finished or unknown task is ops.ErrNoNode.
+//
+// More than three tasks are canceled concurrently, the waiting ones before the running ones.
 func Cancel(ctx context.Context, c *ops.Conn, path string, ids []string) error {
 	p, _, err := openPool(ctx, c, path, false)
 	if err != nil {
 		return err
 	}
+	if len(ids) == 1 {
+		return errors.Join(p.cancel(ctx, ids[0]))
+	}
+
+	// A task with an unknown outcome is reported as such, and is no reason to give up on the others.
+	isOutage := func(err error) bool { return p.affectsAllTasks(ctx, err) && !errors.Is(err, ops.ErrOutcomeUnknown) }
+	stages, outage := p.planCancellation(ctx, ids)
+	results := make([]cancelResult, len(ids))
+	if outage == nil {
+		results, outage = p.cancelInStages(ctx, ids, stages, isOutage)
+	}
+
 	var failures []error
-	for i, id := range ids {
-		err := p.cancel(ctx, id)
-		if errors.Is(err, ops.ErrOutcomeUnknown) && len(ids) > 1 {
-			err = errtext.New(ops.ErrOutcomeUnknown, "task %q may or may not have been cancelled: no server has confirmed the request", id)
-		} else if p.affectsAllTasks(ctx, err) && len(ids) > 1 {
-			return errors.Join(append(failures, err, errors.New("because of this error, these tasks were not cancelled: "+strings.Join(ids[i:], " ")))...)
+	var skipped []string
+	for i, r := range results {
+		switch {
+		case !r.settled:
+			skipped = append(skipped, ids[i])
+		case errors.Is(r.err, ops.ErrOutcomeUnknown):
+			failures = append(failures, errtext.New(ops.ErrOutcomeUnknown, "task %q may or may not have been cancelled: no server has confirmed the request", ids[i]))
+		default:
+			failures = append(failures, r.err)
 		}
-		failures = append(failures, err)
+	}
+	if len(skipped) > 0 {
+		failures = append(failures, outage, errors.New("because of this error, these tasks were not cancelled: "+strings.Join(skipped, " ")))
 	}
 	return errors.Join(failures...)
+}
+
+// planCancellation divides the indexes of ids into stages for cancelInStages. It fails only if further requests
+// would fail too.
+func (p pool) planCancellation(ctx context.Context, ids []string) (stages [][]int, err error) {
+	if len(ids) <= maxSequentialCancels {
+		for i := range ids {
+			stages = append(stages, []int{i})
+		}
+		return stages, nil
+	}
+
+	stages, err = p.sortIntoStages(ctx, ids)
+	if p.affectsAllTasks(ctx, err) {
+		return nil, err
+	}
+	return stages, nil // an unreadable descriptor is reported when its task is canceled
 }
 
 // CancelAll cancels all tasks that are unfinished when it is called, and returns the IDs of those it
@@ -42,60 +83,98 @@ func CancelAll(ctx context.Context, c *ops.Conn, path string) (cancelled []strin
 	if err != nil {
 		return nil, err
 	}
-	stages, err := p.tasksByStage(ctx)
+
+	if err := p.conn.Sync(ctx, p.path); err != nil {
+		return nil, err
+	}
+	ids, err := p.children(ctx, tasksDir)
 	if err != nil {
 		return nil, err
 	}
+	stages, err := p.sortIntoStages(ctx, ids)
+	if err != nil {
+		return nil, err
+	}
+
+	results, outage := p.cancelInStages(ctx, ids, stages, func(err error) bool { return p.affectsAllTasks(ctx, err) })
+
 	cancelled = []string{}
 	var failures []error
-	for _, ids := range stages {
-		errs, done := make([]error, len(ids)), make([]bool, len(ids))
-		outage := await.ForEach(ctx, len(ids), func(_ context.Context, i int) error { // use the outer ctx, so that one failure does not abandon in-flight writes
-			err := p.cancel(ctx, ids[i])
-			if p.affectsAllTasks(ctx, err) {
-				return err
-			}
-			if done[i] = err == nil; !errors.Is(err, ops.ErrNoNode) {
-				errs[i] = err
-			}
-			return nil
-		})
-		for i, id := range ids {
-			if done[i] {
-				cancelled = append(cancelled, id)
-			}
+	for _, i := range slices.Concat(stages...) {
+		switch r := results[i]; {
+		case !r.settled, errors.Is(r.err, ops.ErrNoNode):
+		case r.err == nil:
+			cancelled = append(cancelled, ids[i])
+		default:
+			failures = append(failures, r.err)
 		}
-		if failures = append(failures, errs...); outage != nil {
-			return cancelled, errors.Join(outage, errors.Join(failures...))
-		}
+	}
+	if outage != nil {
+		return cancelled, errors.Join(outage, errors.Join(failures...))
 	}
 	return cancelled, errors.Join(failures...)
 }
 
-// tasksByStage returns three lists of task IDs: waiting, assigned but not started, and running. Canceling the
-// tasks in this order prevents a worker from starting another task in place of a canceled one.
-func (p pool) tasksByStage(ctx context.Context) (stages [3][]string, err error) {
-	if err := p.conn.Sync(ctx, p.path); err != nil {
-		return stages, err
-	}
-	ids, err := p.children(ctx, tasksDir)
-	if err != nil {
-		return stages, err
-	}
+// Tasks are canceled in these stages. Their order prevents a worker from starting another task in place of a
+// canceled one.
+const (
+	stageWaiting = iota
+	stageAssigned
+	stageRunning
+	stageRepeated // an ID that was listed before, so that the error is always for the later occurrence
+	stageCount
+)
+
+// sortIntoStages returns the indexes of ids for each stage. If it cannot read the assignments, it returns the error
+// and treats all tasks as waiting.
+func (p pool) sortIntoStages(ctx context.Context, ids []string) ([][]int, error) {
 	assigned, err := p.listAssigned(ctx)
 	if err == nil {
-		assigned, err = p.readDescriptors(ctx, assigned)
+		requested := toSet(ids)
+		assigned, err = p.readDescriptors(ctx, slices.DeleteFunc(assigned, func(e *taskEntry) bool { return !requested[e.id] }))
 	}
-	stage := make(map[string]int)
+
+	stageOf := make(map[string]int)
 	for _, e := range assigned {
-		if stage[e.id] = 1; e.started() {
-			stage[e.id] = 2
+		stageOf[e.id] = stageAssigned
+		if e.started() {
+			stageOf[e.id] = stageRunning
 		}
 	}
-	for _, id := range ids {
-		stages[stage[id]] = append(stages[stage[id]], id)
+
+	stages := make([][]int, stageCount)
+	for i, id := range ids {
+		stages[stageOf[id]] = append(stages[stageOf[id]], i)
+		stageOf[id] = stageRepeated
 	}
 	return stages, err
+}
+
+// cancelResult is the result of canceling one task.
+type cancelResult struct {
+	settled bool // false if an outage stopped the cancellation or came before it
+	err     error
+}
+
+// cancelInStages cancels the tasks of each stage concurrently, and returns a result for each of ids. stages holds
+// indexes of ids. After an error for which isOutage is true, it starts no more cancellations, and returns that error.
+func (p pool) cancelInStages(ctx context.Context, ids []string, stages [][]int, isOutage func(error) bool) ([]cancelResult, error) {
+	results := make([]cancelResult, len(ids))
+	for _, stage := range stages {
+		outage := await.ForEach(ctx, len(stage), func(_ context.Context, n int) error {
+			i := stage[n]
+			err := p.cancel(ctx, ids[i]) // use the outer ctx, so that one failure does not abandon in-flight writes
+			if isOutage(err) {
+				return err
+			}
+			results[i] = cancelResult{settled: true, err: err}
+			return nil
+		})
+		if outage != nil {
+			return results, outage
+		}
+	}
+	return results, nil
 }
 
 // affectsAllTasks reports whether err indicates that further requests would fail too.
