@@ -67,9 +67,9 @@ the error, and can be deleted but not retried.`,
 				}
 				switch {
 				case retry:
-					return applyToDeadLetters(ctx, a, cmd, letters, q.Revive, "requeued")
+					return applyToDeadLetters(ctx, a, cmd, letters, q.ReviveAll, "requeued")
 				case drop:
-					return applyToDeadLetters(ctx, a, cmd, letters, q.Forget, "deleted")
+					return applyToDeadLetters(ctx, a, cmd, letters, q.ForgetAll, "deleted")
 				}
 				return a.Print(deadLettersView(q, letters, a.Terminal))
 			})
@@ -82,22 +82,12 @@ the error, and can be deleted but not retried.`,
 	return cmd
 }
 
-// applyToDeadLetters calls change for each dead letter, and returns the joined errors. It continues after a
-// failure unless ctx is cancelled. pastTense describes the change in messages, as in "deleted".
-func applyToDeadLetters(ctx context.Context, a *cli.App, cmd *cobra.Command, letters []queue.Letter, change func(context.Context, queue.Letter) error, pastTense string) error {
-	var failed error
-	done := 0
-	for _, l := range letters {
-		err := change(ctx, l)
-		failed = errors.Join(failed, err)
-		if err == nil {
-			done++
-		} else if ctx.Err() != nil {
-			break
-		}
-	}
-	reportPartialProgress(ctx, a, cmd, failed, done, "letter", pastTense)
-	return failed
+// applyToDeadLetters calls change, and reports how many letters it has changed if it fails. pastTense describes
+// the change in messages, as in "deleted".
+func applyToDeadLetters(ctx context.Context, a *cli.App, cmd *cobra.Command, letters []queue.Letter, change func(context.Context, []queue.Letter) (int, error), pastTense string) error {
+	done, err := change(ctx, letters)
+	reportPartialProgress(ctx, a, cmd, err, done, "letter", pastTense)
+	return err
 }
 
 func deadLettersView(q *queue.Queue, letters []queue.Letter, terminal bool) render.View {

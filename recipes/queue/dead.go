@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
@@ -90,20 +91,128 @@ func (q *Queue) Letters(ctx context.Context, names []string) ([]Letter, error) {
 
 // Revive puts the item of a dead letter back into the queue, as if it had just been pushed.
 func (q *Queue) Revive(ctx context.Context, l Letter) error {
-	if l.err != nil {
-		return &ops.Error{Op: "queue", Path: q.path, Err: l.err}
-	}
-	path := q.metaPath(recipelayout.QueueDead, l.Name)
-	move := []wire.MultiOp{txn.Delete(path), txn.CreateSequential(q.entryPath(q.layout.requeuePrefix(l.Entry)), l.encodedItem)}
-	return q.createEntries(ctx, move, l.Line, func(all []wire.MultiOp) ([]wire.MultiResult, error) {
-		return q.writeWithResults(ctx, all, q.appliedIfDeleted(ctx, path))
-	})
+	return q.revive(ctx, []Letter{l})
+}
+
+// ReviveAll is like calling [Queue.Revive] for each letter in order, but sends many letters per transaction. It
+// continues after a failure unless ctx is done. It returns the number of revived letters and the joined errors.
+func (q *Queue) ReviveAll(ctx context.Context, letters []Letter) (int, error) {
+	return applyInBatches(ctx, letters, q.reviveBatchLength, q.revive)
 }
 
 // Forget deletes a dead letter.
 func (q *Queue) Forget(ctx context.Context, l Letter) error {
-	path := q.metaPath(recipelayout.QueueDead, l.Name)
-	return q.write(ctx, []wire.MultiOp{txn.Delete(path)}, q.appliedIfDeleted(ctx, path))
+	return q.forget(ctx, []Letter{l})
+}
+
+// ForgetAll is like [Queue.ReviveAll], but deletes the letters.
+func (q *Queue) ForgetAll(ctx context.Context, letters []Letter) (int, error) {
+	return applyInBatches(ctx, letters, q.forgetBatchLength, q.forget)
+}
+
+// maxLettersPerBatch limits a transaction, and thus how many letters are repeated singly if it is refused.
+const maxLettersPerBatch = 100
+
+// applyInBatches calls apply for successive batches of letters, and returns how many letters it has changed.
+// batchLength returns how many leading letters fit in one batch. apply must be atomic.
+func applyInBatches(ctx context.Context, letters []Letter, batchLength func(context.Context, []Letter) int, apply func(context.Context, []Letter) error) (done int, _ error) {
+	var failures []error
+	singles := 0 // number of leading letters that are left from a failed batch
+	for len(letters) > 0 {
+		n := 1
+		if singles > 0 {
+			singles--
+		} else {
+			n = batchLength(ctx, letters[:min(len(letters), maxLettersPerBatch)])
+		}
+
+		// One letter can fail the whole transaction, so find out which. A batch that may have been applied is not
+		// repeated.
+		err := apply(ctx, letters[:n])
+		if err != nil && n > 1 && !isOutcomeUnknown(err) {
+			singles = n
+			continue
+		}
+
+		letters = letters[n:]
+		if err == nil {
+			done += n
+			continue
+		}
+		failures = append(failures, err)
+		if ctx.Err() != nil {
+			break
+		}
+	}
+	return done, errors.Join(failures...)
+}
+
+// reviveBatchLength returns how many leading letters can be revived together. A transaction marks either all of its
+// items as lines or none, and an unreadable letter fails on its own.
+func (q *Queue) reviveBatchLength(ctx context.Context, letters []Letter) int {
+	var moves [][]wire.MultiOp
+	for _, l := range letters {
+		if l.err != nil || l.Line != letters[0].Line {
+			break
+		}
+		moves = append(moves, q.reviveOps(l))
+	}
+	return max(1, q.conn.BatchLength(ctx, moves))
+}
+
+// revive revives letters in one transaction. They must agree in Line.
+func (q *Queue) revive(ctx context.Context, letters []Letter) error {
+	var moves []wire.MultiOp
+	for _, l := range letters {
+		if l.err != nil {
+			return &ops.Error{Op: "queue", Path: q.path, Err: l.err}
+		}
+		moves = append(moves, q.reviveOps(l)...)
+	}
+
+	return q.createEntries(ctx, moves, letters[0].Line, func(all []wire.MultiOp) ([]wire.MultiResult, error) {
+		return q.writeWithResults(ctx, all, q.appliedIfLettersDeleted(ctx, letters))
+	})
+}
+
+func (q *Queue) reviveOps(l Letter) []wire.MultiOp {
+	return []wire.MultiOp{txn.Delete(q.letterPath(l)), txn.CreateSequential(q.entryPath(q.layout.requeuePrefix(l.Entry)), l.encodedItem)}
+}
+
+// forgetBatchLength returns how many leading letters can be deleted together.
+func (q *Queue) forgetBatchLength(_ context.Context, letters []Letter) int {
+	return len(q.conn.Batches(q.forgetOps(letters))[0])
+}
+
+// forget deletes letters in one transaction.
+func (q *Queue) forget(ctx context.Context, letters []Letter) error {
+	return q.write(ctx, q.forgetOps(letters), q.appliedIfLettersDeleted(ctx, letters))
+}
+
+func (q *Queue) forgetOps(letters []Letter) []wire.MultiOp {
+	deletions := make([]wire.MultiOp, len(letters))
+	for i, l := range letters {
+		deletions[i] = txn.Delete(q.letterPath(l))
+	}
+	return deletions
+}
+
+func (q *Queue) letterPath(l Letter) string { return q.metaPath(recipelayout.QueueDead, l.Name) }
+
+// appliedIfLettersDeleted is like appliedIfDeleted, for a transaction that deletes all of letters. One missing
+// letter proves nothing, because another client may have deleted it.
+func (q *Queue) appliedIfLettersDeleted(ctx context.Context, letters []Letter) func() (bool, error) {
+	return func() (bool, error) {
+		var remains atomic.Bool
+		err := forEachConcurrently(letters, func(_ int, l *Letter) error {
+			_, exists, err := q.conn.Exists(ctx, q.letterPath(*l))
+			if exists {
+				remains.Store(true)
+			}
+			return err
+		})
+		return !remains.Load(), err
+	}
 }
 
 // appliedIfDeleted returns a callback for Queue.write, for a transaction that deletes path. The callback
