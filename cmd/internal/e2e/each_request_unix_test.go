@@ -28,7 +28,7 @@ import (
 
 const (
 	givenQueue = "zooctl queue push /q old; zooctl queue pop /q; zooctl queue push /q a; zooctl queue push /q b"
-	givenDead  = "zooctl queue push /q a; zooctl queue work /q --tries 1 --until-empty -- false || true"
+	givenDead  = "zooctl queue push /q a; zooctl queue push /q b; zooctl queue work /q --tries 1 --until-empty -- false || true"
 	givenTask  = "zooctl pool submit /p task --id a"
 	// givenPermits is a setup command that creates a semaphore's "leases" znode as a persistent znode. Otherwise zooctl
 	// would create a container znode, which the server may delete at an unpredictable time.
@@ -43,9 +43,9 @@ var taskDetails = regexp.MustCompile(`/p/given/me.*\n|(since|took)\\":[\d.]+|\.[
 // and the common read commands.
 var faultCases = []faultCase{
 	{text: "get /t/a /t/b /none", status: exit.NotFound},
-	{text: "get /t/a"}, {text: "exists /t/a"}, {text: "ls -R /t"}, {text: "tree /t"}, {text: "count /t"}, {text: "du /t"},
+	{text: "get /t/a"}, {text: "exists /t/a"}, {text: "exists /t/a /t/b"}, {text: "ls -R /t"}, {text: "tree /t"}, {text: "count /t"}, {text: "du /t"},
 	{text: "find /t --name a"}, {text: "grep v /t"}, {text: "acl get /t/a"}, {text: "export /t"}, {text: "diff /t/a /t/b"},
-	{text: "wait /t/a"}, {text: "group ls /t"}, {text: "status /t"},
+	{text: "wait /t /t/a /t/b"}, {text: "group ls /t"}, {text: "status /t"},
 
 	{text: "create -p /n/m v", mayBeUnknown: true},
 	{text: "create -s /t/s- v", mayBeUnknown: true},
