@@ -68,7 +68,6 @@ var (
 const (
 	taskInput   = `{"id":"{}","payload":"x"}`
 	submitTasks = "pool submit /p --json"
-	rmOfRoots   = "rm deletes each path on its own"
 )
 
 var listCases = []listCase{
@@ -96,12 +95,12 @@ var listCases = []listCase{
 	{line: "quota get", given: quotas},
 	{line: "status", given: heldLocks},
 
-	{line: "rm /p/{}", given: leaves, exception: rmOfRoots},
-	{line: "rm /p/{}", given: leaves, terminal: true, exception: rmOfRoots},
-	{line: "rm /p/*", given: leaves, exception: rmOfRoots},
-	{line: "rm /p/*", given: leaves, terminal: true, exception: rmOfRoots},
-	{line: "rm -r /p/*", given: subtrees, exception: rmOfRoots},
-	{line: "rm -r /p/*", given: subtrees, terminal: true, exception: rmOfRoots},
+	{line: "rm /p/{}", given: leaves},
+	{line: "rm /p/{}", given: leaves, terminal: true},
+	{line: "rm /p/*", given: leaves},
+	{line: "rm /p/*", given: leaves, terminal: true},
+	{line: "rm -r /p/*", given: subtrees},
+	{line: "rm -r /p/*", given: subtrees, terminal: true},
 	{line: "rm -r --dry-run /p/*", given: subtrees},
 	{line: "rm -r /p", given: subtrees},
 	{line: "rm -r /p", given: subtrees, terminal: true},
