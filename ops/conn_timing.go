@@ -61,6 +61,29 @@ func (s *serverSearch) resetHeadStarts() {
 	}
 }
 
+// sparesHandshakes reports whether the search gives a silent server more time, to avoid needless TLS handshakes.
+// After an election, each server has a queue of handshakes, and asking another server only lengthens the queues. A
+// single address gets no extra time, because it may be a load balancer with a frozen backend.
+func (s *serverSearch) sparesHandshakes() bool {
+	return s.resuming && s.transport.c.cfg.TLS != nil && s.severalAddresses
+}
+
+// headStart returns the time for a connected server to open the session before the next one is asked. Even the
+// longer time for TLS lets a waiting request get past two frozen servers within the connect timeout.
+func (s *serverSearch) headStart() time.Duration {
+	if !s.sparesHandshakes() {
+		return s.sessionHeadStart
+	}
+	return max(s.sessionHeadStart, min(s.sessionTimeout/16, s.stepTimeout()*2/5))
+}
+
+// turnLength returns how long attempt a may be the only one with a connect request. The request and the steps of a
+// SASL login wait in the same queue as the TLS handshake did, so its duration shows how busy the server is. The
+// upper limit leaves time to save a lease if the server freezes after a slow handshake.
+func (s *serverSearch) turnLength(a *connectAttempt) time.Duration {
+	return max(minSessionHeadStart, min(8*a.tlsTime, s.sessionTimeout/4))
+}
+
 // winnerHeadStart returns how long no other request is sent when the winner must be contacted again. Another
 // request would move the session once more. But a single address may lead to a frozen backend this time.
 func (s *serverSearch) winnerHeadStart() time.Duration {
@@ -119,7 +142,14 @@ func (s *serverSearch) untilRedial(a *connectAttempt) time.Duration {
 	} else if left := s.transport.c.dialTimeout - spent; left > 0 {
 		wait = min(wait, max(left/time.Duration(silent+1), redialInterval))
 	}
-	return time.Duration(silent)*wait - time.Since(a.startedAt)
+
+	silence := time.Duration(silent) * wait
+	if s.sparesHandshakes() {
+		// A second handshake would queue behind the first. It helps only if every server has forgotten its
+		// connection, and then it must still come in time to save a lease.
+		silence = max(silence, s.sessionTimeout/4)
+	}
+	return silence - time.Since(a.startedAt)
 }
 
 // limitToRedial shortens a wait so that it ends when the next redial is due.

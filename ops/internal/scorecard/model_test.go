@@ -2,6 +2,7 @@ package scorecard
 
 import (
 	"context"
+	"crypto/tls"
 	"encoding/binary"
 	"io"
 	"math/rand/v2"
@@ -24,6 +25,7 @@ const (
 	frozen         // connections are accepted, and served when the fault ends
 	loading        // connections are accepted and never served
 	electing       // srvr is answered, and session requests are closed
+	isolated       // TLS handshakes are completed, and session requests are never answered
 )
 
 // fault puts the first few servers into a state. The first matching fault applies.
@@ -51,6 +53,9 @@ type ensemble struct {
 	openConns       [5]int
 	requests, conns int
 	warnedClients   int
+	handshakes      int          // TLS handshakes that clients have begun
+	cpuBusyUntil    [5]time.Time // by server
+	serverTLS       *tls.Config  // nil without TLS
 }
 
 func (e *ensemble) locked(f func()) {
@@ -91,7 +96,13 @@ func (e *ensemble) dial(ctx context.Context, addr string) (net.Conn, error) {
 	if f.state == refusing {
 		return nil, syscall.ECONNREFUSED
 	}
+
 	client, conn := net.Pipe()
+	if e.serverTLS != nil {
+		go e.serveTLS(conn, server, f)
+		return client, nil
+	}
+
 	frames := make(chan []byte, 16)
 	go e.read(conn, frames)
 	go e.serve(conn, frames, server, f)
@@ -163,12 +174,12 @@ func (e *ensemble) serve(conn net.Conn, frames <-chan []byte, server int, f faul
 	case string(first) == "srvr":
 		io.WriteString(conn, "Zookeeper version: 3.9.6\nZxid: 0x1\nMode: follower\n")
 	case len(first) > 4 && f.state != electing:
-		e.answerRequests(conn, e.handshake(conn, first), frames)
+		e.answerRequests(conn, e.handshake(conn, first, server), frames)
 	}
 }
 
 // handshake opens or resumes a session.
-func (e *ensemble) handshake(conn net.Conn, frame []byte) *modelSession {
+func (e *ensemble) handshake(conn net.Conn, frame []byte, server int) *modelSession {
 	var req wire.ConnectRequest
 	req.Decode(new(wire.NewDecoder(frame)))
 	resp := wire.ConnectResponse{Timeout: req.Timeout, SessionID: req.SessionID, Password: make([]byte, 16)}
@@ -191,6 +202,11 @@ func (e *ensemble) handshake(conn net.Conn, frame []byte) *modelSession {
 			s.conn = conn
 		}
 	})
+
+	for range 2 { // each step of a SASL login waits behind the TLS handshakes of other clients
+		e.useCPU(server, 0)
+	}
+
 	go conn.Write(wire.Frame(&resp))
 	return s
 }

@@ -3,6 +3,7 @@ package scorecard
 import (
 	"cmp"
 	"context"
+	"crypto/x509"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -30,22 +31,28 @@ type scenario struct {
 	name string
 	want score
 
+	wantHandshakes float64 // TLS handshakes per client
+	wantNoWarning  bool    // no client reports an outage
+
 	clients        int
 	every          time.Duration // time between new clients
 	resume         bool          // the clients have sessions, and all lose their connections at the start
 	sessionTimeout time.Duration
 	startTimeout   time.Duration
+	connectTimeout time.Duration
 	deadline       time.Duration // of the context for Dial
 
 	servers        int
 	balancer       bool // there is one address, and each connection reaches a random server
+	balancerIPs    int  // additional addresses of the balancer
 	faults         []fault
 	outage         time.Duration // no server works until then; afterwards, each session gets a new timeout
 	roundTrip      time.Duration
 	fsync          time.Duration // writes share an fsync, as on Apache ZooKeeper
 	serial         time.Duration // instead, session requests are handled one at a time, as by a relay
-	stall          time.Duration // the relay handles nothing until then
+	stall          time.Duration // the relay, or an isolated server, handles nothing until then
 	maxClientCnxns int           // all clients are on one host
+	tlsCost        time.Duration // a server's CPU time for one TLS handshake; 0 means plain connections
 }
 
 // Two scenarios are left out because nearly all their clients fail: the relay with a stall of 6 s, and the relay
@@ -93,18 +100,30 @@ func TestScorecard(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	session.SimulatedNow = func() time.Duration { return time.Since(time.Unix(0, 0)) }
-	for i, s := range scenarios {
+	for i, s := range slices.Concat(scenarios, tlsScenarios) {
 		s.roundTrip, s.fsync = cmp.Or(s.roundTrip, ms), cmp.Or(s.fsync, 2*ms)
 		t.Run(s.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				e := &ensemble{scenario: s, balancers: make(map[uint16]*rand.Rand)}
+				if s.tlsCost > 0 {
+					e.serverTLS = newServerTLS(t)
+				}
 				session.SimulatedDial = e.dial
+
 				got := e.runClients(i)
 				t.Logf("success %.2f%%, p99 %v, %.2f requests per client", got.success, got.p99.Round(ms), got.requests)
 				assert.GreaterOrEqual(t, got.success, s.want.success, "percentage of connected clients")
 				assert.LessOrEqual(t, got.p99, s.want.p99, "99th percentile of the time to connect")
 				assert.LessOrEqual(t, got.requests, s.want.requests, "session requests per client")
-				if s.balancer {
+				if s.tlsCost > 0 {
+					handshakes := float64(e.handshakes) / float64(s.clients)
+					t.Logf("%.2f TLS handshakes per client", handshakes)
+					assert.LessOrEqual(t, handshakes, s.wantHandshakes, "TLS handshakes per client")
+				}
+				if s.wantNoWarning {
+					assert.Zero(t, e.warnedClients, "clients that reported an outage")
+				}
+				if s.balancer && s.tlsCost == 0 { // a queue of TLS handshakes is worth a warning
 					assert.Less(t, e.warnedClients, s.clients/10, "clients that reported an outage")
 				}
 				if s.outage > time.Minute {
@@ -124,13 +143,16 @@ func (e *ensemble) runClients(subnet int) score {
 		e.began = time.Now()
 	}
 	for client := range e.clients {
-		cfg := ops.Config{SessionTimeout: e.sessionTimeout, StartTimeout: e.startTimeout}
+		cfg := ops.Config{SessionTimeout: e.sessionTimeout, StartTimeout: e.startTimeout, ConnectTimeout: e.connectTimeout}
+		if e.serverTLS != nil {
+			cfg.TLS = &ops.TLS{Roots: []*x509.Certificate{e.serverTLS.Certificates[0].Leaf}, ServerName: "*"}
+		}
 		warn := sync.OnceFunc(func() { e.locked(func() { e.warnedClients++ }) })
 		if cfg.NoServer = func(error) { warn() }; e.startTimeout > 0 {
 			cfg.Starting = cfg.NoServer
 		}
 		for server := range e.servers {
-			if server == 0 || !e.balancer {
+			if server <= e.balancerIPs || !e.balancer {
 				cfg.Servers = append(cfg.Servers, fmt.Sprintf("127.0.%d.%d:%d", subnet, server+1, client+1))
 			}
 		}
@@ -147,7 +169,7 @@ func (e *ensemble) runClients(subnet int) score {
 	if e.resume {
 		time.Sleep(sec)
 		e.locked(func() {
-			e.began, e.requests, e.conns = time.Now(), 0, 0
+			e.began, e.requests, e.conns, e.handshakes = time.Now(), 0, 0, 0
 			for _, s := range e.sessions {
 				s.conn.Close()
 			}

@@ -96,6 +96,13 @@
   package: ./localcluster
   test: TestDialOverTLSSucceedsOnlyWithValidCertificatesAndHostName
 
+- promise: A fleet that resumes its TLS sessions does not overload the servers.
+  file: ops/conn_attempt.go
+  old: s.resuming && !a.hadTurn
+  new: false && !a.hadTurn
+  package: ./ops/internal/scorecard
+  test: TestScorecard/TLS_with_5_s_of_work_on_three_servers
+
 - promise: Only the owner can read a saved password.
   file: cmd/internal/ensemble/javafiles/secrets.go
   old: err = atomicfile.WriteNoFollow(file, []byte(secret))
