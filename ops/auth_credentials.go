@@ -30,6 +30,10 @@ func (c credentials) identities(ids []Auth) []Auth {
 	return ids
 }
 
+func (c credentials) hasSameSecrets(other credentials) bool {
+	return maps.EqualFunc(c.secrets, other.secrets, bytes.Equal)
+}
+
 func (c credentials) certificate() []byte {
 	if c.tls == nil || c.tls.Certificate == nil {
 		return nil
@@ -144,7 +148,7 @@ func (r *credentialReloader) lastAccepted() credentials {
 func (r *credentialReloader) fallback(refused credentials, err error) (old credentials, found bool) {
 	old = r.lastAccepted()
 	switch {
-	case errors.Is(err, errSASLRejected) && !maps.EqualFunc(old.secrets, refused.secrets, bytes.Equal):
+	case errors.Is(err, errSASLRejected) && !old.hasSameSecrets(refused):
 		return credentials{refused.tls, old.secrets}, true
 	case isClientCertRejection(err) && !bytes.Equal(old.certificate(), refused.certificate()) && !isCertExpired(old.tls.Certificate):
 		secure := *refused.tls

@@ -7,6 +7,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -25,6 +26,8 @@ var errSASLRejected = fmt.Errorf("%w: the server refused the SASL user or passwo
 
 var errSASLUnsupported = fmt.Errorf("%w: the server offers no SASL DIGEST-MD5: ZooKeeper needs SASL users and, since 3.9.6, "+
 	"-Dzookeeper.fips-mode=false; ClickHouse Keeper has only the scheme digest", ErrNoAuth)
+
+var errLoginInterrupted = errtext.New(errClosedByServer, "it closed the connection during the SASL login")
 
 // authenticateDigestMD5 authenticates "user:password" with SASL DIGEST-MD5: the server sends a challenge, the client a
 // response, and the server proves that it knows the password too.
@@ -85,6 +88,11 @@ func (a *connectAttempt) exchangeSASLToken(token []byte) ([]byte, error) {
 	}
 	frame, err := wire.ReadFrame(a.br, maxSASLReplyBytes, nil)
 	if errors.Is(err, io.EOF) {
+		// Old versions of Apache ZooKeeper reject a login by closing the connection. But if the password has
+		// worked before, the server is more probably overloaded or stopping.
+		if a.provenSecrets {
+			return nil, errLoginInterrupted
+		}
 		return nil, errSASLRejected
 	}
 	if err != nil {

@@ -12,10 +12,14 @@ import (
 // otherwise keep its znodes alive forever. All leases of the session have run out by then.
 func (s *serverSearch) stepAsideIfRefused(a *connectAttempt) {
 	c := s.transport.c
-	isRefused := a.respFrame != nil && (errors.Is(a.err, ErrNoAuth) || isKerberosError(a.err))
+
+	// An interrupted login renews the session too, and is how an old server rejects a revoked password.
+	loginFailed := errors.Is(a.err, ErrNoAuth) || errors.Is(a.err, errLoginInterrupted) || isKerberosError(a.err)
+	isRefused := a.respFrame != nil && loginFailed
 	if !isRefused || !session.IsBlocking(c) || !s.refusedLogins.FailUnconnected(c.SessionTimeout()) {
 		return
 	}
+
 	handle := c.SessionHandle()
 	handle.SASL = nil
 	_ = handle.closeOnServer(s.ctx, a.server, nil) // if the server requires a login for this, the session expires
