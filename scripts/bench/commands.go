@@ -20,6 +20,7 @@ import (
 type command struct {
 	title string
 	argv  []string
+	stdin string
 	want  string // expected output; a substring unless exact is set
 	exact bool
 	runs  int
@@ -109,6 +110,10 @@ func (c *command) run(ctx context.Context, dir string, env []string) (time.Durat
 	cmd.Env = env
 	cmd.Stdout = &out
 	cmd.Stderr = &stderr
+	if c.stdin != "" {
+		cmd.Stdin = strings.NewReader(c.stdin)
+	}
+
 	began := time.Now()
 	err := cmd.Run()
 	took := time.Since(began)

@@ -7,7 +7,7 @@
 //     data in the temporary directory and fsync enabled. They get the same clients, six connections spread
 //     over the servers, and 100-byte values. While one engine is measured, the other is idle or stopped.
 //   - Before speed is compared, the servers are warmed up until their CPU time per request stops falling.
-//     The failover, hostile and trees benchmarks skip this warm-up.
+//     The chores, failover, hostile and trees benchmarks skip this warm-up.
 //   - Rounds alternate between the engines. A reported ratio is the median of the per-round ratios, with the
 //     minimum and maximum in parentheses.
 //   - A failed operation aborts the run, so results never include errors. The exceptions are writes during
@@ -74,6 +74,7 @@ const (
 	partKeys    = "keys"
 	partTrees   = "trees"
 	partWalks   = "walks"
+	partChores  = "chores"
 	partWorkers = "workers"
 	partLatency = "latency"
 	partDisk    = "disk"
@@ -90,7 +91,7 @@ func allParts() []string {
 }
 
 func optInParts() []string {
-	return []string{partQueues, partWatch, partBarrier, partLocks, partJobs, partKeys, partTrees, partWalks, partWorkers, partLatency, partDisk, partProxy, partSummary, partScale, partHostile, partIdle, partFleet}
+	return []string{partQueues, partWatch, partBarrier, partLocks, partJobs, partKeys, partTrees, partWalks, partChores, partWorkers, partLatency, partDisk, partProxy, partSummary, partScale, partHostile, partIdle, partFleet}
 }
 
 func main() {

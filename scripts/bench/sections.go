@@ -36,6 +36,7 @@ func sections() []section {
 		{[]string{partWatch}, withPercentileTable(measureWatches, watchHeading)},
 		{[]string{partTrees}, ignoringDuration(compareEngines(treeRounds, measureTrees(100_000), (*results).treeTable))},
 		{[]string{partWalks}, ignoringDuration(measureWalks)},
+		{[]string{partChores}, measureChores},
 		{[]string{partWorkers}, withTestbed(measureWorkers)},
 		{[]string{partFleet}, measureFleets},
 		{[]string{partKeys}, withPercentileTable(measureKeystrokes, keyHeading)},
