@@ -258,7 +258,7 @@ func (w *worker) backOff(ctx context.Context) {
 	// because it starts again whenever the peers become suspect too.
 	if w.health.Standing() == job.Suspect && !w.reportedSlowdown {
 		w.reportedSlowdown = true
-		w.notify("%d items in a row have failed within a second each, so this worker may be broken; it backs off until its command succeeds", quickFailureLimit)
+		w.notify("%d items in a row have failed within a second each, so this worker may be broken; it backs off while these quick failures continue", quickFailureLimit)
 	}
 
 	w.backoffCount++

@@ -81,6 +81,9 @@ func Move(ctx context.Context, from, to location.Location, opts backup.ImportOpt
 	if errors.Is(err, mutation.ErrSourceGone) {
 		return m.source.Len(), m.finishWithoutSource(err)
 	}
+	if m.hasLostRace(ctx, conn, err) {
+		return 0, from.Fail(from.Path, mutation.ErrSourceGone, "")
+	}
 	if err == nil && opts.Report != nil {
 		err = reportDeletions(ctx, m.source, opts.Report)
 	}
@@ -145,6 +148,18 @@ func (m *move) finish(err error) error {
 	}
 	m.to.Notice(hint) // print the hint separately, because the error is not printed after a signal such as Ctrl-C
 	return err
+}
+
+// hasLostRace reports whether a new move failed with err because another client moved the source first. The usual
+// hints for a conflict would then suggest repeating the move, or deleting the winner's copy.
+func (m *move) hasLostRace(ctx context.Context, conn *ops.Conn, err error) bool {
+	isConflict := errors.Is(err, backup.ErrConflict) || errors.Is(err, ops.ErrNodeExists)
+	if !isConflict || m.startedWriting || m.resumed {
+		return false
+	}
+
+	_, err = conn.Stat(ctx, m.from.Path)
+	return errors.Is(err, ops.ErrNoNode)
 }
 
 // finishWithoutSource ends a move whose source disappeared after it was copied. The copy always stays.
