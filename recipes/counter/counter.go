@@ -84,11 +84,15 @@ func (c *Counter) Set(ctx context.Context, v int64) error {
 	}
 }
 
+// maxDeletions limits how often Add starts over because another client has deleted the counter.
+const maxDeletions = 8
+
 // Add adds delta and returns the new value. A missing counter is first created with the value 0.
 //
 // If the connection is lost during the write and the znode turns out to have changed, Add cannot know whether
 // its own write or another client's was applied. It then fails with ops.ErrOutcomeUnknown and does not retry.
 func (c *Counter) Add(ctx context.Context, delta int64) (int64, error) {
+	deletions := 0
 	for {
 		v, stat, err := c.read(ctx)
 		if err == nil {
@@ -108,8 +112,9 @@ func (c *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 		}
 
 		done, err := c.compareAndSet(ctx, sum, stat.Version)
-		if errors.Is(err, ops.ErrNoNode) {
-			continue // another client has deleted the counter
+		if errors.Is(err, ops.ErrNoNode) && deletions < maxDeletions {
+			deletions++
+			continue
 		}
 		if done || err != nil {
 			return sum, err

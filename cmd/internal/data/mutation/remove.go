@@ -112,44 +112,6 @@ func (r *removal) preparePrompt(ctx context.Context, conn *ops.Conn) error {
 	return nil
 }
 
-// maxCountedRoots is the number of roots above which one walk is cheaper than a count of each root. A count makes
-// Apache ZooKeeper examine all of its znodes.
-const maxCountedRoots = 3
-
-// countZnodes returns the number of znodes to delete. It ignores unreadable znodes, which the deletion reports.
-func (r *removal) countZnodes(ctx context.Context, conn *ops.Conn) (total int, err error) {
-	var unread ops.Failures
-	switch {
-	case !r.opts.Recursive:
-		return len(r.roots), nil
-
-	case r.hasUndoData():
-		for _, nodes := range r.nodesByRoot {
-			total += len(nodes)
-		}
-
-	case len(r.roots) > maxCountedRoots:
-		for _, err := range find.Subtrees(ctx, conn, r.roots, ops.ScanOptions{}, &unread) {
-			if err != nil {
-				return 0, err
-			}
-			total++
-		}
-
-	default:
-		for _, root := range r.roots {
-			below, err := conn.Count(ctx, root)
-			if !errors.Is(err, ops.ErrNoNode) {
-				total += 1 + below
-			}
-			if err := unread.AddAll(err); err != nil {
-				return 0, err
-			}
-		}
-	}
-	return total, nil
-}
-
 // hasUndoData reports whether r.draft and r.nodesByRoot hold the znodes to delete.
 func (r *removal) hasUndoData() bool { return r.draft != nil && r.draft.Err() == nil }
 

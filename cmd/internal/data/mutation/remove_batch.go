@@ -17,16 +17,17 @@ type sharedPass struct {
 	*removal
 
 	removed map[string]int  // number of deleted znodes; has a key for every root
-	gone    map[string]bool // roots that this pass has deleted completely
+	gone    map[string]bool // the deleted roots, and all deleted znodes that are saved for undo
 }
 
 // deleteTogether makes one attempt to delete all roots. It ignores the failures of single znodes, which
 // deleteRoot then retries or reports.
 func (r *removal) deleteTogether(ctx context.Context, conn *ops.Conn) (*sharedPass, error) {
 	p := &sharedPass{removal: r, removed: make(map[string]int), gone: make(map[string]bool)}
-	if len(r.roots) < 2 {
+	if len(r.roots) < 2 || slices.ContainsFunc(r.roots, conn.IsInternal) { // an internal znode can stop the command
 		return p, nil
 	}
+
 	for _, root := range r.roots {
 		p.removed[root] = 0
 	}
@@ -74,19 +75,13 @@ func (p *sharedPass) readRoots(ctx context.Context, conn *ops.Conn) ([]ops.Entry
 		return entries, nil
 	}
 
-	roots := p.ordinaryRoots(conn)
-	found, err := conn.ReadAll(ctx, roots, ops.Want{Stat: true})
+	found, err := conn.ReadAll(ctx, p.roots, ops.Want{Stat: true})
 	for i := range found {
 		if found[i].Err == nil {
-			entries = append(entries, ops.Entry{Path: roots[i], Stat: &found[i].Stat})
+			entries = append(entries, ops.Entry{Path: p.roots[i], Stat: &found[i].Stat})
 		}
 	}
 	return entries, err
-}
-
-// ordinaryRoots returns the roots, except for those that the servers protect.
-func (p *sharedPass) ordinaryRoots(conn *ops.Conn) []string {
-	return slices.DeleteFunc(slices.Clone(p.roots), conn.IsInternal)
 }
 
 // deleteSavedSubtrees deletes the subtrees at the versions saved for undo.
@@ -97,7 +92,13 @@ func (p *sharedPass) deleteSavedSubtrees(ctx context.Context, conn *ops.Conn) er
 			targets = append(targets, e)
 		}
 	}
-	return p.deleteInOrder(ctx, conn, targets)
+	err := p.deleteInOrder(ctx, conn, targets)
+
+	// If a client recreates a deleted znode, deleteRoot must not take it for one that was kept, and drop its undo data.
+	for root, nodes := range p.nodesByRoot {
+		p.nodesByRoot[root] = slices.DeleteFunc(nodes, func(e ops.Entry) bool { return p.gone[e.Path] })
+	}
+	return err
 }
 
 // deleteUnsavedSubtrees deletes the subtrees in post-order while it scans them.
@@ -110,7 +111,7 @@ func (p *sharedPass) deleteUnsavedSubtrees(ctx context.Context, conn *ops.Conn) 
 		ancestors = ancestors[:depth]
 	}
 
-	for v, err := range conn.ScanAll(ctx, p.ordinaryRoots(conn), ops.ScanOptions{}) {
+	for v, err := range conn.ScanAll(ctx, p.roots, ops.ScanOptions{}) {
 		if errors.Is(err, ops.ErrNoNode) {
 			continue
 		}
@@ -155,8 +156,8 @@ func (p *sharedPass) count(path string) {
 		root = ops.Parent(root)
 	}
 	p.removed[root]++
-	if root == path {
-		p.gone[root] = true
+	if root == path || p.hasUndoData() {
+		p.gone[path] = true
 	}
 }
 

@@ -13,6 +13,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
+// maxSetAttempts limits how often Set starts over because other clients create and delete the znode.
+const maxSetAttempts = 8
+
 // Set replaces the data of a znode. It fails unless the znode has the given version or version is [ops.Any].
 // If create is true, a missing znode is created together with its parents.
 func (g *Gate) Set(path string, data []byte, version int32, create bool) (stat ops.Stat, err error) {
@@ -39,9 +42,9 @@ func (g *Gate) Set(path string, data []byte, version int32, create bool) (stat o
 
 	created := false
 	err = g.commit(t, func(ctx context.Context, conn *ops.Conn, writes []wire.MultiOp) (err error) {
-		for {
+		for attempt := 1; ; attempt++ {
 			stat, err = conn.Set(ctx, path, data, writes[0].Version)
-			if !create || !errors.Is(err, ops.ErrNoNode) {
+			if !create || !errors.Is(err, ops.ErrNoNode) || attempt == maxSetAttempts {
 				g.preserveContainerValue(ctx, conn, path, stat)
 				return err
 			}
