@@ -132,6 +132,7 @@ type scan struct {
 	order          func(x, y string) int // nil means byte order
 	sizeByDepth    []int                 // estimated bytes per znode at each depth, including its child list
 	stack          []pendingZnode        // stack of znodes to visit
+	separateRoots  bool                  // a batch must not contain znodes of several roots
 	paths          pathArena
 	sizes          valueSample // recent value sizes, if the scan reads only Stats
 }
@@ -146,9 +147,18 @@ func (s *scan) run(ctx context.Context, roots []string, batches chan<- []*Visit)
 	}
 
 	for len(s.stack) > 0 {
-		if err := s.readAhead(ctx); err != nil {
+		err := s.readAhead(ctx)
+
+		// One root can fail a shared batch. The roots before it must still be visited.
+		mayConcernOneRoot := err != nil && ctx.Err() == nil && !errors.Is(err, ErrNoServer)
+		if mayConcernOneRoot && len(valid) > 1 && !s.separateRoots {
+			s.separateRoots = true
+			continue
+		}
+		if err != nil {
 			return err
 		}
+
 		select {
 		case batches <- s.popReady():
 		case <-ctx.Done():
@@ -217,6 +227,11 @@ func (s *scan) readAhead(ctx context.Context) error {
 	}
 	top, unread := len(s.stack), 0
 	for size := 0; top > 0 && unread < min(maxCount, pace.chunkSize()) && size < readAheadBytes; {
+		reachesNextRoot := top < len(s.stack) && s.stack[top-1].depth == 0
+		if s.separateRoots && reachesNextRoot {
+			break
+		}
+
 		top--
 		if next := s.stack[top]; next.visit == nil {
 			unread++

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -154,12 +156,37 @@ func (c *client) setACLs(ctx context.Context, paths []string, acl []wire.ACL, ve
 		return nil // continue with the other znodes
 	})
 
-	for _, err := range errs {
+	for i, err := range errs {
+		if errors.Is(err, ops.ErrOutcomeUnknown) && ctx.Err() == nil {
+			err = c.finishSetACL(ctx, paths[i], acl, version, err)
+		}
 		if err != nil {
 			c.printError(errorMessage(err))
 		}
 	}
 	return interrupted
+}
+
+// finishSetACL checks a write that got no reply, and repeats it if the znode has another ACL. One lost connection
+// affects all writes in flight, and would otherwise leave much of the subtree open. If the check fails,
+// finishSetACL returns unknown.
+func (c *client) finishSetACL(ctx context.Context, path string, acl []wire.ACL, version int32, unknown error) error {
+	if err := c.conn.Sync(ctx, path); err != nil {
+		return unknown
+	}
+	now, _, err := c.conn.ACL(ctx, path)
+	if err != nil {
+		return unknown
+	}
+	if backup.SameACL(now, acl) {
+		return nil
+	}
+
+	_, err = c.conn.SetACL(ctx, path, acl, version)
+	if err != nil {
+		return unknown
+	}
+	return nil
 }
 
 // parseACL parses comma-separated entries, and skips invalid ones.

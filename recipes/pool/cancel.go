@@ -23,7 +23,8 @@ const maxSequentialCancels = 3
 // task cannot be canceled, Cancel continues with the rest as long as the servers are reachable, and joins the
 // errors in the order of ids. The error for a finished or unknown task is ops.ErrNoNode.
 //
-// More than three tasks are canceled concurrently, the waiting ones before the running ones.
+// More than three tasks are canceled concurrently, the waiting ones before the running ones. If one of them
+// depends on another, they are canceled in the order of ids instead.
 func Cancel(ctx context.Context, c *ops.Conn, path string, ids []string) error {
 	p, _, err := openPool(ctx, c, path, false)
 	if err != nil {
@@ -62,18 +63,40 @@ func Cancel(ctx context.Context, c *ops.Conn, path string, ids []string) error {
 // planCancellation divides the indexes of ids into stages for cancelInStages. It fails only if further requests
 // would fail too.
 func (p pool) planCancellation(ctx context.Context, ids []string) (stages [][]int, err error) {
+	sequential := make([][]int, len(ids))
+	for i := range ids {
+		sequential[i] = []int{i}
+	}
 	if len(ids) <= maxSequentialCancels {
-		for i := range ids {
-			stages = append(stages, []int{i})
-		}
-		return stages, nil
+		return sequential, nil
 	}
 
-	stages, err = p.sortIntoStages(ctx, ids)
-	if p.affectsAllTasks(ctx, err) {
-		return nil, err
+	// A task dies with its dependency, and can then no longer be canceled. The caller's order decides that.
+	dependent, err := p.dependOnEachOther(ctx, ids)
+	if err == nil && !dependent {
+		stages, err = p.sortIntoStages(ctx, ids)
 	}
-	return stages, nil // an unreadable descriptor is reported when its task is canceled
+
+	switch {
+	case p.affectsAllTasks(ctx, err):
+		return nil, err
+	case err != nil || dependent: // an unreadable descriptor is reported when its task is canceled
+		return sequential, nil
+	}
+	return stages, nil
+}
+
+// dependOnEachOther reports whether one of the tasks is waiting for another of them.
+func (p pool) dependOnEachOther(ctx context.Context, ids []string) (bool, error) {
+	waiting, err := p.readDescriptors(ctx, newEntries("", ids))
+
+	listed := toSet(ids)
+	for _, e := range waiting {
+		if slices.ContainsFunc(e.desc.After, func(dep string) bool { return listed[dep] }) {
+			return true, nil
+		}
+	}
+	return false, err
 }
 
 // CancelAll cancels all tasks that are unfinished when it is called, and returns the IDs of those it
@@ -172,6 +195,15 @@ func (p pool) cancelInStages(ctx context.Context, ids []string, stages [][]int, 
 		})
 		if outage != nil {
 			return results, outage
+		}
+
+		// One lost connection affects all writes in flight. The retry first checks that the task is still
+		// unfinished. If it is not, the first attempt may have canceled it, so the outcome stays unknown.
+		for _, i := range stage {
+			isUnknown := errors.Is(results[i].err, ops.ErrOutcomeUnknown)
+			if len(stage) > 1 && isUnknown && p.cancel(ctx, ids[i]) == nil {
+				results[i].err = nil
+			}
 		}
 	}
 	return results, nil

@@ -25,7 +25,11 @@ func (g *Gate) warnIfRecipeUnprotected(ctx context.Context, conn *ops.Conn, root
 	}
 
 	search := containerDetector{conn: conn, readsLeft: maxContainerReads}
-	search.prefetch(ctx, paths)
+	levels := maxPrefetchLevels
+	if len(paths) == 1 { // reading ahead would cost more round trips than it saves
+		levels = 1
+	}
+	search.prefetch(ctx, paths, levels)
 	openSiblings := unrestrictedSiblings(ctx, conn, paths)
 
 	for _, c := range restricted {
@@ -141,9 +145,9 @@ func (d *containerDetector) read(ctx context.Context, paths []string) []ops.Foun
 // prefetch reads paths together, and then, level by level, the descendants that looksLikeContainer is likely to
 // examine. That method stops at the first child that is not a container, so the first few children of each znode
 // are usually enough.
-func (d *containerDetector) prefetch(ctx context.Context, paths []string) {
+func (d *containerDetector) prefetch(ctx context.Context, paths []string, levels int) {
 	d.prefetched = make(map[string]ops.Found)
-	for range maxPrefetchLevels {
+	for range levels {
 		var next []string
 		for i, f := range d.read(ctx, paths) {
 			d.prefetched[paths[i]] = f
