@@ -182,6 +182,9 @@ func (e *ensembleChanges) undo(ctx context.Context, stale bool, o UndoOptions) e
 	})
 }
 
+// maxSharedSubtree is the number of znodes above which a subtree is restored faster by an import of its own.
+const maxSharedSubtree = 1000
+
 // applySteps executes steps. Deletions come first, children before parents.
 func applySteps(ctx context.Context, c *ops.Conn, steps []Step, recreated []recreatedZnode, o UndoOptions) error {
 	if err := ensureParentAccess(ctx, c, steps); err != nil {
@@ -196,14 +199,21 @@ func applySteps(ctx context.Context, c *ops.Conn, steps []Step, recreated []recr
 			writes = append(writes, ops.DeleteOp(s.Path, s.current.stat.Version))
 		}
 	}
+
+	// Simple subtrees share transactions, because an import of each would take several round trips.
 	var trees []subtree
-	for _, tree := range subtreesOf(steps) {
-		if root := tree[0]; len(tree) == 1 && !tree.hasCounters() {
-			writes = append(writes, ops.CreateOp(root.Path, root.desired.Data, ops.CreateOptions{ACL: root.desired.ACL, NullData: true}))
-		} else {
+	all := subtreesOf(steps)
+	for _, tree := range all {
+		isOneOfManySmall := len(all) > 1 && len(tree) <= maxSharedSubtree && !tree.isRestricted()
+		if tree.hasCounters() || (len(tree) > 1 && !isOneOfManySmall) {
 			trees = append(trees, tree)
+			continue
+		}
+		for _, z := range tree {
+			writes = append(writes, ops.CreateOp(z.Path, z.desired.Data, ops.CreateOptions{ACL: z.desired.ACL, NullData: true}))
 		}
 	}
+
 	if err := commit(ctx, c, writes, o.OnRevert); err != nil {
 		return err
 	}

@@ -101,6 +101,7 @@ var listCases = []listCase{
 	{line: "rm /p/*", given: leaves, terminal: true},
 	{line: "rm -r /p/*", given: subtrees},
 	{line: "rm -r /p/*", given: subtrees, terminal: true},
+	{line: "rm /p/*", given: subtrees, status: exit.BadData, exception: "a path that cannot be deleted is retried on its own, to find its error"},
 	{line: "rm -r --dry-run /p/*", given: subtrees},
 	{line: "rm -r /p", given: subtrees},
 	{line: "rm -r /p", given: subtrees, terminal: true},
@@ -123,6 +124,8 @@ var listCases = []listCase{
 	{line: "mv /p /q", given: subtrees},
 	{line: "diff /p /q", given: subtrees, before: []string{"cp /p /q"}},
 	{line: "undo", given: subtrees, before: []string{"find /p --name a --delete"}},
+	{line: "undo", given: subtrees, before: []string{"rm -r /p/*"}},
+	{line: "undo", given: leaves, before: []string{"touch /p/*", "rm /p/*"}, exception: "a subtree with versions or sequence counters needs an import of its own"},
 
 	{line: "lock run /p/{} -- true", given: leaves},
 	{line: "lock ls /p", given: heldLocks},
