@@ -1,0 +1,230 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/election"
+	"github.com/zooctl/zooctl/recipes/queue"
+)
+
+func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
+
+func TestGuideShowsTheWholeProgram(t *testing.T) {
+	guide := string(must.Get(os.ReadFile("../../../docs/guides/go.md"))(t))
+	var blocks []string
+	for _, match := range regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(guide, -1) {
+		blocks = append(blocks, match[1])
+	}
+
+	source := string(must.Get(os.ReadFile("main.go"))(t))
+	_, afterImports, _ := strings.Cut(source, "\n)\n\n")
+	assert.Equal(t, afterImports, strings.Join(blocks, "\n"), "the Go code in docs/guides/go.md must match main.go")
+}
+
+func TestServiceRecoversFromSessionExpiry(t *testing.T) {
+	testkind.Embedded(t, "it expires a session")
+	t.Parallel()
+	ensemble := clustertest.New(t)
+	conn, cfg := ensemble.Connect(), configOf(ensemble)
+	stop := start(t, func(ctx context.Context) error { return run(ctx, cfg, "web1:80") })
+
+	var session int64
+	expectService := func() {
+		previous := session
+		testwait.Until(t, "the service leads and is registered on a new session", func() bool {
+			session = ownerOfFirstChild(t, conn, "/services/billing")
+			return session != 0 && session != previous && session == ownerOfFirstChild(t, conn, "/leaders/billing")
+		})
+		push(t, conn, "order")
+		testwait.Until(t, "the service consumes the item", func() bool {
+			return len(clustertest.Children(t, conn, "/queues/orders/entries")) == 0
+		})
+	}
+	expectService()
+	ensemble.Expire(session)
+	expectService()
+
+	stop()
+	for _, path := range []string{"/services/billing", "/leaders/billing", "/locks/ledger", "/queues/orders/idle"} {
+		assert.Zero(t, ownerOfFirstChild(t, conn, path), "session with a znode in %s after the shutdown", path)
+	}
+}
+
+func TestWithLockStopsWorkWhenTheLockIsLost(t *testing.T) {
+	testkind.Embedded(t, "it expires a session")
+	t.Parallel()
+	ensemble := clustertest.New(t)
+	conn, other := ensemble.Connect(), ensemble.Connect()
+
+	err := withLock(t.Context(), conn, func(ctx context.Context) error {
+		ensemble.Expire(conn.SessionID())
+		testwait.Until(t, "the work is canceled", func() bool { return ctx.Err() != nil })
+
+		// Ignore the cancellation, as a process that was paused would.
+		_, err := other.Create(context.WithoutCancel(ctx), "/late", nil, ops.CreateOptions{})
+		return err
+	})
+	assert.ErrorIs(t, err, ops.ErrFenced, "write after the loss of the lock")
+}
+
+func TestLeadCampaignsAgainAfterResigning(t *testing.T) {
+	t.Parallel()
+	ensemble := clustertest.New(t)
+	conn := ensemble.Connect()
+	var terms history[int64]
+	start(t, func(ctx context.Context) error {
+		return lead(ctx, conn, "web1", func(ctx context.Context, fence int64) error {
+			terms.add(fence)
+			<-ctx.Done()
+			return nil
+		})
+	})
+	testwait.Until(t, "the first term begins", func() bool { return len(terms.all()) == 1 })
+
+	leader := must.Get(election.Current(t.Context(), conn, "/leaders/billing"))(t)
+	require.NoError(t, election.Resign(t.Context(), conn, leader, false, false), "ask the leader to resign")
+	testwait.Until(t, "the second term begins", func() bool { return len(terms.all()) == 2 })
+}
+
+func TestDiscoverReportsMembersThatJoinAndLeave(t *testing.T) {
+	t.Parallel()
+	ensemble := clustertest.New(t)
+	conn, cfg := ensemble.Connect(), configOf(ensemble)
+	var lists history[string]
+	start(t, func(ctx context.Context) error {
+		return discover(ctx, cfg, func(addresses []string) { lists.add(strings.Join(addresses, " ")) })
+	})
+
+	leave := start(t, func(ctx context.Context) error { return register(ctx, conn, "a:80") })
+	lists.await(t, "a:80")
+	start(t, func(ctx context.Context) error { return register(ctx, conn, "b:80") })
+	lists.await(t, "a:80 b:80")
+	leave()
+	lists.await(t, "b:80")
+}
+
+func TestWatchConfigAppliesOnlyValues(t *testing.T) {
+	testkind.SkipIfShort(t)
+	t.Parallel()
+	ensemble := clustertest.New(t)
+	conn, cfg := ensemble.Connect(), configOf(ensemble)
+	must.Get(conn.Create(t.Context(), "/config/billing", []byte("old"), ops.CreateOptions{Parents: true}))(t)
+	var values history[string]
+	start(t, func(ctx context.Context) error {
+		return watchConfig(ctx, cfg, func(data []byte) { values.add(string(data)) })
+	})
+	values.await(t, "old")
+
+	// Neither a reconnect nor a new child changes the configuration.
+	ensemble.Restart("all")
+	conn = ensemble.Connect()
+	must.Get(conn.Create(t.Context(), "/config/billing/child", nil, ops.CreateOptions{}))(t)
+	must.Get(conn.Set(t.Context(), "/config/billing", []byte("new"), ops.Any))(t)
+	values.await(t, "new")
+	assert.Equal(t, []string{"old", "new"}, values.all(), "applied values")
+}
+
+func TestProcessRecordsTheOutcomeOfAnItem(t *testing.T) {
+	t.Parallel()
+	conn := clustertest.New(t).Connect()
+	count := func(dir string) int { return len(clustertest.Children(t, conn, "/queues/orders/"+dir)) }
+	succeed := func(context.Context, []byte) error { return nil }
+	fail := func(context.Context, []byte) error { return errors.New("bad order") }
+	consumer := push(t, conn, "succeeds").NewConsumer()
+	defer consumer.Close()
+	next := func() *queue.Item { return must.Get(consumer.TryNext(t.Context()))(t) }
+
+	require.NoError(t, process(t.Context(), next(), succeed), "process an item that succeeds")
+	assert.Zero(t, count("entries"), "items after a success")
+
+	push(t, conn, "crashes")
+	for range 3 {
+		require.NoError(t, next().Retry(t.Context(), 0), "use up an attempt")
+	}
+	require.NoError(t, process(t.Context(), next(), succeed), "process an item without attempts left")
+	assert.Equal(t, 1, count("dead"), "dead letters after too many attempts")
+
+	push(t, conn, "fails")
+	require.NoError(t, process(t.Context(), next(), fail), "process an item that fails")
+	assert.Equal(t, 1, count("delayed"), "delayed items after a failure")
+}
+
+func configOf(ensemble *clustertest.Ensemble) ops.Config {
+	return ops.Config{Servers: ensemble.Addresses(), ConnectTimeout: testwait.Timeout}
+}
+
+// start runs f in a goroutine until stop is called or the test finishes. f must not return earlier.
+func start(t *testing.T, f func(context.Context) error) (stop func()) {
+	ctx, cancel := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	running.Go(func() {
+		err := f(ctx)
+		if ctx.Err() == nil {
+			t.Errorf("the example returned before it was stopped: %v", err)
+		}
+	})
+
+	stop = func() {
+		cancel()
+		running.Wait()
+	}
+	t.Cleanup(stop)
+	return stop
+}
+
+func push(t *testing.T, conn *ops.Conn, item string) *queue.Queue {
+	q := must.Get(queue.Open(conn, queue.Place{Path: "/queues/orders"}))(t)
+	must.Get(q.Push(t.Context(), [][]byte{[]byte(item)}, queue.PushOptions{}))(t)
+	return q
+}
+
+// ownerOfFirstChild returns the session that owns the first ephemeral child of path, or 0 if there is none.
+func ownerOfFirstChild(t *testing.T, conn *ops.Conn, path string) int64 {
+	for _, name := range clustertest.Children(t, conn, path) {
+		stat, exists, err := conn.Exists(t.Context(), ops.Join(path, name))
+		require.NoError(t, err, "read the owner of %s in %s", name, path)
+		if exists && stat.EphemeralOwner != 0 {
+			return stat.EphemeralOwner
+		}
+	}
+	return 0
+}
+
+// history records the values that a callback receives on another goroutine.
+type history[T comparable] struct {
+	mu     sync.Mutex
+	values []T
+}
+
+func (h *history[T]) add(value T) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.values = append(h.values, value)
+}
+
+func (h *history[T]) all() []T {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.Clone(h.values)
+}
+
+func (h *history[T]) await(t *testing.T, want T) {
+	t.Helper()
+	testwait.Until(t, fmt.Sprintf("the callback receives %v", want), func() bool { return slices.Contains(h.all(), want) })
+}
