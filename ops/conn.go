@@ -39,6 +39,9 @@ type Auth struct {
 func (a Auth) isSASL() bool { return a.Scheme == SchemeSASL }
 
 // Config describes the ensemble and the session.
+//
+// Each element of Servers is one address. To use a connection string such as "zk1:2181,zk2:2181/app", split it
+// into Servers and Chroot with [ParseServers].
 type Config struct {
 	Servers        []string // host:port
 	Chroot         string   // "" and "/" mean no chroot

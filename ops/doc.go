@@ -1,18 +1,25 @@
-// Package ops is a ZooKeeper client: it reads, writes and watches znodes. [Dial] opens a session:
+// Package ops is a ZooKeeper client: it reads, writes and watches znodes. Most programs need only [Dial], which
+// opens a session, and the methods [Conn.Get], [Conn.Children], [Conn.Create], [Conn.Set], [Conn.Delete] and
+// [Conn.Close]:
 //
 //	conn, err := ops.Dial(ctx, ops.Config{Servers: []string{"zk1:2181"}})
 //	…
 //	defer conn.Close()
 //	data, stat, err := conn.Get(ctx, "/app/config")
 //
-// The documentation of [Conn] lists the methods that most programs need. Package ops/watch streams changes,
-// and package recipes implements locks. Package ops prints nothing and reads no flags or environment
-// variables.
+// [ParseServers] converts a connection string for use in a [Config]. Package ops/watch streams changes, and
+// package recipes implements locks. The guide docs/guides/go.md uses them in a service that survives session
+// expiry.
+//
+// Package ops prints nothing and reads no flags or environment variables.
 //
 // # Guarantees
 //
 //   - A write whose outcome is unknown is never retried: it fails with [ErrOutcomeUnknown]. A write that was
 //     never sent fails with [ErrConnLost].
+//   - Cancelling a context does not undo a write that was already sent. The write fails with
+//     [ErrOutcomeUnknown], which says "connection lost" and does not match the context's error. Check ctx.Err
+//     to recognize a cancellation.
 //   - A throttled request is retried with backoff for a limited time, and then fails with [ErrOverloaded].
 //   - Once a context is done, no request is sent with it and its watches are cancelled.
 //   - The bulk reads of a session have at most about 16 MiB of replies in flight.

@@ -15,7 +15,8 @@ type Event struct {
 }
 
 // GetW is like [Conn.Get], but also sets a watch. The channel receives one event when the znode is changed or
-// deleted. The watch survives reconnects, and is cancelled when ctx is done.
+// deleted. The watch survives reconnects, and is cancelled when ctx is done. As with [Conn.ExistsW], the server
+// keeps a cancelled watch.
 func (c *Conn) GetW(ctx context.Context, path string) ([]byte, Stat, <-chan Event, error) {
 	var r wire.GetDataResponse
 	events, err := c.watch(ctx, wire.OpGetData, path, &r)
@@ -27,6 +28,9 @@ func (c *Conn) GetW(ctx context.Context, path string) ([]byte, Stat, <-chan Even
 
 // ExistsW is like [Conn.Exists], but also sets a watch. The channel receives one event when the znode is
 // created, changed or deleted. The watch is cancelled when ctx is done.
+//
+// Cancelling a watch frees it only in this process. The server keeps it until it fires or the connection closes,
+// so watching many paths that never change uses up server memory.
 func (c *Conn) ExistsW(ctx context.Context, path string) (Stat, bool, <-chan Event, error) {
 	var s wire.Stat
 	events, err := c.watch(ctx, wire.OpExists, path, &s)
@@ -37,7 +41,8 @@ func (c *Conn) ExistsW(ctx context.Context, path string) (Stat, bool, <-chan Eve
 }
 
 // ChildrenW is like [Conn.Children], but also sets a watch. The channel receives one event when a child is
-// created or deleted, or the znode is deleted. The watch is cancelled when ctx is done.
+// created or deleted, or the znode is deleted. The watch is cancelled when ctx is done. As with [Conn.ExistsW],
+// the server keeps a cancelled watch.
 func (c *Conn) ChildrenW(ctx context.Context, path string) ([]string, Stat, <-chan Event, error) {
 	var r childrenAndStat
 	events, err := c.watch(ctx, wire.OpGetChildren2, path, &r)

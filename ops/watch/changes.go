@@ -11,6 +11,9 @@ import (
 // its own session and replaces it if it is lost. A [Gap] event then indicates that changes may have been
 // missed.
 //
+// Check each event's Kind before using its Data. A Gap has no data, and no value follows it unless the value has
+// changed. Set opts.Values to receive values, and opts.Initial to receive the existing znodes first.
+//
 // The sequence stops after an error, which is either the cause of ctx or an error from [Open] or
 // [Watcher.Next].
 func Changes(ctx context.Context, cfg ops.Config, opts Options) iter.Seq2[Event, error] {

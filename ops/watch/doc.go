@@ -1,8 +1,17 @@
-// Package watch streams changes to znodes, and reports when changes may have been missed.
+// Package watch streams changes to znodes, and reports when changes may have been missed. Most programs need
+// only [Changes], which yields an [Event] for each change, or [Wait], which waits for a condition.
 //
-//	for e, err := range watch.Changes(ctx, cfg, watch.Options{Paths: []string{"/cfg"}, Recursive: true}) {
+//	opts := watch.Options{Paths: []string{"/cfg"}, Values: true, Initial: true}
+//	for e, err := range watch.Changes(ctx, cfg, opts) {
+//		if err != nil {
+//			return err
+//		}
+//		if e.Kind == watch.Created || e.Kind == watch.Changed {
+//			apply(e.Data)
+//		}
+//	}
 //
-// Most programs need only [Changes], or [Wait] to wait for a condition. Both are built on [Watcher].
+// Both functions are built on [Watcher].
 //
 // A Watcher keeps a cache of the watched znodes. When a server reports a change, the Watcher reads the
 // affected znodes, compares them with the cache, and returns an [Event] for each difference. It guarantees

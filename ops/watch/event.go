@@ -31,7 +31,7 @@ type Event struct {
 
 	// Stat is the current Stat of the znode, or the last known one if it was deleted.
 	Stat    ops.Stat
-	Data    []byte   // the new value; only with Options.Values
+	Data    []byte   // the new value; only with Options.Values, and never for a Gap
 	Before  []byte   // the old value; only with Options.Values
 	Added   []string // child names, for Children events
 	Removed []string

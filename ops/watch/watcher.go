@@ -14,6 +14,15 @@ import (
 
 // Dial opens a session for a Watcher, which takes ownership of it. Dial must pass seen as [ops.Config.Seen],
 // so that only servers that have applied this zxid are used.
+//
+// Dial must open a new session for each call. The Watcher closes the Conn, so returning one that the program
+// also uses would release the program's locks. A typical Dial is:
+//
+//	func(ctx context.Context, seen int64) (*ops.Conn, error) {
+//		cfg := cfg
+//		cfg.Seen = seen
+//		return ops.Dial(ctx, cfg)
+//	}
 type Dial func(ctx context.Context, seen int64) (*ops.Conn, error)
 
 // Options configure a Watcher.
