@@ -1,5 +1,7 @@
-// Package barrier lets processes on several machines wait for each other. It implements four kinds of
-// barrier:
+// Package barrier lets processes on several machines wait for each other. Most programs need only
+// [Meeting.Join], or [Enter] and [Member.Leave].
+//
+// There are four kinds of barrier:
 //
 //   - A gate blocks processes while its znode exists: see [Close], [Open] and [Pass].
 //   - A [Meeting] is a cyclic barrier. It blocks processes until n have joined, and then releases them

@@ -1,5 +1,5 @@
-// Package counter implements a shared integer counter stored in a znode. [New] returns a [Counter] with
-// atomic operations, and [Next] generates unique, increasing numbers.
+// Package counter implements a shared integer counter stored in a znode. Most programs need only [New] and
+// [Counter.Add], or [Next], which generates unique, increasing numbers.
 //
 // Updates use compare-and-set, so a change is applied to the value that it was computed from, or not at all.
 // A change with an unknown outcome is never applied twice, and overflow is an error.

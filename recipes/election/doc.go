@@ -1,14 +1,12 @@
-// Package election implements leader election. The leader is the first candidate in the wait queue at a path.
+// Package election implements leader election. Most programs need only [Run], which campaigns and calls a
+// function while the candidate is the leader. [Current] returns the leader, and [Follow] reports changes.
 //
-// [Run] campaigns, and calls a function while the candidate is the leader.
-//
+// The leader is the first candidate in the wait queue at a path.
 // There is at most one leader at a time, even if some candidates use Curator's LeaderLatch. A leader learns
 // that it has lost leadership before another candidate can take over, unless its process is paused or another
 // client ends its session.
 //
-// [Current] returns the leader, and
-// [Follow] reports changes. Neither returns a stale leader, even if the connected server lags behind the
-// others.
+// Current and Follow never return a stale leader, even if the connected server lags behind the others.
 //
 // For options such as a wait limit, acquire a lock of kind [recipes.Latch], with the candidate's name as the data.
 // The leader must then run its work with a context that combines [recipes.Held.Context] and [Term]:

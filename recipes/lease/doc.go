@@ -1,5 +1,6 @@
 // Package lease computes how long an ephemeral znode is guaranteed to exist. [Keep] starts a [Lease],
-// [Lease.Ready] waits until it is safe to start work, and [Lease.Lost] signals that the work must stop.
+// [Lease.Ready] waits until it is safe to start work, and [Lease.Lost] signals that the work must stop. Most
+// programs use a Lease only through the recipes.Held that embeds it.
 //
 // An ephemeral znode can represent a lock, a permit, leadership, or a claim on a task. The servers delete it
 // when its session expires, whether or not the client notices. A Lease is reported as lost before that can

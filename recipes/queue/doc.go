@@ -1,5 +1,6 @@
-// Package queue implements a work queue with at-least-once delivery. Producers call [Queue.Push], and
-// consumers call [Consumer.Next] or [Queue.Work].
+// Package queue implements a work queue with at-least-once delivery. Most programs need only a few names. [Open]
+// returns a queue, and [Queue.Push] adds items. A consumer from [Queue.NewConsumer] claims an item with
+// [Consumer.Next], and finishes it with [Item.Done] or [Item.Retry]. [Queue.Work] runs a command for each item.
 //
 // An item stays in the queue until a consumer reports that it is done. A consumer claims an item with an
 // ephemeral znode. If the consumer crashes, the claim disappears with its session, and another consumer gets
@@ -8,8 +9,9 @@
 // spread out over the first few entries instead of competing for one. A push wakes one waiting consumer.
 // If that consumer does not respond, the next one takes the item a few seconds later.
 //
-// The transaction that claims an item also increments its attempt count, before any work starts. An item that
-// crashes its consumers is therefore not retried forever.
+// The transaction that claims an item also increments its attempt count, before any work starts. Queue.Work
+// limits the attempts, so it does not retry forever an item that crashes its workers. Consumer.Next has no limit:
+// check [Item].Try, and call [Item.Bury] to give up on an item.
 //
 // A push whose reply was lost never adds an item twice; see [Queue.Push]. A consumer keeps only the names of
 // the entries in memory.
