@@ -124,10 +124,11 @@ func (d *containerDetector) read(ctx context.Context, paths []string) []ops.Foun
 
 	var parents []string
 	var results []*ops.Found
-	for i, f := range found {
+	for i, path := range paths {
+		f := &found[i]
 		if f.Err == nil && f.Stat.Cversion != 0 && f.Stat.NumChildren <= maxChildrenToList {
-			parents = append(parents, paths[i])
-			results = append(results, &found[i])
+			parents = append(parents, path)
+			results = append(results, f)
 		}
 	}
 
