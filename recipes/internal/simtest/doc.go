@@ -34,6 +34,12 @@
 // To add a scenario, pass a function to [Run]. It starts processes with [World.StartClient] and [World.StartService],
 // acts through World.Operator, and reports a violated guarantee with [World.Failf].
 //
+// # Shared connections
+//
+// Most scenarios close a session after one use, as a command does, which also deletes whatever a recipe has left
+// behind. The scenarios in shared_conn_test.go keep the session, as a service does, and check the rules in the
+// documentation of package recipes. Add each new recipe to sharedUses.
+//
 // # Retry scorecard
 //
 // TestRetryScorecard runs batches with failing commands, and no other faults. To print its measurements:

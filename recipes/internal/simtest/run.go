@@ -46,6 +46,18 @@ type Scenario func(ctx context.Context, w *World)
 // on failure.
 func Run(t *testing.T, scenario Scenario) {
 	t.Helper()
+	runSeeds(t, true, scenario)
+}
+
+// RunWithOwnFaults is like [Run], but leaves all faults to the scenario. Use it for a guarantee that holds only
+// under some faults.
+func RunWithOwnFaults(t *testing.T, scenario Scenario) {
+	t.Helper()
+	runSeeds(t, false, scenario)
+}
+
+func runSeeds(t *testing.T, faults bool, scenario Scenario) {
+	t.Helper()
 	testkind.Embedded(t, "the simulator has a server of its own")
 	t.Parallel()
 	installSimulation()
@@ -59,7 +71,7 @@ func Run(t *testing.T, scenario Scenario) {
 	first, count := numberFromEnv(t, "SIM_SEED", 1), numberFromEnv(t, "SIM_SEEDS", count)
 	began, failures, seed := time.Now(), 0, first
 	for ; seed < first+count && failures < maxFailures; seed++ {
-		if report := runSeed(t, seed, count == 1, true, scenario); report != "" {
+		if report := runSeed(t, seed, count == 1, faults, scenario); report != "" {
 			failures++
 			t.Errorf("seed %d: %s\nrepeat it: SIM_SEED=%d go test -count=20 -failfast -run '^%s$' ./recipes/internal/simtest", seed, report, seed, t.Name())
 		}
