@@ -20,6 +20,7 @@ import (
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
+	"github.com/zooctl/zooctl/internal/zk/reserve"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -76,6 +77,8 @@ type Config struct {
 //   - ACLs: [Conn.ACL], [Conn.SetACL]
 //   - the session: [Conn.Lost], [Conn.Err], [Conn.Close]
 type Conn struct {
+	reservations // the znode names that recipes have reserved on this session
+
 	cfg    Config
 	zkConn *zk.Conn
 	ctx    context.Context // cancelled when the session is closed or lost
@@ -116,6 +119,9 @@ type Conn struct {
 	lost             chan struct{}    // closed when the session has ended
 	endCallbacks     []func()         // called when the session has ended
 }
+
+// reservations lets Conn implement [reserve.Session] without an exported field or method.
+type reservations = reserve.Table
 
 // Dial opens a session. It fails with [ErrNoServer] if no server opens a session within cfg.ConnectTimeout,
 // or as soon as every server has refused several connections. If cfg.StartTimeout is set, Dial keeps

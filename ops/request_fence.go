@@ -5,23 +5,23 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops/wire"
 )
-
-type fenceKey struct{}
 
 // Fence returns a context whose writes succeed only while the given lock znodes exist, along with any locks
 // already in ctx. Every write with this context, on any Conn, is sent in a transaction that checks those
 // znodes. If one has been deleted, the write fails with [ErrFenced] and changes nothing. So even a process
 // that was suspended until its session expired cannot write after losing its lock.
 //
-// The paths are relative to the chroot of the Conn.
+// The paths are relative to the chroot of the Conn. The recipes ignore the fence when they give back their own
+// locks, claims and memberships.
 func Fence(ctx context.Context, nodes ...string) context.Context {
 	locks := slices.Clip(fenceLocksOf(ctx))
 	for _, node := range nodes {
 		locks = append(locks, fenceLock{node: node})
 	}
-	return context.WithValue(ctx, fenceKey{}, locks)
+	return context.WithValue(ctx, session.FenceKey{}, locks)
 }
 
 // FenceAt is like [Fence] for a lock on the ensemble with the given servers. The node path includes any
@@ -30,7 +30,7 @@ func Fence(ctx context.Context, nodes ...string) context.Context {
 // A transaction cannot span ensembles. Before each write to a different ensemble, held is called instead, and
 // must report whether the lock is still held.
 func FenceAt(ctx context.Context, servers []string, node string, held func(context.Context) (bool, error)) context.Context {
-	return context.WithValue(ctx, fenceKey{}, append(slices.Clip(fenceLocksOf(ctx)), fenceLock{node, servers, held}))
+	return context.WithValue(ctx, session.FenceKey{}, append(slices.Clip(fenceLocksOf(ctx)), fenceLock{node, servers, held}))
 }
 
 // fenceLock is a lock that must be held for writes to succeed. servers and isHeld are set only by FenceAt.
@@ -41,7 +41,7 @@ type fenceLock struct {
 }
 
 func fenceLocksOf(ctx context.Context) []fenceLock {
-	locks, _ := ctx.Value(fenceKey{}).([]fenceLock)
+	locks, _ := ctx.Value(session.FenceKey{}).([]fenceLock)
 	return locks
 }
 
