@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -28,16 +30,19 @@ type Held struct {
 	kind             Kind
 	layout           Layout
 	fence            int64 // the fencing token; see [Held.Fence]
-	clock            serverClock
 	runPolicy        Terms
 	onMessage        func(line string)
 	onWarning        func(line string)
-	markerNodes      []string // the PATH.held znodes from [Held.Settle]; Release deletes them unless the lock was lost
-	pathsToRecheck   []string // lock paths to check for incompatible clients on release; see watchIncompatibleClients
 
-	mu       sync.Mutex
-	released bool
-	contexts map[context.Context]context.CancelCauseFunc // live contexts returned by Context
+	deleted atomic.Bool // the lock znodes are known to be gone
+
+	mu             sync.Mutex
+	released       bool                                        // a release has begun
+	runs           int                                         // number of calls to Run in progress
+	contexts       map[context.Context]context.CancelCauseFunc // live contexts returned by Context
+	clock          serverClock
+	markerNodes    []string // the PATH.held znodes from [Held.Settle]; Release deletes them unless the lock was lost
+	pathsToRecheck []string // lock paths to check for incompatible clients on release; see watchIncompatibleClients. Fixed once the last Run has ended
 }
 
 // Path returns the lock path. With several locks, it returns the first in sorted order.
@@ -84,6 +89,16 @@ func (h *Held) Context(ctx context.Context) context.Context {
 	return ctx
 }
 
+// addPath adds path to one of the lists that h.mu guards, unless the list already has it.
+func (h *Held) addPath(list *[]string, path string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+
+	if !slices.Contains(*list, path) {
+		*list = append(*list, path)
+	}
+}
+
 // cancelContexts cancels all contexts that Context has returned or will return.
 func (h *Held) cancelContexts() {
 	h.mu.Lock()
@@ -100,19 +115,28 @@ func (h *Held) cancelContexts() {
 // Release deletes the lock znodes in one transaction. The first call stops the lease, so the Lost channel is
 // never closed afterwards.
 //
-// The lock is released even if ctx is done, so "defer held.Release(ctx)" is safe. If ctx is already done,
-// Release waits for the servers long enough to cover a leader election; otherwise it waits until ctx is done.
-// If it stops waiting, it returns an error, and the lock is released in the background as soon as a server is
-// reachable.
+// The lock is released even if ctx is done or its fence is lost, so "defer held.Release(ctx)" is safe. If ctx is
+// already done, Release waits for the servers long enough to cover a leader election. Otherwise it waits until ctx
+// is done, for at most the session timeout. If it stops waiting, it returns an error, and the lock is released in
+// the background as soon as a server is reachable.
+//
+// Release never closes the Conn. It may be called again after an error, and does nothing after a success. It does
+// not stop a command that [Held.Run] is running; cancel the context of Run instead.
 func (h *Held) Release(ctx context.Context) error {
+	if h.deleted.Load() {
+		return nil
+	}
 	h.cancelContexts()
 	h.Stop()
+
 	detached := context.WithoutCancel(ctx)
+	limit := h.conn.SessionTimeout()
 	if ctx.Err() != nil {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(detached, min(releaseTimeout, h.conn.SessionTimeout()))
-		defer cancel()
+		ctx, limit = detached, min(releaseTimeout, limit)
 	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+
 	done := make(chan error, 1)
 	go func() { // exits when the session ends, at the latest
 		_, err := h.release(detached, h.deleteOnce)
@@ -133,13 +157,18 @@ func (h *Held) release(ctx context.Context, deleteOnce deleteFunc) (lost, err er
 	// The heartbeat has stopped, so this timer takes over disconnecting from an unresponsive server.
 	timer := time.AfterFunc(leasetime.Budget{Timeout: h.conn.SessionTimeout()}.ReplyTimeout(), h.conn.Cut)
 	defer timer.Stop()
+
 	lost, err = h.deleteWithMarkers(ctx, deleteOnce)
 	if err == nil {
+		h.deleted.Store(true)
 		return nil, nil
 	}
-	if err := h.conn.DeleteSurely(ctx, h.Nodes()...); err != nil && h.conn.Err() == nil {
+
+	if err := h.conn.DeleteSurely(session.WithoutFence(ctx), h.Nodes()...); err != nil && h.conn.Err() == nil {
 		return lost, &ops.Error{Op: "release", Path: h.Path(), Err: err}
 	}
+	h.deleted.Store(true)
+
 	if errors.Is(h.conn.Err(), ops.ErrSessionExpired) && time.Now().Before(h.Deadline()) { // the session expired before its timeout, so it was terminated from outside
 		lost = h.conn.Err()
 	}
@@ -152,8 +181,16 @@ func (h *Held) release(ctx context.Context, deleteOnce deleteFunc) (lost, err er
 func (h *Held) deleteWithMarkers(ctx context.Context, deleteOnce deleteFunc) (lost, err error) {
 	var markers []string
 	if h.Err() == nil {
+		h.mu.Lock()
 		markers = slices.Clone(h.markerNodes)
+		h.mu.Unlock()
 	}
+
+	// After a lost fence the markers stay, because the work was cut short. The caller then deletes just the lock.
+	if len(markers) == 0 {
+		ctx = session.WithoutFence(ctx)
+	}
+
 	unanswered := false
 	shouldRetry := func(err error) bool {
 		unanswered = unanswered || errors.Is(err, ops.ErrOutcomeUnknown)

@@ -68,7 +68,10 @@ type LockOptions struct {
 // The error is ErrBusy, ErrWaitTimeout, ErrBadLock, the cause of ctx, or an error from package ops. If the
 // session expires, the error matches ops.ErrSessionExpired and the position in the queue is lost. Acquire
 // retries while no server is reachable. After a failure it deletes its znodes or closes the session, because
-// an orphaned znode would block every client behind it.
+// an orphaned znode would block every client behind it. The session stays open if the request was denied or never
+// sent.
+//
+// Locks are not reentrant: a second call on the same Conn waits like any other client.
 func Acquire(ctx context.Context, c *ops.Conn, path string, opts LockOptions) (*Held, error) {
 	return AcquireAll(ctx, c, []string{path}, opts)
 }

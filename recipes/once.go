@@ -124,7 +124,7 @@ func (h *Held) beginOnceRun(ctx context.Context) (run *onceRun, err error) {
 	if err := cmp.Or(err, clockErr); err != nil {
 		return nil, err
 	}
-	next := recipelayout.RunRecord{Began: h.serverNow(), Who: h.clientName, Process: h.processLabel(), Tick: h.clock.at(h.runPolicy.Asked), Paths: h.paths, Once: h.runPolicy.Once}
+	next := recipelayout.RunRecord{Began: h.serverNow(), Who: h.clientName, Process: h.processLabel(), Tick: h.currentClock().at(h.runPolicy.Asked), Paths: h.paths, Once: h.runPolicy.Once}
 	if err := h.checkDone(ctx, run.lastSuccess, next.Tick); err != nil {
 		return nil, err
 	}

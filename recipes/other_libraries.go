@@ -126,7 +126,7 @@ func (h *Held) watchIncompatibleClients(ctx context.Context) (stop func()) {
 		waitBriefly(all.Wait)
 		for i, path := range h.paths {
 			if !warned[i].Load() && h.Err() == nil {
-				h.pathsToRecheck = append(h.pathsToRecheck, path)
+				h.addPath(&h.pathsToRecheck, path)
 			}
 		}
 	}

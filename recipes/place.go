@@ -35,7 +35,7 @@ type Place struct {
 	entries      []*queueEntry
 	fence        int64 // the fencing token, which is the czxid of the znodes; 0 until it is known
 	clock        serverClock
-	createSent   bool     // a create request may have reached the servers
+	mayExist     bool     // a create request has succeeded or got no reply, and the znodes have not been deleted since
 	sentWarnings []string // warnings already shown to the user
 	root         *recipeRoot
 	processExit  *cleanup.Exit // limits how long Leave may take when the process is about to exit; may be nil
@@ -130,8 +130,8 @@ func (p *Place) enter(ctx context.Context) error {
 	var survey sync.WaitGroup // looks for missing parents during the first attempt, for use in the second
 	survey.Go(func() { likelyMissing = p.conn.Survey(ctx, append(ancestors(p.paths()...), p.paths()[1:]...)...) })
 	for {
-		p.createSent = true
 		results, found, err := p.conn.CreateThenRead(ctx, p.createOps(parent, node, missing), lists, values)
+		p.mayExist = p.mayExist || err == nil || errors.Is(err, ops.ErrOutcomeUnknown)
 		p.clock.createdAt, p.clock.uptime = time.Now(), ops.MonotonicNow()
 		survey.Wait()
 		at := ""
@@ -339,13 +339,16 @@ func (p *Place) Hold(ctx context.Context) (*Held, error) {
 
 // Leave deletes the znodes, even if their create request got no answer. It takes at most the session timeout.
 // If it cannot delete the znodes, it closes the session: orphaned znodes would block every client after them.
+// It does nothing if the znodes were never created or are already deleted.
 func (p *Place) Leave() { p.leave() }
 
 // leave implements Leave. It reports whether the client has lost the permission to read its queues.
 func (p *Place) leave() bool {
-	if !p.createSent {
+	if !p.mayExist {
 		return false
 	}
+	p.mayExist = false // the cleanup either deletes the znodes or closes the session
+
 	var lockedOut atomic.Bool                                                                               // the cleanup may continue in the background
 	_ = cleanup.Run(p.conn, p.processExit, strings.Join(p.paths(), ", "), func(ctx context.Context) error { // a failure closes the session
 		if len(p.Nodes()) == 0 {

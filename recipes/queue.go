@@ -217,7 +217,7 @@ func (p *Place) listChildren(ctx context.Context, s *queueEntry) ([]string, erro
 	if len(own) == 0 {
 		return names, nil
 	}
-	if err := p.conn.DeleteSurely(ctx, own...); err != nil {
+	if err := p.conn.DeleteSurely(session.WithoutFence(ctx), own...); err != nil {
 		return nil, err
 	}
 	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(own, ops.Join(s.path, name)) }), nil

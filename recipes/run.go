@@ -1,6 +1,7 @@
 package recipes
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -48,7 +49,14 @@ func RunLocked(ctx context.Context, c *ops.Conn, path string, opts LockOptions, 
 // Run runs a command and releases the lock when the command and all its descendants have exited. Environment
 // variables such as [EnvLockPath] describe the lock to the command. Run applies LockOptions.Terms. If the
 // znodes cannot be deleted, it closes the session, as [Acquire] does.
+//
+// After the lock has been released, Run fails with [runner.ErrNoLease] and does not start the command. To retry a
+// command, acquire the lock again. If calls to Run overlap, the last one to finish releases the lock.
 func (h *Held) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, error) {
+	if !h.beginRun() {
+		return runner.Outcome{}, fmt.Errorf("%w: %w", runner.ErrNoLease, cmp.Or(h.Err(), errReleased))
+	}
+
 	var o runner.Outcome
 	once, err := h.beginOnceRun(ctx)
 	if err == nil && h.runPolicy.History > 0 {
@@ -70,6 +78,10 @@ func (h *Held) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, err
 			h.onMessage(fmt.Sprintf("%s was lost after the command had ended: %v", h.Path(), h.Err()))
 		}
 	}
+
+	if !h.endRun() {
+		return o, err
+	}
 	if lost := h.releaseAfterRun(ctx, o); lost != nil && ran && !o.Lost { // the lock was lost after the last heartbeat
 		o.Lost, o.LostErr = true, lost
 		if cmd.Notify != nil {
@@ -77,6 +89,33 @@ func (h *Held) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, err
 		}
 	}
 	return o, err
+}
+
+var errReleased = errors.New("the lock has already been released")
+
+// beginRun counts a call to Run. It returns false if the lock has been released.
+func (h *Held) beginRun() bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+
+	if h.released {
+		return false
+	}
+	h.runs++
+	return true
+}
+
+// endRun reports whether the caller was the last call to Run, and so must release the lock.
+func (h *Held) endRun() bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+
+	h.runs--
+	if h.runs > 0 {
+		return false
+	}
+	h.released = true
+	return true
 }
 
 // runAndRecord runs the command and records the run in the lock's history. once is non-nil under Terms.Once

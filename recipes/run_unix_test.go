@@ -5,9 +5,12 @@ package recipes_test
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -18,6 +21,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -203,4 +207,32 @@ func TestLockIsReleasedEvenIfReplyToDeleteIsLost(t *testing.T) {
 	o, err = h.Run(t.Context(), runner.Command{Argv: []string{"true"}, SuspendSignals: func() func() { return func() { p.CutReply(wire.OpMulti) } }})
 	assert.Zero(t, o, "outcome of a command with a lock delay")
 	assert.NoError(t, err, "Run with a lock delay")
+}
+
+func TestOverlappingRunsKeepLockUntilLastCommandExits(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	c := clustertest.Dial(t, servers, testwait.SessionTimeout)
+	held := must.Get(recipes.Acquire(t.Context(), c, "/l", recipes.LockOptions{}))(t)
+
+	started := filepath.Join(t.TempDir(), "started")
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	var slow sync.WaitGroup
+	slow.Go(func() {
+		_, _ = held.Run(ctx, runner.Command{Argv: []string{"sh", "-c", `touch "$0"; exec sleep 600`, started}, NoGuard: true})
+	})
+	testwait.Until(t, "the first command has started", func() bool {
+		_, err := os.Stat(started)
+		return err == nil
+	})
+
+	must.Get(held.Run(t.Context(), runner.Command{Argv: []string{"true"}, NoGuard: true}))(t)
+	_, err := c.Stat(t.Context(), held.Node())
+	assert.NoError(t, err, "Stat of the lock znode while the first command runs")
+
+	cancel()
+	slow.Wait()
+	_, err = c.Stat(t.Context(), held.Node())
+	assert.ErrorIs(t, err, ops.ErrNoNode, "Stat of the lock znode after both commands have exited")
 }

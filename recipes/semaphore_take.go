@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -84,7 +85,7 @@ func (s *semaphore) persist(ctx context.Context, h *Held) (err error) {
 		if err = s.replaceEphemeral(ctx, h.Node()); err == nil || errors.Is(err, lease.ErrDeleted) {
 			return nil
 		}
-		return s.conn.DeleteSurely(ctx, h.Nodes()...)
+		return s.conn.DeleteSurely(session.WithoutFence(ctx), h.Nodes()...)
 	})
 	return cmp.Or(err, cleanupErr)
 }

@@ -24,24 +24,34 @@ func (c serverClock) at(local time.Time) time.Time {
 	return time.UnixMilli(c.ctime).Add(local.Sub(c.createdAt))
 }
 
+func (h *Held) currentClock() serverClock {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.clock
+}
+
 // serverNow estimates the current time on the server clock. Call readClock first if the result will be
 // stored.
 func (h *Held) serverNow() time.Time {
-	if h.clock.ctime == 0 {
+	clock := h.currentClock()
+	if clock.ctime == 0 {
 		return time.Now()
 	}
-	return time.UnixMilli(h.clock.ctime).Add(ops.MonotonicNow() - h.clock.uptime)
+	return time.UnixMilli(clock.ctime).Add(ops.MonotonicNow() - clock.uptime)
 }
 
 // readClock fetches the lock znode's creation time, unless it is already known.
 func (h *Held) readClock(ctx context.Context) error {
-	if h.clock.ctime != 0 {
+	if h.currentClock().ctime != 0 {
 		return nil
 	}
 	stat, err := retry(ctx, func() (ops.Stat, error) { return h.conn.Stat(ctx, h.Node()) })
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil // the lease reports the deletion
 	}
-	h.clock.ctime = stat.Ctime
+
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.clock.ctime = max(h.clock.ctime, stat.Ctime)
 	return err
 }

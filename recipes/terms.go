@@ -75,7 +75,7 @@ func (h *Held) Settle(ctx context.Context) error {
 		case err != nil:
 			return preferContextCause(ctx, err)
 		}
-		h.markerNodes = append(h.markerNodes, path+heldMarkerSuffix)
+		h.addPath(&h.markerNodes, path+heldMarkerSuffix)
 	}
 	return nil
 }

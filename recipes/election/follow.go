@@ -13,6 +13,9 @@ import (
 // leader that has already been replaced, but never the latest one. It survives connection loss and session
 // expiry, using dial to open a new session. onMessage, if not nil, receives a message for the user when the
 // servers become unreachable and when they are back. The sequence stops after an error or when ctx is done.
+//
+// Follow closes every connection that dial returns, so dial must open a new one. It must not return a Conn that the
+// program uses elsewhere.
 func Follow(ctx context.Context, dial watch.Dial, path string, onMessage func(line string)) iter.Seq2[*Leader, error] {
 	return func(yield func(*Leader, error) bool) {
 		w, err := watch.Open(ctx, withSync(dial, path), watch.Options{Paths: []string{path}, Recursive: true, Values: true, OnMessage: onMessage})

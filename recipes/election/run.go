@@ -7,10 +7,11 @@ import (
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/lease"
 )
 
 // Run joins the election at path under the name id, waits until it is the leader, and calls work once. It releases
-// the leadership after work has returned.
+// the leadership after work has returned. If the servers deny that, it closes c.
 //
 // The context passed to work is canceled when ctx is done, when leadership is lost, and when [Resign] asks the
 // leader to step down. work must then return promptly, because after a loss the next leader does not wait for it.
@@ -31,8 +32,14 @@ func Run(ctx context.Context, c *ops.Conn, path, id string, work func(ctx contex
 	defer func() {
 		endTerm()
 		// term is canceled, so Release waits only briefly for unreachable servers and continues in the background.
-		if releaseErr := held.Release(term); releaseErr != nil {
+		releaseErr := held.Release(term)
+		if releaseErr != nil {
 			err = errors.Join(err, releaseErr)
+		}
+
+		// The caller cannot repeat the release, and the znode would block every other candidate.
+		if errors.Is(releaseErr, ops.ErrNoAuth) && !errors.Is(held.Err(), lease.ErrDeleted) {
+			_ = c.Close() // the session expires even if this fails
 		}
 	}()
 	err = work(ops.Fence(term, held.Node()), held.Fence())

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/zooctl/zooctl/internal/sys/userdir"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -21,6 +22,8 @@ import (
 // Keep holds a lock until ctx is done, and then releases it. It creates a local lock file and calls onReady
 // with the file's name, which other processes can pass to [Check]. It calls lost if the lock is lost. The
 // file exists until ctx is done, even after a loss, so that the script can still check it.
+//
+// If Keep cannot write the file, or onReady fails, it returns the error, and the caller must release the lock.
 func Keep(ctx context.Context, held *recipes.Held, onReady func(file string) error, lost func()) error {
 	return keep(ctx, held, func(f *os.File) error { return onReady(f.Name()) }, lost)
 }
@@ -77,7 +80,7 @@ func keep(ctx context.Context, held *recipes.Held, onReady func(*os.File) error,
 		case <-held.Lost():
 			_ = writeStatus(f, held.Err().Error())
 			lost()
-			_ = held.Conn().Close()
+			giveUp(ctx, held)
 			<-ctx.Done()
 			return nil
 		case <-ctx.Done():
@@ -88,5 +91,19 @@ func keep(ctx context.Context, held *recipes.Held, onReady func(*os.File) error,
 			}
 			return held.Release(ctx)
 		}
+	}
+}
+
+// giveUp releases a lost lock, whose znode may still exist.
+func giveUp(ctx context.Context, held *recipes.Held) {
+	if session.IsOwnedByProgram(ctx) {
+		_ = held.Conn().Close() // the session expires even if this fails
+		return
+	}
+
+	// The caller may have other uses for the session.
+	err := held.Release(ctx)
+	if errors.Is(err, ops.ErrNoAuth) && !errors.Is(held.Err(), lease.ErrDeleted) {
+		_ = held.Conn().Close()
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -22,6 +23,8 @@ var (
 	// ErrSilent means that no quorum has confirmed the session for so long that it may expire soon.
 	ErrSilent = errors.New("no quorum of the servers has confirmed the session for too long")
 )
+
+var errStopped = errtext.New(context.Canceled, "the lease has been given up")
 
 // DefaultGrace is the default grace period: the time that a command has to shut down after its lease is lost.
 const DefaultGrace = leasetime.DefaultGracePeriod
@@ -133,8 +136,8 @@ func (l *Lease) Deadline() time.Time { return time.Now().Add(l.usableTimeout - l
 // write, however long the session was idle. After an outage it takes up to a quarter of the session timeout,
 // or half if the ensemble has observers.
 //
-// The error is the cause of ctx or the reason why the lease was lost. Unresponsive servers do not cause a
-// loss during the first call to Ready.
+// The error is the cause of ctx or the reason why the lease was lost. After Stop, Ready always fails.
+// Unresponsive servers do not cause a loss during the first call to Ready.
 func (l *Lease) Ready(ctx context.Context) error {
 	l.addWaiters(1)
 	defer l.addWaiters(-1)
@@ -146,7 +149,7 @@ func (l *Lease) Ready(ctx context.Context) error {
 		select {
 		case <-beat:
 		case <-l.ended:
-			return cmp.Or(l.Err(), context.Canceled)
+			return cmp.Or(l.Err(), errStopped)
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
@@ -163,6 +166,11 @@ func (l *Lease) addWaiters(n int) {
 func (l *Lease) tryReady() (done bool, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
+	if l.stopped { // the session may be healthy, but the znodes are no longer watched
+		return true, cmp.Or(l.err, errStopped)
+	}
+
 	steady := l.hasFullMargin()
 	l.wasReady = l.wasReady || steady
 	l.canTimeOut = l.wasReady
