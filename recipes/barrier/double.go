@@ -23,7 +23,7 @@ type Member struct {
 	path string
 	n    int // the barrier size
 	id   string
-	node string // path of the member's znode
+	node string // path of the member's znode; "" if it cannot exist
 
 	openedZxid   int64 // zxid of the transaction that opened the member's round
 	admittedZxid int64 // members whose czxid is at most this value belong to the round
@@ -125,9 +125,14 @@ func (m *Member) create(ctx context.Context) error {
 	if m.isHalting() {
 		name = supervisorPrefix + name[len(supervisorPrefix):]
 	}
-	m.node = ops.Join(m.path, name)
+
+	node := ops.Join(m.path, name)
 	for {
-		_, err := m.conn.Recipe(m.path).Create(ctx, m.node, m.nodeData(), ops.CreateOptions{Ephemeral: true})
+		_, err := m.conn.Recipe(m.path).Create(ctx, node, m.nodeData(), ops.CreateOptions{Ephemeral: true})
+		if err == nil || errors.Is(err, ops.ErrOutcomeUnknown) || errors.Is(err, ops.ErrNodeExists) {
+			m.node = node
+		}
+
 		if errors.Is(err, ops.ErrNoNode) {
 			if err = createBarrier(ctx, m.conn, m.path, nil, m.namedRound); err == nil {
 				continue
@@ -163,9 +168,10 @@ func (m *Member) withdraw(ctx context.Context) {
 }
 
 // Leave leaves the barrier and blocks until all members of the round have left. It does not wait for members
-// of the next round. If ctx is done first, the member still leaves, and the error is the cause of ctx.
+// of the next round. If ctx is done first, the member still leaves, and the error is the cause of ctx. A
+// lost fence does not prevent the member from leaving either.
 func (m *Member) Leave(ctx context.Context) error {
-	err := m.leave(ctx)
+	err := m.leave(session.WithoutFence(ctx))
 	if err != nil && m.conn.Err() == nil {
 		m.withdraw(ctx)
 	}
@@ -217,11 +223,17 @@ func (m *Member) leaveStep(ctx context.Context, remaining []string) (next string
 		if errors.Is(err, ops.ErrNoNode) { // a kazoo member has already deleted the ready znode
 			err = m.conn.DeleteSurely(ctx, m.node)
 		}
+		if err == nil {
+			m.node = ""
+		}
 		return "", err
 	case own == 0:
 		return remaining[len(remaining)-1], nil
 	case own > 0:
 		err = m.conn.DeleteSurely(ctx, m.node)
+		if err == nil {
+			m.node = ""
+		}
 	}
 	return remaining[0], err
 }

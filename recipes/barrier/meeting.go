@@ -27,7 +27,7 @@ var ErrUnprepared = errtext.New(ErrOther, "cannot use an existing empty znode as
 // that it has not reached.
 //
 // Every process creates an ephemeral sequential znode under the path. The parent's data holds n and the
-// sequence number of the last admitted process.
+// sequence number of the last admitted process. A Meeting is not safe for concurrent use.
 type Meeting struct {
 	// ID, if set, makes processes with the same ID count once, so that a restarted one takes the place of the
 	// dead one.
@@ -50,9 +50,12 @@ type Meeting struct {
 // NewMeeting returns a meeting of n processes at path.
 func NewMeeting(path string, n int) *Meeting { return &Meeting{path: path, n: n, sequence: -1} }
 
-// Join blocks until n processes have joined. This process's znode lives as long as the session of c, which
-// the caller should close soon afterwards. If the session is lost during the wait, Join can be called again
-// with a new session; it then checks whether this process was already admitted.
+// Join blocks until n processes have joined. After a success, the next call joins the next round. If the session
+// is lost during the wait, Join can be called again with a new session; it then checks whether this process was
+// already admitted.
+//
+// The znode of each successful call lives as long as the session of c. A program that joins many rounds should
+// therefore replace its session now and then.
 //
 // If ctx is done before n have joined, this process is not counted, and the error is the cause of ctx. The
 // error is [ErrOther] if other processes at the path use a different n, and [ops.ErrOutcomeUnknown] if Join
@@ -61,6 +64,17 @@ func (m *Meeting) Join(ctx context.Context, c *ops.Conn) error {
 	if err := checkSize(m.path, m.n); err != nil {
 		return err
 	}
+
+	if err := m.joinOrWithdraw(ctx, c); err != nil {
+		return err
+	}
+
+	// Forget the admission, which would otherwise let the next call pass alone.
+	m.node, m.sequence, m.unackedSession = "", -1, 0
+	return nil
+}
+
+func (m *Meeting) joinOrWithdraw(ctx context.Context, c *ops.Conn) error {
 	err := m.join(ctx, c)
 	if err == nil || c.Err() != nil {
 		return err
@@ -315,25 +329,34 @@ func (m *Meeting) admitRound(ctx context.Context, c *ops.Recipe, waiting, round 
 // server replies, it closes the session, so that other processes do not keep counting this one.
 func (m *Meeting) withdraw(ctx context.Context, c *ops.Conn) (admitted bool, err error) {
 	failed := cleanup.Run(c, cleanup.ExitOf(ctx), m.path, func(ctx context.Context) error {
-		if admitted, err = m.deleteNode(ctx, c); errors.Is(err, errMayBeCounted) {
-			return nil // the znode is already deleted
+		if err := m.deleteNode(ctx, c); err != nil || m.node == "" {
+			return err
 		}
-		return err
+
+		// The znode is gone, so a failure from here on is no reason to close the session.
+		admitted, err = m.wasAdmitted(ctx, c)
+		if err == nil {
+			m.node, m.sequence = "", -1
+		}
+		return nil
 	})
 	return admitted, cmp.Or(err, failed)
 }
 
-// deleteNode deletes this process's znode, and then checks whether a round admitted the process before the
-// deletion.
-func (m *Meeting) deleteNode(ctx context.Context, c *ops.Conn) (admitted bool, err error) {
-	retryable := func(err error) bool { return ops.Unanswered(err) && !errors.Is(err, errMayBeCounted) }
-	err = ops.Retry(ctx, retryable, func() (err error) {
+// deleteNode deletes this process's znode, if it has one.
+func (m *Meeting) deleteNode(ctx context.Context, c *ops.Conn) error {
+	return ops.Retry(ctx, ops.Unanswered, func() error {
 		if err := m.findUnacknowledged(ctx, c); err != nil || m.node == "" {
 			return err
 		}
-		if err := c.DeleteSurely(ctx, m.node); err != nil {
-			return err
-		}
+		return c.DeleteSurely(ctx, m.node)
+	})
+}
+
+// wasAdmitted reports whether a round admitted this process before its znode was deleted.
+func (m *Meeting) wasAdmitted(ctx context.Context, c *ops.Conn) (admitted bool, err error) {
+	retryable := func(err error) bool { return ops.Unanswered(err) && !errors.Is(err, errMayBeCounted) }
+	err = ops.Retry(ctx, retryable, func() error {
 		data, stat, err := c.Get(ctx, m.path)
 		if n, last, ok := recipelayout.ParseMeeting(data); ok && stat.Czxid == m.parentCzxid && m.sequence >= 0 && m.sequence <= last && last < nextSequence(stat) {
 			admitted, err = m.wasCounted(ctx, c, n, last, stat.Version)

@@ -23,8 +23,13 @@ import (
 //
 // m leaves even if the command fails, so that the other members can finish. A failed command's exit code
 // takes precedence over a wait timeout. If the session is lost, Run terminates the command and reports the
-// loss in the Outcome. A loss during the final wait is reported in the same way.
+// loss in the Outcome. A loss during the final wait is reported in the same way. After m has left, Run fails with
+// [runner.ErrNoLease].
 func (m *Member) Run(ctx context.Context, cmd runner.Command, timeout time.Duration) (runner.Outcome, error) {
+	if m.node == "" {
+		return runner.Outcome{}, errtext.New(runner.ErrNoLease, "the member has already left the barrier")
+	}
+
 	round, stop := m.watchVerdict(ctx)
 	defer stop()
 	interrupted, callerHook := false, cmd.Interrupted
