@@ -20,6 +20,9 @@ type Change struct {
 // the cause of ctx as a final error. It survives connection loss and session expiry, and then yields the net
 // changes, so a member that joined and left in between is not reported. onMessage receives a message for the
 // user when the servers become unreachable and when they are back.
+//
+// Follow closes every connection that dial returns, so dial must open a new one. It must not return a Conn that the
+// program uses elsewhere.
 func Follow(ctx context.Context, dial watch.Dial, path string, onMessage func(string)) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
 		w, err := watch.Open(ctx, dial, watch.Options{Paths: []string{path}, Recursive: true, Values: true, Initial: true, NoRotation: true, HideKeepers: true, OnMessage: onMessage})

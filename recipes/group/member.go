@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
@@ -13,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/owned"
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
@@ -47,23 +49,29 @@ var errPersistentZnode = errtext.New(recipes.ErrBadData, "cannot join the group:
 
 // Stay joins the group at path and keeps m in it until ctx is done, then leaves. It returns the cause of ctx,
 // or the error that prevents membership. If the session is lost, Stay can be called again with a new one.
+//
+// Members that share a Conn compete for an ID like any others. An empty path stands for the root znode.
 func (m *Member) Stay(ctx context.Context, c *ops.Conn, path string) error {
 	node := ops.Join(path, m.id())
 	if err := ops.CheckPath(node); err != nil {
 		return &ops.Error{Op: "join", Path: node, Err: err}
 	}
-	defer m.leave(ctx, c, node)
+
+	own := owned.NewNode(c, node)
+	defer own.Free()
+	defer func() { _ = cleanup.Run(c, cleanup.ExitOf(ctx), ops.Parent(node), own.Delete) }() // a failure closes the session
+
 	for starting := true; ; {
 		err := m.awaitHealthy(ctx, starting)
 		if err == nil {
-			err = m.join(ctx, c, node)
+			err = m.join(ctx, c, node, own)
 		}
 		if err == nil {
 			starting = false
 			if m.Joined != nil {
 				m.Joined(c)
 			}
-			err = m.monitor(ctx, c, node)
+			err = m.monitor(ctx, c, node, own)
 		}
 		switch {
 		case ctx.Err() != nil:
@@ -107,12 +115,25 @@ func (m *Member) awaitHealthy(ctx context.Context, starting bool) error {
 	return nil
 }
 
-// join creates the member's znode. If another session owns a znode with that name, join waits until it is
-// deleted, or fails if m.Unique is set.
-func (m *Member) join(ctx context.Context, c *ops.Conn, node string) error {
-	warned := false
+// join creates the member's znode. If another member has that name, join waits until that member
+// has left, or fails if m.Unique is set.
+func (m *Member) join(ctx context.Context, c *ops.Conn, node string, own *owned.Node) error {
+	errTaken := errtext.New(recipes.ErrBusy, "the group already has a member named %s", m.id())
+	warn := sync.OnceFunc(func() { m.notify("there is a member %s already; this one joins when it has gone", m.id()) })
+
+	if !own.TryReserve() { // the other member uses the same Conn
+		if m.Unique {
+			return errTaken
+		}
+		warn()
+		if err := own.Reserve(ctx); err != nil {
+			return err
+		}
+	}
+
 	err := reread.Until(ctx, m.Unique, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		_, err := c.Recipe(ops.Parent(node)).Create(ctx, node, m.Data, ops.CreateOptions{Ephemeral: true, Parents: true})
+		own.Record(err)
 		if !errors.Is(err, ops.ErrNodeExists) {
 			return err == nil, nil, err
 		}
@@ -123,29 +144,30 @@ func (m *Member) join(ctx context.Context, c *ops.Conn, node string) error {
 		case err != nil:
 			return false, nil, err
 		case stat.EphemeralOwner == c.SessionID():
+			own.Record(nil)
 			return true, nil, nil // created by an earlier request whose reply was lost
 		case stat.EphemeralOwner == 0:
 			return false, nil, &ops.Error{Op: "join", Path: node, Err: errPersistentZnode}
 		}
-		if !warned && !m.Unique {
-			m.notify("there is a member %s already; this one joins when it has gone", m.id())
-			warned = true
+		if !m.Unique {
+			warn()
 		}
 		return false, gone, nil
 	})
 	if errors.Is(err, recipes.ErrBusy) {
-		err = errtext.New(recipes.ErrBusy, "the group already has a member named %s", m.id())
+		return errTaken
 	}
 	return err
 }
 
 // monitor blocks until another client deletes the member's znode or the health check fails. After a failed
 // check, it deletes the znode itself.
-func (m *Member) monitor(ctx context.Context, c *ops.Conn, node string) error {
+func (m *Member) monitor(ctx context.Context, c *ops.Conn, node string, own *owned.Node) error {
 	for {
 		_, stat, change, err := c.GetW(ctx, node)
 		if errors.Is(err, ops.ErrNoNode) || (err == nil && stat.EphemeralOwner != c.SessionID()) {
 			m.notify("another client has deleted the znode of %s; joining again", m.id())
+			own.Free()
 			return nil
 		}
 		if err != nil {
@@ -154,7 +176,7 @@ func (m *Member) monitor(ctx context.Context, c *ops.Conn, node string) error {
 		if healthy, err := m.watchWhileHealthy(ctx, change); err != nil {
 			return err
 		} else if !healthy {
-			return c.DeleteSurely(ctx, node)
+			return own.Delete(ctx)
 		}
 	}
 }
@@ -179,21 +201,6 @@ func (m *Member) watchWhileHealthy(ctx context.Context, change <-chan ops.Event)
 			}
 		}
 	}
-}
-
-// leave deletes the member's znode, or closes the session if that fails.
-func (m *Member) leave(ctx context.Context, c *ops.Conn, node string) {
-	_ = cleanup.Run(c, cleanup.ExitOf(ctx), ops.Parent(node), func(ctx context.Context) error {
-		for {
-			stat, present, err := c.Exists(ctx, node)
-			if err == nil && present && stat.EphemeralOwner == c.SessionID() {
-				err = c.DeleteSurely(ctx, node)
-			}
-			if c.Err() != nil || !reread.ShouldRetry(ctx, err) {
-				return err
-			}
-		}
-	})
 }
 
 // Presence is the lease for a command that runs while its process is a group member. It is never lost, since

@@ -21,11 +21,18 @@ import (
 // returns when ctx is done or the session has ended.
 func (w *worker) campaign(ctx context.Context) {
 	var pause await.Backoff
+	wasRefused := false
 	for ctx.Err() == nil && w.conn.Err() == nil {
 		err := w.serveTerm(ctx)
-		if err != nil && ctx.Err() == nil && w.conn.Err() == nil && !ops.Transient(err) && !errors.Is(err, lease.ErrDeleted) {
+
+		// A refusal recurs on every attempt, so report only the first.
+		isRefused := (errors.Is(err, ops.ErrNoAuth) || errors.Is(err, ops.ErrFenced)) && !errors.Is(err, errResigned)
+		isNews := err != nil && !ops.Transient(err) && !errors.Is(err, lease.ErrDeleted) && (!isRefused || !wasRefused)
+		if isNews && ctx.Err() == nil && w.conn.Err() == nil {
 			w.notify("not distributing tasks: %v", err)
 		}
+		wasRefused = isRefused
+
 		if errors.Is(err, errResigned) {
 			access := lockout.Access{Parents: []string{w.subpath(electionDir)}}
 			session.AwaitRepair(ctx, func() bool { return access.Check(ctx, w.conn.Conn) == nil })
@@ -43,7 +50,9 @@ func (w *worker) serveTerm(ctx context.Context) error {
 	}
 	resigned := false
 	defer func() {
-		if !resigned && (ctx.Err() == nil || w.conn.Connected()) { // a worker that stops while disconnected abandons its session, and the znode with it
+		// A zooctl command that stops while disconnected abandons its session, and the znode with it.
+		abandonsSession := ctx.Err() != nil && !w.conn.Connected() && session.IsOwnedByProgram(ctx)
+		if !resigned && !abandonsSession {
 			place.Leave()
 		}
 	}()
@@ -61,7 +70,7 @@ func (w *worker) serveTerm(ctx context.Context) error {
 		switch {
 		case errors.Is(err, errResigned):
 			// If Leave cannot delete the znode, it closes the session, even under running tasks.
-			refusal := w.conn.DeleteSurely(ctx, place.Nodes()...)
+			refusal := w.conn.DeleteSurely(session.WithoutFence(ctx), place.Nodes()...)
 			if refusal == nil {
 				resigned = true
 				return err

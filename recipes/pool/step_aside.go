@@ -41,9 +41,7 @@ func (w *worker) awaitProcesses(ctx context.Context) (rejoin bool, err error) {
 	w.beginDrain = stop
 	w.assignments.reconcile(nil)
 	helpers.Go(func() { // both helpers exit when waiting is canceled
-		if err := job.AwaitSessionLoss(waiting, w.conn.Conn); err != nil {
-			stop(sessionLostError(err))
-		}
+		job.StopOnSessionLoss(waiting, w.conn.Conn, func(why error) { stop(sessionLostError(why)) })
 	})
 	if !w.NeverLead {
 		helpers.Go(func() { w.campaign(waiting) })

@@ -36,7 +36,7 @@ const MaxPayload = ops.MaxRequest - MaxOutput - 64<<10
 type Task struct {
 	ID       string   // if empty, Submit generates one
 	Payload  []byte   // the input of the task
-	Priority int      // from 0 (most urgent) to MaxPriority
+	Priority int      // from 0 (most urgent) to MaxPriority; the zero value is not DefaultPriority
 	Tags     []string // tags that a worker must have to run the task
 	After    []string // IDs of tasks that must be done first
 	Tries    int      // maximum number of attempts; 0 uses the pool's setting

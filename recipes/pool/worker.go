@@ -17,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/internal/zk/session"
@@ -103,6 +104,7 @@ type worker struct {
 
 	settings    Settings
 	name        string // the worker's znode name under workers/ and given/
+	mayBeListed bool   // the request that creates those znodes has succeeded or got no reply
 	profile     workerProfile
 	assignments assignmentSet
 	slots       job.Slots
@@ -119,8 +121,8 @@ type worker struct {
 // unfinished tasks are reassigned to other workers.
 //
 // The error is recipes.ErrBusy if another process has a worker with the same name. It is
-// ops.ErrSessionExpired if the session is lost. All calls to Do have returned by then, and the caller may
-// call Work again with a new session.
+// ops.ErrSessionExpired if the session is lost. All calls to Do have returned by then. Close c, and call
+// Work again with a new session. Work closes c itself if it cannot delete the worker's znodes.
 func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) error {
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	if opts.Do == nil {
@@ -150,8 +152,10 @@ func (w *worker) run(ctx context.Context) error {
 		err = w.join(ctx)
 	}
 	if err != nil {
+		w.leave(ctx)
 		return err
 	}
+
 	ctx, release := job.WithStopDetector(ctx, opts.Drain)
 	defer release()
 	work, stop := context.WithCancelCause(ctx)
@@ -161,9 +165,7 @@ func (w *worker) run(ctx context.Context) error {
 	w.beginDrain = beginDrain
 	var helpers, slots sync.WaitGroup
 	helpers.Go(func() { // all helpers exit when work is canceled
-		if err := job.AwaitSessionLoss(work, c); err != nil {
-			stop(sessionLostError(err))
-		}
+		job.StopOnSessionLoss(work, c, func(why error) { stop(sessionLostError(why)) })
 		w.assignments.close()
 	})
 	helpers.Go(func() { w.watchLocalDrain(work, active.Done()) })
@@ -183,17 +185,22 @@ func (w *worker) run(ctx context.Context) error {
 	stopCause, drainCause := context.Cause(work), context.Cause(active)
 	stop(nil)
 	helpers.Wait()
+
+	// zooctl's commands give up the session after a failure, and a locked-out worker cannot delete its znodes anyway.
+	hasFailed := ctx.Err() == nil && (stopCause != nil || errors.Is(drainCause, session.ErrSteppedAside))
+	if !hasFailed || !session.IsOwnedByProgram(ctx) {
+		w.leave(ctx)
+	}
 	if errors.Is(stopCause, ops.ErrSessionExpired) {
 		w.slots.Backlog.WaitAfterLoss(ctx, c)
 	}
-	if ctx.Err() == nil && stopCause != nil {
-		return stopCause
-	}
-	if ctx.Err() == nil && errors.Is(drainCause, session.ErrSteppedAside) {
-		return drainCause // a locked-out worker cannot delete its znodes
-	}
-	w.leave(context.WithoutCancel(ctx))
-	if ctx.Err() != nil || errors.Is(drainCause, context.Canceled) {
+
+	switch {
+	case ctx.Err() != nil:
+		return nil
+	case hasFailed:
+		return cmp.Or(stopCause, drainCause)
+	case errors.Is(drainCause, context.Canceled):
 		return nil
 	}
 	return drainCause
@@ -255,7 +262,9 @@ func (w *worker) join(ctx context.Context) (err error) {
 	node := txn.CreateEphemeral(w.subpath(workersDir, w.name), marshalJSON(w.profile))
 	for {
 		_, err := w.conn.Multi(ctx, []wire.MultiOp{node, txn.Create(w.subpath(assignedDir, w.name), nil)})
-		if err == nil || errors.Is(err, ops.ErrNodeExists) { // the name is unique, so ErrNodeExists means that an earlier attempt succeeded
+		created := err == nil || errors.Is(err, ops.ErrNodeExists) // the name is unique, so ErrNodeExists means that an earlier attempt succeeded
+		w.mayBeListed = w.mayBeListed || created || errors.Is(err, ops.ErrOutcomeUnknown)
+		if created {
 			return nil
 		}
 		if !errors.Is(err, ops.ErrOutcomeUnknown) || ctx.Err() != nil {
@@ -287,23 +296,33 @@ func (w *worker) checkNameUnused(ctx context.Context, name string) error {
 	return nil
 }
 
-// leave moves the worker's tasks back to waiting/ and deletes the worker's znodes. If the worker is
-// disconnected, leave closes the session instead. In that case, and after a failure, the dispatcher cleans up
-// once the session has ended.
+// leave moves the worker's tasks back to waiting/ and deletes the worker's znodes, even if ctx is done or its fence
+// is lost. If it cannot move the tasks, it deletes just workers/WORKER, or else closes the session. The dispatcher
+// then cleans up.
 func (w *worker) leave(ctx context.Context) {
-	if !w.conn.Connected() {
+	if !w.mayBeListed {
+		return
+	}
+	if !w.conn.Connected() && session.IsOwnedByProgram(ctx) { // do not delay the exit
 		_ = w.conn.Close() // the session expires even if this fails
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, w.conn.SessionTimeout())
-	defer cancel()
-	w.requeueTasks(ctx, func(*taskEntry) bool { return true }, txn.Delete(w.subpath(assignedDir, w.name)), txn.Delete(w.subpath(workersDir, w.name)))
+
+	node := w.subpath(workersDir, w.name)
+	_ = cleanup.Run(w.conn, nil, w.path, func(ctx context.Context) error {
+		moving, cancel := context.WithTimeout(ctx, w.conn.SessionTimeout()*9/10) // leave some time for the fallback
+		defer cancel()
+		if w.requeueTasks(moving, func(*taskEntry) bool { return true }, txn.Delete(w.subpath(assignedDir, w.name)), txn.Delete(node)) {
+			return nil
+		}
+		return w.conn.DeleteSurely(ctx, node)
+	})
 }
 
 // requeueTasks moves the worker's tasks that match filter back to waiting/, in one transaction with the extra
-// operations. It retries until it succeeds, given/WORKER turns out to be deleted, the session ends, or ctx is
-// done.
-func (w *worker) requeueTasks(ctx context.Context, filter func(*taskEntry) bool, extra ...wire.MultiOp) {
+// operations, and reports whether it succeeded. It retries until one of the worker's znodes turns out to be deleted,
+// the session ends, or ctx is done.
+func (w *worker) requeueTasks(ctx context.Context, filter func(*taskEntry) bool, extra ...wire.MultiOp) bool {
 	var pause await.Backoff
 	for ctx.Err() == nil && w.conn.Err() == nil {
 		list, err := w.tasksOf(ctx, w.name)
@@ -317,15 +336,19 @@ func (w *worker) requeueTasks(ctx context.Context, filter func(*taskEntry) bool,
 				}
 			}
 			if all = append(all, extra...); len(all) == 0 {
-				return
+				return true
 			}
 			_, err = w.conn.Multi(ctx, all)
 		}
-		if err == nil || (errors.Is(err, ops.ErrNoNode) && failedPath(err) == w.subpath(assignedDir, w.name)) {
-			return
+
+		at := failedPath(err)
+		isRemoved := errors.Is(err, ops.ErrNoNode) && (at == w.subpath(assignedDir, w.name) || at == w.subpath(workersDir, w.name))
+		if err == nil || isRemoved {
+			return err == nil
 		}
 		await.Sleep(ctx, pause.Next())
 	}
+	return false
 }
 
 // watchRemoteDrain watches the worker's znode until its Drain flag is set, for example by [Drain] in another
@@ -345,7 +368,7 @@ func (w *worker) watchRemoteDrain(ctx context.Context, stop context.CancelCauseF
 		var current workerProfile
 		if json.Unmarshal(data, &current) == nil && current.Drain {
 			w.drainedRemotely = w.assignments.close()
-			w.requeueTasks(ctx, func(e *taskEntry) bool { return !e.started() }) // do not make them wait for the running tasks
+			w.requeueTasks(session.WithoutFence(ctx), func(e *taskEntry) bool { return !e.started() }) // do not make them wait for the running tasks
 			return
 		}
 		select {

@@ -264,11 +264,21 @@ func (i *Item) decodeOrReplace(ctx context.Context) (bool, error) {
 	if errors.Is(err, ErrNotClaimed) || errors.Is(err, ErrBad) {
 		err = nil // the claim or the item is gone, so there is nothing left to do
 	}
+
+	i.q.dropClaims(ctx, i) // the caller does not get the Item, even after a failure
 	return false, err
 }
 
 // Next claims the next item, blocking until one is available. If drain is set, it fails with ErrEmpty once
 // the queue has no waiting, claimed or delayed items.
+//
+// Next does not limit the attempts at an item, as [Queue.Work] does. To give up on an item that keeps failing, check
+// Item.Try and call [Item.Bury].
+//
+// While it waits, the consumer has a znode in the queue of idle consumers, which remains after an error until Close
+// is called. If the program has called reexec.Child, waiting also starts the watchdog process of [runner.Guard].
+//
+// [runner.Guard]: https://pkg.go.dev/github.com/zooctl/zooctl/recipes/runner#Guard
 func (c *Consumer) Next(ctx context.Context, drain bool) (*Item, error) {
 	return firstItem(c.nextItems(ctx, drain, func() int { return 1 }))
 }
@@ -283,7 +293,7 @@ func (c *Consumer) nextItems(ctx context.Context, drain bool, capacity func() in
 			// Leave the wait queue of idle consumers, so that the next one starts watching for items.
 			if cause := c.idle.leave(ctx); cause != nil && err == nil {
 				_ = forEachConcurrently(items, func(_ int, i **Item) error {
-					c.q.undoClaims(ctx, (*i).Name)
+					(*i).undoClaim(ctx)
 					return nil
 				})
 				return nil, cause
@@ -305,6 +315,7 @@ func (c *Consumer) nextItems(ctx context.Context, drain bool, capacity func() in
 }
 
 // Close removes the consumer from the queue of idle consumers. Closing the session has the same effect.
+// Close waits for a server for at most the session timeout, and keeps the Conn open even if it fails.
 func (c *Consumer) Close() {
 	if c.idle.node == "" {
 		return

@@ -1,12 +1,17 @@
 package queue
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/zk/reserve"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes/internal/owned"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
@@ -23,9 +28,23 @@ const (
 // queue. It stops after limit items in total or when the queue is empty; a limit of 0 means no limit. An item
 // is deleted after f returns nil for it. If f fails, that item and all later ones stay in the queue, and
 // Deliver returns the error. Claims and deletions are batched into transactions.
+//
+// Deliver ends all its items, even if f panics. It closes the Conn if it cannot delete their claims.
 func (c *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*Item) error) error {
+	if item.claim.ended.Load() {
+		return item.errNotClaimed()
+	}
+
 	batch, delivered := []*Item{item}, 0
 	var openErr error // reported after the usable items of the same batch are delivered
+
+	// Claims remain at this point only if f has panicked.
+	defer func() {
+		last, cancel := c.q.cleanupContext(ctx)
+		defer cancel()
+		c.q.dropClaims(last, batch...)
+	}()
+
 	for {
 		began, bytes := time.Now(), 0
 		var err error
@@ -38,10 +57,7 @@ func (c *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*I
 			n++
 		}
 		keptUp := n == len(batch) && time.Since(began) < maxBatchTime // measured here to exclude server latency
-		// Delete the delivered items even if ctx is done, so that they are not redelivered.
-		last, cancel := c.q.cleanupContext(ctx)
-		err = errors.Join(err, openErr, c.q.deleteClaimedItems(last, batch[:n]), forEachConcurrently(batch[n:], func(_ int, i **Item) error { return (*i).Release(last) }))
-		cancel()
+		err = errors.Join(err, openErr, c.q.endBatch(ctx, batch, n))
 		if n < len(batch) {
 			c.readAt = time.Time{} // force a reread, so that the released items are delivered next
 		}
@@ -64,6 +80,21 @@ func (c *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*I
 			return openErr
 		}
 	}
+}
+
+// endBatch deletes the first n items of a batch and releases the others. It does so even if ctx is done, so that the
+// delivered items are not delivered again.
+func (q *Queue) endBatch(ctx context.Context, batch []*Item, n int) error {
+	ctx, cancel := q.cleanupContext(ctx)
+	defer cancel()
+
+	deleteErr := q.deleteClaimedItems(ctx, batch[:n])
+	releaseErr := forEachConcurrently(batch[n:], func(_ int, i **Item) error {
+		return (*i).releaseClaim(session.WithoutFence(ctx), (*i).uncountClaimOp())
+	})
+
+	q.dropClaims(ctx, batch...)
+	return errors.Join(deleteErr, releaseErr)
 }
 
 // tryClaimBatch claims up to size items without waiting, or fails with ErrEmpty if there are none. If
@@ -98,6 +129,21 @@ func (q *Queue) claimAll(ctx context.Context, names []string) ([]*Item, error) {
 	if len(names) == 0 {
 		return nil, nil
 	}
+
+	// Waiting for one name while holding others could deadlock with another batch.
+	var reserved []*reserve.Name
+	defer func() { freeAll(reserved) }()
+	for _, name := range names {
+		r := reserve.Try(q.conn.Conn, q.claimPath(name))
+		if r == nil {
+			return nil, errTaken
+		}
+		reserved = append(reserved, r)
+		if r.Owner != nil {
+			return nil, errTaken
+		}
+	}
+
 	clientName := []byte(q.clientName)
 	var claims []wire.MultiOp
 	paths := make([]string, len(names))
@@ -121,12 +167,21 @@ func (q *Queue) claimAll(ctx context.Context, names []string) ([]*Item, error) {
 	var items []*Item
 	for i, f := range found {
 		if f.Err != nil { // deleted by a client that ignores claims
-			q.dropClaimsIfHeld(names[i])
+			q.cleanUp(ctx, func(ctx context.Context) error { return owned.Delete(ctx, q.conn.Conn, q.claimPath(names[i])) })
 			continue
 		}
-		items = append(items, q.newClaimedItem(names[i], f.Data, f.Stat))
+
+		item := q.newClaimedItem(names[i], f.Data, f.Stat)
+		reserved[i].Owner = item.claim
+		items = append(items, item)
 	}
 	return items, nil
+}
+
+func freeAll(reserved []*reserve.Name) {
+	for _, r := range reserved {
+		r.Free()
+	}
 }
 
 // deleteClaimedItems deletes claimed items in one transaction. If a znode is missing, it falls back to deleting the items
@@ -138,13 +193,37 @@ func (q *Queue) deleteClaimedItems(ctx context.Context, items []*Item) error {
 	if len(items) == 1 {
 		return items[0].Done(ctx)
 	}
-	var all []wire.MultiOp
-	for _, i := range items {
-		all = append(all, txn.Delete(q.claimPath(i.Name)), txn.Delete(i.Path()))
-	}
-	err := q.commitRelease(ctx, items[0], all)
-	if !errors.Is(err, ops.ErrNoNode) {
+
+	err := q.deleteTogether(ctx, items)
+	if !errors.Is(err, ops.ErrNoNode) && !errors.Is(err, ErrNotClaimed) {
 		return err
 	}
 	return forEachConcurrently(items, func(_ int, i **Item) error { return (*i).Done(ctx) })
+}
+
+// deleteTogether deletes claimed items in one transaction.
+func (q *Queue) deleteTogether(ctx context.Context, items []*Item) error {
+	// commitRelease checks the identity of this item. Its watch usually saves a read.
+	first := items[0]
+
+	// A fixed order of reservations prevents a deadlock with another batch.
+	items = slices.SortedFunc(slices.Values(items), func(a, b *Item) int { return cmp.Compare(a.Name, b.Name) })
+
+	var reserved []*reserve.Name
+	defer func() { freeAll(reserved) }()
+	var all []wire.MultiOp
+	for _, i := range items {
+		r, err := i.reserveHeld(ctx)
+		if err != nil {
+			return err
+		}
+		reserved = append(reserved, r)
+		all = append(all, txn.Delete(q.claimPath(i.Name)), txn.Delete(i.Path()))
+	}
+
+	err := q.commitRelease(ctx, first, all)
+	for n, i := range items {
+		i.recordRelease(reserved[n], err)
+	}
+	return err
 }

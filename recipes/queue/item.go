@@ -8,13 +8,21 @@ import (
 
 	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes/internal/owned"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
-// Item is a queue item that this session has claimed. No consumer that respects claims can take it until one
+// Item is a queue item that a consumer has claimed. No other consumer that respects claims can take it until one
 // of its methods releases the claim or the session ends.
+//
+// An Item ends with the first of Done, Release, Retry, Postpone and Bury that takes effect. All five then fail with
+// [ErrNotClaimed], so "defer item.Release(ctx)" is safe. After any other error they may be called again.
+//
+// Release, Retry and Postpone give the item back even if their context is done or its fence is lost. They wait for
+// a server for at most the session timeout. Done and Bury obey the context.
 type Item struct {
 	Name string // name of the item's znode
 	Data []byte
@@ -22,6 +30,7 @@ type Item struct {
 	Runs int // number of claims, including the current one and those that were postponed or released
 
 	q               *Queue
+	claim           *claimState
 	encodedItem     []byte // the znode's data, before decoding
 	czxid           int64  // czxid of the item's znode
 	watch           entryWatch
@@ -42,6 +51,12 @@ var errTaken = errors.New("another consumer has claimed the item")
 // already done, so a claim is never left without an entry. It also advances the entry's cversion, which
 // counts the claims without a separate write.
 func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
+	reserved, err := q.reserveUnclaimed(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	defer reserved.Free()
+
 	var (
 		data []byte
 		stat ops.Stat
@@ -49,7 +64,7 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 	)
 	mark := ops.Join(q.entryPath(name), "try")
 	claim := []wire.MultiOp{txn.CreateEphemeral(q.claimPath(name), []byte(q.clientName)), txn.Create(mark, nil), txn.Delete(mark)}
-	err := q.writeFunc(ctx, claim, func() (bool, error) { return q.holdsClaim(ctx, name) }, func() (err error) {
+	err = q.writeFunc(ctx, claim, func() (bool, error) { return q.holdsClaim(ctx, name) }, func() (err error) {
 		seen.reconnected = q.conn.Changed()
 		data, stat, seen.change, err = q.conn.MultiThenGetW(ctx, claim, q.entryPath(name))
 		seen.setAt = time.Now()
@@ -77,6 +92,7 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 	}
 	item := q.newClaimedItem(name, data, stat)
 	item.watch = seen
+	reserved.Owner = item.claim
 	return item, nil
 }
 
@@ -85,7 +101,7 @@ func (q *Queue) newClaimedItem(name string, data []byte, stat ops.Stat) *Item {
 	// Clamp the counts: if a user has edited the entry, its higher version looks like an uncounted claim.
 	return &Item{
 		Name: name, Data: data, Try: max(attemptCount(stat), 1), Runs: max(claimCount(stat), 1),
-		q: q, encodedItem: data, czxid: stat.Czxid, uncountedClaims: int(stat.Version), turnCount: turnCount(stat),
+		q: q, claim: &claimState{}, encodedItem: data, czxid: stat.Czxid, uncountedClaims: int(stat.Version), turnCount: turnCount(stat),
 	}
 }
 
@@ -103,58 +119,56 @@ func (q *Queue) holdsClaim(ctx context.Context, name string) (bool, error) {
 	return ok && stat.EphemeralOwner == q.conn.SessionID(), err
 }
 
-// undoClaims releases the named entries if this session has claimed them. Unlike dropClaimsIfHeld, it does
-// not count the claims as attempts, so it is used when work on the items never started.
+// holdsClaimAfterSync is like holdsClaim, but sees the effect of a write that got no reply. It retries while no
+// server is reachable.
+func (q *Queue) holdsClaimAfterSync(ctx context.Context, name string) (isHeld bool, err error) {
+	err = q.retryRead(ctx, func() (err error) {
+		if err = q.conn.Sync(ctx, q.path); err == nil {
+			isHeld, err = q.holdsClaim(ctx, name)
+		}
+		return err
+	})
+	return isHeld, err
+}
+
+// cleanUp calls undo with a context that outlasts ctx, and closes the session if undo fails.
+func (q *Queue) cleanUp(ctx context.Context, undo func(context.Context) error) {
+	// Drop the other values of ctx, so that the cleanup is neither fenced nor reported as a write of the caller.
+	_ = cleanup.Finish(cleanup.WithExit(context.Background(), cleanup.ExitOf(ctx)), q.conn, q.path, undo)
+}
+
+// undoClaims releases the named entries, which have no Item yet, if this session has claimed them. The claims do not
+// count as attempts. They were created in one transaction, so undoClaims checks only the first. The caller must have
+// reserved them.
 func (q *Queue) undoClaims(ctx context.Context, names ...string) {
-	// Drop the other values of ctx, so that the cleanup is not reported as a write of the caller.
-	q.cleanUpClaims(cleanup.WithExit(context.Background(), cleanup.ExitOf(ctx)), names, q.releaseUntried)
-}
-
-// dropClaimsIfHeld deletes the claims on the named entries if this session holds them. If it cannot do that
-// within the session timeout, it closes the session, which deletes them.
-func (q *Queue) dropClaimsIfHeld(names ...string) {
-	q.cleanUpClaims(context.Background(), names, q.deleteClaims)
-}
-
-// cleanUpClaims calls release if this session holds the claims on the named entries. The claims were created
-// in one transaction, so it checks only the first. On any error it closes the session.
-func (q *Queue) cleanUpClaims(ctx context.Context, names []string, release func(context.Context, []string) error) {
-	_ = cleanup.Finish(ctx, q.conn, q.path, func(ctx context.Context) error {
-		isHeld := false
-		err := q.retryRead(ctx, func() (err error) {
-			if err = q.conn.Sync(ctx, q.path); err == nil {
-				isHeld, err = q.holdsClaim(ctx, names[0])
-			}
-			return err
-		})
+	q.cleanUp(ctx, func(ctx context.Context) error {
+		isHeld, err := q.holdsClaimAfterSync(ctx, names[0])
 		if err != nil || !isHeld {
 			return err
 		}
-		return release(ctx, names)
+		return forEachConcurrently(names, func(_ int, name *string) error { return q.releaseUntried(ctx, *name) })
 	})
 }
 
-// releaseUntried returns claimed entries to the queue as [Item.Release] does. If that fails for an entry, it
-// deletes just the claim, which then counts as an attempt.
-func (q *Queue) releaseUntried(ctx context.Context, names []string) error {
-	return forEachConcurrently(names, func(_ int, name *string) error {
-		found, err := q.readAll(ctx, []string{q.entryPath(*name)}, ops.Want{Data: true})
-		if err == nil && found[0].Err == nil && q.newClaimedItem(*name, found[0].Data, found[0].Stat).Release(ctx) == nil {
+// releaseUntried returns a claimed entry to the queue as [Item.Release] does. If that fails, it deletes just the
+// claim, which then counts as an attempt.
+func (q *Queue) releaseUntried(ctx context.Context, name string) error {
+	found, err := q.readAll(ctx, []string{q.entryPath(name)}, ops.Want{Data: true})
+	if err == nil && found[0].Err == nil {
+		i := q.newClaimedItem(name, found[0].Data, found[0].Stat)
+		if q.commitRelease(ctx, i, []wire.MultiOp{txn.Delete(q.claimPath(name)), i.uncountClaimOp()}) == nil {
 			return nil
 		}
-		if isHeld, err := q.holdsClaim(ctx, *name); !isHeld { // another consumer may have claimed it since
-			return err
-		}
-		return q.deleteClaims(ctx, []string{*name})
-	})
+	}
+	return owned.Delete(ctx, q.conn.Conn, q.claimPath(name))
 }
 
-func (q *Queue) deleteClaims(ctx context.Context, names []string) error {
-	claims := make([]string, len(names))
-	for i, name := range names {
-		claims[i] = q.claimPath(name)
-	}
-	return q.conn.DeleteSurely(ctx, claims...)
+// undoClaim is undoClaims for an Item on which work never started.
+func (i *Item) undoClaim(ctx context.Context) {
+	i.q.cleanUp(ctx, func(ctx context.Context) error {
+		_ = i.releaseClaim(ctx, i.uncountClaimOp()) // dropClaim handles a failure
+		return i.dropClaim(ctx)
+	})
 }
 
 // cleanupContext returns a context for releasing a claim. It ignores the cancellation of ctx and expires
@@ -169,24 +183,28 @@ func (q *Queue) cleanupContext(ctx context.Context) (context.Context, context.Ca
 func (i *Item) Done(ctx context.Context) error { return i.releaseClaim(ctx, txn.Delete(i.Path())) }
 
 // Release returns the item to the queue without counting the attempt.
-func (i *Item) Release(ctx context.Context) error { return i.releaseClaim(ctx, i.uncountClaimOp()) }
+func (i *Item) Release(ctx context.Context) error { return i.giveBack(ctx, i.uncountClaimOp()) }
 
 // Retry returns the item to the queue after a failed attempt. It becomes available to all consumers after the
 // given delay.
 func (i *Item) Retry(ctx context.Context, after time.Duration) error {
 	if after <= 0 {
-		return i.releaseClaim(ctx)
+		return i.giveBack(ctx)
 	}
-	return i.releaseClaim(ctx, i.q.delayOps(i.Name, after)...)
+	return i.giveBack(ctx, i.q.delayOps(i.Name, after)...)
 }
 
 // Postpone returns the item to the queue with a delay, without counting the attempt.
 func (i *Item) Postpone(ctx context.Context, after time.Duration) error {
-	return i.releaseClaim(ctx, append(i.q.delayOps(i.Name, after), i.uncountClaimOp())...)
+	return i.giveBack(ctx, append(i.q.delayOps(i.Name, after), i.uncountClaimOp())...)
 }
 
 // Bury turns the item into a dead letter with the given reason.
 func (i *Item) Bury(ctx context.Context, reason string) error {
+	if i.claim.ended.Load() { // IsLine may fail for an item that is gone
+		return i.errNotClaimed()
+	}
+
 	line, err := i.IsLine(ctx)
 	if err != nil {
 		return err
@@ -204,11 +222,41 @@ func (i *Item) uncountClaimOp() wire.MultiOp {
 	return ops.SetOp(i.Path(), i.encodedItem, ops.Any)
 }
 
+// giveBack is like releaseClaim, but works even if ctx is done or its fence is lost.
+func (i *Item) giveBack(ctx context.Context, extra ...wire.MultiOp) error {
+	ctx, cancel := i.q.cleanupContext(session.WithoutFence(ctx))
+	defer cancel()
+	return i.releaseClaim(ctx, extra...)
+}
+
 // releaseClaim deletes the claim and applies the extra operations, in one transaction.
 func (i *Item) releaseClaim(ctx context.Context, extra ...wire.MultiOp) error {
+	reserved, err := i.reserveHeld(ctx)
+	if err != nil {
+		return err
+	}
+	defer reserved.Free()
+
 	claim := i.q.claimPath(i.Name)
-	err := i.q.commitRelease(ctx, i, append([]wire.MultiOp{txn.Delete(claim)}, extra...))
-	return i.missingNodeError(claim, err)
+	err = i.q.commitRelease(ctx, i, append([]wire.MultiOp{txn.Delete(claim)}, extra...))
+	i.recordRelease(reserved, err)
+
+	cause, ok := errors.AsType[*ops.Error](err)
+	switch {
+	case !ok || !errors.Is(err, ops.ErrNoNode):
+		return err
+	case cause.Path == claim:
+		endClaim(reserved)
+		return i.errNotClaimed()
+	}
+
+	// The entry is gone. Its claim would hide a later item of the same name.
+	ctx, cancel := i.q.cleanupContext(ctx)
+	defer cancel()
+	if err := i.dropReserved(ctx, reserved); err != nil {
+		return err
+	}
+	return &ops.Error{Op: "queue", Path: i.q.path, Err: newError(ErrBad, "%s was deleted while it was claimed", i.Name)}
 }
 
 // commitRelease applies a transaction that deletes the claim on i, and possibly other claims. After a lost
@@ -225,19 +273,6 @@ func (q *Queue) commitRelease(ctx context.Context, i *Item, all []wire.MultiOp) 
 		_, err := q.conn.Multi(ctx, all)
 		return err
 	})
-}
-
-// missingNodeError translates an ErrNoNode from a transaction on the item into ErrNotClaimed or ErrBad.
-func (i *Item) missingNodeError(claim string, err error) error {
-	cause, ok := errors.AsType[*ops.Error](err)
-	switch {
-	case !ok || !errors.Is(err, ops.ErrNoNode):
-		return err
-	case cause.Path == claim:
-		return &ops.Error{Op: "queue", Path: i.q.path, Err: newError(ErrNotClaimed, "the claim on %s is gone: another consumer may have the item", i.Name)}
-	}
-	i.q.dropClaimsIfHeld(i.Name)
-	return &ops.Error{Op: "queue", Path: i.q.path, Err: newError(ErrBad, "%s was deleted while it was claimed", i.Name)}
 }
 
 // delayOps returns the operations that hide an entry from all consumers for d. They create a persistent

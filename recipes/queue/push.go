@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/reserve"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -31,7 +32,7 @@ const maxForcedItemBytes = ops.MaxRequest - 4<<10
 
 // PushOptions configure [Queue.Push].
 type PushOptions struct {
-	Priority    int           // lower numbers come first; the range depends on the layout
+	Priority    int           // ignored unless Prioritized is set; lower numbers come first, and the range depends on the layout
 	Prioritized bool          // use Priority; otherwise the items have DefaultPriority
 	ID          string        // deduplication key: push nothing if this ID was pushed today or yesterday
 	Delay       time.Duration // hide the items from consumers for this long
@@ -188,8 +189,14 @@ var errDuplicateID = errors.New("an item with this id has already been pushed")
 // znode and, if id is set, to the deduplication znode. After a lost reply, reading it back shows whether the
 // push was applied.
 func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([]wire.MultiResult, error) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
+	// All Queue values on a session share the marker, so another push would overwrite the proof of this one. The
+	// reservation names the marker's parent, because the marker's name changes with a one-shot session.
+	turn, err := reserve.Await(ctx, q.conn.Conn, q.metaPath(recipelayout.QueuePushing))
+	if err != nil {
+		return nil, &ops.Error{Op: "queue", Path: q.path, Err: err}
+	}
+	defer turn.Free()
+
 	path, pushID := q.markerPath(), rand.Text()
 	mark := txn.CreateEphemeral(path, []byte(pushID))
 	if q.lastPushID != "" {

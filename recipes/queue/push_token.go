@@ -56,9 +56,9 @@ func (q *Queue) createToken(ctx context.Context) *pushToken {
 	return t
 }
 
-// deleteToken deletes an unused token, even if ctx is done.
+// deleteToken deletes an unused token, even if ctx is done or its fence is lost.
 func (q *Queue) deleteToken(ctx context.Context, t *pushToken) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), tokenDeleteTimeout)
+	ctx, cancel := context.WithTimeout(session.WithoutFence(context.WithoutCancel(ctx)), tokenDeleteTimeout)
 	defer cancel()
 	_ = q.conn.DeleteSurely(ctx, t.path) // on failure, a later push deletes the token after tokenLifetime
 }

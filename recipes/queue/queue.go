@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
@@ -27,9 +26,11 @@ type Queue struct {
 	metaPrefix string // path prefix of the bookkeeping znodes
 	clientName string // the client's name in its claims and registrations
 
-	mu           sync.Mutex // serializes pushes; guards lastPushID and localSession
-	lastPushID   string     // random ID of the last successful push
-	localSession bool       // this is a ZooKeeper local session, which cannot own ephemeral znodes
+	ownsSession bool // Serve has dialed the session, and closes it when the worker returns
+
+	// The reservation in pushOnce guards these fields.
+	lastPushID   string // random ID of the last successful push
+	localSession bool   // this is a ZooKeeper local session, which cannot own ephemeral znodes
 
 	lineCache *lineCache // records which items are lines of text; see lines.go
 }
@@ -136,7 +137,7 @@ func (q *Queue) writeFunc(ctx context.Context, all []wire.MultiOp, applied func(
 
 // withClientName returns a copy of q that uses a different client name.
 func (q *Queue) withClientName(clientName string) *Queue {
-	return &Queue{conn: q.conn, path: q.path, layout: q.layout, entriesDir: q.entriesDir, claimsDir: q.claimsDir, metaPrefix: q.metaPrefix, clientName: clientName, lineCache: q.lineCache}
+	return &Queue{conn: q.conn, path: q.path, layout: q.layout, entriesDir: q.entriesDir, claimsDir: q.claimsDir, metaPrefix: q.metaPrefix, clientName: clientName, lineCache: q.lineCache, ownsSession: q.ownsSession}
 }
 
 // wrapError adds the queue's path to an ops.Error that has no path, as is the case when a transaction fails

@@ -14,7 +14,8 @@ import (
 )
 
 // Serve runs [Queue.Work] and continues on a new session whenever one is lost. dial opens a session. If the
-// first call to dial fails, Serve returns the error; later calls are retried until they succeed.
+// first call to dial fails, Serve returns the error; later calls are retried until they succeed. Serve closes every
+// connection that dial returns, so dial must not return a Conn that the program uses elsewhere.
 func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), at Place, cmd runner.Command, o WorkOptions) error {
 	o.OnMessage = callback.Or(o.OnMessage, o.Tell)
 	if o.Drain {
@@ -80,6 +81,8 @@ func workOnSession(ctx, waitCtx context.Context, c *ops.Conn, at Place, cmd runn
 	if err != nil {
 		return err
 	}
+	q.ownsSession = true
+
 	if exists, err := q.awaitQueue(waitCtx, o); !exists {
 		return err
 	}

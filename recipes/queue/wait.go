@@ -3,7 +3,6 @@ package queue
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -184,7 +184,7 @@ func (w *idleWaiter) removeDuplicates(ctx context.Context, names []string) ([]st
 	for _, name := range names {
 		if name == own || !strings.HasPrefix(name, guid) {
 			rest = append(rest, name)
-		} else if err := w.q.conn.DeleteSurely(ctx, ops.Join(ops.Parent(w.node), name)); err != nil {
+		} else if err := w.q.conn.DeleteSurely(session.WithoutFence(ctx), ops.Join(ops.Parent(w.node), name)); err != nil {
 			return nil, err
 		}
 	}
@@ -197,37 +197,9 @@ func (w *idleWaiter) leave(ctx context.Context) error {
 	if w.node == "" {
 		return nil
 	}
-	err := w.q.conn.DeleteSurely(ctx, w.node)
+	err := w.q.conn.DeleteSurely(session.WithoutFence(ctx), w.node)
 	if err == nil {
 		w.node = ""
 	}
 	return err
-}
-
-// register creates an ephemeral sequential znode for this process and returns its path. dir is the name of
-// the parent: "idle" or "workers".
-func (q *Queue) register(ctx context.Context, dir string) (node string, err error) {
-	guid := strings.ToLower(rand.Text())
-	if dir == recipelayout.QueueWorkers {
-		guid = passingPrefix + guid[len(passingPrefix):]
-	}
-	for {
-		err := q.retryRead(ctx, func() (err error) {
-			node, err = q.conn.CreateProtected(ctx, q.metaPath(dir, guid+"-"), guid, []byte(q.clientName))
-			return err
-		})
-		if !errors.Is(err, ops.ErrNoNode) {
-			return node, err
-		}
-		if err := q.createParent(ctx, q.metaPath(dir)); err != nil {
-			return "", err
-		}
-	}
-}
-
-// unregister deletes a znode created by register.
-func (q *Queue) unregister(node string) error {
-	ctx, cancel := context.WithTimeout(context.Background(), q.conn.SessionTimeout())
-	defer cancel()
-	return q.conn.DeleteSurely(ctx, node)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/internal/zk/session"
@@ -77,7 +78,8 @@ type WorkOptions struct {
 // the item and returns the error.
 //
 // All claims belong to one session, and no command outlives the session's lease. If the session is lost, Work
-// terminates the commands and returns the reason, and the items pass to other workers.
+// terminates the commands and returns the reason, and the items pass to other workers. Close the Conn then, and
+// dial again, or use [Serve]. Work closes the Conn itself if it cannot delete the worker's znodes.
 func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) error {
 	o.OnMessage = callback.Or(o.OnMessage, o.Tell)
 	if !runner.Supported() {
@@ -123,6 +125,9 @@ func (q *Queue) hasNoEntries(ctx context.Context) bool {
 // runWorker registers a worker, processes items, and unregisters the worker.
 func (q *Queue) runWorker(ctx context.Context, cmd runner.Command, o WorkOptions) error {
 	w := &worker{q: q, cmd: cmd, WorkOptions: o, health: job.NewHealth(), output: job.NewOutput(cmd, o.Streams)}
+	w.consumer = q.NewConsumer()
+	w.sharesSession = !q.ownsSession && !session.IsOwnedByProgram(ctx)
+
 	if !cmd.NoGuard {
 		// Start the watchdog before the first claim. It is a helper process that closes the session if the
 		// worker is killed. Without it, the worker's claims would last until the session expired.
@@ -140,7 +145,15 @@ func (q *Queue) runWorker(ctx context.Context, cmd runner.Command, o WorkOptions
 	ctx, release := job.WithStopDetector(ctx, o.Stop)
 	defer release()
 	err = w.claimLoop(ctx)
-	if lost := context.Cause(w.sessionCtx); lost != nil {
+
+	lost := context.Cause(w.sessionCtx)
+	if w.sharesSession {
+		leaveErr := w.leave()
+		return cmp.Or(lost, errors.Join(err, leaveErr))
+	}
+
+	// The owner of the session closes it next, so there is no need to wait for a server.
+	if lost != nil {
 		return lost
 	}
 	if !q.conn.Connected() { // the worker's ephemeral znodes are deleted when the session ends
@@ -150,12 +163,31 @@ func (q *Queue) runWorker(ctx context.Context, cmd runner.Command, o WorkOptions
 	return errors.Join(err, q.unregister(node))
 }
 
+// leave deletes the worker's znodes, or else closes the session. It returns an error only if the servers deny the
+// deletion.
+func (w *worker) leave() error {
+	err := cleanup.Run(w.q.conn, nil, w.q.path, func(ctx context.Context) error {
+		if err := w.consumer.idle.leave(ctx); err != nil {
+			return err
+		}
+		return w.q.conn.DeleteSurely(ctx, w.node)
+	})
+
+	if errors.Is(err, ops.ErrNoAuth) {
+		return err
+	}
+	return nil
+}
+
 // worker holds the state of one call to runWorker.
 type worker struct {
 	WorkOptions
 	q    *Queue
 	cmd  runner.Command
 	node string // path of the worker's ephemeral znode, on which each command holds a lease
+
+	consumer      *Consumer
+	sharesSession bool // the session outlasts the worker, so the worker must always delete its znodes
 
 	sessionCtx     context.Context // canceled, with a cause, when the worker must abandon its session
 	abandonSession context.CancelCauseFunc
@@ -193,15 +225,13 @@ func (w *worker) claimLoop(ctx context.Context) error {
 		}
 	})
 	w.wg.Go(func() { // exits when claimCtx is done
-		if err := job.AwaitSessionLoss(claimCtx, w.q.conn.Conn); err != nil {
-			w.abandonSession(err)
-		}
+		job.StopOnSessionLoss(claimCtx, w.q.conn.Conn, w.abandonSession)
 	})
 	if w.Halt {
 		w.wg.Go(func() { stop(w.awaitHalt(claimCtx)) }) // exits when claimCtx is done
 	}
 	w.wg.Go(func() { w.monitorHealth(claimCtx) }) // exits when claimCtx is done
-	k := w.q.NewConsumer()
+	k := w.consumer
 	k.entriesToSkip, k.decline = w.entriesToSkip, w.decline
 	k.idle.noWatchdog = w.cmd.NoGuard
 	running := make(chan struct{}, w.Jobs)
@@ -280,16 +310,26 @@ func (w *worker) runLeased(ctx, claimCtx context.Context, i *Item) error {
 	held := lease.Keep(w.q.conn.Conn, w.node, 0)
 	defer held.Stop()
 	err := held.Ready(claimCtx)
-	if err == nil {
+	switch {
+	case err == nil:
 		err = w.processItem(ctx, claimCtx, held, i)
-	} else if w.q.conn.Connected() {
+	case w.q.conn.Connected():
 		_ = w.finishItem(i, "given back", i.Release) // finishItem logs a failure, and err stops the worker anyway
+	case w.sharesSession:
+		i.undoClaim(ctx)
 	}
-	if lost := held.Err(); lost != nil {
-		w.abandonSession(lost)
-		return lost
+
+	lost := held.Err()
+	if lost == nil {
+		return err
 	}
-	return err
+
+	// The session may survive the lease, and would then keep the claim.
+	w.abandonSession(lost)
+	if w.sharesSession {
+		w.q.cleanUp(ctx, i.dropClaim)
+	}
+	return lost
 }
 
 // processItem runs the command for an item, and then deletes the item, requeues it or makes it a dead letter.
@@ -391,7 +431,7 @@ func (w *worker) finishItem(i *Item, newState string, f func(context.Context) er
 	default:
 		w.notify("%s may be tried again, because it could not be marked as %s: %v", i.Name, newState, err)
 		outage := ctx.Err() != nil || w.isUnansweredOrEnded(err)
-		w.q.dropClaimsIfHeld(i.Name)
+		w.q.cleanUp(context.Background(), i.dropClaim)
 		if !outage {
 			return err
 		}

@@ -18,13 +18,16 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/internal/lockout"
+	"github.com/zooctl/zooctl/recipes/internal/owned"
 	"github.com/zooctl/zooctl/recipes/internal/reread"
+	"github.com/zooctl/zooctl/recipes/lease"
 )
 
 // Options configure a member.
@@ -49,9 +52,10 @@ type member struct {
 	conn        *ops.Conn
 	path        string
 	keys        []string
-	name        string // name of the member's znode
-	digest      string // identifies the set of keys
-	ownsSession bool   // the member may give up the session
+	name        string      // name of the member's znode
+	digest      string      // identifies the set of keys
+	ownsSession bool        // the member may give up the session
+	znode       *owned.Node // the member's znode
 
 	wg     sync.WaitGroup
 	stop   context.CancelCauseFunc // stops all work
@@ -65,16 +69,17 @@ type member struct {
 	peers       []string                      // the members that this one may step aside for
 	sharedFault bool                          // postpones stepping aside once; see stayIfShared
 	stall       session.Stall
-	fault       *result // why the member is stepping aside; no job starts while it is set
+	unreleased  []string // lock znodes whose release has failed
+	fault       *result  // why the member is stepping aside; no job starts while it is set
 }
 
 // Join makes this process a member of the shard group at path and calls opts.Do for each key assigned to it.
-// It runs until ctx is done, and then returns nil. If another session has a member with the same name, Join
-// waits until that member is gone.
+// It runs until ctx is done, and then returns nil. If another member has the same name, Join waits until
+// that member is gone, even if it uses the same Conn. An empty path stands for the root znode.
 //
 // The error is recipes.ErrBadData if the existing members use a different set of keys. It is
-// ops.ErrSessionExpired if the session is lost; all calls to Do have returned by then, and the caller may
-// rejoin with a new session.
+// ops.ErrSessionExpired if the session is lost; all calls to Do have returned by then. Close c, and rejoin
+// with a new session. Join closes c itself if it cannot delete the member's znodes.
 func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Options) error {
 	if len(keys) == 0 {
 		return errtext.New(recipes.ErrBadData, "at least one key is required")
@@ -91,6 +96,31 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 		host, _ := os.Hostname() // "" if unknown
 		m.name = fmt.Sprintf("%s:%d", host, os.Getpid())
 	}
+
+	m.znode = owned.NewNode(c, m.node())
+	defer m.znode.Free()
+	err := m.serve(ctx)
+
+	// After a failure, zooctl's commands give up the session, which deletes the znodes without delay.
+	abandonsSession := m.ownsSession && ctx.Err() == nil && !errors.Is(err, recipes.ErrBadData)
+	if !abandonsSession {
+		m.leave()
+	}
+	return err
+}
+
+// leave deletes the member's znodes, or closes the session if that fails.
+func (m *member) leave() {
+	_ = cleanup.Run(m.conn, nil, m.path, func(ctx context.Context) error {
+		if err := m.conn.DeleteSurely(ctx, m.unreleased...); err != nil {
+			return err
+		}
+		return m.znode.Delete(ctx)
+	})
+}
+
+// serve calls run, and calls it again whenever the member has stepped aside and recovered.
+func (m *member) serve(ctx context.Context) error {
 	for {
 		if err := m.run(ctx); m.fault == nil || ctx.Err() != nil {
 			return err
@@ -118,9 +148,7 @@ func (m *member) run(ctx context.Context) error {
 	m.stop = stop
 	m.wg.Go(func() { m.publishFailures(work) })
 	m.wg.Go(func() { // exits when work is canceled
-		if err := job.AwaitSessionLoss(work, c); err != nil {
-			stop(errtext.New(ops.ErrSessionExpired, "%v", err))
-		}
+		job.StopOnSessionLoss(work, c, func(why error) { stop(errtext.New(ops.ErrSessionExpired, "%v", why)) })
 	})
 	err := m.watchMembers(work)
 	if errors.Is(err, ops.ErrClosed) { // a lock request that cannot clean up closes the session
@@ -128,16 +156,14 @@ func (m *member) run(ctx context.Context) error {
 	}
 	stop(err)
 	m.wg.Wait()
-	if ctx.Err() == nil && !errors.Is(err, recipes.ErrBadData) {
-		return context.Cause(work)
-	}
-	cleanupCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), c.SessionTimeout())
-	defer cancel()
-	_ = c.DeleteSurely(cleanupCtx, node) // on failure, session expiry deletes the znode
-	if ctx.Err() == nil {
+
+	switch {
+	case ctx.Err() != nil:
+		return nil
+	case errors.Is(err, recipes.ErrBadData):
 		return err
 	}
-	return nil
+	return context.Cause(work)
 }
 
 // membersPath returns the path of the members' parent znode. The key locks are siblings of that znode.
@@ -150,7 +176,15 @@ func (m *member) register(ctx context.Context, node string) error {
 	if err != nil {
 		return err
 	}
-	warned := false
+
+	warn := sync.OnceFunc(func() { m.notify("there is a member %s already; this one joins when it has gone", m.name) })
+	if !m.znode.TryReserve() { // the other member uses the same Conn
+		warn()
+		if err := m.znode.Reserve(ctx); err != nil {
+			return err
+		}
+	}
+
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		names, _, err := m.conn.Children(ctx, membersPath(m.path))
 		names = recipelayout.WithoutPlaceholders(names)
@@ -161,6 +195,7 @@ func (m *member) register(ctx context.Context, node string) error {
 			return false, nil, err
 		}
 		_, err = m.conn.Recipe(m.path).Create(ctx, node, data, ops.CreateOptions{Ephemeral: true, Parents: true})
+		m.znode.Record(err)
 		if !errors.Is(err, ops.ErrNodeExists) {
 			return err == nil, nil, err
 		}
@@ -169,9 +204,10 @@ func (m *member) register(ctx context.Context, node string) error {
 			return false, deletedEvent(), nil
 		}
 		own := stat.EphemeralOwner == m.conn.SessionID()
-		if err == nil && !own && !warned && m.OnMessage != nil {
-			warned = true
-			m.OnMessage(fmt.Sprintf("there is a member %s already; this one joins when it has gone", m.name))
+		if own {
+			m.znode.Record(nil)
+		} else if err == nil {
+			warn()
 		}
 		return own, change, err
 	})
@@ -272,16 +308,23 @@ func (m *member) serveKey(ctx, work context.Context, key string) {
 		defer m.mu.Unlock()
 		delete(m.states, state)
 	}()
+
+	reported := "" // the last failure shown to the user, who need not see it every second
 	for ctx.Err() == nil && m.conn.Err() == nil {
 		lock, err := recipes.Acquire(session.SharedWithJobs(ctx), m.conn, path, recipes.LockOptions{Data: []byte(m.name), Within: m.path})
 		if err != nil {
 			if ctx.Err() == nil && !ops.Transient(err) {
-				m.notify("%v", err)
+				if err.Error() != reported {
+					reported = err.Error()
+					m.notify("%v", err)
+				}
 				m.record(work, state, m.lockFailure(path, err))
 			}
 			await.Sleep(ctx, restartPause)
 			continue
 		}
+		reported = ""
+
 		for ctx.Err() == nil && lock.Err() == nil {
 			if m.beginRun(state) {
 				var r result
@@ -295,13 +338,23 @@ func (m *member) serveKey(ctx, work context.Context, key string) {
 		if lock.Err() != nil && m.OnMessage != nil {
 			m.OnMessage(fmt.Sprintf("lost the lock for key %s: %v", key, lock.Err()))
 		}
-		cleanupCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), m.conn.SessionTimeout())
-		err = lock.Release(cleanupCtx) // after an outage, the release continues in the background
-		cancel()
-		for errors.Is(err, ops.ErrNoAuth) && lock.Err() == nil && await.Sleep(work, restartPause) { // the key's next owner is waiting
-			m.record(work, state, m.lockFailure(path, err))
-			err = m.conn.DeleteSurely(work, lock.Nodes()...)
-		}
+		m.release(work, state, lock)
+	}
+}
+
+// release releases a key's lock. It retries a denied release until work is done, because the key's next owner is
+// waiting.
+func (m *member) release(work context.Context, state *keyState, lock *recipes.Held) {
+	err := lock.Release(context.WithoutCancel(work)) // after an outage, the release continues in the background
+	for errors.Is(err, ops.ErrNoAuth) && lock.Err() == nil && await.Sleep(work, restartPause) {
+		m.record(work, state, m.lockFailure(lock.Path(), err))
+		err = m.conn.DeleteSurely(session.WithoutFence(work), lock.Nodes()...)
+	}
+
+	if err != nil && !errors.Is(lock.Err(), lease.ErrDeleted) {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		m.unreleased = append(m.unreleased, lock.Nodes()...)
 	}
 }
 

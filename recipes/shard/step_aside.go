@@ -93,6 +93,7 @@ func (m *member) stepAside(ctx context.Context, fault result) {
 	if errors.Is(err, ops.ErrNoAuth) { // members do not need the write permission
 		_, err = m.conn.Multi(ctx, leave[:2])
 	}
+	m.znode.Record(err) // m.fault keeps other goroutines from doing this concurrently
 	if errors.Is(err, ops.ErrNoNode) || ops.Transient(err) || (errors.Is(err, ops.ErrNoAuth) && !m.ownsSession) {
 		m.mu.Lock()
 		defer m.mu.Unlock()
@@ -183,8 +184,9 @@ func (m *member) standAside(ctx context.Context) error {
 // hasLeft deletes the member's znode if the transaction in stepAside did not, and reports whether it is gone.
 // Another process may have taken the name since.
 func (m *member) hasLeft(ctx context.Context) bool {
-	stat, _, err := m.conn.Exists(ctx, m.node())
-	return err == nil && (stat.EphemeralOwner != m.conn.SessionID() || m.conn.DeleteSurely(ctx, m.node()) == nil)
+	ctx, cancel := context.WithTimeout(ctx, m.conn.SessionTimeout())
+	defer cancel()
+	return m.znode.Delete(ctx) == nil && m.conn.Err() == nil
 }
 
 func (m *member) notify(format string, args ...any) {

@@ -66,6 +66,20 @@
   package: ./cmd/internal/e2e
   test: TestEveryJobExitsBeforeSessionOfItsKilledOwnerIsClosed
 
+- promise: A lock is released even after the fence of its context is lost.
+  file: internal/zk/session/fence.go
+  old: context.WithValue(ctx, FenceKey{}, nil)
+  new: ctx
+  package: ./recipes/internal/simtest
+  test: TestOnlyGivingBackIgnoresContextAndFence
+
+- promise: A member that leaves never deletes the znode of its successor.
+  file: recipes/internal/owned/owned.go
+  old: '!exists || stat.EphemeralOwner != c.SessionID()'
+  new: '!exists || stat.Czxid == 0'
+  package: ./recipes/internal/simtest
+  test: TestLeavingMemberSparesItsStandby
+
 - promise: A script cannot rely on the lock of a paused holder.
   file: recipes/hold/file_unix.go
   old: int64(ops.MonotonicNow()) >= deadline
