@@ -6,9 +6,13 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
@@ -68,4 +72,29 @@ func TestCtrlCInterruptsForegroundCommandButNotBackgroundJobs(t *testing.T) {
 			w.Ends()
 		})
 	}
+}
+
+// The prompt must return before the shell's session expires, or its ephemeral znodes would be lost.
+func TestCtrlCEndsWaitingPopDuringOutage(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	conn := clustertest.Dial(t, servers)
+	proxy := wiretest.NewProxy(t, clustertest.First(servers))
+
+	w := plainShell(t, proxy.Addr)
+	w.Send("create -e /mine; queue push /q x; queue pop /q --all; queue pop /q -w 1h\r")
+	testwait.Until(t, "the consumer waits", func() bool {
+		stat, _, _ := conn.Exists(t.Context(), "/q/idle")
+		return stat.NumChildren == 1
+	})
+	w.Expect("x\r\n")
+
+	proxy.Close()
+	proxy.Sever()
+	w.Send("\x03")
+	w.Expect("/> ")
+
+	_, err := conn.Stat(t.Context(), "/mine")
+	assert.NoError(t, err, "Stat of the shell's ephemeral znode when the prompt has returned")
 }

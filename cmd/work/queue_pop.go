@@ -104,8 +104,13 @@ func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at
 		err = claim(conn)
 	} else {
 		sessions := a.Keep(ctx, true)
-		sessions.Borrow(conn)
 		defer sessions.Close()
+
+		// A shell keeps its session, so an interrupted wait on that session would have to outlast an outage to delete
+		// its znodes. A separate session can be abandoned instead.
+		if !a.Shell.InShell && !a.Shell.Interactive {
+			sessions.Borrow(conn)
+		}
 		err = waitThroughOutages(ctx, sessions, opts.wait, queue.ErrEmpty, claim)
 	}
 	if err != nil {
