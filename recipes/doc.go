@@ -1,6 +1,9 @@
 // Package recipes implements distributed locks and semaphores on ZooKeeper. Its subpackages implement leader
 // election, work queues, barriers and other recipes.
 //
+// Most programs need only [Acquire] or [AcquirePermit], and the methods [Held.Context] and [Held.Release] of the
+// result:
+//
 //	conn, err := ops.Dial(ctx, ops.Config{Servers: []string{"zk1:2181", "zk2:2181", "zk3:2181"}})
 //	if err != nil {
 //		return err
@@ -39,6 +42,54 @@
 // attempt was applied.
 //
 // Every recipe creates its znodes through [ops.Conn.Recipe], so they inherit the ACL of the recipe's path.
+//
+// # Sharing a connection
+//
+// A service usually keeps one [ops.Conn] for as long as its session lasts. These rules apply to this package and
+// all its subpackages.
+//
+//  1. Any number of recipes and goroutines may share a Conn. A lock, claim or membership belongs to the call that
+//     obtained it, not to the session. Calls on one Conn compete as separate clients do, so locks are not
+//     reentrant.
+//
+//  2. Work ends before its lock or claim is released. A recipe that runs a function or a command releases after
+//     that work has ended. A handle lasts until you end it, even if its context is canceled or its lease is lost.
+//     The handles are [Held], [Place], queue.Item, queue.Consumer and barrier.Member. The end of the session
+//     releases everything.
+//
+//  3. A call deletes its ephemeral znodes before it returns, unless a handle now owns them. This includes a znode
+//     whose create request got no reply. Two kinds of znodes last as long as the session: a queue's push marker,
+//     and the znode of each successful Meeting.Join. Persistent state stays, such as items, results and the permits
+//     from [TakePermit].
+//
+//  4. Giving something back works even if the context is canceled or its fence is lost. This covers the deletions
+//     of rule 3, [Held.Release], the Leave methods, Consumer.Close, Item.Release, Item.Retry and Item.Postpone.
+//
+//  5. All other writes that you request obey the context and its fence. They include Item.Done, Item.Bury, [Break],
+//     election.Resign, [GivePermit] and [ops.Conn.DeleteSurely]. However, [Held.Run], Consumer.Deliver and the
+//     workers may still record work that has already finished.
+//
+//  6. Each cleanup waits for at most one session timeout, so a call can outlast its deadline during an outage. A
+//     call that cannot have created a znode does not wait. Only [Held.Release] continues in the background, at most
+//     until the session ends. election.Run and hold.Keep release their lock in that way.
+//
+//  7. A recipe closes the Conn only if it cannot delete a znode that it may have created. That happens if the
+//     servers deny the deletion, or stay unreachable for a session timeout; [Held.Run] gives up sooner. All other
+//     locks on that Conn are then lost, and after a denial they get no grace period. [Held.Release] and the methods
+//     of Item return the error instead, and may be called again. Consumer.Close also keeps the Conn. queue.Serve
+//     and the Follow functions close the connections that they dial.
+//
+//  8. If a worker or a shard member reports a lost session, close the Conn and dial again. Even if you do not, the
+//     worker leaves no znode in a live session, because rules 3 and 7 apply.
+//
+//  9. A Held or an Item ends once. Afterwards, [Held.Release] does nothing, and [Held.Run] fails with
+//     [runner.ErrNoLease] without starting the command. The methods of Item that write fail with
+//     queue.ErrNotClaimed. None of these calls affects a successor, even after an unknown outcome. The exception
+//     is a claim that another client deletes by hand: its Item may act on the next claim.
+//
+//  10. Held, queue.Queue and counter.Counter are safe for concurrent use, and other handles are not. Meeting.Join
+//     resumes after an error, and joins the next round after a success. A Waiter, a pool.Drainer or a
+//     [PermitRequest] resumes one operation, so use a new value for the next operation.
 //
 // # Fencing
 //
