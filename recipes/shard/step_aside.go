@@ -121,6 +121,13 @@ func (m *member) stayIfShared(ctx context.Context, peers []string, reason string
 	})
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
+	// A missing peer may just have stepped aside itself. Decide again after the next attempt, with the new member list.
+	if slices.ContainsFunc(found, func(f ops.Found) bool { return errors.Is(f.Err, ops.ErrNoNode) }) {
+		m.fault = nil
+		return true
+	}
+
 	stays := isShared || m.sharedFault
 	if m.sharedFault = isShared; stays {
 		m.fault = nil
