@@ -351,11 +351,12 @@ func (p *Place) leave() bool {
 
 	var lockedOut atomic.Bool                                                                               // the cleanup may continue in the background
 	_ = cleanup.Run(p.conn, p.processExit, strings.Join(p.paths(), ", "), func(ctx context.Context) error { // a failure closes the session
-		if len(p.Nodes()) == 0 {
-			if _, err := p.findUnacknowledged(ctx); len(p.Nodes()) == 0 {
+		if !p.knowsAllNodes() {
+			if _, err := p.findUnacknowledged(ctx); err != nil && !p.knowsAllNodes() {
 				return err
 			}
 		}
+
 		err := p.conn.DeleteSurely(ctx, p.Nodes()...)
 		if errors.Is(err, ops.ErrNoAuth) {
 			lockedOut.Store(errors.Is(lockout.Access{Read: p.paths()}.Check(ctx, p.conn.Conn), ops.ErrNoAuth))
@@ -363,6 +364,12 @@ func (p *Place) leave() bool {
 		return err
 	})
 	return lockedOut.Load()
+}
+
+// knowsAllNodes reports whether the client's znodes are known for every queue. An interrupted search for them may
+// have covered only some of the queues.
+func (p *Place) knowsAllNodes() bool {
+	return !slices.ContainsFunc(p.entries, func(s *queueEntry) bool { return len(s.nodes) == 0 })
 }
 
 // errSessionAbandoned is returned when a client needs to rejoin the queue but [Place.Leave] had to close its

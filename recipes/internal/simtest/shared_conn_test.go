@@ -60,6 +60,14 @@ var (
 	}}
 )
 
+// byLostReply cancels a call while it finds out what became of a request.
+func byLostReply(roundTrips int) ending {
+	return ending{name: fmt.Sprint("lost reply ", roundTrips, " round trips earlier"), fault: func(ctx context.Context, r *recipeCall, _ string) {
+		r.p.Disconnect(0)
+		await.Sleep(ctx, time.Duration(roundTrips)*roundTrip)
+	}}
+}
+
 func fenceOf(root string) string { return root + "-fence" }
 
 // walk calls visit for each znode of a subtree.
@@ -204,7 +212,7 @@ func TestCanceledRecipeLeavesSharedConnOpenAndClean(t *testing.T) {
 func TestFailedRecipeLeavesSharedConnOpenAndClean(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	for _, end := range []ending{byLostFence, byOutage, byLostLease, byDeniedWrites, byLockout} {
+	for _, end := range []ending{byLostFence, byOutage, byLostReply(4), byLostReply(8), byLostLease, byDeniedWrites, byLockout} {
 		t.Run(end.name, func(t *testing.T) {
 			forEachUse(t, func(ctx context.Context, w *sim.World, use sharedUse) { endAtEachRoundTrip(ctx, w, use, end) })
 		})
