@@ -211,6 +211,7 @@ func TestCanceledRecipeLeavesSharedConnOpenAndClean(t *testing.T) {
 
 func TestFailedRecipeLeavesSharedConnOpenAndClean(t *testing.T) {
 	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	for _, end := range []ending{byLostFence, byOutage, byLostReply(4), byLostReply(8), byLostLease, byDeniedWrites, byLockout} {
 		t.Run(end.name, func(t *testing.T) {
