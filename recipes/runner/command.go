@@ -204,7 +204,8 @@ var (
 	ErrNotFound = exec.ErrNotFound
 	// ErrCannotRun means that the command exists but cannot be executed (exit code 126).
 	ErrCannotRun = errors.New("cannot be run")
-	// ErrNoLease means that the command was not started because the lease is lost or expires too soon.
+	// ErrNoLease means that the lease is lost or expires too soon. A command is then not started. The error is
+	// also the cause when a function's context is canceled because it has lost its lock or leadership.
 	ErrNoLease = errors.New("the lock or membership was lost or is about to expire")
 	// ErrUnconfirmed means that the lease was not confirmed before its deadline.
 	ErrUnconfirmed = errors.New("not confirmed in time")

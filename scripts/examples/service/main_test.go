@@ -20,6 +20,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/election"
+	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
@@ -81,6 +82,19 @@ func TestWithLockStopsWorkWhenTheLockIsLost(t *testing.T) {
 		return err
 	})
 	assert.ErrorIs(t, err, ops.ErrFenced, "write after the loss of the lock")
+}
+
+func TestWithLockReportsALostLockEvenIfWorkDoesNot(t *testing.T) {
+	t.Parallel()
+	conn := clustertest.New(t).Connect()
+
+	err := withLock(t.Context(), conn, func(ctx context.Context) error {
+		_, err := conn.Remove(t.Context(), "/locks/ledger", ops.RemoveOptions{Recursive: true})
+		assert.NoError(t, err, "deleting the lock")
+		<-ctx.Done()
+		return nil
+	})
+	assert.ErrorIs(t, err, lease.ErrDeleted, "result after the loss of the lock")
 }
 
 func TestLeadCampaignsAgainAfterResigning(t *testing.T) {
