@@ -13,6 +13,7 @@ import (
 
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/pool"
 )
@@ -205,4 +206,26 @@ func TestSubmitSplitsBatchThatExceedsRequestLimit(t *testing.T) {
 	t.Parallel()
 	tasks := slices.Repeat([]pool.Task{{Tags: []string{strings.Repeat("x", 15_000)}}}, 100)
 	assert.Len(t, submit(t, dial(t, clustertest.Start(t, 3)), tasks...), len(tasks), "IDs returned by Submit")
+}
+
+// A failed worker must not return its started tasks as if they had never run, or a task could run forever.
+func TestAttemptCountsIfItsWorkerFails(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	c := dial(t, servers)
+	submit(t, c, pool.Task{ID: "once", Tries: 1})
+
+	closed := wire.WorldACL()
+	closed[0].Perms &^= wire.PermCreate
+	_, err := c.SetACL(t.Context(), "/pool/done", closed, ops.Any)
+	require.NoError(t, err)
+	var started startOrder
+	err = pool.Work(t.Context(), c, "/pool", pool.WorkerOptions{Do: started.do})
+	require.ErrorIs(t, err, ops.ErrNoAuth, "Work without the permission to store a result")
+
+	_, err = c.SetACL(t.Context(), "/pool/done", wire.WorldACL(), ops.Any)
+	require.NoError(t, err)
+	startWorker(t, servers, pool.WorkerOptions{Do: started.do})
+	assert.Equal(t, "dead", awaitResults(t, c)["once"].State, "state of the task")
+	assert.Equal(t, []string{"once"}, started.ids, "started tasks")
 }

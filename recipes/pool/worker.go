@@ -188,8 +188,11 @@ func (w *worker) run(ctx context.Context) error {
 
 	// zooctl's commands give up the session after a failure, and a locked-out worker cannot delete its znodes anyway.
 	hasFailed := ctx.Err() == nil && (stopCause != nil || errors.Is(drainCause, session.ErrSteppedAside))
-	if !hasFailed || !session.IsOwnedByProgram(ctx) {
+	switch {
+	case !hasFailed:
 		w.leave(ctx)
+	case !session.IsOwnedByProgram(ctx):
+		w.unregister()
 	}
 	if errors.Is(stopCause, ops.ErrSessionExpired) {
 		w.slots.Backlog.WaitAfterLoss(ctx, c)
@@ -316,6 +319,14 @@ func (w *worker) leave(ctx context.Context) {
 			return nil
 		}
 		return w.conn.DeleteSurely(ctx, node)
+	})
+}
+
+// unregister deletes workers/WORKER, or else closes the session. The dispatcher then treats the worker as lost, and
+// counts an attempt for each task that it had started.
+func (w *worker) unregister() {
+	_ = cleanup.Run(w.conn, nil, w.path, func(ctx context.Context) error {
+		return w.conn.DeleteSurely(ctx, w.subpath(workersDir, w.name))
 	})
 }
 
