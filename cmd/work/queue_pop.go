@@ -106,9 +106,12 @@ func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at
 		sessions := a.Keep(ctx, true)
 		defer sessions.Close()
 
-		// A shell keeps its session, so an interrupted wait on that session would have to outlast an outage to delete
-		// its znodes. A separate session can be abandoned instead.
-		if !a.Shell.InShell && !a.Shell.Interactive {
+		// The prompt keeps its session after Ctrl-C, so a wait on that session would have to outlast an outage to
+		// delete its znodes. A separate session can be abandoned instead, if one can be opened.
+		if a.Shell.Interactive {
+			_, _ = sessions.Conn(ctx)
+		}
+		if sessions.Current() == nil {
 			sessions.Borrow(conn)
 		}
 		err = waitThroughOutages(ctx, sessions, opts.wait, queue.ErrEmpty, claim)
