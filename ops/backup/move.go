@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/zk/deletion"
+	"github.com/zooctl/zooctl/internal/zk/dryrun"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -77,13 +78,17 @@ func (m *Move) AtOnce(ctx context.Context, to string) (moved bool, err error) {
 		return false, err
 	}
 
-	// The deletions come first. Otherwise the loser of a race would fail on the winner's copy, and take it for
-	// the result of an interrupted move.
-	var txn []wire.MultiOp
+	var deletions []wire.MultiOp
 	for _, e := range slices.Backward(m.sourceEntries) {
-		txn = append(txn, ops.DeleteOp(e.Path, e.Stat.Version))
+		deletions = append(deletions, ops.DeleteOp(e.Path, e.Stat.Version))
 	}
-	txn = append(txn, copies...)
+
+	// The deletions come first. Otherwise the loser of a race would fail on the winner's copy, and take it for
+	// the result of an interrupted move. A dry run has no race, and lists the writes in the order of any other move.
+	txn := slices.Concat(deletions, copies)
+	if dryrun.From(ctx) != nil {
+		txn = slices.Concat(copies, deletions)
+	}
 
 	if err := makeParents(ctx, m.conn, to); err != nil {
 		return false, err
