@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -291,11 +292,13 @@ func TestGoroutinesLeaveSharedConnOpenAndClean(t *testing.T) {
 // Goroutines that share a Conn push each item once, and never work on the same item at the same time.
 func TestGoroutinesShareQueueLikeSeparateClients(t *testing.T) {
 	testkind.Slow(t)
+	var claims atomic.Int64
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		w.AllowBursts = true // the limit is meant for one consumer
 		var names, working sync.Map
 
 		work := func(ctx context.Context, c *ops.Conn, item *queue.Item) {
+			claims.Add(1)
 			if name, _ := names.LoadOrStore(string(item.Data), item.Name); name != item.Name {
 				w.Failf("%s is in the queue as %s and %s, want it pushed once", item.Data, name, item.Name)
 			}
@@ -349,4 +352,8 @@ func TestGoroutinesShareQueueLikeSeparateClients(t *testing.T) {
 			})
 		})
 	})
+
+	if claims.Load() == 0 {
+		t.Error("no seed has claimed an item, want at least one")
+	}
 }

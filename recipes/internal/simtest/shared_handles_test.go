@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -399,8 +400,15 @@ func TestWorkerThatMayNotLeadSaysSoOnceAndKeepsItsSession(t *testing.T) {
 
 // Servers that restart after a long outage revive the session, along with any znodes that it still has.
 func TestWorkerThatGivesUpDuringOutageClosesConn(t *testing.T) {
+	workers := []string{"pool", "shard", "queue worker"}
+	for _, name := range workers {
+		if !slices.ContainsFunc(sharedUses, func(use sharedUse) bool { return use.name == name }) {
+			t.Fatalf("sharedUses has no entry %q, want one", name)
+		}
+	}
+
 	forEachUse(t, func(_ context.Context, w *sim.World, use sharedUse) {
-		if use.name != "pool" && use.name != "shard" && use.name != "queue worker" {
+		if !slices.Contains(workers, use.name) {
 			return
 		}
 
