@@ -205,6 +205,9 @@ func (s *scan) estimatedSize(depth int) int {
 	if depth < len(s.sizeByDepth) {
 		return s.sizeByDepth[depth]
 	}
+	if s.opts.RootsOnly { // there are no child lists, and readValues limits the values itself
+		return znodeOverheadBytes
+	}
 	return initialZnodeBytes
 }
 
