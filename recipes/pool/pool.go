@@ -228,19 +228,3 @@ func (p pool) children(ctx context.Context, names ...string) ([]string, error) {
 	slices.Sort(list)
 	return list, err
 }
-
-// statDir returns the Stat of one of the pool's children, with a child count that excludes a placeholder. The Stat
-// of a missing znode is zero.
-func (p pool) statDir(ctx context.Context, dir string) (ops.Stat, error) {
-	path := p.subpath(dir)
-	found, err := p.conn.ReadAll(ctx, []string{path}, ops.Want{Stat: true, HideKeepers: true})
-	if err != nil {
-		return ops.Stat{}, err
-	}
-
-	z := found[0]
-	if z.Err != nil && !errors.Is(z.Err, ops.ErrNoNode) {
-		return ops.Stat{}, &ops.Error{Op: "exists", Path: path, Err: z.Err}
-	}
-	return z.Stat, nil
-}

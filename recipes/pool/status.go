@@ -13,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/container"
 )
 
 // Status holds a pool's workers and the number of tasks in each state.
@@ -47,16 +48,16 @@ func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 	if err != nil {
 		return Status{}, err
 	}
-	var s Status
-	for dir, n := range map[string]*int{waitingDir: &s.Waiting, doneDir: &s.Done, deadDir: &s.Dead} {
-		stat, err := p.statDir(ctx, dir)
-		if err != nil {
-			return Status{}, err
-		}
-		if *n = int(stat.NumChildren); dir != waitingDir {
-			s.Ends += (int64(stat.Cversion) + int64(stat.NumChildren)) / 2 // Cversion counts deletions as well as creations
-		}
+
+	stats, err := container.Stats(ctx, c, p.subpath(waitingDir), p.subpath(doneDir), p.subpath(deadDir))
+	if err != nil {
+		return Status{}, err
 	}
+	s := Status{Waiting: int(stats[0].NumChildren), Done: int(stats[1].NumChildren), Dead: int(stats[2].NumChildren)}
+	for _, stat := range stats[1:] {
+		s.Ends += (int64(stat.Cversion) + int64(stat.NumChildren)) / 2 // Cversion counts deletions as well as creations
+	}
+
 	if s.Leader, err = p.dispatcherName(ctx); err != nil {
 		return Status{}, err
 	}

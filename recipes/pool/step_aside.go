@@ -7,6 +7,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/container"
 	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/internal/lockout"
 )
@@ -50,8 +51,8 @@ func (w *worker) awaitProcesses(ctx context.Context) (rejoin bool, err error) {
 		if !w.UntilEmpty {
 			return false
 		}
-		tasks, err := w.statDir(ctx, tasksDir)
-		return err == nil && tasks.NumChildren == 0
+		tasks, err := container.Stats(ctx, w.conn.Conn, w.subpath(tasksDir))
+		return err == nil && tasks[0].NumChildren == 0
 	})
 	if ctx.Err() != nil {
 		return false, nil

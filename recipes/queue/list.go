@@ -7,6 +7,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/container"
 )
 
 // Entry describes an item in the result of [Queue.List].
@@ -93,14 +94,16 @@ type Counts struct {
 // because their names hold the delays.
 func (q *Queue) Count(ctx context.Context) (Counts, error) {
 	dirs := []string{q.entriesDir, q.claimsDir, q.metaPath(recipelayout.QueueDelayed), q.metaPath(recipelayout.QueueDead)}
-	n := make([]int, len(dirs))
-	err := forEachConcurrently(dirs, func(i int, dir *string) (err error) {
-		n[i], err = q.countChildren(ctx, *dir)
-		return err
-	})
-	if err == nil {
-		err = q.checkLayout(ctx, n[0])
+	stats, err := container.Stats(ctx, q.conn.Conn, dirs...)
+	if err != nil {
+		return Counts{}, err
 	}
+	n := make([]int, len(dirs))
+	for i, stat := range stats {
+		n[i] = int(stat.NumChildren)
+	}
+
+	err = q.checkLayout(ctx, n[0])
 	counts := Counts{Items: n[0], Taken: max(n[1]-n[2], 0), Delayed: n[2], Dead: n[3]}
 	if err != nil || q.layout != CuratorDelay {
 		return counts, err

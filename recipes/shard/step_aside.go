@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes/internal/container"
 	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/internal/lockout"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
@@ -166,11 +167,8 @@ func (m *member) standAside(ctx context.Context) error {
 	stalled := &session.StalledError[*ops.Conn]{
 		Err: errtext.New(ops.ErrSessionExpired, "%s", fault.failure),
 		MayRejoin: func(ctx context.Context, c *ops.Conn) bool {
-			found, err := c.ReadAll(ctx, []string{membersPath(m.path)}, ops.Want{Stat: true, HideKeepers: true})
-			if err != nil || errors.Is(found[0].Err, ops.ErrNoAuth) {
-				return false
-			}
-			return found[0].Stat.NumChildren == 0 || isRepaired()
+			members, err := container.Stats(ctx, c, membersPath(m.path))
+			return err == nil && (members[0].NumChildren == 0 || isRepaired())
 		},
 	}
 	// After the process limit, a session runs only one job at a time for a while, so rejoin with a new one.
