@@ -77,7 +77,8 @@ type Config struct {
 //   - ACLs: [Conn.ACL], [Conn.SetACL]
 //   - the session: [Conn.Lost], [Conn.Err], [Conn.Close]
 type Conn struct {
-	reservations // the znode names that recipes have reserved on this session
+	// The znode names that recipes have reserved on this session.
+	reservations //nolint:unused // package reserve calls its unexported method
 
 	cfg    Config
 	zkConn *zk.Conn
@@ -121,7 +122,7 @@ type Conn struct {
 }
 
 // reservations lets Conn implement [reserve.Session] without an exported field or method.
-type reservations = reserve.Table
+type reservations = reserve.Table //nolint:unused // embedded in Conn
 
 // Dial opens a session. It fails with [ErrNoServer] if no server opens a session within cfg.ConnectTimeout,
 // or as soon as every server has refused several connections. If cfg.StartTimeout is set, Dial keeps
