@@ -22,8 +22,14 @@ import (
 var cannotBeFenced = regexp.MustCompile(`^(acl (add|set|rm)|proxy) `)
 
 // unfencedCleanup matches the deletions that need no lock, because the command's own session holds the znode or
-// the claim on it.
-var unfencedCleanup = regexp.MustCompile(`^(group join.*: delete .*/me$|pool worker.*: delete .*/leader/|queue work.*: delete )`)
+// the claim on it. A command must give these back even after it has lost the lock.
+var unfencedCleanup = regexp.MustCompile(`^(` + strings.Join([]string{
+	`(lock (run|hold)|semaphore run|elect run|pool shard) .*: delete .*(-lock-|-lease-|-latch-|__WRIT__|__lock__)\d{10}$`,
+	`barrier run .*: delete .*/(ready|[0-9a-f-]{36})$`,
+	`(group join|pool shard) .*: delete .*/me$`,
+	`pool worker .*: delete .*/(leader/|(given|workers)/me\.\w+$)`,
+	`queue work .*: delete `,
+}, "|") + `)`)
 
 // A lock can be lost between any two requests, so each write of a fenced command must check the lock itself. The
 // command's chroot stands in for the lock's znode.
