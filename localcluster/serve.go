@@ -242,7 +242,7 @@ func (s *serverRunner) listen(ctx context.Context) error {
 	if s.extraPort != 0 {
 		extra, err := s.listenAt(ctx, "clients", "", zoocfg.Address{Host: s.zooCfg.Client.Host, Port: s.extraPort})
 		if err != nil {
-			return fmt.Errorf("%s or %s: %w", confluentPort, bitnamiPort, err)
+			return fmt.Errorf("%s, %s or %s: %w", confluentPort, bitnamiPortOverride, bitnamiPort, err)
 		}
 		s.cfg.Client = tcp.Merge(s.cfg.Client, extra)
 		s.ownedListeners = append(s.ownedListeners, s.cfg.Client)

@@ -39,8 +39,9 @@ maxClientCnxns=0
 
 // The variables that set the client port of Confluent's and Bitnami's images.
 const (
-	confluentPort = "ZOOKEEPER_CLIENT_PORT"
-	bitnamiPort   = "ZOO_CFG_clientPort"
+	confluentPort       = "ZOOKEEPER_CLIENT_PORT"
+	bitnamiPortOverride = "ZOO_CFG_clientPort" // takes precedence over bitnamiPort
+	bitnamiPort         = "ZOO_PORT_NUMBER"
 )
 
 // applyImageSettings handles the volumes, files and variables that were meant for another image. Each one is
@@ -48,7 +49,7 @@ const (
 func (s *serverRunner) applyImageSettings() error {
 	defaultConfig := s.zooCfg.Text == defaultImageConfig
 	// The default port stays open, because each variable is ignored by the other images, whose clients use that port.
-	for _, name := range []string{confluentPort, bitnamiPort} {
+	for _, name := range []string{confluentPort, bitnamiPortOverride, bitnamiPort} {
 		port, err := strconv.ParseUint(imageVariable(name), 10, 16)
 		if defaultConfig && err == nil && s.extraPort == 0 && int(port) != s.zooCfg.Client.Port && int(port) != s.zooCfg.Admin.Address.Port {
 			s.extraPort = int(port)
@@ -89,7 +90,7 @@ func (s *serverRunner) isUnapplied(name string) bool {
 	switch name {
 	case "ZOO_MY_ID", "ZOO_SERVER_ID", "ZOOKEEPER_SERVER_ID":
 		return false
-	case confluentPort, bitnamiPort:
+	case confluentPort, bitnamiPortOverride, bitnamiPort:
 		port, _ := strconv.Atoi(imageVariable(name)) // 0 if it is not a number
 		return port == 0 || (port != s.extraPort && (s.zooCfg.Client == nil || port != s.zooCfg.Client.Port))
 	}
@@ -136,7 +137,7 @@ func unmetRequest(zoo *zoocfg.Config, name, value string) string {
 		return unmetPort(zoo.Secure, value)
 	case name == "ZOO_CFG_EXTRA":
 		return unmetSettings(zoo, value)
-	case name == "ZOO_PORT", name == "ZOO_PORT_NUMBER":
+	case name == "ZOO_PORT", name == bitnamiPort:
 		return unmetPort(zoo.Client, value)
 	case name == "ZOO_ADMIN_SERVER_PORT_NUMBER" && !slices.Contains([]string{"no", "false"}, os.Getenv("ZOO_ENABLE_ADMIN_SERVER")):
 		return unmetPort(&zoo.Admin.Address, value)

@@ -116,7 +116,7 @@ func TestClientPortIsAddedOnlyToTheDefaultConfiguration(t *testing.T) {
 		{value: "tcp://192.0.2.1:2181", ignored: true},
 		{value: "32181", addedLine: "snapCount=10", ignored: true},
 	} {
-		for _, name := range []string{confluentPort, bitnamiPort} {
+		for _, name := range []string{confluentPort, bitnamiPortOverride} {
 			t.Setenv(name, c.value)
 			zoo, _, err := parseConfig(zoocfg.Input{Text: defaultImageConfig + c.addedLine, Read: func(string) (string, error) { return "", os.ErrNotExist }})
 			require.NoError(t, err)
@@ -127,6 +127,43 @@ func TestClientPortIsAddedOnlyToTheDefaultConfiguration(t *testing.T) {
 			assert.Equal(t, c.ignored, strings.Contains(log.String(), name), "whether the log %q names the variable for %+v", log.String(), c)
 			t.Setenv(name, "")
 		}
+	}
+}
+
+func TestBitnamiPortIsServedOrRefused(t *testing.T) {
+	for _, c := range []struct {
+		name, port, override, addedLine string
+		want                            int
+		refused                         bool
+	}{
+		{name: "another port", port: "2182", want: 2182},
+		{name: "quoted", port: `"2182"`, want: 2182},
+		{name: "default port", port: "2181"},
+		{name: "same override", port: "2182", override: "2182", want: 2182},
+		{name: "override of the default port", port: "2181", override: "2183", want: 2183},
+		{name: "two other ports", port: "2182", override: "2183", refused: true},
+		{name: "port of the AdminServer", port: "8080", refused: true},
+		{name: "custom zoo.cfg", port: "2182", addedLine: "snapCount=10", refused: true},
+		{name: "matching custom zoo.cfg", port: "2181", addedLine: "snapCount=10"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Setenv("ZOO_PORT_NUMBER", c.port)
+			t.Setenv("ZOO_CFG_clientPort", c.override)
+			zoo, _, err := parseConfig(zoocfg.Input{Text: defaultImageConfig + c.addedLine, Read: func(string) (string, error) { return "", os.ErrNotExist }})
+			require.NoError(t, err, "parsing zoo.cfg")
+
+			var log strings.Builder
+			s := serverRunner{logf: logger(&log), zooCfg: zoo}
+			err = s.applyImageSettings()
+			if c.refused {
+				assert.ErrorContains(t, err, "ZOO_PORT_NUMBER asks for port "+c.port)
+				return
+			}
+
+			require.NoError(t, err, "applying the variables")
+			assert.Equal(t, c.want, s.extraPort, "second client port")
+			assert.NotContains(t, log.String(), "ZOO_PORT_NUMBER", "the log of ignored variables")
+		})
 	}
 }
 
