@@ -11,7 +11,7 @@ const (
 	showVersion       hints.Hint = "the znode has been modified; run `zooctl stat {path}` to see its current version"
 	otherEnsemble     hints.Hint = "use --servers HOST:PORT to connect to another ensemble, or run `zooctl cluster up` to start a local one"
 	addIdentity       hints.Hint = "use --auth SCHEME:@FILE or SCHEME:env:VAR to authenticate one command, or `addauth SCHEME @FILE` to authenticate the whole session"
-	raiseQuota        hints.Hint = "run `zooctl quota get /` to see the limits, and `zooctl quota set PATH --hard-znodes N` to raise the znode limit; use --hard-bytes for the size limit"
+	makeRoom          hints.Hint = "run `zooctl quota get /` to see the limits, `zooctl du PATH` to see what fills a subtree, and `zooctl rm -r UNNEEDED` to make room; an administrator can raise a limit with `zooctl quota set PATH --hard-znodes N` or --hard-bytes"
 	showQuotas        hints.Hint = "run `zooctl quota get /` to list the quotas"
 	listUndo          hints.Hint = "run `zooctl undo ls` to see the undo history"
 	createCluster     hints.Hint = "run `zooctl cluster ls` to list the clusters, or `zooctl cluster up {name}` to create this cluster"

@@ -98,7 +98,7 @@ var outcomes = []struct {
 	{ops.ErrWordNotAllowed, exit.Unavailable, Hint{Text: "use --admin-port 8080 to query the AdminServers instead, or add the command to 4lw.commands.whitelist", Flag: "admin-port"}},
 	{ops.ErrReconfigDisabled, exit.Unavailable, Hint{}},
 	// Not CannotCreate: scripts treat that code as "already exists" and continue.
-	{wire.CodeQuotaExceeded, exit.NotAuthorized, Hint{Advice: raiseQuota}},
+	{wire.CodeQuotaExceeded, exit.NotAuthorized, Hint{Advice: makeRoom}},
 	{wire.CodeReconfigInProgress, exit.NotNow, Hint{}},
 	{wire.CodeNewConfigNoQuorum, exit.Unavailable, Hint{}},
 	{wire.CodeEphemeralOnLocalSession, exit.Unavailable, Hint{}},
