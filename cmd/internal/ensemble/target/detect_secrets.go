@@ -20,7 +20,7 @@ var (
 	// contains spaces, only its first word is captured.
 	identityPattern = lazyregexp.New(`(?i)\b(?:digest|sasl|super|auth):([^\s:,]+):(\S+)`)
 	// namedPasswordPattern finds the value of a flag, variable, Java property, JSON key, XML element or znode whose name
-	// ends with "password" or a short form of it.
+	// ends with "password", a short form of it, or "api_key".
 	namedPasswordPattern = lazyregexp.New(`(?i)(?:` + passwordName + `\s*[=:>]\s*|--[\w-]*password\s+|\b(?:set|create)\s(?:.*[/\s])?[\w.-]*?` + passwordName + `\s+)(\S+)`)
 	// searchCommandPattern matches grep and find commands. In these, a path after "password=" is not a secret, as in: grep
 	// password= /app
@@ -29,7 +29,7 @@ var (
 	urlPasswordPattern = lazyregexp.New(`://[^\s/:@]*:[^\s@]+@|(?:\b(?:use|connect|cp|mv|diff)\s(?:.*\s)?|-z\s*|-servers?[=\s]\s*)[\w.-]+:[^\s/:@]+@[\w\[]`)
 )
 
-const passwordName = `(?:passw(?:or)?d|passphrase|(?:\b|_)(?:pass|pwd))` //nolint:gosec // it finds passwords
+const passwordName = `(?:passw(?:or)?d|passphrase|api[_-]?key|(?:\b|_)(?:pass|pwd))` //nolint:gosec // it finds passwords
 
 var quoteRemover = strings.NewReplacer("\\\n", "", "$'", "", "'", "", `"`, "", `\`, "")
 

@@ -31,6 +31,8 @@ func TestPasswordsAreDetectedInURLsAndValues(t *testing.T) {
 		"set /a pwd=PW": true, "set /a db.pass=PW": true, "set /a DB_PASS=PW": true, "set /a passphrase=PW": true,
 		"cluster up --super bob:@file": false, "get --auth digest /a": false, "get /a --auth digest:@me@host": false,
 		"adauth digest bob:PW": true, "aa digest 'bob:P W'": true, "aa digest env:VAR": false, "grep digest prod:/app": false,
+		"set /a api_key=KEY": true, `set /a {"apiKey": "KEY"}`: true, "set /app/api-key KEY": true,
+		"get /app/api_key": false, "grep api_key= /app": false, "set /a api_keys=3": false,
 		"set /a bypass=1": false, "set /compass north": false, "pwd": false, "get /app/password": false,
 	} {
 		assert.Equal(t, want, HoldsSecret(line), "HoldsSecret, %s", line)
