@@ -278,7 +278,7 @@ func TestLockHoldCommandAsksForPasswordBeforeDaemonizing(t *testing.T) {
 		`lock=$("$0" lock hold /l --pid $$) || exit; eval "$lock"; "$0" lock check && echo "it is held"`))
 	w.Expect("Go on? [y/N] ")
 	w.Send("y\r")
-	w.Expect("digest secret: ")
+	w.Expect("digest secret (USER:PASSWORD): ")
 	w.Send("me:mine\r")
 	w.Expect("it is held\r\n")
 	assert.Zero(t, w.Ends(), "exit code of the script")

@@ -37,7 +37,7 @@ func TestCtrlCInterruptsForegroundCommandButNotBackgroundJobs(t *testing.T) {
 			w.Expect("[3] queue work")
 			for i, c := range []struct{ line, shows string }{
 				{"rm -r /app", "[y/N]"},
-				{"ls / --auth digest", "secret: "},
+				{"ls / --auth digest", "secret (USER:PASSWORD): "},
 				{"set /app/config -", reads}, {"create /new -", reads}, {"txn", reads},
 				{"import -", reads}, {"apply -", reads}, {"plan -", reads}, {"zkcli -server " + servers, "(CONNECTED) 0] "},
 				{"queue push /queue -", reads}, {"queue push /queue --lines", reads},

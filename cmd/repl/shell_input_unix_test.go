@@ -128,7 +128,7 @@ func TestAddauthSecretIsNotSavedInTheHistory(t *testing.T) {
 	cmdtest.WriteFile(t, history, "create /from-an-earlier-shell\n")
 	w := shellIn(t, home, "-z", servers, "shell")
 	w.Send("addauth digest\r")
-	w.Shows("digest secret:")
+	w.Shows("digest secret (USER:PASSWORD):")
 	w.Send("ann:s3cret\r")
 	for _, line := range []string{"addauth digest bob:s3cret", "adauth digest eve:s3cret", "whoami"} {
 		clearScreen(w)

@@ -22,9 +22,19 @@ import (
 func TestCtrlCAtPasswordPromptRestoresTerminal(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.StartOnTerminal(t, "--servers", fmt.Sprint("127.0.0.1:", cmdtest.FreePorts(t, 1)[0]), "--auth", "digest", "exists", "/")
-	w.Expect("digest secret: ")
+	w.Expect("digest secret (USER:PASSWORD): ")
 	w.Send("\x03")
 	w.ExpectCleanExit(130)
+}
+
+func TestLoginPromptNamesTheFormOfTheSecret(t *testing.T) {
+	t.Parallel()
+	for scheme, prompt := range map[string]string{"sasl": "sasl secret (USER:PASSWORD): ", "token": "token secret: "} {
+		w := cmdtest.StartOnTerminal(t, "--servers", clustertest.Start(t, 1), "--auth", scheme, "exists", "/")
+		w.Expect(prompt)
+		w.Send("\x03")
+		w.ExpectCleanExit(130)
+	}
 }
 
 // The background process of "lock hold" and the watchdog of "lock run" both need the password.
@@ -37,7 +47,7 @@ func TestTypedPasswordIsInNoCommandLineOrEnvironment(t *testing.T) {
 	cmd.Path, cmd.Args = "/bin/sh", append([]string{"sh", "-c", script, "sh"}, cmd.Args...)
 	w := ptytest.Start(t, cmd)
 	for range 2 {
-		w.Expect("digest secret: ")
+		w.Expect("digest secret (USER:PASSWORD): ")
 		w.Send("me:" + password + "\r")
 	}
 	w.Expect("running\r\n")

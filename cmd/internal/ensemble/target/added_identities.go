@@ -30,7 +30,7 @@ func (cr *Credentials) Identity(ctx context.Context, scheme, secret string) (id 
 	case secret == "" && cr.Ask == nil && !slices.Contains(secretlessSchemes, scheme):
 		return id, &failure.UsageError{Reason: "the secret is missing, and there is no terminal to prompt for it"}
 	case secret == "" && !slices.Contains(secretlessSchemes, scheme):
-		id.Data, err = cr.Ask(ctx, scheme+" secret: ")
+		id.Data, err = cr.Ask(ctx, loginPrompt(scheme))
 	}
 	if err == nil && scheme == "digest" && (!slices.Contains(id.Data, ':') || slices.Contains(id.Data, 0)) {
 		err = &failure.UsageError{Reason: "a digest secret must have the form USER:PASSWORD"} // servers would treat it as a user name

@@ -22,7 +22,7 @@ var errLiteralSecret = &failure.UsageError{
 	Hint:   "use SCHEME:@FILE or SCHEME:env:VAR, or SCHEME alone to be prompted; for digest and sasl, the secret is USER:PASSWORD",
 }
 
-const showIdentities hints.Hint = "run `zooctl whoami` to see the identities of this session, and compare them with the znode's ACL"
+const showIdentities hints.Hint = "run `zooctl whoami` to see the identities of this session; the znode's ACL must grant access to one of them"
 
 // DeniedHint returns the next step after the servers denied access despite t's credentials, or "" if t has none.
 func DeniedHint(t *Target) string {
@@ -34,6 +34,12 @@ func DeniedHint(t *Target) string {
 	}
 	return showIdentities.With()
 }
+
+// These hints explain why a nested command lacks the login of the command that started it.
+const (
+	withheldLoginHint = "the outer command does not pass on a password from a prompt or from --auth SCHEME:env:VAR; start it with --auth SCHEME:@FILE, or export ZOOCTL_AUTH=SCHEME:env:VAR"
+	pipedLoginHint    = "a nested command reads the password file of the outer command again, so use a regular file instead of a pipe"
+)
 
 // CheckAuth validates a value of --auth. It rejects a value that contains the secret itself.
 func CheckAuth(value string) error {
@@ -79,6 +85,9 @@ func (cr *Credentials) identities(ctx context.Context, t *Target) ([]ops.Auth, e
 		if err == nil && (scheme == "digest" || scheme == "sasl") {
 			err = checkPassword("--auth", ref, data)
 		}
+		if err != nil && isDescriptorPath(referencedFile(ref)) && cr.Getenv(envInherited) != "" {
+			setHint(err, pipedLoginHint)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -88,6 +97,15 @@ func (cr *Credentials) identities(ctx context.Context, t *Target) ([]ops.Auth, e
 		all = append(all, ops.Auth{Scheme: scheme, Data: data, File: rereadablePath(referencedFile(ref))})
 	}
 	return all, nil
+}
+
+// setHint replaces the hint of an error from reading or checking a secret.
+func setHint(err error, hint string) {
+	if bad, ok := errors.AsType[*failure.UsageError](err); ok {
+		bad.Hint = hint
+	} else if bad, ok := errors.AsType[*failure.Failure](err); ok {
+		bad.Hint = hint
+	}
 }
 
 // readSecret resolves ref, which is @FILE, env:VAR, or "" to prompt the user. A typed secret is cached under

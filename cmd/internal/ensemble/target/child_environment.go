@@ -37,7 +37,12 @@ func (r *Resolver) ChildEnvironment(t *Target) []string {
 			s.Auth = append(s.Auth, value)
 		}
 	}
-	return lockenv.WithEnsemble(r.passSettings(env, t, s), lockenv.Ensemble{Servers: t.String(), Context: t.Context})
+
+	// The child needs this fact to explain why it is denied access.
+	child := *t
+	child.loginWithheld = t.loginWithheld || len(s.Auth) < len(t.settings.Auth)
+
+	return lockenv.WithEnsemble(r.passSettings(env, &child, s), lockenv.Ensemble{Servers: t.String(), Context: t.Context})
 }
 
 // ShellEnvironment returns the environment for a system shell command that uses t. The user typed that
@@ -112,7 +117,7 @@ func (r *Resolver) withInherited(env environment, h inheritedSettings, t *Target
 	next.Ensembles = slices.DeleteFunc(h.Ensembles, func(e inheritedEnsemble) bool {
 		return slices.Equal(e.Servers, t.Servers) && e.Context == t.Context
 	})
-	next.Ensembles = append(next.Ensembles, inheritedEnsemble{t.Servers, t.Context, settings})
+	next.Ensembles = append(next.Ensembles, inheritedEnsemble{t.Servers, t.Context, settings, t.loginWithheld})
 	for _, name := range SettingFlags() {
 		variable := VariableOf(name)
 		v := exportedVariable{Shown: strings.ToValidUTF8(strings.Join(forScripts[name], ","), "\uFFFD"), Own: h.userValue(variable, r.Getenv(variable))}

@@ -66,12 +66,24 @@ func (cr *Credentials) Pin(ctx context.Context, t *Target) error {
 }
 
 func (cr *Credentials) promptForSecret(ctx context.Context, flag, what string) ([]byte, error) {
+	if cr.Ask != nil && flag == "--auth" {
+		return cr.Ask(ctx, loginPrompt(what))
+	}
 	if cr.Ask != nil {
 		return cr.Ask(ctx, what+" secret: ")
 	}
+
 	hint := errLiteralSecret.Hint
 	if flag == "--tls-password" {
 		hint = errLiteralPassword.Hint
 	}
 	return nil, &failure.UsageError{Reason: flag + " " + what + ": there is no terminal to prompt for it", Hint: hint}
+}
+
+// loginPrompt returns the prompt for the secret of an authentication scheme.
+func loginPrompt(scheme string) string {
+	if scheme == "digest" || scheme == "sasl" {
+		return scheme + " secret (USER:PASSWORD): "
+	}
+	return scheme + " secret: "
 }

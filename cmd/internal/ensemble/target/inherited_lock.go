@@ -26,8 +26,8 @@ func (r *Resolver) LockTarget(ctx context.Context, e lockenv.Ensemble, own *Targ
 		}
 	}
 	h, _ := r.readInheritedSettings() // CheckEnvironment reports the error
-	if settings, ok := h.settingsFor(t); ok {
-		t.settings.override(settings)
+	if fromParent, ok := h.settingsFor(t); ok {
+		t.settings.override(fromParent.Settings)
 	} else if t.Context == "" && r.Getenv("ZOOCTL_SERVERS") == e.Servers { // the parent is an older zooctl
 		t.settings.override(r.envSettingsFor(t))
 	}

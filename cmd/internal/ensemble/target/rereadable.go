@@ -18,12 +18,15 @@ func rereadablePath(file string) string {
 		return ""
 	}
 	file, _ = filepath.Abs(file) // on error, file becomes "", meaning not rereadable
-	for _, descriptors := range []string{"/dev/std", "/dev/fd/", "/proc/self/"} {
-		if strings.HasPrefix(file, descriptors) {
-			return ""
-		}
+	if isDescriptorPath(file) {
+		return ""
 	}
 	return file
+}
+
+// isDescriptorPath reports whether file names a file descriptor of this process, as the shell's <(…) does.
+func isDescriptorPath(file string) bool {
+	return strings.HasPrefix(file, "/dev/std") || strings.HasPrefix(file, "/dev/fd/") || strings.HasPrefix(file, "/proc/self/")
 }
 
 // referencedFile returns FILE for a secret reference of the form @FILE, and "" otherwise.

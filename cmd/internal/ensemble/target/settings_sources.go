@@ -20,6 +20,10 @@ func (r *Resolver) applySettings(ctx context.Context, t *Target) {
 			t.settings.override(flags.Settings)
 		}
 	}
+
+	h, _ := r.readInheritedSettings() // CheckEnvironment reports the error
+	fromParent, _ := h.settingsFor(t)
+	t.loginWithheld = fromParent.LoginWithheld
 }
 
 // BoundFlags are settings from a command line, with the ensemble that they were given for.
@@ -67,6 +71,8 @@ type inheritedEnsemble struct {
 	Servers  []string `json:"servers"`
 	Context  string   `json:"context,omitempty"`
 	Settings Layer    `json:"settings,omitempty"`
+
+	LoginWithheld bool `json:"loginWithheld,omitempty"` // Settings omits an identity of the ancestor
 }
 
 // exportedVariable records how a parent changed the environment variable of a setting.
@@ -102,13 +108,13 @@ func (r *Resolver) UserValues(flag string) []string {
 
 // settingsFor returns the inherited settings for t. If t is a context, only settings for the same context
 // match.
-func (s inheritedSettings) settingsFor(t *Target) (Layer, bool) {
+func (s inheritedSettings) settingsFor(t *Target) (inheritedEnsemble, bool) {
 	for _, e := range slices.Backward(s.Ensembles) {
 		if t.usesOnlyServers(e.Servers) && (t.Context == "" || t.Context == e.Context) {
-			return e.Settings, true
+			return e, true
 		}
 	}
-	return nil, false
+	return inheritedEnsemble{}, false
 }
 
 // userValue returns the value that the user gave an environment variable. If the current value is the one
@@ -127,7 +133,7 @@ func (r *Resolver) envSettingsFor(t *Target) Layer {
 	h, _ := r.readInheritedSettings() // CheckEnvironment reports the error
 	fromParent, same := h.settingsFor(t)
 	l := Layer{}
-	maps.Copy(l, fromParent)
+	maps.Copy(l, fromParent.Settings)
 	for _, name := range SettingFlags() {
 		variable := VariableOf(name)
 		value := r.Getenv(variable)

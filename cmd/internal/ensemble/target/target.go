@@ -43,6 +43,8 @@ type Target struct {
 	rawServers string // the connection string as the user wrote it
 	settings   Settings
 	pinned     *ops.Config // session configuration cached by Credentials.Pin, or nil
+
+	loginWithheld bool // an outer zooctl has a login for this ensemble, but did not pass it on
 }
 
 // Label describes the target for messages: "cluster dev", "context prod", or the connection string.
@@ -77,6 +79,8 @@ func (t *Target) Hint(err error, path string) string {
 		return startServers.With(t.Cluster)
 	case t.Chroot != "" && path == "/" && errors.Is(err, ops.ErrNoNode):
 		return createChroot.With(t.Chroot)
+	case t.loginWithheld && len(t.settings.Auth) == 0 && errors.Is(err, ops.ErrNoAuth):
+		return withheldLoginHint
 	case errors.Is(err, ops.ErrInvalidACL) && strings.Contains(t.settings.DefaultACL, "auth:") && len(t.settings.Auth) == 0:
 		return "the default ACL " + t.settings.DefaultACL + " grants access to the authenticated user, but this session is not authenticated; use --auth"
 	}
