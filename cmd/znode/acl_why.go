@@ -3,6 +3,7 @@ package znode
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -27,7 +28,9 @@ func newACLWhy(a *cli.App) *cobra.Command {
 		Long: `Find out what a client may do with a znode, and which ACL entry allows it.
 
 Without --as, zooctl explains the permissions of the current session. Permission to delete a znode
-comes from the parent's ACL. The superuser bypasses all ACLs.`,
+comes from the parent's ACL. The superuser bypasses all ACLs.
+
+To read the two ACLs, the session needs the r or the a permission on the znode and on its parent.`,
 		Example: `  zooctl acl why /app/config --as digest:bob
   zooctl acl why /app/config --as ip:10.1.2.3`,
 		Annotations: spec.Reads(spec.Znode),
@@ -53,7 +56,7 @@ comes from the parent's ACL. The superuser bypasses all ACLs.`,
 				}
 				all, err := acl.Explain(ctx, conn, path, as)
 				if err != nil {
-					return err
+					return explainUnreadableACL(ctx, conn, path, err)
 				}
 				return cmp.Or(recordIdentityMatches(ctx, conn, a.Selectors(cmd), path, ids), a.Print(permissionsTable(all)))
 			})
@@ -61,6 +64,26 @@ comes from the parent's ACL. The superuser bypasses all ACLs.`,
 	}
 	cmd.Flags().StringArrayVar(&as, "as", nil, "`SCHEME:ID`: the identity to explain; may be repeated")
 	return cmd
+}
+
+// explainUnreadableACL adds the missing permissions to err if the session may not read the ACL of path or its parent.
+func explainUnreadableACL(ctx context.Context, conn *ops.Conn, path string, err error) error {
+	bad, ok := errors.AsType[*ops.Error](err)
+	if !ok || !errors.Is(err, ops.ErrNoAuth) {
+		return err
+	}
+
+	// Servers that reject the session itself return the same error. They also reject a sync, which no ACL restricts.
+	if conn.Sync(ctx, "/") != nil {
+		return err
+	}
+
+	unreadable := "the znode's ACL"
+	if bad.Path != path {
+		unreadable = "the ACL of this parent, which decides who may delete " + path
+	}
+	reason := fmt.Errorf("%w: the session has neither the r (read) nor the a (admin) permission, so it cannot read %s", bad.Err, unreadable)
+	return &ops.Error{Op: bad.Op, Path: bad.Path, Err: reason}
 }
 
 func permissionsTable(all []acl.Permit) render.View {
