@@ -1,6 +1,9 @@
 package admin
 
 import (
+	"context"
+	"errors"
+	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -9,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/ops"
 )
 
 // contextCheckResult is the result of context check.
@@ -16,6 +20,10 @@ type contextCheckResult struct {
 	Context string `json:"context"`
 	Server  string `json:"server"`
 	Took    string `json:"took"`
+
+	// Only a terminal shows these fields.
+	requested, granted time.Duration // session timeouts
+	closedRoot         bool
 }
 
 func newContextCheck(a *cli.App) *cobra.Command {
@@ -26,8 +34,11 @@ func newContextCheck(a *cli.App) *cobra.Command {
 		Long: `Test the connection settings of the given contexts, or of the current context.
 
 zooctl connects with each context's TLS settings and credentials, reads the root znode of the
-chroot, and prints which server responded. If several contexts fail, the most serious failure
-determines the exit code.`,
+chroot, and prints which server responded. A context without a chroot passes even if an ACL protects
+the root znode. If several contexts fail, the most serious failure determines the exit code.
+
+On a terminal, zooctl also shows the session timeout that the server granted. Servers limit it to
+their maxSessionTimeout, and a shorter timeout shortens the outage that a job survives.`,
 		Example: `  zooctl context check
   zooctl context check dev prod`,
 		Annotations:       spec.Reads(spec.Word.ZeroOrMore(), spec.ExitCodes(exit.BadData)),
@@ -46,8 +57,7 @@ determines the exit code.`,
 			var rows []contextCheckResult
 			var codes []int
 			for _, name := range args {
-				began := time.Now()
-				server, err := a.CheckContext(cmd, name)
+				row, err := checkContext(a, cmd, name)
 				if err != nil {
 					if len(args) > 1 && cmd.Context().Err() == nil { // the error names the servers, but not the context
 						a.Notice("context " + name + " failed the check")
@@ -55,16 +65,62 @@ determines the exit code.`,
 					codes = append(codes, a.Report(cmd.Context(), err))
 					continue
 				}
-				rows = append(rows, contextCheckResult{name, server, time.Since(began).Round(time.Millisecond).String()})
+				if row.closedRoot && isTerminalText(a) {
+					a.Notice("context " + name + " connects, but may not read the root znode, so its permissions were not checked")
+				}
+				rows = append(rows, row)
 			}
-			if err := a.Print(render.Table[contextCheckResult]{Rows: render.Rows(rows), Columns: []render.Column[contextCheckResult]{
-				{Name: "context", Cell: func(c contextCheckResult) any { return c.Context }},
-				{Name: "server", Cell: func(c contextCheckResult) any { return c.Server }},
-				{Name: "took", Cell: func(c contextCheckResult) any { return c.Took }},
-			}}); err != nil {
+
+			if err := a.Print(contextCheckTable(rows, isTerminalText(a))); err != nil {
 				return err
 			}
 			return cli.Exit(cli.Worst(codes))
 		},
 	}
+}
+
+// checkContext opens a session with the named context and lists its root znode.
+func checkContext(a *cli.App, cmd *cobra.Command, name string) (contextCheckResult, error) {
+	result := contextCheckResult{Context: name}
+	began := time.Now()
+
+	err := a.DoInContext(cmd, name, func(ctx context.Context, conn *ops.Conn) error {
+		_, _, err := conn.Children(ctx, "/")
+
+		// The tenants of a shared ensemble often may not read its root. Servers that reject the session itself
+		// return the same error, but they also reject a sync, which no ACL restricts.
+		rootDenied := errors.Is(err, ops.ErrNoAuth) && conn.Absolute("/") == "/"
+		result.closedRoot = rootDenied && conn.Sync(ctx, "/") == nil
+		if err != nil && !result.closedRoot {
+			return err
+		}
+
+		result.Server = conn.Server()
+		result.requested = conn.RequestedTimeout()
+		result.granted = conn.SessionTimeout()
+		return nil
+	})
+
+	result.Took = time.Since(began).Round(time.Millisecond).String()
+	return result, err
+}
+
+func contextCheckTable(rows []contextCheckResult, terminal bool) render.View {
+	columns := []render.Column[contextCheckResult]{
+		{Name: "context", Cell: func(c contextCheckResult) any { return c.Context }},
+		{Name: "server", Cell: func(c contextCheckResult) any { return c.Server }},
+		{Name: "took", Cell: func(c contextCheckResult) any { return c.Took }},
+	}
+	if terminal {
+		columns = append(columns, render.Column[contextCheckResult]{Name: "session timeout", Cell: sessionTimeoutCell})
+	}
+	return render.Table[contextCheckResult]{Rows: render.Rows(rows), Columns: columns}
+}
+
+// sessionTimeoutCell shows the granted session timeout, and also the requested one if they differ.
+func sessionTimeoutCell(c contextCheckResult) any {
+	if c.granted == c.requested.Truncate(time.Millisecond) {
+		return c.granted.String()
+	}
+	return fmt.Sprintf("%v (requested %v)", c.granted, c.requested)
 }

@@ -45,7 +45,8 @@ any chroot. If a session has no client address, the client is either disconnecte
 server that zooctl did not query.
 
 This command requires --admin-port, or servers that allow the four-letter words cons, dump and wchc.
-If dump is unavailable, zooctl scans the tree to find the owners of ephemeral znodes.`,
+If dump is unavailable, zooctl scans the tree to find the owners of ephemeral znodes. An unreadable
+znode then makes the command fail, unless the znode is outside the chroot.`,
 		Example: `  zooctl sessions
   zooctl sessions 0x100001f2b3c0001`,
 		GroupID:     cli.GroupHealth,

@@ -32,22 +32,17 @@ func (a *App) ContextOfFlags(cmd *cobra.Command) (config.Context, error) {
 	return c, err
 }
 
-// CheckContext tests the named context by connecting and listing "/". It returns the address of the server
-// that replied.
-func (a *App) CheckContext(cmd *cobra.Command, name string) (server string, err error) {
+// DoInContext is like [App.DoApart] for the stored context with the given name.
+func (a *App) DoInContext(cmd *cobra.Command, name string, f func(ctx context.Context, conn *ops.Conn) error) error {
 	line := a.InContext(name)
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
-	err = line.DoApart(ctx, nil, func(ctx context.Context, conn *ops.Conn) (err error) {
-		if _, _, err = conn.Children(ctx, "/"); err == nil {
-			server = conn.Server()
-		}
-		return err
-	})
+
+	err := line.DoApart(ctx, nil, f)
 	if err != nil {
-		a.Line.Target = line.Line.Target // so that the error's hint describes the tested context
+		a.Line.Target = line.Line.Target // so that the error's hint describes the named context
 	}
-	return server, explainInterruption(ctx, cmd, err)
+	return explainInterruption(ctx, cmd, err)
 }
 
 // CompleteContexts completes the names of stored contexts.

@@ -282,3 +282,18 @@ func (a *App) DialAfter(ctx context.Context, c ops.Config) (*ops.Conn, error) {
 	a.Line.lastSession = conn
 	return conn, nil
 }
+
+// CheckContext tests the named context by connecting and listing "/". It returns the address of the server
+// that replied.
+//
+// Deprecated: use [App.DoInContext].
+func (a *App) CheckContext(cmd *cobra.Command, name string) (server string, err error) {
+	err = a.DoInContext(cmd, name, func(ctx context.Context, conn *ops.Conn) error {
+		if _, _, err := conn.Children(ctx, "/"); err != nil {
+			return err
+		}
+		server = conn.Server()
+		return nil
+	})
+	return server, err
+}

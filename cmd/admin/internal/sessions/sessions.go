@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
 )
@@ -27,7 +28,7 @@ type Session struct {
 type List struct {
 	Sessions []Session
 	Notes    []string     // describe the information that the servers did not provide
-	Unread   ops.Failures // znodes that could not be read and may be ephemeral
+	Unread   ops.Failures // znodes in the chroot that could not be read and may be ephemeral
 }
 
 // Find queries all servers for their sessions. If no server answers dump, it scans the tree to find the
@@ -43,7 +44,7 @@ func Find(ctx context.Context, cfg health.Config) (List, error) {
 	var owned map[int64][]string
 	if NoServerAnswered(p, "dump") {
 		var err error
-		if owned, err = readEphemerals(ctx, cfg.Ensemble, &list.Unread); err != nil {
+		if owned, err = readEphemerals(ctx, cfg.Ensemble, &list); err != nil {
 			return List{}, err
 		}
 	}
@@ -113,25 +114,61 @@ func CheckAnyServing(ctx context.Context, s *health.Sample) error {
 	return failure.WithTimeoutCause(ctx, &ops.Error{Op: "connect", Path: x.Address, Err: fmt.Errorf("%w: %w", ops.ErrNoServer, x.Err)})
 }
 
-// readEphemerals scans the tree and returns its ephemeral znodes by owner session.
-func readEphemerals(ctx context.Context, cfg ops.Config, unread *ops.Failures) (map[int64][]string, error) {
-	cfg.Chroot = "" // servers list absolute paths, and sessions hold znodes outside the chroot, too
+// readEphemerals scans the tree and returns its ephemeral znodes by owner session. It adds the unreadable znodes in
+// the chroot to list.Unread. Those outside the chroot usually belong to other tenants, so they only get a note.
+func readEphemerals(ctx context.Context, cfg ops.Config, list *List) (map[int64][]string, error) {
+	// Servers list absolute paths, and sessions hold znodes outside the chroot, too.
+	chroot := cfg.Chroot
+	cfg.Chroot = ""
 	conn, err := ops.Dial(ctx, cfg)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = conn.Close() }() // the session owns no znodes, so a close error is harmless
+
 	owned := make(map[int64][]string)
-	for v, err := range conn.Scan(ctx, "/", ops.ScanOptions{Stat: true}) {
+	var unread ops.Failures
+	if err := scanEphemerals(ctx, conn, "/", owned, &unread); err != nil {
+		return nil, err
+	}
+
+	// The scan cannot reach the chroot through an unreadable ancestor.
+	hidesChroot := func(e *ops.Error) bool { return zpath.IsDescendant(chroot, e.Path) }
+	if slices.ContainsFunc(unread, hidesChroot) {
+		err := scanEphemerals(ctx, conn, chroot, owned, &unread)
+		if err != nil && !errors.Is(err, ops.ErrNoNode) { // a missing chroot has no ephemeral znodes
+			return nil, err
+		}
+	}
+
+	var outside []string
+	for _, e := range unread {
+		if zpath.Within(e.Path, chroot) {
+			list.Unread = append(list.Unread, e)
+		} else {
+			outside = append(outside, e.Path)
+		}
+	}
+	if len(outside) > 0 {
+		list.Notes = append(list.Notes, "not seen: ephemeral znodes outside the chroot, because the session may not read "+zpath.Summarize(outside))
+	}
+	return owned, nil
+}
+
+// scanEphemerals adds the ephemeral znodes at and below root to owned, and the unreadable znodes to unread.
+func scanEphemerals(ctx context.Context, conn *ops.Conn, root string, owned map[int64][]string, unread *ops.Failures) error {
+	for v, err := range conn.Scan(ctx, root, ops.ScanOptions{Stat: true}) {
 		if err == nil && v.Err != nil {
 			err = unread.Add(&ops.Error{Op: "sessions", Path: v.Path, Err: v.Err})
 		}
 		if err != nil {
-			return nil, err
+			return err
 		}
-		if owner := v.Stat.EphemeralOwner; owner != 0 && v.Err == nil {
+
+		owner := v.Stat.EphemeralOwner
+		if owner != 0 && v.Err == nil {
 			owned[owner] = append(owned[owner], v.Path)
 		}
 	}
-	return owned, nil
+	return nil
 }
