@@ -97,8 +97,9 @@ func (f *lockFlags) newClient(ctx context.Context, a *cli.App) holding.Client {
 			a.Warn(line)
 		}
 	}
-	if a.CanPrompt() && !a.Quiet {
-		c.Terminal = a.Err
+	if !a.Quiet {
+		c.Stderr = a.Err
+		c.Interactive = a.CanPrompt()
 	}
 	return c
 }

@@ -29,8 +29,8 @@ func TestProgressBarAppearsDuringSlowRemovalAndIsErased(t *testing.T) {
 	seen := ""
 	w.Until("the end", func() bool { seen = w.Seen(); return strings.Contains(seen, "all gone\r\n") })
 	w.Ends()
-	const eraseBelow = "\x1b[J"
-	assert.Contains(t, seen[strings.LastIndexByte(seen, ']'):], eraseBelow, "the last progress bar should be erased: %q", seen)
+	const eraseRow = "\r\x1b[K"
+	assert.Contains(t, seen[strings.LastIndexByte(seen, ']'):], eraseRow, "the last progress bar should be erased: %q", seen)
 }
 
 // TestRecursiveCommandsShowProgress adds network latency, so that each command runs long enough to show a progress

@@ -9,7 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -17,40 +18,42 @@ import (
 const (
 	positionDelay    = 300 * time.Millisecond // delay before the first update, so that short waits print nothing
 	positionInterval = 2 * time.Second
-	maxLineWidth     = 79 // a longer line could wrap, and then could not be updated in place
 )
 
-// showPosition shows this session's queue position until hide is called. On a terminal it updates one line in
-// place. Otherwise, with Verbose, it prints a line for each change.
+// showPosition shows this session's queue position until hide is called. On a terminal it uses a status line.
+// With Verbose, a script gets a line for each change instead.
 func (r *Request) showPosition(c Client, conn *ops.Conn) (hide func()) {
-	onTerminal := c.Terminal != nil
-	if !onTerminal && !r.Verbose {
-		return func() {}
+	if r.Verbose && !c.Interactive {
+		return r.logPosition(c, conn)
 	}
+
+	schedule := waitreason.Schedule{Delay: waitreason.ShowDelay, Interval: positionInterval}
+	if c.Interactive {
+		schedule.Delay = positionDelay
+	}
+	return schedule.Show(c.Stderr, func(ctx context.Context) (string, error) {
+		position, since := r.position(ctx, conn)
+
+		// A script may run zooctl beside other commands. A line with a running clock would be redrawn all the
+		// time, and would erase their unfinished lines.
+		if position == "" || !c.Interactive {
+			return position, nil
+		}
+		return fmt.Sprintf("%s, there for %v", position, time.Since(since).Round(time.Second)), nil
+	})
+}
+
+// logPosition prints a notice whenever this session's queue position changes, until stop is called.
+func (r *Request) logPosition(c Client, conn *ops.Conn) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
 	wg.Go(func() {
-		shown, wait := "", positionDelay
-		for {
-			select {
-			case <-time.After(wait):
-			case <-ctx.Done():
-				if onTerminal && shown != "" {
-					fmt.Fprint(c.Terminal, "\r\x1b[K")
-				}
-				return
-			}
-			wait = positionInterval
-			position, since := r.position(ctx, conn)
-			switch {
-			case position == "" || (position == shown && !onTerminal):
-			case onTerminal:
-				line := []rune(fmt.Sprintf("%s, there for %v", position, time.Since(since).Round(time.Second)))
-				fmt.Fprint(c.Terminal, "\r\x1b[K"+render.Escape(string(line[:min(len(line), maxLineWidth)])))
-				shown = position
-			default:
+		logged := ""
+		for pause := positionDelay; await.Sleep(ctx, pause); pause = positionInterval {
+			position, _ := r.position(ctx, conn)
+			if position != "" && position != logged {
 				c.Notice(position)
-				shown = position
+				logged = position
 			}
 		}
 	})

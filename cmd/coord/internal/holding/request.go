@@ -25,7 +25,8 @@ type Client struct {
 	Notice        func(string)
 	Warn          func(string)             // like Notice, but --quiet does not hide it
 	OnEvent       func(event, path string) // called with runner.EventWaiting and runner.EventReleased
-	Terminal      io.Writer                // if set, shows the queue position in a line that is updated in place
+	Stderr        io.Writer                // if it is a terminal, a status line there shows the queue position
+	Interactive   bool                     // the user can answer prompts, so the status line appears sooner and has a running clock
 	SpeaksForUnit bool                     // report the request's state to systemd
 }
 

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/statusline"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
@@ -28,7 +29,7 @@ type IdleWorker struct {
 // Report changes job so that its runs are counted, and passes reasons to notice until stop is called. It does nothing if
 // stderr is not a terminal or quiet is set. The reason is read once per idle period, so an idle worker does not poll.
 func (w *IdleWorker) Report(stderr io.Writer, quiet bool, job *runner.Command, notice func(string)) (stop func()) {
-	terminal, ok := asTerminal(stderr)
+	terminal, ok := statusline.AsTerminal(stderr)
 	if quiet || !ok {
 		return func() {}
 	}
@@ -37,9 +38,9 @@ func (w *IdleWorker) Report(stderr io.Writer, quiet bool, job *runner.Command, n
 	var wg sync.WaitGroup
 	wg.Go(func() {
 		printed, explainedAt := make(map[string]bool), int64(-1)
-		for ended := w.ended.Load(); await.Sleep(ctx, showDelay); ended = w.ended.Load() {
+		for ended := w.ended.Load(); await.Sleep(ctx, ShowDelay); ended = w.ended.Load() {
 			conn, began := w.Conn.Load(), time.Now()
-			if w.started.Load() != ended || ended == explainedAt || conn == nil || isBackgroundJob(terminal) {
+			if w.started.Load() != ended || ended == explainedAt || conn == nil || statusline.IsBackgroundJob(terminal) {
 				continue
 			}
 			text, err := w.reason(ctx, conn)

@@ -1,6 +1,6 @@
 //go:build linux || darwin
 
-package waitreason
+package statusline
 
 import (
 	"os"
@@ -8,7 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-func isBackgroundJob(terminal *os.File) bool {
+// IsBackgroundJob reports whether another process group owns the terminal.
+func IsBackgroundJob(terminal *os.File) bool {
 	foreground, err := unix.IoctlGetInt(int(terminal.Fd()), unix.TIOCGPGRP)
 	return err == nil && foreground != unix.Getpgrp()
 }

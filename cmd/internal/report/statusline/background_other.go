@@ -1,0 +1,8 @@
+//go:build !linux && !darwin
+
+package statusline
+
+import "os"
+
+// IsBackgroundJob reports whether another process group owns the terminal.
+func IsBackgroundJob(*os.File) bool { return false }
