@@ -32,6 +32,7 @@ const (
 	handleDeadItems  hints.Hint = "`zooctl queue dead {path}` lists the items that failed; add --retry to retry them, or --remove to delete them"
 	pushLines        hints.Hint = "quote an item that contains spaces; to add several items, pass one per line on the stdin of `zooctl {command} {path} --lines`"
 	printResults     hints.Hint = "to print the output of the tasks, run `zooctl pool wait {path} --text -w 1h`; add task names to select only those"
+	keepOrder        hints.Hint = "--group prints each output in one piece, in the order in which the commands end; for the order of the input, submit the items to a pool and run `zooctl pool wait POOL --text -w 1h`"
 	emptyPool        hints.Hint = "`zooctl pool wait {path} --forget -w 0` deletes the results of a finished batch; to abandon unfinished tasks, run `zooctl pool cancel {path} --all` first"
 	selectAllServers hints.Hint = "to select every server, run `zooctl {command} all`"
 	stopCluster      hints.Hint = "to stop every server and keep the data, run `zooctl cluster stop all`; use --cluster NAME to select a cluster"
@@ -84,6 +85,7 @@ var intents = []struct {
 	{"queue clear|queue ls|queue len|queue peek|queue pop", "--dead|--failed|--dlq", handleDeadItems},
 	{"queue pop", surplusProgram, processItems},
 	{"queue work", "--once", processItems},
+	{"queue work|pool worker", "-k|--keep-order", keepOrder},
 	{"queue pop", tryFlags, popAtOnce},
 	{"queue push", surplusArgument, pushLines},
 	{"pool", "result|results|output|outputs|get|fetch|collect|gather|log|logs", printResults},
