@@ -3,6 +3,7 @@ package work
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -79,7 +80,7 @@ affected items. Queues are designed for thousands of small items.`,
 					return err
 				}
 				if n == 0 {
-					guess.WarnOfDuplicateID(a.ParsedLine(), a.Notice, "the item was dropped")
+					reportDuplicate(a, cmd, path, opts.ID)
 				}
 				return a.Print(render.Silent{Value: pushResult{path, n}})
 			})
@@ -94,6 +95,16 @@ affected items. Queues are designed for thousands of small items.`,
 	cmd.Flags().Var((*cli.Duration)(&opts.Delay), "delay", "`TIME`: make the item available to consumers only after this delay")
 	cmd.Flags().BoolVar(&opts.Force, "force", false, "allow more than 10000 items, or an item of more than 256 kB")
 	return cmd
+}
+
+// reportDuplicate explains that a push was skipped because of its ID. Scripts rely on such skips, so a log gets a
+// message only if the ID may have been meant as a mere label.
+func reportDuplicate(a *cli.App, cmd *cobra.Command, path, id string) {
+	if userSeesNotices(a) && guess.SynonymUsed(a.ParsedLine(), "id") == "" {
+		a.Notice(cli.Label(cli.CommandName(cmd), path) + fmt.Sprintf("skipped, because an item with the ID %q was already pushed today or yesterday", id))
+		return
+	}
+	guess.WarnOfDuplicateID(a.ParsedLine(), a.Notice, "the item was dropped")
 }
 
 // pushFromStdin pushes the items read from stdin.

@@ -1,0 +1,14 @@
+package work
+
+import (
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/report/statusline"
+)
+
+// userSeesNotices reports whether a notice reaches a terminal, next to a result in a format for people. Remarks that
+// would be noise in a log depend on it.
+func userSeesNotices(a *cli.App) bool {
+	_, onTerminal := statusline.AsTerminal(a.Err)
+	forPeople := a.Output == "text" || a.Output == "wide" || a.Output == "table"
+	return onTerminal && forPeople && !a.Quiet
+}
