@@ -25,9 +25,9 @@ func newPoolLs(a *cli.App) *cobra.Command {
 		Long: `List the tasks of a pool that have not completed successfully, in scheduling order.
 
 A task's state is waiting (not assigned to a worker), ready (assigned but not started), running,
-done or dead (permanently failed). Terminal and JSON output also show the beginning of each dead
-task's input. On a terminal, the WHY column also says why a task cannot start. For example, "needs
-tags gpu" means that no worker has that tag.`,
+done or dead (permanently failed). Terminal and JSON output also show each dead task's input,
+shortened if it is long. On a terminal, -o wide shows all of it, and the WHY column also says why a
+task cannot start. For example, "needs tags gpu" means that no worker has that tag.`,
 		Example: `  zooctl pool ls /jobs
   zooctl pool ls /jobs --state dead -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData), spec.IfEmpty("no task in these states; use --state to select other states")),
@@ -43,30 +43,51 @@ tags gpu" means that no worker has that tag.`,
 				if forPeople && slices.ContainsFunc(lines, func(l pool.Line) bool { return l.State == "waiting" || l.State == "ready" }) {
 					backlog, _ = waitreason.ReadBacklog(ctx, conn, path) // the list is useful without the reasons
 				}
-				showInput := a.Terminal && slices.ContainsFunc(lines, func(l pool.Line) bool { return l.Input != "" })
-				input := func(l pool.Line) []byte { return []byte(l.Input) }
-				columns := []render.Column[pool.Line]{
-					{Name: "task", Cell: func(l pool.Line) any { return l.Task }},
-					{Name: "state", Cell: func(l pool.Line) any { return taskState(l.State) }},
-					{Name: "worker", Cell: func(l pool.Line) any { return l.Worker }},
-					{Name: "priority", Cell: func(l pool.Line) any { return l.Priority }},
-					{Name: "failed tries", Cell: func(l pool.Line) any { return l.Failed }},
-					{Name: "changed", Cell: func(l pool.Line) any { return l.Changed }},
-					{Name: "tags", Cell: func(l pool.Line) any { return strings.Join(l.Tags, ",") }, Wide: true},
-					{Name: "after", Cell: func(l pool.Line) any { return strings.Join(l.After, ",") }, Wide: true},
-				}
-				whyAt := len(columns)
-				if backlog != nil {
-					whyAt = 2 // after the state, because a narrow terminal drops the last columns
-				}
-				columns = slices.Insert(columns, whyAt, render.Column[pool.Line]{Name: "why", Cell: func(l pool.Line) any { return whyCell(backlog, l) }})
-				return a.Print(render.Table[pool.Line]{Rows: render.Rows(lines), Columns: withInputColumn(showInput, input, columns)})
+				return a.Print(tasksView(a, lines, backlog))
 			})
 		},
 	}
 	cmd.Flags().StringSliceVar(&states, "state", []string{"waiting", "ready", "running", "dead"}, "list tasks in these `STATES`: "+strings.Join(pool.States(), ", "))
 	spec.Choices(cmd.Flags(), "state", pool.States()...)
 	return cmd
+}
+
+// tasksView returns the result of 'pool ls'. backlog may be nil.
+//
+// On a terminal, dead tasks get a table of their own. Only they have an input, and its column would leave no room for
+// the reasons of the other tasks.
+func tasksView(a *cli.App, lines []pool.Line, backlog *waitreason.Backlog) render.View {
+	// Dead tasks come last in the list.
+	firstDead := slices.IndexFunc(lines, func(l pool.Line) bool { return l.State == "dead" })
+	if a.Terminal && a.Output == "text" && firstDead > 0 {
+		return render.Parts{Views: []render.View{tasksTable(a, lines[:firstDead], backlog), tasksTable(a, lines[firstDead:], backlog)}}
+	}
+	return tasksTable(a, lines, backlog)
+}
+
+func tasksTable(a *cli.App, lines []pool.Line, backlog *waitreason.Backlog) render.View {
+	columns := []render.Column[pool.Line]{
+		{Name: "task", Cell: func(l pool.Line) any { return l.Task }},
+		{Name: "state", Cell: func(l pool.Line) any { return taskState(l.State) }},
+		{Name: "worker", Cell: func(l pool.Line) any { return l.Worker }},
+		{Name: "priority", Cell: func(l pool.Line) any { return l.Priority }},
+		{Name: "failed tries", Cell: func(l pool.Line) any { return l.Failed }},
+		{Name: "changed", Cell: func(l pool.Line) any { return l.Changed }},
+		{Name: "tags", Cell: func(l pool.Line) any { return strings.Join(l.Tags, ",") }, Wide: true},
+		{Name: "after", Cell: func(l pool.Line) any { return strings.Join(l.After, ",") }, Wide: true},
+		{Name: "why", Cell: func(l pool.Line) any { return whyCell(backlog, l) }},
+	}
+
+	hasReason := slices.ContainsFunc(lines, func(l pool.Line) bool { return whyCell(backlog, l) != "" })
+	if a.Terminal && hasReason {
+		columns = moveColumn(columns, "why", 2)
+	}
+
+	hasInput := slices.ContainsFunc(lines, func(l pool.Line) bool { return l.Input != "" })
+	if a.Terminal && hasInput {
+		columns = withInputColumn(a, maxInputInTable, func(l pool.Line) []byte { return l.Payload }, columns)
+	}
+	return render.Table[pool.Line]{Rows: render.Rows(lines), Columns: columns}
 }
 
 // whyCell returns why a task cannot start, followed by the reason for its last failure. backlog may be nil.

@@ -22,7 +22,10 @@ import (
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
-const keepMore hints.Hint = "run `zooctl pool init {pool} --keep {most}` to store more of the output of future tasks"
+const (
+	keepMore        hints.Hint = "run `zooctl pool init {pool} --keep {most}` to store more of the output of future tasks"
+	handleDeadTasks hints.Hint = "`zooctl pool ls {pool}` lists dead tasks, and `zooctl pool submit {pool} --again` retries them"
+)
 
 // taskResult is the JSON and YAML form of a task's result.
 type taskResult struct {
@@ -45,6 +48,10 @@ func newTaskResult(r pool.Result) taskResult {
 
 func isDead(r pool.Result) bool { return r.State == "dead" }
 
+func deadResults(list []pool.Result) []pool.Result {
+	return slices.DeleteFunc(slices.Clone(list), func(r pool.Result) bool { return !isDead(r) })
+}
+
 // poolWait holds the flags and state of one 'pool wait' command.
 type poolWait struct {
 	pool.Waiter
@@ -62,7 +69,8 @@ func newPoolWait(a *cli.App) *cobra.Command {
 		Long: `Wait for the specified tasks (by default, all tasks) to finish, and show their results.
 
 "All tasks" includes the tasks and results of earlier runs, so give each run of a batch its own
-path. On a terminal, a progress bar shows the remaining time, or why a task cannot start.
+path. On a terminal, a progress bar shows the number of dead tasks, and the remaining time or why a
+task cannot start. The results end with the input and failure reason of each dead task.
 
 A pool stores only the last part of a task's output, up to the size set by 'pool init --keep'.
 zooctl reports on stderr if output was truncated, or if the pool has no workers. It keeps waiting if
@@ -121,16 +129,44 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn
 	}
 	failed := slices.ContainsFunc(list, isDead)
 	halted := failed && w.Halt // after --halt, keep the results, because unfinished tasks may depend on them
-	if w.forget && !halted {
+	forget := w.forget && !halted
+	if forget {
 		if n, err := pool.ForgetInBatches(ctx, sessions.Current(), w.Path, list); err != nil {
 			reportPartialProgress(ctx, a, cmd, err, n, "result", "removed")
 			return err
 		}
 	}
-	if failed {
-		return cli.Exit(exit.No)
+
+	if !failed {
+		return nil
 	}
-	return nil
+	if userSeesNotices(a) {
+		a.Notice(w.summary(a, cmd, list, forget))
+	}
+	return cli.Exit(exit.No)
+}
+
+// summary returns a message that counts the dead tasks in list. removed says whether their results have been deleted.
+func (w *poolWait) summary(a *cli.App, cmd *cobra.Command, list []pool.Result, removed bool) string {
+	tasks := "tasks"
+	if len(list) == 1 {
+		tasks = "task"
+	}
+	if w.Halt {
+		tasks = "finished " + tasks // the list lacks the tasks that are still running
+	}
+
+	dead := len(deadResults(list))
+	verb := "are"
+	if dead == 1 {
+		verb = "is"
+	}
+
+	text := cli.Label(cli.CommandName(cmd), w.Path) + fmt.Sprintf("%d of %d %s %s dead", dead, len(list), tasks, verb)
+	if removed {
+		return text
+	}
+	return text + "; " + a.Addressed(handleDeadTasks.With(w.Path))
 }
 
 // reportDeadTasks prints the reason and input of each dead task, unless stdout shows enough. After --forget, this
@@ -184,7 +220,10 @@ func (w *poolWait) printWhenDone(ctx context.Context, a *cli.App, sessions *targ
 	for _, r := range list {
 		w.separators.Add(r.Output)
 	}
-	return list, a.Print(resultsView(list, w.outputOnly, a.Terminal))
+	if w.outputOnly {
+		return list, a.Print(outputView(list))
+	}
+	return list, a.Print(resultsView(a, list))
 }
 
 // errNotPrinted aborts the wait when printing fails. The printer returns the actual error.
@@ -211,12 +250,16 @@ func (w *poolWait) printAsCompleted(ctx context.Context, a *cli.App, sessions *t
 		}
 	}
 	if !w.outputOnly || a.Output != "text" {
-		err := a.Print(render.Stream[taskResult]{Events: outcomes, Columns: taskResultColumns(a.Terminal)})
+		columns := taskResultColumns()
+		if a.Terminal {
+			columns = withInputColumn(a, maxInputInStream, taskInput, columns)
+		}
+		err := a.Print(render.Stream[taskResult]{Events: outcomes, Columns: columns})
 		return list, err
 	}
 	for o, err := range outcomes {
 		if err == nil {
-			err = a.Print(resultsView([]pool.Result{o.Result}, true, a.Terminal))
+			err = a.Print(outputView([]pool.Result{o.Result}))
 		}
 		if err != nil {
 			return nil, err
@@ -238,25 +281,60 @@ func (w *poolWait) warnOfTruncation(a *cli.App, printed ...pool.Result) {
 	a.Warn(line + "; " + a.Addressed(keepMore.With(w.Path, pool.MaxOutput)))
 }
 
-// resultsView returns a table of the results or, if text is set, only the tasks' output.
-func resultsView(list []pool.Result, text, terminal bool) render.View {
-	if text {
-		data := render.Data{Many: true}
-		for _, r := range list {
-			data.Items = append(data.Items, render.Datum{Name: r.Task, Bytes: r.Output, Value: newTaskResult(r)})
-		}
-		return data
+// outputView returns only the tasks' output.
+func outputView(list []pool.Result) render.View {
+	data := render.Data{Many: true}
+	for _, r := range list {
+		data.Items = append(data.Items, render.Datum{Name: r.Task, Bytes: r.Output, Value: newTaskResult(r)})
 	}
+	return data
+}
+
+// resultsView returns a table of the results.
+//
+// On a terminal, the inputs and failure reasons of dead tasks get a second table. In the first, they would scroll out
+// of sight, and a single long reason would leave no room for the other columns.
+func resultsView(a *cli.App, list []pool.Result) render.View {
+	columns := taskResultColumns()
+	dead := deadResults(list)
+	if a.Terminal && a.Output == "text" && len(dead) > 0 {
+		columns = slices.DeleteFunc(columns, func(c render.Column[taskResult]) bool { return c.Name == "why" })
+		return render.Parts{Views: []render.View{resultsTable(list, columns), resultsTable(dead, deadTaskColumns(a, dead))}}
+	}
+
+	if a.Terminal && hasInput(dead) {
+		columns = withInputColumn(a, maxInputInTable, taskInput, columns)
+	}
+	return resultsTable(list, columns)
+}
+
+func resultsTable(list []pool.Result, columns []render.Column[taskResult]) render.View {
 	rows := make([]taskResult, len(list))
 	for i, r := range list {
 		rows[i] = newTaskResult(r)
 	}
-	hasInput := slices.ContainsFunc(list, func(r pool.Result) bool { return len(r.Payload) > 0 })
-	return render.Table[taskResult]{Rows: render.Rows(rows), Columns: taskResultColumns(terminal && hasInput)}
+	return render.Table[taskResult]{Rows: render.Rows(rows), Columns: columns}
 }
 
-func taskResultColumns(showInput bool) []render.Column[taskResult] {
-	return withInputColumn(showInput, func(o taskResult) []byte { return o.Result.Payload }, []render.Column[taskResult]{
+func hasInput(list []pool.Result) bool {
+	return slices.ContainsFunc(list, func(r pool.Result) bool { return len(r.Payload) > 0 })
+}
+
+func taskInput(o taskResult) []byte { return o.Result.Payload }
+
+func deadTaskColumns(a *cli.App, dead []pool.Result) []render.Column[taskResult] {
+	columns := []render.Column[taskResult]{
+		{Name: "dead task", Cell: func(o taskResult) any { return render.State{Word: o.Task, Bad: true} }},
+		{Name: "why", Cell: func(o taskResult) any { return o.Why }},
+	}
+	if hasInput(dead) {
+		columns = withInputColumn(a, maxInputInTable, taskInput, columns)
+	}
+	return columns
+}
+
+func taskResultColumns() []render.Column[taskResult] {
+	return []render.Column[taskResult]{
 		{Name: "task", Cell: func(o taskResult) any { return o.Task }},
 		{Name: "state", Cell: func(o taskResult) any { return taskState(o.State) }},
 		{Name: "code", Cell: func(o taskResult) any { return o.Code }},
@@ -265,7 +343,7 @@ func taskResultColumns(showInput bool) []render.Column[taskResult] {
 		{Name: "took", Cell: func(o taskResult) any { return render.Span(o.Took) }},
 		{Name: "ended", Cell: func(o taskResult) any { return o.Ended }, Wide: true},
 		{Name: "why", Cell: func(o taskResult) any { return o.Why }},
-	})
+	}
 }
 
 // taskState returns the state of a task with its colour.

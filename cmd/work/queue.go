@@ -49,6 +49,18 @@ func (f *queueFlags) location(path string) queue.Place {
 	return queue.Place{Path: path, Layout: queue.Layout(f.layout), Locks: f.lockPath}
 }
 
+// arguments returns the command-line arguments that select the queue at path.
+func (f *queueFlags) arguments(path string) []string {
+	words := []string{path}
+	if f.layout != string(queue.Kazoo) {
+		words = append(words, "--layout", f.layout)
+	}
+	if f.lockPath != "" {
+		words = append(words, "--lock-path", f.lockPath)
+	}
+	return words
+}
+
 // runQueueOp runs f on the queue at path, within --timeout.
 func runQueueOp(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, f func(ctx context.Context, q *queue.Queue) error) error {
 	return wrapQueueError(cmd, path, a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {

@@ -38,9 +38,9 @@ func newQueueDead(a *cli.App) *cobra.Command {
 		Long: `List, retry or delete dead letters, which are the items that workers gave up on.
 
 The list shows the number of attempts and the failure reason for each dead letter. Terminal output
-includes the beginning of the item, and JSON output includes the whole item. Without a LETTER
-argument, --retry and --remove apply to all dead letters. An unreadable dead letter is listed with
-the error, and can be deleted but not retried.`,
+includes the item, which is shortened in the middle unless you pass -o wide. JSON output includes
+the whole item. Without a LETTER argument, --retry and --remove apply to all dead letters. An
+unreadable dead letter is listed with the error, and can be deleted but not retried.`,
 		Example: `  zooctl queue dead /todo
   zooctl queue dead /todo --retry`,
 		Annotations: spec.MayWrite(spec.Znode, spec.Word.ZeroOrMore(), spec.WritesWith("retry", "remove"), spec.IfEmpty("no dead letters"), spec.CreatesNothing),
@@ -71,7 +71,7 @@ the error, and can be deleted but not retried.`,
 				case drop:
 					return applyToDeadLetters(ctx, a, cmd, letters, q.ForgetAll, "deleted")
 				}
-				return a.Print(deadLettersView(q, letters, a.Terminal))
+				return a.Print(deadLettersView(a, q, letters))
 			})
 		},
 	}
@@ -90,7 +90,7 @@ func applyToDeadLetters(ctx context.Context, a *cli.App, cmd *cobra.Command, let
 	return err
 }
 
-func deadLettersView(q *queue.Queue, letters []queue.Letter, terminal bool) render.View {
+func deadLettersView(a *cli.App, q *queue.Queue, letters []queue.Letter) render.View {
 	rows := make([]deadLetter, len(letters))
 	for i, l := range letters {
 		rows[i] = deadLetter{Name: l.Name, Letter: l, Payload: render.Bytes(q.Data(l))}
@@ -98,12 +98,17 @@ func deadLettersView(q *queue.Queue, letters []queue.Letter, terminal bool) rend
 			rows[i].Problem = l.Err().Error()
 		}
 	}
-	input := func(l deadLetter) []byte { return q.Data(l.Letter) }
-	return render.Table[deadLetter]{Rows: render.Rows(rows), Columns: withInputColumn(terminal, input, []render.Column[deadLetter]{
+
+	columns := []render.Column[deadLetter]{
 		{Name: "letter", Cell: func(l deadLetter) any { return l.Name }},
 		{Name: "tries", Cell: func(l deadLetter) any { return l.Tries }},
 		{Name: "died", Cell: func(l deadLetter) any { return l.At }},
 		{Name: "why", Cell: func(l deadLetter) any { return l.Reason + l.Problem }},
 		{Name: "item", Wide: true, Cell: func(l deadLetter) any { return l.Entry }},
-	})}
+	}
+	if a.Terminal {
+		input := func(l deadLetter) []byte { return q.Data(l.Letter) }
+		columns = withInputColumn(a, maxInputInTable, input, moveColumn(columns, "why", 1))
+	}
+	return render.Table[deadLetter]{Rows: render.Rows(rows), Columns: columns}
 }

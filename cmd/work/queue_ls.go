@@ -2,6 +2,7 @@ package work
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -24,23 +25,49 @@ func newQueueLs(a *cli.App) *cobra.Command {
 		Short:   "List the items of a queue",
 		Long: `List the items of a queue, in the order in which they will be taken.
 
-An item's state is waiting, taken (being processed by a consumer) or delayed.`,
+An item's state is waiting, taken (being processed by a consumer) or delayed. Items that have failed
+permanently are listed by 'queue dead'. On a terminal, a notice gives their number.`,
 		Example: `  zooctl queue ls /todo
   zooctl queue ls -l /todo`,
 		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData), spec.IfEmpty("no items")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return runQueueOp(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
+			path := a.Path(args[0])
+			return runQueueOp(a, cmd, path, flags, func(ctx context.Context, q *queue.Queue) error {
 				all, err := q.List(ctx, long)
 				if err != nil {
 					return err
 				}
-				return a.Print(queueItemsView(all, long))
+
+				var counts queue.Counts
+				if a.Terminal && userSeesNotices(a) {
+					counts, _ = q.Count(ctx) // the list is useful without the counts
+				}
+				if counts.Dead == 0 {
+					return a.Print(queueItemsView(all, long))
+				}
+
+				// For an empty queue, one notice replaces the usual "no items".
+				notice := deadItemsPhrase(counts.Dead)
+				if len(all) == 0 {
+					notice = "no items are left, but " + notice
+				} else if err := a.Print(queueItemsView(all, long)); err != nil {
+					return err
+				}
+				a.Notice(cli.Label(cli.CommandName(cmd), path) + notice + "; " + a.Addressed(listDeadLetters.With(flags.arguments(path))))
+				return nil
 			})
 		},
 	}
 	flags.addFlags(cmd)
 	cmd.Flags().BoolVarP(&long, "long", "l", false, "also show each item's attempt count, size, push time and consumer")
 	return cmd
+}
+
+func deadItemsPhrase(n int) string {
+	if n == 1 {
+		return "1 item has failed permanently"
+	}
+	return fmt.Sprintf("%d items have failed permanently", n)
 }
 
 // queueItemsView returns a table of queue items. long adds the columns of 'queue ls -l'.

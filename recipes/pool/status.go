@@ -126,6 +126,7 @@ type Line struct {
 	Why      string    `json:"why,omitempty" yaml:"why,omitempty"`     // reason for the last failure
 	Changed  time.Time `json:"changed" yaml:"changed"`                 // when the task last changed its state or its worker
 	Input    string    `json:"input,omitempty" yaml:"input,omitempty"` // the start of a dead task's payload, as one line
+	Payload  []byte    `json:"-" yaml:"-"`                             // the whole payload of a dead task
 }
 
 // maxInputPreview limits the number of payload characters in [Line.Input].
@@ -166,7 +167,7 @@ func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Lin
 			return nil, err
 		}
 		for _, r := range ended {
-			l := Line{Task: r.Task, State: dir, Worker: r.Worker, Changed: r.Ended, Input: elide.Preview(r.Payload, maxInputPreview)}
+			l := Line{Task: r.Task, State: dir, Worker: r.Worker, Changed: r.Ended, Input: elide.Preview(r.Payload, maxInputPreview), Payload: r.Payload}
 			lines = append(lines, l.withDescriptor(&r.desc))
 		}
 	}

@@ -20,7 +20,7 @@ const (
 )
 
 // PoolProgress returns a Reason that draws a progress bar for the tasks with the given IDs, or for all tasks if there
-// are no IDs. The bar is followed by the remaining time, or by the reason why a task cannot start.
+// are no IDs. The bar is followed by the counts, and by the remaining time or the reason why a task cannot start.
 func PoolProgress(conn *ops.Conn, path string, ids []string) Reason {
 	var (
 		pace     pace
@@ -29,7 +29,7 @@ func PoolProgress(conn *ops.Conn, path string, ids []string) Reason {
 		nextRead time.Time
 	)
 	return func(ctx context.Context) (string, error) {
-		finished, total, err := countTasks(ctx, conn, path, ids)
+		n, err := countTasks(ctx, conn, path, ids)
 		if err != nil {
 			return "", err
 		}
@@ -42,40 +42,78 @@ func PoolProgress(conn *ops.Conn, path string, ids []string) Reason {
 			obstacle, stuck = backlog.obstacle(ids)
 			nextRead = now.Add(max(minBacklogPause, time.Duration(len(backlog.order))*backlogPausePerTask))
 		}
-		text := fmt.Sprintf("[%-*s] %d of %d finished", barWidth, strings.Repeat("=", barWidth*finished/max(total, 1)), finished, total)
+
 		if stuck {
-			pace.restart(now, finished)
+			pace.restart(now, n.finished)
 		}
-		if left := pace.timeLeft(now, finished, total); left > 0 {
-			return fmt.Sprintf("%s, about %v left", text, left), nil
+		if left := pace.timeLeft(now, n.finished, n.total); left > 0 {
+			return fmt.Sprintf("%v, about %v left", n, left), nil
 		}
-		return strings.TrimSuffix(text+"; "+obstacle, "; "), nil
+		return strings.TrimSuffix(n.String()+"; "+obstacle, "; "), nil
 	}
 }
 
-func countTasks(ctx context.Context, conn *ops.Conn, path string, ids []string) (finished, total int, err error) {
+// taskCounts is the progress of a batch. Dead tasks also count as finished.
+type taskCounts struct{ dead, finished, total int }
+
+// String returns a progress bar and the counts. The bar shows successful tasks as "=" and dead tasks as "x".
+func (n taskCounts) String() string {
+	filled := barWidth * n.finished / max(n.total, 1)
+	if n.dead == 0 {
+		return fmt.Sprintf("[%-*s] %d of %d finished", barWidth, strings.Repeat("=", filled), n.finished, n.total)
+	}
+
+	// Even a single dead task among thousands gets a mark.
+	crosses := max(barWidth*n.dead/n.total, 1)
+	bar := strings.Repeat("=", max(filled-crosses, 0)) + strings.Repeat("x", crosses)
+	return fmt.Sprintf("[%-*s] %d of %d finished, %d dead", barWidth, bar, n.finished, n.total, n.dead)
+}
+
+func countTasks(ctx context.Context, conn *ops.Conn, path string, ids []string) (taskCounts, error) {
 	if len(ids) > 0 {
 		return countNamedTasks(ctx, conn, path, ids)
 	}
+
+	children := make(map[string]int)
 	for _, dir := range []string{recipelayout.PoolDone, recipelayout.PoolDead, recipelayout.PoolTasks} {
 		n, err := countChildren(ctx, conn, ops.Join(path, dir))
 		if err != nil {
-			return 0, 0, err
+			return taskCounts{}, err
 		}
-		finished, total = total, total+n // the last znode holds the unfinished tasks
+		children[dir] = n
 	}
-	return finished, total, nil
+
+	dead := children[recipelayout.PoolDead]
+	finished := children[recipelayout.PoolDone] + dead
+	return taskCounts{dead: dead, finished: finished, total: finished + children[recipelayout.PoolTasks]}, nil
 }
 
-func countNamedTasks(ctx context.Context, conn *ops.Conn, path string, ids []string) (finished, total int, err error) {
+func countNamedTasks(ctx context.Context, conn *ops.Conn, path string, ids []string) (taskCounts, error) {
 	unfinished, _, err := conn.Children(ctx, ops.Join(path, recipelayout.PoolTasks))
-	slices.Sort(unfinished)
-	for _, id := range ids {
-		if _, found := slices.BinarySearch(unfinished, id); !found {
-			finished++
-		}
+	if err != nil {
+		return taskCounts{}, err
 	}
-	return finished, len(ids), err
+	finished := slices.DeleteFunc(slices.Clone(ids), memberOf(unfinished))
+	n := taskCounts{finished: len(finished), total: len(ids)}
+	if n.finished == 0 {
+		return n, nil
+	}
+
+	dead, _, err := conn.Children(ctx, ops.Join(path, recipelayout.PoolDead))
+	if err != nil {
+		return taskCounts{}, err
+	}
+	n.dead = n.finished - len(slices.DeleteFunc(finished, memberOf(dead)))
+	return n, nil
+}
+
+// memberOf sorts names, and returns a function that reports whether a name is among them.
+func memberOf(names []string) func(string) bool {
+	slices.Sort(names)
+	return func(name string) bool {
+		_, found := slices.BinarySearch(names, name)
+		return found
+	}
 }
 
 // pace estimates the remaining time from the tasks that finish during the wait. Earlier results say nothing about the rate.

@@ -27,6 +27,18 @@ func TestBacklogExplainsWhyATaskCannotStart(t *testing.T) {
 	}
 }
 
+func TestProgressBarMarksDeadTasks(t *testing.T) {
+	for want, n := range map[string]taskCounts{
+		"[               ] 0 of 0 finished":             {},
+		"[============   ] 24 of 30 finished":           {finished: 24, total: 30},
+		"[xxxxxxxxxxxx   ] 24 of 30 finished, 24 dead":  {dead: 24, finished: 24, total: 30},
+		"[x              ] 1 of 1000 finished, 1 dead":  {dead: 1, finished: 1, total: 1000},
+		"[==============x] 100 of 100 finished, 1 dead": {dead: 1, finished: 100, total: 100},
+	} {
+		assert.Equal(t, want, n.String(), "%#v", n)
+	}
+}
+
 func TestTimeLeftCountsOnlyTasksThatFinishDuringTheWait(t *testing.T) {
 	var p pace
 	for _, s := range []struct {
