@@ -74,7 +74,14 @@ Exit codes:
 			case err != nil:
 				return printFailure(cmd.Context(), a, root, err)
 			}
-			return printStatus(a, root, report, flags)
+
+			err = printStatus(a, root, report, flags)
+
+			// An empty table comes with its own hint.
+			if len(args) == 0 && len(report.Jobs) > 0 && a.Terminal && userSeesNotices(a) {
+				a.Notice(a.Addressed(alsoCheckServers.With()))
+			}
+			return err
 		},
 	}
 	cmd.Flags().BoolVarP(&flags.follow, "follow", "f", false, "keep updating the table; when output is piped, print each row that changes")
@@ -128,6 +135,10 @@ func missingPathHint(path, format string) string {
 
 // checkServers explains an empty result, since users often expect 'status' to describe the ensemble.
 const checkServers hints.Hint = "no recipe is in use here or below; to check the servers, run `zooctl health`"
+
+// alsoCheckServers follows the table if no path was given. Many ensembles have znodes that look like a recipe, such
+// as Kafka's brokers, so their users never see checkServers.
+const alsoCheckServers hints.Hint = "to check the servers themselves, run `zooctl health`"
 
 // keepIdlePath is the hint for a missing path, which may be mistyped or belong to an idle lock. It does not
 // suggest creating the path for a job that has never run, because monitoring would then report that job as

@@ -37,7 +37,7 @@ const atPrompt = `demo />\s*$`
 var script = []step{
 	{"", atPrompt, ""},
 	{"get --field .db /shop/config\r", `(?s)5432.*` + atPrompt, ""},
-	{"status\r", `(?s)> status.*/shop/web.*` + atPrompt, ""},
+	{"status /\r", `(?s)> status.*/shop/web.*` + atPrompt, ""},
 	{"get /shop/", `/shop/web +0 B, 2 children\s+1-\d+ of \d`, "demo.svg"},
 	{"\x15browse /shop/config\r", `(?s)5432.*q quit`, "browse.svg"},
 	{"q", atPrompt, ""},
