@@ -203,7 +203,7 @@ nightly: ## repeat the tests with more samples, through the shell and on Apache 
 update: ## rewrite the expected output of the scripts, transcripts and screens; look at what changed
 	go test $(scripted) -run TestScript -update
 	go test ./scripts/e2e/manual -run TestTranscripts -update
-	ZOOCTL_UPDATE_SCREENS=yes go test -count=1 -skip '^TestScript$$' ./cmd/admin ./cmd/browse ./cmd/repl
+	ZOOCTL_UPDATE_SCREENS=yes go test -count=1 -skip '^TestScript$$' ./cmd/admin ./cmd/browse ./cmd/repl ./cmd/work
 
 exports: ## rewrite the list of exported names that no release has yet; look at what changed
 	ZOOCTL_TEST_COMPAT=required go test -count=1 ./scripts/e2e/compat -run 'TestAPI/new_names' -rewrite

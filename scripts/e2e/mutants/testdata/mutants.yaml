@@ -238,6 +238,13 @@
   package: ./cmd
   test: TestRiskyCommandsAskOnceAndWriteOnlyAfterYes
 
+- promise: A status line does not erase an unfinished line that was printed before it.
+  file: cmd/internal/report/statusline/statusline.go
+  old: out = l.freshRow()
+  new: out = ""
+  package: ./cmd/internal/e2e
+  test: TestStatusLineLeavesEarlierOutputIntact/lock_after_unfinished_line
+
 - promise: An interrupted --once-per job does not exit with code 0.
   file: cmd/coord/lock_flags.go
   old: "f.Terms.Once || f.Terms.OncePer > 0 {\n\t\tjob"
