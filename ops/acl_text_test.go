@@ -33,6 +33,19 @@ func TestParseACLAcceptsZooKeeperSyntax(t *testing.T) {
 	}
 }
 
+func TestParsersDiscardThePasswordOfAnAuthEntry(t *testing.T) {
+	t.Parallel()
+	for text, perms := range map[string]wire.Perm{"auth:bob:secret:r": wire.PermRead, "auth:bob:secret": wire.PermAll, "auth:bob:secret:": 0} {
+		got, err := ops.ParseFormattedACL(text)
+		assert.NoError(t, err, "ParseFormattedACL(%q)", text)
+		assert.Equal(t, wire.ACL{Scheme: "auth", Perms: perms}, got, "ParseFormattedACL(%q)", text)
+
+		got, err = ops.ParseACL(text)
+		assert.NoError(t, err, "ParseACL(%q)", text)
+		assert.Empty(t, got.ID, "ID from ParseACL(%q)", text)
+	}
+}
+
 // FuzzParseACL checks that formatting and parsing an ACL entry returns the same entry.
 func FuzzParseACL(f *testing.F) {
 	for _, s := range []string{"world:anyone:cdrwa", "digest:a:b=:r", "ip:::1:r", "ip:fe80::ad", "auth::"} {

@@ -87,7 +87,7 @@ func parseFields(text string) (wire.ACL, error) {
 	}
 	_, addrErr := netip.ParseAddr(e.ID)
 	_, secret, _ := strings.Cut(id, ":")
-	colonIsInID := e.Scheme == "auth" || (e.Scheme == "ip" && addrErr == nil) || (e.Scheme == "digest" && !MayBeHash(secret))
+	colonIsInID := (e.Scheme == "ip" && addrErr == nil) || (e.Scheme == "digest" && !MayBeHash(secret))
 	if !colonIsInID {
 		e.ID, e.Perms = id, 0
 	}
@@ -96,6 +96,23 @@ func parseFields(text string) (wire.ACL, error) {
 
 // hasPerms reports whether text, from which e was parsed, has a permissions field.
 func hasPerms(e wire.ACL, text string) bool { return text != e.Scheme+":"+e.ID }
+
+// AuthID returns the ID of an auth entry as it was typed, or "" for another scheme. Parsing discards that ID
+// because it may be a password, so use the result only to detect mistakes.
+func AuthID(text string) string {
+	id, isAuth := strings.CutPrefix(text, "auth:")
+	if !isAuth {
+		return ""
+	}
+
+	colon := strings.LastIndexByte(id, ':')
+	lastField := id[colon+1:]
+	endsWithPerms := colon >= 0 && lastField != "" && strings.Trim(lastField, "cdrwa") == ""
+	if endsWithPerms {
+		return id[:colon]
+	}
+	return id
+}
 
 // PasswordFunc returns a user's password. It reads passwordRef, which is @FILE or env:VAR, or prompts if
 // passwordRef is empty.

@@ -16,6 +16,11 @@ type Identity struct {
 // ParseIdentity parses SCHEME:ID. It rejects nothing, because an ACL may store any text as a hash. A password
 // reference that cannot be resolved is matched literally.
 func ParseIdentity(text string, passwords PasswordFunc) Identity {
+	// Parsed auth entries have no ID, and messages must not repeat a password from one.
+	if AuthID(text) != "" {
+		return Identity{text: "auth:"}
+	}
+
 	id := Identity{text: text}
 	if user, passwordRef, isDigest := digestParts(text); isDigest && IsSecretReference(passwordRef) {
 		if password, err := passwords(user, passwordRef); err == nil {

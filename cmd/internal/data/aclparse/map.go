@@ -40,7 +40,7 @@ func (m *Map) Add(text string, passwords PasswordFunc, tally *selector.Tally) er
 			return err
 		}
 	}
-	if warning := TypoWarning(newIdentity, ops.FormatACL(newIdentity)); warning != "" { // NEW has no permissions to mistype
+	if warning := TypoWarning(newIdentity, parts[2]+":cdrwa"); warning != "" { // NEW has no permissions to mistype
 		tally.Add("--map-acl: " + warning) // an entry that never matches makes tally print the warning
 	}
 	old := ParseIdentity(parts[1], passwords)

@@ -41,7 +41,7 @@ func TypoWarning(e wire.ACL, text string) string {
 			at = strings.IndexByte(e.ID, ':')
 		}
 	case "auth":
-		id := strings.ToLower(strings.TrimPrefix(e.ID, ":"))
+		id := strings.ToLower(strings.TrimPrefix(AuthID(text), ":"))
 		if e.Perms == wire.PermAll && id != "all" && id != "cdrwa" && mistypedPermsRegexp().MatchString(":"+id) {
 			return "this auth entry grants all permissions: to grant fewer, write two colons and letters from cdrwa, as in auth::r"
 		}
