@@ -189,8 +189,7 @@ func WithServer(addrs []string) (found string, err error) {
 		}
 		if found == "" {
 			found = name
-		} else if supervisor, err := dialControl(context.Background(), dir); err == nil {
-			_ = supervisor.Close()
+		} else if hasSupervisor(context.Background(), dir) {
 			return name, nil
 		}
 	}

@@ -48,8 +48,8 @@ location. CMD can inject faults into the ensemble with commands such as 'zooctl 
 leader'.
 
 CMD receives the connection string in the environment variables ZOOCTL_SERVERS, ` + strings.Join(connectionStringEnvVars, ", ") + `. --tls
-also sets ZOOCTL_TLS_SERVERS, ZOOCTL_TLS_CA and ZOOCTL_TLS_CERT (a certificate and key). With --tls,
-zooctl commands inside CMD need -z $ZOOCTL_TLS_SERVERS or --tls=false.
+also sets ZOOCTL_TLS_SERVERS, ZOOCTL_TLS_CA and ZOOCTL_TLS_CERT (a certificate and key). zooctl
+commands inside CMD use TLS only with -z $ZOOCTL_TLS_SERVERS.
 
 If CMD fails with --chaos, zooctl prints the faults, the elections and a command that replays the
 faults. --chaos does not isolate Apache servers.

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 )
 
 var (
@@ -57,4 +59,44 @@ func TestCronLinesPrintNothingOnAHealthyEnsemble(t *testing.T) {
 	}
 	assert.Equal(t, "run\nrun\n", ws.read("reports"), "reports of the cron guide and nightly.sh")
 	assert.Len(t, must.Get(filepath.Glob(ws.dir+"/shop-*"))(t), 1, "backup files")
+}
+
+// The real ensemble needs the exported TLS settings, and the temporary ensembles of the check must ignore them.
+func TestRestoreCheckWorksWithExportedTLSAndSASLSettings(t *testing.T) {
+	testkind.Slow(t)
+	testkind.Embedded(t, "only the embedded servers generate certificates")
+	backup := backupScript.FindSubmatch(must.Get(os.ReadFile("../../docs/guides/backup.md"))(t))
+	require.NotNil(t, backup, "backup.sh in the backup guide")
+
+	ws := newWorkspace(t)
+	require.NoError(t, os.WriteFile(filepath.Join(ws.dir, "backup.sh"), backup[1], 0o700))
+	ws.script("production", `set -e
+		echo team:password > login
+		cat > jaas.conf <<-EOF
+			Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_team="password"; };
+		EOF
+		certs=$(dirname "$ZOOCTL_TLS_CA")
+		cat > zoo.cfg <<-EOF
+			dataDir=data
+			secureClientPort=$1
+			secureClientPortAddress=127.0.0.1
+			admin.enableServer=false
+			ssl.keyStore.location=$certs/server.pem
+			ssl.trustStore.location=$certs/ca.pem
+			authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider
+		EOF
+		JVMFLAGS=-Djava.security.auth.login.config=jaas.conf zooctl server zoo.cfg >server.log 2>&1 &
+		trap 'kill $!; wait' EXIT
+
+		export ZOOCTL_SERVERS=127.0.0.1:$1 ZOOCTL_AUTH=sasl:@login ZOOCTL_CONNECT_TIMEOUT=1m
+		zooctl create -p /shop/secret value --acl sasl:team:cdrwa >/dev/null || cat server.log
+		./backup.sh
+		zooctl lock run /locks/backup --quiet -- ./backup.sh`)
+	ws.script("certificates", `exec zooctl cluster run --tls -- ./production "$1"`)
+
+	port := must.Get(testport.Reserve())(t)
+	out, err := ws.command("certificates", strconv.Itoa(port)).CombinedOutput()
+	require.NoError(t, err, "running backup.sh: %s", out)
+	assert.Empty(t, string(out), "stdout and stderr of backup.sh")
+	assert.NotEmpty(t, must.Get(filepath.Glob(ws.dir+"/shop-*"))(t), "backup files")
 }

@@ -27,9 +27,9 @@ func (e *environment) set(name, value string) {
 // passed on.
 func (r *Resolver) ChildEnvironment(t *Target) []string {
 	env := r.baseEnvironment(t)
-	s := t.settings
+	s := t.childSettings
 	s.Auth = nil
-	for _, value := range t.settings.Auth {
+	for _, value := range t.childSettings.Auth {
 		_, ref, _ := strings.Cut(value, ":")
 		if name, ok := strings.CutPrefix(ref, "env:"); ok && !r.isListedInAuthEnv(value) {
 			env.set(name, "")
@@ -48,7 +48,7 @@ func (r *Resolver) ChildEnvironment(t *Target) []string {
 // ShellEnvironment returns the environment for a system shell command that uses t. The user typed that
 // command, so variables that hold secrets are kept.
 func (r *Resolver) ShellEnvironment(t *Target) []string {
-	s := t.settings
+	s := t.childSettings
 	s.Auth = slices.DeleteFunc(slices.Clone(s.Auth), r.isPromptedIdentity)
 	return r.passSettings(r.baseEnvironment(t), t, s)
 }
@@ -56,7 +56,7 @@ func (r *Resolver) ShellEnvironment(t *Target) []string {
 // BackgroundEnvironment returns the environment for a background process that continues this invocation. The
 // process shares the working directory and receives the typed secrets, so the settings are passed unchanged.
 func (r *Resolver) BackgroundEnvironment(t *Target) []string {
-	settings := t.settings.toLayer()
+	settings := t.childSettings.toLayer()
 	fromParent, _ := r.readInheritedSettings() // CheckEnvironment reports the error
 	env := r.withInherited(os.Environ(), fromParent, t, settings, settings)
 	if c := r.Shell; c.Count() > 0 && r.Named.Count() == 0 {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/zk/lockenv"
+	"github.com/zooctl/zooctl/localcluster"
 )
 
 // LockTarget returns the target for e, the ensemble of a lock inherited from a parent process. Credentials
@@ -18,6 +19,13 @@ func (r *Resolver) LockTarget(ctx context.Context, e lockenv.Ensemble, own *Targ
 	if own != nil && slices.ContainsFunc(own.Servers, isLockServer) {
 		same := *own
 		same.Servers, same.Chroot = t.Servers, t.Chroot
+
+		// The variables that own ignores still apply if the lock has a server outside the local cluster.
+		if !t.usesOnlyServers(own.Servers) {
+			if running, _ := localcluster.Serves(ctx, t.Servers); !running {
+				same.settings = own.childSettings
+			}
+		}
 		return &same, nil
 	}
 	if e.Context != "" {
@@ -27,9 +35,9 @@ func (r *Resolver) LockTarget(ctx context.Context, e lockenv.Ensemble, own *Targ
 	}
 	h, _ := r.readInheritedSettings() // CheckEnvironment reports the error
 	if fromParent, ok := h.settingsFor(t); ok {
-		t.settings.override(fromParent.Settings)
+		t.settings.override(r.acceptableTo(ctx, t, fromParent.Settings))
 	} else if t.Context == "" && r.Getenv("ZOOCTL_SERVERS") == e.Servers { // the parent is an older zooctl
-		t.settings.override(r.envSettingsFor(t))
+		t.settings.override(r.acceptableTo(ctx, t, r.envSettingsFor(t)))
 	}
 	return t, nil
 }

@@ -16,6 +16,7 @@ func (t *Target) Through(addresses []string, readOnly bool) *Target {
 	through.Servers, through.Cluster, through.Context, through.ReadOnly = addresses, "", "", readOnly
 	through.rawServers = through.String()
 	through.settings.TLS = config.TLS{On: new(false)}
+	through.childSettings.TLS = through.settings.TLS
 	return &through
 }
 

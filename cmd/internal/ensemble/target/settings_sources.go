@@ -14,10 +14,15 @@ import (
 // applySettings overrides the settings from t's context. In increasing precedence, the sources are the
 // environment, the flags of an enclosing shell, and this invocation's flags.
 func (r *Resolver) applySettings(ctx context.Context, t *Target) {
-	t.settings.override(r.envSettingsFor(t))
+	env := r.envSettingsFor(t)
+	t.childSettings = t.settings
+	t.childSettings.override(env)
+	t.settings.override(r.acceptableTo(ctx, t, env))
+
 	for _, flags := range r.Flags {
 		if len(flags.Settings) > 0 && r.flagsApplyTo(ctx, flags, t) {
 			t.settings.override(flags.Settings)
+			t.childSettings.override(flags.Settings)
 		}
 	}
 

@@ -45,6 +45,10 @@ type Target struct {
 	pinned     *ops.Config // session configuration cached by Credentials.Pin, or nil
 
 	loginWithheld bool // an outer zooctl has a login for this ensemble, but did not pass it on
+
+	// childSettings is like settings, but includes the variables that are ignored for a local cluster. A child
+	// process may need them for another ensemble, and a nested zooctl decides for itself whether to ignore them.
+	childSettings Settings
 }
 
 // Label describes the target for messages: "cluster dev", "context prod", or the connection string.
@@ -68,6 +72,14 @@ func (t *Target) Name() string {
 
 // MaxBuffer returns the servers' jute.maxbuffer, or 0 for the default.
 func (t *Target) MaxBuffer() int { return int(t.settings.MaxBuffer) }
+
+// HasLogin reports whether t's settings authenticate the session, with --auth or a client certificate.
+func (t *Target) HasLogin() bool {
+	return len(t.settings.Auth) > 0 || (UsesTLS(t.settings.TLS) && t.settings.Cert != "")
+}
+
+// HasDefaultACL reports whether the user has chosen an ACL for new znodes.
+func (t *Target) HasDefaultACL() bool { return t.settings.DefaultACL != "" }
 
 // String returns the target's connection string.
 func (t *Target) String() string { return strings.Join(t.Servers, ",") + t.Chroot }
