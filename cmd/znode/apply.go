@@ -45,7 +45,8 @@ confirmation. If the command is interrupted, run it again to finish. Use 'undo' 
 previous state.
 
 apply also restores the ACLs that the source records, including passwords that you have revoked
-since. Pass --ignore acl to keep the current ACLs.
+since. A znode that is open to every client in the source becomes open too. Pass --ignore acl to
+keep the current ACLs.
 
 With --watch, zooctl keeps running, applies changes from the source as they happen, and reverts
 changes made by other clients. Outages and invalid source files do not make it exit.

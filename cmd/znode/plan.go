@@ -132,6 +132,8 @@ func (f *applyFlags) runPlan(a *cli.App, cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
+
+	plan.ACLsShown = true
 	differs := plan.Changes() > 0
 	if err := cmp.Or(plan.Run(false), f.sourceReadErr); err != nil {
 		return err

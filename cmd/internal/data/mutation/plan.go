@@ -21,6 +21,9 @@ type Plan struct {
 	// LostCounters is for the command to report. It is empty if the user has waived the counters with a limit of 0.
 	LostCounters LostCounters
 
+	// ACLsShown tells a dry run that the command has printed the ACL changes, so they need no warning.
+	ACLsShown bool
+
 	counterSteps  int64
 	gate          *Gate
 	plan          *backup.Plan
@@ -62,6 +65,9 @@ func (g *Gate) NewPlan(ctx context.Context, conn *ops.Conn, tree backup.Tree, op
 	opts.Report = func(s backup.Step) {
 		review.checkStep(ctx, s)
 		p.recordStep(s)
+		if opensZnode(s) {
+			p.opened = append(p.opened, s.Path)
+		}
 		if report != nil && (s.Action == backup.Create || s.Action == backup.Change || s.Action == backup.Delete) {
 			p.bar.Stop() // from here on the output shows the progress
 			if s.Action == backup.Create && s.Path == p.subject {
@@ -76,6 +82,12 @@ func (g *Gate) NewPlan(ctx context.Context, conn *ops.Conn, tree backup.Tree, op
 	if p.plan, err = backup.NewPlan(ctx, conn, tree, opts); err != nil {
 		return p, err
 	}
+	if opts.MapACL != nil && len(p.opened) > 0 {
+		if err := p.forgetOpenedByMapping(ctx, tree); err != nil {
+			return p, err
+		}
+	}
+
 	p.bar.Stop()
 	p.lockoutMessage = review.acls.lockoutMessage()
 	return p, g.reportReview(review, p.Unread() == nil)
@@ -194,6 +206,7 @@ func (p *Plan) run(ctx context.Context, conn *ops.Conn) error {
 	}
 	p.gate.forgetUndeleted(&p.change, p.draft, err)
 	p.discardIfRejected(ctx, conn, err)
+	p.warnOfOpened(err)
 	return err
 }
 
