@@ -3,9 +3,11 @@ package znode
 import (
 	"context"
 	"errors"
+	"os"
 	"time"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/term"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
@@ -113,7 +115,8 @@ func (c *createFlags) create(a *cli.App, cmd *cobra.Command, path string, value 
 		if err := c.warnOfACL(ctx, a, cmd, conn, path); err != nil {
 			return err
 		}
-		path, err = conn.Create(ctx, path, data, c.CreateOptions)
+
+		path, err = createZnode(ctx, a, conn, path, data, c.CreateOptions)
 		_, byNewParent := errors.AsType[*ops.RefusedError](err)
 		switch {
 		case byNewParent && errors.Is(err, ops.ErrNoAuth) && c.ACL != nil:
@@ -133,6 +136,27 @@ func (c *createFlags) create(a *cli.App, cmd *cobra.Command, path string, value 
 		return a.PrintPath(path)
 	})
 	return path, err
+}
+
+// createZnode creates a znode for create or mkdir. If a user with a login has chosen no ACL, it prints a notice
+// about an open znode below a restricted parent. That check costs a request, so it is made only if stderr is a
+// terminal.
+func createZnode(ctx context.Context, a *cli.App, conn *ops.Conn, path string, data []byte, opts ops.CreateOptions) (string, error) {
+	t, err := a.Target(ctx)
+	if err != nil {
+		return "", err
+	}
+
+	stderr, isFile := a.Err.(*os.File)
+	showsNotices := isFile && !a.Quiet && term.IsTerminal(int(stderr.Fd()))
+	loggedIn := t.HasLogin() || len(conn.Identities()) > 0 // the shell's addauth changes only the session
+	choseACL := opts.ACL != nil || t.HasDefaultACL()
+	if !showsNotices || !loggedIn || choseACL {
+		return conn.Create(ctx, path, data, opts)
+	}
+
+	// A recipe without paths passes on no ACL, but reports open znodes like any other recipe.
+	return conn.Recipe().Create(ctx, path, data, opts)
 }
 
 // missingParentError adds a hint to the ops.ErrNoNode of a failed create. The error itself keeps ZooKeeper's
