@@ -85,11 +85,11 @@ func TestRestoreCheckWorksWithExportedTLSAndSASLSettings(t *testing.T) {
 			ssl.trustStore.location=$certs/ca.pem
 			authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider
 		EOF
-		JVMFLAGS=-Djava.security.auth.login.config=jaas.conf zooctl server zoo.cfg >server.log 2>&1 &
+		JVMFLAGS=-Djava.security.auth.login.config=jaas.conf zooctl server --config zoo.cfg >server.log 2>&1 &
 		trap 'kill $!; wait' EXIT
 
 		export ZOOCTL_SERVERS=127.0.0.1:$1 ZOOCTL_AUTH=sasl:@login ZOOCTL_CONNECT_TIMEOUT=1m
-		zooctl create -p /shop/secret value --acl sasl:team:cdrwa >/dev/null || cat server.log
+		zooctl create -p /shop/secret value --acl sasl:team:cdrwa >/dev/null || { cat server.log; exit 1; }
 		./backup.sh
 		zooctl lock run /locks/backup --quiet -- ./backup.sh`)
 	ws.script("certificates", `exec zooctl cluster run --tls -- ./production "$1"`)
