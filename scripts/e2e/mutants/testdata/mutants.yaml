@@ -258,3 +258,17 @@
   new: g.Notice(
   package: ./cmd
   test: TestQuietFlagDoesNotHideThatJournalIsUnwritable
+
+- promise: The --quiet flag does not hide that a copy has opened a restricted znode.
+  file: cmd/internal/data/mutation/plan_opened.go
+  old: p.gate.Warn(
+  new: p.gate.Notice(
+  package: ./cmd/znode
+  test: TestScript/cli/copy_opens_znode
+
+- promise: The address of a stopped cluster does not turn TLS off.
+  file: localcluster/running.go
+  old: ' || !hasSupervisor(ctx, dir)'
+  new: ''
+  package: ./cmd/cluster
+  test: TestScript/cli/exported_settings
