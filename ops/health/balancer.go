@@ -21,44 +21,47 @@ var errLoadBalanced = errors.New("the address leads to several servers; --discov
 // detectBalancer checks whether the address is a load balancer, by opening more sessions and comparing the
 // server IDs in their session IDs. It starts probing only if there are fewer addresses than voters, or the
 // last sample showed several leaders or epochs. A known balancer is probed again after probeInterval.
-func (t *target) detectBalancer(ctx context.Context, s *Server, r *round) {
-	if s.Members == nil || t.origin.discovered || s.Conf[clickHouseIDKey] != "" || s.Members.memberHasAddress(s.ID, t.address, &r.addressing) {
-		return
+// It returns the IDs of the servers that it has found at the address.
+func (t *target) detectBalancer(ctx context.Context, a *replyCollector, members *Members, r *round) []int64 {
+	if members == nil || t.origin.discovered || t.conn.IsClickHouseKeeper() {
+		return nil
 	}
-	first := t.cached.lastProbe.IsZero() && (r.configuredCount < s.Members.Voters() || r.sawLeaderConflict)
+	id := members.serverIDOfSession(t.conn.SessionID())
+	if members.memberHasAddress(id, t.address, &r.addressing) {
+		return nil
+	}
+
+	first := t.cached.lastProbe.IsZero() && (r.configuredCount < members.Voters() || r.sawLeaderConflict)
 	reprobe := len(t.cached.backendIDs) > 1 && time.Since(t.cached.lastProbe) > probeInterval
 	if first || reprobe {
-		t.cached.backendIDs = t.findBackends(ctx, s)
+		t.cached.backendIDs = t.findBackends(ctx, a, members, id)
 		t.cached.lastProbe = time.Now()
 	}
-	if len(t.cached.backendIDs) < 2 {
-		return
-	}
-	// Discard the per-server data: each four-letter word used a separate connection, which may have reached
-	// any backend.
-	s.Behind = t.cached.backendIDs
-	s.Role, s.Zxid, s.Version, s.Metrics = "", 0, "", make(Metrics)
-	for _, word := range []string{"srvr", "mntr", "conf", "cons", "wchc"} {
-		if !slices.ContainsFunc(s.Unseen, func(u Unseen) bool { return u.What == word }) {
-			s.Unseen = appendUnseen(s.Unseen, word, errLoadBalanced)
-		}
-	}
+	return t.cached.backendIDs
 }
 
-// findBackends returns the IDs of the servers behind the address. It opens sessions until it has seen all
-// members, or several attempts in a row find no new server.
-func (t *target) findBackends(ctx context.Context, s *Server) []int64 {
-	members := len(s.Members.Servers)
-	seenIDs := quorum.Set{s.ID: true}
-	ids := []int64{s.ID}
+// markBalancer records that s is a load balancer in front of the given servers. It discards the per-server
+// data, because each four-letter word used a separate connection, which may have reached any backend.
+func (s *Server) markBalancer(backendIDs []int64) {
+	s.Behind = backendIDs
+	s.Role, s.Zxid, s.Version, s.Metrics = "", 0, "", make(Metrics)
+	s.markUnseen(errLoadBalanced, "srvr", "mntr", "conf", "cons", "wchc")
+}
+
+// findBackends returns the IDs of the servers behind the address, including the known one. It opens sessions
+// until it has seen all members, or several attempts in a row find no new server.
+func (t *target) findBackends(ctx context.Context, a *replyCollector, list *Members, knownID int64) []int64 {
+	members := len(list.Servers)
+	seenIDs := quorum.Set{knownID: true}
+	ids := []int64{knownID}
 	for tries, attemptsLeft := 0, 2*members; tries < maxProbes && attemptsLeft > 0 && len(ids) < members; tries++ {
 		attemptsLeft--
 		session, err := t.openAndClose(ctx)
 		if err != nil {
 			break
 		}
-		s.probeSessions = append(s.probeSessions, session)
-		if id := s.Members.serverIDOfSession(session); !seenIDs[id] {
+		a.update(func() { a.probeSessions = append(a.probeSessions, session) })
+		if id := list.serverIDOfSession(session); !seenIDs[id] {
 			seenIDs[id] = true
 			ids = append(ids, id)
 			attemptsLeft = 4 * members // confirmed as a balancer: try longer, since it may pick at random

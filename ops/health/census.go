@@ -63,10 +63,16 @@ func (p *Picture) censusFromMemberList() {
 			x.ID, asked[id] = id, true
 		}
 	}
-	p.Missing = slices.DeleteFunc(slices.Clone(c.Members), func(id int64) bool { return seen[id] || asked[id] })
+	p.Missing = slices.DeleteFunc(slices.Clone(c.Members), func(id int64) bool { return seen[id] || asked[id] || p.servesApart(id) })
 	p.unattributedFailures = min(c.Unplaced, len(p.Missing))
 	p.addLeaderInfo(c)
 	p.Census = c
+}
+
+// servesApart reports whether the server at a member's address has answered as a standalone server, or as part
+// of another ensemble.
+func (p *Picture) servesApart(id int64) bool {
+	return slices.ContainsFunc(p.serving(), func(x Server) bool { return p.isOfOtherEnsemble(&x) && p.memberHasAddress(id, x.Address) })
 }
 
 // memberOf returns the member ID of server x, or nil if it is unknown.

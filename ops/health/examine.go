@@ -65,7 +65,7 @@ func (m *Monitor) resampleServing(ctx context.Context, last *Sample, limit time.
 var errWaitExpired = fmt.Errorf("%w", context.DeadlineExceeded)
 
 // Await calls [Monitor.Examine] until the verdict is healthy or limit has passed. It returns the last
-// examination that was not interrupted, if there is one. If limit is 0, it examines once.
+// examination that reached a verdict in time, if there is one. If limit is 0, it examines once.
 func (m *Monitor) Await(ctx context.Context, limit time.Duration) (*Sample, Verdict) {
 	if limit == 0 {
 		return m.Examine(ctx)
@@ -75,7 +75,12 @@ func (m *Monitor) Await(ctx context.Context, limit time.Duration) (*Sample, Verd
 	s, v := m.Examine(ctx)
 	for v.Level != Healthy && await.Sleep(ctx, awaitPollInterval) {
 		m.Close() // reconnect, to verify that the servers still accept new sessions
-		if next, verdict := m.Examine(ctx); ctx.Err() == nil && !timedOut(ctx) {
+		next, verdict := m.Examine(ctx)
+
+		// If the limit cuts off only statistics, a healthy verdict still holds.
+		interrupted := ctx.Err() != nil || timedOut(ctx)
+		provenHealthy := verdict.Level == Healthy && !m.nextRound.sawLeaderConflict
+		if !interrupted || provenHealthy {
 			s, v = next, verdict
 		}
 	}

@@ -89,7 +89,8 @@ func (m *Monitor) Sample(ctx context.Context, detail Detail) *Sample {
 
 // Glance is like [Monitor.Sample], but for polling: it waits at most timeout for answers. A slower server is
 // reported with [ErrSilent] while its query continues in the background. Later calls do not wait for that
-// server, but return its answer once it has arrived.
+// server, but return its answer once it has arrived. If only its statistics are late, they are listed in
+// [Server.Unseen] instead.
 func (m *Monitor) Glance(ctx context.Context, detail Detail, timeout time.Duration) *Sample {
 	if len(m.targets) == 0 && m.awaitsDNS {
 		dns.AwaitFirst(ctx, m.cfg.Ensemble.Servers)

@@ -113,6 +113,19 @@ func TestFailedServerIsReportedEvenIfLeaderHasOutdatedMemberList(t *testing.T) {
 	}
 }
 
+func TestMemberThatRunsStandaloneCountsAsAsked(t *testing.T) {
+	members := ParseMembers("server.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2\n")
+	for address, want := range map[string]int{"b:3": 0, "unrelated:3": 1} {
+		s := &Sample{Servers: []Server{
+			{Address: "a:3", ID: 1, Role: Leader, Members: members},
+			{Address: address, ID: 1, Role: Standalone},
+			{Address: "c:3", ID: 3, Role: Follower, Members: members},
+		}}
+		assert.Equal(t, want, s.Unasked(), "Unasked with a standalone server at %s", address)
+		assert.Equal(t, Down, Judge(s, nil).Level, "verdict with a standalone server at %s", address)
+	}
+}
+
 // A session ID contains only the low byte of the server ID, so the full ID must be looked up in the member list.
 func TestServerIDAbove255IsRecoveredFromSessionID(t *testing.T) {
 	id := ParseMembers("server.300=a:1:2\nserver.301=b:1:2").serverIDOfSession(301 & 0xff << 56)

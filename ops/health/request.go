@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/await"
 )
 
 // ErrSilent is the Err of a server that has not answered in time.
@@ -21,14 +23,15 @@ func (e unresponsiveError) Unwrap() error { return e.error }
 
 // pendingRequest is a server query that runs in the background. It may outlive the sample that started it.
 type pendingRequest struct {
-	cancel context.CancelFunc
-	answer chan queryResult // buffered, so that the sender never blocks
+	cancel  context.CancelFunc
+	replies *replyCollector
+	done    chan struct{} // closed when all queries have returned
 }
 
 type queryResult struct {
 	Server
 
-	took time.Duration
+	took time.Duration // duration of the session test
 }
 
 // startQuery starts sampling the server in the background, unless an earlier query is still pending.
@@ -36,13 +39,13 @@ func (t *target) startQuery(ctx context.Context, detail Detail, r *round) {
 	if t.pending != nil {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, t.cfg.Ensemble.ConnectTimeout)
-	q := &pendingRequest{cancel, make(chan queryResult, 1)}
+	q := &pendingRequest{cancel, &replyCollector{Server: t.emptyServer()}, make(chan struct{})}
 	t.pending = q
-	go func() { // awaitAnswer or cancelPending receives the result
-		began := time.Now()
-		s := t.sample(ctx, detail, r)
-		q.answer <- queryResult{s, time.Since(began)}
+	go func() { // awaitAnswer or cancelPending waits for it
+		defer close(q.done)
+		t.sample(ctx, q.replies, detail, r)
 	}()
 }
 
@@ -51,19 +54,26 @@ func (t *target) startQuery(ctx context.Context, detail Detail, r *round) {
 func (t *target) awaitAnswer(expired <-chan struct{}, timeout time.Duration) Server {
 	if t.timeoutErr == nil {
 		select {
-		case a := <-t.pending.answer:
-			return t.acceptAnswer(a, timeout)
+		case <-t.pending.done:
 		case <-expired:
 		}
 	}
-	select {
-	case a := <-t.pending.answer:
-		return t.acceptAnswer(a, timeout)
-	default:
-	}
-	if t.timeoutErr == nil {
+
+	done := await.IsClosed(t.pending.done)
+	answer, tested := t.pending.replies.result()
+	switch {
+	case done:
+		return t.acceptAnswer(answer, timeout)
+	case tested:
+		// Only statistics are late, so the state of the server is known.
+		if answer.Err == nil {
+			t.timeoutErr = nil
+		}
+		return answer.Server
+	case t.timeoutErr == nil:
 		t.timeoutErr = unresponsiveError{ErrSilent}
 	}
+
 	s := t.emptyServer()
 	s.Err = t.timeoutErr
 	return s
@@ -85,7 +95,7 @@ func (t *target) acceptAnswer(a queryResult, timeout time.Duration) Server {
 func (t *target) cancelPending() {
 	if t.pending != nil {
 		t.pending.cancel()
-		<-t.pending.answer
+		<-t.pending.done
 	}
 	t.pending, t.timeoutErr = nil, nil
 }

@@ -3,7 +3,6 @@ package health
 import (
 	"context"
 	"errors"
-	"strconv"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
@@ -42,11 +41,12 @@ func (t *target) testSession(ctx context.Context, a *replyCollector, r *round) e
 		}
 	}
 	t.broken = false
+
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.isNewSession, a.Synced, a.Members = fresh, synced, members
-	a.membersUnreadable = membersErr != nil && !errors.Is(membersErr, ops.ErrUnsupported)
-	a.Unseen = appendUnseen(a.Unseen, configPath, underlyingCause(membersErr))
+	a.isNewSession = fresh
+	a.Synced = synced
+	a.Members, a.membersErr = members, membersErr
 	return nil
 }
 
@@ -73,12 +73,9 @@ func (t *target) commitNoop(ctx context.Context) error {
 }
 
 // readMembers reads the member list. It is called for every sample, because a reconfiguration can happen at
-// any time. If the read fails, it falls back to the list in the conf reply.
+// any time.
 func (t *target) readMembers(ctx context.Context) (*Members, error) {
 	config, _, err := t.conn.EnsembleConfig(ctx)
-	if err != nil && t.cached.members != nil {
-		return t.cached.members, nil
-	}
 	return ParseMembers(string(config)), err
 }
 
@@ -88,7 +85,7 @@ func (t *target) dial(ctx context.Context) (*ops.Conn, error) {
 	return ops.Dial(ctx, cfg)
 }
 
-// openSession opens a session and caches the server's configuration.
+// openSession opens a session and discards the data cached for the previous one.
 func (t *target) openSession(ctx context.Context) error {
 	began := time.Now()
 	conn, err := t.dial(ctx)
@@ -97,26 +94,8 @@ func (t *target) openSession(ctx context.Context) error {
 	}
 	t.conn = conn
 	t.cached = sessionData{openDuration: time.Since(began)}
-	err = t.readConf(ctx)
-	t.cached.unanswered = appendUnseen(nil, "conf", err)
 	return nil
 }
-
-// fillSessionInfo fills in s's session ID, server ID and the data cached for the session.
-func (t *target) fillSessionInfo(s *Server) {
-	s.Session = t.conn.SessionID()
-	s.ID = s.Members.serverIDOfSession(s.Session)
-	if id, err := strconv.ParseInt(t.cached.conf[clickHouseIDKey], 10, 64); err == nil {
-		s.ID = id
-	}
-	s.Opened = t.cached.openDuration
-	s.Conf = t.cached.conf
-	s.Unseen = append(s.Unseen, t.cached.unanswered...)
-}
-
-// clickHouseIDKey is the conf key for the server ID of ClickHouse Keeper, whose session IDs do not contain
-// it.
-const clickHouseIDKey = "server_id"
 
 // closeSession closes the target's session, if any.
 func (t *target) closeSession() {

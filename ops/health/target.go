@@ -1,10 +1,8 @@
 package health
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -28,64 +26,72 @@ type target struct {
 
 // sessionData is the data that is read once per session, because it seldom changes.
 type sessionData struct {
-	openDuration time.Duration     // time taken to open the session
-	conf         map[string]string // expensive to fetch, since the server walks its data files
-	members      *Members          // member list from the conf reply, or nil
-	unanswered   []Unseen
+	openDuration time.Duration // time taken to open the session
+	conf         serverConf    // expensive to fetch, since the server walks its data files
 
 	lastProbe  time.Time // when backendIDs was last refreshed
 	backendIDs []int64
+}
+
+// serverConf is a server's reply to conf.
+type serverConf struct {
+	settings map[string]string
+	members  *Members // nil if the reply has no member list
+	err      error    // why the settings are missing or incomplete
+	final    bool     // the query did not time out, so it is not repeated for this session
 }
 
 func (t *target) emptyServer() Server {
 	return Server{Address: t.address, Time: time.Now(), Metrics: make(Metrics), origin: t.origin, tls: t.tls}
 }
 
-// replyCollector collects the results of concurrent requests to one server.
-type replyCollector struct {
-	mu sync.Mutex
-	Server
-}
-
-// sample runs the session test and the four-letter words concurrently, and merges their results.
-func (t *target) sample(ctx context.Context, detail Detail, r *round) Server {
-	a := &replyCollector{Server: t.emptyServer()}
+// sample runs the session test and the four-letter words concurrently, and collects their results in a.
+//
+// All queries share one deadline. The session test decides the verdict, so it never waits for statistics, which
+// a firewall or a busy server can delay until that deadline.
+func (t *target) sample(ctx context.Context, a *replyCollector, detail Detail, r *round) {
+	began := time.Now()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	sessionCtx, cancelSession := context.WithCancel(ctx)
 	defer cancelSession()
+
 	var wg sync.WaitGroup
-	var sessionErr, noQuorum error
-	wg.Go(func() {
-		if sessionErr = t.testSession(sessionCtx, a, r); errors.Is(sessionErr, ops.ErrNeedsTLS) || errors.Is(sessionErr, ops.ErrNotZooKeeper) {
-			stop() // the four-letter words would get no answer
-		}
-	})
-	wg.Go(func() {
+	defer wg.Wait()
+	a.start(&wg, func() {
 		if err := t.readSrvr(ctx, a); errors.Is(err, ops.ErrNoQuorum) {
-			noQuorum = err
+			a.update(func() { a.noQuorum = err })
 			cancelSession() // the server would grant no session
 		}
-	})
-	wg.Go(func() { t.readMetrics(ctx, a) })
+	}, "srvr")
+	a.start(&wg, func() { t.readMetrics(ctx, a) }, "mntr")
 	if detail.Clients {
-		wg.Go(func() { t.readClients(ctx, a) })
+		a.start(&wg, func() { t.readClients(ctx, a) }, "cons")
 	}
 	if detail.Holdings {
-		wg.Go(func() { t.readSessionHoldings(ctx, a) })
+		a.start(&wg, func() { t.readSessionHoldings(ctx, a) }, "dump", "wchc")
 	}
-	wg.Wait()
-	if sessionErr != nil && (a.Role == Follower || a.Role == Observer) && timedOut(ctx) && !ops.IsSettingsError(sessionErr) {
-		sessionErr = followerStalled{sessionErr}
+
+	test := &sessionTest{err: t.testSession(sessionCtx, a, r)}
+	test.timedOut = timedOut(ctx)
+	switch {
+	case errors.Is(test.err, ops.ErrNeedsTLS), errors.Is(test.err, ops.ErrNotZooKeeper):
+		stop() // the four-letter words would get no answer
+	case test.err == nil:
+		confRead := make(chan struct{})
+		a.start(&wg, func() {
+			defer close(confRead)
+			t.refreshConf(ctx, a)
+		}, "conf")
+
+		members := a.awaitMembers(confRead)
+		test.session = t.conn.SessionID()
+		test.opened = t.cached.openDuration
+		test.backendIDs = t.detectBalancer(sessionCtx, a, members, r)
 	}
-	if a.Err = cmp.Or(noQuorum, sessionErr); a.Err == nil {
-		t.fillSessionInfo(&a.Server)
-		t.detectBalancer(ctx, &a.Server, r)
-	} else if len(a.Metrics) == 0 {
-		a.Unseen = nil // Err already explains the missing data
-	}
-	slices.SortFunc(a.Unseen, func(x, y Unseen) int { return strings.Compare(x.What, y.What) })
-	return a.Server
+
+	test.took = time.Since(began)
+	a.update(func() { a.test = test })
 }
 
 // timedOut reports whether ctx's deadline has passed. It reads the clock instead of ctx.Err, because another
@@ -114,25 +120,6 @@ func appendUnseen(all []Unseen, what string, err error) []Unseen {
 	return append(all, Unseen{what, err.Error()})
 }
 
-// mergeReply parses text into c.Server with the read function. err is the error from fetching text. A partial
-// reply is still parsed, but err takes precedence over a parse error.
-func (c *replyCollector) mergeReply(text string, err error, read func(*Server, string) error) error {
-	if text == "" && err != nil {
-		return err
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.Time = time.Now()
-	bad := read(&c.Server, text)
-	return cmp.Or(err, bad)
-}
-
-func (c *replyCollector) addUnseen(unseen ...Unseen) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.Unseen = append(c.Unseen, unseen...)
-}
-
 func (t *target) fourLetterWord(ctx context.Context, word string) (string, error) {
 	return ops.FourLetterWord(ctx, t.address, t.tls, word)
 }
@@ -140,10 +127,13 @@ func (t *target) fourLetterWord(ctx context.Context, word string) (string, error
 // readSrvr sends srvr, the four-letter word that servers always allow, and records the reply.
 func (t *target) readSrvr(ctx context.Context, a *replyCollector) error {
 	text, err := t.fourLetterWord(ctx, "srvr")
+	hungUp := text == "" && (err == nil || tcp.IsReset(err))
 	err = a.mergeReply(text, err, parseSrvrReply)
 	a.addUnseen(appendUnseen(nil, "srvr", err)...)
+
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	a.hungUp = hungUp
 	a.timedOut = text == "" && timedOut(ctx) && !tcp.IsRefused(err)
 	if a.Role == ReadOnly {
 		return errReadOnly
@@ -158,7 +148,7 @@ func (t *target) readMetrics(ctx context.Context, a *replyCollector) {
 	unseen := appendUnseen(nil, "mntr", err)
 	if port := t.cfg.AdminPort; err != nil && port != 0 {
 		var answer []byte
-		answer, err = ops.AdminCommand(ctx, t.address, port, "monitor")
+		answer, err = t.askAdminForMetrics(ctx)
 		err = a.mergeReply(string(answer), err, parseMonitorReply)
 		unseen = appendUnseen(unseen, "AdminServer", err)
 	}
@@ -173,25 +163,53 @@ func (t *target) readMetrics(ctx context.Context, a *replyCollector) {
 	}
 }
 
-// readConf fetches the server's configuration into t.cached.
-func (t *target) readConf(ctx context.Context) error {
+// askAdminForMetrics sends the AdminServer's monitor command. If there is a Prometheus port to fall back on,
+// it leaves half of the time for that.
+func (t *target) askAdminForMetrics(ctx context.Context) ([]byte, error) {
+	limit := t.cfg.Ensemble.ConnectTimeout
+	if t.cfg.MetricsPort != 0 {
+		limit /= 2
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	return ops.AdminCommand(ctx, t.address, t.cfg.AdminPort, "monitor")
+}
+
+// refreshConf records the server's configuration in a. It asks the server only once per session, unless that
+// query timed out.
+func (t *target) refreshConf(ctx context.Context, a *replyCollector) {
+	if !t.cached.conf.final {
+		conf := t.readConf(ctx)
+		conf.final = conf.err == nil || !timedOut(ctx)
+		t.cached.conf = conf
+	}
+
+	a.update(func() { a.conf = t.cached.conf })
+}
+
+// readConf fetches the server's configuration with conf, or else from the AdminServer.
+func (t *target) readConf(ctx context.Context) serverConf {
+	var conf serverConf
 	text, err := t.fourLetterWord(ctx, "conf")
 	if err == nil {
-		if strings.Contains(text, "\nversion=") { // version is the last line, so the member list is complete
-			t.cached.members = ParseMembers(text)
+		// The version is the last line, so it shows that the member list is complete.
+		if strings.Contains(text, "\nversion=") {
+			conf.members = ParseMembers(text)
 		}
-		t.cached.conf, err = parseConf(text)
-		return err
+		conf.settings, conf.err = parseConf(text)
+		return conf
 	}
 	if t.cfg.AdminPort == 0 {
-		return err
+		return serverConf{err: err}
 	}
+
 	answer, err := ops.AdminCommand(ctx, t.address, t.cfg.AdminPort, "configuration")
 	if err != nil {
-		return err
+		return serverConf{err: err}
 	}
-	t.cached.conf, err = parseConfiguration(answer)
-	return err
+	conf.settings, conf.err = parseConfiguration(answer)
+	return conf
 }
 
 // readClients fetches the server's list of client connections.
