@@ -38,9 +38,9 @@ func newDoctor(a *cli.App) *cobra.Command {
 		Long: `Check the servers, configuration, clients and znodes for problems. Each finding includes the
 evidence and a suggested fix.
 
-doctor makes no changes. It reports any diagnostic rules that it could not check. Specify PATH to
-examine only that subtree. Use -o wide to see each rule's threshold and where the threshold comes
-from.
+doctor makes no changes. To detect slow disks, it times transactions that change nothing. It reports
+any diagnostic rules that it could not check. Specify PATH to examine only that subtree. Use -o wide
+to see each rule's threshold and where the threshold comes from.
 
 --whatif predicts whether the ensemble would keep serving if some servers failed. Specify "leader"
 or a comma-separated list of server hosts, addresses or IDs. The prediction is "goes on", "stops" or
@@ -91,7 +91,7 @@ Exit codes:
 			if len(args) == 1 {
 				o.Root = a.Path(args[0])
 			}
-			return runDoctor(a, cmd, servers, o)
+			return runDoctor(a, cmd, servers, o, flags.sources)
 		},
 	}
 	f := cmd.Flags()
@@ -106,9 +106,10 @@ Exit codes:
 }
 
 // runDoctor examines the tree and the servers. If no session can be opened, it examines only the servers.
-func runDoctor(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, o doctor.Options) error {
+func runDoctor(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, o doctor.Options, sources sourceFlags) error {
+	scope := reportScope{servers.Sample.Picture(), sources}
 	if err := sessions.CheckAnyServing(cmd.Context(), servers.Sample); err != nil { // no session can be opened
-		return cmp.Or(showReport(a, doctor.ExamineServers(servers, o), false), err)
+		return cmp.Or(showReport(a, doctor.ExamineServers(servers, o), scope, false), err)
 	}
 	connected := false
 	err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
@@ -120,12 +121,12 @@ func runDoctor(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, o doctor
 		if servers.TimedOut {
 			err = cmp.Or(err, failure.ErrTimedOut)
 		}
-		return cmp.Or(showReport(a, report, err == nil), err, cli.Exit(min(int(report.Worst()), 1)))
+		return cmp.Or(showReport(a, report, scope, err == nil), err, cli.Exit(min(int(report.Worst()), 1)))
 	})
 	if connected || err == nil {
 		return err
 	}
-	return cmp.Or(showReport(a, doctor.ExamineServers(servers, o), false), err)
+	return cmp.Or(showReport(a, doctor.ExamineServers(servers, o), scope, false), err)
 }
 
 // maxReportBytes is the size limit in bytes for a --baseline or --compare file.

@@ -10,14 +10,30 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops/doctor"
+	"github.com/zooctl/zooctl/ops/health"
 )
 
 // maxFindingsShown limits the findings per rule in text output. It does not apply to JSON and YAML.
 const maxFindingsShown = 10
 
+// reportScope describes which servers a report covers, and how they were asked.
+type reportScope struct {
+	picture *health.Picture
+	sources sourceFlags
+}
+
+// servers returns a phrase such as "1 of 3 servers". A failed server counts, because the report describes it.
+func (s reportScope) servers() string {
+	n := countServers(s.picture)
+	if n.unknown == 0 {
+		return countWithNoun(n.all, "server")
+	}
+	return fmt.Sprintf("%d of %s", n.all-n.unknown, countWithNoun(n.all, "server"))
+}
+
 // showReport prints the findings and the rules that were not checked. complete is true if all znodes were
 // read.
-func showReport(a *cli.App, r *doctor.Report, complete bool) error {
+func showReport(a *cli.App, r *doctor.Report, scope reportScope, complete bool) error {
 	shown, hidden := make(map[string]int), make(map[string]int)
 	var rows []doctor.Finding
 	for i := range r.Findings {
@@ -40,11 +56,11 @@ func showReport(a *cli.App, r *doctor.Report, complete bool) error {
 		}
 	}
 	for _, u := range r.Unchecked {
-		notes = append(notes, uncheckedText(u))
+		notes = append(notes, uncheckedText(u)+scope.sources.adminPortAdvice(u.Why))
 	}
 	table := render.Table[doctor.Finding]{Rows: render.Rows(rows), Columns: findingColumns}
 	if isTerminalText(a) {
-		views := []render.View{render.Text{Text: formatSentence(a, summarizeReport(r, complete))}}
+		views := []render.View{render.Text{Text: formatSentence(a, summarizeReport(r, scope, complete))}}
 		if len(rows) > 0 {
 			views = append(views, table)
 		}
@@ -72,7 +88,7 @@ func uncheckedText(u doctor.Unchecked) string {
 
 // summarizeReport returns a one-sentence summary that counts the findings by severity and mentions skipped
 // checks.
-func summarizeReport(r *doctor.Report, complete bool) string {
+func summarizeReport(r *doctor.Report, scope reportScope, complete bool) string {
 	counts := make(map[doctor.Severity]int)
 	for _, f := range r.Findings {
 		counts[f.Severity] += 1 + f.More
@@ -89,7 +105,7 @@ func summarizeReport(r *doctor.Report, complete bool) string {
 	if len(found) == 0 {
 		found = []string{"no problems"}
 	}
-	text := fmt.Sprintf("doctor found %s in the servers and %s", strings.Join(found, " and "), countWithNoun(r.Znodes, "znode"))
+	text := fmt.Sprintf("doctor found %s in %s and %s", strings.Join(found, " and "), scope.servers(), countWithNoun(r.Znodes, "znode"))
 	if n := counts[doctor.Info]; n > 0 {
 		text += ", and has " + countWithNoun(n, "note")
 	}
@@ -98,6 +114,8 @@ func summarizeReport(r *doctor.Report, complete bool) string {
 		return "doctor could not examine the ensemble"
 	case !complete:
 		return text + "; it could not read all znodes"
+	case scope.picture.Unasked() > 0 && !scope.sources.discover:
+		return text + "; add --discover to check the other servers"
 	case len(r.Unchecked) > 0:
 		return text + "; some rules were not checked"
 	}

@@ -59,7 +59,7 @@ Exit codes:
 					return err
 				}
 			default:
-				if err := showHealth(a, s, v); err != nil {
+				if err := showHealth(a, s, v, p); err != nil {
 					return err
 				}
 			}

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -10,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/symptom"
 	"github.com/zooctl/zooctl/ops/health"
 )
 
@@ -67,16 +69,48 @@ func countWithNoun(n int, noun string) string {
 }
 
 // showHealth prints a row for each server and then the verdict. On a terminal the verdict comes first.
-func showHealth(a *cli.App, p *health.Picture, v health.Verdict) error {
+func showHealth(a *cli.App, p *health.Picture, v health.Verdict, sources sourceFlags) error {
 	servers := render.Table[health.Server]{Rows: render.Rows(p.Servers), Columns: serverColumns}
 	views := []render.View{servers, render.Table[health.Trouble]{Rows: render.Rows(verdictRows(v)), Columns: troubleColumns}}
+	notes := append(uncheckedMemberNotes(p, v), missingMetricNotes(p, &sources)...)
+
 	if isTerminalText(a) {
 		views = []render.View{render.Text{Text: verdictText(a, p, v)}, servers}
+		if v.Level == health.Degraded || v.Level == health.Down {
+			notes = append(notes, a.Addressed(findCauses.With(sources.args())))
+		}
 	}
-	return printWithNotes(a, render.Parts{Value: newHealthJSON(p, v), Views: views}, append(uncheckedMemberNotes(p, v), missingMetricNotes(p)...))
+	return printWithNotes(a, render.Parts{Value: newHealthJSON(p, v), Views: views}, notes)
 }
 
-// verdictText formats the verdict as a sentence, followed by a line for each problem.
+const findCauses hints.Hint = "run `zooctl doctor {flags}` to see the likely causes"
+
+// verdictCaveats returns the reasons why the servers may be in a better state than the verdict says.
+func verdictCaveats(p *health.Picture, v health.Verdict) []string {
+	failingWith := func(kind error) string {
+		var addresses []string
+		for _, x := range p.Servers {
+			if errors.Is(x.Err, kind) {
+				addresses = append(addresses, x.Address)
+			}
+		}
+		return strings.Join(addresses, ", ")
+	}
+
+	var all []string
+	if v.Level == health.Down && !v.Alone && len(p.Servers) == 1 {
+		all = append(all, "only one address was asked; if the ensemble has other members, they may still serve, so list all of them in --servers")
+	}
+	if servers := failingWith(symptom.ErrHangsUp); servers != "" {
+		all = append(all, "if only this host has reached maxClientCnxns, other hosts can still use "+servers+"; check from another host")
+	}
+	if servers := failingWith(symptom.ErrSlow); servers != "" {
+		all = append(all, "the check timed out on "+servers+", which slow disks can also cause; a longer --connect-timeout shows whether writes are only slow")
+	}
+	return all
+}
+
+// verdictText formats the verdict as a sentence, followed by a line for each problem and caveat.
 func verdictText(a *cli.App, p *health.Picture, v health.Verdict) string {
 	subject := "the ensemble"
 	if v.Alone {
@@ -89,6 +123,9 @@ func verdictText(a *cli.App, p *health.Picture, v health.Verdict) string {
 	text := formatSentence(a, state+": "+servingSummary(p, v))
 	for _, t := range v.Troubles {
 		text += "\n" + wrapParagraph(a, "  ", describeTrouble(t))
+	}
+	for _, caveat := range verdictCaveats(p, v) {
+		text += "\n" + formatSentence(a, caveat)
 	}
 	return text
 }
@@ -113,28 +150,39 @@ func servingSummary(p *health.Picture, v health.Verdict) string {
 	return "it does not serve"
 }
 
-// countServing returns a summary such as "2 of 3 servers serve".
-func countServing(p *health.Picture) string {
-	serving, unknown, all := 0, p.Unasked(), p.Unasked()
+// serverCounts counts the servers of an ensemble, including those behind a load balancer.
+type serverCounts struct {
+	all, serving int
+	unknown      int // not asked, or could not be asked with these settings
+}
+
+func countServers(p *health.Picture) serverCounts {
+	n := serverCounts{all: p.Unasked(), unknown: p.Unasked()}
 	for _, x := range p.Servers {
-		all += max(1, len(x.Behind))
+		n.all += max(1, len(x.Behind))
 		switch {
 		case x.Err == nil:
-			serving += max(1, len(x.Behind))
+			n.serving += max(1, len(x.Behind))
 		case x.Unknown():
-			unknown++
+			n.unknown++
 		}
 	}
+	return n
+}
+
+// countServing returns a summary such as "2 of 3 servers serve".
+func countServing(p *health.Picture) string {
+	n := countServers(p)
 	if slices.ContainsFunc(p.Servers, func(x health.Server) bool { return x.OnlyLeads() }) {
-		return fmt.Sprintf("%d of %d servers serve, and the leader takes no clients", serving, all)
+		return fmt.Sprintf("%d of %d servers serve, and the leader takes no clients", n.serving, n.all)
 	}
-	switch unknown {
+	switch n.unknown {
 	case 0:
-		return fmt.Sprintf("%d of %d servers serve", serving, all)
-	case all:
-		return countWithNoun(all, "server") + " not seen"
+		return fmt.Sprintf("%d of %d servers serve", n.serving, n.all)
+	case n.all:
+		return countWithNoun(n.all, "server") + " not seen"
 	}
-	return fmt.Sprintf("%d of %d servers serve, %d not seen", serving, all, unknown)
+	return fmt.Sprintf("%d of %d servers serve, %d not seen", n.serving, n.all, n.unknown)
 }
 
 // metricsByWord maps a four-letter word to a description of the metrics that are missing if a server does not
@@ -142,11 +190,13 @@ func countServing(p *health.Picture) string {
 var metricsByWord = map[string]string{"srvr": "role, zxid and latency", "mntr": "watches, size and fsync times"}
 
 // missingDataNotes returns notes about the servers that were not queried and the metrics that are missing.
-func missingDataNotes(p *health.Picture) []string { return append(p.Gaps(), missingMetricNotes(p)...) }
+func missingDataNotes(p *health.Picture) []string {
+	return append(p.Gaps(), missingMetricNotes(p, nil)...)
+}
 
 // missingMetricNotes returns notes about the metrics that servers did not report, grouped by four-letter word
-// and reason.
-func missingMetricNotes(p *health.Picture) []string {
+// and reason. If sources is not nil, a note also says how to get the metrics, or why an HTTP port did not help.
+func missingMetricNotes(p *health.Picture, sources *sourceFlags) []string {
 	servers := map[health.Unseen][]string{}
 	var all []health.Unseen
 	for _, x := range p.Servers {
@@ -162,9 +212,26 @@ func missingMetricNotes(p *health.Picture) []string {
 	}
 	var notes []string
 	for _, u := range all {
-		notes = append(notes, fmt.Sprintf("not seen on %s: %s (%s: %s)", strings.Join(servers[u], ", "), metricsByWord[u.What], u.What, u.Why))
+		note := fmt.Sprintf("not seen on %s: %s (%s: %s)", strings.Join(servers[u], ", "), metricsByWord[u.What], u.What, u.Why)
+		if sources != nil && u.What == "mntr" {
+			note += sources.adminPortAdvice(u.Why) + httpFailures(p, servers[u][0])
+		}
+		notes = append(notes, note)
 	}
 	return notes
+}
+
+// httpFailures returns a suffix for a note that says why a server's HTTP ports provided no metrics.
+func httpFailures(p *health.Picture, address string) string {
+	i := slices.IndexFunc(p.Servers, func(x health.Server) bool { return x.Address == address })
+
+	var text strings.Builder
+	for _, u := range p.Servers[i].Unseen {
+		if u.What == "AdminServer" || u.What == "metrics" {
+			fmt.Fprintf(&text, "; %s: %s", u.What, u.Why)
+		}
+	}
+	return text.String()
 }
 
 // votersInSync returns the number of voting members that are in sync with the leader. known is false if the

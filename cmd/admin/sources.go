@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"strconv"
 
 	"github.com/spf13/pflag"
 
@@ -33,6 +34,30 @@ func (f *sourceFlags) registerAdminPort(flags *pflag.FlagSet) {
 
 func (f *sourceFlags) registerDiscover(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.discover, "discover", false, "discover the other members of the ensemble and query them too")
+}
+
+// args returns the flags as arguments for another command.
+func (f *sourceFlags) args() []string {
+	var args []string
+	if f.discover {
+		args = append(args, "--discover")
+	}
+	if f.adminPort != 0 {
+		args = append(args, "--admin-port", strconv.Itoa(int(f.adminPort)))
+	}
+	if f.metricsPort != 0 {
+		args = append(args, "--metrics-port", strconv.Itoa(int(f.metricsPort)))
+	}
+	return args
+}
+
+// adminPortAdvice returns a suffix for a note on data that is missing for the given reason. It is empty unless the
+// whitelist is the reason and the AdminServers were not asked.
+func (f *sourceFlags) adminPortAdvice(why string) string {
+	if f.adminPort != 0 || why != ops.ErrWordNotAllowed.Error() {
+		return ""
+	}
+	return "; add --admin-port 8080 to ask the AdminServers instead"
 }
 
 func (f *sourceFlags) healthConfig(cfg ops.Config) health.Config {

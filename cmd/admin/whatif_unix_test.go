@@ -178,7 +178,7 @@ func TestHealthAndDoctorCommandsPrintSummaryFirstOnTerminal(t *testing.T) {
 	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Words, c.PeerTick = []string{"srvr"}, time.Second/5 })
 	for line, want := range map[string]string{
 		"health":                      "The ensemble is healthy: 3 of 3 servers serve.",
-		"doctor":                      "Doctor found no problems in the servers and ",
+		"doctor":                      "Doctor found no problems in 3 servers and ",
 		"doctor --whatif lose=leader": "The ensemble goes on without 127.0.0.1:",
 		"doctor --whatif lose=1,2":    "The ensemble stops without 127.0.0.1:",
 	} {

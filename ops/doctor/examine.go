@@ -3,6 +3,7 @@ package doctor
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -76,6 +77,8 @@ type examination struct {
 
 	quotas       []ops.Quota
 	unreadQuotas []Unchecked
+
+	writes writeTiming
 }
 
 func newExamination(servers *Servers, o Options) *examination {
@@ -100,7 +103,8 @@ func ExamineServers(servers *Servers, o Options) *Report {
 }
 
 // Examine applies all rules to an ensemble. If some znodes cannot be read, it returns a report on the rest
-// together with an [ops.Failures] error.
+// together with an [ops.Failures] error. To time writes, it opens one more session with the settings that were
+// passed to [Ask].
 func Examine(ctx context.Context, conn *ops.Conn, servers *Servers, o Options) (*Report, error) {
 	s := newExamination(servers, o)
 	err := s.walk(ctx, conn)
@@ -109,6 +113,12 @@ func Examine(ctx context.Context, conn *ops.Conn, servers *Servers, o Options) (
 	}
 	if err := s.readQuotas(ctx, conn); err != nil {
 		return nil, err
+	}
+
+	// The writes are timed last, so that they use only the time that the scan has left.
+	s.timeWrites(ctx, conn.Server())
+	if errors.Is(ctx.Err(), context.Canceled) {
+		return nil, context.Cause(ctx)
 	}
 	return s.applyFinalRules(), err
 }
@@ -136,8 +146,13 @@ func (exam *examination) addFinding(r *Rule, subject, what string) {
 		found[maxFindingsPerRule-1].More++
 		return
 	}
+
+	advice := r.adviceFor(subject)
+	if r.adviseOn != nil {
+		advice = cmp.Or(r.adviseOn(exam.servers, subject), advice)
+	}
 	exam.findingsByRule[r.ID] = append(found, Finding{
-		Rule: r.ID, Severity: r.Severity, Where: subject, Evidence: what, Threshold: r.Threshold(), Source: r.Source, Advice: r.adviceFor(subject),
+		Rule: r.ID, Severity: r.Severity, Where: subject, Evidence: what, Threshold: r.Threshold(), Source: r.Source, Advice: advice,
 	})
 }
 

@@ -120,7 +120,7 @@ func TestServerCanBeSelectedByShortHostNameOrLocalhost(t *testing.T) {
 // test of this package.
 func TestEveryDoctorRuleHasADescriptionAndATest(t *testing.T) {
 	var tests strings.Builder
-	for _, file := range []string{"doctor_test.go", "recorded_test.go"} {
+	for _, file := range []string{"doctor_test.go", "recorded_test.go", "write_timing_test.go"} {
 		text, err := os.ReadFile(file)
 		require.NoError(t, err)
 		tests.Write(text)

@@ -58,6 +58,9 @@ type Rule struct {
 	Deep         bool               // needs an extra request per znode, so it runs only with Options.Deep
 	requiredData []string           // required server data, as named in health.Unseen.What
 
+	// adviseOn, if set, returns advice that fits the evidence about a finding's subject, or "" to use Advice.
+	adviseOn func(s *Servers, subject string) string
+
 	// At most one of these check functions is set. Its int64 argument is limit. It returns the evidence, which is
 	// empty if there is no problem.
 	checkZnode    func(*examination, *znode, int64) string

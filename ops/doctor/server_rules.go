@@ -27,12 +27,14 @@ var serverRules = []Rule{
 		ID: "ensemble-down", Severity: Critical, Looks: "whether the servers form a single working ensemble",
 		condition: "clients cannot rely on it", Source: adminGuide + ", Clustered (Multi-Server) Setup",
 		hint:          showHealth,
+		adviseOn:      func(s *Servers, _ string) string { return s.outageAdvice() },
 		checkEnsemble: func(s *examination, _ int64) []evidence { return s.servers.healthProblems(health.Down) },
 	},
 	{
 		ID: "server-trouble", Severity: Warning, Looks: "whether each server is serving clients normally",
 		condition: "it does not serve, or not fully", Source: adminGuide + ", Supervision",
 		hint:          showHealth,
+		adviseOn:      (*Servers).serverAdvice,
 		checkEnsemble: func(s *examination, _ int64) []evidence { return s.servers.healthProblems(health.Degraded) },
 	},
 	{
@@ -117,6 +119,14 @@ var serverRules = []Rule{
 		condition: "more than %s", limit: 300, formatLimit: formatMillis, Source: "ZooKeeper Monitor Guide", requiredData: []string{"srvr"},
 		hint:          showLoad,
 		checkEnsemble: averageAboveLimit(health.AvgLatency, health.Received),
+	},
+	{
+		ID: "slow-writes", Severity: Warning, Looks: "the duration of three transactions that change nothing",
+		condition: "each takes %s longer than a read", limit: slowWriteDelay.Milliseconds(), formatLimit: formatMillis,
+		Source: adminGuide + ", Things to Avoid: every write waits until a quorum has synced its transaction log",
+		Advice: "look for slow disks: search the servers' logs for \"fsync-ing\", and give the transaction log (dataLogDir) a fast disk of its own; " +
+			"otherwise check the load and the network between the servers",
+		checkEnsemble: func(s *examination, _ int64) []evidence { return s.writes.slowWrites() },
 	},
 	{
 		ID: "clock-skew", Severity: Warning, Looks: "the clocks of the servers",

@@ -21,6 +21,9 @@ type Servers struct {
 	Verdict  health.Verdict
 	TimedOut bool // the context was done before the first round of queries had finished
 
+	ensemble ops.Config      // the settings passed to Ask
+	judged   []health.Server // the servers as Verdict saw them; Sample may be newer
+
 	cachedPicture     *health.Picture             // result of Sample.Picture
 	listedWatchCounts map[string]int              // how many watches each server has listed
 	sampleStart       time.Time                   // time just before the sample's sessions were opened
@@ -38,6 +41,7 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 	defer m.Close()
 	sample, verdict := m.Examine(ctx)
 	began, timedOut := sample.Time, ctx.Err() != nil
+	judged := sample.Picture().Servers
 	if verdict.Level != health.Down && len(sample.Picture().Serving()) > 0 { // otherwise there are no clients to list
 		// A hung server can use up the time limit. A sample that was cut short may show healthy servers as
 		// failed, so it must not replace the first one.
@@ -48,6 +52,8 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 	}
 	s := newServers(sample, verdict)
 	s.TimedOut = timedOut
+	s.ensemble = cfg.Ensemble
+	s.judged = judged
 	s.sampleStart, s.certificates = began, clientCertificates(cfg.Ensemble.TLS)
 	var wg sync.WaitGroup
 	var mu sync.Mutex
@@ -133,14 +139,24 @@ func (q *serverQuery) ask(ctx context.Context, cfg *health.Config, x *health.Ser
 	if n := x.Metrics[health.Watches]; q.word == "wchp" && n > maxWatches && !deep {
 		return "", fmt.Errorf("it has %s watches, and lists them only for --deep", formatNumber(int64(n)))
 	}
-	ctx, cancel := context.WithTimeout(ctx, cmp.Or(cfg.Ensemble.ConnectTimeout, ops.DefaultConnectTimeout))
+	ctx, cancel := context.WithTimeout(ctx, connectTimeout(&cfg.Ensemble))
 	defer cancel()
 	text, err := x.Word(ctx, q.word)
 	if err == nil || cfg.AdminPort == 0 {
 		return text, err
 	}
 	answer, err := ops.AdminCommand(ctx, x.Address, cfg.AdminPort, q.command)
+	if errors.Is(err, context.DeadlineExceeded) {
+		return "", errAdminSilent
+	}
 	return string(answer), err
+}
+
+var errAdminSilent = errors.New("the AdminServer did not answer in time; check the port, or use a longer --connect-timeout")
+
+// connectTimeout returns the time limit for each query.
+func connectTimeout(cfg *ops.Config) time.Duration {
+	return cmp.Or(max(cfg.ConnectTimeout, 0), ops.DefaultConnectTimeout)
 }
 
 var errNotZooKeeper = errors.New("the answer is not ZooKeeper's")

@@ -11,7 +11,7 @@ import (
 
 // uncheckedRules returns the rules that could not be checked, with the reasons.
 func (exam *examination) uncheckedRules() []Unchecked {
-	return slices.Concat(exam.unansweredRules(), exam.unaskedServers(), exam.servers.unlistedWatches(), exam.unreadQuotas)
+	return slices.Concat(exam.unansweredRules(), exam.unaskedServers(), exam.servers.unlistedWatches(), exam.unreadQuotas, exam.writes.unfinished())
 }
 
 // unansweredRules returns the rules for which a server did not provide data, grouped by reason.

@@ -1,0 +1,120 @@
+//go:build linux || darwin
+
+package admin_test
+
+import (
+	"io"
+	"net"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/cmd/screen/screentest"
+	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/testutil/hinttest"
+	"github.com/zooctl/zooctl/internal/testutil/tcptest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/localcluster/server"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
+)
+
+// onTerminal runs a command line on a wide terminal, and returns the screen once it shows last.
+func onTerminal(t *testing.T, servers, line, last string) string {
+	t.Helper()
+	cmd := cmdtest.Command(t.TempDir(), strings.Fields(line+" -z "+servers)...)
+	cmd.Env = append(cmd.Env, "TERM=xterm-256color")
+
+	s := screentest.Start(t, cmd, 500, 50)
+	s.Shows(last)
+	return s.Text()
+}
+
+func allowOnlySrvr(c *server.Config) { c.Words = []string{"srvr"} }
+
+func TestDoctorSummaryCountsOnlyAskedServers(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	one := clustertest.First(clustertest.Embedded(t, 3, allowOnlySrvr))
+
+	out := onTerminal(t, one, "doctor", "not asked")
+	assert.Regexp(t, `^Doctor found no problems in 1 of 3 servers and \d+ znodes; add --discover`, out, "summary")
+}
+
+func TestWhitelistNoteSuggestsAdminPort(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	admin := testport.Listen(t)
+	address := clustertest.Embedded(t, 1, func(c *server.Config) { c.Words, c.Admin = []string{"srvr"}, admin })
+	port := strconv.Itoa(admin.Addr().(*net.TCPAddr).Port)
+
+	for _, command := range []string{"health", "doctor"} {
+		assert.Contains(t, expectExit(t, 0, address, command), "add --admin-port 8080", "output of %s", command)
+		assert.NotRegexp(t, "whitelist|--admin-port", expectExit(t, 0, address, command+" --admin-port "+port), "output of %s --admin-port", command)
+	}
+}
+
+func TestHealthExplainsConnectionLimitOfThisHost(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	address := clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxConns = 1 })
+	clustertest.Dial(t, address)
+
+	out := onTerminal(t, address, "health --connect-timeout 5s", "likely causes")
+	assert.Contains(t, out, "The ensemble is down", "verdict")
+	assert.Contains(t, out, "other hosts can still use "+address, "explanation")
+	assert.Contains(t, out, "Only one address was asked", "explanation")
+}
+
+func TestHealthSuggestsDoctorOnlyForAProblem(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	address := clustertest.Embedded(t, 1, allowOnlySrvr)
+	var repaired atomic.Bool
+	gate := tcptest.Serve(t, testport.Listen(t), func(c net.Conn) {
+		if repaired.Load() {
+			tcptest.Forward(c, address)
+			return
+		}
+
+		word := make([]byte, 4)
+		_, _ = io.ReadFull(c, word)
+		if isWord := word[0] != 0; isWord {
+			_, _ = io.WriteString(c, "This ZooKeeper instance is not currently serving requests\n")
+		}
+	})
+
+	broken := onTerminal(t, gate, "health --discover", "likely causes")
+	assert.NotRegexp(t, "maxClientCnxns|timed out", broken, "output for a server without a quorum")
+
+	repaired.Store(true)
+	assert.NotRegexp(t, "doctor|one address", onTerminal(t, gate, "health", "--admin-port"), "output for a healthy server")
+
+	// The terminal capitalizes the hint, and shows its command on a separate line.
+	hint := strings.Join(strings.Fields(strings.Replace(broken, "Run", "run", 1)), " ")
+	assert.Contains(t, hinttest.Follow(t, "admin.findCauses", hint), "no-redundancy", "output of the suggested command")
+}
+
+func TestDoctorSuggestsATimeoutThatRevealsSlowWrites(t *testing.T) {
+	testkind.Timed(t)
+	t.Parallel()
+	member := clustertest.First(clustertest.Embedded(t, 3, allowOnlySrvr))
+	slow := faultproxy.New(t, member, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		if r.Op == wire.OpMulti {
+			await.Sleep(t.Context(), 2500*time.Millisecond)
+		}
+		return faultproxy.Fate{}
+	}})
+	const line = "--connect-timeout 2s"
+
+	assert.Contains(t, onTerminal(t, slow.Addr, "health "+line, "likely causes"), "slow disks", "output of health")
+	limit := hinttest.Values(t, "doctor.waitLonger", expectExit(t, 69, slow.Addr, "doctor "+line))["limit"]
+	assert.Contains(t, expectExit(t, 1, slow.Addr, "doctor --connect-timeout "+limit), "slow-writes", "output of doctor with the suggested timeout")
+}
