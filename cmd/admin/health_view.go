@@ -83,7 +83,7 @@ func showHealth(a *cli.App, p *health.Picture, v health.Verdict, sources sourceF
 	return printWithNotes(a, render.Parts{Value: newHealthJSON(p, v), Views: views}, notes)
 }
 
-const findCauses hints.Hint = "run `zooctl doctor {flags}` to see the likely causes"
+const findCauses hints.Hint = "to find the cause, run `zooctl doctor {flags}` and follow its advice"
 
 // verdictCaveats returns the reasons why the servers may be in a better state than the verdict says.
 func verdictCaveats(p *health.Picture, v health.Verdict) []string {
@@ -101,11 +101,17 @@ func verdictCaveats(p *health.Picture, v health.Verdict) []string {
 	if v.Level == health.Down && !v.Alone && len(p.Servers) == 1 {
 		all = append(all, "only one address was asked; if the ensemble has other members, they may still serve, so list all of them in --servers")
 	}
-	if servers := failingWith(symptom.ErrHangsUp); servers != "" {
-		all = append(all, "if only this host has reached maxClientCnxns, other hosts can still use "+servers+"; check from another host")
+
+	closing := failingWith(symptom.ErrHangsUp)
+	if closing != "" {
+		all = append(all, "if only this host has reached maxClientCnxns, other hosts can still use "+closing+"; check from another host")
 	}
-	if servers := failingWith(symptom.ErrSlow); servers != "" {
-		all = append(all, "the check timed out on "+servers+", which slow disks can also cause; a longer --connect-timeout shows whether writes are only slow")
+
+	// If the leader is missing from several servers, the followers are probably waiting for it, not for a disk.
+	hasLeader := slices.ContainsFunc(p.Servers, func(x health.Server) bool { return x.Role == health.Leader })
+	slow := failingWith(symptom.ErrSlow)
+	if slow != "" && (hasLeader || len(p.Servers) == 1) {
+		all = append(all, "the check timed out on "+slow+", which slow disks can also cause; a longer --connect-timeout shows whether writes are only slow")
 	}
 	return all
 }

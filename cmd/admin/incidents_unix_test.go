@@ -67,7 +67,7 @@ func TestHealthExplainsConnectionLimitOfThisHost(t *testing.T) {
 	address := clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxConns = 1 })
 	clustertest.Dial(t, address)
 
-	out := onTerminal(t, address, "health --connect-timeout 5s", "likely causes")
+	out := onTerminal(t, address, "health --connect-timeout 5s", "follow its advice")
 	assert.Contains(t, out, "The ensemble is down", "verdict")
 	assert.Contains(t, out, "other hosts can still use "+address, "explanation")
 	assert.Contains(t, out, "Only one address was asked", "explanation")
@@ -91,14 +91,14 @@ func TestHealthSuggestsDoctorOnlyForAProblem(t *testing.T) {
 		}
 	})
 
-	broken := onTerminal(t, gate, "health --discover", "likely causes")
+	broken := onTerminal(t, gate, "health --discover", "follow its advice")
 	assert.NotRegexp(t, "maxClientCnxns|timed out", broken, "output for a server without a quorum")
 
 	repaired.Store(true)
 	assert.NotRegexp(t, "doctor|one address", onTerminal(t, gate, "health", "--admin-port"), "output for a healthy server")
 
 	// The terminal capitalizes the hint, and shows its command on a separate line.
-	hint := strings.Join(strings.Fields(strings.Replace(broken, "Run", "run", 1)), " ")
+	hint := strings.Join(strings.Fields(strings.Replace(broken, "To find", "to find", 1)), " ")
 	assert.Contains(t, hinttest.Follow(t, "admin.findCauses", hint), "no-redundancy", "output of the suggested command")
 }
 
@@ -114,7 +114,7 @@ func TestDoctorSuggestsATimeoutThatRevealsSlowWrites(t *testing.T) {
 	}})
 	const line = "--connect-timeout 2s"
 
-	assert.Contains(t, onTerminal(t, slow.Addr, "health "+line, "likely causes"), "slow disks", "output of health")
+	assert.Contains(t, onTerminal(t, slow.Addr, "health "+line, "follow its advice"), "slow disks", "output of health")
 	limit := hinttest.Values(t, "doctor.waitLonger", expectExit(t, 69, slow.Addr, "doctor "+line))["limit"]
 	assert.Contains(t, expectExit(t, 1, slow.Addr, "doctor --connect-timeout "+limit), "slow-writes", "output of doctor with the suggested timeout")
 }

@@ -4,9 +4,11 @@ import (
 	"net"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/zk/symptom"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
@@ -47,5 +49,18 @@ func TestAdviceDependsOnHowTheServerFailed(t *testing.T) {
 			assert.Contains(t, advice[finding], want, "%s: advice of %s", name, finding)
 			assert.Equal(t, want == "", advice[finding] == "", "%s: whether %s is absent", name, finding)
 		}
+	}
+}
+
+func TestSilentAdminServerIsExplainedWithTheNumberOfWatches(t *testing.T) {
+	// The kernel accepts connections for the listener, but nothing answers them.
+	admin := testport.Listen(t)
+	defer admin.Close()
+	cfg := health.Config{Ensemble: ops.Config{ConnectTimeout: 100 * time.Millisecond}, AdminPort: admin.Addr().(*net.TCPAddr).Port}
+
+	for watches, want := range map[float64]string{3: "did not answer in time", 150_000: "150 000 watches in time"} {
+		x := health.Server{Address: admin.Addr().String(), Metrics: health.Metrics{health.Watches: watches}}
+		_, err := serverQueries[0].ask(t.Context(), &cfg, &x, false)
+		assert.ErrorContains(t, err, want, "listing %v watches", watches)
 	}
 }

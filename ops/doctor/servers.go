@@ -147,12 +147,21 @@ func (q *serverQuery) ask(ctx context.Context, cfg *health.Config, x *health.Ser
 	}
 	answer, err := ops.AdminCommand(ctx, x.Address, cfg.AdminPort, q.command)
 	if errors.Is(err, context.DeadlineExceeded) {
-		return "", errAdminSilent
+		return "", q.adminTimeout(x)
 	}
 	return string(answer), err
 }
 
-var errAdminSilent = errors.New("the AdminServer did not answer in time; check the port, or use a longer --connect-timeout")
+// adminTimeout returns the error for an AdminServer that did not answer in time. For the list of watches, it
+// includes their number, because a leak makes that list slow.
+func (q *serverQuery) adminTimeout(x *health.Server) error {
+	what := "answer"
+	watches := int64(x.Metrics[health.Watches])
+	if q.word == "wchp" && watches > maxWatchers {
+		what = "list the server's " + formatNumber(watches) + " watches"
+	}
+	return fmt.Errorf("the AdminServer did not %s in time; use a longer --connect-timeout, or check the port", what)
+}
 
 // connectTimeout returns the time limit for each query.
 func connectTimeout(cfg *ops.Config) time.Duration {
