@@ -66,6 +66,7 @@ func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 		Command:   CommandName(cmd),
 		Ensemble:  mutation.Ensemble{Servers: servers, Name: t.Label(), Context: t.Context, ReadOnly: t.ReadOnly, Protected: t.Protected},
 		Journal:   a.Journal(),
+		Terminal:  input.TerminalID(),
 		Confirmed: a.Yes,
 		Typed:     a.atPrompt(),
 		Attended:  a.Terminal || isTerminal(a.In) || isTerminal(a.Err) || a.promptDir() != "",

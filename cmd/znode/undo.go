@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/errtext"
@@ -20,7 +21,8 @@ import (
 )
 
 const (
-	undoPart      hints.Hint = "run `zooctl undo show {entry}` to list the znodes that the command changed, and `zooctl undo {entry} PATH` to restore only one subtree"
+	undoPart      hints.Hint = "run `zooctl undo show {entry} -o wide` to list the znodes that the command changed and their old values, and `zooctl undo {entry} PATH` to restore only one subtree"
+	showOldValue  hints.Hint = "run `zooctl undo show {entry} -o wide` to see the state of the znode before the command"
 	undoEarlier   hints.Hint = "run `zooctl undo {entry}` to undo an earlier command instead, which was: {command}"
 	undoElsewhere hints.Hint = "run `zooctl --servers {servers} undo {entry}` to undo it"
 	listEntries   hints.Hint = "run `zooctl undo ls` to list the entries"
@@ -42,6 +44,9 @@ func newUndo(a *cli.App) *cobra.Command {
 		SuggestFor: []string{"rollback", "revert", "undelete"},
 		Short:      "Restore znodes as they were before a command",
 		Long: `Undo your last change to this ensemble, or the command numbered N in 'undo ls'.
+
+Without N, undo asks first on a terminal, unless it reverts the latest remaining write from that
+terminal. For example, it asks if your last write went to another ensemble.
 
 undo restores data and ACLs, but does not restore ephemeral znodes. With PATH, it restores only that
 subtree and any missing parents. To reverse an undo, find its number in 'undo ls' and undo that
@@ -89,6 +94,12 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 	if len(args) == 2 {
 		opts.Part = a.Path(args[1])
 	}
+
+	var namedEnsemble string
+	if a.Line.Ensemble.Count() > 0 {
+		namedEnsemble = g.Ensemble.Servers
+	}
+
 	var source *mutation.Gate
 	if e.Source != "" {
 		if source, err = a.OnEnsemble(cmd.Context(), e.Source, e.SourceContext).Gate(cmd); err != nil {
@@ -98,36 +109,65 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 			return err
 		}
 	}
-	steps, err := g.Undo(e, source, opts)
-	if _, named := errors.AsType[*cli.Failure](err); named {
-		return err
-	}
-	if _, changed := errors.AsType[*journal.ChangedError](err); changed && e.Znodes > 1 {
-		hint := undoPart.With(e.ID)
-		return &cli.Failure{Op: "undo", Path: strconv.Itoa(e.ID), Err: err, Hint: hint}
+
+	var steps []journal.Step
+	if len(args) == 0 {
+		steps, err = g.UndoLast(e, source, namedEnsemble, opts)
+	} else {
+		steps, err = g.Undo(e, source, opts)
 	}
 	if err != nil {
-		return &cli.Failure{Op: "undo", Path: strconv.Itoa(e.ID), Err: err}
+		return undoFailure(e, err)
 	}
+
+	what := e.Command
+	if opts.Part != "" {
+		what += ", at " + opts.Part
+	}
+	if a.Terminal {
+		where := g.Ensemble.Name
+		if source != nil {
+			where = source.Ensemble.Name + " to " + where
+		}
+		what += " (" + where + ", " + display.Ago(e.Time) + ")"
+	}
+
 	if opts.DryRun {
+		if a.Terminal {
+			a.Notice("would undo: " + what)
+		}
 		return a.Print(render.Table[journal.Step]{Rows: render.Rows(steps), Columns: []render.Column[journal.Step]{
 			{Name: "action", Cell: func(s journal.Step) any { return s.Action }},
 			{Name: "path", Cell: func(s journal.Step) any { return s.Path }},
 		}})
 	}
+
 	n := make(map[string]int)
 	for _, s := range steps {
 		n[s.Action]++
-	}
-	what := e.Command
-	if opts.Part != "" {
-		what += ", at " + opts.Part
 	}
 	r := undoResult{e.ID, e.Command, n["create"], n["change"], n["delete"]}
 	return a.Print(render.Text{
 		Text:  fmt.Sprintf("undone: %s; created %d, changed %d, deleted %d", what, r.Created, r.Changed, r.Deleted),
 		Value: r,
 	})
+}
+
+// undoFailure adds the number of the entry to err, and a hint if err is a conflict.
+func undoFailure(e journal.Entry, err error) error {
+	if _, named := errors.AsType[*cli.Failure](err); named {
+		return err
+	}
+
+	failure := &cli.Failure{Op: "undo", Path: strconv.Itoa(e.ID), Err: err}
+	_, isConflict := errors.AsType[*journal.ChangedError](err)
+	switch {
+	case isConflict && e.Znodes > 1:
+		failure.Hint = undoPart.With(e.ID)
+	case isConflict:
+		failure.Hint = showOldValue.With(e.ID)
+	}
+	return failure
 }
 
 // entryToUndo returns the journal entry given in args, or else the last entry for the ensemble.

@@ -17,7 +17,8 @@ func newUndoLs(a *cli.App) *cobra.Command {
 		Long: `List the commands that you can undo, the latest first.
 
 Each row shows the number to pass to 'undo N', the number of affected znodes, and the ensemble. An
-asterisk marks commands that have already been undone.`,
+asterisk marks commands that have already been undone. A terminal shows the name of the context or
+cluster that the command used. Use -o wide to see the server addresses instead.`,
 		Example: `  zooctl undo ls
   zooctl undo ls -o json`,
 		Annotations: spec.Local(spec.IfEmpty("the undo journal is empty")),
@@ -37,7 +38,12 @@ asterisk marks commands that have already been undone.`,
 				}},
 				{Name: "znodes", Cell: func(e journal.Entry) any { return e.Znodes }},
 				{Name: "command", Cell: func(e journal.Entry) any { return e.Command }},
-				{Name: "ensemble", Cell: func(e journal.Entry) any { return e.Ensemble }},
+				{Name: "ensemble", Cell: func(e journal.Entry) any {
+					if a.Terminal && a.Output == "text" && e.EnsembleName != "" {
+						return e.EnsembleName
+					}
+					return e.Ensemble
+				}},
 			}})
 		},
 	}

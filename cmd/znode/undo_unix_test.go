@@ -23,8 +23,10 @@ func TestUndoRevertsInteractiveUpdateAndDeletion(t *testing.T) {
 	t.Parallel()
 	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
 		`"$0" create /typed old; "$0" set /typed new; "$0" rm /typed; "$0" undo; "$0" undo; echo "it is $("$0" get /typed)"; "$0" rm /typed`))
-	w.Expect("undone: rm /typed; created 1, changed 0, deleted 0")
-	w.Expect("undone: set /typed; created 0, changed 1, deleted 0")
+	w.Expect("undone: rm /typed (context prod, ")
+	w.Expect(" ago); created 1, changed 0, deleted 0")
+	w.Expect("undone: set /typed (context prod, ")
+	w.Expect(" ago); created 0, changed 1, deleted 0")
 	w.Expect("it is old")
 	w.Ends()
 }
@@ -107,7 +109,8 @@ func TestUndoRevertsWriteMadeByShellPipeline(t *testing.T) {
 	w.Send("$zooctl create /piped old; TERM=xterm $zooctl shell\r")
 	w.Expect("/> ")
 	w.Send("get /piped | tr a-z A-Z | set /piped - && undo\r")
-	w.Expect("undone: set /piped; created 0, changed 1, deleted 0")
+	w.Expect("undone: set /piped (")
+	w.Expect(" ago); created 0, changed 1, deleted 0")
 }
 
 func TestSingleWriteIsSavedIfAnyStreamIsATerminal(t *testing.T) {

@@ -47,6 +47,11 @@ type Entry struct {
 	// each other.
 	Scripted bool `json:"-"`
 
+	// Terminal identifies the terminal on which the command ran, and EnsembleName is how messages referred to
+	// Ensemble, such as "context prod". Both are optional. They are stored, but are not part of the JSON form.
+	Terminal     string `json:"-"`
+	EnsembleName string `json:"-"`
+
 	quota quota
 }
 
@@ -74,9 +79,20 @@ const formatName = "zooctl-undo/1"
 const moveFormatName = "zooctl-undo/2"
 
 type header struct {
-	Format string `json:"format"`
-	Quota  quota  `json:"quota,omitempty"`
+	Format       string `json:"format"`
+	Quota        quota  `json:"quota,omitempty"`
+	Terminal     string `json:"terminal,omitempty"`
+	EnsembleName string `json:"ensemble_name,omitempty"`
 	Entry
+}
+
+// entry returns the Entry with the fields that its JSON form omits.
+func (h header) entry() Entry {
+	e := h.Entry
+	e.quota = h.Quota
+	e.Terminal = h.Terminal
+	e.EnsembleName = h.EnsembleName
+	return e
 }
 
 // Save stores the changes that a command is about to make, and returns the entry with its ID set.
@@ -152,7 +168,7 @@ func (j Journal) createEntryFile(id *int) (*os.File, error) {
 func writeEntry(f *os.File, e Entry, d *Draft) error {
 	w := bufio.NewWriter(f)
 	enc := json.NewEncoder(w)
-	h := header{formatName, e.quota, e}
+	h := header{Format: formatName, Quota: e.quota, Terminal: e.Terminal, EnsembleName: e.EnsembleName, Entry: e}
 	if e.Source != "" {
 		h.Format = moveFormatName
 	}
@@ -219,7 +235,8 @@ func (j Journal) readEntry(id int, changes bool) (Entry, []Change, error) {
 	if err := dec.Decode(&h); err != nil || (h.Format != formatName && h.Format != moveFormatName) {
 		return Entry{}, nil, damaged(errors.Join(err, fmt.Errorf("the file does not begin with a %s header", formatName)))
 	}
-	h.ID, h.quota = id, h.Quota
+	h.Entry = h.entry()
+	h.ID = id
 	if !changes {
 		return h.Entry, nil, nil
 	}

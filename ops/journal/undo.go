@@ -99,6 +99,7 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 		redo = &Draft{}
 	}
 	entry.Command, entry.Undoes = fmt.Sprintf("undo %d", id), id
+	entry.Terminal = "" // the undo may run on another terminal than the original command
 	if o.Part != "" {
 		entry.Command, entry.Undoes = entry.Command+" "+o.Part, 0
 	}

@@ -66,6 +66,7 @@ type Gate struct {
 	Command  string
 	Ensemble Ensemble
 	Journal  journal.Journal
+	Terminal string        // identifies the user's terminal in the journal
 	Imports  backup.Memory // records completed imports; may be nil
 
 	// DryRun, if set, records the writes instead of sending them. The safeguards are then skipped and the
@@ -147,6 +148,7 @@ func (g *Gate) needsConfirmation(risky bool) bool {
 type change struct {
 	subject           string // summary of the affected paths, for the journal and messages
 	promptDescription string // for the prompt: "deletes /a from cluster dev"
+	promptReason      string // for the prompt: a sentence that says why it appears; or ""
 	alwaysConfirm     bool   // prompt even if the ensemble is not protected
 	lockoutMessage    string // describes a loss of the admin permission, which undo cannot revert; or ""
 	sourceGate        *Gate  // source ensemble of a move between ensembles
@@ -212,6 +214,9 @@ func (g *Gate) checkAndConfirm(c *change) (asked bool, err error) {
 		ask = g.AskIfTooLarge
 	}
 	question := g.Command + " " + cmp.Or(c.promptDescription, "writes to "+g.Ensemble.String()) + "."
+	if c.promptReason != "" {
+		question += " " + c.promptReason
+	}
 	if len(c.opened) > 0 {
 		question += " This opens " + c.describeOpened() + "."
 	}

@@ -61,6 +61,11 @@ func (g *Gate) saveUndo(c *change) {
 	for _, side := range g.affectedGates(c) {
 		c.removeMarks = append(c.removeMarks, g.Journal.MarkUnsaved(side.Ensemble.Servers, g.newJournalEntry(c).Command, c.setValuePath))
 	}
+
+	// Each cron job has a terminal ID of its own, so marks of unattended commands would accumulate.
+	if g.Attended {
+		c.removeMarks = append(c.removeMarks, g.Journal.MarkUnsavedOnTerminal(g.newJournalEntry(c)))
+	}
 }
 
 // writeJournalEntry creates, updates or discards the journal entry of c so that it matches c.draft.
@@ -84,7 +89,13 @@ func (g *Gate) writeJournalEntry(c *change) error {
 }
 
 func (g *Gate) newJournalEntry(c *change) journal.Entry {
-	e := journal.Entry{Command: strings.TrimSpace(g.Command + " " + c.subject), Ensemble: g.Ensemble.Servers, Scripted: c.scripted}
+	e := journal.Entry{
+		Command:      strings.TrimSpace(g.Command + " " + c.subject),
+		Ensemble:     g.Ensemble.Servers,
+		EnsembleName: g.Ensemble.Name,
+		Terminal:     g.Terminal,
+		Scripted:     c.scripted,
+	}
 	if c.sourceGate != nil {
 		e.Context = g.Ensemble.Context
 		e.Source = c.sourceGate.Ensemble.Servers

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"sync/atomic"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
@@ -21,6 +22,26 @@ const undoWithCounters hints.Hint = "run `zooctl undo {entry} --max-advance {ste
 // source is the Gate of the ensemble that the znodes came from. Otherwise it is nil. A dry run skips the
 // safeguards.
 func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (steps []journal.Step, err error) {
+	return g.undo(e, source, "", opts)
+}
+
+// UndoLast is like [Gate.Undo] for an entry that the user did not select by number. If it can prompt, it asks for
+// confirmation unless e is the latest remaining write from the user's terminal. If namedEnsemble is not "", only the
+// writes to that connection string count.
+func (g *Gate) UndoLast(e journal.Entry, source *Gate, namedEnsemble string, opts journal.UndoOptions) ([]journal.Step, error) {
+	if !g.onTerminal() {
+		return g.Undo(e, source, opts)
+	}
+
+	reason, err := g.reasonToAsk(e, namedEnsemble)
+	if err != nil {
+		return nil, err
+	}
+	return g.undo(e, source, reason, opts)
+}
+
+// undo implements [Gate.Undo]. If reasonToAsk is not empty, it asks for confirmation on any ensemble.
+func (g *Gate) undo(e journal.Entry, source *Gate, reasonToAsk string, opts journal.UndoOptions) (steps []journal.Step, err error) {
 	opts.OnMessage = g.Notice
 	undo := func(ctx context.Context, conn *ops.Conn) (err error) {
 		if source == nil {
@@ -80,18 +101,48 @@ func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (st
 		})
 		return steps, err
 	}
-	c.promptDescription = fmt.Sprintf("takes back '%s' (%s) in %s", e.Command, FormatZnodeCount(e.Znodes), g.Ensemble)
+	c.alwaysConfirm = reasonToAsk != ""
+	c.promptReason = reasonToAsk
+	c.promptDescription = fmt.Sprintf("takes back '%s' (%s, %s) in %s", e.Command, FormatZnodeCount(e.Znodes), display.Ago(e.Time), g.Ensemble)
 	if opts.Part != "" {
-		c.promptDescription = fmt.Sprintf("takes back what '%s' has done at %s in %s", e.Command, opts.Part, g.Ensemble)
+		c.promptDescription = fmt.Sprintf("takes back what '%s' (%s) has done at %s in %s", e.Command, display.Ago(e.Time), opts.Part, g.Ensemble)
 	}
 	if source != nil {
 		c.promptDescription += " and " + source.Ensemble.String()
 	}
 	err = g.confirmAndApply(c)
 	if err == nil && len(steps) == 0 && !e.Undone && opts.Part == "" { // record the no-op, so that the next undo moves on to the previous command
-		_, err = g.Journal.Save(journal.Entry{Command: fmt.Sprintf("undo %d", e.ID), Ensemble: e.Ensemble, Undoes: e.ID}, c.draft)
+		_, err = g.Journal.Save(journal.Entry{Command: fmt.Sprintf("undo %d", e.ID), Ensemble: e.Ensemble, EnsembleName: e.EnsembleName, Undoes: e.ID}, c.draft)
 	}
 	return steps, err
+}
+
+// reasonToAsk returns a sentence that explains why e is not the latest remaining write from the user's terminal. It
+// returns "" if e is that write, or if e does not record its terminal.
+func (g *Gate) reasonToAsk(e journal.Entry, namedEnsemble string) (string, error) {
+	if e.Terminal == "" {
+		return "", nil
+	}
+	if e.Terminal != g.Terminal {
+		return "That command did not run on this terminal.", nil
+	}
+
+	later, err := g.Journal.UnrevertedOnTerminal(e)
+	for _, write := range later {
+		counts := namedEnsemble == "" || sharesServer(write.Ensemble, namedEnsemble) || sharesServer(write.Source, namedEnsemble)
+		if counts {
+			return fmt.Sprintf("After that command, you ran '%s' in %s.", write.Command, write.EnsembleName), nil
+		}
+	}
+	return "", err
+}
+
+// sharesServer reports whether two connection strings have the same chroot and a server in common.
+func sharesServer(a, b string) bool {
+	serversA, chrootA, _ := strings.Cut(a, "/")
+	serversB, chrootB, _ := strings.Cut(b, "/")
+	isInB := func(server string) bool { return slices.Contains(strings.Split(serversB, ","), server) }
+	return chrootA == chrootB && slices.ContainsFunc(strings.Split(serversA, ","), isInB)
 }
 
 // reportCountersOfUndo warns of the counters that the undo of e has left too low.
