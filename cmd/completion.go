@@ -4,6 +4,7 @@ import (
 	"cmp"
 	_ "embed"
 	"io"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/completion"
 	"github.com/zooctl/zooctl/shell"
 )
 
@@ -52,8 +54,8 @@ func newCompletion(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "completion bash|zsh|fish|powershell",
 		Short: "Set up Tab completion for your shell",
-		Long: `Print a script that makes Tab complete zooctl's commands, flags, contexts, clusters
-and znodes.
+		Long: `Print a script that makes Tab complete zooctl's commands, flags, contexts, clusters,
+znodes and the keys of --field.
 
 In bash, the script has no dependencies. In zsh, run compinit before you load the script.`,
 		Example: `  eval "$(zooctl completion bash)"
@@ -89,12 +91,12 @@ type bashCompletionRequest struct {
 // that the script falls back to file completion.
 func completeBash(a *cli.App, cmd *cobra.Command, t bashCompletionRequest) error {
 	words, rawWord := shell.Begun(t.line)
-	for i, word := range words[:len(words)-1] {
-		if name, ok := strings.CutPrefix(word, "$"); ok {
-			words[i] = cmp.Or(a.Shell.Getenv(strings.Trim(name, "{}")), word)
-		}
-	}
-	list, file := a.Suggest(cmd.Context(), words[min(1, len(words)-1):])
+	later := laterWords(t.line, a.Shell.Getenv("ZOOCTL_COMPLETE_REST"))
+	expandVariables(words[:len(words)-1], a.Shell.Getenv)
+	expandVariables(later, a.Shell.Getenv)
+
+	ctx := completion.WithRequest(cmd.Context(), &completion.Request{LaterWords: later})
+	list, file := a.Suggest(ctx, words[min(1, len(words)-1):])
 	if file && len(list) == 0 {
 		return cli.Reported(exit.No)
 	}
@@ -104,6 +106,26 @@ func completeBash(a *cli.App, cmd *cobra.Command, t bashCompletionRequest) error
 	}
 	_, err := io.WriteString(a.Out, answer)
 	return err
+}
+
+// laterWords returns the words that start after the cursor, given the text on both sides.
+func laterWords(before, after string) []string {
+	begun, rawWord := shell.Begun(before)
+	if rawWord == "" {
+		begun = begun[:len(begun)-1]
+	}
+
+	all, _ := shell.Begun(before + after)
+	return slices.DeleteFunc(all[min(len(begun), len(all)):], func(word string) bool { return word == "" })
+}
+
+// expandVariables replaces each word of the form $NAME or ${NAME} with the variable's value, if it has one.
+func expandVariables(words []string, getenv func(string) string) {
+	for i, word := range words {
+		if name, ok := strings.CutPrefix(word, "$"); ok {
+			words[i] = cmp.Or(getenv(strings.Trim(name, "{}")), word)
+		}
+	}
 }
 
 // candidates formats the suggestions for bash to insert or list. rawWord is the current word as typed,

@@ -148,11 +148,30 @@ func (c *completer) suggest(doc prompt.Document) []prompt.Suggest {
 		c.status = completion.Final
 		return nil
 	}
-	if result := c.lookup(line, words); result != nil {
+	if result := c.lookup(line, words, laterWords(line, firstLine(doc.TextAfterCursor()))); result != nil {
 		c.shown, c.sourceSuggestions = toMenu(result.list, raw)
 		c.status = result.status
 	}
 	return c.shown
+}
+
+// laterWords returns the words of the current command that start after the cursor, given the text on both sides.
+func laterWords(before, after string) (words []string) {
+	if after == "" {
+		return nil
+	}
+
+	l := lexer{line: before + after, dialect: native}
+	for _, t := range l.tokens() {
+		if t.from < len(before) {
+			continue
+		}
+		if t.operator {
+			break
+		}
+		words = append(words, t.text)
+	}
+	return words
 }
 
 // isOutdated reports whether the visible suggestions were invalidated or a newer result has arrived.
@@ -178,7 +197,7 @@ func (c *completer) isPending(line string) bool {
 
 // lookup returns the suggestions for line. It returns nil if they do not arrive within suggestionWait; the
 // editor is then woken when they do.
-func (c *completer) lookup(line string, words []string) *completionResult {
+func (c *completer) lookup(line string, words, later []string) *completionResult {
 	c.mu.Lock()
 	lateResult, pending := c.lateResult, c.pendingLine == line && line != "" && !c.suggestionsOutdated
 	c.mu.Unlock()
@@ -195,7 +214,7 @@ func (c *completer) lookup(line string, words []string) *completionResult {
 	case pending:
 		return nil
 	}
-	q := c.startRequest(line, words)
+	q := c.startRequest(line, words, later)
 	t := time.NewTimer(suggestionWait)
 	defer t.Stop()
 	select {
@@ -218,7 +237,7 @@ type completionRequest struct {
 }
 
 // startRequest cancels the pending request and starts a new one.
-func (c *completer) startRequest(line string, words []string) *completionRequest {
+func (c *completer) startRequest(line string, words, later []string) *completionRequest {
 	c.cancelPending()
 	q := &completionRequest{done: make(chan struct{}), willBlock: make(chan struct{})}
 	ctx, cancel := context.WithCancel(context.WithValue(c.ctx, laterKey{}, sync.OnceFunc(func() { close(q.willBlock) })))
@@ -230,8 +249,9 @@ func (c *completer) startRequest(line string, words []string) *completionRequest
 		if !c.acquireToken(ctx) {
 			return
 		}
-		result := &completionResult{line: line}
-		result.list = c.completeFunc(completion.WithStatus(ctx, &result.status), words)
+		request := &completion.Request{LaterWords: later}
+		list := c.completeFunc(completion.WithRequest(ctx, request), words)
+		result := &completionResult{line: line, list: list, status: request.Status}
 		<-c.callToken
 		if c.storeResult(ctx, q, result) {
 			c.wake()

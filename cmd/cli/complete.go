@@ -23,6 +23,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/unixcompat"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/sample"
 	"github.com/zooctl/zooctl/internal/completion"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
@@ -87,23 +88,18 @@ func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.She
 		children.ReportToCompletion(ctx, err)
 		return nil, cobra.ShellCompDirectiveError
 	}
-	known, _, err := conn.Children(ctx, dir)
+	known, pathOf, err := namesBelow(ctx, cmd, conn, dir)
 	if err != nil {
 		children.ReportToCompletion(ctx, err)
 		return nil, directive
 	}
-	known = children.Visible(known)
-	slices.Sort(known)
 	names := WithPrefix(known, stem)
 	var paths []string
 	if n := len(names); n > completionLimit {
-		// Shells insert the common prefix of all suggestions, so one suggestion must represent the omitted
-		// ones.
-		common := CommonPrefix(names[0], names[n-1])
-		paths = append(paths, fmt.Sprintf("%s\t%d of %d are shown", typed+common, completionLimit, n))
+		paths = append(paths, omittedSuggestions(typed+CommonPrefix(names[0], names[n-1]), n))
 		names = names[:completionLimit]
 	}
-	for _, name := range a.addSlashToParents(ctx, cmd, conn, dir, stem, names) {
+	for _, name := range a.addSlashToParents(ctx, cmd, conn, pathOf, stem, names) {
 		if strings.ContainsFunc(name, unicode.IsControl) {
 			continue // control characters cannot be typed
 		}
@@ -119,12 +115,35 @@ func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.She
 	return paths, directive
 }
 
+// omittedSuggestions returns the suggestion that stands for those beyond completionLimit. Shells insert the common
+// prefix of all suggestions, so its text is the common prefix of the full list.
+func omittedSuggestions(common string, total int) string {
+	return fmt.Sprintf("%s\t%d of %d are shown", common, completionLimit, total)
+}
+
+// namesBelow returns the sorted names that can follow dir, which may have wildcards if cmd accepts them. pathOf
+// returns a znode with such a name.
+func namesBelow(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, dir string) (names []string, pathOf func(name string) string, err error) {
+	if spec.Of(cmd).Takes(spec.Pattern) {
+		paths, err := sample.Children(ctx, conn, dir)
+		if err != nil || len(paths) > 0 {
+			names, pathOf = sample.Names(paths)
+			return names, pathOf, err
+		}
+	}
+
+	names, _, err = conn.Children(ctx, dir)
+	names = children.Visible(names)
+	slices.Sort(names)
+	return names, func(name string) string { return ops.Join(dir, name) }, err
+}
+
 // addSlashToParents appends "/" to the names that have children, so that Tab can descend into them. It does so only
 // when a 'zooctl completion' script sets ZOOCTL_COMPLETE_PARENTS.
 //
 // Write commands reject a trailing slash, so for them only a unique match gets one, on the second Tab. The
 // first Tab offers both forms, which makes the shell insert the name without a trailing space.
-func (a *App) addSlashToParents(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, dir, stem string, names []string) []string {
+func (a *App) addSlashToParents(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, pathOf func(name string) string, stem string, names []string) []string {
 	declared := spec.Of(cmd)
 	reads := declared.Access == spec.AccessRead && declared.Traits&(spec.Program|spec.ChangesFiles) == 0
 	if a.Shell.Getenv("ZOOCTL_COMPLETE_PARENTS") == "" || (!reads && len(names) != 1) {
@@ -132,7 +151,7 @@ func (a *App) addSlashToParents(ctx context.Context, cmd *cobra.Command, conn *o
 	}
 	paths := make([]string, len(names))
 	for i, name := range names {
-		paths[i] = ops.Join(dir, name)
+		paths[i] = pathOf(name)
 	}
 	found, _ := conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true}) // on error, offer the plain names
 	for i, f := range found {
@@ -198,6 +217,7 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 	a.Err = &bytes.Buffer{}
 	a.Terminal = false
 	a.Answerable = false
+	words = withLaterWords(words, completion.LaterWords(ctx))
 	done, partial := words[:len(words)-1], words[len(words)-1]
 	cmd, flagPrefix, err := a.parsePartial(done, partial)
 	if spec.Of(cmd).Namesake == unixcompat.Find {

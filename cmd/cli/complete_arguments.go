@@ -83,6 +83,10 @@ func (a *App) valueCompletion(cmd *cobra.Command, flag *pflag.Flag) cobra.Comple
 		return a.CompleteClusters
 	case flag == global.Lookup("output"):
 		choices = slices.Concat(render.Formats(), spec.Of(cmd).Formats)
+	case flag.Name == fieldFlag:
+		return func(cmd *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
+			return a.completeField(cmd, flag, word)
+		}
 	case spec.KindOf(flag).IsZnode():
 		return func(cmd *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
 			return a.completePath(cmd, word)

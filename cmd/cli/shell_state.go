@@ -64,6 +64,9 @@ type ShellState struct {
 	// CompletePath overrides znode completion at the prompt. If it is nil or returns false, the default
 	// completion is used.
 	CompletePath func(cmd *cobra.Command, a *App, dir, typed, stem string) bool
+	// ReadForCompletion, if not nil, runs read for a completion at the prompt. The menu follows every key press, so
+	// it may return the earlier result for the same key.
+	ReadForCompletion func(cmd *cobra.Command, a *App, key string, read func(context.Context, *ops.Conn) ([]string, error)) ([]string, error)
 	// Show overrides how a result is displayed at the prompt. If it is nil or returns false, the result is
 	// printed normally.
 	Show func(ctx context.Context, a *App, v render.View) (bool, error)

@@ -37,6 +37,7 @@ type childCache struct {
 	session      *listSession          // nil until one is needed
 	lists        map[string]*znodeList // nil for an invalidated list, whose watch the server still has
 	last         *znodeList            // the most recently requested list
+	sample       *cachedSample         // the most recently requested sample, or nil
 	descriptions *descriptions
 	timer        *time.Timer // closes the session when it is idle
 	wg           sync.WaitGroup
@@ -97,14 +98,14 @@ func (cc *childCache) list(a *cli.App, path string) (*znodeList, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	cc.mu.Lock()
 	defer cc.mu.Unlock()
-	secrets := a.Shell.TypedSecrets()
-	_, watched := cc.lists[path]
-	if chosen != cc.ensemble || !maps.EqualFunc(secrets, cc.secrets, bytes.Equal) || (!watched && len(cc.lists) >= maxCachedLists) {
+	cc.useLocked(chosen, a.Shell.TypedSecrets())
+	if _, watched := cc.lists[path]; !watched && len(cc.lists) >= maxCachedLists {
 		cc.clearLocked()
-		cc.ensemble, cc.secrets = chosen, secrets
 	}
+
 	l := cc.lists[path]
 	if l == nil {
 		l = &znodeList{ready: make(chan struct{}), outdated: make(chan struct{})}
@@ -116,12 +117,22 @@ func (cc *childCache) list(a *cli.App, path string) (*znodeList, error) {
 		cc.wg.Go(func() { cc.loadAndWatch(s, path, l) }) // exits when the list is invalidated
 	}
 	cc.last = l
+	return l, nil
+}
+
+// useLocked clears the cache if it belongs to another ensemble or login, and restarts the idle timer. The caller
+// holds mu.
+func (cc *childCache) useLocked(ensemble cli.Ensemble, secrets map[string][]byte) {
+	if ensemble != cc.ensemble || !maps.EqualFunc(secrets, cc.secrets, bytes.Equal) {
+		cc.clearLocked()
+		cc.ensemble, cc.secrets = ensemble, secrets
+	}
+
 	if cc.timer == nil {
 		cc.timer = time.AfterFunc(cc.idleTimeout, cc.expire)
 	} else {
 		cc.timer.Reset(cc.idleTimeout)
 	}
-	return l, nil
 }
 
 // connect returns the session, which may still be opening. The caller holds mu.
@@ -221,6 +232,7 @@ func (cc *childCache) invalidate() {
 			cc.lists[path] = nil
 		}
 	}
+	cc.dropSampleLocked()
 	cc.descriptions = &descriptions{}
 }
 
@@ -231,6 +243,7 @@ func (cc *childCache) clearLocked() {
 	}
 	cc.session = nil
 	cc.lists = nil
+	cc.dropSampleLocked()
 	cc.descriptions = &descriptions{}
 }
 

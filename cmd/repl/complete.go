@@ -18,7 +18,10 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/sample"
 	"github.com/zooctl/zooctl/internal/completion"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell"
 )
 
@@ -63,7 +66,10 @@ func complete(ctx context.Context, a *cli.App, root *cobra.Command, words []stri
 	} else if file && !c.handled && len(list) == 0 {
 		list = suggestFiles(a, words[last])
 	}
-	if c.handled || len(list) > 0 || words[last] == "" || ctx.Err() != nil {
+
+	// A fuzzy match would replace the NAME= of an assignment with another name.
+	isAssignment := strings.Contains(words[last], "=")
+	if c.handled || len(list) > 0 || words[last] == "" || isAssignment || ctx.Err() != nil {
 		return append(c.paths, list...)
 	}
 	begin := ""
@@ -163,13 +169,12 @@ func suggestZkCli(text string) []shell.Suggestion {
 // ensemble.
 func (cc *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, stem string) bool {
 	c, ok := cmd.Context().Value(completionKey{}).(*pathCompletion)
-	cmd.Root().PersistentFlags().VisitAll(func(f *pflag.Flag) { ok = ok && !f.Changed })
-	if !ok || a.Line.Ensemble.Count() > 0 {
+	if !ok || hasOwnSettings(cmd, a) {
 		shell.Later(cmd.Context())
 		return false
 	}
 	c.handled = true
-	all, err := cc.children(cmd.Context(), a, dir)
+	all, pathOf, err := cc.namesBelow(cmd, a, dir)
 	if err != nil {
 		children.ReportToCompletion(cmd.Context(), err)
 		return true
@@ -186,7 +191,7 @@ func (cc *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, s
 		names = slices.SortedFunc(slices.Values(names[:min(total, maxSorted)]), children.Compare)
 	}
 	names = names[:min(len(names), maxSuggested)]
-	about := cc.describe(dir, names)
+	about := cc.describe(names, pathOf)
 	// The description determines whether a space or a slash follows an accepted name.
 	if i := slices.Index(names, stem); (total == 1 || i >= 0) && about[max(i, 0)].fetchedAt.IsZero() && !a.PromptState().Disconnected {
 		completion.Report(cmd.Context(), completion.Pending)
@@ -211,4 +216,29 @@ func (cc *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, s
 		c.paths[0].Total = total
 	}
 	return true
+}
+
+// hasOwnSettings reports whether the line being completed has a global flag or names an ensemble. Such a line cannot
+// use the cache's session.
+func hasOwnSettings(cmd *cobra.Command, a *cli.App) bool {
+	hasFlag := false
+	cmd.Root().PersistentFlags().VisitAll(func(f *pflag.Flag) { hasFlag = hasFlag || f.Changed })
+	return hasFlag || a.Line.Ensemble.Count() > 0
+}
+
+// namesBelow returns the sorted names that can follow dir, which may have wildcards if cmd accepts them. pathOf
+// returns a znode with such a name.
+func (cc *childCache) namesBelow(cmd *cobra.Command, a *cli.App, dir string) (names []string, pathOf func(name string) string, err error) {
+	if pattern.HasMeta(dir) && spec.Of(cmd).Takes(spec.Pattern) {
+		paths, err := cc.readSample(cmd.Context(), a, "children of "+dir, func(ctx context.Context, conn *ops.Conn) ([]string, error) {
+			return sample.Children(ctx, conn, dir)
+		})
+		if err != nil || len(paths) > 0 {
+			names, pathOf = sample.Names(paths)
+			return names, pathOf, err
+		}
+	}
+
+	names, err = cc.children(cmd.Context(), a, dir)
+	return names, func(name string) string { return ops.Join(dir, name) }, err
 }

@@ -24,6 +24,7 @@ func runInteractive(ctx context.Context, a *cli.App, s *shell.Shell, history str
 	lists := newChildCache(s)
 	defer lists.close()
 	a.Shell.CompletePath = lists.completePath
+	a.Shell.ReadForCompletion = lists.readForCompletion
 	reporter := newSessionReporter(s.Beside(), a.Window, palette.Enabled(a.Shell.Getenv), lists.reload)
 	defer reporter.close()
 	a.Shell.Shells = append(a.Shell.Shells, s)

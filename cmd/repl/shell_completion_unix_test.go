@@ -191,3 +191,51 @@ func TestShellWrapsLineOfWideCharacters(t *testing.T) {
 	w.Send("\x05\x15pwd\r")
 	w.Shows("pwd\n/\n" + prompt + "pwd\n/\n")
 }
+
+// The keys after each Tab are sent at once, so they must wait for the completion.
+func TestTabCompletesAfterWildcard(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	cmdtest.Create(t, clustertest.Dial(t, servers), "/topics/a/partitions/0/state", "/topics/b/partitions/0/state", "/topics/b/x [1]", "/odd/[a]/inside")
+	w := shellOn(t, servers)
+
+	for _, c := range []struct{ keys, want string }{
+		{"ls -d /topics/*/pa\t*/s\t", "/topics/b/partitions/0/state"},
+		{"ls -d '/topics/*/pa\t", "/topics/b/partitions"},
+		{"ls -d /topics/*/x\t", "/topics/b/x [1]"},
+		{"ls -d /odd/[a]/i\t", "/odd/[a]/inside"},
+		{"ls -d -o text /topics/**/st\t", "/topics/b/partitions/0/state"},
+		{"create /topics/a/fresh\rls -d /topics/*/f\t", "/topics/a/fresh"},
+		{"cd /topics\rls -d */fr\t", "/topics/a/fresh"},
+	} {
+		w.Send(c.keys + " | sed 's/.*/(&)/'\r")
+		w.Shows("(" + c.want + ")")
+		w.Send("clear\r")
+		w.Hides("(" + c.want + ")")
+	}
+}
+
+func TestTabCompletesFields(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	value := []byte(`{"port":9092,"config":{"retention.ms":"week"},"servers":[{"host":"alpha"}]}`)
+	must.Get(clustertest.Dial(t, servers).Create(t.Context(), "/ids/1", value, ops.CreateOptions{Parents: true}))(t)
+	w := shellOn(t, servers)
+
+	for _, c := range []struct{ keys, want string }{
+		{"get /ids/1 --field .p\t", "9092"},
+		{"get /ids/* --field=.p\t", "9092"},
+		{"get /ids/1 -o text --field .c\t.\t", "week"},
+		{"get /ids/1 --field '.config.\"r\t", "week"},
+		{"get /ids/1 --field .s\t[\t.\t", "alpha"},
+		{"get --field  /ids/1" + strings.Repeat("\x02", len(" /ids/1")) + ".p\t", "9092"},
+		{"update /ids/1 --field .p\t1234\rget /ids/1 --field .port", "1234"},
+		{"update /ids/1 --field .po=\t5678\rget /ids/1 --field .po", "5678"},
+		{"update /ids/1 --field .fresh=new\rget /ids/1 --field .f\t", "new"},
+	} {
+		w.Send(c.keys + "\r")
+		w.Shows("\n" + c.want + "\n")
+		w.Send("clear\r")
+		w.Hides("\n" + c.want + "\n")
+	}
+}

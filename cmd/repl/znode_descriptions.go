@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/render"
@@ -37,15 +36,15 @@ type description struct {
 
 func (d description) isLeaf() bool { return d.text != "" && !d.hasChildren }
 
-// describe returns the cached descriptions of the named children of dir. Missing or stale ones are fetched in
-// the background, and the menu is redrawn when they arrive.
-func (cc *childCache) describe(dir string, names []string) []description {
+// describe returns the cached descriptions of the znodes that pathOf returns for names. Missing or stale ones are
+// fetched in the background, and the menu is redrawn when they arrive.
+func (cc *childCache) describe(names []string, pathOf func(name string) string) []description {
 	cc.mu.Lock()
 	defer cc.mu.Unlock()
 	var old []string
 	all := make([]description, 0, len(names))
 	for _, name := range names {
-		path := strings.TrimSuffix(dir, "/") + "/" + name
+		path := pathOf(name)
 		d := cc.descriptions.byPath[path]
 		all = append(all, d)
 		if time.Since(d.fetchedAt) > descriptionTTL {

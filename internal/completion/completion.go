@@ -1,5 +1,6 @@
-// Package completion lets the code that computes suggestions tell the shell's line editor whether Tab can rely on
-// them. The status travels in the context, because cobra sits between the two.
+// Package completion connects a line editor with the code that computes suggestions. That code learns what follows
+// the cursor, and reports whether Tab can rely on its result. The [Request] travels in the context, because cobra
+// sits between the two.
 package completion
 
 import (
@@ -23,16 +24,30 @@ const (
 	Failed                // the list is unknown, for example because no server answered
 )
 
-type statusKey struct{}
-
-// WithStatus returns a context in which [Report] writes to status.
-func WithStatus(ctx context.Context, status *Status) context.Context {
-	return context.WithValue(ctx, statusKey{}, status)
+// Request is one computation of suggestions.
+type Request struct {
+	LaterWords []string // the words of the command after the one being completed
+	Status     Status   // set by [Report]
 }
 
-// Report sets the status of the suggestions that are being computed. It does nothing outside the shell.
+type requestKey struct{}
+
+// WithRequest returns a context in which [Report] and [LaterWords] use r.
+func WithRequest(ctx context.Context, r *Request) context.Context {
+	return context.WithValue(ctx, requestKey{}, r)
+}
+
+// Report sets the status of the suggestions that are being computed. It does nothing without a request.
 func Report(ctx context.Context, status Status) {
-	if to, ok := ctx.Value(statusKey{}).(*Status); ok {
-		*to = status
+	if r, ok := ctx.Value(requestKey{}).(*Request); ok {
+		r.Status = status
 	}
+}
+
+// LaterWords returns the words after the one being completed, if they are known.
+func LaterWords(ctx context.Context) []string {
+	if r, ok := ctx.Value(requestKey{}).(*Request); ok {
+		return r.LaterWords
+	}
+	return nil
 }

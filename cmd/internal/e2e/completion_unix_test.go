@@ -181,3 +181,50 @@ func TestTabCompletesNestedZnodePathsInBashZshAndFish(t *testing.T) {
 		})
 	}
 }
+
+func TestTabCompletesAfterWildcardInBash(t *testing.T) {
+	testkind.Slow(t)
+	testkind.SkipIfShort(t)
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	cmdtest.Create(t, clustertest.Dial(t, servers), "/topics/a/partitions/0/state", "/topics/b/partitions/0/state", "/topics/b/x [1]")
+	w := startSystemShell(t, "bash", servers)
+
+	for _, typed := range []string{`/topics/*/`, `/topics/\*/`, `'/topics/*/`, `"/topics/*/`, `$'/topics/*/`, `/topics/'*'/`, `'/topics/*'/`} {
+		w.expectArgs(t, "zooctl get "+typed+"pa\t"+atStart+"show ", "zooctl", "get", "/topics/*/partitions/")
+		w.expectArgs(t, "zooctl get "+typed+"pa\t\ts\t"+atStart+"show ", "zooctl", "get", "/topics/*/partitions/0/state")
+		w.expectArgs(t, "zooctl get "+typed+"x\t"+atStart+"show ", "zooctl", "get", `/topics/*/x \[1]`)
+	}
+	w.expectArgs(t, "zooctl rm /topics/\\*/pa\t"+atStart+"show ", "zooctl", "rm", "/topics/*/partitions")
+	w.expectArgs(t, "zooctl set /topics/\\*/pa\t"+atStart+"show ", "zooctl", "set", "/topics/*/pa") // set takes no pattern
+}
+
+func TestTabCompletesFieldsInBash(t *testing.T) {
+	testkind.Slow(t)
+	testkind.SkipIfShort(t)
+	t.Parallel()
+	servers := clustertest.First(clustertest.Start(t, 1))
+	value := []byte(`{"port":1,"config":{"retention.ms":"5"},"servers":[{"host":"a"}]}`)
+	must.Get(clustertest.Dial(t, servers).Create(t.Context(), "/ids/1", value, ops.CreateOptions{Parents: true}))(t)
+	w := startSystemShell(t, "bash", servers)
+	w.expectArgs(t, "ZK="+servers+"/ids; zooctl context add ids -z $ZK; show set", "set")
+
+	// back returns the keys that type text and move the cursor back to its start.
+	back := func(text string) string { return text + strings.Repeat("\x02", len(text)) }
+	for typed, want := range map[string]string{
+		"get /ids/1 --field .p\tX":                    "get /ids/1 --field .port X",
+		"get /ids/1 --field=.p\t":                     "get /ids/1 --field=.port",
+		"get '/ids/*' --field .p\t":                   "get /ids/* --field .port",
+		"get ids:/1 --field .p\t":                     "get ids:/1 --field .port",
+		"get /ids/1 --field .c\t.\t":                  `get /ids/1 --field .config."retention.ms"`,
+		`get /ids/1 --field '.config."r` + "\t":       `get /ids/1 --field .config."retention.ms"`,
+		"get /ids/1 --field .s\t[\t.\t":               "get /ids/1 --field .servers[0].host",
+		"update /ids/1 --field .p\t2":                 "update /ids/1 --field .port=2",
+		"update /ids/1 --field .port=\t2":             "update /ids/1 --field .port=2",
+		"get --field .p\t":                            "get --field .p",
+		"get --field .p" + back(" /ids/1") + "\t":     "get --field .port /ids/1",
+		"get --field " + back(" /1 -z $ZK") + "\tp\t": "get --field .port /1 -z " + servers + "/ids",
+	} {
+		w.expectArgs(t, "zooctl "+typed+atStart+"show ", strings.Fields("zooctl "+want)...)
+	}
+}
