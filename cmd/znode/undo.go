@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	undoPart      hints.Hint = "run `zooctl undo show {entry} -o wide` to list the znodes that the command changed and their old values, and `zooctl undo {entry} PATH` to restore only one subtree"
+	undoPart      hints.Hint = "run `zooctl undo show {entry}` to list the znodes that the command changed, and `zooctl undo {entry} PATH` to restore only one subtree"
 	showOldValue  hints.Hint = "run `zooctl undo show {entry} -o wide` to see the state of the znode before the command"
 	undoEarlier   hints.Hint = "run `zooctl undo {entry}` to undo an earlier command instead, which was: {command}"
 	undoElsewhere hints.Hint = "run `zooctl --servers {servers} undo {entry}` to undo it"
