@@ -150,14 +150,23 @@ func TestEnterAfterTabRunsOnlyIfTheServerAnswered(t *testing.T) {
 	w := plainShell(t, address)
 	w.Send("get /missing/a\tb\r")
 	w.Expect("/missing/ab: no such znode")
+	w.Expect("/> ")
+	w.Send("get /missing --field .a\tb\r")
+	w.Expect("/missing: no such znode")
+	w.Expect("/> ")
+	w.Send("get /missing/*/a\tb\r")
+	w.Expect("/missing/*/ab: ")
+
 	stop()
 	cmd := shellCommand(t, address)
 	cmd.Env = append(cmd.Env, cmdtest.DefaultConnectTimeout)
 	w = ptytest.Start(t, cmd)
 	w.Expect("/> ")
 	for _, command := range []string{"get", "get -o json"} {
-		w.Send(ctrlU + command + " /a\tb\r")
-		w.Expect("the line was not run")
+		for _, word := range []string{"/a", "/*/a", "/a --field .a"} {
+			w.Send(ctrlU + command + " " + word + "\tb\r")
+			w.Expect("the line was not run")
+		}
 	}
 }
 

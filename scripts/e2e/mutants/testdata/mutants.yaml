@@ -217,6 +217,13 @@
   package: ./cmd
   test: TestRiskyCommandsAskOnceAndWriteOnlyAfterYes
 
+- promise: A bare undo asks before it reverts a command other than the terminal's latest write.
+  file: cmd/internal/data/mutation/undo.go
+  old: c.alwaysConfirm = reasonToAsk != ""
+  new: c.alwaysConfirm = false
+  package: ./cmd/znode
+  test: TestBareUndoAsksUnlessItRevertsTheTerminalsLatestWrite
+
 - promise: A dry run of undo never writes.
   file: cmd/internal/data/mutation/undo.go
   old: opts.DryRun = dryRun;
