@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 
-const useSystemShell hints.Hint = "this shell has no {feature}; start the line with ! to run it in the system shell, and write zooctl before each zooctl command, as in: {example}"
+const useSystemShell hints.Hint = "this shell has no {feature}; start the line with ! to run it in the system shell, write zooctl before each zooctl command, and use absolute paths, as in: {example}"
 
 var (
 	shKeywords = []string{"if", "then", "elif", "else", "fi", "for", "while", "until", "do", "done", "case", "esac"}

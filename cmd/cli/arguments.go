@@ -51,7 +51,7 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 	}
 	a.tls.Password = userdir.ExpandReference(a.Shell.Getenv, a.tls.Password)
 	a.tls.CAPassword = userdir.ExpandReference(a.Shell.Getenv, a.tls.CAPassword)
-	if err := cmp.Or(err, a.checkNestedWrite(cmd, args)); err != nil {
+	if err := cmp.Or(err, a.checkNestedPaths(cmd, args)); err != nil {
 		return err
 	}
 	return l.chooseEnsemble(cmd, a.Line.Ensemble)

@@ -9,8 +9,12 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/argument"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/text/shellquote"
 )
+
+const useAbsolutePaths hints.Hint = "reading {used}, because a nested zooctl process does not share the shell's current znode; use an absolute path, such as {absolute}"
 
 // programName matches the word zooctl, but not a file name such as zooctl-deploy.sh.
 var programName = lazyregexp.New(`(^|[^\w.-])zooctl(\.exe)?($|[^\w./-])`)
@@ -40,23 +44,40 @@ func (a *App) limitPromptDir(env, argv []string) []string {
 	})
 }
 
-// checkNestedWrite applies [argument.CheckNestedWrite] to the paths that a znode command writes. Recipes are
-// exempt, because a lock's name must mean the same for all of its users.
-func (a *App) checkNestedWrite(cmd *cobra.Command, args []string) error {
+// checkNestedPaths handles the relative paths of a znode command that was typed at the shell's prompt, but runs in
+// its own process. It rejects a write, and prints a notice for a read. Recipes are exempt, because a lock's name must
+// mean the same for all of its users.
+func (a *App) checkNestedPaths(cmd *cobra.Command, args []string) error {
 	if a.Shell.InShell || a.promptDir() == "" {
 		return nil
 	}
-	declared, top := spec.Of(cmd), cmd
+
+	top := cmd
 	for top.GroupID == "" && top.HasParent() {
 		top = top.Parent()
 	}
-	writesByFlag := slices.ContainsFunc(declared.WriteFlags, cmd.Flags().Changed)
-	if top.GroupID != GroupZnode || declared.Access < spec.AccessMayWrite || (len(declared.WriteFlags) > 0 && !writesByFlag) {
+	if top.GroupID != GroupZnode {
 		return nil
 	}
-	if writesByFlag && len(args) == 0 { // as in 'find --delete'
+
+	declared := spec.Of(cmd)
+	writesByFlag := slices.ContainsFunc(declared.WriteFlags, cmd.Flags().Changed)
+	writes := declared.Access >= spec.AccessMayWrite && (len(declared.WriteFlags) == 0 || writesByFlag)
+	if !writes {
+		a.noticeNestedRead(cmd, args)
+		return nil
+	}
+
+	// Without a path, 'find --delete' starts at the current znode.
+	if writesByFlag && len(args) == 0 {
 		args = []string{"."}
 	}
+	return a.checkNestedWrite(cmd, args)
+}
+
+// checkNestedWrite applies [argument.CheckNestedWrite] to the paths that cmd writes.
+func (a *App) checkNestedWrite(cmd *cobra.Command, args []string) error {
+	declared := spec.Of(cmd)
 	for i, arg := range args {
 		var err error
 		switch kind := declared.KindAt(i); {
@@ -70,4 +91,35 @@ func (a *App) checkNestedWrite(cmd *cobra.Command, args []string) error {
 		}
 	}
 	return nil
+}
+
+// noticeNestedRead names the znode that a nested zooctl reads for a relative path. It reports only the first such
+// path, because xargs may pass thousands.
+func (a *App) noticeNestedRead(cmd *cobra.Command, args []string) {
+	for _, arg := range znodeArguments(spec.Of(cmd), args) {
+		used := a.Path(arg)
+		meant := argument.Absolute(a.promptDir(), arg)
+		if used != meant {
+			a.Notice(Label(CommandName(cmd), "") + useAbsolutePaths.With(shellquote.Word(used), shellquote.Word(meant)))
+			return
+		}
+	}
+}
+
+// znodeArguments returns the znodes among the arguments of a read, or "." if the user has omitted an optional path.
+func znodeArguments(declared spec.Command, args []string) []string {
+	var paths []string
+	for i, arg := range args {
+		if declared.KindAt(i).IsZnode() {
+			paths = append(paths, arg)
+		}
+	}
+
+	// A command that loads a tree, such as plan, takes its default path from that tree.
+	least, _ := declared.ArgRange()
+	omitsPath := len(paths) == 0 && len(args) >= least && declared.KindAt(len(args)).IsZnode()
+	if omitsPath && !declared.Takes(spec.Source) {
+		return []string{"."}
+	}
+	return paths
 }

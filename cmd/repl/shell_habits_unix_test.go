@@ -54,9 +54,47 @@ func TestNestedZooctlRejectsRelativeWritesAfterCd(t *testing.T) {
 	path := hinttest.Values(t, "argument.typeAbsolute", run("!zooctl set cfg new"))["absolute"]
 	assert.Contains(t, run("!zooctl set "+path+" followed && zooctl get /app/cfg"), "followed", "value after following the hint")
 	for _, line := range []string{
-		"!sh script", "!zooctl get cfg", "!zooctl lock run l -- true", "!zooctl shell -c 'set cfg x'", "cd /; !zooctl set cfg x",
+		"!sh script", "!zooctl lock run l -- true", "!zooctl shell -c 'set cfg x'", "cd /; !zooctl set cfg x",
 	} {
 		assert.NotContains(t, run(line), "zooctl: ", "output of %s", line)
+	}
+}
+
+func TestNestedZooctlNamesThePathOfARelativeReadAfterCd(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	dir := t.TempDir()
+	cmdtest.Create(t, clustertest.Dial(t, servers), "/cfg", "/app/cfg/inner")
+	cmdtest.WriteFile(t, filepath.Join(dir, "script"), "zooctl ls cfg\n")
+
+	run := promptIn(t, servers, dir)
+	run("cd /app")
+
+	for line, want := range map[string]string{
+		"!zooctl get cfg":                    "get: reading /cfg,",
+		"ls | xargs zooctl stat":             "stat: reading /cfg,",
+		"!zooctl exists /app cfg app":        "exists: reading /cfg,",
+		"!zooctl acl get cfg":                "acl get: reading /cfg,",
+		"!echo $(zooctl find . --name cfg)":  "find: reading /,",
+		"!zooctl ls":                         "ls: reading /,",
+		"!zooctl grep text":                  "grep: reading /,",
+		"!zooctl lock run /l -- zooctl tree": "tree: reading /,",
+	} {
+		output := run(line)
+		assert.Contains(t, output, want, "output of %s", line)
+		assert.Equal(t, 1, strings.Count(output, "zooctl: "), "number of notices for %s, which printed %q", line, output)
+	}
+
+	output := run("!zooctl get cfg && echo worked")
+	assert.Contains(t, output, "worked", "output of a relative read")
+	path := hinttest.Values(t, "cli.useAbsolutePaths", output)["absolute"]
+	assert.Contains(t, run("!zooctl ls "+path), "inner", "children of the suggested path")
+
+	for _, line := range []string{
+		"ls cfg", "!zooctl ls /app", "!zooctl ls ../cfg", "!zooctl grep -e text /app", "!zooctl --quiet ls", "!zooctl whoami",
+		"!zooctl export /app | zooctl plan -", "!zooctl counter get cfg", "!sh script", "cd /; !zooctl ls cfg",
+	} {
+		assert.NotContains(t, run(line), "nested zooctl", "output of %s", line)
 	}
 }
 
@@ -118,7 +156,9 @@ func TestErrorsForBashHabitsShowAWorkingForm(t *testing.T) {
 	cmdtest.WriteFile(t, file, "local")
 	run := promptIn(t, servers, dir)
 	for _, line := range []string{"rm -r $(ls /app | grep old)", "for n in a; do ls; rm /app/a; done"} {
-		example := hinttest.Values(t, "shell.useSystemShell", run(line))["example"]
+		output := run(line)
+		assert.Contains(t, output, "use absolute paths", "output of %s", line)
+		example := hinttest.Values(t, "shell.useSystemShell", output)["example"]
 		assert.Contains(t, run(example+" && echo worked"), "worked", "output of %s", example)
 	}
 	assert.Contains(t, run("set /config <config"), "--file config reads the file", "output for <FILE")
