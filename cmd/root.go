@@ -67,6 +67,11 @@ machines, and runs local ensembles for tests.`,
 		if a.Line.Ensemble.Count() > 0 {
 			return runWithoutCommand(a, cmd)
 		}
+
+		// The warning follows the help, where it is not scrolled out of sight.
+		if !a.Shell.InShell && hasInput(a) && variableNamesEnsemble(a) {
+			defer warnOfMissingCommand(a)
+		}
 		return showHelp(cmd.Context(), a, cmd)
 	}
 	return root
@@ -74,20 +79,54 @@ machines, and runs local ensembles for tests.`,
 
 const pipeToShell hints.Hint = "`zooctl shell` runs commands from stdin"
 
+const nothingWasRun = "no command was given, so nothing was run"
+
 // runWithoutCommand handles a command line that selects an ensemble but has no command, such as "zooctl -z
-// HOST". On a terminal it opens the shell, like zkCli.sh and psql. In a script, the command may be missing
-// because a variable is empty, so it prints help and a warning instead of executing stdin.
+// HOST". On a terminal it opens the shell, like zkCli.sh and psql. It never executes stdin, because in a script the
+// command may be missing only because a variable is empty.
 func runWithoutCommand(a *cli.App, root *cobra.Command) error {
+	if hasInput(a) {
+		return &cli.UsageError{Reason: nothingWasRun, Hint: pipeToShell.With()}
+	}
+
 	if stdin, ok := a.In.(*os.File); !ok || !isTerminal(stdin) || !a.Terminal {
-		defer a.Warn("no command was given, so nothing was run; " + a.Addressed(pipeToShell.With()))
+		defer warnOfMissingCommand(a)
 		return showHelp(root.Context(), a, root)
 	}
+
 	shell, _, err := root.Find([]string{"shell"})
 	if err != nil {
 		return err
 	}
 	shell.SetContext(root.Context())
 	return shell.RunE(shell, nil)
+}
+
+func warnOfMissingCommand(a *cli.App) {
+	a.Warn(nothingWasRun + "; " + a.Addressed(pipeToShell.With()))
+}
+
+// hasInput reports whether stdin is a pipe or a non-empty regular file. It reads nothing, because a pipe may stay
+// open forever, or feed a loop in the calling script.
+func hasInput(a *cli.App) bool {
+	stdin, ok := a.In.(*os.File)
+	if !ok {
+		return false
+	}
+
+	info, err := stdin.Stat()
+	if err != nil {
+		return false
+	}
+
+	isPipe := info.Mode()&os.ModeNamedPipe != 0
+	return isPipe || (info.Mode().IsRegular() && info.Size() > 0)
+}
+
+// variableNamesEnsemble reports whether an environment variable selects the ensemble.
+func variableNamesEnsemble(a *cli.App) bool {
+	getenv := a.Shell.Getenv
+	return getenv("ZOOCTL_SERVERS") != "" || getenv("ZOOCTL_CLUSTER") != "" || getenv("ZOOCTL_CONTEXT") != ""
 }
 
 const (
