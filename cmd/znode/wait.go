@@ -32,7 +32,10 @@ func newWait(a *cli.App) *cobra.Command {
 
 A glob pattern must match at least one znode, and every match must meet the conditions. With --gone,
 zooctl waits until nothing matches. While a znode exists whose path is exactly the pattern, only
-that znode is checked.`,
+that znode is checked.
+
+--value compares byte for byte. To also accept the final newline that echo adds, use a regular
+expression, as in --value-re '^ready\n?$'.`,
 		Example: `  zooctl wait /app/ready /app/config -w 60s
   zooctl wait /app/workers --children '>=3' --stable 1s`,
 		GroupID:     cli.GroupZnode,

@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -176,11 +177,39 @@ func (o WaitOptions) unmetConditions(now *waitState) string {
 		}
 		for _, c := range o.All {
 			if !c.holds(*z, "") {
-				return fmt.Sprintf("%s does not satisfy '%s'", p, c)
+				return c.describeFailure(*z)
 			}
 		}
 	}
 	return ""
+}
+
+// describeFailure says that z does not satisfy the condition. If a final newline is the only cause, it says that too,
+// because the newline is invisible on a terminal.
+func (c Condition) describeFailure(z Znode) string {
+	text := fmt.Sprintf("%s does not satisfy '%s'", z.Path, c)
+	if !c.Valued() {
+		return text
+	}
+
+	trimmed := z
+	trimmed.Data = trimFinalNewline(z.Data)
+	switch {
+	case len(trimmed.Data) < len(z.Data) && c.holds(trimmed, ""):
+		return text + ": the value has an extra final newline"
+	case c.op == "=" && bytes.Equal(trimFinalNewline([]byte(c.operand)), z.Data):
+		return text + ": the value lacks the final newline"
+	}
+	return text
+}
+
+// trimFinalNewline removes one LF or CRLF from the end of data.
+func trimFinalNewline(data []byte) []byte {
+	line, found := bytes.CutSuffix(data, []byte("\n"))
+	if !found {
+		return data
+	}
+	return bytes.TrimSuffix(line, []byte("\r"))
 }
 
 func (o WaitOptions) timeoutError(ctx context.Context, err error, missing string) error {

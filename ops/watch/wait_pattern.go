@@ -1,21 +1,18 @@
 package watch
 
-import (
-	"fmt"
-	"slices"
-)
+import "slices"
 
 // patternState tracks the znodes that match one pattern in WaitOptions.
 type patternState struct {
 	text      string
 	selection selection
 	matches   map[string]bool
-	failing   map[string]Condition // first unmet condition, by path
+	failing   map[string]string // description of the first unmet condition, by path
 }
 
 func newPatternState(text string) *patternState {
 	s, _ := newSelection(&Options{Patterns: []string{text}, HideKeepers: true}) // Open has already validated the pattern
-	return &patternState{text, s, make(map[string]bool), make(map[string]Condition)}
+	return &patternState{text, s, make(map[string]bool), make(map[string]string)}
 }
 
 // update records the state of a znode, which is nil if it does not exist.
@@ -27,7 +24,7 @@ func (p *patternState) update(path string, z *Znode, conditions []Condition) {
 	}
 	p.matches[path] = true
 	if i := slices.IndexFunc(conditions, func(c Condition) bool { return !c.holds(*z, "") }); i >= 0 {
-		p.failing[path] = conditions[i]
+		p.failing[path] = conditions[i].describeFailure(*z)
 	}
 }
 
@@ -37,8 +34,8 @@ func (p *patternState) hasLiteralMatch() bool { return p.matches[p.text] }
 
 // describeUnmet describes one unmet condition, or returns "" if all hold.
 func (p *patternState) describeUnmet(gone bool) string {
-	if c, fails := p.failing[p.text]; fails {
-		return fmt.Sprintf("%s does not satisfy '%s'", p.text, c)
+	if p.failing[p.text] != "" {
+		return p.failing[p.text]
 	}
 	if p.hasLiteralMatch() && !gone {
 		return ""
@@ -52,8 +49,8 @@ func (p *patternState) describeUnmet(gone bool) string {
 	if len(p.matches) == 0 {
 		return "no znode matches " + p.text
 	}
-	for path, c := range p.failing {
-		return fmt.Sprintf("%s does not satisfy '%s'", path, c)
+	for _, failure := range p.failing {
+		return failure
 	}
 	return ""
 }

@@ -68,6 +68,31 @@ func TestCounterStoresSameBytesAsKazooAndCurator(t *testing.T) {
 	}
 }
 
+func TestDecodeIgnoresFinalNewlineOnlyInDecimalValue(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct {
+		format counter.Format
+		data   string
+		want   int64
+	}{
+		{counter.Text, "100\n", 100},
+		{counter.Text, "-7\r\n", -7},
+		{counter.Int32, "\x00\x00\x00\n", 10},
+		{counter.Int32, "\x00\x00\r\n", 0x0d0a},
+		{counter.Int32, "100\n", 0x3130300a},
+		{counter.Int64, "\x00\x00\x00\x00\x00\x00\x01\n", 0x010a},
+	} {
+		got, err := test.format.Decode([]byte(test.data))
+		require.NoError(t, err, "%v: Decode(%q)", test.format, test.data)
+		assert.Equal(t, test.want, got, "%v: Decode(%q)", test.format, test.data)
+	}
+
+	for _, data := range []string{"\n", "1\n\n", "1\r", "1 \n", "\n1", "1\n2\n", "007\n", "\x00\x00\x00\n"} {
+		_, err := counter.Text.Decode([]byte(data))
+		assert.ErrorIs(t, err, counter.ErrFormat, "Decode(%q)", data)
+	}
+}
+
 func TestBinaryCounterRejectsZnodeThatHoldsDecimalText(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math"
 	"strconv"
+	"strings"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/recipes"
@@ -31,18 +32,25 @@ var (
 	ErrRange = errtext.New(recipes.ErrBadData, "the number is out of range for this format")
 )
 
-// Decode parses znode data in format f.
+// Decode parses znode data in format f. A decimal value may end in a newline, as the output of echo does.
 func (f Format) Decode(data []byte) (int64, error) {
 	if len(data) == 0 {
 		return 0, nil
 	}
-	text, err := strconv.ParseInt(string(data), 10, 64)
-	isText := err == nil && strconv.FormatInt(text, 10) == string(data)
+
+	// In a binary format, a final 0x0a is part of the number.
+	digits := string(data)
+	if f == Text && strings.HasSuffix(digits, "\n") {
+		digits = strings.TrimSuffix(digits[:len(digits)-1], "\r")
+	}
+
+	text, err := strconv.ParseInt(digits, 10, 64)
+	isText := err == nil && strconv.FormatInt(text, 10) == digits
 	switch {
 	case f == Text && isText:
 		return text, nil
 	case f == Text && errors.Is(err, strconv.ErrRange):
-		return 0, errtext.New(ErrRange, "the value %s is out of range", data)
+		return 0, errtext.New(ErrRange, "the value %s is out of range", digits)
 	case f == Text:
 		return 0, errtext.New(ErrFormat, "the %d-byte value is not a decimal number; if it is a binary integer, select its format with --format", len(data))
 	case isText:
