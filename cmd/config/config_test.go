@@ -46,6 +46,23 @@ func TestContextsSupportYAMLAnchorsAndMergeKeys(t *testing.T) {
 	}
 }
 
+func TestErrorForPastedContextsNamesTheStrayCharacter(t *testing.T) {
+	const valid = "contexts:\n  dev:\n    servers:\n      - a:1\n    read_only: true\n"
+	for text, want := range map[string]string{
+		"```yaml\n" + valid + "```\n":                      "line 1 is a Markdown code fence",
+		strings.Replace(valid, "  dev", "\u00a0 dev", 1):   "line 2 has a no-break space",
+		strings.Replace(valid, "- a", "-\u00a0a", 1):       "line 4 has a no-break space",
+		strings.Replace(valid, ": true", ":\u00a0true", 1): "line 5 has a no-break space",
+		strings.Replace(valid, "true", "true\u00a0", 1):    "line 5 has a no-break space",
+	} {
+		_, err := parseContexts([]byte(text))
+		assert.ErrorContains(t, err, want, "parseContexts(%q)", text)
+	}
+
+	_, err := parseContexts([]byte("# note:\u00a0harmless\n" + valid))
+	assert.NoError(t, err, "parseContexts with a no-break space in a comment")
+}
+
 // BenchmarkContexts reads files with 1,000 and 10,000 contexts. The time should grow linearly.
 func BenchmarkContexts(b *testing.B) {
 	for _, n := range []int{1000, 10_000} {

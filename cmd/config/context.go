@@ -14,6 +14,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/sys/userdir"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/text/yamltext"
 )
 
 const contextFile = "config.yaml"
@@ -81,7 +82,7 @@ func parseContexts(text []byte) (catalog, error) {
 	dec := yaml.NewDecoder(bytes.NewReader(text))
 	dec.KnownFields(true)
 	if err := dec.Decode(&doc); err != nil && !errors.Is(err, io.EOF) {
-		return nil, shortenYAMLError(err)
+		return nil, explainYAMLError(text, err)
 	}
 	for name, c := range doc.Contexts {
 		if len(c.Servers) == 0 {
@@ -89,6 +90,13 @@ func parseContexts(text []byte) (catalog, error) {
 		}
 	}
 	return doc.Contexts, nil
+}
+
+// explainYAMLError shortens an error from decoding text, and names a stray character that may have caused it.
+func explainYAMLError(text []byte, err error) error {
+	var pasted yamltext.PasteChecker
+	pasted.Scan(text)
+	return pasted.Explain(shortenYAMLError(err))
 }
 
 // shortenYAMLError shortens an error from the YAML library to its first line.

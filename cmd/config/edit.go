@@ -110,7 +110,7 @@ func (d Dirs) edit(change func(all map[string]Context, contexts *yaml.Node) erro
 	}
 	var doc yaml.Node
 	if err := yaml.Unmarshal(text, &doc); err != nil {
-		return &FileError{filepath.Join(d.Config, contextFile), shortenYAMLError(err)}
+		return &FileError{filepath.Join(d.Config, contextFile), explainYAMLError(text, err)}
 	}
 	if err := change(all, ensureContextsNode(&doc)); err != nil {
 		return err

@@ -14,6 +14,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"gopkg.in/yaml.v3"
 
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/plaintext"
@@ -78,6 +79,8 @@ func newReader(r io.Reader, maxValue int) (*Reader, error) {
 		f.decode = foreignDecoder(start, f.limit, in != raw)
 	case bytes.HasPrefix(first, []byte("{")), bytes.HasPrefix(bytes.TrimSpace(first), []byte(`{"`)):
 		f.decode = jsonRecordDecoder(start)
+	case jsonHeaderRegexp().Match(first):
+		f.decode = explainTextBeforeHeader(yamlRecordDecoder(start, f.limit, maxValue))
 	default:
 		f.decode = yamlRecordDecoder(start, f.limit, maxValue)
 	}
@@ -109,7 +112,42 @@ func jsonRecordDecoder(in io.Reader) func(*record) error {
 		before := dec.InputOffset()
 		err := dec.Decode(r)
 		if err != nil && dec.InputOffset() > before { // the decoder consumed a complete value, so the syntax is valid
-			return &fieldError{err}
+			return &fieldError{rewordTypeError(err)}
+		}
+		return err
+	}
+}
+
+// rewordTypeError describes a value of the wrong type in a JSON record without the names of Go types. It returns other
+// errors unchanged.
+func rewordTypeError(err error) error {
+	bad, ok := errors.AsType[*json.UnmarshalTypeError](err)
+	if !ok {
+		return err
+	}
+	if bad.Field == "" {
+		return fmt.Errorf("expected one JSON object per line, got a JSON %s", bad.Value)
+	}
+
+	// Depending on the version of Go, the field's path also has the embedded struct or a list index.
+	field, _, _ := strings.Cut(strings.TrimPrefix(bad.Field, "Counters."), ".")
+	return wrongTypeError(field, bad.Value)
+}
+
+// jsonHeaderRegexp matches the start of the header record of a JSON export.
+var jsonHeaderRegexp = lazyregexp.New(`\{\s*"format"\s*:\s*"` + formatName)
+
+var errTextBeforeHeader = errors.New("a JSON export must have its header on the first line, and one record per line: remove the comment, array or other text around the records")
+
+// explainTextBeforeHeader wraps the YAML decoder of a file that has a JSON header after other text. Such a file may be
+// valid YAML. If its header is unreadable or its records lack "---" separators, it was meant as JSON.
+func explainTextBeforeHeader(decodeYAML func(*record) error) func(*record) error {
+	sawHeader := false
+	return func(r *record) error {
+		err := decodeYAML(r)
+		sawHeader = sawHeader || r.Format != ""
+		if err != nil && (!sawHeader || strings.Contains(err.Error(), "expected <document start>")) {
+			return errTextBeforeHeader
 		}
 		return err
 	}
@@ -146,6 +184,8 @@ func (rd *Reader) Next() (Node, error) {
 		return Node{}, rd.checkEnd(r)
 	case r.Format != "":
 		return Node{}, rd.errorAtPosition(errors.New("found the header of a second export before the end of the first: the first export is truncated here"))
+	case r.Path == "" && r.Stable != nil:
+		return Node{}, rd.errorAtPosition(errors.New(`the field "end" is null or missing: want an integer`))
 	case r.Path == "":
 		return Node{}, rd.errorAtPosition(errors.New("the record has no path, or the file is truncated here"))
 	}
@@ -196,9 +236,6 @@ func (rd *Reader) errorAtPosition(err error) error {
 	if errors.Is(err, io.ErrUnexpectedEOF) {
 		err = errTruncated
 	}
-	if strings.Contains(err.Error(), "character that cannot start any token") {
-		err = fmt.Errorf("%w, like a tab or a backquote", err)
-	}
 	where := "near the start of the file"
 	if rd.recordsRead > 1 {
 		where = fmt.Sprintf("in record %d", rd.recordsRead)
@@ -206,7 +243,7 @@ func (rd *Reader) errorAtPosition(err error) error {
 	if rd.lastPath != "" {
 		where += " (after the znode " + rd.lastPath + ")"
 	}
-	text := strings.NewReplacer("yaml: ", "", "json: ", "", "unmarshal errors:\n  ", "", " in type backup.record", "", " into backup.record", "", " Go struct field record.Counters.", " field ", " Go struct field record.", " field ", " into record.", " into field ", "\n", ";").Replace(err.Error())
+	text := strings.NewReplacer("yaml: ", "", "json: ", "", "unmarshal errors:\n  ", "", "\n", ";").Replace(err.Error())
 	if _, wrongType := errors.AsType[*yaml.TypeError](err); !wrongType && strings.HasPrefix(err.Error(), "yaml: ") {
 		text = "invalid YAML: " + text
 	}

@@ -85,6 +85,63 @@ func TestReaderRejectsInvalidExport(t *testing.T) {
 	}
 }
 
+const sampleJSONExport = `{"format":"zooctl-export/1","root":"/a"}
+{"path":"/a","version":3,"acl":["world:anyone:r"]}
+{"end":1,"stable":true}
+`
+
+func TestReaderNamesTheFieldWithAWrongType(t *testing.T) {
+	for _, test := range []struct{ file, old, new, want string }{
+		{sampleJSONExport, `"end":1`, `"end":1.0`, `the field "end" has the wrong type: got number 1.0, want an integer`},
+		{sampleJSONExport, `"end":1`, `"end":"1"`, `the field "end" has the wrong type: got string, want an integer`},
+		{sampleJSONExport, `"end":1`, `"end":null`, `the field "end" is null or missing: want an integer`},
+		{sampleJSONExport, `3`, `"3"`, `the field "version" has the wrong type: got string, want an integer`},
+		{sampleJSONExport, `true`, `1`, `the field "stable" has the wrong type: got number, want true or false`},
+		{sampleJSONExport, `"world:anyone:r"`, `1`, `the field "acl" has the wrong type: got number, want a list of strings`},
+		{sampleJSONExport, `"root":"/a"`, `"root":1`, `the field "root" has the wrong type: got number, want a string`},
+		{sampleJSONExport, `{"end":1,"stable":true}`, `[]`, `expected one JSON object per line, got a JSON array`},
+		{sampleExport, `end: 2`, `end: "2"`, `line 12: the field "end" has the wrong type: got string, want an integer`},
+		{sampleExport, `end: 2`, `end:`, `the field "end" is null or missing: want an integer`},
+		{sampleExport, `end: 2`, `<<: {end: x}`, `the field "end" has the wrong type: got string, want an integer`},
+		{sampleExport, `false`, `0`, `the field "stable" has the wrong type: got number, want true or false`},
+		{sampleExport, `['world:anyone:r']`, `open`, `the field "acl" has the wrong type: got string, want a list of strings`},
+	} {
+		_, err := read(strings.Replace(test.file, test.old, test.new, 1))
+		assert.ErrorIs(t, err, backup.ErrFormat, "reading an export with %s", test.new)
+		assert.ErrorContains(t, err, test.want, "reading an export with %s", test.new)
+	}
+}
+
+func TestReaderNamesTheMistakeInAPastedExport(t *testing.T) {
+	const misplacedHeader = "a JSON export must have its header on the first line"
+	records := strings.Fields(sampleJSONExport)
+	for _, test := range []struct{ file, want string }{
+		{"[" + strings.Join(records, ",") + "]", misplacedHeader},
+		{"[\n  " + strings.Join(records, ",\n  ") + "\n]\n", misplacedHeader},
+		{"// a comment\n" + sampleJSONExport, misplacedHeader},
+		{"# a comment\n" + sampleJSONExport, misplacedHeader},
+		{"```json\n" + sampleJSONExport + "```\n", misplacedHeader},
+		{"```yaml\n" + sampleExport + "```\n", "line 1 is a Markdown code fence"},
+		{strings.ReplaceAll(sampleExport, " ", "\u00a0"), "line 1 has a no-break space"},
+		{strings.Replace(sampleExport, "format: ", "format:\u00a0", 1), "line 1 has a no-break space"},
+		{strings.Replace(sampleExport, "path: ", "path:\u00a0", 1), "line 4 has a no-break space"},
+		{strings.Replace(sampleExport, "  two", "\u00a0\u00a0two", 1), "line 8 has a no-break space"},
+		{strings.Replace(sampleExport, "acl:", "\tacl:", 1), "tab"},
+	} {
+		_, err := read(test.file)
+		assert.ErrorIs(t, err, backup.ErrFormat, "reading %q", test.file)
+		assert.ErrorContains(t, err, test.want, "reading %q", test.file)
+	}
+
+	for _, file := range []string{
+		"# JSON records are YAML documents too\n" + strings.Join(records, "\n---\n"),
+		strings.Replace(sampleExport, "  two\n", "  ```\n  prix:\u00a02\n", 1),
+	} {
+		_, err := read(file)
+		assert.NoError(t, err, "reading %q", file)
+	}
+}
+
 func FuzzRead(f *testing.F) {
 	f.Add(sampleExport)
 	f.Add("{\"format\":\"zooctl-export/1\",\"root\":\"/\"}\n{\"path\":\"/\",\"data_b64\":\"/w==\"}\n{\"end\":1}\n")

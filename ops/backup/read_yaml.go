@@ -4,12 +4,15 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
+	"io"
 	"slices"
 
 	"gopkg.in/yaml.v3"
 
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/text/yamltext"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -23,10 +26,19 @@ func yamlRecordDecoder(in *bufio.Reader, limit *limitedReader, maxValue int) fun
 		if limit.err == nil {
 			limit.err = lines.err
 		}
-		if err != nil || len(doc.Content) == 0 {
+		if err == nil && len(doc.Content) > 0 {
+			err = r.fromYAML(doc.Content[0])
+		}
+		if err == nil || errors.Is(err, io.EOF) {
 			return err
 		}
-		return r.fromYAML(doc.Content[0])
+
+		// If a stray character has spoiled the header, a fieldError would be reported as a missing header.
+		bad, isFieldError := errors.AsType[*fieldError](err)
+		if isFieldError && lines.pasted.Found() {
+			err = bad.error
+		}
+		return lines.pasted.Explain(err)
 	}
 }
 
@@ -50,7 +62,37 @@ func (r *record) fromYAML(n *yaml.Node) error {
 		}
 		return &fieldError{err}
 	}
-	return n.Decode(r)
+
+	err := n.Decode(r)
+	if err != nil {
+		return &fieldError{cmp.Or(findWrongType(n), err)}
+	}
+	return nil
+}
+
+// yamlTypes names YAML's scalar types as package json names its types.
+var yamlTypes = map[string]string{"!!int": "number", "!!float": "number", "!!bool": "bool"}
+
+// findWrongType returns an error for the first field of a validated mapping whose value has the wrong type, or nil.
+// It decodes the fields one by one, because the YAML library's error does not name the field.
+func findWrongType(n *yaml.Node) error {
+	for pair := range slices.Chunk(n.Content, 2) {
+		field := yaml.Node{Kind: yaml.MappingNode, Content: pair}
+		_, isWrong := errors.AsType[*yaml.TypeError](field.Decode(new(record)))
+		if !isWrong {
+			continue
+		}
+
+		key := pair[0]
+		value := resolveAlias(pair[1])
+		if key.Value == "<<" {
+			return findWrongType(value)
+		}
+
+		got := cmp.Or(yamlTypes[value.ShortTag()], "string")
+		return fmt.Errorf("line %d: %w", key.Line, wrongTypeError(key.Value, got))
+	}
+	return nil
 }
 
 // checkMapping rejects unknown or duplicate fields and non-scalar values in a record. mayMerge allows one
@@ -119,6 +161,7 @@ type yamlLineChecker struct {
 	hasPath    bool // the current document has a path field
 	items      int  // upper bound on the YAML items in the current document
 	aclItems   int  // counted separately, since an ACL may be as large as a value
+	pasted     yamltext.PasteChecker
 	err        error
 }
 
@@ -134,6 +177,7 @@ func (y *yamlLineChecker) Read(p []byte) (int, error) {
 		}
 		y.lineNumber++
 		y.pending = line
+		y.pasted.Scan(line)
 		if err := y.checkLine(line); err != nil {
 			y.err = fmt.Errorf("line %d: %w", y.lineNumber, err)
 		}

@@ -80,6 +80,21 @@ type record struct {
 	Stable *bool `json:"stable,omitempty" yaml:"stable,omitempty"`
 }
 
+// wrongTypeError reports that a field of a record has a value of the type got.
+func wrongTypeError(field, got string) error {
+	want := "a string"
+	switch field {
+	case "end", "sequence", "version":
+		want = "an integer"
+	case "no_acl", "no_data", "ephemeral", "denied", "omitted", "stable":
+		want = "true or false"
+	case "acl", "ignored":
+		want = "a list of strings"
+	}
+
+	return fmt.Errorf("the field %q has the wrong type: got %s, want %s", field, got, want)
+}
+
 func recordOf(n Node) record {
 	r := record{Path: n.Path, Ephemeral: n.Ephemeral, Denied: n.Denied, Omitted: n.Omitted, Counters: n.Counters}
 	r.Ignored = n.ignoredPatterns

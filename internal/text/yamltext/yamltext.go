@@ -1,5 +1,7 @@
-// Package yamltext writes all of zooctl's YAML. The yaml library quotes strings by the rules of YAML 1.2, but
-// PyYAML and SnakeYAML read YAML 1.1, which needs more strings quoted, such as "yes" and "off".
+// Package yamltext writes all of zooctl's YAML, and explains errors in pasted YAML.
+//
+// The yaml library quotes strings by the rules of YAML 1.2, but PyYAML and SnakeYAML read YAML 1.1, which
+// needs more strings quoted, such as "yes" and "off".
 package yamltext
 
 import (
