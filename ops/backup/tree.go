@@ -129,6 +129,12 @@ func (f *Folder) Nodes(context.Context) iter.Seq2[Node, error] {
 
 func (f *Folder) toNode(z folder.Znode) (Node, error) {
 	r := record{Path: absolutePath(z.Path, f.root), ACL: z.ACL, Denied: z.Absence == folder.Denied, Omitted: z.Absence == folder.Omitted}
+
+	// The root usually comes from the command line, so no file is to blame for an invalid path.
+	if err := ops.CheckPath(r.Path); err != nil {
+		return Node{}, &Error{fmt.Sprintf("znode %q", r.Path), err.Error(), err}
+	}
+
 	n, err := r.toNode(ops.MaxRequest)
 	if err != nil {
 		return n, &folder.Error{File: folder.ACLs, Err: err}
