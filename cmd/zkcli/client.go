@@ -80,7 +80,7 @@ func (c *client) runStdin(ctx context.Context) int {
 			c.flush()
 		}
 		limited.N = maxLine
-		line, err := in.ReadString('\n')
+		line, err := readLine(in)
 		if ctx.Err() != nil {
 			return last // the caller reports the cancellation
 		}
@@ -88,7 +88,7 @@ func (c *client) runStdin(ctx context.Context) int {
 			c.app.Warn(fmt.Sprintf("a line on stdin has more than %d bytes", maxLine))
 			return 1
 		}
-		if line = strings.TrimRight(line, "\r\n"); line != "" {
+		if line != "" {
 			c.history = append(c.history, line)
 			last = c.run(ctx, splitWords(line))
 		}
@@ -97,6 +97,19 @@ func (c *client) runStdin(ctx context.Context) int {
 		}
 	}
 	return last
+}
+
+// readLine returns the next line without its ending. As in Apache's client, a CR ends a line too. The LF of a CRLF
+// then yields an empty line.
+func readLine(in *bufio.Reader) (string, error) {
+	var line strings.Builder
+	for {
+		b, err := in.ReadByte()
+		if err != nil || b == '\n' || b == '\r' {
+			return line.String(), err
+		}
+		line.WriteByte(b)
+	}
 }
 
 func (c *client) state() string {
