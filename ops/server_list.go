@@ -38,7 +38,7 @@ func ParseServers(s string) (servers []string, chroot string, err error) {
 		switch {
 		case root == "" || root == chroot:
 		case chroot == "":
-			return nil, "", fmt.Errorf("put the chroot after the last server: %s%s", strings.Join(servers, ","), root)
+			return nil, "", misplacedChrootError(servers, root)
 		default:
 			return nil, "", fmt.Errorf("the servers have different chroots, %s and %s", root, chroot)
 		}
@@ -47,6 +47,19 @@ func ParseServers(s string) (servers []string, chroot string, err error) {
 		chroot = ""
 	}
 	return servers, chroot, nil
+}
+
+// misplacedChrootError describes a chroot that is followed by more servers. In a JDBC address, such as Hive's, those
+// are really NAME=VALUE parameters, and moving the chroot would not help.
+func misplacedChrootError(servers []string, chroot string) error {
+	for _, server := range servers {
+		name, _, isParameter := strings.Cut(server, "=")
+		if isParameter {
+			return fmt.Errorf("%s is a parameter, not a server: remove all NAME=VALUE parameters", name)
+		}
+	}
+
+	return fmt.Errorf("put the chroot after the last server: %s%s", strings.Join(servers, ","), chroot)
 }
 
 // parseServerAndChroot parses one server and the chroot after it.

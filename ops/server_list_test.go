@@ -46,6 +46,7 @@ func TestParseServersAcceptsURLSchemesSemicolonsAndRepeatedChroot(t *testing.T) 
 		"zk://a,b/prod":                "[a:2181 b:2181]/prod",
 		"zookeeper://a:1/p,ZK://b:1/p": "[a:1 b:1]/p",
 		"a/prod,b":                     "error: put the chroot after the last server: a:2181,b:2181/prod",
+		"a/;mode=zk;namespace=hive":    "error: mode is a parameter, not a server",
 		"a/prod,b/test":                "error: /prod and /test",
 		"a/,b/prod":                    "error: / and /prod",
 		"http://a:2181":                "error: http:// is not a supported scheme",
