@@ -23,6 +23,7 @@ type tableFit struct {
 	visibleColumns   []int      // indexes of the visible columns, chosen from the first batch of rows
 	widths           []int      // widths of the visible columns
 	texts            [][]string // the cells of each column in the current batch, and the last cell of the previous batch
+	wideColumns      []string   // names of the columns that only -o wide shows, however wide the window is
 	truncatedCells   bool
 	asRecords        bool // a prose column does not fit, so each row is printed as a record
 }
@@ -124,9 +125,15 @@ func (f *tableFit) omissionNote(head []string) string {
 			missing = append(missing, name)
 		}
 	}
+
+	// A list of only the dropped columns would suggest that -o wide has no others.
+	if missing != nil {
+		missing = append(missing, f.wideColumns...)
+	}
 	if f.truncatedCells {
 		missing = append(missing, "the whole text")
 	}
+
 	if missing == nil || f.asRecords {
 		return ""
 	}

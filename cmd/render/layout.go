@@ -30,8 +30,8 @@ func (w *textWriter) writeBorderedTable(head []string, rows iter.Seq2[[]any, err
 const batchRows = 500
 
 // writeBorderlessTable draws a borderless table for a terminal. An empty table has no heading.
-func (w *textWriter) writeBorderlessTable(head []string, rows iter.Seq2[[]any, error]) error {
-	fit := &tableFit{windowWidth: w.width, gap: 2, wrapAll: head == nil}
+func (w *textWriter) writeBorderlessTable(head []string, rows iter.Seq2[[]any, error], wideColumns ...string) error {
+	fit := &tableFit{windowWidth: w.width, gap: 2, wrapAll: head == nil, wideColumns: wideColumns}
 	return w.layout(head, rows, batchRows, fit, strings.ToUpper,
 		tablewriter.WithRenderer(&borderlessRenderer{out: w.Writer, fit: fit}), tablewriter.WithPadding(tw.PaddingNone))
 }

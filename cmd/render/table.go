@@ -38,7 +38,15 @@ func IsTable(v View) bool {
 
 func (t Table[T]) text(p *textWriter) error {
 	columns := columnsToShow(p, t.Columns)
-	return p.writeTable(columnNames(columns), rowCells(t.Rows, columns))
+
+	var wideColumns []string
+	for _, c := range t.Columns {
+		if c.Wide && !p.wide {
+			wideColumns = append(wideColumns, c.Name)
+		}
+	}
+
+	return p.writeTable(columnNames(columns), rowCells(t.Rows, columns), wideColumns...)
 }
 
 // Stream is a view of live events, printed as one row or one JSON object per line. Each event is flushed
@@ -122,10 +130,10 @@ func rowCells[T any](rows iter.Seq2[T, error], columns []Column[T]) iter.Seq2[[]
 }
 
 // writeTable writes tab-separated rows to a pipe, and aligned columns with a heading to a terminal. A single
-// column is always written as a plain list.
-func (w *textWriter) writeTable(head []string, rows iter.Seq2[[]any, error]) error {
+// column is always written as a plain list. wideColumns names the columns that -o wide would add.
+func (w *textWriter) writeTable(head []string, rows iter.Seq2[[]any, error], wideColumns ...string) error {
 	if w.terminal && len(head) > 1 {
-		return w.writeBorderlessTable(head, rows)
+		return w.writeBorderlessTable(head, rows, wideColumns...)
 	}
 	for row, err := range rows {
 		if err != nil {

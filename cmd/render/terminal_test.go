@@ -89,6 +89,16 @@ func TestTablesFitTheWindow(t *testing.T) {
 	}
 }
 
+func TestNoteOnDroppedColumnsAlsoNamesWideColumns(t *testing.T) {
+	cell := func(int) any { return strings.Repeat("x", 20) }
+	table := Table[int]{Rows: Rows([]int{1}), Columns: []Column[int]{
+		{Name: "server", Cell: cell}, {Name: "role", Cell: cell}, {Name: "fsync", Cell: cell}, {Name: "version", Cell: cell, Wide: true},
+	}}
+
+	assert.Contains(t, printed(t, Printer{Terminal: true, Width: 50}, table), "(-o wide also shows fsync, version)\n", "table in a narrow window")
+	assert.NotContains(t, printed(t, Printer{Terminal: true, Width: 80}, table), "-o wide", "table that fits")
+}
+
 func TestPathsShortenedToFitATableRemainDistinguishable(t *testing.T) {
 	regions := []string{"eu", "us", "asia"}
 	text := printed(t, Printer{Terminal: true, Width: 40}, Table[string]{Rows: Rows(regions), Columns: []Column[string]{
