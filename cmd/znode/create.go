@@ -66,6 +66,10 @@ Exit codes:
 				if err != nil || !c.Ephemeral || a.Shell.InShell {
 					return err
 				}
+
+				if a.CanPrompt() {
+					a.Notice(cli.Label("create", path) + "holding the ephemeral znode; press Ctrl-C to delete it and exit")
+				}
 				return holdSession(cmd.Context(), a, path)
 			}
 			if len(args) == 1 && c.value.File == "" && !a.Shell.Background { // the background process has no stdin
