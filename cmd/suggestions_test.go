@@ -86,7 +86,7 @@ func TestUsageErrorsSuggestCorrectCommand(t *testing.T) {
 		"cluster start":            "did you mean 'cluster up'",
 		"cluster start -n 3":       "-n belongs to 'cluster up'",
 		"barrier wait /b -n 3":     "'zooctl barrier enter /b -n 3'",
-		"barrier wait -n 3":        "-n belongs to 'barrier enter'\nhint: example: zooctl barrier enter ",
+		"barrier wait -n 3":        "-n belongs to 'barrier enter'; run 'zooctl help barrier wait' for usage\nhint: example: zooctl barrier enter ",
 		"set /a x --ttl 1m":        "'zooctl create -p /a VALUE --ttl 1m'",
 		"set --ttl 1m":             "--ttl belongs to 'create'",
 		"create /a --xyzzy x":      "example: zooctl create ",
@@ -112,6 +112,14 @@ func TestUsageErrorsSuggestCorrectCommand(t *testing.T) {
 		"tls":                      "hint: see 'zooctl help auth'",
 		"ls --limit x":             "run 'zooctl help ls' for usage\nhint: example: zooctl ls ",
 		"pool submit /p x --after": "example: zooctl pool submit /jobs video.webm --after render",
+
+		"set --field .replicas /a 5": "'update'; run 'zooctl help set' for usage\nhint: example: zooctl update /app/config --field",
+		"edit /a --field .replicas":  "example: zooctl update /app/config --field",
+		"watch --children /a":        "belongs to 'wait'; run 'zooctl help watch' for usage",
+		"conf":                       "did you mean 'zooctl admin conf'",
+		"snapshot snapshot.100":      "'zooctl help disk'",
+		"create -e /a x -- job":      "'zooctl group join PATH -- CMD'",
+		"create /a two words":        "hint: quote a value that contains spaces",
 
 		"queue work /q --exit-when-empty -- job": "'zooctl queue work /q --until-empty -- job'",
 		"barrier create /b -n 3":                 "'zooctl barrier enter /b -n 3'",

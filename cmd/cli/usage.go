@@ -27,6 +27,10 @@ func newUsageError(cmd *cobra.Command, format string, args ...any) *UsageError {
 // tooManyArgumentsError returns the usage error for too many arguments, with a hint if another tool accepts them.
 func tooManyArgumentsError(cmd *cobra.Command, format string, args ...any) error {
 	hint := zkcompat.Hint(CommandName(cmd)+" …", zkcompat.InShell(cmd))
+	if cmd.ArgsLenAtDash() > 0 {
+		hint = cmp.Or(zkcompat.Hint(CommandName(cmd)+" -- …", zkcompat.InShell(cmd)), hint)
+	}
+
 	return &Failure{Op: CommandName(cmd), Err: newUsageError(cmd, format, args...), Hint: hint}
 }
 

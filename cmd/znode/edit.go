@@ -37,7 +37,7 @@ func newEdit(a *cli.App) *cobra.Command {
 		Long: `Change the value of a znode in $VISUAL, $EDITOR or vi.
 
 zooctl reads your text as soon as the editor command exits, so a graphical editor needs a flag such
-as --wait.
+as --wait. To change a value from a script, use 'update'.
 
 Single-line JSON is indented for editing. Nothing is written if the editor fails, or if another
 client changes the znode while you edit. If your edit makes a JSON value invalid, zooctl asks for

@@ -63,7 +63,7 @@ the new source, zooctl keeps the files and waits for PATH. If the servers lose t
 keeps the files until PATH exists again and is not empty.
 
 CMD runs after each change, and receives the same input as with 'watch'. CMD also runs at startup if
-there are znodes to mirror or if files were removed.
+there are znodes to mirror or if files were removed. Files are not updated while CMD runs.
 
 Exit codes:
   66  with --once, PATH does not exist and --allow-missing is not set; DIR is unchanged
@@ -101,7 +101,7 @@ Exit codes:
 	cmd.Flags().BoolVar(&m.allowMissing, "allow-missing", false, "remove the mirrored files if PATH does not exist, even with --once, after switching servers or after a data loss")
 	cmd.Flags().BoolVar(&m.dryRun, "dry-run", false, "list the files that would change, and exit")
 	cmd.Flags().BoolVar(&m.mirrorOpts.DeleteExtra, "delete-extra", false, "make an exact copy by also replacing or deleting files that zooctl did not create")
-	cmd.Flags().Var((*cli.Duration)(&m.watchOpts.Pause), "debounce", "collect changes for `TIME` before writing them")
+	cmd.Flags().Var((*cli.Duration)(&m.watchOpts.Pause), "debounce", "collect changes for `TIME` before writing them; with --settle, wait at most this long")
 	cmd.Flags().Var((*cli.Duration)(&m.watchOpts.Settle), "settle", "delay updates until nothing has changed for `TIME`")
 	cmd.Flags().Var((*fileMode)(&m.mirrorOpts.Mode), "mode", "set file permissions to the octal `MODE`, and give directories corresponding permissions")
 	m.onChange.register(cmd)

@@ -27,7 +27,7 @@ func newSet(a *cli.App) *cobra.Command {
 		Long: `Replace the value of a znode.
 
 Pass the value as an argument, on stdin with "-", or in a file with --file. The value is stored byte
-for byte.
+for byte. To change one field of a JSON value and keep the others, use 'update'.
 
 Exit codes:
   65  the znode's version does not match -v`,

@@ -29,7 +29,7 @@ func newUpdate(a *cli.App) *cobra.Command {
 	var fields []string
 	cmd := &cobra.Command{
 		Use:        "update PATH [--field NAME=VALUE] [-- CMD [ARG…]]",
-		SuggestFor: []string{"patch", "modify"},
+		SuggestFor: []string{"patch", "modify", "set", "edit"},
 		Short:      "Change a value without overwriting concurrent changes",
 		Long: `Change a value without overwriting another client's concurrent change (optimistic locking).
 

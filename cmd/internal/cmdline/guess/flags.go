@@ -8,6 +8,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 )
 
 // flagSynonyms lists other tools' names for zooctl's flags. An accepted synonym works in place of the flag,
@@ -175,7 +176,9 @@ func SuggestFlagOwner(cmd *cobra.Command, typed string) Suggestion {
 			return isRiskySibling || (!accepted && token.LookupIn(c.Flags())(typed) == nil)
 		})
 		if len(owners) > 0 {
-			return Suggestion{"flag " + typed + " belongs to " + quoteNames(cmd.Root(), owners, " and "), Example(owners[0], typed)}
+			// The user may have chosen the right command and the wrong flag, so keep the pointer to cmd's own help.
+			hint := "flag " + typed + " belongs to " + quoteNames(cmd.Root(), owners, " and ") + "; " + failure.HelpHint(fullName(cmd))
+			return Suggestion{hint, Example(owners[0], typed)}
 		}
 	}
 	return Suggestion{}

@@ -10,7 +10,7 @@ import (
 const serversFlagHint = "use '-z HOST:PORT' to specify the servers"
 
 // hintsByWord maps other tools' commands and flags to hints. A key ending in "…" applies to surplus
-// arguments. Supported zkCli.sh commands are in [ZkCli] instead.
+// arguments, and one ending in "-- …" to those after "--". Supported zkCli.sh commands are in [ZkCli] instead.
 var hintsByWord = map[string]hints.Hint{
 	// sh
 	"echo":  "in a shell, '!echo $?' runs the system's echo",
@@ -58,6 +58,7 @@ var hintsByWord = map[string]hints.Hint{
 	"get --watch":     watchValues,
 	"ls --watch":      watchZnode,
 	"apply -f":        applyFile,
+	"create -- …":     holdDuringCommand,
 
 	// flock
 	"lock run --nonblock": tryOnce, "lock run --nb": tryOnce, "lock hold --nonblock": tryOnce, "lock hold --nb": tryOnce,
@@ -65,6 +66,9 @@ var hintsByWord = map[string]hints.Hint{
 
 	// GNU parallel; not in workerHints, because for a pool --tag more likely means --tags
 	"queue work --tag": prefixFlagHint,
+
+	// four-letter words
+	"conf": showSettings,
 
 	// zk_shell
 	"add_auth":           "use --auth SCHEME:@FILE or --auth SCHEME:env:VAR to authenticate",
@@ -114,7 +118,7 @@ func Hint(word string, inShell bool) string {
 		return hint.With()
 	}
 	if inShell && slices.Contains([]string{"for", "while", "until", "do", "done", "if", "then", "else", "fi"}, word) {
-		return "this shell has no loops or conditionals; start the line with ! to run it in the system shell, and write zooctl before each zooctl command"
+		return "this shell has no loops or conditionals; start the line with ! to run it in the system shell, write zooctl before each zooctl command, and use absolute paths"
 	}
 	if hint, ok := hintsByWord[word]; ok {
 		return hint.With()
