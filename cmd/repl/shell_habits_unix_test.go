@@ -82,7 +82,7 @@ func TestNestedZooctlNamesThePathOfARelativeReadAfterCd(t *testing.T) {
 	} {
 		output := run(line)
 		assert.Contains(t, output, want, "output of %s", line)
-		assert.Equal(t, 1, strings.Count(output, "zooctl: "), "number of notices for %s, which printed %q", line, output)
+		assert.Equal(t, 1, strings.Count(output, "nested zooctl"), "number of notices for %s, which printed %q", line, output)
 	}
 
 	output := run("!zooctl get cfg && echo worked")

@@ -15,6 +15,7 @@ func TestHintsSuggestOnlyExistingCommandsAndFlags(t *testing.T) {
 	for word, hint := range zkcompat.Hints() {
 		for _, m := range quoted.FindAllStringSubmatch(hint, -1) {
 			line, _, _ := strings.Cut(m[1], " |")
+			line, _, _ = strings.Cut(line, " -- ")
 			line, forSh := strings.CutPrefix(line, "zooctl ")
 			words := strings.Fields(line)
 			c, _, err := cmd.Tree().Find(words)
