@@ -51,6 +51,10 @@ func (w *textWriter) formatCell(v any) cell {
 		return v
 	case string:
 		return cell{text: w.sanitize(v)}
+	case Path:
+		return cell{text: w.formatPath(string(v))}
+	case StyledPath:
+		return styledCell(v.Style.Text(w.formatPath(v.Path)))
 	case palette.Text:
 		return styledCell(v.Map(w.sanitize))
 	case valuetext.Cell:

@@ -75,7 +75,7 @@ func (d Data) text(p *textWriter) error {
 				p.WriteByte('\n')
 			}
 			first = false
-			p.WriteString(p.paint(palette.Bold, Escape(ReadableName(item.Name))) + "\n")
+			p.WriteString(p.paint(palette.Bold, p.formatPath(item.Name)) + "\n")
 		}
 		s := p.formatData(item.Bytes)
 		p.WriteString(s)

@@ -18,13 +18,22 @@ func TestEveryViewEscapesControlCharactersOnATerminal(t *testing.T) {
 	for name, view := range map[string]View{
 		"string cell": table(text),
 		"styled cell": table(palette.Bold.Text(text)),
-		"state cell":  table(State{Word: text}),
-		"value cell":  table(valuetext.Cell{Bytes: []byte(text)}),
-		"other cell":  table([]string{text}),
-		"names":       Names[string]{Table: table(text), Label: func(s string) (string, string) { return s, "/" }},
-		"record":      Record{Value: text, Fields: []Field{{"name", text}}},
-		"text":        Text{Value: text, Text: text},
-		"data":        Data{Many: true, Items: []Datum{{Name: text, Bytes: []byte(text), Value: text}}},
+		"path cell":   table(Path(text)),
+		"styled path": table(StyledPath{Path: text, Style: palette.Bold}),
+		"matches":     Matches[string]{Table: table(text), Line: func(s string) (string, int, palette.Text) { return s, 1, palette.Match.Text(s) }},
+		"log": Log[string]{Stream: Stream[string]{Events: Rows([]string{text})}, Entry: func(s string) LogEntry {
+			return LogEntry{
+				Kind: palette.Good.Text(s), Path: s, Details: s, Note: s,
+				Value: []byte(s), Diff: []string{s, "+" + s}, Removed: []string{s}, Added: []string{s},
+			}
+		}},
+		"state cell": table(State{Word: text}),
+		"value cell": table(valuetext.Cell{Bytes: []byte(text)}),
+		"other cell": table([]string{text}),
+		"names":      Names[string]{Table: table(text), Label: func(s string) (string, string) { return s, "/" }},
+		"record":     Record{Value: text, Fields: []Field{{"name", text}}},
+		"text":       Text{Value: text, Text: text},
+		"data":       Data{Many: true, Items: []Datum{{Name: text, Bytes: []byte(text), Value: text}}},
 		"tree": Tree[string]{
 			Root: text, Label: func(s string) string { return s }, Children: func(string) []string { return nil },
 			Spans: func(s string) []palette.Span { return palette.Bold.Text(s).Spans },

@@ -10,8 +10,8 @@ import (
 // embedded Table.
 type Names[T any] struct {
 	Table[T]
-	Label func(T) (name, mark string)
-	Style func(T) palette.Style // the name's style; may be nil
+	Label func(T) (name, mark string) // name is shown as a [Path]
+	Style func(T) palette.Style       // the name's style; may be nil
 }
 
 func (n Names[T]) text(p *textWriter) error {
@@ -27,7 +27,7 @@ func (n Names[T]) text(p *textWriter) error {
 			break
 		}
 		name, mark := n.Label(row)
-		name = Escape(name)
+		name = p.formatPath(name)
 		style := palette.Plain
 		if n.Style != nil {
 			style = n.Style(row)

@@ -26,7 +26,7 @@ func CheckFormat(format string) error {
 }
 
 // A View is a command result that can be printed in every format. Implementations include [Table], [Record],
-// [Tree], [Data], [Stream], [Text], [Parts] and [Silent].
+// [Tree], [Data], [Stream], [Log], [Text], [Parts] and [Silent].
 type View interface {
 	values() (shape, iter.Seq2[any, error]) // returns the data for JSON and YAML output
 	text(p *textWriter) error               // writes the text format, for a terminal or a pipe
@@ -59,6 +59,10 @@ type textWriter struct {
 	piped                  bool // the output is not a terminal; a bordered table sets terminal even then
 	now                    time.Time
 	width                  int // 0 is no limit
+
+	decodesNames   bool // see [Path]
+	hasDecodedName bool
+	wroteFooter    bool
 }
 
 // Print shows v. It stops at the first error of the writer or the view; earlier output is flushed.
@@ -80,7 +84,10 @@ func (p Printer) print(w *bufio.Writer, v View) error {
 		}
 		return v.text(p.newTextWriter(w, false))
 	case "text", "":
-		return v.text(p.newTextWriter(w, false))
+		text := p.newTextWriter(w, false)
+		text.decodesNames = p.Terminal
+		defer text.writeDecodedNamesFooter()
+		return v.text(text)
 	case "wide":
 		return v.text(p.newTextWriter(w, true))
 	}

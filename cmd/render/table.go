@@ -153,9 +153,11 @@ func (w *textWriter) writeTabbed(row []any) error {
 		if i > 0 {
 			line = append(line, '\t')
 		}
-		switch v := v.(type) { // the first two cases are fast paths for very large results
+		switch v := v.(type) { // the first three cases are fast paths for very large results
 		case string:
 			line = append(line, w.sanitize(v)...)
+		case Path:
+			line = append(line, w.formatPath(string(v))...)
 		case Hex:
 			line = v.appendTo(line)
 		default:

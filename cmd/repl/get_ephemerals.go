@@ -46,7 +46,7 @@ This command requires ZooKeeper 3.6 or later. To list another session's ephemera
 					}
 				}
 				return a.Print(render.Table[ephemeralRow]{Rows: render.Rows(all), Columns: []render.Column[ephemeralRow]{
-					{Name: "path", Cell: func(e ephemeralRow) any { return e.Path }},
+					{Name: "path", Cell: func(e ephemeralRow) any { return render.Path(e.Path) }},
 				}})
 			})
 		},

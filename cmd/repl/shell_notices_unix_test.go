@@ -32,7 +32,7 @@ func TestBackgroundJobsPrintAboveTheLineBeingEdited(t *testing.T) {
 	w.Shows("> say half\n")
 	testwait.Until(t, "the watches are set", func() bool { return clustertest.Watches(t, servers) > 1 })
 	must.Get(conn.Set(t.Context(), "/app", []byte("new"), ops.Any))(t)
-	w.Shows("changed /app")
+	w.Shows("changed  /app")
 	w.Shows("> say half\n")
 	w.Send("\x03exit\r")
 	w.Ends()

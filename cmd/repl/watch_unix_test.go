@@ -33,7 +33,7 @@ func TestBackgroundWatchPreservesTheTypedLine(t *testing.T) {
 	w.Send("create /x typ")
 	w.Expect("typ")
 	must.Get(conn.Create(t.Context(), "/app", []byte("told"), ops.CreateOptions{}))(t)
-	w.Expect("\ttold\r\n")
+	w.Expect("    told\r\n")
 	w.Expect("create /x typ")
 	w.Send("ed\r")
 	w.Expect("/x\r\n")

@@ -64,7 +64,7 @@ that it can count the small subtrees together.`,
 				}
 				return cmp.Or(a.Print(render.Table[znodeCount]{Rows: rowsOrFailures(render.Rows(all), &failures), Columns: []render.Column[znodeCount]{
 					{Name: "znodes", Cell: func(p znodeCount) any { return p.Znodes }},
-					{Name: "path", Cell: func(p znodeCount) any { return p.Path }},
+					{Name: "path", Cell: func(p znodeCount) any { return render.Path(p.Path) }},
 				}}), failures.OrNil())
 			})
 		},

@@ -23,7 +23,7 @@ func differencesView(events func(func(difference, error) bool)) render.View {
 		Events: events,
 		Columns: []render.Column[difference]{
 			{Name: "action", Cell: func(d difference) any { return d.Action }},
-			{Name: "path", Cell: func(d difference) any { return d.Path }},
+			{Name: "path", Cell: func(d difference) any { return render.Path(d.Path) }},
 			{Name: "note", Cell: func(d difference) any { return d.Note }},
 		},
 		Below: func(d difference) []string { return d.Diff },

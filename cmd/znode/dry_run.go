@@ -46,7 +46,7 @@ func printDryRun(ctx context.Context, a *cli.App, run func(report func(backup.St
 	}
 	return a.Print(render.Stream[plannedStep]{Events: steps, Columns: []render.Column[plannedStep]{
 		{Name: "action", Cell: func(s plannedStep) any { return s.Action }},
-		{Name: "path", Cell: func(s plannedStep) any { return s.Path }},
+		{Name: "path", Cell: func(s plannedStep) any { return render.Path(s.Path) }},
 	}})
 }
 

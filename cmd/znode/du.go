@@ -72,7 +72,7 @@ znode count, highest first. Each znode is counted once. ` + pathstats.RulesHelp,
 				return cmp.Or(a.Print(render.Table[find.Usage]{Rows: rowsOrFailures(limitRows(limit, render.Rows(all)), &failures), Columns: []render.Column[find.Usage]{
 					{Name: "size", Cell: func(u find.Usage) any { return size(u.Size) }},
 					{Name: "znodes", Cell: func(u find.Usage) any { return u.Znodes }},
-					{Name: "path", Cell: func(u find.Usage) any { return u.Path }},
+					{Name: "path", Cell: func(u find.Usage) any { return render.Path(u.Path) }},
 				}}), failures.OrNil())
 			})
 		},

@@ -64,7 +64,7 @@ func existsView(a *cli.App, all []existsResult) render.View {
 		return render.Silent{}
 	}
 	return render.Table[existsResult]{Rows: render.Rows(all), Columns: []render.Column[existsResult]{
-		{Name: "path", Cell: func(p existsResult) any { return p.Path }},
+		{Name: "path", Cell: func(p existsResult) any { return render.Path(p.Path) }},
 		{Name: "exists", Cell: func(p existsResult) any { return yesOrNo(p.Exists) }},
 	}}
 }

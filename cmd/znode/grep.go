@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/znode/internal/grep"
+	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
 )
@@ -31,7 +32,7 @@ func newGrep(a *cli.App) *cobra.Command {
 		SuggestFor: []string{"search"},
 		Short:      "Search the data of znodes for a regular expression",
 		Long: `Search the values at and below PATH, and print each matching line with its path and
-line number.
+line number. On a terminal, each path is a heading above its lines.
 
 RE uses Go's regular expression syntax, which is similar to grep -E. If RE has several lines, each
 line is a separate pattern. A match can span lines only if RE contains \n, [\s\S] or the s flag, as
@@ -135,12 +136,12 @@ func (g *grepFlags) print(a *cli.App, s *grep.Search, visits iter.Seq2[ops.Visit
 	case g.count && !g.pathsOnly:
 		return a.Print(g.countTable(rowsOrFailures(s.Counts(visits), failures)))
 	}
-	return a.Print(g.matchTable(s.Matcher, rowsOrFailures(s.Lines(visits), failures), a.Terminal))
+	return a.Print(g.matchView(s.Matcher, rowsOrFailures(s.Lines(visits), failures), a.Terminal))
 }
 
 func (g *grepFlags) countTable(counts iter.Seq2[grep.Count, error]) render.View {
 	columns := []render.Column[grep.Count]{
-		{Name: "path", Cell: func(c grep.Count) any { return c.Path }},
+		{Name: "path", Cell: func(c grep.Count) any { return render.Path(c.Path) }},
 		{Name: "lines", Cell: func(c grep.Count) any { return c.Lines }},
 	}
 	if g.withoutMatch {
@@ -151,9 +152,9 @@ func (g *grepFlags) countTable(counts iter.Seq2[grep.Count, error]) render.View 
 	return render.Table[grep.Count]{Rows: counts, Columns: columns}
 }
 
-func (g *grepFlags) matchTable(matcher *grep.Matcher, found iter.Seq2[grep.Match, error], terminal bool) render.View {
+func (g *grepFlags) matchView(matcher *grep.Matcher, found iter.Seq2[grep.Match, error], terminal bool) render.View {
 	columns := []render.Column[grep.Match]{
-		{Name: "path", Cell: func(m grep.Match) any { return m.Path }},
+		{Name: "path", Cell: func(m grep.Match) any { return render.Path(m.Path) }},
 		{Name: "line", Cell: func(m grep.Match) any { return m.Line }},
 		{Name: "text", Cell: func(m grep.Match) any {
 			if terminal {
@@ -162,10 +163,15 @@ func (g *grepFlags) matchTable(matcher *grep.Matcher, found iter.Seq2[grep.Match
 			return m.Text
 		}},
 	}
-	if g.pathsOnly {
-		columns = columns[:1]
-	} else if g.noPath {
-		columns = columns[2:]
+
+	switch {
+	case g.pathsOnly:
+		return render.Table[grep.Match]{Rows: found, Columns: columns[:1]}
+	case g.noPath:
+		return render.Table[grep.Match]{Rows: found, Columns: columns[2:]}
 	}
-	return render.Table[grep.Match]{Rows: found, Columns: columns}
+	return render.Matches[grep.Match]{
+		Table: render.Table[grep.Match]{Rows: found, Columns: columns},
+		Line:  func(m grep.Match) (string, int, palette.Text) { return m.Path, m.Line, matcher.Excerpt(m) },
+	}
 }

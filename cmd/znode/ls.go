@@ -157,9 +157,9 @@ func (l *lsFlags) view(ctx context.Context, a *cli.App, conn *ops.Conn, found it
 		if hasColours(a) && !l.rateLimited && !l.long && sortOrders[l.order] == nil {
 			found = withStatsIfShort(ctx, conn, found)
 		}
-		return listingTable(withReadableNames(found), listStyle{fullPaths: l.fullPaths, long: l.long})
+		return listingTable(found, listStyle{fullPaths: l.fullPaths, long: l.long})
 	}
-	return namesView(withReadableNames(withIndicators(ctx, a, conn, found)), l.fullPaths)
+	return namesView(withIndicators(ctx, a, conn, found), l.fullPaths)
 }
 
 // printWithStats prints the children and the Stats of their parents as one JSON or YAML document.
@@ -215,9 +215,9 @@ func listingTable(entries iter.Seq2[ops.Entry, error], style listStyle) render.V
 			name = e.Path
 		}
 		if colour := znodeNameStyle(e.Stat); colour != palette.Plain {
-			return colour.Text(name)
+			return render.StyledPath{Path: name, Style: colour}
 		}
-		return name
+		return render.Path(name)
 	}}}
 	if style.long {
 		for _, c := range statColumns {

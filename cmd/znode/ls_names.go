@@ -59,18 +59,6 @@ func inNaturalOrder(found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, erro
 	})
 }
 
-// withReadableNames decodes names that are percent-encoded URLs.
-func withReadableNames(found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, error] {
-	return func(yield func(ops.Entry, error) bool) {
-		for e, err := range found {
-			e.Path, e.Name = render.ReadableName(e.Path), render.ReadableName(e.Name)
-			if !yield(e, err) {
-				return
-			}
-		}
-	}
-}
-
 // transformAll collects all entries, calls change on the slice, and then yields them.
 func transformAll(found iter.Seq2[ops.Entry, error], change func([]ops.Entry) error) iter.Seq2[ops.Entry, error] {
 	return func(yield func(ops.Entry, error) bool) {

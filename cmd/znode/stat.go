@@ -123,7 +123,7 @@ func statRecord(s statResult, owner bool) render.View {
 }
 
 func statsTable(all []statResult, owner bool) render.View {
-	columns := []render.Column[statResult]{{Name: "path", Cell: func(s statResult) any { return s.Path }}}
+	columns := []render.Column[statResult]{{Name: "path", Cell: func(s statResult) any { return render.Path(s.Path) }}}
 	for _, f := range display.StatFields {
 		columns = append(columns, render.Column[statResult]{Name: f.Name, Cell: func(s statResult) any { return f.Cell(&s.Stat) }})
 	}

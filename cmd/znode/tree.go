@@ -72,7 +72,7 @@ JSON output is nested like the tree, and does not truncate values.`,
 				}
 				return cmp.Or(a.Print(render.Tree[*treeNode]{
 					Root: root, Label: func(b *treeNode) string { return b.label }, Children: func(b *treeNode) []*treeNode { return b.Children },
-					Spans: (*treeNode).spans,
+					Spans: (*treeNode).spans, HasDecodedName: root.hasDecodedName(),
 				}), err)
 			})
 		},
@@ -153,6 +153,11 @@ func newTreeNode(a *cli.App, v ops.Visit, opts treeOptions) *treeNode {
 		b.label += fmt.Sprintf("  +%d", b.Hidden)
 	}
 	return b
+}
+
+// hasDecodedName reports whether the label of n or of a descendant differs from the stored name.
+func (n *treeNode) hasDecodedName() bool {
+	return n.label[:n.nameLength] != n.Name || slices.ContainsFunc(n.Children, (*treeNode).hasDecodedName)
 }
 
 // spans returns the styles for the name, size and value parts of the label.

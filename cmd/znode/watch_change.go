@@ -2,11 +2,16 @@ package znode
 
 import (
 	"fmt"
+	"os"
+	"slices"
+	"strings"
 	"time"
 
+	"golang.org/x/term"
+
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
 )
@@ -76,56 +81,124 @@ func (o eventOutput) note(terminal bool) string {
 	return ""
 }
 
-// eventsView renders one row per watch event, with a value column if values is true.
+// eventsView renders watch events: as a log on a terminal, and otherwise as one row per event, with a value column
+// if values is true.
 func eventsView(a *cli.App, events func(func(eventOutput, error) bool), values bool) render.View {
-	optional := func(label string, n *int32) any {
+	return render.Log[eventOutput]{
+		Stream: render.Stream[eventOutput]{Events: events, Columns: eventColumns(values), Below: eventOutput.pipedLines},
+		Entry:  func(o eventOutput) render.LogEntry { return o.logEntry(a, values) },
+		Width:  func() int { return windowWidth(a) },
+	}
+}
+
+// windowWidth returns the current width of the terminal, or 0 if it is unknown.
+func windowWidth(a *cli.App) int {
+	columns, _ := a.Window()
+	if columns == 0 && a.Shell.InShell {
+		// A background job prints through the shell, which writes to stdout.
+		columns, _, _ = term.GetSize(int(os.Stdout.Fd()))
+	}
+	return columns
+}
+
+// eventColumns returns the columns of piped output.
+func eventColumns(values bool) []render.Column[eventOutput] {
+	optional := func(n *int32) any {
 		if n == nil {
 			return ""
-		}
-		if a.Terminal { // label the number, since a stream has no column headings
-			return fmt.Sprintf("%s %d", label, *n)
 		}
 		return *n
 	}
 	columns := []render.Column[eventOutput]{
-		{Name: "time", Cell: func(c eventOutput) any {
-			if a.Terminal { // a relative time would always be "less than a second ago"
-				return c.Time.Local().Format("15:04:05.000")
-			}
-			return c.Time
-		}},
+		{Name: "time", Cell: func(c eventOutput) any { return c.Time }},
 		{Name: "event", Cell: func(c eventOutput) any { return c.Event }},
 		{Name: "path", Cell: func(c eventOutput) any { return c.Path }},
-		{Name: "version", Cell: func(c eventOutput) any { return optional("version", c.Version) }},
-		{Name: "size", Cell: func(c eventOutput) any { return optional("size", c.Size) }},
-		{Name: "children", Cell: func(c eventOutput) any { return optional("children", c.Children) }, Wide: true},
-		{Name: "zxid", Cell: func(c eventOutput) any {
-			if a.Terminal {
-				return fmt.Sprintf("zxid 0x%x", c.Zxid)
-			}
-			return render.Hex(c.Zxid)
-		}, Wide: true},
-		{Name: "note", Cell: func(c eventOutput) any { return c.note(a.Terminal) }},
+		{Name: "version", Cell: func(c eventOutput) any { return optional(c.Version) }},
+		{Name: "size", Cell: func(c eventOutput) any { return optional(c.Size) }},
+		{Name: "children", Cell: func(c eventOutput) any { return optional(c.Children) }, Wide: true},
+		{Name: "zxid", Cell: func(c eventOutput) any { return render.Hex(c.Zxid) }, Wide: true},
+		{Name: "note", Cell: func(c eventOutput) any { return c.note(false) }},
 	}
-	if values {
-		columns = append(columns, render.Column[eventOutput]{Name: "value", Cell: func(c eventOutput) any {
-			switch {
-			case c.Data != nil:
-				return valuetext.Cell{Bytes: c.value, Piped: *c.Data}
-			case c.DataB64 != nil:
-				return valuetext.Cell{Bytes: c.value, Piped: "base64:" + *c.DataB64}
-			}
-			return ""
-		}})
+	if !values {
+		return columns
 	}
-	return render.Stream[eventOutput]{Events: events, Columns: columns, Below: func(c eventOutput) []string {
-		lines := readableDiff(a, c.Diff, c.oldValue, c.value)
-		for _, name := range c.Removed {
-			lines = append(lines, "-"+name)
+
+	return append(columns, render.Column[eventOutput]{Name: "value", Cell: func(c eventOutput) any {
+		switch {
+		case c.Data != nil:
+			return *c.Data
+		case c.DataB64 != nil:
+			return "base64:" + *c.DataB64
 		}
-		for _, name := range c.Added {
-			lines = append(lines, "+"+name)
+		return ""
+	}})
+}
+
+// pipedLines returns the lines below the event's row in piped output.
+func (o eventOutput) pipedLines() []string {
+	lines := slices.Clone(o.Diff)
+	for _, name := range o.Removed {
+		lines = append(lines, "-"+name)
+	}
+	for _, name := range o.Added {
+		lines = append(lines, "+"+name)
+	}
+	return lines
+}
+
+// logEntry returns the event as a terminal shows it.
+func (o eventOutput) logEntry(a *cli.App, values bool) render.LogEntry {
+	kind := watch.Kind(o.Event)
+	entry := render.LogEntry{
+		Time: o.Time, Kind: eventStyle(kind).Text(o.Event), Path: o.Path,
+		Details: o.details(a.Output == "wide"), Note: o.note(true),
+		Removed: o.Removed, Added: o.Added,
+	}
+
+	if values && (kind == watch.Created || kind == watch.Changed) {
+		entry.Value = o.value
+	}
+
+	diffRepeatsValue := values && kind == watch.Created
+	if !diffRepeatsValue {
+		entry.Diff = readableDiff(a, o.Diff, o.oldValue, o.value)
+		entry.DiffIsValue = kind != watch.Changed
+	}
+	return entry
+}
+
+func eventStyle(kind watch.Kind) palette.Style {
+	switch kind {
+	case watch.Created:
+		return palette.Good
+	case watch.Changed:
+		return palette.Hint
+	case watch.Deleted:
+		return palette.Bad
+	case watch.Children:
+		return palette.Parent
+	}
+	return palette.Warning
+}
+
+// details describes the znode's Stat. Unless wide is set, it has only the numbers that this kind of event changes.
+func (o eventOutput) details(wide bool) string {
+	hasStat := o.Version != nil
+	isChildren := o.Event == string(watch.Children)
+
+	var details []string
+	if hasStat && (wide || !isChildren) {
+		details = append(details, fmt.Sprintf("version %d", *o.Version), render.Size(*o.Size).Text(true))
+	}
+	if hasStat && (wide || isChildren) {
+		noun := "children"
+		if *o.Children == 1 {
+			noun = "child"
 		}
-		return lines
-	}}
+		details = append(details, fmt.Sprintf("%d %s", *o.Children, noun))
+	}
+	if wide {
+		details = append(details, fmt.Sprintf("zxid 0x%x", o.Zxid))
+	}
+	return strings.Join(details, ", ")
 }

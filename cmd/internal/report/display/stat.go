@@ -37,7 +37,7 @@ func Owner(s *ops.Stat) string {
 
 // Stat returns a printable record with a znode's path and Stat.
 func Stat(path string, s ops.Stat) render.Record {
-	fields := []render.Field{{Name: "path", Value: path}}
+	fields := []render.Field{{Name: "path", Value: render.Path(path)}}
 	for _, f := range StatFields {
 		fields = append(fields, render.Field{Name: f.Name, Value: f.Cell(&s)})
 	}

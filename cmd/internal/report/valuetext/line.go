@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 // Whole is the width that selects a whole value.
@@ -26,9 +27,12 @@ type Cell struct {
 	Piped string // the text for a pipe
 }
 
-// TerminalText returns plain text with escapes, and other data as [Value.Line] does.
+// TerminalText returns plain text with escapes, and other data as [Value.Line] does. Indented JSON loses its
+// layout, except in the wide format.
 func (c Cell) TerminalText(wide bool) string {
 	switch v := Decode(c.Bytes); {
+	case len(v.notes) == 0 && v.isJSON && !wide && bytes.ContainsRune(bytes.TrimSpace(c.Bytes), '\n'):
+		return joinJSONLines(v.text)
 	case len(v.notes) == 0:
 		return Escape(string(c.Bytes), "")
 	case wide:
@@ -67,6 +71,50 @@ func (v Value) Line(width int) string {
 		return shorten(strings.TrimSpace(runs+label), width)
 	}
 	return shorten(runs, width-len(label)) + label
+}
+
+// Lines returns the value for a log. It is like [Value.Styled], but JSON takes one
+// line if it fits in width characters, and binary data is shown as by [Value.Line]. Tabs become blanks.
+func (v Value) Lines(width int, whole bool) []palette.Text {
+	switch {
+	case v.IsBinary() && whole:
+		return []palette.Text{{Plain: v.Line(Whole)}}
+	case v.IsBinary():
+		return []palette.Text{{Plain: v.Line(maxCellWidth)}}
+	}
+
+	var lines []palette.Text
+	if len(v.notes) > 0 {
+		lines = append(lines, palette.Faint.Text(v.notesText()))
+	}
+
+	text := palette.Text{Plain: strings.ReplaceAll(v.text, "\t", "    ")}
+	if v.isJSON {
+		joined := joinJSONLines(text.Plain)
+		if utf8.RuneCountInString(joined) <= width {
+			text.Plain = joined
+		}
+		text.Spans = jsonSpans(text.Plain)
+	}
+
+	at := 0
+	for line := range strings.Lines(text.Plain) {
+		lines = append(lines, text.Slice(at, at+len(strings.TrimSuffix(line, "\n"))))
+		at += len(line)
+	}
+	return lines
+}
+
+// joinJSONLines puts indented JSON on one line.
+func joinJSONLines(text string) string {
+	var joined strings.Builder
+	for line := range strings.SplitSeq(text, "\n") {
+		joined.WriteString(strings.TrimLeft(line, " "))
+		if strings.HasSuffix(line, ",") {
+			joined.WriteByte(' ')
+		}
+	}
+	return joined.String()
 }
 
 // shorten truncates s to width characters, ending it with "…" if it was too long.

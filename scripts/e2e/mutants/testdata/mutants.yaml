@@ -126,7 +126,7 @@
 
 - promise: A znode's name cannot control the terminal.
   file: cmd/render/names.go
-  old: Escape(name)
+  old: p.formatPath(name)
   new: name
   package: ./cmd/render
   test: TestEveryViewEscapesControlCharactersOnATerminal
