@@ -29,22 +29,36 @@ const timeout = 3 * time.Minute
 
 // step is one interaction with the demo: type keys, wait until the screen matches the regular expression waitFor,
 // and take a screenshot if file is set.
-type step struct{ keys, waitFor, file string }
+type step struct {
+	keys      string
+	elsewhere []string // the arguments of a zooctl command that runs outside the terminal, after the keys
+	waitFor   string
+	file      string
+}
 
 const atPrompt = `demo />\s*$`
 
 // script lists the steps that produce the screenshots.
 var script = []step{
-	{"", atPrompt, ""},
-	{"get --field .db /shop/config\r", `(?s)5432.*` + atPrompt, ""},
-	{"status /\r", `(?s)> status.*/shop/web.*` + atPrompt, ""},
-	{"get /shop/", `/shop/web +0 B, 2 children\s+1-\d+ of \d`, "demo.svg"},
-	{"\x15browse /shop/config\r", `(?s)5432.*q quit`, "browse.svg"},
-	{"q", atPrompt, ""},
-	{"top --interval 200ms\r", "healthy", ""},
-	{"s", `(?s)healthy.*ROLE↓`, "top.svg"}, // sort by role, because any server can be the leader
-	{"q", atPrompt, ""},
+	{waitFor: atPrompt},
+	{keys: "get --field .db /shop/config\r", waitFor: `(?s)5432.*` + atPrompt},
+	{keys: "status /\r", waitFor: `(?s)> status.*/shop/web.*` + atPrompt},
+	{keys: "get /shop/", waitFor: `/shop/web +0 B, 2 children\s+1-\d+ of \d`, file: "demo.svg"},
+	{keys: "\x15browse /shop/config\r", waitFor: `(?s)5432.*q quit`, file: "browse.svg"},
+	{keys: "q", waitFor: atPrompt},
+	{keys: "top --interval 200ms\r", waitFor: "healthy"},
+	{keys: "s", waitFor: `(?s)healthy.*ROLE↓`, file: "top.svg"}, // sort by role, because any server can be the leader
+	{keys: "q", waitFor: atPrompt},
+	{keys: "clear\r", waitFor: `\A` + atPrompt},
+	{keys: "watch --diff /shop/config /shop/web /shop/motd\r", waitFor: "does not exist yet"},
+	{elsewhere: []string{"set", "/shop/config", newConfig}, waitFor: "shop:1.5"},
+	{elsewhere: []string{"create", "/shop/web/web-3", "10.0.0.9:8080"}, waitFor: "web-3"},
+	{elsewhere: []string{"create", "/shop/motd", "Sale ends on Friday"}, waitFor: "Friday"},
+	{elsewhere: []string{"rm", "/shop/motd"}, waitFor: `(?s)deleted.*Friday`, file: "watch.svg"},
+	{keys: "\x03", waitFor: atPrompt},
 }
+
+const newConfig = `{"image":"shop:1.5","replicas":5,"regions":["eu","us"],"db":{"host":"db1","port":5432}}`
 
 func main() {
 	if len(os.Args) != 2 {
@@ -94,7 +108,15 @@ func takeScreenshots(exe, dir string, accept acceptFunc) (map[string][]byte, err
 	}()
 	output := make(chan []byte)
 	go ptyproc.ReadChunks(master, output)
-	pictures, err := runScript(screen, master, output, accept)
+	runElsewhere := func(args []string) error {
+		other := exec.Command(exe, append([]string{"--cluster", "demo"}, args...)...)
+		other.Env = cmd.Env
+		if out, err := other.CombinedOutput(); err != nil {
+			return fmt.Errorf("zooctl %q: %w: %s", args, err, out)
+		}
+		return nil
+	}
+	pictures, err := runScript(screen, master, output, runElsewhere, accept)
 	if err != nil {
 		_ = cmd.Process.Kill() // its servers exit with it
 	}
@@ -109,12 +131,18 @@ func takeScreenshots(exe, dir string, accept acceptFunc) (map[string][]byte, err
 
 // runScript runs the steps of script. It updates the screen itself, so that the screen cannot change during a
 // screenshot.
-func runScript(screen *vt.SafeEmulator, keyboard io.Writer, output <-chan []byte, accept acceptFunc) (map[string][]byte, error) {
+func runScript(screen *vt.SafeEmulator, keyboard io.Writer, output <-chan []byte, runElsewhere func(args []string) error, accept acceptFunc) (map[string][]byte, error) {
 	pictures := map[string][]byte{}
 	for _, step := range script {
 		if _, err := io.WriteString(keyboard, step.keys); err != nil {
 			return nil, err
 		}
+		if step.elsewhere != nil {
+			if err := runElsewhere(step.elsewhere); err != nil {
+				return nil, err
+			}
+		}
+
 		want, start := regexp.MustCompile(step.waitFor), time.Now()
 		for !want.MatchString(screen.String()) || (step.file != "" && !accept(step.file, draw(screen), time.Since(start))) {
 			running := true

@@ -32,6 +32,7 @@ func TestMain(m *testing.M) {
 var (
 	textElement = regexp.MustCompile(`<text x="[^"]*" (y=.*) xml:space="preserve" textLength="[^"]*">(.*)</text>`)
 	age         = regexp.MustCompile(`\(\d+[sm]\)`)
+	clock       = regexp.MustCompile(`\d\d:\d\d:\d\d\.\d+`)
 	measurement = regexp.MustCompile(`0x[0-9a-f]+|[-0-9.▁-█ ]*\dms|[-0-9.▁-█ ]+`)
 )
 
@@ -39,8 +40,11 @@ var (
 // between runs, such as ages and measurements.
 func stableContent(file string, svg []byte) string {
 	volatile, mask := measurement, ""
-	if file == "demo.svg" {
+	switch file {
+	case "demo.svg":
 		volatile, mask = age, "(age)"
+	case "watch.svg":
+		volatile, mask = clock, "(time)"
 	}
 	var b strings.Builder
 	for _, m := range textElement.FindAllStringSubmatch(string(svg), -1) {
