@@ -48,9 +48,6 @@ outage, watch prints a "gap" event and then reports the differences as events ma
 Rapid changes may be merged into one event marked "coalesced". The final state is always reported.
 'zooctl tail' is short for watch --values.
 
-Without -r, a "children" event reports that children of PATH were added or removed. On a terminal,
-long values are truncated, except with -o wide.
-
 Only one CMD runs at a time. Each run receives the changes since the previous run as JSON lines on
 stdin, and the changed paths in the environment variable ZOOCTL_PATHS, which is empty if they exceed
 100 KiB. ZOOCTL_EVENT, ZOOCTL_PATH, ZOOCTL_VERSION and ZOOCTL_ZXID describe the latest change. If
@@ -61,7 +58,7 @@ Exit codes:
 		Example: `  zooctl watch -r --diff /app/config
   zooctl watch /app/config --initial --settle 1s -- ./reload.sh
   zooctl watch '/services/*/config' --event created,deleted
-  zooctl watch /app/workers --event children   # print the names of added and removed children`,
+  zooctl watch /app/workers --event children`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Program, spec.Watches, spec.ExitCodes(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
