@@ -26,12 +26,29 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
-func TestGuideShowsTheWholeProgram(t *testing.T) {
-	guide := string(must.Get(os.ReadFile("../../../docs/guides/go.md"))(t))
+// goBlocks returns the Go code blocks of a Markdown page.
+func goBlocks(t *testing.T, file string) []string {
+	t.Helper()
+	page := string(must.Get(os.ReadFile(file))(t))
+
 	var blocks []string
-	for _, match := range regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(guide, -1) {
+	for _, match := range regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(page, -1) {
 		blocks = append(blocks, match[1])
 	}
+	require.NotEmpty(t, blocks, "Go code blocks in %s", file)
+	return blocks
+}
+
+func TestREADMEShowsAPartOfTheProgram(t *testing.T) {
+	// The README shows statements without the indentation of their function.
+	source := strings.ReplaceAll(string(must.Get(os.ReadFile("main.go"))(t)), "\n\t", "\n")
+	for _, block := range goBlocks(t, "../../../README.md") {
+		assert.Contains(t, source, block, "the Go code in README.md must be a part of main.go")
+	}
+}
+
+func TestGuideShowsTheWholeProgram(t *testing.T) {
+	blocks := goBlocks(t, "../../../docs/guides/go.md")
 
 	source := string(must.Get(os.ReadFile("main.go"))(t))
 	_, afterImports, _ := strings.Cut(source, "\n)\n\n")
