@@ -11,16 +11,26 @@ import (
 // commands are listed by name only.
 var mainCommands = []struct{ title, names string }{
 	{"Everyday commands", "shell ls get set create rm watch"},
-	{"Znodes", "tree browse stat find grep du edit cp mv acl undo"},
+	{"Znodes", "tree browse stat exists wait find grep du edit update cp mv acl undo"},
 	{"Backups and configuration", "export import diff apply mirror"},
 	{"Coordinating jobs across machines", "lock elect semaphore barrier queue pool group counter status"},
 	{"Development and tests", "demo cluster proxy"},
-	{"Connections and administration", "context health doctor top sessions admin"},
+	{"Connections and administration", "context health doctor top sessions admin disk"},
 }
 
 // writeOverview adds the page that 'zooctl --help' shows.
 func (p *helpPage) writeOverview(root *cobra.Command) {
 	p.writeProse(root.Long + "\n\n" + synopsis(root))
+
+	p.writeHeading("Examples")
+	for line := range strings.SplitSeq(root.Example, "\n") {
+		p.writeExample(line)
+	}
+
+	p.writeHeading("Common flags")
+	p.writeFlags(namedFlags(root.PersistentFlags(), []string{"servers", "context", "output"}))
+	p.writeProse("\nThe environment variable ZOOCTL_SERVERS or a saved context can replace -z.")
+
 	others := slices.DeleteFunc(slices.Clone(root.Commands()), func(c *cobra.Command) bool { return !c.IsAvailableCommand() })
 	for _, section := range mainCommands {
 		p.writeHeading(section.title)
@@ -31,6 +41,7 @@ func (p *helpPage) writeOverview(root *cobra.Command) {
 			}
 		}
 	}
+
 	var otherNames, topicNames []string
 	for _, c := range others {
 		otherNames = append(otherNames, c.Name())
@@ -38,15 +49,10 @@ func (p *helpPage) writeOverview(root *cobra.Command) {
 	for _, t := range topics {
 		topicNames = append(topicNames, t.name)
 	}
+
 	p.writeHeading("Other commands")
 	p.writeHangingIndent("  ", strings.Join(otherNames, ", "))
 	p.writeHeading("Help topics")
 	p.writeHangingIndent("  ", strings.Join(topicNames, ", "))
-	p.writeHeading("Common flags")
-	p.writeFlags(namedFlags(root.PersistentFlags(), []string{"servers", "context", "output"}))
-	p.writeHeading("Examples")
-	for line := range strings.SplitSeq(root.Example, "\n") {
-		p.writeExample(line)
-	}
 	p.writeProse("\nRun 'zooctl help COMMAND' for usage, or 'zooctl help WORD' to search the help.")
 }

@@ -61,6 +61,17 @@ func TestHelpOverviewDescribesMainCommandsAndListsOthers(t *testing.T) {
 	}
 }
 
+func TestHelpOverviewBeginsWithExamplesAndTheWayToConnect(t *testing.T) {
+	t.Parallel()
+	_, page := runLine(t, nil, "--help")
+	top, _, _ := strings.Cut(page, mainCommands[0].title)
+	for _, want := range []string{"zooctl demo", "--servers", "ZOOCTL_SERVERS"} {
+		if !strings.Contains(top, want) {
+			t.Errorf("the overview begins with %q, want %q before the commands", top, want)
+		}
+	}
+}
+
 func TestLineWrappingAHelpExampleDoesNotChangeItsArguments(t *testing.T) {
 	t.Parallel()
 	forEachCommand(Tree(), func(c *cobra.Command) {

@@ -29,8 +29,7 @@ Locks are granted in request order. With several paths, zooctl acquires all the 
 prevents deadlocks. zooctl returns CMD's exit code, or one of the codes below. To let several
 commands run at once, use 'semaphore run'.
 
-The lock works with Curator, kazoo and go-zookeeper locks on the same path. zooctl warns if
-kazoo's plain Lock ignores a --shared --layout kazoo holder.
+The lock works with Curator, kazoo and go-zookeeper locks on the same path.
 
 Exit codes:
   75  the lock is busy (with --try or -w), or CMD exceeded --max-hold

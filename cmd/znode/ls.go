@@ -51,10 +51,7 @@ output is a single object that contains the children and the stats.
 On a terminal, names are shown in columns and sorted naturally (node-2 before node-10). A "/" marks
 a znode with children, and a "*" marks an ephemeral znode. URL-encoded names are decoded unless you
 pass -o wide. With -l or a glob pattern, the terminal output shows the znode itself if it has no
-children.
-
-When you store a value on a lock's path, zooctl may add a placeholder child named zooctl_keep__… to
-prevent ZooKeeper from deleting that path. ls does not list or count placeholders.`,
+children.`,
 		Example: `  zooctl ls /app
   zooctl ls -l -R /app --sort size --limit 10`,
 		GroupID:     cli.GroupZnode,

@@ -35,10 +35,7 @@ pattern. Deleting over ` + fmt.Sprint(journal.MaxZnodes) + ` znodes or ` + fmt.S
 rm reports znodes that you may not delete, and deletes the rest. If interrupted, run it again.
 
 If another client deletes a path first, rm exits with code 66, so scripts can use it to claim a znode.
-To clean up regardless of other clients, use -f.
-
-When you store a value on a lock's path, zooctl may add a placeholder child named zooctl_keep__… to
-prevent ZooKeeper from deleting that path. rm deletes the placeholder together with its parent.`,
+To clean up regardless of other clients, use -f.`,
 		Example: `  zooctl rm /app/old
   zooctl rm -r '/app/jobs/*' --dry-run
   zooctl rm -r /app --rate 1000`,
