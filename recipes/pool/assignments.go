@@ -25,8 +25,11 @@ type assignment struct {
 	entry  *taskEntry
 	cancel context.CancelFunc // set once the task runs
 
-	payloadCzxid    int64        // czxid of the payload znode
-	verifiedVersion atomic.Int32 // version of given/WORKER when the task was last confirmed to belong to this worker; see identity.go
+	payloadCzxid int64 // czxid of the payload znode
+
+	// verifiedVersion is the version of given/WORKER when the task was last confirmed to belong to this worker; see
+	// identity.go.
+	verifiedVersion atomic.Int32
 }
 
 // assignmentSet tracks a worker's assigned tasks, both pending and running. It is safe for concurrent use.
@@ -155,12 +158,14 @@ func (w *worker) watchAssignments(ctx context.Context, stop context.CancelCauseF
 			stop(errWorkerRemoved)
 			return
 		}
+
 		if err == nil {
 			err = w.verifyAll(ctx, dir.Version)
 		}
 		if err == nil {
 			err = w.loadAssignments(ctx, w.assignments.reconcile(names), dir.Version)
 		}
+
 		if err != nil {
 			if errors.Is(err, ops.ErrNoAuth) && err.Error() != reported {
 				reported = err.Error()
@@ -173,6 +178,7 @@ func (w *worker) watchAssignments(ctx context.Context, stop context.CancelCauseF
 			await.Sleep(ctx, pause.Next())
 			continue
 		}
+
 		stall.Reset()
 		select {
 		case ev := <-events:
@@ -194,6 +200,7 @@ func (w *worker) loadAssignments(ctx context.Context, fresh []string, version in
 	if len(fresh) == 0 {
 		return nil
 	}
+
 	nodes := w.subpaths(tasksDir, fresh)
 	var payloads []ops.Found
 	var readErr error
@@ -204,7 +211,9 @@ func (w *worker) loadAssignments(ctx context.Context, fresh []string, version in
 	if err = errors.Join(err, readErr); err != nil {
 		return err
 	}
-	slices.SortFunc(list, compareSchedulingOrder) // add the most urgent task first, because an idle slot starts it immediately
+
+	// Add the most urgent task first, because an idle slot starts it immediately.
+	slices.SortFunc(list, compareSchedulingOrder)
 	for _, e := range list {
 		payload := payloads[slices.Index(fresh, e.id)]
 		if e.started() {
@@ -214,12 +223,14 @@ func (w *worker) loadAssignments(ctx context.Context, fresh []string, version in
 			readErr = cmp.Or(readErr, w.handleUnreadablePayload(ctx, e, payload.Err))
 			continue
 		}
+
 		j := &assignment{entry: e, payloadCzxid: payload.Stat.Czxid, Job: Job{
 			Task: e.id, Payload: payload.Data, Line: e.desc.Line, Try: e.desc.Failed + e.desc.Later + 1, Node: w.descriptorPath(e), Fence: e.stat.Czxid, Output: w.settings.Output,
 		}}
 		j.verifiedVersion.Store(version)
 		w.assignments.add(j)
 	}
+
 	return readErr
 }
 
@@ -233,7 +244,8 @@ func (w *worker) handleUnreadablePayload(ctx context.Context, e *taskEntry, read
 	if err == nil {
 		w.warn("task %s is dead: %s", e.id, reasonPayloadDeleted)
 	}
-	if failedPath(err) == w.descriptorPath(e) || failedPath(err) == w.subpath(deadDir, e.id) { // the task was canceled or moved in the meantime
+	// The task may have been canceled or moved in the meantime.
+	if failedPath(err) == w.descriptorPath(e) || failedPath(err) == w.subpath(deadDir, e.id) {
 		return nil
 	}
 	return err

@@ -16,10 +16,12 @@ import (
 type backlog struct {
 	byID map[string]*taskEntry
 
-	runnable      map[taskClass]*taskHeap // tasks that only need a worker; each heap is in scheduling order
-	inBackoff     taskHeap                // tasks that are waiting for a retry, ordered by readyAt
-	blocked       map[string][]*taskEntry // tasks with dependencies, keyed by the ID of their first dependency
-	maybeFinished map[string]bool         // dependencies (keys of blocked) that are not in the backlog, and so may have finished
+	runnable  map[taskClass]*taskHeap // tasks that only need a worker; each heap is in scheduling order
+	inBackoff taskHeap                // tasks that are waiting for a retry, ordered by readyAt
+	blocked   map[string][]*taskEntry // tasks with dependencies, keyed by the ID of their first dependency
+
+	// maybeFinished holds the dependencies (keys of blocked) that are not in the backlog, and so may have finished.
+	maybeFinished map[string]bool
 }
 
 // taskClass groups tasks that are eligible for the same set of workers.

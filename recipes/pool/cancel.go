@@ -235,6 +235,8 @@ func (p pool) tryCancel(ctx context.Context, id string) (moved bool, err error) 
 	if err != nil {
 		return false, err
 	}
+
+	// The descriptor is either in waiting/ or under one of the workers, so read all of those paths.
 	names, err := p.children(ctx, assignedDir)
 	if err != nil {
 		return false, err
@@ -246,6 +248,7 @@ func (p pool) tryCancel(ctx context.Context, id string) (moved bool, err error) 
 	if list, err = p.readDescriptors(ctx, list); err != nil || len(list) == 0 {
 		return err == nil, cmp.Or(err, ops.ErrNoNode)
 	}
+
 	e := list[0]
 	e.desc.Why = "cancelled"
 	_, err = p.commitResult(ctx, append(p.withdrawOps(e, ops.Any), p.markDeadOps(e, resultHeader{}, payload, nil)...))

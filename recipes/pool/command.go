@@ -45,10 +45,12 @@ func CommandWithStreams(c runner.Command, placeholder string, s runner.Streams) 
 		if j.Lease != nil {
 			try.Lease, try.FenceNodes = j.Lease, []string{j.Lease.Node(), j.Node}
 		}
+
 		r := runAttempt(ctx, try)
 		e := Ending{Code: r.Code, Why: r.Why, Err: r.Err}
 		if r.Verdict == job.Interrupted {
-			e.Err = errtext.New(context.Canceled, "%s", r.Why) // with this error, Work requeues the task and returns nil
+			// With this error, Work requeues the task and returns nil.
+			e.Err = errtext.New(context.Canceled, "%s", r.Why)
 		}
 		e.Output, e.Cut = out.bytes()
 		if line := messages.lastLine(); r.Ran && r.Code != 0 && line != "" {

@@ -26,7 +26,9 @@ type descriptor struct {
 	Why      string   `json:"why,omitempty"`       // reason for the last failure
 	FailedOn []string `json:"failed_on,omitempty"` // workers on which the task recently failed, oldest first
 	Line     bool     `json:"line,omitempty"`      // the payload is a line of text
-	Since    int64    `json:"since,omitempty"`     // zxid of the submission; omitted in a new descriptor, whose own czxid is used
+
+	// Since is the zxid of the submission. It is omitted in a new descriptor, whose own czxid is used.
+	Since int64 `json:"since,omitempty"`
 }
 
 // taskEntry is an unfinished task and the current location of its descriptor.
@@ -69,6 +71,7 @@ func (p pool) readDescriptors(ctx context.Context, list []*taskEntry) ([]*taskEn
 	if err != nil {
 		return nil, err
 	}
+
 	present := make([]*taskEntry, 0, len(list))
 	for i, e := range list {
 		switch err := found[i].Err; {
@@ -77,6 +80,7 @@ func (p pool) readDescriptors(ctx context.Context, list []*taskEntry) ([]*taskEn
 		case err != nil:
 			return nil, &ops.Error{Op: "get", Path: nodes[i], Err: err}
 		}
+
 		if json.Unmarshal(found[i].Data, &e.desc) != nil || e.desc.Tries == 0 {
 			continue // not a descriptor written by this package
 		}
@@ -85,6 +89,7 @@ func (p pool) readDescriptors(ctx context.Context, list []*taskEntry) ([]*taskEn
 		}
 		present = append(present, e)
 	}
+
 	return present, nil
 }
 
@@ -137,6 +142,7 @@ func (p pool) unfinishedTasks(ctx context.Context) ([]*taskEntry, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		list = slices.DeleteFunc(append(list, newEntries("", waiting)...), func(e *taskEntry) bool { return found[e.id] != nil })
 		if list, err = p.readDescriptors(ctx, list); err != nil {
 			return nil, err
@@ -144,6 +150,7 @@ func (p pool) unfinishedTasks(ctx context.Context) ([]*taskEntry, error) {
 		for _, e := range list {
 			found[e.id] = e
 		}
+
 		ids, err := p.children(ctx, tasksDir)
 		if err != nil {
 			return nil, err
@@ -152,6 +159,7 @@ func (p pool) unfinishedTasks(ctx context.Context) ([]*taskEntry, error) {
 			break
 		}
 	}
+
 	return slices.SortedFunc(maps.Values(found), compareSchedulingOrder), nil
 }
 

@@ -48,6 +48,7 @@ func (w *worker) serveTerm(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	resigned := false
 	defer func() {
 		// A zooctl command that stops while disconnected abandons its session, and the znode with it.
@@ -56,6 +57,7 @@ func (w *worker) serveTerm(ctx context.Context) error {
 			place.Leave()
 		}
 	}()
+
 	var failures failureState
 	for {
 		err := place.First(session.SharedWithJobs(ctx))
@@ -67,6 +69,7 @@ func (w *worker) serveTerm(ctx context.Context) error {
 		} else if errors.Is(err, ops.ErrNoAuth) && failures.stall.Fail(w.conn) {
 			err = fmt.Errorf("%w; %w", err, errResigned)
 		}
+
 		switch {
 		case errors.Is(err, errResigned):
 			// If Leave cannot delete the znode, it closes the session, even under running tasks.
@@ -79,6 +82,7 @@ func (w *worker) serveTerm(ctx context.Context) error {
 		case !errors.Is(err, ops.ErrNoAuth):
 			return err
 		}
+
 		if !await.Sleep(ctx, time.Second) {
 			return nil
 		}
@@ -120,6 +124,7 @@ func (d *dispatcher) serve(ctx context.Context) error {
 	defer d.watches.Wait()
 	defer cancel()
 	d.done = ctx.Done()
+
 	started := false
 	var pause await.Backoff
 	for ctx.Err() == nil {
@@ -132,6 +137,7 @@ func (d *dispatcher) serve(ctx context.Context) error {
 		if err == nil {
 			err = d.runRound(ctx)
 		}
+
 		switch {
 		case err == nil:
 			d.failedRounds, d.failureState = 0, failureState{}
@@ -150,6 +156,7 @@ func (d *dispatcher) serve(ctx context.Context) error {
 				}
 				await.Sleep(ctx, pause.Next())
 			}
+
 			_ = d.conn.Sync(ctx, d.path) // the server may lag, so sync before rereading
 			if errors.Is(err, ops.ErrNoNode) && d.repair(ctx) != nil {
 				await.Sleep(ctx, pause.Next()) // the whole pool may be gone, in which case the worker is about to stop
@@ -178,6 +185,7 @@ func (d *dispatcher) runRound(ctx context.Context) error {
 		if err := d.refresh(ctx); err != nil {
 			return err
 		}
+
 		if lost := d.deadWorkers(); len(lost) > 0 {
 			for _, m := range lost {
 				if err := d.reassign(ctx, m); err != nil {
@@ -186,6 +194,7 @@ func (d *dispatcher) runRound(ctx context.Context) error {
 			}
 			continue
 		}
+
 		if err := d.resolveDependencies(ctx); err != nil {
 			return err
 		}
@@ -194,6 +203,7 @@ func (d *dispatcher) runRound(ctx context.Context) error {
 		} else if moved {
 			continue
 		}
+
 		batch := d.planAssignments(assignBatchSize)
 		if len(batch) == 0 {
 			return d.rebalance(ctx)
@@ -252,6 +262,7 @@ func (d *dispatcher) reassign(ctx context.Context, m *workerState) error {
 	if err != nil {
 		return err
 	}
+
 	var all []wire.MultiOp
 	for _, e := range list {
 		if e.started() {
@@ -264,6 +275,7 @@ func (d *dispatcher) reassign(ctx context.Context, m *workerState) error {
 			}
 			continue
 		}
+
 		d.chooseWorker(e)
 		if all = append(all, d.moveOps(e)...); len(all) >= 2*assignBatchSize {
 			if err := d.commit(ctx, all); err != nil {
@@ -272,6 +284,7 @@ func (d *dispatcher) reassign(ctx context.Context, m *workerState) error {
 			all = nil
 		}
 	}
+
 	dir := d.subpath(assignedDir, m.name)
 	err = d.commit(ctx, append(all, txn.Delete(dir)))
 	if err == nil || (errors.Is(err, ops.ErrNoNode) && failedPath(err) == dir) {

@@ -47,7 +47,8 @@ func (w *worker) callDo(ctx context.Context, j Job) (e Ending, started bool) {
 // runAttempt runs try. If ctx comes from callDo, the timeout of ctx becomes the timeout of try.
 func runAttempt(ctx context.Context, try job.Attempt) job.Result {
 	call, ok := ctx.Value(doCallKey{}).(*doCall)
-	if !ok || (ctx.Err() != nil && call.commands.Load() == 0) || call.commands.Add(1) > 1 { // several commands in one call share the timeout
+	// Several commands in one call share the timeout.
+	if !ok || (ctx.Err() != nil && call.commands.Load() == 0) || call.commands.Add(1) > 1 {
 		return try.Run(ctx)
 	}
 	unlimited, cancel := context.WithCancelCause(call.task)

@@ -41,16 +41,19 @@ func (d *Drainer) Drain(ctx context.Context, c *ops.Conn, wait time.Duration) er
 	if err != nil {
 		return err
 	}
+
 	for _, name := range d.selectedWorkers {
 		if err := p.requestDrain(ctx, name); err != nil {
 			return err
 		}
 	}
+
 	ctx, cancel := await.WithOptionalTimeout(ctx, wait, errtext.New(recipes.ErrWaitTimeout, "the workers did not exit in time"))
 	defer cancel()
 	for _, name := range d.selectedWorkers {
 		err := reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-			_, _, change, err := c.GetW(ctx, p.subpath(workersDir, name)) // unlike exists, getData leaves no watch on a missing znode
+			// Unlike exists, getData leaves no watch on a missing znode.
+			_, _, change, err := c.GetW(ctx, p.subpath(workersDir, name))
 			if errors.Is(err, ops.ErrNoNode) {
 				return true, nil, nil
 			}

@@ -84,6 +84,7 @@ func (v *view) dropFinishedDependencies(ctx context.Context) (unrunnable []*task
 	}
 	blocked = slices.DeleteFunc(blocked, func(e *taskEntry) bool { return !v.backlog.contains(e) })
 	slices.SortFunc(blocked, compareSchedulingOrder)
+
 	unknown := make(map[string]bool)
 	for _, e := range blocked {
 		for _, dep := range e.desc.After {
@@ -96,10 +97,12 @@ func (v *view) dropFinishedDependencies(ctx context.Context) (unrunnable []*task
 	if err != nil {
 		return nil, err
 	}
+
 	for _, dep := range ended {
 		delete(v.backlog.blocked, dep)
 		delete(v.backlog.maybeFinished, dep)
 	}
+
 	for _, e := range blocked {
 		e.desc.After = slices.DeleteFunc(e.desc.After, func(dep string) bool { return states[dep] == doneDir })
 		v.backlog.index(e, time.Now())
@@ -114,6 +117,7 @@ func (v *view) dropFinishedDependencies(ctx context.Context) (unrunnable []*task
 			unrunnable = append(unrunnable, &dying)
 		}
 	}
+
 	return unrunnable, nil
 }
 
@@ -156,7 +160,8 @@ func (v *view) overloadedWorkers() []*workerState {
 // planMoves chooses new workers for the unstarted tasks that exceed the slots of the worker from, as long as
 // other workers have free slots. It returns the tasks to move.
 func (v *view) planMoves(from *workerState, assignedTasks []*taskEntry) []*taskEntry {
-	slices.SortFunc(assignedTasks, func(a, b *taskEntry) int { return compareSchedulingOrder(b, a) }) // least urgent first
+	// Sort the least urgent tasks first.
+	slices.SortFunc(assignedTasks, func(a, b *taskEntry) int { return compareSchedulingOrder(b, a) })
 	var moved []*taskEntry
 	for _, e := range assignedTasks {
 		if e.started() || len(from.assigned) <= from.profile.Slots {

@@ -92,7 +92,9 @@ func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 	if _, _, err := openPool(ctx, c, path, true); err != nil {
 		return err
 	}
-	err := ops.Retry(ctx, isOutcomeUnknown, func() error { // safe to retry: Update rereads the settings and finds an earlier write
+
+	// Retrying is safe, because Update rereads the settings and finds an earlier write.
+	err := ops.Retry(ctx, isOutcomeUnknown, func() error {
 		_, err := c.Update(ctx, path, s.mergeFunc(path))
 		return err
 	})

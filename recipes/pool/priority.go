@@ -134,20 +134,24 @@ func (v *view) planPriorityMoves(waiting priorityCutoffs) map[*workerState][]*ta
 		delete(from.assigned, e.id)
 		leaving[from] = append(leaving[from], e)
 	}
+
 	free := 0
 	for _, m := range v.workers {
 		free += max(m.freeSlots(), 0)
 	}
+
 	var staying []*taskEntry
 	for _, e := range v.queuedTasks() {
 		if e.chosenWorker = nil; free > 0 {
 			v.chooseWorkerBy(e, func(m *workerState) int {
-				if waiting.hasMoreUrgent(m, e.desc.Priority+1) { // leave the slot to a waiting task that is at least as urgent
+				// Leave the slot to a waiting task that is at least as urgent.
+				if waiting.hasMoreUrgent(m, e.desc.Priority+1) {
 					return 0
 				}
 				return m.freeSlots()
 			})
 		}
+
 		if e.chosenWorker == nil {
 			staying = append(staying, e)
 			continue
@@ -155,12 +159,14 @@ func (v *view) planPriorityMoves(waiting priorityCutoffs) map[*workerState][]*ta
 		free--
 		leave(e)
 	}
+
 	elsewhere := v.cutoffsFor(staying)
 	for _, e := range staying {
 		if m := v.workers[e.worker]; waiting.hasMoreUrgent(m, e.desc.Priority) || elsewhere.hasMoreUrgent(m, e.desc.Priority) {
 			leave(e)
 		}
 	}
+
 	return leaving
 }
 

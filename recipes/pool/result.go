@@ -22,17 +22,27 @@ import (
 // Result describes a finished task, which is either done (successful) or dead (permanently failed or
 // canceled).
 type Result struct {
-	Task    string        `json:"task" yaml:"task"`
-	State   string        `json:"state" yaml:"state"`                       // "done" or "dead"
-	Code    int           `json:"code" yaml:"code"`                         // exit code of the attempt that finished the task; 0 if none did, as after [Cancel]
-	Why     string        `json:"why,omitempty" yaml:"why,omitempty"`       // failure reason of a dead task
-	Tries   int           `json:"tries" yaml:"tries"`                       // number of failed and successful attempts; postponed runs do not count
-	Worker  string        `json:"worker,omitempty" yaml:"worker,omitempty"` // the worker that the task was assigned to when it finished, if any
-	Ended   time.Time     `json:"ended" yaml:"ended"`                       // when the result was stored, on the server clock
-	Took    time.Duration `json:"took" yaml:"took"`                         // duration of the attempt that finished the task, or 0 if none did; nanoseconds in JSON
-	Cut     int64         `json:"cut,omitempty" yaml:"cut,omitempty"`       // number of output bytes discarded before Output
-	Output  []byte        `json:"-" yaml:"-"`                               // the tail of the task's output
-	Payload []byte        `json:"-" yaml:"-"`                               // kept only for a dead task, so that it can be revived
+	Task  string `json:"task" yaml:"task"`
+	State string `json:"state" yaml:"state"` // "done" or "dead"
+
+	// Code is the exit code of the attempt that finished the task. It is 0 if no attempt did, as after [Cancel].
+	Code int `json:"code" yaml:"code"`
+	// Why is the failure reason of a dead task.
+	Why string `json:"why,omitempty" yaml:"why,omitempty"`
+	// Tries is the number of failed and successful attempts. Postponed runs do not count.
+	Tries int `json:"tries" yaml:"tries"`
+	// Worker is the worker that the task was assigned to when it finished, if any.
+	Worker string `json:"worker,omitempty" yaml:"worker,omitempty"`
+	// Ended is when the result was stored, on the server clock.
+	Ended time.Time `json:"ended" yaml:"ended"`
+	// Took is the duration of the attempt that finished the task, or 0 if none did. JSON has it in nanoseconds.
+	Took time.Duration `json:"took" yaml:"took"`
+	// Cut is the number of output bytes discarded before Output.
+	Cut int64 `json:"cut,omitempty" yaml:"cut,omitempty"`
+	// Output is the tail of the task's output.
+	Output []byte `json:"-" yaml:"-"`
+	// Payload is kept only for a dead task, so that the task can be revived.
+	Payload []byte `json:"-" yaml:"-"`
 
 	desc descriptor
 	zxid int64 // the transaction that stored the result

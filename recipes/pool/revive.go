@@ -27,6 +27,7 @@ func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]stri
 	if err != nil {
 		return nil, err
 	}
+
 	requested, err := p.readResults(ctx, p.subpaths(deadDir, ids))
 	if err != nil {
 		return nil, err
@@ -39,6 +40,7 @@ func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]stri
 			return nil, errtext.New(recipes.ErrBadData, "task %q cannot run, because %s: remove the task's result and submit the task again", r.Task, reasonPayloadDeleted)
 		}
 	}
+
 	// The dispatcher may still be marking dependents as dead, so look again until there are none.
 	revived := []string{}
 	for {
@@ -49,6 +51,7 @@ func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]stri
 		if err != nil || len(list) == 0 {
 			return revived, err
 		}
+
 		for _, r := range list {
 			if err := p.revive(ctx, r); err != nil {
 				return revived, err
@@ -71,6 +74,7 @@ func selectTasksToRevive(results []Result, requested, revived map[string]bool) (
 	if err != nil {
 		return nil, err
 	}
+
 	var chosen []Result
 	for _, t := range list {
 		r := stillDead[t.ID]
@@ -88,6 +92,7 @@ func selectTasksToRevive(results []Result, requested, revived map[string]bool) (
 			delete(stillDead, t.ID)
 		}
 	}
+
 	return chosen, nil
 }
 

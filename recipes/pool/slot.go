@@ -72,12 +72,14 @@ func (w *worker) finishAndStart(ctx context.Context, last *finishedAttempt, next
 		if next != nil {
 			all = append(all, w.stillOwnedOp(next), ops.SetOp(next.Node, marshalJSON(next.entry.desc), 0))
 		}
+
 		// The worker needs the outcome even if it is being stopped.
 		results, err := w.commitResult(context.WithoutCancel(ctx), all)
 		at := failedPath(err)
 		switch {
 		case err == nil && next != nil:
-			next.Fence = results[len(results)-1].Stat.Czxid // refresh the fencing token: the task may have moved to another worker and back
+			// Refresh the fencing token, because the task may have moved to another worker and back.
+			next.Fence = results[len(results)-1].Stat.Czxid
 			return true, nil
 		case err == nil:
 			return false, nil
@@ -205,18 +207,24 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	w.assignments.setCancel(j, cancel)
+
 	began := time.Now()
 	e, started := w.callDo(ctx, j.Job)
-	w.assignments.remove(j) // do this before storing the result, because a failed task may be assigned to this worker again immediately
+
+	// Remove the assignment before storing the result, because a failed task may be assigned to this worker again
+	// immediately.
+	w.assignments.remove(j)
 	if ctx.Err() != nil || j.Lease.Err() != nil {
 		return nil
 	}
+
 	last := &finishedAttempt{node: j.Node, job: j, resultOps: []wire.MultiOp{txn.Delete(j.Node)}}
 	end := resultHeader{Order: j.entry.desc, Code: e.Code, Worker: w.name, Took: time.Since(began), Cut: e.Cut}
 	if extra := len(e.Output) - w.settings.Output; extra > 0 {
 		e.Output, end.Cut = e.Output[extra:], end.Cut+int64(extra)
 	}
 	o := &end.Order
+
 	if e.Err != nil {
 		w.notify("task %q is returned to the pool, and this worker stops taking tasks: %v", j.Task, e.Err)
 		w.assignments.close()
@@ -226,6 +234,7 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 		last.resultOps = append(last.resultOps, txn.Create(w.subpath(waitingDir, j.Task), marshalJSON(o)))
 		return last
 	}
+
 	verdict := job.VerdictOf(e.Code)
 	w.health.Record(j.Task, verdict)
 	switch verdict {
@@ -239,6 +248,7 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 	default:
 		o.recordFailure(w.name, cmp.Or(e.Why, fmt.Sprintf("exit code %d", e.Code)))
 	}
+
 	if verdict == job.BadInput || o.Failed >= o.Tries {
 		w.health.Forget(j.Task)
 		last.setResult(end, e.Output, func(end resultHeader, output []byte) []wire.MultiOp {
@@ -261,7 +271,8 @@ func (p pool) commitResult(ctx context.Context, all []wire.MultiOp) ([]wire.Mult
 			return results, err
 		}
 		results, err = p.conn.Multi(ctx, append([]wire.MultiOp{txn.Delete(at)}, all...))
-		if !errors.Is(err, ops.ErrNoNode) || failedPath(err) != at { // otherwise another client has just deleted the earlier result
+		// Try again only if another client has just deleted the earlier result.
+		if !errors.Is(err, ops.ErrNoNode) || failedPath(err) != at {
 			return results[min(1, len(results)):], err
 		}
 	}
@@ -276,7 +287,8 @@ func (p pool) markDeadOps(e *taskEntry, end resultHeader, payload, output []byte
 		all = append(txn.CheckAbsent(p.subpath(tasksDir, e.id)), all[1:]...)
 	}
 	if e.deadDependency != "" {
-		all = append(all, txn.CheckExists(p.subpath(deadDir, e.deadDependency))) // fail if the dependency has been revived in the meantime
+		// Fail if the dependency has been revived in the meantime.
+		all = append(all, txn.CheckExists(p.subpath(deadDir, e.deadDependency)))
 	}
 	return all
 }

@@ -30,13 +30,16 @@ type Status struct {
 
 // WorkerStatus is the state of a worker.
 type WorkerStatus struct {
-	Name    string    `json:"name" yaml:"name"`
-	Host    string    `json:"host" yaml:"host"`
-	Pid     int       `json:"pid" yaml:"pid"`
-	Slots   int       `json:"slots" yaml:"slots"`
-	Tags    []string  `json:"tags,omitempty" yaml:"tags,omitempty"`
-	Drain   bool      `json:"drain,omitempty" yaml:"drain,omitempty"`     // the worker takes no more tasks
-	Failing bool      `json:"failing,omitempty" yaml:"failing,omitempty"` // the worker is backing off, because tasks that failed on it succeeded elsewhere
+	Name  string   `json:"name" yaml:"name"`
+	Host  string   `json:"host" yaml:"host"`
+	Pid   int      `json:"pid" yaml:"pid"`
+	Slots int      `json:"slots" yaml:"slots"`
+	Tags  []string `json:"tags,omitempty" yaml:"tags,omitempty"`
+	Drain bool     `json:"drain,omitempty" yaml:"drain,omitempty"` // the worker takes no more tasks
+
+	// Failing means that the worker is backing off, because tasks that failed on it succeeded elsewhere.
+	Failing bool `json:"failing,omitempty" yaml:"failing,omitempty"`
+
 	Running int       `json:"running" yaml:"running"`
 	Ready   int       `json:"ready" yaml:"ready"` // tasks that are assigned but not started
 	Since   time.Time `json:"since" yaml:"since"` // when the worker joined the pool
@@ -116,17 +119,21 @@ func States() []string { return []string{"waiting", "ready", "running", "done", 
 
 // Line summarizes one task. It is one row of the listing that [List] returns.
 type Line struct {
-	Task     string    `json:"task" yaml:"task"`
-	State    string    `json:"state" yaml:"state"`
-	Worker   string    `json:"worker,omitempty" yaml:"worker,omitempty"`
-	Priority int       `json:"priority" yaml:"priority"`
-	Tags     []string  `json:"tags,omitempty" yaml:"tags,omitempty"`
-	After    []string  `json:"after,omitempty" yaml:"after,omitempty"` // tasks that must be done first
-	Failed   int       `json:"failed" yaml:"failed"`                   // number of failed attempts
-	Why      string    `json:"why,omitempty" yaml:"why,omitempty"`     // reason for the last failure
-	Changed  time.Time `json:"changed" yaml:"changed"`                 // when the task last changed its state or its worker
-	Input    string    `json:"input,omitempty" yaml:"input,omitempty"` // the start of a dead task's payload, as one line
-	Payload  []byte    `json:"-" yaml:"-"`                             // the whole payload of a dead task
+	Task     string   `json:"task" yaml:"task"`
+	State    string   `json:"state" yaml:"state"`
+	Worker   string   `json:"worker,omitempty" yaml:"worker,omitempty"`
+	Priority int      `json:"priority" yaml:"priority"`
+	Tags     []string `json:"tags,omitempty" yaml:"tags,omitempty"`
+	After    []string `json:"after,omitempty" yaml:"after,omitempty"` // tasks that must be done first
+	Failed   int      `json:"failed" yaml:"failed"`                   // number of failed attempts
+	Why      string   `json:"why,omitempty" yaml:"why,omitempty"`     // reason for the last failure
+
+	// Changed is when the task last changed its state or its worker.
+	Changed time.Time `json:"changed" yaml:"changed"`
+	// Input is the start of a dead task's payload, as one line.
+	Input string `json:"input,omitempty" yaml:"input,omitempty"`
+	// Payload is the whole payload of a dead task.
+	Payload []byte `json:"-" yaml:"-"`
 }
 
 // maxInputPreview limits the number of payload characters in [Line.Input].
@@ -140,6 +147,7 @@ func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Lin
 			return nil, errtext.New(recipes.ErrBadData, "%q is not a task state: expected one of %s", s, strings.Join(States(), ", "))
 		}
 	}
+
 	p, err := inspectPool(ctx, c, path)
 	if err != nil {
 		return nil, err
@@ -148,6 +156,7 @@ func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Lin
 	if err != nil {
 		return nil, err
 	}
+
 	var lines []Line
 	for _, e := range list {
 		l := Line{Task: e.id, State: "ready", Worker: recipelayout.WorkerName(e.worker), Changed: e.stat.Modified()}
@@ -158,6 +167,7 @@ func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Lin
 		}
 		lines = append(lines, l.withDescriptor(&e.desc))
 	}
+
 	for _, dir := range []string{doneDir, deadDir} {
 		if !slices.Contains(states, dir) {
 			continue
@@ -171,6 +181,7 @@ func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Lin
 			lines = append(lines, l.withDescriptor(&r.desc))
 		}
 	}
+
 	return slices.DeleteFunc(lines, func(l Line) bool { return !slices.Contains(states, l.State) }), nil
 }
 

@@ -66,25 +66,30 @@ func (s *Submitter) Submit(ctx context.Context, c *ops.Conn, path string, list [
 	if err != nil {
 		return nil, err
 	}
+
 	p := newPool(c, path)
 	var unfinished ops.Stat
 	var reads sync.WaitGroup // concurrent with reading the settings, to save round trips
 	reads.Go(func() { p.conn.Prepare(ctx) })
-	reads.Go(func() { unfinished, _, _ = c.Exists(ctx, p.subpath(tasksDir)) }) // errors are ignored, because the count is only used for a warning
+	// Errors are ignored, because the count is only used for a warning.
+	reads.Go(func() { unfinished, _, _ = c.Exists(ctx, p.subpath(tasksDir)) })
 	settings, err := p.open(ctx, true)
 	reads.Wait()
 	if err != nil {
 		return nil, err
 	}
+
 	if err := p.checkDependencies(ctx, list); err != nil {
 		return nil, err
 	}
 	s.warnOfLimits(path, int(unfinished.NumChildren), list)
+
 	var ids []string
 	idPrefix := newIDPrefix()
 	for i := range list {
 		list[i].ID = cmp.Or(list[i].ID, fmt.Sprintf("%s-%05d", idPrefix, i))
 	}
+
 	for part := range slices.Chunk(list, maxTasksPerBatch) {
 		writes := make([][]wire.MultiOp, len(part))
 		for i, t := range part {
@@ -101,6 +106,7 @@ func (s *Submitter) Submit(ctx context.Context, c *ops.Conn, path string, list [
 			part, writes = part[n:], writes[n:]
 		}
 	}
+
 	return ids, nil
 }
 
@@ -144,6 +150,7 @@ func sortByDependencies(list []Task) ([]Task, error) {
 		}
 		byID[t.ID] = i
 	}
+
 	const visiting, visited = 1, 2
 	state := make([]int, len(list))
 	var (
@@ -160,6 +167,7 @@ func sortByDependencies(list []Task) ([]Task, error) {
 			cycle := append(chain[slices.Index(chain, t.ID):], t.ID)
 			return errtext.New(recipes.ErrBadData, "dependency cycle: %s", strings.Join(cycle, " needs "))
 		}
+
 		state[i] = visiting
 		chain = append(chain, t.ID)
 		for _, dep := range t.After {
@@ -174,6 +182,7 @@ func sortByDependencies(list []Task) ([]Task, error) {
 		sorted = append(sorted, t)
 		return nil
 	}
+
 	for i := range list {
 		if err := visit(i); err != nil {
 			return nil, err
@@ -202,6 +211,7 @@ func (p pool) checkDependencies(ctx context.Context, list []Task) error {
 	if len(others) == 0 {
 		return nil
 	}
+
 	if err := p.conn.Sync(ctx, p.path); err != nil {
 		return err
 	}
@@ -209,6 +219,7 @@ func (p pool) checkDependencies(ctx context.Context, list []Task) error {
 	if err != nil {
 		return err
 	}
+
 	for i := range list {
 		t := &list[i]
 		for _, dep := range t.After {

@@ -29,10 +29,12 @@ func (s *Submitter) SubmitMissing(ctx context.Context, c *ops.Conn, path string,
 	if list, err = sortByDependencies(list); err != nil {
 		return nil, err
 	}
+
 	p, _, err := openPool(ctx, c, path, true)
 	if err != nil {
 		return nil, err
 	}
+
 	for conflictErr := error(nil); ; {
 		missing, err := p.missingTasks(ctx, list)
 		if err != nil || len(missing) == 0 {
@@ -41,6 +43,7 @@ func (s *Submitter) SubmitMissing(ctx context.Context, c *ops.Conn, path string,
 		if conflictErr != nil && len(missing) == len(list) {
 			return submitted, conflictErr
 		}
+
 		ids, err := s.Submit(ctx, c, path, missing)
 		if submitted = append(submitted, ids...); !errors.Is(err, ops.ErrNodeExists) {
 			return submitted, err

@@ -25,10 +25,12 @@ type view struct {
 	done    <-chan struct{} // closed when the dispatcher stops
 	watches sync.WaitGroup
 
-	assigneesCache   cacheState              // whether the children of given/ must be reread
-	liveWorkersCache cacheState              // whether liveWorkers must be reread
-	liveWorkers      []string                // the children of workers/
-	workers          map[string]*workerState // by znode name: the live workers, and dead ones that have not been cleaned up yet
+	assigneesCache   cacheState // whether the children of given/ must be reread
+	liveWorkersCache cacheState // whether liveWorkers must be reread
+	liveWorkers      []string   // the children of workers/
+
+	// workers holds the live workers, and the dead ones that have not been cleaned up yet, by znode name.
+	workers map[string]*workerState
 
 	waitingCache cacheState // whether the children of waiting/ must be reread into backlog
 	backlog      *backlog
@@ -121,6 +123,7 @@ func (v *view) refresh(ctx context.Context) error {
 				return err
 			}
 		}
+
 		var reads []func(context.Context) error
 		if v.liveWorkersCache.mustRead() {
 			reads = append(reads, func(ctx context.Context) (err error) {
@@ -144,6 +147,7 @@ func (v *view) refresh(ctx context.Context) error {
 				})
 			}
 		}
+
 		if len(reads) == 0 {
 			return nil
 		}
@@ -198,7 +202,9 @@ func (v *view) watchChildren(ctx context.Context, s *cacheState, names ...string
 	s.stale.Store(false)
 	list, stat, events, err := v.conn.ChildrenW(ctx, v.subpath(names...))
 	s.stat = stat
-	if errors.Is(err, ops.ErrNoNode) && len(names) == 1 { // no watch is set, so the dispatcher must recreate this child of the pool
+
+	// A missing znode gets no watch, so the dispatcher must recreate this child of the pool.
+	if errors.Is(err, ops.ErrNoNode) && len(names) == 1 {
 		s.stale.Store(true)
 		return nil, err
 	}
@@ -234,6 +240,7 @@ func (v *view) markStaleOnEvent(s *cacheState, events <-chan ops.Event, err erro
 		s.stale.Store(true)
 		return err
 	}
+
 	v.watches.Go(func() { // exits when the dispatcher stops, at the latest
 		select {
 		case <-events:
@@ -247,6 +254,7 @@ func (v *view) markStaleOnEvent(s *cacheState, events <-chan ops.Event, err erro
 				return
 			}
 		}
+
 		s.stale.Store(true)
 		select {
 		case v.wake <- struct{}{}:

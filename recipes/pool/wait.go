@@ -37,9 +37,12 @@ type Waiter struct {
 	reported map[string]int64 // the zxid of each result passed to OnResult, by path
 	rollback rollback.Detector
 
-	outstanding        map[string]bool // IDs seen as unfinished whose results are still outstanding; used only if Tasks is empty
-	removedDeadAtStart uint32          // the result of removedDeadTasks when the wait began
-	deadCzxid          int64           // czxid of dead/, which is normally created together with tasks/
+	// outstanding holds the IDs seen as unfinished whose results are still outstanding. It is used only if Tasks is
+	// empty.
+	outstanding map[string]bool
+
+	removedDeadAtStart uint32 // the result of removedDeadTasks when the wait began
+	deadCzxid          int64  // czxid of dead/, which is normally created together with tasks/
 }
 
 // Wait is like the function [Wait]. If the session is lost, call it again with a new session to resume.
@@ -47,14 +50,17 @@ func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]
 	if err := c.Sync(ctx, w.Path); err != nil {
 		return nil, err
 	}
+
 	p := newPool(c, w.Path)
 	_, missing, err := p.read(ctx, false)
-	if len(missing) > 0 && err == nil && !slices.Contains(missing, tasksDir) { // a new, empty tasks/ would look like success
+	// Do not recreate a missing tasks/, because a new, empty one would look like success.
+	if len(missing) > 0 && err == nil && !slices.Contains(missing, tasksDir) {
 		_, err = p.open(ctx, false)
 	}
 	if err != nil {
 		return nil, err
 	}
+
 	if w.outstanding == nil && len(w.Tasks) == 0 {
 		dead, err := c.Stat(ctx, p.subpath(deadDir))
 		if err != nil {
@@ -63,6 +69,7 @@ func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]
 		w.removedDeadAtStart, w.deadCzxid = removedDeadTasks(dead), dead.Czxid
 		w.outstanding = make(map[string]bool)
 	}
+
 	waiting, cancel := await.WithOptionalTimeout(ctx, limit, errtext.New(recipes.ErrWaitTimeout, "not all tasks finished in time"))
 	defer cancel()
 	for {
@@ -74,6 +81,7 @@ func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]
 		if err != nil {
 			return nil, err
 		}
+
 		failed := w.Halt && slices.ContainsFunc(list, func(r Result) bool { return r.State == deadDir })
 		if failed || (!halted && len(list) >= len(w.Tasks)) {
 			if err := w.report(p, list); err != nil || failed {
@@ -128,6 +136,7 @@ func (w *Waiter) awaitFinished(ctx context.Context, p pool) (halted bool, err er
 	var pause time.Duration
 	err = reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		await.Sleep(ctx, pause)
+
 		began := time.Now()
 		names, stat, change, err := p.conn.ChildrenW(ctx, p.subpath(tasksDir))
 		names = recipelayout.WithoutPlaceholders(names)
@@ -140,23 +149,29 @@ func (w *Waiter) awaitFinished(ctx context.Context, p pool) (halted bool, err er
 		if err != nil {
 			return false, nil, err
 		}
+
 		w.rollback.Observe(p.subpath(tasksDir), stat.Pzxid)
 		remaining := toSet(names)
 		if w.outstanding != nil {
 			maps.Copy(w.outstanding, remaining)
 		}
+
 		finishedIDs := slices.DeleteFunc(slices.Clone(w.Tasks), func(id string) bool { return remaining[id] })
 		if len(remaining) == 0 || (len(w.Tasks) > 0 && len(finishedIDs) == len(w.Tasks)) {
 			return true, nil, nil
 		}
+
 		nodes, err := w.earlyResults(ctx, p, finishedIDs)
 		if err != nil {
 			return false, nil, err
 		}
+
+		// After a long listing, pause in proportion to the time that it took.
 		pause = 0
 		if len(names)+len(nodes) > longListThreshold {
 			pause = longListPauseFactor * time.Since(began)
 		}
+
 		halted = w.Halt && slices.ContainsFunc(nodes, func(node string) bool { return ops.Parent(node) == p.subpath(deadDir) })
 		if halted {
 			return true, nil, nil

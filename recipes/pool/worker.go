@@ -88,13 +88,16 @@ type Ending struct {
 
 // workerProfile describes a worker to the dispatcher. It is stored as JSON in workers/WORKER.
 type workerProfile struct {
-	Host    string   `json:"host"`
-	Pid     int      `json:"pid"`
-	Slots   int      `json:"slots"`
-	Tags    []string `json:"tags,omitempty"`
-	Drain   bool     `json:"drain,omitempty"`   // the worker takes no new tasks
-	Failing bool     `json:"failing,omitempty"` // tasks that failed here succeeded elsewhere, so the dispatcher throttles this worker
-	Suspect bool     `json:"suspect,omitempty"` // several tasks in a row have failed here; see job.Suspect
+	Host  string   `json:"host"`
+	Pid   int      `json:"pid"`
+	Slots int      `json:"slots"`
+	Tags  []string `json:"tags,omitempty"`
+	Drain bool     `json:"drain,omitempty"` // the worker takes no new tasks
+
+	// Failing means that tasks that failed here succeeded elsewhere, so the dispatcher throttles this worker.
+	Failing bool `json:"failing,omitempty"`
+
+	Suspect bool `json:"suspect,omitempty"` // several tasks in a row have failed here; see job.Suspect
 }
 
 // worker holds the state of one membership in the pool.
@@ -109,8 +112,11 @@ type worker struct {
 	assignments assignmentSet
 	slots       job.Slots
 
-	health     *job.Health
-	beginDrain context.CancelCauseFunc // stops taking tasks; Work returns the cause, which may be nil, after the running tasks finish
+	health *job.Health
+
+	// beginDrain makes the worker stop taking tasks. Work returns the cause, which may be nil, after the running tasks
+	// finish.
+	beginDrain context.CancelCauseFunc
 
 	drainedRemotely bool                   // another process has asked the worker to exit
 	awaitedTask     atomic.Pointer[string] // the path that awaitEmpty watches
@@ -158,11 +164,16 @@ func (w *worker) run(ctx context.Context) error {
 
 	ctx, release := job.WithStopDetector(ctx, opts.Drain)
 	defer release()
+
+	// Canceling work aborts the running tasks.
 	work, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
+
+	// Canceling active lets them finish, but starts no new ones.
 	active, beginDrain := context.WithCancelCause(work)
 	defer beginDrain(nil)
 	w.beginDrain = beginDrain
+
 	var helpers, slots sync.WaitGroup
 	helpers.Go(func() { // all helpers exit when work is canceled
 		job.StopOnSessionLoss(work, c, func(why error) { stop(sessionLostError(why)) })
@@ -178,10 +189,13 @@ func (w *worker) run(ctx context.Context) error {
 	if !opts.NeverLead {
 		helpers.Go(func() { w.campaign(work) })
 	}
+
 	for range w.profile.Slots {
 		slots.Go(func() { w.runSlot(work, stop) })
 	}
 	slots.Wait()
+
+	// Read the causes before stopping the helpers, because that cancels both contexts.
 	stopCause, drainCause := context.Cause(work), context.Cause(active)
 	stop(nil)
 	helpers.Wait()
@@ -232,26 +246,31 @@ func (w *worker) warn(format string, args ...any) {
 // join opens the pool and registers the worker by creating workers/WORKER and given/WORKER. The znode name
 // has a random suffix, so that a restarted worker is not mistaken for its dead predecessor.
 func (w *worker) join(ctx context.Context) (err error) {
-	if err := rollback.DetectorOf(ctx).Check(ctx, w.conn); err != nil { // recreating the pool would hide a loss
+	// Check for a rollback first, because recreating the pool would hide the loss.
+	if err := rollback.DetectorOf(ctx).Check(ctx, w.conn); err != nil {
 		return err
 	}
 	if err := rollback.AwaitOldLeases(ctx, w.conn.Server()); err != nil {
 		return err
 	}
+
 	_, w.settings, err = openPool(ctx, w.conn.Conn, w.path, false)
 	if errors.Is(err, ops.ErrNoNode) {
-		if _, w.settings, err = openPool(ctx, w.conn.Conn, w.path, true); err == nil && w.UntilEmpty { // warn, because the path may be a typo
+		// Create the pool. With UntilEmpty, warn about it, because the path may be a typo.
+		if _, w.settings, err = openPool(ctx, w.conn.Conn, w.path, true); err == nil && w.UntilEmpty {
 			w.notify("there was no pool %s yet, so it has no tasks", w.path)
 		}
 	}
 	if err != nil {
 		return err
 	}
+
 	host, err := os.Hostname()
 	if err != nil {
 		host = "?"
 	}
 	w.profile = workerProfile{Host: host, Pid: os.Getpid(), Slots: max(w.Slots, 1), Tags: w.Tags}
+
 	name := cmp.Or(w.Name, fmt.Sprintf("%s:%d", host, os.Getpid()))
 	if strings.Contains(name, "/") || ops.CheckPath("/"+name) != nil {
 		return errtext.New(recipes.ErrBadData, "invalid worker name %q: must be a valid znode name without a slash", name)
@@ -259,13 +278,18 @@ func (w *worker) join(ctx context.Context) (err error) {
 	if err := w.checkNameUnused(ctx, name); err != nil {
 		return err
 	}
-	if w.name == "" { // a retry keeps the name, because the earlier call may have created the znodes
+
+	// A retry keeps the name, because the earlier call may have created the znodes.
+	if w.name == "" {
 		w.name = name + "." + strings.ToLower(rand.Text()[:8])
 	}
+
 	node := txn.CreateEphemeral(w.subpath(workersDir, w.name), marshalJSON(w.profile))
 	for {
 		_, err := w.conn.Multi(ctx, []wire.MultiOp{node, txn.Create(w.subpath(assignedDir, w.name), nil)})
-		created := err == nil || errors.Is(err, ops.ErrNodeExists) // the name is unique, so ErrNodeExists means that an earlier attempt succeeded
+
+		// The name is unique, so ErrNodeExists means that an earlier attempt succeeded.
+		created := err == nil || errors.Is(err, ops.ErrNodeExists)
 		w.mayBeListed = w.mayBeListed || created || errors.Is(err, ops.ErrOutcomeUnknown)
 		if created {
 			return nil
@@ -379,7 +403,8 @@ func (w *worker) watchRemoteDrain(ctx context.Context, stop context.CancelCauseF
 		var current workerProfile
 		if json.Unmarshal(data, &current) == nil && current.Drain {
 			w.drainedRemotely = w.assignments.close()
-			w.requeueTasks(session.WithoutFence(ctx), func(e *taskEntry) bool { return !e.started() }) // do not make them wait for the running tasks
+			// The unstarted tasks should not have to wait for the running ones.
+			w.requeueTasks(session.WithoutFence(ctx), func(e *taskEntry) bool { return !e.started() })
 			return
 		}
 		select {
