@@ -16,6 +16,7 @@ func (q *Queue) Clear(ctx context.Context) (deleted, kept int, err error) {
 	if err := q.retryRead(ctx, func() error { return q.conn.Sync(ctx, q.path) }); err != nil {
 		return 0, 0, err
 	}
+
 	n, err := q.readListing(ctx)
 	if err == nil {
 		err = q.checkLayout(ctx, len(n.entries))
@@ -26,6 +27,7 @@ func (q *Queue) Clear(ctx context.Context) (deleted, kept int, err error) {
 	if err != nil {
 		return 0, 0, err
 	}
+
 	var gone, claimed atomic.Int64
 	err = forEachConcurrently(n.entries, func(_ int, e *entry) error {
 		switch err := q.deleteUnclaimed(ctx, e.name, n.delayed[e.name]); {

@@ -51,10 +51,13 @@ type Consumer struct {
 
 const (
 	maxBuckets          = 256
-	bucketDecayInterval = time.Second      // collision-free time after which the number of buckets is halved
-	listMaxAge          = time.Second      // age at which the cached list is reread
-	maxAgePerItem       = time.Millisecond // added to listMaxAge for each entry, because a long list is expensive to reread
-	maxCollisions       = 4                // consecutive collisions after which the list is reread
+	bucketDecayInterval = time.Second // collision-free time after which the number of buckets is halved
+	listMaxAge          = time.Second // age at which the cached list is reread
+
+	// maxAgePerItem is added to listMaxAge for each entry, because a long list is expensive to reread.
+	maxAgePerItem = time.Millisecond
+
+	maxCollisions = 4 // consecutive collisions after which the list is reread
 )
 
 // NewConsumer returns a consumer of the queue. It sends no request.
@@ -118,12 +121,14 @@ func (c *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, erro
 	if len(names) > 1 {
 		c.q.conn.Prepare(ctx) // prefetch the queue's ACL, so that the concurrent claims do not each read it
 	}
+
 	items, declined := make([]*Item, len(names)), make([]bool, len(names))
 	var collided, replaced atomic.Bool
 	err := forEachConcurrently(names, func(n int, name *string) error {
 		if declined[n] = c.decline != nil && c.decline(ctx, *name); declined[n] {
 			return nil
 		}
+
 		item, err := c.q.claimEntry(ctx, *name)
 		if errors.Is(err, errTaken) {
 			collided.Store(true)
@@ -132,6 +137,7 @@ func (c *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, erro
 		if err != nil {
 			return err
 		}
+
 		ok, err := item.decodeOrReplace(ctx)
 		if ok {
 			items[n] = item
@@ -140,12 +146,14 @@ func (c *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, erro
 		}
 		return err
 	})
+
 	items = slices.DeleteFunc(items, func(i *Item) bool { return i == nil })
 	for n, name := range names {
 		if !declined[n] { // this consumer or another has claimed it; see dropDeleted
 			c.listing.claimed[name] = true
 		}
 	}
+
 	if collided.Load() {
 		c.recordCollision()
 	}
@@ -308,6 +316,7 @@ func (c *Consumer) nextItems(ctx context.Context, drain bool, capacity func() in
 			}
 			continue
 		}
+
 		if err := c.waitForItems(ctx); err != nil {
 			return nil, err
 		}

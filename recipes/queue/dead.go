@@ -71,6 +71,7 @@ func (q *Queue) Letters(ctx context.Context, names []string) ([]Letter, error) {
 		}
 		slices.Sort(names)
 	}
+
 	letters := make([]Letter, len(names))
 	err := forEachConcurrently(names, func(i int, name *string) error {
 		var data []byte
@@ -86,6 +87,7 @@ func (q *Queue) Letters(ctx context.Context, names []string) ([]Letter, error) {
 		}
 		return err
 	})
+
 	return slices.DeleteFunc(letters, func(l Letter) bool { return l.Name == "" }), err
 }
 

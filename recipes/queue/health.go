@@ -70,6 +70,7 @@ func (w *worker) entriesToSkip(ctx context.Context, list []entry) (skipped map[s
 	if len(paths) == 0 {
 		return nil, 0, nil
 	}
+
 	standing := w.health.Standing()
 	all, err := w.readFleet(ctx, standing)
 	peers := all.Fleet
@@ -77,6 +78,7 @@ func (w *worker) entriesToSkip(ctx context.Context, list []entry) (skipped map[s
 	if err != nil || peers.Healthy() == 0 {
 		return nil, 0, err
 	}
+
 	if standing == job.Failing {
 		paths, recheck = paths[:min(len(paths), failingRecheckItems)], failingRecheckDelay
 	}
@@ -91,6 +93,7 @@ func (w *worker) entriesToSkip(ctx context.Context, list []entry) (skipped map[s
 			delete(skipped, name)
 		}
 	}
+
 	return skipped, recheck, err
 }
 
@@ -110,12 +113,14 @@ func (w *worker) readFleet(ctx context.Context, own job.Standing) (all fleet, er
 		return all, err
 	}
 	all.ignoresPasses = slices.ContainsFunc(names, func(name string) bool { return !strings.HasPrefix(name, passingPrefix) })
+
 	var paths []string
 	for _, name := range names {
 		if name != ops.Base(w.node) {
 			paths = append(paths, ops.Join(dir, name))
 		}
 	}
+
 	found, err := w.q.readAll(ctx, paths, ops.Want{Data: true})
 	for _, f := range found {
 		switch peer := recipelayout.ParseQueueWorker(f.Data); {
@@ -162,6 +167,7 @@ func (r *finalStateReader) finalStates(ctx context.Context, names []string) (map
 	if err != nil {
 		return nil, err
 	}
+
 	finalStates := make(map[string]job.FinalState)
 	for i, name := range names {
 		if errors.Is(found[i].Err, ops.ErrNoNode) {
@@ -171,6 +177,7 @@ func (r *finalStateReader) finalStates(ctx context.Context, names []string) (map
 	if len(finalStates) == 0 {
 		return nil, nil
 	}
+
 	cleared, err := r.q.lastClearZxid(ctx)
 	if err != nil {
 		return nil, err
@@ -180,6 +187,7 @@ func (r *finalStateReader) finalStates(ctx context.Context, names []string) (map
 			finalStates[name] = job.Inconclusive
 		}
 	}
+
 	letters, complete, err := r.newLetters(ctx)
 	for _, name := range names {
 		if (!complete && finalStates[name] != job.Unfinished) || slices.ContainsFunc(letters, func(l Letter) bool { return l.Entry == name }) {
@@ -223,7 +231,8 @@ func (w *worker) monitorHealth(ctx context.Context) {
 // worker that exits at once thus sends no request.
 func (w *worker) announceStop() (cancel func() bool) {
 	return time.AfterFunc(time.Second, func() {
-		_ = w.publishStanding(w.sessionCtx, w.health.Standing(), true) // after an error, retries wait until this worker exits
+		// After an error, retries wait until this worker exits.
+		_ = w.publishStanding(w.sessionCtx, w.health.Standing(), true)
 	}).Stop
 }
 

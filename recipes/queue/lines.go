@@ -28,7 +28,9 @@ import (
 // FIRST+COUNT after the entries' sequence numbers, which stays valid if the queue is copied.
 const (
 	provisionalMarkPrefix = "new-"
-	lineSuffix            = "-line" // name suffix that is used instead of a mark for delayed entries, whose names zooctl chooses
+
+	// lineSuffix is a name suffix that is used instead of a mark for delayed entries, whose names zooctl chooses.
+	lineSuffix = "-line"
 )
 
 // pushesPerCleanup is the number of pushes after which a producer deletes obsolete marks. Consumers normally
@@ -45,13 +47,17 @@ func (q *Queue) createEntries(ctx context.Context, all []wire.MultiOp, lines boo
 		_, err := send(all)
 		return err
 	}
+
 	for i := range all {
 		if ops.Parent(all[i].Create.Path) == q.entriesDir && all[i].Create.Flags == wire.FlagSequential {
 			all[i].OpenACL = lineACL()
 		}
 	}
+
+	// The sequence numbers are not known yet, so the transaction creates a provisional mark, which is replaced below.
 	provisional := q.lineMarkPath(provisionalMarkPrefix + rand.Text())
 	results, err := send(append(all, txn.Create(provisional, nil)))
+
 	var span lineSpan
 	for _, r := range results {
 		if n, ok := sequenceOf(r.Path); ok && ops.Parent(r.Path) == q.entriesDir {
@@ -62,6 +68,7 @@ func (q *Queue) createEntries(ctx context.Context, all []wire.MultiOp, lines boo
 	if span.count == 0 {
 		return err
 	}
+
 	replace := []wire.MultiOp{txn.Delete(provisional), txn.Create(q.lineMarkPath(span.String()), nil)}
 	_, _, dir, _ := q.conn.MultiThenGet(ctx, replace, q.linesPath()) // on failure, the provisional mark stays in effect
 	if created := (dir.Cversion + dir.NumChildren) / 2; created > 0 && created/2%pushesPerCleanup == 0 {
@@ -140,6 +147,7 @@ func (q *Queue) readLineMarks(ctx context.Context) (m lineMarks, err error) {
 	if m.names, err = q.children(ctx, q.linesPath()); err != nil {
 		return m, err
 	}
+
 	replaced := false
 	for _, name := range m.names {
 		if !strings.HasPrefix(name, provisionalMarkPrefix) {
@@ -159,6 +167,7 @@ func (q *Queue) readLineMarks(ctx context.Context) (m lineMarks, err error) {
 			return m, err
 		}
 	}
+
 	slices.Sort(m.names)
 	for _, name := range m.names {
 		if span, ok := parseLineSpan(name); ok {

@@ -114,8 +114,10 @@ func (c *Consumer) refresh(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	rollback.DetectorOf(ctx).Observe(c.q.entriesDir, n.entriesStat.Pzxid)
 	c.q.removeLineMarks(ctx, marks, n.entries)
+
 	c.candidates = c.candidates[:0]
 	c.cursor = 0
 	c.readAt = time.Now()
@@ -123,6 +125,7 @@ func (c *Consumer) refresh(ctx context.Context) error {
 	c.listing = n
 	c.nextDue = time.Time{}
 	c.collisions = 0
+
 	var elapsed []entry
 	for _, e := range n.entries {
 		due := n.dueAt(e)
@@ -140,6 +143,7 @@ func (c *Consumer) refresh(ctx context.Context) error {
 		}
 		c.candidates = append(c.candidates, e)
 	}
+
 	for batch := range slices.Chunk(append(elapsed, n.orphanedDelays()...), maxInFlight) {
 		if err := c.q.endDelays(ctx, batch, n.delayed); err != nil {
 			return err

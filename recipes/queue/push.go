@@ -32,7 +32,9 @@ const maxForcedItemBytes = ops.MaxRequest - 4<<10
 
 // PushOptions configure [Queue.Push].
 type PushOptions struct {
-	Priority    int           // ignored unless Prioritized is set; lower numbers come first, and the range depends on the layout
+	// Priority is ignored unless Prioritized is set. Lower numbers come first, and the range depends on the layout.
+	Priority int
+
 	Prioritized bool          // use Priority; otherwise the items have DefaultPriority
 	ID          string        // deduplication key: push nothing if this ID was pushed today or yesterday
 	Delay       time.Duration // hide the items from consumers for this long
@@ -75,16 +77,21 @@ func (q *Queue) push(ctx context.Context, items [][]byte, o PushOptions, atomic 
 	if err := q.checkSizes(items, o.Force); err != nil {
 		return 0, &ops.Error{Op: "queue", Path: q.path, Err: err}
 	}
+
 	clientChoosesName := o.Delay > 0 && q.layout == Kazoo
 	var t *pushToken
 	var preparing sync.WaitGroup // concurrent with checkCapacity, to save round trips
 	preparing.Go(func() { q.conn.Prepare(ctx) })
 	if o.Lines {
-		preparing.Go(func() { q.conn.DetectServers(ctx) }) // the write must know the server type, because ClickHouse Keeper cannot store lineACL
+		// The write must know the server type, because ClickHouse Keeper cannot store lineACL.
+		preparing.Go(func() { q.conn.DetectServers(ctx) })
 	}
-	if session.IsOneShot(ctx) && !o.Lines && o.ID == "" { // a push with an ID needs no pushToken, because the ID's persistent znode serves the same purpose
-		preparing.Go(func() { t = q.createToken(session.TrackWrites(ctx)) }) // tracked separately, because an unanswered token leaves no doubt about the item
+	// A push with an ID needs no pushToken, because the ID's persistent znode serves the same purpose.
+	if session.IsOneShot(ctx) && !o.Lines && o.ID == "" {
+		// This write is tracked separately, because an unanswered token leaves no doubt about the item.
+		preparing.Go(func() { t = q.createToken(session.TrackWrites(ctx)) })
 	}
+
 	var next int64
 	if !o.Force || clientChoosesName {
 		next, err = q.checkCapacity(ctx, len(items), o.Force)
@@ -96,6 +103,7 @@ func (q *Queue) push(ctx context.Context, items [][]byte, o PushOptions, atomic 
 		}
 		return 0, err
 	}
+
 	writes := make([][]wire.MultiOp, len(items))
 	for n, item := range items {
 		if clientChoosesName {
@@ -107,6 +115,7 @@ func (q *Queue) push(ctx context.Context, items [][]byte, o PushOptions, atomic 
 	if !atomic {
 		writes = writes[:q.conn.BatchLength(ctx, writes)]
 	}
+
 	all := slices.Concat(writes...)
 	if t != nil {
 		err = q.pushWithToken(ctx, all, t)
@@ -204,7 +213,8 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 	}
 	for {
 		all, proofPath := append([]wire.MultiOp{mark}, push...), path
-		if q.localSession { // a local session cannot own the marker, but the marker's parent must exist to identify the path as a queue
+		// A local session cannot own the marker, but the marker's parent must exist to identify the path as a queue.
+		if q.localSession {
 			all = append(txn.CheckAbsent(path), push...)
 		}
 		if id != "" {
@@ -217,9 +227,11 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 			switch {
 			case !errors.Is(err, ops.ErrNoNode):
 				return string(data) == pushID, err
-			case id == "" && q.localSession && path != q.markerPath(): // the session changed, and a local session's in-flight write may still be applied
+			case id == "" && q.localSession && path != q.markerPath():
+				// The session has changed, and a local session's in-flight write may still be applied.
 				return false, ops.ErrOutcomeUnknown
-			case id == "" && (q.localSession || path != q.markerPath()): // the marker would be missing even if the push had been applied
+			case id == "" && (q.localSession || path != q.markerPath()):
+				// The marker would be missing even if the push had been applied.
 				return false, q.checkUnchanged(ctx, before)
 			}
 			return false, nil
@@ -231,11 +243,14 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 			return results, nil
 		case errors.Is(err, wire.CodeEphemeralOnLocalSession) && !q.localSession:
 			q.localSession = true
-		case errors.Is(err, ops.ErrNodeExists) && cause.Path == path && !q.localSession: // another Queue value on this session has created the marker
+		case errors.Is(err, ops.ErrNodeExists) && cause.Path == path && !q.localSession:
+			// Another Queue value on this session has created the marker.
 			mark = ops.SetOp(path, []byte(pushID), ops.Any)
-		case errors.Is(err, ops.ErrNoNode) && cause.Path == path && !q.localSession: // another client has deleted the marker
+		case errors.Is(err, ops.ErrNoNode) && cause.Path == path && !q.localSession:
+			// Another client has deleted the marker.
 			mark = txn.CreateEphemeral(path, []byte(pushID))
-		case errors.Is(err, ops.ErrNodeExists) && ops.Parent(cause.Path) == q.entriesDir: // once the counter is exhausted, Apache ZooKeeper repeats the last sequence number
+		case errors.Is(err, ops.ErrNodeExists) && ops.Parent(cause.Path) == q.entriesDir:
+			// Once the counter is exhausted, Apache ZooKeeper repeats the last sequence number.
 			return nil, q.errSequenceExhausted()
 		case errors.Is(err, ops.ErrNodeExists) && id != "":
 			return nil, errDuplicateID

@@ -42,7 +42,9 @@ var errTokenInconclusive = errors.New("cannot verify the push: another client ma
 func (q *Queue) createToken(ctx context.Context) *pushToken {
 	now, dir := time.Now().Round(0), q.metaPath(recipelayout.QueuePushing)
 	t := &pushToken{path: ops.Join(dir, tokenPrefix+utcDate(now, 0)+"-"+rand.Text()), created: now}
-	create := append(txn.CheckAbsent(t.path), txn.Create(t.path, nil)) // fails unless the client may also delete the token
+
+	// This transaction fails unless the client may also delete the token.
+	create := append(txn.CheckAbsent(t.path), txn.Create(t.path, nil))
 	_, found, err := q.conn.CreateThenRead(session.AssumeOpenACL(ctx), create, []string{dir}, nil)
 	if isOutcomeUnknown(err) || (err == nil && found[0].Err != nil) {
 		q.deleteToken(ctx, t)
@@ -96,6 +98,7 @@ func (q *Queue) pushWithToken(ctx context.Context, push []wire.MultiOp, t *pushT
 		unanswered = true
 		return q.isTokenUsed(ctx, t)
 	})
+
 	cause, _ := errors.AsType[*ops.Error](err)
 	gone := errors.Is(err, ops.ErrNoNode) && cause.Path == t.path
 	switch {
@@ -110,8 +113,10 @@ func (q *Queue) pushWithToken(ctx context.Context, push []wire.MultiOp, t *pushT
 		_, err = q.pushOnce(ctx, push, "")
 		return err
 	}
+
 	q.deleteToken(ctx, t)
-	if errors.Is(err, ops.ErrNodeExists) && ops.Parent(cause.Path) == q.entriesDir { // once the counter is exhausted, Apache ZooKeeper repeats the last sequence number
+	// Once the counter is exhausted, Apache ZooKeeper repeats the last sequence number.
+	if errors.Is(err, ops.ErrNodeExists) && ops.Parent(cause.Path) == q.entriesDir {
 		return q.errSequenceExhausted()
 	}
 	return err

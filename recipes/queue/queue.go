@@ -107,12 +107,15 @@ func (q *Queue) writeFunc(ctx context.Context, all []wire.MultiOp, applied func(
 		if err == nil {
 			return nil
 		}
+
 		if dir, ok := q.missingParent(all, err); ok {
 			if err := q.createParent(ctx, dir); err != nil {
 				return err
 			}
 			continue
 		}
+
+		// The reply was lost. Find out whether the write was applied before sending it again.
 		if isOutcomeUnknown(err) && ctx.Err() == nil {
 			var done bool
 			cause := q.retryRead(ctx, func() (err error) {
@@ -129,6 +132,7 @@ func (q *Queue) writeFunc(ctx context.Context, all []wire.MultiOp, applied func(
 			}
 			continue
 		}
+
 		if !isBriefOutage(err) || !await.Sleep(ctx, ops.RetryPause) {
 			return q.wrapError(err)
 		}
@@ -176,7 +180,10 @@ func (q *Queue) createParent(ctx context.Context, dir string) error {
 	if dir == q.entriesDir { // sequence numbers will restart at 0, so old marks under lines/ would match new items
 		q.removeOldLineMarks(ctx)
 	}
-	err := ops.Retry(ctx, isOutcomeUnknown, func() error { // retry the create here, because on an unstable connection starting over with the transaction may never get this far
+
+	// Retry the create here, because on an unstable connection, starting over with the transaction may never get this
+	// far.
+	err := ops.Retry(ctx, isOutcomeUnknown, func() error {
 		_, err := q.conn.Create(ctx, dir, nil, ops.CreateOptions{Parents: true})
 		return err
 	})

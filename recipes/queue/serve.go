@@ -21,6 +21,8 @@ func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), a
 	if o.Drain {
 		ctx = rollback.WithDetector(ctx)
 	}
+
+	// Closing o.Stop cancels dialing but not ctx, so that the running commands can finish.
 	dialing, stop := context.WithCancel(ctx)
 	defer stop()
 	done := make(chan struct{})
@@ -33,6 +35,7 @@ func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), a
 		}
 	}()
 	defer func() { stop(); <-done }()
+
 	connected := false
 	sessions := session.Loop[*ops.Conn]{
 		Dial: func(ctx context.Context, _ func(error)) (*ops.Conn, error) {
@@ -57,6 +60,7 @@ func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), a
 		},
 	}
 	defer sessions.Close()
+
 	var failed error // Work's error, unless it was a session loss; returned if o.Stop is closed
 	err := sessions.Run(dialing, func(c *ops.Conn) error {
 		err := workOnSession(ctx, dialing, c, at, cmd, o)
@@ -65,6 +69,7 @@ func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), a
 		}
 		return err
 	})
+
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
@@ -107,12 +112,14 @@ func (q *Queue) awaitQueue(ctx context.Context, o WorkOptions) (exists bool, err
 	if exists || err != nil {
 		return exists, err
 	}
+
 	if o.OnMessage != nil {
 		o.OnMessage(fmt.Sprintf("there is no queue %s yet", q.path))
 	}
 	if o.Drain {
 		return false, nil
 	}
+
 	err = q.awaitCreation(ctx)
 	if ctx.Err() != nil {
 		return false, nil

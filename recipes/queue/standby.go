@@ -30,6 +30,7 @@ const (
 func (w *idleWaiter) standBy(ctx context.Context, last *listing, due time.Time) (bool, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel() // releases the watches
+
 	var left [watchedPredecessors]<-chan ops.Event
 	for i, name := range w.ahead[:min(len(w.ahead), len(left))] {
 		var err error
@@ -39,10 +40,12 @@ func (w *idleWaiter) standBy(ctx context.Context, last *listing, due time.Time) 
 			return false, err
 		}
 	}
+
 	interval := min(standbyDelay+time.Duration(len(w.ahead))*standbyDelayPerPlace, maxIdleWait)
 	if len(w.ahead) < frontPlaces || strings.HasSuffix(w.node, "0") {
 		interval = min(interval, lookoutDelay)
 	}
+
 	for {
 		var ev ops.Event
 		i := 0
@@ -58,6 +61,7 @@ func (w *idleWaiter) standBy(ctx context.Context, last *listing, due time.Time) 
 			}
 			continue
 		}
+
 		if ev.Type != "deleted" {
 			return false, ev.Err
 		}
@@ -94,7 +98,8 @@ func (w *idleWaiter) mayHaveItems(ctx context.Context, last *listing, due time.T
 		return false, err
 	case entries.NumChildren == 0:
 		return len(last.entries) > 0, nil // a draining consumer can exit now
-	case !due.IsZero() && time.Now().After(due) && len(w.ahead) <= watchedPredecessors: // a due item must not wake the whole fleet
+	case !due.IsZero() && time.Now().After(due) && len(w.ahead) <= watchedPredecessors:
+		// Only the consumers at the front react, because a due item must not wake the whole fleet.
 		return true, nil
 	case entries.Pzxid == last.entriesStat.Pzxid && claims.Pzxid == last.claimsStat.Pzxid:
 		return false, nil

@@ -20,14 +20,19 @@ import (
 // idleWaiter is a consumer's position in the wait queue under idle/. The first idle consumer watches the
 // items, so that a push wakes only one consumer. The others stand by; see standby.go.
 type idleWaiter struct {
-	q               *Queue
-	node            string                      // path of the consumer's znode under idle/; "" if it is not in the wait queue
+	q *Queue
+
+	// node is the path of the consumer's znode under idle/, or "" if the consumer is not in the wait queue.
+	node string
+
 	ahead           []string                    // names of the preceding consumers, nearest first; some may have left
 	placeKnownAt    time.Time                   // when idle/ was listed; zero if it must be listed again
 	events          map[string]<-chan ops.Event // watches that have not fired yet, by path
 	spuriousWakeups int                         // consecutive wakeups that found no item
 	noWatchdog      bool                        // do not start a watchdog process; see findPlace
-	processExit     *cleanup.Exit               // limits how long Consumer.Close may take when the process is about to exit; may be nil
+
+	// processExit limits how long Consumer.Close may take when the process is about to exit. It may be nil.
+	processExit *cleanup.Exit
 }
 
 // The delay after a spurious wakeup grows linearly, up to maxWakeups*wakeupPause.
@@ -76,6 +81,7 @@ func (w *idleWaiter) awaitChange(ctx context.Context, claimed bool, due time.Tim
 	if claimed {
 		dirs = append(dirs, w.q.claimsDir)
 	}
+
 	addedWatch := false
 	for _, dir := range dirs {
 		if w.events[dir] != nil {
@@ -89,12 +95,14 @@ func (w *idleWaiter) awaitChange(ctx context.Context, claimed bool, due time.Tim
 	if addedWatch {
 		return nil
 	}
+
 	limit := maxIdleWait
 	if !due.IsZero() {
 		limit = min(limit, time.Until(due))
 	}
 	timer := time.NewTimer(limit)
 	defer timer.Stop()
+
 	var ev ops.Event
 	dir := w.q.entriesDir
 	select {
@@ -110,6 +118,7 @@ func (w *idleWaiter) awaitChange(ctx context.Context, claimed bool, due time.Tim
 	if ev.Err != nil { // not necessarily fatal: the watch may have been canceled with the context of an earlier call
 		return cmp.Or(context.Cause(ctx), w.q.conn.Err())
 	}
+
 	w.spuriousWakeups = min(w.spuriousWakeups+1, maxWakeups)
 	// Throttle: every claim or deletion by another consumer fires the watch, but rarely makes an item
 	// available.
@@ -148,7 +157,8 @@ func (w *idleWaiter) findPlace(ctx context.Context) error {
 	for {
 		if w.node == "" {
 			if !w.noWatchdog {
-				_ = runner.Guard(w.q.conn.Conn) // start a watchdog that closes the session if this process is killed, which unblocks the next consumer
+				// Start a watchdog that closes the session if this process is killed, which unblocks the next consumer.
+				_ = runner.Guard(w.q.conn.Conn)
 			}
 			w.processExit = cleanup.ExitOf(ctx)
 			node, err := w.q.register(ctx, recipelayout.QueueIdle)
@@ -157,6 +167,7 @@ func (w *idleWaiter) findPlace(ctx context.Context) error {
 			}
 			w.node = node
 		}
+
 		names, err := w.q.children(ctx, ops.Parent(w.node))
 		if err == nil {
 			names, err = w.removeDuplicates(ctx, names)
@@ -164,6 +175,7 @@ func (w *idleWaiter) findPlace(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+
 		slices.SortFunc(names, ops.BySequence)
 		if place := slices.Index(names, ops.Base(w.node)); place >= 0 {
 			w.ahead, w.placeKnownAt = names[:place], time.Now()

@@ -44,13 +44,15 @@ const (
 
 // WorkOptions configure [Queue.Work].
 type WorkOptions struct {
-	Jobs  int             // number of commands to run concurrently; 0 means 1
-	Tries int             // maximum number of attempts per item; 0 means DefaultTries
-	Pause time.Duration   // initial retry delay, doubled after each failure; 0 means DefaultPause
-	Limit time.Duration   // per-command timeout; 0 means none
-	Drain bool            // return when the queue has no items left
-	Halt  bool            // take no more items once the queue has a dead letter, and fail with recipes.ErrHalted
-	Stop  <-chan struct{} // when it is closed, Work takes no more items and returns when the running commands have ended
+	Jobs  int           // number of commands to run concurrently; 0 means 1
+	Tries int           // maximum number of attempts per item; 0 means DefaultTries
+	Pause time.Duration // initial retry delay, doubled after each failure; 0 means DefaultPause
+	Limit time.Duration // per-command timeout; 0 means none
+	Drain bool          // return when the queue has no items left
+	Halt  bool          // take no more items once the queue has a dead letter, and fail with recipes.ErrHalted
+
+	// Stop, when it is closed, makes Work take no more items and return when the running commands have ended.
+	Stop <-chan struct{}
 
 	// OnMessage, if set, receives status messages and warnings for the user.
 	OnMessage func(string)
@@ -82,12 +84,14 @@ type WorkOptions struct {
 // dial again, or use [Serve]. Work closes the Conn itself if it cannot delete the worker's znodes.
 func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) error {
 	o.OnMessage = callback.Or(o.OnMessage, o.Tell)
+
 	if !runner.Supported() {
 		return runner.ErrUnsupported
 	}
 	if err := cmd.Check(); err != nil {
 		return err
 	}
+
 	o.Jobs, o.Tries = max(o.Jobs, 1), max(o.Tries, 0)
 	if o.Tries == 0 {
 		o.Tries = DefaultTries
@@ -102,6 +106,8 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 	if o.ID != "" {
 		q = q.withClientName(o.ID)
 	}
+
+	// A worker that cannot start any command at the process limit steps aside, and rejoins when a process can start.
 	for {
 		if err := q.runWorker(ctx, cmd, o); !errors.Is(err, job.ErrNoProcesses) {
 			return err
@@ -213,8 +219,10 @@ const maxClaimsAtOnce = 16
 // claimLoop claims items and starts their commands whenever fewer than w.Jobs commands are running. It waits
 // for all commands before it returns.
 func (w *worker) claimLoop(ctx context.Context) error {
+	// Canceling claimCtx lets the running commands finish, but starts no new ones.
 	claimCtx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
+
 	w.wg.Go(func() { // exits when claimCtx is done
 		select {
 		case <-w.Stop:
@@ -231,16 +239,22 @@ func (w *worker) claimLoop(ctx context.Context) error {
 		w.wg.Go(func() { stop(w.awaitHalt(claimCtx)) }) // exits when claimCtx is done
 	}
 	w.wg.Go(func() { w.monitorHealth(claimCtx) }) // exits when claimCtx is done
+
 	k := w.consumer
 	k.entriesToSkip, k.decline = w.entriesToSkip, w.decline
 	k.idle.noWatchdog = w.cmd.NoGuard
+
+	// The running channel is a semaphore with one slot for each command. The loop takes a slot before it claims
+	// items, so freeSlots adds that slot back.
 	running := make(chan struct{}, w.Jobs)
 	freeSlots := func() int {
-		if s := w.health.Standing(); s == job.Failing || (s == job.Suspect && w.backoffCount > 0) { // the worker backs off before each item
+		// A worker that backs off before each item claims only one at a time.
+		if s := w.health.Standing(); s == job.Failing || (s == job.Suspect && w.backoffCount > 0) {
 			return 1
 		}
 		return min(1+w.Jobs-len(running), maxClaimsAtOnce)
 	}
+
 	err := rollback.AwaitOldLeases(claimCtx, w.q.conn.Server())
 	for err == nil {
 		select {
@@ -249,6 +263,7 @@ func (w *worker) claimLoop(ctx context.Context) error {
 			err = context.Cause(claimCtx)
 			continue
 		}
+
 		w.backOff(claimCtx)
 		var items []*Item
 		if err = cmp.Or(w.pauseForOutput(claimCtx, k), w.checkHalt(claimCtx)); err == nil {
@@ -257,6 +272,7 @@ func (w *worker) claimLoop(ctx context.Context) error {
 		if err != nil && claimCtx.Err() != nil {
 			err = context.Cause(claimCtx)
 		}
+
 		for n, item := range items {
 			if n > 0 {
 				running <- struct{}{} // cannot block: only this goroutine takes slots
@@ -269,17 +285,22 @@ func (w *worker) claimLoop(ctx context.Context) error {
 			})
 		}
 	}
+
 	stop(nil)
 	if w.sessionCtx.Err() == nil && w.q.conn.Connected() {
 		k.Close() // leave the idle wait queue now, so that other consumers are not blocked while the commands finish
 	}
+
 	defer w.announceStop()()
 	w.wg.Wait()
-	if w.sessionCtx.Err() == nil { // the process may exit next, which would discard the output
+
+	// Wait for the output to be printed, because the process may exit next, which would discard it.
+	if w.sessionCtx.Err() == nil {
 		err = cmp.Or(w.slots.Backlog.Wait(ctx), err)
 	} else {
 		w.slots.Backlog.WaitAfterLoss(ctx, w.q.conn)
 	}
+
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
@@ -356,7 +377,8 @@ func (w *worker) processItem(ctx, claimCtx context.Context, held *lease.Lease, i
 		Command: w.cmd, Lease: held, Limit: w.Limit, Number: i.Runs, Slot: slot,
 		Item: &runner.Item{Data: i.Data, Line: line}, Placeholder: w.Placeholder, NoStdin: w.Streams.NoStdin,
 		Output: w.output, Label: i.Data, Backlog: &w.slots.Backlog,
-		FenceNodes: []string{w.node, w.q.claimPath(i.Name)}, // the claim alone is not enough, because the next worker creates a claim at the same path
+		// The claim alone is not enough as a fence, because the next worker creates a claim at the same path.
+		FenceNodes: []string{w.node, w.q.claimPath(i.Name)},
 		Env:        []string{EnvPath + "=" + w.q.path, EnvNode + "=" + i.Path()},
 	}.Run(ctx)
 	release()
