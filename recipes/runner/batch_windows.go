@@ -19,7 +19,8 @@ const envPercent = "ZOOCTL_PERCENT"
 // The arguments of a batch file, such as mvn.cmd, are escaped. The command after 'cmd /d /s /c' is passed
 // unchanged.
 func quoteForCmd(cmd *exec.Cmd) error {
-	name := strings.ToLower(strings.TrimRight(filepath.Base(cmd.Path), ". ")) // Windows ignores trailing dots and spaces
+	// Windows ignores trailing dots and spaces.
+	name := strings.ToLower(strings.TrimRight(filepath.Base(cmd.Path), ". "))
 	if name == "cmd.exe" && len(cmd.Args) == 5 && slices.Equal(cmd.Args[1:4], []string{"/d", "/s", "/c"}) {
 		cmd.SysProcAttr.CmdLine = syscall.EscapeArg(cmd.Path) + ` /d /s /c "` + cmd.Args[4] + `"`
 		return nil
@@ -27,7 +28,9 @@ func quoteForCmd(cmd *exec.Cmd) error {
 	if ext := filepath.Ext(name); ext != ".cmd" && ext != ".bat" {
 		return nil
 	}
-	words := append([]string{filepath.FromSlash(cmd.Path)}, cmd.Args[1:]...) // keep any leading .\, or cmd.exe may search the PATH
+
+	// Keep any leading .\ in the path, or cmd.exe may search the PATH.
+	words := append([]string{filepath.FromSlash(cmd.Path)}, cmd.Args[1:]...)
 	for i, word := range words {
 		if strings.ContainsAny(word, "\r\n") {
 			return errors.New("an argument to a batch file cannot contain a line break")

@@ -150,10 +150,14 @@ type Event struct {
 type Survivors int
 
 const (
-	SurvivorsWarn  Survivors = iota // terminate the process group after the grace period; report daemons and let them run
-	SurvivorsWait                   // wait for all processes
-	SurvivorsKill                   // terminate daemons too
-	SurvivorsLeave                  // let all processes run, without a message
+	// SurvivorsWarn terminates the process group after the grace period. It reports daemons and lets them run.
+	SurvivorsWarn Survivors = iota
+	// SurvivorsWait waits for all processes.
+	SurvivorsWait
+	// SurvivorsKill terminates daemons too.
+	SurvivorsKill
+	// SurvivorsLeave lets all processes run, without a message.
+	SurvivorsLeave
 )
 
 // OnSuspend selects what happens to the job while no quorum of the servers confirms the session, as during a

@@ -33,7 +33,10 @@ type Streams struct {
 	NoStdin    bool // stdin is empty, as under xargs
 	LineBuffer bool // output appears in whole lines
 	Group      bool // hold a command's output until it exits, then print its stdout followed by its stderr
-	Prefix     bool // each line begins with the item and a tab; without Group, it implies LineBuffer except for progress lines on a terminal
+
+	// Prefix makes each line begin with the item and a tab. Without Group, it implies LineBuffer, except for progress
+	// lines on a terminal.
+	Prefix bool
 }
 
 // WithItem returns a copy of c that receives item on stdin and in the environment variable [EnvItem]. The
@@ -59,6 +62,7 @@ func (c Command) WithItem(item Item, placeholder string) (Command, error) {
 			c.Argv[i+1] = strings.ReplaceAll(arg, placeholder, string(data))
 		}
 	}
+
 	if c.Env == nil {
 		c.Env = os.Environ()
 	}
@@ -67,6 +71,7 @@ func (c Command) WithItem(item Item, placeholder string) (Command, error) {
 	if v := EnvItem + "=" + string(data); !hasNUL && len(v) < maxArgSize {
 		c.Env = append(c.Env, v)
 	}
+
 	if item.Line {
 		data = append(data, '\n')
 	}
@@ -89,6 +94,7 @@ func (c Command) CheckPlaceholder(placeholder string) error {
 			}
 			continue
 		}
+
 		if i == 0 || !strings.Contains(arg, placeholder) {
 			continue
 		}
@@ -96,6 +102,7 @@ func (c Command) CheckPlaceholder(placeholder string) error {
 		if name := windowsShell(c.Argv[:i]); name != "" {
 			return fmt.Errorf("the placeholder %s is part of a command line for %s, which would execute the item as code: pass the item as an argument to a batch file or to 'powershell -File SCRIPT'", placeholder, name)
 		}
+
 		option := c.Argv[i-1] // it may belong to a wrapper, as in 'su -s /bin/sh USER -c SCRIPT'
 		followsC := strings.HasPrefix(option, "-") && !strings.HasPrefix(option, "--") && strings.HasSuffix(option, "c")
 		const inScript = `%s is not allowed in a shell script, because the shell would execute the substituted text as code: use "$%s" there`
@@ -106,6 +113,7 @@ func (c Command) CheckPlaceholder(placeholder string) error {
 			c.OnWarning(fmt.Sprintf(inScript, placeholder, EnvItem))
 		}
 	}
+
 	if !found && len(c.Argv) == 1 && strings.Contains(c.Argv[0], placeholder) {
 		return fmt.Errorf("the placeholder %s cannot be part of the program name: pass the program and each argument as separate words", placeholder)
 	}

@@ -86,32 +86,40 @@ func (r *run) execute(ctx context.Context, path string) error {
 	if l, ok := r.session.(interface{ SetGrace(time.Duration) }); ok { // a group membership has no grace period to set
 		l.SetGrace(r.Grace)
 	}
+
 	if r.lease != nil {
 		defer r.preventSuspension()()
 	}
 	if err := awaitSafetyMargin(ctx, r.lease); err != nil {
 		return err
 	}
+
 	defer r.handleSignals()()
 	if err := r.checkCanStart(ctx); err != nil {
 		return err
 	}
+
 	ownprocess.ReserveThreads()
 	var mark string
 	r.Env, mark = withJobMarker(r.Env)
-	defer r.releaseWatchdog() // last, so that daemons are not adopted by this program
+
+	// The watchdog is released after the tracking stops, so that this program does not adopt the job's daemons.
+	defer r.releaseWatchdog()
 	r.orphans = adoptOrphans(mark)
 	defer r.orphans.stopTracking()
+
 	r.notify(EventAcquired, nil)
 	r.tty = openTerminal()
 	defer r.tty.close()
 	defer r.releaseTerminal()
 	defer r.finishOwnSentinel()
+
 	if err := r.start(path); err != nil {
 		return err
 	}
 	r.scheduleSentinel()
 	defer r.pipes.finish()
+
 	return r.eventLoop(ctx)
 }
 
@@ -140,9 +148,11 @@ func (r *run) eventLoop(ctx context.Context) (cause error) {
 	if r.lease != nil {
 		lost = r.lease.Lost()
 	}
+
 	began := time.Now()
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
+
 	for over := false; !over; {
 		timer.Reset(min(watchdogWakeInterval, r.nextLeaseCheck(), r.nextSentinelCheck(), r.nextTerminalCheck(time.Since(began))))
 		select {
@@ -176,11 +186,14 @@ func (r *run) eventLoop(ctx context.Context) (cause error) {
 			r.maintainTerminal()
 		}
 	}
+
+	// The lease may have been lost just as the command exited.
 	select {
-	case <-lost: // lost just as the command exited
+	case <-lost:
 		r.recordLoss(r.lease.Err())
 	default:
 	}
+
 	return cause
 }
 

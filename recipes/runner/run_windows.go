@@ -44,16 +44,19 @@ func Run(ctx context.Context, c Command, lease Lease) (o Outcome, err error) {
 	if ctx.Err() != nil {
 		return o, context.Cause(ctx)
 	}
+
 	r := &run{Command: c.withDefaults()}
 	if r.OnStart != nil {
 		onEnd := r.OnStart()
 		defer func() { onEnd(r.wasInterrupted, err) }()
 	}
 	defer r.handleSignals()()
+
 	if r.job, err = winproc.NewJob(); err != nil {
 		return o, err
 	}
 	defer r.job.Close()
+
 	cmd, err := r.start(path)
 	if errors.Is(err, windows.ERROR_BAD_EXE_FORMAT) {
 		err = errNotExecutable
@@ -61,6 +64,7 @@ func Run(ctx context.Context, c Command, lease Lease) (o Outcome, err error) {
 	if err != nil {
 		return o, startError(c.Argv[0], err)
 	}
+
 	err = r.eventLoop(ctx, cmd.Process)
 	_ = cmd.Wait() // waits for the remaining output; the exit code is read below
 	if o.Code = cmd.ProcessState.ExitCode(); uint32(o.Code) == uint32(windows.STATUS_CONTROL_C_EXIT) {
@@ -111,6 +115,7 @@ func (r *run) start(path string) (*exec.Cmd, error) {
 	if err := quoteForCmd(cmd); err != nil {
 		return nil, err
 	}
+
 	var feed io.WriteCloser
 	if file, ok := r.Stdin.(*os.File); ok {
 		cmd.Stdin = file
@@ -120,6 +125,7 @@ func (r *run) start(path string) (*exec.Cmd, error) {
 			return nil, err
 		}
 	}
+
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
@@ -130,6 +136,7 @@ func (r *run) start(path string) (*exec.Cmd, error) {
 	if err != nil {
 		return nil, errors.Join(err, cmd.Process.Kill(), cmd.Wait())
 	}
+
 	if feed != nil {
 		go func() { // returns at EOF, or at the first write after the command exits
 			_, _ = io.Copy(feed, r.Stdin)
@@ -152,6 +159,7 @@ func (r *run) eventLoop(ctx context.Context, mainProcess *os.Process) (cause err
 		defer close(exited)
 		_ = mainProcess.WithHandle(func(h uintptr) { _, _ = windows.WaitForSingleObject(windows.Handle(h), windows.INFINITE) })
 	}()
+
 	var check, graceExpired <-chan time.Time
 	for done, firstEnded := ctx.Done(), exited; ; {
 		select {
@@ -176,6 +184,7 @@ func (r *run) eventLoop(ctx context.Context, mainProcess *os.Process) (cause err
 		case s := <-r.signals:
 			r.interrupt(s)
 		}
+
 		if firstEnded == nil && r.job.IsEmpty() {
 			return cause
 		}

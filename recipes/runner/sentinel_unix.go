@@ -16,10 +16,14 @@ import (
 // group receives. They are used to detect Ctrl-C, Ctrl-Z, background terminal access and the stop of a
 // systemd unit.
 type sentinels struct {
-	sentinelDueAt     time.Time          // when to call maintainSentinel; zero if not scheduled
-	keyboardSignal    syscall.Signal     // the last keyboard signal that reached only the job
-	seesAllKeySignals bool               // keyboardSignal is reliable: a sentinel that can tell keypresses from kill has seen every keyboard signal
-	ownGroupSentinel  *sentinel.Sentinel // in this program's group, to distinguish Ctrl-C from 'kill -INT'
+	sentinelDueAt  time.Time      // when to call maintainSentinel; zero if not scheduled
+	keyboardSignal syscall.Signal // the last keyboard signal that reached only the job
+
+	// seesAllKeySignals means that keyboardSignal is reliable: a sentinel that can tell keypresses from kill has seen
+	// every keyboard signal.
+	seesAllKeySignals bool
+
+	ownGroupSentinel *sentinel.Sentinel // in this program's group, to distinguish Ctrl-C from 'kill -INT'
 }
 
 // needsSentinelAtStart reports whether the job's process group has a sentinel before the command starts. A
@@ -59,11 +63,13 @@ func (r *run) maintainSentinel() {
 	switch {
 	case !r.IgnoreSignals:
 		r.sendRequest(watchdog.Request{Kind: watchdog.ObserveUnit})
-	case watchdog.StopsOnTTYAccess(r.mainPID): // terminal access would stop the main process, which its parent can see without a sentinel
+	case watchdog.StopsOnTTYAccess(r.mainPID):
+		// Terminal access would stop the main process, which its parent can see without a sentinel.
 		r.sentinelDueAt = time.Now().Add(watchdogWakeInterval)
 	default: // a wrapper such as su does not stop when its child accesses the terminal
 		r.ensureJobSentinel()
-		r.continuedAt = watchdog.Now() // makes maintainTerminal resume a child that has already stopped, so that the sentinel sees it retry
+		// This makes maintainTerminal resume a child that has already stopped, so that the sentinel sees it retry.
+		r.continuedAt = watchdog.Now()
 	}
 }
 
@@ -73,7 +79,8 @@ func (r *run) ensureJobSentinel() { r.sendRequest(watchdog.Request{Kind: watchdo
 // startOwnSentinel starts a sentinel in this program's process group if keyboard signals go to that group.
 func (r *run) startOwnSentinel() {
 	if r.needsSentinelAtStart() && !r.tty.isGivenToJob() {
-		r.ownGroupSentinel, _ = sentinel.Start(sentinel.Options{Group: unix.Getpgrp()}) // if this fails, Ctrl-C is detected only if it kills the command
+		// If this fails, Ctrl-C is detected only if it kills the command.
+		r.ownGroupSentinel, _ = sentinel.Start(sentinel.Options{Group: unix.Getpgrp()})
 	}
 }
 

@@ -68,7 +68,9 @@ func (r *run) forwardSignal(s syscall.Signal) {
 	}
 	r.signal(s)
 	r.forwarded[s] = true
-	if shutdown.IsTermination(s) && (s != syscall.SIGHUP || r.mainExited) { // for SIGHUP, the supervisor decides whether it only caused a reload
+
+	// For SIGHUP, the supervisor decides whether the signal only caused a reload.
+	if shutdown.IsTermination(s) && (s != syscall.SIGHUP || r.mainExited) {
 		r.interrupt(s)
 	}
 }

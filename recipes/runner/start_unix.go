@@ -28,12 +28,14 @@ func (r *run) start(path string) error {
 		r.pipes.closeAll()
 		return startError(r.Argv[0], err)
 	}
+
 	job := watchdog.Job{Path: path, Dir: r.Dir, Argv: r.Argv, Env: r.Env, Terminal: r.tty != nil, OwnerGroup: syscall.Getpgrp(), Rules: r.rules()}
 	for _, f := range r.tty.addIfForeground(files, r.Stdin, r.Stdout) {
 		job.Files = append(job.Files, int(f.Fd())) // Fd also sets blocking mode, which programs expect
 	}
 	r.jobWantsTerminal, job.Observed = r.tty.isGivenToJob(), r.needsSentinelAtStart()
 	r.startOwnSentinel()
+
 	err = r.launch(job)
 	if errors.Is(err, syscall.ENOEXEC) && isPlainScript(path) {
 		job.Path, job.Argv = scriptShell, slices.Concat([]string{"sh", "--", path}, r.Argv[1:])
@@ -43,6 +45,7 @@ func (r *run) start(path string) error {
 		r.pipes.closeAll()
 		return explainMissingInterpreter(path, startError(r.Argv[0], err))
 	}
+
 	r.pipes.startCopying()
 	return nil
 }
@@ -61,13 +64,16 @@ func (r *run) launch(job watchdog.Job) error {
 	if r.NoGuard {
 		return r.launchDirectly(job)
 	}
+
 	hadOtherJobs := leasedJobs.Load() > 1
 	err := r.launchWithWatchdog(job)
 	if errors.Is(err, errNoWatchdog) { // retry once, because the idle watchdog may just have been killed
 		err = r.launchWithWatchdog(job)
 	}
+
 	if (r.IgnoreSignals || hasLowProcessLimit()) && r.session != nil && isAtProcessLimit(err) {
-		if r.IgnoreSignals && leasedJobs.Load() > 1 { // a worker should run fewer parallel jobs rather than run them without a watchdog
+		// A worker should run fewer parallel jobs rather than run them without a watchdog.
+		if r.IgnoreSignals && leasedJobs.Load() > 1 {
 			return syscall.EAGAIN
 		}
 		if r.IgnoreSignals && hadOtherJobs { // they exited during the attempt, so there may be room now
@@ -79,6 +85,7 @@ func (r *run) launch(job watchdog.Job) error {
 	if !errors.Is(err, errNoWatchdog) {
 		return err
 	}
+
 	if r.session != nil {
 		warnNoWatchdog.Do(func() {
 			r.message("%v; if this program is killed, waiters must wait until its session expires", err)
@@ -117,11 +124,13 @@ func (r *run) requestStart(job watchdog.Job) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", errNoWatchdog, err)
 	}
+
 	r.startRequestedAt = time.Now()
 	if err := g.send(watchdog.Request{Kind: watchdog.Start, Job: job, Lease: r.leaseDeadlines()}); err != nil {
 		pool.discard(g)
 		return fmt.Errorf("%w: %w", errNoWatchdog, err)
 	}
+
 	report, alive := g.awaitReport()
 	switch {
 	case !alive && g.missedRequest():
@@ -140,6 +149,7 @@ func (r *run) requestStart(job watchdog.Job) error {
 		pool.release(g)
 		return report.Errno
 	}
+
 	g.subreaperPID = report.Keeper
 	r.supervisor, r.pool, r.watchdog = g, pool, g // if the watchdog has been killed, eventLoop detects that
 	r.mainPID, r.group, r.seesAllKeySignals = report.First, report.Group, report.ChecksSender

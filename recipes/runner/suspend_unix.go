@@ -14,8 +14,10 @@ import (
 const suspendRejectedMessage = "not stopped: Ctrl-Z is ignored because a suspended command would lose its lock"
 
 var (
-	leasedJobs     atomic.Int32 // number of jobs under a lease; their leases would expire if this program were suspended
-	forwardingRuns atomic.Int32 // number of Run calls that handle signals, including SIGTSTP, themselves
+	// leasedJobs counts the jobs under a lease. Their leases would expire if this program were suspended.
+	leasedJobs atomic.Int32
+	// forwardingRuns counts the Run calls that handle signals, including SIGTSTP, themselves.
+	forwardingRuns atomic.Int32
 )
 
 // busyAfterJob is how long a worker keeps rejecting Ctrl-Z after a job exits. The worker still holds a claim
@@ -42,7 +44,8 @@ func (r *run) preventSuspension() (allow func()) {
 		suspension.handled = true
 		received := make(chan os.Signal, 1)
 		signal.Notify(received, syscall.SIGTSTP)
-		go func(jobControl bool) { // lasts as long as the program, because Go cannot restore the signal's default action
+		// The goroutine lasts as long as the program, because Go cannot restore the signal's default action.
+		go func(jobControl bool) {
 			for range received {
 				handleSuspend(jobControl)
 			}

@@ -127,7 +127,8 @@ func (t *terminal) takeBack(jobGroups ...int) {
 	}
 	if t.setForeground(unix.Getpgrp()) && t.modes != nil && !t.usedByPipeline {
 		withSIGTTOUIgnored(func() {
-			_ = unix.IoctlSetTermios(int(t.file.Fd()), setModes, t.modes) // if this fails, the user can reset the terminal
+			// If this fails, the user can reset the terminal.
+			_ = unix.IoctlSetTermios(int(t.file.Fd()), setModes, t.modes)
 		})
 	}
 }

@@ -13,8 +13,10 @@ import (
 
 // spareWatchdog is a watchdog that [PrepareGuard] started before its ZooKeeper session was opened.
 type spareWatchdog struct {
-	files     func() ([2]*os.File, error)
-	startOnce func() (*watchdogProcess, error) // starts the watchdog on the first call, and returns the same result afterwards
+	files func() ([2]*os.File, error)
+
+	// startOnce starts the watchdog on the first call, and returns the same result afterwards.
+	startOnce func() (*watchdogProcess, error)
 }
 
 // unclaimedSpare holds the watchdog from PrepareGuard until a session takes it.
@@ -35,7 +37,9 @@ func PrepareGuard() (stop func()) {
 	if !unclaimedSpare.CompareAndSwap(nil, s) {
 		return func() {}
 	}
-	if hasLowProcessLimit() { // with a normal limit this can wait until Guard, where it overlaps with the watchdog's startup
+
+	// With a normal process limit, this can wait until Guard, where it overlaps with the watchdog's startup.
+	if hasLowProcessLimit() {
 		ownprocess.ReserveThreads()
 	}
 	// Start the watchdog synchronously. With GOMAXPROCS=1, a goroutine would not run until the caller blocks.

@@ -234,7 +234,9 @@ func (m *Machine) HasMainExited() bool { return m.mainExited }
 // terminateUnreached sends SIGTERM to the processes that did not receive the termination signal or that
 // ignore it. The others may be cleaning up and are spared.
 func (m *Machine) terminateUnreached() {
-	if _, ok := m.forwarded[m.exitSignal]; !ok || m.exitSignal == syscall.SIGHUP { // daemons missed the signal: neither a terminal's signals nor a forwarded SIGHUP go beyond the group
+	// Neither a terminal's signals nor a forwarded SIGHUP go beyond the process group, so the daemons missed such a
+	// signal.
+	if _, ok := m.forwarded[m.exitSignal]; !ok || m.exitSignal == syscall.SIGHUP {
 		m.send(syscall.SIGTERM, Daemons)
 	}
 	if m.exitSignal == syscall.SIGHUP {

@@ -42,7 +42,8 @@ func NewLink(firstSize int) (ours *Link, theirs int, err error) {
 	}
 	const leastBuffer = 8 << 10 // the default on macOS
 	if firstSize > leastBuffer/2 {
-		_ = syscall.SetsockoptInt(fds[0], syscall.SOL_SOCKET, syscall.SO_SNDBUF, firstSize+128<<10) // best effort; Linux's default buffer is normally large enough
+		// This is best effort. Linux's default buffer is normally large enough.
+		_ = syscall.SetsockoptInt(fds[0], syscall.SOL_SOCKET, syscall.SO_SNDBUF, firstSize+128<<10)
 		_ = syscall.SetsockoptInt(fds[1], syscall.SOL_SOCKET, syscall.SO_RCVBUF, firstSize+128<<10)
 	}
 	return openLink(fds[0]), fds[1], nil
@@ -68,10 +69,12 @@ func (l *Link) Send(m Message) error {
 	m.encodeOrDecode(&c)
 	l.sendBuffer = c.data
 	(&codec{data: c.data[:0]}).length(len(c.data))
+
 	var rights []byte
 	if len(c.fds) > 0 {
 		rights = syscall.UnixRights(c.fds...)
 	}
+
 	var syscallErr error
 	err := l.raw.Write(func(fd uintptr) bool {
 		syscallMu.Lock()
@@ -118,6 +121,7 @@ func (l *Link) read() error {
 	if cap(c.data)-len(c.data) < 1<<10 {
 		c.data = slices.Grow(c.data, 16<<10)
 	}
+
 	control := make([]byte, syscall.CmsgSpace(4*maxFiles))
 	var n, controlSize int
 	var syscallErr error
@@ -137,8 +141,11 @@ func (l *Link) read() error {
 	case n == 0:
 		return io.EOF
 	}
+
 	c.data = c.data[:len(c.data)+n]
-	messages, _ := syscall.ParseSocketControlMessage(control[:controlSize]) // control messages from the kernel are well formed
+
+	// Control messages from the kernel are well formed, so parsing cannot fail.
+	messages, _ := syscall.ParseSocketControlMessage(control[:controlSize])
 	for i := range messages {
 		fds, _ := syscall.ParseUnixRights(&messages[i])
 		for _, fd := range fds {

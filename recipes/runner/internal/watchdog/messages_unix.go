@@ -53,14 +53,25 @@ type ReportKind int
 // The kinds of report. The comments refer to fields of Report. A job's final report is StartFailed,
 // OutOfResources or JobDone.
 const (
-	StartFailed    ReportKind = iota // the command failed to start, with Errno
-	OutOfResources                   // the watchdog could not get a subreaper or file descriptors for the job; Errno is the cause
-	Started                          // the command is running; First, Group and Keeper identify its processes
-	SignalObserved                   // Signal reached the command's process group or stopped the main process, no later than At
-	MainExited                       // the main process exited with Status
-	ShutdownNotice                   // the shutdown state machine issued Notice; Names lists the affected processes, if relevant
-	SignalDenied                     // permission to signal the processes in Names was denied
-	JobDone                          // the job finished no later than At; Status is the main process's exit status
+	// StartFailed means that the command failed to start, with Errno.
+	StartFailed ReportKind = iota
+	// OutOfResources means that the watchdog could not get a subreaper or file descriptors for the job. Errno is the
+	// cause.
+	OutOfResources
+	// Started means that the command is running. First, Group and Keeper identify its processes.
+	Started
+	// SignalObserved means that Signal reached the command's process group or stopped the main process, no later than
+	// At.
+	SignalObserved
+	// MainExited means that the main process exited with Status.
+	MainExited
+	// ShutdownNotice means that the shutdown state machine issued Notice. Names lists the affected processes, if
+	// relevant.
+	ShutdownNotice
+	// SignalDenied means that permission to signal the processes in Names was denied.
+	SignalDenied
+	// JobDone means that the job finished no later than At. Status is the main process's exit status.
+	JobDone
 )
 
 // Report is a message from a Supervisor to its owner.
@@ -75,7 +86,10 @@ type Report struct {
 	Notice       shutdown.Notice
 	Names        []string // process names with PIDs, such as "sleep (4711)"
 	Childless    bool     // for JobDone: no process is left, so the watchdog can run another job
-	ChecksSender bool     // for Started: the job has a signal sentinel that reports SIGINT and SIGQUIT only if they came from the keyboard
+
+	// ChecksSender, in a Started report, means that the job has a signal sentinel that reports SIGINT and SIGQUIT only
+	// if they came from the keyboard.
+	ChecksSender bool
 }
 
 func (r *Request) encodeOrDecode(c *codec) {

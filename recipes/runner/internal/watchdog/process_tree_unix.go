@@ -67,10 +67,13 @@ type processTree struct {
 	ownerGroup    int              // the owner's process group
 	terminalModes *syscall.Termios // terminal modes saved before the job started in the foreground, or nil
 
-	terminalObserver observer         // sentinel in the command's process group; detects signals from the terminal
-	unitObserver     observer         // sentinel in its own Unix session; detects a SIGTERM to the whole systemd unit
-	env              []string         // environment for signal sentinels
-	observedSignals  []syscall.Signal // signals that reached a sentinel or stopped the main process; consumed by reportSignals
+	terminalObserver observer // sentinel in the command's process group; detects signals from the terminal
+	unitObserver     observer // sentinel in its own Unix session; detects a SIGTERM to the whole systemd unit
+	env              []string // environment for signal sentinels
+
+	// observedSignals holds the signals that reached a sentinel or stopped the main process, until reportSignals
+	// consumes them.
+	observedSignals []syscall.Signal
 
 	sigtermSent, signalDenied map[identity]bool // processes that have had SIGTERM, and that may not be signalled
 	unitGotSigterm            bool              // the SIGTERM being forwarded already reached the whole systemd unit
@@ -94,6 +97,7 @@ func (t *processTree) reap() {
 			t.recordSentinel(o, seen, exited)
 		}
 	}
+
 	for _, target := range t.waitTargets() {
 		for {
 			var status syscall.WaitStatus
@@ -101,15 +105,19 @@ func (t *processTree) reap() {
 			if err == syscall.EINTR {
 				continue
 			}
-			if err != nil && t.mainStatus == nil { // other code in this program has reaped the main process, so assume exit code 255
+
+			// If other code in this program has reaped the main process, assume exit code 255.
+			if err != nil && t.mainStatus == nil {
 				pid, status = t.mainPID, syscall.WaitStatus(0xff<<8)
 			}
+
 			if pid == t.mainPID {
 				t.recordMainStatus(status)
 			} else if o := t.observerOf(pid); o != nil {
 				seen, exited := o.HandleWaitStatus(status)
 				t.recordSentinel(o, seen, exited)
 			}
+
 			if pid <= 0 || err != nil {
 				t.childless = adoptsOrphans && target == anyChild && err == syscall.ECHILD
 				break
@@ -168,19 +176,22 @@ func (t *processTree) remaining() shutdown.Remaining {
 	if t.childless {
 		return shutdown.Remaining{}
 	}
+
 	var left shutdown.Remaining
 	var zombies, helpers bool
 	for _, p := range t.processes() {
 		switch {
 		case p.helper != noHelper:
 			helpers = true
-		case p.isZombie && p.Parent != t.parentPID(): // ignore zombies, except direct children of the job's parent, which are about to be reaped
+		case p.isZombie && p.Parent != t.parentPID():
+			// Zombies are ignored, except for direct children of the job's parent, which are about to be reaped.
 			zombies = zombies || t.inGroup(p)
 		default:
 			left.Any = true
 			left.Group = left.Group || t.inGroup(p)
 		}
 	}
+
 	if !zombies && len(t.liveGroups()) > 0 {
 		left.Group = true
 	}
@@ -253,6 +264,7 @@ func (t *processTree) signal(send shutdown.SignalRequest) (denied []string) {
 		}
 		return nil
 	}
+
 	if t.sigtermSent == nil {
 		t.sigtermSent, t.signalDenied = map[identity]bool{}, map[identity]bool{}
 	}
@@ -262,6 +274,7 @@ func (t *processTree) signal(send shutdown.SignalRequest) (denied []string) {
 			t.sigtermSent[p.identity()] = t.sigtermSent[p.identity()] || isInOwnUnit(p.PID)
 		}
 	}
+
 	targets, wholeGroups := t.targets(send, members)
 	for _, p := range targets {
 		if isFatal(send.Signal) && !t.signalDenied[p.identity()] && isSignalDenied(p.PID) {
@@ -269,6 +282,7 @@ func (t *processTree) signal(send shutdown.SignalRequest) (denied []string) {
 			denied = append(denied, p.label())
 		}
 	}
+
 	signalled := map[int]bool{}
 	for _, p := range targets {
 		pid := p.PID
@@ -280,6 +294,7 @@ func (t *processTree) signal(send shutdown.SignalRequest) (denied []string) {
 			deliver(pid, send.Signal)
 		}
 	}
+
 	for _, p := range members {
 		if p.helper == nestedWatchdog && !p.nested && send.Final && send.To == shutdown.Everyone && !t.unitGotSigterm {
 			_ = syscall.Kill(p.PID, outerShutdownSignal) // it may have exited
@@ -301,8 +316,9 @@ func (t *processTree) targets(send shutdown.SignalRequest, members []Process) (t
 		}
 		switch {
 		case p.isZombie:
-		case p.helper != noHelper, !t.matchesTarget(send.To, p), p.nested && forwardable, // the nested zooctl forwards the signal
+		case p.helper != noHelper, !t.matchesTarget(send.To, p), p.nested && forwardable,
 			send.Signal == syscall.SIGTERM && t.sigtermSent[p.identity()]:
+			// A nested process is spared because the nested zooctl forwards the signal.
 			spared = append(spared, p.Group)
 		default:
 			targets = append(targets, p)

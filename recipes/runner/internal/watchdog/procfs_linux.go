@@ -20,6 +20,7 @@ func (t *processTree) members() (all []Process) {
 	}
 	children := childLister()
 	seen := map[int]bool{}
+
 	// A process whose parent exits during the walk is reparented and becomes a root, so the roots are read
 	// again. The passes are limited because a job may do that continuously.
 	for range 4 {
@@ -27,6 +28,7 @@ func (t *processTree) members() (all []Process) {
 		for _, pid := range t.rootPIDs(children) {
 			queue = append(queue, found{pid: pid})
 		}
+
 		before := len(seen)
 		for ; len(queue) > 0; queue = queue[1:] {
 			next := queue[0]
@@ -34,6 +36,7 @@ func (t *processTree) members() (all []Process) {
 				continue
 			}
 			seen[next.pid] = true
+
 			p, exists := Inspect(next.pid)
 			if !exists {
 				continue
@@ -48,6 +51,7 @@ func (t *processTree) members() (all []Process) {
 			break
 		}
 	}
+
 	if !hasProcfs() {
 		for _, id := range t.liveGroups() {
 			all = append(all, groupAsProcess(id))
@@ -149,19 +153,23 @@ func parseStat(text []byte) (p Process, ok bool) {
 	if open < 1 || end < open {
 		return p, false
 	}
+
 	const state, parent, group, threads, startTime, blocked, ignored, caught = 0, 1, 2, 17, 19, 29, 30, 31
 	fields := splitFields(text[end+1:], ' ')
 	if len(fields) <= caught {
 		return p, false
 	}
 	field := func(i int) uint64 {
-		n, _ := strconv.ParseUint(fields[i], 10, 64) // some fields are -1 while a process is being reaped; they become 0
+		// Some fields are -1 while a process is being reaped. They become 0.
+		n, _ := strconv.ParseUint(fields[i], 10, 64)
 		return n
 	}
+
 	p = Process{Name: string(text[open+1 : end]), State: fields[state][0], Parent: int(field(parent)), Group: int(field(group))}
 	p.Began, p.ignoredSignals = time.Duration(field(startTime))*ClockTick, field(ignored)
 	p.handlesStops = (field(blocked)|field(ignored)|field(caught))&(1<<(syscall.SIGTTIN-1)|1<<(syscall.SIGTTOU-1)) != 0
 	p.isZombie = (p.State == 'Z' || p.State == 'X') && field(threads) <= 1 // other threads can outlive the main one
+
 	var err error
 	p.PID, err = strconv.Atoi(string(text[:open-1]))
 	return p, err == nil

@@ -84,6 +84,7 @@ func (s *Supervisor) startInSubreaper(job Job, f *processTree) Report {
 			return failureReport(OutOfResources, err)
 		}
 	}
+
 	s.subreaper.startJob(job)
 	for {
 		select {

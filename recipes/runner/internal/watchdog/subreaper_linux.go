@@ -52,17 +52,20 @@ func startSubreaper(job Job) (*subreaper, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	ends, err := rawpipe.New()
 	if err != nil {
 		_ = syscall.Munmap(memory) // cannot fail for a valid mapping
 		return nil, err
 	}
 	_ = syscall.SetNonblock(ends[0], true) // cannot fail for an open descriptor
+
 	k := &subreaper{
 		memory: memory, shared: (*sharedState)(unsafe.Pointer(&memory[0])),
 		pipe: os.NewFile(uintptr(ends[0]), "keeper"), pipeWriteFD: ends[1], events: make(chan subreaperEvent, 1),
 	}
 	go k.receive() // runs until stop is called
+
 	o := k.shared
 	o.watchdogPID, o.eventFD, o.fileLimit = uintptr(os.Getpid()), uintptr(k.pipeWriteFD), jobsFileLimit()
 	o.pageSize = uintptr(syscall.Getpagesize())
@@ -70,13 +73,16 @@ func startSubreaper(job Job) (*subreaper, error) {
 	for _, s := range append([]syscall.Signal{syscall.SIGCHLD, syscall.SIGCONT}, relayedSignals...) {
 		o.awaitedSignals |= 1 << (s - 1)
 	}
+
 	pid, errno := o.fork()
 	if errno != 0 {
 		k.stop()
 		return nil, errno
 	}
 	k.pid = int(pid)
-	_, _, _ = syscall.RawSyscall(syscall.SYS_MADVISE, uintptr(unsafe.Pointer(o)), uintptr(len(memory)), syscall.MADV_DONTFORK) // later subreapers must not inherit this mapping
+
+	// Later subreapers must not inherit this mapping.
+	_, _, _ = syscall.RawSyscall(syscall.SYS_MADVISE, uintptr(unsafe.Pointer(o)), uintptr(len(memory)), syscall.MADV_DONTFORK)
 	return k, nil
 }
 
@@ -115,6 +121,8 @@ func (s *subreaper) startJob(job Job) {
 	for i, text := range job.Env {
 		env[i] = free.cString(text)
 	}
+
+	// Write the system calls that start the job into shared memory, for the subreaper to execute.
 	calls := append(o.startCalls[:0],
 		syscallSpec{trap: syscall.SYS_CLONE, a: vforkFlags | uintptr(syscall.SIGCHLD)},
 		syscallSpec{trap: syscall.SYS_SETPGID}, // at setpgidIndex; the subreaper fills in the group ID
@@ -134,6 +142,7 @@ func (s *subreaper) startJob(job Job) {
 		syscallSpec{trap: syscall.SYS_RT_SIGPROCMASK, a: setMask, b: uintptr(unsafe.Pointer(&o.mask)), d: maskSize},
 		syscallSpec{trap: syscall.SYS_EXECVE, a: free.cString(job.Path), b: uintptr(unsafe.Pointer(&argv[0])), c: uintptr(unsafe.Pointer(&env[0]))},
 	)
+
 	atomic.StoreUint32(&o.startRequested, 1)
 	s.wake()
 }

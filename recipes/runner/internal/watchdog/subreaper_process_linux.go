@@ -80,8 +80,13 @@ func (ss *sharedState) prepare() {
 		rawSyscallNoError(syscall.SYS_EXIT_GROUP, 0, 0, 0, 0)
 	}
 	rawSyscallNoError(syscall.SYS_PRCTL, setChildSubreaper, 1, 0, 0)
-	rawSyscallNoError(syscall.SYS_PRCTL, syscall.PR_SET_NAME, uintptr(unsafe.Pointer(&ss.name)), 0, 0) // the forking thread may be named zooctl
-	rawSyscallNoError(syscall.SYS_SETPGID, 0, 0, 0, 0)                                                 // lead a process group, so that an ancestor zooctl recognizes this process as a watchdog
+
+	// Set the process name, because the forking thread may be named zooctl.
+	rawSyscallNoError(syscall.SYS_PRCTL, syscall.PR_SET_NAME, uintptr(unsafe.Pointer(&ss.name)), 0, 0)
+
+	// Lead a process group, so that an ancestor zooctl recognizes this process as a watchdog.
+	rawSyscallNoError(syscall.SYS_SETPGID, 0, 0, 0, 0)
+
 	// Reset all signals that are not ignored to their default action. Otherwise a command could run Go's
 	// signal handlers between unblocking signals and exec.
 	for s := uintptr(1); s <= 8*maskSize; s++ {
@@ -164,7 +169,9 @@ func (ss *sharedState) start() {
 //go:norace
 //go:nocheckptr
 func (ss *sharedState) vfork(first *syscallSpec) uintptr {
-	const maxChildResult = 2 // no call in the child returns more (dup3 to stderr returns 2), so a larger result is the PID from clone
+	// No call in the child returns more than this (dup3 to stderr returns 2), so a larger result is the PID from clone.
+	const maxChildResult = 2
+
 	ss.event.errno = 0
 	for c := first; ; {
 		// In a debug build, the stack frame of rawSyscall would exceed the nosplit limit.

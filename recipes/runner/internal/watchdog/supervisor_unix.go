@@ -108,6 +108,7 @@ func (s *Supervisor) start(job Job, f *processTree) Report {
 	if s.inSlot {
 		return s.startInSubreaper(job, f)
 	}
+
 	attr := &syscall.ProcAttr{Dir: job.Dir, Env: job.Env, Sys: &syscall.SysProcAttr{Setpgid: true}}
 	for _, fd := range job.Files[:3] {
 		attr.Files = append(attr.Files, uintptr(fd))
@@ -115,20 +116,27 @@ func (s *Supervisor) start(job Job, f *processTree) Report {
 	if len(job.Files) > 3 {
 		attr.Sys.Foreground, attr.Sys.Ctty = true, job.Files[3]
 	}
+
 	dieWithParent(attr.Sys, syscall.SIGKILL)
 	if s.inWatchdog() {
-		dieWithParent(attr.Sys, syscall.SIGTERM) // SIGTERM suffices: if the watchdog dies, the owner terminates the whole job
+		// SIGTERM suffices, because the owner terminates the whole job if the watchdog dies.
+		dieWithParent(attr.Sys, syscall.SIGTERM)
 		if f.zombieLeader = newGroupWithZombieLeader(); f.zombieLeader > 0 {
 			f.group, attr.Sys.Pgid = f.zombieLeader, f.zombieLeader
 			f.maintainSentinels()
 		}
 	}
+
 	var err error
 	f.mainPID, err = syscall.ForkExec(job.Path, job.Argv, attr)
 	f.group = cmp.Or(f.zombieLeader, f.mainPID)
-	if err != nil || !job.Terminal { // with a terminal the group must stay alive: an interactive shell leaves it, but moves it back to the foreground on exit
+
+	// With a terminal, the group must stay alive. An interactive shell leaves the group, but moves it back to the
+	// foreground on exit.
+	if err != nil || !job.Terminal {
 		f.reapLeader()
 	}
+
 	if err != nil {
 		return failureReport(StartFailed, err)
 	}
@@ -157,9 +165,11 @@ func (s *Supervisor) supervise(f *processTree, m *shutdown.Machine) {
 	if f.subreaper != nil {
 		events = f.subreaper.events
 	}
+
 	for {
 		f.maintainSentinels()
 		s.reportChanges(f, m)
+
 		now := Now()
 		step := m.Step(now, f.remaining())
 		s.performStep(f, step)
@@ -169,6 +179,7 @@ func (s *Supervisor) supervise(f *processTree, m *shutdown.Machine) {
 			s.report(Report{Kind: JobDone, At: Now(), Status: *f.mainStatus, Childless: f.childless})
 			return
 		}
+
 		wait := time.Hour
 		if step.Next > 0 {
 			wait = step.Next - now
@@ -180,6 +191,7 @@ func (s *Supervisor) supervise(f *processTree, m *shutdown.Machine) {
 			wait = min(wait, min(max((now-pollingSince)/4, minPoll), maxPoll))
 		}
 		timer.Reset(wait)
+
 		select {
 		case r, ok := <-requests:
 			if !ok {
@@ -199,6 +211,7 @@ func (s *Supervisor) supervise(f *processTree, m *shutdown.Machine) {
 			}
 		case <-timer.C:
 		}
+
 		f.reap()
 	}
 }
@@ -238,7 +251,8 @@ func (s *Supervisor) jobGetsSigtermToo(f *processTree, lease shutdown.Lease) boo
 		if f.unitObserver.Sentinel == nil || Now() >= end {
 			return false
 		}
-		if Now() >= began+unitStopDelay { // on a busy machine the signal may still be pending, so make the sentinel exit and check its status
+		// On a busy machine the signal may still be pending, so make the sentinel exit and check its status.
+		if Now() >= began+unitStopDelay {
 			f.unitObserver.Dismiss()
 		}
 		time.Sleep(time.Millisecond)

@@ -21,7 +21,8 @@ func leaveOrphansToOwner() { _, _, _ = syscall.RawSyscall(syscall.SYS_PRCTL, set
 func Now() time.Duration {
 	const clockBoottime = 7
 	var t syscall.Timespec
-	_, _, _ = syscall.RawSyscall(syscall.SYS_CLOCK_GETTIME, clockBoottime, uintptr(unsafe.Pointer(&t)), 0) // supported since Linux 2.6.39
+	// This clock has been supported since Linux 2.6.39.
+	_, _, _ = syscall.RawSyscall(syscall.SYS_CLOCK_GETTIME, clockBoottime, uintptr(unsafe.Pointer(&t)), 0)
 	return time.Duration(t.Nano())
 }
 

@@ -16,7 +16,10 @@ func (t *processTree) returnTerminal() {
 		return
 	}
 	defer closeAll([]int{tty})
-	signal.Ignore(syscall.SIGTTOU) // needed to change the terminal from the background; no later job can inherit the ignored signal
+
+	// SIGTTOU must be ignored to change the terminal from the background. No later job can inherit the ignored signal.
+	signal.Ignore(syscall.SIGTTOU)
+
 	group := foregroundGroup(tty)
 	ofJob := group == t.group || group == t.mainPID || slices.ContainsFunc(t.members(), func(p Process) bool { return p.Group == group })
 	if ofJob && setForegroundGroup(tty, t.ownerGroup) {
