@@ -38,22 +38,26 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	stat, err := c.Stat(ctx, path)
 	if err != nil {
 		return nil, err
 	}
 	found := warnIfSequenceLow(path, stat)
+
 	switch there, err := isSemaphore(ctx, c, path, names); {
 	case err != nil:
 		return nil, err
 	case there:
 		return append(found, Finding{true, path, "a semaphore is there, not a lock", "use another path for the lock"}), nil
 	}
+
 	slices.Sort(names)
 	queue, err := parseContenders(path, names)
 	if err != nil {
 		return append(found, Finding{true, path, strings.TrimPrefix(err.Error(), "lock "+path+": "), "delete the path when it is not in use"}), nil
 	}
+
 	var foreign []string
 	for _, name := range names {
 		if name != recipelayout.Placeholder && !slices.ContainsFunc(queue, func(c contender) bool { return c.name == name }) {
@@ -67,6 +71,7 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 	for i, f := range others {
 		found = append(found, diagnoseForeignChild(foreign[i], f.Stat))
 	}
+
 	nodes := make([]string, len(queue))
 	for i, q := range queue {
 		nodes[i] = ops.Join(path, q.name)
@@ -80,13 +85,15 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 			found = append(found, Finding{true, nodes[i], "it belongs to no session: it is never deleted by itself, and every client behind it waits for it", removeEntry.Line(nodes[i])})
 		}
 	}
+
 	return append(found, findIncompatibleClients(path, queue)...), nil
 }
 
 // warnIfSequenceLow returns a finding if path has nearly run out of sequence numbers. Every child ever
 // created under the path uses up one number.
 func warnIfSequenceLow(path string, stat ops.Stat) []Finding {
-	used := int64(uint32(stat.Cversion+stat.NumChildren) / 2) // Cversion counts both creations and deletions, and may have overflowed
+	// Cversion counts both creations and deletions, and may have overflowed.
+	used := int64(uint32(stat.Cversion+stat.NumChildren) / 2)
 	remaining := math.MaxInt32 - used
 	if remaining > sequenceWarningThreshold {
 		return nil
@@ -98,7 +105,9 @@ func warnIfSequenceLow(path string, stat ops.Stat) []Finding {
 // ignores such children.
 func diagnoseForeignChild(node string, stat ops.Stat) Finding {
 	name := ops.Base(node)
-	fix := moveOutOfLock.Line(node, ops.Parent(node)+"-"+name) // suggest moving instead of deleting, because it may be another program's data
+
+	// Suggest moving the child instead of deleting it, because it may be another program's data.
+	fix := moveOutOfLock.Line(node, ops.Parent(node)+"-"+name)
 	if stat.EphemeralOwner != 0 {
 		fix = findOwner.With(node)
 	}

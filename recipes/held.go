@@ -36,13 +36,15 @@ type Held struct {
 
 	deleted atomic.Bool // the lock znodes are known to be gone
 
-	mu             sync.Mutex
-	released       bool                                        // a release has begun
-	runs           int                                         // number of calls to Run in progress
-	contexts       map[context.Context]context.CancelCauseFunc // live contexts returned by Context
-	clock          serverClock
-	markerNodes    []string // the PATH.held znodes from [Held.Settle]; Release deletes them unless the lock was lost
-	pathsToRecheck []string // lock paths to check for incompatible clients on release; see watchIncompatibleClients. Fixed once the last Run has ended
+	mu          sync.Mutex
+	released    bool                                        // a release has begun
+	runs        int                                         // number of calls to Run in progress
+	contexts    map[context.Context]context.CancelCauseFunc // live contexts returned by Context
+	clock       serverClock
+	markerNodes []string // the PATH.held znodes from [Held.Settle]; Release deletes them unless the lock was lost
+	// pathsToRecheck lists the lock paths to check for incompatible clients on release; see watchIncompatibleClients.
+	// It does not change once the last Run has ended.
+	pathsToRecheck []string
 }
 
 // Path returns the lock path. With several locks, it returns the first in sorted order.
@@ -62,6 +64,7 @@ func (h *Held) Fence() int64 { return h.fence }
 func (h *Held) Context(ctx context.Context) context.Context {
 	ctx, cancel := context.WithCancelCause(ctx)
 	cancelAsLost := func() { cancel(fmt.Errorf("%w: %w", runner.ErrNoLease, h.Err())) }
+
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	switch {
@@ -75,6 +78,7 @@ func (h *Held) Context(ctx context.Context) context.Context {
 	if ctx.Err() != nil {
 		return ctx
 	}
+
 	h.contexts[ctx] = cancel
 	go func() { // exits when ctx is done
 		select {
@@ -86,6 +90,7 @@ func (h *Held) Context(ctx context.Context) context.Context {
 		defer h.mu.Unlock()
 		delete(h.contexts, ctx)
 	}()
+
 	return ctx
 }
 
@@ -169,7 +174,8 @@ func (h *Held) release(ctx context.Context, deleteOnce deleteFunc) (lost, err er
 	}
 	h.deleted.Store(true)
 
-	if errors.Is(h.conn.Err(), ops.ErrSessionExpired) && time.Now().Before(h.Deadline()) { // the session expired before its timeout, so it was terminated from outside
+	// A session that expired before its timeout was terminated from outside.
+	if errors.Is(h.conn.Err(), ops.ErrSessionExpired) && time.Now().Before(h.Deadline()) {
 		lost = h.conn.Err()
 	}
 	return lost, nil

@@ -104,6 +104,8 @@ func (h *Held) recordFailure(ctx context.Context, run *onceRun, end recipelayout
 	if err == nil {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
 		defer cancel()
-		_ = h.putIfHeld(ctx, h.recordPath(recipelayout.TriedSuffix), data) // on failure, "zooctl status" shows the attempt as unfinished
+
+		// If the write fails, "zooctl status" shows the attempt as unfinished.
+		_ = h.putIfHeld(ctx, h.recordPath(recipelayout.TriedSuffix), data)
 	}
 }

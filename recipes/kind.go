@@ -57,15 +57,18 @@ func (*Layout) Type() string { return "layout" }
 // GUID stands for a random UUID, and HEX for the same UUID without hyphens. Older versions of go-zookeeper
 // fail on a name with a hyphen anywhere but before the sequence number, so HEX is used wherever possible.
 const (
-	curatorLock          = "_c_GUID-lock-"       // InterProcessMutex, LeaderSelector, go-zookeeper
-	curatorWrite         = "_c_HEX__WRIT__"      // InterProcessReadWriteLock.writeLock()
-	curatorRead          = "_c_GUID-__READ__"    // InterProcessReadWriteLock.readLock()
-	curatorLatch         = "_c_GUID-latch-"      // LeaderLatch
-	curatorLease         = "_c_GUID-lease-"      // InterProcessSemaphoreV2
-	kazooLock            = "HEX__lock__"         // Lock, WriteLock, Election
-	kazooRead            = "HEX__rlock__"        // ReadLock
-	readerForCuratorLock = "_c_HEX__READ__lock-" // a reader's extra znode, which makes clients that use curatorLock wait
-	readerForKazooLock   = "HEX__READ____lock__" // a reader's extra znode, which makes clients that use kazooLock wait
+	curatorLock  = "_c_GUID-lock-"    // InterProcessMutex, LeaderSelector, go-zookeeper
+	curatorWrite = "_c_HEX__WRIT__"   // InterProcessReadWriteLock.writeLock()
+	curatorRead  = "_c_GUID-__READ__" // InterProcessReadWriteLock.readLock()
+	curatorLatch = "_c_GUID-latch-"   // LeaderLatch
+	curatorLease = "_c_GUID-lease-"   // InterProcessSemaphoreV2
+	kazooLock    = "HEX__lock__"      // Lock, WriteLock, Election
+	kazooRead    = "HEX__rlock__"     // ReadLock
+
+	// readerForCuratorLock is a reader's extra znode, which makes clients that use curatorLock wait.
+	readerForCuratorLock = "_c_HEX__READ__lock-"
+	// readerForKazooLock is a reader's extra znode, which makes clients that use kazooLock wait.
+	readerForKazooLock = "HEX__READ____lock__"
 )
 
 // namePatterns returns the name prefixes of the znodes that a client creates in one queue. The first znode is
@@ -88,7 +91,8 @@ func namePatterns(k Kind, l Layout) []string {
 	case k == Permit:
 		return []string{curatorLease}
 	case kazoo:
-		return []string{curatorLock, "_c_GUID-__WRIT__", kazooLock} // must match the names that the first zooctl release uses
+		// These must match the names that the first zooctl release uses.
+		return []string{curatorLock, "_c_GUID-__WRIT__", kazooLock}
 	}
 	return []string{curatorLock, curatorWrite, kazooLock}
 }

@@ -29,10 +29,12 @@ func Contenders(ctx context.Context, c *ops.Conn, path string) ([]Queued, error)
 	if err != nil {
 		return nil, err
 	}
+
 	line, err := parseContenders(path, names)
 	if err != nil {
 		return nil, err
 	}
+
 	nodes := make([]string, len(line))
 	for i, q := range line {
 		nodes[i] = ops.Join(path, q.name)
@@ -41,6 +43,7 @@ func Contenders(ctx context.Context, c *ops.Conn, path string) ([]Queued, error)
 	if err != nil {
 		return nil, err
 	}
+
 	var queue []Queued
 	at := make(map[string]int)       // maps a client ID to its index in queue
 	readers, writers := false, false // whether a reader or a writer is ahead of the current client
@@ -56,6 +59,7 @@ func Contenders(ctx context.Context, c *ops.Conn, path string) ([]Queued, error)
 			queue[at].Asked = queue[at].Asked || revocationRequested
 			continue
 		}
+
 		q := Queued{Node: nodes[i], Shared: line[i].isReader(), Stat: f.Stat}
 		q.Who, q.Asked = recipelayout.ParseRevocation(f.Data)
 		q.First = !writers && (q.Shared || !readers)
@@ -63,6 +67,7 @@ func Contenders(ctx context.Context, c *ops.Conn, path string) ([]Queued, error)
 		at[line[i].clientID] = len(queue)
 		queue = append(queue, q)
 	}
+
 	return queue, nil
 }
 

@@ -42,8 +42,11 @@ type LockOptions struct {
 	Strict bool          // fail with ErrBadLock, instead of warning, if another library's client would ignore this lock
 	Grace  time.Duration // how long before lease expiry the lock is reported as lost; 0 means [lease.DefaultGrace]
 	Terms  Terms         // options for [Held.Run]
-	Guard  bool          // start a watchdog process that closes the session if this program is killed; see [runner.Guard]
-	Within string        // the path of an enclosing recipe, whose ACL the lock inherits
+
+	// Guard starts a watchdog process that closes the session if this program is killed; see [runner.Guard].
+	Guard bool
+
+	Within string // the path of an enclosing recipe, whose ACL the lock inherits
 
 	// CheckResize, if set, is called before a semaphore request replaces the stored number of permits with a
 	// different number. If it returns an error, the request fails and the stored number is kept. It is not called
@@ -113,11 +116,13 @@ func acquire(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions)
 			}
 		}
 	}
+
 	for {
 		p, err := Enter(ctx, c, paths, opts)
 		if err != nil {
 			return nil, err
 		}
+
 		err = p.First(ctx)
 		if err == nil {
 			var h *Held
@@ -125,6 +130,7 @@ func acquire(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions)
 				return h, nil
 			}
 		}
+
 		if err = p.giveUp(ctx, err); !errors.Is(err, lease.ErrDeleted) {
 			return nil, err
 		}

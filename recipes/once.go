@@ -106,11 +106,14 @@ func (h *Held) beginOnceRun(ctx context.Context) (run *onceRun, err error) {
 	if !h.runPolicy.Once && h.runPolicy.OncePer <= 0 {
 		return nil, nil
 	}
+
 	ctx, stop := h.contextWhileHeld(ctx)
 	defer stop()
 	defer func() { err = preferContextCause(ctx, err) }()
+
 	donePath, triedPath := h.recordPath(recipelayout.DoneSuffix), h.recordPath(recipelayout.TriedSuffix)
 	run = &onceRun{conn: h.conn.Recipe(h.Path()).Beside(donePath, triedPath)}
+
 	var (
 		reads              sync.WaitGroup // concurrent reads take a single round trip
 		tried              recordNode
@@ -124,10 +127,12 @@ func (h *Held) beginOnceRun(ctx context.Context) (run *onceRun, err error) {
 	if err := cmp.Or(err, clockErr); err != nil {
 		return nil, err
 	}
+
 	next := recipelayout.RunRecord{Began: h.serverNow(), Who: h.clientName, Process: h.processLabel(), Tick: h.currentClock().at(h.runPolicy.Asked), Paths: h.paths, Once: h.runPolicy.Once}
 	if err := h.checkDone(ctx, run.lastSuccess, next.Tick); err != nil {
 		return nil, err
 	}
+
 	if triedErr != nil && !h.runPolicy.Once && !errors.Is(triedErr, ops.ErrNoAuth) {
 		return nil, triedErr
 	}
@@ -135,10 +140,12 @@ func (h *Held) beginOnceRun(ctx context.Context) (run *onceRun, err error) {
 	if !h.runPolicy.Once && h.inSamePeriod(tried, next.Tick) {
 		next.Tick = tried.Tick
 	}
+
 	run.record = next
 	if run.recordJSON, err = json.Marshal(next); err != nil {
 		return nil, err
 	}
+
 	if tried.Began.After(run.lastSuccess.Began) {
 		next.Failure = tried.Failure // keep the most recent failure visible until this run finishes
 	}
@@ -146,6 +153,7 @@ func (h *Held) beginOnceRun(ctx context.Context) (run *onceRun, err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	return run, h.recordAttempt(ctx, run, tried, try)
 }
 
@@ -213,30 +221,36 @@ func (h *Held) dryRun(ctx context.Context, c *ops.Recipe, op wire.MultiOp) error
 // ops.ErrSessionExpired, because callers react to that error by running the command again.
 func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 	return h.withCleanupTimeout(ctx, h.conn.SessionTimeout(), "record that the command has succeeded", func(ctx context.Context) error {
-		if run.recordsAttempts && len(h.paths) == 1 { // fast path; if it fails, the code below performs the steps separately
+		// This is the fast path. If it fails, the code below performs the steps separately.
+		if run.recordsAttempts && len(h.paths) == 1 {
 			both := []wire.MultiOp{run.lastSuccess.writeOp(run.recordJSON), ops.DeleteOp(h.recordPath(recipelayout.TriedSuffix), ops.Any)}
 			if _, err := run.conn.Multi(ctx, both); err == nil {
 				return nil
 			}
 		}
+
 		_, err := retry(ctx, func() (any, error) {
 			return run.conn.Multi(ctx, []wire.MultiOp{run.lastSuccess.writeOp(run.recordJSON)})
 		})
 		if errors.Is(err, ops.ErrNoNode) { // the previous PATH.done was deleted while the command ran
 			err = h.putIfHeld(ctx, run.lastSuccess.path, run.recordJSON)
 		}
+
 		switch {
-		case err == nil, errors.Is(err, ops.ErrBadVersion), errors.Is(err, ops.ErrNodeExists): // a conflict means that an earlier attempt or a later holder wrote the record
+		case err == nil, errors.Is(err, ops.ErrBadVersion), errors.Is(err, ops.ErrNodeExists):
+			// A conflict means that an earlier attempt or a later holder wrote the record.
 			if err := h.copyToFirstLock(ctx, run.record); err != nil && h.onMessage != nil {
 				h.onMessage(fmt.Sprintf("the success is recorded, but an older zooctl will run the command again: %v", err))
 			}
 			if run.recordsAttempts {
-				_ = h.conn.DeleteSurely(ctx, h.recordPath(recipelayout.TriedSuffix)) // on failure, the stale record is ignored in the next period
+				// If the deletion fails, the stale record is ignored in the next period.
+				_ = h.conn.DeleteSurely(ctx, h.recordPath(recipelayout.TriedSuffix))
 			}
 			return nil
 		case ctx.Err() != nil, h.conn.Err() != nil:
 			return errtext.New(ops.ErrOutcomeUnknown, "the command has succeeded, but may run again, because no server confirmed that the success was recorded")
 		}
+
 		if cause, ok := errors.AsType[*ops.Error](err); ok {
 			err = cause.Err
 		}
@@ -259,7 +273,8 @@ func (h *Held) copyToFirstLock(ctx context.Context, run recipelayout.RunRecord) 
 		return err
 	}
 	_, err = retry(ctx, func() (any, error) { return h.siblingConn(first.path).Multi(ctx, []wire.MultiOp{first.writeOp(data)}) })
-	if errors.Is(err, ops.ErrBadVersion) || errors.Is(err, ops.ErrNodeExists) { // written by an earlier attempt or a later holder
+	// A conflict means that an earlier attempt or a later holder wrote the record.
+	if errors.Is(err, ops.ErrBadVersion) || errors.Is(err, ops.ErrNodeExists) {
 		return nil
 	}
 	return err

@@ -68,11 +68,13 @@ func incompatibleClientWarning(path string, children []string, k Kind, l Layout)
 	if !canBeOverlooked(k, l) {
 		return ""
 	}
+
 	queue, _ := parseContenders(path, children) // an error is reported by the code that waits for the lock
 	size := make(map[string]int)                // number of znodes per client
 	for _, c := range queue {
 		size[c.clientID]++
 	}
+
 	markers := namePatterns(k, l)
 	for _, c := range queue {
 		switch {
@@ -83,6 +85,7 @@ func incompatibleClientWarning(path string, children []string, k Kind, l Layout)
 			return "a candidate that uses another library does not wait for this leader: there may be two leaders at once; use --layout both to make it wait"
 		}
 	}
+
 	return ""
 }
 
@@ -106,6 +109,7 @@ func (h *Held) watchIncompatibleClients(ctx context.Context) (stop func()) {
 	if h.onWarning == nil || !canBeOverlooked(h.kind, h.layout) {
 		return func() {}
 	}
+
 	watching, cancel := context.WithCancel(ctx)
 	warned := make([]atomic.Bool, len(h.paths))
 	var all sync.WaitGroup
@@ -121,6 +125,7 @@ func (h *Held) watchIncompatibleClients(ctx context.Context) (stop func()) {
 			})
 		})
 	}
+
 	return func() {
 		cancel()
 		waitBriefly(all.Wait)

@@ -74,35 +74,42 @@ func enterWithRoot(ctx context.Context, c *ops.Conn, paths []string, opts LockOp
 	if err := checkPaths(paths); err != nil {
 		return nil, err
 	}
+
+	// After a rollback, jobs may still run under leases that the server has forgotten.
 	if opts.Try && rollback.OldLeasesLeft(c.Server()) > 0 {
 		return nil, ErrBusy
 	}
 	if err := rollback.AwaitOldLeases(ctx, c.Server()); err != nil {
 		return nil, err
 	}
+
 	if opts.Data == nil {
 		opts.Data = []byte(Who())
 	}
 	opts.Terms.Asked = cmp.Or(opts.Terms.Asked, time.Now())
+
 	recipePaths := paths
 	if opts.Within != "" {
 		recipePaths = []string{opts.Within}
 	}
-	// The GUID below always starts with "f". If a name lacks Curator's marker, Curator compares the whole
-	// name with its sequence numbers. A name that starts with a letter sorts after any number, so Curator
-	// never waits for it.
+
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	opts.OnWarning = callback.Or(opts.OnWarning, opts.OnMessage)
+
+	// The GUID always starts with "f". If a name lacks Curator's marker, Curator compares the whole name with its
+	// sequence numbers. A name that starts with a letter sorts after any number, so Curator never waits for it.
 	p := &Place{conn: c.Recipe(recipePaths...), opts: opts, guid: "f" + recipelayout.NewID()[1:], root: root, processExit: cleanup.ExitOf(ctx)}
 	p.guidHex = strings.ReplaceAll(p.guid, "-", "")
 	for _, path := range slices.Compact(slices.Sorted(slices.Values(paths))) {
 		p.entries = append(p.entries, &queueEntry{path: path})
 	}
+
 	if opts.Guard {
 		// Start the watchdog before creating the znodes. It is a helper process that closes the session if
 		// this process is killed. Without it, the znodes would block the queue until the session expired.
 		_ = runner.Guard(c) // retried, with error reporting, when the wait or the job starts
 	}
+
 	if err := p.enter(ctx); err != nil {
 		p.Leave()
 		return nil, err
@@ -117,6 +124,7 @@ func (p *Place) enter(ctx context.Context) error {
 	if p.opts.Layout == Kazoo || p.opts.Layout == Both {
 		parent = wire.OpCreate // kazoo's Lock fails if the servers delete the parent
 	}
+
 	var missing []string // sorted, so that parents precede their children
 	lists := p.paths()
 	var values []string
@@ -126,14 +134,18 @@ func (p *Place) enter(ctx context.Context) error {
 			lists = append(lists, p.root.path)
 		}
 	}
+
+	// The survey looks for missing parents during the first attempt, for use in the second.
 	var likelyMissing []string
-	var survey sync.WaitGroup // looks for missing parents during the first attempt, for use in the second
+	var survey sync.WaitGroup
 	survey.Go(func() { likelyMissing = p.conn.Survey(ctx, append(ancestors(p.paths()...), p.paths()[1:]...)...) })
+
 	for {
 		results, found, err := p.conn.CreateThenRead(ctx, p.createOps(parent, node, missing), lists, values)
 		p.mayExist = p.mayExist || err == nil || errors.Is(err, ops.ErrOutcomeUnknown)
 		p.clock.createdAt, p.clock.uptime = time.Now(), ops.MonotonicNow()
 		survey.Wait()
+
 		at := ""
 		if cause, ok := errors.AsType[*ops.Error](err); ok {
 			at = cause.Path
@@ -349,8 +361,11 @@ func (p *Place) leave() bool {
 	}
 	p.mayExist = false // the cleanup either deletes the znodes or closes the session
 
-	var lockedOut atomic.Bool                                                                               // the cleanup may continue in the background
-	_ = cleanup.Run(p.conn, p.processExit, strings.Join(p.paths(), ", "), func(ctx context.Context) error { // a failure closes the session
+	// The flag is atomic because the cleanup may continue in the background.
+	var lockedOut atomic.Bool
+
+	// If the cleanup fails, it closes the session.
+	_ = cleanup.Run(p.conn, p.processExit, strings.Join(p.paths(), ", "), func(ctx context.Context) error {
 		if !p.knowsAllNodes() {
 			if _, err := p.findUnacknowledged(ctx); err != nil && !p.knowsAllNodes() {
 				return err

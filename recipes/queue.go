@@ -41,7 +41,8 @@ func (p *Place) awaitFirst(ctx context.Context, s *queueEntry) (waited bool, err
 		before, err := p.blockers(ctx, s)
 		switch {
 		case waited && len(ahead) != 1 && errors.Is(err, ops.ErrNoAuth) && session.IsOwnedByProgram(ctx):
-			return true, p.access(s.path, ahead).StepAside(err, ahead...) // it is not this client's turn; its predecessor may have stepped aside
+			// It is not this client's turn. Its predecessor may have stepped aside.
+			return true, p.access(s.path, ahead).StepAside(err, ahead...)
 		case err != nil, len(before) == 0:
 			return waited, err
 		case p.opts.Try:
@@ -70,11 +71,13 @@ const maxAheadForPolling = 10
 // writes. After a temporary loss of permissions, it returns an empty event, and the caller must reread.
 func (p *Place) awaitEvent(ctx context.Context, watches *waitWatches, pollOwnNodes bool) (ops.Event, error) {
 	p.startWatchdog()
+
 	times := leasetime.Budget{Timeout: p.conn.SessionTimeout()}
 	var tick <-chan time.Time
 	if pollOwnNodes {
 		tick = time.Tick(times.HeartbeatInterval())
 	}
+
 	for {
 		var ev ops.Event
 		select {
@@ -89,6 +92,7 @@ func (p *Place) awaitEvent(ctx context.Context, watches *waitWatches, pollOwnNod
 		case <-ctx.Done():
 			return ev, context.Cause(ctx)
 		}
+
 		if !errors.Is(ev.Err, ops.ErrNoAuth) {
 			return ev, ev.Err
 		}
@@ -209,6 +213,7 @@ func (p *Place) listChildren(ctx context.Context, s *queueEntry) ([]string, erro
 		}
 		known = err == nil
 	}
+
 	own, err := p.ownNodes(ctx, s, names)
 	if err != nil {
 		return nil, err
@@ -217,6 +222,7 @@ func (p *Place) listChildren(ctx context.Context, s *queueEntry) ([]string, erro
 	if len(own) == 0 {
 		return names, nil
 	}
+
 	if err := p.conn.DeleteSurely(session.WithoutFence(ctx), own...); err != nil {
 		return nil, err
 	}

@@ -13,9 +13,12 @@ import (
 )
 
 const (
-	releaseTimeout     = leasetime.MaxStall + leasetime.FailoverTime // how long to wait for servers to release a lock
-	lostReleaseTimeout = time.Second                                 // replaces releaseTimeout if the lock is already lost
-	noticeDelay        = time.Second                                 // how long a cleanup may take before the user is notified
+	// releaseTimeout is how long to wait for the servers to release a lock.
+	releaseTimeout = leasetime.MaxStall + leasetime.FailoverTime
+	// lostReleaseTimeout replaces releaseTimeout if the lock is already lost.
+	lostReleaseTimeout = time.Second
+	// noticeDelay is how long a cleanup may take before the user is notified.
+	noticeDelay = time.Second
 )
 
 // releaseAfterRun releases the lock after a command has run. It waits only briefly for unresponsive servers,
@@ -50,8 +53,10 @@ func (h *Held) releaseAfterRun(ctx context.Context, o runner.Outcome) (lost erro
 func (h *Held) withCleanupTimeout(ctx context.Context, limit time.Duration, action string, f func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), limit)
 	defer cancel()
+
 	done := make(chan error, 1)
 	go func() { done <- f(ctx) }() // exits when ctx is done; awaited below
+
 	noticeTimer := time.NewTimer(noticeDelay)
 	defer noticeTimer.Stop()
 	select {
@@ -59,6 +64,7 @@ func (h *Held) withCleanupTimeout(ctx context.Context, limit time.Duration, acti
 		return err
 	case <-noticeTimer.C:
 	}
+
 	if h.onMessage == nil || limit <= noticeDelay {
 		return <-done
 	}
@@ -67,6 +73,7 @@ func (h *Held) withCleanupTimeout(ctx context.Context, limit time.Duration, acti
 		defer close(notified)
 		h.onMessage(fmt.Sprintf("still trying to %s, for up to %v: the servers have not acknowledged it yet", action, limit))
 	}()
+
 	err := <-done
 	select {
 	case <-notified:

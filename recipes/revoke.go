@@ -43,7 +43,9 @@ func requestRevocation(ctx context.Context, c *ops.Conn, node string) error {
 				return nil
 			}
 			text := who + "\n" + recipelayout.RevokeRequest
-			if (who == "" || net.ParseIP(who) != nil) && !strings.Contains(node, "-latch-") { // probably a Curator client, which recognizes the request only if it is the entire value
+			// Such a znode probably belongs to a Curator client, which recognizes the request only if it is the entire
+			// value.
+			if (who == "" || net.ParseIP(who) != nil) && !strings.Contains(node, "-latch-") {
 				text = recipelayout.RevokeRequest
 			}
 			_, err = c.Set(ctx, node, []byte(text), stat.Version)

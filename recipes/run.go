@@ -20,11 +20,14 @@ import (
 // Environment variables passed to a command that runs under a lock. With several locks, the paths and znodes
 // are separated by newlines.
 const (
-	EnvLockPath = "ZOOCTL_LOCK_PATH"          // the path of the lock
-	EnvLockNode = "ZOOCTL_LOCK_NODE"          // the path of the holder's znode, the first if there are several for one lock
-	EnvFence    = "ZOOCTL_FENCE"              // [Held.Fence], in decimal
-	EnvSession  = "ZOOCTL_SESSION"            // the session ID, in hexadecimal with a 0x prefix
-	EnvTimeout  = "ZOOCTL_SESSION_TIMEOUT_MS" // the negotiated session timeout
+	EnvLockPath = "ZOOCTL_LOCK_PATH" // the path of the lock
+
+	// EnvLockNode holds the path of the holder's znode, or of the first znode if there are several for one lock.
+	EnvLockNode = "ZOOCTL_LOCK_NODE"
+
+	EnvFence   = "ZOOCTL_FENCE"              // [Held.Fence], in decimal
+	EnvSession = "ZOOCTL_SESSION"            // the session ID, in hexadecimal with a 0x prefix
+	EnvTimeout = "ZOOCTL_SESSION_TIMEOUT_MS" // the negotiated session timeout
 )
 
 // RunLocked acquires the lock at path, runs a command, and releases the lock when the command and all its
@@ -122,6 +125,7 @@ func (h *Held) endRun() bool {
 // or Terms.OncePer, and the success or failure is then recorded for those too.
 func (h *Held) runAndRecord(ctx context.Context, cmd runner.Command, once *onceRun) (runner.Outcome, error) {
 	cmd.Env = h.environment(cmd.Env)
+
 	interrupted, callerHook := false, cmd.Interrupted
 	cmd.Interrupted = func(s syscall.Signal) {
 		interrupted = true
@@ -129,16 +133,20 @@ func (h *Held) runAndRecord(ctx context.Context, cmd runner.Command, once *onceR
 			callerHook(s)
 		}
 	}
+
 	began := h.serverNow()
 	h.recordInHistory(ctx, began, nil)
+
 	limited, cancel := await.WithOptionalTimeout(ctx, h.runPolicy.MaxHold, ErrHeldLong)
 	defer cancel()
 	stop := h.watchIncompatibleClients(limited)
 	o, err := runner.Run(limited, cmd, h)
 	stop()
+
 	end := h.endRecord(began, o, err, interrupted)
 	defer h.recordInHistory(ctx, began, &end) // deferred so that the more important success record is written first
 	h.recordFailure(ctx, once, end)
+
 	switch {
 	case err != nil, o.Lost, o.Code != 0, once == nil:
 	case !interrupted:

@@ -76,10 +76,14 @@ func (r *PermitRequest) Acquire(ctx context.Context, c *ops.Conn, path string, o
 
 // semaphore holds the state of one permit request on one session.
 type semaphore struct {
-	conn             *ops.Conn
-	path             string
-	limit            int  // the last known number of permits
-	useStoredLimit   bool // the stored number takes precedence, because this client has already set it or specified none
+	conn  *ops.Conn
+	path  string
+	limit int // the last known number of permits
+
+	// useStoredLimit means that the stored number takes precedence, because this client has already set it or specified
+	// none.
+	useStoredLimit bool
+
 	opts             LockOptions
 	missingParents   []string // parent znodes that checkAvailable found to be missing
 	hasOtherChildren bool     // path has children besides leases/, the parent of the permits
@@ -116,6 +120,7 @@ func (s *semaphore) checkAvailable(ctx context.Context) error {
 	survey.Go(func() { s.missingParents = s.conn.Recipe(s.path).Survey(ctx, ancestors(s.path)...) })
 	names, err := s.conn.FreshChildren(ctx, s.path)
 	survey.Wait()
+
 	permits := ops.Join(s.path, recipelayout.Permits)
 	if errors.Is(err, ops.ErrNoNode) {
 		if s.path != "/" { // if "/" is missing, the chroot does not exist
@@ -126,19 +131,24 @@ func (s *semaphore) checkAvailable(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	if !slices.Contains(names, recipelayout.Permits) {
 		s.missingParents = []string{permits}
 	}
 	s.hasOtherChildren = slices.ContainsFunc(names, func(name string) bool { return name != recipelayout.Permits })
+
 	if warning := incompatibleClientWarning(s.path, names, Permit, Curator); warning != "" {
 		return &ops.Error{Op: "semaphore", Path: s.path, Err: errtext.New(ErrBadLock, "%s", warning)}
 	}
 	if queue, _ := parseContenders(s.path, names); len(queue) > 0 {
 		return &ops.Error{Op: "semaphore", Path: s.path, Err: errPathIsLock}
 	}
-	if !s.opts.Try || s.useStoredLimit { // the stored number of permits has not been read yet, so createPermit has to decide
+
+	// With useStoredLimit, the stored number of permits has not been read yet, so createPermit has to decide.
+	if !s.opts.Try || s.useStoredLimit {
 		return nil
 	}
+
 	names, err = s.conn.FreshChildren(ctx, permits)
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil
@@ -146,6 +156,7 @@ func (s *semaphore) checkAvailable(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	held, err := parseContenders(s.path, names)
 	if err == nil && len(held) >= s.limit {
 		return errNoFreePermit
@@ -156,7 +167,8 @@ func (s *semaphore) checkAvailable(ctx context.Context) error {
 // waitInQueue joins the semaphore's wait queue. Once the client is at the front, it waits for a free permit.
 func (s *semaphore) waitInQueue(ctx context.Context) (*Held, error) {
 	opts := s.opts
-	opts.Kind, opts.Layout = Selector, Curator // a single znode, named as in Curator's mutex; only Curator shares this queue
+	// Create a single znode, named as in Curator's mutex, because only Curator shares this queue.
+	opts.Kind, opts.Layout = Selector, Curator
 	opts.OnMessage, opts.OnWarning, opts.Strict = nil, nil, false
 	opts.Within = cmp.Or(opts.Within, s.path)
 	p, err := Enter(ctx, s.conn, []string{ops.Join(s.path, recipelayout.PermitWaiters)}, opts)
@@ -229,6 +241,7 @@ func (s *semaphore) syncLimit(ctx context.Context, prefetched ops.Found, checkFo
 		if err == nil && checkForLock && stat.NumChildren > 1 {
 			err = s.checkNoLock(ctx, prefetched.Children)
 		}
+
 		if err == nil {
 			n, cause := s.parseLimit(data)
 			if cause != nil {
@@ -238,6 +251,7 @@ func (s *semaphore) syncLimit(ctx context.Context, prefetched ops.Found, checkFo
 				s.limit, s.useStoredLimit = n, true
 				return nil
 			}
+
 			if n > 0 && s.opts.CheckResize != nil {
 				if err := s.opts.CheckResize(n); err != nil {
 					return err
@@ -251,6 +265,7 @@ func (s *semaphore) syncLimit(ctx context.Context, prefetched ops.Found, checkFo
 				return nil
 			}
 		}
+
 		if !reread.ShouldRetry(ctx, err) && !errors.Is(err, ops.ErrBadVersion) {
 			return err
 		}
@@ -274,6 +289,8 @@ func (s *semaphore) parseLimit(data []byte) (int, error) {
 func (s *semaphore) awaitPermit(ctx context.Context, p *Place, wait bool) error {
 	entry := p.entries[0]
 	var changes waitWatches
+
+	// The first pass sets no watches, because a permit may already be free.
 	for watching := false; ; watching = true {
 		if watching {
 			err := s.setWatches(ctx, entry, &changes)
@@ -284,6 +301,7 @@ func (s *semaphore) awaitPermit(ctx context.Context, p *Place, wait bool) error 
 				return err
 			}
 		}
+
 		before, err := p.blockers(ctx, entry)
 		switch {
 		case err != nil && wait && !watching:
@@ -297,6 +315,7 @@ func (s *semaphore) awaitPermit(ctx context.Context, p *Place, wait bool) error 
 		case !wait:
 			return errNoFreePermit
 		}
+
 		if !watching {
 			continue
 		}

@@ -126,7 +126,8 @@ func (s *semaphore) cancelWhenIDHasPermit(ctx context.Context) (_ context.Contex
 	var polling sync.WaitGroup
 	polling.Go(func() { // exits when ctx is done
 		for s.permitPrefix != "" && await.Sleep(ctx, permitPollInterval) {
-			names, _, _ := s.conn.Children(ctx, ops.Join(s.path, recipelayout.Permits)) // errors are left to the caller's own requests to report
+			// Errors are left for the caller's own requests to report.
+			names, _, _ := s.conn.Children(ctx, ops.Join(s.path, recipelayout.Permits))
 			if slices.ContainsFunc(names, s.isOwnPersistentPermit) {
 				cancel(errHasPermit)
 			}

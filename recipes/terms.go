@@ -48,8 +48,10 @@ func (h *Held) Settle(ctx context.Context) error {
 	if h.runPolicy.Delay == 0 {
 		return nil
 	}
+
 	ctx, stop := h.contextWhileHeld(ctx)
 	defer stop()
+
 	var lostAt []string
 	for _, path := range h.paths {
 		found, err := retry(ctx, func() (bool, error) { _, ok, err := h.conn.Exists(ctx, path+heldMarkerSuffix); return ok, err })
@@ -60,6 +62,7 @@ func (h *Held) Settle(ctx context.Context) error {
 			lostAt = append(lostAt, path)
 		}
 	}
+
 	if len(lostAt) > 0 {
 		if h.onMessage != nil {
 			h.onMessage(fmt.Sprintf("the last holder of %s was lost: waiting %v for work that it may still have in progress", strings.Join(lostAt, " and "), h.runPolicy.Delay))
@@ -68,6 +71,7 @@ func (h *Held) Settle(ctx context.Context) error {
 			return err
 		}
 	}
+
 	for _, path := range h.paths {
 		switch err := h.putIfHeld(ctx, path+heldMarkerSuffix, []byte(h.clientName)); {
 		case errors.Is(err, ops.ErrFenced):
@@ -77,6 +81,7 @@ func (h *Held) Settle(ctx context.Context) error {
 		}
 		h.addPath(&h.markerNodes, path+heldMarkerSuffix)
 	}
+
 	return nil
 }
 

@@ -64,13 +64,16 @@ func EnterWith(ctx context.Context, c *ops.Conn, path string, n int, opts Option
 	if err := checkSize(m.path, m.n); err != nil {
 		return nil, err
 	}
+
 	unmark := session.MarkBlocking(c)
 	defer unmark() // an admitted member cannot rejoin its round, so stepping aside would make it fail
+
 	for {
 		err := m.awaitPreviousRound(ctx)
 		if err == nil {
 			err = m.create(ctx)
 		}
+
 		isAdmitted := false
 		if err == nil {
 			isAdmitted, err = m.awaitOpening(ctx)
@@ -78,6 +81,7 @@ func EnterWith(ctx context.Context, c *ops.Conn, path string, n int, opts Option
 		if isAdmitted {
 			return m, nil
 		}
+
 		m.withdraw(ctx)
 		if err != nil {
 			return nil, err
@@ -188,6 +192,7 @@ func (m *Member) leave(ctx context.Context) error {
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return false, nil, err
 		}
+
 		remaining := memberNames(names)
 		if round == nil {
 			round = slices.Clone(remaining)
@@ -197,12 +202,15 @@ func (m *Member) leave(ctx context.Context) error {
 			err := m.deleteOwnRoundReady(ctx, parent)
 			return err == nil, nil, err
 		}
+
 		next, err := m.leaveStep(ctx, remaining)
 		if next == "" || err != nil {
 			return err == nil, nil, err
 		}
+
 		_, stat, change, err := m.conn.GetW(ctx, ops.Join(m.path, next))
-		if errors.Is(err, ops.ErrNoNode) || (stat.Czxid > m.openedZxid && arrival{name: next}.barrierSize() != 0) { // that member has left, or belongs to the next round
+		// Skip a member that has left, or that belongs to the next round.
+		if errors.Is(err, ops.ErrNoNode) || (stat.Czxid > m.openedZxid && arrival{name: next}.barrierSize() != 0) {
 			round = slices.DeleteFunc(round, func(name string) bool { return name == next })
 			return false, nil, nil
 		}

@@ -42,7 +42,8 @@ func MayOpenByItself(ctx context.Context, c *ops.Conn, path string) (bool, error
 		return false, err
 	}
 	data, _, err := c.Get(ctx, path)
-	_, _, isMeeting := recipelayout.ParseMeeting(data) // such data marks a cyclic barrier (see Meeting), whose znode is persistent and not a container
+	// Meeting data marks a cyclic barrier (see Meeting), whose znode is persistent and not a container.
+	_, _, isMeeting := recipelayout.ParseMeeting(data)
 	return err == nil && !isMeeting, err
 }
 

@@ -128,6 +128,7 @@ func (m *Member) haltingMembers(ctx context.Context, names []string) (round map[
 func (m *Member) checkVerdict(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel() // releases the watches
+
 	data, stat, verdictChanged, err := m.conn.GetW(ctx, m.readyPath())
 	switch verdict, _ := parseReady(data, stat); {
 	case err != nil:
@@ -137,6 +138,7 @@ func (m *Member) checkVerdict(ctx context.Context) error {
 	case stat.Version > 0:
 		return errtext.New(recipes.ErrHalted, "halted: %s", verdict)
 	}
+
 	names, _, membersChanged, err := m.conn.ChildrenW(ctx, m.path)
 	if err != nil {
 		return err
@@ -151,12 +153,14 @@ func (m *Member) checkVerdict(ctx context.Context) error {
 	if m.peers.incomplete {
 		return m.writeVerdict(ctx, "a member"+leftEarly)
 	}
+
 	var progressed <-chan ops.Event
 	if m.peers.supervising {
 		if progressed, err = m.watchProgress(ctx); err != nil {
 			return err
 		}
 	}
+
 	select {
 	case <-membersChanged:
 	case <-verdictChanged:

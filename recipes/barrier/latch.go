@@ -92,6 +92,7 @@ func (w *Waiter) PassLatch(ctx context.Context, c *ops.Conn, try bool) error {
 	if err := syncWithRetry(ctx, c, w.Path); err != nil {
 		return err
 	}
+
 	l := Latch{Path: w.Path}
 	readState := func(ctx context.Context, last ops.Event) (bool, <-chan ops.Event, error) {
 		if last.Type == "created" {
@@ -101,6 +102,7 @@ func (w *Waiter) PassLatch(ctx context.Context, c *ops.Conn, try bool) error {
 		if open || err != nil {
 			return open, change, err
 		}
+
 		stat, err := l.countHits(ctx, c)
 		missing := errors.Is(err, ops.ErrNoNode)
 		switch {
@@ -113,6 +115,7 @@ func (w *Waiter) PassLatch(ctx context.Context, c *ops.Conn, try bool) error {
 		}
 		return err == nil && l.Hits >= l.N, change, err
 	}
+
 	for {
 		recheckCtx, cancel := context.WithTimeout(ctx, recheckPeriod+rand.N(recheckPeriod/2))
 		err := reread.Until(recheckCtx, try, readState)

@@ -158,15 +158,19 @@ func (m *Meeting) readState(ctx context.Context, c *ops.Conn, deleted <-chan ops
 	}
 	data, stat, change, err := c.GetW(ctx, m.path)
 	acl.Wait()
+
 	if errors.Is(err, ops.ErrNoNode) && len(deleted) == 0 {
 		return false, nil, createBarrier(ctx, c, m.path, recipelayout.FormatMeeting(m.n, -1), m.NamedRound)
 	}
-	if len(deleted) > 0 { // this process's znode may have been deleted before the read; return a channel that never fires, so that the caller handles that event
+	// This process's znode may have been deleted before the read. Return a channel that never fires, so that the caller
+	// handles that event.
+	if len(deleted) > 0 {
 		return false, make(chan ops.Event), nil
 	}
 	if err != nil {
 		return false, nil, err
 	}
+
 	n, last, err := parseState(m.path, data)
 	if err != nil {
 		return false, nil, err
@@ -174,10 +178,12 @@ func (m *Meeting) readState(ctx context.Context, c *ops.Conn, deleted <-chan ops
 	if last >= nextSequence(stat) {
 		return false, nil, m.rewind(ctx, c, n, stat)
 	}
+
 	if deleted == nil {
 		admitted, err = m.arrive(ctx, recipe, n, last, stat)
 		return admitted, nil, err
 	}
+
 	m.parentCzxid = stat.Czxid
 	if m.sequence > last && (n != m.n || int(stat.NumChildren) >= m.n) {
 		return m.tryOpen(ctx, recipe, n, last, stat.Version, change)
@@ -206,6 +212,7 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 			return admitted, err
 		}
 	}
+
 	current := c.SessionID()
 	if n != m.n && parent.NumChildren > 0 { // a new znode could wrongly complete a round of a different size
 		waiting, err := m.readWaiters(ctx, c, last)
@@ -216,16 +223,22 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 			return false, errSizeMismatch(m.path, n, m.n)
 		}
 	}
-	if m.unackedSession != current { // otherwise reuse the GUID: the earlier request may still be applied and must not count twice
+
+	// Reuse the GUID if an earlier request in this session got no reply. That request may still be applied and must not
+	// count twice.
+	if m.unackedSession != current {
 		m.guid = newGUID(m.n, m.ID)
 	}
 	m.node, m.sequence, m.parentCzxid, m.unackedSession = "", -1, parent.Czxid, 0
 	m.lastAdmittedAtArrival, m.versionAtArrival = last, parent.Version
+
 	create := ops.CreateOp(ops.Join(m.path, m.guid+"-"), []byte(displayName(m.ID)), ops.CreateOptions{Ephemeral: true, Sequential: true})
 	var lists []string
-	if n == m.n && int(parent.NumChildren)+1 >= n { // listing costs O(n), so do it only if this arrival may complete the round
+	// Listing costs O(n), so do it only if this arrival may complete the round.
+	if n == m.n && int(parent.NumChildren)+1 >= n {
 		lists = []string{m.path}
 	}
+
 	created, found, err := recipe.CreateThenRead(ctx, []wire.MultiOp{create}, lists, nil)
 	switch {
 	case err == nil:
@@ -317,7 +330,8 @@ func (m *Meeting) admitRound(ctx context.Context, c *ops.Recipe, waiting, round 
 		if err == nil {
 			_, err = c.Beside(gapRecordPath(m.path)).Multi(ctx, append(txn, record))
 		}
-		if !errors.Is(err, ops.ErrNoAuth) { // without permission to write the gap record (see missed.go), open the round without it
+		// Without permission to write the gap record (see missed.go), the round is opened without the record.
+		if !errors.Is(err, ops.ErrNoAuth) {
 			return err
 		}
 	}

@@ -122,7 +122,8 @@ func (m *Meeting) wasCounted(ctx context.Context, c *ops.Conn, n int, last int64
 	// Each round writes the parent once and admits n sequence numbers. If the barrier has advanced further
 	// than the rounds and recorded gaps explain, some round did not record its gaps.
 	passed, rounds := last-m.lastAdmittedAtArrival-countSkipped(gaps, m.lastAdmittedAtArrival+1, last), int64(version-m.versionAtArrival)
-	if m.sequence != last && passed > rounds*int64(max(n, m.n)) { // not an equality check, because a write that only changed n also counts in rounds
+	// This is not an equality check, because a write that only changed n also counts in rounds.
+	if m.sequence != last && passed > rounds*int64(max(n, m.n)) {
 		return false, errMayBeSkipped
 	}
 	return true, nil

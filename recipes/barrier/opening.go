@@ -52,6 +52,7 @@ func (m *Member) awaitOpening(ctx context.Context) (isAdmitted bool, err error) 
 		if err == nil {
 			opened, isAdmitted, change, err = m.checkOpened(ctx, own, created)
 		}
+
 		switch {
 		case errors.Is(err, ops.ErrNoNode):
 			return false, nil
@@ -65,6 +66,7 @@ func (m *Member) awaitOpening(ctx context.Context) (isAdmitted bool, err error) 
 			ev, err = waitForEither(ctx, &deleted, change)
 			created = created || ev.Type == "created"
 		}
+
 		if err != nil && !reread.ShouldRetry(ctx, err) {
 			return false, cmp.Or(context.Cause(ctx), err)
 		}
@@ -83,6 +85,7 @@ func (m *Member) checkOpened(ctx context.Context, own ops.Stat, created bool) (o
 			return false, false, change, err
 		}
 	}
+
 	data, stat, err := m.conn.Get(ctx, m.readyPath())
 	switch {
 	case errors.Is(err, ops.ErrNoNode): // a kazoo member deletes the ready znode when it starts to leave
@@ -91,17 +94,21 @@ func (m *Member) checkOpened(ctx context.Context, own ops.Stat, created bool) (o
 	case err != nil:
 		return false, false, nil, err
 	}
+
 	verdict, admitted := parseReady(data, stat)
 	m.openedZxid, m.admittedZxid = stat.Czxid, admitted
 	if m.isHalting() && stat.Version == 0 {
 		m.peers.admitted = parseHaltingCount(verdict)
 	}
+
 	if admitted < own.Czxid && own.Czxid < m.openedZxid {
 		if _, admitted, err = m.readMembers(ctx); err != nil {
 			return false, false, nil, err
 		}
 	}
-	finished := verdict == verdictSucceeded && m.isHalting() // success requires every halting member, so this one was not in the round
+
+	// Success requires every halting member, so a halting member that finds this verdict was not in the round.
+	finished := verdict == verdictSucceeded && m.isHalting()
 	return true, own.Czxid <= admitted && !finished, nil, nil
 }
 
@@ -118,6 +125,7 @@ func (m *Member) tryOpen(ctx context.Context, change <-chan ops.Event) (<-chan o
 	if count := int(parent.NumChildren); err != nil || (count < m.n && (count == 1 || count > maxMembersForSizeCheck)) {
 		return change, err
 	}
+
 	all, err := m.arrivals(ctx)
 	if err != nil {
 		return nil, err
@@ -125,21 +133,25 @@ func (m *Member) tryOpen(ctx context.Context, change <-chan ops.Event) (<-chan o
 	if i := slices.IndexFunc(all, func(a arrival) bool { return a.barrierSize() != 0 }); i >= 0 && !all[i].acceptsSize(m.n) {
 		return nil, errSizeMismatch(m.path, all[i].barrierSize(), m.n)
 	}
+
 	round := countable(all, m.n)
 	if len(round) < m.n {
 		return change, nil
 	}
+
 	var ready []byte
 	if !slices.ContainsFunc(round, arrival.isLegacyClient) {
 		round = round[:m.n]
 		ready = formatReady(formatHaltingCount(round), round[m.n-1].order)
 	}
 	txn := append(admitOps(m.path, all, round), ops.CreateOp(m.readyPath(), ready, ops.CreateOptions{}))
+
 	// Bump the parent's version to distinguish this ready znode from the previous round's; see deleteReady.
 	_, err = m.conn.Recipe(m.path).Multi(ctx, append(txn, ops.SetOp(m.path, data, parent.Version)))
 	if errors.Is(err, ops.ErrNoAuth) { // members are not required to have write permission
 		_, err = m.conn.Recipe(m.path).Multi(ctx, txn)
 	}
+
 	if isConflict(err) {
 		return nil, nil // lost a race with another member; reread, since n members may still be waiting
 	}
@@ -165,7 +177,9 @@ func (m *Member) arrivals(ctx context.Context) ([]arrival, error) {
 	for i, f := range found {
 		all[i].order = f.Stat.Czxid
 	}
-	all = slices.DeleteFunc(all, func(a arrival) bool { return a.order == 0 }) // drop members that left after the listing
+
+	// Drop the members that left after the listing.
+	all = slices.DeleteFunc(all, func(a arrival) bool { return a.order == 0 })
 	slices.SortFunc(all, byOrder)
 	return all, err
 }

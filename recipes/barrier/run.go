@@ -46,7 +46,9 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, timeout time.Durat
 	held := lease.Keep(m.conn, m.node, 0)
 	o, err := runner.Run(round, cmd, held)
 	held.Stop()
-	if errors.Is(err, ops.ErrSessionExpired) && m.isHalting() { // report the loss in the Outcome, because this error would make the caller re-enter the barrier
+
+	// Report the loss in the Outcome, because this error would make the caller re-enter the barrier.
+	if errors.Is(err, ops.ErrSessionExpired) && m.isHalting() {
 		o.Lost, o.LostErr = true, err
 		return o, nil
 	}

@@ -71,7 +71,9 @@ func (m *Member) findPeers(ctx context.Context) error {
 		return err
 	}
 	m.peers.supervising, m.peers.incomplete = true, count < m.peers.admitted
-	m.peers.unfinished = []string{m.node} // even if the znode has been deleted, so that its absence is not taken for success
+
+	// Include this member's znode even if it has been deleted, so that its absence is not taken for success.
+	m.peers.unfinished = []string{m.node}
 	for name := range m.peers.names {
 		if node := ops.Join(m.path, name); node != m.node {
 			m.peers.unfinished = append(m.peers.unfinished, node)

@@ -159,12 +159,14 @@ func Term(ctx context.Context, c *ops.Conn, node string) (context.Context, func(
 	done := make(chan struct{})
 	go func() { // exits when listening is canceled, or the znode or the session is gone
 		defer close(done)
+
 		var data []byte
 		var stat ops.Stat
 		err := reread.Until(listening, false, func(ctx context.Context, _ ops.Event) (asked bool, change <-chan ops.Event, err error) {
 			data, stat, change, err = c.GetW(ctx, node)
 			return err == nil && stat.Version > 0, change, err
 		})
+
 		if errors.Is(err, ops.ErrNoNode) {
 			err = lease.ErrDeleted
 		}
@@ -173,9 +175,11 @@ func Term(ctx context.Context, c *ops.Conn, node string) (context.Context, func(
 		}
 		if err == nil {
 			end(ErrResign)
-			_, _ = c.Set(listening, node, []byte(candidateID(data)), stat.Version) // acknowledge the request, so that Resign does not forcibly delete the znode
+			// Acknowledge the request, so that Resign does not forcibly delete the znode.
+			_, _ = c.Set(listening, node, []byte(candidateID(data)), stat.Version)
 		}
 	}()
+
 	return term, func() {
 		end(nil)
 		stop()

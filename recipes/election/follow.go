@@ -24,6 +24,7 @@ func Follow(ctx context.Context, dial watch.Dial, path string, onMessage func(li
 			return
 		}
 		defer w.Close()
+
 		var last *Leader
 		for first := true; ; first = false {
 			l, err := cachedLeader(w, path)
@@ -31,10 +32,12 @@ func Follow(ctx context.Context, dial watch.Dial, path string, onMessage func(li
 				yield(nil, err)
 				return
 			}
+
 			if (first || !sameLeader(l, last)) && !yield(l, nil) {
 				return
 			}
 			last = l
+
 			if _, err := w.Next(ctx); err != nil {
 				if ctx.Err() == nil {
 					yield(nil, err)

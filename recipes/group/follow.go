@@ -31,11 +31,13 @@ func Follow(ctx context.Context, dial watch.Dial, path string, onMessage func(st
 			return
 		}
 		defer w.Close()
+
 		for events, err := range w.Follow(ctx, watch.Limits{}) {
 			if err != nil {
 				yield(Change{}, err)
 				return
 			}
+
 			for _, e := range events {
 				if e.Kind == watch.Denied {
 					yield(Change{}, &ops.Error{Op: "watch", Path: e.Path, Err: ops.ErrNoAuth})
@@ -44,6 +46,7 @@ func Follow(ctx context.Context, dial watch.Dial, path string, onMessage func(st
 				if e.Kind == watch.Gap || ops.Parent(e.Path) != path || e.Path == path {
 					continue
 				}
+
 				c := Change{Time: e.Time, Kind: e.Kind, Entry: Entry{ID: ops.Base(e.Path), Data: e.Data, Since: e.Stat.Created()}}
 				if !yield(c, nil) {
 					return

@@ -59,7 +59,8 @@ func (m *Member) Stay(ctx context.Context, c *ops.Conn, path string) error {
 
 	own := owned.NewNode(c, node)
 	defer own.Free()
-	defer func() { _ = cleanup.Run(c, cleanup.ExitOf(ctx), ops.Parent(node), own.Delete) }() // a failure closes the session
+	// If the cleanup fails, it closes the session.
+	defer func() { _ = cleanup.Run(c, cleanup.ExitOf(ctx), ops.Parent(node), own.Delete) }()
 
 	for starting := true; ; {
 		err := m.awaitHealthy(ctx, starting)

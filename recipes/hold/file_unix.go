@@ -123,11 +123,14 @@ func Release(ctx context.Context, file string) error {
 		_ = f.Close()
 		return err
 	}
+
 	lost := checkHolder(f)
 	if isHolderRunning(f) { // otherwise the PID may have been reused
 		_ = writeReleaseRequest(file) // if this fails, the holder treats the blocked Flock call below as the request
 		_ = unix.Kill(h.PID, unix.SIGTERM)
 	}
+
+	// The holder keeps an exclusive flock on the file, so a shared flock blocks until the holder is gone.
 	ended := make(chan struct{})
 	go func() { // exits when the holder does
 		defer close(ended)
@@ -138,6 +141,7 @@ func Release(ctx context.Context, file string) error {
 			lost = err
 		}
 	}()
+
 	select {
 	case <-ended:
 		return lost

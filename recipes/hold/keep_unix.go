@@ -56,6 +56,7 @@ func keep(ctx context.Context, held *recipes.Held, onReady func(*os.File) error,
 		_ = os.Remove(f.Name())
 		_ = f.Close() // drops the flock, which signals that the holder is gone
 	}()
+
 	if err := unix.Flock(int(f.Fd()), unix.LOCK_EX); err != nil {
 		return err
 	}
@@ -65,9 +66,11 @@ func keep(ctx context.Context, held *recipes.Held, onReady func(*os.File) error,
 	if err := writeDeadline(f, held); err != nil {
 		return err
 	}
+
 	if err := onReady(f); err != nil {
 		return err
 	}
+
 	timeout := held.Conn().SessionTimeout()
 	refresh := time.NewTicker(min(timeout/32, 250*time.Millisecond))
 	defer refresh.Stop()
@@ -86,7 +89,9 @@ func keep(ctx context.Context, held *recipes.Held, onReady func(*os.File) error,
 		case <-ctx.Done():
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 			defer cancel()
-			if err := held.Conn().Confirm(ctx, held.Nodes()...); errors.Is(err, ops.ErrNoNode) { // the lock znode was deleted after the last heartbeat
+
+			// The lock znode may have been deleted after the last heartbeat.
+			if err := held.Conn().Confirm(ctx, held.Nodes()...); errors.Is(err, ops.ErrNoNode) {
 				_ = writeStatus(f, lease.ErrDeleted.Error())
 			}
 			return held.Release(ctx)

@@ -84,6 +84,7 @@ func (h *heartbeat) currentLeases() []*Lease {
 // run sends heartbeats until ctx is done or the session has ended.
 func (h *heartbeat) run(ctx context.Context) {
 	defer close(h.done)
+
 	replyTimeout := leasetime.Budget{Timeout: h.conn.SessionTimeout()}.ReplyTimeout()
 	limit := replyTimeout
 	pause := h.conn.ConfirmIn()
@@ -93,6 +94,7 @@ func (h *heartbeat) run(ctx context.Context) {
 		err := h.confirm(wait, leases)
 		timedOut := wait.Err() != nil
 		cancel()
+
 		pause = ops.RetryPause
 		switch {
 		case err == nil:

@@ -212,7 +212,9 @@ const maxPollInterval = 250 * time.Millisecond
 func (l *Lease) timeLeft() time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.canTimeOut = l.canTimeOut || (l.readyWaiters == 0 && l.hasFullMargin()) // during a call to Ready, tryReady sets this flag instead
+
+	// During a call to Ready, tryReady sets this flag instead.
+	l.canTimeOut = l.canTimeOut || (l.readyWaiters == 0 && l.hasFullMargin())
 	if !l.canTimeOut {
 		return maxPollInterval
 	}
@@ -228,6 +230,7 @@ func (l *Lease) watchDeadline(ctx context.Context) {
 			l.markLost(l.explain(ErrSilent, paused))
 			return
 		}
+
 		before := l.conn.Elapsed()
 		ended := false
 		select {
@@ -237,11 +240,15 @@ func (l *Lease) watchDeadline(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
+
+		// Elapsed decreases when the servers confirm the session. A jump far beyond the polling interval means that
+		// this process was paused.
 		if step := l.conn.Elapsed() - before; step < 0 {
 			paused = 0
 		} else if step >= minPause {
 			paused += step
 		}
+
 		if ended {
 			l.markLost(l.explain(l.conn.Err(), paused))
 			return

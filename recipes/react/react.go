@@ -69,12 +69,14 @@ func Run(ctx context.Context, batches iter.Seq2[[]watch.Event, error], opts Opti
 	if opts.OnMessage == nil {
 		opts.OnMessage = func(string) {}
 	}
+
 	if opts.Command == nil {
 		return 0, fmt.Errorf("react: Options.Command is not set: %w", runner.ErrNotFound)
 	}
 	if err := opts.Command(nil).Check(); err != nil {
 		return 0, err
 	}
+
 	r := &runState{Options: opts}
 	for events, err := range batches {
 		if err != nil {
@@ -84,6 +86,7 @@ func Run(ctx context.Context, batches iter.Seq2[[]watch.Event, error], opts Opti
 		if onlyGaps(events) {
 			continue // the watcher has reconnected and found every znode as it was
 		}
+
 		if r.running() {
 			if opts.Busy == Skip {
 				continue
@@ -93,6 +96,7 @@ func Run(ctx context.Context, batches iter.Seq2[[]watch.Event, error], opts Opti
 		if r.err != nil {
 			break
 		}
+
 		r.start(ctx, r.beginRun(events))
 		if opts.Busy == Queue {
 			<-r.done
@@ -101,6 +105,7 @@ func Run(ctx context.Context, batches iter.Seq2[[]watch.Event, error], opts Opti
 			break
 		}
 	}
+
 	if r.done != nil {
 		<-r.done
 	}

@@ -49,8 +49,12 @@ func (r *runState) markHandled(events []watch.Event) {
 
 // withoutSuperseded returns the unfinished changes that events do not supersede.
 func withoutSuperseded(unfinished, events []watch.Event) []watch.Event {
-	done := make(map[string]bool)  // true for the paths with an event other than a child list change
-	names := make(map[string]bool) // paths of added or removed children, and PATH+"/" if PATH was deleted or its child list changed
+	done := make(map[string]bool) // true for the paths with an event other than a child list change
+
+	// The names map holds the paths of added or removed children, and PATH+"/" if PATH was deleted or its child list
+	// changed.
+	names := make(map[string]bool)
+
 	for _, e := range events {
 		done[e.Path] = done[e.Path] || e.Kind != watch.Children
 		if e.Kind == watch.Deleted || e.Kind == watch.Children {

@@ -16,6 +16,7 @@ func Divide(keys, members []string) map[string]string {
 	if len(members) == 0 {
 		return owners
 	}
+
 	keys = slices.Compact(slices.Sorted(slices.Values(keys)))
 	maxLoad := maxKeysPerMember(len(keys), len(members))
 	members = slices.Compact(slices.Sorted(slices.Values(members)))
@@ -23,17 +24,20 @@ func Divide(keys, members []string) map[string]string {
 	for m, name := range members {
 		seeds[m] = fnv1a(fnvOffset, name+"\x00")
 	}
+
 	owner, load := make([]int, len(keys)), make([]int, len(members))
 	assign := func(k, m int) {
 		owner[k], owners[keys[k]] = m, members[m]
 		load[m]++
 	}
+
 	// Assign the highest-scoring pairs first, so that a member that reaches its limit keeps its
 	// highest-scoring keys.
 	matchGreedily(len(keys), len(members),
 		func(_, m int) bool { return load[m] < maxLoad },
 		func(k, m int) uint64 { return score(seeds[m], keys[k]) },
 		assign)
+
 	// Give each member that has no keys one key from a member that has several.
 	matchGreedily(len(members), len(keys),
 		func(m, k int) bool { return load[m] == 0 && load[owner[k]] > 1 },
@@ -42,6 +46,7 @@ func Divide(keys, members []string) map[string]string {
 			load[owner[k]]--
 			assign(k, m)
 		})
+
 	return owners
 }
 
@@ -53,6 +58,7 @@ func matchGreedily(rows, columns int, allowed func(row, column int) bool, scoreO
 		row, column int
 		score       uint64
 	}
+
 	best := func(row int) (p pair, ok bool) {
 		for column := range columns {
 			if !allowed(row, column) {
@@ -64,6 +70,7 @@ func matchGreedily(rows, columns int, allowed func(row, column int) bool, scoreO
 		}
 		return p, ok
 	}
+
 	bestFirst := func(a, b pair) int { return cmp.Or(cmp.Compare(b.score, a.score), cmp.Compare(a.row, b.row)) }
 	var pending []pair
 	for row := range rows {
@@ -72,6 +79,7 @@ func matchGreedily(rows, columns int, allowed func(row, column int) bool, scoreO
 		}
 	}
 	slices.SortFunc(pending, bestFirst)
+
 	for len(pending) > 0 {
 		p := pending[0]
 		pending = pending[1:]

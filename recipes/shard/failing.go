@@ -87,7 +87,8 @@ func (m *member) publishFailures(ctx context.Context) {
 	for pause := restartPause; ; {
 		failing := m.failingKeys()
 		if inDoubt || !slices.EqualFunc(failing, published, func(a, b recipelayout.FailingKey) bool { return a.Key == b.Key && a.Reason == b.Reason }) {
-			data, _ := json.Marshal(recipelayout.ShardMember{Keys: m.digest, Failing: failing}) // strings and numbers always encode
+			// Strings and numbers always encode, so Marshal cannot fail.
+			data, _ := json.Marshal(recipelayout.ShardMember{Keys: m.digest, Failing: failing})
 			_, err := m.conn.Set(ctx, m.node(), data, ops.Any)
 			if published, inDoubt, pause = failing, err != nil, restartPause; inDoubt {
 				pause = m.conn.SessionTimeout()

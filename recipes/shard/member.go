@@ -188,7 +188,9 @@ func (m *member) register(ctx context.Context, node string) error {
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		names, _, err := m.conn.Children(ctx, membersPath(m.path))
 		names = recipelayout.WithoutPlaceholders(names)
-		if err == nil { // check the key set before joining: older zooctl releases would assign keys even to a member with a different set
+		// Check the key set before joining, because older zooctl releases would assign keys even to a member with a
+		// different set.
+		if err == nil {
 			_, err = m.membersWithSameKeys(ctx, slices.DeleteFunc(names, func(name string) bool { return name == m.name }), nil)
 		}
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
@@ -258,22 +260,28 @@ func (m *member) watchMembers(work context.Context) error {
 // After a member has stepped aside, running jobs stay, because their new owners may have the same fault.
 func (m *member) rebalance(ctx context.Context, members []string, afterStepAside bool) {
 	owners := Divide(m.keys, members)
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	// An idle member may or may not be healthy. Only the first key's owner steps aside to find out.
 	if len(members) > len(m.keys) && owners[m.keys[0]] != m.name {
 		members = slices.Collect(maps.Values(owners))
 	}
 	m.owners, m.peers = owners, slices.DeleteFunc(members, func(name string) bool { return name == m.name })
-	if afterStepAside && len(m.peers) == len(m.keys)-1 { // an idle member may have got a key, and needs time to report a failure
+
+	// An idle member may have got a key, and needs time to report a failure.
+	if afterStepAside && len(m.peers) == len(m.keys)-1 {
 		m.sharedFault = true
 	}
+
 	stays := make(map[string]bool)
 	for k := range m.states {
 		if afterStepAside && !k.runningSince.IsZero() {
 			stays[k.key] = true
 		}
 	}
+
 	for _, key := range m.keys {
 		if owners[key] == m.name && m.cancelByKey[key] == nil {
 			owned, cancel := context.WithCancel(ctx) //nolint:gosec // m.cancelByKey keeps cancel

@@ -59,10 +59,12 @@ func (m *member) membersWithSameKeys(ctx context.Context, names []string, known 
 			nodes = append(nodes, ops.Join(membersPath(m.path), name))
 		}
 	}
+
 	found, err := m.conn.ReadAll(ctx, nodes, ops.Want{Data: true})
 	if err != nil {
 		return nil, err
 	}
+
 	stranger := -1 // the oldest member with other keys
 	for i, f := range found {
 		var other recipelayout.ShardMember
@@ -76,6 +78,7 @@ func (m *member) membersWithSameKeys(ctx context.Context, names []string, known 
 			stranger = i
 		}
 	}
+
 	if stranger >= 0 && (len(same) == 0 || found[stranger].Stat.Czxid < slices.Min(slices.Collect(maps.Values(same)))) {
 		return nil, errtext.New(recipes.ErrBadData, "another process in this pool (%q) uses a different set of keys: all processes must specify the same KEY arguments", ops.Base(nodes[stranger]))
 	}

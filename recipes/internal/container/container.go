@@ -84,7 +84,8 @@ func PreventDeletion(ctx context.Context, c *ops.Conn, path string, stat ops.Sta
 	switch {
 	case errors.Is(err, ops.ErrNodeExists), errors.Is(err, ops.ErrNoAuth):
 		return nil
-	case errors.Is(err, ops.ErrOutcomeUnknown): // the caller's own write has not been sent, so its outcome is not in doubt
+	case errors.Is(err, ops.ErrOutcomeUnknown):
+		// The caller's own write has not been sent, so its outcome is not in doubt.
 		return &ops.Error{Op: "create", Path: path, Err: ops.ErrConnLost}
 	}
 	return err

@@ -89,6 +89,7 @@ func (a Attempt) Run(ctx context.Context) Result {
 	if SimulatedRun != nil {
 		return SimulatedRun(ctx, a)
 	}
+
 	cmd := a.Command
 	if a.Item != nil {
 		var err error
@@ -100,8 +101,11 @@ func (a Attempt) Run(ctx context.Context) Result {
 	if a.NoStdin {
 		cmd.Stdin = nil
 	}
-	running, stop := context.WithCancelCause(ctx) // stops the command on a print error, since it gets no SIGPIPE
+
+	// The command gets no SIGPIPE, so a print error stops it through this context.
+	running, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
+
 	finish := func() error { return nil }
 	printing, abandon := context.WithCancelCause(context.WithoutCancel(ctx)) // output in the Backlog outlives ctx
 	defer context.AfterFunc(ctx, func() { abandon(context.Cause(ctx)) })()
@@ -112,6 +116,7 @@ func (a Attempt) Run(ctx context.Context) Result {
 	if a.Limit > 0 && a.Backlog != nil {
 		finish = a.limitPrinting(printing, &cmd, finish)
 	}
+
 	r := a.execute(running, cmd)
 	switch err := finish(); {
 	case err == nil, r.Verdict == LeaseLost:
@@ -142,6 +147,7 @@ func (a Attempt) limitPrinting(printing context.Context, cmd *runner.Command, fi
 		return finish // the command prints its output itself
 	}
 	cmd.Stderr = queuedWriter{q, cmd.Stderr}
+
 	cmd.OnStart = func() func(bool, error) {
 		q.deadline = time.Now().Add(a.Limit) // waiting for a process does not count
 		if a.Command.OnStart == nil {
@@ -149,12 +155,14 @@ func (a Attempt) limitPrinting(printing context.Context, cmd *runner.Command, fi
 		}
 		return a.Command.OnStart()
 	}
+
 	return func() error {
 		var err error
 		printed := q.enqueue(func() { err = finish() })
 		if isClosedWithin(printed, max(time.Until(q.deadline), minPrintWait)) {
 			return err
 		}
+
 		a.Backlog.add(func() error {
 			if <-printed; printing.Err() != nil {
 				return nil // the attempt was canceled, which must not stop the worker
@@ -176,9 +184,11 @@ func (a Attempt) execute(ctx context.Context, cmd runner.Command) Result {
 	} else if a.Messages != nil {
 		cmd.Stderr = a.Messages
 	}
+
 	stop, began := stopDetectorOf(ctx), time.Now()
 	stop.ensureSentinel()
 	out, err := a.runThrottled(ctx, cmd)
+
 	switch {
 	case out.Lost, errors.Is(err, runner.ErrNoLease):
 		return Result{Verdict: LeaseLost, Code: max(out.Code, 1), Why: "the session was lost while the command ran", NoStart: errors.Is(err, runner.ErrNoLease)}
@@ -186,7 +196,8 @@ func (a Attempt) execute(ctx context.Context, cmd runner.Command) Result {
 		return TimedOut(a.Limit)
 	case err != nil && ctx.Err() != nil:
 		return Result{Verdict: Cancelled, Code: max(out.Code, 1), Why: err.Error()}
-	case errors.Is(err, syscall.E2BIG) && a.Item != nil: // the item is too large for exec; as a WorkerFault, it would stop every worker in turn
+	case errors.Is(err, syscall.E2BIG) && a.Item != nil:
+		// The item is too large for exec. As a WorkerFault, it would stop every worker in turn.
 		return Result{Verdict: Failed, Code: codeCannotRun, Why: err.Error()}
 	case errors.Is(err, runner.ErrNotFound):
 		return Result{Verdict: WorkerFault, Code: codeNotFound, Why: err.Error(), Err: err}

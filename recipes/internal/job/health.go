@@ -90,12 +90,14 @@ func (h *Health) Monitor(ctx context.Context, finalStates func(context.Context, 
 				rounds = 1
 			}
 		}
+
 		if now := h.Standing(); now != published && publish(ctx, now) == nil {
 			if now == Failing || published == Failing {
 				notify("%s", HealthMessage(now == Failing))
 			}
 			published = now
 		}
+
 		var repeat <-chan time.Time
 		if len(h.unresolvedFailures()) > 0 || h.Standing() != published {
 			repeat = time.After(pollBackoff.DelayAfter(rounds))

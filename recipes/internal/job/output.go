@@ -167,6 +167,7 @@ func (p *printer) print(last bool, streams ...*stream) {
 	if len(chunks) == 0 {
 		return
 	}
+
 	printed := make(chan struct{})
 	go func() { // a write cannot be interrupted, so this runs until the reader reads or closes
 		defer close(printed)
@@ -176,6 +177,7 @@ func (p *printer) print(last bool, streams ...*stream) {
 			c.err = c.print(last)
 		}
 	}()
+
 	inTime := p.awaitPrinted(printed)
 	for _, c := range chunks {
 		if c.source.err = context.Cause(p.ctx); inTime {
@@ -213,7 +215,9 @@ type chunk struct {
 func (c *chunk) print(last bool) error {
 	defer c.close()
 	d := c.source.dest
-	d.buffer.Reset(d.writer) // clear bufio's sticky error, so that a temporary failure such as a full disk does not affect later attempts
+
+	// Clear bufio's sticky error, so that a temporary failure such as a full disk does not affect later attempts.
+	d.buffer.Reset(d.writer)
 	if err := c.copyTo(c); err != nil {
 		return err
 	}
@@ -230,16 +234,19 @@ func (c *chunk) Write(b []byte) (int, error) {
 	if !d.separateLines {
 		return d.buffer.Write(b)
 	}
+
 	lineEnds := "\n"
 	if d.isTerminal {
 		lineEnds = "\r\n"
 	}
+
 	for rest := b; len(rest) > 0; {
 		line := rest
 		if end := bytes.IndexAny(rest, lineEnds); end >= 0 {
 			line = rest[:end+1]
 		}
 		rest = rest[len(line):]
+
 		afterCR := c.source.printedCR
 		c.source.printedCR = line[len(line)-1] == '\r'
 		switch continues := d.partialLineOwner == c.source; {
@@ -255,6 +262,7 @@ func (c *chunk) Write(b []byte) (int, error) {
 		case afterCR && d.isTerminal:
 			d.buffer.WriteString(c.source.prefix)
 		}
+
 		if _, err := d.buffer.Write(line); err != nil {
 			return 0, err
 		}
@@ -262,5 +270,6 @@ func (c *chunk) Write(b []byte) (int, error) {
 			d.partialLineOwner = nil
 		}
 	}
+
 	return len(b), nil
 }

@@ -51,10 +51,12 @@ func (a Attempt) runThrottled(ctx context.Context, cmd runner.Command) (runner.O
 	if a.Item == nil {
 		return once()
 	}
+
 	var lost <-chan struct{}
 	if a.Lease != nil {
 		lost = a.Lease.Lost()
 	}
+
 	for isRetry := false; ; isRetry = true {
 		if err := globalLimiter.acquire(ctx, lost, isRetry); err != nil {
 			return runner.Outcome{}, err
@@ -64,6 +66,7 @@ func (a Attempt) runThrottled(ctx context.Context, cmd runner.Command) (runner.O
 		if globalLimiter.release(hitLimit); !hitLimit {
 			return out, err
 		}
+
 		if held, ok := a.Lease.(*lease.Lease); ok && globalLimiter.giveUpIfStalled(held.Conn()) {
 			return out, ErrNoProcesses
 		}

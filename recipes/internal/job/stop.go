@@ -100,15 +100,20 @@ func (d *stopDetector) wasInterrupted(ctx context.Context, out runner.Outcome, r
 	if out.Caught != 0 || slices.Contains(stopSignals, syscall.Signal(out.Code-128)) {
 		return d.stopsWithin(stopReactionTime)
 	}
-	if d.stopsWithin(min(runTime/20, signalDeliveryWindow)) { // waiting for 1/20 of the run time slows ordinary failures down by at most 5%
+
+	// Waiting for 1/20 of the run time slows ordinary failures down by at most 5%.
+	if d.stopsWithin(min(runTime/20, signalDeliveryWindow)) {
 		await.Sleep(ctx, signalDeliveryWindow)
 	}
+
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if !d.signalled {
 		d.replaceSentinel()
 	}
-	d.signalled = d.signalled && d.stopsWithin(stopReactionTime) // if the worker does not stop too, the signal was not a stop signal
+
+	// If the worker does not stop too, the signal was not a stop signal.
+	d.signalled = d.signalled && d.stopsWithin(stopReactionTime)
 	return d.signalled
 }
 

@@ -53,6 +53,7 @@ func Until(ctx context.Context, try bool, check func(context.Context, ops.Event)
 		case await.WouldBlockError(ctx) != nil && len(change) == 0:
 			return await.WouldBlockError(ctx)
 		}
+
 		select {
 		case last = <-change:
 			if last.Err != nil {

@@ -120,7 +120,8 @@ func (w *World) MaybeRevokePermission(paths ...string) {
 		}
 		w.Logf("FAULT permission %d on %s is denied for %v", denied, path, d)
 		await.Sleep(ctx, d)
-		_, _ = w.Operator.SetACL(ctx, path, wire.WorldACL(), ops.Any) // fails if the znode has been deleted, which is harmless
+		// This fails if the znode has been deleted, which is harmless.
+		_, _ = w.Operator.SetACL(ctx, path, wire.WorldACL(), ops.Any)
 	})
 }
 

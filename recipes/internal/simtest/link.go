@@ -144,17 +144,20 @@ func (c *connection) sendRequest(frame []byte) {
 		c.requests.send(frame, false)
 		return
 	}
+
 	l, op := c.link, wire.Op(int32At(frame, 8))
 	if l.faultFree {
 		c.requests.send(frame, false)
 		return
 	}
+
 	description, isWrite := describeRequest(op, frame[12:])
 	l.countRequest(description)
 	l.meter.CountRequest(op, frame[12:], len(frame))
 	if isWrite || l.world.verbose {
 		l.world.Logf("%s sends %s", l.name, description)
 	}
+
 	fault, d := l.chooseFault(isWrite)
 	if fault != noFault {
 		l.world.Logf("FAULT %s: %s at %s, for %v", l.name, fault, description, d)

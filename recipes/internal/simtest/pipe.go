@@ -103,6 +103,7 @@ func (p *pipe) poll(b []byte) (n int, retry time.Time, err error) {
 	stallEnd := p.link.stallEnd()
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	now := time.Now()
 	switch {
 	case p.closed:
@@ -114,6 +115,7 @@ func (p *pipe) poll(b []byte) (n int, retry time.Time, err error) {
 	case now.Before(stallEnd):
 		p.postpone(stallEnd)
 	}
+
 	first := &p.packets[0]
 	switch {
 	case now.Before(first.arrival) && !p.deadline.IsZero() && p.deadline.Before(first.arrival):
@@ -123,6 +125,7 @@ func (p *pipe) poll(b []byte) (n int, retry time.Time, err error) {
 	case first.data == nil:
 		return 0, retry, io.EOF
 	}
+
 	n = copy(b, first.data)
 	if first.data = first.data[n:]; len(first.data) == 0 {
 		p.packets = p.packets[1:]
@@ -133,7 +136,9 @@ func (p *pipe) poll(b []byte) (n int, retry time.Time, err error) {
 // socket is one end of a simulated connection. It implements net.Conn.
 type socket struct {
 	in, out *pipe
-	onFrame func(frame []byte) // called for each complete protocol frame written; it may drop the frame to inject a fault
+
+	// onFrame is called for each complete protocol frame that is written. It may drop the frame to inject a fault.
+	onFrame func(frame []byte)
 
 	mu      sync.Mutex
 	partial []byte // written bytes that do not form a complete frame yet

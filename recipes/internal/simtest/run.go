@@ -112,6 +112,7 @@ func runSeed(t *testing.T, seed uint64, verbose, faults bool, scenario Scenario)
 		t.Fatal(err)
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
+
 	stuck := time.AfterFunc(realTimeLimit, func() { panic(fmt.Sprintf("%s, seed %d: simulated time stands still", t.Name(), seed)) })
 	defer stuck.Stop()
 	defer func() {
@@ -119,6 +120,7 @@ func runSeed(t *testing.T, seed uint64, verbose, faults bool, scenario Scenario)
 			panic(fmt.Sprintf("%s, seed %d: %v", t.Name(), seed, p))
 		}
 	}()
+
 	stream := fnv.New64()
 	_, _ = stream.Write([]byte(t.Name())) // writing to a hash cannot fail
 	synctest.Test(t, func(t *testing.T) {
@@ -128,11 +130,13 @@ func runSeed(t *testing.T, seed uint64, verbose, faults bool, scenario Scenario)
 		if err := w.start(dir); err != nil {
 			t.Fatal(err)
 		}
+
 		if faults {
 			w.scheduleFaults()
 		} else {
 			w.faultChance = 0
 		}
+
 		scenario(w.ctx, w)
 		w.Wait()
 		if err := w.shutdown(); err != nil {
