@@ -41,6 +41,7 @@ func (apacheEngine) prepare(m nodeConfig) error {
 	if err := os.MkdirAll(data, 0o700); err != nil {
 		return err
 	}
+
 	tick := cmp.Or(m.tick, server.DefaultTickTime)
 	cfg := strings.Join([]string{
 		fmt.Sprintf("tickTime=%d", tick.Milliseconds()), fmt.Sprintf("initLimit=%d", 20*time.Second/tick+1), fmt.Sprintf("syncLimit=%d", 10*time.Second/tick+1), "dataDir=" + filepath.ToSlash(data), fmt.Sprintf("clientPort=%d", m.port), "clientPortAddress=" + m.host,
@@ -59,6 +60,7 @@ func (apacheEngine) prepare(m nodeConfig) error {
 	if m.noSync {
 		cfg += "forceSync=no\n"
 	}
+
 	if len(m.peers) > 1 {
 		for _, p := range m.peers {
 			_, election, err := net.SplitHostPort(p.Election)
@@ -72,6 +74,7 @@ func (apacheEngine) prepare(m nodeConfig) error {
 			cfg += "\n"
 		}
 	}
+
 	for name, text := range map[string]string{
 		"zoo.cfg": cfg, "data/myid": fmt.Sprintln(m.id), "logback.xml": logbackXML, "log4j.properties": log4jProperties,
 		"simplelogger.properties": "org.slf4j.simpleLogger.defaultLogLevel=warn\n",
@@ -118,8 +121,9 @@ func (apacheEngine) command(m nodeConfig, _ []*os.File) (*exec.Cmd, []byte, erro
 	}
 	containerInterval := fmt.Sprint("-Dznode.container.checkIntervalMs=", cmp.Or(m.containerInterval.Milliseconds(), 1000))
 	cmd := exec.Command(java, "-Xmx1000m", containerInterval, "-Dzookeeper.fastleader.maxNotificationInterval=1000",
-		"-Dzookeeper.jmx.log4j.disable=true",         // 3.4 needs this to start without log4j
-		"-cp", cp+string(os.PathListSeparator)+m.dir, // jars first: the JVM's class data sharing ignores jars listed after a directory
+		"-Dzookeeper.jmx.log4j.disable=true", // 3.4 needs this to start without log4j
+		// The jars come first, because the JVM's class data sharing ignores jars listed after a directory.
+		"-cp", cp+string(os.PathListSeparator)+m.dir,
 		"org.apache.zookeeper.server.quorum.QuorumPeerMain", filepath.Join(m.dir, "zoo.cfg"))
 	cmd.Dir = m.dir
 	return cmd, nil, nil
@@ -150,10 +154,12 @@ func classpath(dist string) (string, error) {
 		}
 		return "", fmt.Errorf("%w: %s %s has no zookeeper-*.jar at its top level or in lib", ErrNotHere, named.what, named.dir)
 	}
+
 	if debian := "/usr/share/java/zookeeper.jar"; isFile(debian) {
 		// The jar's manifest lists its dependencies, except for a logging library.
 		return debian + ":/usr/share/java/slf4j-simple.jar", nil
 	}
+
 	for _, pattern := range []string{
 		"/opt/zookeeper*", "/opt/apache-zookeeper*", "/usr/local/zookeeper*", "/usr/local/apache-zookeeper*", "/usr/share/zookeeper",
 		"/opt/homebrew/opt/zookeeper/libexec", "/usr/local/opt/zookeeper/libexec",
@@ -165,6 +171,7 @@ func classpath(dist string) (string, error) {
 			}
 		}
 	}
+
 	return "", fmt.Errorf("%w: no Apache ZooKeeper found; install one ('apt-get install zookeeper', 'brew install zookeeper', or unpack a "+
 		"release from zookeeper.apache.org) and specify its directory with --dist or ZOOKEEPER_HOME if it is elsewhere", ErrNotHere)
 }

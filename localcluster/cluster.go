@@ -31,6 +31,7 @@ func Up(ctx context.Context, spec Spec) (status Status, already bool, err error)
 	if err := supported(); err != nil {
 		return Status{}, false, err
 	}
+
 	if spec.Name == "" {
 		spec.Name = DefaultName
 	}
@@ -38,6 +39,7 @@ func Up(ctx context.Context, spec Spec) (status Status, already bool, err error)
 	if err != nil {
 		return Status{}, false, err
 	}
+
 	began := time.Now()
 	var st *Status
 	err = pollUntil(ctx, func() (bool, error) {
@@ -50,6 +52,7 @@ func Up(ctx context.Context, spec Spec) (status Status, already bool, err error)
 	if err != nil {
 		return Status{}, false, err
 	}
+
 	if !already {
 		st.ReadyIn = time.Since(began)
 	}
@@ -74,6 +77,7 @@ func tryUp(ctx context.Context, dir string, spec Spec) (st *Status, already bool
 	if err != nil {
 		return nil, false, err
 	}
+
 	if err := known.checkCompatible(spec); err != nil {
 		return nil, false, err
 	}
@@ -82,6 +86,7 @@ func tryUp(ctx context.Context, dir string, spec Spec) (st *Status, already bool
 	if err != nil {
 		return nil, false, err
 	}
+
 	st, err = sendControlRequest(ctx, dir, controlRequest{Op: "status"})
 	switch {
 	case errors.Is(err, ErrNotRunning):
@@ -164,6 +169,7 @@ func Attached(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 	if err := spec.applyDefaultsAndValidate(); err != nil {
 		return nil, Status{}, err
 	}
+
 	if err := removeOrphaned(); err != nil {
 		return nil, Status{}, err
 	}
@@ -174,6 +180,7 @@ func Attached(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 	if _, err := readState(dir); !errors.Is(err, ErrNoCluster) {
 		return nil, Status{}, cmp.Or(err, fmt.Errorf("%w: cluster %s exists", ErrBadSpec, spec.Name))
 	}
+
 	began := time.Now()
 	o := supervisorInput{Dir: dir, State: spec.initialState(), Fresh: true, Temporary: true, NoSync: !spec.Fsync}
 	o.State.Attached = true
@@ -181,6 +188,7 @@ func Attached(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 	if err != nil {
 		return nil, Status{}, withPortOwner(err, dir, spec.Ports)
 	}
+
 	if st, err = own.seed(ctx, spec, st); err != nil {
 		return nil, Status{}, err
 	}
@@ -317,7 +325,8 @@ func (c *Cluster) callSupervisor(ctx context.Context, r controlRequest) (Status,
 // is set. The files of a Cluster returned by [Temporary] or [Attached] are always removed.
 func (c *Cluster) Down(ctx context.Context, keepData bool) error {
 	if c.owner != nil {
-		return errors.Join(c.owner.shutdown(ctx), removeClusterDir(c.dir)) // removeClusterDir cleans up if the supervisor was killed
+		// The call to removeClusterDir cleans up if the supervisor was killed.
+		return errors.Join(c.owner.shutdown(ctx), removeClusterDir(c.dir))
 	}
 	op := "down"
 	if keepData {

@@ -74,12 +74,14 @@ func (s *supervisor) handle(ctx context.Context, r controlRequest) error {
 	case "keep":
 		return s.shutdown(false)
 	}
+
 	select {
 	case s.operationSemaphore <- struct{}{}:
 		defer func() { <-s.operationSemaphore }()
 	case <-ctx.Done():
 		return ErrNotRunning
 	}
+
 	switch r.Op {
 	case "start":
 		return s.start(ctx, r.Nodes)

@@ -92,10 +92,12 @@ func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var r controlEndpoint
 	if json.Unmarshal(text, &r) != nil { // a corrupt file left by a system crash
 		return nil, ErrNotRunning
 	}
+
 	c, err := new(net.Dialer).DialContext(ctx, "tcp", r.Address)
 	if tcp.IsRefused(err) || tcp.IsReset(err) {
 		return nil, ErrNotRunning
@@ -103,6 +105,7 @@ func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	handshakeCtx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
 	defer context.AfterFunc(handshakeCtx, func() { _ = c.Close() })()

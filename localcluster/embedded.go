@@ -112,11 +112,13 @@ func runEmbeddedServer(logf func(string, ...any)) error {
 	if err := dec.Decode(&in); err != nil {
 		return fmt.Errorf("configuration: %w", err)
 	}
+
 	lock, err := lockDataDir(in.Data, dataLockTimeout)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = lock.Close() }() // on failure, the lock is still released at exit
+
 	client, err := in.listenerForFD(clientFD)
 	if err != nil {
 		return err
@@ -125,6 +127,7 @@ func runEmbeddedServer(logf func(string, ...any)) error {
 	if err != nil {
 		return err
 	}
+
 	cfg := server.Config{
 		ID: uint64(in.ID), DataDir: in.Data, Client: client, Peer: peers, Secret: in.Secret, Version: in.Version, Links: in.Links,
 		OnMessage: func(line string) { logf("%s", line) }, TickTime: in.Tick, SuperDigest: in.Super, SkipACL: in.SkipACL, NoSync: in.NoSync,
@@ -145,20 +148,24 @@ func runEmbeddedServer(logf func(string, ...any)) error {
 		cfg.Peers = append(cfg.Peers, server.Peer{ID: uint64(p.ID), Addr: p.Addr, Election: p.Election, Client: p.Client})
 	}
 	cfg.Join = in.isKnownToPeers() // a known server that has lost its data must rejoin instead of bootstrapping
+
 	shareProcessors(len(in.Peers))
 	term := make(chan os.Signal, 1)
 	signal.Notify(term, syscall.SIGTERM)
 	signal.Ignore(os.Interrupt, syscall.SIGHUP) // the supervisor handles them
+
 	s, err := server.Start(cfg)
 	if err != nil {
 		return err
 	}
+
 	orphaned := make(chan struct{})
 	go func() { // runs until the supervisor or this process exits
 		serveInstructions(dec, replyFile(), s)
 		close(orphaned)
 	}()
 	logf("server %d serves clients on %s", in.ID, client.Addr())
+
 	select {
 	case <-term:
 	case <-orphaned:

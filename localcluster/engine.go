@@ -26,7 +26,10 @@ type nodeConfig struct {
 	securePort  int           // port for TLS clients, or 0
 	tlsDir      string        // directory that contains the certificates
 
-	seeded  bool // the cluster is populated by Spec.Seed, so accept sasl and x509 ACLs even if no client can log in with them
+	// seeded means that Spec.Seed populates the cluster, so the server accepts sasl and x509 ACLs even if no client can
+	// log in with them.
+	seeded bool
+
 	skipACL bool
 	noSync  bool // acknowledge writes without fsync
 

@@ -75,6 +75,7 @@ func serveInstructions(in *json.Decoder, out io.Writer, s *server.Server) {
 		if in.Decode(&o) != nil {
 			return
 		}
+
 		done := instructionResult{Seq: o.Seq}
 		switch o.Op {
 		case "expire":
@@ -92,6 +93,7 @@ func serveInstructions(in *json.Decoder, out io.Writer, s *server.Server) {
 		default:
 			s.SetLinks(o.Links)
 		}
+
 		if answer.Encode(done) != nil {
 			return
 		}

@@ -27,10 +27,12 @@ func (s *supervisor) setLatency(ctx context.Context, selectors []string, delay t
 	case len(s.nodes) == 1:
 		return errtext.New(ErrBadSpec, "a single-server cluster has no links between servers")
 	}
+
 	nodes, err := s.selectNodes(ctx, selectors, anyNode)
 	if err != nil {
 		return err
 	}
+
 	return s.updateLinks(ctx, func(f linkFaults) {
 		for _, n := range nodes {
 			for _, other := range s.nodes {

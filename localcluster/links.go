@@ -152,6 +152,7 @@ func (s *supervisor) updateLinks(ctx context.Context, change func(linkFaults)) e
 	change(s.faults)
 	now := s.faults
 	s.mu.Unlock()
+
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	return s.forEachNode(s.nodes, func(n *node) error {
@@ -159,6 +160,7 @@ func (s *supervisor) updateLinks(ctx context.Context, change func(linkFaults)) e
 		if had.String() == have.String() {
 			return nil
 		}
+
 		what := "links"
 		if have.isHealthy() {
 			what = "heal"
@@ -166,6 +168,7 @@ func (s *supervisor) updateLinks(ctx context.Context, change func(linkFaults)) e
 			what = "cut"
 		}
 		s.logEvent(what, n, have.String())
+
 		if !s.isActive(n) {
 			return nil
 		}

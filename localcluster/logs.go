@@ -67,7 +67,8 @@ func (l *logReader) close() {
 // read yields the complete lines written since the last call. more is false if yield returned false.
 func (l *logReader) read(yield func(LogLine, error) bool) (more bool, err error) {
 	if l.f == nil {
-		f, err := os.OpenInRoot(filepath.Split(l.file)) // unlike os.Open, this lets Windows delete the file while it is open
+		// Unlike os.Open, OpenInRoot lets Windows delete the file while it is open.
+		f, err := os.OpenInRoot(filepath.Split(l.file))
 		if errors.Is(err, os.ErrNotExist) {
 			return true, nil // the server has not started yet
 		}
@@ -76,6 +77,7 @@ func (l *logReader) read(yield func(LogLine, error) bool) (more bool, err error)
 		}
 		l.f, l.r = f, bufio.NewReader(f)
 	}
+
 	for {
 		text, err := l.r.ReadString('\n')
 		l.partialLine += text
@@ -85,6 +87,7 @@ func (l *logReader) read(yield func(LogLine, error) bool) (more bool, err error)
 		if err != nil {
 			return true, err
 		}
+
 		line := strings.TrimSuffix(l.partialLine, "\n")
 		l.partialLine = ""
 		if !yield(LogLine{l.server, line}, nil) {

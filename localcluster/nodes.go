@@ -43,31 +43,38 @@ func (s *supervisor) tryStartAll(ctx context.Context) error {
 		return err
 	}
 	s.portReservations = append(s.portReservations, ports.reservation)
+
 	clients, err := s.bindClientPorts(ports)
 	if err != nil {
 		return err
 	}
 	defer closeAll(clients)
+
 	peerListeners, err := ports.listen(loopback, 2*s.State.Size)
 	if err != nil {
 		return err
 	}
 	defer closeAll(peerListeners)
+
 	secure, err := s.bindSecure(ports)
 	if err != nil {
 		return err
 	}
 	defer closeAll(secure)
+
 	s.State.Ports = portsOf(clients)
 	s.mu.Lock()
 	s.nodes = s.configureMembers(peerListeners)
 	s.mu.Unlock()
+
+	// An engine that does not inherit the sockets binds the ports itself.
 	if !s.engine.inheritsSockets() {
 		closeAll(clients)
 		closeAll(peerListeners)
 		closeAll(secure)
 		clients, peerListeners, secure = nil, nil, nil
 	}
+
 	for i, n := range s.nodes {
 		if err := os.MkdirAll(n.dir, 0o700); err != nil {
 			return err
@@ -75,6 +82,7 @@ func (s *supervisor) tryStartAll(ctx context.Context) error {
 		if err := s.engine.prepare(n.nodeConfig); err != nil {
 			return err
 		}
+
 		var listeners []net.Listener
 		if clients != nil {
 			listeners = []net.Listener{clients[i], peerListeners[i]}
@@ -86,6 +94,7 @@ func (s *supervisor) tryStartAll(ctx context.Context) error {
 			return err
 		}
 	}
+
 	closeAll(clients) // the servers have inherited their own copies of the sockets
 	closeAll(peerListeners)
 	closeAll(secure)
@@ -150,6 +159,7 @@ func (s *supervisor) launchNode(n *node, listeners []net.Listener) error {
 		defer f.Close() // the process has inherited it
 		files = append(files, f)
 	}
+
 	control, answers, err := s.newInstructionClient()
 	if err != nil {
 		return err
@@ -158,6 +168,7 @@ func (s *supervisor) launchNode(n *node, listeners []net.Listener) error {
 		defer answers.Close() // the process has inherited it
 		files = slices.Insert(files, min(replyFD-clientFD, len(files)), answers)
 	}
+
 	s.mu.Lock()
 	m := n.nodeConfig
 	m.faults = s.faults.forNode(n.id).serverLinks()
@@ -166,6 +177,7 @@ func (s *supervisor) launchNode(n *node, listeners []net.Listener) error {
 	if err != nil {
 		return err
 	}
+
 	p, err := s.starter.start(cmd, input, logFile(s.Dir, n.id), func() { s.reservePorts(n) })
 	if err != nil {
 		return &StartError{Node: n.id, Reason: err.Error()}
@@ -173,10 +185,12 @@ func (s *supervisor) launchNode(n *node, listeners []net.Listener) error {
 	if control != nil {
 		control.out, p.control = p.stdin, control
 	}
+
 	s.mu.Lock()
 	n.proc, n.state = p, "running"
 	s.mu.Unlock()
 	s.logEvent("start", n, "")
+
 	s.wg.Go(func() { // returns when the process exits
 		<-p.done
 		s.mu.Lock()

@@ -89,11 +89,13 @@ func checkReplication(ctx context.Context, addrs []string) error {
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
+
 	// Create the znode under /zookeeper, so that it does not trigger a client's child watch on the root.
 	path := "/zookeeper/zooctl-ready-" + rand.Text()
 	if _, err := conns[0].Create(ctx, path, nil, ops.CreateOptions{Ephemeral: true}); err != nil {
 		return err
 	}
+
 	for i, c := range conns[1:] {
 		wg.Go(func() {
 			// A follower of Apache ZooKeeper that has just joined may answer a sync before it has applied all

@@ -48,6 +48,7 @@ func (s *processStarter) start(cmd *exec.Cmd, input []byte, log string, onExit f
 	if cmd.Stderr = out; cmd.Stdout == nil {
 		cmd.Stdout = out
 	}
+
 	if err := exitWithSupervisor(cmd, input != nil); err != nil {
 		return nil, err
 	}
@@ -55,17 +56,20 @@ func (s *processStarter) start(cmd *exec.Cmd, input []byte, log string, onExit f
 	if err != nil {
 		return nil, err
 	}
+
 	started := make(chan error)
 	s.jobs <- func() { started <- cmd.Start() }
 	if err := <-started; err != nil {
 		return nil, err
 	}
+
 	p := &process{cmd: cmd, pid: cmd.Process.Pid, stdin: stdin, started: time.Now(), done: make(chan struct{})}
 	go func() { // returns when the process exits
 		p.exitErr = cmd.Wait()
 		onExit()
 		close(p.done)
 	}()
+
 	if _, err := stdin.Write(input); err != nil {
 		// The process exited before reading its input. The goroutine above records the reason.
 		return p, nil

@@ -104,6 +104,7 @@ func (s *supervisor) status(ctx context.Context) *Status {
 	if s.State.TLS {
 		st.TLSDir = tlsDir(s.Dir)
 	}
+
 	s.mu.Lock()
 	nodes := append([]*node{}, s.nodes...)
 	st.Nodes = make([]NodeStatus, len(nodes))
@@ -121,6 +122,7 @@ func (s *supervisor) status(ctx context.Context) *Status {
 		st.Nodes[i].DelayTo, st.Nodes[i].Delay = links.delayedPeers(), links.longestDelay()
 	}
 	s.mu.Unlock()
+
 	var wg sync.WaitGroup
 	for i := range st.Nodes {
 		n := &st.Nodes[i]

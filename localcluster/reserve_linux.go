@@ -19,6 +19,7 @@ func reservePort(addr string) (io.Closer, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	family, at := socketAddress(a)
 	syscall.ForkLock.RLock()
 	fd, err := unix.Socket(family, unix.SOCK_STREAM, 0)
@@ -30,6 +31,7 @@ func reservePort(addr string) (io.Closer, error) {
 		return nil, err
 	}
 	p := reservedPort(fd)
+
 	// The stopped server's connections stay in TIME_WAIT for a minute, so binding the port needs
 	// SO_REUSEADDR. The option is cleared afterwards, because it would also let other programs listen on the
 	// port.

@@ -89,6 +89,7 @@ func (s *supervisor) resolveSelector(ctx context.Context, sel string, eligible f
 		}
 		return s.nodes[id-1 : id], nil
 	}
+
 	var found []*node
 	for _, n := range s.nodes {
 		if eligible(n) {
@@ -99,6 +100,7 @@ func (s *supervisor) resolveSelector(ctx context.Context, sel string, eligible f
 	if limit, ok := count[sel]; ok {
 		return found[:min(limit, len(found))], nil
 	}
+
 	modes := roleModes[sel]
 	if modes == nil {
 		return nil, errtext.New(ErrBadSpec, "%q does not select a server: expected %s", sel, selectorChoices)

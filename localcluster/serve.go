@@ -70,12 +70,14 @@ func Serve(ctx context.Context, o ServeOptions) error {
 			return err
 		}
 	}
+
 	if err := s.loadSecret(ctx); err != nil {
 		return err
 	}
 	if err := s.lockDataDirs(); err != nil {
 		return err
 	}
+
 	defer reduceMemory()()
 	err := s.serve(ctx, o.Started)
 	if why := s.joinMessage(err); why != "" {
@@ -86,6 +88,7 @@ func Serve(ctx context.Context, o ServeOptions) error {
 		s.cfg.Join = true
 		err = s.serve(ctx, nil)
 	}
+
 	if errors.Is(err, server.ErrOtherData) {
 		return fmt.Errorf("%w: %w; %s", ErrData, err, startWithoutData.With(s.dataDirs()))
 	}
@@ -103,12 +106,14 @@ func (s *serverRunner) serve(ctx context.Context, started func(Served)) error {
 		}
 		return err
 	}
+
 	srv, err := server.Start(s.cfg)
 	if err != nil {
 		return dataError(err)
 	}
 	defer recordClosedPorts(s.ownedListeners)
 	s.handOverListeners()
+
 	s.logf("binding to port /%s", s.serverInfo().Address) // test fixtures wait for this exact text
 	if inServerImage() {
 		s.logApacheStartup()
@@ -117,6 +122,7 @@ func (s *serverRunner) serve(ctx context.Context, started func(Served)) error {
 	if started != nil {
 		started(s.serverInfo())
 	}
+
 	select {
 	case <-ctx.Done():
 		s.logf("stopping")
@@ -178,6 +184,7 @@ func (s *serverRunner) configure(o ServeOptions) error {
 	if err != nil {
 		return configFileError(err)
 	}
+
 	zoo, warnings, err := parseConfig(zoocfg.Input{Name: o.Config, Text: text, Flags: flags, ID: o.ID, Read: readConfigFile})
 	for _, w := range warnings {
 		s.logf("%s", w)
@@ -185,6 +192,7 @@ func (s *serverRunner) configure(o ServeOptions) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrConfig, err)
 	}
+
 	s.configPath, s.zooCfg = o.Config, zoo
 	s.cfg = server.Config{
 		ID: uint64(max(zoo.ID, 1)), DataDir: filepath.Join(zoo.DataDir, dataSubdir), TickTime: zoo.TickTime,
@@ -201,6 +209,7 @@ func (s *serverRunner) configure(o ServeOptions) error {
 	if zoo.LogDir != "" && filepath.Clean(zoo.LogDir) != filepath.Clean(zoo.DataDir) {
 		s.cfg.LogDir = filepath.Join(zoo.LogDir, dataSubdir)
 	}
+
 	if zoo.Secure != nil {
 		if s.tls, err = tlsConfig(zoo.TLS); err != nil {
 			return err
@@ -239,6 +248,7 @@ func (s *serverRunner) listen(ctx context.Context) error {
 			return err
 		}
 	}
+
 	if s.extraPort != 0 {
 		extra, err := s.listenAt(ctx, "clients", "", zoocfg.Address{Host: s.zooCfg.Client.Host, Port: s.extraPort})
 		if err != nil {
@@ -247,13 +257,16 @@ func (s *serverRunner) listen(ctx context.Context) error {
 		s.cfg.Client = tcp.Merge(s.cfg.Client, extra)
 		s.ownedListeners = append(s.ownedListeners, s.cfg.Client)
 	}
+
 	if err := s.listenOptional(ctx); err != nil {
 		return err
 	}
+
 	if len(s.zooCfg.Members) == 0 {
 		s.cfg.Peers = []server.Peer{{ID: s.cfg.ID}}
 		return nil
 	}
+
 	var me zoocfg.Address
 	s.cfg.Peers = nil
 	for _, m := range s.zooCfg.Members {

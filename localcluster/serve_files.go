@@ -109,7 +109,8 @@ func findApacheData(dir string) string {
 		return ""
 	}
 	_, err := os.Stat(filepath.Join(dir, dataSubdir))
-	if filepath.Base(dir) != "version-2" || err == nil { // search dir itself only if it is named version-2 and has no zooctl data yet
+	// Search dir itself only if it is named version-2 and has no zooctl data yet.
+	if filepath.Base(dir) != "version-2" || err == nil {
 		dir = filepath.Join(dir, "version-2")
 	}
 	entries, _ := os.ReadDir(dir) // a missing directory has no data
@@ -129,6 +130,7 @@ func (s *serverRunner) loadSecret(ctx context.Context) error {
 	if len(s.zooCfg.Members) == 0 {
 		return nil
 	}
+
 	if name := s.zooCfg.SecretFile; name != "" {
 		text, err := readConfigFile(name)
 		if err != nil {
@@ -143,12 +145,14 @@ func (s *serverRunner) loadSecret(ctx context.Context) error {
 		s.cfg.Secret = []byte(text)
 		return nil
 	}
+
 	for _, m := range s.zooCfg.Members {
 		if s.zooCfg.ListenAll || !isLoopback(ctx, m.Host) {
 			return fmt.Errorf("%w: server.%d is at %s, and servers on non-loopback addresses must authenticate each other: set "+
 				"zooctl.secretFile=FILE on every server, with a shared secret of at least %d characters in FILE", ErrConfig, m.ID, m.Host, minSecretLen)
 		}
 	}
+
 	var err error
 	s.cfg.Secret, err = userSecret()
 	return err
@@ -178,6 +182,7 @@ func userSecret() ([]byte, error) {
 	if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
 		return nil, err
 	}
+
 	for created := false; ; created = true {
 		var text string
 		err := atomicfile.RetryIfInUse(func() (err error) { // another server may be creating the file
@@ -192,6 +197,7 @@ func userSecret() ([]byte, error) {
 		if err == nil {
 			return nil, fmt.Errorf("%w: the secret in %s is too short; stop all servers, then delete the file to generate a new secret", ErrConfig, name)
 		}
+
 		if !errors.Is(err, fs.ErrNotExist) {
 			return nil, err
 		}

@@ -30,7 +30,9 @@ func (s *serverRunner) checkMembers(stored server.StoredMembers) error {
 	if len(stored.Peers) == 0 || have == want {
 		return nil
 	}
-	canGrow := s.cfg.Reconfig && s.cfg.Alone && stored.Peers[0].ID == s.cfg.ID // reconfig can add members to this server, and it detects a conflicting ensemble on its own
+
+	// Reconfig can add members to this server, and it detects a conflicting ensemble on its own.
+	canGrow := s.cfg.Reconfig && s.cfg.Alone && stored.Peers[0].ID == s.cfg.ID
 	if len(stored.Peers) == 1 && !stored.Changed {
 		only := stored.Peers[0].ID
 		if !canGrow && slices.ContainsFunc(s.cfg.Peers, func(p server.Peer) bool { return p.ID != only && !p.Observer }) && len(s.cfg.Peers) > 1 {

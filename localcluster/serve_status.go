@@ -32,6 +32,7 @@ func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
 	if err != nil {
 		return Running{}, configFileError(err)
 	}
+
 	flags, err := parseProperties(o.Properties)
 	if err != nil {
 		return Running{}, err
@@ -42,10 +43,12 @@ func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
 		key := strings.ToLower(p.Key)
 		return !strings.HasPrefix(key, "zookeeper.ssl.") || !strings.Contains(key, "store.")
 	})
+
 	zoo, _, err := parseConfig(zoocfg.Input{Name: o.Config, Text: text, Flags: flags, ID: o.ID, Read: readConfigFile})
 	if err != nil {
 		return Running{}, fmt.Errorf("%w: %w", ErrConfig, err)
 	}
+
 	at := zoo.Client
 	var secure *ops.TLS
 	if at == nil {
@@ -54,12 +57,14 @@ func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
 			return Running{}, err
 		}
 	}
+
 	r := Running{Host: at.Host, Port: at.Port, Secure: secure != nil}
 	switch r.Host {
 	case "", "0.0.0.0", "::":
 		r.Host = "localhost"
 	}
 	r.Address = joinHostPort(r.Host, r.Port)
+
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 	text, err = ops.FourLetterWord(ctx, r.Address, secure, "srvr")
@@ -71,6 +76,7 @@ func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
 	case err != nil:
 		return r, fmt.Errorf("%w: %s", ErrNotRunning, r.Address)
 	}
+
 	srvr := serverline.ParseSrvr(text)
 	r.Mode = srvr.Mode
 	r.Version = srvr.Version

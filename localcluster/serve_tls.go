@@ -21,6 +21,7 @@ func tlsConfig(z zoocfg.TLS) (*tls.Config, error) {
 		return nil, fmt.Errorf("%w: %w", ErrConfig, err)
 	}
 	c.Certificates = []tls.Certificate{cert}
+
 	switch z.Auth {
 	case "need":
 		c.ClientAuth = tls.RequireAndVerifyClientCert
@@ -36,6 +37,7 @@ func tlsConfig(z zoocfg.TLS) (*tls.Config, error) {
 			return nil, fmt.Errorf("%w: %w", ErrConfig, err)
 		}
 	}
+
 	return c, limitTLS(c, z)
 }
 

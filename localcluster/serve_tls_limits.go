@@ -15,6 +15,7 @@ func limitTLS(c *tls.Config, z zoocfg.TLS) error {
 	if err != nil {
 		return err
 	}
+
 	for _, name := range z.Ciphers {
 		id, known := javaconf.Cipher(name)
 		if !known {
@@ -22,6 +23,7 @@ func limitTLS(c *tls.Config, z zoocfg.TLS) error {
 		}
 		c.CipherSuites = append(c.CipherSuites, id)
 	}
+
 	suites := c.CipherSuites
 	versions = slices.DeleteFunc(versions, func(v uint16) bool { return len(suites) > 0 && !supportsVersion(v, suites) })
 	if len(versions) == 0 {
@@ -29,6 +31,7 @@ func limitTLS(c *tls.Config, z zoocfg.TLS) error {
 	}
 	c.MinVersion = slices.Min(versions)
 	c.MaxVersion = slices.Max(versions)
+
 	// Go enables every version in this range and every TLS 1.3 suite, so enforce the exact lists on each
 	// handshake.
 	c.VerifyConnection = func(s tls.ConnectionState) error {

@@ -43,11 +43,13 @@ func WriteShim(dir, program string) error {
 	if len(entries) > 0 && !isShim(dir) {
 		return errtext.New(ErrBadSpec, "%s exists and is not empty", dir)
 	}
+
 	for _, sub := range []string{"bin", "conf", "lib", "logs"} {
 		if err := os.MkdirAll(filepath.Join(dir, sub), 0o700); err != nil {
 			return err
 		}
 	}
+
 	for _, name := range shimFiles {
 		mode := fs.FileMode(0o600)
 		if strings.HasPrefix(name, "bin/") {

@@ -24,7 +24,10 @@ type Spec struct {
 	Size   int    // number of servers; default 3
 	Engine string // "embedded" or "apache"; default "apache" if Dist is set, otherwise "embedded"
 	Dist   string // directory of the Apache distribution; found automatically by default
-	Ports  []int  // one client port per server; default 2181 and up if free, otherwise any; can be changed while the cluster is stopped
+
+	// Ports has one client port per server. The default is 2181 and up if those are free, and otherwise any ports. They
+	// can be changed while the cluster is stopped.
+	Ports []int
 
 	// Tick is ZooKeeper's tickTime. Session timeouts range from 2 to 20 ticks, so a short tick lets sessions
 	// expire within milliseconds. The default is 2s.
@@ -63,34 +66,54 @@ const maxTick = time.Hour
 
 // Status is the state of a cluster.
 type Status struct {
-	Name    string        `json:"name" yaml:"name"`
-	Engine  string        `json:"engine" yaml:"engine"`
-	Up      bool          `json:"up" yaml:"up"`           // the cluster's supervisor process is running; the servers may not be
-	Servers []string      `json:"servers" yaml:"servers"` // host:port of all servers
-	Nodes   []NodeStatus  `json:"nodes" yaml:"nodes"`
-	ReadyIn time.Duration `json:"ready_in,omitempty" yaml:"ready_in,omitempty"` // startup time; set only by the call that started the cluster
-	Dir     string        `json:"dir" yaml:"dir"`
-	Secure  []string      `json:"secure,omitempty" yaml:"secure,omitempty"`   // host:port of the TLS ports
-	TLSDir  string        `json:"tls_dir,omitempty" yaml:"tls_dir,omitempty"` // contains ca.pem, and client.pem and server.pem, each with its key
-	Listen  string        `json:"listen,omitempty" yaml:"listen,omitempty"`   // address of the client ports, unless it is 127.0.0.1
-	Problem string        `json:"problem,omitempty" yaml:"problem,omitempty"` // why the state cannot be read; set only by List
-	Created time.Time     `json:"created,omitzero" yaml:"created,omitempty"`  // set only by List
+	Name   string `json:"name" yaml:"name"`
+	Engine string `json:"engine" yaml:"engine"`
+
+	// Up reports whether the cluster's supervisor process is running. The servers may not be.
+	Up bool `json:"up" yaml:"up"`
+
+	Servers []string     `json:"servers" yaml:"servers"` // host:port of all servers
+	Nodes   []NodeStatus `json:"nodes" yaml:"nodes"`
+
+	// ReadyIn is the startup time. It is set only by the call that started the cluster.
+	ReadyIn time.Duration `json:"ready_in,omitempty" yaml:"ready_in,omitempty"`
+
+	Dir    string   `json:"dir" yaml:"dir"`
+	Secure []string `json:"secure,omitempty" yaml:"secure,omitempty"` // host:port of the TLS ports
+
+	// TLSDir contains ca.pem, as well as client.pem and server.pem, each with its key.
+	TLSDir string `json:"tls_dir,omitempty" yaml:"tls_dir,omitempty"`
+	// Listen is the address of the client ports, unless that is 127.0.0.1.
+	Listen string `json:"listen,omitempty" yaml:"listen,omitempty"`
+	// Problem explains why the state cannot be read. It is set only by List.
+	Problem string `json:"problem,omitempty" yaml:"problem,omitempty"`
+
+	Created time.Time `json:"created,omitzero" yaml:"created,omitempty"` // set only by List
 
 	missing bool // the directory contains no cluster
 }
 
 // NodeStatus is the state of one server.
 type NodeStatus struct {
-	ID      int           `json:"id" yaml:"id"`
-	Address string        `json:"address" yaml:"address"`
-	PID     int           `json:"pid,omitempty" yaml:"pid,omitempty"`
-	State   string        `json:"state" yaml:"state"` // leader, follower, standalone, waiting (for a quorum), paused, unreachable, stopped, killed, or dead (exited unexpectedly)
-	Version string        `json:"version,omitempty" yaml:"version,omitempty"`
-	Zxid    string        `json:"zxid,omitempty" yaml:"zxid,omitempty"`
-	CutTo   []int         `json:"cut_to,omitempty" yaml:"cut_to,omitempty"`     // peers to which this server's messages are dropped
-	CutFrom []int         `json:"cut_from,omitempty" yaml:"cut_from,omitempty"` // peers whose messages to this server are dropped
-	DelayTo []int         `json:"delay_to,omitempty" yaml:"delay_to,omitempty"` // peers to which this server's messages are delayed
-	Delay   time.Duration `json:"delay,omitempty" yaml:"delay,omitempty"`       // longest delay to a peer in DelayTo
+	ID      int    `json:"id" yaml:"id"`
+	Address string `json:"address" yaml:"address"`
+	PID     int    `json:"pid,omitempty" yaml:"pid,omitempty"`
+
+	// State is leader, follower, standalone, waiting (for a quorum), paused, unreachable, stopped, killed, or dead
+	// (exited unexpectedly).
+	State string `json:"state" yaml:"state"`
+
+	Version string `json:"version,omitempty" yaml:"version,omitempty"`
+	Zxid    string `json:"zxid,omitempty" yaml:"zxid,omitempty"`
+
+	// CutTo lists the peers to which this server's messages are dropped.
+	CutTo []int `json:"cut_to,omitempty" yaml:"cut_to,omitempty"`
+	// CutFrom lists the peers whose messages to this server are dropped.
+	CutFrom []int `json:"cut_from,omitempty" yaml:"cut_from,omitempty"`
+	// DelayTo lists the peers to which this server's messages are delayed.
+	DelayTo []int `json:"delay_to,omitempty" yaml:"delay_to,omitempty"`
+	// Delay is the longest delay to a peer in DelayTo.
+	Delay time.Duration `json:"delay,omitempty" yaml:"delay,omitempty"`
 }
 
 // Faults describes the server's cut and delayed links. It returns "" if there are none.
@@ -171,6 +194,7 @@ func (s *Spec) applyDefaultsAndValidate() error {
 			s.Engine = "apache"
 		}
 	}
+
 	if err := checkName(s.Name); err != nil {
 		return err
 	}
@@ -184,11 +208,13 @@ func (s *Spec) applyDefaultsAndValidate() error {
 		return fmt.Errorf("%w: TLS requires the embedded engine, which is the default", ErrNotForEngine)
 	}
 	if user, password, _ := strings.Cut(s.Super, ":"); s.Super != "" && (user == "" || password == "") {
-		return fmt.Errorf("%w: the superuser must have the form USER:PASSWORD", ErrBadSpec) // omit the value, which may contain a password
+		// Omit the value, which may contain a password.
+		return fmt.Errorf("%w: the superuser must have the form USER:PASSWORD", ErrBadSpec)
 	}
 	if err := checkPorts(s.Ports, s.Size); err != nil {
 		return err
 	}
+
 	var err error
 	if s.Listen, err = parseListen(s.Listen); err != nil {
 		return err

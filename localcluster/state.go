@@ -41,11 +41,15 @@ type clusterState struct {
 	SuperDigest string        `json:"super_digest,omitempty"` // USER:HASH of the super user
 	TLS         bool          `json:"tls,omitempty"`
 	SecurePorts []int         `json:"secure_ports,omitempty"` // for TLS clients
-	Attached    bool          `json:"attached,omitempty"`     // the cluster is removed when the process that started it exits
-	Listen      string        `json:"listen,omitempty"`       // bind address of the client ports, or "" for the loopback address
-	Seeded      bool          `json:"seeded,omitempty"`
-	SeedID      string        `json:"seed_id,omitempty"`
-	SkipACL     bool          `json:"skip_acl,omitempty"`
+
+	// Attached means that the cluster is removed when the process that started it exits.
+	Attached bool `json:"attached,omitempty"`
+	// Listen is the bind address of the client ports, or "" for the loopback address.
+	Listen string `json:"listen,omitempty"`
+
+	Seeded  bool   `json:"seeded,omitempty"`
+	SeedID  string `json:"seed_id,omitempty"`
+	SkipACL bool   `json:"skip_acl,omitempty"`
 
 	ContainerInterval time.Duration `json:"container_interval,omitempty"`
 }

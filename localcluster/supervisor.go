@@ -42,8 +42,11 @@ type supervisorInput struct {
 	State     clusterState `json:"state"`
 	Fresh     bool         `json:"fresh"` // the cluster does not exist yet
 	Temporary bool         `json:"temporary"`
-	NoSync    bool         `json:"no_sync,omitempty"` // not part of State, so that a cluster restarted by Up always syncs
-	Avoid     []int        `json:"avoid"`             // ports of other clusters, which may be stopped
+
+	// NoSync is not part of State, so that a cluster restarted by Up always syncs.
+	NoSync bool `json:"no_sync,omitempty"`
+
+	Avoid []int `json:"avoid"` // ports of other clusters, which may be stopped
 }
 
 // supervisorReport is the result of startup, written to stdout, or the reply to a control request.
@@ -88,6 +91,7 @@ func supervisorMain() int {
 	signal.Ignore(syscall.SIGHUP, syscall.SIGPIPE)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
+
 	reporter := json.NewEncoder(os.Stdout)
 	var o supervisorInput
 	dec := json.NewDecoder(os.Stdin)
@@ -95,15 +99,18 @@ func supervisorMain() int {
 		_ = reporter.Encode(supervisorReport{Fault: toWireError(err)}) // fails if the owner has exited
 		return 1
 	}
+
 	ctx, abort := context.WithCancelCause(ctx)
 	defer abort(nil)
 	var booted atomic.Pointer[supervisor]
 	go func() { // waits for the owner to close stdin or exit
 		_, _ = io.Copy(io.Discard, io.MultiReader(dec.Buffered(), os.Stdin))
-		if s := booted.Load(); s == nil || o.Temporary || s.awaitingSeed.Load() { // otherwise the cluster outlives the owner
+		// A persistent cluster outlives the owner once it has booted and no longer awaits its seed data.
+		if s := booted.Load(); s == nil || o.Temporary || s.awaitingSeed.Load() {
 			abort(errors.New("the process that started the cluster has exited"))
 		}
 	}()
+
 	s, status, err := bootSupervisor(ctx, o)
 	if err != nil {
 		_ = reporter.Encode(supervisorReport{Fault: toWireError(err)}) // fails if the owner has exited
@@ -128,6 +135,7 @@ func bootSupervisor(ctx context.Context, o supervisorInput) (_ *supervisor, _ *S
 	if err != nil {
 		return nil, nil, err
 	}
+
 	s := &supervisor{supervisorInput: o, lock: lock, operationSemaphore: make(chan struct{}, 1), shutdownDone: make(chan struct{}), starter: newProcessStarter()}
 	if err := checkOwner(o.Dir); err != nil { // another user may have created it
 		return nil, nil, errors.Join(err, s.lock.Close())
@@ -137,18 +145,21 @@ func bootSupervisor(ctx context.Context, o supervisorInput) (_ *supervisor, _ *S
 			err = errors.Join(err, s.shutdown(o.Fresh))
 		}
 	}()
+
 	if err := makePrivate(o.Dir); err != nil {
 		return nil, nil, err
 	}
 	if err := s.initialize(); err != nil {
 		return nil, nil, err
 	}
+
 	if err := s.startAll(ctx); err != nil {
 		return nil, nil, err
 	}
 	if s.control, err = listenControl(s.Dir); err != nil {
 		return nil, nil, err
 	}
+
 	if o.Fresh && o.State.Seeded && !o.Temporary {
 		s.awaitingSeed.Store(true)
 	} else if err := s.State.write(s.Dir); err != nil {
@@ -169,11 +180,13 @@ func (s *supervisor) initialize() (err error) {
 	if err := s.State.checkListen(); err != nil {
 		return err
 	}
+
 	if s.Fresh {
 		if err := removeIncomplete(s.Dir); err != nil {
 			return err
 		}
 	}
+
 	if s.log, err = openForAppend(filepath.Join(s.Dir, "supervisor.log")); err != nil {
 		return err
 	}
@@ -181,6 +194,7 @@ func (s *supervisor) initialize() (err error) {
 	if s.eventLog, err = openForAppend(filepath.Join(s.Dir, "events.jsonl")); err != nil {
 		return err
 	}
+
 	file := secretFile(s.Dir)
 	s.secret, err = os.ReadFile(file)
 	if errors.Is(err, os.ErrNotExist) {
@@ -237,6 +251,7 @@ func (s *supervisor) shutdown(remove bool) error {
 	case <-s.shutdownDone: // another request has already shut the cluster down
 		return nil
 	}
+
 	s.mu.Lock()
 	all := append([]*node{}, s.nodes...)
 	s.mu.Unlock()
@@ -250,10 +265,12 @@ func (s *supervisor) shutdown(remove bool) error {
 	}
 	wg.Wait()
 	s.wg.Wait()
+
 	for _, n := range all {
 		s.releasePorts(n)
 	}
 	closeAll(s.portReservations)
+
 	var err error
 	if s.control != nil {
 		_ = s.control.Close()             // it may already be closed
@@ -261,6 +278,7 @@ func (s *supervisor) shutdown(remove bool) error {
 			err = removeControl(s.Dir)
 		}
 	}
+
 	if !remove {
 		return errors.Join(err, s.lock.Close())
 	}

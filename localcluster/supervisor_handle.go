@@ -26,6 +26,7 @@ func launchSupervisor(ctx context.Context, o supervisorInput) (*supervisorHandle
 		return nil, nil, err
 	}
 	cmd.Dir = "/"
+
 	if err := ctx.Err(); err != nil {
 		return nil, nil, err
 	}
@@ -33,9 +34,11 @@ func launchSupervisor(ctx context.Context, o supervisorInput) (*supervisorHandle
 	if err != nil {
 		return nil, nil, err
 	}
+
 	own := &supervisorHandle{cmd: cmd, stdin: stdin, done: make(chan struct{})}
 	stop := context.AfterFunc(ctx, func() { _ = stdin.Close() })
 	defer stop()
+
 	var rep supervisorReport
 	err = json.NewEncoder(stdin).Encode(o)
 	if e := json.NewDecoder(stdout).Decode(&rep); e != nil {
@@ -45,10 +48,12 @@ func launchSupervisor(ctx context.Context, o supervisorInput) (*supervisorHandle
 	} else {
 		err = nil
 	}
+
 	go func() { // runs until the supervisor or this process exits
 		_ = cmd.Wait() // the supervisor logs its own errors
 		close(own.done)
 	}()
+
 	if err == nil {
 		err = ctx.Err() // if ctx is done, the AfterFunc above closes stdin
 	}

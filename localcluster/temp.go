@@ -45,7 +45,8 @@ func createLockedTempDir(name string) (string, *flock.Flock, error) {
 
 // removeAbandonedTempDirs removes temporary directories left by killed processes. It ignores errors.
 func removeAbandonedTempDirs() {
-	found, _ := dirfiles.Match(os.TempDir(), tempPrefix+"*") // ignore the error: if the directory is unusable, the caller's MkdirTemp fails too
+	// The error is ignored, because the caller's MkdirTemp also fails if the directory is unusable.
+	found, _ := dirfiles.Match(os.TempDir(), tempPrefix+"*")
 	for _, dir := range found {
 		suffix := dir[strings.LastIndexByte(dir, '-')+1:]
 		info, err := os.Lstat(dir)

@@ -40,12 +40,14 @@ func ensureCertificates(dir string, hosts []string) error {
 	if hasCertificateFor(dir, hosts) {
 		return nil
 	}
+
 	if err := os.Remove(filepath.Join(dir, caFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
+
 	authority := &x509.Certificate{
 		Subject: pkix.Name{CommonName: "zooctl cluster"}, // not advice: this is a certificate name rather than a suggested command
 		IsCA:    true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
@@ -54,12 +56,14 @@ func ensureCertificates(dir string, hosts []string) error {
 	if err != nil {
 		return err
 	}
+
 	ips := []net.IP{net.IPv4(127, 0, 0, 1), net.IPv6loopback}
 	for _, host := range hosts {
 		if host != loopback {
 			ips = append(ips, net.ParseIP(host))
 		}
 	}
+
 	for name, c := range map[string]*x509.Certificate{
 		serverFile: {
 			Subject: pkix.Name{CommonName: "localhost"}, DNSNames: []string{"localhost"}, IPAddresses: ips,
@@ -79,7 +83,9 @@ func ensureCertificates(dir string, hosts []string) error {
 			return err
 		}
 	}
-	return atomicfile.WriteNoFollow(filepath.Join(dir, caFile), ca) // written last, so that an interrupted call leaves no CA file and is redone
+
+	// The CA file is written last, so that an interrupted call leaves none and is redone.
+	return atomicfile.WriteNoFollow(filepath.Join(dir, caFile), ca)
 }
 
 // hasCertificateFor reports whether the TLS files exist and the server certificate covers hosts[0], the

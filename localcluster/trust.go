@@ -33,7 +33,8 @@ func checkSecretFile(path string) error { return checkMode(path, 0o077, "600") }
 // checkMode returns ErrUntrusted if path has an untrusted owner or any of the forbidden permission bits.
 // chmod is the mode that the error suggests as a fix.
 func checkMode(path string, forbidden fs.FileMode, chmod string) error {
-	for _, stat := range []func(string) (fs.FileInfo, error){os.Lstat, os.Stat} { // os.Lstat checks a link, and os.Stat its target
+	// Lstat checks a link, and Stat checks its target.
+	for _, stat := range []func(string) (fs.FileInfo, error){os.Lstat, os.Stat} {
 		info, err := stat(path)
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil

@@ -52,6 +52,7 @@ func Start(ctx context.Context, c *localcluster.Cluster, status localcluster.Sta
 	for _, n := range status.Nodes {
 		r.wasLeader[n.ID] = n.State == "leader"
 	}
+
 	first := make(chan struct{})
 	onInjected := sync.OnceFunc(func() { close(first) })
 	r.wg.Go(func() { // runs until ctx is done or a round fails
@@ -65,11 +66,13 @@ func Start(ctx context.Context, c *localcluster.Cluster, status localcluster.Sta
 			}
 		}
 	})
+
 	r.wg.Go(func() {
 		for await.Sleep(ctx, rolePollInterval) {
 			r.recordLeaders(ctx)
 		}
 	})
+
 	<-first
 	return r
 }
@@ -91,12 +94,14 @@ func (r *Run) runRound(ctx context.Context, round Round, onInjected func()) erro
 	if err != nil {
 		return err
 	}
+
 	for _, f := range round.Faults {
 		resolved := f
 		resolved.Servers = nil
 		for _, role := range f.Servers {
 			resolved.Servers = append(resolved.Servers, roles[role])
 		}
+
 		r.recordEvent(fmt.Sprintf("%v for %v (server %s)", f, f.Lasts, strings.Join(resolved.Servers, ", ")), &r.report.Faults)
 		if _, err := Inject(ctx, r.cluster, resolved); err != nil {
 			return fmt.Errorf("%v: %w", f, err)
@@ -106,11 +111,13 @@ func (r *Run) runRound(ctx context.Context, round Round, onInjected func()) erro
 			return ctx.Err()
 		}
 	}
+
 	r.recordEvent("the fault ends", nil)
 	if err := Mend(ctx, r.cluster, round); err != nil {
 		return err
 	}
 	r.recordEvent("all servers serve", nil)
+
 	await.Sleep(ctx, round.Rest)
 	return ctx.Err()
 }

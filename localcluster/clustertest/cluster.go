@@ -62,6 +62,7 @@ func borrowEnsemble(t testing.TB, n int) (servers string) {
 	fixture.ReportNoProxy(t)
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)
 	defer cancel()
+
 	idleEnsembles.mu.Lock()
 	if all := idleEnsembles.all[n]; len(all) > 0 {
 		servers, idleEnsembles.all[n] = all[len(all)-1], all[:len(all)-1]
@@ -74,6 +75,7 @@ func borrowEnsemble(t testing.TB, n int) (servers string) {
 		}
 		servers = strings.Join(status.Servers, ",")
 	}
+
 	t.Cleanup(func() {
 		idleEnsembles.mu.Lock()
 		defer idleEnsembles.mu.Unlock()
@@ -82,11 +84,13 @@ func borrowEnsemble(t testing.TB, n int) (servers string) {
 		}
 		idleEnsembles.all[n] = append(idleEnsembles.all[n], servers)
 	})
+
 	c, err := ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: Patience})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = c.Close() }() // the session expires anyway
+
 	names, _, err := c.Children(ctx, "/")
 	if err != nil {
 		t.Fatal(err)
@@ -96,9 +100,11 @@ func borrowEnsemble(t testing.TB, n int) (servers string) {
 			continue
 		}
 		_, err := c.Remove(ctx, ops.Join("/", name), ops.RemoveOptions{Recursive: true})
-		if err != nil && !errors.Is(err, ops.ErrNoNode) { // the server may already have deleted an empty container znode
+		// The server may already have deleted an empty container znode.
+		if err != nil && !errors.Is(err, ops.ErrNoNode) {
 			t.Fatal(err)
 		}
 	}
+
 	return servers
 }

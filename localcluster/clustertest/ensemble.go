@@ -65,6 +65,7 @@ func New(t testing.TB, opts ...Option) *Ensemble {
 	for _, opt := range opts {
 		opt(&s)
 	}
+
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)
 	defer cancel()
 	cluster, status, err := localcluster.Temporary(ctx, s)
@@ -74,6 +75,7 @@ func New(t testing.TB, opts ...Option) *Ensemble {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	hasProxy := new(atomic.Bool)
 	t.Cleanup(func() {
 		if !hasProxy.Load() {
@@ -85,6 +87,7 @@ func New(t testing.TB, opts ...Option) *Ensemble {
 			t.Error(err)
 		}
 	})
+
 	return &Ensemble{t: t, cluster: cluster, servers: status.Servers, tlsServers: status.Secure, hasProxy: hasProxy}
 }
 

@@ -60,6 +60,7 @@ func Embedded(t testing.TB, n int, configure func(*server.Config)) string {
 	if _, err := rand.Read(secret); err != nil {
 		t.Fatal(err)
 	}
+
 	var (
 		peers                  []server.Peer
 		clients, peerListeners []net.Listener
@@ -71,13 +72,16 @@ func Embedded(t testing.TB, n int, configure func(*server.Config)) string {
 		addrs = append(addrs, c.Addr().String())
 		peers = append(peers, server.Peer{ID: id + 1, Addr: p.Addr().String()})
 	}
+
 	// Not t.TempDir: after a failure in this function, a server may still write to the directory while
 	// t.TempDir deletes it.
 	dir, remove, err := localcluster.TempDir("test-")
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = remove() }) // runs after the servers have stopped; on failure, the next TempDir call removes the directory
+	// This runs after the servers have stopped. If it fails, the next TempDir call removes the directory.
+	t.Cleanup(func() { _ = remove() })
+
 	for i := range n {
 		cfg := server.Config{
 			ID: uint64(i + 1), Peers: peers, DataDir: dir + "/" + string(rune('1'+i)), Client: clients[i], Peer: peerListeners[i], Secret: secret,
@@ -94,6 +98,7 @@ func Embedded(t testing.TB, n int, configure func(*server.Config)) string {
 			}
 		})
 	}
+
 	for _, a := range addrs {
 		Until(t, a+" serves", func() bool {
 			reply, err := wiretest.Word(a, "srvr")

@@ -171,12 +171,14 @@ func (a *adminHandler) runCommand(name string, w http.ResponseWriter, r *http.Re
 			return errorResponse(name, status, reason)
 		}
 	}
+
 	if posted := r.Method == http.MethodPost; posted != (c.post != nil) {
 		allow := map[bool]string{true: "POST", false: "GET, HEAD"}[c.post != nil]
 		res := errorResponse(c.names[0], http.StatusMethodNotAllowed, "This command is for "+allow)
 		res.header = map[string]string{"Allow": allow}
 		return res
 	}
+
 	var res adminResponse
 	if c.post != nil {
 		res = c.post(a, w, r)
@@ -212,7 +214,9 @@ func (a *adminHandler) writeResponse(w http.ResponseWriter, r *http.Request, res
 	if res.status != 0 {
 		w.WriteHeader(res.status)
 	}
-	out := deadlineWriter{w, http.NewResponseController(w)} // renews the write deadline, which may have passed during a slow upload or command
+
+	// The writer renews the write deadline, which may have passed during a slow upload or command.
+	out := deadlineWriter{w, http.NewResponseController(w)}
 	if res.stream == nil {
 		_, _ = out.Write(appendJSON(nil, res.fields, 0)) // the client may have disconnected
 		return

@@ -15,7 +15,9 @@ type adminCommand struct {
 	requiresServing bool     // fails unless the server is serving client requests
 	requiresAuth    bool     // requires all permissions on the root znode
 	get             func(*adminHandler, *http.Request) adminResponse
-	post            func(*adminHandler, http.ResponseWriter, *http.Request) adminResponse // set instead of get for POST commands
+
+	// post is set instead of get for POST commands.
+	post func(*adminHandler, http.ResponseWriter, *http.Request) adminResponse
 }
 
 // adminCommands lists the AdminServer commands of Apache ZooKeeper 3.9.
@@ -42,7 +44,8 @@ var adminCommands = []adminCommand{
 	{names: []string{"snapshot", "snap"}, requiresServing: true, requiresAuth: true, get: (*adminHandler).takeSnapshot},
 	{names: []string{"stat_reset", "srst"}, requiresServing: true, get: fieldsHandler(func(s *Server) jsonObject { s.resetStats(); return nil })},
 	{names: []string{"stats", "stat"}, requiresServing: true, get: fieldsHandler(func(s *Server) jsonObject { return append(s.adminStats(), s.adminConnections(true)...) })},
-	{names: []string{"system_properties", "sysp"}, get: fieldsHandler(func(*Server) jsonObject { return nil })}, // empty, because there is no JVM
+	// The list of system properties is empty, because there is no JVM.
+	{names: []string{"system_properties", "sysp"}, get: fieldsHandler(func(*Server) jsonObject { return nil })},
 	{names: []string{"voting_view"}, requiresServing: true, get: fieldsHandler((*Server).adminVoters)},
 	{names: []string{"watch_summary", "wchs"}, requiresServing: true, get: fieldsHandler((*Server).adminWatchSummary)},
 	{names: []string{"watches", "wchc"}, requiresServing: true, get: fieldsHandler((*Server).adminWatches)},

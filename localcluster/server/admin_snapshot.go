@@ -54,6 +54,7 @@ func (a *adminHandler) takeSnapshot(r *http.Request) adminResponse {
 		a.s.stats.snapshotLimited.Add(1)
 		return adminResponse{status: http.StatusTooManyRequests}
 	}
+
 	write, zxid := a.s.snapshot(false)
 	f, size, err := writeTempSnapshot(a.s.cfg.DataDir, write)
 	if err != nil {
@@ -61,6 +62,7 @@ func (a *adminHandler) takeSnapshot(r *http.Request) adminResponse {
 		a.s.cfg.logf("admin: snapshot: %v", err)
 		return adminResponse{status: http.StatusInternalServerError}
 	}
+
 	res := adminResponse{header: map[string]string{"last_zxid": fmt.Sprintf("0x%x", uint64(zxid)), "snapshot_size": strconv.FormatInt(size, 10)}}
 	if q := r.URL.Query(); r.Method == http.MethodHead || (q.Has("streaming") && !strings.EqualFold(q.Get("streaming"), "true")) {
 		if err := closeAndRemove(f); err != nil {
@@ -68,6 +70,7 @@ func (a *adminHandler) takeSnapshot(r *http.Request) adminResponse {
 		}
 		return res
 	}
+
 	res.header["Content-Length"] = strconv.FormatInt(size, 10)
 	res.stream = func(w io.Writer) error {
 		_, err := io.CopyBuffer(w, struct{ io.Reader }{f}, make([]byte, 64<<10))

@@ -67,6 +67,7 @@ func (m *stateMachine) Apply(e consensus.Entry) {
 	now := time.Now()
 	st := s.status.Load()
 	isLeader, restored := st.Leader == st.ID, false
+
 	s.mu.Lock()
 	for _, p := range e.Payloads {
 		if !decodeTxn(p, &txn) {
@@ -76,6 +77,7 @@ func (m *stateMachine) Apply(e consensus.Entry) {
 			restored = s.applyRestore(&txn, now) || restored
 			continue
 		}
+
 		s.tree.Apply(&txn, &s.result)
 		if isLeader {
 			s.stats.proposalSizes.add(len(p))
@@ -87,6 +89,7 @@ func (m *stateMachine) Apply(e consensus.Entry) {
 		s.publishResult(&txn, &s.result, now)
 	}
 	s.mu.Unlock()
+
 	s.flushDirtyConns()
 	if len(e.Payloads) == 0 {
 		s.closeLostReconfigs(e.Term)
@@ -124,6 +127,7 @@ func (s *Server) publishResult(txn *tree.Txn, res *tree.Result, now time.Time) {
 			}
 		})
 	}
+
 	if res.Over != "" {
 		s.warnQuota(res.Over, now)
 	}
@@ -132,6 +136,7 @@ func (s *Server) publishResult(txn *tree.Txn, res *tree.Result, now time.Time) {
 			c.closeNow()
 		}
 	}
+
 	s.updateSessionClock(txn, res, now)
 	s.answerReconfig(txn, res, now)
 	if c := s.connByNonce(txn.Conn); c != nil {
@@ -161,10 +166,12 @@ func (c *conn) completeWrite(txn *tree.Txn, res *tree.Result, now time.Time) {
 	if c.closed {
 		return
 	}
+
 	if txn.Op == wire.OpCreateSession || txn.Op == wire.OpAttach {
 		c.answerConnect(txn, res, now)
 		return
 	}
+
 	if len(c.queue) == 0 {
 		return
 	}
@@ -172,6 +179,7 @@ func (c *conn) completeWrite(txn *tree.Txn, res *tree.Result, now time.Time) {
 		c.queue[0].reconfigApplied = true
 		return
 	}
+
 	r := c.dequeueLocked()
 	if res.Code == wire.CodeSessionMoved || (res.Code == wire.CodeSessionExpired && txn.Op != wire.OpCloseSession) {
 		// The session no longer belongs to this connection, so this error is its last reply.
@@ -179,6 +187,7 @@ func (c *conn) completeWrite(txn *tree.Txn, res *tree.Result, now time.Time) {
 		c.out.closeGracefully()
 		return
 	}
+
 	c.replyToWrite(r, res)
 	c.recordQueued(&r, now)
 	if r.op == wire.OpCloseSession {

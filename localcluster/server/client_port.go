@@ -46,6 +46,7 @@ func (s *Server) rebindClientListener(addr string) {
 	if old == nil {
 		return // a reconfig must not open a plaintext port on a TLS-only server
 	}
+
 	oldAddr, ok := old.Addr().(*net.TCPAddr)
 	host, port, err := net.SplitHostPort(addr)
 	if err != nil || !ok {
@@ -58,17 +59,20 @@ func (s *Server) rebindClientListener(addr string) {
 	if addr == oldAddr.String() {
 		return
 	}
+
 	l, err := tcp.Listen(context.Background(), "tcp", addr)
 	if err != nil {
 		s.cfg.logf("still serving clients at %s: cannot listen on the reconfigured address %s: %v", oldAddr, addr, err)
 		return
 	}
+
 	s.connsMu.Lock()
 	defer s.connsMu.Unlock()
 	if s.stopped {
 		_ = l.Close() // no client has connected
 		return
 	}
+
 	s.plaintextListener = l
 	s.wg.Go(func() { s.accept(l) }) // returns when l is closed
 	_ = old.Close()                 // stops the old accept loop

@@ -31,7 +31,10 @@ type conn struct {
 	nc    net.Conn
 	out   *outbox
 
-	active                       atomic.Bool   // the client has sent something since its session was last reported to the leader; see sweepSessions
+	// active means that the client has sent something since its session was last reported to the leader; see
+	// sweepSessions.
+	active atomic.Bool
+
 	reconfigTerm                 atomic.Uint64 // term in which the pending reconfig was proposed, or 0 if there is none
 	readOnly                     atomic.Bool   // a read-only session; see isReadOnly
 	sessionID                    atomic.Int64
@@ -39,7 +42,10 @@ type conn struct {
 	timeout                      atomic.Int32 // session timeout in milliseconds
 	acceptedAt                   time.Time
 
-	lastReply   replyInfo // for statistics; owned by the reader goroutine, or by the applying goroutine while queue is not empty
+	// lastReply is kept for statistics. The reader goroutine owns it, or the applying goroutine while queue is not
+	// empty.
+	lastReply replyInfo
+
 	directStats connStats // requests answered by the reader goroutine; guarded by out.mu
 
 	encodedIDs atomic.Pointer[[]byte] // encoded identities; written only by the reader goroutine
@@ -77,11 +83,13 @@ func (s *Server) newConn(nc net.Conn) *conn {
 // serve is the reader goroutine. It returns when the connection closes.
 func (c *conn) serve() {
 	defer c.cleanup()
+
 	br := bufio.NewReaderSize(socket.Reader(c.nc), 16<<10)
 	_ = c.nc.SetReadDeadline(time.Now().Add(handshakeTimeout))
 	if !c.handshakeTLS() {
 		return
 	}
+
 	head, err := br.Peek(4)
 	if err != nil {
 		return
@@ -90,6 +98,7 @@ func (c *conn) serve() {
 		c.s.answerWord(c, word, br)
 		return
 	}
+
 	handshake := c.handshake
 	if !c.s.awaitLeader() {
 		if !c.s.isReadOnly() {
@@ -98,11 +107,13 @@ func (c *conn) serve() {
 		}
 		handshake = c.handshakeReadOnly
 	}
+
 	frame, err := wire.ReadFrame(br, c.s.cfg.MaxFrame, nil)
 	if err != nil || !handshake(frame) {
 		return
 	}
 	_ = c.nc.SetReadDeadline(time.Time{})
+
 	for {
 		if !hasBufferedFrame(br) {
 			c.flush() // the next read may block
@@ -162,6 +173,7 @@ func (c *conn) handleRequest(frame []byte) bool {
 	if d.Err() != nil {
 		return false
 	}
+
 	c.touch()
 	now := time.Now()
 	switch {
@@ -174,9 +186,11 @@ func (c *conn) handleRequest(frame []byte) bool {
 	case isReplicatedOp(h.Op):
 		return c.submitWrite(h, d.Rest(), now)
 	}
+
 	if waits, closed := c.queueBehindWrite(h, d.Rest(), now); waits || closed {
 		return !closed
 	}
+
 	c.s.mu.RLock()
 	ok := c.s.handleRead(readRequest{c, h, *c.encodedIDs.Load()}, d.Rest())
 	c.s.mu.RUnlock()

@@ -33,7 +33,8 @@ var wordHandlers = map[string]wordHandler{
 	}, false},
 	"dirs": {(*Server).dirs, false},
 	"dump": {(*Server).dump, false},
-	"hash": {func(*Server, *strings.Builder, *conn) {}, false}, // as with zookeeper.digest.enabled=false: the server computes no digests
+	// The server computes no digests, so it replies as with zookeeper.digest.enabled=false.
+	"hash": {func(*Server, *strings.Builder, *conn) {}, false},
 	"mntr": {(*Server).mntr, false},
 	"srst": {func(s *Server, b *strings.Builder, _ *conn) {
 		s.resetStats()

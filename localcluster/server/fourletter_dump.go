@@ -72,6 +72,7 @@ func (s *Server) dumpSessions(b *strings.Builder) {
 		for _, ids := range sets {
 			n += len(ids)
 		}
+
 		fmt.Fprintf(b, "Session Sets (%d)/(%d):\n", len(sets), n)
 		for _, ms := range sortedKeys(sets) {
 			fmt.Fprintf(b, "%d expire at %s:\n", len(sets[ms]), time.UnixMilli(ms).Format(javaDateLayout))
@@ -81,12 +82,14 @@ func (s *Server) dumpSessions(b *strings.Builder) {
 		}
 		return
 	}
+
 	all := make(map[int64]int32)
 	s.mu.RLock()
 	for sess := range s.tree.Sessions() {
 		all[sess.ID] = sess.Timeout
 	}
 	s.mu.RUnlock()
+
 	fmt.Fprintf(b, "Global Sessions(%d):\n", len(all))
 	for _, id := range sortedKeys(all) {
 		fmt.Fprintf(b, "0x%x\t%dms\n", uint64(id), all[id])

@@ -237,6 +237,7 @@ func (s *Server) logDir() string { return cmp.Or(s.cfg.LogDir, s.cfg.DataDir) }
 func (s *Server) conf(b *strings.Builder, _ *conn) {
 	data, logs := s.cfg.DataDir, s.logDir()
 	row := func(key string, value any) { fmt.Fprintf(b, "%s=%v\n", key, value) }
+
 	row("clientPort", portOf(s.clientListener()))
 	row("secureClientPort", portOf(s.cfg.Secure))
 	row("dataDir", data)
@@ -252,6 +253,7 @@ func (s *Server) conf(b *strings.Builder, _ *conn) {
 	if s.isStandalone() {
 		return
 	}
+
 	me, _ := s.member(s.cfg.ID)
 	for _, x := range []struct{ key, addr string }{{"electionPort", me.Election}, {"quorumPort", me.Addr}} {
 		if _, port, err := net.SplitHostPort(x.addr); err == nil {

@@ -52,15 +52,18 @@ func (o *outbox) unlock(b []byte) {
 func (o *outbox) flush(direct bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+
 	if o.busy || o.closed || len(o.buf) == 0 {
 		o.closeIfDrained()
 		return
 	}
+
 	o.busy = true
 	if !direct || o.tryWrite == nil {
 		o.drain(nil)
 		return
 	}
+
 	for len(o.buf) > 0 && !o.closed {
 		b := o.swap()
 		o.mu.Unlock()
@@ -77,6 +80,7 @@ func (o *outbox) flush(direct bool) {
 		}
 		o.recycle(b)
 	}
+
 	o.busy = false
 	o.closeIfDrained()
 }

@@ -26,7 +26,9 @@ type pendingRequest struct {
 	size       int    // bytes charged against maxQueuedBytes
 	receivedAt time.Time
 
-	reconfigApplied bool // the request is a reconfig whose log entry has been applied, so a leader change cannot lose it
+	// reconfigApplied means that the request is a reconfig whose log entry has been applied, so a leader change cannot
+	// lose it.
+	reconfigApplied bool
 }
 
 // enqueueWrite adds a write to the queue, waiting for room if necessary. It returns false if the connection closes.

@@ -25,10 +25,12 @@ func (s *Server) multiRead(a readRequest, d *wire.Decoder) wire.Code {
 		if done {
 			break
 		}
+
 		var r wire.PathWatchRequest
 		r.Decode(d)
 		ops, reads = append(ops, op), append(reads, r)
 	}
+
 	return s.replyOK(a, func(b []byte) []byte {
 		start := len(b)
 		for i, op := range ops {

@@ -18,6 +18,7 @@ func (s *Server) setWatches(a readRequest, d *wire.Decoder) wire.Code {
 	if d.Err() != nil {
 		return wire.CodeMarshallingError
 	}
+
 	c := a.conn
 	missed := func(event wire.EventType, path string) { // like other events, a missed event requires read permission
 		if _, code := s.findZnode(a, path, wire.PermRead); code == wire.CodeOK {
@@ -36,6 +37,7 @@ func (s *Server) setWatches(a readRequest, d *wire.Decoder) wire.Code {
 			}
 		}
 	}
+
 	renew(r.Data, watch.Data, wire.EventNodeDataChanged, func(st wire.Stat) int64 { return st.Mzxid })
 	for _, p := range r.Exist {
 		if s.tree.Node(p) != nil {
@@ -45,12 +47,14 @@ func (s *Server) setWatches(a readRequest, d *wire.Decoder) wire.Code {
 		}
 	}
 	renew(r.Child, watch.Child, wire.EventNodeChildrenChanged, func(st wire.Stat) int64 { return st.Pzxid })
+
 	for _, p := range r.Persistent {
 		s.addPersistentWatch(p, wire.WatchPersistent, c)
 	}
 	for _, p := range r.Recursive {
 		s.addPersistentWatch(p, wire.WatchRecursive, c)
 	}
+
 	return s.replyOK(a, nil)
 }
 

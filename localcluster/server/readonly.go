@@ -59,6 +59,7 @@ func (c *conn) handshakeReadOnly(frame []byte) bool {
 	}
 	c.countReceived(len(frame))
 	c.s.stats.connects.Add(1)
+
 	c.s.mu.RLock()
 	last := c.s.tree.LastZxid()
 	_, global := c.s.tree.Session(req.SessionID)
@@ -66,6 +67,7 @@ func (c *conn) handshakeReadOnly(frame []byte) bool {
 	if global || req.LastZxidSeen > last {
 		return false
 	}
+
 	r := wire.ConnectResponse{Password: make([]byte, wire.PasswordLen), HasReadOnly: true, ReadOnly: true}
 	if req.SessionID == 0 {
 		r.SessionID, r.Timeout = c.s.lastSessionID.Add(1), c.s.negotiateTimeout(req.Timeout)
@@ -74,6 +76,7 @@ func (c *conn) handshakeReadOnly(frame []byte) bool {
 	} else {
 		c.out.closeGracefully() // the session has expired or belongs to another read-only server
 	}
+
 	// Set the flag before rechecking the status. If a leader is elected concurrently, either
 	// closeReadOnlySessions sees the flag or this check sees the new status.
 	c.readOnly.Store(true)
@@ -81,6 +84,7 @@ func (c *conn) handshakeReadOnly(frame []byte) bool {
 		return false
 	}
 	b := c.out.lock()
+
 	start := len(b)
 	c.out.unlock(wire.PutLength(r.Append(append(b, 0, 0, 0, 0)), start))
 	c.countSent()

@@ -59,6 +59,7 @@ func (m *stateMachine) Members(e consensus.Entry, members []Peer) {
 	for i, p := range members {
 		all[i] = tree.Member(p)
 	}
+
 	s.mu.Lock()
 	if e.Index <= 1 {
 		if len(all) > 1 || s.cfg.Alone {
@@ -69,12 +70,14 @@ func (m *stateMachine) Members(e consensus.Entry, members []Peer) {
 		s.mu.Unlock()
 		return
 	}
+
 	var res tree.Result
 	res.Asker = s.tree.MembersAre(e.Term, all, &res)
 	s.storeTargetMembers()
 	changed := len(res.Changes) > 0
 	s.publishResult(&tree.Txn{Op: wire.OpReconfig}, &res, time.Now())
 	s.mu.Unlock()
+
 	if changed {
 		s.moveClientPort(members, &res.Stat)
 	}

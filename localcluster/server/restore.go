@@ -17,7 +17,10 @@ var (
 
 // pendingRestore tracks an AdminServer restore command whose snapshot has been proposed but not yet applied.
 type pendingRestore struct {
-	term    uint64              // last term in which the proposal can be logged, or 0 until it is sent; guarded by connsMu
+	// term is the last term in which the proposal can be logged, or 0 until the proposal is sent. It is guarded by
+	// connsMu.
+	term uint64
+
 	outcome chan restoreOutcome // buffered; only the first outcome is kept
 }
 
@@ -49,6 +52,7 @@ func (s *Server) restoreOnce(ctx context.Context, body []byte) (int64, error) {
 	if !s.awaitLeader() {
 		return 0, consensus.ErrNoLeader
 	}
+
 	nonce := s.nextNonce()
 	r := &pendingRestore{outcome: make(chan restoreOutcome, 1)}
 	s.connsMu.Lock()
@@ -59,12 +63,14 @@ func (s *Server) restoreOnce(ctx context.Context, body []byte) (int64, error) {
 		delete(s.pendingRestores, nonce)
 		s.connsMu.Unlock()
 	}()
+
 	if err := s.propose(&tree.Txn{Conn: nonce, Op: wire.OpRestore, Body: body}); err != nil {
 		return 0, err
 	}
 	s.connsMu.Lock()
 	r.term = s.node.Status().Term
 	s.connsMu.Unlock()
+
 	select {
 	case <-ctx.Done():
 		return 0, errRestoreUnknown

@@ -38,10 +38,12 @@ func (c *conn) saslStep(h wire.RequestHeader, d *wire.Decoder) bool {
 	if d.Err() != nil {
 		return false
 	}
+
 	if c.s.cfg.SASLUsers == nil {
 		c.replyOutOfOrder(wire.ReplyHeader{Xid: h.Xid}, &wire.SASLToken{})
 		return true
 	}
+
 	token, user, err := c.sasl.step(r.Token, c.s.cfg.SASLUsers)
 	if err == nil && user != "" && !c.addIdentities(c.s.cfg.saslIdentities(user)...) {
 		err = errSASL
@@ -57,6 +59,7 @@ func (c *conn) saslStep(h wire.RequestHeader, d *wire.Decoder) bool {
 		c.out.closeGracefully()
 		return false
 	}
+
 	c.replyOutOfOrder(wire.ReplyHeader{Xid: h.Xid}, &wire.SASLToken{Token: token})
 	return true
 }

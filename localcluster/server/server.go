@@ -42,13 +42,17 @@ const MaxID = 254
 // starts. The server closes them. Field comments name the equivalent Apache ZooKeeper setting where there is
 // one.
 type Config struct {
-	ID       uint64        // 1 to MaxID
-	Peers    []Peer        // initial members, including this server; the membership in DataDir takes precedence
-	Join     bool          // a server without data waits until a reconfig adds it; Peers is not needed
-	Reconfig bool          // reconfigEnabled
-	Alone    bool          // standaloneEnabled=false: a single server is an ensemble, and a reconfig can add others
-	SkipACL  bool          // disables ACL checks
-	ReadOnly bool          // readonlymode.enabled: without a quorum, the server answers reads of clients that accept read-only mode
+	ID       uint64 // 1 to MaxID
+	Peers    []Peer // initial members, including this server; the membership in DataDir takes precedence
+	Join     bool   // a server without data waits until a reconfig adds it; Peers is not needed
+	Reconfig bool   // reconfigEnabled
+	Alone    bool   // standaloneEnabled=false: a single server is an ensemble, and a reconfig can add others
+	SkipACL  bool   // disables ACL checks
+
+	// ReadOnly is readonlymode.enabled: without a quorum, the server answers the reads of clients that accept read-only
+	// mode.
+	ReadOnly bool
+
 	DataDir  string        // used by this server only; created if missing
 	Client   net.Listener  // plaintext client port; may be nil if Secure is set
 	Peer     net.Listener  // listener for connections from other servers; may be nil for a single server
@@ -70,12 +74,14 @@ type Config struct {
 	// Deprecated: use OnMessage.
 	Logf func(format string, args ...any)
 
-	Secure       net.Listener      // for TLS clients; nil for none
-	TLS          *tls.Config       // required if Secure is set
-	SuperDigest  string            // DigestAuthenticationProvider.superDigest: "super:" and a hash; bypasses every ACL
-	SASLUsers    map[string]string // passwords of the DIGEST-MD5 users by name; nil turns SASL off
-	SASLSupers   []string          // zookeeper.superUser: names in SASLUsers that bypass every ACL
-	SASLOptional bool              // allowSaslFailedClients: a failed login leaves the client connected, without an identity
+	Secure      net.Listener      // for TLS clients; nil for none
+	TLS         *tls.Config       // required if Secure is set
+	SuperDigest string            // DigestAuthenticationProvider.superDigest: "super:" and a hash; bypasses every ACL
+	SASLUsers   map[string]string // passwords of the DIGEST-MD5 users by name; nil turns SASL off
+	SASLSupers  []string          // zookeeper.superUser: names in SASLUsers that bypass every ACL
+
+	// SASLOptional is allowSaslFailedClients: a failed login leaves the client connected, without an identity.
+	SASLOptional bool
 
 	NoTypes           bool          // extendedTypesEnabled=false: no TTL znodes
 	EnforceQuota      bool          // enforceQuota: writes beyond a hard quota fail
@@ -83,11 +89,15 @@ type Config struct {
 	// Admin serves the AdminServer, and Metrics serves /metrics for Prometheus, both over plain HTTP; nil for
 	// none.
 	Admin, Metrics net.Listener
-	AdminPath      string        // prefix of the AdminServer's paths; "" is DefaultAdminPath
-	AdminInterval  time.Duration // minimum time between snapshots, and between restores; 0 means DefaultAdminInterval, negative means no limit
-	NoSnapshot     bool          // admin.snapshot.enabled=false
-	NoRestore      bool          // admin.restore.enabled=false
-	Initial        string        // text of the configuration file, shown by initial_configuration; "" for none
+	AdminPath      string // prefix of the AdminServer's paths; "" is DefaultAdminPath
+
+	// AdminInterval is the minimum time between snapshots, and between restores. Zero means DefaultAdminInterval, and a
+	// negative value means no limit.
+	AdminInterval time.Duration
+
+	NoSnapshot bool   // admin.snapshot.enabled=false
+	NoRestore  bool   // admin.restore.enabled=false
+	Initial    string // text of the configuration file, shown by initial_configuration; "" for none
 
 	Words []string // 4lw.commands.whitelist: four-letter words that are answered besides srvr; nil or "*" is all
 
@@ -96,7 +106,9 @@ type Config struct {
 	MaxConns               int           // maxClientCnxns: connections from one address; 0 is no limit
 	MaxTotal               int           // maxCnxns: total connections; 0 is no limit
 	MaxOutstanding         int           // globalOutstandingLimit; 0 is DefaultMaxOutstanding
-	SnapCount              uint64        // maximum number of writes between snapshots; if 0, only the log size triggers snapshots
+
+	// SnapCount is the maximum number of writes between snapshots. If it is 0, only the log size triggers snapshots.
+	SnapCount uint64
 }
 
 // Server is an embedded ZooKeeper server.
@@ -113,7 +125,9 @@ type Server struct {
 	tree    *tree.Tree
 	watches *watch.Table[*conn]
 
-	quotaRejections map[string]int64 // writes rejected by hard quotas while this server was leader, by namespace; guarded by mu
+	// quotaRejections counts, by namespace, the writes that hard quotas rejected while this server was the leader. It
+	// is guarded by mu.
+	quotaRejections map[string]int64
 
 	connsMu           sync.Mutex
 	conns             map[uint64]*conn
@@ -137,8 +151,13 @@ type Server struct {
 
 	httpServers []*http.Server // AdminServer and metrics
 
-	targetMembers    []Peer  // the membership that the last reconfig requested; owned by the goroutine that applies log entries
-	dirtyConns       []*conn // connections with unsent output from the current log entry; owned by the same goroutine
+	// targetMembers is the membership that the last reconfig requested. It is owned by the goroutine that applies log
+	// entries.
+	targetMembers []Peer
+	// dirtyConns lists the connections with unsent output from the current log entry. It is owned by the same
+	// goroutine.
+	dirtyConns []*conn
+
 	lastQuotaWarning time.Time
 	result           tree.Result // reused for every transaction
 
@@ -179,10 +198,12 @@ func Start(cfg Config) (*Server, error) {
 	if err := cfg.validateAndDefault(); err != nil {
 		return nil, err
 	}
+
 	var seed [8]byte
 	if _, err := rand.Read(seed[:]); err != nil {
 		return nil, fmt.Errorf("cannot read random numbers: %w", err)
 	}
+
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &Server{
 		cfg: cfg, rules: cfg.rules(), startedAt: time.Now(), ctx: ctx, cancel: cancel, statusChanged: make(chan struct{}), sweepSoon: make(chan struct{}, 1),
@@ -193,9 +214,11 @@ func Start(cfg Config) (*Server, error) {
 	s.status.Store(&consensus.Status{ID: cfg.ID})
 	s.stats.traceMask.Store(defaultTraceMask)
 	s.recordLeaderChange(s.status.Load(), s.startedAt)
+
 	// As in Apache ZooKeeper, session IDs start with the server ID in the top byte, followed by the time.
 	// They are therefore unique across servers and restarts.
 	s.lastSessionID.Store(int64(cfg.ID)<<56 | time.Now().UnixMilli()<<24>>8&(1<<56-1))
+
 	node, err := consensus.Start(consensus.Config{
 		ID: cfg.ID, Peers: cfg.Peers, Join: cfg.Join, Dir: cfg.DataDir, LogDir: cfg.LogDir, Listener: cfg.Peer, Secret: cfg.Secret,
 		Tick: cfg.PeerTick, NoSync: cfg.NoSync, SnapshotCount: cfg.SnapCount, Links: cfg.Links, Machine: (*stateMachine)(s), Meter: s.diskMeter(), OnMessage: cfg.OnMessage,
@@ -207,6 +230,7 @@ func Start(cfg Config) (*Server, error) {
 	}
 	s.node = node
 	s.stats.loadTime.Observe(time.Since(s.startedAt))
+
 	s.wg.Go(func() { s.sweepSessions(ctx) }) // runs until ctx is done
 	s.wg.Go(func() { s.gcLoop(ctx) })        // runs until ctx is done
 	for _, l := range cfg.listeners() {
@@ -223,6 +247,7 @@ func (cfg *Config) validateAndDefault() error {
 	if cfg.Client == nil && cfg.Secure == nil {
 		return errors.New("no client listener is configured")
 	}
+
 	if cfg.TickTime <= 0 {
 		cfg.TickTime = DefaultTickTime
 	}
@@ -235,6 +260,7 @@ func (cfg *Config) validateAndDefault() error {
 	if cfg.MinTimeout > cfg.MaxTimeout {
 		return fmt.Errorf("the minimum session timeout %v is above the maximum %v", cfg.MinTimeout, cfg.MaxTimeout)
 	}
+
 	if cfg.MaxOutstanding <= 0 {
 		cfg.MaxOutstanding = DefaultMaxOutstanding
 	}
@@ -244,6 +270,7 @@ func (cfg *Config) validateAndDefault() error {
 	if cfg.ContainerInterval <= 0 {
 		cfg.ContainerInterval = time.Second
 	}
+
 	if cfg.Secure != nil && cfg.TLS == nil {
 		return errors.New("the TLS listener has no TLS configuration")
 	}
@@ -254,6 +281,7 @@ func (cfg *Config) validateAndDefault() error {
 	if cfg.AdminInterval == 0 {
 		cfg.AdminInterval = DefaultAdminInterval
 	}
+
 	cfg.OnMessage = callback.OrLogf(cfg.OnMessage, cfg.Logf)
 	return nil
 }
@@ -326,6 +354,7 @@ func (s *Server) accept(l net.Listener) {
 			continue
 		}
 		pause = 0
+
 		c := s.newConn(nc)
 		closed, reason := s.addConn(c)
 		if closed {

@@ -119,6 +119,7 @@ func (m *stateMachine) Changed(st consensus.Status) {
 	lost := st.Role == old.Role || st.Leader != old.Leader || st.Term != old.Term
 	s.recordLeaderChange(&st, time.Now())
 	s.recordLeaderless(&st, time.Now())
+
 	isLeader := st.Leader == st.ID
 	s.clockMu.Lock()
 	s.isLeader = isLeader
@@ -127,6 +128,7 @@ func (m *stateMachine) Changed(st consensus.Status) {
 		s.restartSessionTimeouts(time.Now())
 	}
 	s.clockMu.Unlock()
+
 	if old.Leader != 0 && st.Leader == 0 {
 		// A client that is disconnected below must not reconnect and find that the server still reports a leader.
 		s.status.Store(&st)
@@ -136,6 +138,7 @@ func (m *stateMachine) Changed(st consensus.Status) {
 			c.closeNow()
 		}
 	}
+
 	// Publish a new leader only after closing those connections, so that writes that were waiting for that
 	// leader are not mistaken for lost writes.
 	s.status.Store(&st)
@@ -143,6 +146,7 @@ func (m *stateMachine) Changed(st consensus.Status) {
 	if st.Leader != 0 {
 		s.closeReadOnlySessions()
 	}
+
 	s.connsMu.Lock()
 	close(s.statusChanged)
 	s.statusChanged = make(chan struct{})
@@ -198,6 +202,7 @@ func (s *Server) sweepSessions(ctx context.Context) {
 	t := time.NewTimer(period)
 	defer t.Stop()
 	last, asleep := time.Now(), false
+
 	for {
 		select {
 		case <-ctx.Done():
@@ -210,12 +215,14 @@ func (s *Server) sweepSessions(ctx context.Context) {
 				continue
 			}
 		}
+
 		now := time.Now()
 		reconfigPending := s.reportActiveSessions(now)
 		// A long gap means that this process was suspended and could not hear from clients. That must not
 		// expire their sessions.
 		s.expireTimedOutSessions(now, 2*period, !asleep && now.Sub(last) > longest+time.Second)
 		last = now
+
 		wait, isLeader := s.timeUntilNextExpiry(now, 2*period)
 		if asleep = !reconfigPending && !isLeader; asleep {
 			t.Stop()
@@ -298,6 +305,7 @@ func (s *Server) touchSessions(msg []byte, now time.Time) {
 func (s *Server) expireTimedOutSessions(now time.Time, gracePeriod time.Duration, wasSuspended bool) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
+
 	s.clockMu.Lock()
 	var ids []int64
 	switch {
@@ -309,6 +317,7 @@ func (s *Server) expireTimedOutSessions(now time.Time, gracePeriod time.Duration
 		ids = s.sessionClock.Expired(now.Add(-gracePeriod))
 	}
 	s.clockMu.Unlock()
+
 	for _, id := range ids {
 		sess, ok := s.tree.Session(id)
 		if !ok {

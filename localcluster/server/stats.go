@@ -182,9 +182,12 @@ type connStats struct {
 	lastReplyAt     time.Duration // time of the last reply, relative to server start
 	latency         time.Duration // latency of the last request
 	op              wire.Op
-	cxid            int64 // xid of the last request plus 1, or 0 if there was none; negative xids, such as a ping's, are ignored
-	zxid            int64
-	replySizes      sizeStats
+
+	// cxid is the xid of the last request plus 1, or 0 if there was none. Negative xids, such as a ping's, are ignored.
+	cxid int64
+
+	zxid       int64
+	replySizes sizeStats
 }
 
 // replyInfo holds the details of a reply that the statistics need.
@@ -223,6 +226,7 @@ func (s *connStats) merge(o connStats) {
 		}
 		s.replySizes.max = max(s.replySizes.max, o.replySizes.max)
 	}
+
 	if o.count == 0 {
 		return
 	}
@@ -235,6 +239,7 @@ func (s *connStats) merge(o connStats) {
 		s.op = o.op
 		s.zxid = o.zxid
 	}
+
 	s.count = s.count + o.count
 	s.total = s.total + o.total
 	s.max = max(s.max, o.max)

@@ -39,6 +39,7 @@ func (n *Node) reconcileMembers() {
 	if n.removeMemberWithLostData(m) {
 		return
 	}
+
 	want := n.cfg.Machine.Target()
 	if len(want) == 0 {
 		want = toPeers(m.current)
@@ -48,10 +49,12 @@ func (n *Node) reconcileMembers() {
 		n.newVoters = nil
 		return
 	}
+
 	if n.ticksUntilChangeRetry > 0 {
 		n.ticksUntilChangeRetry--
 		return
 	}
+
 	if gone { // remove stopped servers first, because their IDs may rejoin with different data
 		n.proposeMembers(m, toPeers(m.current))
 		return
@@ -60,6 +63,7 @@ func (n *Node) reconcileMembers() {
 		n.proposeMembers(m, append(toPeers(m.current), extra...))
 		return
 	}
+
 	switch n.targetVotersState(m, want) {
 	case votersLagging:
 	case votersUnreachable:
@@ -122,6 +126,7 @@ func (n *Node) proposeMembers(m *membership, want []Peer) {
 	add := func(typ pb.ConfChangeType, id uint64) {
 		cc.Changes = append(cc.Changes, &pb.ConfChangeSingle{Type: &typ, NodeId: &id})
 	}
+
 	for _, p := range m.current {
 		switch {
 		case findMember(next, p.ID) != nil:
@@ -132,6 +137,7 @@ func (n *Node) proposeMembers(m *membership, want []Peer) {
 			add(pb.ConfChangeRemoveNode, p.ID)
 		}
 	}
+
 	cc.Context = appendMembers(nil, setAddedIndex(sortMembersByID(next), m.current, 0))
 	for _, p := range next {
 		old := findMember(m.current, p.ID)
@@ -146,6 +152,7 @@ func (n *Node) proposeMembers(m *membership, want []Peer) {
 	if len(cc.Changes) == 0 { // only addresses change; Raft would take an empty change as leaving joint consensus
 		add(pb.ConfChangeUpdateNode, n.cfg.ID)
 	}
+
 	n.ticksUntilChangeRetry = memberChangeRetryTicks
 	_ = n.rawNode.ProposeConfChange(cc) // reconcileMembers proposes the change again if it is lost
 }
@@ -173,6 +180,7 @@ func (n *Node) targetVotersState(m *membership, want []Peer) votersState {
 	if n.newVoters == nil {
 		n.newVoters = make(map[uint64]*voterProgress)
 	}
+
 	st := n.rawNode.Status()
 	voters, upToDate := 0, 0
 	waitNew, waitOld := false, false
@@ -181,12 +189,14 @@ func (n *Node) targetVotersState(m *membership, want []Peer) votersState {
 			continue
 		}
 		voters++
+
 		pr := st.Progress[p.ID]
 		l := n.link(p.ID)
 		if p.ID == n.cfg.ID || (l != nil && l.up.Load() && pr.State == tracker.StateReplicate && pr.RecentActive && pr.Match+maxPromotionLag >= st.GetCommit()) {
 			upToDate++
 			continue
 		}
+
 		mayCatchUp := n.mayCatchUp(p.ID, pr)
 		if old := findMember(m.current, p.ID); old == nil || old.Observer {
 			waitNew = waitNew || mayCatchUp
@@ -194,6 +204,7 @@ func (n *Node) targetVotersState(m *membership, want []Peer) votersState {
 			waitOld = waitOld || mayCatchUp
 		}
 	}
+
 	switch {
 	case upToDate == voters || (upToDate > voters/2 && !waitNew):
 		return votersUpToDate

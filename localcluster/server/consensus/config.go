@@ -24,8 +24,12 @@ type Peer struct {
 
 // Config describes a node.
 type Config struct {
-	ID       uint64
-	Peers    []Peer // initial members, including this node; identical on every server; overridden by the members stored in Dir
+	ID uint64
+
+	// Peers lists the initial members, including this node. It is identical on every server. The members stored in Dir
+	// override it.
+	Peers []Peer
+
 	Join     bool   // a node without data waits to be added; Peers then only supplies addresses
 	Dir      string // data directory, used by this node only; created if missing
 	LogDir   string // directory of the log, if not Dir; used by this node alone
@@ -34,11 +38,17 @@ type Config struct {
 	Machine  Machine
 	Links    []Link // faults to start with; see SetLinks
 
-	Tick          time.Duration // unit of the timeouts between nodes; 0 is 20 ms. The election timeout is 25 to 50 ticks
-	NoSync        bool          // do not fsync
-	SnapshotBytes int64         // minimum log growth between snapshots, raised to the size of the last snapshot; default 16 MiB
-	SnapshotCount uint64        // maximum number of proposals between two snapshots; 0 is no limit
-	KeepBytes     int64         // size of the applied entries kept in memory for slow followers; 0 is 8 MiB
+	// Tick is the unit of the timeouts between nodes; 0 means 20 ms. The election timeout is 25 to 50 ticks.
+	Tick time.Duration
+
+	NoSync bool // do not fsync
+
+	// SnapshotBytes is the minimum log growth between snapshots, and is raised to the size of the last snapshot. The
+	// default is 16 MiB.
+	SnapshotBytes int64
+
+	SnapshotCount uint64 // maximum number of proposals between two snapshots; 0 is no limit
+	KeepBytes     int64  // size of the applied entries kept in memory for slow followers; 0 is 8 MiB
 	Meter         Meter
 
 	// CheckMembers, if set, is called with the members stored in Dir before the node starts. If it returns an

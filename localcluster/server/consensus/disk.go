@@ -53,6 +53,7 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 	if isNew && !cfg.Join && !slices.ContainsFunc(cfg.Peers, func(p Peer) bool { return p.ID == cfg.ID }) {
 		return nil, nil, fmt.Errorf("server %d is not in the configured peer list", cfg.ID)
 	}
+
 	if err := d.prepare(); err != nil {
 		return nil, nil, err
 	}
@@ -60,13 +61,16 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	if isNew && !cfg.Join && len(cfg.Peers) == 1 && d.hadLog() { // a member of an ensemble gets the data from its peers instead
+
+	// A standalone server cannot recover a missing log. A member of an ensemble gets the data from its peers instead.
+	if isNew && !cfg.Join && len(cfg.Peers) == 1 && d.hadLog() {
 		return nil, nil, fmt.Errorf("%s has no log, but %s belongs to a server that had one, so the znodes would be lost; "+
 			"if dataLogDir was added, changed or removed, revert that or move the old wal directory to %[1]s; to start empty, move %[2]s away", d.walDir(), d.dir)
 	}
 	if isNew && len(snaps) > 0 {
 		return nil, nil, fmt.Errorf("%s has snapshots, but %s has no log", d.snapDir(), d.walDir())
 	}
+
 	if err := d.setInitialState(cfg); err != nil {
 		return nil, nil, err
 	}
@@ -84,6 +88,7 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 			return nil, nil, errors.Join(err, w.Close())
 		}
 	}
+
 	p.marks = p.marks[max(len(p.marks)-2, 0):] // the log entries for older snapshots have been deleted
 	m, err := d.restore(cfg, p.marks)
 	if err != nil {
@@ -93,6 +98,7 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 	if err != nil {
 		return nil, nil, errors.Join(fmt.Errorf("log in %s: %w", d.walDir(), err), w.Close())
 	}
+
 	d.hardState = p.hardState
 	d.snapshotMarks = p.marks
 	d.dataID = p.dataID
@@ -182,12 +188,14 @@ func (d *disk) append(ms []*pb.Message, localSnapshots []snapshotMark, st *stora
 	b := d.buf[:0]
 	tag := uint64(0)
 	var fresh []snapshotMark
+
 	for _, m := range localSnapshots {
 		if m.index > d.newestSnapshot() {
 			fresh = append(fresh, m)
 			b = appendMark(b, m)
 		}
 	}
+
 	for _, m := range ms {
 		if !raft.IsEmptySnap(m.Snapshot) {
 			meta := m.Snapshot.GetMetadata()
@@ -202,6 +210,7 @@ func (d *disk) append(ms []*pb.Message, localSnapshots []snapshotMark, st *stora
 			fresh = append(fresh, s)
 			b = appendMark(b, s)
 		}
+
 		for _, e := range m.Entries {
 			b, tag = appendEntry(b, e), max(tag, e.GetIndex())
 		}
@@ -209,6 +218,7 @@ func (d *disk) append(ms []*pb.Message, localSnapshots []snapshotMark, st *stora
 			hard = &pb.HardState{Term: m.Term, Vote: m.Vote, Commit: m.Commit}
 		}
 	}
+
 	// A new commit index alone is not worth an fsync, because the node learns it again after a restart.
 	if len(b) > 0 || hard.GetTerm() != d.hardState.GetTerm() || hard.GetVote() != d.hardState.GetVote() {
 		b = appendHardState(b, hard)
@@ -219,6 +229,7 @@ func (d *disk) append(ms []*pb.Message, localSnapshots []snapshotMark, st *stora
 	if d.hardState, d.buf = hard, b; cap(b) > maxBatch {
 		d.buf = nil
 	}
+
 	if err := d.addToMemory(ms, st); err != nil {
 		return err
 	}

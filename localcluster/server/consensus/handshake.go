@@ -66,6 +66,7 @@ type handshakeReply struct {
 // dialHandshake performs the dialing side of the handshake.
 func dialHandshake(nc net.Conn, secret []byte, me identity, peer uint64) (g handshakeReply, err error) {
 	_ = nc.SetDeadline(time.Now().Add(handshakeTimeout))
+
 	hello := []byte(handshakeMagic)
 	for _, v := range [...]uint64{me.id, peer, me.dataID, me.membershipVersion} {
 		hello = binary.BigEndian.AppendUint64(hello, v)
@@ -76,6 +77,7 @@ func dialHandshake(nc net.Conn, secret []byte, me identity, peer uint64) (g hand
 	if _, err := nc.Write(hello); err != nil {
 		return g, err
 	}
+
 	var answer [answerLen + sha256.Size]byte
 	if _, err := io.ReadFull(nc, answer[:]); err != nil {
 		return g, fmt.Errorf("handshake: %w", err)
@@ -84,9 +86,11 @@ func dialHandshake(nc net.Conn, secret []byte, me identity, peer uint64) (g hand
 	if !hmac.Equal(answer[answerLen:], proof(secret, "accepts", hello, fields)) {
 		return g, errWrongSecret
 	}
+
 	if _, err := nc.Write(proof(secret, "dials", hello, fields)); err != nil {
 		return g, err
 	}
+
 	g.dataID, g.membershipVersion = binary.BigEndian.Uint64(fields[challengeLen:]), binary.BigEndian.Uint64(fields[challengeLen+8:])
 	g.verdict = fields[answerLen-1]
 	return g, nc.SetDeadline(time.Time{})
@@ -105,6 +109,7 @@ type inboundConn struct {
 // then call finishHandshake on the result.
 func acceptHandshake(nc net.Conn, own uint64) (*inboundConn, error) {
 	_ = nc.SetDeadline(time.Now().Add(handshakeTimeout))
+
 	hello := make([]byte, helloLen, helloLen+maxAddrLen)
 	if _, err := io.ReadFull(nc, hello); err != nil {
 		return nil, fmt.Errorf("handshake: %w", err)
@@ -112,16 +117,19 @@ func acceptHandshake(nc net.Conn, own uint64) (*inboundConn, error) {
 	if string(hello[:len(handshakeMagic)]) != handshakeMagic {
 		return nil, errors.New("the peer is not a zooctl server")
 	}
+
 	hello = hello[:helloLen+int(hello[helloLen-1])]
 	if _, err := io.ReadFull(nc, hello[helloLen:]); err != nil {
 		return nil, fmt.Errorf("handshake: %w", err)
 	}
+
 	fields := hello[len(handshakeMagic):]
 	in := &inboundConn{nc: nc, hello: hello}
 	in.id = binary.BigEndian.Uint64(fields)
 	in.dataID = binary.BigEndian.Uint64(fields[16:])
 	in.membershipVersion = binary.BigEndian.Uint64(fields[24:])
 	in.addr = string(hello[helloLen:])
+
 	if to := binary.BigEndian.Uint64(fields[8:]); to != own {
 		return nil, fmt.Errorf("the peer expected server %d, but this is server %d", to, own)
 	}

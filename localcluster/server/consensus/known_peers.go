@@ -70,7 +70,9 @@ func (p *knownPeers) dataIDOf(m *member) uint64 {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if peer := p.byID[m.ID]; peer.addedIndex >= m.addedIndex { // the record can be newer than m while the log is being replayed
+
+	// The record can be newer than m while the log is being replayed.
+	if peer := p.byID[m.ID]; peer.addedIndex >= m.addedIndex {
 		return peer.dataID
 	}
 	return 0

@@ -52,24 +52,29 @@ type link struct {
 	failureLogged atomic.Bool // the current connection failure has already been logged
 	dialRefused   atomic.Bool // the last dial was refused, which means that the peer's process has exited
 
-	connectionCount     atomic.Int64  // number of connections established so far
-	lostDataMemberIndex atomic.Uint64 // if the peer has lost its data and is waiting to rejoin, the index of the entry that added it; otherwise 0
+	connectionCount atomic.Int64 // number of connections established so far
+
+	// lostDataMemberIndex is the index of the entry that added the peer, if the peer has lost its data and is waiting
+	// to rejoin. Otherwise it is 0.
+	lostDataMemberIndex atomic.Uint64
 
 	lastFrameTick atomic.Int64 // tick of the last frame from the peer
 	actedAsLeader atomic.Bool  // the peer has acted as leader on its current connection
 
-	mu               sync.Mutex
-	addrs            []string                  // addresses to try
-	nonMemberVersion uint64                    // 0 for a member; otherwise the membership version that the peer reported
+	mu    sync.Mutex
+	addrs []string // addresses to try
+	// nonMemberVersion is 0 for a member. Otherwise it is the membership version that the peer reported.
+	nonMemberVersion uint64
 	conn             net.Conn                  // nil while disconnected
 	tryWrite         func([]byte) (int, error) // writes without blocking; nil if the platform has no such call
-	busy             bool                      // a goroutine is writing, or holds delayed frames that must be sent before queue
-	queue            []byte
-	spare            []byte
-	queuedSnapshots  int           // number of snapshots in queue
-	fault            Link          // simulated fault
-	droppedFrames    bool          // the fault has dropped frames on conn
-	wakeSender       chan struct{} // wakes sendLoop
+	// busy means that a goroutine is writing, or holds delayed frames that must be sent before queue.
+	busy            bool
+	queue           []byte
+	spare           []byte
+	queuedSnapshots int           // number of snapshots in queue
+	fault           Link          // simulated fault
+	droppedFrames   bool          // the fault has dropped frames on conn
+	wakeSender      chan struct{} // wakes sendLoop
 }
 
 func newLink(n *Node, peer uint64, addrs []string) *link {
@@ -149,6 +154,7 @@ func (l *link) handshake(nc net.Conn) error {
 	if err != nil {
 		return err
 	}
+
 	switch g.verdict {
 	case verdictNotMember:
 		if n.hasOnlyBootstrapState() {
@@ -160,6 +166,7 @@ func (l *link) handshake(nc net.Conn) error {
 	case verdictLostData:
 		return n.handleLostDataVerdict(l.peer, g)
 	}
+
 	m := n.members.Load().member(l.peer)
 	if err := n.knownPeers.record(m, g.dataID); err != nil {
 		if errors.Is(err, ErrLostData) && g.membershipVersion == 0 {
@@ -182,12 +189,14 @@ func (l *link) serve(nc net.Conn) {
 	l.queuedSnapshots = 0
 	l.droppedFrames = false
 	l.mu.Unlock()
+
 	l.connectionCount.Add(1)
 	l.up.Store(true)
 	l.n.mu.Lock()
 	l.n.connectedPeers = append(l.n.connectedPeers, l.peer)
 	l.n.mu.Unlock()
 	wake(l.n.wakeLoop)
+
 	defer closeWhenDone(l.ctx.Done(), nc)() // unblock writes, so that Stop does not wait for a peer that is not reading
 	gone := make(chan struct{})
 	go func() { // exits when nc is closed; the deferred function below waits for it
@@ -203,6 +212,7 @@ func (l *link) serve(nc net.Conn) {
 		_ = nc.Close()
 		<-gone
 	}()
+
 	l.sendLoop(nc, gone)
 }
 
@@ -212,6 +222,7 @@ func (l *link) sendLoop(nc net.Conn, gone <-chan struct{}) {
 	var delayed []delayedFrames // in send order; holds at most one batch unless a delay is set
 	due := time.NewTimer(0)
 	defer due.Stop()
+
 	for {
 		select {
 		case <-l.ctx.Done():
@@ -221,6 +232,7 @@ func (l *link) sendLoop(nc net.Conn, gone <-chan struct{}) {
 		case <-l.wakeSender:
 		case <-due.C:
 		}
+
 		if p, ok := l.takeQueue(len(delayed) > 0); ok {
 			delayed = append(delayed, p)
 		}
@@ -235,6 +247,7 @@ func (l *link) sendLoop(nc net.Conn, gone <-chan struct{}) {
 				l.mu.Unlock()
 			}
 		}
+
 		if len(delayed) > 0 {
 			due.Reset(time.Until(delayed[0].due))
 		}
@@ -246,6 +259,7 @@ func (l *link) sendLoop(nc net.Conn, gone <-chan struct{}) {
 func (l *link) flush() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if len(l.queue) == 0 || l.conn == nil {
 		return
 	}
@@ -253,15 +267,19 @@ func (l *link) flush() {
 		wake(l.wakeSender)
 		return
 	}
+
 	b := l.queue
 	nc := l.conn
 	try := l.tryWrite
 	l.busy = true
 	l.queue = l.spare[:0]
 	l.spare = nil
+
+	// Write without the lock. The busy flag keeps other writers out.
 	l.mu.Unlock()
 	n, err := try(b)
 	l.mu.Lock()
+
 	switch {
 	case l.conn != nc: // the connection was replaced, so its frames are lost anyway
 	case err != nil:

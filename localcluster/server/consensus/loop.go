@@ -15,11 +15,13 @@ func (n *Node) loop() {
 	defer func() {
 		n.publishStatus(Status{ID: n.cfg.ID, Role: "follower", NoLeader: true, Term: n.status.Load().Term})
 	}()
+
 	clock := tickClock{last: n.cfg.now()}
 	tick := time.NewTimer(n.cfg.Tick)
 	defer tick.Stop()
 	earlyElection := time.NewTicker(earlyElectionInterval)
 	defer earlyElection.Stop()
+
 	for {
 		select {
 		case <-n.ctx.Done():
@@ -32,6 +34,7 @@ func (n *Node) loop() {
 			n.campaignEarly()
 		case <-n.wakeLoop:
 		}
+
 		ticks, stalled := clock.ticksElapsed(n.cfg.now(), n.cfg.Tick)
 		if stalled && n.status.Load().Leader == n.cfg.ID {
 			for peer := range *n.links.Load() { // stalledTicks may be too few ticks to trigger a heartbeat
@@ -39,6 +42,7 @@ func (n *Node) loop() {
 			}
 			n.flushLinks()
 		}
+
 		if ticks > 0 {
 			for range ticks {
 				n.ticks.Add(1)
@@ -48,15 +52,18 @@ func (n *Node) loop() {
 			}
 			n.updateStatus()
 		}
+
 		if n.forgetDeadLeader() {
 			earlyElection.Reset(earlyElectionInterval)
 		}
+
 		for again := true; again && n.ctx.Err() == nil; {
 			again = n.processInputs()
 			for n.rawNode.HasReady() && n.ctx.Err() == nil {
 				n.handleReady()
 			}
 		}
+
 		clock.sleepTicks = n.sleepTicks()
 		tick.Reset(clock.last.Add(time.Duration(clock.sleepTicks) * n.cfg.Tick).Sub(n.cfg.now()))
 	}
@@ -93,7 +100,8 @@ func (n *Node) sleepTicks() int {
 	switch {
 	case st.Leader == 0 || n.newVoters != nil || n.ticksUntilChangeRetry > 0 || n.members.Load().next != nil:
 		return 1
-	case st.Leader == n.cfg.ID && n.log.lastApplied != n.applied: // the new entries may have changed the target membership
+	case st.Leader == n.cfg.ID && n.log.lastApplied != n.applied:
+		// The new entries may have changed the target membership.
 		return 1
 	case st.Leader == n.cfg.ID:
 		return heartbeatTicks
@@ -123,12 +131,14 @@ func (n *Node) processInputs() bool {
 		n.lastBatchSize = len(batches[k-1])
 	}
 	n.mu.Unlock()
+
 	for _, m := range inbox {
 		if isLeaderMessage(m) {
 			n.leaderHeardAt = n.ticks.Load()
 		}
 		_ = n.rawNode.Step(m) // an error only means that the message is stale
 	}
+
 	for _, id := range sent {
 		n.rawNode.ReportSnapshot(id, raft.SnapshotFinish)
 		n.log.setFollowerSnapshot(nil) // free the snapshot; it is recreated if another follower needs it
@@ -150,6 +160,7 @@ func (n *Node) processInputs() bool {
 	if snap != nil {
 		n.handleSnapshotResult(snap)
 	}
+
 	lost := false
 	for _, b := range batches {
 		setTime(b, time.Now().UnixMilli())
@@ -161,6 +172,7 @@ func (n *Node) processInputs() bool {
 	if lost {
 		n.cfg.Machine.Changed(*n.status.Load())
 	}
+
 	return len(inbox)+len(batches)+len(broken)+len(sent) > 0
 }
 
@@ -181,6 +193,7 @@ func (n *Node) announceTo(peer uint64) {
 func (n *Node) handleReady() {
 	rd := n.rawNode.Ready()
 	n.updateStatus()
+
 	var apply *pb.Message
 	queued, urgent := false, false
 	for _, m := range rd.Messages {
@@ -200,6 +213,7 @@ func (n *Node) handleReady() {
 			urgent = urgent || m.GetType() != pb.MsgApp || len(m.Entries) > 0
 		}
 	}
+
 	if urgent {
 		n.flushLinks()
 	}
@@ -259,10 +273,12 @@ func (n *Node) apply(m *pb.Message) {
 			}
 		}
 	}
+
 	for _, r := range m.Responses {
 		_ = n.rawNode.Step(r) // must precede trim, because the library may still read these entries
 	}
 	n.log.trim(n.applied, size)
+
 	n.bytesSinceSnapshot += size
 	if !n.snapshotInProgress && n.snapshotDue() {
 		n.makeSnapshot()
@@ -309,6 +325,7 @@ func (n *Node) appender() {
 			return
 		case <-n.wakeAppender:
 		}
+
 		for {
 			n.mu.Lock()
 			ms, marks := n.pendingAppends, n.pendingSnapshotMarks
@@ -317,12 +334,14 @@ func (n *Node) appender() {
 			if len(ms)+len(marks) == 0 {
 				break
 			}
+
 			if err := n.disk.append(ms, marks, n.log); err != nil {
 				if errors.Is(n.ctx.Err(), nil) {
 					n.fail(fmt.Errorf("write to %s: %w", n.cfg.Dir, err))
 				}
 				return
 			}
+
 			for _, m := range ms {
 				for _, r := range m.Responses {
 					if !n.isDuplicateAck(r) {

@@ -8,6 +8,7 @@ func (n *Node) updateLinks() {
 	m := n.members.Load()
 	n.peersMu.Lock()
 	defer n.peersMu.Unlock()
+
 	old := *n.links.Load()
 	links := make(map[uint64]*link)
 	for _, p := range m.all() {
@@ -21,6 +22,7 @@ func (n *Node) updateLinks() {
 		l.setPeer(n.dialAddrs(p.Peer), 0)
 		links[p.ID] = l
 	}
+
 	for id, l := range old {
 		switch {
 		case links[id] != nil:
@@ -31,6 +33,7 @@ func (n *Node) updateLinks() {
 		}
 	}
 	n.links.Store(&links)
+
 	for in := range n.inbounds {
 		if member := m.member(in.id); links[in.id] == nil || (member != nil && in.nonMember) {
 			_ = in.nc.Close() // force a new handshake against the new membership
@@ -101,18 +104,21 @@ func (n *Node) admit(in *inboundConn) (bool, error) {
 	case p != nil && knownDataID != 0 && knownDataID != in.dataID:
 		verdict = verdictLostData
 	}
+
 	if err := in.finishHandshake(n.cfg.Secret, n.identity(), verdict); err != nil {
 		return false, err
 	}
 	if err := n.checkFutureVoter(in, m); err != nil {
 		return false, err
 	}
+
 	switch verdict {
 	case verdictNotMember:
 		return false, nil // the peer logs the reason
 	case verdictLostData:
 		return false, &lostDataError{in.id, ErrLostData}
 	}
+
 	if p == nil {
 		n.linkNonMember(in)
 		return true, nil

@@ -215,11 +215,13 @@ func (n *Node) applyMembers(x *pb.Entry) error {
 	if err := proto.Unmarshal(x.Data, cc); err != nil {
 		return fmt.Errorf("entry %d: %w", x.GetIndex(), err)
 	}
+
 	old := n.members.Load()
 	m := &membership{version: x.GetIndex(), current: old.current}
 	if len(cc.Changes) == 0 {
 		m.current = old.next
 	}
+
 	r := decoder{b: cc.Context}
 	want := setAddedIndex(r.members(), old.current, x.GetIndex())
 	if r.truncated {
@@ -227,6 +229,7 @@ func (n *Node) applyMembers(x *pb.Entry) error {
 			return fmt.Errorf("log entry %d: cannot decode the member list", x.GetIndex())
 		}
 	}
+
 	n.log.conf = n.rawNode.ApplyConfChange(cc)
 	switch {
 	case len(cc.Changes) == 0:
@@ -235,10 +238,12 @@ func (n *Node) applyMembers(x *pb.Entry) error {
 	default:
 		m.current = want
 	}
+
 	n.ticksUntilChangeRetry = 0
 	if m.next != nil {
 		n.ticksUntilChangeRetry = memberChangeRetryTicks
 	}
+
 	n.setMembers(m)
 	if m.next == nil { // notify the machine before updateStatus tells a removed node that it has no leader
 		n.cfg.logf("members as of entry %d: %v", m.version, describeMembers(m.current))

@@ -69,14 +69,18 @@ type mailbox struct {
 
 // loopState is the state that only the Raft loop uses, so it needs no lock.
 type loopState struct {
-	rawNode                *raft.RawNode
-	removedBeforeStart     bool      // this node was removed before it was started
-	earlyElectionStart     time.Time // see campaignEarly
-	campaignIntervals      int       // earlyElectionIntervals counted towards the next campaign; negative while waiting for votes
-	campaignTerm           uint64    // term at the last early election
-	voteWaitIntervals      int       // number of earlyElectionIntervals to wait for votes; doubles with each term
-	snapshotInProgress     bool      // a snapshot is being written or read
-	snapshotWanted         bool      // a follower needs a snapshot
+	rawNode            *raft.RawNode
+	removedBeforeStart bool      // this node was removed before it was started
+	earlyElectionStart time.Time // see campaignEarly
+
+	// campaignIntervals is the number of earlyElectionIntervals counted towards the next campaign. It is negative while
+	// the node waits for votes.
+	campaignIntervals int
+
+	campaignTerm           uint64 // term at the last early election
+	voteWaitIntervals      int    // number of earlyElectionIntervals to wait for votes; doubles with each term
+	snapshotInProgress     bool   // a snapshot is being written or read
+	snapshotWanted         bool   // a follower needs a snapshot
 	applied                uint64
 	appliedTerm            uint64
 	bytesSinceSnapshot     int64                     // bytes logged since the last snapshot
@@ -105,9 +109,11 @@ func Start(cfg Config) (n *Node, err error) {
 			_ = cfg.Listener.Close()
 		}
 	}()
+
 	if err := cfg.validateAndDefault(); err != nil {
 		return nil, err
 	}
+
 	n = &Node{
 		cfg: cfg, inbounds: make(map[*inboundConn]struct{}), wakeLoop: make(chan struct{}, 1), wakeAppender: make(chan struct{}, 1),
 		failed: make(chan struct{}), refusals: socket.Refusals{OnMessage: cfg.OnMessage},
@@ -117,10 +123,12 @@ func Start(cfg Config) (n *Node, err error) {
 		cfg.Join = true // the node has lost its data before, and must not bootstrap even if it crashed before rejoining
 		n.rejoining.Store(true)
 	}
+
 	d, st, err := openDisk(&cfg)
 	if err != nil {
 		return nil, err
 	}
+
 	stored := st.storedMembers()
 	n.futureVoters = futureVotersOf(&cfg, stored)
 	if cfg.CheckMembers != nil {
@@ -131,6 +139,7 @@ func Start(cfg Config) (n *Node, err error) {
 	if n.knownPeers, err = openKnownPeers(cfg.Dir, cfg.NoSync); err != nil {
 		return nil, errors.Join(err, d.close())
 	}
+
 	n.disk, n.log = d, st
 	n.applied, n.appliedTerm = st.startSnapshot.GetIndex(), st.startSnapshot.GetTerm()
 	n.log.requestSnapshot = n.requestSnapshot
@@ -142,6 +151,7 @@ func Start(cfg Config) (n *Node, err error) {
 	if err != nil {
 		return nil, errors.Join(err, d.close())
 	}
+
 	n.status.Store(&Status{ID: cfg.ID, Role: st.members.role(cfg.ID, "follower")})
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.links.Store(&map[uint64]*link{})
@@ -151,6 +161,7 @@ func Start(cfg Config) (n *Node, err error) {
 	if n.applied <= 1 {
 		cfg.Machine.Members(Entry{Index: n.applied, Term: n.appliedTerm}, n.Members())
 	}
+
 	if cfg.Listener != nil {
 		n.wg.Go(n.accept) // runs until the listener is closed
 	}
@@ -258,7 +269,8 @@ func (n *Node) Err() error {
 // fail stops the node because of an error.
 func (n *Node) fail(err error) {
 	n.failOnce.Do(func() {
-		if errors.Is(err, ErrLostData) || errors.Is(err, ErrNotFirst) { // recoverable: the server may restart the node in join mode
+		// These errors are recoverable, because the server may restart the node in join mode.
+		if errors.Is(err, ErrLostData) || errors.Is(err, ErrNotFirst) {
 			n.cfg.logf("%v", err)
 		} else {
 			n.cfg.logf("stopping: %v", err)

@@ -40,12 +40,14 @@ func (n *Node) accept() {
 func (n *Node) receive(nc net.Conn) {
 	defer closeWhenDone(n.ctx.Done(), nc)()
 	defer nc.Close()
+
 	in, err := acceptHandshake(nc, n.cfg.ID)
 	if err != nil {
 		n.refusals.Log(nc.RemoteAddr(), err)
 		return
 	}
 	defer n.registerInbound(in)()
+
 	if n.fault(in.id).isCut() {
 		n.holdUntilHealed(in)
 		return
@@ -61,6 +63,7 @@ func (n *Node) receive(nc net.Conn) {
 			l.actedAsLeader.Store(false)
 		}
 	}()
+
 	br := bufio.NewReaderSize(socket.Reader(nc), 64<<10)
 	var buf []byte
 	for {
@@ -74,6 +77,7 @@ func (n *Node) receive(nc net.Conn) {
 		if buf = frame; cap(buf) > 1<<20 {
 			buf = nil
 		}
+
 		lost, mustClose := n.dropsIncoming(in)
 		if mustClose {
 			return
@@ -81,6 +85,7 @@ func (n *Node) receive(nc net.Conn) {
 		if lost {
 			continue
 		}
+
 		if err := n.handleFrame(in.id, frame); err != nil {
 			n.cfg.logf("peer %d: %v", in.id, err)
 			return
@@ -92,10 +97,12 @@ func (n *Node) handleFrame(from uint64, frame []byte) error {
 	if len(frame) == 0 {
 		return errors.New("received an empty frame")
 	}
+
 	l := n.link(from)
 	if l != nil {
 		l.lastFrameTick.Store(n.ticks.Load())
 	}
+
 	switch body := frame[1:]; frame[0] {
 	case frameRaft:
 		m := new(pb.Message)
@@ -113,6 +120,7 @@ func (n *Node) handleFrame(from uint64, frame []byte) error {
 		if l != nil && isLeaderMessage(m) {
 			l.actedAsLeader.Store(true)
 		}
+
 		n.mu.Lock()
 		n.inbox = append(n.inbox, m)
 		n.mu.Unlock()

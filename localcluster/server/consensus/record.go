@@ -13,10 +13,14 @@ import (
 // A write-ahead log record is a sequence of items, each prefixed with one of these type bytes. Integers are
 // little-endian.
 const (
-	itemHardState    = 1 // term, vote, commit
-	itemEntry        = 2 // index, term, type (1 byte), length of the data (4 bytes), data
-	itemSnapshotMark = 3 // index, term, whether earlier entries are invalidated (1 byte), ConfState length (4 bytes), ConfState, members
-	itemDataID       = 4 // the data directory's random ID
+	itemHardState = 1 // term, vote, commit
+	itemEntry     = 2 // index, term, type (1 byte), length of the data (4 bytes), data
+
+	// itemSnapshotMark is followed by the index, the term, whether earlier entries are invalidated (1 byte), the length
+	// of the ConfState (4 bytes), the ConfState and the members.
+	itemSnapshotMark = 3
+
+	itemDataID = 4 // the data directory's random ID
 )
 
 // snapshotMark is the log item that records the existence of a snapshot file.
@@ -105,6 +109,7 @@ func (l *replayedLog) replayRecord(data []byte) error {
 			return fmt.Errorf("a log item has the unknown kind %d", kind)
 		}
 	}
+
 	if r.truncated {
 		return errors.New("a log item is truncated")
 	}
@@ -166,6 +171,7 @@ func (l *replayedLog) toStorage(m snapshotMark) (*storage, error) {
 		}
 		last = l.entries[n-1].GetIndex()
 	}
+
 	if l.hardState == nil {
 		return nil, errors.New("the log has no term")
 	}
@@ -175,6 +181,7 @@ func (l *replayedLog) toStorage(m snapshotMark) (*storage, error) {
 	if l.hardState.GetCommit() < m.index {
 		l.hardState.Commit = &m.index // a snapshot holds committed entries only
 	}
+
 	st := &storage{MemoryStorage: raft.NewMemoryStorage(), startSnapshot: m.meta(), conf: m.conf, members: m.members}
 	var err error
 	if m.index > 0 {

@@ -28,14 +28,17 @@ func (n *Node) campaignEarly() {
 	if n.hadLeader || time.Since(n.earlyElectionStart) > earlyElectionTime {
 		return
 	}
+
 	if term := n.rawNode.BasicStatus().GetTerm(); term != n.campaignTerm {
 		n.campaignTerm, n.voteWaitIntervals = term, max(2*n.voteWaitIntervals, initialVoteWaitIntervals)
 		n.campaignIntervals = -n.voteWaitIntervals
 	}
+
 	m := n.members.Load()
 	if me := findMember(m.current, n.cfg.ID); me == nil || me.Observer || m.next != nil || n.isRemoved() {
 		return
 	}
+
 	reachable := 1
 	rank := 0
 	voters := 0
@@ -52,10 +55,12 @@ func (n *Node) campaignEarly() {
 			rank++
 		}
 	}
+
 	if reachable <= voters/2 {
 		n.campaignIntervals = 0
 		return
 	}
+
 	n.campaignIntervals++
 	if n.campaignIntervals > 6*rank {
 		_ = n.rawNode.Campaign() // best effort; retried on the next call

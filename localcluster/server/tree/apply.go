@@ -59,6 +59,7 @@ func (t *Tree) Apply(txn *Txn, res *Result) {
 	if t.zxid == 0 {
 		t.initConfigMtime(txn.Time)
 	}
+
 	switch {
 	case txn.Op == wire.OpCreateSession:
 		t.createSession(txn, res)
@@ -76,6 +77,7 @@ func (t *Tree) Apply(txn *Txn, res *Result) {
 		t.abortReconfig(txn, res)
 		return
 	}
+
 	s := t.sessions[txn.Session]
 	switch {
 	case s == nil:
@@ -86,6 +88,7 @@ func (t *Tree) Apply(txn *Txn, res *Result) {
 		return
 	}
 	s.seq++
+
 	d := wire.NewDecoder(txn.Body)
 	if txn.Op == wire.OpSync {
 		if res.Path = d.String(); d.Err() != nil {
@@ -93,6 +96,7 @@ func (t *Tree) Apply(txn *Txn, res *Result) {
 		}
 		return
 	}
+
 	res.Zxid = t.nextZxid(txn.Term)
 	switch txn.Op {
 	case wire.OpCloseSession:
@@ -144,6 +148,7 @@ func (t *Tree) applyOne(txn *Txn, op wire.Op, d *wire.Decoder, res *Result, out 
 func (t *Tree) applyMulti(txn *Txn, d *wire.Decoder, res *Result) {
 	t.inMulti = true
 	defer t.endMulti()
+
 	failed := wire.CodeOK
 	at := 0
 	for {
@@ -158,6 +163,7 @@ func (t *Tree) applyMulti(txn *Txn, d *wire.Decoder, res *Result) {
 		if done {
 			break
 		}
+
 		out := wire.MultiResult{Op: op}
 		if failed == wire.CodeOK {
 			if failed = t.applyOne(txn, op, d, res, &out); failed == wire.CodeOK {
@@ -174,12 +180,14 @@ func (t *Tree) applyMulti(txn *Txn, d *wire.Decoder, res *Result) {
 		}
 		res.Multi = append(res.Multi, out)
 	}
+
 	if failed == wire.CodeOK {
 		for _, f := range t.quotaUpdates {
 			f()
 		}
 		return
 	}
+
 	t.rollBack(res)
 	for i := range res.Multi {
 		code := wire.CodeOK

@@ -26,6 +26,7 @@ func normalizeACL(list []wire.ACL, who []byte, rules Rules) ([]wire.ACL, bool) {
 			kept = append(kept, a)
 		}
 	}
+
 	for _, a := range list {
 		if a.Scheme != "auth" {
 			if !validACLEntry(a, rules) {
@@ -34,10 +35,12 @@ func normalizeACL(list []wire.ACL, who []byte, rules Rules) ([]wire.ACL, bool) {
 			add(a)
 			continue
 		}
+
 		if a.ID = ""; seen[a] { // the ID of an auth entry is ignored
 			continue
 		}
 		seen[a] = true
+
 		authenticated := false
 		var ids wire.Identities
 		d := wire.NewDecoder(who)

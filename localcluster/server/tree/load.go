@@ -27,12 +27,14 @@ func Load(r io.Reader) (*Tree, error) {
 		if frame, err = wire.ReadFrame(r, maxRecord, frame); err != nil {
 			return nil, fmt.Errorf("%w: %w", ErrSnapshot, err)
 		}
+
 		d := wire.NewDecoder(frame)
 		kind, ok := byte(0), false
 		if len(frame) > 0 {
 			kind = frame[0]
 			d = wire.NewDecoder(frame[1:])
 		}
+
 		switch {
 		case first != (kind == recHead):
 		case kind == recHead:
@@ -58,6 +60,7 @@ func Load(r io.Reader) (*Tree, error) {
 		if !ok || d.Err() != nil {
 			return nil, fmt.Errorf("%w: unexpected record of kind %d", ErrSnapshot, kind)
 		}
+
 		crc = crc32.Update(crc, castagnoli(), binary.BigEndian.AppendUint32(nil, uint32(len(frame))))
 		crc = crc32.Update(crc, castagnoli(), frame)
 	}
@@ -129,7 +132,8 @@ func (l *loader) insert(n *Node) {
 
 // finish inserts the znodes that were read before their parents, and rebuilds the quota table.
 func (l *loader) finish() error {
-	slices.SortStableFunc(l.awaitingParent, func(a, b *Node) int { return strings.Compare(a.path, b.path) }) // a parent sorts before its children
+	// A parent sorts before its children.
+	slices.SortStableFunc(l.awaitingParent, func(a, b *Node) int { return strings.Compare(a.path, b.path) })
 	for _, n := range l.awaitingParent {
 		if l.t.Node(parent(n.path)) == nil {
 			return fmt.Errorf("%w: %q has no parent", ErrSnapshot, n.path)

@@ -136,6 +136,7 @@ func applyIncremental(now []Member, joining, leaving string) ([]Member, error) {
 	without := func(id uint64) {
 		next = slices.DeleteFunc(next, func(m Member) bool { return m.ID == id })
 	}
+
 	for _, s := range splitTrimmed(leaving, ",") {
 		id, err := strconv.ParseInt(s, 10, 64)
 		if err != nil {
@@ -143,6 +144,7 @@ func applyIncremental(now []Member, joining, leaving string) ([]Member, error) {
 		}
 		without(uint64(id))
 	}
+
 	for _, s := range splitTrimmed(joining, ",") {
 		parts := splitTrimmed(s, "=")
 		if len(parts) != 2 {
@@ -159,9 +161,11 @@ func applyIncremental(now []Member, joining, leaving string) ([]Member, error) {
 		if m.Client == "" {
 			return nil, errInvalidMembers // Apache ZooKeeper requires a client port for a joining server
 		}
+
 		without(id)
 		next = append(next, m)
 	}
+
 	return sortMembersByID(next), nil
 }
 
@@ -182,6 +186,7 @@ func parseFullMembership(s string, minVoters int) ([]Member, error) {
 		if !strings.HasPrefix(key, serverline.Prefix) {
 			return nil, errInvalidMembers
 		}
+
 		id, err := parseID(strings.TrimPrefix(key, serverline.Prefix))
 		if err != nil {
 			return nil, err
@@ -193,6 +198,7 @@ func parseFullMembership(s string, minVoters int) ([]Member, error) {
 		next = slices.DeleteFunc(next, func(o Member) bool { return o.ID == id })
 		next = append(next, m)
 	}
+
 	if n := countVoters(next); n < minVoters && (len(next) > n || minVoters == 1) {
 		return nil, errParse
 	}

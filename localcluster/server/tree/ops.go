@@ -27,6 +27,7 @@ func (t *Tree) create(txn *Txn, op wire.Op, d *wire.Decoder, res *Result, out *w
 	if d.Err() != nil {
 		return wire.CodeMarshallingError
 	}
+
 	if t.inMulti {
 		var ok bool
 		if op, ok = multiCreateKind(op, flags); !ok {
@@ -36,6 +37,7 @@ func (t *Tree) create(txn *Txn, op wire.Op, d *wire.Decoder, res *Result, out *w
 			ttl = -1
 		}
 	}
+
 	owner, code := ownerForFlags(txn, op, flags, ttl)
 	switch {
 	case code != wire.CodeOK:
@@ -43,15 +45,18 @@ func (t *Tree) create(txn *Txn, op wire.Op, d *wire.Decoder, res *Result, out *w
 	case !strings.Contains(path, "/") || strings.Contains(path, "\x00"):
 		return wire.CodeBadArguments
 	}
+
 	acl, ok := t.acls.acquire(encodedACL, txn.Who, txn.Rules)
 	if !ok {
 		return wire.CodeInvalidACL
 	}
+
 	n := &Node{data: data, acl: acl, generation: t.snapshotGeneration, nodeMeta: nodeMeta{czxid: t.zxid, mzxid: t.zxid, pzxid: t.zxid, ctime: txn.Time, mtime: txn.Time, owner: owner}}
 	if code := t.checkAndCreate(txn, n, path, hasSequentialFlag(flags), res); code != wire.CodeOK {
 		t.acls.release(acl)
 		return code
 	}
+
 	t.afterCreate(n, res)
 	out.Op, out.Path = wire.OpCreate, n.path
 	if op != wire.OpCreate {
@@ -69,6 +74,7 @@ func (t *Tree) checkAndCreate(txn *Txn, n *Node, path string, isSequential bool,
 	if !t.txnAllowed(txn, p, wire.PermCreate) {
 		return wire.CodeNoAuth
 	}
+
 	if isSequential {
 		path += formatSequence(p.childrenCreated)
 	}
@@ -82,12 +88,14 @@ func (t *Tree) checkAndCreate(txn *Txn, n *Node, path string, isSequential bool,
 	case t.exceedsHardLimit(txn, path, int64(len(n.data)), 1, res):
 		return wire.CodeQuotaExceeded
 	}
+
 	n.path, n.data = path, clone(n.data)
 	t.saveForSnapshots(p)
 	creates, pzxid := p.childrenCreated, p.pzxid
 	p.childrenCreated++
 	p.pzxid = t.zxid
 	t.insertChild(p, n)
+
 	if t.inMulti {
 		t.undo = append(t.undo, func() {
 			t.remove(n)
@@ -129,6 +137,7 @@ func (t *Tree) delete(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 	case !strings.Contains(r.Path, "/") || strings.Contains(r.Path, "\x00") || isUndeletable(r.Path):
 		return wire.CodeBadArguments
 	}
+
 	p := t.Node(parent(r.Path))
 	if p == nil {
 		return wire.CodeNoNode
@@ -136,6 +145,7 @@ func (t *Tree) delete(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 	if !t.txnAllowed(txn, p, wire.PermDelete) {
 		return wire.CodeNoAuth
 	}
+
 	n := p.children[base(r.Path)]
 	switch {
 	case n == nil || n.path != r.Path: // the parent lookup would also match /a for "//a"
@@ -145,6 +155,7 @@ func (t *Tree) delete(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 	case len(n.children) > 0:
 		return wire.CodeNotEmpty
 	}
+
 	t.deleteNode(n, res)
 	return wire.CodeOK
 }
@@ -180,6 +191,7 @@ func (t *Tree) setData(txn *Txn, d *wire.Decoder, res *Result, out *wire.MultiRe
 	case !validPath(r.Path):
 		return wire.CodeBadArguments
 	}
+
 	n := t.Node(r.Path)
 	more := int64(len(r.Data))
 	switch {
@@ -192,6 +204,7 @@ func (t *Tree) setData(txn *Txn, d *wire.Decoder, res *Result, out *wire.MultiRe
 	case r.Version != -1 && r.Version != n.version:
 		return wire.CodeBadVersion
 	}
+
 	more -= int64(len(n.data))
 	t.saveForSnapshots(n)
 	data, old := n.data, n.nodeMeta
@@ -199,6 +212,7 @@ func (t *Tree) setData(txn *Txn, d *wire.Decoder, res *Result, out *wire.MultiRe
 	n.data = clone(r.Data)
 	n.version++
 	n.mzxid, n.mtime = t.zxid, txn.Time
+
 	if t.inMulti {
 		t.undo = append(t.undo, func() {
 			t.dataSize -= more
@@ -208,6 +222,7 @@ func (t *Tree) setData(txn *Txn, d *wire.Decoder, res *Result, out *wire.MultiRe
 			n.mtime = old.mtime
 		})
 	}
+
 	t.addQuotaUsage(n.path, more, 0)
 	res.Changes = append(res.Changes, Change{wire.EventNodeDataChanged, n.path, t.aclOf(n), t.aclOf(n)})
 	out.Stat = n.Stat()
@@ -231,10 +246,12 @@ func (t *Tree) setACL(txn *Txn, d *wire.Decoder, out *wire.MultiResult) wire.Cod
 	case !validPath(path):
 		return wire.CodeBadArguments
 	}
+
 	acl, ok := t.acls.acquire(encodedACL, txn.Who, txn.Rules)
 	if !ok {
 		return wire.CodeInvalidACL
 	}
+
 	n, code := t.Node(path), wire.CodeOK
 	switch {
 	case n == nil:
@@ -248,6 +265,7 @@ func (t *Tree) setACL(txn *Txn, d *wire.Decoder, out *wire.MultiResult) wire.Cod
 		t.acls.release(acl)
 		return code
 	}
+
 	t.saveForSnapshots(n)
 	t.acls.release(n.acl)
 	n.acl = acl

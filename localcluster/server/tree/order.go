@@ -38,15 +38,19 @@ func (n *Node) Children() iter.Seq[string] {
 		if len(n.children) == 0 { // fast path, because most znodes in a recursive listing are leaves
 			return
 		}
-		var few [maxComparisonSortLen]hashedChild // storage for small listings; it escapes to the heap, so it is declared after the fast path
+
+		// This array stores small listings. It escapes to the heap, so it is declared after the fast path.
+		var few [maxComparisonSortLen]hashedChild
 		all := few[:0]
 		if len(n.children) > len(few) {
 			all = make([]hashedChild, 0, len(n.children))
 		}
+
 		buckets := bucketCount(n.peakChildren)
 		for name := range n.children {
 			all = append(all, hashedChild{name, javaHash(name) & (buckets - 1)})
 		}
+
 		if len(all) > len(few) {
 			all = n.sortByBucket(all, buckets)
 		} else {
@@ -57,6 +61,7 @@ func (n *Node) Children() iter.Seq[string] {
 				return n.compareByAge(a, b)
 			})
 		}
+
 		for _, p := range all {
 			if !yield(p.name) {
 				return

@@ -120,6 +120,7 @@ func (t *Tree) exceedsHardLimit(txn *Txn, path string, bytes, count int64, res *
 	if limits == nil || stats == nil {
 		return false
 	}
+
 	most, now := quotadata.Parse(limits.data), quotadata.Parse(stats.data)
 	exceeds := func(what, hardKey string, more int64) bool {
 		limit, hard := most.Get(hardKey), true
@@ -130,6 +131,7 @@ func (t *Tree) exceedsHardLimit(txn *Txn, path string, bytes, count int64, res *
 		if more == 0 || limit < 0 || sum <= limit {
 			return false
 		}
+
 		kind := "soft"
 		if hard {
 			kind = "hard"
@@ -137,6 +139,7 @@ func (t *Tree) exceedsHardLimit(txn *Txn, path string, bytes, count int64, res *
 		res.Over = fmt.Sprintf("quota of %q exceeded: %s %d, %s limit %d", p, what, sum, kind, limit)
 		return hard && txn.Rules&RuleHardQuota != 0
 	}
+
 	refused := exceeds("count", "countHardLimit", count) || exceeds("bytes", "byteHardLimit", bytes)
 	if refused {
 		res.Refuser = p

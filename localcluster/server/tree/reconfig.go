@@ -108,6 +108,7 @@ func (t *Tree) reconfig(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 	rules := ReconfigRules{Enabled: d.Bool(), Alone: d.Bool()}
 	var r wire.ReconfigRequest
 	r.Decode(d)
+
 	n := t.Node(ConfigPath)
 	switch {
 	case d.Err() != nil:
@@ -121,6 +122,7 @@ func (t *Tree) reconfig(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 	case r.Config != -1 && !t.isCurrentConfigVersion(r.Config):
 		return wire.CodeBadVersion
 	}
+
 	minVoters := 2
 	if rules.Alone {
 		minVoters = 1
@@ -139,10 +141,12 @@ func (t *Tree) reconfig(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 	case !allIDsSupported(want): // checked last, because Apache ZooKeeper has no such limit
 		return wire.CodeBadArguments
 	}
+
 	if slices.Equal(want, t.members) { // the Raft membership needs no change
 		t.updateConfigNode(want, txn.Time, res)
 		return wire.CodeOK
 	}
+
 	t.pending = &pendingReconfig{targetMembers: want, zxid: t.zxid, time: txn.Time, session: txn.Session, conn: txn.Conn}
 	res.Pending = true
 	return wire.CodeOK

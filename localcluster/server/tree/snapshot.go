@@ -108,30 +108,36 @@ func (t *Tree) saveForSnapshots(n *Node) {
 // that changes after it was written appears twice, both times with its state at the time of the snapshot.
 func (s *Snapshot) WriteTo(w io.Writer, yield func()) error {
 	defer s.Close()
+
 	out := &recordWriter{w: w}
 	out.begin(recHead)
 	out.b = wire.AppendInt32(wire.AppendString(out.b, snapshotMagic), snapshotVersion)
 	out.b = wire.AppendInt64(out.b, s.zxid)
 	out.end()
+
 	out.begin(recConfig)
 	out.b = append(out.b, s.config...)
 	out.end()
+
 	for _, sess := range s.sessions {
 		rec := wire.SessionRecord{ID: sess.ID, Timeout: sess.Timeout, Password: sess.Password}
 		out.begin(recSession)
 		out.b = binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint64(rec.Append(out.b), sess.Conn), sess.seq)
 		out.end()
 	}
+
 	for _, a := range s.acls {
 		out.begin(recACL)
 		out.b = append(wire.AppendInt32(out.b, a.id), a.encoded...)
 		out.end()
 	}
+
 	s.writeSubtree(out, s.t.root, yield)
 	for i := 0; i < len(s.saved); i++ { //nolint:intrange // s.saved can grow during yield
 		out.writeNode(s.saved[i])
 		out.yieldPeriodically(yield)
 	}
+
 	out.begin(recEnd)
 	out.b = binary.BigEndian.AppendUint32(out.b, out.crc)
 	out.end()

@@ -66,11 +66,13 @@ func New[W comparable]() *Table[W] {
 func (t *Table[W]) Add(k Kind, m Mode, path string, w W) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	ws := t.byPath[k][path]
 	if ws == nil {
 		ws = make(map[W]Mode)
 		t.byPath[k][path] = ws
 	}
+
 	had := ws[w]
 	if had|m == had {
 		return
@@ -82,6 +84,7 @@ func (t *Table[W]) Add(k Kind, m Mode, path string, w W) {
 	if had != 0 {
 		return
 	}
+
 	keys := t.byWatcher[w]
 	if keys == nil {
 		keys = make(map[watchKey]struct{})
@@ -104,6 +107,7 @@ func (t *Table[W]) Fire(typ wire.EventType, path string, send func(w W, typ wire
 	if typ == wire.EventNodeDataChanged {
 		return
 	}
+
 	if typ == wire.EventNodeDeleted {
 		childWatchers := t.trigger(Child, path)
 		if len(dataWatchers) > 0 && len(childWatchers) > 0 {
@@ -117,6 +121,7 @@ func (t *Table[W]) Fire(typ wire.EventType, path string, send func(w W, typ wire
 			send(w, typ, path)
 		}
 	}
+
 	if path == "/" {
 		return
 	}

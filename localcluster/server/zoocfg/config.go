@@ -40,14 +40,17 @@ type Config struct {
 	DynamicFile            string
 	SecretFile             string // zooctl.secretFile: the file with the secret that all servers of the ensemble share
 
-	Words         []string // four-letter words that are enabled; "*" is all
-	Admin         Admin
-	Metrics       *Address // nil for none
-	TLS           TLS
-	SuperDigest   string            // super:HASH
-	SASLUsers     map[string]string // passwords by user name, from the Server section of the JAAS file
-	SASLSupers    []string          // superUser, superUser.1 …: SASL users that bypass every ACL
-	SASLOptional  bool              // allowSaslFailedClients: a failed login leaves the client connected, without an identity
+	Words       []string // four-letter words that are enabled; "*" is all
+	Admin       Admin
+	Metrics     *Address // nil for none
+	TLS         TLS
+	SuperDigest string            // super:HASH
+	SASLUsers   map[string]string // passwords by user name, from the Server section of the JAAS file
+	SASLSupers  []string          // superUser, superUser.1 …: SASL users that bypass every ACL
+
+	// SASLOptional is allowSaslFailedClients: a failed login leaves the client connected, without an identity.
+	SASLOptional bool
+
 	SkipACL       bool
 	EnforceQuota  bool
 	ExtendedTypes bool // TTL znodes
@@ -66,8 +69,11 @@ type Admin struct {
 	Given   bool // the port was set explicitly
 	Path    string
 
-	NoSnapshot, NoRestore bool          // the command is turned off
-	Interval              time.Duration // minimum time between snapshots, and between restores; 0 is the default, negative means no limit
+	NoSnapshot, NoRestore bool // the command is turned off
+
+	// Interval is the minimum time between snapshots, and between restores. Zero means the default, and a negative
+	// value means no limit.
+	Interval time.Duration
 }
 
 // TLS configures the secure client port.

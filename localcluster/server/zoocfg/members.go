@@ -38,6 +38,7 @@ func (p *parser) validateMainFile() error {
 	case p.ports.secure < 0 && p.clientHosts.secureHost != "":
 		return p.errorAtKey("secureClientPortAddress", errors.New("secureClientPortAddress is set but secureClientPort is not set"))
 	}
+
 	if p.ports.client >= 0 {
 		c.Client = &Address{p.clientHosts.host, p.ports.client}
 	}
@@ -47,6 +48,7 @@ func (p *parser) validateMainFile() error {
 	if strings.HasSuffix(p.metrics.class, ".PrometheusMetricsProvider") {
 		c.Metrics = &Address{p.metrics.host, p.metrics.port}
 	}
+
 	if c.Secure != nil && c.TLS.Key.Location == "" {
 		return p.errorAtKey("secureClientPort", errors.New("secureClientPort is set but ssl.keyStore.location is not"))
 	}
@@ -92,6 +94,7 @@ func (p *parser) resolveMembers() error {
 		p.cfg.Members = append(p.cfg.Members, m)
 	}
 	slices.SortFunc(p.cfg.Members, func(a, b Member) int { return a.ID - b.ID })
+
 	voters := 0
 	for i, m := range p.cfg.Members {
 		if i > 0 && p.cfg.Members[i-1].ID == m.ID {
@@ -107,6 +110,7 @@ func (p *parser) resolveMembers() error {
 	case voters <= 1 && voters < len(p.cfg.Members) && p.cfg.Standalone:
 		return errors.New("observers need an ensemble: two voters or more, or standaloneEnabled=false")
 	}
+
 	if voters == 1 && p.cfg.Standalone {
 		p.warnings = append(p.warnings, Warning{p.membersFile, p.memberLines[0].Line, "server.N is ignored, as in Apache ZooKeeper when there is only one: this is a standalone server"})
 		if p.cfg.Client == nil {
@@ -114,6 +118,7 @@ func (p *parser) resolveMembers() error {
 		}
 		p.cfg.Members = nil
 	}
+
 	return p.findSelf()
 }
 
@@ -128,6 +133,7 @@ func (p *parser) findSelf() error {
 	if len(c.Members) == 0 {
 		return p.requireClientPort()
 	}
+
 	switch {
 	case c.InitLimit == 0:
 		return errors.New("initLimit is not set")
@@ -139,6 +145,7 @@ func (p *parser) findSelf() error {
 	for _, key := range []string{"initLimit", "syncLimit"} {
 		p.warn(p.lineByKey[key], "%s is ignored: %s", key, reasonQuorum)
 	}
+
 	i := slices.IndexFunc(c.Members, func(m Member) bool { return m.ID == c.ID })
 	if i < 0 {
 		return fmt.Errorf("this server's id is %d, but there is no server.%d", c.ID, c.ID)
@@ -150,6 +157,7 @@ func (p *parser) findSelf() error {
 		}
 		c.Observer = me.Observer
 	}
+
 	switch {
 	case me.Client == nil: // the server.N line need not include a client address
 	case c.Client == nil:
@@ -159,6 +167,7 @@ func (p *parser) findSelf() error {
 	default:
 		c.Client = me.Client
 	}
+
 	return p.requireClientPort()
 }
 

@@ -118,6 +118,7 @@ func (p *parser) readSASLUsers() error {
 	if err != nil {
 		return &Error{File: "-Djava.security.auth.login.config", Reason: err.Error()}
 	}
+
 	system := make(map[string]string)
 	for _, flag := range p.in.Flags {
 		system[flag.Key] = flag.Value
@@ -126,6 +127,7 @@ func (p *parser) readSASLUsers() error {
 	if err = convertError(err); err != nil {
 		return &Error{File: p.jaasFile, Line: lineOf(err), Reason: reasonOf(err)}
 	}
+
 	missing := fmt.Sprintf("the JAAS file has no section %s", p.jaasSection)
 	switch found := p.cfg.SASLUsers != nil; {
 	case found && p.fips:

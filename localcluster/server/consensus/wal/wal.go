@@ -156,6 +156,7 @@ func (l *Log) startSegment() error {
 	if n := len(l.segments); n > 0 {
 		number = l.segments[n-1].number + 1
 	}
+
 	f, err := os.OpenFile(l.unfinishedPath(), os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
@@ -166,6 +167,7 @@ func (l *Log) startSegment() error {
 		}
 	}
 	l.file, l.offset = f, segmentHeaderLen
+
 	if err := preallocate(f, l.opt.SegmentBytes); err != nil {
 		return err
 	}
@@ -181,6 +183,7 @@ func (l *Log) startSegment() error {
 			return err
 		}
 	}
+
 	l.file = nil
 	if err := f.Close(); err != nil { // Windows cannot rename an open file
 		return err
@@ -191,6 +194,7 @@ func (l *Log) startSegment() error {
 	if l.file, err = os.OpenFile(l.segmentPath(number), os.O_RDWR, 0); err != nil {
 		return err
 	}
+
 	if l.opt.NoSync {
 		return nil
 	}
