@@ -40,6 +40,7 @@ func (p *Proxy) replaceClientAddresses(frame *relay.Reply) {
 	if stat.Decode(&d); frame.Err != wire.CodeOK || d.Err() != nil {
 		return
 	}
+
 	changed := false
 	for i, line := range lines {
 		member, client, ok := strings.Cut(line, ";")
@@ -50,12 +51,14 @@ func (p *Proxy) replaceClientAddresses(frame *relay.Reply) {
 		if len(p.advertisedAddrs) == 0 {
 			continue
 		}
+
 		server := slices.Index(p.cfg.Servers, client)
 		if server < 0 { // the proxy knows this server by another name; any proxy port reaches the ensemble
 			server = i % len(p.advertisedAddrs)
 		}
 		lines[i] += ";" + p.advertisedAddrs[server]
 	}
+
 	if config := strings.Join(lines, "\n"); changed {
 		stat.DataLength = int32(len(config))
 		frame.SetBody(stat.Append(wire.AppendString(nil, config)))

@@ -24,11 +24,15 @@ type connection struct {
 	muted     atomic.Bool // an expire or disconnect fault has taken effect, so watch events are dropped
 	closing   atomic.Bool // a fault is about to close the connection, so further requests are dropped
 
-	sawRequest      bool  // the client has sent a frame; written by Request, read by End
-	decodeErr       error // error from decoding a request; written by Request, read by End
-	mayFaultOnReply bool  // a fault may start at the reply to the last request, so the next one waits; used only by Request
-	sawReply        bool  // the server has sent a frame; written by Reply, read by End
-	sessionEnded    bool  // the session was reported as closed or expired; written by Reply, read by End
+	sawRequest bool  // the client has sent a frame; written by Request, read by End
+	decodeErr  error // error from decoding a request; written by Request, read by End
+
+	// mayFaultOnReply means that a fault may start at the reply to the last request, so the next request waits. Only
+	// Request uses it.
+	mayFaultOnReply bool
+
+	sawReply     bool // the server has sent a frame; written by Reply, read by End
+	sessionEnded bool // the session was reported as closed or expired; written by Reply, read by End
 
 	granted      wire.ConnectResponse // the session's ID, password and timeout; used only by Reply
 	expiringRule *fault.ActiveRule    // the expire-after fault in progress, or nil; used only by Reply
@@ -68,9 +72,11 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *pendingRequest) 
 		c.decodeErr = &relay.FrameError{Err: err}
 		return relay.Fate{Action: relay.Cut}, nil
 	}
+
 	request.Origin, request.Sent, request.FromFixture = c.origin(), frame.Size, c.proxy.cfg.behindFixture
 	pending := &pendingRequest{Request: request, startedAt: request.Time, tracksConfig: tracksConfig(request)}
 	c.proxy.cfg.removeChroot(request, requestedPath)
+
 	if c.mayFaultOnReply {
 		c.deliverEarlierReplies(&frame)
 		c.mayFaultOnReply = false
@@ -79,6 +85,7 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *pendingRequest) 
 		c.reportLost(pending)
 		return relay.Fate{Action: relay.Drop}, nil
 	}
+
 	if frame.Op == wire.OpCreateSession && c.proxy.outages.Load() > 0 {
 		c.server.isFailing.Store(true)
 		c.reportLost(pending)
@@ -89,10 +96,12 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *pendingRequest) 
 		// this connection. Forwarding the request now could take the session away from a newer connection.
 		return relay.Fate{Action: relay.Cut}, nil
 	}
+
 	if c.proxy.cfg.ReadOnly && mayWrite(request) {
 		request.Refused = true
 		return relay.Fate{Answer: &relay.Answer{Code: wire.CodeNotReadOnly}}, pending
 	}
+
 	pending.choice = c.proxy.cfg.Faults.Choose(request)
 	c.mayFaultOnReply = pending.choice.AwaitsReply()
 	if pending.choice.Active == nil {
@@ -126,6 +135,7 @@ func (c *connection) Reply(frame *relay.Reply, pending *pendingRequest) relay.Ac
 		c.sawReply = true
 		c.server.isFailing.Store(false)
 	}
+
 	if c.expiringRule != nil && frame.Xid == expiryXid {
 		c.reportEndOfSession(traffic.Closed, "by the proxy")
 		c.expiringRule.MarkEffect()
@@ -134,19 +144,23 @@ func (c *connection) Reply(frame *relay.Reply, pending *pendingRequest) relay.Ac
 	if pending == nil {
 		return c.handleNotification(frame)
 	}
+
 	action := relay.Pass
 	if pending.rule != nil {
 		action = c.injectOnReply(frame, pending)
 	}
-	if pending.rule != nil && pending.rule.Action == fault.Expire { // this is the reply to the closeSession that replaced the request
+	// With an expire fault, this is the reply to the closeSession that replaced the request.
+	if pending.rule != nil && pending.rule.Action == fault.Expire {
 		c.reportLost(pending)
 		c.reportEndOfSession(traffic.Closed, "by the proxy")
 		return action
 	}
 	if pending.rule != nil && pending.rule.Action.FollowsReply() {
-		defer c.injectAfterReply(pending.activeRule) // deferred, because this reply may be the one that grants the session
+		// The call is deferred, because this reply may be the one that grants the session.
+		defer c.injectAfterReply(pending.activeRule)
 		pending.activeRule = nil
 	}
+
 	if pending.tracksConfig {
 		c.proxy.replaceClientAddresses(frame)
 	}
@@ -155,6 +169,7 @@ func (c *connection) Reply(frame *relay.Reply, pending *pendingRequest) relay.Ac
 		c.reportConnect(frame, pending)
 		return action
 	}
+
 	c.decoder().Reply(pending.Request, frame.ReplyHeader, frame.Body)
 	c.proxy.cfg.removeChroot(pending.Request, createdPath)
 	if action == relay.Pass && pending.choice.AwaitsReply() {
@@ -186,6 +201,7 @@ func (c *connection) End(cause error, unanswered []*pendingRequest) {
 	for _, pending := range unanswered {
 		c.reportLost(pending)
 	}
+
 	if c.decodeErr != nil {
 		cause = c.decodeErr
 	}
@@ -194,6 +210,7 @@ func (c *connection) End(cause error, unanswered []*pendingRequest) {
 	if c.sawRequest && !c.sawReply && errors.Is(cause, relay.ErrServerClosed) {
 		c.server.isFailing.Store(true)
 	}
+
 	switch {
 	case errors.Is(cause, relay.ErrTLSClient) && c.server.isFailing.Load():
 		return
@@ -204,6 +221,7 @@ func (c *connection) End(cause error, unanswered []*pendingRequest) {
 	case noServer:
 		c.proxy.cfg.Problem("the proxy cannot reach " + cause.Error())
 	}
+
 	if badFrame || noServer || (c.sawRequest && !c.sessionEnded) {
 		reason := cause.Error()
 		if c.proxy.silenceOf(c.sessionID.Load()).isActive() {

@@ -36,12 +36,14 @@ func (c *Client) Login() (Login, error) {
 		}
 		login.Canonicalize = &on
 	}
+
 	if on, err := c.boolean("sasl.client", true); err != nil || !on {
 		if err == nil && len(c.loader.jaas) > 0 {
 			c.warn(c.byName["sasl.client"], "this setting disables the login of %s", c.loader.jaas[0].name)
 		}
 		return login, err
 	}
+
 	file, found, err := c.clientSection()
 	if found == nil {
 		return login, err
@@ -118,18 +120,22 @@ func (c *Client) applyModule(file string, m module, login *Login) error {
 	default:
 		return errorAt(m.line, "%.100s is not supported: expected DigestLoginModule, PlainLoginModule or Sun's Krb5LoginModule", m.class)
 	}
+
 	expanded, err := m.expand(c.loader.systemProperties())
 	if err != nil {
 		return err
 	}
+
 	o := make(moduleOptions)
 	for _, p := range expanded {
 		o[p.Key] = Setting{Property: p, File: file}
-		isUser := m.isPasswordBased() && strings.HasPrefix(p.Key, userPrefix) // tolerate user_NAME options copied from the server's section
+		// Tolerate user_NAME options that were copied from the server's section.
+		isUser := m.isPasswordBased() && strings.HasPrefix(p.Key, userPrefix)
 		if !isUser && !slices.Contains(known, p.Key) {
 			return o[p.Key].errorf("not a known option of this module: correct or remove it")
 		}
 	}
+
 	return read(m.line, o, login)
 }
 
@@ -165,6 +171,7 @@ func (c *Client) applyKerberosModule(line int, o moduleOptions, login *Login) er
 	if err := cmp.Or(err1, err2, err3); err != nil {
 		return err
 	}
+
 	keytab := o["keyTab"]
 	switch realm := c.firstSet("java.security.krb5.realm", "java.security.krb5.kdc"); {
 	case realm.Value != "":
@@ -182,6 +189,7 @@ func (c *Client) applyKerberosModule(line int, o moduleOptions, login *Login) er
 	case keytab.Value != "":
 		c.warn(keytab, "no effect without useKeyTab=true, as in Java")
 	}
+
 	login.UseCache = useCache
 	login.Cache = withoutFileScheme(o["ticketCache"].Value)
 	login.Principal = cmp.Or(c.firstSet("sun.security.krb5.principal").Value, o["principal"].Value)

@@ -44,12 +44,14 @@ func (c *Client) TLS() (t TLS, err error) {
 	if err := c.rejectUnsupportedTLS(); err != nil {
 		return t, err
 	}
+
 	if t.Key, err = c.storeWithPrefix("ssl.keyStore."); err != nil {
 		return t, err
 	}
 	if s := c.firstSet("javax.net.ssl.keyStore"); s.Value != "" && t.Key.File == "" {
 		c.warn(s, "no effect, as in Java: %sssl.keyStore.location sets the client's key store", zookeeperPrefix)
 	}
+
 	if t.Trust, err = c.storeWithPrefix("ssl.trustStore."); err != nil {
 		return t, err
 	}
@@ -59,20 +61,24 @@ func (c *Client) TLS() (t TLS, err error) {
 	if err != nil {
 		return t, err
 	}
+
 	if t.AnyName, err = c.skipsHostnameCheck(); err != nil {
 		return t, err
 	}
+
 	if s := c.firstSet("ssl.enabledProtocols", "jdk.tls.client.protocols", "ssl.protocol"); s.Value != "TLS" {
 		t.Versions = s.Value
 		if _, err := ClientTLSVersions(s.Value); err != nil {
 			return t, s.errorf("%v", err)
 		}
 	}
+
 	s := c.firstSet("ssl.ciphersuites", "jdk.tls.client.cipherSuites")
 	t.Ciphers = s.Value
 	if _, err := ClientCiphers(s.Value); err != nil {
 		return t, s.errorf("%v", err)
 	}
+
 	return t, nil
 }
 

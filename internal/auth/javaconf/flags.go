@@ -38,6 +38,7 @@ func (l *Loader) addVariable(name, value string, origin Setting) error {
 			return err
 		}
 	}
+
 	for _, word := range words {
 		file, named := flagFileOf(word)
 		if !named {
@@ -46,6 +47,7 @@ func (l *Loader) addVariable(name, value string, origin Setting) error {
 			}
 			continue
 		}
+
 		origin.Key = "file of flags"
 		text, err := l.readFile(file, origin)
 		if err != nil {
@@ -119,6 +121,7 @@ func splitQuotedWords(text string, isFile bool) ([]string, error) {
 		}
 		b.Reset()
 	}
+
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
 		case quote != 0 && c == quote:
@@ -138,6 +141,7 @@ func splitQuotedWords(text string, isFile bool) ([]string, error) {
 			b.WriteByte(c)
 		}
 	}
+
 	if quote != 0 {
 		return nil, errorAt(0, "unterminated quoted string")
 	}

@@ -58,6 +58,7 @@ func (s *jaasScanner) parseModules() ([]module, error) {
 		case class.kind == endOfText:
 			return nil, errorAt(s.line, "unterminated section")
 		}
+
 		m := module{class: class.text, line: s.line}
 		flag, err := s.next()
 		switch {
@@ -68,6 +69,7 @@ func (s *jaasScanner) parseModules() ([]module, error) {
 		case !slices.Contains([]string{"required", "requisite", "sufficient", "optional"}, strings.ToLower(flag.text)):
 			return nil, errorAt(m.line, "expected a login module class followed by required, requisite, sufficient or optional")
 		}
+
 		if m.options, err = s.parseOptions(); err != nil {
 			return nil, err
 		}

@@ -20,6 +20,7 @@ func (m module) expand(system map[string]string) ([]Property, error) {
 			if !opened || !closed {
 				break
 			}
+
 			value, found := systemProperty(system, name)
 			if !found && isSecret(option.Key) {
 				name = "…"
@@ -27,12 +28,14 @@ func (m module) expand(system map[string]string) ([]Property, error) {
 			if !found {
 				return nil, errorAt(option.Line, "%.60s: ${%.60s} has no value: set it with a -D flag", option.Key, name)
 			}
+
 			if bytesLeft -= len(value); bytesLeft < 0 {
 				return nil, errorAt(option.Line, "the options expand to more than %d bytes", MaxFile)
 			}
 			b.WriteString(before + value)
 			rest = after
 		}
+
 		option.Value = b.String() + rest
 		all = append(all, option)
 	}

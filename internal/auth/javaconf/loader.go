@@ -89,6 +89,7 @@ func (l *Loader) AddFile(file string) error {
 	if err != nil {
 		return err
 	}
+
 	before := len(l.Settings)
 	switch {
 	case isJAAS(text):
@@ -102,6 +103,7 @@ func (l *Loader) AddFile(file string) error {
 	default:
 		err = l.addProperties(file, text)
 	}
+
 	added := l.Settings[before:]
 	switch {
 	case err != nil:

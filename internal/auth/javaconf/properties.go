@@ -61,11 +61,13 @@ func (s *scanner) next() bool {
 			}
 			s.start = s.line
 		}
+
 		if body, ok := cutContinuation(physicalLine); ok {
 			b.WriteString(body)
 			joined = true
 			continue
 		}
+
 		b.WriteString(physicalLine)
 		if b.Len() == 0 { // the logical line contained only a continuation backslash
 			joined = false
@@ -73,6 +75,7 @@ func (s *scanner) next() bool {
 		}
 		break
 	}
+
 	s.logical = b.String()
 	return s.logical != ""
 }
@@ -131,6 +134,7 @@ func unescape(s string) (string, error) {
 	if !strings.Contains(s, `\`) {
 		return s, nil
 	}
+
 	var b strings.Builder
 	var units []uint16 // consecutive \u escapes, which may form surrogate pairs
 	flush := func() {
@@ -139,12 +143,14 @@ func unescape(s string) (string, error) {
 		}
 		units = units[:0]
 	}
+
 	for i := 0; i < len(s); i++ {
 		if s[i] != '\\' || i+1 == len(s) {
 			flush()
 			b.WriteByte(s[i])
 			continue
 		}
+
 		i++
 		if s[i] == 'u' {
 			if len(s) < i+5 {
@@ -158,11 +164,13 @@ func unescape(s string) (string, error) {
 			i += 4
 			continue
 		}
+
 		flush()
 		_, size := utf8.DecodeRuneInString(s[i:])
 		b.WriteString(unescapeChar(s[i : i+size]))
 		i += size - 1
 	}
+
 	flush()
 	return b.String(), nil
 }

@@ -82,6 +82,7 @@ func (s *scriptParser) parseStatement() error {
 		if err != nil {
 			return err
 		}
+
 		name, value, assigns := strings.Cut(word.value, "=")
 		name, appends := strings.CutSuffix(name, "+")
 		switch {
@@ -95,14 +96,17 @@ func (s *scriptParser) parseStatement() error {
 		case word.value == "export":
 			exports = true
 		case exports && isVariableName(word.value):
-		case last != "" && strings.HasPrefix(word.value, "-"): // systemd and Docker environment files allow unquoted spaces
+		case last != "" && strings.HasPrefix(word.value, "-"):
+			// Environment files of systemd and Docker allow unquoted spaces.
 			word.value = " " + word.value
 			word.line = line
 			s.variables[last] = s.variables[last].concat(word)
 		default:
 			return errors.New("not a variable assignment")
 		}
-		if s.expansionBudget -= len(s.variables[last].value) / 16; s.expansionBudget < 0 { // charge for copying, since repeated appends take quadratic time
+
+		// Charge for copying, since repeated appends take quadratic time.
+		if s.expansionBudget -= len(s.variables[last].value) / 16; s.expansionBudget < 0 {
 			return errTooLarge
 		}
 	}
@@ -177,6 +181,7 @@ func (s *scriptParser) parseWord() (variable, error) {
 			b.WriteByte(c)
 		}
 	}
+
 	if quote != 0 {
 		return variable{}, errors.New("unterminated quoted string")
 	}

@@ -134,7 +134,8 @@ func (c *cache) find(service principal) (best credential, found bool) {
 
 // serviceTicket returns a valid ticket for a service that another program has cached.
 func (c *cache) serviceTicket(service principal) (credential, bool) {
-	for _, name := range []principal{service, {Name: service.Name}} { // MIT stores tickets under the requested name, which may lack a realm
+	// MIT stores tickets under the requested name, which may lack a realm.
+	for _, name := range []principal{service, {Name: service.Name}} {
 		if saved, found := c.find(name); found && time.Now().Before(saved.End) && isAES(saved.Key.KeyType) {
 			return saved, true
 		}

@@ -71,6 +71,7 @@ func (k *kcm) call(op kcmOperation, arguments string) ([]byte, error) {
 	if _, err := k.conn.Write(append(request, arguments...)); err != nil {
 		return nil, err
 	}
+
 	var head struct {
 		Length uint32
 		Status kcmError // transport status; the operation's status is at the start of the reply
@@ -84,6 +85,7 @@ func (k *kcm) call(op kcmOperation, arguments string) ([]byte, error) {
 	if k.bytesLeft -= int64(head.Length); k.bytesLeft < 0 || head.Length < 4 {
 		return nil, errors.New("the socket does not belong to a KCM daemon")
 	}
+
 	reply := make([]byte, head.Length)
 	if _, err := io.ReadFull(k.conn, reply); err != nil {
 		return nil, err

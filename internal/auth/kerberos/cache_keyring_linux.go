@@ -72,7 +72,8 @@ func keyringAnchor(anchor, group string) (id int, name string, err error) {
 			return 0, "", errors.New("expected KEYRING:persistent:UID")
 		}
 		id, err = unix.KeyctlInt(unix.KEYCTL_GET_PERSISTENT, uid, unix.KEY_SPEC_PROCESS_KEYRING, 0, 0)
-		if errors.Is(err, unix.EOPNOTSUPP) && uid == os.Getuid() { // without kernel support for persistent keyrings, kinit uses the user keyring
+		// Without kernel support for persistent keyrings, kinit uses the user keyring.
+		if errors.Is(err, unix.EOPNOTSUPP) && uid == os.Getuid() {
 			id, err = unix.KEY_SPEC_USER_KEYRING, nil
 		}
 		return id, "_krb", err
@@ -117,6 +118,7 @@ func (k keyring) read(name string) (*cache, error) {
 	if err != nil {
 		return nil, unreadableCacheError(full, err)
 	}
+
 	var client []byte
 	var credentials [][]byte
 	for _, key := range keys {
@@ -131,6 +133,7 @@ func (k keyring) read(name string) (*cache, error) {
 	if client == nil {
 		return nil, missingCacheError(full)
 	}
+
 	c, ok := parseRecords(client, credentials)
 	if !ok {
 		return nil, damagedCacheError(full)

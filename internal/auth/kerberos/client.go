@@ -38,8 +38,9 @@ type ticketStore struct {
 	settings     Settings
 	clientKeytab string // KRB5_CLIENT_KTNAME
 
-	mu       sync.Mutex
-	identity principal                 // fixed by the first ticket, so a later kinit cannot change the session's identity
+	mu sync.Mutex
+	// identity is fixed by the first ticket, so that a later kinit cannot change the session's identity.
+	identity principal
 	tickets  map[Server]*ticket        // the key's IP is "" if the ticket is valid for all of the host's addresses
 	requests map[Server]*ticketRequest // the running requests
 }

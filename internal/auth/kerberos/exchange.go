@@ -46,7 +46,9 @@ func (k kdcClient) login(ctx context.Context, keys *clientKeys) (credential, err
 // loginAt performs the AS exchange over the given routes. It also returns the route that answered, if any.
 func (k kdcClient) loginAt(ctx context.Context, routes []route, keys *clientKeys) (credential, route, error) {
 	service := tgsPrincipal(keys.client.Realm, keys.client.Realm)
-	var keytabEnctypes, others []int32 // the KDC encrypts its reply with the first type for which the client has a key
+
+	// The KDC encrypts its reply with the first type for which the client has a key, so the keytab's types come first.
+	var keytabEnctypes, others []int32
 	for _, enctype := range k.enctypes("default_tkt_enctypes") {
 		if _, ok := keys.newest(enctype); ok {
 			keytabEnctypes = append(keytabEnctypes, enctype)
@@ -57,8 +59,10 @@ func (k kdcClient) loginAt(ctx context.Context, routes []route, keys *clientKeys
 	if len(keytabEnctypes) == 0 {
 		return credential{}, route{}, loginErrorf("the keytab has no key of %s that zooctl supports and krb5.conf allows; export AES keys", keys.client)
 	}
+
 	request := newRequest(kindASRequest, service, append(keytabEnctypes, others...))
 	request.Body.Client = keys.client.wireName()
+
 	start := time.Now()
 	got, err := k.send(ctx, routes, request, hedgeDelay)
 	if err == nil && got.krbErr != nil && got.krbErr.Code == errorcode.KDC_ERR_PREAUTH_REQUIRED {
@@ -74,6 +78,7 @@ func (k kdcClient) loginAt(ctx context.Context, routes []route, keys *clientKeys
 	if got.krbErr != nil {
 		return credential{}, got.from, explainKRBError(got.krbErr, keys.client, service)
 	}
+
 	tgt, err := keys.decryptReply(got.reply, request.Body, k.clockSkew())
 	return tgt, got.from, err
 }
@@ -169,6 +174,7 @@ func (k kdcClient) tgsExchange(ctx context.Context, tgt credential, service prin
 	if len(enctypes) == 0 {
 		return credential{}, loginErrorf("krb5.conf allows no AES session key, and RC4 and DES are not supported; add aes to default_tgs_enctypes or permitted_enctypes")
 	}
+
 	request := newRequest(kindTGSRequest, service, enctypes)
 	if !service.isTGS() {
 		request.Body.Service = service.wireServiceName()
@@ -177,6 +183,7 @@ func (k kdcClient) tgsExchange(ctx context.Context, tgt credential, service prin
 	if recoverPanic(func() error { return addTicket(&request, tgt) }) != nil {
 		return credential{}, unusableTicketError(tgt.Client)
 	}
+
 	routes, err := k.routes(ctx, service.Realm)
 	if err != nil {
 		return credential{}, err
@@ -192,6 +199,7 @@ func (k kdcClient) tgsExchange(ctx context.Context, tgt credential, service prin
 		}
 		return credential{}, refused
 	}
+
 	var reply kdcReply
 	if kindTGSReply.decode(got.reply, &reply) != nil {
 		return credential{}, mismatchedReplyError(service.Realm)

@@ -48,6 +48,7 @@ func sendHedged(ctx context.Context, realm string, routes []route, request []byt
 	defer wg.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	type outcome struct {
 		kdcResponse
 		err error
@@ -56,6 +57,7 @@ func sendHedged(ctx context.Context, realm string, routes []route, request []byt
 	deadline, _ := ctx.Deadline()
 	redial, dials := time.Tick(max(delay, time.Until(deadline)/maxDials)), 1
 	outcomes := make(chan outcome, maxDials*len(routes))
+
 	var first *outcome
 	for started, failed := 0, 0; failed < len(routes); {
 		var hedgeTimer <-chan time.Time
@@ -69,6 +71,7 @@ func sendHedged(ctx context.Context, realm string, routes []route, request []byt
 			})
 			hedgeTimer = time.After(delay)
 		}
+
 		select {
 		case o := <-outcomes:
 			if o.err == nil {
@@ -84,6 +87,7 @@ func sendHedged(ctx context.Context, realm string, routes []route, request []byt
 			}
 		}
 	}
+
 	return kdcResponse{}, unansweredError(realm, first.from, first.err)
 }
 
@@ -127,13 +131,17 @@ func (r route) roundTrip(ctx context.Context, request []byte) ([]byte, error) {
 	defer conn.Close()
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer stop()
+
 	if r.network == "udp" {
 		return exchangeDatagrams(conn, request)
 	}
+
+	// Over TCP, each message is preceded by its length.
 	head := binary.BigEndian.AppendUint32(nil, uint32(len(request)))
 	if _, err := conn.Write(append(head, request...)); err != nil {
 		return nil, err
 	}
+
 	if _, err := io.ReadFull(conn, head); err != nil {
 		return nil, err
 	}

@@ -41,6 +41,7 @@ func loadKeys(file string, client principal, defaultRealm string) (*clientKeys, 
 	if !ok {
 		return nil, loginErrorf("%s is empty, truncated or not a keytab; export it again with kadmin's ktadd", file)
 	}
+
 	at := -1
 	if client.Name != "" && client.Realm == "" {
 		at = slices.IndexFunc(entries, func(e keytab.Entry) bool { return entryPrincipal(e) == principal{client.Name, defaultRealm} })
@@ -51,6 +52,7 @@ func loadKeys(file string, client principal, defaultRealm string) (*clientKeys, 
 	if at < 0 {
 		return nil, loginErrorf("the keytab %s has no key for %s, only for %s; select one of its principals with --kerberos-principal", file, client, entryPrincipal(entries[0]))
 	}
+
 	k := &clientKeys{client: entryPrincipal(entries[at]), version: keytabVersion{content: sha256.Sum256(data)}}
 	if info, err := os.Stat(file); err == nil {
 		k.version.modified = info.ModTime().UnixNano()

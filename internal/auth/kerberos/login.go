@@ -43,16 +43,21 @@ func (l *Login) Run(send func(token []byte) ([]byte, error)) error {
 	if !errors.Is(err, ErrRefused) && !errors.Is(err, errMalformed) {
 		return err
 	}
-	l.client.withTicket(l.server, func(t *ticket) { t.Refused = t.Refused || bytes.Equal(t.Ticket, l.Ticket) }) // a new ticket may have arrived
+
+	// Compare the tickets, because a new one may have arrived.
+	l.client.withTicket(l.server, func(t *ticket) { t.Refused = t.Refused || bytes.Equal(t.Ticket, l.Ticket) })
+
 	switch {
-	case l.renewErr != nil && l.Cached && time.Now().Before(l.End): // the server rejected an unexpired ticket, so the failed renewal is not the cause
+	case l.renewErr != nil && l.Cached && time.Now().Before(l.End):
+		// The server rejected an unexpired ticket, so the failed renewal is not the cause.
 	case l.renewErr != nil:
 		return l.renewErr
 	case l.Cached:
 		stale := loginErrorf("the server refused the ticket for %s in the ticket cache; run kinit", l.Service)
 		stale.Retry = true
 		return stale
-	case l.fetchedAt.Before(l.client.createdAt): // the server's key may have changed since an earlier session got the ticket
+	case l.fetchedAt.Before(l.client.createdAt):
+		// The server's key may have changed since an earlier session got the ticket.
 		return &Error{Retry: true, text: "the server refused the ticket for " + l.Service.String()}
 	case errors.Is(err, errMalformed):
 		return loginErrorf("the server has not proved that it is %s; check that it uses Kerberos, and name its principal with --kerberos-service", l.Service)

@@ -144,7 +144,8 @@ func newRequest(k messageType, service principal, enctypes []int32) kdcRequest {
 	return kdcRequest{Version: protocolVersion, Kind: int(k), Body: requestBody{
 		Options: types.NewKrbFlags(), Realm: service.Realm, Service: service.wireName(), Enctypes: enctypes,
 		Until: time.Now().UTC().Add(24 * time.Hour),
-		Nonce: int64(binary.BigEndian.Uint32(nonce[:]) >> 1), // 31 bits, since KDCs disagree on whether the nonce is signed
+		// The nonce has 31 bits, since KDCs disagree on whether it is signed.
+		Nonce: int64(binary.BigEndian.Uint32(nonce[:]) >> 1),
 	}}
 }
 

@@ -46,6 +46,7 @@ func loadProfile(list string) (profile, error) {
 	if list == "" {
 		files = []string{systemConfig}
 	}
+
 	r := profileReader{profile: profile{}}
 	found := false
 	for _, file := range files {
@@ -54,6 +55,7 @@ func loadProfile(list string) (profile, error) {
 			continue
 		}
 		found = true
+
 		read := r.loadFile
 		if err == nil && info.IsDir() {
 			read = r.loadDir
@@ -62,6 +64,7 @@ func loadProfile(list string) (profile, error) {
 			return nil, loginErrorf("%v; correct it, or specify another krb5.conf with --kerberos-config", err)
 		}
 	}
+
 	switch {
 	case list == "", list == os.DevNull:
 	case !found:
@@ -158,6 +161,7 @@ func (s *parserState) parseLine(p profile, line string) error {
 	if line == "" || line[0] == '#' || line[0] == ';' {
 		return nil
 	}
+
 	empty := s.pendingKey
 	s.pendingKey = ""
 	switch {

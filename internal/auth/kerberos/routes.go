@@ -86,7 +86,8 @@ func (k kdcClient) lookupKDCs(ctx context.Context, service, realm string) (liste
 			if r.Target != "." { // "." means that the service is not available
 				listed = append(listed, net.JoinHostPort(r.Target, strconv.Itoa(int(r.Port))))
 			}
-			if r.Target != "." && network == "udp" { // explicit, so that udp_preference_limit cannot remove the only route
+			// List the UDP route explicitly, so that udp_preference_limit cannot remove the only route.
+			if r.Target != "." && network == "udp" {
 				listed = append(listed, "udp/"+listed[len(listed)-1])
 			}
 		}

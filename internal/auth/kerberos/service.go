@@ -28,11 +28,13 @@ func (s Settings) servicePrincipals(ctx context.Context, p profile, server Serve
 		_, instance, _ := strings.Cut(name, "/")
 		return principal{name, cmp.Or(pattern.Realm, s.ServerRealm, p.realmOf(instance), clientRealm)}
 	}
+
 	return func(yield func(principal, bool) bool) {
 		if !strings.Contains(pattern.Name, "/_HOST") {
 			yield(at(""), false)
 			return
 		}
+
 		var tried []string
 		for _, canonical := range s.canonicalizeOrder(p) {
 			hosts := p.withDomain(normalizeHost(server.Host))

@@ -24,10 +24,12 @@ func (c *Client) chooseSource(ctx context.Context, k kdcClient) (ticketSource, e
 	c.mu.Lock()
 	self := c.identity
 	c.mu.Unlock()
+
 	s := c.settings
 	if s.Keytab != "" && !s.CacheFirst {
 		return c.fromKeytab(ctx, k, s.Keytab, self)
 	}
+
 	from, err := k.fromCache(ctx, cmp.Or(s.Cache, k.defaultCache()), self)
 	switch {
 	case err == nil && from.tgtErr == nil:
@@ -35,6 +37,7 @@ func (c *Client) chooseSource(ctx context.Context, k kdcClient) (ticketSource, e
 	case s.Keytab != "":
 		return c.fromKeytab(ctx, k, s.Keytab, self)
 	}
+
 	keytab := cmp.Or(c.clientKeytab, k.defaultClientKeytab())
 	if keytab == "" {
 		return from, err
@@ -42,6 +45,7 @@ func (c *Client) chooseSource(ctx context.Context, k kdcClient) (ticketSource, e
 	if err != nil {
 		return c.fromKeytab(ctx, k, keytab, self)
 	}
+
 	// As in MIT's client, use the keytab only if it has keys for the expired cache's principal, so that the
 	// identity does not change.
 	if _, err := loadKeys(keytab, from.client, ""); err != nil {
@@ -81,6 +85,7 @@ func (c *Client) fromKeytab(ctx context.Context, k kdcClient, file string, self 
 	if previous != nil && self.Name == "" {
 		self = previous.client
 	}
+
 	var from ticketSource
 	read, err := loadKeys(file, self, k.setting("default_realm"))
 	if err == nil {
@@ -91,6 +96,7 @@ func (c *Client) fromKeytab(ctx context.Context, k kdcClient, file string, self 
 			return from, err
 		}
 	}
+
 	if previous == nil {
 		return from, err
 	}

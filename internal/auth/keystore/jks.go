@@ -45,6 +45,7 @@ func (s *Store) parseJKS() ([]jksEntry, error) {
 		return nil, errNotJKS
 	}
 	body, sum := s.Data[:len(s.Data)-sha1.Size], s.Data[len(s.Data)-sha1.Size:]
+
 	r := jksReader{b: body}
 	magic := r.readUint32()
 	version := r.readUint32()
@@ -55,6 +56,7 @@ func (s *Store) parseJKS() ([]jksEntry, error) {
 	if subtle.ConstantTimeCompare(sha1Sum(s.passwordUTF16(), []byte(jksSalt), body), sum) == 0 {
 		return nil, ErrPassword
 	}
+
 	var all []jksEntry
 	for ; count > 0 && r.err == nil; count-- {
 		e := jksEntry{tag: r.readUint32()}
@@ -67,6 +69,7 @@ func (s *Store) parseJKS() ([]jksEntry, error) {
 		} else if e.tag != jksTrusted {
 			return nil, errors.New("the key store has an entry of an unknown type")
 		}
+
 		for ; certs > 0 && r.err == nil; certs-- {
 			if version == 2 {
 				r.readString() // the type of the certificate
@@ -129,6 +132,7 @@ func (s *Store) decryptKey(encrypted []byte) ([]byte, error) {
 	if len(info.Data) < 2*sha1.Size {
 		return nil, errTruncated
 	}
+
 	password, check := s.passwordUTF16(), info.Data[len(info.Data)-sha1.Size:]
 	plain := bytes.Clone(info.Data[sha1.Size : len(info.Data)-sha1.Size])
 	w := info.Data[:sha1.Size]
@@ -136,6 +140,7 @@ func (s *Store) decryptKey(encrypted []byte) ([]byte, error) {
 		w = sha1Sum(password, w)
 		subtle.XORBytes(plain[at:], plain[at:], w)
 	}
+
 	if subtle.ConstantTimeCompare(sha1Sum(password, plain), check) == 0 {
 		return nil, ErrPassword
 	}

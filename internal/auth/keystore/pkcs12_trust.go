@@ -65,6 +65,7 @@ func (s *Store) trustedCertsInKeyStore(own []byte) ([][]byte, error) {
 	d.decode(s.Data, &file)
 	var parts []typedContent
 	d.decode(d.octets(file.Safe), &parts)
+
 	var marked, all [][]byte
 	for _, part := range parts {
 		var bags []typedContent
@@ -73,6 +74,7 @@ func (s *Store) trustedCertsInKeyStore(own []byte) ([][]byte, error) {
 		} else {
 			d.decode(d.decrypt(part, s.passwordText()), &bags)
 		}
+
 		for _, bag := range bags {
 			if bag.Type.String() != oidCertBag {
 				continue
@@ -88,6 +90,7 @@ func (s *Store) trustedCertsInKeyStore(own []byte) ([][]byte, error) {
 			}
 		}
 	}
+
 	switch {
 	case errors.Is(d.err, errOldEncryption):
 		return nil, d.err
@@ -121,6 +124,7 @@ func (d *decoder) decryptPBES2(algorithm pkix.AlgorithmIdentifier, data []byte, 
 	if d.err == nil && algorithm.Algorithm.String() != oidPBES2 {
 		d.err = errOldEncryption
 	}
+
 	var scheme struct{ Derivation, Cipher pkix.AlgorithmIdentifier }
 	d.decode(algorithm.Parameters.FullBytes, &scheme)
 	var derivation struct {
@@ -135,16 +139,19 @@ func (d *decoder) decryptPBES2(algorithm pkix.AlgorithmIdentifier, data []byte, 
 	if d.err != nil {
 		return nil
 	}
+
 	keyLength := map[string]int{"2.16.840.1.101.3.4.1.2": 16, "2.16.840.1.101.3.4.1.22": 24, "2.16.840.1.101.3.4.1.42": 32}[scheme.Cipher.Algorithm.String()]
 	if keyLength == 0 || derivation.Iterations > maxIterations || derivation.Hash.Algorithm.String() != oidHMACSHA256 || len(iv) != aes.BlockSize || len(data)%aes.BlockSize != 0 {
 		d.err = errOldEncryption
 		return nil
 	}
+
 	key, err := pbkdf2.Key(sha256.New, password, derivation.Salt, derivation.Iterations, keyLength)
 	if err != nil {
 		d.err = err
 		return nil
 	}
+
 	block, _ := aes.NewCipher(key) // cannot fail: keyLength is a valid AES key size
 	plain := make([]byte, len(data))
 	cipher.NewCBCDecrypter(block, iv).CryptBlocks(plain, data)

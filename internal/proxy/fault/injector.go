@@ -169,7 +169,8 @@ func (in *Injector) countMatch(c *Choice, a *ActiveRule, request *traffic.Reques
 	m := match{a, Fault{request.Origin, r, t.Matched, step.Op, step.Path}}
 	if r.once && r.Action == LoseReply && request.Writes() {
 		c.awaitingReply = append(c.awaitingReply, m)
-		return t.Fired == 0 // after dropping one rejected write's reply, the rule may let this one pass, so try later rules too
+		// After dropping the reply to one rejected write, the rule may let this reply pass, so try later rules too.
+		return t.Fired == 0
 	}
 	in.fire(m)
 	c.Active = a

@@ -13,7 +13,10 @@ type Report struct {
 type Tally struct {
 	Rule           *Rule
 	Matched, Fired int64
-	Refused        int64 // firings on writes that the server rejected; included in Fired, but they do not use up a "once" rule
+
+	// Refused counts the firings on writes that the server rejected. They are included in Fired, but do not use up a
+	// "once" rule.
+	Refused int64
 }
 
 // HasFired reports whether the rule has fired, ignoring the rejected writes counted in Refused. If it has not

@@ -20,8 +20,10 @@ type Decoder struct {
 var knownSchemes = []string{"digest", "ip", "x509", "sasl", "ensemble"}
 
 const (
-	smallMultiBytes = 4 << 10 // up to this body size, growing the slice of operations is cheaper than counting them first
-	typicalMultiOps = 4       // initial capacity of that slice, enough to acquire a lock or claim a queue item
+	// smallMultiBytes is the body size up to which growing the slice of operations is cheaper than counting them first.
+	smallMultiBytes = 4 << 10
+	// typicalMultiOps is the initial capacity of that slice, enough to acquire a lock or claim a queue item.
+	typicalMultiOps = 4
 )
 
 var digestSeed = maphash.MakeSeed()
@@ -39,6 +41,7 @@ func (dec Decoder) Request(header wire.RequestHeader, body []byte) (*Request, er
 		if n > wire.MaxMultiOps {
 			return nil, fmt.Errorf("%s: it has more than %d parts", OpName(r.Op), wire.MaxMultiOps)
 		}
+
 		r.Parts = make([]Step, 0, n)
 		for op := new(wire.MultiOp); op.Next(&d); {
 			r.Parts = append(r.Parts, dec.decodeMultiOp(op))
@@ -49,6 +52,7 @@ func (dec Decoder) Request(header wire.RequestHeader, body []byte) (*Request, er
 	default:
 		r.Opaque = !dec.decodeArguments(&r.Step, &d)
 	}
+
 	if d.Err() != nil {
 		return nil, fmt.Errorf("%s: %w", OpName(r.Op), d.Err())
 	}
@@ -166,6 +170,7 @@ func (dec Decoder) Reply(r *Request, header wire.ReplyHeader, body []byte) {
 		}
 		return
 	}
+
 	d := wire.NewDecoder(body)
 	switch r.Op {
 	case wire.OpCreate, wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL:

@@ -86,6 +86,7 @@ func requestLines(r *Request, size func(int) string) []Line {
 func stepLine(r *Request, s *Step, op string, size func(int) string) Line {
 	l := Line{Origin: &r.Origin, Op: op, Path: s.Path, Result: r.Result(s)}
 	add := func(detail string) { l.Details = append(l.Details, detail) }
+
 	if s.Mode != "" {
 		add(s.Mode)
 	} else if s.Watch {
@@ -97,6 +98,7 @@ func stepLine(r *Request, s *Step, op string, size func(int) string) Line {
 	if s.Count != nil {
 		add(countLabel(s.Op) + " " + strconv.Itoa(*s.Count))
 	}
+
 	if s.ValueSize != nil {
 		add(size(*s.ValueSize))
 	}
@@ -108,6 +110,7 @@ func stepLine(r *Request, s *Step, op string, size func(int) string) Line {
 	if s.Created != "" && s.Created != s.Path {
 		add("as " + s.Created)
 	}
+
 	return l
 }
 

@@ -74,19 +74,23 @@ func lookUpKeeping(r *net.Resolver, host string, old entry) ([]netip.Addr, error
 	if old.removed || (err != nil && !IsNotFound(err)) {
 		return addrs, err
 	}
+
 	strict := &net.Resolver{PreferGo: r.PreferGo, Dial: r.Dial, StrictErrors: true}
 	for network, inFamily := range map[string]func(netip.Addr) bool{"ip4": netip.Addr.Is4, "ip6": netip.Addr.Is6} {
 		kept := slices.DeleteFunc(slices.Clone(old.addrs), func(a netip.Addr) bool { return !inFamily(a) })
 		if len(kept) == 0 || slices.ContainsFunc(addrs, inFamily) {
 			continue
 		}
-		if len(addrs) > 0 { // a server that has moved must be reachable during a slow strict lookup
+
+		// A server that has moved must be reachable during a slow strict lookup.
+		if len(addrs) > 0 {
 			mu.Lock()
 			e := entries[host]
 			e.addrs = slices.Concat(addrs, kept)
 			entries[host] = e
 			mu.Unlock()
 		}
+
 		found, strictErr := lookUp(strict, network, host)
 		if failure, ok := errors.AsType[*net.DNSError](strictErr); ok && !failure.IsNotFound {
 			if len(addrs) == 0 {
@@ -98,6 +102,7 @@ func lookUpKeeping(r *net.Resolver, host string, old entry) ([]netip.Addr, error
 			addrs, err = append(addrs, found...), nil
 		}
 	}
+
 	return addrs, err
 }
 

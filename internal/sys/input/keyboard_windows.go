@@ -38,7 +38,8 @@ func OpenKeyboard(f *os.File) (k *Keyboard, err error) {
 // Raw switches to raw mode: every key, including Ctrl-C, is delivered at once and without echo.
 func (k *Keyboard) Raw() {
 	raw := k.original&^(windows.ENABLE_ECHO_INPUT|windows.ENABLE_LINE_INPUT|windows.ENABLE_PROCESSED_INPUT|windows.ENABLE_MOUSE_INPUT) | windows.ENABLE_WINDOW_INPUT
-	if windows.SetConsoleMode(k.console, raw|windows.ENABLE_VIRTUAL_TERMINAL_INPUT) != nil { // bracketed paste needs this mode
+	// Bracketed paste needs virtual terminal input.
+	if windows.SetConsoleMode(k.console, raw|windows.ENABLE_VIRTUAL_TERMINAL_INPUT) != nil {
 		_ = windows.SetConsoleMode(k.console, raw) // fails if the console is closed, which Read notices
 	}
 }
@@ -117,7 +118,8 @@ func (k *Keyboard) appendEvent(e keyEvent) {
 		k.highSurrogate = r
 	case utf16.IsSurrogate(r):
 		text, k.highSurrogate = utf8.AppendRune(nil, utf16.DecodeRune(k.highSurrogate, r)), 0
-	case e.modifiers&alt != 0 && e.modifiers&ctrl == 0 && !composed: // Alt+key; Windows reports AltGr as Ctrl+Alt, which gets no escape prefix
+	case e.modifiers&alt != 0 && e.modifiers&ctrl == 0 && !composed:
+		// This is Alt+key. Windows reports AltGr as Ctrl+Alt, which gets no escape prefix.
 		text = utf8.AppendRune([]byte("\x1b"), r)
 	default:
 		text = utf8.AppendRune(nil, r)
@@ -145,6 +147,7 @@ func (k *Keyboard) Close() {
 // cancelRead cancels a blocked read, so that it does not consume the console's next line.
 func cancelRead(f *os.File) {
 	if raw, err := f.SyscallConn(); err == nil {
-		_ = raw.Control(func(handle uintptr) { _ = windows.CancelIoEx(windows.Handle(handle), nil) }) // the read may have finished
+		// The call fails if the read has already finished.
+		_ = raw.Control(func(handle uintptr) { _ = windows.CancelIoEx(windows.Handle(handle), nil) })
 	}
 }

@@ -27,7 +27,8 @@ func pollInput(fds []unix.PollFd, milliseconds int) (int, error) {
 	n, err := unix.Select(highest+1, &readable, nil, nil, limit)
 	for i, fd := range fds {
 		if fds[i].Revents = 0; err == nil && readable.IsSet(int(fd.Fd)) {
-			fds[i].Revents = unix.POLLIN | unix.POLLHUP // select cannot distinguish these; a zero-byte read means hangup
+			// The select call cannot distinguish these two events. A zero-byte read means a hangup.
+			fds[i].Revents = unix.POLLIN | unix.POLLHUP
 		}
 	}
 	return n, err

@@ -17,7 +17,8 @@ func Raise(s syscall.Signal) {
 	defer runtime.UnlockOSThread()
 	var defaultAction, goAction sigaction
 	if setAction(s, &defaultAction, &goAction) {
-		_ = syscall.Tgkill(syscall.Getpid(), syscall.Gettid(), s) // a signal to the calling thread is delivered before Tgkill returns
+		// A signal to the calling thread is delivered before Tgkill returns.
+		_ = syscall.Tgkill(syscall.Getpid(), syscall.Gettid(), s)
 		setAction(s, &goAction, nil)
 	}
 }

@@ -35,7 +35,9 @@ func AwaitDrained(ctx context.Context, out io.Writer) error {
 	for pause := 20 * time.Microsecond; ; pause = min(2*pause, 20*time.Millisecond) {
 		unread, gone := false, false
 		withDescriptor(f, func(fd uintptr) {
-			gone = readerIsGone(fd) // checked first; otherwise a reader that drains and closes the pipe between the checks would appear to have lost data
+			// Check for the reader first. Otherwise a reader that drains and closes the pipe between the checks would
+			// appear to have lost data.
+			gone = readerIsGone(fd)
 			unread = hasUnread(fd)
 		})
 		switch {

@@ -76,7 +76,8 @@ func IsMainProcess() bool {
 		return pid == strconv.Itoa(os.Getpid())
 	}
 	for _, pid := range ancestry.PIDs() {
-		environ, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/environ") // the service manager's environment may be unreadable
+		// The service manager's environment may be unreadable.
+		environ, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/environ")
 		if strings.Contains("\x00"+string(environ), "\x00"+socketVariable+"="+socket+"\x00") {
 			return false
 		}

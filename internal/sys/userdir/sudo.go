@@ -16,6 +16,8 @@ func ReturnToSudoUser(file string) func() {
 	if errUID != nil || errGID != nil || os.Geteuid() != 0 {
 		return func() {}
 	}
+
+	// Open the nearest existing directory, and keep name relative to it.
 	dir, name := filepath.Dir(file), filepath.Base(file)
 	root, err := os.OpenRoot(dir) // symbolic links cannot lead out of a Root
 	for errors.Is(err, os.ErrNotExist) && dir != filepath.Dir(dir) {
@@ -25,8 +27,10 @@ func ReturnToSudoUser(file string) func() {
 	if err != nil {
 		return func() {}
 	}
+
 	return func() {
 		defer func() { _ = root.Close() }()
+
 		info, err := root.Stat(".")
 		if err != nil {
 			return
@@ -34,6 +38,7 @@ func ReturnToSudoUser(file string) func() {
 		if owner, known := Owner(info); !known || owner != uid {
 			return
 		}
+
 		for ; name != "."; name = filepath.Dir(name) {
 			_ = root.Lchown(name, uid, gid) // the write may have failed
 		}

@@ -22,7 +22,9 @@ func JSON(text string) (offset int, reason string) {
 	for offset > 0 && offset < len(text) && !utf8.RuneStart(text[offset]) {
 		offset--
 	}
-	if r, size := utf8.DecodeRuneInString(text[offset:]); size > 1 { // package json shows only the first byte of a curly quote
+
+	// Package json shows only the first byte of a curly quote.
+	if r, size := utf8.DecodeRuneInString(text[offset:]); size > 1 {
 		reason = strings.Replace(reason, fmt.Sprintf("%q", text[offset]), fmt.Sprintf("%q", r), 1)
 	}
 	return offset, reason

@@ -69,6 +69,7 @@ func (h Hint) fill(mark string, quote func(string) string, values []any) string 
 			text = append(text, part.Text...)
 			continue
 		}
+
 		if !slices.Contains(names, part.Text) {
 			names = append(names, part.Text)
 		}
@@ -78,7 +79,8 @@ func (h Hint) fill(mark string, quote func(string) string, values []any) string 
 		case command == 0:
 			text = fmt.Append(text, values[i])
 		default:
-			text = bytes.TrimSuffix(append(text, shellWords(values[i], quote)...), []byte(" ")) // an empty list must not leave an extra space
+			// An empty list must not leave an extra space.
+			text = bytes.TrimSuffix(append(text, shellWords(values[i], quote)...), []byte(" "))
 		}
 	}
 	return string(text)

@@ -26,7 +26,9 @@ func Wrap(message string, columns int, width func(string) int) string {
 // endOfWord returns the offset after the unbreakable text that begins at start, including the space that follows it.
 func endOfWord(text string, start int) int {
 	before, rest := text[:start], text[start:]
-	correctsSyntax := strings.HasSuffix(before, ": type ") && strings.Contains(before, "column ") // see shell.SyntaxError
+
+	// Recognize the correction in the message of a shell.SyntaxError.
+	correctsSyntax := strings.HasSuffix(before, ": type ") && strings.Contains(before, "column ")
 	if correctsSyntax || (strings.HasSuffix(before, ": ") && strings.HasPrefix(rest, commandPrefix)) {
 		return len(text) // a command without quotes extends to the end of the message
 	}

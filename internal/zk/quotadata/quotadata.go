@@ -17,7 +17,8 @@ func Parse(data []byte) Fields {
 	f := make(Fields)
 	for _, pair := range strings.FieldsFunc(string(data), func(r rune) bool { return r == ',' || r == ';' }) {
 		key, value, _ := strings.Cut(pair, "=")
-		value, _, _ = strings.Cut(value, "=") // the second "=" in "bytes=5=" only terminates the value for older parsers
+		// The second "=" in "bytes=5=" only terminates the value for older parsers.
+		value, _, _ = strings.Cut(value, "=")
 		if n, err := strconv.ParseInt(value, 10, 64); err == nil {
 			f[key] = n
 		}

@@ -16,8 +16,10 @@ const (
 
 // Contents of a double barrier's ready znode.
 const (
-	ReadyAdmitsPrefix = "admits up to zxid " // starts the second line, followed by the newest creation zxid that may pass
-	ReadySucceeded    = "succeeded"          // the whole value, if the barrier halts on failure and every member's command succeeded
+	// ReadyAdmitsPrefix starts the second line, and is followed by the newest creation zxid that may pass.
+	ReadyAdmitsPrefix = "admits up to zxid "
+	// ReadySucceeded is the whole value if the barrier halts on failure and every member's command succeeded.
+	ReadySucceeded = "succeeded"
 )
 
 // IsReadyValue reports whether data has the format of a double barrier's ready znode.

@@ -32,12 +32,15 @@ const (
 
 // RunResult records how and when a command that ran under a lock finished.
 type RunResult struct {
-	Status  RunStatus     `json:"status"`
-	Code    int           `json:"code"` // the command's exit code
-	Who     string        `json:"who"`
-	Process string        `json:"process,omitempty"` // HOST:PID of the client; omitted if it equals Who, the client's name
-	At      time.Time     `json:"at"`
-	Took    time.Duration `json:"took_ns"`
+	Status RunStatus `json:"status"`
+	Code   int       `json:"code"` // the command's exit code
+	Who    string    `json:"who"`
+
+	// Process is the HOST:PID of the client. It is omitted if it equals Who, the client's name.
+	Process string `json:"process,omitempty"`
+
+	At   time.Time     `json:"at"`
+	Took time.Duration `json:"took_ns"`
 }
 
 // Reason returns a short description of the outcome.

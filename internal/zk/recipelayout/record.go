@@ -25,9 +25,11 @@ type RunRecord struct {
 	Process string    `json:"process,omitempty"` // HOST:PID of the client; omitted if it equals Who, the client's name
 	// Tick is when the first client requested the lock for this run. The --once-per period is measured from
 	// Tick, so that waiting, takeovers and retries do not shift the schedule. If it is zero, Began is used.
-	Tick  time.Time `json:"tick,omitzero"`
-	Paths []string  `json:"paths,omitempty"` // the job's lock paths; if empty, the record applies to every job with the same first lock
-	Once  bool      `json:"once,omitempty"`  // the job must not run again
+	Tick time.Time `json:"tick,omitzero"`
+	// Paths lists the job's lock paths. If it is empty, the record applies to every job with the same first lock.
+	Paths []string `json:"paths,omitempty"`
+
+	Once bool `json:"once,omitempty"` // the job must not run again
 
 	Failure *RunResult `json:"failure,omitempty"` // in PATH.tried, the outcome of the last finished attempt
 

@@ -35,7 +35,8 @@ func IsItem(name string) bool { return ItemNumber(name) != "" }
 
 // ItemNumber returns the sequence number in the name of an item, or "" for other names.
 func ItemNumber(name string) string {
-	if rest, ok := strings.CutPrefix(name, KazooItemPrefix); ok { // PRIORITY-SEQ, with a further suffix for delayed items
+	// The rest of a kazoo name is PRIORITY-SEQ, with a further suffix for delayed items.
+	if rest, ok := strings.CutPrefix(name, KazooItemPrefix); ok {
 		priority, rest, _ := strings.Cut(rest, "-")
 		number, _, _ := strings.Cut(rest, "-")
 		if isNumber(priority) && len(number) == SequenceDigits && isNumber(number) {

@@ -43,6 +43,7 @@ func (c Change) String() string {
 	case c.First:
 		return fmt.Sprintf("%v; waiting for a server", c.Why)
 	}
+
 	text := ErrNoServer.Error() + "; waiting for one" // scripts match this text
 	for why := c.Why; ; {
 		var joined interface{ Unwrap() []error }

@@ -114,6 +114,7 @@ func (l *Loop[C]) Conn(ctx context.Context) (C, error) {
 		l.Close()
 		l.report(Change{State: Lost, Why: why})
 	}
+
 	first := l.previous == none
 	if l.Outages == nil {
 		l.Outages = &OutageLimiter{}
@@ -124,6 +125,7 @@ func (l *Loop[C]) Conn(ctx context.Context) (C, error) {
 			l.report(change)
 		}
 	}
+
 	began := time.Now()
 	steppedAside := l.isAside || (!first && errors.Is(l.previous.Err(), ErrSteppedAside))
 	var backoff await.Backoff
@@ -142,6 +144,7 @@ func (l *Loop[C]) Conn(ctx context.Context) (C, error) {
 		case first || !errors.Is(err, ErrNoServer):
 			return none, err
 		}
+
 		waiting(err)
 		pause := backoff.Next()
 		if steppedAside || time.Since(began) > leasetime.DefaultTimeout {
