@@ -35,6 +35,7 @@ func newFixture(ctx context.Context, dial Dial, parent string, plan *Plan) (*fix
 	for i := range plan.Znodes {
 		f.znodes = append(f.znodes, fmt.Sprintf("%s/n%d", f.parentPath, i))
 	}
+
 	var err error
 	if f.setupConn, err = dial(ctx); err != nil {
 		return f, err
@@ -44,6 +45,7 @@ func newFixture(ctx context.Context, dial Dial, parent string, plan *Plan) (*fix
 		return f, err
 	}
 	f.createOpts = ops.CreateOptions{Ephemeral: true, ACL: acl}
+
 	_, err = f.setupConn.Create(ctx, f.parentPath, nil, ops.CreateOptions{Container: true})
 	if errors.Is(err, ops.ErrUnsupported) {
 		_, err = f.setupConn.Create(ctx, f.parentPath, nil, ops.CreateOptions{})
@@ -54,6 +56,7 @@ func newFixture(ctx context.Context, dial Dial, parent string, plan *Plan) (*fix
 	if err != nil {
 		return f, err
 	}
+
 	for range plan.Connections {
 		conn, err := dial(ctx)
 		if err != nil {
@@ -61,6 +64,7 @@ func newFixture(ctx context.Context, dial Dial, parent string, plan *Plan) (*fix
 		}
 		f.conns = append(f.conns, conn)
 	}
+
 	return f, f.populate(ctx)
 }
 
@@ -115,7 +119,10 @@ const cleanupTimeout = 15 * time.Second
 func (f *fixture) remove(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
 	defer cancel()
-	_ = f.forEachConn(func(_ int, conn *ops.Conn) error { return conn.Close() }) // on failure, the session expires instead
+
+	// If Close fails, the session expires instead.
+	_ = f.forEachConn(func(_ int, conn *ops.Conn) error { return conn.Close() })
+
 	if f.setupConn != nil {
 		// Retry, because a busy server may finish closing the sessions after Close has returned.
 		notEmpty := func(err error) bool { return errors.Is(err, ops.ErrNotEmpty) }

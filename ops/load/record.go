@@ -44,7 +44,8 @@ func (r *recorder) recordRequest(op Op, took time.Duration, count func(*opStats)
 		r.statsByOp[op] = k
 	}
 	count(k)
-	_ = k.latencies.RecordValue(min(max(took, 0), maxLatency).Microseconds()) // cannot fail, since the value is clamped to the range
+	// RecordValue cannot fail, since the value is clamped to the range.
+	_ = k.latencies.RecordValue(min(max(took, 0), maxLatency).Microseconds())
 }
 
 // recordCompleted records a completed request. The latency of a failed request counts too, because the client had to

@@ -63,6 +63,7 @@ func (w *worker) send(ctx context.Context, op Op) error {
 		w.createdPath = "" // even on failure, since closing the session deletes the znode
 		return w.conn.Delete(ctx, path, ops.Any)
 	}
+
 	w.createCount++
 	path := fmt.Sprintf("%s/%s-%d", f.parentPath, w.namePrefix, w.createCount)
 	_, err := w.conn.Create(ctx, path, f.randomValue(w.random), f.createOpts)

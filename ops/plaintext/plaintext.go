@@ -91,6 +91,7 @@ func (r *Reader) readLine() (line []byte, hasNewline bool, err error) {
 			return nil, false, err
 		}
 	}
+
 	line = []byte{}
 	for !hasNewline {
 		part, err := r.in.ReadSlice('\n')
@@ -103,6 +104,7 @@ func (r *Reader) readLine() (line []byte, hasNewline bool, err error) {
 		if line = append(line, part...); r.MaxLine > 0 && len(line) > r.MaxLine {
 			return nil, false, r.lineError(ErrTooLong, fmt.Sprintf("has more than %d bytes", r.MaxLine))
 		}
+
 		if errors.Is(err, io.EOF) && len(line) > 0 {
 			break
 		}
@@ -110,6 +112,7 @@ func (r *Reader) readLine() (line []byte, hasNewline bool, err error) {
 			return nil, false, err
 		}
 	}
+
 	if hasNewline {
 		line = bytes.TrimSuffix(line, []byte("\r"))
 	}

@@ -22,11 +22,13 @@ func ParseDigest(s string) (Digest, error) {
 		if _, twice := f[name]; !ok || name == "" || twice {
 			return nil, errDigest
 		}
+
 		if !strings.HasPrefix(rest, `"`) {
 			f[name], s, _ = strings.Cut(rest, ",")
 			f[name] = strings.TrimSpace(f[name])
 			continue
 		}
+
 		var value strings.Builder
 		i := 1
 		for ; i < len(rest) && rest[i] != '"'; i++ {

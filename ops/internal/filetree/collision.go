@@ -102,6 +102,7 @@ func (c *collisionChecker) check(name string) error {
 	if err := c.check(dir); err != nil {
 		return err
 	}
+
 	known, listed := c.namesByDir[dir][foldCase(base)], c.namesByDir[dir] != nil
 	if known == base {
 		return nil
@@ -110,7 +111,9 @@ func (c *collisionChecker) check(name string) error {
 	if listed && known == "" && statErr != nil {
 		return nil
 	}
-	entries, err := c.ReadDir(dir) // refresh the cache; another process may have changed the directory
+
+	// Refresh the cache, because another process may have changed the directory.
+	entries, err := c.ReadDir(dir)
 	if err != nil {
 		return nil //nolint:nilerr // the operation that follows reports an unusable directory
 	}
@@ -118,6 +121,7 @@ func (c *collisionChecker) check(name string) error {
 	for _, e := range entries {
 		c.namesByDir[dir][foldCase(e.Name())] = e.Name()
 	}
+
 	switch known = c.namesByDir[dir][foldCase(base)]; {
 	case known != "" && known != base:
 		return &NameCollisionError{path.Join(dir, known)}

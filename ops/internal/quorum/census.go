@@ -81,9 +81,11 @@ func (c Census) consistentStates() []Set {
 		}
 		return up
 	}
+
 	if len(unknown) > maxUnknown { // too many to enumerate; use only the worst and best cases
 		return []Set{c.Up, with(func(int) bool { return true })}
 	}
+
 	var all []Set
 	for bits := range 1 << len(unknown) {
 		up := with(func(i int) bool { return bits>>i&1 == 1 })

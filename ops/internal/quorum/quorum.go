@@ -93,7 +93,8 @@ func (q Quorum) Spare(up Set) int {
 	}
 	slices.Sort(costs)
 	losses := 0
-	for _, cost := range costs[:counted-counted/2] { // the worst case disables the groups that need the fewest failures, until the rest are not a majority
+	// The worst case disables the groups that need the fewest failures, until the rest are not a majority.
+	for _, cost := range costs[:counted-counted/2] {
 		losses += cost
 	}
 	return losses - 1

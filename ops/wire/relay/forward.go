@@ -33,8 +33,10 @@ type forwarder[T any] struct {
 	fromClient, fromServer *bufio.Reader
 	toClient, toServer     *bufio.Writer
 
-	mu      sync.Mutex
-	pending []pendingRequest[T] // unanswered requests, oldest first; not a map, because pings and auth requests reuse fixed xids
+	mu sync.Mutex
+	// pending holds the unanswered requests, oldest first. It is not a map, because pings and auth requests reuse fixed
+	// xids.
+	pending []pendingRequest[T]
 	backlog *backlog
 }
 
@@ -71,6 +73,7 @@ func (f *forwarder[T]) run(dial func(context.Context) (net.Conn, error)) error {
 	if head[0] == 0x16 && head[1] == 0x03 {
 		return &FrameError{Err: ErrTLSClient}
 	}
+
 	isWord := !slices.ContainsFunc(head, func(b byte) bool { return b < 'a' || b > 'z' })
 	if isWord {
 		if text, answered := f.handler.Word(string(head)); answered {
@@ -78,6 +81,7 @@ func (f *forwarder[T]) run(dial func(context.Context) (net.Conn, error)) error {
 			return ErrSevered
 		}
 	}
+
 	server, err := dial(f.link.ctx)
 	if err != nil {
 		return &DialError{err}
@@ -86,6 +90,7 @@ func (f *forwarder[T]) run(dial func(context.Context) (net.Conn, error)) error {
 	if isWord {
 		return f.forwardWord(server)
 	}
+
 	var replying sync.WaitGroup
 	defer replying.Wait()
 	f.fromServer, f.toServer = buffered(server)
@@ -156,6 +161,7 @@ func (f *forwarder[T]) forwardRequest(frame []byte, isConnect bool) error {
 		}
 		r.Body = d.Rest()
 	}
+
 	fate, state := f.handler.Request(r)
 	f.link.awaitEndOfSilence(f.toServer.Flush)
 	switch {
@@ -169,11 +175,13 @@ func (f *forwarder[T]) forwardRequest(frame []byte, isConnect bool) error {
 	case fate.Answer != nil:
 		fate.Instead = noopRequest
 	}
+
 	f.backlog.add(r.Size)
 	f.mu.Lock()
 	f.pending = append(f.pending, pendingRequest[T]{r.Xid, r.Size, fate.Answer, state})
 	f.mu.Unlock()
 	f.link.undelivered.Add(1)
+
 	if fate.Instead != nil {
 		r.Op, r.Body = fate.Instead.Op, encode(fate.Instead.Body)
 	}
@@ -193,6 +201,7 @@ func (f *forwarder[T]) forwardReplies() error {
 		answered int64 // replies since the last flush
 		r        Reply
 	)
+
 	for first := true; ; first = false {
 		if !hasFrame(f.fromServer) {
 			if f.toClient.Flush() != nil {
@@ -201,6 +210,7 @@ func (f *forwarder[T]) forwardReplies() error {
 			f.link.countDelivered(answered)
 			answered = 0
 		}
+
 		frame, err := readFrame(f.fromServer, maxReplyBytes, &buf)
 		f.link.awaitEndOfSilence(f.toClient.Flush)
 		if _, tooLong := errors.AsType[*wire.FrameTooLongError](err); tooLong {
@@ -209,6 +219,7 @@ func (f *forwarder[T]) forwardReplies() error {
 		if err != nil || f.link.ctx.Err() != nil {
 			return ErrServerClosed
 		}
+
 		r = Reply{Frame: Frame{frame, 4 + len(frame), f.fromServer.Buffered() > 0, f.toClient}}
 		var header wire.Record
 		if !first {
@@ -218,6 +229,7 @@ func (f *forwarder[T]) forwardReplies() error {
 			}
 			header, r.Body = &r.ReplyHeader, d.Rest()
 		}
+
 		request, found := f.removePending(r.Xid)
 		if found {
 			answered++
@@ -227,6 +239,7 @@ func (f *forwarder[T]) forwardReplies() error {
 			r.Err = a.Code
 			r.SetBody(encode(a.Body))
 		}
+
 		switch f.handler.Reply(&r, request.state) {
 		case Cut:
 			if f.link.clientCtx.Err() != nil {

@@ -151,6 +151,7 @@ func (c connection) Request(r relay.Request) (relay.Fate, request) {
 	case isProbe(r.Op, wire.NewDecoder(r.Body)):
 		return relay.Fate{}, request{probe: true}
 	}
+
 	p := c.proxy
 	p.mu.Lock()
 	p.counts[r.Op]++
@@ -161,6 +162,7 @@ func (c connection) Request(r relay.Request) (relay.Fate, request) {
 	t := p.traps[r.Op]
 	delete(p.traps, r.Op)
 	p.mu.Unlock()
+
 	if unsent {
 		return relay.Fate{Action: relay.Cut}, request{}
 	}

@@ -24,9 +24,11 @@ func Keeper(multiRead bool) Rules {
 	if multiRead {
 		own["/keeper/feature_flags"] = "\xc0"
 	}
+
 	store := &keeperStore{childWrites: make(map[string]int32)}
 	return Rules{
-		Connect: func(hello *wire.ConnectRequest) *wire.ConnectResponse { // always open a new session instead of resuming
+		// Always open a new session instead of resuming one.
+		Connect: func(hello *wire.ConnectRequest) *wire.ConnectResponse {
 			*hello = wire.ConnectRequest{Timeout: hello.Timeout, Password: make([]byte, wire.PasswordLen)}
 			return nil
 		},

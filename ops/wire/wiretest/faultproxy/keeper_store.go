@@ -69,7 +69,8 @@ func (k *keeperStore) rewriteReply(r Request, body []byte) []byte {
 	case wire.OpCreate:
 		d := wire.NewDecoder(body)
 		k.observe(r.Op, d.String(), &stat)
-	case wire.OpExists, wire.OpGetData, wire.OpSetData, wire.OpGetACL, wire.OpSetACL, wire.OpGetChildren2: // these end with a Stat
+	case wire.OpExists, wire.OpGetData, wire.OpSetData, wire.OpGetACL, wire.OpSetACL, wire.OpGetChildren2:
+		// These replies end with a Stat.
 		head := slices.Clone(body[:len(body)-statSize])
 		d := wire.NewDecoder(body[len(head):])
 		stat.Decode(&d)

@@ -117,6 +117,7 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *pendingRequest) 
 	if p.rules.Request != nil {
 		frame.Flush() // send earlier requests first, because the rule may block or contact the server itself
 	}
+
 	r, d := Request{Op: frame.Op, body: frame.Body}, wire.NewDecoder(frame.Body)
 	switch frame.Op {
 	case wire.OpCreateSession:
@@ -129,6 +130,7 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *pendingRequest) 
 	default:
 		r.Path = d.String()
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	r.WithWrite = c.withWrite
@@ -136,6 +138,7 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *pendingRequest) 
 	if r.Op == wire.OpPing {
 		return relay.Fate{}, nil
 	}
+
 	r.N = int(p.Requests.Add(1))
 	var fate Fate
 	if p.rules.Request != nil {
@@ -191,7 +194,8 @@ func (c *connection) Reply(r *relay.Reply, request *pendingRequest) relay.Action
 		return relay.Pass
 	}
 	c.replyBytes += size
-	p.peakReplyBytes = max(p.peakReplyBytes, c.replyBytes-request.replyBytesBefore) // these replies were all outstanding when the request arrived
+	// These replies were all outstanding when the request arrived.
+	p.peakReplyBytes = max(p.peakReplyBytes, c.replyBytes-request.replyBytesBefore)
 	if request.CutReply {
 		return relay.Cut
 	}
