@@ -161,7 +161,8 @@ func (r bashCompletionRequest) candidates(rawWord string, list []shell.Suggestio
 	// bash inserts the common prefix of all suggestions, which could end in the middle of a backslash escape.
 	// Add the correctly escaped prefix as an extra suggestion to prevent that.
 	if common, _, ok := shell.Complete(rawWord, cli.CommonPrefix(texts...)); ok && len(answers) > 1 && r.width == 0 {
-		if common = strings.TrimPrefix(common, kept); cli.CommonPrefix(answers...) != common {
+		common = strings.TrimPrefix(common, kept)
+		if cli.CommonPrefix(answers...) != common {
 			answers = append(answers, common)
 		}
 	}

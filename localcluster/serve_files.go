@@ -136,7 +136,8 @@ func (s *serverRunner) loadSecret(ctx context.Context) error {
 		if err != nil {
 			return configFileError(err)
 		}
-		if text = strings.TrimSpace(text); len(text) < minSecretLen {
+		text = strings.TrimSpace(text)
+		if len(text) < minSecretLen {
 			return fmt.Errorf("%w: %s has fewer than %d characters", ErrConfig, name, minSecretLen)
 		}
 		if info, err := os.Stat(name); err == nil && info.Mode().Perm()&0o077 != 0 && runtime.GOOS != "windows" {

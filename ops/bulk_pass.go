@@ -85,7 +85,8 @@ func (p *readPass) run(ctx context.Context) error {
 func (p *readPass) prepare(random func() uint64) {
 	p.reservedBytes = initialSizeEstimate
 	p.typicalBytes = targetBatchBytes / 2
-	if p.shuffled = len(p.unread) > replyBudget/initialSizeEstimate && !p.knowsSize(p.unread[0]); p.shuffled {
+	p.shuffled = len(p.unread) > replyBudget/initialSizeEstimate && !p.knowsSize(p.unread[0])
+	if p.shuffled {
 		p.unread = stratifiedShuffle(p.unread, random)
 	}
 }

@@ -85,7 +85,8 @@ func addChroot(chroot, path string) string {
 
 // stripChroot removes chroot from path.
 func stripChroot(chroot, path string) string {
-	if path = strings.TrimPrefix(path, chroot); path == "" {
+	path = strings.TrimPrefix(path, chroot)
+	if path == "" {
 		return "/"
 	}
 	return path

@@ -20,7 +20,8 @@ func (c *Conn) createWithParents(ctx context.Context, scope *recipeScope, displa
 	for range maxCreateAttempts {
 		if useTxn {
 			made, err = c.createAtomically(ctx, scope, op, acl)
-			if useTxn = !errors.Is(err, ErrTooLarge); useTxn && !errors.Is(err, errParentsChanged) {
+			useTxn = !errors.Is(err, ErrTooLarge)
+			if useTxn && !errors.Is(err, errParentsChanged) {
 				return made, wrapError("create", displayPath, err)
 			}
 			continue

@@ -90,7 +90,8 @@ func childrenFirst(visits iter.Seq2[Visit, error]) iter.Seq2[deleteTarget, error
 			}
 			for len(above) > v.Depth {
 				last := above[len(above)-1]
-				if above = above[:len(above)-1]; !yield(last, nil) {
+				above = above[:len(above)-1]
+				if !yield(last, nil) {
 					return
 				}
 			}

@@ -48,7 +48,8 @@ func (p *Place) awaitFirst(ctx context.Context, s *queueEntry) (waited bool, err
 		case p.opts.Try:
 			return waited, ErrBusy
 		}
-		if ahead = nil; p.opts.Within == "" {
+		ahead = nil
+		if p.opts.Within == "" {
 			for _, c := range slices.CompactFunc(slices.Clone(before), func(a, b contender) bool { return a.clientID == b.clientID }) {
 				ahead = append(ahead, ops.Join(s.path, c.name))
 			}
@@ -86,7 +87,8 @@ func (p *Place) awaitEvent(ctx context.Context, watches *waitWatches, pollOwnNod
 		case ev = <-watches.limit:
 			watches.limit = nil
 		case <-tick:
-			if ev = p.checkOwnNodes(ctx, times.ReplyTimeout()); ev.Err == nil {
+			ev = p.checkOwnNodes(ctx, times.ReplyTimeout())
+			if ev.Err == nil {
 				continue
 			}
 		case <-ctx.Done():

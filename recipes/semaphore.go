@@ -368,7 +368,8 @@ func Permits(ctx context.Context, c *ops.Conn, path string) (n int, holders, wai
 	if err != nil && !errors.Is(err, ops.ErrNoNode) {
 		return 0, nil, nil, err
 	}
-	if n, _ = strconv.Atoi(string(data)); n > 0 && len(holders) > n && len(waiters) > 0 {
+	n, _ = strconv.Atoi(string(data))
+	if n > 0 && len(holders) > n && len(waiters) > 0 {
 		// The first waiter also has a znode among the permits. There may be more than n holders if the number
 		// has been reduced.
 		extraHolders := slices.DeleteFunc(slices.Clone(holders[n:]), func(q Queued) bool { return q.Stat.EphemeralOwner == waiters[0].Stat.EphemeralOwner })

@@ -26,7 +26,8 @@ func splitRows(text string, columns int) []row {
 		width := 1
 		if r >= utf8.RuneSelf {
 			var known bool
-			if width, known = widths[r]; !known {
+			width, known = widths[r]
+			if !known {
 				width = displayWidth(string(r))
 				widths[r] = width
 			}
@@ -62,7 +63,8 @@ func displayWidth(text string) int {
 // fittingPrefix returns the longest prefix of text that fits into columns.
 func fittingPrefix(text string, columns int) string {
 	for i, r := range text {
-		if columns -= displayWidth(string(r)); columns < 0 {
+		columns -= displayWidth(string(r))
+		if columns < 0 {
 			return text[:i]
 		}
 	}

@@ -188,7 +188,8 @@ func (s *statement) add(line string) bool {
 			return false
 		}
 		s.jsonLines++
-		if s.openBrackets += bracketBalance(line); s.openBrackets > 0 && s.jsonLines > maxCheckedJSONLines {
+		s.openBrackets += bracketBalance(line)
+		if s.openBrackets > 0 && s.jsonLines > maxCheckedJSONLines {
 			return false
 		}
 	}

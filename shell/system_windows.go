@@ -31,7 +31,8 @@ func (s *Shell) runSystemWithInput(ctx context.Context, line string, in io.Reade
 	if rest, appends := strings.CutPrefix(name, ">"); appends {
 		name, mode = rest, os.O_APPEND
 	}
-	switch name = strings.TrimSpace(name); {
+	name = strings.TrimSpace(name)
+	switch {
 	case name == "/dev/null":
 		name = os.DevNull
 	case len(name) > 2 && strings.Contains(`"'`, name[:1]) && strings.IndexByte(name[1:], name[0]) == len(name)-2:

@@ -74,7 +74,8 @@ func (e *editor) selectNext(b *prompt.Buffer) {
 func (e *editor) acceptSelection(b *prompt.Buffer) {
 	line, chosen := e.menu.line(), e.menu.sources[e.menu.selected]
 	// A menu with a selection is not updated, so it may not know yet whether the entry has children.
-	if e.menu = nil; chosen.Open && chosen.Description == "" && e.awaitMenu(b) && e.menu != nil {
+	e.menu = nil
+	if chosen.Open && chosen.Description == "" && e.awaitMenu(b) && e.menu != nil {
 		if i := slices.IndexFunc(e.menu.sources, func(s Suggestion) bool { return s.Text == chosen.Text }); i >= 0 {
 			chosen = e.menu.sources[i]
 		}

@@ -114,7 +114,8 @@ func (*terminal) GetWinSize() *prompt.WinSize {
 
 // windowSize returns the size of the window, or a default.
 func (t *terminal) windowSize() (columns, rows int) {
-	if columns, rows = t.keyboard.Size(); columns == 0 || rows == 0 {
+	columns, rows = t.keyboard.Size()
+	if columns == 0 || rows == 0 {
 		return 80, 24
 	}
 	return columns, rows
@@ -188,7 +189,8 @@ func (t *terminal) takeTyped() string {
 	key := string(t.keys.next())
 	if t.addedSlash && key != "" {
 		t.addedSlash = false
-		if key = strings.TrimPrefix(key, "/"); key == "" {
+		key = strings.TrimPrefix(key, "/")
+		if key == "" {
 			return t.takeTyped()
 		}
 	}

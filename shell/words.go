@@ -156,7 +156,8 @@ func continueTyped(raw, word string) (text, closing string, ok bool) {
 	if isLiteral(word) {
 		return word, "", ok
 	}
-	if text, _, _ = native.complete("", word); parsesAs(text, word) && parsesAs(text+"/x", word+"/x") {
+	text, _, _ = native.complete("", word)
+	if parsesAs(text, word) && parsesAs(text+"/x", word+"/x") {
 		return text, "", ok
 	}
 	return strings.TrimSuffix(singleQuoted(word), "'"), "'", ok

@@ -53,7 +53,8 @@ func wrapParagraph(a *cli.App, indent, text string) string {
 		if command != "" { // not wrapped, so that it can be pasted
 			lines = append(lines, command)
 		}
-		if after = strings.TrimLeft(after, " ,"); after != "" {
+		after = strings.TrimLeft(after, " ,")
+		if after != "" {
 			lines = append(lines, render.Wrap(after, columns-len(indent))...)
 		}
 	}

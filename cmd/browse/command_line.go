@@ -91,7 +91,8 @@ func (c *commandIO) Read(b []byte) (int, error) {
 // addMessage shows a message at the bottom of the window until the next key press.
 func (p *page) addMessage(message string) {
 	for line := range strings.Lines(message) {
-		if line = strings.TrimSpace(line); line != "" {
+		line = strings.TrimSpace(line)
+		if line != "" {
 			p.messages = append(p.messages, line)
 		}
 	}

@@ -194,7 +194,8 @@ func (p *page) footerRows(width, height int) []screen.Row {
 	switch {
 	case p.question != nil:
 		last = p.question.rows(width)
-		if most = max(most, min(len(last), height-1)); len(last) > most { // keep the start of the question and the answer row
+		most = max(most, min(len(last), height-1))
+		if len(last) > most { // keep the start of the question and the answer row
 			return append(last[:max(1, most-1)], last[len(last)-1])
 		}
 	case p.prompt != nil:

@@ -74,7 +74,8 @@ func (p *page) Key(key string) {
 		p.handlePromptKey(key)
 	default:
 		if p.pager == nil {
-			if p.keyInWord = continuesWord(word, key); typedCharacter(key) != "" {
+			p.keyInWord = continuesWord(word, key)
+			if typedCharacter(key) != "" {
 				p.typedWord = word + typedCharacter(key)
 			}
 		}

@@ -44,7 +44,8 @@ func newWrappedText(t palette.Text) *wrappedText {
 
 // setWidth sets the maximum width of rows.
 func (t *wrappedText) setWidth(width int) {
-	if width = max(width, 1); width != t.width {
+	width = max(width, 1)
+	if width != t.width {
 		t.width, t.rows = width, nil
 	}
 }
@@ -119,7 +120,8 @@ func bytesThatFit(s string, width int) int {
 			_, size = utf8.DecodeRuneInString(s[i:])
 			w = render.Width(s[i : i+size])
 		}
-		if columns += w; s[i] == '\n' || (columns > width && i > 0) {
+		columns += w
+		if s[i] == '\n' || (columns > width && i > 0) {
 			return i
 		}
 		i += size

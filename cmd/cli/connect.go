@@ -128,7 +128,8 @@ func (a *App) DialConfig(ctx context.Context, fallback time.Duration) (ops.Confi
 	}
 	a.warnIfTimeoutNotApplied(ctx)
 	c.SessionTimeout = cmp.Or(c.SessionTimeout, fallback)
-	if c.StartTimeout = a.serverStartTimeout(t); c.StartTimeout > maxSilentWait {
+	c.StartTimeout = a.serverStartTimeout(t)
+	if c.StartTimeout > maxSilentWait {
 		c.Starting, c.NoServer = a.reportOutage, a.reportOutage
 		if !t.WaitsForStart && a.Line.cmd != nil && spec.IsAwaited(a.Line.cmd) {
 			c.NoServer = func(why error) { // like other single writes, stay silent about servers that are only slow

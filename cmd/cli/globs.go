@@ -30,7 +30,8 @@ func (a *App) checkGlobs(cmd *cobra.Command) error {
 		}
 		on, path := a, a.Path(arg)
 		if kind == spec.Location {
-			if on, path = a.znodeOfLocation(arg); on == nil {
+			on, path = a.znodeOfLocation(arg)
+			if on == nil {
 				continue
 			}
 		}

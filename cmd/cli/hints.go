@@ -43,7 +43,8 @@ func (a *App) Addressed(hint string) string {
 			}
 		}
 	}
-	if hint = hints.WithTargetFlags(hint, flags); a.atPrompt() && a.Terminal {
+	hint = hints.WithTargetFlags(hint, flags)
+	if a.atPrompt() && a.Terminal {
 		return a.adaptForShell(hint)
 	}
 	return hint

@@ -17,7 +17,8 @@ type PromptState struct {
 func (a *App) PromptState() PromptState {
 	s := PromptState{Name: "zooctl", ReadOnly: a.readOnly}
 	chosen, err := a.ChosenEnsemble()
-	if s.Session, s.Disconnected = a.Shell.lastSessionWith(chosen); s.Session != nil {
+	s.Session, s.Disconnected = a.Shell.lastSessionWith(chosen)
+	if s.Session != nil {
 		s.Disconnected = !s.Session.Connected()
 	}
 	switch {

@@ -109,7 +109,8 @@ func StartIfLasting(ctx context.Context, a *App, out func() io.Writer, words []s
 			return a.Report(ctx, context.Cause(ctx))
 		}
 	}
-	if status = await(ctx, ready.Done()); status == 0 && ready.Err() != nil {
+	status = await(ctx, ready.Done())
+	if status == 0 && ready.Err() != nil {
 		a.Shell.Watches.AwaitLast = func(ctx context.Context) int { return await(ctx, nil) }
 	}
 	return status, true

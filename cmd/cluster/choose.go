@@ -52,7 +52,8 @@ func selectCluster(a *cli.App, args []string) (clusterSelection, error) {
 	chosen, err := selectClusterByEnsemble(a)
 	if conflict := a.EnsembleConflict(); conflict != "" && clusterExists(chosen.name) { // a missing cluster has its own error
 		// These commands cannot act on a remote ensemble, so only another local cluster makes the target ambiguous.
-		if chosen.conflict = conflict; chosen.guessReason != "" || target.ConflictsWithLocalCluster(a.Shell.Getenv) {
+		chosen.conflict = conflict
+		if chosen.guessReason != "" || target.ConflictsWithLocalCluster(a.Shell.Getenv) {
 			chosen.guessReason = conflict
 		}
 	}

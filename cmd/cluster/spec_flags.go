@@ -80,7 +80,8 @@ const maxSecretBytes = 4 << 10
 func (s *secretFlag) Set(text string) error {
 	s.source = text
 	if name, ok := strings.CutPrefix(text, "env:"); ok {
-		if *s.value = s.getenv(name); *s.value == "" {
+		*s.value = s.getenv(name)
+		if *s.value == "" {
 			return fmt.Errorf("the environment variable %s is not set", name)
 		}
 		return nil

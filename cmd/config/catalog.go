@@ -28,7 +28,8 @@ const maxMergeDepth = 10
 // add adds the contexts in a YAML mapping. depthLeft is the remaining nesting depth allowed for merge keys.
 func (c *catalog) add(n *yaml.Node, depthLeft int) error {
 	lines := make(map[string]int)
-	if n = resolveAlias(n); n.Kind != yaml.MappingNode {
+	n = resolveAlias(n)
+	if n.Kind != yaml.MappingNode {
 		if n.Tag == "!!null" {
 			return nil
 		}
@@ -87,7 +88,8 @@ var contextFields = sync.OnceValue(func() map[string]bool {
 })
 
 func checkFields(n *yaml.Node) error {
-	if n = resolveAlias(n); n.Kind != yaml.MappingNode {
+	n = resolveAlias(n)
+	if n.Kind != yaml.MappingNode {
 		return nil
 	}
 	for i := 0; i+1 < len(n.Content); i += 2 {
@@ -109,7 +111,8 @@ func checkFields(n *yaml.Node) error {
 
 // mergeSources returns the mappings that the value of a merge key ("<<") refers to.
 func mergeSources(n *yaml.Node) []*yaml.Node {
-	if n = resolveAlias(n); n.Kind == yaml.SequenceNode {
+	n = resolveAlias(n)
+	if n.Kind == yaml.SequenceNode {
 		return n.Content
 	}
 	return []*yaml.Node{n}

@@ -49,7 +49,8 @@ func (h *redoHistory) add(line string) {
 	if strings.TrimSpace(line) == "" || h.size > maxRedoBytes {
 		return
 	}
-	if h.size += len(line); h.size <= maxRedoBytes {
+	h.size += len(line)
+	if h.size <= maxRedoBytes {
 		h.lines = append(h.lines, line)
 	}
 }

@@ -253,7 +253,8 @@ func (s *submission) submitFromStdin(ctx context.Context, a *cli.App, first *ops
 			})
 			s.submitted += len(ids)
 			for _, id := range ids {
-				if stopped = !yield(submittedTask{id}, nil); stopped {
+				stopped = !yield(submittedTask{id}, nil)
+				if stopped {
 					return io.ErrClosedPipe
 				}
 			}

@@ -197,7 +197,8 @@ func (w *poolWait) awaitResults(ctx context.Context, a *cli.App, sessions *targe
 		progress := waitreason.PoolProgress(conn, w.Path, w.Tasks)
 		hide := waitreason.Show(a.Err, a.Quiet, progress)
 		defer func() { hide() }()
-		if w.OnResult = onResult; onResult != nil && a.Terminal { // each result replaces the progress bar
+		w.OnResult = onResult
+		if onResult != nil && a.Terminal { // each result replaces the progress bar
 			w.OnResult = func(r pool.Result) error {
 				hide()
 				defer func() { hide = waitreason.Show(a.Err, a.Quiet, progress) }()
@@ -237,7 +238,8 @@ func (w *poolWait) printAsCompleted(ctx context.Context, a *cli.App, sessions *t
 	outcomes := func(yield func(taskResult, error) bool) {
 		stopped := false
 		onResult := func(r pool.Result) error {
-			if stopped = !yield(newTaskResult(r), nil); stopped {
+			stopped = !yield(newTaskResult(r), nil)
+			if stopped {
 				return errNotPrinted
 			}
 			w.warnOfTruncation(a, r)

@@ -76,7 +76,8 @@ func (s *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
 		return err
 	}
 	for {
-		if in.onStall = nil; len(batch) > 0 { // the buffer may hold only empty lines or part of an item
+		in.onStall = nil
+		if len(batch) > 0 { // the buffer may hold only empty lines or part of an item
 			in.onStall = flush
 		}
 		item, err := from.next()

@@ -22,7 +22,8 @@ func create(ctx context.Context, c *client, line parsedArgs) error {
 		if err != nil {
 			return err
 		}
-		if o.TTL = time.Duration(ms) * time.Millisecond; ms <= 0 || ms >= 1<<40 {
+		o.TTL = time.Duration(ms) * time.Millisecond
+		if ms <= 0 || ms >= 1<<40 {
 			return commandErrorf("-t %d: a TTL is more than 0 and less than %d ms", ms, int64(1)<<40)
 		}
 	}
@@ -30,7 +31,8 @@ func create(ctx context.Context, c *client, line parsedArgs) error {
 	case o.Container && (o.Ephemeral || o.Sequential || o.TTL != 0), o.Ephemeral && o.TTL != 0:
 		return commandErrorf("a znode is ephemeral, a container or has a TTL, and a container is not sequential")
 	case len(line.args) > 2:
-		if o.ACL = c.parseACL(line.args[2]); o.ACL == nil {
+		o.ACL = c.parseACL(line.args[2])
+		if o.ACL == nil {
 			o.ACL = []wire.ACL{} // no entry was valid: send an empty ACL, which the server rejects
 		}
 	}

@@ -45,7 +45,8 @@ func (d *decompressor) decompressAll(visits iter.Seq2[ops.Visit, error]) iter.Se
 	return func(yield func(ops.Visit, error) bool) {
 		for v, err := range visits {
 			data, failed := d.decompress(v.Data)
-			if v.Data = data; failed != nil {
+			v.Data = data
+			if failed != nil {
 				v.Data, v.Err = nil, failed
 				*d.failures = append(*d.failures, &ops.Error{Op: "read", Path: v.Path, Err: failed})
 			}

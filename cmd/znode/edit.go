@@ -130,7 +130,8 @@ func (b editBuffer) writeTempFile(name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if name = strings.TrimLeft(name, "/-"); name == "" || len(name) > 100 || (runtime.GOOS == "windows" && (strings.ContainsAny(name, `<>:"\|?*%`) || !filepath.IsLocal(name))) {
+	name = strings.TrimLeft(name, "/-")
+	if name == "" || len(name) > 100 || (runtime.GOOS == "windows" && (strings.ContainsAny(name, `<>:"\|?*%`) || !filepath.IsLocal(name))) {
 		name = "value"
 	}
 	if b.isJSON && filepath.Ext(name) == "" {

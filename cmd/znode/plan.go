@@ -104,7 +104,8 @@ func (f *applyFlags) compareAndPrint(ctx context.Context, a *cli.App, g *mutatio
 				d = backup.Difference{Path: s.Path, A: s.Old, B: s.New}.Describe()
 				d.Diff = readableDiff(a, d.Diff, nodeValue(s.Old), s.New.Data)
 			}
-			if more = yield(d, nil); !more {
+			more = yield(d, nil)
+			if !more {
 				cancel()
 			}
 		})

@@ -65,7 +65,8 @@ func visibleMatches(ctx context.Context, conn *ops.Conn, patterns []string) (pat
 		if err != nil {
 			return nil, nil, err
 		}
-		if found = recipelayout.WithoutPlaceholders(found, pattern); len(found) == 0 {
+		found = recipelayout.WithoutPlaceholders(found, pattern)
+		if len(found) == 0 {
 			found = []string{pattern}
 		}
 		if order := zpath.OrderOf(ctx); order != nil {

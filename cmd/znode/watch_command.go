@@ -76,7 +76,8 @@ func pathLines(events []watch.Event) string {
 		if seen[e.Path] {
 			continue
 		}
-		if size += len(e.Path) + 1; size > maxPathsEnvBytes {
+		size += len(e.Path) + 1
+		if size > maxPathsEnvBytes {
 			return ""
 		}
 		seen[e.Path] = true

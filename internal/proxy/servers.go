@@ -54,7 +54,8 @@ func (cfg *Config) dialAnyServer(parent context.Context) error {
 	for i, server := range cfg.Servers {
 		dialing.Go(func() {
 			var conn net.Conn
-			if conn, errs[i] = cfg.dial(ctx, server); errs[i] == nil {
+			conn, errs[i] = cfg.dial(ctx, server)
+			if errs[i] == nil {
 				reached()
 				_ = conn.Close()
 			}

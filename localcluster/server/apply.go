@@ -47,7 +47,8 @@ func decodeTxn(b []byte, t *tree.Txn) bool {
 	t.Op = wire.Op(binary.BigEndian.Uint32(b[20:]))
 	t.Rules = tree.Rules(b[24])
 	length := int(binary.BigEndian.Uint16(b[25:])) // length of the identities
-	if b = b[txnHeaderSize:]; len(b) < length {
+	b = b[txnHeaderSize:]
+	if len(b) < length {
 		return false
 	}
 	t.Who, t.Body = b[:length:length], b[length:]

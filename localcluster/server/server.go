@@ -378,7 +378,8 @@ func (s *Server) addConn(c *conn) (closed bool, reason string) {
 		return true, ""
 	}
 	addr := remoteIP(c.nc)
-	if reason = s.refusalReason(addr); reason == "" {
+	reason = s.refusalReason(addr)
+	if reason == "" {
 		s.conns[c.nonce] = c
 		s.limits.connsPerAddr[addr]++
 	}

@@ -224,7 +224,8 @@ func (s *Server) sweepSessions(ctx context.Context) {
 		last = now
 
 		wait, isLeader := s.timeUntilNextExpiry(now, 2*period)
-		if asleep = !reconfigPending && !isLeader; asleep {
+		asleep = !reconfigPending && !isLeader
+		if asleep {
 			t.Stop()
 			continue
 		}

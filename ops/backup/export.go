@@ -62,7 +62,8 @@ func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o Export
 		tree.onVisit = e.firstScan.add
 	}
 	err := e.writeFile(ctx, Without(tree, Ignore{Counters: o.NoCounters}), w, o.Format, func() error {
-		if e.denied = tree.Denied; !o.Stable {
+		e.denied = tree.Denied
+		if !o.Stable {
 			return nil
 		}
 		return e.checkStable(ctx, o.Omit)

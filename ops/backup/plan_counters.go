@@ -107,7 +107,8 @@ func (i *importer) laggingCounters(known pathIndex) (lags []*counterLag) {
 			continue
 		}
 		have := Counters{Sequence: int64(t.sequence), Version: int64(uint32(t.version))}
-		if l.cost = l.want.minus(have).cost(l.dataBytes); l.cost > 0 {
+		l.cost = l.want.minus(have).cost(l.dataBytes)
+		if l.cost > 0 {
 			l.unused = recipelayout.IsCounterUnused(l.path, known.contains)
 			lags = append(lags, l)
 		}

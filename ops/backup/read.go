@@ -275,7 +275,8 @@ func (l *limitedReader) Read(p []byte) (int, error) {
 		return 0, l.err
 	}
 	n, err := l.r.Read(p)
-	if l.bytesRead += n; !errors.Is(err, io.EOF) {
+	l.bytesRead += n
+	if !errors.Is(err, io.EOF) {
 		l.err = err
 	}
 	return n, err

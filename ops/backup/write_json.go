@@ -71,7 +71,8 @@ func appendQuoted[S string | []byte](b []byte, s S) []byte {
 		}
 		to := i
 		if c >= 0x80 { // possibly the last byte of U+2028 or U+2029, which are line terminators in JavaScript
-			if to -= 2; to < 0 || s[to] != 0xe2 || s[to+1] != 0x80 {
+			to -= 2
+			if to < 0 || s[to] != 0xe2 || s[to+1] != 0x80 {
 				continue
 			}
 		}

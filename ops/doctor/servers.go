@@ -231,7 +231,8 @@ func (s *Servers) readDigests(server, text string) error {
 		return err
 	}
 	for line := range strings.Lines(text) {
-		if line = strings.TrimSpace(line); line == "" {
+		line = strings.TrimSpace(line)
+		if line == "" {
 			continue
 		}
 		id, sum, ok := strings.Cut(line, ": ")

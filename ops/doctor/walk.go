@@ -160,7 +160,8 @@ type aclReader struct {
 }
 
 func (a *aclReader) add(ctx context.Context, path string) error {
-	if a.paths = append(a.paths, path); len(a.paths) < aclBatchSize {
+	a.paths = append(a.paths, path)
+	if len(a.paths) < aclBatchSize {
 		return nil
 	}
 	return a.flush(ctx)

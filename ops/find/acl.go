@@ -54,7 +54,8 @@ func (f *Filter) filterByACL(ctx context.Context, conn *ops.Conn, visits iter.Se
 				yield(v, err)
 				return
 			}
-			if batch = append(batch, v); len(batch) == aclBatchSize && !flush() {
+			batch = append(batch, v)
+			if len(batch) == aclBatchSize && !flush() {
 				return
 			}
 		}

@@ -98,7 +98,8 @@ func (m *metadata) readChroot(top *os.Root) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	if m.chroot = parsePathFile(text); err == nil {
+	m.chroot = parsePathFile(text)
+	if err == nil {
 		err = ops.CheckPath(m.chroot)
 	}
 	if err != nil {

@@ -67,7 +67,8 @@ func Open(dir string) (*Folder, error) {
 	}
 	f := &Folder{dirs: &Dirs{Top: top}, nested: make(map[string]nestedExport)}
 	f.path, f.metadata, err = readRootAndMetadata(top)
-	if f.origin = f.path; err == nil {
+	f.origin = f.path
+	if err == nil {
 		err = f.inheritMetadata(dir)
 	}
 	if err != nil {

@@ -61,7 +61,8 @@ func parsePaths(text string) map[int64][]string {
 		switch {
 		case !isBelow:
 			id, err := strconv.ParseUint(strings.TrimSuffix(strings.TrimPrefix(line, "0x"), ":"), 16, 64)
-			if session = int64(id); err != nil {
+			session = int64(id)
+			if err != nil {
 				session = 0
 			}
 		case session != 0 && strings.HasPrefix(path, "/"):

@@ -292,7 +292,8 @@ func revertUpdates(ctx context.Context, c *ops.Conn, steps []Step, onRevert func
 	var writes []wire.MultiOp
 	for i, s := range steps {
 		acls[i], versions[i] = s.current.ACL, s.current.stat.Aversion
-		if rewritten[i] = !s.current.hasSameData(s.desired); rewritten[i] {
+		rewritten[i] = !s.current.hasSameData(s.desired)
+		if rewritten[i] {
 			writes = append(writes, ops.SetOp(s.Path, s.desired.Data, s.current.stat.Version))
 		}
 	}

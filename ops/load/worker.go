@@ -33,7 +33,8 @@ func newWorker(r *run, conn *ops.Conn, number int) *worker {
 func (w *worker) pickOp() Op {
 	n := w.random.IntN(w.totalWeight)
 	for _, s := range w.run.plan.Mix {
-		if n -= s.Weight; n < 0 {
+		n -= s.Weight
+		if n < 0 {
 			if s.Op == Create && w.createdPath != "" {
 				return Delete
 			}

@@ -114,7 +114,8 @@ func normalizeAddress(a *serverline.Address) serverline.Address {
 	}
 	host := strings.ToLower(a.Host)
 	if ip, err := netip.ParseAddr(host); err == nil {
-		if host = ip.String(); ip.IsUnspecified() {
+		host = ip.String()
+		if ip.IsUnspecified() {
 			host = ""
 		}
 	}

@@ -120,7 +120,8 @@ func (m *Mirror) recordPzxid(events []watch.Event) (err error) {
 	if pzxid != m.pzxid {
 		err = m.written.remove(fmt.Sprint(pzxidEntryPrefix, m.pzxid))
 	}
-	if m.pzxid = pzxid; err == nil && pzxid != 0 {
+	m.pzxid = pzxid
+	if err == nil && pzxid != 0 {
 		err = m.written.add(fmt.Sprint(pzxidEntryPrefix, pzxid))
 	}
 	if err != nil || !afterFullRead {

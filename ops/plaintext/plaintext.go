@@ -95,13 +95,15 @@ func (r *Reader) readLine() (line []byte, hasNewline bool, err error) {
 	line = []byte{}
 	for !hasNewline {
 		part, err := r.in.ReadSlice('\n')
-		if hasNewline = err == nil; hasNewline {
+		hasNewline = err == nil
+		if hasNewline {
 			part = part[:len(part)-1]
 		}
 		if len(line) == 0 && (len(part) > 0 || hasNewline) {
 			r.lineNumber++
 		}
-		if line = append(line, part...); r.MaxLine > 0 && len(line) > r.MaxLine {
+		line = append(line, part...)
+		if r.MaxLine > 0 && len(line) > r.MaxLine {
 			return nil, false, r.lineError(ErrTooLong, fmt.Sprintf("has more than %d bytes", r.MaxLine))
 		}
 
@@ -172,7 +174,8 @@ func (r *Reader) Read(p []byte) (int, error) {
 		if err != nil {
 			return 0, err
 		}
-		if r.pending = line; hasNewline {
+		r.pending = line
+		if hasNewline {
 			r.pending = append(line, '\n')
 		}
 	}

@@ -24,7 +24,8 @@ func (w *Watcher) holdEvents(events []Event) {
 	if slices.ContainsFunc(events, w.limits.wants) {
 		s.releaseAt = time.Now().Add(w.opts.Settle)
 	}
-	if s.events = concat(s.events, events); len(s.events) > 2*s.lenAfterMerge+64 {
+	s.events = concat(s.events, events)
+	if len(s.events) > 2*s.lenAfterMerge+64 {
 		s.events = Merge(s.events)
 		s.lenAfterMerge = len(s.events)
 	}

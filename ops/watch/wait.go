@@ -88,7 +88,8 @@ func waitOn(ctx context.Context, w *Watcher, opts WaitOptions) error {
 			if err := opts.applyEvent(now, e); err != nil {
 				return err
 			}
-			if missing = evaluate(e.Coalesced || e.Kind == Gap); missing == "" && opts.Stable == 0 && len(lost) == 0 {
+			missing = evaluate(e.Coalesced || e.Kind == Gap)
+			if missing == "" && opts.Stable == 0 && len(lost) == 0 {
 				return nil
 			}
 		}

@@ -156,7 +156,8 @@ func (w *Watcher) Next(ctx context.Context) ([]Event, error) {
 			return w.releaseHeld(), nil
 		}
 		events, err := w.step(ctx)
-		switch events = w.filterEvents(events); {
+		events = w.filterEvents(events)
+		switch {
 		case err == nil && len(events) > 0 && w.opts.Settle > 0 && !slices.ContainsFunc(events, w.limits.matchesUntil):
 			w.holdEvents(events)
 		case err == nil && len(events) > 0:

@@ -83,7 +83,8 @@ func (w *Waiter) PassGateWith(ctx context.Context, c *ops.Conn, try bool, onMess
 	}
 	wasDeleted := false
 	return reread.Until(ctx, try, func(ctx context.Context, last ops.Event) (bool, <-chan ops.Event, error) {
-		if wasDeleted = wasDeleted || last.Type == "deleted"; wasDeleted {
+		wasDeleted = wasDeleted || last.Type == "deleted"
+		if wasDeleted {
 			err := w.rollback.Check(ctx, c)
 			return err == nil, nil, err // the gate was open, even if it is closed again
 		}

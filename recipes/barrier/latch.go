@@ -147,7 +147,8 @@ func (l *Latch) countHits(ctx context.Context, c *ops.Conn) (ops.Stat, error) {
 	if err != nil {
 		return stat, err
 	}
-	if l.Hits = int(stat.NumChildren); l.Hits < l.N {
+	l.Hits = int(stat.NumChildren)
+	if l.Hits < l.N {
 		return stat, nil
 	}
 	names, _, err := c.Children(ctx, l.Path)

@@ -57,7 +57,8 @@ func awaitReleaseRequest(ctx context.Context, f *os.File, sigterm <-chan os.Sign
 		if hasReleaseRequest(f) || hasFlockWaiter(ctx, f) {
 			return
 		}
-		if next = nil; pause < maxRequestPollDelay {
+		next = nil
+		if pause < maxRequestPollDelay {
 			next = time.After(pause)
 		}
 	}

@@ -30,7 +30,8 @@ func (w *worker) pauseForOutput(ctx context.Context, last *finishedAttempt) erro
 func (w *worker) publishSlots(ctx context.Context) error {
 	err := ops.Retry(ctx, ops.Unanswered, func() error { // safe to retry: the update is idempotent
 		return w.updateProfile(ctx, w.name, func(p *workerProfile) {
-			if p.Slots = w.profile.Slots; w.slots.Backlog.IsBlocked() {
+			p.Slots = w.profile.Slots
+			if w.slots.Backlog.IsBlocked() {
 				p.Slots = 0
 			}
 		})

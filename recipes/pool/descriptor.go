@@ -84,7 +84,8 @@ func (p pool) readDescriptors(ctx context.Context, list []*taskEntry) ([]*taskEn
 		if json.Unmarshal(found[i].Data, &e.desc) != nil || e.desc.Tries == 0 {
 			continue // not a descriptor written by this package
 		}
-		if e.stat = found[i].Stat; e.desc.Since == 0 {
+		e.stat = found[i].Stat
+		if e.desc.Since == 0 {
 			e.desc.Since = e.stat.Czxid
 		}
 		present = append(present, e)

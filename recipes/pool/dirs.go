@@ -37,7 +37,8 @@ func (p pool) createDirs(ctx context.Context, missing []string) error {
 		if stale {
 			missing, err = p.missingDirs(ctx)
 		}
-		if stale = true; err != nil || len(missing) == 0 {
+		stale = true
+		if err != nil || len(missing) == 0 {
 			return err
 		}
 		var all []wire.MultiOp

@@ -277,7 +277,8 @@ func (d *dispatcher) reassign(ctx context.Context, m *workerState) error {
 		}
 
 		d.chooseWorker(e)
-		if all = append(all, d.moveOps(e)...); len(all) >= 2*assignBatchSize {
+		all = append(all, d.moveOps(e)...)
+		if len(all) >= 2*assignBatchSize {
 			if err := d.commit(ctx, all); err != nil {
 				return err
 			}

@@ -142,7 +142,8 @@ func (v *view) planPriorityMoves(waiting priorityCutoffs) map[*workerState][]*ta
 
 	var staying []*taskEntry
 	for _, e := range v.queuedTasks() {
-		if e.chosenWorker = nil; free > 0 {
+		e.chosenWorker = nil
+		if free > 0 {
 			v.chooseWorkerBy(e, func(m *workerState) int {
 				// Leave the slot to a waiting task that is at least as urgent.
 				if waiting.hasMoreUrgent(m, e.desc.Priority+1) {

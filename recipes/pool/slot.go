@@ -51,7 +51,8 @@ func (w *worker) runSlot(ctx context.Context, stop context.CancelCauseFunc) {
 			stop(err)
 			return
 		}
-		if last = nil; started {
+		last = nil
+		if started {
 			last = w.runLeased(ctx, stop, next)
 		}
 	}

@@ -280,7 +280,8 @@ func (p pool) wasSubmitted(ctx context.Context, batch []Task, before int64) (boo
 	var first int64
 	for _, t := range batch {
 		zxid, err := p.submissionZxid(ctx, t)
-		if first = cmp.Or(first, zxid); err != nil || zxid <= before || zxid != first {
+		first = cmp.Or(first, zxid)
+		if err != nil || zxid <= before || zxid != first {
 			return false, err
 		}
 	}

@@ -45,7 +45,8 @@ func (s *Submitter) SubmitMissing(ctx context.Context, c *ops.Conn, path string,
 		}
 
 		ids, err := s.Submit(ctx, c, path, missing)
-		if submitted = append(submitted, ids...); !errors.Is(err, ops.ErrNodeExists) {
+		submitted = append(submitted, ids...)
+		if !errors.Is(err, ops.ErrNodeExists) {
 			return submitted, err
 		}
 		list, conflictErr = missing, err // another client submitted one of the tasks first; retry with the rest

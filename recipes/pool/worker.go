@@ -370,7 +370,8 @@ func (w *worker) requeueTasks(ctx context.Context, filter func(*taskEntry) bool,
 					all = append(all, from, txn.Create(w.subpath(waitingDir, e.id), marshalJSON(e.desc)))
 				}
 			}
-			if all = append(all, extra...); len(all) == 0 {
+			all = append(all, extra...)
+			if len(all) == 0 {
 				return true
 			}
 			_, err = w.conn.Multi(ctx, all)

@@ -125,7 +125,8 @@ func (c *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, erro
 	items, declined := make([]*Item, len(names)), make([]bool, len(names))
 	var collided, replaced atomic.Bool
 	err := forEachConcurrently(names, func(n int, name *string) error {
-		if declined[n] = c.decline != nil && c.decline(ctx, *name); declined[n] {
+		declined[n] = c.decline != nil && c.decline(ctx, *name)
+		if declined[n] {
 			return nil
 		}
 

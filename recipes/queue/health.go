@@ -205,7 +205,8 @@ func (r *finalStateReader) newLetters(ctx context.Context) (letters []Letter, co
 	if err != nil || len(names) == 0 {
 		return nil, true, err
 	}
-	if complete = len(names) <= maxNewLetters; complete {
+	complete = len(names) <= maxNewLetters
+	if complete {
 		letters, err = r.q.Letters(ctx, names)
 	}
 	if err == nil {

@@ -57,7 +57,8 @@ func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, e
 func (q *Queue) PushInBatches(ctx context.Context, items [][]byte, o PushOptions) (n int, err error) {
 	for n < len(items) {
 		extra, err := q.push(ctx, items[n:], o, false)
-		if n += extra; extra == 0 {
+		n += extra
+		if extra == 0 {
 			return n, err
 		}
 	}

@@ -147,7 +147,8 @@ func (r *run) setSuspended(suspended bool) {
 	if suspended == r.suspended {
 		return
 	}
-	if r.suspended = suspended; !suspended {
+	r.suspended = suspended
+	if !suspended {
 		r.notify(EventResumed, nil)
 		if r.OnSuspend == SuspendStop {
 			r.signal(syscall.SIGCONT)

@@ -49,7 +49,8 @@ func adoptOrphans(mark string) *orphanTracker {
 	if len(orphanTrackers.all) == 0 {
 		var was int32 // nonzero if the calling program is already a subreaper
 		_ = unix.Prctl(unix.PR_GET_CHILD_SUBREAPER, uintptr(unsafe.Pointer(&was)), 0, 0, 0)
-		if orphanTrackers.setByUs = was == 0; orphanTrackers.setByUs {
+		orphanTrackers.setByUs = was == 0
+		if orphanTrackers.setByUs {
 			_ = unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) // supported since Linux 3.4
 			startReaper()
 		}

@@ -252,7 +252,8 @@ func (r *run) recordStatus(status syscall.WaitStatus) {
 	}
 	r.mainExited = true
 	o := &r.outcome
-	if o.Code = status.ExitStatus(); status.Signaled() {
+	o.Code = status.ExitStatus()
+	if status.Signaled() {
 		o.Signal = status.Signal()
 		o.Code = 128 + int(o.Signal)
 	}

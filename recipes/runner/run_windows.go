@@ -67,7 +67,8 @@ func Run(ctx context.Context, c Command, lease Lease) (o Outcome, err error) {
 
 	err = r.eventLoop(ctx, cmd.Process)
 	_ = cmd.Wait() // waits for the remaining output; the exit code is read below
-	if o.Code = cmd.ProcessState.ExitCode(); uint32(o.Code) == uint32(windows.STATUS_CONTROL_C_EXIT) {
+	o.Code = cmd.ProcessState.ExitCode()
+	if uint32(o.Code) == uint32(windows.STATUS_CONTROL_C_EXIT) {
 		o.Code, o.Signal = 128+int(syscall.SIGINT), syscall.SIGINT
 	}
 	return o, err

@@ -35,7 +35,8 @@ func listenForStops(c chan os.Signal) (stop func()) {
 		stopSignalState.mu.Lock()
 		defer stopSignalState.mu.Unlock()
 		signal.Stop(c)
-		if stopSignalState.listeners = slices.DeleteFunc(stopSignalState.listeners, func(other chan os.Signal) bool { return other == c }); len(stopSignalState.listeners) > 0 {
+		stopSignalState.listeners = slices.DeleteFunc(stopSignalState.listeners, func(other chan os.Signal) bool { return other == c })
+		if len(stopSignalState.listeners) > 0 {
 			return
 		}
 		for _, s := range stopSignals {

@@ -110,7 +110,8 @@ func (p *watchdogPool) selectWatchdog(parallel bool) (g *watchdogProcess, err er
 		return nil, syscall.EAGAIN
 	}
 	sharing := watchdog.SupportsParallelJobs && p.conn != nil && !p.slotsDisabled
-	if g = p.takeUsable(); g == nil && sharing && p.shared != nil && p.shared.canTakeJob() {
+	g = p.takeUsable()
+	if g == nil && sharing && p.shared != nil && p.shared.canTakeJob() {
 		return p.shared.addSlot()
 	}
 	if g == nil {

@@ -90,7 +90,8 @@ func (m *member) publishFailures(ctx context.Context) {
 			// Strings and numbers always encode, so Marshal cannot fail.
 			data, _ := json.Marshal(recipelayout.ShardMember{Keys: m.digest, Failing: failing})
 			_, err := m.conn.Set(ctx, m.node(), data, ops.Any)
-			if published, inDoubt, pause = failing, err != nil, restartPause; inDoubt {
+			published, inDoubt, pause = failing, err != nil, restartPause
+			if inDoubt {
 				pause = m.conn.SessionTimeout()
 			}
 		}

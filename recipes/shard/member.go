@@ -92,7 +92,8 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 	m.ownsSession, m.states, m.failed = session.IsOwnedByProgram(ctx), make(map[*keyState]bool), make(chan struct{}, 1)
 	sum := sha256.Sum256([]byte(strings.Join(m.keys, "\x00")))
 	m.digest = hex.EncodeToString(sum[:8])
-	if m.name = opts.Name; m.name == "" {
+	m.name = opts.Name
+	if m.name == "" {
 		host, _ := os.Hostname() // "" if unknown
 		m.name = fmt.Sprintf("%s:%d", host, os.Getpid())
 	}

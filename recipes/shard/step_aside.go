@@ -130,7 +130,8 @@ func (m *member) stayIfShared(ctx context.Context, peers []string, reason string
 	}
 
 	stays := isShared || m.sharedFault
-	if m.sharedFault = isShared; stays {
+	m.sharedFault = isShared
+	if stays {
 		m.fault = nil
 		m.stall.Reset()
 	}

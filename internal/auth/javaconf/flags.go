@@ -62,7 +62,8 @@ func (l *Loader) addVariable(name, value string, origin Setting) error {
 
 // flagFileOf returns FILE if word is @FILE or -XX:VMOptionsFile=FILE.
 func flagFileOf(word string) (file string, named bool) {
-	if file, named = strings.CutPrefix(word, "@"); named {
+	file, named = strings.CutPrefix(word, "@")
+	if named {
 		return file, true
 	}
 	return strings.CutPrefix(word, "-XX:VMOptionsFile=")

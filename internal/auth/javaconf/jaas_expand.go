@@ -29,7 +29,8 @@ func (m module) expand(system map[string]string) ([]Property, error) {
 				return nil, errorAt(option.Line, "%.60s: ${%.60s} has no value: set it with a -D flag", option.Key, name)
 			}
 
-			if bytesLeft -= len(value); bytesLeft < 0 {
+			bytesLeft -= len(value)
+			if bytesLeft < 0 {
 				return nil, errorAt(option.Line, "the options expand to more than %d bytes", MaxFile)
 			}
 			b.WriteString(before + value)

@@ -105,7 +105,8 @@ func (s *jaasScanner) skipSpaceAndComments() error {
 		switch {
 		case s.text[0] <= ' ':
 		case strings.HasPrefix(s.text, "//"), s.text[0] == '#':
-			if end = strings.IndexAny(s.text, "\r\n"); end < 0 {
+			end = strings.IndexAny(s.text, "\r\n")
+			if end < 0 {
 				end = len(s.text)
 			}
 		case strings.HasPrefix(s.text, "/*"):

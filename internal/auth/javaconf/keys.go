@@ -95,7 +95,8 @@ func (s Setting) clientKey() string {
 		return s.Key
 	}
 	key, isZooKeeperKey := cutPrefix(s.Key)
-	if key = CanonicalKey(key); isZooKeeperKey && IsClientKey(key) {
+	key = CanonicalKey(key)
+	if isZooKeeperKey && IsClientKey(key) {
 		return key
 	}
 	return ""

@@ -106,7 +106,8 @@ func (s *scriptParser) parseStatement() error {
 		}
 
 		// Charge for copying, since repeated appends take quadratic time.
-		if s.expansionBudget -= len(s.variables[last].value) / 16; s.expansionBudget < 0 {
+		s.expansionBudget -= len(s.variables[last].value) / 16
+		if s.expansionBudget < 0 {
 			return errTooLarge
 		}
 	}
@@ -173,7 +174,8 @@ func (s *scriptParser) parseWord() (variable, error) {
 			if v.evalErr != nil {
 				unknown = v.evalErr
 			}
-			if s.expansionBudget -= len(v.value); s.expansionBudget < 0 {
+			s.expansionBudget -= len(v.value)
+			if s.expansionBudget < 0 {
 				return variable{}, errTooLarge
 			}
 			b.WriteString(v.value)

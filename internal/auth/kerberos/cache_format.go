@@ -9,7 +9,8 @@ import (
 // parseCache parses an MIT credential cache file of version 3 or 4. It reports whether the data is valid.
 func parseCache(data []byte) (*cache, bool) {
 	r := cacheReader{rest: data}
-	switch r.version = r.uint16(); r.version {
+	r.version = r.uint16()
+	switch r.version {
 	case 0x503:
 	case 0x504:
 		r.readBytes(uint32(r.uint16())) // header

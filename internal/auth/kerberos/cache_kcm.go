@@ -82,7 +82,8 @@ func (k *kcm) call(op kcmOperation, arguments string) ([]byte, error) {
 	if head.Status != 0 {
 		return nil, head.Status
 	}
-	if k.bytesLeft -= int64(head.Length); k.bytesLeft < 0 || head.Length < 4 {
+	k.bytesLeft -= int64(head.Length)
+	if k.bytesLeft < 0 || head.Length < 4 {
 		return nil, errors.New("the socket does not belong to a KCM daemon")
 	}
 

@@ -62,7 +62,8 @@ func (p profile) withDomain(host string) []string {
 		resolver, _ := readFile("/etc/resolv.conf") // without it there is no search domain
 		domain = cmp.Or(firstWord(os.Getenv("LOCALDOMAIN")), searchDomain(string(resolver)))
 	}
-	if domain = normalizeHost(domain); domain == "" {
+	domain = normalizeHost(domain)
+	if domain == "" {
 		return []string{host}
 	}
 	return []string{host, host + "." + domain}

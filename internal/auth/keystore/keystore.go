@@ -180,7 +180,8 @@ func (s *Store) IsTruncated() bool {
 func (s *Store) pemBlocks() (key *pem.Block, certs [][]byte) {
 	for rest := s.Data; ; {
 		var b *pem.Block
-		if b, rest = pem.Decode(rest); b == nil {
+		b, rest = pem.Decode(rest)
+		if b == nil {
 			return key, certs
 		}
 		switch {

@@ -32,7 +32,8 @@ func filterOperations(test func(wire.Op) bool) (ops []wire.Op) {
 
 // operationsNamed returns the operations that a name in a rule stands for, or nil if the name is unknown.
 func operationsNamed(name string) []wire.Op {
-	switch name = strings.ToLower(name); name {
+	name = strings.ToLower(name)
+	switch name {
 	case "read":
 		return filterOperations(traffic.IsRead)
 	case "write":

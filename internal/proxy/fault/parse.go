@@ -75,7 +75,8 @@ func (p *parser) next() string {
 
 func (p *parser) parseAction() (err error) {
 	r := &p.rule
-	switch r.Action = Action(p.next()); r.Action {
+	r.Action = Action(p.next())
+	switch r.Action {
 	case LoseRequest, LoseReply, Expire, ExpireAfter:
 	case Delay, Silence, SilenceAfter, Disconnect:
 		if r.Action == Disconnect && !looksLikeTime(p.peek()) {
@@ -183,7 +184,8 @@ func (p *parser) parseFrequency() (err error) {
 		p.rule.everyNth, err = p.parseCount(word)
 	default:
 		percent, err := strconv.ParseFloat(strings.TrimSuffix(word, "%"), 64)
-		if p.rule.probability = percent / 100; err != nil || math.IsNaN(percent) || p.rule.probability <= 0 || percent > 100 {
+		p.rule.probability = percent / 100
+		if err != nil || math.IsNaN(percent) || p.rule.probability <= 0 || percent > 100 {
 			return fmt.Errorf("the percentage must be greater than 0 and at most 100, got %q", word)
 		}
 	}

@@ -46,7 +46,8 @@ func (dec Decoder) Request(header wire.RequestHeader, body []byte) (*Request, er
 		for op := new(wire.MultiOp); op.Next(&d); {
 			r.Parts = append(r.Parts, dec.decodeMultiOp(op))
 		}
-		if r.Opaque = errors.Is(d.Err(), wire.ErrMultiOp); r.Opaque {
+		r.Opaque = errors.Is(d.Err(), wire.ErrMultiOp)
+		if r.Opaque {
 			return r, nil
 		}
 	default:

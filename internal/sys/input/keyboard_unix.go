@@ -73,7 +73,8 @@ func (k *Keyboard) Read(b []byte, timeout time.Duration) (n int, woken bool, err
 	} else if err != nil {
 		return 0, false, io.EOF
 	}
-	if woken = fds[1].Revents != 0; woken {
+	woken = fds[1].Revents != 0
+	if woken {
 		_, _ = unix.Read(k.wakeFD, b) // drain the self-pipe
 	}
 	if fds[0].Revents == 0 {

@@ -15,7 +15,8 @@ func pollInput(fds []unix.PollFd, milliseconds int) (int, error) {
 	var readable unix.FdSet
 	highest := 0
 	for _, fd := range fds {
-		if highest = max(highest, int(fd.Fd)); highest >= selectLimit {
+		highest = max(highest, int(fd.Fd))
+		if highest >= selectLimit {
 			return unix.Poll(fds, milliseconds)
 		}
 		readable.Set(int(fd.Fd))
@@ -26,7 +27,8 @@ func pollInput(fds []unix.PollFd, milliseconds int) (int, error) {
 	}
 	n, err := unix.Select(highest+1, &readable, nil, nil, limit)
 	for i, fd := range fds {
-		if fds[i].Revents = 0; err == nil && readable.IsSet(int(fd.Fd)) {
+		fds[i].Revents = 0
+		if err == nil && readable.IsSet(int(fd.Fd)) {
 			// The select call cannot distinguish these two events. A zero-byte read means a hangup.
 			fds[i].Revents = unix.POLLIN | unix.POLLHUP
 		}

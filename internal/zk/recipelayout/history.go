@@ -90,7 +90,8 @@ func (h History) WithRun(run PastRun, keep int) History {
 	first, size := len(runs)-1, 0
 	for ; first > 0 && len(runs)-first < min(keep, MaxHistory); first-- {
 		const fixedBytes = 280
-		if size += fixedBytes + 2*len(runs[first-1].Who+runs[first-1].Process) + len(runs[first-1].Node); size > maxHistoryBytes {
+		size += fixedBytes + 2*len(runs[first-1].Who+runs[first-1].Process) + len(runs[first-1].Node)
+		if size > maxHistoryBytes {
 			break
 		}
 	}

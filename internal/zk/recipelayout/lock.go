@@ -14,11 +14,13 @@ const digits = "0123456789"
 func SplitLockName(name string) (mark, number string, ok bool) {
 	stem := strings.TrimRight(name, digits)
 	number = name[len(stem):]
-	if mark = markOf(stem); mark != "" && len(number) == 10 {
+	mark = markOf(stem)
+	if mark != "" && len(number) == 10 {
 		return mark, number, true
 	}
 	stem, negative := strings.CutSuffix(stem, "-")
-	if mark = markOf(stem); mark != "" && negative && (len(number) == 9 || len(number) == 10) {
+	mark = markOf(stem)
+	if mark != "" && negative && (len(number) == 9 || len(number) == 10) {
 		return mark, "-" + number, true
 	}
 	return "", "", false

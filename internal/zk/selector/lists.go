@@ -23,7 +23,8 @@ func splitPathList(text string) (members []string) {
 	for _, list := range expandBraces(spaceBeforePath().ReplaceAllString(text, ",/")) {
 		previous := "/"
 		for member := range strings.FieldsFuncSeq(list, func(r rune) bool { return strings.ContainsRune(",;|", r) }) {
-			if member = strings.TrimSpace(member); member == "" {
+			member = strings.TrimSpace(member)
+			if member == "" {
 				continue
 			}
 			if !strings.HasPrefix(member, "/") {

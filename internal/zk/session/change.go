@@ -51,7 +51,8 @@ func (c Change) String() string {
 			return text
 		}
 		parts := joined.Unwrap()
-		if why = parts[1]; errors.Is(parts[0], ErrNoServer) { // otherwise a timeout wraps the error
+		why = parts[1]
+		if errors.Is(parts[0], ErrNoServer) { // otherwise a timeout wraps the error
 			return fmt.Sprintf("%s (%v)", text, why)
 		}
 	}

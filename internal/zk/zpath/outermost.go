@@ -13,7 +13,8 @@ func Outermost(paths []string) []string {
 	}
 	hasGivenAncestor := func(p string) bool {
 		for len(p) > 1 {
-			if p = path.Dir(p); given[p] {
+			p = path.Dir(p)
+			if given[p] {
 				return true
 			}
 		}

@@ -226,7 +226,8 @@ func (d *disk) append(ms []*pb.Message, localSnapshots []snapshotMark, st *stora
 			return err
 		}
 	}
-	if d.hardState, d.buf = hard, b; cap(b) > maxBatch {
+	d.hardState, d.buf = hard, b
+	if cap(b) > maxBatch {
 		d.buf = nil
 	}
 

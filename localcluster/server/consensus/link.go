@@ -92,7 +92,8 @@ func (l *link) run() {
 		nc, err := l.dial(try)
 		l.recordRefused(err)
 		if err != nil {
-			if wait = min(2*wait, maxRedialPause); errors.Is(err, errRejected) {
+			wait = min(2*wait, maxRedialPause)
+			if errors.Is(err, errRejected) {
 				wait = rejectedRedialPause
 			}
 			l.pause(wait)
@@ -241,7 +242,8 @@ func (l *link) sendLoop(nc net.Conn, gone <-chan struct{}) {
 				return
 			}
 			b := delayed[0].data
-			if delayed = delayed[1:]; len(delayed) == 0 {
+			delayed = delayed[1:]
+			if len(delayed) == 0 {
 				l.mu.Lock()
 				l.finishWrite(b)
 				l.mu.Unlock()

@@ -74,7 +74,8 @@ func (n *Node) receive(nc net.Conn) {
 		if err != nil {
 			return
 		}
-		if buf = frame; cap(buf) > 1<<20 {
+		buf = frame
+		if cap(buf) > 1<<20 {
 			buf = nil
 		}
 

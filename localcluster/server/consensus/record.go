@@ -99,7 +99,8 @@ func (l *replayedLog) replayRecord(data []byte) error {
 		case itemSnapshotMark:
 			m := snapshotMark{index: r.uint(), term: r.uint(), replacesLog: r.byte() == 1, conf: new(pb.ConfState)}
 			err := proto.Unmarshal(r.bytes(), m.conf)
-			if m.members = r.membership(); err != nil || r.truncated {
+			m.members = r.membership()
+			if err != nil || r.truncated {
 				return errors.Join(errors.New("cannot decode a snapshot marker in the log"), err)
 			}
 			l.addMark(m)
@@ -233,7 +234,8 @@ func (d *decoder) bytes() []byte {
 	if b == nil {
 		return nil
 	}
-	if b = d.readBytes(int(binary.LittleEndian.Uint32(b))); len(b) == 0 {
+	b = d.readBytes(int(binary.LittleEndian.Uint32(b)))
+	if len(b) == 0 {
 		return nil
 	}
 	return append([]byte(nil), b...)

@@ -63,7 +63,8 @@ func (n *Node) requestTransfer(to uint64) {
 // startTransfer starts a leadership transfer. It runs on the Raft loop.
 func (n *Node) startTransfer(to uint64) {
 	if to == anyVoter {
-		if to = n.successor(n.Members()); to == 0 {
+		to = n.successor(n.Members())
+		if to == 0 {
 			return
 		}
 	}

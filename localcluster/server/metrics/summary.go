@@ -95,7 +95,8 @@ func (d *Digest) Quantile(q float64) (time.Duration, bool) {
 	}
 	rank := int64(q * float64(d.Count))
 	for i, n := range d.buckets {
-		if rank -= n; rank < 0 {
+		rank -= n
+		if rank < 0 {
 			return min(max(time.Duration(bucketMidpoint(i)), d.Min), d.Max), true
 		}
 	}

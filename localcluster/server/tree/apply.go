@@ -91,7 +91,8 @@ func (t *Tree) Apply(txn *Txn, res *Result) {
 
 	d := wire.NewDecoder(txn.Body)
 	if txn.Op == wire.OpSync {
-		if res.Path = d.String(); d.Err() != nil {
+		res.Path = d.String()
+		if d.Err() != nil {
 			res.Code = wire.CodeMarshallingError
 		}
 		return
@@ -166,7 +167,8 @@ func (t *Tree) applyMulti(txn *Txn, d *wire.Decoder, res *Result) {
 
 		out := wire.MultiResult{Op: op}
 		if failed == wire.CodeOK {
-			if failed = t.applyOne(txn, op, d, res, &out); failed == wire.CodeOK {
+			failed = t.applyOne(txn, op, d, res, &out)
+			if failed == wire.CodeOK {
 				at++
 			}
 		} else if !skipOp(op, d) {

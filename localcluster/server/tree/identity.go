@@ -36,7 +36,8 @@ func normalizeACL(list []wire.ACL, who []byte, rules Rules) ([]wire.ACL, bool) {
 			continue
 		}
 
-		if a.ID = ""; seen[a] { // the ID of an auth entry is ignored
+		a.ID = ""
+		if seen[a] { // the ID of an auth entry is ignored
 			continue
 		}
 		seen[a] = true

@@ -299,7 +299,8 @@ func rejectIfFalse(why string) func(*parser, string) error {
 func splitList(v string) []string {
 	var words []string
 	for w := range strings.SplitSeq(v, ",") {
-		if w = strings.TrimSpace(w); w != "" {
+		w = strings.TrimSpace(w)
+		if w != "" {
 			words = append(words, w)
 		}
 	}
@@ -376,7 +377,8 @@ func setMetrics(p *parser, v string) error {
 }
 
 func setClientAuth(p *parser, v string) error {
-	switch v = strings.ToLower(v); v {
+	v = strings.ToLower(v)
+	switch v {
 	case "need", "want", "none":
 		return parseString(&p.cfg.TLS.Auth, v)
 	}

@@ -62,7 +62,8 @@ func reasonOf(err error) string {
 // readServerID sets the server ID from Input.ID or, if that is 0, from the myid file. A missing file is not
 // an error here, because a standalone server does not need one.
 func (p *parser) readServerID() error {
-	if p.cfg.ID = p.in.ID; p.cfg.ID != 0 {
+	p.cfg.ID = p.in.ID
+	if p.cfg.ID != 0 {
 		return nil
 	}
 	name := filepath.Join(p.cfg.DataDir, "myid")

@@ -122,7 +122,8 @@ func (c *collisionChecker) check(name string) error {
 		c.namesByDir[dir][foldCase(e.Name())] = e.Name()
 	}
 
-	switch known = c.namesByDir[dir][foldCase(base)]; {
+	known = c.namesByDir[dir][foldCase(base)]
+	switch {
 	case known != "" && known != base:
 		return &NameCollisionError{path.Join(dir, known)}
 	case known == "" && statErr == nil:

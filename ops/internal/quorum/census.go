@@ -61,7 +61,8 @@ func (c Census) possibleLiveSets() []Set {
 		{},
 	} {
 		facts.Quorum, facts.Members, facts.Up = c.Quorum, c.Members, c.Up
-		if all = facts.consistentStates(); len(all) > 0 {
+		all = facts.consistentStates()
+		if len(all) > 0 {
 			return all
 		}
 	}

@@ -266,7 +266,8 @@ func (c *chunk) Write(b []byte) (int, error) {
 		if _, err := d.buffer.Write(line); err != nil {
 			return 0, err
 		}
-		if d.partialLineOwner = c.source; line[len(line)-1] == '\n' {
+		d.partialLineOwner = c.source
+		if line[len(line)-1] == '\n' {
 			d.partialLineOwner = nil
 		}
 	}

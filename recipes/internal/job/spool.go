@@ -21,7 +21,8 @@ type spool struct {
 // add appends b. If spilling to the file fails, b stays in memory, and the caller must drain the spool to
 // bound memory use.
 func (s *spool) add(b []byte) (err error) {
-	if s.inMemory = append(s.inMemory, b...); len(s.inMemory) < spoolMemoryLimit {
+	s.inMemory = append(s.inMemory, b...)
+	if len(s.inMemory) < spoolMemoryLimit {
 		return nil
 	}
 	if s.file == nil {

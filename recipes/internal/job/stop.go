@@ -80,7 +80,8 @@ func (d *stopDetector) close() {
 // exit on a busy machine. Unless d is closed, a new sentinel is started first, so that no signal is missed.
 func (d *stopDetector) replaceSentinel() {
 	old := d.sentinel
-	if d.sentinel = nil; !d.closed {
+	d.sentinel = nil
+	if !d.closed {
 		d.sentinel, _ = sentinel.Start(sentinel.Options{Group: sentinel.OwnSession, Env: os.Environ()})
 		d.closed = d.sentinel == nil
 	}

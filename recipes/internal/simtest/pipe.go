@@ -72,7 +72,8 @@ func (p *pipe) hasPacketAffectingWrite() bool {
 // distinct.
 func (p *pipe) postpone(until time.Time) {
 	for i := range p.packets {
-		if until = until.Add(p.resumeDelay); p.packets[i].arrival.Before(until) {
+		until = until.Add(p.resumeDelay)
+		if p.packets[i].arrival.Before(until) {
 			p.packets[i].arrival = until
 		}
 	}
@@ -127,7 +128,8 @@ func (p *pipe) poll(b []byte) (n int, retry time.Time, err error) {
 	}
 
 	n = copy(b, first.data)
-	if first.data = first.data[n:]; len(first.data) == 0 {
+	first.data = first.data[n:]
+	if len(first.data) == 0 {
 		p.packets = p.packets[1:]
 	}
 	return n, retry, nil

@@ -49,7 +49,8 @@ func (l *latencyHistogram) merge(from *latencyHistogram) {
 func (l *latencyHistogram) quantile(q float64) time.Duration {
 	remaining := int64(math.Ceil(q * float64(l.total)))
 	for i, n := range l.counts {
-		if remaining -= n; remaining <= 0 {
+		remaining -= n
+		if remaining <= 0 {
 			return min(time.Duration(math.Exp2(float64(l.firstBucket+i)/bucketsPerDoubling)), l.longest)
 		}
 	}

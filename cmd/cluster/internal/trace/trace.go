@@ -125,7 +125,8 @@ func (t *Trace) print() error {
 	p, out := t.printer, t.printer.Out
 	p.Out = &batch
 	flush := func() bool {
-		if _, failed = batch.WriteTo(out); failed == nil {
+		_, failed = batch.WriteTo(out)
+		if failed == nil {
 			t.pending.Add(-batched)
 			batched = 0
 		}

@@ -55,7 +55,8 @@ func (r *Request) Run(ctx context.Context, c Client, cmd runner.Command) (Result
 	}
 	var out runner.Outcome
 	path := r.Paths[0]
-	if r.Guard = !cmd.NoGuard; r.Guard && !r.Try {
+	r.Guard = !cmd.NoGuard
+	if r.Guard && !r.Try {
 		defer runner.PrepareGuard()()
 	}
 	// Report readiness to systemd while waiting too, because a standby may wait for days.
@@ -126,7 +127,8 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 			return err
 		}
 		err = work(conn, held)
-		if wasHeld = !errors.Is(err, runner.ErrNoLease); !wasHeld {
+		wasHeld = !errors.Is(err, runner.ErrNoLease)
+		if !wasHeld {
 			if waitCtx.Err() != nil {
 				return context.Cause(waitCtx)
 			}

@@ -28,7 +28,8 @@ func (r Reader) CheckGitBash(word string, kind spec.Kind) (warning string, err e
 	case spec.Source:
 		refused = inList || onDrive && !exists(word[:3])
 	case spec.Word:
-		if refused = file != "" && !exists(file); file != "" && !refused {
+		refused = file != "" && !exists(file)
+		if file != "" && !refused {
 			warning = word + ": Git Bash may have rewritten an argument that began with /; to keep it as typed, " + disableConversionHint
 		}
 	case spec.File:

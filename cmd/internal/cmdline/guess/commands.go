@@ -117,7 +117,8 @@ func suggestTopLevelCommand(root *cobra.Command, word string, topics []Page) Sug
 			pages = append(pages, readPage.With(strings.Fields(m.Name))+" ("+m.Title+")")
 		}
 	}
-	if s.Hint = strings.TrimSpace(s.Hint + " " + strings.Join(pages, ", or ")); s.Hint == "" {
+	s.Hint = strings.TrimSpace(s.Hint + " " + strings.Join(pages, ", or "))
+	if s.Hint == "" {
 		s.Hint = listCommands.With("commands")
 	}
 	return s

@@ -136,7 +136,8 @@ func (c corrector) reword(words []string) []translation {
 		all = append(all, translation{words: slices.Concat(names, rest[1:2], rest[:1], rest[2:])})
 	default:
 		for _, meant := range commandsMeantBy(group, word) {
-			if names = strings.Fields(fullName(meant)); meant.LocalFlags().Lookup(word) != nil {
+			names = strings.Fields(fullName(meant))
+			if meant.LocalFlags().Lookup(word) != nil {
 				names = append(names, "--"+word) // 'lock try' means 'lock run --try'
 			}
 			replaceWord(names...)

@@ -81,7 +81,8 @@ func (c corrector) correctEachFlag(cmd *cobra.Command, words []string) (tokens [
 // cutArgumentFlag consumes a flag from [argumentFlags] at the start of words. value is "" if there is none.
 func cutArgumentFlag(cmd *cobra.Command, words []string) (index int, value string, rest []string) {
 	name, value, attached := strings.Cut(words[0], "=")
-	if rest = words[1:]; !attached && len(rest) > 0 {
+	rest = words[1:]
+	if !attached && len(rest) > 0 {
 		value, rest = rest[0], rest[1:]
 	}
 	if flag := token.FlagsOf(cmd)(name); !strings.HasPrefix(name, "-") || (flag != nil && (flag.Name != "output" || !strings.ContainsAny(value, "./"))) {

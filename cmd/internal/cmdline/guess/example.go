@@ -18,7 +18,8 @@ var flagPattern = lazyregexp.New(`(?:^|\s)(--?\w[\w-]*)`)
 func Example(cmd *cobra.Command, message string) string {
 	var calls []string
 	for line := range strings.Lines(cmd.Example) {
-		if line = strings.TrimSpace(line); !strings.HasPrefix(line, "#") && strings.Contains(line, fullName(cmd)) {
+		line = strings.TrimSpace(line)
+		if !strings.HasPrefix(line, "#") && strings.Contains(line, fullName(cmd)) {
 			calls = append(calls, line)
 		}
 	}

@@ -25,7 +25,8 @@ func Spellings(line token.Line, flag string) (names []string) {
 		}
 		var tokens []token.Token
 		tokens, rest = token.Next(token.FlagsOf(line.Command), rest)
-		if typed = cmp.Or(typed, "--"+flag); hasFlag(tokens, flag) && !slices.Contains(names, typed) {
+		typed = cmp.Or(typed, "--"+flag)
+		if hasFlag(tokens, flag) && !slices.Contains(names, typed) {
 			names = append(names, typed)
 		}
 	}

@@ -104,7 +104,8 @@ func Next(flags FlagLookup, words []string) (tokens []Token, rest []string) {
 		} else if len(letters) > 1 && letters[0] == '=' {
 			t.Value, t.HasValue, letters = letters[1:], true, ""
 		}
-		switch t.Declared = flags(t.Name); {
+		t.Declared = flags(t.Name)
+		switch {
 		case t.Declared == nil:
 			return []Token{{Kind: Unknown, Name: t.Name, Word: word}}, rest
 		case !t.LacksValue():

@@ -70,7 +70,8 @@ func (t *tool) translate(flags token.FlagLookup, typed []string) (tokens []token
 				return nil, err
 			}
 		} else if native, ok := ourName(w.Name); ok && !asksForHelp {
-			if w.Name = strings.TrimSuffix(native, "="); w.Name == "" {
+			w.Name = strings.TrimSuffix(native, "=")
+			if w.Name == "" {
 				continue
 			}
 		}

@@ -123,7 +123,8 @@ func (zk ZkCliCommand) translate(flags token.FlagLookup, words []string) []strin
 		case t.Word != t.Name || !t.HasValue: // the value must be a separate word: -batch is not -b with the value "atch"
 			t.Kind = token.Unknown
 		default:
-			if t = (token.Token{Kind: token.Flag, Name: replace(t.Value)}); t.Name == "" {
+			t = (token.Token{Kind: token.Flag, Name: replace(t.Value)})
+			if t.Name == "" {
 				continue
 			}
 		}

@@ -142,7 +142,8 @@ func (u *unpacker) add(ctx context.Context, h *tar.Header, content io.Reader) er
 	case !wanted || !h.FileInfo().Mode().IsRegular():
 		return u.copy(ctx, content, false)
 	}
-	if u.nameBytes += len(h.Name); u.nameBytes > maxNameBytes {
+	u.nameBytes += len(h.Name)
+	if u.nameBytes > maxNameBytes {
 		return errtext.New(ErrBadData, "the file names in the archive total more than %d MiB: unpack it, and specify the data directory", maxNameBytes>>20)
 	}
 	start := u.spoolSize

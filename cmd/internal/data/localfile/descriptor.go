@@ -13,7 +13,8 @@ const maxLinks = 8
 // Descriptor returns the file descriptor that a name such as /dev/stdout or /dev/fd/3 refers to.
 func Descriptor(name string) (fd int, ok bool) {
 	for range maxLinks {
-		switch name = filepath.Clean(name); name {
+		name = filepath.Clean(name)
+		switch name {
 		case "/dev/stdout":
 			return 1, true
 		case "/dev/stderr":

@@ -73,7 +73,8 @@ func (r *removal) selectRoots(ctx context.Context, conn *ops.Conn, patterns []st
 	}
 	r.failures = failures
 	r.alwaysConfirm = r.opts.Recursive || !slices.Equal(paths, patterns)
-	if paths = recipelayout.WithoutPlaceholders(paths, patterns...); len(paths) == 0 {
+	paths = recipelayout.WithoutPlaceholders(paths, patterns...)
+	if len(paths) == 0 {
 		r.results = []Removed{} // only recipe placeholder znodes matched, if any; report an empty list
 	}
 	if r.roots, err = mergePaths(paths, r.opts.Recursive); err != nil {

@@ -78,7 +78,8 @@ func (g *Gate) undo(e journal.Entry, source *Gate, reasonToAsk string, opts jour
 			c.lockoutMessage = check.lockoutMessage()
 			return g.reportACLProblems(check)
 		})
-		if opts.DryRun = dryRun; err != nil {
+		opts.DryRun = dryRun
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -86,7 +87,8 @@ func (g *Gate) undo(e journal.Entry, source *Gate, reasonToAsk string, opts jour
 	var unannounced int64
 	opts.OnCounters = func(r backup.CounterReport) {
 		lost.add(r)
-		if unannounced += r.Steps; g.announceSteps(unannounced) {
+		unannounced += r.Steps
+		if g.announceSteps(unannounced) {
 			unannounced = 0
 		}
 	}

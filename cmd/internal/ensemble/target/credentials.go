@@ -40,7 +40,8 @@ func (cr *Credentials) Config(ctx context.Context, t *Target) (c ops.Config, err
 	if c.TLS, err = cr.tlsConfig(ctx, t); err != nil {
 		return c, err
 	}
-	if c.Kerberos = KerberosLogin(t.settings.Auth, t.settings.Kerberos); c.Kerberos != nil {
+	c.Kerberos = KerberosLogin(t.settings.Auth, t.settings.Kerberos)
+	if c.Kerberos != nil {
 		if err := checkKerberos(t.settings.Auth); err != nil {
 			return c, err
 		}

@@ -38,7 +38,8 @@ func (r *Resolver) Origin(e Ensemble) *Target {
 // strictest returns the first read-only context, or else the first protected one, or else the first one.
 func (r *Resolver) strictest(contexts []*Target) (best *Target) {
 	for _, t := range contexts {
-		switch t = r.withNewSafeguards(*t); {
+		t = r.withNewSafeguards(*t)
+		switch {
 		case t.ReadOnly:
 			return t
 		case best == nil, t.Protected && !best.Protected:

@@ -35,7 +35,8 @@ func (r *Resolver) isOverriddenByZooctl(v ensembleVariable) bool {
 // Clearing the user's variable instead would send a script to the wrong ensemble once it unsets ZOOCTL_SERVERS.
 func OverrideMarkers(getenv func(string) string, e Ensemble) (names []string) {
 	r, old := Resolver{Getenv: getenv}, readEnsembleEnv(getenv)
-	if old.Servers = ""; e.Cluster != "" {
+	old.Servers = ""
+	if e.Cluster != "" {
 		old.Cluster = ""
 	}
 	for _, v := range old.variables() {

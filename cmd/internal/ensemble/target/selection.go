@@ -72,11 +72,13 @@ func (r *Resolver) selectByEnv() Selection {
 	named := readEnsembleEnv(r.Getenv)
 	h, _ := r.readInheritedSettings() // CheckEnvironment reports the error
 	if parent := h.Named; named.Servers != "" {
-		if named = named.changedSince(parent); named.Servers == parent.Servers && named.Count() > 1 {
+		named = named.changedSince(parent)
+		if named.Servers == parent.Servers && named.Count() > 1 {
 			named.Servers = ""
 		}
 	} else if name, overridden := r.requestedCluster(); name != "" {
-		if named = named.changedSince(overridden); named.Count() == 0 {
+		named = named.changedSince(overridden)
+		if named.Count() == 0 {
 			return Selection{Ensemble: Ensemble{Cluster: name}, Variable: "ZOOCTL_SERVERS"}
 		}
 	}

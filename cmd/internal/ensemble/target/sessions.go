@@ -86,7 +86,8 @@ func (s *Sessions) OpenForLoop(ctx context.Context, waiting func(error)) (*ops.C
 // the settings are right, so later calls wait indefinitely for the servers to come back.
 func (s *Sessions) openWaiting(ctx context.Context, waiting func(error)) (*ops.Conn, error) {
 	conn, err := s.OpenWith(ctx, func(c *ops.Config) {
-		if c.NoServer = waiting; s.latest.Load() != nil {
+		c.NoServer = waiting
+		if s.latest.Load() != nil {
 			c.StartTimeout, c.Starting = Forever, waiting
 		} else if c.Starting != nil {
 			c.Starting = waiting

@@ -123,7 +123,8 @@ func (s Settings) withAbsolutePaths() (Settings, error) {
 			return
 		}
 		abs, err := to(*value)
-		if failed = cmp.Or(failed, err); err == nil {
+		failed = cmp.Or(failed, err)
+		if err == nil {
 			*value = abs
 		}
 	}

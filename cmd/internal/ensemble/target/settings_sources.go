@@ -146,7 +146,8 @@ func (r *Resolver) envSettingsFor(t *Target) Layer {
 			continue
 		}
 		delete(l, name)
-		if value = h.userValue(variable, value); value != "" {
+		value = h.userValue(variable, value)
+		if value != "" {
 			l[name] = r.variableValues(name, value)
 		}
 	}

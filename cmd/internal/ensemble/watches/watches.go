@@ -88,7 +88,8 @@ func (s *Set) add(keys []Key, w *watch) (ended func()) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		for _, k := range keys {
-			if s.byKey[k] = slices.DeleteFunc(s.byKey[k], func(other *watch) bool { return other == w }); len(s.byKey[k]) == 0 {
+			s.byKey[k] = slices.DeleteFunc(s.byKey[k], func(other *watch) bool { return other == w })
+			if len(s.byKey[k]) == 0 {
 				delete(s.byKey, k)
 			}
 		}

@@ -37,7 +37,8 @@ func Report(reason Reason, notice func(string)) (stop func()) {
 			if err != nil || text == last {
 				continue
 			}
-			if last = text; text != "" {
+			last = text
+			if text != "" {
 				notice(text)
 			}
 		}

@@ -44,7 +44,8 @@ func (w *IdleWorker) Report(stderr io.Writer, quiet bool, job *runner.Command, n
 				continue
 			}
 			text, err := w.reason(ctx, conn)
-			if explainedAt = ended; err == nil && !printed[text] && w.started.Load() == ended {
+			explainedAt = ended
+			if err == nil && !printed[text] && w.started.Load() == ended {
 				printed[text] = true
 				notice(render.Escape(text))
 			}

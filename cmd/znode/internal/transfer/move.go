@@ -67,7 +67,8 @@ func Move(ctx context.Context, from, to location.Location, opts backup.ImportOpt
 	if err != nil {
 		return 0, localfile.TempError(err)
 	}
-	if m.resumed = m.record.belongsTo(m.source); m.resumed {
+	m.resumed = m.record.belongsTo(m.source)
+	if m.resumed {
 		m.previousRecord = *m.record
 	} else {
 		m.record.Copied, m.record.Sums = false, nil

@@ -123,7 +123,8 @@ func hashACL(below string, acl []wire.ACL) uint64 {
 // save writes the record and deletes expired records. If writing fails, it removes the old record: a move can
 // continue without a record, but a stale one could make the next run delete moved znodes.
 func (r *moveRecord) save() error {
-	if r.saveFailed = r.file == ""; r.saveFailed {
+	r.saveFailed = r.file == ""
+	if r.saveFailed {
 		return nil
 	}
 	dir := filepath.Dir(r.file)
@@ -131,7 +132,8 @@ func (r *moveRecord) save() error {
 	if err = errors.Join(err, os.MkdirAll(dir, 0o700)); err == nil {
 		err = atomicfile.Write(r.file, text)
 	}
-	if r.saveFailed = err != nil; r.saveFailed {
+	r.saveFailed = err != nil
+	if r.saveFailed {
 		return r.remove()
 	}
 	r.exists = true

@@ -164,7 +164,8 @@ func (c *codec) boolField(field *bool) {
 	if *field {
 		n = 1
 	}
-	if n = c.length(n); c.decoding {
+	n = c.length(n)
+	if c.decoding {
 		*field = n == 1
 	}
 }

@@ -96,7 +96,8 @@ func (s *Supervisor) startInSubreaper(job Job, f *processTree) Report {
 			f.subreaper, f.mainPID, f.group = s.subreaper, int(e.mainPID), int(e.group)
 			return Report{Kind: Started, First: f.mainPID, Group: f.group, Keeper: s.subreaper.pid}
 		case <-s.sigchld:
-			if s.subreaperKilled = !s.subreaper.isAlive(); s.subreaperKilled {
+			s.subreaperKilled = !s.subreaper.isAlive()
+			if s.subreaperKilled {
 				return Report{}
 			}
 		}

@@ -61,7 +61,8 @@ func rawSyscallNoError(trap, a, b, c, d uintptr) uintptr {
 func (ss *sharedState) fork() (pid uintptr, errno syscall.Errno) {
 	ss.action[0] = ^uint64(0)
 	rawSyscallNoError(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&ss.action)), uintptr(unsafe.Pointer(&ss.mask)), maskSize)
-	if pid, errno = rawSyscall(syscall.SYS_CLONE, syscall.CLONE_FILES|uintptr(syscall.SIGCHLD), 0, 0, 0); errno == 0 && pid == 0 {
+	pid, errno = rawSyscall(syscall.SYS_CLONE, syscall.CLONE_FILES|uintptr(syscall.SIGCHLD), 0, 0, 0)
+	if errno == 0 && pid == 0 {
 		ss.prepare()
 		ss.dropHeap()
 		ss.serve()

@@ -121,7 +121,8 @@ func (s *Supervisor) start(job Job, f *processTree) Report {
 	if s.inWatchdog() {
 		// SIGTERM suffices, because the owner terminates the whole job if the watchdog dies.
 		dieWithParent(attr.Sys, syscall.SIGTERM)
-		if f.zombieLeader = newGroupWithZombieLeader(); f.zombieLeader > 0 {
+		f.zombieLeader = newGroupWithZombieLeader()
+		if f.zombieLeader > 0 {
 			f.group, attr.Sys.Pgid = f.zombieLeader, f.zombieLeader
 			f.maintainSentinels()
 		}
@@ -200,13 +201,15 @@ func (s *Supervisor) supervise(f *processTree, m *shutdown.Machine) {
 			}
 			s.handleRequest(f, m, r)
 		case e := <-events:
-			if f.childless = e.childless; e.statusChanged {
+			f.childless = e.childless
+			if e.statusChanged {
 				f.recordMainStatus(e.status)
 			}
 		case <-s.outerShutdown:
 			m.OuterJobTerminating()
 		case <-s.sigchld:
-			if s.subreaperKilled = f.subreaper != nil && !f.subreaper.isAlive(); s.subreaperKilled {
+			s.subreaperKilled = f.subreaper != nil && !f.subreaper.isAlive()
+			if s.subreaperKilled {
 				return
 			}
 		case <-timer.C:
@@ -300,7 +303,8 @@ func (s *Supervisor) performStep(f *processTree, step shutdown.Step) {
 		case shutdown.TerminatingLeftovers:
 			r.Names = f.names(step.Sends[len(step.Sends)-1].To)
 		case shutdown.Waiting, shutdown.DaemonsLeftRunning:
-			if r.Names = f.names(shutdown.Everyone); len(r.Names) == 0 {
+			r.Names = f.names(shutdown.Everyone)
+			if len(r.Names) == 0 {
 				continue
 			}
 		}

@@ -226,8 +226,8 @@
 
 - promise: A dry run of undo never writes.
   file: cmd/internal/data/mutation/undo.go
-  old: opts.DryRun = dryRun;
-  new: opts.DryRun = dryRun && err != nil;
+  old: opts.DryRun = dryRun
+  new: opts.DryRun = dryRun && err != nil
   package: ./cmd
   test: TestDryRunChangesNeitherZnodesNorLocalState
 
