@@ -87,11 +87,13 @@ func (r *credentialReloader) read(warn func(string)) credentials {
 	r.mu.Lock()
 	c := credentials{r.lastGood.tls, maps.Clone(r.lastGood.secrets)}
 	r.mu.Unlock()
+
 	for file, previous := range c.secrets {
 		if secret, err := readSecret(file, previous); r.isUsable(file, err, "secret", warn) {
 			c.secrets[file] = secret
 		}
 	}
+
 	if c.tls.hasFiles() {
 		c.tls = new(*c.tls)
 		if store := c.tls.RootsFrom; store != nil {
@@ -105,6 +107,7 @@ func (r *credentialReloader) read(warn func(string)) credentials {
 			}
 		}
 	}
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.lastGood = c

@@ -67,29 +67,36 @@ func (c *Conn) retryDenied(ctx context.Context, connection int32, path string, r
 	if r.turn == nil || ctx.Value(passwordTrialKey{}) != nil || session.ClosesAfterRead(ctx) || dryrun.From(ctx) != nil || c.Err() != nil {
 		return false
 	}
+
 	select {
 	case r.turn <- struct{}{}:
 		defer func() { <-r.turn }()
 	case <-ctx.Done():
 		return false
 	}
-	ctx = context.WithValue(ctx, passwordTrialKey{}, true) // resend must not wait for its own turn
+
+	// Mark the context, so that resend does not wait for the turn that this call holds.
+	ctx = context.WithValue(ctx, passwordTrialKey{}, true)
 	if c.connectionCount.Load() != connection && !resend(ctx) {
 		return true // the request had been sent with a password that is no longer in use
 	}
+
 	old := c.currentAuth()
 	next := rereadPasswords(old)
 	if samePasswords(old, next) || !r.mayTry(path, next) {
 		return false
 	}
+
 	if kind, err := c.serverKind(ctx); err != nil || kind == kindClickHouseKeeper {
 		return false // Keeper cannot resume a session, so a trial would stop healthy jobs
 	}
+
 	c.reconnectWith(ctx, nil)
 	defer c.wg.Go(c.recheckWatches) // the server drops watch events while a password is denied
 	if !resend(ctx) {
 		return true
 	}
+
 	r.failed = append(r.failed, failedTrial{path, next, time.Now()})
 	c.reconnectWith(c.ctx, old)
 	c.warn("neither the new nor the previous digest password may access " + path + "; keeping the previous password until another znode rejects it")
@@ -127,7 +134,10 @@ func (c *Conn) reconnectWith(ctx context.Context, fallback []Auth) {
 	c.mu.Lock()
 	c.rotation.fallback = fallback
 	c.mu.Unlock()
-	if s, err := c.awaitTransport(ctx); err == nil { // a connection that is being opened may have chosen its passwords already
+
+	// Disconnect only once there is a connection, because one that is being opened may have chosen its passwords
+	// already.
+	if s, err := c.awaitTransport(ctx); err == nil {
 		s.disconnect()
 		_, _ = c.awaitTransport(ctx) // the next request reports an outage
 	}

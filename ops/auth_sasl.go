@@ -36,6 +36,7 @@ func (a *connectAttempt) authenticateDigestMD5(identity string) error {
 	if !ok || user == "" {
 		return fmt.Errorf("%w: a SASL secret must have the form USER:PASSWORD", ErrNoAuth)
 	}
+
 	challenge, err := a.exchangeSASLToken(nil)
 	if errors.Is(err, errSASLRejected) { // no credentials were sent yet, so the server rejected the mechanism itself
 		return errSASLUnsupported
@@ -46,6 +47,7 @@ func (a *connectAttempt) authenticateDigestMD5(identity string) error {
 	if len(challenge) == 0 {
 		return fmt.Errorf("%w: the server has no SASL users", ErrNoAuth)
 	}
+
 	response, proof, err := answerDigest(string(challenge), rand.Text(), user, password)
 	if err != nil {
 		return err
@@ -54,6 +56,7 @@ func (a *connectAttempt) authenticateDigestMD5(identity string) error {
 	if err != nil {
 		return err
 	}
+
 	if got, err := wire.ParseDigest(string(last)); err != nil || got["rspauth"] != proof {
 		return fmt.Errorf("%w: the server failed to prove that it knows the SASL password", ErrNoAuth)
 	}
@@ -86,6 +89,7 @@ func (a *connectAttempt) exchangeSASLToken(token []byte) ([]byte, error) {
 	if _, err := a.conn.Write(wire.Frame(&h, &wire.SASLToken{Token: token})); err != nil {
 		return nil, err
 	}
+
 	frame, err := wire.ReadFrame(a.br, maxSASLReplyBytes, nil)
 	if errors.Is(err, io.EOF) {
 		// Old versions of Apache ZooKeeper reject a login by closing the connection. But if the password has
@@ -98,6 +102,7 @@ func (a *connectAttempt) exchangeSASLToken(token []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var reply wire.ReplyHeader
 	var next wire.SASLToken
 	d := wire.NewDecoder(frame)
@@ -105,6 +110,7 @@ func (a *connectAttempt) exchangeSASLToken(token []byte) ([]byte, error) {
 	if reply.Err != wire.CodeOK {
 		return nil, errSASLRejected
 	}
+
 	next.Decode(&d)
 	if d.Err() != nil {
 		return nil, ErrNotZooKeeper

@@ -121,6 +121,7 @@ func (d *bulkDeleter) send(ctx context.Context) error {
 	if len(targets) == 0 {
 		return nil
 	}
+
 	if err := d.waitForRate(ctx, len(targets)); err != nil {
 		return err
 	}
@@ -129,19 +130,25 @@ func (d *bulkDeleter) send(ctx context.Context) error {
 			return err
 		}
 	}
+
 	t := deleteBatch{targets: targets, ops: make([]wire.MultiOp, len(targets))}
 	for i, v := range targets {
 		t.ops[i] = DeleteOp(v.path, v.version)
 	}
+
 	s, err := d.c.awaitTransport(d.requestCtx)
 	if err != nil {
 		return wrapError("rm", targets[0].path, err)
 	}
-	for len(d.pendingBatches) > 0 && d.pendingBatches[0].call.transport != s { // after a reconnect, children must still go before their parents
+
+	// Wait for the batches that were sent before a reconnect, because children must still be deleted before their
+	// parents.
+	for len(d.pendingBatches) > 0 && d.pendingBatches[0].call.transport != s {
 		if err := d.receive(ctx); err != nil {
 			return err
 		}
 	}
+
 	t.call = &s.send(d.requestCtx, request{op: wire.OpMulti, body: &wire.MultiRequest{Ops: d.c.withChroot(t.ops)}})[0]
 	d.pendingBatches = append(d.pendingBatches, t)
 	return nil
@@ -212,12 +219,17 @@ func (d *bulkDeleter) stillExisting(targets []deleteTarget) ([]deleteTarget, err
 	if d.lostConnections > maxRemoveAttempts {
 		return nil, wrapError("rm", targets[0].path, ErrOutcomeUnknown)
 	}
-	d.maxRequestBytes = max(d.maxRequestBytes/2, 1<<10) // the request may have exceeded the servers' jute.maxbuffer
+
+	// The request may have exceeded the servers' jute.maxbuffer, so send smaller ones from now on.
+	d.maxRequestBytes = max(d.maxRequestBytes/2, 1<<10)
+
 	paths := make([]string, len(targets))
 	for i, v := range targets {
 		paths[i] = v.path
 	}
-	err := d.c.Sync(d.requestCtx, "/") // wait until the server has applied any deletion that is still pending
+
+	// Wait until the server has applied any deletion that is still pending.
+	err := d.c.Sync(d.requestCtx, "/")
 	var found []Found
 	if err == nil {
 		found, err = d.c.ReadAll(d.requestCtx, paths, Want{Stat: true})
@@ -225,6 +237,7 @@ func (d *bulkDeleter) stillExisting(targets []deleteTarget) ([]deleteTarget, err
 	if err != nil {
 		return nil, wrapError("rm", paths[0], ErrOutcomeUnknown)
 	}
+
 	var remaining, gone []deleteTarget
 	for i, f := range found {
 		switch v := targets[i]; {
@@ -236,9 +249,11 @@ func (d *bulkDeleter) stillExisting(targets []deleteTarget) ([]deleteTarget, err
 			remaining = append(remaining, v)
 		}
 	}
+
 	if len(gone) > 0 {
 		d.countRemoved(gone...)
 	}
+
 	return remaining, nil
 }
 
@@ -270,27 +285,33 @@ func (d *bulkDeleter) deleteEachOnce(targets []deleteTarget) (remaining []delete
 	if err != nil {
 		return targets, err
 	}
+
 	requests := make([]request, len(targets))
 	for i, v := range targets {
 		body := &wire.DeleteRequest{Path: addChroot(d.c.cfg.Chroot, v.path), Version: v.version}
 		requests[i] = request{op: wire.OpDelete, path: v.path, body: body}
 	}
+
 	var failed error
 	calls := s.send(d.requestCtx, requests...)
 	for i, v := range targets {
 		_, err := calls[i].receive(d.requestCtx)
-		if errors.Is(err, ErrNotEmpty) && len(remaining) == 0 && !d.opts.Recursive { // the only child may be a placeholder; a recursive delete lists those itself
+		// The only child may be a placeholder. A recursive delete lists placeholders itself.
+		if errors.Is(err, ErrNotEmpty) && len(remaining) == 0 && !d.opts.Recursive {
 			err = d.c.deleteWithPlaceholder(d.requestCtx, v.path, v.version)
 		}
+
 		switch {
 		case errors.Is(err, ErrOutcomeUnknown):
 			remaining, reason = append(remaining, v), err
-		case isRetryable(err), len(remaining) > 0 && errors.Is(err, ErrNotEmpty): // a child may still be waiting for its retry
+		// If the znode is not empty, a child may still be waiting for its retry.
+		case isRetryable(err), len(remaining) > 0 && errors.Is(err, ErrNotEmpty):
 			remaining, reason = append(remaining, v), cmp.Or(reason, err)
 		default:
 			failed = cmp.Or(failed, d.recordOutcome(v, err))
 		}
 	}
+
 	return remaining, cmp.Or(failed, reason)
 }
 

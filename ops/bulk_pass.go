@@ -12,11 +12,14 @@ import (
 
 // Batch limits for a readPass. A batch is either one multiRead or several requests in one socket write.
 const (
-	batchesInFlight   = 4
-	batchReplyBytes   = replyBudget / 2 // worst case; the server builds one batch while the client reads another
-	targetBatchBytes  = 1 << 20         // expected reply bytes per batch; a server needs several times as much memory
-	maxPerMultiRead   = 250             // znodes in a multiRead
-	maxPipelinedReads = 100             // separate requests; with 500 pending, a follower in a three-server ensemble stops reading from all clients
+	batchesInFlight  = 4
+	batchReplyBytes  = replyBudget / 2 // worst case; the server builds one batch while the client reads another
+	targetBatchBytes = 1 << 20         // expected reply bytes per batch; a server needs several times as much memory
+	maxPerMultiRead  = 250             // znodes in a multiRead
+
+	// maxPipelinedReads limits the separate requests in a batch. With 500 pending requests, a follower in a
+	// three-server ensemble stops reading from all clients.
+	maxPipelinedReads = 100
 )
 
 // Child lists and ACLs have no useful maximum size. A readPass starts with a pessimistic size estimate and
@@ -24,9 +27,13 @@ const (
 const (
 	initialSizeEstimate = 1 << 20
 	minSizeEstimate     = replyBudget / (batchesInFlight * maxPerMultiRead)
-	samplePaddingBytes  = replyBudget / 4 // added to the observed bytes, so that each reply received allows at most four more in flight
-	nameBytes           = 1 << 10         // assumed per child when the Stat gives the child count
-	statBytes           = 100             // a Stat with its headers
+
+	// samplePaddingBytes is added to the observed bytes, so that each reply received allows at most four more in
+	// flight.
+	samplePaddingBytes = replyBudget / 4
+
+	nameBytes = 1 << 10 // assumed per child when the Stat gives the child count
+	statBytes = 100     // a Stat with its headers
 )
 
 // readPass sends the same read operations for many znodes, within the session's reply budget.
@@ -56,11 +63,13 @@ func (p *readPass) run(ctx context.Context) error {
 		}
 		p.useMultiRead = err == nil
 	}
+
 	p.prepare(rand.Uint64)
 	first := p.nextBatch()
 	if len(p.unread) == 0 {
 		return p.readBatch(ctx, first)
 	}
+
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	work := func(batch []*Visit) {
@@ -71,6 +80,7 @@ func (p *readPass) run(ctx context.Context) error {
 			}
 		}
 	}
+
 	var wg sync.WaitGroup
 	for range batchesInFlight - 1 {
 		wg.Go(func() { work(p.nextBatch()) })
@@ -126,10 +136,13 @@ func (p *readPass) batchSize(some []*Visit) (n, size int) {
 	if p.useMultiRead {
 		maxCount = maxPerMultiRead
 	}
+
 	value, limit := p.c.budget.worstCaseValueBytes(), batchReplyBytes
 	if estimate := p.values.bytesToReserve(value); p.shuffled && estimate < value && p.reads[0] == wire.OpGetData {
-		value, limit = estimate, replyBudget/batchesInFlight // smaller batches spread an underestimate over several replies
+		// Smaller batches spread an underestimate over several replies.
+		value, limit = estimate, replyBudget/batchesInFlight
 	}
+
 	divisor := p.c.budget.batchDivisor()
 	room := p.c.batchBytes() // bytes left in the request
 	likely := 0
@@ -148,6 +161,7 @@ func (p *readPass) batchSize(some []*Visit) (n, size int) {
 		n++
 		size += next
 	}
+
 	return n, size
 }
 
@@ -186,8 +200,11 @@ func (p *readPass) readBatch(ctx context.Context, batch []*Visit) error {
 	for len(batch) > 0 {
 		p.mu.Lock()
 		n, size := p.batchSize(batch[:min(maxCount, len(batch))])
-		multi := p.useMultiRead && (n > 1 || !failed) // fall back to getData only to retry one znode: servers cache its replies, doubling the memory used
+		// Fall back to getData only to retry a single znode. Servers cache getData replies, which doubles the memory
+		// used.
+		multi := p.useMultiRead && (n > 1 || !failed)
 		p.mu.Unlock()
+
 		first := batch[0].Path
 		remaining, err := p.readBatchOnce(ctx, batch[:n], size, multi)
 		batch = batch[n-len(remaining):]
@@ -196,6 +213,7 @@ func (p *readPass) readBatch(ctx context.Context, batch []*Visit) error {
 		if len(remaining) < n {
 			retries = retryBudget{}
 		}
+
 		switch {
 		case err == nil:
 		case p.pinnedTransport != nil && isConnectionLoss(err):
@@ -224,6 +242,7 @@ func (p *readPass) readBatchOnce(ctx context.Context, batch []*Visit, size int, 
 		return batch, err
 	}
 	defer release()
+
 	s := p.pinnedTransport
 	if s == nil {
 		if s, err = p.c.awaitTransport(ctx); err != nil {
@@ -233,23 +252,28 @@ func (p *readPass) readBatchOnce(ctx context.Context, batch []*Visit, size int, 
 	if p.c.budget.batchDivisor() > divisor {
 		return batch, nil // a connection was lost meanwhile, so the batch is too large now
 	}
-	var before []Visit // a denial erases the results of earlier passes
+
+	// A denial erases the results of earlier passes, so save them in case another password restores access.
+	var before []Visit
 	if p.c.rotation.turn != nil {
 		for _, v := range batch {
 			before = append(before, *v)
 		}
 	}
+
 	if multi {
 		remaining, err = p.readMulti(ctx, s, batch)
 	} else {
 		remaining, err = p.readPipelined(ctx, s, batch)
 	}
+
 	if before != nil && p.regainsAccess(ctx, s, batch) {
 		for i, v := range batch {
 			v.Found, v.ACL = before[i].Found, before[i].ACL
 		}
 		return batch, errUnsent
 	}
+
 	if len(batch) > 1 && errors.Is(err, errDisconnected) && !s.hitUnsupportedOp.Load() {
 		p.c.budget.recordDisconnect(s)
 	}

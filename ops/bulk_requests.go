@@ -100,11 +100,14 @@ func (p *readPass) readPipelined(ctx context.Context, s *zkTransport, batch []*V
 			requests = append(requests, p.request(op, v.Path, p.watch))
 		}
 	}
+
 	calls := s.send(ctx, requests...)
 	replies := make([]callOutcome, len(calls))
-	for i := range slices.Backward(replies) { // replies arrive in order, so waiting for the last one first blocks only once
+	// Replies arrive in order, so waiting for the last one first blocks only once.
+	for i := range slices.Backward(replies) {
 		replies[i].body, replies[i].err = calls[i].receive(ctx)
 	}
+
 	var remaining unansweredReads
 	for i, v := range batch {
 		var failed error

@@ -34,7 +34,9 @@ func (s valueSample) bytesToReserve(largest int) int {
 func stratifiedShuffle(all []*Visit, random func() uint64) []*Visit {
 	width := bits.Len(uint(len(all) - 1))
 	size := uint(1) << width
-	swaps := make([]uint64, size/64+1) // one random bit per range of the input: whether its second half is visited first
+
+	// Each range of the input gets one random bit, which decides whether its second half is visited first.
+	swaps := make([]uint64, size/64+1)
 	for i := range swaps {
 		swaps[i] = random()
 	}

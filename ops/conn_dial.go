@@ -50,6 +50,7 @@ func withPort(ips []netip.Addr, port string) []string {
 func raceConnects(ctx context.Context, addrs []string, interval func() time.Duration) (net.Conn, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	finished := make(chan struct{})
 	defer close(finished)
 	connected, failed := make(chan net.Conn), make(chan error, len(addrs))
@@ -64,6 +65,7 @@ func raceConnects(ctx context.Context, addrs []string, interval func() time.Dura
 		}
 		return err
 	}
+
 	var firstErr error
 	for started, failures := 0, 0; failures < len(addrs); started++ {
 		addr, wait, isRedial := addrs[started%len(addrs)], interval(), started >= len(addrs)
@@ -76,6 +78,7 @@ func raceConnects(ctx context.Context, addrs []string, interval func() time.Dura
 				failed <- err
 			}
 		}()
+
 		select {
 		case conn := <-connected:
 			return conn, nil

@@ -20,6 +20,7 @@ var errDNS = errors.New("DNS")
 func (c *Conn) connectError(err error) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	where := strings.Join(c.cfg.Servers, ",")
 	notZooKeeper, why := 0, error(nil)
 	for _, s := range c.cfg.Servers {
@@ -35,6 +36,7 @@ func (c *Conn) connectError(err error) error {
 	if why != nil {
 		why = errtext.New(why, "%s", c.describeServerErrs())
 	}
+
 	switch {
 	case c.err != nil && !errors.Is(c.err, ErrClosed):
 		return wrapError("connect", where, c.err)

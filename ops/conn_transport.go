@@ -134,16 +134,19 @@ func (z *zkTransport) readFrame() error {
 	if err != nil {
 		return err
 	}
+
 	var h wire.ReplyHeader
 	d := wire.NewDecoder(frame)
 	h.Decode(&d)
 	if d.Err() != nil {
 		return d.Err()
 	}
+
 	z.c.zxid.Store(max(h.Zxid, z.c.zxid.Load())) // only one connection reads at a time
 	if h.Xid == wire.XidNotification {
 		return z.dispatchEvent(h, d)
 	}
+
 	z.noteZxid(h.Zxid)
 	switch {
 	case h.Xid >= firstOwnXid:

@@ -33,11 +33,20 @@ var (
 	ErrOverloaded              = errors.New("the server is overloaded; nothing was written")
 	ErrTimeout                 = errors.New("timed out")
 	ErrReadOnly                = errors.New("writing is not allowed here")
-	ErrPreserved               = errors.New("refused: znode is reserved")                    // see RemoveOptions.NoPreserveRoot
-	ErrRecreated               = errors.New("a client keeps recreating the ephemeral znode") // a client keeps recreating an ephemeral znode during Conn.Remove
-	ErrClosed                  = errors.New("session is closed")
-	ErrFenced                  = errors.New("refused, because the lock is lost")                                     // see Fence
-	ErrNoFence                 = errors.New("the operation cannot be fenced (made conditional on holding the lock)") // the write is not allowed in a transaction, which Fence requires
+
+	// ErrPreserved means that the znode is protected from removal; see [RemoveOptions.NoPreserveRoot].
+	ErrPreserved = errors.New("refused: znode is reserved")
+
+	// ErrRecreated means that a client keeps recreating an ephemeral znode during [Conn.Remove].
+	ErrRecreated = errors.New("a client keeps recreating the ephemeral znode")
+
+	ErrClosed = errors.New("session is closed")
+
+	// ErrFenced means that a write was rejected because its lock is lost; see [Fence].
+	ErrFenced = errors.New("refused, because the lock is lost")
+
+	// ErrNoFence means that the write is not allowed in a transaction, which [Fence] requires.
+	ErrNoFence = errors.New("the operation cannot be fenced (made conditional on holding the lock)")
 )
 
 // ErrExistsBelowClosed means that the znode already exists, below a parent whose restricted ("closed") ACL

@@ -29,6 +29,7 @@ func checkPath(path string) error {
 	case !utf8.ValidString(path):
 		return fmt.Errorf("invalid UTF-8")
 	}
+
 	for name := range strings.SplitSeq(path[1:], "/") {
 		switch name {
 		case "":
@@ -37,11 +38,13 @@ func checkPath(path string) error {
 			return fmt.Errorf("must not contain the component %q", name)
 		}
 	}
+
 	for _, r := range path {
 		if r <= 0x1f || (r >= 0x7f && r <= 0x9f) || (r >= 0xd800 && r <= 0xf8ff) || r >= 0xfff0 {
 			return fmt.Errorf("contains the character %U, which ZooKeeper does not allow", r)
 		}
 	}
+
 	return nil
 }
 

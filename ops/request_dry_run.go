@@ -82,6 +82,7 @@ func (r dryRunRecorder) multi(ctx context.Context, txn []wire.MultiOp) ([]byte, 
 			return (&wire.MultiResponse{Results: results}).Append(nil), nil
 		}
 	}
+
 	for i := 0; i < len(txn); i++ {
 		op := txn[i]
 		results[i].Op = op.Op
@@ -99,6 +100,7 @@ func (r dryRunRecorder) multi(ctx context.Context, txn []wire.MultiOp) ([]byte, 
 			r.add(dryrun.Delete, op.Path)
 		}
 	}
+
 	return (&wire.MultiResponse{Results: results}).Append(nil), nil
 }
 
@@ -109,7 +111,9 @@ func (r dryRunRecorder) checkCreate(ctx context.Context, path string) (wire.Code
 		return wire.CodeNodeExists, nil
 	case r.createdInDryRun(parent):
 		return wire.CodeOK, nil
-	case parent != "/" && r.isInChroot(parent): // a create above the chroot would not be in the log, so assume that such a parent exists
+	// A create above the chroot would not be in the log, so only a parent inside the chroot is checked. Any other
+	// parent is assumed to exist.
+	case parent != "/" && r.isInChroot(parent):
 		if exists, err := r.c.isPresent(ctx, parent); !exists {
 			return wire.CodeNoNode, err
 		}

@@ -87,6 +87,7 @@ func (c *Conn) addFenceChecks(ctx context.Context, r request) (wireRequest, erro
 	default:
 		return w, fmt.Errorf("%w: a transaction cannot contain %v", ErrNoFence, op)
 	}
+
 	f := &fencedMulti{op: op, body: body}
 	for _, l := range fenceLocksOf(ctx) {
 		node, err := c.fencePath(ctx, l)
@@ -101,6 +102,7 @@ func (c *Conn) addFenceChecks(ctx context.Context, r request) (wireRequest, erro
 	if len(w.locks) == 0 {
 		return w, nil
 	}
+
 	w.op = wire.OpMulti
 	w.body = f
 	w.wrapsSingleOp = op != wire.OpMulti
@@ -116,7 +118,8 @@ func (w *wireRequest) unwrapReply(reply []byte) ([]byte, error) {
 	d := wire.NewDecoder(reply)
 	for _, n := range w.locks {
 		switch code := decodeResultCode(&d); code {
-		case wire.CodeOK, wire.CodeRuntimeInconsistency: // the lock znode exists, or an earlier failure skipped the check
+		// The lock znode exists, or an earlier failure skipped the check.
+		case wire.CodeOK, wire.CodeRuntimeInconsistency:
 		case wire.CodeNoNode:
 			return nil, fmt.Errorf("%w: %s is gone", ErrFenced, n)
 		default:

@@ -114,12 +114,14 @@ func (c *Conn) multiThenRead(ctx context.Context, scope *recipeScope, ops []wire
 	if err := checkOps(ops); err != nil {
 		return nil, nil, err
 	}
+
 	s := txnWithReads{scope: scope, txn: c.withChroot(ops)}
 	name := wire.OpMulti
 	if plainCreate {
 		name = ops[0].Op
 		s.plainCreatePath = normalizeCreate(ops[0]).Create.Path
 	}
+
 	for i, p := range slices.Concat(then.listPaths, then.dataPaths) {
 		read := wire.OpGetChildren2
 		if i >= len(then.listPaths) {
@@ -131,14 +133,17 @@ func (c *Conn) multiThenRead(ctx context.Context, scope *recipeScope, ops []wire
 		s.reads = append(s.reads, c.readRequest(read, p, then.watch != nil))
 		s.reads[i].watch = then.watch
 	}
+
 	if err := c.submit(ctx, &s); err != nil {
 		return nil, nil, wrapError(name.String(), s.plainCreatePath, err)
 	}
+
 	found := make([]Found, len(s.reads))
 	for i, read := range s.reads {
 		found[i] = decodeFound(read.op, s.replies[i])
 	}
 	s.fillCzxids(found[:len(then.listPaths)])
+
 	results, err := c.multiResults(ops, s.results)
 	return results, found, err
 }

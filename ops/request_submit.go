@@ -57,6 +57,7 @@ func (c *Conn) submitOnce(ctx context.Context, s *txnWithReads) error {
 	if plain || c.cfg.ReadOnly || dryrun.From(ctx) != nil || !slices.ContainsFunc(s.txn, lacksACL) {
 		return c.sendTxnAndReads(ctx, s, s.txn, s.reads)
 	}
+
 	resolver := c.newACLResolver(s.scope)
 	resolver.assumeOpen = c.mayAssumeOpenACL(ctx, s.txn)
 	if session.AssumesOpenACL(ctx) && !resolver.assumeOpen {
@@ -66,6 +67,7 @@ func (c *Conn) submitOnce(ctx context.Context, s *txnWithReads) error {
 	if err != nil {
 		return err
 	}
+
 	reads := slices.Clip(s.reads)
 	for _, path := range resolver.pathsToVerify {
 		reads = append(reads, aclRequest(path))
@@ -73,6 +75,7 @@ func (c *Conn) submitOnce(ctx context.Context, s *txnWithReads) error {
 	if err := c.sendTxnAndReads(ctx, s, sent, reads); err != nil {
 		return err
 	}
+
 	changed := resolver.recordReplies(s.replies[len(s.reads):])
 	if len(s.results) != len(sent) || s.results[0].Op == wire.OpError {
 		return nil // the transaction failed; s.results has the reason
@@ -99,7 +102,8 @@ func (c *Conn) sendTxnAndReads(ctx context.Context, s *txnWithReads, txn []wire.
 		reply, err = calls[0].receive(ctx)
 		s.zxid = calls[0].zxid
 		for i := range s.replies {
-			s.replies[i].body, s.replies[i].err = calls[1+i].receive(ctx) // a failed read must not cause the transaction to be retried
+			// A failed read must not cause the transaction to be retried.
+			s.replies[i].body, s.replies[i].err = calls[1+i].receive(ctx)
 		}
 		return err
 	})
@@ -161,8 +165,11 @@ func (a *aclResolver) correctACLs(ctx context.Context, s *txnWithReads, sent []w
 				return nil
 			}
 			req := &wire.SetACLRequest{Path: s.results[i].Path, ACL: wanted[i].Create.ACL}
-			_, err := a.c.roundTripWithRetry(ctx, request{op: wire.OpSetACL, path: req.Path, body: req, unfenced: true}) // a multi cannot contain setACL
-			if errors.Is(err, ErrNoNode) || errors.Is(err, ErrBadVersion) {                                              // another client has deleted it, or set its ACL
+
+			// The request is unfenced, because a multi cannot contain setACL.
+			_, err := a.c.roundTripWithRetry(ctx, request{op: wire.OpSetACL, path: req.Path, body: req, unfenced: true})
+			// Another client has deleted the znode, or has set its ACL.
+			if errors.Is(err, ErrNoNode) || errors.Is(err, ErrBadVersion) {
 				return nil
 			}
 			return err

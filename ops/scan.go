@@ -107,11 +107,15 @@ func (r bulkReader) scan(ctx context.Context, roots []string, opts ScanOptions, 
 // Read-ahead limits. The number of znodes in a batch depends on their value sizes and child counts. One batch
 // is read while the caller processes the previous one.
 const (
-	readAheadZnodes    = 4000
-	readAheadNamesOnly = 16000 // used instead if the scan reads only names; higher because each batch starts slowly to sample list sizes
-	readAheadBytes     = 8 << 20
-	initialZnodeBytes  = readAheadBytes / 240 // assumed znode size for a level that has not been read yet
-	sizeDecayDivisor   = 256                  // each znode lowers the size estimate by at most 1/sizeDecayDivisor
+	readAheadZnodes = 4000
+
+	// readAheadNamesOnly replaces readAheadZnodes if the scan reads only names. It is higher because each batch starts
+	// slowly to sample list sizes.
+	readAheadNamesOnly = 16000
+
+	readAheadBytes    = 8 << 20
+	initialZnodeBytes = readAheadBytes / 240 // assumed znode size for a level that has not been read yet
+	sizeDecayDivisor  = 256                  // each znode lowers the size estimate by at most 1/sizeDecayDivisor
 
 	znodeOverheadBytes = 250 // memory of a znode that was read, besides its path and data
 )

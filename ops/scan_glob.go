@@ -19,10 +19,12 @@ func (c *Conn) Glob(ctx context.Context, text string) ([]string, error) {
 	if _, ok, err := c.Exists(ctx, text); ok || (err != nil && !errors.Is(err, ErrBadPath)) {
 		return []string{text}, err
 	}
+
 	parsed, err := pattern.ParsePath(text)
 	if err != nil {
 		return nil, wrapError("ls", text, fmt.Errorf("%w: no znode has this exact path, and it is not a valid pattern either: %w", ErrBadPath, errors.Unwrap(err)))
 	}
+
 	g := glob{c: c}
 	found := []string{"/"}
 	for i, part := range parsed.Parts {
@@ -45,6 +47,7 @@ func (c *Conn) Glob(ctx context.Context, text string) ([]string, error) {
 			return nil, err
 		}
 	}
+
 	return found, g.failures.OrNil()
 }
 

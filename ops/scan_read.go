@@ -96,6 +96,7 @@ func (s *scan) readValues(ctx context.Context, all []*Visit) ([]*Visit, error) {
 	if err := r.readSizes(ctx, all); err != nil {
 		return nil, err
 	}
+
 	var statsAtACLRead []Stat
 	if s.opts.ACL {
 		statsAtACLRead = make([]Stat, len(all))
@@ -103,16 +104,20 @@ func (s *scan) readValues(ctx context.Context, all []*Visit) ([]*Visit, error) {
 			statsAtACLRead[i] = v.Stat
 		}
 	}
+
 	p := readPass{bulkReader: r, reads: []wire.Op{wire.OpGetData}, unread: all, byteLimit: 2 * readAheadBytes}
 	if err := p.run(ctx); err != nil {
 		return nil, err
 	}
-	if i := slices.Index(p.unread, all[0]); i >= 0 { // the scan needs the first znode to make progress
+
+	// The scan needs the first znode to make progress.
+	if i := slices.Index(p.unread, all[0]); i >= 0 {
 		p.unread = slices.Delete(slices.Clone(p.unread), i, i+1)
 		if err := r.readEach(ctx, all[:1], wire.OpGetData); err != nil {
 			return nil, err
 		}
 	}
+
 	// Reread ACLs that changed meanwhile. Callers use the Stat to detect changes, so the ACL must not be
 	// older than the Stat.
 	var stale []*Visit
@@ -121,6 +126,7 @@ func (s *scan) readValues(ctx context.Context, all []*Visit) ([]*Visit, error) {
 			stale = append(stale, v)
 		}
 	}
+
 	if len(p.unread) > 0 {
 		unread := make(map[*Visit]bool)
 		for _, v := range p.unread {

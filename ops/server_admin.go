@@ -43,11 +43,13 @@ func Page(ctx context.Context, server string, port int, path string) ([]byte, er
 	if err != nil {
 		return nil, err
 	}
+
 	dial := func(_ context.Context, _, addr string) (net.Conn, error) { return dialTCP(ctx, addr) }
 	direct := http.Client{
 		Transport:     &http.Transport{DisableKeepAlives: true, DialContext: dial},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
+
 	resp, err := direct.Do(req)
 	if bad, ok := errors.AsType[*url.Error](err); ok {
 		err = fmt.Errorf("%s: %w", where, bad.Err)
@@ -56,6 +58,7 @@ func Page(ctx context.Context, server string, port int, path string) ([]byte, er
 		return nil, err
 	}
 	defer resp.Body.Close()
+
 	if resp.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("%s: %s", where, resp.Status)
 	}

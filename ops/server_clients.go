@@ -40,11 +40,13 @@ func (c *Conn) Clients(ctx context.Context, adminPort int) (map[int64]string, er
 	listed := false
 	var mu sync.Mutex
 	var wg sync.WaitGroup
+
 	ctx, cancel := context.WithTimeout(ctx, clientsTimeout)
 	defer cancel()
 	for _, server := range c.cfg.Servers {
 		wg.Go(func() {
 			some, err := AskClients(ctx, server, c.cfg.TLS, adminPort)
+
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
@@ -58,6 +60,7 @@ func (c *Conn) Clients(ctx context.Context, adminPort int) (map[int64]string, er
 		})
 	}
 	wg.Wait()
+
 	delete(all, 0)
 	if !listed {
 		return nil, wrapError("stat", "", fmt.Errorf("%w: %w", ErrClientsUnavailable, reason))
@@ -109,7 +112,9 @@ func parseClient(address, fields string) Client {
 		switch key {
 		case "sid":
 			id, _ := strconv.ParseUint(strings.TrimPrefix(value, "0x"), 16, 64) // 0 if there is no session
-			if int64(id) != -1 {                                                // ClickHouse Keeper uses -1 for no session
+
+			// ClickHouse Keeper uses -1 for no session.
+			if int64(id) != -1 {
 				c.Session = int64(id)
 			}
 		case "lop":
@@ -151,9 +156,11 @@ func parseConnections(answer []byte) ([]Client, error) {
 		Plain  []connection `json:"connections"`
 		Secure []connection `json:"secure_connections"`
 	}
+
 	if err := json.Unmarshal(answer, &listed); err != nil {
 		return nil, err
 	}
+
 	all := []Client{}
 	for _, c := range append(listed.Plain, listed.Secure...) {
 		all = append(all, Client{

@@ -41,12 +41,14 @@ func (s *serverSearch) diagnoseClose(a *connectAttempt) error {
 	if known := a.previousCloseReason(); !a.mayDiagnose && (known != nil || s.resuming) {
 		return cmp.Or(known, errClosedByServer) // skip the probes, each of which needs a new connection
 	}
+
 	secure := a.credentials.tls
 	text := querySrvr(s.ctx, a.server, a.addr, secure)
 	if text == "" && !s.resuming { // for an existing session, the port is known to work
 		if secure == nil && speaksTLS(s.ctx, a.addr) {
 			return ErrNeedsTLS
 		}
+
 		// Probe again to distinguish a connection limit from a restart. A stopping server also closes
 		// connections, but the next connection is then either refused or answered.
 		ctx, cancel := context.WithTimeout(s.ctx, diagnosisTimeout)
@@ -56,6 +58,7 @@ func (s *serverSearch) diagnoseClose(a *connectAttempt) error {
 			return errConnectionLimit
 		}
 	}
+
 	switch {
 	case strings.Contains(text, notServingText):
 		return ErrNoQuorum

@@ -168,6 +168,7 @@ func (f *serverFeatures) probe(ctx context.Context, s *zkTransport) error {
 	if err := cmp.Or(ignoreZnodeError(keeperErr), ignoreZnodeError(configErr)); err != nil {
 		return err
 	}
+
 	var flags wire.GetDataResponse
 	if keeperErr == nil {
 		body, err := s.roundTrip(ctx, read(wire.OpGetData, keeperFlagsPath))
@@ -178,6 +179,7 @@ func (f *serverFeatures) probe(ctx context.Context, s *zkTransport) error {
 			return err
 		}
 	}
+
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	switch {
@@ -227,13 +229,16 @@ func (c *call) recordOpSupport(out callOutcome) {
 	if addedInMinorVersion[op] == 0 {
 		return
 	}
+
 	// For an operation added in 3.5, CodeUnimplemented does not reveal the server version: newer servers also
 	// return it if the feature is disabled.
 	refused := out.code == wire.CodeUnimplemented && addedInMinorVersion[op] > 5
 	if refused {
 		c.transport.hitUnsupportedOp.Store(true)
-		defer c.transport.disconnect() // the server is about to hang up, which would leave a later write's outcome unknown
+		// The server is about to close the connection, which would leave a later write's outcome unknown.
+		defer c.transport.disconnect()
 	}
+
 	a := c.transport.c.features
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -38,7 +38,8 @@ func FourLetterWord(ctx context.Context, server string, secure *TLS, word string
 		return "", ErrNoQuorum
 	case strings.Contains(text, notAllowedText):
 		return "", ErrWordNotAllowed
-	case err == nil && text == "" && word != "srvr" && word != "hash": // srvr is always allowed, and hash may have no lines
+	// The word srvr is always allowed, and the response to hash may have no lines.
+	case err == nil && text == "" && word != "srvr" && word != "hash":
 		return "", errEmptyResponse
 	case err != nil && text == "":
 		err = cmp.Or(secure.tlsError(ctx, server, err), err)

@@ -40,11 +40,13 @@ func (z *zkTransport) adoptConnection(a *connectAttempt) error {
 		a.abandon()
 		return err
 	}
+
 	timeout := time.Duration(a.resp.Timeout) * time.Millisecond
 	c.reloader.recordAccepted(a.credentials)
 	c.mu.Lock()
 	c.credentials = a.credentials
 	c.mu.Unlock()
+
 	if first := z.restoreRequests(); len(first) > 0 {
 		_ = a.conn.SetDeadline(time.Now().Add(readTimeout(timeout)))
 		if _, err := a.conn.Write(first); err != nil {
@@ -52,18 +54,21 @@ func (z *zkTransport) adoptConnection(a *connectAttempt) error {
 		}
 	}
 	_ = a.conn.SetDeadline(time.Time{})
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.err != nil {
 		_ = a.conn.Close()
 		return c.err
 	}
+
 	c.expiry.RecordConnect(a.requestSentAt, timeout)
 	z.unread = append(binary.BigEndian.AppendUint32(nil, uint32(len(a.respFrame))), a.respFrame...)
 	z.mu.Lock()
 	z.socket = a.conn
 	z.br = bufio.NewReaderSize(deadlineReader{a.conn, a.br, readTimeout(timeout)}, 64<<10)
 	z.mu.Unlock()
+
 	c.session, c.liveTransport = a.resp, z
 	c.server = a.server
 	if took := MonotonicNow() - a.requestSentAt; c.fastestHandshake == 0 || took < c.fastestHandshake {
@@ -72,6 +77,7 @@ func (z *zkTransport) adoptConnection(a *connectAttempt) error {
 	c.nextServer = slices.Index(c.cfg.Servers, a.server) + 1
 	c.fatalErr = nil
 	z.schedulePing(MonotonicNow() - a.requestSentAt)
+
 	clear(c.serverErrs)
 	close(c.changed)
 	c.changed = make(chan struct{})

@@ -52,7 +52,8 @@ func (c *Conn) ConfirmIn() time.Duration {
 //
 // Most programs should use package recipes/lease instead.
 func (c *Conn) Confirm(ctx context.Context, nodes ...string) error {
-	if c.Elapsed() >= (leasetime.Budget{Timeout: c.SessionTimeout()}).ReportDelay() { // until this much time has passed, Elapsed is the same with or without observers
+	// Until this much time has passed, Elapsed is the same with or without observers.
+	if c.Elapsed() >= (leasetime.Budget{Timeout: c.SessionTimeout()}).ReportDelay() {
 		c.detectObservers(ctx)
 	}
 	checks := make([]wire.MultiOp, len(nodes))

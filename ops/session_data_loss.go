@@ -36,6 +36,7 @@ func (s *serverSearch) checkDataLoss(server string, standalone bool) {
 	if usesRememberedAddress(server) {
 		return
 	}
+
 	s.mu.Lock()
 	s.serversBehind[server] = true
 	isMinority := 2*len(s.serversBehind) <= len(c.cfg.Servers)
@@ -43,6 +44,7 @@ func (s *serverSearch) checkDataLoss(server string, standalone bool) {
 	if !s.resuming || s.dataLostAt.Load() != nil || (standalone && isMinority) {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(s.ctx, 2*s.stepTimeout())
 	defer cancel()
 	probe, err := Dial(ctx, Config{
@@ -52,6 +54,7 @@ func (s *serverSearch) checkDataLoss(server string, standalone bool) {
 	if err != nil {
 		return // the next diagnosis tries again
 	}
+
 	if lost, _ := probe.RolledBack(ctx, "", c.Seen()); lost {
 		rollback.RecordOldLeases(c.cfg.Servers, max(c.SessionTimeout(), probe.SessionTimeout()))
 		s.dataLostAt.CompareAndSwap(nil, new(time.Now()))

@@ -93,6 +93,7 @@ const closeAttemptTimeout = 2 * time.Second
 func (s SessionHandle) closeOnServer(ctx context.Context, server string, login *kerberos.Client) error {
 	ctx, cancel := context.WithTimeout(ctx, closeAttemptTimeout)
 	defer cancel()
+
 	tcp, err := dialTCP(ctx, server)
 	if err != nil {
 		return err
@@ -100,12 +101,14 @@ func (s SessionHandle) closeOnServer(ctx context.Context, server string, login *
 	defer tcp.Close()
 	stop := context.AfterFunc(ctx, func() { _ = tcp.Close() })
 	defer stop()
+
 	nc := tcp
 	if s.TLS != nil {
 		if nc, err = s.TLS.handshake(ctx, tcp, server); err != nil {
 			return cmp.Or(s.TLS.tlsError(ctx, server, err), err)
 		}
 	}
+
 	hello := wire.ConnectRequest{Timeout: int32(s.Timeout.Milliseconds()), SessionID: s.Session, Password: s.Password}
 	a := &connectAttempt{server: server, addr: tcp.RemoteAddr().String(), conn: nc, br: bufio.NewReader(nc)}
 	_ = a.fetchTicket(ctx, login, closeAttemptTimeout/2) // most servers allow closing a session without a login
@@ -114,6 +117,7 @@ func (s SessionHandle) closeOnServer(ctx context.Context, server string, login *
 	} else if err != nil {
 		return cmp.Or(s.TLS.tlsError(ctx, a.addr, err), err)
 	}
+
 	switch err := checkSession(a.resp, s.Session); {
 	case errors.Is(err, errSessionReplaced):
 		a.mayOwnSession = true
@@ -122,6 +126,7 @@ func (s SessionHandle) closeOnServer(ctx context.Context, server string, login *
 	case err != nil:
 		return nil // the session has already ended
 	}
+
 	var frames []byte
 	for _, id := range s.Auth {
 		frames = append(frames, authFrame(id)...)
@@ -130,6 +135,7 @@ func (s SessionHandle) closeOnServer(ctx context.Context, server string, login *
 	if _, err := nc.Write(frames); err != nil {
 		return err
 	}
+
 	// The reply arrives once the session is closed. Skip any watch events before it.
 	for {
 		frame, err := wire.ReadFrame(a.br, maxReplyBytes, nil)

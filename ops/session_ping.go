@@ -24,7 +24,9 @@ func (z *zkTransport) schedulePing(elapsed time.Duration) {
 			z.disconnect()
 			return
 		}
-		_, _ = z.Write(wire.Frame(&wire.RequestHeader{Xid: wire.XidPing, Op: wire.OpPing})) // the reader notices a failure
+
+		// The reader notices if the write fails.
+		_, _ = z.Write(wire.Frame(&wire.RequestHeader{Xid: wire.XidPing, Op: wire.OpPing}))
 		z.schedulePing(0)
 	})
 }

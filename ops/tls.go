@@ -19,9 +19,13 @@ import (
 type TLS struct {
 	Roots       []*x509.Certificate // trusted certificates; nil means the system roots
 	Certificate *tls.Certificate    // client certificate, or nil
-	ServerName  string              // name expected in server certificates; defaults to the dialled host, and "*" accepts any name
-	Versions    []uint16            // allowed versions; defaults to TLS 1.2 and 1.3
-	Ciphers     []uint16            // allowed cipher suites; defaults to those of crypto/tls
+
+	// ServerName is the name expected in server certificates. It defaults to the dialled host, and "*" accepts any
+	// name.
+	ServerName string
+
+	Versions []uint16 // allowed versions; defaults to TLS 1.2 and 1.3
+	Ciphers  []uint16 // allowed cipher suites; defaults to those of crypto/tls
 
 	// RootsFrom and CertificateFrom optionally name the source files of Roots and Certificate. The files are
 	// reread for each connection. While a file is unusable, its last good content is used.
@@ -151,10 +155,12 @@ func (t *TLS) verifyServerChain(chain []*x509.Certificate, name string) error {
 	for _, c := range chain[1:] {
 		opts.Intermediates.AddCert(c)
 	}
+
 	leaf := chain[0]
 	if _, err := leaf.Verify(opts); err != nil {
 		return fmt.Errorf("%w: cannot verify the server certificate: %w", ErrCertificate, err)
 	}
+
 	hasNames := len(leaf.DNSNames)+len(leaf.IPAddresses)+len(leaf.URIs)+len(leaf.EmailAddresses) > 0
 	if name == "*" || (!hasNames && matchesCommonName(leaf.Subject.CommonName, name)) {
 		return nil

@@ -61,16 +61,21 @@ func (t *watchTable) add(w *watcher, op wire.Op, code wire.Code, zxid int64) {
 	case op == wire.OpGetChildren2:
 		key.kind = childWatch
 	}
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if w.added { // a pipelined read is retried with its transaction, but w.events can hold only one event
+
+	// A pipelined read is retried with its transaction, but w.events can hold only one event.
+	if w.added {
 		return
 	}
+
 	w.added, w.zxid = true, zxid
 	if t.sessionErr != nil {
 		w.events <- Event{Path: w.path, Err: t.sessionErr}
 		return
 	}
+
 	if t.watchers == nil {
 		t.watchers = make(map[watchKey]map[*watcher]bool)
 	}
@@ -78,6 +83,7 @@ func (t *watchTable) add(w *watcher, op wire.Op, code wire.Code, zxid int64) {
 		t.watchers[key] = make(map[*watcher]bool)
 	}
 	t.watchers[key][w] = true
+
 	w.stop = context.AfterFunc(w.ctx, func() {
 		t.mu.Lock()
 		defer t.mu.Unlock()

@@ -64,6 +64,7 @@ func (c *Conn) Tail(ctx context.Context, paths []string, recursive bool) (*Tail,
 			return nil, wrapError("watch", p, err)
 		}
 	}
+
 	var t *Tail
 	err := c.withRetry(ctx, func(s *zkTransport) error {
 		t = &Tail{
@@ -82,6 +83,7 @@ func (c *Conn) Tail(ctx context.Context, paths []string, recursive bool) (*Tail,
 	if err != nil {
 		return nil, wrapError("watch", paths[0], err)
 	}
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.detach = context.AfterFunc(ctx, t.Close)
@@ -187,6 +189,7 @@ func (t *Tail) Take(ctx context.Context, pause time.Duration) ([]Notice, Mark, e
 		return nil, Mark{}, ctx.Err()
 	case <-t.hasNotices:
 	}
+
 	if pause > 0 {
 		timer := time.NewTimer(pause)
 		defer timer.Stop()
@@ -198,12 +201,15 @@ func (t *Tail) Take(ctx context.Context, pause time.Duration) ([]Notice, Mark, e
 			return nil, Mark{}, ctx.Err()
 		}
 	}
-	seen := t.Seen() // read first, so that the mark covers no notice that arrives later
+
+	// Read the mark first, so that it covers no notice that arrives later.
+	seen := t.Seen()
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.overflowed {
 		return nil, Mark{}, ErrMissed
 	}
+
 	all := t.notices
 	t.notices = nil
 	clear(t.index)

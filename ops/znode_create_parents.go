@@ -52,9 +52,11 @@ func (c *Conn) createAtomically(ctx context.Context, scope *recipeScope, op wire
 		s.txn = append(s.txn, CreateOp(path, nil, CreateOptions{ACL: acl}))
 	}
 	slices.Reverse(s.txn)
+
 	if err := c.submit(ctx, &s); err != nil {
 		return "", err
 	}
+
 	last := len(s.txn) - 1
 	_, err := c.multiResults(s.txn, slices.Clone(s.results))
 	refused, isRefused := errors.AsType[*RefusedError](err)
@@ -79,7 +81,8 @@ func (c *Conn) isPresent(ctx context.Context, path string) (bool, error) {
 	switch {
 	case errors.Is(err, ErrNoNode):
 		return false, nil
-	case errors.Is(err, ErrNoAuth) && c.Err() == nil: // a rejected login also returns ErrNoAuth, but terminates the session
+	// The znode exists but is not accessible. A rejected login also returns ErrNoAuth, but it terminates the session.
+	case errors.Is(err, ErrNoAuth) && c.Err() == nil:
 		return true, nil
 	}
 	return err == nil, err
@@ -99,7 +102,9 @@ func (c *Conn) ensurePath(ctx context.Context, scope *recipeScope, path string, 
 		}
 		_, err = c.createOne(ctx, scope, displayPath, op)
 	}
-	if errors.Is(err, ErrNodeExists) || errors.Is(err, ErrNoNode) { // ErrNoNode: another client deleted a parent, which the caller's next create detects
+
+	// ErrNoNode means that another client has deleted a parent. The caller's next create detects that.
+	if errors.Is(err, ErrNodeExists) || errors.Is(err, ErrNoNode) {
 		return nil
 	}
 	return err

@@ -36,10 +36,12 @@ func (c *Conn) createProtected(ctx context.Context, scope *recipeScope, prefix, 
 
 func (c *Conn) findProtected(ctx context.Context, prefix, guid string) (string, error) {
 	parent := Parent(prefix)
-	names, err := c.FreshChildren(ctx, parent) // with a sync, because the new server may lag behind
+	// List the children after a sync, because the new server may lag behind.
+	names, err := c.FreshChildren(ctx, parent)
 	if err != nil {
 		return "", err
 	}
+
 	var own []string
 	for _, n := range names {
 		if !strings.Contains(n, guid) {
@@ -56,6 +58,8 @@ func (c *Conn) findProtected(ctx context.Context, prefix, guid string) (string, 
 	if len(own) == 0 {
 		return "", nil
 	}
+
+	// Keep the znode with the lowest sequence number, and delete the duplicates.
 	slices.SortFunc(own, BySequence)
 	for _, p := range own[1:] {
 		if err := c.Delete(ctx, p, Any); err != nil && !errors.Is(err, ErrNoNode) {

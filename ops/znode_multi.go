@@ -118,7 +118,8 @@ func (c *Conn) withChroot(ops []wire.MultiOp) []wire.MultiOp {
 	for i, op := range ops {
 		op = normalizeCreate(op)
 		switch {
-		case isCreate(op.Op) && isSequential(op): // keep a trailing "/", or the sequence number would be appended to the chroot's name
+		// Keep a trailing "/", or the sequence number would be appended to the chroot's name.
+		case isCreate(op.Op) && isSequential(op):
 			op.Create.Path = c.cfg.Chroot + op.Create.Path
 		case isCreate(op.Op):
 			op.Create.Path = addChroot(c.cfg.Chroot, op.Create.Path)

@@ -28,7 +28,8 @@ func (r bulkReader) hidePlaceholders(ctx context.Context, all []*Visit) error {
 		return err
 	}
 	for i, k := range placeholders {
-		if parent := &parents[i].Stat; k.Err == nil && k.Stat.Czxid <= parent.Pzxid { // a placeholder newer than the Stat is not in its count
+		// A placeholder that is newer than the parent's Stat is not included in its child count.
+		if parent := &parents[i].Stat; k.Err == nil && k.Stat.Czxid <= parent.Pzxid {
 			parent.NumChildren--
 		}
 	}

@@ -142,6 +142,7 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 	if _, err := c.Stat(ctx, q.Path); err != nil {
 		return err
 	}
+
 	fullPath := strings.TrimSuffix(addChroot(c.cfg.Chroot, q.Path), "/")
 	if fullPath == "" {
 		return wrapError("quota set", q.Path, fmt.Errorf("%w: ZooKeeper does not support a quota on the root", ErrBadArguments))
@@ -149,6 +150,7 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 	if pathCovers(quotaRoot, fullPath, true) {
 		return wrapError("quota set", q.Path, errtext.New(ErrBadArguments, "ZooKeeper stores its quotas under this path, so the path cannot have a quota"))
 	}
+
 	others, err := c.quotas(ctx, fullPath)
 	if err != nil {
 		return err
@@ -160,6 +162,8 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 		}
 		exists = true
 	}
+
+	// An ancestor must not have a quota either.
 	for up := fullPath; up != ""; {
 		up = up[:strings.LastIndexByte(up, '/')]
 		err := c.doAndDecode(ctx, "quota set", wire.OpExists, q.Path, &wire.PathWatchRequest{Path: quotaRoot + up + limitsName}, nil)
@@ -170,13 +174,16 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 			return err
 		}
 	}
+
 	limits := fmt.Appendf(nil, "count=%d,bytes=%d=;byteHardLimit=%d;countHardLimit=%d", q.SoftZnodes, q.SoftBytes, q.HardBytes, q.HardZnodes)
 	if exists {
 		return c.doAndDecode(ctx, "quota set", wire.OpSetData, q.Path, &wire.SetDataRequest{Path: quotaRoot + fullPath + limitsName, Data: limits, Version: Any}, nil)
 	}
+
 	if err := c.ensureQuotaPath(ctx, quotaRoot+fullPath); err != nil {
 		return wrapError("quota set", q.Path, err)
 	}
+
 	// The servers start to count when the second of these znodes is created.
 	for _, part := range []struct {
 		name string

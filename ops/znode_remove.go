@@ -43,6 +43,7 @@ func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int
 	if fullPath := addChroot(c.cfg.Chroot, path); !opts.NoPreserveRoot && (fullPath == "/" || (Parent(fullPath) == "/" && c.IsReserved(path))) {
 		return 0, wrapError("rm", path, ErrPreserved)
 	}
+
 	if !opts.Recursive {
 		if opts.Version == 0 && !opts.ExactVersion {
 			opts.Version = Any
@@ -56,6 +57,7 @@ func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int
 		}
 		return 1, nil
 	}
+
 	d := c.newBulkDeleter(ctx, opts)
 	defer d.close()
 	for try := 1; ; try++ {
@@ -69,6 +71,7 @@ func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int
 		if err != nil || len(d.undeleted) == 0 {
 			return d.removed, err
 		}
+
 		// Report only root causes: the ancestors of an undeletable znode all fail with ErrNotEmpty.
 		if denied := d.undeleted.without(ErrNotEmpty); len(denied) > 0 {
 			return d.removed, denied
