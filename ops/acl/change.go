@@ -30,6 +30,7 @@ func Change(ctx context.Context, conn *ops.Conn, paths []string, version int32, 
 		if err != nil {
 			return all, err
 		}
+
 		changes := make([]change, len(batch))
 		err = await.ForEach(ctx, len(batch), func(ctx context.Context, i int) error {
 			changes[i] = change{path: batch[i], FoundACL: found[i]}
@@ -37,6 +38,7 @@ func Change(ctx context.Context, conn *ops.Conn, paths []string, version int32, 
 			changes[i].finished = err == nil
 			return err
 		})
+
 		for _, c := range changes {
 			switch {
 			case !c.finished:
@@ -49,10 +51,12 @@ func Change(ctx context.Context, conn *ops.Conn, paths []string, version int32, 
 		if err != nil {
 			return all, err
 		}
+
 		if progress != nil {
 			progress.Set(len(all))
 		}
 	}
+
 	return all, failures.OrNil()
 }
 

@@ -35,6 +35,7 @@ func Read(ctx context.Context, conn *ops.Conn, roots []string, recursive bool, f
 			paths = append(paths, v.Path)
 		}
 	}
+
 	var all []List
 	for batch := range slices.Chunk(paths, batchSize) {
 		found, err := conn.ACLs(ctx, batch)
@@ -50,5 +51,6 @@ func Read(ctx context.Context, conn *ops.Conn, roots []string, recursive bool, f
 			}
 		}
 	}
+
 	return all, nil
 }

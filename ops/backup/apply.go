@@ -29,6 +29,7 @@ func (i *importer) writeBatch(ctx context.Context, batch []sourceNode) error {
 	if err != nil {
 		return err
 	}
+
 	var todo []sourceNode
 	for _, n := range batch {
 		t := i.tasks[n.index]
@@ -40,6 +41,7 @@ func (i *importer) writeBatch(ctx context.Context, batch []sourceNode) error {
 		}
 		todo = append(todo, n)
 	}
+
 	for _, txn := range i.conn.Batches(i.writeOps(todo)) {
 		if err := i.commit(ctx, todo[:len(txn)]); err != nil {
 			return err
@@ -61,7 +63,8 @@ func (i *importer) setTemporaryACL(ctx context.Context, n Node, t task) error {
 	return ops.Retry(ctx, retryable, func() error {
 		acl, stat, err := i.conn.ACL(ctx, n.Path)
 		switch {
-		case err != nil || SameACL(acl, i.temporaryACL(n.ACL)) || SameACL(acl, n.ACL): // a concurrent import may have set it already
+		// A concurrent import may have set the ACL already.
+		case err != nil || SameACL(acl, i.temporaryACL(n.ACL)) || SameACL(acl, n.ACL):
 			return err
 		case stat.Aversion != t.aversion, stat.Czxid != t.czxid:
 			return &ops.Error{Op: "import", Path: n.Path, Err: ErrConflict}

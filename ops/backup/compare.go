@@ -85,6 +85,7 @@ func (i *importer) compareNode(ctx context.Context, n Node, f ops.Found, acl ops
 	case f.Stat.EphemeralOwner != 0 && i.Overwrite:
 		return comparison{}, &ops.Error{Op: "import", Path: n.Path, Err: fmt.Errorf("%w: an ephemeral znode cannot be overwritten with a persistent one", ops.ErrNodeExists)}
 	}
+
 	anyACL := i.acceptsAnyACL(n)
 	old := Node{Path: n.Path, Data: f.Data, AnyACL: anyACL, Ephemeral: f.Stat.EphemeralOwner != 0, Null: f.Data == nil}
 	t := task{
@@ -95,11 +96,13 @@ func (i *importer) compareNode(ctx context.Context, n Node, f ops.Found, acl ops
 	if i.keepsData(n) {
 		t.writeData, t.trimNewline = false, false
 	}
+
 	if acl.ACL != nil {
 		old.ACL, t.aversion = acl.ACL, acl.Stat.Aversion
 		t.needsFinalACL = !anyACL && !SameACL(acl.ACL, n.ACL)
 		t.writeACL = t.needsFinalACL && !SameACL(acl.ACL, i.temporaryACL(n.ACL))
 	}
+
 	switch differs := t.writeData || t.writeACL || old.Ephemeral; {
 	case differs && i.KeepExisting && !i.Overwrite:
 		t.keepExisting, t.writeData, t.writeACL, t.needsFinalACL = true, false, false, false

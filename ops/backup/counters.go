@@ -24,7 +24,8 @@ type Counters struct {
 func CountersOf(path string, f ops.Found) Counters {
 	var c Counters
 	childless := f.Stat.NumChildren == 0
-	if childless || slices.ContainsFunc(f.Children, sequence.HasSuffix) { // an empty queue must also continue its numbering
+	// An empty queue must also continue its numbering.
+	if childless || slices.ContainsFunc(f.Children, sequence.HasSuffix) {
 		c.Sequence = sequence.Next(f.Stat)
 	}
 	// Detect znodes whose version serves as a shared counter. Package recipes/counter increments the version

@@ -24,7 +24,9 @@ func (i *importer) withResolvedACL(ctx context.Context, n Node) (_ Node, err err
 		from := i.inheritedACL(ctx, n.Path)
 		n.ACL, err = from.acl, from.err
 	}
-	if err == nil && isUnrestricted(n.ACL) { // an export directory does not list unrestricted ACLs, but MapACL must still apply to them
+
+	// An export directory does not list unrestricted ACLs, but MapACL must still apply to them.
+	if err == nil && isUnrestricted(n.ACL) {
 		if mapped := i.mappedACL(n, wire.WorldACL()); !isUnrestricted(mapped) {
 			n.ACL, n.usesDefaultACL = i.expandAuthScheme(mapped), false
 		}

@@ -85,6 +85,7 @@ func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[D
 			yield(Difference{}, err)
 			return
 		}
+
 		_, aIsFolder := a.(*Folder)
 		_, bIsFolder := b.(*Folder)
 		var denied ops.Failures
@@ -94,6 +95,7 @@ func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[D
 				yield(d, err)
 				return
 			}
+
 			for _, n := range []*Node{d.A, d.B} {
 				if n != nil {
 					ignored.tally.SeeValue(n.Data)
@@ -102,6 +104,7 @@ func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[D
 			if !aIsFolder || !bIsFolder {
 				d.fillUnspecifiedData()
 			}
+
 			inA, inB := ignored.covers(d.Path), ignored.covers(absolutePath(relativePath(d.Path, a.Root()), b.Root()))
 			switch {
 			case inA, inB, unknown != "" && zpath.Within(d.Path, unknown):
@@ -119,6 +122,7 @@ func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[D
 				return
 			}
 		}
+
 		if len(denied) > 0 {
 			yield(Difference{}, denied)
 		}
@@ -132,11 +136,13 @@ func joinTrees(ctx context.Context, a, b Tree, p Progress) iter.Seq2[Difference,
 		y, errY := newCursor(ctx, b, p)
 		defer x.stop()
 		defer y.stop()
+
 		for {
 			if err := cmp.Or(errX, errY); err != nil {
 				yield(Difference{}, err)
 				return
 			}
+
 			var d Difference
 			switch order := x.compare(y); {
 			case x.head == nil && y.head == nil:
@@ -148,6 +154,7 @@ func joinTrees(ctx context.Context, a, b Tree, p Progress) iter.Seq2[Difference,
 			default:
 				d = Difference{A: x.head, B: y.head}
 			}
+
 			if d.A != nil {
 				d.Path = x.head.Path
 				errX = x.advance()
@@ -156,6 +163,7 @@ func joinTrees(ctx context.Context, a, b Tree, p Progress) iter.Seq2[Difference,
 				d.Path = absolutePath(relativePath(y.head.Path, b.Root()), a.Root())
 				errY = y.advance()
 			}
+
 			if !yield(d, nil) {
 				return
 			}

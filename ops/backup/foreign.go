@@ -69,6 +69,7 @@ func foreignDecoder(in io.Reader, limit *limitedReader, compressed bool) func(*r
 func readForeign(dec *json.Decoder, limit *limitedReader, compressed bool) ([]record, error) {
 	const recordBytes = 200
 	dec.DisallowUnknownFields()
+
 	var all []record
 	noACL := true
 	if _, err := dec.Token(); err != nil { // skip the opening brace
@@ -79,6 +80,7 @@ func readForeign(dec *json.Decoder, limit *limitedReader, compressed bool) ([]re
 		if compressed && dec.InputOffset()+int64(len(all))*recordBytes > maxDecompressedBytes {
 			return nil, fmt.Errorf("the file expands to more than %d MiB, which is too much to keep in memory: decompress the file first", maxDecompressedBytes>>20)
 		}
+
 		path, err := dec.Token()
 		var n foreignNode
 		if err == nil {
@@ -87,6 +89,7 @@ func readForeign(dec *json.Decoder, limit *limitedReader, compressed bool) ([]re
 		if err != nil {
 			return nil, asTruncated(err)
 		}
+
 		r, err := n.record(path.(string)) // object keys are always strings
 		if err != nil {
 			return nil, err
@@ -97,10 +100,12 @@ func readForeign(dec *json.Decoder, limit *limitedReader, compressed bool) ([]re
 	if _, err := dec.Token(); err != nil {
 		return nil, asTruncated(err)
 	}
+
 	slices.SortFunc(all, func(a, b record) int { return comparePaths(a.Path, b.Path) })
 	if all[0].Path == "/" { // /zookeeper describes the source ensemble, and servers reject changes to it
 		all = slices.DeleteFunc(all, func(r record) bool { return zpath.Within(r.Path, "/zookeeper") })
 	}
+
 	count, stable := len(all), false
 	return append(append([]record{{Format: formatName + "1", Root: all[0].Path, NoACL: noACL}}, all...), record{End: &count, Stable: &stable}), nil
 }

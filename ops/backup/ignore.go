@@ -105,6 +105,7 @@ func (f *filteredTree) filter(ctx context.Context, nodes iter.Seq2[Node, error])
 			yield(Node{}, err)
 			return
 		}
+
 		for n, err := range nodes {
 			if err == nil && omit.covers(n.Path) {
 				if !omit.isTopmostMatch(n.Path, f.Root()) {
@@ -112,6 +113,7 @@ func (f *filteredTree) filter(ctx context.Context, nodes iter.Seq2[Node, error])
 				}
 				n = Node{Path: n.Path, Omitted: true}
 			}
+
 			if n.Path == f.Root() {
 				n.ignoredPatterns = slices.Concat(n.ignoredPatterns, f.ignore.Paths)
 			}
@@ -121,6 +123,7 @@ func (f *filteredTree) filter(ctx context.Context, nodes iter.Seq2[Node, error])
 			if f.ignore.ACL {
 				n.ACL, n.AnyACL = nil, true
 			}
+
 			if !yield(n, err) {
 				return
 			}

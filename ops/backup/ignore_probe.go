@@ -26,6 +26,7 @@ func (i *importer) probeIgnored(ctx context.Context) error {
 			tally.NotePartialSearch()
 			break
 		}
+
 		var names []string
 		stat, err := i.conn.Stat(ctx, queue[n])
 		if err == nil && stat.NumChildren > 0 && stat.NumChildren <= maxProbedChildren {
@@ -36,6 +37,7 @@ func (i *importer) probeIgnored(ctx context.Context) error {
 		} else if err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return err
 		}
+
 		for _, name := range names {
 			child := ops.Join(queue[n], name)
 			if !i.ignored.covers(child) && slices.ContainsFunc(i.ignored.patterns, func(p *pattern.Path) bool { return p.Reaches(child) }) {

@@ -198,7 +198,9 @@ func (i *importer) write(ctx context.Context) error {
 	if err := i.advanceCounters(ctx); err != nil {
 		return err
 	}
-	if err := i.prune(ctx); err != nil || !i.hasTemporaryACLs { // prune first, since the final ACLs may forbid deletions
+
+	// Prune first, since the final ACLs may forbid deletions.
+	if err := i.prune(ctx); err != nil || !i.hasTemporaryACLs {
 		return err
 	}
 	i.saveLastZxid()

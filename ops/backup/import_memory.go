@@ -69,12 +69,14 @@ func (i *importer) matchEarlierImport() {
 	if len(i.earlierImport.mzxids) == 0 {
 		return
 	}
+
 	var last int64
 	if i.earlierImport.sourceHash != nil {
 		last = i.Memory.Recall(i.memoryKey())
 	}
 	repeated := last > 0 || i.counts[Finish] > 0
 	_, moving := i.tree.(*Move) // a move must verify its copy, because it deletes the source next
+
 	var unread ops.Failures
 	var warnOnly []string
 	for k, written := range i.earlierImport.mzxids {
@@ -89,7 +91,9 @@ func (i *importer) matchEarlierImport() {
 			unread = append(unread, i.failures[k])
 		}
 	}
-	i.failures = append(unread, i.failures[len(i.earlierImport.mzxids):]...) // the remaining failures are for znodes outside the source
+
+	// The remaining failures are for znodes outside the source.
+	i.failures = append(unread, i.failures[len(i.earlierImport.mzxids):]...)
 	if len(warnOnly) > 0 {
 		i.warn("%s: imported before, and not compared, because this identity has no READ permission", zpath.Summarize(warnOnly))
 	}

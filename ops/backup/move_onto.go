@@ -34,6 +34,7 @@ func (m *mergedTree) merge(ctx context.Context, yield func(Node) bool) error {
 	if err != nil {
 		return err
 	}
+
 	next, stop := iter.Pull2(m.Move.Nodes(ctx))
 	defer stop()
 	n, failed, more := next()
@@ -46,6 +47,7 @@ func (m *mergedTree) merge(ctx context.Context, yield func(Node) bool) error {
 		if err != nil || failed != nil {
 			return cmp.Or(err, failed)
 		}
+
 		if more && n.Path == old.Path {
 			if !bytes.Equal(n.Data, old.Data) || !SameACL(n.effectiveACL(), old.effectiveACL()) {
 				if err := m.check(old); err != nil {
@@ -56,10 +58,12 @@ func (m *mergedTree) merge(ctx context.Context, yield func(Node) bool) error {
 			old = n
 			n, failed, more = next()
 		}
+
 		if !yield(old) {
 			return nil
 		}
 	}
+
 	for more && failed == nil && yield(n) {
 		n, failed, more = next()
 	}

@@ -43,7 +43,9 @@ type importer struct {
 	counterLags       map[int]*counterLag // keyed by the znode's position in the tree
 	countersToAdvance []*counterLag
 	inheritances      map[string]inheritance // keyed by parent path; used if new znodes inherit their parent's ACL
-	firstUnrestricted string                 // first new znode that is unrestricted although the default ACL is restricted
+
+	// firstUnrestricted is the first new znode that is unrestricted although the default ACL is restricted.
+	firstUnrestricted string
 
 	warnedOfUnmapped bool
 }
@@ -80,6 +82,7 @@ func (i *importer) forEachBatch(ctx context.Context, phase string, f func(contex
 		if err != nil {
 			return err
 		}
+
 		n.Path = absolutePath(relativePath(n.Path, i.tree.Root()), i.root)
 		e := sourceNode{index: at}
 		if e.Node, err = i.withResolvedACL(ctx, n); errors.Is(err, ops.ErrNoAuth) {
@@ -88,9 +91,11 @@ func (i *importer) forEachBatch(ctx context.Context, phase string, f func(contex
 			return err
 		}
 		n = e.Node
+
 		if i.planned && (at >= len(i.tasks) || i.tasks[at].checksum != i.sourceChecksum(n)) {
 			return &ops.Error{Op: "import", Path: n.Path, Err: ErrEdited}
 		}
+
 		batch, bytes = append(batch, e), bytes+len(n.Data)
 		at++
 		if len(batch) == maxBatchNodes || bytes > maxBatchBytes {
@@ -101,6 +106,7 @@ func (i *importer) forEachBatch(ctx context.Context, phase string, f func(contex
 			batch, bytes = nil, 0
 		}
 	}
+
 	if i.planned && at < len(i.tasks) {
 		return &ops.Error{Op: "import", Path: i.root, Err: ErrEdited}
 	}
@@ -132,13 +138,16 @@ func (i *importer) plan(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+
 		for k, n := range batch {
 			t := found[k].task
 			t.checksum = i.sourceChecksum(n.Node)
 			i.hashNode(n.Node, found[k])
-			if old := found[k].old; old != nil && i.keepsData(n.Node) { // the report and the undo journal need the resulting value
+			// The report and the undo journal need the resulting value.
+			if old := found[k].old; old != nil && i.keepsData(n.Node) {
 				n.Data, n.Null = old.Data, old.Null
 			}
+
 			if err := i.validateNode(ctx, known, n, &t); err != nil {
 				return err
 			}
@@ -146,6 +155,7 @@ func (i *importer) plan(ctx context.Context) error {
 				return err
 			}
 			i.warnIfStaysUnrestricted(n.Node, found[k].old)
+
 			if t.action == Denied || t.action == Unread || n.Omitted {
 				unknown = append(unknown, n.Path)
 			}
@@ -156,6 +166,7 @@ func (i *importer) plan(ctx context.Context) error {
 			i.collectCounters(known, n, t)
 			i.hasTemporaryACLs = i.hasTemporaryACLs || i.hasTemporaryACL(n.Node, t)
 			i.tasks = append(i.tasks, t)
+
 			if t.trimNewline {
 				n.Data = withoutNewline(n.Data)
 			}
@@ -170,6 +181,7 @@ func (i *importer) plan(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	if i.firstUnrestricted != "" {
 		i.warn("%s is open to every client in the source, and so is its copy; with --ignore acl, new znodes get the ACL of --default-acl", i.firstUnrestricted)
 	}
@@ -177,9 +189,11 @@ func (i *importer) plan(ctx context.Context) error {
 		// Scripts match the word "lacks".
 		i.warn("skipping %s: the source lacks the data, because its znodes were unreadable or ignored", zpath.Summarize(lacking))
 	}
+
 	if err := i.planCounters(known); err != nil {
 		return err
 	}
+
 	if !i.Prune {
 		return i.probeIgnored(ctx)
 	}
@@ -218,6 +232,7 @@ func (i *importer) validateNode(ctx context.Context, known pathIndex, n sourceNo
 		return fmt.Errorf("%w: %s appears twice", ErrFormat, n.Path)
 	}
 	known.byHash[maphash.String(known.seed, n.Path)] = n.index
+
 	if err := checkSize(len(n.Data), i.conn.MaxBuffer()); err != nil && (t.action == Create || t.writeData) {
 		return &ops.Error{Op: "import", Path: n.Path, Err: err}
 	}
@@ -230,6 +245,7 @@ func (i *importer) validateNode(ctx context.Context, known pathIndex, n sourceNo
 	if t.writeData && t.missingPerms&wire.PermWrite != 0 && i.Overwrite {
 		return &ops.Error{Op: "import", Path: n.Path, Err: fmt.Errorf("%w: cannot write its data", ErrLockedOut)}
 	}
+
 	if n.Path == i.root {
 		return nil
 	}

@@ -39,9 +39,13 @@ type counterLag struct {
 	dataBytes        int
 	cost             int64
 	sequenceRecorded bool // the source records the sequence counter; otherwise it is inferred from child names
-	required         bool // the source records a version, or a sequence counter and sequential children, so the copy would misbehave without them
-	unused           bool // see [recipelayout.IsCounterUnused]
-	temporaryAccess  bool // the session may lose access to the znode when the import sets the final ACL
+
+	// required is set if the source records a version, or a sequence counter and sequential children. The copy would
+	// misbehave without those counters.
+	required bool
+
+	unused          bool // see [recipelayout.IsCounterUnused]
+	temporaryAccess bool // the session may lose access to the znode when the import sets the final ACL
 }
 
 // The kinds of counters, in the order in which they get a share of MaxAdvance.
@@ -66,7 +70,8 @@ func (l *counterLag) kind() int {
 
 // collectCounters records the counter values that n requires for itself and for its parent.
 func (i *importer) collectCounters(known pathIndex, n sourceNode, t task) {
-	if t.keepExisting || t.action == Unread { // raising the version rewrites the data; new children still need the sequence counter
+	// Raising the version would rewrite the data. The sequence counter is kept, because new children still need it.
+	if t.keepExisting || t.action == Unread {
 		n.Version = 0
 	}
 	if n.Counters != (Counters{}) && (t.accessible || t.action == Unread) {
@@ -141,11 +146,13 @@ func (i *importer) planCounters(known pathIndex) error {
 			i.earlierImport.skipsCounters = i.earlierImport.skipsCounters || l.temporaryAccess
 		}
 	}
+
 	if costliestRequired != "" {
 		i.countersToAdvance = nil
 		err := fmt.Errorf("%w: advancing them at the destination would take %d steps, but the limit is %d", ErrCounters, report.Needed, limit)
 		return &ops.Error{Op: "import", Path: costliestRequired, Err: err}
 	}
+
 	unreported := inferred
 	if i.OnCounters != nil {
 		i.OnCounters(report)
@@ -169,6 +176,7 @@ func (i *importer) advanceCounters(ctx context.Context) error {
 		done += steps
 		i.Progress.report("advanced", int(done))
 	}
+
 	refusals := make([]error, len(i.countersToAdvance))
 	err := await.ForEach(ctx, len(i.countersToAdvance), func(ctx context.Context, k int) error {
 		err := raiseCounters(ctx, i.conn, i.countersToAdvance[k].path, i.countersToAdvance[k].want, report)
@@ -180,11 +188,13 @@ func (i *importer) advanceCounters(ctx context.Context) error {
 		}
 		return err
 	})
+
 	var refused ops.Failures
 	for k, l := range i.countersToAdvance {
 		if refusals[k] == nil || l.kind() == unusedCounter {
 			continue
 		}
+
 		reason := fmt.Errorf("cannot restore the znode's sequence counter, so sequence numbers may repeat: %w", refusals[k])
 		failure := &ops.Error{Op: "import", Path: l.path, Err: reason}
 		switch {
@@ -196,6 +206,7 @@ func (i *importer) advanceCounters(ctx context.Context) error {
 			i.warn("the counter of %s was not advanced, so sequence numbers may repeat: %v", l.path, refusals[k])
 		}
 	}
+
 	if len(refused) > 0 {
 		i.OnCounters(CounterReport{Refused: refused})
 	}

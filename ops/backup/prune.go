@@ -20,11 +20,13 @@ func (i *importer) findZnodesToPrune(ctx context.Context, known pathIndex, denie
 	if err != nil {
 		return fmt.Errorf("%w: ignored: %w", ErrFormat, err)
 	}
+
 	kept := make(map[string]bool)
 	unknown := make(map[string]bool)
 	for _, p := range denied {
 		unknown[p] = true
 	}
+
 	var all []ops.Entry
 	// Some servers show the Stat of an unreadable znode, so only reading the data finds them all.
 	for n, err := range withProgress(i.conn.Scan(ctx, i.root, ops.ScanOptions{Data: true, HideKeepers: true}), i.Progress, "read") {
@@ -33,6 +35,7 @@ func (i *importer) findZnodesToPrune(ctx context.Context, known pathIndex, denie
 		} else if err != nil {
 			return err
 		}
+
 		if i.conn.IsReserved(n.Path) && !i.conn.IsReserved(i.root) {
 			continue
 		}
@@ -42,6 +45,7 @@ func (i *importer) findZnodesToPrune(ctx context.Context, known pathIndex, denie
 		if _, ok := known.find(n.Path); ok {
 			continue
 		}
+
 		original := absolutePath(relativePath(n.Path, i.root), i.tree.Root())
 		spared := i.ignored.covers(n.Path) || unknown[n.Path] || leftOut.covers(original)
 		if n.Err != nil && !spared {
@@ -55,6 +59,7 @@ func (i *importer) findZnodesToPrune(ctx context.Context, known pathIndex, denie
 		}
 		all = append(all, ops.Entry{Path: n.Path, Stat: new(n.Stat)})
 	}
+
 	for _, e := range all {
 		if !kept[e.Path] {
 			if len(i.tasks) == 0 || (len(i.tasks) == 1 && i.RefuseEmpty) {
@@ -64,6 +69,7 @@ func (i *importer) findZnodesToPrune(ctx context.Context, known pathIndex, denie
 			if at, ok := known.find(parent); ok && i.tasks[at].missingPerms&wire.PermDelete != 0 {
 				return &ops.Error{Op: "import", Path: parent, Err: fmt.Errorf("%w: cannot delete its children", ErrLockedOut)}
 			}
+
 			i.toPrune = append(i.toPrune, e)
 			i.counts[Delete]++
 			if i.Report != nil {

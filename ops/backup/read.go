@@ -69,10 +69,12 @@ func newReader(r io.Reader, maxValue int) (*Reader, error) {
 		}
 		in = bufio.NewReader(unzipped)
 	}
+
 	lines := plaintext.NewReader(in)
 	lines.UTF8 = true
 	lines.MaxLine = maxRecordSizeFactor * min(maxValue+1, math.MaxInt32/maxRecordSizeFactor)
 	f.limit = &limitedReader{r: lines, max: lines.MaxLine}
+
 	start := bufio.NewReader(f.limit)
 	switch first, _ := start.Peek(256); {
 	case foreignFormatRegexp().Match(first):
@@ -84,6 +86,7 @@ func newReader(r io.Reader, maxValue int) (*Reader, error) {
 	default:
 		f.decode = yamlRecordDecoder(start, f.limit, maxValue)
 	}
+
 	if err := f.readHeader(); err != nil {
 		f.Close()
 		return nil, err
@@ -189,6 +192,7 @@ func (rd *Reader) Next() (Node, error) {
 	case r.Path == "":
 		return Node{}, rd.errorAtPosition(errors.New("the record has no path, or the file is truncated here"))
 	}
+
 	n, err := r.toNode(rd.maxValue)
 	if err == nil && !zpath.Within(n.Path, rd.root) {
 		err = fmt.Errorf("%s is not below %s, the root path in the file header", n.Path, rd.root)
@@ -196,6 +200,7 @@ func (rd *Reader) Next() (Node, error) {
 	if err != nil {
 		return Node{}, rd.errorAtPosition(err)
 	}
+
 	rd.lastPath, n.AnyACL = n.Path, rd.noACL && n.ACL == nil
 	return n, nil
 }
@@ -216,7 +221,8 @@ func (rd *Reader) checkEnd(r record) error {
 func (rd *Reader) readRecord(r *record) error {
 	rd.limit.bytesRead = 0
 	err := rd.decode(r)
-	if rd.recordsRead++; rd.limit.err != nil { // the YAML library treats a read error as the end of a value and continues
+	// The YAML library treats a read error as the end of a value and continues.
+	if rd.recordsRead++; rd.limit.err != nil {
 		err = rd.limit.err
 	}
 	if err == nil || errors.Is(err, io.EOF) {

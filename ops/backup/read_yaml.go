@@ -101,6 +101,7 @@ func checkMapping(n *yaml.Node, mayMerge bool) error {
 	if n.Kind != yaml.MappingNode {
 		return fmt.Errorf("line %d: expected fields such as 'path: /a'", n.Line)
 	}
+
 	var seen []string
 	for pair := range slices.Chunk(n.Content, 2) {
 		key, value := pair[0], resolveAlias(pair[1])
@@ -122,6 +123,7 @@ func checkMapping(n *yaml.Node, mayMerge bool) error {
 		if err != nil {
 			return err
 		}
+
 		seen = append(seen, key.Value)
 	}
 	return nil
@@ -207,7 +209,8 @@ func (y *yamlLineChecker) checkLine(line []byte) error {
 		items = &y.aclItems
 	}
 	*items++
-	for _, mark := range []byte(",[{-?:") { // each may start a YAML item; overcounting those inside a value is allowed for by maxItems
+	// Each of these characters may start a YAML item. Those inside a value are counted too, which maxItems allows for.
+	for _, mark := range []byte(",[{-?:") {
 		*items += bytes.Count(line, []byte{mark})
 	}
 	if *items > y.maxItems {

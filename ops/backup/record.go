@@ -123,6 +123,7 @@ func (r *record) toNode(maxValue int) (Node, error) {
 	if err := ops.CheckPath(r.Path); err != nil {
 		return n, fmt.Errorf("path %q: %w", r.Path, err)
 	}
+
 	if r.Base64 != "" {
 		var err error
 		if n.Data, err = base64.StdEncoding.DecodeString(string(r.Base64)); err != nil || r.Data != "" {
@@ -130,16 +131,20 @@ func (r *record) toNode(maxValue int) (Node, error) {
 		}
 	}
 	n.Null = r.Null && len(n.Data) == 0
+
 	if r.ACL != nil && len(r.ACL) == 0 {
 		return n, fmt.Errorf("%w: acl is empty: list its entries, or remove the field for a znode that is open to every client", ops.ErrInvalidACL)
 	}
-	aclBytes := 0 // bounded separately, because YAML aliases can multiply entries in a small file
+
+	// The size of the ACL is bounded separately, because YAML aliases can multiply entries in a small file.
+	aclBytes := 0
 	for _, s := range r.ACL {
 		aclBytes += len(s)
 	}
 	if err := cmp.Or(checkSize(max(len(n.Data), aclBytes), maxValue), r.validate()); err != nil {
 		return n, err
 	}
+
 	for _, s := range r.ACL {
 		e, err := ops.ParseFormattedACL(s)
 		if err != nil {

@@ -38,11 +38,13 @@ func (s *Subtree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 			yield(Node{}, err)
 			return
 		}
+
 		for v, err := range s.Conn.Scan(ctx, s.Path, ops.ScanOptions{Data: true, ACL: !s.NoACL}) {
 			if err != nil {
 				yield(Node{}, err)
 				return
 			}
+
 			if s.Conn.IsReserved(v.Path) && !s.Conn.IsReserved(s.Path) {
 				continue
 			}
@@ -52,12 +54,14 @@ func (s *Subtree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 				}
 				continue
 			}
+
 			if s.onVisit != nil {
 				s.onVisit(v)
 			}
 			if v.Stat.EphemeralOwner != 0 && !s.Ephemerals {
 				continue
 			}
+
 			n := s.toNode(v)
 			if v.Depth == 0 {
 				n.ignoredPatterns = s.Omit
@@ -112,6 +116,7 @@ func (s *Subtree) Overlaps(ctx context.Context, other *ops.Conn, path string) (b
 	if other == s.Conn {
 		return true, nil
 	}
+
 	here, exists, err := s.Conn.Exists(ctx, ours)
 	for !exists && err == nil && ours != s.Path && theirs != "/" {
 		ours, theirs = ops.Parent(ours), ops.Parent(theirs)
@@ -120,6 +125,7 @@ func (s *Subtree) Overlaps(ctx context.Context, other *ops.Conn, path string) (b
 	if !exists || err != nil {
 		return false, err
 	}
+
 	there, exists, err := other.Exists(ctx, theirs)
 	if here.Czxid == 0 { // the root's czxid is 0 in every ensemble, so compare server addresses
 		return other.Server() == s.Conn.Server(), err

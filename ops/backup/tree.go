@@ -226,10 +226,12 @@ func sortedNodes(ctx context.Context, t Tree, p Progress) (iter.Seq2[Node, error
 		nodes, err := sortedNodes(ctx, part.Tree, p)
 		return part.filter(ctx, nodes), err
 	}
+
 	f, ok := t.(*File)
 	if !ok {
 		return t.Nodes(ctx), nil
 	}
+
 	last, ordered := "", true
 	for n, err := range withProgress(f.Nodes(ctx), p, "read") {
 		if err != nil {
@@ -241,6 +243,7 @@ func sortedNodes(ctx context.Context, t Tree, p Progress) (iter.Seq2[Node, error
 	if ordered {
 		return f.Nodes(ctx), nil
 	}
+
 	var all []Node
 	size := 0
 	for n, err := range f.Nodes(ctx) {
@@ -253,6 +256,7 @@ func sortedNodes(ctx context.Context, t Tree, p Progress) (iter.Seq2[Node, error
 		}
 		all = append(all, n)
 	}
+
 	slices.SortStableFunc(all, func(a, b Node) int { return comparePaths(a.Path, b.Path) })
 	return func(yield func(Node, error) bool) {
 		for _, n := range all {

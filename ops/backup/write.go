@@ -34,6 +34,7 @@ func newWriter(w io.Writer, f Format) (*writer, error) {
 		z := gzip.NewWriter(w)
 		w, out.finish = z, z.Close
 	}
+
 	if f.YAML {
 		separator := ""
 		out.writeRecord = func(r record) error {
@@ -47,6 +48,7 @@ func newWriter(w io.Writer, f Format) (*writer, error) {
 		out.writeNode = func(n Node) error { return out.writeRecord(recordOf(n)) }
 		return &out, nil
 	}
+
 	enc := json.NewEncoder(w)
 	enc.SetEscapeHTML(false)
 	out.writeRecord = func(r record) error { return enc.Encode(r) }

@@ -22,6 +22,7 @@ func appendNode(b []byte, n Node) []byte {
 		b = base64.StdEncoding.AppendEncode(append(b, `,"data_b64":"`...), n.Data)
 		b = append(b, '"')
 	}
+
 	if !isUnrestricted(n.ACL) && len(n.ACL) > 0 {
 		open := `,"acl":[`
 		for _, e := range n.ACL {
@@ -30,6 +31,7 @@ func appendNode(b []byte, n Node) []byte {
 		}
 		b = append(b, ']')
 	}
+
 	if n.Ephemeral {
 		b = append(b, `,"ephemeral":true`...)
 	}
@@ -45,6 +47,7 @@ func appendNode(b []byte, n Node) []byte {
 	if n.Version != 0 {
 		b = strconv.AppendInt(append(b, `,"version":`...), n.Version, 10)
 	}
+
 	if len(n.ignoredPatterns) > 0 {
 		open := `,"ignored":[`
 		for _, pattern := range n.ignoredPatterns {
@@ -53,6 +56,7 @@ func appendNode(b []byte, n Node) []byte {
 		}
 		b = append(b, ']')
 	}
+
 	return append(b, "}\n"...)
 }
 
@@ -69,6 +73,7 @@ func appendQuoted[S string | []byte](b []byte, s S) []byte {
 		if c >= ' ' && c != '"' && c != '\\' && c&^1 != 0xa8 {
 			continue
 		}
+
 		to := i
 		if c >= 0x80 { // possibly the last byte of U+2028 or U+2029, which are line terminators in JavaScript
 			to -= 2
@@ -76,6 +81,7 @@ func appendQuoted[S string | []byte](b []byte, s S) []byte {
 				continue
 			}
 		}
+
 		if from < to {
 			b = append(b, s[from:to]...)
 		}
@@ -89,5 +95,6 @@ func appendQuoted[S string | []byte](b []byte, s S) []byte {
 			b = append(b, '\\', 'u', '0', '0', hex[c>>4], hex[c&15])
 		}
 	}
+
 	return append(append(b, s[from:]...), '"')
 }

@@ -12,6 +12,7 @@ func appendSimpleYAML(b []byte, r record) ([]byte, bool) {
 	if r.Path == "" || r.ACL != nil || r.Ignored != nil || r.Denied || r.Omitted {
 		return nil, false
 	}
+
 	for _, field := range [][2]string{{"path: ", r.Path}, {"data: ", string(r.Data)}, {"data_b64: ", string(r.Base64)}} {
 		key, value := field[0], field[1]
 		switch {
@@ -24,6 +25,7 @@ func appendSimpleYAML(b []byte, r record) ([]byte, bool) {
 		}
 		b = append(append(append(b, key...), value...), '\n')
 	}
+
 	if r.Null {
 		b = append(b, "no_data: true\n"...)
 	}

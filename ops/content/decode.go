@@ -62,6 +62,7 @@ func Decode(data []byte, encoding string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrEncoding, err)
 	}
+
 	plain, err := readBounded(r)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrEncoding, err)

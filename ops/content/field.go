@@ -27,6 +27,7 @@ func ParseField(name string) (FieldPath, error) {
 	bad := func() (FieldPath, error) {
 		return "", fmt.Errorf("%w %q: expected a path such as .a.b, .a[0] or .\"a b\"", ErrBadField, name)
 	}
+
 	var parts []string
 	for rest := name; rest != ""; {
 		var part string
@@ -54,12 +55,14 @@ func ParseField(name string) (FieldPath, error) {
 		if part == "" {
 			return bad()
 		}
+
 		part = gjson.Escape(part)
 		if part[0] == ':' || (isKey && strings.Trim(part, "-0123456789") == "") {
 			part = `\` + part // escape the key so that sjson does not misread it; see pathForWrite
 		}
 		parts = append(parts, part)
 	}
+
 	if len(parts) == 0 {
 		return bad()
 	}

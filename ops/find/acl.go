@@ -38,6 +38,7 @@ func (f *Filter) filterByACL(ctx context.Context, conn *ops.Conn, visits iter.Se
 				yield(ops.Visit{}, err)
 				return false
 			}
+
 			for i, a := range acls {
 				if a.Err != nil && !errors.Is(a.Err, ops.ErrNoNode) {
 					*failures = append(*failures, &ops.Error{Op: "acl get", Path: paths[i], Err: a.Err})
@@ -46,9 +47,11 @@ func (f *Filter) filterByACL(ctx context.Context, conn *ops.Conn, visits iter.Se
 					return false
 				}
 			}
+
 			batch = batch[:0]
 			return true
 		}
+
 		for v, err := range visits {
 			if err != nil {
 				yield(v, err)

@@ -157,11 +157,13 @@ func (f *Filter) Find(ctx context.Context, conn *ops.Conn, roots []string, opts 
 	if f.maxDepth != nil {
 		opts.Depth = max(1, *f.maxDepth) // 0 would mean no limit
 	}
+
 	found := func(yield func(ops.Visit, error) bool) {
 		if err := f.resolveOwnerAddresses(ctx, conn); err != nil {
 			yield(ops.Visit{}, err)
 			return
 		}
+
 		var stat ops.Stat // a pointer into v would allocate for each znode
 		for v, err := range Subtrees(ctx, conn, roots, opts, failures) {
 			stat = v.Stat
@@ -173,6 +175,7 @@ func (f *Filter) Find(ctx context.Context, conn *ops.Conn, roots []string, opts 
 			}
 		}
 	}
+
 	if !f.selfOrAnyExcluded(func(f *Filter) bool { return len(f.requiredACL) > 0 }) {
 		return found
 	}

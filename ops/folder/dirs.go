@@ -42,9 +42,11 @@ func (d *Dirs) Dir(name string) (*os.Root, error) {
 		}
 		d.pop()
 	}
+
 	if name == "." {
 		return d.Top, nil
 	}
+
 	from, rest := d.Top, name
 	if n := len(d.open); n > 0 {
 		from, rest = d.open[n-1].Root, name[len(d.open[n-1].name)+1:]
@@ -60,12 +62,14 @@ func (d *Dirs) Dir(name string) (*os.Root, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		at += len(part)
 		d.open = append(d.open, openDir{name[:at], next})
 		if len(d.open) > maxOpenDirs {
 			_ = d.open[0].Close() // a directory handle has nothing to flush
 			d.open = d.open[1:]
 		}
+
 		at++ // skip the slash
 		from, rest = next, more
 	}

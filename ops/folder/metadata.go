@@ -208,11 +208,13 @@ func readJSONLines[T any](top *os.Root, name, example string, add func(T) error)
 		return &Error{name, errorWithoutPath(err)}
 	}
 	defer file.Close()
+
 	text := plaintext.NewReader(file)
 	text.UTF8 = true
 	text.MaxLine = maxLineBytes
 	dec := json.NewDecoder(text)
 	dec.DisallowUnknownFields()
+
 	for number := 1; ; number++ {
 		var line T
 		err := dec.Decode(&line)

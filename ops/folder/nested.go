@@ -29,6 +29,7 @@ func (f *Folder) addNested(dir *os.Root, name, znode string) error {
 	if _, known := f.nested[znode]; known {
 		return nil
 	}
+
 	owner, inner, err := readRootAndMetadata(dir)
 	if err != nil {
 		if bad, ok := errors.AsType[*Error](err); ok {
@@ -36,6 +37,7 @@ func (f *Folder) addNested(dir *os.Root, name, znode string) error {
 		}
 		return err
 	}
+
 	for below, acl := range inner.acls {
 		f.metadata.acls[znode+below] = acl
 	}
@@ -49,6 +51,7 @@ func (f *Folder) addNested(dir *os.Root, name, znode string) error {
 		f.metadata.ephemeral[path.Join(name, file)] = true
 	}
 	maps.Copy(f.metadata.longNames, inner.longNames)
+
 	f.nested[znode] = nestedExport{dir: name, origin: owner, ignored: inner.ignored}
 	return nil
 }

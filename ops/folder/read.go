@@ -136,7 +136,8 @@ func (f *Folder) Znodes() iter.Seq2[Znode, error] {
 			return
 		}
 		for _, znode := range slices.Sorted(maps.Keys(f.metadata.acls)) {
-			if !used[znode] && !f.metadata.isMissing(znode) { // the file may have been renamed, which would leave its znode unrestricted
+			// The znode's file may have been renamed, which would leave the znode unrestricted.
+			if !used[znode] && !f.metadata.isMissing(znode) {
 				file, below := f.nearestACLFile(znode)
 				yield(Znode{}, &Error{file, fmt.Errorf("this file lists an ACL for the znode %q, but the directory has no file for that znode: correct the path, or delete its line", below)})
 				return
@@ -171,6 +172,7 @@ func (f *Folder) load(e entry, znode string) (z Znode, children []entry, err err
 	if reason := f.metadata.missing[znode]; reason != "" {
 		return Znode{Path: znode, Absence: reason}, nil, nil
 	}
+
 	value := e.name
 	if !e.isFile {
 		children, value, err = f.listDir(e.name, znode)
@@ -180,15 +182,19 @@ func (f *Folder) load(e entry, znode string) (z Znode, children []entry, err err
 			return Znode{}, nil, &Error{e.name, errorWithoutPath(err)}
 		}
 	}
-	if reason := f.metadata.missing[znode]; reason != "" { // check again: listDir may have loaded a nested export's metadata
+
+	// Check again, because listDir may have loaded the metadata of a nested export.
+	if reason := f.metadata.missing[znode]; reason != "" {
 		return Znode{Path: znode, Absence: reason}, nil, nil
 	}
+
 	z = Znode{Path: znode, ACL: f.metadata.acls[znode], Meta: f.metadata.meta[znode], Ephemeral: e.isFile && f.metadata.ephemeral[e.name]}
 	if znode == "" {
 		z.Ignored = f.metadata.ignored
 	} else if n := f.nested[znode]; len(n.ignored) > 0 {
 		z.Ignored, z.Origin = n.ignored, n.origin
 	}
+
 	if value != "" {
 		if z.Data, err = f.readFile(value); err != nil {
 			return Znode{}, nil, &Error{value, errorWithoutPath(err)}
@@ -196,6 +202,7 @@ func (f *Folder) load(e entry, znode string) (z Znode, children []entry, err err
 	}
 	z.AnyData = value == "" && !z.Null && f.isHandMade(znode)
 	z.Null = z.Null && len(z.Data) == 0
+
 	if absent := f.metadata.missingChildren[znode]; len(absent) > 0 {
 		children = slices.DeleteFunc(children, func(c entry) bool { return f.metadata.missing[znode+"/"+c.znodeName] != "" })
 		for _, name := range absent {
@@ -224,11 +231,13 @@ func (f *Folder) listDir(name, znode string) (list []entry, value string, err er
 	if err = errors.Join(err, open.Close()); err != nil {
 		return nil, "", err
 	}
+
 	if znode != "" && isExportDir(files) {
 		if err := f.addNested(dir, name, znode); err != nil {
 			return nil, "", err
 		}
 	}
+
 	for _, file := range files {
 		e := entry{name: path.Join(name, file.Name()), isFile: file.Type().IsRegular()}
 		switch {
@@ -246,6 +255,7 @@ func (f *Folder) listDir(name, znode string) (list []entry, value string, err er
 		case !e.isFile && !file.IsDir():
 			return nil, "", &Error{e.name, errors.New("not a regular file or directory")}
 		}
+
 		if e.znodeName, err = f.metadata.znodeName(file.Name()); err != nil {
 			return nil, "", &Error{e.name, fmt.Errorf("invalid znode name: %w", err)}
 		}
@@ -254,6 +264,7 @@ func (f *Folder) listDir(name, znode string) (list []entry, value string, err er
 		}
 		list = append(list, e)
 	}
+
 	slices.SortFunc(list, byZnode)
 	for i := 1; i < len(list); i++ {
 		if list[i].znodeName == list[i-1].znodeName {

@@ -78,6 +78,7 @@ func moveZnodes(files filetree.Target, from, to string) error {
 	if err != nil {
 		return err
 	}
+
 	for name, isDir := range old {
 		if !isDir || !fresh[name] {
 			if err := files.RemoveAll(path.Join(to, name)); err != nil {
@@ -85,6 +86,7 @@ func moveZnodes(files filetree.Target, from, to string) error {
 			}
 		}
 	}
+
 	for name, isDir := range fresh {
 		move := files.Rename
 		if isDir && old[name] {

@@ -21,12 +21,15 @@ func (f *Folder) inheritMetadata(dir string) error {
 	if err != nil {
 		return err
 	}
+
 	var names []string // path elements from dir down to the opened directory
 	for f.origin == "" {
 		above, name := filepath.Dir(dir), filepath.Base(dir)
-		if above == dir || strings.HasPrefix(name, ".") || isSharedDir(above) { // a dot directory is never part of an enclosing export
+		// A dot directory is never part of an enclosing export.
+		if above == dir || strings.HasPrefix(name, ".") || isSharedDir(above) {
 			return nil
 		}
+
 		dir, names = above, slices.Insert(names, 0, name)
 		if !hasMetadataFiles(dir) {
 			continue
@@ -79,6 +82,7 @@ func (f *Folder) inheritFrom(dir string, names []string) error {
 	if err != nil {
 		return err
 	}
+
 	below := ""
 	for _, name := range names {
 		znode, err := outer.znodeName(name)
@@ -87,6 +91,7 @@ func (f *Folder) inheritFrom(dir string, names []string) error {
 		}
 		below += "/" + znode
 	}
+
 	if owner != "" {
 		f.origin = strings.TrimSuffix(owner, "/") + below
 		f.metadata.chroot = outer.chroot

@@ -144,11 +144,13 @@ func (d *Draft) Add(c Change) {
 	if d.err != nil {
 		return
 	}
+
 	d.remove(c.Path)
 	if c.Old != nil && c.Old.isEphemeral() && !c.OnlyACL {
 		d.skippedEphemerals = true
 		return
 	}
+
 	if c.Old != nil {
 		d.oldDataBytes += len(c.Old.Data)
 		if (c.New == nil || !backup.SameACL(c.Old.ACL, c.New.ACL)) && slices.ContainsFunc(c.Old.ACL, backup.IsHidden) {
@@ -159,6 +161,7 @@ func (d *Draft) Add(c Change) {
 	if c.New != nil {
 		c.New = &State{hash: c.New.dataHash(), ACL: c.New.ACL} // keep only a hash, to save memory
 	}
+
 	if d.changes == nil {
 		d.changes = make(map[string]Change)
 	}

@@ -229,6 +229,7 @@ func (j Journal) readEntry(id int, changes bool) (Entry, []Change, error) {
 		return Entry{}, nil, err
 	}
 	defer f.Close()
+
 	damaged := func(err error) error { return fmt.Errorf("%s is damaged: %w", f.Name(), err) }
 	dec := json.NewDecoder(bufio.NewReader(f))
 	var h header
@@ -240,6 +241,7 @@ func (j Journal) readEntry(id int, changes bool) (Entry, []Change, error) {
 	if !changes {
 		return h.Entry, nil, nil
 	}
+
 	var all []Change
 	for range h.Znodes {
 		var l changeRecord

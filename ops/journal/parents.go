@@ -45,21 +45,25 @@ func ensureParentAccess(ctx context.Context, c *ops.Conn, steps []Step) error {
 		if s.current == nil {
 			need.perm, op = wire.PermCreate, ops.CreateOp(s.Path, nil, ops.CreateOptions{ACL: wire.WorldACL()})
 		}
+
 		_, known := probeOps[need]
 		if parent := stepOf[need.path]; !known && s.Action != "change" && (parent == nil || parent.current != nil) {
 			probeOps[need] = op
 			needs, paths = append(needs, need), append(paths, need.path)
 		}
 	}
+
 	found, err := c.ACLs(ctx, paths)
 	if err != nil {
 		return err
 	}
+
 	var restricted []*Step
 	for i, need := range needs {
 		if ops.GrantedPerms(found[i].ACL, c.Identities(), nil)&need.perm != 0 {
 			continue
 		}
+
 		// Only the servers know for sure, since they may skip ACL checks. A transaction that repeats a create
 		// or delete always fails, so it tests the permission without changing anything.
 		_, err := c.Multi(ctx, []wire.MultiOp{probeOps[need], probeOps[need]})
@@ -73,6 +77,7 @@ func ensureParentAccess(ctx context.Context, c *ops.Conn, steps []Step) error {
 			restricted = append(restricted, parent)
 		}
 	}
+
 	for _, parent := range restricted {
 		relaxed := *parent.current // copy it, because the undo's own journal entry refers to the original
 		relaxed.ACL = withChildPerms(relaxed.ACL)

@@ -22,6 +22,7 @@ func (j Journal) Changes(id int) ([]Change, error) {
 func selectPart(ctx context.Context, ensembles []*ensembleChanges, part string) error {
 	covers := func(path string) bool { return strings.HasPrefix(path+"/", strings.TrimSuffix(part, "/")+"/") }
 	p, patternErr := pattern.ParseSubtrees(part)
+
 	selected := 0
 	for _, s := range ensembles {
 		wanted := make(map[string]bool)
@@ -32,6 +33,7 @@ func selectPart(ctx context.Context, ensembles []*ensembleChanges, part string) 
 				wanted[c.Path] = true
 			}
 		}
+
 		if err := addMissingParents(ctx, s.conn, wanted, deleted); err != nil {
 			return err
 		}
@@ -40,9 +42,11 @@ func selectPart(ctx context.Context, ensembles []*ensembleChanges, part string) 
 				s.existingParents = append(s.existingParents, c)
 			}
 		}
+
 		s.changes = slices.DeleteFunc(s.changes, func(c Change) bool { return !wanted[c.Path] })
 		selected += len(s.changes)
 	}
+
 	if selected == 0 {
 		return errtext.New(ops.ErrNoNode, "nothing to undo at %s: the original command made no changes there", part)
 	}

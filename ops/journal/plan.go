@@ -38,7 +38,10 @@ type Step struct {
 	current, desired *State // nil means that the znode does not, or should not, exist
 	isImplicitParent bool   // see Change.Parent
 	onlyACL          bool   // see Change.OnlyACL
-	hasPlaceholder   bool   // zooctl has since added a placeholder child (recipelayout.Placeholder), which is deleted too
+
+	// hasPlaceholder reports whether zooctl has since added a placeholder child (recipelayout.Placeholder), which is
+	// deleted too.
+	hasPlaceholder bool
 }
 
 // planUndo compares the current znodes with a command's changes, and returns the steps that revert the changes
@@ -52,6 +55,7 @@ func planUndo(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error
 	if err != nil {
 		return nil, err
 	}
+
 	var steps []Step
 	conflicts, own := &ChangedError{}, c.Identities()
 	for i, change := range changes {
@@ -60,6 +64,7 @@ func planUndo(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error
 			steps = append(steps, planACL(change, now, conflicts)...)
 			continue
 		}
+
 		switch {
 		case now.equals(change.Old):
 		case change.Parent && !now.isExplainedBy(change, own):
@@ -73,6 +78,7 @@ func planUndo(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error
 			steps = append(steps, Step{Action: "change", Path: change.Path, current: now, desired: change.Old})
 		}
 	}
+
 	if steps, err = checkChildren(ctx, c, steps, conflicts); err != nil {
 		return nil, err
 	}
@@ -114,7 +120,8 @@ func planACL(change Change, now *State, conflicts *ChangedError) []Step {
 	case now == nil, backup.SameACL(now.ACL, change.Old.ACL):
 	case backup.SameACL(now.ACL, change.New.ACL):
 		return []Step{{Action: "change", Path: change.Path, current: now, desired: &State{Data: now.Data, ACL: change.Old.ACL}, onlyACL: true}}
-	case now.isEphemeral() && now.stat.Aversion == 0: // its owner has recreated it, so the command never changed this znode
+	// The owner has recreated the znode, so the command never changed this one.
+	case now.isEphemeral() && now.stat.Aversion == 0:
 	default:
 		conflicts.add(change.Path)
 	}
@@ -125,7 +132,8 @@ func planACL(change Change, now *State, conflicts *ChangedError) []Step {
 func sortedChanges(changes []Change) []Change {
 	changes = slices.Clone(changes)
 	slices.SortFunc(changes, func(a, b Change) int { return strings.Compare(sortKey(a.Path), sortKey(b.Path)) })
-	return slices.CompactFunc(changes, func(a, b Change) bool { return a.Path == b.Path }) // an entry file may list a znode twice
+	// An entry file may list a znode twice.
+	return slices.CompactFunc(changes, func(a, b Change) bool { return a.Path == b.Path })
 }
 
 // sortKey returns a key that sorts paths depth-first. It replaces "/" with NUL, which no znode name contains.
@@ -150,14 +158,17 @@ func checkChildren(ctx context.Context, c *ops.Conn, steps []Step, conflicts *Ch
 			toDelete[s.Path] = &steps[i]
 		}
 	}
+
 	found, err := c.ReadAll(ctx, paths, ops.Want{Children: true})
 	if err != nil {
 		return nil, err
 	}
+
 	for i, f := range found {
 		if f.Err != nil && !errors.Is(f.Err, ops.ErrNoNode) {
 			return nil, &ops.Error{Op: "ls", Path: paths[i], Err: f.Err}
 		}
+
 		step := toDelete[paths[i]]
 		for _, name := range f.Children {
 			switch child := ops.Join(step.Path, name); {
@@ -171,6 +182,7 @@ func checkChildren(ctx context.Context, c *ops.Conn, steps []Step, conflicts *Ch
 			}
 		}
 	}
+
 	return slices.DeleteFunc(steps, func(s Step) bool { return s.desired == nil && toDelete[s.Path] == nil }), nil
 }
 

@@ -44,7 +44,8 @@ func (d *Draft) records() []changeRecord {
 		all[i] = recordOf(c)
 		if c.Old != nil && c.New == nil {
 			all[i].Old.Counters = backup.CountersOf(path, ops.Found{Data: c.Old.Data, Stat: c.Old.stat, Children: children[path]})
-			if len(children[path]) == 0 { // any children were ephemeral, like the members of a barrier, and are not saved
+			// Any children were ephemeral, like the members of a barrier, and are not saved.
+			if len(children[path]) == 0 {
 				all[i].Old.Sequence = sequence.Next(c.Old.stat)
 			}
 		}

@@ -32,6 +32,7 @@ func (e *ensembleChanges) findRecreated(ctx context.Context, steps []Step) ([]re
 			newChildren[ops.Parent(step.Path)]++
 		}
 	}
+
 	var candidates []Change
 	var paths []string
 	for _, c := range deletions(slices.Concat(e.changes, e.existingParents)) {
@@ -42,6 +43,7 @@ func (e *ensembleChanges) findRecreated(ctx context.Context, steps []Step) ([]re
 			candidates, paths = append(candidates, c), append(paths, c.Path)
 		}
 	}
+
 	found, err := e.conn.ReadAll(ctx, paths, ops.Want{Stat: true})
 	var behind []recreatedZnode
 	for i, f := range found {

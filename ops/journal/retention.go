@@ -63,6 +63,7 @@ func (j Journal) prune(ids []int) error {
 		if err != nil {
 			e = Entry{ID: id, quota: unreadableQuota}
 		}
+
 		counts[e.quota]++
 		sizes[e.quota] += info.Size()
 		if n == len(ids)-1 || (counts[e.quota] <= maxEntries && sizes[e.quota] <= maxTotalBytes && time.Since(info.ModTime()) <= maxAge) {
@@ -70,11 +71,13 @@ func (j Journal) prune(ids []int) error {
 			evicted = nil
 			continue
 		}
+
 		if err := os.Remove(j.entryPath(id)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 		evicted = append(evicted, e)
 	}
+
 	if len(evicted) > 0 {
 		j.pruneMarks(evicted[0].ID)
 	}

@@ -47,6 +47,7 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 	if o.OnRevert == nil {
 		o.OnRevert = func(int) {}
 	}
+
 	entry, changes, err := j.readEntry(id, true)
 	if err != nil {
 		return nil, err
@@ -54,8 +55,10 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 	if entry.Source != "" && o.Source == nil {
 		return nil, fmt.Errorf("%s has also changed %s: UndoOptions.Source is missing", entry.Command, entry.Source)
 	}
+
 	j.carryCountersOfEarlierUndo(entry, changes)
 	o.OnCounters = withoutUnusedCounters(o.OnCounters, changes)
+
 	redo := &Draft{}
 	ensembles := []*ensembleChanges{{conn: target, redo: redo}, {conn: o.Source, redo: redo.Source()}}
 	for _, c := range changes {
@@ -65,6 +68,7 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 		}
 		s.changes = append(s.changes, c)
 	}
+
 	if o.Part != "" {
 		if err := selectPart(ctx, ensembles, o.Part); err != nil {
 			return nil, err
@@ -73,14 +77,18 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 			return nil, errtext.New(ops.ErrBadArguments, "cannot undo '%s' only at the destination %s, because the moved znodes would be lost: specify their original path", entry.Command, o.Part)
 		}
 	}
+
+	// If the command deleted znodes at the source, restore them before deleting their copies.
 	if slices.ContainsFunc(ensembles[1].changes, func(c Change) bool { return c.New == nil }) {
 		slices.Reverse(ensembles)
 	}
 	ensembles = slices.DeleteFunc(ensembles, func(s *ensembleChanges) bool { return len(s.changes) == 0 })
+
 	steps, err := planEnsembles(ctx, ensembles, o)
 	if err != nil {
 		return nil, err
 	}
+
 	raisesCounters := slices.ContainsFunc(ensembles, func(s *ensembleChanges) bool { return len(s.recreated) > 0 })
 	if len(steps) == 0 && raisesCounters && o.OnMessage != nil {
 		o.OnMessage("the znodes exist again, so this undo only raises their counters")
@@ -88,16 +96,19 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 	if o.DryRun || (len(steps) == 0 && !raisesCounters) {
 		return steps, nil
 	}
+
 	for i, s := range ensembles {
 		if err := s.undo(ctx, i > 0, o); err != nil {
 			return steps, err
 		}
 	}
+
 	// Save the undo's own entry last. It marks the original as undone, and an interrupted undo must remain
 	// repeatable.
 	if redo.Err() != nil {
 		redo = &Draft{}
 	}
+
 	entry.Command, entry.Undoes = fmt.Sprintf("undo %d", id), id
 	entry.Terminal = "" // the undo may run on another terminal than the original command
 	if o.Part != "" {
@@ -297,6 +308,7 @@ func revertUpdates(ctx context.Context, c *ops.Conn, steps []Step, onRevert func
 			writes = append(writes, ops.SetOp(s.Path, s.desired.Data, s.current.stat.Version))
 		}
 	}
+
 	setACLs := func(own []wire.ACL) error {
 		return await.ForEach(ctx, len(steps), func(ctx context.Context, i int) error {
 			s, next := steps[i], steps[i].desired.ACL
@@ -306,6 +318,7 @@ func revertUpdates(ctx context.Context, c *ops.Conn, steps []Step, onRevert func
 			if backup.SameACL(acls[i], s.desired.ACL) || backup.SameACL(acls[i], next) {
 				return nil
 			}
+
 			stat, err := c.SetACL(ctx, s.Path, next, versions[i])
 			acls[i], versions[i] = next, stat.Aversion
 			if s.onlyACL && (errors.Is(err, ops.ErrNoNode) || (s.current.isEphemeral() && errors.Is(err, ops.ErrBadVersion))) {
@@ -317,6 +330,7 @@ func revertUpdates(ctx context.Context, c *ops.Conn, steps []Step, onRevert func
 			return err
 		})
 	}
+
 	if err := setACLs(c.Identities()); err != nil {
 		return err
 	}

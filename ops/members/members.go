@@ -51,7 +51,8 @@ func (c *Change) Add(line string) error {
 		return errtext.New(ops.ErrBadArguments, "%q is not a valid server line: expected server.ID=HOST:PORT:ELECTION-PORT;CLIENT-PORT", line)
 	}
 	c.lines = append(c.lines, line)
-	c.joining = slices.DeleteFunc(c.joining, withID(m.Servers[0].ID)) // if an ID is repeated, ZooKeeper uses the last line
+	// If an ID is repeated, ZooKeeper uses the last line.
+	c.joining = slices.DeleteFunc(c.joining, withID(m.Servers[0].ID))
 	c.joining = append(c.joining, m.Servers[0])
 	return nil
 }
@@ -90,6 +91,7 @@ func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, er
 	if c.requiredVersion != nil && *c.requiredVersion != current.Version {
 		return nil, errtext.New(ops.ErrBadVersion, "the configuration has version %x, but version %x was expected", current.Version, *c.requiredVersion)
 	}
+
 	if c.replacesAll {
 		c.leaving = nil
 		for _, s := range current.Servers {
@@ -98,6 +100,7 @@ func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, er
 			}
 		}
 	}
+
 	var leaving []string
 	for _, id := range c.leaving {
 		number := strconv.FormatInt(id, 10)
@@ -106,6 +109,7 @@ func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, er
 		}
 		leaving = append(leaving, number)
 	}
+
 	if c.Monitor != nil && !quorum.ParseGroups(strings.Join(c.lines, "\n")).Weighted() {
 		picture := c.Monitor.Sample(ctx, health.Detail{}).Picture()
 		if ctx.Err() != nil { // do not count servers as down because their queries were cancelled
@@ -113,22 +117,27 @@ func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, er
 		}
 		if err := c.checkMajority(current, picture); err != nil {
 			if errors.Is(probeReconfig(ctx, conn), ops.ErrReconfigDisabled) {
-				c.warn("warning: the servers will reject any change, because %v", ops.ErrReconfigDisabled) // mention this too, since starting the missing servers would not be enough
+				// Mention this too, since starting the missing servers would not be enough.
+				c.warn("warning: the servers will reject any change, because %v", ops.ErrReconfigDisabled)
 			}
 			return nil, err
 		}
 	}
+
 	var text string
 	if c.replacesAll {
 		text, err = conn.ReplaceMembers(ctx, strings.Join(c.lines, ","), current.Version)
 	} else {
 		text, err = conn.Reconfig(ctx, strings.Join(c.lines, ","), strings.Join(leaving, ","), current.Version)
 	}
-	if errors.Is(err, ops.ErrOutcomeUnknown) { // happens, for example, when the leader is removed
+
+	// The outcome is unknown, for example, when the leader is removed.
+	if errors.Is(err, ops.ErrOutcomeUnknown) {
 		current, err = c.resolveOutcome(ctx, conn, current.Version, err)
 	} else {
 		current = health.ParseMembers(text)
 	}
+
 	if err == nil && current != nil && c.Monitor != nil && current.Voters()%2 == 0 {
 		c.warn("the ensemble now has an even number of voters: %d tolerate no more failures than %d", current.Voters(), current.Voters()-1)
 	}
@@ -169,6 +178,7 @@ func (c *Change) checkMajority(current *health.Members, p *health.Picture) error
 	for _, v := range c.votersAfterChange(current) {
 		next.Voters = append(next.Voters, v.ID)
 	}
+
 	serving := make(quorum.Set)
 	for _, id := range p.Serving() {
 		serving[id] = true
@@ -177,6 +187,7 @@ func (c *Change) checkMajority(current *health.Members, p *health.Picture) error
 	if p.Members != nil {
 		census = p.Census
 	}
+
 	voters := next.Voters
 	if after := census.Under(next, serving); after.Commits != quorum.Yes {
 		var notServing []string

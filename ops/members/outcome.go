@@ -79,7 +79,8 @@ func probeReconfig(ctx context.Context, conn *ops.Conn) error {
 
 // isApplied reports whether the given member list already reflects the change.
 func (c *Change) isApplied(current *health.Members) bool {
-	if c.replacesAll && health.ParseMembers(strings.Join(c.lines, "\n")).String() != current.String() { // compares groups and weights too
+	// Comparing the text covers groups and weights too.
+	if c.replacesAll && health.ParseMembers(strings.Join(c.lines, "\n")).String() != current.String() {
 		return false
 	}
 	for _, id := range c.leaving {

@@ -49,13 +49,16 @@ func (c *cleaner) cleanEntry(name string, isDir, belowDenied bool) error {
 	case !isDir && !wanted:
 		return c.removeFile(name)
 	}
+
 	if !isDir {
 		return nil
 	}
 	if err := c.clean(name, belowDenied); err != nil || wanted {
 		return err
 	}
-	if err := c.removeDir(name); !errors.Is(err, ErrInTheWay) { // a directory with someone else's files stays; those files have already been reported
+
+	// A directory that contains someone else's files is kept. Those files have already been reported.
+	if err := c.removeDir(name); !errors.Is(err, ErrInTheWay) {
 		return err
 	}
 	return nil

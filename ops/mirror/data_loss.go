@@ -41,6 +41,7 @@ func (g Guard) OnEmpty(ctx context.Context, c *ops.Conn, dataLost bool) error {
 		return &ops.Error{Op: "mirror", Path: g.Top, Err: errLostSubtree}
 	}
 	g.OnWait()
+
 	ctx, cancelWatches := context.WithCancel(ctx)
 	defer cancelWatches()
 	stat, exists, changed, err := c.ExistsW(ctx, g.Top)
@@ -50,6 +51,7 @@ func (g Guard) OnEmpty(ctx context.Context, c *ops.Conn, dataLost bool) error {
 		names, stat, childAdded, err = c.ChildrenW(ctx, g.Top)
 	}
 	names = slices.DeleteFunc(names, func(name string) bool { return ops.Join(g.Top, name) == "/zookeeper" })
+
 	if err == nil && len(names) == 0 && stat.DataLength == 0 {
 		select {
 		case <-changed:
@@ -99,6 +101,7 @@ func (m *Mirror) recordPzxid(events []watch.Event) (err error) {
 	if m.watcher.IsDenied(m.rootZnode) {
 		return nil
 	}
+
 	root, _ := m.watcher.Get(m.rootZnode)
 	afterFullRead := events == nil || slices.ContainsFunc(events, func(e watch.Event) bool { return e.Kind == watch.Gap })
 	pzxid := root.Stat.Pzxid
@@ -110,13 +113,17 @@ func (m *Mirror) recordPzxid(events []watch.Event) (err error) {
 			}
 		}
 	}
+
 	if root.Stat.NumChildren == 0 && len(root.Data) == 0 {
 		pzxid = 0
 	}
-	if m.pzxid != 0 && !m.written.filesChanged { // a child that came and went must not change the directory
+
+	// A child that was created and deleted again must not change the directory.
+	if m.pzxid != 0 && !m.written.filesChanged {
 		pzxid = min(pzxid, m.pzxid)
 	}
 	m.written.filesChanged = false
+
 	if pzxid != m.pzxid {
 		err = m.written.remove(fmt.Sprint(pzxidEntryPrefix, m.pzxid))
 	}
@@ -124,6 +131,7 @@ func (m *Mirror) recordPzxid(events []watch.Event) (err error) {
 	if err == nil && pzxid != 0 {
 		err = m.written.add(fmt.Sprint(pzxidEntryPrefix, pzxid))
 	}
+
 	if err != nil || !afterFullRead {
 		return err
 	}

@@ -23,6 +23,7 @@ func Preview(w *watch.Watcher, top, dir string, opts Options) ([]Change, error) 
 	if err := opts.checkExists(w, top, dir); err != nil {
 		return nil, err
 	}
+
 	m, files := newMirror(w, top, opts), filetree.NewRecorder(nil)
 	if root, err := os.OpenRoot(dir); err == nil {
 		m.dirs = &folder.Dirs{Top: root}
@@ -34,10 +35,12 @@ func Preview(w *watch.Watcher, top, dir string, opts Options) ([]Change, error) 
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
+
 	m.files = filetree.DetectCollisions(files, dir)
 	if err := m.syncAll(); err != nil {
 		return nil, err
 	}
+
 	recorded, err := files.Changes()
 	var changes []Change
 	for _, c := range recorded {

@@ -47,17 +47,23 @@ type Options struct {
 
 // Mirror keeps a directory in sync with a subtree.
 type Mirror struct {
-	watcher       *watch.Watcher
-	rootZnode     string // root of the mirrored subtree
-	opts          Options
-	dirs          *folder.Dirs    // used for the mirror's metadata files
-	files         filetree.Target // used for the znodes' files
-	written       *manifest
-	pzxid         int64                     // as recorded in the manifest
-	adoptExisting bool                      // the directory is a mirror but has no manifest, so treat existing files that match znodes as the mirror's own
-	problems      map[string]Problem        // by file
-	unreported    map[string]bool           // files whose problems have not been reported yet
-	missing       map[string]folder.Absence // znodes that could not be copied, as last saved by recordMissing; initially nil
+	watcher   *watch.Watcher
+	rootZnode string // root of the mirrored subtree
+	opts      Options
+	dirs      *folder.Dirs    // used for the mirror's metadata files
+	files     filetree.Target // used for the znodes' files
+	written   *manifest
+	pzxid     int64 // as recorded in the manifest
+
+	// adoptExisting is set if the directory is a mirror but has no manifest. Existing files that match znodes are then
+	// treated as the mirror's own.
+	adoptExisting bool
+
+	problems   map[string]Problem // by file
+	unreported map[string]bool    // files whose problems have not been reported yet
+
+	// missing holds the znodes that could not be copied, as last saved by recordMissing. It is initially nil.
+	missing map[string]folder.Absence
 }
 
 // Open is [New] without options.
@@ -69,6 +75,7 @@ func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
 	if err := opts.checkExists(w, top, dir); err != nil {
 		return nil, err
 	}
+
 	if err := opts.makeDirs(dir); err != nil {
 		return nil, err
 	}
@@ -76,9 +83,12 @@ func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	m := newMirror(w, top, opts)
 	m.dirs = &folder.Dirs{Top: root}
-	if err = m.claim(); err == nil { // claim the directory before changing any file in it
+
+	// Claim the directory before changing any file in it.
+	if err = m.claim(); err == nil {
 		m.files = filetree.DetectCollisions(filetree.Disk{Dirs: m.dirs}, dir)
 		err = m.markUnfinished()
 	}
@@ -164,9 +174,11 @@ func (m *Mirror) syncAll() error {
 	for p := range m.watcher.Denied() {
 		c.denied[m.fileName(p)] = true
 	}
+
 	if err := c.clean(".", c.denied["."]); err != nil {
 		return err
 	}
+
 	if err := m.update(m.rootZnode); err != nil {
 		return err
 	}
@@ -180,6 +192,7 @@ func (m *Mirror) syncAll() error {
 			return err
 		}
 	}
+
 	m.reportNewProblems()
 	return nil
 }
@@ -200,6 +213,7 @@ func (m *Mirror) Apply(events []watch.Event) error {
 		if e.Kind == watch.Gap {
 			continue
 		}
+
 		// The parent becomes a directory before its first child is written, and a file after its last child is
 		// removed.
 		steps := []string{e.Path}
@@ -211,6 +225,7 @@ func (m *Mirror) Apply(events []watch.Event) error {
 				slices.Reverse(steps)
 			}
 		}
+
 		for _, znode := range steps {
 			if err := m.update(znode); err != nil {
 				_ = m.markUnfinished() // best effort; this can also fail on a full disk
@@ -218,11 +233,13 @@ func (m *Mirror) Apply(events []watch.Event) error {
 			}
 		}
 	}
+
 	if slices.ContainsFunc(events, func(e watch.Event) bool { return e.Kind == watch.Deleted }) {
 		if err := m.retryCollisions(); err != nil {
 			return err
 		}
 	}
+
 	m.reportNewProblems()
 	if err := m.recordPzxid(events); err != nil {
 		return err
@@ -271,6 +288,7 @@ func (m *Mirror) syncZnode(znode, name string) error {
 	if m.watcher.IsDenied(znode) {
 		return ops.ErrNoAuth
 	}
+
 	z, ok := m.watcher.Get(znode)
 	switch {
 	case ok && m.isLeaf(z):
@@ -287,6 +305,7 @@ func (m *Mirror) syncZnode(znode, name string) error {
 		}
 		return m.removeFile(name)
 	}
+
 	if err := m.makeDir(name); err != nil {
 		return err
 	}
@@ -303,7 +322,8 @@ func (m *Mirror) syncZnode(znode, name string) error {
 // recreate as persistent.
 func (m *Mirror) writeLeaf(name string, data []byte, ephemeral bool) error {
 	if ephemeral {
-		if _, err := m.lstatIfExists(name); err != nil { // detect a file name collision first, to avoid marking another znode's file
+		// Detect a file name collision first, to avoid marking another znode's file.
+		if _, err := m.lstatIfExists(name); err != nil {
 			return err
 		}
 		if err := m.written.add(folder.EphemeralMark + name); err != nil {
@@ -345,6 +365,7 @@ func (m *Mirror) makeDir(name string) error {
 	if name == "." {
 		return m.setDirMode(name)
 	}
+
 	info, err := m.lstatIfExists(name)
 	switch {
 	case err != nil:
@@ -365,6 +386,7 @@ func (m *Mirror) makeDir(name string) error {
 			return err
 		}
 	}
+
 	if err := m.create(name, func() error { return m.files.Mkdir(name) }); err != nil {
 		return err
 	}

@@ -23,7 +23,9 @@ func isMirrorOf(top string, dir *os.Root) (bool, error) {
 	if err == nil && string(owner) == top+"\n" {
 		return true, nil
 	}
-	halfClaimed := err == nil && len(owner) == 0 // a mirror was killed between creating the owner file and writing to it
+
+	// The owner file is empty if a mirror was killed between creating it and writing to it.
+	halfClaimed := err == nil && len(owner) == 0
 	entries, err := fs.ReadDir(dir.FS(), ".")
 	entries = slices.DeleteFunc(entries, func(e fs.DirEntry) bool { return isLostAndFound(e.Name(), e.IsDir()) })
 	if err == nil && len(entries) > 0 && (!halfClaimed || len(entries) > 1) {

@@ -21,7 +21,9 @@ type cacheEntry struct {
 	listedChildren map[string]bool // child names as last listed by the server; see usesChildLists
 	denied         bool            // the last read was denied
 	polledAversion int32           // the ACL version when the descendants were last read
-	expected       *ops.Stat       // if set, the Stat that a poll will find unless a change was hidden; see dropUnchanged
+
+	// expected, if set, is the Stat that a poll will find unless a change was hidden; see dropUnchanged.
+	expected *ops.Stat
 }
 
 // countChild records in e.expected that a child was created (+1) or deleted (-1).
@@ -47,7 +49,8 @@ func (w *Watcher) Get(path string) (Znode, bool) {
 		return Znode{}, false
 	}
 	stat := n.stat
-	if w.opts.Recursive { // the cached count may be stale, because a recursive watch does not reread the parent of a new child
+	// The cached count may be stale, because a recursive watch does not reread the parent of a new child.
+	if w.opts.Recursive {
 		stat.NumChildren = int32(len(n.cachedChildren))
 	}
 	if w.selection.hidePlaceholders && (n.cachedChildren[recipelayout.Placeholder] || (!w.opts.Recursive && n.listedChildren[recipelayout.Placeholder])) {
@@ -108,14 +111,18 @@ func (w *Watcher) read(ctx context.Context, paths []string, wholeSubtree bool) (
 			}
 			for i, f := range found {
 				if old := w.nodes[some[i]]; old != nil && old.isSameZnode(f.Stat) && old.stat.Mzxid == f.Stat.Mzxid {
-					f.Data = old.data // share the cached value, so that rereading the subtree after a reconnect does not double the memory use
+					// Share the cached value, so that rereading the subtree after a reconnect does not double the
+					// memory use.
+					f.Data = old.data
 				}
 				all = append(all, readResult{some[i], f})
 			}
 		}
+
 		if !w.opts.Recursive {
 			break
 		}
+
 		var below []string
 		for _, f := range all[level:] {
 			old := w.nodes[f.path]
@@ -125,6 +132,7 @@ func (w *Watcher) read(ctx context.Context, paths []string, wholeSubtree bool) (
 				// The child list is unreadable, but known children may still exist and be readable.
 				names = slices.Collect(maps.Keys(old.cachedChildren))
 			}
+
 			for _, name := range names {
 				if p := ops.Join(f.path, name); (readAllChildren || w.nodes[p] == nil) && w.selection.tracks(p) {
 					below = append(below, p)
@@ -133,6 +141,7 @@ func (w *Watcher) read(ctx context.Context, paths []string, wholeSubtree bool) (
 		}
 		paths = below
 	}
+
 	w.readUpTo = w.conn.Seen()
 	return all, nil
 }

@@ -47,7 +47,9 @@ func yieldChanges(ctx context.Context, dial Dial, opts Options, yield func(Event
 			return err
 		}
 		for _, e := range events {
-			if ctx.Err() != nil { // stop mid-batch, because cancellation may mean that the caller has lost a lock and must not act
+			// Stop in the middle of a batch, because cancellation may mean that the caller has lost a lock and must not
+			// act.
+			if ctx.Err() != nil {
 				return ctx.Err()
 			}
 			if !yield(e, nil) {

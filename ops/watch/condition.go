@@ -35,6 +35,7 @@ func ParseCondition(text string) (Condition, error) {
 	bad := func(format string, args ...any) (Condition, error) {
 		return Condition{}, fmt.Errorf("%w %q: %s", ErrCondition, text, fmt.Sprintf(format, args...))
 	}
+
 	at := strings.IndexAny(text, "=!~<>")
 	if at < 0 {
 		return bad("expected a field, an operator and a value, such as version=3 (operators: = != ~ < <= > >=)")
@@ -44,6 +45,7 @@ func ParseCondition(text string) (Condition, error) {
 	if field == nil {
 		return bad("expected event, path, value, version, size or children before %q", text[at:at+1])
 	}
+
 	op := text[at : at+1]
 	if at+1 < len(text) && text[at+1] == '=' && op != "=" && op != "~" {
 		op = text[at : at+2]
@@ -52,6 +54,7 @@ func ParseCondition(text string) (Condition, error) {
 	if n, err := strconv.Atoi(strings.TrimSpace(operand)); err == nil && op != "~" && isNumeric(name) {
 		operand = strconv.Itoa(n)
 	}
+
 	c := Condition{text: text, field: name, op: op, operand: operand}
 	switch op {
 	case "=":

@@ -25,7 +25,8 @@ func (w *Watcher) needsReconnect(err error) bool {
 	case errors.Is(err, ops.ErrMissed), errors.Is(err, ops.ErrSessionExpired), errors.Is(err, ops.ErrSessionMoved):
 		return true
 	case ops.Transient(err), errors.Is(err, ops.ErrNoServer):
-		w.Close() // start a new session: this one owns no znodes, and servers restored from a backup would never accept it
+		// Start a new session. The old one owns no znodes, and servers restored from a backup would never accept it.
+		w.Close()
 		return true
 	}
 	return false
@@ -43,11 +44,13 @@ func (w *Watcher) resume(ctx context.Context) ([]Event, error) {
 	if w.conn, err = w.sessions.Conn(ctx); err != nil { // opens a session if there is none
 		return nil, err
 	}
+
 	tail, err := w.openTail(ctx)
 	if err != nil {
 		return nil, err
 	}
 	w.tail = tail
+
 	reads, err := w.read(ctx, w.opts.Paths, true)
 	if err == nil {
 		err = w.checkRoots(ctx, reads[:len(w.opts.Paths)])
@@ -56,6 +59,7 @@ func (w *Watcher) resume(ctx context.Context) ([]Event, error) {
 		w.tail = nil
 		return nil, err
 	}
+
 	if !w.loaded {
 		for _, s := range reads[:len(w.opts.Paths)] {
 			if errors.Is(s.Err, ops.ErrNoAuth) {
@@ -63,12 +67,14 @@ func (w *Watcher) resume(ctx context.Context) ([]Event, error) {
 			}
 		}
 	}
+
 	if w.dataLost {
 		w.dataLost = false
 		if w.onDataLoss != nil {
 			w.onDataLoss()
 		}
 	}
+
 	events := w.reconcileFullRead(reads, tail.Seen())
 	w.polls = pollSchedule{}
 	w.polls.recordPoll(w.nodes)
@@ -141,6 +147,7 @@ func (w *Watcher) openTail(ctx context.Context) (*ops.Tail, error) {
 // turn out to have lost data, it accepts their state instead.
 func (w *Watcher) dialUpToDate(ctx context.Context, _ func(error)) (*ops.Conn, error) {
 	seen := max(w.reportedUpTo.Zxid, w.readUpTo)
+
 	// A server that lacks the requested zxid just closes the connection, which looks like an outage. A dial
 	// without a zxid may wait out an outage indefinitely, so Open starts with one.
 	requireZxid := w.opened || seen == 0
@@ -151,6 +158,7 @@ func (w *Watcher) dialUpToDate(ctx context.Context, _ func(error)) (*ops.Conn, e
 				return conn, err
 			}
 		}
+
 		// Servers that refuse a client because it has seen later transactions either lag behind and will catch
 		// up, or have lost data.
 		conn, err := w.dial(ctx, 0)
@@ -165,6 +173,7 @@ func (w *Watcher) dialUpToDate(ctx context.Context, _ func(error)) (*ops.Conn, e
 			w.acceptDataLoss()
 			return conn, nil
 		}
+
 		_ = conn.Close() // this session was only a probe
 		requireZxid = requireZxid || err != nil
 		if !await.Sleep(ctx, retryPause) {

@@ -101,7 +101,10 @@ func (f *File) Save(s *State) error {
 func (f *File) Close() {
 	err := os.Remove(f.lock.Path())
 	_ = f.lock.Close()
-	if err != nil && runtime.GOOS == "windows" { // Windows cannot delete an open file, so retry after Close; for the same reason, the next owner's lock is safe
+
+	// Windows cannot delete an open file, so retry after Close. For the same reason, the retry cannot delete the lock
+	// file of the next owner.
+	if err != nil && runtime.GOOS == "windows" {
 		_ = os.Remove(f.lock.Path())
 	}
 }

@@ -39,6 +39,7 @@ func (w *Watcher) Follow(ctx context.Context, limits Limits) iter.Seq2[[]Event, 
 	return func(yield func([]Event, error) bool) {
 		timed, cancel := await.WithOptionalTimeout(ctx, limits.For, context.DeadlineExceeded)
 		defer cancel()
+
 		w.limits = limits
 		w.opts.Children = w.opts.Children || limits.NeedsChildren()
 		for counted := 0; ; {
@@ -59,6 +60,7 @@ func (w *Watcher) Follow(ctx context.Context, limits Limits) iter.Seq2[[]Event, 
 			default:
 				return
 			}
+
 			n, enough := limits.applyTo(events, &counted)
 			if n < len(events) { // an empty subslice would keep the whole batch in memory
 				w.queued = events[n:]

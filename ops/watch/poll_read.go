@@ -18,6 +18,7 @@ func (w *Watcher) pollChanges(ctx context.Context, polled map[string]bool) (sile
 	if err != nil {
 		return nil, err
 	}
+
 	aclVersions, swept := make(map[*cacheEntry]int32), make(map[string]bool)
 	for len(paths) > 0 {
 		some := paths[:min(len(paths), pathsPerRead)]
@@ -26,18 +27,21 @@ func (w *Watcher) pollChanges(ctx context.Context, polled map[string]bool) (sile
 		if err != nil {
 			return nil, err
 		}
+
 		for i, f := range found {
 			p := some[i]
 			differs, children := w.differsFromCache(p, f), w.changedChildren(p, f)
 			if differs && w.tail.Pending(p) == (ops.Notice{Path: p}) {
 				silent = append(silent, ops.Notice{Path: p})
 			}
+
 			if n := w.nodes[p]; n != nil && f.Err == nil && n.polledAversion != f.Stat.Aversion {
 				aclVersions[n], children = f.Stat.Aversion, w.appendDescendants(children, p, swept)
 			}
 			if !differs && len(children) == 0 && len(f.Children) > smallTree {
 				w.nodes[p].expected = new(f.Stat)
 			}
+
 			for _, child := range children {
 				if !polled[child] {
 					polled[child], paths = true, append(paths, child)
@@ -45,7 +49,9 @@ func (w *Watcher) pollChanges(ctx context.Context, polled map[string]bool) (sile
 			}
 		}
 	}
-	for n, version := range aclVersions { // only now, so that an interrupted poll is repeated
+
+	// Record the ACL versions last, so that an interrupted poll is repeated.
+	for n, version := range aclVersions {
 		n.polledAversion = version
 	}
 	return silent, nil

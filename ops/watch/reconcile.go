@@ -158,15 +158,18 @@ func (r *reconciler) applyChange(s readResult, old *cacheEntry) {
 			Kind: Changed, Path: s.path, Zxid: s.Stat.Mzxid, Stat: s.Stat, Data: old.data, Before: before, Coalesced: s.Stat.Version != was.Version+1,
 		})
 	}
+
 	if !r.usesChildLists() {
 		return
 	}
+
 	listed := toSet(s.Children)
 	added, removed := setDifference(listed, old.listedChildren), setDifference(old.listedChildren, listed)
 	old.listedChildren = listed
 	if was.Cversion == s.Stat.Cversion {
 		return
 	}
+
 	missed := int(s.Stat.Cversion-was.Cversion) != len(added)+len(removed)
 	if r.conn != nil && r.conn.IsClickHouseKeeper() {
 		// Keeper also counts writes to a child's value in cversion, so only pzxid can reveal a child that was
@@ -176,6 +179,7 @@ func (r *reconciler) applyChange(s readResult, old *cacheEntry) {
 			return
 		}
 	}
+
 	if r.opts.Recursive && (!missed || r.synthetic) {
 		return // the children have events of their own
 	}
@@ -193,18 +197,22 @@ func (r *reconciler) remove(path string, recreated ops.Stat) {
 			r.remove(ops.Join(path, name), ops.Stat{})
 		}
 	}
+
 	delete(r.nodes, path)
 	if up := r.nodes[ops.Parent(path)]; up != nil && path != "/" && r.opts.Recursive {
 		delete(up.cachedChildren, ops.Base(path))
 		up.countChild(-1)
 	}
 	r.removed[path] = old
-	if !old.everRead { // the znode was never readable, so there is no Stat or value to report
+
+	// The znode was never readable, so there is no Stat or value to report.
+	if !old.everRead {
 		if recreated == (ops.Stat{}) {
 			r.emit(Event{Kind: Deleted, Path: path})
 		}
 		return
 	}
+
 	n := r.eventCounts(path)
 	creations, changes := 0, int(recreated.Version)
 	if recreated.Czxid != 0 {

@@ -33,6 +33,7 @@ type target struct {
 func newSelection(opts *Options) (selection, error) {
 	s := selection{recursive: opts.Recursive}
 	s.hidePlaceholders = opts.HideKeepers && !recipelayout.MentionsPlaceholder(slices.Concat(opts.Paths, opts.Patterns)...)
+
 	for _, text := range opts.Ignore {
 		p, err := pattern.ParseSubtrees(text)
 		if err != nil {
@@ -40,9 +41,11 @@ func newSelection(opts *Options) (selection, error) {
 		}
 		s.ignored = append(s.ignored, p)
 	}
+
 	if len(opts.Patterns) == 0 {
 		return s, nil
 	}
+
 	for _, path := range opts.Paths {
 		s.targets = append(s.targets, target{prefix: path})
 	}
@@ -51,6 +54,7 @@ func newSelection(opts *Options) (selection, error) {
 		if err != nil {
 			return s, err
 		}
+
 		t := target{prefix: "/", parts: p.Parts}
 		for len(t.parts) > 0 {
 			name, isLiteral := t.parts[0].Literal()
@@ -61,15 +65,19 @@ func newSelection(opts *Options) (selection, error) {
 		}
 		s.targets = append(s.targets, t)
 	}
+
 	s.targetTexts = slices.Concat(opts.Paths, opts.Patterns)
 	if opts.Recursive {
 		s.targetTexts = append(s.targetTexts, "-r")
 	}
+
 	opts.Paths, opts.Recursive = nil, true
 	for _, t := range s.targets {
 		opts.Paths = append(opts.Paths, t.prefix)
 	}
-	for _, text := range opts.Patterns { // a pattern may also be a literal path, as with "[::1]:8080"; the watch on its prefix covers that
+
+	// A pattern may also be a literal path, as with "[::1]:8080". The watch on the pattern's prefix covers that path.
+	for _, text := range opts.Patterns {
 		s.targets = append(s.targets, target{prefix: text})
 	}
 	return s, nil
@@ -190,6 +198,7 @@ func (w *Watcher) childrenEvents(events []Event) (all []Event) {
 		if !exists || e.Path == "/" {
 			continue
 		}
+
 		c := parents[parent.Path]
 		c.Time, c.Kind, c.Path, c.Stat, c.Data = time.Now(), Children, parent.Path, parent.Stat, parent.Data
 		c.Zxid, c.Synthetic = max(c.Zxid, e.Zxid), e.Synthetic
@@ -200,6 +209,7 @@ func (w *Watcher) childrenEvents(events []Event) (all []Event) {
 		}
 		parents[parent.Path] = c
 	}
+
 	for _, path := range slices.Sorted(maps.Keys(parents)) {
 		if !created[path] {
 			all = append(all, parents[path])

@@ -57,8 +57,10 @@ func waitOn(ctx context.Context, w *Watcher, opts WaitOptions) error {
 	if err != nil {
 		return err
 	}
+
 	lost := lostZnodes{}
 	w.onDataLoss = func() { lost.addRelevant(w, opts) }
+
 	var since time.Time // when the conditions became true; zero while they are false
 	evaluate := func(broken bool) string {
 		missing := opts.unmetConditions(now)
@@ -70,6 +72,7 @@ func waitOn(ctx context.Context, w *Watcher, opts WaitOptions) error {
 		}
 		return missing
 	}
+
 	for missing := evaluate(false); ; {
 		if !since.IsZero() && time.Since(since) >= opts.Stable {
 			return lost.check(w)
@@ -80,11 +83,14 @@ func waitOn(ctx context.Context, w *Watcher, opts WaitOptions) error {
 		if opts.OnUnmet != nil {
 			opts.OnUnmet(missing)
 		}
+
 		events, err := opts.nextEvents(ctx, w, since)
 		if err != nil {
 			return opts.timeoutError(ctx, err, missing)
 		}
-		for _, e := range events { // check every event, because a condition may be fulfilled only briefly
+
+		// Check every event, because a condition may be fulfilled only briefly.
+		for _, e := range events {
 			if err := opts.applyEvent(now, e); err != nil {
 				return err
 			}

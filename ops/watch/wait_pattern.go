@@ -11,7 +11,8 @@ type patternState struct {
 }
 
 func newPatternState(text string) *patternState {
-	s, _ := newSelection(&Options{Patterns: []string{text}, HideKeepers: true}) // Open has already validated the pattern
+	// Open has already validated the pattern.
+	s, _ := newSelection(&Options{Patterns: []string{text}, HideKeepers: true})
 	return &patternState{text, s, make(map[string]bool), make(map[string]string)}
 }
 

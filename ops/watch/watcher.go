@@ -101,6 +101,7 @@ func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	w := &Watcher{dial: dial, opts: opts, selection: selection, nodes: make(map[string]*cacheEntry)}
 	w.sessions.Dial, w.sessions.OnChange, w.sessions.HoldsNothing = w.dialUpToDate, w.sessionChanged, true
 	if opts.Recursive {
@@ -111,12 +112,14 @@ func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 			return nil, err
 		}
 	}
+
 	for {
 		events, err := w.resume(ctx)
 		if err == nil {
 			w.queued, w.opened = concat(w.queued, w.filterEvents(events)), true
 			return w, nil
 		}
+
 		// OnEmpty may wait for a long time, so it must survive outages.
 		if !errors.Is(err, ops.ErrMissed) && (!w.calledOnEmpty || !w.needsReconnect(err)) {
 			w.Close()
