@@ -214,6 +214,7 @@ func (c *completer) lookup(line string, words, later []string) *completionResult
 	case pending:
 		return nil
 	}
+
 	q := c.startRequest(line, words, later)
 	t := time.NewTimer(suggestionWait)
 	defer t.Stop()
@@ -222,6 +223,7 @@ func (c *completer) lookup(line string, words, later []string) *completionResult
 	case <-q.willBlock:
 	case <-t.C:
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	q.abandoned = q.result == nil

@@ -61,6 +61,7 @@ func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 		e.suggestionsChanged.Store(true)
 		term.wake()
 	})
+
 	options := []prompt.Option{
 		prompt.OptionParser(term),
 		prompt.OptionWriter(&writer{term: term, draw: e.draw, nextKey: e.nextKey}),
@@ -90,6 +91,7 @@ func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 		prompt.OptionAddKeyBind(e.searchKeys()...),
 		prompt.OptionSetExitCheckerOnInput(func(string, bool) bool { return e.exitInput }),
 	}
+
 	e.prompt = prompt.New(func(string) {}, e.beforeDraw, options...)
 	return e
 }
@@ -102,10 +104,12 @@ func (e *editor) read(ctx context.Context, continuing bool) (line string, more b
 	e.search = nil
 	e.editing = editing{killBuffer: e.killBuffer}
 	_ = prompt.OptionHistory(nil)(e.prompt) // go-prompt's own history is unused, and would grow without limit
+
 	if e.recalledLine != "" {
 		e.replacementLine, e.recalledLine = toEditor(e.recalledLine), ""
 		e.term.inject(replaceLineKey)
 	}
+
 	defer e.background.setInterrupt(nil)
 	for {
 		e.background.setInterrupt(e.scheduleRepaint)
@@ -113,6 +117,7 @@ func (e *editor) read(ctx context.Context, continuing bool) (line string, more b
 		e.updatePrompt()
 		e.display.columns, e.display.rows = e.term.windowSize()
 		e.hint, e.menuRows = hint{}, nil
+
 		line := e.prompt.Input()
 		switch {
 		case e.exitStatus() != 0:

@@ -101,9 +101,11 @@ func (e *editor) awaitMenu(b *prompt.Buffer) bool {
 	case e.menuClosed, e.continuesStatement(e.input.before), wordAfterCursor(&e.doc) != "": // there is no menu
 		return true
 	}
+
 	e.completer.retry()
 	e.updateMenu()
 	e.draw()
+
 	for deadline := time.Now().Add(tabTimeout); e.completer.status == completion.Pending && time.Now().Before(deadline); {
 		if e.term.keys.skipToInterrupt() {
 			return false
@@ -115,9 +117,11 @@ func (e *editor) awaitMenu(b *prompt.Buffer) bool {
 		e.term.readInput(max(0, time.Until(deadline)))
 		e.handleEvents()
 	}
+
 	if e.completer.status == completion.Final {
 		return true
 	}
+
 	message := "cannot complete the word: the list of names is not available"
 	if !e.term.keys.skipToInterrupt() && e.term.keys.discardCommands() {
 		message += "; the line was not run"

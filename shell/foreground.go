@@ -72,6 +72,7 @@ func (s *Shell) listenForSignals(ctx context.Context, handle func(syscall.Signal
 	if suspend := callback.Or(s.SuspendSignals, s.Muffle); suspend != nil {
 		restore = suspend()
 	}
+
 	done := make(chan struct{})
 	var wg sync.WaitGroup
 	wg.Go(func() {
@@ -89,6 +90,7 @@ func (s *Shell) listenForSignals(ctx context.Context, handle func(syscall.Signal
 			}
 		}
 	})
+
 	return func() {
 		restore()
 		signal.Stop(signals)

@@ -67,6 +67,7 @@ func (h *highlighter) addCommand(tokens []token, after string) {
 	if len(tokens) == 0 {
 		return
 	}
+
 	if first := tokens[0]; systemPrefixByOperator[after] == "" && !h.inSystemCommand && h.text.Plain[first.from] == '!' {
 		h.skipTo(first.from)
 		h.add(first.from+1, palette.Operator)
@@ -76,6 +77,7 @@ func (h *highlighter) addCommand(tokens []token, after string) {
 			return
 		}
 	}
+
 	ours := !h.inSystemCommand && systemPrefixByOperator[after] == ""
 	names := h.nameStyles(tokens, after)
 	flagsEnded := false

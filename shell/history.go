@@ -39,11 +39,13 @@ func openHistory(file string, fail func(error)) *history {
 	if file == "" {
 		return h
 	}
+
 	var err error
 	if h.file, err = resolveOwnedSymlinks(file); err != nil {
 		h.disableSaving(err)
 		return h
 	}
+
 	f, err := openOwned(h.file, os.O_RDONLY)
 	if errors.Is(err, fs.ErrNotExist) {
 		return h
@@ -52,6 +54,7 @@ func openHistory(file string, fail func(error)) *history {
 		h.disableSaving(err)
 		return h
 	}
+
 	cut := false
 	sc := bufio.NewScanner(f)
 	sc.Buffer(nil, maxLine)
@@ -63,6 +66,7 @@ func openHistory(file string, fail func(error)) *history {
 		}
 	}
 	_ = f.Close() // Windows cannot replace an open file
+
 	if n := len(h.lines); cut || n > historySize {
 		h.lines = slices.Clone(h.lines[max(0, n-historySize):])
 		h.rewrite()
@@ -102,7 +106,8 @@ func resolveOwnedSymlinks(file string) (string, error) {
 			return "", err
 		}
 		if !filepath.IsAbs(to) {
-			to = filepath.Dir(file) + string(filepath.Separator) + to // filepath.Join would simplify "..", which is wrong after a symbolic link
+			// Do not use filepath.Join. It would simplify "..", which is wrong after a symbolic link.
+			to = filepath.Dir(file) + string(filepath.Separator) + to
 		}
 		file = to
 	}

@@ -57,7 +57,9 @@ func (l *lexer) jsonEnd(from int) (int, *SyntaxError) {
 	case unfinished:
 		return 0, &SyntaxError{Column: from + 1, Reason: "the JSON value is not closed", terminator: "\n", openBrackets: bracketBalance(value)}
 	}
-	rest, _, _ := strings.Cut(l.line[to:], "\n") // later lines are irrelevant, and copying them would take quadratic time
+
+	// Later lines are irrelevant, and copying them would take quadratic time.
+	rest, _, _ := strings.Cut(l.line[to:], "\n")
 	return 0, invalidJSON(l.line[:min(to+len(rest)+1, len(l.line))], from)
 }
 

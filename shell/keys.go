@@ -185,12 +185,14 @@ func (k *keyDecoder) next() []byte {
 			k.pending = rest
 			return key
 		}
+
 		n := keyLen(k.pending)
 		if n == 0 {
 			return nil
 		}
 		key := k.pending[:n:n]
 		k.pending = k.pending[n:]
+
 		afterCtrlX := k.afterCtrlX
 		k.afterCtrlX = string(key) == "\x18"
 		switch {

@@ -102,6 +102,7 @@ func (l *lexer) tokens() []token {
 			i = t.to
 		}
 	}
+
 	l.readHereDocs(len(l.line))
 	return l.scanned
 }
@@ -166,15 +167,18 @@ func (l *lexer) readWord(from int, first bool) token {
 	if op := redirection(l.line[from:]); op != "" && l.dialect == native {
 		return token{text: op, from: from, to: from + len(op), operator: true}
 	}
+
 	w := wordReader{lexer: l, from: from, at: from, isCommandName: first, ambiguousAt: -1}
 	w.read()
 	t := token{text: w.text.String(), from: from, to: w.at, quote: w.quote, jsonErr: jsonErr, operatorOffsets: w.operatorOffsets}
 	raw := l.line[from:w.at]
+
 	if l.dialect == native {
 		t.operator = operators[raw]
 		t.text, t.err = w.interpret(t.text)
 		return t
 	}
+
 	if w.quote != "" {
 		t.err = &SyntaxError{Column: w.quoteOffset + 1, Reason: fmt.Sprintf("the quote %s is not closed", w.quote)}
 	} else if w.endsInBackslash {
@@ -261,6 +265,7 @@ func (w *wordReader) read() {
 			w.text.WriteByte(c)
 			w.at++
 		}
+
 		if w.quote != "" {
 			return
 		}
@@ -298,6 +303,7 @@ func (w *wordReader) readQuoted(quote string) {
 	if !w.isQuotePosition() {
 		w.markAmbiguous(w.at)
 	}
+
 	w.quoteOffset = w.at
 	w.at += len(quote)
 	end := quote[len(quote)-1]
@@ -321,6 +327,7 @@ func (w *wordReader) readQuoted(quote string) {
 			w.at++
 		}
 	}
+
 	w.quote = quote
 }
 
@@ -391,6 +398,7 @@ func unescape(b *strings.Builder, rest string) int {
 		b.WriteByte("\a\b\x1b\x1b\f\n\r\t\v\\'\"?"[i])
 		return 1
 	}
+
 	most, base := 0, 16
 	switch c := rest[0]; {
 	case c == 'x':
@@ -406,6 +414,7 @@ func unescape(b *strings.Builder, rest string) int {
 	if base == 8 {
 		start = 0
 	}
+
 	value, n := 0, start
 	for ; n < len(rest) && n < start+most; n++ {
 		digit := strings.IndexByte("0123456789abcdef", rest[n]|0x20)
@@ -414,6 +423,7 @@ func unescape(b *strings.Builder, rest string) int {
 		}
 		value = value*base + digit
 	}
+
 	switch {
 	case n == start: // not an escape
 		b.WriteByte('\\')

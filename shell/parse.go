@@ -31,6 +31,7 @@ func parseWith(line string, startsCommand func(line string) bool) ([]command, er
 	if err != nil {
 		return nil, err
 	}
+
 	var all []command
 	var c command
 	for i := 0; i < len(tokens); i++ {
@@ -74,6 +75,7 @@ func parseWith(line string, startsCommand func(line string) bool) ([]command, er
 			if c.background && (c.systemCommand != "" || c.hereDoc != nil) {
 				return nil, &SyntaxError{Column: t.from + 1, Reason: "a command with |, > or << does not run in the background"}
 			}
+
 			all = append(all, c)
 			c = command{}
 			if t.text == "&&" || t.text == "||" {
@@ -81,6 +83,7 @@ func parseWith(line string, startsCommand func(line string) bool) ([]command, er
 			}
 		}
 	}
+
 	if !c.empty() {
 		return append(all, c), nil
 	}
@@ -180,9 +183,11 @@ func (s *statement) add(line string) bool {
 		s.text.WriteByte('\n')
 	}
 	s.text.WriteString(line)
+
 	if begun && !strings.Contains(line+"\n", s.terminator) {
 		return false
 	}
+
 	if s.openBrackets > 0 {
 		if isBlankOrComment(line) {
 			return false
@@ -193,6 +198,7 @@ func (s *statement) add(line string) bool {
 			return false
 		}
 	}
+
 	s.terminator, s.openBrackets = "", 0
 	_, err := parseWith(s.text.String(), nil)
 	if bad, ok := errors.AsType[*SyntaxError](err); ok {

@@ -99,7 +99,8 @@ func quotePaste(line, text string) string {
 	switch {
 	case len(tokens) > 0 && tokens[0].operator && !strings.Contains(l.line, "\n"): // a pipeline tail, such as "| jq ."
 		return text
-	case slices.ContainsFunc(tokens[:min(2, len(tokens))], func(t token) bool { return t.hereDoc }): // a here-document, such as "- <<END"
+	// The text starts a here-document, such as "- <<END".
+	case slices.ContainsFunc(tokens[:min(2, len(tokens))], func(t token) bool { return t.hereDoc }):
 		return text
 	case l.endsInComment, slices.ContainsFunc(tokens, func(t token) bool { return t.operator }):
 		return quote(text)

@@ -18,6 +18,7 @@ func Words(text string, f func(line int, words []string) error) (line int, err e
 		}
 		return f(line, words)
 	}
+
 	number, left := 0, len(text)
 	for next := range strings.Lines(text) {
 		number++
@@ -27,6 +28,7 @@ func Words(text string, f func(line int, words []string) error) (line int, err e
 				return line, err
 			}
 		}
+
 		if st.text.Len() == 0 {
 			line = number
 		}
@@ -37,6 +39,7 @@ func Words(text string, f func(line int, words []string) error) (line int, err e
 			return line, err
 		}
 	}
+
 	return 0, nil
 }
 

@@ -22,6 +22,7 @@ func (s *Shell) checkShSyntax(line string) *SyntaxError {
 	if s.FindCommand == nil { // any word may be a command
 		return nil
 	}
+
 	tokens, _ := statementTokens(line) // the parser reports the error
 	first, forSystem := true, false
 	closer, openedAt := "", 0
@@ -43,6 +44,7 @@ func (s *Shell) checkShSyntax(line string) *SyntaxError {
 		case !forSystem && strings.ContainsAny(raw, "(`"):
 			closer, openedAt = openSubstitution(quotedText().ReplaceAllString(raw, "_")), t.from
 		}
+
 		if first && raw[0] == '!' {
 			break
 		}

@@ -19,7 +19,8 @@ const stopDelay = 100 * time.Millisecond
 func Stop() {
 	session, _ := unix.Getsid(0) // cannot fail for this process
 	group, _ := unix.Getpgid(0)
-	if session == group || signal.Ignored(syscall.SIGTSTP) { // a job-control shell would have created a separate process group
+	// A job-control shell would have created a separate process group.
+	if session == group || signal.Ignored(syscall.SIGTSTP) {
 		return
 	}
 	// Use SIGSTOP, because the Go runtime permanently discards SIGTSTP once the program has subscribed to it.

@@ -27,7 +27,8 @@ func (s *Shell) runSystemWithInput(ctx context.Context, line string, in io.Reade
 
 // runStages pipes c through stages into output. It returns the exit code of a failed stage, or 0.
 func (s *Shell) runStages(ctx context.Context, c command, in io.Reader, stages []string, output *os.File) int {
-	failures := filepath.Join(filepath.Dir(output.Name()), "failures") // failed stages record their exit codes here, because not every sh has pipefail
+	// Failed stages record their exit codes in this file, because not every sh has pipefail.
+	failures := filepath.Join(filepath.Dir(output.Name()), "failures")
 	for i, stage := range stages {
 		stages[i] = fmt.Sprintf("{ ( %s\n) || echo $? >> %s; }", stage, singleQuoted(failures))
 	}

@@ -27,10 +27,12 @@ func (s *Shell) runSystemWithInput(ctx context.Context, line string, in io.Reade
 	if !redirects {
 		return s.System(ctx, line, in)
 	}
+
 	mode := os.O_TRUNC
 	if rest, appends := strings.CutPrefix(name, ">"); appends {
 		name, mode = rest, os.O_APPEND
 	}
+
 	name = strings.TrimSpace(name)
 	switch {
 	case name == "/dev/null":
@@ -40,6 +42,7 @@ func (s *Shell) runSystemWithInput(ctx context.Context, line string, in io.Reade
 	case strings.ContainsAny(name, " \t\"'<>|"):
 		return s.fail(&SyntaxError{Column: 1, Reason: "> requires one file name; quote it if it contains spaces"})
 	}
+
 	f, err := os.OpenFile(userdir.Expand(os.Getenv, name), os.O_WRONLY|os.O_CREATE|mode, 0o600)
 	if err == nil {
 		_, err = io.Copy(f, in)

@@ -19,21 +19,25 @@ func (e *editor) handleFirstTab(b *prompt.Buffer) {
 		e.editMatch(b)
 		return
 	}
+
 	before := b.Document().TextBeforeCursor()
 	line := lastLine(before)
 	if e.continuesStatement(before) {
 		b.InsertText(toEditor("\t"), false, true)
 		return
 	}
+
 	if rest := wordAfterCursor(b.Document()); rest != "" {
 		b.CursorRight(utf8.RuneCountInString(rest))
 		e.term.inject(firstTabKey)
 		return
 	}
+
 	e.completer.tabPressed = true
 	if !e.awaitMenu(b) {
 		return
 	}
+
 	switch rest := e.completer.commonPrefixRemainder(line); {
 	case e.menu == nil && endsInOpenValue(line):
 		b.InsertText(toEditor("\t"), false, true)

@@ -54,7 +54,8 @@ func (s *Shell) unspacedOperator(line string, t token, later []string) (from, to
 		switch {
 		case !operators[operator], next == "":
 		case operator[0] == '>':
-			found = to == t.to && !strings.Contains(t.text, "<") // the next word is a file name that would be mistaken for another path
+			// The next word is a file name that would be mistaken for another path.
+			found = to == t.to && !strings.Contains(t.text, "<")
 		default:
 			found = s.isCommand(next, operator == "|" || len(arguments) > 0)
 		}

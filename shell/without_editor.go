@@ -20,6 +20,7 @@ const exitInterrupted = 128 + int(syscall.SIGINT)
 func (s *Shell) runWithoutEditor(ctx context.Context) int {
 	f := &foreground{childHasSignals: s.Busy}
 	defer s.listenForSignals(ctx, func(sig syscall.Signal) { f.deliver(sig) })()
+
 	for f.exitStatus() == 0 && ctx.Err() == nil {
 		lineCtx, leave := f.enter(ctx)
 		text, err := s.readTyped(lineCtx)
@@ -30,12 +31,14 @@ func (s *Shell) runWithoutEditor(ctx context.Context) int {
 		}
 		cancelled := lineCtx.Err() != nil
 		leave()
+
 		if status, ok := s.exitRequested(); ok {
 			return status
 		}
 		if status == exitInterrupted {
 			fmt.Fprintln(s.Out) // start a new line, since the terminal echoes no newline for Ctrl-C or Ctrl-D
 		}
+
 		switch {
 		case errors.Is(err, io.EOF):
 			return f.exitStatus()
@@ -45,6 +48,7 @@ func (s *Shell) runWithoutEditor(ctx context.Context) int {
 			return s.fail(err)
 		}
 	}
+
 	if ctx.Err() != nil {
 		return s.fail(context.Cause(ctx))
 	}

@@ -105,10 +105,12 @@ func (d dialect) complete(raw, word string) (text, quote string, ok bool) {
 	if w.endsInBackslash {
 		raw = strings.TrimSuffix(raw, `\`)
 	}
+
 	begun := w.text.String()
 	if d == native && w.at > 0 {
 		begun, _ = w.interpret(begun)
 	}
+
 	rest, ok := strings.CutPrefix(word, begun)
 	switch {
 	case w.quote == "'":
@@ -146,7 +148,8 @@ func completeTyped(raw, word string) (text string, ok bool) {
 // would misread them.
 func continueTyped(raw, word string) (text, closing string, ok bool) {
 	if strings.ContainsAny(raw, `'"\`) {
-		if text, closing, ok = native.complete(raw, word); !ok { // "./" cannot be inserted before text that is already typed
+		// If the completion fails, retry without "./", which cannot be inserted before text that is already typed.
+		if text, closing, ok = native.complete(raw, word); !ok {
 			word = strings.TrimPrefix(word, "./")
 			text, closing, ok = native.complete(raw, word)
 		}

@@ -30,6 +30,9 @@ that the shell runs.`,
 			return cli.AddIdentity(a, cmd, args[0], secret)
 		},
 	}
-	cmd.Flags().SetInterspersed(false) // otherwise a secret starting with "-" would be echoed in an "unknown flag" error
+
+	// Without this, a secret that starts with "-" would be echoed in an "unknown flag" error.
+	cmd.Flags().SetInterspersed(false)
+
 	return foregroundOnly(a, cmd)
 }

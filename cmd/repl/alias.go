@@ -59,6 +59,7 @@ the same directory as config.yaml. The interactive shell runs that file at start
 				a.Shell.Aliases[args[0]] = slices.Clone(args[1:])
 				return nil
 			}
+
 			var all []alias
 			for _, name := range slices.Sorted(maps.Keys(a.Shell.Aliases)) {
 				all = append(all, alias{name, shell.Quote(a.Shell.Aliases[name])})
@@ -69,8 +70,10 @@ the same directory as config.yaml. The interactive shell runs that file at start
 			}})
 		},
 	}
+
 	cmd.Flags().BoolVarP(&remove, "delete", "d", false, "remove the alias")
 	cmd.Flags().SetInterspersed(false) // later flags belong to the inner command
+
 	return cmd
 }
 

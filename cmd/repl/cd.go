@@ -32,6 +32,7 @@ Without PATH, cd changes to the root. 'cd -' returns to the previous znode.`,
 			case len(args) == 1:
 				to = a.Path(args[0])
 			}
+
 			err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				_, err := conn.Stat(ctx, to)
 				return err

@@ -140,15 +140,19 @@ func (cc *childCache) connect(a *cli.App) *listSession {
 	if cc.session != nil {
 		return cc.session
 	}
+
 	s := &listSession{dialDone: make(chan struct{})}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	cc.session = s
-	own := *a         // copy, because the session outlives this completion request
+
+	// Copy the App, because the session outlives this completion request.
+	own := *a
 	cc.wg.Go(func() { // exits when the session is closed or lost
 		s.conn, s.err = own.Keep(s.ctx, false).OpenWith(s.ctx, func(c *ops.Config) {
 			c.ConnectTimeout = max(c.ConnectTimeout, listTimeout)
 		})
 		close(s.dialDone)
+
 		if s.err == nil {
 			select {
 			case <-s.ctx.Done():
@@ -156,6 +160,7 @@ func (cc *childCache) connect(a *cli.App) *listSession {
 			}
 			_ = s.conn.Close() // the error does not matter, since the session has no ephemeral znodes
 		}
+
 		cc.mu.Lock()
 		defer cc.mu.Unlock()
 		if cc.session == s {
@@ -171,6 +176,7 @@ func (cc *childCache) loadAndWatch(s *listSession, path string, l *znodeList) {
 	<-s.dialDone // the dial has its own timeout and is cancelled with the session
 	ctx, cancel := context.WithCancelCause(s.ctx)
 	defer cancel(nil)
+
 	// Apply the timeout only to the read. A deadline on ctx would also cancel the watch.
 	timeout := time.AfterFunc(listTimeout, func() { cancel(context.DeadlineExceeded) })
 	list, err := s.read(ctx, path)
@@ -178,9 +184,11 @@ func (cc *childCache) loadAndWatch(s *listSession, path string, l *znodeList) {
 	if err != nil && ctx.Err() != nil {
 		err = context.Cause(ctx)
 	}
+
 	l.names = list.Names
 	l.err = err
 	close(l.ready)
+
 	if err == nil {
 		select {
 		case <-list.Stale():
@@ -189,12 +197,14 @@ func (cc *childCache) loadAndWatch(s *listSession, path string, l *znodeList) {
 		case <-ctx.Done():
 		}
 	}
+
 	cc.mu.Lock()
 	if cc.lists[path] == l {
 		delete(cc.lists, path)
 	}
 	shown := cc.last == l
 	cc.mu.Unlock()
+
 	if err == nil && shown && await.Sleep(s.ctx, list.Cooldown()) {
 		cc.view.Renew()
 	}

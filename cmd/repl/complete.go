@@ -130,7 +130,8 @@ func suggestFiles(a *cli.App, text string) []shell.Suggestion {
 		return !strings.HasPrefix(f.Name(), stem) || (stem == "" && f.Name()[0] == '.')
 	})
 	var all []shell.Suggestion
-	if total := len(files); total > maxSuggested { // Tab inserts the common prefix, so add a hidden entry that stands for the omitted names
+	// Tab inserts the common prefix, so add a hidden entry that stands for the omitted names.
+	if total := len(files); total > maxSuggested {
 		all = append(all, shell.Suggestion{Text: typed + files[total-1].Name(), Total: total, Hidden: true})
 		files = files[:maxSuggested]
 	}
@@ -173,45 +174,53 @@ func (cc *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, s
 		shell.Later(cmd.Context())
 		return false
 	}
+
 	c.handled = true
 	all, pathOf, err := cc.namesBelow(cmd, a, dir)
 	if err != nil {
 		children.ReportToCompletion(cmd.Context(), err)
 		return true
 	}
+
 	names := cli.WithPrefix(all, stem)
 	if len(names) == 0 {
 		names = shell.Fuzzy(all, stem, maxFuzzyMatches)
 	}
 	total := len(names)
-	if total > maxSuggested { // Tab inserts the common prefix, so add an entry that stands for the omitted names
+	// Tab inserts the common prefix, so add an entry that stands for the omitted names.
+	if total > maxSuggested {
 		c.paths = append(c.paths, shell.Suggestion{Text: typed + cli.CommonPrefix(names[0], names[total-1]), Hidden: true})
 	}
 	if total > 0 && strings.HasPrefix(names[0], stem) { // fuzzy matches keep their ranking
 		names = slices.SortedFunc(slices.Values(names[:min(total, maxSorted)]), children.Compare)
 	}
 	names = names[:min(len(names), maxSuggested)]
+
 	about := cc.describe(names, pathOf)
 	// The description determines whether a space or a slash follows an accepted name.
 	if i := slices.Index(names, stem); (total == 1 || i >= 0) && about[max(i, 0)].fetchedAt.IsZero() && !a.PromptState().Disconnected {
 		completion.Report(cmd.Context(), completion.Pending)
 	}
+
 	locations := spec.Of(cmd).Takes(spec.Location)
 	for i, name := range names {
 		if strings.ContainsFunc(name, unicode.IsControl) {
 			continue // control characters cannot be typed
 		}
+
 		s := shell.Suggestion{Text: typed + name, Open: true}
 		if typed == "" {
 			s.Text = argument.EscapeRelative(name, locations)
 		}
 		s.Description, s.Parent, s.Ephemeral = about[i].text, about[i].hasChildren, about[i].ephemeral
-		s.Open = !about[i].isLeaf() || spec.Has(cmd, spec.NamesNewZnodes) // append no space if the user may continue with a child's name
+		// Append no space if the user may continue with a child's name.
+		s.Open = !about[i].isLeaf() || spec.Has(cmd, spec.NamesNewZnodes)
 		if strings.HasSuffix(name, " ") {
 			s.Description = strings.TrimSuffix("ends with a space, "+s.Description, ", ")
 		}
 		c.paths = append(c.paths, s)
 	}
+
 	if len(c.paths) > 0 {
 		c.paths[0].Total = total
 	}

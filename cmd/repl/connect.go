@@ -36,13 +36,17 @@ responds.`,
 					return err
 				}
 			}
-			_ = cli.EndSession(cmd.Context(), a) // the old ensemble may be unreachable, which must not prevent the switch
+
+			// The old ensemble may be unreachable, which must not prevent the switch.
+			_ = cli.EndSession(cmd.Context(), a)
 			if next.Count() > 0 {
 				switchTo(a, next)
 				a.Line.Target = nil
 			}
+
 			err = a.Do(cmd, func(context.Context, *ops.Conn) error { return nil })
-			if _, hint := outcome.Of(err); errors.Is(err, ops.ErrNoServer) && hint.Flag == "servers" { // the default hint suggests --servers, which would apply to only one command
+			// The default hint suggests --servers, which would apply to only one command.
+			if _, hint := outcome.Of(err); errors.Is(err, ops.ErrNoServer) && hint.Flag == "servers" {
 				return &cli.Failure{Op: cli.CommandName(cmd), Err: err, Hint: connectElsewhere.With()}
 			}
 			return err

@@ -50,6 +50,7 @@ and files when it exits, even after a signal.`,
 			if empty && locationflags.HasSeed(cmd) {
 				return cli.UsageErrorf(cmd, "--empty and --seed cannot be used together")
 			}
+
 			typed := a.CanPrompt() && a.Terminal
 			source, err := locationflags.OpenSeed(cmd.Context(), a, cmd, &wanted)
 			if err != nil {
@@ -60,11 +61,13 @@ and files when it exits, even after a signal.`,
 			if err != nil {
 				return a.ClusterError(cmd.Context(), cmd, "", err)
 			}
+
 			a.Shell.Demo = cluster
 			a.UseEnsemble(cli.Ensemble{Servers: strings.Join(status.Servers, ",")})
 			code := runDemo(cmd.Context(), a, status, connectFlag, typed && !empty && !locationflags.HasSeed(cmd))
 			a.Shell.Close()
 			a.Shell.Demo = nil
+
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(cmd.Context()), cleanupTimeout)
 			defer cancel()
 			if err := cluster.Down(ctx, false); err != nil {
@@ -73,12 +76,14 @@ and files when it exits, even after a signal.`,
 			return cli.Exit(code)
 		},
 	}
+
 	cmd.Flags().IntVarP(&wanted.Size, "size", "n", 3, "start `N` servers")
 	cmd.Flags().StringVar(&wanted.Engine, "engine", "embedded", "`ENGINE`: the server to run: embedded or apache")
 	spec.Choices(cmd.Flags(), "engine", "embedded", "apache")
 	spec.FileVar(cmd.Flags(), &wanted.Dist, "dist", "", "use the Apache distribution in `DIR`")
 	cmd.Flags().BoolVar(&empty, "empty", false, "start without the sample data")
 	locationflags.AddSeedFlags(cmd)
+
 	return cmd
 }
 

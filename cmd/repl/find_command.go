@@ -17,6 +17,7 @@ func findCommand(root *cobra.Command, aliases map[string][]string, words []strin
 	if aliases[words[0]] != nil {
 		return []int{0}, true
 	}
+
 	next := 0
 	if words[0] == root.Name() {
 		names, next = []int{0}, 1
@@ -28,6 +29,7 @@ func findCommand(root *cobra.Command, aliases map[string][]string, words []strin
 			break
 		}
 		at += next
+
 		sub := subcommand(cmd, words[at])
 		if sub == nil && cmd != root && !spec.Has(cmd, spec.Group) {
 			break // an argument, as in 'undo 3'
@@ -35,6 +37,7 @@ func findCommand(root *cobra.Command, aliases map[string][]string, words []strin
 		if sub == nil && spec.Has(cmd, spec.ImpliesRun) && strings.HasPrefix(words[at], "/") {
 			break
 		}
+
 		names, next = append(names, at), at+1
 		if sub == nil {
 			return names, !spec.Has(guess.Read(root, words[start:]).Command, spec.Group)
@@ -52,7 +55,8 @@ func findCommand(root *cobra.Command, aliases map[string][]string, words []strin
 func subcommand(parent *cobra.Command, word string) *cobra.Command {
 	path := []string{word}
 	if !parent.HasParent() {
-		path = slices.DeleteFunc(zkcompat.NativeWords(word), func(w string) bool { return strings.HasPrefix(w, "-") }) // drop implied flags, such as the -r that deleteall adds to rm
+		// Drop implied flags, such as the -r that deleteall adds to rm.
+		path = slices.DeleteFunc(zkcompat.NativeWords(word), func(w string) bool { return strings.HasPrefix(w, "-") })
 	}
 	for _, name := range path {
 		subs := parent.Commands()

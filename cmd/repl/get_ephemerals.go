@@ -38,6 +38,7 @@ This command requires ZooKeeper 3.6 or later. To list another session's ephemera
 				if err != nil {
 					return err
 				}
+
 				slices.SortFunc(paths, children.Compare)
 				var all []ephemeralRow
 				for _, path := range paths {
@@ -45,6 +46,7 @@ This command requires ZooKeeper 3.6 or later. To list another session's ephemera
 						all = append(all, ephemeralRow{path})
 					}
 				}
+
 				return a.Print(render.Table[ephemeralRow]{Rows: render.Rows(all), Columns: []render.Column[ephemeralRow]{
 					{Name: "path", Cell: func(e ephemeralRow) any { return render.Path(e.Path) }},
 				}})

@@ -35,6 +35,7 @@ command N for editing, or !! to recall the last command.`,
 					all = append(all, historyEntry{i + 1, line})
 				}
 			}
+
 			if len(args) == 1 {
 				n, err := strconv.Atoi(args[0])
 				if err != nil || n < 0 {
@@ -42,6 +43,7 @@ command N for editing, or !! to recall the last command.`,
 				}
 				all = all[max(0, len(all)-n):]
 			}
+
 			return a.Print(render.Table[historyEntry]{Rows: render.Rows(all), Columns: []render.Column[historyEntry]{
 				{Name: "number", Cell: func(t historyEntry) any { return t.Number }},
 				{Name: "line", Cell: func(t historyEntry) any { return t.Line }},

@@ -21,20 +21,24 @@ import (
 func runInteractive(ctx context.Context, a *cli.App, s *shell.Shell, history string) int {
 	s.History = history
 	a.Shell.Typed = s.Typed
+
 	lists := newChildCache(s)
 	defer lists.close()
 	a.Shell.CompletePath = lists.completePath
 	a.Shell.ReadForCompletion = lists.readForCompletion
+
 	reporter := newSessionReporter(s.Beside(), a.Window, palette.Enabled(a.Shell.Getenv), lists.reload)
 	defer reporter.close()
 	a.Shell.Shells = append(a.Shell.Shells, s)
 	a.Shell.Opened = reporter.onSessionOpened
 	a.Shell.Interactive = true
+
 	s.Prompt = func() string {
 		startFreshRow(a) // the prompt would overwrite output that does not end with a newline
 		reporter.afterCommand(a.PromptState().Session)
 		return prompt(a)
 	}
+
 	invalidateAfterWrites(a, s, lists)
 	run := s.Run
 	s.Run = func(ctx context.Context, words []string) int {
@@ -44,10 +48,12 @@ func runInteractive(ctx context.Context, a *cli.App, s *shell.Shell, history str
 		}
 		return status
 	}
+
 	runShellrc(ctx, a)
 	if a.Shell.Exited {
 		return a.Shell.ExitStatus
 	}
+
 	status := s.Interactive(ctx)
 	// A signal that arrives before the first prompt cancels ctx. The shell reports any cancellation as SIGTERM.
 	if signalled, ok := errors.AsType[subprocess.Signalled](context.Cause(ctx)); ok {

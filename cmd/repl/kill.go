@@ -46,6 +46,7 @@ func newKill(a *cli.App) *cobra.Command {
 				}
 				chosen = append(chosen, running[i])
 			}
+
 			a.Shell.Jobs.End(chosen)
 			return nil
 		},

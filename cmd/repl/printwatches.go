@@ -30,6 +30,7 @@ Events that occur while printing is off are not shown later.`,
 			case args[0] != "on" && args[0] != "off":
 				return cli.UsageErrorf(cmd, "expected on or off, got %q", args[0])
 			}
+
 			muted.Store(args[0] == "off")
 			return nil
 		},

@@ -68,8 +68,11 @@ func (h *redoHistory) redo(cmd *cobra.Command, a *cli.App, n int) error {
 	case slices.Contains(h.running, n):
 		return cli.UsageErrorf(cmd, "history line %d is a redo command that would repeat itself forever", n)
 	}
+
 	line := lines[n-first]
-	if !slices.Contains(h.lines, line) { // from an earlier shell; zkCli.sh restarts its numbering each run, so the user may mean another line
+	// Ask before running a line from an earlier shell. zkCli.sh restarts its numbering on each run, so the user may
+	// mean another line.
+	if !slices.Contains(h.lines, line) {
 		if !a.CanPrompt() {
 			return cli.UsageErrorf(cmd, "line %d is from an earlier shell session: use !%[1]d to recall it", n)
 		}
@@ -79,8 +82,10 @@ func (h *redoHistory) redo(cmd *cobra.Command, a *cli.App, n int) error {
 	} else if a.Shell.Typed != nil {
 		a.Notice("redo: " + line)
 	}
+
 	h.running = append(h.running, n)
 	defer func() { h.running = h.running[:len(h.running)-1] }()
+
 	s := newCommandShell(cmd.Context(), a) // inherits this command's streams
 	a.Shell.RunningLine += "\n" + line
 	s.Start = h.mainShell.Start

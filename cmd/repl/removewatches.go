@@ -38,6 +38,7 @@ A watch that runs a command is not removed. Use 'kill' to stop it.`,
 			return nil
 		},
 	}
+
 	f := cmd.Flags()
 	f.BoolVarP(&only[watches.Data], "data", "d", false, "remove data watches, which are set by get -w and stat -w")
 	f.BoolVarP(&only[watches.Children], "children", "c", false, "remove child watches, which are set by ls -w")
@@ -45,5 +46,6 @@ A watch that runs a command is not removed. Use 'kill' to stop it.`,
 	f.BoolVarP(&only[watches.Recursive], "recursive", "r", false, "remove persistent recursive watches")
 	f.BoolVarP(&all, "all", "a", false, "remove all kinds of watches (default)")
 	spec.IgnoredFlag(f, "local", "l") // removal is always local
+
 	return foregroundOnly(a, cmd)
 }

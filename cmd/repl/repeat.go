@@ -35,6 +35,7 @@ last run.`,
 			if err := pause.Set(args[1]); err != nil {
 				return cli.UsageErrorf(cmd, "%q is %v", args[1], err)
 			}
+
 			a.NoPager = true
 			status := 0
 			for i := range n {
@@ -44,6 +45,7 @@ last run.`,
 				if i > 0 && !await.Sleep(cmd.Context(), time.Duration(pause)) {
 					return context.Cause(cmd.Context())
 				}
+
 				status = runWithAliases(cmd.Context(), a, args[2:])
 				if a.Shell.Exited {
 					break
@@ -52,7 +54,9 @@ last run.`,
 			return cli.Exit(status)
 		},
 	}
+
 	cmd.Flags().SetInterspersed(false) // later flags belong to the inner command
+
 	return cmd
 }
 

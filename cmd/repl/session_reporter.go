@@ -83,7 +83,9 @@ func (r *sessionReporter) onSessionOpened(a *cli.App, conn *ops.Conn) {
 	if err != nil {
 		return // unlikely: the session was just opened with these settings
 	}
-	if a.Line.Ensemble.Count() == 0 { // make it current now rather than at the next prompt, since the command may run for a long time
+
+	// Make the session current now rather than at the next prompt, since the command may run for a long time.
+	if a.Line.Ensemble.Count() == 0 {
 		r.afterCommand(conn)
 	}
 	ensemble := a.Line.Target.Label()
@@ -123,6 +125,7 @@ func (r *sessionReporter) monitor(c ops.Config, conn *ops.Conn, ensemble string)
 			}
 			again = time.After(probeInterval)
 		}
+
 		select {
 		case <-changed:
 		case <-ran:
@@ -178,12 +181,14 @@ func describeLost(ephemerals []string) string {
 func (r *sessionReporter) describeOutage(c ops.Config) string {
 	ctx, cancel := context.WithTimeout(r.ctx, probeTimeout)
 	defer cancel()
+
 	failures := make([]error, len(c.Servers))
 	var wg sync.WaitGroup
 	for i, server := range c.Servers {
 		wg.Go(func() { _, failures[i] = ops.FourLetterWord(ctx, server, c.TLS, "srvr") })
 	}
 	wg.Wait()
+
 	var withoutQuorum, silent []string
 	for i, err := range failures {
 		switch {
@@ -193,6 +198,7 @@ func (r *sessionReporter) describeOutage(c ops.Config) string {
 			silent = append(silent, c.Servers[i])
 		}
 	}
+
 	switch {
 	case r.ctx.Err() != nil || len(withoutQuorum)+len(silent) < len(c.Servers):
 		return "" // cancelled, or at least one server is up

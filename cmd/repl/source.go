@@ -32,13 +32,16 @@ after ; runs even after a failure, so use && if it depends on success.`,
 			if a.Shell.Sources == maxSourceDepth {
 				return cli.UsageErrorf(cmd, "cannot read the file %q: source is nested more than %d levels deep", args[0], maxSourceDepth)
 			}
+
 			f, err := input.Open(cmd.Context(), args[0])
 			if err != nil {
 				return &cli.Failure{Op: "source", Path: args[0], Err: cli.Unreadable(err)}
 			}
 			defer f.Close()
+
 			a.Shell.Sources++
 			defer func() { a.Shell.Sources-- }()
+
 			s := newCommandShell(cmd.Context(), a)
 			text := plaintext.NewReader(f)
 			text.MaxLine = maxSourceLine

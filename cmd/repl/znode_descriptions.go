@@ -54,7 +54,8 @@ func (cc *childCache) describe(names []string, pathOf func(name string) string) 
 	if s := cc.session; len(old) > 0 && !cc.descriptions.fetching && s != nil {
 		cc.descriptions.fetching = true
 		cache := cc.descriptions
-		cc.wg.Go(func() { cc.fetchDescriptions(s, cache, old) }) // exits on the reply, after listTimeout, or when the session is closed
+		// The goroutine exits on the reply, after listTimeout, or when the session is closed.
+		cc.wg.Go(func() { cc.fetchDescriptions(s, cache, old) })
 	}
 	return all
 }

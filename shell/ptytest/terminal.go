@@ -59,6 +59,7 @@ func StartSized(t testing.TB, cmd *exec.Cmd, rows, columns uint16) *Terminal {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	// Fd puts a file into blocking mode, in which Close cannot interrupt a read. Use a non-blocking duplicate
 	// instead.
 	fd, err := unix.FcntlInt(master.Fd(), unix.F_DUPFD_CLOEXEC, 0)
@@ -69,9 +70,11 @@ func StartSized(t testing.TB, cmd *exec.Cmd, rows, columns uint16) *Terminal {
 	if err := unix.SetNonblock(fd, true); err != nil {
 		t.Fatal(err)
 	}
+
 	k := &Terminal{Cmd: cmd, t: t, master: os.NewFile(uintptr(fd), "master"), tty: tty, fd: fd, done: make(chan struct{})}
 	k.Resize(rows, columns)
 	k.Note()
+
 	cmd.Stdin = tty
 	cmd.Stdout = tty
 	cmd.Stderr = tty
@@ -79,6 +82,7 @@ func StartSized(t testing.TB, cmd *exec.Cmd, rows, columns uint16) *Terminal {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	go k.read() // until the terminal is closed
 	t.Cleanup(func() {
 		_ = cmd.Process.Kill() // it has usually exited already
