@@ -8,13 +8,11 @@ import (
 
 // Stat is the metadata of a znode.
 type Stat struct {
-	Czxid int64 `json:"czxid" yaml:"czxid"` // transaction that created it
-	Mzxid int64 `json:"mzxid" yaml:"mzxid"` // transaction that last changed its data
-	// Pzxid is the transaction that last changed the list of children.
-	Pzxid int64 `json:"pzxid" yaml:"pzxid"`
-	Ctime int64 `json:"ctime" yaml:"ctime"` // creation, in milliseconds since 1970
-	// Mtime is the time of the last data change, in milliseconds since 1970.
-	Mtime          int64 `json:"mtime" yaml:"mtime"`
+	Czxid          int64 `json:"czxid" yaml:"czxid"`                   // transaction that created it
+	Mzxid          int64 `json:"mzxid" yaml:"mzxid"`                   // transaction that last changed its data
+	Pzxid          int64 `json:"pzxid" yaml:"pzxid"`                   // transaction that last changed its child list
+	Ctime          int64 `json:"ctime" yaml:"ctime"`                   // creation, in milliseconds since 1970
+	Mtime          int64 `json:"mtime" yaml:"mtime"`                   // last data change, in milliseconds since 1970
 	Version        int32 `json:"version" yaml:"version"`               // number of data changes
 	Cversion       int32 `json:"cversion" yaml:"cversion"`             // number of child list changes
 	Aversion       int32 `json:"aversion" yaml:"aversion"`             // number of ACL changes
