@@ -65,6 +65,7 @@ func isTimeout(ctx context.Context, err error) bool {
 func newBarrierEnter(a *cli.App) *cobra.Command {
 	var w cli.WaitFlag
 	var barrierOpts barrierFlags
+
 	cmd := &cobra.Command{
 		Use:        "enter PATH -n N [-w TIME]",
 		Aliases:    []string{"join", "arrive"},
@@ -100,6 +101,7 @@ Exit codes:
 			if err != nil {
 				return err
 			}
+
 			m := barrier.NewMeeting(path, barrierOpts.memberCount)
 			m.ID, m.NamedRound = barrierOpts.id, barrierOpts.round != ""
 			err = a.Await(cmd, w, path, barrierTimeoutMessage(barrierOpts.memberCount), func(ctx context.Context, conn *ops.Conn, _ bool) error {
@@ -114,7 +116,9 @@ Exit codes:
 			return err
 		},
 	}
+
 	w.Flag(cmd)
 	barrierOpts.addFlags(cmd)
+
 	return cmd
 }

@@ -25,6 +25,7 @@ func newBarrierRun(a *cli.App) *cobra.Command {
 	var barrierOpts barrierFlags
 	var leaveTimeout time.Duration
 	var halt bool
+
 	cmd := a.RunsCommand(&cobra.Command{
 		Use:   "run PATH -n N [-w TIME] [--leave-wait TIME] [--halt] -- CMD [ARG…]",
 		Short: "Start a command in N processes together, and wait for all N",
@@ -53,14 +54,17 @@ Exit codes:
 		if err != nil {
 			return err
 		}
+
 		opts := barrier.Options{ID: barrierOpts.id, Halt: halt, NamedRound: barrierOpts.round != ""}
 		o, err := runInBarrier(a, cmd, path, barrierOpts.memberCount, w, leaveTimeout, opts, argv)
 		return a.ChildResult(cmd.Context(), cmd, path, o, err)
 	})
+
 	w.Flag(cmd)
 	barrierOpts.addFlags(cmd)
 	cmd.Flags().Var((*cli.Duration)(&leaveTimeout), "leave-wait", "`TIME`: wait at most this long for the other members' commands to exit")
 	cmd.Flags().BoolVar(&halt, "halt", false, "stop CMD if the command of any member fails")
+
 	return cmd
 }
 
@@ -73,6 +77,7 @@ func runInBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.Wait
 	if err != nil {
 		return o, err
 	}
+
 	ctx := cmd.Context()
 	errTimeout := errtext.New(recipes.ErrWaitTimeout, "%s", barrierTimeoutMessage(n))
 	a.NotifyStatus(runner.EventWaiting, path)
@@ -80,6 +85,7 @@ func runInBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.Wait
 		if err := backUpReadyZnode(enterCtx, a, conn, path); err != nil {
 			return cli.TimeoutCause(enterCtx, err)
 		}
+
 		a.StartGuard(conn)
 		var m *barrier.Member
 		err := reportArrivals(enterCtx, a, conn, path, opts.ID, n, func() (err error) {
@@ -89,6 +95,7 @@ func runInBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.Wait
 		if err != nil {
 			return cli.TimeoutCause(enterCtx, err)
 		}
+
 		job, hide := explainFinalWait(a, run, path)
 		defer hide()
 		if o, err = m.Run(ctx, job, leaveTimeout); !o.Lost {

@@ -36,7 +36,9 @@ missing parent znodes and leaves them in place, which would close the outer barr
 		if err := barrier.Close(ctx, conn, path); err != nil {
 			return err
 		}
-		if mayOpen, _ := barrier.MayOpenByItself(ctx, conn, path); mayOpen { // the barrier is set even if this check fails
+
+		// The barrier is set even if this check fails.
+		if mayOpen, _ := barrier.MayOpenByItself(ctx, conn, path); mayOpen {
 			a.Notice("if a lock has created " + path + ", the servers delete it when it is empty, which opens the barrier; give the barrier a path of its own")
 		}
 		return nil

@@ -20,6 +20,7 @@ func newElectResign(a *cli.App) *cobra.Command {
 		id  string
 		now bool
 	)
+
 	cmd := &cobra.Command{
 		Use:        "resign PATH [--id ID] [-w TIME] [--now]",
 		SuggestFor: []string{"step-down", "stepdown", "leave", "failover"},
@@ -38,12 +39,15 @@ Exit codes:
 		Annotations: spec.Writes(spec.Znode, spec.ExitCodes(exit.No), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
-			var leader *election.Leader // kept across retries, so that a retry does not ask the next leader to resign
+
+			// The leader is kept across retries, so that a retry does not ask the next leader to resign.
+			var leader *election.Leader
 			notResigned := ""
 			err := a.Await(cmd, w, path, "the leader has not resigned in time", func(ctx context.Context, conn *ops.Conn, try bool) (err error) {
 				if leader == nil {
 					leader, err = election.Current(ctx, conn, path)
 				}
+
 				switch {
 				case err != nil:
 				case leader == nil:
@@ -59,6 +63,7 @@ Exit codes:
 			if err != nil {
 				return err
 			}
+
 			if notResigned != "" {
 				a.Notice(cli.Label(cli.CommandName(cmd), path) + notResigned)
 				return cli.Reported(exit.No)
@@ -66,8 +71,10 @@ Exit codes:
 			return a.Print(render.Silent{Value: leader})
 		},
 	}
+
 	w.Flag(cmd)
 	cmd.Flags().StringVar(&id, "id", "", "`ID`: send the request only if the leader has this ID")
 	cmd.Flags().BoolVar(&now, "now", false, "delete the leader's znode if the leader does not respond")
+
 	return cmd
 }

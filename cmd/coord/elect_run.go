@@ -20,6 +20,7 @@ func newElectRun(a *cli.App) *cobra.Command {
 	)
 	electionFlags.Layout = recipes.Curator
 	candidate := holding.Candidate{WasSignalled: func() bool { return a.Shell.LastSignal.Swap(0) != 0 }}
+
 	cmd := a.RunsCommand(&cobra.Command{
 		Use:        "run PATH [--id ID] [--rejoin] [--on-lost CMD] -- CMD [ARG…]",
 		Aliases:    []string{"exec", "campaign"},
@@ -50,6 +51,7 @@ Exit codes:
 			electionFlags.Kind = recipes.Selector
 		}
 		electionFlags.isService = !electionFlags.Try
+
 		defer cli.Signals(a).OutlastReloads()()
 		return electionFlags.run(a, cmd, paths, argv, func(ctx context.Context, c holding.Client, child runner.Command) (holding.Result, error) {
 			if onLost != "" {
@@ -58,11 +60,13 @@ Exit codes:
 			return candidate.Run(ctx, c, &electionFlags.Request, child)
 		})
 	})
+
 	electionFlags.addFlags(cmd, holding.Leadership())
 	cmd.Flags().BoolVar(&candidate.Rejoin, "rejoin", false, "rejoin the election after CMD exits or leadership is lost")
 	cmd.Flags().StringVar(&onLost, "on-lost", "", "`CMD`: a shell command to run after leadership is lost and the job has stopped; it receives the reason in ZOOCTL_LOST and the election path in ZOOCTL_LOCK_PATH")
 	cmd.Flags().Var(&electionFlags.Layout, "layout", "`LAYOUT`: the client libraries to be compatible with: curator, or both (Curator and kazoo)")
 	spec.Choices(cmd.Flags(), "layout", recipes.Curator, recipes.Both)
 	cmd.Flags().BoolVar(&selector, "selector", false, "join a Curator LeaderSelector election instead of a LeaderLatch election")
+
 	return cmd
 }

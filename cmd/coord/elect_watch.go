@@ -39,6 +39,7 @@ leader is always printed.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
 			defer stop()
+
 			dial := a.Keep(ctx, false).OpenForWatch
 			err := a.Print(render.Stream[leaderChange]{Events: leaderChanges(election.Follow(ctx, dial, a.Path(args[0]), a.Notice)), Columns: []render.Column[leaderChange]{
 				{Name: "leader", Cell: func(r leaderChange) any {

@@ -35,6 +35,7 @@ Exit codes:
 				if err != nil {
 					return err
 				}
+
 				if l == nil {
 					if !noticeUnknownLayout(ctx, a, cmd, conn, a.Path(args[0])) {
 						cli.AnswerIsEmpty(a)

@@ -19,6 +19,7 @@ import (
 
 func newGroupJoin(a *cli.App) *cobra.Command {
 	var j joinFlags
+
 	cmd := &cobra.Command{
 		Use:        "join PATH [ID] [--data VALUE] [--health CMD] [--pid PID | -- CMD [ARG…]]",
 		Aliases:    []string{"register"},
@@ -51,6 +52,7 @@ Exit codes:
 			if err != nil {
 				return err
 			}
+
 			j.path = a.Path(args[0])
 			switch byFlag := cmd.Flags().Changed("id"); {
 			case byFlag && len(args) == 2:
@@ -60,20 +62,24 @@ Exit codes:
 			case !byFlag:
 				j.ID = recipes.Who()
 			}
+
 			if err := cli.CheckName(cmd, "ID", j.ID, func(string) {}); err != nil {
 				return err
 			}
 			if j.Every <= 0 {
 				return cli.UsageErrorf(cmd, "--every must be greater than 0")
 			}
+
 			if !cmd.Flags().Changed("pid") {
 				return j.join(cmd.Context(), a, cmd, argv, func() { sdnotify.Ready("member of " + j.path) })
 			}
+
 			if len(argv) > 0 {
 				return cli.UsageErrorf(cmd, "--pid and a command cannot be used together")
 			}
 			return a.InBackground(cmd, j.holdFor, []string{j.path, j.ID}, func(ctx context.Context, held func()) error {
-				if j.healthCommand == "" { // a health check needs the script's working directory and descriptors
+				// A health check needs the script's working directory and descriptors.
+				if j.healthCommand == "" {
 					subprocess.Detach()
 				}
 				ctx, stop := subprocess.UntilKilled(ctx)
@@ -82,6 +88,7 @@ Exit codes:
 			})
 		},
 	}
+
 	cmd.Flags().StringVar(&j.ID, "id", "", "`ID`: the member's name, as an alternative to the ID argument")
 	cmd.Flags().StringVar(&j.data, "data", "", "`VALUE`: data to publish with the membership, such as an address")
 	cmd.Flags().BoolVar(&j.Unique, "unique", false, "fail instead of waiting if the ID is already in use")
@@ -91,6 +98,7 @@ Exit codes:
 	cmd.Flags().Var((*cli.Duration)(&j.Every), "every", "`TIME`: how often to run the health check")
 	spec.AliasFlag(cmd.Flags(), "every", "interval")
 	a.RunFlags(cmd)
+
 	return cmd
 }
 

@@ -26,6 +26,7 @@ type member struct {
 
 func newGroupLs(a *cli.App) *cobra.Command {
 	var long bool
+
 	cmd := &cobra.Command{
 		Use:        "ls PATH [-l]",
 		Aliases:    []string{"list", "members", "status", "who", "show"},
@@ -48,7 +49,9 @@ in JSON output.`,
 			})
 		},
 	}
+
 	cmd.Flags().BoolVarP(&long, "long", "l", false, "also show each member's join time and data")
+
 	return cmd
 }
 

@@ -18,6 +18,7 @@ import (
 func newGroupWait(a *cli.App) *cobra.Command {
 	var w cli.WaitFlag
 	n := 1
+
 	cmd := &cobra.Command{
 		Use:   "wait PATH [-n N] [-w TIME]",
 		Short: "Wait until a group has N members",
@@ -32,6 +33,7 @@ expiry.`,
 			if n < 1 {
 				return cli.UsageErrorf(cmd, "-n must be at least 1, got %d", n)
 			}
+
 			path := a.Path(args[0])
 			return a.Await(cmd, w, path, fmt.Sprintf("timed out waiting for the member count to reach %d", n), func(ctx context.Context, conn *ops.Conn, try bool) error {
 				hide := waitreason.Show(a.Err, a.Quiet, waitreason.Members(conn, path, n))
@@ -44,8 +46,10 @@ expiry.`,
 			})
 		},
 	}
+
 	w.Flag(cmd)
 	cmd.Flags().IntVarP(&n, "members", "n", n, "wait for `N` members")
+
 	return cmd
 }
 

@@ -46,6 +46,7 @@ not be reported.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
 			defer stop()
+
 			dial := a.Keep(ctx, false).OpenForWatch
 			changes := memberChanges(members.Follow(ctx, dial, a.Path(args[0]), a.Notice))
 			err := a.Print(render.Stream[memberChange]{Events: changes, Columns: []render.Column[memberChange]{

@@ -42,9 +42,11 @@ Exit codes:
 			if err != nil || n < 1 {
 				return cli.UsageErrorf(cmd, "the latch count N must be a positive integer, got %q", args[1])
 			}
+
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				l, err := barrier.MakeLatch(ctx, conn, a.Path(args[0]), n)
-				if errors.Is(err, ops.ErrNodeExists) && !errors.Is(err, ops.ErrNoAuth) { // do not suggest removing a latch that the user has no permission to recreate
+				// Do not suggest removing a latch that the user has no permission to recreate.
+				if errors.Is(err, ops.ErrNodeExists) && !errors.Is(err, ops.ErrNoAuth) {
 					hint := inspectTaken.With(l.Path)
 					if stat, err := conn.Stat(ctx, l.Path); err == nil && stat.DataLength == 0 && stat.Cversion == 0 {
 						hint = convertToLatch.With(l.Path, strconv.Itoa(n))
@@ -54,6 +56,7 @@ Exit codes:
 				if err != nil {
 					return err
 				}
+
 				return a.Print(render.Silent{Value: l})
 			})
 		},

@@ -16,6 +16,7 @@ import (
 
 func newLatchHit(a *cli.App) *cobra.Command {
 	id := recipelayout.NewID()
+
 	cmd := &cobra.Command{
 		Use:        "hit PATH [--id ID]",
 		Aliases:    []string{"countdown", "count-down"},
@@ -31,6 +32,7 @@ The Nth hit opens the latch, and later hits have no effect.`,
 			if err := cli.CheckName(cmd, "--id", id, func(string) {}); err != nil {
 				return err
 			}
+
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				if guess.SynonymUsed(a.ParsedLine(), "id") != "" {
 					hit := ops.Join(a.Path(args[0]), recipelayout.LatchHitPrefix+id)
@@ -38,6 +40,7 @@ The Nth hit opens the latch, and later hits have no effect.`,
 						guess.WarnOfDuplicateID(a.ParsedLine(), a.Notice, "the hit is not counted")
 					}
 				}
+
 				// Disposable lets the hit be retried on a new session. The user could not retry it safely,
 				// because another invocation would choose a different random ID and be counted again.
 				l, err := barrier.Hit(cli.Disposable(ctx, a), conn, a.Path(args[0]), id)
@@ -48,7 +51,9 @@ The Nth hit opens the latch, and later hits have no effect.`,
 			})
 		},
 	}
+
 	cmd.Flags().StringVar(&id, "id", id, "count hits with the same `ID` only once, which makes the command idempotent")
 	cmd.Flags().Lookup("id").DefValue = "" // hide the random default from help
+
 	return cmd
 }

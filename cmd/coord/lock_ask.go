@@ -33,6 +33,7 @@ use 'lock break'.`,
 				if err != nil {
 					return err
 				}
+
 				return a.Print(queueView(asked))
 			})
 		},

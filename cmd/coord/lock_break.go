@@ -42,6 +42,7 @@ therefore overlap. Use 'lock ask' to avoid an overlap.`,
 				if err != nil {
 					return err
 				}
+
 				victims := slices.DeleteFunc(queue, func(q recipes.Queued) bool {
 					if len(args) == 1 {
 						return !q.First
@@ -55,17 +56,20 @@ therefore overlap. Use 'lock ask' to avoid an overlap.`,
 				if len(victims) == 0 {
 					return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: errNoHolder}
 				}
+
 				if a.CanPrompt() && !a.Yes {
 					if err := a.Confirm(ctx, "This takes "+path+" away from "+clientNames(victims)+"."); err != nil {
 						return err
 					}
 				}
+
 				for _, q := range victims {
 					err = errors.Join(err, recipes.Break(ctx, conn, q))
 				}
 				if err != nil {
 					return err
 				}
+
 				return a.Print(queueView(victims))
 			})
 		},

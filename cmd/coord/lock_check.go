@@ -38,6 +38,7 @@ Exit codes:
 			if a.Shell.Getenv(hold.EnvHold) == "" && len(a.EnclosingLocks()) > 0 {
 				return checkInheritedLocks(a, cmd)
 			}
+
 			files, err := scriptLockFiles(a, cmd)
 			if err != nil {
 				return err
@@ -47,6 +48,7 @@ Exit codes:
 					return lockLostError(cmd, "", err)
 				}
 			}
+
 			return nil
 		},
 	}

@@ -44,11 +44,14 @@ Exit codes:
 			if nodes == "" {
 				return cli.UsageErrorf(cmd, "%s is not set: run this command from a job that holds a lock", recipes.EnvLockNode)
 			}
-			first, _, _ := strings.Cut(nodes, "\n") // one command acquired all these locks, so the first identifies the ensemble
+
+			// One command acquired all these locks, so the first identifies the ensemble.
+			first, _, _ := strings.Cut(nodes, "\n")
 			lockApp, err := a.OnLock(cmd.Context(), first)
 			if err != nil {
 				return err
 			}
+
 			return lockApp.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				var all contention
 				for node := range strings.SplitSeq(nodes, "\n") {
@@ -61,6 +64,7 @@ Exit codes:
 					}
 					all.Waiting, all.Asked = max(all.Waiting, waiting), all.Asked || asked
 				}
+
 				var answer render.View = render.Silent{Value: all}
 				if a.Terminal {
 					answer = render.Text{Text: fmt.Sprintf("%d waiting", all.Waiting), Value: all}
@@ -68,6 +72,7 @@ Exit codes:
 				if err := a.Print(answer); err != nil {
 					return err
 				}
+
 				if all.Waiting == 0 && !all.Asked {
 					return cli.Reported(exit.No)
 				}

@@ -54,6 +54,7 @@ Exit codes:
 				if err != nil {
 					return err
 				}
+
 				rows := make([]finding, 0, len(found)+1)
 				for _, f := range found {
 					f.Cure = a.Addressed(f.Cure)
@@ -62,6 +63,7 @@ Exit codes:
 				if why != "" {
 					rows = append(rows, finding{true, a.Path(args[0]), why, "--session-timeout asks for a longer one"})
 				}
+
 				if err := a.Print(findingsView(rows)); err != nil {
 					return err
 				}

@@ -57,30 +57,39 @@ func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, ho
 	if strings.ContainsRune(f.id, '\n') {
 		return cli.UsageErrorf(cmd, "--id must not contain a newline")
 	}
+
 	if f.id != "" {
 		f.Data = []byte(f.id)
 	}
+
 	if !runner.Supported() {
 		return f.exitError(a, cmd, paths[0], holding.Result{}, runner.ErrUnsupported)
 	}
-	if !a.Shell.InShell { // the limit is process-wide and would slow down the shell's later commands
+
+	// The processor limit is process-wide, and would slow down the shell's later commands.
+	if !a.Shell.InShell {
 		subprocess.UseOneProcessor()
 	}
+
 	job, err := commandUnderLocks(a, cmd, argv, paths...)
 	if err != nil {
 		return f.exitError(a, cmd, paths[0], holding.Result{}, err)
 	}
+
 	f.Paths, f.Try, f.Verbose = paths, f.Try || wait.IsNonBlocking(), f.Verbose && !a.Quiet
 	if cmd.Flags().Changed("grace") {
 		f.Grace = job.Grace
 	}
-	var notRecorded error // an interrupted job is not recorded as done, even if it exits with code 0
+
+	// An interrupted job is not recorded as done, even if it exits with code 0.
+	var notRecorded error
 	if f.Terms.Once || f.Terms.OncePer > 0 {
 		job.Interrupted = func(s syscall.Signal) {
 			notRecorded = subprocess.Signalled{Signal: s}
 			cli.Signals(a).OnJobInterrupted(s)
 		}
 	}
+
 	res, err := hold(cmd.Context(), f.newClient(cmd.Context(), a), job)
 	return cmp.Or(f.exitError(a, cmd, paths[0], res, err), notRecorded)
 }
@@ -155,6 +164,7 @@ func commandUnderLocks(a *cli.App, cmd *cobra.Command, argv []string, paths ...s
 	if err != nil {
 		return runner.Command{}, err
 	}
+
 	inherited := a.Shell.Getenv(envLocks)
 	held := strings.Split(inherited, "\n")
 	for _, path := range paths {
@@ -173,6 +183,7 @@ func commandUnderLocks(a *cli.App, cmd *cobra.Command, argv []string, paths ...s
 		}
 		inherited += "\n" + entry
 	}
+
 	run := a.ChildCommand(t, argv)
 	run.Env = append(run.Env, envLocks+"="+strings.TrimPrefix(inherited, "\n"))
 	return run, nil

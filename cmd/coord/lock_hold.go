@@ -48,6 +48,7 @@ func newLockHold(a *cli.App) *cobra.Command {
 			_ = p.Signal(syscall.SIGTERM) // the script may have exited
 		}
 	}
+
 	cmd := &cobra.Command{
 		Use:        "hold PATH --pid PID [-n|--try] [-w TIME]",
 		SuggestFor: []string{"acquire", "take"},
@@ -72,26 +73,31 @@ Exit codes:
   for f in *.csv; do zooctl lock check || exit; ./load "$f"; done`,
 		Annotations: spec.Writes(spec.Znode, spec.OutputForEval, spec.TemporaryWritesOnly, spec.ExitCodes(exit.CannotCreate), spec.HelpTopic("fencing")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if a.CanPrompt() { // the background process has no terminal, so it shows its queue position only with --verbose
+			// The background process has no terminal, so it shows its queue position only with --verbose.
+			if a.CanPrompt() {
 				if err := cmd.Flags().Set("verbose", "true"); err != nil {
 					return err
 				}
 			}
+
 			path := a.Path(args[0])
 			h.Data = []byte(strings.TrimSuffix(recipes.Who(), strconv.Itoa(os.Getpid())) + strconv.Itoa(script.PID))
 			return a.InBackground(cmd, script, []string{path}, func(_ context.Context, answer func()) error {
 				if term && holding.IsInitWithoutTermHandler(script.PID) {
 					a.Notice("warning: " + trapTerm.With())
 				}
+
 				dir, err := lockFileDir()
 				if err != nil {
 					return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "set TMPDIR to a writable directory"}
 				}
+
 				return h.run(a, cmd, []string{path}, nil, func(ctx context.Context, c holding.Client, run runner.Command) (holding.Result, error) {
 					owner := holding.Owner{PID: script.PID, Servers: a.Line.Target.String(), Path: path}
 					if !h.Try && owner.HoldsLock(dir) {
 						a.Notice(fmt.Sprintf("warning: the script (process %d) already holds %s and may be waiting for itself; in parallel subshells, $$ is the same for all of them, so assign me=$BASHPID in each subshell and pass --pid $me instead", script.PID, path))
 					}
+
 					return h.Hold(ctx, c, func(held *recipes.Held) error {
 						warnOfShortGrace(a, h.Grace, held)
 						return hold.KeepUntilReleased(ctx, held, func(file string) error {
@@ -105,11 +111,13 @@ Exit codes:
 			})
 		},
 	}
+
 	h.addFlags(cmd, holding.Lock())
 	script.Flag(cmd)
 	cmd.Flags().Var((*cli.Duration)(&h.Terms.Delay), "lock-delay", "`TIME`: wait this long before starting if the previous holder lost the lock instead of releasing it")
 	cmd.Flags().BoolVar(&term, "term", false, "send SIGTERM to the script if the lock is lost")
 	cmd.Flags().Var(&a.Line.Running.Grace, "grace", "`TIME`: the duration of the script's longest step; the lock is reported as lost this long before another client can acquire it, if the session timeout allows")
+
 	return cmd
 }
 

@@ -23,6 +23,7 @@ const keepHistory hints.Hint = "history is recorded only on request: use `zooctl
 
 func newLockLs(a *cli.App) *cobra.Command {
 	history := false
+
 	cmd := &cobra.Command{
 		Use:        "ls PATH [--history]",
 		Aliases:    []string{"list", "status", "who", "show", "info", "holder", "holders", "owner", "waiters"},
@@ -52,18 +53,23 @@ was lost or the machine failed).`,
 					}
 					return a.Print(historyView(runs, a.Terminal))
 				}
+
 				queue, err := recipes.Contenders(ctx, conn, a.Path(args[0]))
 				if err != nil {
 					return err
 				}
-				if len(queue) == 0 && noticeUnknownLayout(ctx, a, cmd, conn, a.Path(args[0])) && a.Output != "table" { // an empty table still has its heading
+
+				// Table output is printed even for an unknown layout, because an empty table still has its heading.
+				if len(queue) == 0 && noticeUnknownLayout(ctx, a, cmd, conn, a.Path(args[0])) && a.Output != "table" {
 					return nil
 				}
 				return a.Print(queueView(queue))
 			})
 		},
 	}
+
 	cmd.Flags().BoolVar(&history, "history", false, "list the runs that 'lock run --history' has recorded")
+
 	return cmd
 }
 

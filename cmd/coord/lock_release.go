@@ -48,10 +48,12 @@ Exit codes:
 			if err != nil {
 				return err
 			}
+
 			paths := make([]string, len(args))
 			for i, arg := range args {
 				paths[i] = a.Path(arg)
 			}
+
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			kept, released, err := releaseLocks(ctx, cmd, files, paths)

@@ -18,6 +18,7 @@ func newLockRun(a *cli.App) *cobra.Command {
 	var lock lockFlags
 	lock.Layout = recipes.Curator
 	shared := false
+
 	cmd := a.RunsCommand(&cobra.Command{
 		Use:        "run PATH… [-n|--try] [-w TIME] [--shared] -- CMD [ARG…]",
 		Aliases:    []string{"exec"},
@@ -54,26 +55,32 @@ Exit codes:
 		if lock.Terms.History < 0 || lock.Terms.History > recipelayout.MaxHistory {
 			return cli.UsageErrorf(cmd, "--history must be between 0 and %d", recipelayout.MaxHistory)
 		}
+
 		if shared {
 			lock.Kind = recipes.Reader
 		}
 		return lock.run(a, cmd, paths, argv, lock.Run)
 	})
+
 	lock.addFlags(cmd, holding.Lock())
 	flags := cmd.Flags()
 	flags.BoolVarP(&shared, "shared", "s", false, "acquire a shared (read) lock")
 	spec.NegatedFlag(flags, &shared, "exclusive", "x", "acquire an exclusive lock (default); overrides an earlier --shared")
 	cli.ShellLineFlag(cmd)
+
 	flags.Var(&lock.Layout, "layout", "`LAYOUT`: the library to share read locks with: curator, kazoo or both")
 	spec.Choices(flags, "layout", recipes.Curator, recipes.Kazoo, recipes.Both)
 	flags.BoolVar(&lock.Strict, "strict-layout", false, "exit with code 65 (bad data) if an incompatible client is ignoring this lock")
+
 	flags.BoolVar(&lock.Terms.Once, "once", false, "skip CMD if it has ever succeeded")
 	flags.Var((*cli.Duration)(&lock.Terms.OncePer), "once-per", "`TIME`: skip CMD if it already succeeded in the current period")
 	flags.Var(&lock.skipCode, "skip-exit-code", "use exit code `N` instead of 0 if CMD is skipped")
 	flags.IntVar(&lock.Terms.History, "history", 0, "record the last `N` runs for 'lock ls --history'")
+
 	flags.Var((*cli.Duration)(&lock.Terms.Delay), "lock-delay", "`TIME`: wait this long before starting if the previous holder lost the lock instead of releasing it")
 	flags.Var((*cli.Duration)(&lock.Terms.MinHold), "min-hold", "`TIME`: keep the lock at least this long")
 	flags.Var((*cli.Duration)(&lock.Terms.MaxHold), "max-hold", "`TIME`: terminate CMD after this long")
+
 	return cmd
 }
 

@@ -14,6 +14,7 @@ import (
 
 func newSemaphoreGive(a *cli.App) *cobra.Command {
 	var p namedPermit
+
 	cmd := &cobra.Command{
 		Use:        "give PATH --id ID",
 		SuggestFor: []string{"release"},
@@ -29,6 +30,7 @@ machine can run it at every boot.`,
 			if err := p.validateID(cmd); err != nil {
 				return err
 			}
+
 			p.Path = a.Path(args[0])
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) (err error) {
 				if p.Changed, err = recipes.GivePermit(ctx, conn, p.Path, p.ID); err != nil {
@@ -41,6 +43,8 @@ machine can run it at every boot.`,
 			})
 		},
 	}
+
 	p.addFlags(cmd)
+
 	return cmd
 }

@@ -11,6 +11,7 @@ import (
 func newSemaphoreRun(a *cli.App) *cobra.Command {
 	permits := 0
 	var permit lockFlags
+
 	cmd := a.RunsCommand(&cobra.Command{
 		Use:        "run PATH --permits N [-n|--try] [-w TIME] -- CMD [ARG…]",
 		Aliases:    []string{"exec"},
@@ -35,11 +36,14 @@ Exit codes:
 		if permits < 1 {
 			return cli.UsageErrorf(cmd, "--permits N is required and must be at least 1")
 		}
+
 		permit.CheckResize = protectStoredPermits(a)
 		permit.Resource = holding.Permit(permits)
 		return permit.run(a, cmd, paths, argv, permit.Run)
 	})
+
 	permit.addFlags(cmd, holding.Permit(permits))
 	cmd.Flags().IntVar(&permits, "permits", 0, "let `N` commands run at once")
+
 	return cmd
 }

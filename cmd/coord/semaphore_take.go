@@ -43,6 +43,7 @@ func newSemaphoreTake(a *cli.App) *cobra.Command {
 		request recipes.PermitRequest
 		try     bool
 	)
+
 	cmd := &cobra.Command{
 		Use:        "take PATH --id ID [--permits N] [-n|--try] [-w TIME]",
 		SuggestFor: []string{"acquire"},
@@ -69,6 +70,7 @@ Exit codes:
 			case try && spec.WaitOf(cmd).Given:
 				return cli.UsageErrorf(cmd, "--try and --wait cannot be used together")
 			}
+
 			p.Path = a.Path(args[0])
 			err := a.Await(cmd, w, p.Path, "no permit is free; "+a.Addressed(listHolders.With(p.Path)), func(ctx context.Context, conn *ops.Conn, now bool) (err error) {
 				defer waitreason.Report(waitreason.PermitHolders(conn, p.Path), a.Notice)()
@@ -79,15 +81,18 @@ Exit codes:
 			if err != nil {
 				return err
 			}
+
 			if !p.Changed {
 				guess.WarnOfDuplicateID(a.ParsedLine(), a.Notice, "no further permit was taken")
 			}
 			return a.Print(render.Silent{Value: p})
 		},
 	}
+
 	p.addFlags(cmd)
 	w.Flag(cmd)
 	spec.TryVar(cmd, &try, "every permit is taken")
 	cmd.Flags().IntVar(&request.Permits, "permits", 0, "`N`: the total number of permits (default: the current number, or 1 for an unused semaphore)")
+
 	return cmd
 }

@@ -34,6 +34,7 @@ func (cand Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.
 	if cand.Rejoin || r.Verbose {
 		r.onAcquired = restarts.reportTakeover
 	}
+
 	for {
 		began := time.Now()
 		cand.WasSignalled()
@@ -42,21 +43,25 @@ func (cand Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.
 		if sig, ok := errors.AsType[*runner.SignalError](err); ok && sig.Signal == syscall.SIGHUP && !signalled {
 			continue // a reload signal arrived just before the command started
 		}
+
 		resigned := errors.Is(err, election.ErrResign)
 		if resigned {
 			err = nil
 			c.Notice("resigned, as requested")
 		}
+
 		if res.Lost && cand.OnLost != nil {
 			if err := cand.runOnLost(ctx, r.Paths[0], res.LostErr); err != nil {
 				c.Notice(fmt.Sprintf("--on-lost: %v", err))
 			}
 			signalled = cand.WasSignalled() || signalled
 		}
+
 		interrupted := res.Signal == syscall.SIGINT || res.Signal == syscall.SIGQUIT
 		if !cand.Rejoin || err != nil || signalled || interrupted || ctx.Err() != nil {
 			return res, err
 		}
+
 		if res.Lost {
 			c.Notice(fmt.Sprintf("leadership lost: %v; rejoining the election", res.LostErr))
 		} else if !resigned {

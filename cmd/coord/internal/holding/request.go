@@ -20,14 +20,17 @@ import (
 
 // Client provides a request with ZooKeeper sessions and ways to report progress.
 type Client struct {
-	Sessions      *target.Sessions
-	AskedTimeout  time.Duration // the session timeout that the user has set, or 0
-	Notice        func(string)
-	Warn          func(string)             // like Notice, but --quiet does not hide it
-	OnEvent       func(event, path string) // called with runner.EventWaiting and runner.EventReleased
-	Stderr        io.Writer                // if it is a terminal, a status line there shows the queue position
-	Interactive   bool                     // the user can answer prompts, so the status line appears sooner and has a running clock
-	SpeaksForUnit bool                     // report the request's state to systemd
+	Sessions     *target.Sessions
+	AskedTimeout time.Duration // the session timeout that the user has set, or 0
+	Notice       func(string)
+	Warn         func(string)             // like Notice, but --quiet does not hide it
+	OnEvent      func(event, path string) // called with runner.EventWaiting and runner.EventReleased
+	Stderr       io.Writer                // if it is a terminal, a status line there shows the queue position
+
+	// Interactive means that the user can answer prompts, so the status line appears sooner and has a running clock.
+	Interactive bool
+
+	SpeaksForUnit bool // report the request's state to systemd
 }
 
 // Request describes an attempt to acquire a lock, a semaphore permit or leadership.
@@ -53,23 +56,27 @@ func (r *Request) Run(ctx context.Context, c Client, cmd runner.Command) (Result
 	if err := cmd.Check(); err != nil {
 		return Result{}, err
 	}
+
 	var out runner.Outcome
 	path := r.Paths[0]
 	r.Guard = !cmd.NoGuard
 	if r.Guard && !r.Try {
 		defer runner.PrepareGuard()()
 	}
+
 	// Report readiness to systemd while waiting too, because a standby may wait for days.
 	ready := func(state string) {
 		if c.SpeaksForUnit {
 			sdnotify.Ready(state + " " + r.Resource.Name + " at " + path)
 		}
 	}
+
 	wasHeld, err := r.whileHeld(ctx, c, func() { ready("waiting for") }, func(conn *ops.Conn, held *recipes.Held) (err error) {
 		ready("holding")
 		if r.onAcquired != nil {
 			defer r.onAcquired(path)()
 		}
+
 		runCtx, stop := r.Resource.runContext(ctx, conn, held)
 		defer stop()
 		out, err = held.Run(runCtx, cmd)
@@ -82,6 +89,7 @@ func (r *Request) Run(ctx context.Context, c Client, cmd runner.Command) (Result
 		}
 		return err
 	})
+
 	return Result{out, wasHeld}, err
 }
 
@@ -107,6 +115,7 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 	asked := ops.MonotonicNow() // includes sleep, and ignores steps of the wall clock
 	c.OnEvent(runner.EventWaiting, r.Paths[0])
 	timeout := errtext.New(recipes.ErrWaitTimeout, "%s did not become free in time", r.Resource.Name)
+
 	sessions := 0
 	err = c.Sessions.RunFor(ctx, r.Wait, timeout, func(waitCtx context.Context, conn *ops.Conn) error {
 		if sessions++; r.Try && sessions > maxTrySessions {
@@ -115,6 +124,7 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 		if why := session.TimeoutWarning(c.AskedTimeout, conn.SessionTimeout()); why != "" && sessions == 1 {
 			c.Notice(why)
 		}
+
 		onWait()
 		opts.Terms.Asked = time.Now().Add(asked - ops.MonotonicNow())
 		hide := r.showPosition(c, conn)
@@ -126,6 +136,7 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 		if err != nil {
 			return err
 		}
+
 		err = work(conn, held)
 		wasHeld = !errors.Is(err, runner.ErrNoLease)
 		if !wasHeld {

@@ -48,12 +48,15 @@ func (m Membership) Run(ctx context.Context, cmd runner.Command) (runner.Outcome
 	if err := cmd.Check(); err != nil {
 		return runner.Outcome{}, err
 	}
+
 	memberCtx, leave := context.WithCancel(ctx)
 	defer leave()
 	runCtx, cancelRun := context.WithCancelCause(ctx)
 	defer cancelRun(nil)
+
 	firstSession, failed := make(chan *ops.Conn, 1), make(chan error, 1)
-	go func() { // exits when the member leaves; Run waits for its result below
+	// The goroutine exits when the member leaves. Run waits for its result below.
+	go func() {
 		err := m.maintainWhileRunning(memberCtx, func(conn *ops.Conn) {
 			select {
 			case firstSession <- conn:
@@ -63,6 +66,7 @@ func (m Membership) Run(ctx context.Context, cmd runner.Command) (runner.Outcome
 		cancelRun(errNotJoined)
 		failed <- err
 	}()
+
 	select {
 	case err := <-failed:
 		return runner.Outcome{}, err
@@ -82,12 +86,14 @@ func (m Membership) maintainWhileRunning(ctx context.Context, start func(*ops.Co
 	defer m.Sessions.Close()
 	onSession, onJoined := m.OnSession, m.Member.Joined
 	hasJoined, lastError := false, ""
+
 	m.OnSession = func(conn *ops.Conn) {
 		onSession(conn)
 		if m.Member.Health != nil {
 			start(conn)
 		}
 	}
+
 	m.Member.Joined = func(conn *ops.Conn) {
 		if lastError != "" {
 			m.Member.OnMessage(m.Member.ID + " is in the group again")
@@ -96,11 +102,13 @@ func (m Membership) maintainWhileRunning(ctx context.Context, start func(*ops.Co
 		onJoined(conn)
 		start(conn)
 	}
+
 	for {
 		err := m.joinOnEachSession(ctx)
 		if !hasJoined || ctx.Err() != nil {
 			return err
 		}
+
 		if err.Error() != lastError {
 			lastError = err.Error()
 			m.Member.OnMessage(fmt.Sprintf("%s is not in the group, and keeps trying to join: %v", m.Member.ID, err))
