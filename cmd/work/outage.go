@@ -21,7 +21,9 @@ func waitThroughOutages(ctx context.Context, sessions *target.Sessions, limit ti
 	waitCtx, cancel := await.WithOptionalTimeout(ctx, sessions.WaitLeft(limit), timeout)
 	defer cancel()
 	err := sessions.Repeat(waitCtx, func(conn *ops.Conn, err error) bool {
-		if errors.Is(err, ops.ErrOutcomeUnknown) { // f may have claimed an item; a retry is safe only if the session, and with it the ephemeral claim, is gone
+		// If the outcome is unknown, f may have claimed an item. A retry is safe only if the session, and with it the
+		// ephemeral claim, is gone.
+		if errors.Is(err, ops.ErrOutcomeUnknown) {
 			return conn.Err() != nil
 		}
 		return lacksServerOrSession(err)

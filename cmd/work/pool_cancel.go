@@ -15,6 +15,7 @@ import (
 
 func newPoolCancel(a *cli.App) *cobra.Command {
 	var all bool
+
 	cmd := &cobra.Command{
 		Use:        "cancel PATH {TASK…|--all}",
 		SuggestFor: []string{"rm", "delete", "kill"},
@@ -38,6 +39,7 @@ Exit codes:
 			case !all && len(ids) == 0:
 				return cli.UsageErrorf(cmd, "specify a task name or --all")
 			}
+
 			return runPoolOp(a, cmd, path, func(ctx context.Context, conn *ops.Conn) (err error) {
 				if all {
 					if ids, err = pool.CancelAll(ctx, conn, path); err == nil {
@@ -50,10 +52,13 @@ Exit codes:
 				if err != nil {
 					return err
 				}
+
 				return a.Print(render.Silent{Value: ids})
 			})
 		},
 	}
+
 	cmd.Flags().BoolVar(&all, "all", false, "cancel all waiting and running tasks")
+
 	return cmd
 }

@@ -18,6 +18,7 @@ import (
 
 func newPoolDrain(a *cli.App) *cobra.Command {
 	var wait time.Duration
+
 	cmd := &cobra.Command{
 		Use:   "drain PATH [WORKER…] [-w TIME]",
 		Short: "Tell workers to finish their running tasks and exit",
@@ -39,6 +40,7 @@ Exit codes:
 				sessions.FailAfterDataLoss = true
 				sessions.Borrow(conn)
 				defer sessions.Close()
+
 				drainer := pool.Drainer{Path: path, Workers: args[1:]}
 				errTimeout := errtext.New(recipes.ErrWaitTimeout, "the workers did not exit in time")
 				err := waitThroughOutages(ctx, sessions, wait, errTimeout, func(conn *ops.Conn) error {
@@ -48,10 +50,13 @@ Exit codes:
 				if err != nil {
 					return err
 				}
+
 				return a.Print(render.Silent{Value: args[1:]})
 			})
 		},
 	}
+
 	spec.WaitVar(cmd, &wait)
+
 	return cmd
 }

@@ -16,6 +16,7 @@ import (
 
 func newPoolInit(a *cli.App) *cobra.Command {
 	var s pool.Settings
+
 	cmd := &cobra.Command{
 		Use:        "init PATH",
 		SuggestFor: []string{"create"},
@@ -33,6 +34,7 @@ Settings that you do not specify are unchanged. Existing tasks keep their attemp
 			if s.Output < 1 || s.Output > pool.MaxOutput {
 				return cli.UsageErrorf(cmd, "--keep must be between 1 and %d bytes of output per task", pool.MaxOutput)
 			}
+
 			path, given := a.Path(args[0]), s
 			if !cmd.Flags().Changed("tries") {
 				given.Tries = 0
@@ -40,10 +42,13 @@ Settings that you do not specify are unchanged. Existing tasks keep their attemp
 			if !cmd.Flags().Changed("keep") {
 				given.Output = 0
 			}
+
 			return runPoolOp(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
 				if err := pool.Init(ctx, conn, path, given); err != nil {
 					return err
 				}
+
+				// Read the settings back, so that the result includes those that were not specified.
 				data, _, err := conn.Get(ctx, path)
 				if err := cmp.Or(err, json.Unmarshal(data, &s)); err != nil {
 					return err
@@ -55,7 +60,9 @@ Settings that you do not specify are unchanged. Existing tasks keep their attemp
 			})
 		},
 	}
+
 	cmd.Flags().IntVar(&s.Tries, "tries", pool.DefaultTries, "attempt each task up to `N` times before marking it dead (permanently failed)")
 	cmd.Flags().Var(spec.Size(&s.Output, pool.DefaultOutput), "keep", "keep the last `BYTES` of each task's output, such as 64k")
+
 	return cmd
 }

@@ -18,6 +18,7 @@ import (
 
 func newPoolLs(a *cli.App) *cobra.Command {
 	var states []string
+
 	cmd := &cobra.Command{
 		Use:     "ls PATH [--state STATE,…]",
 		Aliases: []string{"list"},
@@ -38,17 +39,21 @@ task cannot start. For example, "needs tags gpu" means that no worker has that t
 				if err != nil {
 					return err
 				}
+
 				var backlog *waitreason.Backlog
 				forPeople := a.Terminal && a.Output != "json" && a.Output != "yaml"
 				if forPeople && slices.ContainsFunc(lines, func(l pool.Line) bool { return l.State == "waiting" || l.State == "ready" }) {
 					backlog, _ = waitreason.ReadBacklog(ctx, conn, path) // the list is useful without the reasons
 				}
+
 				return a.Print(tasksView(a, lines, backlog))
 			})
 		},
 	}
+
 	cmd.Flags().StringSliceVar(&states, "state", []string{"waiting", "ready", "running", "dead"}, "list tasks in these `STATES`: "+strings.Join(pool.States(), ", "))
 	spec.Choices(cmd.Flags(), "state", pool.States()...)
+
 	return cmd
 }
 

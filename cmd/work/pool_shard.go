@@ -14,6 +14,7 @@ import (
 
 func newPoolShard(a *cli.App) *cobra.Command {
 	var opts shard.Options
+
 	cmd := &cobra.Command{
 		Use:   "shard PATH KEY… -- CMD [ARG…]",
 		Short: "Distribute a fixed set of keys across machines",
@@ -45,16 +46,20 @@ other processes until the fault is over.`,
 					return err
 				}
 			}
+
 			if len(argv) > 0 && hasPlaceholder(argv, "{}") {
 				a.Notice(`{} is not replaced; if you mean the key, run the command as sh -c '…', and write "$ZOOCTL_KEY"`)
 			}
+
 			path := a.Path(args[0])
 			return wrapPoolError(cmd, path, runPoolShard(a, cmd, path, args[1:], opts, argv))
 		},
 	}
+
 	cmd.Flags().StringVar(&opts.Name, "name", "", "`NAME`: the name of this process (default: host name and PID; alias: --id)")
 	spec.AliasFlag(cmd.Flags(), "name", "id")
 	a.RunFlags(cmd)
+
 	return cmd
 }
 

@@ -19,6 +19,7 @@ import (
 
 func newPoolStatus(a *cli.App) *cobra.Command {
 	var follow bool
+
 	cmd := &cobra.Command{
 		Use:        "status PATH [-f]",
 		Aliases:    []string{"show", "info"},
@@ -36,6 +37,7 @@ each worker, it shows the capacity (slots), the running tasks and the tasks that
 			if follow {
 				return wrapPoolError(cmd, path, followPool(cmd.Context(), a, path))
 			}
+
 			return runPoolOp(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
 				s, err := pool.Look(ctx, conn, path)
 				if err != nil {
@@ -45,7 +47,9 @@ each worker, it shows the capacity (slots), the running tasks and the tasks that
 			})
 		},
 	}
+
 	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "update every second, and show the number of tasks finished per second")
+
 	return cmd
 }
 
@@ -114,10 +118,12 @@ func followPool(ctx context.Context, a *cli.App, path string) error {
 	if !a.Terminal {
 		cli.ReportOutages(a)
 	}
+
 	conn, err := a.Conn(ctx)
 	if err != nil {
 		return err
 	}
+
 	samples := func(yield func(poolSample, error) bool) {
 		tick := time.NewTicker(time.Second)
 		defer tick.Stop()
@@ -128,6 +134,7 @@ func followPool(ctx context.Context, a *cli.App, path string) error {
 			if (!ops.Transient(err) && !yield(next, err)) || ctx.Err() != nil {
 				return
 			}
+
 			select {
 			case <-tick.C:
 			case <-ctx.Done():
@@ -136,6 +143,7 @@ func followPool(ctx context.Context, a *cli.App, path string) error {
 			}
 		}
 	}
+
 	if !a.Terminal || (a.Output != "text" && a.Output != "wide") {
 		return a.Print(render.Stream[poolSample]{Events: samples, Columns: []render.Column[poolSample]{
 			{Name: "time", Cell: func(s poolSample) any { return s.Time }},
@@ -148,6 +156,7 @@ func followPool(ctx context.Context, a *cli.App, path string) error {
 			{Name: "rate", Cell: func(s poolSample) any { return fmt.Sprintf("%.1f", s.Rate) }},
 		}})
 	}
+
 	defer a.HoldNotices()()
 	var rates []float64
 	for s, err := range samples {
@@ -155,6 +164,8 @@ func followPool(ctx context.Context, a *cli.App, path string) error {
 			return err
 		}
 		rates = append(rates[max(len(rates)-sparklineWidth, 0):], s.Rate)
+
+		// Move the cursor to the top left corner and clear the screen.
 		if _, err := io.WriteString(a.Out, "\x1b[H\x1b[2J"); err != nil {
 			return err
 		}
@@ -162,5 +173,6 @@ func followPool(ctx context.Context, a *cli.App, path string) error {
 			return err
 		}
 	}
+
 	return nil
 }

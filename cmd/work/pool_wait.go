@@ -63,6 +63,7 @@ type poolWait struct {
 
 func newPoolWait(a *cli.App) *cobra.Command {
 	var w poolWait
+
 	cmd := &cobra.Command{
 		Use:   "wait PATH [TASK…] [-w TIME]",
 		Short: "Wait for tasks to finish, and show their results",
@@ -92,12 +93,14 @@ Exit codes:
 			if w.forget && len(args) > 1 {
 				return cli.UsageErrorf(cmd, "--forget cannot be used with task names: another process may be waiting for those tasks")
 			}
+
 			w.Path = a.Path(args[0])
 			w.Tasks = args[1:]
 			w.wait = spec.WaitOf(cmd)
 			return runPoolOp(a, cmd, w.Path, func(ctx context.Context, conn *ops.Conn) error { return w.run(ctx, a, cmd, conn) })
 		},
 	}
+
 	f := cmd.Flags()
 	spec.WaitFlag(cmd)
 	f.BoolVar(&w.outputOnly, "text", false, "print only the tasks' output, in the order of submission")
@@ -105,6 +108,7 @@ Exit codes:
 	spec.AliasShorthand(f, "follow", "f")
 	f.BoolVar(&w.Halt, "halt", false, "stop waiting when a task fails permanently; other tasks keep running, and no results are removed")
 	f.BoolVar(&w.forget, "forget", false, "remove the results afterwards, so that the next wait shows only new ones")
+
 	return cmd
 }
 
@@ -234,6 +238,7 @@ var errNotPrinted = errors.New("the result was not printed")
 func (w *poolWait) printAsCompleted(ctx context.Context, a *cli.App, sessions *target.Sessions) ([]pool.Result, error) {
 	ctx, stop := cli.WhileRead(ctx, a.Out)
 	defer stop()
+
 	var list []pool.Result
 	outcomes := func(yield func(taskResult, error) bool) {
 		stopped := false
@@ -246,11 +251,13 @@ func (w *poolWait) printAsCompleted(ctx context.Context, a *cli.App, sessions *t
 			w.separators.Add(r.Output)
 			return nil
 		}
+
 		var err error
 		if list, err = w.awaitResults(ctx, a, sessions, onResult); err != nil && !stopped {
 			yield(taskResult{}, err)
 		}
 	}
+
 	if !w.outputOnly || a.Output != "text" {
 		columns := taskResultColumns()
 		if a.Terminal {
@@ -259,6 +266,7 @@ func (w *poolWait) printAsCompleted(ctx context.Context, a *cli.App, sessions *t
 		err := a.Print(render.Stream[taskResult]{Events: outcomes, Columns: columns})
 		return list, err
 	}
+
 	for o, err := range outcomes {
 		if err == nil {
 			err = a.Print(outputView([]pool.Result{o.Result}))

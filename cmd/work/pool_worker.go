@@ -25,6 +25,7 @@ func newPoolWorker(a *cli.App) *cobra.Command {
 		streams runner.Streams
 		mayLead bool
 	)
+
 	cmd := a.RunsCommand(&cobra.Command{
 		Use:        "worker PATH [-j N] [--tags TAG,…] [--until-empty] -- CMD [ARG…]",
 		Aliases:    []string{"work"},
@@ -42,14 +43,17 @@ running uses up one attempt, so a task that crashes workers is not retried forev
 		if opts.Slots < 1 {
 			return cli.UsageErrorf(cmd, "-j must be at least 1")
 		}
+
 		warnOfPlaceholders(a, argv, replace, `"$ZOOCTL_TASK"`)
 		warnOfFFmpegStdin(a, argv, replace, streams)
 		if err := cmp.Or(validateReplaceFlag(a, cmd, replace, argv), validateStreamFlags(cmd, streams)); err != nil {
 			return err
 		}
+
 		opts.NeverLead = !mayLead
 		return wrapPoolError(cmd, paths[0], runPoolWorker(a, cmd, paths[0], opts, replace, streams, argv))
 	})
+
 	addReplaceFlag(cmd, &replace)
 	addStreamFlags(cmd, &streams, "the stderr")
 	f := cmd.Flags()
@@ -60,6 +64,7 @@ running uses up one attempt, so a task that crashes workers is not retried forev
 	f.StringVar(&opts.Name, "name", "", "`NAME`: the worker's name (default: host name and PID; alias: --id)")
 	spec.AliasFlag(f, "name", "id")
 	f.BoolVar(&mayLead, "may-lead", true, "allow this worker to be elected as the dispatcher, which assigns tasks")
+
 	return cmd
 }
 
@@ -69,34 +74,42 @@ func runPoolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.Worker
 	if err != nil {
 		return err
 	}
+
 	ctx, acceptCtx, stop := cli.WorkerSignals(a)
 	defer stop()
 	idle := waitreason.IdleInPool(path)
 	defer idle.Report(a.Err, a.Quiet, &run, a.Notice)()
 	opts.Do, opts.Drain = pool.CommandWithStreams(run, replace, streams), acceptCtx.Done()
 	opts.OnMessage, opts.OnWarning = a.Notice, a.Warn
+
 	sessions := a.Keep(ctx, !opts.UntilEmpty)
 	if opts.UntilEmpty {
 		sessions.FailAfterDataLoss, ctx = true, rollback.WithDetector(ctx)
 	}
 	defer sessions.Close()
+
 	err = sessions.Run(acceptCtx, func(conn *ops.Conn) error {
-		if err := rollback.AwaitOldLeases(acceptCtx, conn.Server()); err != nil { // Work would wait despite a signal
+		// Wait for old leases here, because pool.Work would wait despite a signal.
+		if err := rollback.AwaitOldLeases(acceptCtx, conn.Server()); err != nil {
 			return err
 		}
+
 		a.StartGuard(conn)
 		idle.Conn.Store(conn)
 		sdnotify.Ready("working in the pool " + path)
 		return pool.Work(ctx, conn, path, opts)
 	})
+
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
-	case acceptCtx.Err() == nil, err != nil && !errors.Is(err, context.Canceled): // a signal cancels a connection attempt
+	// Cancellation after a signal is not a failure, because a signal cancels a connection attempt.
+	case acceptCtx.Err() == nil, err != nil && !errors.Is(err, context.Canceled):
 		return err
 	case !opts.UntilEmpty:
 		return nil
 	}
+
 	return interruptedBatchResult(ctx, a, sessions, func(ctx context.Context, conn *ops.Conn) bool {
 		tasks, err := conn.ReadAll(ctx, []string{ops.Join(path, recipelayout.PoolTasks)}, ops.Want{Stat: true, HideKeepers: true})
 		return err == nil && tasks[0].Err == nil && tasks[0].Stat.NumChildren == 0

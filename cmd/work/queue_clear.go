@@ -23,6 +23,7 @@ type clearResult struct {
 func newQueueClear(a *cli.App) *cobra.Command {
 	var flags queueFlags
 	var dryRun bool
+
 	cmd := &cobra.Command{
 		Use:        "clear PATH",
 		SuggestFor: []string{"purge", "flush", "delete", "rm"},
@@ -45,10 +46,12 @@ delete them with 'queue dead --remove'. 'undo' cannot restore cleared items.`,
 					}
 					return a.Print(queueItemsView(slices.DeleteFunc(all, func(e queue.Entry) bool { return e.State == queue.Taken }), false))
 				}
+
 				if c.Deleted, c.Kept, err = q.Clear(ctx); err != nil {
 					reportPartialProgress(ctx, a, cmd, err, c.Deleted, "item", "deleted")
 					return err
 				}
+
 				if c.Kept > 0 {
 					a.Notice(fmt.Sprintf("items kept because consumers have claimed them: %d", c.Kept))
 				}
@@ -56,7 +59,9 @@ delete them with 'queue dead --remove'. 'undo' cannot restore cleared items.`,
 			})
 		},
 	}
+
 	flags.addFlags(cmd)
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the items that would be deleted, without deleting them")
+
 	return cmd
 }

@@ -30,6 +30,7 @@ func newQueueDead(a *cli.App) *cobra.Command {
 		flags               queueFlags
 		retry, drop, dryRun bool
 	)
+
 	cmd := &cobra.Command{
 		Use:        "dead PATH [LETTER…] [--retry|--remove]",
 		Aliases:    []string{"failed", "dlq"},
@@ -51,12 +52,14 @@ unreadable dead letter is listed with the error, and can be deleted but not retr
 			if len(args) > 1 && strings.HasPrefix(args[1], "/") { // as in 'queue dead retry /todo'
 				return cli.UsageErrorf(cmd, "the queue's path must be the first argument; to change dead letters, add --retry or --remove")
 			}
+
 			retry, drop := retry && !dryRun, drop && !dryRun
 			if retry || drop {
 				if err := a.CheckWritable(cmd); err != nil {
 					return err
 				}
 			}
+
 			return runQueueOp(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
 				letters, err := q.Letters(ctx, args[1:])
 				if len(args) > 1 && errors.Is(err, ops.ErrNoNode) {
@@ -65,6 +68,7 @@ unreadable dead letter is listed with the error, and can be deleted but not retr
 				if err != nil {
 					return err
 				}
+
 				switch {
 				case retry:
 					return applyToDeadLetters(ctx, a, cmd, letters, q.ReviveAll, "requeued")
@@ -75,10 +79,12 @@ unreadable dead letter is listed with the error, and can be deleted but not retr
 			})
 		},
 	}
+
 	flags.addFlags(cmd)
 	cmd.Flags().BoolVar(&retry, "retry", false, "put the dead letters back into the queue as new items")
 	cmd.Flags().BoolVar(&drop, "remove", false, "delete the dead letters")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the affected dead letters without changing them")
+
 	return cmd
 }
 

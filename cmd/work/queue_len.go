@@ -15,6 +15,7 @@ import (
 
 func newQueueLen(a *cli.App) *cobra.Command {
 	var flags queueFlags
+
 	cmd := &cobra.Command{
 		Use:        "len PATH",
 		Aliases:    []string{"length", "size", "count"},
@@ -37,6 +38,8 @@ long queue.`,
 			})
 		},
 	}
+
 	flags.addFlags(cmd)
+
 	return cmd
 }

@@ -14,6 +14,7 @@ import (
 
 func newQueuePeek(a *cli.App) *cobra.Command {
 	var flags queueFlags
+
 	cmd := &cobra.Command{
 		Use:        "peek PATH",
 		Aliases:    []string{"head"},
@@ -36,6 +37,8 @@ Exit codes:
 			})
 		},
 	}
+
 	flags.addFlags(cmd)
+
 	return cmd
 }

@@ -38,6 +38,7 @@ func newQueuePop(a *cli.App) *cobra.Command {
 		flags queueFlags
 		opts  popOptions
 	)
+
 	cmd := &cobra.Command{
 		Use:        "pop PATH [-n N|--all] [-w TIME]",
 		SuggestFor: []string{"get", "take", "dequeue", "receive", "consume", "lpop", "rpop", "blpop"},
@@ -70,17 +71,20 @@ Exit codes:
 			case isStdoutClosed(a.Out):
 				return cli.UsageErrorf(cmd, "stdout is closed, so no item was taken; to discard items, redirect stdout to /dev/null")
 			}
+
 			path := a.Path(args[0])
 			return wrapQueueError(cmd, path, a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				return pop(ctx, a, cmd, conn, flags.location(path), opts)
 			}))
 		},
 	}
+
 	flags.addFlags(cmd)
 	cmd.Flags().IntVarP(&opts.count, "count", "n", 1, "take up to `N` items")
 	cmd.Flags().BoolVar(&opts.all, "all", false, "take all items")
 	cmd.Flags().BoolVarP(&opts.null, "null", "0", false, "end each item with a NUL instead of a newline")
 	spec.OptionalWaitVar(cmd, &opts.wait)
+
 	return cmd
 }
 
@@ -139,7 +143,9 @@ func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at
 		return err
 	})
 	if maxItems != 1 && !isReaderGone(err) {
-		reportPartialProgress(cmd.Context(), a, cmd, err, delivered, "item", "delivered") // ctx would also report unconfirmed claims, which do not affect the number delivered
+		// Use the command's context, because ctx would also report unconfirmed claims, which do not affect the number
+		// delivered.
+		reportPartialProgress(cmd.Context(), a, cmd, err, delivered, "item", "delivered")
 	}
 	if errors.Is(err, ops.ErrOutcomeUnknown) && !errors.Is(err, queue.ErrClaimUnconfirmed) {
 		return &cli.Failure{Err: err, Hint: "the printed item may still be in the queue, so it may be delivered again"}

@@ -29,6 +29,7 @@ func newQueuePush(a *cli.App) *cobra.Command {
 		v          cli.Value
 		stdinItems stdinFlags
 	)
+
 	cmd := &cobra.Command{
 		Use:        "push PATH [VALUE|-] [--lines|-0]",
 		Aliases:    []string{"submit", "put", "add", "enqueue", "send"},
@@ -52,6 +53,7 @@ affected items. Queues are designed for thousands of small items.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			opts.Prioritized = cmd.Flags().Changed("priority")
+
 			if stdinItems.lines && stdinItems.null {
 				return cli.UsageErrorf(cmd, "--lines and -0 cannot be used together")
 			}
@@ -61,12 +63,14 @@ affected items. Queues are designed for thousands of small items.`,
 			if cmd.Flags().Changed("id") && opts.ID == "" {
 				a.ErrorNotice("--id is empty, so this push is not deduplicated; check the variable, or leave --id out")
 			}
+
 			if stdinItems.enabled() {
 				if v.File != "" || (len(args) == 2 && args[1] != "-") {
 					return cli.UsageErrorf(cmd, "the flags --lines and -0 read stdin, and cannot be used with VALUE or --file")
 				}
 				return hintIfOutcomeUnknown(cmd, path, pushFromStdin(a, cmd, path, flags, opts, stdinItems), listItems)
 			}
+
 			data, given, err := v.Read(a, cmd, path, args[1:])
 			if err != nil {
 				return err
@@ -74,6 +78,7 @@ affected items. Queues are designed for thousands of small items.`,
 			if !given {
 				return cli.UsageErrorf(cmd, "specify an item: pass its value as an argument, pass - to read it from stdin, or use one of the flags --file, --lines and -0")
 			}
+
 			err = runQueueOp(a, cmd, path, flags, func(ctx context.Context, q *queue.Queue) error {
 				n, err := q.Push(cli.Disposable(ctx, a), [][]byte{data}, opts)
 				if err != nil {
@@ -87,6 +92,7 @@ affected items. Queues are designed for thousands of small items.`,
 			return hintIfOutcomeUnknown(cmd, path, err, listItems)
 		},
 	}
+
 	flags.addFlags(cmd)
 	v.Flag(cmd)
 	stdinItems.addFlags(cmd)
@@ -94,6 +100,7 @@ affected items. Queues are designed for thousands of small items.`,
 	cmd.Flags().StringVar(&opts.ID, "id", "", "skip the push if an item with this `ID` was pushed today or yesterday, even if it has been processed")
 	cmd.Flags().Var((*cli.Duration)(&opts.Delay), "delay", "`TIME`: make the item available to consumers only after this delay")
 	cmd.Flags().BoolVar(&opts.Force, "force", false, "allow more than 10000 items, or an item of more than 256 kB")
+
 	return cmd
 }
 
@@ -115,21 +122,26 @@ func pushFromStdin(a *cli.App, cmd *cobra.Command, path string, flags queueFlags
 		if err != nil {
 			return err
 		}
+
 		sessions := a.Keep(ctx, false)
 		sessions.Borrow(first)
 		defer sessions.Close()
+
 		sum, opened := 0, first
 		err = stdinItems.forEachBatch(a, func(batch [][]byte) error {
 			err := writeThroughOutages(ctx, sessions, func(conn *ops.Conn) (err error) {
 				if len(batch) == 0 {
 					return createEmptyQueue(ctx, conn, path)
 				}
+
+				// The queue is tied to one connection, so a new session must open it again.
 				if conn != opened {
 					if q, err = queue.Open(conn, flags.location(path)); err != nil {
 						return err
 					}
 					opened = conn
 				}
+
 				n, err := q.PushInBatches(ctx, batch, opts)
 				sum, batch = sum+n, batch[n:]
 				return err
@@ -140,6 +152,7 @@ func pushFromStdin(a *cli.App, cmd *cobra.Command, path string, flags queueFlags
 			reportPartialProgress(ctx, a, cmd, err, sum, "item", "pushed")
 			return err
 		}
+
 		return a.Print(render.Silent{Value: pushResult{path, sum}})
 	}))
 }

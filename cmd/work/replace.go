@@ -52,6 +52,7 @@ func warnOfPlaceholders(a *cli.App, argv []string, replaced, uniqueExpr string) 
 			found, suggestions = append(found, p.text), append(suggestions, p.inShell+" for "+p.text)
 		}
 	}
+
 	braces := hasPlaceholder(argv, "{}")
 	switch {
 	case len(found) > 0:

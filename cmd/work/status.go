@@ -90,7 +90,8 @@ Exit codes:
 	cmd.Flags().Var(&flags.maxAge, "older", "report what has been stuck or overdue for more than `TIME`")
 	spec.RateFlag(cmd)
 	token.OnRejected(cmd, func(err error) error {
-		if a.ParsedLine().Value("output") == monitoring.FormatNagios { // Nagios treats exit codes above 3 as a missing plugin
+		// Nagios treats exit codes above 3 as a missing plugin.
+		if a.ParsedLine().Value("output") == monitoring.FormatNagios {
 			return monitoring.WriteNagiosUnknown(a.Out, a.Explain(err).Reason)
 		}
 		return err

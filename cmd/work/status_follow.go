@@ -54,6 +54,7 @@ func statusReports(cmd *cobra.Command, a *cli.App, root string, flags statusFlag
 		for first := true; ; first = false {
 			began := time.Now()
 			report, err := collectStatus(cmd, a, root, flags)
+
 			pause := time.Duration(flags.interval)
 			switch {
 			case ctx.Err() != nil:
@@ -68,6 +69,7 @@ func statusReports(cmd *cobra.Command, a *cli.App, root string, flags statusFlag
 			case !first:
 				report, err = unreadableRootReport(a, root, err), nil
 			}
+
 			if !yield(report, err) || err != nil {
 				return
 			}

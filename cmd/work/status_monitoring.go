@@ -35,6 +35,7 @@ func gauges(now time.Time) []gauge {
 		t, known := f.Get()
 		return max(now.Sub(t), 0).Round(time.Millisecond).Seconds(), known
 	}
+
 	return []gauge{
 		{"holders", "Holders of the lock or of permits; 1 for a leader.", func(j job) (float64, bool) { return clients(j.Holders) }},
 		{"members", "Members of the group or the barrier.", func(j job) (float64, bool) { return clients(j.Members) }},

@@ -63,6 +63,7 @@ func (r recipeFormatter) details(j status.Recipe) string {
 			parts = append(parts, name+" "+value+remark)
 		}
 	}
+
 	switch j.Kind {
 	case recipelayout.Pool, recipelayout.Queue: // add skips the metrics that do not apply to this kind
 		add("backlog", formatCount(j.Backlog), r.ageSuffix(j.Oldest))
@@ -77,7 +78,8 @@ func (r recipeFormatter) details(j status.Recipe) string {
 		}
 	case recipelayout.Lock, recipelayout.Election:
 		age := r.ageSuffix(j.Since)
-		if _, known := j.Since.Get(); known && r.terminal && j.Kind == recipelayout.Election { // no znode records the time of a takeover
+		// Show when the leader joined, because no znode records the time of a takeover.
+		if _, known := j.Since.Get(); known && r.terminal && j.Kind == recipelayout.Election {
 			age = " (joined " + r.timestamp(j.Since) + ")"
 		}
 		add(holderNoun(j), r.clientNames(j.Holders), age)
@@ -104,6 +106,7 @@ func (r recipeFormatter) details(j status.Recipe) string {
 		}
 		add("locks", strings.Join(j.Locks, " "), "")
 	}
+
 	if j.State == status.Blocked {
 		parts = append(parts, "no session owns the first znode")
 	}

@@ -65,6 +65,7 @@ func (s *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
 			}
 		}()
 	}
+
 	var batch [][]byte
 	size, hasItems := 0, false
 	flush := func() error {
@@ -75,15 +76,18 @@ func (s *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
 		batch, size = nil, 0
 		return err
 	}
+
 	for {
 		in.onStall = nil
-		if len(batch) > 0 { // the buffer may hold only empty lines or part of an item
+		// Flush the batch if stdin stalls, because the input buffer may hold only empty lines or part of an item.
+		if len(batch) > 0 {
 			in.onStall = flush
 		}
 		item, err := from.next()
 		if in.err != nil {
 			return in.err
 		}
+
 		if errors.Is(err, io.EOF) && !hasItems {
 			// Adding nothing succeeds even where the queue or pool cannot be created.
 			if err := f(nil); !errors.Is(err, ops.ErrNoAuth) && !errors.Is(err, wire.CodeQuotaExceeded) && !errors.Is(err, recipes.ErrBadData) {
@@ -96,6 +100,7 @@ func (s *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
 		if err != nil {
 			return errors.Join(flush(), err)
 		}
+
 		if size+len(item) > maxBatchBytes {
 			if err := flush(); err != nil {
 				return err

@@ -34,6 +34,7 @@ func isStdoutClosed(stdout io.Writer) bool {
 		return true
 	}
 	mode := 0
-	err = raw.Control(func(fd uintptr) { mode, _ = unix.FcntlInt(fd, unix.F_GETFL, 0) }) // F_GETFL cannot fail for an open file
+	// F_GETFL cannot fail for an open file.
+	err = raw.Control(func(fd uintptr) { mode, _ = unix.FcntlInt(fd, unix.F_GETFL, 0) })
 	return err != nil || mode&unix.O_ACCMODE == unix.O_RDWR
 }
