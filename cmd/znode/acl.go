@@ -82,6 +82,7 @@ func changeACLs(a *cli.App, cmd *cobra.Command, paths []string, aclOpts aclFlags
 	if err != nil {
 		return err
 	}
+
 	var matches []string
 	var failures ops.Failures
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
@@ -91,6 +92,7 @@ func changeACLs(a *cli.App, cmd *cobra.Command, paths []string, aclOpts aclFlags
 	if err != nil {
 		return err
 	}
+
 	changed, err := g.ChangeACLs(matches, aclOpts.recursive, aclOpts.version, edit)
 	if err := failures.AddAll(err); err != nil {
 		return err
@@ -98,6 +100,7 @@ func changeACLs(a *cli.App, cmd *cobra.Command, paths []string, aclOpts aclFlags
 	if aclOpts.dryRun {
 		return cmp.Or(printNewACLs(a, changed), failures.OrNil())
 	}
+
 	var all []znodeACL
 	for _, c := range changed {
 		all = append(all, toZnodeACL(c.List))

@@ -16,6 +16,7 @@ import (
 
 func newACLGet(a *cli.App) *cobra.Command {
 	recursive := false
+
 	cmd := &cobra.Command{
 		Use:     "get PATH…",
 		Aliases: []string{"ls", "list", "show"},
@@ -37,14 +38,17 @@ Servers hide password hashes from clients without the admin permission.`,
 				if err != nil || len(all) == 0 {
 					return cmp.Or(err, failures.OrNil())
 				}
+
 				return cmp.Or(a.Print(aclView(all, recursive || isList(a, args, paths))), readAndPrintStatsIfRequested(ctx, a, cmd, conn, paths), failures.OrNil())
 			})
 		},
 	}
+
 	cmd.Flags().BoolVarP(&recursive, "recursive", "r", false, "also print the ACLs of all descendants")
 	addStatFlag(cmd)
 	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
+
 	return cmd
 }
 

@@ -20,6 +20,7 @@ import (
 
 func newACLWhy(a *cli.App) *cobra.Command {
 	var as []string
+
 	cmd := &cobra.Command{
 		Use:        "why PATH [--as SCHEME:ID]",
 		Aliases:    []string{"explain"},
@@ -43,6 +44,7 @@ To read the two ACLs, the session needs the r or the a permission on the znode a
 			for _, id := range ids {
 				as = append(as, id.StoredForms()...)
 			}
+
 			path := a.Path(args[0])
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				if len(as) == 0 {
@@ -54,6 +56,7 @@ To read the two ACLs, the session needs the r or the a permission on the znode a
 						as = append(as, i.Scheme+":"+i.ID)
 					}
 				}
+
 				all, err := acl.Explain(ctx, conn, path, as)
 				if err != nil {
 					return explainUnreadableACL(ctx, conn, path, err)
@@ -62,7 +65,9 @@ To read the two ACLs, the session needs the r or the a permission on the znode a
 			})
 		},
 	}
+
 	cmd.Flags().StringArrayVar(&as, "as", nil, "`SCHEME:ID`: the identity to explain; may be repeated")
+
 	return cmd
 }
 

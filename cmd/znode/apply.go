@@ -35,6 +35,7 @@ func (c applyCounts) String() string {
 func newApply(a *cli.App) *cobra.Command {
 	var w applyFlags
 	var watch, dryRun bool
+
 	cmd := &cobra.Command{
 		Use:   "apply LOCATION|- [PATH]",
 		Short: "Make the ensemble match an exported file or a directory",
@@ -71,9 +72,11 @@ Exit codes:
 			if watch && dryRun {
 				return cli.UsageErrorf(cmd, "--watch and --dry-run cannot be used together")
 			}
+
 			if dryRun {
 				return w.runPlan(a, cmd)
 			}
+
 			g, err := a.OpenGate(cmd)
 			if err != nil {
 				return err
@@ -81,6 +84,7 @@ Exit codes:
 			if watch {
 				return w.applyContinuously(a, cmd, g)
 			}
+
 			n, err := w.apply(a, cmd, g)
 			if !hasResult(err) {
 				return err
@@ -88,11 +92,13 @@ Exit codes:
 			return cmp.Or(err, a.Print(render.Text{Text: n.String(), Value: n}))
 		},
 	}
+
 	w.register(cmd)
 	cmd.Flags().BoolVar(&watch, "watch", false, "keep running, and keep the ensemble in sync with the source")
 	cmd.Flags().BoolVar(&w.noPreserveRoot, "no-preserve-root", false, "allow --prune to delete everything below /")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show the changes without applying them, like 'plan'")
 	spec.RateFlag(cmd)
+
 	return cmd
 }
 
@@ -104,13 +110,16 @@ func (f *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *mutation.Gate) (ap
 		return applyCounts{}, err
 	}
 	defer closeTree()
+
 	var plan *mutation.Plan
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
 		if !ask {
 			plan, err = g.NewPlan(ctx, conn, tree, f.opts, nil)
 			return err
 		}
-		shown := a.Nested(cli.Streams{In: a.In, Out: a.Err, Err: a.Err, Terminal: a.Terminal, CanPrompt: true}) // show the plan on stderr; stdout is for the result
+
+		// Show the plan on stderr, because stdout is for the result.
+		shown := a.Nested(cli.Streams{In: a.In, Out: a.Err, Err: a.Err, Terminal: a.Terminal, CanPrompt: true})
 		shown.Output = "text"
 		plan, err = f.compareAndPrint(ctx, shown, g, conn, tree)
 		return err
@@ -121,10 +130,12 @@ func (f *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *mutation.Gate) (ap
 	if err != nil {
 		return applyCounts{}, err
 	}
+
 	err = plan.Run(ask)
 	if !hasResult(err) {
 		return applyCounts{}, err
 	}
+
 	warnOfCounters(a, g.Warn, cmd, f.newlyLost(plan.LostCounters))
 	return toApplyCounts(plan.Counts()), cmp.Or(err, f.sourceReadErr)
 }

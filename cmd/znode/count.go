@@ -45,9 +45,10 @@ that it can count the small subtrees together.`,
 				var all []znodeCount
 				var failures ops.Failures
 				counter := children.Counter{Walkable: children.MaxScannedZnodes}
+				// With a rate limit, one count is faster than a walk.
 				if rate, _ := spec.RateOf(cmd); rate > 0 {
 					counter.Walkable = min(rate, counter.Walkable)
-				} else if err := counter.Prefetch(ctx, conn, paths); err != nil { // with a rate limit, one count is faster than a walk
+				} else if err := counter.Prefetch(ctx, conn, paths); err != nil {
 					return err
 				}
 

@@ -20,6 +20,7 @@ func newCp(a *cli.App) *cobra.Command {
 	var opts backup.ImportOptions
 	var maps, omit []string
 	var noCounters bool
+
 	cmd := &cobra.Command{
 		Use:        "cp FROM TO",
 		SuggestFor: []string{"clone", "migrate"},
@@ -48,6 +49,7 @@ Exit codes:
 			if err := cmp.Or(rejectEmptyArgs(cmd, args), rejectKeepWithOverwrite(cmd, opts)); err != nil {
 				return err
 			}
+
 			env := locationflags.Env(a, cmd)
 			from, to := env.Parse(args[0]), env.Parse(args[1])
 			if len(maps) > 0 && to.IsLocal() {
@@ -56,6 +58,7 @@ Exit codes:
 			if opts.KeepExisting && to.IsLocal() {
 				return cli.UsageErrorf(cmd, "--keep-existing requires a znode path as the destination")
 			}
+
 			ignore, err := parseIgnoreForCopy(a, cmd, omit)
 			if err != nil {
 				return err
@@ -64,12 +67,14 @@ Exit codes:
 			if opts.MapACL, err = parseACLMap(a, cmd, maps); err != nil {
 				return err
 			}
+
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			source, err := warnOfReplacedDirectory(a, from, to, opts.Overwrite)
 			if err != nil {
 				return err
 			}
+
 			if opts.DryRun {
 				return printDryRun(ctx, a, func(report func(backup.Step)) error {
 					opts.Report = report
@@ -77,6 +82,7 @@ Exit codes:
 					return cmp.Or(err, n.Flaw)
 				})
 			}
+
 			n, err := transfer.Copy(ctx, from, to, ignore, opts)
 			if err == nil && source != "" {
 				err = localfile.WriteError(to.Path, mirror.SetSource(to.Path, source))
@@ -84,12 +90,15 @@ Exit codes:
 			if err != nil {
 				return err
 			}
-			if to.IsLocal() && localfile.IsStdout(to.Path) { // stdout carries the export, so print no summary
+
+			// Print no summary if stdout carries the export.
+			if to.IsLocal() && localfile.IsStdout(to.Path) {
 				return n.Flaw
 			}
 			return checkCounters(a, cmd, n.LostCounters, cmp.Or(a.Print(render.Text{Text: n.String(), Value: n}), n.Flaw))
 		},
 	}
+
 	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "overwrite znodes that differ, or replace an existing file or directory")
 	cmd.Flags().BoolVar(&noCounters, "no-counters", false, noCountersHelp)
 	cmd.Flags().StringArrayVar(&omit, "ignore", nil, copyIgnoreHelp)
@@ -101,5 +110,6 @@ Exit codes:
 	spec.RateFlag(cmd)
 	spec.IgnoredFlag(cmd.Flags(), "recursive", "r") // cp is always recursive
 	spec.AliasShorthand(cmd.Flags(), "recursive", "R")
+
 	return cmd
 }

@@ -21,6 +21,7 @@ import (
 
 func newDiff(a *cli.App) *cobra.Command {
 	var ignore []string
+
 	cmd := &cobra.Command{
 		Use:     "diff A B",
 		Aliases: []string{"compare"},
@@ -48,6 +49,7 @@ Exit codes:
 			if err != nil {
 				return err
 			}
+
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			env := locationflags.Env(a, cmd)
@@ -55,6 +57,7 @@ Exit codes:
 			if err := env.CheckAtFlag(sides[:]...); err != nil {
 				return err
 			}
+
 			var trees [2]backup.Tree
 			var diverged error
 			for i, s := range sides {
@@ -66,13 +69,18 @@ Exit codes:
 					return suggestLocalFile(err, args)
 				}
 				defer closeTree()
-				if stored, ok := tree.(*datadir.Subtree); ok { // compare ephemerals between data directories: a replica may have kept one after its session expired
+
+				// Compare ephemeral znodes between data directories, because a replica may have kept one after its
+				// session expired.
+				if stored, ok := tree.(*datadir.Subtree); ok {
 					stored.ListsEphemerals = sides[1-i].Disk != ""
 				}
 				trees[i] = tree
 			}
+
 			a.Selectors(cmd).CheckReach(trees[0].Root(), trees[1].Root())
 			a.Selectors(cmd).CheckReach(trees[1].Root(), trees[0].Root())
+
 			bar := a.Progress("compared", 0)
 			defer bar.Stop()
 			found := false
@@ -85,6 +93,7 @@ Exit codes:
 					}
 				}
 			}))
+
 			switch {
 			case err != nil:
 				return suggestLocalFile(err, args)
@@ -96,11 +105,13 @@ Exit codes:
 			return nil
 		},
 	}
+
 	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, ignoreHelp+", or .FIELD (a JSON field); may be repeated")
 	locationflags.AddAtFlag(cmd)
 	spec.RateFlag(cmd)
 	spec.IgnoredFlag(cmd.Flags(), "recursive", "r") // diff is always recursive
 	spec.AliasShorthand(cmd.Flags(), "recursive", "R")
+
 	return cmd
 }
 

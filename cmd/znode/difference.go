@@ -44,7 +44,8 @@ func readableDiff(a *cli.App, lines []string, before, after []byte) []string {
 		return lines
 	}
 	stored := watch.Diff(before, after)
-	if len(stored) == 0 || !slices.Equal(stored, lines[:min(len(stored), len(lines))]) { // the values were ignored, or a note describes them
+	// If lines does not begin with the diff of the stored values, the values were ignored or a note describes them.
+	if len(stored) == 0 || !slices.Equal(stored, lines[:min(len(stored), len(lines))]) {
 		return lines
 	}
 	return append(decoded, lines[len(stored):]...)

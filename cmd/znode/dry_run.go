@@ -31,9 +31,12 @@ func printDryRun(ctx context.Context, a *cli.App, run func(report func(backup.St
 	var planned []dryrun.Write
 	actions := map[backup.Action]dryrun.Action{backup.Create: dryrun.Create, backup.Change: dryrun.Change, backup.Delete: dryrun.Delete}
 	failed := run(func(s backup.Step) { planned = append(planned, dryrun.Write{Action: actions[s.Action], Path: s.Path}) })
-	if _, differs := errors.AsType[*backup.DiffersError](failed); !differs { // after a DiffersError, list every planned step so that the user sees which znodes differ
+
+	// After a DiffersError, list every planned step so that the user sees which znodes differ.
+	if _, differs := errors.AsType[*backup.DiffersError](failed); !differs {
 		planned = inPlannedOrder(dryrun.From(ctx), planned)
 	}
+
 	steps := func(yield func(plannedStep, error) bool) {
 		for _, w := range planned {
 			if !yield(plannedStep{w.Action.String(), w.Path}, nil) {

@@ -19,6 +19,7 @@ import (
 func newDu(a *cli.App) *cobra.Command {
 	var depth, limit int
 	var summarize, withUnits, patterns bool
+
 	cmd := &cobra.Command{
 		Use:        "du [PATH…]",
 		SuggestFor: []string{"size", "usage"},
@@ -44,17 +45,20 @@ znode count, highest first. Each znode is counted once. ` + pathstats.RulesHelp,
 			if summarize && cmd.Flags().Changed("depth") && depth != 0 {
 				return cli.UsageErrorf(cmd, "-s and --depth cannot be used together")
 			}
+
 			if summarize {
 				depth = 0
 			} else if patterns && !cmd.Flags().Changed("depth") {
 				depth = math.MaxInt
 			}
+
 			size := func(bytes int64) any {
 				if withUnits && !a.Terminal {
 					return render.Size(bytes).Text(true)
 				}
 				return render.Size(bytes)
 			}
+
 			return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var failures ops.Failures
 				if patterns {
@@ -65,6 +69,7 @@ znode count, highest first. Each znode is counted once. ` + pathstats.RulesHelp,
 					}
 					return cmp.Or(a.Print(patternsTable(rowsOrFailures(limitRows(limit, render.Rows(all)), &failures), size)), failures.OrNil())
 				}
+
 				all, err := find.Usages(ctx, conn, paths, depth, &failures)
 				if err != nil {
 					return err
@@ -77,6 +82,7 @@ znode count, highest first. Each znode is counted once. ` + pathstats.RulesHelp,
 			})
 		},
 	}
+
 	cmd.Flags().IntVar(&depth, "depth", 1, "show subtrees down to `N` levels below PATH (alias: -d)")
 	cmd.Flags().BoolVarP(&summarize, "summarize", "s", false, "show only the total of each PATH")
 	cmd.Flags().BoolVar(&patterns, "patterns", false, "show totals by path pattern instead of by subtree; covers all levels unless --depth is given")
@@ -84,6 +90,7 @@ znode count, highest first. Each znode is counted once. ` + pathstats.RulesHelp,
 	cmd.Flags().IntVar(&limit, "limit", 0, "show only the `N` largest entries")
 	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
+
 	return cmd
 }
 

@@ -52,9 +52,12 @@ and prints the file name.`,
 			if err != nil {
 				return err
 			}
-			if err := g.Admit(); err != nil { // check the safeguards before the user spends time editing
+
+			// Check the safeguards before the user spends time editing.
+			if err := g.Admit(); err != nil {
 				return err
 			}
+
 			path := a.Path(args[0])
 			var data []byte
 			var stat ops.Stat
@@ -68,6 +71,7 @@ and prints the file name.`,
 			if !utf8.Valid(data) {
 				return &cli.Failure{Op: "edit", Path: path, Err: content.ErrNotText, Hint: editAsFile.With(path)}
 			}
+
 			d := newEditBuffer(data)
 			file, err := d.writeTempFile(ops.Base(path))
 			if err != nil {
@@ -77,6 +81,8 @@ and prints the file name.`,
 			if err == nil {
 				return os.RemoveAll(filepath.Dir(file))
 			}
+
+			// The edit failed. Keep the file unless it holds no changes.
 			if now, readErr := os.ReadFile(file); errors.Is(readErr, os.ErrNotExist) || (readErr == nil && bytes.Equal(now, d.text)) {
 				return errors.Join(err, os.RemoveAll(filepath.Dir(file))) // there are no edits to preserve
 			}
@@ -84,7 +90,9 @@ and prints the file name.`,
 			return err
 		},
 	}
+
 	cli.LeftoversFlag(a, cmd)
+
 	return cmd
 }
 
@@ -158,6 +166,7 @@ func edit(a *cli.App, cmd *cobra.Command, g *mutation.Gate, path string, seen op
 	if err != nil {
 		return err
 	}
+
 	run := a.ChildCommand(t, editorCommand(cmp.Or(a.Shell.Getenv("VISUAL"), a.Shell.Getenv("EDITOR")), file))
 	code, err := cli.RunStep(cmd.Context(), a, run)
 	if err != nil {
@@ -167,10 +176,12 @@ func edit(a *cli.App, cmd *cobra.Command, g *mutation.Gate, path string, seen op
 		a.Notice(fmt.Sprintf("edit %s: the editor exited with code %d; the znode is unchanged", path, code))
 		return cli.Exit(code)
 	}
+
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return &cli.Failure{Op: "edit", Path: path, Err: fmt.Errorf("cannot read the edited file: %w", cli.FileError("", file, err))}
 	}
+
 	data := d.toZnodeData(text)
 	switch {
 	case bytes.Equal(data, d.toZnodeData(d.text)):
@@ -186,6 +197,7 @@ func edit(a *cli.App, cmd *cobra.Command, g *mutation.Gate, path string, seen op
 			return err
 		}
 	}
+
 	stat, err := g.Replace(path, data, seen)
 	if err != nil {
 		return err

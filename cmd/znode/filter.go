@@ -149,6 +149,7 @@ func (f *filterFlags) parse(cmd *cobra.Command) (*find.Filter, error) {
 	if cmd.Flags().Changed("depth") {
 		filter.MaxDepth(f.depth)
 	}
+
 	for _, c := range findConditions {
 		if c.applyValue == nil {
 			if *f.switches[c.flag] {
@@ -162,6 +163,7 @@ func (f *filterFlags) parse(cmd *cobra.Command) (*find.Filter, error) {
 			}
 		}
 	}
+
 	for _, text := range f.negated {
 		flag, value, _ := strings.Cut(text, "=")
 		i := slices.IndexFunc(findConditions, func(c findCondition) bool { return c.flag == flag })
@@ -174,5 +176,6 @@ func (f *filterFlags) parse(cmd *cobra.Command) (*find.Filter, error) {
 		}
 		filter.Not(&excluded)
 	}
+
 	return filter, nil
 }

@@ -37,6 +37,7 @@ type findFlags struct {
 
 func newFind(a *cli.App) *cobra.Command {
 	var w findFlags
+
 	cmd := &cobra.Command{
 		Use:        "find [PATH…] [-- CMD [ARG…]]",
 		SuggestFor: []string{"search", "keys", "scan", "ephemerals"},
@@ -67,6 +68,7 @@ failed run.`,
 			if err != nil {
 				return err
 			}
+
 			w.filter.resolveACLEntries(a, cmd)
 			filter, err := w.filter.parse(cmd)
 			switch {
@@ -90,6 +92,7 @@ failed run.`,
 			if err != nil {
 				return err
 			}
+
 			return withExpandedPaths(a, cmd, roots, func(ctx context.Context, conn *ops.Conn, roots []string) error {
 				var failures ops.Failures
 				found := limitRows(w.limit, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: w.long, HideKeepers: true}, &failures))
@@ -101,6 +104,7 @@ failed run.`,
 				default:
 					err = a.Print(listingTable(rowsOrFailures(visitsToEntries(found), &failures), listStyle{fullPaths: true, long: w.long}))
 				}
+
 				if status, ran := errors.AsType[cli.Reported](err); ran || err == nil {
 					return cmp.Or(failures.OrNil(), cli.Exit(int(status)))
 				}
@@ -108,6 +112,7 @@ failed run.`,
 			})
 		},
 	}
+
 	w.filter.register(cmd)
 	cmd.Flags().BoolVarP(&w.long, "long", "l", false, "also show size, child count, version, time and owner")
 	cmd.Flags().BoolVar(&w.delete, "delete", false, "delete the matching znodes, children first")
@@ -118,6 +123,7 @@ failed run.`,
 	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
 	cli.LeftoversFlag(a, cmd)
+
 	return cmd
 }
 
@@ -138,6 +144,7 @@ func (f *findFlags) deleteFound(a *cli.App, cmd *cobra.Command, roots []string, 
 	if len(roots) == 0 && filter.SelectsAll() && !f.noPreserveRoot {
 		return cli.UsageErrorf(cmd, "--delete needs a PATH or a condition")
 	}
+
 	g, err := a.OpenGate(cmd)
 	if err != nil {
 		return err
@@ -146,17 +153,21 @@ func (f *findFlags) deleteFound(a *cli.App, cmd *cobra.Command, roots []string, 
 	if err != nil {
 		return err
 	}
+
 	if f.dryRun {
 		targets, err := g.PreviewDeleteFound(a.Paths(roots), filter, f.noPreserveRoot)
 		return printDeletions(a, targets, err)
 	}
+
 	asks := g.Ask != nil && !g.Confirmed
 	n, err := g.DeleteFound(a.Paths(roots), filter, f.noPreserveRoot)
+
 	// A script's PATH disappears if it comes from an unset variable.
 	impliedRoot := len(roots) == 0 && a.Shell.Dir == "/" && a.Line.Target.Chroot == "" && !f.noPreserveRoot
 	if n > 0 && impliedRoot && !asks && !f.filter.selectsByName() {
 		a.ErrorWarning(a.Addressed(undoFind.With(mutation.FormatZnodeCount(n))))
 	}
+
 	if !hasResult(err) {
 		return err
 	}
@@ -188,7 +199,9 @@ func runForEach(a *cli.App, cmd *cobra.Command, conn *ops.Conn, argv []string, f
 		if err != nil {
 			return err
 		}
-		values, err := conn.ReadAll(ctx, []string{v.Path}, ops.Want{Data: true}) // Get would fill the server's response cache
+
+		// Use ReadAll, because Get would fill the server's response cache.
+		values, err := conn.ReadAll(ctx, []string{v.Path}, ops.Want{Data: true})
 		if err != nil {
 			return err
 		}
@@ -196,12 +209,14 @@ func runForEach(a *cli.App, cmd *cobra.Command, conn *ops.Conn, argv []string, f
 			*failures = append(*failures, &ops.Error{Op: "get", Path: v.Path, Err: err})
 			continue
 		}
+
 		run, err := a.ChildCommand(a.Line.Target, argv).WithItem(runner.Item{Data: []byte(v.Path)}, pathPlaceholder)
 		if err != nil {
 			return err
 		}
 		run.Env = append(run.Env, "ZOOCTL_PATH="+v.Path)
 		run.Stdin = bytes.NewReader(values[0].Data)
+
 		code, err := cli.RunStep(ctx, a, run)
 		if err != nil {
 			return err
@@ -210,5 +225,6 @@ func runForEach(a *cli.App, cmd *cobra.Command, conn *ops.Conn, argv []string, f
 			status = code
 		}
 	}
+
 	return cli.Exit(status)
 }

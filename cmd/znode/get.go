@@ -34,6 +34,7 @@ type getResult struct {
 func newGet(a *cli.App) *cobra.Command {
 	var field, encoding string
 	var as textEncodingFlags
+
 	cmd := &cobra.Command{
 		Use:        "get PATH…",
 		Aliases:    []string{"cat", "read"},
@@ -62,19 +63,23 @@ base64-encoded in "data_b64".`,
 					return cli.UsageErrorf(cmd, "--field: %v", err)
 				}
 			}
+
 			return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				found, err := conn.ReadAll(lastReadContext(ctx, a, paths), paths, ops.Want{Data: true})
 				if err != nil {
 					return err
 				}
+
 				values := valueIterator{transformer: v, paths: paths, found: found}
 				if !values.next() {
 					return values.failures
 				}
+
 				lines := v.field != "" || as != (textEncodingFlags{}) || cmd.Flags().Changed("watch")
 				if err := a.Print(render.Data{Many: isList(a, args, paths), Lines: lines, Stream: values.all}); err != nil {
 					return err
 				}
+
 				if v.rawOutput && !lines && values.missingSeparator.Missing() {
 					a.Notice("get: the values were printed without a separator; " + a.Addressed(separateValues.With(args)))
 				}
@@ -82,6 +87,7 @@ base64-encoded in "data_b64".`,
 			})
 		},
 	}
+
 	cmd.Flags().StringVar(&field, "field", "", "`NAME`: print one field of each JSON value, such as .a.b, .servers[0] or .\"a b\"")
 	addDecodeFlag(cmd, &encoding, "decompress the value first")
 	cli.ZkCliFlag(a, cmd, &as.base64, "base64", "b")
@@ -90,6 +96,7 @@ base64-encoded in "data_b64".`,
 	addStatFlag(cmd)
 	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
+
 	return cmd
 }
 
@@ -160,10 +167,12 @@ type valueIterator struct {
 func (v *valueIterator) next() bool {
 	large := len(v.current.Bytes) > maxFormattedBytes
 	v.current = render.Datum{}
+
 	for len(v.paths) > 0 {
 		if large {
 			runtime.GC() // otherwise several large values accumulate between collections
 		}
+
 		path, f := v.paths[0], v.found[0]
 		v.paths, v.found = v.paths[1:], v.found[1:]
 		data, err := f.Data, f.Err
@@ -175,6 +184,7 @@ func (v *valueIterator) next() bool {
 			large = errors.Is(err, content.ErrEncoding)
 			continue
 		}
+
 		v.stats = append(v.stats, statResult{Path: path, Stat: f.Stat})
 		v.current = render.Datum{Name: path, Bytes: data}
 		v.missingSeparator.Add(data)
@@ -183,6 +193,7 @@ func (v *valueIterator) next() bool {
 		}
 		return true
 	}
+
 	return false
 }
 

@@ -27,6 +27,7 @@ type grepFlags struct {
 
 func newGrep(a *cli.App) *cobra.Command {
 	var g grepFlags
+
 	cmd := &cobra.Command{
 		Use:        "grep RE [PATH…]",
 		SuggestFor: []string{"search"},
@@ -55,18 +56,21 @@ Exit codes:
 			if err := cmp.Or(err, validateDecodeFlag(cmd, g.encoding)); err != nil {
 				return err
 			}
+
 			return withExpandedPaths(a, cmd, args[1:], func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				s := grep.Search{Matcher: m}
 				var failures ops.Failures
 				noLines := g.pathsOnly || g.withoutMatch || g.count || g.silent
 				values := decompressor{transformer: valueTransformer{compression: g.encoding, rawOutput: noLines || isRawOutput(a)}, failures: &failures}
 				err := g.print(a, &s, values.decompressAll(find.Subtrees(ctx, conn, paths, ops.ScanOptions{Data: true, HideKeepers: true}, &failures)), &failures)
+
 				if warning := values.warning(); warning != "" && !(s.Selected && g.silent) {
 					a.Notice("grep: " + warning)
 				}
 				if hint := m.SyntaxHint(); hint != "" && err == nil {
 					a.Notice("grep: " + hint)
 				}
+
 				switch {
 				case s.Selected && g.silent:
 					return nil
@@ -77,25 +81,31 @@ Exit codes:
 			})
 		},
 	}
+
 	f := cmd.Flags()
 	f.BoolVarP(&g.IgnoreCase, "ignore-case", "i", false, "ignore case")
 	f.BoolVarP(&g.fixed, "fixed-strings", "F", false, "treat RE as literal text")
 	f.BoolVarP(&g.extended, "extended-regexp", "E", false, `use grep -E syntax, including \< and \>`)
 	f.BoolVarP(&g.basic, "basic-regexp", "G", false, `use basic grep syntax, including \| and \+`)
-	f.StringArrayP("regexp", "e", nil, "search for `RE`, in place of the first argument; may be repeated") // package unixcompat rewrites it to the first argument
+	// Package unixcompat rewrites this flag to the first argument.
+	f.StringArrayP("regexp", "e", nil, "search for `RE`, in place of the first argument; may be repeated")
+
 	f.BoolVarP(&g.Invert, "invert-match", "v", false, "select the lines that do not match")
 	f.BoolVarP(&g.Word, "word-regexp", "w", false, "match whole words only")
 	f.BoolVarP(&g.Line, "line-regexp", "x", false, "match whole lines only")
 	f.IntVarP(&g.MaxCount, "max-count", "m", 0, "stop after `N` matching lines in each znode")
+
 	f.BoolVar(&g.OnlyMatching, "only-matching", false, "print only the matching part of each line")
 	f.BoolVar(&g.noPath, "no-path", false, "print matching lines without their paths (alias: -h, if placed before RE)")
 	f.BoolVarP(&g.pathsOnly, "paths-only", "l", false, "print only the paths of matching znodes")
 	f.BoolVarP(&g.withoutMatch, "files-without-match", "L", false, "print only the paths of znodes with no match")
 	f.BoolVarP(&g.count, "count", "c", false, "print the number of matching lines per znode")
 	f.BoolVarP(&g.silent, "silent", "q", false, "print nothing, and stop at the first match")
+
 	addDecodeFlag(cmd, &g.encoding, "decompress the values first")
 	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
+
 	return cmd
 }
 

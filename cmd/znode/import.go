@@ -35,6 +35,7 @@ func newImport(a *cli.App) *cobra.Command {
 		opts backup.ImportOptions
 		maps []string
 	)
+
 	cmd := &cobra.Command{
 		Use:        "import FILE|DIR|- [PATH]",
 		SuggestFor: []string{"restore", "load"},
@@ -65,6 +66,7 @@ Exit codes:
 			if len(args) == 2 {
 				opts.Path = a.Path(args[1])
 			}
+
 			g, err := a.OpenGate(cmd)
 			if err != nil {
 				return err
@@ -72,14 +74,18 @@ Exit codes:
 			if opts.MapACL, err = parseACLMap(a, cmd, maps); err != nil {
 				return err
 			}
+
 			tree, closeTree, err := openImportSource(a, cmd, args[0], opts.Path)
 			if err != nil {
 				return err
 			}
 			defer closeTree()
-			if tree.Root() == "" { // neither the export directory nor the arguments specify a path
+
+			// The root is empty if neither the export directory nor the arguments specify a path.
+			if tree.Root() == "" {
 				return cli.UsageErrorf(cmd, "%s does not record which znode it was exported from: specify a destination path after the directory", args[0])
 			}
+
 			var plan *mutation.Plan
 			compare := func(report func(backup.Step)) error {
 				return g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
@@ -87,6 +93,7 @@ Exit codes:
 					return importFailure(args[0], err)
 				})
 			}
+
 			if opts.DryRun {
 				return printDryRun(cmd.Context(), a, func(report func(backup.Step)) error {
 					if err := compare(report); err != nil {
@@ -95,12 +102,14 @@ Exit codes:
 					return plan.Run(false)
 				})
 			}
+
 			if err := compare(nil); err != nil {
 				return err
 			}
 			return runImport(a, cmd, plan)
 		},
 	}
+
 	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "overwrite existing znodes that differ from the file")
 	addKeepExistingFlag(cmd, &opts.KeepExisting)
 	addDryRunFlag(cmd, &opts.DryRun)
@@ -108,6 +117,7 @@ Exit codes:
 	addMaxAdvanceFlag(cmd, &opts.MaxAdvance)
 	locationflags.AddAtFlag(cmd)
 	spec.RateFlag(cmd)
+
 	return cmd
 }
 

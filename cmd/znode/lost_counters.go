@@ -44,7 +44,8 @@ func finishCountersHint(a *cli.App, cmd *cobra.Command, steps int64) string {
 		return fmt.Sprintf("the znodes are written; before clients use them, repeat the command with --max-advance %d to restore all counters", steps)
 	}
 	own := slices.DeleteFunc(slices.Clone(a.ParsedLine().Tokens), func(t token.Token) bool {
-		global := t.Kind == token.Flag && cmd.InheritedFlags().Lookup(t.Declared.Name) != nil // App.Addressed adds those that matter
+		// Drop the global flags except --yes, because App.Addressed adds those that matter.
+		global := t.Kind == token.Flag && cmd.InheritedFlags().Lookup(t.Declared.Name) != nil
 		return (global && !t.Is("yes")) || t.Is("max-advance") || t.Is("watch")
 	})
 	return finishCounters.With(cmd.Name(), steps, token.Join(own))

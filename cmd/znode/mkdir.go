@@ -14,6 +14,7 @@ import (
 
 func newMkdir(a *cli.App) *cobra.Command {
 	var opts ops.CreateOptions
+
 	cmd := &cobra.Command{
 		Use:   "mkdir PATH…",
 		Short: "Create empty znodes",
@@ -39,6 +40,8 @@ Every znode can have both a value and children. To create a znode with a value, 
 			})
 		},
 	}
+
 	cmd.Flags().BoolVarP(&opts.Parents, "parents", "p", false, "create missing parents, and succeed if the znode already exists")
+
 	return cmd
 }

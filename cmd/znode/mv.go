@@ -17,6 +17,7 @@ import (
 
 func newMv(a *cli.App) *cobra.Command {
 	var opts backup.ImportOptions
+
 	cmd := &cobra.Command{
 		Use:        "mv FROM TO",
 		SuggestFor: []string{"move", "rename"},
@@ -46,10 +47,12 @@ Exit codes:
 			if err := rejectEmptyArgs(cmd, args); err != nil {
 				return err
 			}
+
 			env := locationflags.Env(a, cmd)
 			from, to := env.Parse(args[0]), env.Parse(args[1])
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
+
 			if opts.DryRun {
 				return printDryRun(ctx, a, func(report func(backup.Step)) error {
 					opts.Report = report
@@ -57,18 +60,23 @@ Exit codes:
 					return err
 				})
 			}
+
 			n, err := transfer.Move(ctx, from, to, opts)
 			if err != nil {
 				return err
 			}
-			if to.IsLocal() { // warn even with --quiet: the user may have meant a znode and forgotten the leading "/"
+
+			// Warn even with --quiet, because the user may have meant a znode and forgotten the leading "/".
+			if to.IsLocal() {
 				a.Warn(fmt.Sprintf("moved %s out of the ensemble to the local file or directory %s", mutation.FormatZnodeCount(n), to.Path))
 			}
 			return a.Print(render.Silent{Value: mutation.Removed{Path: from.Path, Removed: n}})
 		},
 	}
+
 	addDryRunFlag(cmd, &opts.DryRun)
 	addMaxAdvanceFlag(cmd, &opts.MaxAdvance)
 	spec.RateFlag(cmd)
+
 	return cmd
 }

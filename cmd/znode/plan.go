@@ -150,6 +150,7 @@ func (f *applyFlags) runPlan(a *cli.App, cmd *cobra.Command) error {
 
 func newPlan(a *cli.App) *cobra.Command {
 	var w applyFlags
+
 	cmd := &cobra.Command{
 		Use:   "plan LOCATION|- [PATH]",
 		Short: "Show what apply would change",
@@ -173,7 +174,9 @@ Exit codes:
 			return w.runPlan(a, cmd)
 		},
 	}
+
 	w.register(cmd)
 	spec.RateFlag(cmd)
+
 	return cmd
 }

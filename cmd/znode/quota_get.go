@@ -31,6 +31,7 @@ Exit codes:
 				if err := syncIfRequested(ctx, cmd, conn); err != nil {
 					return err
 				}
+
 				path := a.Paths(args)[0]
 				if _, err := conn.Stat(ctx, path); err != nil {
 					return err
@@ -39,6 +40,7 @@ Exit codes:
 				if err != nil {
 					return err
 				}
+
 				if err := a.Print(quotaTable(all)); err != nil || len(all) > 0 {
 					return err
 				}
@@ -46,7 +48,9 @@ Exit codes:
 			})
 		},
 	}
+
 	addSyncFlag(cmd)
+
 	return cmd
 }
 

@@ -28,6 +28,7 @@ The znodes in the subtree are not deleted.`,
 				if !slices.ContainsFunc(quotaLimits, func(l quotaLimit) bool { return cmd.Flags().Changed(l.name) }) {
 					return conn.RemoveQuota(ctx, path)
 				}
+
 				all, err := conn.Quotas(ctx, path)
 				if err != nil {
 					return err
@@ -36,6 +37,7 @@ The znodes in the subtree are not deleted.`,
 				if i < 0 {
 					return &ops.Error{Op: "quota rm", Path: path, Err: ops.ErrNoNode}
 				}
+
 				for _, l := range quotaLimits {
 					if remove, _ := cmd.Flags().GetBool(l.name); remove {
 						*l.field(&all[i]) = -1
@@ -45,8 +47,10 @@ The znodes in the subtree are not deleted.`,
 			})
 		},
 	}
+
 	for _, l := range quotaLimits {
 		cmd.Flags().BoolP(l.name, l.shorthand, false, "remove only the limit set by 'quota set --"+l.name+"'")
 	}
+
 	return cmd
 }

@@ -30,6 +30,7 @@ var quotaLimits = []quotaLimit{
 
 func newQuotaSet(a *cli.App) *cobra.Command {
 	var limits ops.Quota
+
 	cmd := &cobra.Command{
 		Use:        "set PATH",
 		SuggestFor: []string{"add", "create"},
@@ -43,6 +44,7 @@ unchanged. A value of -1 means no limit. Quotas cannot be nested.`,
   zooctl quota set /app --hard-bytes 50M`,
 		Annotations: spec.Writes(spec.Znode, spec.ExitCodes(exit.CannotCreate), spec.CreatesNothing),
 	}
+
 	for _, f := range quotaLimits {
 		if strings.HasSuffix(f.name, "bytes") {
 			cmd.Flags().VarP(spec.Size(f.field(&limits), -1), f.name, f.shorthand, f.usage)
@@ -50,6 +52,7 @@ unchanged. A value of -1 means no limit. Quotas cannot be nested.`,
 			cmd.Flags().Int64VarP(f.field(&limits), f.name, f.shorthand, -1, f.usage)
 		}
 	}
+
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		some := false
 		for _, f := range quotaLimits {
@@ -61,6 +64,7 @@ unchanged. A value of -1 means no limit. Quotas cannot be nested.`,
 		if !some {
 			return cli.UsageErrorf(cmd, "a limit is missing: expected --znodes, --hard-znodes, --bytes or --hard-bytes")
 		}
+
 		return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 			q := ops.Quota{SoftZnodes: -1, HardZnodes: -1, SoftBytes: -1, HardBytes: -1}
 			path := a.Path(args[0])
@@ -71,17 +75,20 @@ unchanged. A value of -1 means no limit. Quotas cannot be nested.`,
 			if i := slices.IndexFunc(old, func(q ops.Quota) bool { return q.Path == path }); i >= 0 {
 				q = old[i]
 			}
+
 			for _, f := range quotaLimits {
 				if cmd.Flags().Changed(f.name) {
 					*f.field(&q) = *f.field(&limits)
 				}
 			}
 			q.Path = path
+
 			if err := conn.SetQuota(ctx, q); err != nil {
 				return err
 			}
 			return a.Print(render.Silent{Value: q})
 		})
 	}
+
 	return cmd
 }

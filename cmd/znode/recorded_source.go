@@ -21,7 +21,9 @@ func sourceConnString(ctx context.Context, a *cli.App) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return target.BehindProxy(a.Shell.Getenv, t.String()), nil // record the real servers, since a proxy's ports are temporary
+
+	// Record the real servers, since a proxy's ports are temporary.
+	return target.BehindProxy(a.Shell.Getenv, t.String()), nil
 }
 
 // warnOfOtherSource compares the connection string recorded in file with the current one, source. It warns

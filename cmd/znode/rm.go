@@ -24,6 +24,7 @@ const undoBareName hints.Hint = "rm: a name without a slash refers to a top-leve
 func newRm(a *cli.App) *cobra.Command {
 	opts := ops.RemoveOptions{Version: ops.Any, ExactVersion: true}
 	var force, dryRun bool
+
 	cmd := &cobra.Command{
 		Use:        "rm PATH…",
 		SuggestFor: []string{"remove", "unlink", "destroy", "purge"},
@@ -50,6 +51,7 @@ To clean up regardless of other clients, use -f.`,
 			case cmd.Flags().Changed("rate") && !opts.Recursive:
 				return cli.UsageErrorf(cmd, "--rate requires -r")
 			}
+
 			g, err := a.OpenGate(cmd)
 			if err != nil {
 				return err
@@ -58,6 +60,7 @@ To clean up regardless of other clients, use -f.`,
 				targets, err := g.PreviewRemove(pathsToRemove(a, args), opts)
 				return printDeletions(a, targets, ignoreMissing(force, err))
 			}
+
 			asks := g.Ask != nil && !g.Confirmed
 			all, err := g.Remove(pathsToRemove(a, args), opts)
 			if opts.Recursive && !asks && !a.Shell.InShell && a.Line.Target.Chroot == "" {
@@ -69,12 +72,14 @@ To clean up regardless of other clients, use -f.`,
 			return cmp.Or(a.Print(render.Silent{Value: all}), ignoreMissing(force, err))
 		},
 	}
+
 	cmd.Flags().BoolVarP(&opts.Recursive, "recursive", "r", false, "also delete all descendants (alias: -R)")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the znodes that would be deleted, without deleting them")
 	cmd.Flags().BoolVarP(&force, "force", "f", false, "ignore missing znodes")
 	cmd.Flags().Int32VarP(&opts.Version, "version", "v", ops.Any, "make the change only if the znode's data version is `N`; -1 matches any version")
 	cmd.Flags().BoolVar(&opts.NoPreserveRoot, "no-preserve-root", false, "allow deleting /, /* and /zookeeper")
 	cmd.Flags().IntVar(&opts.Rate, "rate", 0, "with -r, delete at most `N` znodes per second")
+
 	return cmd
 }
 

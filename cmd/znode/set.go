@@ -20,6 +20,7 @@ func newSet(a *cli.App) *cobra.Command {
 	var v cli.Value
 	var create, inBase64 bool
 	version := ops.Any
+
 	cmd := &cobra.Command{
 		Use:        "set PATH [VALUE|-]",
 		SuggestFor: []string{"write", "store", "upsert", "kv"},
@@ -46,21 +47,27 @@ Exit codes:
 			case create && version != ops.Any:
 				return cli.UsageErrorf(cmd, "-v and --create cannot be used together")
 			}
-			if inBase64 { // padding is optional, as in Java
+
+			// Base64 padding is optional, as in Java.
+			if inBase64 {
 				if data, err = base64.RawStdEncoding.AppendDecode(nil, bytes.TrimRight(data, "=\r\n")); err != nil {
 					return cli.UsageErrorf(cmd, "-b: the value is not base64")
 				}
 			}
+
 			g, err := a.OpenGate(cmd)
 			if err != nil {
 				return err
 			}
+
 			var oldSize int32
-			if len(data) == 0 && len(args) > 1 && args[1] == "-" { // the program that feeds stdin may have failed
+			// If stdin was empty, the program that feeds it may have failed. The old size shows whether to warn.
+			if len(data) == 0 && len(args) > 1 && args[1] == "-" {
 				if oldSize, err = currentSize(g, path); err != nil {
 					return err
 				}
 			}
+
 			stat, err := g.Set(path, data, version, create)
 			if errors.Is(err, ops.ErrNoNode) && version == ops.Any {
 				return &cli.Failure{Err: err, Hint: "--create creates the znode and its parents"}
@@ -68,6 +75,7 @@ Exit codes:
 			if err != nil {
 				return err
 			}
+
 			if oldSize > 0 {
 				a.Notice(cli.Label("set", path) + "stdin was empty, so the value is now empty")
 			}
@@ -75,11 +83,13 @@ Exit codes:
 			return cmp.Or(a.Print(render.Silent{Value: now}), printStatsIfRequested(a, cmd, []statResult{now}))
 		},
 	}
+
 	v.Flag(cmd)
 	cmd.Flags().Int32VarP(&version, "version", "v", ops.Any, "make the change only if the znode's data version is `N`; -1 matches any version")
 	cmd.Flags().BoolVar(&create, "create", false, "create the znode and its parents if they are missing")
 	cli.ZkCliFlag(a, cmd, &inBase64, "base64", "b")
 	addStatFlag(cmd)
+
 	return cmd
 }
 

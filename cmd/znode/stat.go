@@ -27,6 +27,7 @@ type statResult struct {
 func newStat(a *cli.App) *cobra.Command {
 	owner := false
 	var admin adminPort
+
 	cmd := &cobra.Command{
 		Use:        "stat PATH…",
 		Aliases:    []string{"describe"},
@@ -56,6 +57,7 @@ Multiple znodes are shown as a table. ` + clientAddressHelp,
 				if len(all) == 0 {
 					return failures
 				}
+
 				if owner {
 					clients, err := conn.Clients(ctx, int(admin))
 					if err != nil {
@@ -65,6 +67,7 @@ Multiple znodes are shown as a table. ` + clientAddressHelp,
 						all[i].Client = clients[all[i].Stat.EphemeralOwner]
 					}
 				}
+
 				if isList(a, args, paths) {
 					return cmp.Or(a.Print(statsTable(all, owner)), failures.OrNil())
 				}
@@ -72,10 +75,12 @@ Multiple znodes are shown as a table. ` + clientAddressHelp,
 			})
 		},
 	}
+
 	cmd.Flags().BoolVar(&owner, "owner", false, "also show the address of the client that owns an ephemeral znode")
 	admin.register(cmd)
 	addWatchFlag(a, cmd, existsWatchKeys)
 	addSyncFlag(cmd)
+
 	return cmd
 }
 
@@ -90,7 +95,8 @@ func statEach(ctx context.Context, conn *ops.Conn, op string, paths []string) it
 			valid = paths[:invalid]
 		}
 
-		found, err := conn.ReadAll(ops.WithPace(ctx, ops.Pace{}), valid, ops.Want{Stat: true}) // --rate applies only to walks
+		// Read without pacing, because --rate applies only to walks.
+		found, err := conn.ReadAll(ops.WithPace(ctx, ops.Pace{}), valid, ops.Want{Stat: true})
 		if err != nil {
 			if failed, ok := errors.AsType[*ops.Error](err); ok {
 				failed.Op = op

@@ -18,6 +18,7 @@ import (
 
 func newTouch(a *cli.App) *cobra.Command {
 	noCreate := false
+
 	cmd := &cobra.Command{
 		Use:   "touch PATH…",
 		Short: "Create znodes, or mark them as changed",
@@ -48,11 +49,14 @@ change by another client.`,
 						return err
 					}
 				}
+
 				return cmp.Or(a.Print(render.Silent{Value: all}), failures.OrNil())
 			})
 		},
 	}
+
 	cmd.Flags().BoolVar(&noCreate, "no-create", false, "fail if the znode is missing")
+
 	return cmd
 }
 

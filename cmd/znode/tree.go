@@ -41,6 +41,7 @@ type treeOptions struct {
 
 func newTree(a *cli.App) *cobra.Command {
 	var opts treeOptions
+
 	cmd := &cobra.Command{
 		Use:   "tree [PATH]",
 		Short: "Draw a subtree",
@@ -55,6 +56,7 @@ JSON output is nested like the tree, and does not truncate values.`,
 			if opts.Depth < 0 {
 				return cli.UsageErrorf(cmd, "--depth must not be negative")
 			}
+
 			opts.Stat, opts.HideKeepers = opts.Stat || opts.withUnits, true
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				if err := syncIfRequested(ctx, cmd, conn); err != nil {
@@ -64,12 +66,14 @@ JSON output is nested like the tree, and does not truncate values.`,
 				if root == nil || (len(root.Children) == 0 && err != nil) {
 					return err
 				}
+
 				if isHumanOutput(a) {
 					root.sortNaturally()
 				}
 				if hasColours(a) && !opts.Stat {
 					err = cmp.Or(root.readStyles(ctx, conn), err)
 				}
+
 				return cmp.Or(a.Print(render.Tree[*treeNode]{
 					Root: root, Label: func(b *treeNode) string { return b.label }, Children: func(b *treeNode) []*treeNode { return b.Children },
 					Spans: (*treeNode).spans, HasDecodedName: root.hasDecodedName(),
@@ -77,12 +81,14 @@ JSON output is nested like the tree, and does not truncate values.`,
 			})
 		},
 	}
+
 	cmd.Flags().IntVar(&opts.Depth, "depth", 0, "show at most `N` levels; 0 means no limit (alias: -L)")
 	cmd.Flags().BoolVarP(&opts.Stat, "long", "l", false, "also show data sizes, and the number of children hidden by --depth")
 	cmd.Flags().BoolVar(&opts.Data, "values", false, "also show the beginning of each value")
 	addHumanReadableFlag(cmd, &opts.withUnits)
 	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
+
 	return cmd
 }
 
@@ -91,12 +97,14 @@ JSON output is nested like the tree, and does not truncate values.`,
 func readTree(ctx context.Context, a *cli.App, conn *ops.Conn, root string, opts treeOptions) (*treeNode, error) {
 	const indent, pipeWidth, minPreview = 4, 120, 12
 	columns, _ := a.Window()
+
 	var failures ops.Failures
 	var above []*treeNode // stack of the previous znode and its ancestors, indexed by depth
 	for v, err := range find.Subtrees(ctx, conn, []string{root}, opts.ScanOptions, &failures) {
 		if err != nil {
 			return nil, err
 		}
+
 		b := newTreeNode(a, v, opts)
 		switch {
 		case !opts.Data || v.Err != nil:
@@ -107,12 +115,14 @@ func readTree(ctx context.Context, a *cli.App, conn *ops.Conn, root string, opts
 			b.valueStart = len(b.label)
 			b.label += previewValue(a, v.Data, max(minPreview, cmp.Or(columns, pipeWidth)-indent*v.Depth-render.Width(b.label)))
 		}
+
 		if v.Depth > 0 {
 			parent := above[v.Depth-1]
 			parent.Children = append(parent.Children, b)
 		}
 		above = append(above[:v.Depth], b)
 	}
+
 	if above == nil {
 		return nil, failures.OrNil()
 	}

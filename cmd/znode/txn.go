@@ -62,6 +62,7 @@ failed.`,
 				defer f.Close()
 				in, name = f, args[0]
 			}
+
 			txn, steps, err := readTxn(a, input.Reader(cmd.Context(), in), a.MaxValue(cmd.Context()))
 			if err != nil {
 				return &cli.Failure{Op: "txn", Path: name, Err: err}
@@ -69,6 +70,7 @@ failed.`,
 			if len(txn) == 0 {
 				return cli.UsageErrorf(cmd, "the input %q contains no operations", name)
 			}
+
 			g, err := a.OpenGate(cmd)
 			if err != nil {
 				return err
@@ -81,6 +83,7 @@ failed.`,
 			if err != nil {
 				return err
 			}
+
 			return a.Print(transactionView(steps, results))
 		},
 	}
@@ -122,6 +125,7 @@ func parseTxnOp(a *cli.App, words []string) (wire.MultiOp, error) {
 	if err := flags.Parse(words[1:]); err != nil {
 		return wire.MultiOp{}, err
 	}
+
 	// Each operation has a minimum and maximum argument count and a set of allowed flags.
 	rule, known := map[string]struct {
 		least, most int
@@ -130,6 +134,7 @@ func parseTxnOp(a *cli.App, words []string) (wire.MultiOp, error) {
 	if !known {
 		return wire.MultiOp{}, fmt.Errorf("unknown operation %q: expected create, set, rm or check", words[0])
 	}
+
 	var flagErr error
 	flags.Visit(func(f *pflag.Flag) {
 		if !bytes.Contains([]byte(rule.flags), []byte(f.Shorthand)) {
@@ -147,6 +152,7 @@ func parseTxnOp(a *cli.App, words []string) (wire.MultiOp, error) {
 	case *sequential && *container:
 		return wire.MultiOp{}, errors.New("-s and -c cannot be used together")
 	}
+
 	if err := argument.CheckNestedWrite(a.Shell.Getenv, args[0]); err != nil && !a.Shell.InShell {
 		return wire.MultiOp{}, err
 	}
@@ -158,6 +164,7 @@ func parseTxnOp(a *cli.App, words []string) (wire.MultiOp, error) {
 	if err := ops.CheckPath(sent); err != nil {
 		return wire.MultiOp{}, err
 	}
+
 	var data []byte
 	if len(args) == 2 {
 		data = []byte(args[1])
@@ -170,6 +177,7 @@ func parseTxnOp(a *cli.App, words []string) (wire.MultiOp, error) {
 	case "check":
 		return ops.CheckOp(path, *version), nil
 	}
+
 	op := ops.CreateOp(path, append([]byte{}, data...), ops.CreateOptions{})
 	if *sequential {
 		op.Create.Flags = wire.FlagSequential

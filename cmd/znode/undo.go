@@ -39,6 +39,7 @@ type undoResult struct {
 
 func newUndo(a *cli.App) *cobra.Command {
 	var opts journal.UndoOptions
+
 	cmd := &cobra.Command{
 		Use:        "undo [N [PATH]]",
 		SuggestFor: []string{"rollback", "revert", "undelete"},
@@ -73,9 +74,11 @@ Exit codes:
 		},
 		RunE: func(cmd *cobra.Command, args []string) error { return undo(a, cmd, args, opts) },
 	}
+
 	addDryRunFlag(cmd, &opts.DryRun)
 	addMaxAdvanceFlag(cmd, &opts.MaxAdvance)
 	cmd.AddCommand(newUndoLs(a), newUndoShow(a))
+
 	return cmd
 }
 
@@ -183,15 +186,18 @@ func entryToUndo(g *mutation.Gate, cmd *cobra.Command, args []string) (journal.E
 		}
 		return e, err
 	}
+
 	n, err := parseEntryNumber(cmd, args[0])
 	if err != nil {
 		return journal.Entry{}, err
 	}
+
 	all, err := g.Journal.List()
 	i := slices.IndexFunc(all, func(e journal.Entry) bool { return e.ID == n })
 	if i < 0 {
 		return journal.Entry{}, &cli.Failure{Op: "undo", Path: args[0], Err: cmp.Or(err, journal.ErrNoEntry)}
 	}
+
 	e := all[i]
 	if !e.IsOn(g.Ensemble.Servers) {
 		elsewhere := &cli.UsageError{Reason: e.Command + " was on another ensemble", Hint: undoElsewhere.With(e.Ensemble, e.ID)}

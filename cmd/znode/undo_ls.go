@@ -27,6 +27,7 @@ cluster that the command used. Use -o wide to see the server addresses instead.`
 			if err != nil {
 				return &cli.Failure{Op: "undo ls", Err: err}
 			}
+
 			return a.Print(render.Table[journal.Entry]{Rows: render.Rows(all), Columns: []render.Column[journal.Entry]{
 				{Name: "number", Cell: func(e journal.Entry) any { return e.ID }},
 				{Name: "time", Cell: func(e journal.Entry) any { return e.Time }},

@@ -44,10 +44,12 @@ previous data and ACL.`,
 			if err != nil {
 				return &cli.Failure{Op: "undo show", Path: args[0], Err: err}
 			}
+
 			rows := make([]savedChange, len(changes))
 			for i, c := range changes {
 				rows[i] = savedChangeOf(c)
 			}
+
 			return a.Print(render.Table[savedChange]{Rows: render.Rows(rows), Columns: []render.Column[savedChange]{
 				{Name: "action", Cell: func(c savedChange) any { return c.Action }},
 				{Name: "path", Cell: func(c savedChange) any { return c.Path }},

@@ -27,6 +27,7 @@ var errFilterFailed = errors.New("the command failed; the znode is unchanged")
 
 func newUpdate(a *cli.App) *cobra.Command {
 	var fields []string
+
 	cmd := &cobra.Command{
 		Use:        "update PATH [--field NAME=VALUE] [-- CMD [ARG…]]",
 		SuggestFor: []string{"patch", "modify", "set", "edit"},
@@ -57,6 +58,7 @@ znode size, zooctl terminates CMD and exits with code 65 (bad data).`,
 			case (argv == nil) == (len(fields) == 0):
 				return cli.UsageErrorf(cmd, "expected either --field or a command after --")
 			}
+
 			path := a.Path(args[0])
 			code := 0
 			var warnings []string
@@ -67,6 +69,7 @@ znode size, zooctl terminates CMD and exits with code 65 (bad data).`,
 			if err != nil {
 				return err
 			}
+
 			g, err := a.OpenGate(cmd)
 			if err != nil {
 				return err
@@ -79,14 +82,17 @@ znode size, zooctl terminates CMD and exits with code 65 (bad data).`,
 			if err != nil {
 				return err
 			}
+
 			for _, warning := range warnings {
 				a.Notice("update " + path + ": " + warning)
 			}
 			return a.Print(render.Silent{Value: statResult{Path: path, Stat: stat}})
 		},
 	}
+
 	cmd.Flags().StringArrayVar(&fields, "field", nil, "`NAME=VALUE`: set one field of a JSON value, such as .a.b, .servers[0] or .\"a b\"; a VALUE that is not valid JSON is stored as a string; may be repeated")
 	cli.LeftoversFlag(a, cmd)
+
 	return cmd
 }
 
@@ -109,12 +115,14 @@ func setFields(cmd *cobra.Command, assignments []string, warnings *[]string) (fu
 		if strings.HasPrefix(value, "=") {
 			return nil, cli.UsageErrorf(cmd, `--field %s: use a single = to set a field; quote a value that begins with =: '%s="%s"'`, text, name, value)
 		}
+
 		field, err := content.ParseField(name)
 		if err != nil {
 			return nil, cli.UsageErrorf(cmd, "--field: %v", err)
 		}
 		all = append(all, assignment{field, name, value})
 	}
+
 	return func(data []byte) ([]byte, error) {
 		*warnings = nil
 		for _, f := range all {
@@ -125,6 +133,7 @@ func setFields(cmd *cobra.Command, assignments []string, warnings *[]string) (fu
 			if warning != "" {
 				*warnings = append(*warnings, warning)
 			}
+
 			if data, err = content.SetField(data, f.field, f.value); err != nil {
 				return nil, err
 			}

@@ -25,6 +25,7 @@ func newWait(a *cli.App) *cobra.Command {
 		value, re, childrenExpr string
 		above                   int
 	)
+
 	cmd := &cobra.Command{
 		Use:   "wait PATH… [-w TIME]",
 		Short: "Wait until znodes meet conditions",
@@ -45,6 +46,7 @@ expression, as in --value-re '^ready\n?$'.`,
 			if f.Changed("children") && strings.IndexAny(childrenExpr, "=!<>") != 0 {
 				return cli.UsageErrorf(cmd, "--children: %q is not a comparison such as '>=3', '=0' or '<10'", childrenExpr)
 			}
+
 			for _, c := range []struct{ flag, text string }{
 				{"value", "value=" + value}, {"value-re", "value~" + re}, {"children", "children" + childrenExpr}, {"version-gt", "version>" + strconv.Itoa(above)},
 			} {
@@ -60,10 +62,12 @@ expression, as in --value-re '^ready\n?$'.`,
 			if opts.Gone && (len(opts.All) > 0 || f.Changed("exists")) {
 				return cli.UsageErrorf(cmd, "--gone cannot be used with other conditions")
 			}
+
 			opts.Paths, opts.OnMessage = a.Paths(args), a.Notice
 			return runWait(a, cmd, opts)
 		},
 	}
+
 	f := cmd.Flags()
 	f.Bool("exists", false, "wait until the znode exists (implied by every condition except --gone)")
 	f.BoolVar(&opts.Gone, "gone", false, "wait until the znode does not exist")
@@ -73,6 +77,7 @@ expression, as in --value-re '^ready\n?$'.`,
 	f.IntVar(&above, "version-gt", 0, "wait until the data version is greater than `N`")
 	f.Var((*cli.Duration)(&opts.Stable), "stable", "wait until the conditions have been met continuously for `TIME`")
 	spec.WaitFlag(cmd)
+
 	return cmd
 }
 
@@ -83,20 +88,25 @@ func runWait(a *cli.App, cmd *cobra.Command, opts watch.WaitOptions) error {
 	if err != nil {
 		return err
 	}
+
 	wait := spec.WaitOf(cmd)
 	if opts.Paths, opts.Patterns, err = splitPatterns(ctx, opened, opts.Paths); err != nil {
 		_ = opened.Close() // if closing fails, the session expires on its own
 		return err
 	}
+
 	opts.Once = wait.IsNonBlocking()
 	ctx, cancel := await.WithOptionalTimeout(ctx, a.WaitLeft(wait.Limit), context.DeadlineExceeded)
 	defer cancel()
+
 	var unmet atomic.Value
 	unmet.Store("the znodes are being read")
 	opts.OnUnmet = func(condition string) {
 		unmet.Store(cmp.Or(condition, "the conditions must hold for "+opts.Stable.String()))
 	}
 	defer waitreason.Show(a.Err, a.Quiet, func(context.Context) (string, error) { return fmt.Sprint("waiting: ", unmet.Load()), nil })()
+
+	// The first connection is the one that is already open. Later ones are dialed anew.
 	return watch.Wait(ctx, func(ctx context.Context, seen int64) (*ops.Conn, error) {
 		if conn := opened; conn != nil {
 			opened = nil

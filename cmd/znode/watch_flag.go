@@ -47,8 +47,10 @@ func addWatchFlag(a *cli.App, cmd *cobra.Command, keys watchKeysFunc) {
 	if !a.Shell.InShell {
 		return
 	}
+
 	var asked bool
 	cli.ZkCliFlag(a, cmd, &asked, "watch", "w")
+
 	answer := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if isLegacyWatchSyntax(a, cmd, args) {
@@ -59,6 +61,7 @@ func addWatchFlag(a *cli.App, cmd *cobra.Command, keys watchKeysFunc) {
 		if !asked {
 			return answer(cmd, args)
 		}
+
 		err := withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 			var failures ops.Failures
 			for _, path := range paths {
@@ -77,6 +80,7 @@ func addWatchFlag(a *cli.App, cmd *cobra.Command, keys watchKeysFunc) {
 		if !hasResult(err) {
 			return err
 		}
+
 		return cmp.Or(answer(cmd, args), err)
 	}
 }

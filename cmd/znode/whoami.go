@@ -35,6 +35,7 @@ through --auth or the context. This command requires ZooKeeper 3.7 or later.`,
 				if err != nil {
 					return err
 				}
+
 				all := make([]identity, len(found))
 				for i, f := range found {
 					all[i] = identity(f)

@@ -105,16 +105,19 @@ func (f *Feed) deliverEvents(ctx context.Context, yield func([]watch.Event, erro
 	if err := f.saveCheckpoint(); err != nil {
 		return false, err
 	}
+
 	timer := time.AfterFunc(time.Hour, f.wakeUp)
 	defer timer.Stop()
 	if f.Save != nil {
 		f.Limits.Wake = f.wake
 	}
+
 	isApplied := f.InitialIsApplied
 	for events, err := range f.Watcher.Follow(ctx, f.Limits) {
 		if err != nil {
 			return true, err
 		}
+
 		if len(events) > 0 {
 			if f.Apply != nil && !isApplied {
 				if err := f.Apply(events); err != nil {
@@ -126,10 +129,13 @@ func (f *Feed) deliverEvents(ctx context.Context, yield func([]watch.Event, erro
 				return false, nil
 			}
 		}
+
 		f.mu.Lock()
 		f.isDirty = f.isDirty || len(events) > 0
 		isDirty := f.isDirty
 		f.mu.Unlock()
+
+		// Save a checkpoint if one is due, or else set the timer to wake the loop when it is.
 		switch rest := time.Until(f.nextSave); {
 		case !isDirty:
 		case rest > 0:
@@ -140,6 +146,7 @@ func (f *Feed) deliverEvents(ctx context.Context, yield func([]watch.Event, erro
 			}
 		}
 	}
+
 	return true, nil
 }
 

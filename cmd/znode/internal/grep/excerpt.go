@@ -18,15 +18,19 @@ func (m *Matcher) Excerpt(line Match) palette.Text {
 	if line.matchRange == nil {
 		return text
 	}
+
 	for _, at := range m.matchesIn(line.Text) {
 		text.Spans = append(text.Spans, palette.Span{From: at[0], To: at[1], Style: palette.Match})
 	}
 	if text.Spans == nil || m.opts.Line { // with -w or -x, matchesIn may find only a shorter alternative
 		text.Spans = []palette.Span{{From: line.matchRange[0], To: line.matchRange[1], Style: palette.Match}}
 	}
+
 	if m.opts.Whole || len(line.Text) <= 3*excerptContext {
 		return text
 	}
+
+	// Keep some context around the first match, and widen it so that no UTF-8 sequence is split.
 	from, to := max(0, line.matchRange[0]-excerptContext), min(len(line.Text), min(line.matchRange[1], line.matchRange[0]+excerptContext)+excerptContext)
 	for from > 0 && !utf8.RuneStart(line.Text[from]) {
 		from--
@@ -34,6 +38,7 @@ func (m *Matcher) Excerpt(line Match) palette.Text {
 	for to < len(line.Text) && !utf8.RuneStart(line.Text[to]) {
 		to++
 	}
+
 	var before, after palette.Text
 	if from > 0 {
 		before = palette.Faint.Text("…")

@@ -53,7 +53,9 @@ type Matcher struct {
 	spansLines    bool           // the expression explicitly matches a newline
 	matched       bool           // the expression has matched at least once
 
-	basicSyntaxRegexp *regexp.Regexp // the expression as grep -G would read it, for SyntaxHint; nil if not needed or once it has matched
+	// basicSyntaxRegexp is the expression as grep -G would read it, for SyntaxHint. It is nil if it is not needed, or
+	// once it has matched.
+	basicSyntaxRegexp *regexp.Regexp
 	basicMatched      bool
 }
 
@@ -72,6 +74,7 @@ func Compile(text string, opts Options) (*Matcher, error) {
 		}
 		alternatives = append(alternatives, "(?:"+part+")")
 	}
+
 	source := "(?:" + strings.Join(alternatives, "|") + ")"
 	if opts.IgnoreCase {
 		source = "(?i)" + source
@@ -80,12 +83,14 @@ func Compile(text string, opts Options) (*Matcher, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	m := &Matcher{opts: opts, expr: text, re: re, boundedRegexp: re}
 	if opts.Syntax == Go && strings.ContainsAny(text, basicOperators) {
 		if basic, err := Compile(text, Options{Syntax: Basic, IgnoreCase: opts.IgnoreCase}); err == nil {
 			m.basicSyntaxRegexp = basic.re
 		}
 	}
+
 	switch {
 	case opts.Line:
 		m.boundedRegexp, err = regexp.Compile("^" + source + "$")
@@ -94,6 +99,8 @@ func Compile(text string, opts Options) (*Matcher, error) {
 	case !opts.Invert && opts.Syntax == Go:
 		m.spansLines = matchesNewline(source)
 	}
+
+	// Prefer the longest match, as POSIX grep does, unless the expression has a non-greedy repetition.
 	if opts.OnlyMatching && !strings.Contains(source, "*?") && !strings.Contains(source, "+?") {
 		re.Longest()
 	}
@@ -106,9 +113,12 @@ func (m *Matcher) selectLines(path string, data []byte) iter.Seq[Match] {
 		if !m.matched && m.basicSyntaxRegexp != nil && m.basicSyntaxRegexp.Match(data) {
 			m.basicSyntaxRegexp, m.basicMatched = nil, true
 		}
+
+		// Skip a value that lacks the literal text with which every match begins.
 		if prefix, _ := m.re.LiteralPrefix(); !m.opts.Invert && !bytes.Contains(data, []byte(prefix)) {
 			return
 		}
+
 		number, selected := 0, 0
 		for line := range bytes.Lines(data) {
 			number++
@@ -118,11 +128,13 @@ func (m *Matcher) selectLines(path string, data []byte) iter.Seq[Match] {
 			if matches == m.opts.Invert {
 				continue
 			}
+
 			selected++
 			if !yield(Match{path, number, string(line), m.boundedRegexp.FindIndex(line)}) || selected == m.opts.MaxCount {
 				return
 			}
 		}
+
 		if selected == 0 && m.spansLines && m.re.Match(data) {
 			m.matched = true
 			yield(Match{Path: path, Line: 1, Text: "(the match spans lines)"})

@@ -33,7 +33,9 @@ func (s *Search) Lines(visits iter.Seq2[ops.Visit, error]) iter.Seq2[Match, erro
 					return
 				}
 			}
-			s.Selected = s.Selected || (s.opts.OnlyMatching && s.Count(v.Data) > 0) // with OnlyMatching, a selected line may produce no output
+
+			// With OnlyMatching, a selected line may produce no output.
+			s.Selected = s.Selected || (s.opts.OnlyMatching && s.Count(v.Data) > 0)
 		}
 	}
 }

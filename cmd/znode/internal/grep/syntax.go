@@ -35,6 +35,7 @@ func toGoSyntax(text string, from Syntax) (string, error) {
 	case Fixed:
 		return regexp.QuoteMeta(text), nil
 	}
+
 	elements := elementRegexp().FindAllString(text, -1)
 	var out strings.Builder
 	for i, e := range elements {
@@ -48,11 +49,13 @@ func toGoSyntax(text string, from Syntax) (string, error) {
 		case from == Basic:
 			e = basicToGo(elements, i)
 		}
+
 		out.WriteString(e)
 		if e == "{" && i+1 < len(elements) && elements[i+1] == "," { // Go reads {,N} as text
 			out.WriteString("0")
 		}
 	}
+
 	return out.String(), nil
 }
 

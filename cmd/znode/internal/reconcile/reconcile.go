@@ -169,7 +169,8 @@ func fingerprint(name string) uint64 {
 		return 0
 	}
 	h := fnv.New64a()
-	_ = filepath.WalkDir(localfile.ResolveSymlinks(name), func(name string, e fs.DirEntry, err error) error { // errors are hashed too
+	// Errors are hashed too.
+	_ = filepath.WalkDir(localfile.ResolveSymlinks(name), func(name string, e fs.DirEntry, err error) error {
 		if err == nil {
 			info, failed := e.Info()
 			if err = failed; err == nil {

@@ -30,7 +30,8 @@ type CopyResult struct {
 	Changed   int `json:"changed"`
 	Unchanged int `json:"unchanged"`
 
-	DeletedFiles int `json:"deleted_files,omitempty"` // files deleted from an export directory, including unrelated files
+	// DeletedFiles is the number of files deleted from an export directory, including unrelated files.
+	DeletedFiles int `json:"deleted_files,omitempty"`
 
 	// Flaw is a non-fatal error: some znodes were unreadable, or the source does not match its digests.
 	Flaw error `json:"-"`
@@ -48,9 +49,11 @@ func Copy(ctx context.Context, from, to location.Location, ignore backup.Ignore,
 	if err := cmp.Or(checkWritable(to), from.CheckAtFlag(from)); err != nil {
 		return CopyResult{}, err
 	}
+
 	tree, closeTree, err := from.Snapshot(ctx, to, ignore)
 	var diverged error
-	if location.IsDiverged(err) && to.IsLocal() { // writing a new file is harmless, and this may be the only data left
+	// Accept a diverged source for a local copy. Writing a new file is harmless, and this may be the only data left.
+	if location.IsDiverged(err) && to.IsLocal() {
 		diverged, err = err, nil
 	}
 	tree, closeTree, err = location.RejectDiverged(tree, closeTree, err)
@@ -59,6 +62,7 @@ func Copy(ctx context.Context, from, to location.Location, ignore backup.Ignore,
 		return CopyResult{}, err
 	}
 	defer closeTree()
+
 	var n CopyResult
 	if to.Znode {
 		n, err = copyToSubtree(ctx, to, tree, opts)
@@ -71,6 +75,7 @@ func Copy(ctx context.Context, from, to location.Location, ignore backup.Ignore,
 	} else if err != nil {
 		return CopyResult{}, err
 	}
+
 	copied := "copied to " + describeLocation(to)
 	if len(unread) > 0 {
 		copied = "only partly " + copied
@@ -84,6 +89,7 @@ func Copy(ctx context.Context, from, to location.Location, ignore backup.Ignore,
 	default:
 		to.Notice(copied)
 	}
+
 	n.Flaw = cmp.Or(diverged, unread.OrNil())
 	return n, nil
 }
@@ -142,6 +148,7 @@ func copyToLocal(ctx context.Context, to location.Location, tree backup.Tree, op
 	if opts.DryRun {
 		return CopyResult{}, dryRunLocal(ctx, to, tree, opts.Overwrite, opts.Report)
 	}
+
 	var refreshed *CopyResult
 	if opts.Overwrite && isDirectory(to) && hasEntries(to.Path) {
 		n, err := countDirectoryChanges(ctx, to, tree)
@@ -150,14 +157,17 @@ func copyToLocal(ctx context.Context, to location.Location, tree backup.Tree, op
 		}
 		refreshed = &n
 	}
+
 	written, err := writeLocal(ctx, to, tree, opts.Overwrite)
 	if err != nil {
 		return CopyResult{}, err
 	}
+
 	WarnOfHiddenHashes(to.Warn, written)
 	if written.Denied > 0 {
 		to.Notice(fmt.Sprintf("the copy in '%s' lacks %s that could not be read; any descendants are missing too", to.Path, mutation.FormatZnodeCount(written.Denied)))
 	}
+
 	if refreshed != nil {
 		return *refreshed, nil
 	}

@@ -21,6 +21,8 @@ func countDirectoryChanges(ctx context.Context, to location.Location, tree backu
 			n.DeletedFiles++
 		}
 	}
+
+	// Hash the znodes of the existing export, to compare the tree with them.
 	before := make(map[string][2]uint64)
 	sums := func(z backup.Node) [2]uint64 {
 		if isUnrestricted(z.ACL) {
@@ -37,6 +39,7 @@ func countDirectoryChanges(ctx context.Context, to location.Location, tree backu
 			}
 		}
 	}
+
 	for z, err := range tree.Nodes(ctx) {
 		switch old, existed := before[z.Path]; {
 		case err != nil:
@@ -50,5 +53,6 @@ func countDirectoryChanges(ctx context.Context, to location.Location, tree backu
 			n.Unchanged++
 		}
 	}
+
 	return n, nil
 }

@@ -144,6 +144,7 @@ func containsWholeSource(ctx context.Context, name string, source backup.Tree) b
 	if stored == nil || stored.Root() != source.Root() || isMirrorOrSubdirectory(name) {
 		return false
 	}
+
 	type content struct {
 		data     [sha256.Size]byte
 		acl      []wire.ACL
@@ -155,6 +156,7 @@ func containsWholeSource(ctx context.Context, name string, source backup.Tree) b
 		}
 		return content{sha256.Sum256(n.Data), n.ACL, n.Counters}
 	}
+
 	requireStable := make(map[string]content)
 	for n, err := range source.Nodes(ctx) {
 		if err != nil {
@@ -162,6 +164,7 @@ func containsWholeSource(ctx context.Context, name string, source backup.Tree) b
 		}
 		requireStable[n.Path] = contentOf(n)
 	}
+
 	// Ignore stored counters of 0. A parent whose children have since been deleted reports counters that were
 	// irrelevant, and so omitted, when it was stored.
 	isBehind := func(stored, now int64) bool { return stored > 0 && stored < now }
@@ -175,5 +178,6 @@ func containsWholeSource(ctx context.Context, name string, source backup.Tree) b
 			delete(requireStable, n.Path)
 		}
 	}
+
 	return len(requireStable) == 0
 }

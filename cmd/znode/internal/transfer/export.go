@@ -52,7 +52,9 @@ func retryUntilStable(f *os.File, requireStable bool, export func(io.Writer) (ba
 		out := bufio.NewWriterSize(f, 64<<10)
 		s, err := export(out)
 		err = cmp.Or(out.Flush(), err)
-		if !requireStable || s.Stable || err != nil || attempt == maxExportAttempts || !localfile.IsRegular(f) { // a pipe cannot be rewound for another attempt
+
+		// Only a regular file gets another attempt, because a pipe cannot be rewound.
+		if !requireStable || s.Stable || err != nil || attempt == maxExportAttempts || !localfile.IsRegular(f) {
 			return s, err
 		}
 		if _, err := f.Seek(0, io.SeekStart); err != nil {

@@ -43,6 +43,7 @@ func Move(ctx context.Context, from, to location.Location, opts backup.ImportOpt
 	if err := checkMove(from, to); err != nil {
 		return 0, err
 	}
+
 	g, err := from.Ensemble.Gate()
 	if err != nil {
 		return 0, err
@@ -51,40 +52,47 @@ func Move(ctx context.Context, from, to location.Location, opts backup.ImportOpt
 	if err != nil {
 		return 0, err
 	}
+
 	f, err := localfile.CreateTemp()
 	if err != nil {
 		return 0, err
 	}
 	defer f.Close()
+
 	m := &move{from: from, to: to, opts: opts, gate: g, record: loadMoveRecord(from, to)}
 	bar := from.Progress("exported", 0)
 	m.source, err = backup.NewMove(ctx, conn, from.Path, f, bar.Show)
 	bar.Stop()
-	if errors.Is(err, ops.ErrNoNode) && m.record.Copied && m.targetExists(ctx) { // an earlier run finished but lost its last reply
+	// The source is missing after a complete copy if an earlier run finished but lost its last reply.
+	if errors.Is(err, ops.ErrNoNode) && m.record.Copied && m.targetExists(ctx) {
 		to.Notice("an earlier mv has moved all of " + from.Path)
 		return 0, m.finish(nil)
 	}
 	if err != nil {
 		return 0, localfile.TempError(err)
 	}
+
 	m.resumed = m.record.belongsTo(m.source)
 	if m.resumed {
 		m.previousRecord = *m.record
 	} else {
 		m.record.Copied, m.record.Sums = false, nil
 	}
+
 	from.WarnOfQuotas(ctx, conn, from.Path)
 	if to.Znode {
 		err = m.toSubtree(ctx)
 	} else {
 		err = m.toLocal(ctx)
 	}
+
 	if errors.Is(err, mutation.ErrSourceGone) {
 		return m.source.Len(), m.finishWithoutSource(err)
 	}
 	if m.hasLostRace(ctx, conn, err) {
 		return 0, from.Fail(from.Path, mutation.ErrSourceGone, "")
 	}
+
 	if err == nil && opts.Report != nil {
 		err = reportDeletions(ctx, m.source, opts.Report)
 	}

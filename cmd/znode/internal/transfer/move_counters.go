@@ -25,6 +25,7 @@ func (m *move) runWithCounters(ctx context.Context, target *ops.Conn, plan *muta
 	if err := m.ignoreEmptiedParents(ctx, target, lost); err != nil {
 		return err
 	}
+
 	var refusal error
 	if err := lost.SkippedError(); err != nil {
 		hint := moveWithCounters.With(m.from.Arg, m.to.Arg, lost.Needed, cmp.Or(m.opts.MaxAdvance, backup.DefaultMaxAdvance), rmCommand(m.from))
@@ -33,6 +34,7 @@ func (m *move) runWithCounters(ctx context.Context, target *ops.Conn, plan *muta
 			return refusal
 		}
 	}
+
 	return m.gate.Move(m.source, plan, mutation.MoveSteps{
 		Copying: func(ctx context.Context) error {
 			if refusal != nil {

@@ -31,16 +31,21 @@ func (m *move) toLocal(ctx context.Context) error {
 // writeDurableCopy writes a durable copy to the destination file or directory.
 func (m *move) writeDurableCopy(ctx context.Context) error {
 	err := m.withLocalCopy(ctx, func(tree backup.Tree, overwrite bool) error {
-		if overwrite || !hasContent(m.to.Path) { // with a move record, a retry would mistake an unrelated existing export for its own
+		// Do not record the move yet if the destination may be an unrelated export. With a move record, a retry would
+		// mistake that export for its own.
+		if overwrite || !hasContent(m.to.Path) {
 			if err := m.recordStart(ctx, nil); err != nil {
 				return err
 			}
 		}
-		if overwrite && isDirectory(m.to) { // a file needs no backup, since it is replaced atomically
+
+		// Only a directory needs a backup, since a file is replaced atomically.
+		if overwrite && isDirectory(m.to) {
 			if err := m.saveRecoveryFile(ctx, tree); err != nil {
 				return err
 			}
 		}
+
 		_, err := writeLocal(ctx, m.to, tree, overwrite)
 		return err
 	})
@@ -50,6 +55,7 @@ func (m *move) writeDurableCopy(ctx context.Context) error {
 	if err == nil {
 		err = localfile.WriteError(m.to.Path, localfile.Sync(m.to.Path)) // fsync before the source is deleted
 	}
+
 	switch {
 	case err == nil:
 		m.record.removeRecoveryFile()

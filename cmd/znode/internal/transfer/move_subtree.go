@@ -68,7 +68,8 @@ func (m *move) planNewMove(ctx context.Context, target *ops.Conn) (*mutation.Pla
 	}
 	hint := mergeOrReplace.With(m.from.Arg, m.to.Arg, rmCommand(m.from), rmCommand(m.to))
 	emptied := m.source.Len() == 1 && m.source.RootStat().Cversion > 0 && !differs // as by an interrupted move
-	if !shared && !emptied && ops.Base(m.from.Path) != ops.Base(m.to.Path) {       // the user probably meant the destination as the parent
+	// In this case, the user probably meant the destination as the parent.
+	if !shared && !emptied && ops.Base(m.from.Path) != ops.Base(m.to.Path) {
 		hint = moveBelow.With(m.from.Arg, strings.TrimSuffix(m.to.Arg, "/")+"/"+ops.Base(m.from.Path), m.to.Arg)
 	}
 	err = errtext.New(ops.ErrNodeExists, "the destination already exists and has children that the source lacks, such as %q; unlike Unix mv, this command does not move the source into an existing destination", extra)
