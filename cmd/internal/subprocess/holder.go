@@ -44,6 +44,7 @@ func (h Holder) Start(ctx context.Context) error {
 	}
 	run.Args = append(run.Args, h.Words...)
 	setNewSession(run)
+
 	stdin, err := run.StdinPipe()
 	if err != nil {
 		return err
@@ -54,23 +55,28 @@ func (h Holder) Start(ctx context.Context) error {
 		return err
 	}
 	defer stderr.Close()
+
 	if err := run.Start(); err != nil {
 		return err
 	}
 	_ = json.NewEncoder(stdin).Encode(h.Secrets) // if the process has died, its exit status explains why
 	stop := context.AfterFunc(ctx, func() { _ = run.Process.Signal(syscall.SIGTERM) })
 	defer stop()
+
+	// The holder writes its messages to stderr, followed by the command's output between two NUL bytes.
 	r := bufio.NewReader(stderr)
 	var output bytes.Buffer
 	if err = copyUntil(0, h.Err, r); err == nil {
 		err = copyUntil(0, &output, r)
 	}
+
 	switch {
 	case err == nil && stop():
 		_, _ = stdin.Write([]byte{outputAck}) // if the holder has just died, 'lock check' will report that
 		_, err = output.WriteTo(h.Out)
 		return errors.Join(err, run.Process.Release())
-	case err == nil, errors.Is(err, io.EOF): // if err is nil, SIGTERM came too late; closing stdin makes the holder exit
+	// If err is nil, SIGTERM came too late. Closing stdin makes the holder exit.
+	case err == nil, errors.Is(err, io.EOF):
 		_ = stdin.Close()
 		return earlyExitError(ctx, run.Wait())
 	}
@@ -134,24 +140,28 @@ func (h HolderProcess) Serve(line context.Context, keep func(ctx context.Context
 	if err != nil {
 		return err
 	}
+
 	ctx, cancel := context.WithCancel(line)
 	defer cancel()
 	go func() { // may run until this process exits
 		<-scriptExited
 		cancel()
 	}()
+
 	go func() { // runs until the foreground command closes the pipe
 		if rest, _ := io.ReadAll(h.In); bytes.IndexByte(rest, outputAck) < 0 {
 			cancel() // the foreground command failed or was killed, so nobody knows about the lock
 		}
 	}()
+
 	var output bytes.Buffer
 	err = keep(ctx, &output, sync.OnceFunc(func() {
 		h.Signals.Suspend()
 		if ctx.Err() != nil {
 			return
 		}
-		_, _ = h.Err.Write(append(append([]byte{0}, output.Bytes()...), 0)) // fails only if nobody is waiting for the output
+		// The write fails only if nobody is waiting for the output.
+		_, _ = h.Err.Write(append(append([]byte{0}, output.Bytes()...), 0))
 	}))
 	if ctx.Err() != nil && line.Err() == nil {
 		return nil

@@ -28,7 +28,8 @@ func WithZooctlOnPath(env []string) []string {
 	i := slices.IndexFunc(env, isPathVariable)
 	switch {
 	case i < 0:
-		return append(env, "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:"+dir) // the PATH that shells use if the variable is unset
+		// Start from the PATH that shells use if the variable is unset.
+		return append(env, "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:"+dir)
 	case env[i] == "PATH=":
 		env[i] += dir
 	default:

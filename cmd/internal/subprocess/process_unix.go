@@ -36,7 +36,8 @@ func Detach() {
 	_ = os.Chdir("/") // best effort
 	last := 255       // the highest descriptor that shells use, in case /dev/fd lists none
 	if dir, err := os.Open("/dev/fd"); err == nil {
-		names, _ := dir.Readdirnames(-1) // not os.ReadDir, which on macOS stops at the first kqueue descriptor because stat fails on it
+		// os.ReadDir is unsuitable: on macOS it stops at the first kqueue descriptor, because stat fails on it.
+		names, _ := dir.Readdirnames(-1)
 		_ = dir.Close()
 		for _, name := range names {
 			n, _ := strconv.Atoi(name)

@@ -53,10 +53,11 @@ type Signals struct {
 	stopped         chan struct{}      // closed when the goroutine started by Listen has exited
 	reloadModeCount atomic.Int32       // number of active OutlastReloads calls
 	received        atomic.Bool        // a termination signal has arrived
-	shellMustExit   atomic.Bool        // SIGTERM or SIGHUP arrived while only the interactive shell had suspended handling
-	hadTerminal     atomic.Bool        // there was a controlling terminal when OutlastReloads was called
-	cancelled       atomic.Bool        // a signal has cancelled the context of Listen
-	receivedHangup  atomic.Bool        // SIGHUP has arrived, perhaps as a request to reload
+	// shellMustExit is set if SIGTERM or SIGHUP arrived while only the interactive shell had suspended handling.
+	shellMustExit  atomic.Bool
+	hadTerminal    atomic.Bool // there was a controlling terminal when OutlastReloads was called
+	cancelled      atomic.Bool // a signal has cancelled the context of Listen
+	receivedHangup atomic.Bool // SIGHUP has arrived, perhaps as a request to reload
 
 	interruption atomic.Pointer[SignalExit] // the latest request to stop
 }
@@ -68,9 +69,11 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 	if os.Getpid() == 1 {
 		runner.ReapOrphans()
 	}
+
 	ctx, cancel := context.WithCancelCause(parent)
 	received := make(chan os.Signal, 4)
 	signal.Notify(received, append(terminationSignals(), syscall.SIGPIPE)...)
+
 	var first time.Time
 	handle := func(sig os.Signal) {
 		number, _ := sig.(syscall.Signal)
@@ -99,6 +102,7 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 		}
 		s.received.Store(true)
 	}
+
 	s.suspendRequests, s.stopped = make(chan chan struct{}), make(chan struct{})
 	go func() { // exits when stop closes the received channel
 		defer close(s.stopped)
@@ -118,6 +122,7 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 			}
 		}
 	}()
+
 	return ctx, func() {
 		signal.Stop(received)
 		close(received)
@@ -172,7 +177,8 @@ func (s *Signals) Suspend() (restore func()) {
 // AreLeftToChild reports whether the interactive shell can leave a signal to the running child process. It
 // cannot if the signal arrived just before the child started, because the child never received it.
 func (s *Signals) AreLeftToChild() bool {
-	return s != nil && s.Suspended.Load() > 1 && !s.shellMustExit.Load() // one suspension is the shell's own, so a second belongs to a child
+	// One suspension is the shell's own, so a second belongs to a child.
+	return s != nil && s.Suspended.Load() > 1 && !s.shellMustExit.Load()
 }
 
 // OutlastReloads treats SIGHUP as a request to reload configuration until restore is called. The signal then
@@ -197,11 +203,13 @@ func (s *Signals) isReload() bool {
 func (s *Signals) TwoSteps(parent context.Context, onMessage func(string)) (ctx, acceptCtx context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(parent)
 	acceptCtx, stopNewWork := context.WithCancel(ctx)
+
 	received := make(chan os.Signal, 4)
 	if s != nil {
 		signal.Notify(received, terminationSignals()...)
 	}
 	restore := s.Suspend()
+
 	done := make(chan struct{})
 	go func() { // exits when stop closes the received channel
 		defer close(done)
@@ -226,6 +234,7 @@ func (s *Signals) TwoSteps(parent context.Context, onMessage func(string)) (ctx,
 			}
 		}
 	}()
+
 	return ctx, acceptCtx, func() {
 		restore()
 		signal.Stop(received)

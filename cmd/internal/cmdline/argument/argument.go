@@ -98,7 +98,8 @@ func (r Reader) Znode(arg string) (string, target.Ensemble, error) {
 	switch {
 	case err == nil:
 		return r.trimTrailingSlash(path), target.Ensemble{Context: name}, nil
-	case r.OnlyReads && (name == "" || !r.mayBeContext(name)): // for a read, a misspelled context can safely be treated as a path
+	// For a read, a misspelled context can safely be treated as a path.
+	case r.OnlyReads && (name == "" || !r.mayBeContext(name)):
 		return r.trimTrailingSlash(arg), target.Ensemble{}, nil
 	case name == "":
 		return "", target.Ensemble{}, rejectArgument(arg, "the name of a context is missing before the colon: expected CONTEXT:/PATH", "put the name of a context (a saved connection) before the colon; ")
@@ -115,7 +116,8 @@ func (r Reader) checkRelative(arg string) error {
 	file, hasAt := strings.CutPrefix(arg, "@")
 	switch {
 	case onDisk && !r.OnlyReads && (looksLikeFilePath(arg[len(diskPrefix):]) || (arg != diskPrefix && exists(dir))):
-		return rejectArgument(arg, "this command cannot work on a data directory", "the prefix 'disk:' selects the files of a ZooKeeper server; ") // a read fails with DiskHint instead
+		// A command that only reads fails with DiskHint instead.
+		return rejectArgument(arg, "this command cannot work on a data directory", "the prefix 'disk:' selects the files of a ZooKeeper server; ")
 	case hasAt && looksLikeFilePath(file) && exists(userdir.Expand(r.Getenv, file)):
 		return rejectArgument(arg, "expected a znode, got a local file", "the prefix '@' selects a local file; ")
 	case endsWithColon && name != "" && !strings.Contains(name, "/") && r.isContext(name):

@@ -17,6 +17,7 @@ func (r Reader) CheckGitBash(word string, kind spec.Kind) (warning string, err e
 	if r.Getenv("MSYSTEM") == "" || r.Getenv("MSYS_NO_PATHCONV") != "" || r.Getenv("MSYS2_ARG_CONV_EXCL") == "*" {
 		return "", nil
 	}
+
 	file, inList := r.pathUnderGitBashRoot(word)
 	onDrive := len(word) >= 3 && word[1:3] == ":/" && 'A' <= word[0] && word[0] <= 'Z' && !r.isContext(word[:1])
 	var refused bool
@@ -34,6 +35,7 @@ func (r Reader) CheckGitBash(word string, kind spec.Kind) (warning string, err e
 		}
 	case spec.File:
 	}
+
 	if refused {
 		err = &failure.UsageError{
 			Reason: word + ": Git Bash has rewritten an argument that began with /",

@@ -75,18 +75,21 @@ func suggestSubcommand(group *cobra.Command, word string) Suggestion {
 		return Suggestion{"to run a program, use '" + run.Use + "';", Example(run, "")}
 	}
 	meant := filterByKeyword(visibleSubcommands(group), word)
-	if len(meant) == 0 && word != "help" { // "help" needs no suggestion, because the caller's hint already points to the help
+	// The word "help" needs no suggestion, because the caller's hint already points to the help.
+	if len(meant) == 0 && word != "help" {
 		meant = SimilarCommands(group, word)
 	}
 	if len(meant) == 0 {
 		s := Suggestion{Example: Example(group, "")}
-		if name := fullName(group); word != "help" && name != "counter" && isOneOf(name, recipeGroups) { // a counter is a plain znode
+		// The counter group gets no recipe hint, because a counter is a plain znode.
+		if name := fullName(group); word != "help" && name != "counter" && isOneOf(name, recipeGroups) {
 			s.Hint = showRecipe.With() + ";"
 		}
 		return s
 	}
 	s := didYouMean(group, meant)
-	if flag := "--" + word; len(meant) == 1 && meant[0].LocalFlags().Lookup(word) != nil { // the word is a flag of the suggested command: 'lock try' means 'lock run --try'
+	// The word may be a flag of the suggested command: 'lock try' means 'lock run --try'.
+	if flag := "--" + word; len(meant) == 1 && meant[0].LocalFlags().Lookup(word) != nil {
 		s = Suggestion{"did you mean '" + meant[0].Name() + " " + flag + "'?", Example(meant[0], flag)}
 	}
 	return s
@@ -103,14 +106,18 @@ func suggestTopLevelCommand(root *cobra.Command, word string, topics []Page) Sug
 			return didYouMean(root, []*cobra.Command{meant})
 		}
 	}
+
 	var matches []Match
 	if !strings.Contains(word, "/") {
 		matches = Search(slices.Concat(topics, Pages(root)), word)
 	}
+
 	var s Suggestion
-	if len(matches) == 0 || !matches[0].hasSubjectWord(word) { // a word with its own help page is not a typo: "tls" does not mean "ls"
+	// A word with its own help page is not a typo: "tls" does not mean "ls".
+	if len(matches) == 0 || !matches[0].hasSubjectWord(word) {
 		s = didYouMean(root, SimilarCommands(root, word))
 	}
+
 	var pages []string
 	for _, m := range matches[:min(len(matches), maxSuggestedPages)] {
 		if m.IsStrongMatch() {
@@ -146,7 +153,8 @@ func SimilarCommands(parent *cobra.Command, word string) []*cobra.Command {
 			}
 		}
 	}
-	parent.SuggestionsMinimumDistance = min(len(word)/2, 2) // lower for short words, since any two-letter words are within edit distance 2
+	// The limit is lower for short words, since any two-letter words are within edit distance 2.
+	parent.SuggestionsMinimumDistance = min(len(word)/2, 2)
 	var near []*cobra.Command
 	for _, name := range slices.Compact(parent.SuggestionsFor(word)) {
 		c, _, _ := parent.Find([]string{name})

@@ -41,7 +41,8 @@ func accept(root *cobra.Command, words []string) (token.Line, bool) {
 // cutGlobalFlags splits words before the command word, and corrects the global flags that precede it.
 func (c corrector) cutGlobalFlags(words []string) (globals, rest []string) {
 	rest = slices.Clone(words)
-	if c.suggests() && len(rest) >= 4 && rest[0] == "-h" && rest[2] == "-p" && token.IsNumber(rest[3]) { // as in redis-cli
+	// Recognize -h HOST -p PORT, as in redis-cli.
+	if c.suggests() && len(rest) >= 4 && rest[0] == "-h" && rest[2] == "-p" && token.IsNumber(rest[3]) {
 		rest = slices.Replace(rest, 0, 4, "-z", net.JoinHostPort(rest[1], rest[3]))
 	}
 	for len(rest) > 0 {
@@ -68,6 +69,7 @@ func (c corrector) search(globals []string, t translation, depth int) (found []t
 	if c.suggests() && asksForSemaphore(cmd, rest) { // the similar --max-hold would terminate the job
 		return c.search(globals, translation{words: slices.Concat([]string{"semaphore", "run"}, rest)}, depth)
 	}
+
 	if !spec.Has(cmd, spec.Group) {
 		tokens := c.correctFlags(cmd, rest)
 		if t.needsPath && !startsWithPath(cmd, tokens) {
@@ -79,6 +81,7 @@ func (c corrector) search(globals []string, t translation, depth int) (found []t
 			return []token.Line{line}
 		}
 	}
+
 	if depth == maxRewordings || t.needsPath {
 		return nil
 	}
@@ -120,10 +123,12 @@ func (c corrector) reword(words []string) []translation {
 	if c.suggests() {
 		all = append(all, translate(suggestedPhrases, top.Name(), words)...)
 	}
+
 	group, rest := c.findCommand(words)
 	if !spec.Has(group, spec.Group) || len(rest) == 0 || slices.ContainsFunc(all, func(t translation) bool { return !t.needsPath }) {
 		return all
 	}
+
 	replaceWord := func(with ...string) {
 		all = append(all, translation{words: slices.Concat(with, rest[1:])})
 	}
@@ -143,6 +148,7 @@ func (c corrector) reword(words []string) []translation {
 			replaceWord(names...)
 		}
 	}
+
 	return all
 }
 

@@ -73,7 +73,8 @@ func (c corrector) correctEachFlag(cmd *cobra.Command, words []string) (tokens [
 		return slices.Insert(tokens, args[0]+1, moved[1]...)
 	}
 	if moved[1] != nil {
-		return append(tokens, token.Token{Kind: token.Unknown, Word: "--?"}) // invalid, because the first argument is missing
+		// The unknown flag makes the line invalid, because the first argument is missing.
+		return append(tokens, token.Token{Kind: token.Unknown, Word: "--?"})
 	}
 	return tokens
 }
@@ -122,6 +123,7 @@ func (c corrector) correctFlag(cmd *cobra.Command, words []string) string {
 	if c.suggests() && name == "--dry-run" && isOneOf(value, "client|server") { // as in kubectl
 		return name
 	}
+
 	if !attached && len(words) > 1 {
 		value = words[1]
 	}
@@ -132,6 +134,7 @@ func (c corrector) correctFlag(cmd *cobra.Command, words []string) string {
 	if isOneOf(word, "--once|-once") && fullName(cmd) == "watch" {
 		return "--count=1"
 	}
+
 	hasOneDash := len(name) > len("-xy") && name[0] == '-' && name[1] != '-'
 	namesLongFlag := hasOneDash && flags("-"+name) != nil // -once is also valid syntax for -o=nce
 	if tokens, _ := token.Next(flags, words); tokens[0].Kind != token.Unknown && !namesLongFlag {
@@ -143,6 +146,7 @@ func (c corrector) correctFlag(cmd *cobra.Command, words []string) string {
 		}
 		name = "-" + name
 	}
+
 	synonym, accepted := FlagSynonym(cmd, name)
 	switch {
 	case flags(name) != nil:
@@ -163,6 +167,7 @@ func (c corrector) correctFlag(cmd *cobra.Command, words []string) string {
 			return renameFlag(word, similar)
 		}
 	}
+
 	return word
 }
 

@@ -34,6 +34,7 @@ func CorrectionHint(root *cobra.Command, words []string, opts HintOptions) strin
 	if len(strings.Join(words, " ")) > maxCorrectedLine {
 		return ""
 	}
+
 	c, typed := corrector{root, &opts}, token.Read(root, words)
 	globals, rest := c.cutGlobalFlags(words)
 	var alternatives []token.Line
@@ -49,12 +50,14 @@ func CorrectionHint(root *cobra.Command, words []string, opts HintOptions) strin
 	if len(alternatives) == 0 || len(alternatives) > maxCorrections {
 		return ""
 	}
+
 	redacted := redact(alternatives, opts.Interactive)
 	hint := correctedLine.With(redacted[0])
 	for _, words := range redacted[1:] {
 		other := correctedLine.With(words)
 		hint = strings.TrimSuffix(hint, "?") + " or " + other[strings.Index(other, "'"):]
 	}
+
 	if group := typed.Command; group.HasParent() && spec.Has(group, spec.Group) {
 		return hint + " " + subcommandList(group)
 	}

@@ -156,18 +156,21 @@ func SuggestFlagOwner(cmd *cobra.Command, typed string) Suggestion {
 		owner := subcommand(subcommand(cmd.Root(), "semaphore"), "run")
 		return Suggestion{"to allow several holders, use '" + fullName(owner) + "' with --permits", Example(owner, "--permits")}
 	}
+
 	candidates := [][]*cobra.Command{visibleSubcommands(cmd), confusedWith(cmd)}
 	if run := ImpliedRun(cmd); run != nil {
 		candidates = slices.Insert(candidates, 0, []*cobra.Command{run})
 	}
 	if cmd.Parent().HasParent() {
 		candidates = append(candidates, visibleSubcommands(cmd.Parent()))
-	} else if strings.HasPrefix(typed, "--") { // long flags only: top-level commands use the same letters for unrelated things
+	} else if strings.HasPrefix(typed, "--") {
+		// Only long flags count, because top-level commands use the same letters for unrelated things.
 		candidates = append(candidates, slices.DeleteFunc(visibleSubcommands(cmd.Parent()), func(c *cobra.Command) bool {
 			writes := spec.Of(c).Access == spec.AccessWrite
 			return c.GroupID != cmd.GroupID || writes != (spec.Of(cmd).Access == spec.AccessWrite)
 		}))
 	}
+
 	for _, owners := range candidates {
 		owners = slices.DeleteFunc(owners, func(c *cobra.Command) bool {
 			_, accepted := FlagSynonym(c, typed)
@@ -181,5 +184,6 @@ func SuggestFlagOwner(cmd *cobra.Command, typed string) Suggestion {
 			return Suggestion{hint, Example(owners[0], typed)}
 		}
 	}
+
 	return Suggestion{}
 }

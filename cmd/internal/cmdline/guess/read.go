@@ -100,7 +100,8 @@ func hasPathsAndProgram(line token.Line) bool {
 		case t.Kind != token.Argument:
 		case strings.HasPrefix(t.Value, "/"):
 			hasPath = true
-		case i > 0 && line.Tokens[i-1].Kind == token.Unknown: // may be the value of an unknown flag, which the run command will report
+		// This may be the value of an unknown flag, which the run command will report.
+		case i > 0 && line.Tokens[i-1].Kind == token.Unknown:
 		default:
 			return false
 		}

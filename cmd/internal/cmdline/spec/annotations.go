@@ -60,6 +60,7 @@ func (c Command) Annotations() map[string]string {
 			annotations[t.key] = t.value
 		}
 	}
+
 	setIfAny := func(key string, words ...string) {
 		if text := strings.Join(words, " "); text != "" {
 			annotations[key] = text
@@ -69,9 +70,11 @@ func (c Command) Annotations() map[string]string {
 	setIfAny(emptyKey, c.IfEmpty)
 	setIfAny(unixToolKey, c.Namesake)
 	setIfAny(topicsKey, c.Topics...)
+
 	if c.Access == AccessNone {
 		return annotations
 	}
+
 	annotations[accessKey] = accessNames[c.Access]
 	annotations[argsKey] = encodeArgs(c.Args)
 	annotations[exitsKey] = encodeCodes(c.ExitCodes)

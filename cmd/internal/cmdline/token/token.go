@@ -95,6 +95,7 @@ func Next(flags FlagLookup, words []string) (tokens []Token, rest []string) {
 	case len(word) < len("-x") || word[0] != '-':
 		return []Token{{Value: word, Word: word}}, rest
 	}
+
 	for letters := word[1:]; letters != ""; {
 		t := Token{Kind: Flag, Name: "-" + letters[:1], Word: word}
 		letters = letters[1:]
@@ -104,6 +105,7 @@ func Next(flags FlagLookup, words []string) (tokens []Token, rest []string) {
 		} else if len(letters) > 1 && letters[0] == '=' {
 			t.Value, t.HasValue, letters = letters[1:], true, ""
 		}
+
 		t.Declared = flags(t.Name)
 		switch {
 		case t.Declared == nil:
@@ -116,6 +118,7 @@ func Next(flags FlagLookup, words []string) (tokens []Token, rest []string) {
 		}
 		tokens = append(tokens, t)
 	}
+
 	return tokens, rest
 }
 

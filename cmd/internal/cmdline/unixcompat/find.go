@@ -96,6 +96,7 @@ func (p *findParser) translateNext() error {
 	name, _, _ := strings.Cut(text, "=")
 	hint, refused := lookUp(findHints, text)
 	_, isAction := findActions[text]
+
 	switch {
 	case text == "!", text == "-not":
 		p.negated, p.sawCondition = !p.negated, true
@@ -117,7 +118,8 @@ func (p *findParser) translateNext() error {
 		return p.addAction(text)
 	case text == "--" && p.argv == nil:
 		p.argv, p.rest = append([]string{text}, p.rest...), nil
-	case p.sawCondition && !strings.HasPrefix(text, "-"): // probably an unquoted glob that the shell expanded to several names
+	// The argument probably comes from an unquoted glob that the shell expanded to several names.
+	case p.sawCondition && !strings.HasPrefix(text, "-"):
 		return &UnsupportedError{"unexpected argument '" + text + "': paths go before the conditions", "quote a pattern, as in -name 'keep*'"}
 	default:
 		p.passThrough(text)

@@ -19,7 +19,9 @@ func (e *UnsupportedError) Error() string { return e.Reason }
 // tool describes how to translate one Unix tool's flags. Map keys are space-separated lists of flags, with
 // their dashes.
 type tool struct {
-	equivalents        map[string]string // the zooctl flag, or "" to drop it; a trailing "=" means that it takes a value
+	// equivalents maps a flag of the tool to the zooctl flag, or to "" to drop it. A trailing "=" means that the flag
+	// takes a value.
+	equivalents        map[string]string
 	hints              map[string]hints.Hint
 	unsupportedLetters string     // the letters of the tool's other short flags, which zooctl does not support
 	fallbackHint       hints.Hint // the hint for unsupportedLetters
@@ -57,12 +59,14 @@ func (t *tool) translate(flags token.FlagLookup, typed []string) (tokens []token
 		native, ok := lookUp(t.equivalents, name)
 		return native, ok && (flags(name) == nil || name == "-h")
 	}
+
 	all := token.Split(func(name string) *pflag.Flag {
 		if native, ok := ourName(name); ok {
 			return token.StubFlag(strings.HasSuffix(native, "="))
 		}
 		return flags(name)
 	}, typed)
+
 	for i, w := range all {
 		asksForHelp := w.Word == "-h" && i == len(all)-1
 		if w.Kind == token.Unknown {

@@ -114,6 +114,7 @@ var shellHints = map[string]hints.Hint{"add_auth": addIdentity, "loop": repeatCo
 func Hint(word string, inShell bool) string {
 	name, letter, isFlag := strings.Cut(word, " -")
 	zk := lookupZkCli(name)
+
 	if hint, ok := shellHints[word]; ok && inShell {
 		return hint.With()
 	}
@@ -126,17 +127,20 @@ func Hint(word string, inShell bool) string {
 	if hint, ok := workerHints["-"+letter]; ok && (name == "queue work" || name == "pool worker") {
 		return hint
 	}
+
 	switch {
 	case zk.Form != "" && !isFlag:
 		return "this is a zkCli.sh command; the zooctl equivalent is 'zooctl " + zk.Form + "'" // not advice: the command comes from the ZkCli table, so it cannot be a hint constant
 	case !inShell && ((zk.ShellOnly && !isFlag) || (len(letter) == 1 && strings.Contains(zk.ShellFlags, letter))):
 		return openShell.With()
 	}
+
 	for _, meant := range ZkCli() {
 		if meant.Form != "" && strings.EqualFold(meant.Name, word) {
 			return "did you mean '" + meant.Name + "'?" // not advice: the name comes from the ZkCli table, so it cannot be a hint constant
 		}
 	}
+
 	if _, flag, ok := strings.Cut(word, " --"); ok {
 		return hintsByWord["--"+flag].With()
 	}

@@ -28,6 +28,7 @@ func Rewrite(root *cobra.Command, words []string) (Rewritten, error) {
 	if at < 0 {
 		return Rewritten{Words: words}, nil
 	}
+
 	before, name, after := words[:at], words[at], words[at+1:]
 	zk, native := lookupZkCli(name), NativeWords(name)
 	if HasLongFlag(name, after) && InShell(root) {
@@ -38,10 +39,12 @@ func Rewrite(root *cobra.Command, words []string) (Rewritten, error) {
 			}
 		}
 	}
+
 	cmd, _, err := root.Find(native)
 	if err != nil || cmd == root {
 		return Rewritten{Words: words}, nil // cobra reports the unknown command
 	}
+
 	flags := token.FlagsOf(cmd)
 	if zk.checkFlag != nil {
 		for _, t := range token.Split(zk.withZkCliFlags(flags), after) {
@@ -50,6 +53,7 @@ func Rewrite(root *cobra.Command, words []string) (Rewritten, error) {
 			}
 		}
 	}
+
 	lasts := zk.persistent && zk.hasOnlyZkCliFlags(token.FlagsOf(root), slices.Concat(before, after))
 	if zk.nativeCommand != "" || zk.flagTranslators != nil {
 		after = zk.translate(flags, after)
@@ -120,7 +124,8 @@ func (zk ZkCliCommand) translate(flags token.FlagLookup, words []string) []strin
 		case t.Kind == token.Argument:
 			args = append(args, len(line))
 		case replace == nil:
-		case t.Word != t.Name || !t.HasValue: // the value must be a separate word: -batch is not -b with the value "atch"
+		// The value must be a separate word: -batch is not -b with the value "atch".
+		case t.Word != t.Name || !t.HasValue:
 			t.Kind = token.Unknown
 		default:
 			t = (token.Token{Kind: token.Flag, Name: replace(t.Value)})
@@ -130,12 +135,14 @@ func (zk ZkCliCommand) translate(flags token.FlagLookup, words []string) []strin
 		}
 		line = append(line, t)
 	}
+
 	if zk.extraArgToFlag != nil && len(args) == zk.maxArgs+1 {
 		last := args[zk.maxArgs]
 		if flag, ok := zk.extraArgToFlag(line[last].Value); ok {
 			return append([]string{flag}, token.Join(slices.Delete(line, last, last+1))...)
 		}
 	}
+
 	if !slices.ContainsFunc(words, func(word string) bool { return zk.flagTranslators[word] != nil }) {
 		return words // error messages depend on whether a value was attached to its flag
 	}

@@ -20,14 +20,15 @@ type ZkCliCommand struct {
 	MinArgs int
 	Old     bool // no longer present in 3.9
 
-	Form            string                          // the zooctl equivalent to display, if the name differs
-	Remark          string                          // a note for the table in docs/guides/zkcli.md
-	ShellOnly       bool                            // operates on the shell's session
-	ShellFlags      string                          // short flags accepted only in the shell
-	nativeCommand   string                          // the zooctl command to run if the name differs, such as "rm -r"
-	longFlagCommand string                          // replaces nativeCommand if one of the flags in Words is given
-	persistent      bool                            // leaves a persistent watch in the background
-	flagTranslators map[string]func(string) string  // translates value flags that zooctl lacks; returning "" drops the flag
+	Form            string // the zooctl equivalent to display, if the name differs
+	Remark          string // a note for the table in docs/guides/zkcli.md
+	ShellOnly       bool   // operates on the shell's session
+	ShellFlags      string // short flags accepted only in the shell
+	nativeCommand   string // the zooctl command to run if the name differs, such as "rm -r"
+	longFlagCommand string // replaces nativeCommand if one of the flags in Words is given
+	persistent      bool   // leaves a persistent watch in the background
+	// flagTranslators translate the value flags that zooctl lacks. A translator returns "" to drop the flag.
+	flagTranslators map[string]func(string) string
 	checkFlag       func(token.Token) error         // validates a flag before it is translated
 	maxArgs         int                             // the maximum number of arguments in zooctl
 	extraArgToFlag  func(arg string) (string, bool) // translates one surplus argument into a flag

@@ -31,6 +31,7 @@ func (m *Map) Add(text string, passwords PasswordFunc, tally *selector.Tally) er
 	if parts == nil {
 		return errors.New("expected OLD=NEW, where OLD and NEW are identities of the form SCHEME:ID")
 	}
+
 	newIdentity, err := ops.ParseACL(parts[2])
 	if err != nil || newIdentity.Perms != wire.PermAll {
 		return errors.New("in OLD=NEW, NEW must be SCHEME:ID without permissions, because only the identity is replaced")
@@ -43,10 +44,13 @@ func (m *Map) Add(text string, passwords PasswordFunc, tally *selector.Tally) er
 	if warning := TypoWarning(newIdentity, parts[2]+":cdrwa"); warning != "" { // NEW has no permissions to mistype
 		tally.Add("--map-acl: " + warning) // an entry that never matches makes tally print the warning
 	}
+
 	old := ParseIdentity(parts[1], passwords)
 	if slices.ContainsFunc(*m, func(r replacement) bool { return r.oldIdentity == old && r.newIdentity != newIdentity }) {
-		tally.Add(fmt.Sprintf("--map-acl names %v twice: only the last NEW counts", old)) // an entry that never matches makes tally print the warning
+		// An entry that never matches makes tally print the warning.
+		tally.Add(fmt.Sprintf("--map-acl names %v twice: only the last NEW counts", old))
 	}
+
 	reason := "no ACL of the source has that identity"
 	if e, err := ops.ParseACL(parts[1]); err == nil && e.Scheme+":"+e.ID != parts[1] {
 		reason = "OLD must be SCHEME:ID, without permissions"

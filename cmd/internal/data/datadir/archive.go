@@ -107,10 +107,12 @@ func (u *unpacker) unpack(ctx context.Context, in io.Reader) error {
 		before := counted.N
 		h, err := archive.Next()
 		switch {
-		case errors.Is(err, io.EOF) && before-counted.N < 2*blockBytes: // no end marker: archive/tar reports truncation between files as a clean EOF
+		// The end marker is missing. archive/tar reports truncation between files as a clean EOF.
+		case errors.Is(err, io.EOF) && before-counted.N < 2*blockBytes:
 			return io.ErrUnexpectedEOF
 		case errors.Is(err, io.EOF):
-			_, err = io.Copy(io.Discard, io.LimitReader(in, baseUnpackLimit)) // read on to verify gzip's trailing checksum
+			// Read on to verify gzip's trailing checksum.
+			_, err = io.Copy(io.Discard, io.LimitReader(in, baseUnpackLimit))
 			return err
 		case err != nil && !errors.Is(err, tar.ErrInsecurePath):
 			return err
@@ -142,14 +144,17 @@ func (u *unpacker) add(ctx context.Context, h *tar.Header, content io.Reader) er
 	case !wanted || !h.FileInfo().Mode().IsRegular():
 		return u.copy(ctx, content, false)
 	}
+
 	u.nameBytes += len(h.Name)
 	if u.nameBytes > maxNameBytes {
 		return errtext.New(ErrBadData, "the file names in the archive total more than %d MiB: unpack it, and specify the data directory", maxNameBytes>>20)
 	}
+
 	start := u.spoolSize
 	if err := u.copy(ctx, content, true); err != nil {
 		return err
 	}
+
 	dirPath = filepath.Join(u.archivePath, dirPath)
 	if u.dirs[dirPath] == nil {
 		u.dirs[dirPath] = &Dir{dataDir: dirPath, logDir: dirPath, archivedFiles: make(map[string]File)}
@@ -172,6 +177,7 @@ func (u *unpacker) copy(ctx context.Context, content io.Reader, store bool) erro
 		if u.bytesLeft < 0 || zeros > maxPadding || u.paddingBytes > maxTotalPadding {
 			return errArchiveTooLarge
 		}
+
 		if store && !isPadding {
 			if _, err := u.spool.WriteAt(u.buffer[:n], u.spoolSize); err != nil {
 				return err
@@ -180,6 +186,7 @@ func (u *unpacker) copy(ctx context.Context, content io.Reader, store bool) erro
 		if store {
 			u.spoolSize += int64(n)
 		}
+
 		if errors.Is(err, io.EOF) {
 			return u.spool.Truncate(u.spoolSize)
 		} else if err != nil {

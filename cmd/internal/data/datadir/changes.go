@@ -87,6 +87,7 @@ func (l *changeLister) list(ctx context.Context, d *Dir) {
 	report := func() bool {
 		return !slices.ContainsFunc(damage, func(bad *Damage) bool { return !l.yield(nil, bad) })
 	}
+
 	for t, err := range d.transactions(ctx, d.logsSince(ctx, l.Since)) {
 		if bad, ok := errors.AsType[*Damage](err); ok {
 			damage = append(damage, bad)
@@ -96,11 +97,13 @@ func (l *changeLister) list(ctx context.Context, d *Dir) {
 			l.yield(nil, err)
 			return
 		}
+
 		if prev != 0 && t.zxid > prev && !slices.ContainsFunc(damage, (*Damage).MayHideTxns) {
 			if bad := d.gapBefore(prev, t); bad != nil {
 				damage = append(damage, bad)
 			}
 		}
+
 		if !t.hasDigest {
 			l.trackEphemerals(t)
 		}
@@ -109,12 +112,14 @@ func (l *changeLister) list(ctx context.Context, d *Dir) {
 				return
 			}
 		}
+
 		if t.zxid == l.Until.Zxid {
 			return
 		}
 		prev = t.zxid
 		damage = damage[:0]
 	}
+
 	if bad := d.gapAtEnd(prev); prev != 0 && bad != nil && !slices.ContainsFunc(damage, (*Damage).MayHideTxns) {
 		damage = append(damage, bad)
 	}

@@ -89,6 +89,7 @@ func (d *Dir) Check(ctx context.Context) (*Report, error) {
 	if d.logsElsewhere() {
 		return nil, errtext.New(ErrBadData, "no transaction logs found: %s", specifyBothDirs)
 	}
+
 	c, err := d.checkContent(ctx)
 	if err != nil {
 		return nil, err
@@ -96,6 +97,7 @@ func (d *Dir) Check(ctx context.Context) (*Report, error) {
 	if d.isSingleFile() {
 		return &c.Report, nil
 	}
+
 	c.checkDirs()
 	c.checkNames()
 	c.checkMyID()
@@ -111,6 +113,7 @@ func (d *Dir) Check(ctx context.Context) (*Report, error) {
 	if err := c.checkEpochs(c.At.Zxid); err != nil {
 		return nil, err
 	}
+
 	order := []Severity{Fatal, Loss, Warning, Info}
 	slices.SortStableFunc(c.Findings, func(a, b Finding) int { return slices.Index(order, a.Severity) - slices.Index(order, b.Severity) })
 	if c.Healthy() && d.spool == nil {
@@ -126,6 +129,7 @@ func (d *Dir) checkContent(ctx context.Context) (*checker, error) {
 	if err := c.checkSnapshots(ctx); err != nil {
 		return nil, err
 	}
+
 	base := snapshot{endKnown: true}
 	if len(c.intactSnapshots) > 0 {
 		base = c.intactSnapshots[len(c.intactSnapshots)-1]
@@ -134,6 +138,7 @@ func (d *Dir) checkContent(ctx context.Context) (*checker, error) {
 		bad := &Damage{File: base.Path, Offset: base.maxValueOffset, Text: fmt.Sprintf("a value has %d bytes, more than jute.maxbuffer allows", base.maxValueLen)}
 		c.addDamage(Fatal, bad, "", remedy{text: raiseMaxBuffer(base.maxValueLen)})
 	}
+
 	var err error
 	c.replay, err = startReplay(ctx, base, func([]byte) bool { return false })
 	if err != nil {
@@ -142,6 +147,7 @@ func (d *Dir) checkContent(ctx context.Context) (*checker, error) {
 	if err := c.checkLogs(ctx); err != nil {
 		return nil, err
 	}
+
 	c.At = c.replay.position
 	c.At.Zxid = max(c.At.Zxid, 0) // the zxid is -1 if the snapshot's file name contains none
 	c.Snapshot = base.Path
@@ -149,6 +155,7 @@ func (d *Dir) checkContent(ctx context.Context) (*checker, error) {
 	if !d.isSingleFile() {
 		c.checkTree()
 	}
+
 	c.lacksData = c.Has(Fatal, Loss)
 	c.replay = nil // free the tree, since checkMisplaced may build another
 	return c, nil
@@ -176,9 +183,11 @@ func (c *checker) checkSnapshots(ctx context.Context) error {
 			c.intactSnapshots = append(c.intactSnapshots, s)
 		}
 	}
+
 	if len(c.intactSnapshots) > 0 || c.isSingleFile() {
 		return nil
 	}
+
 	problem, nextStep := "there is no intact snapshot", "restore a snapshot, or "+resyncFromLeaderHint
 	trusted := c.settings.trustEmptySnapshot && len(c.snapshots) == 0
 	switch {
@@ -193,6 +202,7 @@ func (c *checker) checkSnapshots(ctx context.Context) error {
 	case c.hasFullHistory():
 		nextStep = "since the logs begin with the first transaction, start once with -Dzookeeper.snapshot.trust.empty=true and without damaged snapshots; 3.4 needs no flag"
 	}
+
 	if c.settings.configFile == "" {
 		nextStep = specifyBothDirs + "; otherwise " + nextStep
 	}

@@ -77,6 +77,7 @@ func (c *checker) checkNeighbour(ctx context.Context, dirPath string, other *Dir
 		c.addFileFinding(Warning, path, "the server ignores these files, and they cannot be read to see whether it needs them: "+failure.ReasonOf(err), textRemedy("check as a user who may read them"))
 		return nil
 	}
+
 	last := max(span.Last.Zxid, slices.MaxFunc(slices.Concat(other.snapshots, other.logs), byZxid).Zxid)
 	newer := last > c.At.Zxid || c.Znodes <= systemZnodeCount
 	if newer || c.lacksData {
@@ -88,6 +89,7 @@ func (c *checker) checkNeighbour(ctx context.Context, dirPath string, other *Dir
 		c.addFileFinding(Info, path, fmt.Sprintf("the server ignores these older files, which go up to %#x", last), textRemedy("none"))
 		return nil
 	}
+
 	problem := fmt.Sprintf("the server ignores these files, although they go up to %#x, and its own tree of %d znodes is at %#x", last, c.Znodes, c.At.Zxid)
 	switch {
 	case len(other.snapshots) == 0:
@@ -112,7 +114,8 @@ func (c *checker) checkMisplaced(ctx context.Context, other *Dir) (needed bool, 
 		kind, files, to = Snapshot, other.snapshots, c.dataDir
 		own = &whole.snapshots
 	}
-	if len(files) == 0 || shareAZxid(c.logs, other.logs) || shareAZxid(c.snapshots, other.snapshots) { // a duplicate file name means that other is a copy, not a missing part
+	// A duplicate file name means that other is a copy, not a missing part.
+	if len(files) == 0 || shareAZxid(c.logs, other.logs) || shareAZxid(c.snapshots, other.snapshots) {
 		return false, nil
 	}
 	*own = sortByZxid(slices.Concat(*own, files))

@@ -72,7 +72,8 @@ func (l *logCheck) handleRecord(t *txn) {
 // covers it.
 func (l *logCheck) checkGap(t *txn) {
 	base := l.replay.base
-	if (l.possibleGap != nil && l.possibleGap.kind != truncated) || (l.prevZxid == 0 && base.Path == "") { // already reported as damage, or t has no predecessor
+	// Skip a gap that is already reported as damage, and a transaction that has no predecessor.
+	if (l.possibleGap != nil && l.possibleGap.kind != truncated) || (l.prevZxid == 0 && base.Path == "") {
 		return
 	}
 	if t.zxid > base.Zxid {
@@ -95,6 +96,7 @@ func (l *logCheck) handleDamage(bad *Damage) {
 	if bad.kind == overlong && bad.length <= l.settings.maxRecordLength() {
 		return
 	}
+
 	if len(l.truncateFindings) > 0 && l.Findings[l.truncateFindings[0]].File != bad.File {
 		l.truncateFindings = nil
 	}
@@ -102,14 +104,18 @@ func (l *logCheck) handleDamage(bad *Damage) {
 	if l.stopsAt != nil && l.stopsAt.File != bad.File {
 		l.reportSkipped()
 	}
+
 	l.damageCounts[bad.File]++
 	if l.stopsAt != nil || l.damageCounts[bad.File] > maxFindingsPerLog {
 		return
 	}
+
 	base := l.replay.base
 	opened := l.logsAfter(base.Zxid)
 	i := slices.IndexFunc(opened, func(f File) bool { return f.Path == bad.File })
-	coveredBySnapshot := i < 0 || (i+1 < len(opened) && opened[i+1].Zxid <= base.Zxid+1) // the snapshot covers this whole log
+	// coveredBySnapshot is true if the snapshot covers this whole log.
+	coveredBySnapshot := i < 0 || (i+1 < len(opened) && opened[i+1].Zxid <= base.Zxid+1)
+
 	switch {
 	case bad.kind == tornWrite && bad.Offset == 0:
 		l.addDamage(Info, bad, "; a crash leaves this, and 3.9 deletes it, but 3.8.0 ends with an EOFException", moveAsideRemedy(bad.File, "; it has no transaction"))

@@ -17,7 +17,8 @@ const (
 	hidesRecords                   // the server silently skips the rest of the log
 	corrupt                        // in a log, the server fails to start; a snapshot is skipped
 	overlong                       // an intact record exceeds the default jute.maxbuffer
-	gap                            // transactions are missing, out of order or inconsistent with the tree; the server still starts
+	// gap means that transactions are missing, out of order or inconsistent with the tree. The server still starts.
+	gap
 )
 
 // Damage describes corrupt or missing data at a position in a file. It wraps [ErrBadData].
@@ -91,7 +92,8 @@ func (d *Dir) lastChangeBefore(f File) int64 {
 		d.lastZxidBeforeEpoch = make(map[File]int64)
 	}
 	if _, known := d.lastZxidBeforeEpoch[f]; !known {
-		s, _ := readSnapshot(context.Background(), f, nil) // reads the whole file and cannot be cancelled; a damaged file yields 0
+		// This call reads the whole file and cannot be cancelled. A damaged file yields 0.
+		s, _ := readSnapshot(context.Background(), f, nil)
 		d.lastZxidBeforeEpoch[f] = s.lastEarlierZxid
 	}
 	return d.lastZxidBeforeEpoch[f]

@@ -72,13 +72,17 @@ type deleteRun[T any] struct {
 // runOf processes the next change and returns the state of the run that it belongs to, starting a new run if
 // necessary. It returns nil if c is not a client's delete.
 func (r *deleteRuns[T]) runOf(c *Change) *T {
-	if c.Millis-r.lastSweepMillis > maxDeletePauseMillis { // expire idle runs, since most sessions never write again
+	// Expire idle runs, since most sessions never write again.
+	if c.Millis-r.lastSweepMillis > maxDeletePauseMillis {
 		r.lastSweepMillis = c.Millis
 		r.endWhere(func(run *deleteRun[T]) bool { return c.Millis-run.lastDeleteMillis > maxDeletePauseMillis })
 	}
-	if c.Path == nil { // a failed write does not end the run: clients re-list the children and retry
+
+	// A failed write does not end the run, because clients list the children again and retry.
+	if c.Path == nil {
 		return nil
 	}
+
 	run := r.open[c.Session]
 	if run != nil && (!c.isClientDelete() || c.Millis-run.lastDeleteMillis > maxDeletePauseMillis) {
 		r.onRunEnd(&run.state)
@@ -88,6 +92,7 @@ func (r *deleteRuns[T]) runOf(c *Change) *T {
 	if !c.isClientDelete() {
 		return nil
 	}
+
 	if run == nil {
 		if r.open == nil {
 			r.open = make(map[int64]*deleteRun[T])
@@ -117,7 +122,9 @@ type deletionSearch struct {
 	earlierRootDeletion Deletion   // largest run before rootDeletion that also deleted the root
 	recent              []Deletion // most recently ended partial runs
 
-	deletesBeforeRootDeletion, deletesBeforeLargestPartial Deletion // totals of the runs shortly before rootDeletion and largestPartial
+	// deletesBeforeRootDeletion and deletesBeforeLargestPartial are the totals of the runs shortly before rootDeletion
+	// and largestPartial.
+	deletesBeforeRootDeletion, deletesBeforeLargestPartial Deletion
 }
 
 // partialRun is a run of deletes that removed descendants of the subtree's root, but not the root itself.
@@ -147,10 +154,12 @@ func (d *Dir) findDeletion(ctx context.Context, root string, until Point) (found
 		} else if err != nil {
 			return found, nil, err
 		}
+
 		firstChange = cmp.Or(firstChange, c.Zxid)
 		if c.Path != nil && !c.Ephemeral && c.Op == wire.OpCreate {
 			created++
 		}
+
 		run := runs.runOf(c)
 		if run == nil {
 			continue
@@ -160,6 +169,7 @@ func (d *Dir) findDeletion(ctx context.Context, root string, until Point) (found
 		}
 		run.add(c.deletion())
 		run.netDeleted = run.Znodes - (created - run.createdBefore)
+
 		if string(c.Path) == root {
 			whole := run.Deletion
 			*run = partialRun{}
@@ -171,10 +181,12 @@ func (d *Dir) findDeletion(ctx context.Context, root string, until Point) (found
 		}
 	}
 	runs.endAll()
+
 	found, earlier, alternative := s.rootDeletion, s.deletesBeforeRootDeletion, s.largestPartial.Deletion
 	if found.Znodes == 0 || s.largestPartial.netDeleted > found.Znodes {
 		found, earlier, alternative = s.largestPartial.Deletion, s.deletesBeforeLargestPartial, s.rootDeletion
 	}
+
 	// Mention the other candidates, since only the user knows which deletion is meant.
 	if s.earlierRootDeletion.Znodes > found.Znodes {
 		notes = append(notes, fmt.Sprintf("earlier, %v; --at %v reads the subtree before that", s.earlierRootDeletion, s.earlierRootDeletion.Before()))
@@ -189,6 +201,7 @@ func (d *Dir) findDeletion(ctx context.Context, root string, until Point) (found
 		found.First.Time.Sub(span.First.Time).Milliseconds() <= maxDeletePauseMillis {
 		notes = append(notes, fmt.Sprintf("the deletion may have begun before the oldest log, which begins at %v", span.First))
 	}
+
 	return found, notes, nil
 }
 

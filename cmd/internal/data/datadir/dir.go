@@ -41,8 +41,10 @@ type Dir struct {
 	dataDir, logDir string // the directories that hold the files, usually named version-2; "" for a single file
 	logDirKnown     bool   // logDir was specified, so having no logs does not suggest a forgotten dataLogDir
 	inSubdir        bool   // the data was found in a subdirectory of the path that the user gave
-	dirServerReads  string // if the files are misplaced, the empty or missing directory that a server reads; otherwise ""
-	settings        settings
+	// dirServerReads is the empty or missing directory that a server reads if the files are misplaced. Otherwise it is
+	// "".
+	dirServerReads string
+	settings       settings
 
 	spool         *os.File        // temporary file with the unpacked archive; nil if not an archive
 	archivedFiles map[string]File // the archive's files in dataDir, by base name

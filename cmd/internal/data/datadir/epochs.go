@@ -69,10 +69,12 @@ func (c *checker) checkEpochs(lastZxid int64) error {
 			epoch, err = logged, nil
 		}
 		if name == currentEpochFile && err == nil && epoch < least {
-			if next, err := c.readEpoch(currentEpochFile + ".tmp"); err == nil { // the server stopped before renaming the temporary file
+			// The server may have stopped before it renamed the temporary file.
+			if next, err := c.readEpoch(currentEpochFile + ".tmp"); err == nil {
 				epoch = next
 			}
 		}
+
 		f := Finding{Severity: Fatal, File: filepath.Join(c.dataDir, name), Remedy: fmt.Sprintf("write %d into the file; nothing is lost", least)}
 		f.Command = writeNumber.Line(least, hints.File(f.File))
 		switch {

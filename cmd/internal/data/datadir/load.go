@@ -16,6 +16,7 @@ func (d *Dir) Load(ctx context.Context, root string, at Point) (*Subtree, error)
 	if err := d.checkLoadable(); err != nil {
 		return nil, err
 	}
+
 	l := &loader{Dir: d, target: at.Zxid, needsValue: subtreeMatcher(root)}
 	if at.BeforeDelete {
 		if err := l.setTargetBeforeDeletion(ctx, root); err != nil {
@@ -31,10 +32,12 @@ func (d *Dir) Load(ctx context.Context, root string, at Point) (*Subtree, error)
 			l.addNote("the logs have no transaction after %v", at)
 		}
 	}
+
 	r, err := l.load(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	s := newSubtree(r, root)
 	s.Notes = l.notes
 	if s.rootNode == nil && s.Wrong == nil {
@@ -104,6 +107,7 @@ func (l *loader) newestUsable(ctx context.Context, files []File) (snapshot, erro
 			tooNew = f.Zxid
 			continue
 		}
+
 		s, err := readSnapshot(ctx, f, nil)
 		switch {
 		case errors.Is(err, ErrBadData):
@@ -120,6 +124,7 @@ func (l *loader) newestUsable(ctx context.Context, files []File) (snapshot, erro
 			return s, nil
 		}
 	}
+
 	switch {
 	case l.hasFullHistory():
 		l.noteSkipped(damaged)

@@ -21,7 +21,8 @@ const (
 	recordHeadBytes = 12
 	endMark         = 0x42
 
-	apacheMaxRecordBytes = 2 * wire.DefaultMaxFrame // largest record that a server reads with the default jute.maxbuffer
+	// apacheMaxRecordBytes is the size of the largest record that a server reads with the default jute.maxbuffer.
+	apacheMaxRecordBytes = 2 * wire.DefaultMaxFrame
 	maxRecordBytes       = 256 << 20
 )
 
@@ -132,20 +133,25 @@ func (r *logReader) next(ctx context.Context) (intact bool, bad *Damage, err err
 	if intact || err != nil {
 		return intact, bad, err
 	}
+
 	resume := int64(-1)
-	if bad != nil || prev+1 != r.nextLogZxid { // no need to search the padding if the next log continues without a gap
+	// There is no need to search the padding if the next log continues without a gap.
+	if bad != nil || prev+1 != r.nextLogZxid {
 		resume, err = r.findIntactRecord(ctx, start+1, prev)
 		if err != nil {
 			return false, nil, err
 		}
 	}
-	if resume >= 0 || bad != nil { // a running server may have completed the record meanwhile
+
+	// Read the record again, because a running server may have completed it meanwhile.
+	if resume >= 0 || bad != nil {
 		r.seek(start)
 		intact, bad, err = r.readRecord()
 		if intact || err != nil {
 			return intact, bad, err
 		}
 	}
+
 	if resume >= 0 && (bad == nil || bad.kind < hidesRecords) {
 		bad = r.newDamage(hidesRecords, "a record is unreadable, and intact ones follow it")
 	}
@@ -170,6 +176,7 @@ func (r *logReader) readRecord() (intact bool, bad *Damage, err error) {
 	case length < 0 || (length > apacheMaxRecordBytes && !r.verify(r.offset, sum, length)):
 		return false, r.newDamage(corrupt, "a record has the impossible length %d", length), nil
 	}
+
 	record, err := r.readBytes(recordHeadBytes + length + 1)
 	if err != nil {
 		return r.endOfFile(err, true)
@@ -181,6 +188,7 @@ func (r *logReader) readRecord() (intact bool, bad *Damage, err error) {
 	case uint64(adler32.Checksum(body)) != sum:
 		return false, r.newDamage(corrupt, "a record has a wrong checksum"), nil
 	}
+
 	if err := r.txn.decode(body); err != nil {
 		return false, r.newDamage(corrupt, "a record is no transaction: %v", err), nil
 	}
@@ -188,6 +196,7 @@ func (r *logReader) readRecord() (intact bool, bad *Damage, err error) {
 		bad = r.newDamage(overlong, "a record has %d bytes, more than the default jute.maxbuffer allows", length)
 		bad.length = length
 	}
+
 	r.txn.offset = r.offset
 	r.offset += int64(len(record))
 	return true, bad, nil
@@ -256,12 +265,14 @@ func (r *logReader) findIntactRecord(ctx context.Context, offset, prev int64) (i
 				falseMatches++
 			}
 		}
+
 		if errors.Is(err, io.EOF) {
 			return -1, nil
 		}
 		if err != nil {
 			return -1, err
 		}
+
 		_, _ = r.in.Discard(starts) // cannot fail after Peek
 		offset += int64(starts)
 	}

@@ -65,6 +65,8 @@ func openDir(name string) (*Dir, error) {
 	if err != nil || !d.empty() {
 		return d, err
 	}
+
+	// The directory has no data files of its own, so look in its subdirectories.
 	var parts []*Dir
 	var denied error
 	for _, dirPath := range entryPaths(name, d.dataDir) {
@@ -75,6 +77,7 @@ func openDir(name string) (*Dir, error) {
 			parts = append(parts, part)
 		}
 	}
+
 	found, err := combineServerDirs(parts, "name one")
 	if denied != nil && (len(parts) == 0 || (err == nil && (len(found.logs) == 0 || len(found.snapshots) == 0))) {
 		return nil, denied
@@ -82,6 +85,7 @@ func openDir(name string) (*Dir, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	found.inSubdir = true
 	if looksLikeDataDir(name, found.dataDir) {
 		found.dirServerReads = d.dataDir
@@ -204,6 +208,7 @@ func listFiles(dirPath string) (*Dir, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	dirPath = filepath.Clean(dirPath)
 	d := &Dir{dataDir: dirPath, logDir: dirPath}
 	for _, e := range entries {
@@ -211,6 +216,7 @@ func listFiles(dirPath string) (*Dir, error) {
 		if kind == "" {
 			continue
 		}
+
 		path := filepath.Join(dirPath, e.Name())
 		info, err := os.Stat(path)
 		switch {
@@ -221,6 +227,7 @@ func listFiles(dirPath string) (*Dir, error) {
 			d.addFile(kind, File{Path: path, Zxid: zxid, Size: info.Size()})
 		}
 	}
+
 	sortByZxid(d.snapshots)
 	sortByZxid(d.logs)
 	return d, nil

@@ -79,6 +79,7 @@ func (d *Dir) zxidAt(ctx context.Context, p Point) (int64, error) {
 			possibleGap = firstPossibleGap(possibleGap, bad)
 			continue
 		}
+
 		switch {
 		case err != nil:
 			return 0, err
@@ -89,11 +90,13 @@ func (d *Dir) zxidAt(ctx context.Context, p Point) (int64, error) {
 		case last == 0:
 			return 0, errtext.New(ErrBadData, "%v is before the oldest logged transaction, %v", p, t.point())
 		}
+
 		if bad := d.discontinuityBefore(last, t, possibleGap); bad != nil {
 			return 0, fmt.Errorf("cannot reconstruct the znodes as they were at %v: %w", p, newIncompleteError(bad, last))
 		}
 		return last, nil
 	}
+
 	if last == 0 {
 		return 0, errtext.New(ErrBadData, "cannot look up a time, because the data directory contains no logged transactions")
 	}

@@ -76,6 +76,7 @@ func foldDeletions(changes iter.Seq2[*Change, error], deletions []Deletion) iter
 		k := key{deletions[i].Session, deletions[i].Path}
 		byRoot[k] = append(byRoot[k], &deletions[i])
 	}
+
 	deletionOf := func(c *Change) *Deletion {
 		for path := c.Path; len(path) > 0 && c.isClientDelete(); path = parentOf(path) {
 			list := byRoot[key{c.Session, string(path)}]
@@ -86,6 +87,7 @@ func foldDeletions(changes iter.Seq2[*Change, error], deletions []Deletion) iter
 		}
 		return nil
 	}
+
 	return func(yield func(*Change, error) bool) {
 		shown := make(map[*Deletion]bool)
 		for c, err := range changes {
@@ -96,6 +98,7 @@ func foldDeletions(changes iter.Seq2[*Change, error], deletions []Deletion) iter
 			if shown[d] {
 				continue
 			}
+
 			if d != nil {
 				shown[d] = true
 				c = &Change{Zxid: c.Zxid, Session: c.Session, Millis: c.Millis, Op: c.Op, Path: []byte(d.Path), Subtree: d}

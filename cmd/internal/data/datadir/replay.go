@@ -38,6 +38,7 @@ func (r *replay) applyTxn(t *txn) {
 	if t.zxid < r.position.Zxid {
 		return
 	}
+
 	prev := r.position.Zxid
 	consistent := true
 	if t.zxid > prev {
@@ -45,6 +46,7 @@ func (r *replay) applyTxn(t *txn) {
 		r.appliedTxns++
 	}
 	r.position = t.point()
+
 	var text string
 	switch {
 	case t.zxid < r.base.endZxid:
@@ -62,6 +64,7 @@ func (r *replay) applyTxn(t *txn) {
 	default:
 		return
 	}
+
 	text = fmt.Sprintf(text, t.zxid) + ": a log is missing, or this server has diverged"
 	r.firstMismatch = &Damage{File: t.file, Offset: t.offset, Text: text, kind: gap}
 	if t.hasDigest {
@@ -121,6 +124,7 @@ func (r *replay) run(ctx context.Context, d *Dir, target int64) (skippedDamage [
 		if err != nil {
 			return nil, err
 		}
+
 		if target != 0 && r.position.Zxid == target && t.zxid > target {
 			return skippedDamage, nil
 		}
@@ -132,12 +136,14 @@ func (r *replay) run(ctx context.Context, d *Dir, target int64) (skippedDamage [
 		if target != 0 && t.zxid > target {
 			return skippedDamage, r.checkTargetBetweenEpochs(t, target)
 		}
+
 		if possibleGap != nil {
 			skippedDamage = append(skippedDamage, possibleGap)
 			possibleGap = nil
 		}
 		r.applyTxn(t)
 	}
+
 	switch {
 	case target != 0 && r.position.Zxid == target:
 		return skippedDamage, nil

@@ -43,6 +43,7 @@ func readSettings(file string, config map[string]string) settings {
 			}
 		}
 	}
+
 	for key, value := range config {
 		properties["zookeeper."+key] = value // because of this prefix, zoo.cfg cannot set jute.maxbuffer
 		if id, ok := strings.CutPrefix(key, "server."); ok {
@@ -50,6 +51,7 @@ func readSettings(file string, config map[string]string) settings {
 		}
 	}
 	slices.Sort(s.memberIDs)
+
 	size := func(key string) int {
 		n, _ := strconv.ParseInt(properties[key], 0, 32) // like Java, use the default if the value is not a number
 		return int(max(n, 0))

@@ -121,6 +121,7 @@ func (r *snapshotReader) readNode() bool {
 		r.readNext(len(listEnd))
 		return false
 	}
+
 	path := r.readBuffer(&r.path)
 	data := r.readBuffer(&r.data)
 	d := wire.NewDecoder(r.readNext(nodeBytes))
@@ -131,12 +132,14 @@ func (r *snapshotReader) readNode() bool {
 	s.aversion = d.Int32()
 	s.owner = d.Int64()
 	s.pzxid = d.Int64()
+
 	r.result.endZxid = max(r.result.endZxid, s.mzxid, s.pzxid)
 	for _, zxid := range [...]int64{s.czxid, s.mzxid, s.pzxid} {
 		if zxid < r.result.Zxid {
 			r.result.lastEarlierZxid = max(r.result.lastEarlierZxid, zxid)
 		}
 	}
+
 	if r.tree != nil && r.err == nil {
 		r.tree.insert(path, data, r.acls[key], s)
 	}

@@ -109,7 +109,8 @@ func (s *Subtree) node(path string, n *znode) (backup.Node, error) {
 		found.Children = append(found.Children, c.name)
 	}
 	found.Stat.NumChildren = int32(len(found.Children))
-	found.Stat.Cversion = 2*n.cversion - found.Stat.NumChildren // clients see creates plus deletes, but only creates are stored
+	// Clients see the number of creates plus deletes, but only the creates are stored.
+	found.Stat.Cversion = 2*n.cversion - found.Stat.NumChildren
 	found.Stat.Version = n.version
 	return backup.Node{
 		Path:     path,

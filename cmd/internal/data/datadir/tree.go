@@ -156,18 +156,21 @@ func (t *tree) applyStep(x *txn, s *step) (consistent bool) {
 	case wire.OpDelete, wire.OpDeleteContainer:
 		return t.remove(path, x.zxid)
 	}
+
 	n := t.znodes[string(path)]
 	if n == nil {
 		return s.op == wire.OpReconfig // servers create /zookeeper/config without a transaction
 	}
 	t.updateDigests(path, n, -1)
 	defer t.updateDigests(path, n, 1)
+
 	if s.op == wire.OpSetACL {
 		consistent = s.version == n.aversion+1
 		n.acl = t.internACL(s.acl)
 		n.aversion = s.version
 		return consistent
 	}
+
 	consistent = s.version == n.version+1 || s.op == wire.OpReconfig
 	t.setData(path, n, s.data)
 	n.mzxid = x.zxid
@@ -182,6 +185,7 @@ func (t *tree) create(path []byte, x *txn, s *step) (consistent bool) {
 	if parent == nil {
 		return false
 	}
+
 	consistent = s.version == parent.cversion+1
 	if s.version > parent.cversion {
 		t.updateDigests(parentPath, parent, -1)
@@ -189,10 +193,12 @@ func (t *tree) create(path []byte, x *txn, s *step) (consistent bool) {
 		parent.pzxid = x.zxid
 		t.updateDigests(parentPath, parent, 1)
 	}
+
 	if n := t.znodes[string(path)]; n != nil {
 		n.acl = t.internACL(s.acl) // the snapshot's ACL table may have been written before this ACL existed
 		return false
 	}
+
 	created := stat{czxid: x.zxid, mzxid: x.zxid, pzxid: x.zxid, ctime: x.millis, mtime: x.millis}
 	switch {
 	case s.ephemeral:

@@ -46,6 +46,7 @@ func (t *txn) decode(body []byte) error {
 	t.zxid = d.Int64()
 	t.millis = d.Int64()
 	t.op = wire.Op(d.Int32())
+
 	var err error
 	switch t.op {
 	case wire.OpCreateSession:
@@ -57,6 +58,7 @@ func (t *txn) decode(body []byte) error {
 	default:
 		err = t.decodeStep(t.op, &d)
 	}
+
 	if d.Len() >= digestBytes {
 		t.hasDigest = d.Int32() == digestVersion
 		t.digest = uint64(d.Int64())
@@ -71,7 +73,8 @@ func (t *txn) decode(body []byte) error {
 // include them in the transaction, unless that feature is disabled.
 func (t *txn) decodeCloseSession(d *wire.Decoder) {
 	ahead := *d
-	onlyDigest := d.Len() == digestBytes && ahead.Int32() == digestVersion // unambiguous: a list of two paths would be longer
+	// The test is unambiguous, because a list of two paths would be longer than a digest.
+	onlyDigest := d.Len() == digestBytes && ahead.Int32() == digestVersion
 	if d.Len() == 0 || onlyDigest {
 		return
 	}
@@ -99,6 +102,7 @@ func (t *txn) decodeStep(op wire.Op, d *wire.Decoder) error {
 		}
 		return d.Err()
 	}
+
 	s := step{op: op, path: d.Bytes()}
 	switch op {
 	case wire.OpCreate, wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL:
@@ -125,6 +129,7 @@ func (t *txn) decodeStep(op wire.Op, d *wire.Decoder) error {
 	default:
 		return fmt.Errorf("its type %d is unknown", op)
 	}
+
 	t.steps = append(t.steps, s)
 	return d.Err()
 }

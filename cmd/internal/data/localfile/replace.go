@@ -22,6 +22,7 @@ func ReplaceBackup(ctx context.Context, name string, write func(*os.File) (compl
 		_, err := write(f)
 		return err
 	}
+
 	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() { // a terminal, or a pipe
 		return false, writeDevice(ctx, name, writeAny)
 	}
@@ -32,6 +33,7 @@ func ReplaceBackup(ctx context.Context, name string, write func(*os.File) (compl
 		}
 		return false, WriteError(name, err)
 	}
+
 	err = atomicfile.Replace(name, func(f *os.File) error {
 		complete, err := write(f)
 		if err != nil || complete {

@@ -84,7 +84,8 @@ func (l Location) Open(ctx context.Context, other Location) (backup.Tree, func()
 		if other.Znode {
 			root = other.Path
 		}
-		return l.openLocal(ctx, l.Path, root, "/", other.Ensemble.MaxValue(ctx)) // the size limit comes from the other ensemble
+		// The size limit comes from the other ensemble.
+		return l.openLocal(ctx, l.Path, root, "/", other.Ensemble.MaxValue(ctx))
 	}
 	conn, err := l.Ensemble.Conn(ctx)
 	return &backup.Subtree{Conn: conn, Path: l.Path}, func() {}, err
@@ -102,6 +103,7 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 	if isDirectory(name) && datadir.HasDataFiles(name) {
 		return nil, nil, e.missingDiskPrefixError(name, "data directory")
 	}
+
 	if isDirectory(name) {
 		f, err := folder.Open(name)
 		if err != nil {
@@ -114,6 +116,7 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 		t.Explain = explain
 		return t, f.Close, nil
 	}
+
 	file, err := e.openSeekable(ctx, name, maxValue)
 	if file == nil {
 		return nil, nil, e.Fail("", err, "")
@@ -122,6 +125,7 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 		_ = file.Close()
 		return nil, nil, e.missingDiskPrefixError(name, kind)
 	}
+
 	var t *backup.File
 	if err == nil {
 		t, err = backup.OpenFileLimit(file, maxValue)
@@ -134,6 +138,7 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 		_ = file.Close()
 		return nil, nil, explain(err)
 	}
+
 	e.warnOfUTF16(name, file)
 	t.Explain = explain
 	return t, func() { _ = file.Close() }, nil
@@ -189,12 +194,14 @@ func (l Location) Snapshot(ctx context.Context, other Location, ignore backup.Ig
 	if err != nil && !IsDiverged(err) {
 		return nil, nil, l.addValueHint(other, err)
 	}
+
 	if tally := selector.From(ctx); other.Znode && len(ignore.Paths) > 0 {
 		tally.CheckReach(tree.Root(), other.Path)
 		ignore.Paths = tally.ForBothTrees(ignore.Paths, tree.Root(), other.Path)
 	} else if len(ignore.Paths) > 0 {
 		tally.CheckReach(tree.Root())
 	}
+
 	if stored, ok := tree.(*datadir.Subtree); ok {
 		for _, path := range stored.Quotas {
 			l.Notice(copyQuota.With(path))
@@ -203,6 +210,7 @@ func (l Location) Snapshot(ctx context.Context, other Location, ignore backup.Ig
 			l.Notice(fmt.Sprintf("%d container or TTL znodes are copied as persistent znodes, so the copies will not be deleted automatically", stored.Expiring))
 		}
 	}
+
 	live, ok := tree.(*backup.Subtree)
 	if !ok {
 		return backup.Without(tree, ignore), closeTree, err
@@ -211,10 +219,12 @@ func (l Location) Snapshot(ctx context.Context, other Location, ignore backup.Ig
 	if !l.SkipQuotas {
 		l.WarnOfQuotas(ctx, live.Conn, l.Path)
 	}
+
 	f, err := localfile.CreateTemp()
 	if err != nil {
 		return nil, nil, err
 	}
+
 	bar := l.Progress("exported", 0)
 	defer bar.Stop()
 	c, err := live.Snapshot(ctx, f, bar.Show)

@@ -22,6 +22,7 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 	if err != nil {
 		return nil, err
 	}
+
 	var selected []string
 	var lists []acl.List
 	var failures ops.Failures
@@ -38,6 +39,7 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 		}
 		return err
 	}
+
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) error {
 		if err := c.refresh(ctx, conn); err != nil {
 			return err
@@ -55,6 +57,7 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 	if err != nil {
 		return nil, err
 	}
+
 	c.promptDescription = fmt.Sprintf("changes the ACLs of %s (%s) in %s", listPaths(roots, maxPromptPaths), FormatZnodeCount(len(selected)), g.Ensemble)
 	c.write = func(ctx context.Context, conn *ops.Conn) (err error) {
 		bar := g.newWriteProgressBar("changed", len(selected))
@@ -64,11 +67,13 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 			if len(selected) > 1 {
 				g.reportPartialProgress(ctx, c.subject, display.CountPhrase(countModified(changed), "ACL", "changed"), err)
 			}
-			if version == ops.Any && errors.Is(err, ops.ErrOutcomeUnknown) { // override the default hint, which advises against retrying
+			// Override the default hint, which advises against retrying.
+			if version == ops.Any && errors.Is(err, ops.ErrOutcomeUnknown) {
 				return &failure.Failure{Op: g.Command, Err: err, Hint: "run the command again to finish; repeating an ACL change is safe"}
 			}
 			return err
 		}
+
 		c.draft = &journal.Draft{} // another client may have changed an ACL since it was saved
 		for _, l := range changed {
 			recordACLChange(c.draft, l.Path, l.Old, l.Entries)
@@ -77,6 +82,7 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 		g.warnIfRecipeUnprotected(ctx, conn, roots, recursive, changed)
 		return failures.OrNil()
 	}
+
 	err = g.confirmAndApply(c)
 	return changed, err
 }

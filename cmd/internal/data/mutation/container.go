@@ -27,7 +27,8 @@ func (g *Gate) preserveContainerValue(ctx context.Context, conn *ops.Conn, path 
 		_, _, isClient := recipelayout.SplitLockName(name)
 		return !isClient && !search.looksLikeContainer(ctx, ops.Join(path, name))
 	}
-	isSemaphore := slices.Contains(names, recipelayout.Permits) // a semaphore's value is meant to be deleted with the container
+	// A semaphore's value is meant to be deleted with the container.
+	isSemaphore := slices.Contains(names, recipelayout.Permits)
 	if err != nil || isSemaphore || slices.ContainsFunc(names, isPermanent) {
 		return
 	}

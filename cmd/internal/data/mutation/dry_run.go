@@ -74,11 +74,13 @@ func (g *Gate) warnOfRestrictedParents(ctx context.Context, conn *ops.Conn, acti
 	if action == dryrun.Delete {
 		perm, name = wire.PermDelete, "d (delete)"
 	}
+
 	set := make(map[string]bool)
 	for _, path := range paths {
 		set[ops.Parent(path)] = true
 	}
 	parents := slices.Sorted(maps.Keys(set))
+
 	found, _ := conn.ACLs(ctx, parents) // best effort: only a warning depends on it
 	k := newACLCheck(conn)
 	var restricted []string
@@ -90,6 +92,7 @@ func (g *Gate) warnOfRestrictedParents(ctx context.Context, conn *ops.Conn, acti
 	if len(restricted) == 0 {
 		return
 	}
+
 	where := restricted[0]
 	if len(restricted) > 1 {
 		where += fmt.Sprintf(" and %d more", len(restricted)-1)

@@ -23,16 +23,19 @@ func (g *Gate) PreviewRemove(patterns []string, opts ops.RemoveOptions) (targets
 		if err := r.selectRoots(ctx, conn, patterns); err != nil {
 			return err
 		}
+
 		if opts.Recursive {
 			targets, err = collectDeletable(conn, find.Subtrees(ctx, conn, r.roots, ops.ScanOptions{}, &r.failures))
 			g.warnOfRestrictedParents(ctx, conn, dryrun.Delete, entryPaths(targets))
 			return r.failures.AddAll(err)
 		}
+
 		g.warnOfRestrictedParents(ctx, conn, dryrun.Delete, r.roots)
 		found, err := conn.ReadAll(ctx, r.roots, ops.Want{Stat: true, HideKeepers: true})
 		if err != nil {
 			return err
 		}
+
 		deletedChildren := make(map[string]int32)
 		for i, path := range r.roots { // children come first
 			if err := predictDeleteError(found[i], opts.Version, deletedChildren[path]); err != nil {
@@ -49,6 +52,7 @@ func (g *Gate) PreviewRemove(patterns []string, opts ops.RemoveOptions) (targets
 	if err != nil {
 		return nil, err
 	}
+
 	return targets, r.failures.OrNil()
 }
 

@@ -44,9 +44,11 @@ func CheckField(data []byte, field content.FieldPath, typed, value string) (warn
 			return fmt.Sprintf("%s was %s and is replaced to hold %s", fieldName(keys[:i]...), typeOf(old), fieldName(keys...)), nil
 		}
 	}
+
 	if old == nil || newType == "" || newType == typeOf(old) {
 		return "", nil
 	}
+
 	name := fieldName(keys...)
 	example := map[string]string{"a string": `"VALUE"`, "a number": "1", "a boolean": "true", "an array": `["VALUE"]`, "an object": `{"KEY":"VALUE"}`}[typeOf(old)]
 	return fmt.Sprintf("%s changes from %s to %s; to keep its type, write the value as in %s", name, typeOf(old), newType, shellquote.Quote(name+"="+example)), nil

@@ -25,6 +25,7 @@ func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoo
 		if err != nil {
 			return err
 		}
+
 		paths := make([]string, len(targets))
 		for i, v := range targets {
 			paths[i] = v.Path
@@ -35,12 +36,14 @@ func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoo
 	if err != nil || len(targets) == 0 {
 		return 0, cmp.Or(err, failures.OrNil())
 	}
+
 	c.alwaysConfirm = true
 	c.promptDescription = fmt.Sprintf("--delete deletes the matches in %s (%s) from %s", listPaths(patterns, maxPromptPaths), FormatZnodeCount(len(targets)), g.Ensemble)
 	c.write = func(ctx context.Context, conn *ops.Conn) (err error) {
 		bar := g.Progress("deleted", len(targets))
 		deleted, err = conn.DeleteUnchanged(ctx, targets, ops.RemoveOptions{Progress: bar})
 		bar.Stop()
+
 		if display.Aborted(err) && deleted > 0 {
 			g.reportPartialProgress(ctx, c.subject, display.CountPhrase(deleted, "znode", "deleted"), err)
 		}
@@ -50,6 +53,7 @@ func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoo
 		}
 		return err
 	}
+
 	err = g.confirmAndApply(c)
 	return deleted, cmp.Or(err, failures.OrNil())
 }

@@ -24,6 +24,7 @@ func (m *NoUndoMark) SaveForeignValue(ctx context.Context, conn *ops.Conn, path 
 	case err != nil || len(data) == 0 || isRecipeValue(data):
 		return err
 	}
+
 	m.gate.discardUndo(&m.change)
 	m.change.subject = path
 	for range maxSaveAttempts {
@@ -31,9 +32,11 @@ func (m *NoUndoMark) SaveForeignValue(ctx context.Context, conn *ops.Conn, path 
 			return err
 		}
 		m.gate.saveUndo(&m.change)
-		if m.change.savedEntry.ID == 0 && m.change.removeMarks != nil && !m.change.warnedNoUndo { // warn even without a terminal
+		// This warning is printed even without a terminal.
+		if m.change.savedEntry.ID == 0 && m.change.removeMarks != nil && !m.change.warnedNoUndo {
 			m.gate.Warn(m.gate.newJournalEntry(&m.change).Command + ": the value of " + path + " cannot be kept for undo")
 		}
+
 		if err := m.change.draft.Verify(ctx, conn); m.change.savedEntry.ID == 0 || !errors.Is(err, backup.ErrConflict) {
 			return err
 		}

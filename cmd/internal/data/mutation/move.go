@@ -31,6 +31,7 @@ func (g *Gate) Move(source *backup.Move, to *Plan, steps MoveSteps) error {
 	if err := to.gate.Do(to.completeDraft); err != nil {
 		return err
 	}
+
 	removal := to.draft
 	to.promptDescription = fmt.Sprintf("moves %s (%s) from %s to %s", source.Root(), FormatZnodeCount(source.Len()), g.Ensemble, to.subject)
 	err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
@@ -44,7 +45,10 @@ func (g *Gate) Move(source *backup.Move, to *Plan, steps MoveSteps) error {
 	if err != nil {
 		return err
 	}
-	to.gate.Ensemble.Protected = to.gate.Ensemble.Protected || g.Ensemble.Protected // a protected and an unprotected context may share one session
+
+	// A protected and an unprotected context may share one session.
+	to.gate.Ensemble.Protected = to.gate.Ensemble.Protected || g.Ensemble.Protected
+
 	to.write = func(ctx context.Context, conn *ops.Conn) error {
 		if to.sourceGate == nil {
 			if moved, err := source.AtOnce(ctx, to.subject); moved || err != nil {
@@ -55,6 +59,7 @@ func (g *Gate) Move(source *backup.Move, to *Plan, steps MoveSteps) error {
 				return err
 			}
 		}
+
 		if err := steps.Copying(ctx); err != nil {
 			return err
 		}
@@ -64,10 +69,12 @@ func (g *Gate) Move(source *backup.Move, to *Plan, steps MoveSteps) error {
 		if err := steps.Copied(); err != nil {
 			return err
 		}
+
 		err := g.deleteSource(ctx, source)
 		to.gate.forgetUnmoved(&to.change, removal, err)
 		return err
 	}
+
 	return to.gate.confirmAndApply(&to.change)
 }
 

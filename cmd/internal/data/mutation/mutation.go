@@ -76,10 +76,11 @@ type Gate struct {
 	Confirmed bool                        // the user passed --yes or confirmed a prompt
 	Ask       func(question string) error // prompts for confirmation; nil without a terminal
 	Typed     bool                        // the command was typed interactively, even if stdin is a pipe
-	Attended  bool                        // stdin, stdout or stderr is a terminal, or the command comes from zooctl's prompt
-	Notice    func(message string)
-	Warn      func(message string) // for irreversible changes; --quiet does not hide it
-	Progress  func(phase string, total int) Bar
+	// Attended is true if stdin, stdout or stderr is a terminal, or if the command comes from zooctl's prompt.
+	Attended bool
+	Notice   func(message string)
+	Warn     func(message string) // for irreversible changes; --quiet does not hide it
+	Progress func(phase string, total int) Bar
 
 	// AskIfTooLarge prompts before a change that is too large to undo. It is set for commands from zooctl's own
 	// prompt that can read the keyboard, and unlike Ask it works in a pipeline.
@@ -203,8 +204,10 @@ func (g *Gate) checkAndConfirm(c *change) (asked bool, err error) {
 		if err := side.Check(); err != nil {
 			return false, err
 		}
-		asked = asked || side.needsConfirmation(c.alwaysConfirm || (c.lockoutMessage != "" && g.Typed)) // a lockout prompts only for typed commands; scripts get a warning
+		// A lockout prompts only for typed commands. Scripts get a warning.
+		asked = asked || side.needsConfirmation(c.alwaysConfirm || (c.lockoutMessage != "" && g.Typed))
 	}
+
 	ask := g.Ask
 	if !asked {
 		tooLarge := c.draft != nil && errors.Is(c.draft.Err(), journal.ErrTooMuch)
@@ -213,6 +216,7 @@ func (g *Gate) checkAndConfirm(c *change) (asked bool, err error) {
 		}
 		ask = g.AskIfTooLarge
 	}
+
 	question := g.Command + " " + cmp.Or(c.promptDescription, "writes to "+g.Ensemble.String()) + "."
 	if c.promptReason != "" {
 		question += " " + c.promptReason
@@ -226,6 +230,7 @@ func (g *Gate) checkAndConfirm(c *change) (asked bool, err error) {
 		question += " This cannot be undone: " + err.Error() + "."
 		c.warnedNoUndo = true
 	}
+
 	err = ask(question)
 	g.Confirmed = err == nil
 	return true, err

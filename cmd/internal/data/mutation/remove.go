@@ -73,6 +73,7 @@ func (r *removal) selectRoots(ctx context.Context, conn *ops.Conn, patterns []st
 	}
 	r.failures = failures
 	r.alwaysConfirm = r.opts.Recursive || !slices.Equal(paths, patterns)
+
 	paths = recipelayout.WithoutPlaceholders(paths, patterns...)
 	if len(paths) == 0 {
 		r.results = []Removed{} // only recipe placeholder znodes matched, if any; report an empty list
@@ -82,6 +83,7 @@ func (r *removal) selectRoots(ctx context.Context, conn *ops.Conn, patterns []st
 	}
 	r.subject = summarizePaths(r.roots)
 	sortChildrenFirst(r.roots)
+
 	if r.opts.NoPreserveRoot {
 		return nil
 	}

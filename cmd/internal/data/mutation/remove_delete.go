@@ -135,12 +135,14 @@ func (r *removal) deleteSavedVersions(ctx context.Context, conn *ops.Conn, root 
 		r.draft.CancelDeletion(root)
 		return false, &ops.Error{Op: "rm", Path: root, Err: ops.ErrBadVersion}
 	}
+
 	n, err := conn.DeleteUnchanged(ctx, targets, r.opts)
 	r.deleted += n
 	kept, finished := errors.AsType[ops.Failures](err)
 	if !finished {
 		return false, err
 	}
+
 	var final ops.Failures
 	changed := false
 	for _, k := range kept {

@@ -34,6 +34,7 @@ func (g *Gate) Multi(writes []wire.MultiOp) (results []wire.MultiResult, err err
 	t.draft = &journal.Draft{}
 	t.subject = summarizePaths(pathsOf(writes))
 	t.promptDescription = fmt.Sprintf("applies %d operations to %s in %s", len(writes), listPaths(distinct(pathsOf(writes)), maxPromptPaths), g.Ensemble)
+
 	err = g.commit(t, func(ctx context.Context, conn *ops.Conn, writes []wire.MultiOp) (err error) {
 		results, err = conn.MultiWithKeepers(ctx, writes)
 		return err
@@ -41,6 +42,7 @@ func (g *Gate) Multi(writes []wire.MultiOp) (results []wire.MultiResult, err err
 	if !slices.ContainsFunc(writes, isSequential) || (err != nil && !errors.Is(err, ops.ErrOutcomeUnknown)) {
 		return results, err
 	}
+
 	// The names of sequential znodes are known only from the reply, so add them to the journal now.
 	if err != nil {
 		t.draft.Fail(err)
@@ -61,6 +63,7 @@ func (g *Gate) Multi(writes []wire.MultiOp) (results []wire.MultiResult, err err
 	if unread != nil {
 		t.draft.Fail(unread)
 	}
+
 	g.saveUndo(&t.change)
 	return results, err
 }
@@ -90,7 +93,8 @@ func (g *Gate) saveAndSend(ctx context.Context, conn *ops.Conn, t *transaction, 
 	for attempt := 1; t.draft != nil; attempt++ {
 		pinned, err := t.readAndPin(ctx, conn)
 		switch {
-		case errors.Is(err, ops.ErrNoAuth), t.toleratesReadError(ctx, err): // the session may still have the permission to write
+		// The session may still have the permission to write.
+		case errors.Is(err, ops.ErrNoAuth), t.toleratesReadError(ctx, err):
 			t.draft.Fail(err)
 		case err != nil:
 			return err
@@ -102,6 +106,7 @@ func (g *Gate) saveAndSend(ctx context.Context, conn *ops.Conn, t *transaction, 
 			g.saveUndo(&t.change)
 			break
 		}
+
 		g.saveUndo(&t.change)
 		err = t.draft.Verify(ctx, conn)
 		if errors.Is(err, backup.ErrConflict) || t.toleratesReadError(ctx, err) {
@@ -110,6 +115,7 @@ func (g *Gate) saveAndSend(ctx context.Context, conn *ops.Conn, t *transaction, 
 		if err == nil {
 			err = send(ctx, conn, pinned)
 		}
+
 		refused, inMulti := errors.AsType[*ops.RefusedError](err)
 		at := 0
 		if inMulti {
@@ -119,6 +125,7 @@ func (g *Gate) saveAndSend(ctx context.Context, conn *ops.Conn, t *transaction, 
 			return err
 		}
 	}
+
 	return send(ctx, conn, t.writes)
 }
 
@@ -136,6 +143,7 @@ func (t *transaction) readAndPin(ctx context.Context, conn *ops.Conn) ([]wire.Mu
 	if err != nil {
 		return nil, err
 	}
+
 	now := make(map[string]*journal.State)
 	for i, path := range paths {
 		if t.savesOnly != nil && !t.savesOnly(states[i]) {
@@ -144,6 +152,7 @@ func (t *transaction) readAndPin(ctx context.Context, conn *ops.Conn) ([]wire.Mu
 		}
 		now[path] = states[i]
 	}
+
 	pinned := slices.Clone(t.writes)
 	written := make(map[string]bool)
 	for i, w := range t.writes {
@@ -162,6 +171,7 @@ func (t *transaction) readAndPin(ctx context.Context, conn *ops.Conn) ([]wire.Mu
 			return nil, err
 		}
 	}
+
 	for i, path := range paths {
 		t.draft.Add(journal.Change{Path: path, Old: states[i], New: now[path]})
 		if t.createParents && states[i] == nil {

@@ -54,6 +54,7 @@ func (g *Gate) undo(e journal.Entry, source *Gate, reasonToAsk string, opts jour
 			return err
 		})
 	}
+
 	write := func(ctx context.Context, conn *ops.Conn) error {
 		var reverted atomic.Int64
 		opts.OnRevert = func(znodes int) { reverted.Add(int64(znodes)) }
@@ -64,6 +65,8 @@ func (g *Gate) undo(e journal.Entry, source *Gate, reasonToAsk string, opts jour
 		return err
 	}
 	c := &change{sourceGate: source, write: write, draft: &journal.Draft{}} // UndoWith saves its own journal entry
+
+	// If restoring the ACLs would lock the session out, report that before anything is changed.
 	if changed := g.changedACLs(e); len(changed) > 0 {
 		dryRun := opts.DryRun
 		opts.DryRun = true
@@ -71,7 +74,8 @@ func (g *Gate) undo(e journal.Entry, source *Gate, reasonToAsk string, opts jour
 			if checkRestoredACLs(ctx, conn, changed, nil).lockouts == 0 {
 				return nil
 			}
-			if err := undo(ctx, conn); err != nil || len(steps) == 0 { // a dry run, to find the changes that still need undoing
+			// This dry run finds the changes that still need undoing.
+			if err := undo(ctx, conn); err != nil || len(steps) == 0 {
 				return err
 			}
 			check := checkRestoredACLs(ctx, conn, changed, steps)
@@ -83,6 +87,7 @@ func (g *Gate) undo(e journal.Entry, source *Gate, reasonToAsk string, opts jour
 			return nil, err
 		}
 	}
+
 	var lost LostCounters
 	var unannounced int64
 	opts.OnCounters = func(r backup.CounterReport) {
@@ -93,6 +98,7 @@ func (g *Gate) undo(e journal.Entry, source *Gate, reasonToAsk string, opts jour
 		}
 	}
 	defer g.reportCountersOfUndo(&lost, e, opts)
+
 	if opts.DryRun {
 		err = g.Do(func(ctx context.Context, conn *ops.Conn) error {
 			err := undo(ctx, conn)
@@ -103,6 +109,7 @@ func (g *Gate) undo(e journal.Entry, source *Gate, reasonToAsk string, opts jour
 		})
 		return steps, err
 	}
+
 	c.alwaysConfirm = reasonToAsk != ""
 	c.promptReason = reasonToAsk
 	c.promptDescription = fmt.Sprintf("takes back '%s' (%s, %s) in %s", e.Command, FormatZnodeCount(e.Znodes), display.Ago(e.Time), g.Ensemble)
@@ -112,8 +119,11 @@ func (g *Gate) undo(e journal.Entry, source *Gate, reasonToAsk string, opts jour
 	if source != nil {
 		c.promptDescription += " and " + source.Ensemble.String()
 	}
+
 	err = g.confirmAndApply(c)
-	if err == nil && len(steps) == 0 && !e.Undone && opts.Part == "" { // record the no-op, so that the next undo moves on to the previous command
+
+	// Record a no-op, so that the next undo moves on to the previous command.
+	if err == nil && len(steps) == 0 && !e.Undone && opts.Part == "" {
 		_, err = g.Journal.Save(journal.Entry{Command: fmt.Sprintf("undo %d", e.ID), Ensemble: e.Ensemble, EnsembleName: e.EnsembleName, Undoes: e.ID}, c.draft)
 	}
 	return steps, err

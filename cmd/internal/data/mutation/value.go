@@ -124,6 +124,7 @@ func (g *Gate) update(path string, c *change, edit func([]byte, ops.Stat) ([]byt
 			if err != nil || c.draft == nil {
 				return data, err
 			}
+
 			// If this reads a newer version than seen, the write fails and Update starts over.
 			states, err := journal.Current(ctx, conn, path)
 			// Saving makes a conflict more likely, so parallel jobs could run out of retries.
@@ -133,6 +134,7 @@ func (g *Gate) update(path string, c *change, edit func([]byte, ops.Stat) ([]byt
 				g.saveUndo(c)
 				return data, nil
 			}
+
 			if err == nil && states[0] != nil {
 				c.draft.Add(journal.Change{Path: path, Old: states[0], New: &journal.State{Data: data, ACL: states[0].ACL}})
 				g.saveUndo(c)
@@ -144,6 +146,7 @@ func (g *Gate) update(path string, c *change, edit func([]byte, ops.Stat) ([]byt
 		}
 		return g.discardIfFailed(c, err)
 	}
+
 	err = g.confirmAndApply(c)
 	return stat, err
 }

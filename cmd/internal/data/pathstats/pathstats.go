@@ -83,8 +83,10 @@ type node[C any] struct {
 	counters        *C // nil if no path has ended here
 	literalChildren map[string]*node[C]
 	wildcard        *node[C]
-	stemCounts      map[string]int // number of child names per stem (see appendStem); a count above the limit means folded
-	allFolded       bool           // all children have been folded into the wildcard child
+	// stemCounts is the number of child names per stem (see appendStem). A count above the limit means that the stem is
+	// folded.
+	stemCounts map[string]int
+	allFolded  bool // all children have been folded into the wildcard child
 }
 
 func (n *node[C]) visit(path string, depth int, yield func(string, *C) bool) bool {
@@ -113,6 +115,7 @@ func (a *Aggregator[C]) childOf(n *node[C], name string) *node[C] {
 	if n.allFolded || isGenerated(name) {
 		return a.wildcardChild(n)
 	}
+
 	var buffer [maxLiteralLength]byte
 	stem := appendStem(buffer[:0], name)
 	switch count := n.stemCounts[string(stem)]; {
@@ -125,6 +128,7 @@ func (a *Aggregator[C]) childOf(n *node[C], name string) *node[C] {
 		a.foldAll(n)
 		return a.wildcardChild(n)
 	}
+
 	if n.literalChildren == nil {
 		n.literalChildren = make(map[string]*node[C])
 	}

@@ -57,6 +57,7 @@ func populateShop(ctx context.Context, conn *ops.Conn) error {
 	if _, err := orders.Push(ctx, items, queue.PushOptions{}); err != nil {
 		return err
 	}
-	_, err = recipes.Acquire(ctx, conn, "/shop/lock", recipes.LockOptions{Data: []byte("web-1")}) // released when the session closes
+	// The lock is released when the session closes.
+	_, err = recipes.Acquire(ctx, conn, "/shop/lock", recipes.LockOptions{Data: []byte("web-1")})
 	return err
 }

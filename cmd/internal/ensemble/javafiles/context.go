@@ -67,11 +67,13 @@ func (im *Import) fillLogin(c *config.Context) error {
 	if err != nil {
 		return err
 	}
+
 	k := &c.Kerberos
 	k.Service = cmp.Or(k.Service, login.Service)
 	k.ServerRealm = cmp.Or(k.ServerRealm, login.ServerRealm)
 	k.Canonicalize = cmp.Or(k.Canonicalize, login.Canonicalize)
 	k.Krb5Conf = cmp.Or(k.Krb5Conf, im.absolutePath(login.Krb5Conf))
+
 	if login.User == "" && !login.IsKerberos() {
 		return nil
 	}
@@ -79,11 +81,13 @@ func (im *Import) fillLogin(c *config.Context) error {
 		im.notes = append(im.notes, "--auth replaces the login of the JAAS file")
 		return nil
 	}
+
 	if login.User != "" {
 		secret := login.User + ":" + login.Password
 		c.Auth = append(c.Auth, ops.SchemeSASL+":"+im.storeSecret("sasl", "the SASL password of "+login.User, secret))
 		return nil
 	}
+
 	k.Canonicalize = cmp.Or(k.Canonicalize, new(true)) // Java's default, regardless of krb5.conf
 	k.Principal = cmp.Or(k.Principal, login.Principal)
 	if login.UseCache {

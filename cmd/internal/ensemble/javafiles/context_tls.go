@@ -48,6 +48,7 @@ func (im *Import) fillStores(c *config.TLS, key, trust javaconf.Store) {
 	if c.CA != "" {
 		trust = javaconf.Store{}
 	}
+
 	keyHasPassword := key.Password != "" || key.PasswordFile != ""
 	samePassword := key.File != "" && trust.Password == key.Password && trust.PasswordFile == key.PasswordFile
 	if key.File != "" {
@@ -60,6 +61,7 @@ func (im *Import) fillStores(c *config.TLS, key, trust javaconf.Store) {
 			return err
 		})
 	}
+
 	if trust.File == "" {
 		return
 	}
@@ -72,6 +74,7 @@ func (im *Import) fillStores(c *config.TLS, key, trust javaconf.Store) {
 		isPEM = notPEM == nil
 		return err
 	})
+
 	// Even an empty trust store password must be stored, or the key store's password would be used.
 	needsOwnPassword := trust.Password != "" || trust.PasswordFile != "" || keyHasPassword
 	if c.CAPassword == "" && needsOwnPassword && !samePassword && !isPEM {

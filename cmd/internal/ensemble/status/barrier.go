@@ -33,18 +33,21 @@ func (r *reader) readBarrier(path string) *Recipe {
 			return ok && number > last // members up to last have passed the barrier
 		})
 	}
+
 	members, read := r.readZnodes(childPaths(path, names), wantValue)
 	ok = ok && read
 	if (ok && len(members) == 0) || slices.ContainsFunc(members, isPersistent) {
 		return nil
 	}
 	recipe.Members = knownIf(clientsByAge(members, barrierMemberName), ok)
+
 	if slices.Contains(top.Children, recipelayout.BarrierReady) {
 		ready, read := r.readZnodes([]string{ops.Join(path, recipelayout.BarrierReady)}, wantStat)
 		recipe.State = Running
 		recipe.Since = knownTimeIf(oldestCreationTime(ready), read)
 		return recipe
 	}
+
 	recipe.Waiters = knownIf(len(members), ok)
 	recipe.Oldest = knownTimeIf(oldestCreationTime(members), ok)
 	return recipe

@@ -18,10 +18,12 @@ func (c *Changes) Next(r *Report) []Recipe {
 	for _, e := range r.Unread {
 		unread[e.Path] = true
 	}
+
 	next := make(map[candidate]Recipe)
 	for _, j := range r.Jobs {
 		next[j.key()] = j
 	}
+
 	var changed []Recipe
 	for p := range c.last {
 		switch _, found := next[p]; {
@@ -32,11 +34,13 @@ func (c *Changes) Next(r *Report) []Recipe {
 			changed = append(changed, Recipe{Path: p.path, Kind: p.kind, State: Gone})
 		}
 	}
+
 	for p, j := range next {
 		if !reflect.DeepEqual(j, c.last[p]) {
 			changed = append(changed, j)
 		}
 	}
+
 	c.last = next
 	slices.SortFunc(changed, byPathAndKind)
 	return changed

@@ -28,7 +28,8 @@ const parallelRecipes = 16
 // Collect reads the recipes at and below root. If limit is positive, a recipe is marked stuck or overdue when
 // a client, an item or its last success is older than limit.
 func Collect(ctx context.Context, conn *ops.Conn, root string, limit time.Duration) (*Report, error) {
-	if err := conn.Sync(ctx, root); err != nil { // without a sync, a server that has lost its quorum could report former holders
+	// Without a sync, a server that has lost its quorum could report former holders.
+	if err := conn.Sync(ctx, root); err != nil {
 		return nil, err
 	}
 	f := finder{conn: conn, candidates: make(map[candidate]bool)}
@@ -43,7 +44,8 @@ func Collect(ctx context.Context, conn *ops.Conn, root string, limit time.Durati
 	if err := report.addRecipes(ctx, conn, slices.Collect(maps.Keys(f.candidates))); err != nil {
 		return nil, err
 	}
-	if missing != nil && len(report.Jobs) == 0 && len(report.Unread) == 0 { // root itself may be missing if it is an idle lock whose --once records are in sibling znodes
+	// The root itself may be missing if it is an idle lock whose --once records are in sibling znodes.
+	if missing != nil && len(report.Jobs) == 0 && len(report.Unread) == 0 {
 		return nil, missing
 	}
 	report.Time = time.Now()
@@ -102,6 +104,7 @@ func (r *reader) readRecipe(p candidate) *Recipe {
 	if recipe == nil {
 		return nil
 	}
+
 	recipe.Path = p.path
 	recipe.Kind = cmp.Or(recipe.Kind, p.kind)
 	if len(r.unreadable) > 0 && recipe.State != Blocked {

@@ -90,7 +90,8 @@ func (f *finder) childrenToVisit(path string, children []string) []string {
 	}
 	var dirs []string
 	for _, kind := range kinds {
-		if kind != recipelayout.Semaphore { // still visit a semaphore's children: "locks" is also a common name for application znodes
+		// Still visit a semaphore's children, because "locks" is also a common name for application znodes.
+		if kind != recipelayout.Semaphore {
 			dirs = append(dirs, recipelayout.ParentZnodes(kind)...)
 		}
 	}

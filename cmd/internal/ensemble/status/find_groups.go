@@ -100,7 +100,8 @@ func (g *groupFinder) probe(ctx context.Context) error {
 			known.persistentCount++
 		} else {
 			known.sawEphemeral = true
-			g.groupPaths = append(g.groupPaths, strings.Clone(ops.Parent(paths[i]))) // cloned because the walk's paths share memory
+			// The path is cloned because the walk's paths share memory.
+			g.groupPaths = append(g.groupPaths, strings.Clone(ops.Parent(paths[i])))
 		}
 		g.shapes[g.pendingProbes[i].shape] = known
 	}

@@ -40,6 +40,7 @@ func History(ctx context.Context, conn *ops.Conn, lock string) ([]Run, error) {
 	for _, name := range names {
 		holders[ops.Join(lock, name)] = true
 	}
+
 	path := lock + recipelayout.HistorySuffix
 	data, _, err := conn.Get(ctx, path)
 	if err != nil {
@@ -49,6 +50,7 @@ func History(ctx context.Context, conn *ops.Conn, lock string) ([]Run, error) {
 	if err != nil {
 		return nil, &ops.Error{Op: "get", Path: path, Err: errtext.New(recipes.ErrBadData, "%v", err)}
 	}
+
 	runs := make([]Run, len(history.Runs))
 	for i, past := range history.Runs {
 		runs[i] = Run{Began: past.Began.UTC(), Who: sanitizeName(past.Who), Process: sanitizeName(past.Process), Status: recipelayout.RunLost, Fence: past.Fence}

@@ -117,12 +117,14 @@ func classifyItems(items, taken, delays []string, now time.Time) (b itemsByState
 	for _, name := range taken {
 		claimed[name] = true
 	}
+
 	ends := make(map[string]time.Time, len(delays))
 	for _, name := range delays {
 		item, due := recipelayout.ParseDelay(name)
 		ends[item] = due
 		delete(claimed, item) // a delayed item is not running; it is claimed only to hide it from kazoo's consumers
 	}
+
 	for _, name := range items {
 		due := ends[name]
 		if due.IsZero() {
@@ -151,7 +153,8 @@ func (r *reader) oldestPushTime(dir string, names []string) (time.Time, bool) {
 	for i, name := range names {
 		items[i] = item{recipelayout.ItemNumber(name), name}
 	}
-	slices.SortFunc(items, func(a, b item) int { return cmp.Compare(a.number, b.number) }) // push order, ignoring priority
+	// Sort the items in push order, ignoring their priority.
+	slices.SortFunc(items, func(a, b item) int { return cmp.Compare(a.number, b.number) })
 	var paths []string
 	for n := 1; n <= len(items); n *= 2 {
 		paths = append(paths, ops.Join(dir, items[n-1].name))

@@ -41,9 +41,10 @@ type Recipe struct {
 	State   State             `json:"state"`
 	Trouble string            `json:"trouble,omitempty"` // why it is blocked, stuck, failed or overdue
 
-	Holders Metric[[]Client]  `json:"holders,omitzero"` // lock or permit holders, or the leader
-	Members Metric[[]Client]  `json:"members,omitzero"`
-	Since   Metric[time.Time] `json:"since,omitzero"`  // start time of the oldest holder, running item, round or closed latch
+	Holders Metric[[]Client] `json:"holders,omitzero"` // lock or permit holders, or the leader
+	Members Metric[[]Client] `json:"members,omitzero"`
+	// Since is the start time of the oldest holder, running item, round or closed latch.
+	Since   Metric[time.Time] `json:"since,omitzero"`
 	Oldest  Metric[time.Time] `json:"oldest,omitzero"` // arrival time of the first waiter or the oldest backlog item
 	Waiters Metric[int]       `json:"waiters,omitzero"`
 	Permits Metric[int]       `json:"permits,omitzero"`

@@ -15,6 +15,7 @@ func (r *reader) readSemaphore(path string) *Recipe {
 	if hasCount || !read { // Curator does not store the number of permits
 		recipe.Permits = knownIf(permits, read)
 	}
+
 	var holders, waiters []znode
 	var held, queued bool
 	if slices.Contains(top.Children, recipelayout.Permits) {
@@ -28,10 +29,13 @@ func (r *reader) readSemaphore(path string) *Recipe {
 		if read && !hasCount {
 			return nil
 		}
-		holders, held = r.readZnodes(childPaths(path, filterNames(top.Children, recipelayout.IsHexUUID)), wantValue) // kazoo's Semaphore layout
+
+		// This is the layout of kazoo's Semaphore.
+		holders, held = r.readZnodes(childPaths(path, filterNames(top.Children, recipelayout.IsHexUUID)), wantValue)
 		slices.SortFunc(holders, byCreation)
 		waiters, queued = r.readContenders(path + recipelayout.KazooWaitersSuffix)
 	}
+
 	recipe.setHolders(holders, read && held)
 	recipe.setWaiters(waiters, read && queued)
 	switch {

@@ -18,6 +18,7 @@ func (r *Recipe) markIfStuck(now time.Time, limit time.Duration) {
 	if limit <= 0 || r.State == Blocked {
 		return
 	}
+
 	mark := func(at time.Time, state State, format string) {
 		r.State = state
 		r.Trouble = strings.TrimSuffix(fmt.Sprintf(format, at.Format(time.RFC3339))+"; "+r.Trouble, "; ")
@@ -27,6 +28,7 @@ func (r *Recipe) markIfStuck(now time.Time, limit time.Duration) {
 			mark(since, state, format)
 		}
 	}
+
 	switch r.Kind {
 	case recipelayout.Lock, recipelayout.Semaphore:
 		check(r.Since, Stuck, "a holder has been there since %s")

@@ -33,7 +33,8 @@ func (cr *Credentials) Identity(ctx context.Context, scheme, secret string) (id 
 		id.Data, err = cr.Ask(ctx, loginPrompt(scheme))
 	}
 	if err == nil && scheme == "digest" && (!slices.Contains(id.Data, ':') || slices.Contains(id.Data, 0)) {
-		err = &failure.UsageError{Reason: "a digest secret must have the form USER:PASSWORD"} // servers would treat it as a user name
+		// Servers would treat such a secret as a user name.
+		err = &failure.UsageError{Reason: "a digest secret must have the form USER:PASSWORD"}
 	}
 	return id, err
 }

@@ -81,6 +81,7 @@ func (cr *Credentials) identities(ctx context.Context, t *Target) ([]ops.Auth, e
 		if scheme == schemeKerberos {
 			continue
 		}
+
 		data, err := cr.readSecret(ctx, "--auth", ref, scheme, fmt.Sprint(t, t.settings.Auth[:i+1]))
 		if err == nil && (scheme == "digest" || scheme == "sasl") {
 			err = checkPassword("--auth", ref, data)
@@ -91,6 +92,7 @@ func (cr *Credentials) identities(ctx context.Context, t *Target) ([]ops.Auth, e
 		if err != nil {
 			return nil, err
 		}
+
 		if scheme == "digest" && bytes.IndexByte(data, ':') < 0 {
 			cr.Notice("--auth " + value + ": the secret should have the form USER:PASSWORD; the servers treat all of it as a user name, which other clients can read in ACLs")
 		}

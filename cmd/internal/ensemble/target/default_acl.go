@@ -42,7 +42,8 @@ func parseDefaultEntry(text string) (wire.ACL, error) {
 	switch {
 	case e.Scheme == "digest" && (err != nil || secret == ""): // a service cannot prompt for the password
 		return e, errors.New("expected digest:USER:HASH, digest:USER:@FILE or digest:USER:env:VAR; plain-text passwords are not accepted")
-	case err != nil, aclparse.AuthID(text) != "": // servers ignore an auth entry's ID, so mistyped permissions would grant everything
+	// Servers ignore an auth entry's ID, so mistyped permissions would grant everything.
+	case err != nil, aclparse.AuthID(text) != "":
 		return e, errors.New("expected \"parent\" or a list of SCHEME:ID:PERMISSIONS entries, such as auth::cdrwa,world:anyone:r")
 	case e.Scheme != "digest" || aclparse.IsHash(secret):
 		return e, nil

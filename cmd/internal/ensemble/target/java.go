@@ -21,6 +21,7 @@ func (cr *Credentials) ConfigureAsJava(cfg *ops.Config, files ...string) error {
 	if err != nil {
 		return JavaFailure(err)
 	}
+
 	conn, err := client.Connection()
 	if err != nil {
 		return JavaFailure(err)
@@ -31,14 +32,17 @@ func (cr *Credentials) ConfigureAsJava(cfg *ops.Config, files ...string) error {
 	if conn.SetACL {
 		client.Warnings = append(client.Warnings, "zookeeper.set.acl: no effect, as in Kafka's shell: give the ACL with each new znode")
 	}
+
 	if cfg.TLS, err = javaTLS(client, cfg.TLS); err != nil {
 		return JavaFailure(err)
 	}
+
 	login, err := client.Login()
 	if err != nil {
 		return JavaFailure(err)
 	}
 	applyLogin(cfg, login)
+
 	for _, warning := range client.Warnings {
 		cr.Notice(warning)
 	}
@@ -98,6 +102,7 @@ func javaTLS(client *javaconf.Client, fallback *ops.TLS) (*ops.TLS, error) {
 		}
 		return fallback, nil
 	}
+
 	t, err := client.TLS()
 	if err != nil {
 		return nil, err
@@ -106,6 +111,7 @@ func javaTLS(client *javaconf.Client, fallback *ops.TLS) (*ops.TLS, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	c := &ops.TLS{}
 	if !on { // zooctl's own environment variables enabled TLS
 		*c = *fallback
@@ -119,6 +125,7 @@ func javaTLS(client *javaconf.Client, fallback *ops.TLS) (*ops.TLS, error) {
 	if t.AnyName {
 		c.ServerName = "*"
 	}
+
 	err = openJavaStore("trust store", t.Trust, func(s keystore.Store) (err error) {
 		c.RootsFrom = rereadableStore(s, t.Trust.PasswordFile)
 		c.Roots, err = keystore.Certificates(s)
@@ -127,6 +134,7 @@ func javaTLS(client *javaconf.Client, fallback *ops.TLS) (*ops.TLS, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	err = openJavaStore("key store", t.Key, func(s keystore.Store) error {
 		cert, err := keystore.Key(s)
 		c.Certificate, c.CertificateFrom = &cert, rereadableStore(s, t.Key.PasswordFile)

@@ -66,7 +66,8 @@ func RecordOverrides(c *localcluster.Cluster, markers []string) {
 	}
 	name := filepath.Join(c.Folder(), overridesFile)
 	defer userdir.ReturnToSudoUser(name)()
-	if file, err := os.OpenFile(name, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600); err == nil { // after a failure, the conflict is reported
+	// If the markers cannot be recorded, the conflict is reported.
+	if file, err := os.OpenFile(name, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600); err == nil {
 		fmt.Fprintln(file, input.SessionLeader(), os.Getppid(), strings.Join(markers, " "))
 		_ = file.Close()
 	}

@@ -68,6 +68,7 @@ func (r *Resolver) defaultTarget(ctx context.Context) (*Target, error) {
 	if former == "" {
 		return r.lookupTarget(ctx, Ensemble{Servers: defaultEnsemble})
 	}
+
 	var up []string
 	all, _ := localcluster.List(ctx) // only for the hint
 	for _, s := range all {
@@ -79,6 +80,7 @@ func (r *Resolver) defaultTarget(ctx context.Context) (*Target, error) {
 	if len(up) > 0 {
 		others = "running: " + strings.Join(up, ", ")
 	}
+
 	return nil, &failure.Failure{
 		Op: "cluster", Path: former, Err: fmt.Errorf("%w, and no other ensemble is selected; %s", localcluster.ErrNotRunning, others),
 		Hint: chooseCluster.With(former, defaultEnsemble),
@@ -104,6 +106,7 @@ func (r *Resolver) lookupTarget(ctx context.Context, c Ensemble) (*Target, error
 	case c.Cluster != "":
 		return findCluster(ctx, c.Cluster)
 	}
+
 	found, err := r.ContextNamed(c.Context)
 	if err != nil {
 		if named, _ := r.NamedEnsemble(c.Context); named.Cluster != "" {

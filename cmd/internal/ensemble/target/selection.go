@@ -59,7 +59,8 @@ func (r *Resolver) Choose() (Selection, error) {
 		s.Ensemble = r.Shell
 		return s, nil
 	}
-	if s := r.selectByEnv(); s.Count() > 0 || r.Pinned != nil { // a shell ignores the stored choice, which another process may have changed
+	// A shell ignores the stored choice, which another process may have changed.
+	if s := r.selectByEnv(); s.Count() > 0 || r.Pinned != nil {
 		return s, nil
 	}
 	current, err := r.dirs().Current()

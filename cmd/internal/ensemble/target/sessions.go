@@ -22,9 +22,14 @@ const Forever = time.Duration(math.MaxInt64)
 type Sessions struct {
 	session.Loop[*ops.Conn]
 
-	Config         func(context.Context) (ops.Config, error) // loads the session configuration; the first successful result is cached
-	AllowDeparture func(*ops.Conn)                           // lets an interrupted command close the session while it is disconnected
-	WaitLeft       func(time.Duration) time.Duration         // subtracts the time spent connecting from a wait limit
+	// Config loads the session configuration. The first successful result is cached.
+	Config func(context.Context) (ops.Config, error)
+
+	// AllowDeparture lets an interrupted command close the session while it is disconnected.
+	AllowDeparture func(*ops.Conn)
+
+	// WaitLeft subtracts the time spent connecting from a wait limit.
+	WaitLeft func(time.Duration) time.Duration
 
 	// OnOutage reports the outages of sessions that the Loop does not own. It is called like ops.Config.NoServer.
 	OnOutage func(why error)

@@ -68,7 +68,8 @@ const envInherited = "ZOOCTL_INHERITED"
 type inheritedSettings struct {
 	Ensembles []inheritedEnsemble         `json:"ensembles"` // the outermost first
 	Variables map[string]exportedVariable `json:"variables,omitempty"`
-	Named     Ensemble                    `json:"named,omitzero"` // ZOOCTL_SERVERS, ZOOCTL_CLUSTER and ZOOCTL_CONTEXT as the parent passed them
+	// Named holds ZOOCTL_SERVERS, ZOOCTL_CLUSTER and ZOOCTL_CONTEXT as the parent passed them.
+	Named Ensemble `json:"named,omitzero"`
 }
 
 // inheritedEnsemble holds the settings that an ancestor process used for one ensemble.

@@ -64,6 +64,7 @@ func (cr *Credentials) tlsConfig(ctx context.Context, t *Target) (*ops.TLS, erro
 	if err != nil {
 		return nil, err
 	}
+
 	if t.settings.CA != "" {
 		err := cr.openStore(ctx, t, "--tls-ca", t.settings.CA, func(s keystore.Store, passwordFile string) (err error) {
 			c.RootsFrom = rereadableStore(s, passwordFile)
@@ -74,6 +75,7 @@ func (cr *Credentials) tlsConfig(ctx context.Context, t *Target) (*ops.TLS, erro
 			return nil, err
 		}
 	}
+
 	if t.settings.Cert == "" {
 		return c, nil
 	}
@@ -83,6 +85,7 @@ func (cr *Credentials) tlsConfig(ctx context.Context, t *Target) (*ops.TLS, erro
 			return nil, &failure.Failure{Op: "--tls-key", Path: t.settings.Key, Err: err}
 		}
 	}
+
 	return c, cr.openStore(ctx, t, "--tls-cert", t.settings.Cert, func(s keystore.Store, passwordFile string) error {
 		s.KeyName = t.settings.Key
 		c.CertificateFrom = rereadableStore(s, passwordFile)
@@ -102,6 +105,7 @@ func (cr *Credentials) openStore(ctx context.Context, t *Target, flag, file stri
 	if err != nil {
 		return &failure.Failure{Op: flag, Path: file, Err: err}
 	}
+
 	s := keystore.Store{Name: file, Data: data}
 	passwordFlag, ref := "--tls-password", t.settings.Password
 	if flag == "--tls-ca" && t.settings.CAPassword != "" {
@@ -114,6 +118,7 @@ func (cr *Credentials) openStore(ctx context.Context, t *Target, flag, file stri
 		}
 		s.Password = string(password)
 	}
+
 	err = read(s, referencedFile(ref))
 	if errors.Is(err, keystore.ErrPassword) && ref == "" {
 		typed := fmt.Sprint("tls ", file)
@@ -126,6 +131,7 @@ func (cr *Credentials) openStore(ctx context.Context, t *Target, flag, file stri
 			cr.Typed.Forget(typed)
 		}
 	}
+
 	if errors.Is(err, keystore.ErrPassword) && flag == "--tls-ca" && t.settings.CAPassword == "" {
 		return &failure.Failure{Op: flag, Err: &failure.UsageError{Reason: err.Error(), Hint: "use --tls-ca-password if the trust store has a different password"}}
 	}

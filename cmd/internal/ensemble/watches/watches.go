@@ -135,6 +135,8 @@ func (s *Set) Once(ctx context.Context, conn *ops.Conn, k Key, format string, re
 		release()
 		return ErrInBackground
 	}
+
+	// The watch outlives ctx, which can cancel only the request that sets it.
 	lasting, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	detach := context.AfterFunc(ctx, cancel)
 	stat, events, err := setWatch(lasting, conn, k)
@@ -146,9 +148,11 @@ func (s *Set) Once(ctx context.Context, conn *ops.Conn, k Key, format string, re
 		release()
 		return err
 	}
+
 	if k.Kind == Existence {
 		k.Kind = Data // the server keeps both kinds in one watch table
 	}
+
 	s.mu.Lock()
 	earlier := slices.Clone(s.byKey[k])
 	w := &watch{cancel: cancel, czxid: stat.Czxid, reportDeletion: new(sync.Once)}
@@ -158,6 +162,7 @@ func (s *Set) Once(ctx context.Context, conn *ops.Conn, k Key, format string, re
 		}
 	}
 	s.mu.Unlock()
+
 	cancelAndWait(earlier)
 	ended := s.add([]Key{k}, w)
 	go func() { // exits on the first event; cancellation also delivers one

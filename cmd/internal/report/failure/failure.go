@@ -16,7 +16,9 @@ type Failure struct {
 	Op, Path string
 	Err      error
 	Hint     string // overrides the default hint from package outcome
-	HintFlag string // the flag that Hint suggests, unless Hint starts with it; Hint is omitted if that flag is unavailable or already set
+	// HintFlag is the flag that Hint suggests, unless Hint starts with it. Hint is omitted if that flag is unavailable
+	// or already set.
+	HintFlag string
 }
 
 func (f *Failure) Error() string { return Label(f.Op, f.Path) + f.Err.Error() }

@@ -156,9 +156,11 @@ type Hint struct {
 	Text    string
 	Advice  hints.Hint // a template used instead of Text; its parameter, if any, is the failed path
 	InShell hints.Hint // replaces Text inside zooctl's shell, unless flags select another ensemble
-	Flag    string     // the only flag that the hint suggests; the hint is omitted if that flag is unavailable or already set
+	// Flag is the only flag that the hint suggests. The hint is omitted if that flag is unavailable or already set.
+	Flag string
 
-	Only spec.Trait // show the hint only for commands with these traits; it would mislead for a recipe's internal znodes
+	// Only restricts the hint to commands with these traits. The hint would mislead for a recipe's internal znodes.
+	Only spec.Trait
 }
 
 // TextFor returns the hint text for a command with the given traits that failed at path. path is "" if unknown.
@@ -192,6 +194,7 @@ func Of(err error) (code int, hint Hint) {
 	if bad, ok := errors.AsType[*kerberos.Error](err); ok { // the message already includes a hint
 		return kerberosCode(bad), Hint{}
 	}
+
 	for _, o := range outcomes {
 		if !errors.Is(err, o.err) {
 			continue
@@ -201,7 +204,9 @@ func Of(err error) (code int, hint Hint) {
 		}
 		return o.code, o.hint
 	}
-	if bad, ok := errors.AsType[*fs.PathError](err); ok && bad.Op == "write" && !pipe.IsBroken(err) { // such as stdout on a full disk
+
+	// A write can fail, for example, if stdout is on a full disk.
+	if bad, ok := errors.AsType[*fs.PathError](err); ok && bad.Op == "write" && !pipe.IsBroken(err) {
 		return exit.CannotCreate, Hint{}
 	}
 	return exit.Internal, Hint{}

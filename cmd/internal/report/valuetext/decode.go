@@ -86,6 +86,7 @@ func (v *Value) format(data []byte) (note string) {
 			return "HBase protobuf, by field number"
 		}
 	}
+
 	if isLatin1(data) {
 		letters := make([]rune, len(data))
 		for i, b := range data {
@@ -94,6 +95,7 @@ func (v *Value) format(data []byte) (note string) {
 		v.setText([]byte(string(letters)))
 		return "not UTF-8, shown as Latin-1"
 	}
+
 	if !isText(data) {
 		if text, ok := formatProtobuf(data, 0); ok {
 			v.text = text
@@ -104,6 +106,7 @@ func (v *Value) format(data []byte) (note string) {
 		v.binary = data
 		return FormatSize(int64(len(data))) + " of binary data"
 	}
+
 	if plain, ok := DecodeURL(string(data)); ok {
 		data, note = []byte(plain), "URL-decoded"
 	}

@@ -35,18 +35,21 @@ func ReportArrivalsOnTimeout(ctx context.Context, conn *ops.Conn, path, self str
 			}
 		})
 	}
+
 	timedOut := wait()
 	stop()
 	wg.Wait()
 	if !timedOut || !conn.Connected() {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), arrivalsTimeout)
 	defer cancel()
 	remaining, ok := status.BarrierWaiters(ctx, conn, path)
 	if !ok {
 		return
 	}
+
 	names := []string{self}
 	for _, member := range slices.Concat(earlier, remaining) {
 		names = append(names, cmp.Or(member.Who, "session "+member.Session))

@@ -46,12 +46,14 @@ func (b *Backlog) Why(task pool.Line) (why string, stuck bool) {
 	if task.State != "waiting" {
 		return "", false
 	}
+
 	suitable, free := false, false
 	for _, w := range b.workers {
 		if !slices.ContainsFunc(task.Tags, func(tag string) bool { return !slices.Contains(w.Tags, tag) }) {
 			suitable, free = true, free || w.Running+w.Ready < w.Slots
 		}
 	}
+
 	after := slices.DeleteFunc(slices.Clone(task.After), func(id string) bool { return b.tasks[id].Task == "" })
 	switch {
 	case !suitable && len(task.Tags) > 0:

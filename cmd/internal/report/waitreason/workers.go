@@ -33,6 +33,7 @@ func (w *IdleWorker) Report(stderr io.Writer, quiet bool, job *runner.Command, n
 	if quiet || !ok {
 		return func() {}
 	}
+
 	w.countRuns(job)
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
@@ -43,6 +44,7 @@ func (w *IdleWorker) Report(stderr io.Writer, quiet bool, job *runner.Command, n
 			if w.started.Load() != ended || ended == explainedAt || conn == nil || statusline.IsBackgroundJob(terminal) {
 				continue
 			}
+
 			text, err := w.reason(ctx, conn)
 			explainedAt = ended
 			if err == nil && !printed[text] && w.started.Load() == ended {
@@ -52,6 +54,7 @@ func (w *IdleWorker) Report(stderr io.Writer, quiet bool, job *runner.Command, n
 			await.Sleep(ctx, 20*time.Since(began)) // a large backlog is expensive to read
 		}
 	})
+
 	return func() {
 		cancel()
 		wg.Wait()
