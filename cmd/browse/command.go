@@ -52,20 +52,24 @@ confirmations require Tab and then y.`,
 			if a.Shell.Getenv("TERM") == "dumb" {
 				return &cli.Failure{Op: "browse", Err: &cli.UsageError{Reason: "this terminal cannot move the cursor (TERM=dumb)", Hint: printTree.With(a.Paths(args)[0])}}
 			}
+
 			at := a.Paths(args)[0]
 			var stat ops.Stat
-			err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) (err error) { // report connection errors and missing znodes before entering full-screen mode
+			// Report connection errors and missing znodes before entering full-screen mode.
+			err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) (err error) {
 				stat, err = conn.Stat(ctx, at)
 				return err
 			})
 			if err != nil && !errors.Is(err, ops.ErrNoAuth) { // ErrNoAuth still shows that the znode exists
 				return err
 			}
+
 			defer a.KeepEnsemble()()
 			defer a.HoldNotices()()
 			dir, interactive := a.Shell.Dir, a.Shell.Interactive
 			defer func() { a.Shell.Dir, a.Shell.Interactive = dir, interactive }()
 			a.Shell.Interactive = true
+
 			var lateOutput bytes.Buffer
 			terminal := screen.Terminal{In: a.In, Out: a.Out, Environ: os.Environ()}
 			err = screen.Run(cmd.Context(), terminal, func(w *screen.Window) screen.Page {

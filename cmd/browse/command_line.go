@@ -57,7 +57,8 @@ func (c *commandIO) Write(b []byte) (int, error) {
 			c.page.addMessage(text)
 			return
 		}
-		strict := c.keyInWord || c.page.keyCount != c.keyCount // more keys followed the command key, so it may have been the start of a word such as "deploy"
+		// If more keys followed the command key, it may have been the start of a word such as "deploy".
+		strict := c.keyInWord || c.page.keyCount != c.keyCount
 		c.lastQuestion = &question{text: strings.TrimSuffix(text, " [y/N] "), strict: strict, onAnswer: func(yes bool) {
 			c.keyCount = c.page.keyCount
 			answer := "n\n"

@@ -61,6 +61,7 @@ func (p *page) metadataRows(width int) []screen.Row {
 			name = ""
 		}
 	}
+
 	found, known := p.cache.stats[p.selected]
 	if p.value.path == p.selected {
 		if p.value.err != nil && found.Err == nil {
@@ -70,12 +71,14 @@ func (p *page) metadataRows(width int) []screen.Row {
 			field("ACL", "%s", entry)
 		}
 	}
+
 	if !known {
 		return rows
 	}
 	if found.Err != nil {
 		return append(rows, screen.Row{{Text: shortError(found.Err), Style: screen.Red}})
 	}
+
 	s := found.Stat
 	if s.EphemeralOwner != 0 {
 		field("owner", "%s", cli.OwnerOf(&s))

@@ -135,6 +135,7 @@ func (p *page) drawTreeRow(l treeRow, siblings []string, width int) screen.Row {
 		style = palette.Ephemeral
 	}
 	row := screen.Row{{Text: strings.Repeat("  ", l.depth) + mark, Style: screen.Faint}}
+
 	problem := screen.Span{}
 	if l.expanded != nil && l.expanded.err != nil {
 		problem = screen.Span{Text: " " + shortError(l.expanded.err), Style: screen.Red}
@@ -146,6 +147,7 @@ func (p *page) drawTreeRow(l treeRow, siblings []string, width int) screen.Row {
 	case known && found.Err == nil && width >= 30:
 		right.Text = " " + summary(found.Stat.NumChildren, found.Stat.DataLength)
 	}
+
 	name := palette.Text{Plain: displayName(l.path)}
 	name.Spans = matchesIn(name.Plain, p.highlightFor(l.path))
 	room := width - row.Width() - render.Width(problem.Text+right.Text)
@@ -153,6 +155,7 @@ func (p *page) drawTreeRow(l treeRow, siblings []string, width int) screen.Row {
 	for part := range name.Parts(0, len(name.Plain)) {
 		row = append(row, span(name.Plain[part.From:part.To], cmp.Or(part.Style, style)))
 	}
+
 	return append(row, problem, screen.Span{}).Beside(width-render.Width(right.Text), screen.Row{right})
 }
 
@@ -204,6 +207,7 @@ func (p *page) footerRows(width, height int) []screen.Row {
 	case height >= minHeadingHeight:
 		last = []screen.Row{p.keyHelpRow(width)}
 	}
+
 	style := palette.Warning
 	if p.commandFailed {
 		style = palette.Bad
@@ -217,6 +221,7 @@ func (p *page) footerRows(width, height int) []screen.Row {
 			rows = append(rows, wrapToRows(state, width, palette.Warning)...)
 		}
 	}
+
 	return append(rows[:min(len(rows), most-len(last))], last...)
 }
 

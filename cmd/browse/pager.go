@@ -70,7 +70,8 @@ func pagerBindings() []binding {
 		{keys: []string{"ctrl+u", "u"}, action: scroll(func(height int) int { return -height / 2 })},
 		{keys: []string{"ctrl+d", "d"}, action: scroll(func(height int) int { return height / 2 })},
 		{keys: []string{"home", "g"}, action: func(p *page) { p.pager.top = 0 }},
-		{keys: []string{"end", "G"}, action: func(p *page) { p.pager.top = math.MaxInt32 / 2 }}, // pagerRows clamps this to the last page
+		// pagerRows clamps this position to the last page.
+		{keys: []string{"end", "G"}, action: func(p *page) { p.pager.top = math.MaxInt32 / 2 }},
 		{keys: []string{"?"}, action: (*page).showHelp},
 		{keys: []string{"ctrl+c"}, action: (*page).quit},
 	}

@@ -44,7 +44,8 @@ func (p *page) handlePromptKey(key string) {
 // Paste appends pasted text to the active prompt, if any.
 func (p *page) Paste(text string) {
 	if p.prompt != nil && p.question == nil {
-		p.prompt.setInput(p.prompt.input + strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)) // terminals paste line breaks as carriage returns
+		// Terminals paste line breaks as carriage returns.
+		p.prompt.setInput(p.prompt.input + strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text))
 		p.refresh()
 	}
 }

@@ -46,7 +46,8 @@ func (p *page) handleQuestionKey(key string) {
 	q.tabPressed = key == "tab"
 	switch {
 	case key == "enter":
-		yes = !q.strict && strings.EqualFold(strings.Join(q.typed, ""), "y") // "yes" is rejected, or the word "dyes" would delete a znode (d) and confirm
+		// "yes" is rejected, because otherwise the word "dyes" would delete a znode (d) and confirm the deletion.
+		yes = !q.strict && strings.EqualFold(strings.Join(q.typed, ""), "y")
 		fallthrough
 	case yes, key == "esc", key == "ctrl+c":
 		p.question = nil

@@ -23,12 +23,13 @@ const (
 
 // readCache holds the latest results read from the servers, and the state of the read in flight.
 type readCache struct {
-	stats              map[string]ops.Found // results for the visible rows, by path
-	requestedPaths     []string             // the paths that were visible when the last read began
-	readStartedAt      time.Time            // start of the read in flight; zero if there is none
-	err                error                // error of the last read of the visible rows, or a later connection error from listing children
-	clients            map[int64]string     // client addresses by session ID
-	clientsRequestedAt time.Time            // when the servers were last asked for clients
+	stats          map[string]ops.Found // results for the visible rows, by path
+	requestedPaths []string             // the paths that were visible when the last read began
+	readStartedAt  time.Time            // start of the read in flight; zero if there is none
+	// err is the error of the last read of the visible rows, or a later connection error from listing children.
+	err                error
+	clients            map[int64]string // client addresses by session ID
+	clientsRequestedAt time.Time        // when the servers were last asked for clients
 }
 
 // znodeValue holds a znode's data and ACL, with the versions needed to detect changes to them.
@@ -46,7 +47,8 @@ type znodeValue struct {
 func (p *page) scheduleRefresh() {
 	p.window.Do(func(ctx context.Context) func() {
 		await.Sleep(ctx, refreshInterval)
-		state := p.app.Nested(p.app.Streams()).PromptState() // may read the context file, so keep it off the UI goroutine
+		// PromptState may read the context file, so keep it off the UI goroutine.
+		state := p.app.Nested(p.app.Streams()).PromptState()
 		return func() {
 			p.state = state
 			p.startRead()
@@ -115,7 +117,8 @@ func (p *page) readAll(ctx context.Context, paths []string, selected string, old
 	if f.Err == nil && old.path == selected && old.mzxid == f.Stat.Mzxid && old.aversion == f.Stat.Aversion && old.err == nil {
 		return found, old, nil
 	}
-	values, err := conn.ReadAll(ctx, []string{selected}, ops.Want{Data: true}) // Get would add the value to the server's response cache
+	// Use ReadAll, because Get would add the value to the server's response cache.
+	values, err := conn.ReadAll(ctx, []string{selected}, ops.Want{Data: true})
 	if err != nil {
 		return nil, old, err
 	}
@@ -156,12 +159,14 @@ func (p *page) watchChildren(d *branch) {
 			list, err = children.Watch(ctx, conn, d.path)
 		}
 		all := newListing(list.Names)
+
 		return func() {
 			select {
 			case <-d.collapsed:
 				return // collapsed during the read
 			default:
 			}
+
 			switch {
 			case err == nil:
 				d.err = nil

@@ -44,9 +44,11 @@ func (p *page) startSearch(text string) {
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &search{text: text, cancel: cancel}
 	p.search = s
+
 	p.window.Do(func(all context.Context) func() {
 		defer cancel()
 		defer context.AfterFunc(all, cancel)()
+
 		visited := 0
 		found := []string(nil)
 		lastReport := time.Now()
@@ -55,6 +57,7 @@ func (p *page) startSearch(text string) {
 			found, lastReport = nil, time.Now()
 			p.window.Update(func() { p.addMatches(s, n, more) })
 		}
+
 		err := p.scan(ctx, func(path string) bool {
 			visited++
 			if nameMatches(path, text) || matchesDecoded(path, text) {
@@ -65,6 +68,7 @@ func (p *page) startSearch(text string) {
 			}
 			return visited%1000 != 0 || ctx.Err() == nil
 		})
+
 		reportMatches()
 		return func() { s.finished, s.err = true, err }
 	})

@@ -28,7 +28,8 @@ func typedCharacter(key string) string {
 // continuesWord reports whether key looks like part of a word rather than a command, given the characters
 // typed just before it.
 func continuesWord(before, key string) bool {
-	isGuy := strings.EqualFold(before+key, "gu") // g is harmless, but the word "guy" would go to the top (g), undo (u) and confirm (y)
+	// The key g is harmless, but the word "guy" would go to the top (g), undo (u) and confirm (y).
+	isGuy := strings.EqualFold(before+key, "gu")
 	return strings.Trim(before, harmlessKeys) != "" || isGuy
 }
 

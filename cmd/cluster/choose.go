@@ -50,7 +50,8 @@ func selectCluster(a *cli.App, args []string) (clusterSelection, error) {
 		return clusterSelection{name: args[0]}, nil
 	}
 	chosen, err := selectClusterByEnsemble(a)
-	if conflict := a.EnsembleConflict(); conflict != "" && clusterExists(chosen.name) { // a missing cluster has its own error
+	// A missing cluster has its own error.
+	if conflict := a.EnsembleConflict(); conflict != "" && clusterExists(chosen.name) {
 		// These commands cannot act on a remote ensemble, so only another local cluster makes the target ambiguous.
 		chosen.conflict = conflict
 		if chosen.guessReason != "" || target.ConflictsWithLocalCluster(a.Shell.Getenv) {
@@ -73,7 +74,8 @@ func selectClusterByEnsemble(a *cli.App) (clusterSelection, error) {
 		return selectClusterByContext(a, c.Context)
 	}
 	former, err := a.Dirs().Former()
-	if former == localcluster.DefaultName && !a.Shell.InShell { // the default cluster was used last, and may have kept its data
+	// If the default cluster was used last, it may have kept its data.
+	if former == localcluster.DefaultName && !a.Shell.InShell {
 		return clusterSelection{name: former}, err
 	}
 	return clusterSelection{name: localcluster.DefaultName, guessReason: "no cluster is in use"}, err
@@ -136,7 +138,8 @@ func selectClusterByServers(a *cli.App, servers string) (clusterSelection, error
 		named = a.Shell.Getenv("ZOOCTL_CLUSTER")
 	}
 	switch {
-	case named != "" && !clusterExists(named): // trust the name, because a newer cluster may have reused the deleted cluster's ports
+	// Trust the name, because a newer cluster may have reused the deleted cluster's ports.
+	case named != "" && !clusterExists(named):
 		return clusterSelection{name: named}, nil
 	case name != "":
 		return clusterSelection{name: name}, nil

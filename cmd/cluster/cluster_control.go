@@ -39,11 +39,13 @@ docs/reference/control-protocol.md describes their replies.`,
 			if a.Line.Ensemble.Count() > 0 {
 				return cli.UsageErrorf(cmd, "this command starts its own ensembles and cannot be used with --servers, --cluster or --context")
 			}
+
 			seeds := locationflags.Env(a.Nested(cli.Streams{In: cli.NoInput, Out: a.Err, Err: a.Err}), cmd)
 			out := a.Out
 			if a.Terminal {
 				out = render.JSONWriter(out)
 			}
+
 			return control.Serve(cmd.Context(), a.Input(), out, control.Options{
 				Getenv: a.Shell.Getenv, Records: trace.JSON, Variables: append([]string{"ZOOCTL_SERVERS"}, connectionStringEnvVars...),
 				OpenSeed: func(ctx context.Context, location string, clusterSpec *localcluster.Spec) (*seed.Seed, error) {

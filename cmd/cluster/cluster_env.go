@@ -48,6 +48,7 @@ JSON output contains the servers both as a list and as a connection string.`,
 				if !s.Up {
 					return localcluster.ErrNotRunning
 				}
+
 				connect := strings.Join(s.Servers, ",")
 				view := render.Text{Text: render.Export("ZOOCTL_SERVERS", connect), Value: clusterEnvRecord{s.Name, s.Servers, connect, s.Engine}}
 				switch a.Output {
@@ -56,6 +57,7 @@ JSON output contains the servers both as a list and as a connection string.`,
 				case render.FormatEnv: // it prints its markers
 					target.RecordOverrides(c, nil)
 				}
+
 				return a.Print(withEnvVariables(a, view, s))
 			})
 		},

@@ -38,6 +38,7 @@ func newSessionCommand(a *cli.App, cmd *cobra.Command, all *bool, act func(c *lo
 		if given != 1 {
 			return cli.UsageErrorf(cmd, "specify either a session ID or one flag that selects sessions, such as --path for the session that owns an ephemeral znode")
 		}
+
 		return onUnambiguousCluster(a, cmd, nil, func(ctx context.Context, c *localcluster.Cluster, _ string) error {
 			var session int64
 			var err error
@@ -51,12 +52,15 @@ func newSessionCommand(a *cli.App, cmd *cobra.Command, all *bool, act func(c *lo
 				}
 				session = int64(id)
 			}
+
 			if err == nil {
 				_, err = act(c, ctx, session)
 			}
 			return err
 		})
 	}
+
 	spec.ZnodeVar(cmd.Flags(), &path, "path", "", "expire the session that owns the ephemeral znode `PATH`")
+
 	return cmd
 }

@@ -29,12 +29,15 @@ ZooKeeper.`,
 		if err != nil {
 			return localcluster.Status{}, &cli.UsageError{Reason: "'" + args[0] + "' is not a duration; specify a value such as 30ms"}
 		}
+
 		nodes := args[1:]
 		if len(nodes) == 0 {
 			nodes = []string{"all"}
 		}
 		return c.Latency(ctx, nodes, delay)
 	})
+
+	// The first argument is TIME, so servers are completed only after it.
 	complete := cmd.ValidArgsFunction
 	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		if len(args) == 0 {
@@ -42,5 +45,6 @@ ZooKeeper.`,
 		}
 		return complete(cmd, args, word)
 	}
+
 	return cmd
 }

@@ -39,6 +39,7 @@ or all, use --cluster.`,
 			if len(args) > 0 && !isServerWord(args[0], maxServerID) && clusterExists(args[0]) {
 				name, args = args[:1], args[1:]
 			}
+
 			c, chosen, err := openCluster(a, name)
 			if err != nil {
 				return a.ClusterError(cmd.Context(), cmd, chosen.name, err)
@@ -47,6 +48,7 @@ or all, use --cluster.`,
 			if err != nil {
 				return a.ClusterError(cmd.Context(), cmd, chosen.name, err)
 			}
+
 			type line = localcluster.LogLine
 			return a.Print(render.Stream[line]{Events: c.Logs(cmd.Context(), ids, follow), Columns: []render.Column[line]{
 				{Name: "server", Cell: func(l line) any { return l.Server }},
@@ -54,7 +56,9 @@ or all, use --cluster.`,
 			}})
 		},
 	}
+
 	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "keep printing new lines")
+
 	return cmd
 }
 
@@ -65,12 +69,14 @@ func selectedServerIDs(cmd *cobra.Command, c *localcluster.Cluster, words []stri
 	if err != nil {
 		return nil, err
 	}
+
 	status := localcluster.Status{}
 	if slices.Contains(words, "leader") || slices.Contains(words, "followers") {
 		if status, err = c.Status(context.WithoutCancel(cmd.Context())); err != nil {
 			return nil, err
 		}
 	}
+
 	var ids []int
 	for id := 1; id <= size; id++ {
 		state := ""
@@ -83,6 +89,7 @@ func selectedServerIDs(cmd *cobra.Command, c *localcluster.Cluster, words []stri
 			ids = append(ids, id)
 		}
 	}
+
 	for _, w := range words {
 		if isServerWord(w, size) {
 			continue

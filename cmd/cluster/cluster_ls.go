@@ -58,10 +58,12 @@ supervisor process is running, even without a quorum.`,
 			if err != nil {
 				return err
 			}
+
 			rows := make([]status, len(list))
 			for i, s := range list {
 				rows[i] = status{s, clusterStateCell(s).Word}
 			}
+
 			return a.Print(render.Table[status]{Rows: render.Rows(rows), Columns: []render.Column[status]{
 				{Name: "name", Cell: func(s status) any { return s.Name }},
 				{Name: "used", Cell: func(s status) any {

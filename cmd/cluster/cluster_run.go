@@ -68,6 +68,7 @@ Exit codes:
 			if clusterSpec.Ports != nil && !cmd.Flags().Changed("size") {
 				clusterSpec.Size = len(clusterSpec.Ports)
 			}
+
 			switch {
 			case err != nil:
 				return err
@@ -94,9 +95,11 @@ Exit codes:
 			case cmd.Flags().Changed("jobs") || sweeping.requireFaults:
 				return cli.UsageErrorf(cmd, "-j and --require-faults need --sweep")
 			}
+
 			return runOnNewEnsemble(cmd, a, clusterSpec, &faults, argv)
 		},
 	}
+
 	cmd.Flags().IntVarP(&clusterSpec.Size, "size", "n", clusterSpec.Size, "start `N` servers")
 	addClusterSpecFlags(a, cmd, &clusterSpec)
 	cmd.Flags().BoolVar(&clusterSpec.Fsync, "fsync", false, "sync each write to disk, as persistent ensembles do; useful for benchmarks and timing-sensitive tests")
@@ -104,6 +107,7 @@ Exit codes:
 	faults.addTo(cmd)
 	sweeping.addTo(cmd)
 	cli.LeftoversFlag(a, cmd)
+
 	return cmd
 }
 
@@ -118,15 +122,18 @@ func runOnNewEnsemble(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.S
 	if err := run.Check(); err != nil {
 		return a.ChildResult(ctx, cmd, "", runner.Outcome{}, err)
 	}
+
 	c, status, err := startSeeded(cmd, a, clusterSpec)
 	if err != nil {
 		return err
 	}
 	warnIfExposed(a, status)
+
 	stopFaults := faults.start(ctx, a, c, status)
 	run.Env = append(faults.withSeed(withEnsembleEnv(run.Env, status)), runLineEnvVar+"="+reproCommand(cmd, nil))
 	o, err := runner.Run(ctx, run, nil)
 	report := stopFaults()
+
 	if err != nil || o.Code != 0 {
 		if err == nil {
 			a.Notice(fmt.Sprintf("cluster run: the command failed with exit code %d", o.Code))
@@ -136,6 +143,7 @@ func runOnNewEnsemble(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.S
 			printChaosReport(a, report, logDir, reproCommand(cmd, argv))
 		}
 	}
+
 	if failed := shutDown(ctx, c); failed != nil {
 		a.Notice("the temporary ensemble did not shut down cleanly: " + failed.Error())
 	}
@@ -165,7 +173,8 @@ func startSeeded(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec) 
 // startAttached starts an ensemble that shuts down when this process exits.
 func startAttached(ctx context.Context, cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec) (*localcluster.Cluster, localcluster.Status, error) {
 	c, status, err := localcluster.Attached(ctx, clusterSpec)
-	if errors.Is(err, localcluster.ErrNoFolder) { // run without a state directory; only nested 'zooctl cluster' commands need it
+	// Run without a state directory. Only nested 'zooctl cluster' commands need it.
+	if errors.Is(err, localcluster.ErrNoFolder) {
 		c, status, err = localcluster.Temporary(ctx, clusterSpec)
 	}
 	if err != nil {

@@ -71,8 +71,10 @@ cluster fails to start, the printed code makes your script exit.`,
 			if cmd.Flags().Changed("size") && clusterSpec.Size < 1 {
 				return cli.UsageErrorf(cmd, "-n %d: an ensemble must have at least 1 server", clusterSpec.Size)
 			}
+
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
+
 			source, err := locationflags.OpenSeed(ctx, a, cmd, &clusterSpec)
 			if err != nil && ctx.Err() == nil && locationflags.HasSeed(cmd) && clusterExists(clusterSpec.Name) {
 				return cli.UsageErrorf(cmd, "cluster %s exists, and the seed cannot be read (%s); omit --seed to start the cluster with its data",
@@ -82,6 +84,7 @@ cluster fails to start, the printed code makes your script exit.`,
 				return err
 			}
 			defer source.Close()
+
 			status, wasRunning, err := localcluster.Up(ctx, clusterSpec)
 			if wasRunning {
 				status = awaitElection(ctx, status)
@@ -93,12 +96,14 @@ cluster fails to start, the printed code makes your script exit.`,
 			if err == nil && unique && a.Output != render.FormatEnv {
 				err = markUnselected(status)
 			}
+
 			if errors.Is(err, localcluster.ErrPortInUse) && clusterSpec.Ports == nil {
 				return &cli.Failure{Op: cli.CommandName(cmd), Path: clusterSpec.Name, Err: err, Hint: movePorts.With(clusterSpec.Name)}
 			}
 			if err != nil {
 				return a.ClusterError(ctx, cmd, clusterSpec.Name, err)
 			}
+
 			if source.Skipped() {
 				a.Notice(fmt.Sprintf("cluster %s was already seeded from the same content, and keeps its current data", status.Name))
 			}
@@ -109,6 +114,7 @@ cluster fails to start, the printed code makes your script exit.`,
 			if clusterSpec.Dist != "" && status.Engine != "apache" {
 				a.Notice(fmt.Sprintf("--dist is not used: the engine of cluster %s is %s", clusterSpec.Name, status.Engine))
 			}
+
 			view := nodeTable(status)
 			if unique {
 				view = render.Text{Text: clusterSpec.Name, Value: status}
@@ -116,9 +122,11 @@ cluster fails to start, the printed code makes your script exit.`,
 			return a.Print(withEnvVariables(a, view, status))
 		},
 	}
+
 	cmd.Flags().IntVarP(&clusterSpec.Size, "size", "n", 0, "start `N` servers (default 3)")
 	cmd.Flags().BoolVar(&unique, "unique", false, "generate and print an unused cluster name, and do not change the default ensemble")
 	addClusterSpecFlags(a, cmd, &clusterSpec)
+
 	return cmd
 }
 

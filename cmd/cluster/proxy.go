@@ -68,6 +68,7 @@ Exit codes:
 			return runProxy(a, cmd, &p, argv)
 		},
 	}
+
 	f := cmd.Flags()
 	f.StringVar(&p.listenAddress, "listen", "", "`ADDRESS`: listen on this PORT or HOST:PORT, using consecutive ports for additional servers (default: free ports on loopback)")
 	f.BoolVar(&p.showSummary, "summary", false, "instead of the trace, print statistics by operation and path on exit, and report polling and thundering herds")
@@ -78,6 +79,7 @@ Exit codes:
 	f.BoolVar(&p.requireFaults, "require-faults", false, "fail if any fault rule was never triggered")
 	f.BoolVar(&p.includeFixtures, "fixtures", false, "apply the trace and the fault rules to CMD's pytest, JUnit and Go fixtures too")
 	cli.LeftoversFlag(a, cmd)
+
 	return cmd
 }
 
@@ -103,6 +105,7 @@ func (p *proxyFlags) validate(cmd *cobra.Command, before []string, getenv func(s
 	case cmd.Flag("fenced").Value.String() == "true":
 		return cli.UsageErrorf(cmd, "--fenced cannot be used with the proxy: --fenced allows a write only while a lock is held, and the proxy does not check locks")
 	}
+
 	for _, text := range p.ruleTexts {
 		rule, err := fault.Parse(text)
 		if bad, ok := errors.AsType[*fault.SyntaxError](err); ok {
@@ -110,6 +113,7 @@ func (p *proxyFlags) validate(cmd *cobra.Command, before []string, getenv func(s
 		}
 		p.rules = append(p.rules, rule)
 	}
+
 	if !f.Changed("fault-seed") {
 		if p.seed, err = fault.DefaultSeed(getenv); err != nil {
 			return cli.UsageErrorf(cmd, "%v", err)

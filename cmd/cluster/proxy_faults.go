@@ -22,6 +22,7 @@ func (r *proxyRun) reportFaults(failed []string) (unfiredErr error) {
 			r.app.Notice(text)
 			continue
 		}
+
 		if t.Matched == 0 {
 			text += r.whyNoMatch(t.Rule)
 		}
@@ -33,6 +34,7 @@ func (r *proxyRun) reportFaults(failed []string) (unfiredErr error) {
 			unfiredErr = cli.Exit(exit.No)
 		}
 	}
+
 	if failed != nil && report.Total > 0 {
 		r.app.Warn("the command failed after the proxy injected the faults that are listed below")
 		fmt.Fprintf(r.app.Err, "%sto repeat them:\n  %s\n", formatFaults(report), r.reproCommand(failed))

@@ -62,6 +62,7 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 	a := r.app
 	ctx, cancel := a.WithTimeout(r.cmd.Context())
 	defer cancel()
+
 	if r.direct, err = a.Target(ctx); err != nil {
 		return err
 	}
@@ -70,6 +71,7 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 	if err != nil {
 		return err
 	}
+
 	dial, err := a.DialConfig(ctx, 0)
 	if err != nil {
 		return err
@@ -78,6 +80,7 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 		Servers: t.Servers, TLS: dial.TLS, ConnectTimeout: t.ConnectTimeout, MaxBuffer: t.MaxBuffer(),
 		ReadOnly: t.ReadOnly || (t.Protected && !a.Yes), KeepValues: r.flags.showValues, Faults: fault.NewInjector(r.flags.rules, r.flags.seed),
 	}
+
 	if err := r.cfg.AwaitServer(ctx, dial.StartTimeout); err != nil {
 		return &cli.Failure{Op: "proxy", Err: cli.TimeoutCause(ctx, err)}
 	}
@@ -85,6 +88,7 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 		return listenFailure(err)
 	}
 	r.proxied = t.Through(r.listeners.Addresses(), r.cfg.ReadOnly)
+
 	r.warnAboutAccess()
 	if !hasCommand && (len(dial.Auth) > 0 || dial.Kerberos != nil) {
 		a.Notice("the proxy does not authenticate for its clients: each client must log in itself")

@@ -46,6 +46,7 @@ servers must use loopback addresses and run as the same user.`,
 			if cmd.Flags().Changed("myid") && o.ID < 1 {
 				return cli.UsageErrorf(cmd, "--myid %d: the server ID must be positive", o.ID)
 			}
+
 			flags, err := jvmSystemProperties(a)
 			if err != nil {
 				return &cli.Failure{Op: cli.CommandName(cmd), Err: err}
@@ -56,6 +57,7 @@ servers must use loopback addresses and run as the same user.`,
 				sdnotify.Ready("listening on " + s.Address)
 				_ = a.Print(render.Text{Value: s, Text: s.Address}) // keep serving even if stdout is closed
 			}
+
 			err = localcluster.Serve(cmd.Context(), o)
 			switch {
 			case err == nil:
@@ -66,10 +68,12 @@ servers must use loopback addresses and run as the same user.`,
 			return &cli.Failure{Op: cli.CommandName(cmd), Err: err}
 		},
 	}
+
 	cmd.AddCommand(newServerShim(a), newServerStatus(a))
 	spec.FileVar(cmd.Flags(), &o.Config, "config", "", "read the configuration from `FILE`")
 	cmd.Flags().IntVar(&o.ID, "myid", 0, "use server ID `N` instead of the ID in the myid file")
 	cmd.Flags().StringArrayVarP(&o.Properties, "define", "D", nil, "set the system property `KEY=VALUE`")
+
 	return cmd
 }
 

@@ -38,6 +38,7 @@ zooctl binary, or $ZOOCTL if it is set.
 			if err != nil {
 				return err
 			}
+
 			program, err := executablePath()
 			if err == nil {
 				err = localcluster.WriteShim(dir, program)
@@ -45,6 +46,7 @@ zooctl binary, or $ZOOCTL if it is set.
 			if err != nil {
 				return &cli.Failure{Op: cli.CommandName(cmd), Path: args[0], Err: err}
 			}
+
 			return a.Print(render.Text{Value: map[string]string{"path": dir}, Text: dir})
 		},
 	}

@@ -32,12 +32,14 @@ Exit codes:
 			if o.Config == "" {
 				return cli.UsageErrorf(cmd, "--config is missing: expected the path of a zoo.cfg")
 			}
+
 			var err error
 			if o.Properties, err = jvmSystemProperties(a); err != nil {
 				return &cli.Failure{Op: cli.CommandName(cmd), Err: err}
 			}
 			java := target.Credentials{Getenv: a.Shell.Getenv, Notice: a.Notice}
 			o.ClientTLS = func() (*ops.TLS, error) { return java.JavaTLS("", nil) }
+
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			r, err := localcluster.ServerStatus(ctx, o)
@@ -51,10 +53,13 @@ Exit codes:
 			if err != nil {
 				return &cli.Failure{Op: cli.CommandName(cmd), Err: err}
 			}
+
 			return a.Print(render.Text{Value: r, Text: fmt.Sprintf("Client port found: %d. Client address: %s. Client SSL: %t.\nMode: %s", r.Port, r.Host, r.Secure, r.Mode)})
 		},
 	}
+
 	spec.FileVar(cmd.Flags(), &o.Config, "config", "", "read the configuration from `FILE`")
 	cmd.Flags().IntVar(&o.ID, "myid", 0, "query server ID `N` instead of the ID in the myid file")
+
 	return cmd
 }

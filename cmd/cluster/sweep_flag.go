@@ -78,6 +78,7 @@ func (f *sweepFlags) parse(a *cli.App, cmd *cobra.Command, clusterSpec *localclu
 	case clusterSpec.Ports != nil && len(clusterSpec.Ports) != clusterSpec.Size:
 		return nil, cli.UsageErrorf(cmd, "--ports must list one port for each server: got %d, but -n is %d", len(clusterSpec.Ports), clusterSpec.Size)
 	}
+
 	s := &sweep.Sweep{Default: slices.Contains(f.rules, defaultRulePlaceholder), All: slices.Contains(f.rules, allFaults), Jobs: f.jobs, Ports: clusterSpec.Ports}
 	if s.All && clusterSpec.ContainerInterval == 0 {
 		// As in production, an empty container must survive a client's reconnect. Marking the flag as given adds
@@ -87,6 +88,7 @@ func (f *sweepFlags) parse(a *cli.App, cmd *cobra.Command, clusterSpec *localclu
 			return nil, err
 		}
 	}
+
 	// Use only an explicit --timeout as the time limit per run. An inherited ZOOCTL_TIMEOUT is meant for
 	// single zooctl commands, and would make healthy runs look like hangs.
 	if text := a.ParsedLine().Value("timeout"); text != "" {
@@ -96,6 +98,7 @@ func (f *sweepFlags) parse(a *cli.App, cmd *cobra.Command, clusterSpec *localclu
 		}
 		s.Timeout = time.Duration(timeout)
 	}
+
 	for _, text := range f.rules {
 		if text == defaultRulePlaceholder || text == allFaults {
 			continue
@@ -109,5 +112,6 @@ func (f *sweepFlags) parse(a *cli.App, cmd *cobra.Command, clusterSpec *localclu
 		}
 		s.Rules = append(s.Rules, rule)
 	}
+
 	return s, nil
 }

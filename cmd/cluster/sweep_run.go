@@ -42,7 +42,8 @@ func runSweep(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec, fla
 	if err != nil {
 		return err
 	}
-	clusterSpec.Ports = nil // the proxy listens on these ports, so that a command with hard-coded ports cannot bypass it
+	// The proxy listens on these ports, so that a command with hard-coded ports cannot bypass it.
+	clusterSpec.Ports = nil
 	r := &sweepRun{app: a, cmd: cmd, clusterSpec: clusterSpec, command: cli.Child(a, argv, os.Environ())}
 	if err := r.command.Check(); err != nil {
 		return a.ChildResult(ctx, cmd, "", runner.Outcome{}, err)

@@ -25,7 +25,8 @@ func newerUnselectedCluster(a *cli.App, c *localcluster.Cluster, name string) st
 	if target.IsSelectedByEnv(a.Shell.Getenv) || a.Line.Ensemble.Count() > 0 || a.Shell.Interactive {
 		return ""
 	}
-	if current, err := a.Dirs().Current(); err == nil && !current.IsZero() && current.Cluster != name { // c was selected in zooctl's shell
+	// If the stored choice names another ensemble, c was selected in zooctl's shell.
+	if current, err := a.Dirs().Current(); err == nil && !current.IsZero() && current.Cluster != name {
 		return ""
 	}
 	return unselectedSinceLastChoice(a, c)

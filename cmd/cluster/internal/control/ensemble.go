@@ -30,6 +30,7 @@ type ensemble struct {
 func (c *controller) handleUp(ctx context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
+
 	tick, err := r.Tick.duration("tick", 0)
 	if err != nil {
 		return nil, err
@@ -54,6 +55,7 @@ func (c *controller) handleUp(ctx context.Context, r *request) (jsonObject, erro
 		}
 		defer source.Close()
 	}
+
 	cluster, status, err := localcluster.Temporary(ctx, clusterSpec)
 	if err != nil {
 		return nil, err

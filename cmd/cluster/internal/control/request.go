@@ -127,12 +127,14 @@ func parseRequest(line []byte) (*request, error) {
 	if !isID(given["id"]) {
 		return &request{}, usageErrorf("id is missing: expected a number or a string")
 	}
+
 	r := &request{ID: given["id"]}
 	_ = json.Unmarshal(given["op"], &r.Op) // a non-string leaves Op empty, which is rejected below
 	op, ok := operations[r.Op]
 	if !ok {
 		return r, usageErrorf("unknown op %q: expected one of %s", r.Op, strings.Join(slices.Sorted(maps.Keys(operations)), ", "))
 	}
+
 	known := strings.Fields("id op " + op.required + " " + op.optional)
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		if !slices.Contains(known, name) {
@@ -144,6 +146,7 @@ func parseRequest(line []byte) (*request, error) {
 			return r, usageErrorf("%s needs the field %s", r.Op, name)
 		}
 	}
+
 	err := json.Unmarshal(line, r)
 	if bad, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		if want, ok := fieldTypes[bad.Field]; ok {

@@ -24,12 +24,13 @@ var errScopeClosed = &replyError{Code: exit.NotFound, Message: "the scope has en
 // scope isolates a test from other tests that use the same ensemble. It consists of a proxy, an optional
 // chroot and the faults that the test injected. Consecutive tests may share a scope.
 type scope struct {
-	id                 int64
-	ensemble           *ensemble
-	chroot             string // empty if there is no chroot
-	proxy              *fixture.Proxy
-	ruleIDs            []int64                   // keys of the scope's fault rules in controller.rules
-	faultHistory       []string                  // requests that injected or undid server and session faults, for the report
+	id       int64
+	ensemble *ensemble
+	chroot   string // empty if there is no chroot
+	proxy    *fixture.Proxy
+	ruleIDs  []int64 // keys of the scope's fault rules in controller.rules
+	// faultHistory lists the requests that injected or undid server and session faults, for the report.
+	faultHistory       []string
 	snapshot           treeSnapshot              // nil unless writes outside the chroot are to be reverted
 	statesBeforeRepair []localcluster.NodeStatus // server states before the last repairServers call; see takeRepaired
 
@@ -40,6 +41,7 @@ type scope struct {
 func (c *controller) openScope(parent context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(parent, operationTimeout)
 	defer cancel()
+
 	e, err := c.ensembles.get("ensemble", r.Ensemble)
 	if err != nil {
 		return nil, err
@@ -53,6 +55,7 @@ func (c *controller) openScope(parent context.Context, r *request) (jsonObject, 
 	case e.hasSeedData && r.Chroot != nil && *r.Chroot:
 		return nil, usageErrorf("a chroot would hide the seed of this ensemble")
 	}
+
 	s := &scope{ensemble: e}
 	if !e.hasSeedData && (r.Chroot == nil || *r.Chroot) {
 		s.chroot = "/test-" + strings.ToLower(rand.Text()[:10])
@@ -60,11 +63,13 @@ func (c *controller) openScope(parent context.Context, r *request) (jsonObject, 
 			return nil, err
 		}
 	}
+
 	if s.proxy, err = fixture.Start(e.servers, s.chroot, seed); err != nil {
 		return nil, err
 	}
 	s.waitCtx, s.cancelWaits = context.WithCancelCause(parent)
 	s.id = c.scopes.add(s)
+
 	connect, direct := strings.Join(s.proxy.Addresses(), ",")+s.chroot, strings.Join(e.servers, ",")+s.chroot
 	env := map[string]string{target.EnvDirect: direct}
 	for _, name := range c.Variables {
@@ -169,15 +174,18 @@ func (s *scope) cleanUp(ctx context.Context) error {
 		e.faultOwner = nil
 		return err
 	}
+
 	for _, session := range s.proxy.Sessions() {
 		_, err := e.cluster.Expire(ctx, session)
-		if errors.Is(err, localcluster.ErrNotForEngine) { // Apache servers cannot expire sessions on request, so let them time out
+		// Apache servers cannot expire sessions on request, so let the sessions time out.
+		if errors.Is(err, localcluster.ErrNotForEngine) {
 			break
 		}
 		if err != nil && !errors.Is(err, localcluster.ErrNoSession) {
 			return err
 		}
 	}
+
 	if s.chroot == "" {
 		return nil
 	}

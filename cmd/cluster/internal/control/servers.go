@@ -39,6 +39,7 @@ func sharedEnsembleError(message string) error {
 func (c *controller) changeServers(ctx context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
+
 	s, err := c.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
@@ -47,6 +48,7 @@ func (c *controller) changeServers(ctx context.Context, r *request) (jsonObject,
 	if change.isFault && len(c.scopesOn(e)) > 1 {
 		return nil, sharedEnsembleError(r.Op + " would disturb another scope that is open on this ensemble")
 	}
+
 	selectors := make([]string, len(r.Servers))
 	for i, server := range r.Servers {
 		selectors[i] = string(server)
@@ -55,6 +57,7 @@ func (c *controller) changeServers(ctx context.Context, r *request) (jsonObject,
 	if err != nil {
 		return nil, err
 	}
+
 	if change.isFault {
 		e.closeAdmin()
 		e.faultOwner, s.statesBeforeRepair = s, nil
@@ -63,6 +66,7 @@ func (c *controller) changeServers(ctx context.Context, r *request) (jsonObject,
 	if err != nil {
 		return nil, err
 	}
+
 	line, affected := strings.TrimSpace(r.Op+" "+strings.Join(selectors, " ")), changedServers(before.Nodes, after.Nodes)
 	if change.isFault && len(affected) == 0 {
 		return nil, &replyError{Code: exit.NotFound, Message: fmt.Sprintf("%s has changed no server; the ensemble has %d", line, len(e.servers))}

@@ -20,6 +20,7 @@ var equivalentRules = map[string]string{"expire": "expire ping once", "disconnec
 func (c *controller) injectSessionFault(ctx context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
+
 	s, err := c.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
@@ -28,10 +29,12 @@ func (c *controller) injectSessionFault(ctx context.Context, r *request) (jsonOb
 	if err != nil {
 		return nil, err
 	}
+
 	injectFault := s.ensemble.cluster.Disconnect
 	if r.Op == "expire" {
 		injectFault = s.ensemble.cluster.Expire
 	}
+
 	var affected []string
 	for _, session := range sessions {
 		switch _, err := injectFault(ctx, session); {
@@ -46,6 +49,7 @@ func (c *controller) injectSessionFault(ctx context.Context, r *request) (jsonOb
 	if affected == nil {
 		return nil, &replyError{Code: exit.NotFound, Message: r.Op + ": no client has a session through the proxy of this test"}
 	}
+
 	s.addToHistory("%s: sessions %v", r.Op, affected)
 	return jsonObject{"sessions": affected}, nil
 }

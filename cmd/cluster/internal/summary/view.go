@@ -37,7 +37,8 @@ var columns = []render.Column[Row]{
 	{Name: "operation", Cell: func(r Row) any { return r.Op }},
 	{Name: "path", Cell: func(r Row) any { return cmp.Or(render.Escape(r.Pattern), "-") }},
 	{Name: "count", Cell: func(r Row) any { return r.Count }},
-	{Name: "errors", Cell: func(r Row) any { return errorsText(r.Errors) }}, // placed early, because a narrow terminal drops the last columns
+	// The errors column comes early, because a narrow terminal drops the last columns.
+	{Name: "errors", Cell: func(r Row) any { return errorsText(r.Errors) }},
 	{Name: "sent", Cell: func(r Row) any { return render.Size(r.Sent) }},
 	{Name: "received", Cell: func(r Row) any { return render.Size(r.Received) }},
 	{Name: "p50", Cell: func(r Row) any { return r.P50.cell() }},

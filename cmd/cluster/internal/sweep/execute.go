@@ -55,6 +55,7 @@ func (s *Sweep) runAll(ctx context.Context, plan *Plan, progress func(Progress))
 		change()
 		progress(Progress{len(runs), len(finished), failed, plan.timeLeft(finished), failure})
 	}
+
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(plan.jobs)
 	for i, planned := range plan.runs {
@@ -69,6 +70,8 @@ func (s *Sweep) runAll(ctx context.Context, plan *Plan, progress func(Progress))
 					runs[i].Reproduce = s.ReproCommand(runs[i].Fault, runs[i].usedFixtures)
 				})
 			}
+
+			// Repeat a failed run to find out whether the failure is reproducible.
 			if runs[i].Result == Failed {
 				rerun, _, err := s.runWithFault(ctx, &planned)
 				if err != nil {
@@ -76,10 +79,12 @@ func (s *Sweep) runAll(ctx context.Context, plan *Plan, progress func(Progress))
 				}
 				runs[i].Repeated = new(rerun.Result == Failed)
 			}
+
 			update(nil, func() { finished[i] = time.Since(began) })
 			return nil
 		})
 	}
+
 	err := group.Wait()
 	return newReport(runs), err
 }

@@ -72,6 +72,7 @@ func (s *Sweep) newPlan(baseline *recorder, elapsed time.Duration) (*Plan, error
 			p.requests++
 		}
 	}
+
 	limit, counted := s.timeLimit(baseline, elapsed), 0
 	for _, sel := range baseline.selections {
 		if sel.mustMatch && len(baseline.requests) > 0 && !slices.ContainsFunc(baseline.requests, sel.selects) {
@@ -80,6 +81,7 @@ func (s *Sweep) newPlan(baseline *recorder, elapsed time.Duration) (*Plan, error
 				Hint:   "the command must send the operation, and a pattern must match the whole path, including any chroot except that of a test fixture",
 			}
 		}
+
 		for _, request := range baseline.requests {
 			if !sel.selects(request) || (sel.holdersOnly && !baseline.byHolder[request]) || counted > maxRuns {
 				continue
@@ -94,6 +96,7 @@ func (s *Sweep) newPlan(baseline *recorder, elapsed time.Duration) (*Plan, error
 			}
 		}
 	}
+
 	switch {
 	case counted > maxRuns || baseline.isFull():
 		return nil, &failure.UsageError{
@@ -118,6 +121,7 @@ func (s *Sweep) newPlan(baseline *recorder, elapsed time.Duration) (*Plan, error
 				"omit --timeout, or shorten the client's session timeout", s.Timeout, longest))
 		}
 	}
+
 	return p, nil
 }
 

@@ -63,7 +63,8 @@ type Run struct {
 
 	// The remaining fields are set only if the command failed. Outcome is also set if it never connected.
 	Outcome
-	Repeated  *bool    `json:"repeated,omitempty"` // whether a rerun with the same fault failed too; nil if there was no rerun
+	// Repeated reports whether a rerun with the same fault failed too. It is nil if there was no rerun.
+	Repeated  *bool    `json:"repeated,omitempty"`
 	Reproduce string   `json:"reproduce,omitempty"`
 	Trace     []string `json:"trace,omitempty"` // the last lines
 }
@@ -76,8 +77,9 @@ type Report struct {
 	Missed  int    `json:"missed"`
 	Runs    []*Run `json:"runs"` // fewer than Planned if the sweep was interrupted
 
-	UntestedWrites   []Injection `json:"untested_writes,omitempty"`
-	PassedByPosition int         `json:"passed_by_position,omitempty"` // faults that the command survived after every run was missed
+	UntestedWrites []Injection `json:"untested_writes,omitempty"`
+	// PassedByPosition counts the faults that the command survived after every run was missed.
+	PassedByPosition int `json:"passed_by_position,omitempty"`
 }
 
 // newReport summarizes the planned runs. A nil element is a run that did not finish.
@@ -161,6 +163,7 @@ func (r *Run) details() string {
 	if !r.failed() {
 		return text
 	}
+
 	text += "  the command " + r.describe()
 	if r.Repeated != nil && !*r.Repeated {
 		text += "; a second run did not reproduce this"
@@ -175,12 +178,14 @@ func (r *Run) details() string {
 	if effect := r.sessionEffect(); effect != "" && r.Result == Failed {
 		text += "  " + effect + "\n"
 	}
+
 	if len(r.Trace) > 0 {
 		text += "  the end of the trace:\n"
 	}
 	for _, line := range r.Trace {
 		text += "    " + render.Escape(line) + "\n"
 	}
+
 	return text + "  to reproduce:\n    " + r.Reproduce + "\n"
 }
 

@@ -64,6 +64,7 @@ func (s *Sweep) runOnce(ctx context.Context, recorded *recorder, timeout time.Du
 	if ctx.Err() != nil {
 		return Outcome{}, context.Cause(ctx)
 	}
+
 	servers, remove, err := s.StartEnsemble(ctx)
 	if err != nil {
 		return Outcome{}, err
@@ -73,11 +74,13 @@ func (s *Sweep) runOnce(ctx context.Context, recorded *recorder, timeout time.Du
 			err = removeErr
 		}
 	}()
+
 	listeners, err := s.listen(len(servers))
 	if err != nil {
 		return Outcome{}, err
 	}
 	defer listeners.Close()
+
 	var output tailBuffer
 	p := proxy.Start(listeners, proxy.Config{
 		Servers: servers, Faults: fault.NewInjector(rules, 0), Observe: recorded.observe,
@@ -88,11 +91,13 @@ func (s *Sweep) runOnce(ctx context.Context, recorded *recorder, timeout time.Du
 		p.Close(0)
 		return Outcome{}, errtext.New(localcluster.ErrNotHere, "the proxy %v", err)
 	}
+
 	limited, cancel := context.WithTimeoutCause(ctx, timeout, errTimeLimit)
 	defer cancel()
 	began := time.Now()
 	code, err := s.RunCommand(limited, host.Environment(s.Env), servers, listeners.Addresses(), &output)
 	outcome := Outcome{ExitCode: code, TimedOut: errors.Is(err, errTimeLimit), elapsed: time.Since(began), timeout: timeout}
+
 	p.Close(drainTimeout)
 	host.Close()
 	outcome.Output, outcome.usedFixtures, outcome.unsweptTests = output.String(), host.Used(), host.TestsWithoutProxy()
@@ -100,6 +105,7 @@ func (s *Sweep) runOnce(ctx context.Context, recorded *recorder, timeout time.Du
 	if err != nil && !outcome.TimedOut {
 		return outcome, err
 	}
+
 	// Return an error if the sweep was interrupted. The same signal may have killed the command, and that
 	// must not be blamed on the injected fault.
 	return outcome, context.Cause(ctx)

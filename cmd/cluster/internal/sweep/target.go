@@ -72,7 +72,8 @@ func newTarget(baseline *recorder, request *traffic.Request, selector *fault.Rul
 }
 
 func (t *target) setPattern(text string) {
-	if t.selector.Pattern() == pattern.Escape(t.step.Path) { // the user has named this znode, so its name is not generated
+	// If the user has named this znode, its name is not generated.
+	if t.selector.Pattern() == pattern.Escape(t.step.Path) {
 		text = t.selector.Pattern()
 	}
 	rule, err := t.selector.For(t.step.Op, text)
@@ -102,6 +103,7 @@ func (t *target) is(hit *traffic.Request) bool {
 	if t.byPosition {
 		return selection{rule: t.selector}.selects(hit)
 	}
+
 	// Compare sets of operations, because the size and order of a batch may vary.
 	wanted, found, before := operations(t.request), make(map[operation]bool), operations(t.baseline.requests...)
 	for got, step := range operations(hit) {
@@ -110,6 +112,7 @@ func (t *target) is(hit *traffic.Request) bool {
 		if expected {
 			found[got] = true
 		}
+
 		for want, rule := range t.renamed {
 			// A number may change only once, as the time of day does. Any other name must keep changing, or it
 			// could come from another branch of the program.
@@ -122,6 +125,7 @@ func (t *target) is(hit *traffic.Request) bool {
 			return false
 		}
 	}
+
 	return len(found) == len(wanted)
 }
 
@@ -135,6 +139,7 @@ func (t *target) widen(missed *recorder) {
 	if t.renamed == nil {
 		t.renamed, t.seenShapes = make(map[operation]*fault.Rule), make(map[operation]bool)
 	}
+
 	absent, added := operations(t.request), operations(missed.requests...)
 	for o := range added {
 		t.seenShapes[o.shape()] = true
@@ -144,6 +149,7 @@ func (t *target) widen(missed *recorder) {
 		t.seenShapes[o.shape()] = true
 		delete(added, o)
 	}
+
 	literals := func(text string) int { return len(text) - strings.Count(text, "*") }
 	for want := range absent {
 		var best string
@@ -157,6 +163,7 @@ func (t *target) widen(missed *recorder) {
 			t.renamed[want] = rule
 		}
 	}
+
 	if rule := t.renamed[operationOf(*t.step)]; rule != nil {
 		t.setPattern(rule.Pattern())
 	}

@@ -107,6 +107,7 @@ func recordOf(event traffic.Event) any {
 	headOf := func(kind string) recordHeader {
 		return recordHeader{kind, o.Time.UTC().Truncate(time.Microsecond), o.Connection, o.Session}
 	}
+
 	switch e := event.(type) {
 	case *traffic.Request:
 		r := requestRecord{
@@ -116,6 +117,7 @@ func recordOf(event traffic.Event) any {
 		if e.Lost && e.Answered {
 			r.ServerResult = traffic.CodeName(e.Code)
 		}
+
 		parts, omitted := e.ShownParts()
 		r.Parts, r.OmittedParts = make([]operationRecord, len(parts)), omitted
 		for i := range parts {

@@ -132,6 +132,7 @@ func (t *Trace) print() error {
 		}
 		return failed == nil
 	}
+
 	events := func(yield func(traffic.Event) bool) {
 		for q := range t.queue {
 			t.queuedBytes.Add(-q.size)
@@ -144,11 +145,13 @@ func (t *Trace) print() error {
 				return
 			}
 		}
+
 		if n := t.dropped.Load(); n == 0 || yield(newGap(n)) {
 			batched += n
 			flush()
 		}
 	}
+
 	if err := p.Print(viewForFormat(p, events)); err != nil {
 		return err
 	}
