@@ -73,10 +73,12 @@ In bash, the script has no dependencies. In zsh, run compinit before you load th
 			return cli.UsageErrorf(cmd, "unknown shell %q: expected bash, zsh, fish or powershell", args[0])
 		},
 	}
+
 	cmd.Flags().StringVar(&request.line, "line", "", "")
 	cmd.Flags().StringVar(&request.word, "word", "", "")
 	cmd.Flags().IntVar(&request.width, "width", 0, "")
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { f.Hidden = true }) // only the completion script uses them
+
 	return cmd
 }
 
@@ -135,10 +137,12 @@ func (r bashCompletionRequest) candidates(rawWord string, list []shell.Suggestio
 	if !ok {
 		return nil
 	}
+
 	longest := 0
 	for _, s := range list {
 		longest = max(longest, render.Width(s.Text))
 	}
+
 	var texts, answers []string
 	for _, s := range list {
 		text, quote, ok := shell.Complete(rawWord, s.Text)
@@ -158,6 +162,7 @@ func (r bashCompletionRequest) candidates(rawWord string, list []shell.Suggestio
 		}
 		answers = append(answers, strings.TrimPrefix(text, kept))
 	}
+
 	// bash inserts the common prefix of all suggestions, which could end in the middle of a backslash escape.
 	// Add the correctly escaped prefix as an extra suggestion to prevent that.
 	if common, _, ok := shell.Complete(rawWord, cli.CommonPrefix(texts...)); ok && len(answers) > 1 && r.width == 0 {

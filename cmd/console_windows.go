@@ -4,10 +4,12 @@ import "golang.org/x/sys/windows"
 
 // enableEscapes makes the console interpret colour and cursor escape sequences instead of printing them.
 func enableEscapes() (restore func()) {
-	for _, console := range []windows.Handle{windows.Stdout, windows.Stderr} { // stdout and stderr share one console, so configuring either is enough
+	// Stdout and stderr share one console, so configuring either is enough.
+	for _, console := range []windows.Handle{windows.Stdout, windows.Stderr} {
 		var originalMode uint32
 		if windows.GetConsoleMode(console, &originalMode) == nil {
-			_ = windows.SetConsoleMode(console, originalMode|windows.ENABLE_PROCESSED_OUTPUT|windows.ENABLE_VIRTUAL_TERMINAL_PROCESSING) // available on every Windows version that Go supports
+			// These modes are available on every Windows version that Go supports.
+			_ = windows.SetConsoleMode(console, originalMode|windows.ENABLE_PROCESSED_OUTPUT|windows.ENABLE_VIRTUAL_TERMINAL_PROCESSING)
 			return func() { _ = windows.SetConsoleMode(console, originalMode) }
 		}
 	}

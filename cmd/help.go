@@ -44,6 +44,7 @@ bindings instead. If the argument is not a command or topic, help searches all p
 			if err != nil {
 				return nil, cobra.ShellCompDirectiveNoFileComp
 			}
+
 			var names []string
 			for _, c := range at.Commands() {
 				if c.IsAvailableCommand() && strings.HasPrefix(c.Name(), word) {
@@ -91,28 +92,33 @@ func (p *helpPage) writeCommand(cmd *cobra.Command) {
 		p.writeOverview(cmd)
 		return
 	}
+
 	text := splitDescription(cmd.Long)
 	p.writeProse(text.purpose + "\n\n" + synopsis(cmd))
 	if len(cmd.Aliases) > 0 {
 		p.writeHangingIndent("Aliases: ", strings.Join(cmd.Aliases, ", "))
 	}
+
 	if cmd.HasExample() {
 		p.writeHeading("Examples")
 		for line := range strings.SplitSeq(cmd.Example, "\n") {
 			p.writeExample(line)
 		}
 	}
+
 	if cmd.HasAvailableSubCommands() {
 		p.writeSubcommands(cmd)
 	}
 	if text.details != "" {
 		p.writeProse("\n" + text.details)
 	}
+
 	p.writeCommandFlags(cmd)
 	if text.exitCodes != "" {
 		p.writeHeading("Exit codes")
 		p.writeProse(text.exitCodes)
 	}
+
 	p.writeProse("\nMore in 'zooctl help …': " + strings.Join(relatedPages(cmd), ", "))
 }
 

@@ -19,12 +19,14 @@ func (p *helpPage) writeCommandFlags(cmd *cobra.Command) {
 		elsewhere = append(elsewhere, t.flags...)
 	}
 	common = slices.DeleteFunc(common, func(f *pflag.Flag) bool { return slices.Contains(elsewhere, f.Name) })
+
 	var others []*pflag.Flag
 	all.VisitAll(func(f *pflag.Flag) {
 		if !f.Hidden && f.Name != "help" && !slices.Contains(common, f) && !slices.Contains(elsewhere, f.Name) {
 			others = append(others, f)
 		}
 	})
+
 	switch flags := slices.Concat(common, others); {
 	case len(flags) == 0:
 	case len(flags) <= shortList || len(common) == 0 || len(others) < 2:
@@ -36,6 +38,7 @@ func (p *helpPage) writeCommandFlags(cmd *cobra.Command) {
 		p.writeHeading("More flags")
 		p.writeFlagsAligned(others, flagColumn(flags))
 	}
+
 	for _, t := range topicsOf(cmd) {
 		if t.flags != nil {
 			p.writeHangingIndent("      ", "--"+strings.Join(t.flags, ", --")+": see 'zooctl help "+t.name+"'")

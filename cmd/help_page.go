@@ -29,7 +29,8 @@ func (p *helpPage) writeProse(text string) {
 		}
 		flush()
 		label := len(line) - len(strings.TrimLeft(line, " "))
-		if gap := strings.LastIndex(line, "  "); gap > label && gap < p.width/2 { // a two-column list item: indent continuation lines to the second column
+		// In a two-column list item, indent continuation lines to the second column.
+		if gap := strings.LastIndex(line, "  "); gap > label && gap < p.width/2 {
 			label = gap + 2
 		}
 		p.writeHangingIndent(line[:label], line[label:])
@@ -112,6 +113,8 @@ func breakPoint(line string, width int) (at int, kind rune) {
 		case kind != ' ':
 			at, kind = i, quote
 		}
+
+		// Track the quotes and backslash escapes.
 		switch {
 		case escaped:
 			escaped = false

@@ -17,8 +17,11 @@ type topic struct {
 	keywords    string // space-separated search terms that the title lacks
 	text        string
 	write       func(p *helpPage, a *cli.App, root *cobra.Command) // adds generated content after text
-	appliesTo   func(*cobra.Command) bool                          // selects commands that link to the topic without declaring spec.HelpTopic
-	flags       []string                                           // flags documented here instead of on those commands' pages
+
+	// appliesTo selects the commands that link to the topic without declaring spec.HelpTopic.
+	appliesTo func(*cobra.Command) bool
+	// flags are documented in the topic instead of on those commands' pages.
+	flags []string
 }
 
 var topics = []topic{

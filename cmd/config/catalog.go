@@ -35,6 +35,7 @@ func (c *catalog) add(n *yaml.Node, depthLeft int) error {
 		}
 		return fmt.Errorf("line %d: contexts must be a mapping from names to settings", n.Line)
 	}
+
 	var merged []*yaml.Node
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		key, value := n.Content[i], n.Content[i+1]
@@ -42,21 +43,25 @@ func (c *catalog) add(n *yaml.Node, depthLeft int) error {
 			merged = append(merged, mergeSources(value)...)
 			continue
 		}
+
 		name := resolveAlias(key).Value
 		if line := lines[name]; line > 0 {
 			return fmt.Errorf("line %d: context %q is already defined on line %d", key.Line, name, line)
 		}
 		lines[name] = key.Line
+
 		var one Context
 		if err := one.decode(value); err != nil {
 			return err
 		}
 		(*c)[name] = one
 	}
+
 	if len(merged) > 0 && depthLeft == 0 {
 		return fmt.Errorf("line %d: YAML merge keys (<<) are nested too deeply", n.Line)
 	}
-	for _, m := range merged { // the mapping's own keys win, then earlier merges
+	// The mapping's own keys take precedence, followed by those of earlier merges.
+	for _, m := range merged {
 		more := make(catalog)
 		if err := more.add(m, depthLeft-1); err != nil {
 			return err

@@ -29,22 +29,27 @@ type Context struct {
 	SessionTimeout Duration `yaml:"session_timeout,omitempty"` // timeout to request from the server
 	ConnectTimeout Duration `yaml:"connect_timeout,omitempty"` // time limit for connecting
 	Auth           []string `yaml:"auth,omitempty"`            // SCHEME:@FILE or SCHEME:env:VAR, never a secret
-	DefaultACL     string   `yaml:"default_acl,omitempty"`     // ACL for new znodes: comma-separated entries, or "parent"
-	TLS            `yaml:",inline"`
-	Kerberos       `yaml:",inline"`
-	MaxBuffer      Size `yaml:"maxbuffer,omitempty"` // the servers' jute.maxbuffer
-	ReadOnly       bool `yaml:"read_only,omitempty"` // reject commands that write
-	Protected      bool `yaml:"protected,omitempty"` // require confirmation for commands that write
+	// DefaultACL is the ACL for new znodes: comma-separated entries, or "parent".
+	DefaultACL string `yaml:"default_acl,omitempty"`
+	TLS        `yaml:",inline"`
+	Kerberos   `yaml:",inline"`
+	MaxBuffer  Size `yaml:"maxbuffer,omitempty"` // the servers' jute.maxbuffer
+	ReadOnly   bool `yaml:"read_only,omitempty"` // reject commands that write
+	Protected  bool `yaml:"protected,omitempty"` // require confirmation for commands that write
 }
 
 // TLS holds a context's TLS settings. Files are PEM, PKCS12 or JKS.
 type TLS struct {
-	On       *bool  `yaml:"tls,omitempty"`          // if nil, inferred from the other fields
-	CA       string `yaml:"tls_ca,omitempty"`       // file of trusted certificates; empty means the system roots
-	Cert     string `yaml:"tls_cert,omitempty"`     // client certificate file; also contains the key unless Key is set
-	Key      string `yaml:"tls_key,omitempty"`      // private key file in PEM format
-	Password string `yaml:"tls_password,omitempty"` // where to find the files' password: @FILE or env:VAR, never a secret
-	Name     string `yaml:"tls_name,omitempty"`     // name expected in server certificates instead of the host; * accepts any
+	On   *bool  `yaml:"tls,omitempty"`      // if nil, inferred from the other fields
+	CA   string `yaml:"tls_ca,omitempty"`   // file of trusted certificates; empty means the system roots
+	Cert string `yaml:"tls_cert,omitempty"` // client certificate file; also contains the key unless Key is set
+	Key  string `yaml:"tls_key,omitempty"`  // private key file in PEM format
+
+	// Password says where to find the files' password: @FILE or env:VAR. It is never a secret.
+	Password string `yaml:"tls_password,omitempty"`
+
+	// Name is the name expected in server certificates instead of the host. The value * accepts any name.
+	Name string `yaml:"tls_name,omitempty"`
 
 	CAPassword string `yaml:"tls_ca_password,omitempty"` // password source for the CA file, if it differs from Password
 	Versions   string `yaml:"tls_versions,omitempty"`    // allowed versions, comma-separated
@@ -53,12 +58,14 @@ type TLS struct {
 
 // Kerberos holds the settings used by the Auth entries "kerberos" and "kerberos:@KEYTAB".
 type Kerberos struct {
-	Principal    string `yaml:"kerberos_principal,omitempty"`    // client principal
-	Service      string `yaml:"kerberos_service,omitempty"`      // a name such as zookeeper, or the servers' principal NAME/HOST@REALM
-	ServerRealm  string `yaml:"kerberos_server_realm,omitempty"` // servers' realm, if it differs from the client's
-	Canonicalize *bool  `yaml:"kerberos_canonicalize,omitempty"` // whether to canonicalize the host in the service principal; nil defers to krb5.conf
-	Krb5Conf     string `yaml:"kerberos_config,omitempty"`       // overrides KRB5_CONFIG
-	Cache        string `yaml:"kerberos_cache,omitempty"`        // overrides KRB5CCNAME
+	Principal string `yaml:"kerberos_principal,omitempty"` // client principal
+	// Service is a name such as zookeeper, or the servers' principal NAME/HOST@REALM.
+	Service     string `yaml:"kerberos_service,omitempty"`
+	ServerRealm string `yaml:"kerberos_server_realm,omitempty"` // servers' realm, if it differs from the client's
+	// Canonicalize says whether to canonicalize the host in the service principal. If it is nil, krb5.conf decides.
+	Canonicalize *bool  `yaml:"kerberos_canonicalize,omitempty"`
+	Krb5Conf     string `yaml:"kerberos_config,omitempty"` // overrides KRB5_CONFIG
+	Cache        string `yaml:"kerberos_cache,omitempty"`  // overrides KRB5CCNAME
 }
 
 // readContexts reads all contexts, keyed by name. A missing file counts as empty. An unknown field is an error,

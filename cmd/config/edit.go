@@ -86,17 +86,20 @@ func (d Dirs) edit(change func(all map[string]Context, contexts *yaml.Node) erro
 	if d.Config == "" {
 		return errNoHome
 	}
+
 	lockFile := filepath.Join(d.Config, "."+contextFile+".lock")
 	defer userdir.ReturnToSudoUser(lockFile)()
 	defer userdir.ReturnToSudoUser(d.ContextFile())() // a new directory still belongs to root when the file is written
 	if err := os.MkdirAll(d.Config, 0o700); err != nil {
 		return err
 	}
+
 	lock := flock.New(lockFile, flock.SetPermissions(0o600))
 	if err := lock.Lock(); err != nil {
 		return err
 	}
 	defer func() { _ = lock.Close() }() // an unlock error does not affect the edit
+
 	all, err := d.readContexts()
 	if err != nil {
 		return err
@@ -104,6 +107,7 @@ func (d Dirs) edit(change func(all map[string]Context, contexts *yaml.Node) erro
 	if all == nil {
 		all = make(map[string]Context)
 	}
+
 	text, err := readOptionalFile(d.Config, contextFile)
 	if err != nil {
 		return err
@@ -112,6 +116,7 @@ func (d Dirs) edit(change func(all map[string]Context, contexts *yaml.Node) erro
 	if err := yaml.Unmarshal(text, &doc); err != nil {
 		return &FileError{filepath.Join(d.Config, contextFile), explainYAMLError(text, err)}
 	}
+
 	if err := change(all, ensureContextsNode(&doc)); err != nil {
 		return err
 	}
@@ -119,6 +124,7 @@ func (d Dirs) edit(change func(all map[string]Context, contexts *yaml.Node) erro
 	if text, err = yamltext.Marshal(&doc); err != nil {
 		return err
 	}
+
 	if got, err := parseContexts(text); err != nil || len(got) != len(all) || (len(all) > 0 && !reflect.DeepEqual(map[string]Context(got), all)) {
 		return &FileError{filepath.Join(d.Config, contextFile), errors.New("cannot update the file automatically: edit it by hand")}
 	}

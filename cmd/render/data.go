@@ -70,6 +70,7 @@ func (d Data) text(p *textWriter) error {
 			}
 			continue
 		}
+
 		if d.Many {
 			if !first {
 				p.WriteByte('\n')
@@ -77,6 +78,7 @@ func (d Data) text(p *textWriter) error {
 			first = false
 			p.WriteString(p.paint(palette.Bold, p.formatPath(item.Name)) + "\n")
 		}
+
 		s := p.formatData(item.Bytes)
 		p.WriteString(s)
 		if s != "" && s[len(s)-1] != '\n' {

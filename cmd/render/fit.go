@@ -17,15 +17,16 @@ const minColumnWidth = 24
 
 // tableFit chooses the columns and column widths that make a table fit the window.
 type tableFit struct {
-	windowWidth, gap int        // window width (unlimited if not positive), and the space between cells
-	wrapAll          bool       // wrap long cells instead of truncating or dropping them
-	naturalWidths    []int      // the width of the widest cell in each column so far
-	visibleColumns   []int      // indexes of the visible columns, chosen from the first batch of rows
-	widths           []int      // widths of the visible columns
-	texts            [][]string // the cells of each column in the current batch, and the last cell of the previous batch
-	wideColumns      []string   // names of the columns that only -o wide shows, however wide the window is
-	truncatedCells   bool
-	asRecords        bool // a prose column does not fit, so each row is printed as a record
+	windowWidth, gap int   // window width (unlimited if not positive), and the space between cells
+	wrapAll          bool  // wrap long cells instead of truncating or dropping them
+	naturalWidths    []int // the width of the widest cell in each column so far
+	visibleColumns   []int // indexes of the visible columns, chosen from the first batch of rows
+	widths           []int // widths of the visible columns
+	// texts holds the cells of each column in the current batch, and the last cell of the previous batch.
+	texts          [][]string
+	wideColumns    []string // names of the columns that only -o wide shows, however wide the window is
+	truncatedCells bool
+	asRecords      bool // a prose column does not fit, so each row is printed as a record
 }
 
 // measure updates the column widths for a batch of rows. For the first batch, it also decides which columns
@@ -45,6 +46,7 @@ func (f *tableFit) measure(head []string, rows [][]cell) {
 			f.naturalWidths[i] = Width(name)
 		}
 	}
+
 	for i, texts := range f.texts {
 		f.texts[i] = slices.Delete(texts, 0, max(0, len(texts)-1))
 	}
@@ -54,11 +56,14 @@ func (f *tableFit) measure(head []string, rows [][]cell) {
 			f.naturalWidths[i] = max(f.naturalWidths[i], Width(c.text))
 		}
 	}
+
 	for first && !f.wrapAll && len(f.visibleColumns) > 2 && !f.capWidths(minColumnWidth) {
 		i := f.columnToDrop(rows)
 		f.asRecords = f.asRecords || slices.ContainsFunc(rows, func(row []cell) bool { return isSentence(row[f.visibleColumns[i]].text) })
 		f.visibleColumns = slices.Delete(f.visibleColumns, i, i+1)
 	}
+
+	// Lower the limit on a column's width until the table fits the window.
 	maxWidth := f.windowWidth
 	for !f.capWidths(maxWidth) && maxWidth > 2 {
 		maxWidth--

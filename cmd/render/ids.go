@@ -24,6 +24,7 @@ func withHexIDs(text []byte) []byte {
 		if text[i] != '"' {
 			continue
 		}
+
 		start := i + 1
 		for i = start; text[i] != '"'; i++ {
 			if text[i] == '\\' {
@@ -34,6 +35,7 @@ func withHexIDs(text []byte) []byte {
 		if !isIDField(field) || !bytes.HasPrefix(text[i:], []byte(`":`)) {
 			continue
 		}
+
 		end := i + bytes.IndexAny(text[i:], ",}")
 		if id, err := strconv.ParseInt(string(text[i+2:end]), 10, 64); err == nil {
 			out = append(out, text[copied:end]...)
@@ -41,6 +43,7 @@ func withHexIDs(text []byte) []byte {
 			copied = end
 		}
 	}
+
 	if out == nil {
 		return text
 	}

@@ -29,6 +29,7 @@ func (p Printer) writeJSON(w *bufio.Writer, v View) error {
 		}
 		return nil
 	}
+
 	n := 0
 	for value, err := range values {
 		if err != nil {
@@ -38,6 +39,7 @@ func (p Printer) writeJSON(w *bufio.Writer, v View) error {
 		if err != nil {
 			return err
 		}
+
 		open := ",\n"
 		if n == 0 {
 			open = "[\n"
@@ -48,6 +50,7 @@ func (p Printer) writeJSON(w *bufio.Writer, v View) error {
 		}
 		n++
 	}
+
 	end := "\n]\n"
 	if n == 0 {
 		end = "[]\n"

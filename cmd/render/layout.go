@@ -46,6 +46,7 @@ func (w *textWriter) layout(head []string, rows iter.Seq2[[]any, error], batchSi
 		tablewriter.WithTrimSpace(tw.Off),
 		tablewriter.WithHeaderAlignment(tw.AlignLeft),
 	)...)
+
 	var batch [][]cell
 	draw := func() error {
 		first := fit.naturalWidths == nil
@@ -54,6 +55,7 @@ func (w *textWriter) layout(head []string, rows iter.Seq2[[]any, error], batchSi
 		if fit.asRecords {
 			return w.writeAsRecords(head, batch)
 		}
+
 		if first {
 			w.setHeader(table, fit, head, title, batch)
 		}
@@ -64,6 +66,7 @@ func (w *textWriter) layout(head []string, rows iter.Seq2[[]any, error], batchSi
 		}
 		return table.Render()
 	}
+
 	empty := true
 	for row, err := range rows {
 		if err != nil {
@@ -75,14 +78,17 @@ func (w *textWriter) layout(head []string, rows iter.Seq2[[]any, error], batchSi
 			line[i] = w.formatCell(v)
 		}
 		batch = append(batch, line)
+
 		if len(batch) == batchSize {
 			if err := errors.Join(draw(), w.Flush()); err != nil {
 				return err
 			}
 			table.Reset()
-			twwidth.SetCondition(runewidth.NewCondition()) // clears tablewriter's width cache, which would otherwise grow without bound
+			// Clear tablewriter's width cache, which would otherwise grow without bound.
+			twwidth.SetCondition(runewidth.NewCondition())
 		}
 	}
+
 	err := draw()
 	if note := fit.omissionNote(head); note != "" && !empty {
 		for _, line := range Wrap(note, w.width) {

@@ -18,6 +18,7 @@ func (n Names[T]) text(p *textWriter) error {
 	if !p.terminal {
 		return n.Table.text(p)
 	}
+
 	var labels []string
 	var widths []int
 	var failure error
@@ -26,6 +27,7 @@ func (n Names[T]) text(p *textWriter) error {
 			failure = err
 			break
 		}
+
 		name, mark := n.Label(row)
 		name = p.formatPath(name)
 		style := palette.Plain
@@ -35,6 +37,7 @@ func (n Names[T]) text(p *textWriter) error {
 		labels = append(labels, p.paint(style, name)+mark)
 		widths = append(widths, Width(name+mark))
 	}
+
 	height, columns := arrangeColumns(widths, p.width)
 	for row := range height {
 		for i := row; i < len(labels); i += height {

@@ -24,6 +24,7 @@ func (p Printer) writeYAML(w *bufio.Writer, v View) error {
 		if err != nil {
 			return err
 		}
+
 		node, err := yamlNode(value)
 		if err != nil {
 			return err
@@ -38,6 +39,7 @@ func (p Printer) writeYAML(w *bufio.Writer, v View) error {
 		if p.Terminal {
 			text = escapeQuoted(text)
 		}
+
 		if form == shapeStream {
 			w.WriteString("---\n")
 		}
@@ -51,6 +53,7 @@ func (p Printer) writeYAML(w *bufio.Writer, v View) error {
 		}
 		n++
 	}
+
 	if form == shapeList && n == 0 {
 		w.WriteString("[]\n")
 	}

@@ -65,7 +65,8 @@ func Run(ctx context.Context, t Terminal, start func(*Window) Page) error {
 	defer cancel()
 	w := &Window{ctx: ctx}
 	w.program = tea.NewProgram(model{w}, tea.WithContext(ctx), tea.WithInput(t.In), tea.WithOutput(t.Out),
-		tea.WithEnvironment(withBooleanNoColor(t.Environ)), tea.WithoutSignalHandler()) // the caller cancels ctx on signals
+		// No signal handler is needed, because the caller cancels ctx on signals.
+		tea.WithEnvironment(withBooleanNoColor(t.Environ)), tea.WithoutSignalHandler())
 	w.callRecovering(func() { w.page = start(w) })
 	var err error
 	if w.firstPanic == nil {
@@ -186,7 +187,8 @@ func (m model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 			m.width, m.height = msg.Width, msg.Height
 		case tea.KeyPressMsg:
 			if msg.String() == "ctrl+z" {
-				m.Lend(func(context.Context) { shell.Stop() }, nil) // tea.Suspend waits for SIGCONT, which may never come
+				// tea.Suspend is unsuitable, because it waits for SIGCONT, which may never come.
+				m.Lend(func(context.Context) { shell.Stop() }, nil)
 				return
 			}
 			m.page.Key(msg.String())

@@ -79,6 +79,7 @@ func (c *client) runStdin(ctx context.Context) int {
 			c.printf("[zk: %s(%s) %d] ", c.opts.server, c.state(), len(c.history))
 			c.flush()
 		}
+
 		limited.N = maxLine
 		line, err := readLine(in)
 		if ctx.Err() != nil {
@@ -88,6 +89,7 @@ func (c *client) runStdin(ctx context.Context) int {
 			c.app.Warn(fmt.Sprintf("a line on stdin has more than %d bytes", maxLine))
 			return 1
 		}
+
 		if line != "" {
 			c.history = append(c.history, line)
 			last = c.run(ctx, splitWords(line))
@@ -125,6 +127,7 @@ func (c *client) run(ctx context.Context, line []string) int {
 	if len(line) == 0 {
 		line = []string{" "} // reported as an unknown command
 	}
+
 	known, ok := commands()[line[0]]
 	if !ok {
 		c.usage()
@@ -134,6 +137,7 @@ func (c *client) run(ctx context.Context, line []string) int {
 		c.printf("Not connected\n")
 		return 0
 	}
+
 	call, err := parse(known.Letters, known.Words, line[1:])
 	if err == nil && known.MinArgs == 1 && strings.Contains(known.Usage, "[-w]") && len(call.args) > 1 {
 		// "get PATH watch" is an old form of "get PATH -w".
@@ -142,6 +146,7 @@ func (c *client) run(ctx context.Context, line []string) int {
 	if err == nil && len(call.args) < known.MinArgs {
 		err = errors.New(line[0] + " " + known.Usage)
 	}
+
 	if err == nil {
 		err = known.runWithSafeguards(ctx, c, call)
 	}

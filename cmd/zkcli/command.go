@@ -42,6 +42,7 @@ Exit codes:
 			if err != nil {
 				return cli.UsageErrorf(cmd, "%v", err)
 			}
+
 			status := run(cmd.Context(), a, o)
 			if cause := context.Cause(cmd.Context()); cause != nil {
 				return cause

@@ -48,6 +48,7 @@ func reconfig(ctx context.Context, c *client, line parsedArgs) error {
 		}
 		members = strings.Join(lines, ",")
 	}
+
 	var text string
 	if steps {
 		text, err = c.conn.Reconfig(ctx, line.flags['a'], line.flags['r'], version)
@@ -57,10 +58,12 @@ func reconfig(ctx context.Context, c *client, line parsedArgs) error {
 	if err != nil {
 		return err
 	}
+
 	c.printf("Committed new configuration:\n%s\n", text)
 	if !line.hasFlag('s') {
 		return nil
 	}
+
 	_, stat, err := c.conn.EnsembleConfig(ctx)
 	if err == nil {
 		c.printStat(stat)

@@ -26,10 +26,12 @@ const (
 // parseOptions parses the program's arguments. As in zkCli.sh, unknown single-dash flags are ignored.
 func parseOptions(args []string) (options, error) {
 	o := options{server: "localhost:2181", timeout: 30 * time.Second}
-	if i := slices.Index(args, kafkaFlag); i >= 0 && i+1 < len(args) { // Kafka's ZooKeeper shell accepts this flag in any position
+	// Kafka's ZooKeeper shell accepts this flag in any position.
+	if i := slices.Index(args, kafkaFlag); i >= 0 && i+1 < len(args) {
 		o.propertiesFiles = []string{args[i+1]}
 		args = slices.Concat(args[:i], args[i+2:])
 	}
+
 	for i := 0; i < len(args); i++ {
 		flag := args[i]
 		switch flag {
@@ -39,6 +41,7 @@ func parseOptions(args []string) (options, error) {
 				return o, fmt.Errorf("flag %s needs a value", flag)
 			}
 		}
+
 		switch flag {
 		case "-server", "-z", "--servers": // the latter two are zooctl's, and may come before the command
 			o.server = args[i]
@@ -131,6 +134,8 @@ func parse(spec string, long, words []string) (parsedArgs, error) {
 			c.args = append(c.args, word)
 			continue
 		}
+
+		// The word is a group of short flags. A flag that takes a value ends the group.
 		for j := 1; j < len(word); j++ {
 			at := strings.IndexByte(spec, word[j])
 			if at < 0 || word[j] == ':' {
@@ -140,6 +145,7 @@ func parse(spec string, long, words []string) (parsedArgs, error) {
 				c.flags[word[j]] = ""
 				continue
 			}
+
 			value := strings.TrimPrefix(word[j+1:], "=")
 			if value == "" {
 				i++

@@ -32,11 +32,13 @@ func setQuota(ctx context.Context, c *client, line parsedArgs) error {
 	if len(line.flags) != 1 {
 		return commandErrorf("setquota: want one of -n, -b, -N and -B")
 	}
+
 	path := line.args[0]
 	q, _, err := c.quota(ctx, path)
 	if err != nil {
 		return err
 	}
+
 	for flag := range line.flags {
 		n, err := line.intFlag(flag, 64)
 		if znodes := flag == 'n' || flag == 'N'; err != nil || n < 0 || (znodes && n == 0) {
@@ -48,6 +50,7 @@ func setQuota(ctx context.Context, c *client, line parsedArgs) error {
 	if err := c.conn.SetQuota(ctx, q); err != nil {
 		return err
 	}
+
 	q, _, err = c.quota(ctx, path) // reread to get the current usage
 	if err != nil {
 		return err

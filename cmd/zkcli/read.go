@@ -35,6 +35,7 @@ func ls(ctx context.Context, c *client, line parsedArgs) error {
 		}
 		return err
 	}
+
 	var names []string
 	var stat ops.Stat
 	var events <-chan ops.Event
@@ -47,6 +48,7 @@ func ls(ctx context.Context, c *client, line parsedArgs) error {
 	if err != nil {
 		return err
 	}
+
 	names = children.Visible(names)
 	slices.SortFunc(names, compareUTF16)
 	c.printf("[%s]\n", c.escapeForTerminal(strings.Join(names, ", ")))

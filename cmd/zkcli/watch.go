@@ -103,6 +103,7 @@ func addWatch(ctx context.Context, c *client, line parsedArgs) error {
 	if err := checkPath(path); err != nil {
 		return err
 	}
+
 	conn, err := c.sessions.Open(ctx)
 	if err != nil {
 		return err
@@ -112,6 +113,7 @@ func addWatch(ctx context.Context, c *client, line parsedArgs) error {
 		_ = conn.Close() // the session is unused
 		return err
 	}
+
 	w := c.registerWatch(path, watch{kind: kind})
 	c.wg.Go(func() {
 		defer func() { _ = conn.Close() }() // the error does not matter, since the session wrote nothing

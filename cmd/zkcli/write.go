@@ -27,6 +27,7 @@ func create(ctx context.Context, c *client, line parsedArgs) error {
 			return commandErrorf("-t %d: a TTL is more than 0 and less than %d ms", ms, int64(1)<<40)
 		}
 	}
+
 	switch {
 	case o.Container && (o.Ephemeral || o.Sequential || o.TTL != 0), o.Ephemeral && o.TTL != 0:
 		return commandErrorf("a znode is ephemeral, a container or has a TTL, and a container is not sequential")
@@ -36,6 +37,8 @@ func create(ctx context.Context, c *client, line parsedArgs) error {
 			o.ACL = []wire.ACL{} // no entry was valid: send an empty ACL, which the server rejects
 		}
 	}
+
+	// The server appends digits to a sequential znode's name, so check the path with a digit appended.
 	path, check := line.args[0], line.args[0]
 	if o.Sequential {
 		check += "0"
@@ -43,13 +46,17 @@ func create(ctx context.Context, c *client, line parsedArgs) error {
 	if err := checkPath(check); err != nil {
 		return err
 	}
+
 	var data []byte
 	if len(line.args) > 1 {
 		data = []byte(line.args[1])
 	}
-	if g, err := c.app.LineGate(); err == nil && o.ACL != nil { // WriteUnsaved has already reported any error from LineGate
+
+	// WriteUnsaved has already reported any error from LineGate.
+	if g, err := c.app.LineGate(); err == nil && o.ACL != nil {
 		g.WarnOfNewACL(ctx, c.conn, path, o.ACL)
 	}
+
 	path, err := c.conn.Create(ctx, path, data, o)
 	if err == nil {
 		c.printError("Created " + path)
@@ -61,7 +68,8 @@ func set(ctx context.Context, c *client, line parsedArgs) error {
 	data := []byte(line.args[1])
 	if line.hasFlag('b') {
 		var err error
-		if data, err = base64.RawStdEncoding.DecodeString(strings.TrimRight(line.args[1], "=")); err != nil { // padding is optional, as in Java
+		// Padding is optional, as in Java.
+		if data, err = base64.RawStdEncoding.DecodeString(strings.TrimRight(line.args[1], "=")); err != nil {
 			return err
 		}
 	}

@@ -85,6 +85,7 @@ func (s *Screen) Hides(text string) {
 func (s *Screen) Golden(name, text string, masks ...func(string) string) {
 	s.t.Helper()
 	s.Shows(text)
+
 	masked := func() string {
 		shown := maskVolatile(s.Text())
 		for _, mask := range masks {
@@ -93,6 +94,7 @@ func (s *Screen) Golden(name, text string, masks ...func(string) string) {
 		return shown + "\n"
 	}
 	file := filepath.Join("testdata", name)
+
 	if os.Getenv("ZOOCTL_UPDATE_SCREENS") != "" {
 		last, since := "", time.Now()
 		s.Until("a screen that stays as it is", func() bool {
@@ -106,6 +108,7 @@ func (s *Screen) Golden(name, text string, masks ...func(string) string) {
 		}
 		return
 	}
+
 	want, err := os.ReadFile(file)
 	if err != nil {
 		s.t.Fatal(err)
