@@ -41,8 +41,7 @@ type Dir struct {
 	dataDir, logDir string // the directories that hold the files, usually named version-2; "" for a single file
 	logDirKnown     bool   // logDir was specified, so having no logs does not suggest a forgotten dataLogDir
 	inSubdir        bool   // the data was found in a subdirectory of the path that the user gave
-	// dirServerReads is the empty or missing directory that a server reads if the files are misplaced. Otherwise it is
-	// "".
+	// dirServerReads is set only if the files are misplaced. It is the empty or missing directory that a server reads.
 	dirServerReads string
 	settings       settings
 

@@ -20,8 +20,8 @@ const (
 	arrivalsTimeout = 2 * time.Second
 )
 
-// ReportArrivalsOnTimeout runs wait, which waits at a barrier until ctx is done. If wait times out, Arrivals passes
-// the members that arrived to notice. self is the name of this member.
+// ReportArrivalsOnTimeout runs wait, which waits at a barrier until ctx is done. If wait times out, the members
+// that arrived are passed to notice. self is the name of this member.
 //
 // Members often share a time limit and withdraw together, so they are also listed shortly before the deadline.
 func ReportArrivalsOnTimeout(ctx context.Context, conn *ops.Conn, path, self string, notice func(string), wait func() (timedOut bool)) {
