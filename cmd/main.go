@@ -30,16 +30,19 @@ var _ = reexec.Register(subprocess.HolderRole, func() int { return runMain(os.Ar
 func runMain(args []string, background bool) int {
 	debug.SetGCPercent(200) // most commands exit before a collection is needed
 	defer enableEscapes()()
+
 	program := cli.New(nil, nil, nil, os.Getenv, newRoot)
 	app := program.Nested(cli.Streams{
 		In: os.Stdin, Out: os.Stdout, Err: os.Stderr,
 		Terminal: isTerminal(os.Stdout), CanPrompt: isTerminal(os.Stdin) && isTerminal(os.Stderr),
 	})
 	app.Shell.Background = background
+
 	defer app.Shell.DieIfInterrupted() // must run after the cleanup deferred below
 	ctx, stop := app.Shell.Listen(context.Background())
 	defer stop()
 	defer app.Shell.Close()
+
 	return app.Run(session.OwnedByProgram(ctx), args)
 }
 

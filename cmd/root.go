@@ -28,13 +28,17 @@ machines, and runs local ensembles for tests.`,
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return a.Begin(cmd) },
 	}
+
 	root.SetIn(a.In)
 	root.SetOut(a.Out)
 	root.SetErr(a.Err)
 	root.SetFlagErrorFunc(a.FlagError)
-	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) { _ = showHelp(cmd.Context(), a, cmd) }) // stdout may be closed
+	// The error is ignored, because stdout may be closed.
+	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) { _ = showHelp(cmd.Context(), a, cmd) })
+
 	a.GlobalFlags(root.PersistentFlags())
 	version := root.Flags().Bool("version", false, "show the version")
+
 	root.AddGroup(
 		&cobra.Group{ID: cli.GroupZnode, Title: "Znodes"},
 		&cobra.Group{ID: cli.GroupRecipe, Title: "Coordination"},
@@ -43,20 +47,24 @@ machines, and runs local ensembles for tests.`,
 		&cobra.Group{ID: cli.GroupShell, Title: "The shell"},
 		&cobra.Group{ID: cli.GroupMore, Title: "More"},
 	)
+
 	root.AddCommand(commandsFor(a, root).Build(a)...)
 	if a.Shell.InShell {
 		root.AddCommand(repl.ShellCommands(a)...)
 	}
+
 	help := newHelp(a)
 	root.AddCommand(help)
 	root.SetHelpCommand(help)
 	cli.CommandGroup(root)
+
 	root.Args = func(cmd *cobra.Command, args []string) error {
 		if len(args) > 0 {
 			return unknownCommand(cmd, args[0])
 		}
 		return nil
 	}
+
 	root.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *version {
 			return newVersion(a).RunE(cmd, nil)
@@ -74,6 +82,7 @@ machines, and runs local ensembles for tests.`,
 		}
 		return showHelp(cmd.Context(), a, cmd)
 	}
+
 	return root
 }
 
@@ -163,6 +172,7 @@ func Synopsis(cmd *cobra.Command) string { return synopsis(cmd) }
 func Topics() map[string]string {
 	a := cli.New(nil, nil, nil, func(string) string { return "" }, newRoot)
 	root, pages := newRoot(&a), map[string]string{}
+
 	for _, t := range topics {
 		p := helpPage{width: defaultHelpWidth}
 		p.writeTopic(t, &a, root)

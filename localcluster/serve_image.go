@@ -23,7 +23,9 @@ func parseConfig(in zoocfg.Input) (*zoocfg.Config, []zoocfg.Warning, error) {
 	if err == nil || in.ID != 0 || !inServerImage() {
 		return zoo, warnings, err
 	}
-	in.ID, _ = strconv.Atoi(cmp.Or(os.Getenv("ZOO_MY_ID"), os.Getenv("ZOO_SERVER_ID"), os.Getenv("ZOOKEEPER_SERVER_ID"))) // without a number, the error repeats
+
+	// If the variables hold no number, the second Parse repeats the error.
+	in.ID, _ = strconv.Atoi(cmp.Or(os.Getenv("ZOO_MY_ID"), os.Getenv("ZOO_SERVER_ID"), os.Getenv("ZOOKEEPER_SERVER_ID")))
 	return zoocfg.Parse(in)
 }
 

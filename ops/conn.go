@@ -34,7 +34,10 @@ const (
 type Auth struct {
 	Scheme string // "digest", or SchemeSASL
 	Data   []byte // in the format of the scheme, such as "user:password"; never logged
-	File   string `json:",omitempty"` // optional source file of Data, reread for each connection and, for digest, after a denied request
+
+	// File is the optional source file of Data. It is reread for each connection and, for digest, after a denied
+	// request.
+	File string `json:",omitempty"`
 }
 
 func (a Auth) isSASL() bool { return a.Scheme == SchemeSASL }
@@ -50,17 +53,29 @@ type Config struct {
 	Kerberos       *Kerberos     // nil disables Kerberos
 	TLS            *TLS          // nil disables TLS
 	SessionTimeout time.Duration // requested timeout; the servers may grant a different one
-	ConnectTimeout time.Duration // limits the wait for a server, initially and on each reconnect, and retries of a throttled request
-	StartTimeout   time.Duration // if set, Dial assumes that unavailable servers are still starting, and retries for max(StartTimeout, ConnectTimeout)
-	Starting       func(error)   // called once, with the connection error, if Dial waits for servers that are starting
-	NoServer       func(error)   // called repeatedly with the cause once an outage lasts two seconds, then with nil on recovery; Dial calls it only if Starting is set, and later if ConnectTimeout is long
-	ReadOnly       bool          // reject writes locally, and let Dial fall back to a server in read-only mode
-	Name           string        // ensemble name for use in messages
-	Trace          io.Writer     // receives a line per request: operation, path, duration and outcome, but no values
-	Seen           int64         // if not 0, use only servers that have applied this zxid
-	MaxBuffer      int           // the servers' jute.maxbuffer in bytes; defaults to [MaxRequest]
-	DefaultACL     []wire.ACL    // for znodes created without an ACL; nil gives every client all permissions
-	ParentACL      bool          // copy the parent's ACL instead of using DefaultACL
+
+	// ConnectTimeout limits the wait for a server, initially and on each reconnect. It also limits the retries of a
+	// throttled request.
+	ConnectTimeout time.Duration
+
+	// StartTimeout, if set, makes Dial assume that unavailable servers are still starting, and retry for
+	// max(StartTimeout, ConnectTimeout).
+	StartTimeout time.Duration
+
+	// Starting is called once, with the connection error, if Dial waits for servers that are starting.
+	Starting func(error)
+
+	// NoServer is called repeatedly with the cause once an outage lasts two seconds, and then with nil on recovery.
+	// Dial calls it only if Starting is set, and later than that if ConnectTimeout is long.
+	NoServer func(error)
+
+	ReadOnly   bool       // reject writes locally, and let Dial fall back to a server in read-only mode
+	Name       string     // ensemble name for use in messages
+	Trace      io.Writer  // receives a line per request: operation, path, duration and outcome, but no values
+	Seen       int64      // if not 0, use only servers that have applied this zxid
+	MaxBuffer  int        // the servers' jute.maxbuffer in bytes; defaults to [MaxRequest]
+	DefaultACL []wire.ACL // for znodes created without an ACL; nil gives every client all permissions
+	ParentACL  bool       // copy the parent's ACL instead of using DefaultACL
 
 	// OnMessage, if set, receives warnings, for example about the ACLs of new znodes or about Kerberos
 	// tickets. It may be called from any goroutine, and more than once with the same warning.
@@ -130,6 +145,7 @@ type reservations = reserve.Table //nolint:unused // embedded in Conn
 // starts once a DNS lookup has finished, or after 15 seconds.
 func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	cfg.OnMessage = callback.Or(cfg.OnMessage, cfg.Warn)
+
 	if len(cfg.Servers) == 0 {
 		return nil, &Error{"connect", "", errors.New("no servers specified")}
 	}
@@ -139,6 +155,7 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	if err := CheckPath(cmp.Or(cfg.Chroot, "/")); err != nil {
 		return nil, &Error{"connect", "", fmt.Errorf("the chroot %q: %w", cfg.Chroot, err)}
 	}
+
 	cfg.Chroot = strings.TrimSuffix(cfg.Chroot, "/")
 	if cfg.ConnectTimeout <= 0 {
 		cfg.ConnectTimeout = DefaultConnectTimeout
@@ -150,36 +167,46 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	if cfg.SessionTimeout <= 0 {
 		cfg.SessionTimeout = DefaultSessionTimeout
 	}
+
 	c := &Conn{
 		cfg: cfg, changed: make(chan struct{}), lost: make(chan struct{}), pendingCalls: make(map[int32]*call),
 		nextServer: rand.IntN(len(cfg.Servers)), serverErrs: make(map[string]error),
 		features: newServerFeatures(), budget: newReadBudget(cfg.MaxBuffer), kerberos: cfg.Kerberos.client(ctx, cfg.OnMessage),
 		reloader: reloaderFor(cfg.TLS, cfg.Auth), rotation: newPasswordRotation(cfg.Auth),
 	}
+
 	if !await.Sleep(ctx, c.reconnects.firstDelay(cfg.Servers)) {
 		return nil, wrapError("connect", strings.Join(cfg.Servers, ","), ctx.Err())
 	}
+
 	c.dialTimeout = max(cfg.ConnectTimeout, cfg.StartTimeout)
 	if deadline, ok := ctx.Deadline(); ok {
 		c.dialTimeout = min(c.dialTimeout, time.Until(deadline))
 	}
+
 	c.zxid.Store(cfg.Seen)
 	c.ctx, c.cancel = context.WithCancel(context.Background())
+
+	// go-zookeeper sees the ensemble as a single server, and zkTransport chooses the real one.
 	lib, _, err := zk.Connect([]string{"ensemble"}, cfg.SessionTimeout,
-		zk.WithMaxBufferSize(4<<10), zk.WithMaxConnBufferSize(4<<10), // the library sends only pings, and would keep 3 MB
+		// The library sends only pings, and would otherwise keep 3 MB of buffers.
+		zk.WithMaxBufferSize(4<<10), zk.WithMaxConnBufferSize(4<<10),
 		zk.WithDialer(c.newTransport), zk.WithHostProvider(singleHostProvider{c.ctx}), zk.WithLogger(discardLogger{}), zk.WithLogInfo(false))
 	if err != nil {
 		c.cancel()
 		return nil, &Error{"connect", strings.Join(cfg.Servers, ","), err}
 	}
 	c.zkConn = lib
+
 	if _, err := c.awaitTransportWithin(ctx, max(cfg.ConnectTimeout, cfg.StartTimeout)); err != nil {
 		_ = c.Close() // there is no session yet
 		return nil, c.connectError(err)
 	}
+
 	if c.onReadOnlyServer() && cfg.OnMessage != nil {
 		cfg.OnMessage(c.Server() + " is read-only, because it has no quorum: its data may be old")
 	}
+
 	if c.kerberos != nil {
 		c.wg.Go(c.renewTickets)
 	}
@@ -194,6 +221,7 @@ func (c *Conn) Close() error {
 	c.mu.Lock()
 	s, ended := c.liveTransport, c.err != nil
 	c.mu.Unlock()
+
 	var err error
 	if s != nil && !ended {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second+3*c.handshakeTime())
@@ -205,6 +233,7 @@ func (c *Conn) Close() error {
 			err = nil
 		}
 	}
+
 	c.markEnded(ErrClosed)
 	if first {
 		c.wg.Go(c.zkConn.Close) // takes up to a second if the library waits for a server
@@ -220,6 +249,7 @@ func (c *Conn) markEnded(err error) {
 		c.mu.Unlock()
 		return
 	}
+
 	c.err = err
 	c.reconnects.recordSessionEnd(!errors.Is(err, ErrClosed))
 	s := c.liveTransport
@@ -227,9 +257,11 @@ func (c *Conn) markEnded(err error) {
 	close(c.lost)
 	close(c.changed)
 	c.changed = make(chan struct{})
+
 	calls, atEnd := c.takeCalls(), c.endCallbacks
 	c.endCallbacks = nil
 	c.mu.Unlock()
+
 	c.cancel()
 	if s != nil {
 		s.closeSocket()
@@ -254,6 +286,7 @@ func (c *Conn) AtEnd(f func()) {
 		c.endCallbacks = append(c.endCallbacks, f)
 	}
 	c.mu.Unlock()
+
 	if ended {
 		f()
 	}
@@ -359,6 +392,7 @@ func (c *Conn) awaitTransportWithin(ctx context.Context, limit time.Duration) (*
 		changed := c.changed
 		fatalErr := c.fatalErr
 		c.mu.Unlock()
+
 		switch {
 		case err != nil:
 			return nil, err
@@ -367,6 +401,7 @@ func (c *Conn) awaitTransportWithin(ctx context.Context, limit time.Duration) (*
 		case fatalErr != nil:
 			return nil, ErrNoServer
 		}
+
 		if timeout == nil {
 			t := time.NewTimer(limit)
 			defer t.Stop()

@@ -103,16 +103,19 @@ func (z *zkTransport) send(ctx context.Context, requests ...request) []call {
 	if log := dryrun.From(ctx); log != nil && slices.ContainsFunc(requests, func(r request) bool { return isWriteOp(r.op) }) {
 		return z.sendDryRun(ctx, log, requests)
 	}
+
 	asked := len(requests)
 	closes := z.c.shouldPipelineClose(ctx, requests)
 	if closes {
 		requests = append(slices.Clip(requests), request{op: wire.OpCloseSession})
 	}
+
 	calls := make([]call, len(requests))
 	began := time.Now()
 	for i, r := range requests {
 		calls[i] = call{request: r, transport: z, startedAt: began, done: make(chan callOutcome, 1)}
 	}
+
 	written := 0
 	frames, err := z.c.encode(ctx, calls)
 	if err == nil {
@@ -122,6 +125,7 @@ func (z *zkTransport) send(ctx context.Context, requests ...request) []call {
 	if err == nil {
 		return calls
 	}
+
 	for i := range calls {
 		if written == 0 || calls[i].frameEnd > written { // a server ignores an incomplete frame
 			calls[i].err = err
@@ -146,6 +150,7 @@ func (c *Conn) encode(ctx context.Context, calls []call) (frames []byte, err err
 		if err := c.checkRequestACLs(ctx, k.body); err != nil {
 			return nil, err
 		}
+
 		k.xid = firstOwnXid | c.lastXid.Add(1)&(firstOwnXid-1)
 		start := len(frames)
 		h := wire.RequestHeader{Xid: k.xid, Op: k.outgoing.op}
@@ -155,9 +160,11 @@ func (c *Conn) encode(ctx context.Context, calls []call) (frames []byte, err err
 		}
 		frames = wire.PutLength(frames, start)
 		k.frameEnd = len(frames)
+
 		if n := k.frameEnd - start - 4; n > c.cfg.MaxBuffer {
 			return nil, fmt.Errorf("%w: the request has %d bytes, but the server's limit is %d", ErrTooLarge, n, c.cfg.MaxBuffer)
 		}
+
 		if isWriteOp(k.op) {
 			k.encoded = frames[start+8:]
 			if err := c.poisonDetector.checkLimit(k); err != nil {
@@ -165,6 +172,7 @@ func (c *Conn) encode(ctx context.Context, calls []call) (frames []byte, err err
 			}
 		}
 	}
+
 	return frames, ctx.Err()
 }
 
@@ -173,11 +181,13 @@ func (c *Conn) encode(ctx context.Context, calls []call) (frames []byte, err err
 func (z *zkTransport) transmit(ctx context.Context, calls []call, frames []byte, closes bool) (written int, err error) {
 	c := z.c
 	sent := MonotonicNow()
+
 	c.mu.Lock()
 	if c.liveTransport != z || c.oneShot.closeSentOn == z {
 		c.mu.Unlock()
 		return 0, errUnsent
 	}
+
 	c.oneShot.enabled = c.oneShot.enabled || session.IsOneShot(ctx)
 	if closes {
 		c.oneShot.closeSentOn = z
@@ -187,6 +197,7 @@ func (z *zkTransport) transmit(ctx context.Context, calls []call, frames []byte,
 		c.pendingCalls[calls[i].xid] = &calls[i]
 	}
 	c.mu.Unlock()
+
 	if written, err = z.Write(frames); err != nil {
 		z.disconnect()
 		return written, errUnsent
@@ -199,6 +210,7 @@ func (c *call) receive(ctx context.Context) (body []byte, err error) {
 	if c.isDryRun {
 		return c.dryRunReply, c.err
 	}
+
 	err = c.err
 	if err == nil {
 		out := c.wait(ctx)
@@ -208,6 +220,7 @@ func (c *call) receive(ctx context.Context) (body []byte, err error) {
 			session.WriteTrackerOf(ctx).Record(c.sentAt, MonotonicNow(), !errors.Is(err, ErrOutcomeUnknown))
 		}
 	}
+
 	c.trace(err)
 	return body, err
 }
@@ -230,12 +243,14 @@ func (c *call) handleOutcome(out callOutcome) ([]byte, error) {
 	if write {
 		c.transport.c.poisonDetector.recordOutcome(c, out)
 	}
+
 	switch {
 	case out.err != nil && write:
 		return nil, ErrOutcomeUnknown
 	case out.err != nil:
 		return nil, out.err
 	}
+
 	code := out.code
 	if code == wire.CodeOK && c.outgoing.op == wire.OpMulti {
 		code = multiFailureCode(out.body)
@@ -246,6 +261,7 @@ func (c *call) handleOutcome(out callOutcome) ([]byte, error) {
 	if write && replyCodes[code].effect == effectQuorumAck {
 		c.transport.c.expiry.RecordQuorumAck(c.sentAt)
 	}
+
 	err := c.transport.applyReplyCode(code, write)
 	class := replyCodes[code].class
 	if out.code != wire.CodeOK || class == classTemporary || class == classOutcomeUnknown || code == wire.CodeRuntimeInconsistency {
@@ -263,18 +279,21 @@ func (c *Conn) completeCall(xid int32, out callOutcome) {
 	if k == nil {
 		return
 	}
+
 	if out.err == nil {
 		k.transport.noteRoundTrip(time.Since(k.startedAt))
 		if k.watch != nil { // register it before reading the next frame, which may be its event
 			c.watches.add(k.watch, k.op, out.code, c.Seen())
 		}
 	}
+
 	if k.closesSession && k.op == wire.OpCloseSession {
 		if out.err == nil && out.code == wire.CodeOK {
 			c.forgetSession()
 		}
 		k.transport.disconnect()
 	}
+
 	k.done <- out
 }
 
@@ -284,10 +303,12 @@ func (c *call) trace(err error) {
 	if w == nil || c.op == wire.OpCloseSession {
 		return
 	}
+
 	result := "ok"
 	if err != nil {
 		result = err.Error()
 	}
+
 	c.transport.c.traceMu.Lock()
 	defer c.transport.c.traceMu.Unlock()
 	fmt.Fprintf(w, "%s %q %.3fms %s\n", c.op, c.path, float64(time.Since(c.startedAt).Microseconds())/1000, result)

@@ -74,6 +74,7 @@ func parseServerAndChroot(part string) (server, root string, err error) {
 		}
 		part = rest
 	}
+
 	host := part
 	if i := strings.IndexByte(part, '/'); i >= 0 {
 		host, root = part[:i], part[i:]
@@ -81,6 +82,7 @@ func parseServerAndChroot(part string) (server, root string, err error) {
 	if strings.Contains(host, "@") {
 		return "", "", errCredentialsInAddress
 	}
+
 	if root != "" {
 		if err := checkPath(root); err != nil {
 			return "", "", fmt.Errorf("chroot %s: %w", root, err)

@@ -34,8 +34,11 @@ type Shell struct {
 	In       io.Reader // a terminal for Interactive
 	Out, Err io.Writer
 	Prompt   func() string // shown before each line on a terminal
-	Warn     func() bool   // reports whether to draw the prompt in red, as a warning that commands can do harm; may be nil
-	History  string        // the file for typed lines; "" for none
+
+	// Warn reports whether to draw the prompt in red, as a warning that commands can do harm. It may be nil.
+	Warn func() bool
+
+	History string // the file for typed lines; "" for none
 
 	// Run runs the words of a line and returns its status. It reports errors itself.
 	Run func(ctx context.Context, words []string) int
@@ -121,6 +124,7 @@ func (s *Shell) completeWords(ctx context.Context, words []string) []Suggestion 
 	default:
 		return nil
 	}
+
 	if s.Complete == nil {
 		return nil
 	}
@@ -156,6 +160,7 @@ func (s *Shell) Eval(ctx context.Context, line string) (status int) {
 	if status != 0 {
 		return status
 	}
+
 	if s.OnLine != nil {
 		s.OnLine(line)
 	}
@@ -170,11 +175,14 @@ func (s *Shell) parseAndCheck(line string) ([]command, int) {
 		startsCommand = nil
 	}
 	commands, err := parseWith(line, startsCommand)
+
 	if forSh := s.checkShSyntax(line); forSh != nil {
-		if other, ok := errors.AsType[*SyntaxError](err); !ok || forSh.Column <= other.Column { // report the first mistake
+		// If both parsers found a mistake, report the one that comes first in the line.
+		if other, ok := errors.AsType[*SyntaxError](err); !ok || forSh.Column <= other.Column {
 			err = forSh
 		}
 	}
+
 	if err == nil {
 		err = s.checkSupported(commands)
 	}
@@ -182,6 +190,7 @@ func (s *Shell) parseAndCheck(line string) ([]command, int) {
 		isMissing := func(words []string, word string) (bool, error) { return s.IsMissingPath(words, word), nil }
 		err = s.checkUnspaced(line, isMissing, commands...)
 	}
+
 	if err != nil {
 		return nil, s.reject(line, err)
 	}
@@ -209,12 +218,14 @@ func (s *Shell) runAll(ctx context.Context, line string, commands []command) (st
 		if c.condition == "&&" && status != 0 {
 			continue
 		}
+
 		if s.ProbePath != nil {
 			isMissing := func(words []string, word string) (bool, error) { return s.ProbePath(ctx, words, word) }
 			if err := s.checkUnspaced(line, isMissing, c); err != nil {
 				return s.reject(line, err)
 			}
 		}
+
 		status = s.run(ctx, c)
 		s.lastStatus = status
 		if _, left := s.exitRequested(); left || (ctx.Err() != nil && s.interruption() == nil) {
@@ -247,10 +258,12 @@ func (s *Shell) run(ctx context.Context, c command) int {
 	for _, i := range c.statusWordIndexes {
 		c.words[i] = strconv.Itoa(s.lastStatus)
 	}
+
 	in := c.input
 	if c.hereDoc != nil {
 		in = strings.NewReader(*c.hereDoc)
 	}
+
 	if stages, rest := s.splitAtOwnCommand(c); rest != "" {
 		return s.pipeIntoOwnCommand(ctx, c, in, stages, rest)
 	}
@@ -282,8 +295,10 @@ func (s *Shell) pipe(ctx context.Context, c command, in io.Reader) int {
 	if err != nil {
 		return s.fail(err)
 	}
+
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	ended := make(chan int, 1)
 	mayPrompt := s.MayPrompt != nil && s.MayPrompt(c.words)
 	go func() { // exits with the system shell; awaited below
@@ -300,6 +315,7 @@ func (s *Shell) pipe(ctx context.Context, c command, in io.Reader) int {
 		_ = r.Close() // makes further writes to the pipe fail
 		ended <- status
 	}()
+
 	status := s.Redirect(ctx, c.words, in, w)
 	_ = w.Close() // signals EOF to the system shell
 	if status == exitBrokenPipe {
@@ -315,6 +331,7 @@ func (s *Shell) Lines(ctx context.Context) int {
 	defer stopReading()
 	next, stop := iter.Pull2(s.statements(reading))
 	defer stop()
+
 	for {
 		detach := context.AfterFunc(ctx, stopReading)
 		text, err, more := next()
@@ -325,10 +342,12 @@ func (s *Shell) Lines(ctx context.Context) int {
 		if !more {
 			return 0
 		}
+
 		status := s.Eval(ctx, text)
 		if left, ok := s.exitRequested(); ok {
 			return left
 		}
+
 		if err := s.interruption(); err != nil {
 			timeout := time.AfterFunc(endOfScriptTimeout, stopReading)
 			if isAtEnd(next) && timeout.Stop() {
@@ -336,6 +355,7 @@ func (s *Shell) Lines(ctx context.Context) int {
 			}
 			return s.fail(err)
 		}
+
 		if status != 0 || (ctx.Err() != nil && s.interruption() == nil) {
 			return status
 		}
@@ -384,6 +404,7 @@ func (s *Shell) statements(ctx context.Context) func(yield func(string, error) b
 				return
 			}
 		}
+
 		if st.text.Len() > 0 && ctx.Err() == nil {
 			yield(st.take(), nil)
 		}
@@ -407,12 +428,14 @@ func (s *Shell) lines(ctx context.Context) func(yield func(string, error) bool) 
 		wanted, lines := make(chan struct{}), make(chan readResult, 1)
 		defer close(wanted)
 		go s.scanOnDemand(wanted, lines)
+
 		for ctx.Err() == nil {
 			select {
 			case wanted <- struct{}{}:
 			case <-ctx.Done():
 				return
 			}
+
 			select {
 			case r, ok := <-lines:
 				if !ok || !yield(r.line, r.err) || r.err != nil {
@@ -431,11 +454,13 @@ func (s *Shell) scanOnDemand(wanted <-chan struct{}, lines chan<- readResult) {
 	defer close(lines)
 	sc := bufio.NewScanner(s.In)
 	sc.Buffer(nil, maxLine+2) // leave room for a CRLF
+
 	for range wanted {
 		if sc.Scan() && len(sc.Bytes()) <= maxLine {
 			lines <- readResult{line: sc.Text()} // does not block, because the channel is buffered
 			continue
 		}
+
 		switch err := sc.Err(); {
 		case errors.Is(err, bufio.ErrTooLong), len(sc.Bytes()) > maxLine:
 			lines <- readResult{err: errTooLong}
@@ -476,6 +501,7 @@ func (s *Shell) KeepIn(file string) {
 	if file == s.History {
 		return
 	}
+
 	next := openHistory(file, s.warnNoHistory)
 	if s.history != nil {
 		next.latest = s.history.latest

@@ -63,7 +63,9 @@ type settings struct {
 	fenced         bool
 	Quiet          bool                // print errors, but no notices
 	outerFlags     []target.BoundFlags // flags of the enclosing invocations, outermost first
-	IsSet          map[string]bool     // names of the global flags that were set on the command line or in the environment
+
+	// IsSet holds the names of the global flags that were set on the command line or in the environment.
+	IsSet map[string]bool
 }
 
 // invocation is the state of the command line being run.
@@ -116,39 +118,48 @@ func New(in io.Reader, out, err io.Writer, getenv func(string) string, newRoot f
 // context between runs of a tree.
 func (a App) Run(ctx context.Context, words []string) (status int) {
 	words = a.withoutProgramName(words)
+
+	// Start a new invocation. The slices and the map are copied, so that changes do not reach the caller's App.
 	a.outerFlags = append(slices.Clip(a.outerFlags), a.Line.boundFlags())
 	a.Line = invocation{startedAt: time.Now(), offlineExit: subprocess.NewOfflineExit(), Words: slices.Clone(words), errorNotices: &pendingNotices{}}
 	a.Line.outages = &session.OutageLimiter{}
 	a.IsSet = maps.Collect(maps.All(a.IsSet)) // unlike maps.Clone, this never returns nil
 	a.auth = slices.Clone(a.auth)
+
 	defer a.Shell.trace.save()()
 	defer func() {
 		if r := recover(); r != nil {
 			stack := debug.Stack()
-			if again, ok := r.(interface{ Stack() []byte }); ok { // re-raised from another goroutine; use the original stack
+			// A panic that was re-raised from another goroutine carries its original stack.
+			if again, ok := r.(interface{ Stack() []byte }); ok {
 				stack = again.Stack()
 			}
 			status = a.Report(ctx, &panicError{r, stack})
 		}
 	}()
+
 	root := a.Shell.newRoot(&a)
 	root.SetArgs(a.wordsForCobra(root))
 	cmd, err := root.ExecuteContextC(rollback.WithNotice(ctx, a.Notice))
 	a.Line.cmd = cmd
+
 	a.restoreSafeguards()
 	a.warnIfTimeoutExceeded()
 	a.reportUnmatched(err)
 	a.explainEmptyResult(err)
 	a.findNearestPath(ctx, err)
 	a.finishJournalMark(err)
+
 	status = a.Report(ctx, err)
 	for _, line := range a.Line.errorNotices.close() {
 		a.Warn(line)
 	}
+
 	a.printEnvFailureScript(cmd, status)
 	if status != 0 && spec.Has(cmd, spec.OutputForEval) && a.Output == "text" {
 		fmt.Fprintf(a.Out, "(exit %d)\n", status)
 	}
+
 	return status
 }
 
@@ -162,12 +173,14 @@ func (a *App) Begin(cmd *cobra.Command) error {
 		}
 		cmd.SetContext(ops.WithPace(cmd.Context(), ops.Pace{Rate: rate}))
 	}
+
 	if err := checkArgCount(cmd); err != nil {
 		return err
 	}
 	if err := a.checkGitBash(cmd); err != nil {
 		return err
 	}
+
 	if err := a.resolveSettings(cmd); err != nil {
 		return err
 	}
@@ -177,6 +190,7 @@ func (a *App) Begin(cmd *cobra.Command) error {
 	if err := a.checkRepeatedFlags(cmd); err != nil {
 		return err
 	}
+
 	cmd.SetContext(a.withExitCleanup(cmd))
 	if err := a.checkGlobs(cmd); err != nil {
 		return err
@@ -184,13 +198,18 @@ func (a *App) Begin(cmd *cobra.Command) error {
 	if err := a.checkUnknownEnsembles(cmd); err != nil {
 		return err
 	}
-	if cmd.Flags().Changed("timeout") && a.timeout > 0 && !a.Shell.Background { // in a background holder process, the parent has already warned about --timeout
+
+	// A background holder process does not track the use of --timeout, because its parent has already warned about it.
+	if cmd.Flags().Changed("timeout") && a.timeout > 0 && !a.Shell.Background {
 		a.Line.timeoutUse = &timeoutUse{inShell: a.Shell.InShell}
 	}
+
 	dryRun, _ := cmd.Flags().GetBool("dry-run") // false also if the command lacks the flag
 	if dryRun {
 		cmd.SetContext(dryrun.With(cmd.Context(), &dryrun.Log{}))
 	}
+
+	// A command that uses the mutation pipeline is checked there, and a dry run writes nothing.
 	if spec.Of(cmd).Access != spec.AccessWrite || spec.Has(cmd, spec.UsesMutationPipeline) || dryRun {
 		return nil
 	}
@@ -206,6 +225,7 @@ func (a *App) Paths(args []string) []string {
 	if len(args) == 0 {
 		return []string{a.Shell.Dir}
 	}
+
 	paths := make([]string, len(args))
 	for i, arg := range args {
 		paths[i] = a.Path(arg)
@@ -220,6 +240,7 @@ func (a *App) Print(v render.View) error {
 			return err
 		}
 	}
+
 	if a.mayPage(v) {
 		return a.Paged(a.Line.cmd.Context(), func(w io.Writer) error { return a.printTo(w, v) })
 	}
@@ -233,12 +254,14 @@ func (a *App) printTo(w io.Writer, v render.View) error {
 		}
 		a.Line.printedYAML = true
 	}
+
 	out := newlineTracker{w: w}
 	columns, _ := a.Window()
 	err := render.Printer{
 		Out: &out, Format: a.Output, Terminal: a.Terminal, Width: columns,
 		Colour: palette.Enabled(a.Shell.Getenv),
 	}.Print(v)
+
 	a.Shell.MidLine = out.midLine
 	a.recordResult(v, out.wroteAny)
 	return err

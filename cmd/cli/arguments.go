@@ -29,28 +29,33 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 		Getenv: a.Shell.Getenv, Dir: a.Shell.Dir, AfterCd: a.Shell.Dir != "/" || a.Shell.PreviousDir != "",
 		AtPrompt: a.atPrompt(), OnlyReads: spec.OnlyReads(cmd), KeepSlash: cmd.Flags().Changed("sequential"),
 	}}
+
 	args := ownArguments(cmd) // modified in place: cobra later passes this same slice to the command
 	declared := spec.Of(cmd)
 	if err := rejectDashAsOutput(cmd, declared, args); err != nil {
 		return err
 	}
+
 	for i := 0; i < len(args) && err == nil; i++ {
 		if args[i] == "!" && declared.KindAt(i) == spec.Pattern && len(args) > 1 && !l.OnlyReads {
 			return UsageErrorf(cmd, "this command cannot exclude paths with an exclamation mark, which only the find command supports; use ./! for a znode of that name")
 		}
 		args[i], err = l.resolve(declared.KindAt(i), args[i])
 	}
+
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if kind := spec.KindOf(f); kind != spec.Word {
 			value, failed := l.resolve(kind, f.Value.String())
 			err = cmp.Or(err, failed, f.Value.Set(value))
 		}
 	})
+
 	for i, identity := range a.auth {
 		a.auth[i] = userdir.ExpandReference(a.Shell.Getenv, identity)
 	}
 	a.tls.Password = userdir.ExpandReference(a.Shell.Getenv, a.tls.Password)
 	a.tls.CAPassword = userdir.ExpandReference(a.Shell.Getenv, a.tls.CAPassword)
+
 	if err := cmp.Or(err, a.checkNestedPaths(cmd, args)); err != nil {
 		return err
 	}

@@ -68,10 +68,12 @@ func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.She
 	if err := a.resolveSettings(cmd); err != nil {
 		return nil, cobra.ShellCompDirectiveError
 	}
+
 	ctx, cancel := context.WithTimeout(cmd.Context(), a.pathCompletionTimeout())
 	defer cancel()
 	defer cmd.SetContext(cmd.Context())
 	cmd.SetContext(ctx) // for CompletePath
+
 	cut := strings.LastIndexByte(word, '/') + 1
 	typed, stem := word[:cut], word[cut:]
 	dir := a.Shell.Dir
@@ -80,9 +82,11 @@ func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.She
 	} else if typed != "" {
 		dir = "/"
 	}
+
 	if a.Shell.CompletePath != nil && a.Shell.CompletePath(cmd, a, dir, typed, stem) {
 		return nil, directive
 	}
+
 	conn, err := a.Conn(ctx)
 	if err != nil {
 		children.ReportToCompletion(ctx, err)
@@ -93,12 +97,14 @@ func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.She
 		children.ReportToCompletion(ctx, err)
 		return nil, directive
 	}
+
 	names := WithPrefix(known, stem)
 	var paths []string
 	if n := len(names); n > completionLimit {
 		paths = append(paths, omittedSuggestions(typed+CommonPrefix(names[0], names[n-1]), n))
 		names = names[:completionLimit]
 	}
+
 	for _, name := range a.addSlashToParents(ctx, cmd, conn, pathOf, stem, names) {
 		if strings.ContainsFunc(name, unicode.IsControl) {
 			continue // control characters cannot be typed
@@ -112,6 +118,7 @@ func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.She
 		}
 		paths = append(paths, path)
 	}
+
 	return paths, directive
 }
 
@@ -217,6 +224,7 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 	a.Err = &bytes.Buffer{}
 	a.Terminal = false
 	a.Answerable = false
+
 	words = withLaterWords(words, completion.LaterWords(ctx))
 	done, partial := words[:len(words)-1], words[len(words)-1]
 	cmd, flagPrefix, err := a.parsePartial(done, partial)
@@ -228,6 +236,8 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 	if len(list) > 0 || err != nil { // cobra would print err to os.Stderr, garbling the line being edited
 		return list, false
 	}
+
+	// Cobra prints one suggestion per line, and then ":DIRECTIVE".
 	a.Run(ctx, append([]string{cobra.ShellCompRequestCmd}, words...))
 	lines := strings.Split(strings.TrimRight(out.String(), "\n"), "\n")
 	last, err := strconv.Atoi(strings.TrimPrefix(lines[len(lines)-1], ":"))
@@ -235,6 +245,7 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 	if err != nil || directive&cobra.ShellCompDirectiveError != 0 {
 		return nil, false
 	}
+
 	open := directive&cobra.ShellCompDirectiveNoSpace != 0
 	for _, line := range lines[:len(lines)-1] {
 		text, description, _ := strings.Cut(line, "\t")
@@ -243,6 +254,7 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 	if strings.HasPrefix(partial, "-") {
 		sortFlags(cmd, list)
 	}
+
 	return list, directive&cobra.ShellCompDirectiveNoFileComp == 0
 }
 

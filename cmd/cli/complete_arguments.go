@@ -19,9 +19,11 @@ func (a *App) completeByKind(cmd *cobra.Command) {
 	for _, sub := range cmd.Commands() {
 		a.completeByKind(sub)
 	}
+
 	if !spec.DeclaresArgs(cmd) {
 		return
 	}
+
 	own := cmd.ValidArgsFunction
 	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		kind := spec.Of(cmd).KindAt(len(args))
@@ -96,12 +98,14 @@ func (a *App) valueCompletion(cmd *cobra.Command, flag *pflag.Flag) cobra.Comple
 	case choices == nil:
 		return nil
 	}
+
 	_, isList := flag.Value.(pflag.SliceValue)
 	return func(_ *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
 		earlier := ""
 		if isList {
 			earlier = word[:strings.LastIndexByte(word, ',')+1]
 		}
+
 		var matches []string
 		for _, choice := range choices {
 			if strings.HasPrefix(earlier+choice, word) {

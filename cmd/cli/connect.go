@@ -31,11 +31,14 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	key := t.Key()
 	if chosen, err := a.ChosenEnsemble(); err == nil {
 		a.Shell.recordSessionKey(chosen, key)
 	}
 	a.Shell.trace.redirect(a.Err, a.trace)
+
+	// Reuse the open session, unless it was lost.
 	if conn := a.Shell.conn(key); conn != nil {
 		if !isSessionLost(conn) {
 			return conn, nil
@@ -48,6 +51,7 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 			a.Notice("the session was lost, and its ephemeral znodes with it; this line starts a new one")
 		}
 	}
+
 	conn, err := a.dial(ctx, 0, func(c *ops.Config) {
 		if a.Shell.InShell {
 			c.Trace = &a.Shell.trace
@@ -58,12 +62,15 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 			}
 		}
 	})
-	if err == nil || !errors.Is(ctx.Err(), context.Canceled) { // each key cancels the dial of a completion, which says nothing about the servers
+	// In a shell, each key press cancels the dial of a completion. That failure says nothing about the servers, so it
+	// is not recorded.
+	if err == nil || !errors.Is(ctx.Err(), context.Canceled) {
 		a.Shell.recordDial(key, err)
 	}
 	if err == nil && a.Shell.Opened != nil {
 		a.Shell.Opened(a, conn)
 	}
+
 	if err != nil {
 		return nil, err
 	}
@@ -91,6 +98,7 @@ func (s *ShellState) storeConn(key string, conn *ops.Conn) *ops.Conn {
 		s.conns[key] = conn
 	}
 	s.mu.Unlock()
+
 	if conn == nil || first == nil {
 		return conn
 	}
@@ -106,6 +114,7 @@ func (a *App) dial(ctx context.Context, fallback time.Duration, adjust func(*ops
 	if adjust != nil {
 		adjust(&c)
 	}
+
 	conn, err := ops.Dial(ctx, c)
 	if err == nil && c.NoServer != nil {
 		c.NoServer(nil) // end an outage that Starting or an earlier session has reported
@@ -121,13 +130,17 @@ func (a *App) DialConfig(ctx context.Context, fallback time.Duration) (ops.Confi
 	if err != nil {
 		return ops.Config{}, err
 	}
+
 	a.warnOfEnsembleConflict()
 	c, err := credentialsOf(a).Config(ctx, t)
 	if err != nil {
 		return c, err
 	}
+
 	a.warnIfTimeoutNotApplied(ctx)
 	c.SessionTimeout = cmp.Or(c.SessionTimeout, fallback)
+
+	// Decide how long to wait for servers that are starting, and whether to report the wait.
 	c.StartTimeout = a.serverStartTimeout(t)
 	if c.StartTimeout > maxSilentWait {
 		c.Starting, c.NoServer = a.reportOutage, a.reportOutage
@@ -141,14 +154,17 @@ func (a *App) DialConfig(ctx context.Context, fallback time.Duration) (ops.Confi
 	} else if a.Line.reportsOutages && !a.Shell.InShell { // a shell's session outlives the command
 		c.NoServer = a.reportOutage
 	}
+
 	if !t.WaitsForStart && (a.Line.cmd == nil || !spec.WaitOf(a.Line.cmd).Given) {
 		resolving, cancel := await.WithOptionalTimeout(ctx, time.Duration(a.timeout), nil)
 		dns.AwaitFirst(resolving, c.Servers)
 		cancel()
 	}
+
 	if a.trace {
 		c.Trace = messageWriter{a.Err}
 	}
+
 	if c.Kerberos == nil && a.Line.authFlagsScope.Count() == 0 {
 		for _, flag := range slices.Sorted(maps.Keys(explicitConnectionFlags(a.Line.flags))) {
 			if strings.HasPrefix(flag, "kerberos-") {
@@ -156,6 +172,7 @@ func (a *App) DialConfig(ctx context.Context, fallback time.Duration) (ops.Confi
 			}
 		}
 	}
+
 	return c, nil
 }
 
@@ -176,9 +193,11 @@ func (a *App) serverStartTimeout(t *Target) time.Duration {
 			return wait.Limit
 		}
 	}
+
 	if a.Line.isService {
 		return target.Forever
 	}
+
 	maxOutage := leasetime.Budget{Timeout: cmp.Or(t.SessionTimeout, ops.DefaultSessionTimeout)}.MaxOutage()
 	if a.Line.cmd != nil && spec.WaitsForOthers(a.Line.cmd) {
 		return maxOutage
@@ -200,6 +219,7 @@ func (a *App) Do(cmd *cobra.Command, f func(ctx context.Context, conn *ops.Conn)
 func (a *App) DoApart(ctx context.Context, adjust func(*ops.Config), f func(ctx context.Context, conn *ops.Conn) error) error {
 	ctx, cancel := a.WithTimeout(ctx)
 	defer cancel()
+
 	conn, err := a.dial(ctx, 0, adjust)
 	if err != nil {
 		return err
@@ -211,6 +231,7 @@ func (a *App) DoApart(ctx context.Context, adjust func(*ops.Config), f func(ctx 
 func doWithTimeout(a *App, cmd *cobra.Command, timeout time.Duration, f func(ctx context.Context, conn *ops.Conn) error) error {
 	ctx, cancel := a.withTimeLeft(session.TrackWrites(cmd.Context()), timeout)
 	defer cancel()
+
 	conn, err := a.Conn(ctx)
 	if err != nil {
 		return explainInterruption(ctx, cmd, err)
@@ -225,6 +246,7 @@ func addVersions(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, err er
 	if !ok || !errors.Is(err, ops.ErrBadVersion) || wanted == nil || !wanted.Changed {
 		return err
 	}
+
 	stat, found, failed := conn.Exists(ctx, bad.Path)
 	if failed != nil || !found {
 		return err

@@ -19,6 +19,7 @@ func (a *App) correctionFor(err error, p Problem) string {
 	if cmd == nil || cmd != a.Line.cmd {
 		return ""
 	}
+
 	lacksHint := p.Hint == "" || p.Hint == a.adaptForShell(failure.HelpHint(CommandName(cmd)))
 	if _, ok := a.valueReadAsFlag(cmd, "servers"); ok { // "-zebra" is valid syntax for the server "ebra"
 		switch hint := a.adaptForShell(dashValueHint(cmd)); {
@@ -29,9 +30,11 @@ func (a *App) correctionFor(err error, p Problem) string {
 		}
 		return ""
 	}
+
 	if hint := guess.IntentHint(line); hint != "" && p.Code == exit.Usage {
 		return a.adaptForShell(a.Addressed(hint))
 	}
+
 	switch {
 	case line.FirstUnknownFlag() != "" && a.lacksZnodeValue(cmd): // the flag may be the value, which must not be echoed
 		return ""
@@ -40,6 +43,7 @@ func (a *App) correctionFor(err error, p Problem) string {
 	default:
 		return ""
 	}
+
 	opts := guess.HintOptions{HasInput: a.hasRedirectedInput(), Interactive: a.CanPrompt(), SimilarFlag: similarFlag}
 	return a.adaptForShell(guess.CorrectionHint(a.Command(nil), line.Words, opts))
 }

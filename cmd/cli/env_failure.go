@@ -21,7 +21,8 @@ import (
 func (a *App) printEnvFailureScript(cmd *cobra.Command, status int) {
 	isText := slices.ContainsFunc([]string{"text", "table", "wide"}, a.wantsFormat)
 	if status != 0 && spec.Has(cmd, spec.ExportsCluster) && isText && (cmd.Flags().NArg() > 0 || cmd.Flags().Changed("cluster")) {
-		name := cmp.Or(cmd.Flags().Arg(0), a.Line.Ensemble.Cluster, "failed-to-start") // an empty name would select the default
+		// An empty name would select the default cluster.
+		name := cmp.Or(cmd.Flags().Arg(0), a.Line.Ensemble.Cluster, "failed-to-start")
 		fmt.Fprintf(a.Out, "%s; false\n", target.RequestCluster(a.Shell.Getenv, name))
 	}
 	if status == 0 || !a.wantsFormat(render.FormatEnv) || !slices.Contains(spec.Of(cmd).Formats, render.FormatEnv) {

@@ -22,7 +22,9 @@ func (a *App) EnclosingLocks() (nodes []string) {
 	for _, l := range lockenv.Parse(a.Shell.Getenv(lockenv.LocksVariable)) {
 		nodes = append(nodes, l.Node)
 	}
-	for node := range strings.SplitSeq(a.Shell.Getenv(recipes.EnvLockNode), "\n") { // a script may have set this variable itself
+
+	// A script may have set this variable itself.
+	for node := range strings.SplitSeq(a.Shell.Getenv(recipes.EnvLockNode), "\n") {
 		if node != "" && !slices.Contains(nodes, node) {
 			nodes = append(nodes, node)
 		}
@@ -50,12 +52,14 @@ func (a *App) applyFencing(cmd *cobra.Command) error {
 	if !a.fenced {
 		return nil
 	}
+
 	nodes := a.EnclosingLocks()
 	if len(nodes) == 0 {
 		return &Failure{Op: CommandName(cmd), Err: &UsageError{
 			Reason: "--fenced: this process is not running under a lock", Hint: runUnderLock.With(),
 		}}
 	}
+
 	ctx := cmd.Context()
 	for _, node := range nodes {
 		on, err := a.OnLock(ctx, node)
@@ -66,6 +70,7 @@ func (a *App) applyFencing(cmd *cobra.Command) error {
 			ctx = ops.Fence(ctx, node)
 			continue
 		}
+
 		t := on.Line.Target
 		ctx = ops.FenceAt(ctx, t.Servers, path.Join(t.Chroot, node), func(ctx context.Context) (bool, error) {
 			held, err := on.LockHeld(ctx, node)
@@ -75,6 +80,7 @@ func (a *App) applyFencing(cmd *cobra.Command) error {
 			return held, nil
 		})
 	}
+
 	cmd.SetContext(ctx)
 	return nil
 }

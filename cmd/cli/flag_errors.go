@@ -65,6 +65,7 @@ func (a *App) unknownFlag(cmd *cobra.Command, flag string) error {
 	case isLong && !longFlagPattern().MatchString(flag):
 		return dashValueError(cmd, "unknown flag "+abbreviate(flag))
 	}
+
 	s := guess.Suggestion{Hint: zkcompat.Hint(strings.TrimSpace(CommandName(cmd)+" "+flag), inShell)}
 	similar := similarFlag(cmd, word)
 	takesText := spec.Of(cmd).Takes(spec.Word) && !spec.Has(cmd, spec.Program)
@@ -83,10 +84,12 @@ func (a *App) unknownFlag(cmd *cobra.Command, flag string) error {
 		withSiblings, _, _ := a.Command(nil).Find(strings.Fields(CommandName(cmd)))
 		s = guess.SuggestFlagOwner(withSiblings, flag)
 	}
+
 	if a.lacksZnodeValue(cmd) {
 		s.Hint = strings.TrimPrefix(s.Hint+"; "+dashValueHint(cmd), "; ")
 		s.Hint = strings.Replace(s.Hint, "?; ", "? ", 1)
 	}
+
 	s.Hint = cmp.Or(s.Hint, failure.HelpHint(CommandName(cmd)))
 	return s.UsageError(cmd, reason)
 }

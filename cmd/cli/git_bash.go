@@ -17,12 +17,14 @@ func (a *App) checkGitBash(cmd *cobra.Command) (err error) {
 	if runtime.GOOS != "windows" || a.Shell.InShell {
 		return nil
 	}
+
 	check := func(word string, kind spec.Kind) {
 		warning, refusal := argument.Reader{Getenv: a.Shell.Getenv}.CheckGitBash(word, kind)
 		if err = cmp.Or(err, refusal); warning != "" {
 			a.Warn(CommandName(cmd) + " " + warning)
 		}
 	}
+
 	for i, arg := range ownArguments(cmd) {
 		check(arg, spec.Of(cmd).KindAt(i))
 	}
@@ -35,6 +37,7 @@ func (a *App) checkGitBash(cmd *cobra.Command) (err error) {
 			check(word, spec.KindOf(f))
 		}
 	})
+
 	if err != nil {
 		return &Failure{Op: CommandName(cmd), Err: err}
 	}

@@ -46,6 +46,7 @@ func (a *App) resolveSettings(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
+
 	if a.Line.Ensemble.Count() > 1 {
 		// This text is part of the Nagios output, which scripts match.
 		return &Failure{Op: CommandName(cmd), Err: &UsageError{
@@ -53,22 +54,26 @@ func (a *App) resolveSettings(cmd *cobra.Command) error {
 			Hint:   "these flags cannot be used together; remove all but one of them",
 		}}
 	}
+
 	for _, s := range []struct{ flag, value string }{{"servers", a.Line.Ensemble.Servers}, {"cluster", a.Line.Ensemble.Cluster}, {"context", a.Line.Ensemble.Context}, {"default-acl", a.defaultACL}} {
 		if cmd.Flags().Changed(s.flag) && s.value == "" {
 			return UsageErrorf(cmd, "--%s is empty", s.flag)
 		}
 	}
+
 	if err := a.checkValueReadAsFlag(cmd, "servers"); err != nil {
 		if _, _, invalid := ops.ParseServers(a.Line.Ensemble.Servers); invalid != nil {
 			a.Line.Ensemble.Servers = "" // keep the value out of the hint
 			return err
 		}
 	}
+
 	if err := render.CheckFormat(a.Output); err != nil && !spec.HasFormat(cmd, a.Output) {
 		format := a.Output
 		a.Output = "text"
 		return cmp.Or(a.checkValueReadAsFlag(cmd, "output"), UsageErrorf(cmd, "-o %s: %v", format, err))
 	}
+
 	if a.defaultACL, err = target.PortableACL(a.defaultACL); err != nil {
 		return err
 	}
@@ -80,6 +85,7 @@ func (a *App) resolveSettings(cmd *cobra.Command) error {
 	if err := target.CheckTLS(a.tls.TLS); err != nil {
 		return &Failure{Op: CommandName(cmd), Err: err}
 	}
+
 	return nil
 }
 

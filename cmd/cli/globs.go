@@ -23,11 +23,13 @@ func (a *App) checkGlobs(cmd *cobra.Command) error {
 	if declared.Access < spec.AccessRead {
 		return nil
 	}
+
 	for i, arg := range ownArguments(cmd) {
 		kind := declared.KindAt(i)
 		if !strings.Contains(arg, "*") || (kind != spec.Znode && kind != spec.Location) {
 			continue
 		}
+
 		on, path := a, a.Path(arg)
 		if kind == spec.Location {
 			on, path = a.znodeOfLocation(arg)
@@ -35,10 +37,12 @@ func (a *App) checkGlobs(cmd *cobra.Command) error {
 				continue
 			}
 		}
+
 		match := on.firstGlobMatch(cmd, path)
 		if match == "" {
 			continue
 		}
+
 		reason := fmt.Sprintf(`this command takes no pattern, so "*" does not stand for %s`, match)
 		isSource := kind == spec.Location && i == 0
 		mayCreate := declared.Access >= spec.AccessMayWrite && !spec.Has(cmd, spec.CreatesNothing) && !isSource
@@ -48,6 +52,7 @@ func (a *App) checkGlobs(cmd *cobra.Command) error {
 		}
 		return &Failure{Op: CommandName(cmd), Path: path, Err: &UsageError{Reason: reason, Hint: listMatches.With(globPrefix(path))}}
 	}
+
 	return nil
 }
 

@@ -22,9 +22,12 @@ import (
 func (a *App) Addressed(hint string) string {
 	var flags []string
 	e := a.Line.Ensemble
-	if value := a.Line.parsed.Value; e.Count() == 0 && a.Line.flags == nil && !strings.Contains(value("servers"), "@") { // a value with "@" may contain a password
-		e = Ensemble{Servers: value("servers"), Cluster: value("cluster"), Context: value("context")} // flag parsing failed before reaching these
+	// If flag parsing failed before it reached the ensemble flags, take their values from the tokenized line. A value
+	// with "@" is left out, because it may contain a password.
+	if value := a.Line.parsed.Value; e.Count() == 0 && a.Line.flags == nil && !strings.Contains(value("servers"), "@") {
+		e = Ensemble{Servers: value("servers"), Cluster: value("cluster"), Context: value("context")}
 	}
+
 	switch {
 	case e.Servers != "":
 		flags = []string{"--servers", e.Servers}
@@ -33,6 +36,7 @@ func (a *App) Addressed(hint string) string {
 	case e.Context != "":
 		flags = []string{"--context", e.Context}
 	}
+
 	given := explicitConnectionFlags(a.Line.flags)
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		for _, value := range given[name] {
@@ -43,6 +47,7 @@ func (a *App) Addressed(hint string) string {
 			}
 		}
 	}
+
 	hint = hints.WithTargetFlags(hint, flags)
 	if a.atPrompt() && a.Terminal {
 		return a.adaptForShell(hint)

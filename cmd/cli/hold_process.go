@@ -43,13 +43,17 @@ func (a *App) InBackground(cmd *cobra.Command, h HoldFor, args []string, keep fu
 	if h.PID == os.Getpid() {
 		return UsageErrorf(cmd, "--pid: %d is this command itself, not the calling script; inside $(…), $BASHPID is the PID of the subshell, so save it in a variable first", h.PID)
 	}
+
 	if !a.Shell.Background {
 		return startHolder(a, cmd, args)
 	}
+
+	// From here on, this process is the holder.
 	holding := subprocess.HolderProcess{PID: h.PID, In: a.In, Err: a.Err, Secrets: &a.Shell.Secrets, Signals: Signals(a)}
 	return holding.Serve(cmd.Context(), func(ctx context.Context, answer io.Writer, held func()) error {
 		a.Out = answer
 		cmd.SetContext(ctx)
+
 		t, err := a.Target(ctx)
 		if err == nil {
 			err = credentialsOf(a).Pin(ctx, t)

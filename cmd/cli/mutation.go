@@ -57,11 +57,14 @@ func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 	if err != nil {
 		return nil, err
 	}
-	servers := target.BehindProxy(a.Shell.Getenv, t.String()) // a proxy's ports are temporary, so journal the real servers
+
+	// A proxy's ports are temporary, so the journal records the real servers.
+	servers := target.BehindProxy(a.Shell.Getenv, t.String())
 	warn := a.ErrorWarning
 	if cmd.Flags().Changed("watch") { // the command keeps running, so its warnings cannot wait for the outcome
 		warn = a.Warn
 	}
+
 	g := &mutation.Gate{
 		Command:   CommandName(cmd),
 		Ensemble:  mutation.Ensemble{Servers: servers, Name: t.Label(), Context: t.Context, ReadOnly: t.ReadOnly, Protected: t.Protected},
@@ -76,12 +79,14 @@ func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 		Do:        a.doWithSharedTimeout(cmd),
 		DryRun:    dryrun.From(cmd.Context()),
 	}
+
 	if a.Shell.isDemo(t.String()) && t.Context == "" {
 		g.Ensemble.Name = "the demo" // its addresses mean nothing to the user
 	}
 	if dir := a.recordsDir(); dir != "" {
 		g.Imports = journal.Marks{Dir: filepath.Join(dir, "imports"), Ensemble: servers}
 	}
+
 	if a.CanPrompt() {
 		g.Ask = func(question string) error { return a.Confirm(cmd.Context(), question) }
 	}
@@ -93,6 +98,7 @@ func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 	case isTerminal(a.Err):
 		g.AskIfTooLarge = func(question string) error { return a.confirmInPipeline(cmd.Context(), question) }
 	}
+
 	return g, nil
 }
 

@@ -47,7 +47,8 @@ func (a *App) ParsedLine() token.Line { return a.Line.parsed }
 func (a *App) wordsForCobra(root *cobra.Command) []string {
 	words := a.Line.Words
 	if last := len(words) - 1; last > 0 && (words[0] == cobra.ShellCompRequestCmd || words[0] == cobra.ShellCompNoDescRequestCmd) {
-		a.Line.parsed = guess.ExpandShortForm(a.parseLine(root, words[1:last]), words[last]) // the last word is incomplete, so it is not translated
+		// The last word is incomplete, so it is not translated.
+		a.Line.parsed = guess.ExpandShortForm(a.parseLine(root, words[1:last]), words[last])
 		return append(words[:1:1], a.wordsToComplete(root, words[last])...)
 	}
 	a.Line.parsed = a.parseLine(root, words)

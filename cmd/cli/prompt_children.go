@@ -26,7 +26,8 @@ func (a *App) promptDir() string {
 	case !a.Shell.InShell:
 		return a.Shell.Getenv(target.EnvPromptDir)
 	case !a.atPrompt():
-	case programName().MatchString(a.Shell.RunningLine), slices.Contains(a.Line.parsed.Words, "zooctl"): // an alias may have added the word
+	// The words are checked as well as the line, because an alias may have added "zooctl".
+	case programName().MatchString(a.Shell.RunningLine), slices.Contains(a.Line.parsed.Words, "zooctl"):
 		return a.Shell.Dir
 	}
 	return ""
@@ -83,7 +84,8 @@ func (a *App) checkNestedWrite(cmd *cobra.Command, args []string) error {
 		switch kind := declared.KindAt(i); {
 		case kind == spec.Znode, kind == spec.Pattern:
 			err = argument.CheckNestedWrite(a.Shell.Getenv, arg)
-		case kind == spec.Location && (i > 0 || declared.Access == spec.AccessWrite): // the source of a copy is only read
+		// The source of a copy is only read, so it is not checked.
+		case kind == spec.Location && (i > 0 || declared.Access == spec.AccessWrite):
 			_, err = argument.Reader{Getenv: a.Shell.Getenv, Dir: a.promptDir(), AfterCd: a.promptDir() != "/"}.Location(arg)
 		}
 		if err != nil {

@@ -21,6 +21,7 @@ func (a *App) PromptState() PromptState {
 	if s.Session != nil {
 		s.Disconnected = !s.Session.Connected()
 	}
+
 	switch {
 	case a.Shell.isDemo(chosen.Servers):
 		s.Name = "demo"
@@ -40,6 +41,7 @@ func (a *App) PromptState() PromptState {
 			s.ReadOnly, s.Protected = s.ReadOnly || origin.ReadOnly, origin.Protected
 		}
 	}
+
 	return s
 }
 

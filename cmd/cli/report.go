@@ -58,6 +58,7 @@ func (a *App) Report(ctx context.Context, err error) int {
 	if err == nil {
 		return 0
 	}
+
 	problems, status, interruptSignal := a.classify(ctx, err)
 	if parts := failure.Split(err); len(parts) > 1 {
 		problems = nil
@@ -66,11 +67,13 @@ func (a *App) Report(ctx context.Context, err error) int {
 			problems = append(problems, more...)
 		}
 	}
+
 	if unfinished, ok := errors.AsType[subprocess.UnfinishedError](err); ok && unfinished.Postponed {
 		a.Shell.setExitSignal(unfinished.SignalExit)
 	} else if interruptSignal != 0 {
 		a.Shell.setExitSignal(subprocess.ExitForSignal(interruptSignal))
 	}
+
 	a.showProblems(problems)
 	if bad, ok := errors.AsType[*panicError](err); ok && a.trace {
 		_, _ = a.Err.Write(bad.stack) // stderr may be closed
@@ -87,6 +90,7 @@ func (a *App) classify(ctx context.Context, err error) (problems []Problem, stat
 	if pipe.IsBroken(err) || errors.Is(err, io.ErrClosedPipe) {
 		return nil, exit.Signal + int(syscall.SIGPIPE), 0 // the reader closed the pipe, as 'head' does
 	}
+
 	if failures, ok := errors.AsType[ops.Failures](err); ok && len(failures) > 0 {
 		var codes []int
 		for _, f := range failures {
@@ -95,6 +99,7 @@ func (a *App) classify(ctx context.Context, err error) (problems []Problem, stat
 		}
 		return problems, Worst(codes), 0
 	}
+
 	p := a.Explain(err)
 	sig, ok := subprocess.SignalOf(ctx, err)
 	switch {
@@ -103,6 +108,7 @@ func (a *App) classify(ctx context.Context, err error) (problems []Problem, stat
 	case p.Code != exit.OutcomeUnknown:
 		return nil, SignalBase + int(sig), sig
 	}
+
 	p.Code = SignalBase + int(sig)
 	return []Problem{p}, p.Code, sig
 }
@@ -113,6 +119,7 @@ func (a *App) Explain(err error) Problem {
 	if hint.InShell != "" && a.Shell.InShell && a.Line.Ensemble.Count() == 0 {
 		hint.Text = hint.InShell.With()
 	}
+
 	p := Problem{Code: code, Reason: err.Error(), Op: CommandName(a.Line.cmd)}
 	if bad, ok := errors.AsType[*Failure](err); ok {
 		p.Op = bad.Op
@@ -127,6 +134,7 @@ func (a *App) Explain(err error) Problem {
 		p.Path = cmp.Or(bad.Path, p.Path)
 		p.Reason = bad.Err.Error()
 	}
+
 	if p.Path == "" && (errors.Is(err, mutation.ErrReadOnly) || errors.Is(err, mutation.ErrProtected)) {
 		p.Path = a.firstZnode()
 	}
@@ -134,20 +142,24 @@ func (a *App) Explain(err error) Problem {
 	if bad, ok := errors.AsType[*localcluster.StartError](err); ok {
 		p.Reason, p.Log = bad.Summary(), bad.Log
 	}
+
 	p.Hint = a.chooseHint(err, p, hint)
 	if a.Line.suggestedPath != "" && p.Path == a.Line.missingPath {
 		p.Hint = strings.TrimSpace("did you mean '" + a.Line.suggestedPath + "'? " + p.Hint)
 	}
+
 	if _, ok := errors.AsType[*panicError](err); ok {
 		p.Reason = "internal error: " + p.Reason
 		p.Hint = "this is a bug in zooctl: add --trace to print a stack trace for a bug report"
 	}
+
 	if p.Code == exit.Usage && !errors.Is(err, failure.ErrNotConfirmed) { // declining is not a mistake
 		p.example = a.adaptForShell(a.exampleFor(err, p))
 		if p.Hint == "" && a.Line.cmd != nil {
 			p.Hint = guess.SuggestSibling(a.Line.cmd).Hint
 		}
 	}
+
 	p.Hint = a.adaptForShell(a.Addressed(p.Hint))
 	if correction := a.correctionFor(err, p); correction != "" { // it already has the user's connection flags
 		p.Hint, p.example = correction, ""
@@ -155,12 +167,14 @@ func (a *App) Explain(err error) Problem {
 	if p.Code == exit.Usage { // only usage errors: other messages may quote the user's own commands
 		p.Reason = a.adaptForShell(a.Addressed(p.Reason))
 	}
+
 	return p
 }
 
 // chooseHint returns the most specific hint for err. own is the hint that the error itself carries.
 func (a *App) chooseHint(err error, p Problem, own outcome.Hint) string {
 	t, missing := a.Line.Target, errors.Is(err, ops.ErrNoNode)
+
 	var ranked []string // the first hint that is not empty wins
 	if t != nil {
 		ranked = append(ranked, t.Hint(err, p.Path))
@@ -178,6 +192,7 @@ func (a *App) chooseHint(err error, p Problem, own outcome.Hint) string {
 	if missing && a.Shell.InShell && strings.ContainsAny(p.Path, "|>") {
 		ranked = append(ranked, guess.OperatorSpacingHint)
 	}
+
 	return cmp.Or(ranked...)
 }
 
@@ -187,6 +202,7 @@ func hintForCommand(cmd *cobra.Command, hint outcome.Hint, path string) string {
 	if cmd != nil {
 		traits = spec.Of(cmd).Traits
 	}
+
 	text := hint.TextFor(traits, path)
 	if !hintApplies(cmd, text, hint.Flag) {
 		return ""
@@ -234,12 +250,15 @@ func (a *App) ShowProblem(p Problem) {
 	if a.Quiet && p.busyOrTimedOut {
 		return
 	}
+
 	stderr := messageWriter{a.Err}
 	defer func() { errorBacklog.Store(stderrQueue.Backlog()) }()
+
 	// These errors quote the input. Other long errors list names that the user needs, such as uncancelled tasks.
 	if p.Code == exit.Usage || p.Code == exit.BadData || p.Code == exit.NotFound || p.Code == exit.NoProgram {
 		p.Reason = shortenMessage(p.Reason)
 	}
+
 	if a.wantsFormat("json") {
 		p.Notices = append(p.Notices, a.Line.errorNotices.close()...)
 		enc := json.NewEncoder(render.JSONWriter(stderr))
@@ -247,6 +266,7 @@ func (a *App) ShowProblem(p Problem) {
 		_ = enc.Encode(p) // stderr may be closed
 		return
 	}
+
 	fmt.Fprintln(stderr, a.paintMessage(palette.Bad, a.wrapMessage("zooctl: "+render.Escape(Label(p.Op, shortenMessage(p.Path))+p.Reason))))
 	if len(p.Log) > 0 {
 		fmt.Fprintln(stderr, "its log ends with:")
@@ -254,6 +274,7 @@ func (a *App) ShowProblem(p Problem) {
 	for _, line := range p.Log {
 		fmt.Fprintf(stderr, "  %s\n", render.Escape(line))
 	}
+
 	if p.Hint != "" {
 		a.printMessage(palette.Hint, "hint:", p.Hint)
 	}

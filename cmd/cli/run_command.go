@@ -27,6 +27,7 @@ func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Comm
 	}
 	cmd.Args = cobra.ArbitraryArgs
 	cmd.ValidArgsFunction = a.CompletePaths(most)
+
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		paths, argv, err := CutAtDash(cmd, args)
 		if line := cmd.Flags().Lookup(shellLineFlag); line != nil && line.Changed {
@@ -38,6 +39,7 @@ func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Comm
 			}
 			argv = []string{cmp.Or(a.Shell.Getenv("SHELL"), "/bin/sh"), "-c", line.Value.String()}
 		}
+
 		wanted := "PATH"
 		if most > 1 {
 			wanted = "PATH…"
@@ -54,8 +56,10 @@ func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Comm
 		case len(paths) > most:
 			return UsageErrorf(cmd, "unexpected argument %q: expected only %s before --", abbreviate(paths[most]), wanted)
 		}
+
 		return run(cmd, a.Paths(paths), argv)
 	}
+
 	a.RunFlags(cmd)
 	return cmd
 }

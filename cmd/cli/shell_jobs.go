@@ -40,32 +40,39 @@ func (a App) startJob(ctx context.Context, out io.Writer, words []string, line t
 		Dir: shared.Dir, Ensemble: shared.Ensemble, pinnedEnsemble: shared.pinnedEnsemble, Demo: shared.Demo, Secrets: shared.TypedSecrets(),
 		RunningLine: shared.RunningLine, OnWatchSet: onWatchSet,
 	}
+
 	text := shell.Quote(words)
 	if spec.Has(line.Command, spec.ShellOnly) && target.HoldsSecret(text) {
 		text = CommandName(line.Command) + " …"
 	}
+
 	removed, end := context.WithCancel(context.Background())
 	ended := func() {}
 	if keys := a.watchesSetBy(line); keys != nil {
 		job.Out, ended = shared.Watches.UnlessMuted(out), shared.Watches.Add(keys, end)
 	}
+
 	result := make(chan int, 1)
 	log := io.Discard
 	if announce {
 		log = job.Err
 	}
+
 	shared.Jobs.Start(ctx, text, log, func(ctx context.Context) int {
 		// Start cancels ctx once the finished job has left the job list. If the watch were reported as finished
 		// any earlier, 'jobs' could still list it after 'removewatches' has returned.
 		defer context.AfterFunc(ctx, ended)
 		defer job.Shell.Close()
+
 		ctx, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)
 		defer context.AfterFunc(removed, func() { cancel(subprocess.Signalled{Signal: syscall.SIGTERM}) })()
+
 		code := job.Run(ctx, words)
 		result <- code
 		return code
 	})
+
 	return result, end
 }
 
@@ -88,16 +95,21 @@ func (a *App) watchesSetBy(line token.Line) (keys []watches.Key) {
 // StartIfLasting runs a zkCli.sh command that sets a persistent watch (addWatch) as a background job, and
 // returns once the watch is set. For any other command, started is false.
 func StartIfLasting(ctx context.Context, a *App, out func() io.Writer, words []string) (status int, started bool) {
-	if a.Shell.Watches == nil || !slices.ContainsFunc(words, zkcompat.SetsPersistentWatch) { // cheap check that usually avoids building another command tree
+	// This cheap check usually avoids building another command tree.
+	if a.Shell.Watches == nil || !slices.ContainsFunc(words, zkcompat.SetsPersistentWatch) {
 		return 0, false
 	}
+
 	line, rewritten := a.tokenize(words)
 	if !rewritten.Lasts {
 		return 0, false
 	}
+
 	ready, setReady := context.WithCancel(context.Background())
 	defer setReady()
-	result, end := a.startJob(ctx, out(), words, line, a.atPrompt(), setReady) // in a script, do not announce the implicit job
+
+	// In a script, the implicit job is not announced.
+	result, end := a.startJob(ctx, out(), words, line, a.atPrompt(), setReady)
 	await := func(ctx context.Context, until <-chan struct{}) int {
 		select {
 		case <-until:
@@ -109,6 +121,7 @@ func StartIfLasting(ctx context.Context, a *App, out func() io.Writer, words []s
 			return a.Report(ctx, context.Cause(ctx))
 		}
 	}
+
 	status = await(ctx, ready.Done())
 	if status == 0 && ready.Err() != nil {
 		a.Shell.Watches.AwaitLast = func(ctx context.Context) int { return await(ctx, nil) }

@@ -20,23 +20,31 @@ import (
 // accesses it, with two exceptions: Muted is atomic, and completion uses conns and Secrets while a line is
 // being typed.
 type ShellState struct {
-	Getenv           func(string) string
-	newRoot          func(*App) *cobra.Command // builds the command tree for one invocation
-	mu               sync.Mutex                // guards conns, sessionKeys, dialFailed and Secrets, which completion reads, too
-	conns            map[string]*ops.Conn      // open sessions, by target key
-	kerberos         sync.Map                  // the *ops.Kerberos of each ensemble, outside a shell
-	sessionKeys      map[Ensemble]string       // the key in conns that was last used for each ensemble
-	dialFailed       map[string]bool           // the keys for which the last attempt to open a session failed
-	trace            traceSwitch               // the trace output of conns
-	Secrets          map[string][]byte         // secrets entered at --auth prompts
-	Dir              string                    // the working znode, where relative paths start
-	PreviousDir      string                    // where 'cd -' goes
-	InShell          bool                      // commands are run by zooctl's shell
-	Ensemble         Ensemble                  // the shell's current ensemble
-	PreviousEnsemble Ensemble                  // where 'use -' goes
-	pinnedEnsemble   *target.PinnedEnsemble    // the ensemble fixed by [App.KeepEnsemble]; nil outside a shell and browse
-	checkedVariables atomic.Bool               // the variables that select the ensemble were checked for a conflict
-	originIgnored    bool                      // a script selected servers of a context without that context's safeguards
+	Getenv  func(string) string
+	newRoot func(*App) *cobra.Command // builds the command tree for one invocation
+
+	// mu guards conns, sessionKeys, dialFailed and Secrets, which completion reads, too.
+	mu          sync.Mutex
+	conns       map[string]*ops.Conn // open sessions, by target key
+	kerberos    sync.Map             // the *ops.Kerberos of each ensemble, outside a shell
+	sessionKeys map[Ensemble]string  // the key in conns that was last used for each ensemble
+	dialFailed  map[string]bool      // the keys for which the last attempt to open a session failed
+	trace       traceSwitch          // the trace output of conns
+	Secrets     map[string][]byte    // secrets entered at --auth prompts
+
+	Dir              string   // the working znode, where relative paths start
+	PreviousDir      string   // where 'cd -' goes
+	InShell          bool     // commands are run by zooctl's shell
+	Ensemble         Ensemble // the shell's current ensemble
+	PreviousEnsemble Ensemble // where 'use -' goes
+
+	// pinnedEnsemble is the ensemble fixed by [App.KeepEnsemble]. It is nil outside a shell and browse.
+	pinnedEnsemble   *target.PinnedEnsemble
+	checkedVariables atomic.Bool // the variables that select the ensemble were checked for a conflict
+
+	// originIgnored is set if a script selected the servers of a context without that context's safeguards.
+	originIgnored bool
+
 	Interactive      bool                      // a user enters the commands, at a prompt or in browse
 	Background       bool                      // this is a holder process; see [App.InBackground]
 	Sources          int                       // depth of nested source commands

@@ -87,7 +87,8 @@ func (a *App) KeepEnsemble() (restore func()) {
 	if pinned, named := resolverOf(a).PinChosen(); pinned != nil {
 		a.Shell.pinEnsemble(pinned)
 		if named {
-			a.Line.authFlagsScope = pinned.Ensemble // authentication and TLS flags do not carry over to another ensemble after 'use'
+			// Authentication and TLS flags do not carry over to another ensemble after 'use'.
+			a.Line.authFlagsScope = pinned.Ensemble
 		}
 	}
 	return func() { a.Shell.Ensemble, a.Shell.pinnedEnsemble = ensemble, before }

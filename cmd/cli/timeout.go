@@ -46,7 +46,9 @@ func (a *App) warnIfTimeoutNotApplied(ctx context.Context) {
 	if a.Line.timeoutUse == nil || ctx.Value(timeoutKey{}) != nil {
 		return
 	}
-	if cmd := a.Line.cmd; !isWorker(cmd) || !cmd.Flags().Changed("limit") { // a user who gave a worker both flags has not mistaken --timeout for --limit
+
+	// A user who gave a worker both flags has not mistaken --timeout for --limit.
+	if cmd := a.Line.cmd; !isWorker(cmd) || !cmd.Flags().Changed("limit") {
 		a.warnOfIgnoredTimeout()
 	}
 }
@@ -67,7 +69,8 @@ func (a *App) warnOfIgnoredTimeout() {
 	}
 	switch flags := cmd.Flags(); {
 	case flags.Changed("sweep"): // a sweep applies --timeout to each of its runs
-	case spec.HasWaitFlag(cmd) && !spec.WaitOf(cmd).Given && !flags.Changed("try"): // in flock(1), --timeout limits the wait
+	// In flock(1), --timeout limits the wait.
+	case spec.HasWaitFlag(cmd) && !spec.WaitOf(cmd).Given && !flags.Changed("try"):
 		a.ErrorNotice(fmt.Sprintf("--timeout does not limit a wait; to give up after %v, use -w %[1]v", limit))
 	case isWorker(cmd) && !flags.Changed("limit"): // in GNU parallel, --timeout limits each job
 		a.ErrorNotice(fmt.Sprintf("--timeout does not limit the command; to end it after %v, use --limit %[1]v", limit))

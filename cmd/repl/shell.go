@@ -69,8 +69,10 @@ between commands if a value does not end with one.`,
 			if a.Shell.InShell {
 				return cli.UsageErrorf(cmd, "cannot start a shell inside a shell")
 			}
+
 			a.KeepEnsemble()
 			a.Line.Ensemble = cli.Ensemble{} // clear the flags' selection, so that 'use' can switch ensembles
+
 			if cmd.Flags().Changed("command") {
 				status := awaitLastWatch(cmd.Context(), a, newTopLevelShell(cmd.Context(), a).Eval(cmd.Context(), text))
 				if a.Shell.Exited {
@@ -81,6 +83,7 @@ between commands if a value does not end with one.`,
 			return cli.Exit(runShell(cmd.Context(), a, historyFile(a)))
 		},
 	}
+
 	cmd.Flags().StringVarP(&text, "command", "c", "", "run the commands in `LINE`, and return their exit code")
 	return cmd
 }
@@ -91,10 +94,12 @@ func runShell(ctx context.Context, a *cli.App, history string) int {
 	if a.CanPrompt() && a.Terminal {
 		return runInteractive(ctx, a, s, history)
 	}
+
 	a.Shell.Script = true
 	if a.CanPrompt() {
 		s.In = input.Reader(ctx, s.In) // detects lines that the terminal has truncated
 	}
+
 	script := plaintext.NewReader(s.In)
 	script.MaxLine = maxSourceLine
 	s.In = script
@@ -104,15 +109,18 @@ func runShell(ctx context.Context, a *cli.App, history string) int {
 // newTopLevelShell creates the top-level shell and initializes the shell state in a.
 func newTopLevelShell(ctx context.Context, a *cli.App) *shell.Shell {
 	s := newCommandShell(ctx, a)
+
 	earlier := &redoHistory{mainShell: s}
 	s.OnLine = func(line string) {
 		earlier.add(line)
 		a.Shell.RunningLine = line
 	}
+
 	async := a.Nested(a.Streams())
 	if a.Terminal {
 		async.Err = s.Beside()
 	}
+
 	a.Shell.InShell, a.Shell.Redo = true, earlier.redo
 	a.Shell.Watches = &watches.Set{Out: s.Beside(), Terminal: a.Terminal, Notice: async.Notice}
 	return s
@@ -124,6 +132,7 @@ func awaitLastWatch(ctx context.Context, a *cli.App, status int) int {
 	if status != 0 || a.Shell.Watches.AwaitLast == nil {
 		return status
 	}
+
 	ctx, stop := cli.WhileRead(ctx, a.Out)
 	defer stop()
 	return a.Shell.Watches.AwaitLast(ctx)
@@ -132,6 +141,7 @@ func awaitLastWatch(ctx context.Context, a *cli.App, status int) int {
 // newCommandShell returns a shell whose commands inherit a's settings and streams.
 func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 	line := a.Nested(a.Streams())
+
 	var s *shell.Shell
 	async := func() io.Writer {
 		if !slices.Contains(a.Shell.Shells, s) {
@@ -139,16 +149,19 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 		}
 		return s.Beside()
 	}
+
 	nextCommand := func() {
 		if a.Shell.Watches != nil {
 			a.Shell.Watches.AwaitLast = nil
 		}
 	}
+
 	var writer pipeWriter
 	redirect := func(ctx context.Context, words []string, in io.Reader, out io.Writer) int {
 		nextCommand()
 		command := line.Nested(line.Streams())
 		command.InRedirected = in != nil
+
 		this := line.Streams()
 		switch {
 		case in != nil:
@@ -156,6 +169,7 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 		case line.Shell.Script:
 			this.In = cli.NoInput // stdin holds the rest of the script
 		}
+
 		ensureNewline(line)
 		if out == nil {
 			if status, started := cli.StartIfLasting(ctx, command, async, expandAlias(line, words)); started {
@@ -163,18 +177,22 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 			}
 			return runWithAliases(ctx, command.Nested(this), words)
 		}
-		this.Out, this.Terminal, this.CanPrompt = out, false, false // prompt only as a last resort, because the program reading the pipe may be using the terminal
-		defer func() { line.Shell.MidLine = false }()               // the output was redirected
+
+		// Prompt only as a last resort, because the program that reads the pipe may be using the terminal.
+		this.Out, this.Terminal, this.CanPrompt = out, false, false
+		defer func() { line.Shell.MidLine = false }() // the output was redirected
 		ctx, done := writer.start(ctx)
 		defer done()
 		return runWithAliases(ctx, command.Nested(this), words)
 	}
+
 	// The whole command tree is too slow to build on every key press, and most scripts never need it.
 	root := sync.OnceValue(func() *cobra.Command {
 		root := line.Command(nil).Root()
 		root.Commands() // the first call sorts in place, so make it before highlighting and completion share the tree
 		return root
 	})
+
 	atPrompt := func() bool { return a.Shell.Interactive && a.Shell.Sources == 0 }
 	s = &shell.Shell{
 		In: a.In, Out: a.Out, Err: a.Err,
@@ -231,6 +249,7 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 		Busy:           cli.Signals(a).AreLeftToChild,
 		Interrupted:    func() error { return scriptInterruption(a) },
 	}
+
 	s.Start = func(ctx context.Context, words []string) int {
 		nextCommand()
 		return line.StartJob(ctx, async(), expandAlias(line, words))
@@ -258,13 +277,16 @@ func runSystem(ctx context.Context, a *cli.App, text string, in io.Reader, write
 	var env []string
 	if t, err := a.Target(ctx); err == nil { // the command may not need an ensemble
 		env = a.ShellEnvironment(t)
-	} else if e := a.Shell.Ensemble; e.Count() > 0 { // a nested zooctl must fail too, rather than fall back to another ensemble
+	} else if e := a.Shell.Ensemble; e.Count() > 0 {
+		// A nested zooctl must fail too, rather than fall back to another ensemble.
 		env = append(os.Environ(), target.SelectionEnv(e)...)
 	}
+
 	run := cli.Child(a, shellquote.ShellCommand(text), env)
 	run.Stdin = in
 	writer.interruptWith(&run, a.Shell)
 	run.SurvivorsHint = "" // a system command takes no zooctl flags
+
 	o, err := runner.Run(ctx, run, nil)
 	return a.Report(ctx, a.ChildResult(ctx, nil, "", o, err))
 }
@@ -284,6 +306,7 @@ const minPromptPathWidth = 20
 // prompt returns the prompt: the ensemble, the working directory, and whether writes are restricted.
 func prompt(a *cli.App) string {
 	s := a.PromptState()
+
 	state := ""
 	if s.ReadOnly {
 		state += "(read-only) "
@@ -291,6 +314,7 @@ func prompt(a *cli.App) string {
 	if s.Disconnected {
 		state += "(not connected) "
 	}
+
 	start, dir := state+s.Name+" ", a.Shell.Dir
 	if columns, _ := a.Window(); columns > 0 { // leave about half of the row for the command
 		room := max(columns/2-render.Width(start), minPromptPathWidth)
@@ -305,6 +329,7 @@ func historyFile(a *cli.App) string {
 	if dir == "" {
 		return ""
 	}
+
 	name := "history"
 	if context := a.PromptState().Context; context != "" {
 		name += "-" + url.PathEscape(context)

@@ -84,6 +84,7 @@ Exit codes:
 				if err != nil {
 					return err
 				}
+
 				err = a.Print(render.Stream[submittedTask]{Events: ids, Columns: []render.Column[submittedTask]{
 					{Name: "task", Cell: func(t submittedTask) any { return t.Task }},
 				}})
@@ -95,6 +96,7 @@ Exit codes:
 			return wrapPoolError(cmd, path, hintIfOutcomeUnknown(cmd, path, err, listTasks))
 		},
 	}
+
 	s.value.Flag(cmd)
 	s.stdinItems.addFlags(cmd)
 	f := cmd.Flags()
@@ -106,6 +108,7 @@ Exit codes:
 	f.StringSliceVar(&s.Tags, "tags", nil, "run only on workers with all of these `TAGS`, separated by commas")
 	f.StringSliceVar(&s.After, "after", nil, "`NAMES`: start the task only after these tasks have succeeded")
 	f.IntVar(&s.Tries, "tries", 0, "attempt the task up to `N` times; 0 uses the pool's setting")
+
 	return cmd
 }
 
@@ -122,12 +125,14 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	if err := s.Check(); err != nil { // the embedded Task holds the flag values
 		return nil, cli.UsageErrorf(cmd, "%v", err)
 	}
+
 	if cmd.Flags().Changed("id") && s.ID == "" && !s.ifMissing && !s.retryDead {
 		a.ErrorNotice("--id is empty, so this task is not deduplicated; check the variable, or leave --id out")
 	}
 	if cmd.Flags().Changed("after") && len(s.After) == 0 && !s.retryDead {
 		a.ErrorNotice("--after is empty, so the task has no dependencies; check the variable, or leave --after out")
 	}
+
 	s.submitter.OnMessage = a.Notice
 	add := func(list []pool.Task) ([]string, error) {
 		return s.submitter.Submit(cli.Disposable(ctx, a), conn, path, list)
@@ -135,6 +140,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	if s.ifMissing {
 		add = func(list []pool.Task) ([]string, error) { return s.submitMissing(ctx, a, conn, path, list) }
 	}
+
 	switch {
 	case s.ifMissing && s.retryDead:
 		return nil, cli.UsageErrorf(cmd, "--if-missing and --again cannot be used together")
@@ -161,6 +167,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	case s.stdinItems.enabled():
 		return s.submitFromStdin(ctx, a, conn, path), nil
 	}
+
 	data, given, err := s.value.Read(a, cmd, path, args)
 	if err != nil {
 		return nil, err
@@ -168,6 +175,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	if !given {
 		return nil, cli.UsageErrorf(cmd, "specify a task: pass its value as an argument, pass - to read it from stdin, or use one of the flags --file, --lines, -0 and --json")
 	}
+
 	s.Payload = data
 	return s.yieldNames(add([]pool.Task{s.Task})), nil
 }
@@ -208,6 +216,7 @@ func (s *submission) submitMissing(ctx context.Context, a *cli.App, conn *ops.Co
 	if err != nil || len(ids) == len(list) {
 		return ids, err
 	}
+
 	a.Notice(fmt.Sprintf("skipped tasks that are in the pool already: %d", len(list)-len(ids)))
 	ids = nil
 	for _, t := range list {
@@ -238,6 +247,7 @@ func (s *submission) submitFromStdin(ctx context.Context, a *cli.App, first *ops
 		sessions := a.Keep(ctx, false)
 		sessions.Borrow(first)
 		defer sessions.Close()
+
 		stopped := false
 		err := s.stdinItems.forEachBatch(a, func(batch [][]byte) error {
 			list := make([]pool.Task, len(batch))
@@ -245,12 +255,14 @@ func (s *submission) submitFromStdin(ctx context.Context, a *cli.App, first *ops
 				list[i] = s.Task
 				list[i].Payload, list[i].Line = data, s.stdinItems.lines
 			}
+
 			var ids []string
 			err := writeThroughOutages(ctx, sessions, func(conn *ops.Conn) error {
 				more, err := s.submitter.Submit(ctx, conn, path, list[len(ids):])
 				ids = append(ids, more...)
 				return err
 			})
+
 			s.submitted += len(ids)
 			for _, id := range ids {
 				stopped = !yield(submittedTask{id}, nil)
@@ -260,6 +272,7 @@ func (s *submission) submitFromStdin(ctx context.Context, a *cli.App, first *ops
 			}
 			return describeUnconfirmed(err, s.submitted, len(list)-len(ids))
 		})
+
 		if err != nil && !stopped {
 			yield(submittedTask{}, err)
 		}
@@ -299,9 +312,11 @@ func (s *submission) readJSONTasks(in io.Reader) ([]pool.Task, error) {
 	limited := &io.LimitedReader{R: text} // MaxLine is not enough, because a task may span many lines
 	lines := json.NewDecoder(limited)
 	lines.DisallowUnknownFields()
+
 	size := 0
 	for n := 1; ; n++ {
-		t := jsonTask{Priority: s.Priority, Tags: slices.Clone(s.Tags), After: slices.Clone(s.After), Tries: s.Tries} // the slices are cloned because decode overwrites their elements
+		// The slices are cloned, because decode overwrites their elements.
+		t := jsonTask{Priority: s.Priority, Tags: slices.Clone(s.Tags), After: slices.Clone(s.After), Tries: s.Tries}
 		limited.N = maxJSONTaskSize
 		switch err := t.decode(lines); {
 		case err != nil && limited.N == 0:
@@ -311,16 +326,19 @@ func (s *submission) readJSONTasks(in io.Reader) ([]pool.Task, error) {
 		case err != nil:
 			return nil, errtext.New(cli.ErrInput, "task number %d on stdin: %v", n, err)
 		}
+
 		payload := ""
 		if t.Payload != nil {
 			payload = *t.Payload
 		} else if t.Bytes == nil && (t.hasPayloadField || t.ID == "") { // an ID alone can describe the work
 			s.withoutPayload++
 		}
+
 		size += len(t.ID) + len(payload) + len(t.Bytes) + shareOrMeasure(&t.Tags, s.Tags) + shareOrMeasure(&t.After, s.After)
 		if n > maxJSONTasks || size > maxJSONBytes {
 			return nil, errtext.New(cli.ErrInput, "stdin has more than %d tasks or %d MiB, so nothing was submitted: split the input", maxJSONTasks, maxJSONBytes>>20)
 		}
+
 		list = append(list, pool.Task{
 			ID: t.ID, Payload: bytes.Join([][]byte{[]byte(payload), t.Bytes}, nil), Priority: t.Priority, Tags: t.Tags, After: t.After, Tries: t.Tries,
 		})
@@ -349,6 +367,7 @@ func (t *jsonTask) decode(in *json.Decoder) error {
 	if err := in.Decode(&raw); err != nil {
 		return rewordJSONError(err)
 	}
+
 	t.hasPayloadField = raw.Payload != nil
 	return cmp.Or(
 		decodeField("id", raw.ID, &t.ID, "a string"),
@@ -366,6 +385,7 @@ func decodeField(name string, value json.RawMessage, target any, want string) er
 	if value == nil {
 		return nil
 	}
+
 	err := json.Unmarshal(value, target)
 	if _, isBytes := target.(*[]byte); err != nil && isBytes && value[0] == '"' {
 		return fmt.Errorf("the field %q is not valid base64", name)

@@ -50,13 +50,16 @@ Exit codes:
 		case opts.Tries < 1:
 			return cli.UsageErrorf(cmd, "--tries must be at least 1")
 		}
+
 		warnOfPlaceholders(a, argv, opts.Placeholder, `"${ZOOCTL_QUEUE_NODE##*/}"`)
 		warnOfFFmpegStdin(a, argv, opts.Placeholder, opts.Streams)
 		if err := cmp.Or(validateReplaceFlag(a, cmd, opts.Placeholder, argv), validateStreamFlags(cmd, opts.Streams)); err != nil {
 			return err
 		}
+
 		return runQueueWorker(a, cmd, paths[0], flags, opts, argv)
 	})
+
 	flags.addFlags(cmd)
 	cmd.Flags().IntVarP(&opts.Jobs, "jobs", "j", 1, "run up to `N` commands at once")
 	spec.UntilEmptyVar(cmd, &opts.Drain, "the queue is empty, with no delayed or in-progress items")
@@ -68,6 +71,7 @@ Exit codes:
 	opts.Pause = queue.DefaultPause
 	cmd.Flags().Var((*cli.Duration)(&opts.Pause), "pause", "`TIME`: the delay before the first retry; it doubles after each failure")
 	cmd.Flags().Var((*cli.Duration)(&opts.Limit), "limit", "`TIME`: terminate a command after this long, and count the attempt as failed")
+
 	return cmd
 }
 
@@ -78,14 +82,18 @@ func runQueueWorker(a *cli.App, cmd *cobra.Command, path string, flags queueFlag
 	if err != nil {
 		return err
 	}
+
 	ctx, acceptCtx, stop := cli.WorkerSignals(a)
 	defer stop()
 	opts.Stop, opts.OnMessage = acceptCtx.Done(), func(line string) { a.Notice(a.Addressed(line)) }
 	opts.OnWarning = func(line string) { a.Warn(a.Addressed(line)) }
+
 	sessions := a.Keep(ctx, !opts.Drain)
 	sessions.FailAfterDataLoss = opts.Drain
+
 	idle := waitreason.IdleInQueue(flags.location(path))
 	defer idle.Report(a.Err, a.Quiet, &run, a.Notice)()
+
 	dial := func(ctx context.Context) (*ops.Conn, error) {
 		conn, err := sessions.OpenForLoop(ctx, sessions.OnOutage)
 		if err == nil {
@@ -94,10 +102,13 @@ func runQueueWorker(a *cli.App, cmd *cobra.Command, path string, flags queueFlag
 		}
 		return conn, err
 	}
+
 	err = queue.Serve(ctx, dial, flags.location(path), run, opts)
 	if err != nil || !opts.Drain || acceptCtx.Err() == nil {
 		return wrapQueueError(cmd, path, err)
 	}
+
+	// A signal has interrupted --until-empty. The result depends on whether the work was finished anyway.
 	return interruptedBatchResult(ctx, a, sessions, func(ctx context.Context, conn *ops.Conn) bool {
 		q, err := queue.Open(conn, flags.location(path))
 		if err != nil {

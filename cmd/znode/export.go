@@ -63,13 +63,16 @@ Exit codes:
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			opts.Format.YAML = a.Output != "json"
+
 			ignore, err := parseIgnoreForCopy(a, cmd, ignore)
 			if err != nil {
 				return err
 			}
 			a.Selectors(cmd).CheckReach(path)
+
 			opts.Omit = ignore.Paths
 			opts.NoACL = opts.NoACL || ignore.ACL
+
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				locationflags.Env(a, cmd).WarnOfQuotas(ctx, conn, path)
 				if len(args) == 1 || localfile.IsStdout(args[1]) {
@@ -79,12 +82,14 @@ Exit codes:
 			})
 		},
 	}
+
 	cmd.Flags().BoolVar(&opts.Stable, "stable", false, "check that nothing changed during the export")
 	cmd.Flags().BoolVar(&opts.Ephemerals, "ephemerals", false, "include ephemeral znodes, which 'import' skips")
 	cmd.Flags().BoolVar(&opts.NoACL, "no-acl", false, "omit ACLs; on import, existing znodes keep their ACLs and new znodes get the default ACL")
 	cmd.Flags().BoolVar(&opts.NoCounters, "no-counters", false, noCountersHelp)
 	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, copyIgnoreHelp)
 	spec.RateFlag(cmd)
+
 	return cmd
 }
 
@@ -97,6 +102,7 @@ func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name stri
 	if err != nil {
 		return err
 	}
+
 	switch unread := mutation.FormatZnodeCount(len(e.Unread)); {
 	case e.Kept && len(e.Unread) > 0:
 		a.ErrorNotice(name + " was not replaced, because " + unread + " could not be read; " + transfer.KeepEarlierCopy.With(name))
@@ -105,6 +111,7 @@ func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name stri
 	case len(e.Unread) > 0:
 		a.ErrorNotice(name + " is written, but lacks " + unread + " that could not be read; any descendants are missing too")
 	}
+
 	if !e.Kept {
 		// The file is still a valid backup, so a cron job must not send email about its name.
 		if a.Terminal && slices.Contains([]string{".xz", ".bz2", ".lz4", ".zip"}, filepath.Ext(name)) {
@@ -114,6 +121,7 @@ func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name stri
 			return err
 		}
 	}
+
 	return reportExportProblems(a, path, opts.Stable, e.Summary, e.Unread.OrNil())
 }
 
@@ -122,16 +130,19 @@ func exportToStdout(ctx context.Context, a *cli.App, conn *ops.Conn, path string
 	if localfile.IsRegular(a.Out) { // no progress bar for a pipe, whose reader may also write to the terminal
 		opts.Progress = bar.Show
 	}
+
 	out := bufio.NewWriterSize(a.Out, 64<<10)
 	var w io.Writer = out
 	if a.Terminal && !opts.Format.YAML {
 		w = render.JSONWriter(out)
 	}
+
 	s, err := backup.Export(ctx, conn, path, w, opts)
 	bar.Stop()
 	if full := out.Flush(); full != nil {
 		err = localfile.WriteError("stdout", full)
 	}
+
 	return reportExportProblems(a, path, opts.Stable, s, err)
 }
 

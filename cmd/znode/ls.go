@@ -67,23 +67,30 @@ children.`,
 			case cmd.Flags().Changed("depth") && !l.recursive:
 				return cli.UsageErrorf(cmd, "--depth requires -R")
 			}
+
 			return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var failures ops.Failures
 				_, l.rateLimited = spec.RateOf(cmd)
 				l.fromGlob = hasPattern(a, args, paths)
 				l.fullPaths = l.recursive || l.listSelf || isList(a, args, paths)
-				if !l.recursive && !l.long && sortOrders[l.order] == nil && !hasStatFlag(cmd) && !isHumanOutput(a) { // only names are needed, so listing the children is the last request
+
+				// If only names are needed, listing the children is the last request, so the same round trip can close
+				// the session.
+				if !l.recursive && !l.long && sortOrders[l.order] == nil && !hasStatFlag(cmd) && !isHumanOutput(a) {
 					ctx = lastReadContext(ctx, a, paths)
 				}
+
 				found := rowsOrFailures(l.rows(ctx, a, conn, paths, &failures), &failures)
 				if hasStatFlag(cmd) && (a.Output == "json" || a.Output == "yaml") {
 					return cmp.Or(printWithStats(ctx, a, conn, found, paths), failures.OrNil())
 				}
+
 				err := a.Print(l.view(ctx, a, conn, found))
 				return cmp.Or(err, readAndPrintStatsIfRequested(ctx, a, cmd, conn, paths), failures.OrNil())
 			})
 		},
 	}
+
 	cmd.Flags().BoolVarP(&l.recursive, "recursive", "R", false, "list the whole subtree (alias: -r)")
 	cmd.Flags().IntVar(&l.depth, "depth", 0, "with -R, list `N` levels")
 	cmd.Flags().BoolVarP(&l.long, "long", "l", false, "also show size, child count, version, time and owner")
@@ -99,6 +106,7 @@ children.`,
 	addStatFlag(cmd)
 	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
+
 	return cmd
 }
 
@@ -124,16 +132,19 @@ func (l *lsFlags) walk(ctx context.Context, a *cli.App, conn *ops.Conn, paths []
 		roots.MaxDepth(0)
 		return visitsToEntries(roots.Find(ctx, conn, paths, opts, failures))
 	}
+
 	if l.recursive {
 		opts.Depth = l.depth
 	}
 	visits := find.Subtrees(ctx, conn, paths, opts, failures)
+
 	if l.fromGlob && !isHumanOutput(a) && !l.recursive {
 		return visitsToEntries(childrenWithLeafNotice(a, visits))
 	}
 	if !isHumanOutput(a) || l.recursive || (!l.long && !l.fullPaths) {
 		return visitsToEntries(withoutRoots(visits))
 	}
+
 	return func(yield func(ops.Entry, error) bool) {
 		for e, err := range visitsToEntries(childrenOrLeaf(visits)) {
 			if e.Path == paths[0] { // show the full path, or the znode would look like a child
@@ -216,6 +227,7 @@ func listingTable(entries iter.Seq2[ops.Entry, error], style listStyle) render.V
 		}
 		return render.Path(name)
 	}}}
+
 	if style.long {
 		for _, c := range statColumns {
 			columns = append(columns, render.Column[ops.Entry]{Name: c.name, Cell: func(e ops.Entry) any {
@@ -230,6 +242,7 @@ func listingTable(entries iter.Seq2[ops.Entry, error], style listStyle) render.V
 			}})
 		}
 	}
+
 	return render.Table[ops.Entry]{Rows: entries, Columns: columns}
 }
 

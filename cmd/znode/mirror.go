@@ -89,6 +89,7 @@ Exit codes:
 			case argv != nil && m.once:
 				return cli.UsageErrorf(cmd, "--once cannot be used with a command; to run a command afterwards, replace '-- CMD' with '&& CMD'")
 			}
+
 			m.dir, m.argv, m.once = args[1], argv, m.once || m.dryRun
 			m.watchOpts.Paths = []string{a.Path(args[0])}
 			m.watchOpts.Recursive = true
@@ -97,6 +98,7 @@ Exit codes:
 			return m.run(a, cmd)
 		},
 	}
+
 	cmd.Flags().BoolVar(&m.once, "once", false, "synchronize the directory once and exit")
 	cmd.Flags().BoolVar(&m.allowMissing, "allow-missing", false, "remove the mirrored files if PATH does not exist, even with --once, after switching servers or after a data loss")
 	cmd.Flags().BoolVar(&m.dryRun, "dry-run", false, "list the files that would change, and exit")
@@ -107,6 +109,7 @@ Exit codes:
 	m.onChange.register(cmd)
 	spec.RateFlag(cmd)
 	cli.LeftoversFlag(a, cmd)
+
 	return cmd
 }
 
@@ -116,6 +119,7 @@ const mirrorGCPercent = 25
 
 func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 	defer debug.SetGCPercent(debug.SetGCPercent(mirrorGCPercent))
+
 	ctx := cmd.Context()
 	w, err := m.openWatcher(ctx, a)
 	if errors.Is(err, ops.ErrNoNode) {
@@ -124,9 +128,11 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 		return err
 	}
 	defer w.Close()
+
 	top := m.watchOpts.Paths[0]
 	_, exists := w.Get(top)
 	m.mirrorOpts.MustExist = m.once && !m.allowMissing
+
 	var failures ops.Failures
 	m.mirrorOpts.Report = func(p mirror.Problem) {
 		switch {
@@ -141,9 +147,11 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 			a.Warn(p.Znode + " is not copied: " + p.Err.Error())
 		}
 	}
+
 	if m.dryRun {
 		return m.printDryRun(a, cmd, w, top)
 	}
+
 	hadSource := mirror.SourceOf(top, m.dir) != ""
 	copied, err := mirror.New(w, top, m.dir, m.mirrorOpts)
 	if err != nil {
@@ -153,15 +161,19 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 	if !exists && !hadSource && !m.allowMissing && copied.HasRemoved() {
 		a.Warn(top + " is missing in " + m.mirrorOpts.Source + ", so its files are removed from " + m.dir + ", which does not say where they came from: check the servers and the chroot")
 	}
+
 	if m.once {
 		return failures.OrNil()
 	}
+
 	sdnotify.Ready("mirroring " + m.watchOpts.Paths[0])
 	changed := feed.Feed{
 		Watcher:          w,
 		Apply:            func(events []watch.Event) error { return m.wrapWriteError(cmd, copied.Apply(events)) },
 		InitialIsApplied: exists && m.watchOpts.Initial,
 	}
+
+	// Without a command, the loop only drives the feed, which applies each batch to the directory.
 	if m.argv == nil {
 		for _, err := range changed.Batches(ctx) {
 			if err != nil {
@@ -170,15 +182,18 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 		}
 		return nil
 	}
+
 	t, err := a.Target(ctx)
 	if err != nil {
 		return err
 	}
 	m.onChange.OnMessage, m.onChange.OnWarning = a.Notice, a.Warn
 	m.onChange.Command = commandForEvents(a, t, m.argv, false)
+
 	if !exists && copied.HasRemoved() {
 		changed.First = []watch.Event{{Time: time.Now(), Kind: watch.Deleted, Path: top, Synthetic: true}}
 	}
+
 	// The mirror leaves a marker on disk when it removes files, so that the command still runs after a
 	// restart. Clear the marker once the command has handled the deletion. If the subtree exists, the marker
 	// does not matter, because a restarted mirror runs the command anyway.
@@ -188,6 +203,7 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 		}
 		return m.wrapWriteError(cmd, copied.ClearRemoved())
 	}
+
 	code, err := changed.Run(ctx, m.onChange.Options)
 	if err != nil {
 		return err
@@ -204,11 +220,13 @@ func (m *mirrorFlags) openWatcher(ctx context.Context, a *cli.App) (w *watch.Wat
 	if m.mirrorOpts.Source, err = sourceConnString(ctx, a); err != nil {
 		return nil, err
 	}
+
 	otherSource := warnOfOtherSource(a, m.dir, mirror.SourceOf(top, m.dir), m.mirrorOpts.Source)
 	mustExist := otherSource && !m.once && !m.allowMissing
 	if !m.allowMissing {
 		m.watchOpts.OnEmpty = m.newGuard(a, otherSource).OnEmpty
 	}
+
 	isMissing := func() bool {
 		_, exists := w.Get(top)
 		return !exists && !w.IsDenied(top)
@@ -217,6 +235,7 @@ func (m *mirrorFlags) openWatcher(ctx context.Context, a *cli.App) (w *watch.Wat
 		if w, err = watch.Open(ctx, dial, m.watchOpts); err != nil || !mustExist || !isMissing() {
 			return w, err
 		}
+
 		a.Warn(top + " is missing there, so " + m.dir + " keeps its files until the znode exists; --allow-missing removes them")
 		sdnotify.Ready("waiting for " + top)
 		for err == nil && isMissing() {
@@ -251,10 +270,12 @@ func (m *mirrorFlags) printDryRun(a *cli.App, cmd *cobra.Command, w *watch.Watch
 	if err != nil {
 		return m.wrapWriteError(cmd, err)
 	}
+
 	err = a.Print(render.Table[mirror.Change]{Rows: render.Rows(changes), Columns: []render.Column[mirror.Change]{
 		{Name: "action", Cell: func(c mirror.Change) any { return c.Action }},
 		{Name: "file", Cell: func(c mirror.Change) any { return c.File }},
 	}})
+
 	var failures ops.Failures
 	for znode := range w.Denied() {
 		failures = append(failures, &ops.Error{Op: "mirror", Path: znode, Err: ops.ErrNoAuth})
@@ -283,6 +304,7 @@ func (m *mirrorFlags) wrapWriteError(cmd *cobra.Command, err error) error {
 	if err == nil || errors.Is(err, mirror.ErrForeign) {
 		return err
 	}
+
 	if errors.Is(err, ops.ErrNoNode) {
 		flags := []string{"--allow-missing"}
 		if m.mirrorOpts.DeleteExtra {
@@ -290,12 +312,14 @@ func (m *mirrorFlags) wrapWriteError(cmd *cobra.Command, err error) error {
 		}
 		return &cli.Failure{Err: err, Hint: allowMissing.With(m.watchOpts.Paths[0], hints.File(m.dir), flags)}
 	}
+
 	reason := err.Error()
 	if _, gone := os.Stat(m.dir); errors.Is(gone, fs.ErrNotExist) && errors.Is(err, fs.ErrNotExist) {
 		reason = "the directory was removed"
 	} else if bad, ok := errors.AsType[*fs.PathError](err); ok {
 		reason = strings.TrimPrefix(bad.Path+": ", m.dir+": ") + bad.Err.Error()
 	}
+
 	if errors.Is(err, syscall.ENOTDIR) {
 		err = &cli.UsageError{Reason: reason}
 	} else {

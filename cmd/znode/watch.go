@@ -66,6 +66,7 @@ Exit codes:
 			if err != nil {
 				return err
 			}
+
 			w.paths, w.opts.HideKeepers = a.Paths(paths), true
 			for i, text := range w.opts.Ignore {
 				if w.opts.Ignore[i], err = ignorePattern(a, text); err != nil {
@@ -73,9 +74,11 @@ Exit codes:
 				}
 			}
 			w.warnOfUnreachableIgnores(a)
+
 			return runWatch(a, cmd, w, argv)
 		},
 	}
+
 	f := cmd.Flags()
 	f.BoolVarP(&w.opts.Recursive, "recursive", "r", false, "watch the whole subtree (alias: -R)")
 	spec.AliasShorthand(f, "recursive", "R")
@@ -96,6 +99,7 @@ Exit codes:
 	w.onChange.register(cmd)
 	spec.RateFlag(cmd)
 	cli.LeftoversFlag(a, cmd)
+
 	return cmd
 }
 
@@ -105,6 +109,7 @@ func (w *watchFlags) parseAndValidate(cmd *cobra.Command, args []string) (paths,
 	if paths, argv, err = cli.CutAtDash(cmd, args); err != nil {
 		return nil, nil, err
 	}
+
 	switch {
 	case len(paths) == 0:
 		return nil, nil, cli.UsageErrorf(cmd, "an argument is missing: expected PATH…")
@@ -113,6 +118,7 @@ func (w *watchFlags) parseAndValidate(cmd *cobra.Command, args []string) (paths,
 	case w.limits.Count < 0:
 		return nil, nil, cli.UsageErrorf(cmd, "--count must not be negative")
 	}
+
 	if word := findUnseparatedCommand(paths); word != "" && argv == nil {
 		znode := "the relative znode path './" + strings.TrimPrefix(word, "/") + "'"
 		if !strings.HasPrefix(word, "/") && strings.Contains(word, "/") {
@@ -123,6 +129,7 @@ func (w *watchFlags) parseAndValidate(cmd *cobra.Command, args []string) (paths,
 	if err := w.onChange.validate(cmd, argv); err != nil {
 		return nil, nil, err
 	}
+
 	if w.until != "" {
 		c, err := watch.ParseCondition(w.until)
 		if err != nil {
@@ -135,6 +142,7 @@ func (w *watchFlags) parseAndValidate(cmd *cobra.Command, args []string) (paths,
 			return nil, nil, cli.UsageErrorf(cmd, "--event: %v", err)
 		}
 	}
+
 	w.values = w.values || cmd.CalledAs() == "tail"
 	w.opts.Children = w.limits.NeedsChildren()
 	w.opts.Values = w.values || w.diff || argv != nil || (w.limits.Until != nil && w.limits.Until.Valued())
@@ -143,6 +151,7 @@ func (w *watchFlags) parseAndValidate(cmd *cobra.Command, args []string) (paths,
 
 func parseEventKinds(names []string) (*watch.Kinds, error) {
 	const want = "expected created, changed, deleted, children, denied or gap"
+
 	var kinds watch.Kinds
 	for _, name := range names {
 		if !slices.Contains(watch.AllKinds(), watch.Kind(name)) {
@@ -150,6 +159,7 @@ func parseEventKinds(names []string) (*watch.Kinds, error) {
 		}
 		kinds = append(kinds, watch.Kind(name))
 	}
+
 	if kinds == nil {
 		return nil, errors.New(want)
 	}
@@ -177,6 +187,7 @@ func (w *watchFlags) warnOfUnreachableIgnores(a *cli.App) {
 		}
 		tops = append(tops, path)
 	}
+
 	tally := selector.New(a.Notice)
 	for _, text := range w.opts.Ignore {
 		if p, err := pattern.ParseSubtrees(text); err == nil && !slices.ContainsFunc(tops, p.Reaches) {
@@ -207,6 +218,7 @@ func (w *watchFlags) classifyPaths(ctx context.Context, dial watch.Dial) error {
 				return err
 			}
 		}
+
 		if isPath {
 			w.opts.Paths = append(w.opts.Paths, path)
 		} else {
@@ -220,12 +232,14 @@ func (w *watchFlags) classifyPaths(ctx context.Context, dial watch.Dial) error {
 func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error {
 	ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
 	defer stop()
+
 	dial := a.Keep(ctx, argv != nil).OpenForWatch
 	w.opts.OnMessage = a.Notice
 	source, err := sourceConnString(ctx, a)
 	if err != nil {
 		return err
 	}
+
 	var file *watch.File
 	if w.stateFile != "" {
 		if file, w.opts.State, err = watch.OpenFile(w.stateFile); err != nil {
@@ -236,6 +250,7 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 			warnOfOtherSource(a, w.stateFile, w.opts.State.Source, source)
 		}
 	}
+
 	if err := w.classifyPaths(ctx, dial); err != nil {
 		return err
 	}
@@ -244,16 +259,19 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 			return cli.UsageErrorf(cmd, "--until: %v", err)
 		}
 	}
+
 	watcher, err := watch.Open(ctx, dial, w.opts)
 	if err != nil {
 		return err
 	}
 	defer watcher.Close()
+
 	sdnotify.Ready("watching " + w.paths[0])
 	w.announce(a, watcher)
 	if a.Shell.OnWatchSet != nil {
 		a.Shell.OnWatchSet()
 	}
+
 	changed := feed.Feed{Watcher: watcher, Limits: w.limits}
 	if file != nil {
 		changed.Save = feed.SaveTo(watcher, func(s *watch.State) error {
@@ -261,9 +279,11 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 			return cli.WriteError("state", w.stateFile, file.Save(s))
 		})
 	}
+
 	if argv == nil {
 		return w.wrapTimeout(cmd, a.Print(eventsView(a, w.flattenEvents(changed.Batches(ctx)), w.values)))
 	}
+
 	t, err := a.Target(ctx)
 	if err != nil {
 		return err
