@@ -17,8 +17,8 @@ type supervisorHandle struct {
 	done  chan struct{} // closed when the supervisor has exited
 }
 
-// launchSupervisor starts a supervisor and waits until its cluster is ready. If ctx is done first, launch shuts the
-// supervisor down.
+// launchSupervisor starts a supervisor and waits until its cluster is ready. If ctx is done first, launchSupervisor
+// shuts the supervisor down.
 func launchSupervisor(ctx context.Context, o supervisorInput) (*supervisorHandle, *Status, error) {
 	o.Avoid = append(o.Avoid, portsToAvoid(o.Dir)...)
 	cmd, err := reexecAs(roleSupervisor, "supervisor "+o.State.Name)

@@ -120,9 +120,13 @@ func parseServer(s string) (string, error) {
 	return net.JoinHostPort(host, port), nil
 }
 
-// splitIPv6 parses an IPv6 address that is not in the form [HOST]:PORT, and returns "" for other input. In
-// ::1:2181 the last group is a port, as in ZooKeeper's own client. After a non-loopback address, the last
-// group is a port only if it is the default port or cannot be part of the address.
+// splitIPv6 parses an IPv6 address that is not in the form [HOST]:PORT, and returns "" for other input. Without
+// brackets, the last group may be a port, so splitIPv6 guesses:
+//
+//	::1:2182       a port, because ::1 is the loopback address; ZooKeeper's own client agrees
+//	fd00::5:2181   a port, because 2181 is the default
+//	fd00::5:21810  a port, because a group has at most four digits
+//	fd00::5:2182   part of the address
 func splitIPv6(s string) (host, port string) {
 	if strings.Contains(s, "]:") {
 		return "", ""

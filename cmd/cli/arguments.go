@@ -23,7 +23,9 @@ type argumentResolver struct {
 	ensembles []Ensemble // one per znode argument; the zero value means the command's default ensemble
 }
 
-// resolveArguments rewrites the paths among the arguments and flags of cmd, before cmd reads them.
+// resolveArguments rewrites the paths among the arguments and flags of cmd in place, so that commands need not
+// interpret what the user typed. The declared kind of each argument says whether it is a znode, a local file or a
+// location. For example, the znode argument prod:/app becomes /app, and selects the context prod as --context would.
 func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 	l := argumentResolver{Reader: argument.Reader{
 		Getenv: a.Shell.Getenv, Dir: a.Shell.Dir, AfterCd: a.Shell.Dir != "/" || a.Shell.PreviousDir != "",

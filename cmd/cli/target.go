@@ -29,8 +29,10 @@ func resolverOf(a *App) *target.Resolver {
 	}
 }
 
-// boundFlags returns the invocation's explicit connection flags and the ensemble that they are restricted to,
-// if any.
+// boundFlags returns the connection flags that this invocation was given, such as --auth, with the ensemble that they
+// belong to. The commands of a shell inherit these flags. If the shell was started for a named ensemble, the flags are
+// bound to it, so that its credentials are not sent to another ensemble after 'use'. Unbound flags apply to every
+// ensemble.
 func (in *invocation) boundFlags() target.BoundFlags {
 	return target.BoundFlags{Settings: explicitConnectionFlags(in.flags), For: in.authFlagsScope}
 }

@@ -34,7 +34,9 @@ If zooctl detects that the servers have lost data, as after a restore, it exits 
 		hide := waitreason.Show(a.Err, a.Quiet, waitreason.Closed(conn, w.Path))
 		err := w.PassGateWith(ctx, conn, try, notice)
 		hide()
-		// A correct chroot is also missing until its first write, so scripts get no notice.
+
+		// A mistyped chroot makes every barrier look open. Warn only on a terminal: the chroot may just be new,
+		// and a healthy script should stay silent.
 		if err == nil && a.Terminal && isChrootMissing(ctx, conn) {
 			a.Notice("barrier wait: the chroot " + conn.Absolute("/") + " does not exist, so every barrier is open; check the connection string")
 		}

@@ -19,8 +19,8 @@ const (
 // quotaWarningInterval is the minimum time between quota warnings.
 const quotaWarningInterval = time.Second
 
-// gcLoop periodically deletes empty containers and expired TTL znodes while this server is the leader. A
-// znode that changes before its deletion is applied is kept. collect runs until ctx is done.
+// gcLoop periodically deletes empty containers and expired TTL znodes while this server is the leader. A znode that
+// changes before its deletion is applied is kept. gcLoop runs until ctx is done.
 func (s *Server) gcLoop(ctx context.Context) {
 	t := time.NewTicker(s.cfg.ContainerInterval)
 	defer t.Stop()

@@ -12,9 +12,12 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/lockout"
 )
 
-// stepAsideIfLockedOut is called repeatedly once the worker has been denied access for a session timeout. It
-// makes Work give up the session, but only after the running tasks have finished. parents names further
-// directories that the worker must be able to change.
+// stepAsideIfLockedOut handles a worker that has lost its permissions on the pool. Such a worker can do no work, but
+// its ephemeral znodes keep it in the pool. stepAsideIfLockedOut therefore makes Work give up the session, which
+// removes those znodes.
+//
+// It is called repeatedly once access has been denied for a session timeout, and does nothing until the running tasks
+// have finished. parents names further directories that the worker must be able to change.
 //
 // A single unreadable task does not count, because it would drive every worker out of the pool in turn.
 func (w *worker) stepAsideIfLockedOut(ctx context.Context, denial error, parents ...string) {

@@ -55,7 +55,12 @@ func minutesAgo(n int64) time.Time {
 
 var sizeUnits = map[string]int64{"c": 1, "w": 2, "b": 512, "": 512, "k": 1 << 10, "M": 1 << 20, "G": 1 << 30}
 
-// FilterBySize adds find(1)'s -size test to f. The size is rounded up to the unit in text.
+// FilterBySize adds find(1)'s -size test to f. Like find, it rounds the size of a value up to whole units before it
+// compares:
+//
+//	2k   1025 to 2048 bytes
+//	+2k  more than 2048 bytes
+//	-2k  at most 1024 bytes
 func FilterBySize(f *find.Filter, text string) error {
 	number := strings.TrimRight(text, "cwbkMG")
 	unit, known := sizeUnits[text[len(number):]]

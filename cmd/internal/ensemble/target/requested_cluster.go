@@ -6,9 +6,12 @@ import (
 	"strings"
 )
 
-// envRequested holds the values of ZOOCTL_CLUSTER and ZOOCTL_CONTEXT at the time of a failed 'cluster env',
-// and the cluster name that it was given. It counts only while ZOOCTL_SERVERS is set and empty, so the
-// next 'cluster env' or 'unset ZOOCTL_SERVERS' undoes the failure.
+// envRequested is the environment variable that records a failed 'cluster env NAME'. A script that evaluates the
+// output of that command must not go on to use its previous ensemble, so the variable selects the cluster NAME anyway.
+//
+// The value is CLUSTER@CONTEXT@NAME, where CLUSTER and CONTEXT are the values that ZOOCTL_CLUSTER and ZOOCTL_CONTEXT
+// had at the time. If the script changes one of those variables later, the new value wins. The request counts only
+// while ZOOCTL_SERVERS is set and empty, so the next 'cluster env' or 'unset ZOOCTL_SERVERS' cancels it.
 const envRequested = "ZOOCTL_REQUESTED_CLUSTER"
 
 // RequestCluster returns a shell command that selects a cluster by name, without changing ZOOCTL_CLUSTER or
