@@ -171,7 +171,8 @@ func Synopsis(cmd *cobra.Command) string { return synopsis(cmd) }
 // Topics returns the text of each help topic, keyed by name.
 func Topics() map[string]string {
 	a := cli.New(nil, nil, nil, func(string) string { return "" }, newRoot)
-	root, pages := newRoot(&a), map[string]string{}
+	root := newRoot(&a)
+	pages := map[string]string{}
 
 	for _, t := range topics {
 		p := helpPage{width: defaultHelpWidth}

@@ -219,7 +219,8 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 func (c *Conn) Close() error {
 	first := !c.closing.Swap(true)
 	c.mu.Lock()
-	s, ended := c.liveTransport, c.err != nil
+	s := c.liveTransport
+	ended := c.err != nil
 	c.mu.Unlock()
 
 	var err error
@@ -258,7 +259,8 @@ func (c *Conn) markEnded(err error) {
 	close(c.changed)
 	c.changed = make(chan struct{})
 
-	calls, atEnd := c.takeCalls(), c.endCallbacks
+	calls := c.takeCalls()
+	atEnd := c.endCallbacks
 	c.endCallbacks = nil
 	c.mu.Unlock()
 

@@ -193,7 +193,8 @@ func (z *zkTransport) transmit(ctx context.Context, calls []call, frames []byte,
 		c.oneShot.closeSentOn = z
 	}
 	for i := range calls {
-		calls[i].sentAt, calls[i].closesSession = sent, closes
+		calls[i].sentAt = sent
+		calls[i].closesSession = closes
 		c.pendingCalls[calls[i].xid] = &calls[i]
 	}
 	c.mu.Unlock()
@@ -264,7 +265,8 @@ func (c *call) handleOutcome(out callOutcome) ([]byte, error) {
 
 	err := c.transport.applyReplyCode(code, write)
 	class := replyCodes[code].class
-	if out.code != wire.CodeOK || class == classTemporary || class == classOutcomeUnknown || code == wire.CodeRuntimeInconsistency {
+	isInconclusive := class == classTemporary || class == classOutcomeUnknown
+	if out.code != wire.CodeOK || isInconclusive || code == wire.CodeRuntimeInconsistency {
 		return nil, err
 	}
 	return c.outgoing.unwrapReply(out.body) // for a failed multi, the caller finds the failing operation in the body

@@ -129,7 +129,8 @@ func (p *Place) enter(ctx context.Context) error {
 	lists := p.paths()
 	var values []string
 	if p.root != nil {
-		missing, values = slices.Clone(p.root.missingParents), []string{p.root.path}
+		missing = slices.Clone(p.root.missingParents)
+		values = []string{p.root.path}
 		if p.root.wantChildren {
 			lists = append(lists, p.root.path)
 		}
@@ -160,13 +161,15 @@ func (p *Place) enter(ctx context.Context) error {
 			}
 		case errors.Is(err, ops.ErrNoNode) && ops.Parent(at) == "/": // the chroot does not exist
 			_, err := p.conn.Create(ctx, "/", nil, ops.CreateOptions{Parents: true})
-			if err != nil && !errors.Is(err, ops.ErrNodeExists) && !errors.Is(err, ops.ErrOutcomeUnknown) && !shouldWaitForServer(ctx, err) {
+			chrootMayExist := err == nil || errors.Is(err, ops.ErrNodeExists) || errors.Is(err, ops.ErrOutcomeUnknown)
+			if !chrootMayExist && !shouldWaitForServer(ctx, err) {
 				return err
 			}
 		case errors.Is(err, ops.ErrNoNode):
 			missing = slices.Concat(missing, likelyMissing, []string{ops.Parent(at)})
 			slices.Sort(missing)
-			missing, likelyMissing = slices.Compact(missing), nil
+			missing = slices.Compact(missing)
+			likelyMissing = nil
 		case errors.Is(err, ops.ErrNodeExists): // another client has created this parent
 			missing = slices.DeleteFunc(missing, func(m string) bool { return m == at })
 		case node != wire.OpCreate && (errors.Is(err, ops.ErrUnsupported) || errors.Is(err, wire.CodeMarshallingError)):
@@ -220,7 +223,8 @@ func (p *Place) recordCreated(created []wire.MultiResult, found []ops.Found) {
 	each := p.nodesPerQueue()
 	own := created[len(created)-each*len(p.entries):]
 	for i, s := range p.entries {
-		s.cachedChildren, s.nodes = found[i].Children, nil
+		s.cachedChildren = found[i].Children
+		s.nodes = nil
 		for _, m := range own[i*each : (i+1)*each] {
 			s.nodes = append(s.nodes, m.Path)
 		}

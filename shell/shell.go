@@ -115,9 +115,12 @@ type Shell struct {
 
 // completeWords completes the words returned by [splitPartial]. It offers nothing for system shell commands.
 func (s *Shell) completeWords(ctx context.Context, words []string) []Suggestion {
+	isOwnCommand := func() bool {
+		return len(words) > 2 && s.ReadsInput != nil && s.ReadsInput(words[1:len(words)-1])
+	}
 	switch operator := words[0]; {
 	case systemPrefixByOperator[operator] == "":
-	case operator == "|" && len(words) > 2 && s.ReadsInput != nil && s.ReadsInput(words[1:len(words)-1]):
+	case operator == "|" && isOwnCommand():
 		words = words[1:]
 	case operator != "|" && len(words) == 2 && s.CompleteFile != nil:
 		return s.CompleteFile(ctx, words[1])
@@ -199,7 +202,9 @@ func (s *Shell) parseAndCheck(line string) ([]command, int) {
 
 // reject reports why line is invalid, and returns the exit code.
 func (s *Shell) reject(line string, err error) int {
-	if bad, ok := errors.AsType[*SyntaxError](err); ok && bad.fix != "" && s.Secret != nil && s.Secret(line) {
+	bad, ok := errors.AsType[*SyntaxError](err)
+	hasFix := ok && bad.fix != ""
+	if hasFix && s.Secret != nil && s.Secret(line) {
 		bad.fix = "" // the suggested fix would repeat the secret
 	}
 	s.lastStatus = s.fail(err)
@@ -239,10 +244,12 @@ func (s *Shell) runAll(ctx context.Context, line string, commands []command) (st
 // rejects it.
 func (s *Shell) checkSupported(commands []command) error {
 	for _, c := range commands {
+		needsSystem := c.systemCommand != ""
+		needsRedirect := (needsSystem || c.hereDoc != nil) && len(c.words) > 0
 		switch {
 		case c.background && s.Start == nil:
 			return &SyntaxError{Column: 1, Reason: "background commands are not supported here"}
-		case c.systemCommand != "" && s.System == nil, (c.systemCommand != "" || c.hereDoc != nil) && len(c.words) > 0 && s.Redirect == nil:
+		case needsSystem && s.System == nil, needsRedirect && s.Redirect == nil:
 			return &SyntaxError{Column: 1, Reason: "redirection is not supported here"}
 		case s.Check != nil:
 			if err := s.Check(c.words, c.systemCommand); err != nil {
@@ -425,7 +432,8 @@ type readResult struct {
 // until the read returns or the process exits.
 func (s *Shell) lines(ctx context.Context) func(yield func(string, error) bool) {
 	return func(yield func(string, error) bool) {
-		wanted, lines := make(chan struct{}), make(chan readResult, 1)
+		wanted := make(chan struct{})
+		lines := make(chan readResult, 1)
 		defer close(wanted)
 		go s.scanOnDemand(wanted, lines)
 

@@ -286,7 +286,8 @@ type newlineTracker struct {
 func (t *newlineTracker) Write(b []byte) (int, error) {
 	n, err := t.w.Write(b)
 	if n > 0 {
-		t.midLine, t.wroteAny = b[n-1] != '\n', true
+		t.midLine = b[n-1] != '\n'
+		t.wroteAny = true
 	}
 	return n, err
 }

@@ -242,8 +242,9 @@ func doWithTimeout(a *App, cmd *cobra.Command, timeout time.Duration, f func(ctx
 // addVersions adds the expected and the actual version to a BadVersion error. The server's reply has neither.
 func addVersions(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, err error) error {
 	wanted := cmd.Flags().Lookup("version")
+	versionGiven := wanted != nil && wanted.Changed
 	bad, ok := errors.AsType[*ops.Error](err)
-	if !ok || !errors.Is(err, ops.ErrBadVersion) || wanted == nil || !wanted.Changed {
+	if !ok || !errors.Is(err, ops.ErrBadVersion) || !versionGiven {
 		return err
 	}
 

@@ -95,7 +95,8 @@ func (a *App) classify(ctx context.Context, err error) (problems []Problem, stat
 		var codes []int
 		for _, f := range failures {
 			p := a.Explain(f)
-			problems, codes = append(problems, p), append(codes, p.Code)
+			problems = append(problems, p)
+			codes = append(codes, p.Code)
 		}
 		return problems, Worst(codes), 0
 	}
@@ -140,7 +141,8 @@ func (a *App) Explain(err error) Problem {
 	}
 	p.busyOrTimedOut = errors.Is(err, recipes.ErrBusy) || (errors.Is(err, recipes.ErrWaitTimeout) && !errors.Is(err, recipes.ErrHeldLong))
 	if bad, ok := errors.AsType[*localcluster.StartError](err); ok {
-		p.Reason, p.Log = bad.Summary(), bad.Log
+		p.Reason = bad.Summary()
+		p.Log = bad.Log
 	}
 
 	p.Hint = a.chooseHint(err, p, hint)
@@ -162,7 +164,8 @@ func (a *App) Explain(err error) Problem {
 
 	p.Hint = a.adaptForShell(a.Addressed(p.Hint))
 	if correction := a.correctionFor(err, p); correction != "" { // it already has the user's connection flags
-		p.Hint, p.example = correction, ""
+		p.Hint = correction
+		p.example = ""
 	}
 	if p.Code == exit.Usage { // only usage errors: other messages may quote the user's own commands
 		p.Reason = a.adaptForShell(a.Addressed(p.Reason))
@@ -173,7 +176,8 @@ func (a *App) Explain(err error) Problem {
 
 // chooseHint returns the most specific hint for err. own is the hint that the error itself carries.
 func (a *App) chooseHint(err error, p Problem, own outcome.Hint) string {
-	t, missing := a.Line.Target, errors.Is(err, ops.ErrNoNode)
+	t := a.Line.Target
+	missing := errors.Is(err, ops.ErrNoNode)
 
 	var ranked []string // the first hint that is not empty wins
 	if t != nil {
@@ -255,7 +259,8 @@ func (a *App) ShowProblem(p Problem) {
 	defer func() { errorBacklog.Store(stderrQueue.Backlog()) }()
 
 	// These errors quote the input. Other long errors list names that the user needs, such as uncancelled tasks.
-	if p.Code == exit.Usage || p.Code == exit.BadData || p.Code == exit.NotFound || p.Code == exit.NoProgram {
+	quotesInput := p.Code == exit.Usage || p.Code == exit.BadData || p.Code == exit.NotFound || p.Code == exit.NoProgram
+	if quotesInput {
 		p.Reason = shortenMessage(p.Reason)
 	}
 

@@ -121,7 +121,8 @@ func newTopLevelShell(ctx context.Context, a *cli.App) *shell.Shell {
 		async.Err = s.Beside()
 	}
 
-	a.Shell.InShell, a.Shell.Redo = true, earlier.redo
+	a.Shell.InShell = true
+	a.Shell.Redo = earlier.redo
 	a.Shell.Watches = &watches.Set{Out: s.Beside(), Terminal: a.Terminal, Notice: async.Notice}
 	return s
 }
@@ -165,7 +166,8 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 		this := line.Streams()
 		switch {
 		case in != nil:
-			this.In, this.CanPrompt = in, false
+			this.In = in
+			this.CanPrompt = false
 		case line.Shell.Script:
 			this.In = cli.NoInput // stdin holds the rest of the script
 		}
@@ -178,8 +180,11 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 			return runWithAliases(ctx, command.Nested(this), words)
 		}
 
+		this.Out = out
+		this.Terminal = false
 		// Prompt only as a last resort, because the program that reads the pipe may be using the terminal.
-		this.Out, this.Terminal, this.CanPrompt = out, false, false
+		this.CanPrompt = false
+
 		defer func() { line.Shell.MidLine = false }() // the output was redirected
 		ctx, done := writer.start(ctx)
 		defer done()
@@ -315,7 +320,8 @@ func prompt(a *cli.App) string {
 		state += "(not connected) "
 	}
 
-	start, dir := state+s.Name+" ", a.Shell.Dir
+	start := state + s.Name + " "
+	dir := a.Shell.Dir
 	if columns, _ := a.Window(); columns > 0 { // leave about half of the row for the command
 		room := max(columns/2-render.Width(start), minPromptPathWidth)
 		dir = elide.Name(palette.Text{Plain: dir}, nil, room, render.Width).Plain

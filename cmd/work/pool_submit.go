@@ -126,7 +126,8 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		return nil, cli.UsageErrorf(cmd, "%v", err)
 	}
 
-	if cmd.Flags().Changed("id") && s.ID == "" && !s.ifMissing && !s.retryDead {
+	hasEmptyID := cmd.Flags().Changed("id") && s.ID == ""
+	if hasEmptyID && !s.ifMissing && !s.retryDead {
 		a.ErrorNotice("--id is empty, so this task is not deduplicated; check the variable, or leave --id out")
 	}
 	if cmd.Flags().Changed("after") && len(s.After) == 0 && !s.retryDead {
@@ -141,6 +142,8 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		add = func(list []pool.Task) ([]string, error) { return s.submitMissing(ctx, a, conn, path, list) }
 	}
 
+	readsManyTasks := s.stdinItems.enabled() || s.json
+	hasValueArg := len(args) > 0 && args[0] != "-"
 	switch {
 	case s.ifMissing && s.retryDead:
 		return nil, cli.UsageErrorf(cmd, "--if-missing and --again cannot be used together")
@@ -151,7 +154,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	case s.retryDead:
 		s.warnOfUnusedFlags(a, cmd)
 		return s.yieldNames(s.retry(ctx, conn, path, args)), nil
-	case len(args) > 1 || ((s.stdinItems.enabled() || s.json) && len(args) > 0 && args[0] != "-"):
+	case len(args) > 1 || (readsManyTasks && hasValueArg):
 		return nil, cli.UsageErrorf(cmd, "too many arguments: expected one task, or tasks from stdin")
 	case s.json:
 		list, err := s.readJSONTasks(a.Input())
@@ -253,7 +256,8 @@ func (s *submission) submitFromStdin(ctx context.Context, a *cli.App, first *ops
 			list := make([]pool.Task, len(batch))
 			for i, data := range batch {
 				list[i] = s.Task
-				list[i].Payload, list[i].Line = data, s.stdinItems.lines
+				list[i].Payload = data
+				list[i].Line = s.stdinItems.lines
 			}
 
 			var ids []string

@@ -85,7 +85,8 @@ func runQueueWorker(a *cli.App, cmd *cobra.Command, path string, flags queueFlag
 
 	ctx, acceptCtx, stop := cli.WorkerSignals(a)
 	defer stop()
-	opts.Stop, opts.OnMessage = acceptCtx.Done(), func(line string) { a.Notice(a.Addressed(line)) }
+	opts.Stop = acceptCtx.Done()
+	opts.OnMessage = func(line string) { a.Notice(a.Addressed(line)) }
 	opts.OnWarning = func(line string) { a.Warn(a.Addressed(line)) }
 
 	sessions := a.Keep(ctx, !opts.Drain)
@@ -115,6 +116,11 @@ func runQueueWorker(a *cli.App, cmd *cobra.Command, path string, flags queueFlag
 			return false
 		}
 		n, err := q.Count(ctx)
-		return err == nil && n.Items == 0 && (!opts.Halt || n.Dead == 0)
+		if err != nil {
+			return false
+		}
+
+		halted := opts.Halt && n.Dead != 0
+		return n.Items == 0 && !halted
 	})
 }

@@ -76,7 +76,8 @@ children.`,
 
 				// If only names are needed, listing the children is the last request, so the same round trip can close
 				// the session.
-				if !l.recursive && !l.long && sortOrders[l.order] == nil && !hasStatFlag(cmd) && !isHumanOutput(a) {
+				needsStats := l.long || sortOrders[l.order] != nil || hasStatFlag(cmd) || isHumanOutput(a)
+				if !l.recursive && !needsStats {
 					ctx = lastReadContext(ctx, a, paths)
 				}
 
@@ -141,7 +142,8 @@ func (l *lsFlags) walk(ctx context.Context, a *cli.App, conn *ops.Conn, paths []
 	if l.fromGlob && !isHumanOutput(a) && !l.recursive {
 		return visitsToEntries(childrenWithLeafNotice(a, visits))
 	}
-	if !isHumanOutput(a) || l.recursive || (!l.long && !l.fullPaths) {
+	showsLeafItself := isHumanOutput(a) && !l.recursive && (l.long || l.fullPaths)
+	if !showsLeafItself {
 		return visitsToEntries(withoutRoots(visits))
 	}
 
@@ -162,7 +164,8 @@ func (l *lsFlags) view(ctx context.Context, a *cli.App, conn *ops.Conn, found it
 	case !isHumanOutput(a):
 		return listingTable(found, l.listStyle)
 	case l.long || l.recursive || l.oneColumn:
-		if hasColours(a) && !l.rateLimited && !l.long && sortOrders[l.order] == nil {
+		hasStats := l.long || sortOrders[l.order] != nil
+		if hasColours(a) && !l.rateLimited && !hasStats {
 			found = withStatsIfShort(ctx, conn, found)
 		}
 		return listingTable(found, listStyle{fullPaths: l.fullPaths, long: l.long})

@@ -90,7 +90,12 @@ Exit codes:
 				return cli.UsageErrorf(cmd, "--once cannot be used with a command; to run a command afterwards, replace '-- CMD' with '&& CMD'")
 			}
 
-			m.dir, m.argv, m.once = args[1], argv, m.once || m.dryRun
+			m.dir = args[1]
+			m.argv = argv
+			if m.dryRun {
+				m.once = true
+			}
+
 			m.watchOpts.Paths = []string{a.Path(args[0])}
 			m.watchOpts.Recursive = true
 			m.watchOpts.Values = true
@@ -158,7 +163,9 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 		return m.wrapWriteError(cmd, err)
 	}
 	defer copied.Close()
-	if !exists && !hadSource && !m.allowMissing && copied.HasRemoved() {
+
+	mayBeWrongSource := !exists && !hadSource && !m.allowMissing
+	if mayBeWrongSource && copied.HasRemoved() {
 		a.Warn(top + " is missing in " + m.mirrorOpts.Source + ", so its files are removed from " + m.dir + ", which does not say where they came from: check the servers and the chroot")
 	}
 
@@ -216,7 +223,8 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 // keeps its files and waits for the znode.
 func (m *mirrorFlags) openWatcher(ctx context.Context, a *cli.App) (w *watch.Watcher, err error) {
 	m.watchOpts.OnMessage = a.Notice
-	dial, top := a.Keep(ctx, !m.once).OpenForWatch, m.watchOpts.Paths[0]
+	dial := a.Keep(ctx, !m.once).OpenForWatch
+	top := m.watchOpts.Paths[0]
 	if m.mirrorOpts.Source, err = sourceConnString(ctx, a); err != nil {
 		return nil, err
 	}

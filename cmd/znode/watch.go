@@ -67,7 +67,8 @@ Exit codes:
 				return err
 			}
 
-			w.paths, w.opts.HideKeepers = a.Paths(paths), true
+			w.paths = a.Paths(paths)
+			w.opts.HideKeepers = true
 			for i, text := range w.opts.Ignore {
 				if w.opts.Ignore[i], err = ignorePattern(a, text); err != nil {
 					return cli.UsageErrorf(cmd, "--ignore: %v", err)
@@ -145,7 +146,9 @@ func (w *watchFlags) parseAndValidate(cmd *cobra.Command, args []string) (paths,
 
 	w.values = w.values || cmd.CalledAs() == "tail"
 	w.opts.Children = w.limits.NeedsChildren()
-	w.opts.Values = w.values || w.diff || argv != nil || (w.limits.Until != nil && w.limits.Until.Valued())
+	printsValues := w.values || w.diff
+	untilTestsValue := w.limits.Until != nil && w.limits.Until.Valued()
+	w.opts.Values = printsValues || argv != nil || untilTestsValue
 	return paths, argv, nil
 }
 

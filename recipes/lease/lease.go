@@ -261,7 +261,9 @@ const minPause = 2 * time.Second
 
 // explain adds the known causes to the reason for a loss.
 func (l *Lease) explain(why error, paused time.Duration) error {
-	if c := l.Conn(); c != nil && (paused > 0 || errors.Is(why, ErrSilent)) && c.SessionTimeout() < c.RequestedTimeout().Truncate(time.Millisecond) {
+	c := l.Conn()
+	mayHaveTimedOut := paused > 0 || errors.Is(why, ErrSilent)
+	if c != nil && mayHaveTimedOut && c.SessionTimeout() < c.RequestedTimeout().Truncate(time.Millisecond) {
 		why = fmt.Errorf("%w (the servers' maxSessionTimeout reduced the session timeout from %v to %v)", why, c.RequestedTimeout(), c.SessionTimeout())
 	}
 	if paused > 0 {

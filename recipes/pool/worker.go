@@ -151,7 +151,8 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 
 // run joins the pool, runs tasks, and leaves the pool.
 func (w *worker) run(ctx context.Context) error {
-	c, opts := w.conn.Conn, w.WorkerOptions
+	c := w.conn.Conn
+	opts := w.WorkerOptions
 	w.assignments.init()
 	err := w.join(ctx)
 	for reread.ShouldRetry(ctx, err) { // retry while no server is reachable
@@ -315,8 +316,13 @@ func (w *worker) checkNameUnused(ctx context.Context, name string) error {
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return err
 		}
+
 		var p workerProfile
-		if err == nil && json.Unmarshal(data, &p) == nil && (p.Host != w.profile.Host || p.Pid != w.profile.Pid) {
+		if err != nil || json.Unmarshal(data, &p) != nil {
+			continue
+		}
+		isOtherProcess := p.Host != w.profile.Host || p.Pid != w.profile.Pid
+		if isOtherProcess {
 			return errtext.New(recipes.ErrBusy, "a worker named %s is already running", name)
 		}
 	}

@@ -92,7 +92,8 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 		return err
 	}
 
-	o.Jobs, o.Tries = max(o.Jobs, 1), max(o.Tries, 0)
+	o.Jobs = max(o.Jobs, 1)
+	o.Tries = max(o.Tries, 0)
 	if o.Tries == 0 {
 		o.Tries = DefaultTries
 	}
@@ -241,7 +242,8 @@ func (w *worker) claimLoop(ctx context.Context) error {
 	w.wg.Go(func() { w.monitorHealth(claimCtx) }) // exits when claimCtx is done
 
 	k := w.consumer
-	k.entriesToSkip, k.decline = w.entriesToSkip, w.decline
+	k.entriesToSkip = w.entriesToSkip
+	k.decline = w.decline
 	k.idle.noWatchdog = w.cmd.NoGuard
 
 	// The running channel is a semaphore with one slot for each command. The loop takes a slot before it claims

@@ -174,7 +174,8 @@ func (r *run) eventLoop(ctx context.Context) (cause error) {
 			lost = nil
 			r.handleLeaseLoss(r.lease.Err())
 		case <-done:
-			done, cause = nil, context.Cause(ctx)
+			done = nil
+			cause = context.Cause(ctx)
 			r.forwardPending() // forward first, so that a job that already received SIGTERM does not get it twice
 			r.sendRequest(watchdog.Request{Kind: watchdog.Terminate})
 		case <-timer.C:
