@@ -42,7 +42,8 @@ func (s *Shell) HoldBeside() (release func()) {
 	return func() {
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		if w.holds--; w.holds == 0 {
+		w.holds--
+		if w.holds == 0 {
 			_ = w.flushLocked() // the next Write reports the error
 		}
 	}

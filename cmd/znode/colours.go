@@ -40,7 +40,8 @@ func withStatsIfShort(ctx context.Context, conn *ops.Conn, found iter.Seq2[ops.E
 		}
 		n := 0
 		for e, err := range found {
-			if n++; n <= maxDecoratedEntries && err == nil {
+			n++
+			if n <= maxDecoratedEntries && err == nil {
 				held = append(held, e)
 			} else if !release() || !yield(e, err) {
 				return

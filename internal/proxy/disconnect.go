@@ -46,7 +46,8 @@ func (p *Proxy) beginOutage() <-chan struct{} {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.outages.Add(1)
-	if p.outageTimers++; p.outageTimers == 1 {
+	p.outageTimers++
+	if p.outageTimers == 1 {
 		p.outagesOver = make(chan struct{})
 	}
 	return p.outagesOver
@@ -55,7 +56,8 @@ func (p *Proxy) beginOutage() <-chan struct{} {
 func (p *Proxy) outageElapsed() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.outageTimers--; p.outageTimers == 0 {
+	p.outageTimers--
+	if p.outageTimers == 0 {
 		close(p.outagesOver)
 	}
 }

@@ -222,7 +222,8 @@ func (rd *Reader) readRecord(r *record) error {
 	rd.limit.bytesRead = 0
 	err := rd.decode(r)
 	// The YAML library treats a read error as the end of a value and continues.
-	if rd.recordsRead++; rd.limit.err != nil {
+	rd.recordsRead++
+	if rd.limit.err != nil {
 		err = rd.limit.err
 	}
 	if err == nil || errors.Is(err, io.EOF) {

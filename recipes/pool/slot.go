@@ -137,7 +137,8 @@ func (w *worker) handleFullQuota(ctx context.Context, last *finishedAttempt) {
 		last.resultOps, last.opsWithoutOutput = last.opsWithoutOutput, nil
 		return
 	}
-	if last.quotaRetries++; last.quotaRetries == 1 {
+	last.quotaRetries++
+	if last.quotaRetries == 1 {
 		w.notify("cannot store the result of task %s, because a hard quota is full; retrying until there is room", last.job.Task)
 	}
 	await.Sleep(ctx, quotaBackoff.DelayAfter(last.quotaRetries))

@@ -63,7 +63,8 @@ func quoteBatchArg(word string) string {
 		default:
 			b.WriteRune(r)
 		}
-		if backslashes++; r != '\\' {
+		backslashes++
+		if r != '\\' {
 			backslashes = 0
 		}
 	}

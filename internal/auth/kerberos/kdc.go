@@ -77,12 +77,14 @@ func sendHedged(ctx context.Context, realm string, routes []route, request []byt
 			if o.err == nil {
 				return o.kdcResponse, nil
 			}
-			if failed++; first == nil {
+			failed++
+			if first == nil {
 				first = &o
 			}
 		case <-hedgeTimer:
 		case <-redial:
-			if dials++; dials <= maxDials {
+			dials++
+			if dials <= maxDials {
 				routes = slices.Concat(routes, tcpRoutes)
 			}
 		}

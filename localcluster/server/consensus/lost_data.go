@@ -113,7 +113,8 @@ func (n *Node) markLostData(l *link, m *member) {
 		if p.Observer {
 			continue
 		}
-		if voters++; !n.hasLostData(p) {
+		voters++
+		if !n.hasLostData(p) {
 			intact++
 		}
 	}

@@ -26,7 +26,8 @@ type subtreeWalk struct {
 // looksLikeContainer reports whether the znode at path has ever had a child, and each current child is either
 // a lock znode or looks like a container itself. isRoot is true for the znode at which the walk starts.
 func (s *subtreeWalk) looksLikeContainer(ctx context.Context, path string, isRoot bool) (bool, error) {
-	if s.reads++; s.reads > maxReads {
+	s.reads++
+	if s.reads > maxReads {
 		return true, nil
 	}
 	names, stat, err := s.conn.Children(ctx, path)

@@ -28,7 +28,8 @@ const BlockedMessage = "this worker takes no new work until its output is read"
 func (b *Backlog) add(awaitPrinted func() error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.count++; b.count == 1 {
+	b.count++
+	if b.count == 1 {
 		b.printed = make(chan struct{})
 	}
 	go func() { // a write cannot be interrupted, so this runs until the reader reads or closes
@@ -36,7 +37,8 @@ func (b *Backlog) add(awaitPrinted func() error) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		b.err = cmp.Or(b.err, err)
-		if b.count--; b.count == 0 {
+		b.count--
+		if b.count == 0 {
 			close(b.printed)
 		}
 	}()

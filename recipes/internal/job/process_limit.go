@@ -135,7 +135,8 @@ func (l *processLimiter) giveUpIfStalled(c session.Link) bool {
 func (l *processLimiter) release(hitLimit bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.running--; hitLimit {
+	l.running--
+	if hitLimit {
 		l.limited, l.limit = true, l.running
 	} else {
 		l.stall.Reset()

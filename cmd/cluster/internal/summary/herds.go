@@ -55,7 +55,8 @@ func (d *herdDetector) add(n *traffic.Notification) herdStats {
 		w.sessions = append(w.sessions, n.Session)
 	}
 	w.lastEventAt = n.Time
-	switch w.wokenSessions++; {
+	w.wokenSessions++
+	switch {
 	case w.wokenSessions == MinHerdSessions:
 		return herdStats{changes: 1, maxSessions: w.wokenSessions}
 	case w.wokenSessions > MinHerdSessions:

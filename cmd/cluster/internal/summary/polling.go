@@ -49,7 +49,8 @@ func (d *pollDetector) add(session int64, s *traffic.Step, at time.Duration) (fo
 		e.key, e.repeats, e.held = key, 0, pollStats{}
 	case e.digest == s.Digest:
 		e.held.merge(pollStats{1, at - e.last})
-		if e.repeats++; e.repeats >= MinRepeats {
+		e.repeats++
+		if e.repeats >= MinRepeats {
 			found, e.held = e.held, pollStats{}
 		}
 	}

@@ -118,7 +118,8 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 
 	sessions := 0
 	err = c.Sessions.RunFor(ctx, r.Wait, timeout, func(waitCtx context.Context, conn *ops.Conn) error {
-		if sessions++; r.Try && sessions > maxTrySessions {
+		sessions++
+		if r.Try && sessions > maxTrySessions {
 			return errtext.New(session.ErrWriteKeepsDisconnecting, "the session was lost %d times while requesting %s", maxTrySessions, r.Resource.Name)
 		}
 		if why := session.TimeoutWarning(c.AskedTimeout, conn.SessionTimeout()); why != "" && sessions == 1 {

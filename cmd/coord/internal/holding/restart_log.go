@@ -45,7 +45,8 @@ func (l *restartLog) reportExit(o runner.Outcome) {
 	if o.Signal != 0 {
 		l.lastExit += fmt.Sprintf(" (signal: %v)", o.Signal)
 	}
-	if l.count++; l.count > 1 {
+	l.count++
+	if l.count > 1 {
 		l.lastExit += fmt.Sprintf(" (%d exits in a row)", l.count)
 	}
 	if !l.isMuted() {

@@ -53,7 +53,8 @@ func (c *aclCheck) checkZnode(ctx context.Context, path string, old, next []wire
 	if (old == nil && mistyped == "") || c.grantsAdmin(ctx, next) || (old != nil && !c.grantsAdmin(ctx, old)) {
 		return
 	}
-	if c.lockouts++; c.lockouts == 1 {
+	c.lockouts++
+	if c.lockouts == 1 {
 		c.firstLockoutPath = path
 	}
 	c.wrongPasswordUser = cmp.Or(mistyped, c.wrongPasswordUser)

@@ -128,7 +128,8 @@ func (g *Gate) update(path string, c *change, edit func([]byte, ops.Stat) ([]byt
 			// If this reads a newer version than seen, the write fails and Update starts over.
 			states, err := journal.Current(ctx, conn, path)
 			// Saving makes a conflict more likely, so parallel jobs could run out of retries.
-			if attempts++; c.toleratesReadError(ctx, err) || (c.scripted && attempts > maxSaveAttempts) {
+			attempts++
+			if c.toleratesReadError(ctx, err) || (c.scripted && attempts > maxSaveAttempts) {
 				c.draft = nil
 				g.discardUndo(c)
 				g.saveUndo(c)

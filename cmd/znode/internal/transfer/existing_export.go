@@ -157,12 +157,12 @@ func containsWholeSource(ctx context.Context, name string, source backup.Tree) b
 		return content{sha256.Sum256(n.Data), n.ACL, n.Counters}
 	}
 
-	requireStable := make(map[string]content)
+	missing := make(map[string]content)
 	for n, err := range source.Nodes(ctx) {
 		if err != nil {
 			return false
 		}
-		requireStable[n.Path] = contentOf(n)
+		missing[n.Path] = contentOf(n)
 	}
 
 	// Ignore stored counters of 0. A parent whose children have since been deleted reports counters that were
@@ -172,12 +172,12 @@ func containsWholeSource(ctx context.Context, name string, source backup.Tree) b
 		if err != nil {
 			return false
 		}
-		want, have := requireStable[n.Path], contentOf(n)
+		want, have := missing[n.Path], contentOf(n)
 		behind := isBehind(have.counters.Sequence, want.counters.Sequence) || isBehind(have.counters.Version, want.counters.Version)
 		if !n.Denied && !n.Omitted && !n.Ephemeral && !behind && have.data == want.data && backup.SameACL(have.acl, want.acl) {
-			delete(requireStable, n.Path)
+			delete(missing, n.Path)
 		}
 	}
 
-	return len(requireStable) == 0
+	return len(missing) == 0
 }
