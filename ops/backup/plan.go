@@ -183,7 +183,7 @@ func (i *importer) plan(ctx context.Context) error {
 	}
 
 	if i.firstUnrestricted != "" {
-		i.warn("%s is open to every client in the source, and so is its copy; with --ignore acl, new znodes get the ACL of --default-acl", i.firstUnrestricted)
+		i.warn("%s is open to every client in the source, and so is its copy; with --ignore acl, cp and apply give new znodes the ACL of --default-acl", i.firstUnrestricted)
 	}
 	if len(lacking) > 0 {
 		// Scripts match the word "lacks".
