@@ -39,7 +39,7 @@ func TestBinaryValuesAreDecodedOnlyOnATerminal(t *testing.T) {
 	for i, c := range [][2]string{
 		{"watch /hbase/master --values --initial --count 1", "master2"},
 		{"watch /hbase/master --values --initial --count 1 | cut -f 7", "base64:UEJVRg"},
-		{"watch /new --diff --initial --count 1", "+file:/chk-19"},
+		{"watch /new --diff --initial --count 1", "+ file:/chk-19"},
 		{"group ls -l /hbase", "master2"},
 		{"group ls -l /hbase | cat", "UEJVRg"},
 		{"group ls -l /hbase -o table | cat", "UEJVRg"},
