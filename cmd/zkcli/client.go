@@ -74,14 +74,21 @@ func (c *client) runStdin(ctx context.Context) int {
 	last := 0
 	limited := &io.LimitedReader{R: input.Reader(ctx, c.app.In)}
 	in := bufio.NewReader(limited)
+
+	// One read ends at LF, so it can return several lines that end in CR.
+	var unread string
+	var err error
 	for !c.exited {
 		if c.app.CanPrompt() {
 			c.printf("[zk: %s(%s) %d] ", c.opts.server, c.state(), len(c.history))
 			c.flush()
 		}
 
-		limited.N = maxLine
-		line, err := readLine(in)
+		if unread == "" {
+			limited.N = maxLine
+			unread, err = in.ReadString('\n')
+			unread = strings.TrimRight(unread, "\r\n")
+		}
 		if ctx.Err() != nil {
 			return last // the caller reports the cancellation
 		}
@@ -90,28 +97,40 @@ func (c *client) runStdin(ctx context.Context) int {
 			return 1
 		}
 
+		var line string
+		line, unread = cutAtCR(unread)
 		if line != "" {
 			c.history = append(c.history, line)
 			last = c.run(ctx, splitWords(line))
 		}
-		if err != nil {
+		if err != nil && unread == "" {
 			return last
 		}
 	}
 	return last
 }
 
-// readLine returns the next line without its ending. As in Apache's client, a CR ends a line too. The LF of a CRLF
-// then yields an empty line.
-func readLine(in *bufio.Reader) (string, error) {
-	var line strings.Builder
-	for {
-		b, err := in.ReadByte()
-		if err != nil || b == '\n' || b == '\r' {
-			return line.String(), err
+// cutAtCR splits text at the first CR, which ends a line in Apache's client too. A CR that [splitWords] would keep in a
+// quoted word is part of a value.
+func cutAtCR(text string) (line, rest string) {
+	for rest = text; rest != ""; {
+		switch first := rest[0]; first {
+		case '\r':
+			return text[:len(text)-len(rest)], rest[1:]
+		case '"', '\'':
+			// Skip the quoted word, or only the quote if it is unmatched.
+			rest = rest[1:]
+			rest = rest[strings.IndexByte(rest, first)+1:]
+		default:
+			// Skip the unquoted word, or one blank.
+			end := strings.IndexAny(rest, blanks)
+			if end < 0 {
+				return text, ""
+			}
+			rest = rest[max(end, 1):]
 		}
-		line.WriteByte(b)
 	}
+	return text, ""
 }
 
 func (c *client) state() string {
