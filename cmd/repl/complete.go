@@ -176,15 +176,16 @@ func (cc *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, s
 	}
 
 	c.handled = true
-	all, pathOf, err := cc.namesBelow(cmd, a, dir)
+	all, err := cc.namesBelow(cmd, a, dir)
 	if err != nil {
 		children.ReportToCompletion(cmd.Context(), err)
 		return true
 	}
 
-	names := cli.WithPrefix(all, stem)
-	if len(names) == 0 {
-		names = shell.Fuzzy(all, stem, maxFuzzyMatches)
+	// A sample may lack the typed name. Replacing it would point a command such as rm at other znodes in every match.
+	names := cli.WithPrefix(all.names, stem)
+	if len(names) == 0 && !all.isSample {
+		names = shell.Fuzzy(all.names, stem, maxFuzzyMatches)
 	}
 	total := len(names)
 	// Tab inserts the common prefix, so add an entry that stands for the omitted names.
@@ -196,7 +197,7 @@ func (cc *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, s
 	}
 	names = names[:min(len(names), maxSuggested)]
 
-	about := cc.describe(names, pathOf)
+	about := cc.describe(names, all.pathOf)
 	// The description determines whether a space or a slash follows an accepted name.
 	if i := slices.Index(names, stem); (total == 1 || i >= 0) && about[max(i, 0)].fetchedAt.IsZero() && !a.PromptState().Disconnected {
 		completion.Report(cmd.Context(), completion.Pending)
@@ -235,19 +236,25 @@ func hasOwnSettings(cmd *cobra.Command, a *cli.App) bool {
 	return hasFlag || a.Line.Ensemble.Count() > 0
 }
 
-// namesBelow returns the sorted names that can follow dir, which may have wildcards if cmd accepts them. pathOf
-// returns a znode with such a name.
-func (cc *childCache) namesBelow(cmd *cobra.Command, a *cli.App, dir string) (names []string, pathOf func(name string) string, err error) {
+// childNames lists the names that can follow a path or a pattern.
+type childNames struct {
+	names    []string                 // sorted
+	pathOf   func(name string) string // returns a znode with that name
+	isSample bool                     // the names come from some matches of a pattern
+}
+
+// namesBelow returns the names that can follow dir, which may have wildcards if cmd accepts them.
+func (cc *childCache) namesBelow(cmd *cobra.Command, a *cli.App, dir string) (childNames, error) {
 	if pattern.HasMeta(dir) && spec.Of(cmd).Takes(spec.Pattern) {
 		paths, err := cc.readSample(cmd.Context(), a, "children of "+dir, func(ctx context.Context, conn *ops.Conn) ([]string, error) {
 			return sample.Children(ctx, conn, dir)
 		})
 		if err != nil || len(paths) > 0 {
-			names, pathOf = sample.Names(paths)
-			return names, pathOf, err
+			names, pathOf := sample.Names(paths)
+			return childNames{names: names, pathOf: pathOf, isSample: true}, err
 		}
 	}
 
-	names, err = cc.children(cmd.Context(), a, dir)
-	return names, func(name string) string { return ops.Join(dir, name) }, err
+	names, err := cc.children(cmd.Context(), a, dir)
+	return childNames{names: names, pathOf: func(name string) string { return ops.Join(dir, name) }}, err
 }

@@ -215,6 +215,25 @@ func TestTabCompletesAfterWildcard(t *testing.T) {
 	}
 }
 
+// A pattern has many targets, and its sample may lack the name that the user has typed.
+func TestTabDoesNotReplaceANameAfterAWildcard(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	cmdtest.Create(t, clustertest.Dial(t, servers), "/topics/a/hold", "/topics/a/x*", "/topics/a/xy")
+	w := shellOn(t, servers)
+
+	for _, c := range []struct{ keys, want string }{
+		{"exists /topics/a/old\t", "/topics/a/hold"},
+		{"ls -d /topics/*/old\t", "/topics/*/old: no such znode"},
+		{"ls -d /topics/*/x*\t", "/topics/a/xy"},
+	} {
+		w.Send(c.keys + "\r")
+		w.Shows(c.want)
+		w.Send("clear\r")
+		w.Hides(c.want)
+	}
+}
+
 func TestTabCompletesFields(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
