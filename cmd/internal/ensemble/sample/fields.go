@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"fmt"
 	"strconv"
 	"strings"
 	"unicode"
@@ -185,11 +186,19 @@ func quoteKey(key string) string {
 		return key
 	}
 
-	var quoted strings.Builder
-	enc := json.NewEncoder(&quoted)
-	enc.SetEscapeHTML(false)
-	_ = enc.Encode(key) // cannot fail for a string
-	return strings.TrimSuffix(quoted.String(), "\n")
+	// Package json would leave DEL and the C1 control characters unescaped.
+	var escaped strings.Builder
+	for _, r := range key {
+		switch {
+		case r == '"' || r == '\\':
+			escaped.WriteString(`\` + string(r))
+		case unicode.IsControl(r):
+			fmt.Fprintf(&escaped, `\u%04x`, r)
+		default:
+			escaped.WriteRune(r)
+		}
+	}
+	return `"` + escaped.String() + `"`
 }
 
 func typeOf(value json.RawMessage) string {

@@ -147,6 +147,12 @@ func TestEverySuggestedFieldCanBeRead(t *testing.T) {
 	assert.Empty(t, fieldsBelow([]byte(`{"a":1`), ""), "fields of invalid JSON")
 }
 
+func TestSuggestedFieldsEscapeControlCharacters(t *testing.T) {
+	data := []byte(`{"a\u001b":1,"b\u007f":1,"c\u009b":1}`)
+	want := []string{`."a\u001b"` + "\tnumber", `."b\u007f"` + "\tnumber", `."c\u009b"` + "\tnumber"}
+	assert.Equal(t, want, fieldsBelow(data, ""), "fields of %s", data)
+}
+
 func TestSplitFieldRejectsTextThatIsNotAName(t *testing.T) {
 	for _, word := range []string{"a", ".a=", ".a=1.5", `."a"=.b`, ".a[x"} {
 		_, _, ok := SplitField(word)
