@@ -279,3 +279,10 @@
   new: ''
   package: ./cmd/cluster
   test: TestScript/cli/exported_settings
+
+- promise: A zooctl without a command does not report success for commands on stdin.
+  file: cmd/root.go
+  old: if hasInput(a) {
+  new: if false {
+  package: ./cmd
+  test: TestScript/cli/input_without_command
