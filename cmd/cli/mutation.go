@@ -22,12 +22,15 @@ import (
 const tryLocally hints.Hint = "this command never runs in a protected context, even with --yes; run `zooctl cluster up` to start a local ensemble for it"
 
 // Journal returns the user's undo journal.
-func (a *App) Journal() journal.Journal {
+func (a *App) Journal() journal.Journal { return journal.New(a.journalDir()) }
+
+// journalDir returns the directory of the undo journal, or "" if there is none.
+func (a *App) journalDir() string {
 	dir := a.recordsDir()
 	if dir == "" {
-		return journal.New("")
+		return ""
 	}
-	return journal.New(filepath.Join(dir, "undo"))
+	return filepath.Join(dir, "undo")
 }
 
 // OpenGate returns the mutation pipeline for a command that is about to write. It fails immediately if a
@@ -65,11 +68,12 @@ func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 		warn = a.Warn
 	}
 
+	journalDir := a.journalDir()
 	g := &mutation.Gate{
 		Command:   CommandName(cmd),
 		Ensemble:  mutation.Ensemble{Servers: servers, Name: t.Label(), Context: t.Context, ReadOnly: t.ReadOnly, Protected: t.Protected},
-		Journal:   a.Journal(),
-		Terminal:  input.TerminalID(),
+		Journal:   journal.New(journalDir),
+		Terminal:  mutation.Terminal{ID: input.TerminalID(), Dir: journalDir},
 		Confirmed: a.Yes,
 		Typed:     a.atPrompt(),
 		Attended:  a.Terminal || isTerminal(a.In) || isTerminal(a.Err) || a.promptDir() != "",

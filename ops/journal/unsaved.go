@@ -51,12 +51,8 @@ func (j Journal) MarkUnsaved(ensemble, command, valueOf string) (unmark func()) 
 		return func() {}
 	}
 	name := j.entryPath(ids[len(ids)-1]) + markSuffix(ensemble)
-	return writeMark(name, fmt.Appendf(nil, "%s\n%d %d\n", command, os.Getpid(), time.Now().UnixNano()))
-}
-
-// writeMark writes text, which must be unique, to the mark file name. unmark restores the previous content.
-func writeMark(name string, text []byte) (unmark func()) {
 	previous, missing := os.ReadFile(name)
+	text := fmt.Appendf(nil, "%s\n%d %d\n", command, os.Getpid(), time.Now().UnixNano())
 	_ = os.WriteFile(name, text, 0o600)
 	return func() {
 		switch now, _ := os.ReadFile(name); {

@@ -66,7 +66,7 @@ type Gate struct {
 	Command  string
 	Ensemble Ensemble
 	Journal  journal.Journal
-	Terminal string        // identifies the user's terminal in the journal
+	Terminal Terminal
 	Imports  backup.Memory // records completed imports; may be nil
 
 	// DryRun, if set, records the writes instead of sending them. The safeguards are then skipped and the

@@ -64,7 +64,7 @@ func (g *Gate) saveUndo(c *change) {
 
 	// Each cron job has a terminal ID of its own, so marks of unattended commands would accumulate.
 	if g.Attended {
-		c.removeMarks = append(c.removeMarks, g.Journal.MarkUnsavedOnTerminal(g.newJournalEntry(c)))
+		c.removeMarks = append(c.removeMarks, g.Terminal.markUnsaved(g.newJournalEntry(c)))
 	}
 }
 
@@ -93,7 +93,7 @@ func (g *Gate) newJournalEntry(c *change) journal.Entry {
 		Command:      strings.TrimSpace(g.Command + " " + c.subject),
 		Ensemble:     g.Ensemble.Servers,
 		EnsembleName: g.Ensemble.Name,
-		Terminal:     g.Terminal,
+		Terminal:     g.Terminal.ID,
 		Scripted:     c.scripted,
 	}
 	if c.sourceGate != nil {

@@ -135,11 +135,11 @@ func (g *Gate) reasonToAsk(e journal.Entry, namedEnsemble string) (string, error
 	if e.Terminal == "" {
 		return "", nil
 	}
-	if e.Terminal != g.Terminal {
+	if e.Terminal != g.Terminal.ID {
 		return "That command did not run on this terminal.", nil
 	}
 
-	later, err := g.Journal.UnrevertedOnTerminal(e)
+	later, err := g.Terminal.writesAfter(g.Journal, e)
 	for _, write := range later {
 		counts := namedEnsemble == "" || sharesServer(write.Ensemble, namedEnsemble) || sharesServer(write.Source, namedEnsemble)
 		if counts {
