@@ -84,6 +84,10 @@ func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 		DryRun:    dryrun.From(cmd.Context()),
 	}
 
+	isProxyAddress := servers != t.String() && t.Context == "" && t.Cluster == ""
+	if isProxyAddress {
+		g.Ensemble.Name = servers
+	}
 	if a.Shell.isDemo(t.String()) && t.Context == "" {
 		g.Ensemble.Name = "the demo" // its addresses mean nothing to the user
 	}

@@ -208,3 +208,12 @@ func TestUndoNamesTheContextOnlyOnATerminal(t *testing.T) {
 	assert.NotRegexp(t, "context|terminal", u.cron("zooctl undo ls; zooctl undo ls -o json; zooctl undo ls -o yaml; zooctl undo --dry-run"), "piped output")
 	assert.Equal(t, "undone: set /cfg; created 0, changed 1, deleted 0\n", u.cron("zooctl undo"), "piped output of undo")
 }
+
+func TestUndoListsTheRealServersOfAWriteThroughAProxy(t *testing.T) {
+	t.Parallel()
+	u := newUndoUser(t)
+	w := u.openTerminal()
+	typeLine(w, "zooctl -z $STAGE proxy -- zooctl set /cfg new", "")
+
+	assert.Contains(t, typeLine(w, "zooctl undo ls", ""), "set /cfg "+u.conn.Server()+"/stage", "undo ls on a terminal")
+}
