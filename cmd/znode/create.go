@@ -67,7 +67,8 @@ Exit codes:
 					return err
 				}
 
-				if a.CanPrompt() {
+				// Ctrl-C does not reach a background job.
+				if a.CanPrompt() && input.CanReadTerminal() {
 					a.Notice(cli.Label("create", path) + "holding the ephemeral znode; press Ctrl-C to delete it and exit")
 				}
 				return holdSession(cmd.Context(), a, path)

@@ -23,7 +23,8 @@ func TestCreateSaysOnATerminalThatItHoldsAnEphemeralZnode(t *testing.T) {
 	w.Send("$zooctl exists /held; echo status $?\r")
 	w.Expect("status 1\r\n")
 
-	// A script's background command has no keyboard, and the other commands return at once.
+	// Ctrl-C does not reach a background command, and the other commands return at once.
+	w.Send("$zooctl create -e /job & $zooctl wait /job; kill $!; wait; ")
 	w.Send(`sh -c '"$0" create -e /script & "$0" wait /script; kill $!; wait' "$zooctl"; `)
 	w.Send("$zooctl create /plain; $zooctl create -e /pid --pid $$; $zooctl shell -c 'create -e /shell'; echo done $?\r")
 	w.Until("the end of the commands", func() bool { return strings.Contains(w.Seen(), "done 0\r\n") })
