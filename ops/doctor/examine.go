@@ -104,7 +104,7 @@ func ExamineServers(servers *Servers, o Options) *Report {
 
 // Examine applies all rules to an ensemble. If some znodes cannot be read, it returns a report on the rest
 // together with an [ops.Failures] error. To time writes, it opens one more session with the settings that were
-// passed to [Ask].
+// passed to [Ask], and stops before the deadline that Ask had.
 func Examine(ctx context.Context, conn *ops.Conn, servers *Servers, o Options) (*Report, error) {
 	s := newExamination(servers, o)
 	err := s.walk(ctx, conn)

@@ -40,6 +40,13 @@ func (exam *examination) timeWrites(ctx context.Context, server string) {
 	cfg.ReadOnly = false
 	cfg.StartTimeout, cfg.Starting = 0, nil
 
+	// The scan may have a timeout of its own, which must not let this check prolong the whole run.
+	if !exam.servers.deadline.IsZero() {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, exam.servers.deadline)
+		defer cancel()
+	}
+
 	// Finish before the caller's deadline, which would turn the whole report into a timeout.
 	if deadline, ok := ctx.Deadline(); ok {
 		var cancel context.CancelFunc

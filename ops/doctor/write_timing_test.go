@@ -76,3 +76,21 @@ func TestDoctorReportsWritesOnlyIfAllAreMuchSlowerThanReads(t *testing.T) {
 		})
 	}
 }
+
+// The doctor command gives Ask and Examine a full --timeout each. Timing the writes must not use the second one.
+func TestDoctorTimesWritesOnlyUntilDeadlineOfAsk(t *testing.T) {
+	testkind.Timed(t)
+	t.Parallel()
+	proxy := faultproxy.New(t, clustertest.Embedded(t, 1, func(*server.Config) {}), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		return faultproxy.Fate{Drop: r.Op == wire.OpMulti}
+	}})
+	conn := clustertest.Dial(t, proxy.Addr)
+
+	ctx, cancel := context.WithTimeout(t.Context(), 6*time.Second)
+	defer cancel()
+	servers := Ask(ctx, health.Config{Ensemble: ops.Config{Servers: []string{proxy.Addr}, ConnectTimeout: testwait.Timeout}}, false)
+
+	_, err := Examine(t.Context(), conn, servers, Options{})
+	require.NoError(t, err)
+	assert.NoError(t, ctx.Err(), "Examine must return before the deadline of Ask")
+}
