@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/zk/symptom"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
@@ -82,6 +84,32 @@ func TestHealthCheckExplainsWhyAServerIsNotServing(t *testing.T) {
 			assert.Equal(t, bad.Address, v.Troubles[0].Server, "Examine returned %+v: Server", v)
 		})
 	}
+}
+
+// A server that fails to join its leader, for example because its disk is full, closes all connections after each
+// attempt. If that drops a query, the connection limit must not be blamed.
+func TestServerWithoutQuorumIsNotSuspectedOfLimitingConnections(t *testing.T) {
+	t.Parallel()
+	var asked atomic.Bool
+	dropped := make(chan struct{})
+	address := startMock(t, func(c net.Conn) {
+		word := readCommand(c)
+		if word == "srvr" && !asked.Swap(true) {
+			close(dropped)
+			return
+		}
+
+		<-dropped
+		if isWord := word[0] != 0; isWord {
+			_, _ = io.WriteString(c, "This ZooKeeper instance is not currently serving requests\n")
+		}
+	})
+	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: []string{address}, ConnectTimeout: 3 * time.Second}})
+	defer m.Close()
+
+	err := m.Sample(t.Context(), health.Detail{}).Servers[0].Err
+	assert.ErrorIs(t, err, ops.ErrNoQuorum, "server error")
+	assert.NotErrorIs(t, err, symptom.ErrHangsUp, "server error")
 }
 
 func TestServerKnownToHangDoesNotDelayLaterHealthChecks(t *testing.T) {

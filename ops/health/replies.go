@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/sys/tcp"
 	"github.com/zooctl/zooctl/internal/zk/symptom"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -131,7 +132,8 @@ func (c *replyCollector) failure() error {
 		return symptom.Mark(followerStalled{err}, symptom.ErrSlow)
 	case c.test.timedOut && c.Role != "":
 		return symptom.Mark(err, symptom.ErrSlow)
-	case c.hungUp:
+	case c.hungUp && !errors.Is(err, ops.ErrNoQuorum) && !tcp.IsRefused(err):
+		// A server also drops connections when it leaves the quorum or exits, but the session test then shows that.
 		return symptom.Mark(err, symptom.ErrHangsUp)
 	}
 	return err
