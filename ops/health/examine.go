@@ -21,7 +21,8 @@ const (
 
 // Examine takes a sample and returns it with a verdict. If there appear to be two leaders, it samples the
 // serving servers again on new sessions, to rule out a leader change. The second sample gets the rest of the
-// connect timeout, but at least a second.
+// connect timeout, but at least a second. Time spent waiting only for statistics does not count against its
+// sessions.
 func (m *Monitor) Examine(ctx context.Context) (*Sample, Verdict) {
 	s := m.Sample(ctx, Detail{})
 	if m.cfg.Alone {
@@ -34,22 +35,33 @@ func (m *Monitor) Examine(ctx context.Context) (*Sample, Verdict) {
 	if !await.Sleep(ctx, max(time.Until(latest.Time.Add(resampleDelay)), 0)) {
 		return s, Judge(s, nil)
 	}
-	second := m.resampleServing(ctx, s, max(time.Until(s.Time.Add(m.cfg.Ensemble.ConnectTimeout)), minResampleTimeout))
+	second := m.resampleServing(ctx, s)
 	return second, Judge(second, s)
 }
 
 // resampleServing returns a copy of last with fresh data for the servers that were serving.
-func (m *Monitor) resampleServing(ctx context.Context, last *Sample, limit time.Duration) *Sample {
+func (m *Monitor) resampleServing(ctx context.Context, last *Sample) *Sample {
 	var serving []*target
+	var slowestTest time.Duration
 	for i, x := range last.Servers {
+		slowestTest = max(slowestTest, m.targets[i].testTook)
 		if x.Err == nil {
 			serving = append(serving, m.targets[i])
 		}
 	}
+
+	// A silent admin port uses up the whole timeout. The sessions get that time back, so that distant servers do
+	// not appear to be down. The statistics do not, so that the port delays the check only once.
+	timeout := m.cfg.Ensemble.ConnectTimeout
+	r := m.nextRound
+	r.statisticsTimeout = max(time.Until(last.Time.Add(timeout)), minResampleTimeout)
+	limit := max(timeout-slowestTest-resampleDelay, r.statisticsTimeout)
+
 	closeAll(serving)
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	answers := m.collect(ctx, serving, Detail{}, limit+time.Second)
+	answers := collect(ctx, serving, r, Detail{}, limit+time.Second)
+
 	s := *last
 	s.Servers = slices.Clone(last.Servers)
 	for i, x := range s.Servers {

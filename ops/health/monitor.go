@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/quorum"
@@ -56,6 +57,13 @@ type round struct {
 	configuredCount   int  // number of distinct configured addresses
 	hadFailure        bool // a server failed in the last sample
 	sawLeaderConflict bool // the last sample showed several leaders or epochs, as a load balancer can cause
+
+	statisticsTimeout time.Duration // if not 0, a shorter limit for each query of optional data
+}
+
+// limitStatistics returns the context for a query of optional data.
+func (r *round) limitStatistics(ctx context.Context) (context.Context, context.CancelFunc) {
+	return await.WithOptionalTimeout(ctx, r.statisticsTimeout, context.DeadlineExceeded)
 }
 
 // Sample is the state of all servers at one time.
@@ -98,13 +106,21 @@ func (m *Monitor) Glance(ctx context.Context, detail Detail, timeout time.Durati
 	if len(m.targets) == 0 || m.nextRound.hadFailure { // a server that failed may have a new address
 		m.buildTargets(ctx)
 	}
+
+	// Statistics must not use up the caller's time before the discovered servers have been asked.
+	first := m.nextRound
+	deadline, limited := ctx.Deadline()
+	if limited && m.cfg.Discover {
+		first.statisticsTimeout = time.Until(deadline) / 2
+	}
+
 	s := &Sample{Time: time.Now(), discovered: m.cfg.Discover}
-	s.Servers = m.collect(ctx, m.targets, detail, timeout)
+	s.Servers = collect(ctx, m.targets, first, detail, timeout)
 	m.resolveMembers(ctx, s)
 	if m.cfg.Discover {
 		found := m.discover(s)
 		m.targets = append(m.targets, found...)
-		s.Servers = append(s.Servers, m.collect(ctx, found, detail, timeout)...)
+		s.Servers = append(s.Servers, collect(ctx, found, m.nextRound, detail, timeout)...)
 		m.resolveMembers(ctx, s)
 	}
 	m.nextRound.hadFailure = slices.ContainsFunc(s.Servers, func(x Server) bool { return x.Err != nil })
@@ -112,9 +128,9 @@ func (m *Monitor) Glance(ctx context.Context, detail Detail, timeout time.Durati
 	return s
 }
 
-// collect queries targets concurrently and returns the results in the same order.
-func (m *Monitor) collect(ctx context.Context, targets []*target, detail Detail, timeout time.Duration) []Server {
-	r := m.nextRound // copied because a request can outlive the sample
+// collect queries targets concurrently and returns the results in the same order. It takes a copy of the
+// round, because a request can outlive the sample.
+func collect(ctx context.Context, targets []*target, r round, detail Detail, timeout time.Duration) []Server {
 	for _, t := range targets {
 		t.startQuery(ctx, detail, &r)
 	}

@@ -1,8 +1,10 @@
 package health_test
 
 import (
+	"io"
 	"net"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -17,6 +19,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
 // silentPort returns a port that accepts connections and never answers.
@@ -81,6 +86,86 @@ func TestGlanceDoesNotWaitForSilentAdminPort(t *testing.T) {
 	assert.Equal(t, health.Healthy, health.Judge(s, nil).Level, "verdict")
 	assert.Subset(t, unseenQueries(s.Servers[0]), []string{"conf", "cons", "mntr"}, "unseen queries")
 }
+
+func TestGlanceDoesNotAskSilentAdminPortForUnreadableMemberList(t *testing.T) {
+	t.Parallel()
+	proxy := faultproxy.New(t, startStock(t, 1)[0], faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		if r.Op == wire.OpGetData && r.Path == "/zookeeper/config" {
+			return faultproxy.Fate{Code: wire.CodeNoAuth}
+		}
+		return faultproxy.Fate{}
+	}})
+	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: []string{proxy.Addr}, ConnectTimeout: time.Hour}, AdminPort: silentPort(t)})
+	defer m.Close()
+
+	var s *health.Sample
+	testwait.Until(t, "Glance reports that the server serves", func() bool {
+		s = m.Glance(t.Context(), health.Detail{}, 100*time.Millisecond)
+		return s.Servers[0].Err == nil
+	})
+	assert.Contains(t, unseenQueries(s.Servers[0]), "/zookeeper/config", "unseen queries")
+}
+
+func TestLateStatisticsLeaveTimeForDiscoveredServers(t *testing.T) {
+	testkind.Timed(t)
+	t.Parallel()
+	_, list := clustertest.Cluster(t, 3) // in-process servers do not publish their client addresses
+	first := startMock(t, func(c net.Conn) {
+		word := readCommand(c)
+		if word == "mntr" {
+			hang(c)
+			return
+		}
+		forwardAfter(word, c, clustertest.First(list))
+	})
+	m := newMonitor(t, true, first)
+
+	_, v := m.Await(t.Context(), 8*time.Second)
+	assert.Equal(t, health.Healthy, v.Level, "Await returned %+v: Level", v)
+}
+
+// A leader change makes Examine take a second sample. The wait for the admin port in the first sample must not
+// use up the time that the second one needs to reach distant servers.
+func TestSilentAdminPortLeavesTimeToConfirmLeaderChange(t *testing.T) {
+	testkind.Timed(t)
+	t.Parallel()
+	const limit = 8 * time.Second
+
+	// In the first sample, every server claims to be the leader.
+	var servers []string
+	for _, address := range startStock(t, 3) {
+		var claimed atomic.Bool
+		claimant := startMock(t, func(c net.Conn) {
+			word := readCommand(c)
+			if word == "srvr" && !claimed.Swap(true) {
+				_, _ = io.WriteString(c, srvr)
+				return
+			}
+			forwardAfter(word, c, address)
+		})
+		servers = append(servers, wiretest.Distant(t, claimant, 200*time.Millisecond))
+	}
+	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: servers, ConnectTimeout: limit}, AdminPort: silentPort(t)})
+	defer m.Close()
+
+	s, v := m.Examine(t.Context())
+	assert.Equal(t, health.Healthy, v.Level, "Examine returned %+v: Level", v)
+	assert.Len(t, s.Leaders(), 1, "leaders in the second sample")
+}
+
+// forwardAfter forwards a connection whose first bytes, head, have already been read.
+func forwardAfter(head string, c net.Conn, address string) {
+	tcptest.Forward(replayConn{c, io.MultiReader(strings.NewReader(head), c)}, address)
+}
+
+// replayConn is a connection that reads from r.
+type replayConn struct {
+	net.Conn
+
+	r io.Reader
+}
+
+func (c replayConn) Read(p []byte) (int, error) { return c.r.Read(p) }
 
 func TestSilentAdminPortLeavesTimeForMetricsPort(t *testing.T) {
 	testkind.Timed(t)

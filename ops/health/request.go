@@ -61,6 +61,11 @@ func (t *target) awaitAnswer(expired <-chan struct{}, timeout time.Duration) Ser
 
 	done := await.IsClosed(t.pending.done)
 	answer, tested := t.pending.replies.result()
+	t.testTook = timeout
+	if tested {
+		t.testTook = answer.took
+	}
+
 	switch {
 	case done:
 		return t.acceptAnswer(answer, timeout)

@@ -22,6 +22,7 @@ type target struct {
 	cached     sessionData
 	pending    *pendingRequest // nil if the server has answered
 	timeoutErr error           // set while the server is considered unresponsive
+	testTook   time.Duration   // duration of the last session test
 }
 
 // sessionData is the data that is read once per session, because it seldom changes.
@@ -64,7 +65,11 @@ func (t *target) sample(ctx context.Context, a *replyCollector, detail Detail, r
 			cancelSession() // the server would grant no session
 		}
 	}, "srvr")
-	a.start(&wg, func() { t.readMetrics(ctx, a) }, "mntr")
+	a.start(&wg, func() {
+		ctx, cancel := r.limitStatistics(ctx)
+		defer cancel()
+		t.readMetrics(ctx, a)
+	}, "mntr")
 	if detail.Clients {
 		a.start(&wg, func() { t.readClients(ctx, a) }, "cons")
 	}
@@ -80,8 +85,9 @@ func (t *target) sample(ctx context.Context, a *replyCollector, detail Detail, r
 	case test.err == nil:
 		confRead := make(chan struct{})
 		a.start(&wg, func() {
-			defer close(confRead)
-			t.refreshConf(ctx, a)
+			ctx, cancel := r.limitStatistics(ctx)
+			defer cancel()
+			t.refreshConf(ctx, a, sync.OnceFunc(func() { close(confRead) }))
 		}, "conf")
 
 		members := a.awaitMembers(confRead)
@@ -177,10 +183,12 @@ func (t *target) askAdminForMetrics(ctx context.Context) ([]byte, error) {
 }
 
 // refreshConf records the server's configuration in a. It asks the server only once per session, unless that
-// query timed out.
-func (t *target) refreshConf(ctx context.Context, a *replyCollector) {
+// query timed out. It calls membersKnown, at least once, as soon as no further reply can provide a member list.
+func (t *target) refreshConf(ctx context.Context, a *replyCollector, membersKnown func()) {
+	defer membersKnown()
+
 	if !t.cached.conf.final {
-		conf := t.readConf(ctx)
+		conf := t.readConf(ctx, membersKnown)
 		conf.final = conf.err == nil || !timedOut(ctx)
 		t.cached.conf = conf
 	}
@@ -188,8 +196,9 @@ func (t *target) refreshConf(ctx context.Context, a *replyCollector) {
 	a.update(func() { a.conf = t.cached.conf })
 }
 
-// readConf fetches the server's configuration with conf, or else from the AdminServer.
-func (t *target) readConf(ctx context.Context) serverConf {
+// readConf fetches the server's configuration with conf, or else from the AdminServer. It calls noMembers
+// before it asks the AdminServer, whose reply has no member list.
+func (t *target) readConf(ctx context.Context, noMembers func()) serverConf {
 	var conf serverConf
 	text, err := t.fourLetterWord(ctx, "conf")
 	if err == nil {
@@ -204,6 +213,7 @@ func (t *target) readConf(ctx context.Context) serverConf {
 		return serverConf{err: err}
 	}
 
+	noMembers()
 	answer, err := ops.AdminCommand(ctx, t.address, t.cfg.AdminPort, "configuration")
 	if err != nil {
 		return serverConf{err: err}
