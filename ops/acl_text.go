@@ -48,23 +48,7 @@ func FormatACL(e wire.ACL) string { return e.Scheme + ":" + e.ID + ":" + FormatP
 
 // ParseACL parses the output of [FormatACL]. If the permissions are omitted, the entry grants all
 // permissions.
-//
-// The ID of an auth entry is discarded. Servers ignore it, and in the common form auth:USER:PASSWORD:PERMISSIONS
-// it holds a password, which would otherwise be stored wherever the entry is.
 func ParseACL(s string) (wire.ACL, error) {
-	e, err := splitACL(s)
-	return withoutAuthID(e), err
-}
-
-func withoutAuthID(e wire.ACL) wire.ACL {
-	if e.Scheme == "auth" {
-		e.ID = ""
-	}
-	return e
-}
-
-// splitACL splits an entry into its scheme, ID and permissions.
-func splitACL(s string) (wire.ACL, error) {
 	scheme, id, ok := strings.Cut(s, ":")
 	if !ok || scheme == "" {
 		return wire.ACL{}, fmt.Errorf("%w: %q is not SCHEME:ID:PERMISSIONS", ErrInvalidACL, s)
@@ -95,7 +79,7 @@ func ParseFormattedACL(s string) (wire.ACL, error) {
 	if i := strings.LastIndexByte(rest, ':'); scheme != "" && i >= 0 {
 		id, letters := rest[:i], rest[i+1:]
 		if perms := parsePerms(letters); letters == "" || (perms != 0 && isIPOrCIDR(id)) {
-			return withoutAuthID(wire.ACL{Scheme: scheme, ID: id, Perms: perms}), nil
+			return wire.ACL{Scheme: scheme, ID: id, Perms: perms}, nil
 		}
 	}
 	return ParseACL(s)

@@ -33,17 +33,18 @@ func TestParseACLAcceptsZooKeeperSyntax(t *testing.T) {
 	}
 }
 
-func TestParsersDiscardThePasswordOfAnAuthEntry(t *testing.T) {
+func TestParsersKeepTheIDOfAnAuthEntry(t *testing.T) {
 	t.Parallel()
-	for text, perms := range map[string]wire.Perm{"auth:bob:secret:r": wire.PermRead, "auth:bob:secret": wire.PermAll, "auth:bob:secret:": 0} {
-		got, err := ops.ParseFormattedACL(text)
-		assert.NoError(t, err, "ParseFormattedACL(%q)", text)
-		assert.Equal(t, wire.ACL{Scheme: "auth", Perms: perms}, got, "ParseFormattedACL(%q)", text)
+	want := wire.ACL{Scheme: "auth", ID: "bob", Perms: wire.PermRead}
+	text := ops.FormatACL(want)
 
-		got, err = ops.ParseACL(text)
-		assert.NoError(t, err, "ParseACL(%q)", text)
-		assert.Empty(t, got.ID, "ID from ParseACL(%q)", text)
-	}
+	got, err := ops.ParseACL(text)
+	assert.NoError(t, err, "ParseACL(%q)", text)
+	assert.Equal(t, want, got, "ParseACL(%q)", text)
+
+	got, err = ops.ParseFormattedACL(text)
+	assert.NoError(t, err, "ParseFormattedACL(%q)", text)
+	assert.Equal(t, want, got, "ParseFormattedACL(%q)", text)
 }
 
 // FuzzParseACL checks that formatting and parsing an ACL entry returns the same entry.

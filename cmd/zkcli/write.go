@@ -208,6 +208,11 @@ func (c *client) parseACL(list string) []wire.ACL {
 			c.printError(fmt.Sprintf("%q is not SCHEME:ID:PERMISSIONS", text))
 			continue
 		}
+
+		// Servers ignore the ID of an auth entry. It may hold a password, which must not reach their logs.
+		if e.Scheme == "auth" {
+			e.ID = ""
+		}
 		acl = append(acl, e)
 	}
 	return acl

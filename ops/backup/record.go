@@ -153,6 +153,11 @@ func (r *record) toNode(maxValue int) (Node, error) {
 		if (e.Scheme == "world" && e.ID != "anyone") || (e.Scheme == "digest" && !strings.Contains(e.ID, ":")) {
 			return n, fmt.Errorf("%w: %q: expected world:anyone:PERMISSIONS or digest:USER:HASH:PERMISSIONS", ops.ErrInvalidACL, s)
 		}
+
+		// Servers ignore the ID of an auth entry. It may hold a password, which must not reach a copy.
+		if e.Scheme == "auth" {
+			e.ID = ""
+		}
 		n.ACL = append(n.ACL, e)
 	}
 	return n, nil

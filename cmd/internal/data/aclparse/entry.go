@@ -78,9 +78,14 @@ func Parse(text string) (wire.ACL, error) {
 }
 
 // parseFields is like [ops.ParseACL], but also reads an entry that grants nothing, which is printed with a
-// trailing colon.
+// trailing colon. It discards the ID of an auth entry, which servers ignore and which may hold a password.
 func parseFields(text string) (wire.ACL, error) {
 	e, err := ops.ParseACL(text)
+	if e.Scheme == "auth" {
+		e.ID = ""
+		return e, err
+	}
+
 	id, endsWithColon := strings.CutSuffix(e.ID, ":")
 	if err != nil || !endsWithColon || id == "" || hasPerms(e, text) {
 		return e, err
