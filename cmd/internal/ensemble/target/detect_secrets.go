@@ -16,9 +16,9 @@ var (
 	addauthPattern = lazyregexp.New(`(?i)\badd_?auth\b`)
 	// addauthArgsPattern matches the arguments of addauth, even after an alias or a mistyped command name.
 	addauthArgsPattern = lazyregexp.New(`(?i)\sdigest\s+([^\s/:@]+:)[^\s/]`)
-	// identityPattern captures USER and PASSWORD in SCHEME:USER:PASSWORD, alone or in an ACL entry. If the password
+	// identityPattern captures the three parts of SCHEME:USER:PASSWORD, alone or in an ACL entry. If the password
 	// contains spaces, only its first word is captured.
-	identityPattern = lazyregexp.New(`(?i)\b(?:digest|sasl|super|auth):([^\s:,]+):(\S+)`)
+	identityPattern = lazyregexp.New(`(?i)\b(digest|sasl|super|auth):([^\s:,]+):(\S+)`)
 	// namedPasswordPattern finds the value of a flag, variable, Java property, JSON key, XML element or znode whose name
 	// ends with "password", a short form of it, or "api_key".
 	namedPasswordPattern = lazyregexp.New(`(?i)(?:` + passwordName + `\s*[=:>]\s*|--[\w-]*password\s+|\b(?:set|create)\s(?:.*[/\s])?[\w.-]*?` + passwordName + `\s+)(\S+)`)
@@ -49,8 +49,7 @@ func HoldsSecret(line string) bool {
 	}
 	for _, entry := range aclparse.Split(line) {
 		for _, m := range identityPattern().FindAllStringSubmatch(entry, -1) {
-			hash, _, _ := strings.Cut(m[2], ":")
-			if !aclparse.IsSecretReference(m[1]+":") && !aclparse.IsSecretReference(m[2]) && !aclparse.IsHash(hash) {
+			if holdsPassword(m[1], m[2], m[3]) {
 				return true
 			}
 		}
@@ -59,4 +58,19 @@ func HoldsSecret(line string) bool {
 		return true
 	}
 	return addauthPattern().MatchString(line) || urlPasswordPattern().MatchString(line)
+}
+
+// holdsPassword reports whether an identity or ACL entry of the form scheme:user:rest contains a literal password.
+func holdsPassword(scheme, user, rest string) bool {
+	if aclparse.IsSecretReference(user + ":") {
+		return false
+	}
+
+	// An auth entry takes neither a reference nor a hash, so a password that looks like one is still a password.
+	if strings.EqualFold(scheme, "auth") {
+		return true
+	}
+
+	hash, _, _ := strings.Cut(rest, ":")
+	return !aclparse.IsSecretReference(rest) && !aclparse.IsHash(hash)
 }

@@ -17,7 +17,9 @@ func TestCredentialsAreDetectedInCommandLines(t *testing.T) {
 		"create /a x --acl digest:bob:PW:cdrwa": true, "setAcl /b auth:bob:PW:cdrwa": true, "acl set /a world:anyone:r,digest:bob:'P W':r": true,
 		"acl set /a digest:al:@pw:r,digest:bob:PW:r": true, "acl add /a digest:bob@example.org:PW:r": true, "ls --auth \\\n digest:PW": true,
 		"!ZOOCTL_TLS_PASSWORD=PW zooctl ls": true, "!java -Dzookeeper.ssl.keyStore.password=PW": true, `set /db {"password": "PW"}`: true,
-		"set /db/password PW": true, "set /db postgres://bob:PW@db/shop": true,
+		"setAcl /b auth:bob:@dmin:cdrwa": true, "setAcl /b auth:bob:aGFzaGhhc2hoYXNoaGFzaGhhc2g=:cdrwa": true,
+		"acl set /a auth::cdrwa,digest:bob:@pw:r": false,
+		"set /db/password PW":                     true, "set /db postgres://bob:PW@db/shop": true,
 	} {
 		assert.Equal(t, want, HoldsSecret(line), "HoldsSecret, %s", line)
 	}
