@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -84,7 +85,11 @@ func checkContext(a *cli.App, cmd *cobra.Command, name string) (contextCheckResu
 	result := contextCheckResult{Context: name}
 	began := time.Now()
 
-	err := a.DoInContext(cmd, name, func(ctx context.Context, conn *ops.Conn) error {
+	ctx, cancel := a.WithTimeout(cmd.Context())
+	defer cancel()
+
+	inContext := a.InContext(name)
+	err := inContext.DoApart(ctx, nil, func(ctx context.Context, conn *ops.Conn) error {
 		_, _, err := conn.Children(ctx, "/")
 
 		// The tenants of a shared ensemble often may not read its root. Servers that reject the session itself
@@ -102,6 +107,18 @@ func checkContext(a *cli.App, cmd *cobra.Command, name string) (contextCheckResu
 	})
 
 	result.Took = time.Since(began).Round(time.Millisecond).String()
+	if err == nil {
+		return result, nil
+	}
+
+	// The error's hint must describe the tested context.
+	a.Line.Target = inContext.Line.Target
+
+	// After --timeout, the error says only that a request was canceled.
+	cause := context.Cause(ctx)
+	if bad, ok := errors.AsType[*ops.Error](err); ok && errors.Is(cause, failure.ErrTimedOut) {
+		err = &ops.Error{Op: bad.Op, Path: bad.Path, Err: cause}
+	}
 	return result, err
 }
 

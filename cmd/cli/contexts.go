@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"context"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -30,19 +29,6 @@ func (a *App) ContextOfFlags(cmd *cobra.Command) (config.Context, error) {
 	}
 	err = explicitConnectionFlags(flags).StoreIn(&c)
 	return c, err
-}
-
-// DoInContext is like [App.DoApart] for the stored context with the given name.
-func (a *App) DoInContext(cmd *cobra.Command, name string, f func(ctx context.Context, conn *ops.Conn) error) error {
-	line := a.InContext(name)
-	ctx, cancel := a.WithTimeout(cmd.Context())
-	defer cancel()
-
-	err := line.DoApart(ctx, nil, f)
-	if err != nil {
-		a.Line.Target = line.Line.Target // so that the error's hint describes the named context
-	}
-	return explainInterruption(ctx, cmd, err)
 }
 
 // CompleteContexts completes the names of stored contexts.

@@ -286,14 +286,21 @@ func (a *App) DialAfter(ctx context.Context, c ops.Config) (*ops.Conn, error) {
 // CheckContext tests the named context by connecting and listing "/". It returns the address of the server
 // that replied.
 //
-// Deprecated: use [App.DoInContext].
+// Deprecated: use [App.InContext] and [App.DoApart].
 func (a *App) CheckContext(cmd *cobra.Command, name string) (server string, err error) {
-	err = a.DoInContext(cmd, name, func(ctx context.Context, conn *ops.Conn) error {
+	line := a.InContext(name)
+	ctx, cancel := a.WithTimeout(cmd.Context())
+	defer cancel()
+
+	err = line.DoApart(ctx, nil, func(ctx context.Context, conn *ops.Conn) error {
 		if _, _, err := conn.Children(ctx, "/"); err != nil {
 			return err
 		}
 		server = conn.Server()
 		return nil
 	})
-	return server, err
+	if err != nil {
+		a.Line.Target = line.Line.Target // so that the error's hint describes the tested context
+	}
+	return server, explainInterruption(ctx, cmd, err)
 }
