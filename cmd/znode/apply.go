@@ -131,6 +131,7 @@ func (f *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *mutation.Gate) (ap
 		return applyCounts{}, err
 	}
 
+	plan.WarnedOpen = f.warnedOpen
 	err = plan.Run(ask)
 	if !hasResult(err) {
 		return applyCounts{}, err

@@ -30,6 +30,7 @@ type applyFlags struct {
 
 	noPreserveRoot bool
 	warnedCounters map[string]bool // znodes whose lost counters were reported, so that --watch warns once
+	warnedOpen     map[string]bool // the same for restricted znodes that were opened
 }
 
 func (f *applyFlags) register(cmd *cobra.Command) {
@@ -44,6 +45,7 @@ func (f *applyFlags) register(cmd *cobra.Command) {
 func (f *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error {
 	f.opts.Overwrite = true
 	f.warnedCounters = make(map[string]bool)
+	f.warnedOpen = make(map[string]bool)
 	env := locationflags.Env(a, cmd)
 	f.source = parseSource(env, args)
 	if f.source.IsLocal() {

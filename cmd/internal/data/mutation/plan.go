@@ -24,6 +24,10 @@ type Plan struct {
 	// ACLsShown tells a dry run that the command has printed the ACL changes, so they need no warning.
 	ACLsShown bool
 
+	// WarnedOpen holds the znodes that earlier plans have warned about opening, so that the warning is not
+	// repeated. Run adds to it. It may be nil.
+	WarnedOpen map[string]bool
+
 	counterSteps  int64
 	gate          *Gate
 	plan          *backup.Plan

@@ -59,8 +59,15 @@ func (c *change) describeOpened() string {
 func (p *Plan) warnOfOpened(err error) {
 	_, changed := p.plan.Written()
 	wroteNothing := err != nil && changed == 0 && !mayBeApplied(err)
+	p.opened = slices.DeleteFunc(p.opened, func(path string) bool { return p.WarnedOpen[path] })
 	if len(p.opened) == 0 || wroteNothing {
 		return
+	}
+
+	if p.WarnedOpen != nil {
+		for _, path := range p.opened {
+			p.WarnedOpen[path] = true
+		}
 	}
 
 	verb := "has opened"
