@@ -86,7 +86,7 @@ func (cr *Credentials) identities(ctx context.Context, t *Target) ([]ops.Auth, e
 		if err == nil && (scheme == "digest" || scheme == "sasl") {
 			err = checkPassword("--auth", ref, data)
 		}
-		if err != nil && isDescriptorPath(referencedFile(ref)) && cr.Getenv(envInherited) != "" {
+		if err != nil && isDescriptorPath(referencedFile(ref)) && cr.isInheritedLogin(t, value) {
 			setHint(err, pipedLoginHint)
 		}
 		if err != nil {
@@ -99,6 +99,14 @@ func (cr *Credentials) identities(ctx context.Context, t *Target) ([]ops.Auth, e
 		all = append(all, ops.Auth{Scheme: scheme, Data: data, File: rereadablePath(referencedFile(ref))})
 	}
 	return all, nil
+}
+
+// isInheritedLogin reports whether an outer zooctl has passed on identity, a value of --auth, for t.
+func (cr *Credentials) isInheritedLogin(t *Target, identity string) bool {
+	r := Resolver{Getenv: cr.Getenv}
+	h, _ := r.readInheritedSettings() // CheckEnvironment reports the error
+	fromParent, _ := h.settingsFor(t)
+	return slices.Contains(fromParent.Settings["auth"], identity)
 }
 
 // setHint replaces the hint of an error from reading or checking a secret.
