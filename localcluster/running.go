@@ -2,6 +2,7 @@ package localcluster
 
 import (
 	"context"
+	"net"
 	"net/netip"
 	"os"
 	"slices"
@@ -16,16 +17,17 @@ import (
 // does not count, because a tunnel may have taken its port. Neither does a host name, because even localhost can
 // lead to another program on [::1]. Serves does not contact the servers.
 func Serves(ctx context.Context, addrs []string) (running bool, certDir string) {
+	// Rule out remote servers first, because the search lists the temporary directory, which may be huge.
 	var ports []int
 	for _, addr := range addrs {
 		parsed, err := netip.ParseAddrPort(addr)
-		if err != nil {
+		if err != nil || !isOwnAddress(parsed.Addr()) {
 			return false, ""
 		}
 		ports = append(ports, int(parsed.Port()))
 	}
 
-	for _, dir := range trustedDirs() {
+	for dir := range trustedDirs {
 		s, err := readState(dir)
 		if err != nil || !s.hasAllClientAddresses(addrs) || !hasSupervisor(ctx, dir) {
 			continue
@@ -40,23 +42,36 @@ func Serves(ctx context.Context, addrs []string) (running bool, certDir string) 
 	return false, ""
 }
 
-// trustedDirs returns the directories that may hold a named or temporary cluster, without those that another user
+// isOwnAddress reports whether ip belongs to this machine.
+func isOwnAddress(ip netip.Addr) bool {
+	if ip.IsLoopback() {
+		return true
+	}
+
+	addrs, _ := net.InterfaceAddrs() // on error, only loopback addresses count
+	return slices.ContainsFunc(addrs, func(addr net.Addr) bool {
+		network, ok := addr.(*net.IPNet)
+		return ok && network.IP.Equal(ip.AsSlice())
+	})
+}
+
+// trustedDirs yields the directories that may hold a named or temporary cluster, without those that another user
 // could control. It ignores errors, because an account without a home directory can have temporary clusters.
-func trustedDirs() (dirs []string) {
+func trustedDirs(yield func(dir string) bool) {
 	names, _ := clusterNames()
 	for _, name := range names {
-		if dir, err := clusterDir(name); err == nil {
-			dirs = append(dirs, dir)
+		dir, err := clusterDir(name)
+		if err == nil && !yield(dir) {
+			return
 		}
 	}
 
 	temporary, _ := dirfiles.Match(os.TempDir(), tempPrefix+"*")
 	for _, dir := range temporary {
-		if checkOwner(dir) == nil {
-			dirs = append(dirs, dir)
+		if checkOwner(dir) == nil && !yield(dir) {
+			return
 		}
 	}
-	return dirs
 }
 
 func (s *clusterState) hasAllClientAddresses(addrs []string) bool {
