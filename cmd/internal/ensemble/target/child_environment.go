@@ -40,7 +40,7 @@ func (r *Resolver) ChildEnvironment(t *Target) []string {
 
 	// The child needs this fact to explain why it is denied access.
 	child := *t
-	child.loginWithheld = t.loginWithheld || len(s.Auth) < len(t.settings.Auth)
+	child.loginWithheld = t.loginWithheld || len(s.Auth) < len(t.childSettings.Auth)
 
 	return lockenv.WithEnsemble(r.passSettings(env, &child, s), lockenv.Ensemble{Servers: t.String(), Context: t.Context})
 }

@@ -19,6 +19,13 @@ func (r *Resolver) applySettings(ctx context.Context, t *Target) {
 	t.childSettings.override(env)
 	t.settings.override(r.acceptableTo(ctx, t, env))
 
+	// If all exported logins are ignored, the context's logins apply, so a job needs them too.
+	for _, identity := range t.settings.Auth {
+		if !slices.Contains(t.childSettings.Auth, identity) {
+			t.childSettings.Auth = append(slices.Clip(t.childSettings.Auth), identity)
+		}
+	}
+
 	for _, flags := range r.Flags {
 		if len(flags.Settings) > 0 && r.flagsApplyTo(ctx, flags, t) {
 			t.settings.override(flags.Settings)
