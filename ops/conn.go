@@ -21,6 +21,7 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/internal/zk/reserve"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -82,7 +83,12 @@ type Config struct {
 	OnMessage func(string)
 	// Deprecated: use OnMessage.
 	Warn func(string)
+
+	serverCheck //nolint:unused // package session calls its unexported method
 }
+
+// serverCheck lets Config implement [session.Config] without an exported field or method.
+type serverCheck = session.ServerCheck //nolint:unused // embedded in Config
 
 // Conn is a ZooKeeper session. It is safe for concurrent use. Most programs need only these methods:
 //

@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/internal/proxy"
 	"github.com/zooctl/zooctl/internal/proxy/fault"
 	"github.com/zooctl/zooctl/internal/proxy/fixture"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
@@ -79,6 +80,7 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 	r.cfg = proxy.Config{
 		Servers: t.Servers, TLS: dial.TLS, ConnectTimeout: t.ConnectTimeout, MaxBuffer: t.MaxBuffer(),
 		ReadOnly: t.ReadOnly || (t.Protected && !a.Yes), KeepValues: r.flags.showValues, Faults: fault.NewInjector(r.flags.rules, r.flags.seed),
+		CheckServer: func(ctx context.Context) error { return session.CheckServer(ctx, &dial) },
 	}
 
 	if err := r.cfg.AwaitServer(ctx, dial.StartTimeout); err != nil {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/subprocess"
 	"github.com/zooctl/zooctl/internal/sys/input"
@@ -154,8 +155,8 @@ func createZnode(ctx context.Context, a *cli.App, conn *ops.Conn, path string, d
 
 	stderr, isFile := a.Err.(*os.File)
 	showsNotices := isFile && !a.Quiet && term.IsTerminal(int(stderr.Fd()))
-	loggedIn := t.HasLogin() || len(conn.Identities()) > 0 // the shell's addauth changes only the session
-	choseACL := opts.ACL != nil || t.HasDefaultACL()
+	loggedIn := target.HasLogin(t) || len(conn.Identities()) > 0 // the shell's addauth changes only the session
+	choseACL := opts.ACL != nil || target.HasDefaultACL(t)
 	if !showsNotices || !loggedIn || choseACL {
 		return conn.Create(ctx, path, data, opts)
 	}

@@ -38,6 +38,9 @@ type Config struct {
 	Observe func(traffic.Event)
 	Problem func(string)
 
+	// CheckServer, if set, can reject a new connection to a server before a client's data is forwarded to it.
+	CheckServer func(context.Context) error
+
 	behindFixture bool
 }
 

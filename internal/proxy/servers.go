@@ -26,6 +26,13 @@ func (cfg *Config) dial(ctx context.Context, server string) (net.Conn, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", server, err)
 	}
+
+	if cfg.CheckServer != nil {
+		if err := cfg.CheckServer(ctx); err != nil {
+			_ = conn.Close() // no client data was sent
+			return nil, fmt.Errorf("%s: %w", server, err)
+		}
+	}
 	return conn, nil
 }
 

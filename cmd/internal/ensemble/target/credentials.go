@@ -5,6 +5,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/auth/kerberos"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -34,6 +35,10 @@ func (cr *Credentials) Config(ctx context.Context, t *Target) (c ops.Config, err
 		Servers: t.Servers, Chroot: t.Chroot, Name: t.Label(), ReadOnly: t.ReadOnly,
 		ConnectTimeout: t.ConnectTimeout, SessionTimeout: t.SessionTimeout, MaxBuffer: t.MaxBuffer(),
 	}
+	if t.localServers != nil {
+		session.SetServerCheck(&c, t.checkStillLocal)
+	}
+
 	if err := cr.configureACL(ctx, t.settings.DefaultACL, &c); err != nil {
 		return c, err
 	}

@@ -21,9 +21,10 @@ func (r *Resolver) LockTarget(ctx context.Context, e lockenv.Ensemble, own *Targ
 		same.Servers, same.Chroot = t.Servers, t.Chroot
 
 		// The variables that own ignores still apply if the lock has a server outside the local cluster.
-		if !t.usesOnlyServers(own.Servers) {
+		if own.localServers != nil && !t.usesOnlyServers(own.Servers) {
 			if running, _ := localcluster.Serves(ctx, t.Servers); !running {
 				same.settings = own.childSettings
+				same.localServers = nil
 			}
 		}
 		return &same, nil

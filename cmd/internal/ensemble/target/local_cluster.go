@@ -1,7 +1,9 @@
 package target
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -14,7 +16,7 @@ import (
 
 // acceptableTo returns env, the settings from the environment, without those that t cannot accept because it is a
 // running local cluster. Users export TLS and SASL settings for their real ensemble, and the variables would
-// otherwise apply to every demo and test cluster too.
+// otherwise apply to every demo and test cluster too. If it omits a setting, it sets t.localServers.
 func (r *Resolver) acceptableTo(ctx context.Context, t *Target, env Layer) Layer {
 	var exported Settings
 	exported.override(env)
@@ -28,13 +30,30 @@ func (r *Resolver) acceptableTo(ctx context.Context, t *Target, env Layer) Layer
 		return env
 	}
 
-	// No local cluster has SASL users.
+	// A proxy has no TLS ports.
+	if proxied {
+		certDir = ""
+	}
+
+	accepted := withoutUnacceptable(env, exported, certDir)
+	if !maps.EqualFunc(accepted, env, slices.Equal) {
+		t.localServers = servers
+	}
+	return accepted
+}
+
+// withoutUnacceptable returns a copy of env without the settings that a local cluster cannot accept. exported is the
+// parsed form of env. certDir holds the cluster's certificates, or is "" for its plaintext ports.
+func withoutUnacceptable(env Layer, exported Settings, certDir string) Layer {
 	env = maps.Clone(env)
-	env["auth"] = slices.DeleteFunc(slices.Clone(env["auth"]), isSASL)
+
+	// No local cluster has SASL users.
+	if slices.ContainsFunc(exported.Auth, isSASL) {
+		env["auth"] = slices.DeleteFunc(slices.Clone(env["auth"]), isSASL)
+	}
 
 	// ZOOCTL_TLS=false stays, because it may override a context.
-	plaintext := certDir == "" || proxied
-	if plaintext {
+	if certDir == "" {
 		maps.DeleteFunc(env, func(flag string, _ []string) bool { return strings.HasPrefix(flag, "tls-") })
 		if UsesTLS(exported.TLS) {
 			delete(env, "tls")
@@ -51,6 +70,17 @@ func (r *Resolver) acceptableTo(ctx context.Context, t *Target, env Layer) Layer
 		delete(env, "tls-key")
 	}
 	return env
+}
+
+var errClusterStopped = errors.New("the local cluster has stopped, and the program on its port is not contacted without the exported TLS and SASL settings")
+
+// checkStillLocal fails unless t.localServers still belong to a running cluster. A long-running command would
+// otherwise reconnect without TLS or SASL to a tunnel that has taken the port of a stopped cluster.
+func (t *Target) checkStillLocal(ctx context.Context) error {
+	if running, _ := localcluster.Serves(ctx, t.localServers); !running {
+		return cmp.Or(ctx.Err(), errClusterStopped)
+	}
+	return nil
 }
 
 // isSASL reports whether identity, a value of --auth, logs in with SASL.

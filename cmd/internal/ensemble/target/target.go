@@ -49,6 +49,9 @@ type Target struct {
 	// childSettings is like settings, but includes the variables that are ignored for a local cluster. A child
 	// process may need them for another ensemble, and a nested zooctl decides for itself whether to ignore them.
 	childSettings Settings
+
+	// localServers lists the servers of the local cluster for which variables are ignored, or is nil.
+	localServers []string
 }
 
 // Label describes the target for messages: "cluster dev", "context prod", or the connection string.
@@ -74,12 +77,12 @@ func (t *Target) Name() string {
 func (t *Target) MaxBuffer() int { return int(t.settings.MaxBuffer) }
 
 // HasLogin reports whether t's settings authenticate the session, with --auth or a client certificate.
-func (t *Target) HasLogin() bool {
+func HasLogin(t *Target) bool {
 	return len(t.settings.Auth) > 0 || (UsesTLS(t.settings.TLS) && t.settings.Cert != "")
 }
 
-// HasDefaultACL reports whether the user has chosen an ACL for new znodes.
-func (t *Target) HasDefaultACL() bool { return t.settings.DefaultACL != "" }
+// HasDefaultACL reports whether the user has chosen an ACL for new znodes on t.
+func HasDefaultACL(t *Target) bool { return t.settings.DefaultACL != "" }
 
 // String returns the target's connection string.
 func (t *Target) String() string { return strings.Join(t.Servers, ",") + t.Chroot }

@@ -273,6 +273,13 @@
   package: ./cmd/znode
   test: TestScript/cli/copy_opens_znode
 
+- promise: A command does not reconnect without TLS to the port of a stopped cluster.
+  file: cmd/internal/ensemble/target/credentials.go
+  old: session.SetServerCheck(&c, t.checkStillLocal)
+  new: session.SetServerCheck(&c, nil)
+  package: ./cmd/cluster
+  test: TestIgnoredSettingsDoNotOutlastTheLocalCluster
+
 - promise: The address of a stopped cluster does not turn TLS off.
   file: localcluster/running.go
   old: ' || !hasSupervisor(ctx, dir)'
