@@ -13,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/admin/internal/sessions"
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
@@ -170,6 +171,6 @@ func sessionPathsView(s sessionJSON) render.View {
 	}
 	return render.Listed[row]{Value: s, Table: render.Table[row]{Rows: render.Rows(rows), Columns: []render.Column[row]{
 		{Name: "held", Cell: func(r row) any { return r.kind }},
-		{Name: "path", Cell: func(r row) any { return render.Path(r.path) }},
+		{Name: "path", Cell: func(r row) any { return termview.Path(r.path) }},
 	}}}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mattn/go-runewidth"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
@@ -51,9 +52,9 @@ func (w *textWriter) formatCell(v any) cell {
 		return v
 	case string:
 		return cell{text: w.sanitize(v)}
-	case Path:
+	case termview.Path:
 		return cell{text: w.formatPath(string(v))}
-	case StyledPath:
+	case termview.StyledPath:
 		return styledCell(v.Style.Text(w.formatPath(v.Path)))
 	case palette.Text:
 		return styledCell(v.Map(w.sanitize))

@@ -1,14 +1,29 @@
 package render
 
 import (
+	"iter"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
+
+// testSearch is a search in which each row is both the path and the text of a match.
+type testSearch struct{ Table[string] }
+
+func (s testSearch) Matches() iter.Seq2[termview.Match, error] {
+	return func(yield func(termview.Match, error) bool) {
+		for row, err := range s.Rows {
+			if !yield(termview.Match{Path: row, Line: 1, Text: palette.Match.Text(row)}, err) {
+				return
+			}
+		}
+	}
+}
 
 func TestEveryViewEscapesControlCharactersOnATerminal(t *testing.T) {
 	const text = "a\u202e\x1b]0;b\a\u009b"
@@ -18,15 +33,13 @@ func TestEveryViewEscapesControlCharactersOnATerminal(t *testing.T) {
 	for name, view := range map[string]View{
 		"string cell": table(text),
 		"styled cell": table(palette.Bold.Text(text)),
-		"path cell":   table(Path(text)),
-		"styled path": table(StyledPath{Path: text, Style: palette.Bold}),
-		"matches":     Matches[string]{Table: table(text), Line: func(s string) (string, int, palette.Text) { return s, 1, palette.Match.Text(s) }},
-		"log": Log[string]{Stream: Stream[string]{Events: Rows([]string{text})}, Entry: func(s string) LogEntry {
-			return LogEntry{
-				Kind: palette.Good.Text(s), Path: s, Details: s, Note: s,
-				Value: []byte(s), Diff: []string{s, "+" + s}, Removed: []string{s}, Added: []string{s},
-			}
-		}},
+		"path cell":   table(termview.Path(text)),
+		"styled path": table(termview.StyledPath{Path: text, Style: palette.Bold}),
+		"matches":     testSearch{table(text)},
+		"log": testLog{width: func() int { return 80 }, Stream: Stream[termview.LogEntry]{Events: Rows([]termview.LogEntry{{
+			Kind: palette.Good.Text(text), Path: text, Details: text, Note: text,
+			Value: []byte(text), Diff: []string{text, "+" + text}, Removed: []string{text}, Added: []string{text},
+		}})}},
 		"state cell": table(State{Word: text}),
 		"value cell": table(valuetext.Cell{Bytes: []byte(text)}),
 		"other cell": table([]string{text}),
@@ -49,5 +62,17 @@ func TestEveryViewEscapesControlCharactersOnATerminal(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestDecodedNamesAreEscaped(t *testing.T) {
+	const name = "dubbo%3A%2F%2Fh%1b%5B2J%0a%ff"
+	for kind, view := range map[string]View{
+		"path cell": Record{Fields: []Field{{"path", termview.Path(name)}}},
+		"matches":   testSearch{Table[string]{Rows: Rows([]string{name})}},
+		"log":       logOf(80, termview.LogEntry{Path: name}),
+		"children":  logOf(80, termview.LogEntry{Added: []string{name}}),
+	} {
+		require.Contains(t, printed(t, terminalAtNoon(), view), `dubbo://h\x1b[2J\n\xff`, kind)
 	}
 }

@@ -5,12 +5,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 const (
-	// logKindWidth is the width of the column for [LogEntry.Kind].
+	// logKindWidth is the width of the column for the kind of an entry.
 	logKindWidth = 8
 	// logIndent is the indentation of the lines below an entry.
 	logIndent = 4
@@ -20,45 +21,20 @@ const (
 	maxLogValueLines = 20
 )
 
-// Log is a stream of znode events that a terminal shows like a log viewer. Other outputs show the embedded Stream.
-type Log[T any] struct {
-	Stream[T]
-	Entry func(T) LogEntry
-	Width func() int // the current width of the window, which may be resized during the stream; may be nil
-}
-
-// LogEntry is an event as a terminal shows it: one line, followed by indented lines for its data.
-type LogEntry struct {
-	Time    time.Time
-	Kind    palette.Text
-	Path    string // never shortened; may be empty
-	Details string // omitted if it does not fit
-	Note    string // always shown
-
-	Value          []byte
-	Diff           []string // "-" marks removals, "+" additions
-	DiffIsValue    bool     // Diff adds or removes a whole value, and is limited in the same way as Value
-	Removed, Added []string // names of children
-}
-
-func (l Log[T]) text(p *textWriter) error {
-	if !p.terminal {
-		return l.Stream.text(p)
-	}
-
-	w := logWriter{textWriter: p, date: p.now.Local().Format(time.DateOnly)}
-	for v, err := range l.Events {
+// writeLog writes and flushes each entry as it arrives.
+func (w *textWriter) writeLog(log termview.Log) error {
+	out := logWriter{textWriter: w, date: w.now.Local().Format(time.DateOnly)}
+	for e, err := range log.Entries() {
 		if err != nil {
 			return err
 		}
-		if l.Width != nil && !p.wide {
-			p.width = l.Width()
+		if !w.wide {
+			w.width = log.Width()
 		}
 
-		e := l.Entry(v)
-		w.writeDateIfChanged(e.Time)
-		w.writeHeadline(e)
-		w.writeData(e)
+		out.writeDateIfChanged(e.Time)
+		out.writeHeadline(e)
+		out.writeData(e)
 
 		// The stream may never end, so the footer follows the first entry that needs it.
 		w.writeDecodedNamesFooter()
@@ -69,7 +45,7 @@ func (l Log[T]) text(p *textWriter) error {
 	return nil
 }
 
-// logWriter writes the entries of one Log.
+// logWriter writes the entries of one log.
 type logWriter struct {
 	*textWriter
 	date          string // the date of the previous entry, or of the start
@@ -86,7 +62,7 @@ func (w *logWriter) writeDateIfChanged(t time.Time) {
 }
 
 // writeHeadline writes the first line of an entry.
-func (w *logWriter) writeHeadline(e LogEntry) {
+func (w *logWriter) writeHeadline(e termview.LogEntry) {
 	clock := palette.Faint.Text(e.Time.Local().Format("15:04:05.000"))
 	label := palette.Join(clock, blanks(1), e.Kind.Map(w.sanitize), blanks(logKindWidth-Width(e.Kind.Plain)+1))
 	note := w.sanitize(e.Note)
@@ -157,7 +133,7 @@ func (w *logWriter) gapBefore(details string, used int, wraps bool) (gap int, fi
 }
 
 // writeData writes the indented lines of an entry.
-func (w *logWriter) writeData(e LogEntry) {
+func (w *logWriter) writeData(e termview.LogEntry) {
 	var value []palette.Text
 	for _, line := range valuetext.Decode(e.Value).Lines(w.width-logIndent, w.wide) {
 		value = append(value, wrapAfter(blanks(logIndent), line, w.width)...)

@@ -1,60 +1,77 @@
 package render
 
 import (
+	"iter"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 var noon = time.Date(2030, 1, 2, 12, 0, 0, 0, time.Local)
 
-func logOf(entries ...LogEntry) Log[LogEntry] {
-	return Log[LogEntry]{Stream: Stream[LogEntry]{Events: Rows(entries)}, Entry: func(e LogEntry) LogEntry {
-		e.Kind = palette.Hint.Text("changed")
+// testLog is a log in a window whose width is returned by width.
+type testLog struct {
+	Stream[termview.LogEntry]
+
+	width func() int
+}
+
+func (l testLog) Entries() iter.Seq2[termview.LogEntry, error] { return l.Events }
+
+func (l testLog) Width() int { return l.width() }
+
+// logOf returns a log in a window of the given width. By default, an entry is a change at noon.
+func logOf(width int, entries ...termview.LogEntry) testLog {
+	for i := range entries {
+		e := &entries[i]
+		if e.Kind.Plain == "" {
+			e.Kind = palette.Hint.Text("changed")
+		}
 		if e.Time.IsZero() {
 			e.Time = noon
 		}
-		return e
-	}}
+	}
+	return testLog{Stream: Stream[termview.LogEntry]{Events: Rows(entries)}, width: func() int { return width }}
 }
 
-func terminalAtNoon(width int) Printer {
-	return Printer{Terminal: true, Width: width, Now: func() time.Time { return noon }}
+func terminalAtNoon() Printer {
+	return Printer{Terminal: true, Now: func() time.Time { return noon }}
 }
 
 func TestLogLayout(t *testing.T) {
 	const head = "12:00:00.000 changed  "
 	for _, c := range []struct {
 		name    string
-		entries []LogEntry
+		entries []termview.LogEntry
 		want    string
 	}{
 		{
 			"details are aligned",
-			[]LogEntry{{Path: "/long", Details: "v1"}, {Path: "/a", Details: "v2", Note: "note"}},
+			[]termview.LogEntry{{Path: "/long", Details: "v1"}, {Path: "/a", Details: "v2", Note: "note"}},
 			head + "/long  v1\n" + head + "/a     v2, note\n",
 		},
-		{"details do not fit", []LogEntry{{Path: "/0123456789", Details: "version 1", Note: "note"}}, head + "/0123456789  note\n"},
+		{"details do not fit", []termview.LogEntry{{Path: "/0123456789", Details: "version 1", Note: "note"}}, head + "/0123456789  note\n"},
 		{
 			"note does not fit",
-			[]LogEntry{{Path: "/0123456789", Note: "coalesced"}},
+			[]termview.LogEntry{{Path: "/0123456789", Note: "coalesced"}},
 			head + "/0123456789\n                      coalesced\n",
 		},
-		{"no path", []LogEntry{{Note: "a gap"}}, head + "a gap\n"},
-		{"next day", []LogEntry{{Time: noon.AddDate(0, 0, 1), Path: "/a"}}, "── 2030-01-03 ──\n" + head + "/a\n"},
-		{"short JSON", []LogEntry{{Path: "/a", Value: []byte("{\n\"a\":1,\n\"b\":\"x  y\"}")}}, head + "/a\n" + `    {"a": 1, "b": "x  y"}` + "\n"},
+		{"no path", []termview.LogEntry{{Note: "a gap"}}, head + "a gap\n"},
+		{"next day", []termview.LogEntry{{Time: noon.AddDate(0, 0, 1), Path: "/a"}}, "── 2030-01-03 ──\n" + head + "/a\n"},
+		{"short JSON", []termview.LogEntry{{Path: "/a", Value: []byte("{\n\"a\":1,\n\"b\":\"x  y\"}")}}, head + "/a\n" + `    {"a": 1, "b": "x  y"}` + "\n"},
 		{
 			"wrapped diff",
-			[]LogEntry{{Path: "/a", Diff: []string{"-1", "+" + strings.Repeat("word ", 8) + "end"}}},
+			[]termview.LogEntry{{Path: "/a", Diff: []string{"-1", "+" + strings.Repeat("word ", 8) + "end"}}},
 			head + "/a\n    - 1\n    + word word word word word word word\n      word end\n",
 		},
 	} {
-		assert.Equal(t, c.want, printed(t, terminalAtNoon(40), logOf(c.entries...)), c.name)
+		assert.Equal(t, c.want, printed(t, terminalAtNoon(), logOf(40, c.entries...)), c.name)
 	}
 }
 
@@ -63,31 +80,31 @@ func TestLogTruncatesValuesButNotChanges(t *testing.T) {
 	diff := strings.Fields(strings.Repeat("+line ", 50))
 	for _, c := range []struct {
 		name, format string
-		entry        LogEntry
+		entry        termview.LogEntry
 		want         int
 	}{
-		{"value", "text", LogEntry{Value: value}, maxLogValueLines - 1},
-		{"new value as a diff", "text", LogEntry{Diff: diff, DiffIsValue: true}, maxLogValueLines - 1},
-		{"change", "text", LogEntry{Diff: diff}, 50},
-		{"wide value", "wide", LogEntry{Value: value}, 50},
+		{"value", "text", termview.LogEntry{Value: value}, maxLogValueLines - 1},
+		{"new value as a diff", "text", termview.LogEntry{Diff: diff, DiffIsValue: true}, maxLogValueLines - 1},
+		{"change", "text", termview.LogEntry{Diff: diff}, 50},
+		{"wide value", "wide", termview.LogEntry{Value: value}, 50},
 	} {
-		p := terminalAtNoon(80)
+		p := terminalAtNoon()
 		p.Format = c.format
-		got := printed(t, p, logOf(c.entry))
+		got := printed(t, p, logOf(80, c.entry))
 		assert.Equal(t, c.want, strings.Count(got, "line\n"), "lines of the %s", c.name)
 		assert.Equal(t, c.want < 50, strings.Contains(got, "31 more lines"), "whether the %s has a note:\n%s", c.name, got)
 	}
 }
 
 func TestLogFollowsTheWidthOfTheWindow(t *testing.T) {
-	entry := LogEntry{Path: "/a", Details: "version 1"}
-	log := logOf(entry, entry)
+	entry := termview.LogEntry{Path: "/a", Details: "version 1"}
+	log := logOf(0, entry, entry)
 	width := 130
-	log.Width = func() int {
+	log.width = func() int {
 		width -= 50
 		return width
 	}
-	assert.Equal(t, 1, strings.Count(printed(t, terminalAtNoon(80), log), "version"), "entries with details at 80 and then 30 columns")
+	assert.Equal(t, 1, strings.Count(printed(t, terminalAtNoon(), log), "version"), "entries with details at 80 and then 30 columns")
 }
 
 func TestTableCellJoinsIndentedJSON(t *testing.T) {

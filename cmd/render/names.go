@@ -10,7 +10,7 @@ import (
 // embedded Table.
 type Names[T any] struct {
 	Table[T]
-	Label func(T) (name, mark string) // name is shown as a [Path]
+	Label func(T) (name, mark string) // name is decoded as by [ReadableName]
 	Style func(T) palette.Style       // the name's style; may be nil
 }
 

@@ -18,7 +18,7 @@ func (parts Parts) text(p *textWriter) error {
 		if i > 0 && p.terminal {
 			p.WriteByte('\n')
 		}
-		if err := v.text(p); err != nil {
+		if err := p.writeView(v); err != nil {
 			return err
 		}
 	}

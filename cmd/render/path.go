@@ -2,16 +2,6 @@ package render
 
 import "github.com/zooctl/zooctl/internal/text/palette"
 
-// Path is a cell that holds a znode path or name. The text format on a terminal shows it as [ReadableName] does,
-// and adds a footer if that changes a name. All other output has the stored name.
-type Path string
-
-// StyledPath is a [Path] with a style.
-type StyledPath struct {
-	Path  string
-	Style palette.Style
-}
-
 // decodedNamesFooter explains why a name on the screen does not work as an argument.
 const decodedNamesFooter = "(names are stored URL-encoded: in paths and patterns, write %3A for : and %2F for /, or copy the name from -o wide)"
 

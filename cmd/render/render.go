@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 )
 
 // Formats returns the valid values of Printer.Format, in the order that help lists them.
@@ -26,7 +28,7 @@ func CheckFormat(format string) error {
 }
 
 // A View is a command result that can be printed in every format. Implementations include [Table], [Record],
-// [Tree], [Data], [Stream], [Log], [Text], [Parts] and [Silent].
+// [Tree], [Data], [Stream], [Text], [Parts] and [Silent].
 type View interface {
 	values() (shape, iter.Seq2[any, error]) // returns the data for JSON and YAML output
 	text(p *textWriter) error               // writes the text format, for a terminal or a pipe
@@ -60,7 +62,7 @@ type textWriter struct {
 	now                    time.Time
 	width                  int // 0 is no limit
 
-	decodesNames   bool // see [Path]
+	decodesNames   bool // see [termview.Path]
 	hasDecodedName bool
 	wroteFooter    bool
 }
@@ -82,14 +84,14 @@ func (p Printer) print(w *bufio.Writer, v View) error {
 		if head, rows := v.rows(); rows != nil {
 			return p.newTextWriter(w, false).writeBorderedTable(head, rows)
 		}
-		return v.text(p.newTextWriter(w, false))
+		return p.newTextWriter(w, false).writeView(v)
 	case "text", "":
 		text := p.newTextWriter(w, false)
 		text.decodesNames = p.Terminal
 		defer text.writeDecodedNamesFooter()
-		return v.text(text)
+		return text.writeView(v)
 	case "wide":
-		return v.text(p.newTextWriter(w, true))
+		return p.newTextWriter(w, true).writeView(v)
 	}
 	if e, ok := v.(Exported); ok && p.Format == FormatEnv {
 		return e.writeEnv(w)
@@ -106,6 +108,23 @@ func (p Printer) newTextWriter(w *bufio.Writer, wide bool) *textWriter {
 		p.Width = 0
 	}
 	return &textWriter{width: p.Width, Writer: w, terminal: p.Terminal, piped: !p.Terminal, colour: p.Colour && p.Terminal, wide: wide, now: now()}
+}
+
+// writeView writes v as text. On a terminal, a view can have a layout from package termview.
+func (w *textWriter) writeView(v View) error {
+	if !w.terminal {
+		return v.text(w)
+	}
+
+	switch v := v.(type) {
+	case termview.Log:
+		return w.writeLog(v)
+	case termview.Search:
+		return w.writeMatches(v)
+	case termview.NameDecoder:
+		w.hasDecodedName = w.hasDecodedName || v.HasDecodedName()
+	}
+	return v.text(w)
 }
 
 // singleValue implements View.values for a view with a single value.

@@ -5,6 +5,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
@@ -156,7 +157,7 @@ func (w *textWriter) writeTabbed(row []any) error {
 		switch v := v.(type) { // the first three cases are fast paths for very large results
 		case string:
 			line = append(line, w.sanitize(v)...)
-		case Path:
+		case termview.Path:
 			line = append(line, w.formatPath(string(v))...)
 		case Hex:
 			line = v.appendTo(line)

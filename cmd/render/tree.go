@@ -12,8 +12,6 @@ type Tree[T any] struct {
 	Label    func(T) string
 	Children func(T) []T
 	Spans    func(T) []palette.Span // the styles of the label; may be nil
-
-	HasDecodedName bool // a label has a name that [ReadableName] changed, so the tree needs the footer of a [Path]
 }
 
 func (t Tree[T]) values() (shape, iter.Seq2[any, error]) { return singleValue(t.Root) }
@@ -22,10 +20,6 @@ func (t Tree[T]) values() (shape, iter.Seq2[any, error]) { return singleValue(t.
 func (t Tree[T]) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 
 func (t Tree[T]) text(p *textWriter) error {
-	if t.HasDecodedName {
-		p.hasDecodedName = true
-	}
-
 	root := t.label(p, t.Root)
 	if root.Spans == nil {
 		root = palette.Bold.Text(root.Plain)

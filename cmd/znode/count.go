@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -65,7 +66,7 @@ that it can count the small subtrees together.`,
 				}
 				return cmp.Or(a.Print(render.Table[znodeCount]{Rows: rowsOrFailures(render.Rows(all), &failures), Columns: []render.Column[znodeCount]{
 					{Name: "znodes", Cell: func(p znodeCount) any { return p.Znodes }},
-					{Name: "path", Cell: func(p znodeCount) any { return render.Path(p.Path) }},
+					{Name: "path", Cell: func(p znodeCount) any { return termview.Path(p.Path) }},
 				}}), failures.OrNil())
 			})
 		},

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -23,7 +24,7 @@ func differencesView(events func(func(difference, error) bool)) render.View {
 		Events: events,
 		Columns: []render.Column[difference]{
 			{Name: "action", Cell: func(d difference) any { return d.Action }},
-			{Name: "path", Cell: func(d difference) any { return render.Path(d.Path) }},
+			{Name: "path", Cell: func(d difference) any { return termview.Path(d.Path) }},
 			{Name: "note", Cell: func(d difference) any { return d.Note }},
 		},
 		Below: func(d difference) []string { return d.Diff },

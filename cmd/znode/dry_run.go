@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -49,7 +50,7 @@ func printDryRun(ctx context.Context, a *cli.App, run func(report func(backup.St
 	}
 	return a.Print(render.Stream[plannedStep]{Events: steps, Columns: []render.Column[plannedStep]{
 		{Name: "action", Cell: func(s plannedStep) any { return s.Action }},
-		{Name: "path", Cell: func(s plannedStep) any { return render.Path(s.Path) }},
+		{Name: "path", Cell: func(s plannedStep) any { return termview.Path(s.Path) }},
 	}})
 }
 

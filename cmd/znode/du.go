@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/data/pathstats"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
@@ -77,7 +78,7 @@ znode count, highest first. Each znode is counted once. ` + pathstats.RulesHelp,
 				return cmp.Or(a.Print(render.Table[find.Usage]{Rows: rowsOrFailures(limitRows(limit, render.Rows(all)), &failures), Columns: []render.Column[find.Usage]{
 					{Name: "size", Cell: func(u find.Usage) any { return size(u.Size) }},
 					{Name: "znodes", Cell: func(u find.Usage) any { return u.Znodes }},
-					{Name: "path", Cell: func(u find.Usage) any { return render.Path(u.Path) }},
+					{Name: "path", Cell: func(u find.Usage) any { return termview.Path(u.Path) }},
 				}}), failures.OrNil())
 			})
 		},

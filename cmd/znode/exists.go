@@ -9,6 +9,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -64,7 +65,7 @@ func existsView(a *cli.App, all []existsResult) render.View {
 		return render.Silent{}
 	}
 	return render.Table[existsResult]{Rows: render.Rows(all), Columns: []render.Column[existsResult]{
-		{Name: "path", Cell: func(p existsResult) any { return render.Path(p.Path) }},
+		{Name: "path", Cell: func(p existsResult) any { return termview.Path(p.Path) }},
 		{Name: "exists", Cell: func(p existsResult) any { return yesOrNo(p.Exists) }},
 	}}
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/znode/internal/grep"
-	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
 )
@@ -151,7 +151,7 @@ func (g *grepFlags) print(a *cli.App, s *grep.Search, visits iter.Seq2[ops.Visit
 
 func (g *grepFlags) countTable(counts iter.Seq2[grep.Count, error]) render.View {
 	columns := []render.Column[grep.Count]{
-		{Name: "path", Cell: func(c grep.Count) any { return render.Path(c.Path) }},
+		{Name: "path", Cell: func(c grep.Count) any { return termview.Path(c.Path) }},
 		{Name: "lines", Cell: func(c grep.Count) any { return c.Lines }},
 	}
 	if g.withoutMatch {
@@ -164,7 +164,7 @@ func (g *grepFlags) countTable(counts iter.Seq2[grep.Count, error]) render.View 
 
 func (g *grepFlags) matchView(matcher *grep.Matcher, found iter.Seq2[grep.Match, error], terminal bool) render.View {
 	columns := []render.Column[grep.Match]{
-		{Name: "path", Cell: func(m grep.Match) any { return render.Path(m.Path) }},
+		{Name: "path", Cell: func(m grep.Match) any { return termview.Path(m.Path) }},
 		{Name: "line", Cell: func(m grep.Match) any { return m.Line }},
 		{Name: "text", Cell: func(m grep.Match) any {
 			if terminal {
@@ -180,8 +180,24 @@ func (g *grepFlags) matchView(matcher *grep.Matcher, found iter.Seq2[grep.Match,
 	case g.noPath:
 		return render.Table[grep.Match]{Rows: found, Columns: columns[2:]}
 	}
-	return render.Matches[grep.Match]{
-		Table: render.Table[grep.Match]{Rows: found, Columns: columns},
-		Line:  func(m grep.Match) (string, int, palette.Text) { return m.Path, m.Line, matcher.Excerpt(m) },
+	return searchResults{Table: render.Table[grep.Match]{Rows: found, Columns: columns}, matcher: matcher}
+}
+
+// searchResults is a table of matching lines that implements [termview.Search].
+type searchResults struct {
+	render.Table[grep.Match]
+
+	matcher *grep.Matcher
+}
+
+var _ termview.Search = searchResults{}
+
+func (r searchResults) Matches() iter.Seq2[termview.Match, error] {
+	return func(yield func(termview.Match, error) bool) {
+		for m, err := range r.Rows {
+			if !yield(termview.Match{Path: m.Path, Line: m.Line, Text: r.matcher.Excerpt(m)}, err) {
+				return
+			}
+		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/ops"
@@ -226,9 +227,9 @@ func listingTable(entries iter.Seq2[ops.Entry, error], style listStyle) render.V
 			name = e.Path
 		}
 		if colour := znodeNameStyle(e.Stat); colour != palette.Plain {
-			return render.StyledPath{Path: name, Style: colour}
+			return termview.StyledPath{Path: name, Style: colour}
 		}
-		return render.Path(name)
+		return termview.Path(name)
 	}}}
 
 	if style.long {

@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -129,7 +130,7 @@ func statRecord(s statResult, owner bool) render.View {
 }
 
 func statsTable(all []statResult, owner bool) render.View {
-	columns := []render.Column[statResult]{{Name: "path", Cell: func(s statResult) any { return render.Path(s.Path) }}}
+	columns := []render.Column[statResult]{{Name: "path", Cell: func(s statResult) any { return termview.Path(s.Path) }}}
 	for _, f := range display.StatFields {
 		columns = append(columns, render.Column[statResult]{Name: f.Name, Cell: func(s statResult) any { return f.Cell(&s.Stat) }})
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/palette"
@@ -74,10 +75,10 @@ JSON output is nested like the tree, and does not truncate values.`,
 					err = cmp.Or(root.readStyles(ctx, conn), err)
 				}
 
-				return cmp.Or(a.Print(render.Tree[*treeNode]{
+				return cmp.Or(a.Print(treeView{render.Tree[*treeNode]{
 					Root: root, Label: func(b *treeNode) string { return b.label }, Children: func(b *treeNode) []*treeNode { return b.Children },
-					Spans: (*treeNode).spans, HasDecodedName: root.hasDecodedName(),
-				}), err)
+					Spans: (*treeNode).spans,
+				}}), err)
 			})
 		},
 	}
@@ -164,6 +165,13 @@ func newTreeNode(a *cli.App, v ops.Visit, opts treeOptions) *treeNode {
 	}
 	return b
 }
+
+// treeView is a tree of znodes that implements [termview.NameDecoder].
+type treeView struct{ render.Tree[*treeNode] }
+
+var _ termview.NameDecoder = treeView{}
+
+func (v treeView) HasDecodedName() bool { return v.Root.hasDecodedName() }
 
 // hasDecodedName reports whether the label of n or of a descendant differs from the stored name.
 func (n *treeNode) hasDecodedName() bool {

@@ -2,6 +2,7 @@ package znode
 
 import (
 	"fmt"
+	"iter"
 	"os"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/ops"
@@ -84,17 +86,33 @@ func (o eventOutput) note(terminal bool) string {
 // eventsView renders watch events: as a log on a terminal, and otherwise as one row per event, with a value column
 // if values is true.
 func eventsView(a *cli.App, events func(func(eventOutput, error) bool), values bool) render.View {
-	return render.Log[eventOutput]{
-		Stream: render.Stream[eventOutput]{Events: events, Columns: eventColumns(values), Below: eventOutput.pipedLines},
-		Entry:  func(o eventOutput) render.LogEntry { return o.logEntry(a, values) },
-		Width:  func() int { return windowWidth(a) },
+	stream := render.Stream[eventOutput]{Events: events, Columns: eventColumns(values), Below: eventOutput.pipedLines}
+	return eventLog{Stream: stream, app: a, values: values}
+}
+
+// eventLog is a stream of watch events that implements [termview.Log].
+type eventLog struct {
+	render.Stream[eventOutput]
+
+	app    *cli.App
+	values bool
+}
+
+var _ termview.Log = eventLog{}
+
+func (l eventLog) Entries() iter.Seq2[termview.LogEntry, error] {
+	return func(yield func(termview.LogEntry, error) bool) {
+		for event, err := range l.Events {
+			if !yield(event.logEntry(l.app, l.values), err) {
+				return
+			}
+		}
 	}
 }
 
-// windowWidth returns the current width of the terminal, or 0 if it is unknown.
-func windowWidth(a *cli.App) int {
-	columns, _ := a.Window()
-	if columns == 0 && a.Shell.InShell {
+func (l eventLog) Width() int {
+	columns, _ := l.app.Window()
+	if columns == 0 && l.app.Shell.InShell {
 		// A background job prints through the shell, which writes to stdout.
 		columns, _, _ = term.GetSize(int(os.Stdout.Fd()))
 	}
@@ -147,9 +165,9 @@ func (o eventOutput) pipedLines() []string {
 }
 
 // logEntry returns the event as a terminal shows it.
-func (o eventOutput) logEntry(a *cli.App, values bool) render.LogEntry {
+func (o eventOutput) logEntry(a *cli.App, values bool) termview.LogEntry {
 	kind := watch.Kind(o.Event)
-	entry := render.LogEntry{
+	entry := termview.LogEntry{
 		Time: o.Time, Kind: eventStyle(kind).Text(o.Event), Path: o.Path,
 		Details: o.details(a.Output == "wide"), Note: o.note(true),
 		Removed: o.Removed, Added: o.Added,
