@@ -2,6 +2,8 @@ package render
 
 import (
 	"fmt"
+	"iter"
+	"slices"
 	"strings"
 	"time"
 
@@ -134,21 +136,9 @@ func (w *logWriter) gapBefore(details string, used int, wraps bool) (gap int, fi
 
 // writeData writes the indented lines of an entry.
 func (w *logWriter) writeData(e termview.LogEntry) {
-	var value []palette.Text
-	for _, line := range valuetext.Decode(e.Value).Lines(w.width-logIndent, w.wide) {
-		value = append(value, wrapAfter(blanks(logIndent), line, w.width)...)
-	}
-	w.writeLimited(value)
-
-	var diff []palette.Text
-	for _, line := range e.Diff {
-		diff = append(diff, w.diffLines(w.sanitize(line))...)
-	}
-	if e.DiffIsValue {
-		w.writeLimited(diff)
-	} else {
-		w.writeLines(diff)
-	}
+	value := valuetext.Decode(e.Value).Lines(w.width-logIndent, w.wide)
+	writeBlock(w, value, !w.wide, w.valueLines)
+	writeBlock(w, slices.Values(e.Diff), e.DiffIsValue && !w.wide, w.diffLines)
 
 	for _, name := range e.Removed {
 		w.writeLines(w.diffLines("-" + w.formatPath(name)))
@@ -158,9 +148,16 @@ func (w *logWriter) writeData(e termview.LogEntry) {
 	}
 }
 
-// diffLines colours and wraps a line of a diff. A blank follows the mark, which could otherwise be read as the sign
-// of a number.
+// valueLines indents and wraps a line of a value.
+func (w *logWriter) valueLines(line palette.Text) []palette.Text {
+	return wrapAfter(blanks(logIndent), line, w.width)
+}
+
+// diffLines escapes, colours and wraps a line of a diff. A blank follows the mark, which could otherwise be read as
+// the sign of a number.
 func (w *logWriter) diffLines(line string) []palette.Text {
+	line = w.sanitize(line)
+
 	var style palette.Style
 	switch {
 	case strings.HasPrefix(line, "-"):
@@ -175,14 +172,27 @@ func (w *logWriter) diffLines(line string) []palette.Text {
 	return wrapAfter(label, style.Text(line[1:]), w.width)
 }
 
-// writeLimited writes the lines of a value. Except in the wide format, it omits the end of a long value.
-func (w *logWriter) writeLimited(lines []palette.Text) {
-	if w.wide || len(lines) <= maxLogValueLines {
-		w.writeLines(lines)
+// writeBlock writes the rows that layout returns for each line. If limited is set, it omits the end of a long block.
+func writeBlock[T any](w *logWriter, lines iter.Seq[T], limited bool, layout func(T) []palette.Text) {
+	var rows []palette.Text
+	skipped := 0
+	for line := range lines {
+		switch {
+		case !limited:
+			w.writeLines(layout(line))
+		case len(rows) <= maxLogValueLines:
+			rows = append(rows, layout(line)...)
+		default:
+			skipped++ // a decompressed value can have millions of lines
+		}
+	}
+	if len(rows) <= maxLogValueLines {
+		w.writeLines(rows)
 		return
 	}
 
 	const shown = maxLogValueLines - 1
-	w.writeLines(lines[:shown])
-	w.writeWrapped(blanks(logIndent), palette.Faint.Text(fmt.Sprintf("… %d more lines (-o wide shows all)", len(lines)-shown)))
+	note := fmt.Sprintf("… %d more lines (-o wide shows all)", len(rows)-shown+skipped)
+	w.writeLines(rows[:shown])
+	w.writeWrapped(blanks(logIndent), palette.Faint.Text(note))
 }

@@ -2,6 +2,7 @@ package render
 
 import (
 	"iter"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -93,6 +94,20 @@ func TestLogTruncatesValuesButNotChanges(t *testing.T) {
 		got := printed(t, p, logOf(80, c.entry))
 		assert.Equal(t, c.want, strings.Count(got, "line\n"), "lines of the %s", c.name)
 		assert.Equal(t, c.want < 50, strings.Contains(got, "31 more lines"), "whether the %s has a note:\n%s", c.name, got)
+	}
+}
+
+// A compressed value of a few kilobytes can have millions of lines.
+func TestLogDoesNotLayOutOmittedLines(t *testing.T) {
+	const lines = 100_000
+	for name, entry := range map[string]termview.LogEntry{
+		"value": {Value: []byte(strings.Repeat("line\n", lines))},
+		"diff":  {Diff: slices.Repeat([]string{"+line"}, lines), DiffIsValue: true},
+	} {
+		var got string
+		allocations := testing.AllocsPerRun(1, func() { got = printed(t, terminalAtNoon(), logOf(80, entry)) })
+		assert.Contains(t, got, "99981 more lines", "output for the %s", name)
+		assert.Less(t, allocations, lines/10.0, "allocations for the %s", name)
 	}
 }
 

@@ -2,7 +2,9 @@ package valuetext
 
 import (
 	"bytes"
+	"iter"
 	"math"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -73,19 +75,14 @@ func (v Value) Line(width int) string {
 	return shorten(runs, width-len(label)) + label
 }
 
-// Lines returns the value for a log. It is like [Value.Styled], but JSON takes one
-// line if it fits in width characters, and binary data is shown as by [Value.Line]. Tabs become blanks.
-func (v Value) Lines(width int, whole bool) []palette.Text {
+// Lines yields the value for a log. It is like [Value.Styled], but JSON takes one line if it fits in width
+// characters, and binary data is shown as by [Value.Line]. Tabs become blanks.
+func (v Value) Lines(width int, whole bool) iter.Seq[palette.Text] {
 	switch {
 	case v.IsBinary() && whole:
-		return []palette.Text{{Plain: v.Line(Whole)}}
+		return slices.Values([]palette.Text{{Plain: v.Line(Whole)}})
 	case v.IsBinary():
-		return []palette.Text{{Plain: v.Line(maxCellWidth)}}
-	}
-
-	var lines []palette.Text
-	if len(v.notes) > 0 {
-		lines = append(lines, palette.Faint.Text(v.notesText()))
+		return slices.Values([]palette.Text{{Plain: v.Line(maxCellWidth)}})
 	}
 
 	text := palette.Text{Plain: strings.ReplaceAll(v.text, "\t", "    ")}
@@ -97,12 +94,19 @@ func (v Value) Lines(width int, whole bool) []palette.Text {
 		text.Spans = jsonSpans(text.Plain)
 	}
 
-	at := 0
-	for line := range strings.Lines(text.Plain) {
-		lines = append(lines, text.Slice(at, at+len(strings.TrimSuffix(line, "\n"))))
-		at += len(line)
+	return func(yield func(palette.Text) bool) {
+		if len(v.notes) > 0 && !yield(palette.Faint.Text(v.notesText())) {
+			return
+		}
+
+		at := 0
+		for line := range strings.Lines(text.Plain) {
+			if !yield(text.Slice(at, at+len(strings.TrimSuffix(line, "\n")))) {
+				return
+			}
+			at += len(line)
+		}
 	}
-	return lines
 }
 
 // joinJSONLines puts indented JSON on one line.
