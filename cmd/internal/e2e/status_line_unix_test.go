@@ -98,3 +98,24 @@ func TestStatusLineIsNotRedrawnWhereThatCouldDoHarm(t *testing.T) {
 		}
 	}
 }
+
+// After 'stty tostop', the kernel suspends a background job that prints. A suspended waiter would block its lock.
+func TestStatusLineDoesNotSuspendABackgroundJob(t *testing.T) {
+	testkind.Slow(t)
+	testkind.SkipIfShort(t)
+	t.Parallel()
+
+	// The command in the foreground outlasts the delay of the job's status line.
+	const script = `stty tostop; set -m; %s & "$0" wait /never -w 4s; wait $!; echo "exit $?"`
+	for name, user := range statusLineUsers {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			screen, finish := user.start(t, script, 200)
+			screen.Shows("condition not met")
+			finish()
+			screen.Shows("exit ")
+
+			assert.Contains(t, screen.Text(), "exit 0", "screen after the job")
+		})
+	}
+}

@@ -69,8 +69,13 @@ func (l *Line) Draw(text string) bool {
 // Erase removes the line, if it has been drawn.
 func (l *Line) Erase() { l.Draw("") }
 
-// Print prints text as an ordinary line, for use when the line cannot be redrawn.
+// Print prints text as an ordinary line, for use when the line cannot be redrawn. It prints nothing if that would
+// suspend the process, because a suspended waiter blocks everyone behind it until its session expires.
 func (l *Line) Print(text string) {
+	if wouldSuspend(l.Terminal) {
+		return
+	}
+
 	if !isDumb() {
 		text = l.freshRow() + "\r" + text
 	}

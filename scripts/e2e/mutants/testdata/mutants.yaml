@@ -252,6 +252,13 @@
   package: ./cmd/internal/e2e
   test: TestStatusLineLeavesEarlierOutputIntact/lock_after_unfinished_line
 
+- promise: A status line does not suspend a background job that waits for a lock.
+  file: cmd/internal/report/statusline/statusline.go
+  old: if wouldSuspend(l.Terminal) {
+  new: if false {
+  package: ./cmd/internal/e2e
+  test: TestStatusLineDoesNotSuspendABackgroundJob/lock_without_a_keyboard
+
 - promise: An interrupted --once-per job does not exit with code 0.
   file: cmd/coord/lock_flags.go
   old: "f.Terms.Once || f.Terms.OncePer > 0 {\n\t\tjob"
