@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/data/datadir"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
@@ -75,7 +76,7 @@ func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.V
 			}
 			return op(c.Op)
 		}}
-		pathColumn = column{Name: "path", Cell: func(c change) any { return orDash(string(c.Path)) }}
+		pathColumn = column{Name: "path", Cell: func(c change) any { return termview.Path(orDash(string(c.Path))) }}
 	)
 	if narrow { // most important columns first, since a table that does not fit drops the last ones
 		return render.Table[change]{Rows: changes, Columns: []column{timeColumn, opColumn, pathColumn, sessionColumn, zxidColumn}}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/status"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 )
@@ -46,7 +47,7 @@ type recipeFormatter struct {
 // table must fit in 80 characters.
 func (r recipeFormatter) columns() []render.Column[status.Recipe] {
 	return []render.Column[status.Recipe]{
-		{Name: "path", Cell: func(j status.Recipe) any { return j.Path }},
+		{Name: "path", Cell: func(j status.Recipe) any { return termview.Path(j.Path) }},
 		{Name: "kind", Cell: func(j status.Recipe) any { return string(j.Kind) }},
 		{Name: "state", Cell: func(j status.Recipe) any {
 			return render.State{Word: string(j.State), Bad: j.Trouble != "" || j.State == status.Unknown}

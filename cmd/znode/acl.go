@@ -10,6 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/acl"
@@ -118,7 +119,7 @@ func printNewACLs(a *cli.App, changed []acl.Changed) error {
 		}
 	}
 	return a.Print(render.Table[znodeACL]{Rows: render.Rows(all), Columns: []render.Column[znodeACL]{
-		{Name: "path", Cell: func(c znodeACL) any { return c.Path }},
+		{Name: "path", Cell: func(c znodeACL) any { return termview.Path(c.Path) }},
 		{Name: "acl", Cell: func(c znodeACL) any {
 			var entries []string
 			for _, e := range c.ACL {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/acl"
@@ -65,7 +66,7 @@ func aclView(all []znodeACL, withPath bool) render.View {
 	var value any = all[0]
 	if withPath {
 		value = all
-		columns = slices.Insert(columns, 0, render.Column[row]{Name: "path", Cell: func(r row) any { return r.path }})
+		columns = slices.Insert(columns, 0, render.Column[row]{Name: "path", Cell: func(r row) any { return termview.Path(r.path) }})
 	}
 	return render.Listed[row]{Value: value, Table: render.Table[row]{Rows: render.Rows(rows), Columns: columns}}
 }

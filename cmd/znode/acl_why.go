@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/ops"
@@ -95,7 +96,7 @@ func permissionsTable(all []acl.Permit) render.View {
 	return render.Table[acl.Permit]{Rows: render.Rows(all), Columns: []render.Column[acl.Permit]{
 		{Name: "action", Cell: func(p acl.Permit) any { return p.Action }},
 		{Name: "allowed", Cell: func(p acl.Permit) any { return yesOrNo(p.Allowed) }},
-		{Name: "znode", Cell: func(p acl.Permit) any { return p.Znode }},
+		{Name: "znode", Cell: func(p acl.Permit) any { return termview.Path(p.Znode) }},
 		{Name: "entry", Cell: func(p acl.Permit) any { return cmp.Or(p.Entry, "-") }},
 	}}
 }

@@ -143,7 +143,7 @@ func TestEncodedNamesLookTheSameInEveryCommand(t *testing.T) {
 	for _, command := range []string{
 		"ls @", "ls -l @", "ls -R @", "tree @", "find @", "grep value @", "grep -l value @", "grep -c value @",
 		"get '@/*'", "stat '@/*'", "du @", "count '@/*'", "diff /empty @", "rm -r @ --dry-run", "cp @ /copy --dry-run",
-		"watch -r @ --initial --count 2",
+		"watch -r @ --initial --count 2", "acl get '@/*'", "acl set -r @ world:anyone:ra --dry-run",
 	} {
 		line := "zooctl " + strings.ReplaceAll(command, "@", "/p")
 		screen := finalScreen(t, servers, line)
@@ -159,6 +159,13 @@ func TestEncodedNamesLookTheSameInEveryCommand(t *testing.T) {
 		line = "zooctl " + strings.ReplaceAll(command, "@", "/plain")
 		assert.NotContains(t, finalScreen(t, servers, line), footer, "screen of %s", line)
 	}
+
+	// Each screen has its own journal, so it writes before it runs undo.
+	for _, command := range []string{"undo --dry-run", "undo show 1"} {
+		screen := finalScreen(t, servers, "zooctl set /p/"+providerName+" $$ && zooctl "+command)
+		assert.Contains(t, screen, providerURL, "screen of %s", command)
+	}
+	assert.Contains(t, finalScreen(t, servers, "zooctl acl why /p/"+providerName), providerURL, "screen of acl why")
 
 	// The footer's advice must work.
 	assert.Contains(t, finalScreen(t, servers, "zooctl find /p --name '*10.0.0.1%3A20880%2Fshop*'"), providerURL, "result of find")

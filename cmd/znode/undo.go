@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/hints"
@@ -141,7 +142,7 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 		}
 		return a.Print(render.Table[journal.Step]{Rows: render.Rows(steps), Columns: []render.Column[journal.Step]{
 			{Name: "action", Cell: func(s journal.Step) any { return s.Action }},
-			{Name: "path", Cell: func(s journal.Step) any { return s.Path }},
+			{Name: "path", Cell: func(s journal.Step) any { return termview.Path(s.Path) }},
 		}})
 	}
 

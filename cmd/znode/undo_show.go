@@ -8,6 +8,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
@@ -52,7 +53,7 @@ previous data and ACL.`,
 
 			return a.Print(render.Table[savedChange]{Rows: render.Rows(rows), Columns: []render.Column[savedChange]{
 				{Name: "action", Cell: func(c savedChange) any { return c.Action }},
-				{Name: "path", Cell: func(c savedChange) any { return c.Path }},
+				{Name: "path", Cell: func(c savedChange) any { return termview.Path(c.Path) }},
 				{Name: "acl", Wide: true, Cell: func(c savedChange) any { return strings.Join(c.ACL, ",") }},
 				{Name: "value", Wide: true, Cell: func(c savedChange) any {
 					return valuetext.Cell{Bytes: c.oldData, Piped: render.Preview(c.oldData, oldValueWidth)}
