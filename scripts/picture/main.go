@@ -95,7 +95,7 @@ type acceptFunc func(file string, svg []byte, waited time.Duration) bool
 // takeScreenshots runs exe with dir as its home directory, and returns the screenshots by file name.
 func takeScreenshots(exe, dir string, accept acceptFunc) (map[string][]byte, error) {
 	cmd := exec.Command(exe, "demo")
-	cmd.Env = append(os.Environ(), "HOME="+dir, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "TERM=xterm-256color", "NO_COLOR=")
+	cmd.Env = append(os.Environ(), "HOME="+dir, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "TERM=xterm-256color", "NO_COLOR=", "TZ="+zoneAtNoon(time.Now()))
 	master, err := ptyproc.Start(cmd, rows, columns)
 	if err != nil {
 		return nil, err
@@ -127,6 +127,12 @@ func takeScreenshots(exe, dir string, accept acceptFunc) (map[string][]byte, err
 		_, _ = screen.Write(b) // the emulator accepts any input
 	}
 	return pictures, errors.Join(err, cmd.Wait())
+}
+
+// zoneAtNoon returns a time zone in which now is about noon. At midnight, watch would add a line with the date.
+func zoneAtNoon(now time.Time) string {
+	// The sign in these names is inverted: Etc/GMT+1 is one hour behind UTC.
+	return fmt.Sprintf("Etc/GMT%+d", now.UTC().Hour()-12)
 }
 
 // runScript runs the steps of script. It updates the screen itself, so that the screen cannot change during a

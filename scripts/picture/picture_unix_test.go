@@ -55,6 +55,14 @@ func stableContent(file string, svg []byte) string {
 	return b.String()
 }
 
+func TestZoneAtNoon(t *testing.T) {
+	for hour := range 24 {
+		now := time.Date(2030, 1, 2, hour, 59, 0, 0, time.UTC)
+		zone := must.Get(time.LoadLocation(zoneAtNoon(now)))(t)
+		assert.Equal(t, 12, now.In(zone).Hour(), "hour of %v in %v", now, zone)
+	}
+}
+
 func TestStoredScreenshotsMatchCurrentTerminalOutput(t *testing.T) {
 	testkind.SkipIfShort(t)
 	home := must.Get(os.MkdirTemp("", "picture-"))(t) // t.TempDir is too long for the supervisor's socket

@@ -17,8 +17,11 @@ var placeholders = []struct {
 	{regexp.MustCompile(`\b[\w.-]+:\d+\b`), "<host:number>"},
 }
 
-// normalize prepares lines for comparison. It collapses whitespace, drops empty lines, and replaces the text
-// matched by varies and by placeholders with fixed strings.
+// dateLine matches the line that watch prints if midnight passes during a run.
+var dateLine = regexp.MustCompile(`^── \d{4}-\d\d-\d\d ──$`)
+
+// normalize prepares lines for comparison. It collapses whitespace, drops empty lines and date lines, and replaces
+// the text matched by varies and by placeholders with fixed strings.
 func normalize(lines []string, varies []*regexp.Regexp) []string {
 	var normal []string
 	for _, line := range lines {
@@ -29,7 +32,7 @@ func normalize(lines []string, varies []*regexp.Regexp) []string {
 		for _, p := range placeholders {
 			line = p.text.ReplaceAllLiteralString(line, p.name)
 		}
-		if line != "" {
+		if line != "" && !dateLine.MatchString(line) {
 			normal = append(normal, line)
 		}
 	}
