@@ -109,14 +109,18 @@ func summarizeReport(r *doctor.Report, scope reportScope, complete bool) string 
 	if n := counts[doctor.Info]; n > 0 {
 		text += ", and has " + countWithNoun(n, "note")
 	}
+
+	if !complete {
+		if r.Znodes == 0 && len(r.Findings) == 0 {
+			return "doctor could not examine the ensemble"
+		}
+		text += "; it could not read all znodes"
+	}
+
 	switch {
-	case !complete && r.Znodes == 0 && len(r.Findings) == 0:
-		return "doctor could not examine the ensemble"
-	case !complete:
-		return text + "; it could not read all znodes"
 	case scope.picture.Unasked() > 0 && !scope.sources.discover:
 		return text + "; add --discover to check the other servers"
-	case len(r.Unchecked) > 0:
+	case complete && len(r.Unchecked) > 0:
 		return text + "; some rules were not checked"
 	}
 	return text

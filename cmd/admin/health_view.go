@@ -78,7 +78,12 @@ func showHealth(a *cli.App, p *health.Picture, v health.Verdict, sources sourceF
 	if isTerminalText(a) {
 		views = []render.View{render.Text{Text: verdictText(a, p, v)}, servers}
 		if v.Level == health.Degraded || v.Level == health.Down {
-			notes = append(notes, a.Addressed(findCauses.With(sources.args())))
+			// doctor can name a failed member only if it asks that member.
+			suggested := sources
+			if p.Unasked() > 0 {
+				suggested.discover = true
+			}
+			notes = append(notes, a.Addressed(findCauses.With(suggested.args())))
 		}
 	}
 	return printWithNotes(a, render.Parts{Value: newHealthJSON(p, v), Views: views}, notes)

@@ -5,6 +5,7 @@ package admin_test
 import (
 	"io"
 	"net"
+	"os/exec"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
@@ -117,4 +119,67 @@ func TestDoctorSuggestsATimeoutThatRevealsSlowWrites(t *testing.T) {
 	assert.Contains(t, onTerminal(t, slow.Addr, "health "+line, "follow its advice"), "slow disks", "output of health")
 	limit := hinttest.Values(t, "doctor.waitLonger", expectExit(t, 69, slow.Addr, "doctor "+line))["limit"]
 	assert.Contains(t, expectExit(t, 1, slow.Addr, "doctor --connect-timeout "+limit), "slow-writes", "output of doctor with the suggested timeout")
+}
+
+func TestDoctorSummarySuggestsDiscoverDespiteFindings(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	all := clustertest.Embedded(t, 3, allowOnlySrvr)
+	one := clustertest.First(all)
+
+	expectExit(t, 0, one, "create -p /full/a/b")
+	expectExit(t, 0, one, "quota set /full --hard-znodes 3")
+	out := onTerminal(t, one, "doctor", "not asked")
+	assert.Regexp(t, `^Doctor found 1 warning in 1 of 3 servers and \d+ znodes; add --discover`, out, "summary with a finding")
+
+	expectExit(t, 0, one, "create /closed")
+	expectExit(t, 0, one, "acl set /closed world:anyone:a --yes")
+	out = onTerminal(t, one, "doctor", "not authorized")
+	assert.Regexp(t, `^Doctor found 1 warning in 1 of 3 servers .*could not read all znodes; add --discover`, out, "summary of a partial scan")
+
+	out = onTerminal(t, all, "doctor", "not authorized")
+	assert.Regexp(t, `^Doctor found 1 warning in 3 servers .*could not read all znodes\.`, out, "summary if all servers were asked")
+}
+
+func TestHintsLeadFromTheLeaderToADeadMember(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	e := startProcessEnsemble(t, layout{listed: true, lines: "4lw.commands.whitelist=*\n"})
+	leaderID := e.awaitLeader()
+	deadID := leaderID%3 + 1
+	leader, dead := e.clients[leaderID-1], e.clients[deadID-1]
+
+	e.kill(deadID)
+	clustertest.Until(t, "the leader notices the loss", func() bool {
+		_, out := zooctl(t, leader, "health")
+		return strings.Contains(out, "degraded")
+	})
+
+	// The terminal capitalizes the hint, and shows its command on a separate line.
+	screen := onTerminal(t, leader, "health", "follow its advice")
+	hint := strings.Join(strings.Fields(strings.Replace(screen, "To find", "to find", 1)), " ")
+	step, err := hinttest.Find("admin.findCauses", hint)
+	require.NoError(t, err)
+	assert.Contains(t, runFailingHint(t, step), dead, "output of %s", step.Line)
+
+	assert.NotContains(t, onTerminal(t, e.servers(), "health", "follow its advice"), "--discover", "output if all servers were asked")
+
+	step, err = hinttest.Find("doctor.showAllMembers", expectExit(t, 1, leader, "doctor"))
+	require.NoError(t, err)
+	assert.Contains(t, runFailingHint(t, step), dead, "output of %s", step.Line)
+
+	assert.NotContains(t, expectExit(t, 1, e.servers(), "doctor"), "--discover", "output if all servers were asked")
+}
+
+// runFailingHint runs a suggested command that must exit with code 1, and returns its output.
+func runFailingHint(t *testing.T, step hinttest.Step) string {
+	t.Helper()
+	sh := exec.CommandContext(t.Context(), hinttest.Shell(), "-c", step.Line)
+
+	// The default ensemble is invalid, so the command must select one itself.
+	sh.Env = append(sh.Environ(), "ZOOCTL_SERVERS=,")
+
+	out, err := sh.CombinedOutput()
+	require.EqualError(t, err, "exit status 1", "result of %s:\n%s", step.Line, out)
+	return string(out)
 }

@@ -30,6 +30,9 @@ const (
 	checkMembership = "compare its myid file, peerType and server.N lines with the zoo.cfg of the other servers"
 )
 
+// showAllMembers replaces showHealth if the connection string may omit the failed member.
+const showAllMembers hints.Hint = "`zooctl health --discover` shows each server; start those that are down, and look into the logs of the others"
+
 // Advice for an ensemble that is down.
 const (
 	restoreMajority = "bring back a majority of the voting servers; the server-trouble findings have advice for each"
@@ -59,6 +62,17 @@ func (s *Servers) outageAdvice() string {
 		return s.slowServerAdvice()
 	}
 	return restoreMajority
+}
+
+// troubleAdvice returns the advice for a server-trouble finding, or "" if the rule's own advice fits. subject is a
+// server's address, or "" for the ensemble.
+func (s *Servers) troubleAdvice(subject string) string {
+	advice := s.serverAdvice(subject)
+	needsDiscovery := s.discover || s.picture().Unasked() > 0
+	if advice == "" && needsDiscovery {
+		return showAllMembers.With()
+	}
+	return advice
 }
 
 // serverAdvice returns the advice for the server at address, or "" if no server has that address.

@@ -34,7 +34,7 @@ var serverRules = []Rule{
 		ID: "server-trouble", Severity: Warning, Looks: "whether each server is serving clients normally",
 		condition: "it does not serve, or not fully", Source: adminGuide + ", Supervision",
 		hint:          showHealth,
-		adviseOn:      (*Servers).serverAdvice,
+		adviseOn:      (*Servers).troubleAdvice,
 		checkEnsemble: func(s *examination, _ int64) []evidence { return s.servers.healthProblems(health.Degraded) },
 	},
 	{

@@ -22,6 +22,7 @@ type Servers struct {
 	TimedOut bool // the context was done before the first round of queries had finished
 
 	ensemble ops.Config      // the settings passed to Ask
+	discover bool            // whether Ask was told to discover the other members
 	deadline time.Time       // the deadline of Ask's context, or zero
 	judged   []health.Server // the servers as Verdict saw them; Sample may be newer
 
@@ -54,6 +55,7 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 	s := newServers(sample, verdict)
 	s.TimedOut = timedOut
 	s.ensemble = cfg.Ensemble
+	s.discover = cfg.Discover
 	s.deadline, _ = ctx.Deadline()
 	s.judged = judged
 	s.sampleStart, s.certificates = began, clientCertificates(cfg.Ensemble.TLS)
