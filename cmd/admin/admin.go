@@ -76,15 +76,18 @@ Tab completion covers both kinds of command.`,
 			case !isWord && p.adminPort == 0:
 				return cli.UsageErrorf(cmd, "%s is an AdminServer command: specify the port with --admin-port, usually 8080", word)
 			}
+
 			if slices.Contains(resetCommands, word) {
 				if err := a.CheckWritable(cmd); err != nil {
 					return err
 				}
 			}
+
 			cfg, err := a.DialConfig(cmd.Context(), 0)
 			if err != nil {
 				return err
 			}
+
 			answers, failures := queryAllServers(cmd.Context(), cfg, func(ctx context.Context, server string) (serverAnswer, error) {
 				if isWord {
 					text, err := ops.FourLetterWord(ctx, server, cfg.TLS, word)
@@ -93,13 +96,16 @@ Tab completion covers both kinds of command.`,
 					}
 					return serverAnswer{server, text, strings.TrimRight(text, "\n")}, err
 				}
+
 				answer, err := ops.AdminCommand(ctx, server, int(p.adminPort), word)
 				return serverAnswer{server, answer, strings.TrimSpace(string(answer))}, err
 			})
 			return cmp.Or(a.Print(answersView(answers, len(cfg.Servers) > 1)), context.Cause(cmd.Context()), failures.OrNil())
 		},
 	}
+
 	p.registerAdminPort(cmd.Flags())
+
 	return cmd
 }
 

@@ -49,6 +49,7 @@ stops are included.`,
 			if err != nil {
 				return err
 			}
+
 			parent := "/"
 			if len(args) == 1 {
 				parent = a.Path(args[0])
@@ -60,10 +61,12 @@ stops are included.`,
 			if result == nil {
 				return err
 			}
+
 			warnAboutBench(a, result, before)
 			return errors.Join(a.Print(benchView(result, before, flags.histogram)), err)
 		},
 	}
+
 	f := cmd.Flags()
 	f.StringVar(&flags.mix, "mix", "get=90,set=10", "`REQUEST=WEIGHT,...`: relative weights of get, set, exists, ls and create requests; each create is followed by a delete")
 	f.StringVar(&flags.sizes, "size", "100", "`BYTES,...`: value sizes to use, in equal proportions")
@@ -76,6 +79,7 @@ stops are included.`,
 	spec.AliasFlag(f, "duration", "for")
 	spec.FileVar(f, &flags.baselineFile, "compare", "", "compare the results with an earlier run, saved in `FILE` with -o json")
 	f.BoolVar(&flags.histogram, "histogram", false, "show the distribution of latencies")
+
 	return cmd
 }
 

@@ -59,6 +59,7 @@ For the settings of a server, such as tickTime, use 'admin conf'.`,
 					return err
 				}
 			}
+
 			return a.DoApart(cmd.Context(), withoutChroot, func(ctx context.Context, conn *ops.Conn) error {
 				text, status, err := conn.EnsembleConfig(ctx)
 				if err != nil {
@@ -68,11 +69,13 @@ For the settings of a server, such as tickTime, use 'admin conf'.`,
 				if m == nil {
 					return standaloneError(cmd)
 				}
+
 				view := membersView(m)
 				if clients {
 					version, servers := serverline.ClientAddresses(string(text))
 					view = render.Text{Text: version + " " + servers, Value: map[string]string{"version": "0x" + version, "servers": servers}}
 				}
+
 				if err := a.Print(view); err != nil || !stat {
 					return err
 				}
@@ -80,9 +83,11 @@ For the settings of a server, such as tickTime, use 'admin conf'.`,
 			})
 		},
 	}
+
 	cli.ZkCliFlag(a, cmd, &clients, "clients", "c")
 	cli.ZkCliFlag(a, cmd, &stat, "stat", "s")
 	cli.ZkCliFlag(a, cmd, &watch, "watch", "w")
+
 	return cmd
 }
 
@@ -98,7 +103,9 @@ func watchConfig(ctx context.Context, a *cli.App) error {
 		return err
 	}
 	key := watches.Key{Ensemble: a.Shell.Ensemble, Path: configPath, Kind: watches.Data}
-	return a.Shell.Watches.Once(ctx, conn, key, a.Output, func() { _ = conn.Close() }) // the session made no writes, so a close error is harmless
+
+	// The session makes no writes, so an error from closing it is harmless.
+	return a.Shell.Watches.Once(ctx, conn, key, a.Output, func() { _ = conn.Close() })
 }
 
 // withoutChroot clears the chroot, because /zookeeper/config is only visible from the real root.

@@ -61,15 +61,18 @@ unsupported security setting causes an error.`,
 			if err := config.CheckContextName(args[0]); err != nil {
 				return cli.UsageErrorf(cmd, "%v", err)
 			}
+
 			secrets := javafiles.SecretsOf(a.Dirs(), args[0])
 			err := o.run(a, cmd, args, secrets)
 			return cmp.Or(err, contextError(cmd, args[0], secrets.Prune()))
 		},
 	}
+
 	o.from.flags = cmd.Flags()
 	cmd.Flags().Var(&o.from, "from", "import a Java client's settings from `FILE`; more files may follow as arguments")
 	cmd.Flags().BoolVar(&o.protected, "protected", false, "require confirmation or --yes for commands that write")
 	cmd.Flags().BoolVar(&o.replace, "replace", false, "replace a context of the same name")
+
 	return cmd
 }
 
@@ -82,6 +85,7 @@ func (f *contextAddFlags) run(a *cli.App, cmd *cobra.Command, args []string, sec
 			return &cli.Failure{Op: cli.CommandName(cmd), Err: err}
 		}
 	}
+
 	imported, err := javafiles.Open(a.Shell.Getenv, files, secrets)
 	if err != nil {
 		return contextError(cmd, name, err)
@@ -91,6 +95,7 @@ func (f *contextAddFlags) run(a *cli.App, cmd *cobra.Command, args []string, sec
 			return err
 		}
 	}
+
 	c, err := a.ContextOfFlags(cmd)
 	if err != nil {
 		return err
@@ -99,12 +104,14 @@ func (f *contextAddFlags) run(a *cli.App, cmd *cobra.Command, args []string, sec
 	if err := imported.Fill(&c); err != nil {
 		return contextError(cmd, name, err)
 	}
+
 	if err := a.Dirs().PutContext(name, c, f.replace); err != nil {
 		return contextError(cmd, name, err)
 	}
 	for _, note := range imported.Notes() {
 		a.Notice(note)
 	}
+
 	if a.Shell.Ensemble.Context == name {
 		a.UseEnsemble(a.Shell.Ensemble) // make the running shell pick up the new settings
 	}

@@ -36,6 +36,7 @@ If an environment variable overrides that context, zooctl says so on stderr.`,
 			if err != nil {
 				return err
 			}
+
 			used, err := currentContextName(a)
 			if err != nil {
 				return err
@@ -43,6 +44,7 @@ If an environment variable overrides that context, zooctl says so on stderr.`,
 			if override := target.DefaultOverride(a.Shell.Getenv, a.Shell.InShell, cli.Ensemble{Context: used}); used != "" && override != "" {
 				a.Notice("the default is context " + used + override)
 			}
+
 			rows := make([]listedContext, len(names))
 			for i, name := range names {
 				rows[i] = listedContext{name, name == used, newContextJSON(all[name])}

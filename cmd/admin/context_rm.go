@@ -29,6 +29,7 @@ The data in ZooKeeper is not affected.`,
 			if err := a.Dirs().RemoveContext(args[0]); err != nil {
 				return contextError(cmd, args[0], err)
 			}
+
 			if a.Shell.Ensemble.Context == args[0] {
 				a.Shell.Ensemble = cli.Ensemble{}
 			}
@@ -36,6 +37,7 @@ The data in ZooKeeper is not affected.`,
 			if err == nil && chosen.Context == args[0] {
 				err = a.Dirs().Choose(config.Choice{})
 			}
+
 			return cmp.Or(err, contextError(cmd, args[0], secrets.Prune()))
 		},
 	}

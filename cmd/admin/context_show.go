@@ -66,6 +66,7 @@ The output shows where secrets are stored, but never the secrets themselves.`,
 			case name == "":
 				return cli.UsageErrorf(cmd, "no context (saved connection) is selected: specify a context name as the argument")
 			}
+
 			if named, _ := a.NamedEnsemble(name); named.Cluster != "" {
 				t, err := a.InContext(name).Target(cmd.Context())
 				if err != nil {
@@ -73,6 +74,7 @@ The output shows where secrets are stored, but never the secrets themselves.`,
 				}
 				return a.Print(contextRecord(newContextJSON(config.Context{Servers: strings.Split(t.String(), ",")})))
 			}
+
 			c, err := a.Dirs().Context(name)
 			if err != nil {
 				return contextError(cmd, name, err)

@@ -39,6 +39,7 @@ are already open do not switch.`,
 					return &cli.Failure{Op: cli.CommandName(cmd), Path: "-", Err: errNoPrevious, Hint: "specify a context name instead of -"}
 				}
 			}
+
 			if choice.Context != "" {
 				named, err := a.NamedEnsemble(choice.Context)
 				if err != nil {
@@ -46,6 +47,7 @@ are already open do not switch.`,
 				}
 				choice = config.Choice{Context: named.Context, Cluster: named.Cluster}
 			}
+
 			saved := cli.Ensemble{Context: choice.Context, Cluster: choice.Cluster}
 			if a.Shell.InShell {
 				a.UseEnsemble(saved)
@@ -53,6 +55,7 @@ are already open do not switch.`,
 			if err := a.Dirs().Choose(choice); err != nil {
 				return err
 			}
+
 			if override := target.DefaultOverride(a.Shell.Getenv, a.Shell.InShell, saved); override != "" {
 				a.Notice("the default is now " + choice.String() + override)
 			} else {

@@ -17,8 +17,9 @@ import (
 
 // diskReport is the result of disk check in JSON and YAML.
 type diskReport struct {
-	Sound        bool              `json:"sound"`            // no finding is worse than info
-	Starts       *bool             `json:"starts,omitempty"` // whether a server would start; nil if only one file was checked
+	Sound bool `json:"sound"` // no finding is worse than info
+	// Starts reports whether a server would start. It is nil if only one file was checked.
+	Starts       *bool             `json:"starts,omitempty"`
 	LosesData    *bool             `json:"loses_data,omitempty"`
 	Zxid         int64             `json:"zxid"`
 	Time         time.Time         `json:"time,omitzero"`
@@ -71,8 +72,10 @@ Exit codes:
 			if path != "/" {
 				return cli.UsageErrorf(cmd, "this command always checks the whole data directory '%s': omit the suffix ':%s'", name, path)
 			}
+
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
+
 			env := locationflags.Env(a, cmd)
 			dir, err := env.OpenDataDir(ctx, name)
 			if err != nil {
@@ -82,10 +85,12 @@ Exit codes:
 			if cmd.Flags().Changed("maxbuffer") {
 				dir.AssumeMaxBuffer(a.MaxValue(ctx))
 			}
+
 			report, err := dir.Check(ctx)
 			if err != nil {
 				return env.DataDirFailure(name, err)
 			}
+
 			if err := a.Print(diskReportView(a, report)); err != nil || report.Healthy() {
 				return err
 			}

@@ -70,17 +70,21 @@ Exit codes:
 			if err != nil {
 				return err
 			}
+
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
+
 			env := locationflags.Env(a, cmd)
 			dir, err := env.OpenDataDir(ctx, name)
 			if err != nil {
 				return err
 			}
 			defer dir.Close()
+
 			if !cmd.Flags().Changed("fold") {
 				flags.fold = a.Terminal && a.Output == "text" && !flags.summary
 			}
+
 			var damage damageList
 			listing := dir.List(ctx, filter, flags.fold)
 			err = flags.print(a, damage.collect(listing.Changes()), filter)
@@ -90,6 +94,7 @@ Exit codes:
 			if err != nil {
 				return err
 			}
+
 			if _, err := pattern.ParsePath(filter.Path); err != nil && listing.IsEmpty() {
 				return cli.UsageErrorf(cmd, "the logs have no transaction with the exact path %s, and the path is not a valid pattern either: %v", filter.Path, errors.Unwrap(err))
 			}
@@ -99,11 +104,13 @@ Exit codes:
 			return damage.report(a, env, name)
 		},
 	}
+
 	cmd.Flags().StringVar(&flags.session, "session", "", "`ID`: show only the changes made by this session")
 	cmd.Flags().Var(&flags.since, "since", "`ZXID|TIME`: start at this zxid or time")
 	cmd.Flags().Var(&flags.until, "until", "`ZXID|TIME`: stop at this zxid or time")
 	cmd.Flags().BoolVar(&flags.fold, "fold", false, "show each recursive delete as one line (default on a terminal)")
 	cmd.Flags().BoolVar(&flags.summary, "summary", false, "count the changes by pattern and by session")
+
 	return cmd
 }
 
@@ -130,7 +137,8 @@ const maxDeletionsShown = 3
 // outside the chroot is returned unchanged.
 func stripChroot(ctx context.Context, a *cli.App, path string) string {
 	t, err := a.Target(ctx)
-	if err != nil || t.Chroot == "" || !zpath.Within(path, t.Chroot) { // an error is fine: reading the files needs no ensemble
+	// An error is harmless, because reading the files needs no ensemble.
+	if err != nil || t.Chroot == "" || !zpath.Within(path, t.Chroot) {
 		return path
 	}
 	return "/" + strings.TrimPrefix(strings.TrimPrefix(path, t.Chroot), "/")
@@ -161,6 +169,7 @@ func (f *diskLogFlags) parse(a *cli.App, cmd *cobra.Command, args []string) (dir
 	if err != nil {
 		return "", filter, err
 	}
+
 	if len(args) == 2 {
 		filter.Path = a.Path(args[1])
 	}
@@ -170,6 +179,7 @@ func (f *diskLogFlags) parse(a *cli.App, cmd *cobra.Command, args []string) (dir
 	if pattern.HasMeta(filter.Path) {
 		filter.Pattern, _ = pattern.ParseSubtrees(filter.Path) // a malformed pattern is still a valid literal path
 	}
+
 	if f.summary && f.fold {
 		return "", filter, cli.UsageErrorf(cmd, "--summary and --fold cannot be used together")
 	}
@@ -177,6 +187,7 @@ func (f *diskLogFlags) parse(a *cli.App, cmd *cobra.Command, args []string) (dir
 	if reversedZxids || (!f.until.Time.IsZero() && f.since.Time.After(f.until.Time)) {
 		return "", filter, cli.UsageErrorf(cmd, "--since %v is after --until %v", f.since.Point, f.until.Point)
 	}
+
 	if cmd.Flags().Changed("session") {
 		filter.Session, err = parseSession(cmd, f.session)
 	}

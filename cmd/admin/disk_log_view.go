@@ -48,7 +48,9 @@ func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.V
 			}
 		}}
 	}
+
 	type change = *datadir.Change
+
 	// Show absolute times, because a relative time cannot be passed to --at. Terminals get local time, and
 	// pipes get UTC.
 	formatTime := func(ms int64) any { return time.UnixMilli(ms).UTC().Format("2006-01-02T15:04:05.000Z") }
@@ -61,10 +63,12 @@ func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.V
 		}
 		formatTime = func(ms int64) any { return time.UnixMilli(ms).Format(layout) }
 	}
+
 	when := memoize(formatTime)
 	session := memoize(func(id int64) any { return formatSessionID(id) })
 	op := memoize(func(op wire.Op) any { return op.String() })
 	details := memoize(changeDetails.text)
+
 	type column = render.Column[change]
 	var (
 		timeColumn    = column{Name: "time", Cell: func(c change) any { return when(c.Millis) }}
@@ -78,9 +82,12 @@ func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.V
 		}}
 		pathColumn = column{Name: "path", Cell: func(c change) any { return termview.Path(orDash(string(c.Path))) }}
 	)
-	if narrow { // most important columns first, since a table that does not fit drops the last ones
+
+	// The most important columns come first, because a table that does not fit drops the last ones.
+	if narrow {
 		return render.Table[change]{Rows: changes, Columns: []column{timeColumn, opColumn, pathColumn, sessionColumn, zxidColumn}}
 	}
+
 	return render.Table[change]{Rows: changes, Columns: []column{
 		timeColumn, zxidColumn, sessionColumn, opColumn, pathColumn,
 		{Name: "details", Cell: func(c change) any { return details(detailsOf(c)) }},
@@ -184,6 +191,7 @@ func (d changeDetails) text() any {
 	if d.timeout != 0 {
 		parts = append(parts, "timeout "+(time.Duration(d.timeout)*time.Millisecond).String())
 	}
+
 	switch {
 	case d.failure != wire.CodeOK:
 		parts = append(parts, "failed: "+d.failure.Error())
@@ -192,5 +200,6 @@ func (d changeDetails) text() any {
 	case d.enclosingOp == wire.OpCloseSession:
 		parts = append(parts, "its session has ended")
 	}
+
 	return strings.Join(parts, ", ")
 }

@@ -60,6 +60,7 @@ Exit codes:
 			if flags.explain != "" {
 				return explainRule(a, cmd, flags.explain)
 			}
+
 			known, err := readBaseline(flags.baseline)
 			if err != nil {
 				return err
@@ -68,12 +69,14 @@ Exit codes:
 			if (!ok || lose == "") && flags.whatIf != "" {
 				return cli.UsageErrorf(cmd, "--whatif must have the form lose=SERVER, got %q", flags.whatIf)
 			}
+
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			cfg, err := a.DialConfig(ctx, 0)
 			if err != nil {
 				return err
 			}
+
 			servers := doctor.Ask(ctx, flags.sources.healthConfig(cfg), flags.deep)
 			if cmd.Context().Err() != nil || (ctx.Err() != nil && lose != "") {
 				return context.Cause(ctx) // do not report servers as down because their queries were cancelled
@@ -84,9 +87,11 @@ Exit codes:
 			if ctx.Err() != nil {
 				a.ErrorWarning("warning: --timeout expired before all servers had answered, so the findings may describe a slow server as unavailable")
 			}
+
 			if lose != "" {
 				return runWhatIf(a, cmd, servers, lose)
 			}
+
 			o := doctor.Options{Root: "/", Deep: flags.deep, MaxBuffer: cfg.MaxBuffer, Known: known, InLine: recipes.InLine}
 			if len(args) == 1 {
 				o.Root = a.Path(args[0])
@@ -94,6 +99,7 @@ Exit codes:
 			return runDoctor(a, cmd, servers, o, flags.sources)
 		},
 	}
+
 	f := cmd.Flags()
 	f.BoolVar(&flags.deep, "deep", false, "also check the ACL of every znode")
 	f.StringVar(&flags.explain, "explain", "", "describe the diagnostic rule `RULE` and exit")
@@ -102,6 +108,7 @@ Exit codes:
 	f.StringVar(&flags.whatIf, "whatif", "", "`lose=SERVER`: predict the effect of losing servers")
 	flags.sources.register(f)
 	spec.RateFlag(cmd)
+
 	return cmd
 }
 

@@ -39,6 +39,7 @@ func showReport(a *cli.App, r *doctor.Report, scope reportScope, complete bool) 
 	for i := range r.Findings {
 		r.Findings[i].Advice = a.Addressed(r.Findings[i].Advice)
 	}
+
 	for _, f := range r.Findings {
 		shown[f.Rule]++
 		if shown[f.Rule] <= maxFindingsShown {
@@ -48,6 +49,7 @@ func showReport(a *cli.App, r *doctor.Report, scope reportScope, complete bool) 
 		}
 		hidden[f.Rule] += f.More
 	}
+
 	var notes []string
 	for _, f := range rows {
 		if n := hidden[f.Rule]; n > 0 {
@@ -58,6 +60,7 @@ func showReport(a *cli.App, r *doctor.Report, scope reportScope, complete bool) 
 	for _, u := range r.Unchecked {
 		notes = append(notes, uncheckedText(u)+scope.sources.adminPortAdvice(u.Why))
 	}
+
 	table := render.Table[doctor.Finding]{Rows: render.Rows(rows), Columns: findingColumns}
 	if isTerminalText(a) {
 		views := []render.View{render.Text{Text: formatSentence(a, summarizeReport(r, scope, complete))}}
@@ -66,6 +69,7 @@ func showReport(a *cli.App, r *doctor.Report, scope reportScope, complete bool) 
 		}
 		return printWithNotes(a, render.Parts{Value: r, Views: views}, notes)
 	}
+
 	if err := a.Print(render.Listed[doctor.Finding]{Value: r, Table: table}); err != nil {
 		return err
 	}
@@ -93,6 +97,7 @@ func summarizeReport(r *doctor.Report, scope reportScope, complete bool) string 
 	for _, f := range r.Findings {
 		counts[f.Severity] += 1 + f.More
 	}
+
 	var found []string
 	for _, kind := range []struct {
 		severity doctor.Severity
@@ -105,6 +110,7 @@ func summarizeReport(r *doctor.Report, scope reportScope, complete bool) string 
 	if len(found) == 0 {
 		found = []string{"no problems"}
 	}
+
 	text := fmt.Sprintf("doctor found %s in %s and %s", strings.Join(found, " and "), scope.servers(), countWithNoun(r.Znodes, "znode"))
 	if n := counts[doctor.Info]; n > 0 {
 		text += ", and has " + countWithNoun(n, "note")

@@ -20,6 +20,7 @@ func runWhatIf(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, lose str
 	if err != nil {
 		return cli.UsageErrorf(cmd, "--whatif: %v", err)
 	}
+
 	fields := []render.Field{
 		{Name: "lost", Value: strings.Join(l.Lost, ", ")},
 		{Name: "writes", Value: describeWritesAfterLoss(l)},
@@ -27,10 +28,12 @@ func runWhatIf(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, lose str
 		{Name: "sessions", Value: describeSessionsAfterLoss(l)},
 		{Name: "answer", Value: l.Answer},
 	}
+
 	notes := slices.Clone(l.Gaps)
 	if slices.Contains(l.Unknown, "expiring") && !slices.Contains(l.Unknown, "voters") {
 		notes = append(notes, "not checked: clients and sessions, which need cons and conf from every server")
 	}
+
 	if isTerminalText(a) {
 		views := []render.View{render.Text{Text: formatSentence(a, summarizeLoss(l))}, render.Record{Fields: fields[1:4]}}
 		err = printWithNotes(a, render.Parts{Value: l, Views: views}, notes)
@@ -40,6 +43,7 @@ func runWhatIf(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, lose str
 		}
 		err = a.Print(render.Record{Value: l, Fields: fields})
 	}
+
 	if err != nil || l.Serves {
 		return err
 	}

@@ -63,16 +63,19 @@ Exit codes:
 					return err
 				}
 			}
+
 			if v.Level != health.Healthy && spec.WaitOf(cmd).Given {
 				return cli.Exit(exit.NotNow)
 			}
 			return cli.Exit(min(int(v.Level), 1))
 		},
 	}
+
 	p.register(cmd.Flags())
 	cmd.Flags().BoolVar(&alone, "alone", false, "check only that the specified server is serving and can commit, for example in a readiness probe")
 	spec.WaitFlag(cmd)
 	token.OnRejected(cmd, func(err error) error { return printUnknownHealth(a, a.ParsedLine().Value("output"), err) })
+
 	return cmd
 }
 
@@ -82,7 +85,8 @@ func printUnknownHealth(a *cli.App, format string, err error) error {
 	case monitoring.FormatNagios:
 		return monitoring.WriteNagiosUnknown(a.Out, a.Explain(err).Reason)
 	case monitoring.FormatPrometheus:
-		_, _ = io.WriteString(a.Out, verdictMetrics(ensembleLabel(a), health.Unknown)) // err is more useful than a print error
+		// A print error is ignored, because err is more useful.
+		_, _ = io.WriteString(a.Out, verdictMetrics(ensembleLabel(a), health.Unknown))
 	}
 	return err
 }

@@ -39,7 +39,8 @@ type serverJSON struct {
 	Metrics map[string]float64 `json:"metrics"`
 	Unseen  map[string]string  `json:"unseen,omitempty"` // the reason for each unanswered query
 	Aliases []string           `json:"aliases,omitempty"`
-	Behind  []int64            `json:"behind,omitempty"` // IDs of the servers behind this address, if it is a load balancer
+	// Behind holds the IDs of the servers behind this address, if it is a load balancer.
+	Behind []int64 `json:"behind,omitempty"`
 }
 
 func newHealthJSON(s *health.Picture, v health.Verdict) healthJSON {
@@ -50,9 +51,11 @@ func newHealthJSON(s *health.Picture, v health.Verdict) healthJSON {
 	if n, known := votersInSync(s); known {
 		h.InSync = &n
 	}
+
 	for _, t := range v.Troubles {
 		h.Troubles = append(h.Troubles, problemJSON{t.Level.String(), t.Server, t.What})
 	}
+
 	for _, x := range s.Servers {
 		j := serverJSON{
 			Server: x.Address, Serves: x.Err == nil, Role: string(x.Role), Version: x.Version,
@@ -73,8 +76,10 @@ func newHealthJSON(s *health.Picture, v health.Verdict) healthJSON {
 			}
 			j.Unseen[u.What] = u.Why
 		}
+
 		h.Servers = append(h.Servers, j)
 	}
+
 	return h
 }
 

@@ -56,6 +56,7 @@ func ensembleLabel(a *cli.App) string {
 func serverMetrics(p *health.Picture) string {
 	var m monitoring.Metrics
 	quorumMetrics(&m, p)
+
 	m.WriteHeader("up", "gauge", "1 if the server opens sessions.")
 	for _, x := range p.Servers {
 		switch {
@@ -65,18 +66,21 @@ func serverMetrics(p *health.Picture) string {
 			m.WriteSample("up", 0, "server", x.Address)
 		}
 	}
+
 	m.WriteHeader("role", "gauge", "1 for the role that the server has.")
 	for _, x := range p.Servers {
 		if x.Role != "" {
 			m.WriteSample("role", 1, "server", x.Address, "role", string(x.Role))
 		}
 	}
+
 	m.WriteHeader("unseen", "gauge", "1 for what the server was asked and did not tell.")
 	for _, x := range p.Servers {
 		for _, u := range x.Unseen {
 			m.WriteSample("unseen", 1, "server", x.Address, "what", u.What)
 		}
 	}
+
 	for _, e := range prometheusMetrics {
 		m.WriteHeader(e.name, e.kind, e.help)
 		for _, x := range p.Servers {
@@ -85,6 +89,7 @@ func serverMetrics(p *health.Picture) string {
 			}
 		}
 	}
+
 	return m.String()
 }
 

@@ -45,13 +45,17 @@ In the zooctl shell, reconfig with -add, -remove, -members or -file runs this co
 			} else if err != nil {
 				return cli.UsageErrorf(cmd, "%v", err)
 			}
+
 			if err := reconfigure(a, cmd, change, checks); err != nil || !c.stat {
 				return err
 			}
+
 			return a.DoApart(cmd.Context(), withoutChroot, func(ctx context.Context, conn *ops.Conn) error {
-				if err := conn.Sync(ctx, "/"); err != nil { // this session may be on a server that has not applied the change yet
+				// This session may be on a server that has not applied the change yet.
+				if err := conn.Sync(ctx, "/"); err != nil {
 					return err
 				}
+
 				_, stat, err := conn.EnsembleConfig(ctx)
 				if err != nil {
 					return err
@@ -60,6 +64,7 @@ In the zooctl shell, reconfig with -add, -remove, -members or -file runs this co
 			})
 		},
 	}
+
 	f := cmd.Flags()
 	f.StringSliceVar(&c.add, "add", nil, "add `SERVERS`, separated by commas")
 	f.StringSliceVar(&c.remove, "remove", nil, "remove the servers with these `IDS`")
@@ -68,6 +73,7 @@ In the zooctl shell, reconfig with -add, -remove, -members or -file runs this co
 	f.StringVarP(&c.version, "config-version", "v", "", "make the change only if the current configuration version is `HEX`")
 	f.BoolVarP(&c.stat, "stat", "s", false, "also show the Stat of the configuration")
 	checks.register(cmd)
+
 	return cmd
 }
 
@@ -80,6 +86,7 @@ func (c *changeFlags) buildChange() (*members.Change, error) {
 		}
 		change.RequireVersion(int64(version))
 	}
+
 	switch steps, listed := len(c.add)+len(c.remove) > 0, len(c.members) > 0; {
 	case steps == (listed || c.file != ""), listed && c.file != "":
 		return nil, errors.New("specify the change in exactly one way: -members, -file, or -add and -remove (which may be combined)")
@@ -92,6 +99,7 @@ func (c *changeFlags) buildChange() (*members.Change, error) {
 		}
 		return change, change.Replace(lines)
 	}
+
 	var failures []error
 	for _, line := range addServerPrefix(c.add) {
 		failures = append(failures, change.Add(line))

@@ -39,12 +39,14 @@ does not support this operation, so zooctl tells you which client to stop instea
 					return err
 				}
 			}
+
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			c, err := embeddedCluster(ctx, a)
 			if err != nil {
 				return a.ClusterError(ctx, cmd, "", err)
 			}
+
 			for _, id := range ids {
 				if c == nil {
 					return explainForeignSession(ctx, cmd, a, *p, id)
@@ -56,6 +58,7 @@ does not support this operation, so zooctl tells you which client to stop instea
 					return a.ClusterError(ctx, cmd, formatSessionID(id), err)
 				}
 			}
+
 			return a.Print(render.Silent{Value: args})
 		},
 	}

@@ -46,19 +46,23 @@ each sample.
 			if count < 0 {
 				return cli.UsageErrorf(cmd, "-n must not be negative")
 			}
+
 			m, err := newEnsembleMonitor(cmd.Context(), a, p)
 			if err != nil {
 				return err
 			}
 			defer m.Close()
+
 			timeout, err := resolveSampleTimeout(cmd, a)
 			if err != nil {
 				return err
 			}
+
 			every := time.Duration(interval)
 			if !a.Terminal || !a.CanPrompt() || a.Output != "text" || count > 0 || a.Shell.Getenv("TERM") == "dumb" {
 				return a.Print(render.Stream[serverLoad]{Events: streamLoads(cmd.Context(), a, m, every, timeout, count), Columns: loadColumns(a.Terminal)})
 			}
+
 			if trace, _ := cmd.Flags().GetBool("trace"); trace {
 				return cli.UsageErrorf(cmd, "--trace cannot be used with the full-screen display; add -n to print lines instead")
 			}
@@ -69,10 +73,12 @@ each sample.
 			})
 		},
 	}
+
 	cmd.Flags().VarP(&interval, "interval", "", "`TIME`: the time between samples")
 	spec.AliasFlag(cmd.Flags(), "interval", "every")
 	cmd.Flags().IntVarP(&count, "count", "n", 0, "print `N` samples as lines and exit")
 	p.register(cmd.Flags())
+
 	return cmd
 }
 

@@ -65,10 +65,12 @@ func clientTable() screen.Table[clientRow] {
 			Compare: func(a, b clientRow) int { return cmp.Compare(of(a), of(b)) },
 		}
 	}
+
 	requests := text("REQ/S", 8, func(c clientRow) string { return c.requestRate.String() })
 	requests.Number, requests.Compare = true, func(a, b clientRow) int { return a.requestRate.compare(b.requestRate) }
 	latency := text("LATENCY", 8, func(c clientRow) string { return formatMillis(c.AvgLatency) })
 	latency.Number, latency.Compare = true, func(a, b clientRow) int { return cmp.Compare(b.AvgLatency, a.AvgLatency) }
+
 	holds := text("HOLDS", 20, func(c clientRow) string {
 		if c.holdingsIncomplete {
 			return cmp.Or(describeHoldings(c.holdings), "-")
@@ -78,6 +80,7 @@ func clientTable() screen.Table[clientRow] {
 	holds.Compare = func(a, b clientRow) int {
 		return cmp.Compare(len(b.holdings.Ephemerals)+len(b.holdings.Watches), len(a.holdings.Ephemerals)+len(a.holdings.Watches))
 	}
+
 	return screen.Table[clientRow]{By: 2, Columns: []screen.Column[clientRow]{
 		text("CLIENT", 21, func(c clientRow) string { return c.Address }),
 		text("LAST", 7, func(c clientRow) string { return cmp.Or(opDisplayNames[c.LastOp], c.LastOp) }),

@@ -78,8 +78,11 @@ func serverLoads(s, earlier *health.Picture) []serverLoad {
 	for _, x := range s.Servers {
 		newest = max(newest, x.Zxid)
 	}
+
 	unasked := s.Unasked()
-	leaderKnown := len(s.Leaders()) > 0 // without the leader's zxid, an unqueried server may be ahead of newest
+	// Without the leader's zxid, a server that was not queried may be ahead of newest.
+	leaderKnown := len(s.Leaders()) > 0
+
 	all := make([]serverLoad, len(s.Servers))
 	for i := range s.Servers {
 		x, before := &s.Servers[i], &health.Server{}
@@ -87,6 +90,7 @@ func serverLoads(s, earlier *health.Picture) []serverLoad {
 		if j >= 0 {
 			before = &earlier.Servers[j]
 		}
+
 		metric := func(name string) metricValue {
 			v, ok := x.Metrics[name]
 			return metricIfKnown(v, ok)
@@ -95,12 +99,16 @@ func serverLoads(s, earlier *health.Picture) []serverLoad {
 			Time: s.Time, Server: x.Address, Role: string(x.Role), Outstanding: metric(health.Outstanding),
 			Connections: metric(health.Connections), Watches: metric(health.Watches), Behind: unreported, Unasked: unasked,
 		}
+
 		l.Requests = metricIfKnown(x.Rate(before, health.Received))
 		latency, ok := x.Latency(before)
 		l.Latency = metricIfKnown(float64(latency)/float64(time.Millisecond), ok && len(before.Metrics) > 0)
-		if x.Zxid != 0 && x.Zxid>>32 == newest>>32 && (unasked == 0 || leaderKnown) { // the counter of a zxid restarts in each epoch
+
+		// The counter of a zxid restarts in each epoch, so only zxids of the same epoch can be subtracted.
+		if x.Zxid != 0 && x.Zxid>>32 == newest>>32 && (unasked == 0 || leaderKnown) {
 			l.Behind = metricValue(newest - x.Zxid)
 		}
+
 		if x.Err != nil {
 			l.Role, l.Error = strings.TrimPrefix(roleCell(*x).Word, "-"), x.Err.Error()
 			l.lacksQuorum = errors.Is(x.Err, ops.ErrNoQuorum)

@@ -119,6 +119,7 @@ func (p *topPage) Rows(width, height int) []screen.Row {
 	if p.current == nil {
 		return []screen.Row{screen.Text(p.ensembleName + ": asking the servers")}
 	}
+
 	keys := "q quit  ? help  Tab clients  s sort  r reverse"
 	head := []screen.Row{p.heading(width)}
 	foot := 1
@@ -128,6 +129,7 @@ func (p *topPage) Rows(width, height int) []screen.Row {
 	if height < 4 {
 		head, foot = nil, 0
 	}
+
 	maxRows := height - len(head) - foot
 	rows := head
 	if p.showClients {
@@ -135,6 +137,8 @@ func (p *topPage) Rows(width, height int) []screen.Row {
 	} else {
 		rows = append(rows, p.serverRows(width, maxRows)...)
 	}
+
+	// Pad the page, so that the keys appear in the last row.
 	for len(rows) < height-foot {
 		rows = append(rows, nil)
 	}
@@ -237,6 +241,7 @@ func serverColumnsForWidth(window int) []screen.Column[serverLoad] {
 	if window >= wideWindow {
 		outstanding, connections = "OUTSTANDING", "CONNECTIONS"
 	}
+
 	numberColumn := func(name string, width int, of func(serverLoad) metricValue) screen.Column[serverLoad] {
 		return screen.Column[serverLoad]{
 			Name: name, Width: width, Number: true,
@@ -246,6 +251,7 @@ func serverColumnsForWidth(window int) []screen.Column[serverLoad] {
 	}
 	latency := numberColumn("LATENCY", 8, func(u serverLoad) metricValue { return u.Latency })
 	latency.Cell = func(u serverLoad) screen.Span { return screen.Span{Text: u.Latency.milliseconds()} }
+
 	return []screen.Column[serverLoad]{
 		{
 			Name: "SERVER", Width: 20,

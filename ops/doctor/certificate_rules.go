@@ -43,8 +43,12 @@ func clientCertificates(secure *ops.TLS) (all []certificate) {
 func serverCertificates(ctx context.Context, cfg *ops.Config, server string) (all []certificate) {
 	ctx, cancel := context.WithTimeout(ctx, max(cfg.ConnectTimeout, ops.DefaultConnectTimeout))
 	defer cancel()
-	chain, roots, _ := cfg.TLS.ServerCertificates(ctx, server) // the health verdict already reports unusable servers
-	if len(roots) > 0 {                                        // the trust store may hold both an old and a renewed root; use the later expiry
+
+	// The error is ignored, because the health verdict already reports unusable servers.
+	chain, roots, _ := cfg.TLS.ServerCertificates(ctx, server)
+
+	// The trust store may hold both an old and a renewed root, so use the later expiry.
+	if len(roots) > 0 {
 		chain = append(chain, slices.MaxFunc(roots, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }))
 	}
 	for _, c := range slices.CompactFunc(chain, (*x509.Certificate).Equal) {

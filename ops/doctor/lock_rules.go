@@ -121,16 +121,19 @@ func (exam *examination) findDeadlocks() []evidence {
 	done := make(map[int64]bool)
 	var trail []int64
 	var taken []lockWait // taken[i] is the edge followed from trail[i]
+
 	var follow func(session int64)
 	follow = func(session int64) {
 		if i := slices.Index(trail, session); i >= 0 {
 			all = append(all, describeCycle(trail[i:], taken[i:]))
 			return
 		}
+
 		h := exam.sessions[session]
 		if done[session] || h == nil {
 			return
 		}
+
 		trail = append(trail, session)
 		for _, w := range h.waits {
 			taken = append(taken, w)
@@ -140,6 +143,7 @@ func (exam *examination) findDeadlocks() []evidence {
 		trail = trail[:len(trail)-1]
 		done[session] = true
 	}
+
 	for _, session := range slices.Sorted(maps.Keys(exam.sessions)) {
 		follow(session)
 	}

@@ -41,9 +41,11 @@ type Servers struct {
 func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 	m := health.NewMonitor(cfg)
 	defer m.Close()
+
 	sample, verdict := m.Examine(ctx)
 	began, timedOut := sample.Time, ctx.Err() != nil
 	judged := sample.Picture().Servers
+
 	if verdict.Level != health.Down && len(sample.Picture().Serving()) > 0 { // otherwise there are no clients to list
 		// A hung server can use up the time limit. A sample that was cut short may show healthy servers as
 		// failed, so it must not replace the first one.
@@ -52,6 +54,7 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 			sample = detailed
 		}
 	}
+
 	s := newServers(sample, verdict)
 	s.TimedOut = timedOut
 	s.ensemble = cfg.Ensemble
@@ -59,12 +62,14 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 	s.deadline, _ = ctx.Deadline()
 	s.judged = judged
 	s.sampleStart, s.certificates = began, clientCertificates(cfg.Ensemble.TLS)
+
 	var wg sync.WaitGroup
 	var mu sync.Mutex
 	for _, x := range s.picture().Servers {
 		if x.Err != nil {
 			continue // already reported in the verdict
 		}
+
 		if cfg.Ensemble.TLS != nil {
 			wg.Go(func() {
 				shown := serverCertificates(ctx, &cfg.Ensemble, x.Address)
@@ -73,6 +78,7 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 				s.certificates = append(s.certificates, shown...)
 			})
 		}
+
 		for _, q := range serverQueries {
 			wg.Go(func() {
 				text, err := q.ask(ctx, &cfg, &x, deep)
@@ -87,6 +93,7 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 			})
 		}
 	}
+
 	wg.Wait()
 	return s
 }
@@ -198,6 +205,7 @@ func (s *Servers) readWatches(server, text string) error {
 		}
 		return err
 	}
+
 	var path string
 	for line := range strings.Lines(text) {
 		line = strings.TrimRight(line, "\r\n")
@@ -234,11 +242,13 @@ func (s *Servers) readDigests(server, text string) error {
 		}
 		return err
 	}
+
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
 		if line == "" {
 			continue
 		}
+
 		id, sum, ok := strings.Cut(line, ": ")
 		zxid, err := strconv.ParseUint(id, 16, 64)
 		if !ok || err != nil {

@@ -48,12 +48,14 @@ func (exam *examination) walk(ctx context.Context, conn *ops.Conn) error {
 			open = open[:len(open)-1]
 		}
 	}
+
 	acls := aclReader{exam: exam, conn: conn, failures: &failures}
 	recipes := recipeACLChecker{exam: exam, conn: conn}
 	for v, err := range conn.Scan(ctx, cmp.Or(exam.Root, "/"), ops.ScanOptions{Stat: true}) {
 		if err != nil {
 			return err
 		}
+
 		popTo(v.Depth)
 		exam.znodes++
 		if v.Err != nil {
@@ -63,11 +65,13 @@ func (exam *examination) walk(ctx context.Context, conn *ops.Conn) error {
 		if conn.IsReserved(v.Path) {
 			continue
 		}
+
 		z := znode{path: v.Path, depth: v.Depth, stat: v.Stat, children: v.Children}
 		exam.visit(&z)
 		if err := recipes.add(ctx, &z); err != nil {
 			return err
 		}
+
 		var parent *parentZnode
 		if len(open) > 0 {
 			parent = open[len(open)-1]
@@ -76,12 +80,14 @@ func (exam *examination) walk(ctx context.Context, conn *ops.Conn) error {
 		if len(v.Children) > 0 {
 			open = append(open, &parentZnode{znode: z, appManaged: isAppManaged(&z, parent)})
 		}
+
 		if exam.Deep {
 			if err := acls.add(ctx, v.Path); err != nil {
 				return err
 			}
 		}
 	}
+
 	popTo(0)
 	if err := recipes.flush(ctx); err != nil {
 		return err

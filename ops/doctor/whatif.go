@@ -154,6 +154,7 @@ func (l *Loss) countClients(p *health.Picture, v *lostServers) {
 	for _, x := range p.Servers {
 		longest = max(longest, syncTimeout(&x))
 	}
+
 	movingUnknown, stayingUnknown := v.includesUnqueried, p.Unasked() > 0
 	for _, x := range p.Servers {
 		if x.Err != nil {
@@ -163,6 +164,7 @@ func (l *Loss) countClients(p *health.Picture, v *lostServers) {
 		if slices.ContainsFunc(x.Unseen, func(u health.Unseen) bool { return u.What == "cons" }) {
 			movingUnknown, stayingUnknown = movingUnknown || lost, stayingUnknown || !lost
 		}
+
 		for _, c := range clientsOf(p, &x) {
 			if lost {
 				l.Moving++
@@ -174,6 +176,7 @@ func (l *Loss) countClients(p *health.Picture, v *lostServers) {
 			}
 		}
 	}
+
 	keepsLeader := !l.Elects && !slices.Contains(l.Unknown, "elects")
 	l.markUnknownIf(movingUnknown, "moving")
 	l.markUnknownIf(stayingUnknown, "stay")

@@ -145,7 +145,9 @@ func nearOverflow(_ *examination, z *znode, limit int64) string {
 func counterBehind(_ *examination, f *parentZnode, _ int64) string {
 	next := sequence.Next(f.stat)
 	name := ops.Base(f.path)
-	if next >= f.minCounter || name == recipelayout.QueueTaken || name == recipelayout.QueueDelayed { // these children reuse the names of queue entries, which another znode numbered
+
+	// The children of QueueTaken and QueueDelayed reuse the names of queue entries, which another znode numbered.
+	if next >= f.minCounter || name == recipelayout.QueueTaken || name == recipelayout.QueueDelayed {
 		return ""
 	}
 	return fmt.Sprintf("the next sequence number is %d, and a child has %d", next, f.minCounter-1)

@@ -48,6 +48,7 @@ func (m *Monitor) buildTargets(ctx context.Context) {
 		names = append(names, host)
 	}
 	m.resolve(ctx, names)
+
 	old := m.targets
 	m.targets = nil
 	add := func(address string, from origin) {
@@ -59,6 +60,7 @@ func (m *Monitor) buildTargets(ctx context.Context) {
 		m.targets = append(m.targets, old[i])
 		old = slices.Delete(old, i, i+1)
 	}
+
 	for _, address := range m.cfg.Ensemble.Servers {
 		host, port := quorum.SplitHostPorts(address)
 		machines := m.nextRound.hosts.Machines(host)
@@ -71,6 +73,8 @@ func (m *Monitor) buildTargets(ctx context.Context) {
 		}
 	}
 	m.nextRound.configuredCount = m.distinctAddresses()
+
+	// Keep the discovered targets, and close the old targets that were not reused.
 	for _, t := range slices.Clone(old) {
 		if t.origin.discovered {
 			add(t.address, t.origin)
@@ -95,7 +99,8 @@ func (m *Monitor) hasTarget(targets []*target, address string) bool {
 
 func (m *Monitor) newTarget(address string, from origin) *target {
 	t := &target{cfg: &m.cfg, address: address, origin: from, tls: m.cfg.Ensemble.TLS}
-	if t.tls != nil && t.tls.ServerName == "" && from.configuredAddress != "" { // verify the certificate against the name, not the IP address
+	// Verify the certificate against the name, not the IP address.
+	if t.tls != nil && t.tls.ServerName == "" && from.configuredAddress != "" {
 		named := *t.tls
 		named.ServerName, _ = quorum.SplitHostPorts(from.configuredAddress)
 		t.tls = &named

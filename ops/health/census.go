@@ -42,6 +42,7 @@ func (p *Picture) censusFromMemberList() {
 			c.Up[m.ID] = true
 		}
 	}
+
 	asked := make(quorum.Set)
 	for i := range p.Servers {
 		x := &p.Servers[i]
@@ -53,7 +54,8 @@ func (p *Picture) censusFromMemberList() {
 		case !identified:
 		case x.OnlyLeads():
 			c.Up[id] = true
-		case isDown(x), x.Role == Observer && slices.Contains(c.Voters, id): // with peerType=observer, even a listed voter does not vote
+		// With peerType=observer, even a listed voter does not vote.
+		case isDown(x), x.Role == Observer && slices.Contains(c.Voters, id):
 			c.Down[id] = true
 			delete(c.Up, id)
 		case x.Role == Follower:
@@ -63,6 +65,7 @@ func (p *Picture) censusFromMemberList() {
 			x.ID, asked[id] = id, true
 		}
 	}
+
 	p.Missing = slices.DeleteFunc(slices.Clone(c.Members), func(id int64) bool { return seen[id] || asked[id] || p.servesApart(id) })
 	p.unattributedFailures = min(c.Unplaced, len(p.Missing))
 	p.addLeaderInfo(c)
@@ -144,10 +147,12 @@ func (p *Picture) censusFromQueriedServers() {
 	alone := slices.IndexFunc(p.Servers, func(x Server) bool { return x.Err == nil && x.Role == Standalone })
 	c := newCensus()
 	for i := range p.Servers {
-		x, id := &p.Servers[i], int64(i) // use the index, since a server that is down reports no ID
+		// The index serves as the ID, because a server that is down reports none.
+		x, id := &p.Servers[i], int64(i)
 		if alone >= 0 && i != alone {
 			continue
 		}
+
 		x.memberID = &id
 		c.Members = append(c.Members, id)
 		if x.Role != Observer {
@@ -159,6 +164,7 @@ func (p *Picture) censusFromQueriedServers() {
 		c.Down[id] = isDown(x)
 		c.Leaders[id] = x.Role == Leader || x.Role == Standalone
 	}
+
 	if alone < 0 {
 		p.addLeaderInfo(c)
 		more := c.Synced != nil && c.Synced.Max > len(c.Voters)
@@ -167,5 +173,6 @@ func (p *Picture) censusFromQueriedServers() {
 		}
 		p.Assumed = true
 	}
+
 	p.Census = c
 }

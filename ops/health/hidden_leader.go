@@ -27,6 +27,7 @@ func (p *Picture) findHiddenLeader() {
 	if !hasRole(Follower) || hasRole(Leader) || hasRole("") {
 		return
 	}
+
 	var idle []*Server
 	for i := range p.Servers {
 		if x := &p.Servers[i]; x.Role == "" && errors.Is(x.Err, ops.ErrNoQuorum) && !errors.Is(x.Err, errNoCommit) {
@@ -34,6 +35,7 @@ func (p *Picture) findHiddenLeader() {
 			idle = append(idle, x)
 		}
 	}
+
 	if p.Members == nil {
 		return
 	}
@@ -44,6 +46,7 @@ func (p *Picture) findHiddenLeader() {
 	if len(candidates) != 1 {
 		return
 	}
+
 	for _, x := range idle {
 		id := p.memberOf(x, seen)
 		if (id != nil && *id == candidates[0]) || (id == nil && len(idle) == 1 && !p.clientAddressesComplete()) {

@@ -82,8 +82,13 @@ func NewMonitor(cfg Config) *Monitor {
 	e := &cfg.Ensemble
 	awaitsDNS := e.ConnectTimeout <= 0
 	e.ConnectTimeout = cmp.Or(max(e.ConnectTimeout, 0), ops.DefaultConnectTimeout)
-	e.Chroot, e.StartTimeout, e.Starting = "", 0, nil // report on the servers as they are, without waiting for them to start
-	e.ReadOnly = false                                // allow commitNoop, which changes nothing
+
+	// Report on the servers as they are, without waiting for them to start.
+	e.Chroot, e.StartTimeout, e.Starting = "", 0, nil
+
+	// Allow commitNoop, which changes nothing.
+	e.ReadOnly = false
+
 	m := &Monitor{cfg: cfg, lookUp: dns.Resolve, awaitsDNS: awaitsDNS, resolvedHosts: make(map[string]bool)}
 	m.nextRound.secure = e.TLS != nil
 	return m
@@ -134,8 +139,11 @@ func collect(ctx context.Context, targets []*target, r round, detail Detail, tim
 	for _, t := range targets {
 		t.startQuery(ctx, detail, &r)
 	}
-	expired, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout) // cancelling ctx already ends the requests themselves
+
+	// This context ignores cancellation, because cancelling ctx already ends the requests themselves.
+	expired, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 	defer cancel()
+
 	all := make([]Server, len(targets))
 	for i, t := range targets {
 		all[i] = t.awaitAnswer(expired.Done(), timeout)

@@ -101,7 +101,8 @@ func (p *Picture) mergeAliases() {
 			continue
 		}
 		kept := all[i]
-		if p.servesAtListedAddress(&x) && !p.servesAtListedAddress(&kept) { // prefer the listed address, since the other may be a load balancer
+		// Prefer the listed address, because the other address may be a load balancer.
+		if p.servesAtListedAddress(&x) && !p.servesAtListedAddress(&kept) {
 			kept, x = x, kept
 		}
 		names := slices.Concat(kept.Aliases, x.Aliases, []string{x.Address})
@@ -183,17 +184,20 @@ func (p *Picture) dropRedundant() {
 			single[x.ID] = true
 		}
 	}
+
 	complete := slices.ContainsFunc(p.serving(), func(x Server) bool { return x.Role == Standalone })
 	if p.Members != nil {
 		complete = !slices.ContainsFunc(p.Members.Servers, func(m Member) bool { return !seen[m.ID] })
 	}
+
 	var kept []Server
 	for _, x := range p.Servers {
 		switch {
 		case len(x.Behind) > 0 && !slices.ContainsFunc(x.Behind, func(id int64) bool { return !single[id] }):
 		case x.Err == nil:
 			kept = append(kept, x)
-		case x.origin.configuredAddress != "" && complete && p.hasServingAlias(x.origin.configuredAddress): // another interface of a server
+		// The address is another interface of a server.
+		case x.origin.configuredAddress != "" && complete && p.hasServingAlias(x.origin.configuredAddress):
 		case !x.origin.discovered || p.Members == nil:
 			kept = append(kept, x)
 		case seen[x.origin.memberID] || !p.memberHasAddress(x.origin.memberID, x.Address):

@@ -119,6 +119,7 @@ func (p *Picture) frozenLeader() string {
 func (p *Picture) splitBrainTroubles(earlier *Sample) []Trouble {
 	var all []Trouble
 	add := func(format string, args ...any) { all = append(all, Trouble{Down, "", fmt.Sprintf(format, args...)}) }
+
 	serving := p.serving()
 	var alone []string
 	for i, x := range serving {
@@ -137,6 +138,8 @@ func (p *Picture) splitBrainTroubles(earlier *Sample) []Trouble {
 	if len(alone) > 0 && len(serving) > 1 {
 		add("%s standalone: the servers are not one ensemble, and each has its own znodes", strings.Join(alone, " and "))
 	}
+
+	// A second leader or epoch counts only if the earlier sample shows it too.
 	if earlier == nil {
 		return all
 	}

@@ -62,6 +62,7 @@ func mergeSessions(p *health.Picture, owned map[int64][]string) []Session {
 		}
 		return all[id]
 	}
+
 	for _, server := range p.Servers {
 		for _, c := range server.Clients {
 			s := sessionOf(c.Session)
@@ -75,10 +76,12 @@ func mergeSessions(p *health.Picture, owned map[int64][]string) []Session {
 			}
 		}
 	}
+
 	for id, paths := range owned {
 		sessionOf(id).Ephemerals = append(sessionOf(id).Ephemerals, paths...)
 	}
 	markUnknownWatches(p, all)
+
 	var found []Session
 	for id, s := range all {
 		if p.IsClient(id) {

@@ -42,6 +42,7 @@ func ClientNotes(clients, holdingsSample *health.Picture) []string {
 			notes = append(notes, fmt.Sprintf("not seen: the clients of %s: %v", x.Address, x.Err))
 		}
 	}
+
 	for _, part := range []struct {
 		picture    *health.Picture
 		word, what string
@@ -50,6 +51,7 @@ func ClientNotes(clients, holdingsSample *health.Picture) []string {
 		if len(servers) == 0 {
 			continue
 		}
+
 		i := slices.IndexFunc(part.picture.Servers, func(x health.Server) bool { return x.Address == servers[0] })
 		x := &part.picture.Servers[i]
 		note := fmt.Sprintf("not seen: the %s of %s (%s: %s)", part.what, strings.Join(servers, ", "), part.word, unansweredReason(x, part.word))
@@ -58,6 +60,7 @@ func ClientNotes(clients, holdingsSample *health.Picture) []string {
 		}
 		notes = append(notes, note)
 	}
+
 	if n := unlistedWatches(holdingsSample); n > 0 {
 		notes = append(notes, fmt.Sprintf("not seen: child watches (%d), because servers count them but do not list them", n))
 	}
