@@ -55,13 +55,17 @@ znode then makes the command fail, unless the znode is outside the chroot.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
+
 			all, scanErr, err := findSessions(ctx, a, p)
 			if err != nil {
-				return cmp.Or(context.Cause(ctx), err) // do not report servers as down because their queries were cancelled
+				// If the queries were cancelled, report that instead of servers that are down.
+				return cmp.Or(context.Cause(ctx), err)
 			}
+
 			if len(args) == 0 || args[0] == "ls" || args[0] == "list" { // accepted for consistency with 'context ls'
 				return cmp.Or(a.Print(render.Table[sessionJSON]{Rows: render.Rows(all), Columns: sessionColumns}), scanErr)
 			}
+
 			id, err := parseSession(cmd, args[0])
 			if err != nil {
 				return err
@@ -73,10 +77,12 @@ znode then makes the command fail, unless the znode is outside the chroot.`,
 			return cmp.Or(a.Print(sessionPathsView(all[i])), scanErr)
 		},
 	}
+
 	p.registerAdminPort(cmd.PersistentFlags())
 	p.registerDiscover(cmd.PersistentFlags())
 	cmd.AddCommand(newSessionsKill(a, &p))
 	spec.RateFlag(cmd)
+
 	return cmd
 }
 

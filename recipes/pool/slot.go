@@ -46,11 +46,13 @@ func (w *worker) runSlot(ctx context.Context, stop context.CancelCauseFunc) {
 		if last == nil && next == nil {
 			return
 		}
+
 		started, err := w.finishAndStart(ctx, last, next)
 		if err != nil {
 			stop(err)
 			return
 		}
+
 		last = nil
 		if started {
 			last = w.runLeased(ctx, stop, next)
