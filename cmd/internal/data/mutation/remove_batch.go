@@ -24,7 +24,10 @@ type sharedPass struct {
 // deleteRoot then retries or reports.
 func (r *removal) deleteTogether(ctx context.Context, conn *ops.Conn) (*sharedPass, error) {
 	p := &sharedPass{removal: r, removed: make(map[string]int), gone: make(map[string]bool)}
-	if len(r.roots) < 2 || slices.ContainsFunc(r.roots, conn.IsInternal) { // an internal znode can stop the command
+
+	// A version conflict or an internal znode can stop the command, which must then spare the later roots.
+	mayStop := r.opts.Version != ops.Any || slices.ContainsFunc(r.roots, conn.IsInternal)
+	if len(r.roots) < 2 || mayStop {
 		return p, nil
 	}
 
