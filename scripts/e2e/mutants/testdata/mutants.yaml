@@ -73,12 +73,33 @@
   package: ./recipes/internal/simtest
   test: TestOnlyGivingBackIgnoresContextAndFence
 
+- promise: A denied lock does not close a shared session.
+  file: recipes/place.go
+  old: err == nil || errors.Is(err, ops.ErrOutcomeUnknown)
+  new: 'true'
+  package: ./recipes/internal/simtest
+  test: TestDeniedRecipeKeepsSharedConn
+
+- promise: A second Join does not pass a barrier alone.
+  file: recipes/barrier/meeting.go
+  old: "pass alone.\n\tm.node, m.sequence, m.unackedSession ="
+  new: "pass alone.\n\t_, _, _ ="
+  package: ./recipes/internal/simtest
+  test: TestMeetingJoinsNextRoundAfterSuccess
+
 - promise: A member that leaves never deletes the znode of its successor.
   file: recipes/internal/owned/owned.go
   old: '!exists || stat.EphemeralOwner != c.SessionID()'
   new: '!exists || stat.Czxid == 0'
   package: ./recipes/internal/simtest
   test: TestLeavingMemberSparesItsStandby
+
+- promise: Breaking a lock leaves its waiters alone.
+  file: cmd/coord/lock_break.go
+  old: return !q.First
+  new: return false
+  package: ./cmd/coord
+  test: TestScript/cli/lock_break
 
 - promise: A script cannot rely on the lock of a paused holder.
   file: recipes/hold/file_unix.go
@@ -123,6 +144,27 @@
   new: err = errors.Join(atomicfile.WriteNoFollow(file, []byte(secret)), os.Chmod(file, 0o644))
   package: ./cmd/admin
   test: TestScript/cli/context_add
+
+- promise: The password of an auth entry is discarded before it can reach the journal.
+  file: cmd/internal/data/aclparse/entry.go
+  old: e.ID = ""
+  new: _ = e.ID
+  package: ./cmd/znode
+  test: TestScript/cli/auth_entry_password
+
+- promise: An export that ignores ACLs contains no password hash.
+  file: cmd/znode/export.go
+  old: ' || ignore.ACL'
+  new: ''
+  package: ./cmd/znode
+  test: TestScript/cli/hidden_hashes
+
+- promise: A silent admin port does not decide the health verdict.
+  file: ops/health/verdict.go
+  old: return Verdict{}
+  new: 'return Verdict{Level: Level(min(len(p.Servers[0].Unseen), 1))}'
+  package: ./ops/health
+  test: TestGlanceDoesNotWaitForSilentAdminPort
 
 - promise: A znode's name cannot control the terminal.
   file: cmd/render/names.go
@@ -174,6 +216,20 @@
   new: 'if err == nil || n > 0 || r.deletedBelow[root] {'
   package: ./cmd
   test: TestUndoAfterLostRaceKeepsTheWinnersDeletion
+
+- promise: The loser of a race for a literal path fails.
+  file: cmd/internal/data/mutation/remove_delete.go
+  old: 'return &ops.Error{Op: "rm", Path: root, Err: ops.ErrNoNode}'
+  new: return nil
+  package: ./cmd/znode
+  test: TestScript/cli/lost_race
+
+- promise: The matches of a pattern are deleted in shared transactions.
+  file: cmd/internal/data/mutation/remove_batch.go
+  old: len(r.roots) < 2 ||
+  new: true ||
+  package: ./cmd
+  test: TestRemovalOfManyMatchesSharesTransactionsAndCountsNoSubtree
 
 - promise: A move never loses a concurrent write.
   file: ops/backup/move.go
@@ -238,6 +294,13 @@
   package: ./cmd/cluster
   test: TestScript/cli/cluster_down_after_failed_env
 
+- promise: Taking all clusters down with --keep-data keeps their data.
+  file: cmd/cluster/cluster_down.go
+  old: c, s.Name, keepData)
+  new: c, s.Name, false)
+  package: ./cmd/cluster
+  test: TestScript/cli/cluster_down
+
 - promise: stdout carries only the result.
   file: cmd/znode/apply.go
   old: 'Out: a.Err, Err'
@@ -258,6 +321,13 @@
   new: if false {
   package: ./cmd/internal/e2e
   test: TestStatusLineDoesNotSuspendABackgroundJob/lock_without_a_keyboard
+
+- promise: The progress bar of pool wait counts dead tasks.
+  file: cmd/internal/report/waitreason/pool_progress.go
+  old: if n.dead == 0 {
+  new: if true {
+  package: ./cmd/internal/report/waitreason
+  test: TestProgressBarMarksDeadTasks
 
 - promise: An interrupted --once-per job does not exit with code 0.
   file: cmd/coord/lock_flags.go
