@@ -12,6 +12,7 @@ export ZOOCTL_TEST_TIER := all
 unexport CDPATH
 pkg := ./...
 run :=
+group :=
 cache := $(CURDIR)/.cache
 # 'go test' with all cores busy.
 gotest := scripts/ci/gotest
@@ -82,9 +83,11 @@ compat: ## check backward compatibility: Go API, scripts, stored data, fixtures 
 	scripts/ci/install.sh apidiff fixture-jars fixture-python
 	ZOOCTL_TEST_COMPAT=required $(gotest) -count=1 ./scripts/e2e/compat
 
-# 'nightly' runs this at low priority, so the timeout must cover the other nightly targets too.
-compat-all: ## compare all inputs and all their variants with the last release; takes about an hour
-	ZOOCTL_TEST_COMPAT=required ZOOCTL_TEST_NIGHTLY=1 $(gotest) -count=1 -timeout 270m -run '^TestBehaviour$$' ./scripts/e2e/compat
+compat-all: ## compare all inputs and all their variants with the last release; 'compat-all-N' runs shard N of 3
+	$(MAKE) -j 1 -k compat-all-1 compat-all-2 compat-all-3
+
+compat-all-%:
+	ZOOCTL_TEST_COMPAT=required ZOOCTL_TEST_NIGHTLY=1 COMPAT_SHARD=$* $(gotest) -count=1 -timeout 1h -run '^TestBehaviour$$' ./scripts/e2e/compat
 
 compat-fixtures: ## run the fixture tests of all releases, with both the released and the current plugins; needs 'make tools'
 	ZOOCTL_TEST_COMPAT=required ZOOCTL_TEST_NIGHTLY=1 $(gotest) -count=1 -run '^(TestReleasedPytestAndJUnitSuitesPassWithCurrentZooctl|TestClusterControlProtocolIsBackwardCompatible)$$' ./scripts/e2e/compat
@@ -116,7 +119,7 @@ fixtures: ## build the plugins for pytest and JUnit, and use them and docs/guide
 	ZOOCTL_TEST_FIXTURES=required $(gotest) -count=1 ./scripts/e2e/fixtures
 
 mutants: ## break each of the main promises in the source, and check that its test fails; run=PATTERN selects promises
-	ZOOCTL_TEST_MUTANTS=required $(gotest) -count=1 -v -timeout 2h $(if $(value run),-run 'TestMutants/$(value run)') ./scripts/e2e/mutants
+	ZOOCTL_TEST_MUTANTS=required $(gotest) -count=1 -v -timeout 1h $(if $(value run),-run 'TestMutants/$(value run)') ./scripts/e2e/mutants
 
 histories: ## check linearizability under faults for a minute
 	HISTORY_SECONDS=$${HISTORY_SECONDS:-60} HISTORY_KILLS=$${HISTORY_KILLS:-30} $(gotest) -count=1 -v ./scripts/histories
@@ -195,8 +198,8 @@ reproduce: ## build a release twice, and compare the checksums; needs Debian
 	scripts/ci/install.sh goreleaser fixture-jars
 	scripts/release/reproduce.sh
 
-nightly: ## repeat the tests with more samples, through the shell and on Apache ZooKeeper 3.8; run 'apache-slow', 'compat-all', 'mutants', 'stranger' and 'reproduce'
-	scripts/ci/schedule.sh nightly
+nightly: ## repeat the tests with more samples and in more configurations, one group after another; group=NAME selects groups
+	scripts/ci/schedule.sh nightly $(group)
 
 ## Generated files
 

@@ -19,43 +19,89 @@ jobs:
       matrix:
         # Together, these jobs run the same targets as .ci/run.
         include:
-          - { name: Lint and tests, targets: lint test test-slow test-timed }
-          - { name: Race detector, targets: race }
-          - { name: Apache ZooKeeper, targets: apache-3.9 }
-          - { name: Compatibility, targets: compat fixtures suites }
-          - { name: Jobs and networks, targets: wrappers everyday fleet stalls }
-          - { name: Packages and platforms, targets: cross packages macos windows }
+          - { name: Lint and tests, cache: tests, targets: lint test test-slow test-timed }
+          - { name: Race detector, cache: race, targets: race }
+          - { name: Apache ZooKeeper, cache: apache, targets: apache-3.9 }
+          - { name: Compatibility, cache: compat, targets: compat fixtures suites }
+          - { name: Jobs and networks, cache: jobs, targets: wrappers everyday fleet stalls }
+          - { name: Packages and platforms, cache: platforms, targets: cross packages macos windows }
     runs-on: ubuntu-24.04
     timeout-minutes: 90
+    env:
+      # A cache for each commit would exceed the repository's quota of 10 GB, so only the scheduled run saves build
+      # caches. It starts without them, so that they do not accumulate the builds of earlier commits.
+      RENEW_BUILD_CACHE: ${{ github.event_name == 'schedule' }}
     container: &debian
       # The tag names no patch, so it is the newest one of Go 1.26. Debian 12 packages Apache ZooKeeper 3.8.
       image: golang:1.26-bookworm
       # Tests trace servers and create namespaces. The init process reaps the orphans of killed commands.
       options: --init --privileged
     steps: &steps
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
           fetch-depth: 0 # 'make compat' builds the releases
       - run: git config --system --add safe.directory '*' # 'make packages' clones the checkout
-      - uses: actions/cache@v4
+      - id: go
+        run: echo "version=$(go env GOVERSION)" >>"$GITHUB_OUTPUT"
+
+      # All jobs share one cache of the tools. It is saved before any test can fail.
+      - name: Restore the tools
+        id: tools
+        uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:
-          path: |
-            /go/pkg/mod
+          path: ~/.cache/zooctl-tools
+          key: tools-${{ steps.go.outputs.version }}-${{ hashFiles('scripts/ci/install.sh', 'scripts/ci/*.xml', 'scripts/e2e/peers/curator/pom.xml', 'scripts/e2e/peers/node/package.json', 'scripts/e2e/suites/requirements.txt', 'scripts/release/image-packages.txt') }}
+      - name: Install the tools
+        run: GOCACHE=/tmp/tools-build make tools # keeps their packages out of the build cache
+      - name: Save the tools
+        if: github.ref == 'refs/heads/main' && steps.tools.outputs.cache-hit != 'true'
+        uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
+        with:
+          path: ~/.cache/zooctl-tools
+          key: ${{ steps.tools.outputs.cache-primary-key }}
+
+      - name: Restore the build cache
+        if: env.RENEW_BUILD_CACHE != 'true'
+        uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
+        with:
+          path: &build-cache |
             ~/.cache/go-build
-            ~/.cache/zooctl-tools
-          key: ${{ matrix.name }}-${{ github.sha }}
-          restore-keys: ${{ matrix.name }}-
-      - run: scripts/ci/schedule.sh ${{ matrix.targets }}
+            ~/.cache/zooctl-tools/lint/cache
+          key: build-${{ matrix.cache }}-${{ github.run_id }}
+          restore-keys: build-${{ matrix.cache }}-
+      - id: checks
+        run: scripts/ci/schedule.sh ${{ matrix.targets }}
+      - name: Save the build cache, even if a check has failed
+        if: ${{ !cancelled() && env.RENEW_BUILD_CACHE == 'true' && steps.checks.outcome != 'skipped' }}
+        uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
+        with:
+          path: *build-cache
+          key: build-${{ matrix.cache }}-${{ github.run_id }}
   nightly:
-    name: ${{ matrix.name }}
+    name: ${{ matrix.targets }}
     if: github.event_name == 'schedule'
     strategy:
+      fail-fast: false
       matrix:
+        # scripts/ci/schedule.sh defines the groups. Each reads the build cache of the most similar job above.
         include:
-          - { name: Nightly, targets: nightly }
+          - { cache: tests, targets: nightly tiers }
+          - { cache: tests, targets: nightly scripts }
+          - { cache: apache, targets: nightly apache }
+          - { cache: apache, targets: nightly apache-slow }
+          - { cache: jobs, targets: nightly faults }
+          - { cache: race, targets: nightly race }
+          - { cache: platforms, targets: nightly macos }
+          - { cache: platforms, targets: nightly windows }
+          - { cache: compat, targets: nightly guests }
+          - { cache: platforms, targets: nightly builds }
+          - { cache: tests, targets: nightly mutants }
+          - { cache: compat, targets: nightly compat-1 }
+          - { cache: compat, targets: nightly compat-2 }
+          - { cache: compat, targets: nightly compat-3 }
     runs-on: ubuntu-24.04
-    timeout-minutes: 300
+    timeout-minutes: 90
     container: *debian
     steps: *steps
   systems:
@@ -71,13 +117,14 @@ jobs:
       run:
         shell: bash
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
           go-version: "1.26"
           check-latest: true
+          cache: false # leaves the quota to the Linux jobs
       - run: scripts/platforms/test.sh ${{ matrix.system }}
       - name: go test ./..., without what the system cannot run
         run: ZOOCTL_TEST_NIGHTLY=1 scripts/platforms/test.sh ${{ matrix.system }}
@@ -85,11 +132,12 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
           go-version: "1.26" # go.mod names the oldest patch
           check-latest: true
+          cache: false # leaves the quota to the Linux jobs
       - run: go run golang.org/x/vuln/cmd/govulncheck@latest ./...

@@ -66,12 +66,26 @@ func TestEveryRunPatternInCIAndDocsMatchesAnExistingTest(t *testing.T) {
 func TestGitHubWorkflowRunsTheSameMakeTargetsAsLocalCI(t *testing.T) {
 	function := findAll(t, "schedule.sh", `(?s)each_change\(\) \{(.*?)\n\}`)
 	require.Len(t, function, 1, "definitions of each_change")
-	want := []string{"nightly"}
+	var want []string
 	for _, match := range regexp.MustCompile(`part (\S+)`).FindAllStringSubmatch(function[0], -1) {
 		want = append(want, match[1])
 	}
-	jobs := findAll(t, root+".github/workflows/ci.yml", `targets: (.*) \}`)
+	jobs := findAll(t, root+".github/workflows/ci.yml", `name: .*, targets: (.*) \}`)
 	assert.ElementsMatch(t, want, strings.Fields(strings.Join(jobs, " ")), "targets of the GitHub workflow")
+}
+
+func TestWorkflowsUseOneVersionOfEachAction(t *testing.T) {
+	versions := map[string]string{}
+	for _, file := range must.Get(filepath.Glob(root + ".github/workflows/*.yml"))(t) {
+		for _, use := range findAll(t, file, `uses: (\S+@.+)`) {
+			action, version, _ := strings.Cut(use, "@")
+			repository := strings.Join(strings.Split(action, "/")[:2], "/")
+			if versions[repository] == "" {
+				versions[repository] = version
+			}
+			assert.Equal(t, versions[repository], version, "version of %s in %s", action, file)
+		}
+	}
 }
 
 func TestCleanupScriptKillsProcessLeftRunningByCommand(t *testing.T) {

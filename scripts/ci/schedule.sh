@@ -1,9 +1,46 @@
 #!/usr/bin/env bash
-# Runs the Makefile targets that every change must pass. With the argument 'nightly', it runs the nightly targets.
-# Other arguments name the targets to run.
+# Runs Makefile targets:
+#
+#   schedule.sh                   the targets that every change must pass
+#   schedule.sh nightly [GROUP…]  the named nightly groups, or all groups in turn
+#   schedule.sh TARGET…           the named targets
+#
 # A failed target does not stop the others. The summary shows the test count and each target's result and duration.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
+
+# Each line has the name of a nightly group, followed by its targets. A group depends on no other group, and should
+# take at most 45 minutes on two cores with a warm cache. Each group needs a target that records its tests with
+# scripts/ci/gotest, because count.sh fails if no test has passed.
+nightly_groups='
+tiers        test-timed aged test test-slow
+scripts      test-shell keeper histories
+apache       apache-3.8
+apache-slow  apache-slow
+faults       fleet stalls
+race         race
+macos        macos
+windows      windows
+guests       systemd images
+builds       stranger reproduce compat-fixtures
+mutants      mutants
+compat-1     compat-all-1
+compat-2     compat-all-2
+compat-3     compat-all-3'
+
+group_names() { awk 'NF { print $1 }' <<<"$nightly_groups"; }
+targets_of() { awk -v group="$1" '$1 == group { for (i = 2; i <= NF; i++) print $i }' <<<"$nightly_groups"; }
+
+# Reject a misspelled group before installing the tools or deleting the records of the previous run.
+if [ "${1:-}" = nightly ]; then
+  for group in "${@:2}"; do
+    if [ -z "$(targets_of "$group")" ]; then
+      echo "unknown nightly group '$group'; the groups are: $(group_names | paste -sd' ' -)" >&2
+      exit 64
+    fi
+  done
+fi
+
 export ZOOCTL_TEST_RECORDS=$PWD/.cache/tests
 rm -rf "$ZOOCTL_TEST_RECORDS"
 mkdir -p "$ZOOCTL_TEST_RECORDS"
@@ -51,41 +88,32 @@ each_change() {
   wait
 }
 
-# nightly repeats the tests with more samples, through the shell, on a second Apache ZooKeeper version, with the race
-# detector and for the other operating systems. It also checks that the release build is reproducible.
+# run_group runs the targets of a nightly group. They run one at a time, because many of their tests fail if they
+# have to compete for the CPU.
+run_group() {
+  local started=$SECONDS result=passed target
+  for target in $(targets_of "$1"); do
+    case $target in
+      apache-3.8) ZOOCTL_TEST_REPEATED=skip part "$target" ;; # apache-3.9 runs those tests for each change
+      *) part "$target" ;;
+    esac || result=FAILED
+  done
+  echo "=== group $1 $result: $((SECONDS - started)) s" | tee -a "$summary"
+}
+
 nightly() {
+  local groups=("$@") group
+  [ $# -gt 0 ] || mapfile -t groups < <(group_names)
+
   export ZOOCTL_TEST_NIGHTLY=1
-  part test-timed
-  part aged
-  # These targets can run in the background: compat-all uses private network namespaces, and reproduce opens no ports.
-  niceness=12 part compat-all &
-  niceness=19 part reproduce &
-  part windows
-  # apache-slow runs early because it mostly waits, which leaves the CPU to the background targets.
-  part apache-slow
-  part fleet
-  part stalls
-  part test
-  part test-slow
-  part stranger
-  part test-shell
-  part keeper
-  part systemd
-  part images
-  part compat-fixtures
-  part histories
-  part mutants
-  ZOOCTL_TEST_REPEATED=skip part apache-3.8
-  part race
-  part macos
-  wait
+  for group in "${groups[@]}"; do run_group "$group"; done
 }
 
 part tools || exit
 export ZOOCTL_TEST_PROGRAMS=required
 case ${1:-} in
   '') each_change ;;
-  nightly) nightly ;;
+  nightly) nightly "${@:2}" ;;
   *) for target; do part "$target"; done ;;
 esac
 

@@ -69,8 +69,12 @@ func TestBehaviour(t *testing.T) {
 		newSource = unpackRelease(t, release(*newCommit))
 	}
 
-	unused, err := parseChanges(base.Changes)
+	changes, err := parseChanges(base.Changes)
 	require.NoError(t, err)
+	selected, err := parseShard(os.Getenv(shardVariable))
+	require.NoError(t, err)
+
+	unused := changes
 	var mu sync.Mutex // guards unused and finished
 	planned, finished := 0, 0
 	known := newKnownScripts(t)
@@ -83,7 +87,7 @@ func TestBehaviour(t *testing.T) {
 		if r == last {
 			unreleased := unreleasedScripts(t, base.Source, newSource)
 			inputs = slices.Concat(idioms(t), inputs, unreleased, transcriptsOf(t, base.Source), examplesOf(t, base.Source))
-			checkInputSelectors(t, unused, inputs)
+			checkInputSelectors(t, changes, inputs)
 		}
 		for _, in := range inputs {
 			j := base
@@ -92,11 +96,16 @@ func TestBehaviour(t *testing.T) {
 				j.Source = newSource
 			}
 
-			always := in.Unreleased || strings.HasPrefix(in.Name, "idioms/")
-			j.Compare = r == last && (always || isSampled(*seed, in.Name, *inputShare))
+			j.Compare = r == last && (isAlwaysCompared(in) || isSampled(*seed, in.Name, *inputShare))
 			if isNew := known.add(in); !j.Compare && !isNew {
 				continue
 			}
+
+			// Every shard has recorded the script above, so all shards agree on which scripts are duplicates.
+			if !selected.contains(in, changes) {
+				continue
+			}
+
 			planned++
 			running.Go(func() error {
 				t.Run(string(r)+"/"+in.Name, func(t *testing.T) {
@@ -113,12 +122,18 @@ func TestBehaviour(t *testing.T) {
 		}
 	}
 	require.NoError(t, running.Wait())
-	if *inputShare >= 1 && *varyShare >= 1 && finished == planned { // -run and -skip can leave inputs out
+
+	ranEverything := *inputShare >= 1 && *varyShare >= 1 && finished == planned // -run and -skip can leave inputs out
+	if ranEverything && selected.findsUnusedEntries() {
 		for _, c := range unused {
-			t.Errorf("%s:%d: the entry accepts no difference; remove it, or add an idiom that shows the change", last.file("changes.txt"), c.line)
+			t.Errorf(`%s:%d: the entry accepts no difference; remove it, name its input with "input:", or add an idiom that shows the change`,
+				last.file("changes.txt"), c.line)
 		}
 	}
 }
+
+// isAlwaysCompared reports whether an input is exempt from sampling.
+func isAlwaysCompared(in input) bool { return in.Unreleased || strings.HasPrefix(in.Name, "idioms/") }
 
 // TestCompatibilityCheckDetectsChangedGrepOutput runs the comparison on two releases with a known regression: in the
 // second, \s in a grep pattern no longer matches a newline.
