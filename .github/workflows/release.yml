@@ -39,8 +39,25 @@ jobs:
           path: dist.tar
           compression-level: 0
 
+  # The job 'image' pushes the images after the GitHub release is public, which is too late to find that they are broken.
+  image-tests:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    permissions:
+      contents: read
+    container:
+      image: golang:1.26-bookworm
+      options: --init --privileged # the guest's disk is built in a mount namespace
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # the test also builds a released image
+      - run: git config --system --add safe.directory '*' # tests have their own home directory
+      - run: make images
+
   provenance:
-    needs: [tests, build]
+    needs: [tests, build, image-tests]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
