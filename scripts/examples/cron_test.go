@@ -89,7 +89,8 @@ func TestRestoreCheckWorksWithExportedTLSAndSASLSettings(t *testing.T) {
 		trap 'kill $!; wait' EXIT
 
 		export ZOOCTL_SERVERS=127.0.0.1:$1 ZOOCTL_AUTH=sasl:@login ZOOCTL_CONNECT_TIMEOUT=1m
-		zooctl create -p /shop/secret value --acl sasl:team:cdrwa >/dev/null || { cat server.log; exit 1; }
+		# The first command waits for the server to start, and may say so.
+		zooctl create -p /shop/secret value --acl sasl:team:cdrwa >create.log 2>&1 || { cat create.log server.log; exit 1; }
 		./backup.sh
 		zooctl lock run /locks/backup --quiet -- ./backup.sh`)
 	ws.script("certificates", `exec zooctl cluster run --tls -- ./production "$1"`)
