@@ -51,7 +51,7 @@ func TestBinaryValuesAreDecodedOnlyOnATerminal(t *testing.T) {
 		{"grep -v other /new", "file:/chk-19 (284 B of binary data)"},
 		{"grep --only-matching 'chk-[0-9]+' /new", " chk-19\n"},
 		{"grep chk /new | cat", "(284 bytes that are no text)"},
-		{"grep -v caf /latin1", " 2  port=1"},
+		{"grep -v caf /latin1", " 2: port=1"},
 		{"grep port /latin1 | cat", "(11 bytes that are no text)"},
 		{"tree --values /new", "= file:/chk-19"},
 		{"tree --values /new -o wide", `= \xac\xed\x00\x1b`},
