@@ -21,7 +21,7 @@ import (
 
 var cannotBeFenced = regexp.MustCompile(`^(acl (add|set|rm)|proxy) `)
 
-// unfencedCleanup matches the deletions that need no lock, because the command's own session holds the znode or
+// unfencedCleanup matches the writes that need no lock, because the command's own session holds the znode or
 // the claim on it. A command must give these back even after it has lost the lock.
 var unfencedCleanup = regexp.MustCompile(`^(` + strings.Join([]string{
 	`(lock (run|hold)|semaphore run|elect run|pool shard) .*: delete .*(-lock-|-lease-|-latch-|__WRIT__|__lock__)\d{10}$`,
@@ -29,6 +29,8 @@ var unfencedCleanup = regexp.MustCompile(`^(` + strings.Join([]string{
 	`(group join|pool shard) .*: delete .*/me$`,
 	`pool worker .*: delete .*/(leader/|(given|workers)/me\.\w+$)`,
 	`queue work .*: delete `,
+	// If printing a batch takes long, pop returns the remaining items. It may not delete them without the lock.
+	`queue pop .*--all: (delete .*/taken/|setData .*/entries/)`,
 }, "|") + `)`)
 
 // A lock can be lost between any two requests, so each write of a fenced command must check the lock itself. The
