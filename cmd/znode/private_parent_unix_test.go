@@ -20,6 +20,12 @@ func startTenant(t *testing.T) *ptytest.Terminal {
 	term.Send("export LOGIN=team:example ZOOCTL_AUTH=digest:env:LOGIN; z() { \"$zooctl\" \"$@\"; }\n")
 	term.Send("z create /team --acl auth::cdrwa --acl ip:127.0.0.1:cr && echo set$((1))up\n")
 	term.Expect("set1up")
+
+	// Later tests may reuse the ensemble, and only this login can delete the subtree.
+	t.Cleanup(func() {
+		term.Send("z rm -r /team --yes && echo clean$((1))up\n")
+		term.Expect("clean1up")
+	})
 	return term
 }
 
