@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strconv"
@@ -133,10 +134,25 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 			env.Setenv("DATADIRS", samples)
 			env.Setenv("ENGINE", e.engine)
 			env.Setenv("GORACE", "atexit_sleep_ms=0") // otherwise the race detector delays each process's exit by a second
+			reserveNamedPorts(t, env, script)
 			killIfStuck(env)
 			env.Defer(func() { terminateLeftovers(t, env) })
 			return setUpHome(t, env, homePattern)
 		},
+	}
+}
+
+var portVariable = regexp.MustCompile(`\$(PORT\d)\b`)
+
+// reserveNamedPorts sets each of the variables $PORT1 to $PORT9 that a script mentions to a port that no other test
+// uses. A script that restarts a cluster needs such ports. zooctl avoids the ports of stopped clusters only within one
+// state directory, so another test's cluster can take a port that zooctl has chosen.
+func reserveNamedPorts(t testing.TB, env *testscript.Env, script []byte) {
+	t.Helper()
+	for _, match := range portVariable.FindAllSubmatch(script, -1) {
+		if name := string(match[1]); env.Getenv(name) == "" {
+			env.Setenv(name, strconv.Itoa(reservePort(t)))
+		}
 	}
 }
 

@@ -120,6 +120,10 @@ func (r *jobRunner) runInput(program, chroot string, round int, collect bool) *r
 		"PATH": os.Getenv("PATH"), "HOME": homeDir, "TMPDIR": homeDir, "ZOOCTL_SERVERS": ensemble + chroot, "ENSEMBLE": ensemble,
 		"VIA": "cli", "ENGINE": "embedded", "REPOSITORY": sourceDir, "DATADIRS": sourceDir + "/testdata/datadir",
 	}
+	for i := 1; i <= 9; i++ {
+		variables[fmt.Sprint("PORT", i)] = fmt.Sprint(19000 + i) // the sandbox has its own network namespace
+	}
+
 	res := &result{}
 	if r.Input.Script != "" {
 		script := &scriptRun{jobRunner: r, servers: s, result: res, variables: variables, collect: collect}
