@@ -144,7 +144,7 @@ func (s *semaphore) checkAvailable(ctx context.Context) error {
 		return &ops.Error{Op: "semaphore", Path: s.path, Err: errPathIsLock}
 	}
 
-	// With useStoredLimit, the stored number of permits has not been read yet, so createPermit has to decide.
+	// If the limit comes from the semaphore's znode, it is not known yet, so createPermit checks for a free permit later.
 	if !s.opts.Try || s.useStoredLimit {
 		return nil
 	}

@@ -44,7 +44,7 @@ func (v Values) Fields(ctx context.Context, conn *ops.Conn, parent string) ([]st
 			break
 		}
 		if v.Encoding != "" {
-			// A value that fails may have been expanded to the decoder's limit, so it is costly too.
+			// Decoding may expand the value up to its limit before it fails, so a failure uses part of the budget too.
 			if data, err = content.Decode(data, v.Encoding); err != nil {
 				budget -= valueBudget / 2
 				continue
