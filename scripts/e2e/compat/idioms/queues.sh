@@ -5,6 +5,7 @@ zooctl queue push /todo report --id today
 printf 'a\nb\n' | zooctl queue push /todo --lines
 job=$(zooctl queue pop /todo) && echo "run $job"
 zooctl queue len /todo
+zooctl queue ls /todo
 while job=$(zooctl queue pop /todo); do echo "$job"; done
 seq 3 | zooctl queue push /numbers --lines
 zooctl queue work /numbers --until-empty -- sh -c 'read -r n; echo $((n * n))'
