@@ -4,8 +4,6 @@ package e2e_test
 
 import (
 	"net"
-	"os"
-	"os/signal"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -28,10 +26,7 @@ import (
 )
 
 func TestSIGHUPDoesNotTerminateElectionCandidateOrLeader(t *testing.T) {
-	if signal.Ignored(syscall.SIGHUP) { // under nohup, child processes ignore SIGHUP too unless a handler is installed
-		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
-		defer signal.Ignore(syscall.SIGHUP)
-	}
+	handleSignalsInChildren(t)
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	leader := cmdtest.AcquireLock(t, c, "/e")

@@ -135,13 +135,14 @@ func commandsWithoutSignalCase() (missing []string) {
 
 // handleSignalsInChildren keeps children from inheriting signals that the test run ignores, as it does under nohup.
 func handleSignalsInChildren(t *testing.T) {
-	discarded := make(chan os.Signal, 1)
 	for _, s := range []os.Signal{syscall.SIGINT, syscall.SIGHUP} {
 		if signal.Ignored(s) {
-			signal.Notify(discarded, s)
+			signal.Notify(make(chan os.Signal, 1), s)
+
+			// After signal.Stop, the signal would be ignored again, but signal.Ignored would not report that.
+			t.Cleanup(func() { signal.Ignore(s) })
 		}
 	}
-	t.Cleanup(func() { signal.Stop(discarded) })
 }
 
 func TestInterruptedCommandDoesNotReportSuccess(t *testing.T) {
