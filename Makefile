@@ -146,8 +146,11 @@ apache: ## run the tests on Apache ZooKeeper 3.8 and 3.9; needs 'make tools'
 apache-3.8: ## run the tests on 3.8 only
 	scripts/ci/apache.sh 3.8
 
-apache-3.9: ## run the tests on 3.9, and some scripts on 3.4
+apache-3.9: ## run the tests on 3.9, and some scripts on 3.4 ('nightly' adds 3.5 and 3.6)
 	scripts/ci/apache.sh 3.9
+
+apache-sample: ## like 'apache-3.9', for the tests that need Apache ZooKeeper and for the most used commands
+	scripts/ci/apache.sh 3.9 sample
 
 # These tests mostly wait, so both versions run at the same time.
 apache-slow: ## run the tests that 'apache' leaves out: they restart JVMs again and again

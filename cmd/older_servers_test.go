@@ -15,8 +15,8 @@ import (
 // Apache ZooKeeper versions before 3.7. Version 3.5 lacks multiRead, addWatch and getAllChildrenNumber. Version 3.4
 // also lacks containers and TTLs.
 func TestZnodeCommandsPassTheirTestScriptsOnOldZooKeeperVersions(t *testing.T) {
-	if os.Getenv("ZOOCTL_TEST_ENGINE") != "apache" || (os.Getenv("ZOOCTL_TEST_DIST") == "" && !testkind.Nightly()) {
-		t.Skip("make apache-3.9 and make nightly run it")
+	if os.Getenv("ZOOCTL_TEST_ENGINE") != "apache" || os.Getenv("ZOOCTL_TEST_DIST") == "" {
+		t.Skip("'make apache-3.9' runs it")
 	}
 	versions := []string{"3.4"} // 3.4 lacks the most request types, so it exercises all of the client's fallbacks
 	if testkind.Nightly() {

@@ -21,7 +21,7 @@ jobs:
         include:
           - { name: Lint and tests, cache: tests, targets: lint test test-slow test-timed }
           - { name: Race detector, cache: race, targets: race }
-          - { name: Apache ZooKeeper, cache: apache, targets: apache-3.9 }
+          - { name: Apache ZooKeeper, cache: apache, targets: apache-sample }
           - { name: Compatibility, cache: compat, targets: compat fixtures suites }
           - { name: Jobs and networks, cache: jobs, targets: wrappers everyday fleet stalls }
           - { name: Packages and platforms, cache: platforms, targets: cross packages macos windows }

@@ -1,13 +1,19 @@
 #!/usr/bin/env bash
-# Runs the tests on Apache ZooKeeper: apache.sh 3.8|3.9 [slow [FOLDER…]]. With 'slow' it runs only
-# the tests that call testkind.SlowOnApache, and without it all others.
+# Runs tests on Apache ZooKeeper:
+#
+#   apache.sh 3.8|3.9                 all tests except those that call testkind.SlowOnApache
+#   apache.sh 3.8|3.9 sample          the packages that every change must pass
+#   apache.sh 3.8|3.9 slow [FOLDER…]  the tests that call testkind.SlowOnApache
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-case ${1:-}/${2:-slow} in
-  3.8/slow) ;; # the distribution's package
-  3.9/slow) export ZOOKEEPER_HOME=$PWD/.cache/zookeeper-3.9 ZOOCTL_TEST_DIST=$PWD/.cache/zookeeper-3.9 ;;
-  *) echo "usage: $0 3.8|3.9 [slow [FOLDER…]]" >&2; exit 64 ;;
+usage() { echo "usage: $0 3.8|3.9 [sample | slow [FOLDER…]]" >&2; exit 64; }
+case ${1:-} in
+  3.8) ;; # the distribution's package
+  3.9) export ZOOKEEPER_HOME=$PWD/.cache/zookeeper-3.9 ZOOCTL_TEST_DIST=$PWD/.cache/zookeeper-3.9 ;;
+  *) usage ;;
 esac
+selection=${2:-}
+[[ $selection =~ ^(sample|slow)?$ ]] || usage
 export ZOOCTL_TEST_ENGINE=apache ZOOCTL_TEST_APACHE=required
 export DIFFER_SEQUENCES=${DIFFER_SEQUENCES:-200}
 # Test servers run for only seconds, so less JIT optimization saves CPU time.
@@ -24,7 +30,7 @@ JAVA_TOOL_OPTIONS+=" -XX:ArchiveClassesAtExit='$archive'" go run ./cmd/zooctl cl
 JAVA_TOOL_OPTIONS+=" -XX:SharedArchiveFile='$archive' -Xlog:cds+dynamic=off"
 status=0
 
-if [ $# -gt 1 ]; then
+if [ "$selection" = slow ]; then
   tests=$(scripts/ci/find-tests.sh 'testkind[.]SlowOnApache[(]' "${@:3}")
   while read -r package name; do
     ZOOCTL_TEST_RESTARTS=required scripts/ci/gotest -count=1 -parallel 1 -v -run "^$name\$" "$package" </dev/null || status=1
@@ -32,14 +38,23 @@ if [ $# -gt 1 ]; then
   exit "$status"
 fi
 
+# The sample has the packages with tests that run only on Apache ZooKeeper, and the most used commands.
+commands=(./cmd/{coord,internal/e2e,zkcli,znode})
+libraries=(./localcluster ./scripts/e2e/peers ./ops ./scripts/differ)
+single=(-run '^TestZnodeCommandsPassTheirTestScriptsOnOldZooKeeperVersions$' ./cmd)
+if [ "$selection" != sample ]; then
+  commands+=(./cmd ./cmd/{cluster,cluster/internal/control,repl,work})
+  libraries+=(./recipes/... ./ops/... ./scripts/examples)
+  single=(-run '^TestScript$' ./cmd/{admin,browse}) # their other tests run on embedded servers
+fi
+
 gotest=(scripts/ci/gotest -short -count=1 -timeout 20m)
 (
-  "${gotest[@]}" -p 2 -parallel 2 ./cmd ./cmd/{cluster,cluster/internal/control,coord,internal/e2e,repl,work,zkcli,znode} || status=1
-  "${gotest[@]}" -run '^TestScript$' ./cmd/{admin,browse} || status=1 # their other tests run on embedded servers
+  "${gotest[@]}" -p 2 -parallel 2 "${commands[@]}" || status=1
+  "${gotest[@]}" "${single[@]}" || status=1
   exit "$status"
-) & commands=$!
+) & background=$!
 # Tests that run one after the other share an ensemble. Each parallel test would start its own JVMs.
-"${gotest[@]}" -parallel 1 -p $((1 + 2 * $(getconf _NPROCESSORS_ONLN))) \
-  ./localcluster ./scripts/e2e/peers ./recipes/... ./ops/... ./scripts/differ ./scripts/examples || status=1
-wait "$commands" || status=1
+"${gotest[@]}" -parallel 1 -p $((1 + 2 * $(getconf _NPROCESSORS_ONLN))) "${libraries[@]}" || status=1
+wait "$background" || status=1
 exit "$status"

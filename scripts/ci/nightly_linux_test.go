@@ -61,7 +61,7 @@ func nightlyCalls(targets ...string) []string {
 	calls := []string{"tools nightly= repeated= programs= nice=0"}
 	for _, target := range targets {
 		repeated := ""
-		if target == "apache-3.8" {
+		if strings.HasPrefix(target, "apache-3.") {
 			repeated = "skip"
 		}
 		calls = append(calls, target+" nightly=1 repeated="+repeated+" programs=required nice=0")
