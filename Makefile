@@ -6,7 +6,7 @@
 export CGO_ENABLED ?= 0
 # Tests, vet and releases compile with the same flags, so they share the build cache. 'lint' runs vet.
 export GOFLAGS ?= -trimpath -vet=off
-# Every target except 'test', 'test-slow' and 'test-timed' runs all tiers.
+# Every target except 'test', 'test-slow', 'test-timed' and 'race' runs all tiers.
 export ZOOCTL_TEST_TIER := all
 # With CDPATH, cd prints the directory and may choose another one.
 unexport CDPATH
@@ -74,8 +74,8 @@ keeper: ## run the scripts again, through a proxy that imitates ClickHouse Keepe
 	ZOOCTL_TEST_KEEPER=required $(gotest) -count=1 -run '^TestKeeperScripts$$' ./cmd
 
 # More rounds of the dry-run property test would exceed the timeout.
-race: ## test the concurrent packages with the race detector ('nightly' tests all); needs a C compiler
-	DRY_RUN_ROUNDS=4 CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(gotest) -race -short \
+race: ## run the fast tests of the concurrent packages with the race detector ('nightly' runs all); needs a C compiler
+	ZOOCTL_TEST_TIER=$(if $(ZOOCTL_TEST_NIGHTLY),all,fast) DRY_RUN_ROUNDS=4 CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(gotest) -race -short \
 		$(if $(ZOOCTL_TEST_NIGHTLY),./cmd/... ./internal/... ./localcluster/... ./ops/... ./recipes/... ./shell/... ./scripts/histories,$(concurrent))
 
 compat: ## check backward compatibility: Go API, scripts, stored data, fixtures and mixed versions
