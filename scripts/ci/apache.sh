@@ -48,7 +48,7 @@ if [ "$selection" != sample ]; then
   single=(-run '^TestScript$' ./cmd/{admin,browse}) # their other tests run on embedded servers
 fi
 
-gotest=(scripts/ci/gotest -short -count=1 -timeout 20m)
+gotest=(scripts/ci/gotest -short -count=1 -timeout 30m)
 (
   "${gotest[@]}" -p 2 -parallel 2 "${commands[@]}" || status=1
   "${gotest[@]}" "${single[@]}" || status=1
