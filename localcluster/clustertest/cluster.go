@@ -48,11 +48,19 @@ func Cluster(t testing.TB, n int) (cluster *localcluster.Cluster, servers string
 	return cluster, strings.Join(status.Servers, ",")
 }
 
-// idleEnsembles is a pool of unused running ensembles, keyed by size. They are reused because a Java ensemble
-// takes seconds to start, and they exit with this process.
+// idleEnsembles is a pool of unused running ensembles. They are reused because a Java ensemble takes seconds
+// to start, and they exit with this process.
 var idleEnsembles struct {
 	mu  sync.Mutex
-	all map[int][]string
+	all map[poolKey][]string
+}
+
+// poolKey identifies the ensembles that can replace each other.
+type poolKey struct {
+	size int
+
+	// A test can set TMPDIR to a directory that is deleted when the test finishes. That stops the ensemble.
+	tempDir string
 }
 
 // borrowEnsemble takes an ensemble from the pool, or starts one, and deletes all znodes except /zookeeper.
@@ -63,9 +71,10 @@ func borrowEnsemble(t testing.TB, n int) (servers string) {
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)
 	defer cancel()
 
+	key := poolKey{size: n, tempDir: os.TempDir()}
 	idleEnsembles.mu.Lock()
-	if all := idleEnsembles.all[n]; len(all) > 0 {
-		servers, idleEnsembles.all[n] = all[len(all)-1], all[:len(all)-1]
+	if all := idleEnsembles.all[key]; len(all) > 0 {
+		servers, idleEnsembles.all[key] = all[len(all)-1], all[:len(all)-1]
 	}
 	idleEnsembles.mu.Unlock()
 	if servers == "" {
@@ -80,9 +89,9 @@ func borrowEnsemble(t testing.TB, n int) (servers string) {
 		idleEnsembles.mu.Lock()
 		defer idleEnsembles.mu.Unlock()
 		if idleEnsembles.all == nil {
-			idleEnsembles.all = make(map[int][]string)
+			idleEnsembles.all = make(map[poolKey][]string)
 		}
-		idleEnsembles.all[n] = append(idleEnsembles.all[n], servers)
+		idleEnsembles.all[key] = append(idleEnsembles.all[key], servers)
 	})
 
 	c, err := ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: Patience})

@@ -27,7 +27,6 @@ func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 // hold.Keep writes a status file that describes a held lock. hold.Check reads that file, and must succeed only while
 // the lock is held.
 func TestStatusFileShowsWhetherLockIsHeld(t *testing.T) {
-	t.Setenv("TMPDIR", t.TempDir())
 	servers := clustertest.Start(t, 1)
 	held := must.Get(recipes.Acquire(t.Context(), clustertest.Dial(t, servers), "/l", recipes.LockOptions{}))(t)
 	ctx, end := context.WithCancel(t.Context())
@@ -64,7 +63,6 @@ func TestCheckAndReleaseRejectFileThatDoesNotDescribeALock(t *testing.T) {
 
 // A holder that is paused cannot report the loss of its lock, so Check must rely on the deadline in the file.
 func TestCheckFailsOneGracePeriodBeforeLeaseOfPausedHolderEnds(t *testing.T) {
-	t.Setenv("TMPDIR", t.TempDir())
 	const grace = 10 * time.Second
 	c := clustertest.Dial(t, clustertest.Start(t, 1), testwait.SessionTimeout)
 	held := must.Get(recipes.Acquire(t.Context(), c, "/l", recipes.LockOptions{Grace: grace}))(t)
