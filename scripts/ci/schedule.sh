@@ -63,11 +63,11 @@ each_change() {
   part test-slow
   part test-timed
 
-  # These builds run at low priority, on the CPU time that the following tests leave unused.
+  # This check runs at low priority, on the CPU time that the following tests leave unused.
   niceness=19 part cross &
-  niceness=10 part packages &
   # These targets need little CPU time.
   (
+    niceness=10 part packages &
     part everyday &
     part suites &
     part stalls &
@@ -75,8 +75,6 @@ each_change() {
     wait
   )
   part fleet
-  wait
-
   # This runs alone, because the recorded cluster has fixed ports that another test could take.
   part compat
   (
@@ -87,6 +85,7 @@ each_change() {
     wait
   )
   part apache-sample
+  wait
 }
 
 # run_group runs the targets of a nightly group. They run one at a time, because many of their tests fail if they
