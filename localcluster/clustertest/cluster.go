@@ -55,11 +55,12 @@ var idleEnsembles struct {
 	all map[poolKey][]string
 }
 
-// poolKey identifies the ensembles that can replace each other.
+// poolKey is the key of idleEnsembles. A test reuses only an ensemble that has the same key.
 type poolKey struct {
 	size int
 
-	// A test can set TMPDIR to a directory that is deleted when the test finishes. That stops the ensemble.
+	// tempDir is the directory that contains the ensemble's files. If a test sets TMPDIR to t.TempDir(), those
+	// files are deleted when the test finishes, and the servers stop. Other tests must not reuse that ensemble.
 	tempDir string
 }
 
