@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/charmbracelet/x/vt"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -46,13 +47,40 @@ func stableContent(file string, svg []byte) string {
 	case "watch.svg":
 		volatile, mask = clock, "(time)"
 	}
+
 	var b strings.Builder
+	previous := ""
 	for _, m := range textElement.FindAllStringSubmatch(string(svg), -1) {
-		if text := volatile.ReplaceAllString(strings.TrimSpace(m[2]), mask); text != "" {
-			b.WriteString(m[1] + " " + text + "\n")
+		rowAndStyle, text := m[1], volatile.ReplaceAllString(strings.TrimSpace(m[2]), mask)
+		if text == "" {
+			continue
 		}
+
+		// A full-screen program either prints a styled space or erases the cell, depending on its previous frame.
+		// Both look the same, but the erased cell splits an element in two.
+		if rowAndStyle != previous {
+			b.WriteString("\n" + rowAndStyle + " ")
+		}
+		b.WriteString(text)
+		previous = rowAndStyle
 	}
 	return b.String()
+}
+
+func TestStableContentComparesOnlyVisibleStyles(t *testing.T) {
+	const faint, plain = "\x1b[2m", "\x1b[m"
+	content := func(output string) string {
+		screen := vt.NewSafeEmulator(columns, rows)
+		defer func() { assert.NoError(t, screen.Close()) }()
+
+		must.Get(screen.WriteString(output))(t)
+		return stableContent("browse.svg", draw(screen))
+	}
+
+	stored := content(faint + "│ size")
+	assert.Equal(t, stored, content(faint+"│"+plain+" "+faint+"size"), "content with another style of the space")
+	assert.NotEqual(t, stored, content(faint+"│ "+plain+"size"), "content with another style of the word")
+	assert.NotEqual(t, stored, content(faint+"│\r\nsize"), "content with the word in another row")
 }
 
 func TestZoneAtNoon(t *testing.T) {
