@@ -1,7 +1,6 @@
 package cmd_test
 
 import (
-	"os"
 	"path/filepath"
 	"testing"
 
@@ -15,9 +14,7 @@ import (
 // Apache ZooKeeper versions before 3.7. Version 3.5 lacks multiRead, addWatch and getAllChildrenNumber. Version 3.4
 // also lacks containers and TTLs.
 func TestZnodeCommandsPassTheirTestScriptsOnOldZooKeeperVersions(t *testing.T) {
-	if os.Getenv("ZOOCTL_TEST_ENGINE") != "apache" || os.Getenv("ZOOCTL_TEST_DIST") == "" {
-		t.Skip("'make apache-3.9' runs it")
-	}
+	testkind.Apache39(t, "the older versions need to run only once")
 	versions := []string{"3.4"} // 3.4 lacks the most request types, so it exercises all of the client's fallbacks
 	if testkind.Nightly() {
 		versions = append(versions, "3.5", "3.6")

@@ -110,13 +110,9 @@ func TestDetectedDataLossEndsSessionAndDelaysLocks(t *testing.T) {
 
 // Until the first transaction of an epoch, the leader reports a higher zxid than its follower.
 func TestElectionWithLocalSessionsIsNotADataLoss(t *testing.T) {
-	testkind.Apache(t, "needs local sessions")
-	jars := os.Getenv("ZOOCTL_TEST_DIST")
-	if jars == "" {
-		t.Skip("needs the jars of ZOOCTL_TEST_DIST")
-	}
+	testkind.Apache39(t, "the embedded servers have no local sessions")
 	t.Parallel()
-	servers := must.Get(apachetest.New(t.TempDir(), jars, 2))(t)
+	servers := must.Get(apachetest.New(t.TempDir(), os.Getenv("ZOOCTL_TEST_DIST"), 2))(t)
 	for _, s := range servers {
 		s.Config = append(s.Config, "localSessionsEnabled=true")
 		t.Cleanup(s.Kill)

@@ -2,7 +2,7 @@
 # Runs tests on Apache ZooKeeper:
 #
 #   apache.sh 3.8|3.9                 all tests except those that call testkind.SlowOnApache
-#   apache.sh 3.8|3.9 sample          the packages that every change must pass
+#   apache.sh 3.8|3.9 sample          the tests that every change must pass
 #   apache.sh 3.8|3.9 slow [FOLDER…]  the tests that call testkind.SlowOnApache
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -38,12 +38,15 @@ if [ "$selection" = slow ]; then
   exit "$status"
 fi
 
-# The sample has the packages with tests that run only on Apache ZooKeeper, and the most used commands.
-commands=(./cmd/{coord,internal/e2e,zkcli,znode})
-libraries=(./localcluster ./scripts/e2e/peers ./ops ./scripts/differ)
-single=(-run '^TestZnodeCommandsPassTheirTestScriptsOnOldZooKeeperVersions$' ./cmd)
-if [ "$selection" != sample ]; then
-  commands+=(./cmd ./cmd/{cluster,cluster/internal/control,repl,work})
+# These packages have the most used commands, and the comparisons of the embedded servers with Apache ZooKeeper.
+commands=(./cmd/{coord,zkcli,znode})
+libraries=(./localcluster ./scripts/e2e/peers ./scripts/differ)
+if [ "$selection" = sample ]; then
+  tests=$(scripts/ci/find-tests.sh 'testkind[.]Apache39[(]')
+  mapfile -t packages < <(cut -d' ' -f1 <<<"$tests" | sort -u)
+  single=(-p 2 -parallel 2 -run "^($(cut -d' ' -f2 <<<"$tests" | paste -sd'|' -))\$" "${packages[@]}")
+else
+  commands+=(./cmd ./cmd/{cluster,cluster/internal/control,internal/e2e,repl,work})
   libraries+=(./recipes/... ./ops/... ./scripts/examples)
   single=(-run '^TestScript$' ./cmd/{admin,browse}) # their other tests run on embedded servers
 fi

@@ -13,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/kdctest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -22,7 +23,7 @@ import (
 
 // A server accepts an expired ticket for five more minutes, so a proxy refuses the ticket in its place.
 func TestWaiterWithRefusedTicketStepsAsideUntilKinit(t *testing.T) {
-	skipUnlessApache39(t)
+	testkind.Apache39(t, "the embedded servers have no Kerberos")
 	t.Parallel()
 	realm := kdctest.Start(t)
 	addr := securedApache(t, realm.ServerFlags()...)

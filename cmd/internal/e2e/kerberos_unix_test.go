@@ -56,14 +56,6 @@ func startApache(t *testing.T, cfg, addr string, flags ...string) {
 	})
 }
 
-func skipUnlessApache39(t *testing.T) {
-	t.Helper()
-	testkind.Apache(t, "the embedded servers have neither Kerberos nor enforce.auth")
-	if os.Getenv("ZOOCTL_TEST_DIST") == "" {
-		t.Skip("needs the Apache ZooKeeper 3.9 distribution in ZOOCTL_TEST_DIST")
-	}
-}
-
 // startLockHolder starts "zooctl lock run" and waits until it holds the lock. To release the lock, create a file named
 // "end" in the returned directory.
 func startLockHolder(t *testing.T, servers, lock string, flags ...string) (l *cmdtest.Process, dir string) {
@@ -78,7 +70,7 @@ func startLockHolder(t *testing.T, servers, lock string, flags ...string) (l *cm
 // This test checks logins with keytabs and ticket caches, and the errors for failed logins. It uses an MIT Kerberos
 // KDC and a server that rejects unauthenticated clients.
 func TestKerberosLoginSucceedsOnlyWithValidCredentials(t *testing.T) {
-	skipUnlessApache39(t)
+	testkind.Apache39(t, "the embedded servers have no Kerberos")
 	t.Parallel()
 	realm := kdctest.Start(t)
 	addr := securedApache(t, append(realm.ServerFlags(), "-Dzookeeper.sessionRequireClientSASLAuth=true", "-Dsun.security.krb5.acceptor.subkey=true")...)
@@ -195,7 +187,7 @@ func TestRejectedLoginDoesNotWaitForeverForUnresponsiveKDC(t *testing.T) {
 // When zooctl is killed, a helper process closes zooctl's session to release the lock. The helper must be able to do so
 // on a server that requires authentication.
 func TestKillingAnAuthenticatedClientReleasesItsLock(t *testing.T) {
-	skipUnlessApache39(t)
+	testkind.Apache39(t, "the embedded servers have no enforce.auth")
 	t.Parallel()
 	server := securedApache(t, "-Dzookeeper.enforce.auth.enabled=true", "-Dzookeeper.enforce.auth.schemes=digest")
 	secret := filepath.Join(t.TempDir(), "secret")

@@ -10,12 +10,13 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 )
 
 // Only one of the three configured servers is started, so it has no quorum and enters read-only mode.
 func TestConnectingToReadOnlyServerFailsWithoutReadOnlyFlag(t *testing.T) {
-	skipUnlessApache39(t)
+	testkind.Apache39(t, "it starts a read-only Apache server")
 	t.Parallel()
 	dir := t.TempDir()
 	var ports []any

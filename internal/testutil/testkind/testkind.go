@@ -59,6 +59,15 @@ func Apache(t testing.TB, why string) {
 	}
 }
 
+// Apache39 skips the test unless the run uses the Apache ZooKeeper 3.9 distribution in ZOOCTL_TEST_DIST. Call it in
+// the Test function itself, because 'make apache-sample' finds these tests by searching the source.
+func Apache39(t testing.TB, why string) {
+	t.Helper()
+	if !onApache() || os.Getenv("ZOOCTL_TEST_DIST") == "" {
+		t.Skip("needs the Apache ZooKeeper 3.9 distribution: " + why)
+	}
+}
+
 // Linux skips the test on other systems. feature names the Linux feature that the test needs.
 func Linux(t testing.TB, feature string) {
 	t.Helper()
