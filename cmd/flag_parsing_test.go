@@ -186,13 +186,18 @@ func TestFlagsParseIdenticallyInAnyOrderAndSyntax(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+	perCommand := 5
+	if testkind.Nightly() {
+		perCommand = 20
+	}
+
 	random, lines := rand.New(rand.NewPCG(1, 2)), 0
 	forEachCommand(Tree(), func(c *cobra.Command) {
 		if c.DisableFlagParsing {
 			return
 		}
 		s := lineGenerator{random, c}
-		for range 20 {
+		for range perCommand {
 			want := s.invocation()
 			words := s.line(want)
 			lines++
@@ -202,7 +207,7 @@ func TestFlagsParseIdenticallyInAnyOrderAndSyntax(t *testing.T) {
 			}
 		}
 	})
-	assert.GreaterOrEqual(t, lines, 2000, "number of command lines checked")
+	assert.GreaterOrEqual(t, lines, 100*perCommand, "number of command lines checked")
 }
 
 func TestParserDistinguishesFlagsFromValuesThatLookLikeFlags(t *testing.T) {

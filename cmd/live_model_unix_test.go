@@ -40,7 +40,12 @@ func forEachLiveTree(t *testing.T, lines []string, check func(m *liveModel, line
 	}
 	for round := range clustertest.EnvInt(t, "LIVE_ROUNDS", 4) {
 		perms := []string{"cdrwa", "rwa", "crwa", "drwa"}[round%4]
-		for _, line := range lines {
+		for i, line := range lines {
+			// To save time, each line meets only every second set of permissions, except in nightly runs.
+			if (round+i)%2 != 0 && !testkind.Nightly() {
+				continue
+			}
+
 			func() {
 				defer m.clear()
 				check(m, m.buildTree(line, perms), perms)

@@ -32,7 +32,12 @@ func TestRandomChangesCanBeUndone(t *testing.T) {
 	defer func() {
 		t.Logf("GATE_SEED=%d: %d undone, %d refused; the last steps:\n%s", seed, m.undone, m.refused, strings.Join(m.log[max(0, len(m.log)-6):], "\n"))
 	}()
-	steps := clustertest.EnvInt(t, "GATE_STEPS", 150)
+
+	steps := 60
+	if testkind.Nightly() {
+		steps = 150
+	}
+	steps = clustertest.EnvInt(t, "GATE_STEPS", steps)
 	for range steps {
 		m.step()
 	}
