@@ -78,6 +78,8 @@ func (l *loader) load(ctx context.Context) (*replay, error) {
 	if err != nil {
 		return nil, err
 	}
+	l.logs = l.currentLogs()
+
 	if l.isSingleFile() && base.endZxid > base.Zxid {
 		l.addNote("clients were writing during the snapshot: it has only some of the changes from %#x to %#x", base.Zxid+1, base.endZxid)
 	}
