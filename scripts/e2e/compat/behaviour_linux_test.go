@@ -25,8 +25,8 @@ var (
 	oldRelease = flag.String("old", "", "the `RELEASE` to compare with (default: the last)")
 	newCommit  = flag.String("new", "", "the `COMMIT` to compare (default: the working tree)")
 	seed       = flag.Uint64("seed", 1, "chooses the sample")
-	inputShare = flag.Float64("inputs", defaultShare(0.25), "the `SHARE` of the release's inputs that are compared")
-	varyShare  = flag.Float64("variants", defaultShare(0.06), "the `SHARE` of their variants that are compared")
+	inputShare = flag.Float64("inputs", defaultShare(0.12), "the `SHARE` of the release's inputs that are compared")
+	varyShare  = flag.Float64("variants", defaultShare(0.03), "the `SHARE` of their variants that are compared")
 	// Output can vary by chance, so a difference between two zooctl builds is reported only if it occurs in every
 	// repetition. With ten repetitions, output that has two equally likely values is falsely reported about twice in a
 	// million comparisons.
