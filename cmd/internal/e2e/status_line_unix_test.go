@@ -25,10 +25,9 @@ type statusLineUser struct {
 }
 
 var statusLineUsers = map[string]statusLineUser{
-	"wait":                    {args: "wait /ready", status: "/ready does not exist"},
-	"lock":                    {args: "lock run /l -- true", status: "1st in line behind"},
-	"lock without a keyboard": {args: "lock run /l -- true </dev/null", status: "1st in line behind"},
-	"progress bar":            {args: "rm -r --yes --rate 3 /tree", status: " of 10", isBar: true},
+	"wait":         {args: "wait /ready", status: "/ready does not exist"},
+	"lock":         {args: "lock run /l -- true", status: "1st in line behind"},
+	"progress bar": {args: "rm -r --yes --rate 3 /tree", status: " of 10", isBar: true},
 }
 
 // start runs a bash script on a screen. The script's %s stands for the command. finish lets a waiting command succeed.

@@ -27,6 +27,12 @@ func (r *Request) showPosition(c Client, conn *ops.Conn) (hide func()) {
 		return r.logPosition(c, conn)
 	}
 
+	// xargs, 'while read' and a script's & redirect stdin, and they are how people start many waiters. The status
+	// lines of those waiters would erase the output of the running job, and each would poll the whole queue.
+	if !c.Interactive {
+		return func() {}
+	}
+
 	schedule := waitreason.Schedule{Delay: waitreason.ShowDelay, Interval: positionInterval}
 	if c.Interactive {
 		schedule.Delay = positionDelay

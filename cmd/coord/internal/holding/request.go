@@ -27,7 +27,7 @@ type Client struct {
 	OnEvent      func(event, path string) // called with runner.EventWaiting and runner.EventReleased
 	Stderr       io.Writer                // if it is a terminal, a status line there shows the queue position
 
-	// Interactive means that the user can answer prompts, so the status line appears sooner and has a running clock.
+	// Interactive means that the user can answer prompts. Only then does a waiter show a status line.
 	Interactive bool
 
 	SpeaksForUnit bool // report the request's state to systemd

@@ -320,7 +320,14 @@
   old: if wouldSuspend(l.Terminal) {
   new: if false {
   package: ./cmd/internal/e2e
-  test: TestStatusLineDoesNotSuspendABackgroundJob/lock_without_a_keyboard
+  test: TestStatusLineDoesNotSuspendABackgroundJob/lock
+
+- promise: A lock waiter with a redirected stdin does not poll.
+  file: cmd/coord/internal/holding/position.go
+  old: if !c.Interactive {
+  new: if false {
+  package: ./cmd/coord/internal/holding
+  test: TestWaiterReadsTheQueueOnlyIfInteractiveOrVerbose
 
 - promise: The progress bar of pool wait counts dead tasks.
   file: cmd/internal/report/waitreason/pool_progress.go
