@@ -58,7 +58,7 @@
 //     releases everything.
 //
 //  3. A call deletes its ephemeral znodes before it returns, unless a handle now owns them. This includes a znode
-//     whose create request got no reply. Two kinds of znodes last as long as the session: a queue's push marker,
+//     whose create request got no reply. Two kinds of znodes last as long as the session: a queue's push markers,
 //     and the znode of each successful Meeting.Join. Persistent state stays, such as items, results and the permits
 //     from [TakePermit].
 //

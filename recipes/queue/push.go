@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
-	"github.com/zooctl/zooctl/internal/zk/reserve"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -47,7 +46,10 @@ type PushOptions struct {
 //
 // A lost reply never causes a duplicate. The push transaction also writes a random push ID to an ephemeral
 // marker znode, so Push can check whether it was applied. Push fails with [ops.ErrOutcomeUnknown] only if the
-// session is lost too, or if it is a local session, which cannot own ephemeral znodes.
+// session is lost too, if it is a local session, which cannot own ephemeral znodes, or if ctx is done before
+// the reply arrives. That error does not match the context's error.
+//
+// Up to 16 pushes to one queue are in flight on a Conn at a time, each with its own marker. Further calls wait.
 func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, error) {
 	return q.push(ctx, items, o, true)
 }
@@ -195,27 +197,25 @@ func (q *Queue) delayedPushOps(name string, number int64, item []byte, o PushOpt
 // errDuplicateID means that PushOptions.ID has been used before.
 var errDuplicateID = errors.New("an item with this id has already been pushed")
 
-// pushOnce applies a push exactly once. The transaction writes a random push ID to this session's marker
-// znode and, if id is set, to the deduplication znode. After a lost reply, reading it back shows whether the
+// pushOnce applies a push exactly once. The transaction writes a random push ID to a [marker]
+// and, if id is set, to the deduplication znode. After a lost reply, reading it back shows whether the
 // push was applied.
 func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([]wire.MultiResult, error) {
-	// All Queue values on a session share the marker, so another push would overwrite the proof of this one. The
-	// reservation names the marker's parent, because the marker's name changes with a one-shot session.
-	turn, err := reserve.Await(ctx, q.conn.Conn, q.metaPath(recipelayout.QueuePushing))
+	m, err := q.takeMarker(ctx)
 	if err != nil {
 		return nil, &ops.Error{Op: "queue", Path: q.path, Err: err}
 	}
-	defer turn.Free()
+	defer m.free()
 
-	path, pushID := q.markerPath(), rand.Text()
+	path, pushID := q.markerPath(m), rand.Text()
 	mark := txn.CreateEphemeral(path, []byte(pushID))
-	if q.lastPushID != "" {
+	if m.exists {
 		mark = ops.SetOp(path, []byte(pushID), ops.Any)
 	}
 	for {
 		all, proofPath := append([]wire.MultiOp{mark}, push...), path
 		// A local session cannot own the marker, but the marker's parent must exist to identify the path as a queue.
-		if q.localSession {
+		if m.isLocal {
 			all = append(txn.CheckAbsent(path), push...)
 		}
 		if id != "" {
@@ -228,10 +228,10 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 			switch {
 			case !errors.Is(err, ops.ErrNoNode):
 				return string(data) == pushID, err
-			case id == "" && q.localSession && path != q.markerPath():
+			case id == "" && m.isLocal && path != q.markerPath(m):
 				// The session has changed, and a local session's in-flight write may still be applied.
 				return false, ops.ErrOutcomeUnknown
-			case id == "" && (q.localSession || path != q.markerPath()):
+			case id == "" && (m.isLocal || path != q.markerPath(m)):
 				// The marker would be missing even if the push had been applied.
 				return false, q.checkUnchanged(ctx, before)
 			}
@@ -240,14 +240,14 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 		cause, _ := errors.AsType[*ops.Error](err)
 		switch {
 		case err == nil:
-			q.lastPushID = pushID
+			m.exists = true
 			return results, nil
-		case errors.Is(err, wire.CodeEphemeralOnLocalSession) && !q.localSession:
-			q.localSession = true
-		case errors.Is(err, ops.ErrNodeExists) && cause.Path == path && !q.localSession:
-			// Another Queue value on this session has created the marker.
+		case errors.Is(err, wire.CodeEphemeralOnLocalSession) && !m.isLocal:
+			m.isLocal = true
+		case errors.Is(err, ops.ErrNodeExists) && cause.Path == path && !m.isLocal:
+			// An earlier push has created the marker, but got no reply.
 			mark = ops.SetOp(path, []byte(pushID), ops.Any)
-		case errors.Is(err, ops.ErrNoNode) && cause.Path == path && !q.localSession:
+		case errors.Is(err, ops.ErrNoNode) && cause.Path == path && !m.isLocal:
 			// Another client has deleted the marker.
 			mark = txn.CreateEphemeral(path, []byte(pushID))
 		case errors.Is(err, ops.ErrNodeExists) && ops.Parent(cause.Path) == q.entriesDir:
@@ -259,11 +259,6 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 			return nil, err
 		}
 	}
-}
-
-// markerPath returns the path of the znode that holds the push ID of this session's last push.
-func (q *Queue) markerPath() string {
-	return q.metaPath(recipelayout.QueuePushing, fmt.Sprintf("%x", uint64(q.conn.SessionID())))
 }
 
 // checkUnchanged fails with [ops.ErrOutcomeUnknown] if an item may have been added since the given zxid.

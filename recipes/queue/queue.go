@@ -28,10 +28,6 @@ type Queue struct {
 
 	ownsSession bool // Serve has dialed the session, and closes it when the worker returns
 
-	// The reservation in pushOnce guards these fields.
-	lastPushID   string // random ID of the last successful push
-	localSession bool   // this is a ZooKeeper local session, which cannot own ephemeral znodes
-
 	lineCache *lineCache // records which items are lines of text; see lines.go
 }
 

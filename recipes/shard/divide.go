@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Divide maps each key to a member. The result does not depend on the order of the names, and is empty if
-// there are no members.
+// Divide maps each key to a member. The result does not depend on the order of the names or on
+// duplicates among them, and is empty if there are no members.
 //
 // It uses rendezvous hashing with bounded load. A key goes to the member with the highest score, a hash of
 // both names. If that member is full, the key goes to the member with the next highest score. A departing
@@ -18,8 +18,8 @@ func Divide(keys, members []string) map[string]string {
 	}
 
 	keys = slices.Compact(slices.Sorted(slices.Values(keys)))
-	maxLoad := maxKeysPerMember(len(keys), len(members))
 	members = slices.Compact(slices.Sorted(slices.Values(members)))
+	maxLoad := maxKeysPerMember(len(keys), len(members))
 	seeds := make([]uint64, len(members))
 	for m, name := range members {
 		seeds[m] = fnv1a(fnvOffset, name+"\x00")

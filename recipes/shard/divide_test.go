@@ -98,3 +98,12 @@ func BenchmarkDivide(b *testing.B) {
 		shard.Divide(keys, members)
 	}
 }
+
+func TestDivideIgnoresDuplicateMembers(t *testing.T) {
+	t.Parallel()
+	keys := numberedNames("key-", 100)
+
+	got := shard.Divide(keys, []string{"a", "b", "a", "b"})
+	assert.Len(t, got, len(keys), "assigned keys")
+	assert.Equal(t, shard.Divide(keys, []string{"a", "b"}), got, "owners of the keys")
+}
