@@ -4,14 +4,11 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -132,71 +129,6 @@ func setACL(ctx context.Context, c *client, line parsedArgs) error {
 		return err
 	}
 	return c.setSubtreeACL(ctx, path, acl, int32(version))
-}
-
-// aclBatchSize is how many znodes of a subtree are collected before their ACLs are set together.
-const aclBatchSize = 1024
-
-// setSubtreeACL implements setAcl -R. Unlike the acl commands, it does not read the ACLs first, because zkCli.sh
-// also writes those that would not change.
-func (c *client) setSubtreeACL(ctx context.Context, root string, acl []wire.ACL, version int32) error {
-	var batch []string
-	for v, err := range c.conn.Scan(ctx, root, ops.ScanOptions{}) {
-		if err != nil {
-			return cmp.Or(c.setACLs(ctx, batch, acl, version), err)
-		}
-
-		batch = append(batch, v.Path)
-		if len(batch) == aclBatchSize {
-			if err := c.setACLs(ctx, batch, acl, version); err != nil {
-				return err
-			}
-			batch = batch[:0]
-		}
-	}
-	return c.setACLs(ctx, batch, acl, version)
-}
-
-// setACLs sets the ACLs of paths concurrently, and prints the errors in the order of paths. It fails only if ctx
-// is done.
-func (c *client) setACLs(ctx context.Context, paths []string, acl []wire.ACL, version int32) error {
-	errs := make([]error, len(paths))
-	interrupted := await.ForEach(ctx, len(paths), func(ctx context.Context, i int) error {
-		_, errs[i] = c.conn.SetACL(ctx, paths[i], acl, version)
-		return nil // continue with the other znodes
-	})
-
-	for i, err := range errs {
-		if errors.Is(err, ops.ErrOutcomeUnknown) && ctx.Err() == nil {
-			err = c.finishSetACL(ctx, paths[i], acl, version, err)
-		}
-		if err != nil {
-			c.printError(errorMessage(err))
-		}
-	}
-	return interrupted
-}
-
-// finishSetACL checks a write that got no reply, and repeats it if the znode has another ACL. One lost connection
-// affects all writes in flight, and would otherwise leave much of the subtree open. If the check fails,
-// finishSetACL returns unknown.
-func (c *client) finishSetACL(ctx context.Context, path string, acl []wire.ACL, version int32, unknown error) error {
-	if err := c.conn.Sync(ctx, path); err != nil {
-		return unknown
-	}
-	now, _, err := c.conn.ACL(ctx, path)
-	if err != nil {
-		return unknown
-	}
-	if backup.SameACL(now, acl) {
-		return nil
-	}
-
-	_, err = c.conn.SetACL(ctx, path, acl, version)
-	if err != nil {
-		return unknown
-	}
-	return nil
 }
 
 // parseACL parses comma-separated entries, and skips invalid ones.
