@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/reserve"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/container"
@@ -89,9 +90,19 @@ const maxDeletions = 8
 
 // Add adds delta and returns the new value. A missing counter is first created with the value 0.
 //
+// Concurrent calls for the same path on one Conn take turns, so each costs one read and one write unless another
+// client changes the counter.
+//
 // If the connection is lost during the write and the znode turns out to have changed, Add cannot know whether
 // its own write or another client's was applied. It then fails with ops.ErrOutcomeUnknown and does not retry.
 func (c *Counter) Add(ctx context.Context, delta int64) (int64, error) {
+	// Only one of several concurrent writes could succeed. Each call reads the value after taking its turn,
+	// because the previous call's result may predate a change that was complete before this call began.
+	// If ctx is done first, the read reports that, with the same error as for a call that did not wait.
+	if turn, err := reserve.Await(ctx, c.conn, c.turnName()); err == nil {
+		defer turn.Free()
+	}
+
 	deletions := 0
 	for {
 		v, stat, err := c.read(ctx)
@@ -121,6 +132,9 @@ func (c *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 		}
 	}
 }
+
+// turnName returns the name that Add reserves. It is not a valid path, so it cannot be in use for an ephemeral znode.
+func (c *Counter) turnName() string { return c.path + "//add" }
 
 // Swap is a compare-and-swap: it sets the value to v if it equals old. It returns the resulting value, and
 // handles an unknown outcome as Add does.
