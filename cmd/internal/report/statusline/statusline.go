@@ -3,7 +3,6 @@ package statusline
 
 import (
 	"cmp"
-	"fmt"
 	"io"
 	"os"
 	"strings"
@@ -28,6 +27,8 @@ func AsTerminal(w io.Writer) (*os.File, bool) {
 //
 // Text that was printed before the line first appears is never erased, and neither are complete lines printed
 // later. An unfinished line printed later is lost at the next update, because Line does not know where the cursor is.
+//
+// On Linux and macOS, no method blocks on a terminal that is paused with Ctrl-S. The output is dropped instead.
 type Line struct {
 	Terminal *os.File
 
@@ -61,13 +62,22 @@ func (l *Line) Draw(text string) bool {
 		out += l.fillRow(text)
 	}
 
-	l.drawn = text
-	fmt.Fprint(l.Terminal, out)
+	switch write(l.Terminal, out) {
+	case len(out):
+		l.drawn = text
+	case 0: // the terminal is paused, and still shows the old text
+	default:
+		l.drawn = "" // the cursor could be anywhere, so the next text needs a fresh row
+	}
 	return true
 }
 
-// Erase removes the line, if it has been drawn.
-func (l *Line) Erase() { l.Draw("") }
+// Erase removes the line, if it has been drawn. On a paused terminal the text stays for good, because other output
+// may follow it.
+func (l *Line) Erase() {
+	l.Draw("")
+	l.drawn = ""
+}
 
 // Print prints text as an ordinary line, for use when the line cannot be redrawn. It prints nothing if that would
 // suspend the process, because a suspended waiter blocks everyone behind it until its session expires.
@@ -79,7 +89,7 @@ func (l *Line) Print(text string) {
 	if !isDumb() {
 		text = l.freshRow() + "\r" + text
 	}
-	fmt.Fprintln(l.Terminal, text)
+	write(l.Terminal, text+"\n")
 }
 
 // freshRow returns a full row of spaces, which wraps only if the cursor is past the first column. A carriage return

@@ -1,0 +1,78 @@
+package e2e_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"golang.org/x/sys/unix"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/cmd/screen/screentest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+)
+
+// pause types Ctrl-S, and waits until the terminal accepts no output. resume types Ctrl-Q.
+func pause(t *testing.T, screen *screentest.Screen) (resume func()) {
+	screen.Send("\x13")
+
+	terminal := screen.Cmd.Stderr.(*os.File)
+	testwait.Until(t, "the terminal is paused", func() bool {
+		events, err := unix.Poll([]unix.PollFd{{Fd: int32(terminal.Fd()), Events: unix.POLLOUT}}, 0)
+		return err == nil && events == 0
+	})
+	return func() { screen.Send("\x11") }
+}
+
+func TestStatusLineDoesNotBlockOnAPausedTerminal(t *testing.T) {
+	testkind.SkipIfShort(t)
+	t.Parallel()
+	for name, c := range map[string]struct{ user, script string }{
+		"lock":                                {"lock", "%s"},
+		"lock without a controlling terminal": {"lock", "setsid -w %s"},
+		"wait":                                {"wait", "%s"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			done := filepath.Join(t.TempDir(), "done")
+			user := statusLineUsers[c.user]
+			screen, finish := user.start(t, c.script+" && touch '"+done+"'; read", 80)
+			user.awaitStatus(screen)
+
+			pause(t, screen)
+			finish()
+			screen.Until("the success of the command", cmdtest.FileExists(done))
+		})
+	}
+}
+
+func TestStatusLineIsNotErasedAfterTheJobHasStarted(t *testing.T) {
+	testkind.SkipIfShort(t)
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	held := cmdtest.AcquireLock(t, clustertest.Dial(t, servers), "/l")
+
+	const script = `"$0" lock run /l -- sh -c 'touch started; printf "migrating... "'; echo ok; read`
+	cmd := exec.Command("bash", "-c", script, os.Args[0])
+	cmd.Dir = t.TempDir()
+	cmd.Env = append(cmdtest.Env(t.TempDir()), "ZOOCTL_SERVERS="+servers)
+	screen := screentest.Start(t, cmd, 80, 10)
+	screen.Shows("in line behind")
+
+	resume := pause(t, screen)
+	cmdtest.ReleaseLock(t, held)
+	screen.Until("the start of the job", cmdtest.FileExists(filepath.Join(cmd.Dir, "started")))
+	resume()
+	screen.Shows("ok\n")
+
+	rows := strings.Split(strings.TrimSpace(screen.Text()), "\n")
+	require.Len(t, rows, 2, "rows on the screen")
+	assert.Contains(t, rows[0], "in line behind", "first row")
+	assert.Equal(t, "migrating... ok", rows[1], "second row")
+}
