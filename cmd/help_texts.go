@@ -38,8 +38,13 @@ pattern so that your shell does not expand it to local file names.
   '/app/**'         everything below /app
   '/app/\*'         the znode that is literally named *
 
-"*" does not match "/". If a znode exists whose path is exactly the pattern, such as /s/[::1]:8080,
-only that znode is selected.`
+"*" does not match "/". A component also matches its own text, so '/s/[::1]:8080/*' finds the
+children of /s/[::1]:8080. In zooctl's shell, the names of the current znode and its ancestors are
+never patterns, even in an absolute path.
+
+If a znode exists whose path is exactly the pattern, only that znode is selected. Once it is deleted,
+the same path is a pattern again. For example, running rm -f '/acl/*' twice first deletes the znode
+named *, and then all its siblings. Escape the wildcard, as in '/acl/\*', to repeat a command safely.`
 
 const conditionsHelp = `'zooctl find' accepts these conditions in addition to those in 'zooctl help find'.
 A znode is selected only if it meets every condition. To negate a condition, put ! before it.`

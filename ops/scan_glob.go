@@ -9,20 +9,21 @@ import (
 )
 
 // Glob returns the paths that match a pattern, sorted. "*", "?", "[a-z]" and "[!a-z]" match within one path
-// component, as in sh. A "**" component matches any number of levels. If a znode's path is literally equal to
-// the pattern, it is the only match. If some znodes cannot be listed, Glob returns the other matches and
-// [Failures].
+// component, as in sh. A "**" component matches any number of levels. A component also matches its own text,
+// such as "[::1]:8080". If a znode's path is literally equal to the pattern, it is the only match. If some
+// znodes cannot be listed, Glob returns the other matches and [Failures].
 func (c *Conn) Glob(ctx context.Context, text string) ([]string, error) {
-	if !pattern.HasMeta(text) || text[0] != '/' {
-		return []string{text}, nil
+	path := pattern.Plain(text)
+	if !pattern.HasMeta(text) || path[0] != '/' {
+		return []string{path}, nil
 	}
-	if _, ok, err := c.Exists(ctx, text); ok || (err != nil && !errors.Is(err, ErrBadPath)) {
-		return []string{text}, err
+	if _, ok, err := c.Exists(ctx, path); ok || (err != nil && !errors.Is(err, ErrBadPath)) {
+		return []string{path}, err
 	}
 
 	parsed, err := pattern.ParsePath(text)
 	if err != nil {
-		return nil, wrapError("ls", text, fmt.Errorf("%w: no znode has this exact path, and it is not a valid pattern either: %w", ErrBadPath, errors.Unwrap(err)))
+		return nil, wrapError("ls", path, fmt.Errorf("%w: no znode has this exact path, and it is not a valid pattern either: %w", ErrBadPath, errors.Unwrap(err)))
 	}
 
 	g := glob{c: c}

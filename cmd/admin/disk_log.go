@@ -35,6 +35,7 @@ type diskLogFlags struct {
 	since, until location.Point
 	fold         bool // collapse each recursive delete into one row
 	summary      bool
+	glob         string // the path argument as a pattern
 }
 
 func newDiskLog(a *cli.App) *cobra.Command {
@@ -87,7 +88,7 @@ Exit codes:
 
 			var damage damageList
 			listing := dir.List(ctx, filter, flags.fold)
-			err = flags.print(a, damage.collect(listing.Changes()), filter)
+			err = flags.print(a, damage.collect(listing.Changes()))
 			if damage.readErr != nil {
 				return env.DataDirFailure(name, damage.readErr)
 			}
@@ -95,7 +96,7 @@ Exit codes:
 				return err
 			}
 
-			if _, err := pattern.ParsePath(filter.Path); err != nil && listing.IsEmpty() {
+			if _, err := pattern.ParsePath(flags.glob); err != nil && listing.IsEmpty() {
 				return cli.UsageErrorf(cmd, "the logs have no transaction with the exact path %s, and the path is not a valid pattern either: %v", filter.Path, errors.Unwrap(err))
 			}
 			if err := printListingNotices(ctx, a, listing, name); err != nil {
@@ -114,15 +115,12 @@ Exit codes:
 	return cmd
 }
 
-func (f *diskLogFlags) print(a *cli.App, changes iter.Seq2[*datadir.Change, error], filter datadir.Filter) error {
+func (f *diskLogFlags) print(a *cli.App, changes iter.Seq2[*datadir.Change, error]) error {
 	if !f.summary {
 		return a.Print(changesView(a, changes))
 	}
-	root := filter.Path
-	for pattern.HasMeta(root) {
-		root = ops.Parent(root)
-	}
-	summary, err := datadir.Summarize(changes, root)
+
+	summary, err := datadir.Summarize(changes, pattern.Root(f.glob))
 	if err != nil {
 		return err
 	}
@@ -170,14 +168,16 @@ func (f *diskLogFlags) parse(a *cli.App, cmd *cobra.Command, args []string) (dir
 		return "", filter, err
 	}
 
+	f.glob = filter.Path
 	if len(args) == 2 {
 		filter.Path = a.Path(args[1])
+		f.glob = a.Pattern(args[1])
 	}
 	if err := ops.CheckPath(filter.Path); err != nil {
 		return "", filter, &cli.Failure{Op: cli.CommandName(cmd), Path: filter.Path, Err: err}
 	}
-	if pattern.HasMeta(filter.Path) {
-		filter.Pattern, _ = pattern.ParseSubtrees(filter.Path) // a malformed pattern is still a valid literal path
+	if pattern.HasMeta(f.glob) {
+		filter.Pattern, _ = pattern.ParseSubtrees(f.glob) // a malformed pattern is still a valid literal path
 	}
 
 	if f.summary && f.fold {

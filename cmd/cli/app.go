@@ -23,6 +23,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/internal/zk/session"
@@ -219,6 +220,11 @@ func (a *App) Begin(cmd *cobra.Command) error {
 // Path converts arg to an absolute znode path. A relative path starts at the shell's working directory, or at
 // "/" outside a shell. The result is not validated until an operation uses it.
 func (a *App) Path(arg string) string { return argument.Absolute(a.Shell.Dir, arg) }
+
+// Pattern is like [App.Path], but for an argument that may be a glob pattern. The components that it shares with the
+// shell's working directory are marked as literal, so the result is meant for [ops.Conn.Glob] and other functions that
+// take patterns. Use Path in messages.
+func (a *App) Pattern(arg string) string { return pattern.Anchor(a.Path(arg), a.Shell.Dir) }
 
 // Paths applies [App.Path] to each argument. If args is empty, it returns the working directory.
 func (a *App) Paths(args []string) []string {

@@ -92,7 +92,7 @@ func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.She
 		children.ReportToCompletion(ctx, err)
 		return nil, cobra.ShellCompDirectiveError
 	}
-	known, pathOf, err := namesBelow(ctx, cmd, conn, dir)
+	known, pathOf, err := a.namesBelow(ctx, cmd, conn, dir)
 	if err != nil {
 		children.ReportToCompletion(ctx, err)
 		return nil, directive
@@ -130,9 +130,9 @@ func omittedSuggestions(common string, total int) string {
 
 // namesBelow returns the sorted names that can follow dir, which may have wildcards if cmd accepts them. pathOf
 // returns a znode with such a name.
-func namesBelow(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, dir string) (names []string, pathOf func(name string) string, err error) {
+func (a *App) namesBelow(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, dir string) (names []string, pathOf func(name string) string, err error) {
 	if spec.Of(cmd).Takes(spec.Pattern) {
-		paths, err := sample.Children(ctx, conn, dir)
+		paths, err := sample.Children(ctx, conn, a.Pattern(dir))
 		if err != nil || len(paths) > 0 {
 			names, pathOf = sample.Names(paths)
 			return names, pathOf, err

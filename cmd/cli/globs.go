@@ -9,6 +9,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/argument"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
 )
 
 const listMatches hints.Hint = "this command does not expand wildcards, so specify one znode at a time; run `zooctl ls -d {pattern}` to list the matching znodes"
@@ -38,7 +39,8 @@ func (a *App) checkGlobs(cmd *cobra.Command) error {
 			}
 		}
 
-		match := on.firstGlobMatch(cmd, path)
+		glob := a.Pattern(path)
+		match := on.firstGlobMatch(cmd, glob)
 		if match == "" {
 			continue
 		}
@@ -46,7 +48,7 @@ func (a *App) checkGlobs(cmd *cobra.Command) error {
 		reason := fmt.Sprintf(`this command takes no pattern, so "*" does not stand for %s`, match)
 		isSource := kind == spec.Location && i == 0
 		mayCreate := declared.Access >= spec.AccessMayWrite && !spec.Has(cmd, spec.CreatesNothing) && !isSource
-		if !hasBareStar(path) || (mayCreate && (!a.atPrompt() || spec.Has(cmd, spec.NamesNewZnodes))) {
+		if !hasBareStar(glob) || (mayCreate && (!a.atPrompt() || spec.Has(cmd, spec.NamesNewZnodes))) {
 			a.ErrorWarning(Label(CommandName(cmd), path) + reason + "; it is part of the name")
 			continue
 		}
@@ -56,9 +58,10 @@ func (a *App) checkGlobs(cmd *cobra.Command) error {
 	return nil
 }
 
-// hasBareStar reports whether a whole component of path is "*" or "**".
-func hasBareStar(path string) bool {
-	return strings.Contains(path+"/", "/*/") || strings.Contains(path+"/", "/**/")
+// hasBareStar reports whether a whole component of glob is the wildcard "*" or "**".
+func hasBareStar(glob string) bool {
+	_, rest := pattern.CutAnchor(glob)
+	return strings.Contains(rest+"/", "/*/") || strings.Contains(rest+"/", "/**/")
 }
 
 // znodeOfLocation returns the ensemble and the path of /PATH or CONTEXT:/PATH, and nil for other locations.
@@ -81,20 +84,22 @@ func globPrefix(path string) string {
 	return path[:last+1] + rest
 }
 
-// firstGlobMatch returns a znode that matches path as a glob. It returns "" if nothing matches or the name
+// firstGlobMatch returns a znode that matches glob. It returns "" if nothing matches or the name
 // exists literally.
-func (a *App) firstGlobMatch(cmd *cobra.Command, path string) string {
-	if !strings.Contains(path, "*") {
+func (a *App) firstGlobMatch(cmd *cobra.Command, glob string) string {
+	if _, rest := pattern.CutAnchor(glob); !strings.Contains(rest, "*") {
 		return ""
 	}
+
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
 	conn, err := a.Conn(ctx)
 	if err != nil {
 		return "" // the command itself will report the error or wait for the servers
 	}
-	matches, _ := conn.Glob(ctx, globPrefix(path)) // an invalid pattern is treated as a literal name
-	if len(matches) == 0 || matches[0] == globPrefix(path) {
+
+	matches, _ := conn.Glob(ctx, globPrefix(glob)) // an invalid pattern is treated as a literal name
+	if len(matches) == 0 || matches[0] == pattern.Plain(globPrefix(glob)) {
 		return ""
 	}
 	return matches[0]

@@ -245,9 +245,10 @@ type childNames struct {
 
 // namesBelow returns the names that can follow dir, which may have wildcards if cmd accepts them.
 func (cc *childCache) namesBelow(cmd *cobra.Command, a *cli.App, dir string) (childNames, error) {
-	if pattern.HasMeta(dir) && spec.Of(cmd).Takes(spec.Pattern) {
-		paths, err := cc.readSample(cmd.Context(), a, "children of "+dir, func(ctx context.Context, conn *ops.Conn) ([]string, error) {
-			return sample.Children(ctx, conn, dir)
+	glob := a.Pattern(dir)
+	if pattern.HasMeta(glob) && spec.Of(cmd).Takes(spec.Pattern) {
+		paths, err := cc.readSample(cmd.Context(), a, "children of "+glob, func(ctx context.Context, conn *ops.Conn) ([]string, error) {
+			return sample.Children(ctx, conn, glob)
 		})
 		if err != nil || len(paths) > 0 {
 			names, pathOf := sample.Names(paths)

@@ -196,7 +196,7 @@ func TestShellWrapsLineOfWideCharacters(t *testing.T) {
 func TestTabCompletesAfterWildcard(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	cmdtest.Create(t, clustertest.Dial(t, servers), "/topics/a/partitions/0/state", "/topics/b/partitions/0/state", "/topics/b/x [1]", "/odd/[a]/inside")
+	cmdtest.Create(t, clustertest.Dial(t, servers), "/topics/a/partitions/0/state", "/topics/b/partitions/0/state", "/topics/b/x [1]", "/odd/[a]/inside/deep", "/odd/a/sibling/decoy")
 	w := shellOn(t, servers)
 
 	for _, c := range []struct{ keys, want string }{
@@ -207,6 +207,7 @@ func TestTabCompletesAfterWildcard(t *testing.T) {
 		{"ls -d -o text /topics/**/st\t", "/topics/b/partitions/0/state"},
 		{"create /topics/a/fresh\rls -d /topics/*/f\t", "/topics/a/fresh"},
 		{"cd /topics\rls -d */fr\t", "/topics/a/fresh"},
+		{"cd /odd/[a]\rls -d */de\t", "/odd/[a]/inside/deep"},
 	} {
 		w.Send(c.keys + " | sed 's/.*/(&)/'\r")
 		w.Shows("(" + c.want + ")")

@@ -87,7 +87,7 @@ func changeACLs(a *cli.App, cmd *cobra.Command, paths []string, aclOpts aclFlags
 	var matches []string
 	var failures ops.Failures
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
-		matches, failures, err = find.Matches(ctx, conn, paths)
+		matches, failures, err = find.Matches(ctx, conn, patternsOf(a, paths))
 		return err
 	})
 	if err != nil {

@@ -155,12 +155,12 @@ func (f *findFlags) deleteFound(a *cli.App, cmd *cobra.Command, roots []string, 
 	}
 
 	if f.dryRun {
-		targets, err := g.PreviewDeleteFound(a.Paths(roots), filter, f.noPreserveRoot)
+		targets, err := g.PreviewDeleteFound(patternsOf(a, roots), filter, f.noPreserveRoot)
 		return printDeletions(a, targets, err)
 	}
 
 	asks := g.Ask != nil && !g.Confirmed
-	n, err := g.DeleteFound(a.Paths(roots), filter, f.noPreserveRoot)
+	n, err := g.DeleteFound(patternsOf(a, roots), filter, f.noPreserveRoot)
 
 	// A script's PATH disappears if it comes from an unset variable.
 	impliedRoot := len(roots) == 0 && a.Shell.Dir == "/" && a.Line.Target.Chroot == "" && !f.noPreserveRoot

@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
@@ -40,7 +41,7 @@ func withExpandedPaths(a *cli.App, cmd *cobra.Command, args []string, f func(ctx
 		if a.Terminal && (a.Output == "text" || a.Output == "wide") && spec.OnlyReads(cmd) {
 			ctx = zpath.WithOrder(ctx, children.Compare)
 		}
-		paths, failures, err := visibleMatches(ctx, conn, a.Paths(args))
+		paths, failures, err := visibleMatches(ctx, conn, patternsOf(a, args))
 		if err != nil {
 			return err
 		}
@@ -60,21 +61,26 @@ func withExpandedPaths(a *cli.App, cmd *cobra.Command, args []string, f func(ctx
 // visibleMatches expands globs like [find.Matches]. It omits the placeholder znodes that zooctl creates to
 // keep a container from being deleted, unless a pattern asks for them explicitly.
 func visibleMatches(ctx context.Context, conn *ops.Conn, patterns []string) (paths []string, failures ops.Failures, err error) {
-	for _, pattern := range patterns {
-		found, unread, err := find.Matches(ctx, conn, []string{pattern})
+	for _, text := range patterns {
+		found, unread, err := find.Matches(ctx, conn, []string{text})
 		if err != nil {
 			return nil, nil, err
 		}
-		found = recipelayout.WithoutPlaceholders(found, pattern)
+		found = recipelayout.WithoutPlaceholders(found, text)
 		if len(found) == 0 {
-			found = []string{pattern}
+			found = []string{pattern.Plain(text)}
 		}
 		if order := zpath.OrderOf(ctx); order != nil {
-			slices.SortFunc(found, func(x, y string) int { return slices.CompareFunc(strings.Split(x, "/"), strings.Split(y, "/"), order) })
+			sortPaths(found, order)
 		}
 		paths, failures = append(paths, found...), append(failures, unread...)
 	}
 	return paths, failures, nil
+}
+
+// sortPaths sorts paths by comparing their components with order.
+func sortPaths(paths []string, order func(x, y string) int) {
+	slices.SortFunc(paths, func(x, y string) int { return slices.CompareFunc(strings.Split(x, "/"), strings.Split(y, "/"), order) })
 }
 
 // hasPattern reports whether any of args was expanded as a glob. paths is the result of the expansion.

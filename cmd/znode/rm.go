@@ -83,13 +83,13 @@ To clean up regardless of other clients, use -f.`,
 	return cmd
 }
 
-// pathsToRemove is like [cli.App.Paths], but keeps an empty component before a glob, so that the pattern is
+// pathsToRemove is like [patternsOf], but keeps an empty component before a glob, so that the pattern is
 // rejected. With an empty NAME, "app/$NAME/*" must not select the children of app.
 func pathsToRemove(a *cli.App, args []string) []string {
-	paths := a.Paths(args)
+	paths := patternsOf(a, args)
 	for i, arg := range args {
 		if before, after, found := strings.Cut(arg, "//"); found && arg[0] != '/' && pattern.HasMeta(after) {
-			paths[i] = strings.TrimSuffix(a.Path(before), "/") + "//" + after
+			paths[i] = a.Pattern(strings.TrimSuffix(a.Path(before), "/") + "//" + after)
 		}
 	}
 	return paths

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -37,7 +37,7 @@ change by another client.`,
 				var failures ops.Failures
 				for _, path := range paths {
 					stat, err := conn.Update(ctx, path, func(data []byte, _ ops.Stat) ([]byte, error) { return data, nil })
-					if errors.Is(err, ops.ErrNoNode) && !noCreate && !strings.ContainsAny(path, "*?[") {
+					if errors.Is(err, ops.ErrNoNode) && !noCreate && !pattern.HasWildcard(a.Pattern(path)) {
 						stat, err = createIfMissing(ctx, conn, path)
 					}
 					if err == nil {

@@ -96,7 +96,7 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 		return err
 	}
 	if len(args) == 2 {
-		opts.Part = a.Path(args[1])
+		opts.Part = a.Pattern(args[1])
 	}
 
 	var namedEnsemble string
@@ -126,7 +126,7 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 
 	what := e.Command
 	if opts.Part != "" {
-		what += ", at " + opts.Part
+		what += ", at " + a.Path(args[1])
 	}
 	if a.Terminal {
 		where := g.Ensemble.Name

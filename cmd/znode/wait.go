@@ -14,7 +14,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
 )
@@ -63,8 +62,8 @@ expression, as in --value-re '^ready\n?$'.`,
 				return cli.UsageErrorf(cmd, "--gone cannot be used with other conditions")
 			}
 
-			opts.Paths, opts.OnMessage = a.Paths(args), a.Notice
-			return runWait(a, cmd, opts)
+			opts.OnMessage = a.Notice
+			return runWait(a, cmd, patternsOf(a, args), opts)
 		},
 	}
 
@@ -81,7 +80,7 @@ expression, as in --value-re '^ready\n?$'.`,
 	return cmd
 }
 
-func runWait(a *cli.App, cmd *cobra.Command, opts watch.WaitOptions) error {
+func runWait(a *cli.App, cmd *cobra.Command, patterns []string, opts watch.WaitOptions) error {
 	ctx := cmd.Context()
 	dial := a.Keep(ctx, false).OpenForWatch
 	opened, err := dial(ctx, 0)
@@ -89,12 +88,16 @@ func runWait(a *cli.App, cmd *cobra.Command, opts watch.WaitOptions) error {
 		return err
 	}
 
-	wait := spec.WaitOf(cmd)
-	if opts.Paths, opts.Patterns, err = splitPatterns(ctx, opened, opts.Paths); err != nil {
+	opts.Paths, opts.Patterns, err = splitPatterns(patterns, func(path string) (bool, error) {
+		_, exists, err := opened.Exists(ctx, path)
+		return exists, err
+	})
+	if err != nil {
 		_ = opened.Close() // if closing fails, the session expires on its own
 		return err
 	}
 
+	wait := spec.WaitOf(cmd)
 	opts.Once = wait.IsNonBlocking()
 	ctx, cancel := await.WithOptionalTimeout(ctx, a.WaitLeft(wait.Limit), context.DeadlineExceeded)
 	defer cancel()
@@ -114,24 +117,4 @@ func runWait(a *cli.App, cmd *cobra.Command, opts watch.WaitOptions) error {
 		}
 		return dial(ctx, seen)
 	}, opts)
-}
-
-// splitPatterns separates literal paths from globs. As in all commands, an argument is literal if a znode
-// with exactly that path exists.
-func splitPatterns(ctx context.Context, conn *ops.Conn, args []string) (paths, patterns []string, err error) {
-	for _, arg := range args {
-		_, parseErr := pattern.ParsePath(arg)
-		isPath := !pattern.HasMeta(arg) || parseErr != nil
-		if !isPath {
-			if _, isPath, err = conn.Exists(ctx, arg); err != nil {
-				return nil, nil, err
-			}
-		}
-		if isPath {
-			paths = append(paths, arg)
-		} else {
-			patterns = append(patterns, arg)
-		}
-	}
-	return paths, patterns, nil
 }

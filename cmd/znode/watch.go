@@ -28,7 +28,8 @@ type watchFlags struct {
 	limits       watch.Limits
 	until        string
 	events       []string
-	paths        []string // literal paths and globs
+	paths        []string // literal paths and globs, for messages
+	patterns     []string // paths, as returned by [cli.App.Pattern]
 	values, diff bool
 	stateFile    string
 	onChange     onChangeFlags
@@ -68,6 +69,7 @@ Exit codes:
 			}
 
 			w.paths = a.Paths(paths)
+			w.patterns = patternsOf(a, paths)
 			w.opts.HideKeepers = true
 			for i, text := range w.opts.Ignore {
 				if w.opts.Ignore[i], err = ignorePattern(a, text); err != nil {
@@ -174,7 +176,7 @@ func ignorePattern(a *cli.App, text string) (string, error) {
 	if name := strings.TrimSuffix(text, "/"); name != "" && !strings.Contains(name, "/") {
 		text = "/**/" + name
 	} else if text != "" {
-		text = a.Path(text)
+		text = a.Pattern(text)
 	}
 	_, err := pattern.ParseSubtrees(text)
 	return text, err
@@ -184,51 +186,53 @@ func ignorePattern(a *cli.App, text string) (string, error) {
 // may match a future znode.
 func (w *watchFlags) warnOfUnreachableIgnores(a *cli.App) {
 	var tops []string
-	for _, path := range w.paths {
-		for pattern.HasMeta(path) {
-			path = ops.Parent(path)
-		}
-		tops = append(tops, path)
+	for _, text := range w.patterns {
+		tops = append(tops, pattern.Root(text))
 	}
 
 	tally := selector.New(a.Notice)
 	for _, text := range w.opts.Ignore {
 		if p, err := pattern.ParseSubtrees(text); err == nil && !slices.ContainsFunc(tops, p.Reaches) {
-			tally.AddSubtrees("--ignore", text, "no znode")
+			tally.AddSubtrees("--ignore", pattern.Plain(text), "no znode")
 		}
 	}
 	tally.CheckReach(tops[0], tops[1:]...)
 }
 
-// classifyPaths separates the arguments into literal paths and globs. As in all commands, an argument is
-// literal if a znode with exactly that path exists.
-func (w *watchFlags) classifyPaths(ctx context.Context, dial watch.Dial) error {
+// classifyPaths separates the arguments into literal paths and globs.
+func (w *watchFlags) classifyPaths(ctx context.Context, dial watch.Dial) (err error) {
+	if w.opts.State != nil {
+		w.classifyAsSaved(w.opts.State)
+		return nil
+	}
+
 	var conn *ops.Conn
-	for _, path := range w.paths {
-		_, parseErr := pattern.ParsePath(path)
-		isPath := !pattern.HasMeta(path) || parseErr != nil
-		if state := w.opts.State; state != nil { // keep the classification saved in the state file
-			isPath = isPath || slices.Contains(state.Paths, path)
-		} else if !isPath {
-			var err error
-			if conn == nil {
-				if conn, err = dial(ctx, 0); err != nil {
-					return err
-				}
-				defer conn.Close() //nolint:errcheck // the session expires anyway
-			}
-			if _, isPath, err = conn.Exists(ctx, path); err != nil {
-				return err
+	w.opts.Paths, w.opts.Patterns, err = splitPatterns(w.patterns, func(path string) (exists bool, err error) {
+		if conn == nil {
+			if conn, err = dial(ctx, 0); err != nil {
+				return false, err
 			}
 		}
+		_, exists, err = conn.Exists(ctx, path)
+		return exists, err
+	})
+	if conn != nil {
+		_ = conn.Close() // if closing fails, the session expires on its own
+	}
+	return err
+}
 
-		if isPath {
-			w.opts.Paths = append(w.opts.Paths, path)
+// classifyAsSaved is like classifyPaths, but keeps the classification in state, whichever znodes exist now.
+func (w *watchFlags) classifyAsSaved(state *watch.State) {
+	for i, path := range w.paths {
+		_, parseErr := pattern.ParsePath(w.patterns[i])
+		mayBeGlob := pattern.HasMeta(path) && parseErr == nil
+		if mayBeGlob && slices.Contains(state.Patterns, path) && !slices.Contains(state.Paths, path) {
+			w.opts.Patterns = append(w.opts.Patterns, w.patterns[i])
 		} else {
-			w.opts.Patterns = append(w.opts.Patterns, path)
+			w.opts.Paths = append(w.opts.Paths, path)
 		}
 	}
-	return nil
 }
 
 // runWatch prints each change, or runs argv for the changes.

@@ -45,7 +45,7 @@ func (w *watchFlags) announce(a *cli.App, watcher *watch.Watcher) {
 	var unmatched []string
 	for _, glob := range w.opts.Patterns {
 		if matchesNothing(watcher, glob, denied) {
-			unmatched = append(unmatched, glob)
+			unmatched = append(unmatched, pattern.Plain(glob))
 		}
 	}
 	if len(unmatched) > 0 {

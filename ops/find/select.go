@@ -9,21 +9,22 @@ import (
 	"errors"
 	"iter"
 
+	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/ops"
 )
 
 // Matches expands glob patterns into znode paths. As in sh, a pattern without matches is returned unchanged,
 // so that the caller later reports it as a missing znode.
 func Matches(ctx context.Context, conn *ops.Conn, patterns []string) (paths []string, failures ops.Failures, err error) {
-	for _, pattern := range patterns {
-		found, err := conn.Glob(ctx, pattern)
+	for _, text := range patterns {
+		found, err := conn.Glob(ctx, text)
 		if partial, ok := errors.AsType[ops.Failures](err); ok {
 			failures = append(failures, partial...)
 		} else if err != nil {
 			return nil, nil, err
 		}
 		if len(found) == 0 {
-			found = []string{pattern}
+			found = []string{pattern.Plain(text)}
 		}
 		paths = append(paths, found...)
 	}

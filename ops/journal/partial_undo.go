@@ -20,8 +20,9 @@ func (j Journal) Changes(id int) ([]Change, error) {
 // selectPart narrows an undo to the subtrees that match part, a path or glob. It also keeps the deleted
 // parents needed to restore them.
 func selectPart(ctx context.Context, ensembles []*ensembleChanges, part string) error {
-	covers := func(path string) bool { return strings.HasPrefix(path+"/", strings.TrimSuffix(part, "/")+"/") }
 	p, patternErr := pattern.ParseSubtrees(part)
+	part = pattern.Plain(part)
+	covers := func(path string) bool { return strings.HasPrefix(path+"/", strings.TrimSuffix(part, "/")+"/") }
 
 	selected := 0
 	for _, s := range ensembles {

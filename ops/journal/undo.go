@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
@@ -74,7 +75,7 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 			return nil, err
 		}
 		if strings.HasPrefix(entry.Command, "mv ") && deletesMoreThanItRestores(ensembles) {
-			return nil, errtext.New(ops.ErrBadArguments, "cannot undo '%s' only at the destination %s, because the moved znodes would be lost: specify their original path", entry.Command, o.Part)
+			return nil, errtext.New(ops.ErrBadArguments, "cannot undo '%s' only at the destination %s, because the moved znodes would be lost: specify their original path", entry.Command, pattern.Plain(o.Part))
 		}
 	}
 
@@ -112,7 +113,7 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 	entry.Command, entry.Undoes = fmt.Sprintf("undo %d", id), id
 	entry.Terminal = "" // the undo may run on another terminal than the original command
 	if o.Part != "" {
-		entry.Command, entry.Undoes = entry.Command+" "+o.Part, 0
+		entry.Command, entry.Undoes = entry.Command+" "+pattern.Plain(o.Part), 0
 	}
 	_, _ = j.Save(entry, redo) // best effort: the znodes are already restored
 	return steps, nil

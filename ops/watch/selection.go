@@ -66,7 +66,7 @@ func newSelection(opts *Options) (selection, error) {
 		s.targets = append(s.targets, t)
 	}
 
-	s.targetTexts = slices.Concat(opts.Paths, opts.Patterns)
+	s.targetTexts = slices.Concat(opts.Paths, pattern.PlainAll(opts.Patterns))
 	if opts.Recursive {
 		s.targetTexts = append(s.targetTexts, "-r")
 	}
@@ -78,7 +78,7 @@ func newSelection(opts *Options) (selection, error) {
 
 	// A pattern may also be a literal path, as with "[::1]:8080". The watch on the pattern's prefix covers that path.
 	for _, text := range opts.Patterns {
-		s.targets = append(s.targets, target{prefix: text})
+		s.targets = append(s.targets, target{prefix: pattern.Plain(text)})
 	}
 	return s, nil
 }

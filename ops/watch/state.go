@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/zk/pattern"
+	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -56,14 +58,42 @@ func (w *Watcher) State() *State {
 }
 
 func (w *Watcher) restore(s *State) error {
-	if !slices.Equal(s.Paths, w.opts.Paths) || !slices.Equal(s.Patterns, w.selection.targetTexts) || s.Recursive != w.opts.Recursive || s.Values != w.opts.Values || s.Zxid <= 0 {
+	if !w.selectsSame(s) || s.Recursive != w.opts.Recursive || s.Values != w.opts.Values || s.Zxid <= 0 {
 		return ErrState
 	}
+
+	// The state may come from a run in which the patterns had no anchor, and therefore matched more znodes.
+	isWider := slices.ContainsFunc(w.opts.Patterns, func(text string) bool { return text != pattern.Plain(text) })
 	for _, m := range s.Znodes {
+		if isWider && !w.caches(m.Path) {
+			continue
+		}
 		w.addToCache(m.Path, &cacheEntry{everRead: true, stat: m.Stat, data: m.Data, listedChildren: toSet(m.Names)})
 	}
+
+	w.queued = s.Rest
+	if isWider {
+		w.queued = slices.DeleteFunc(slices.Clone(s.Rest), func(e Event) bool { return !w.selection.includes(e) })
+	}
+
 	w.loaded = true
 	w.reportedUpTo = ops.Mark{Zxid: s.Zxid, Time: s.Time}
-	w.queued = s.Rest
 	return nil
+}
+
+// selectsSame reports whether s was saved by a Watcher with the same paths and patterns.
+func (w *Watcher) selectsSame(s *State) bool {
+	if len(s.Patterns) == 0 {
+		return len(w.selection.targetTexts) == 0 && slices.Equal(s.Paths, w.opts.Paths)
+	}
+
+	// s.Paths holds only the patterns' literal prefixes, which depend on their anchors.
+	saved := slices.Sorted(slices.Values(s.Patterns))
+	return slices.Equal(saved, slices.Sorted(slices.Values(w.selection.targetTexts)))
+}
+
+// caches reports whether a Watcher with patterns keeps the znode at path in its cache.
+func (w *Watcher) caches(path string) bool {
+	isWatched := slices.ContainsFunc(w.opts.Paths, func(root string) bool { return zpath.Within(path, root) })
+	return isWatched && w.selection.tracks(path)
 }

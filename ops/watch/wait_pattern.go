@@ -1,6 +1,10 @@
 package watch
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/zk/pattern"
+)
 
 // patternState tracks the znodes that match one pattern in WaitOptions.
 type patternState struct {
@@ -13,7 +17,7 @@ type patternState struct {
 func newPatternState(text string) *patternState {
 	// Open has already validated the pattern.
 	s, _ := newSelection(&Options{Patterns: []string{text}, HideKeepers: true})
-	return &patternState{text, s, make(map[string]bool), make(map[string]string)}
+	return &patternState{pattern.Plain(text), s, make(map[string]bool), make(map[string]string)}
 }
 
 // update records the state of a znode, which is nil if it does not exist.

@@ -1,8 +1,9 @@
 // Package pattern implements glob patterns for znodes. The syntax is that of sh, plus "**" for any number of
 // levels.
 //
-// There are two other differences from sh. "*" matches a leading dot, because znodes are never hidden. A
-// malformed pattern is an error instead of literal text, because patterns may select znodes for deletion.
+// There are three other differences from sh. "*" matches a leading dot, because znodes are never hidden. A
+// component also matches its own text, because names such as "[::1]:8080" are common. A malformed pattern is
+// an error instead of literal text, because patterns may select znodes for deletion.
 //
 // Patterns are translated to regular expressions. [path.Match] is unsuitable: it reads "[!k]" as "! or k",
 // and lacks character classes such as "[[:digit:]]".
@@ -16,10 +17,24 @@ import (
 	"unicode/utf8"
 )
 
-// HasMeta reports whether text has a character with a special meaning.
-func HasMeta(text string) bool { return strings.ContainsAny(text, `*?[\`) }
+const (
+	wildcards      = "*?["
+	metaCharacters = wildcards + `\`
+)
 
-// Escape returns the pattern that matches only text.
+// HasMeta reports whether text has a character with a special meaning.
+func HasMeta(text string) bool {
+	_, rest := CutAnchor(text)
+	return strings.ContainsAny(rest, metaCharacters)
+}
+
+// HasWildcard is like [HasMeta], but ignores backslashes.
+func HasWildcard(text string) bool {
+	_, rest := CutAnchor(text)
+	return strings.ContainsAny(rest, wildcards)
+}
+
+// Escape returns a pattern without wildcards that matches text.
 func Escape(text string) string {
 	var escaped strings.Builder
 	for i := range len(text) {
@@ -31,9 +46,12 @@ func Escape(text string) string {
 	return escaped.String()
 }
 
-// Unescape returns the only text that a pattern matches. It returns false if the pattern has a wildcard.
+// Unescape is the inverse of [Escape]. It returns false if the pattern has a wildcard.
 func Unescape(pattern string) (text string, ok bool) {
+	dir, pattern := CutAnchor(pattern)
+
 	var plain strings.Builder
+	plain.WriteString(dir)
 	for i := 0; i < len(pattern); i++ {
 		if pattern[i] == '\\' && i+1 < len(pattern) {
 			i++
@@ -64,22 +82,23 @@ func wrapSyntaxError(text string, err error) error {
 	return fmt.Errorf("%q is not a pattern: %w", text, err)
 }
 
-// Match reports whether the whole name matches.
+// Match reports whether the whole name matches the pattern, or equals its text.
 func (n Name) Match(name string) bool {
-	if n.re == nil {
-		return name == n.text
-	}
-	return n.re.MatchString(name)
+	return name == n.text || (n.re != nil && n.re.MatchString(name))
 }
 
-// Literal returns the only name that matches, if the pattern has no special character.
+// Literal returns the only name that matches, if the pattern has no special character or belongs to an anchor.
 func (n Name) Literal() (string, bool) { return n.text, n.re == nil }
 
 // AnyLevels reports whether the pattern is "**".
-func (n Name) AnyLevels() bool { return n.text == "**" }
+func (n Name) AnyLevels() bool { return n.re != nil && n.text == "**" }
 
 // MatchesAll reports whether the pattern matches every name, as "*" and "?*" do.
 func (n Name) MatchesAll() bool {
+	if n.re == nil {
+		return false
+	}
+
 	rest := strings.Trim(n.text, "*")
 	return rest == "" || (rest == "?" && n.text != rest)
 }

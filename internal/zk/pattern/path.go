@@ -16,17 +16,23 @@ type Path struct {
 	text string
 }
 
-// ParsePath parses a pattern for paths.
+// ParsePath parses a pattern for paths, which may be the result of [Anchor].
 func ParsePath(text string) (*Path, error) {
-	rest, absolute := strings.CutPrefix(text, "/")
-	if !absolute {
+	dir, rest := CutAnchor(text)
+	text = dir + rest
+	if !strings.HasPrefix(text, "/") {
 		return nil, wrapSyntaxError(text, errors.New(`it does not begin with "/"`))
 	}
+
 	p := &Path{text: text}
-	if rest == "" {
+	for _, name := range splitPath(dir) {
+		p.Parts = append(p.Parts, Name{text: name})
+	}
+	if rest == "" || text == "/" {
 		return p, nil
 	}
-	for part := range strings.SplitSeq(rest, "/") {
+
+	for part := range strings.SplitSeq(rest[1:], "/") {
 		name, err := parseName(part)
 		if err != nil {
 			return nil, wrapSyntaxError(text, err)

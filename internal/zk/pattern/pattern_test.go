@@ -27,6 +27,9 @@ func TestGlobMatchesSameNamesAsShell(t *testing.T) {
 		}
 		p := must.Get(ParseName(text))(t)
 		for _, name := range names {
+			if name == text {
+				continue // unlike in sh, a pattern matches its own text
+			}
 			fmt.Fprintf(&script, "case '%[1]s' in (%[2]s) m=true;; *) m=false;; esac; [ $m = %[3]t ] || echo '%[2]s on %[1]s: %[3]t'\n", name, text, p.Match(name))
 		}
 	}
@@ -56,6 +59,7 @@ func TestSubtreePatternMatchesZnodeAndItsDescendants(t *testing.T) {
 		{"/**/a/b/**/c", "/a/a/b/c /x/a/b/y/c/d", "/a/x/b/c /a/b"},
 		{"/[^k]?", "/éé/x", "/ka /é"},
 		{"/a[1]", "/a1 /a[1]/x", "/a"},
+		{`/[::1]:80/CORP\al/*`, `/[::1]:80/CORP\al/x /1:80/CORPal/x`, `/[::1]:80/CORP\al`},
 	} {
 		p := must.Get(ParseSubtrees(c.pattern))(t)
 		for want, paths := range map[bool]string{true: c.covered, false: c.others} {
@@ -64,6 +68,21 @@ func TestSubtreePatternMatchesZnodeAndItsDescendants(t *testing.T) {
 			}
 		}
 	}
+}
+
+// FuzzOwnText checks that a pattern matches its own text, also as the parent of a wildcard.
+func FuzzOwnText(f *testing.F) {
+	f.Add("[2001:db8::7]:8983")
+	f.Add(`CORP\alice`)
+	f.Add(`\*`)
+	f.Fuzz(func(t *testing.T, name string) {
+		if _, err := ParseName(name); err != nil {
+			return
+		}
+
+		p := must.Get(ParsePath("/" + name + "/*"))(t)
+		assert.True(t, p.Match("/"+name+"/child"), "whether /%s/* matches a child of that znode", name)
+	})
 }
 
 // FuzzCovers checks that a subtree pattern that matches a path, such as /a, matches its child /a/child too.

@@ -16,7 +16,7 @@ func Rebase(patterns []string, from, to string) []string {
 	var rebased []string
 	for _, text := range patterns {
 		parts := splitPath(text)
-		for at, reached := range reachedParts(parts, splitPath(from)) {
+		for at, reached := range reachedParts(parseLeniently(parts), splitPath(from)) {
 			if reached {
 				rebased = append(rebased, JoinRoot(to, strings.Join(parts[at:], "/")))
 			}
@@ -32,23 +32,33 @@ func JoinRoot(root, text string) string {
 
 // Reaches reports whether the pattern can match root, one of its ancestors or one of its descendants.
 func (p *Path) Reaches(root string) bool {
-	return p.Covers(root) || zpath.Within(p.text, root) || slices.Contains(reachedParts(splitPath(p.text), splitPath(root)), true)
+	return p.Covers(root) || zpath.Within(p.text, root) || slices.Contains(reachedParts(p.Parts, splitPath(root)), true)
+}
+
+// parseLeniently parses the components of a pattern. A malformed one matches no name.
+func parseLeniently(texts []string) []Name {
+	parts := make([]Name, len(texts))
+	for i, text := range texts {
+		if part, err := parseName(text); err == nil {
+			parts[i] = part
+		}
+	}
+	return parts
 }
 
 // reachedParts runs a pattern as an NFA over the path components in names. Element i of the result reports
 // whether matching can continue at parts[i]. The extra last element stands for a complete match.
-func reachedParts(parts, names []string) []bool {
+func reachedParts(parts []Name, names []string) []bool {
 	reached := make([]bool, len(parts)+1)
 	reached[0] = true
 	for _, name := range names {
 		next := make([]bool, len(reached))
 		for at, part := range parts {
-			p, err := ParseName(part)
 			switch {
-			case !reached[at] || err != nil:
-			case p.AnyLevels():
+			case !reached[at]:
+			case part.AnyLevels():
 				next[at], reached[at+1] = true, true
-			case p.Match(name):
+			case part.Match(name):
 				next[at+1] = true
 			}
 		}

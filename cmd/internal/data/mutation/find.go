@@ -7,6 +7,7 @@ import (
 	"iter"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
@@ -19,7 +20,8 @@ import (
 func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoot bool) (deleted int, err error) {
 	var targets []ops.Entry
 	var failures ops.Failures
-	c := &change{subject: summarizePaths(patterns) + " --delete", draft: &journal.Draft{}}
+	typed := pattern.PlainAll(patterns)
+	c := &change{subject: summarizePaths(typed) + " --delete", draft: &journal.Draft{}}
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
 		targets, failures, err = selectForDeletion(ctx, conn, patterns, filter, noPreserveRoot)
 		if err != nil {
@@ -38,7 +40,7 @@ func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoo
 	}
 
 	c.alwaysConfirm = true
-	c.promptDescription = fmt.Sprintf("--delete deletes the matches in %s (%s) from %s", listPaths(patterns, maxPromptPaths), FormatZnodeCount(len(targets)), g.Ensemble)
+	c.promptDescription = fmt.Sprintf("--delete deletes the matches in %s (%s) from %s", listPaths(typed, maxPromptPaths), FormatZnodeCount(len(targets)), g.Ensemble)
 	c.write = func(ctx context.Context, conn *ops.Conn) (err error) {
 		bar := g.Progress("deleted", len(targets))
 		deleted, err = conn.DeleteUnchanged(ctx, targets, ops.RemoveOptions{Progress: bar})

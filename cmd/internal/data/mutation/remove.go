@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
@@ -72,7 +73,7 @@ func (r *removal) selectRoots(ctx context.Context, conn *ops.Conn, patterns []st
 		return err
 	}
 	r.failures = failures
-	r.alwaysConfirm = r.opts.Recursive || !slices.Equal(paths, patterns)
+	r.alwaysConfirm = r.opts.Recursive || !slices.Equal(paths, pattern.PlainAll(patterns))
 
 	paths = recipelayout.WithoutPlaceholders(paths, patterns...)
 	if len(paths) == 0 {

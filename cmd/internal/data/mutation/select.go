@@ -51,7 +51,7 @@ func mergePaths(paths []string, recursive bool) ([]string, error) {
 func literalPaths(patterns []string) map[string]bool {
 	paths := make(map[string]bool)
 	for _, text := range patterns {
-		paths[text] = true
+		paths[pattern.Plain(text)] = true
 		if path, ok := pattern.Unescape(text); ok {
 			paths[path] = true
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/journal"
@@ -114,7 +115,7 @@ func (g *Gate) undo(e journal.Entry, source *Gate, reasonToAsk string, opts jour
 	c.promptReason = reasonToAsk
 	c.promptDescription = fmt.Sprintf("takes back '%s' (%s, %s) in %s", e.Command, FormatZnodeCount(e.Znodes), display.Ago(e.Time), g.Ensemble)
 	if opts.Part != "" {
-		c.promptDescription = fmt.Sprintf("takes back what '%s' (%s) has done at %s in %s", e.Command, display.Ago(e.Time), opts.Part, g.Ensemble)
+		c.promptDescription = fmt.Sprintf("takes back what '%s' (%s) has done at %s in %s", e.Command, display.Ago(e.Time), pattern.Plain(opts.Part), g.Ensemble)
 	}
 	if source != nil {
 		c.promptDescription += " and " + source.Ensemble.String()
@@ -168,7 +169,7 @@ func (g *Gate) reportCountersOfUndo(lost *LostCounters, e journal.Entry, opts jo
 	}
 	args := []string{strconv.Itoa(e.ID)}
 	if opts.Part != "" {
-		args = append(args, opts.Part)
+		args = append(args, pattern.Plain(opts.Part))
 	}
 	if err := lost.SkippedError(); err != nil {
 		warn(err.Error() + "; " + undoWithCounters.With(args, lost.Needed))

@@ -59,14 +59,14 @@ func Names(paths []string) (names []string, pathOf func(name string) string) {
 	return names, func(name string) string { return byName[name] }
 }
 
-// parseWildcards returns path as a pattern, or nil if it is literal or malformed. As in [ops.Conn.Glob], an existing
+// parseWildcards returns text as a pattern, or nil if it is literal or malformed. As in [ops.Conn.Glob], an existing
 // znode takes precedence over the pattern.
-func parseWildcards(ctx context.Context, conn *ops.Conn, path string) (*pattern.Path, error) {
-	if !pattern.HasMeta(path) {
+func parseWildcards(ctx context.Context, conn *ops.Conn, text string) (*pattern.Path, error) {
+	if !pattern.HasMeta(text) {
 		return nil, nil
 	}
 
-	_, exists, err := conn.Exists(ctx, path)
+	_, exists, err := conn.Exists(ctx, pattern.Plain(text))
 	if exists || errors.Is(err, ops.ErrBadPath) {
 		return nil, nil
 	}
@@ -74,7 +74,7 @@ func parseWildcards(ctx context.Context, conn *ops.Conn, path string) (*pattern.
 		return nil, err
 	}
 
-	parsed, _ := pattern.ParsePath(path) // the user may still be typing it
+	parsed, _ := pattern.ParsePath(text) // the user may still be typing it
 	return parsed, nil
 }
 
