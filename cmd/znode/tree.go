@@ -3,6 +3,7 @@ package znode
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -48,11 +49,13 @@ func newTree(a *cli.App) *cobra.Command {
 		Short: "Draw a subtree",
 		Long: `Draw a subtree. PATH defaults to the root, or to the current znode in the shell.
 
-JSON output is nested like the tree, and does not truncate values.`,
+If PATH is a glob pattern, tree draws each match.
+
+JSON output is nested like the tree, and does not truncate values. For a glob pattern, it is a list.`,
 		Example: `  zooctl tree --values /app
   zooctl tree --depth 2 -l /`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Znode.Optional(), spec.LikeUnixTool("tree")),
+		Annotations: spec.Reads(spec.Pattern.Optional(), spec.LikeUnixTool("tree")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if opts.Depth < 0 {
 				return cli.UsageErrorf(cmd, "--depth must not be negative")
@@ -63,22 +66,18 @@ JSON output is nested like the tree, and does not truncate values.`,
 				if err := syncIfRequested(ctx, cmd, conn); err != nil {
 					return err
 				}
-				root, err := readTree(ctx, a, conn, a.Paths(args)[0], opts)
-				if root == nil || (len(root.Children) == 0 && err != nil) {
+
+				path := a.Paths(args)[0]
+				trees, err := readTrees(ctx, a, conn, []string{path}, opts)
+				if len(trees) == 0 && errors.Is(err, ops.ErrNoNode) && isGlob(a.Pattern(path)) {
+					return drawMatches(ctx, a, conn, path, opts)
+				}
+				if len(trees) == 0 || (len(trees[0].Children) == 0 && err != nil) {
 					return err
 				}
 
-				if isHumanOutput(a) {
-					root.sortNaturally()
-				}
-				if hasColours(a) && !opts.Stat {
-					err = cmp.Or(root.readStyles(ctx, conn), err)
-				}
-
-				return cmp.Or(a.Print(treeView{render.Tree[*treeNode]{
-					Root: root, Label: func(b *treeNode) string { return b.label }, Children: func(b *treeNode) []*treeNode { return b.Children },
-					Spans: (*treeNode).spans,
-				}}), err)
+				views, styleErr := treeViews(ctx, a, conn, trees, opts)
+				return cmp.Or(a.Print(views[0]), styleErr, err)
 			})
 		},
 	}
@@ -93,15 +92,60 @@ JSON output is nested like the tree, and does not truncate values.`,
 	return cmd
 }
 
-// readTree reads the subtree at root. If some znodes are unreadable, it returns the rest together with an
-// [ops.Failures].
-func readTree(ctx context.Context, a *cli.App, conn *ops.Conn, root string, opts treeOptions) (*treeNode, error) {
+// drawMatches draws the subtree of each znode that matches the glob path.
+func drawMatches(ctx context.Context, a *cli.App, conn *ops.Conn, path string, opts treeOptions) error {
+	paths, failures, err := visibleMatches(ctx, conn, []string{a.Pattern(path)})
+	if err != nil {
+		return err
+	}
+	if isHumanOutput(a) {
+		sortPaths(paths, children.Compare)
+	}
+
+	trees, err := readTrees(ctx, a, conn, paths, opts)
+	if err := failures.AddAll(err); err != nil {
+		return err
+	}
+	if len(trees) == 0 {
+		return failures.OrNil()
+	}
+	failures = slices.DeleteFunc(failures, func(f *ops.Error) bool { return isDeletedMatch([]string{path}, f.Path, f) })
+
+	views, err := treeViews(ctx, a, conn, trees, opts)
+	return cmp.Or(a.Print(render.Parts{Value: trees, Views: views}), err, failures.OrNil())
+}
+
+// treeViews sorts and colours trees as the output requires, and returns a view of each. It returns the views even if
+// reading the colours fails.
+func treeViews(ctx context.Context, a *cli.App, conn *ops.Conn, trees []*treeNode, opts treeOptions) (views []render.View, err error) {
+	if hasColours(a) && !opts.Stat {
+		err = readStyles(ctx, conn, trees)
+	}
+
+	for _, root := range trees {
+		if isHumanOutput(a) {
+			root.sortNaturally()
+		}
+		views = append(views, treeView{render.Tree[*treeNode]{
+			Root:     root,
+			Label:    func(b *treeNode) string { return b.label },
+			Children: func(b *treeNode) []*treeNode { return b.Children },
+			Spans:    (*treeNode).spans,
+		}})
+	}
+	return views, err
+}
+
+// readTrees reads the subtrees at roots. If some znodes are missing or unreadable, it returns the rest together with
+// an [ops.Failures].
+func readTrees(ctx context.Context, a *cli.App, conn *ops.Conn, roots []string, opts treeOptions) ([]*treeNode, error) {
 	const indent, pipeWidth, minPreview = 4, 120, 12
 	columns, _ := a.Window()
 
 	var failures ops.Failures
+	var trees []*treeNode
 	var above []*treeNode // stack of the previous znode and its ancestors, indexed by depth
-	for v, err := range find.Subtrees(ctx, conn, []string{root}, opts.ScanOptions, &failures) {
+	for v, err := range find.Subtrees(ctx, conn, roots, opts.ScanOptions, &failures) {
 		if err != nil {
 			return nil, err
 		}
@@ -120,14 +164,13 @@ func readTree(ctx context.Context, a *cli.App, conn *ops.Conn, root string, opts
 		if v.Depth > 0 {
 			parent := above[v.Depth-1]
 			parent.Children = append(parent.Children, b)
+		} else {
+			trees = append(trees, b)
 		}
 		above = append(above[:v.Depth], b)
 	}
 
-	if above == nil {
-		return nil, failures.OrNil()
-	}
-	return above[0], failures.OrNil()
+	return trees, failures.OrNil()
 }
 
 // previewValue formats a value for one line of the tree.
@@ -185,11 +228,11 @@ func (n *treeNode) spans() []palette.Span {
 		palette.Span{From: n.nameLength, To: value, Style: palette.Faint}, palette.Span{From: value, To: len(n.label), Style: palette.String})
 }
 
-// readStyles sets the colour style of n and its descendants. Only leaves need a Stat request for that, and
+// readStyles sets the colour style of every znode in trees. Only leaves need a Stat request for that, and
 // they stay unstyled if there are too many.
-func (n *treeNode) readStyles(ctx context.Context, conn *ops.Conn) error {
+func readStyles(ctx context.Context, conn *ops.Conn, trees []*treeNode) error {
 	var leaves []*treeNode
-	for queue := []*treeNode{n}; len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
+	for queue := slices.Clone(trees); len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
 		if len(queue[0].Children) > 0 {
 			queue[0].style = palette.Parent
 		} else {
