@@ -34,7 +34,7 @@ require (
 	github.com/vbauerster/mpb/v8 v8.17.0
 	go.etcd.io/raft/v3 v3.7.0
 	golang.org/x/sync v0.25.0
-	golang.org/x/sys v0.50.0
+	golang.org/x/sys v0.51.0
 	golang.org/x/term v0.47.0
 	golang.org/x/text v0.45.0
 	golang.org/x/tools v0.53.0
