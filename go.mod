@@ -20,7 +20,7 @@ require (
 	github.com/gofrs/flock v0.13.2
 	github.com/jcmturner/gofork v1.7.6 // its fork of encoding/asn1 can encode GeneralString, which Kerberos messages use
 	github.com/klauspost/compress v1.21.0
-	github.com/mattn/go-runewidth v0.0.33
+	github.com/mattn/go-runewidth v0.0.34
 	github.com/oiweiwei/gokrb5.fork/v9 v9.0.8 // unlike jcmturner/gokrb5 (last released in 2023), this fork is maintained and exports keytab.Entry
 	github.com/olekukonko/ll v0.1.6
 	github.com/olekukonko/tablewriter v1.1.0
