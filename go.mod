@@ -6,7 +6,7 @@ go 1.26.0
 godebug x509negativeserial=1
 
 require (
-	charm.land/bubbletea/v2 v2.3.0
+	charm.land/bubbletea/v2 v2.4.1
 	github.com/HdrHistogram/hdrhistogram-go v1.4.0
 	github.com/VictoriaMetrics/metrics v1.35.1 // pinned: later versions read system files at startup, which slows every command
 	github.com/anishathalye/porcupine v1.3.1
