@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/internal/text/flagusage"
 )
 
 // writeCommandFlags adds the flags of cmd. Flags that appear in its usage line or examples are listed first.
@@ -100,7 +101,7 @@ func flagColumn(flags []*pflag.Flag) int {
 func describeFlag(f *pflag.Flag) (term, meaning string) {
 	alone := pflag.NewFlagSet("", pflag.ContinueOnError)
 	alone.AddFlag(f)
-	line := alone.FlagUsages()
+	line := flagusage.List(alone)
 	name := strings.Index(line, "--")
 	term, meaning, _ = strings.Cut(line[name:], "  ")
 	value, _ := pflag.UnquoteUsage(f)

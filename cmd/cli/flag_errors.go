@@ -181,12 +181,14 @@ func abbreviate(word string) string {
 func describeInvalidValue(flag *pflag.Flag, value string, why error) string {
 	switch flag.Value.Type() {
 	case "int", "int32", "int64", "uint", "uint64", "count":
-		if errors.Is(why, strconv.ErrRange) || token.IsNumber(value) {
+		_, err := strconv.ParseInt(value, 0, 64) // pflag does not pass on the cause
+		if errors.Is(err, strconv.ErrRange) || token.IsNumber(value) {
 			return fmt.Sprintf("%q is out of range", value)
 		}
 		return fmt.Sprintf("must be an integer, got %q", value)
 	case "float64":
-		if errors.Is(why, strconv.ErrRange) {
+		_, err := strconv.ParseFloat(value, 64)
+		if errors.Is(err, strconv.ErrRange) {
 			return fmt.Sprintf("%q is out of range", value)
 		}
 		return fmt.Sprintf("must be a number, got %q", value)

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd"
+	"github.com/zooctl/zooctl/internal/text/flagusage"
 )
 
 func main() {
@@ -82,7 +83,7 @@ func renderManPage(c *cobra.Command, name string) []byte {
 		b.WriteString(".SH COMMANDS\n")
 		listCommands(&b, c)
 	}
-	flags := c.LocalFlags().FlagUsages()
+	flags := flagusage.List(c.LocalFlags())
 	c.LocalFlags().VisitAll(func(f *pflag.Flag) { // remove the "VALUE: " prefix of a description, which repeats the flag's value name
 		value, _ := pflag.UnquoteUsage(f)
 		flags = strings.Replace(flags, "  "+value+": ", "  ", 1)

@@ -6,6 +6,8 @@ import (
 	"unicode"
 
 	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/internal/text/flagusage"
 )
 
 // Page is a help page prepared for searching.
@@ -19,7 +21,7 @@ type Page struct {
 func Pages(root *cobra.Command) []Page {
 	var pages []Page
 	for _, c := range descendants(root) {
-		pages = append(pages, Page{fullName(c), c.Short, keywords(c), c.Long + "\n" + c.LocalFlags().FlagUsages()})
+		pages = append(pages, Page{fullName(c), c.Short, keywords(c), c.Long + "\n" + flagusage.List(c.LocalFlags())})
 	}
 	return pages
 }
