@@ -22,8 +22,8 @@ require (
 	github.com/klauspost/compress v1.21.0
 	github.com/mattn/go-runewidth v0.0.34
 	github.com/oiweiwei/gokrb5.fork/v9 v9.0.8 // unlike jcmturner/gokrb5 (last released in 2023), this fork is maintained and exports keytab.Entry
-	github.com/olekukonko/ll v0.1.6
-	github.com/olekukonko/tablewriter v1.1.0
+	github.com/olekukonko/ll v0.1.6 // pinned: later versions link in a second JSON library
+	github.com/olekukonko/tablewriter v1.1.0 // pinned: v1.1.5 measures each code point separately, which misaligns rows with emoji
 	github.com/prometheus/common v0.75.0
 	github.com/rogpeppe/go-internal v1.16.0
 	github.com/spf13/cobra v1.10.2
