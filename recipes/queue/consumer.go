@@ -22,7 +22,8 @@ import (
 // first entry. If another consumer has already claimed that entry (a collision), it partitions the entries
 // into buckets by the hash of their names, and takes entries from one random bucket only. There are 4 buckets
 // after the first collision, 16 after the next, and so on, so consumers spread out without coordinating. The
-// number of buckets is halved after each second without a collision.
+// number of buckets is halved after each second without a collision. A consumer that has been waiting tolerates
+// some collisions before it spreads out, so that the earliest items of a burst are the ones that start.
 type Consumer struct {
 	q               *Queue
 	candidates      []entry   // cached list of the unclaimed entries, in delivery order
@@ -36,6 +37,7 @@ type Consumer struct {
 	bucket      uint32    // selects this consumer's bucket, modulo bucketCount
 	collidedAt  time.Time // time of the last collision, or of the last halving of bucketCount
 	collisions  int       // number of consecutive collisions
+	patience    int       // number of further collisions after which this consumer still keeps to the order
 
 	// entriesToSkip, if set, returns the names of the entries that this consumer should leave to other
 	// consumers for now, and the minimum time until it should be asked again.
@@ -58,6 +60,10 @@ const (
 	maxAgePerItem = time.Millisecond
 
 	maxCollisions = 4 // consecutive collisions after which the list is reread
+
+	// patienceAfterWait is limited, because busy consumers could win every race for the first entry, while the loser
+	// blocks the idle consumers behind it.
+	patienceAfterWait = 16
 )
 
 // NewConsumer returns a consumer of the queue. It sends no request.
@@ -188,6 +194,8 @@ func (c *Consumer) refreshAndFilter(ctx context.Context) error {
 // waitForItems returns when there may be an item to take.
 func (c *Consumer) waitForItems(ctx context.Context) error {
 	if c.recheckDelay == 0 {
+		c.bucketCount = 1
+		c.patience = patienceAfterWait
 		return c.idle.wait(ctx, &c.listing, c.nextDue)
 	}
 	// Only the first idle consumer watches the queue. This consumer is skipping entries, so it must not block
@@ -242,9 +250,15 @@ func (c *Consumer) pickFromBucket() (entry, bool) {
 	return entry{}, false
 }
 
-// recordCollision notes a lost race for an entry. It increases the number of buckets and picks a new one.
+// recordCollision notes a lost race for an entry. Once the consumer's patience is used up, it increases the number of
+// buckets and picks a new one.
 func (c *Consumer) recordCollision() {
 	c.collisions++
+	if c.patience > 0 {
+		c.patience--
+		return
+	}
+
 	c.collidedAt = time.Now()
 	c.bucketCount = min(4*c.bucketCount, maxBuckets)
 	c.bucket, c.cursor = rand.Uint32(), 0
@@ -296,7 +310,7 @@ func (c *Consumer) Next(ctx context.Context, drain bool) (*Item, error) {
 // error.
 func (c *Consumer) nextItems(ctx context.Context, drain bool, capacity func() int) ([]*Item, error) {
 	for {
-		items, err := c.tryClaim(ctx, drain, capacity()) // without drain, a watch reports later pushes
+		items, err := c.fillSlots(ctx, drain, capacity())
 		switch {
 		case err == nil, !errors.Is(err, ErrEmpty), drain && len(c.listing.entries) == 0:
 			// Leave the wait queue of idle consumers, so that the next one starts watching for items.
@@ -322,6 +336,24 @@ func (c *Consumer) nextItems(ctx context.Context, drain bool, capacity func() in
 			return nil, err
 		}
 	}
+}
+
+// fillSlots is like tryClaim, but takes part in a burst: it follows an invitation, or else invites other consumers.
+func (c *Consumer) fillSlots(ctx context.Context, drain bool, slots int) (items []*Item, err error) {
+	c.idle.freeSlots = slots
+	if c.idle.invitation != nil {
+		items, err = c.claimInvited(ctx, slots)
+	}
+	if len(items) == 0 && err == nil {
+		items, err = c.tryClaim(ctx, drain, slots) // without drain, a watch reports later pushes
+	}
+
+	// A consumer with a free slot is about to claim more, and would race with those that it has invited.
+	if len(items) == slots && err == nil {
+		c.patience = 0
+		c.inviteOthers(ctx)
+	}
+	return items, err
 }
 
 // Close removes the consumer from the queue of idle consumers. Closing the session has the same effect.

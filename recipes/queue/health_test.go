@@ -18,7 +18,7 @@ func TestWorkerDistinguishesDeletedItemsFromCompletedItems(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	q := must.Get(Open(clustertest.Dial(t, clustertest.Start(t, 1)), Place{Path: "/q"}))(t)
-	must.Get(q.register(ctx, recipelayout.QueueWorkers))(t)
+	must.Get(q.register(ctx, recipelayout.QueueWorkers, passingPrefix))(t)
 	r := finalStateReader{q: q, failures: &failureLog{}}
 	for _, want := range []job.FinalState{job.Inconclusive, job.DoneElsewhere} { // Clear deletes the first item; the second item is pushed afterwards and completes normally
 		must.Get(q.Push(ctx, [][]byte{[]byte("x")}, PushOptions{}))(t)

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/zk/cleanup"
-	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/internal/reread"
@@ -24,12 +23,11 @@ type registration struct {
 }
 
 // register creates an ephemeral sequential znode for this process and returns its path. dir is the name of
-// the parent: "idle" or "workers". After a failure, the znode does not exist or the session is closed.
-func (q *Queue) register(ctx context.Context, dir string) (string, error) {
-	r := registration{q: q, dir: q.metaPath(dir), guid: strings.ToLower(rand.Text())}
-	if dir == recipelayout.QueueWorkers {
-		r.guid = passingPrefix + r.guid[len(passingPrefix):]
-	}
+// the parent: "idle" or "workers". prefix replaces the start of the znode's random name, to tell other processes what
+// this one supports. After a failure, the znode does not exist or the session is closed.
+func (q *Queue) register(ctx context.Context, dir, prefix string) (string, error) {
+	guid := prefix + strings.ToLower(rand.Text())[len(prefix):]
+	r := registration{q: q, dir: q.metaPath(dir), guid: guid}
 
 	node, err := r.create(ctx)
 	if err != nil && r.mayExist {

@@ -25,8 +25,13 @@ const (
 	lookoutDelay         = 7 * time.Second
 )
 
-// standBy waits until a predecessor leaves or a poll finds an item. It reports whether the consumer should
-// reread the queue. last is its latest listing, and due is when the first delay in it ends, if there is one.
+// pollGrace is how long a consumer waits after its poll has found an item. The item may have been pushed just now,
+// and the consumer would then race with those that are about to be invited.
+const pollGrace = 500 * time.Millisecond
+
+// standBy waits until a predecessor leaves, an invitation arrives or a poll finds an item. It reports whether the
+// consumer should reread the queue. last is its latest listing, and due is when the first delay in it ends, if there
+// is one.
 func (w *idleWaiter) standBy(ctx context.Context, last *listing, due time.Time) (bool, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel() // releases the watches
@@ -46,6 +51,7 @@ func (w *idleWaiter) standBy(ctx context.Context, last *listing, due time.Time) 
 		interval = min(interval, lookoutDelay)
 	}
 
+	found := false
 	for {
 		var ev ops.Event
 		i := 0
@@ -56,16 +62,27 @@ func (w *idleWaiter) standBy(ctx context.Context, last *listing, due time.Time) 
 		case ev = <-left[2]:
 			i = 2
 		case <-time.After(interval):
-			if found, err := w.mayHaveItems(ctx, last, due); found || err != nil {
-				return found, err
+			if found {
+				return true, nil
+			}
+
+			var err error
+			if found, err = w.mayHaveItems(ctx, last, due); err != nil {
+				return false, err
+			}
+			if found {
+				interval = pollGrace
 			}
 			continue
 		}
 
-		if ev.Type != "deleted" {
-			return false, ev.Err
+		switch ev.Type {
+		case "changed":
+			return w.readInvitation(ctx)
+		case "deleted":
+			return w.predecessorLeft(ctx, i, last, due)
 		}
-		return w.predecessorLeft(ctx, i, last, due)
+		return false, ev.Err
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -18,7 +19,7 @@ import (
 )
 
 // idleWaiter is a consumer's position in the wait queue under idle/. The first idle consumer watches the
-// items, so that a push wakes only one consumer. The others stand by; see standby.go.
+// items, so that a push wakes only one consumer. The others stand by; see standby.go and invite.go.
 type idleWaiter struct {
 	q *Queue
 
@@ -29,13 +30,21 @@ type idleWaiter struct {
 	placeKnownAt    time.Time                   // when idle/ was listed; zero if it must be listed again
 	events          map[string]<-chan ops.Event // watches that have not fired yet, by path
 	spuriousWakeups int                         // consecutive wakeups that found no item
-	noWatchdog      bool                        // do not start a watchdog process; see findPlace
+	wokeAt          time.Time                   // when the last wakeup was passed on to the consumer
+	noWatchdog      bool                        // do not start a watchdog process; see join
+
+	invitation       *invitation // the invitation that ended the last wait, if any
+	nodeVersion      int32       // version of node when it was last read; each invitation increments it
+	freeSlots        int         // number of items that the consumer is waiting for
+	drawsNoTickets   bool        // this consumer must not be invited
+	sawUninvitable   bool        // the last listing of idle/ had a consumer that draws no tickets
+	invitationDenied bool        // the servers have denied an invitation from this consumer
 
 	// processExit limits how long Consumer.Close may take when the process is about to exit. It may be nil.
 	processExit *cleanup.Exit
 }
 
-// The delay after a spurious wakeup grows linearly, up to maxWakeups*wakeupPause.
+// The minimum interval between spurious wakeups grows linearly, up to maxWakeups*wakeupPause.
 const (
 	wakeupPause = 10 * time.Millisecond
 	maxWakeups  = 10
@@ -48,6 +57,7 @@ const maxIdleWait = time.Minute
 // wait blocks until an item may be available. last is the consumer's latest listing, which has no available
 // item. due, if not zero, is when the next delayed item is due.
 func (w *idleWaiter) wait(ctx context.Context, last *listing, due time.Time) error {
+	w.invitation = nil
 	for {
 		// The first consumer lists idle/ again now and then, to rejoin if its znode was deleted.
 		if w.node == "" || w.placeKnownAt.IsZero() || (len(w.ahead) == 0 && time.Since(w.placeKnownAt) >= maxIdleWait) {
@@ -119,12 +129,19 @@ func (w *idleWaiter) awaitChange(ctx context.Context, claimed bool, due time.Tim
 		return cmp.Or(context.Cause(ctx), w.q.conn.Err())
 	}
 
+	return w.throttle(ctx)
+}
+
+// throttle limits the rate of wakeups. Every claim or deletion by another consumer fires a watch, but rarely makes an
+// item available. The interval counts from the previous wakeup, so a push after a quiet period is not delayed.
+func (w *idleWaiter) throttle(ctx context.Context) error {
 	w.spuriousWakeups = min(w.spuriousWakeups+1, maxWakeups)
-	// Throttle: every claim or deletion by another consumer fires the watch, but rarely makes an item
-	// available.
-	if w.spuriousWakeups > 1 && !await.Sleep(ctx, time.Duration(w.spuriousWakeups)*wakeupPause) {
+	pause := time.Duration(w.spuriousWakeups)*wakeupPause - time.Since(w.wokeAt)
+	if w.spuriousWakeups > 1 && pause > 0 && !await.Sleep(ctx, pause) {
 		return context.Cause(ctx)
 	}
+
+	w.wokeAt = time.Now()
 	return nil
 }
 
@@ -156,16 +173,9 @@ func (w *idleWaiter) findPlace(ctx context.Context) error {
 	w.placeKnownAt = time.Time{}
 	for {
 		if w.node == "" {
-			if !w.noWatchdog {
-				// Start a watchdog that closes the session if this process is killed, which unblocks the next consumer.
-				_ = runner.Guard(w.q.conn.Conn)
-			}
-			w.processExit = cleanup.ExitOf(ctx)
-			node, err := w.q.register(ctx, recipelayout.QueueIdle)
-			if err != nil {
+			if err := w.join(ctx); err != nil {
 				return err
 			}
-			w.node = node
 		}
 
 		names, err := w.q.children(ctx, ops.Parent(w.node))
@@ -176,6 +186,7 @@ func (w *idleWaiter) findPlace(ctx context.Context) error {
 			return err
 		}
 
+		w.sawUninvitable = !allInvitable(names)
 		slices.SortFunc(names, ops.BySequence)
 		if place := slices.Index(names, ops.Base(w.node)); place >= 0 {
 			w.ahead, w.placeKnownAt = names[:place], time.Now()
@@ -184,6 +195,27 @@ func (w *idleWaiter) findPlace(ctx context.Context) error {
 		}
 		w.node = "" // another client has deleted the znode, so rejoin
 	}
+}
+
+// join adds the consumer to the end of the wait queue.
+func (w *idleWaiter) join(ctx context.Context) error {
+	if !w.noWatchdog {
+		// Start a watchdog that closes the session if this process is killed, which unblocks the next consumer.
+		_ = runner.Guard(w.q.conn.Conn)
+	}
+	w.processExit = cleanup.ExitOf(ctx)
+
+	prefix := ""
+	if !w.drawsNoTickets {
+		prefix = fmt.Sprintf(invitableFormat, w.freeSlots)
+	}
+	node, err := w.q.register(ctx, recipelayout.QueueIdle, prefix)
+	if err != nil {
+		return err
+	}
+
+	w.node, w.nodeVersion = node, 0
+	return nil
 }
 
 // removeDuplicates deletes this consumer's duplicate znodes and returns the remaining names. A create request
@@ -206,6 +238,7 @@ func (w *idleWaiter) removeDuplicates(ctx context.Context, names []string) ([]st
 // leave deletes the consumer's znode, so that the next waiting consumer watches the queue.
 func (w *idleWaiter) leave(ctx context.Context) error {
 	w.spuriousWakeups = 0
+	w.invitation = nil
 	if w.node == "" {
 		return nil
 	}

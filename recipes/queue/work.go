@@ -141,7 +141,7 @@ func (q *Queue) runWorker(ctx context.Context, cmd runner.Command, o WorkOptions
 		_ = runner.Guard(q.conn.Conn) // retried, with error reporting, when the first command starts
 	}
 	began := time.Now()
-	node, err := q.register(ctx, recipelayout.QueueWorkers)
+	node, err := q.register(ctx, recipelayout.QueueWorkers, passingPrefix)
 	if err != nil {
 		return err
 	}
@@ -245,6 +245,7 @@ func (w *worker) claimLoop(ctx context.Context) error {
 	k.entriesToSkip = w.entriesToSkip
 	k.decline = w.decline
 	k.idle.noWatchdog = w.cmd.NoGuard
+	k.idle.drawsNoTickets = w.Jobs > maxClaimsAtOnce // its second batch would race with the other invited consumers
 
 	// The running channel is a semaphore with one slot for each command. The loop takes a slot before it claims
 	// items, so freeSlots adds that slot back.

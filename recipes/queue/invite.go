@@ -1,0 +1,197 @@
+package queue
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/session"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// A consumer that leaves the wait queue wakes only its successor, so a burst of items would start one at a time. A
+// consumer that leaves several items behind therefore invites enough idle consumers to take them. It writes to their
+// znodes, which they already watch for each other.
+//
+// The invited consumers divide the entries with a ticket dispenser. Each draws one ticket per free slot by
+// incrementing the version of idle/, and skips one entry for each earlier ticket that has not led to a claim yet. A
+// consumer that is frozen or dead draws no ticket, so no entry waits for it, as it would if the invitation named an
+// entry.
+//
+// Nobody is invited while a consumer that draws no tickets waits. It would race for the entries of the others, and
+// then take entries out of order.
+//
+// Invitations and tickets reserve nothing. If one is lost or ignored, the next departure or poll finds the item.
+
+const (
+	// invitableFormat starts the znode name of an idle consumer that draws tickets, and includes its number of free
+	// slots. The name of an older version's consumer is entirely random.
+	invitableFormat = "invite%02d"
+
+	minInvitations = 2   // a departure wakes one consumer anyway
+	maxInvitations = 256 // keeps the transaction small; the first uninvited consumer invites the next ones
+
+	// A ticket is late if it is drawn more than ticketGrace plus ticketRoundTrips after the invitation. Any earlier
+	// ticket that is still unused by then has been abandoned.
+	ticketGrace      = time.Second
+	ticketRoundTrips = 4
+)
+
+// invitation is read from an invited consumer's znode. The znode's value is just the offset, because a longer value
+// could exceed a byte quota.
+type invitation struct {
+	offset int32     // the first ticket, minus the number of claims that had been made before
+	sentAt time.Time // by the servers' clock
+}
+
+// claimsMade returns the number of claims that were ever created, given the Stat of their parent.
+func claimsMade(parent ops.Stat) int32 { return (parent.Cversion + parent.NumChildren) / 2 }
+
+// invitableSlots returns the number of free slots in an idle consumer's name, or 0 if it draws no tickets.
+func invitableSlots(name string) (slots int) {
+	_, _ = fmt.Sscanf(name, invitableFormat, &slots) // slots stays 0 for any other name
+	return slots
+}
+
+// allInvitable reports whether all the named idle consumers draw tickets.
+func allInvitable(names []string) bool {
+	return !slices.ContainsFunc(names, func(name string) bool { return invitableSlots(name) <= 0 })
+}
+
+// inviteOthers invites idle consumers to take the entries that remain in the cached list. It ignores failures,
+// because the successor tries again.
+func (c *Consumer) inviteOthers(ctx context.Context) {
+	w := &c.idle
+	if w.node == "" || w.invitation != nil || w.sawUninvitable || w.invitationDenied {
+		return
+	}
+
+	remaining := 0
+	for _, e := range c.candidates {
+		if e.name != "" {
+			remaining++
+		}
+	}
+	if remaining < minInvitations {
+		return
+	}
+
+	invited, offset, err := w.planInvitations(ctx, remaining)
+	if err != nil || len(invited) < minInvitations {
+		return
+	}
+
+	// The first write notifies the successor. It fails if this consumer has been invited in the meantime, because a
+	// second offset would give the same entries to different tickets.
+	writes := []wire.MultiOp{ops.SetOp(w.node, nil, w.nodeVersion)}
+	value := []byte(strconv.Itoa(int(offset)))
+	for _, name := range invited {
+		writes = append(writes, ops.SetOp(ops.Join(ops.Parent(w.node), name), value, ops.Any))
+	}
+	_, err = w.q.conn.Multi(session.WithoutFence(ctx), writes)
+	w.invitationDenied = errors.Is(err, ops.ErrNoAuth)
+}
+
+// planInvitations returns the consumers to invite for a number of entries, and the offset to send to them.
+func (w *idleWaiter) planInvitations(ctx context.Context, entries int) (invited []string, offset int32, err error) {
+	var wg sync.WaitGroup
+	var claims ops.Stat
+	var claimsErr error
+	wg.Go(func() { claims, claimsErr = w.q.conn.Stat(ctx, w.q.claimsDir) })
+	names, idle, err := w.q.conn.Children(ctx, ops.Parent(w.node))
+	wg.Wait()
+
+	names = recipelayout.WithoutPlaceholders(names)
+	if err := cmp.Or(err, claimsErr); err != nil || !allInvitable(names) {
+		return nil, 0, err
+	}
+
+	// The consumers ahead of this one are silent, or have woken up already.
+	slices.SortFunc(names, ops.BySequence)
+	for _, name := range names[slices.Index(names, ops.Base(w.node))+1:] {
+		if entries <= 0 || len(invited) == maxInvitations {
+			break
+		}
+		invited = append(invited, name)
+		entries -= invitableSlots(name)
+	}
+
+	firstTicket := idle.Version + 1
+	return invited, firstTicket - claimsMade(claims), nil
+}
+
+// readInvitation is called when a predecessor's znode has changed. It reports whether this consumer has a new
+// invitation.
+func (w *idleWaiter) readInvitation(ctx context.Context) (bool, error) {
+	data, stat, err := w.q.conn.Get(ctx, w.node)
+	if errors.Is(err, ops.ErrNoNode) { // another client has deleted the znode, so rejoin
+		w.placeKnownAt = time.Time{}
+		return false, nil
+	}
+	if err != nil || stat.Version == w.nodeVersion {
+		return false, err
+	}
+	w.nodeVersion = stat.Version
+
+	offset, err := strconv.ParseInt(string(data), 10, 32)
+	if err == nil { // any other value was written by a user
+		w.invitation = &invitation{offset: int32(offset), sentAt: time.UnixMilli(stat.Mtime)}
+	}
+	return w.invitation != nil, nil
+}
+
+// claimInvited draws up to limit tickets and claims their entries. If that yields no item, the caller continues as if
+// there had been no invitation.
+func (c *Consumer) claimInvited(ctx context.Context, limit int) ([]*Item, error) {
+	// Read the list before drawing, so that it cannot contain the claim for a later ticket.
+	c.aclPrefetched = false
+	if err := c.refreshAndFilter(ctx); err != nil || len(c.candidates) == 0 {
+		return nil, err
+	}
+
+	// The other invited consumers are about to claim the front of this list, so pick must not use it.
+	c.readAt = time.Time{}
+	frontTicket := c.idle.invitation.offset + claimsMade(c.listing.claimsStat)
+	count := min(limit, len(c.candidates))
+
+	// A consumer without a ticket, such as one that has just finished an item, may take the entry first. Drawing
+	// again is better than racing all other tickets for the first entry.
+	for range maxCollisions {
+		ticket, ok := c.idle.drawTickets(ctx, count)
+		first := int(ticket - frontTicket)
+		if !ok || first >= len(c.candidates) {
+			break
+		}
+
+		var names []string
+		for i := max(first, 0); i < min(first+count, len(c.candidates)); i++ {
+			names = append(names, c.candidates[i].name)
+		}
+		if items, err := c.claimEach(ctx, names); len(items) > 0 || err != nil {
+			return items, err
+		}
+	}
+	return nil, nil
+}
+
+// drawTickets draws count consecutive tickets and returns the first. It reports false if the tickets are late or the
+// write has failed.
+func (w *idleWaiter) drawTickets(ctx context.Context, count int) (first int32, ok bool) {
+	increment := ops.SetOp(ops.Parent(w.node), nil, ops.Any)
+	began := time.Now()
+	results, err := w.q.conn.Multi(session.WithoutFence(ctx), slices.Repeat([]wire.MultiOp{increment}, count))
+	if err != nil {
+		return 0, false
+	}
+
+	drawn := results[0].Stat
+	deadline := w.invitation.sentAt.Add(ticketGrace + ticketRoundTrips*time.Since(began))
+	return drawn.Version, time.UnixMilli(drawn.Mtime).Before(deadline)
+}
