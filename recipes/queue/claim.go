@@ -2,6 +2,7 @@ package queue
 
 import (
 	"context"
+	"errors"
 	"sync/atomic"
 
 	"github.com/zooctl/zooctl/internal/zk/reserve"
@@ -36,16 +37,23 @@ func (q *Queue) reserveClaim(ctx context.Context, entry string) (*reserve.Name, 
 	return name, nil
 }
 
-// reserveUnclaimed is like reserveClaim, but fails with errTaken if another Item on the Conn has the claim.
+// errReserved means that another consumer on the Conn is claiming or releasing the entry right now.
+var errReserved = errors.New("another consumer on this connection is using the item")
+
+// reserveUnclaimed is like reserveClaim, but fails with errReserved instead of waiting. It fails with errTaken if
+// another Item on the Conn has the claim.
 func (q *Queue) reserveUnclaimed(ctx context.Context, entry string) (*reserve.Name, error) {
-	name, err := q.reserveClaim(ctx, entry)
-	if err != nil || name.Owner == nil {
-		return name, err
+	name := reserve.Try(q.conn.Conn, q.claimPath(entry))
+	if name == nil {
+		return nil, errReserved
+	}
+	if name.Owner == nil {
+		return name, nil
 	}
 
 	// The other Item may never find out that its claim is gone, for example after a lost reply.
 	isHeld := false
-	err = q.retryRead(ctx, func() (err error) {
+	err := q.retryRead(ctx, func() (err error) {
 		isHeld, err = q.holdsClaim(ctx, entry)
 		return err
 	})

@@ -137,11 +137,13 @@ func (c *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, erro
 		}
 
 		item, err := c.q.claimEntry(ctx, *name)
-		if errors.Is(err, errTaken) {
+		switch {
+		case errors.Is(err, errReserved): // no request was wasted, so this is no reason to spread out or reread the list
+			return nil
+		case errors.Is(err, errTaken):
 			collided.Store(true)
 			return nil
-		}
-		if err != nil {
+		case err != nil:
 			return err
 		}
 

@@ -45,7 +45,7 @@ func (i *Item) Path() string { return i.q.entryPath(i.Name) }
 var errTaken = errors.New("another consumer has claimed the item")
 
 // claimEntry claims an entry (an item's znode) by creating an ephemeral znode of the same name under taken/.
-// It fails with errTaken if another consumer was faster.
+// It fails with errTaken or errReserved if another consumer was faster.
 //
 // The transaction also creates and deletes a child of the entry, for two reasons. It fails if the item is
 // already done, so a claim is never left without an entry. It also advances the entry's cversion, which
