@@ -139,28 +139,33 @@ fuzz: ## run every fuzz target for FUZZTIME (10s); 'test' runs their known input
 
 ## Tests on Apache ZooKeeper
 
-apache: ## run the tests on Apache ZooKeeper 3.8 and 3.9; needs 'make tools'
-	ZOOCTL_TEST_REPEATED=skip $(MAKE) apache-3.8
-	$(MAKE) apache-3.9
+apache: ## run the tests on Apache ZooKeeper 3.8, 3.9 and 3.10; needs 'make tools'
+	ZOOCTL_TEST_REPEATED=skip $(MAKE) -j 1 apache-3.8 apache-3.9
+	$(MAKE) apache-3.10
 
 apache-3.8: ## run the tests on 3.8 only
 	scripts/ci/apache.sh 3.8
 
-apache-3.9: ## run the tests on 3.9, and some scripts on 3.4 ('nightly' adds 3.5 and 3.6)
+apache-3.9: ## run the tests on 3.9 only
 	scripts/ci/apache.sh 3.9
 
-apache-sample: ## like 'apache-3.9', for the tests that need Apache ZooKeeper and for the most used commands
-	scripts/ci/apache.sh 3.9 sample
+apache-3.10: ## run the tests on 3.10, and some scripts on 3.4 ('nightly' adds 3.5 and 3.6)
+	scripts/ci/apache.sh 3.10
 
-# These tests mostly wait, so both versions run at the same time.
+apache-sample: ## like 'apache-3.10', for the tests that need Apache ZooKeeper and for the most used commands
+	scripts/ci/apache.sh 3.10 sample
+
+# These tests mostly wait, so the versions run at the same time.
 apache-slow: ## run the tests that 'apache' leaves out: they restart JVMs again and again
-	printf '%s\n' 3.8 3.9 | xargs -P 2 -I VERSION scripts/ci/apache.sh VERSION slow
+	printf '%s\n' 3.8 3.9 3.10 | xargs -P 2 -I VERSION scripts/ci/apache.sh VERSION slow
 
 apache-all: apache apache-slow ## run 'apache' and 'apache-slow'; use it before a release
 
 differ: ## compare the embedded servers with Apache ZooKeeper at random: DIFFER_SEQUENCES, DIFFER_SEED
 	ZOOCTL_TEST_APACHE=required go test -count=1 -timeout 0 -v -run TestApache ./scripts/differ
-	ZOOCTL_TEST_APACHE=required ZOOKEEPER_HOME=$(cache)/zookeeper-3.9 go test -count=1 -timeout 0 -v -run TestApache ./scripts/differ
+	for version in 3.9 3.10; do \
+		ZOOCTL_TEST_APACHE=required ZOOKEEPER_HOME=$(cache)/zookeeper-$$version go test -count=1 -timeout 0 -v -run TestApache ./scripts/differ || exit; \
+	done
 
 ## Tests of the other systems, on Linux or on that system
 

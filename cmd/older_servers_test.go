@@ -14,7 +14,9 @@ import (
 // Apache ZooKeeper versions before 3.7. Version 3.5 lacks multiRead, addWatch and getAllChildrenNumber. Version 3.4
 // also lacks containers and TTLs.
 func TestZnodeCommandsPassTheirTestScriptsOnOldZooKeeperVersions(t *testing.T) {
-	testkind.Apache39(t, "the older versions need to run only once")
+	testkind.ApacheJars(t, "it starts older versions")
+	testkind.NewestApache(t)
+
 	versions := []string{"3.4"} // 3.4 lacks the most request types, so it exercises all of the client's fallbacks
 	if testkind.Nightly() {
 		versions = append(versions, "3.5", "3.6")

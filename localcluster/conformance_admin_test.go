@@ -81,6 +81,13 @@ func TestAdminResponsesMatchApache(t *testing.T) {
 					}
 				}
 			}
+
+			// Version 3.10 has other names for the memory statistics.
+			for _, field := range slices.Collect(maps.Keys(got)) {
+				delete(got, field)
+				got[strings.Replace(field, ".jvm.memory.", ".os.memory.", 1)] = true
+			}
+
 			// Leave session expiry times out of the comparison, because they differ between runs.
 			lines := slices.DeleteFunc(slices.Sorted(maps.Keys(got)), func(l string) bool { return strings.Contains(l, ".expiry_time_to_session_ids") })
 			if *updateAdmin && engine == "apache" {

@@ -73,10 +73,16 @@ func conformFourLetterFormats(t *testing.T, s *conformanceCluster) {
 		assertFullMatch(t, "srvr", sendFourLetterWord(t, addr, "srvr"), version+statistics)
 		assertFullMatch(t, "stat", sendFourLetterWord(t, addr, "stat"), version+`Clients:\n( /[^ ]+:\d+\[[0-9a-f]\]\(queued=\d+,recved=\d+,sent=\d+\)\n)+\n`+statistics)
 	}
+
+	envi := sendFourLetterWord(t, s.servers[0], "envi")
+	if s.engine == "apache" { // version 3.10 has other names for the memory statistics
+		envi = strings.ReplaceAll(envi, "\njvm.memory.", "\nos.memory.")
+	}
 	assert.Equal(t, []string{
 		"zookeeper.version", "host.name", "java.version", "java.vendor", "java.home", "java.class.path", "java.library.path", "java.io.tmpdir", "java.compiler",
 		"os.name", "os.arch", "os.version", "user.name", "user.home", "user.dir", "os.memory.free", "os.memory.max", "os.memory.total",
-	}, keysOf(sendFourLetterWord(t, s.servers[0], "envi"), "="), "envi")
+	}, keysOf(envi, "="), "envi")
+
 	conf := sendFourLetterWord(t, s.servers[0], "conf")
 	want := []string{
 		"clientPort", "secureClientPort", "dataDir", "dataDirSize", "dataLogDir", "dataLogSize", "tickTime", "maxClientCnxns", "minSessionTimeout",

@@ -110,7 +110,7 @@ func TestDetectedDataLossEndsSessionAndDelaysLocks(t *testing.T) {
 
 // Until the first transaction of an epoch, the leader reports a higher zxid than its follower.
 func TestElectionWithLocalSessionsIsNotADataLoss(t *testing.T) {
-	testkind.Apache39(t, "the embedded servers have no local sessions")
+	testkind.ApacheJars(t, "the embedded servers have no local sessions")
 	t.Parallel()
 	servers := must.Get(apachetest.New(t.TempDir(), os.Getenv("ZOOCTL_TEST_DIST"), 2))(t)
 	for _, s := range servers {

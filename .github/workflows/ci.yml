@@ -89,6 +89,7 @@ jobs:
           - { cache: tests, targets: nightly tiers }
           - { cache: tests, targets: nightly scripts }
           - { cache: apache, targets: nightly apache }
+          - { cache: apache, targets: nightly apache-older }
           - { cache: apache, targets: nightly apache-slow }
           - { cache: jobs, targets: nightly faults }
           - { cache: race, targets: nightly race }

@@ -10,7 +10,7 @@ func newDisk(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "disk",
 		Short: "Read the snapshots and logs of Apache ZooKeeper",
-		Long: `Read the data files of Apache ZooKeeper 3.4 to 3.9, without Java or a server.
+		Long: `Read the data files of Apache ZooKeeper 3.4 to 3.10, without Java or a server.
 
 zooctl only reads the files, so you do not need to stop the server. DIR can be a dataDir, its
 version-2 subdirectory, a zoo.cfg, a .tar or .tar.gz archive, or a single snapshot or log file. If

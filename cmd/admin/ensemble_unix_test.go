@@ -49,7 +49,7 @@ func freePort(t *testing.T) int {
 func startProcessEnsemble(t *testing.T, l layout) *processEnsemble {
 	t.Helper()
 	if clustertest.Engine() == "apache" && os.Getenv("ZOOCTL_TEST_DIST") == "" {
-		t.Skip("needs the Apache ZooKeeper 3.9 distribution in ZOOCTL_TEST_DIST")
+		t.Skip("needs the jars of Apache ZooKeeper 3.9 or later in ZOOCTL_TEST_DIST")
 	}
 	e := &processEnsemble{t: t, dir: t.TempDir(), running: make(map[int]*exec.Cmd)}
 	roles := []string{"participant", "participant", "participant"}

@@ -29,8 +29,8 @@ import (
 )
 
 // TestZkCliEmulationAndNativeShellProduceSameZnodes sends the commands in testdata/lines.txt to 'zooctl zkcli'
-// and 'zooctl shell', and compares the znodes after each command. On Apache ZooKeeper 3.9, the real zkCli.sh is
-// compared too.
+// and 'zooctl shell', and compares the znodes after each command. On Apache ZooKeeper 3.9 and later, the real
+// zkCli.sh is compared too.
 func TestZkCliEmulationAndNativeShellProduceSameZnodes(t *testing.T) {
 	jars := os.Getenv("ZOOCTL_TEST_DIST")
 	if os.Getenv("ZOOCTL_TEST_ENGINE") == "apache" && jars == "" {

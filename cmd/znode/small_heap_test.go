@@ -78,7 +78,7 @@ func TestRecursiveCommandsDoNotExhaustSmallServerHeap(t *testing.T) {
 
 const largeOfEachLayout = 24
 
-var smallHeap = regexp.MustCompile(`os.memory.max=2\d\dMB`)
+var smallHeap = regexp.MustCompile(`(os|jvm).memory.max=2\d\dMB`)
 
 // latencyDuring returns the 99th percentile of the read latency while f runs.
 func latencyDuring(t *testing.T, c *ops.Conn, f func()) time.Duration {

@@ -1,15 +1,17 @@
 #!/usr/bin/env bash
 # Runs tests on Apache ZooKeeper:
 #
-#   apache.sh 3.8|3.9                 all tests except those that call testkind.SlowOnApache
-#   apache.sh 3.8|3.9 sample          the tests that every change must pass
-#   apache.sh 3.8|3.9 slow [FOLDER…]  the tests that call testkind.SlowOnApache
+#   apache.sh VERSION                 all tests except those that call testkind.SlowOnApache
+#   apache.sh VERSION sample          the tests that every change must pass
+#   apache.sh VERSION slow [FOLDER…]  the tests that call testkind.SlowOnApache
+#
+# VERSION is 3.8, 3.9 or 3.10.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-usage() { echo "usage: $0 3.8|3.9 [sample | slow [FOLDER…]]" >&2; exit 64; }
+usage() { echo "usage: $0 3.8|3.9|3.10 [sample | slow [FOLDER…]]" >&2; exit 64; }
 case ${1:-} in
   3.8) ;; # the distribution's package
-  3.9) export ZOOKEEPER_HOME=$PWD/.cache/zookeeper-3.9 ZOOCTL_TEST_DIST=$PWD/.cache/zookeeper-3.9 ;;
+  3.9 | 3.10) export ZOOKEEPER_HOME=$PWD/.cache/zookeeper-$1 ZOOCTL_TEST_DIST=$PWD/.cache/zookeeper-$1 ;;
   *) usage ;;
 esac
 selection=${2:-}
@@ -42,7 +44,7 @@ fi
 commands=(./cmd/{coord,zkcli,znode})
 libraries=(./localcluster ./scripts/e2e/peers ./scripts/differ)
 if [ "$selection" = sample ]; then
-  tests=$(scripts/ci/find-tests.sh 'testkind[.]Apache39[(]')
+  tests=$(scripts/ci/find-tests.sh 'testkind[.]ApacheJars[(]')
   mapfile -t packages < <(cut -d' ' -f1 <<<"$tests" | sort -u)
   single=(-p 2 -parallel 2 -run "^($(cut -d' ' -f2 <<<"$tests" | paste -sd'|' -))\$" "${packages[@]}")
 else

@@ -229,6 +229,7 @@ trap 'kill "$building" 2>/dev/null || true' EXIT
 
 fixture_jars
 provide zookeeper-3.9 jars scripts/ci/zookeeper-3.9.xml
+provide zookeeper-3.10 jars scripts/ci/zookeeper-3.10.xml
 provide others other_versions scripts/ci/zookeeper-others.xml "$(readlink "$cache/zookeeper-3.9")"
 foreign_image_programs
 provide promtool unpack_promtool

@@ -15,7 +15,8 @@ cd "$(dirname "$0")/../.." || exit
 nightly_groups='
 tiers        test-timed aged test test-slow
 scripts      test-shell keeper histories
-apache       apache-3.8 apache-3.9
+apache       apache-3.10
+apache-older apache-3.8 apache-3.9
 apache-slow  apache-slow
 faults       fleet stalls
 race         race
@@ -94,7 +95,7 @@ run_group() {
   local started=$SECONDS result=passed target
   for target in $(targets_of "$1"); do
     case $target in
-      apache-3.?) ZOOCTL_TEST_REPEATED=skip part "$target" ;; # apache-sample runs those tests for each change
+      apache-3.*) ZOOCTL_TEST_REPEATED=skip part "$target" ;; # apache-sample runs those tests for each change
       *) part "$target" ;;
     esac || result=FAILED
   done

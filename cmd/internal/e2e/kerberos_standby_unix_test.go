@@ -23,7 +23,7 @@ import (
 
 // A server accepts an expired ticket for five more minutes, so a proxy refuses the ticket in its place.
 func TestWaiterWithRefusedTicketStepsAsideUntilKinit(t *testing.T) {
-	testkind.Apache39(t, "the embedded servers have no Kerberos")
+	testkind.ApacheJars(t, "the embedded servers have no Kerberos")
 	t.Parallel()
 	realm := kdctest.Start(t)
 	addr := securedApache(t, realm.ServerFlags()...)

@@ -28,7 +28,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// securedApache starts Apache ZooKeeper 3.9 with the given JVM flags and returns its address. The server allows
+// securedApache starts Apache ZooKeeper with the given JVM flags and returns its address. The server allows
 // ten-minute sessions, so tests can tell a released lock from an expired one.
 func securedApache(t *testing.T, flags ...string) string {
 	t.Helper()
@@ -43,7 +43,7 @@ func securedApache(t *testing.T, flags ...string) string {
 	return addr
 }
 
-// startApache starts Apache ZooKeeper 3.9 with the configuration file cfg and waits until it serves requests at addr.
+// startApache starts Apache ZooKeeper with the configuration file cfg and waits until it serves requests at addr.
 func startApache(t *testing.T, cfg, addr string, flags ...string) {
 	t.Helper()
 	testkind.Program(t, "java")
@@ -70,7 +70,7 @@ func startLockHolder(t *testing.T, servers, lock string, flags ...string) (l *cm
 // This test checks logins with keytabs and ticket caches, and the errors for failed logins. It uses an MIT Kerberos
 // KDC and a server that rejects unauthenticated clients.
 func TestKerberosLoginSucceedsOnlyWithValidCredentials(t *testing.T) {
-	testkind.Apache39(t, "the embedded servers have no Kerberos")
+	testkind.ApacheJars(t, "the embedded servers have no Kerberos")
 	t.Parallel()
 	realm := kdctest.Start(t)
 	addr := securedApache(t, append(realm.ServerFlags(), "-Dzookeeper.sessionRequireClientSASLAuth=true", "-Dsun.security.krb5.acceptor.subkey=true")...)
@@ -187,7 +187,7 @@ func TestRejectedLoginDoesNotWaitForeverForUnresponsiveKDC(t *testing.T) {
 // When zooctl is killed, a helper process closes zooctl's session to release the lock. The helper must be able to do so
 // on a server that requires authentication.
 func TestKillingAnAuthenticatedClientReleasesItsLock(t *testing.T) {
-	testkind.Apache39(t, "the embedded servers have no enforce.auth")
+	testkind.ApacheJars(t, "the embedded servers have no enforce.auth")
 	t.Parallel()
 	server := securedApache(t, "-Dzookeeper.enforce.auth.enabled=true", "-Dzookeeper.enforce.auth.schemes=digest")
 	secret := filepath.Join(t.TempDir(), "secret")

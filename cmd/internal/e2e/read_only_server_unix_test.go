@@ -16,7 +16,7 @@ import (
 
 // Only one of the three configured servers is started, so it has no quorum and enters read-only mode.
 func TestConnectingToReadOnlyServerFailsWithoutReadOnlyFlag(t *testing.T) {
-	testkind.Apache39(t, "it starts a read-only Apache server")
+	testkind.ApacheJars(t, "it starts a read-only Apache server")
 	t.Parallel()
 	dir := t.TempDir()
 	var ports []any

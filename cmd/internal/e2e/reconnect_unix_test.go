@@ -181,7 +181,7 @@ func countTLSServices(t *testing.T, secure, dir string) int {
 func TestLongRunningCommandsReloadRenewedCertificates(t *testing.T) {
 	testkind.Slow(t)
 	if clustertest.Engine() != "embedded" {
-		testkind.Apache39(t, "it starts an Apache server with TLS")
+		testkind.ApacheJars(t, "it starts an Apache server with TLS")
 	}
 	t.Parallel()
 	const lifetime = 6 * time.Second

@@ -24,7 +24,7 @@ import (
 // An overloaded Apache ZooKeeper server can reject the last write of "queue pop" and yet accept the closeSession
 // request that follows. Each item must be delivered exactly once even in that case.
 func TestQueuePopDeliversEachItemOnceOnThrottlingServer(t *testing.T) {
-	testkind.Apache39(t, "it starts a throttling Apache server")
+	testkind.ApacheJars(t, "it starts a throttling Apache server")
 	t.Parallel()
 	dir, port := t.TempDir(), cmdtest.FreePorts(t, 1)[0]
 	server := fmt.Sprint("127.0.0.1:", port)

@@ -17,6 +17,7 @@ package testkind
 import (
 	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
@@ -59,12 +60,21 @@ func Apache(t testing.TB, why string) {
 	}
 }
 
-// Apache39 skips the test unless the run uses the Apache ZooKeeper 3.9 distribution in ZOOCTL_TEST_DIST. Call it in
-// the Test function itself, because 'make apache-sample' finds these tests by searching the source.
-func Apache39(t testing.TB, why string) {
+// ApacheJars skips the test unless the run uses the jars of Apache ZooKeeper 3.9 or later in ZOOCTL_TEST_DIST. Call
+// it in the Test function itself, because 'make apache-sample' finds these tests by searching the source.
+func ApacheJars(t testing.TB, why string) {
 	t.Helper()
 	if !onApache() || os.Getenv("ZOOCTL_TEST_DIST") == "" {
-		t.Skip("needs the Apache ZooKeeper 3.9 distribution: " + why)
+		t.Skip("needs the jars of Apache ZooKeeper 3.9 or later: " + why)
+	}
+}
+
+// NewestApache skips the test unless the run uses the newest version of Apache ZooKeeper. Use it for a test that
+// chooses its own versions, and would only repeat itself in the other runs.
+func NewestApache(t testing.TB) {
+	t.Helper()
+	if !onApache() || filepath.Base(os.Getenv("ZOOCTL_TEST_DIST")) != "zookeeper-3.10" {
+		t.Skip("runs only with the tests on Apache ZooKeeper 3.10")
 	}
 }
 

@@ -47,7 +47,7 @@ func newJavaFiles(t *testing.T, files map[string]string) javaFiles {
 	testkind.Tools(t)
 	testkind.Repeated(t)
 	quiet, err1 := filepath.Abs("zkcli")
-	jars, err2 := filepath.Abs("../../../.cache/zookeeper-3.9/*")
+	jars, err2 := filepath.Abs("../../../.cache/zookeeper-3.10/*")
 	f := javaFiles{dir: t.TempDir(), classPath: quiet + string(os.PathListSeparator) + jars, shim: shimScript(t)}
 	require.NoError(t, errors.Join(err1, err2, os.CopyFS(f.dir, os.DirFS("../../../internal/auth/keystore/testdata"))))
 	key, err := keystore.Key(f.store(t, "both.p12"))

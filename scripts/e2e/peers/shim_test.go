@@ -36,8 +36,8 @@ var oneShots = [][]string{
 }
 
 // sessionEvent matches the message that zkCli prints when it connects. Comparisons ignore the message, because zkCli
-// may exit before printing it.
-var sessionEvent = regexp.MustCompile(`\nWATCHER::\n\nWatchedEvent state:\w+ type:None .*\n`)
+// may exit before printing it. Version 3.10 can also exit between its heading and its event line.
+var sessionEvent = regexp.MustCompile(`\nWATCHER::\n(\nWatchedEvent state:\w+ type:None .*\n|\z)`)
 
 func TestZkCliShimHasTheSameOutputAndExitCodesAsApacheZkCli(t *testing.T) {
 	testkind.Tools(t)

@@ -37,7 +37,7 @@ type sample struct {
 	config, jvm []string
 }
 
-func (s sample) hasDigests() bool { return s.version >= "3.6" }
+func (s sample) hasDigests() bool { return s.version != "3.4" && s.version != "3.5" }
 
 func samples() []sample {
 	return []sample{
@@ -46,6 +46,7 @@ func samples() []sample {
 		{version: "3.6", config: []string{"dataLogDir=./datalog"}, jvm: []string{"-Dzookeeper.snapshot.compression.method=gz", "-Dfile.encoding=US-ASCII"}},
 		{version: "3.8", jvm: []string{"-Dzookeeper.snapshot.compression.method=snappy"}},
 		{version: "3.9", members: 1},
+		{version: "3.10", members: 1},
 	}
 }
 
@@ -69,18 +70,15 @@ func TestDataDirOfEachZooKeeperVersionCanBeLoaded(t *testing.T) {
 
 func needServers(t *testing.T) {
 	t.Helper()
-	testkind.Apache(t, "it writes the files")
-	if os.Getenv("ZOOCTL_TEST_DIST") == "" {
-		t.Skip("runs only in the ZooKeeper 3.9 test run")
-	}
+	testkind.NewestApache(t)
 }
 
 // newServers returns Apache servers that take a snapshot about every snapCount transactions.
 func newServers(t *testing.T, version string, members, snapCount int) []*apachetest.Server {
 	t.Helper()
 	jars := "../../../../.cache/others/zookeeper-" + version
-	if version == "3.9" {
-		jars = "../../../../.cache/zookeeper-3.9"
+	if version == "3.9" || version == "3.10" {
+		jars = "../../../../.cache/zookeeper-" + version
 	}
 	jars, err := filepath.Abs(jars)
 	require.NoError(t, err)

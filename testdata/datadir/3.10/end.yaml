@@ -1,0 +1,51 @@
+format: zooctl-export/1
+root: /
+---
+path: /
+data: root
+---
+path: /app
+---
+path: /app/counter
+data: "124"
+---
+path: /app/größe
+data_b64: AP8gYmluYXJ5
+acl: ['world:anyone:r']
+---
+path: /app/last0
+data: end
+---
+path: /app/last1
+data: end
+---
+path: /app/last2
+data: end
+---
+path: /app/last3
+data: end
+---
+path: /app/last4
+data: end
+---
+path: /app/last5
+data: end
+---
+path: /app/last6
+data: end
+---
+path: /app/null
+no_data: true
+---
+path: /app/secret
+data: s
+acl: ['digest:ann:IldhE0dfyOIqH/j6qx0JALTbX4E=:cdrwa', 'world:anyone:r']
+---
+path: /crate
+---
+path: /crate/x
+---
+path: /lasting
+---
+end: 16
+stable: false
