@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"path/filepath"
@@ -44,10 +45,7 @@ func (f *fleet) Write(b []byte) (int, error) {
 
 // measure fills in f.fleetResult. It holds starting during the start of the clients, which needs the most CPU time.
 func (f *fleet) measure(ctx context.Context, o *options, starting *sync.Mutex) (err error) {
-	if err := errors.Join(os.Mkdir(f.bed.dir, 0o700), f.shell(ctx, "mkfifo -m 600 gate; "+f.setup)); err != nil {
-		return err
-	}
-	if f.gate, err = os.OpenFile(filepath.Join(f.bed.dir, "gate"), os.O_RDWR, 0); err != nil {
+	if err := f.prepare(ctx, f.setup); err != nil {
 		return err
 	}
 	defer func() { _ = f.gate.Close() }()
@@ -93,6 +91,16 @@ func (f *fleet) measure(ctx context.Context, o *options, starting *sync.Mutex) (
 	return context.Cause(ctx)
 }
 
+// prepare creates the fleet's directory and runs the setup script. The caller must close f.gate.
+func (f *fleet) prepare(ctx context.Context, setup string) (err error) {
+	if err := errors.Join(os.Mkdir(f.bed.dir, 0o700), f.shell(ctx, "mkfifo -m 600 gate; "+setup)); err != nil {
+		return err
+	}
+
+	f.gate, err = os.OpenFile(filepath.Join(f.bed.dir, "gate"), os.O_RDWR, 0)
+	return err
+}
+
 func (f *fleet) check(err error) {
 	if err != nil {
 		f.fail(err)
@@ -126,10 +134,14 @@ func (f *fleet) start(ctx context.Context, n int) {
 		}
 		return
 	}
+	f.startScript(ctx, fmt.Sprintf("for i in $(seq %d %d); do %s & done", first, f.started-1, f.command), f.proxy.Addr(), f)
+}
+
+// startScript starts a script whose background processes are clients of server. They run until ctx is done.
+func (f *fleet) startScript(ctx context.Context, script, server string, stdout io.Writer) {
 	// The shell kills the clients when its stdin is closed, so they cannot outlive the benchmark.
-	const script = `for i in $(seq %d %d); do %s & done; read _; kill -9 $(jobs -pr); wait`
-	cmd := f.bed.command(ctx, "bash", "-c", fmt.Sprintf(script, first, f.started-1, f.command))
-	cmd.Env, cmd.Stdout, cmd.SysProcAttr = append(cmd.Env, f.variables(f.proxy.Addr())...), f, newSessionProcAttr(false)
+	cmd := f.bed.command(ctx, "bash", "-c", script+"\nread _; kill -9 $(jobs -pr); wait")
+	cmd.Env, cmd.Stdout, cmd.SysProcAttr = append(cmd.Env, f.variables(server)...), stdout, newSessionProcAttr(false)
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		f.fail(err)

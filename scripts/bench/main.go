@@ -7,7 +7,7 @@
 //     data in the temporary directory and fsync enabled. They get the same clients, six connections spread
 //     over the servers, and 100-byte values. While one engine is measured, the other is idle or stopped.
 //   - Before speed is compared, the servers are warmed up until their CPU time per request stops falling.
-//     The chores, failover, hostile and trees benchmarks skip this warm-up.
+//     The chores, curator, failover, hostile, reaction and trees benchmarks skip this warm-up.
 //   - Rounds alternate between the engines. A reported ratio is the median of the per-round ratios, with the
 //     minimum and maximum in parentheses.
 //   - A failed operation aborts the run, so results never include errors. The exceptions are writes during
@@ -52,7 +52,7 @@ type options struct {
 	runs         int           // how often each command is run
 	seed         uint64        // combined with the time to seed the garbage that the "hostile" benchmark sends
 	idleDuration time.Duration // how long to measure the CPU time of idle servers, or the load of an idle fleet
-	fleets       string        // regular expression that selects rows of the "fleet" benchmark
+	fleets       string        // regular expression that selects rows of the "fleet" and "reaction" benchmarks
 }
 
 // The names of the benchmarks ("parts") that -only can select. The first group runs by default. The second
@@ -84,6 +84,9 @@ const (
 	partHostile = "hostile"
 	partIdle    = "idle"
 	partFleet   = "fleet"
+
+	partCurator  = "curator"
+	partReaction = "reaction"
 )
 
 func allParts() []string {
@@ -91,7 +94,7 @@ func allParts() []string {
 }
 
 func optInParts() []string {
-	return []string{partQueues, partWatch, partBarrier, partLocks, partJobs, partKeys, partTrees, partWalks, partChores, partWorkers, partLatency, partDisk, partProxy, partSummary, partScale, partHostile, partIdle, partFleet}
+	return []string{partQueues, partWatch, partBarrier, partLocks, partJobs, partKeys, partTrees, partWalks, partChores, partWorkers, partLatency, partDisk, partProxy, partSummary, partScale, partHostile, partIdle, partFleet, partCurator, partReaction}
 }
 
 func main() {

@@ -95,7 +95,9 @@ func withJavaClient(ctx context.Context, o *options, e *ensemble, source string,
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	path := strings.Join([]string{dir, filepath.Join(".cache", "curator", "*")}, string(filepath.ListSeparator))
-	if out, err := exec.CommandContext(ctx, "javac", "-nowarn", "-d", dir, "-cp", path, source).CombinedOutput(); err != nil {
+	// The classfile warnings are about annotations in ZooKeeper's jar.
+	javac := exec.CommandContext(ctx, "javac", "-Xlint:all,-classfile", "-Werror", "-d", dir, "-cp", path, source)
+	if out, err := javac.CombinedOutput(); err != nil {
 		return fmt.Errorf("javac: %w: %s", err, bytes.TrimSpace(out))
 	}
 	return measure(benchEnv{ensemble: e, options: o, duration: o.duration, dir: dir, classpath: path})

@@ -39,6 +39,8 @@ func sections() []section {
 		{[]string{partChores}, measureChores},
 		{[]string{partWorkers}, withTestbed(measureWorkers)},
 		{[]string{partFleet}, measureFleets},
+		{[]string{partCurator}, measureCurator},
+		{[]string{partReaction}, ignoringDuration(compareEngines(1, measureReactions, (*results).reactionTable))},
 		{[]string{partKeys}, withPercentileTable(measureKeystrokes, keyHeading)},
 		{[]string{partDisk}, measureDisk},
 		{[]string{partProxy}, withTestbed(measureProxy)},

@@ -16,6 +16,7 @@ const (
 	seconds               // a duration
 	memoryUse             // in bytes
 	cpuShare              // fraction of one CPU core
+	count                 // requests or round trips, possibly an average
 )
 
 // sample is one measured value for one table row.
@@ -207,6 +208,11 @@ func (u unit) format(v float64) string {
 		}
 	case cpuShare:
 		return fmt.Sprintf("%.2f %% of a core", 100*v)
+	case count:
+		if v >= 10 || v == 0 {
+			return formatCount(v)
+		}
+		return strings.TrimSuffix(formatRatio(v), ".0")
 	default:
 		return fmt.Sprintf("%.0f MiB", v/(1<<20))
 	}
