@@ -28,7 +28,7 @@ func TestCuratorTableShowsSpeedRatioAndCounts(t *testing.T) {
 
 // TestBothRecipeProgramsRunEveryWorkload also checks that the Java program compiles without warnings.
 func TestBothRecipeProgramsRunEveryWorkload(t *testing.T) {
-	testkind.Apache39(t, "that run also has Java and Curator")
+	testkind.ApacheJars(t, "that run also has Java and Curator")
 	server := clustertest.Start(t, 1)
 	t.Chdir("../..")
 
