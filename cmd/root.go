@@ -77,7 +77,7 @@ machines, and runs local ensembles for tests.`,
 		}
 
 		// The warning follows the help, where it is not scrolled out of sight.
-		if !a.Shell.InShell && hasInput(a) && variableNamesEnsemble(a) {
+		if !a.Shell.InShell && hasInput(a) {
 			defer warnOfMissingCommand(a)
 		}
 		return showHelp(cmd.Context(), a, cmd)
@@ -130,12 +130,6 @@ func hasInput(a *cli.App) bool {
 
 	isPipe := info.Mode()&os.ModeNamedPipe != 0
 	return isPipe || (info.Mode().IsRegular() && info.Size() > 0)
-}
-
-// variableNamesEnsemble reports whether an environment variable selects the ensemble.
-func variableNamesEnsemble(a *cli.App) bool {
-	getenv := a.Shell.Getenv
-	return getenv("ZOOCTL_SERVERS") != "" || getenv("ZOOCTL_CLUSTER") != "" || getenv("ZOOCTL_CONTEXT") != ""
 }
 
 const (
