@@ -126,9 +126,6 @@ func (a *App) Explain(err error) Problem {
 		p.Op = bad.Op
 		p.Path = bad.Path
 		p.Reason = bad.Err.Error()
-		if bad.Hint != "" {
-			hint = outcome.Hint{Text: bad.Hint, Flag: bad.HintFlag}
-		}
 	}
 	if bad, ok := errors.AsType[*ops.Error](err); ok {
 		p.Op = displayOp(a.Line.cmd, bad)
@@ -174,8 +171,25 @@ func (a *App) Explain(err error) Problem {
 	return p
 }
 
-// chooseHint returns the most specific hint for err. own is the hint that the error itself carries.
-func (a *App) chooseHint(err error, p Problem, own outcome.Hint) string {
+// hintOfFailures returns the outermost hint among the Failures in err, or else standard. It also returns the
+// innermost path, which is what the hint is about. For example, "barrier wait /b" may fail because of a cluster.
+func hintOfFailures(err error, standard outcome.Hint) (hint outcome.Hint, subject string) {
+	for bad, ok := errors.AsType[*Failure](err); ok; bad, ok = errors.AsType[*Failure](bad.Err) {
+		if hint.Text == "" && bad.Hint != "" {
+			hint = outcome.Hint{Text: bad.Hint, Flag: bad.HintFlag}
+		}
+		subject = cmp.Or(bad.Path, subject)
+	}
+
+	if bad, ok := errors.AsType[*ops.Error](err); ok {
+		subject = cmp.Or(bad.Path, subject)
+	}
+	return cmp.Or(hint, standard), subject
+}
+
+// chooseHint returns the most specific hint for err. standard is the hint for this kind of error.
+func (a *App) chooseHint(err error, p Problem, standard outcome.Hint) string {
+	own, subject := hintOfFailures(err, standard)
 	t := a.Line.Target
 	missing := errors.Is(err, ops.ErrNoNode)
 
@@ -186,7 +200,7 @@ func (a *App) chooseHint(err error, p Problem, own outcome.Hint) string {
 	if t != nil && own.Flag == "auth" && p.Op != "connect" {
 		ranked = append(ranked, target.DeniedHint(t))
 	}
-	ranked = append(ranked, hintForCommand(a.Line.cmd, own, p.Path))
+	ranked = append(ranked, hintForCommand(a.Line.cmd, own, cmp.Or(subject, p.Path)))
 	if p.busyOrTimedOut && guess.TimeoutLimitsWait(a.Line.parsed) {
 		ranked = append(ranked, "in this form of the command, --timeout limits the wait, as -w does")
 	}
