@@ -4,11 +4,15 @@ package shell
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/c-bata/go-prompt"
 
 	"github.com/zooctl/zooctl/internal/text/elide"
+	"github.com/zooctl/zooctl/internal/text/encodedurl"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
@@ -78,7 +82,7 @@ func (m *menu) pageSize() int { return m.rows * m.columns }
 func (m *menu) arrange(areaWidth, areaHeight int) {
 	room := max(areaWidth-cellPadding-reservedDescriptionWidth, areaWidth/2)
 	long := len(m.entries) > areaHeight
-	list := stripTypedPrefix(m.entries, m.typed, room, long)
+	list := stripTypedPrefix(m.readableEntries(), m.typed, room, long)
 	m.labels, m.labelWidth, m.descriptionWidth = nil, 0, 0
 	for _, entry := range list {
 		m.labels = append(m.labels, entry.Text)
@@ -95,6 +99,24 @@ func (m *menu) arrange(areaWidth, areaHeight int) {
 	if long {
 		m.columns = max(1, areaWidth/m.cellWidth())
 	}
+}
+
+// readableEntries returns the entries with znode names decoded as in a listing. Only a list of znodes has a total.
+func (m *menu) readableEntries() []prompt.Suggest {
+	if !m.hasTotal {
+		return m.entries
+	}
+
+	// A name could otherwise smuggle escape sequences to the terminal.
+	isUnprintable := func(r rune) bool { return r == utf8.RuneError || !unicode.IsPrint(r) }
+
+	entries := slices.Clone(m.entries)
+	for i, entry := range entries {
+		if decoded := encodedurl.DecodePath(entry.Text); !strings.ContainsFunc(decoded, isUnprintable) {
+			entries[i].Text = decoded
+		}
+	}
+	return entries
 }
 
 func (m *menu) cellWidth() int {

@@ -57,3 +57,17 @@ func TestCompletionMenuFitsWindowWhenEllipsisIsTwoColumnsWide(t *testing.T) {
 		}
 	}
 }
+
+func TestCompletionMenuDecodesZnodeNamesButInsertsThemAsStored(t *testing.T) {
+	const provider, hostile = "/p/dubbo%3A%2F%2F10.0.0.1%3A20880", "/p/x%3A%2F%2F%1B%5B2J"
+	m := newMenu("get /p/", []prompt.Suggest{{Text: provider}, {Text: hostile}}, []Suggestion{{Total: 2}, {}})
+	m.arrange(80, 12)
+	assert.Equal(t, []string{"/p/dubbo://10.0.0.1:20880", hostile}, m.labels, "labels of znodes")
+
+	m.step(1)
+	assert.Equal(t, "get "+provider, m.line(), "line with the first entry")
+
+	m = newMenu("source /p/", []prompt.Suggest{{Text: provider}}, []Suggestion{{}})
+	m.arrange(80, 12)
+	assert.Equal(t, []string{provider}, m.labels, "labels of files")
+}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
@@ -80,7 +81,7 @@ func membersView(all []members.Entry, long bool) render.View {
 			rows[i].setDetails(e)
 		}
 	}
-	columns := []render.Column[member]{{Name: "id", Cell: func(m member) any { return m.ID }}}
+	columns := []render.Column[member]{{Name: "id", Cell: func(m member) any { return termview.Path(m.ID) }}}
 	if long {
 		columns = append(columns,
 			render.Column[member]{Name: "since", Cell: func(m member) any { return *m.Since }},

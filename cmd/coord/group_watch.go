@@ -10,6 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops/watch"
 	members "github.com/zooctl/zooctl/recipes/group"
@@ -50,7 +51,7 @@ not be reported.`,
 			dial := a.Keep(ctx, false).OpenForWatch
 			changes := memberChanges(members.Follow(ctx, dial, a.Path(args[0]), a.Notice))
 			err := a.Print(render.Stream[memberChange]{Events: changes, Columns: []render.Column[memberChange]{
-				{Name: "member", Cell: func(m memberChange) any { return m.sign() + m.ID }},
+				{Name: "member", Cell: func(m memberChange) any { return termview.Path(m.sign() + m.ID) }},
 				{Name: "time", Cell: func(m memberChange) any { return m.Time }, Wide: true},
 				{Name: "data", Cell: func(m memberChange) any { return m.dataCell() }, Wide: true},
 			}})

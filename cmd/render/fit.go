@@ -108,10 +108,14 @@ func (f *tableFit) fitCell(c cell, column, width int) []palette.Text {
 	case total <= width:
 		return []palette.Text{text}
 	case f.wrapAll || c.isNumber || text.Has(palette.Match) || (strings.Contains(c.text, " ") && total <= maxLines*width):
+		if !f.wrapAll && len(text.Spans) == 0 {
+			text.Plain = fitShortenedWords(text.Plain, width)
+		}
+
 		var lines []palette.Text
 		at := 0
-		for _, line := range Wrap(c.text, width) {
-			at += strings.Index(c.text[at:], line) // skip the spaces that Wrap dropped
+		for _, line := range Wrap(text.Plain, width) {
+			at += strings.Index(text.Plain[at:], line) // skip the spaces that Wrap dropped
 			lines = append(lines, text.Slice(at, at+len(line)))
 			at += len(line)
 		}
@@ -120,6 +124,20 @@ func (f *tableFit) fitCell(c cell, column, width int) []palette.Text {
 		f.truncatedCells = true
 		return []palette.Text{elide.Name(text, f.texts[column], width, Width)}
 	}
+}
+
+// fitShortenedWords shortens the words that already end with an ellipsis until each fits on a line. Wrapping such a
+// word would spend a line on little more than the ellipsis.
+func fitShortenedWords(text string, width int) string {
+	words := strings.Split(text, " ")
+	for i, word := range words {
+		name := strings.TrimSuffix(word, ",")
+		comma := word[len(name):]
+		if strings.HasSuffix(name, "…") {
+			words[i] = ellipsize(name, width-len(comma)) + comma
+		}
+	}
+	return strings.Join(words, " ")
 }
 
 // omissionNote returns a note on the dropped columns and truncated cells, or "" if there are none.

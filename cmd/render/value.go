@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
+	"github.com/zooctl/zooctl/internal/text/encodedurl"
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
@@ -30,15 +31,4 @@ func Preview(data []byte, width int) string {
 
 // ReadableName decodes the components of path that are percent-encoded URLs, such as those that Dubbo
 // registers. The result is not escaped for a terminal.
-func ReadableName(path string) string {
-	if !strings.Contains(path, "%") {
-		return path
-	}
-	names := strings.Split(path, "/")
-	for i, name := range names {
-		if plain, ok := valuetext.DecodeURL(name); ok {
-			names[i] = plain
-		}
-	}
-	return strings.Join(names, "/")
-}
+func ReadableName(path string) string { return encodedurl.DecodePath(path) }

@@ -5,6 +5,7 @@ package work_test
 import (
 	"bufio"
 	"fmt"
+	"net/url"
 	"os/exec"
 	"strings"
 	"testing"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/cmd/screen/screentest"
 	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
@@ -101,4 +103,32 @@ func TestStatusShowsTimeAtWhichLeaderJoinedElection(t *testing.T) {
 	cmdtest.Start(t, servers, "elect", "run", "/leader", "--id", "one", "--", "sleep", "1000")
 	cmdtest.AwaitContenders(t, clustertest.Dial(t, servers), "/leader", 1)
 	ptytest.Start(t, statusCommand(t, servers, "/leader")).Expect("leader one (joined ")
+}
+
+func TestGroupMembersAreDecodedOnlyOnATerminal(t *testing.T) {
+	t.Parallel()
+	const group, footer = "/dubbo/com.example.shop.OrderService/providers", "names are stored URL-encoded"
+	servers := clustertest.Start(t, 1)
+	conn := clustertest.Dial(t, servers)
+
+	var stored string
+	for _, host := range []string{"10.0.0.2", "10.0.0.1"} {
+		stored = url.QueryEscape("dubbo://" + host + ":20880/shop.OrderService?side=provider")
+		must.Get(conn.Create(t.Context(), group+"/"+stored, nil, ops.CreateOptions{Parents: true, Ephemeral: true}))(t)
+	}
+
+	onScreen := func(columns int, last string, args ...string) string {
+		s := screentest.Start(t, cmdtest.Command(t.TempDir(), append(args, "-z", servers)...), columns, 24)
+		s.Shows(last)
+		return s.Text()
+	}
+
+	screen := onScreen(80, footer, "status", "/dubbo")
+	assert.Contains(t, screen, "dubbo://10.0.0.1:20880/", "status")
+	assert.NotRegexp(t, `(?m)^ +\S{0,8}…`, screen, "status should not wrap the end of a shortened name")
+	assert.Contains(t, onScreen(80, footer, "group", "ls", group), "dubbo://10.0.0.1:20880/", "group ls")
+	onScreen(300, stored, "status", "/dubbo", "-o", "wide")
+
+	assert.Contains(t, cmdtest.Run(t, 0, servers, "status", "/dubbo"), stored, "piped status")
+	assert.Contains(t, cmdtest.Run(t, 0, servers, "group", "ls", group), stored, "piped group ls")
 }

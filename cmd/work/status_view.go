@@ -3,6 +3,7 @@ package work
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -33,14 +34,35 @@ func statusView(a *cli.App, root string, r *status.Report) render.View {
 	for _, e := range r.Unread {
 		value.Unread = append(value.Unread, unreadableZnodeJSON{e.Path, e.Err.Error()})
 	}
-	words := recipeFormatter{now: r.Time, terminal: a.Terminal || a.Output == "table"}
-	return render.Listed[status.Recipe]{Value: value, Table: render.Table[status.Recipe]{Rows: render.Rows(r.Jobs), Columns: words.columns()}}
+
+	stored := recipeFormatter{now: r.Time, terminal: a.Terminal || a.Output == "table", wide: a.Output == "wide"}
+	shown := stored
+	shown.decodesNames = a.Terminal && a.Output == "text"
+	isDecoded := func(j status.Recipe) bool { return shown.details(j) != stored.details(j) }
+
+	table := render.Table[status.Recipe]{Rows: render.Rows(r.Jobs), Columns: shown.columns()}
+	return statusTable{
+		Listed:         render.Listed[status.Recipe]{Value: value, Table: table},
+		hasDecodedName: shown.decodesNames && slices.ContainsFunc(r.Jobs, isDecoded),
+	}
 }
+
+// statusTable is the table of recipes. It implements [termview.NameDecoder] for the client names in the details.
+type statusTable struct {
+	render.Listed[status.Recipe]
+	hasDecodedName bool
+}
+
+var _ termview.NameDecoder = statusTable{}
+
+func (t statusTable) HasDecodedName() bool { return t.hasDecodedName }
 
 // recipeFormatter formats recipes for the status table.
 type recipeFormatter struct {
-	now      time.Time
-	terminal bool // show ages instead of times, and shorten names
+	now          time.Time
+	terminal     bool // show ages instead of times, and shorten names
+	wide         bool // do not shorten names
+	decodesNames bool // see [termview.Path]
 }
 
 // columns returns the table's columns. There are few, because the kinds of recipe share few metrics and the
@@ -179,7 +201,7 @@ func (r recipeFormatter) clientNames(f status.Metric[[]status.Client]) string {
 	return formatMetric(f, func(all []status.Client) string {
 		var names []string
 		for _, c := range all[:min(len(all), maxNamesShown)] {
-			names = append(names, r.shortenName(cmp.Or(c.Who, c.Session, "(unnamed)")))
+			names = append(names, r.formatName(cmp.Or(c.Who, c.Session, "(unnamed)")))
 		}
 		if more := len(all) - len(names); more > 0 {
 			names = append(names, fmt.Sprint("+", more))
@@ -188,8 +210,11 @@ func (r recipeFormatter) clientNames(f status.Metric[[]status.Client]) string {
 	})
 }
 
-func (r recipeFormatter) shortenName(who string) string {
-	if r.terminal && render.Width(who) > maxNameWidth {
+func (r recipeFormatter) formatName(who string) string {
+	if r.decodesNames {
+		who = render.ReadableName(who)
+	}
+	if r.terminal && !r.wide && render.Width(who) > maxNameWidth {
 		return render.Truncate(who, maxNameWidth-1) + "…"
 	}
 	return who
@@ -199,9 +224,9 @@ func (r recipeFormatter) shortenName(who string) string {
 // of a client that used --id.
 func (r recipeFormatter) runClient(who, process string) string {
 	if r.terminal && process != "" {
-		return r.shortenName(who) + " on " + process
+		return r.formatName(who) + " on " + process
 	}
-	return r.shortenName(who)
+	return r.formatName(who)
 }
 
 func (r recipeFormatter) namesSuffix(f status.Metric[[]status.Client]) string {
