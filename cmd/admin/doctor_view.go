@@ -84,7 +84,10 @@ func showReport(a *cli.App, r *doctor.Report, scope reportScope, complete bool) 
 
 func uncheckedText(u doctor.Unchecked) string {
 	why := u.Why
-	if len(u.Words) > 0 {
+	switch {
+	case strings.Contains(why, "has no checksums"):
+		why += ", which is normal for a new or embedded server"
+	case len(u.Words) > 0:
 		why = fmt.Sprintf("the data from server commands ('%s') is missing or incomplete: %s", strings.Join(u.Words, "', '"), why)
 	}
 	return fmt.Sprintf("not checked on %s: %s; skipped diagnostic rules: %s", strings.Join(u.Servers, ", "), why, strings.Join(u.Rules, ", "))

@@ -9,8 +9,10 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/internal/zk/symptom"
 	"github.com/zooctl/zooctl/ops/health"
 )
@@ -44,21 +46,12 @@ func formatSentence(a *cli.App, text string) string {
 	return wrapParagraph(a, "", strings.ToUpper(text[:1])+text[1:]+".")
 }
 
-// wrapParagraph wraps text to the terminal width and indents each line.
+// wrapParagraph wraps text to the terminal width and indents each line. A command stays on one line, so that it can
+// be pasted.
 func wrapParagraph(a *cli.App, indent, text string) string {
-	lines := []string{render.Escape(text)}
-	if columns, _ := a.Window(); columns > len(indent) {
-		before, command, after := hints.CutCommand(lines[0])
-		lines = render.Wrap(before, columns-len(indent))
-		if command != "" { // not wrapped, so that it can be pasted
-			lines = append(lines, command)
-		}
-		after = strings.TrimLeft(after, " ,")
-		if after != "" {
-			lines = append(lines, render.Wrap(after, columns-len(indent))...)
-		}
-	}
-	return indent + strings.Join(lines, "\n"+indent)
+	columns, _ := a.Window()
+	wrapped := hints.Wrap(render.Escape(text), columns-len(indent), render.Width)
+	return indent + strings.ReplaceAll(wrapped, " \n", "\n"+indent)
 }
 
 // countWithNoun formats a count such as "1 server" or "3 servers".
@@ -76,7 +69,7 @@ func showHealth(a *cli.App, p *health.Picture, v health.Verdict, sources sourceF
 	notes := append(uncheckedMemberNotes(p, v), missingMetricNotes(p, &sources)...)
 
 	if isTerminalText(a) {
-		views = []render.View{render.Text{Text: verdictText(a, p, v)}, servers}
+		views = []render.View{newStyledText(verdictText(a, p, v)), servers}
 		if v.Level == health.Degraded || v.Level == health.Down {
 			// doctor can name a failed member only if it asks that member.
 			suggested := sources
@@ -123,7 +116,7 @@ func verdictCaveats(p *health.Picture, v health.Verdict) []string {
 }
 
 // verdictText formats the verdict as a sentence, followed by a line for each problem and caveat.
-func verdictText(a *cli.App, p *health.Picture, v health.Verdict) string {
+func verdictText(a *cli.App, p *health.Picture, v health.Verdict) palette.Text {
 	subject := "the ensemble"
 	if v.Alone {
 		subject = "the server"
@@ -132,15 +125,36 @@ func verdictText(a *cli.App, p *health.Picture, v health.Verdict) string {
 	if v.Level == health.Unknown {
 		state = "the health of " + subject + " is unknown"
 	}
-	text := formatSentence(a, state+": "+servingSummary(p, v))
+
+	style := palette.Plain
+	if v.Level != health.Healthy {
+		style = palette.Bad
+	}
+	verdict := style.Text(formatSentence(a, state+": "+servingSummary(p, v)))
+
+	var details palette.Text
 	for _, t := range v.Troubles {
-		text += "\n" + wrapParagraph(a, "  ", describeTrouble(t))
+		details.Plain += "\n" + wrapParagraph(a, "  ", describeTrouble(t))
 	}
 	for _, caveat := range verdictCaveats(p, v) {
-		text += "\n" + formatSentence(a, caveat)
+		details.Plain += "\n" + formatSentence(a, caveat)
 	}
-	return text
+	return palette.Join(verdict, details)
 }
+
+// styledText is a text that implements [termview.Prose].
+type styledText struct {
+	render.Text
+	styled palette.Text
+}
+
+func newStyledText(text palette.Text) styledText {
+	return styledText{render.Text{Text: text.Plain}, text}
+}
+
+var _ termview.Prose = styledText{}
+
+func (t styledText) Styled() palette.Text { return t.styled }
 
 func describeTrouble(t health.Trouble) string {
 	if t.Server == "" {

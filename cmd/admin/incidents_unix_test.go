@@ -22,6 +22,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/tcptest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -99,7 +100,7 @@ func TestHealthSuggestsDoctorOnlyForAProblem(t *testing.T) {
 	repaired.Store(true)
 	assert.NotRegexp(t, "doctor|one address", onTerminal(t, gate, "health", "--admin-port"), "output for a healthy server")
 
-	// The terminal capitalizes the hint, and shows its command on a separate line.
+	// The terminal capitalizes the hint.
 	hint := strings.Join(strings.Fields(strings.Replace(broken, "To find", "to find", 1)), " ")
 	assert.Contains(t, hinttest.Follow(t, "admin.findCauses", hint), "no-redundancy", "output of the suggested command")
 }
@@ -155,7 +156,7 @@ func TestHintsLeadFromTheLeaderToADeadMember(t *testing.T) {
 		return strings.Contains(out, "degraded")
 	})
 
-	// The terminal capitalizes the hint, and shows its command on a separate line.
+	// The terminal capitalizes the hint.
 	screen := onTerminal(t, leader, "health", "follow its advice")
 	hint := strings.Join(strings.Fields(strings.Replace(screen, "To find", "to find", 1)), " ")
 	step, err := hinttest.Find("admin.findCauses", hint)
@@ -182,4 +183,25 @@ func runFailingHint(t *testing.T, step hinttest.Step) string {
 	out, err := sh.CombinedOutput()
 	require.EqualError(t, err, "exit status 1", "result of %s:\n%s", step.Line, out)
 	return string(out)
+}
+
+func TestHealthColoursABadVerdictAndKeepsItsHintOnOneLine(t *testing.T) {
+	t.Parallel()
+	hangsUp := tcptest.Serve(t, testport.Listen(t), func(c net.Conn) { _ = c.Close() })
+	cmd := cmdtest.Command(t.TempDir(), "health")
+	cmd.Env = append(cmd.Env, "TERM=xterm-256color", "NO_COLOR=", "ZOOCTL_SERVERS="+hangsUp, cmdtest.DefaultConnectTimeout)
+
+	s := screentest.Start(t, cmd, 80, 24)
+	s.Shows("follow its advice.")
+	assert.Contains(t, s.Text(), "To find the cause, run 'zooctl doctor' and follow its advice.", "hint")
+	assert.Contains(t, s.Seen(), palette.Bad.Paint("The ensemble is down: 0 of 1 servers serve."), "verdict")
+}
+
+func TestDoctorDoesNotPresentMissingChecksumsAsAFault(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Words = []string{"*"} })
+
+	out := onTerminal(t, servers, "doctor", "replicas-differ")
+	assert.Contains(t, out, ": the server has no checksums of its tree, which is normal", "note")
+	assert.NotContains(t, out, "missing or incomplete", "note")
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/termview"
+	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 // Formats returns the valid values of Printer.Format, in the order that help lists them.
@@ -121,6 +122,9 @@ func (w *textWriter) writeView(v View) error {
 		return w.writeLog(v)
 	case termview.Search:
 		return w.writeMatches(v)
+	case termview.Prose:
+		w.writeLines([]palette.Text{v.Styled()})
+		return nil
 	case termview.NameDecoder:
 		w.hasDecodedName = w.hasDecodedName || v.HasDecodedName()
 	}

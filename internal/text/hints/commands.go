@@ -38,19 +38,6 @@ func prependFlags(line, flags string) string {
 	return flags + " " + line
 }
 
-// CutCommand slices text around its first zooctl command, including the quotes. Line wrapping must not split
-// a command, because a shell would run the first line on its own.
-func CutCommand(text string) (before, command, after string) {
-	start := strings.Index(text, "'"+commandPrefix)
-	if start < 0 {
-		return text, "", ""
-	}
-	if end := endOfCommand(text, start); end > start {
-		return text[:start], text[start:end], text[end:]
-	}
-	return text, "", ""
-}
-
 // endOfCommand returns the offset after the quoted command that begins at start, or start if the quote is not closed.
 func endOfCommand(text string, start int) int {
 	for i := start + 1; i < len(text); i++ {

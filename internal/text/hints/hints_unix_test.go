@@ -33,8 +33,8 @@ func TestSuggestedCommandsInheritConnectionFlags(t *testing.T) {
 func TestCommandIsExtractedFromHintEvenIfArgumentsContainQuotes(t *testing.T) {
 	const hint Hint = "`zooctl diff disk:{dir} {dir}`"
 	for _, dir := range []string{"plain", "it's here", `it's "$so" `, `'$'`} {
-		before, command, after := CutCommand("the server's " + hint.With(dir) + " shows it's so")
-		assert.Equal(t, hint.With(dir), command, "command that CutCommand found between %q and %q", before, after)
+		text := hint.With(dir) + " shows it's so"
+		assert.Equal(t, hint.With(dir), text[:endOfCommand(text, 0)], "command at the start of %q", text)
 	}
 }
 

@@ -26,6 +26,12 @@ type NameDecoder interface {
 	HasDecodedName() bool
 }
 
+// Prose is a text that has colours on a terminal.
+type Prose interface {
+	// Styled returns the text without its last newline. It must already be escaped and wrapped.
+	Styled() palette.Text
+}
+
 // Log is a stream of znode events that a terminal shows like a log viewer.
 type Log interface {
 	Entries() iter.Seq2[LogEntry, error]
