@@ -129,3 +129,35 @@ func TestOnlyLinesWithTooManyWordsAreRejected(t *testing.T) {
 	_, err = parse("set /a '" + longest + "'")
 	assert.NoError(t, err, "parsing a quoted value of %d words", maxWords)
 }
+
+func TestFailedScriptReportsItsLineOnlyIfCommandsRemain(t *testing.T) {
+	for script, line := range map[string]int{
+		"fail 7\nb\n":                    1,
+		"a\n\n# note\nfail 7\nb":         4,
+		"a 'b\nc'\nfail 7; a; fail 7\nb": 3,
+		"a\na 'b\nc'; fail 7\nb\n":       2,
+		"a\na <<EOF\nx\nEOF\nfail 7\nb":  5,
+		"a\nfail 7\n\n# note\n":          0,
+		"leave 3\nb\n":                   0,
+		"fail 141\nb\n":                  0,
+		"fail 7 || a\nb\n":               0,
+	} {
+		s, _ := recordingShell(strings.NewReader(script))
+		s.Redirect = func(context.Context, []string, io.Reader, io.Writer) int { return 0 }
+		var got, want []string
+		s.OnMessage = func(text string) { got = append(got, text) }
+		if line > 0 {
+			want = []string{fmt.Sprintf("the script stopped at line %d; the remaining lines did not run", line)}
+		}
+
+		s.Lines(t.Context())
+		assert.Equal(t, want, got, "messages for %q", script)
+	}
+}
+
+func TestFailedScriptDoesNotWaitForItsInputToEnd(t *testing.T) {
+	in, w := io.Pipe()
+	defer w.Close()
+	s, _ := recordingShell(io.MultiReader(strings.NewReader("fail 7\n"), in))
+	assert.Equal(t, 7, s.Lines(t.Context()), "exit code")
+}

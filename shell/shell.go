@@ -332,7 +332,8 @@ func (s *Shell) pipe(ctx context.Context, c command, in io.Reader) int {
 }
 
 // Lines runs the lines of In as a script. It stops at EOF, at the first failure, when a command exits the
-// shell, or when ctx is done. It returns the last exit code.
+// shell, or when ctx is done. It returns the last exit code. If a failure leaves commands unrun, Lines passes the
+// line number to OnMessage.
 func (s *Shell) Lines(ctx context.Context) int {
 	reading, stopReading := context.WithCancel(context.WithoutCancel(ctx)) // isAtEnd reads after a signal
 	defer stopReading()
@@ -341,7 +342,7 @@ func (s *Shell) Lines(ctx context.Context) int {
 
 	for {
 		detach := context.AfterFunc(ctx, stopReading)
-		text, err, more := next()
+		current, err, more := next()
 		detach()
 		if err = cmp.Or(context.Cause(ctx), err); err != nil {
 			return s.fail(cmp.Or(s.interruption(), err))
@@ -350,37 +351,48 @@ func (s *Shell) Lines(ctx context.Context) int {
 			return 0
 		}
 
-		status := s.Eval(ctx, text)
+		status := s.Eval(ctx, current.text)
 		if left, ok := s.exitRequested(); ok {
 			return left
 		}
 
 		if err := s.interruption(); err != nil {
-			timeout := time.AfterFunc(endOfScriptTimeout, stopReading)
-			if isAtEnd(next) && timeout.Stop() {
+			if isAtEnd(next, stopReading) {
 				return status
 			}
 			return s.fail(err)
 		}
 
-		if status != 0 || (ctx.Err() != nil && s.interruption() == nil) {
+		if ctx.Err() != nil && s.interruption() == nil {
+			return status
+		}
+
+		if status != 0 {
+			// A script may end with a test such as "exists", whose exit code is the answer and needs no message.
+			if status != exitBrokenPipe && !isAtEnd(next, stopReading) {
+				s.notice(fmt.Sprintf("the script stopped at line %d; the remaining lines did not run", current.line))
+			}
 			return status
 		}
 	}
 }
 
-// endOfScriptTimeout is how long an interrupted script waits for the end of its input. A pipe that stays open
+// endOfScriptTimeout is how long a stopped script waits for the end of its input. A pipe that stays open
 // may still deliver commands, so the script then counts as unfinished.
 const endOfScriptTimeout = 500 * time.Millisecond
 
-// isAtEnd reports whether the remaining statements are only blank lines and comments.
-func isAtEnd(next func() (string, error, bool)) bool {
-	for text, err, more := next(); more; text, err, more = next() {
-		if commands, invalid := parse(text); err != nil || invalid != nil || len(commands) > 0 {
+// isAtEnd reports whether the remaining statements are only blank lines and comments. It calls stopReading after
+// endOfScriptTimeout.
+func isAtEnd(next func() (scriptStatement, error, bool), stopReading func()) bool {
+	timeout := time.AfterFunc(endOfScriptTimeout, stopReading)
+	defer timeout.Stop()
+
+	for st, err, more := next(); more; st, err, more = next() {
+		if commands, invalid := parse(st.text); err != nil || invalid != nil || len(commands) > 0 {
 			return false
 		}
 	}
-	return true
+	return timeout.Stop()
 }
 
 func (s *Shell) interruption() error {
@@ -390,30 +402,46 @@ func (s *Shell) interruption() error {
 	return s.Interrupted()
 }
 
+// scriptStatement is a complete statement of a script.
+type scriptStatement struct {
+	text string
+	line int // the number of its first line
+}
+
 // statements yields the lines of In, joined where a quote, JSON or <<EOF continues. An incomplete statement at the
 // end is included.
-func (s *Shell) statements(ctx context.Context) func(yield func(string, error) bool) {
-	return func(yield func(string, error) bool) {
+func (s *Shell) statements(ctx context.Context) iter.Seq2[scriptStatement, error] {
+	return func(yield func(scriptStatement, error) bool) {
 		var st statement
+		linesAdded, firstLine := 0, 1
+		take := func() scriptStatement {
+			taken := scriptStatement{st.take(), firstLine}
+			firstLine = linesAdded + 1
+			return taken
+		}
+
 		for line, err := range s.lines(ctx) {
-			switch {
-			case err != nil:
-				yield("", err)
+			if err != nil {
+				yield(scriptStatement{}, err)
 				return
-			case st.endsBefore(line, s.startsCommand) && !yield(st.take(), nil):
+			}
+			if st.endsBefore(line, s.startsCommand) && !yield(take(), nil) {
 				return
-			case !st.add(line) && st.text.Len() <= maxLine:
-				continue
-			case st.text.Len() > maxLine:
-				yield("", errTooLong)
+			}
+
+			complete := st.add(line)
+			linesAdded++
+			if st.text.Len() > maxLine {
+				yield(scriptStatement{}, errTooLong)
 				return
-			case !yield(st.take(), nil):
+			}
+			if complete && !yield(take(), nil) {
 				return
 			}
 		}
 
 		if st.text.Len() > 0 && ctx.Err() == nil {
-			yield(st.take(), nil)
+			yield(take(), nil)
 		}
 	}
 }

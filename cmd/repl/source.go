@@ -47,6 +47,7 @@ after ; runs even after a failure, so use && if it depends on success.`,
 			text.MaxLine = maxSourceLine
 			text.RefuseCR = true
 			s.In = text
+			s.OnMessage = func(message string) { a.Notice("source " + args[0] + ": " + message) }
 			return cli.Exit(s.Lines(cmd.Context()))
 		},
 	}
