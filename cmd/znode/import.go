@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/znode/internal/transfer"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -121,6 +122,8 @@ Exit codes:
 	return cmd
 }
 
+const setFromFile hints.Hint = "if the file is the value of a single znode, run `zooctl set {path} --file {file} --create`"
+
 // openImportSource opens an export file, an export directory or a data directory.
 func openImportSource(a *cli.App, cmd *cobra.Command, name, root string) (backup.Tree, func(), error) {
 	env := locationflags.Env(a, cmd)
@@ -129,8 +132,13 @@ func openImportSource(a *cli.App, cmd *cobra.Command, name, root string) (backup
 		return nil, nil, err
 	}
 	if source.Disk == "" {
-		return env.OpenLocal(cmd.Context(), name, root)
+		tree, closeTree, err := env.OpenLocal(cmd.Context(), name, root)
+		if bad, ok := location.PlainFileFailure(name, err); ok && root != "" {
+			bad.Hint = setFromFile.With(root, hints.File(name))
+		}
+		return tree, closeTree, err
 	}
+
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
 	return location.RejectDiverged(source.Snapshot(ctx, env.File(""), backup.Ignore{}))

@@ -235,11 +235,20 @@ func (l Location) Snapshot(ctx context.Context, other Location, ignore backup.Ig
 	return backup.Without(c, backup.Ignore{Counters: ignore.Counters}), func() { _ = f.Close() }, err
 }
 
+// PlainFileFailure returns the failure in err if it says that the file name is not an export, and has no hint yet.
+func PlainFileFailure(name string, err error) (*failure.Failure, bool) {
+	bad, ok := errors.AsType[*failure.Failure](err)
+	return bad, ok && bad.Hint == "" && errors.Is(err, backup.ErrFormat) && name != "-" && !isDirectory(name)
+}
+
 // addValueHint adds a hint to the error for a file that is not an export. The user may have meant to store
 // the file as the value of other.
 func (l Location) addValueHint(other Location, err error) error {
-	bad, ok := errors.AsType[*failure.Failure](err)
-	if ok && bad.Hint == "" && errors.Is(err, backup.ErrFormat) && l.IsLocal() && l.Path != "-" && !isDirectory(l.Path) && other.Znode {
+	if !l.IsLocal() || !other.Znode {
+		return err
+	}
+
+	if bad, ok := PlainFileFailure(l.Path, err); ok {
 		path := other.Path
 		if strings.HasSuffix(path, "/") {
 			path += filepath.Base(l.Path)
