@@ -49,8 +49,13 @@ type Step struct {
 func planUndo(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error) {
 	changes = sortedChanges(changes)
 	if err := c.Sync(ctx, "/"); err != nil {
+		// An error about the root would suggest that the undo affects the whole tree.
+		if bad, ok := errors.AsType[*ops.Error](err); ok && len(changes) > 0 {
+			err = &ops.Error{Op: bad.Op, Path: changes[0].Path, Err: bad.Err}
+		}
 		return nil, err
 	}
+
 	current, err := readCurrentStates(ctx, c, changes)
 	if err != nil {
 		return nil, err
