@@ -107,7 +107,10 @@ func (m *Member) awaitPreviousRound(ctx context.Context) error {
 		if errors.Is(err, ops.ErrNoNode) || (err == nil && !slices.Contains(names, recipelayout.BarrierReady)) {
 			return true, nil, nil // the round has just finished; any listed members are waiting for the next round
 		}
-		if err != nil || len(memberNames(names)) > 0 {
+		if err == nil {
+			names, err = m.participants(ctx, names)
+		}
+		if err != nil || len(names) > 0 {
 			running = err == nil
 			return false, change, err
 		}
@@ -161,6 +164,37 @@ func memberNames(names []string) []string {
 	return all
 }
 
+// participants is like memberNames, but omits the children that are not processes, such as named rounds and
+// counters. zooctl, Curator and kazoo name their members with UUIDs. A child with another name costs a read, and
+// counts if it is ephemeral or unreadable.
+func (m *Member) participants(ctx context.Context, children []string) ([]string, error) {
+	var names, otherPaths []string
+	for _, name := range memberNames(children) {
+		if recipelayout.IsUUID(name) {
+			names = append(names, name)
+		} else {
+			otherPaths = append(otherPaths, ops.Join(m.path, name))
+		}
+	}
+	if len(otherPaths) == 0 {
+		return names, nil
+	}
+
+	found, err := m.conn.ReadAll(ctx, otherPaths, ops.Want{Stat: true})
+	if err != nil {
+		return nil, err
+	}
+	for i, f := range found {
+		isUnreadable := f.Err != nil && !errors.Is(f.Err, ops.ErrNoNode)
+		if f.Stat.EphemeralOwner != 0 || isUnreadable {
+			names = append(names, ops.Base(otherPaths[i]))
+		}
+	}
+
+	slices.Sort(names)
+	return names, nil
+}
+
 // withdraw deletes the member's znode without waiting for the other members, so that they stop counting it.
 // If the deletion fails, it closes the session.
 func (m *Member) withdraw(ctx context.Context) {
@@ -193,11 +227,12 @@ func (m *Member) leave(ctx context.Context) error {
 			return false, nil, err
 		}
 
-		remaining := memberNames(names)
 		if round == nil {
-			round = slices.Clone(remaining)
+			if round, err = m.participants(ctx, names); err != nil {
+				return false, nil, err
+			}
 		}
-		remaining = slices.DeleteFunc(remaining, func(name string) bool { return !slices.Contains(round, name) })
+		remaining := slices.DeleteFunc(memberNames(names), func(name string) bool { return !slices.Contains(round, name) })
 		if len(remaining) == 0 {
 			err := m.deleteOwnRoundReady(ctx, parent)
 			return err == nil, nil, err

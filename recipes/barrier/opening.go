@@ -165,9 +165,13 @@ func (m *Member) arrivals(ctx context.Context) ([]arrival, error) {
 	if err != nil {
 		return nil, err
 	}
+	if names, err = m.participants(ctx, names); err != nil {
+		return nil, err
+	}
+
 	var all []arrival
 	var nodes []string
-	for _, name := range memberNames(names) {
+	for _, name := range names {
 		all, nodes = append(all, arrival{name, parent.Pzxid}), append(nodes, ops.Join(m.path, name))
 	}
 	if len(all) <= m.n && len(countable(all, m.n)) == len(all) {
