@@ -8,12 +8,15 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
 const (
 	tryAgain  hints.Hint = "choose another id; if the task has failed permanently, retry it with `zooctl pool submit {pool} --again ID`"
 	listTasks hints.Hint = "submitting again may duplicate a task: run `zooctl pool ls {pool} --state waiting,ready,running,done,dead` to see which tasks were added"
+
+	useQueueCommands hints.Hint = "run `zooctl queue ls {queue}` to list its items, or `zooctl queue work {queue} --until-empty -- COMMAND` to process them"
 )
 
 func newPool(a *cli.App) *cobra.Command {
@@ -51,8 +54,11 @@ func wrapPoolError(cmd *cobra.Command, path string, err error) error {
 		return err
 	}
 	bad := &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err}
-	if errors.Is(err, ops.ErrNodeExists) {
+	switch {
+	case errors.Is(err, ops.ErrNodeExists):
 		bad.Hint = tryAgain.With(path)
+	case errors.Is(err, recipelayout.ErrIsQueue):
+		bad.Hint = useQueueCommands.With(path)
 	}
 	return bad
 }

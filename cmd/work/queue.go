@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/queue"
@@ -18,6 +19,14 @@ import (
 const (
 	listDeadLetters hints.Hint = "run `zooctl queue dead {queue}` to list the dead letters"
 	listItems       hints.Hint = "pushing again may duplicate an item: run `zooctl queue ls {queue}` to list the unprocessed items"
+)
+
+// The counterparts of the queue commands that reject a pool.
+const (
+	countPoolTasks    hints.Hint = "run `zooctl pool status {pool}` to count its tasks"
+	listDeadPoolTasks hints.Hint = "run `zooctl pool ls {pool} --state dead` to list its dead tasks"
+	cancelPoolTasks   hints.Hint = "run `zooctl pool ls {pool}` to list its tasks, and `zooctl pool cancel {pool} --all` to cancel the unfinished ones"
+	runPoolTasks      hints.Hint = "run `zooctl pool worker {pool} --until-empty -- COMMAND` to process its tasks"
 )
 
 func newQueue(a *cli.App) *cobra.Command {
@@ -70,6 +79,14 @@ func runQueueOp(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, f
 		}
 		return f(ctx, q)
 	}))
+}
+
+// hintIfPool adds a hint that names the matching pool command if err says that path is a pool.
+func hintIfPool(cmd *cobra.Command, path string, err error, counterpart hints.Hint) error {
+	if !errors.Is(err, recipelayout.ErrIsPool) {
+		return err
+	}
+	return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: cli.TrimPath(err, path), Hint: counterpart.With(path)}
 }
 
 // wrapQueueError adds the queue's path and, where possible, a hint to queue-specific errors. Other errors are

@@ -38,9 +38,12 @@ delete them with 'queue dead --remove'. 'undo' cannot restore cleared items.`,
 		Annotations: spec.Writes(spec.Znode, spec.IfEmpty("there is nothing to delete"), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c := clearResult{Path: a.Path(args[0])}
-			return runQueueOp(a, cmd, c.Path, flags, func(ctx context.Context, q *queue.Queue) (err error) {
+			err := runQueueOp(a, cmd, c.Path, flags, func(ctx context.Context, q *queue.Queue) (err error) {
 				if dryRun {
 					all, err := q.List(ctx, false)
+					if err == nil && len(all) == 0 {
+						_, err = q.Count(ctx) // unlike List, it rejects a pool as Clear does
+					}
 					if err != nil {
 						return err
 					}
@@ -57,6 +60,7 @@ delete them with 'queue dead --remove'. 'undo' cannot restore cleared items.`,
 				}
 				return a.Print(render.Silent{Value: c})
 			})
+			return hintIfPool(cmd, c.Path, err, cancelPoolTasks)
 		},
 	}
 

@@ -60,10 +60,11 @@ unreadable dead letter is listed with the error, and can be deleted but not retr
 				}
 			}
 
-			return runQueueOp(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
+			path := a.Path(args[0])
+			err := runQueueOp(a, cmd, path, flags, func(ctx context.Context, q *queue.Queue) error {
 				letters, err := q.Letters(ctx, args[1:])
 				if len(args) > 1 && errors.Is(err, ops.ErrNoNode) {
-					return &cli.Failure{Err: err, Hint: listLetterNames.With(a.Path(args[0]))}
+					return &cli.Failure{Err: err, Hint: listLetterNames.With(path)}
 				}
 				if err != nil {
 					return err
@@ -77,6 +78,7 @@ unreadable dead letter is listed with the error, and can be deleted but not retr
 				}
 				return a.Print(deadLettersView(a, q, letters))
 			})
+			return hintIfPool(cmd, path, err, listDeadPoolTasks)
 		},
 	}
 

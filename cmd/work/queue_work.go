@@ -106,7 +106,7 @@ func runQueueWorker(a *cli.App, cmd *cobra.Command, path string, flags queueFlag
 
 	err = queue.Serve(ctx, dial, flags.location(path), run, opts)
 	if err != nil || !opts.Drain || acceptCtx.Err() == nil {
-		return wrapQueueError(cmd, path, err)
+		return hintIfPool(cmd, path, wrapQueueError(cmd, path, err), runPoolTasks)
 	}
 
 	// A signal has interrupted --until-empty. The result depends on whether the work was finished anyway.

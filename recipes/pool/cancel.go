@@ -26,7 +26,7 @@ const maxSequentialCancels = 3
 // More than three tasks are canceled concurrently, the waiting ones before the running ones. If one of them
 // depends on another, they are canceled in the order of ids instead.
 func Cancel(ctx context.Context, c *ops.Conn, path string, ids []string) error {
-	p, _, err := openPool(ctx, c, path, false)
+	p, _, err := openPool(ctx, c, path, mustExist)
 	if err != nil {
 		return err
 	}
@@ -102,7 +102,7 @@ func (p pool) dependOnEachOther(ctx context.Context, ids []string) (bool, error)
 // CancelAll cancels all tasks that are unfinished when it is called, and returns the IDs of those it
 // canceled. It is not an error if a task finishes in the meantime.
 func CancelAll(ctx context.Context, c *ops.Conn, path string) (cancelled []string, err error) {
-	p, _, err := openPool(ctx, c, path, false)
+	p, _, err := openPool(ctx, c, path, mustExist)
 	if err != nil {
 		return nil, err
 	}

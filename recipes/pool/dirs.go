@@ -14,18 +14,10 @@ import (
 // allDirs returns the names of the children of a pool's znode.
 func allDirs() []string { return recipelayout.ParentZnodes(recipelayout.Pool) }
 
-// isPool reports whether a znode with the stored settings s is a pool, although some children are missing. A
-// pool that was made from an empty znode has no settings. It must then have most of its children, because
-// applications and queues also use names such as "tasks", "workers" and "dead".
-func isPool(s Settings, missing []string) bool {
-	const maxMissingWithoutSettings = 2
-	return len(missing) <= maxMissingWithoutSettings || (s.Tries > 0 && s.Output > 0 && len(missing) < len(allDirs()))
-}
-
 // missingDirs returns the names in allDirs that do not exist.
 func (p pool) missingDirs(ctx context.Context) ([]string, error) {
 	names, _, err := p.conn.Children(ctx, p.path)
-	return slices.DeleteFunc(allDirs(), func(dir string) bool { return slices.Contains(names, dir) }), err
+	return recipelayout.MissingFromPool(names), err
 }
 
 // createDirs creates missing children of the pool's znode in one transaction, so that no client sees a new pool

@@ -34,7 +34,7 @@ type Drainer struct {
 // Drain is like the function [Drain]. Later calls wait for the workers selected by the first call and ignore
 // newer ones.
 func (d *Drainer) Drain(ctx context.Context, c *ops.Conn, wait time.Duration) error {
-	p, _, err := openPool(ctx, c, d.Path, false)
+	p, _, err := openPool(ctx, c, d.Path, mustExist)
 	if err == nil && d.selectedWorkers == nil {
 		d.selectedWorkers, err = p.workersNamed(ctx, d.Workers)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -89,7 +90,7 @@ func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 	if created, err := newPool(c, path).create(ctx, s); created || err != nil {
 		return err
 	}
-	if _, _, err := openPool(ctx, c, path, true); err != nil {
+	if _, _, err := openPool(ctx, c, path, createOrWarn); err != nil {
 		return err
 	}
 
@@ -145,11 +146,19 @@ func parseSettings(path string, data []byte) (s Settings, err error) {
 	return s, nil
 }
 
-// openPool returns a handle for the pool at path, and the pool's settings. If create is set, it creates a
-// missing pool.
-func openPool(ctx context.Context, c *ops.Conn, path string, create bool) (pool, Settings, error) {
+// openMode selects what happens if a path is not a pool yet.
+type openMode int
+
+const (
+	mustExist     openMode = iota // fail with ops.ErrNoNode
+	createQuietly                 // create the pool
+	createOrWarn                  // create the pool, and warn if the path is a queue
+)
+
+// openPool returns a handle for the pool at path, and the pool's settings.
+func openPool(ctx context.Context, c *ops.Conn, path string, mode openMode) (pool, Settings, error) {
 	p := newPool(c, path)
-	s, err := p.open(ctx, create)
+	s, err := p.open(ctx, mode)
 	return p, s, err
 }
 
@@ -160,45 +169,60 @@ func inspectPool(ctx context.Context, c *ops.Conn, path string) (pool, error) {
 	return p, err
 }
 
-// open reads the pool's settings, recreates any missing children, and creates a missing pool if create is set.
+// open reads the pool's settings, recreates any missing children, and creates a missing pool if mode allows it.
 // It takes one round trip if the pool is intact.
-func (p pool) open(ctx context.Context, create bool) (Settings, error) {
-	s, missing, err := p.read(ctx, create)
+func (p pool) open(ctx context.Context, mode openMode) (Settings, error) {
+	create := mode != mustExist
+	s, children, err := p.read(ctx, create)
 	if errors.Is(err, ops.ErrNoNode) && create {
 		if created, err := p.create(ctx, Settings{}); created || err != nil {
 			return Settings{}.withDefaults(), err
 		}
-		s, missing, err = p.read(ctx, create) // another client has created it, perhaps with other settings
+		s, children, err = p.read(ctx, create) // another client has created it, perhaps with other settings
 	}
 	if err != nil {
 		return s, err
 	}
+
+	missing := recipelayout.MissingFromPool(children)
+	isNew := len(missing) == len(allDirs())
 	err = p.createDirs(ctx, missing)
-	if errors.Is(err, ops.ErrNoAuth) && len(missing) < len(allDirs()) {
+	if errors.Is(err, ops.ErrNoAuth) && !isNew {
 		err = nil // the caller may not need the missing znodes
+	}
+
+	if err == nil && isNew && mode == createOrWarn && isQueue(children) {
+		session.Warn(p.conn.Conn, pushToQueue.With(p.path))
 	}
 	return s.withDefaults(), err
 }
 
-// read returns the pool's stored settings and the names of its missing children. It fails if the znode is not
-// a pool, unless mayAdopt is set and the znode can become one.
-func (p pool) read(ctx context.Context, mayAdopt bool) (s Settings, missing []string, err error) {
+// read returns the pool's stored settings and the names of its children. It fails if the znode is not a pool,
+// unless mayAdopt is set and the znode can become one.
+func (p pool) read(ctx context.Context, mayAdopt bool) (s Settings, children []string, err error) {
 	var listErr error
 	var listing sync.WaitGroup
-	listing.Go(func() { missing, listErr = p.missingDirs(ctx) })
+	listing.Go(func() { children, _, listErr = p.conn.Children(ctx, p.path) })
 	data, _, err := p.conn.Get(ctx, p.path)
 	listing.Wait()
 	if err = cmp.Or(err, listErr); err != nil {
 		return s, nil, err
 	}
-	switch s, err = parseSettings(p.path, data); {
-	case err != nil, isPool(s, missing):
+
+	s, err = parseSettings(p.path, data)
+	hasConflict := len(recipelayout.MissingFromPool(children)) < len(allDirs())
+	switch {
+	case err != nil, recipelayout.IsPool(data, children):
+	case !mayAdopt && isQueue(children):
+		err = p.errIsQueue(ops.ErrNoNode)
 	case !mayAdopt:
 		err = errtext.New(ops.ErrNoNode, "%s is not a pool", p.path)
-	case len(missing) < len(allDirs()):
+	case hasConflict && isQueue(children):
+		err = p.errIsQueue(recipes.ErrBadData)
+	case hasConflict:
 		err = errtext.New(recipes.ErrBadData, "%s is not a pool: the znode has unrelated children", p.path)
 	}
-	return s, missing, err
+	return s, children, err
 }
 
 // marshalJSON returns v as JSON. It is called only with types that cannot fail.

@@ -19,7 +19,7 @@ import (
 // recipes.ErrBadData. A task whose payload was deleted cannot be revived. It causes the same error if it is
 // listed in ids, and is otherwise skipped.
 func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]string, error) {
-	p, _, err := openPool(ctx, c, path, false)
+	p, _, err := openPool(ctx, c, path, mustExist)
 	all := len(ids) == 0
 	if err == nil && all {
 		ids, err = p.children(ctx, deadDir)

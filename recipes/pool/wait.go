@@ -52,10 +52,12 @@ func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]
 	}
 
 	p := newPool(c, w.Path)
-	_, missing, err := p.read(ctx, false)
+	_, children, err := p.read(ctx, false)
+	missing := recipelayout.MissingFromPool(children)
+
 	// Do not recreate a missing tasks/, because a new, empty one would look like success.
 	if len(missing) > 0 && err == nil && !slices.Contains(missing, tasksDir) {
-		_, err = p.open(ctx, false)
+		_, err = p.open(ctx, mustExist)
 	}
 	if err != nil {
 		return nil, err

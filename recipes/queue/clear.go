@@ -19,7 +19,7 @@ func (q *Queue) Clear(ctx context.Context) (deleted, kept int, err error) {
 
 	n, err := q.readListing(ctx)
 	if err == nil {
-		err = q.checkLayout(ctx, len(n.entries))
+		err = q.checkReallyEmpty(ctx, len(n.entries))
 	}
 	if err == nil && len(n.entries) > 0 {
 		err = q.announceClear(ctx)

@@ -66,7 +66,7 @@ func (q *Queue) Letters(ctx context.Context, names []string) ([]Letter, error) {
 		if names, err = q.children(ctx, q.metaPath(recipelayout.QueueDead)); err != nil {
 			return nil, err
 		}
-		if err := q.checkLayout(ctx, len(names)); err != nil {
+		if err := q.checkReallyEmpty(ctx, len(names)); err != nil {
 			return nil, err
 		}
 		slices.Sort(names)
@@ -88,7 +88,17 @@ func (q *Queue) Letters(ctx context.Context, names []string) ([]Letter, error) {
 		return err
 	})
 
-	return slices.DeleteFunc(letters, func(l Letter) bool { return l.Name == "" }), err
+	letters = slices.DeleteFunc(letters, func(l Letter) bool { return l.Name == "" })
+
+	// A pool keeps its dead tasks in the same place, in another format. A valid letter makes the check unnecessary.
+	hasValidLetter := slices.ContainsFunc(letters, func(l Letter) bool { return l.err == nil })
+	mayBePool := len(names) > 0 && !hasValidLetter && (err == nil || errors.Is(err, ops.ErrNoNode))
+	if mayBePool {
+		if err := q.rejectPool(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return letters, err
 }
 
 // Revive puts the item of a dead letter back into the queue, as if it had just been pushed.

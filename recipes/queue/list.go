@@ -92,6 +92,8 @@ type Counts struct {
 // Count returns the number of items in each state. It uses the child counts in the parents' stats, so its
 // cost does not depend on the number of items. In the CuratorDelay layout it must also list the items,
 // because their names hold the delays.
+//
+// If the path is a pool to which no item has been pushed, Count fails with [ErrBad], as do Clear and Letters.
 func (q *Queue) Count(ctx context.Context) (Counts, error) {
 	dirs := []string{q.entriesDir, q.claimsDir, q.metaPath(recipelayout.QueueDelayed), q.metaPath(recipelayout.QueueDead)}
 	stats, err := container.Stats(ctx, q.conn.Conn, dirs...)
@@ -103,7 +105,7 @@ func (q *Queue) Count(ctx context.Context) (Counts, error) {
 		n[i] = int(stat.NumChildren)
 	}
 
-	err = q.checkLayout(ctx, n[0])
+	err = q.checkReallyEmpty(ctx, n[0])
 	counts := Counts{Items: n[0], Taken: max(n[1]-n[2], 0), Delayed: n[2], Dead: n[3]}
 	if err != nil || q.layout != CuratorDelay {
 		return counts, err
@@ -151,14 +153,41 @@ func (q *Queue) checkLayout(ctx context.Context, entries int) error {
 	if entries > 0 {
 		return nil
 	}
-	var names []string
-	err := q.retryRead(ctx, func() (err error) {
-		names, _, err = q.conn.Children(ctx, q.path)
-		return err
-	})
+
+	names, _, err := q.listRoot(ctx)
 	if err != nil {
 		return err
 	}
+	return q.rejectOtherLayout(names)
+}
+
+// checkReallyEmpty is like checkLayout, but also rejects a pool.
+func (q *Queue) checkReallyEmpty(ctx context.Context, entries int) error {
+	if entries > 0 {
+		return nil
+	}
+
+	names, stat, err := q.listRoot(ctx)
+	if err != nil {
+		return err
+	}
+	if err := q.rejectOtherLayout(names); err != nil {
+		return err
+	}
+	return q.rejectListedPool(ctx, names, stat)
+}
+
+// listRoot returns the children and the Stat of the queue's path.
+func (q *Queue) listRoot(ctx context.Context) (names []string, stat ops.Stat, err error) {
+	err = q.retryRead(ctx, func() (err error) {
+		names, stat, err = q.conn.Children(ctx, q.path)
+		return err
+	})
+	return names, stat, err
+}
+
+// rejectOtherLayout fails with ErrLayout if names, the children of the queue's path, belong to a different layout.
+func (q *Queue) rejectOtherLayout(names []string) error {
 	for _, name := range names {
 		for _, l := range []Layout{KazooQueue, Curator, Plain} {
 			if _, ok := l.parseEntry(name); (ok && l.prefix() != q.layout.prefix()) || (ok && l == KazooQueue && q.layout.hasEntriesDir()) {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
@@ -173,8 +174,13 @@ func (q *Queue) missingParent(all []wire.MultiOp, err error) (dir string, ok boo
 }
 
 func (q *Queue) createParent(ctx context.Context, dir string) error {
-	if dir == q.entriesDir { // sequence numbers will restart at 0, so old marks under lines/ would match new items
+	if dir == q.entriesDir {
+		var checking sync.WaitGroup // concurrent, to save a round trip
+		checking.Go(func() { q.warnOfPool(ctx) })
+
+		// Sequence numbers will restart at 0, so old marks under lines/ would match new items.
 		q.removeOldLineMarks(ctx)
+		checking.Wait()
 	}
 
 	// Retry the create here, because on an unstable connection, starting over with the transaction may never get this

@@ -94,8 +94,8 @@ func workOnSession(ctx, waitCtx context.Context, c *ops.Conn, at Place, cmd runn
 	return q.Work(ctx, cmd, o)
 }
 
-// awaitQueue blocks until the queue exists and returns true. If o.Drain is set, it does not wait. It returns
-// false without an error if the worker should exit.
+// awaitQueue blocks until the queue exists and returns true. If o.Drain is set, it does not wait, and rejects a
+// pool. It returns false without an error if the worker should exit.
 func (q *Queue) awaitQueue(ctx context.Context, o WorkOptions) (exists bool, err error) {
 	err = q.retryRead(ctx, func() (err error) {
 		if err = q.conn.Sync(ctx, q.path); err == nil {
@@ -106,6 +106,10 @@ func (q *Queue) awaitQueue(ctx context.Context, o WorkOptions) (exists bool, err
 		}
 		return err
 	})
+	if err == nil && exists && o.Drain {
+		err = q.rejectPool(ctx)
+		exists = err == nil
+	}
 	if err != nil && ctx.Err() != nil {
 		return false, nil
 	}
