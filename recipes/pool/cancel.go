@@ -19,6 +19,9 @@ const maxCancelAttempts = 50
 // stages would cost about as many round trips as it saves.
 const maxSequentialCancels = 3
 
+// reasonCancelled is the failure reason of a canceled task.
+const reasonCancelled = "cancelled"
+
 // Cancel marks unfinished tasks as dead. A worker that is running one of them terminates its command. If a
 // task cannot be canceled, Cancel continues with the rest as long as the servers are reachable, and joins the
 // errors in the order of ids. The error for a finished or unknown task is ops.ErrNoNode.
@@ -78,7 +81,7 @@ func (p pool) planCancellation(ctx context.Context, ids []string) (stages [][]in
 	}
 
 	switch {
-	case p.affectsAllTasks(ctx, err):
+	case p.affectsAllTasks(ctx, err) && !p.isFlaky(ctx, err):
 		return nil, err
 	case err != nil || dependent: // an unreadable descriptor is reported when its task is canceled
 		return sequential, nil
@@ -184,6 +187,7 @@ type cancelResult struct {
 func (p pool) cancelInStages(ctx context.Context, ids []string, stages [][]int, isOutage func(error) bool) ([]cancelResult, error) {
 	results := make([]cancelResult, len(ids))
 	for _, stage := range stages {
+		before := p.conn.Seen()
 		outage := await.ForEach(ctx, len(stage), func(_ context.Context, n int) error {
 			i := stage[n]
 			err := p.cancel(ctx, ids[i]) // use the outer ctx, so that one failure does not abandon in-flight writes
@@ -193,20 +197,52 @@ func (p pool) cancelInStages(ctx context.Context, ids []string, stages [][]int, 
 			results[i] = cancelResult{settled: true, err: err}
 			return nil
 		})
+
+		if len(stage) > 1 && (outage == nil || p.isFlaky(ctx, outage)) {
+			outage = p.finishSequentially(ctx, ids, stage, results, before, isOutage)
+		}
 		if outage != nil {
 			return results, outage
 		}
-
-		// One lost connection affects all writes in flight. The retry first checks that the task is still
-		// unfinished. If it is not, the first attempt may have canceled it, so the outcome stays unknown.
-		for _, i := range stage {
-			isUnknown := errors.Is(results[i].err, ops.ErrOutcomeUnknown)
-			if len(stage) > 1 && isUnknown && p.cancel(ctx, ids[i]) == nil {
-				results[i].err = nil
-			}
-		}
 	}
 	return results, nil
+}
+
+// finishSequentially cancels the tasks of a concurrent stage that are not settled or have an unknown outcome, and
+// updates their results. One lost connection affects all requests in flight, so an unreliable connection can defeat
+// concurrent cancellations that succeed one at a time. before is a zxid from before the stage.
+func (p pool) finishSequentially(ctx context.Context, ids []string, stage []int, results []cancelResult, before int64, isOutage func(error) bool) error {
+	for _, i := range stage {
+		if !results[i].settled {
+			err := p.cancel(ctx, ids[i])
+			if isOutage(err) {
+				return err
+			}
+			results[i] = cancelResult{settled: true, err: err}
+		}
+
+		if isOutcomeUnknown(results[i].err) && p.confirmCancel(ctx, ids[i], before) {
+			results[i].err = nil
+		}
+	}
+	return nil
+}
+
+// confirmCancel resolves a cancellation with an unknown outcome, and reports whether the task is now canceled. It
+// tries again if the task is still unfinished. Otherwise it looks for a cancellation after the zxid before.
+func (p pool) confirmCancel(ctx context.Context, id string, before int64) bool {
+	err := p.cancel(ctx, id)
+	if !errors.Is(err, ops.ErrNoNode) {
+		return err == nil
+	}
+
+	dead, err := p.readResults(ctx, []string{p.subpath(deadDir, id)})
+	return err == nil && dead[0].Why == reasonCancelled && dead[0].zxid > before
+}
+
+// isFlaky reports whether err means that a request has lost its connection too often, although the session lives on.
+func (p pool) isFlaky(ctx context.Context, err error) bool {
+	return errors.Is(err, ops.ErrConnLost) && !errors.Is(err, ops.ErrNoServer) && ctx.Err() == nil && p.conn.Err() == nil
 }
 
 // affectsAllTasks reports whether err indicates that further requests would fail too.
@@ -250,7 +286,7 @@ func (p pool) tryCancel(ctx context.Context, id string) (moved bool, err error) 
 	}
 
 	e := list[0]
-	e.desc.Why = "cancelled"
+	e.desc.Why = reasonCancelled
 	_, err = p.commitResult(ctx, append(p.withdrawOps(e, ops.Any), p.markDeadOps(e, resultHeader{}, payload, nil)...))
 	return errors.Is(err, ops.ErrNoNode), err
 }
