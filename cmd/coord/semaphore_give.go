@@ -37,7 +37,7 @@ machine can run it at every boot.`,
 					return err
 				}
 				if !p.Changed {
-					a.Notice(p.ID + " has no permit from 'semaphore take' for the semaphore " + p.Path)
+					a.Notice(p.ID + " has no permit from 'semaphore take' for the semaphore " + p.Path) // not advice: it names the kind of permit
 				}
 				return a.Print(render.Silent{Value: p})
 			})
