@@ -67,7 +67,7 @@ cp, mv, diff, plan, apply and --seed accept these locations:
 For example, /backup is a znode and @/backup/ is a local directory. In the interactive shell, a
 relative path also refers to a znode. For plan, apply and --seed, the "@" is optional, and a local
 file or directory takes precedence over a znode with the same path. Write :/app to refer to the
-znode explicitly.
+znode explicitly. The slash after a context is required: prod:app is a local directory.
 
 A disk: location is read-only, so it cannot be a destination or be used with mv. Its ephemeral
 znodes are skipped, except when diff compares two data directories. See 'zooctl help disk' for the

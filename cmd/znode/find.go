@@ -53,13 +53,16 @@ negate a condition by putting ! before it. These find(1) options also work: -nam
 
 --delete requires a condition or a PATH other than /. It never deletes /, /zookeeper or znodes that
 changed after they were found. Use 'undo' to restore deleted znodes. --older and --newer ignore
-changes to a znode's children, so add --min-depth 1 to keep PATH itself.
+changes to a znode's children, so add --min-depth 1 to keep PATH itself. --delete keeps a match if
+one of its children does not match. To delete whole subtrees, run 'rm -r' as CMD. rm expands any
+wildcard in a name, so add --dry-run to it first.
 
 CMD receives the znode's value on stdin and its path in ZOOCTL_PATH. The path also replaces {} in
 the arguments. If CMD fails, the search continues, and zooctl returns the exit code of the last
 failed run.`,
 		Example: `  zooctl find /app --name '*.json' --newer 1h
   zooctl find /app/jobs --min-depth 1 --older 30d --empty --delete
+  zooctl find /app/jobs --min-depth 1 --depth 1 --older 30d -- zooctl rm -r {}
   zooctl find / --size '>100k' -- sh -c 'echo "$ZOOCTL_PATH"; head -c 80'`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.MayWrite(spec.Pattern.ZeroOrMore(), spec.LikeUnixTool("find"), spec.Program, spec.UsesMutationPipeline, spec.WritesWith("delete"), spec.IfEmpty("no znode matches the conditions")),
