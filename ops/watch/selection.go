@@ -17,6 +17,7 @@ import (
 type selection struct {
 	targets          []target // nil if the watch has no glob patterns
 	targetTexts      []string // source text of the targets, for State
+	stateRoots       []string // the targets' literal prefixes without regard to anchors, for State
 	recursive        bool     // the caller's original Options.Recursive
 	ignored          []*pattern.Path
 	hidePlaceholders bool
@@ -70,6 +71,12 @@ func newSelection(opts *Options) (selection, error) {
 	if opts.Recursive {
 		s.targetTexts = append(s.targetTexts, "-r")
 	}
+
+	roots := slices.Clone(opts.Paths)
+	for _, text := range opts.Patterns {
+		roots = append(roots, pattern.Root(pattern.Plain(text)))
+	}
+	s.stateRoots = zpath.Outermost(roots)
 
 	opts.Paths, opts.Recursive = nil, true
 	for _, t := range s.targets {

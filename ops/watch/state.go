@@ -43,6 +43,10 @@ func (w *Watcher) State() *State {
 	w.addInitialEvents()
 	s := &State{Paths: w.opts.Paths, Recursive: w.opts.Recursive, Values: w.opts.Values, Zxid: w.reportedUpTo.Zxid, Time: w.reportedUpTo.Time}
 	s.Patterns, s.Rest = w.selection.targetTexts, slices.Concat(w.queued, w.debounce.events)
+	if s.Patterns != nil {
+		s.Paths = w.selection.stateRoots // older versions compare these, and know no anchors
+	}
+
 	for _, p := range slices.Sorted(maps.Keys(w.nodes)) {
 		n := w.nodes[p]
 		if !n.everRead {
@@ -87,7 +91,7 @@ func (w *Watcher) selectsSame(s *State) bool {
 		return len(w.selection.targetTexts) == 0 && slices.Equal(s.Paths, w.opts.Paths)
 	}
 
-	// s.Paths holds only the patterns' literal prefixes, which depend on their anchors.
+	// A path below an anchor means the same as a literal and as a pattern, but that choice affects s.Paths and the order.
 	saved := slices.Sorted(slices.Values(s.Patterns))
 	return slices.Equal(saved, slices.Sorted(slices.Values(w.selection.targetTexts)))
 }
