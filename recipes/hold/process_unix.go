@@ -22,7 +22,7 @@ func pollExit(pid int) (<-chan struct{}, error) {
 	ended := make(chan struct{})
 	go func() { // runs until process pid exits
 		defer close(ended)
-		for Lives(pid) {
+		for Lives(pid) && !isZombie(pid) {
 			time.Sleep(pollInterval)
 		}
 	}()
