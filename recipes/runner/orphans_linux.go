@@ -47,11 +47,9 @@ func adoptOrphans(mark string) *orphanTracker {
 	orphanTrackers.mu.Lock()
 	defer orphanTrackers.mu.Unlock()
 	if len(orphanTrackers.all) == 0 {
-		var was int32 // nonzero if the calling program is already a subreaper
-		_ = unix.Prctl(unix.PR_GET_CHILD_SUBREAPER, uintptr(unsafe.Pointer(&was)), 0, 0, 0)
-		orphanTrackers.setByUs = was == 0
+		orphanTrackers.setByUs = !isSubreaper()
 		if orphanTrackers.setByUs {
-			_ = unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) // supported since Linux 3.4
+			watchdog.SetSubreaper(true)
 			startReaper()
 		}
 	}
@@ -64,8 +62,28 @@ func (t *orphanTracker) stopTracking() {
 	defer orphanTrackers.mu.Unlock()
 	orphanTrackers.all = slices.DeleteFunc(orphanTrackers.all, func(other *orphanTracker) bool { return other == t })
 	if len(orphanTrackers.all) == 0 && orphanTrackers.setByUs {
-		_ = unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 0, 0, 0, 0)
+		watchdog.SetSubreaper(false)
 	}
+}
+
+// isSubreaper reports whether this program is a child subreaper.
+func isSubreaper() bool {
+	var value int32
+	_ = unix.Prctl(unix.PR_GET_CHILD_SUBREAPER, uintptr(unsafe.Pointer(&value)), 0, 0, 0) // fails on a host without subreapers
+	return value != 0
+}
+
+// forkAsSubreaper is syscall.ForkExec for a child whose orphans this program may have to adopt. Before Linux 4.11, a
+// subreaper adopts only from the children that it forked while it had the attribute.
+func forkAsSubreaper(path string, argv []string, attr *syscall.ProcAttr) (pid int, err error) {
+	orphanTrackers.mu.Lock()
+	defer orphanTrackers.mu.Unlock()
+
+	if !isSubreaper() {
+		watchdog.SetSubreaper(true)
+		defer watchdog.SetSubreaper(false)
+	}
+	return syscall.ForkExec(path, argv, attr)
 }
 
 // setNoWatchdog records that the job has no watchdog. group is the job's initial process group, or 0 if unknown.

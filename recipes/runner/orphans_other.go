@@ -2,6 +2,8 @@
 
 package runner
 
+import "syscall"
+
 // orphanTracker is a stub, because adopting orphaned processes is implemented only on Linux.
 type orphanTracker struct{}
 
@@ -12,6 +14,10 @@ func (*orphanTracker) children() []int   { return nil }
 func (*orphanTracker) lacksProcfs() bool { return false }
 
 func awaitProcessExit(int) {}
+
+func forkAsSubreaper(path string, argv []string, attr *syscall.ProcAttr) (pid int, err error) {
+	return syscall.ForkExec(path, argv, attr)
+}
 
 func startChild(start func() (pid int, err error)) (int, error) { return start() }
 func forgetChild(int)                                           {}

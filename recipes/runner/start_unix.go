@@ -203,8 +203,13 @@ func (r *run) terminateOrphans() {
 	r.watchdog = nil
 	r.warn("%v: stopping the command", ErrGuardKilled)
 	r.orphans.setNoWatchdog(r.group)
+
+	mainPID := r.mainPID
+	if r.mainExited { // its PID may have been reused
+		mainPID = 0
+	}
 	group, requested, rules, lease := r.group, r.startRequestedAt, r.rules(), r.leaseDeadlines()
-	r.supervisor = superviseInProcess(r.orphans, func(s *watchdog.Supervisor) { s.TerminateOrphans(group, requested, rules, lease) })
+	r.supervisor = superviseInProcess(r.orphans, func(s *watchdog.Supervisor) { s.TerminateOrphans(mainPID, group, requested, rules, lease) })
 }
 
 // releaseWatchdog frees the watchdog for the next job. If it still has daemons as children, it is stopped

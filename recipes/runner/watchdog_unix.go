@@ -68,7 +68,7 @@ func startWatchdog(handle string, files [2]*os.File) (*watchdogProcess, error) {
 		g.pid, err = startChild(func() (int, error) {
 			// A separate process group shields the watchdog from signals to this program's group. It stays in
 			// the same Unix session so that the job can use the terminal.
-			return syscall.ForkExec(cmd.Path, cmd.Args, &syscall.ProcAttr{
+			return forkAsSubreaper(cmd.Path, cmd.Args, &syscall.ProcAttr{
 				Env: cmd.Env, Files: []uintptr{uintptr(childEnd), files[0].Fd(), files[1].Fd()}, Sys: &syscall.SysProcAttr{Setpgid: true},
 			})
 		})

@@ -77,7 +77,7 @@ func runIfWatchdog() string {
 // serve runs jobs until the owner has died and all jobs are over. It returns the session handle if the
 // session can safely be closed.
 func serve(owner int) (handle string) {
-	becomeWatchdog()
+	setProcessName()
 	link := openLink(linkFD)
 	relaySignals(owner)
 	// Reserve threads before reading a request. If that crashes the watchdog, the owner finds its request
@@ -91,6 +91,9 @@ func serve(owner int) (handle string) {
 		case SetSessionHandle:
 			handle = r.Ticket
 		case Start:
+			// The owner is a subreaper by now. In the opposite order, gVisor would not let the owner adopt the job if
+			// this process is killed.
+			SetSubreaper(true)
 			enableTerminalStops(r.Job)
 			s.Run(r.Job, r.Lease)
 		case AddSlot:

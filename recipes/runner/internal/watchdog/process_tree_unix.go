@@ -63,6 +63,7 @@ type processTree struct {
 	mainStatus      *syscall.WaitStatus // exit status of the main process, or nil while it runs
 	zombieLeader    int                 // PID of the process group's zombie leader, or 0; see newGroupWithZombieLeader
 	childless       bool                // the job's parent is known to have no children left
+	abandoned       bool                // the job's watchdog was killed, and this process could not adopt the job
 
 	ownerGroup    int              // the owner's process group
 	terminalModes *syscall.Termios // terminal modes saved before the job started in the foreground, or nil
@@ -119,7 +120,7 @@ func (t *processTree) reap() {
 			}
 
 			if pid <= 0 || err != nil {
-				t.childless = adoptsOrphans && target == anyChild && err == syscall.ECHILD
+				t.childless = supportsSubreapers && target == anyChild && err == syscall.ECHILD
 				break
 			}
 		}
@@ -173,7 +174,7 @@ func (t *processTree) remaining() shutdown.Remaining {
 	if t.mainStatus == nil || t.awaitsSentinel() {
 		return shutdown.Remaining{Group: true, Any: true}
 	}
-	if t.childless {
+	if t.isKnownEmpty() {
 		return shutdown.Remaining{}
 	}
 
@@ -195,10 +196,13 @@ func (t *processTree) remaining() shutdown.Remaining {
 	if !zombies && len(t.liveGroups()) > 0 {
 		left.Group = true
 	}
-	hasChild := adoptsOrphans && t.roots == nil
+	hasChild := adoptsOrphans() && t.roots == nil
 	left.Any = left.Any || left.Group || (hasChild && !helpers)
 	return left
 }
+
+// isKnownEmpty reports whether wait4 has proved that all processes of the job have exited.
+func (t *processTree) isKnownEmpty() bool { return t.childless && adoptsOrphans() }
 
 // parentPID returns the PID of the job's parent: its subreaper if it has one, or else this process.
 func (t *processTree) parentPID() int {
@@ -210,10 +214,11 @@ func (t *processTree) parentPID() int {
 
 // liveGroups returns the IDs of the command's process groups that still have members. On Linux it guards
 // against PID reuse: both groups' leaders are gone once the main process has exited, so a process whose PID
-// equals a group ID must be unrelated to the job.
+// equals a group ID must be unrelated to the job. That does not hold for an abandoned job, whose exit nobody sees.
 func (t *processTree) liveGroups() []int {
+	leadersAreGone := supportsSubreapers && t.mainStatus != nil && !t.abandoned
 	return slices.DeleteFunc([]int{t.group, t.mainPID}, func(id int) bool {
-		return !groupExists(id) || (adoptsOrphans && t.mainStatus != nil && syscall.Kill(id, 0) != syscall.ESRCH)
+		return !groupExists(id) || (leadersAreGone && syscall.Kill(id, 0) != syscall.ESRCH)
 	})
 }
 

@@ -25,7 +25,7 @@ func (t *processTree) members() (all []Process) {
 	// again. The passes are limited because a job may do that continuously.
 	for range 4 {
 		var queue []found
-		for _, pid := range t.rootPIDs(children) {
+		for _, pid := range slices.Concat(t.rootPIDs(children), t.fallbackRoots()) {
 			queue = append(queue, found{pid: pid})
 		}
 
@@ -52,12 +52,60 @@ func (t *processTree) members() (all []Process) {
 		}
 	}
 
-	if !hasProcfs() {
-		for _, id := range t.liveGroups() {
-			all = append(all, groupAsProcess(id))
-		}
+	if !walkFindsAll() {
+		all = t.addHiddenGroups(all)
 	}
 	return all
+}
+
+// walkFindsAll reports whether walking down from a job's parent finds all of the job's processes. Without subreapers,
+// orphans leave the tree. Without "children" files, the walk misses the processes that /proc hides.
+func walkFindsAll() bool { return adoptsOrphans() && hasProcfs() && hasChildrenFiles() }
+
+// fallbackRoots returns the processes that the walk may miss on this host: the main process and the members of the
+// command's process groups. The members are listed because kill(2) cannot tell a group of zombies from a running one.
+func (t *processTree) fallbackRoots() (pids []int) {
+	if walkFindsAll() || !hasProcfs() {
+		return nil
+	}
+	if t.mainStatus == nil {
+		pids = append(pids, t.mainPID)
+	}
+
+	groups := t.liveGroups()
+	if len(groups) == 0 {
+		return pids
+	}
+	isMember := func(pid int) bool {
+		group, err := syscall.Getpgid(pid)
+		return err == nil && slices.Contains(groups, group)
+	}
+
+	for _, pid := range numericEntries("/proc") {
+		if !isMember(pid) {
+			continue
+		}
+
+		// A visible process can reveal a hidden parent.
+		if p, _ := Inspect(pid); p.Parent > 0 && isMember(p.Parent) {
+			pids = append(pids, p.Parent)
+		}
+		pids = append(pids, pid)
+	}
+	return pids
+}
+
+// addHiddenGroups appends a pseudo-process for each of the command's process groups that exists although none of its
+// members is listed. The zombies that the job's parent will reap, such as the group's leader, do not count as members.
+func (t *processTree) addHiddenGroups(listed []Process) []Process {
+	parent := t.parentPID()
+	for _, id := range t.liveGroups() {
+		isMember := func(p Process) bool { return p.Group == id && !(p.isZombie && p.Parent == parent) }
+		if !slices.ContainsFunc(listed, isMember) {
+			listed = append(listed, groupAsProcess(id))
+		}
+	}
+	return listed
 }
 
 func (t *processTree) rootPIDs(children func(int) []int) []int {

@@ -19,7 +19,7 @@ type slots struct {
 // serveSlots starts a slot for each AddSlot request. After the owner dies, it waits for all slots to finish,
 // and reports whether all their jobs are known to have exited.
 func serveSlots(first Request, further <-chan Request) (allJobsEnded bool) {
-	leaveOrphansToOwner() // if a subreaper is killed, the owner must adopt its job in order to terminate it
+	SetSubreaper(false) // if a subreaper is killed, the owner must adopt its job in order to terminate it
 	var all slots
 	// This goroutine is initialising packages, so it is locked to its thread. On a busy machine each wakeup
 	// may make Go start a thread, which is fatal at the process limit. Another goroutine therefore does the

@@ -85,12 +85,18 @@ func (s *Supervisor) Run(job Job, lease shutdown.Lease) {
 }
 
 // TerminateOrphans terminates a job whose watchdog was killed. The job's exit status is lost. group is 0 if
-// the watchdog had not yet answered the start request.
-func (s *Supervisor) TerminateOrphans(group int, requested time.Time, rules shutdown.Rules, lease shutdown.Lease) {
+// the watchdog had not yet answered the start request. mainPID is 0 in that case too, or if the command has exited.
+func (s *Supervisor) TerminateOrphans(mainPID, group int, requested time.Time, rules shutdown.Rules, lease shutdown.Lease) {
 	f := &processTree{group: group, roots: s.roots, mainStatus: new(syscall.WaitStatus(syscall.SIGKILL))}
 	if group == 0 {
 		f.candidateGroups = unreportedGroups(requested)
 	}
+	if !adoptsOrphans() {
+		// Only the process groups identify the job, and the command may have created one.
+		f.mainPID = mainPID
+		f.abandoned = true
+	}
+
 	m := shutdown.New(rules, lease)
 	m.Terminate(Now())
 	m.MainExited(Now(), 0)
@@ -291,7 +297,7 @@ func (s *Supervisor) reportChanges(f *processTree, m *shutdown.Machine) {
 		killedBy = f.mainStatus.Signal()
 	}
 	m.MainExited(Now(), killedBy)
-	if !f.childless { // otherwise the JobDone report follows at once and carries the status
+	if !f.isKnownEmpty() { // otherwise the JobDone report follows at once and carries the status
 		s.report(Report{Kind: MainExited, Status: *f.mainStatus})
 	}
 }

@@ -1,21 +1,38 @@
 package watchdog
 
 import (
+	"sync/atomic"
 	"syscall"
 	"time"
 	"unsafe"
 )
 
 const (
-	adoptsOrphans = true
-	noSigpipe     = syscall.MSG_NOSIGNAL
-	closeOnExec   = syscall.MSG_CMSG_CLOEXEC // set atomically, since a subreaper may fork at any time
+	supportsSubreapers = true
+	noSigpipe          = syscall.MSG_NOSIGNAL
+	closeOnExec        = syscall.MSG_CMSG_CLOEXEC // set atomically, since a subreaper may fork at any time
 
 	setChildSubreaper = 36
 )
 
-// leaveOrphansToOwner clears the child subreaper attribute that becomeWatchdog set.
-func leaveOrphansToOwner() { _, _, _ = syscall.RawSyscall(syscall.SYS_PRCTL, setChildSubreaper, 0, 0) }
+// subreaperRejected records that the host has no child subreapers. Linux has had them since 3.4, but older
+// versions of qemu-user and gVisor do not.
+var subreaperRejected atomic.Bool
+
+// SetSubreaper sets or clears the child subreaper attribute, which makes this process adopt its orphaned descendants.
+func SetSubreaper(on bool) {
+	var value uintptr
+	if on {
+		value = 1
+	}
+
+	_, _, errno := syscall.RawSyscall(syscall.SYS_PRCTL, setChildSubreaper, value, 0)
+	subreaperRejected.Store(errno != 0)
+}
+
+// adoptsOrphans reports whether a job's orphans become children of the job's parent. The result is valid after a
+// call of SetSubreaper.
+func adoptsOrphans() bool { return !subreaperRejected.Load() }
 
 // Now returns the time on a clock that all processes share, and that runs while the machine sleeps.
 func Now() time.Duration {
@@ -26,10 +43,8 @@ func Now() time.Duration {
 	return time.Duration(t.Nano())
 }
 
-// becomeWatchdog makes this process a child subreaper, so that it adopts its orphaned descendants, and sets
-// its process name.
-func becomeWatchdog() {
-	_, _, _ = syscall.RawSyscall(syscall.SYS_PRCTL, setChildSubreaper, 1, 0) // supported since Linux 3.4
+// setProcessName gives this process the name of a watchdog.
+func setProcessName() {
 	name := []byte(processName + "\x00")
 	_, _, _ = syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_SET_NAME, uintptr(unsafe.Pointer(&name[0])), 0)
 }

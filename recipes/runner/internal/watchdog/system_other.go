@@ -11,12 +11,15 @@ import (
 
 // Adopting orphans is implemented only on Linux. On other systems, a job consists of its process group.
 const (
-	adoptsOrphans = false
-	noSigpipe     = 0
-	closeOnExec   = 0
+	supportsSubreapers = false
+	noSigpipe          = 0
+	closeOnExec        = 0
 )
 
-func leaveOrphansToOwner() {}
+// SetSubreaper does nothing on this system.
+func SetSubreaper(bool) {}
+
+func adoptsOrphans() bool { return false }
 
 // Now returns the time on a clock that all processes share.
 func Now() time.Duration {
@@ -25,7 +28,7 @@ func Now() time.Duration {
 	return time.Duration(t.Nano())
 }
 
-func becomeWatchdog() {}
+func setProcessName() {}
 
 func dieWithParent(*syscall.SysProcAttr, syscall.Signal) {}
 

@@ -59,7 +59,7 @@ func TestOrphanedJobIsTerminatedEvenIfItsPIDIsUnknown(t *testing.T) {
 
 	s := NewSupervisor(nil, func(Report) {}, func() []int { return nil })
 	defer s.Close()
-	s.TerminateOrphans(0, requested, shutdown.Rules{Grace: time.Minute}, shutdown.Lease{})
+	s.TerminateOrphans(0, 0, requested, shutdown.Rules{Grace: time.Minute}, shutdown.Lease{})
 	assert.False(t, isRunning(job), "the orphaned job must be terminated")
 	assert.True(t, isRunning(older), "an older orphan must keep running")
 	assert.True(t, isRunning(neighbour), "a process group with a live parent must keep running")
