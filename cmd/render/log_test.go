@@ -65,6 +65,16 @@ func TestLogLayout(t *testing.T) {
 		},
 		{"no path", []termview.LogEntry{{Note: "a gap"}}, head + "a gap\n"},
 		{"next day", []termview.LogEntry{{Time: noon.AddDate(0, 0, 1), Path: "/a"}}, "── 2030-01-03 ──\n" + head + "/a\n"},
+		{"line without a newline", []termview.LogEntry{{Path: "/a", Value: []byte("on")}}, head + "/a\n    on\n"},
+		{"line with a newline", []termview.LogEntry{{Path: "/a", Value: []byte("on\n")}}, head + "/a\n    on\\n\n"},
+		{"only a newline", []termview.LogEntry{{Path: "/a", Value: []byte("\n")}}, head + "/a\n    \\n\n"},
+		{"two lines", []termview.LogEntry{{Path: "/a", Value: []byte("a\nb\n")}}, head + "/a\n    a\n    b\n"},
+		{"JSON with a newline", []termview.LogEntry{{Path: "/a", Value: []byte("[1]\n")}}, head + "/a\n    [1]\n"},
+		{
+			"protobuf with one field",
+			[]termview.LogEntry{{Path: "/a", Value: []byte("\x08\x01")}},
+			head + "/a\n    (looks like protobuf, by field\n    number)\n    1: 1\n",
+		},
 		{"short JSON", []termview.LogEntry{{Path: "/a", Value: []byte("{\n\"a\":1,\n\"b\":\"x  y\"}")}}, head + "/a\n" + `    {"a": 1, "b": "x  y"}` + "\n"},
 		{
 			"wrapped diff",

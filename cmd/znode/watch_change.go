@@ -1,6 +1,7 @@
 package znode
 
 import (
+	"bytes"
 	"fmt"
 	"iter"
 	"os"
@@ -79,6 +80,25 @@ func (o eventOutput) note(terminal bool) string {
 		return "coalesced"
 	case o.Synthetic:
 		return "synthetic"
+	case o.Event == string(watch.Changed) && terminal:
+		return newlineNote(o.oldValue, o.value)
+	}
+	return ""
+}
+
+// newlineNote describes a change of only the final newline, which a diff does not show. It returns "" for other
+// changes.
+func newlineNote(before, after []byte) string {
+	addsNewline := func(short, long []byte) bool {
+		line, ok := bytes.CutSuffix(long, []byte("\n"))
+		return ok && len(line) > 0 && bytes.Equal(line, short)
+	}
+
+	switch {
+	case addsNewline(before, after):
+		return "only a final newline was added"
+	case addsNewline(after, before):
+		return "only the final newline was removed"
 	}
 	return ""
 }

@@ -35,6 +35,8 @@ type Value struct {
 	isJSON   bool
 	binary   []byte // data in an unknown format, which has no text
 	tooLarge bool   // the value has no text, because it exceeds maxDecompressedBytes
+
+	isLineWithNewline bool // the data is one line of plain text, with a final newline
 }
 
 // IsBinary reports whether the value is binary data in an unknown format.
@@ -122,6 +124,7 @@ func (v *Value) setText(data []byte) {
 		data = flatArray().ReplaceAllFunc(indented.Bytes(), joinIfShort)
 	}
 	v.text = Escape(string(data), "\n\t")
+	v.isLineWithNewline = !v.isJSON && len(data) > 0 && bytes.IndexByte(data, '\n') == len(data)-1
 }
 
 // flatArray matches an indented array in which no line opens another array or object.

@@ -76,7 +76,8 @@ func (v Value) Line(width int) string {
 }
 
 // Lines yields the value for a log. It is like [Value.Styled], but JSON takes one line if it fits in width
-// characters, and binary data is shown as by [Value.Line]. Tabs become blanks.
+// characters, and binary data is shown as by [Value.Line]. Tabs become blanks. The newline at the end of a single
+// line is shown as \n, because it is a common reason why an application ignores a value.
 func (v Value) Lines(width int, whole bool) iter.Seq[palette.Text] {
 	switch {
 	case v.IsBinary() && whole:
@@ -86,6 +87,9 @@ func (v Value) Lines(width int, whole bool) iter.Seq[palette.Text] {
 	}
 
 	text := palette.Text{Plain: strings.ReplaceAll(v.text, "\t", "    ")}
+	if v.isLineWithNewline {
+		text.Plain = strings.TrimSuffix(text.Plain, "\n") + `\n`
+	}
 	if v.isJSON {
 		joined := joinJSONLines(text.Plain)
 		if utf8.RuneCountInString(joined) <= width {
