@@ -156,7 +156,7 @@ func operatorError(cmd *cobra.Command, text, name, operator, value string) error
 }
 
 // fieldName matches up to the first "=" outside quotes.
-var fieldName = lazyregexp.New(`^(\."(\\.|[^"\\])*"|[^=])*`)
+var fieldName = lazyregexp.New(`^([.\[]"(\\.|[^"\\])*"|[^=])*`)
 
 func cutAssignment(text string) (name, value string, ok bool) {
 	name = fieldName().FindString(text)

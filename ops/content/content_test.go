@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops/content"
+	"github.com/zooctl/zooctl/ops/internal/jsondiff"
 )
 
 func zipped(t *testing.T, text []byte) []byte {
@@ -64,6 +65,7 @@ func TestJSONFieldsCanBeReadAndReplacedByPath(t *testing.T) {
 	const data = `{ "a": {"b.c": [1, {"d": "x\ny"}]}, "n": 12345678901234567890, "*": true }`
 	for name, want := range map[string]string{
 		`.a."b.c"[1].d`: "x\ny", `.n`: "12345678901234567890", `."*"`: "true", `.a`: `{"b.c": [1, {"d": "x\ny"}]}`,
+		`.a["b.c"][1].d`: "x\ny", `["*"]`: "true",
 	} {
 		field, err := content.ParseField(name)
 		require.NoError(t, err)
@@ -76,10 +78,32 @@ func TestJSONFieldsCanBeReadAndReplacedByPath(t *testing.T) {
 		assert.NoError(t, err, "Field, %s changed", name)
 		assert.Equal(t, "a <b>", string(got), "Field, %s changed", name)
 	}
-	for _, name := range []string{"", "a", ".", ".a..b", ".a[x]", ".a[]", `."a`, ".a[1"} {
+	for _, name := range []string{"", "a", ".", ".a..b", ".a[x]", ".a[]", `."a`, ".a[1", `.a["b`, `.a["b"`, `.a["b"]c`, `.a[""]`} {
 		_, err := content.ParseField(name)
 		assert.ErrorIs(t, err, content.ErrBadField, "ParseField(%q)", name)
 	}
+}
+
+// FuzzFieldOfDiffCanBeParsed checks that the field name in a diff means the same as the quoted key.
+func FuzzFieldOfDiffCanBeParsed(f *testing.F) {
+	for _, key := range []string{"plain", "retention.ms", "a=b", `a"]b`, `a\b`, "-1", ":a", "*", "日", "\a\x7f", "\u202e", "\U000e0001"} {
+		f.Add(key)
+	}
+	f.Fuzz(func(t *testing.T, key string) {
+		quoted, err := json.Marshal(key)
+		require.NoError(t, err, "Marshal(%q)", key)
+		lines, ok := jsondiff.Diff(nil, []byte(`{`+string(quoted)+`:1}`))
+		if key == "" || !ok {
+			return
+		}
+		name := strings.TrimSuffix(strings.TrimPrefix(lines[0], "+"), " 1")
+
+		want, err := content.ParseField("." + string(quoted))
+		require.NoError(t, err, "ParseField of the quoted key %s", quoted)
+		got, err := content.ParseField(name)
+		require.NoError(t, err, "ParseField(%q)", name)
+		assert.Equal(t, want, got, "ParseField(%q)", name)
+	})
 }
 
 // FuzzSetField checks that SetField always produces valid JSON.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/tidwall/gjson"
@@ -23,6 +24,7 @@ var (
 )
 
 // ParseField parses the name of a field, such as .a.b, .servers[0].host or ."a.b", for [Field] and [SetField].
+// It also accepts a key as diffs print it, as in .config["a.b"].
 func ParseField(name string) (FieldPath, error) {
 	bad := func() (FieldPath, error) {
 		return "", fmt.Errorf("%w %q: expected a path such as .a.b, .a[0] or .\"a b\"", ErrBadField, name)
@@ -45,6 +47,12 @@ func ParseField(name string) (FieldPath, error) {
 				end = len(rest) - 1
 			}
 			part, rest = rest[1:1+end], rest[1+end:]
+		case strings.HasPrefix(rest, `["`):
+			var ok bool
+			if part, rest, ok = cutBracketedKey(rest); !ok {
+				return bad()
+			}
+			isKey = true
 		case rest[0] == '[':
 			end := strings.IndexByte(rest, ']')
 			if end < 2 || strings.Trim(rest[1:end], "0123456789") != "" {
@@ -67,6 +75,18 @@ func ParseField(name string) (FieldPath, error) {
 		return bad()
 	}
 	return FieldPath(strings.Join(parts, ".")), nil
+}
+
+// cutBracketedKey parses the ["key"] at the start of name. The key has Go's escapes, because diffs print those.
+func cutBracketedKey(name string) (key, rest string, ok bool) {
+	quoted, err := strconv.QuotedPrefix(name[1:])
+	if err != nil {
+		return "", "", false
+	}
+
+	key, _ = strconv.Unquote(quoted) // QuotedPrefix has checked the syntax
+	rest, ok = strings.CutPrefix(name[1+len(quoted):], "]")
+	return key, rest, ok
 }
 
 // FieldPath is a field name in the path syntax of gjson. Use [ParseField] to create one.
