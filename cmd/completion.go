@@ -97,11 +97,19 @@ func completeBash(a *cli.App, cmd *cobra.Command, t bashCompletionRequest) error
 	expandVariables(words[:len(words)-1], a.Shell.Getenv)
 	expandVariables(later, a.Shell.Getenv)
 
-	ctx := completion.WithRequest(cmd.Context(), &completion.Request{LaterWords: later})
-	list, file := a.Suggest(ctx, words[min(1, len(words)-1):])
+	request := &completion.Request{LaterWords: later}
+	list, file := a.Suggest(completion.WithRequest(cmd.Context(), request), words[min(1, len(words)-1):])
 	if file && len(list) == 0 {
 		return cli.Reported(exit.No)
 	}
+
+	// A key that gains double quotes does not continue the typed text, so it is completed from the start.
+	gainsQuotes := request.Kind != completion.Word && len(list) > 0 && !strings.HasPrefix(list[0].Text, words[len(words)-1])
+	if gainsQuotes {
+		rawWord = strings.TrimSuffix(rawWord, t.word)
+		t.word = ""
+	}
+
 	answer := strings.Join(t.candidates(rawWord, list), "\n")
 	if answer != "" {
 		answer += "\n"

@@ -58,6 +58,7 @@ type completionResult struct {
 	line   string
 	list   []Suggestion
 	status completion.Status
+	kind   completion.Kind
 }
 
 func newCompleter(ctx context.Context, ask func(context.Context, []string) []Suggestion, wake func()) *completer {
@@ -149,7 +150,7 @@ func (c *completer) suggest(doc prompt.Document) []prompt.Suggest {
 		return nil
 	}
 	if result := c.lookup(line, words, laterWords(line, firstLine(doc.TextAfterCursor()))); result != nil {
-		c.shown, c.sourceSuggestions = toMenu(result.list, raw)
+		c.shown, c.sourceSuggestions = toMenu(result.list, raw, result.kind)
 		c.status = result.status
 	}
 	return c.shown
@@ -253,7 +254,7 @@ func (c *completer) startRequest(line string, words, later []string) *completion
 		}
 		request := &completion.Request{LaterWords: later}
 		list := c.completeFunc(completion.WithRequest(ctx, request), words)
-		result := &completionResult{line: line, list: list, status: request.Status}
+		result := &completionResult{line: line, list: list, status: request.Status, kind: request.Kind}
 		<-c.callToken
 		if c.storeResult(ctx, q, result) {
 			c.wake()
@@ -298,7 +299,7 @@ func (c *completer) storeResult(ctx context.Context, q *completionRequest, resul
 //
 // Suggestions with control characters are dropped: they cannot be typed and must not reach the terminal.
 // Suggestions that do not start with the word are used only if there are no others.
-func toMenu(list []Suggestion, raw string) (texts []prompt.Suggest, sources []Suggestion) {
+func toMenu(list []Suggestion, raw string, kind completion.Kind) (texts []prompt.Suggest, sources []Suggestion) {
 	cut := strings.LastIndexByte(raw, ' ') + 1
 	var others []prompt.Suggest
 	var near []Suggestion
@@ -306,10 +307,12 @@ func toMenu(list []Suggestion, raw string) (texts []prompt.Suggest, sources []Su
 		if strings.ContainsFunc(s.Text, unicode.IsControl) {
 			continue
 		}
-		if text, ok := completeTyped(raw, s.Text); ok {
+		text, continues := quoteSuggestion(raw, s, kind)
+		if continues {
 			texts = append(texts, prompt.Suggest{Text: text[cut:], Description: replaceControlChars(s.Description)})
 			sources = append(sources, s)
-		} else if len(texts) == 0 && !strings.ContainsAny(raw, `'"\`) {
+		} else if start, ok := retypeFrom(raw, kind); ok && len(texts) == 0 {
+			text, _ = quoteSuggestion(start, s, kind)
 			others = append(others, prompt.Suggest{Text: text, Description: replaceControlChars(s.Description)})
 			near = append(near, s)
 		}
@@ -318,6 +321,34 @@ func toMenu(list []Suggestion, raw string) (texts []prompt.Suggest, sources []Su
 		return others, near
 	}
 	return texts, sources
+}
+
+// quoteSuggestion is like completeTyped, but lets the user go on typing a field. This shell rejects text after a
+// closing quote.
+func quoteSuggestion(raw string, s Suggestion, kind completion.Kind) (text string, ok bool) {
+	if kind == completion.Word || !s.Open {
+		return completeTyped(raw, s.Text)
+	}
+
+	text, closing, ok := continueTyped(raw, s.Text)
+	if kind == completion.Assignment {
+		return text, ok
+	}
+	return text + closing, ok
+}
+
+// retypeFrom returns the part of raw to keep for a suggestion that does not start with raw. ok is false if such a
+// suggestion cannot be used.
+func retypeFrom(raw string, kind completion.Kind) (start string, ok bool) {
+	switch {
+	case !strings.ContainsAny(raw, `'"\`):
+		return "", true
+	case kind == completion.Word || strings.Contains(raw, " "):
+		return "", false
+	case raw[0] == '\'':
+		return "'", true
+	}
+	return "", true
 }
 
 // commonPrefixRemainder returns the text to append to line to reach the common prefix of its suggestions. It returns ""

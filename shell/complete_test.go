@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/completion"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
@@ -147,7 +148,7 @@ func TestCompletionEntriesAreQuotedAndContainNoControlCharacters(t *testing.T) {
 		{"", "a\u009bb", nil},
 	} {
 		var got []string
-		all, _ := toMenu([]Suggestion{{Text: k.text, Description: "x\ay"}}, k.raw)
+		all, _ := toMenu([]Suggestion{{Text: k.text, Description: "x\ay"}}, k.raw, completion.Word)
 		for _, s := range all {
 			got = append(got, s.Text)
 			assert.Equal(t, "x\ufffdy", s.Description, "description with a control character")
@@ -204,7 +205,7 @@ func TestTabCompletionQuotesSpecialCharactersInPaths(t *testing.T) {
 			_, raw := splitPartial(line)
 			if random.IntN(2) == 0 {
 				c := completer{shownFor: line}
-				c.shown, c.sourceSuggestions = toMenu([]Suggestion{{Text: path + "x"}, {Text: path + "y"}}, raw)
+				c.shown, c.sourceSuggestions = toMenu([]Suggestion{{Text: path + "x"}, {Text: path + "y"}}, raw, completion.Word)
 				if common := c.commonPrefixRemainder(line); common != "" && !strings.HasSuffix(path, ";") {
 					line += common + "x"
 				} else if !strings.HasSuffix(path, ";") {
@@ -213,7 +214,7 @@ func TestTabCompletionQuotesSpecialCharactersInPaths(t *testing.T) {
 				path += "x"
 				_, raw = splitPartial(line)
 			}
-			shown, _ := toMenu([]Suggestion{{Text: path}}, raw)
+			shown, _ := toMenu([]Suggestion{{Text: path}}, raw, completion.Word)
 			if len(shown) != 1 {
 				t.Fatalf("suggestions after %q = %v, want only %q", line, shown, path)
 			}
@@ -225,5 +226,27 @@ func TestTabCompletionQuotesSpecialCharactersInPaths(t *testing.T) {
 				t.Fatalf("parse(%q) = %+v, %v; want the path %q", line, got, err, path)
 			}
 		}
+	}
+}
+
+func TestMenuLetsTheUserContinueAField(t *testing.T) {
+	for _, c := range []struct {
+		kind      completion.Kind
+		raw, text string
+		want      string
+	}{
+		{completion.Assignment, `.c.`, `.c."a.b"=`, `.c.\"a.b\"=`},
+		{completion.Assignment, `.c.a`, `.c."a.b"=`, `.c.\"a.b\"=`},
+		{completion.Assignment, `'.db.h`, `.db.host=`, `'.db.host=`},
+		{completion.Assignment, `'.d`, `.db`, `'.db`},
+		{completion.Assignment, `'.c.a`, `.c."a.b"=`, `'.c."a.b"=`},
+		{completion.Assignment, `.\"a.b\".c`, `."a.b"."c.d"=`, `.\"a.b\".\"c.d\"=`},
+		{completion.Field, `.`, `."a.b"`, `.\"a.b\"`},
+		{completion.Field, `'.d`, `.db`, `'.db'`},
+		{completion.Word, `'/keys/YW`, `/keys/YWJjZA==`, `'/keys/YWJjZA=='`},
+	} {
+		shown, _ := toMenu([]Suggestion{{Text: c.text, Open: true}}, c.raw, c.kind)
+		require.Len(t, shown, 1, "menu for %s with the suggestion %s", c.raw, c.text)
+		assert.Equal(t, c.want, shown[0].Text, "completion of %s to %s", c.raw, c.text)
 	}
 }

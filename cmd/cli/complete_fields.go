@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/sample"
+	"github.com/zooctl/zooctl/internal/completion"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -47,7 +48,23 @@ func (a *App) completeField(cmd *cobra.Command, flag *pflag.Flag, word string) (
 
 	// The flag is repeatable in the commands that take NAME=VALUE.
 	_, assigns := flag.Value.(pflag.SliceValue)
-	return fieldSuggestions(fields, parent, last, assigns)
+	kind := completion.Field
+	if assigns {
+		kind = completion.Assignment
+	}
+	completion.ReportKind(ctx, kind)
+
+	return fieldSuggestions(fields, parent, quoteIfNeeded(last, fields), assigns)
+}
+
+// quoteIfNeeded returns the partly typed key last, with an opening quote if no field starts with it otherwise. The
+// user cannot know that .ret is the start of ."retention.ms".
+func quoteIfNeeded(last string, fields []string) string {
+	key, isKey := strings.CutPrefix(last, ".")
+	if !isKey || slices.ContainsFunc(fields, func(field string) bool { return strings.HasPrefix(field, last) }) {
+		return last
+	}
+	return `."` + key
 }
 
 // fieldSuggestions formats those results of [sample.Values.Fields] that start with last.

@@ -24,10 +24,20 @@ const (
 	Failed                // the list is unknown, for example because no server answered
 )
 
+// Kind says what is being completed, if that affects the quoting of the suggestions.
+type Kind int
+
+const (
+	Word       Kind = iota // anything else
+	Field                  // the name of a JSON field, whose last key may gain double quotes
+	Assignment             // a Field that "=" and a value must follow in the same word
+)
+
 // Request is one computation of suggestions.
 type Request struct {
 	LaterWords []string // the words of the command after the one being completed
 	Status     Status   // set by [Report]
+	Kind       Kind     // set by [ReportKind]
 }
 
 type requestKey struct{}
@@ -41,6 +51,13 @@ func WithRequest(ctx context.Context, r *Request) context.Context {
 func Report(ctx context.Context, status Status) {
 	if r, ok := ctx.Value(requestKey{}).(*Request); ok {
 		r.Status = status
+	}
+}
+
+// ReportKind sets the kind of the word that is being completed. It does nothing without a request.
+func ReportKind(ctx context.Context, kind Kind) {
+	if r, ok := ctx.Value(requestKey{}).(*Request); ok {
+		r.Kind = kind
 	}
 }
 

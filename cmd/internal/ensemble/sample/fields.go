@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/content"
@@ -180,19 +181,19 @@ const maxFields = 100_000
 // character would combine with the equals sign.
 func quoteKey(key string) string {
 	isSpecial := func(r rune) bool {
-		return strings.ContainsRune(`.["=\`, r) || unicode.IsSpace(r) || unicode.IsControl(r)
+		return strings.ContainsRune(`.["=\`, r) || unicode.IsSpace(r) || valuetext.IsControl(r)
 	}
 	if !strings.ContainsFunc(key, isSpecial) && strings.TrimRight(key, "-+*/%|") == key {
 		return key
 	}
 
-	// Package json would leave DEL and the C1 control characters unescaped.
+	// Package json would leave DEL, the C1 control characters and the bidirectional controls unescaped.
 	var escaped strings.Builder
 	for _, r := range key {
 		switch {
 		case r == '"' || r == '\\':
 			escaped.WriteString(`\` + string(r))
-		case unicode.IsControl(r):
+		case valuetext.IsControl(r):
 			fmt.Fprintf(&escaped, `\u%04x`, r)
 		default:
 			escaped.WriteRune(r)
@@ -218,7 +219,7 @@ func typeOf(value json.RawMessage) string {
 }
 
 // fieldComponent matches one component of a field name. The component may be incomplete.
-var fieldComponent = lazyregexp.New(`\."(\\.?|[^"\\])*"?|\.[^.\[=]*|\[[0-9]*\]?`)
+var fieldComponent = lazyregexp.New(`\."(\\.?|[^"\\])*"?|\.[^.\[=]*|\["(\\.|[^"\\])*"\]|\[[0-9]*\]?`)
 
 // SplitField splits a partly typed field name before its last component. ok is false if word is not the start of a
 // field name, for example because it continues with "=".

@@ -148,8 +148,11 @@ func TestEverySuggestedFieldCanBeRead(t *testing.T) {
 }
 
 func TestSuggestedFieldsEscapeControlCharacters(t *testing.T) {
-	data := []byte(`{"a\u001b":1,"b\u007f":1,"c\u009b":1}`)
-	want := []string{`."a\u001b"` + "\tnumber", `."b\u007f"` + "\tnumber", `."c\u009b"` + "\tnumber"}
+	data := []byte(`{"a\u001b":1,"b\u007f":1,"c\u009b":1,"d\u202e":1,"e\u2028":1}`)
+	var want []string
+	for _, name := range []string{`."a\u001b"`, `."b\u007f"`, `."c\u009b"`, `."d\u202e"`, `."e\u2028"`} {
+		want = append(want, name+"\tnumber")
+	}
 	assert.Equal(t, want, fieldsBelow(data, ""), "fields of %s", data)
 }
 

@@ -1,0 +1,34 @@
+//go:build linux || darwin
+
+package repl_test
+
+import (
+	"testing"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+)
+
+func TestTypingCanContinueAfterTabHasCompletedAField(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	value := []byte(`{"config":{"retention.ms":1},"log.dirs":{"first.one":"ssd"}}`)
+	must.Get(clustertest.Dial(t, servers).Create(t.Context(), "/t", value, ops.CreateOptions{}))(t)
+	w := shellOn(t, servers)
+
+	const get = "\rget /t --field '.config.\"retention.ms\"'"
+	for _, c := range []struct{ keys, want string }{
+		{"update /t --field .config.\t1001" + get, "1001"},
+		{"update /t --field=.config.ret\t1002" + get, "1002"},
+		{"update /t --field '.c\t.ret\t1003'" + get, "1003"},
+		{"get /t --field .config.ret\t", "1003"},
+		{"get /t --field .log\t.f\t", "ssd"},
+		{"get /t --field '[\"log.dirs\"].\t", "ssd"},
+	} {
+		w.Send(c.keys + "\r")
+		w.Shows("\n" + c.want + "\n")
+		w.Send("clear\r")
+		w.Hides("\n" + c.want + "\n")
+	}
+}
