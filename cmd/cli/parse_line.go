@@ -49,7 +49,9 @@ func (a *App) wordsForCobra(root *cobra.Command) []string {
 	if last := len(words) - 1; last > 0 && (words[0] == cobra.ShellCompRequestCmd || words[0] == cobra.ShellCompNoDescRequestCmd) {
 		// The last word is incomplete, so it is not translated.
 		a.Line.parsed = guess.ExpandShortForm(a.parseLine(root, words[1:last]), words[last])
-		return append(words[:1:1], a.wordsToComplete(root, words[last])...)
+		line := a.wordsToComplete(root, words[last])
+		hideValueMarks(root, line)
+		return append(words[:1:1], line...)
 	}
 	a.Line.parsed = a.parseLine(root, words)
 	a.Line.Words = a.Line.parsed.Words
