@@ -33,19 +33,15 @@ func (r *Request) showPosition(c Client, conn *ops.Conn) (hide func()) {
 		return func() {}
 	}
 
-	schedule := waitreason.Schedule{Delay: waitreason.ShowDelay, Interval: positionInterval}
-	if c.Interactive {
-		schedule.Delay = positionDelay
-	}
+	schedule := waitreason.Schedule{Delay: positionDelay, Interval: positionInterval}
 	return schedule.Show(c.Stderr, func(ctx context.Context) (string, error) {
-		position, since := r.position(ctx, conn)
-
-		// A script may run zooctl beside other commands. A line with a running clock would be redrawn all the
-		// time, and would erase their unfinished lines.
-		if position == "" || !c.Interactive {
-			return position, nil
+		p, isWaiting := r.position(ctx, conn)
+		if !isWaiting {
+			return "", nil
 		}
-		return fmt.Sprintf("%s, there for %v", position, time.Since(since).Round(time.Second)), nil
+
+		r.shownHolder = p.holder
+		return p.statusText(time.Now()), nil
 	})
 }
 
@@ -56,10 +52,10 @@ func (r *Request) logPosition(c Client, conn *ops.Conn) (stop func()) {
 	wg.Go(func() {
 		logged := ""
 		for pause := positionDelay; await.Sleep(ctx, pause); pause = positionInterval {
-			position, _ := r.position(ctx, conn)
-			if position != "" && position != logged {
-				c.Notice(position)
-				logged = position
+			p, isWaiting := r.position(ctx, conn)
+			if isWaiting && p.logText() != logged {
+				logged = p.logText()
+				c.Notice(logged)
 			}
 		}
 	})
@@ -69,30 +65,50 @@ func (r *Request) logPosition(c Client, conn *ops.Conn) (stop func()) {
 	}
 }
 
-// position describes the session's position in the first queue in which it is waiting. It ignores errors,
+// position is a waiter's place in a queue.
+type position struct {
+	path          string
+	place         int // 1 for the first waiter
+	holder        string
+	holderArrived time.Time // when the holder joined the queue
+}
+
+// statusText describes p for the status line. The path comes last, because a narrow window cuts off the end.
+func (p position) statusText(now time.Time) string {
+	age := now.Sub(p.holderArrived).Round(time.Second)
+	return fmt.Sprintf("%s in line behind %s (which arrived %v ago) at %s", ordinal(p.place), p.holder, age, p.path)
+}
+
+// logText describes p for --verbose.
+func (p position) logText() string {
+	return fmt.Sprintf("%s: %s in line behind %s", p.path, ordinal(p.place), p.holder)
+}
+
+// position returns the session's position in the first queue in which it is waiting. It ignores errors,
 // which the lock request reports.
-func (r *Request) position(ctx context.Context, conn *ops.Conn) (position string, since time.Time) {
+func (r *Request) position(ctx context.Context, conn *ops.Conn) (p position, isWaiting bool) {
 	for _, path := range r.Paths {
 		queue, err := r.Resource.listQueue(ctx, conn, path)
 		if err != nil {
 			break
 		}
-		if position, since := positionIn(queue, conn.SessionID()); position != "" {
-			return path + ": " + position, since
+		if p, isWaiting := positionIn(path, queue, conn.SessionID()); isWaiting {
+			return p, true
 		}
 	}
-	return "", since
+	return position{}, false
 }
 
-// positionIn describes a session's position in a queue, and returns when the first client joined the queue.
-// The description is "" if the session is not waiting.
-func positionIn(queue []recipes.Queued, session int64) (position string, since time.Time) {
+// positionIn returns a session's position in the queue at path.
+func positionIn(path string, queue []recipes.Queued, session int64) (p position, isWaiting bool) {
 	i := slices.IndexFunc(queue, func(q recipes.Queued) bool { return q.Stat.EphemeralOwner == session })
 	if i < 1 || queue[i].First {
-		return "", since
+		return position{}, false
 	}
-	who := cmp.Or(strings.TrimSpace(queue[0].Who), fmt.Sprintf("session 0x%x", uint64(queue[0].Stat.EphemeralOwner)))
-	return ordinal(i) + " in line behind " + who, queue[0].Stat.Created()
+
+	first := queue[0]
+	holder := cmp.Or(strings.TrimSpace(first.Who), fmt.Sprintf("session 0x%x", uint64(first.Stat.EphemeralOwner)))
+	return position{path: path, place: i, holder: holder, holderArrived: first.Stat.Created()}, true
 }
 
 func ordinal(n int) string {

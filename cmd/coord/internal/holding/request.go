@@ -42,6 +42,8 @@ type Request struct {
 	Verbose  bool     // show the queue position even without a terminal
 
 	onAcquired func(path string) (done func()) // if set, Run calls it before the command starts, and done afterwards
+
+	shownHolder string // the last holder in the status line; read it only while the line is hidden
 }
 
 // Result is the outcome of a request.
@@ -116,6 +118,7 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 	c.OnEvent(runner.EventWaiting, r.Paths[0])
 	timeout := errtext.New(recipes.ErrWaitTimeout, "%s did not become free in time", r.Resource.Name)
 
+	r.shownHolder = ""
 	sessions := 0
 	err = c.Sessions.RunFor(ctx, r.Wait, timeout, func(waitCtx context.Context, conn *ops.Conn) error {
 		sessions++
@@ -148,6 +151,11 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 		}
 		return err
 	})
+
+	// The status line has been erased. Reading the holder again could delay the exit, for example during an outage.
+	if errors.Is(err, timeout) && r.shownHolder != "" {
+		err = fmt.Errorf("%w (last held by %s)", err, r.shownHolder)
+	}
 	return wasHeld, err
 }
 
