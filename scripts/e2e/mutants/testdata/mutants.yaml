@@ -308,6 +308,13 @@
   package: ./cmd
   test: TestRiskyCommandsAskOnceAndWriteOnlyAfterYes
 
+- promise: A status line on a paused terminal does not keep a waiter from running its job.
+  file: cmd/internal/report/statusline/write_unix.go
+  old: if written == len(text) || time.Now().After(deadline) {
+  new: if written == len(text) || deadline.IsZero() {
+  package: ./cmd/internal/e2e
+  test: TestStatusLineIsNotErasedAfterTheJobHasStarted
+
 - promise: A status line does not erase an unfinished line that was printed before it.
   file: cmd/internal/report/statusline/statusline.go
   old: out = l.freshRow()
