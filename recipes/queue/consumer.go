@@ -46,7 +46,7 @@ type Consumer struct {
 	// decline, if set, is called before each claim, and reports whether to leave the entry to other consumers.
 	decline func(ctx context.Context, name string) bool
 
-	aclPrefetched bool // the ACL for the first claim has been prefetched
+	aclPrefetched bool // the ACL for the first claim, or the first after a wait, has been prefetched
 	layoutChecked bool // the queue is known to have the expected layout
 	idle          idleWaiter
 }
@@ -196,9 +196,7 @@ func (c *Consumer) refreshAndFilter(ctx context.Context) error {
 // waitForItems returns when there may be an item to take.
 func (c *Consumer) waitForItems(ctx context.Context) error {
 	if c.recheckDelay == 0 {
-		c.bucketCount = 1
-		c.patience = patienceAfterWait
-		return c.idle.wait(ctx, &c.listing, c.nextDue)
+		return c.waitInLine(ctx)
 	}
 	// Only the first idle consumer watches the queue. This consumer is skipping entries, so it must not block
 	// the idle consumers behind it.
@@ -207,6 +205,20 @@ func (c *Consumer) waitForItems(ctx context.Context) error {
 	}
 	await.Sleep(ctx, c.recheckDelay)
 	return context.Cause(ctx)
+}
+
+// waitInLine waits in the queue of idle consumers, and prepares for the next claim.
+func (c *Consumer) waitInLine(ctx context.Context) error {
+	err := c.idle.wait(ctx, &c.listing, c.nextDue)
+
+	c.bucketCount = 1
+	c.patience = patienceAfterWait
+
+	// The cached ACL has probably expired. Read it along with the list, but only if a claim is likely to follow.
+	if c.idle.entriesChanged || c.idle.invitation != nil {
+		c.aclPrefetched = false
+	}
+	return err
 }
 
 // checkLayout is called when the queue appears to be empty. It fails with ErrLayout if the items are stored

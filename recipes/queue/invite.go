@@ -151,7 +151,6 @@ func (w *idleWaiter) readInvitation(ctx context.Context) (bool, error) {
 // there had been no invitation.
 func (c *Consumer) claimInvited(ctx context.Context, limit int) ([]*Item, error) {
 	// Read the list before drawing, so that it cannot contain the claim for a later ticket.
-	c.aclPrefetched = false
 	if err := c.refreshAndFilter(ctx); err != nil || len(c.candidates) == 0 {
 		return nil, err
 	}

@@ -31,6 +31,7 @@ type idleWaiter struct {
 	events          map[string]<-chan ops.Event // watches that have not fired yet, by path
 	spuriousWakeups int                         // consecutive wakeups that found no item
 	wokeAt          time.Time                   // when the last wakeup was passed on to the consumer
+	entriesChanged  bool                        // the last wait ended with an event for the entries
 	noWatchdog      bool                        // do not start a watchdog process; see join
 
 	invitation       *invitation // the invitation that ended the last wait, if any
@@ -58,6 +59,8 @@ const maxIdleWait = time.Minute
 // item. due, if not zero, is when the next delayed item is due.
 func (w *idleWaiter) wait(ctx context.Context, last *listing, due time.Time) error {
 	w.invitation = nil
+	w.entriesChanged = false
+
 	for {
 		// The first consumer lists idle/ again now and then, to rejoin if its znode was deleted.
 		if w.node == "" || w.placeKnownAt.IsZero() || (len(w.ahead) == 0 && time.Since(w.placeKnownAt) >= maxIdleWait) {
@@ -129,6 +132,7 @@ func (w *idleWaiter) awaitChange(ctx context.Context, claimed bool, due time.Tim
 		return cmp.Or(context.Cause(ctx), w.q.conn.Err())
 	}
 
+	w.entriesChanged = dir == w.q.entriesDir
 	return w.throttle(ctx)
 }
 
