@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -137,15 +136,15 @@ public final class Recipes {
             case "take":
                 preparePush(operations).run();
                 return () -> {
-                    consume(false);
+                    consume(0);
                     received.acquire(operations);
                 };
 
             case "deliver":
-                return deliver(1, false);
+                return deliver(1, 300);
 
             case "burst":
-                return deliver(workers, true);
+                return deliver(workers, Long.MAX_VALUE);
 
             default:
                 throw new IllegalArgumentException("unknown workload " + name);
@@ -202,9 +201,9 @@ public final class Recipes {
     }
 
     /** Starts the consumers, and returns a run that pushes n items and waits until they have been received. */
-    private Task deliver(int n, boolean keep) throws Exception {
+    private Task deliver(int n, long workMillis) throws Exception {
         Task push = preparePush(n);
-        consume(keep);
+        consume(workMillis);
 
         return () -> {
             push.run();
@@ -229,14 +228,13 @@ public final class Recipes {
         return () -> direct.transaction().forOperations(creates);
     }
 
-    /** Starts a queue with a thread pool for each session. If keep is set, a thread never finishes its first item. */
-    private void consume(boolean keep) throws Exception {
-        CountDownLatch finish = new CountDownLatch(keep ? 1 : 0);
+    /** Starts a queue with a thread pool for each session. Each item occupies a thread for workMillis. */
+    private void consume(long workMillis) throws Exception {
         QueueConsumer<byte[]> consumer = new QueueConsumer<>() {
             @Override
             public void consumeMessage(byte[] item) throws InterruptedException {
                 received.release();
-                finish.await();
+                Thread.sleep(workMillis);
             }
 
             @Override

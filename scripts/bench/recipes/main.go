@@ -19,7 +19,7 @@
 //	count     the workers increment a counter
 //	push      the workers push items
 //	take      the workers start to consume a full queue; it can run only once
-//	deliver   an idle worker receives a new item
+//	deliver   an idle worker receives a new item, and works on it for 300 ms
 //	burst     each idle worker receives a new item and keeps it; it can run only once
 package main
 
@@ -33,6 +33,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/counter"
@@ -122,13 +123,13 @@ func (w *workload) prepare(ctx context.Context) func() {
 
 	case "take":
 		push(ctx, w.openQueue(w.direct), w.operations)
-		return func() { receive(w.consume(ctx, false), w.operations) }
+		return func() { receive(w.consume(ctx, 0), w.operations) }
 
 	case "deliver":
-		return w.deliver(ctx, 1, false)
+		return w.deliver(ctx, 1, 300*time.Millisecond)
 
 	case "burst":
-		return w.deliver(ctx, w.workers, true)
+		return w.deliver(ctx, w.workers, time.Hour)
 	}
 
 	log.Fatalf("unknown workload %q", w.name)
@@ -174,22 +175,22 @@ func (w *workload) campaign(ctx context.Context) func() {
 }
 
 // deliver starts the consumers, and returns a run that pushes n items and waits until they have been received.
-func (w *workload) deliver(ctx context.Context, n int, keep bool) func() {
+func (w *workload) deliver(ctx context.Context, n int, work time.Duration) func() {
 	// Create the queue's znodes, but leave it empty.
 	producer := w.openQueue(w.direct)
 	push(ctx, producer, 1)
 	check(must(producer.NewConsumer().TryNext(ctx)).Done(ctx))
 
-	received := w.consume(ctx, keep)
+	received := w.consume(ctx, work)
 	return func() {
 		push(ctx, producer, n)
 		receive(received, n)
 	}
 }
 
-// consume starts a consumer for each worker, and returns a channel that reports each item. If keep is set, a
-// consumer never finishes its first item.
-func (w *workload) consume(ctx context.Context, keep bool) <-chan struct{} {
+// consume starts a consumer for each worker, and returns a channel that reports each item when its
+// processing starts. The processing takes the time given by work.
+func (w *workload) consume(ctx context.Context, work time.Duration) <-chan struct{} {
 	received := make(chan struct{}, w.workers+w.operations)
 	queues := w.openQueues()
 
@@ -203,7 +204,7 @@ func (w *workload) consume(ctx context.Context, keep bool) <-chan struct{} {
 				}
 
 				received <- struct{}{}
-				if keep {
+				if !await.Sleep(ctx, work) {
 					return nil
 				}
 				if err := item.Done(ctx); err != nil {
