@@ -123,7 +123,7 @@ func (a *App) valuesOfArguments() (on *App, values sample.Values) {
 		if path != "/" {
 			path = strings.TrimSuffix(path, "/")
 		}
-		values.Paths = append(values.Paths, a.Path(path))
+		values.Paths = append(values.Paths, a.Pattern(path))
 	}
 	return on, values
 }

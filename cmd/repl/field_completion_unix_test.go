@@ -32,3 +32,19 @@ func TestTypingCanContinueAfterTabHasCompletedAField(t *testing.T) {
 		w.Hides("\n" + c.want + "\n")
 	}
 }
+
+func TestTabTakesFieldsOnlyFromBelowTheCurrentZnode(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	conn := clustertest.Dial(t, servers)
+	must.Get(conn.Create(t.Context(), "/[a]/config", []byte(`{"own":1001}`), ops.CreateOptions{Parents: true}))(t)
+	must.Get(conn.Create(t.Context(), "/a/config", []byte(`{"other":2}`), ops.CreateOptions{Parents: true}))(t)
+	w := shellOn(t, servers)
+
+	for _, path := range []string{"config", "c*"} {
+		w.Send("cd /[a]\rget " + path + " --field .o\t | sed 's/.*1001$/(found)/' | tr a-z A-Z\r")
+		w.Shows("(FOUND)")
+		w.Send("clear\r")
+		w.Hides("(FOUND)")
+	}
+}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/content"
 )
@@ -24,9 +25,9 @@ const (
 
 // Values describes the JSON values whose fields are completed.
 type Values struct {
-	Paths    []string
-	Patterns bool   // Paths may contain wildcards
-	Encoding string // for [content.Decode], or "" if the values are not compressed
+	Paths    []string // may be results of [pattern.Anchor]
+	Patterns bool     // Paths may contain wildcards
+	Encoding string   // for [content.Decode], or "" if the values are not compressed
 }
 
 // Fields returns the distinct fields directly below the field parent, or at the top level if parent is "". Each result
@@ -92,13 +93,14 @@ func (v Values) read(ctx context.Context, conn *ops.Conn) ([][]byte, error) {
 // omitted, so that the number of requests does not grow with the number of patterns.
 func (v Values) candidates(ctx context.Context, conn *ops.Conn) ([]string, error) {
 	var paths []string
-	for _, path := range spread(v.Paths, maxZnodes) {
+	for _, text := range spread(v.Paths, maxZnodes) {
+		path := pattern.Plain(text)
 		if ops.CheckPath(path) != nil {
 			continue
 		}
 
 		if v.Patterns {
-			parsed, err := parseWildcards(ctx, conn, path)
+			parsed, err := parseWildcards(ctx, conn, text)
 			if err != nil {
 				return nil, err
 			}
