@@ -6,11 +6,11 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
-	"net/url"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/zooctl/zooctl/internal/text/encodedurl"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/ops/content"
@@ -109,7 +109,7 @@ func (v *Value) format(data []byte) (note string) {
 		return FormatSize(int64(len(data))) + " of binary data"
 	}
 
-	if plain, ok := DecodeURL(string(data)); ok {
+	if plain, ok := encodedurl.Decode(string(data)); ok {
 		data, note = []byte(plain), "URL-decoded"
 	}
 	v.setText(data)
@@ -191,16 +191,6 @@ func isLatin1(data []byte) bool {
 		}
 	}
 	return 3*ascii >= len(data) && !utf8.Valid(data)
-}
-
-// DecodeURL percent-decodes text and reports whether the result is a complete URL. A znode name cannot
-// contain "://", so a decoded URL cannot be mistaken for the name of another znode.
-func DecodeURL(text string) (string, bool) {
-	if !strings.Contains(text, "%") || strings.ContainsAny(text, "/: \n\"") {
-		return "", false
-	}
-	plain, err := url.PathUnescape(text)
-	return plain, err == nil && strings.Contains(plain, "://")
 }
 
 // FormatSize formats n in its largest decimal unit.
