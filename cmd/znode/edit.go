@@ -69,6 +69,9 @@ and prints the file name.`,
 				return err
 			}
 			if !utf8.Valid(data) {
+				if err := rejectCompressed(data, content.ErrNotText); err != nil {
+					return &cli.Failure{Op: "edit", Path: path, Err: err}
+				}
 				return &cli.Failure{Op: "edit", Path: path, Err: content.ErrNotText, Hint: editAsFile.With(path)}
 			}
 

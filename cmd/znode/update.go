@@ -2,6 +2,7 @@ package znode
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/internal/text/shellquote"
 	"github.com/zooctl/zooctl/ops"
@@ -24,6 +26,20 @@ import (
 // errFilterFailed reports that the CMD of "update -- CMD" exited with a non-zero code, so its output was not
 // written.
 var errFilterFailed = errors.New("the command failed; the znode is unchanged")
+
+const changeCompressed hints.Hint = "run `zooctl help update` to see how to change a compressed value"
+
+// rejectCompressed returns err with the compression format of data, or nil if data is not compressed. On a
+// terminal, get decompresses such a value, so the user may take it for text.
+func rejectCompressed(data []byte, err error) error {
+	encoding := content.EncodingOf(data)
+	if encoding == "" {
+		return nil
+	}
+
+	err = fmt.Errorf("%w: it is compressed with %s", err, encoding)
+	return &cli.Failure{Err: err, Hint: changeCompressed.With()}
+}
 
 func newUpdate(a *cli.App) *cobra.Command {
 	var fields []string
@@ -43,9 +59,13 @@ unless VALUE is a JSON string, array, object or null.
 
 CMD receives the current value on stdin and must print the new value. CMD may run more than once. If
 CMD fails, nothing is written and zooctl returns CMD's exit code. If the output exceeds the maximum
-znode size, zooctl terminates CMD and exits with code 65 (bad data).`,
+znode size, zooctl terminates CMD and exits with code 65 (bad data).
+
+update does not decompress values. To change a compressed value, let CMD decompress it and compress
+the result. Set pipefail, so that nothing is written if a step fails.`,
 		Example: `  zooctl update /app/config --field .replicas=5
-  zooctl update /app/config -- sed 's/debug/info/'`,
+  zooctl update /app/config -- sed 's/debug/info/'
+  zooctl update /app/gzipped -- bash -o pipefail -c 'gunzip | sed s/debug/info/ | gzip'`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.UsesMutationPipeline, spec.ChecksVersion),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -134,9 +154,11 @@ func setFields(cmd *cobra.Command, assignments []string, warnings *[]string) (fu
 				*warnings = append(*warnings, warning)
 			}
 
-			if data, err = content.SetField(data, f.field, f.value); err != nil {
-				return nil, err
+			changed, err := content.SetField(data, f.field, f.value)
+			if err != nil {
+				return nil, cmp.Or(rejectCompressed(data, err), err)
 			}
+			data = changed
 		}
 		return data, nil
 	}, nil
