@@ -18,6 +18,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/session"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
@@ -157,7 +159,8 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 	})
 }
 
-// undoFailure adds the number of the entry to err, and a hint if err is a conflict.
+// undoFailure adds the number of the entry to err, and a hint if err is a conflict or a write lost the
+// connection. Servers close the connection if a transaction exceeds their limit.
 func undoFailure(e journal.Entry, err error) error {
 	if _, named := errors.AsType[*cli.Failure](err); named {
 		return err
@@ -170,6 +173,8 @@ func undoFailure(e journal.Entry, err error) error {
 		failure.Hint = undoPart.With(e.ID)
 	case isConflict:
 		failure.Hint = showOldValue.With(e.ID)
+	case errors.Is(err, ops.ErrOutcomeUnknown), errors.Is(err, session.ErrWriteKeepsDisconnecting):
+		failure.Hint = "run the command again to finish; if the servers have a smaller jute.maxbuffer than the default, pass that limit with --maxbuffer"
 	}
 	return failure
 }
