@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
@@ -106,6 +105,9 @@ func (q *Queue) writeFunc(ctx context.Context, all []wire.MultiOp, applied func(
 		}
 
 		if dir, ok := q.missingParent(all, err); ok {
+			if dir == q.entriesDir { // the transaction adds the queue's first item
+				q.warnOfPool(ctx)
+			}
 			if err := q.createParent(ctx, dir); err != nil {
 				return err
 			}
@@ -174,13 +176,8 @@ func (q *Queue) missingParent(all []wire.MultiOp, err error) (dir string, ok boo
 }
 
 func (q *Queue) createParent(ctx context.Context, dir string) error {
-	if dir == q.entriesDir {
-		var checking sync.WaitGroup // concurrent, to save a round trip
-		checking.Go(func() { q.warnOfPool(ctx) })
-
-		// Sequence numbers will restart at 0, so old marks under lines/ would match new items.
+	if dir == q.entriesDir { // sequence numbers will restart at 0, so old marks under lines/ would match new items
 		q.removeOldLineMarks(ctx)
-		checking.Wait()
 	}
 
 	// Retry the create here, because on an unstable connection, starting over with the transaction may never get this

@@ -384,3 +384,17 @@
   new: if false {
   package: ./cmd
   test: TestScript/cli/input_without_command
+
+- promise: Overlapping pushes never share a marker.
+  file: recipes/queue/push_marker.go
+  old: if p.size > 0 {
+  new: if p.size < 0 {
+  package: ./recipes/queue
+  test: TestOverlappingPushesAddEachItemOnceDespiteLostReplies
+
+- promise: A queue command does not delete the dead tasks of a pool.
+  file: recipes/queue/dead.go
+  old: if mayBePool {
+  new: if mayBePool && false {
+  package: ./cmd/work
+  test: TestScript/cli/queue_or_pool
