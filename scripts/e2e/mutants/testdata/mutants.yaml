@@ -398,3 +398,24 @@
   new: if mayBePool && false {
   package: ./cmd/work
   test: TestScript/cli/queue_or_pool
+
+- promise: A queue burst wakes idle consumers together.
+  file: recipes/queue/consumer.go
+  old: c.inviteOthers(ctx)
+  new: ''
+  package: ./recipes/internal/simtest
+  test: TestFrozenIdleWorkerDoesNotStrandAnEarlyItem
+
+- promise: A queue burst invites nobody while an older version waits.
+  file: recipes/queue/invite.go
+  old: ' || !allInvitable(names)'
+  new: ''
+  package: ./recipes/internal/simtest
+  test: TestBurstStartsInOrderWithoutInvitations
+
+- promise: A worker that is late for a queue burst takes the first item.
+  file: recipes/queue/invite.go
+  old: 'time.UnixMilli(drawn.Mtime).Before(deadline)'
+  new: '!deadline.IsZero()'
+  package: ./recipes/internal/simtest
+  test: TestLateWorkerTakesTheUrgentItemAfterABurst
