@@ -2,7 +2,6 @@ package e2e_test
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -58,10 +57,9 @@ func TestStatusLineIsNotErasedAfterTheJobHasStarted(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	held := cmdtest.AcquireLock(t, clustertest.Dial(t, servers), "/l")
 
-	const script = `"$0" lock run /l -- sh -c 'touch started; printf "migrating... "'; echo ok; read`
-	cmd := exec.Command("bash", "-c", script, os.Args[0])
+	const job = `touch started; printf "migrating... "; read answer; echo ok`
+	cmd := cmdtest.Command(t.TempDir(), "-z", servers, "lock", "run", "/l", "--", "sh", "-c", job)
 	cmd.Dir = t.TempDir()
-	cmd.Env = append(cmdtest.Env(t.TempDir()), "ZOOCTL_SERVERS="+servers)
 	screen := screentest.Start(t, cmd, 80, 10)
 	screen.Shows("in line behind")
 
@@ -69,7 +67,11 @@ func TestStatusLineIsNotErasedAfterTheJobHasStarted(t *testing.T) {
 	cmdtest.ReleaseLock(t, held)
 	screen.Until("the start of the job", cmdtest.FileExists(filepath.Join(cmd.Dir, "started")))
 	resume()
+	screen.Shows("migrating...")
+
+	screen.Send("\x04") // ends the job's read without an echo
 	screen.Shows("ok\n")
+	assert.Equal(t, 0, screen.Ends(), "exit code")
 
 	rows := strings.Split(strings.TrimSpace(screen.Text()), "\n")
 	require.Len(t, rows, 2, "rows on the screen")
