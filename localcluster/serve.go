@@ -204,6 +204,7 @@ func (s *serverRunner) configure(o ServeOptions) error {
 		EnforceQuota: zoo.EnforceQuota, NoTypes: !zoo.ExtendedTypes,
 		ContainerInterval: zoo.ContainerInterval, AdminPath: zoo.Admin.Path, Initial: zoo.Text, OldDates: zoo.OldDates,
 		NoSnapshot: zoo.Admin.NoSnapshot, NoRestore: zoo.Admin.NoRestore, AdminInterval: zoo.Admin.Interval,
+		MaxMultiReadOps: zoo.MaxMultiReadOps, MaxMultiReadBytes: zoo.MaxMultiReadBytes, UnusedContainerAge: zoo.UnusedContainerAge,
 		CheckMembers: s.checkMembers,
 	}
 	if zoo.LogDir != "" && filepath.Clean(zoo.LogDir) != filepath.Clean(zoo.DataDir) {

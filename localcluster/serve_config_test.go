@@ -76,9 +76,12 @@ func TestEachSettingReachesTheServer(t *testing.T) {
 		"admin.snapshot.enabled=false": func(c *server.Config) { c.NoSnapshot = true },
 		"admin.restore.enabled=false":  func(c *server.Config) { c.NoRestore = true },
 
-		"admin.rateLimiterIntervalInMS=1000":           func(c *server.Config) { c.AdminInterval = time.Second },
-		"-Dznode.container.checkIntervalMs=1000":       func(c *server.Config) { c.ContainerInterval = time.Second },
-		"DigestAuthenticationProvider.superDigest=a:b": func(c *server.Config) { c.SuperDigest = "a:b" },
+		"multiRead.maxOps=7":                            func(c *server.Config) { c.MaxMultiReadOps = 7 },
+		"multiRead.maxResponseBytes=7":                  func(c *server.Config) { c.MaxMultiReadBytes = 7 },
+		"-Dznode.container.maxNeverUsedIntervalMs=1000": func(c *server.Config) { c.UnusedContainerAge = time.Second },
+		"admin.rateLimiterIntervalInMS=1000":            func(c *server.Config) { c.AdminInterval = time.Second },
+		"-Dznode.container.checkIntervalMs=1000":        func(c *server.Config) { c.ContainerInterval = time.Second },
+		"DigestAuthenticationProvider.superDigest=a:b":  func(c *server.Config) { c.SuperDigest = "a:b" },
 	} {
 		want := defaults
 		change(&want)

@@ -69,7 +69,7 @@ func (s *Server) gcTxnBodies(now time.Time) [][]byte {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	var bodies [][]byte
-	for n := range s.tree.Collectable(now.UnixMilli(), 0) {
+	for n := range s.tree.Collectable(now.UnixMilli(), s.cfg.UnusedContainerAge.Milliseconds()) {
 		bodies = append(bodies, n.Collect())
 	}
 	return bodies

@@ -1,6 +1,8 @@
 package server
 
 import (
+	"unicode/utf16"
+
 	"github.com/zooctl/zooctl/localcluster/server/tree"
 	"github.com/zooctl/zooctl/localcluster/server/watch"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -8,6 +10,7 @@ import (
 
 // maxMultiReadReply limits the size of a multiRead reply. Once it is exceeded, the remaining reads fail with
 // CodeThrottled. Otherwise a request within jute.maxbuffer could ask for more data than fits in memory.
+// Config.MaxMultiReadBytes replaces this limit.
 const maxMultiReadReply = 16 << 20
 
 // multiRead answers a list of reads. Each has its own result or error.
@@ -31,11 +34,29 @@ func (s *Server) multiRead(a readRequest, d *wire.Decoder) wire.Code {
 		ops, reads = append(ops, op), append(reads, r)
 	}
 
+	if s.cfg.MaxMultiReadOps > 0 && len(ops) > s.cfg.MaxMultiReadOps {
+		return wire.CodeBadArguments
+	}
+
+	// As in Apache ZooKeeper, the reads up to the one that exceeds the limit set their watches.
+	hasSizeLimit := s.cfg.MaxMultiReadBytes > 0
+	if hasSizeLimit {
+		var size int64
+		for i, op := range ops {
+			if n, code := s.findAndWatch(a, &reads[i], kinds[op]); code == wire.CodeOK {
+				size += resultSize(op, n)
+			}
+			if size > s.cfg.MaxMultiReadBytes {
+				return wire.CodeBadArguments
+			}
+		}
+	}
+
 	return s.replyOK(a, func(b []byte) []byte {
 		start := len(b)
 		for i, op := range ops {
 			n, code := (*tree.Node)(nil), wire.CodeThrottled
-			if len(b)-start <= maxMultiReadReply {
+			if hasSizeLimit || len(b)-start <= maxMultiReadReply {
 				n, code = s.findAndWatch(a, &reads[i], kinds[op])
 			}
 			switch {
@@ -50,4 +71,22 @@ func (s *Server) multiRead(a readRequest, d *wire.Decoder) wire.Code {
 		}
 		return wire.AppendMultiHeader(b, wire.OpError, true, -1)
 	})
+}
+
+// resultSize returns how much a read of n counts towards Config.MaxMultiReadBytes. Apache ZooKeeper counts only values
+// and child lists, and measures a name as the length of a Java string.
+func resultSize(op wire.Op, n *tree.Node) int64 {
+	if op == wire.OpGetData {
+		return int64(len(n.Data()))
+	}
+
+	const lengthPrefix = 4
+	var size int64
+	for name := range n.Children() {
+		size += lengthPrefix
+		for _, r := range name {
+			size += int64(utf16.RuneLen(r))
+		}
+	}
+	return size
 }

@@ -107,6 +107,17 @@ type Config struct {
 	MaxTotal               int           // maxCnxns: total connections; 0 is no limit
 	MaxOutstanding         int           // globalOutstandingLimit; 0 is DefaultMaxOutstanding
 
+	// MaxMultiReadOps is multiRead.maxOps: a multiRead with more operations fails. Zero means no limit.
+	MaxMultiReadOps int
+
+	// MaxMultiReadBytes is multiRead.maxResponseBytes: a multiRead fails if its values and child lists are larger. If it
+	// is zero, only the reads after the first 16 MiB of the reply fail.
+	MaxMultiReadBytes int64
+
+	// UnusedContainerAge is znode.container.maxNeverUsedIntervalMs: a container that never had a child is deleted once it
+	// has been unchanged for this long. Zero keeps such containers.
+	UnusedContainerAge time.Duration
+
 	// SnapCount is the maximum number of writes between snapshots. If it is 0, only the log size triggers snapshots.
 	SnapCount uint64
 }

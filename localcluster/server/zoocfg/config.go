@@ -58,6 +58,10 @@ type Config struct {
 	NoSync        bool // forceSync=no
 	OldDates      bool // zooctl.oldDates: srvr and envi show the build date as ZooKeeper did before 3.7
 
+	MaxMultiReadOps    int           // multiRead.maxOps; 0 is no limit
+	MaxMultiReadBytes  int64         // multiRead.maxResponseBytes; 0 is no limit
+	UnusedContainerAge time.Duration // znode.container.maxNeverUsedIntervalMs; 0 keeps unused containers
+
 	ContainerInterval time.Duration
 	Text              string // content of the file
 }
@@ -214,17 +218,13 @@ func canonicalKey(key string) string {
 // security key is an error rather than a warning, because a typo would leave the server less secure than its
 // operator believes.
 func (p *parser) handleUnknownKey(name string, prop Property) error {
-	label := prop.Key
-	if prop.Line == 0 {
-		label = "-D" + label
-	}
 	switch {
 	case javaconf.IsClientKey(name):
-		p.warn(prop.Line, "%s is ignored: it configures clients", label)
+		p.warnIgnored(prop, "it configures clients")
 	case javaconf.IsSecurityKey(name):
 		return fmt.Errorf("%s is not a known setting: correct or remove it", prop.Key)
 	default:
-		p.warn(prop.Line, "%s is ignored: Apache ZooKeeper 3.9 has no such key", label)
+		p.warnIgnored(prop, "unknown setting")
 	}
 	return nil
 }
@@ -288,17 +288,26 @@ func (p *parser) applyProperty(prop Property) error {
 // apply sets key k from prop, or warns that the key is ignored.
 func (p *parser) apply(k keyDef, prop Property) error {
 	if k.set == nil {
-		name := prop.Key
-		if prop.Line == 0 {
-			name = "-D" + name
-		}
-		p.warn(prop.Line, "%s is ignored: %s", name, k.ignoreReason)
+		p.warnIgnored(prop, k.ignoreReason)
 		return nil
 	}
-	if err := k.set(p, prop.Value); err != nil {
+
+	switch err := k.set(p, prop.Value); {
+	case errors.Is(err, errIgnoredNumber):
+		p.warnIgnored(prop, fmt.Sprintf("%q is %v", prop.Value, err))
+	case err != nil:
 		return fmt.Errorf("%s=%s: %w", prop.Key, redactedValue(prop), err)
 	}
 	return nil
+}
+
+// warnIgnored warns that prop has no effect.
+func (p *parser) warnIgnored(prop Property, reason string) {
+	name := prop.Key
+	if prop.Line == 0 {
+		name = "-D" + name
+	}
+	p.warn(prop.Line, "%s is ignored: %s", name, reason)
 }
 
 // redactedValue returns the value of a property for a message, without secrets.

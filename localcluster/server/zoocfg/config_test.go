@@ -62,6 +62,9 @@ func TestEachSupportedKeySetsItsConfigField(t *testing.T) {
 		{"maxSessionTimeout=7000", func(c *zoocfg.Config) any { return c.MaxTimeout }, 7 * time.Second},
 		{"snapCount=1", func(c *zoocfg.Config) any { return c.SnapCount }, uint64(2)},
 		{"globalOutstandingLimit=9", func(c *zoocfg.Config) any { return c.MaxOutstanding }, 9},
+		{"multiRead.maxOps=100", func(c *zoocfg.Config) any { return c.MaxMultiReadOps }, 100},
+		{"multiRead.maxOps=-1", func(c *zoocfg.Config) any { return c.MaxMultiReadOps }, 0},
+		{"multiRead.maxResponseBytes=4294967296", func(c *zoocfg.Config) any { return c.MaxMultiReadBytes }, int64(1 << 32)},
 		{"4lw.commands.whitelist=stat, ruok", func(c *zoocfg.Config) any { return c.Words }, []string{"stat", "ruok", "srvr"}},
 		{"4lw.commands.whitelist=stat,*", func(c *zoocfg.Config) any { return c.Words }, []string{"*"}},
 		{"admin.enableServer=false", func(c *zoocfg.Config) any { return c.Admin.Enabled }, false},
@@ -111,7 +114,8 @@ func TestParseWarnsAboutIgnoredOrSuspiciousSettings(t *testing.T) {
 		"autopurge.purgeInterval=1":      "zoo.cfg:3: autopurge.purgeInterval is ignored: this server always keeps the last two snapshots",
 		"jute.maxbuffer=5000":            "zoo.cfg:3: jute.maxbuffer is ignored, as Apache ZooKeeper ignores it in a file: -Djute.maxbuffer=5000 sets it",
 		"dataLogDir=/l # log":            "zoo.cfg:3: dataLogDir: the # and the text after it are part of the value",
-		"nonsense=1":                     "zoo.cfg:3: nonsense is ignored: Apache ZooKeeper 3.9 has no such key",
+		"nonsense=1":                     "zoo.cfg:3: nonsense is ignored: unknown setting",
+		"multiRead.maxResponseBytes=64m": `zoo.cfg:3: multiRead.maxResponseBytes is ignored: "64m" is not a number`,
 		"server.1=a:1:2":                 "zoo.cfg:3: server.N is ignored, as in Apache ZooKeeper when there is only one",
 		"ssl.quorum.keyStore.location=x": "zoo.cfg:3: ssl.quorum.keyStore.location is ignored: it configures TLS between servers",
 		"sasl.client=false":              "zoo.cfg:3: sasl.client is ignored: it configures clients",
@@ -260,7 +264,7 @@ func TestSystemPropertiesApplyUnlessZooCfgOverridesThem(t *testing.T) {
 		"-Dzookeeper.tickTime is ignored, as Apache ZooKeeper ignores it: tickTime must be in the file",
 		"-Dzookeeper.readonlymode.enabled is ignored, as Apache ZooKeeper ignores it: -Dreadonlymode.enabled sets it",
 		"-DskipACL is ignored, as Apache ZooKeeper ignores it: -Dzookeeper.skipACL sets it",
-		"-Dzookeeper.nonsense is ignored: Apache ZooKeeper 3.9 has no such key",
+		"-Dzookeeper.nonsense is ignored: unknown setting",
 		"-Dzookeeper.root.logger is ignored: this server logs to standard error",
 	}
 	assert.Equal(t, want, messages, "warnings")

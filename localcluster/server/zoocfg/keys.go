@@ -3,6 +3,7 @@ package zoocfg
 import (
 	"errors"
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 	"time"
@@ -94,6 +95,16 @@ var serverKeys = []keyDef{
 	{name: "readonlymode.enabled", from: unprefixedFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.ReadOnly, v) }},
 	{name: "zooctl.oldDates", from: unprefixedFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.OldDates, v) }},
 	{name: "znode.container.checkIntervalMs", from: unprefixedFlag, set: func(p *parser, v string) error { return parseMillis(&p.cfg.ContainerInterval, v) }},
+	{name: "znode.container.maxNeverUsedIntervalMs", from: unprefixedFlag, set: setUnusedContainerAge},
+	{name: "multiRead.maxOps", from: fileOrFlag, set: func(p *parser, v string) error {
+		n, err := parseJavaLimit(v, 32)
+		p.cfg.MaxMultiReadOps = int(n)
+		return err
+	}},
+	{name: "multiRead.maxResponseBytes", from: fileOrFlag, set: func(p *parser, v string) (err error) {
+		p.cfg.MaxMultiReadBytes, err = parseJavaLimit(v, 64)
+		return err
+	}},
 	{name: "electionAlg", set: func(_ *parser, v string) error {
 		return requireValue(v, "3", "Apache ZooKeeper has no other election algorithm either")
 	}},
@@ -188,6 +199,19 @@ func parseLimit(n *int, v string) error {
 	}
 	*n = max(*n, 0) // zero or a negative number removes the limit
 	return nil
+}
+
+// errIgnoredNumber causes a warning instead of a failure.
+var errIgnoredNumber = errors.New("not a number in the allowed range")
+
+// parseJavaLimit parses a limit that Apache ZooKeeper reads with Integer.getInteger or Long.getLong. Those methods accept
+// hexadecimal numbers and ignore an invalid value. Zero or a negative number removes the limit.
+func parseJavaLimit(v string, bits int) (int64, error) {
+	n, err := strconv.ParseInt(v, 0, bits)
+	if err != nil {
+		return 0, errIgnoredNumber
+	}
+	return max(n, 0), nil
 }
 
 // parseMillis parses a duration in milliseconds.
@@ -345,6 +369,13 @@ func setMaxFrame(p *parser, v string) error {
 	}
 	p.cfg.MaxFrame = int(n)
 	return nil
+}
+
+func setUnusedContainerAge(p *parser, v string) error {
+	const longest = math.MaxInt64 / time.Millisecond
+	millis, err := parseJavaLimit(v, 64)
+	p.cfg.UnusedContainerAge = min(time.Duration(millis), longest) * time.Millisecond
+	return err
 }
 
 func setFourLetterWords(p *parser, v string) error {
