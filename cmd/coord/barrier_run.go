@@ -122,12 +122,15 @@ func explainFinalWait(a *cli.App, run runner.Command, path string) (job runner.C
 	return job, func() { hideLine() }
 }
 
-// backUpReadyZnode saves the barrier's only child in the undo journal if the child is named "ready" and holds
-// application data. Double barriers use that name for their start marker, so a member would mistake the znode
-// for a leftover of a crashed round and delete it.
+// backUpReadyZnode saves the barrier's child "ready" in the undo journal if it holds application data. Double
+// barriers use that name for their start marker, so a member would mistake the znode for a leftover of a crashed
+// round and delete it.
 func backUpReadyZnode(ctx context.Context, a *cli.App, conn *ops.Conn, path string) error {
 	names, _, _ := conn.Children(ctx, path) // entering the barrier hits the same error and handles it
-	if !slices.Equal(recipelayout.WithoutPlaceholders(names), []string{recipelayout.BarrierReady}) {
+
+	// If there are members, the znode belongs to their round.
+	hasMembers := slices.ContainsFunc(names, recipelayout.IsUUID)
+	if hasMembers || !slices.Contains(names, recipelayout.BarrierReady) {
 		return nil
 	}
 	return a.SaveForeignValue(ctx, conn, ops.Join(path, recipelayout.BarrierReady), nil, recipelayout.IsReadyValue)
