@@ -12,6 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/sys/ownprocess"
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/recipes/runner/internal/shutdown"
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
@@ -37,6 +38,14 @@ func Run(ctx context.Context, c Command, lease Lease) (Outcome, error) {
 		onEnd := r.OnStart()
 		defer func() { onEnd(r.wasInterrupted, err) }()
 	}
+
+	if session.SimulatedJob != nil {
+		if err = awaitSafetyMargin(ctx, lease); err == nil {
+			err = session.SimulatedJob(ctx)
+		}
+		return Outcome{}, err
+	}
+
 	err = r.execute(ctx, path)
 	r.notifier.finish()
 	if r.watchdogKilled {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/sys/ownprocess"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
@@ -49,6 +50,10 @@ var pools = struct {
 // Guard starts a watchdog for a session before any command runs. If this program is killed while it waits for
 // a lock, the watchdog closes the session at once. The watchdog is stopped when the session ends.
 func Guard(c *ops.Conn) error {
+	if session.SimulatedJob != nil {
+		return nil
+	}
+
 	ownprocess.ReserveThreads() // do this first, because the watchdog may use up the process limit
 	pools.mu.Lock()
 	p := pools.all[c]

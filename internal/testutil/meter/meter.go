@@ -15,6 +15,7 @@ type Load struct {
 	Requests   int
 	Reads      int // a multiRead counts once for each of its operations
 	Writes     int // a transaction counts once; opening a session, closing it and sync count too
+	Syncs      int // also included in Writes
 	Events     int
 	Bytes      int // in both directions
 	Pings      int
@@ -23,7 +24,15 @@ type Load struct {
 
 // Plus returns the sum of two loads.
 func (l Load) Plus(o Load) Load {
-	return Load{l.Requests + o.Requests, l.Reads + o.Reads, l.Writes + o.Writes, l.Events + o.Events, l.Bytes + o.Bytes, l.Pings + o.Pings, l.Heartbeats + o.Heartbeats}
+	l.Requests += o.Requests
+	l.Reads += o.Reads
+	l.Writes += o.Writes
+	l.Syncs += o.Syncs
+	l.Events += o.Events
+	l.Bytes += o.Bytes
+	l.Pings += o.Pings
+	l.Heartbeats += o.Heartbeats
+	return l
 }
 
 // Meter adds up the load of any number of connections. The zero value is ready to use.
@@ -60,6 +69,9 @@ func (m *Meter) CountRequest(op wire.Op, body []byte, size int) bool {
 		return false
 	case op == wire.OpMultiRead:
 		m.load.Reads += countReads(body)
+	case op == wire.OpSync:
+		m.load.Syncs++
+		m.load.Writes++
 	case op == wire.OpCreateSession, op.IsWrite():
 		m.load.Writes++
 	default:

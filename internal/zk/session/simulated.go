@@ -12,3 +12,7 @@ var (
 	SimulatedDial func(ctx context.Context, addr string) (net.Conn, error)
 	SimulatedNow  func() time.Duration
 )
+
+// SimulatedJob lets the cost test replace the command of runner.Run, because no subprocess can run in simulated
+// time. While it is set, runner.Guard starts no watchdog. In production it is nil.
+var SimulatedJob func(context.Context) error

@@ -41,6 +41,7 @@ type link struct {
 	faultRand    *rand.Rand // separate from latencyRand, so that an extra ping does not change which faults occur
 	faultsLeft   int
 	extraLatency time.Duration
+	fixedLatency time.Duration // if not 0, it replaces the random latency
 	connections  []*connection
 	stalledUntil time.Time
 	downUntil    time.Time
@@ -58,6 +59,14 @@ func (p *Process) AddLatency(d time.Duration) {
 	p.link.extraLatency += d / 2
 }
 
+// FixRoundTrip makes each round trip of the process take d, however many requests share it. The elapsed simulated
+// time is then a count of sequential round trips.
+func (p *Process) FixRoundTrip(d time.Duration) {
+	p.link.mu.Lock()
+	defer p.link.mu.Unlock()
+	p.link.fixedLatency = d / 2
+}
+
 // connection is a simulated TCP connection, with one pipe for each direction.
 type connection struct {
 	link                             *link
@@ -65,13 +74,19 @@ type connection struct {
 	handshakeSent, handshakeAnswered bool // the first frame in each direction has no header
 }
 
-func (l *link) latency() time.Duration {
+// latency returns the delay of a packet, and its distance from a previous packet that it would otherwise overtake.
+func (l *link) latency() (delay, gap time.Duration) {
 	if l.faultFree {
-		return 0
+		return 0, 0
 	}
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.extraLatency + minLatency + time.Duration(l.latencyRand.Int64N(int64(maxLatency-minLatency)))
+	if l.fixedLatency != 0 {
+		return l.fixedLatency, time.Nanosecond
+	}
+	delay = l.extraLatency + minLatency + time.Duration(l.latencyRand.Int64N(int64(maxLatency-minLatency)))
+	return delay, delay / 100
 }
 
 func (l *link) stallEnd() time.Time {

@@ -30,7 +30,8 @@ type pipe struct {
 }
 
 func newPipe(l *link) *pipe {
-	return &pipe{link: l, resumeDelay: l.latency(), changed: make(chan struct{}, 1)}
+	delay, _ := l.latency()
+	return &pipe{link: l, resumeDelay: delay, changed: make(chan struct{}, 1)}
 }
 
 // updateAndWake calls f under the lock, and wakes the reader.
@@ -46,14 +47,14 @@ func (p *pipe) updateAndWake(f func()) {
 
 // send queues a packet. Packets sent after EOF are dropped.
 func (p *pipe) send(data []byte, affectsWrite bool) {
-	latency := p.link.latency()
+	latency, gap := p.link.latency()
 	p.updateAndWake(func() {
 		if p.eofSent || p.closed {
 			return
 		}
 		arrival := time.Now().Add(latency)
 		if n := len(p.packets); n > 0 && !arrival.After(p.packets[n-1].arrival) {
-			arrival = p.packets[n-1].arrival.Add(latency / 100)
+			arrival = p.packets[n-1].arrival.Add(gap)
 		}
 		p.packets = append(p.packets, packet{slices.Clone(data), arrival, affectsWrite})
 		p.eofSent = data == nil

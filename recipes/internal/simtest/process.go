@@ -50,6 +50,9 @@ func (p *Process) Logf(format string, args ...any) {
 // Done reports whether the process has ended.
 func (p *Process) Done() bool { return p.done.Load() }
 
+// Addr returns the address at which the process reaches the server.
+func (p *Process) Addr() string { return p.addr }
+
 // Dial opens a session. Its timeout is long enough to outlast every simulated fault.
 func (p *Process) Dial(ctx context.Context) (*ops.Conn, error) {
 	return p.dialAs(ctx)
