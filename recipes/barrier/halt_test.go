@@ -11,8 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/zooctl/zooctl/internal/testutil/meter"
-	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -66,22 +64,6 @@ func finishRound(t *testing.T, all []runningMember) {
 		return all[i].Leave(ctx)
 	}); err != nil {
 		t.Fatalf("the round failed with %v, want success", err)
-	}
-}
-
-func TestCrashDetectionTrafficGrowsLinearlyWithBarrierSize(t *testing.T) {
-	t.Parallel()
-	var m meter.Meter
-	proxy := m.Proxy(testport.Listen(t), clustertest.First(clustertest.Start(t, 1)))
-	t.Cleanup(func() { proxy.Close(0) })
-	c := clustertest.Dial(t, proxy.Addr())
-	cost := func(n int) int {
-		finishRound(t, startRound(t, c, fmt.Sprint("/b", n), n, 0))
-		load := m.Take()
-		return (load.Reads + load.Writes) / n
-	}
-	if small, large := cost(20), cost(200); large > 2*small {
-		t.Errorf("reads and writes per member: got %d with 200 members, want at most twice the %d with 20", large, small)
 	}
 }
 

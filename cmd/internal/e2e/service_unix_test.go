@@ -15,13 +15,11 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
-	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
@@ -70,29 +68,6 @@ func TestLongRunningCommandsNotifySystemdWhenReady(t *testing.T) {
 		l.Signal(syscall.SIGTERM)
 		l.Wait()
 	}
-}
-
-func TestIdleWorkersAndWaitingElectionCandidatesSendNoTransactions(t *testing.T) {
-	testkind.Slow(t)
-	t.Parallel()
-	servers := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, servers)
-	defer cmdtest.ReleaseLock(t, cmdtest.AcquireLock(t, c, "/e"))
-	must.Get(c.Create(t.Context(), "/q", nil, ops.CreateOptions{}))(t)
-	proxy := wiretest.NewProxy(t, clustertest.First(servers))
-	for _, line := range []string{"queue work /q", "pool worker /p", "elect run /e"} {
-		cmdtest.Start(t, proxy.Addr, append(strings.Fields(line), "--session-timeout", "6s", "--", "true")...)
-	}
-	cmdtest.AwaitContenders(t, c, "/e", 2)
-	cmdtest.AwaitContenders(t, c, "/p/leader", 1)
-	writes, checks := 0, 0
-	testwait.Until(t, "the standby checks its znode six times, with no transaction meanwhile", func() bool {
-		now := proxy.Peek()
-		if now[wire.OpMulti] != writes {
-			writes, checks = now[wire.OpMulti], now[wire.OpExists]
-		}
-		return now[wire.OpExists] >= checks+6
-	})
 }
 
 func TestOpeningAReplacementSessionClosesThePreviousSession(t *testing.T) {

@@ -46,6 +46,10 @@
 //
 //	go test ./recipes/internal/simtest -run TestRetryScorecard -v
 //
+// # Costs
+//
+// Package costtest uses the simulator to count the requests and round trips of fleets. Add each new recipe to its table.
+//
 // # Limits
 //
 //   - There is only one server, so there are no elections or lagging followers. 'make histories' and 'make

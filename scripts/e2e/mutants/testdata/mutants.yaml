@@ -94,6 +94,20 @@
   package: ./recipes/internal/simtest
   test: TestLeavingMemberSparesItsStandby
 
+- promise: Only the front of a long lock queue polls.
+  file: recipes/queue.go
+  old: len(before) <= maxAheadForPolling
+  new: 'true'
+  package: ./recipes/internal/costtest
+  test: TestCost/Acquire,_hand-over
+
+- promise: Idle queue consumers near the front poll only every few seconds.
+  file: recipes/queue/standby.go
+  old: min(interval, lookoutDelay)
+  new: min(interval, 100*time.Millisecond)
+  package: ./recipes/internal/costtest
+  test: TestCost/Consumer.Next,_long_line
+
 - promise: Breaking a lock leaves its waiters alone.
   file: cmd/coord/lock_break.go
   old: return !q.First
