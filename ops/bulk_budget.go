@@ -10,7 +10,7 @@ import (
 )
 
 // replyBudget limits the reply bytes in flight for the bulk reads of one session. A server builds each reply
-// on its heap and enforces no limit itself. A znode that exceeds the budget is read on its own.
+// on its heap and does not limit their total size. A znode that exceeds the budget is read on its own.
 const replyBudget = 16 << 20
 
 // A connection loss during a bulk read may mean that the read overloaded the server. For a while afterwards,
@@ -30,10 +30,15 @@ type readBudget struct {
 	shrinkUntil   time.Time // when divisor no longer applies
 	lastLostConn  *zkTransport
 	maxValueBytes int // assumed size of a value that has not been read
+	multiReadSize int // most znodes in the next multiRead
 }
 
 func newReadBudget(maxBuffer int) *readBudget {
-	return &readBudget{bytes: semaphore.NewWeighted(replyBudget), maxValueBytes: max(maxBuffer, MaxRequest)}
+	return &readBudget{
+		bytes:         semaphore.NewWeighted(replyBudget),
+		maxValueBytes: max(maxBuffer, MaxRequest),
+		multiReadSize: maxPerMultiRead,
+	}
 }
 
 // reserve waits until replies of this size fit into the budget.
@@ -67,6 +72,36 @@ func (b *readBudget) recordDisconnect(s *zkTransport) {
 		b.divisor = divisor
 		b.shrinkUntil = time.Now().Add(batchShrinkPeriod)
 	}
+}
+
+// multiReadLimit returns the most znodes to put in one multiRead.
+//
+// Since 3.9.7, a server refuses a multiRead with too many operations or too long a reply. It reveals neither
+// its limits nor which one was exceeded. The first limit applies to every batch, whereas the second may concern
+// a single znode. The session therefore uses additive increase and multiplicative decrease, which stays near
+// an operation limit and recovers from an oversized reply.
+func (b *readBudget) multiReadLimit() int {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.multiReadSize
+}
+
+// recordMultiReadRefused lowers multiReadLimit after a server has refused a multiRead of n znodes.
+func (b *readBudget) recordMultiReadRefused(n int) {
+	if n == 1 {
+		return // a smaller batch would not have helped
+	}
+
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.multiReadSize = min(b.multiReadSize, n/2)
+}
+
+// recordMultiReadAccepted raises multiReadLimit.
+func (b *readBudget) recordMultiReadAccepted() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.multiReadSize = min(b.multiReadSize+1, maxPerMultiRead)
 }
 
 // worstCaseValueBytes returns the worst-case size of a value that has not been read.

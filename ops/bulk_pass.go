@@ -134,7 +134,7 @@ func (p *readPass) nextBatch() []*Visit {
 func (p *readPass) batchSize(some []*Visit) (n, size int) {
 	maxCount := maxPipelinedReads / len(p.reads)
 	if p.useMultiRead {
-		maxCount = maxPerMultiRead
+		maxCount = p.c.budget.multiReadLimit()
 	}
 
 	value, limit := p.c.budget.worstCaseValueBytes(), batchReplyBytes
@@ -197,25 +197,45 @@ func (p *readPass) readBatch(ctx context.Context, batch []*Visit) error {
 	var retries retryBudget
 	maxCount := len(batch)
 	failed := false
+	refused := 0 // size of the previous attempt, if it exceeded the server's multiRead limits
+
 	for len(batch) > 0 {
+		count := min(maxCount, len(batch))
+		if refused > 0 {
+			// Other batches may have raised the session's limit again.
+			count = min(count, max(1, refused/2))
+		}
+
 		p.mu.Lock()
-		n, size := p.batchSize(batch[:min(maxCount, len(batch))])
+		n, size := p.batchSize(batch[:count])
 		// Fall back to getData only to retry a single znode. Servers cache getData replies, which doubles the memory
 		// used.
-		multi := p.useMultiRead && (n > 1 || !failed)
+		retriesOneZnode := n == 1 && (failed || refused == 1)
+		multi := p.useMultiRead && !retriesOneZnode
 		p.mu.Unlock()
 
 		first := batch[0].Path
 		remaining, err := p.readBatchOnce(ctx, batch[:n], size, multi)
 		batch = batch[n-len(remaining):]
 		copy(batch, remaining)
-		failed = failed || err != nil
 		if len(remaining) < n {
 			retries = retryBudget{}
 		}
 
+		// If BadArguments has a cause other than the limits, the plain read of a single znode reports it.
+		if multi && errors.Is(err, ErrBadArguments) {
+			p.c.budget.recordMultiReadRefused(n)
+			refused = n
+			continue
+		}
+		refused = 0
+		failed = failed || err != nil
+
 		switch {
 		case err == nil:
+			if multi && len(remaining) == 0 {
+				p.c.budget.recordMultiReadAccepted()
+			}
 		case p.pinnedTransport != nil && isConnectionLoss(err):
 			return ErrMissed
 		case multi && errors.Is(err, ErrUnsupported):

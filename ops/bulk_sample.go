@@ -2,7 +2,7 @@ package ops
 
 import "math/bits"
 
-// ZooKeeper cannot limit the size of a multiRead reply, and fetching each size first costs a server fifteen
+// A client cannot limit the size of a multiRead reply, and fetching each size first costs a server fifteen
 // times as much as reading a small value. A readPass therefore reads in random order and treats the values
 // received so far as a sample of the rest.
 //
