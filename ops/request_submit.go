@@ -53,6 +53,10 @@ func (t *txnWithReads) wasDenied(err error) bool {
 }
 
 func (c *Conn) submitOnce(ctx context.Context, s *txnWithReads) error {
+	if len(s.txn) == 0 {
+		return c.submitEmpty(ctx, s)
+	}
+
 	plain := s.scope == nil && !c.hasACLSetting()
 	if plain || c.cfg.ReadOnly || dryrun.From(ctx) != nil || !slices.ContainsFunc(s.txn, lacksACL) {
 		return c.sendTxnAndReads(ctx, s, s.txn, s.reads)
@@ -85,6 +89,25 @@ func (c *Conn) submitOnce(ctx context.Context, s *txnWithReads) error {
 	}
 	resolver.emitWarnings()
 	return nil
+}
+
+// emptyTxnPath is checked in place of an empty transaction. It should not exist: a server then answers through
+// a quorum without consulting any ACL, so the session is confirmed even if it may read nothing.
+const emptyTxnPath = "/zookeeper/zooctl-empty-transaction"
+
+// submitEmpty sends a transaction that has no operations as one check, and discards the result. An empty
+// transaction can crash ClickHouse Keeper, and again whenever Keeper replays its log.
+func (c *Conn) submitEmpty(ctx context.Context, s *txnWithReads) error {
+	if err := c.sendTxnAndReads(ctx, s, []wire.MultiOp{CheckOp(emptyTxnPath, Any)}, s.reads); err != nil {
+		return err
+	}
+
+	results := s.results
+	s.results = nil
+	if len(results) == 0 {
+		return wire.ErrLength
+	}
+	return ignoreZnodeError(codeError(results[0].Err))
 }
 
 // sendTxnAndReads pipelines txn and reads in one socket write, and stores the replies in s. A server answers
