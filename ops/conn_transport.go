@@ -11,12 +11,15 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
 const (
-	// maxReplyBytes is the maximum length of a reply. It is far above the default jute.maxbuffer, because a
-	// child list can exceed that limit, and the children cannot be deleted without listing them.
+	// maxReplyBytes is the maximum length of a reply, unless Config.MaxBuffer is larger. It is far above the
+	// default jute.maxbuffer, because a child list can exceed that limit, and the children cannot be deleted
+	// without listing them.
 	maxReplyBytes = 64 << 20
 	// maxConnectResponse is the maximum length of the first reply, in bytes. A longer one is not from ZooKeeper.
 	maxConnectResponse = 1 << 10
@@ -127,7 +130,7 @@ func (r deadlineReader) Read(b []byte) (int, error) {
 
 // readFrame reads and dispatches one frame. After an error, the caller must close the connection.
 func (z *zkTransport) readFrame() error {
-	frame, err := wire.ReadFrame(z.br, maxReplyBytes, nil)
+	frame, err := wire.ReadFrame(z.br, max(maxReplyBytes, z.c.cfg.MaxBuffer), nil)
 	if long, ok := errors.AsType[*wire.FrameTooLongError](err); ok && long.Length > 0 {
 		return z.skipOversized(long)
 	}
@@ -211,7 +214,9 @@ func (z *zkTransport) skipOversized(long *wire.FrameTooLongError) error {
 	if _, err := io.CopyN(io.Discard, z.br, long.Length-int64(len(head))); err != nil {
 		return err
 	}
-	z.c.completeCall(xid, callOutcome{err: fmt.Errorf("%w: the reply has %d bytes", ErrTooLarge, long.Length)})
+
+	err := errtext.New(errors.Join(ErrTooLarge, session.ErrLongReply), "%v: the reply has %d bytes", ErrTooLarge, long.Length)
+	z.c.completeCall(xid, callOutcome{err: err})
 	return nil
 }
 

@@ -30,7 +30,7 @@ func TestOversizedReplyIsRejectedBeforeItsBodyArrives(t *testing.T) {
 	assert.ErrorIs(t, announcing(1<<10+1).handshake(&wire.ConnectRequest{}, nil), ErrNotZooKeeper, "read a connect response above 1 KiB")
 	_, err := announcing(4<<10 + 1).exchangeSASLToken(nil)
 	assert.ErrorContains(t, err, "at most 4096 allowed", "read a SASL reply above 4 KiB")
-	err = (&zkTransport{br: announcing(64<<20 + 1).br}).readFrame()
+	err = (&zkTransport{c: &Conn{}, br: announcing(64<<20 + 1).br}).readFrame()
 	assert.ErrorContains(t, err, "at most 67108864 allowed", "read a watch event above 64 MiB")
 }
 
@@ -62,4 +62,18 @@ func TestFourLetterWordResponseIsCutAtTheLimit(t *testing.T) {
 	text, err := sendFourLetterWord(t.Context(), addr, addr, nil, "ruok", 4)
 	require.NoError(t, err)
 	assert.Equal(t, "imok", text, "response with a limit of 4 bytes")
+}
+
+func TestMaxBufferRaisesTheReplyLimit(t *testing.T) {
+	t.Parallel()
+	const maxBuffer = 2 * maxReplyBytes
+	read := func(length int32) error {
+		head := wire.AppendInt32(wire.AppendInt32(nil, length), wire.XidNotification)
+		z := zkTransport{c: &Conn{cfg: Config{MaxBuffer: maxBuffer}}, br: bufio.NewReader(bytes.NewReader(head))}
+		return z.readFrame()
+	}
+
+	// The body is missing, so an accepted length ends in EOF.
+	assert.ErrorIs(t, read(maxReplyBytes+1), io.ErrUnexpectedEOF, "read a frame below MaxBuffer")
+	assert.ErrorContains(t, read(maxBuffer+1), "at most 134217728 allowed", "read a frame above MaxBuffer")
 }

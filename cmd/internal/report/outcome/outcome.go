@@ -69,6 +69,7 @@ var outcomes = []struct {
 	{ops.ErrNoAuth, exit.NotAuthorized, Hint{Text: "use --auth SCHEME:@FILE or --auth SCHEME:env:VAR to authenticate", InShell: addIdentity, Flag: "auth"}},
 	{ops.ErrNoChildrenForEphemerals, exit.BadData, Hint{}},
 	{ops.ErrBadPath, exit.Usage, Hint{Text: "a path must be absolute, such as /a/b, with no empty, '.' or '..' component and no trailing '/'"}},
+	{session.ErrLongReply, exit.BadData, Hint{Text: "to accept the reply, pass a larger size with --maxbuffer; the servers need no change"}},
 	{ops.ErrTooLarge, exit.BadData, Hint{Text: "if the servers have a larger jute.maxbuffer, pass that limit with --maxbuffer"}},
 	{ops.ErrPreserved, exit.Usage, Hint{Text: "use --no-preserve-root to override this safeguard", Flag: "no-preserve-root"}},
 	{ops.ErrInvalidACL, exit.BadData, Hint{}},
