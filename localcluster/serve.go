@@ -240,10 +240,8 @@ func (s *serverRunner) listen(ctx context.Context) error {
 	var err error
 	if s.zooCfg.Client != nil {
 		setting := "clientPortAddress=0.0.0.0"
-		for _, m := range s.zooCfg.Members {
-			if m.ID == s.zooCfg.ID && m.Client != nil { // this address overrides clientPortAddress
-				setting = fmt.Sprintf("the client address of server.%d to 0.0.0.0:%d", m.ID, m.Client.Port)
-			}
+		if m := s.ownMember(); m.Client != nil { // this address overrides clientPortAddress
+			setting = fmt.Sprintf("the client address of server.%d to 0.0.0.0:%d", m.ID, m.Client.Port)
 		}
 		if s.cfg.Client, err = s.listenAt(ctx, "clients", setting, *s.zooCfg.Client); err != nil {
 			return err
@@ -268,19 +266,28 @@ func (s *serverRunner) listen(ctx context.Context) error {
 		return nil
 	}
 
-	var me zoocfg.Address
 	s.cfg.Peers = nil
 	for _, m := range s.zooCfg.Members {
 		s.cfg.Peers = append(s.cfg.Peers, peerOf(m))
-		if m.ID == s.zooCfg.ID {
-			me = zoocfg.Address{Host: m.Host, Port: m.Port}
-		}
 	}
+
+	own := s.ownMember()
+	me := zoocfg.Address{Host: own.Host, Port: own.Port}
 	if s.zooCfg.ListenAll {
 		me.Host = "0.0.0.0"
 	}
 	s.cfg.Peer, err = s.listenAt(ctx, "the other servers", "quorumListenOnAllIPs=true", me)
 	return err
+}
+
+// ownMember returns this server's server.N line, or the zero value for a standalone server.
+func (s *serverRunner) ownMember() zoocfg.Member {
+	for _, m := range s.zooCfg.Members {
+		if m.ID == s.zooCfg.ID {
+			return m
+		}
+	}
+	return zoocfg.Member{}
 }
 
 // listenOptional opens the TLS, metrics and AdminServer ports, if they are enabled. Another program may be
@@ -289,7 +296,11 @@ func (s *serverRunner) listen(ctx context.Context) error {
 func (s *serverRunner) listenOptional(ctx context.Context) error {
 	var err error
 	if s.tls != nil {
-		if s.cfg.Secure, err = s.listenAt(ctx, "clients with TLS", "secureClientPortAddress=0.0.0.0", *s.zooCfg.Secure); err != nil {
+		setting := "secureClientPortAddress=0.0.0.0"
+		if m := s.ownMember(); m.Secure != nil { // this address overrides secureClientPortAddress
+			setting = fmt.Sprintf("the TLS address of server.%d to 0.0.0.0:%d", m.ID, m.Secure.Port)
+		}
+		if s.cfg.Secure, err = s.listenAt(ctx, "clients with TLS", setting, *s.zooCfg.Secure); err != nil {
 			return err
 		}
 		s.cfg.TLS = s.tls
@@ -316,6 +327,9 @@ func peerOf(m zoocfg.Member) server.Peer {
 	p := server.Peer{ID: uint64(m.ID), Addr: joinHostPort(m.Host, m.Port), Election: joinHostPort(m.Host, m.Election), Observer: m.Observer}
 	if m.Client != nil {
 		p.Client = joinHostPort(cmp.Or(m.Client.Host, "0.0.0.0"), m.Client.Port)
+	}
+	if m.Secure != nil {
+		p.Client += ";" + joinHostPort(cmp.Or(m.Secure.Host, "0.0.0.0"), m.Secure.Port)
 	}
 	return p
 }

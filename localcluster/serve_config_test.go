@@ -95,12 +95,15 @@ func unusedPort(t *testing.T) string { return strconv.Itoa(must.Get(testport.Res
 func TestMemberLinesReachTheServer(t *testing.T) {
 	t.Parallel()
 	own := "127.0.0.1:" + unusedPort(t)
-	s := configuredRunner(t, "admin.enableServer=false", "server.1="+own+":2", "server.2=127.0.0.1:3:4;127.0.0.1:5", "server.3=127.0.0.1:6:7:observer")
+	s := configuredRunner(t, "admin.enableServer=false", "server.1="+own+":2", "server.2=127.0.0.1:3:4;127.0.0.1:5", "server.3=127.0.0.1:6:7:observer",
+		"server.4=127.0.0.1:8:9;10;127.0.0.1:11", "server.5=127.0.0.1:12:13;;14")
 	require.NoError(t, s.listen(t.Context()))
 	assert.Equal(t, []server.Peer{
 		{ID: 1, Addr: own, Election: "127.0.0.1:2"},
 		{ID: 2, Addr: "127.0.0.1:3", Election: "127.0.0.1:4", Client: "127.0.0.1:5"},
 		{ID: 3, Addr: "127.0.0.1:6", Election: "127.0.0.1:7", Observer: true},
+		{ID: 4, Addr: "127.0.0.1:8", Election: "127.0.0.1:9", Client: "0.0.0.0:10;127.0.0.1:11"},
+		{ID: 5, Addr: "127.0.0.1:12", Election: "127.0.0.1:13", Client: ";0.0.0.0:14"},
 	}, s.cfg.Peers, "members")
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -73,7 +74,7 @@ func (s *Server) adminVoters() jsonObject {
 			if p.Election != "" {
 				elections = jsonArray{p.Election}
 			}
-			client := p.Client
+			client, _, _ := strings.Cut(p.Client, ";")
 			if p.ID == s.cfg.ID {
 				client = s.clientAddress()
 			}

@@ -34,10 +34,41 @@ func (s *Server) moveClientPort(members []Peer, stat *wire.Stat) {
 	}
 	for _, p := range members {
 		if p.ID == s.cfg.ID {
-			addr, _, _ := strings.Cut(p.Client, ";")
-			s.rebindClientListener(addr)
+			plaintext, secure, _ := strings.Cut(p.Client, ";")
+			s.rebindClientListener(plaintext)
+			s.logUnappliedTLSAddress(plaintext, secure)
 		}
 	}
+}
+
+// logUnappliedTLSAddress logs how the server's ports differ from a reconfigured member that has a TLS address. The
+// reconfig cannot be refused instead, because existing logs may contain it, and their replay must not change.
+func (s *Server) logUnappliedTLSAddress(plaintext, secure string) {
+	if secure == "" {
+		return
+	}
+
+	if !listensOn(s.cfg.Secure, secure) {
+		s.cfg.logf("a reconfig does not apply the TLS address %s: set it in zoo.cfg and restart this server", secure)
+	}
+	if l := s.clientListener(); l != nil && plaintext == "" {
+		s.cfg.logf("still serving clients without TLS at %s: remove that port from zoo.cfg and restart this server", l.Addr())
+	}
+}
+
+// listensOn reports whether l, which may be nil, listens on addr. For a host name or the wildcard address, it compares
+// only the port.
+func listensOn(l net.Listener, addr string) bool {
+	if l == nil {
+		return false
+	}
+
+	// A malformed address has no port, and so does not match.
+	wantHost, wantPort, _ := net.SplitHostPort(addr)
+	host, port, _ := net.SplitHostPort(l.Addr().String())
+
+	ip := net.ParseIP(wantHost)
+	return port == wantPort && (ip == nil || ip.IsUnspecified() || ip.Equal(net.ParseIP(host)))
 }
 
 // rebindClientListener moves the plaintext client listener to addr. On failure it keeps the old listener.

@@ -33,7 +33,7 @@ func (l *Loader) Client() (*Client, error) {
 		case !isZooKeeperKey && IsSecurityKey(key) && !warned[s.File]:
 			warned[s.File] = true
 			c.warn(s, "no effect, as in Java: ZooKeeper client properties begin with %q", zookeeperPrefix)
-		case !isZooKeeperKey, slices.Contains(ignoredKeys(), lower), strings.HasPrefix(lower, "ssl.quorum."):
+		case !isZooKeeperKey, isIgnoredKey(key):
 		case IsSecurityKey(key), strings.HasPrefix(lower, "client.sec"):
 			return nil, s.errorf("not a known setting: correct or remove it")
 		case !s.Flag:

@@ -115,6 +115,27 @@ func TestZooKeeperAndKafkaTLSPropertiesAreEquivalent(t *testing.T) {
 	}
 }
 
+func TestClientKeyStoreReplacesSharedKeyStore(t *testing.T) {
+	shared := zookeeperProperties("ssl.keyStore.location=shared", "ssl.keyStore.type=JKS", "ssl.keyStore.password=a", "ssl.trustStore.location=t",
+		"ssl.server.trustStore.location=s", "ssl.server.truststore.password=b", "sasl.client.allowReverseDnsLookup=false")
+
+	for own, want := range map[string]javaconf.Store{
+		zookeeperProperties("ssl.client.keyStore.location=own"):                                       {File: "own"},
+		zookeeperProperties("ssl.client.keystore.location=own", "ssl.client.keyStore.passwordPath=p"): {File: "own", PasswordFile: "p"},
+		zookeeperProperties("ssl.client.keyStore.location=", "ssl.client.keyStore.password=c"):        {File: "shared", Type: "JKS", Password: "a"},
+	} {
+		got := sources{"from": own + "\n" + shared}.mustLoad(t)
+		assert.Equal(t, want, got.TLS.Key, "key store with %q", own)
+		assert.Equal(t, javaconf.Store{File: "t"}, got.TLS.Trust, "trust store with %q", own)
+		assert.Empty(t, got.Warnings, "warnings with %q", own)
+	}
+
+	for _, misspelled := range []string{"ssl.client.keyStore.locaton=own", "ssl.server.trustStore.locaton=s"} {
+		_, err := sources{"from": zookeeperProperties(misspelled)}.load()
+		assert.ErrorContains(t, err, "not a known setting", "load %s", misspelled)
+	}
+}
+
 func TestLastValueWinsIfJavaPropertyIsSetInSeveralPlaces(t *testing.T) {
 	w := sources{}
 	for _, name := range []string{"$JAVA_TOOL_OPTIONS", "$KAFKA_OPTS", "$CLIENT_JVMFLAGS", "$JVMFLAGS", "$_JAVA_OPTIONS", "from1", "from2"} {

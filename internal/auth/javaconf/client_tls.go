@@ -45,7 +45,12 @@ func (c *Client) TLS() (t TLS, err error) {
 		return t, err
 	}
 
-	if t.Key, err = c.storeWithPrefix("ssl.keyStore."); err != nil {
+	// The client's own key store replaces the shared one as a whole, including its type and password.
+	keyStore := "ssl.keyStore."
+	if c.byName["ssl.client.keyStore.location"].Value != "" {
+		keyStore = "ssl.client.keyStore."
+	}
+	if t.Key, err = c.storeWithPrefix(keyStore); err != nil {
 		return t, err
 	}
 	if s := c.firstSet("javax.net.ssl.keyStore"); s.Value != "" && t.Key.File == "" {

@@ -10,13 +10,21 @@ const zookeeperPrefix = "zookeeper."
 
 const keyJAAS = "java.security.auth.login.config"
 
-// tlsKeys returns the TLS property keys used by both clients and servers, without the "zookeeper." prefix.
+// tlsKeys returns the TLS property keys that clients use, without the "zookeeper." prefix. Servers use most of them too.
 func tlsKeys() []string {
 	return []string{
 		"ssl.keyStore.location", "ssl.keyStore.password", "ssl.keyStore.passwordPath", "ssl.keyStore.type",
+		"ssl.client.keyStore.location", "ssl.client.keyStore.password", "ssl.client.keyStore.passwordPath", "ssl.client.keyStore.type",
 		"ssl.trustStore.location", "ssl.trustStore.password", "ssl.trustStore.passwordPath", "ssl.trustStore.type",
 		"ssl.protocol", "ssl.enabledProtocols", "ssl.ciphersuites", "ssl.crl", "ssl.ocsp", "ssl.hostnameVerification",
 		"ssl.context.supplier.class", "ssl.clientAuth",
+	}
+}
+
+// serverTrustKeys returns the keys of the trust store that only servers use, without the "zookeeper." prefix.
+func serverTrustKeys() []string {
+	return []string{
+		"ssl.server.trustStore.location", "ssl.server.trustStore.password", "ssl.server.trustStore.passwordPath", "ssl.server.trustStore.type",
 	}
 }
 
@@ -37,8 +45,15 @@ func ignoredKeys() []string {
 		"clientcnxnsocket", "ssl.sslprovider", "ssl.handshakedetectiontimeoutmillis", "kinit", "kerberos.minrelogintimems",
 		"max.in.flight.requests", "sync.time.ms", "metadata.migration.enable",
 		"ssl.authprovider", "ssl.clienthostnameverification", "sasl.serverconfig", "client.portunification", "client.certreload",
-		"ssl.allowreversednslookup", // zooctl does no reverse lookups here, which only makes verification stricter
+		"ssl.allowreversednslookup",         // zooctl does no reverse lookups here, which only makes verification stricter
+		"sasl.client.allowreversednslookup", // only sasl.client.canonicalize.hostname changes the Kerberos service name
 	}
+}
+
+// isIgnoredKey reports whether a client can safely ignore a key without the prefix.
+func isIgnoredKey(key string) bool {
+	lower := strings.ToLower(key)
+	return slices.Contains(ignoredKeys(), lower) || slices.Contains(serverTrustKeys(), CanonicalKey(key)) || strings.HasPrefix(lower, "ssl.quorum.")
 }
 
 // jvmKeys returns the Java system properties outside the "zookeeper." namespace that affect a client.
@@ -65,7 +80,7 @@ func CanonicalKey(key string) string {
 	case "ssl.crl.enable", "ssl.ocsp.enable":
 		return strings.TrimSuffix(lower, ".enable")
 	}
-	for _, known := range tlsKeys() {
+	for _, known := range slices.Concat(tlsKeys(), serverTrustKeys()) {
 		if strings.EqualFold(known, key) {
 			return known
 		}

@@ -136,11 +136,15 @@ func locationPrefix(file string, line int) string {
 
 // parser holds the state of one call to Parse.
 type parser struct {
-	in              Input
-	cfg             Config
-	lineByKey       map[string]int // line number of each key in the file
-	warnings        []Warning
-	passwordFiles   struct{ key, trust string } // paths of the password files for the key store and trust store
+	in            Input
+	cfg           Config
+	lineByKey     map[string]int // line number of each key in the file
+	warnings      []Warning
+	passwordFiles struct{ key, trust string } // paths of the password files for the key store and trust store
+	serverTrust   struct {                    // ssl.server.trustStore, which replaces ssl.trustStore
+		store        Store
+		passwordFile string
+	}
 	jaasFile        string
 	jaasSection     string // name of the JAAS section that lists the SASL users
 	fips            bool   // fips-mode=true
@@ -169,7 +173,7 @@ func Parse(in Input) (*Config, []Warning, error) {
 	if err := p.applyFlags(lastOccurrences(in.Flags)); err != nil {
 		return nil, p.warnings, err
 	}
-	for _, step := range []func() error{p.validateMainFile, p.readReferencedFiles, p.resolveMembers, p.resolveSessionTimeouts} {
+	for _, step := range []func() error{p.validateMainFile, p.readReferencedFiles, p.resolveMembers, p.resolveStores, p.resolveSessionTimeouts} {
 		if err := step(); err != nil {
 			return nil, p.warnings, p.withLocation(err, 0)
 		}
@@ -220,7 +224,7 @@ func canonicalKey(key string) string {
 func (p *parser) handleUnknownKey(name string, prop Property) error {
 	switch {
 	case javaconf.IsClientKey(name):
-		p.warnIgnored(prop, "it configures clients")
+		p.warnIgnored(prop, reasonClients)
 	case javaconf.IsSecurityKey(name):
 		return fmt.Errorf("%s is not a known setting: correct or remove it", prop.Key)
 	default:

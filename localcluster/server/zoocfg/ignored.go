@@ -3,6 +3,7 @@ package zoocfg
 // The reasons why groups of keys can be ignored.
 const (
 	reasonNoJVM          = "this server runs in no Java virtual machine"
+	reasonClients        = "it configures clients"
 	reasonNetwork        = "this server's handling of connections needs no tuning"
 	reasonLog            = "this server extends its log as needed"
 	reasonQuorum         = "servers have their own timeouts among themselves, and detect a failed one within a second"
@@ -56,13 +57,14 @@ var ignoredKeys = []keyDef{
 	{name: "ssl.handshakeDetectionTimeoutMillis", from: fileOrFlag, ignoreReason: reasonNetwork},
 	{name: "ssl.sslProvider", from: fileOrFlag, ignoreReason: reasonNoJVM},
 	{name: "sslProvider", from: fileOrFlag, ignoreReason: reasonNoJVM},
+	{name: "sasl.client.allowReverseDnsLookup", from: fileOrFlag, ignoreReason: reasonClients},
 	{name: "kerberos.*", from: fileOrFlag, ignoreReason: reasonKerberos},
 	{name: "security.auth_to_local", from: fileOrFlag, ignoreReason: reasonKerberos},
 	{name: "kinit", from: fileOrFlag, ignoreReason: reasonKerberos},
 	{name: "server.realm", from: fileOrFlag, ignoreReason: reasonKerberos},
 	{name: "jaasLoginRenew", from: fileOrFlag, ignoreReason: reasonKerberos},
 	{name: "enforce.auth.schemes", from: fileOrFlag, ignoreReason: "without enforce.auth.enabled it has no effect"},
-	{name: "requireClientAuthScheme", from: fileOrFlag, ignoreReason: "Apache ZooKeeper 3.9 does not have it"},
+	{name: "requireClientAuthScheme", from: fileOrFlag, ignoreReason: "Apache ZooKeeper does not have it either"},
 	{name: "tcpKeepAlive", from: fileOrFlag, ignoreReason: reasonNetwork},
 	{name: "clientTcpKeepAlive", from: fileOrFlag, ignoreReason: reasonNetwork},
 	{name: "nio.*", from: fileOrFlag, ignoreReason: reasonNetwork},
@@ -112,6 +114,7 @@ var ignoredKeys = []keyDef{
 	{name: "admin.needClientAuth", from: fileOrFlag, set: rejectIfTrue("the AdminServer supports only plain HTTP")},
 	{name: "admin.forceHttps", from: fileOrFlag, set: rejectIfTrue("the AdminServer supports only plain HTTP")},
 	{name: "admin.portUnification", from: fileOrFlag, set: rejectIfTrue("the AdminServer supports only plain HTTP")},
+	{name: "metricsProvider.httpsPort", ignoreReason: "the metrics are served without TLS, on metricsProvider.httpPort (default 7000)"},
 	{name: "metricsProvider.*", ignoreReason: "only the address of the metrics endpoint is configurable"},
 	{name: "znode.container.*", from: unprefixedFlag, ignoreReason: "empty containers are deleted as they are found"},
 	{name: "controllerPort", from: fileOrFlag, ignoreReason: "it is for Apache ZooKeeper's own tests"},

@@ -122,6 +122,10 @@ var securityKeys = []keyDef{
 	{name: "ssl.trustStore.type", from: fileOrFlag, set: func(p *parser, v string) error { return parseString(&p.cfg.TLS.Trust.Type, v) }},
 	{name: "ssl.trustStore.password", from: fileOrFlag, set: func(p *parser, v string) error { return parseString(&p.cfg.TLS.Trust.Password, v) }},
 	{name: "ssl.trustStore.passwordPath", from: fileOrFlag, set: func(p *parser, v string) error { return parseFileName(&p.passwordFiles.trust, v) }},
+	{name: "ssl.server.trustStore.location", from: fileOrFlag, set: func(p *parser, v string) error { return parseString(&p.serverTrust.store.Location, v) }},
+	{name: "ssl.server.trustStore.type", from: fileOrFlag, set: func(p *parser, v string) error { return parseString(&p.serverTrust.store.Type, v) }},
+	{name: "ssl.server.trustStore.password", from: fileOrFlag, set: func(p *parser, v string) error { return parseString(&p.serverTrust.store.Password, v) }},
+	{name: "ssl.server.trustStore.passwordPath", from: fileOrFlag, set: func(p *parser, v string) error { return parseString(&p.serverTrust.passwordFile, v) }},
 	{name: "ssl.clientAuth", from: fileOrFlag, set: setClientAuth},
 	{name: "ssl.protocol", from: fileOrFlag, set: func(p *parser, v string) error { return setListIfEmpty(&p.cfg.TLS.Protocols, v) }},
 	{name: "jdk.tls.server.protocols", from: unprefixedFlag, set: func(p *parser, v string) error { return setListIfEmpty(&p.cfg.TLS.Protocols, v) }},
@@ -372,9 +376,9 @@ func setMaxFrame(p *parser, v string) error {
 }
 
 func setUnusedContainerAge(p *parser, v string) error {
-	const longest = math.MaxInt64 / time.Millisecond
+	const longest = math.MaxInt64 / int64(time.Millisecond)
 	millis, err := parseJavaLimit(v, 64)
-	p.cfg.UnusedContainerAge = min(time.Duration(millis), longest) * time.Millisecond
+	p.cfg.UnusedContainerAge = time.Duration(min(millis, longest)) * time.Millisecond
 	return err
 }
 

@@ -1,6 +1,7 @@
 package zoocfg
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -17,6 +18,7 @@ type Member struct {
 	Host           string
 	Port, Election int      // quorum and election ports
 	Client         *Address // client address, or nil if the server.N line has none
+	Secure         *Address // TLS client address, or nil if the server.N line has none
 	Observer       bool
 }
 
@@ -47,13 +49,6 @@ func (p *parser) validateMainFile() error {
 	}
 	if strings.HasSuffix(p.metrics.class, ".PrometheusMetricsProvider") {
 		c.Metrics = &Address{p.metrics.host, p.metrics.port}
-	}
-
-	if c.Secure != nil && c.TLS.Key.Location == "" {
-		return p.errorAtKey("secureClientPort", errors.New("secureClientPort is set but ssl.keyStore.location is not"))
-	}
-	if c.Secure != nil && c.TLS.Trust.Location == "" && c.TLS.Auth != "none" {
-		return p.errorAtKey("secureClientPort", fmt.Errorf("ssl.clientAuth is %s but ssl.trustStore.location is not set", c.TLS.Auth))
 	}
 	return nil
 }
@@ -113,9 +108,8 @@ func (p *parser) resolveMembers() error {
 
 	if voters == 1 && p.cfg.Standalone {
 		p.warnings = append(p.warnings, Warning{p.membersFile, p.memberLines[0].Line, "server.N is ignored, as in Apache ZooKeeper when there is only one: this is a standalone server"})
-		if p.cfg.Client == nil {
-			p.cfg.Client = p.cfg.Members[0].Client
-		}
+		p.cfg.Client = cmp.Or(p.cfg.Client, p.cfg.Members[0].Client)
+		p.cfg.Secure = cmp.Or(p.cfg.Secure, p.cfg.Members[0].Secure)
 		p.cfg.Members = nil
 	}
 
@@ -159,16 +153,24 @@ func (p *parser) findSelf() error {
 	}
 
 	switch {
-	case me.Client == nil: // the server.N line need not include a client address
-	case c.Client == nil:
-		c.Client = me.Client
-	case c.Client.Port != me.Client.Port || (c.Client.Host != "" && !isWildcard(c.Client.Host) && c.Client.Host != me.Client.Host):
+	case conflicts(c.Client, me.Client):
 		return p.errorAtKey("clientPort", fmt.Errorf("the client address differs from the one in server.%d", c.ID))
-	default:
-		c.Client = me.Client
+	case conflicts(c.Secure, me.Secure):
+		return p.errorAtKey("secureClientPort", fmt.Errorf("the TLS address differs from the one in server.%d", c.ID))
 	}
+	c.Client = cmp.Or(me.Client, c.Client)
+	c.Secure = cmp.Or(me.Secure, c.Secure)
 
 	return p.requireClientPort()
+}
+
+// conflicts reports whether an address that has its own keys contradicts the one in a server.N line. Either may be nil.
+func conflicts(fromKeys, fromLine *Address) bool {
+	if fromKeys == nil || fromLine == nil {
+		return false
+	}
+	hasHost := fromKeys.Host != "" && !isWildcard(fromKeys.Host)
+	return fromKeys.Port != fromLine.Port || (hasHost && fromKeys.Host != fromLine.Host)
 }
 
 func (p *parser) requireClientPort() error {
@@ -181,9 +183,9 @@ func (p *parser) requireClientPort() error {
 // isWildcard reports whether host is the wildcard address.
 func isWildcard(host string) bool { return host == "0.0.0.0" || host == "::" }
 
-// ParseMember parses the value of a server line, HOST:PORT:ELECTION[:ROLE], optionally followed by ";" and
-// [CLIENTHOST:]CLIENTPORT. An IPv6 address is in brackets. If | separates several addresses, the first is
-// used.
+// ParseMember parses the value of a server line, HOST:PORT:ELECTION[:ROLE], optionally followed by
+// ;[CLIENTHOST:]CLIENTPORT and ;[TLSHOST:]TLSPORT. The client address is empty if the server accepts only TLS. An IPv6
+// address is in brackets. If | separates several addresses, the first is used.
 func ParseMember(key, value string) (Member, error) {
 	var m Member
 	id, err := strconv.Atoi(strings.TrimPrefix(key, serverline.Prefix))
@@ -198,14 +200,15 @@ func ParseMember(key, value string) (Member, error) {
 	switch {
 	case peer.Host == "":
 		return m, serverline.ErrSyntax
-	case s.Secure != nil:
-		return m, errors.New(`not supported: a TLS port after the second ";"; remove it, and set secureClientPort`)
 	case peer.Port == 0, peer.Election == 0: // the other servers could not discover a random port
 		return m, errors.New(`"0" is not a port`)
 	}
 	m = Member{ID: id, Host: peer.Host, Port: peer.Port, Election: peer.Election, Observer: peer.Observer}
 	if s.Client != nil {
 		m.Client = &Address{s.Client.Host, s.Client.Port}
+	}
+	if s.Secure != nil {
+		m.Secure = &Address{s.Secure.Host, s.Secure.Port}
 	}
 	return m, nil
 }

@@ -13,7 +13,7 @@ import (
 
 // readReferencedFiles reads the other files that make up the configuration.
 func (p *parser) readReferencedFiles() error {
-	for _, step := range []func() error{p.readDynamicFile, p.readServerID, p.readPasswordFiles, p.readSASLUsers} {
+	for _, step := range []func() error{p.readDynamicFile, p.readServerID, p.readSASLUsers} {
 		if err := step(); err != nil {
 			return err
 		}
@@ -80,30 +80,6 @@ func (p *parser) readServerID() error {
 		return &Error{File: name, Line: 1, Reason: fmt.Sprintf("%.40q: %v", line, errServerID)}
 	}
 	p.cfg.ID = id
-	return nil
-}
-
-// readPasswordFiles reads the passwords of key stores that are in separate files.
-func (p *parser) readPasswordFiles() error {
-	if p.cfg.Secure == nil {
-		return nil
-	}
-	for _, f := range []struct {
-		name, key string
-		to        *string
-	}{
-		{p.passwordFiles.key, "ssl.keyStore.passwordPath", &p.cfg.TLS.Key.Password},
-		{p.passwordFiles.trust, "ssl.trustStore.passwordPath", &p.cfg.TLS.Trust.Password},
-	} {
-		if f.name == "" {
-			continue
-		}
-		content, err := p.in.Read(f.name)
-		if err != nil {
-			return p.errorAtKey(f.key, err)
-		}
-		*f.to = strings.TrimRight(content, "\r\n")
-	}
 	return nil
 }
 
