@@ -7,11 +7,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 	"github.com/zooctl/zooctl/internal/sys/dirfiles"
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/localcluster/server"
 )
 
@@ -165,8 +167,9 @@ func classpath(dist string) (string, error) {
 		"/opt/homebrew/opt/zookeeper/libexec", "/usr/local/opt/zookeeper/libexec",
 	} {
 		found, _ := filepath.Glob(pattern) // fails only if the pattern is malformed
-		for i := len(found) - 1; i >= 0; i-- {
-			if cp, ok := classpathInDir(found[i]); ok {
+		sortNewestFirst(found)
+		for _, dir := range found {
+			if cp, ok := classpathInDir(dir); ok {
 				return cp, nil
 			}
 		}
@@ -174,6 +177,17 @@ func classpath(dist string) (string, error) {
 
 	return "", fmt.Errorf("%w: no Apache ZooKeeper found; install one ('apt-get install zookeeper', 'brew install zookeeper', or unpack a "+
 		"release from zookeeper.apache.org) and specify its directory with --dist or ZOOKEEPER_HOME if it is elsewhere", ErrNotHere)
+}
+
+var digits = lazyregexp.New(`[0-9]+`)
+
+// sortNewestFirst sorts directories by name in descending order. It compares numbers by value, so that 3.10 is newer
+// than 3.9.
+func sortNewestFirst(dirs []string) {
+	padded := func(dir string) string {
+		return digits().ReplaceAllStringFunc(dir, func(number string) string { return fmt.Sprintf("%020s", number) })
+	}
+	slices.SortFunc(dirs, func(a, b string) int { return strings.Compare(padded(b), padded(a)) })
 }
 
 // classpathInDir returns the classpath entry for the distribution in dir, which is either an unpacked release with its

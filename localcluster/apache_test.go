@@ -24,3 +24,11 @@ func TestApacheEngineConfiguresLoopbackAndFsync(t *testing.T) {
 		assert.Equal(t, noSync, slices.Contains(lines, "forceSync=no"), "whether zoo.cfg has forceSync=no")
 	}
 }
+
+func TestInstallationsAreSortedByVersion(t *testing.T) {
+	t.Parallel()
+	want := []string{"/opt/zookeeper-3.10.0-bin", "/opt/zookeeper-3.9.10-bin", "/opt/zookeeper-3.9.6-bin", "/opt/zookeeper-3.4.14", "/opt/zookeeper"}
+	got := slices.Sorted(slices.Values(want))
+	sortNewestFirst(got)
+	assert.Equal(t, want, got, "order of the installations")
+}
