@@ -170,13 +170,13 @@ func SplitConfig(config string) (servers []Line, version string) {
 	return servers, version
 }
 
-// ClientAddresses returns a configuration's version and its comma-separated client addresses.
+// ClientAddresses returns a configuration's version and its comma-separated plaintext client addresses.
 func ClientAddresses(config string) (version, addresses string) {
 	servers, version := SplitConfig(config)
 	var all []string
 	for _, s := range servers {
-		if s.Client != "" {
-			all = append(all, s.Client)
+		if plaintext, _, _ := strings.Cut(s.Client, ";"); plaintext != "" {
+			all = append(all, plaintext)
 		}
 	}
 	return version, strings.Join(all, ",")

@@ -30,6 +30,12 @@ func TestParseAcceptsValidServerLinesAndRejectsMalformedOnes(t *testing.T) {
 	assert.ErrorIs(t, err, ErrPortRange, "Parse with a port out of range")
 }
 
+func TestClientAddressesOmitsTLSAddresses(t *testing.T) {
+	version, addresses := ClientAddresses("server.1=a:1:2;a:3;a:4\nserver.2=b:1:2;;b:4\nserver.3=c:1:2\nserver.4=d:1:2;[::1]:3\nversion=1f")
+	assert.Equal(t, "1f", version, "version")
+	assert.Equal(t, "a:3,[::1]:3", addresses, "addresses")
+}
+
 // FuzzRole checks that SplitConfig, which clients use, and Parse, which servers use, agree on whether a server is an
 // observer.
 func FuzzRole(f *testing.F) {
