@@ -20,13 +20,15 @@ import (
 
 // client is the state of a running zkCli.sh.
 type client struct {
-	app     *cli.App
-	opts    options
-	history []string
-	exited  bool
+	app        *cli.App
+	opts       options
+	history    []string
+	exited     bool
+	lastStatus int // of the last line on stdin
 
 	sessions   *target.Sessions // opens sessions with the most recently specified server
 	conn       *ops.Conn        // nil while there is no session
+	rootConn   *ops.Conn        // a session without the chroot, or nil; see readConfig
 	sessionCtx context.Context
 	cancel     context.CancelFunc // cancels the session's watches and goroutines
 	watches    map[string][]watch // by path
@@ -71,7 +73,6 @@ const maxLine = 64 << 20
 
 // runStdin runs the lines on stdin.
 func (c *client) runStdin(ctx context.Context) int {
-	last := 0
 	limited := &io.LimitedReader{R: input.Reader(ctx, c.app.In)}
 	in := bufio.NewReader(limited)
 
@@ -90,7 +91,7 @@ func (c *client) runStdin(ctx context.Context) int {
 			unread = strings.TrimRight(unread, "\r\n")
 		}
 		if ctx.Err() != nil {
-			return last // the caller reports the cancellation
+			return c.lastStatus // the caller reports the cancellation
 		}
 		if err != nil && limited.N == 0 {
 			c.app.Warn(fmt.Sprintf("a line on stdin has more than %d bytes", maxLine))
@@ -101,13 +102,13 @@ func (c *client) runStdin(ctx context.Context) int {
 		line, unread = cutAtCR(unread)
 		if line != "" {
 			c.history = append(c.history, line)
-			last = c.run(ctx, splitWords(line))
+			c.lastStatus = c.run(ctx, splitWords(line))
 		}
 		if err != nil && unread == "" {
-			return last
+			return c.lastStatus
 		}
 	}
-	return last
+	return c.lastStatus
 }
 
 // cutAtCR splits text at the first CR, which ends a line in Apache's client too. A CR that [splitWords] would keep in a
@@ -229,6 +230,11 @@ func (c *client) disconnect() {
 	}
 	c.cancel()
 	_ = c.conn.Close() // if Close fails, the session expires
+	if c.rootConn != nil {
+		_ = c.rootConn.Close() // the session owns nothing
+		c.rootConn = nil
+	}
+
 	c.wg.Wait()
 	c.conn = nil
 	clear(c.watches)

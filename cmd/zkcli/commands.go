@@ -71,7 +71,8 @@ func commands() map[string]command {
 		"reconfig":  {writes: true, run: reconfig},
 
 		"connect":      {worksOffline: true, run: connect},
-		"quit":         {worksOffline: true, run: func(_ context.Context, c *client, _ parsedArgs) error { c.disconnect(); c.exited = true; return nil }},
+		"quit":         {worksOffline: true, run: quit},
+		"exit":         {worksOffline: true, run: exitWithLastStatus},
 		"history":      {worksOffline: true, run: history},
 		"redo":         {worksOffline: true, run: redo},
 		"printwatches": {worksOffline: true, run: printWatches},
@@ -93,6 +94,21 @@ func connect(ctx context.Context, c *client, line parsedArgs) error {
 		server = line.args[0]
 	}
 	return c.connect(ctx, server)
+}
+
+func quit(_ context.Context, c *client, _ parsedArgs) error {
+	c.disconnect()
+	c.exited = true
+	return nil
+}
+
+// exitWithLastStatus quits with the exit code of the previous command, as in Apache's client. Scripts may rely on the
+// shim's quit to exit with 0.
+func exitWithLastStatus(ctx context.Context, c *client, line parsedArgs) error {
+	if err := quit(ctx, c, line); err != nil {
+		return err
+	}
+	return cli.Exit(c.lastStatus)
 }
 
 // history prints the most recent lines, including the current one.

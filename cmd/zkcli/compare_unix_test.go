@@ -69,7 +69,7 @@ var usageFlag = regexp.MustCompile(`[[|\s]-\w+`)
 
 func TestEveryZkCliCommandAndFlagAppearsInTestData(t *testing.T) {
 	t.Parallel()
-	text := readLines(t) + "printwatches\nquit\n" // fixture.run sends these two commands itself
+	text := readLines(t) + "printwatches\nquit\nexit\n" // fixture.run sends the first two itself, and exit.txtar tests the third
 	for _, zk := range zkcompat.ZkCli() {
 		for _, flag := range append(usageFlag.FindAllString(" "+zk.Usage, -1), " ") {
 			if !zk.Old && !regexp.MustCompile(`(?m)^`+zk.Name+`\b(.* )?`+flag[1:]+`( |$)`).MatchString(text) {

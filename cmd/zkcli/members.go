@@ -8,13 +8,14 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/javafiles"
 	"github.com/zooctl/zooctl/internal/zk/serverline"
+	"github.com/zooctl/zooctl/ops"
 )
 
 const configPath = "/zookeeper/config"
 
 // config shows the members of the ensemble.
 func config(ctx context.Context, c *client, line parsedArgs) error {
-	data, stat, events, err := c.getData(ctx, configPath, line.hasFlag('w'))
+	data, stat, events, err := c.readConfig(ctx, line.hasFlag('w'))
 	if err != nil {
 		return err
 	}
@@ -29,6 +30,27 @@ func config(ctx context.Context, c *client, line parsedArgs) error {
 	}
 	c.printOnEvent(configPath, 'd', events)
 	return nil
+}
+
+// readConfig reads the ensemble's configuration, which lies outside any chroot.
+func (c *client) readConfig(ctx context.Context, watch bool) ([]byte, ops.Stat, <-chan ops.Event, error) {
+	if c.conn.Absolute(configPath) == configPath {
+		return c.getData(ctx, configPath, watch)
+	}
+	if !watch {
+		data, stat, err := c.conn.EnsembleConfig(ctx)
+		return data, stat, nil, err
+	}
+
+	// A session cannot watch a znode outside its chroot.
+	if c.rootConn == nil {
+		conn, err := c.sessions.OpenWith(ctx, func(cfg *ops.Config) { cfg.Chroot = "" })
+		if err != nil {
+			return nil, ops.Stat{}, nil, err
+		}
+		c.rootConn = conn
+	}
+	return c.rootConn.GetW(ctx, configPath)
 }
 
 // reconfig changes the ensemble's membership. Like zkCli.sh, it leaves validation of the new membership to

@@ -11,14 +11,14 @@ import (
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 
-// ZkCliCommand describes the syntax of a zkCli.sh 3.9 command and its zooctl equivalent.
+// ZkCliCommand describes the syntax of a zkCli.sh 3.10 command and its zooctl equivalent.
 type ZkCliCommand struct {
 	Name    string
 	Usage   string   // the synopsis after the name
 	Letters string   // short flags in getopt syntax; a colon marks a value
 	Words   []string // single-dash long flags; each one's first letter is in Letters
 	MinArgs int
-	Old     bool // no longer present in 3.9
+	Old     bool // no longer present in 3.10
 
 	Form            string // the zooctl equivalent to display, if the name differs
 	Remark          string // a note for the table in docs/guides/zkcli.md
@@ -82,6 +82,7 @@ var ZkCli = sync.OnceValue(func() []ZkCliCommand {
 		{Name: "redo", Usage: "cmdno", ShellOnly: true, Remark: "`!N`"},
 		{Name: "version"},
 		{Name: "quit", ShellOnly: true, Remark: "`exit`"},
+		{Name: "exit", ShellOnly: true},
 
 		{Name: "rmr", Old: true, nativeCommand: "rm -r", Form: "rm -r PATH"},
 		{Name: "ls2", Old: true, nativeCommand: "ls -s", Form: "ls -s PATH"},
