@@ -99,7 +99,7 @@ Exit codes:
 	cmd.Flags().BoolVarP(&c.Ephemeral, "ephemeral", "e", false, "delete the znode when the session ends")
 	cmd.Flags().BoolVarP(&c.Sequential, "sequential", "s", false, "append a ten-digit sequence number to the name")
 	cmd.Flags().BoolVarP(&c.Parents, "parents", "p", false, "create missing parents, with the same ACL")
-	cmd.Flags().BoolVarP(&c.Container, "container", "c", false, "create a container znode, which ZooKeeper eventually deletes after its last child is deleted")
+	cmd.Flags().BoolVarP(&c.Container, "container", "c", false, "create a container znode, which ZooKeeper eventually deletes after its last child is deleted; ZooKeeper 3.10 also deletes it after five minutes if it never had a child")
 	cmd.Flags().Var((*cli.Duration)(&c.TTL), "ttl", "create a TTL znode, which ZooKeeper deletes if it has no children and is unchanged for `TIME`")
 	cmd.Flags().StringArrayVar(&c.acl, "acl", nil, "add `ENTRY` to the new znode's ACL; may be repeated")
 	c.ownerProcess.Flag(cmd)
