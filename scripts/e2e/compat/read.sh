@@ -168,13 +168,12 @@ single_writes() (
 
 # recorded_terminals shows the ensemble names in the undo journal, and the question that a bare undo asks about a
 # command from another terminal. Both appear only on a terminal.
-recorded_terminals() (
-  export XDG_STATE_HOME=$HOME/typed
+recorded_terminals() {
   run sh -c 'script -qec "zooctl undo ls" /dev/null | grep -o "context recorded"'
   run sh -c 'echo n | script -qec "zooctl undo" /dev/null | grep -o "did not run on this terminal"'
   run zooctl undo -o json
   run zooctl get /typed
-)
+}
 
 if since 478c3a99; then seeded_cluster; fi
 if since b90323e4; then lost_mirrors; fi
@@ -188,7 +187,7 @@ fi
 run znodes
 if since 5b216d0; then trees; fi
 if since 272bd949; then single_writes; fi
-if since 9abe8d54; then recorded_terminals; fi
+if since 9abe8d54; then XDG_STATE_HOME=$HOME/typed recorded_terminals; fi
 if since 44c269e; then
   run zooctl import queue.jsonl.gz /from-queue -o json
   run zooctl queue push /from-queue last

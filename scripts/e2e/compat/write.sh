@@ -146,13 +146,12 @@ single_writes() (
   zooctl undo
 )
 
-# typed_write fills a separate undo journal with an entry that records its terminal and the name of its ensemble.
-typed_write() (
-  export XDG_STATE_HOME=$HOME/typed
+# typed_write adds an undo entry that records its terminal and the name of its ensemble.
+typed_write() {
   zooctl context add recorded -z 127.0.0.1:24181,127.0.0.1:24182,127.0.0.1:24183
   zooctl --context recorded create /typed before
   script -qec 'zooctl --context recorded set /typed after' /dev/null >/dev/null
-)
+}
 
 lose_mirrored_data
 zooctl cluster up kept -n 3 --ports 24181,24182,24183
@@ -161,7 +160,7 @@ interrupt_move copying 'error NoAuth create /moves/copying-moved/f'
 interrupt_move deleting 'error NoAuth delete /moves/deleting/a'
 trees
 single_writes
-typed_write
+XDG_STATE_HOME=$HOME/typed typed_write
 ZOOCTL_CONTEXT=dev zooctl cluster env kept # records the overridden variable in the cluster's directory
 zooctl watch -r /znodes --values --state watched --for 1ms
 zooctl mirror /znodes mirrored --once
