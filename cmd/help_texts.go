@@ -40,7 +40,7 @@ pattern so that your shell does not expand it to local file names.
 
 "*" does not match "/". A component also matches its own text, so '/s/[::1]:8080/*' finds the
 children of /s/[::1]:8080. In zooctl's shell, the names of the current znode and its ancestors are
-never patterns, even in an absolute path.
+never patterns in a PATH argument, even in an absolute one.
 
 If a znode exists whose path is exactly the pattern, only that znode is selected. Once it is deleted,
 the same path is a pattern again. For example, running rm -f '/acl/*' twice first deletes the znode
