@@ -12,6 +12,9 @@ connects to the ensemble given by the first of these that is set:
   3. your last 'context use', 'cluster use' or 'cluster up'
   4. 127.0.0.1:2181
 
+A connection string is HOST:PORT,…[/chroot], or dns-srv://NAME[/chroot] for the servers in the
+DNS SRV records of NAME.
+
 You can set every global flag except --yes with an environment variable, such as
 ZOOCTL_CONNECT_TIMEOUT for --connect-timeout. See 'zooctl help auth' for the password, TLS and
 Kerberos flags.`
@@ -59,6 +62,7 @@ cp, mv, diff, plan, apply and --seed accept these locations:
   /app               a subtree of the current ensemble
   prod:/app          a subtree in the context or local cluster named prod
   zk1:2181/app       a subtree on the given servers
+  dns-srv://NAME/app a subtree on the servers in the SRV records of NAME
   @app.yaml          an export file (absolute form: @/backup/app.yaml)
   conf/              a local directory (absolute form: @/backup/conf/)
   disk:DIR           the whole tree in an Apache ZooKeeper data directory

@@ -99,10 +99,13 @@ func isKerberosError(err error) bool {
 
 // renewTickets keeps the service tickets for all servers valid for the lifetime of the session.
 func (c *Conn) renewTickets() {
-	var hosts []string
-	for _, server := range c.cfg.Servers {
-		hosts = append(hosts, hostOf(server))
+	hosts := func() (all []string) {
+		for _, server := range c.servers() {
+			all = append(all, hostOf(server))
+		}
+		return all
 	}
+
 	c.kerberos.Renew(c.ctx, hosts, func(err error) {
 		if c.cfg.OnMessage != nil {
 			c.cfg.OnMessage(err.Error() + "; the session remains open, but needs a new ticket to reconnect")

@@ -47,6 +47,9 @@ func (a Auth) isSASL() bool { return a.Scheme == SchemeSASL }
 //
 // Each element of Servers is one address. To use a connection string such as "zk1:2181,zk2:2181/app", split it
 // into Servers and Chroot with [ParseServers].
+//
+// Servers may instead have the single element "dns-srv://NAME". The servers are then those in the DNS SRV records
+// of NAME, which the session looks up again whenever it reconnects. If that fails, it uses the last known servers.
 type Config struct {
 	Servers        []string // host:port
 	Chroot         string   // "" and "/" mean no chroot
@@ -132,7 +135,7 @@ type Conn struct {
 	liveTransport    *zkTransport  // nil while disconnected
 	changed          chan struct{} // closed and replaced when the connection state changes
 	pendingCalls     map[int32]*call
-	nextServer       int // index of the next server to try
+	nextServer       int // index of the next server to try, modulo the number of servers
 	session          wire.ConnectResponse
 	oneShot          oneShotState
 	credentials      credentials // used by the most recent connection
@@ -161,6 +164,9 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	if len(cfg.Servers) == 0 {
 		return nil, &Error{"connect", "", errors.New("no servers specified")}
 	}
+	if len(cfg.Servers) > 1 && slices.ContainsFunc(cfg.Servers, dns.IsSRV) {
+		return nil, &Error{"connect", "", errSRVInList}
+	}
 	if cfg.Kerberos != nil && slices.ContainsFunc(cfg.Auth, Auth.isSASL) {
 		return nil, &Error{"connect", "", errMultipleSASLIdentities}
 	}
@@ -182,7 +188,7 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 
 	c := &Conn{
 		cfg: cfg, changed: make(chan struct{}), lost: make(chan struct{}), pendingCalls: make(map[int32]*call),
-		nextServer: rand.IntN(len(cfg.Servers)), serverErrs: make(map[string]error),
+		nextServer: rand.IntN(1 << 30), serverErrs: make(map[string]error),
 		features: newServerFeatures(), budget: newReadBudget(cfg.MaxBuffer), kerberos: cfg.Kerberos.client(ctx, cfg.OnMessage),
 		reloader: reloaderFor(cfg.TLS, cfg.Auth), rotation: newPasswordRotation(cfg.Auth),
 		recipeWarner: session.NewWarner(cfg.OnMessage),

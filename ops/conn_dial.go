@@ -19,7 +19,7 @@ const maxRedials = 3
 
 // dialTCP connects to server, which has the form HOST:PORT. Its errors omit the address.
 func dialTCP(ctx context.Context, server string) (net.Conn, error) {
-	host, port, err := net.SplitHostPort(server)
+	host, port, err := splitServer(server)
 	if err != nil {
 		return nil, err
 	}
@@ -31,6 +31,14 @@ func dialTCP(ctx context.Context, server string) (net.Conn, error) {
 		return nil, err
 	}
 	return raceConnects(ctx, withPort(ips, port), func() time.Duration { return redialInterval })
+}
+
+// splitServer splits HOST:PORT. It rejects an SRV address, in which package net would find the host "dns-srv".
+func splitServer(server string) (host, port string, err error) {
+	if dns.IsSRV(server) {
+		return "", "", errors.New("expected the HOST:PORT of one server, got the name of SRV records")
+	}
+	return net.SplitHostPort(server)
 }
 
 func withPort(ips []netip.Addr, port string) []string {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/sys/dns"
@@ -22,8 +23,9 @@ func (c *Conn) connectError(err error) error {
 	defer c.mu.Unlock()
 
 	where := strings.Join(c.cfg.Servers, ",")
+	servers := c.servers()
 	notZooKeeper, why := 0, error(nil)
-	for _, s := range c.cfg.Servers {
+	for _, s := range servers {
 		r := c.serverErrs[s]
 		if errors.Is(r, ErrNotZooKeeper) {
 			notZooKeeper++
@@ -40,7 +42,7 @@ func (c *Conn) connectError(err error) error {
 	switch {
 	case c.err != nil && !errors.Is(c.err, ErrClosed):
 		return wrapError("connect", where, c.err)
-	case notZooKeeper == len(c.cfg.Servers):
+	case notZooKeeper == len(servers):
 		return wrapError("connect", where, ErrNotZooKeeper)
 	case isKerberosError(why) && !errors.Is(err, context.Canceled):
 		return wrapError("connect", where, why)
@@ -53,11 +55,12 @@ func (c *Conn) connectError(err error) error {
 }
 
 // describeServerErrs lists the causes of the failures, each with its servers. It omits the servers if all
-// failed alike. The caller must hold c.mu.
+// failed alike, unless they come from SRV records. The caller must hold c.mu.
 func (c *Conn) describeServerErrs() string {
+	all := c.servers()
 	var causes []string
 	servers := make(map[string][]string)
-	for _, server := range c.cfg.Servers {
+	for _, server := range all {
 		err := c.serverErrs[server]
 		if err == nil {
 			continue
@@ -71,10 +74,16 @@ func (c *Conn) describeServerErrs() string {
 		}
 		servers[cause] = append(servers[cause], server)
 	}
+
+	fromRecords := !slices.Equal(all, c.cfg.Servers)
 	for i, cause := range causes {
-		if len(servers[cause]) < len(c.cfg.Servers) {
+		if len(servers[cause]) < len(all) || fromRecords {
 			causes[i] = strings.Join(servers[cause], ", ") + ": " + cause
 		}
+	}
+
+	if failed := dns.LastError(c.cfg.Servers[0]); fromRecords && failed != nil {
+		causes = append(causes, "these are the last known servers: DNS "+failed.Error())
 	}
 	return strings.Join(causes, "; ")
 }

@@ -53,7 +53,7 @@ func (s *serverSearch) attemptTimeout(addr string) time.Duration {
 // must reconnect before it expires, so it allows little more than its usual handshake time.
 func (s *serverSearch) resetHeadStarts() {
 	c := s.transport.c
-	share := c.cfg.ConnectTimeout / time.Duration(max(2*len(c.cfg.Servers), 5))
+	share := c.cfg.ConnectTimeout / time.Duration(max(2*len(c.servers()), 5))
 	s.sessionHeadStart, s.tcpHeadStart = min(max(share, minSessionHeadStart), maxSessionHeadStart), tcpHeadStart
 	if s.resuming {
 		usual := min(c.handshakeTime()*3/2, s.stepTimeout()/2)

@@ -34,7 +34,7 @@ func AdminCommand(ctx context.Context, server string, port int, command string) 
 // Page fetches an HTTP page from the given port on a ZooKeeper server's host. It uses no proxy and follows no
 // redirects, so the response always comes from that host.
 func Page(ctx context.Context, server string, port int, path string) ([]byte, error) {
-	host, _, err := net.SplitHostPort(server)
+	host, _, err := splitServer(server)
 	if err != nil {
 		return nil, err
 	}

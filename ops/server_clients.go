@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 
@@ -43,7 +44,9 @@ func (c *Conn) Clients(ctx context.Context, adminPort int) (map[int64]string, er
 
 	ctx, cancel := context.WithTimeout(ctx, clientsTimeout)
 	defer cancel()
-	for _, server := range c.cfg.Servers {
+
+	servers, _ := dns.PollServers(ctx, c.cfg.Servers) // the session was opened with a good answer
+	for _, server := range servers {
 		wg.Go(func() {
 			some, err := AskClients(ctx, server, c.cfg.TLS, adminPort)
 

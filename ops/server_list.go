@@ -5,9 +5,12 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
+
+	"github.com/zooctl/zooctl/internal/sys/dns"
 )
 
 // DefaultPort is the client port of a ZooKeeper server.
@@ -17,14 +20,23 @@ const DefaultPort = "2181"
 // so that the password is not leaked.
 var errCredentialsInAddress = errors.New("a server address must not contain a user or password: use --auth to authenticate")
 
+// errSRVInList rejects a list that combines an SRV address with other servers.
+var errSRVInList = errors.New(dns.SRVPrefix + "NAME stands for all servers, so it cannot be part of a list")
+
 // ParseServers parses a ZooKeeper connection string: HOST[:PORT],…[/chroot]. The returned chroot is "" if
 // there is none.
+//
+// For dns-srv://NAME[/chroot], the only server is "dns-srv://NAME". [Dial] looks up its SRV records.
 //
 // It also accepts variants that other programs use: semicolons between servers, a leading zk://, and a chroot
 // repeated after every server. A chroot after an earlier server must also follow the last server. Otherwise,
 // clients that list the servers in a different order would use different znodes.
 func ParseServers(s string) (servers []string, chroot string, err error) {
 	parts := strings.Split(strings.ReplaceAll(s, ";", ","), ",")
+	if len(parts) > 1 && slices.ContainsFunc(parts, hasSRVScheme) {
+		return nil, "", errSRVInList
+	}
+
 	roots := make([]string, len(parts))
 	for i, part := range parts {
 		server, root, err := parseServerAndChroot(strings.TrimSpace(part))
@@ -64,10 +76,17 @@ func misplacedChrootError(servers []string, chroot string) error {
 
 // parseServerAndChroot parses one server and the chroot after it.
 func parseServerAndChroot(part string) (server, root string, err error) {
+	parse := parseServer
 	scheme, rest, hasScheme := strings.Cut(part, "://")
-	if hasScheme && !strings.Contains(scheme, "/") {
+	if hasSRVScheme(part) {
+		// A slash in a password would otherwise be taken for the start of the chroot.
+		if user, _, hasAt := strings.Cut(rest, "@"); hasAt && looksLikeLogin(user) {
+			return "", "", errCredentialsInAddress
+		}
+		part, parse = rest, parseSRVName
+	} else if hasScheme && !strings.Contains(scheme, "/") {
 		if s := strings.ToLower(scheme); s != "zk" && s != "zookeeper" {
-			return "", "", fmt.Errorf("%s:// is not a supported scheme: expected HOST:PORT", scheme)
+			return "", "", fmt.Errorf("%s:// is not a supported scheme: expected HOST:PORT or dns-srv://NAME", scheme)
 		}
 		if strings.Contains(rest, "@") {
 			return "", "", errCredentialsInAddress
@@ -88,10 +107,36 @@ func parseServerAndChroot(part string) (server, root string, err error) {
 			return "", "", fmt.Errorf("chroot %s: %w", root, err)
 		}
 	}
-	if server, err = parseServer(host); err != nil {
+	if server, err = parse(host); err != nil {
 		return "", "", fmt.Errorf("server %q: %w", host, err)
 	}
 	return server, root, nil
+}
+
+// hasSRVScheme reports whether a part of a connection string begins with dns-srv://, in any case.
+func hasSRVScheme(part string) bool { return dns.IsSRV(strings.ToLower(strings.TrimSpace(part))) }
+
+// looksLikeLogin reports whether text has a colon before its first slash, like USER:PASSWORD.
+func looksLikeLogin(text string) bool {
+	front, _, _ := strings.Cut(text, "/")
+	return strings.Contains(front, ":")
+}
+
+// parseSRVName validates the NAME of dns-srv://NAME, and returns the whole address.
+func parseSRVName(name string) (string, error) {
+	if strings.Contains(name, ":") {
+		return "", errors.New("expected dns-srv://NAME without a port, because the SRV records contain the ports")
+	}
+
+	isInvalid := func(r rune) bool {
+		return r > unicode.MaxASCII || (!unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' && r != '_')
+	}
+	for label := range strings.SplitSeq(strings.TrimSuffix(name, "."), ".") {
+		if label == "" || strings.ContainsFunc(label, isInvalid) {
+			return "", errors.New("expected a DNS name, as in dns-srv://_zookeeper._tcp.example.com")
+		}
+	}
+	return dns.SRVPrefix + name, nil
 }
 
 func parseServer(s string) (string, error) {

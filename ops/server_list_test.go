@@ -76,11 +76,32 @@ func TestParseServersReadsIPv6WithAPort(t *testing.T) {
 
 func TestParseServersErrorOmitsPassword(t *testing.T) {
 	t.Parallel()
-	for _, in := range []string{"zk://bob:hunter2@a:2181/x", "bob:hunter2@a", "a,bob:hunter2@b"} {
+	for _, in := range []string{"zk://bob:hunter2@a:2181/x", "bob:hunter2@a", "a,bob:hunter2@b", "dns-srv://bob:hunter2@a", "dns-srv://bob:hunter2/x@a"} {
 		_, _, err := ParseServers(in)
 		require.Error(t, err, "ParseServers(%q)", in)
 		assert.NotContains(t, err.Error(), "hunter2", "ParseServers(%q)", in)
 		assert.ErrorContains(t, err, "--auth", "ParseServers(%q)", in)
+	}
+}
+
+func TestParseServersKeepsTheNameOfSRVRecords(t *testing.T) {
+	t.Parallel()
+	for in, want := range map[string]string{
+		"dns-srv://_zk._tcp.a.test": "[dns-srv://_zk._tcp.a.test]",
+		" DNS-SRV://a.test./x/y ":   "[dns-srv://a.test.]/x/y",
+		"dns-srv://a/":              "[dns-srv://a]",
+		"dns-srv://a/x:y@z":         "[dns-srv://a]/x:y@z",
+		"dns-srv:2181/x":            "[dns-srv:2181]/x",
+		"dns-srv://":                "error: expected a DNS name",
+		"dns-srv:///x":              "error: expected a DNS name",
+		"dns-srv://a..test":         "error: expected a DNS name",
+		"dns-srv://a b":             "error: expected a DNS name",
+		"dns-srv://a:2181":          "error: without a port",
+		"dns-srv://a/x/":            "error: chroot /x/",
+		"dns-srv://a,b":             "error: cannot be part of a list",
+		"b; dns-srv://a":            "error: cannot be part of a list",
+	} {
+		checkServers(t, in, want)
 	}
 }
 
@@ -101,12 +122,21 @@ func FuzzParseServers(f *testing.F) {
 	for _, seed := range []string{"a:1,b:2/x/y", "a/prod,b/prod", "a/prod,b", "zk://a;b/p", "::1:2181,[::1]:5", "fe80::1%eth0", "a, b", "x@y", "a//", "[[]]:1"} {
 		f.Add(seed)
 	}
+	for _, seed := range []string{"dns-srv://_zk._tcp.a/x", "DNS-SRV://a./", "dns-srv://a:1", "dns-srv://a/x,b", "zk://dns-srv://a", "dns-srv://a/x@y"} {
+		f.Add(seed)
+	}
 	f.Fuzz(func(t *testing.T, in string) {
 		servers, chroot, err := ParseServers(in)
 		if err != nil {
 			return
 		}
 		for _, s := range servers {
+			if name, isSRV := strings.CutPrefix(s, "dns-srv://"); isSRV {
+				assert.Len(t, servers, 1, "servers parsed from %q", in)
+				assert.Regexp(t, `^[\w.-]+$`, name, "SRV name parsed from %q", in)
+				continue
+			}
+
 			host, port, err := net.SplitHostPort(s)
 			assert.NoError(t, err, "server %q parsed from %q", s, in)
 			assert.NotEmpty(t, host, "server %q parsed from %q", s, in)

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -31,7 +32,8 @@ func (c *Conn) onReadOnlyServer() bool {
 func (c *Conn) abandonWhenQuorumReturns() {
 	for await.Sleep(c.ctx, diagnosisInterval) {
 		secure := c.reloader.read(nil).tls
-		for _, server := range c.cfg.Servers {
+		servers, _ := dns.PollServers(c.ctx, c.cfg.Servers) // the session was opened with a good answer
+		for _, server := range servers {
 			if text := querySrvr(c.ctx, server, server, secure); strings.Contains(text, "Mode: ") && !strings.Contains(text, readOnlyModeText) {
 				c.markEnded(errReadOnlySession)
 				return

@@ -42,6 +42,7 @@ func (z *zkTransport) adoptConnection(a *connectAttempt) error {
 	}
 
 	timeout := time.Duration(a.resp.Timeout) * time.Millisecond
+	c.inheritOldLeases(a.server)
 	c.reloader.recordAccepted(a.credentials)
 	c.mu.Lock()
 	c.credentials = a.credentials
@@ -74,7 +75,7 @@ func (z *zkTransport) adoptConnection(a *connectAttempt) error {
 	if took := MonotonicNow() - a.requestSentAt; c.fastestHandshake == 0 || took < c.fastestHandshake {
 		c.fastestHandshake = took
 	}
-	c.nextServer = slices.Index(c.cfg.Servers, a.server) + 1
+	c.nextServer = slices.Index(c.servers(), a.server) + 1
 	c.fatalErr = nil
 	z.schedulePing(MonotonicNow() - a.requestSentAt)
 

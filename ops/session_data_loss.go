@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
@@ -39,7 +40,7 @@ func (s *serverSearch) checkDataLoss(server string, standalone bool) {
 
 	s.mu.Lock()
 	s.serversBehind[server] = true
-	isMinority := 2*len(s.serversBehind) <= len(c.cfg.Servers)
+	isMinority := 2*len(s.serversBehind) <= len(c.servers())
 	s.mu.Unlock()
 	if !s.resuming || s.dataLostAt.Load() != nil || (standalone && isMinority) {
 		return
@@ -56,10 +57,23 @@ func (s *serverSearch) checkDataLoss(server string, standalone bool) {
 	}
 
 	if lost, _ := probe.RolledBack(ctx, "", c.Seen()); lost {
-		rollback.RecordOldLeases(c.cfg.Servers, max(c.SessionTimeout(), probe.SessionTimeout()))
+		rollback.RecordOldLeases(slices.Concat(c.cfg.Servers, c.servers()), max(c.SessionTimeout(), probe.SessionTimeout()))
 		s.dataLostAt.CompareAndSwap(nil, new(time.Now()))
 	}
 	_ = probe.Close() // the session owns nothing
+}
+
+// inheritOldLeases applies a data loss that was recorded for an SRV address to one of its servers. Recipes ask
+// about the server of their session, whose record may be newer than the loss.
+func (c *Conn) inheritOldLeases(server string) {
+	name := c.cfg.Servers[0]
+	if !dns.IsSRV(name) {
+		return
+	}
+
+	if left := rollback.OldLeasesLeft(name); left > 0 {
+		rollback.RecordOldLeases([]string{server}, left)
+	}
 }
 
 // usesRememberedAddress reports whether DNS fails for a server, whose address may then belong to another ensemble.

@@ -10,13 +10,14 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/auth/kerberos"
+	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // SessionHandle contains everything that another process needs to close a session. Treat it like a password.
 type SessionHandle struct {
-	Servers  []string
+	Servers  []string // for dns-srv://NAME: that address, followed by the last known servers
 	Session  int64
 	Password []byte
 	Timeout  time.Duration
@@ -31,6 +32,10 @@ type SessionHandle struct {
 // SessionHandle returns a handle with which another process can close this session.
 func (c *Conn) SessionHandle() SessionHandle {
 	t := SessionHandle{Servers: c.cfg.Servers, Session: c.SessionID(), Password: c.Password(), Timeout: c.SessionTimeout(), TLS: c.reloader.lastAccepted().tls}
+	if dns.IsSRV(t.Servers[0]) { // the other process may be unable to look up the records
+		t.Servers = slices.Concat(t.Servers, c.servers())
+	}
+
 	for _, id := range c.currentAuth() {
 		if id.isSASL() {
 			t.SASL = append(t.SASL, id)
@@ -51,7 +56,7 @@ func (s SessionHandle) End(ctx context.Context) error {
 	files := reloaderFor(s.TLS, slices.Concat(s.SASL, s.Auth))
 	err := Retry(ctx, func(err error) bool { return !errors.Is(err, errNotResumed) }, func() error {
 		err := errors.New("no servers specified")
-		for _, server := range s.Servers {
+		for _, server := range s.currentServers(ctx) {
 			present := files.read(nil)
 			err = s.withCredentials(present).closeOnServer(ctx, server, login)
 			if old, found := files.fallback(present, err); found {
@@ -67,6 +72,20 @@ func (s SessionHandle) End(ctx context.Context) error {
 		err = errors.Join(ctx.Err(), err)
 	}
 	return wrapError("close", "", err)
+}
+
+// currentServers returns the addresses to try. It prefers the current SRV records to the servers in the handle,
+// which may be as old as the session.
+func (s SessionHandle) currentServers(ctx context.Context) []string {
+	if len(s.Servers) == 0 || !dns.IsSRV(s.Servers[0]) {
+		return s.Servers
+	}
+
+	servers, err := dns.PollServers(ctx, s.Servers[:1])
+	if err != nil {
+		return s.Servers[1:]
+	}
+	return servers
 }
 
 func (s SessionHandle) withCredentials(c credentials) SessionHandle {

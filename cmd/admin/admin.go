@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/internal/sys/tcp"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -88,6 +89,10 @@ Tab completion covers both kinds of command.`,
 				return err
 			}
 
+			if cfg.Servers, err = resolveServers(cmd.Context(), cfg); err != nil {
+				return err
+			}
+
 			answers, failures := queryAllServers(cmd.Context(), cfg, func(ctx context.Context, server string) (serverAnswer, error) {
 				if isWord {
 					text, err := ops.FourLetterWord(ctx, server, cfg.TLS, word)
@@ -112,6 +117,18 @@ Tab completion covers both kinds of command.`,
 // looksLikeZooKeeperReply reports whether a reply to a four-letter word looks like ZooKeeper's.
 func looksLikeZooKeeperReply(text string) bool {
 	return text != "" && utf8.ValidString(text) && !strings.ContainsRune(text, 0) && !strings.HasPrefix(text, "HTTP/")
+}
+
+// resolveServers returns the address of each server, which may require a lookup of SRV records.
+func resolveServers(ctx context.Context, cfg ops.Config) ([]string, error) {
+	lookup, cancel := context.WithTimeout(ctx, cfg.ConnectTimeout)
+	defer cancel()
+
+	servers, err := dns.ResolveServers(lookup, cfg.Servers)
+	if err != nil {
+		return nil, cmp.Or[error](context.Cause(ctx), &ops.Error{Op: "admin", Path: cfg.Servers[0], Err: &unreachableError{err}})
+	}
+	return servers, nil
 }
 
 // queryAllServers queries all servers concurrently and returns the answers in the order of cfg.Servers.

@@ -68,8 +68,7 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 		return err
 	}
 	t := r.direct
-	addresses, err := listenAddresses(r.flags.listenAddress, len(t.Servers))
-	if err != nil {
+	if _, err := listenAddresses(r.flags.listenAddress, len(t.Servers)); err != nil { // fail before waiting
 		return err
 	}
 
@@ -86,7 +85,13 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 	if err := r.cfg.AwaitServer(ctx, dial.StartTimeout); err != nil {
 		return &cli.Failure{Op: "proxy", Err: cli.TimeoutCause(ctx, err)}
 	}
-	if r.listeners, err = proxy.Listen(addresses, t.Servers); err != nil {
+
+	// With SRV records, the number of servers is known only now.
+	addresses, err := listenAddresses(r.flags.listenAddress, len(r.cfg.Servers))
+	if err != nil {
+		return err
+	}
+	if r.listeners, err = proxy.Listen(addresses, r.cfg.Servers); err != nil {
 		return listenFailure(err)
 	}
 	r.proxied = t.Through(r.listeners.Addresses(), r.cfg.ReadOnly)
@@ -132,7 +137,7 @@ func (r *proxyRun) runUntilInterrupted(out *proxyOutput) error {
 	ctx, stop := cli.WhileRead(r.cmd.Context(), r.app.Out)
 	defer stop()
 	err := out.console.Print(render.Stream[listenRecord]{
-		Events:  render.Rows([]listenRecord{{"listen", r.proxied.String(), r.proxied.Servers, r.direct.Servers}}),
+		Events:  render.Rows([]listenRecord{{"listen", r.proxied.String(), r.proxied.Servers, r.cfg.Servers}}),
 		Columns: []render.Column[listenRecord]{{Name: "connect", Cell: func(l listenRecord) any { return l.Connect }}},
 	})
 	if err == nil {

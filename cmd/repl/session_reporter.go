@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/ops"
@@ -182,6 +183,7 @@ func (r *sessionReporter) describeOutage(c ops.Config) string {
 	ctx, cancel := context.WithTimeout(r.ctx, probeTimeout)
 	defer cancel()
 
+	c.Servers = dns.KnownServers(c.Servers)
 	failures := make([]error, len(c.Servers))
 	var wg sync.WaitGroup
 	for i, server := range c.Servers {

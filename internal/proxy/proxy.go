@@ -24,7 +24,7 @@ const replyTimeout = 20 * time.Second
 
 // Config describes a proxy.
 type Config struct {
-	Servers        []string
+	Servers        []string // [Config.AwaitServer] replaces an SRV address with its servers
 	TLS            *ops.TLS // for connections to the servers; nil disables TLS
 	ConnectTimeout time.Duration
 	MaxBuffer      int // the servers' jute.maxbuffer, if it is known
@@ -42,6 +42,7 @@ type Config struct {
 	CheckServer func(context.Context) error
 
 	behindFixture bool
+	srvAddress    string // where Servers came from, or ""
 }
 
 // Proxy forwards client connections to an ensemble.

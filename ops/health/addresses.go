@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
@@ -39,11 +40,18 @@ func (m *Monitor) resolve(ctx context.Context, names []string) {
 	}
 }
 
+// lookUpServers returns the configured addresses, or those in the current SRV records.
+func (m *Monitor) lookUpServers(ctx context.Context, timeout time.Duration) ([]string, error) {
+	ctx, cancel := context.WithTimeout(ctx, min(timeout, m.cfg.Ensemble.ConnectTimeout))
+	defer cancel()
+	return dns.ResolveServers(ctx, m.cfg.Ensemble.Servers)
+}
+
 // buildTargets creates a target for each configured address, or for each IP address if a name resolves to
 // several. Existing targets are reused.
 func (m *Monitor) buildTargets(ctx context.Context) {
 	var names []string
-	for _, address := range m.cfg.Ensemble.Servers {
+	for _, address := range m.servers {
 		host, _ := quorum.SplitHostPorts(address)
 		names = append(names, host)
 	}
@@ -61,7 +69,7 @@ func (m *Monitor) buildTargets(ctx context.Context) {
 		old = slices.Delete(old, i, i+1)
 	}
 
-	for _, address := range m.cfg.Ensemble.Servers {
+	for _, address := range m.servers {
 		host, port := quorum.SplitHostPorts(address)
 		machines := m.nextRound.hosts.Machines(host)
 		if len(machines) < 2 {

@@ -39,6 +39,7 @@ type Monitor struct {
 	cfg           Config
 	lookUp        quorum.LookUp
 	awaitsDNS     bool      // the timeout is the default, which excludes the first DNS lookup
+	servers       []string  // the configured addresses, or those in the SRV records
 	targets       []*target // configured targets first, then discovered ones
 	nextRound     round
 	resolvedHosts map[string]bool // hosts that were looked up
@@ -70,7 +71,8 @@ func (r *round) limitStatistics(ctx context.Context) (context.Context, context.C
 type Sample struct {
 	Time time.Time // when the queries were sent
 	// Servers has an entry for each address, in the order of the configuration; then come the discovered ones.
-	// A name with several IP addresses has an entry for each.
+	// A name with several IP addresses has an entry for each. So does dns-srv://NAME for each of its records;
+	// if none are known, its only entry has the DNS error.
 	Servers []Server
 
 	addressing addressing
@@ -108,7 +110,17 @@ func (m *Monitor) Glance(ctx context.Context, detail Detail, timeout time.Durati
 	if len(m.targets) == 0 && m.awaitsDNS {
 		dns.AwaitFirst(ctx, m.cfg.Ensemble.Servers)
 	}
-	if len(m.targets) == 0 || m.nextRound.hadFailure { // a server that failed may have a new address
+
+	servers, err := m.lookUpServers(ctx, timeout)
+	if err != nil {
+		now := time.Now()
+		unresolved := Server{Address: m.cfg.Ensemble.Servers[0], Time: now, Err: err, Metrics: make(Metrics)}
+		return &Sample{Time: now, Servers: []Server{unresolved}, discovered: m.cfg.Discover}
+	}
+
+	recordsChanged := !slices.Equal(servers, m.servers)
+	if recordsChanged || m.nextRound.hadFailure { // a server that failed may have a new address
+		m.servers = servers
 		m.buildTargets(ctx)
 	}
 

@@ -237,7 +237,8 @@ func TestPrefetchedServiceTicketsAllowLoginWhileKDCIsDown(t *testing.T) {
 	c := New(s)
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	var wg sync.WaitGroup
-	wg.Go(func() { c.Renew(ctx, []string{localServer.Host, second.Host}, func(err error) { t.Error(err) }) })
+	hosts := func() []string { return []string{localServer.Host, second.Host} }
+	wg.Go(func() { c.Renew(ctx, hosts, func(err error) { t.Error(err) }) })
 	defer cancel()
 	testwait.Until(t, "the client has a ticket for the second server", func() bool {
 		_, found := c.heldTicket(second)

@@ -16,7 +16,8 @@ const (
 
 // Renew keeps a valid ticket for every host until ctx is done, so that a session can fail over to any server
 // while the KDC is down. If a ticket has expired and cannot be replaced, it calls expired, once per outage.
-func (c *Client) Renew(ctx context.Context, hosts []string, expired func(error)) {
+// It calls hosts before each round of renewals, because the servers may change.
+func (c *Client) Renew(ctx context.Context, hosts func() []string, expired func(error)) {
 	reported := false
 	for pause := firstRenewalDelay; ; {
 		select {
@@ -26,7 +27,7 @@ func (c *Client) Renew(ctx context.Context, hosts []string, expired func(error))
 		}
 		pause = maxRenewalInterval
 		var problem error
-		for _, server := range resolve(ctx, hosts) {
+		for _, server := range resolve(ctx, hosts()) {
 			next, err := c.renew(ctx, server)
 			pause = min(pause, max(next, minRenewalInterval))
 			if err != nil {

@@ -1,4 +1,4 @@
-// Package dns resolves the host names of servers for the whole process.
+// Package dns resolves the host names and SRV records of servers for the whole process.
 //
 // Lookups run in the background and are never cancelled. The system's resolver asks the second name server
 // only after the first has been silent for several seconds, so a caller that cancelled and retried would
@@ -28,6 +28,7 @@ const (
 // entry is what the process knows about one name.
 type entry struct {
 	addrs      []netip.Addr // the last good answer
+	servers    []string     // replaces addrs for an SRV address
 	answeredAt time.Time
 	err        error // the result of the last finished lookup
 	removed    bool  // DNS has denied that the name exists since the last good answer
@@ -52,7 +53,13 @@ func refresh(host string) entry {
 	if e.pending == nil && time.Since(e.answeredAt) >= freshFor {
 		e.pending, e.startedAt = make(chan struct{}), time.Now()
 		entries[host] = e
-		go query(net.DefaultResolver, host, e) // the resolver's own timeouts end the lookup
+
+		// The resolver's own timeouts end the lookup.
+		if IsSRV(host) {
+			go querySRV(net.DefaultResolver, host)
+		} else {
+			go query(net.DefaultResolver, host, e)
+		}
 	}
 	return e
 }
@@ -189,11 +196,20 @@ func Resolve(ctx context.Context, host string) ([]netip.Addr, error) {
 	return l.wait(ctx, false)
 }
 
-// AwaitFirst starts to resolve servers, which have the form HOST:PORT. It waits while none of them has had a
-// result yet, for at most 15 seconds. Calling it first keeps slow DNS from using up a connect timeout.
+// AwaitFirst starts to resolve servers, which have the form HOST:PORT or are an SRV address. It waits while none of
+// them has had a result yet, for at most 15 seconds. Calling it first keeps slow DNS from using up a connect timeout.
 func AwaitFirst(ctx context.Context, servers []string) {
 	ctx, finish := context.WithTimeout(ctx, maxFirstWait)
 	defer finish()
+
+	if address, found := srvAddress(servers); found {
+		e := refresh(address)
+		if e.servers != nil || e.err != nil {
+			return
+		}
+		servers, _ = awaitServers(ctx, address, e) // connecting reports the error
+	}
+
 	var waiters sync.WaitGroup
 	for _, server := range servers {
 		host, _, _ := net.SplitHostPort(server) // connecting reports an invalid address

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"net"
 	"net/netip"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -15,9 +16,13 @@ import (
 // The types of address queries.
 const TypeA, TypeAAAA = 1, 28
 
+// TypeSRV is the type of a query for SRV records.
+const TypeSRV = 33
+
 // Zone describes the behaviour of a name server.
 type Zone struct {
 	Hosts    map[string][]string // addresses by name; other names do not exist
+	SRV      map[string][]string // SRV records by name, each as HOST:PORT
 	Delay    time.Duration
 	Fail     bool   // answer SERVFAIL
 	FailType uint16 // answer SERVFAIL to the queries of this type
@@ -90,9 +95,17 @@ func (z Zone) answer(query []byte) []byte {
 	reply[2], reply[3] = 0x84, 0 // an authoritative response
 	clear(reply[6:header])
 	kind := binary.BigEndian.Uint16(query[end+1:])
-	switch ips := z.Hosts[strings.Join(labels, ".")]; {
+	name := strings.Join(labels, ".")
+	switch ips := z.Hosts[name]; {
 	case z.Fail, z.FailType == kind:
 		reply[3] = serverFailure
+	case kind == TypeSRV && z.SRV[name] != nil:
+		for _, server := range z.SRV[name] {
+			data := srvData(server)
+			reply[7]++
+			reply = append(reply, 0xc0, header, 0, TypeSRV, 0, 1, 0, 0, 0, 0, 0, byte(len(data)))
+			reply = append(reply, data...)
+		}
 	case ips == nil:
 		reply[3] = noSuchName
 	case kind == TypeA, kind == TypeAAAA:
@@ -105,4 +118,18 @@ func (z Zone) answer(query []byte) []byte {
 		}
 	}
 	return reply
+}
+
+// srvData encodes HOST:PORT as the data of an SRV record. RFC 2782 defines the format.
+func srvData(server string) []byte {
+	host, digits, _ := strings.Cut(server, ":")
+	port, _ := strconv.ParseUint(digits, 10, 16) // 0 if the port is missing
+
+	priorityAndWeight := []byte{0, 0, 0, 0}
+	data := binary.BigEndian.AppendUint16(priorityAndWeight, uint16(port))
+	for label := range strings.FieldsFuncSeq(host, func(r rune) bool { return r == '.' }) {
+		data = append(data, byte(len(label)))
+		data = append(data, label...)
+	}
+	return append(data, 0)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/internal/sys/userdir"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
@@ -37,9 +38,9 @@ type Reader struct {
 	KeepSlash bool   // a trailing slash is significant, as for a sequential znode
 }
 
-var ensemblePathPattern = lazyregexp.New(`^(:|[^/@][^/]*:(?:\d{3,5})?)(/.*)$`)
+var ensemblePathPattern = lazyregexp.New(`^(:|dns-srv://[^/]+|[^/@][^/]*:(?:\d{3,5})?)(/.*)$`)
 
-// CutEnsemble splits CONTEXT:/PATH, HOST:PORT/PATH or :/PATH before the path.
+// CutEnsemble splits CONTEXT:/PATH, HOST:PORT/PATH, dns-srv://NAME/PATH or :/PATH before the path.
 func CutEnsemble(arg string) (prefix, path string, found bool) {
 	if !strings.Contains(arg, ":") { // usually avoids compiling the regexp
 		return "", arg, false
@@ -87,6 +88,11 @@ func CheckNestedWrite(getenv func(string) string, arg string) error {
 // let a command escape a read-only context or send its credentials to another host.
 func (r Reader) Znode(arg string) (string, target.Ensemble, error) {
 	prefix, path, _ := CutEnsemble(arg)
+	if dns.IsSRV(prefix) && !r.OnlyReads {
+		hint := "to use those servers, write -z " + prefix + " " + path
+		return "", target.Ensemble{}, &failure.UsageError{Reason: arg + ": expected a znode path, got a connection string", Hint: hint}
+	}
+
 	name, named := strings.CutSuffix(prefix, ":")
 	if _, _, onDisk := r.SplitDiskLocation(arg); onDisk || !named {
 		return r.trimTrailingSlash(arg), target.Ensemble{}, r.checkRelative(arg)

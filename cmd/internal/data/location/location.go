@@ -41,9 +41,9 @@ type Location struct {
 	Path     string   // znode path, or local file or directory name
 }
 
-// hostPortPath matches HOST:PORT/path. The port needs at least three digits, so that a directory name such as
-// saved-10:30/ does not match.
-var hostPortPath = lazyregexp.New(`^([^/]+:\d{3,5})(/.*)$`)
+// hostPortPath matches HOST:PORT/path and dns-srv://NAME/path. The port needs at least three digits, so that a
+// directory name such as saved-10:30/ does not match.
+var hostPortPath = lazyregexp.New(`^(dns-srv://[^/]+|[^/]+:\d{3,5})(/.*)$`)
 
 // Parse parses a location argument.
 func (e *Env) Parse(arg string) Location {

@@ -32,3 +32,24 @@ func TestReadOnlyProfileOverridesWritableProfileForSameServers(t *testing.T) {
 	assert.True(t, got.ReadOnly, "lookupTarget: ReadOnly")
 	assert.Equal(t, want, got.settings.Auth, "lookupTarget: Auth")
 }
+
+func TestHostInSRVRecordsKeepsTheSafeguardsOfItsContext(t *testing.T) {
+	records := dnstest.InstallRecords(t, "127.0.0.1:1")
+	used, err := contextTarget("prod", config.Context{Servers: []string{records.Address}, ReadOnly: true})
+	require.NoError(t, err)
+	r := &Resolver{Getenv: func(string) string { return "" }, Pinned: &PinnedEnsemble{usedContexts: []*Target{used}}}
+
+	for addr, want := range map[string]bool{"127.0.0.1:1": true, "127.0.0.1:2": false} {
+		_, origin := r.PinAsMember(Ensemble{Servers: records.Server(addr)})
+		assert.Equal(t, want, origin != nil, "%s belongs to the context", addr)
+	}
+}
+
+func TestChildProcessGetsTheNameOfSRVRecords(t *testing.T) {
+	records := dnstest.InstallRecords(t, "127.0.0.1:1")
+	used, err := contextTarget("prod", config.Context{Servers: []string{records.Address}, Chroot: "/app"})
+	require.NoError(t, err)
+
+	r := &Resolver{Getenv: func(string) string { return "" }}
+	assert.Contains(t, r.ChildEnvironment(used), "ZOOCTL_SERVERS="+records.Address+"/app", "ChildEnvironment")
+}

@@ -14,7 +14,7 @@ import (
 // lookupTimeout limits the name lookups for one comparison, during which the shell does not respond.
 const lookupTimeout = 2 * time.Second
 
-// shareServer reports whether two lists of HOST:PORT addresses have a server in common, by name or by IP
+// shareServer reports whether two server lists have a server in common, by name or by IP
 // address. The result depends on DNS, so it may add safeguards but must not decide who receives credentials.
 func shareServer(a, b []string) bool {
 	if slices.ContainsFunc(a, func(server string) bool { return slices.Contains(b, server) }) {
@@ -22,6 +22,10 @@ func shareServer(a, b []string) bool {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), lookupTimeout)
 	defer cancel()
+
+	// An SRV address that does not resolve has no servers to match.
+	a, _ = dns.ResolveServers(ctx, a)
+	b, _ = dns.ResolveServers(ctx, b)
 	return slices.ContainsFunc(a, func(x string) bool {
 		return slices.ContainsFunc(b, func(y string) bool { return sameServer(ctx, x, y) })
 	})
