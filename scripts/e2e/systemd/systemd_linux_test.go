@@ -5,13 +5,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/scripts/internal/checklog"
 )
 
 // boot is a shell script that runs a QEMU virtual machine, with $0 as a scratch directory. The shell code in $1
@@ -61,20 +60,9 @@ func runChecks(t *testing.T, stage string) {
 	guest.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	console, err := guest.CombinedOutput()
 	results, _ := os.ReadFile(filepath.Join(dir, "results")) // a missing file is reported as an unfinished run
-	if err != nil || !strings.Contains(string(results), "@finished") {
+	if err != nil || !checklog.Finished(string(results)) {
 		t.Fatalf("the guest did not finish its checks: %v\n%s\n%s", err, console, results)
 	}
-	checks := regexp.MustCompile(`(?s)@check (\w+)(.*?)@exit (\d+)`).FindAllStringSubmatch(string(results), -1)
-	if len(checks) == 0 {
-		t.Fatalf("the guest ran no checks:\n%s", results)
-	}
-	for _, check := range checks {
-		name, output, code := check[1], check[2], check[3]
-		t.Run(name, func(t *testing.T) {
-			t.Log(output)
-			if code != "0" {
-				t.Errorf("exit code %s, want 0", code)
-			}
-		})
-	}
+
+	checklog.Report(t, string(results))
 }
