@@ -112,6 +112,10 @@ images: ## build and run the container images under Docker in the same guest; ne
 	scripts/ci/install.sh systemd-guest
 	ZOOCTL_TEST_IMAGES=required $(gotest) -count=1 -v -timeout 30m ./scripts/e2e/systemd
 
+hosts: ## check the main promises on emulated arm64, imitated Linux 3.10 and BusyBox; run=HOST selects one; needs Debian and root
+	scripts/ci/install.sh hosts
+	ZOOCTL_TEST_HOSTS=required $(gotest) -count=1 -timeout 45m -run 'TestSurvey/$(value run)' $(flags) ./scripts/e2e/hosts
+
 suites: ## run the tests of kazoo and go-zookeeper on embedded servers; needs 'make tools'
 	ZOOCTL_TEST_SUITES=required $(gotest) -count=1 -v ./scripts/e2e/suites
 

@@ -3,8 +3,8 @@
 # MIT Kerberos, Wine and the linters. The script is idempotent.
 #
 # Usage: install.sh [PART…], where PART is wine, fixture-jars, fixture-python, packages (the tools that check
-# a release), image-programs (the Debian packages in the server image), systemd-guest, or the name of a Go tool.
-# The default is everything except systemd-guest.
+# a release), image-programs (the Debian packages in the server image), systemd-guest, hosts, or the name of a Go tool.
+# The default is everything except systemd-guest and hosts.
 #
 # Tools that are not Debian packages go into a directory that all clones share. .cache contains links to them.
 set -euo pipefail
@@ -179,6 +179,23 @@ systemd_guest() {
   provide systemd-guest build_with scripts/e2e/systemd/build-guest.sh
 }
 
+# The kernel's package name contains its version, so a pattern selects the dependencies of the metapackage.
+unpack_arm64_kernel() {
+  unpack_foreign "$1/packages" arm64 '' '?reverse-depends(?exact-name(linux-image-cloud-arm64))'
+  mv "$(printf '%s\n' "$1"/packages/boot/vmlinuz-* | sort -V | tail -n 1)" "$1/kernel"
+  rm -r "$1/packages"
+}
+# Installing busybox-static would remove the machine's own BusyBox, so it is only unpacked.
+survey_hosts() {
+  local arch
+  command -v qemu-system-aarch64 >/dev/null || need+=(qemu-system-arm)
+  install_needed
+  for arch in "$(dpkg --print-architecture)" arm64; do
+    provide "busybox-$arch" unpack_foreign "$arch" '' busybox-static
+  done
+  provide arm64-kernel unpack_arm64_kernel
+}
+
 if [ $# -gt 0 ]; then
   for name; do
     case $name in
@@ -189,6 +206,7 @@ if [ $# -gt 0 ]; then
       image-programs) need_for_image; install_needed; foreign_image_programs ;;
       locales) [ -f /usr/share/i18n/locales/de_DE ] || need+=(locales); install_needed ;;
       systemd-guest) systemd_guest ;;
+      hosts) survey_hosts ;;
       *) tool "$name" ;;
     esac
   done
