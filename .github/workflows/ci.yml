@@ -96,6 +96,7 @@ jobs:
           - { cache: platforms, targets: nightly macos }
           - { cache: platforms, targets: nightly windows }
           - { cache: compat, targets: nightly guests }
+          - { cache: platforms, targets: nightly hosts }
           - { cache: platforms, targets: nightly builds }
           - { cache: tests, targets: nightly mutants }
           - { cache: compat, targets: nightly compat-1 }
@@ -105,6 +106,18 @@ jobs:
     timeout-minutes: 90
     container: *debian
     steps: *steps
+  arm64:
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 60
+    container: *debian
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - run: git config --system --add safe.directory '*' # 'go build' reads the revision
+      - run: make test
+      - name: All tiers of the packages that make raw system calls
+        run: make test run=. pkg='./recipes/runner/... ./recipes/hold ./internal/sys/...'
   systems:
     strategy:
       fail-fast: false

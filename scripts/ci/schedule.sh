@@ -23,6 +23,7 @@ race         race
 macos        macos
 windows      windows
 guests       systemd images
+hosts        hosts
 builds       stranger reproduce compat-fixtures
 mutants      mutants
 compat-1     compat-all-1
