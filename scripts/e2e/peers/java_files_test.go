@@ -87,7 +87,8 @@ func tlsOnlyConfig(t *testing.T, port string) []string {
 	return []string{
 		"dataDir=" + t.TempDir(), "secureClientPort=" + port, "secureClientPortAddress=127.0.0.1", "admin.enableServer=false", "forceSync=no",
 		"serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory", "ssl.clientAuth=want",
-		"ssl.keyStore.location=server.jks", "ssl.keyStore.password=apassword", "ssl.trustStore.location=issuer.pem",
+		"ssl.keyStore.location=server.jks", "ssl.keyStore.password=apassword",
+		"ssl.trustStore.location=cert.pem", "ssl.server.trustStore.location=issuer.pem", // only the second one trusts the client
 		"authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider",
 	}
 }
@@ -176,7 +177,10 @@ func TestZkCliAndZkServerReplacementsAuthenticateLikeApache(t *testing.T) {
 			"zookeeper.ssl.keyStore.location both.p12\r\nzookeeper.ssl.keyStore.password=apass\\\r\n  word\r\n" +
 			"zookeeper.ssl.trustStore.location=both.p12\r\nzookeeper.ssl.trustStore.passwordPath=password\r\n",
 		"no-login.properties": "zookeeper.sasl.client=false\nzookeeper.ssl.hostnameVerification=false\nzookeeper.ssl.enabledProtocols=TLSv1.2",
-		"password":            "apassword\n",
+		"own-stores.properties": "zookeeper.ssl.keyStore.location=server.jks\nzookeeper.ssl.keyStore.type=JKS\nzookeeper.ssl.keyStore.password=wrong\n" +
+			"zookeeper.ssl.client.keyStore.location=both.p12\nzookeeper.ssl.client.keyStore.passwordPath=password\n" +
+			"zookeeper.ssl.server.trustStore.location=issuer.pem\nzookeeper.sasl.client.allowReverseDnsLookup=false",
+		"password": "apassword\n",
 	})
 	const login = jaasFlag + "jaas.conf -Dzookeeper.fips-mode=false -Dwho=bob"
 	const secure = login + " -D" + nettyClient + " -Dzookeeper.client.secure=true" +
@@ -184,6 +188,7 @@ func TestZkCliAndZkServerReplacementsAuthenticateLikeApache(t *testing.T) {
 	ports := []string{f.startApache(t, login), f.startShim(t, login)}
 	for _, c := range []javaClient{
 		{"one store", "localhost", login, "one-store.properties", "[ip: 127.0.0.1 sasl: ann x509: CN=client]"},
+		{"separate stores", "localhost", secure, "own-stores.properties", "[ip: 127.0.0.1 sasl: ann x509: CN=client]"},
 		{"flags alone", "localhost", secure + " -Dzookeeper.sasl.clientconfig=Other", "", "[ip: 127.0.0.1 sasl: bob]"},
 		{"the file overrules flags", "127.0.0.1", secure + " -Dzookeeper.sasl.client=true", "no-login.properties", "[ip: 127.0.0.1]"},
 	} {
