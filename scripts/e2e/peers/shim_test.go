@@ -36,8 +36,9 @@ var oneShots = [][]string{
 }
 
 // sessionEvent matches the message that zkCli prints when it connects. Comparisons ignore the message, because zkCli
-// may exit before printing it. Version 3.10 can also exit between its heading and its event line.
-var sessionEvent = regexp.MustCompile(`\nWATCHER::\n(\nWatchedEvent state:\w+ type:None .*\n|\z)`)
+// may exit before printing it. Another thread prints its heading and its event line in two writes, so zkCli can also
+// exit or print a result between them.
+var sessionEvent = regexp.MustCompile(`\nWATCHER::\n|\nWatchedEvent state:\w+ type:None .*\n`)
 
 func TestZkCliShimHasTheSameOutputAndExitCodesAsApacheZkCli(t *testing.T) {
 	testkind.Tools(t)
