@@ -120,7 +120,7 @@ func TestParseWarnsAboutIgnoredOrSuspiciousSettings(t *testing.T) {
 		"ssl.quorum.keyStore.location=x":          "zoo.cfg:3: ssl.quorum.keyStore.location is ignored: it configures TLS between servers",
 		"sasl.client=false":                       "zoo.cfg:3: sasl.client is ignored: it configures clients",
 		"ssl.client.keyStore.location=x":          "zoo.cfg:3: ssl.client.keyStore.location is ignored: it configures clients",
-		"sasl.client.allowReverseDnsLookup=false": "zoo.cfg:3: sasl.client.allowReverseDnsLookup is ignored: it configures clients",
+		"sasl.client.allowreversednslookup=false": "zoo.cfg:3: sasl.client.allowReverseDnsLookup is ignored: it configures clients",
 		"metricsProvider.httpsPort=7443":          "zoo.cfg:3: metricsProvider.httpsPort is ignored: the metrics are served without TLS",
 		"preAllocSize=1":                          "zoo.cfg:3: preAllocSize is ignored: ",
 		"leaderServes=no":                         "zoo.cfg:3: leaderServes is ignored: ",
