@@ -18,6 +18,7 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/internal/testutil/dnstest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -75,6 +76,21 @@ func TestCommandsAcceptSRVAddress(t *testing.T) {
 	_, hint, found := strings.Cut(output, "write -z ")
 	require.True(t, found, "rm printed no hint: %s", output)
 	expectLine(t, env, 0, append([]string{"rm", "-z"}, strings.Fields(hint)[:2]...)...)
+}
+
+func TestCommandsUseEverySRVRecord(t *testing.T) {
+	server := clustertest.Start(t, 1)
+	down := fmt.Sprint("127.0.0.1:", must.Get(testport.Reserve())(t))
+	records := dnstest.InstallRecords(t, down, server)
+	env := inProcessEnv(t.TempDir())
+	env["ZOOCTL_SERVERS"] = records.Address
+	expectLine(t, env, 0, "ls", "/")
+
+	for _, line := range []string{"admin srvr", "health"} {
+		_, output := runLine(t, env, strings.Fields(line)...)
+		assert.Contains(t, output, records.Server(server), "output of %q", line)
+		assert.Contains(t, output, records.Server(down), "output of %q", line)
+	}
 }
 
 func TestCommandsReportMissingSRVRecords(t *testing.T) {
