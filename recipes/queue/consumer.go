@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/zk/cleanup"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
@@ -64,6 +65,9 @@ const (
 	// patienceAfterWait is limited, because busy consumers could win every race for the first entry, while the loser
 	// blocks the idle consumers behind it.
 	patienceAfterWait = 16
+
+	maxLostLists = 2 // consecutive lists without a successful claim after which a consumer may be surplus
+	shortList    = 8 // a list with more unclaimed entries is a backlog, which needs every consumer
 )
 
 // NewConsumer returns a consumer of the queue. It sends no request.
@@ -85,10 +89,22 @@ func firstItem(items []*Item, err error) (*Item, error) {
 
 // tryClaim claims up to limit items without waiting. It may return items together with the error from another
 // claim. If sync is set, it syncs before returning ErrEmpty, so that it cannot miss an earlier push by
-// another client.
+// another client. Otherwise the caller must be about to wait, and ErrEmpty can also mean that other consumers
+// keep up with the pushes.
 func (c *Consumer) tryClaim(ctx context.Context, sync bool, limit int) ([]*Item, error) {
+	var previous ops.Stat // of the entries' parent, in the list before the cached one
+	listsRead := 0
 	for {
 		e, ok := c.pick()
+		if !ok {
+			if !sync && listsRead >= maxLostLists && c.isSurplus(previous) {
+				c.readAt = time.Time{}
+				return nil, ErrEmpty
+			}
+			previous = c.listing.entriesStat
+			listsRead++
+		}
+
 		for tries := 0; !ok; tries++ {
 			if (tries > 0 && !sync) || tries > 1 {
 				return nil, cmp.Or(c.checkLayout(ctx), ErrEmpty)
@@ -107,6 +123,14 @@ func (c *Consumer) tryClaim(ctx context.Context, sync bool, limit int) ([]*Item,
 			return items, err
 		}
 	}
+}
+
+// isSurplus is called for a consumer that has lost its races in several lists. It reports whether the consumer should
+// wait in line. In a steady stream, every list has a new entry, so consumers that are not needed would never find the
+// queue empty, and would all race for each item. previous is the entries' Stat in the list before the cached one.
+func (c *Consumer) isSurplus(previous ops.Stat) bool {
+	canJoinLine := c.idle.node == "" && c.recheckDelay == 0
+	return canJoinLine && len(c.candidates) <= shortList && pushedBetween(previous, c.listing.entriesStat)
 }
 
 // pickNames removes up to limit entries from the cached list and returns their names.
@@ -365,7 +389,7 @@ func (c *Consumer) fillSlots(ctx context.Context, drain bool, slots int) (items 
 	// A consumer with a free slot is about to claim more, and would race with those that it has invited.
 	if len(items) == slots && err == nil {
 		c.patience = 0
-		c.inviteOthers(ctx)
+		c.inviteOthers(ctx, items[0])
 	}
 	return items, err
 }

@@ -65,9 +65,9 @@ func allInvitable(names []string) bool {
 	return !slices.ContainsFunc(names, func(name string) bool { return invitableSlots(name) <= 0 })
 }
 
-// inviteOthers invites idle consumers to take the entries that remain in the cached list. It ignores failures,
-// because the successor tries again.
-func (c *Consumer) inviteOthers(ctx context.Context) {
+// inviteOthers invites idle consumers to take the entries that remain in the cached list, after this
+// consumer has claimed an item. It ignores failures, because the successor tries again.
+func (c *Consumer) inviteOthers(ctx context.Context, claimed *Item) {
 	w := &c.idle
 	if w.node == "" || w.invitation != nil || w.sawUninvitable || w.invitationDenied {
 		return
@@ -83,7 +83,10 @@ func (c *Consumer) inviteOthers(ctx context.Context) {
 		return
 	}
 
+	var wg sync.WaitGroup
+	wg.Go(func() { w.skipOldInvitation(ctx, claimed) })
 	invited, offset, err := w.planInvitations(ctx, remaining)
+	wg.Wait()
 	if err != nil || len(invited) < minInvitations {
 		return
 	}
@@ -91,12 +94,24 @@ func (c *Consumer) inviteOthers(ctx context.Context) {
 	// The first write notifies the successor. It fails if this consumer has been invited in the meantime, because a
 	// second offset would give the same entries to different tickets.
 	writes := []wire.MultiOp{ops.SetOp(w.node, nil, w.nodeVersion)}
+
+	// Draw a ticket too. If the ACL denies that, the invited consumers would all race for the first entry.
+	writes = append(writes, ops.SetOp(ops.Parent(w.node), nil, ops.Any))
+
 	value := []byte(strconv.Itoa(int(offset)))
 	for _, name := range invited {
 		writes = append(writes, ops.SetOp(ops.Join(ops.Parent(w.node), name), value, ops.Any))
 	}
 	_, err = w.q.conn.Multi(session.WithoutFence(ctx), writes)
 	w.invitationDenied = errors.Is(err, ops.ErrNoAuth)
+}
+
+// skipOldInvitation marks an invitation as read if it is older than the claimed item. A consumer misses an invitation
+// that arrives while it is not watching its predecessors, and that must not keep it from starting the next burst.
+func (w *idleWaiter) skipOldInvitation(ctx context.Context, claimed *Item) {
+	if stat, err := w.q.conn.Stat(ctx, w.node); err == nil && stat.Mzxid < claimed.czxid {
+		w.nodeVersion = stat.Version
+	}
 }
 
 // planInvitations returns the consumers to invite for a number of entries, and the offset to send to them.
@@ -123,7 +138,7 @@ func (w *idleWaiter) planInvitations(ctx context.Context, entries int) (invited 
 		entries -= invitableSlots(name)
 	}
 
-	firstTicket := idle.Version + 1
+	firstTicket := idle.Version + 2 // the sender draws one
 	return invited, firstTicket - claimsMade(claims), nil
 }
 

@@ -24,11 +24,9 @@ func (q *Queue) updateListing(ctx context.Context, old listing) (listing, error)
 	if err != nil {
 		return listing{}, err
 	}
-	// Creating a child increments both Cversion and NumChildren. Deleting one leaves their sum unchanged.
 	was, now := old.entriesStat, found[0].Stat
-	pushed := now.Czxid != was.Czxid || now.Cversion+now.NumChildren != was.Cversion+was.NumChildren
 	deleted := old.deleted + int(was.NumChildren-now.NumChildren)
-	if pushed || deleted*namesPerProbe >= int(now.NumChildren) {
+	if pushedBetween(was, now) || deleted*namesPerProbe >= int(now.NumChildren) {
 		return q.readListing(ctx)
 	}
 	n := listing{entries: slices.Clone(old.entries), entriesStat: now, deleted: deleted}
@@ -39,6 +37,12 @@ func (q *Queue) updateListing(ctx context.Context, old listing) (listing, error)
 		return n, err
 	}
 	return q.readListing(ctx)
+}
+
+// pushedBetween reports whether an entry was created between two Stats of the entries' parent.
+func pushedBetween(was, now ops.Stat) bool {
+	// Creating a child increments both Cversion and NumChildren. Deleting one leaves their sum unchanged.
+	return now.Czxid != was.Czxid || now.Cversion+now.NumChildren != was.Cversion+was.NumChildren
 }
 
 // dropDeleted removes finished entries from n. It checks the entries that have lost their claim, and then those

@@ -59,11 +59,21 @@ func (f *idleFleet) wantStartedAfter(d time.Duration, from, to int) {
 	})
 }
 
-// ticketsDrawn returns the number of tickets that invited consumers have drawn.
+// ticketsDrawn returns the number of tickets that have been drawn. Sending invitations uses up one.
 func (f *idleFleet) ticketsDrawn() int {
 	stat, _, err := f.w.Operator.Exists(f.ctx, "/q/idle")
 	f.w.Must(err)
 	return int(stat.Version)
+}
+
+// takeLoad returns the traffic of all workers since the last call.
+func (f *idleFleet) takeLoad() (requests, writes int) {
+	for _, k := range f.workers {
+		load := k.TakeLoad()
+		requests += load.Requests
+		writes += load.Writes
+	}
+	return requests, writes
 }
 
 // The burst comes at a random time, so that it meets the polls of the consumers that stand by.
@@ -102,7 +112,53 @@ func TestBurstInvitesNoMoreWorkersThanItNeeds(t *testing.T) {
 
 		f.push(0, 16)
 		f.wantStartedAfter(time.Second, 0, 16)
-		wantAtMost(w, "tickets for the 12 items that the first worker leaves", f.ticketsDrawn(), 12)
+		wantAtMost(w, "tickets for the 12 items that the first worker leaves", f.ticketsDrawn(), 1+12)
+	})
+}
+
+// A worker misses an invitation that arrives while it is not watching its predecessors.
+func TestWorkerThatMissedAnInvitationStartsTheNextBurst(t *testing.T) {
+	testkind.Unix(t, "queue workers")
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		f := newIdleFleet(ctx, t, w)
+		f.add(slices.Repeat([]int{1}, 8)...)
+
+		names, _, err := w.Operator.Children(ctx, "/q/idle")
+		w.Must(err)
+		_, err = w.Operator.Set(ctx, "/q/idle/"+slices.MinFunc(names, ops.BySequence), []byte("1"), ops.Any)
+		w.Must(err)
+		await.Sleep(ctx, 4*burstRoundTrip)
+
+		f.push(0, 20)
+		f.wantStartedAfter(14*burstRoundTrip, 0, 8)
+	})
+}
+
+// A burst wakes all workers. The stream that follows has a new item in every listing, but needs only half of them.
+func TestSurplusWorkersStopRacingForAStream(t *testing.T) {
+	testkind.Unix(t, "queue workers")
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		const workers, items = 32, 200
+
+		f := newIdleFleet(ctx, t, w)
+		f.startSeveral(workers, 1, func(int) (float64, int) { return 0.5, 0 })
+		for _, k := range f.workers {
+			k.AddLatency(burstRoundTrip)
+		}
+		f.takeLoad()
+
+		f.push(0, workers)
+		for item := workers; item < items; item++ {
+			await.Sleep(ctx, burstRoundTrip)
+			f.push(item, item+1)
+		}
+		f.sleep(3)
+
+		if got := f.done.Load(); got != items {
+			w.Failf("finished items: got %d, want %d", got, items)
+		}
+		requests, _ := f.takeLoad()
+		wantAtMost(w, "requests per item", requests/items, 28)
 	})
 }
 
@@ -193,16 +249,24 @@ func TestBurstStartsInOrderWithoutInvitations(t *testing.T) {
 				replaceACL(f.ctx, f.w, "/q/idle/"+name, []wire.ACL{{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}})
 			}
 		}},
+		{name: "only tickets are denied", lastSlots: 1, prepare: func(f *idleFleet) {
+			replaceACL(f.ctx, f.w, "/q/idle", []wire.ACL{{Perms: wire.PermAll &^ wire.PermWrite, Scheme: "world", ID: "anyone"}})
+		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 				f := newIdleFleet(ctx, t, w)
 				f.add(1, 1, 1, 1, c.lastSlots)
 				c.prepare(f)
+				f.takeLoad()
 
 				f.push(0, 40)
 				f.wantStartedAfter(3*time.Second, 0, 4+c.lastSlots)
 				wantAtMost(w, "tickets", f.ticketsDrawn(), 0)
+
+				// Besides its claims, each worker deletes its znode, and may send one invitation that is denied.
+				_, writes := f.takeLoad()
+				wantAtMost(w, "writes", writes, 4+c.lastSlots+2*len(f.workers))
 			})
 		})
 	}

@@ -415,7 +415,7 @@
 
 - promise: A queue burst wakes idle consumers together.
   file: recipes/queue/consumer.go
-  old: c.inviteOthers(ctx)
+  old: c.inviteOthers(ctx, items[0])
   new: ''
   package: ./recipes/internal/simtest
   test: TestFrozenIdleWorkerDoesNotStrandAnEarlyItem
