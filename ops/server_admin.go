@@ -10,12 +10,18 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+
+	"github.com/zooctl/zooctl/internal/sys/tcp"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
 // AdminCommand runs a read-only command on a ZooKeeper server's AdminServer and returns the JSON response. It
 // fails if the response's "error" field is set.
 func AdminCommand(ctx context.Context, server string, port int, command string) (json.RawMessage, error) {
 	text, err := Page(ctx, server, port, "/commands/"+url.PathEscape(command))
+	if tcp.IsRefused(err) {
+		return nil, errtext.New(err, "connection refused on admin port %d (since ZooKeeper 3.10, the AdminServer needs admin.enableServer=true)", port)
+	}
 	if err != nil {
 		return nil, err
 	}

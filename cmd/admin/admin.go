@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -14,9 +15,11 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/internal/sys/tcp"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -55,7 +58,8 @@ func newAdmin(a *cli.App) *cobra.Command {
 		Long: `Send a four-letter word to each server, and print the responses.
 
 Apache ZooKeeper accepts srvr and the words listed in 4lw.commands.whitelist. With --admin-port,
-zooctl sends other commands to each server's AdminServer. Local clusters do not run an AdminServer.
+zooctl sends refused words and longer commands to each server's AdminServer, which answers in JSON.
+Since ZooKeeper 3.10, the AdminServer needs admin.enableServer=true. Local clusters do not run one.
 Tab completion covers both kinds of command.`,
 		Example: `  zooctl admin srvr
   zooctl admin mntr -o json
@@ -75,7 +79,7 @@ Tab completion covers both kinds of command.`,
 			case !isWord && !slices.Contains(adminServerCommands, word):
 				return cli.UsageErrorf(cmd, "%s is not a known server command: expected a four-letter word such as srvr, or a read-only AdminServer command", word)
 			case !isWord && p.adminPort == 0:
-				return cli.UsageErrorf(cmd, "%s is an AdminServer command: specify the port with --admin-port, usually 8080", word)
+				return cli.UsageErrorf(cmd, "%s is an AdminServer command: specify the port with --admin-port, usually 8080; the servers need admin.enableServer=true", word)
 			}
 
 			if slices.Contains(resetCommands, word) {
@@ -95,15 +99,9 @@ Tab completion covers both kinds of command.`,
 
 			answers, failures := queryAllServers(cmd.Context(), cfg, func(ctx context.Context, server string) (serverAnswer, error) {
 				if isWord {
-					text, err := ops.FourLetterWord(ctx, server, cfg.TLS, word)
-					if err == nil && !looksLikeZooKeeperReply(text) {
-						err = ops.ErrNotZooKeeper
-					}
-					return serverAnswer{server, text, strings.TrimRight(text, "\n")}, err
+					return askWord(ctx, server, cfg.TLS, int(p.adminPort), word)
 				}
-
-				answer, err := ops.AdminCommand(ctx, server, int(p.adminPort), word)
-				return serverAnswer{server, answer, strings.TrimSpace(string(answer))}, err
+				return askAdminServer(ctx, server, int(p.adminPort), word)
 			})
 			return cmp.Or(a.Print(answersView(answers, len(cfg.Servers) > 1)), context.Cause(cmd.Context()), failures.OrNil())
 		},
@@ -112,6 +110,43 @@ Tab completion covers both kinds of command.`,
 	p.registerAdminPort(cmd.Flags())
 
 	return cmd
+}
+
+// askWord sends a four-letter word to a server. If the whitelist refuses the word and adminPort is not 0, it
+// asks the AdminServer, which accepts the words as command names.
+func askWord(ctx context.Context, server string, secure *ops.TLS, adminPort int, word string) (serverAnswer, error) {
+	text, err := ops.FourLetterWord(ctx, server, secure, word)
+	if errors.Is(err, ops.ErrWordNotAllowed) {
+		if adminPort == 0 {
+			return serverAnswer{}, err
+		}
+
+		answer, adminErr := askAdminServer(ctx, server, adminPort, word)
+		if adminErr != nil {
+			return serverAnswer{}, fmt.Errorf("%w; %w", err, adminErr)
+		}
+		return answer, nil
+	}
+
+	if err == nil && !looksLikeZooKeeperReply(text) {
+		err = ops.ErrNotZooKeeper
+	}
+	if sys, ok := errors.AsType[syscall.Errno](err); ok {
+		err = tcp.NormalizeErrno(sys) // keep only the cause, without the socket addresses
+	}
+	if err != nil {
+		return serverAnswer{}, &unreachableError{err}
+	}
+	return serverAnswer{server, text, strings.TrimRight(text, "\n")}, nil
+}
+
+// askAdminServer sends a command to a server's AdminServer.
+func askAdminServer(ctx context.Context, server string, port int, command string) (serverAnswer, error) {
+	answer, err := ops.AdminCommand(ctx, server, port, command)
+	if err != nil {
+		return serverAnswer{}, errtext.New(failure.ErrAdminServer, "%v", err)
+	}
+	return serverAnswer{server, answer, strings.TrimSpace(string(answer))}, nil
 }
 
 // looksLikeZooKeeperReply reports whether a reply to a four-letter word looks like ZooKeeper's.
@@ -147,12 +182,6 @@ func queryAllServers(ctx context.Context, cfg ops.Config, ask func(ctx context.C
 		if err == nil {
 			good = append(good, answers[i])
 			continue
-		}
-		if sys, ok := errors.AsType[syscall.Errno](err); ok {
-			err = tcp.NormalizeErrno(sys) // keep only the cause, without the socket addresses
-		}
-		if !errors.Is(err, ops.ErrWordNotAllowed) {
-			err = &unreachableError{err}
 		}
 		failures = append(failures, &ops.Error{Op: "admin", Path: cfg.Servers[i], Err: err})
 	}

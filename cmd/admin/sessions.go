@@ -45,7 +45,8 @@ Specify SESSION to list the paths of that session's ephemeral znodes and watches
 any chroot. If a session has no client address, the client is either disconnected or connected to a
 server that zooctl did not query.
 
-This command requires --admin-port, or servers that allow the four-letter words cons, dump and wchc.
+The servers must allow the four-letter words cons, dump and wchc. Alternatively, pass --admin-port
+if their AdminServers are enabled (admin.enableServer=true).
 If dump is unavailable, zooctl scans the tree to find the owners of ephemeral znodes. An unreadable
 znode then makes the command fail, unless the znode is outside the chroot.`,
 		Example: `  zooctl sessions

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/zooctl/zooctl/cmd/admin/internal/sessions"
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
@@ -20,7 +21,8 @@ type sourceFlags struct {
 // sourcesHelp is the help paragraph shared by the commands that accept all of sourceFlags.
 const sourcesHelp = `Servers reject most four-letter words that are not listed in
 4lw.commands.whitelist. If statistics are missing for that reason, use --admin-port or
---metrics-port to read them over HTTP.`
+--metrics-port to read them over HTTP. Since ZooKeeper 3.10, --admin-port needs
+admin.enableServer=true on the servers.`
 
 func (f *sourceFlags) register(flags *pflag.FlagSet) {
 	f.registerAdminPort(flags)
@@ -54,10 +56,10 @@ func (f *sourceFlags) args() []string {
 // adminPortAdvice returns a suffix for a note on data that is missing for the given reason. It is empty unless the
 // whitelist is the reason and the AdminServers were not asked.
 func (f *sourceFlags) adminPortAdvice(why string) string {
-	if f.adminPort != 0 || why != ops.ErrWordNotAllowed.Error() {
+	if f.adminPort != 0 {
 		return ""
 	}
-	return "; add --admin-port 8080 to ask the AdminServers instead"
+	return sessions.AdminPortAdvice(why)
 }
 
 func (f *sourceFlags) healthConfig(cfg ops.Config) health.Config {

@@ -8,8 +8,8 @@ import (
 )
 
 // clientAddressHelp is the help text on the requirements for looking up client addresses.
-const clientAddressHelp = `To look up client addresses, zooctl needs --admin-port or servers that
-allow the four-letter word cons.`
+const clientAddressHelp = `To look up client addresses, zooctl needs servers that allow the
+four-letter word cons, or --admin-port and an enabled AdminServer.`
 
 // adminPort is the value of --admin-port. Zero means that no AdminServer is queried.
 type adminPort int

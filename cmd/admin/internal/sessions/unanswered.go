@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
 )
 
@@ -15,6 +16,15 @@ func unansweredReason(x *health.Server, word string) string {
 		return ""
 	}
 	return x.Unseen[i].Why
+}
+
+// AdminPortAdvice returns a suffix for a note on data that is missing for the given reason. It is empty unless
+// the whitelist is the reason.
+func AdminPortAdvice(why string) string {
+	if why != ops.ErrWordNotAllowed.Error() {
+		return ""
+	}
+	return "; add --admin-port 8080 if the AdminServers are enabled (admin.enableServer=true)"
 }
 
 // ServersNotAnswering returns the addresses of the servers that are serving but did not answer a four-letter word.
@@ -54,9 +64,11 @@ func ClientNotes(clients, holdingsSample *health.Picture) []string {
 
 		i := slices.IndexFunc(part.picture.Servers, func(x health.Server) bool { return x.Address == servers[0] })
 		x := &part.picture.Servers[i]
-		note := fmt.Sprintf("not seen: the %s of %s (%s: %s)", part.what, strings.Join(servers, ", "), part.word, unansweredReason(x, part.word))
+		why := unansweredReason(x, part.word)
+
+		note := fmt.Sprintf("not seen: the %s of %s (%s: %s)", part.what, strings.Join(servers, ", "), part.word, why)
 		if len(x.Behind) == 0 {
-			note += "; --admin-port 8080 asks the AdminServers"
+			note += AdminPortAdvice(why)
 		}
 		notes = append(notes, note)
 	}

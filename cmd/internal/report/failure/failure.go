@@ -50,6 +50,8 @@ var (
 	ErrExpired = errors.New("the session is lost")
 	// ErrNoJob means that no job of the shell has the given number.
 	ErrNoJob = errors.New("no such job")
+	// ErrAdminServer means that a server's AdminServer did not run a command. The client port may still work.
+	ErrAdminServer = errors.New("the AdminServer is unavailable")
 )
 
 // Label returns the "OP PATH: " prefix of an error message, or "" if both are empty.

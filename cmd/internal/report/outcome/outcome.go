@@ -95,8 +95,9 @@ var outcomes = []struct {
 	{mutation.ErrReadOnly, exit.NotAuthorized, Hint{Text: "writes are disabled by --read-only or by the settings of the selected context"}},
 	{mutation.ErrProtected, exit.NotAuthorized, Hint{Text: "the context (saved connection) is marked as protected, so every change needs confirmation; use --yes to confirm the change", Flag: "yes"}},
 	{failure.ErrNotConfirmed, exit.Usage, Hint{}},
-	{ops.ErrClientsUnavailable, exit.Unavailable, Hint{Text: "use --admin-port 8080 to query the AdminServers instead, or add cons to 4lw.commands.whitelist", Flag: "admin-port"}},
-	{ops.ErrWordNotAllowed, exit.Unavailable, Hint{Text: "use --admin-port 8080 to query the AdminServers instead, or add the command to 4lw.commands.whitelist", Flag: "admin-port"}},
+	{ops.ErrClientsUnavailable, exit.Unavailable, Hint{Text: "add cons to 4lw.commands.whitelist, or use --admin-port 8080 if the AdminServers are enabled (admin.enableServer=true)", Flag: "admin-port"}},
+	{ops.ErrWordNotAllowed, exit.Unavailable, Hint{Text: "add the command to 4lw.commands.whitelist, or use --admin-port 8080 if the AdminServers are enabled (admin.enableServer=true)", Flag: "admin-port"}},
+	{failure.ErrAdminServer, exit.Unavailable, Hint{Text: "check that the server is running, and that --admin-port matches its admin.serverPort"}},
 	{ops.ErrReconfigDisabled, exit.Unavailable, Hint{}},
 	// Not CannotCreate: scripts treat that code as "already exists" and continue.
 	{wire.CodeQuotaExceeded, exit.NotAuthorized, Hint{Advice: makeRoom}},
