@@ -19,6 +19,12 @@ func TestEmptyTransactionSucceedsButIsNotSentEmpty(t *testing.T) {
 	direct := dial(t, clustertest.Start(t, 1))
 	createZnodes(t, direct, "/t/a", 1, 0)
 
+	// On Apache ZooKeeper, the next test reuses the ensemble.
+	defer func() {
+		_, err := direct.SetACL(t.Context(), "/", wire.WorldACL(), ops.Any)
+		assert.NoError(t, err, "restore the ACL of the root")
+	}()
+
 	for _, test := range []struct {
 		name, chroot string
 		rootPerms    wire.Perm
