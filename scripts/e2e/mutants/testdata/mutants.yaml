@@ -433,3 +433,24 @@
   new: '!deadline.IsZero()'
   package: ./recipes/internal/simtest
   test: TestLateWorkerTakesTheUrgentItemAfterABurst
+
+- promise: A bulk read survives a refused multiRead.
+  file: ops/bulk_pass.go
+  old: if multi && errors.Is(err, ErrBadArguments) {
+  new: if false {
+  package: ./ops
+  test: TestReadAllAdaptsToMultiReadLimits
+
+- promise: A bulk read recovers its batch size after a refused multiRead.
+  file: ops/bulk_budget.go
+  old: min(b.multiReadSize+1, maxPerMultiRead)
+  new: min(b.multiReadSize, maxPerMultiRead)
+  package: ./ops
+  test: TestReadAllAdaptsToMultiReadLimits
+
+- promise: An empty transaction is never sent.
+  file: ops/request_submit.go
+  old: if len(s.txn) == 0 {
+  new: if false {
+  package: ./ops
+  test: TestEmptyTransactionSucceedsButIsNotSentEmpty
