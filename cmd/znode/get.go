@@ -13,6 +13,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
@@ -53,7 +54,7 @@ base64-encoded in "data_b64".`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.ExitCodes(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			v := valueTransformer{compression: encoding, textEncoding: as, rawOutput: isRawOutput(a)}
+			v := valueTransformer{compression: encoding, typedField: field, textEncoding: as, rawOutput: isRawOutput(a)}
 			if err := validateDecodeFlag(cmd, encoding); err != nil {
 				return err
 			}
@@ -117,6 +118,7 @@ func (f textEncodingFlags) format(data []byte) []byte {
 type valueTransformer struct {
 	compression  string
 	field        content.FieldPath
+	typedField   string // field as the user wrote it
 	textEncoding textEncodingFlags
 	rawOutput    bool // the output is raw bytes, with no formatting
 }
@@ -127,12 +129,25 @@ func (v valueTransformer) transform(data []byte) ([]byte, error) {
 		data, err = content.Decode(data, v.compression)
 	}
 	if err == nil && v.field != "" {
-		data, err = content.Field(data, v.field)
+		data, err = v.selectField(data)
 	}
 	if err == nil && v.compression != "" && !v.rawOutput && tooLargeToFormat(data) {
 		return nil, errtext.New(content.ErrEncoding, "the value expands to more than %d MiB of output: send it to a file or pipe, without -o", maxFormattedBytes>>20)
 	}
 	return v.textEncoding.format(data), err
+}
+
+// selectField is like [content.Field], but adds a hint if the field's name lacks quotes.
+func (v valueTransformer) selectField(data []byte) ([]byte, error) {
+	value, err := content.Field(data, v.field)
+	if !errors.Is(err, content.ErrNoField) {
+		return value, err
+	}
+
+	if quoted, ok := mutation.QuoteSplitKey(data, v.field, v.typedField); ok {
+		return nil, &cli.Failure{Err: err, Hint: mutation.SplitKeyAdvice(quoted)}
+	}
+	return nil, err
 }
 
 // maxFormattedBytes limits the size of a decompressed value after escaping. Formatting needs several times that

@@ -78,7 +78,7 @@ func TestJSONFieldsCanBeReadAndReplacedByPath(t *testing.T) {
 		assert.NoError(t, err, "Field, %s changed", name)
 		assert.Equal(t, "a <b>", string(got), "Field, %s changed", name)
 	}
-	for _, name := range []string{"", "a", ".", ".a..b", ".a[x]", ".a[]", `."a`, ".a[1", `.a["b`, `.a["b"`, `.a["b"]c`, `.a[""]`} {
+	for _, name := range []string{"", "a", ".", ".a..b", ".a[x]", ".a[]", `."a`, ".a[1", `.a["b`, `.a["b"`, `.a["b"]c`} {
 		_, err := content.ParseField(name)
 		assert.ErrorIs(t, err, content.ErrBadField, "ParseField(%q)", name)
 	}
@@ -86,14 +86,14 @@ func TestJSONFieldsCanBeReadAndReplacedByPath(t *testing.T) {
 
 // FuzzFieldOfDiffCanBeParsed checks that the field name in a diff means the same as the quoted key.
 func FuzzFieldOfDiffCanBeParsed(f *testing.F) {
-	for _, key := range []string{"plain", "retention.ms", "a=b", `a"]b`, `a\b`, "-1", ":a", "*", "日", "\a\x7f", "\u202e", "\U000e0001"} {
+	for _, key := range []string{"", "plain", "retention.ms", "a=b", `a"]b`, `a\b`, "-1", ":a", "*", "日", "\a\x7f", "\u202e", "\U000e0001"} {
 		f.Add(key)
 	}
 	f.Fuzz(func(t *testing.T, key string) {
 		quoted, err := json.Marshal(key)
 		require.NoError(t, err, "Marshal(%q)", key)
 		lines, ok := jsondiff.Diff(nil, []byte(`{`+string(quoted)+`:1}`))
-		if key == "" || !ok {
+		if !ok {
 			return
 		}
 		name := strings.TrimSuffix(strings.TrimPrefix(lines[0], "+"), " 1")

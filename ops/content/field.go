@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -34,6 +35,7 @@ func ParseField(name string) (FieldPath, error) {
 	for rest := name; rest != ""; {
 		var part string
 		isKey := rest[0] == '.'
+		isQuoted := strings.HasPrefix(rest, `."`) || strings.HasPrefix(rest, `["`)
 		switch {
 		case strings.HasPrefix(rest, `."`):
 			quoted := json.NewDecoder(strings.NewReader(rest[1:]))
@@ -59,6 +61,10 @@ func ParseField(name string) (FieldPath, error) {
 				return bad()
 			}
 			part, rest = rest[1:end], rest[end+1:]
+		}
+		if part == "" && isQuoted {
+			parts = append(parts, emptyKey)
+			continue
 		}
 		if part == "" {
 			return bad()
@@ -92,12 +98,23 @@ func cutBracketedKey(name string) (key, rest string, ok bool) {
 // FieldPath is a field name in the path syntax of gjson. Use [ParseField] to create one.
 type FieldPath string
 
+// emptyKey is the component of a FieldPath for the key "". sjson takes the colon as the marker of an object key.
+const emptyKey = ":"
+
 // Field extracts a field from JSON data. It returns a string unquoted, and any other value as JSON.
 func Field(data []byte, field FieldPath) ([]byte, error) {
 	if !json.Valid(data) {
 		return nil, ErrNotJSON
 	}
-	found := gjson.GetBytes(data, pathForRead(field))
+
+	// gjson reads its input as JSON Lines if the path starts with two dots, as it would after two empty keys.
+	path := pathForRead(field)
+	if strings.HasPrefix(path, "..") {
+		data = slices.Concat([]byte("["), data, []byte("]"))
+		path = "0." + path
+	}
+
+	found := gjson.GetBytes(data, path)
 	if !found.Exists() {
 		return nil, ErrNoField
 	}
@@ -133,10 +150,14 @@ var fieldPartRegexp = lazyregexp.New(`(?s)(\\.|[^.\\])+`)
 // written as an object key (.0) rather than an array index ([0]).
 var numericKeyRegexp = lazyregexp.New(`^\\[-0-9]+$`)
 
-// pathForRead converts field to a path for reading. It removes the numeric key markers, because the existing
-// data determines whether a number is a key or an index.
+// pathForRead converts field to a path for reading. It removes the marker of an empty key, which gjson does not
+// know. It also removes those of numeric keys, because the existing data determines whether a number is a key or an
+// index.
 func pathForRead(field FieldPath) string {
 	return fieldPartRegexp().ReplaceAllStringFunc(string(field), func(part string) string {
+		if part == emptyKey {
+			return ""
+		}
 		if numericKeyRegexp().MatchString(part) {
 			return part[1:]
 		}
@@ -150,7 +171,7 @@ func pathForWrite(data []byte, field FieldPath) string {
 	parent := gjson.ParseBytes(data)
 	return fieldPartRegexp().ReplaceAllStringFunc(string(field), func(part string) string {
 		plain := pathForRead(FieldPath(part))
-		isKey := plain != part && !parent.IsArray()
+		isKey := part == emptyKey || (plain != part && !parent.IsArray())
 		parent = parent.Get(plain)
 		if isKey {
 			return ":" + plain

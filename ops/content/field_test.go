@@ -29,3 +29,32 @@ func TestSetFieldCreatesJSONObjectForNumericKey(t *testing.T) {
 		assert.Equal(t, "7", string(back), "SetField %s in %s: field value read back", c.name, c.data)
 	}
 }
+
+func TestEmptyKeyCanBeReadAndWritten(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ data, name, want string }{
+		{`{}`, `[""]`, `{"":7}`},
+		{`{":":1,"":2}`, `.""`, `{":":1,"":7}`},
+		{`{"":1,":":2}`, `[":"]`, `{"":1,":":7}`},
+		{`{"k":{"a":1,"":2}}`, `.k[""]`, `{"k":{"a":1,"":7}}`},
+		{`{}`, `.k[""].0`, `{"k":{"":{"0":7}}}`},
+		{`{"":[1,2]}`, `[""].1`, `{"":[1,7]}`},
+		{`[{"":1}]`, `[0][""]`, `[{"":7}]`},
+		{`{"a":1}`, `[""][""].a`, `{"a":1,"":{"":{"a":7}}}`},
+		{`{}`, `[""][""][""][""]`, `{"":{"":{"":{"":7}}}}`},
+	} {
+		field, err := ParseField(c.name)
+		require.NoError(t, err, "ParseField(%q)", c.name)
+		got, err := SetField([]byte(c.data), field, "7")
+		require.NoError(t, err, "SetField %s in %s", c.name, c.data)
+		assert.Equal(t, c.want, string(got), "SetField %s in %s: resulting JSON", c.name, c.data)
+
+		back, _ := Field(got, field)
+		assert.Equal(t, "7", string(back), "Field %s of %s", c.name, got)
+
+		for _, other := range []string{`{"x":1}`, `[1]`, `{"k":[1]}`} {
+			_, err = Field([]byte(other), field)
+			assert.ErrorIs(t, err, ErrNoField, "Field %s of %s", c.name, other)
+		}
+	}
+}

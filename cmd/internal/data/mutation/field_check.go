@@ -19,19 +19,15 @@ import (
 // that is not null would change its JSON type, unless value is a JSON string, array, object or null.
 func CheckField(data []byte, field content.FieldPath, typed, value string) (warning string, err error) {
 	keys := fieldKeys(field)
+	if quoted, ok := QuoteSplitKey(data, field, typed); ok {
+		return "", fmt.Errorf("%w %s: %s", content.ErrBadField, fieldName(keys...), SplitKeyAdvice(quoted+"=VALUE"))
+	}
+
 	old, newType := decodeJSON(data), impliedType(value)
 	for i, key := range keys {
 		switch parent := old.(type) {
 		case map[string]any:
-			var exists bool
-			old, exists = parent[key]
-			for end := len(keys); !exists && end > i+1; end-- {
-				dotted := strings.Join(keys[i:end], ".")
-				if _, split := parent[dotted]; split && strings.Contains(typed, dotted) {
-					quoted := fieldName(keys[:i]...) + fieldName(dotted) + fieldName(keys[end:]...)
-					return "", fmt.Errorf("%w %s: the dots belong to an existing key, so quote that key, as in %s", content.ErrBadField, fieldName(keys...), shellquote.Quote(quoted+"=VALUE"))
-				}
-			}
+			old = parent[key]
 		case []any:
 			old = nil
 			if n, err := strconv.Atoi(key); err == nil && n >= 0 && n < len(parent) {
@@ -52,6 +48,40 @@ func CheckField(data []byte, field content.FieldPath, typed, value string) (warn
 	name := fieldName(keys...)
 	example := map[string]string{"a string": `"VALUE"`, "a number": "1", "a boolean": "true", "an array": `["VALUE"]`, "an object": `{"KEY":"VALUE"}`}[typeOf(old)]
 	return fmt.Sprintf("%s changes from %s to %s; to keep its type, write the value as in %s", name, typeOf(old), newType, shellquote.Quote(name+"="+example)), nil
+}
+
+// QuoteSplitKey reports whether field is missing from data because its name splits an existing key at the key's dots.
+// If so, it returns the name with that key quoted. typed is the field as the user wrote it.
+func QuoteSplitKey(data []byte, field content.FieldPath, typed string) (quoted string, ok bool) {
+	keys := fieldKeys(field)
+	firstMissing := 0
+	for firstMissing < len(keys)-1 && hasField(data, fieldName(keys[:firstMissing+1]...)) {
+		firstMissing++
+	}
+
+	parent := fieldName(keys[:firstMissing]...)
+	for end := len(keys); end > firstMissing+1; end-- {
+		dotted := strings.Join(keys[firstMissing:end], ".")
+		name := parent + fieldName(dotted)
+		if strings.Contains(typed, dotted) && hasField(data, name) {
+			return name + fieldName(keys[end:]...), true
+		}
+	}
+	return "", false
+}
+
+// SplitKeyAdvice tells the user to pass argument, which contains a result of [QuoteSplitKey].
+func SplitKeyAdvice(argument string) string {
+	return "the dots belong to an existing key, so quote that key, as in " + shellquote.Quote(argument)
+}
+
+// hasField reports whether data contains the named field. It does not decode data, which may be large.
+func hasField(data []byte, name string) bool {
+	field, err := content.ParseField(name)
+	if err == nil {
+		_, err = content.Field(data, field)
+	}
+	return err == nil
 }
 
 // decodeJSON returns nil for invalid JSON. It accepts numbers of any size.
@@ -101,6 +131,9 @@ var (
 // fieldKeys returns the object keys and array indexes that lead to field.
 func fieldKeys(field content.FieldPath) (keys []string) {
 	for _, escaped := range escapedKeyRegexp().FindAllString(string(field), -1) {
+		if escaped == ":" { // the empty key; a real colon is escaped
+			escaped = ""
+		}
 		keys = append(keys, escapeRegexp().ReplaceAllString(escaped, "$1"))
 	}
 	return keys
