@@ -49,6 +49,7 @@ type completer struct {
 	shownFor          string
 	shown             []prompt.Suggest
 	sourceSuggestions []Suggestion      // the suggestions from which shown was made
+	kind              completion.Kind   // the kind of word that shown completes
 	status            completion.Status // Pending until the suggestions for shownFor have arrived
 	tabPressed        bool              // Tab was pressed on shownFor, so even an empty line has suggestions
 }
@@ -152,6 +153,7 @@ func (c *completer) suggest(doc prompt.Document) []prompt.Suggest {
 	if result := c.lookup(line, words, laterWords(line, firstLine(doc.TextAfterCursor()))); result != nil {
 		c.shown, c.sourceSuggestions = toMenu(result.list, raw, result.kind)
 		c.status = result.status
+		c.kind = result.kind
 	}
 	return c.shown
 }
@@ -351,12 +353,12 @@ func retypeFrom(raw string, kind completion.Kind) (start string, ok bool) {
 	return "", true
 }
 
-// commonPrefixRemainder returns the text to append to line to reach the common prefix of its suggestions. It returns ""
-// unless there are at least two.
-func (c *completer) commonPrefixRemainder(line string) string {
+// commonPrefix returns the common prefix of the suggestions for line. It returns "" unless there are at least two.
+func (c *completer) commonPrefix(line string) string {
 	if c.shownFor != line || len(c.shown) < 2 {
 		return ""
 	}
+
 	common := c.sourceSuggestions[0].Text
 	for _, s := range c.sourceSuggestions[1:] {
 		for !strings.HasPrefix(s.Text, common) {
@@ -364,13 +366,36 @@ func (c *completer) commonPrefixRemainder(line string) string {
 			common = common[:len(common)-size]
 		}
 	}
-	common = strings.TrimRight(common, ";") // omit trailing semicolons, whose escaping depends on the text that follows
+	return strings.TrimRight(common, ";") // omit trailing semicolons, whose escaping depends on the text that follows
+}
+
+// commonPrefixRemainder returns the text to append to line to reach its commonPrefix.
+func (c *completer) commonPrefixRemainder(line string) string {
+	common := c.commonPrefix(line)
 	_, raw := splitPartial(line)
 	text, _, ok := continueTyped(raw, common)
 	if rest, continues := strings.CutPrefix(text, raw); ok && continues && common != "" {
 		return rest
 	}
 	return ""
+}
+
+// requotedPrefix returns the last word of line as typed, and the commonPrefix that replaces it if the word is a field
+// whose key gains double quotes. Otherwise, ok is false.
+func (c *completer) requotedPrefix(line string) (raw, text string, ok bool) {
+	common := c.commonPrefix(line)
+	if c.kind == completion.Word || common == "" {
+		return "", "", false
+	}
+
+	words, raw := splitPartial(line)
+	start, canRetype := retypeFrom(raw, c.kind)
+	if !canRetype || strings.HasPrefix(common, words[len(words)-1]) {
+		return "", "", false
+	}
+
+	text, _, ok = continueTyped(start, common)
+	return raw, text, ok
 }
 
 // replaceControlChars replaces each control character in text with U+FFFD.

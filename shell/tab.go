@@ -38,6 +38,16 @@ func (e *editor) handleFirstTab(b *prompt.Buffer) {
 		return
 	}
 
+	if raw, text, ok := e.completer.requotedPrefix(line); ok {
+		b.DeleteBeforeCursor(utf8.RuneCountInString(raw))
+		b.InsertText(text, false, true)
+
+		e.menuExpanded = true
+		e.expandedFor = strings.TrimSuffix(line, raw) + text
+		e.tabInserted = true
+		return
+	}
+
 	switch rest := e.completer.commonPrefixRemainder(line); {
 	case e.menu == nil && endsInOpenValue(line):
 		b.InsertText(toEditor("\t"), false, true)

@@ -23,7 +23,7 @@ const fieldFlag = "field"
 
 // completeField completes the value of flag, which is a fieldFlag.
 func (a *App) completeField(cmd *cobra.Command, flag *pflag.Flag, word string) ([]string, cobra.ShellCompDirective) {
-	parent, last, isName := sample.SplitField(word)
+	parent, _, isName := sample.SplitField(word)
 	on, values := a.valuesOfArguments()
 	if !isName || len(values.Paths) == 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
@@ -54,26 +54,27 @@ func (a *App) completeField(cmd *cobra.Command, flag *pflag.Flag, word string) (
 	}
 	completion.ReportKind(ctx, kind)
 
-	return fieldSuggestions(fields, parent, quoteIfNeeded(last, fields), assigns)
+	return fieldSuggestions(fields, quoteIfNeeded(word, fields), assigns)
 }
 
-// quoteIfNeeded returns the partly typed key last, with an opening quote if no field starts with it otherwise. The
-// user cannot know that .ret is the start of ."retention.ms".
-func quoteIfNeeded(last string, fields []string) string {
-	key, isKey := strings.CutPrefix(last, ".")
-	if !isKey || slices.ContainsFunc(fields, func(field string) bool { return strings.HasPrefix(field, last) }) {
-		return last
+// quoteIfNeeded returns the partly typed name word, with an opening quote if no field starts with it otherwise. The
+// user cannot know that .ret and .retention.m are the start of ."retention.ms".
+func quoteIfNeeded(word string, fields []string) string {
+	for _, spelling := range slices.Concat([]string{word}, sample.QuotedSpellings(word)) {
+		if slices.ContainsFunc(fields, func(field string) bool { return strings.HasPrefix(field, spelling) }) {
+			return spelling
+		}
 	}
-	return `."` + key
+	return word
 }
 
-// fieldSuggestions formats those results of [sample.Values.Fields] that start with last.
-func fieldSuggestions(fields []string, parent, last string, assigns bool) ([]string, cobra.ShellCompDirective) {
+// fieldSuggestions formats those results of [sample.Values.Fields] that start with prefix.
+func fieldSuggestions(fields []string, prefix string, assigns bool) ([]string, cobra.ShellCompDirective) {
 	directive := cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveKeepOrder
 	var names, suggestions []string
 	for _, field := range fields {
 		name, jsonType, _ := strings.Cut(field, "\t")
-		if !strings.HasPrefix(name, last) {
+		if !strings.HasPrefix(name, prefix) {
 			continue
 		}
 		names = append(names, name)
@@ -86,12 +87,12 @@ func fieldSuggestions(fields []string, parent, last string, assigns bool) ([]str
 			name += "="
 		}
 		if len(suggestions) < completionLimit {
-			suggestions = append(suggestions, parent+name+"\t"+jsonType)
+			suggestions = append(suggestions, name+"\t"+jsonType)
 		}
 	}
 
 	if len(names) > completionLimit {
-		suggestions = slices.Insert(suggestions, 0, omittedSuggestions(parent+CommonPrefix(names...), len(names)))
+		suggestions = slices.Insert(suggestions, 0, omittedSuggestions(CommonPrefix(names...), len(names)))
 		directive |= cobra.ShellCompDirectiveNoSpace
 	}
 	return suggestions, directive

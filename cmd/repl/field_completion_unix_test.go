@@ -3,7 +3,11 @@
 package repl_test
 
 import (
+	"os"
+	"regexp"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -30,6 +34,55 @@ func TestTypingCanContinueAfterTabHasCompletedAField(t *testing.T) {
 		w.Shows("\n" + c.want + "\n")
 		w.Send("clear\r")
 		w.Hides("\n" + c.want + "\n")
+	}
+}
+
+func TestTabCompletesAKeyAfterItsOwnDot(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	value := []byte(`{"config":{"retention.ms":1,"retention.bytes":2},"a":{"real":2001},"a.rival":2002,"a.b.c":2003}`)
+	must.Get(clustertest.Dial(t, servers).Create(t.Context(), "/t", value, ops.CreateOptions{}))(t)
+	w := shellOn(t, servers)
+
+	const get = "\rget /t --field '.config.\"retention.ms\"'"
+	for _, c := range []struct{ keys, want string }{
+		{"update /t --field .config.retention.m\t1001" + get, "1001"},
+		{"get /t --field .a.b.\t", "2003"},
+
+		// The first Tab inserts the common prefix.
+		{"update /t --field .config.retention.\tm\t1002" + get, "1002"},
+		{"update /t --field=.config.ret\tm\t1003" + get, "1003"},
+		{"update /t --field '.config.ret\tm\t1004'" + get, "1004"},
+
+		// A nested field wins for as long as it matches.
+		{"get /t --field .a.r\t", "2001"},
+		{"get /t --field .a.ri\t", "2002"},
+	} {
+		w.Send(c.keys + "\r")
+		w.Shows("\n" + c.want + "\n")
+		w.Send("clear\r")
+		w.Hides("\n" + c.want + "\n")
+	}
+}
+
+func TestManualShowsACompletedFieldThatCanBeTyped(t *testing.T) {
+	t.Parallel()
+	page := must.Get(os.ReadFile("../../docs/reference/shell.md"))(t)
+	example := regexp.MustCompile("`(\\.config\\S+)`\\s+becomes\\s+`(\\S+)`").FindStringSubmatch(string(page))
+	require.NotNil(t, example, "the manual's example of a completed field")
+	typed, completed := example[1], example[2]
+
+	servers := clustertest.Start(t, 1)
+	value := []byte(`{"config":{"retention.ms":1001}}`)
+	must.Get(clustertest.Dial(t, servers).Create(t.Context(), "/t", value, ops.CreateOptions{}))(t)
+	w := shellOn(t, servers)
+
+	for _, keys := range []string{typed + "\t", completed} {
+		w.Send("get /t --field " + keys + "\r")
+		w.Shows("\n1001\n")
+		w.Shows("--field " + completed)
+		w.Send("clear\r")
+		w.Hides("\n1001\n")
 	}
 }
 

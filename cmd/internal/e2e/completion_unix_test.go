@@ -204,7 +204,7 @@ func TestTabCompletesFieldsInBash(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.First(clustertest.Start(t, 1))
-	value := []byte(`{"port":1,"config":{"retention.ms":"5"},"servers":[{"host":"a"}]}`)
+	value := []byte(`{"port":1,"config":{"retention.ms":"5"},"servers":[{"host":"a"}],"log.ms":1,"log.bytes":2}`)
 	must.Get(clustertest.Dial(t, servers).Create(t.Context(), "/ids/1", value, ops.CreateOptions{Parents: true}))(t)
 	w := startSystemShell(t, "bash", servers)
 	w.expectArgs(t, "ZK="+servers+"/ids; zooctl context add ids -z $ZK; show set", "set")
@@ -212,21 +212,25 @@ func TestTabCompletesFieldsInBash(t *testing.T) {
 	// back returns the keys that type text and move the cursor back to its start.
 	back := func(text string) string { return text + strings.Repeat("\x02", len(text)) }
 	for typed, want := range map[string]string{
-		"get /ids/1 --field .p\tX":                    "get /ids/1 --field .port X",
-		"get /ids/1 --field=.p\t":                     "get /ids/1 --field=.port",
-		"get '/ids/*' --field .p\t":                   "get /ids/* --field .port",
-		"get ids:/1 --field .p\t":                     "get ids:/1 --field .port",
-		"get /ids/1 --field .c\t.\t":                  `get /ids/1 --field .config."retention.ms"`,
-		`get /ids/1 --field '.config."r` + "\t":       `get /ids/1 --field .config."retention.ms"`,
-		"get /ids/1 --field .config.r\t":              `get /ids/1 --field .config."retention.ms"`,
-		"get /ids/1 --field '.config.r\t":             `get /ids/1 --field .config."retention.ms"`,
-		"update /ids/1 --field=.config.r\t2":          `update /ids/1 --field=.config."retention.ms"=2`,
-		"get /ids/1 --field .s\t[\t.\t":               "get /ids/1 --field .servers[0].host",
-		"update /ids/1 --field .p\t2":                 "update /ids/1 --field .port=2",
-		"update /ids/1 --field .port=\t2":             "update /ids/1 --field .port=2",
-		"get --field .p\t":                            "get --field .p",
-		"get --field .p" + back(" /ids/1") + "\t":     "get --field .port /ids/1",
-		"get --field " + back(" /1 -z $ZK") + "\tp\t": "get --field .port /1 -z " + servers + "/ids",
+		"get /ids/1 --field .p\tX":                     "get /ids/1 --field .port X",
+		"get /ids/1 --field=.p\t":                      "get /ids/1 --field=.port",
+		"get '/ids/*' --field .p\t":                    "get /ids/* --field .port",
+		"get ids:/1 --field .p\t":                      "get ids:/1 --field .port",
+		"get /ids/1 --field .c\t.\t":                   `get /ids/1 --field .config."retention.ms"`,
+		`get /ids/1 --field '.config."r` + "\t":        `get /ids/1 --field .config."retention.ms"`,
+		"get /ids/1 --field .config.r\t":               `get /ids/1 --field .config."retention.ms"`,
+		"get /ids/1 --field '.config.r\t":              `get /ids/1 --field .config."retention.ms"`,
+		"update /ids/1 --field=.config.r\t2":           `update /ids/1 --field=.config."retention.ms"=2`,
+		"update /ids/1 --field .config.retention.m\t2": `update /ids/1 --field .config."retention.ms"=2`,
+		"update /ids/1 --field .config.retention.\t2":  `update /ids/1 --field .config."retention.ms"=2`,
+		"update /ids/1 --field .log.\t":                `update /ids/1 --field ."log.`,
+		"update /ids/1 --field .log.\tb\t2":            `update /ids/1 --field ."log.bytes"=2`,
+		"get /ids/1 --field .s\t[\t.\t":                "get /ids/1 --field .servers[0].host",
+		"update /ids/1 --field .p\t2":                  "update /ids/1 --field .port=2",
+		"update /ids/1 --field .port=\t2":              "update /ids/1 --field .port=2",
+		"get --field .p\t":                             "get --field .p",
+		"get --field .p" + back(" /ids/1") + "\t":      "get --field .port /ids/1",
+		"get --field " + back(" /1 -z $ZK") + "\tp\t":  "get --field .port /1 -z " + servers + "/ids",
 	} {
 		w.expectArgs(t, "zooctl "+typed+atStart+"show ", strings.Fields("zooctl "+want)...)
 	}

@@ -30,8 +30,9 @@ type Values struct {
 	Encoding string   // for [content.Decode], or "" if the values are not compressed
 }
 
-// Fields returns the distinct fields directly below the field parent, or at the top level if parent is "". Each result
-// is the next component of a field name, such as .port or [0], followed by a tab and the JSON type of the field.
+// Fields returns the distinct fields directly below the field parent, or at the top level if parent is "". It includes
+// the fields whose key contains dots and starts with the last keys of parent, such as .a."b.c" for .a.b. Each result is
+// a full field name, such as .port or .servers[0], followed by a tab and the JSON type of the field.
 func (v Values) Fields(ctx context.Context, conn *ops.Conn, parent string) ([]string, error) {
 	values, err := v.read(ctx, conn)
 	if err != nil {
@@ -54,7 +55,7 @@ func (v Values) Fields(ctx context.Context, conn *ops.Conn, parent string) ([]st
 		}
 		budget -= len(data)
 
-		for _, field := range fieldsBelow(data, parent) {
+		for _, field := range fieldsAfter(data, parent) {
 			if name, _, _ := strings.Cut(field, "\t"); !seen[name] {
 				seen[name] = true
 				fields = append(fields, field)
@@ -114,7 +115,25 @@ func (v Values) candidates(ctx context.Context, conn *ops.Conn) ([]string, error
 	return paths, nil
 }
 
-// fieldsBelow is like [Values.Fields] for one value.
+// fieldsAfter is like [Values.Fields] for one value.
+func fieldsAfter(data []byte, parent string) []string {
+	var fields []string
+	for _, field := range fieldsBelow(data, parent) {
+		fields = append(fields, parent+field)
+	}
+
+	for _, spelling := range QuotedSpellings(parent) {
+		ancestor, key, _ := SplitField(spelling)
+		for _, field := range fieldsBelow(data, ancestor) {
+			if strings.HasPrefix(field, key+".") {
+				fields = append(fields, ancestor+field)
+			}
+		}
+	}
+	return fields
+}
+
+// fieldsBelow returns the last name component and the type of each field directly below parent.
 func fieldsBelow(data []byte, parent string) []string {
 	if len(data) > maxValueBytes || !json.Valid(data) {
 		return nil
@@ -167,11 +186,7 @@ func members(data []byte) []string {
 		if dec.Decode(&value) != nil {
 			return nil
 		}
-
-		// The syntax of field names cannot express an empty key.
-		if name != "." {
-			fields = append(fields, name+"\t"+typeOf(value))
-		}
+		fields = append(fields, name+"\t"+typeOf(value))
 	}
 	return fields
 }
@@ -185,7 +200,7 @@ func quoteKey(key string) string {
 	isSpecial := func(r rune) bool {
 		return strings.ContainsRune(`.["=\`, r) || unicode.IsSpace(r) || valuetext.IsControl(r)
 	}
-	if !strings.ContainsFunc(key, isSpecial) && strings.TrimRight(key, "-+*/%|") == key {
+	if key != "" && !strings.ContainsFunc(key, isSpecial) && strings.TrimRight(key, "-+*/%|") == key {
 		return key
 	}
 
@@ -231,4 +246,20 @@ func SplitField(word string) (parent, last string, ok bool) {
 		last = components[len(components)-1]
 	}
 	return strings.TrimSuffix(word, last), last, strings.Join(components, "") == word
+}
+
+// QuotedSpellings returns the ways to read the end of a partly typed field name as the start of one quoted key. The
+// shortest key comes first: for .a.b, the results are .a."b and ."a.b.
+func QuotedSpellings(word string) []string {
+	var spellings []string
+	for rest := word; ; {
+		parent, last, isName := SplitField(rest)
+		isUnquotedKey := strings.HasPrefix(last, ".") && !strings.HasPrefix(last, `."`)
+		if !isName || !isUnquotedKey {
+			return spellings
+		}
+
+		spellings = append(spellings, parent+`."`+word[len(parent+"."):])
+		rest = parent
+	}
 }

@@ -132,7 +132,7 @@ func TestFieldsReadsPlainAndCompressedValues(t *testing.T) {
 func TestEverySuggestedFieldCanBeRead(t *testing.T) {
 	data := []byte(`{"a.b":1,"a b":1,"a=b":1,"a\"b":1,"a\\b":1,"a[0]":1,"a\tb":1,"0":1,"a+":1,"@a":1,"*a":1,"日":1,"":1,"list":[{"x":1}],"text":"{\"x\":1}"}`)
 	fields := fieldsBelow(data, "")
-	assert.Len(t, fields, 14, "top-level fields")
+	assert.Len(t, fields, 15, "top-level fields")
 	for _, field := range fields {
 		name, _, _ := strings.Cut(field, "\t")
 		assert.NotNil(t, lookUp(data, name), "value of the suggested field %s", name)
