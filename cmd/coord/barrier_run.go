@@ -35,6 +35,9 @@ The first N processes form a round, and later arrivals wait for the next round. 
 the others wait until its session is closed or expires. If every member passes --halt, a failed
 command or a dead member stops the whole round.
 
+Give each barrier its own path. Every ephemeral child of PATH counts as a member, and zooctl deletes
+a child named "ready".
+
 Curator's DistributedDoubleBarrier and kazoo's DoubleBarrier can share the barrier. With those
 clients, use a different --round name for every round, or departing and arriving members will block
 each other. If a Curator or kazoo client is waiting, the barrier admits all waiting processes, even
