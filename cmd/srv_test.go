@@ -93,6 +93,21 @@ func TestCommandsUseEverySRVRecord(t *testing.T) {
 	}
 }
 
+func TestProxyListensOnOneAddressForEachSRVRecord(t *testing.T) {
+	server := clustertest.Start(t, 1)
+	records := dnstest.InstallRecords(t, server, wiretest.NewProxy(t, server).Addr)
+	env := inProcessEnv(t.TempDir())
+	env["ZOOCTL_SERVERS"] = records.Address
+
+	// A port that is in use makes the proxy exit after it has accepted the list.
+	busy := wiretest.NewProxy(t, server).Addr
+	_, output := runLine(t, env, "proxy", "--listen", "0,"+busy)
+	assert.Contains(t, output, busy+": the port is in use", "output with two addresses")
+
+	output = expectLine(t, env, exit.Usage, "proxy", "--listen", "0,0,0")
+	assert.Contains(t, output, "3 addresses for 2 servers", "output with three addresses")
+}
+
 func TestCommandsReportMissingSRVRecords(t *testing.T) {
 	records := dnstest.InstallRecords(t)
 	env := inProcessEnv(t.TempDir())
@@ -103,6 +118,16 @@ func TestCommandsReportMissingSRVRecords(t *testing.T) {
 		output := expectLine(t, env, want, strings.Fields(line)...)
 		assert.Contains(t, output, "no SRV records found", "output of %q", line)
 	}
+}
+
+func TestSeedAcceptsSRVAddressWithoutPath(t *testing.T) {
+	records := dnstest.InstallRecords(t)
+	env := inProcessEnv(t.TempDir())
+	delete(env, "ZOOCTL_CONNECT_TIMEOUT") // it would make the command wait for the records
+
+	// The failed lookup shows that the argument is read as servers, and no cluster has to start.
+	output := expectLine(t, env, exit.Unavailable, "cluster", "up", "copy", "--seed", records.Address)
+	assert.Contains(t, output, "no SRV records found", "output of cluster up")
 }
 
 func TestSRVNameIdentifiesTheEnsembleAfterItsRecordsChange(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/internal/proxy"
 	"github.com/zooctl/zooctl/internal/proxy/fault"
 	"github.com/zooctl/zooctl/internal/proxy/fixture"
+	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -68,8 +69,12 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 		return err
 	}
 	t := r.direct
-	if _, err := listenAddresses(r.flags.listenAddress, len(t.Servers)); err != nil { // fail before waiting
-		return err
+
+	// Reject an invalid --listen before waiting for a server, if the number of servers is already known.
+	if !slices.ContainsFunc(t.Servers, dns.IsSRV) {
+		if _, err := listenAddresses(r.flags.listenAddress, len(t.Servers)); err != nil {
+			return err
+		}
 	}
 
 	dial, err := a.DialConfig(ctx, 0)

@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/data/location"
+	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
@@ -57,8 +58,8 @@ func Open(ctx context.Context, env *location.Env, name string, spec *localcluste
 	return s, nil
 }
 
-// expandEnsembleName turns a bare context name, cluster name or HOST:PORT into the location of that ensemble's
-// root. Other arguments are returned unchanged.
+// expandEnsembleName turns a bare context name, cluster name, HOST:PORT or dns-srv://NAME into the location of that
+// ensemble's root. Other arguments are returned unchanged.
 func expandEnsembleName(env *location.Env, arg string) string {
 	if _, err := os.Lstat(env.LocalPath(arg)); err == nil {
 		return arg
@@ -66,7 +67,9 @@ func expandEnsembleName(env *location.Env, arg string) string {
 	if env.IsEnsemble(arg) {
 		return arg + ":/"
 	}
-	if !strings.Contains(arg, "/") && env.Parse(arg+"/").Znode {
+
+	hasPath := strings.Contains(strings.TrimPrefix(arg, dns.SRVPrefix), "/")
+	if !hasPath && env.Parse(arg+"/").Znode {
 		return arg + "/"
 	}
 	return arg
