@@ -91,15 +91,16 @@ func (p pool) readResults(ctx context.Context, nodes []string) ([]Result, error)
 	if err != nil {
 		return nil, err
 	}
+
 	list := make([]Result, len(nodes))
-	for i, f := range found {
-		switch {
+	for i, node := range nodes {
+		switch f := found[i]; {
 		case errors.Is(f.Err, ops.ErrNoNode):
-			list[i].Task = ops.Base(nodes[i])
+			list[i].Task = ops.Base(node)
 		case f.Err != nil:
-			return nil, &ops.Error{Op: "get", Path: nodes[i], Err: f.Err}
+			return nil, &ops.Error{Op: "get", Path: node, Err: f.Err}
 		default:
-			if list[i], err = parseResult(nodes[i], f); err != nil {
+			if list[i], err = parseResult(node, f); err != nil {
 				return nil, err
 			}
 		}

@@ -11,11 +11,11 @@ func (p *parser) resolveStores() error {
 	c := &p.cfg
 
 	// The server's own trust store replaces the shared one as a whole, including its type and password.
-	trustPasswordKey := "ssl.trustStore.passwordPath"
+	trustPasswordKey := "ssl.trustStore.passwordPath" //nolint:gosec // the name of a setting
 	if p.serverTrust.store.Location != "" {
 		c.TLS.Trust = p.serverTrust.store
 		p.passwordFiles.trust = p.serverTrust.passwordFile
-		trustPasswordKey = "ssl.server.trustStore.passwordPath"
+		trustPasswordKey = "ssl.server.trustStore.passwordPath" //nolint:gosec // the name of a setting
 	}
 
 	if c.Secure == nil {
