@@ -85,6 +85,7 @@ func (apacheEngine) prepare(m nodeConfig) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -121,6 +122,7 @@ func (apacheEngine) command(m nodeConfig, _ []*os.File) (*exec.Cmd, []byte, erro
 	if err != nil {
 		return nil, nil, err
 	}
+
 	containerInterval := fmt.Sprint("-Dznode.container.checkIntervalMs=", cmp.Or(m.containerInterval.Milliseconds(), 1000))
 	cmd := exec.Command(java, "-Xmx1000m", containerInterval, "-Dzookeeper.fastleader.maxNotificationInterval=1000",
 		"-Dzookeeper.jmx.log4j.disable=true", // 3.4 needs this to start without log4j

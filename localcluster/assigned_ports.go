@@ -54,11 +54,13 @@ func (s *clusterState) withAddresses(spec Spec) (next clusterState, moved bool, 
 			return next, false, err
 		}
 	}
+
 	if spec.Ports != nil {
 		if err := checkPorts(spec.Ports, s.Size); err != nil {
 			return next, false, err
 		}
 		next.Ports = spec.Ports
 	}
+
 	return next, next.Listen != s.Listen || !slices.Equal(next.Ports, s.Ports), nil
 }

@@ -38,6 +38,7 @@ func TestDialOverTLSSucceedsOnlyWithValidCertificatesAndHostName(t *testing.T) {
 			roots, key := clientKeys(t, certs)
 			secure, plain := startWithTLS(t, engine, certs+"/server.pem", certs+"/ca.pem", "ssl.clientAuth=need")
 			named, _ := startWithTLS(t, engine, certs+"/named.pem", certs+"/ca.pem", "ssl.clientAuth=none")
+
 			for name, k := range map[string]struct {
 				addr string
 				use  ops.TLS
@@ -62,6 +63,7 @@ func TestDialOverTLSSucceedsOnlyWithValidCertificatesAndHostName(t *testing.T) {
 						assert.NoError(t, err)
 						_ = c.Close()
 					}
+
 					require.ErrorIs(t, err, k.want, "Dial")
 					if err != nil {
 						assert.ErrorContains(t, err, k.text, "Dial")
@@ -77,15 +79,18 @@ func TestCertificatesOfAnotherAuthorityAreRejected(t *testing.T) {
 	certs := wiretest.Certificates(t)
 	roots, key := clientKeys(t, certs)
 	otherRoots, otherKey := clientKeys(t, wiretest.Certificates(t))
+
 	// The server sends its own root certificate, which the client must not adopt.
 	chain := filepath.Join(certs, "chain.pem")
 	require.NoError(t, os.WriteFile(chain, append(readStore(t, certs, "server.pem").Data, readStore(t, certs, "ca.pem").Data...), 0o600))
+
 	for _, setting := range []string{"ssl.clientAuth=need", "ssl.clientAuth=want"} {
 		secure, _ := startWithTLS(t, "embedded", chain, certs+"/ca.pem", setting)
 		for _, name := range []string{"localhost", "*"} {
 			_, _, err := (&ops.TLS{Roots: otherRoots, Certificate: &key, ServerName: name}).ServerCertificates(t.Context(), secure)
 			assert.ErrorIs(t, err, ops.ErrCertificate, "verify the server as %s against another authority", name)
 		}
+
 		hello := func(cert tls.Certificate) error {
 			c := must.Get(wiretest.Dial(t, secure))(t)
 			pool := x509.NewCertPool()
@@ -123,10 +128,13 @@ func TestTLSSessionCanBeClosedUsingSerializedSessionHandle(t *testing.T) {
 			owner := must.Get(ops.Dial(t.Context(), ops.Config{Servers: []string{secure}, TLS: &ops.TLS{Roots: roots, Certificate: &key}, SessionTimeout: time.Hour, ConnectTimeout: testwait.Timeout}))(t)
 			defer owner.Close()
 			must.Get(owner.Create(t.Context(), "/e", nil, ops.CreateOptions{Ephemeral: true}))(t)
+
 			text := must.Get(json.Marshal(owner.SessionHandle()))(t)
 			var handle ops.SessionHandle
 			require.NoError(t, json.Unmarshal(text, &handle))
+
 			require.NoError(t, handle.End(t.Context()))
+
 			c := must.Get(ops.Dial(t.Context(), ops.Config{Servers: []string{plain}, ConnectTimeout: testwait.Timeout}))(t)
 			defer c.Close()
 			_, found, err := c.Exists(t.Context(), "/e")
@@ -147,22 +155,27 @@ func TestClientsAuthenticateWithSASL(t *testing.T) {
 			// Disable FIPS mode, which ZooKeeper 3.9.6 enables by default, because that mode forbids DIGEST-MD5.
 			addr := startWithConfig(t, engine, []string{"-Djava.security.auth.login.config=" + jaas, "-Dzookeeper.fips-mode=false"},
 				"authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider")
+
 			dial := func(secret string) (*ops.Conn, error) {
 				return ops.Dial(t.Context(), ops.Config{
 					ConnectTimeout: testwait.Timeout, Servers: []string{addr}, Auth: []ops.Auth{{Scheme: ops.SchemeSASL, Data: []byte(secret)}, {Scheme: "digest", Data: []byte("a:b")}},
 				})
 			}
+
 			bob := must.Get(dial("bob:b\"ö b"))(t)
 			defer bob.Close()
 			private := ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermAll, Scheme: "sasl", ID: "bob"}}}
 			must.Get(bob.Create(t.Context(), "/bobs", nil, private))(t)
+
 			bob.Cut()
 			_, _, err := bob.Get(t.Context(), "/bobs")
 			assert.NoError(t, err, "read after reconnecting")
+
 			eve := must.Get(dial("eve:e"))(t)
 			defer eve.Close()
 			_, _, err = eve.Get(t.Context(), "/bobs")
 			assert.ErrorIs(t, err, ops.ErrNoAuth, "read as another user")
+
 			for _, secret := range []string{"bob:wrong", "nobody:x", "bob"} {
 				c, err := dial(secret)
 				if err == nil {

@@ -67,6 +67,7 @@ func tryUp(ctx context.Context, dir string, spec Spec) (st *Status, already bool
 		if err := spec.applyDefaultsAndValidate(); err != nil {
 			return nil, false, err
 		}
+
 		fresh := supervisorInput{Dir: dir, State: spec.initialState(), Fresh: true}
 		if spec.AnyPorts {
 			fresh.Avoid = []int{defaultClientPort}
@@ -139,20 +140,24 @@ func Temporary(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 	if err := supported(); err != nil {
 		return nil, Status{}, err
 	}
+
 	if spec.Name == "" {
 		spec.Name = "temporary"
 	}
 	if err := spec.applyDefaultsAndValidate(); err != nil {
 		return nil, Status{}, err
 	}
+
 	began := time.Now()
 	own, st, err := launchSupervisor(ctx, supervisorInput{State: spec.initialState(), Fresh: true, Temporary: true, NoSync: !spec.Fsync})
 	if err != nil {
 		return nil, Status{}, err
 	}
+
 	if st, err = own.seed(ctx, spec, st); err != nil {
 		return nil, Status{}, err
 	}
+
 	st.ReadyIn = time.Since(began)
 	return &Cluster{spec.Name, st.Dir, own}, *st, nil
 }
@@ -208,6 +213,7 @@ func removeOrphaned() error {
 		if s, err := readState(dir); err != nil || !s.Attached {
 			continue
 		}
+
 		if l, err := lockDir(dir); err == nil { // a running supervisor would hold the lock
 			_ = removeLocked(dir, l) // after a failure the next call tries again
 		}
@@ -243,6 +249,7 @@ func List(ctx context.Context) ([]Status, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	list := make([]Status, len(all))
 	var wg sync.WaitGroup
 	for i, name := range all {
@@ -258,6 +265,7 @@ func List(ctx context.Context) ([]Status, error) {
 		})
 	}
 	wg.Wait()
+
 	// Omit directories without a state file. Their clusters are being created or removed.
 	return slices.DeleteFunc(list, func(s Status) bool { return s.missing }), ctx.Err()
 }
@@ -277,6 +285,7 @@ func (c *Cluster) Status(ctx context.Context) (Status, error) {
 	if err != nil {
 		return Status{}, err
 	}
+
 	st, err := sendControlRequest(ctx, c.dir, controlRequest{Op: "status"})
 	if err == nil {
 		return *st, nil
@@ -284,6 +293,7 @@ func (c *Cluster) Status(ctx context.Context) (Status, error) {
 	if !errors.Is(err, ErrNotRunning) {
 		return Status{}, err
 	}
+
 	down := Status{Name: s.Name, Engine: s.Engine, Dir: c.dir, Listen: s.Listen}
 	host := s.announcedHost()
 	for i, port := range s.Ports {
@@ -328,10 +338,12 @@ func (c *Cluster) Down(ctx context.Context, keepData bool) error {
 		// The call to removeClusterDir cleans up if the supervisor was killed.
 		return errors.Join(c.owner.shutdown(ctx), removeClusterDir(c.dir))
 	}
+
 	op := "down"
 	if keepData {
 		op = "keep"
 	}
+
 	return pollUntil(ctx, func() (bool, error) {
 		_, err := sendControlRequest(ctx, c.dir, controlRequest{Op: op})
 		if !errors.Is(err, ErrNotRunning) || keepData {
@@ -340,6 +352,7 @@ func (c *Cluster) Down(ctx context.Context, keepData bool) error {
 			}
 			return true, err
 		}
+
 		// No supervisor answered, so remove the files here. If the directory is locked, a supervisor is
 		// starting or stopping, and the request is retried.
 		l, err := lockDir(c.dir)

@@ -33,32 +33,40 @@ func TestDataSurvivesKillsAndRestarts(t *testing.T) {
 			got := states(st)
 			require.ElementsMatch(t, []string{"leader", "follower", "follower"}, got, "server states after Up")
 			require.True(t, st.Up, "Status.Up after Up")
+
 			one := dial(t, ctx, st.Servers[0])
 			must.Get(one.Create(ctx, "/a", []byte("hello"), ops.CreateOptions{}))(t)
 			for _, s := range st.Servers[1:] {
 				requireValue(t, ctx, dial(t, ctx, s), "/a", "hello")
 			}
+
 			st, err := c.Kill(ctx, []string{"leader"})
 			require.NoError(t, err, "kill the leader")
 			require.Equal(t, 1, count(states(st), "killed"), "kill the leader: number of killed servers in %v", states(st))
 			all := dial(t, ctx, st.Servers...)
 			must.Get(all.Create(ctx, "/b", []byte("after the leader"), ops.CreateOptions{}))(t)
+
 			st, err = c.Start(ctx, []string{"all"})
 			require.NoError(t, err, "start the killed server")
 			require.Equal(t, 2, count(states(st), "follower"), "start the killed server: number of follower servers in %v", states(st))
+
 			st, err = c.Stop(ctx, []string{"all"})
 			require.NoError(t, err, "stop all servers")
 			require.Equal(t, 3, count(states(st), "stopped"), "stop all servers: number of stopped servers in %v", states(st))
+
 			st, err = c.Start(ctx, []string{"1"})
 			require.NoError(t, err, "start one of three servers")
 			require.Equal(t, "waiting", st.Nodes[0].State, "start one of three servers")
+
 			st, err = c.Start(ctx, []string{"all"})
 			require.NoError(t, err, "start all servers")
 			require.Equal(t, 1, count(states(st), "leader"), "start all servers: number of leader servers in %v", states(st))
+
 			require.NoError(t, c.Down(ctx, true))
 			st, err = c.Status(ctx)
 			require.NoError(t, err, "Status after Down")
 			require.False(t, st.Up, "Status.Up after Down")
+
 			again, already, err := localcluster.Up(ctx, localcluster.Spec{Name: "life"})
 			require.NoError(t, err, "Up after Down")
 			require.False(t, already, "Up after Down reports that the cluster was already running")
@@ -69,11 +77,14 @@ func TestDataSurvivesKillsAndRestarts(t *testing.T) {
 				requireValue(t, ctx, one, "/a", "hello")
 				requireValue(t, ctx, one, "/b", "after the leader")
 			}
+
 			_, already, err = localcluster.Up(ctx, localcluster.Spec{Name: "life", Size: 3})
 			require.NoError(t, err, "Up must report that the cluster is already running")
 			require.True(t, already, "Up must report that the cluster is already running")
+
 			_, _, err = localcluster.Up(ctx, localcluster.Spec{Name: "life", Size: 5})
 			require.ErrorIs(t, err, localcluster.ErrBadSpec, "Up with a different size")
+
 			require.NoError(t, c.Down(ctx, false))
 			_, err = localcluster.Open("life")
 			require.ErrorIs(t, err, localcluster.ErrNoCluster, "Open after deleting the cluster")
@@ -108,8 +119,10 @@ func killAllUnderWrites(t *testing.T, start clusterStarter, engine string, write
 	if padding != "" {
 		testkind.SkipIfShort(t)
 	}
+
 	ctx := useTempStateDir(t)
 	c, st := start(t, ctx, localcluster.Spec{Name: "all", Size: 3, Engine: engine})
+
 	var (
 		mu    sync.Mutex
 		acked []string
@@ -117,6 +130,7 @@ func killAllUnderWrites(t *testing.T, start clusterStarter, engine string, write
 	)
 	writing, stopWriting := context.WithCancel(ctx)
 	defer stopWriting()
+
 	for w, server := range st.Servers {
 		conn := dial(t, ctx, server)
 		wg.Go(func() {
@@ -131,19 +145,23 @@ func killAllUnderWrites(t *testing.T, start clusterStarter, engine string, write
 			}
 		})
 	}
+
 	testwait.Until(t, "enough writes are acknowledged", func() bool {
 		mu.Lock()
 		defer mu.Unlock()
 		return len(acked) > writes
 	})
+
 	must.Get(c.Kill(ctx, []string{"all"}))(t)
 	stopWriting() // an unsent write would wait forever for a server
 	wg.Wait()
+
 	snaps, err := filepath.Glob(st.Dir + "/nodes/*/data/snap/*.snap")
 	require.NoError(t, err, "snapshot files")
 	if engine == "embedded" && padding != "" {
 		assert.NotEmpty(t, snaps, "snapshot files")
 	}
+
 	st = must.Get(c.Start(ctx, []string{"all"}))(t)
 	for _, server := range st.Servers {
 		conn := dial(t, ctx, server)
@@ -152,6 +170,7 @@ func killAllUnderWrites(t *testing.T, start clusterStarter, engine string, write
 			requireValue(t, ctx, conn, p, p+padding)
 		}
 	}
+
 	t.Logf("all %d acknowledged writes survived", len(acked))
 }
 
@@ -164,11 +183,13 @@ func TestServersExitWhenSupervisorIsKilled(t *testing.T) {
 			c, st := startCluster(t, ctx, localcluster.Spec{Name: "orphan", Size: 3, Engine: engine})
 			must.Get(dial(t, ctx, st.Servers...).Create(ctx, "/a", []byte("kept"), ops.CreateOptions{}))(t)
 			must.Get(c.Pause(ctx, []string{"2"}))(t) // a paused server cannot notice that its supervisor has exited
+
 			parent := testproc.Parent(t, st.Nodes[0].PID)
 			kill(t, parent)
 			for _, n := range st.Nodes {
 				testwait.Until(t, fmt.Sprintf("server %d exits", n.ID), func() bool { return !testproc.IsAlive(n.PID) })
 			}
+
 			again, already, err := localcluster.Up(ctx, localcluster.Spec{Name: "orphan"})
 			require.NoError(t, err, "Up must start the cluster again")
 			require.False(t, already, "Up must start the cluster again")
@@ -187,19 +208,23 @@ func kill(t *testing.T, pid int) {
 func TestTemporaryClusterIsRemovedWhenProcessThatCreatedItIsKilled(t *testing.T) {
 	testkind.Embedded(t, "the test does not use the Apache engine")
 	useTempStateDir(t)
+
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), "ZOOCTL_TEST_OWNER=yes")
 	testproc.KillOnTestExit(cmd)
 	out := must.Get(cmd.StdoutPipe())(t)
 	require.NoError(t, cmd.Start())
+
 	var lines []string
 	for sc := bufio.NewScanner(out); sc.Scan() && sc.Text() != "end"; {
 		lines = append(lines, sc.Text())
 	}
 	require.Len(t, lines, 4, "the owner must print the cluster directory and three PIDs")
 	require.DirExists(t, lines[0], "cluster directory")
+
 	kill(t, cmd.Process.Pid)
 	_ = cmd.Wait() // a killed process always reports an error
+
 	for _, line := range lines[1:] {
 		pid := must.Get(strconv.Atoi(line))(t)
 		testwait.Until(t, "process "+line+" exits", func() bool { return !testproc.IsAlive(pid) })
@@ -223,14 +248,18 @@ func TestStoppingTemporaryClusterRemovesItsDirectory(t *testing.T) {
 func TestClusterExitsWhenItsDirectoryIsRemoved(t *testing.T) {
 	testkind.Unix(t, "deleting a directory that contains open files")
 	testkind.Embedded(t, "the test does not use the Apache engine")
+
 	ctx := useTempStateDir(t)
 	_, st := startCluster(t, ctx, localcluster.Spec{Name: "gone", Size: 3})
+
 	require.NoError(t, os.RemoveAll(st.Dir))
 	_, again := startCluster(t, ctx, localcluster.Spec{Name: "gone", Size: 1})
+
 	for _, n := range st.Nodes {
 		testwait.Until(t, "the old servers exit", func() bool { return !testproc.IsAlive(n.PID) })
 	}
 	testwait.Until(t, "the old supervisor exits", func() bool { return len(testproc.WithEnvironment(os.Getenv("XDG_STATE_HOME"))) == 2 })
+
 	c := dial(t, ctx, again.Servers...)
 	_, err := c.Create(ctx, "/a", nil, ops.CreateOptions{})
 	assert.NoError(t, err)

@@ -53,15 +53,18 @@ func TestAdminResponsesMatchApache(t *testing.T) {
 		require.NoError(t, err, "read the golden file")
 	}
 	golden := strings.Split(strings.TrimSpace(string(raw)), "\n")
+
 	for _, engine := range engines() {
 		if engine == "apache" && os.Getenv("ZOOKEEPER_HOME") == "" {
 			continue
 		}
+
 		t.Run(engine, func(t *testing.T) {
 			start := startEmbeddedAdmin
 			if engine == "apache" {
 				start = startApacheAdmin
 			}
+
 			got := map[string]bool{}
 			for kind, n := range map[string]int{"alone": 1, "three": 3} {
 				clients, admins := start(t, n)
@@ -74,6 +77,7 @@ func TestAdminResponsesMatchApache(t *testing.T) {
 					o.Must(wire.OpCloseSession, nil)
 					o.Closed()
 				}
+
 				for _, base := range admins {
 					for _, name := range strings.Fields(comparedAdminCommands) {
 						c.Must(wire.OpExists, wiretest.Read("/e")) // keep the session alive, because this client sends no pings
@@ -94,6 +98,7 @@ func TestAdminResponsesMatchApache(t *testing.T) {
 				require.NoError(t, os.WriteFile(adminGoldenFile, []byte(strings.Join(lines, "\n")+"\n"), 0o600))
 				return
 			}
+
 			for _, l := range lines {
 				if !slices.Contains(golden, l) && (engine == "apache" || l != embeddedOnlyField) {
 					t.Errorf("got the field %q, which Apache ZooKeeper 3.9 does not report", l)
@@ -113,16 +118,19 @@ func TestAdminResponsesMatchApache(t *testing.T) {
 func TestSnapshotAndRestoreRequireAllPermissionsOnRootZnode(t *testing.T) {
 	everybody := func(p wire.Perm) wire.ACL { return wire.ACL{Perms: p, Scheme: "world", ID: "anyone"} }
 	ann := wire.ACL{Perms: wire.PermAll, Scheme: "digest", ID: "ann:URfV38pSC3M5KhO4C1ZqkqTTfP8="}
+
 	for _, engine := range engines() {
 		if engine == "apache" && os.Getenv("ZOOKEEPER_HOME") == "" {
 			continue
 		}
+
 		t.Run(engine, func(t *testing.T) {
 			start := startEmbeddedAdmin
 			if engine == "apache" {
 				start = startApacheAdmin
 			}
 			clients, admins := start(t, 1)
+
 			for _, x := range []struct {
 				root    []wire.ACL
 				allowed string
@@ -137,6 +145,7 @@ func TestSnapshotAndRestoreRequireAllPermissionsOnRootZnode(t *testing.T) {
 				c := wiretest.Connect(t, clients[0], sessionMillis)
 				c.Must(wire.OpAuth, &wire.AuthRequest{Scheme: "digest", Auth: []byte("ann:hers")})
 				c.Must(wire.OpSetACL, &wire.SetACLRequest{Path: "/", ACL: x.root, Version: -1})
+
 				for _, auth := range []string{"", "ip", "digest ann:hers", "digest bob:his", "world anyone", "super x", "x509", "sasl ann"} {
 					known := strings.HasPrefix(auth, "ip") || strings.HasPrefix(auth, "digest")
 					want := map[bool]int{true: http.StatusForbidden, false: http.StatusUnauthorized}[known]
@@ -146,6 +155,7 @@ func TestSnapshotAndRestoreRequireAllPermissionsOnRootZnode(t *testing.T) {
 					if got := statusWithAuth(t, "GET", admins[0]+"/commands/snapshot", auth); got != want {
 						t.Errorf("root %v, %q: snapshot gives %d, want %d", x.root, auth, got, want)
 					}
+
 					if want == http.StatusOK {
 						want = http.StatusInternalServerError // the request is authorized, but the uploaded snapshot is empty
 					}
@@ -177,6 +187,7 @@ func getJSON(t *testing.T, url string) any {
 	res := must.Get(http.Get(url))(t)
 	defer res.Body.Close()
 	body := must.Get(io.ReadAll(res.Body))(t)
+
 	var v any
 	require.NoError(t, json.Unmarshal(body, &v), "GET %s returned %q", url, body)
 	assert.Equal(t, http.StatusOK, res.StatusCode, "GET %s returned %q: StatusCode", url, body)
@@ -219,6 +230,7 @@ func startEmbeddedAdmin(t *testing.T, n int) (clients, admins []string) {
 		clients, admins = append(clients, cfg.Client.Addr().String()), append(admins, "http://"+cfg.Admin.Addr().String())
 		cfgs = append(cfgs, cfg)
 	}
+
 	for _, cfg := range cfgs {
 		cfg.Peers = peers
 		// Use a long election timeout, because other tests in this process can delay the leader.
@@ -226,11 +238,13 @@ func startEmbeddedAdmin(t *testing.T, n int) (clients, admins []string) {
 		if n == 1 { // Apache ZooKeeper reports its configuration file only in standalone mode
 			cfg.Initial = "tickTime=2000\n"
 		}
+
 		s := must.Get(server.Start(cfg))(t)
 		t.Cleanup(func() {
 			assert.NoError(t, s.Stop())
 		})
 	}
+
 	waitUntilServing(t, clients)
 	return clients, admins
 }
@@ -265,6 +279,7 @@ func startApacheAdmin(t *testing.T, n int) (clients, admins []string) {
 	if n == 1 {
 		n = 0 // a standalone server
 	}
+
 	for _, s := range must.Get(apachetest.New(t.TempDir(), apacheJars(t), n))(t) {
 		port := must.Get(testport.Reserve())(t)
 		clients, admins = append(clients, s.Address), append(admins, fmt.Sprint("http://127.0.0.1:", port))
@@ -273,6 +288,7 @@ func startApacheAdmin(t *testing.T, n int) (clients, admins []string) {
 		s.JVM = []string{"-Xmx200m", "-XX:TieredStopAtLevel=1"}
 		s.Run(t)
 	}
+
 	waitUntilServing(t, clients)
 	return clients, admins
 }

@@ -18,6 +18,7 @@ func conformChildrenOrder(t *testing.T, s *conformanceCluster) {
 	for name := range strings.FieldsSeq("c a b x1 x2 y zz item-0000000001 item-0000000002 Aa BB é q1 q2 q3 q4") {
 		c.Must(wire.OpCreate, wiretest.Create(root+"/"+name, "", 0))
 	}
+
 	want := strings.Fields("zz Aa BB q1 a q2 b q3 c q4 é x1 y x2 item-0000000002 item-0000000001")
 	for i := range s.servers {
 		other := s.connect(t, i)

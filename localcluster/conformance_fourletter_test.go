@@ -64,8 +64,10 @@ func conformFourLetterFormats(t *testing.T, s *conformanceCluster) {
 		sendFourLetterWord(t, s.servers[0], "stmk\x00\x00\x00\x00\x00\x00\x01\x32")
 	}
 	assert.Equal(t, "306", sendFourLetterWord(t, s.servers[0], "gtmk"), "gtmk")
+
 	assertFullMatch(t, "hash", sendFourLetterWord(t, s.servers[0], "hash"), `([0-9a-f]+: \d+\n)*`)
 	assertFullMatch(t, "dirs", sendFourLetterWord(t, s.servers[0], "dirs"), `datadir_size: \d+\nlogdir_size: \d+\n`)
+
 	const statistics = `Latency min/avg/max: \d+/\d+\.\d{1,4}/\d+\nReceived: \d+\nSent: \d+\nConnections: [1-9]\d*\nOutstanding: \d+\n` +
 		`Zxid: 0x[0-9a-f]+\nMode: (follower|leader)\nNode count: \d+\n(Proposal sizes last/min/max: -?\d+/-?\d+/-?\d+\n)?`
 	const version = `Zookeeper version: 3\.\d+\.\d+\S+, built on [^\n]+\n`
@@ -103,6 +105,7 @@ func conformFourLetterFormats(t *testing.T, s *conformanceCluster) {
 func conformConsCommand(t *testing.T, s *conformanceCluster) {
 	c := s.connect(t, 0)
 	sid := fmt.Sprintf("0x%x", uint64(c.Resp.SessionID))
+
 	line := func() string {
 		for l := range strings.Lines(sendFourLetterWord(t, s.servers[0], "cons")) {
 			if strings.Contains(l, "sid="+sid+",") {
@@ -112,9 +115,11 @@ func conformConsCommand(t *testing.T, s *conformanceCluster) {
 		t.Fatalf("no connection of %s in cons", sid)
 		return ""
 	}
+
 	addr := regexp.QuoteMeta("/" + c.Conn.LocalAddr().String())
 	assertFullMatch(t, "cons for a new session", line(), addr+`\[[01]\]\(queued=0,recved=\d+,sent=[01],sid=`+sid+
 		`,lop=SESS,est=\d{13},to=40000,lcxid=0x0,lzxid=0x[0-9a-f]+,lresp=\d+,llat=\d+,minlat=\d+,avglat=\d+,maxlat=\d+\)`)
+
 	root := s.createRoot(t, c)
 	for _, x := range []struct {
 		op   wire.Op
@@ -127,6 +132,7 @@ func conformConsCommand(t *testing.T, s *conformanceCluster) {
 		r := c.Must(x.op, x.body)
 		assertFullMatch(t, "cons", line(), fmt.Sprintf(`.*,lop=%s,est=\d+,to=40000,lcxid=0x%x,lzxid=0x%x,lresp=.*`, x.lop, r.Xid, r.Zxid))
 	}
+
 	assert.Equal(t, "Connection stats reset.\n", sendFourLetterWord(t, s.servers[0], "crst"), "crst")
 	assertFullMatch(t, "cons after crst", line(), addr+`\[1\]\(queued=0,recved=0,sent=0,sid=`+sid+
 		`,lop=NA,est=\d{13},to=40000,lzxid=0xf{16},lresp=0,llat=0,minlat=0,avglat=0,maxlat=0\)`)
@@ -142,6 +148,7 @@ func conformDumpCommand(t *testing.T, s *conformanceCluster) {
 		return strings.Contains(sendFourLetterWord(t, addr, "srvr"), "Mode: leader")
 	})
 	require.GreaterOrEqual(t, leader, 0, "index of the leader")
+
 	c := s.connect(t, leader)
 	sid := fmt.Sprintf("0x%x", uint64(c.Resp.SessionID))
 	root := s.createRoot(t, c)
@@ -150,6 +157,7 @@ func conformDumpCommand(t *testing.T, s *conformanceCluster) {
 	c.Must(wire.OpGetChildren2, wiretest.ReadWatch(root))
 	c.Call(wire.OpExists, wiretest.ReadWatch(root+"/none"))
 	syncAllServers(t, s)
+
 	sessions := map[string]int{}
 	for i, addr := range s.servers {
 		got := sendFourLetterWord(t, addr, "dump")
@@ -158,6 +166,7 @@ func conformDumpCommand(t *testing.T, s *conformanceCluster) {
 		assertFullMatch(t, "dump", got, `SessionTracker dump:\n(`+leads+`|`+follows+`)ephemeral nodes dump:\nSessions with Ephemerals \(\d+\):\n(0x[0-9a-f]+:\n(\t/.*\n)+)+`+
 			`Connections dump:\nConnections Sets \(\d+\)/\(\d+\):\n(\d+ expire at `+date+`:\n(\tip: /\S+:\d+ sessionId: 0x[0-9a-f]+\n)*)+`)
 		assert.Contains(t, got, sid+":\n\t"+root+"/e\n", "ephemeral znodes in the dump of server %d", i+1)
+
 		if strings.Contains(got, "Session Sets") {
 			sessions["leader"] += strings.Count(got, "\t"+sid+"\n")
 		} else {
@@ -166,6 +175,7 @@ func conformDumpCommand(t *testing.T, s *conformanceCluster) {
 		assert.Equal(t, map[bool]int{true: 1, false: 0}[i == leader], strings.Count(got, "sessionId: "+sid+"\n"), "connections of the session")
 	}
 	assert.Equal(t, map[string]int{"leader": 1, "follower": 2}, sessions, "number of dumps that list the session, by server role")
+
 	byPath, bySession := sendFourLetterWord(t, s.servers[leader], "wchp"), sendFourLetterWord(t, s.servers[leader], "wchc")
 	assertFullMatch(t, "wchp", byPath, `(/\S*\n(\t0x[0-9a-f]+\n)+)+\n`)
 	assertFullMatch(t, "wchc", bySession, `(0x[0-9a-f]+\n(\t/\S*\n)+)+\n`)
@@ -197,9 +207,11 @@ func conformMntrCommand(t *testing.T, s *conformanceCluster) {
 		c.Must(wire.OpSetData, &wire.SetDataRequest{Path: root, Data: []byte("1234567890"), Version: -1})
 		c.Must(wire.OpGetData, wiretest.Read(root))
 	}
+
 	raw := must.Get(os.ReadFile("../testdata/words/mntr-3.9.txt"))(t)
 	known := strings.Fields(string(raw))
 	syncAllServers(t, s)
+
 	modes := map[string]int{}
 	for i, addr := range s.servers {
 		got := map[string]string{}
@@ -215,6 +227,7 @@ func conformMntrCommand(t *testing.T, s *conformanceCluster) {
 				t.Errorf("mntr reports %s, which Apache ZooKeeper 3.9 does not have", key)
 			}
 		}
+
 		required := strings.Fields(`version server_state peer_state avg_latency min_latency max_latency packets_received packets_sent num_alive_connections outstanding_requests
 			znode_count watch_count ephemerals_count approximate_data_size global_sessions local_sessions uptime quorum_size
 			auth_failed_count connection_drop_count connection_rejected connection_request_count commit_count looking_count bytes_received_count stale_sessions_expired
@@ -234,7 +247,9 @@ func conformMntrCommand(t *testing.T, s *conformanceCluster) {
 		for key, want := range map[string]string{"count_limit": "5", "bytes_limit": "70", "count_usage": "1", "bytes_usage": "10"} {
 			assert.Equal(t, want, got["zk_"+namespace+"_quota_"+key+"_per_namespace"], "quota "+key)
 		}
+
 		modes[got["zk_server_state"]+", "+got["zk_peer_state"]]++
+
 		c := s.connect(t, i)
 		// Retry until the znode counts agree, because ephemeral znodes of other subtests can disappear between the
 		// requests.
@@ -245,11 +260,13 @@ func conformMntrCommand(t *testing.T, s *conformanceCluster) {
 			n := fmt.Sprint(below.Total + 2)
 			return strings.Contains(sendFourLetterWord(t, addr, "mntr"), "\nzk_znode_count\t"+n+"\n") && strings.Contains(sendFourLetterWord(t, addr, "srvr"), "\nNode count: "+n+"\n")
 		})
+
 		for _, key := range []string{"zk_cnt_fsynctime", "zk_uptime"} {
 			assert.NotEqual(t, "0", got[key], "mntr value of %s", key)
 		}
 	}
 	assert.Equal(t, map[string]int{"leader, leading - broadcast": 1, "follower, following - broadcast": 2}, modes, "roles")
+
 	assert.Equal(t, "Server stats reset.\n", sendFourLetterWord(t, s.servers[2], "srst"), "srst")
 	assertFullMatch(t, "mntr after srst", sendFourLetterWord(t, s.servers[2], "mntr"), `(?s).*\nzk_cnt_updatelatency\t0\n.*`)
 }

@@ -35,14 +35,17 @@ func startWithConfig(t *testing.T, engine string, flags []string, lines ...strin
 	addr := l.Addr().String()
 	_ = l.Close() // free the port for the server
 	_, port, _ := net.SplitHostPort(addr)
+
 	lines = append(lines, "dataDir="+filepath.Join(dir, "data"), "clientPort="+port, "clientPortAddress=127.0.0.1", "admin.enableServer=false")
 	cfg := filepath.Join(dir, "test.cfg")
 	require.NoError(t, os.WriteFile(cfg, []byte(filepath.ToSlash(strings.Join(lines, "\n"))), 0o600))
+
 	if engine == "apache" {
 		startApache(t, cfg, flags)
 	} else {
 		startServe(t, cfg, flags)
 	}
+
 	testwait.Until(t, "the server accepts requests", func() bool {
 		response, err := wiretest.Word(addr, "srvr")
 		return err == nil && strings.Contains(response, "Mode: standalone")
@@ -57,6 +60,7 @@ func startApache(t *testing.T, cfg string, flags []string) {
 	cmd.Stdout, cmd.Stderr = &log, &log
 	testproc.KillOnTestExit(cmd)
 	require.NoError(t, cmd.Start())
+
 	t.Cleanup(func() {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait() // a killed process always reports an error
@@ -74,8 +78,10 @@ func startServe(t *testing.T, cfg string, flags []string) (stop func()) {
 	for _, f := range flags {
 		o.Properties = append(o.Properties, strings.TrimPrefix(f, "-D"))
 	}
+
 	done := make(chan error, 1)
 	go func() { done <- localcluster.Serve(ctx, o) }()
+
 	var once sync.Once
 	stop = func() {
 		once.Do(func() {
@@ -129,10 +135,12 @@ func rejectsConnection(t *testing.T, addr, from string) bool {
 		return true // the reset can arrive before Dial returns
 	}
 	defer nc.Close()
+
 	_ = nc.SetDeadline(time.Now().Add(testwait.Timeout))
 	if _, err := io.WriteString(nc, "srvr"); err != nil {
 		return true
 	}
+
 	response, err := io.ReadAll(nc)
 	if err == nil && len(response) > 0 {
 		assert.Contains(t, string(response), "Mode: ", "srvr response")
@@ -144,6 +152,7 @@ func rejectsConnection(t *testing.T, addr, from string) bool {
 // session, and that closing a connection frees its slot.
 func checkPerAddressConnectionLimit(t *testing.T, engine string) {
 	addr := startWithConfig(t, engine, nil, "maxClientCnxns=3")
+
 	var all []*wiretest.Client
 	// Retry, because the connection that checked whether the server had started may still count toward maxClientCnxns.
 	testwait.Until(t, "three sessions are open", func() bool {
@@ -154,6 +163,7 @@ func checkPerAddressConnectionLimit(t *testing.T, engine string) {
 		}
 		return len(all) == 3
 	})
+
 	for range 5 {
 		require.True(t, rejectsConnection(t, addr, "127.0.0.1"), "the server must reject a fourth connection")
 	}
@@ -163,6 +173,7 @@ func checkPerAddressConnectionLimit(t *testing.T, engine string) {
 	for _, c := range all { // existing connections are unaffected
 		c.Must(wire.OpExists, wiretest.Read("/"))
 	}
+
 	all[0].Must(wire.OpCloseSession, nil)
 	testwait.Until(t, "the server accepts a new connection", func() bool { return !rejectsConnection(t, addr, "127.0.0.1") })
 }
@@ -176,6 +187,7 @@ func checkTotalConnectionLimit(t *testing.T, engine string) {
 		c, err = wiretest.Dial(t, addr)
 		return err == nil && c.Hello(wire.ConnectRequest{Timeout: sessionMillis, Password: make([]byte, 16)}) == nil
 	})
+
 	assert.True(t, rejectsConnection(t, addr, "127.0.0.1"), "the server must reject a second connection")
 	if runtime.GOOS == "linux" {
 		assert.True(t, rejectsConnection(t, addr, "127.0.0.2"), "the server must reject a connection from another address")
@@ -210,9 +222,12 @@ func checkFrameLimit(t *testing.T, engine string, limit int) {
 	addr := startWithConfig(t, engine, []string{fmt.Sprintf("-Djute.maxbuffer=%d", limit)})
 	c := wiretest.Connect(t, addr, sessionMillis)
 	empty := len(wire.Frame(wiretest.Create("/a", "", 0))) - 4 + 8 // subtract the length prefix and add the request header
+
 	c.Must(wire.OpCreate, wiretest.Create("/a", strings.Repeat("x", limit-empty), 0))
+
 	c.Send(wire.OpCreate, wiretest.Create("/b", strings.Repeat("x", limit+1-empty), 0))
 	c.Closed()
+
 	c = wiretest.Connect(t, addr, sessionMillis)
 	assert.Equal(t, wire.CodeNoNode, c.Call(wire.OpExists, wiretest.Read("/b")).Err, "exists after an oversized create")
 }
@@ -227,11 +242,13 @@ func TestServerStoresTransactionLogInDataLogDir(t *testing.T) {
 		t.Helper()
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(filepath.ToSlash(text)), 0o600))
 	}
+
 	l := testport.Listen(t)
 	addr := l.Addr().String()
 	_ = l.Close() // free the port for the server
 	_, port, _ := net.SplitHostPort(addr)
 	write("zoo.cfg", fmt.Sprintf("dataDir=%s/data\ndataLogDir=%s/log\nclientPort=%s\nsnapCount=10\n", dir, dir, port))
+
 	for run := range 2 {
 		stop := startServe(t, cfg, nil)
 		var c *wiretest.Client
@@ -240,23 +257,27 @@ func TestServerStoresTransactionLogInDataLogDir(t *testing.T) {
 			c, err = wiretest.Dial(t, addr)
 			return err == nil && c.Hello(wire.ConnectRequest{Timeout: sessionMillis, Password: make([]byte, 16)}) == nil
 		})
+
 		for i := range 25 {
 			c.Must(wire.OpCreate, wiretest.Create(fmt.Sprintf("/%d-%d", run, i), "", 0))
 		}
 		stat := c.Must(wire.OpGetData, wiretest.Read("/"))
 		_, s := wiretest.Data(t, stat)
 		assert.Equal(t, int32(25*(run+1)+1), s.NumChildren, "number of children of / in run %d", run)
+
 		other := localcluster.ServeOptions{Config: filepath.Join(dir, "other.cfg"), Log: io.Discard}
 		write("other.cfg", fmt.Sprintf("dataDir=%s/other\ndataLogDir=%s/log\nclientPort=0\n", dir, dir))
 		err := localcluster.Serve(t.Context(), other)
 		assert.ErrorContains(t, err, filepath.FromSlash("log/zooctl is in use"), "start a second server with the same dataLogDir")
 		stop()
 	}
+
 	assert.NoDirExists(t, filepath.Join(dir, "data/zooctl/wal"), "log in dataDir")
 	assert.DirExists(t, filepath.Join(dir, "log/zooctl/wal"), "log in dataLogDir")
 	// The writes exceeded snapCount, so the server must have taken a snapshot.
 	snaps, _ := filepath.Glob(filepath.Join(dir, "data/zooctl/snap/*.snap"))
 	assert.NotEmpty(t, snaps, "snapshot files")
+
 	require.NoError(t, os.RemoveAll(filepath.Join(dir, "log")))
 	err := localcluster.Serve(t.Context(), localcluster.ServeOptions{Config: cfg, Log: io.Discard})
 	assert.ErrorContains(t, err, "has no log", "start after deleting the log")

@@ -25,9 +25,11 @@ func TestReadOnlyModeEnablesIsroCommand(t *testing.T) {
 				addr := l.Addr().String()
 				_, port, _ := net.SplitHostPort(addr)
 				_ = l.Close() // free the port for the server
+
 				cfg := filepath.Join(dir, "test.cfg")
 				text := fmt.Sprintf("dataDir=%s\nclientPort=%s\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n4lw.commands.whitelist=srvr\n", filepath.ToSlash(dir), port)
 				require.NoError(t, os.WriteFile(cfg, []byte(text), 0o600))
+
 				flags := []string{"-Dreadonlymode.enabled=" + flag}
 				if engine == "apache" {
 					startApache(t, cfg, flags)
@@ -35,6 +37,7 @@ func TestReadOnlyModeEnablesIsroCommand(t *testing.T) {
 					startServe(t, cfg, flags)
 				}
 				waitUntilServing(t, []string{addr})
+
 				got, err := wiretest.Word(addr, "isro")
 				assert.Equal(t, want, got, "response to isro (error: %v)", err)
 			})

@@ -52,8 +52,10 @@ func conformClientPort(t *testing.T, clients, members []string) {
 	l := testport.Listen(t)
 	moved := l.Addr().String()
 	_ = l.Close() // free the port for the server
+
 	head, _, _ := strings.Cut(members[0], ";")
 	c.Must(wire.OpReconfig, &wire.ReconfigRequest{Joining: head + ";" + moved, Config: -1})
+
 	waitUntilServing(t, []string{moved})
 	wiretest.Connect(t, moved, sessionMillis).Must(wire.OpExists, wiretest.Read("/"))
 	testwait.Until(t, "the old port is closed", func() bool {
@@ -73,9 +75,11 @@ func conformTakenPort(t *testing.T, engine string, clients, members []string) {
 	l := testport.Listen(t)
 	defer l.Close()
 	taken := l.Addr().String()
+
 	head, _, _ := strings.Cut(members[2], ";")
 	now, _ := wiretest.Data(t, c.Must(wire.OpReconfig, &wire.ReconfigRequest{Joining: head + ";" + taken, Config: -1}))
 	assert.Contains(t, now, taken, "configuration after the reconfig")
+
 	c.Must(wire.OpCreate, wiretest.Create("/taken", "", 0)) // the server has handled the reconfig by now
 	testwait.Until(t, "the old port is open (embedded) or closed (Apache ZooKeeper)", func() bool {
 		nc, err := net.Dial("tcp", clients[2])
@@ -95,17 +99,21 @@ func conformRemovedServer(t *testing.T, clients, members []string) {
 			out = i
 		}
 	}
+
 	c, other := wiretest.Connect(t, clients[out], sessionMillis), wiretest.Connect(t, clients[(out+1)%3], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/mine", "", wire.FlagEphemeral))
+
 	rest := strings.Join(append(append([]string(nil), members[:out]...), members[out+1:]...), "\n")
 	now, _ := wiretest.Data(t, c.Must(wire.OpReconfig, &wire.ReconfigRequest{Leaving: fmt.Sprint(out + 1), Config: -1}))
 	assert.True(t, strings.HasPrefix(now, rest+"\nversion="),
 		"configuration after removing a server: got %q, want the prefix %q", now, rest+"\nversion=")
 	assert.Equal(t, "follower", serverMode(t, clients[out]), "mode of the removed server")
+
 	c.Call(wire.OpExists, wiretest.ReadWatch("/a"))
 	other.Must(wire.OpCreate, wiretest.Create("/a", "x", 0))
 	assert.Equal(t, "/a", c.Event().Path, "event on the removed server")
 	c.Must(wire.OpCreate, wiretest.Create("/a/b", "", 0))
+
 	late := wiretest.Connect(t, clients[out], sessionMillis)
 	late.Must(wire.OpExists, wiretest.Read("/a/b"))
 	late.Must(wire.OpDelete, &wire.DeleteRequest{Path: "/a/b", Version: -1})
@@ -146,12 +154,14 @@ func serverMode(t *testing.T, addr string) string {
 func startReconfigurable(t *testing.T, engine string, n int) (clients, members []string) {
 	t.Helper()
 	t.Setenv("XDG_STATE_HOME", t.TempDir()) // the servers store their shared secret here
+
 	var held []net.Listener
 	port := func() string {
 		held = append(held, testport.Listen(t))
 		_, p, _ := net.SplitHostPort(held[len(held)-1].Addr().String())
 		return p
 	}
+
 	for i := range n {
 		clients = append(clients, "127.0.0.1:"+port())
 		members = append(members, fmt.Sprintf("server.%d=127.0.0.1:%s:%s:participant;%s", i+1, port(), port(), clients[i]))
@@ -159,6 +169,7 @@ func startReconfigurable(t *testing.T, engine string, n int) (clients, members [
 	for _, l := range held {
 		_ = l.Close() // free the ports for the servers
 	}
+
 	for i := range n {
 		dir := t.TempDir()
 		data, cfg := filepath.Join(dir, "state"), filepath.Join(dir, "test.cfg")
@@ -166,12 +177,14 @@ func startReconfigurable(t *testing.T, engine string, n int) (clients, members [
 			filepath.ToSlash(data), strings.Join(members, "\n"))
 		err := errors.Join(os.Mkdir(data, 0o700), os.WriteFile(filepath.Join(data, "myid"), fmt.Appendln(nil, i+1), 0o600), os.WriteFile(cfg, []byte(text), 0o600))
 		require.NoError(t, err)
+
 		if engine == "apache" {
 			startApache(t, cfg, nil)
 		} else {
 			startServe(t, cfg, nil)
 		}
 	}
+
 	waitUntilServing(t, clients)
 	return clients, members
 }

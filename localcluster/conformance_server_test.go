@@ -48,6 +48,7 @@ func conformFourLetterWords(t *testing.T, s *conformanceCluster) {
 			}
 		}
 	}
+
 	assert.Equal(t, map[string]int{"follower": 2, "leader": 1}, modes, "number of servers in each mode")
 }
 
@@ -68,6 +69,7 @@ func conformMalformedInput(t *testing.T, s *conformanceCluster) {
 		_, _ = c.Conn.Write([]byte(b)) // the server may close the connection during the write
 		t.Run(name, func(*testing.T) { c.Closed() })
 	}
+
 	// Send a truncated request on an established session.
 	bad := s.connect(t, 0)
 	must.Get(bad.Conn.Write(append([]byte{0, 0, 0, 12, 0, 0, 0, 9, 0, 0, 0, 4}, 0, 0, 0, 100)))(t)
@@ -75,6 +77,7 @@ func conformMalformedInput(t *testing.T, s *conformanceCluster) {
 	if err == nil {
 		assert.NotEqual(t, wire.CodeOK, r.Err, "reply to a truncated request")
 	}
+
 	good.Must(wire.OpSync, &wire.PathRequest{Path: "/"})
 }
 
@@ -84,10 +87,12 @@ func conformFrameLimit(t *testing.T, s *conformanceCluster) {
 	c := s.connect(t, 0)
 	root := s.createRoot(t, c)
 	c.Must(wire.OpSetData, &wire.SetDataRequest{Path: root, Data: make([]byte, 1_048_000), Version: -1})
+
 	big := wire.Frame(&wire.RequestHeader{Xid: 9, Op: wire.OpSetData}, &wire.SetDataRequest{Path: root, Data: make([]byte, 1_048_577), Version: -1})
 	// The server may reset the connection during the write. Wine does not always wake a blocked writer then.
 	go func() { _, _ = c.Conn.Write(big) }()
 	c.Closed()
+
 	got, _ := wiretest.Data(t, s.connect(t, 0).Must(wire.OpGetData, wiretest.Read(root)))
 	assert.Equal(t, 1_048_000, len(got), "data length after an oversized write")
 }
@@ -100,14 +105,17 @@ func conformMemory(t *testing.T, s *conformanceCluster) {
 	if s.engine != "embedded" || before == 0 {
 		return
 	}
+
 	c := s.connect(t, 0)
 	root := s.createRoot(t, c)
 	c.Must(wire.OpSetData, &wire.SetDataRequest{Path: root, Data: make([]byte, 500_000), Version: -1})
+
 	for range 500 { // each connection sends the length prefix of a 1 MB frame, but only three bytes of data
 		nc := must.Get(net.Dial("tcp", s.servers[0]))(t)
 		defer nc.Close()
 		must.Get(nc.Write([]byte{0, 0x0f, 0xff, 0xff, 1, 2, 3}))(t)
 	}
+
 	nonReader := s.connect(t, 0)
 	one := wire.Frame(&wire.RequestHeader{Xid: 1, Op: wire.OpGetData}, wiretest.Read(root))
 	_ = nonReader.Conn.SetWriteDeadline(time.Now().Add(2 * time.Second)) // writes block once the server applies backpressure
@@ -116,6 +124,7 @@ func conformMemory(t *testing.T, s *conformanceCluster) {
 			break
 		}
 	}
+
 	c.Must(wire.OpSync, &wire.PathRequest{Path: "/"})
 	grown := residentBytes(t, st.Nodes[0].PID) - before
 	t.Logf("the server grew by %d MiB", grown>>20)
@@ -128,11 +137,13 @@ func residentBytes(t *testing.T, pid int) int64 {
 	if runtime.GOOS != "linux" { // under Wine, /proc would show an unrelated Linux process
 		return 0
 	}
+
 	f, err := os.Open(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
 		return 0
 	}
 	defer f.Close()
+
 	for sc := bufio.NewScanner(f); sc.Scan(); {
 		var kb int64
 		if n, _ := fmt.Sscanf(sc.Text(), "VmRSS: %d kB", &kb); n == 1 {
@@ -147,14 +158,17 @@ func residentBytes(t *testing.T, pid int) int64 {
 func conformQuorum(t *testing.T, s *conformanceCluster) {
 	c := s.connect(t, 0)
 	root := s.createRoot(t, c)
+
 	must.Get(s.cluster.Stop(s.ctx, []string{"2", "3"}))(t)
 	c.Closed()
 	testwait.Until(t, "the server reports that it is not serving", func() bool {
 		got, err := wiretest.Word(s.servers[0], "srvr")
 		return err == nil && got == "This ZooKeeper instance is not currently serving requests\n"
 	})
+
 	lone := must.Get(wiretest.Dial(t, s.servers[0]))(t)
 	assert.Error(t, lone.Hello(wire.ConnectRequest{Timeout: 10_000}), "open a session without a quorum")
+
 	must.Get(s.cluster.Start(s.ctx, []string{"2", "3"}))(t)
 	s.connect(t, 0).Must(wire.OpExists, wiretest.Read(root))
 }

@@ -51,6 +51,7 @@ func conformRejectedHandshake(t *testing.T, s *conformanceCluster) {
 		c.Closed()
 	}
 	live.Must(wire.OpExists, wiretest.Read("/"))
+
 	ahead := must.Get(wiretest.Dial(t, s.servers[0]))(t)
 	err := ahead.Hello(wire.ConnectRequest{Timeout: 10_000, LastZxidSeen: 1 << 60})
 	assert.Error(t, err, "handshake with a zxid that is ahead of the server")
@@ -61,6 +62,7 @@ func conformResumeSession(t *testing.T, s *conformanceCluster) {
 	old := s.connect(t, 0)
 	path := s.createRoot(t, old) + "/e"
 	old.Must(wire.OpCreate, wiretest.Create(path, "", wire.FlagEphemeral))
+
 	for _, i := range []int{1, 2, 0} {
 		c := must.Get(wiretest.Dial(t, s.servers[i]))(t)
 		err := c.Hello(wire.ConnectRequest{Timeout: sessionMillis, SessionID: old.Resp.SessionID, Password: old.Resp.Password})
@@ -69,6 +71,7 @@ func conformResumeSession(t *testing.T, s *conformanceCluster) {
 		require.Equal(t, sessionMillis, c.Resp.Timeout, "resume the session on server %d: Timeout", i+1)
 		require.Equal(t, old.Resp.Password, c.Resp.Password, "resume the session on server %d: Password", i+1)
 		c.Must(wire.OpSetData, &wire.SetDataRequest{Path: path, Data: []byte("new"), Version: -1})
+
 		// Apache ZooKeeper notices that the session has moved only when the old connection sends a write.
 		_, _ = old.Conn.Write(wire.Frame(&wire.RequestHeader{Xid: 99, Op: wire.OpSetData}, &wire.SetDataRequest{Path: path, Data: []byte("old"), Version: -1}))
 		old.Closed()
@@ -76,6 +79,7 @@ func conformResumeSession(t *testing.T, s *conformanceCluster) {
 		assert.Equal(t, "new", got, "data after a write on the old connection")
 		old = c
 	}
+
 	old.Must(wire.OpCloseSession, nil)
 }
 
@@ -85,6 +89,7 @@ func conformClose(t *testing.T, s *conformanceCluster) {
 	c, other := s.connect(t, 0), s.connect(t, 1)
 	path := s.createRoot(t, c)
 	made := c.Must(wire.OpCreate, wiretest.Create(path+"/e", "", wire.FlagEphemeral))
+
 	// Use 500 as the unknown opcode. OpCheck outside a multi is unsuitable, because Apache ZooKeeper would write it to
 	// the transaction log and then fail to read that log.
 	bad := s.connect(t, 0)
@@ -93,12 +98,14 @@ func conformClose(t *testing.T, s *conformanceCluster) {
 	assert.Equal(t, int64(-1), r.Zxid, "reply to an unknown operation: Zxid")
 	assert.Empty(t, r.Body, "reply to an unknown operation: Body")
 	bad.Closed()
+
 	c.Send(wire.OpPing, nil)
 	r = c.Recv()
 	assert.Equal(t, wire.XidPing, r.Xid, "reply to a ping: Xid")
 	assert.Equal(t, wire.CodeOK, r.Err, "reply to a ping: Err")
 	assert.GreaterOrEqual(t, r.Zxid, made.Zxid, "reply to a ping: Zxid")
 	assert.Empty(t, r.Body, "reply to a ping: Body")
+
 	other.Must(wire.OpSync, &wire.PathRequest{Path: path})
 	other.Must(wire.OpExists, wiretest.ReadWatch(path+"/e"))
 	assert.Greater(t, c.Must(wire.OpCloseSession, nil).Zxid, made.Zxid, "zxid of closeSession, compared with an earlier write")
@@ -114,16 +121,19 @@ func conformClose(t *testing.T, s *conformanceCluster) {
 func conformExpiry(t *testing.T, s *conformanceCluster) {
 	w := s.connect(t, 0)
 	path := s.createRoot(t, w)
+
 	c := wiretest.Connect(t, s.servers[2], 4000)
 	began := time.Now() // start timing before the last request, which restarts the session timeout
 	c.Must(wire.OpCreate, wiretest.Create(path+"/e", "", wire.FlagEphemeral))
 	w.Must(wire.OpSync, &wire.PathRequest{Path: path})
 	w.Must(wire.OpExists, wiretest.ReadWatch(path+"/e"))
+
 	_ = c.Conn.Close()
 	e := w.Event()
 	assert.Equal(t, wire.EventNodeDeleted, e.Type, "watch event after the session expired: Type")
 	assert.Equal(t, path+"/e", e.Path, "watch event after the session expired: Path")
 	assert.GreaterOrEqual(t, time.Since(began), 3*time.Second, "lifetime of an idle session with a timeout of 4s")
+
 	// Retry the handshake. Apache ZooKeeper sends the deletion event before it closes the expired session's
 	// connections, so it may close the new connection without a reply.
 	testwait.Until(t, "the server replies to a handshake for the expired session", func() bool {
@@ -141,12 +151,14 @@ func conformOrder(t *testing.T, s *conformanceCluster) {
 	for i := range s.servers {
 		c := s.connect(t, i)
 		path := s.createRoot(t, c)
+
 		const n = 60
 		var xids []int32
 		for k := range n {
 			xids = append(xids, c.Send(wire.OpSetData, &wire.SetDataRequest{Path: path, Data: binary.BigEndian.AppendUint32(nil, uint32(k)), Version: -1}),
 				c.Send(wire.OpGetData, wiretest.Read(path)))
 		}
+
 		var last int64
 		for k, xid := range xids {
 			r := c.Recv()

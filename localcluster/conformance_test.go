@@ -38,9 +38,11 @@ func TestServerRepliesMatchApacheZooKeeper(t *testing.T) {
 			ctx := useTempStateDir(t)
 			cluster, st := startCluster(t, ctx, localcluster.Spec{Name: "conform", Size: 3, Engine: engine})
 			s := &conformanceCluster{engine: engine, servers: st.Servers, cluster: cluster, ctx: ctx}
+
 			// The stat subtest runs first because it expects consecutive zxids. The other subtests leave sessions to
 			// expire, and each expiry consumes a zxid.
 			t.Run("stat", func(t *testing.T) { conformStat(t, s) })
+
 			for name, test := range map[string]func(*testing.T, *conformanceCluster){
 				"handshake":           conformConnect,
 				"rejected handshake":  conformRejectedHandshake,
@@ -70,6 +72,7 @@ func TestServerRepliesMatchApacheZooKeeper(t *testing.T) {
 			} {
 				t.Run(name, func(t *testing.T) { test(t, s) })
 			}
+
 			t.Run("quorum", func(t *testing.T) { conformQuorum(t, s) }) // runs last, because it stops servers
 		})
 	}

@@ -19,6 +19,7 @@ func conformWatches(t *testing.T, s *conformanceCluster) {
 	w, c := s.connect(t, 1), s.connect(t, 0)
 	root := s.createRoot(t, c)
 	w.Must(wire.OpSync, &wire.PathRequest{Path: root})
+
 	expectEvent := func(typ wire.EventType, path string) {
 		t.Helper()
 		if e := w.Event(); e != (wire.WatcherEvent{Type: typ, State: wire.StateSyncConnected, Path: path}) {
@@ -29,15 +30,18 @@ func conformWatches(t *testing.T, s *conformanceCluster) {
 		t.Helper()
 		w.Must(wire.OpSync, &wire.PathRequest{Path: root})
 	}
+
 	assert.Equal(t, wire.CodeNoNode, w.Call(wire.OpExists, wiretest.ReadWatch(root+"/a")).Err, "exists")
 	assert.Equal(t, wire.CodeNoNode, w.Call(wire.OpGetData, wiretest.ReadWatch(root+"/b")).Err, "getData")
 	assert.Equal(t, wire.CodeNoNode, w.Call(wire.OpGetChildren, wiretest.ReadWatch(root+"/b")).Err, "getChildren")
 	c.Must(wire.OpCreate, wiretest.Create(root+"/b", "", 0))
 	expectNoEvent()
+
 	c.Must(wire.OpCreate, wiretest.Create(root+"/a", "", 0))
 	r := w.Recv()
 	assert.Equal(t, wire.XidNotification, r.Xid, "header of an event")
 	assert.Equal(t, "00000001"+"00000003"+hex.EncodeToString(wire.AppendString(nil, root+"/a")), hex.EncodeToString(r.Body), "body of an event")
+
 	c.Must(wire.OpSetData, &wire.SetDataRequest{Path: root + "/a", Version: -1})
 	expectNoEvent() // a watch fires only once
 
@@ -89,6 +93,7 @@ func conformSetWatches(t *testing.T, s *conformanceCluster) {
 	for _, p := range []string{"/changed", "/deleted", "/same", "/parent", "/gone"} {
 		c.Must(wire.OpCreate, wiretest.Create(root+p, "", 0))
 	}
+
 	seen := c.Must(wire.OpGetData, wiretest.Read(root)).Zxid
 	c.Must(wire.OpSetData, &wire.SetDataRequest{Path: root + "/changed", Version: -1})
 	c.Must(wire.OpDelete, &wire.DeleteRequest{Path: root + "/deleted", Version: -1})
@@ -104,6 +109,7 @@ func conformSetWatches(t *testing.T, s *conformanceCluster) {
 		Exist:        []string{root + "/made", root + "/still"},
 		Child:        []string{root + "/parent", root + "/gone", root + "/same"},
 	})
+
 	want := map[wire.WatcherEvent]bool{
 		{Type: wire.EventNodeDataChanged, State: 3, Path: root + "/changed"}:    true,
 		{Type: wire.EventNodeDeleted, State: 3, Path: root + "/deleted"}:        true,
@@ -118,14 +124,17 @@ func conformSetWatches(t *testing.T, s *conformanceCluster) {
 			delete(want, e)
 		}
 	}
+
 	r := w.Recv()
 	assert.Equal(t, wire.XidSetWatches, r.Xid, "reply to setWatches: Xid")
 	assert.Equal(t, wire.CodeOK, r.Err, "reply to setWatches: Err")
 	assert.Empty(t, r.Body, "reply to setWatches: Body")
+
 	c.Must(wire.OpCreate, wiretest.Create(root+"/still", "", 0))
 	e := w.Event()
 	assert.Equal(t, wire.EventNodeCreated, e.Type, "event of the restored exists watch: Type")
 	assert.Equal(t, root+"/still", e.Path, "event of the restored exists watch: Path")
+
 	c.Must(wire.OpCreate, wiretest.Create(root+"/same/x", "", 0))
 	e = w.Event()
 	assert.Equal(t, wire.EventNodeChildrenChanged, e.Type, "event of the restored child watch: Type")

@@ -20,6 +20,7 @@ func conformCodes(t *testing.T, s *conformanceCluster) {
 	c.Must(wire.OpCreate, wiretest.Create(root+"/a", "x", 0))
 	c.Must(wire.OpCreate, wiretest.Create(root+"/a/b", "x", 0))
 	c.Must(wire.OpCreate, wiretest.Create(root+"/e", "x", wire.FlagEphemeral))
+
 	acl := func(list ...wire.ACL) *wire.CreateRequest { return &wire.CreateRequest{Path: root + "/acl", ACL: list} }
 	path := func(p string) *wire.PathWatchRequest { return wiretest.Read(p) }
 	for _, x := range []struct {
@@ -59,6 +60,7 @@ func conformCodes(t *testing.T, s *conformanceCluster) {
 			t.Errorf("%v %+v: the error reply has a body of %d bytes, want none", x.op, x.req, len(r.Body))
 		}
 	}
+
 	assert.Equal(t, []string{"config", "quota"}, sortedChildren(t, c, "/zookeeper"), "children of /zookeeper")
 }
 
@@ -83,6 +85,7 @@ func conformSequence(t *testing.T, s *conformanceCluster) {
 		r.Decode(&d)
 		assert.Equal(t, root+"/s-"+want, r.Path, "path of the sequential znode")
 	}
+
 	next(wire.FlagSequential, "0000000000")
 	next(wire.FlagSequential|wire.FlagEphemeral, "0000000001")
 	next(wire.FlagSequential, "0000000002")
@@ -90,6 +93,7 @@ func conformSequence(t *testing.T, s *conformanceCluster) {
 	next(wire.FlagSequential, "0000000003")
 	c.Must(wire.OpCreate, wiretest.Create(root+"/plain", "", 0))
 	next(wire.FlagSequential, "0000000005")
+
 	// If the path ends with a slash, the sequence number becomes the whole name.
 	var r wire.CreateResponse
 	d := wire.NewDecoder(c.Must(wire.OpCreate, wiretest.Create(root+"/", "", wire.FlagSequential)).Body)
@@ -110,6 +114,7 @@ func conformStat(t *testing.T, s *conformanceCluster) {
 		require.NoError(t, d.Err())
 		return st
 	}
+
 	var made wire.CreateResponse
 	made.Stat = new(wire.Stat)
 	r := c.Must(wire.OpCreate2, wiretest.Create(root+"/a", "12345", 0))
@@ -119,6 +124,7 @@ func conformStat(t *testing.T, s *conformanceCluster) {
 	assert.Equal(t, st, *made.Stat, "the Stat of create2")
 	want := wire.Stat{Czxid: r.Zxid, Mzxid: r.Zxid, Pzxid: r.Zxid, Ctime: st.Ctime, Mtime: st.Ctime, DataLength: 5}
 	assert.Equal(t, want, st, "Stat of a new znode")
+
 	c1 := c.Must(wire.OpCreate, wiretest.Create(root+"/a/1", "", 0))
 	c2 := c.Must(wire.OpCreate, wiretest.Create(root+"/a/2", "", wire.FlagEphemeral))
 	assert.Equal(t, c1.Zxid+1, c2.Zxid, "zxid of the second of two consecutive writes")
@@ -126,12 +132,15 @@ func conformStat(t *testing.T, s *conformanceCluster) {
 	st = stat(root + "/a")
 	want.Cversion, want.NumChildren, want.Pzxid = 2, 2, c2.Zxid
 	assert.Equal(t, want, st, "Stat after creating two children")
+
 	c.Must(wire.OpSetData, &wire.SetDataRequest{Path: root + "/a/1", Data: []byte("x"), Version: 0})
 	assert.Equal(t, st, stat(root+"/a"), "Stat after changing a child's data")
+
 	gone := c.Must(wire.OpDelete, &wire.DeleteRequest{Path: root + "/a/1", Version: 1})
 	st = stat(root + "/a")
 	want.Cversion, want.NumChildren, want.Pzxid = 3, 1, gone.Zxid
 	assert.Equal(t, want, st, "Stat after deleting a child")
+
 	failed := c.Call(wire.OpSetData, &wire.SetDataRequest{Path: root + "/a", Version: 7})
 	set := c.Must(wire.OpSetData, &wire.SetDataRequest{Path: root + "/a", Data: []byte("1"), Version: 0})
 	assert.Equal(t, gone.Zxid+1, failed.Zxid, "zxid of a failed write")
@@ -180,10 +189,13 @@ func conformMulti(t *testing.T, s *conformanceCluster) {
 		return hex.EncodeToString(c.Must(wire.OpMulti, &wire.MultiRequest{Ops: all}).Body)
 	}
 	const done = "ffffffff01ffffffff"
+
 	assert.Equal(t, done, multi(), "an empty multi")
+
 	assert.Equal(t, "ffffffff0000000000"+"00000000"+"ffffffff00ffffff9b"+"ffffff9b"+"ffffffff00fffffffe"+"fffffffe"+done,
 		multi(create("/m"), wire.MultiOp{Op: wire.OpCheck, Path: root + "/none", Version: -1}, wire.MultiOp{Op: wire.OpDelete, Path: root + "/m", Version: -1}), "a failed multi")
 	assert.Equal(t, wire.CodeNoNode, c.Call(wire.OpExists, wiretest.Read(root+"/m")).Err, "exists on a znode from a failed multi")
+
 	ok := multi(create("/m"), wire.MultiOp{Op: wire.OpSetData, Path: root + "/m", Data: []byte("x"), Version: 0},
 		wire.MultiOp{Op: wire.OpCheck, Path: root + "/m", Version: 1}, wire.MultiOp{Op: wire.OpDelete, Path: root + "/m", Version: 1})
 	path := hex.EncodeToString(wire.AppendString(nil, root+"/m"))
@@ -193,6 +205,7 @@ func conformMulti(t *testing.T, s *conformanceCluster) {
 		"reply to a successful multi: got %q, want the prefix %q", ok, "000000010000000000"+path+"000000050000000000")
 	assert.True(t, strings.HasSuffix(ok, "0000000d0000000000"+"000000020000000000"+done),
 		"reply to a successful multi: got %q, want the suffix %q", ok, "0000000d0000000000"+"000000020000000000"+done)
+
 	// The operations of a multi share one zxid, and each sees the effects of the earlier ones.
 	multi(create("/x"), create("/x/y"))
 	_, x := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read(root+"/x")))

@@ -46,11 +46,13 @@ func (s *supervisor) serveRequest(ctx context.Context, c net.Conn) {
 		_ = c.Close() // other users get no answer
 		return
 	}
+
 	var r controlRequest
 	if err := json.NewDecoder(io.LimitReader(c, maxRequestSize)).Decode(&r); err != nil {
 		_ = c.Close() // the caller disconnected or is not zooctl
 		return
 	}
+
 	err := s.handle(ctx, r)
 	rep := supervisorReport{Fault: toWireError(err)}
 	if down := r.Op == "down" || r.Op == "keep"; err == nil && !down {
@@ -119,6 +121,7 @@ func (s *supervisor) start(ctx context.Context, selectors []string) error {
 	if err != nil {
 		return err
 	}
+
 	for _, n := range nodes {
 		if s.isRunning(n) {
 			continue
@@ -127,6 +130,7 @@ func (s *supervisor) start(ctx context.Context, selectors []string) error {
 			return err
 		}
 	}
+
 	return s.awaitRecovery(ctx, nodes)
 }
 
@@ -138,13 +142,16 @@ func (s *supervisor) relaunchNode(n *node) (err error) {
 			s.reservePorts(n)
 		}
 	}()
+
 	if !s.engine.inheritsSockets() {
 		return s.launchNode(n, nil)
 	}
+
 	addrs := []string{address(n.host, n.port), n.peers[n.id-1].Addr}
 	if n.securePort != 0 {
 		addrs = append(addrs, address(n.host, n.securePort))
 	}
+
 	var bound []net.Listener
 	defer func() { closeAll(bound) }()
 	for _, addr := range addrs {
@@ -154,6 +161,7 @@ func (s *supervisor) relaunchNode(n *node) (err error) {
 		}
 		bound = append(bound, l)
 	}
+
 	return s.launchNode(n, bound)
 }
 
@@ -179,9 +187,11 @@ func sendControlRequest(ctx context.Context, dir string, r controlRequest) (*Sta
 	defer func() { _ = c.Close() }() // a close error cannot affect the reply
 	stop := context.AfterFunc(ctx, func() { _ = c.Close() })
 	defer stop()
+
 	if err := json.NewEncoder(c).Encode(r); err != nil {
 		return nil, errors.Join(ctx.Err(), fmt.Errorf("%w: the cluster's supervisor process has exited: %w", ErrNotRunning, err))
 	}
+
 	var rep supervisorReport
 	if err := json.NewDecoder(c).Decode(&rep); err != nil {
 		return nil, errors.Join(ctx.Err(), fmt.Errorf("%w: the cluster's supervisor process has exited: %w", ErrNotRunning, err))

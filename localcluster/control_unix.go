@@ -26,6 +26,7 @@ func withControlPath(dir string, use func(path string) error) error {
 	if file := controlFile(dir); len(file) <= maxSocketPath {
 		return use(file)
 	}
+
 	base := os.TempDir()
 	if len(base) > maxSocketPath/2 {
 		base = "/tmp"
@@ -35,6 +36,7 @@ func withControlPath(dir string, use func(path string) error) error {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(tmp) }() // the symlink is needed only to bind or connect
+
 	link := filepath.Join(tmp, "d")
 	if err := os.Symlink(dir, link); err != nil {
 		return err
@@ -48,6 +50,7 @@ func listenControl(dir string) (control net.Listener, err error) {
 	if err := removeControl(dir); err != nil {
 		return nil, err
 	}
+
 	err = withControlPath(dir, func(path string) error {
 		l, err := net.ListenUnix("unix", &net.UnixAddr{Name: path, Net: "unix"})
 		if err != nil {
@@ -78,6 +81,7 @@ func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 		c, err = new(net.Dialer).DialContext(ctx, "unix", path)
 		return err
 	})
+
 	if isSupervisorAbsent(err) {
 		c, err = dialLegacy(ctx, dir)
 	}
@@ -87,6 +91,7 @@ func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 	case err != nil:
 		return nil, err
 	}
+
 	u, _ := c.(*net.UnixConn) // the control socket is always a Unix socket
 	uid, err := peerUID(u)
 	if err == nil && !isTrustedUser(uid) {
@@ -111,6 +116,7 @@ func dialLegacy(ctx context.Context, dir string) (c net.Conn, err error) {
 	if len(controlFile(dir)) <= maxSocketPath {
 		return nil, err
 	}
+
 	sum := sha256.Sum256([]byte(dir))
 	for _, base := range []string{os.Getenv("XDG_RUNTIME_DIR"), fmt.Sprintf("/tmp/zooctl-%d", os.Getuid())} {
 		if base == "" || checkOwner(base) != nil {

@@ -32,12 +32,14 @@ func TestClusterIsReachableDespiteOverlongSocketPath(t *testing.T) {
 		defer cancel()
 		assert.NoError(t, c.Down(ctx, false))
 	})
+
 	isUp := func() {
 		t.Helper()
 		st, err := c.Status(ctx)
 		require.NoError(t, err, "Status must report that the cluster is up")
 		assert.True(t, st.Up, "Status must report that the cluster is up")
 	}
+
 	t.Setenv("XDG_RUNTIME_DIR", "")
 	isUp()
 	left, _ := filepath.Glob(os.TempDir() + "/*")
@@ -49,6 +51,7 @@ func TestClusterIsReachableDespiteOverlongSocketPath(t *testing.T) {
 	t.Setenv("XDG_RUNTIME_DIR", runtime)
 	sum := sha256.Sum256([]byte(st.Dir))
 	now, old := filepath.Join(st.Dir, "control"), filepath.Join(runtime, "zooctl-"+hex.EncodeToString(sum[:8]))
+
 	require.NoError(t, os.Rename(now, old))
 	isUp()
 	require.NoError(t, os.Rename(old, now))

@@ -116,5 +116,6 @@ func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 		_ = c.Close() // no request was sent
 		return nil, cmp.Or(ctx.Err(), ErrNotRunning)
 	}
+
 	return c, nil
 }

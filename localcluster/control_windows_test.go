@@ -19,6 +19,7 @@ func TestClusterManagementConnectionRequiresMutualAuthentication(t *testing.T) {
 	dir := t.TempDir()
 	l := must.Get(listenControl(dir))(t)
 	defer l.Close()
+
 	// answer serves one connection in the background.
 	answer := func(serve func(net.Conn) error) <-chan error {
 		done := make(chan error, 1)

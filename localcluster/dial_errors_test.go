@@ -53,16 +53,19 @@ func startWithTLS(t *testing.T, engine, key, trust string, lines ...string) (sec
 		other := must.Get(filepath.Abs("../.cache/others/zookeeper-3.8"))(t)
 		t.Setenv("ZOOKEEPER_HOME", other)
 	}
+
 	l := testport.Listen(t)
 	secure = l.Addr().String()
 	_ = l.Close() // free the port for the server
 	_, port, _ := net.SplitHostPort(secure)
+
 	lines = append(lines, "secureClientPort="+port, "secureClientPortAddress=127.0.0.1",
 		"ssl.keyStore.location="+key, "ssl.trustStore.location="+trust)
 	if engine == "apache" {
 		lines = append(lines, "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory")
 	}
 	plain = startWithConfig(t, engine, nil, lines...)
+
 	testwait.Until(t, "the TLS port accepts connections", func() bool {
 		c, err := net.Dial("tcp", secure)
 		if err == nil {
@@ -83,11 +86,13 @@ func TestClientRejectsValuesThatExceedJuteMaxbuffer(t *testing.T) {
 				c := must.Get(ops.Dial(t.Context(), ops.Config{Servers: []string{addr}, MaxBuffer: limit,
 					ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout}))(t)
 				defer c.Close()
+
 				_, err := c.Create(t.Context(), "/large", make([]byte, limit-500), ops.CreateOptions{})
 				assert.NoError(t, err)
 				data, _, err := c.Get(t.Context(), "/large")
 				assert.NoError(t, err, "read the large value")
 				assert.Equal(t, limit-500, len(data), "length of the large value")
+
 				_, err = c.Set(t.Context(), "/large", make([]byte, limit), ops.Any)
 				assert.ErrorIs(t, err, ops.ErrTooLarge, "write a value above the limit")
 			})

@@ -53,6 +53,7 @@ func (embeddedEngine) command(m nodeConfig, files []*os.File) (*exec.Cmd, []byte
 	if err != nil {
 		return nil, nil, err
 	}
+
 	var bind map[uintptr]string
 	if inheritsFiles {
 		cmd.ExtraFiles = files
@@ -60,10 +61,12 @@ func (embeddedEngine) command(m nodeConfig, files []*os.File) (*exec.Cmd, []byte
 		cmd.Stdout = files[0]
 		bind = map[uintptr]string{clientFD: address(m.host, m.port), peerFD: m.peers[m.id-1].Addr, secureFD: address(m.host, m.securePort)}
 	}
+
 	tlsDir := ""
 	if m.securePort != 0 {
 		tlsDir = m.tlsDir
 	}
+
 	//nolint:gosec // the secret goes to the server on its stdin
 	in, err := json.Marshal(serverInput{
 		Bind: bind, TLSDir: tlsDir, ID: m.id, Peers: m.peers, Data: filepath.Join(m.dir, "data"), Secret: m.secret,
@@ -136,6 +139,7 @@ func runEmbeddedServer(logf func(string, ...any)) error {
 	if in.Seeded {
 		cfg.SASLUsers = map[string]string{} // a non-nil map makes the server accept sasl ACLs in the seed data
 	}
+
 	if in.TLSDir != "" {
 		if cfg.Secure, err = in.listenerForFD(secureFD); err != nil {
 			return err
@@ -144,6 +148,7 @@ func runEmbeddedServer(logf func(string, ...any)) error {
 			return err
 		}
 	}
+
 	for _, p := range in.Peers {
 		cfg.Peers = append(cfg.Peers, server.Peer{ID: uint64(p.ID), Addr: p.Addr, Election: p.Election, Client: p.Client})
 	}
@@ -198,11 +203,13 @@ func (in *serverInput) listenerForFD(fd uintptr) (net.Listener, error) {
 	if !inheritsFiles {
 		return rebindAddress(in.Bind[fd])
 	}
+
 	f := os.NewFile(fd, "socket")
 	if f == nil {
 		return nil, fmt.Errorf("file descriptor %d was not inherited from the parent process", fd)
 	}
 	defer f.Close() // FileListener has duplicated it
+
 	l, err := net.FileListener(f)
 	if err != nil {
 		return nil, fmt.Errorf("descriptor %d: %w", fd, err)

@@ -33,14 +33,18 @@ func TestServersDoNotInheritSecretsFromEnvironment(t *testing.T) {
 // be able to restart without that file.
 func TestServerRestartsAfterExecutableIsDeleted(t *testing.T) {
 	testkind.Linux(t, "running an executable that has been deleted")
+
 	ctx := useTempStateDir(t)
 	program := filepath.Join(t.TempDir(), "zooctl")
 	copyFile(t, os.Args[0], program)
+
 	cmd := exec.CommandContext(ctx, program)
 	cmd.Env = append(os.Environ(), "ZOOCTL_TEST_OWNER=up")
 	out, err := cmd.CombinedOutput()
 	require.NoError(t, err, "start the cluster: %s", out)
+
 	require.NoError(t, os.Remove(program))
+
 	c := must.Get(localcluster.Open("left"))(t)
 	must.Get(c.Kill(ctx, []string{"2"}))(t)
 	st, err := c.Start(ctx, []string{"2"})

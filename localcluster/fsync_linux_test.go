@@ -32,13 +32,16 @@ func TestWriteIsAcknowledgedOnlyAfterQuorumCallsFsync(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "the test does not use the Apache engine")
 	strace := testkind.Program(t, "strace")
+
 	ctx := useTempStateDir(t)
 	_, st := startCluster(t, ctx, localcluster.Spec{Name: "sync", Size: 3})
+
 	dir := t.TempDir()
 	var tracers []*exec.Cmd
 	for _, n := range st.Nodes {
 		tracers = append(tracers, attachStrace(t, strace, n.PID, filepath.Join(dir, strconv.Itoa(n.ID))))
 	}
+
 	var writes []interval
 	for _, server := range st.Servers {
 		conn := dial(t, ctx, server)
@@ -49,12 +52,14 @@ func TestWriteIsAcknowledgedOnlyAfterQuorumCallsFsync(t *testing.T) {
 			writes = append(writes, interval{begin, time.Now()})
 		}
 	}
+
 	var synced [][]interval
 	for i, c := range tracers {
 		_ = c.Process.Signal(os.Interrupt) // strace detaches and exits
 		_ = c.Wait()                       // Wait reports the interrupt as an error
 		synced = append(synced, readFsyncCalls(t, filepath.Join(dir, strconv.Itoa(i+1))))
 	}
+
 	for _, w := range writes {
 		quorum := 0
 		for _, spans := range synced {
@@ -67,6 +72,7 @@ func TestWriteIsAcknowledgedOnlyAfterQuorumCallsFsync(t *testing.T) {
 		}
 		assert.GreaterOrEqual(t, quorum, 2, "servers that called fsync during a write that took %v", w.end.Sub(w.begin))
 	}
+
 	t.Logf("%d writes; the servers called fsync %d, %d and %d times", len(writes), len(synced[0]), len(synced[1]), len(synced[2]))
 }
 
@@ -77,6 +83,7 @@ func attachStrace(t *testing.T, strace string, pid int, out string) *exec.Cmd {
 	stderr := must.Get(c.StderrPipe())(t)
 	require.NoError(t, c.Start())
 	t.Cleanup(func() { _ = c.Process.Kill() }) // strace is still running only if the test failed early
+
 	messages := bufio.NewScanner(stderr)
 	for messages.Scan() {
 		if strings.Contains(messages.Text(), "attached") {
@@ -98,6 +105,7 @@ var syncCall = regexp.MustCompile(`^(\d+) +(\d+)\.(\d{6}) (?:(?:fsync|fdatasync)
 func readFsyncCalls(t *testing.T, file string) []interval {
 	t.Helper()
 	b := must.Get(os.ReadFile(file))(t)
+
 	var all []interval
 	begun := map[string]time.Time{}
 	for line := range strings.Lines(string(b)) {
@@ -111,10 +119,12 @@ func readFsyncCalls(t *testing.T, file string) []interval {
 			continue
 		}
 		when := time.UnixMicro(int64(at * 1e6))
+
 		if strings.HasSuffix(line, "<unfinished ...>") {
 			begun[fields[0]] = when
 			continue
 		}
+
 		m := syncCall.FindStringSubmatch(line)
 		if m == nil {
 			continue

@@ -106,10 +106,12 @@ func (s *supervisor) newInstructionClient() (*instructionClient, *os.File, error
 	if s.engine.checkLinkFaults() != nil {
 		return nil, nil, nil
 	}
+
 	answers, serverEnd, err := os.Pipe()
 	if err != nil {
 		return nil, nil, err
 	}
+
 	c := new(instructionClient)
 	s.wg.Go(func() { // returns when the process exits or fails to start
 		c.readResults(answers)

@@ -48,6 +48,7 @@ func (s *supervisor) isolate(ctx context.Context, selectors []string, oneWay boo
 	if err != nil {
 		return err
 	}
+
 	var links []directedLink
 	for _, n := range nodes {
 		for _, other := range s.nodes {
@@ -59,6 +60,7 @@ func (s *supervisor) isolate(ctx context.Context, selectors []string, oneWay boo
 			}
 		}
 	}
+
 	return s.cutLinks(ctx, links)
 }
 
@@ -70,6 +72,7 @@ func (s *supervisor) partition(ctx context.Context, selectors [][]string, oneWay
 	if err != nil {
 		return err
 	}
+
 	var links []directedLink
 	for i, group := range groups {
 		for _, later := range groups[i+1:] {
@@ -83,6 +86,7 @@ func (s *supervisor) partition(ctx context.Context, selectors [][]string, oneWay
 			}
 		}
 	}
+
 	return s.cutLinks(ctx, links)
 }
 
@@ -104,6 +108,7 @@ func (s *supervisor) resolveGroups(ctx context.Context, selectors [][]string) ([
 		}
 		groups = append(groups, group)
 	}
+
 	if len(rest) > 0 {
 		groups = append(groups, rest)
 	}
@@ -191,13 +196,16 @@ func (s *supervisor) sendFaults(n *node) (wait func(context.Context) error, err 
 	s.mu.Lock()
 	p, table := n.proc, s.faults.forNode(n.id).serverLinks()
 	s.mu.Unlock()
+
 	if p.control == nil {
 		return func(context.Context) error { return nil }, nil
 	}
+
 	seq, err := p.control.send(instruction{Links: table})
 	if err != nil && !p.hasExited() {
 		return nil, fmt.Errorf("cannot send the supervisor's request to server %d: %w", n.id, err)
 	}
+
 	return func(ctx context.Context) error {
 		err := pollUntil(ctx, func() (bool, error) { return p.hasExited() || p.control.result(seq) != nil, nil })
 		if err != nil {
@@ -214,6 +222,7 @@ func (s *supervisor) heal(ctx context.Context) error {
 	if err := s.resumeNodes(ctx, s.nodes); err != nil {
 		return err
 	}
+
 	var up []*node
 	for _, n := range s.nodes {
 		if s.isRunning(n) {
@@ -233,6 +242,7 @@ func (s *supervisor) servingQuorum() []*node {
 	s.mu.Lock()
 	cuts := s.faults.cuts
 	s.mu.Unlock()
+
 	reachableFrom := func(n *node) (all []*node) {
 		for _, m := range s.nodes {
 			if s.isActive(m) && !cuts[directedLink{n.id, m.id}] && !cuts[directedLink{m.id, n.id}] {
@@ -241,6 +251,7 @@ func (s *supervisor) servingQuorum() []*node {
 		}
 		return all
 	}
+
 	for _, n := range s.nodes {
 		all := reachableFrom(n)
 		same := func(m *node) bool { return slices.Equal(reachableFrom(m), all) }
@@ -267,11 +278,13 @@ func (f linkFaults) forNode(id int) nodeLinks {
 			l.cutFrom = append(l.cutFrom, w.from)
 		}
 	}
+
 	for w, delay := range f.delays {
 		if w.from == id {
 			l.delays[w.to] = delay
 		}
 	}
+
 	slices.Sort(l.cutTo)
 	slices.Sort(l.cutFrom)
 	return l
@@ -293,6 +306,7 @@ func (l nodeLinks) longestDelay() time.Duration {
 // String describes the faults. It returns "" if there are none.
 func (l nodeLinks) String() string {
 	list := func(ids []int) string { return strings.Trim(strings.ReplaceAll(fmt.Sprint(ids), " ", ","), "[]") }
+
 	var parts []string
 	switch {
 	case len(l.cutTo)+len(l.cutFrom) == 0:
@@ -305,6 +319,7 @@ func (l nodeLinks) String() string {
 	default:
 		parts = append(parts, "cut to "+list(l.cutTo)+", from "+list(l.cutFrom))
 	}
+
 	if len(l.delays) > 0 {
 		parts = append(parts, fmt.Sprintf("%v late to %s", l.longestDelay(), list(l.delayedPeers())))
 	}

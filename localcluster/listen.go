@@ -74,6 +74,7 @@ func (s *clusterState) reachableHosts() []string {
 	if !s.bindsAllAddresses() {
 		return []string{s.bindHost()}
 	}
+
 	var first, others []string
 	interfaces, _ := net.Interfaces() // on error, only the loopback address is returned
 	for _, in := range interfaces {

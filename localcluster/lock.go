@@ -24,6 +24,7 @@ func lockDir(dir string) (*flock.Flock, error) {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			return nil, fmt.Errorf("%w: %w", ErrNoFolder, err)
 		}
+
 		l := flock.New(lockFile(dir), flock.SetPermissions(0o600))
 		ok, err := l.TryLock()
 		switch {
@@ -34,6 +35,7 @@ func lockDir(dir string) (*flock.Flock, error) {
 		case !ok:
 			return nil, errClusterLocked
 		}
+
 		if isCurrentLock(l, dir) {
 			return l, nil
 		}

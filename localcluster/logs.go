@@ -33,6 +33,7 @@ func (c *Cluster) Logs(ctx context.Context, servers []int, follow bool) iter.Seq
 			logs[i] = &logReader{server: id, file: logFile(c.dir, id)}
 			defer logs[i].close()
 		}
+
 		for {
 			for _, l := range logs {
 				if more, err := l.read(yield); !more {
@@ -103,10 +104,12 @@ func (c *Cluster) CopyLogs(dir string) error {
 	if err != nil {
 		return err
 	}
+
 	files := map[string]string{"supervisor.log": "supervisor.log", "events.jsonl": "events.jsonl"}
 	for id := 1; id <= size; id++ {
 		files[fmt.Sprintf("server-%d.log", id)] = logFile("", id)
 	}
+
 	for to, from := range files {
 		b, err := os.ReadFile(filepath.Join(c.dir, from))
 		if errors.Is(err, os.ErrNotExist) {

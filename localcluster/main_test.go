@@ -26,6 +26,7 @@ func TestMain(m *testing.M) {
 	if code, ok := localcluster.Child(); ok {
 		os.Exit(code)
 	}
+
 	switch os.Getenv("ZOOCTL_TEST_OWNER") {
 	case "":
 	case "seeding":
@@ -40,6 +41,7 @@ func TestMain(m *testing.M) {
 	default:
 		os.Exit(ownerMain())
 	}
+
 	os.Exit(m.Run())
 }
 
@@ -75,11 +77,13 @@ func useTempStateDir(t *testing.T) context.Context {
 	dir := must.Get(os.MkdirTemp("", "zt-"))(t) // a socket's path must stay short
 	t.Setenv("XDG_STATE_HOME", dir)
 	testport.HoldDefaultPort(t)
+
 	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	t.Cleanup(func() {
 		cancel()
 		ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout) // the test's context is cancelled by now
 		defer cancel()
+
 		all, err := localcluster.List(ctx)
 		assert.NoError(t, err)
 		for _, s := range all {
@@ -89,6 +93,7 @@ func useTempStateDir(t *testing.T) context.Context {
 			}
 			assert.NoError(t, err, "stop cluster %s", s.Name)
 		}
+
 		testwait.Until(t, "all cluster processes exit", func() bool { return len(testproc.WithEnvironment(dir)) == 0 })
 		assert.NoError(t, os.RemoveAll(dir))
 	})

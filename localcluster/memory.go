@@ -52,6 +52,7 @@ func freeMemoryWhenIdle(ctx context.Context) {
 		metrics.Read(sample)
 		return sample[0].Value.Uint64()
 	}
+
 	allocatedAtLastRelease := uint64(0)
 	for {
 		select { // wait for a garbage collection, so that an idle process does not poll
@@ -59,6 +60,7 @@ func freeMemoryWhenIdle(ctx context.Context) {
 			return
 		case <-nextCollection():
 		}
+
 		now, last := allocated(), uint64(0)
 		for now-last >= idleAllocBytes {
 			if !await.Sleep(ctx, idleInterval) {
@@ -66,6 +68,7 @@ func freeMemoryWhenIdle(ctx context.Context) {
 			}
 			last, now = now, allocated()
 		}
+
 		if now-allocatedAtLastRelease > releaseAfterAllocBytes {
 			debug.FreeOSMemory()
 			allocatedAtLastRelease = now

@@ -106,9 +106,11 @@ func (s *supervisor) bindSecure(ports *portBlock) (all []net.Listener, err error
 	if !s.State.TLS {
 		return nil, nil
 	}
+
 	if err := ensureCertificates(tlsDir(s.Dir), s.State.reachableHosts()); err != nil {
 		return nil, err
 	}
+
 	if s.State.SecurePorts != nil {
 		return rebind(s.State.bindHost(), s.State.SecurePorts)
 	}
@@ -132,6 +134,7 @@ func (s *supervisor) configureMembers(peerListeners []net.Listener) []*node {
 		}
 		peers = append(peers, p)
 	}
+
 	var all []*node
 	for i, port := range s.State.Ports {
 		secure := 0
@@ -218,6 +221,7 @@ func (s *supervisor) reservePorts(n *node) {
 		}
 		reserved = append(reserved, port)
 	}
+
 	s.mu.Lock()
 	n.reservedPorts = append(n.reservedPorts, reserved...)
 	s.mu.Unlock()
@@ -255,6 +259,7 @@ func (s *supervisor) stopNode(n *node, state string) {
 	}
 	n.state = state
 	s.mu.Unlock()
+
 	if state == "killed" {
 		p.kill()
 	} else {

@@ -22,6 +22,7 @@ func (s *supervisor) pause(ctx context.Context, selectors []string) error {
 	if err != nil {
 		return err
 	}
+
 	return s.forEachNode(nodes, func(n *node) error {
 		s.mu.Lock()
 		p := n.proc
@@ -31,6 +32,7 @@ func (s *supervisor) pause(ctx context.Context, selectors []string) error {
 		}
 		n.state = "paused"
 		s.mu.Unlock()
+
 		if err := p.pause(ctx); err != nil && !p.hasExited() {
 			return err
 		}
@@ -54,11 +56,13 @@ func (s *supervisor) resumeNodes(ctx context.Context, nodes []*node) error {
 		if !s.isPaused(n) {
 			continue
 		}
+
 		// Queue the current link faults before the server resumes and can send anything.
 		wait, err := s.sendFaults(n)
 		if err != nil {
 			return err
 		}
+
 		s.mu.Lock()
 		p := n.proc
 		n.state = "running"
@@ -67,11 +71,13 @@ func (s *supervisor) resumeNodes(ctx context.Context, nodes []*node) error {
 			return err
 		}
 		s.logEvent("resume", n, "")
+
 		if err := wait(ctx); err != nil {
 			return err
 		}
 		resumed = append(resumed, n)
 	}
+
 	return s.awaitRecovery(ctx, resumed)
 }
 
@@ -94,6 +100,7 @@ func (s *supervisor) awaitRecovery(ctx context.Context, nodes []*node) error {
 			return err
 		}
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	return s.forEachNode(nodes, func(n *node) error {

@@ -39,13 +39,16 @@ func TestPausedLeaderServesNoStaleDataAfterResuming(t *testing.T) {
 			old := leaderIndex(t, st)
 			client := wiretest.Connect(t, st.Servers[old], sessionMillis)
 			client.Must(wire.OpCreate, wiretest.Create("/a", "old", 0))
+
 			st, err := c.Pause(ctx, []string{"leader"})
 			require.NoError(t, err, "pause the leader")
 			require.Equal(t, "paused", st.Nodes[old].State, "pause the leader: State")
 			require.NotZero(t, st.Nodes[old].PID, "pause the leader: PID")
+
 			// These requests wait in the paused server's socket buffer.
 			write := client.Send(wire.OpSetData, &wire.SetDataRequest{Path: "/a", Data: []byte("of the old leader"), Version: 0})
 			read := client.Send(wire.OpGetData, wiretest.Read("/a"))
+
 			var others []string
 			for i, addr := range st.Servers {
 				if i != old {
@@ -54,10 +57,12 @@ func TestPausedLeaderServesNoStaleDataAfterResuming(t *testing.T) {
 			}
 			conn := dial(t, ctx, others...)
 			setAfterElection(t, ctx, conn, "/a", "new")
+
 			st = must.Get(c.Resume(ctx, []string{"all"}))(t)
 			if engine == "embedded" {
 				require.Equal(t, "follower", st.Nodes[old].State, "state of the old leader after Resume")
 			}
+
 			for {
 				r, err := client.TryRecv()
 				if err != nil {
@@ -72,6 +77,7 @@ func TestPausedLeaderServesNoStaleDataAfterResuming(t *testing.T) {
 					break
 				}
 			}
+
 			for _, addr := range st.Servers {
 				one := dial(t, ctx, addr)
 				require.NoError(t, one.Sync(ctx, "/a"))
@@ -92,8 +98,10 @@ func setAfterElection(t *testing.T, ctx context.Context, c *ops.Conn, path, valu
 
 func TestPausedServersCanBeStoppedOrKilled(t *testing.T) {
 	testkind.Embedded(t, "the test does not use the Apache engine")
+
 	ctx := useTempStateDir(t)
 	c, _ := startCluster(t, ctx, localcluster.Spec{Name: "still", Size: 3})
+
 	for _, end := range []func(context.Context, []string) (localcluster.Status, error){c.Kill, c.Stop} {
 		st, err := c.Pause(ctx, []string{"all"})
 		require.NoError(t, err, "pause all servers")
@@ -101,23 +109,28 @@ func TestPausedServersCanBeStoppedOrKilled(t *testing.T) {
 		st, err = c.Status(ctx)
 		require.NoError(t, err, "Status after Pause")
 		require.Equal(t, 3, count(states(st), "paused"), "Status after Pause: number of paused servers in %v", states(st))
+
 		st, err = end(ctx, []string{"all"})
 		require.NoError(t, err, "number of terminated servers in %v", states(st))
 		require.Equal(t, 3, count(states(st), "killed")+count(states(st), "stopped"), "number of terminated servers in %v", states(st))
+
 		st, err = c.Start(ctx, []string{"all"})
 		require.NoError(t, err, "start all servers")
 		require.Equal(t, 1, count(states(st), "leader"), "start all servers: number of leader servers in %v", states(st))
 	}
+
 	st := must.Get(c.Pause(ctx, []string{"all"}))(t)
 	kill(t, st.Nodes[0].PID)
 	testwait.Until(t, "the killed server is reported as dead", func() bool {
 		st, err := c.Status(ctx)
 		return err == nil && st.Nodes[0].State == "dead"
 	})
+
 	st, err := c.Start(ctx, []string{"1"})
 	require.NoError(t, err, "start one server while the others are paused")
 	require.Equal(t, "waiting", st.Nodes[0].State, "start one server while the others are paused: State")
 	require.Equal(t, "paused", st.Nodes[1].State, "start one server while the others are paused: State")
+
 	require.NoError(t, c.Down(ctx, false))
 	_, err = localcluster.Open("still")
 	assert.ErrorIs(t, err, localcluster.ErrNoCluster, "Open after deleting the cluster")
@@ -134,10 +147,12 @@ func TestWriteSentToPausedServerIsIgnoredAfterClientSwitchesServers(t *testing.T
 			slow, other := (leader+1)%3, (leader+2)%3
 			first := wiretest.Connect(t, st.Servers[slow], sessionMillis)
 			first.Must(wire.OpCreate, wiretest.Create("/a", "first", 0))
+
 			for round := range 5 {
 				must.Get(c.Pause(ctx, []string{strconv.Itoa(slow + 1)}))(t)
 				first.Send(wire.OpSetData, &wire.SetDataRequest{Path: "/a", Data: []byte("late"), Version: -1})
 				_ = first.Conn.Close() // the request stays in the server's socket buffer
+
 				again := must.Get(wiretest.Dial(t, st.Servers[other]))(t)
 				err := again.Hello(wire.ConnectRequest{SessionID: first.Resp.SessionID, Password: first.Resp.Password})
 				require.NoError(t, err, "resume the session on another server")
@@ -145,12 +160,14 @@ func TestWriteSentToPausedServerIsIgnoredAfterClientSwitchesServers(t *testing.T
 				want := "after " + strconv.Itoa(round)
 				again.Must(wire.OpSetData, &wire.SetDataRequest{Path: "/a", Data: []byte(want), Version: -1})
 				must.Get(c.Resume(ctx, []string{"all"}))(t)
+
 				// Resume the session on the server that was paused, so that the next requests are processed after the
 				// write that was sent to it during the pause.
 				first = must.Get(wiretest.Dial(t, st.Servers[slow]))(t)
 				err = first.Hello(wire.ConnectRequest{SessionID: again.Resp.SessionID, Password: again.Resp.Password})
 				require.NoError(t, err, "resume the session on the first server")
 				require.NotZero(t, first.Resp.SessionID, "resume the session on the first server")
+
 				first.Must(wire.OpSync, &wire.PathRequest{Path: "/a"})
 				value, stat := wiretest.Data(t, first.Call(wire.OpGetData, wiretest.Read("/a")))
 				assert.Equal(t, want, value, "znode after the delayed write: value")

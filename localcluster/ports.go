@@ -44,6 +44,7 @@ func reserveBlock(avoid ...int) (*portBlock, error) {
 		if portsOverlap(portRange(first, portBlockSize), avoid) {
 			continue
 		}
+
 		reservation, err := listenAt(loopback, first)
 		if err == nil {
 			return &portBlock{reservation, first + 1}, nil
@@ -69,6 +70,7 @@ func (b *portBlock) listen(host string, n int) ([]net.Listener, error) {
 		}
 		all = append(all, l)
 	}
+
 	if len(all) < n {
 		closeAll(all)
 		return nil, fmt.Errorf("%w: not enough free ports starting at %s: %w", ErrPortInUse, address(host, portOf(b.reservation)), errors.Unwrap(last))

@@ -19,8 +19,10 @@ import (
 func TestClusterFilesAndPortsArePrivate(t *testing.T) {
 	testkind.Linux(t, "several loopback addresses")
 	testkind.Embedded(t, "only the embedded engine has TLS")
+
 	ctx := useTempStateDir(t)
 	c, st := startCluster(t, ctx, localcluster.Spec{Name: "private", Size: 2, TLS: true, AnyPorts: true})
+
 	members, _, err := dial(t, ctx, st.Servers...).Get(ctx, "/zookeeper/config")
 	require.NoError(t, err)
 	conf := sendFourLetterWord(t, st.Servers[0], "conf")
@@ -40,6 +42,7 @@ func TestClusterFilesAndPortsArePrivate(t *testing.T) {
 		}
 		return err
 	}))
+
 	secret := must.Get(os.ReadFile(filepath.Join(st.Dir, "secret")))(t)
 	assert.NotEqual(t, make([]byte, len(secret)), secret, "the secret of the cluster must be random")
 }

@@ -19,6 +19,7 @@ func makePrivate(dir string) error {
 	if err != nil {
 		return err
 	}
+
 	list, _, err := rights.DACL()
 	if err == nil {
 		err = windows.SetNamedSecurityInfo(dir, windows.SE_FILE_OBJECT, windows.DACL_SECURITY_INFORMATION|windows.PROTECTED_DACL_SECURITY_INFORMATION, nil, nil, list, nil)
@@ -36,6 +37,7 @@ func checkWindowsOwner(path string) error {
 	if err != nil {
 		return err
 	}
+
 	info, err := windows.GetNamedSecurityInfo(path, windows.SE_FILE_OBJECT, windows.OWNER_SECURITY_INFORMATION)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -43,6 +45,7 @@ func checkWindowsOwner(path string) error {
 	if err != nil {
 		return &fs.PathError{Op: "read the owner of", Path: path, Err: err}
 	}
+
 	owner, _, err := info.Owner()
 	if err != nil || (owner != nil && (owner.Equals(me.User.Sid) || owner.IsWellKnown(windows.WinLocalSystemSid) || owner.IsWellKnown(windows.WinBuiltinAdministratorsSid))) {
 		return err

@@ -78,6 +78,7 @@ func checkReplication(ctx context.Context, addrs []string) error {
 		wg.Go(func() { conns[i], errs[i] = ops.Dial(ctx, ops.Config{Servers: []string{a}}) })
 	}
 	wg.Wait()
+
 	defer func() {
 		for _, c := range conns {
 			if c != nil {

@@ -16,12 +16,14 @@ import (
 func (s *supervisor) awaitReady(ctx context.Context, nodes []*node) error {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
+
 	err := s.forEachNode(nodes, func(n *node) error {
 		return s.awaitSrvrAnswer(ctx, n, func(a srvrAnswer) bool { return a.mode != "" && s.isOwnServer(ctx, n) })
 	})
 	if err != nil {
 		return err
 	}
+
 	var addrs []string
 	for _, n := range nodes {
 		addrs = append(addrs, n.clientAddr)
@@ -89,6 +91,7 @@ func (s *supervisor) forEachNode(nodes []*node, f func(*node) error) error {
 		wg.Go(func() { errs[i] = f(n) })
 	}
 	wg.Wait()
+
 	for _, err := range errs {
 		if err != nil {
 			return err
@@ -129,6 +132,7 @@ func (s *supervisor) status(ctx context.Context) *Status {
 		if n.State != "running" {
 			continue
 		}
+
 		wg.Go(func() {
 			a, err := querySrvr(ctx, nodes[i].clientAddr)
 			switch {
@@ -144,5 +148,6 @@ func (s *supervisor) status(ctx context.Context) *Status {
 		})
 	}
 	wg.Wait()
+
 	return st
 }

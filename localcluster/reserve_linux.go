@@ -46,6 +46,7 @@ func reservePort(addr string) (io.Closer, error) {
 		_ = p.Close()
 		return nil, err
 	}
+
 	return p, nil
 }
 

@@ -13,6 +13,7 @@ func (s *supervisor) rollingRestart(ctx context.Context, selectors []string) err
 	if err != nil {
 		return err
 	}
+
 	for _, n := range nodes {
 		s.stopNode(n, "stopped") // no effect on a stopped server
 		if err := s.relaunchNode(n); err != nil {

@@ -84,9 +84,11 @@ func TestClusterDiscardsPartlyLoadedInitialDataOnNextStart(t *testing.T) {
 	require.NoError(t, err)
 	c := must.Get(localcluster.Open(""))(t)
 	defer func() { _ = c.Down(ctx, false) }()
+
 	_, _, err = localcluster.Up(ctx, localcluster.Spec{Seed: seedPrivateZnode})
 	assert.ErrorIs(t, err, localcluster.ErrBadSpec, "seed an existing cluster")
 	require.NoError(t, errors.Join(c.Down(ctx, true), os.Remove(filepath.Join(st.Dir, "cluster.json"))))
+
 	_, _, err = localcluster.Up(ctx, localcluster.Spec{Size: 1, Seed: seedPrivateZnode})
 	assert.NoError(t, err)
 }

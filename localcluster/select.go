@@ -27,6 +27,7 @@ func (s *supervisor) selectNodes(ctx context.Context, selectors []string, eligib
 	if len(selectors) == 0 {
 		return nil, errtext.New(ErrBadSpec, "no server given: expected %s", selectorChoices)
 	}
+
 	var chosen []*node
 	for _, sel := range selectors {
 		found, err := s.resolveSelector(ctx, sel, eligible)
@@ -40,6 +41,7 @@ func (s *supervisor) selectNodes(ctx context.Context, selectors []string, eligib
 			}
 		}
 	}
+
 	slices.SortFunc(chosen, func(a, b *node) int { return a.id - b.id })
 	return chosen, nil
 }
@@ -120,6 +122,7 @@ const electionWait = 30 * time.Second
 func (s *supervisor) nodesWithRole(ctx context.Context, modes []string) (found []*node) {
 	ctx, cancel := context.WithTimeout(ctx, electionWait)
 	defer cancel()
+
 	_ = pollUntil(ctx, func() (bool, error) { // on timeout, found stays empty
 		hasLeader := false
 		for i, st := range s.status(ctx).Nodes {

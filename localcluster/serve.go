@@ -305,11 +305,13 @@ func (s *serverRunner) listenOptional(ctx context.Context) error {
 		}
 		s.cfg.TLS = s.tls
 	}
+
 	if s.zooCfg.Metrics != nil {
 		if s.cfg.Metrics, err = s.listenAt(ctx, "metrics", "metricsProvider.httpHost=0.0.0.0", *s.zooCfg.Metrics); err != nil {
 			return err
 		}
 	}
+
 	if !s.zooCfg.Admin.Enabled {
 		return nil
 	}
@@ -340,11 +342,13 @@ func (s *serverRunner) listenAt(ctx context.Context, purpose, setting string, a 
 	if a.Host == "" && inServerImage() {
 		a.Host = "0.0.0.0"
 	}
+
 	if a.Host == "" {
 		a.Host = "127.0.0.1"
 		s.logf("no address is named for %s: listening on %s alone", purpose, a.Host)
 		s.logf("to open that port to other hosts and containers, set %s", setting)
 	}
+
 	l, err := s.bind(ctx, a.Host, a.Port)
 	if err != nil {
 		return nil, listenError(joinHostPort(a.Host, a.Port), err)

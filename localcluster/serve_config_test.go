@@ -32,6 +32,7 @@ func configuredRunner(t *testing.T, lines ...string) *serverRunner {
 		}
 	}
 	require.NoError(t, os.WriteFile(o.Config, []byte(text), 0o600))
+
 	s := &serverRunner{logf: t.Logf}
 	t.Cleanup(s.close)
 	require.NoError(t, s.configure(o), "read a zoo.cfg with %q", lines)
@@ -47,6 +48,7 @@ func TestEachSettingReachesTheServer(t *testing.T) {
 		c.OnMessage, c.CheckMembers, c.Initial = nil, nil, ""
 		return c
 	}
+
 	defaults := settings()
 	for line, change := range map[string]func(*server.Config){
 		"forceSync=no":   func(c *server.Config) { c.NoSync = true },
@@ -97,6 +99,7 @@ func TestMemberLinesReachTheServer(t *testing.T) {
 	own := "127.0.0.1:" + unusedPort(t)
 	s := configuredRunner(t, "admin.enableServer=false", "server.1="+own+":2", "server.2=127.0.0.1:3:4;127.0.0.1:5", "server.3=127.0.0.1:6:7:observer",
 		"server.4=127.0.0.1:8:9;10;127.0.0.1:11", "server.5=127.0.0.1:12:13;;14")
+
 	require.NoError(t, s.listen(t.Context()))
 	assert.Equal(t, []server.Peer{
 		{ID: 1, Addr: own, Election: "127.0.0.1:2"},

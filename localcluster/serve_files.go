@@ -78,6 +78,7 @@ func (s *serverRunner) lockDataDirs() error {
 			return fmt.Errorf("%w: %s contains Apache ZooKeeper data, which this server cannot read; %s", ErrData, name, remedy)
 		}
 	}
+
 	for _, dir := range []string{s.cfg.DataDir, s.cfg.LogDir} {
 		if dir == "" {
 			continue
@@ -108,11 +109,13 @@ func findApacheData(dir string) string {
 	if dir == "" {
 		return ""
 	}
+
 	_, err := os.Stat(filepath.Join(dir, dataSubdir))
 	// Search dir itself only if it is named version-2 and has no zooctl data yet.
 	if filepath.Base(dir) != "version-2" || err == nil {
 		dir = filepath.Join(dir, "version-2")
 	}
+
 	entries, _ := os.ReadDir(dir) // a missing directory has no data
 	for _, e := range entries {
 		if strings.HasPrefix(e.Name(), "snapshot.") || strings.HasPrefix(e.Name(), "log.") {
@@ -140,9 +143,11 @@ func (s *serverRunner) loadSecret(ctx context.Context) error {
 		if len(text) < minSecretLen {
 			return fmt.Errorf("%w: %s has fewer than %d characters", ErrConfig, name, minSecretLen)
 		}
+
 		if info, err := os.Stat(name); err == nil && info.Mode().Perm()&0o077 != 0 && runtime.GOOS != "windows" {
 			s.logf("other users can read %s: %s", name, restrictMode.With(hints.File(name)))
 		}
+
 		s.cfg.Secret = []byte(text)
 		return nil
 	}
@@ -192,6 +197,7 @@ func userSecret() ([]byte, error) {
 			}
 			return err
 		})
+
 		if err == nil && len(text) >= minSecretLen {
 			return []byte(text), nil
 		}

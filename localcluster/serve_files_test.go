@@ -18,6 +18,7 @@ import (
 func TestServersStartedConcurrentlyReadSameSecretFromSharedFile(t *testing.T) {
 	for range 40 {
 		t.Setenv("XDG_STATE_HOME", t.TempDir())
+
 		secrets := make([]string, 8)
 		var servers sync.WaitGroup
 		for i := range secrets {
@@ -28,6 +29,7 @@ func TestServersStartedConcurrentlyReadSameSecretFromSharedFile(t *testing.T) {
 			})
 		}
 		servers.Wait()
+
 		require.Equal(t, 1, len(slices.Compact(secrets)), "number of distinct secrets")
 		clusters := must.Get(clustersDir())(t)
 		files, err := os.ReadDir(filepath.Dir(clusters))

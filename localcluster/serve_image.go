@@ -50,6 +50,7 @@ const (
 // applied, refused or logged. None is applied if the user has changed zoo.cfg.
 func (s *serverRunner) applyImageSettings() error {
 	defaultConfig := s.zooCfg.Text == defaultImageConfig
+
 	// The default port stays open, because each variable is ignored by the other images, whose clients use that port.
 	for _, name := range []string{confluentPort, bitnamiPortOverride, bitnamiPort} {
 		port, err := strconv.ParseUint(imageVariable(name), 10, 16)
@@ -57,14 +58,17 @@ func (s *serverRunner) applyImageSettings() error {
 			s.extraPort = int(port)
 		}
 	}
+
 	if err := s.checkImageVariables(); err != nil {
 		return err
 	}
+
 	for _, file := range []string{"/opt/bitnami/zookeeper/conf/zoo.cfg", "/bitnami/zookeeper/conf/zoo.cfg", "/etc/kafka/zookeeper.properties"} {
 		if _, err := os.Stat(file); err == nil && defaultConfig {
 			s.logf("warning: ignoring %s: mount it at %s to apply it", file, s.configPath)
 		}
 	}
+
 	mounts, _ := os.ReadFile("/proc/self/mountinfo") // without /proc, no volume is known
 	s.adoptVolume(mountedDataDirs(string(mounts)), defaultConfig)
 	return nil
@@ -117,10 +121,12 @@ func (s *serverRunner) checkImageVariables() error {
 		}
 		ignored = append(ignored, name)
 	}
+
 	if len(unmet) > 0 {
 		return fmt.Errorf("%w: %s, which %s does not provide; this image does not apply these variables, so remove them or mount a matching zoo.cfg",
 			ErrConfig, strings.Join(unmet, ", and "), s.configPath)
 	}
+
 	if len(ignored) > 0 {
 		s.logf("ignoring %s: this image takes its settings from %s", strings.Join(ignored, ", "), s.configPath)
 	}
@@ -194,6 +200,7 @@ var essentialKey = lazyregexp.New(`(?i)^dynamicConfigFile$|port$|^metricsProvide
 func unmetSettings(zoo *zoocfg.Config, value string) string {
 	provided, _ := zoocfg.Properties(zoo.Text) // the text has been parsed before
 	provided = append(provided, zoocfg.Property{Key: "admin.serverPort", Value: strconv.Itoa(zoo.Admin.Address.Port)})
+
 	var members []string
 	for line := range strings.FieldsSeq(value) {
 		key, want, isSetting := strings.Cut(line, "=")
@@ -204,5 +211,6 @@ func unmetSettings(zoo *zoocfg.Config, value string) string {
 			return "a value of " + key
 		}
 	}
+
 	return unmetServers(zoo, strings.Join(members, " "))
 }

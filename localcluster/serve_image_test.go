@@ -21,6 +21,7 @@ func TestImageVariablesMustMatchTheConfiguration(t *testing.T) {
 		Admin: zoocfg.Admin{Address: zoocfg.Address{Port: 9090}}, Members: make([]zoocfg.Member, 3),
 		SASLUsers: map[string]string{"app": "secret"}, Text: "clientPort=2182\nauthProvider.1=SASL",
 	}
+
 	for variable, want := range map[string]string{
 		"ZOO_SERVERS=server.1=zk:2888:3888":                                 "",
 		"ZOO_SERVERS=server.1=zk:2888:3888;2181\n":                          "",
@@ -63,6 +64,7 @@ func TestImageVariablesMustMatchTheConfiguration(t *testing.T) {
 			assert.Empty(t, unmetRequest(full, name, value), "%q with a matching configuration", variable)
 		}
 	}
+
 	assert.NotEmpty(t, unmetRequest(full, "ZOO_ENABLE_QUORUM_AUTH", "yes"), "unmet request for SASL between servers")
 	assert.NotEmpty(t, unmetRequest(full, "ZOO_TLS_PORT_NUMBER", "3182"), "unmet request for another TLS port")
 }
@@ -72,6 +74,7 @@ func TestOnlyTheServerImageChecksImageVariables(t *testing.T) {
 	file := filepath.Join(dir, "zoo.cfg")
 	text := "clientPort=0\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\ndataDir=" + filepath.ToSlash(dir)
 	require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+
 	serve := func(image, servers string) error {
 		t.Setenv("ZOOCTL_SERVER_IMAGE", image)
 		t.Setenv("ZOO_SERVERS", servers)
@@ -79,6 +82,7 @@ func TestOnlyTheServerImageChecksImageVariables(t *testing.T) {
 		defer cancel()
 		return Serve(ctx, ServeOptions{Config: file, Log: t.Output(), Started: func(Served) { cancel() }})
 	}
+
 	t.Setenv("ZOO_MY_ID", "2")
 	assert.NoError(t, serve("", "a:2888:3888,b:2888:3888"), "two members outside the image")
 	assert.ErrorIs(t, serve("1", "a:2888:3888,b:2888:3888"), ErrConfig, "two members in the image")
@@ -103,6 +107,7 @@ func TestClientPortIsAddedOnlyToTheDefaultConfiguration(t *testing.T) {
 	shipped, err := os.ReadFile("../scripts/release/zoo.cfg")
 	require.NoError(t, err)
 	require.Equal(t, defaultImageConfig, strings.ReplaceAll(string(shipped), "\r", ""), "the image's zoo.cfg")
+
 	for _, c := range []struct {
 		value, addedLine string
 		want             int
@@ -122,9 +127,11 @@ func TestClientPortIsAddedOnlyToTheDefaultConfiguration(t *testing.T) {
 			require.NoError(t, err)
 			var log strings.Builder
 			s := serverRunner{logf: logger(&log), zooCfg: zoo}
+
 			require.NoError(t, s.applyImageSettings(), "%+v", c)
 			assert.Equal(t, c.want, s.extraPort, "second port for %s and %+v", name, c)
 			assert.Equal(t, c.ignored, strings.Contains(log.String(), name), "whether the log %q names the variable for %+v", log.String(), c)
+
 			t.Setenv(name, "")
 		}
 	}

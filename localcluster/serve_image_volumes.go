@@ -28,6 +28,7 @@ func mountedDataDirs(mountInfo string) []string {
 			mounted[fields[4]] = true
 		}
 	}
+
 	var dirs []string
 	if mounted["/bitnami"] || mounted["/bitnami/zookeeper"] || mounted[bitnamiDataDir] {
 		dirs = append(dirs, bitnamiDataDir)
@@ -47,6 +48,7 @@ func (s *serverRunner) adoptVolume(dirs []string, defaultConfig bool) {
 	} else if _, err := os.Stat(s.cfg.DataDir); err == nil && len(dirs) > 0 {
 		obstacle = s.cfg.DataDir + " already has data; to use the volume, stop the server and move that directory to " + filepath.Join(dirs[0], dataSubdir)
 	}
+
 	for _, dir := range dirs {
 		switch data := filepath.Join(dir, dataSubdir); {
 		case strings.HasPrefix(s.cfg.DataDir, filepath.Dir(dir)): // zoo.cfg selects the volume

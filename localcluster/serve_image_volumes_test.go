@@ -27,6 +27,7 @@ func TestOnlyDataVolumesOfOtherImagesAreRecognized(t *testing.T) {
 
 func TestVolumeIsAdoptedOrCausesAWarning(t *testing.T) {
 	testkind.Linux(t, "the server image")
+
 	for name, c := range map[string]struct {
 		file, dataDir        string
 		ownConfig            bool
@@ -45,7 +46,9 @@ func TestVolumeIsAdoptedOrCausesAWarning(t *testing.T) {
 			require.NoError(t, os.WriteFile(c.file, nil, 0o600))
 			var log strings.Builder
 			s := serverRunner{logf: logger(&log), zooCfg: &zoocfg.Config{DataDir: c.dataDir}, cfg: server.Config{DataDir: c.dataDir + "/zooctl"}}
+
 			s.adoptVolume([]string{"volume/data"}, !c.ownConfig)
+
 			assert.Equal(t, c.wantDir+"/zooctl", s.cfg.DataDir, "data directory")
 			assert.Contains(t, log.String(), c.wantWarning, "log")
 			if c.wantWarning == "" {

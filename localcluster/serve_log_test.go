@@ -18,6 +18,7 @@ func TestStandaloneServerRefusesToStartWithoutItsLog(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	in := func(name string) string { return filepath.ToSlash(filepath.Join(dir, name)) }
+
 	// start runs the server and creates /a. It returns the error of either step.
 	start := func(logDir string) (err error) {
 		config := "admin.enableServer=false\nclientPort=0\ndataDir=" + in("data") + "\n"
@@ -25,6 +26,7 @@ func TestStandaloneServerRefusesToStartWithoutItsLog(t *testing.T) {
 			config += "dataLogDir=" + in(logDir) + "\n"
 		}
 		require.NoError(t, os.WriteFile(in("zoo.cfg"), []byte(config), 0o600))
+
 		ctx, stop := context.WithCancel(t.Context())
 		defer stop()
 		create := func(s localcluster.Served) {
@@ -38,14 +40,18 @@ func TestStandaloneServerRefusesToStartWithoutItsLog(t *testing.T) {
 		}
 		return err
 	}
+
 	require.NoError(t, start(""), "first start")
+
 	for range 2 {
 		require.ErrorIs(t, start("log"), localcluster.ErrData, "start after adding dataLogDir")
 	}
 	require.ErrorIs(t, start(""), ops.ErrNodeExists, "create after reverting the change")
+
 	require.NoError(t, os.Rename(in("data/zooctl/wal"), in("log/zooctl/wal")))
 	require.ErrorIs(t, start("log"), ops.ErrNodeExists, "create after moving the log")
 	require.ErrorContains(t, start(""), "has no log", "start after removing dataLogDir")
+
 	require.NoError(t, os.RemoveAll(in("log")))
 	require.ErrorContains(t, start("log"), "has no log", "start after emptying dataLogDir")
 	require.NoError(t, os.Rename(in("data/zooctl"), in("away")))

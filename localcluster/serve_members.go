@@ -43,6 +43,7 @@ func (s *serverRunner) checkMembers(stored server.StoredMembers) error {
 			return nil
 		}
 	}
+
 	hint := moveToNewMembers.With(s.dataDirs())
 	if s.cfg.Reconfig && len(stored.Peers) > 1 {
 		hint = reconfigureMembers.With()

@@ -34,6 +34,7 @@ func serveOnce(ctx context.Context, t *testing.T, port int, log onPortWait) erro
 	config := filepath.Join(dir, "zoo.cfg")
 	text := fmt.Appendf(nil, "admin.enableServer=false\ndataDir=%s\nclientPort=%d\n", filepath.ToSlash(dir), port)
 	require.NoError(t, os.WriteFile(config, text, 0o600))
+
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	return Serve(ctx, ServeOptions{Config: config, Log: log, Started: func(Served) { stop() }})

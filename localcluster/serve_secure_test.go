@@ -44,10 +44,12 @@ func serveSecure(t *testing.T, lines ...string) string {
 	o := secureOnly(t, "0", lines...)
 	started := make(chan string, 1)
 	o.Started = func(s localcluster.Served) { started <- s.Address }
+
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- localcluster.Serve(ctx, o) }()
 	t.Cleanup(cancel)
+
 	select {
 	case err := <-done:
 		t.Fatalf("Serve returned before the server started: %v", err)
@@ -71,6 +73,7 @@ func handshake(t *testing.T, addr string, cfg *tls.Config) (tls.ConnectionState,
 		return tls.ConnectionState{}, err
 	}
 	defer conn.Close()
+
 	_, _ = io.WriteString(conn, "ruok") // if the write fails, the read below fails too
 	_, err = io.ReadFull(conn, make([]byte, len("imok")))
 	return conn.(*tls.Conn).ConnectionState(), err
@@ -95,9 +98,11 @@ func TestSecurePortUsesOnlyConfiguredCipherSuites(t *testing.T) {
 	state, err := handshake(t, addr, &tls.Config{})
 	require.NoError(t, err, "handshake when only TLS 1.2 suites are configured")
 	assert.Contains(t, old, tls.CipherSuiteName(state.CipherSuite), "handshake when only TLS 1.2 suites are configured")
+
 	addr = serveSecure(t, "ssl.ciphersuites=TLS_AES_128_GCM_SHA256")
 	_, err = handshake(t, addr, &tls.Config{MaxVersion: tls.VersionTLS12})
 	assert.Error(t, err, "TLS 1.2 handshake when only a TLS 1.3 suite is configured")
+
 	err = localcluster.Serve(t.Context(), secureOnly(t, "0", "ssl.enabledProtocols=TLSv1.3", "ssl.ciphersuites="+old))
 	assert.ErrorIs(t, err, localcluster.ErrConfig, "Serve with cipher suites that do not match the protocol version")
 }
@@ -109,8 +114,10 @@ func TestServerReloadsKeyStoreOnlyIfItIsValid(t *testing.T) {
 		err = errors.Join(err, os.WriteFile(store, data, 0o600))
 		require.NoError(t, err)
 	}
+
 	replace("server.pem")
 	addr := serveSecure(t, "client.certReload=true", "ssl.keyStore.location="+store, "ssl.keyStore.password=apassword")
+
 	var shown []string
 	for _, name := range []string{"server.pem", "both.p12", "cert.pem"} {
 		replace(name)

@@ -96,6 +96,7 @@ func statusTLS(o ServeOptions, z zoocfg.TLS) (*ops.TLS, error) {
 			return secure, err
 		}
 	}
+
 	store, err := readStore(z.Key)
 	if err != nil {
 		return nil, err
@@ -104,6 +105,7 @@ func statusTLS(o ServeOptions, z zoocfg.TLS) (*ops.TLS, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrConfig, err)
 	}
+
 	secure := &ops.TLS{Roots: []*x509.Certificate{cert.Leaf}, ServerName: "*"}
 	if z.Auth == "need" {
 		secure.Certificate = &cert

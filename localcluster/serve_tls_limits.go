@@ -56,6 +56,7 @@ func parseTLSVersions(names []string) ([]uint16, error) {
 			return nil, fmt.Errorf("%w: ssl.enabledProtocols: %s is not supported: expected TLSv1.2 or TLSv1.3", ErrConfig, name)
 		}
 	}
+
 	if len(versions) == 0 {
 		return []uint16{tls.VersionTLS12, tls.VersionTLS13}, nil
 	}

@@ -20,6 +20,7 @@ type loadedTLS struct {
 func reloadingTLSConfig(z zoocfg.TLS, first *tls.Config, logf func(string, ...any)) *tls.Config {
 	var current atomic.Pointer[loadedTLS]
 	current.Store(&loadedTLS{config: first})
+
 	forClient := func(*tls.ClientHelloInfo) (*tls.Config, error) {
 		last := current.Load()
 		next := &loadedTLS{config: last.config}
@@ -28,6 +29,7 @@ func reloadingTLSConfig(z zoocfg.TLS, first *tls.Config, logf func(string, ...an
 		if next.stores == last.stores {
 			return last.config, nil
 		}
+
 		config, err := tlsConfig(z)
 		if err != nil {
 			logf("cannot reload the certificates, so the previous ones stay in use: %v", err)
@@ -37,5 +39,6 @@ func reloadingTLSConfig(z zoocfg.TLS, first *tls.Config, logf func(string, ...an
 		current.Store(next)
 		return next.config, nil
 	}
+
 	return &tls.Config{MinVersion: tls.VersionTLS12, GetConfigForClient: forClient}
 }

@@ -30,11 +30,13 @@ func (c *Cluster) OwnerOf(ctx context.Context, path string) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
+
 	conn, err := ops.Dial(ctx, ops.Config{Servers: st.Servers})
 	if err != nil {
 		return 0, err
 	}
 	defer func() { _ = conn.Close() }() // the session is used only for reading
+
 	stat, ok, err := conn.Exists(ctx, path)
 	switch {
 	case err != nil:
@@ -81,11 +83,13 @@ var apacheAlternatives = map[string]string{
 func (s *supervisor) sendSessionOp(ctx context.Context, nodes []*node, op string, session int64) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
+
 	done := 0
 	for _, n := range nodes {
 		if !s.isActive(n) {
 			continue
 		}
+
 		s.mu.Lock()
 		p := n.proc
 		s.mu.Unlock()
@@ -98,6 +102,7 @@ func (s *supervisor) sendSessionOp(ctx context.Context, nodes []*node, op string
 		}
 		done += affected
 	}
+
 	s.logf("%s session 0x%x: the servers reported %d affected sessions or connections", op, uint64(session), done)
 	return done, nil
 }
@@ -109,6 +114,7 @@ func (p *process) execute(ctx context.Context, o instruction) (done int, err err
 	if err != nil {
 		return 0, err
 	}
+
 	err = pollUntil(ctx, func() (bool, error) {
 		answer := p.control.result(seq)
 		switch {

@@ -22,11 +22,14 @@ func TestSessionResumesAfterDisconnectButNotAfterExpiry(t *testing.T) {
 	c, st := startCluster(t, ctx, localcluster.Spec{Name: "sessions", Size: 3})
 	client, watcher := wiretest.Connect(t, st.Servers[1], sessionMillis), wiretest.Connect(t, st.Servers[2], sessionMillis)
 	client.Must(wire.OpCreate, wiretest.Create("/e", "", wire.FlagEphemeral))
+
 	owner, err := c.OwnerOf(ctx, "/e")
 	require.NoError(t, err, "OwnerOf(/e)")
 	require.Equal(t, client.Resp.SessionID, owner, "OwnerOf(/e)")
+
 	must.Get(c.Disconnect(ctx, owner))(t)
 	client.Closed()
+
 	resume := func() *wiretest.Client {
 		back, err := wiretest.Dial(t, st.Servers[0])
 		if err == nil {
@@ -37,6 +40,7 @@ func TestSessionResumesAfterDisconnectButNotAfterExpiry(t *testing.T) {
 	}
 	back := resume()
 	back.Must(wire.OpExists, wiretest.Read("/e"))
+
 	watcher.Must(wire.OpSync, &wire.PathRequest{Path: "/e"})
 	watcher.Must(wire.OpExists, wiretest.ReadWatch("/e"))
 	must.Get(c.Expire(ctx, owner))(t)
@@ -45,6 +49,7 @@ func TestSessionResumesAfterDisconnectButNotAfterExpiry(t *testing.T) {
 	assert.Equal(t, "/e", e.Path, "watch event after Expire: Path")
 	back.Closed()
 	assert.Zero(t, resume().Resp.SessionID, "session ID when resuming an expired session")
+
 	_, err = c.Expire(ctx, owner)
 	assert.ErrorIs(t, err, localcluster.ErrNoSession, "expire the session a second time")
 }
@@ -66,8 +71,10 @@ func TestSuperUserBypassesACLs(t *testing.T) {
 			c := wiretest.Connect(t, st.Servers[0], sessionMillis)
 			c.Must(wire.OpCreate, &wire.CreateRequest{Path: "/a", ACL: []wire.ACL{{Perms: wire.PermAll, Scheme: "digest", ID: "x:y"}}})
 			assert.Equal(t, wire.CodeNoAuth, c.Call(wire.OpGetData, wiretest.Read("/a")).Err, "a read without the password")
+
 			c.Must(wire.OpAuth, &wire.AuthRequest{Scheme: "digest", Auth: []byte("root:pw")})
 			c.Must(wire.OpGetData, wiretest.Read("/a"))
+
 			_, _, err := localcluster.Up(ctx, localcluster.Spec{Name: "super", Super: "root:other"})
 			assert.ErrorIs(t, err, localcluster.ErrBadSpec, "Up with a different superuser password")
 		})

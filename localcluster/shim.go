@@ -36,6 +36,7 @@ func WriteShim(dir, program string) error {
 	if strings.ContainsAny(program, "\n\x00") {
 		return errtext.New(ErrBadSpec, "cannot write the wrapper scripts: the program path %q contains a newline or NUL character", program)
 	}
+
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err

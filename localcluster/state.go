@@ -64,6 +64,7 @@ func clustersDir() (string, error) {
 		}
 		return "", fmt.Errorf("%w: %s is not defined, or is not an absolute path", ErrNoFolder, variable)
 	}
+
 	dir := filepath.Join(base, "clusters")
 	err := errors.Join(checkOwner(filepath.Dir(dir)), checkOwner(dir))
 	if err != nil && !errors.Is(err, ErrUntrusted) {
@@ -113,10 +114,12 @@ func readState(dir string) (*clusterState, error) {
 	if err != nil {
 		return nil, &StateError{file, err}
 	}
+
 	var s clusterState
 	if err := json.Unmarshal(b, &s); err != nil {
 		return nil, &StateError{file, fmt.Errorf("the file is corrupt: %w", err)}
 	}
+
 	switch {
 	case s.Format != stateFormat:
 		return nil, &StateError{file, fmt.Errorf("the file has format version %d, but this zooctl supports version %d", s.Format, stateFormat)}
@@ -179,6 +182,7 @@ func WithServer(addrs []string) (found string, err error) {
 	if err != nil {
 		return "", err
 	}
+
 	for _, name := range all {
 		dir, err := clusterDir(name)
 		if err != nil {
@@ -191,6 +195,7 @@ func WithServer(addrs []string) (found string, err error) {
 		if !slices.ContainsFunc(addrs, s.hasClientAddress) {
 			continue
 		}
+
 		if found == "" {
 			found = name
 		} else if hasSupervisor(context.Background(), dir) {
@@ -206,10 +211,12 @@ func clusterNames() ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	entries, err := os.ReadDir(r)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}
+
 	var all []string
 	for _, e := range entries {
 		if e.IsDir() && checkName(e.Name()) == nil {

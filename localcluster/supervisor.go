@@ -213,10 +213,12 @@ func openForAppend(file string) (*os.File, error) {
 func (s *supervisor) serve(ctx context.Context, ready func() error) int {
 	go s.acceptRequests(ctx)                 // returns when the listener is closed
 	defer func() { _ = s.control.Close() }() // it may already be closed
+
 	if err := ready(); err != nil {
 		s.logf("cannot report readiness to the caller: %v", err)
 		return s.shutdownForExit(s.Fresh)
 	}
+
 	ticker := time.NewTicker(dirCheckInterval)
 	defer ticker.Stop()
 	for {
@@ -255,6 +257,7 @@ func (s *supervisor) shutdown(remove bool) error {
 	s.mu.Lock()
 	all := append([]*node{}, s.nodes...)
 	s.mu.Unlock()
+
 	var wg sync.WaitGroup
 	for _, n := range all {
 		if remove {
@@ -295,6 +298,7 @@ func (s *supervisor) logEvent(what string, n *node, more string) {
 		pid = n.proc.pid
 	}
 	s.mu.Unlock()
+
 	line, _ := json.Marshal(struct { // cannot fail for strings and numbers
 		Time  time.Time `json:"time"`
 		Event string    `json:"event"`
@@ -319,6 +323,7 @@ func (s *supervisor) bindClientPorts(ports *portBlock) ([]net.Listener, error) {
 	if s.State.Ports != nil {
 		return rebind(host, s.State.Ports)
 	}
+
 	if defaultPorts := portRange(defaultClientPort, s.State.Size); !s.Temporary && !portsOverlap(defaultPorts, s.Avoid) {
 		if all, err := listenAll(host, defaultPorts); err == nil {
 			return all, nil
@@ -336,10 +341,12 @@ func tailLog(file string, lines int) []string {
 		return nil
 	}
 	defer f.Close()
+
 	if info, err := f.Stat(); err == nil && info.Size() > limit {
 		_, _ = f.Seek(-limit, io.SeekEnd) // on failure, the file is read from the start
 	}
 	b, _ := io.ReadAll(io.LimitReader(f, limit)) // after an error, show the part that was read
+
 	all := strings.Split(strings.TrimRight(string(b), "\n"), "\n")
 	if all[0] == "" {
 		return nil

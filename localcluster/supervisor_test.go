@@ -18,8 +18,10 @@ func TestSecondSupervisorShutdownDoesNotDeadlock(t *testing.T) {
 	lock := must.Get(lockDir(dir))(t)
 	s := &supervisor{operationSemaphore: make(chan struct{}, 1), shutdownDone: make(chan struct{}), lock: lock}
 	s.Dir = dir
+
 	require.NoError(t, s.shutdown(true)) // simulate the shutdown that Cluster.Down requests
 	require.False(t, isCurrentLock(s.lock, s.Dir), "the lock file still exists after shutdown")
+
 	done := make(chan error, 1)
 	go func() { done <- s.shutdown(false) }() // simulate the shutdown that the missing lock file triggers
 	close(s.shutdownDone)                     // signal that the first shutdown has finished

@@ -52,6 +52,7 @@ func closeInherited() {
 	}
 	names, _ := dir.Readdirnames(-1) // after an error, close those that were listed
 	_ = dir.Close()
+
 	for _, name := range names {
 		fd, err := strconv.Atoi(name)
 		if err != nil || fd <= 2 {

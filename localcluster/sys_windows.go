@@ -66,11 +66,13 @@ func reservePort(addr string) (io.Closer, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var family int32 = windows.AF_INET6
 	var at windows.Sockaddr = &windows.SockaddrInet6{Port: a.Port, Addr: [16]byte(a.IP.To16())}
 	if v4 := a.IP.To4(); v4 != nil {
 		family, at = windows.AF_INET, &windows.SockaddrInet4{Port: a.Port, Addr: [4]byte(v4)}
 	}
+
 	socket, err := windows.WSASocket(family, windows.SOCK_STREAM, 0, nil, 0, windows.WSA_FLAG_NO_HANDLE_INHERIT)
 	if err != nil {
 		return nil, err

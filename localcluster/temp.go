@@ -27,6 +27,7 @@ func TempDir(name string) (dir string, remove func() error, err error) {
 // createLockedTempDir creates a temporary directory and takes the lock that marks it as in use.
 func createLockedTempDir(name string) (string, *flock.Flock, error) {
 	removeAbandonedTempDirs()
+
 	for {
 		dir, err := os.MkdirTemp("", tempPrefix+name)
 		if err != nil {
@@ -59,6 +60,7 @@ func removeAbandonedTempDirs() {
 		if _, err := os.Lstat(lockFile(dir)); err != nil {
 			continue // still being created, or not ours
 		}
+
 		if lock, err := lockDir(dir); err == nil {
 			_ = removeLocked(dir, lock)
 		}

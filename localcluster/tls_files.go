@@ -105,6 +105,7 @@ func issueCertificate(c, parent *x509.Certificate, parentKey *ecdsa.PrivateKey) 
 	if parentKey == nil {
 		parentKey = key
 	}
+
 	if c.SerialNumber, err = rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 120)); err != nil {
 		return nil, nil, err
 	}
@@ -120,6 +121,7 @@ func loadTLS(dir, certFile string) (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	ca, err := os.ReadFile(filepath.Join(dir, caFile))
 	if err != nil {
 		return nil, err
@@ -128,6 +130,7 @@ func loadTLS(dir, certFile string) (*tls.Config, error) {
 	if !pool.AppendCertsFromPEM(ca) {
 		return nil, fmt.Errorf("%s has no certificate", filepath.Join(dir, caFile))
 	}
+
 	return &tls.Config{
 		MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{cert}, RootCAs: pool, ClientCAs: pool, ClientAuth: tls.VerifyClientCertIfGiven,
 	}, nil

@@ -42,6 +42,7 @@ func checkMode(path string, forbidden fs.FileMode, chmod string) error {
 		if err != nil {
 			return err
 		}
+
 		uid, known := userdir.Owner(info)
 		switch {
 		case !known:

@@ -35,12 +35,15 @@ func TestClusterDirectoryWritableByOthersIsRejected(t *testing.T) {
 				if name != "world-writable" && os.Getuid() != 0 {
 					t.Skip("only root can change a directory's owner")
 				}
+
 				state := t.TempDir()
 				t.Setenv("XDG_STATE_HOME", state)
 				require.NoError(t, os.MkdirAll(filepath.Join(state, "zooctl/clusters/mine"), 0o700))
+
 				// Use an invalid cluster size, so that no server starts. Up validates the directory before the size.
 				_, _, err := localcluster.Up(t.Context(), localcluster.Spec{Name: "mine", Size: 99})
 				require.ErrorIs(t, err, localcluster.ErrBadSpec, "Up in a trusted directory")
+
 				require.NoError(t, makeUntrusted(filepath.Join(state, level)))
 				_, _, err = localcluster.Up(t.Context(), localcluster.Spec{Name: "mine", Size: 99})
 				assert.ErrorIs(t, err, localcluster.ErrUntrusted, "Up in an untrusted directory")

@@ -36,9 +36,11 @@ func TestStartingClusterFailsIfPortIsInUse(t *testing.T) {
 			l := testport.Listen(t)
 			defer l.Close()
 			port := l.Addr().(*net.TCPAddr).Port
+
 			_, _, err := localcluster.Up(ctx, localcluster.Spec{Name: "taken", Size: 1, Ports: []int{port}, Engine: engine})
 			require.ErrorIs(t, err, localcluster.ErrPortInUse, "Up on a port that is in use")
 			require.ErrorContains(t, err, strconv.Itoa(port), "Up on a port that is in use")
+
 			_, err = localcluster.Open("taken")
 			assert.ErrorIs(t, err, localcluster.ErrNoCluster, "Open after a failed Up")
 		})
@@ -51,6 +53,7 @@ func TestConcurrentClustersGetSeparateServers(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
 			ctx := useTempStateDir(t)
+
 			var wg sync.WaitGroup
 			var all [3]localcluster.Status
 			for i := range all {
@@ -64,6 +67,7 @@ func TestConcurrentClustersGetSeparateServers(t *testing.T) {
 			if t.Failed() {
 				return
 			}
+
 			for i, st := range all {
 				c := dial(t, ctx, st.Servers...)
 				_, err := c.Create(ctx, "/mine", nil, ops.CreateOptions{})
@@ -79,6 +83,7 @@ func TestFailedClusterStartReportsServerLogAndLeavesNoProcess(t *testing.T) {
 	ctx := useTempStateDir(t)
 	c, st := startCluster(t, ctx, localcluster.Spec{Name: "broken", Size: 3})
 	require.NoError(t, c.Down(ctx, true))
+
 	files, err := filepath.Glob(st.Dir + "/nodes/2/data/wal/*.log")
 	require.NoError(t, err, "write-ahead log files of server 2")
 	require.NotEmpty(t, files, "write-ahead log files of server 2")
@@ -87,6 +92,7 @@ func TestFailedClusterStartReportsServerLogAndLeavesNoProcess(t *testing.T) {
 		b[200+i] ^= 0xff
 	}
 	require.NoError(t, os.WriteFile(files[0], b, 0o600))
+
 	_, _, err = localcluster.Up(ctx, localcluster.Spec{Name: "broken"})
 	bad, ok := errors.AsType[*localcluster.StartError](err)
 	require.True(t, ok, "Up with a corrupt log: got %v, want a *localcluster.StartError", err)
@@ -100,6 +106,7 @@ func TestStartingClusterWithCorruptStateFileFailsAndKeepsData(t *testing.T) {
 	ctx := useTempStateDir(t)
 	c, st := startCluster(t, ctx, localcluster.Spec{Name: "odd", Size: 1})
 	require.NoError(t, c.Down(ctx, true))
+
 	for _, text := range []string{"{", `{"format":99,"name":"odd"}`, `{"format":1,"name":"odd","engine":"embedded","size":1}`, ""} {
 		require.NoError(t, os.WriteFile(st.Dir+"/cluster.json", []byte(text), 0o600))
 		_, _, err := localcluster.Up(ctx, localcluster.Spec{Name: "odd"})
@@ -107,6 +114,7 @@ func TestStartingClusterWithCorruptStateFileFailsAndKeepsData(t *testing.T) {
 		require.True(t, ok, "Up with the state file %q: got %v, want a *localcluster.StateError", text, err)
 		assert.Equal(t, filepath.Join(st.Dir, "cluster.json"), bad.File, "Up with the state file %q: File", text)
 		require.DirExists(t, st.Dir+"/nodes/1/data", "data directory after Up with the state file %q", text)
+
 		list, err := localcluster.List(ctx)
 		require.NoError(t, err, "List with the state file %q", text)
 		require.Len(t, list, 1, "List with the state file %q", text)
@@ -123,6 +131,7 @@ func TestKilledServerKeepsItsPortReserved(t *testing.T) {
 			c, st := startCluster(t, ctx, localcluster.Spec{Name: "seats", Size: 3, Engine: engine})
 			dial(t, ctx, st.Servers[0]) // this connection lingers on the port after the kill
 			must.Get(c.Kill(ctx, []string{"1"}))(t)
+
 			if l, err := net.Listen("tcp", st.Servers[0]); err == nil {
 				l.Close()
 				if runtime.GOOS != "darwin" { // zooctl does not reserve the ports of stopped servers on macOS
@@ -132,6 +141,7 @@ func TestKilledServerKeepsItsPortReserved(t *testing.T) {
 			if _, err := net.DialTimeout("tcp", st.Servers[0], testwait.Timeout/4); !tcp.IsRefused(err) {
 				t.Errorf("connect to a killed server: got %v, want connection refused", err)
 			}
+
 			must.Get(c.Start(ctx, []string{"1"}))(t)
 			conn := dial(t, ctx, st.Servers[0])
 			_, err := conn.Create(ctx, "/a", nil, ops.CreateOptions{})
@@ -142,7 +152,9 @@ func TestKilledServerKeepsItsPortReserved(t *testing.T) {
 
 func TestConcurrentAttemptsToStartAClusterStartItOnce(t *testing.T) {
 	testkind.Embedded(t, "the test does not use the Apache engine")
+
 	ctx := useTempStateDir(t)
+
 	var (
 		wg      sync.WaitGroup
 		mu      sync.Mutex
@@ -182,6 +194,7 @@ func TestInvalidClusterOptionsAndServerNamesAreRejected(t *testing.T) {
 		_, _, err := localcluster.Up(ctx, spec)
 		assert.ErrorIs(t, err, localcluster.ErrBadSpec, "Up(%+v)", spec)
 	}
+
 	c, _ := startCluster(t, ctx, localcluster.Spec{Name: "small", Size: 1})
 	_, err := c.Kill(ctx, []string{"7"})
 	assert.ErrorIs(t, err, localcluster.ErrNoNode, "kill an unknown server")
@@ -205,9 +218,11 @@ func TestApacheInstallationPathIsResolvedAgainstWorkingDirectory(t *testing.T) {
 	ctx := useTempStateDir(t)
 	c, st := startCluster(t, ctx, localcluster.Spec{Name: "java", Size: 1})
 	require.NoError(t, c.Down(ctx, true))
+
 	file := filepath.Join(st.Dir, "cluster.json")
 	b := must.Get(os.ReadFile(file))(t)
 	require.NoError(t, os.WriteFile(file, bytes.Replace(b, []byte("embedded"), []byte("apache"), 1), 0o600))
+
 	dir := t.TempDir()
 	t.Chdir(dir)
 	_, _, err := localcluster.Up(ctx, localcluster.Spec{Name: "java", Dist: "none"})

@@ -25,12 +25,14 @@ func toWireError(err error) *wireError {
 	if err == nil {
 		return nil
 	}
+
 	if e, ok := errors.AsType[*StartError](err); ok {
 		return &wireError{Kind: "start", Text: e.Reason, Node: e.Node, Log: e.Log}
 	}
 	if e, ok := errors.AsType[*StateError](err); ok {
 		return &wireError{Kind: "state", Text: e.Err.Error(), File: e.File}
 	}
+
 	for kind, sentinel := range sentinelErrors {
 		if errors.Is(err, sentinel) {
 			return &wireError{Kind: kind, Text: err.Error()}
@@ -44,12 +46,14 @@ func (e *wireError) decode() error {
 	if e == nil {
 		return nil
 	}
+
 	switch e.Kind {
 	case "start":
 		return &StartError{e.Node, e.Text, e.Log}
 	case "state":
 		return &StateError{e.File, errors.New(e.Text)}
 	}
+
 	if sentinel, ok := sentinelErrors[e.Kind]; ok {
 		return &remoteError{e.Text, sentinel}
 	}

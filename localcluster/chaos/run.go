@@ -48,6 +48,7 @@ type Run struct {
 // under test encounters a fault. status is the status of the ready cluster.
 func Start(ctx context.Context, c *localcluster.Cluster, status localcluster.Status, schedule iter.Seq[Round]) *Run {
 	ctx, cancel := context.WithCancel(ctx)
+
 	r := &Run{cluster: c, cancel: cancel, wasLeader: make(map[int]bool)}
 	for _, n := range status.Nodes {
 		r.wasLeader[n.ID] = n.State == "leader"

@@ -79,6 +79,7 @@ func Minority(size int, cuts bool) Mix {
 	if cuts {
 		kinds = append(kinds, Isolate)
 	}
+
 	return func(rng *rand.Rand, round int) Round {
 		f := Fault{Kind: Pick(rng, kinds), Servers: pickMinority(rng, size)}
 		switch {
@@ -89,6 +90,7 @@ func Minority(size int, cuts bool) Mix {
 		default:
 			f.Lasts = Between(rng, 100, 1200)
 		}
+
 		// Heal first, because starting servers waits for a quorum. With the leader still paused, that wait
 		// would last for all of syncLimit.
 		return Round{Faults: []Fault{f}, HealFirst: true, Rest: Between(rng, 250, 600)}

@@ -32,6 +32,7 @@ func TestScheduledFaultsAreBriefAndAffectOnlyMinorityOfServers(t *testing.T) {
 			status.Nodes = append(status.Nodes, localcluster.NodeStatus{ID: id, State: "follower"})
 		}
 		roles := rolesOf(status)
+
 		for _, r := range rounds(1, size, true) {
 			f := r.Faults[0]
 			unknown := slices.ContainsFunc(f.Servers, func(role string) bool { return roles[role] == "" })

@@ -82,6 +82,7 @@ func Watches(t testing.TB, servers string) (sum int) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		_, rest, ok := strings.Cut(text, "zk_watch_count\t")
 		var n int
 		if _, err := fmt.Sscan(rest, &n); !ok || err != nil {

@@ -34,6 +34,7 @@ func Cluster(t testing.TB, n int) (cluster *localcluster.Cluster, servers string
 	fixture.ReportNoProxy(t)
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)
 	defer cancel()
+
 	cluster, status, err := localcluster.Temporary(ctx, specOfSize(n))
 	if err != nil {
 		t.Fatal(err)
@@ -45,6 +46,7 @@ func Cluster(t testing.TB, n int) (cluster *localcluster.Cluster, servers string
 			t.Error(err)
 		}
 	})
+
 	return cluster, strings.Join(status.Servers, ",")
 }
 
@@ -78,6 +80,7 @@ func borrowEnsemble(t testing.TB, n int) (servers string) {
 		servers, idleEnsembles.all[key] = all[len(all)-1], all[:len(all)-1]
 	}
 	idleEnsembles.mu.Unlock()
+
 	if servers == "" {
 		_, status, err := localcluster.Temporary(ctx, specOfSize(n))
 		if err != nil {
@@ -105,6 +108,7 @@ func borrowEnsemble(t testing.TB, n int) (servers string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, name := range names {
 		if name == "zookeeper" {
 			continue

@@ -21,6 +21,7 @@ import (
 func TestEnsembleSurvivesSingleServerFaults(t *testing.T) {
 	zk := clustertest.New(t, clustertest.Size(3), clustertest.Super("root", "pw"))
 	conn := zk.Connect()
+
 	writes := 0
 	write := func() {
 		t.Helper()
@@ -31,26 +32,32 @@ func TestEnsembleSurvivesSingleServerFaults(t *testing.T) {
 		})
 	}
 	session := conn.SessionID()
+
 	// Test zk.Disconnect before the other faults, because it needs a connected client. Once a server has been paused
 	// and resumed, an election or a delayed connect request can disconnect the client at any time.
 	if clustertest.Engine() == "embedded" {
 		zk.Disconnect(session)
 		write()
 	}
+
 	zk.Pause("1")
 	conn.Cut() // a client of the paused server would wait for two thirds of its session timeout
 	write()
 	zk.Heal()
+
 	if clustertest.Engine() == "embedded" {
 		zk.Isolate("leader")
 		write()
 		zk.Heal()
 	}
+
 	zk.Kill("leader")
 	write()
 	zk.Start("all")
+
 	assert.GreaterOrEqual(t, len(clustertest.Children(t, conn, "/")), writes, "znodes after the writes")
 	assert.Equal(t, session, conn.SessionID(), "session after the faults")
+
 	if clustertest.Engine() == "embedded" {
 		expired := zk.Connect(20 * time.Second)
 		zk.Expire(expired.SessionID())
@@ -63,6 +70,7 @@ func TestEnsembleAcceptsTLSClients(t *testing.T) {
 	testkind.Embedded(t, "only embedded servers are given certificates")
 	zk := clustertest.New(t, clustertest.TLS())
 	servers, config := zk.TLS()
+
 	ask := func() {
 		t.Helper()
 		conn, err := tls.Dial("tcp", servers, config)
@@ -71,7 +79,9 @@ func TestEnsembleAcceptsTLSClients(t *testing.T) {
 		must.Get(conn.Write([]byte("srvr")))(t)
 		assert.Contains(t, string(must.Get(io.ReadAll(conn))(t)), "Mode: standalone", "reply to srvr")
 	}
+
 	ask()
+
 	zk.Kill("1")
 	zk.Start("1")
 	ask()

@@ -28,10 +28,12 @@ func (e *Ensemble) Proxy() *Proxy {
 	t := e.t
 	t.Helper()
 	e.hasProxy.Store(true)
+
 	seed, err := fault.DefaultSeed(os.Getenv)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	p, err := fixture.Start(e.servers, "", seed)
 	if err != nil {
 		t.Fatal(err)
@@ -43,6 +45,7 @@ func (e *Ensemble) Proxy() *Proxy {
 			t.Log(p.Report())
 		}
 	})
+
 	return &Proxy{t, p}
 }
 
@@ -126,6 +129,7 @@ func (p *Proxy) addRule(text string, optional bool) *Fault {
 	if bad, ok := errors.AsType[*fault.SyntaxError](err); ok {
 		p.t.Fatalf("invalid fault rule %q: %s; for example: %s", text, bad.Reason, bad.Example)
 	}
+
 	p.t.Cleanup(func() {
 		p.t.Helper()
 		rule.Cancel()
@@ -133,6 +137,7 @@ func (p *Proxy) addRule(text string, optional bool) *Fault {
 			p.t.Error(err)
 		}
 	})
+
 	return &Fault{p.t, rule}
 }
 

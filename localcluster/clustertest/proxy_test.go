@@ -36,21 +36,26 @@ func TestFaultRuleThatNeverFiresFailsTheTestUnlessOptional(t *testing.T) {
 		_, err := conn.Create(t.Context(), path, nil, ops.CreateOptions{})
 		return err
 	}
+
 	refusal := proxy.Fault("error NoAuth create /jobs")
 	proxy.Fault("lose-reply create /job/* once")
 	proxy.OptionalFault("expire /never")
+
 	assert.ErrorIs(t, create("/jobs"), ops.ErrNoAuth, "create while the rule is active")
 	refusal.Wait()
 	refusal.Remove()
 	assert.NoError(t, errors.Join(create("/jobs"), create("/jobs/a")), "create after the rule was removed")
 	assert.Empty(t, recorded.errors, "failures before cleanup")
+
 	if !slices.ContainsFunc(proxy.Trace(), func(l clustertest.TraceLine) bool { return l.Path == "/jobs/a" && l.Result == "ok" }) {
 		t.Errorf("Trace() = %v, want a successful request for /jobs/a", proxy.Trace())
 	}
+
 	if clustertest.Engine() == "embedded" { // restarting Apache ZooKeeper would take seconds
 		zk.Restart("1")
 		clustertest.Children(t, conn, "/jobs")
 	}
+
 	for _, end := range slices.Backward(recorded.cleanups) {
 		end()
 	}
@@ -66,9 +71,11 @@ func TestProxyInjectsNoFaultsDuringTestCleanup(t *testing.T) {
 	proxy.Connect()
 	proxy.Fault("delay 1ms closeSession")
 	proxy.Fault("expire /removed").Remove()
+
 	for _, end := range slices.Backward(recorded.cleanups) {
 		end()
 	}
+
 	assert.Contains(t, recorded.errors, "'delay 1ms closeSession' never fired", "failures after cleanup")
 	assert.Equal(t, 2, strings.Count(recorded.errors, "never fired"), "unfired rules in %q", recorded.errors)
 }
@@ -96,9 +103,11 @@ func TestWaitReturnsOnceExpireAfterHasDeletedEphemeralZnode(t *testing.T) {
 	zk := clustertest.New(t)
 	proxy := zk.Proxy()
 	expiry := proxy.Fault("expire-after create /member")
+
 	_, err := proxy.Connect().Create(t.Context(), "/member", nil, ops.CreateOptions{Ephemeral: true})
 	assert.NoError(t, err, "create /member")
 	expiry.Wait()
+
 	_, _, err = zk.Connect().Get(t.Context(), "/member")
 	assert.ErrorIs(t, err, ops.ErrNoNode, "get /member")
 }

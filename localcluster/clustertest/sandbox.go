@@ -19,6 +19,7 @@ func Sandbox() (conn *ops.Conn, stop func()) {
 	if err != nil {
 		panic(err)
 	}
+
 	return conn, func() {
 		_ = conn.Close()
 		_ = cluster.Down(ctx, false) // on failure, the cluster is still removed when this process exits

@@ -105,6 +105,7 @@ func Embedded(t testing.TB, n int, configure func(*server.Config)) string {
 			return err == nil && strings.Contains(reply, "Zookeeper version")
 		})
 	}
+
 	return strings.Join(addrs, ",")
 }
 

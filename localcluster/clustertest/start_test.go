@@ -40,6 +40,7 @@ func TestStartRemovesFilesOfKilledTestProcess(t *testing.T) {
 		found, _ := filepath.Glob(os.TempDir() + "/*") // Glob fails only if the pattern is malformed
 		return found
 	}
+
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestServerHelperProcess$")
 	cmd.Env = append(os.Environ(), helperEnvVar+"=yes")
 	out, err := cmd.StdoutPipe()
@@ -48,10 +49,12 @@ func TestStartRemovesFilesOfKilledTestProcess(t *testing.T) {
 	for sc := bufio.NewScanner(out); sc.Scan() && sc.Text() != "started"; {
 		t.Log(sc.Text())
 	}
+
 	left := directories()
 	clustertest.Start(t, 1)
 	require.Len(t, left, 1, "directories of the subprocess")
 	assert.Len(t, directories(), 2, "directories while the subprocess is running")
+
 	require.NoError(t, cmd.Process.Kill())
 	_ = cmd.Wait() // the error only reports the SIGKILL
 	clustertest.Start(t, 1)

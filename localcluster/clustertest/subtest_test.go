@@ -23,12 +23,14 @@ func TestInjectedFaultsDoNotAffectSubtestCleanup(t *testing.T) {
 		_, _, err := conn.Exists(t.Context(), "/a")
 		return errors.Is(err, ops.ErrNoAuth)
 	}
+
 	t.Run("at N", func(t *testing.T) {
 		view := proxy.For(t)
 		view.Fault("error NoAuth exists at 2")
 		assert.Equal(t, []bool{false, true, false}, []bool{rejected(), rejected(), rejected()}, "which requests were rejected")
 		assert.Len(t, view.Trace(), 3, "the subtest's trace")
 	})
+
 	t.Run("cleanup", func(t *testing.T) {
 		view := proxy.For(t)
 		view.OptionalFault("error NoAuth exists")
@@ -44,6 +46,7 @@ func TestInjectedFaultsDoNotAffectSubtestCleanup(t *testing.T) {
 	if rejected() {
 		t.Error("a rule outlived its subtest")
 	}
+
 	t.Run("outage", func(t *testing.T) {
 		t.Cleanup(func() {
 			if _, err := wiretest.Word(ensemble.Servers(), "ruok"); err != nil {

@@ -70,12 +70,14 @@ func (s *Server) startHTTPServers() {
 			}
 		})
 	}
+
 	if s.cfg.Admin != nil {
 		left, _ := dirfiles.Match(s.cfg.DataDir, snapshotPattern) // on failure, the files are removed at the next start
 		for _, name := range left {
 			_ = os.Remove(name) // a temporary snapshot file left by a server that was killed
 		}
 	}
+
 	add(s.cfg.Admin, &adminHandler{s: s, snapshotLimiter: rateLimiter{interval: s.cfg.AdminInterval}, restoreLimiter: rateLimiter{interval: s.cfg.AdminInterval}})
 	registry := metrics.NewRegistry(s.samples)
 	add(s.cfg.Metrics, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { serveMetrics(registry, w, r) }))
@@ -125,6 +127,7 @@ func (a *adminHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	name = strings.TrimPrefix(name, "/")
+
 	switch r.Method {
 	case http.MethodGet, http.MethodHead, http.MethodPost:
 	case http.MethodTrace:
@@ -137,6 +140,7 @@ func (a *adminHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		return
 	}
+
 	if name == "" {
 		a.writeIndexPage(w)
 		return

@@ -16,11 +16,13 @@ func (a *adminHandler) authorize(r *http.Request) (status int, reason string) {
 	if header == "" {
 		return http.StatusUnauthorized, "Auth info is missing for the command"
 	}
+
 	id, ok := a.authenticate(header, r.RemoteAddr)
 	if !ok {
 		a.s.stats.authFailed.Add(1)
 		return http.StatusUnauthorized, "Not authenticated"
 	}
+
 	a.s.mu.RLock()
 	defer a.s.mu.RUnlock()
 	if root := a.s.tree.Node("/"); root != nil && !a.s.cfg.SkipACL {

@@ -95,6 +95,7 @@ func (s *Server) adminConnections(brief bool) jsonObject {
 				{"min_latency", x.min.Milliseconds()}, {"avg_latency", x.average().Milliseconds()}, {"max_latency", x.max.Milliseconds()},
 			}...)
 		}
+
 		if _, ok := c.nc.(*tls.Conn); ok {
 			secure = append(secure, o)
 		} else {

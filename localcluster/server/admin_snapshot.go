@@ -86,9 +86,11 @@ func writeTempSnapshot(dir string, write func(io.Writer) error) (*os.File, int64
 		_ = write(failingWriter{err}) // write must be called even on failure, to release the in-memory snapshot
 		return nil, 0, err
 	}
+
 	// Unlink the file now, so that it cannot outlive the response or a crash. This fails on Windows, where
 	// closeAndRemove deletes it later.
 	_ = os.Remove(f.Name())
+
 	err = write(f)
 	size := int64(0)
 	if err == nil {
@@ -121,6 +123,7 @@ func (a *adminHandler) restore(w http.ResponseWriter, r *http.Request) adminResp
 		a.s.stats.restoreLimited.Add(1)
 		return adminResponse{status: http.StatusTooManyRequests}
 	}
+
 	began := time.Now()
 	zxid, err := a.restoreFromRequest(w, r)
 	if err != nil {
@@ -132,6 +135,7 @@ func (a *adminHandler) restore(w http.ResponseWriter, r *http.Request) adminResp
 		}
 		return adminResponse{status: status}
 	}
+
 	a.s.stats.restoreTime.Observe(time.Since(began))
 	return adminResponse{fields: jsonObject{{"last_zxid", zxid}}}
 }

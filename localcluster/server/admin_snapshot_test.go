@@ -29,6 +29,7 @@ import (
 func TestRestoringSnapshotReplacesDataOnEveryServer(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	e := startAdmin(t, 3, defaultConfig)
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/a", "before", 0))
@@ -36,6 +37,7 @@ func TestRestoringSnapshotReplacesDataOnEveryServer(t *testing.T) {
 		c.Must(wire.OpCreate, wiretest.Create(fmt.Sprintf("/a/%d", i), strings.Repeat("x", 100_000), 0))
 	}
 	last := c.Must(wire.OpCreate, wiretest.Create("/a/e", "", 1)).Zxid
+
 	res, snap := httpRequest(t, "GET", e.admins[0]+"/commands/snapshot", "digest a:b", nil)
 	require.Equal(t, http.StatusOK, res.StatusCode, "snapshot response: StatusCode")
 	require.Equal(t, fmt.Sprintf("0x%x", last), res.Header.Get("last_zxid"), "snapshot response")
@@ -47,6 +49,7 @@ func TestRestoringSnapshotReplacesDataOnEveryServer(t *testing.T) {
 	}
 	left, _ := filepath.Glob(filepath.Join(e.dirs[0], "admin-*"))
 	assert.Empty(t, left, "leftover temporary files")
+
 	c.Must(wire.OpSetData, &wire.SetDataRequest{Path: "/a", Data: []byte("after"), Version: -1})
 	after := c.Must(wire.OpCreate, wiretest.Create("/b", "", 0)).Zxid
 	follower := 0
@@ -55,11 +58,13 @@ func TestRestoringSnapshotReplacesDataOnEveryServer(t *testing.T) {
 			follower = i
 		}
 	}
+
 	for name, bad := range map[string]string{"empty": "", "garbage": "garbage", "truncated": snap[:len(snap)-1], "trailing data": snap + "x", "corrupt": snap[:50_000] + "!" + snap[50_001:]} {
 		res, _ := httpRequest(t, "POST", e.admins[follower]+"/commands/restore", "digest a:b", []byte(bad))
 		assert.Equal(t, http.StatusInternalServerError, res.StatusCode, "status after restoring an invalid snapshot (%s)", name)
 	}
 	c.Must(wire.OpExists, wiretest.Read("/b")) // the failed restores changed neither the data nor the session
+
 	res, body := httpRequest(t, "POST", e.admins[follower]+"/commands/restore", "digest a:b", []byte(snap))
 	var restored struct {
 		Last int64 `json:"last_zxid"`
@@ -68,6 +73,7 @@ func TestRestoringSnapshotReplacesDataOnEveryServer(t *testing.T) {
 	require.Equal(t, http.StatusOK, res.StatusCode, "restore response %q: StatusCode", body)
 	require.Greater(t, restored.Last, after, "restore response %q: Last", body)
 	c.Closed()
+
 	check := func() {
 		t.Helper()
 		for i, addr := range e.clients {
@@ -83,6 +89,7 @@ func TestRestoringSnapshotReplacesDataOnEveryServer(t *testing.T) {
 		}
 	}
 	check()
+
 	// The restored snapshot contains the client's session, so the client can resume that session.
 	back, err := wiretest.Dial(t, e.clients[2])
 	if err == nil {
@@ -90,6 +97,7 @@ func TestRestoringSnapshotReplacesDataOnEveryServer(t *testing.T) {
 	}
 	require.NoError(t, err)
 	back.Must(wire.OpExists, wiretest.Read("/a/e"))
+
 	for i := range e.servers {
 		e.stop(i)
 	}
@@ -106,6 +114,7 @@ func TestRestoringSnapshotReplacesDataOnEveryServer(t *testing.T) {
 func TestRestoringSnapshotSucceedsDespiteLeaderChange(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	var restores atomic.Int32
 	e := startAdmin(t, 3, func(cfg *server.Config) {
 		log := cfg.OnMessage
@@ -116,10 +125,12 @@ func TestRestoringSnapshotSucceedsDespiteLeaderChange(t *testing.T) {
 			}
 		}
 	})
+
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/a", "before", 0))
 	_, snap := httpRequest(t, "GET", e.admins[0]+"/commands/snapshot", "digest a:b", nil)
 	c.Must(wire.OpSetData, &wire.SetDataRequest{Path: "/a", Data: []byte("after"), Version: -1})
+
 	leader := e.leader()
 	follower, other := (leader+1)%3, (leader+2)%3
 	// A server without a leader rejects the request, so isolate the leader only after the follower has accepted the
@@ -131,6 +142,7 @@ func TestRestoringSnapshotSucceedsDespiteLeaderChange(t *testing.T) {
 			{Peer: uint64(other + 1), Mute: true, Deaf: true},
 		})
 	})
+
 	require.Contains(t, answer, "last_zxid", "restore response")
 	for _, i := range []int{follower, other} {
 		c := wiretest.Connect(t, e.clients[i], sessionMillis)
@@ -147,11 +159,13 @@ func restoreAfter(t *testing.T, admin, snapshot string, accepted func()) string 
 	conn := must.Get((&net.Dialer{}).DialContext(t.Context(), "tcp", strings.TrimPrefix(admin, "http://")))(t)
 	defer conn.Close()
 	require.NoError(t, conn.SetDeadline(time.Now().Add(testwait.Timeout)))
+
 	fmt.Fprintf(conn, "POST /commands/restore HTTP/1.1\r\nHost: localhost\r\nAuthorization: digest a:b\r\n"+
 		"Connection: close\r\nExpect: 100-continue\r\nContent-Length: %d\r\n\r\n", len(snapshot))
 	in := bufio.NewReader(conn)
 	line, err := in.ReadString('\n')
 	require.Contains(t, line, " 100 ", "first response line (read error: %v)", err)
+
 	accepted()
 	fmt.Fprint(conn, snapshot)
 	answer := must.Get(io.ReadAll(in))(t)
@@ -166,10 +180,12 @@ func TestRestoredSessionFromAnotherEnsembleCannotBeResumed(t *testing.T) {
 	c := wiretest.Connect(t, from.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/e", "", 1))
 	_, snap := httpRequest(t, "GET", from.admins[0]+"/commands/snapshot", "digest a:b", nil)
+
 	wiretest.Connect(t, to.clients[0], sessionMillis)
 	res, body := httpRequest(t, "POST", to.admins[0]+"/commands/restore", "digest a:b", []byte(snap))
 	require.Equal(t, http.StatusOK, res.StatusCode, "status of the restore response %q", body)
 	wiretest.Connect(t, to.clients[0], sessionMillis).Must(wire.OpExists, wiretest.Read("/e"))
+
 	for _, password := range [][]byte{nil, make([]byte, wire.PasswordLen), c.Resp.Password} {
 		resumed, err := wiretest.Dial(t, to.clients[0])
 		if err == nil {
@@ -187,13 +203,16 @@ func TestWritesAfterRestoreGetHigherZxidsThanTheSnapshot(t *testing.T) {
 		source.stop(0)
 		source.restart(0)
 	}
+
 	c := wiretest.Connect(t, source.clients[0], sessionMillis)
 	ahead := c.Must(wire.OpCreate, wiretest.Create("/far", "", 0)).Zxid
 	_, snap := httpRequest(t, "GET", source.admins[0]+"/commands/snapshot", "digest a:b", nil)
+
 	target := startAdmin(t, 1, defaultConfig)
 	wiretest.Connect(t, target.clients[0], sessionMillis)
 	res, body := httpRequest(t, "POST", target.admins[0]+"/commands/restore", "digest a:b", []byte(snap))
 	require.Equal(t, http.StatusOK, res.StatusCode, "status of the restore response %q", body)
+
 	last := ahead
 	for i := range 3 {
 		c := wiretest.Connect(t, target.clients[0], sessionMillis)

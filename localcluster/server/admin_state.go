@@ -16,6 +16,7 @@ func (s *Server) adminStats() jsonObject {
 	s.mu.RLock()
 	zxid, nodes := s.tree.LastZxid(), s.tree.NodeCount()
 	s.mu.RUnlock()
+
 	lat, replies := s.stats.latency(), sizeStatsJSON(s.replySizes())
 	o := jsonObject{
 		{"version", s.version()}, {"read_only", s.mode(st) == modeReadOnly},
@@ -70,6 +71,7 @@ func (s *Server) adminVoters() jsonObject {
 			if p.Observer {
 				continue
 			}
+
 			elections := jsonArray{}
 			if p.Election != "" {
 				elections = jsonArray{p.Election}
@@ -106,9 +108,11 @@ func (s *Server) adminZabState() jsonObject {
 	if s.isStandalone() || !s.hasLeader() || !ok {
 		return jsonObject{{"voting", false}, {"zabstate", ""}}
 	}
+
 	s.mu.RLock()
 	zxid := s.tree.LastZxid()
 	s.mu.RUnlock()
+
 	o := jsonObject{{"myid", s.cfg.ID}, {"is_leader", st.Leader == st.ID}, {"quorum_address", multiAddressJSON(p.Addr)}}
 	if p.Election != "" {
 		o = append(o, keyValue{"election_address", multiAddressJSON(p.Election)})

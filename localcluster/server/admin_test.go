@@ -59,6 +59,7 @@ func httpRequest(t *testing.T, method, url, auth string, body []byte) (*http.Res
 	if auth != "" {
 		req.Header.Set("Authorization", auth)
 	}
+
 	res := must.Get(http.DefaultClient.Do(req))(t)
 	defer res.Body.Close()
 	b := must.Get(io.ReadAll(res.Body))(t)
@@ -72,6 +73,7 @@ func TestAdminServerStatusCodesAndBodiesMatchApache(t *testing.T) {
 	t.Parallel()
 	e := startAdmin(t, 1, defaultConfig)
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)
+
 	const digest = "digest a:b"
 	for _, x := range []struct {
 		method, path, auth string
@@ -109,13 +111,16 @@ func TestAdminServerStatusCodesAndBodiesMatchApache(t *testing.T) {
 		assert.Equal(t, x.status, res.StatusCode, "%s %s with authorization %q: StatusCode", x.method, x.path, x.auth)
 		assert.Equal(t, x.body, body, "%s %s with authorization %q", x.method, x.path, x.auth)
 	}
+
 	if n := mntrValue(t, e.clients[0], "auth_failed_count"); n != 3 {
 		t.Errorf("%v failed authentications, want 3", n)
 	}
+
 	_, index := httpRequest(t, "GET", e.admins[0]+"/commands", "", nil)
 	const firstLinks = "<a href=\"/commands/configuration\">configuration</a>\n<br/>\n<a href=\"/commands/connection_stat_reset\">"
 	assert.Regexp(t, "^"+regexp.QuoteMeta(firstLinks), index, "command index")
 	assert.Equal(t, 28, strings.Count(index, "\n<br/>\n"), "number of commands in the index %q", index)
+
 	// The admin commands below must report the client's connection, watch and ephemeral znode.
 	c.Must(wire.OpCreate, wiretest.Create("/w", "", 1))
 	c.Must(wire.OpGetData, wiretest.ReadWatch("/w"))
@@ -141,21 +146,25 @@ func TestServerReportsItsConfiguration(t *testing.T) {
 		cfg.LogDir, cfg.MaxConns, cfg.MinTimeout, cfg.MaxTimeout = logs, 17, 3*time.Second, 50*time.Second
 		cfg.Secure, cfg.TLS = secure, &tls.Config{Certificates: []tls.Certificate{cert}}
 	})
+
 	wiretest.Connect(t, e.clients[0], sessionMillis)
 	_, port, _ := net.SplitHostPort(secure.Addr().String())
 	got, _ := wiretest.Word(e.clients[0], "conf")
 	for _, want := range []string{"dataDir=" + e.dirs[0], "dataLogDir=" + logs, "maxClientCnxns=17", "minSessionTimeout=3000", "maxSessionTimeout=50000", "secureClientPort=" + port} {
 		assert.Contains(t, got, "\n"+want+"\n", "conf response")
 	}
+
 	_, got = httpRequest(t, "GET", e.admins[0]+"/commands/configuration", "", nil)
 	for _, want := range []string{`"data_dir" : ` + strconv.Quote(e.dirs[0]), `"data_log_dir" : ` + strconv.Quote(logs), `"max_client_cnxns" : 17`, `"min_session_timeout" : 3000`, `"max_session_timeout" : 50000`} {
 		assert.Contains(t, got, want, "configuration response")
 	}
+
 	var data, log int
 	got, _ = wiretest.Word(e.clients[0], "dirs")
 	must.Get(fmt.Sscanf(got, "datadir_size: %d\nlogdir_size: %d\n", &data, &log))(t)
 	assert.NotEqual(t, data, log, "dirs must measure the two directories separately")
 	assert.NotZero(t, log, "logdir_size")
+
 	c := must.Get(wiretest.Dial(t, secure.Addr().String()))(t)
 	c.Encrypt(&tls.Config{InsecureSkipVerify: true}) // the test certificate has no subject alternative name to verify
 	require.NoError(t, c.Hello(wire.ConnectRequest{Timeout: sessionMillis}))
@@ -169,8 +178,10 @@ func TestServerReportsItsConfiguration(t *testing.T) {
 func TestAdminCommandsThatNeedQuorumReportNotServingWithoutIt(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	e := startAdmin(t, 3, defaultConfig)
 	survivor := e.loseQuorum(t)
+
 	for path, want := range map[string]string{
 		"srvr": "{\n  \"command\" : \"srvr\",\n  \"error\" : \"This ZooKeeper instance is not currently serving requests\"\n}", "ruok": "not currently serving requests",
 		"snapshot": "not currently serving requests", "env": "zookeeper.version", "gtmk": "306", "zabstate": "\"zabstate\" : \"\"", "mntr": "\"server_state\"", "sysp": "\"system_properties\"",
@@ -186,6 +197,7 @@ func TestAdminCommandsThatNeedQuorumReportNotServingWithoutIt(t *testing.T) {
 func TestAdminServerEnforcesRateAndSizeLimits(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	e := startAdmin(t, 1, func(cfg *server.Config) { cfg.AdminInterval = time.Hour })
 	wiretest.Connect(t, e.clients[0], sessionMillis)
 	for i, want := range []int{200, 429, 429} {
@@ -193,20 +205,24 @@ func TestAdminServerEnforcesRateAndSizeLimits(t *testing.T) {
 			t.Errorf("snapshot %d: %d, want %d", i+1, res.StatusCode, want)
 		}
 	}
+
 	for i, want := range []int{500, 429} {
 		if res, _ := httpRequest(t, "POST", e.admins[0]+"/commands/restore", "ip", nil); res.StatusCode != want {
 			t.Errorf("restore %d: %d, want %d", i+1, res.StatusCode, want)
 		}
 	}
+
 	for key, want := range map[string]float64{"snapshot_rate_limited_count": 2, "restore_rate_limited_count": 1, "restore_error_count": 1, "snapshot_error_count": 0} {
 		assert.Equal(t, want, mntrValue(t, e.clients[0], key), "mntr value of %s", key)
 	}
+
 	off := startAdmin(t, 1, func(cfg *server.Config) { cfg.NoSnapshot, cfg.NoRestore = true, true })
 	wiretest.Connect(t, off.clients[0], sessionMillis)
 	for method, path := range map[string]string{"GET": "snapshot", "POST": "restore"} {
 		res, _ := httpRequest(t, method, off.admins[0]+"/commands/"+path, "ip", nil)
 		assert.Equal(t, http.StatusServiceUnavailable, res.StatusCode, "status of the disabled command %s", path)
 	}
+
 	open := startAdmin(t, 1, func(cfg *server.Config) { cfg.AdminPath = "/zk/" })
 	wiretest.Connect(t, open.clients[0], sessionMillis)
 	res, _ := httpRequest(t, "POST", open.admins[0]+"/zk/restore", "ip", make([]byte, 60<<20+1))
@@ -220,12 +236,14 @@ func TestAdminServerRespondsAfterSlowUpload(t *testing.T) {
 	t.Parallel()
 	e := startAdmin(t, 1, defaultConfig)
 	wiretest.Connect(t, e.clients[0], sessionMillis)
+
 	web := httptest.NewUnstartedServer(e.servers[0].AdminHandler())
 	web.Listener.Close()
 	web.Listener = testport.Listen(t)
 	web.Config.WriteTimeout = time.Nanosecond // this timeout starts after the request header, so every upload exceeds it
 	web.Start()
 	defer web.Close()
+
 	res, _ := httpRequest(t, "POST", web.URL+"/commands/restore", "ip", []byte("no snapshot"))
 	assert.Equal(t, http.StatusInternalServerError, res.StatusCode, "status after restoring an invalid snapshot")
 }
@@ -235,18 +253,22 @@ func TestAdminServerRespondsAfterSlowUpload(t *testing.T) {
 func TestServerShutdownDoesNotWaitForStalledSnapshotDownload(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	e := startAdmin(t, 1, defaultConfig)
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	for i := range 100 {
 		c.Must(wire.OpCreate, wiretest.Create(fmt.Sprintf("/%d", i), strings.Repeat("x", 200_000), 0))
 	}
+
 	nc := must.Get(net.Dial("tcp", strings.TrimPrefix(e.admins[0], "http://")))(t)
 	defer nc.Close()
 	must.Get(io.WriteString(nc, "GET /commands/snapshot HTTP/1.1\r\nHost: x\r\nAuthorization: ip\r\n\r\n"))(t)
 	must.Get(nc.Read(make([]byte, 1)))(t) // read only the first byte of 20 MB
+
 	began := time.Now()
 	e.stop(0)
 	t.Logf("stopped after %v", time.Since(began))
+
 	require.NoError(t, os.WriteFile(filepath.Join(e.dirs[0], "admin-snapshot-1.tmp"), nil, 0o600))
 	e.restart(0)
 	left, _ := filepath.Glob(filepath.Join(e.dirs[0], "admin-*"))
@@ -261,12 +283,14 @@ func TestPrometheusEndpointExportsStandardZooKeeperMetrics(t *testing.T) {
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/a", "12345", 0))
 	c.Must(wire.OpGetData, wiretest.ReadWatch("/a"))
+
 	leaders := 0
 	for i, url := range e.metrics {
 		waitForResponse(t, e.clients[i], "mntr", "zk_znode_count\t6\n")
 		res, body := httpRequest(t, "GET", url+"/metrics", "", nil)
 		require.Equal(t, http.StatusOK, res.StatusCode, "GET /metrics: StatusCode")
 		require.Equal(t, "text/plain; version=0.0.4; charset=utf-8", res.Header.Get("Content-Type"), "GET /metrics")
+
 		line := regexp.MustCompile(`^[a-z_]+(_count|_sum|\{quantile="0\.\d+"\})? (NaN|-?\d+(\.\d+)?(e[+-]\d+)?)$`)
 		have, kinds := map[string]string{}, map[string]string{}
 		for l := range strings.Lines(body) {
@@ -284,6 +308,7 @@ func TestPrometheusEndpointExportsStandardZooKeeperMetrics(t *testing.T) {
 			assert.False(t, twice, "the metric %s is reported twice", name)
 			have[name] = value
 		}
+
 		names := strings.Fields(`znode_count num_alive_connections approximate_data_size watch_count election_time_count fsynctime_sum fsynctime_count
 			snapshottime_sum avg_latency min_latency max_latency outstanding_requests packets_received packets_sent ephemerals_count quorum_size uptime global_sessions
 			readlatency{quantile="0.5"} readlatency{quantile="0.9"} readlatency{quantile="0.99"} readlatency_count readlatency_sum updatelatency{quantile="0.99"} election_time_sum
@@ -298,6 +323,7 @@ func TestPrometheusEndpointExportsStandardZooKeeperMetrics(t *testing.T) {
 			leaders++
 			names = append(names, "learners", "leader_uptime", "last_proposal_size", "max_proposal_size", "min_proposal_size")
 		}
+
 		for _, n := range names {
 			assert.Contains(t, have, n, "metrics of server %d", i+1)
 		}
@@ -315,8 +341,10 @@ func TestPrometheusEndpointExportsStandardZooKeeperMetrics(t *testing.T) {
 		} else {
 			assert.Equal(t, "0", have["watch_count"], "watch_count of server %d", i+1)
 		}
+
 		res, _ = httpRequest(t, "GET", url+"/other", "", nil)
 		assert.Equal(t, http.StatusNotFound, res.StatusCode, "status of GET /other")
 	}
+
 	assert.Equal(t, 1, leaders, "number of servers with leader metrics")
 }

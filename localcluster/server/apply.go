@@ -41,12 +41,14 @@ func decodeTxn(b []byte, t *tree.Txn) bool {
 	if len(b) < txnHeaderSize {
 		return false
 	}
+
 	t.Session = int64(binary.BigEndian.Uint64(b))
 	t.Conn = binary.BigEndian.Uint64(b[8:])
 	t.Seq = binary.BigEndian.Uint32(b[16:])
 	t.Op = wire.Op(binary.BigEndian.Uint32(b[20:]))
 	t.Rules = tree.Rules(b[24])
 	length := int(binary.BigEndian.Uint16(b[25:])) // length of the identities
+
 	b = b[txnHeaderSize:]
 	if len(b) < length {
 		return false
@@ -74,6 +76,7 @@ func (m *stateMachine) Apply(e consensus.Entry) {
 		if !decodeTxn(p, &txn) {
 			continue // malformed; servers never propose such a payload
 		}
+
 		if txn.Op == wire.OpRestore {
 			restored = s.applyRestore(&txn, now) || restored
 			continue
@@ -92,6 +95,7 @@ func (m *stateMachine) Apply(e consensus.Entry) {
 	s.mu.Unlock()
 
 	s.flushDirtyConns()
+
 	if len(e.Payloads) == 0 {
 		s.closeLostReconfigs(e.Term)
 		s.failLostRestores(e.Term)
@@ -206,6 +210,7 @@ func (c *conn) answerQueuedReads(now time.Time) {
 			c.out.close()
 			return
 		}
+
 		r := c.dequeueLocked()
 		ok := c.s.handleRead(readRequest{c, wire.RequestHeader{Xid: r.xid, Op: r.op}, r.encodedIDs}, r.body)
 		c.recordQueued(&r, now)
@@ -223,6 +228,7 @@ func (c *conn) replyToWrite(r pendingRequest, res *tree.Result) {
 		c.reply(h, nil)
 		return
 	}
+
 	switch r.op {
 	case wire.OpCreate, wire.OpSync:
 		body := wire.CreateResponse{Path: res.Path}
@@ -263,6 +269,7 @@ func (s *Server) snapshot(passwords bool) (write func(io.Writer) error, zxid int
 	}
 	zxid = s.tree.LastZxid()
 	s.mu.Unlock()
+
 	return func(w io.Writer) error {
 		p := &chunkWriter{to: w}
 		s.mu.RLock()
@@ -312,11 +319,13 @@ func (m *stateMachine) Restore(r io.Reader) error {
 	if err != nil {
 		return err
 	}
+
 	s.publishConfiguredAddresses(t)
 	s.mu.Lock()
 	s.tree = t
 	s.storeTargetMembers()
 	s.mu.Unlock()
+
 	s.failRestoresUnknown()
 	s.closeAllConns()
 	return nil

@@ -85,6 +85,7 @@ func (c *conn) handleAuth(h wire.RequestHeader, d *wire.Decoder) bool {
 	if d.Err() != nil {
 		return false
 	}
+
 	ok := false
 	switch r.Scheme {
 	case schemeIP:
@@ -98,6 +99,7 @@ func (c *conn) handleAuth(h wire.RequestHeader, d *wire.Decoder) bool {
 		c.out.closeGracefully()
 		return false
 	}
+
 	c.replyOutOfOrder(wire.ReplyHeader{Xid: h.Xid}, nil)
 	return true
 }

@@ -52,6 +52,7 @@ func TestServerDisconnectsOnlyTheClientThatSendsInvalidBytes(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)
 	good := wiretest.Connect(t, e.clients[0], sessionMillis)
+
 	hello := wire.Frame(&wire.ConnectRequest{Timeout: sessionMillis, Password: make([]byte, 16)})
 	for name, b := range map[string][]byte{
 		"unknown command":              []byte("xxxx"),
@@ -73,6 +74,7 @@ func TestServerDisconnectsOnlyTheClientThatSendsInvalidBytes(t *testing.T) {
 			}
 		})
 	}
+
 	good.Must(wire.OpExists, wiretest.Read("/"))
 }
 
@@ -86,6 +88,7 @@ func TestServerDoesNotAllocateWholeFrameBeforeItsDataArrives(t *testing.T) {
 	e := startEnsemble(t, 1, tick)
 	wiretest.Connect(t, e.clients[0], sessionMillis)
 	before := heapInUse()
+
 	var conns []net.Conn
 	for range 500 {
 		nc := must.Get(net.Dial("tcp", e.clients[0]))(t)
@@ -93,7 +96,9 @@ func TestServerDoesNotAllocateWholeFrameBeforeItsDataArrives(t *testing.T) {
 		must.Get(nc.Write([]byte{0, 0x0f, 0xff, 0xff, 1}))(t)
 	}
 	wiretest.Connect(t, e.clients[0], sessionMillis) // a round trip gives the server time to read the earlier connections
+
 	assert.LessOrEqual(t, int64(heapInUse())-int64(before), int64(200<<20), "heap growth in bytes after 500 announced frames")
+
 	for _, nc := range conns {
 		nc.Close()
 	}
@@ -114,6 +119,7 @@ func TestServerMemoryStaysBoundedIfClientNeverReadsReplies(t *testing.T) {
 	good := wiretest.Connect(t, e.clients[0], sessionMillis)
 	good.Must(wire.OpCreate, wiretest.Create("/big", strings.Repeat("x", 500_000), 0))
 	nonReader := wiretest.Connect(t, e.clients[0], sessionMillis)
+
 	before := heapInUse()
 	_ = nonReader.Conn.SetWriteDeadline(time.Now().Add(2 * time.Second))
 	frame := wire.Frame(&wire.RequestHeader{Xid: 1, Op: wire.OpGetData}, wiretest.Read("/big"))
@@ -122,6 +128,7 @@ func TestServerMemoryStaysBoundedIfClientNeverReadsReplies(t *testing.T) {
 			break // the server has stopped reading, as it should
 		}
 	}
+
 	assert.LessOrEqual(t, int64(heapInUse())-int64(before), int64(64<<20), "heap growth in bytes with unread replies")
 	good.Must(wire.OpSetData, &wire.SetDataRequest{Path: "/big", Version: -1})
 }

@@ -83,6 +83,7 @@ func (s *Server) rebindClientListener(addr string) {
 	if err != nil || !ok {
 		return // the member has no client address
 	}
+
 	if ip := net.ParseIP(host); ip != nil && ip.IsUnspecified() {
 		host = oldAddr.IP.String() // keep the current interface instead of listening on all
 	}

@@ -94,6 +94,7 @@ func (c *conn) serve() {
 	if err != nil {
 		return
 	}
+
 	if word, ok := fourLetterWord(head); ok {
 		c.s.answerWord(c, word, br)
 		return
@@ -118,11 +119,13 @@ func (c *conn) serve() {
 		if !hasBufferedFrame(br) {
 			c.flush() // the next read may block
 		}
+
 		c.setReadOnlyDeadline()
 		if frame, err = wire.ReadFrame(br, c.s.cfg.MaxFrame, frame); err != nil {
 			c.recordDrop()
 			return
 		}
+
 		c.countReceived(len(frame))
 		if !c.handleRequest(frame) {
 			return
@@ -148,8 +151,10 @@ func (c *conn) handshake(frame []byte) bool {
 	if d.Err() != nil {
 		return false
 	}
+
 	c.countReceived(len(frame))
 	c.s.stats.connects.Add(1)
+
 	c.s.mu.RLock()
 	last := c.s.tree.LastZxid()
 	c.s.mu.RUnlock()
@@ -158,6 +163,7 @@ func (c *conn) handshake(frame []byte) bool {
 	if req.LastZxidSeen > last {
 		return false
 	}
+
 	req.Password = append([]byte(nil), req.Password...)
 	c.mu.Lock()
 	c.connectReq, c.connectReqAt = &req, time.Now()
@@ -194,6 +200,7 @@ func (c *conn) handleRequest(frame []byte) bool {
 	c.s.mu.RLock()
 	ok := c.s.handleRead(readRequest{c, h, *c.encodedIDs.Load()}, d.Rest())
 	c.s.mu.RUnlock()
+
 	if c.recordDirect(h, now) > flushThreshold {
 		c.out.flush(true)
 		ok = ok && c.out.waitBelow(maxUnsentBytes)
@@ -210,11 +217,13 @@ func (c *conn) submitWrite(h wire.RequestHeader, body []byte, now time.Time) boo
 	if !c.enqueueWrite(pendingRequest{xid: h.Xid, op: h.Op, size: len(body) + 64, receivedAt: now}) {
 		return false
 	}
+
 	c.seq++ // only the reader goroutine uses seq after the handshake
 	t := tree.Txn{Session: c.sessionID.Load(), Conn: c.nonce, Seq: c.seq, Op: h.Op, Rules: c.s.rules, Who: *c.encodedIDs.Load(), Body: body}
 	if h.Op == wire.OpReconfig {
 		return c.submitReconfig(&t)
 	}
+
 	c.hasUnflushedProposals = true
 	c.txnBuf = appendTxn(c.txnBuf[:0], &t)
 	err := c.s.node.Enqueue(c.txnBuf)

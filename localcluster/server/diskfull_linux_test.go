@@ -21,6 +21,7 @@ func TestFullDiskStopsTheServerAndLosesNothing(t *testing.T) {
 		fillDisk(t, dir, unix.ENOSPC, func() {}, func() { mount(unix.MS_REMOUNT, "size=200m") })
 		return
 	}
+
 	own := &syscall.SysProcAttr{Cloneflags: unix.CLONE_NEWNS | unix.CLONE_NEWUSER,
 		UidMappings: []syscall.SysProcIDMap{{HostID: os.Getuid(), Size: 1}}, GidMappings: []syscall.SysProcIDMap{{HostID: os.Getgid(), Size: 1}}}
 	probe := exec.Command("mount", "-t", "tmpfs", "tmpfs", t.TempDir())
@@ -28,5 +29,6 @@ func TestFullDiskStopsTheServerAndLosesNothing(t *testing.T) {
 	if out, err := probe.CombinedOutput(); err != nil {
 		t.Skipf("needs a file system in a user namespace: %v %s", err, out)
 	}
+
 	assert.NoError(t, runInSubprocess(t, own))
 }

@@ -45,11 +45,13 @@ func TestFileSizeLimitStopsServerWithoutDataLoss(t *testing.T) {
 		require.NoError(t, runInSubprocess(t, nil))
 		return
 	}
+
 	signal.Ignore(unix.SIGXFSZ) // make the write return an error instead of killing the process
 	var old unix.Rlimit
 	require.NoError(t, unix.Getrlimit(unix.RLIMIT_FSIZE, &old))
 	limit := old
 	limit.Cur = 3 << 20 // smaller than one log segment
+
 	fillDisk(t, dir, unix.EFBIG,
 		func() { require.NoError(t, unix.Setrlimit(unix.RLIMIT_FSIZE, &limit)) },
 		func() { require.NoError(t, unix.Setrlimit(unix.RLIMIT_FSIZE, &old)) })
@@ -62,6 +64,7 @@ func fillDisk(t *testing.T, dir string, want error, fill, relieve func()) {
 	e.stop(0)
 	e.dirs[0] = dir
 	e.restart(0)
+
 	acked := e.writeUntilStopped(fill)
 	s := e.servers[0]
 	err := s.Err()
@@ -69,6 +72,7 @@ func fillDisk(t *testing.T, dir string, want error, fill, relieve func()) {
 	assert.ErrorContains(t, err, dir, "error that stopped the server")
 	assert.NotZero(t, acked, "number of acknowledged writes")
 	t.Logf("after %d writes: %v", acked, s.Err())
+
 	e.stop(0)
 	relieve()
 	e.restart(0)
@@ -88,6 +92,7 @@ func (e *ensemble) writeUntilStopped(limit func()) (acked int) {
 	e.t.Helper()
 	c := e.connect(0)
 	limit()
+
 	for {
 		c.Send(wire.OpCreate, wiretest.Create(fmt.Sprintf("/n%d", acked), largeValue(), 0))
 		r, err := c.TryRecv()
@@ -97,6 +102,7 @@ func (e *ensemble) writeUntilStopped(limit func()) (acked int) {
 		require.Equal(e.t, wire.CodeOK, r.Err, "reply to write %d", acked)
 		acked++
 	}
+
 	select {
 	case <-e.servers[0].Failed():
 	case <-time.After(testwait.Timeout):

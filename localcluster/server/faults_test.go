@@ -58,14 +58,17 @@ func (e *ensemble) isolate(i int) {
 func TestClientCanConnectDuringLeaderElection(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	e := startEnsemble(t, 3, 10*tick)
 	e.connect(0).Must(wire.OpCreate, wiretest.Create("/n", "", 0))
+
 	for range 5 {
 		lead := e.leader()
 		old, other := e.connect(lead), (lead+1)%3
 		if mode, _ := wiretest.Word(e.clients[lead], "srvr"); !strings.Contains(mode, "Mode: leader") {
 			continue // the leader has changed in the meantime
 		}
+
 		e.isolate(lead)
 		var cs [2]*wiretest.Client
 		var errs [2]error
@@ -75,10 +78,12 @@ func TestClientCanConnectDuringLeaderElection(t *testing.T) {
 			}
 		}
 		e.servers[lead].SetLinks(nil)
+
 		if errs[0] != nil || errs[1] != nil {
 			t.Logf("the handshakes failed: %v, %v", errs[0], errs[1])
 			continue
 		}
+
 		for _, c := range cs {
 			c.Must(wire.OpCreate, wiretest.Create("/n/e", "", wire.FlagEphemeral|wire.FlagSequential))
 		}
@@ -86,6 +91,7 @@ func TestClientCanConnectDuringLeaderElection(t *testing.T) {
 		assert.Equal(t, 2, strings.Count(got, "/n/e"), "number of ephemeral znodes in the dump %s", got)
 		return
 	}
+
 	t.Error("no handshake survived any of five elections")
 }
 
@@ -94,25 +100,31 @@ func TestClientCanConnectDuringLeaderElection(t *testing.T) {
 func TestIsolatedLeaderDisconnectsItsClients(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	e := startEnsemble(t, 3, tick)
 	e.connect(0).Must(wire.OpCreate, wiretest.Create("/n", "", 0))
+
 	acked := 0
 	for range 3 {
 		lead := e.leader()
 		old := e.connect(lead)
 		old.Must(wire.OpCreate, wiretest.Create(fmt.Sprintf("/n/%d", acked), "", 0))
 		acked++
+
 		e.isolate(lead)
 		old.Send(wire.OpCreate, wiretest.Create("/lost", "", 0)) // this write cannot reach a quorum
 		old.Closed()
+
 		next := e.leader(lead)
 		e.connect(next).Must(wire.OpCreate, wiretest.Create(fmt.Sprintf("/n/%d", acked), "", 0))
 		acked++
+
 		got, err := wiretest.Word(e.clients[lead], "srvr")
 		require.NoError(t, err, "srvr response of the isolated server")
 		assert.Equal(t, "This ZooKeeper instance is not currently serving requests\n", got, "srvr response of the isolated server")
 		c := must.Get(wiretest.Dial(t, e.clients[lead]))(t)
 		assert.Error(t, c.Hello(wire.ConnectRequest{Timeout: sessionMillis}), "open a session on the isolated server")
+
 		e.servers[lead].SetLinks(nil)
 		for i := range e.servers {
 			c := e.connect(i)

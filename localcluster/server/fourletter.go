@@ -83,6 +83,7 @@ func (cfg *Config) isWordEnabled(w string) bool {
 // br.
 func (s *Server) answerWord(c *conn, w string, br *bufio.Reader) {
 	c.countReceived(len(telnetClose))
+
 	var b strings.Builder
 	switch f := wordHandlers[w]; {
 	case !s.cfg.isWordEnabled(w):
@@ -98,6 +99,7 @@ func (s *Server) answerWord(c *conn, w string, br *bufio.Reader) {
 	default:
 		f.answer(s, &b, c)
 	}
+
 	out := c.out.lock()
 	c.out.unlock(append(out, b.String()...))
 	c.out.closeGracefully()

@@ -37,6 +37,7 @@ func (s *Server) sessionsByExpiry() map[int64][]int64 {
 			all[ms] = append(all[ms], id)
 		}
 	}
+
 	for _, ids := range all {
 		slices.Sort(ids)
 	}
@@ -47,6 +48,7 @@ func (s *Server) sessionsByExpiry() map[int64][]int64 {
 func (s *Server) dump(b *strings.Builder, _ *conn) {
 	b.WriteString("SessionTracker dump:\n")
 	s.dumpSessions(b)
+
 	b.WriteString("ephemeral nodes dump:\n")
 	s.mu.RLock()
 	ephemerals := s.tree.AllEphemerals()
@@ -59,6 +61,7 @@ func (s *Server) dump(b *strings.Builder, _ *conn) {
 			fmt.Fprintf(b, "\t%s\n", path)
 		}
 	}
+
 	b.WriteString("Connections dump:\n")
 	s.dumpConnections(b)
 }
@@ -111,6 +114,7 @@ func (s *Server) dumpConnections(b *strings.Builder) {
 		ms := roundUp(end, connectionTick).UnixMilli()
 		sets[ms] = append(sets[ms], c)
 	}
+
 	fmt.Fprintf(b, "Connections Sets (%d)/(%d):\n", len(sets), len(cs))
 	for _, ms := range sortedKeys(sets) {
 		fmt.Fprintf(b, "%d expire at %s:\n", len(sets[ms]), time.UnixMilli(ms).Format(javaDateLayout))

@@ -45,6 +45,7 @@ func buildTime() time.Time {
 			}
 		}
 	}
+
 	if exe, err := os.Executable(); err == nil {
 		if st, err := os.Stat(exe); err == nil {
 			return st.ModTime()
@@ -307,10 +308,12 @@ func (s *Server) environment() []envProperty {
 	dir, _ := os.Getwd()
 	var mem runtime.MemStats
 	runtime.ReadMemStats(&mem)
+
 	maxMemory := notAvailable
 	if limit := debug.SetMemoryLimit(-1); limit < math.MaxInt64 {
 		maxMemory = fmt.Sprintf("%dMB", limit>>20)
 	}
+
 	return []envProperty{
 		{"zookeeper.version", s.version()}, {"host.name", cmp.Or(host, notAvailable)},
 		{"java.version", notAvailable}, {"java.vendor", notAvailable}, {"java.home", notAvailable}, {"java.class.path", notAvailable}, {"java.library.path", notAvailable},

@@ -27,6 +27,7 @@ const allWords = "conf cons crst dirs dump envi gtmk hash isro mntr ruok srst sr
 func TestServerRunsOnlyWhitelistedFourLetterWords(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		words []string
 		ok    string
@@ -37,6 +38,7 @@ func TestServerRunsOnlyWhitelistedFourLetterWords(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			e := startWith(t, 1, tick, func(_ int, cfg *server.Config) { cfg.Words = c.words })
 			wiretest.Connect(t, e.clients[0], sessionMillis)
+
 			for _, w := range append(strings.Fields(allWords), "\xff\xf4\xff\xfd") {
 				called := strings.Replace(w, "\xff\xf4\xff\xfd", "telnet close", 1)
 				refusal := called + " is not executed because it is not in the whitelist.\n"
@@ -45,6 +47,7 @@ func TestServerRunsOnlyWhitelistedFourLetterWords(t *testing.T) {
 				assert.NoError(t, err, "send %q", w)
 				assert.Equal(t, want, got != refusal, "whether %q is allowed (response %q)", w, got)
 			}
+
 			got, err := wiretest.Word(e.clients[0], "xxxx")
 			assert.Empty(t, got, "response to an unknown command")
 			assert.NoError(t, err, "response to an unknown command")
@@ -55,8 +58,10 @@ func TestServerRunsOnlyWhitelistedFourLetterWords(t *testing.T) {
 func TestMostFourLetterWordsReportNotServingIfThereIsNoLeader(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	e := startEnsemble(t, 3, tick)
 	survivor := e.loseQuorum(t)
+
 	const notServing = "This ZooKeeper instance is not currently serving requests"
 	for _, w := range strings.Fields(allWords) {
 		want := notServing + "\n"
@@ -74,6 +79,7 @@ func TestMostFourLetterWordsReportNotServingIfThereIsNoLeader(t *testing.T) {
 		case "envi":
 			want = "Environment:\n"
 		}
+
 		got, err := wiretest.Word(e.clients[survivor], w)
 		assert.NoError(t, err, "send %s", w)
 		if w == "envi" {
@@ -111,23 +117,29 @@ func TestMntrCountersReflectClientActivity(t *testing.T) {
 	addr := e.clients[0]
 	c := wiretest.Connect(t, addr, sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/a", "12345", 0))
+
 	got, err := wiretest.Word(addr, "srst")
 	require.Equal(t, "Server stats reset.\n", got, "srst response (error: %v)", err)
+
 	for range 10 {
 		c.Must(wire.OpSetData, &wire.SetDataRequest{Path: "/a", Data: []byte("123456"), Version: -1})
 		c.Must(wire.OpGetData, wiretest.Read("/a"))
 		c.Must(wire.OpExists, wiretest.Read("/a"))
 	}
+
 	other := wiretest.Connect(t, addr, sessionMillis)
 	_ = other.Conn.Close() // disconnect without closing the session
 	waitForResponse(t, addr, "mntr", "zk_connection_drop_count\t1\n")
+
 	closing := wiretest.Connect(t, addr, sessionMillis)
 	closing.Must(wire.OpCloseSession, nil)
 	closing.Closed()
 	waitForResponse(t, addr, "mntr", "zk_num_alive_connections\t2\n")
+
 	big := wire.Frame(&wire.RequestHeader{Xid: 99, Op: wire.OpGetData}, wiretest.Read("/a"))
 	must.Get(c.Conn.Write(big))(t)
 	require.Len(t, c.Recv().Body, 4+6+68, "body of the getData reply")
+
 	for key, want := range map[string]float64{
 		"cnt_updatelatency": 10 + 2 + 1, "cnt_readlatency": 20 + 1, "commit_count": 10 + 2 + 1, "connection_request_count": 2, "connection_drop_count": 1,
 		"znode_count": 6, "approximate_data_size": float64(len("/" + "/zookeeper" + "/zookeeper/quota" + "/zookeeper/config" + "/a" + "123456")),
@@ -135,6 +147,7 @@ func TestMntrCountersReflectClientActivity(t *testing.T) {
 	} {
 		assert.Equal(t, want, mntrValue(t, addr, key), "mntr value of %s", key)
 	}
+
 	assert.GreaterOrEqual(t, mntrValue(t, addr, "cnt_fsynctime"), float64(10), "fsync count after ten sequential writes")
 	lo, avg, hi := mntrValue(t, addr, "min_latency"), mntrValue(t, addr, "avg_latency"), mntrValue(t, addr, "max_latency")
 	assert.Positive(t, avg, "avg_latency")
@@ -150,10 +163,12 @@ func TestMntrCountsElections(t *testing.T) {
 	for _, addr := range e.clients {
 		waitForResponse(t, addr, "srvr", "Mode: ")
 	}
+
 	other := e.clients[(leader+1)%3]
 	before, looked := mntrValue(t, other, "cnt_election_time"), mntrValue(t, other, "looking_count")
 	assert.GreaterOrEqual(t, before, 1.0, "cnt_election_time after the first election")
 	assert.GreaterOrEqual(t, looked, before, "looking_count after the first election")
+
 	e.stop(leader)
 	wiretest.Connect(t, other, sessionMillis)
 	assert.Greater(t, mntrValue(t, other, "cnt_election_time"), before, "cnt_election_time after the second election")
@@ -166,6 +181,7 @@ func TestGoZookeeperLibraryParsesRuokAndConsResponses(t *testing.T) {
 	e := startEnsemble(t, 1, tick)
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/a", "x", 0))
+
 	assert.Equal(t, []bool{true}, zk.FLWRuok(e.clients, testwait.Timeout), "FLWRuok")
 	all, _ := zk.FLWCons(e.clients, testwait.Timeout) // ignore the status: FLWCons fails on its own connection, which has no session
 	for _, s := range all {
@@ -182,6 +198,7 @@ func TestEveryServerAnswersCommonFourLetterWords(t *testing.T) {
 	for _, addr := range e.clients {
 		wiretest.Connect(t, addr, sessionMillis)
 	}
+
 	leaders := 0
 	for _, addr := range e.clients {
 		for w, want := range map[string]string{
@@ -206,11 +223,13 @@ func TestMntrCountsConnectedFollowers(t *testing.T) {
 	e := startEnsemble(t, 3, tick)
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/a", "x", 0))
+
 	leader := e.leader()
 	waitForResponse(t, e.clients[leader], "mntr", "zk_followers\t2\n")
 	got, _ := wiretest.Word(e.clients[leader], "srvr")
 	assert.Contains(t, got, "Proposal sizes last/min/max: ", "srvr response of the leader")
 	assert.NotContains(t, got, "-1/-1/-1", "srvr response of the leader")
+
 	e.stop((leader + 1) % 3)
 	waitForResponse(t, e.clients[leader], "mntr", "zk_followers\t1\n")
 }

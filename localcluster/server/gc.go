@@ -24,6 +24,7 @@ const quotaWarningInterval = time.Second
 func (s *Server) gcLoop(ctx context.Context) {
 	t := time.NewTicker(s.cfg.ContainerInterval)
 	defer t.Stop()
+
 	for {
 		statusChanged := s.nextStatusChange()
 		if st := s.status.Load(); st.Leader != st.ID {
@@ -36,6 +37,7 @@ func (s *Server) gcLoop(ctx context.Context) {
 			}
 			continue
 		}
+
 		select {
 		case <-ctx.Done():
 			return

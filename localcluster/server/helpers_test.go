@@ -50,6 +50,7 @@ func startWith(t testing.TB, n int, tick time.Duration, configure func(int, *ser
 		e.clients = append(e.clients, c.Addr().String())
 		e.peers = append(e.peers, server.Peer{ID: uint64(i + 1), Addr: p.Addr().String(), Client: c.Addr().String()})
 	}
+
 	t.Cleanup(e.stopAll)
 	for i := range n {
 		e.start(i, cls[i], pls[i])

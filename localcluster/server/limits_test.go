@@ -22,6 +22,7 @@ import (
 func TestGlobalOutstandingLimitBoundsPendingRequests(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	const limit, clients, each = 16, 4, 200
 	for name, bound := range map[string]int{"limited": limit, "default": 0} {
 		t.Run(name, func(t *testing.T) {
@@ -33,11 +34,13 @@ func TestGlobalOutstandingLimitBoundsPendingRequests(t *testing.T) {
 			defer func() {
 				assert.NoError(t, s.Stop())
 			}()
+
 			addr := l.Addr().String()
 			var all []*wiretest.Client
 			for range clients {
 				all = append(all, wiretest.Connect(t, addr, sessionMillis))
 			}
+
 			most := 0
 			// Send at least 20 rounds of requests. The case bound == 0 is the control, in which the server keeps its
 			// high default limit. That case continues until the backlog exceeds what the low limit would allow.
@@ -56,6 +59,7 @@ func TestGlobalOutstandingLimitBoundsPendingRequests(t *testing.T) {
 					}
 				}
 			}
+
 			t.Logf("peak number of pending requests: %d", most)
 			if bound > 0 {
 				assert.LessOrEqual(t, most, limit+clients, "peak number of pending requests")

@@ -95,6 +95,7 @@ func (o *outbox) drain(rest []byte) {
 					o.close()
 				}
 			}
+
 			o.mu.Lock()
 			if rest != nil {
 				o.recycle(rest)

@@ -34,13 +34,16 @@ func TestServerFinishesSendingReplyBeforeClosingConnection(t *testing.T) {
 			}
 			return sent.Write(b)
 		}
+
 		o.unlock(append(o.lock(), "refused"...))
 		go o.flush(true) // blocks until release is closed
 		synctest.Wait()
+
 		o.closeGracefully()
 		finished := make(chan struct{})
 		go func() { o.finish(); o.close(); close(finished) }()
 		synctest.Wait()
+
 		close(release)
 		<-finished
 		assert.Equal(t, "refused", sent.String(), "data sent before the connection closed")

@@ -36,11 +36,13 @@ func (c *conn) enqueueWrite(r pendingRequest) bool {
 	if !c.awaitSendBufferRoom() {
 		return false
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.awaitQueueRoom(r.size) {
 		return false
 	}
+
 	if len(c.queue) == 0 {
 		c.largestWrite = 0
 	}
@@ -78,10 +80,12 @@ func (c *conn) queueBehindWrite(h wire.RequestHeader, body []byte, now time.Time
 	if len(c.queue) == 0 {
 		return false, c.closed
 	}
+
 	c.mu.Unlock() // estimateReplySize takes the tree lock, which precedes c.mu in the lock order
 	open := c.awaitSendBufferRoom()
 	size := len(body) + 64 + c.estimateReplySize(h.Op, body)
 	c.mu.Lock()
+
 	if !open {
 		return false, true
 	}
@@ -91,6 +95,7 @@ func (c *conn) queueBehindWrite(h wire.RequestHeader, body []byte, now time.Time
 	if len(c.queue) == 0 { // the write was answered while this goroutine waited for room
 		return false, false
 	}
+
 	c.enqueueLocked(pendingRequest{xid: h.Xid, op: h.Op, body: append([]byte(nil), body...), encodedIDs: *c.encodedIDs.Load(), size: size, receivedAt: now})
 	return true, false
 }
@@ -104,6 +109,7 @@ func (c *conn) estimateReplySize(op wire.Op, body []byte) int {
 	case wire.OpGetData, wire.OpGetChildren, wire.OpGetChildren2:
 		d := wire.NewDecoder(body)
 		path := d.String()
+
 		c.s.mu.RLock()
 		defer c.s.mu.RUnlock()
 		var stat wire.Stat
@@ -149,6 +155,7 @@ func (c *conn) dequeueLocked() pendingRequest {
 	if len(c.queue) == 0 {
 		c.queue = nil
 	}
+
 	c.queuedBytes -= r.size
 	c.s.limits.queuedRequests.Add(-1)
 	c.queueShrunk.Signal()

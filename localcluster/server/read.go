@@ -49,6 +49,7 @@ func (s *Server) handleRead(a readRequest, body []byte) bool {
 		a.conn.out.closeGracefully()
 		return true
 	}
+
 	d := wire.NewDecoder(body)
 	code := f(s, a, &d)
 	if d.Err() != nil {

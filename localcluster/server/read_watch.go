@@ -25,6 +25,7 @@ func (s *Server) setWatches(a readRequest, d *wire.Decoder) wire.Code {
 			c.queueEvent(event, path, noZxid)
 		}
 	}
+
 	renew := func(paths []string, kind watch.Kind, changed wire.EventType, when func(wire.Stat) int64) {
 		for _, p := range paths {
 			switch n := s.tree.Node(p); {
@@ -87,6 +88,7 @@ func (s *Server) checkWatches(a readRequest, d *wire.Decoder) wire.Code {
 	if d.Err() != nil || r.Type < wire.WatcherChildren || r.Type > wire.WatcherRecursive {
 		return wire.CodeMarshallingError
 	}
+
 	findWatches := s.watches.Watches
 	if a.header.Op == wire.OpRemoveWatches {
 		findWatches = s.watches.Unwatch

@@ -21,6 +21,7 @@ func (s *Server) exists(a readRequest, d *wire.Decoder) wire.Code {
 	if strings.Contains(r.Path, "\x00") {
 		return wire.CodeBadArguments
 	}
+
 	n, code := s.findAndWatch(a, &r, watch.Data)
 	if code == wire.CodeNoNode && r.Watch {
 		s.watches.Add(watch.Data, watch.Once, r.Path, a.conn)
@@ -28,6 +29,7 @@ func (s *Server) exists(a readRequest, d *wire.Decoder) wire.Code {
 	if code != wire.CodeOK {
 		return code
 	}
+
 	stat := n.Stat()
 	return s.replyOK(a, stat.Append)
 }

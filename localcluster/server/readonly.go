@@ -104,12 +104,14 @@ func (c *conn) rejectWrite(h wire.RequestHeader, now time.Time) bool {
 	c.s.mu.RLock()
 	zxid := c.s.tree.LastZxid()
 	c.s.mu.RUnlock()
+
 	code := wire.CodeNotReadOnly
 	if h.Op == wire.OpCloseSession {
 		code = wire.CodeOK
 	}
 	c.reply(wire.ReplyHeader{Xid: h.Xid, Zxid: zxid, Err: code}, nil)
 	c.recordDirect(h, now)
+
 	if h.Op == wire.OpCloseSession {
 		c.out.closeGracefully()
 		return false

@@ -40,10 +40,12 @@ func (e *ensemble) connectReadOnly(i int, timeout int32) *wiretest.Client {
 func TestServerInReadOnlyModeServesReadsAndRejectsWrites(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	e := startAdmin(t, 3, func(cfg *server.Config) { cfg.ReadOnly = true })
 	global := e.connect(0)
 	global.Must(wire.OpCreate, wiretest.Create("/kept", "v", 0))
 	global.Must(wire.OpSync, wiretest.Read("/kept"))
+
 	e.servers[0].SetLinks([]server.Link{{Peer: 2, Mute: true, Deaf: true}, {Peer: 3, Mute: true, Deaf: true}})
 	global.Closed()
 
@@ -52,19 +54,23 @@ func TestServerInReadOnlyModeServesReadsAndRejectsWrites(t *testing.T) {
 	d := wire.NewDecoder(c.Must(wire.OpGetData, wiretest.Read("/kept")).Body)
 	got.Decode(&d)
 	assert.Equal(t, "v", string(got.Data), "data read in read-only mode")
+
 	for _, op := range []wire.Op{wire.OpCreate, wire.OpSetData, wire.OpDelete, wire.OpSync, wire.OpMulti, wire.OpReconfig} {
 		assert.Equal(t, wire.CodeNotReadOnly, c.Call(op, wiretest.Create("/no", "", 0)).Err, "reply to %v in read-only mode", op)
 	}
+
 	for word, want := range map[string]string{"isro": "ro", "srvr": "Mode: read-only", "mntr": "zk_server_state\tread-only"} {
 		got, err := wiretest.Word(e.clients[0], word)
 		require.NoError(t, err, "response to %s", word)
 		assert.Contains(t, got, want, "response to %s", word)
 	}
+
 	readOnly := regexp.MustCompile(`"read_only" *: *true`)
 	for _, command := range []string{"isro", "srvr", "stat"} {
 		_, body := httpRequest(t, http.MethodGet, e.admins[0]+"/commands/"+command, "", nil)
 		assert.Regexp(t, readOnly, body, "response to the admin command %s", command)
 	}
+
 	for name, req := range map[string]wire.ConnectRequest{
 		"a read-write client":                {Timeout: sessionMillis},
 		"a client with a replicated session": {Timeout: sessionMillis, SessionID: global.Resp.SessionID, Password: global.Resp.Password, ReadOnly: true},
@@ -73,6 +79,7 @@ func TestServerInReadOnlyModeServesReadsAndRejectsWrites(t *testing.T) {
 		x := must.Get(wiretest.Dial(t, e.clients[0]))(t)
 		assert.Error(t, x.Hello(req), "handshake of %s", name)
 	}
+
 	x, err := wiretest.Dial(t, e.clients[0])
 	if err == nil {
 		err = x.Hello(wire.ConnectRequest{Timeout: sessionMillis, SessionID: 4711, ReadOnly: true})
@@ -84,6 +91,7 @@ func TestServerInReadOnlyModeServesReadsAndRejectsWrites(t *testing.T) {
 	bye := e.connectReadOnly(0, sessionMillis)
 	bye.Must(wire.OpCloseSession, nil)
 	bye.Closed()
+
 	silent := e.connectReadOnly(0, 1000)
 	silent.Closed() // the idle session times out
 
@@ -100,12 +108,15 @@ func TestServerInReadOnlyModeServesReadsAndRejectsWrites(t *testing.T) {
 func TestReadOnlyModeIsOptIn(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	e := startWith(t, 3, tick, func(i int, cfg *server.Config) { cfg.ReadOnly = i == 1 })
 	e.connect(0)
+
 	e.isolate(0)
 	e.isolate(1)
 	e.connectReadOnly(1, sessionMillis)
 	waitForResponse(t, e.clients[0], "srvr", "not currently serving")
+
 	c, err := wiretest.Dial(t, e.clients[0])
 	if err == nil {
 		err = c.Hello(wire.ConnectRequest{Timeout: sessionMillis, ReadOnly: true})

@@ -20,12 +20,14 @@ import (
 func (c *conn) submitReconfig(t *tree.Txn) bool {
 	rules := tree.ReconfigRules{Enabled: c.s.cfg.Reconfig, Alone: c.s.cfg.Alone}
 	t.Body = append(rules.Append(nil), t.Body...)
+
 	c.reconfigTerm.Store(c.s.status.Load().Term)
 	defer c.reconfigTerm.Store(0)
 	c.s.wakeSweep()
 	if c.s.propose(t) != nil {
 		return false
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for !c.closed && len(c.queue) > 0 {
@@ -130,15 +132,18 @@ func (s *Server) answerReconfig(txn *tree.Txn, res *tree.Result, now time.Time) 
 		return
 	}
 	s.storeTargetMembers()
+
 	c := s.connByNonce(res.Asker)
 	if c == nil {
 		return
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed || len(c.queue) == 0 || !c.queue[0].reconfigApplied {
 		return
 	}
+
 	r := c.dequeueLocked()
 	c.replyToWrite(r, res)
 	c.recordQueued(&r, now)

@@ -25,10 +25,12 @@ func (e *ensemble) join() int {
 	i := len(e.servers)
 	c, p := testport.Listen(e.t), testport.Listen(e.t)
 	e.t.Cleanup(e.stopAll) // stop the servers before another test can reuse their ports
+
 	e.servers = append(e.servers, nil)
 	e.dirs = append(e.dirs, e.t.TempDir())
 	e.clients = append(e.clients, c.Addr().String())
 	e.peers = append(e.peers, server.Peer{ID: uint64(i + 1), Addr: p.Addr().String(), Client: c.Addr().String()})
+
 	configure := e.configure
 	e.configure = func(i int, c *server.Config) {
 		configure(i, c)
@@ -62,11 +64,13 @@ func (e *ensemble) config(i int) (string, wire.Stat) {
 func TestConfigZnodeInitiallyListsMembersWithVersionZero(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
+
 	want := ""
 	for i := range 3 {
 		want += e.serverLine(i, "participant") + "\n"
 	}
 	want += "version=0"
+
 	for i := range 3 {
 		got, stat := e.config(i)
 		assert.Equal(t, want, got, "/zookeeper/config on server %d", i+1)
@@ -74,6 +78,7 @@ func TestConfigZnodeInitiallyListsMembersWithVersionZero(t *testing.T) {
 		assert.Zero(t, stat.Mzxid, "/zookeeper/config on server %d: Mzxid", i+1)
 		assert.Equal(t, int32(-1), stat.Aversion, "/zookeeper/config on server %d: Aversion", i+1)
 	}
+
 	got, stat := startEnsemble(t, 1, tick).config(0)
 	assert.Empty(t, got, "/zookeeper/config on a standalone server")
 	assert.Zero(t, stat.Version, "/zookeeper/config on a standalone server: Version")
@@ -84,16 +89,19 @@ func TestConfigZnodeInitiallyListsMembersWithVersionZero(t *testing.T) {
 func TestReconfigChangesEnsembleMembersAndRoles(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	e := startWith(t, 3, tick, allowReconfig)
 	c, w := e.connect(0), e.connect(1)
 	for k := range 100 {
 		c.Must(wire.OpCreate, wiretest.Create(fmt.Sprintf("/n%d", k), "", 0))
 	}
 	w.Must(wire.OpGetData, wiretest.ReadWatch(tree.ConfigPath))
+
 	four := e.join()
 	got, _ := wiretest.Word(e.clients[four], "srvr")
 	assert.Equal(t, "This ZooKeeper instance is not currently serving requests\n", got,
 		"srvr response of a server that has not been added yet")
+
 	version := func(r wire.ReconfigRequest, want ...string) int64 {
 		t.Helper()
 		reply := c.Must(wire.OpReconfig, &r)
@@ -107,6 +115,7 @@ func TestReconfigChangesEnsembleMembersAndRoles(t *testing.T) {
 		return stat.Mzxid
 	}
 	line := func(i int) string { return e.serverLine(i, "participant") }
+
 	v := version(wire.ReconfigRequest{Joining: line(four), Config: -1}, line(0), line(1), line(2), line(3))
 	assert.Equal(t, wire.WatcherEvent{Type: wire.EventNodeDataChanged, State: 3, Path: tree.ConfigPath}, w.Event(),
 		"watch event after the reconfig")
@@ -115,11 +124,13 @@ func TestReconfigChangesEnsembleMembersAndRoles(t *testing.T) {
 	n.Must(wire.OpCreate, wiretest.Create("/by-four", "", 0))
 	got, _ = wiretest.Word(e.clients[four], "mntr")
 	assert.Contains(t, got, "zk_quorum_size\t4\n", "mntr response of the new server")
+
 	v = version(wire.ReconfigRequest{Leaving: "2", Joining: e.serverLine(four, "observer"), Config: v}, line(0), line(2), e.serverLine(four, "observer"))
 	w.Must(wire.OpCreate, wiretest.Create("/by-removed", "", 0))
 	n.Must(wire.OpCreate, wiretest.Create("/by-observer", "", 0))
 	got, _ = wiretest.Word(e.clients[four], "srvr")
 	assert.Contains(t, got, "Mode: observer\n", "srvr response of the observer")
+
 	version(wire.ReconfigRequest{NewMembers: strings.Join([]string{line(four), line(1), line(0)}, ","), Config: v}, line(0), line(1), line(3))
 	for _, i := range []int{0, 1, 3} {
 		e.connect(i).Must(wire.OpExists, wiretest.Read("/by-observer"))
@@ -135,15 +146,18 @@ func TestReconfigRemovesLeader(t *testing.T) {
 	e.connect(0)
 	lead := e.leader()
 	c := e.connect((lead + 1) % 3)
+
 	var want []string
 	for i := range 3 {
 		if i != lead {
 			want = append(want, e.serverLine(i, "participant"))
 		}
 	}
+
 	data, _ := wiretest.Data(t, c.Must(wire.OpReconfig, &wire.ReconfigRequest{Leaving: fmt.Sprint(lead + 1), Config: -1}))
 	assert.True(t, strings.HasPrefix(data, strings.Join(want, "\n")+"\nversion="),
 		"configuration after removing the leader: got %q, want the prefix %q", data, strings.Join(want, "\n")+"\nversion=")
+
 	c.Must(wire.OpCreate, wiretest.Create("/after", "", 0))
 	e.leader(lead) // wait until another server leads
 	waitForResponse(t, e.clients[lead], "srvr", "Mode: follower")
@@ -159,6 +173,7 @@ func TestClientThatRemovesTheLeaderByReconfigStaysConnected(t *testing.T) {
 	late := (lead + 1) % 3
 	c := e.connect(late)
 	e.servers[lead].SetLinks([]server.Link{{Peer: uint64(late + 1), Delay: 200 * time.Millisecond}})
+
 	c.Must(wire.OpReconfig, &wire.ReconfigRequest{Leaving: fmt.Sprint(lead + 1), Config: -1})
 	c.Must(wire.OpCreate, wiretest.Create("/after", "", 0))
 }
@@ -171,6 +186,7 @@ func TestWritesSucceedWhileServerBecomesObserver(t *testing.T) {
 	late := (lead + 1) % 3
 	asks, writes := e.connect(lead), e.connect(late)
 	e.servers[lead].SetLinks([]server.Link{{Peer: uint64(late + 1), Delay: 200 * time.Millisecond}})
+
 	asks.Must(wire.OpReconfig, &wire.ReconfigRequest{Joining: e.serverLine(late, "observer"), Config: -1})
 	writes.Must(wire.OpCreate, wiretest.Create("/by-observer", "", 0))
 }
@@ -179,8 +195,10 @@ func TestWritesSucceedWhileServerBecomesObserver(t *testing.T) {
 func TestInvalidReconfigIsRejected(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	e := startWith(t, 3, tick, allowReconfig)
 	c := e.connect(0)
+
 	absent := func(id int) string { return unreachableServerLine(t, id) }
 	for name, k := range map[string]struct {
 		r    wire.ReconfigRequest
@@ -207,6 +225,7 @@ func TestInvalidReconfigIsRejected(t *testing.T) {
 	} {
 		assert.Equal(t, k.want, c.Call(wire.OpReconfig, &k.r).Err, "reconfig with %s", name)
 	}
+
 	got, _ := e.config(1)
 	assert.True(t, strings.HasSuffix(got, "\nversion=100000000"),
 		"configuration after the rejected requests: got %q, want the suffix %q", got, "\nversion=100000000")
@@ -215,10 +234,12 @@ func TestInvalidReconfigIsRejected(t *testing.T) {
 	off := startEnsemble(t, 3, tick)
 	r := off.connect(0).Call(wire.OpReconfig, &wire.ReconfigRequest{Leaving: "1", Config: -1})
 	assert.Equal(t, wire.CodeReconfigDisabled, r.Err, "reconfig while it is disabled")
+
 	strict := startWith(t, 3, tick, func(_ int, c *server.Config) { c.Reconfig = true })
 	for _, r := range []wire.ReconfigRequest{{Leaving: "1", Config: -1}, {Joining: "server.999=127.0.0.1:1:2:observer;3", Config: -1}} {
 		assert.Equal(t, wire.CodeNoAuth, strict.connect(0).Call(wire.OpReconfig, &r).Err, "reconfig %+v without permission", r)
 	}
+
 	alone := startWith(t, 1, tick, allowReconfig)
 	r = alone.connect(0).Call(wire.OpReconfig, &wire.ReconfigRequest{Leaving: "1", Config: -1})
 	assert.Equal(t, wire.CodeUnimplemented, r.Err, "reconfig on a standalone server")
@@ -229,13 +250,16 @@ func TestInvalidReconfigIsRejected(t *testing.T) {
 func TestSecondReconfigIsRejectedWhileFirstIsPending(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	e := startWith(t, 3, tick, allowReconfig)
 	c, other := e.connect(0), e.connect(1)
+
 	members := []string{e.serverLine(0, "participant"), unreachableServerLine(t, 7), unreachableServerLine(t, 8)}
 	c.Send(wire.OpReconfig, &wire.ReconfigRequest{NewMembers: strings.Join(members, ","), Config: -1})
 	testwait.Until(t, "a second reconfig fails with ReconfigInProgress", func() bool {
 		return other.Call(wire.OpReconfig, &wire.ReconfigRequest{Leaving: "x", Config: -1}).Err == wire.CodeReconfigInProgress
 	})
+
 	assert.Equal(t, wire.CodeNewConfigNoQuorum, c.Recv().Err, "reply to the first reconfig")
 	c.Must(wire.OpCreate, wiretest.Create("/after", "", wire.FlagEphemeral))
 }
@@ -246,10 +270,13 @@ func TestEnsembleGrowsFromOneServerToThree(t *testing.T) {
 		allowReconfig(0, c)
 		c.Alone = true
 	})
+
 	c := e.connect(0)
 	c.Must(wire.OpCreate, wiretest.Create("/a", "x", 0))
+
 	a, b := e.join(), e.join()
 	c.Must(wire.OpReconfig, &wire.ReconfigRequest{Joining: e.serverLine(a, "participant") + "," + e.serverLine(b, "participant"), Config: -1})
+
 	e.stop(0)
 	for _, i := range []int{a, b} {
 		got, _ := wiretest.Data(t, e.connect(i).Must(wire.OpGetData, wiretest.Read("/a")))

@@ -111,8 +111,10 @@ func (s *Server) applyRestore(txn *tree.Txn, now time.Time) bool {
 		s.cfg.logf("restore: %v", err)
 		return false
 	}
+
 	t.Succeed(s.tree, txn.Term)
 	s.tree = t
+
 	s.clockMu.Lock()
 	if s.isLeader {
 		s.sessionClock.Reset()
@@ -120,11 +122,13 @@ func (s *Server) applyRestore(txn *tree.Txn, now time.Time) bool {
 	}
 	s.clockMu.Unlock()
 	s.wakeSweep()
+
 	s.connsMu.Lock()
 	if r := s.pendingRestores[txn.Conn]; r != nil {
 		r.complete(t.LastZxid(), nil)
 	}
 	s.connsMu.Unlock()
+
 	s.cfg.logf("restored a snapshot: %d znodes, zxid 0x%x", t.NodeCount(), uint64(t.LastZxid()))
 	return true
 }

@@ -32,12 +32,14 @@ func (e *ensemble) resume(i int, c *wiretest.Client) *wiretest.Client {
 func TestRollingRestartKeepsSessionsAndEphemeralZnodes(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	e := startEnsemble(t, 3, 10*tick)
 	var cs [3]*wiretest.Client
 	for i := range cs {
 		cs[i] = wiretest.Connect(t, e.clients[i], sessionMillis)
 		cs[i].Must(wire.OpCreate, wiretest.Create(fmt.Sprintf("/e%d", i), "", wire.FlagEphemeral))
 	}
+
 	writes := 0
 	for round := range 2 {
 		for i := range cs {
@@ -45,6 +47,7 @@ func TestRollingRestartKeepsSessionsAndEphemeralZnodes(t *testing.T) {
 				c.Must(wire.OpSync, &wire.PathRequest{Path: "/"})
 				c.Must(wire.OpExists, wiretest.ReadWatch(fmt.Sprintf("/e%d", (k+1)%3)))
 			}
+
 			led := e.leader() == i
 			e.stop(i)
 			for k, c := range cs {
@@ -56,6 +59,7 @@ func TestRollingRestartKeepsSessionsAndEphemeralZnodes(t *testing.T) {
 				c.Must(wire.OpCreate, wiretest.Create(fmt.Sprintf("/w%d", writes), "", 0))
 				writes++
 			}
+
 			e.restart(i)
 			old := cs[i]
 			cs[i] = e.resume(i, old)
@@ -65,6 +69,7 @@ func TestRollingRestartKeepsSessionsAndEphemeralZnodes(t *testing.T) {
 			}
 		}
 	}
+
 	for i, c := range cs {
 		c.Must(wire.OpSync, &wire.PathRequest{Path: "/"})
 		_, stat := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read(fmt.Sprintf("/e%d", i))))
@@ -84,6 +89,7 @@ func TestClientsStayConnectedDuringLeadershipTransfer(t *testing.T) {
 	for i := range 3 {
 		cs = append(cs, e.connect(i))
 	}
+
 	for range 3 {
 		lead := e.leader()
 		to := (lead + 1) % 3
@@ -100,6 +106,7 @@ func TestClientsStayConnectedDuringLeadershipTransfer(t *testing.T) {
 func TestNewServerCatchesUpFromSnapshot(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	e := startWith(t, 3, tick, allowReconfig)
 	c := e.connect(0)
 	big := string(make([]byte, 64<<10))
@@ -107,8 +114,10 @@ func TestNewServerCatchesUpFromSnapshot(t *testing.T) {
 	for k := range 400 { // write three times as much data as the in-memory Raft log holds
 		c.Must(wire.OpCreate, wiretest.Create(fmt.Sprintf("/n%03d", k), big, 0))
 	}
+
 	four := e.join()
 	c.Must(wire.OpReconfig, &wire.ReconfigRequest{Joining: e.serverLine(four, "participant"), Config: -1})
+
 	n := e.connect(four)
 	for k := range 400 {
 		if got, _ := wiretest.Data(t, n.Must(wire.OpGetData, wiretest.Read(fmt.Sprintf("/n%03d", k)))); got != big {
@@ -116,9 +125,11 @@ func TestNewServerCatchesUpFromSnapshot(t *testing.T) {
 		}
 	}
 	n.Must(wire.OpExists, wiretest.Read("/e"))
+
 	data, _ := e.config(0)
 	got, _ := wiretest.Data(t, n.Must(wire.OpGetData, wiretest.Read(tree.ConfigPath)))
 	assert.Equal(t, data, got, "configuration on the new server")
+
 	again := e.resume(four, c) // this session was opened before the server joined
 	again.Must(wire.OpSetData, &wire.SetDataRequest{Path: "/e", Version: -1})
 }

@@ -37,6 +37,7 @@ func (s *Server) gauges() []metrics.Sample {
 	eph := s.tree.EphemeralCount()
 	sessions := s.tree.SessionCount()
 	s.mu.RUnlock()
+
 	_, _, watches := s.watches.Counts()
 	lat := s.stats.latency()
 	last, lo, hi := s.replySizes().lastMinMax()
@@ -50,6 +51,7 @@ func (s *Server) gauges() []metrics.Sample {
 		g("uptime", time.Since(s.startedAt).Milliseconds()), g("auth_failed_count", s.stats.authFailed.Load()),
 		g("last_client_response_size", int64(last)), g("min_client_response_size", int64(lo)), g("max_client_response_size", int64(hi)),
 	}
+
 	if open, limit, ok := fileDescriptorUsage(); ok {
 		all = append(all, g("open_file_descriptor_count", open), g("max_file_descriptor_count", limit))
 	}
@@ -68,6 +70,7 @@ func (s *Server) leaderGauges() []metrics.Sample {
 		}
 	}
 	followers := int64(len(learners)+left) - observers
+
 	last, lo, hi := s.stats.proposalSizes.load().lastMinMax()
 	all := []metrics.Sample{
 		g("followers", followers), g("learners", followers+observers), g("synced_followers", followers), g("synced_observers", observers),
@@ -87,6 +90,7 @@ func (s *Server) quotaGauges() []metrics.Sample {
 	uses := s.tree.QuotaUses()
 	s.mu.RUnlock()
 	slices.SortFunc(uses, func(a, b tree.QuotaUse) int { return strings.Compare(a.Namespace, b.Namespace) })
+
 	var all []metrics.Sample
 	for _, g := range []struct {
 		name  string
@@ -144,6 +148,7 @@ func (s *Server) monitorFields() []keyValue {
 	if mode != "standalone" && mode != modeReadOnly {
 		all = append(all, keyValue{"peer_state", peerState(mode)})
 	}
+
 	for _, m := range s.samples() {
 		if m.Key != "" {
 			m.Name = m.Key + "_" + m.Name
@@ -179,6 +184,7 @@ func summaryLines(m metrics.Sample) []keyValue {
 		{"avg_" + m.Name, metrics.Millis(d.Average())}, {"min_" + m.Name, d.Min.Milliseconds()}, {"max_" + m.Name, d.Max.Milliseconds()},
 		{"cnt_" + m.Name, d.Count}, {"sum_" + m.Name, d.Sum.Milliseconds()},
 	}
+
 	if m.Kind != metrics.Detailed {
 		return all
 	}

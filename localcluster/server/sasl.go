@@ -85,11 +85,13 @@ func (e *saslExchange) step(token []byte, users map[string]string) (next []byte,
 		e.nonce = base64.StdEncoding.EncodeToString(b[:])
 		return fmt.Appendf(nil, `realm="%s",nonce="%s",charset=utf-8,algorithm=md5-sess`, saslRealm, e.nonce), "", nil
 	}
+
 	e.done = true
 	f, err := wire.ParseDigest(string(token))
 	if err != nil {
 		return nil, "", fmt.Errorf("%w: %w", errSASL, err)
 	}
+
 	password, known := users[f["username"]]
 	good := known && f["nonce"] == e.nonce && f["nc"] == "00000001" && f["realm"] == saslRealm && f["cnonce"] != "" &&
 		(f["qop"] == "" || f["qop"] == "auth") && (f["authzid"] == "" || f["authzid"] == f["username"]) &&
@@ -98,5 +100,6 @@ func (e *saslExchange) step(token []byte, users map[string]string) (next []byte,
 	if subtle.ConstantTimeCompare([]byte(want), []byte(f["response"])) != 1 || !good {
 		return nil, "", fmt.Errorf("%w: user %q", errSASL, f["username"])
 	}
+
 	return []byte("rspauth=" + f.Proof("", password)), f["username"], nil
 }

@@ -18,8 +18,10 @@ func TestSessionStaysAnonymousAfterFailedLoginIfSASLIsOptional(t *testing.T) {
 		cfg.SASLOptional = true
 	})
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)
+
 	c.Must(wire.OpSASL, &wire.SASLToken{})
 	c.Must(wire.OpSASL, &wire.SASLToken{Token: []byte(`username="ann",response=0`)})
+
 	private := wiretest.Create("/private", "", 0)
 	private.ACL = []wire.ACL{{Perms: wire.PermAll, Scheme: "sasl", ID: "ann"}}
 	c.Must(wire.OpCreate, private)

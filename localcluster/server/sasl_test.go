@@ -26,10 +26,12 @@ func TestOnlyConfiguredSASLSuperUsersBypassACLs(t *testing.T) {
 	t.Cleanup(func() {
 		assert.NoError(t, s.Stop())
 	})
+
 	first := wiretest.Connect(t, l.Addr().String(), int32(testwait.SessionTimeout.Milliseconds()))
 	private := wiretest.Create("/private", "", 0)
 	private.ACL = []wire.ACL{{Perms: wire.PermAll, Scheme: "digest", ID: "eve:x"}}
 	first.Must(wire.OpCreate, private)
+
 	for user, want := range map[string]wire.Code{"ann": wire.CodeNoAuth, "bob": wire.CodeOK} {
 		c := wiretest.Connect(t, l.Addr().String(), int32(testwait.SessionTimeout.Milliseconds()))
 		var challenge wire.SASLToken
@@ -58,6 +60,7 @@ func FuzzDirectives(f *testing.F) {
 	} {
 		f.Add(s)
 	}
+
 	f.Fuzz(func(t *testing.T, s string) {
 		var x saslExchange
 		users := map[string]string{"bob": "of bob", "": ""}
@@ -66,10 +69,12 @@ func FuzzDirectives(f *testing.F) {
 		require.NoError(t, err, "the first SASL step must succeed without a user")
 		_, user, err = x.step([]byte(s), users)
 		assert.Error(t, err, "the input %q authenticated the user %q", s, user)
+
 		fields, err := wire.ParseDigest(s)
 		if err != nil {
 			return
 		}
+
 		var b strings.Builder
 		for name, value := range fields {
 			fmt.Fprintf(&b, `%s="%s",`, name, strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(value))

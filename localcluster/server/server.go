@@ -322,15 +322,18 @@ func (s *Server) TransferLeader(ctx context.Context, to uint64) error {
 func (s *Server) Stop() error {
 	s.node.HandOver()
 	s.cancel()
+
 	s.connsMu.Lock()
 	s.stopped = true
 	s.connsMu.Unlock()
+
 	if l := s.clientListener(); l != nil {
 		_ = l.Close() // stops the accept loop
 	}
 	if s.cfg.Secure != nil {
 		_ = s.cfg.Secure.Close() // stops the TLS accept loop
 	}
+
 	s.closeAllConns()
 	s.stopHTTPServers()
 	s.wg.Wait()
@@ -388,6 +391,7 @@ func (s *Server) addConn(c *conn) (closed bool, reason string) {
 	if s.stopped {
 		return true, ""
 	}
+
 	addr := remoteIP(c.nc)
 	reason = s.refusalReason(addr)
 	if reason == "" {
@@ -403,6 +407,7 @@ func (s *Server) removeConn(c *conn) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	last := c.currentStats()
+
 	s.connsMu.Lock()
 	delete(s.conns, c.nonce)
 	s.stats.closedConns.merge(last)
@@ -412,6 +417,7 @@ func (s *Server) removeConn(c *conn) {
 		delete(s.limits.connsPerAddr, addr)
 	}
 	s.connsMu.Unlock()
+
 	s.watches.Remove(c)
 }
 

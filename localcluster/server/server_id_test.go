@@ -18,6 +18,7 @@ func TestEphemeralOwnerIsPreservedWithServerIDsAbove127(t *testing.T) {
 		e := startWith(t, 1, tick, func(_ int, cfg *server.Config) { cfg.ID, cfg.Peers = id, []server.Peer{{ID: id}} })
 		c := wiretest.Connect(t, e.clients[0], sessionMillis)
 		assert.Equal(t, id, uint64(c.Resp.SessionID)>>56, "top byte of the session ID")
+
 		c.Must(wire.OpCreate, wiretest.Create("/e", "", 1))
 		c.Must(wire.OpCreateContainer, wiretest.Create("/c", "", wire.FlagContainer))
 		c.Must(wire.OpCreate, wiretest.Create("/c/child", "", 0))
@@ -25,6 +26,7 @@ func TestEphemeralOwnerIsPreservedWithServerIDsAbove127(t *testing.T) {
 		c.Must(wire.OpCreateTTL, &wire.CreateTTLRequest{CreateRequest: ttl, TTL: 1 << 39})
 		got := c.Call(wire.OpCreate, wiretest.Create("/e/child", "", 0)).Err
 		assert.Equal(t, wire.CodeNoChildrenForEphemerals, got, "create a child of an ephemeral znode on server %d", id)
+
 		e.stop(0)
 		e.restart(0)
 		again := wiretest.Connect(t, e.clients[0], sessionMillis)

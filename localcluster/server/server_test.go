@@ -20,6 +20,7 @@ const tick = 100 * time.Millisecond
 func TestPipelinedReadSeesPrecedingWrite(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
+
 	for i, addr := range e.clients {
 		c := wiretest.Connect(t, addr, sessionMillis)
 		path := fmt.Sprintf("/n%d", i)
@@ -27,6 +28,7 @@ func TestPipelinedReadSeesPrecedingWrite(t *testing.T) {
 		b := c.Send(wire.OpGetData, wiretest.Read(path))
 		s := c.Send(wire.OpSetData, &wire.SetDataRequest{Path: path, Data: []byte("two"), Version: -1})
 		d := c.Send(wire.OpGetData, wiretest.Read(path))
+
 		for _, want := range []struct {
 			xid  int32
 			data string
@@ -58,7 +60,9 @@ func TestNewConnectionSeesWritesAlreadyAcknowledgedByAnotherServer(t *testing.T)
 func TestServerAnswersReadThatArrivesWhileItRepliesToAWrite(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	e := startEnsemble(t, 1, tick)
+
 	var wg sync.WaitGroup
 	for k := range 8 {
 		c := wiretest.Connect(t, e.clients[0], sessionMillis)
@@ -90,11 +94,13 @@ func TestWatchEventCarriesZxidOfTriggeringWrite(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
 	w, c := wiretest.Connect(t, e.clients[0], sessionMillis), wiretest.Connect(t, e.clients[1], sessionMillis)
+
 	w.Call(wire.OpExists, wiretest.ReadWatch("/a"))
 	made := c.Must(wire.OpCreate, wiretest.Create("/a", "", 0))
 	r := w.Recv()
 	assert.Equal(t, wire.XidNotification, r.Xid, "header of the watch event: Xid")
 	assert.Equal(t, made.Zxid, r.Zxid, "header of the watch event: Zxid")
+
 	w.Send(wire.OpSetWatches, &wire.SetWatches{RelativeZxid: 0, Data: []string{"/a"}})
 	for range 2 { // read the watch event and the reply to setWatches
 		r := w.Recv()
@@ -108,14 +114,17 @@ func TestWatchesFireOnceWhenZnodeIsCreatedOrDeleted(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)
 	w, c := wiretest.Connect(t, e.clients[0], sessionMillis), wiretest.Connect(t, e.clients[0], sessionMillis)
+
 	require.Equal(t, wire.CodeNoNode, w.Call(wire.OpExists, wiretest.ReadWatch("/a")).Err, "exists on a missing znode")
 	require.Equal(t, wire.CodeNoNode, w.Call(wire.OpGetData, wiretest.ReadWatch("/b")).Err, "getData on a missing znode")
 	w.Must(wire.OpGetChildren2, wiretest.ReadWatch("/"))
+
 	c.Must(wire.OpCreate, wiretest.Create("/b", "", 0)) // the failed getData set no watch
 	assert.Equal(t, wire.WatcherEvent{Type: wire.EventNodeChildrenChanged, State: 3, Path: "/"}, w.Event(),
 		"event after creating /b")
 	c.Must(wire.OpCreate, wiretest.Create("/a", "", 0))
 	assert.Equal(t, wire.WatcherEvent{Type: wire.EventNodeCreated, State: 3, Path: "/a"}, w.Event(), "event after creating /a")
+
 	w.Must(wire.OpGetData, wiretest.ReadWatch("/a"))
 	w.Must(wire.OpGetChildren, wiretest.ReadWatch("/a"))
 	c.Must(wire.OpDelete, &wire.DeleteRequest{Path: "/a", Version: -1})
@@ -127,8 +136,10 @@ func TestWatchEventsRequireReadPermission(t *testing.T) {
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)
 	watcher, writer := e.connect(0), e.connect(0)
+
 	watcher.Call(wire.OpExists, wiretest.ReadWatch("/private"))
 	watcher.Call(wire.OpExists, wiretest.ReadWatch("/public"))
+
 	writer.Must(wire.OpCreate, &wire.CreateRequest{Path: "/private", ACL: []wire.ACL{{Perms: wire.PermAll, Scheme: "digest", ID: "ann:hash"}}})
 	writer.Must(wire.OpCreate, wiretest.Create("/public", "", 0))
 	assert.Equal(t, "/public", watcher.Event().Path, "path of the first event that an anonymous client receives")
@@ -148,6 +159,7 @@ func TestSetWatchesRequestReportsMissedChanges(t *testing.T) {
 	c.Must(wire.OpCreate, wiretest.Create("/new", "", 0))
 
 	w := wiretest.Connect(t, e.clients[2], sessionMillis)
+
 	xid := w.Send(wire.OpSetWatches, &wire.SetWatches{RelativeZxid: zxid, Data: []string{"/same", "/set", "/gone"}, Exist: []string{"/new", "/never"}, Child: []string{"/same"}})
 	want := []wire.WatcherEvent{{Type: wire.EventNodeDataChanged, State: 3, Path: "/set"}, {Type: wire.EventNodeDeleted, State: 3, Path: "/gone"}, {Type: wire.EventNodeCreated, State: 3, Path: "/new"}}
 	for _, want := range want {
@@ -158,10 +170,12 @@ func TestSetWatchesRequestReportsMissedChanges(t *testing.T) {
 	r := w.Recv()
 	assert.Equal(t, xid, r.Xid, "reply to setWatches: Xid")
 	assert.Equal(t, wire.CodeOK, r.Err, "reply to setWatches: Err")
+
 	c.Must(wire.OpCreate, wiretest.Create("/same/child", "", 0))
 	got := w.Event()
 	assert.Equal(t, wire.EventNodeChildrenChanged, got.Type, "event of the restored child watch: Type")
 	assert.Equal(t, "/same", got.Path, "event of the restored child watch: Path")
+
 	c.Must(wire.OpCreate, wiretest.Create("/never", "", 0))
 	got = w.Event()
 	assert.Equal(t, wire.EventNodeCreated, got.Type, "event of the restored exists watch: Type")
@@ -175,6 +189,7 @@ func TestServerDisconnectsClientsWhenQuorumIsLost(t *testing.T) {
 	e := startEnsemble(t, 3, tick)
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/kept", "x", 0))
+
 	e.stop(1)
 	e.stop(2)
 	c.Closed()
@@ -183,6 +198,7 @@ func TestServerDisconnectsClientsWhenQuorumIsLost(t *testing.T) {
 	assert.Equal(t, "This ZooKeeper instance is not currently serving requests\n", got, "srvr response without a quorum")
 	got, _ = wiretest.Word(e.clients[0], "ruok")
 	assert.Equal(t, "imok", got, "ruok response without a quorum")
+
 	e.restart(1)
 	got, _ = wiretest.Data(t, wiretest.Connect(t, e.clients[0], sessionMillis).Must(wire.OpGetData, wiretest.Read("/kept")))
 	assert.Equal(t, "x", got, "data after the quorum returned")

@@ -23,6 +23,7 @@ func (s *Server) ExpireSession(ctx context.Context, id int64) (found bool, err e
 			return found, nil
 		}
 		found = true
+
 		// The proposal may be lost, and it has no effect if the client first moves the session to another
 		// connection. Retry until the session is gone.
 		owner := binary.BigEndian.AppendUint64(nil, sess.Conn)

@@ -22,6 +22,7 @@ func (s *Server) openSession(c *conn, req *wire.ConnectRequest) bool {
 	if err != nil {
 		return false
 	}
+
 	for s.awaitLeader() {
 		statusChanged := s.nextStatusChange()
 		_ = s.propose(t) // after a failure the status changes, and the loop tries again
@@ -43,6 +44,7 @@ func (s *Server) sessionTxn(c *conn, req *wire.ConnectRequest) (*tree.Txn, error
 		}
 		return &tree.Txn{Session: req.SessionID, Conn: c.nonce, Op: wire.OpAttach, Body: pw}, nil
 	}
+
 	rec := wire.SessionRecord{ID: s.lastSessionID.Add(1), Timeout: s.negotiateTimeout(req.Timeout)}
 	if _, err := rand.Read(rec.Password[:]); err != nil {
 		return nil, err
@@ -62,6 +64,7 @@ func (c *conn) answerConnect(txn *tree.Txn, res *tree.Result, now time.Time) {
 	if c.sessionOpened || c.out.isClosing() {
 		return
 	}
+
 	r := wire.ConnectResponse{Password: make([]byte, wire.PasswordLen), HasReadOnly: c.connectReq.HasReadOnly}
 	sess, ok := c.s.tree.Session(txn.Session)
 	ok = ok && res.Code == wire.CodeOK
@@ -74,12 +77,14 @@ func (c *conn) answerConnect(txn *tree.Txn, res *tree.Result, now time.Time) {
 	} else {
 		c.out.closeGracefully()
 	}
+
 	b := c.out.lock()
 	start := len(b)
 	b = wire.PutLength(r.Append(append(b, 0, 0, 0, 0)), start)
 	c.lastReply = replyInfo{zxid: res.Zxid, size: len(b) - start - 4}
 	c.out.unlock(b)
 	c.countSent()
+
 	c.recordQueued(&pendingRequest{op: wire.OpCreateSession, receivedAt: c.connectReqAt}, now)
 	c.finishHandshake(ok)
 }
@@ -91,6 +96,7 @@ func (s *Server) updateSessionClock(txn *tree.Txn, res *tree.Result, now time.Ti
 	if !opened && res.Closed == 0 {
 		return
 	}
+
 	s.clockMu.Lock()
 	defer s.clockMu.Unlock()
 	switch {
@@ -166,6 +172,7 @@ func (s *Server) awaitLeader() bool {
 	if s.hasLeader() {
 		return true
 	}
+
 	for {
 		statusChanged := s.nextStatusChange()
 		switch st := s.status.Load(); {
@@ -273,6 +280,7 @@ func (s *Server) reportActiveSessions(now time.Time) (reconfigPending bool) {
 			msg = binary.BigEndian.AppendUint64(msg, uint64(id))
 		}
 	}
+
 	switch {
 	case len(msg) == 0 || st.Leader == 0:
 	case st.Leader == st.ID:

@@ -65,8 +65,10 @@ func TestStatusChangeClosesConnectionsWhoseWritesMayBeLost(t *testing.T) {
 					c.enqueueWrite(pendingRequest{op: wire.OpCreate})
 				}
 			}
+
 			s.status.Store(&before)
 			(*stateMachine)(s).Changed(tc.after)
+
 			assert.Equal(t, tc.keepsWriter, isConnected(s, writer), "whether a client with an unfinished write stays connected")
 			assert.Equal(t, tc.keepsIdle, isConnected(s, idle), "whether an idle client stays connected")
 		})
@@ -79,6 +81,7 @@ func TestSessionIsProposedAgainToTheNextLeader(t *testing.T) {
 	s := startStandalone(t)
 	first := openLongSession(t, s)
 	client := must.Get(wiretest.Dial(t, s.clientAddress()))(t)
+
 	var hidden *conn
 	testwait.Until(t, "the server accepts the connection", func() bool {
 		s.connsMu.Lock()
@@ -92,6 +95,7 @@ func TestSessionIsProposedAgainToTheNextLeader(t *testing.T) {
 		return hidden != nil
 	})
 	defer hidden.closeNow()
+
 	opened := make(chan error, 1)
 	go func() { opened <- client.Hello(wire.ConnectRequest{Timeout: first.Resp.Timeout}) }()
 	id := first.Resp.SessionID + 1
@@ -101,10 +105,12 @@ func TestSessionIsProposedAgainToTheNextLeader(t *testing.T) {
 		_, ok := s.tree.Session(id)
 		return ok
 	})
+
 	s.connsMu.Lock()
 	s.conns[hidden.nonce] = hidden
 	s.connsMu.Unlock()
 	(*stateMachine)(s).Changed(consensus.Status{ID: 1, Role: "follower", Leader: 2, Term: 5})
+
 	testwait.Until(t, "the client gets a reply", func() bool { return len(opened) > 0 })
 	require.NoError(t, <-opened, "open a session while the leader changes")
 	assert.Equal(t, id, client.Resp.SessionID, "session ID")
@@ -117,6 +123,7 @@ func TestSessionExpiresOnlyAfterItsTimeout(t *testing.T) {
 	began := time.Now()
 	clients := []*wiretest.Client{openLongSession(t, s), openLongSession(t, s)}
 	s.cancel() // stops the server's own sweeps, which reset the deadlines to the real time if the machine stalls
+
 	sweep := func(when string, elapsed time.Duration, wasSuspended, want bool) {
 		t.Helper()
 		s.expireTimedOutSessions(began.Add(elapsed), gracePeriod, wasSuspended)
@@ -125,8 +132,10 @@ func TestSessionExpiresOnlyAfterItsTimeout(t *testing.T) {
 			require.Equal(t, want, isConnected(s, c), "whether client %d is connected %s", i, when)
 		}
 	}
+
 	sweep("while a follower may still report activity", longSession+gracePeriod/2, false, true)
 	sweep("after the leader was suspended", 2*longSession, true, true)
+
 	var report []byte
 	for _, c := range clients {
 		report = wire.AppendInt64(report, c.Resp.SessionID)

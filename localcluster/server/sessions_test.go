@@ -63,6 +63,7 @@ func TestClientWithNewerZxidIsRejected(t *testing.T) {
 func TestSessionExpiresIfClientSendsNoPings(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
+
 	const short = 3000 // session timeout in milliseconds; long enough for the setup
 	e := startEnsemble(t, 3, tick)
 	var silent, watchers []*wiretest.Client
@@ -74,6 +75,7 @@ func TestSessionExpiresIfClientSendsNoPings(t *testing.T) {
 		w.Must(wire.OpExists, wiretest.ReadWatch(path))
 		silent, watchers = append(silent, s), append(watchers, w)
 	}
+
 	pinging := wiretest.Connect(t, e.clients[0], short)
 	gap, last := time.Duration(0), time.Now()
 	for began := last; time.Since(began) < 2*short*time.Millisecond; time.Sleep(tick) {
@@ -83,6 +85,7 @@ func TestSessionExpiresIfClientSendsNoPings(t *testing.T) {
 		}
 		gap, last = max(gap, time.Since(last)), time.Now()
 	}
+
 	for i, w := range watchers {
 		got := w.Event()
 		assert.Equal(t, wire.EventNodeDeleted, got.Type, "watch event after the session expired: Type")
@@ -127,8 +130,10 @@ func TestCloseSessionDeletesEphemeralZnodesAndClosesConnection(t *testing.T) {
 	c.Must(wire.OpCreate, wiretest.Create("/e", "", wire.FlagEphemeral))
 	w.Must(wire.OpSync, &wire.PathRequest{Path: "/e"})
 	w.Must(wire.OpExists, wiretest.ReadWatch("/e"))
+
 	c.Must(wire.OpCloseSession, nil)
 	c.Closed()
+
 	got := w.Event()
 	assert.Equal(t, wire.EventNodeDeleted, got.Type, "watch event after closeSession: Type")
 	assert.Equal(t, "/e", got.Path, "watch event after closeSession: Path")
@@ -141,10 +146,12 @@ func TestSessionsSurviveRestart(t *testing.T) {
 	c := wiretest.Connect(t, e.clients[0], sessionMillis)
 	c.Must(wire.OpCreate, wiretest.Create("/e", "", wire.FlagEphemeral))
 	_, before := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read("/e")))
+
 	e.stopAll()
 	for i := range e.servers {
 		e.restart(i)
 	}
+
 	_, after := wiretest.Data(t, e.resume(2, c).Must(wire.OpGetData, wiretest.Read("/e")))
 	assert.Equal(t, before, after, "Stat of the ephemeral znode after another server has replayed the log")
 }

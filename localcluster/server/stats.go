@@ -114,6 +114,7 @@ func (s *Server) recordLeaderChange(st *consensus.Status, now time.Time) {
 	} else if x.leaderSince.CompareAndSwap(0, now.UnixNano()) {
 		x.proposalSizes.reset()
 	}
+
 	switch lost := x.leaderLostAt.Load(); {
 	case len(s.cfg.Peers) <= 1 && !s.cfg.Join: // a standalone server has no elections
 	case st.Leader == 0 && lost == 0:
@@ -201,6 +202,7 @@ func (s *connStats) add(op wire.Op, xid int32, r replyInfo, at, took time.Durati
 	if s.count == 0 || took < s.min {
 		s.min = took
 	}
+
 	s.count++
 	s.total += took
 	s.max = max(s.max, took)
@@ -280,6 +282,7 @@ func (c *conn) currentStats() connStats {
 	c.out.mu.Lock()
 	y := c.directStats
 	c.out.mu.Unlock()
+
 	x.merge(y)
 	return x
 }

@@ -43,6 +43,7 @@ func (c closeHookConn) Close() error {
 func TestLeaderStopsServingBeforeItDisconnectsClients(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	var hook atomic.Pointer[func()]
 	e := startWith(t, 3, tick, func(_ int, cfg *server.Config) { cfg.Client = closeHookListener{cfg.Client, &hook} })
 	lead := e.leader()
@@ -53,6 +54,7 @@ func TestLeaderStopsServingBeforeItDisconnectsClients(t *testing.T) {
 	e.isolate(lead)
 	c.Send(wire.OpCreate, wiretest.Create("/lost", "", 0))
 	c.Closed()
+
 	got, err := wiretest.Word(e.clients[lead], "srvr")
 	require.NoError(t, err, "srvr response after the client was disconnected")
 	assert.Equal(t, "This ZooKeeper instance is not currently serving requests\n", got,

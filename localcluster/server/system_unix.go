@@ -26,6 +26,7 @@ func fileDescriptorUsage() (open, limit int64, ok bool) {
 	if runtime.GOOS == "linux" {
 		dir = "/proc/self/fd"
 	}
+
 	f, err := os.Open(dir)
 	if err != nil {
 		return 0, 0, false

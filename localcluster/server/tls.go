@@ -19,10 +19,12 @@ func (c *conn) handshakeTLS() bool {
 	if !ok {
 		return true
 	}
+
 	if err := t.HandshakeContext(context.Background()); err != nil {
 		c.s.refusals.Log(c.nc.RemoteAddr(), err)
 		return false
 	}
+
 	if chain := t.ConnectionState().VerifiedChains; len(chain) > 0 && len(chain[0]) > 0 {
 		return c.addIdentities(wire.Identity{Scheme: schemeX509, ID: distinguishedName(chain[0][0].RawSubject)})
 	}
@@ -37,6 +39,7 @@ func distinguishedName(raw []byte) string {
 	if _, err := asn1.Unmarshal(raw, &rdns); err != nil {
 		return ""
 	}
+
 	var parts []string
 	for i := len(rdns) - 1; i >= 0; i-- {
 		var set []string
@@ -53,12 +56,14 @@ func formatDNAttribute(a pkix.AttributeTypeAndValue) string {
 		"2.5.4.3": "CN", "2.5.4.7": "L", "2.5.4.8": "ST", "2.5.4.10": "O", "2.5.4.11": "OU", "2.5.4.6": "C", "2.5.4.9": "STREET",
 		"0.9.2342.19200300.100.1.25": "DC", "0.9.2342.19200300.100.1.1": "UID",
 	}
+
 	text, isText := a.Value.(string)
 	name, known := names[a.Type.String()]
 	if !known || !isText {
 		der, _ := asn1.Marshal(a.Value) // cannot fail for a decoded value
 		return a.Type.String() + "=#" + hex.EncodeToString(der)
 	}
+
 	var b strings.Builder
 	for i, r := range text {
 		edge := (r == ' ' && (i == 0 || i == len(text)-1)) || (r == '#' && i == 0)

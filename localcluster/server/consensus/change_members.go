@@ -31,11 +31,13 @@ func (n *Node) reconcileMembers() {
 		n.newVoters = nil
 		return
 	}
+
 	if m.next != nil {
 		n.newVoters = nil
 		n.leaveJointConsensus()
 		return
 	}
+
 	if n.removeMemberWithLostData(m) {
 		return
 	}
@@ -59,6 +61,7 @@ func (n *Node) reconcileMembers() {
 		n.proposeMembers(m, toPeers(m.current))
 		return
 	}
+
 	if extra := peersToAdd(m.current, want); len(extra) > 0 {
 		n.proposeMembers(m, append(toPeers(m.current), extra...))
 		return
@@ -149,6 +152,7 @@ func (n *Node) proposeMembers(m *membership, want []Peer) {
 			add(pb.ConfChangeAddNode, p.ID)
 		}
 	}
+
 	if len(cc.Changes) == 0 { // only addresses change; Raft would take an empty change as leaving joint consensus
 		add(pb.ConfChangeUpdateNode, n.cfg.ID)
 	}
@@ -222,14 +226,17 @@ func (n *Node) mayCatchUp(id uint64, pr tracker.Progress) bool {
 		j = &voterProgress{}
 		n.newVoters[id] = j
 	}
+
 	j.ticksWithoutProgress++
 	if pr.Match > j.matchIndex {
 		j.matchIndex, j.ticksWithoutProgress, j.ticksDisconnected = pr.Match, 0, 0
 	}
+
 	j.ticksDisconnected++
 	if l := n.link(id); l != nil && l.up.Load() {
 		j.ticksDisconnected = 0
 	}
+
 	switch {
 	case j.ticksDisconnected >= unreachableTimeoutTicks:
 		return false
@@ -251,6 +258,7 @@ func (n *Node) successor(want []Peer) uint64 {
 		if !isVoter(want, id) {
 			continue
 		}
+
 		if best == 0 || pr.Match > match || (pr.Match == match && id < best) {
 			best, match = id, pr.Match
 		}

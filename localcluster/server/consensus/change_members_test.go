@@ -21,6 +21,7 @@ func TestLeaderWaitsForNewVoterToReconnectAfterSlowSnapshot(t *testing.T) {
 		}
 		return ticks
 	}
+
 	got := ticksWaited(true, tracker.StateSnapshot, 2*unreachableTimeoutTicks)
 	require.Equal(t, 2*unreachableTimeoutTicks, got, "ticks that the leader waited for the snapshot")
 	if got := ticksWaited(false, tracker.StateProbe, noProgressTimeoutTicks); got != unreachableTimeoutTicks-1 {

@@ -13,6 +13,7 @@ func TestRepeatedProcessPausesDoNotTriggerElectionTimeout(t *testing.T) {
 	ticks, stalled := c.ticksElapsed(c.last.Add(heartbeatTicks*tick), tick)
 	assert.Equal(t, heartbeatTicks, ticks, "ticksElapsed after a punctual wakeup: ticks")
 	assert.False(t, stalled, "ticksElapsed after a punctual wakeup: stalled")
+
 	sum := 0
 	for range 5 {
 		ticks, stalled := c.ticksElapsed(c.last.Add(400*time.Millisecond), tick)

@@ -157,6 +157,7 @@ const (
 func (cfg *Config) validateAndDefault() error {
 	cfg.Peers = slices.Clone(cfg.Peers)
 	slices.SortFunc(cfg.Peers, func(a, b Peer) int { return int(a.ID) - int(b.ID) })
+
 	if cfg.ID == 0 {
 		return errors.New("0 is not a valid server id")
 	}
@@ -168,6 +169,7 @@ func (cfg *Config) validateAndDefault() error {
 	if (len(cfg.Peers) > 1 || cfg.Join) && (cfg.Listener == nil || len(cfg.Secret) == 0) {
 		return errors.New("an ensemble requires a peer listener and a shared secret")
 	}
+
 	setDefault(&cfg.Tick, 20*time.Millisecond)
 	setDefault(&cfg.SnapshotBytes, 16<<20)
 	setDefault(&cfg.KeepBytes, 8<<20)

@@ -74,12 +74,14 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 	if err := d.setInitialState(cfg); err != nil {
 		return nil, nil, err
 	}
+
 	p := &replayedLog{}
 	w, err := wal.Open(d.walDir(), wal.Options{NoSync: cfg.NoSync, Sync: cfg.sync, Head: d.segmentHead, Synced: cfg.Meter.Synced}, p.replayRecord)
 	if err != nil {
 		return nil, nil, fmt.Errorf("cannot open the log: %w", err)
 	}
 	d.wal = w
+
 	if isNew {
 		p.hardState = d.hardState
 		p.marks = d.snapshotMarks
@@ -121,12 +123,14 @@ func (d *disk) setInitialState(cfg *Config) error {
 		return err
 	}
 	d.dataID = binary.LittleEndian.Uint64(dataID[:]) | 1 // 0 is reserved for an unknown data ID
+
 	one, none := uint64(1), uint64(0)
 	if cfg.Join {
 		d.hardState = &pb.HardState{Term: &none, Commit: &none}
 		d.snapshotMarks = []snapshotMark{{conf: &pb.ConfState{}, members: &membership{}}}
 		return nil
 	}
+
 	m := &membership{version: 1, current: setAddedIndex(toMembers(cfg.Peers), nil, 1)}
 	d.hardState = &pb.HardState{Term: &one, Commit: &one}
 	d.snapshotMarks = []snapshotMark{{index: 1, term: 1, conf: m.confState(), members: m}}
@@ -158,6 +162,7 @@ func (d *disk) prepare() error {
 			return err
 		}
 	}
+
 	file := filepath.Join(d.dir, "VERSION")
 	have, err := os.ReadFile(file)
 	switch {
@@ -171,6 +176,7 @@ func (d *disk) prepare() error {
 	case wal.Exists(d.walDir()):
 		return fmt.Errorf("%s is missing although a log exists: this is not a zooctl data directory; restore dataDir, or move %s away to start empty", file, d.walDir())
 	}
+
 	return atomicfile.ReplaceSingleWriter(file, func(f *os.File) error {
 		_, err := f.WriteString(dataFormat)
 		return err

@@ -55,6 +55,7 @@ func TestNodeStopsWhenTheDiskFails(t *testing.T) {
 	for k := range 10 {
 		g.put(0, fmt.Sprint(k))
 	}
+
 	d.failNextSync()
 	for range 3 {
 		_ = g.nodes[0].Propose([]byte("lost")) // Propose fails once the node has stopped
@@ -64,13 +65,16 @@ func TestNodeStopsWhenTheDiskFails(t *testing.T) {
 	case <-time.After(testwait.Timeout):
 		t.Fatal("timed out waiting for the node to stop")
 	}
+
 	err := g.nodes[0].Err()
 	require.ErrorIs(t, err, errDisk, "error that stopped the node")
 	assert.ErrorContains(t, err, g.dirs[0], "error that stopped the node")
 	assert.ErrorIs(t, g.nodes[0].Propose([]byte("late")), consensus.ErrStopped, "Propose after the disk failure")
 	assert.NotContains(t, g.machines[0].applied(), "lost", "applied entries after the disk failure")
+
 	g.stop(0)
 	assert.LessOrEqual(t, d.after, 0, "fsync calls after the failure")
+
 	g.configure = nil
 	g.restart(0)
 	g.leader()
@@ -89,17 +93,21 @@ func TestLeaderDiskFailureLosesNoEntries(t *testing.T) {
 		lead := g.leader()
 		other := (lead + 1) % 3
 		g.put(other, fmt.Sprint("before ", round))
+
 		disks[lead].failNextSync()
 		_ = g.nodes[lead].Propose([]byte("in between"))
 		g.wait("the node stops", func() bool { return g.nodes[lead].Err() != nil })
+
 		had := g.machines[lead].applied()
 		g.stop(lead)
+
 		g.leaderOf(other, (lead+2)%3)
 		g.put(other, fmt.Sprint("after ", round))
 		now := g.machines[other].applied()
 		for _, s := range had {
 			assert.Contains(t, now, s, "applied entries after the election")
 		}
+
 		disks[lead] = &failingDisk{}
 		g.restart(lead)
 		g.leader()

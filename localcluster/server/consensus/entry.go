@@ -25,6 +25,7 @@ func decodeEntry(data []byte, e *Entry) {
 	if len(data) < timeLen {
 		return
 	}
+
 	e.Time = int64(binary.BigEndian.Uint64(data))
 	for data = data[timeLen:]; len(data) >= lengthPrefixLen; {
 		n := int(binary.BigEndian.Uint32(data))

@@ -32,6 +32,7 @@ func (n *Node) SetLinks(faults []Link) {
 	for _, f := range faults {
 		table[f.Peer] = f
 	}
+
 	n.peersMu.Lock()
 	defer n.peersMu.Unlock()
 	n.faults.Store(&table)

@@ -46,6 +46,7 @@ func (g *group) leaderOf(nodes ...int) int {
 func TestIsolatedLeaderStepsDownAndItsProposalsAreDiscarded(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
+
 	n := 0
 	for range 3 {
 		lead := g.leader()
@@ -54,16 +55,19 @@ func TestIsolatedLeaderStepsDownAndItsProposalsAreDiscarded(t *testing.T) {
 			g.put(lead, fmt.Sprint("item ", n))
 			n++
 		}
+
 		g.isolate(lead)
 		lost := fmt.Sprint("lost ", n)
 		require.NoError(t, g.nodes[lead].Propose([]byte(lost)), "Propose before the leader has noticed its isolation")
 		g.wait("the leader steps down", func() bool { return g.nodes[lead].Status().Leader == 0 })
+
 		next := g.leaderOf(a, b)
 		g.put(next, fmt.Sprint("item ", n))
 		n++
 		st := g.nodes[lead].Status()
 		assert.Zero(t, st.Leader, "status of the isolated node: Leader")
 		assert.NotEqual(t, "leader", st.Role, "status of the isolated node: Role")
+
 		g.nodes[lead].SetLinks(nil)
 		g.leader()
 		g.waitForEntries(n)
@@ -83,26 +87,31 @@ func TestIsolatedFollowerRejoinsWithoutCausingElection(t *testing.T) {
 		tick := c.Tick
 		c.SetClock(func() time.Time { return began.Add(time.Duration(ticks.Load())*tick + time.Since(began)/10) })
 	})
+
 	lead := g.leader()
 	alone, other := (lead+1)%3, (lead+2)%3
 	g.put(alone, "before")
 	term := g.nodes[lead].Status().Term
+
 	writeUntil := func(what string, ok func() bool) {
 		g.wait(what, func() bool {
 			g.put(other, fmt.Sprint(ticks.Add(1)))
 			return ok()
 		})
 	}
+
 	g.isolate(alone)
 	writeUntil("the follower has no leader", func() bool { return g.nodes[alone].Status().Leader == 0 })
 	writeUntil("the follower is a candidate", func() bool { return g.nodes[alone].Status().Role == "candidate" })
 	writeUntil("the leader has only one follower", func() bool { return g.nodes[lead].Status().Followers == 1 })
+
 	missed := len(g.machines[other].applied())
 	g.nodes[alone].SetLinks(nil)
 	writeUntil("the follower catches up", func() bool { return len(g.machines[alone].applied()) > missed })
 	st := g.nodes[lead].Status()
 	assert.Equal(t, term, st.Term, "status of the original leader: Term")
 	assert.Equal(t, "leader", st.Role, "status of the original leader: Role")
+
 	g.put(alone, "after")
 	g.waitForEntries(len(g.machines[alone].applied()))
 }
@@ -115,6 +124,7 @@ func TestLeaderIsReplacedIfItCanOnlySendOrOnlyReceive(t *testing.T) {
 			lead := g.leader()
 			a, b := (lead+1)%3, (lead+2)%3
 			g.put(lead, "before")
+
 			var cut []consensus.Link
 			for _, i := range []int{a, b} {
 				f := fault
@@ -123,6 +133,7 @@ func TestLeaderIsReplacedIfItCanOnlySendOrOnlyReceive(t *testing.T) {
 			}
 			g.nodes[lead].SetLinks(cut)
 			g.put(g.leaderOf(a, b), "meanwhile")
+
 			g.nodes[lead].SetLinks(nil)
 			g.waitForEntries(2)
 		})
@@ -134,6 +145,7 @@ func TestLeaderIsReplacedIfItCanOnlySendOrOnlyReceive(t *testing.T) {
 func TestRaftNodeNotifiesStateMachineOfLostProposal(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	// Each subtest uses a 200 ms Raft tick, so that the brief link failure cannot cause an election.
 	for name, where := range map[string]int{"at the sender": 0, "at the receiver": 1} {
 		t.Run(name, func(t *testing.T) {
@@ -141,6 +153,7 @@ func TestRaftNodeNotifiesStateMachineOfLostProposal(t *testing.T) {
 			lead := g.leader()
 			from := (lead + 1) % 3
 			g.put(from, "before")
+
 			if where == 0 {
 				g.nodes[from].SetLinks([]consensus.Link{{Peer: uint64(lead + 1), Mute: true}})
 			} else {
@@ -148,12 +161,14 @@ func TestRaftNodeNotifiesStateMachineOfLostProposal(t *testing.T) {
 			}
 			changes := g.machines[from].statusChanges()
 			require.NoError(t, g.nodes[from].Propose([]byte("lost")))
+
 			heal := g.nodes[from]
 			if where == 1 {
 				heal = g.nodes[lead]
 				g.waitForDroppedFrame(lead, from)
 			}
 			heal.SetLinks(nil)
+
 			g.wait("the state machine is notified", func() bool { return g.machines[from].statusChanges() > changes })
 			g.leader()
 			g.put(from, "after")
@@ -175,14 +190,17 @@ func TestNodeStartedDuringPartitionStaysIsolated(t *testing.T) {
 	lead := g.leader()
 	back := (lead + 1) % 3
 	g.put(back, "before")
+
 	g.stop(back)
 	g.nodes[lead].SetLinks([]consensus.Link{{Peer: uint64(back + 1), Mute: true, Deaf: true}})
 	g.nodes[(lead+2)%3].SetLinks([]consensus.Link{{Peer: uint64(back + 1), Mute: true, Deaf: true}})
 	g.put(lead, "meanwhile")
+
 	g.restart(back)
 	g.wait("the leader drops a frame from the restarted node", func() bool { return g.nodes[lead].DroppedFrameFrom(uint64(back + 1)) })
 	assert.Zero(t, g.nodes[back].Status().Leader, "leader of the isolated node")
 	assert.LessOrEqual(t, len(g.machines[back].applied()), 1, "number of entries on the isolated node")
+
 	g.nodes[lead].SetLinks(nil)
 	g.nodes[(lead+2)%3].SetLinks(nil)
 	g.leader()
@@ -196,10 +214,12 @@ func TestDelayedRaftMessagesKeepTheirOrder(t *testing.T) {
 	lead := g.leader()
 	from := (lead + 1) % 3
 	g.put(from, "0")
+
 	g.nodes[from].SetLinks([]consensus.Link{{Peer: uint64(lead + 1), Delay: late}})
 	start := time.Now()
 	g.put(from, "1")
 	assert.GreaterOrEqual(t, time.Since(start), late, "latency of a proposal over a delayed link")
+
 	const many = 100
 	start = time.Now()
 	for k := range many {

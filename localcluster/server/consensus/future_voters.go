@@ -54,6 +54,7 @@ func (n *Node) awaitFutureVoters() {
 				if try == attemptsBeforeLog {
 					n.cfg.logf("waiting for server %d to connect, since it may belong to another ensemble; check this server's address in its configuration", id)
 				}
+
 				select {
 				case <-n.ctx.Done():
 					return
@@ -75,6 +76,7 @@ func (n *Node) probeFutureVoter(id uint64, addr string) bool {
 	}
 	defer closeWhenDone(n.ctx.Done(), nc)()
 	defer nc.Close()
+
 	answer, err := dialHandshake(nc, n.cfg.Secret, n.identity(), id)
 	if err != nil || answer.membershipVersion == 0 {
 		return false
@@ -93,6 +95,7 @@ func (n *Node) checkFutureVoter(in *inboundConn, m *membership) error {
 	if v == nil || m.version != 1 || in.membershipVersion == 0 {
 		return nil
 	}
+
 	v.mu.Lock()
 	kept := v.rejectedDataID == in.dataID
 	v.rejectedDataID = in.dataID

@@ -53,11 +53,13 @@ func (l *listMachine) Snapshot() func(io.Writer) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	items := slices.Clone(l.items)
+
 	return func(w io.Writer) error {
 		for _, s := range items {
 			l.mu.Lock()
 			l.written += 4 + len(s)
 			l.mu.Unlock()
+
 			if err := binary.Write(w, binary.BigEndian, uint32(len(s))); err != nil {
 				return err
 			}
@@ -74,6 +76,7 @@ func (l *listMachine) Restore(r io.Reader) error {
 	defer l.mu.Unlock()
 	l.items = nil
 	l.restored++
+
 	br := bufio.NewReader(r)
 	for {
 		var n uint32
@@ -82,6 +85,7 @@ func (l *listMachine) Restore(r io.Reader) error {
 		} else if err != nil {
 			return err
 		}
+
 		b := make([]byte, n)
 		if _, err := io.ReadFull(br, b); err != nil {
 			return err
@@ -175,11 +179,13 @@ func newGroup(t testing.TB, n int, configure func(*consensus.Config)) *group {
 		g.addrs = append(g.addrs, l.Addr().String())
 		g.joins = append(g.joins, false)
 	}
+
 	t.Cleanup(func() {
 		for i := range g.nodes {
 			g.stop(i)
 		}
 	})
+
 	for i, l := range ls {
 		require.NoError(t, g.start(i, l, "secret"))
 	}
@@ -194,6 +200,7 @@ func (g *group) start(i int, l net.Listener, secret string) error {
 	if g.configure != nil {
 		g.configure(&cfg)
 	}
+
 	n, err := consensus.Start(cfg)
 	if err == nil {
 		g.nodes[i] = n

@@ -149,6 +149,7 @@ func (in *inboundConn) finishHandshake(secret []byte, me identity, verdict byte)
 	if _, err := in.nc.Write(append(fields, proof(secret, "accepts", in.hello, fields)...)); err != nil {
 		return err
 	}
+
 	var theirs [sha256.Size]byte
 	if _, err := io.ReadFull(in.nc, theirs[:]); err != nil {
 		return fmt.Errorf("the peer closed the connection during the handshake; check that both servers use the same shared secret: %w", err)

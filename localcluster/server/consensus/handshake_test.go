@@ -34,6 +34,7 @@ func TestHandshakeBetweenServersFailsIfSharedSecretsDiffer(t *testing.T) {
 		}
 		return n
 	}
+
 	l := testport.Listen(t)
 	defer l.Close()
 	refusals := socket.Refusals{OnMessage: func(line string) {
@@ -41,6 +42,7 @@ func TestHandshakeBetweenServersFailsIfSharedSecretsDiffer(t *testing.T) {
 		defer mu.Unlock()
 		log = append(log, line)
 	}}
+
 	for range 3 {
 		dialled := make(chan error)
 		go func() {
@@ -51,6 +53,7 @@ func TestHandshakeBetweenServersFailsIfSharedSecretsDiffer(t *testing.T) {
 			}
 			dialled <- err
 		}()
+
 		nc := must.Get(l.Accept())(t)
 		in := must.Get(acceptHandshake(nc, 1))(t)
 		err := in.finishHandshake([]byte("ours"), identity{id: 1}, verdictAccepted)
@@ -59,6 +62,7 @@ func TestHandshakeBetweenServersFailsIfSharedSecretsDiffer(t *testing.T) {
 		_ = nc.Close()
 		assert.ErrorIs(t, <-dialled, errRejected, "dial with the wrong secret") // this error makes the dialer back off
 	}
+
 	assert.Equal(t, 1, count("refused"), "number of rejections in the log %q", log)
 }
 
@@ -81,12 +85,14 @@ func FuzzHandshake(f *testing.F) {
 	}
 	hello = append(hello, make([]byte, challengeLen)...)
 	whole := append(append(bytes.Clone(hello), 3), "a:1"...)
+
 	f.Add([]byte{})
 	f.Add(hello)
 	f.Add(whole)
 	f.Add(append(bytes.Clone(whole), make([]byte, 200)...))
 	f.Add(append(bytes.Clone(hello), 255))
 	f.Add([]byte("GET / HTTP/1.1\r\n\r\n" + strings.Repeat("x", 100)))
+
 	f.Fuzz(func(t *testing.T, b []byte) {
 		nc := cannedConn{Reader: bytes.NewReader(b)}
 		if in, err := acceptHandshake(nc, 1); err == nil {
@@ -95,9 +101,11 @@ func FuzzHandshake(f *testing.F) {
 			assert.LessOrEqual(t, len(in.addr), maxAddrLen, "acceptHandshake(%x)", b)
 			assert.Error(t, in.finishHandshake([]byte("secret"), identity{id: 1}, verdictAccepted), "finishHandshake with the input %x", b)
 		}
+
 		nc = cannedConn{Reader: bytes.NewReader(b)}
 		_, err := dialHandshake(nc, []byte("secret"), identity{id: 1}, 2)
 		assert.Error(t, err, "dialHandshake with the reply %x", b)
+
 		_, err = readFrame(bytes.NewReader(b), nil)
 		if err == nil {
 			assert.GreaterOrEqual(t, len(b), 4, "length of the input %x that readFrame accepted", b)

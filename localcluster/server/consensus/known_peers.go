@@ -83,10 +83,12 @@ func (p *knownPeers) record(m *member, dataID uint64) error {
 	if m == nil {
 		return nil // not a member yet
 	}
+
 	peer := peerData{m.addedIndex, dataID}
 	if known, err := p.lookUp(m.ID, peer, false); known || err != nil {
 		return err
 	}
+
 	f, err := os.OpenFile(p.file, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
 	if err != nil {
 		return err
@@ -98,6 +100,7 @@ func (p *knownPeers) record(m *member, dataID uint64) error {
 	if err = errors.Join(err, f.Close()); err != nil {
 		return err
 	}
+
 	_, err = p.lookUp(m.ID, peer, true) // another connection to the same peer may have raced with this call
 	return err
 }
@@ -114,6 +117,7 @@ func (p *knownPeers) lookUp(id uint64, peer peerData, insert bool) (known bool, 
 	default:
 		return false, &lostDataError{id, ErrLostData}
 	}
+
 	if insert {
 		p.byID[id] = peer
 	}

@@ -6,6 +6,7 @@ func (n *Node) Learners() (all []Peer, left int) {
 	if n.status.Load().Role != "leader" {
 		return nil, 0
 	}
+
 	links := *n.links.Load()
 	for _, m := range n.members.Load().current {
 		switch l := links[m.ID]; {

@@ -86,6 +86,7 @@ func newLink(n *Node, peer uint64, addrs []string) *link {
 // run dials the peer and sends frames, reconnecting with backoff until l.ctx is done.
 func (l *link) run() {
 	defer l.stop()
+
 	wait := minRedialPause
 	for try := 0; l.ctx.Err() == nil; try++ {
 		l.waitUntilHealed()
@@ -99,12 +100,15 @@ func (l *link) run() {
 			l.pause(wait)
 			continue
 		}
+
 		wait = minRedialPause
 		l.serve(nc)
+
 		l.n.mu.Lock()
 		l.n.disconnectedPeers = append(l.n.disconnectedPeers, l.peer)
 		l.n.mu.Unlock()
 		wake(l.n.wakeLoop)
+
 		l.pause(wait)
 	}
 }
@@ -131,6 +135,7 @@ func (l *link) dial(try int) (net.Conn, error) {
 	l.mu.Lock()
 	addr := l.addrs[try%len(l.addrs)]
 	l.mu.Unlock()
+
 	d := net.Dialer{Timeout: time.Second}
 	nc, err := d.DialContext(l.ctx, "tcp", addr)
 	if err == nil {
@@ -140,6 +145,7 @@ func (l *link) dial(try int) (net.Conn, error) {
 		}
 		_ = nc.Close()
 	}
+
 	expected := tcp.IsRefused(err) || l.ctx.Err() != nil // the peer has not started yet, or the link was stopped
 	if !expected && !l.failureLogged.Swap(true) {
 		l.n.cfg.logf("peer %d at %s: %v", l.peer, addr, err)
@@ -314,6 +320,7 @@ func (l *link) deliver(nc net.Conn, p delayedFrames) bool {
 	if _, err := nc.Write(p.data); err != nil {
 		return false
 	}
+
 	if p.snapshotCount > 0 {
 		l.n.mu.Lock()
 		l.n.snapshotSentTo = append(l.n.snapshotSentTo, l.peer)
@@ -357,6 +364,7 @@ func (l *link) sendRaft(m *pb.Message) error {
 	if err := l.checkCanQueue(0); err != nil || l.dropsOutgoingLocked() {
 		return err
 	}
+
 	start := len(l.queue)
 	b, err := proto.MarshalOptions{}.MarshalAppend(append(l.queue, 0, 0, 0, 0, frameRaft), m)
 	if err != nil {
@@ -364,6 +372,7 @@ func (l *link) sendRaft(m *pb.Message) error {
 	}
 	binary.BigEndian.PutUint32(b[start:], uint32(len(b)-start-4))
 	l.queue = b
+
 	if m.GetType() == pb.MsgSnap {
 		l.queuedSnapshots++
 	}

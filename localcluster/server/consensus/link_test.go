@@ -24,6 +24,7 @@ func TestPeerConnectionDeliversFramesInOrder(t *testing.T) {
 	out := must.Get(net.Dial("tcp", listener.Addr().String()))(t)
 	in := must.Get(listener.Accept())(t)
 	defer in.Close()
+
 	ctx, cancel := context.WithCancel(t.Context())
 	l := newLink(&Node{ctx: ctx}, 2, nil)
 	var wg sync.WaitGroup
@@ -54,6 +55,7 @@ func TestPeerConnectionDeliversFramesInOrder(t *testing.T) {
 		all.Wait()
 	}()
 	<-sent // start reading only after everything is queued
+
 	br := bufio.NewReader(in)
 	var next [senders]int
 	var buf []byte

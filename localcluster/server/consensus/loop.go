@@ -120,6 +120,7 @@ func (n *Node) processInputs() bool {
 	sent := n.snapshotSentTo
 	snap := n.snapshot
 	to := n.transferTarget
+
 	n.inbox = nil
 	n.batches = nil
 	n.disconnectedPeers = nil
@@ -143,6 +144,7 @@ func (n *Node) processInputs() bool {
 		n.rawNode.ReportSnapshot(id, raft.SnapshotFinish)
 		n.log.setFollowerSnapshot(nil) // free the snapshot; it is recreated if another follower needs it
 	}
+
 	for _, id := range broken {
 		n.rawNode.ReportUnreachable(id)
 		n.rawNode.ReportSnapshot(id, raft.SnapshotFailure)
@@ -151,12 +153,14 @@ func (n *Node) processInputs() bool {
 			n.updateStatus()
 		}
 	}
+
 	for _, id := range connected {
 		n.announceTo(id)
 	}
 	if len(connected) > 0 {
 		n.flushLinks()
 	}
+
 	if snap != nil {
 		n.handleSnapshotResult(snap)
 	}
@@ -166,6 +170,7 @@ func (n *Node) processInputs() bool {
 		setTime(b, time.Now().UnixMilli())
 		lost = n.rawNode.Propose(b) != nil || lost
 	}
+
 	if to != 0 {
 		n.startTransfer(to)
 	}
@@ -235,9 +240,11 @@ func (n *Node) transmit(m *pb.Message) {
 		wake(n.wakeLoop)
 		return
 	}
+
 	if l := n.link(m.GetTo()); l != nil && l.sendRaft(m) == nil {
 		return
 	}
+
 	switch m.GetType() { // only the Raft loop sends these types, so using n.rn is safe
 	case pb.MsgSnap: // Raft resends other lost messages, but would wait forever for a snapshot's outcome
 		n.rawNode.ReportSnapshot(m.GetTo(), raft.SnapshotFailure)
@@ -299,6 +306,7 @@ func (n *Node) installLeaderSnapshot(m *pb.Message) bool {
 	if raft.IsEmptySnap(m.Snapshot) {
 		return true
 	}
+
 	meta := m.Snapshot.GetMetadata()
 	n.cfg.logf("installing a snapshot of %d bytes at index %d", len(m.Snapshot.GetData()), meta.GetIndex())
 	ms, state, err := splitSnapshotData(m.Snapshot.GetData())
@@ -309,6 +317,7 @@ func (n *Node) installLeaderSnapshot(m *pb.Message) bool {
 		n.fail(fmt.Errorf("snapshot from the leader: %w", err))
 		return false
 	}
+
 	n.log.conf = meta.GetConfState()
 	n.setMembers(ms)
 	n.applied, n.appliedTerm = meta.GetIndex(), meta.GetTerm()

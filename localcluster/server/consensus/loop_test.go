@@ -35,6 +35,7 @@ func stoppedNode(t *testing.T, dir string) (*Node, *statusRecorder) {
 	for id := range uint64(3) {
 		cfg.Peers = append(cfg.Peers, Peer{ID: id + 1, Addr: fmt.Sprint("127.0.0.1:", must.Get(testport.Reserve())(t))})
 	}
+
 	n := must.Get(Start(cfg))(t)
 	require.NoError(t, n.Stop())
 	n.processInputs()
@@ -46,6 +47,7 @@ func TestOnlyTheLeaderOfItsTermAcceptsAProposal(t *testing.T) {
 	t.Parallel()
 	const term = 5
 	n, _ := stoppedNode(t, t.TempDir())
+
 	for st, want := range map[Status]int{
 		{Leader: 1, Term: term}:     1,
 		{Leader: 1, Term: term + 1}: 0,
@@ -68,8 +70,10 @@ func TestEntryThatIsNotOnDiskIsNotAcknowledged(t *testing.T) {
 		Entries:   []*pb.Entry{{Term: new(uint64(1)), Index: new(uint64(2))}},
 		Responses: []*pb.Message{{Type: new(pb.MsgAppResp), To: &n.cfg.ID}},
 	}}
+
 	wake(n.wakeAppender)
 	n.appender()
+
 	require.Error(t, n.Err(), "error that stopped the node")
 	assert.Empty(t, n.inbox, "acknowledgements after a failed write")
 }
@@ -85,10 +89,13 @@ func TestStateMachineLearnsThatProposalsMayBeLost(t *testing.T) {
 		n.processInputs()
 		return machine.statuses
 	}
+
 	n.disconnectedPeers = []uint64{3}
 	assert.Empty(t, reports(), "reports after the link to another follower broke")
+
 	n.disconnectedPeers = []uint64{2}
 	assert.Contains(t, reports(), st, "reports after the link to the leader broke")
+
 	n.addToBatch([]byte("write"))
 	assert.Contains(t, reports(), st, "reports after Raft dropped a proposal")
 }

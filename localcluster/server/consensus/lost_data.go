@@ -66,11 +66,13 @@ func (n *Node) handleLostDataVerdict(peer uint64, answer handshakeReply) error {
 		err.reason = ErrLostData
 		n.markRejoining()
 	}
+
 	m := n.members.Load()
 	knownDataID := n.knownPeers.dataIDOf(m.member(peer))
 	if n.lastIndexAtStart == 0 || answer.membershipVersion < m.version || (knownDataID != 0 && knownDataID != answer.dataID) {
 		return fmt.Errorf("%w: %w", errRejected, err)
 	}
+
 	n.fail(err)
 	return err
 }
@@ -108,6 +110,7 @@ func (n *Node) markLostData(l *link, m *member) {
 	if l.lostDataMemberIndex.Swap(m.addedIndex) == m.addedIndex {
 		return
 	}
+
 	voters, intact := 0, 0
 	for _, p := range n.members.Load().current {
 		if p.Observer {
@@ -118,6 +121,7 @@ func (n *Node) markLostData(l *link, m *member) {
 			intact++
 		}
 	}
+
 	if intact <= voters/2 {
 		n.cfg.logf("%d of %d voters have lost their data, so no quorum is left: %s", voters-intact, voters, continueWithThisData.With(hints.File(n.knownPeers.file)))
 	}

@@ -14,6 +14,7 @@ func TestRestartedNodeStillRejectsPeerThatLostItsData(t *testing.T) {
 	n, _ := stoppedNode(t, dir)
 	peer := n.members.Load().member(2)
 	require.NoError(t, n.knownPeers.record(peer, oldData))
+
 	n, _ = stoppedNode(t, dir)
 	assert.ErrorIs(t, n.knownPeers.record(peer, newData), ErrLostData, "meet the peer with other data")
 	assert.NoError(t, n.knownPeers.record(peer, oldData), "meet the peer with the same data")
@@ -24,8 +25,10 @@ func TestNodeThatLostItsDataIsNoMemberAfterRestart(t *testing.T) {
 	dir := t.TempDir()
 	n, _ := stoppedNode(t, dir)
 	require.Len(t, n.Members(), 3, "members after the first start")
+
 	n.markRejoining()
 	require.NoError(t, Discard(dir, ""))
+
 	n, _ = stoppedNode(t, dir)
 	assert.Empty(t, n.Members(), "members before the node has rejoined")
 }

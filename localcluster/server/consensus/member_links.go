@@ -133,6 +133,7 @@ func (n *Node) admit(in *inboundConn) (bool, error) {
 func (n *Node) linkNonMember(in *inboundConn) {
 	n.peersMu.Lock()
 	defer n.peersMu.Unlock()
+
 	in.nonMember = true
 	old, addrs := *n.links.Load(), n.dialAddrs(Peer{ID: in.id, Addr: in.addr})
 	if l := old[in.id]; l != nil {
@@ -141,10 +142,12 @@ func (n *Node) linkNonMember(in *inboundConn) {
 		}
 		return
 	}
+
 	links := make(map[uint64]*link, len(old)+1)
 	for id, l := range old {
 		links[id] = l
 	}
+
 	l := n.startLink(in.id, addrs)
 	l.setPeer(addrs, in.membershipVersion)
 	links[in.id] = l

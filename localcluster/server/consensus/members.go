@@ -126,6 +126,7 @@ func appendMembers(b []byte, ms []member) []byte {
 	b = binary.LittleEndian.AppendUint32(b, uint32(len(ms)))
 	for _, m := range ms {
 		b = appendUints(b, m.ID, m.addedIndex)
+
 		role := roleVoter
 		switch {
 		case m.removed:
@@ -134,6 +135,7 @@ func appendMembers(b []byte, ms []member) []byte {
 			role = roleObserver
 		}
 		b = append(b, role)
+
 		for _, s := range [...]string{m.Addr, m.Election, m.Client} {
 			b = append(binary.LittleEndian.AppendUint32(b, uint32(len(s))), s...)
 		}
@@ -156,6 +158,7 @@ func (d *decoder) members() []member {
 		d.truncated = true
 		return nil
 	}
+
 	var ms []member
 	for range n {
 		m := member{Peer: Peer{ID: d.uint()}, addedIndex: d.uint()}

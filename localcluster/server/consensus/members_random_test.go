@@ -34,17 +34,20 @@ type chaosGroup struct {
 func TestRandomMembershipChangesAndFaultsLoseNoEntries(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	seeds := []uint64{1, 2, 3}
 	if s := os.Getenv("ZOOCTL_TEST_SEED"); s != "" {
 		seed := must.Get(strconv.ParseUint(s, 10, 64))(t)
 		seeds = []uint64{seed}
 	}
+
 	for _, seed := range seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			c := &chaosGroup{group: newGroup(t, 3, func(c *consensus.Config) { c.KeepBytes, c.SnapshotCount = 1<<10, 40 }), rnd: rand.New(rand.NewPCG(seed, 0)), target: []int{1, 2, 3}, cut: -1}
 			for range 3 {
 				c.join()
 			}
+
 			for range 60 {
 				c.step()
 			}
@@ -96,6 +99,7 @@ func (c *chaosGroup) step() {
 		c.record("lead %d", i+1)
 		_ = c.nodes[i].TransferLeader(c.t.Context(), uint64(i+1)) // the transfer may fail
 	}
+
 	for range 3 {
 		c.tryWrite(c.rnd.IntN(len(c.nodes)))
 	}
@@ -138,11 +142,13 @@ func (c *chaosGroup) tryWrite(i int) {
 	if n == nil {
 		return
 	}
+
 	c.n++
 	item := fmt.Sprint("item ", c.n)
 	if n.Propose([]byte(item)) != nil {
 		return
 	}
+
 	for end := time.Now().Add(100 * time.Millisecond); time.Now().Before(end); time.Sleep(time.Millisecond) {
 		if slices.Contains(c.machines[i].applied(), item) {
 			c.acked = append(c.acked, item)
@@ -161,6 +167,7 @@ func (c *chaosGroup) settle() {
 			n.SetLinks(nil)
 		}
 	}
+
 	want := c.peersByID(c.target...)
 	c.wait(fmt.Sprintf("the members are %v (steps: %v)", c.target, c.log), func() bool {
 		c.rejoin()
@@ -171,6 +178,7 @@ func (c *chaosGroup) settle() {
 		}
 		return true
 	})
+
 	last := int(want[0].ID) - 1
 	seenChanges := -1
 	c.wait("the final entry is applied", func() bool {
@@ -180,6 +188,7 @@ func (c *chaosGroup) settle() {
 		}
 		return slices.Contains(c.machines[last].applied(), "the end")
 	})
+
 	for _, p := range want {
 		l := c.machines[p.ID-1]
 		c.wait("every member has the final entry", func() bool { return slices.Contains(l.applied(), "the end") })
@@ -191,6 +200,7 @@ func (c *chaosGroup) settle() {
 			assert.True(c.t, have[s], "server %d has lost the applied entry %q", p.ID, s)
 		}
 	}
+
 	c.t.Logf("%d of %d writes were applied in time", len(c.acked), c.n)
 	c.checkOneLeaderPerTerm()
 }

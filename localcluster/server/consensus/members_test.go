@@ -26,10 +26,12 @@ func (g *group) join() int {
 			g.stop(i)
 		}
 	})
+
 	g.nodes, g.machines = append(g.nodes, nil), append(g.machines, nil)
 	g.dirs = append(g.dirs, filepath.Join(g.t.TempDir(), "data"))
 	g.addrs = append(g.addrs, l.Addr().String())
 	g.joins = append(g.joins, true)
+
 	require.NoError(g.t, g.start(i, l, "secret"))
 	return i
 }
@@ -51,6 +53,7 @@ func (g *group) changeMembers(ids ...int) {
 	g.t.Helper()
 	want := g.peersByID(ids...)
 	g.setTarget(want)
+
 	g.wait(fmt.Sprintf("the members are %v", ids), func() bool {
 		for _, p := range want {
 			if n := g.nodes[p.ID-1]; n != nil && !slices.Equal(n.Members(), want) {
@@ -85,25 +88,30 @@ func (g *group) leaderOfIDs(ids ...int) int {
 func TestJoiningNodeReceivesSnapshotAndBecomesVoter(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	g := newGroup(t, 3, func(c *consensus.Config) { c.KeepBytes = 1 << 10 })
 	lead := g.leader()
 	for k := range 300 {
 		g.put(lead, fmt.Sprint(k))
 	}
+
 	four := g.join()
 	st := g.nodes[four].Status()
 	assert.Zero(t, st.Leader, "status of a node that has not been added yet: Leader")
 	assert.Equal(t, "none", st.Role, "status of a node that has not been added yet: Role")
+
 	g.changeMembers(1, 2, 3, 4)
 	g.leaderOfIDs(1, 2, 3, 4)
 	g.waitForEntries(300)
 	assert.NotZero(t, g.machines[four].restored, "snapshots restored by the new node")
 	g.put(four, "from the new one")
+
 	five := g.join()
 	g.changeMembers(1, 2, 3, 4, 5)
 	g.leaderOfIDs(1, 2, 3, 4, 5)
 	assert.Equal(t, 5, g.nodes[lead].Status().Voters, "number of voters")
 	g.waitForEntries(301)
+
 	// Stop two of the three original nodes, so that the quorum depends on the new ones.
 	g.stop(0)
 	g.stop(1)
@@ -111,6 +119,7 @@ func TestJoiningNodeReceivesSnapshotAndBecomesVoter(t *testing.T) {
 	g.restart(0)
 	g.restart(1)
 	g.waitForEntries(302)
+
 	for i := range g.nodes {
 		g.stop(i)
 	}
@@ -130,6 +139,7 @@ func TestRemovedLeaderBecomesFollowerAndCanRejoin(t *testing.T) {
 	g := newGroup(t, 3, nil)
 	lead := g.leader()
 	g.put(lead, "before")
+
 	rest := slices.DeleteFunc([]int{1, 2, 3}, func(id int) bool { return id == lead+1 })
 	g.changeMembers(rest...)
 	next := g.leaderOfIDs(rest...)
@@ -137,14 +147,17 @@ func TestRemovedLeaderBecomesFollowerAndCanRejoin(t *testing.T) {
 		return len(g.nodes[lead].Members()) == 2 && g.nodes[lead].Status().Role == "follower"
 	})
 	g.put(lead, "by the removed one")
+
 	term := g.nodes[next].Status().Term
 	g.stop(lead)
 	g.put(next, "without it")
 	g.wait("the leader forgets the removed node", func() bool { return g.nodes[next].RemovedFollowers() == 0 })
+
 	g.restart(lead)
 	g.put(next, "while it is back, and no member")
 	assert.Equal(t, term, g.nodes[next].Status().Term, "term after the removed node restarted")
 	g.wait("the removed node knows that it is not a member", func() bool { return g.nodes[lead].Status().Role == "none" })
+
 	g.changeMembers(1, 2, 3)
 	g.leaderOfIDs(1, 2, 3)
 	g.put(lead, "with it again")
@@ -156,8 +169,10 @@ func TestRemovedNodeStaysOutOfClusterAfterRestart(t *testing.T) {
 	g := newGroup(t, 3, nil)
 	lead := g.leader()
 	gone := (lead + 1) % 3
+
 	g.changeMembers(slices.DeleteFunc([]int{1, 2, 3}, func(id int) bool { return id == gone+1 })...)
 	g.put(gone, "by the removed one")
+
 	g.stop(gone)
 	g.restart(gone)
 	g.wait("the removed node knows that it is not a member", func() bool { return g.nodes[gone].Status().Role == "none" })
@@ -165,6 +180,7 @@ func TestRemovedNodeStaysOutOfClusterAfterRestart(t *testing.T) {
 	st := g.nodes[gone].Status()
 	assert.Equal(t, "none", st.Role, "status of the removed node: Role")
 	assert.Zero(t, st.Leader, "status of the removed node: Leader")
+
 	g.changeMembers(1, 2, 3)
 	g.put(gone, "with it again")
 	g.waitForEntries(3)
@@ -175,10 +191,13 @@ func TestRemovedNodeRejoinsWithoutRestart(t *testing.T) {
 	g := newGroup(t, 3, nil)
 	lead := g.leader()
 	other := (lead + 1) % 3
+
 	g.changeMembers(slices.DeleteFunc([]int{1, 2, 3}, func(id int) bool { return id == other+1 })...)
 	g.put(other, "by the removed one")
+
 	g.changeMembers(1, 2, 3)
 	g.put(other, "with it again")
+
 	g.stop((lead + 2) % 3)
 	g.put(other, "by its vote")
 	g.waitForEntries(3)
@@ -188,17 +207,20 @@ func TestOneMembershipChangeCanReplaceAllMembers(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	g.put(g.leader(), "before")
+
 	g.join()
 	g.join()
 	g.join()
 	g.changeMembers(4, 5, 6)
 	lead := g.leaderOfIDs(4, 5, 6)
 	g.put(lead, "after")
+
 	for i := range 3 {
 		g.wait(fmt.Sprintf("server %d has the new membership", i+1), func() bool { return g.nodes[i].Members()[0].ID == 4 })
 		g.put(i, fmt.Sprint("by removed server ", i+1))
 		g.stop(i)
 	}
+
 	g.put(lead, "alone")
 	g.waitForEntries(6)
 }
@@ -209,6 +231,7 @@ func TestObserverReplicatesButDoesNotVote(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	g.leader()
+
 	four := g.join()
 	g.changeMembers(1, 2, 3, -4)
 	g.leaderOfIDs(1, 2, 3, 4)
@@ -216,16 +239,20 @@ func TestObserverReplicatesButDoesNotVote(t *testing.T) {
 	st := g.nodes[four].Status()
 	assert.Equal(t, "observer", st.Role, "status of the observer: Role")
 	assert.Equal(t, 3, st.Voters, "status of the observer: Voters")
+
 	g.stop(0)
 	g.leaderOfIDs(2, 3, 4)
 	g.put(four, "two of three")
+
 	g.stop(1)
 	g.wait("the quorum is lost", func() bool { return g.nodes[four].Status().Leader == 0 })
 	g.restart(0)
 	g.restart(1)
 	g.leaderOfIDs(1, 2, 3, 4)
+
 	g.changeMembers(1, 2, 3, 4)
 	g.wait("the observer becomes a voter", func() bool { return g.nodes[four].Status().Role == "follower" })
+
 	g.changeMembers(-1, 2, 3, 4)
 	g.leaderOfIDs(1, 2, 3, 4)
 	g.wait("the voter becomes an observer", func() bool { return g.nodes[0].Status().Role == "observer" })
@@ -239,6 +266,7 @@ func TestLeaderReportsUnreachableNewVoters(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	lead := g.leader()
+
 	g.addrs = append(g.addrs, unusedAddr(t), unusedAddr(t))
 	g.setTarget(g.peersByID(1, 4, 5))
 	g.wait("the new voters are reported as unreachable", func() bool {
@@ -252,6 +280,7 @@ func TestLeaderReportsUnreachableNewVoters(t *testing.T) {
 		}
 		return false
 	})
+
 	g.put(lead, "meanwhile")
 	g.changeMembers(1, 2, 3)
 	g.put(lead, "after")
@@ -263,10 +292,12 @@ func TestMembershipChangeToleratesOneUnreachableVoter(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	lead := g.leader()
+
 	g.addrs = append(g.addrs, unusedAddr(t))
 	want := g.peersByID(1, 2, 3, 4)
 	g.setTarget(want)
 	g.wait("the leader has the new membership", func() bool { return slices.Equal(g.nodes[lead].Members(), want) })
+
 	g.put(lead, "three of four")
 	g.waitForEntries(1)
 }
@@ -279,17 +310,20 @@ func TestMemberStopsWithErrorIfRestartedWithoutItsData(t *testing.T) {
 	lead := g.leader()
 	gone := (lead + 1) % 3
 	g.put(gone, "before")
+
 	g.stop(gone)
 	require.NoError(t, os.RemoveAll(g.dirs[gone]))
 	g.restart(gone)
 	g.wait("the node stops", func() bool { return g.nodes[gone].Err() != nil })
 	err := g.nodes[gone].Err()
 	assert.ErrorContains(t, err, fmt.Sprintf("server %d has lost its data", gone+1), "error that stopped the node")
+
 	g.put(lead, "meanwhile")
 	g.stop(gone)
 	rest := slices.DeleteFunc([]int{1, 2, 3}, func(id int) bool { return id == gone+1 })
 	g.changeMembers(rest...)
 	require.NoError(t, os.RemoveAll(g.dirs[gone]))
+
 	g.joins[gone] = true
 	g.restart(gone)
 	g.changeMembers(1, 2, 3)
@@ -302,9 +336,11 @@ func TestNodesReconnectAfterAllAddressesChange(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	g.put(g.leader(), "before")
+
 	for i := range g.nodes {
 		g.stop(i)
 	}
+
 	var ls []net.Listener
 	for i := range g.nodes {
 		l := testport.Listen(t)
@@ -315,6 +351,7 @@ func TestNodesReconnectAfterAllAddressesChange(t *testing.T) {
 	for i, l := range ls {
 		require.NoError(t, g.start(i, l, "secret"))
 	}
+
 	g.put(g.leader(), "after")
 	g.waitForEntries(2)
 }

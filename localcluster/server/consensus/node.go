@@ -196,6 +196,7 @@ func (n *Node) Enqueue(payload []byte) error {
 		n.addToBatch(payload)
 		return nil
 	}
+
 	l := n.link(st.Leader)
 	if l == nil {
 		return ErrNoLeader

@@ -27,6 +27,7 @@ func TestProposalsKeepTheirOrder(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, withLongTick)
 	g.leader()
+
 	const each = 300
 	for k := range each {
 		for i := range g.nodes {
@@ -34,6 +35,7 @@ func TestProposalsKeepTheirOrder(t *testing.T) {
 		}
 	}
 	g.waitForEntries(3 * each)
+
 	for i := range g.nodes {
 		var own []string
 		for _, s := range g.machines[0].applied() {
@@ -49,6 +51,7 @@ func TestSendDeliversMessageOnlyToKnownPeer(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	g.leader()
+
 	g.wait("the message arrives", func() bool {
 		if err := g.nodes[0].Send(3, []byte("hello")); err != nil {
 			return false
@@ -57,6 +60,7 @@ func TestSendDeliversMessageOnlyToKnownPeer(t *testing.T) {
 		defer g.machines[2].mu.Unlock()
 		return slices.Contains(g.machines[2].received, "1:hello")
 	})
+
 	assert.Error(t, g.nodes[0].Send(9, nil), "Send to an unknown node")
 }
 
@@ -65,6 +69,7 @@ func TestSendDeliversMessageOnlyToKnownPeer(t *testing.T) {
 func TestStoppingLeaderLosesNoAppliedEntry(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, nil)
+
 	n := 0
 	for range 3 {
 		lead := g.leader()
@@ -73,6 +78,7 @@ func TestStoppingLeaderLosesNoAppliedEntry(t *testing.T) {
 			g.put(other, fmt.Sprint("item ", n))
 			n++
 		}
+
 		g.machines[other].mu.Lock()
 		before := g.machines[other].changes
 		g.machines[other].mu.Unlock()
@@ -82,9 +88,11 @@ func TestStoppingLeaderLosesNoAppliedEntry(t *testing.T) {
 			defer g.machines[other].mu.Unlock()
 			return g.machines[other].changes > before
 		})
+
 		g.leader()
 		g.put(other, fmt.Sprint("item ", n))
 		n++
+
 		g.restart(lead)
 		g.waitForEntries(n)
 	}
@@ -98,6 +106,7 @@ func TestEntriesSurviveRestartOfAllNodes(t *testing.T) {
 		for k := range 130 {
 			g.put(k%size, fmt.Sprint(k))
 		}
+
 		for range 2 {
 			for i := range g.nodes {
 				g.stop(i)
@@ -108,6 +117,7 @@ func TestEntriesSurviveRestartOfAllNodes(t *testing.T) {
 			g.leader()
 			g.waitForEntries(130)
 		}
+
 		assert.NotZero(t, g.machines[0].restored, "snapshots restored at startup")
 	}
 }
@@ -116,18 +126,22 @@ func TestEntriesSurviveRestartOfAllNodes(t *testing.T) {
 func TestLaggingFollowerCatchesUpFromSnapshot(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	g := newGroup(t, 3, func(c *consensus.Config) { c.KeepBytes = 1 << 10; c.SnapshotCount = 1000 })
 	lead := g.leader()
 	lag, other := (lead+1)%3, (lead+2)%3
+
 	g.stop(lag)
 	for k := range 500 {
 		g.put(other, fmt.Sprint(k))
 	}
+
 	g.restart(lag)
 	g.waitForEntries(500)
 	assert.NotZero(t, g.machines[lag].restored, "snapshots restored by the lagging follower")
 	g.put(lag, "more")
 	g.waitForEntries(501)
+
 	g.stop(lag) // the follower must be able to restart from the received snapshot
 	g.restart(lag)
 	g.put(lag, "again")
@@ -139,16 +153,20 @@ func TestLaggingFollowerCatchesUpFromSnapshot(t *testing.T) {
 func TestIdleNodeTrimsItsInMemoryLog(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	g := newGroup(t, 3, nil)
 	from := g.leader()
+
 	const many, size = 200, 30 << 10
 	for k := range many {
 		g.put(from, fmt.Sprint(k)+strings.Repeat(" ", size))
 	}
+
 	for i, n := range g.nodes {
 		g.wait("the in-memory log is below 2 MiB", func() bool { return n.LogBytes() < 2<<20 })
 		assert.GreaterOrEqual(t, n.LogBytes(), size, "log bytes kept by node %d", i+1)
 	}
+
 	g.put(from, "more")
 	g.waitForEntries(many + 1)
 }
@@ -156,13 +174,16 @@ func TestIdleNodeTrimsItsInMemoryLog(t *testing.T) {
 func TestBytesWrittenToSnapshotsGrowLinearlyWithLogSize(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	const limit, size, count = 16 << 10, 4 << 10, 500
 	g := newGroup(t, 1, func(c *consensus.Config) { c.SnapshotBytes = limit })
 	g.leader()
+
 	for i := range count {
 		g.put(0, fmt.Sprintf("%0*d", size, i))
 	}
 	g.stop(0) // waits for a snapshot that is being written
+
 	logged := size * count
 	w := g.machines[0].written
 	assert.GreaterOrEqual(t, w, logged/4, "total snapshot bytes for a log of %d bytes", logged)
@@ -174,6 +195,7 @@ func TestBytesWrittenToSnapshotsGrowLinearlyWithLogSize(t *testing.T) {
 func TestSnapshotThatCouldNotBeSentIsSentLater(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	g := newGroup(t, 3, func(c *consensus.Config) { c.KeepBytes = 1 << 10 })
 	items := 0
 	put := func(i, n int) {
@@ -182,6 +204,7 @@ func TestSnapshotThatCouldNotBeSentIsSentLater(t *testing.T) {
 			items++
 		}
 	}
+
 	// The loop makes the leader try to send a snapshot while it has no connection to the follower. The leader tries
 	// only if the follower is in the same Raft term, so the loop starts over after an election.
 	for undisturbed := false; !undisturbed; {
@@ -189,10 +212,12 @@ func TestSnapshotThatCouldNotBeSentIsSentLater(t *testing.T) {
 		leader, late := g.nodes[lead], (lead+1)%3
 		began := leader.Status()
 		leaderChanged := func() bool { now := leader.Status(); return now.Leader != began.ID || now.Term != began.Term }
+
 		put(lead, 1)
 		g.waitForEntries(items) // now the follower has the term on disk
 		g.stop(late)
 		put(lead, 300)
+
 		callLeader := func() {
 			before := leader.Ticks()
 			require.NoError(t, g.start(late, testport.Listen(t), "secret")) // the leader does not know this port
@@ -202,6 +227,7 @@ func TestSnapshotThatCouldNotBeSentIsSentLater(t *testing.T) {
 		g.wait("the leader has a snapshot for the follower", func() bool { callLeader(); return leader.HasSnapshotForAFollower() || leaderChanged() })
 		callLeader()
 		undisturbed = !leaderChanged()
+
 		g.restart(late)
 		g.waitForEntries(items)
 	}
@@ -213,6 +239,7 @@ func TestNodeLoadsPreviousSnapshotIfNewestIsCorrupt(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 1, func(c *consensus.Config) { c.SnapshotCount = 10 })
 	g.leader()
+
 	files := func() []string {
 		names := must.Get(filepath.Glob(filepath.Join(g.dirs[0], "snap", "*.snap")))(t)
 		return names
@@ -222,6 +249,7 @@ func TestNodeLoadsPreviousSnapshotIfNewestIsCorrupt(t *testing.T) {
 		data[len(data)-1]++
 		require.NoError(t, os.WriteFile(file, data, 0o600))
 	}
+
 	put := 0
 	for ; put < 200 || len(files()) < 2; put++ {
 		g.put(0, fmt.Sprint(put))
@@ -229,10 +257,12 @@ func TestNodeLoadsPreviousSnapshotIfNewestIsCorrupt(t *testing.T) {
 	g.stop(0)
 	names := files()
 	assert.LessOrEqual(t, len(names), 3, "number of retained snapshots in %v", names)
+
 	corrupt(names[len(names)-1])
 	g.restart(0)
 	g.leader()
 	g.waitForEntries(put)
+
 	g.stop(0)
 	names = files() // corrupt every snapshot, because the node does not always load the newest one
 	for _, name := range names {
@@ -249,6 +279,7 @@ func TestNodeRecoversFromTornLastRecord(t *testing.T) {
 	g.leader()
 	g.put(0, "kept")
 	g.stop(0)
+
 	file := lastSegment(t, g.dirs[0])
 	data := must.Get(os.ReadFile(file))(t)
 	end := len(data)
@@ -256,6 +287,7 @@ func TestNodeRecoversFromTornLastRecord(t *testing.T) {
 		end--
 	}
 	require.NoError(t, os.Truncate(file, int64(end-3))) // cut into the last record
+
 	g.restart(0)
 	g.leader()
 	g.put(0, "after")
@@ -279,11 +311,13 @@ func TestStartRejectsCorruptLog(t *testing.T) {
 		g.put(0, fmt.Sprint("a long enough item ", k))
 	}
 	g.stop(0)
+
 	file := lastSegment(t, g.dirs[0])
 	data := must.Get(os.ReadFile(file))(t)
 	at := strings.Index(string(data), "a long enough item 20")
 	data[at] ^= 0xff
 	require.NoError(t, os.WriteFile(file, data, 0o600))
+
 	err := g.start(0, g.listen(0), "secret")
 	assert.ErrorContains(t, err, file+" is damaged at offset ", "start with a corrupt log")
 }
@@ -292,12 +326,14 @@ func TestStartRejectsUnknownDataFormat(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 1, nil)
 	g.stop(0)
+
 	file := filepath.Join(g.dirs[0], "VERSION")
 	require.NoError(t, os.WriteFile(file, []byte("zooctl data 9\n"), 0o600))
 	err := g.start(0, g.listen(0), "secret")
 	require.Error(t, err, "start with an unknown data format")
 	assert.ErrorContains(t, err, file, "start with an unknown data format")
 	assert.ErrorContains(t, err, "zooctl data 9", "start with an unknown data format")
+
 	require.NoError(t, os.Remove(file))
 	l, err := net.Listen("tcp", g.addrs[0])
 	require.NoError(t, err, "a failed start must release the port")
@@ -313,6 +349,7 @@ func TestSlowDiskDoesNotCauseRepeatedElections(t *testing.T) {
 		time.Sleep(20 * time.Millisecond)
 		return nil
 	}
+
 	for _, n := range []int{1, 3} {
 		g := newGroup(t, n, func(c *consensus.Config) { c.Tick = 0; c.SetSync(slow) })
 		lead := g.leader()
@@ -331,11 +368,14 @@ func TestNodeUpgradesDataStoredInThePreviousOnDiskFormat(t *testing.T) {
 	g := newGroup(t, 1, nil)
 	g.put(0, "before")
 	g.stop(0)
+
 	file := filepath.Join(g.dirs[0], "VERSION")
 	require.NoError(t, os.WriteFile(file, []byte("zooctl data 4\n"), 0o600))
+
 	g.restart(0)
 	g.put(0, "after")
 	g.waitForEntries(2)
+
 	now, err := os.ReadFile(file)
 	require.NoError(t, err, "VERSION file after the upgrade")
 	assert.Equal(t, "zooctl data 5\n", string(now), "VERSION file after the upgrade")
@@ -345,10 +385,12 @@ func TestNodeUpgradesDataStoredInThePreviousOnDiskFormat(t *testing.T) {
 func TestNodeRejectsPeerWithWrongSharedSecret(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	g := newGroup(t, 3, nil)
 	lead := g.leader()
 	g.stop((lead + 1) % 3)
 	require.NoError(t, g.start((lead+1)%3, g.listen((lead+1)%3), "guessed"))
+
 	for name, b := range map[string]string{
 		"http":    "GET / HTTP/1.1\r\nHost: x\r\n\r\n" + strings.Repeat("x", 100),
 		"garbage": strings.Repeat("\xff", 200),
@@ -363,6 +405,7 @@ func TestNodeRejectsPeerWithWrongSharedSecret(t *testing.T) {
 		}
 		nc.Close()
 	}
+
 	g.put((lead+2)%3, "still here")
 	assert.Zero(t, g.nodes[(lead+1)%3].Status().Leader, "leader of the node with the wrong secret")
 }
@@ -376,6 +419,7 @@ func bench(b *testing.B, inFlight int) {
 	lead := g.leader()
 	n := g.nodes[(lead+1)%3]
 	l := g.machines[(lead+1)%3]
+
 	b.ResetTimer()
 	for done := 0; done < b.N; {
 		k := min(inFlight, b.N-done)
@@ -385,6 +429,7 @@ func bench(b *testing.B, inFlight int) {
 			}
 		}
 		done += k
+
 		for {
 			l.mu.Lock()
 			have := len(l.items)
@@ -404,8 +449,10 @@ func TestFollowerCatchesUpBeforeTheNextHeartbeat(t *testing.T) {
 	lead := g.leader()
 	back := (lead + 1) % 3
 	g.put(lead, "before")
+
 	g.stop(back)
 	g.put(lead, "meanwhile")
+
 	g.restart(back)
 	g.waitForEntries(2)
 }

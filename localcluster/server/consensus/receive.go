@@ -32,6 +32,7 @@ func (n *Node) accept() {
 			t.Stop()
 			continue
 		}
+
 		n.wg.Go(func() { n.receive(nc) }) // runs until the connection closes or the node stops
 	}
 }
@@ -52,6 +53,7 @@ func (n *Node) receive(nc net.Conn) {
 		n.holdUntilHealed(in)
 		return
 	}
+
 	if ok, err := n.admit(in); err != nil {
 		n.refusals.Log(nc.RemoteAddr(), fmt.Errorf("peer %d: %w", in.id, err))
 		return
@@ -162,11 +164,13 @@ func readFrame(r io.Reader, buf []byte) ([]byte, error) {
 	if _, err := io.ReadFull(r, buf); err != nil {
 		return nil, err
 	}
+
 	n := int(binary.BigEndian.Uint32(buf))
 	buf = buf[:0]
 	if n > maxFrame {
 		return nil, fmt.Errorf("a frame of %d bytes: %w", n, errFrameTooLarge)
 	}
+
 	for len(buf) < n {
 		have := len(buf)
 		step := min(n-have, max(cap(buf)-have, have, initialReadSize))

@@ -132,6 +132,7 @@ func (l *replayedLog) addEntry(e *pb.Entry) error {
 			n = int(e.GetIndex() - first)
 		}
 	}
+
 	l.entries = append(l.entries[:n], e)
 	return nil
 }
@@ -144,6 +145,7 @@ func (l *replayedLog) addMark(m snapshotMark) {
 			return // each segment starts with a copy of the marks
 		}
 	}
+
 	l.marks = append(l.marks, m)
 	if m.replacesLog {
 		l.entries = nil

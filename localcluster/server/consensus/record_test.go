@@ -58,6 +58,7 @@ func TestReplayRebuildsRaftState(t *testing.T) {
 				return
 			}
 			require.NoError(t, err, "replayRecord")
+
 			marks, entries := []uint64{}, []string{}
 			for _, m := range p.marks {
 				marks = append(marks, m.index)
@@ -93,12 +94,14 @@ func TestLoadingRaftStorageFailsIfLogIsIncomplete(t *testing.T) {
 			for _, r := range c.records {
 				require.NoError(t, p.replayRecord(r))
 			}
+
 			st, err := p.toStorage(c.from)
 			if c.err != "" {
 				assert.ErrorContains(t, err, c.err, "toStorage")
 				return
 			}
 			require.NoError(t, err, "toStorage")
+
 			assert.Equal(t, c.last, must.Get(st.LastIndex())(t), "last index")
 			hard, _, err := st.InitialState()
 			require.NoError(t, err)

@@ -97,6 +97,7 @@ func (n *Node) updateStatus() {
 		// its outcome would then be unknown.
 		st.Leader = 0
 	}
+
 	switch s.RaftState {
 	case raft.StateLeader:
 		st.Role = "leader"
@@ -107,6 +108,7 @@ func (n *Node) updateStatus() {
 	if n.isRemoved() {
 		st.Role = roleNone
 	}
+
 	st.NoLeader = n.isLeaderlessTooLong(st.Leader != 0, st.Role != roleNone)
 	n.publishStatus(st)
 }
@@ -121,6 +123,7 @@ func (n *Node) isLeaderlessTooLong(hasLeader, member bool) bool {
 	case n.leaderLostAt < 0:
 		n.leaderLostAt = now
 	}
+
 	wait := int64(noLeaderTicks)
 	if n.hearsQuorum() {
 		wait = slowElectionTicks
@@ -160,6 +163,7 @@ func (n *Node) publishStatus(st Status) {
 	old := n.status.Load()
 	st.Adrift = st.NoLeader
 	n.status.Store(&st)
+
 	if old.Leader == st.Leader && old.Term == st.Term && old.Role == st.Role && old.NoLeader == st.NoLeader {
 		return
 	}
@@ -170,6 +174,7 @@ func (n *Node) publishStatus(st Status) {
 		}
 		n.cfg.logf("%s, term %d, role here: %s", leader, st.Term, st.Role)
 	}
+
 	n.cfg.Machine.Changed(st)
 	n.notifyStatusChanged()
 }

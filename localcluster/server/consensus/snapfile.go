@@ -35,6 +35,7 @@ func (d *disk) saveSnapshot(m snapshotMark, write func(io.Writer) error) (size i
 	err = atomicfile.ReplaceSingleWriter(d.snapFile(m.index), func(f *os.File) error {
 		sum := crc32.New(castagnoli())
 		b := bufio.NewWriterSize(io.MultiWriter(f, sum), 64<<10)
+
 		_, err := f.Write(make([]byte, len(snapMagic)+8))
 		if err == nil {
 			_, _ = b.Write(appendUints(nil, m.index, m.term)) // Flush returns the error
@@ -64,6 +65,7 @@ func (d *disk) loadSnapshot(m snapshotMark) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if len(b) < snapHeaderSize || string(b[:len(snapMagic)]) != snapMagic {
 		return nil, fmt.Errorf("%s is not a snapshot", name)
 	}
@@ -82,6 +84,7 @@ func (d *disk) restore(cfg *Config, marks []snapshotMark) (snapshotMark, error) 
 		if m.index <= 1 {
 			return m, nil
 		}
+
 		data, err := d.loadSnapshot(m)
 		if err == nil {
 			_, data, err = splitSnapshotData(data)
@@ -93,6 +96,7 @@ func (d *disk) restore(cfg *Config, marks []snapshotMark) (snapshotMark, error) 
 			}
 			err = fmt.Errorf("%s: %w", d.snapFile(m.index), err)
 		}
+
 		cfg.logf("the snapshot at %d cannot be used: %v", m.index, err)
 		bad = errors.Join(bad, err)
 	}

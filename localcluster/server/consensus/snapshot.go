@@ -24,6 +24,7 @@ func (n *Node) makeSnapshot() {
 	n.bytesSinceSnapshot, n.proposalsSinceSnapshot = 0, 0
 	m := snapshotResult{snapshotMark: snapshotMark{index: n.applied, term: n.appliedTerm, conf: n.log.conf, members: n.members.Load()}}
 	write := n.cfg.Machine.Snapshot()
+
 	n.wg.Go(func() {
 		began := time.Now()
 		m.size, m.err = n.disk.saveSnapshot(m.snapshotMark, func(w io.Writer) error {

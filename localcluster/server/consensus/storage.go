@@ -39,12 +39,14 @@ func (s *storage) Snapshot() (*pb.Snapshot, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	s.mu.Lock()
 	snap := s.followerSnapshot
 	s.mu.Unlock()
 	if snap != nil && snap.GetMetadata().GetIndex()+1 >= first {
 		return snap, nil
 	}
+
 	s.requestSnapshot()
 	return nil, raft.ErrSnapshotTemporarilyUnavailable
 }
@@ -84,10 +86,12 @@ func (s *storage) trimWhenIdle(applied uint64) {
 		s.lastApplied, s.ticksIdle = applied, 0
 		return
 	}
+
 	s.ticksIdle++
 	if s.ticksIdle != idleTrimTicks || s.bytesSinceTrim < 2*idleKeepBytes {
 		return
 	}
+
 	first, err := s.FirstIndex()
 	if err != nil || applied < first+minRetainedEntries {
 		return
@@ -96,6 +100,7 @@ func (s *storage) trimWhenIdle(applied uint64) {
 	if err != nil {
 		return
 	}
+
 	size, keep := 0, len(entries)-1
 	for ; keep > 0 && size < idleKeepBytes; keep-- {
 		size += len(entries[keep].Data)

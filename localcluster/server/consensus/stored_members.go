@@ -23,6 +23,7 @@ func (s *storage) storedMembers() StoredMembers {
 	if first <= last {
 		entries, _ = s.Entries(first, last+1, math.MaxUint64)
 	}
+
 	for _, e := range slices.Backward(entries) {
 		change := new(pb.ConfChangeV2)
 		if e.GetType() != pb.EntryConfChangeV2 || proto.Unmarshal(e.Data, change) != nil {
@@ -33,5 +34,6 @@ func (s *storage) storedMembers() StoredMembers {
 			return StoredMembers{toPeers(ms), true}
 		}
 	}
+
 	return StoredMembers{toPeers(s.members.current), s.members.version > 1}
 }

@@ -17,6 +17,7 @@ func (n *Node) TransferLeader(ctx context.Context, to uint64) error {
 	if p := findMember(m.current, to); p == nil || p.Observer {
 		return fmt.Errorf("%w: server %d is not a voter", ErrTransfer, to)
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.Tick*transferTicks)
 	defer cancel()
 	n.requestTransfer(to)
@@ -80,6 +81,7 @@ func (n *Node) awaitStatus(ctx context.Context, ok func(Status) bool) error {
 		if ok(*n.status.Load()) {
 			return nil
 		}
+
 		select {
 		case <-changed:
 		case <-ctx.Done():

@@ -18,6 +18,7 @@ import (
 func TestAnyNodeCanRequestLeadershipTransferToChosenNode(t *testing.T) {
 	t.Parallel()
 	g := newGroup(t, 3, withLongTick)
+
 	n := 0
 	for _, requester := range []int{0, 1, 2} {
 		lead := g.leader()
@@ -29,6 +30,7 @@ func TestAnyNodeCanRequestLeadershipTransferToChosenNode(t *testing.T) {
 			assert.Equal(t, to, g.leader(), "index of the leader after the transfer")
 		}
 	}
+
 	g.put(0, "after")
 	g.waitForEntries(n + 1)
 }
@@ -41,9 +43,11 @@ func TestLeadershipTransferToUnavailableNodeFails(t *testing.T) {
 	lead := g.leader()
 	gone, other := (lead+1)%3, (lead+2)%3
 	g.stop(gone)
+
 	for _, to := range []int{gone + 1, 7} {
 		assert.ErrorIs(t, g.nodes[other].TransferLeader(t.Context(), uint64(to)), consensus.ErrTransfer, "TransferLeader(%d)", to)
 	}
+
 	g.put(other, "goes on")
 	assert.Equal(t, uint64(lead+1), g.nodes[lead].Status().Leader, "leader after the failed transfers")
 }
@@ -53,14 +57,17 @@ func TestLeadershipTransferToUnavailableNodeFails(t *testing.T) {
 func TestMembershipChangeCompletesDuringLeadershipTransfer(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	g := newGroup(t, 3, nil)
 	g.join()
+
 	for round := range 20 {
 		want := g.peersByID(1, 2, 3, -4)
 		if round%2 == 0 {
 			want = g.peersByID(1, 2, -3, 4)
 		}
 		g.setTarget(want)
+
 		for end := time.Now().Add(time.Duration(round) * 5 * time.Millisecond); time.Now().Before(end); {
 			_ = g.nodes[0].TransferLeader(t.Context(), uint64(round%2+1)) // the transfer does not have to succeed
 		}
@@ -77,12 +84,14 @@ func TestLeadershipTransferElectsANewLeaderInTheNextTerm(t *testing.T) {
 	other := (lead + 1) % 3
 	g.put(other, "before")
 	term := g.nodes[other].Status().Term
+
 	g.nodes[lead].HandOver()
 	g.wait("the old leader knows its successor", func() bool { // HandOver can return before the election finishes
 		st := g.nodes[lead].Status()
 		return st.Leader != uint64(lead+1) && st.Leader != 0
 	})
 	assert.Equal(t, term+1, g.nodes[lead].Status().Term, "term after HandOver")
+
 	g.stop(lead)
 	g.put(other, "after")
 	g.waitForEntries(2)

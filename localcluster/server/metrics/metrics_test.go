@@ -28,6 +28,7 @@ func TestHistogramBucketsHaveARelativeErrorOfAtMostOneSixteenth(t *testing.T) {
 			t.Fatalf("bucket midpoint for %d = %d, want an error of at most 1/16", n, bucketMidpoint(b))
 		}
 	}
+
 	require.Less(t, bucketIndex(1<<63-1), numBuckets, "bucket of the longest duration")
 }
 
@@ -37,6 +38,7 @@ func TestSummaryReportsCountSumAndQuantilesOfObservedValues(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	rnd := rand.New(rand.NewPCG(seed, 1))
+
 	var s Summary
 	var all []time.Duration
 	var sum time.Duration
@@ -48,12 +50,14 @@ func TestSummaryReportsCountSumAndQuantilesOfObservedValues(t *testing.T) {
 	}
 	wg.Wait()
 	slices.Sort(all)
+
 	d := s.Digest()
 	assert.Equal(t, int64(5000), d.Count, "digest: Count")
 	assert.Equal(t, sum, d.Sum, "digest: Sum")
 	assert.Equal(t, all[0], d.Min, "digest: Min")
 	assert.Equal(t, all[4999], d.Max, "digest: Max")
 	assert.Equal(t, sum/5000, d.Average(), "digest: Average")
+
 	for _, q := range []float64{0, 0.5, 0.9, 0.99, 0.999, 1} {
 		want := all[min(int(q*5000), 4999)]
 		got, ok := d.Quantile(q)
@@ -61,12 +65,14 @@ func TestSummaryReportsCountSumAndQuantilesOfObservedValues(t *testing.T) {
 		assert.GreaterOrEqual(t, got, want-want/16-1, "Quantile(%v)", q)
 		assert.LessOrEqual(t, got, want+want/16+1, "Quantile(%v)", q)
 	}
+
 	sumOfBoth := (&Summary{}).Digest()
 	sumOfBoth.Merge(d)
 	sumOfBoth.Merge(d)
 	assert.Equal(t, int64(10000), sumOfBoth.Count, "merged digest: Count")
 	assert.Equal(t, d.Min, sumOfBoth.Min, "merged digest: Min")
 	assert.Equal(t, 2*d.Sum, sumOfBoth.Sum, "merged digest: Sum")
+
 	s.Reset()
 	d = s.Digest()
 	_, ok := d.Quantile(0.5)
@@ -90,6 +96,7 @@ func TestRegistryWritesPrometheusFormat(t *testing.T) {
 		}
 	})
 	s.Observe(2 * time.Millisecond)
+
 	for i := 1; i <= 2; i++ {
 		var b bytes.Buffer
 		r.Write(&b)

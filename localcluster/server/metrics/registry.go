@@ -67,6 +67,7 @@ func (w *writer) writeSample(s Sample) {
 		fmt.Fprintf(w, "# TYPE %s %s\n", s.Name, kind)
 		w.lastName = s.Name
 	}
+
 	switch {
 	case s.Digest != nil:
 		w.writeSummary(s)
@@ -84,6 +85,7 @@ func (w *writer) writeSummary(s Sample) {
 	if s.Kind == Detailed {
 		quantiles = []float64{0.5, 0.9, 0.99}
 	}
+
 	for _, q := range quantiles {
 		v := math.NaN()
 		if d, ok := s.Digest.Quantile(q); ok {
@@ -91,6 +93,7 @@ func (w *writer) writeSummary(s Sample) {
 		}
 		w.writeValue(fmt.Sprintf("%s{quantile=\"%g\"}", s.Name, q), v)
 	}
+
 	w.writeValue(s.Name+"_count", float64(s.Digest.Count))
 	w.writeValue(s.Name+"_sum", Millis(s.Digest.Sum))
 }

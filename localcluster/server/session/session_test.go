@@ -20,6 +20,7 @@ func TestSessionExpiresAfterTimeoutSinceLastActivity(t *testing.T) {
 	c.Add(3, 9*time.Second, t0)
 	c.Touch(1, at(3))
 	c.Touch(99, at(3)) // an unknown session is ignored
+
 	expect := func(s int, want ...int64) {
 		t.Helper()
 		got := c.Expired(at(s))
@@ -28,15 +29,19 @@ func TestSessionExpiresAfterTimeoutSinceLastActivity(t *testing.T) {
 			t.Errorf("Expired after %d s = %v, want %v", s, got, want)
 		}
 	}
+
 	expect(3)
 	expect(4, 2)
 	expect(5) // each expiry is reported only once
+
 	c.Touch(2, at(5))
 	expect(7, 1)
 	expect(9, 2, 3)
+
 	c.Remove(2)
 	c.Touch(2, at(9))
 	expect(100)
+
 	c.Add(5, time.Second, at(100))
 	c.Reset()
 	expect(200)
@@ -51,6 +56,7 @@ func TestSessionExpiryAgreesWithASimpleMapOfDeadlines(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	rnd := rand.New(rand.NewPCG(seed, 0))
+
 	type modelSession struct {
 		deadline time.Time
 		timeout  time.Duration
@@ -58,6 +64,7 @@ func TestSessionExpiryAgreesWithASimpleMapOfDeadlines(t *testing.T) {
 	}
 	c, model := session.NewClock(), map[int64]*modelSession{}
 	now := time.Unix(0, 0)
+
 	for range 20_000 {
 		now = now.Add(time.Duration(rnd.IntN(100)) * time.Millisecond)
 		id := rnd.Int64N(50)

@@ -44,6 +44,7 @@ func (r *Refusals) shouldLog(reason string, now time.Time) bool {
 			delete(r.loggedAt, old)
 		}
 	}
+
 	if _, ok := r.loggedAt[reason]; ok || len(r.loggedAt) >= maxReasons {
 		return false
 	}

@@ -31,11 +31,13 @@ func pair(t *testing.T) (a, b net.Conn) {
 
 func TestSocketReaderReadsUntilEOF(t *testing.T) {
 	testkind.Slow(t)
+
 	a, b := pair(t)
 	want := make([]byte, 1<<20) // larger than the socket buffer
 	for i := range want {
 		want[i] = byte(i * 7)
 	}
+
 	sent := make(chan error, 1)
 	go func() {
 		_, err := a.Write(want)
@@ -70,11 +72,13 @@ func TestNonBlockingWriteStopsWhenSocketBufferIsFull(t *testing.T) {
 	if try == nil {
 		t.Skip("non-blocking writes are not supported on this system")
 	}
+
 	want := make([]byte, 64<<20) // larger than the socket buffer
 	n, err := try(want)
 	require.NoError(t, err, "non-blocking write of %d bytes", len(want))
 	require.NotZero(t, n, "non-blocking write of %d bytes", len(want))
 	require.NotEqual(t, len(want), n, "non-blocking write of %d bytes", len(want))
+
 	require.NoError(t, a.Close())
 	got, err := io.Copy(io.Discard, b)
 	assert.Equal(t, int64(n), got, "bytes received")

@@ -17,6 +17,7 @@ func TryWriter(nc net.Conn) func([]byte) (int, error) {
 	if rc == nil {
 		return nil
 	}
+
 	return func(b []byte) (n int, err error) {
 		cerr := rc.Write(func(fd uintptr) bool {
 			n, err = write(fd, b)
@@ -57,9 +58,11 @@ func (r *reader) Read(b []byte) (int, error) {
 	if len(b) == 0 {
 		return 0, nil
 	}
+
 	r.buf = b
 	err := r.rc.Read(r.tryReadFunc)
 	r.buf = nil
+
 	switch {
 	case err != nil:
 		return 0, err

@@ -45,6 +45,7 @@ func (a *aclTable) acquire(encodedACL, who []byte, rules Rules) (int32, bool) {
 		a.entries[id].refs++
 		return id, true
 	}
+
 	d := wire.NewDecoder(encodedACL)
 	list := make([]wire.ACL, d.Count(12))
 	for i := range list {
@@ -53,10 +54,12 @@ func (a *aclTable) acquire(encodedACL, who []byte, rules Rules) (int32, bool) {
 	if d.Err() != nil {
 		return 0, false
 	}
+
 	list, ok := normalizeACL(list, who, rules)
 	if !ok {
 		return 0, false
 	}
+
 	key := string(wire.AppendACLs(nil, list))
 	if id, ok := a.ids[key]; ok {
 		a.entries[id].refs++
@@ -126,12 +129,14 @@ func (g *Guard) Permits(perm wire.Perm, who []byte) bool {
 	if g.worldPerms&perm != 0 {
 		return true
 	}
+
 	var ids wire.Identities
 	d := wire.NewDecoder(who)
 	ids.Decode(&d)
 	if d.Err() != nil {
 		return false
 	}
+
 	if slices.ContainsFunc(ids, func(id wire.Identity) bool { return id.Scheme == superScheme }) {
 		return true
 	}

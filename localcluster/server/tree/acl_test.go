@@ -91,6 +91,7 @@ func TestEachOperationRequiresItsPermission(t *testing.T) {
 	setACL := func(p string, version int32) wire.Record {
 		return &wire.SetACLRequest{Path: p, ACL: wire.WorldACL(), Version: version}
 	}
+
 	for _, c := range []struct {
 		perm wire.Perm
 		op   wire.Op
@@ -110,12 +111,14 @@ func TestEachOperationRequiresItsPermission(t *testing.T) {
 			if with == c.perm && c.op == wire.OpSetACL {
 				d.write(wire.OpSetACL, setACL("/p", 7)) // this write fails, because the client is not authenticated
 			}
+
 			codeOf := func(r *tree.Result) wire.Code {
 				if len(r.Multi) > 0 && r.Multi[0].Op == wire.OpError {
 					return r.Multi[0].Err
 				}
 				return r.Code
 			}
+
 			assert.Equal(t, wire.CodeNoAuth, codeOf(d.writeAs(v, 0, c.op, c.r)), "%v by another user", c.op)
 			want := wire.CodeOK
 			if with != c.perm {
@@ -126,6 +129,7 @@ func TestEachOperationRequiresItsPermission(t *testing.T) {
 				request = setACL("/p", 1)
 			}
 			assert.Equal(t, want, codeOf(d.writeAs(u, 0, c.op, request)), "%v with the permissions %v", c.op, with)
+
 			got := codeOf(d.writeAs(v, tree.RuleSkipACL, wire.OpSetData, set("/p")))
 			assert.Equal(t, wire.CodeOK, got, "setData with skipACL")
 			got = codeOf(d.writeAs(identities("super", ""), 0, wire.OpSetData, set("/p")))
@@ -133,6 +137,7 @@ func TestEachOperationRequiresItsPermission(t *testing.T) {
 			assertInvariants(t, d)
 		}
 	}
+
 	d := newDriver(t, 1)
 	d.write(wire.OpCreate, withACL("/p", 0, only(wire.PermAll)...))
 	for want, r := range map[wire.Code]*wire.DeleteRequest{wire.CodeNoAuth: {Path: "/p/none", Version: 3}, wire.CodeNoNode: {Path: "/none/x", Version: -1}} {
@@ -169,6 +174,7 @@ func TestWatchEventForDeletionRequiresReadPermissionOnDeletedZnode(t *testing.T)
 	r := create("/a", 0)
 	r.ACL = []wire.ACL{{Perms: wire.PermAll, Scheme: "ip", ID: "127.0.0.1"}}
 	d.write(wire.OpCreate, r)
+
 	gone := d.write(wire.OpDelete, &wire.DeleteRequest{Path: "/a", Version: -1})
 	require.Len(t, gone.Changes, 1, "changes reported by delete")
 	for ip, want := range map[string]bool{"127.0.0.1": true, "127.0.0.2": false} {

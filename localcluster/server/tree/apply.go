@@ -254,6 +254,7 @@ func (t *Tree) createSession(txn *Txn, res *Result) {
 	if s := t.sessions[txn.Session]; s != nil && s.Conn == txn.Conn {
 		return
 	}
+
 	res.Zxid = t.nextZxid(txn.Term)
 	var r wire.SessionRecord
 	d := wire.NewDecoder(txn.Body)
@@ -266,6 +267,7 @@ func (t *Tree) createSession(txn *Txn, res *Result) {
 		res.Code = wire.CodeDataInconsistency
 		return
 	}
+
 	t.sessions[r.ID] = &session{Session: Session{ID: r.ID, Timeout: r.Timeout, Password: r.Password, Conn: txn.Conn}}
 }
 

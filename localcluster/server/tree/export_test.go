@@ -32,9 +32,11 @@ func (t *Tree) CheckInvariants() error {
 		}
 	}
 	visit(t.root)
+
 	if count != t.count || eph != t.ephemeralCount || collected != len(t.containersAndTTLs) || size != t.dataSize {
 		return fmt.Errorf("there are %d znodes, %d ephemerals, %d to collect, %d bytes; the tables say %d, %d, %d, %d", count, eph, collected, size, t.count, t.ephemeralCount, len(t.containersAndTTLs), t.dataSize)
 	}
+
 	for id, a := range t.acls.entries {
 		if a == nil {
 			if users[int32(id)] != 0 {

@@ -104,6 +104,7 @@ func parseNetwork(s string) (netip.Prefix, bool) {
 	if err != nil || addr.Zone() != "" {
 		return netip.Prefix{}, false
 	}
+
 	bits := addr.BitLen()
 	if cut {
 		if bits, err = strconv.Atoi(length); err != nil || bits < 0 || bits > addr.BitLen() {

@@ -32,6 +32,7 @@ func ownerForFlags(txn *Txn, op wire.Op, flags int32, ttl int64) (owner int64, c
 	case isTTL && (op != wire.OpCreateTTL || ttl <= 0 || ttl > maxTTL), !isTTL && op == wire.OpCreateTTL:
 		return 0, wire.CodeBadArguments
 	}
+
 	// The opcode determines whether the znode is a container or has a TTL. FlagContainer alone has no effect.
 	switch {
 	case op == wire.OpCreateTTL:
@@ -103,6 +104,7 @@ func (t *Tree) deleteCollectable(txn *Txn, res *Result) {
 	czxid := d.Int64()
 	mzxid := d.Int64()
 	pzxid := d.Int64()
+
 	switch {
 	case d.Err() != nil:
 		res.Code = wire.CodeMarshallingError

@@ -47,6 +47,7 @@ func TestCreateRejectsInvalidFlagsAndTTL(t *testing.T) {
 		}
 		assertInvariants(t, d)
 	}
+
 	d := newDriver(t, 1)
 	r := d.write(wire.OpCreateTTL, withTTL("/s-", wire.FlagTTLSeq, 9))
 	assert.Equal(t, "/s-0000000000", r.Path, "path of a sequential TTL znode")
@@ -102,10 +103,12 @@ func TestEmptyContainersAndExpiredTTLZnodesAreCollected(t *testing.T) {
 	d.write(wire.OpCreateContainer, create("/c", wire.FlagContainer))
 	assert.Equal(t, "[]", collectable(d.tree, 1<<40, 0), "collectable znodes with a container that never had children")
 	assert.Equal(t, "[/c]", collectable(d.tree, d.now+100, 50), "collectable znodes with a 50 ms limit for unused containers")
+
 	d.write(wire.OpCreate, create("/c/x", 0))
 	assert.Equal(t, "[]", collectable(d.tree, 1<<40, 0), "collectable znodes while the container has a child")
 	d.write(wire.OpDelete, &wire.DeleteRequest{Path: "/c/x", Version: -1})
 	assert.Equal(t, "[/c]", collectable(d.tree, 0, 0), "collectable znodes after deleting the last child")
+
 	body := d.tree.Node("/c").Collect()
 	d.write(wire.OpCreate, create("/c/y", 0))
 	collect := func() *tree.Result { return d.apply(&tree.Txn{Op: wire.OpDeleteContainer, Body: body}) }
@@ -114,6 +117,7 @@ func TestEmptyContainersAndExpiredTTLZnodesAreCollected(t *testing.T) {
 	assert.Empty(t, r.Changes, "collect a container that has a new child: Changes")
 	d.write(wire.OpDelete, &wire.DeleteRequest{Path: "/c/y", Version: -1})
 	assert.NotEqual(t, wire.CodeOK, collect().Code, "collect a container that changed after it was selected")
+
 	body = d.tree.Node("/c").Collect()
 	r = collect()
 	assert.Equal(t, wire.CodeOK, r.Code, "collect an empty container: Code")
@@ -127,13 +131,16 @@ func TestEmptyContainersAndExpiredTTLZnodesAreCollected(t *testing.T) {
 	d.write(wire.OpDelete, &wire.DeleteRequest{Path: "/t/x", Version: -1})
 	assert.Equal(t, "[]", collectable(d.tree, made+100, 0), "collectable znodes exactly at the TTL")
 	assert.Equal(t, "[/t]", collectable(d.tree, made+101, 0), "collectable znodes just after the TTL")
+
 	d.write(wire.OpSetData, &wire.SetDataRequest{Path: "/t", Version: -1})
 	assert.Equal(t, "[]", collectable(d.tree, made+101, 0), "collectable znodes after setData restarted the TTL")
+
 	var b bytes.Buffer
 	require.NoError(t, d.tree.Snapshot().WriteTo(&b, func() {}))
 	again, err := tree.Load(&b)
 	require.NoError(t, err, "collectable znodes after loading a snapshot")
 	assert.Equal(t, "[/t]", collectable(again, 1<<40, 0), "collectable znodes after loading a snapshot")
+
 	d.tree.Apply(&tree.Txn{Op: wire.OpDeleteContainer, Body: []byte("/t")}, &d.res)
 	assert.Equal(t, wire.CodeMarshallingError, d.res.Code, "malformed deleteContainer")
 	assertInvariants(t, d)
@@ -145,6 +152,7 @@ func TestQuotaUsageCountsZnodesAndBytesInSubtree(t *testing.T) {
 	d := newDriver(t, 1)
 	d.write(wire.OpCreate, create("/q", 0))
 	d.write(wire.OpCreate, create("/q/a", 0))
+
 	mk := func(path, data string) {
 		t.Helper()
 		r := d.write(wire.OpCreate, &wire.CreateRequest{Path: path, Data: []byte(data), ACL: wire.WorldACL()})
@@ -153,6 +161,7 @@ func TestQuotaUsageCountsZnodesAndBytesInSubtree(t *testing.T) {
 	mk("/zookeeper/quota/q", "")
 	mk("/zookeeper/quota/q/zookeeper_limits", "count=4,bytes=100=;byteHardLimit=20;countHardLimit=5")
 	mk("/zookeeper/quota/q/zookeeper_stats", "count=0,bytes=0")
+
 	stats := func(want string) {
 		t.Helper()
 		if got := string(d.tree.Node("/zookeeper/quota/q/zookeeper_stats").Data()); got != want {
@@ -160,23 +169,30 @@ func TestQuotaUsageCountsZnodesAndBytesInSubtree(t *testing.T) {
 		}
 		assertInvariants(t, d)
 	}
+
 	stats("count=2,bytes=2")
+
 	d.write(wire.OpCreate, create("/q/b", 0))
 	d.write(wire.OpSetData, &wire.SetDataRequest{Path: "/q/b", Data: []byte("12345"), Version: -1})
 	stats("count=3,bytes=7")
+
 	d.write(wire.OpDelete, &wire.DeleteRequest{Path: "/q/a", Version: -1})
 	stats("count=2,bytes=6")
+
 	d.write(wire.OpMulti, &wire.MultiRequest{Ops: []wire.MultiOp{
 		{Op: wire.OpCreate, Create: *create("/q/x", 0)}, {Op: wire.OpDelete, Path: "/q/b", Version: -1}, {Op: wire.OpDelete, Path: "/zookeeper/quota/q/zookeeper_limits", Version: -1},
 		{Op: wire.OpCheck, Path: "/none", Version: -1},
 	}})
 	stats("count=2,bytes=6")
+
 	r := d.write(wire.OpSetData, &wire.SetDataRequest{Path: "/q/b", Data: make([]byte, 40), Version: -1})
 	assert.Equal(t, wire.CodeOK, r.Code, "exceed a limit that is not enforced: Code")
 	assert.NotEmpty(t, r.Over, "exceed a limit that is not enforced: Over")
+
 	d.write(wire.OpSetData, &wire.SetDataRequest{Path: "/q/b", Version: -1})
 	r = d.writeAs(nil, tree.RuleHardQuota, wire.OpSetData, &wire.SetDataRequest{Path: "/q/b", Data: make([]byte, 40), Version: -1})
 	assert.Equal(t, wire.CodeQuotaExceeded, r.Code, "exceed the hard byte limit")
+
 	for i := range 4 {
 		want := wire.CodeOK
 		if i == 3 {
@@ -186,11 +202,13 @@ func TestQuotaUsageCountsZnodesAndBytesInSubtree(t *testing.T) {
 		assert.Equal(t, want, r.Code, "create when the subtree has %d znodes", i+2)
 	}
 	stats("count=5,bytes=4")
+
 	var b bytes.Buffer
 	require.NoError(t, d.tree.Snapshot().WriteTo(&b, func() {}))
 	again, err := tree.Load(&b)
 	require.NoError(t, err, "number of quotas after loading a snapshot")
 	assert.Equal(t, 1, again.Quotas(), "number of quotas after loading a snapshot")
+
 	d.write(wire.OpDelete, &wire.DeleteRequest{Path: "/zookeeper/quota/q/zookeeper_limits", Version: -1})
 	d.write(wire.OpCreate, create("/q/free", 0))
 	stats("count=5,bytes=4")
@@ -207,10 +225,12 @@ func TestQuotaCheckIgnoresEarlierOperationsInTheSameMulti(t *testing.T) {
 	} {
 		require.Equal(t, wire.CodeOK, d.write(wire.OpCreate, r).Code, "create %s", r.Path)
 	}
+
 	two := &wire.MultiRequest{Ops: []wire.MultiOp{{Op: wire.OpCreate, Create: *create("/q/a", 0)}, {Op: wire.OpCreate, Create: *create("/q/b", 0)}}}
 	assert.Equal(t, wire.CodeOK, d.writeAs(nil, tree.RuleHardQuota, wire.OpMulti, two).Multi[1].Err, "second create in the multi")
 	got := string(d.tree.Node("/zookeeper/quota/q/zookeeper_stats").Data())
 	assert.Equal(t, "count=3,bytes=3", got, "quota usage after the multi")
+
 	r := d.writeAs(nil, tree.RuleHardQuota, wire.OpCreate, create("/q/c", 0))
 	assert.Equal(t, wire.CodeQuotaExceeded, r.Code, "create after the multi")
 	assertInvariants(t, d)

@@ -25,11 +25,13 @@ func (t *Tree) Succeed(old *Tree, term uint64) {
 	t.members = old.members
 	t.configVersion = old.configVersion
 	t.pending = old.pending
+
 	for id, s := range t.sessions {
 		if was := old.sessions[id]; was != nil {
 			s.Password = was.Password
 		}
 	}
+
 	if n, was := t.Node(ConfigPath), old.Node(ConfigPath); n != nil && was != nil {
 		t.dataSize += int64(len(was.data) - len(n.data))
 		n.data, n.nodeMeta = was.data, was.nodeMeta

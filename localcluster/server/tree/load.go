@@ -90,6 +90,7 @@ func (l *loader) readACL(d *wire.Decoder) bool {
 	for i := range list {
 		list[i].Decode(d)
 	}
+
 	_, duplicate := l.acls[id]
 	if _, twice := l.t.acls.ids[encodedACL]; d.Err() != nil || len(list) == 0 || duplicate || twice {
 		return false
@@ -110,6 +111,7 @@ func (l *loader) readNode(d *wire.Decoder) bool {
 	for _, v := range [...]*int32{&n.version, &n.aversion, &n.childrenCreated} {
 		*v = d.Int32()
 	}
+
 	if d.Err() != nil || !validPath(n.path) || !known || (isEphemeralOwner(n.owner) && t.sessions[n.owner] == nil) {
 		return false
 	}
@@ -140,9 +142,11 @@ func (l *loader) finish() error {
 		}
 		l.insert(n)
 	}
+
 	if l.t.root == nil {
 		return fmt.Errorf("%w: no root", ErrSnapshot)
 	}
+
 	for _, acl := range l.acls {
 		l.t.acls.release(acl) // drop the reference taken by readACL
 	}

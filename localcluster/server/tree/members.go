@@ -38,6 +38,7 @@ func (m Member) configLine() string {
 	if election == "" {
 		election, _, _ = strings.Cut(strings.TrimPrefix(client, ";"), ";")
 	}
+
 	port := "0"
 	if _, p, err := net.SplitHostPort(election); err == nil {
 		port = p
@@ -74,6 +75,7 @@ func parseMember(id uint64, value string) (Member, error) {
 	case err != nil, len(s.Peers) > 1: // Apache ZooKeeper refuses several addresses by default
 		return Member{}, errInvalidMembers
 	}
+
 	peer := s.Peers[0]
 	m := Member{
 		ID:       id,

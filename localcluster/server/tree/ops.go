@@ -165,6 +165,7 @@ func (t *Tree) deleteNode(n *Node, res *Result) {
 	p, deletedACL := n.parent, t.aclOf(n)
 	t.saveForSnapshots(n)
 	t.saveForSnapshots(p)
+
 	pzxid := p.pzxid
 	t.remove(n)
 	p.pzxid = t.zxid
@@ -177,6 +178,7 @@ func (t *Tree) deleteNode(n *Node, res *Result) {
 	} else {
 		t.acls.release(n.acl)
 	}
+
 	t.unregisterQuota(n)
 	t.addQuotaUsage(n.path, -int64(len(n.data)), -1)
 	res.Changes = append(res.Changes, Change{wire.EventNodeDeleted, n.path, deletedACL, t.aclOf(p)})
@@ -284,6 +286,7 @@ func (t *Tree) checkVersion(txn *Txn, d *wire.Decoder) wire.Code {
 	case !validPath(r.Path):
 		return wire.CodeBadArguments
 	}
+
 	switch n := t.Node(r.Path); {
 	case n == nil:
 		return wire.CodeNoNode

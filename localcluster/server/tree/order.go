@@ -84,11 +84,13 @@ func (n *Node) sortByBucket(all []hashedChild, buckets uint32) []hashedChild {
 	for b := range buckets {
 		next[b+1] += next[b]
 	}
+
 	sorted := make([]hashedChild, len(all))
 	for _, p := range all {
 		sorted[next[p.bucket]] = p
 		next[p.bucket]++
 	}
+
 	for from := 0; from < len(sorted); {
 		to := from + 1
 		for to < len(sorted) && sorted[to].bucket == sorted[from].bucket {

@@ -23,11 +23,13 @@ func validPath(path string) bool {
 	if path == "/" {
 		return true
 	}
+
 	for name := range strings.SplitSeq(path[1:], "/") {
 		if name == "" || name == "." || name == ".." {
 			return false
 		}
 	}
+
 	for _, r := range path { // invalid UTF-8 decodes to U+FFFD, which is rejected
 		if r <= 0x1f || (r >= 0x7f && r <= 0x9f) || (r >= 0xd800 && r <= 0xf8ff) || r >= 0xfff0 {
 			return false

@@ -23,11 +23,13 @@ func (t *Tree) QuotaUses() []QuotaUse {
 		if namespace == "" || limits == nil {
 			continue
 		}
+
 		i, ok := at[namespace]
 		if !ok {
 			i, at[namespace] = len(all), len(all)
 			all = append(all, QuotaUse{Namespace: namespace})
 		}
+
 		u, most := &all[i], quotadata.Parse(limits.data)
 		u.CountLimit += most.Limit("count", "countHardLimit")
 		u.ByteLimit += most.Limit("bytes", "byteHardLimit")

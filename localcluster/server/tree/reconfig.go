@@ -42,10 +42,12 @@ func (t *Tree) SetMembers(ms []Member) { t.Found(ms, false) }
 // transaction. A standalone server has no members.
 func (t *Tree) Found(ms []Member, reconfigEnabled bool) {
 	t.members = sortMembersByID(slices.Clone(ms))
+
 	n := t.Node(ConfigPath)
 	if n == nil || len(ms) == 0 {
 		return
 	}
+
 	// The initial version that clients see depends on this server's reconfigEnabled setting. It is not stored
 	// in t.configVersion, which must be identical on all servers.
 	if reconfigEnabled {
@@ -64,6 +66,7 @@ func (t *Tree) ShowAddresses(moved []Member) {
 	if n == nil || len(t.members) == 0 || t.configVersion != 0 {
 		return
 	}
+
 	shown := slices.Clone(t.members)
 	for i, m := range shown {
 		if j := slices.IndexFunc(moved, func(to Member) bool { return to.ID == m.ID }); j >= 0 {
@@ -71,6 +74,7 @@ func (t *Tree) ShowAddresses(moved []Member) {
 			shown[i].Observer = m.Observer
 		}
 	}
+
 	data := configData(shown, n.mzxid)
 	t.dataSize += int64(len(data) - len(n.data))
 	n.data = data
@@ -127,6 +131,7 @@ func (t *Tree) reconfig(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 	if rules.Alone {
 		minVoters = 1
 	}
+
 	want, err := applyIncremental(t.members, r.Joining, r.Leaving)
 	if r.NewMembers != "" {
 		want, err = parseFullMembership(r.NewMembers, minVoters)
@@ -172,10 +177,12 @@ func (t *Tree) updateConfigNode(members []Member, time int64, res *Result) {
 	n := t.Node(ConfigPath)
 	t.saveForSnapshots(n)
 	t.members, t.configVersion = members, t.zxid
+
 	data := configData(members, t.zxid)
 	t.dataSize += int64(len(data) - len(n.data))
 	n.data, n.version = data, -1
 	n.mzxid, n.mtime = t.zxid, time
+
 	res.Changes = append(res.Changes, Change{wire.EventNodeDataChanged, ConfigPath, t.aclOf(n), t.aclOf(n.parent)})
 	res.Data, res.Stat = n.data, n.Stat()
 }

@@ -66,6 +66,7 @@ type savedNode struct {
 func (t *Tree) Snapshot() *Snapshot {
 	t.snapshotGeneration++
 	s := &Snapshot{t: t, generation: t.snapshotGeneration, zxid: t.zxid, sessions: make([]Session, 0, len(t.sessions)), config: t.appendConfig(nil)}
+
 	for _, sess := range t.sessions {
 		s.sessions = append(s.sessions, sess.Session)
 	}
@@ -74,6 +75,7 @@ func (t *Tree) Snapshot() *Snapshot {
 			s.acls = append(s.acls, indexedACL{int32(id), a.encoded})
 		}
 	}
+
 	t.openSnapshots = append(slices.DeleteFunc(t.openSnapshots, func(s *Snapshot) bool { return s.done.Load() }), s)
 	return s
 }

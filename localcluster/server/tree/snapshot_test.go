@@ -30,6 +30,7 @@ func dumpTree(t *testing.T, tr *tree.Tree) string {
 		}
 	}
 	walk("/")
+
 	ids := map[int64]tree.Session{}
 	for s := range tr.Sessions() {
 		ids[s.ID] = s
@@ -37,6 +38,7 @@ func dumpTree(t *testing.T, tr *tree.Tree) string {
 	for _, id := range slices.Sorted(maps.Keys(ids)) {
 		fmt.Fprintf(&b, "%+v\n", ids[id])
 	}
+
 	fmt.Fprintf(&b, "%d znodes, %d bytes, %d ephemerals\n", tr.NodeCount(), tr.DataSize(), tr.EphemeralCount())
 	return b.String()
 }
@@ -52,12 +54,14 @@ func randomTxns(seed uint64, n int) []tree.Txn {
 		return p
 	}
 	lists := [][]wire.ACL{wire.WorldACL(), {{Perms: 31, Scheme: "digest", ID: "u0:h"}, {Perms: 1, Scheme: "world", ID: "anyone"}}, {{Perms: 31, Scheme: "auth"}}, {{Perms: 31, Scheme: "ip", ID: "127.0.0.0/8"}}}
+
 	seqs := map[int64]uint32{}
 	var txns []tree.Txn
 	for id := int64(1); id <= 3; id++ {
 		rec := wire.SessionRecord{ID: id}
 		txns = append(txns, tree.Txn{Session: id, Conn: uint64(id), Op: wire.OpCreateSession, Body: rec.Append(nil)})
 	}
+
 	one := func() wire.MultiOp {
 		switch rnd.IntN(7) {
 		case 0, 1:
@@ -78,6 +82,7 @@ func randomTxns(seed uint64, n int) []tree.Txn {
 		}
 		return wire.MultiOp{Op: wire.OpSetData, Path: path(), Data: []byte(path()), Version: int32(rnd.IntN(3)) - 1}
 	}
+
 	for range n {
 		id := 1 + rnd.Int64N(3)
 		seqs[id]++
@@ -103,10 +108,12 @@ func TestApplyingTransactionsIsDeterministic(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	rnd := rand.New(rand.NewPCG(seed, 1))
+
 	a, b := tree.New(), tree.New()
 	var ra, rb tree.Result
 	txns := randomTxns(seed, 3000)
 	next := 0
+
 	step := func(n int) {
 		for ; n > 0 && next < len(txns); n-- {
 			x, y := txns[next], txns[next]
@@ -121,6 +128,7 @@ func TestApplyingTransactionsIsDeterministic(t *testing.T) {
 			next++
 		}
 	}
+
 	for next < len(txns) {
 		step(rnd.IntN(100))
 		want := dumpTree(t, a)
@@ -128,12 +136,14 @@ func TestApplyingTransactionsIsDeterministic(t *testing.T) {
 		step(rnd.IntN(30))
 		later := dumpTree(t, a)
 		second := a.Snapshot() // two snapshots are now in progress
+
 		var one, two bytes.Buffer
 		// Modify the tree here as well as in the callbacks passed to WriteTo. For a small tree the callbacks may never
 		// run, because WriteTo calls them only once per few hundred znodes.
 		step(rnd.IntN(30))
 		require.NoError(t, first.WriteTo(&one, func() { step(5) }))
 		require.NoError(t, second.WriteTo(&two, func() { step(5) }))
+
 		for _, c := range []struct {
 			b    *bytes.Buffer
 			want string
@@ -142,6 +152,7 @@ func TestApplyingTransactionsIsDeterministic(t *testing.T) {
 			require.Equal(t, c.want, dumpTree(t, got), "tree loaded from the snapshot")
 		}
 	}
+
 	assert.Equal(t, dumpTree(t, b), dumpTree(t, a), "trees after the same transactions")
 }
 
@@ -154,6 +165,7 @@ func TestWritingSnapshotPausesAtLeastOncePerMegabyte(t *testing.T) {
 		c.Data = make([]byte, 100_000)
 		d.write(wire.OpCreate, c)
 	}
+
 	yields, most, before := 0, 0, 0
 	var b bytes.Buffer
 	err := d.tree.Snapshot().WriteTo(&b, func() {
@@ -173,6 +185,7 @@ func TestSnapshotOmitsChangesMadeWhileItIsBeingWritten(t *testing.T) {
 		d.write(wire.OpCreate, create(fmt.Sprintf("/n%d", i), 0))
 	}
 	want := dumpTree(t, d.tree)
+
 	yields := 0
 	var b bytes.Buffer
 	err := d.tree.Snapshot().WriteTo(&b, func() {
@@ -183,8 +196,10 @@ func TestSnapshotOmitsChangesMadeWhileItIsBeingWritten(t *testing.T) {
 	})
 	require.NoError(t, err, "WriteTo must succeed and yield")
 	require.NotZero(t, yields, "WriteTo must succeed and yield")
+
 	got := must.Get(tree.Load(bytes.NewReader(b.Bytes())))(t)
 	assert.Equal(t, want, dumpTree(t, got), "tree loaded from the snapshot")
+
 	for _, at := range []int{0, 20, b.Len() / 2, b.Len() - 1} {
 		bad := bytes.Clone(b.Bytes())
 		bad[at] ^= 0x40
@@ -212,11 +227,13 @@ func FuzzApply(f *testing.F) {
 	f.Add(int32(1), create("/a", 3).Append(nil))
 	m := wire.MultiRequest{Ops: []wire.MultiOp{{Op: wire.OpCreate, Create: *create("/a", 0)}, {Op: wire.OpDelete, Path: "/b", Version: -1}}}
 	f.Add(int32(14), m.Append(nil))
+
 	f.Fuzz(func(t *testing.T, op int32, body []byte) {
 		d := newDriver(t, 1)
 		d.write(wire.Op(op), rawRecord(body))
 		img := dumpTree(t, d.tree)
 		assertInvariants(t, d)
+
 		var b bytes.Buffer
 		require.NoError(t, d.tree.Snapshot().WriteTo(&b, func() {}))
 		again := must.Get(tree.Load(&b))(t)

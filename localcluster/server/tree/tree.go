@@ -129,6 +129,7 @@ func (t *Tree) remove(n *Node) {
 	case isContainerOrTTL(n.owner):
 		delete(t.containersAndTTLs, n)
 	}
+
 	p := n.parent
 	delete(p.children, base(n.path))
 	switch left := len(p.children); {
@@ -144,6 +145,7 @@ func (t *Tree) Node(path string) *Node {
 	if path == "" || path[0] != '/' {
 		return nil
 	}
+
 	n := t.root
 	for rest := path[1:]; rest != "" && n != nil; {
 		name, after, more := strings.Cut(rest, "/")

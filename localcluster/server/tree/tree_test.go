@@ -66,6 +66,7 @@ func TestErrorCodesMatchApache(t *testing.T) {
 	acl := func(scheme, id string) *wire.CreateRequest {
 		return &wire.CreateRequest{Path: "/acl", ACL: []wire.ACL{{Perms: 31, Scheme: scheme, ID: id}}}
 	}
+
 	for _, c := range []struct {
 		op   wire.Op
 		req  wire.Record
@@ -119,8 +120,10 @@ func TestWritesRejectStaleVersion(t *testing.T) {
 	d.write(wire.OpCreate, create("/a", 0))
 	set := &wire.SetDataRequest{Path: "/a", Version: 0}
 	setACL := &wire.SetACLRequest{Path: "/a", ACL: wire.WorldACL(), Version: 0}
+
 	require.Equal(t, wire.CodeOK, d.write(wire.OpSetData, set).Code, "setData with the current version")
 	require.Equal(t, wire.CodeOK, d.write(wire.OpSetACL, setACL).Code, "setACL with the current version")
+
 	for op, request := range map[wire.Op]wire.Record{
 		wire.OpSetData: set,
 		wire.OpSetACL:  setACL,
@@ -145,6 +148,7 @@ func TestSequenceNumbersAreNotReusedAfterDeletion(t *testing.T) {
 		assert.Equal(t, fmt.Sprintf("/a/s-%010d", i), r.Path, "create sequential znode %d: Path", i)
 		assert.Equal(t, r.Zxid, r.Stat.Czxid, "create sequential znode %d: Czxid", i)
 	}
+
 	check := func(cversion int32, pzxid int64) {
 		t.Helper()
 		s := d.tree.Node("/a").Stat()
@@ -152,14 +156,18 @@ func TestSequenceNumbersAreNotReusedAfterDeletion(t *testing.T) {
 		assert.Equal(t, pzxid, s.Pzxid, "Stat of the parent: Pzxid")
 	}
 	check(3, d.tree.LastZxid())
+
 	r := d.write(wire.OpDelete, &wire.DeleteRequest{Path: "/a/s-0000000000", Version: 0})
 	check(4, r.Zxid)
+
 	r = d.write(wire.OpCreate, create("/a/s-", wire.FlagSequential))
 	assert.Equal(t, "/a/s-0000000003", r.Path, "sequential path after a deletion")
 	check(5, r.Zxid)
+
 	z := r.Zxid
 	d.write(wire.OpSetData, &wire.SetDataRequest{Path: r.Path, Data: []byte("x"), Version: 0})
 	check(5, z)
+
 	r = d.write(wire.OpCreate, create("/a/", wire.FlagSequential))
 	assert.Equal(t, "/a/0000000004", r.Path, "sequential path with an empty prefix")
 }
@@ -178,6 +186,7 @@ func TestMultiAppliesAllOperationsOrNone(t *testing.T) {
 	d := newDriver(t, 1)
 	d.write(wire.OpCreate, create("/a", 0))
 	before := dumpTree(t, d.tree)
+
 	r := d.write(wire.OpMulti, &wire.MultiRequest{Ops: []wire.MultiOp{
 		{Op: wire.OpCreate, Create: *create("/b", 0)},
 		{Op: wire.OpCreate, Create: *create("/b/c-", wire.FlagSequential)},
@@ -187,6 +196,7 @@ func TestMultiAppliesAllOperationsOrNone(t *testing.T) {
 		{Op: wire.OpCheck, Path: "/b", Version: 9},
 		{Op: wire.OpDelete, Path: "/none", Version: -1},
 	}})
+
 	var codes []wire.Code
 	for _, m := range r.Multi {
 		assert.Equal(t, wire.OpError, m.Op, "result type in a failed multi")
@@ -197,6 +207,7 @@ func TestMultiAppliesAllOperationsOrNone(t *testing.T) {
 	assert.Empty(t, r.Changes, "failed multi: Changes")
 	znodes := func(image string) string { return image[:strings.Index(image, "{ID:")] } // omit the sessions from the comparison
 	assert.Equal(t, znodes(before), znodes(dumpTree(t, d.tree)), "znodes after a failed multi")
+
 	r = d.write(wire.OpMulti, &wire.MultiRequest{Ops: []wire.MultiOp{
 		{Op: wire.OpCreate2, Create: *create("/b", 0)}, {Op: wire.OpCheck, Path: "/b", Version: 0}, {Op: wire.OpSetData, Path: "/b", Version: 0},
 	}})
@@ -206,9 +217,11 @@ func TestMultiAppliesAllOperationsOrNone(t *testing.T) {
 	assert.Equal(t, r.Zxid, r.Multi[0].Stat.Czxid, "successful multi: Czxid")
 	assert.Equal(t, r.Zxid, r.Multi[2].Stat.Mzxid, "successful multi: Mzxid")
 	assert.Len(t, r.Changes, 2, "successful multi: Changes")
+
 	r = d.write(wire.OpMulti, &wire.MultiRequest{})
 	assert.Equal(t, wire.CodeOK, r.Code, "empty multi: Code")
 	assert.Empty(t, r.Multi, "empty multi: Multi")
+
 	r = d.write(wire.OpMulti, rawRecord("\x00\x00\x00\x63\x00\xff\xff\xff\xff"))
 	assert.Equal(t, wire.CodeMarshallingError, r.Code, "multi with an unknown operation")
 }
@@ -220,6 +233,7 @@ func TestTreeRejectsRequestsFromMovedOrExpiredSessions(t *testing.T) {
 	d.writeFrom(2, wire.OpCreate, create("/p/a", wire.FlagEphemeral))
 	assert.Equal(t, int64(2), d.tree.Node("/p/a").Stat().EphemeralOwner, "owner of /p/a")
 	assert.Equal(t, 2, d.tree.EphemeralCount(), "EphemeralCount")
+
 	zxid := d.tree.LastZxid()
 	for name, txn := range map[string]*tree.Txn{
 		"the wrong connection":       {Session: 1, Conn: 99, Seq: d.seq[1] + 1, Op: wire.OpSync},
@@ -230,12 +244,14 @@ func TestTreeRejectsRequestsFromMovedOrExpiredSessions(t *testing.T) {
 		assert.Equal(t, wire.CodeSessionMoved, r.Code, "sync with %s: Code", name)
 		assert.Equal(t, zxid, r.Zxid, "sync with %s: Zxid", name)
 	}
+
 	r := d.apply(&tree.Txn{Session: 2, Conn: 77, Op: wire.OpAttach, Body: make([]byte, 16)})
 	assert.Equal(t, wire.CodeSessionExpired, r.Code, "resume with a wrong password")
 	r = d.apply(&tree.Txn{Session: 2, Conn: 77, Op: wire.OpAttach, Body: append([]byte{2}, make([]byte, 15)...)})
 	assert.Equal(t, wire.CodeOK, r.Code, "resume on a new connection: Code")
 	assert.Equal(t, uint64(20), r.Moved, "resume on a new connection: Moved")
 	assert.Equal(t, zxid, r.Zxid, "resume on a new connection: Zxid")
+
 	r = d.apply(&tree.Txn{Session: 2, Op: wire.OpCloseSession, Body: binary.BigEndian.AppendUint64(nil, 20)})
 	assert.Equal(t, wire.CodeSessionMoved, r.Code, "expire a session that has since reconnected: Code")
 	assert.Zero(t, r.Closed, "expire a session that has since reconnected: Closed")
@@ -243,6 +259,7 @@ func TestTreeRejectsRequestsFromMovedOrExpiredSessions(t *testing.T) {
 	assert.Equal(t, int64(2), r.Closed, "expire a session: Closed")
 	assert.Equal(t, "[2 /p/a 2 /p/z]", formatChanges(r), "expire a session")
 	assert.Zero(t, d.tree.EphemeralCount(), "expire a session: EphemeralCount")
+
 	r = d.writeFrom(2, wire.OpSync, &wire.PathRequest{Path: "/"})
 	assert.Equal(t, wire.CodeSessionExpired, r.Code, "sync on an expired session")
 }
@@ -259,6 +276,7 @@ func TestOpeningOrResumingSessionIsIdempotent(t *testing.T) {
 		require.Equal(t, wire.CodeOK, d.apply(txn).Code, "%s the session", what)
 		r := d.apply(&tree.Txn{Session: txn.Session, Conn: txn.Conn, Seq: 1, Op: wire.OpCreate, Body: create("/"+what, wire.FlagEphemeral).Append(nil)})
 		require.Equal(t, wire.CodeOK, r.Code, "first write after %s", what)
+
 		zxid := d.tree.LastZxid()
 		r = d.apply(txn)
 		assert.Equal(t, wire.CodeOK, r.Code, "duplicate %s: Code", what)
@@ -291,6 +309,7 @@ func BenchmarkCreate(b *testing.B) {
 	var res tree.Result
 	rec := wire.SessionRecord{ID: 1}
 	t.Apply(&tree.Txn{Session: 1, Conn: 1, Op: wire.OpCreateSession, Body: rec.Append(nil)}, &res)
+
 	body := create("/n-", wire.FlagSequential).Append(nil)
 	for i := range b.N {
 		t.Apply(&tree.Txn{Session: 1, Conn: 1, Seq: uint32(i + 1), Op: wire.OpCreate, Body: body}, &res)

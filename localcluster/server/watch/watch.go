@@ -138,6 +138,7 @@ func parent(path string) string { return path[:max(strings.LastIndexByte(path, '
 func (t *Table[W]) trigger(k Kind, path string) []W {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	ws := t.byPath[k][path]
 	all := make([]W, 0, len(ws))
 	for w, m := range ws {
@@ -146,6 +147,7 @@ func (t *Table[W]) trigger(k Kind, path string) []W {
 			t.removeModes(watchKey{k, path}, w, Once)
 		}
 	}
+
 	if k == Data && t.recursiveCount > 0 {
 		all = t.appendRecursive(all, path)
 	}
@@ -185,6 +187,7 @@ func (t *Table[W]) removeModes(at watchKey, w W, m Mode) bool {
 	if had&m == 0 {
 		return false
 	}
+
 	if had&m&Recursive != 0 {
 		t.recursiveCount--
 	}
@@ -192,6 +195,7 @@ func (t *Table[W]) removeModes(at watchKey, w W, m Mode) bool {
 		ws[w] = left
 		return true
 	}
+
 	delete(ws, w)
 	if len(ws) == 0 {
 		delete(t.byPath[at.kind], at.path)

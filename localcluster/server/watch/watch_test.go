@@ -45,6 +45,7 @@ func TestZnodeChangeNotifiesEachMatchingWatcherOnce(t *testing.T) {
 			tb.Add(watch.Child, watch.Once, "/a/b", "both")
 			tb.Add(watch.Child, watch.Once, "/a/b", "both")
 		}
+
 		assert.Equal(t, c.want, fire(tb, c.typ, c.path), "%s: events", c.name)
 		left := fire(tb, c.typ, c.path)
 		assert.Empty(t, left, "%s: events when the change is repeated", c.name)
@@ -67,12 +68,14 @@ func TestRemovingWatcherDropsItsWatchesAndUpdatesCounts(t *testing.T) {
 		tb.Add(watch.Data, watch.Once, fmt.Sprint("/own", w), w)
 	}
 	assertCounts(t, tb, 10, 11, 30)
+
 	tb.Remove(3)
 	tb.Remove(3)
 	tb.Fire(wire.EventNodeDataChanged, "/a", func(w int, _ wire.EventType, _ string) {
 		assert.NotEqual(t, 3, w, "Fire must not notify a removed watcher")
 	})
 	assertCounts(t, tb, 9, 10, 18)
+
 	for w := range 10 {
 		tb.Remove(w)
 	}
@@ -86,6 +89,7 @@ func TestPersistentWatchFiresForEveryChange(t *testing.T) {
 	tb.Add(watch.Data, watch.Persistent, "/a", "p")
 	tb.Add(watch.Child, watch.Persistent, "/a", "p")
 	tb.Add(watch.Data, watch.Once, "/a", "p")
+
 	for _, c := range []struct {
 		typ  wire.EventType
 		path string
@@ -96,6 +100,7 @@ func TestPersistentWatchFiresForEveryChange(t *testing.T) {
 	} {
 		assert.Equal(t, c.want, fire(tb, c.typ, c.path), "Fire(%d, %s)", c.typ, c.path)
 	}
+
 	assert.False(t, tb.Watches(wire.WatcherData, "/a", "p"), "the one-time watch must be removed")
 	assert.True(t, tb.Watches(wire.WatcherPersistent, "/a", "p"), "the persistent watch must remain")
 	assert.False(t, tb.Watches(wire.WatcherRecursive, "/a", "p"), "no recursive watch was added")
@@ -117,6 +122,7 @@ func TestRecursiveWatchReportsDescendants(t *testing.T) {
 	tb.Add(watch.Data, watch.Recursive, "/", "root")
 	tb.Add(watch.Data, watch.Recursive, "/a/b", "r")
 	tb.Add(watch.Child, watch.Once, "/a", "once")
+
 	for _, c := range []struct {
 		typ  wire.EventType
 		path string
@@ -127,10 +133,12 @@ func TestRecursiveWatchReportsDescendants(t *testing.T) {
 	} {
 		assert.Equal(t, c.want, fire(tb, c.typ, c.path), "Fire(%d, %s)", c.typ, c.path)
 	}
+
 	assert.True(t, tb.Unwatch(wire.WatcherAny, "/a", "r"), "remove an existing watch")
 	assert.False(t, tb.Unwatch(wire.WatcherAny, "/a", "r"), "remove the same watch again")
 	assert.False(t, tb.Unwatch(wire.WatcherData, "/a/b", "r"), "remove a watch of the wrong type")
 	assert.Equal(t, "root:3:/a", fire(tb, wire.EventNodeDataChanged, "/a"), "events after Unwatch")
+
 	tb.Remove("root")
 	tb.Unwatch(wire.WatcherRecursive, "/a/b", "r")
 	assertCounts(t, tb, 0, 0, 0)

@@ -167,12 +167,14 @@ func Parse(in Input) (*Config, []Warning, error) {
 	if err != nil {
 		return nil, nil, p.withLocation(err, 0)
 	}
+
 	if err := p.applyFile(lastOccurrences(props)); err != nil {
 		return nil, p.warnings, err
 	}
 	if err := p.applyFlags(lastOccurrences(in.Flags)); err != nil {
 		return nil, p.warnings, err
 	}
+
 	for _, step := range []func() error{p.validateMainFile, p.readReferencedFiles, p.resolveMembers, p.resolveStores, p.resolveSessionTimeouts} {
 		if err := step(); err != nil {
 			return nil, p.warnings, p.withLocation(err, 0)
@@ -200,6 +202,7 @@ func lastOccurrences(props []Property) []Property {
 		props[i].Key, props[i].Value = canonicalKey(strings.TrimSpace(props[i].Key)), strings.TrimSpace(props[i].Value)
 		at[props[i].Key] = i
 	}
+
 	var kept []Property
 	for i, prop := range props {
 		if at[prop.Key] == i {
@@ -238,6 +241,7 @@ func (p *parser) applyFile(props []Property) error {
 	for _, prop := range props {
 		p.lineByKey[prop.Key] = prop.Line
 	}
+
 	for _, prop := range props {
 		if strings.Contains(prop.Value, " #") {
 			p.warn(prop.Line, "%s: the # and the text after it are part of the value; a comment needs its own line", prop.Key)
@@ -249,6 +253,7 @@ func (p *parser) applyFile(props []Property) error {
 		} else if isRelativeDataDir(prop) {
 			p.warn(prop.Line, "%s=%s is relative: the server will not find its data if started from another directory; use an absolute path", prop.Key, prop.Value)
 		}
+
 		if err := p.applyProperty(prop); err != nil {
 			return p.withLocation(err, prop.Line)
 		}
@@ -277,6 +282,7 @@ func (p *parser) applyProperty(prop Property) error {
 		p.memberLines = append(p.memberLines, prop)
 		return nil
 	}
+
 	k, ok := lookUpKey(prop.Key)
 	switch {
 	case !ok:

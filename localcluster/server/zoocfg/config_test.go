@@ -198,6 +198,7 @@ func TestInvalidSettingsAreRejected(t *testing.T) {
 		require.Error(t, err, "parse %q", c.text)
 		assert.True(t, strings.HasPrefix(err.Error(), c.want), "parse %q: got %q, want the prefix %q", c.text, err.Error(), c.want)
 	}
+
 	for _, id := range []string{"", "one\n", "0", "255"} {
 		_, _, err := parse(ensemble, files{"/d/myid": id})
 		require.Error(t, err, "parse with myid %q", id)
@@ -231,6 +232,7 @@ func TestParseReadsServerLinesFromStaticAndDynamicFiles(t *testing.T) {
 		assert.True(t, got.Observer, "parse %s: Observer", name)
 		assert.Equal(t, *want[1].Client, *got.Client, "parse %s", name)
 	}
+
 	_, _, err := parse("dataDir=/d\nclientPort=1\ndynamicConfigFile=/m", files{"/m": "\ntickTime=1"})
 	require.Error(t, err, "parse a static setting in the dynamic file")
 	assert.Equal(t, "/m:2: tickTime is not allowed in a dynamic configuration", err.Error(),
@@ -260,6 +262,7 @@ func TestSystemPropertiesApplyUnlessZooCfgOverridesThem(t *testing.T) {
 	assert.False(t, got.SkipACL, "parse with system properties: SkipACL")
 	assert.Equal(t, 100*time.Millisecond, got.ContainerInterval, "parse with system properties: ContainerInterval")
 	assert.Equal(t, 3*time.Second, got.TickTime, "parse with system properties: TickTime")
+
 	var messages []string
 	for _, w := range warnings {
 		messages = append(messages, w.String())
@@ -273,6 +276,7 @@ func TestSystemPropertiesApplyUnlessZooCfgOverridesThem(t *testing.T) {
 		"-Dzookeeper.root.logger is ignored: this server logs to standard error",
 	}
 	assert.Equal(t, want, messages, "warnings")
+
 	_, _, err = parse(minimalConfig, nil, zoocfg.Property{Key: "jute.maxbuffer", Value: "0"})
 	assert.Error(t, err, "parse with jute.maxbuffer=0")
 }
@@ -287,14 +291,17 @@ Server {
     user_super="super_secret"
     user_bob = 'b\'s "word"' ;
 };`
+
 	flag := zoocfg.Property{Key: "java.security.auth.login.config", Value: "/jaas"}
 	got, _, err := parse(minimalConfig, files{"/jaas": jaas}, flag)
 	want := map[string]string{"super": "super_secret", "bob": `b's "word"`}
 	require.NoError(t, err, "SASL users")
 	assert.Equal(t, want, got.SASLUsers, "SASL users")
+
 	got, _, err = parse(minimalConfig, files{"/jaas": ""}, flag)
 	require.NoError(t, err, "SASL users from an empty JAAS file")
 	assert.Nil(t, got.SASLUsers, "SASL users from an empty JAAS file")
+
 	for text, want := range map[string]string{
 		"Server {\n com.sun.security.auth.module.Krb5LoginModule required;\n};": "/jaas:2: com.sun.security.auth.module.Krb5LoginModule is not supported",
 		"Server {": "/jaas:1: unterminated section",
@@ -319,6 +326,7 @@ func TestUnusableSASLSettingsAreReported(t *testing.T) {
 	require.NoError(t, err, "parse a JAAS file with Kafka's login module")
 	assert.Empty(t, warnings, "parse a JAAS file with Kafka's login module: warnings")
 	assert.Equal(t, "secret", got.SASLUsers["ann"], "parse a JAAS file with Kafka's login module")
+
 	for line, want := range map[string]string{
 		"fips-mode=true":          "zoo.cfg:3: fips-mode=true forbids DIGEST-MD5",
 		"sasl.serverconfig=Other": "/jaas: the JAAS file has no section Other",
@@ -327,6 +335,7 @@ func TestUnusableSASLSettingsAreReported(t *testing.T) {
 		require.Error(t, err, "parse %q", line)
 		assert.True(t, strings.HasPrefix(err.Error(), want), "parse %q: got %q, want the prefix %q", line, err.Error(), want)
 	}
+
 	jaas.Value = "/empty"
 	_, warnings, _ = parse(minimalConfig, other, jaas)
 	require.Len(t, warnings, 1, "parse a JAAS file without a Server section: warnings")
@@ -338,6 +347,7 @@ func FuzzParse(f *testing.F) {
 	f.Add(minimalConfig, "server.1=a:1:2\nserver.2=b:1:2", `Server { a.DigestLoginModule required user_x="y"; };`)
 	f.Add(minimalConfig+"initLimit=1\nsyncLimit=1\ndynamicConfigFile=/m\n", "server.1=[::1]:1:2:observer;[::]:4\nserver.2=b|c:1:2", "/*")
 	f.Add("a\\\n=\\u0041:\\", "group.1=1", "{};=\"")
+
 	f.Fuzz(func(t *testing.T, text, members, jaas string) {
 		other := files{"/m": members, "/d/myid": "1", "/j": jaas}
 		cfg, _, err := parse(text, other, zoocfg.Property{Key: "java.security.auth.login.config", Value: "/j"})
@@ -346,6 +356,7 @@ func FuzzParse(f *testing.F) {
 			require.NotEmpty(t, err.Error(), "Parse error message")
 			return
 		}
+
 		require.NotEmpty(t, cfg.DataDir, "parsed configuration: DataDir")
 		require.Greater(t, cfg.TickTime, time.Duration(0), "parsed configuration: TickTime")
 		require.LessOrEqual(t, cfg.MinTimeout, cfg.MaxTimeout, "parsed configuration: MinTimeout")

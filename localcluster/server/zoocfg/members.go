@@ -67,6 +67,7 @@ func (p *parser) resolveSessionTimeouts() error {
 		return time.Duration(ms) * time.Millisecond
 	}
 	p.cfg.MinTimeout, p.cfg.MaxTimeout = bound(p.sessionTimeouts.min, 2), bound(p.sessionTimeouts.max, 20)
+
 	if p.cfg.MinTimeout > p.cfg.MaxTimeout {
 		return p.errorAtKey("minSessionTimeout", errors.New("minSessionTimeout must not be larger than maxSessionTimeout"))
 	}
@@ -192,10 +193,12 @@ func ParseMember(key, value string) (Member, error) {
 	if err != nil || id < 1 || id > MaxID {
 		return m, errServerID
 	}
+
 	s, err := serverline.Parse(trimAround(trimAround(value, ";"), "|"))
 	if err != nil {
 		return m, err
 	}
+
 	peer := s.Peers[0]
 	switch {
 	case peer.Host == "":
@@ -203,6 +206,7 @@ func ParseMember(key, value string) (Member, error) {
 	case peer.Port == 0, peer.Election == 0: // the other servers could not discover a random port
 		return m, errors.New(`"0" is not a port`)
 	}
+
 	m = Member{ID: id, Host: peer.Host, Port: peer.Port, Election: peer.Election, Observer: peer.Observer}
 	if s.Client != nil {
 		m.Client = &Address{s.Client.Host, s.Client.Port}

@@ -27,6 +27,7 @@ func (p *parser) readDynamicFile() error {
 	if name == "" {
 		return nil
 	}
+
 	content, err := p.in.Read(name)
 	if err != nil {
 		return p.errorAtKey("dynamicConfigFile", err)
@@ -35,6 +36,7 @@ func (p *parser) readDynamicFile() error {
 	if err != nil {
 		return &Error{File: name, Line: lineOf(err), Reason: reasonOf(err)}
 	}
+
 	for _, prop := range lastOccurrences(props) {
 		if !isMembershipKey(prop.Key) {
 			return &Error{File: name, Line: prop.Line, Reason: prop.Key + " is not allowed in a dynamic configuration"}
@@ -66,6 +68,7 @@ func (p *parser) readServerID() error {
 	if p.cfg.ID != 0 {
 		return nil
 	}
+
 	name := filepath.Join(p.cfg.DataDir, "myid")
 	content, err := p.in.Read(name)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -74,6 +77,7 @@ func (p *parser) readServerID() error {
 	if err != nil {
 		return err
 	}
+
 	line, _, _ := strings.Cut(content, "\n")
 	id, err := strconv.Atoi(strings.TrimSuffix(line, "\r"))
 	if err != nil || id < 1 || id > MaxID {

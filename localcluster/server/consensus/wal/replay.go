@@ -35,6 +35,7 @@ func (l *Log) checkAndAddSegment(name string, seg []byte) error {
 	if !ok {
 		return &DamagedError{name, 0, "the segment has no valid header"}
 	}
+
 	if n := len(l.segments); n > 0 {
 		last := l.segments[n-1]
 		switch {
@@ -50,6 +51,7 @@ func (l *Log) checkAndAddSegment(name string, seg []byte) error {
 	if l.segmentPath(number) != name {
 		return &DamagedError{name, 0, fmt.Sprintf("the header identifies the file as segment %d", number)}
 	}
+
 	l.salt, l.nextRecord = salt, first
 	l.segments = append(l.segments, segment{number: number, firstRecord: first})
 	return nil
@@ -69,12 +71,14 @@ func (l *Log) replayRecords(name string, seg []byte, fn func([]byte) error) (int
 		last.maxTag = max(last.maxTag, tag)
 		l.offset += recordLen(len(data))
 	}
+
 	if l.nextRecord == last.firstRecord {
 		return 0, &DamagedError{name, segmentHeaderLen, "the first record is corrupt"}
 	}
 	if isZero(seg[min(l.offset, int64(len(seg))):]) {
 		return l.offset, nil
 	}
+
 	// Distinguish a torn write from corruption. An intact record further on proves that the damaged record
 	// had already been synced.
 	for at := l.offset; at+recordHeaderLen <= int64(len(seg)); at += 8 {
@@ -100,6 +104,7 @@ func (l *Log) openForAppend(name string, seg []byte, end int64) error {
 	if isZero(seg[min(end, int64(len(seg))):]) && int64(len(seg)) >= l.opt.SegmentBytes {
 		return nil
 	}
+
 	if err := f.Truncate(end); err != nil {
 		return err
 	}

@@ -69,10 +69,12 @@ func Open(dir string, opt Options, replay func(data []byte) error) (*Log, error)
 	if opt.Sync == nil {
 		opt.Sync = datasync
 	}
+
 	l := &Log{dir: dir, opt: opt}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
+
 	_ = os.Remove(l.unfinishedPath()) // left by a crash; the log is complete without it
 	names, err := dirfiles.Match(dir, "*"+segmentSuffix)
 	if err != nil {
@@ -117,6 +119,7 @@ func (l *Log) Append(data []byte, tag uint64) error {
 			return l.err
 		}
 	}
+
 	l.err = l.write(data, tag)
 	if l.err == nil && !l.opt.NoSync {
 		began := time.Now()
@@ -135,6 +138,7 @@ func (l *Log) write(data []byte, tag uint64) error {
 	if int64(len(data)) > maxRecordSize {
 		return fmt.Errorf("a record of %d bytes is too long", len(data))
 	}
+
 	l.buf = appendRecord(l.buf[:0], l.salt, l.nextRecord, tag, data)
 	if _, err := l.file.WriteAt(l.buf, l.offset); err != nil {
 		return err
@@ -142,6 +146,7 @@ func (l *Log) write(data []byte, tag uint64) error {
 	if cap(l.buf) > maxReusedBuffer {
 		l.buf = nil
 	}
+
 	l.offset += recordLen(len(data))
 	l.nextRecord++
 	last := &l.segments[len(l.segments)-1]

@@ -107,6 +107,7 @@ func TestOpenRecoversFromTornLastRecord(t *testing.T) {
 	whole := read(t, file)
 	last := bytes.LastIndex(whole, []byte(want[11]))
 	start, end := last-24, last+len(want[11])
+
 	for cut := start; cut < end; cut++ {
 		for _, rest := range []string{"zero", "garbage", "end"} {
 			b := slices.Clone(whole)
@@ -122,9 +123,11 @@ func TestOpenRecoversFromTornLastRecord(t *testing.T) {
 			}
 			dir := t.TempDir()
 			write(t, filepath.Join(dir, filepath.Base(file)), b)
+
 			l, have, err := open(t, dir, 4096)
 			require.NoError(t, err, "open a log torn at byte %d (%s)", cut, rest)
 			require.Equal(t, want[:11], have, "open a log torn at byte %d (%s)", cut, rest)
+
 			require.NoError(t, l.Append([]byte("next"), 99))
 			_ = l.Close()
 			l, have, err = open(t, dir, 4096)
@@ -140,22 +143,26 @@ func TestOpenRecoversFromTornLastRecord(t *testing.T) {
 // an offset at or before the corruption.
 func TestCorruptionIsReportedWithFileAndOffset(t *testing.T) {
 	testkind.Slow(t)
+
 	master := t.TempDir()
 	want := fill(t, master, 512, 20)
 	names := segments(t, master)
 	require.GreaterOrEqual(t, len(names), 3, "number of segments")
+
 	for i, name := range names {
 		whole := read(t, name)
 		end := len(bytes.TrimRight(whole, "\x00"))
 		if i == len(names)-1 {
 			end = bytes.Index(whole, []byte(want[19])) - 24
 		}
+
 		for at := range end {
 			dir := t.TempDir()
 			require.NoError(t, os.CopyFS(dir, os.DirFS(master)))
 			b := slices.Clone(whole)
 			b[at] ^= 1 << (at % 8)
 			write(t, filepath.Join(dir, filepath.Base(name)), b)
+
 			_, have, err := open(t, dir, 512)
 			bad, ok := errors.AsType[*wal.DamagedError](err)
 			switch {
@@ -225,13 +232,16 @@ func TestTrimmingTheLogDeletesOldSegmentsAndKeepsNewerRecords(t *testing.T) {
 	want := fill(t, dir, 512, 100)
 	l, _, err := open(t, dir, 512)
 	require.NoError(t, err)
+
 	require.NoError(t, l.DropBefore(50))
 	_ = l.Close()
+
 	l, have, err := open(t, dir, 512)
 	require.NoError(t, err, "records after DropBefore(50)")
 	require.Equal(t, want[100-len(have):], have, "records after DropBefore(50)")
 	require.GreaterOrEqual(t, len(have), 51, "records after DropBefore(50)")
 	require.LessOrEqual(t, len(have), 70, "records after DropBefore(50)")
+
 	require.NoError(t, l.DropBefore(1000))
 	assert.Equal(t, 1, len(segments(t, dir)), "number of segments after dropping all records")
 }
@@ -256,9 +266,11 @@ func TestLogRejectsAppendsAfterOneAppendFails(t *testing.T) {
 	want := fill(t, dir, 512, 4)
 	l, _, err := open(t, dir, 512)
 	require.NoError(t, err)
+
 	assert.Error(t, l.Append(nil, 0), "append an empty record")
 	assert.Error(t, l.Append([]byte("x"), 0), "append after a failed append")
 	_ = l.Close()
+
 	_, have, err := open(t, dir, 512)
 	require.NoError(t, err, "records after reopening the log")
 	assert.Equal(t, want, have, "records after reopening the log")
@@ -281,6 +293,7 @@ func FuzzOpen(f *testing.F) {
 	whole := read(f, file)
 	f.Add(uint64(1), uint8(3))
 	f.Add(uint64(7), uint8(200))
+
 	f.Fuzz(func(t *testing.T, seed uint64, changes uint8) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		b := slices.Clone(whole)
@@ -295,8 +308,10 @@ func FuzzOpen(f *testing.F) {
 				clear(b[i:min(i+r.IntN(600), len(b))])
 			}
 		}
+
 		dir := t.TempDir()
 		write(t, filepath.Join(dir, filepath.Base(file)), b)
+
 		_, have, err := open(t, dir, 1024)
 		if err == nil && len(have) > 0 {
 			assert.Equal(t, want[:min(len(have), len(want))], have, "records of a corrupt log")
