@@ -60,6 +60,7 @@ func (c *Conn) ACLs(ctx context.Context, paths []string) ([]FoundACL, error) {
 	if err := (bulkReader{c: c}).readEach(ctx, all, wire.OpGetACL); err != nil {
 		return nil, err
 	}
+
 	found := make([]FoundACL, len(all))
 	for i, v := range all {
 		found[i] = FoundACL{ACL: v.ACL, Stat: v.Stat, Err: v.Err}

@@ -39,6 +39,7 @@ func droppedByKeeper(acl []ACL) string {
 			others = true
 		}
 	}
+
 	if open && others {
 		return "may drop world:anyone:cdrwa from a list with other entries"
 	}

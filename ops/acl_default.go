@@ -86,6 +86,7 @@ func (a *aclResolver) assignACLs(ctx context.Context, txn []wire.MultiOp) ([]wir
 				}
 			}
 		}
+
 		if path := op.Create.Path; isCreate(op.Op) && !isSequential(*op) && a.recipe.aclSource(path) == "" {
 			a.aclByPath[path] = pathACL{entries: op.Create.ACL}
 			a.created[path] = true
@@ -105,17 +106,21 @@ func (a *aclResolver) assignACL(ctx context.Context, op *wire.MultiOp) (err erro
 		op.Create.ACL, err = a.recipeACL(ctx, recipePath, path)
 		return err
 	}
+
 	if op.Create.ACL, err = a.configuredACL(ctx, path); err != nil || a.recipe == nil {
 		return err
 	}
+
 	parent := Parent(path)
 	if !a.c.hasACLSetting() && !a.created[parent] {
 		a.createdOpen = appendUnique(a.createdOpen, path)
 		a.pathsToVerify = appendUnique(a.pathsToVerify, parent)
 	}
+
 	if op.Op != wire.OpCreateContainer || isOpenACL(op.Create.ACL) {
 		return nil
 	}
+
 	// The servers delete empty containers. If any client may create znodes in the parent, it could then
 	// recreate this restricted znode with its own ACL. Prevent that by making the znode persistent.
 	above, err := a.lookUp(ctx, parent)
@@ -163,6 +168,7 @@ func (a *aclResolver) configuredACL(ctx context.Context, path string) ([]wire.AC
 	if !a.c.cfg.ParentACL {
 		return a.c.cfg.DefaultACL, nil
 	}
+
 	parent := Parent(path)
 	found, err := a.lookUp(ctx, parent)
 	switch {
@@ -186,6 +192,7 @@ func (a *aclResolver) lookUp(ctx context.Context, path string) (pathACL, error) 
 	if found, ok := a.aclByPath[path]; ok {
 		return found, nil
 	}
+
 	found, recent := a.recipe.cachedACL(path)
 	switch {
 	case recent:
@@ -198,6 +205,7 @@ func (a *aclResolver) lookUp(ctx context.Context, path string) (pathACL, error) 
 		}
 		a.recipe.cacheACL(path, found)
 	}
+
 	if recent || a.assumeOpen || found.missing {
 		a.pathsToVerify = appendUnique(a.pathsToVerify, path)
 	}

@@ -16,11 +16,13 @@ func ACLNames(e ACL, id wire.Identity) bool {
 	if e.Scheme != "ip" || e.ID == id.ID {
 		return e.ID == id.ID
 	}
+
 	client, err := netip.ParseAddr(id.ID)
 	if err != nil {
 		return false
 	}
 	client = client.Unmap().WithZone("")
+
 	if network, err := netip.ParsePrefix(e.ID); err == nil {
 		return network.Contains(client)
 	}

@@ -52,6 +52,7 @@ func (c *Conn) parsePathACL(body []byte, err error) (pathACL, error) {
 	case err != nil:
 		return pathACL{}, err
 	}
+
 	entries, complete := restorePasswordHashes(r.ACL, slices.Concat(c.Identities(), c.cfg.DefaultACL))
 	return pathACL{entries: entries, redacted: !complete}, nil
 }
@@ -64,6 +65,7 @@ func restorePasswordHashes(acl, known []wire.ACL) (entries []wire.ACL, complete 
 		if e.Scheme != "digest" || !strings.HasSuffix(e.ID, ":x") {
 			continue
 		}
+
 		user := strings.TrimSuffix(e.ID, "x")
 		ofUser := func(o wire.ACL) bool { return o.Scheme == "digest" && strings.HasPrefix(o.ID, user) }
 		at := slices.IndexFunc(known, ofUser)

@@ -53,11 +53,13 @@ func ParseACL(s string) (wire.ACL, error) {
 	if !ok || scheme == "" {
 		return wire.ACL{}, fmt.Errorf("%w: %q is not SCHEME:ID:PERMISSIONS", ErrInvalidACL, s)
 	}
+
 	e := wire.ACL{Scheme: scheme, ID: id, Perms: wire.PermAll}
 	i := strings.LastIndexByte(id, ':')
 	if i < 0 {
 		return e, nil
 	}
+
 	perms := parsePerms(id[i+1:])
 	if scheme == "ip" && isIPOrCIDR(id) {
 		if perms != 0 && isIPOrCIDR(id[:i]) {

@@ -27,6 +27,7 @@ func TestParseACLAcceptsZooKeeperSyntax(t *testing.T) {
 		assert.NoError(t, err, "ParseACL, %s", text)
 		assert.Equal(t, want, got, "ParseACL, %s", text)
 	}
+
 	for _, text := range []string{"", "bob", ":a:r", "ip:fe80::1:ad"} {
 		_, err := ops.ParseACL(text)
 		assert.ErrorIs(t, err, ops.ErrInvalidACL, "ParseACL(%q)", text)

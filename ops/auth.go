@@ -13,9 +13,11 @@ func (c *Conn) AddAuth(ctx context.Context, id Auth) error {
 	if err := ctx.Err(); err != nil {
 		return wrapError("auth", "", err)
 	}
+
 	c.mu.Lock()
 	c.cfg.Auth = append(slices.Clone(c.cfg.Auth), id) // resent after every reconnect
 	c.mu.Unlock()
+
 	s, err := c.awaitTransport(ctx)
 	if err != nil {
 		return wrapError("auth", "", err)

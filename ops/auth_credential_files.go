@@ -32,10 +32,12 @@ func readCredentialFile(name string) ([]byte, error) {
 	if err == nil && !info.Mode().IsRegular() {
 		err = errors.New("not a regular file")
 	}
+
 	var data []byte
 	if err == nil {
 		data, err = plaintext.ReadFile(name, maxCredentialFileBytes)
 	}
+
 	if bad, ok := errors.AsType[*fs.PathError](err); ok {
 		err = bad.Err
 	}
@@ -50,6 +52,7 @@ func (k *KeyStore) read() (s keystore.Store, err error) {
 	if s.Data, err = readCredentialFile(k.File); err != nil {
 		return s, err
 	}
+
 	if k.KeyFile != "" {
 		key, err := readCredentialFile(k.KeyFile)
 		if err != nil {
@@ -57,6 +60,7 @@ func (k *KeyStore) read() (s keystore.Store, err error) {
 		}
 		s.Data = append(append(s.Data, '\n'), key...)
 	}
+
 	if k.PasswordFile != "" {
 		password, err := readCredentialFile(k.PasswordFile)
 		if err != nil {
@@ -99,6 +103,7 @@ func readSecret(file string, previous []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	secret := plaintext.Secret(data)
 	switch {
 	case bytes.Equal(secret, previous):

@@ -23,6 +23,7 @@ func TestReloadingATruncatedTrustStoreFails(t *testing.T) {
 		require.NoError(t, err)
 		issuers[i] = pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 	}
+
 	store := KeyStore{File: filepath.Join(t.TempDir(), "trust.pem")}
 	read := func(text []byte, previous []*x509.Certificate) ([]*x509.Certificate, error) {
 		require.NoError(t, os.WriteFile(store.File, text, 0o600))
@@ -30,9 +31,11 @@ func TestReloadingATruncatedTrustStoreFails(t *testing.T) {
 	}
 	old, err := read(issuers[0], nil)
 	require.NoError(t, err)
+
 	both := slices.Concat(issuers[1], issuers[0])
 	_, err = read(both[:len(both)-100], old)
 	assert.ErrorContains(t, err, "trust.pem: the file is truncated", "reading a truncated trust store")
+
 	roots, err := read(both, old)
 	assert.NoError(t, err, "reading the complete trust store")
 	assert.Len(t, roots, 2, "reading the complete trust store: number of certificates")

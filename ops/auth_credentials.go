@@ -62,10 +62,12 @@ func reloaderFor(secure *TLS, ids []Auth) *credentialReloader {
 			first.secrets[id.File] = id.Data
 		}
 	}
+
 	r := &credentialReloader{lastGood: first, accepted: first, problems: make(map[string]string)}
 	if len(first.secrets) == 0 && !secure.hasFiles() {
 		return r
 	}
+
 	key := sha256.New()
 	fmt.Fprintf(key, "%q", first.secrets)
 	if secure != nil {
@@ -75,6 +77,7 @@ func reloaderFor(secure *TLS, ids []Auth) *credentialReloader {
 			key.Write(root.Raw)
 		}
 	}
+
 	shared, _ := reloaders.LoadOrStore(string(key.Sum(nil)), r)
 	return shared.(*credentialReloader) //nolint:errcheck // the map holds only this type
 }
@@ -119,14 +122,17 @@ func (r *credentialReloader) isUsable(file string, err error, what string, warn 
 	if warn == nil {
 		return err == nil
 	}
+
 	problem := ""
 	if err != nil {
 		problem = fmt.Sprintf("%v; continuing with the previous %s", err, what)
 	}
+
 	r.mu.Lock()
 	isNew := problem != r.problems[file]
 	r.problems[file] = problem
 	r.mu.Unlock()
+
 	if isNew && err != nil {
 		warn(problem)
 	}
@@ -179,10 +185,12 @@ func (c credentials) annotateError(err error) error {
 	if _, isUnknown := errors.AsType[x509.UnknownAuthorityError](err); isUnknown && c.tls.RootsFrom != nil {
 		return fmt.Errorf("%w; its issuer is not in %s", err, c.tls.RootsFrom.File)
 	}
+
 	where := ""
 	if c.tls.CertificateFrom != nil {
 		where = " in " + c.tls.CertificateFrom.File
 	}
+
 	refused := isClientCertRejection(err) || errors.Is(err, errClosedByServer) || errors.Is(err, errConnectionLimit)
 	switch {
 	case refused && isCertExpired(c.tls.Certificate):

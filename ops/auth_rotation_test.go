@@ -28,12 +28,14 @@ func dialAndReplacePassword(t *testing.T, servers, password string, onMessage ..
 	t.Helper()
 	id := ops.Auth{Scheme: "digest", Data: []byte("app:old"), File: filepath.Join(t.TempDir(), "secret")}
 	require.NoError(t, os.WriteFile(id.File, id.Data, 0o600))
+
 	config := ops.Config{Servers: strings.Split(servers, ","), Auth: []ops.Auth{id}, ConnectTimeout: testwait.Timeout}
 	if len(onMessage) > 0 {
 		config.OnMessage = onMessage[0]
 	}
 	c := must.Get(ops.Dial(t.Context(), config))(t)
 	t.Cleanup(func() { c.Close() })
+
 	require.NoError(t, os.WriteFile(id.File, []byte("app:"+password), 0o600))
 	return c
 }
@@ -42,6 +44,7 @@ func TestDeniedRequestSwitchesToTheRotatedPassword(t *testing.T) {
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
 	must.Get(clustertest.Dial(t, servers).Create(ctx, "/app", nil, ops.CreateOptions{ACL: aclForPassword("new")}))(t)
+
 	ephemeral := ops.CreateOptions{Ephemeral: true} // the next test on a shared ensemble could not delete a child of /app
 	get := func(c *ops.Conn) error { _, _, err := c.Get(ctx, "/app"); return err }
 	for name, request := range map[string]func(*ops.Conn) error{
@@ -63,8 +66,10 @@ func TestDeniedRequestSwitchesToTheRotatedPassword(t *testing.T) {
 	} {
 		c := dialAndReplacePassword(t, servers, "new")
 		id := c.SessionID()
+
 		require.NoError(t, request(c), name)
 		assert.Equal(t, id, c.SessionID(), "%s: session ID", name)
+
 		must.Get(c.Create(ctx, "/"+name, nil, ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermAll, Scheme: "auth"}}}))(t)
 		acl, _, err := c.ACL(ctx, "/"+name)
 		require.NoError(t, err, name)
@@ -93,15 +98,18 @@ func TestSessionKeepsItsPasswordIfTheNewOneIsDeniedToo(t *testing.T) {
 	for _, password := range []string{"old", "new", "other"} {
 		must.Get(c.Create(ctx, "/"+password, nil, ops.CreateOptions{ACL: aclForPassword(password)}))(t)
 	}
+
 	get := func(c *ops.Conn, path string) error { _, _, err := c.Get(ctx, path); return err }
 	assert.ErrorIs(t, get(c, "/other"), ops.ErrNoAuth, "reading a znode that admits neither password")
 	assert.Contains(t, message.Load(), "/other", "message after the failed trial")
+
 	for name, c := range map[string]*ops.Conn{"failed trial": c, "unchanged file": dialAndReplacePassword(t, servers, "old")} {
 		before := c.Changed()
 		assert.ErrorIs(t, get(c, "/other"), ops.ErrNoAuth, "%s: reading a znode that admits neither password", name)
 		assert.NoError(t, get(c, "/old"), "%s: reading a znode that admits the old password", name)
 		assert.True(t, before == c.Changed(), "%s: the session reconnected, want no reconnect", name)
 	}
+
 	assert.NoError(t, get(c, "/new"), "reading a znode that admits the new password after a failed trial")
 }
 

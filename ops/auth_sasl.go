@@ -72,6 +72,7 @@ func answerDigest(challenge, cnonce, user, password string) (response, proof str
 	if f["nonce"] == "" {
 		return "", "", fmt.Errorf("%w: the server requires a SASL mechanism other than DIGEST-MD5", ErrNoAuth)
 	}
+
 	f = wire.Digest{
 		"username": user, "realm": f["realm"], "nonce": f["nonce"], "cnonce": cnonce, "nc": "00000001", "qop": "auth", "digest-uri": saslURI,
 	}

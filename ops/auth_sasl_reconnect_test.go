@@ -81,6 +81,7 @@ func TestClosedConnectionIsBlamedOnlyOnAnUnprovenSASLPassword(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			var faulty atomic.Bool
 			proxy := tcptest.Serve(t, testport.Listen(t), func(client net.Conn) {
 				if faulty.Load() {
@@ -94,6 +95,7 @@ func TestClosedConnectionIsBlamedOnlyOnAnUnprovenSASLPassword(t *testing.T) {
 			require.NoError(t, os.WriteFile(id.File, id.Data, 0o600))
 			var outage atomic.Value
 			outage.Store("")
+
 			config := ops.Config{
 				Servers: []string{proxy}, Auth: []ops.Auth{id}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout,
 				NoServer: func(err error) {

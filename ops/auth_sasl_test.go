@@ -29,15 +29,18 @@ func FuzzAnswerDigest(f *testing.F) {
 	for _, s := range []string{`realm="r",nonce="n"`, `nonce="\"\\"`, `nonce=a,realm=" "`, "nonce", `nonce="é",nc=7,username=x`} {
 		f.Add(s, "bob")
 	}
+
 	f.Fuzz(func(t *testing.T, challenge, user string) {
 		response, proof, err := answerDigest(challenge, "c", user, "password of it")
 		if err != nil {
 			return
 		}
+
 		asked, err := wire.ParseDigest(challenge)
 		require.NoError(t, err)
 		f, err := wire.ParseDigest(response)
 		require.NoError(t, err, "response to the challenge %q", challenge)
+
 		require.Equal(t, user, f["username"], "response to the challenge %q: user name", challenge)
 		require.Equal(t, asked["nonce"], f["nonce"], "response to the challenge %q: nonce", challenge)
 		require.Equal(t, asked["realm"], f["realm"], "response to the challenge %q: realm", challenge)

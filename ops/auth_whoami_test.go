@@ -22,10 +22,12 @@ func TestListingEphemeralZnodesOmitsThoseOutsideTheChroot(t *testing.T) {
 		}
 		return faultproxy.Fate{Body: &wire.GetChildrenResponse{Children: []string{"/app/a", "/apple"}}}
 	}})
+
 	for chroot, want := range map[string][]string{"/app": {"/a"}, "": {"/app/a", "/apple"}} {
 		c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{p.Addr}, SessionTimeout: testwait.SessionTimeout, Chroot: chroot, ConnectTimeout: testwait.Timeout})
 		require.NoError(t, err)
 		t.Cleanup(func() { _ = c.Close() })
+
 		got, err := c.Ephemerals(t.Context())
 		assert.NoError(t, err, "Ephemerals, chroot %q", chroot)
 		assert.Equal(t, want, got, "Ephemerals, chroot %q", chroot)

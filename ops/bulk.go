@@ -44,6 +44,7 @@ func readPaced(ctx context.Context, paths []string, read func([]*Visit) error) (
 	if err != nil {
 		return nil, err
 	}
+
 	pace := pacerOf(ctx)
 	for some := range slices.Chunk(all, pace.chunkSize()) {
 		if err := pace.wait(ctx, len(some)); err != nil {
@@ -53,6 +54,7 @@ func readPaced(ctx context.Context, paths []string, read func([]*Visit) error) (
 			return nil, err
 		}
 	}
+
 	found := make([]Found, len(all))
 	for i, v := range all {
 		found[i] = v.Found

@@ -29,12 +29,14 @@ func createZnodes(t *testing.T, c *ops.Conn, prefix string, n, size int) (paths 
 	if err != nil {
 		require.ErrorIs(t, err, ops.ErrNodeExists, "error from creating the parent znode")
 	}
+
 	value := make([]byte, size)
 	var writes []wire.MultiOp
 	for i := range n {
 		paths = append(paths, fmt.Sprintf("%s%04d", prefix, i))
 		writes = append(writes, ops.CreateOp(paths[i], value, ops.CreateOptions{}))
 	}
+
 	for _, batch := range c.Batches(writes) {
 		require.NoError(t, c.Commit(t.Context(), batch))
 	}
@@ -55,10 +57,12 @@ func scanSize(ctx context.Context, t *testing.T, c *ops.Conn, opts ops.ScanOptio
 func TestScanLimitsBytesInFlightWhenLargeValuesFollowSmallOnes(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	const small, large, size = 1000, 50, 1_000_000
 	direct := dial(t, clustertest.Start(t, 1))
 	createZnodes(t, direct, "/t/a", small, 0)
 	createZnodes(t, direct, "/t/z", large, size)
+
 	for name, k := range map[string]struct {
 		opts    ops.ScanOptions
 		rules   faultproxy.Rules
@@ -72,6 +76,7 @@ func TestScanLimitsBytesInFlightWhenLargeValuesFollowSmallOnes(t *testing.T) {
 		"one level":    {opts: ops.ScanOptions{Stat: true, Depth: 1}, dropped: 16 * size},
 	} {
 		c, p := behindProxy(t, direct, k.rules)
+
 		znodes, got := scanSize(t.Context(), t, c, k.opts)
 		assert.Equal(t, small+large, znodes, "Scan, %s: znodes visited", name)
 		assert.Equal(t, k.bytes, got, "Scan, %s: total bytes of values", name)
@@ -100,11 +105,13 @@ func TestBulkReadUsesMultiReadEvenForASingleZnode(t *testing.T) {
 func TestBulkReadOfLongChildListsLimitsBytesInFlight(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	direct := dial(t, clustertest.Start(t, 1))
 	paths := createZnodes(t, direct, "/t/a", 1, 0)
 	createZnodes(t, direct, "/wide/"+strings.Repeat("n", 1000), 1000, 0)
 	paths = append(slices.Repeat(paths, 3000), slices.Repeat([]string{"/wide"}, 50)...)
 	c, p := behindProxy(t, direct, faultproxy.Rules{})
+
 	found := must.Get(c.ReadAll(t.Context(), paths, ops.Want{Children: true}))(t)
 	assert.Empty(t, found[2999].Children, "ReadAll: Children")
 	require.Len(t, found[3000].Children, 1000, "ReadAll: Children")
@@ -115,6 +122,7 @@ func TestScanUsesFewRequestsAtHighLatency(t *testing.T) {
 	t.Parallel()
 	direct := dial(t, clustertest.Start(t, 1))
 	createZnodes(t, direct, "/t/a", 200, 1) // 200 znodes fit in one read batch
+
 	var frames atomic.Int32
 	c, _ := behindProxy(t, direct, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.Op == wire.OpMultiRead {
@@ -124,6 +132,7 @@ func TestScanUsesFewRequestsAtHighLatency(t *testing.T) {
 		}
 		return faultproxy.Fate{}
 	}})
+
 	_, size := scanSize(t.Context(), t, c, ops.ScanOptions{Data: true})
 	assert.Equal(t, 200, size, "Scan: total bytes of values")
 	assert.LessOrEqual(t, frames.Load(), int32(10), "number of multiRead requests")
@@ -145,6 +154,7 @@ func TestScanObeysRateLimit(t *testing.T) {
 	t.Parallel()
 	direct := dial(t, clustertest.Start(t, 1))
 	createZnodes(t, direct, "/t/a", 500, 1)
+
 	began := time.Now()
 	znodes, _ := scanSize(ops.WithPace(t.Context(), ops.Pace{Rate: 1000}), t, direct, ops.ScanOptions{})
 	took := time.Since(began)
@@ -157,6 +167,7 @@ func TestTreeScanReadsSmallValuesInBatches(t *testing.T) {
 	const n = 3000
 	direct := dial(t, clustertest.Start(t, 1))
 	createZnodes(t, direct, "/t/a", n, 1)
+
 	for _, opts := range []ops.ScanOptions{{Data: true}, {Stat: true}} {
 		var frames atomic.Int32
 		c, p := behindProxy(t, direct, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
@@ -165,6 +176,7 @@ func TestTreeScanReadsSmallValuesInBatches(t *testing.T) {
 			}
 			return faultproxy.Fate{}
 		}})
+
 		// Besides the batched reads, Scan sends up to 240 requests to estimate the sizes of the znode values. The limit
 		// of 400 requests below includes those 240.
 		znodes, _ := scanSize(t.Context(), t, c, opts)
@@ -177,10 +189,12 @@ func TestTreeScanReadsSmallValuesInBatches(t *testing.T) {
 func TestStatOnlyScanDoesNotFetchLargeValues(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	const n, size = 600, 10_000
 	direct := dial(t, clustertest.Start(t, 1))
 	createZnodes(t, direct, "/t/a", n, size)
 	c, p := behindProxy(t, direct, faultproxy.Rules{})
+
 	znodes, _ := scanSize(t.Context(), t, c, ops.ScanOptions{Stat: true})
 	assert.Equal(t, n, znodes, "Scan: znodes visited")
 	assert.LessOrEqual(t, p.ReplyBytes.Load(), int64(n*size/20), "Scan: ReplyBytes")
@@ -192,6 +206,7 @@ func TestStatOnlyScanReportsUnreadableZnodes(t *testing.T) {
 	createZnodes(t, c, "/t/a", 400, 3)
 	writeOnly := []wire.ACL{{Perms: wire.PermAll &^ wire.PermRead, Scheme: "world", ID: "anyone"}}
 	must.Get(c.Create(t.Context(), "/t/z", []byte("abc"), ops.CreateOptions{ACL: writeOnly}))(t)
+
 	for _, depth := range []int{0, 1} {
 		for v, err := range c.Scan(t.Context(), "/t", ops.ScanOptions{Stat: true, Depth: depth}) {
 			require.NoError(t, err)

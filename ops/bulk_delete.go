@@ -71,11 +71,13 @@ func (d *bulkDeleter) deleteAll(ctx context.Context, targets iter.Seq2[deleteTar
 	if d.c.cfg.ReadOnly && dryrun.From(ctx) == nil {
 		return wrapError("rm", "", ErrReadOnly)
 	}
+
 	d.undeleted = nil
 	err := d.sendAll(ctx, targets)
 	for err == nil && len(d.pendingBatches) > 0 {
 		err = d.receive(ctx)
 	}
+
 	stopped, stop := context.WithCancel(ctx)
 	stop() // after a failure, in-flight transactions are counted but not retried
 	for len(d.pendingBatches) > 0 {
@@ -95,6 +97,7 @@ func (d *bulkDeleter) sendAll(ctx context.Context, targets iter.Seq2[deleteTarge
 		if err != nil {
 			return err
 		}
+
 		const overhead = 20 // bytes of a deletion, besides the path
 		if size := len(v.path) + overhead; len(d.nextBatch) == d.batchSize() || d.nextBatchBytes+size > d.maxRequestBytes {
 			if err := d.send(ctx); err != nil {
@@ -183,6 +186,7 @@ func (d *bulkDeleter) receive(ctx context.Context) error {
 	case isRetryable(err) && await.Sleep(ctx, await.Jitter(RetryPause)):
 		_, err = d.c.Multi(d.requestCtx, t.ops)
 	}
+
 	switch {
 	case err == nil:
 		d.countRemoved(t.targets...)
@@ -264,6 +268,7 @@ func (d *bulkDeleter) deleteSingly(ctx context.Context, targets []deleteTarget) 
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
+
 		remaining, err := d.deleteEachOnce(targets)
 		if len(remaining) < len(targets) {
 			retries = retryBudget{}
@@ -271,6 +276,7 @@ func (d *bulkDeleter) deleteSingly(ctx context.Context, targets []deleteTarget) 
 		if errors.Is(err, ErrOutcomeUnknown) {
 			remaining, err = d.stillExisting(remaining)
 		}
+
 		if err := retries.wait(ctx, d.c, err); err != nil {
 			return wrapError("rm", targets[0].path, err)
 		}

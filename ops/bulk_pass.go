@@ -155,6 +155,7 @@ func (p *readPass) batchSize(some []*Visit) (n, size int) {
 		} else {
 			likely += p.typicalBytes
 		}
+
 		if n > 0 && (likely > targetBatchBytes || n >= maxCount/divisor || next > limit/divisor-size || room < 0) {
 			break
 		}
@@ -327,6 +328,7 @@ func (p *readPass) updateEstimates(batch []*Visit, answered int) {
 		largest = max(largest, len(v.Data))
 	}
 	p.c.budget.recordValueSize(largest)
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.receivedBytes += lists + values
@@ -334,6 +336,7 @@ func (p *readPass) updateEstimates(batch []*Visit, answered int) {
 	p.sampledBytes += lists
 	p.values.count += answered
 	p.values.bytes += values
+
 	p.typicalBytes = max(p.receivedBytes/p.sampledCount, (lists+values)/answered)
 	p.reservedBytes = max((samplePaddingBytes+2*p.sampledBytes)/p.sampledCount, lists/answered, minSizeEstimate)
 }

@@ -67,6 +67,7 @@ func (p *readPass) readMulti(ctx context.Context, s *zkTransport, batch []*Visit
 	if err != nil {
 		return batch, err
 	}
+
 	d := wire.NewDecoder(body)
 	var remaining unansweredReads
 	var m wire.MultiResult

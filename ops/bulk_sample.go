@@ -40,6 +40,7 @@ func stratifiedShuffle(all []*Visit, random func() uint64) []*Visit {
 	for i := range swaps {
 		swaps[i] = random()
 	}
+
 	mixed := make([]*Visit, 0, len(all))
 	for turn := range size {
 		part := uint(1) // ranges are numbered as in a binary heap: the halves of range n are 2n and 2n+1

@@ -24,6 +24,7 @@ func TestStratifiedShuffleSamplesTheWholeListEvenly(t *testing.T) {
 			all[i] = &Visit{Depth: i}
 		}
 		mixed := stratifiedShuffle(all, random.Uint64)
+
 		if n == 1024 {
 			sixteenths := map[int]bool{}
 			for _, v := range mixed[:16] {
@@ -32,6 +33,7 @@ func TestStratifiedShuffleSamplesTheWholeListEvenly(t *testing.T) {
 			assert.Len(t, sixteenths, 16, "strata covered by the first 16 items")
 			assert.NotEqual(t, mixed, stratifiedShuffle(all, random.Uint64), "order of a second shuffle")
 		}
+
 		slices.SortFunc(mixed, func(a, b *Visit) int { return a.Depth - b.Depth })
 		if !slices.Equal(mixed, all) {
 			t.Errorf("stratifiedShuffle of %d items lost or repeated some, want a permutation", n)
@@ -45,12 +47,14 @@ func simulatePass(all []*Visit, values [][]byte, random func() uint64) (peak, ba
 	c := &Conn{cfg: Config{MaxBuffer: MaxRequest}, budget: newReadBudget(MaxRequest)}
 	p := readPass{bulkReader: bulkReader{c: c}, reads: []wire.Op{wire.OpGetData}, unread: all, useMultiRead: true}
 	p.prepare(random)
+
 	type sent struct {
 		batch           []*Visit
 		reserved, bytes int
 	}
 	var flight []sent
 	var reserved, pending int
+
 	for len(p.unread) > 0 || len(flight) > 0 {
 		if n, size := p.batchSize(p.unread); n > 0 && len(flight) < batchesInFlight && reserved+size <= replyBudget {
 			s := sent{batch: p.unread[:n], reserved: size}
@@ -63,6 +67,7 @@ func simulatePass(all []*Visit, values [][]byte, random func() uint64) (peak, ba
 			peak, batches = max(peak, pending), batches+1
 			continue
 		}
+
 		s := flight[0]
 		flight, reserved, pending = flight[1:], reserved-s.reserved, pending-s.bytes
 		p.updateEstimates(s.batch, len(s.batch))
@@ -75,14 +80,17 @@ func simulatePass(all []*Visit, values [][]byte, random func() uint64) (peak, ba
 func TestBulkReadRarelyExceedsItsMemoryBudget(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	random := rand.New(rand.NewPCG(1, 2))
 	large := make([]byte, MaxRequest)
 	all, values := make([]*Visit, readAheadZnodes), make([][]byte, readAheadZnodes)
 	for i := range all {
 		all[i], values[i] = &Visit{Depth: i}, large[:100]
 	}
+
 	_, batches := simulatePass(all, values, random.Uint64)
 	assert.LessOrEqual(t, batches, 60, "requests needed for small values")
+
 	for name, isLarge := range map[string]func(i, n int) bool{
 		"regular":   func(i, n int) bool { return i%(readAheadZnodes/n) == 0 },
 		"clustered": func(i, n int) bool { return i >= 1500 && i < 1500+n },
@@ -95,6 +103,7 @@ func TestBulkReadRarelyExceedsItsMemoryBudget(t *testing.T) {
 					values[i] = large
 				}
 			}
+
 			var worst, above int
 			for range *sampledPasses {
 				peak, _ := simulatePass(all, values, random.Uint64)
@@ -102,6 +111,7 @@ func TestBulkReadRarelyExceedsItsMemoryBudget(t *testing.T) {
 					above++
 				}
 			}
+
 			t.Logf("%s, %d large: %d of %d passes above the budget, at worst %d MiB", name, n, above, *sampledPasses, worst>>20)
 			assert.LessOrEqual(t, worst, 2*replyBudget, "%s layout with %d large values: reply budget overruns", name, n)
 			assert.LessOrEqual(t, above, 1+*sampledPasses/500, "%s layout with %d large values: reply budget overruns", name, n)

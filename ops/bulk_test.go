@@ -20,9 +20,11 @@ import (
 func TestBulkReadContinuesPastMissingAndUnreadableZnodes(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
 	must.Get(c.Create(ctx, "/all", nil, ops.CreateOptions{}))(t)
+
 	var paths []string
 	size := func(i int) int {
 		if i%100 == 50 {
@@ -43,9 +45,11 @@ func TestBulkReadContinuesPastMissingAndUnreadableZnodes(t *testing.T) {
 			batch = nil
 		}
 	}
+
 	hidden := wire.ACL{Perms: wire.PermAll &^ wire.PermRead, Scheme: "world", ID: "anyone"}
 	must.Get(c.Create(ctx, "/all/hidden", nil, ops.CreateOptions{ACL: []wire.ACL{hidden}}))(t)
 	paths = append(paths, "/all/hidden", "/all")
+
 	for _, want := range []ops.Want{{Stat: true}, {Data: true}, {Children: true}, {Stat: true, Children: true}, {Data: true, Children: true}} {
 		t.Run(fmt.Sprintf("%+v", want), func(t *testing.T) {
 			found := must.Get(c.ReadAll(ctx, paths, want))(t)
@@ -64,6 +68,7 @@ func TestBulkReadContinuesPastMissingAndUnreadableZnodes(t *testing.T) {
 					}
 				}
 			}
+
 			if err := found[1000].Err; err != nil || want != (ops.Want{Stat: true}) { // some servers return a Stat without READ permission
 				assert.ErrorIs(t, err, ops.ErrNoAuth, "ReadAll /all/hidden")
 			}
@@ -72,6 +77,7 @@ func TestBulkReadContinuesPastMissingAndUnreadableZnodes(t *testing.T) {
 			}
 		})
 	}
+
 	assert.NoError(t, c.Delete(ctx, "/all/hidden", ops.Any), "Delete /all/hidden") // delete the unreadable znode here, because the automatic test cleanup cannot list it
 }
 
@@ -79,6 +85,7 @@ func TestBulkReadContinuesPastMissingAndUnreadableZnodes(t *testing.T) {
 func TestListAndRemoveSucceedWhenChildListExceedsMaxBuffer(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	c, ctx := dial(t, clustertest.Start(t, 3)), t.Context()
 	must.Get(c.Create(ctx, "/wide", nil, ops.CreateOptions{}))(t)
 	var want []string
@@ -91,10 +98,12 @@ func TestListAndRemoveSucceedWhenChildListExceedsMaxBuffer(t *testing.T) {
 		}
 		must.Get(c.Multi(ctx, batch))(t)
 	}
+
 	var got []string
 	for _, e := range must.Get(c.List(ctx, []string{"/wide"}, ops.ListOptions{Recursive: true}))(t) {
 		got = append(got, e.Path)
 	}
 	assert.Equal(t, want, got, "recursive List of /wide")
+
 	assert.Equal(t, len(want)+1, must.Get(c.Remove(ctx, "/wide", ops.RemoveOptions{Recursive: true}))(t), "Remove /wide: znodes deleted")
 }

@@ -31,6 +31,7 @@ func (r *Recipe) BatchLength(ctx context.Context, groups [][]wire.MultiOp) int {
 	if len(groups) <= 1 {
 		return len(groups)
 	}
+
 	resolver := r.newACLResolver(r.scope)
 	return r.batchLength(len(groups), func(i int) []wire.MultiOp {
 		group := r.withChroot(groups[i])
@@ -83,6 +84,7 @@ func (c *Conn) commit(ctx context.Context, scope *recipeScope, batch []wire.Mult
 	if len(batch) == 0 {
 		return nil
 	}
+
 	switch w, single := normalizeCreate(batch[0]), len(batch) == 1; {
 	case single && w.Op == wire.OpSetData:
 		_, err = c.Set(ctx, w.Path, w.Data, w.Version)

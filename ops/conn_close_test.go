@@ -28,16 +28,19 @@ func TestCloseDoesNotReconnect(t *testing.T) {
 		}
 		tcptest.Forward(bufferedConn{client, from}, server)
 	})
+
 	var sessions []*ops.Conn
 	for range 100 {
 		sessions = append(sessions, clustertest.Dial(t, addr))
 	}
+
 	before := askedAgain.Load()
 	var wg sync.WaitGroup
 	for _, c := range sessions { // close concurrently, to make the race more likely
 		wg.Go(func() { _ = c.Close() }) // Close may time out on a busy machine
 	}
 	wg.Wait()
+
 	clustertest.Dial(t, addr) // the listener accepts this connection only after any pending reconnect attempts
 	assert.Zero(t, askedAgain.Load()-before, "attempts to resume a closed session")
 }

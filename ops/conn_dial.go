@@ -26,6 +26,7 @@ func dialTCP(ctx context.Context, server string) (net.Conn, error) {
 	if host == "" { // package net connects to the local system
 		return dialOnce(ctx, server)
 	}
+
 	ips, err := dns.Resolve(ctx, host)
 	if err != nil {
 		return nil, err
@@ -103,11 +104,13 @@ func dialOnce(ctx context.Context, addr string) (net.Conn, error) {
 	if session.SimulatedDial != nil {
 		return session.SimulatedDial(ctx, addr)
 	}
+
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, "tcp", addr)
 	if err == nil {
 		return conn, nil
 	}
+
 	if errors.Is(err, context.DeadlineExceeded) {
 		return nil, errNoAnswer
 	}

@@ -35,6 +35,7 @@ func (c *Conn) connectError(err error) error {
 			why = r
 		}
 	}
+
 	if why != nil {
 		why = errtext.New(why, "%s", c.describeServerErrs())
 	}
@@ -69,6 +70,7 @@ func (c *Conn) describeServerErrs() string {
 		if host, _, _ := net.SplitHostPort(server); dns.LastError(host) != nil && !errors.Is(err, errDNS) {
 			cause += " (at the last known address, because the DNS lookup fails)"
 		}
+
 		if servers[cause] == nil {
 			causes = append(causes, cause)
 		}

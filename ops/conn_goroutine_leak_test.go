@@ -22,6 +22,7 @@ func TestCloseStopsClientLibraryGoroutines(t *testing.T) {
 		require.NoError(t, err)
 		must.Close(t, c)
 	}
+
 	testwait.Until(t, "go-zookeeper's goroutines have exited", func() bool {
 		var stacks bytes.Buffer
 		require.NoError(t, pprof.Lookup("goroutine").WriteTo(&stacks, 1))

@@ -69,6 +69,7 @@ func (m *messages) count(part string) int {
 func TestDialRetriesAnUnresponsiveAddress(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	var connections atomic.Int32
 	addr := startGate(t, clustertest.Start(t, 1), func(client, _ net.Conn) bool {
 		if connections.Add(1) > 1 {
@@ -77,6 +78,7 @@ func TestDialRetriesAnUnresponsiveAddress(t *testing.T) {
 		io.Copy(io.Discard, client)
 		return false
 	})
+
 	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{addr}, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout})
 	require.NoError(t, err)
 	c.Close()
@@ -90,6 +92,7 @@ func asReadOnly(client, server net.Conn) bool {
 		io.WriteString(client, "Zookeeper version: 3.9.6\nMode: read-only\n")
 		return false
 	}
+
 	var request wire.ConnectRequest
 	var response wire.ConnectResponse
 	frame, _ := wire.ReadFrame(io.MultiReader(strings.NewReader(string(head)), client), 1<<10, nil)
@@ -97,6 +100,7 @@ func asReadOnly(client, server net.Conn) bool {
 	if !request.ReadOnly {
 		return false
 	}
+
 	server.Write(wire.Frame(&request))
 	frame, _ = wire.ReadFrame(server, 1<<10, nil)
 	response.Decode(new(wire.NewDecoder(frame)))
@@ -108,21 +112,25 @@ func asReadOnly(client, server net.Conn) bool {
 func TestReadOnlyServerIsUsedOnlyWithoutQuorum(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
+
 	server := clustertest.Start(t, 1)
 	readOnly := startGate(t, server, asReadOnly)
 	_, err := ops.Dial(t.Context(), ops.Config{Servers: []string{readOnly}, ConnectTimeout: 2 * time.Second})
 	assert.ErrorIs(t, err, ops.ErrNoQuorum, "Dial error for a read-only server")
 	assert.ErrorContains(t, err, "it is read-only", "Dial error for a read-only server")
+
 	var hasQuorum atomic.Bool
 	other := startGate(t, server, func(net.Conn, net.Conn) bool { return hasQuorum.Load() })
 	var reported messages
 	cfg := ops.Config{Servers: []string{readOnly, other}, SessionTimeout: testwait.SessionTimeout, ReadOnly: true, OnMessage: reported.add, ConnectTimeout: testwait.Timeout}
+
 	c, err := ops.Dial(t.Context(), cfg)
 	require.NoError(t, err)
 	defer c.Close()
 	_, _, err = c.Children(t.Context(), "/")
 	assert.NoError(t, err, "Children /")
 	assert.Equal(t, 1, reported.count("its data may be old"), "number of warnings about stale data")
+
 	hasQuorum.Store(true)
 	testwait.Until(t, "the session leaves the read-only server", func() bool { return errors.Is(c.Err(), ops.ErrSessionExpired) })
 	c, err = ops.Dial(t.Context(), cfg)
@@ -150,6 +158,7 @@ func TestConnectionReportsStartAndEndOfServerOutage(t *testing.T) {
 	t.Parallel()
 	var noQuorum atomic.Bool
 	addr := startGate(t, clustertest.Start(t, 1), func(client, server net.Conn) bool { return !noQuorum.Load() || asReadOnly(client, server) })
+
 	var reported messages
 	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{addr}, SessionTimeout: time.Minute, ConnectTimeout: testwait.Timeout, NoServer: func(why error) {
 		if why == nil {
@@ -159,9 +168,11 @@ func TestConnectionReportsStartAndEndOfServerOutage(t *testing.T) {
 	}})
 	require.NoError(t, err)
 	defer c.Close()
+
 	noQuorum.Store(true)
 	c.Cut()
 	testwait.Until(t, "the reason is reported", func() bool { return reported.count("it is read-only") > 0 })
+
 	over := reported.count("over")
 	noQuorum.Store(false)
 	testwait.Until(t, "the recovery is reported", func() bool { return reported.count("over") > over })
@@ -172,19 +183,23 @@ func TestCredentialsFileIsRereadOnReconnect(t *testing.T) {
 	server := clustertest.Start(t, 1)
 	file := filepath.Join(t.TempDir(), "secret")
 	os.WriteFile(file, []byte("app:first\n"), 0o600)
+
 	var reported messages
 	cfg := ops.Config{Servers: []string{server}, SessionTimeout: testwait.SessionTimeout, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("app:first"), File: file}}, OnMessage: reported.add, ConnectTimeout: testwait.Timeout}
 	c, err := ops.Dial(t.Context(), cfg)
 	require.NoError(t, err)
 	defer c.Close()
+
 	acl := []wire.ACL{{Perms: wire.PermAll, Scheme: "digest", ID: ops.DigestID("app", "second")}}
 	must.Get(c.Create(t.Context(), "/second", nil, ops.CreateOptions{ACL: acl}))(t)
+
 	for _, text := range []string{"app:second\n", "", "app:sec", "Error: permission denied\n", "-----BEGIN CERTIFICATE-----\n"} {
 		os.WriteFile(file, []byte(text), 0o600)
 		c.Cut()
 		_, _, err := c.Get(t.Context(), "/second")
 		assert.NoError(t, err, "Get /second after %q", text)
 	}
+
 	next, err := ops.Dial(t.Context(), cfg)
 	require.NoError(t, err)
 	defer next.Close()
@@ -192,6 +207,7 @@ func TestCredentialsFileIsRereadOnReconnect(t *testing.T) {
 	assert.NoError(t, err, "Get on a new session")
 	assert.Equal(t, 4, reported.count("continuing with the previous secret"), "matching warnings in %s", &reported)
 	assert.Zero(t, reported.count("app:"), "matching warnings in %s", &reported)
+
 	var handle ops.SessionHandle
 	require.NoError(t, json.Unmarshal(must.Get(json.Marshal(c.SessionHandle()))(t), &handle))
 	assert.Equal(t, file, handle.Auth[0].File, "secret file in the session handle")

@@ -27,14 +27,17 @@ import (
 func TestDialReachesHighLatencyServers(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
+
 	server := clustertest.Start(t, 1)
 	var distant []string
 	for range 5 {
 		distant = append(distant, wiretest.Distant(t, server, 450*time.Millisecond))
 	}
+
 	c, err := ops.Dial(t.Context(), ops.Config{Servers: distant, SessionTimeout: 5 * time.Minute})
 	require.NoError(t, err)
 	id := c.SessionID()
+
 	for range 2 {
 		_, _, err := c.Children(t.Context(), "/")
 		require.NoError(t, err, "Children /")
@@ -43,6 +46,7 @@ func TestDialReachesHighLatencyServers(t *testing.T) {
 	}
 	_, _, err = c.Children(t.Context(), "/")
 	assert.NoError(t, err, "Children /")
+
 	assert.NoError(t, c.Close(), "Close")
 	testwait.Until(t, "all sessions are closed", func() bool { return countSessions(t, server) == 0 })
 }
@@ -62,6 +66,7 @@ func TestDialTriesEveryAddressOfAHostName(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("needs 127.0.0.2")
 	}
+
 	server := clustertest.Start(t, 1)
 	_, port, err := net.SplitHostPort(server)
 	require.NoError(t, err)
@@ -69,6 +74,7 @@ func TestDialTriesEveryAddressOfAHostName(t *testing.T) {
 	require.NoError(t, err)
 	tcptest.Serve(t, l, func(net.Conn) {})
 	dnstest.Install(t, dnstest.Zone{Hosts: map[string][]string{"zookeeper.test": {"127.0.0.1", "127.0.0.2"}}})
+
 	for range 10 {
 		c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{"zookeeper.test:" + port}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout})
 		require.NoError(t, err)
@@ -91,6 +97,7 @@ func TestDialWaitsForStartingServer(t *testing.T) {
 	l := testport.Listen(t)
 	addr := l.Addr().String()
 	_ = l.Close()
+
 	dialed := make(chan error, 1)
 	go func() {
 		c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{addr}, StartTimeout: time.Hour, ConnectTimeout: time.Millisecond})
@@ -99,6 +106,7 @@ func TestDialWaitsForStartingServer(t *testing.T) {
 		}
 		dialed <- err
 	}()
+
 	_, err := ops.Dial(t.Context(), ops.Config{Servers: []string{addr}, ConnectTimeout: time.Hour})
 	assert.ErrorIs(t, err, ops.ErrNoServer, "Dial without a StartTimeout")
 	select {
@@ -106,6 +114,7 @@ func TestDialWaitsForStartingServer(t *testing.T) {
 		t.Fatalf("Dial returned %v before the server started, want it to keep waiting", err)
 	default:
 	}
+
 	l, err = net.Listen("tcp", addr)
 	require.NoError(t, err)
 	tcptest.Serve(t, l, func(client net.Conn) { tcptest.Forward(client, server) })

@@ -15,10 +15,12 @@ func TestConnectErrorListsWhyEachServerFailed(t *testing.T) {
 	t.Parallel()
 	closed := errors.New("it closed the connection")
 	c := &Conn{cfg: Config{Servers: []string{"a:1", "b:2", "c:3"}}, serverErrs: map[string]error{"a:1": syscall.ECONNREFUSED, "b:2": closed, "c:3": syscall.ECONNREFUSED}}
+
 	err := c.connectError(context.DeadlineExceeded)
 	want := "connect a:1,b:2,c:3: no server can be reached: a:1, c:3: connection refused; b:2: it closed the connection"
 	assert.ErrorIs(t, err, ErrNoServer, "connectError after every server failed")
 	assert.EqualError(t, err, want, "connectError after every server failed")
+
 	assert.ErrorIs(t, c.connectError(context.Canceled), context.Canceled, "connectError after cancellation")
 	clear(c.serverErrs)
 	assert.ErrorIs(t, c.connectError(context.DeadlineExceeded), context.DeadlineExceeded, "connectError after a timeout without server errors")
@@ -41,8 +43,10 @@ func TestConnectErrorReportsConnectionRefusedEvenIfTheRefusalArrivesLate(t *test
 	c := &Conn{cfg: Config{Servers: []string{"a:1"}}, serverErrs: make(map[string]error)}
 	f := &serverSearch{transport: &zkTransport{c: c}, ctx: t.Context(), failures: map[string]addressFailures{}}
 	a := &connectAttempt{server: "a:1", addr: "127.0.0.1:1", connected: make(chan struct{})}
+
 	f.awaitWinner(a, 0)
 	assert.ErrorIs(t, c.connectError(ErrNoServer), errNoAnswer, "connectError before the refusal")
+
 	a.err = syscall.ECONNREFUSED
 	f.recordFailure(a)
 	assert.ErrorIs(t, c.connectError(ErrNoServer), syscall.ECONNREFUSED, "connectError after the refusal")

@@ -77,9 +77,11 @@ func (z *zkTransport) Write(b []byte) (int, error) {
 		z.connectRequest = append([]byte(nil), b...)
 		return len(b), nil
 	}
+
 	if len(b) >= 8 && int32(binary.BigEndian.Uint32(b[4:])) == wire.XidPing {
 		z.pingSent()
 	}
+
 	z.writeMu.Lock()
 	defer z.writeMu.Unlock()
 	return inner.Write(b)
@@ -96,12 +98,14 @@ func (z *zkTransport) Read(b []byte) (int, error) {
 			return 0, err
 		}
 	}
+
 	for len(z.unread) == 0 {
 		if err := z.readFrame(); err != nil {
 			z.disconnect()
 			return 0, err
 		}
 	}
+
 	n := copy(b, z.unread)
 	z.unread = z.unread[n:]
 	return n, nil
@@ -232,6 +236,7 @@ func (z *zkTransport) disconnect() {
 		calls = c.takeCalls()
 	}
 	c.mu.Unlock()
+
 	z.closeSocket()
 	for _, k := range calls {
 		k.done <- callOutcome{err: errDisconnected}
@@ -247,6 +252,7 @@ func (z *zkTransport) closeSocket() {
 		}
 	}
 	z.closed = true
+
 	if z.pingTimer != nil {
 		z.pingTimer.Stop()
 	}

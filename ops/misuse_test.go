@@ -19,6 +19,7 @@ func TestRelativePathsCannotEscapeChroot(t *testing.T) {
 	plain, c, ctx := dial(t, servers), dial(t, servers+"/app"), t.Context()
 	must.Get(plain.Create(ctx, "/app", nil, ops.CreateOptions{}))(t)
 	must.Get(plain.Create(ctx, "/apples", nil, ops.CreateOptions{}))(t)
+
 	valid := ops.CheckOp("/", ops.Any)
 	for _, op := range []ops.Op{
 		ops.DeleteOp("les", ops.Any), ops.DeleteOp("", ops.Any), ops.SetOp("les", []byte("x"), ops.Any), ops.CheckOp("les", ops.Any),
@@ -34,15 +35,18 @@ func TestRelativePathsCannotEscapeChroot(t *testing.T) {
 			assert.ErrorIs(t, err, ops.ErrBadPath, "transaction with %v %q", op.Op, op.Path+op.Create.Path)
 		}
 	}
+
 	_, _, _, read := c.MultiThenGet(ctx, []ops.Op{valid}, "les")
 	_, fenced := c.Set(ops.Fence(ctx, "les"), "/", nil, ops.Any)
 	_, unchanged := c.DeleteUnchanged(ctx, []ops.Entry{{Path: "les"}}, ops.RemoveOptions{})
 	for i, err := range []error{read, fenced, unchanged, c.Sync(ctx, "les"), c.DeleteSurely(ctx, "les", "les")} {
 		assert.ErrorIs(t, err, ops.ErrBadPath, "call %d with a relative path", i)
 	}
+
 	stat := must.Get(plain.Stat(ctx, "/apples"))(t)
 	assert.Zero(t, stat.Version, "znode outside the chroot: Version")
 	assert.Zero(t, stat.NumChildren, "znode outside the chroot: NumChildren")
+
 	made := must.Get(c.Multi(ctx, []ops.Op{ops.CreateOp("/", nil, ops.CreateOptions{Sequential: true})}))(t)
 	assert.Equal(t, "/0000000000", made[0].Path, "path of an unnamed sequential znode created by Multi")
 	assert.Equal(t, "/0000000001", must.Get(c.Create(ctx, "/", nil, ops.CreateOptions{Sequential: true}))(t), "Create /: created path")
@@ -78,15 +82,19 @@ func TestPersistentWatchStopsDeliveringEventsAfterCancelOrClose(t *testing.T) {
 	c := dial(t, clustertest.Start(t, 1))
 	_, err := c.Tail(t.Context(), nil, false)
 	assert.ErrorIs(t, err, ops.ErrBadPath, "Tail without paths")
+
 	ctx, cancel := context.WithCancel(t.Context())
 	cancelled, closed := must.Get(c.Tail(ctx, []string{"/a"}, true))(t), must.Get(c.Tail(t.Context(), []string{"/a"}, true))(t)
 	open := must.Get(c.Tail(t.Context(), []string{"/a"}, true))(t)
+
 	cancel()
 	closed.Close()
 	closed.Close()
+
 	waitCtx, stop := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer stop()
 	require.NoError(t, cancelled.Wait(waitCtx))
+
 	must.Get(c.Create(t.Context(), "/a", nil, ops.CreateOptions{}))(t)
 	created := must.Get(c.Stat(t.Context(), "/a"))(t).Czxid
 	for _, tail := range []*ops.Tail{cancelled, closed} {
@@ -95,6 +103,7 @@ func TestPersistentWatchStopsDeliveringEventsAfterCancelOrClose(t *testing.T) {
 		assert.Less(t, seen.Zxid, created, "Take on a stopped Tail: Zxid")
 		assert.ErrorIs(t, err, ops.ErrMissed, "Take on a stopped Tail")
 	}
+
 	notices, _, err := open.Take(waitCtx, 0)
 	assert.NoError(t, err, "Take on the Tail that is still open")
 	assert.Len(t, notices, 1, "Take on the Tail that is still open: notices")

@@ -39,12 +39,15 @@ func TestZnodesCanBeCreatedReadUpdatedListedAndRemoved(t *testing.T) {
 	for _, p := range []string{"/a", "/a/c", "/a/b", "/a/b/deep"} {
 		must.Get(c.Create(ctx, p, []byte("value of "+p), ops.CreateOptions{}))(t)
 	}
+
 	data, stat, err := c.Get(ctx, "/a/b")
 	assert.NoError(t, err, "Get /a/b")
 	assert.Equal(t, "value of /a/b", string(data), "Get /a/b")
 	assert.Equal(t, int32(1), stat.NumChildren, "Get /a/b: NumChildren")
 	assert.Equal(t, int32(13), stat.DataLength, "Get /a/b: DataLength")
+
 	assert.Equal(t, int32(1), must.Get(c.Set(ctx, "/a", []byte{0, 0xff}, 0))(t).Version, "Set /a: Version")
+
 	paths := func(o ops.ListOptions) (got []string) {
 		for _, e := range must.Get(c.List(ctx, []string{"/a"}, o))(t) {
 			assert.Equal(t, o.Long, e.Stat != nil, "whether List with %+v returns a Stat", o)
@@ -56,9 +59,11 @@ func TestZnodesCanBeCreatedReadUpdatedListedAndRemoved(t *testing.T) {
 		assert.Equal(t, []string{"/a/b", "/a/c"}, paths(ops.ListOptions{Long: long}), "List with Long=%t", long)
 		assert.Equal(t, []string{"/a/b", "/a/b/deep", "/a/c"}, paths(ops.ListOptions{Long: long, Recursive: true}), "recursive List with Long=%t", long)
 	}
+
 	got := must.Get(c.Create(ctx, "/q/deep/n-", nil, ops.CreateOptions{Sequential: true, Parents: true}))(t)
 	assert.Equal(t, "/q/deep/n-0000000000", got, "Create /q/deep/n-: created path")
 	assert.Equal(t, "/q/0000000001", must.Get(c.Create(ctx, "/q/", nil, ops.CreateOptions{Sequential: true}))(t), "Create of an unnamed sequential znode")
+
 	assert.Equal(t, 4, must.Get(c.Remove(ctx, "/a", ops.RemoveOptions{Recursive: true}))(t), "Remove /a: znodes deleted")
 	_, ok, err := c.Exists(ctx, "/a")
 	assert.NoError(t, err, "Exists /a after Remove")
@@ -70,6 +75,7 @@ func TestFailedOperationsReturnDescriptiveErrors(t *testing.T) {
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	must.Get(c.Create(ctx, "/a/b", nil, ops.CreateOptions{Parents: true}))(t)
 	must.Get(c.Create(ctx, "/e", nil, ops.CreateOptions{Ephemeral: true}))(t)
+
 	errorOf := func(_ any, err error) error { return err }
 	for _, k := range []struct {
 		err  error
@@ -91,6 +97,7 @@ func TestFailedOperationsReturnDescriptiveErrors(t *testing.T) {
 		assert.ErrorIs(t, k.err, k.want, "cause of the failed operation")
 		assert.ErrorContains(t, k.err, k.text, "message of the failed operation")
 	}
+
 	_, ok, err := c.Exists(ctx, "/a/b")
 	assert.NoError(t, err, "Exists /a/b")
 	assert.True(t, ok, "Exists /a/b")
@@ -100,16 +107,20 @@ func TestPathsAreRelativeToChroot(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	plain, c, ctx := dial(t, servers), dial(t, servers+"/root/of/it"), t.Context()
+
 	_, err := c.Create(ctx, "/a", nil, ops.CreateOptions{})
 	assert.ErrorIs(t, err, ops.ErrNoNode, "Create in a missing chroot")
+
 	got := must.Get(c.Create(ctx, "/s-", []byte("x"), ops.CreateOptions{Parents: true, Sequential: true}))(t)
 	assert.Equal(t, "/s-0000000000", got, "Create /s-: created path")
 	d, _, err := plain.Get(ctx, "/root/of/it/s-0000000000")
 	assert.NoError(t, err, "Get /root/of/it/s-0000000000")
 	assert.Equal(t, "x", string(d), "Get /root/of/it/s-0000000000")
+
 	es := must.Get(c.List(ctx, []string{"/"}, ops.ListOptions{Recursive: true}))(t)
 	require.Len(t, es, 1, "entries listed in the chroot")
 	assert.Equal(t, "/s-0000000000", es[0].Path, "List: Path")
+
 	_, _, err = c.Get(ctx, "/none")
 	assert.EqualError(t, err, "get /none: no such znode", "Get /none")
 }
@@ -118,6 +129,7 @@ func TestPathsAreRelativeToChroot(t *testing.T) {
 func TestWatchesFireWhenZnodeIsCreatedOrDeleted(t *testing.T) {
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 3)), t.Context()
+
 	_, ok, created, err := c.ExistsW(ctx, "/w")
 	require.NoError(t, err, "ExistsW /w")
 	require.False(t, ok, "ExistsW /w")
@@ -125,11 +137,13 @@ func TestWatchesFireWhenZnodeIsCreatedOrDeleted(t *testing.T) {
 	e := <-created
 	assert.Equal(t, "created", e.Type, "event after Create: Type")
 	assert.Equal(t, "/w", e.Path, "event after Create: Path")
+
 	_, _, gone, err := c.GetW(ctx, "/w")
 	require.NoError(t, err)
 	require.NoError(t, c.Delete(ctx, "/w", ops.Any))
 	e = <-gone
 	assert.Equal(t, "deleted", e.Type, "event after Delete")
+
 	_, _, over, err := c.ChildrenW(ctx, "/")
 	require.NoError(t, err)
 	_ = c.Close()
@@ -161,10 +175,12 @@ func TestWatchReportsChangeMadeWhileDisconnected(t *testing.T) {
 	other := dial(t, servers)
 	must.Get(other.Create(ctx, "/still", nil, ops.CreateOptions{}))(t)
 	must.Get(other.Create(ctx, "/changed", nil, ops.CreateOptions{}))(t)
+
 	p := wiretest.NewProxy(t, servers)
 	c := dial(t, p.Addr)
 	_, _, still, err := c.GetW(ctx, "/still")
 	require.NoError(t, err)
+
 	for range 10 {
 		_, _, changed, err := c.GetW(ctx, "/changed")
 		require.NoError(t, err)
@@ -177,11 +193,13 @@ func TestWatchReportsChangeMadeWhileDisconnected(t *testing.T) {
 		e := <-changed
 		require.Equal(t, "changed", e.Type, "event after the reconnect")
 	}
+
 	select {
 	case e := <-still:
 		t.Errorf("got the event %+v for an unchanged znode, want none", e)
 	default:
 	}
+
 	must.Get(other.Set(ctx, "/still", nil, ops.Any))(t)
 	e := <-still
 	assert.Equal(t, "changed", e.Type, "event after Set")
@@ -190,14 +208,17 @@ func TestWatchReportsChangeMadeWhileDisconnected(t *testing.T) {
 func TestCloseDeletesEphemeralZnodes(t *testing.T) {
 	testkind.Timed(t) // timing-sensitive: Close waits only about a second for the server's reply
 	t.Parallel()
+
 	servers := clustertest.Start(t, 3)
 	a, b, ctx := dial(t, servers), dial(t, servers), t.Context()
 	must.Get(a.Create(ctx, "/e", nil, ops.CreateOptions{Ephemeral: true}))(t)
+
 	require.NoError(t, a.Close())
 	require.NoError(t, b.Sync(ctx, "/"))
 	_, ok, err := b.Exists(ctx, "/e")
 	assert.NoError(t, err, "Exists /e")
 	assert.False(t, ok, "Exists /e")
+
 	_, _, err = a.Get(ctx, "/")
 	assert.ErrorIs(t, err, ops.ErrClosed, "Get / after Close")
 }
@@ -207,6 +228,7 @@ func startFakeServer(t *testing.T, f func(net.Conn)) string {
 	t.Helper()
 	l := testport.Listen(t)
 	done := make(chan struct{})
+
 	go func() { // the goroutine exits when l is closed
 		defer close(done)
 		for {
@@ -218,6 +240,7 @@ func startFakeServer(t *testing.T, f func(net.Conn)) string {
 			_ = nc.Close()
 		}
 	}()
+
 	t.Cleanup(func() {
 		_ = l.Close()
 		<-done
@@ -229,6 +252,7 @@ func startFakeServer(t *testing.T, f func(net.Conn)) string {
 func TestDialTimeoutErrorSaysWhyPreviousAttemptFailed(t *testing.T) {
 	testkind.Timed(t) // timing-sensitive: Dial spends at most one second finding out why a server failed
 	t.Parallel()
+
 	ctx, expire := context.WithCancel(t.Context())
 	defer expire()
 	var requests atomic.Int32
@@ -239,6 +263,7 @@ func TestDialTimeoutErrorSaysWhyPreviousAttemptFailed(t *testing.T) {
 			_, _ = io.Copy(io.Discard, nc)
 		}
 	})
+
 	_, err := ops.Dial(timedOut{ctx}, ops.Config{Servers: []string{server}, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout})
 	assert.Contains(t, fmt.Sprint(err), "maxClientCnxns", "Dial after %d connect requests", requests.Load())
 	assert.GreaterOrEqual(t, requests.Load(), int32(2), "Dial after %d connect requests: requests", requests.Load())
@@ -248,6 +273,7 @@ func TestDialTimeoutErrorSaysWhyPreviousAttemptFailed(t *testing.T) {
 func TestDialReportsNoQuorumForRestartingServer(t *testing.T) {
 	testkind.Timed(t) // timing-sensitive: Dial spends at most one second finding out why a server failed
 	t.Parallel()
+
 	ctx, expire := context.WithCancel(t.Context())
 	defer expire()
 	var requests, words atomic.Int32
@@ -261,6 +287,7 @@ func TestDialReportsNoQuorumForRestartingServer(t *testing.T) {
 			_, _ = io.Copy(io.Discard, nc)
 		}
 	})
+
 	_, err := ops.Dial(timedOut{ctx}, ops.Config{Servers: []string{server}, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout})
 	assert.ErrorIs(t, err, ops.ErrNoQuorum, "Dial error for a restarting server")
 }
@@ -279,9 +306,11 @@ func TestDialErrorExplainsWhyServerIsUnusable(t *testing.T) {
 	testkind.Timed(t)
 	testkind.Embedded(t, "it uses only fake servers")
 	t.Parallel()
+
 	l := testport.Listen(t)
 	refused := l.Addr().String()
 	_ = l.Close()
+
 	for name, k := range map[string]struct {
 		servers []string
 		want    error
@@ -302,6 +331,7 @@ func TestDialErrorExplainsWhyServerIsUnusable(t *testing.T) {
 			assert.ErrorContains(t, err, k.text, "message of the Dial error")
 		})
 	}
+
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	_, err := ops.Dial(ctx, ops.Config{Servers: []string{refused}})
@@ -321,10 +351,12 @@ func TestReadsAreRetriedAfterDisconnectButWritesAreNot(t *testing.T) {
 	p.CutRequest(wire.OpSetData)
 	_, err := c.Set(ctx, "/n", []byte("1"), ops.Any)
 	assert.ErrorIs(t, err, ops.ErrOutcomeUnknown, "Set interrupted by a disconnect")
+
 	d, s, err := c.Get(ctx, "/n")
 	assert.NoError(t, err, "Get /n")
 	assert.Equal(t, "0", string(d), "Get /n")
 	assert.Zero(t, s.Version, "Get /n: Version")
+
 	p.CutRequest(wire.OpGetData)
 	d, _, err = c.Get(ctx, "/n")
 	assert.NoError(t, err, "Get interrupted by a disconnect")
@@ -340,12 +372,15 @@ func TestCreateProtectedCreatesOneZnodeDespiteDisconnect(t *testing.T) {
 	must.Get(other.Create(ctx, "/l", nil, ops.CreateOptions{}))(t)
 	must.Get(other.Create(ctx, "/l/_c_guid-lock-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}))(t) // a decoy znode with the same name prefix, owned by another session
 	must.Get(other.Create(ctx, "/l/_c_x", nil, ops.CreateOptions{}))(t)
+
 	proxy := wiretest.NewProxy(t, servers)
+
 	for name, cut := range map[string]func(wire.Op){"request": proxy.CutRequest, "reply": proxy.CutReply} {
 		c := dial(t, proxy.Addr)
 		cut(wire.OpCreate)
 		p, err := c.CreateProtected(ctx, "/l/_c_guid-lock-", "guid", []byte("me"))
 		require.NoError(t, err)
+
 		names, _, err := c.Children(ctx, "/l")
 		require.NoError(t, err)
 		own := 0
@@ -369,6 +404,7 @@ func TestReadOnlySessionRejectsEveryKindOfWrite(t *testing.T) {
 		Servers: []string{writer.Server()}, ReadOnly: true, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout,
 	}))(t)
 	defer c.Close()
+
 	errorOf := func(_ any, err error) error { return err }
 	for name, err := range map[string]error{
 		"Create": errorOf(c.Create(ctx, "/a/b", nil, ops.CreateOptions{})),
@@ -388,8 +424,10 @@ func TestTraceOmitsDataOfRejectedCreateRequest(t *testing.T) {
 	var b bytes.Buffer
 	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{servers}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, ReadOnly: true, Trace: &b})
 	require.NoError(t, err)
+
 	_, err = c.Create(t.Context(), "/a", []byte("secret value"), ops.CreateOptions{})
 	assert.ErrorIs(t, err, ops.ErrReadOnly, "Create /a")
+
 	must.Get(c.Stat(t.Context(), "/"))(t)
 	must.Close(t, c)
 	got := b.String()
@@ -403,6 +441,7 @@ func TestReconnectingDoesNotPostponeEstimatedSessionExpiry(t *testing.T) {
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 3))
 	before, began := c.Elapsed(), ops.MonotonicNow()
+
 	for range 3 {
 		changed := c.Changed()
 		c.Cut()
@@ -414,6 +453,7 @@ func TestReconnectingDoesNotPostponeEstimatedSessionExpiry(t *testing.T) {
 			}
 		}
 	}
+
 	took := ops.MonotonicNow() - began
 	assert.GreaterOrEqual(t, c.Elapsed(), before+took, "Elapsed after reconnecting")
 	_, _, err := c.Get(t.Context(), "/")

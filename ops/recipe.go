@@ -102,11 +102,13 @@ func (s *recipeScope) aclSource(path string) (recipePath string) {
 	if s == nil {
 		return ""
 	}
+
 	for _, p := range s.paths {
 		if p != path && pathCovers(p, path, true) && len(p) > len(recipePath) {
 			recipePath = p
 		}
 	}
+
 	for _, root := range s.extraRoots {
 		if recipePath == "" && pathCovers(root, path, true) && !pathCovers(path, s.paths[0], true) {
 			recipePath = s.paths[0]
@@ -140,6 +142,7 @@ func (s *recipeScope) cacheACL(path string, found pathACL) {
 	if s == nil {
 		return
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if found.missing {

@@ -31,6 +31,7 @@ func TestNewQueueZnodesInheritTheCurrentACLOfTheQueue(t *testing.T) {
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	r := c.Recipe("/q").Beside("/q.done")
 	createWithACL(t, r, "/q/items/a", ops.CreateOptions{Parents: true}, wire.WorldACL())
+
 	must.Get(c.SetACL(t.Context(), "/q", loopbackACL, ops.Any))(t)
 	createWithACL(t, r, "/q/items/b-", ops.CreateOptions{Sequential: true}, loopbackACL)
 	createWithACL(t, r, "/q.done", ops.CreateOptions{}, loopbackACL)
@@ -45,6 +46,7 @@ func TestLockZnodeIsCreatedWithoutWaitingToReadParentACL(t *testing.T) {
 	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
 	c := clustertest.Dial(t, p.Addr)
 	createWithACL(t, c.Recipe("/l"), "/l", ops.CreateOptions{ACL: loopbackACL}, loopbackACL)
+
 	p.Counts()
 	p.Hold()
 	done := make(chan error, 1)
@@ -53,6 +55,7 @@ func TestLockZnodeIsCreatedWithoutWaitingToReadParentACL(t *testing.T) {
 		done <- err
 	}()
 	testwait.Until(t, "the create is sent before any reply", func() bool { return p.Peek()[wire.OpCreate] == 1 })
+
 	p.Release()
 	require.NoError(t, <-done)
 	got, _, err := c.ACL(t.Context(), "/l/n-0000000000")
@@ -68,9 +71,11 @@ func TestLocksDoNotUseContainerZnodesUnderWorldWritableParent(t *testing.T) {
 	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{p.Addr}, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout, DefaultACL: loopbackACL})
 	require.NoError(t, err)
 	defer func() { _ = c.Close() }()
+
 	r := c.Recipe("/locks/l")
 	createWithACL(t, r, "/locks", ops.CreateOptions{Container: true}, loopbackACL)
 	assert.Equal(t, 1, p.Counts()[wire.OpCreate], "persistent znodes created under an open parent")
+
 	createWithACL(t, r, "/locks/l", ops.CreateOptions{Container: true}, loopbackACL)
 	assert.Equal(t, 1, p.Counts()[wire.OpCreateContainer], "containers created under a restricted parent")
 }
@@ -83,9 +88,11 @@ func TestCreateWarnsIfItCannotReadTheParentACLToInherit(t *testing.T) {
 	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{server}, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout, OnMessage: warn})
 	require.NoError(t, err)
 	defer func() { _ = c.Close() }()
+
 	must.Get(c.Create(t.Context(), "/drop", nil, ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermCreate | wire.PermDelete, Scheme: "world", ID: "anyone"}}}))(t)
 	createWithACL(t, c.Recipe("/drop"), "/drop/a", ops.CreateOptions{Ephemeral: true}, wire.WorldACL())
 	assert.Len(t, warnings, 1, "warnings from Create")
+
 	// Delete /drop here, because the automatic test cleanup lacks the permission to list it.
 	_, err = c.Multi(t.Context(), []wire.MultiOp{ops.DeleteOp("/drop/a", ops.Any), ops.DeleteOp("/drop", ops.Any)})
 	assert.NoError(t, err, "deleting /drop and its child")
@@ -97,6 +104,7 @@ func TestEveryRecipeWriteInheritsTheACL(t *testing.T) {
 	must.Get(c.Create(ctx, "/r", nil, ops.CreateOptions{ACL: loopbackACL}))(t)
 	create := func(name string) []ops.Op { return []ops.Op{ops.CreateOp("/r/"+name, nil, ops.CreateOptions{})} }
 	r := c.Recipe("/r")
+
 	must.Get(r.Create(ctx, "/r/Create/with/parents", nil, ops.CreateOptions{Parents: true}))(t)
 	must.Get(r.Multi(ctx, create("Multi")))(t)
 	require.NoError(t, r.Commit(ctx, create("Commit")), "Commit of one write")
@@ -109,6 +117,7 @@ func TestEveryRecipeWriteInheritsTheACL(t *testing.T) {
 	require.NoError(t, err, "MultiThenGetW")
 	_, _, err = r.CreateThenRead(ctx, create("CreateThenRead"), nil, nil)
 	require.NoError(t, err, "CreateThenRead")
+
 	// A new Recipe has no cached ACL, so it corrects this znode afterwards. The fence must not prevent that.
 	must.Get(c.Recipe("/r").CreateProtected(ops.Fence(ctx, "/r"), "/r/fenced-", "fenced", nil))(t)
 

@@ -42,6 +42,7 @@ func TestOversizedReplyFailsOnlyItsOwnRequest(t *testing.T) {
 		replies = append(replies, bytes.NewReader(chunk))
 	}
 	replies = append(replies, bytes.NewBufferString("next reply"))
+
 	z := &zkTransport{br: bufio.NewReader(io.MultiReader(replies...))}
 	request := &call{transport: z, done: make(chan callOutcome, 1)}
 	z.c = &Conn{pendingCalls: map[int32]*call{firstOwnXid: request}}

@@ -35,6 +35,7 @@ func (r dryRunRecorder) simulateReply(ctx context.Context, req request) ([]byte,
 	if err := r.c.checkRequestACLs(ctx, req.body); err != nil {
 		return nil, err
 	}
+
 	switch body := req.body.(type) {
 	case *wire.MultiRequest:
 		return r.multi(ctx, body.Ops)
@@ -118,6 +119,7 @@ func (r dryRunRecorder) checkCreate(ctx context.Context, path string) (wire.Code
 			return wire.CodeNoNode, err
 		}
 	}
+
 	exists, err := r.c.isPresent(ctx, path)
 	if exists {
 		return wire.CodeNodeExists, nil

@@ -19,6 +19,7 @@ func TestDryRunRecordsWritesWithoutSendingThem(t *testing.T) {
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 1))
 	must.Get(c.Create(t.Context(), "/old/child", nil, ops.CreateOptions{Parents: true}))(t)
+
 	before, log := c.Seen(), &dryrun.Log{}
 	ctx := dryrun.With(t.Context(), log)
 	failure := func(_ any, err error) error { return err }
@@ -31,8 +32,10 @@ func TestDryRunRecordsWritesWithoutSendingThem(t *testing.T) {
 		failure(c.Remove(ctx, "/old", ops.RemoveOptions{Recursive: true})),
 	)
 	require.NoError(t, err)
+
 	_, err = c.Create(ctx, "/old", nil, ops.CreateOptions{})
 	assert.ErrorIs(t, err, ops.ErrNodeExists, "Create /old, a znode that exists")
+
 	var got []string
 	for w := range log.All() {
 		got = append(got, fmt.Sprint(w.Action, " ", w.Path))
@@ -41,6 +44,7 @@ func TestDryRunRecordsWritesWithoutSendingThem(t *testing.T) {
 		"create /a", "create /a/b", "create /a/b/c", "create /d", "create /d/e", "change /old", "change /old/child", "delete /old/child", "delete /old",
 	}
 	assert.Equal(t, want, got, "writes recorded by the dry run")
+
 	_, err = c.Stat(t.Context(), "/old/child")
 	require.NoError(t, err, "server state after the dry run")
 	assert.Equal(t, before, c.Seen(), "last zxid after the dry run")

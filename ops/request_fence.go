@@ -54,11 +54,13 @@ func (c *Conn) fencePath(ctx context.Context, l fenceLock) (string, error) {
 	if slices.ContainsFunc(l.servers, func(s string) bool { return slices.Contains(c.cfg.Servers, s) }) {
 		return l.node, nil
 	}
+
 	// The addresses may be aliases for the same servers. Lock znode names are unique, so finding the znode
 	// here proves that this is the same ensemble.
 	if err := c.doAndDecode(ctx, "exists", wire.OpExists, l.node, &wire.PathWatchRequest{Path: l.node}, &wire.Stat{}); err == nil {
 		return l.node, nil
 	}
+
 	held, err := l.isHeld(ctx)
 	if err == nil && !held {
 		err = fmt.Errorf("%w: %s is gone", ErrFenced, l.node)
@@ -115,6 +117,7 @@ func (w *wireRequest) unwrapReply(reply []byte) ([]byte, error) {
 	if len(w.locks) == 0 {
 		return reply, nil
 	}
+
 	d := wire.NewDecoder(reply)
 	for _, n := range w.locks {
 		switch code := decodeResultCode(&d); code {
@@ -126,6 +129,7 @@ func (w *wireRequest) unwrapReply(reply []byte) ([]byte, error) {
 			return nil, fmt.Errorf("cannot check the fencing znode %s: %w", n, codeError(code))
 		}
 	}
+
 	if w.wrapsSingleOp {
 		if code := decodeResultCode(&d); code != wire.CodeOK {
 			return nil, codeError(code)

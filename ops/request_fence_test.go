@@ -25,6 +25,7 @@ func TestWritesCanBeGuardedByALockOnAnotherEnsemble(t *testing.T) {
 		_, err := c.Set(ctx, "/a", nil, ops.Any)
 		return err
 	}
+
 	errCheck := errors.New("cannot check the lock")
 	assert.NoError(t, set(true, nil), "Set while the lock is held")
 	assert.ErrorIs(t, set(false, nil), ops.ErrFenced, "Set after the lock is lost")
@@ -46,9 +47,11 @@ func TestWritesGuardedByLockFailAfterLockZnodeIsDeleted(t *testing.T) {
 
 	p := must.Get(c.Create(ctx, "/a/deep/n-", []byte("one"), ops.CreateOptions{Parents: true, Sequential: true}))(t)
 	assert.Equal(t, "/a/deep/n-0000000000", p, "Create /a/deep/n-: created path")
+
 	s := must.Get(c.Set(ctx, "/a", []byte("two"), 0))(t)
 	assert.Equal(t, int32(1), s.Version, "fenced Set: Version")
 	assert.Equal(t, int32(3), s.DataLength, "fenced Set: DataLength")
+
 	create := func(path string) wire.MultiOp {
 		return wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: path, ACL: wire.WorldACL()}}
 	}
@@ -56,6 +59,7 @@ func TestWritesGuardedByLockFailAfterLockZnodeIsDeleted(t *testing.T) {
 	require.Len(t, r, 2, "fenced Multi: results")
 	assert.Equal(t, "/m", r[0].Path, "fenced Multi: Path")
 	assert.Equal(t, int32(2), r[1].Stat.Version, "fenced Multi: Version")
+
 	// While the lock is held, a failed write must return its usual error, such as ErrNodeExists. It must not return
 	// ErrFenced, which means that the lock was lost.
 	_, exists := c.Create(ctx, "/a", nil, ops.CreateOptions{})
@@ -75,10 +79,12 @@ func TestWritesGuardedByLockFailAfterLockZnodeIsDeleted(t *testing.T) {
 		assert.EqualError(t, k.err, k.text, "error of a fenced write while the lock is held")
 		assert.NotErrorIs(t, k.err, ops.ErrFenced, "error of a fenced write while the lock is held")
 	}
+
 	assert.NoError(t, c.Delete(ctx, "/m", ops.Any), "Delete /m")
 
 	require.NoError(t, c.Delete(t.Context(), other, ops.Any))
 	before := must.Get(c.Stat(t.Context(), "/a"))(t)
+
 	_, created := c.Create(ctx, "/late", nil, ops.CreateOptions{})
 	_, set := c.Set(ctx, "/a", []byte("late"), ops.Any)
 	_, multi := c.Multi(ctx, []wire.MultiOp{create("/late")})
@@ -86,6 +92,7 @@ func TestWritesGuardedByLockFailAfterLockZnodeIsDeleted(t *testing.T) {
 	for _, err := range []error{created, set, multi, removed, c.Delete(ctx, "/a/deep/n-0000000000", ops.Any)} {
 		assert.ErrorIs(t, err, ops.ErrFenced, "fenced write after the lock was deleted")
 	}
+
 	assert.Equal(t, before, must.Get(c.Stat(t.Context(), "/a"))(t), "Stat /a")
 	_, ok, err := c.Exists(ctx, "/late")
 	assert.NoError(t, err, "Exists /late after the rejected writes")

@@ -15,6 +15,7 @@ func (c *Conn) FreshChildren(ctx context.Context, path string) ([]string, error)
 	if err := CheckPath(path); err != nil {
 		return nil, wrapError("ls", path, err)
 	}
+
 	sync := request{op: wire.OpSync, path: path, body: &wire.PathRequest{Path: addChroot(c.cfg.Chroot, path)}}
 	var list childrenAndStat
 	err := c.withPasswordRotation(ctx, path, func(ctx context.Context) error {

@@ -63,6 +63,7 @@ func (d *poisonWriteDetector) checkLimit(k *call) error {
 func (d *poisonWriteDetector) recordOutcome(k *call, out callOutcome) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	switch {
 	case out.err == nil && len(d.disconnects) > 0:
 		delete(d.disconnects, crc32.ChecksumIEEE(k.encoded))

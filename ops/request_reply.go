@@ -92,6 +92,7 @@ func (z *zkTransport) applyReplyCode(code wire.Code, write bool) error {
 	if code == wire.CodeOK {
 		return nil
 	}
+
 	reply := replyCodes[code]
 	switch reply.effect {
 	case effectReconnect:
@@ -99,6 +100,7 @@ func (z *zkTransport) applyReplyCode(code wire.Code, write bool) error {
 	case effectExpired:
 		z.c.markEnded(ErrSessionExpired)
 	}
+
 	switch {
 	case reply.class == classResult, reply.class == classPermanent:
 		return codeError(code)

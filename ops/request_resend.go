@@ -41,6 +41,7 @@ func (b *retryBudget) wait(ctx context.Context, c *Conn, err error) error {
 	if err := c.Err(); err != nil {
 		return err
 	}
+
 	busy, ok := errors.AsType[busyError](err)
 	if !ok {
 		b.disconnects++
@@ -49,11 +50,13 @@ func (b *retryBudget) wait(ctx context.Context, c *Conn, err error) error {
 		}
 		return nil // no backoff is needed: reconnectLimiter already delays the next connection
 	}
+
 	if b.busySince.IsZero() {
 		b.busySince = time.Now()
 	} else if time.Since(b.busySince) >= c.cfg.ConnectTimeout {
 		return fmt.Errorf("%w: %w", ErrOverloaded, codeError(busy.code))
 	}
+
 	await.Sleep(ctx, b.backoff.Next())
 	return ctx.Err()
 }

@@ -20,15 +20,19 @@ func TestOnlyTransientErrorsAreRetried(t *testing.T) {
 			return errs[min(calls, len(errs))-1]
 		}
 	}
+
 	err := Retry(ctx, Transient, fails(ErrConnLost, ErrConnLost, nil))
 	assert.NoError(t, err, "Retry error after two transient failures")
 	assert.Equal(t, 3, calls, "Retry: number of calls")
+
 	err = Retry(ctx, Transient, fails(ErrConnLost, final, nil))
 	assert.ErrorIs(t, err, final, "Retry error after a permanent failure")
 	assert.Equal(t, 2, calls, "Retry: number of calls")
+
 	err = Retry(ctx, Transient, fails(ErrOutcomeUnknown, nil))
 	assert.ErrorIs(t, err, ErrOutcomeUnknown, "Retry, a write of unknown outcome")
 	assert.Equal(t, 1, calls, "Retry, a write of unknown outcome: number of calls")
+
 	cancel()
 	err = Retry(ctx, Transient, fails(ErrConnLost, nil))
 	assert.ErrorIs(t, err, ErrConnLost, "Retry with a cancelled context")

@@ -42,8 +42,10 @@ func failedEntries(codes ...wire.Code) faultproxy.Fate {
 func TestServerErrorCodeGivesSameResultForSingleAndMultiRequests(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	direct, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	must.Get(direct.Create(ctx, "/a", nil, ops.CreateOptions{}))(t)
+
 	for _, k := range []struct {
 		code        wire.Code
 		read, write error
@@ -66,6 +68,7 @@ func TestServerErrorCodeGivesSameResultForSingleAndMultiRequests(t *testing.T) {
 				assert.ErrorIs(t, err, want, "%s", what)
 			}
 			whole, entry := faultproxy.Fate{Code: k.code}, failedEntries(k.code, wire.CodeRuntimeInconsistency)
+
 			_, _, _, err := with(wire.OpGetData, whole).GetW(ctx, "/a")
 			check("GetW", err, k.read)
 			_, err = with(wire.OpSync, whole).FreshChildren(ctx, "/a")
@@ -87,6 +90,7 @@ func TestServerErrorCodeGivesSameResultForSingleAndMultiRequests(t *testing.T) {
 			check("Multi", err, k.write)
 			_, _, err = with(wire.OpMulti, whole).MultiThenChildren(ctx, txn, "/")
 			check("MultiThenChildren", err, k.write)
+
 			if k.write == nil {
 				want += 4
 			}
@@ -105,6 +109,7 @@ func TestRequestRetriesAreBounded(t *testing.T) {
 			cfg.ConnectTimeout = time.Second // ConnectTimeout limits how long a throttled request is retried
 		}
 		c := must.Get(ops.Dial(t.Context(), cfg))(t)
+
 		_, _, err := c.Get(t.Context(), "/")
 		assert.ErrorIs(t, err, want, "Get error after the retries are exhausted")
 		assert.True(t, ops.Transient(err), "Transient(%v)", err)
@@ -116,6 +121,7 @@ func TestRequestRetriesAreBounded(t *testing.T) {
 func TestWriteFailsPermanentlyIfEveryAttemptDropsTheConnection(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	direct := dial(t, clustertest.Start(t, 1))
 	for name, size := range map[string]int{"small": 0, "large": 100_000} {
 		t.Run(name, func(t *testing.T) {
@@ -125,6 +131,7 @@ func TestWriteFailsPermanentlyIfEveryAttemptDropsTheConnection(t *testing.T) {
 			for ops.Unanswered(err) {
 				_, err = c.Create(t.Context(), "/a", make([]byte, size), ops.CreateOptions{})
 			}
+
 			require.ErrorIs(t, err, ops.ErrNoServer, "Create of %d bytes returned %v", size, err)
 			assert.Equal(t, size > 0, strings.Contains(err.Error(), "jute.maxbuffer"), "Create of %d bytes returned %v", size, err)
 			must.Get(c.Set(t.Context(), "/", nil, ops.Any))(t)
@@ -140,7 +147,9 @@ func TestDeletingSeveralZnodesCompletesDespiteLostReply(t *testing.T) {
 		deletes := r.Op == wire.OpMulti || r.Op == wire.OpDelete
 		return faultproxy.Fate{CutReply: deletes && writes.Add(1)%3 == 0}
 	}})
+
 	must.Get(c.Create(t.Context(), "/c", nil, ops.CreateOptions{Ephemeral: true}))(t)
+
 	assert.NoError(t, c.DeleteSurely(t.Context(), "/a", "/b", "/c"), "DeleteSurely /a")
 	_, _, err := c.Get(t.Context(), "/c")
 	assert.ErrorIs(t, err, ops.ErrNoNode, "Get /c, the last znode")
@@ -151,6 +160,7 @@ func TestNoRequestIsSentWhenContextIsAlreadyCancelled(t *testing.T) {
 	c, p := behindProxy(t, dial(t, clustertest.Start(t, 1)), faultproxy.Rules{})
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
+
 	_, create := c.Create(ctx, "/a", nil, ops.CreateOptions{})
 	_, _, multi := c.MultiThenChildren(ctx, []wire.MultiOp{ops.DeleteOp("/a", ops.Any)}, "/")
 	_, _, _, watch := c.GetW(ctx, "/")
@@ -159,6 +169,7 @@ func TestNoRequestIsSentWhenContextIsAlreadyCancelled(t *testing.T) {
 	for i, err := range []error{create, multi, watch, remove, acls} {
 		assert.ErrorIs(t, err, context.Canceled, "call %d with a cancelled context", i)
 	}
+
 	must.Get(c.Stat(t.Context(), "/"))(t) // after this round trip, the proxy has counted any earlier requests
 	assert.Zero(t, p.Requests.Load()-1, "requests sent with a cancelled context")
 }
@@ -176,8 +187,10 @@ func TestWatchReportsChangeMadeWhileClientWasDisconnected(t *testing.T) {
 		}
 		return nil
 	}
+
 	c, p := behindProxy(t, direct, rules)
 	must.Get(c.Create(t.Context(), "/a", nil, ops.CreateOptions{}))(t)
+
 	ctx, cancel := context.WithCancel(t.Context())
 	_, _, short, err1 := c.GetW(ctx, "/a")
 	_, _, long, err2 := c.GetW(t.Context(), "/a")
@@ -185,6 +198,7 @@ func TestWatchReportsChangeMadeWhileClientWasDisconnected(t *testing.T) {
 	require.NoError(t, errors.Join(err1, err2))
 	e := <-short
 	assert.ErrorIs(t, e.Err, context.Canceled, "event after cancellation")
+
 	away.Store(true)
 	p.Sever()
 	e = <-long
@@ -195,6 +209,7 @@ func TestWatchReportsChangeMadeWhileClientWasDisconnected(t *testing.T) {
 func TestSessionResumesOnFirstServerThatReplies(t *testing.T) {
 	testkind.Timed(t) // timing-sensitive: a delayed reply would cause extra connect requests
 	t.Parallel()
+
 	server := clustertest.Start(t, 1)
 	var resumed atomic.Int32
 	bothAsked := make(chan struct{})
@@ -211,9 +226,11 @@ func TestSessionResumesOnFirstServerThatReplies(t *testing.T) {
 		}
 		return nil
 	}}
+
 	servers := []string{faultproxy.New(t, server, rules).Addr, faultproxy.New(t, server, rules).Addr}
 	c := must.Get(ops.Dial(t.Context(), ops.Config{Servers: servers, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: time.Hour}))(t)
 	defer c.Close()
+
 	c.Cut()
 	must.Get(c.Create(t.Context(), "/a", nil, ops.CreateOptions{}))(t)
 	assert.Equal(t, int32(3), resumed.Load(), "connect requests, including a final one to the server that replied")

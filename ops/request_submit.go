@@ -118,6 +118,7 @@ func (c *Conn) sendTxnAndReads(ctx context.Context, s *txnWithReads, txn []wire.
 		first = request{op: txn[0].Op, path: s.plainCreatePath, body: createBody(txn[0])}
 	}
 	requests := append([]request{first}, reads...)
+
 	var reply []byte
 	s.replies = make([]callOutcome, len(reads))
 	err := c.withRetry(ctx, func(t *zkTransport) (err error) {
@@ -133,6 +134,7 @@ func (c *Conn) sendTxnAndReads(ctx context.Context, s *txnWithReads, txn []wire.
 	if err != nil {
 		return err
 	}
+
 	s.results, err = decodeResults(first.op, reply)
 	return err
 }
@@ -151,6 +153,7 @@ func decodeResults(op wire.Op, reply []byte) ([]wire.MultiResult, error) {
 		err := decode(reply, &r)
 		return r.Results, err
 	}
+
 	var stat wire.Stat
 	var made wire.CreateResponse
 	if op == wire.OpCreate2 {
@@ -182,6 +185,7 @@ func (a *aclResolver) recordReplies(replies []callOutcome) (changed bool) {
 func (a *aclResolver) correctACLs(ctx context.Context, s *txnWithReads, sent []wire.MultiOp) {
 	a.warnings = nil
 	wanted, err := a.assignACLs(ctx, s.txn)
+
 	if err == nil {
 		err = await.ForEach(ctx, len(sent), func(ctx context.Context, i int) error {
 			if slices.Equal(wanted[i].Create.ACL, sent[i].Create.ACL) {

@@ -23,6 +23,7 @@ func everyWrite(ctx context.Context, c *ops.Conn) map[string]func() error {
 		return func() error { return errOf(c.Create(ctx, "/a/new", nil, o)) }
 	}
 	txn := []wire.MultiOp{ops.SetOp("/a", nil, ops.Any)}
+
 	return map[string]func() error{
 		"Create":            create(ops.CreateOptions{}),
 		"sequential Create": create(ops.CreateOptions{Sequential: true, Parents: true}),
@@ -47,6 +48,7 @@ func TestNoWriteIsResentIfItsOutcomeIsUnknown(t *testing.T) {
 	t.Parallel()
 	direct := dial(t, clustertest.Start(t, 1))
 	must.Get(direct.Create(t.Context(), "/a", nil, ops.CreateOptions{}))(t)
+
 	var nextCode atomic.Int32
 	c, _ := behindProxy(t, direct, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.Op.IsWrite() {
@@ -54,11 +56,13 @@ func TestNoWriteIsResentIfItsOutcomeIsUnknown(t *testing.T) {
 		}
 		return faultproxy.Fate{}
 	}})
+
 	writes := everyWrite(t.Context(), c)
 	check := func(name string, code wire.Code) {
 		nextCode.Store(int32(code))
 		require.ErrorIs(t, writes[name](), ops.ErrOutcomeUnknown, "%s after the reply %q", name, code)
 	}
+
 	for name := range writes {
 		check(name, wire.CodeOperationTimeout)
 		check(name, wire.CodeRequestTimeout)
@@ -72,9 +76,11 @@ func TestNoFencedWriteIsAppliedIfAnyLockIsLost(t *testing.T) {
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	must.Get(c.Create(ctx, "/a", nil, ops.CreateOptions{}))(t)
 	before := must.Get(c.Stat(ctx, "/a"))(t)
+
 	fenceAt := func(ctx context.Context, node string) context.Context {
 		return ops.FenceAt(ctx, []string{c.Server()}, node, staleLockCheck)
 	}
+
 	for lost, fenced := range map[string]context.Context{
 		"the second lock of Fence": ops.Fence(ctx, "/", "/gone"),
 		"the lock outside Fence":   ops.Fence(fenceAt(ctx, "/gone"), "/"),
@@ -88,6 +94,7 @@ func TestNoFencedWriteIsAppliedIfAnyLockIsLost(t *testing.T) {
 			require.ErrorIs(t, write(), want, "%s without %s", name, lost)
 		}
 	}
+
 	assert.Equal(t, before, must.Get(c.Stat(ctx, "/a"))(t), "Stat /a")
 }
 

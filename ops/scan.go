@@ -232,6 +232,7 @@ func (s *scan) readAhead(ctx context.Context) error {
 	if s.opts.Stat || s.opts.Data || s.opts.ACL {
 		maxCount = readAheadZnodes
 	}
+
 	top, unread := len(s.stack), 0
 	for size := 0; top > 0 && unread < min(maxCount, pace.chunkSize()) && size < readAheadBytes; {
 		reachesNextRoot := top < len(s.stack) && s.stack[top-1].depth == 0
@@ -247,6 +248,7 @@ func (s *scan) readAhead(ctx context.Context) error {
 			size += len(next.visit.Data)
 		}
 	}
+
 	taken := slices.Clone(s.stack[top:])
 	visits := make([]Visit, 0, unread)
 	all := make([]*Visit, 0, unread)
@@ -256,6 +258,7 @@ func (s *scan) readAhead(ctx context.Context) error {
 			all = append(all, &visits[len(visits)-1])
 		}
 	}
+
 	if err := pace.wait(ctx, unread); err != nil {
 		return err
 	}
@@ -295,11 +298,13 @@ func (s *scan) pushChildren(p pendingZnode) {
 			bytes += len(name)
 		}
 	}
+
 	if s.order == nil {
 		slices.Sort(names)
 	} else {
 		slices.SortFunc(names, s.order)
 	}
+
 	for _, name := range slices.Backward(names) {
 		below := pendingZnode{path: s.paths.join(p.path, name), depth: p.depth + 1}
 		bytes += len(below.path) + znodeOverheadBytes
@@ -318,6 +323,7 @@ func (a *pathArena) join(parent, name string) string {
 		a.Reset()
 		a.Grow(max(need, blockBytes))
 	}
+
 	from := a.Len()
 	if parent != "/" {
 		a.WriteString(parent)

@@ -24,6 +24,7 @@ func (s *scan) readZnodes(ctx context.Context, all []*Visit) (filled []*Visit, e
 			return nil, err
 		}
 	}
+
 	var checked, unchecked []*Visit // split by whether the server has checked READ permission
 	switch {
 	case s.opts.Data:
@@ -37,12 +38,14 @@ func (s *scan) readZnodes(ctx context.Context, all []*Visit) (filled []*Visit, e
 	if err != nil {
 		return nil, err
 	}
+
 	parents := append(
 		filterVisits(checked, func(v *Visit) bool { return !s.atLastLevel(v) && v.Stat.NumChildren > 0 }),
 		filterVisits(unchecked, func(v *Visit) bool { return !s.atLastLevel(v) })...)
 	if err := r.readEach(ctx, parents, wire.OpGetChildren); err != nil {
 		return nil, err
 	}
+
 	if s.opts.Stat {
 		return all, r.checkReadable(ctx, filterVisits(unchecked, s.atLastLevel))
 	}
@@ -72,10 +75,12 @@ func (s *scan) readStats(ctx context.Context, all []*Visit) (withValue, without 
 		withValue = filterVisits(all, (*Visit).hasStat)
 		without = filterVisits(all, func(v *Visit) bool { return !v.hasStat() })
 	}
+
 	if err := r.readEach(ctx, without, wire.OpExists); err != nil {
 		return nil, nil, err
 	}
 	dropData(all)
+
 	if len(all) >= minSizeSamples {
 		s.sizes = valueSample{}
 	}
@@ -151,11 +156,13 @@ func (r bulkReader) checkReadable(ctx context.Context, all []*Visit) error {
 		}
 		byRead[op] = append(byRead[op], &copies[i])
 	}
+
 	for op, some := range byRead {
 		if err := r.readEach(ctx, some, op); err != nil {
 			return err
 		}
 	}
+
 	for i, v := range all {
 		if err := copies[i].Err; err != nil {
 			v.Found = Found{Err: err}

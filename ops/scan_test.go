@@ -26,6 +26,7 @@ import (
 func TestScanVisitsParentsFirst(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	value := []byte(strings.Repeat("v", 100<<10))
 	want := []string{"/top"}
@@ -33,6 +34,7 @@ func TestScanVisitsParentsFirst(t *testing.T) {
 	add := func(p string, data []byte) {
 		batch = append(batch, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: p, Data: data, ACL: wire.WorldACL()}})
 	}
+
 	add("/top", nil)
 	for i := range 60 {
 		p := fmt.Sprintf("/top/%02d", i)
@@ -47,6 +49,7 @@ func TestScanVisitsParentsFirst(t *testing.T) {
 		must.Get(c.Multi(ctx, batch))(t)
 		batch = nil
 	}
+
 	for _, opts := range []ops.ScanOptions{{}, {Stat: true}, {Data: true}} {
 		var got []string
 		for v, err := range c.Scan(ctx, "/top", opts) {
@@ -63,6 +66,7 @@ func TestScanVisitsParentsFirst(t *testing.T) {
 		}
 		assert.Equal(t, want, got, "paths visited by Scan with %+v", opts)
 	}
+
 	var got []string
 	for v, err := range c.Scan(ctx, "/top", ops.ScanOptions{Stat: true, Depth: 1}) {
 		require.NoError(t, err)
@@ -72,6 +76,7 @@ func TestScanVisitsParentsFirst(t *testing.T) {
 		}
 	}
 	assert.Equal(t, []string{"/top", "/top/00", "/top/01"}, got, "first paths visited by Scan")
+
 	for _, err := range c.Scan(ctx, "/none", ops.ScanOptions{}) {
 		assert.ErrorIs(t, err, ops.ErrNoNode, "Scan /none, a missing root")
 	}
@@ -180,6 +185,7 @@ func TestListReportsUnreadableZnodesAndContinues(t *testing.T) {
 		must.Get(c.Create(ctx, p, []byte("value"), ops.CreateOptions{Parents: true}))(t)
 	}
 	must.Get(c.SetACL(ctx, "/app/secret", []wire.ACL{{Perms: wire.PermAll &^ wire.PermRead, Scheme: "world", ID: "anyone"}}, ops.Any))(t)
+
 	for _, k := range []struct {
 		paths []string
 		opts  ops.ListOptions
@@ -194,6 +200,7 @@ func TestListReportsUnreadableZnodesAndContinues(t *testing.T) {
 		{[]string{"/none", "/app/a"}, ops.ListOptions{Recursive: true}, "/app/a/b", "ls /none: no such znode"},
 	} {
 		entries, err := c.List(ctx, k.paths, k.opts)
+
 		var got []string
 		for _, e := range entries {
 			got = append(got, e.Path)
@@ -205,13 +212,16 @@ func TestListReportsUnreadableZnodesAndContinues(t *testing.T) {
 		} else if err != nil {
 			t.Errorf("List(%v) returned %v, want nil or ops.Failures", k.paths, err)
 		}
+
 		assert.Equal(t, k.want, strings.Join(got, " "), "List(%v, %+v): paths", k.paths, k.opts)
 		assert.Equal(t, k.fails, text, "List(%v, %+v): failures", k.paths, k.opts)
 	}
+
 	top, err := c.Walk(ctx, "/app", ops.WalkOptions{})
 	require.NotNil(t, top, "Walk /app: returned tree")
 	assert.Len(t, top.Flat(), 4, "Walk /app: descendants")
 	assert.ErrorIs(t, err, ops.ErrNoAuth, "Walk /app")
+
 	must.Get(c.SetACL(ctx, "/app/secret", wire.WorldACL(), ops.Any))(t)
 }
 
@@ -220,6 +230,7 @@ func TestListReportsUnreadableZnodesAndContinues(t *testing.T) {
 func TestScanDoesNotPrefetchEntireLargeTree(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	must.Get(c.Create(ctx, "/wide", nil, ops.CreateOptions{}))(t)
 	const parents, children = 1000, 100
@@ -231,6 +242,7 @@ func TestScanDoesNotPrefetchEntireLargeTree(t *testing.T) {
 		}
 		must.Get(c.Multi(ctx, batch))(t)
 	}
+
 	seen := 0
 	for v, err := range c.Scan(ctx, "/wide", ops.ScanOptions{Stat: true}) {
 		require.NoError(t, err)

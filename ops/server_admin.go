@@ -25,6 +25,7 @@ func AdminCommand(ctx context.Context, server string, port int, command string) 
 	if err != nil {
 		return nil, err
 	}
+
 	var answer struct {
 		Error any `json:"error"`
 	}

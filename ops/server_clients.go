@@ -81,6 +81,7 @@ func AskClients(ctx context.Context, server string, secure *TLS, adminPort int) 
 		}
 		err = errors.New(strings.TrimSpace(text[:min(len(text), 200)]))
 	}
+
 	if adminPort == 0 {
 		return nil, err
 	}

@@ -86,6 +86,7 @@ func (f *serverFeatures) inheritFromLastSession(servers []string) {
 	if last == nil || !slices.Equal(last.cfg.Servers, servers) {
 		return
 	}
+
 	for op := range addedInMinorVersion {
 		last.features.mu.Lock()
 		known := *last.features.ops[op]
@@ -128,6 +129,7 @@ func (c *Conn) serverKind(ctx context.Context) (serverKind, error) {
 	if kind := c.features.knownKind(); kind != kindUnknown {
 		return kind, nil
 	}
+
 	select {
 	case c.features.probing <- struct{}{}:
 		defer func() { <-c.features.probing }()
@@ -137,6 +139,7 @@ func (c *Conn) serverKind(ctx context.Context) (serverKind, error) {
 	if kind := c.features.knownKind(); kind != kindUnknown {
 		return kind, nil
 	}
+
 	c.features.inheritFromLastSession(c.cfg.Servers)
 	err := c.withRetry(ctx, func(s *zkTransport) error { return c.features.probe(ctx, s) })
 	return c.features.knownKind(), err
@@ -162,6 +165,7 @@ func (f *serverFeatures) probe(ctx context.Context, s *zkTransport) error {
 	read := func(op wire.Op, path string) request {
 		return request{op: op, path: path, body: &wire.PathWatchRequest{Path: path}}
 	}
+
 	calls := s.send(ctx, read(wire.OpExists, keeperVersionPath), read(wire.OpExists, ensembleConfigPath))
 	_, keeperErr := calls[0].receive(ctx)
 	_, configErr := calls[1].receive(ctx)
@@ -269,6 +273,7 @@ func (c *Conn) EnsembleConfig(ctx context.Context) ([]byte, Stat, error) {
 	case kind == kindClickHouseKeeper:
 		path = keeperConfigPath
 	}
+
 	var r wire.GetDataResponse
 	err := c.doAndDecode(ctx, "get", wire.OpGetData, path, &wire.PathWatchRequest{Path: path}, &r)
 	return r.Data, statOf(&r.Stat), err

@@ -18,8 +18,10 @@ import (
 func TestClientFallsBackToOlderRequestTypesWhenServerLacksNewerOnes(t *testing.T) {
 	testkind.Timed(t) // timing-sensitive: a delayed handshake would cause extra connections
 	t.Parallel()
+
 	direct, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	paths := createZnodes(t, direct, "/t/a", 3, 1)
+
 	silent := func(r faultproxy.Request) faultproxy.Fate {
 		if r.Path == "/zookeeper/config" {
 			return faultproxy.Fate{Code: wire.CodeNoNode}
@@ -27,6 +29,7 @@ func TestClientFallsBackToOlderRequestTypesWhenServerLacksNewerOnes(t *testing.T
 		return faultproxy.Fate{Drop: !r.IsOld()}
 	}
 	closing := func(r faultproxy.Request) faultproxy.Fate { return faultproxy.Fate{Cut: !r.IsOld()} }
+
 	for name, k := range map[string]struct {
 		rules       faultproxy.Rules
 		connections int32
@@ -39,14 +42,17 @@ func TestClientFallsBackToOlderRequestTypesWhenServerLacksNewerOnes(t *testing.T
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, p := behindProxy(t, direct, k.rules)
+
 			assert.Equal(t, 3, must.Get(c.Count(ctx, "/t"))(t), "Count /t")
 			found := must.Get(c.ReadAll(ctx, []string{paths[0], "/none", paths[1]}, ops.Want{Data: true}))(t)
 			require.Len(t, found[0].Data, 1, "ReadAll: Data")
 			assert.ErrorIs(t, found[1].Err, ops.ErrNoNode, "ReadAll: error for the missing znode")
 			assert.Len(t, found[2].Data, 1, "ReadAll: Data")
+
 			assert.False(t, must.Get(c.Tail(ctx, paths, true))(t).Stays(), "whether Tail uses a persistent watch")
 			_, err := c.WhoAmI(ctx)
 			assert.ErrorIs(t, err, ops.ErrUnsupported, "WhoAmI error on a server that does not support it")
+
 			assert.Equal(t, k.keeper, c.IsReserved("/keeper/config"), "whether /keeper/config is reserved")
 			assert.False(t, c.IsReserved("/keepers"), "whether /keepers is reserved")
 			assert.LessOrEqual(t, p.Connections.Load(), k.connections, "number of connections")

@@ -55,15 +55,18 @@ func sendFourLetterWord(ctx context.Context, server, addr string, secure *TLS, w
 		return "", err
 	}
 	defer conn.Close()
+
 	if secure != nil {
 		if conn, err = secure.handshake(ctx, conn, server); err != nil {
 			return "", err
 		}
 	}
+
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	if _, err := io.WriteString(conn, word); err != nil {
 		return "", err
 	}
+
 	text, err := io.ReadAll(io.LimitReader(conn, limit))
 	if err != nil && ctx.Err() != nil {
 		err = errUnresponsive

@@ -45,6 +45,7 @@ func ParseServers(s string) (servers []string, chroot string, err error) {
 		}
 		servers, roots[i] = append(servers, server), root
 	}
+
 	chroot = roots[len(roots)-1]
 	for _, root := range roots {
 		switch {
@@ -55,6 +56,7 @@ func ParseServers(s string) (servers []string, chroot string, err error) {
 			return nil, "", fmt.Errorf("the servers have different chroots, %s and %s", root, chroot)
 		}
 	}
+
 	if chroot == "/" {
 		chroot = ""
 	}
@@ -146,6 +148,7 @@ func parseServer(s string) (string, error) {
 	if strings.ContainsFunc(s, func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) }) {
 		return "", errors.New("expected HOST:PORT, with commas between servers")
 	}
+
 	host, port := splitIPv6(s)
 	if host == "" {
 		if !strings.Contains(s, ":") {
@@ -156,6 +159,7 @@ func parseServer(s string) (string, error) {
 			return "", errors.New("expected HOST:PORT, and an IPv6 address in brackets: [::1]:2181")
 		}
 	}
+
 	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 {
 		return "", errors.New("expected a port from 1 to 65535")
 	}
@@ -176,6 +180,7 @@ func splitIPv6(s string) (host, port string) {
 	if strings.Contains(s, "]:") {
 		return "", ""
 	}
+
 	bare := strings.Trim(s, "[]")
 	_, err := netip.ParseAddr(bare)
 	isAddress := err == nil
@@ -185,6 +190,7 @@ func splitIPv6(s string) (host, port string) {
 			return bare[:i], last
 		}
 	}
+
 	if isAddress {
 		return bare, DefaultPort
 	}

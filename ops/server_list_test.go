@@ -125,11 +125,13 @@ func FuzzParseServers(f *testing.F) {
 	for _, seed := range []string{"dns-srv://_zk._tcp.a/x", "DNS-SRV://a./", "dns-srv://a:1", "dns-srv://a/x,b", "zk://dns-srv://a", "dns-srv://a/x@y"} {
 		f.Add(seed)
 	}
+
 	f.Fuzz(func(t *testing.T, in string) {
 		servers, chroot, err := ParseServers(in)
 		if err != nil {
 			return
 		}
+
 		for _, s := range servers {
 			if name, isSRV := strings.CutPrefix(s, "dns-srv://"); isSRV {
 				assert.Len(t, servers, 1, "servers parsed from %q", in)
@@ -145,10 +147,12 @@ func FuzzParseServers(f *testing.F) {
 		if chroot != "" {
 			assert.NoError(t, CheckPath(chroot), "chroot parsed from %q", in)
 		}
+
 		again, root, err := ParseServers(strings.Join(servers, ",") + chroot)
 		assert.NoError(t, err, "round trip of %q", in)
 		assert.Equal(t, servers, again, "round trip of %q", in)
 		assert.Equal(t, chroot, root, "round trip of %q", in)
+
 		parts := strings.FieldsFunc(in, func(r rune) bool { return r == ',' || r == ';' })
 		slices.Reverse(parts)
 		_, root, err = ParseServers(strings.Join(parts, ","))

@@ -16,9 +16,11 @@ func (r *Recipe) Survey(ctx context.Context, paths ...string) (missing []string)
 	if r.features.knownKind() != kindUnknown {
 		return nil
 	}
+
 	var probe sync.WaitGroup
 	probe.Go(func() { _, _ = r.serverKind(ctx) })
 	defer probe.Wait()
+
 	found, _ := r.ReadAll(ctx, paths, Want{Stat: true})
 	for i, f := range found {
 		if errors.Is(f.Err, ErrNoNode) {

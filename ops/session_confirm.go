@@ -74,6 +74,7 @@ func (c *Conn) detectObservers(ctx context.Context) {
 	if live == nil || c.expiry.observersCheckedOn.Load() == live {
 		return
 	}
+
 	var r wire.GetDataResponse
 	err := c.doAndDecode(ctx, "get", wire.OpGetData, ensembleConfigPath, &wire.PathWatchRequest{Path: ensembleConfigPath}, &r)
 	found := true
@@ -83,6 +84,7 @@ func (c *Conn) detectObservers(ctx context.Context) {
 	case err != nil && !errors.Is(err, ErrNoAuth):
 		return // no answer: the next call asks again
 	}
+
 	c.expiry.SetObservers(found)
 	c.expiry.observersCheckedOn.Store(live)
 }

@@ -26,9 +26,11 @@ func TestLeaseAllowsForObserversUnlessConfigurationRulesThemOut(t *testing.T) {
 		return faultproxy.Fate{}
 	}})
 	c := clustertest.Dial(t, p.Addr, time.Hour) // the lease must use the shorter timeout that the server grants
+
 	withRole := func(role string) faultproxy.Fate {
 		return faultproxy.Fate{Body: &wire.GetDataResponse{Data: []byte("server.1=a:1:2:participant\nserver.2=b:1:2:" + role)}}
 	}
+
 	for _, k := range []struct {
 		name   string
 		answer faultproxy.Fate
@@ -41,6 +43,7 @@ func TestLeaseAllowsForObserversUnlessConfigurationRulesThemOut(t *testing.T) {
 	} {
 		answer.Store(&k.answer)
 		require.NoError(t, c.Sync(t.Context(), "/"), "waiting for the connection")
+
 		ops.DetectObservers(t.Context(), c)
 		assert.Equal(t, k.want, c.SuspectAfter(), "SuspectAfter if the configuration %s", k.name)
 		c.Cut()

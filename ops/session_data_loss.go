@@ -86,13 +86,16 @@ func (s *serverSearch) endAfterDataLoss(winner *connectAttempt) bool {
 	if lostAt == nil {
 		return false
 	}
+
 	if winner != nil {
 		winner.mayOwnSession = errors.Is(checkSession(winner.resp, c.SessionID()), errSessionReplaced)
 		winner.abandon()
 	}
+
 	if c.cfg.NoServer != nil {
 		c.cfg.NoServer(&session.OutageError{Err: c.connectError(ErrNoServer), Since: s.startedAt})
 	}
+
 	await.Sleep(s.ctx, c.SessionTimeout()-time.Since(*lostAt))
 	c.markEnded(errSessionAhead)
 	return true
@@ -111,6 +114,7 @@ func (c *Conn) RolledBack(ctx context.Context, path string, pzxid int64) (bool, 
 	if lost || err != nil || path == "" {
 		return lost, err
 	}
+
 	for full := addChroot(c.cfg.Chroot, path); ; full = Parent(full) { // the chroot may be lost too
 		var stat wire.Stat
 		err := c.doAndDecode(ctx, "exists", wire.OpExists, path, &wire.PathWatchRequest{Path: full}, &stat)
@@ -136,6 +140,7 @@ func (c *Conn) ensembleLacks(ctx context.Context, zxid int64) (bool, error) {
 	if err != nil || synced >= zxid || synced>>32 == zxid>>32 {
 		return err == nil && synced < zxid, err
 	}
+
 	_, err = c.Multi(ctx, []Op{CheckOp("/", Any)}) // gets a zxid even if the check fails
 	switch {
 	case Unanswered(err) || ctx.Err() != nil || c.Err() != nil:

@@ -54,6 +54,7 @@ func (c *Conn) SessionHandle() SessionHandle {
 func (s SessionHandle) End(ctx context.Context) error {
 	login := kerberos.Restore(s.Kerberos)
 	files := reloaderFor(s.TLS, slices.Concat(s.SASL, s.Auth))
+
 	err := Retry(ctx, func(err error) bool { return !errors.Is(err, errNotResumed) }, func() error {
 		err := errors.New("no servers specified")
 		for _, server := range s.currentServers(ctx) {

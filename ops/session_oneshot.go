@@ -37,6 +37,7 @@ func (c *Conn) forgetSession() bool {
 	if !c.oneShot.enabled || c.oneShot.discarded {
 		return false
 	}
+
 	c.oneShot.discarded, c.oneShot.sessionNeeded = true, make(chan struct{})
 	c.session.SessionID, c.session.Password = 0, make([]byte, len(c.session.Password))
 	close(c.changed)
@@ -66,6 +67,7 @@ func (c *Conn) awaitSessionNeeded() bool {
 	if wanted == nil {
 		return true
 	}
+
 	select {
 	case <-wanted:
 		return true

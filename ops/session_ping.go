@@ -14,11 +14,13 @@ import (
 // need many seconds, rather than a single write, before [Conn.Steady] became true.
 func (z *zkTransport) schedulePing(elapsed time.Duration) {
 	interval := z.c.expiry.Budget().HeartbeatInterval() - elapsed
+
 	z.mu.Lock()
 	defer z.mu.Unlock()
 	if z.closed {
 		return
 	}
+
 	z.pingTimer = time.AfterFunc(interval, func() {
 		if z.pingTimedOut() {
 			z.disconnect()

@@ -49,6 +49,7 @@ func (t *TLS) MarshalJSON() ([]byte, error) {
 	for _, c := range t.Roots {
 		s.Roots = append(s.Roots, c.Raw)
 	}
+
 	if t.Certificate != nil {
 		var err error
 		s.Chain = t.Certificate.Certificate
@@ -65,6 +66,7 @@ func (t *TLS) UnmarshalJSON(text []byte) error {
 	if err := json.Unmarshal(text, &s); err != nil {
 		return err
 	}
+
 	*t = TLS{ServerName: s.ServerName, Versions: s.Versions, Ciphers: s.Ciphers, RootsFrom: s.RootsFrom, CertificateFrom: s.CertificateFrom}
 	for _, der := range s.Roots {
 		c, err := x509.ParseCertificate(der)
@@ -73,6 +75,7 @@ func (t *TLS) UnmarshalJSON(text []byte) error {
 		}
 		t.Roots = append(t.Roots, c)
 	}
+
 	if len(s.Chain) == 0 {
 		return nil
 	}
@@ -98,6 +101,7 @@ func (t *TLS) handshake(ctx context.Context, conn net.Conn, server string) (net.
 		name, _, _ = net.SplitHostPort(server)
 		name, _, _ = strings.Cut(name, "%")
 	}
+
 	cfg := &tls.Config{
 		MinVersion: tls.VersionTLS12, ServerName: strings.Trim(name, "*"),
 		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection verifies the certificate instead, and also accepts common names
@@ -113,6 +117,7 @@ func (t *TLS) handshake(ctx context.Context, conn net.Conn, server string) (net.
 		// list of accepted issuers, and a Java server's list may be incomplete.
 		cfg.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return t.Certificate, nil }
 	}
+
 	secure := tls.Client(conn, cfg)
 	if err := secure.HandshakeContext(ctx); err != nil {
 		return nil, err
@@ -128,10 +133,12 @@ func (t *TLS) ServerCertificates(ctx context.Context, server string) (chain, roo
 		return nil, nil, err
 	}
 	defer conn.Close()
+
 	secure, err := t.handshake(ctx, conn, server)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	chain = secure.(*tls.Conn).ConnectionState().PeerCertificates //nolint:errcheck // the connection is always a *tls.Conn
 	for _, root := range t.Roots {
 		if chain[len(chain)-1].CheckSignatureFrom(root) == nil {

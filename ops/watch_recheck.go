@@ -45,6 +45,7 @@ func (c *Conn) recheckWatches() {
 		case err != nil:
 			return
 		}
+
 		t.mu.Lock()
 		for _, w := range watchers {
 			if event := missedEvent(key.kind, w.zxid, stat, exists); event != "" {

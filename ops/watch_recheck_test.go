@@ -18,6 +18,7 @@ func TestPollingDetectsChangesThatWatchesMissed(t *testing.T) {
 	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
 	open := []wire.ACL{{Perms: wire.PermAll, Scheme: "world", ID: "anyone"}}
 	hidden := []wire.ACL{{Perms: wire.PermAll &^ wire.PermRead, Scheme: "world", ID: "anyone"}}
+
 	// Each znode is named after the event that its watch should get.
 	watches := make(map[string]<-chan ops.Event)
 	var err error
@@ -33,15 +34,18 @@ func TestPollingDetectsChangesThatWatchesMissed(t *testing.T) {
 	}
 	_, _, watches["/created"], err = c.ExistsW(ctx, "/created")
 	require.NoError(t, err)
+
 	must.Get(c.Create(ctx, "/created", nil, ops.CreateOptions{ACL: hidden}))(t)
 	must.Get(c.Create(ctx, "/children/a", nil, ops.CreateOptions{}))(t)
 	must.Get(c.Set(ctx, "/changed", nil, ops.Any))(t)
 	require.NoError(t, c.Delete(ctx, "/deleted", ops.Any))
+
 	ops.RecheckWatches(c)
 	for _, path := range []string{"/changed", "/children", "/none"} {
 		must.Get(c.SetACL(ctx, path, open, ops.Any))(t)
 	}
 	ops.RecheckWatches(c)
+
 	for path, events := range watches {
 		got := "none"
 		if len(events) > 0 {

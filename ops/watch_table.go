@@ -135,6 +135,7 @@ func (t *watchTable) cancelAll(err error) {
 func (t *watchTable) setWatchesRequests(since int64, limit int) []*wire.SetWatches {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	var all []*wire.SetWatches
 	room := 0
 	for key := range t.watchers {
@@ -144,6 +145,7 @@ func (t *watchTable) setWatchesRequests(since int64, limit int) []*wire.SetWatch
 			all = append(all, &wire.SetWatches{RelativeZxid: since, Data: []string{}, Exist: []string{}, Child: []string{}})
 			room = limit
 		}
+
 		room -= size
 		switch r := all[len(all)-1]; key.kind {
 		case dataWatch:

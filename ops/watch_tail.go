@@ -99,6 +99,7 @@ func (t *Tail) Close() {
 	if t.seenAtClose != nil {
 		return
 	}
+
 	t.seenAtClose = t.transport.lastReply.Load()
 	t.detach()
 	t.transport.tails = slices.DeleteFunc(t.transport.tails, func(other *Tail) bool { return other == t })
@@ -258,6 +259,7 @@ func (t *Tail) addEvent(typ wire.EventType, path string, zxid int64) bool {
 	if !slices.ContainsFunc(t.paths, func(root string) bool { return pathCovers(root, path, t.recursive) }) {
 		return true
 	}
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	i, ok := t.index[path]
@@ -272,6 +274,7 @@ func (t *Tail) addEvent(typ wire.EventType, path string, zxid int64) bool {
 		t.index[path] = i
 		t.notices = append(t.notices, Notice{Path: path})
 	}
+
 	if !t.overflowed {
 		t.notices[i].add(typ, zxid)
 	}
@@ -327,6 +330,7 @@ func (t *Tail) readAndWatch(ctx context.Context, all []*Visit, want Want) error 
 	if err := r.readEach(ctx, filterVisits(all, func(v *Visit) bool { return want.Data || !own(v) }), wire.OpGetData); err != nil {
 		return err
 	}
+
 	if !want.Data {
 		dropData(all)
 	}
@@ -357,8 +361,10 @@ func (z *zkTransport) dispatchEvent(h wire.ReplyHeader, d wire.Decoder) error {
 	if d.Err() != nil {
 		return d.Err()
 	}
+
 	z.c.watches.fire(e)
 	path := stripChroot(z.c.cfg.Chroot, e.Path)
+
 	z.mu.Lock()
 	defer z.mu.Unlock()
 	z.tails = slices.DeleteFunc(z.tails, func(t *Tail) bool { return !t.addEvent(e.Type, path, h.Zxid) })

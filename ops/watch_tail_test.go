@@ -15,6 +15,7 @@ import (
 func TestPersistentWatchReportsMissedEventsWhenItsBufferOverflows(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	s := &zkTransport{c: &Conn{}}
 	s.lastReply.Store(&Mark{Zxid: 7})
 	w := &Tail{transport: s, paths: []string{"/a"}, recursive: true, ended: make(chan struct{}), hasNotices: make(chan struct{}, 1), index: make(map[string]int)}
@@ -23,6 +24,7 @@ func TestPersistentWatchReportsMissedEventsWhenItsBufferOverflows(t *testing.T) 
 		e := wire.WatcherEvent{Type: wire.EventNodeCreated, Path: path}
 		s.dispatchEvent(wire.ReplyHeader{Zxid: 7}, wire.NewDecoder(e.Append(nil)))
 	}
+
 	notify("/b")
 	notify("/ab")
 	notify("/a/x")
@@ -32,6 +34,7 @@ func TestPersistentWatchReportsMissedEventsWhenItsBufferOverflows(t *testing.T) 
 	require.Len(t, notices, 1, "Take: notices")
 	assert.Equal(t, Notice{Path: "/a/x", Created: 2, Zxid: 7}, notices[0], "Take: first notice")
 	assert.Equal(t, int64(7), seen.Zxid, "Take: Zxid")
+
 	for i := range maxNotices + 1 {
 		notify(fmt.Sprintf("/a/%d", i))
 	}

@@ -36,26 +36,31 @@ func TestZeroValueOptionsDoNotCausePanics(t *testing.T) {
 		must.Get(backup.Import(ctx, c, bytes.NewReader(file.Bytes()), backup.ImportOptions{}))(t)
 		must.Get(c.Stat(ctx, "/a/b"))(t)
 	})
+
 	t.Run("watch", func(t *testing.T) {
 		_, err := watch.Open(ctx, again, watch.Options{})
 		assert.ErrorIs(t, err, ops.ErrBadPath, "Open error without paths")
 		assert.ErrorIs(t, watch.Wait(ctx, again, watch.WaitOptions{}), ops.ErrBadPath, "Wait error without paths")
 	})
+
 	t.Run("mirror", func(t *testing.T) {
 		w := must.Get(watch.Open(ctx, again, watch.Options{Paths: []string{"/a"}, Recursive: true, Values: true}))(t)
 		defer w.Close()
 		dir := t.TempDir()
 		m := must.Get(mirror.New(w, "/a", dir, mirror.Options{}))(t)
 		defer m.Close()
+
 		require.NoError(t, m.Apply(nil))
 		data, err := os.ReadFile(filepath.Join(dir, "b"))
 		assert.NoError(t, err, "reading the mirrored file")
 		assert.Equal(t, "value", string(data), "reading the mirrored file")
 	})
+
 	t.Run("doctor", func(t *testing.T) {
 		servers := doctor.Ask(ctx, health.Config{Ensemble: ops.Config{Servers: []string{c.Server()}, ConnectTimeout: testwait.Timeout}}, false)
 		must.Get(doctor.Examine(ctx, c, servers, doctor.Options{}))(t)
 	})
+
 	t.Run("load", func(t *testing.T) {
 		_, err := load.Run(ctx, nil, "/", load.Plan{})
 		assert.Error(t, err, "Run with an empty plan")

@@ -67,6 +67,7 @@ func (o CreateOptions) opAndFlags() (wire.Op, int32) {
 	case o.TTL > 0:
 		return wire.OpCreateTTL, wire.FlagTTL
 	}
+
 	var flags int32
 	if o.Ephemeral {
 		flags |= wire.FlagEphemeral
@@ -96,6 +97,7 @@ func (c *Conn) create(ctx context.Context, scope *recipeScope, path string, data
 	if err := cmp.Or(CheckPath(check), opts.Check()); err != nil {
 		return "", wrapError("create", path, err)
 	}
+
 	op := c.withChroot([]Op{CreateOp(path, data, opts)})[0]
 	made, err := c.createOne(ctx, scope, path, op)
 	switch {

@@ -17,6 +17,7 @@ func (c *Conn) createWithParents(ctx context.Context, scope *recipeScope, displa
 	// A custom ACL may forbid creating children. Use a single transaction then, so that a failure does not
 	// leave behind a parent whose ACL nobody can change.
 	useTxn := acl != nil || (len(c.cfg.DefaultACL) > 0 && scope == nil)
+
 	for range maxCreateAttempts {
 		if useTxn {
 			made, err = c.createAtomically(ctx, scope, op, acl)
@@ -26,6 +27,7 @@ func (c *Conn) createWithParents(ctx context.Context, scope *recipeScope, displa
 			}
 			continue
 		}
+
 		if err := c.ensurePath(ctx, scope, Parent(op.Create.Path), acl); err != nil {
 			return "", wrapError("create", displayPath, err)
 		}
@@ -95,6 +97,7 @@ func (c *Conn) ensurePath(ctx context.Context, scope *recipeScope, path string, 
 	if c.cfg.Chroot != "" && pathCovers(c.cfg.Chroot, path, true) {
 		displayPath = stripChroot(c.cfg.Chroot, path)
 	}
+
 	_, err := c.createOne(ctx, scope, displayPath, op)
 	if errors.Is(err, ErrNoNode) && path != "/" {
 		if err := c.ensurePath(ctx, scope, Parent(path), acl); err != nil {

@@ -103,6 +103,7 @@ func (c *Conn) deleteAll(ctx context.Context, paths []string) error {
 			}
 			together = false
 		}
+
 		for ; len(paths) > 0; paths = paths[1:] {
 			if err := c.Delete(ctx, paths[0], Any); err != nil && !errors.Is(err, ErrNoNode) {
 				return err

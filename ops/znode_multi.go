@@ -15,6 +15,7 @@ func CreateOp(path string, data []byte, opts CreateOptions) Op {
 	if data == nil && !opts.NullData {
 		data = []byte{}
 	}
+
 	kind, flags := opts.opAndFlags()
 	op := wire.MultiOp{Op: kind, Create: wire.CreateRequest{Path: path, Data: data, ACL: opts.ACL, Flags: flags}}
 	if opts.ACL == nil {
@@ -76,6 +77,7 @@ func checkOps(ops []Op) error {
 				number = "0" // stands in for the sequence number, which may be the whole name
 			}
 		}
+
 		if err := CheckPath(path + number); err != nil {
 			return &Error{name, path, &RefusedError{i, err}}
 		}

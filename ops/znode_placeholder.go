@@ -24,6 +24,7 @@ func (r bulkReader) hidePlaceholders(ctx context.Context, all []*Visit) error {
 			parents, placeholders = append(parents, v), append(placeholders, &Visit{Path: Join(v.Path, recipelayout.Placeholder)})
 		}
 	}
+
 	if err := r.readEach(ctx, placeholders, wire.OpExists); err != nil {
 		return err
 	}
@@ -47,12 +48,14 @@ func (c *Conn) MultiWithKeepers(ctx context.Context, txn []Op) ([]wire.MultiResu
 		if !isRefused {
 			return withoutPlaceholderOps(results, added), err
 		}
+
 		at := refused.Index
 		if sent[at].Op == wire.OpDelete && errors.Is(err, ErrNotEmpty) && !added[at] && (at == 0 || !added[at-1]) {
 			keeper := DeleteOp(Join(sent[at].Path, recipelayout.Placeholder), Any)
 			sent, added = slices.Insert(slices.Clone(sent), at, keeper), slices.Insert(added, at, true)
 			continue
 		}
+
 		refused.Index = len(withoutPlaceholderOps(sent[:at], added))
 		if added[at] { // the placeholder does not exist or cannot be deleted
 			refused.Err = ErrNotEmpty

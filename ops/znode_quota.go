@@ -209,6 +209,7 @@ func (c *Conn) ensureQuotaPath(ctx context.Context, path string) (err error) {
 			return err
 		}
 	}
+
 	const manage = wire.PermRead | wire.PermDelete
 	mayLockOutCreator := slices.ContainsFunc(found.entries, func(e ACL) bool { return e.Perms&wire.PermCreate != 0 && e.Perms&manage != manage })
 	switch {
@@ -228,6 +229,7 @@ func (c *Conn) RemoveQuota(ctx context.Context, path string) error {
 	if err := CheckPath(path); err != nil {
 		return wrapError("quota rm", path, err)
 	}
+
 	fullPath := strings.TrimSuffix(addChroot(c.cfg.Chroot, path), "/")
 	for _, name := range []string{limitsName, statsName} {
 		err := c.doAndDecode(ctx, "quota rm", wire.OpDelete, path, &wire.DeleteRequest{Path: quotaRoot + fullPath + name, Version: Any}, nil)
@@ -235,6 +237,7 @@ func (c *Conn) RemoveQuota(ctx context.Context, path string) error {
 			return err
 		}
 	}
+
 	for ; fullPath != ""; fullPath = fullPath[:strings.LastIndexByte(fullPath, '/')] { // delete empty parents
 		err := c.doAndDecode(ctx, "quota rm", wire.OpDelete, path, &wire.DeleteRequest{Path: quotaRoot + fullPath, Version: Any}, nil)
 		if errors.Is(err, ErrNotEmpty) {

@@ -91,6 +91,7 @@ func childrenFirst(visits iter.Seq2[Visit, error]) iter.Seq2[deleteTarget, error
 				yield(deleteTarget{}, err)
 				return
 			}
+
 			for len(above) > v.Depth {
 				last := above[len(above)-1]
 				above = above[:len(above)-1]
@@ -100,6 +101,7 @@ func childrenFirst(visits iter.Seq2[Visit, error]) iter.Seq2[deleteTarget, error
 			}
 			above = append(above, deleteTarget{path: v.Path, version: Any, listErr: v.Err})
 		}
+
 		for _, v := range slices.Backward(above) {
 			if v.path != "/" && !yield(v, nil) {
 				return
@@ -120,6 +122,7 @@ func (c *Conn) explainNotEmpty(ctx context.Context, path string, err error) erro
 			alive = append(alive, &Error{"rm", v.Path, fmt.Errorf("%w: session 0x%x", ErrRecreated, v.Stat.EphemeralOwner)})
 		}
 	}
+
 	if len(alive) > 0 {
 		return alive
 	}
@@ -151,6 +154,7 @@ func (d *bulkDeleter) unchangedTargets(ctx context.Context, entries []Entry) ite
 				yield(deleteTarget{}, err)
 				return
 			}
+
 			for i, e := range slices.Backward(batch) {
 				v := deleteTarget{path: e.Path, version: Any}
 				if e.Stat != nil {
@@ -181,6 +185,7 @@ func (d *bulkDeleter) currentStats(ctx context.Context, entries []Entry) ([]Foun
 		}
 		return seen, nil
 	}
+
 	paths := make([]string, len(entries))
 	for i, e := range entries {
 		paths[i] = e.Path

@@ -34,6 +34,7 @@ func (m afterMulti) Write(line []byte) (int, error) {
 func TestInterruptedRemoveReturnsNumberOfDeletedZnodes(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
+
 	servers, ctx := clustertest.Start(t, 1), t.Context()
 	c := dial(t, servers)
 	const total = 2000
@@ -42,11 +43,13 @@ func TestInterruptedRemoveReturnsNumberOfDeletedZnodes(t *testing.T) {
 		creates = append(creates, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: fmt.Sprintf("/big/%d", i), ACL: wire.WorldACL()}})
 	}
 	must.Get(c.Multi(ctx, creates))(t)
+
 	interrupted, interrupt := context.WithCancelCause(ctx)
 	reason := errors.New("interrupted")
 	traced, err := ops.Dial(ctx, ops.Config{Servers: []string{servers}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Trace: afterMulti(func() { interrupt(reason) })})
 	require.NoError(t, err)
 	defer traced.Close()
+
 	// After the interruption, Remove waits only one second for pending replies. The rate limit keeps each delete
 	// transaction small enough to finish in that time.
 	n, err := traced.Remove(interrupted, "/big", ops.RemoveOptions{Recursive: true, Rate: 500})
@@ -64,8 +67,10 @@ func TestRemoveContinuesAfterPermissionErrors(t *testing.T) {
 	}
 	must.Get(c.SetACL(ctx, "/a/kept", []wire.ACL{{Perms: wire.PermAll &^ wire.PermDelete, Scheme: "world", ID: "anyone"}}, ops.Any))(t)
 	defer c.SetACL(ctx, "/a/kept", wire.WorldACL(), ops.Any)
+
 	n, err := c.Remove(ctx, "/a", ops.RemoveOptions{Recursive: true})
 	assert.Equal(t, 2, n, "Remove /a: znodes deleted")
+
 	var kept ops.Failures
 	require.ErrorAs(t, err, &kept, "Remove /a")
 	require.Len(t, kept, 1, "Remove /a: znodes not deleted")
@@ -79,10 +84,13 @@ func TestConditionalDeleteKeepsZnodeModifiedAfterItWasListed(t *testing.T) {
 	for _, p := range []string{"/a", "/a/old", "/a/new"} {
 		must.Get(c.Create(ctx, p, nil, ops.CreateOptions{}))(t)
 	}
+
 	found := must.Get(c.List(ctx, []string{"/a"}, ops.ListOptions{Long: true}))(t)
 	must.Get(c.Set(ctx, "/a/new", []byte("1"), ops.Any))(t)
+
 	n, err := c.DeleteUnchanged(ctx, found, ops.RemoveOptions{})
 	assert.Equal(t, 1, n, "DeleteUnchanged: znodes deleted")
+
 	var kept ops.Failures
 	require.ErrorAs(t, err, &kept, "DeleteUnchanged: error type")
 	require.Len(t, kept, 1, "DeleteUnchanged: znodes not deleted")
@@ -111,9 +119,11 @@ func createWithChildren(t *testing.T, c *ops.Conn, path string, n int) []string 
 func TestRecursiveRemoveSucceedsWhenChildListExceedsMaxBuffer(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	c := dial(t, clustertest.Start(t, 1))
 	const children = 45_000 // at 100 bytes per name, the child list exceeds the server's jute.maxbuffer
 	createWithChildren(t, c, "/wide", children)
+
 	last := 0
 	n, err := c.Remove(t.Context(), "/wide", ops.RemoveOptions{Recursive: true, Progress: (*progressRecorder)(&last)})
 	assert.NoError(t, err, "Remove /wide")
@@ -123,6 +133,7 @@ func TestRecursiveRemoveSucceedsWhenChildListExceedsMaxBuffer(t *testing.T) {
 
 func TestRemoveContinuesAfterLostReply(t *testing.T) {
 	testkind.Slow(t)
+
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
 	createWithChildren(t, dial(t, servers), "/a", 5000)
@@ -131,6 +142,7 @@ func TestRemoveContinuesAfterLostReply(t *testing.T) {
 	for range 2 {
 		proxy.CutReply(wire.OpMulti)
 	}
+
 	n, err := c.Remove(ctx, "/a", ops.RemoveOptions{Recursive: true})
 	assert.NoError(t, err, "Remove /a")
 	assert.Equal(t, 5001, n, "Remove /a: znodes deleted")
@@ -143,10 +155,12 @@ func TestDeleteRetriedAfterLostReplyDoesNotRemoveRecreatedZnode(t *testing.T) {
 	other := dial(t, servers)
 	paths := createWithChildren(t, other, "/a", 3)
 	found := must.Get(other.List(ctx, []string{"/a"}, ops.ListOptions{Long: true}))(t)
+
 	proxy := wiretest.NewProxy(t, servers)
 	c := dial(t, proxy.Addr)
 	proxy.CutReply(wire.OpMulti)
 	caught, free := proxy.Catch(wire.OpMulti)
+
 	var n int
 	done := make(chan error, 1)
 	go func() {
@@ -154,12 +168,14 @@ func TestDeleteRetriedAfterLostReplyDoesNotRemoveRecreatedZnode(t *testing.T) {
 		n, err = c.DeleteUnchanged(ctx, found, ops.RemoveOptions{})
 		done <- err
 	}()
+
 	<-caught
 	proxy.Hold()
 	free()
 	testwait.Until(t, "the server has deleted the children", func() bool { return must.Get(other.Count(ctx, "/a"))(t) == 0 })
 	must.Get(other.Create(ctx, paths[1], nil, ops.CreateOptions{}))(t)
 	proxy.Release()
+
 	err := <-done
 	assert.Equal(t, 2, n, "DeleteUnchanged: znodes deleted")
 	var kept ops.Failures
@@ -185,11 +201,13 @@ func TestRecursiveRemoveFailsIfAnotherClientKeepsCreatingEphemeralChildren(t *te
 	servers, ctx := clustertest.Start(t, 1), t.Context()
 	owner := dial(t, servers)
 	must.Get(owner.Create(ctx, "/svc", nil, ops.CreateOptions{}))(t)
+
 	c, err := ops.Dial(ctx, ops.Config{Servers: []string{servers}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Trace: afterRead(func() {
 		_, _ = owner.Create(ctx, "/svc/alive-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}) // an error here would make the ErrRecreated assertion below fail
 	})})
 	require.NoError(t, err)
 	defer c.Close()
+
 	_, err = c.Remove(ctx, "/svc", ops.RemoveOptions{Recursive: true})
 	assert.ErrorIs(t, err, ops.ErrRecreated, "Remove /svc")
 	assert.ErrorContains(t, err, "rm /svc/alive-", "Remove /svc")

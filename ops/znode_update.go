@@ -17,10 +17,12 @@ func (c *Conn) Update(ctx context.Context, path string, edit func(data []byte, s
 		if err != nil {
 			return stat, err
 		}
+
 		data, err = edit(data, stat)
 		if err != nil {
 			return stat, wrapError("set", path, err)
 		}
+
 		stat, err = c.SetUnchanged(ctx, path, data, stat)
 		if !errors.Is(err, ErrBadVersion) || try == maxUpdateAttempts {
 			return stat, err

@@ -27,12 +27,14 @@ func TestUpdateRetriesWithNewValueIfZnodeIsRecreatedConcurrently(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	recreate(t, c, "/updated", "old")
+
 	_, err := c.Update(t.Context(), "/updated", func(data []byte, _ ops.Stat) ([]byte, error) {
 		if string(data) == "old" {
 			recreate(t, c, "/updated", "new")
 		}
 		return append(data, '!'), nil
 	})
+
 	data, _, _ := c.Get(t.Context(), "/updated")
 	assert.NoError(t, err, "Update of a recreated znode")
 	assert.Equal(t, "new!", string(data), "Update of a recreated znode: resulting value")

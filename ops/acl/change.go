@@ -79,6 +79,7 @@ func (c *change) run(ctx context.Context, conn *ops.Conn, version int32, edit Ed
 		if c.Err != nil || slices.Equal(c.newACL, c.ACL) {
 			return nil
 		}
+
 		var err error
 		c.Stat, err = conn.SetACL(ctx, c.path, c.newACL, c.Stat.Aversion)
 		if errors.Is(err, ops.ErrBadVersion) && try < maxChangeAttempts {
@@ -86,6 +87,7 @@ func (c *change) run(ctx context.Context, conn *ops.Conn, version int32, edit Ed
 				continue
 			}
 		}
+
 		var refused ops.Failures
 		if err := refused.Add(err); err != nil || len(refused) == 0 {
 			return err

@@ -20,6 +20,7 @@ func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 func TestEditingAnACLKeepsAnEntryThatWasAddedConcurrently(t *testing.T) {
 	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
 	must.Get(c.Create(ctx, "/a", nil, ops.CreateOptions{}))(t)
+
 	ours := wire.ACL{Perms: wire.PermRead, Scheme: "ip", ID: "127.0.0.1"}
 	theirs := wire.ACL{Perms: wire.PermRead, Scheme: "ip", ID: "127.0.0.2"}
 	edits := 0
@@ -30,7 +31,9 @@ func TestEditingAnACLKeepsAnEntryThatWasAddedConcurrently(t *testing.T) {
 		}
 		return append(slices.Clone(old), ours), err
 	}
+
 	must.Get(acl.Change(ctx, c, []string{"/a"}, ops.Any, edit, nil))(t)
+
 	got, _, err := c.ACL(ctx, "/a")
 	require.NoError(t, err)
 	assert.ElementsMatch(t, append(wire.WorldACL(), theirs, ours), got, "ACL after Change")

@@ -41,12 +41,14 @@ func Remove(identities []string) Edit {
 		remaining := slices.DeleteFunc(slices.Clone(old), func(e wire.ACL) bool {
 			return slices.ContainsFunc(identities, func(id string) bool { return matchesIdentity(e, id) })
 		})
+
 		for _, id := range identities {
 			bare := permissionsSuffix().ReplaceAllString(id, "")
 			if slices.ContainsFunc(remaining, func(e wire.ACL) bool { return matchesIdentity(e, bare) && strings.Contains(bare, ":") }) {
 				return nil, fmt.Errorf("%w: cannot remove individual permissions with '%s'; specify '%s' to remove the whole entry, or add the entry again with the permissions to keep", ops.ErrInvalidACL, id, bare)
 			}
 		}
+
 		if len(remaining) == 0 {
 			return nil, fmt.Errorf("%w: the ACL would have no entries left", ops.ErrInvalidACL)
 		}

@@ -25,6 +25,7 @@ func Explain(ctx context.Context, conn *ops.Conn, path string, identities []stri
 	if err != nil {
 		return nil, err
 	}
+
 	all := findPermits(path, own, allIdentities, []action{
 		{"read", wire.PermRead}, {"set", wire.PermWrite}, {"create children", wire.PermCreate},
 		{"delete children", wire.PermDelete}, {"change the ACL", wire.PermAdmin},
@@ -32,6 +33,7 @@ func Explain(ctx context.Context, conn *ops.Conn, path string, identities []stri
 	if path == "/" {
 		return all, nil
 	}
+
 	parentACL, _, err := conn.ACL(ctx, ops.Parent(path))
 	if err != nil {
 		return nil, err

@@ -40,6 +40,7 @@ func (i *importer) expandAuthScheme(acl []wire.ACL) []wire.ACL {
 	if !slices.ContainsFunc(acl, func(e wire.ACL) bool { return e.Scheme == "auth" }) {
 		return acl
 	}
+
 	var all []wire.ACL
 	for _, e := range acl {
 		if e.Scheme != "auth" || len(i.digestIdentities) == 0 {
@@ -66,6 +67,7 @@ func SameACL(a, b []wire.ACL) bool {
 		}
 		return x == y
 	}
+
 	covers := func(a, b []wire.ACL) bool {
 		return !slices.ContainsFunc(b, func(y wire.ACL) bool { return !slices.ContainsFunc(a, func(x wire.ACL) bool { return same(x, y) }) })
 	}

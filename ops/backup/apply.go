@@ -80,6 +80,7 @@ func (i *importer) commit(ctx context.Context, txn []sourceNode) error {
 	retryable := func(err error) bool {
 		return !errors.Is(err, ErrConflict) && (ops.Unanswered(err) || errors.Is(err, ops.ErrNodeExists) || errors.Is(err, ops.ErrBadVersion))
 	}
+
 	first := true
 	return ops.Retry(ctx, retryable, func() (err error) {
 		if !first {
@@ -88,6 +89,7 @@ func (i *importer) commit(ctx context.Context, txn []sourceNode) error {
 			}
 		}
 		first = false
+
 		var changed []ops.Entry
 		for _, n := range txn {
 			if t := i.tasks[n.index]; t.action == Change {
@@ -98,6 +100,7 @@ func (i *importer) commit(ctx context.Context, txn []sourceNode) error {
 		if err := verifyUnchanged(ctx, i.conn, changed, sameZnode); err != nil {
 			return err
 		}
+
 		return i.conn.Commit(ctx, i.writeOps(txn))
 	})
 }
@@ -109,10 +112,12 @@ func verifyUnchanged(ctx context.Context, c *ops.Conn, entries []ops.Entry, same
 	if len(entries) == 0 || dryrun.From(ctx) != nil { // a dry run cannot conflict
 		return nil
 	}
+
 	paths := make([]string, len(entries))
 	for k, e := range entries {
 		paths[k] = e.Path
 	}
+
 	if err := c.Sync(ctx, "/"); err != nil {
 		return err
 	}
@@ -120,6 +125,7 @@ func verifyUnchanged(ctx context.Context, c *ops.Conn, entries []ops.Entry, same
 	if err != nil {
 		return err
 	}
+
 	for k, f := range found {
 		if errors.Is(f.Err, ops.ErrNoNode) || (f.Err == nil && !same(*entries[k].Stat, f.Stat)) {
 			return &ops.Error{Op: "import", Path: paths[k], Err: ErrConflict}
@@ -147,10 +153,12 @@ func (i *importer) stillUnwritten(ctx context.Context, txn []sourceNode) ([]sour
 	if err := i.conn.Sync(ctx, i.root); err != nil { // a write whose reply was lost may still be in flight
 		return txn, err
 	}
+
 	found, err := i.compare(ctx, txn)
 	if err != nil {
 		return txn, err
 	}
+
 	var left []sourceNode
 	for k, n := range txn {
 		now, planned := found[k], i.tasks[n.index]
@@ -177,6 +185,7 @@ func (i *importer) finalizeACLs(ctx context.Context, batch []sourceNode) error {
 		if !i.hasTemporaryACL(n.Node, i.tasks[n.index]) {
 			return nil
 		}
+
 		return ops.Retry(ctx, ops.Unanswered, func() error {
 			acl, stat, err := i.conn.ACL(ctx, n.Path)
 			switch {
@@ -187,6 +196,7 @@ func (i *importer) finalizeACLs(ctx context.Context, batch []sourceNode) error {
 			case !SameACL(acl, i.temporaryACL(n.ACL)):
 				return nil // the ACL is already final, or another client has changed it
 			}
+
 			_, err = i.conn.SetACL(ctx, n.Path, n.ACL, stat.Aversion)
 			return err
 		})

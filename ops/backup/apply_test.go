@@ -34,6 +34,7 @@ func mutate(t *testing.T, c *ops.Conn, rng *rand.Rand, size int) {
 	ctx := t.Context()
 	top, err := c.Walk(ctx, "/r", ops.WalkOptions{})
 	require.NoError(t, err)
+
 	for i, e := range top.Flat() {
 		switch rng.IntN(12) {
 		case 0:
@@ -66,17 +67,21 @@ func assertMatchesTree(t *testing.T, c *ops.Conn, tree backup.Tree) {
 
 func TestRestoringBackupRevertsAllChanges(t *testing.T) {
 	testkind.Slow(t)
+
 	seed := uint64(clustertest.EnvInt(t, "BACKUP_SEED", 1))
 	rng := rand.New(rand.NewPCG(seed, 1))
 	_, c := startWithAuth(t, alice)
 	randomTree(t, c, rng, 300)
+
 	file, err := backup.OpenFile(bytes.NewReader(export(t, c, "/r", backup.ExportOptions{})))
 	require.NoError(t, err)
+
 	dir := filepath.Join(t.TempDir(), "f")
 	must.Get(backup.WriteFolder(t.Context(), dir, file, nil))(t)
 	f, err := folder.Open(dir)
 	require.NoError(t, err)
 	defer f.Close()
+
 	for range 3 {
 		for _, tree := range []backup.Tree{file, backup.OpenFolder(f, "")} {
 			mutate(t, c, rng, 1)
@@ -91,23 +96,27 @@ func TestRestoringBackupRevertsAllChanges(t *testing.T) {
 // The test cancels each import attempt at its second write, as if the program had been killed.
 func TestRepeatedlyInterruptedImportEventuallyRestoresTheWholeTree(t *testing.T) {
 	testkind.Slow(t)
+
 	rng := rand.New(rand.NewPCG(2, 0))
 	servers, c := startWithAuth(t, alice)
 	randomTree(t, c, rng, 100)
 	for range 3 {
 		mutate(t, c, rng, 120<<10)
 	}
+
 	file, err := backup.OpenFile(bytes.NewReader(export(t, c, "/r", backup.ExportOptions{})))
 	require.NoError(t, err)
 	for range 3 {
 		mutate(t, c, rng, 120<<10)
 	}
+
 	proxy := wiretest.NewProxy(t, servers)
 	attempts := 1
 	for !applyUntilSecondWrite(t, proxy, file) {
 		attempts++
 	}
 	t.Logf("%d attempts", attempts)
+
 	assert.GreaterOrEqual(t, attempts, 5, "attempts needed; too few means that Apply was hardly interrupted")
 	assertMatchesTree(t, c, file)
 }
@@ -119,6 +128,7 @@ func applyUntilSecondWrite(t *testing.T, proxy *wiretest.Proxy, tree backup.Tree
 	c := dial(t, proxy.Addr, alice)
 	ctx, kill := context.WithCancel(t.Context())
 	killed := make(chan struct{})
+
 	first, freeFirst := holdNextWrite(proxy)
 	go func() { // the goroutine exits when ctx is cancelled
 		defer close(killed)
@@ -137,6 +147,7 @@ func applyUntilSecondWrite(t *testing.T, proxy *wiretest.Proxy, tree backup.Tree
 		case <-ctx.Done():
 		}
 	}()
+
 	_, err := backup.Apply(ctx, c, tree, exact)
 	_ = c.Close()
 	kill()
@@ -149,6 +160,7 @@ func holdNextWrite(proxy *wiretest.Proxy) (caught <-chan struct{}, free func()) 
 	caughtOne := make(chan struct{}, 5)
 	var all []func()
 	freed := make(chan struct{})
+
 	for _, op := range []wire.Op{wire.OpMulti, wire.OpCreate, wire.OpSetData, wire.OpSetACL, wire.OpDelete} {
 		got, free := proxy.Catch(op)
 		all = append(all, free)
@@ -160,6 +172,7 @@ func holdNextWrite(proxy *wiretest.Proxy) (caught <-chan struct{}, free func()) 
 			}
 		}()
 	}
+
 	return caughtOne, sync.OnceFunc(func() {
 		close(freed)
 		for _, free := range all {
@@ -176,13 +189,16 @@ func TestImportReportsConflictInsteadOfOverwritingConcurrentWrites(t *testing.T)
 	ctx := t.Context()
 	file, err := backup.OpenFile(bytes.NewReader(export(t, c, "/r", backup.ExportOptions{})))
 	require.NoError(t, err)
+
 	for _, path := range []string{"/r/a", "/r/b"} {
 		must.Get(c.Set(ctx, path, []byte("old"), ops.Any))(t)
 	}
 	create(t, c, "/r/extra", "old")
+
 	plan, err := backup.NewPlan(ctx, dial(t, servers, alice), file, exact)
 	require.NoError(t, err)
 	must.Get(c.Set(ctx, "/r/b", []byte("theirs"), ops.Any))(t)
+
 	err = plan.Run(ctx)
 	assert.ErrorIs(t, err, backup.ErrConflict, "Run error after a concurrent write to /r/b")
 	assert.ErrorContains(t, err, "/r/b", "Run error after a concurrent write to /r/b")
@@ -191,6 +207,7 @@ func TestImportReportsConflictInsteadOfOverwritingConcurrentWrites(t *testing.T)
 		assert.NoError(t, err, "Get, %s", path)
 		assert.Equal(t, want, string(data), "Get, %s", path)
 	}
+
 	// The import deletes znodes that are missing from the backup. If such a znode is modified after the import was
 	// planned, the import must report a conflict instead of deleting the znode.
 	plan, err = backup.NewPlan(ctx, c, file, exact)
@@ -199,6 +216,7 @@ func TestImportReportsConflictInsteadOfOverwritingConcurrentWrites(t *testing.T)
 	err = plan.Run(ctx)
 	assert.ErrorIs(t, err, backup.ErrConflict, "Run error after a concurrent write to a znode to be pruned")
 	assert.ErrorContains(t, err, "/r/extra", "Run error after a concurrent write to a znode to be pruned")
+
 	must.Get(backup.Apply(ctx, c, file, exact))(t)
 	assertMatchesTree(t, c, file)
 }
@@ -215,10 +233,12 @@ func TestImportDoesNotDeleteEphemeralZnodes(t *testing.T) {
 
 func TestConcurrentImportsOfTheSameBackupBothSucceed(t *testing.T) {
 	testkind.Slow(t)
+
 	rng := rand.New(rand.NewPCG(3, 0))
 	servers, c := startWithAuth(t, alice)
 	randomTree(t, c, rng, 200)
 	file := export(t, c, "/r", backup.ExportOptions{})
+
 	for range 5 {
 		mutate(t, c, rng, 1)
 		done := make(chan error)
@@ -232,6 +252,7 @@ func TestConcurrentImportsOfTheSameBackupBothSucceed(t *testing.T) {
 				done <- err
 			}()
 		}
+
 		for range 2 {
 			require.NoError(t, <-done)
 		}
@@ -249,13 +270,16 @@ func TestImportFailsIfBackupIsEditedMidway(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "a"), []byte(text), 0o600))
 	}
 	edit("reviewed")
+
 	f, err := folder.Open(dir)
 	require.NoError(t, err)
 	defer f.Close()
 	plan, err := backup.NewPlan(t.Context(), c, backup.OpenFolder(f, "/r"), exact)
 	require.NoError(t, err)
+
 	edit("other")
 	assert.ErrorIs(t, plan.Run(t.Context()), backup.ErrEdited, "Run error after the source file was edited")
+
 	_, exists, err := c.Exists(t.Context(), "/r/a")
 	assert.NoError(t, err, "Exists /r/a")
 	assert.False(t, exists, "Exists /r/a")
@@ -263,10 +287,12 @@ func TestImportFailsIfBackupIsEditedMidway(t *testing.T) {
 
 func TestImportSucceedsForManyZnodesWithLongPathsOrLongACLs(t *testing.T) {
 	testkind.Slow(t)
+
 	acl := "'world:anyone:cdrwa'"
 	for i := range 30 {
 		acl += fmt.Sprintf(", 'digest:user%d:RYbu6l5aZwqon8VWmkcGvezdzfc=:r'", i)
 	}
+
 	for name, record := range map[string]string{
 		"paths": "path: /r/%04d" + strings.Repeat("x", 1200),
 		"ACLs":  "{path: /r/%04d, acl: [" + acl + "]}",
@@ -277,6 +303,7 @@ func TestImportSucceedsForManyZnodesWithLongPathsOrLongACLs(t *testing.T) {
 			for i := range 900 {
 				records = append(records, fmt.Sprintf(record, i))
 			}
+
 			n, err := backup.Apply(t.Context(), c, treeOf(t, records...), exact)
 			require.NoError(t, err, "Apply")
 			require.Equal(t, len(records), n[backup.Create], "Apply: znodes created")

@@ -46,6 +46,7 @@ func startWithAuth(t *testing.T, who ops.Auth) (servers string, c *ops.Conn) {
 	t.Helper()
 	servers = clustertest.Start(t, 1)
 	c = dial(t, servers, who)
+
 	t.Cleanup(func() {
 		ctx := context.Background() // t.Context is already cancelled when cleanups run
 		names, _, err := c.Children(ctx, "/")
@@ -77,6 +78,7 @@ func nodes(t *testing.T, file []byte) (all []backup.Node) {
 	r, err := backup.NewReader(bytes.NewReader(file))
 	require.NoError(t, err, "opening the export %q", file)
 	defer r.Close()
+
 	for {
 		n, err := r.Next()
 		if errors.Is(err, io.EOF) {
@@ -105,6 +107,7 @@ func randomTree(t *testing.T, c *ops.Conn, rng *rand.Rand, n int) {
 		{own[0], {Perms: wire.PermRead | wire.PermWrite, Scheme: "ip", ID: "10.0.0.0/8"}},
 		{own[0], {Scheme: "world", ID: "anyone"}}, // the world:anyone entry grants no permissions
 	}
+
 	paths := []string{"/r"}
 	create(t, c, "/r", "root")
 	for i := range n {
@@ -125,6 +128,7 @@ func TestExportImportRoundTrip(t *testing.T) {
 	randomTree(t, c, rand.New(rand.NewPCG(seed, 0)), 400)
 	want := nodes(t, export(t, c, "/r", backup.ExportOptions{}))
 	require.Len(t, want, 401, "exported znodes")
+
 	for name, format := range formats {
 		t.Run(name, func(t *testing.T) {
 			file := export(t, c, "/r", backup.ExportOptions{Format: format})
@@ -132,17 +136,20 @@ func TestExportImportRoundTrip(t *testing.T) {
 				if o.Path == "" {
 					must.Get(c.Remove(t.Context(), "/r", ops.RemoveOptions{Recursive: true}))(t)
 				}
+
 				counts, err := backup.Import(t.Context(), c, bytes.NewReader(file), o)
 				require.NoError(t, err, "Import")
 				require.Equal(t, len(want), counts[backup.Create], "Import: znodes created")
 				if o.Path == "" {
 					o.Path = "/r"
 				}
+
 				got := nodes(t, export(t, c, o.Path, backup.ExportOptions{}))
 				for i := range got {
 					got[i].Path = "/r" + strings.TrimPrefix(got[i].Path, o.Path)
 				}
 				require.Equal(t, want, got, "znodes after Import, seed %d", seed)
+
 				counts, err = backup.Import(t.Context(), c, bytes.NewReader(file), o)
 				require.NoError(t, err, "second Import")
 				assert.Equal(t, len(want), counts[backup.Keep], "second Import: znodes left unchanged")
@@ -157,20 +164,24 @@ func TestImportChangesExistingZnodesOnlyWithOverwriteOption(t *testing.T) {
 		create(t, c, path, "old")
 	}
 	file := export(t, c, "/a", backup.ExportOptions{Format: backup.Format{YAML: true}})
+
 	ctx := t.Context()
 	must.Get(c.Remove(ctx, "/a/b", ops.RemoveOptions{}))(t)
 	must.Get(c.Set(ctx, "/a/c", []byte("new"), ops.Any))(t)
 	must.Get(c.SetACL(ctx, "/a/d", c.Identities(), ops.Any))(t)
+
 	before := c.Seen()
 	_, err := backup.Import(ctx, c, bytes.NewReader(file), backup.ImportOptions{})
 	assert.ErrorIs(t, err, ops.ErrNodeExists, "Import error without Overwrite")
 	assert.EqualError(t, err, "/a/c and 1 more znode exist and differ from the file", "Import error without Overwrite")
 	assert.Equal(t, before, c.Seen(), "last zxid after the rejected Import")
+
 	want := backup.Counts{backup.Keep: 2, backup.Create: 1, backup.Change: 2}
 	counts, err := backup.Import(ctx, c, bytes.NewReader(file), backup.ImportOptions{Overwrite: true, DryRun: true})
 	require.NoError(t, err, "dry run of Import")
 	assert.Equal(t, want, counts, "action counts of the dry run")
 	assert.Equal(t, before, c.Seen(), "last zxid after the dry run")
+
 	counts, err = backup.Import(ctx, c, bytes.NewReader(file), backup.ImportOptions{Overwrite: true})
 	assert.NoError(t, err, "Import with Overwrite")
 	assert.Equal(t, want, counts, "action counts of Import with Overwrite")
@@ -185,6 +196,7 @@ func importWithWriteLimit(t *testing.T, server string, file []byte, writes int, 
 	importer := dial(t, proxy.Addr, bob)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
+
 	caught, free := holdNextWrite(proxy)
 	defer func() { free() }()
 	done := make(chan error, 1)
@@ -192,6 +204,7 @@ func importWithWriteLimit(t *testing.T, server string, file []byte, writes int, 
 		_, err := backup.Import(ctx, importer, bytes.NewReader(file), backup.ImportOptions{})
 		done <- err
 	}()
+
 	for passed := 0; ; passed++ {
 		select {
 		case err := <-done:
@@ -199,6 +212,7 @@ func importWithWriteLimit(t *testing.T, server string, file []byte, writes int, 
 			return true
 		case <-caught:
 		}
+
 		beforeWrite()
 		if passed == writes {
 			break
@@ -207,10 +221,12 @@ func importWithWriteLimit(t *testing.T, server string, file []byte, writes int, 
 		caught, free = holdNextWrite(proxy)
 		pass()
 	}
+
 	cancel()
 	proxy.Close()
 	proxy.Sever()
 	require.Error(t, <-done, "Import with a dropped write")
+
 	// Let the importer reconnect and call Sync, so that all writes of the cancelled import finish before the next
 	// import starts.
 	free()
@@ -224,12 +240,14 @@ func importWithWriteLimit(t *testing.T, server string, file []byte, writes int, 
 // unauthenticated client tries to read the protected znodes.
 func TestInterruptedImportNeverMakesProtectedZnodesWorldReadable(t *testing.T) {
 	testkind.Slow(t)
+
 	servers, c := startWithAuth(t, alice)
 	create(t, c, "/s", "", c.Identities()...)
 	for i := range 300 {
 		create(t, c, fmt.Sprintf("/s/%03d", i), "secret", c.Identities()...)
 	}
 	create(t, c, "/s/000/deep", "secret", c.Identities()...)
+
 	file := export(t, c, "/s", backup.ExportOptions{})
 	want := nodes(t, file)
 	must.Get(c.Remove(t.Context(), "/s", ops.RemoveOptions{Recursive: true}))(t)
@@ -239,6 +257,7 @@ func TestInterruptedImportNeverMakesProtectedZnodesWorldReadable(t *testing.T) {
 	for _, n := range want {
 		paths = append(paths, n.Path)
 	}
+
 	interruptions, denied := 0, 0
 	tryToRead := func() {
 		found, err := spy.ReadAll(t.Context(), paths, ops.Want{Data: true})
@@ -252,10 +271,12 @@ func TestInterruptedImportNeverMakesProtectedZnodesWorldReadable(t *testing.T) {
 			}
 		}
 	}
+
 	for writes := 1; !importWithWriteLimit(t, servers, file, writes, tryToRead); writes *= 3 {
 		interruptions++
 		tryToRead()
 	}
+
 	assert.GreaterOrEqual(t, interruptions, 2, "number of interrupted imports")
 	assert.NotZero(t, denied, "number of denied reads")
 	assert.Equal(t, want, nodes(t, export(t, c, "/s", backup.ExportOptions{})), "znodes after the resumed import")
@@ -282,6 +303,7 @@ func TestExportRecordsWhetherSubtreeChangedWhileBeingRead(t *testing.T) {
 	for _, path := range []string{"/s", "/s/a", "/s/b"} {
 		create(t, c, path, "old")
 	}
+
 	ctx := t.Context()
 	for name, change := range map[string]func() error{
 		"nothing":  func() error { return nil },
@@ -293,6 +315,7 @@ func TestExportRecordsWhetherSubtreeChangedWhileBeingRead(t *testing.T) {
 		w := &hookWriter{once: func() {
 			assert.NoError(t, change(), "changing a znode during the export")
 		}}
+
 		want := name == "nothing" || name == "outside"
 		s, err := backup.Export(ctx, c, "/s", w, backup.ExportOptions{Stable: true})
 		require.NoError(t, err, "Export /s, %s", name)
@@ -307,18 +330,22 @@ func TestImportRejectsACLWithRedactedPasswordHash(t *testing.T) {
 	servers, c := startWithAuth(t, alice)
 	create(t, c, "/h", "")
 	create(t, c, "/h/a", "x", wire.ACL{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}, c.Identities()[0])
+
 	var b bytes.Buffer
 	s, err := backup.Export(t.Context(), dial(t, servers), "/h", &b, backup.ExportOptions{})
 	require.NoError(t, err, "Export without ADMIN permission")
 	require.Equal(t, 1, s.Hidden, "Export without ADMIN permission: Hidden")
 	require.Contains(t, b.String(), "digest:alice:x:cdrwa", "Export without ADMIN permission: exported ACL")
+
 	counts, err := backup.Import(t.Context(), c, bytes.NewReader(b.Bytes()), backup.ImportOptions{})
 	require.NoError(t, err, "Import onto the existing znodes")
 	assert.Equal(t, 2, counts[backup.Keep], "Import onto the existing znodes: znodes left unchanged")
+
 	o := backup.ImportOptions{Path: "/new"}
 	_, err = backup.Import(t.Context(), c, bytes.NewReader(b.Bytes()), o)
 	assert.ErrorIs(t, err, backup.ErrHidden, "Import error for a redacted password hash")
 	assert.Len(t, clustertest.Children(t, c, "/"), 2, "children of / after the rejected Import")
+
 	o.MapACL = func(acl []wire.ACL) []wire.ACL {
 		for i := range acl {
 			if acl[i].ID == "alice:x" {
@@ -350,15 +377,18 @@ func TestRootExportOmitsSystemZnodes(t *testing.T) {
 	c := dial(t, clustertest.Start(t, 1))
 	create(t, c, "/a", "x")
 	must.Get(c.Create(t.Context(), "/a/e", nil, ops.CreateOptions{Ephemeral: true}))(t)
+
 	file := export(t, c, "/", backup.ExportOptions{})
 	got := nodes(t, file)
 	require.Len(t, got, 2, "exported znodes")
 	assert.Equal(t, "/", got[0].Path, "exported znodes: Path")
 	assert.Equal(t, "/a", got[1].Path, "exported znodes: Path")
+
 	file = export(t, c, "/", backup.ExportOptions{Ephemerals: true})
 	got = nodes(t, file)
 	require.Len(t, got, 3, "exported znodes, including ephemerals")
 	assert.True(t, got[2].Ephemeral, "exported znodes, including ephemerals: Ephemeral")
+
 	counts, err := backup.Import(t.Context(), c, bytes.NewReader(file), backup.ImportOptions{Path: "/copy"})
 	assert.NoError(t, err, "Import")
 	assert.Equal(t, backup.Counts{backup.Create: 2, backup.Ephemeral: 1}, counts, "Import: action counts")
@@ -376,13 +406,16 @@ func TestRepeatedImportSucceedsEvenIfImportedZnodesAreUnreadable(t *testing.T) {
 	create(t, c, "/s/a", "secret", c.Identities()...)
 	file := export(t, c, "/s", backup.ExportOptions{})
 	must.Get(c.Remove(t.Context(), "/s", ops.RemoveOptions{Recursive: true}))(t)
+
 	importer, known := dial(t, servers, bob), memory{}
 	runImport := func() (backup.Counts, error) {
 		return backup.Import(t.Context(), importer, bytes.NewReader(file), backup.ImportOptions{Memory: known})
 	}
+
 	n, err := runImport()
 	require.NoError(t, err, "Import")
 	require.Equal(t, 2, n[backup.Create], "Import: znodes created")
+
 	if _, _, err := importer.Exists(t.Context(), "/s/a"); errors.Is(err, ops.ErrNoAuth) {
 		// Some server versions deny an "exists" request on an unreadable znode. Without the Stat, a second import
 		// cannot tell whether the znode has changed since the first import.
@@ -394,9 +427,11 @@ func TestRepeatedImportSucceedsEvenIfImportedZnodesAreUnreadable(t *testing.T) {
 		assert.ErrorIs(t, err, ops.ErrNoAuth, "Import with Overwrite")
 		return
 	}
+
 	n, err = runImport()
 	require.NoError(t, err, "second Import")
 	assert.Equal(t, 2, n[backup.Keep], "znodes left unchanged by the second Import")
+
 	must.Get(c.Set(t.Context(), "/s/a", []byte("SECRET"), ops.Any))(t)
 	n, err = runImport()
 	var unread ops.Failures

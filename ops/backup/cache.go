@@ -39,6 +39,7 @@ func (t *cachedTree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 			}
 			return
 		}
+
 		t.nodes, t.bytes = nil, 0
 		for n, err := range t.File.Nodes(ctx) {
 			t.addToCache(n)

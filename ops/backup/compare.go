@@ -25,6 +25,7 @@ func (i *importer) compare(ctx context.Context, batch []sourceNode) ([]compariso
 	for k, n := range batch {
 		paths[k] = n.Path
 	}
+
 	found, err := i.conn.ReadAll(ctx, paths, ops.Want{Data: true})
 	if err != nil {
 		return nil, err
@@ -33,6 +34,7 @@ func (i *importer) compare(ctx context.Context, batch []sourceNode) ([]compariso
 	if err != nil {
 		return nil, err
 	}
+
 	all := make([]comparison, len(batch))
 	err = await.ForEach(ctx, len(batch), func(ctx context.Context, k int) (err error) {
 		all[k], err = i.compareNode(ctx, batch[k].Node, found[k], acls[k])
@@ -51,6 +53,7 @@ func (i *importer) readACLs(ctx context.Context, batch []sourceNode, found []ops
 			paths, at = append(paths, n.Path), append(at, k)
 		}
 	}
+
 	some, err := i.conn.ACLs(ctx, paths)
 	all := make([]ops.FoundACL, len(batch))
 	for k, acl := range some {

@@ -24,10 +24,12 @@ type Counters struct {
 func CountersOf(path string, f ops.Found) Counters {
 	var c Counters
 	childless := f.Stat.NumChildren == 0
+
 	// An empty queue must also continue its numbering.
 	if childless || slices.ContainsFunc(f.Children, sequence.HasSuffix) {
 		c.Sequence = sequence.Next(f.Stat)
 	}
+
 	// Detect znodes whose version serves as a shared counter. Package recipes/counter increments the version
 	// by writing null data, and other clients do so by writing empty data. An empty value could also be a
 	// parent that a user has cleared, so it counts only for a childless znode.
@@ -89,6 +91,7 @@ func raiseCounters(ctx context.Context, c *ops.Conn, path string, want Counters,
 				}
 			}
 			repeated = true
+
 			steps, left, err := advanceOnce(ctx, c, path, want)
 			if err == nil {
 				done = steps == left
@@ -116,6 +119,7 @@ func advanceOnce(ctx context.Context, c *ops.Conn, path string, want Counters) (
 	if err != nil {
 		return steps, left, err
 	}
+
 	left = want.minus(Counters{Sequence: sequence.Next(stat), Version: int64(uint32(stat.Version))})
 	room := min(maxAdvanceTxnBytes, c.MaxBuffer()/2)
 	opBytes := 50 + len(c.Absolute(path))

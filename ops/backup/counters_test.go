@@ -33,12 +33,15 @@ func TestImportRestoresExactSequenceAndVersionNumbersDespiteLostReplies(t *testi
 	proxy := wiretest.NewProxy(t, servers)
 	importer := dial(t, proxy.Addr, alice)
 	tree := treeOf(t, "path: /r\nsequence: 2000\nversion: 1500")
+
 	proxy.CutReply(wire.OpMulti)
 	proxy.CutReply(wire.OpMulti)
+
 	for range 2 {
 		must.Get(backup.Apply(t.Context(), importer, tree, backup.ImportOptions{}))(t)
 		assertCounters(t, c, "/r", backup.Counters{Sequence: 2000, Version: 1500})
 	}
+
 	assert.LessOrEqual(t, proxy.Peek()[wire.OpMulti], 20, "number of transactions")
 }
 
@@ -54,11 +57,13 @@ func TestImportFailsOrWarnsWhenASequenceNumberIsTooHighToRestore(t *testing.T) {
 	tree := treeOf(t, "path: /r", "path: /r/idle\nsequence: 2000000000", "path: /r/q\nsequence: 51", "path: /r/q/n-0000000003")
 	var warnings []string
 	o := backup.ImportOptions{MaxAdvance: 49, OnMessage: func(s string) { warnings = append(warnings, s) }}
+
 	_, err := backup.Apply(t.Context(), c, tree, o)
 	require.ErrorIs(t, err, backup.ErrCounters, "Apply error for a counter above MaxAdvance")
 	_, exists, err := c.Exists(t.Context(), "/r")
 	require.NoError(t, err, "Exists /r after the rejected Apply")
 	require.False(t, exists, "Exists /r after the rejected Apply")
+
 	o.MaxAdvance = 50
 	_, err = backup.Apply(t.Context(), c, tree, o)
 	require.NoError(t, err, "Apply")
@@ -79,14 +84,18 @@ func TestImportAndMoveFailIfZnodeIsRecreatedConcurrently(t *testing.T) {
 	_, c := startWithAuth(t, alice)
 	ctx := t.Context()
 	create(t, c, "/r", "old")
+
 	plan, err := backup.NewPlan(ctx, c, treeOf(t, "path: /r\ndata: wanted"), exact)
 	require.NoError(t, err)
+
 	file, err := os.Create(filepath.Join(t.TempDir(), "snapshot"))
 	require.NoError(t, err)
 	defer file.Close()
 	move, err := backup.NewMove(ctx, c, "/r", file, nil)
 	require.NoError(t, errors.Join(err, c.Delete(ctx, "/r", ops.Any)))
+
 	create(t, c, "/r", "theirs")
+
 	_, err = move.AtOnce(ctx, "/moved")
 	assert.ErrorIs(t, err, backup.ErrConflict, "moving a recreated znode")
 	assert.ErrorIs(t, plan.Run(ctx), backup.ErrConflict, "overwriting a recreated znode")
@@ -97,6 +106,7 @@ func TestImportAndMoveFailIfZnodeIsRecreatedConcurrently(t *testing.T) {
 func TestExportSavesSequenceAndVersionOnlyForZnodesThatGenerateIDs(t *testing.T) {
 	value := []byte("v")
 	parent := ops.Stat{Version: 2, Cversion: 5, NumChildren: 1}
+
 	for path, test := range map[string]struct {
 		found ops.Found
 		want  backup.Counters
@@ -124,7 +134,9 @@ func TestImportRestoresSequenceNumberEvenIfItSkipsAHugeDataVersion(t *testing.T)
 {"path":"/app/q/item-0000000003"}
 {"end":5}
 `
+
 	must.Get(backup.Import(t.Context(), c, strings.NewReader(file), backup.ImportOptions{MaxAdvance: 5, SkipCostlyCounters: true}))(t)
+
 	made, err := c.Create(t.Context(), "/app/q/item-", nil, ops.CreateOptions{Sequential: true})
 	assert.NoError(t, err, "Create /app/q/item-")
 	assert.Equal(t, "/app/q/item-0000000005", made, "Create /app/q/item-: created path")

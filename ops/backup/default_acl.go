@@ -17,6 +17,7 @@ func (i *importer) withResolvedACL(ctx context.Context, n Node) (_ Node, err err
 		i.recordInheritance(n.Path, inheritance{acl: n.ACL})
 		return n, nil
 	}
+
 	n.usesDefaultACL = true
 	if !i.conn.CopiesParentACL() {
 		n.ACL, err = i.conn.DefaultACL(ctx, n.Path)
@@ -81,6 +82,7 @@ func (i *importer) inheritedACL(ctx context.Context, path string) inheritance {
 	if known {
 		return inherited
 	}
+
 	if path != i.root && parent != path {
 		inherited = i.inheritedACL(ctx, parent)
 		if !inherited.missing {
@@ -91,6 +93,7 @@ func (i *importer) inheritedACL(ctx context.Context, path string) inheritance {
 			inherited.missing = !exists && err == nil
 		}
 	}
+
 	if !inherited.missing {
 		inherited.acl, inherited.err = i.conn.DefaultACL(ctx, path)
 	}
@@ -107,6 +110,7 @@ func (i *importer) checkNewACL(ctx context.Context, n sourceNode, t task) error 
 	if n.usesDefaultACL || i.firstUnrestricted != "" || !isUnrestricted(n.ACL) {
 		return n.aclErr
 	}
+
 	if !i.conn.CopiesParentACL() {
 		if acl, _ := i.conn.DefaultACL(ctx, n.Path); !isUnrestricted(acl) { // cannot fail, since it sends no request
 			i.firstUnrestricted = n.Path

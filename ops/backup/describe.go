@@ -42,6 +42,7 @@ func (d Difference) Describe() Description {
 	default:
 		s.Diff, s.Note = describeData(d.A.Data, d.B.Data)
 	}
+
 	s.Diff = append(s.Diff, d.aclLines()...)
 	return s
 }
@@ -53,6 +54,7 @@ func (d Difference) DescribeMeaning(ignore Ignore, fields []string) (s Descripti
 	if d.A == nil || d.B == nil || d.isOmitted() {
 		return d.Describe(), true
 	}
+
 	s = Description{Action: "change", Path: d.Path}
 	if !ignore.sameData(d.A.Data, d.B.Data) {
 		lines, isJSON := jsondiff.Diff(d.A.Data, d.B.Data)
@@ -63,6 +65,7 @@ func (d Difference) DescribeMeaning(ignore Ignore, fields []string) (s Descripti
 			differs = true
 		}
 	}
+
 	if !ignore.ACL {
 		s.Diff = append(s.Diff, d.aclLines()...)
 	}
@@ -80,6 +83,7 @@ func describeData(before, after []byte) (lines []string, note string) {
 	case bytes.Equal(unix(before), unix(after)):
 		return nil, noteLineEndings
 	}
+
 	lines = watch.Diff(before, after)
 	if len(lines) == 0 {
 		return nil, noteJSONFormat

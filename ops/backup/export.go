@@ -61,6 +61,7 @@ func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o Export
 	if o.Stable {
 		tree.onVisit = e.firstScan.add
 	}
+
 	err := e.writeFile(ctx, Without(tree, Ignore{Counters: o.NoCounters}), w, o.Format, func() error {
 		e.denied = tree.Denied
 		if !o.Stable {
@@ -87,6 +88,7 @@ func (e *exporter) writeFile(ctx context.Context, t Tree, w io.Writer, f Format,
 	if err != nil {
 		return err
 	}
+
 	err = out.writeRecord(headerRecord(t, e.chroot))
 	if err == nil {
 		err = e.writeNodes(out, withProgress(t.Nodes(ctx), e.progress, "exported"))
@@ -132,6 +134,7 @@ func (e *exporter) checkStable(ctx context.Context, patterns []string) error {
 	if err != nil {
 		return err
 	}
+
 	second := newFingerprint()
 	for v, err := range withProgress(e.conn.Scan(ctx, e.root, ops.ScanOptions{Stat: true}), e.progress, "verified") {
 		if errors.Is(err, ops.ErrNoNode) {
@@ -145,6 +148,7 @@ func (e *exporter) checkStable(ctx context.Context, patterns []string) error {
 			second.add(v)
 		}
 	}
+
 	e.Summary.Stable = string(second.Sum(nil)) == string(e.firstScan.Sum(nil)) && len(e.denied) == 0
 	return nil
 }

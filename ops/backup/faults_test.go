@@ -29,10 +29,12 @@ func (f traceFunc) Write(line []byte) (int, error) { f(string(line)); return len
 func TestExportAndImportRestoreTheTreeDespiteServerCrashes(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
+
 	zk, ctx := clustertest.New(t, clustertest.Size(3)), t.Context()
 	c := dial(t, zk.Servers(), alice)
 	original := binaryTree(t, clustertest.EnvInt(t, "BACKUP_ZNODES", 3000), ops.FormatACL(c.Identities()[0]))
 	must.Get(backup.Apply(ctx, c, original, exact))(t)
+
 	var file bytes.Buffer
 	withCrash(t, zk, "multiRead", func(c *ops.Conn) error {
 		s, err := backup.Export(ctx, c, "/r", &file, backup.ExportOptions{Stable: true, Format: backup.Format{Zstd: true}})
@@ -41,15 +43,18 @@ func TestExportAndImportRestoreTheTreeDespiteServerCrashes(t *testing.T) {
 		}
 		return err
 	})
+
 	withCrash(t, zk, "multi", func(c *ops.Conn) error {
 		_, err := c.Remove(ctx, "/r", ops.RemoveOptions{Recursive: true})
 		return err
 	})
+
 	withCrash(t, zk, "multi", func(c *ops.Conn) error {
 		n, err := backup.Import(ctx, c, bytes.NewReader(file.Bytes()), backup.ImportOptions{})
 		assert.LessOrEqual(t, n[backup.Keep], 0, "znodes that survived the deletion")
 		return err
 	})
+
 	withCrash(t, zk, "getACL", func(c *ops.Conn) error {
 		for d, err := range backup.Diff(ctx, original, &backup.Subtree{Conn: c, Path: "/r"}, backup.Ignore{}, nil) {
 			return fmt.Errorf("%s differs: %v", d.Path, err)
@@ -91,6 +96,7 @@ func withCrash(t *testing.T, zk *clustertest.Ensemble, op string, work func(*ops
 	})
 	require.NoError(t, err)
 	defer c.Close()
+
 	done := make(chan error, 1)
 	go func() { done <- work(c) }()
 	select {
@@ -98,6 +104,7 @@ func withCrash(t *testing.T, zk *clustertest.Ensemble, op string, work func(*ops
 	case err := <-done:
 		t.Fatalf("the operation returned %v, want it to send a %s request first", err, op)
 	}
+
 	zk.Kill("all")
 	close(killed)
 	zk.Start("all")

@@ -56,6 +56,7 @@ func foreignDecoder(in io.Reader, limit *limitedReader, compressed bool) func(*r
 				return err
 			}
 		}
+
 		if len(all) == 0 {
 			return io.EOF
 		}
@@ -75,6 +76,7 @@ func readForeign(dec *json.Decoder, limit *limitedReader, compressed bool) ([]re
 	if _, err := dec.Token(); err != nil { // skip the opening brace
 		return nil, err
 	}
+
 	for dec.More() {
 		limit.bytesRead = 0
 		if compressed && dec.InputOffset()+int64(len(all))*recordBytes > maxDecompressedBytes {
@@ -123,6 +125,7 @@ func (n *foreignNode) record(path string) (record, error) {
 	if n.Content.present == n.Data.present {
 		return record{}, fmt.Errorf(`%s needs either a "content" field (zk_shell format) or a "data" field (zoocreeper format)`, path)
 	}
+
 	data := n.Content.bytes
 	if n.Data.present {
 		data = n.Data.bytes
@@ -131,6 +134,7 @@ func (n *foreignNode) record(path string) (record, error) {
 	if len(data) == 0 {
 		node.Version = int64(uint32(n.Version))
 	}
+
 	for _, a := range n.ACLs {
 		id := struct{ Scheme, ID string }{Scheme: a.Scheme}
 		into := any(&id)
@@ -142,6 +146,7 @@ func (n *foreignNode) record(path string) (record, error) {
 		}
 		node.ACL = append(node.ACL, wire.ACL{Perms: a.Perms, Scheme: id.Scheme, ID: id.ID})
 	}
+
 	r := recordOf(node)
 	return r, ops.CheckPath(path)
 }

@@ -139,17 +139,20 @@ func NewPlan(ctx context.Context, c *ops.Conn, tree Tree, o ImportOptions) (*Pla
 	}
 	p := &Plan{i}
 	i.counterLags = make(map[int]*counterLag)
+
 	var err error
 	if i.ignored, err = parseTrackedSubtrees(ctx, selector.From(ctx).ForBothTrees(o.Ignore.Paths, i.root, tree.Root())); err != nil {
 		return p, err
 	}
 	i.warnOfOtherChroot(tree)
+
 	if err := i.plan(ctx); err != nil {
 		return p, err
 	}
 	if i.counts[Change] > 0 && !o.Overwrite {
 		return p, &DiffersError{i.firstDifferent, i.counts[Change]}
 	}
+
 	i.matchEarlierImport()
 	return p, nil
 }
@@ -187,11 +190,13 @@ func (i *importer) write(ctx context.Context) error {
 			return err
 		}
 	}
+
 	if i.counts[Create]+i.counts[Change] > 0 {
 		if err := i.forEachBatch(ctx, "written", i.writeBatch); err != nil {
 			return err
 		}
 	}
+
 	if dryrun.From(ctx) != nil { // skip the counters and final ACLs, which need the new znodes to exist
 		return i.prune(ctx)
 	}
@@ -216,9 +221,11 @@ func makeParents(ctx context.Context, c *ops.Conn, path string) error {
 				return err
 			}
 		}
+
 		if _, exists, err := c.Exists(ctx, parent); exists || (err != nil && !errors.Is(err, ops.ErrNoAuth)) {
 			return err
 		}
+
 		sent = true
 		_, err := c.Create(ctx, parent, nil, ops.CreateOptions{Parents: true})
 		return err

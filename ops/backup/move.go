@@ -31,6 +31,7 @@ func NewMove(ctx context.Context, c *ops.Conn, path string, file io.ReadWriteSee
 	if path == "/" || c.IsReserved(path) {
 		return nil, &ops.Error{Op: "mv", Path: path, Err: fmt.Errorf("%w: it is the root or is reserved by ZooKeeper", ErrImmovable)}
 	}
+
 	ctx, refuse := context.WithCancelCause(ctx)
 	defer refuse(nil)
 	m := &Move{conn: c}
@@ -44,6 +45,7 @@ func NewMove(ctx context.Context, c *ops.Conn, path string, file io.ReadWriteSee
 		m.sourceEntries = append(m.sourceEntries, ops.Entry{Path: v.Path, Stat: new(v.Stat)})
 		m.dataBytes += len(v.Data)
 	}}
+
 	var err error
 	if m.File, err = tree.Snapshot(ctx, file, p); ctx.Err() != nil {
 		err = context.Cause(ctx)
@@ -147,6 +149,7 @@ func (m *Move) copyWrites(ctx context.Context, to string) ([]wire.MultiOp, error
 		if cost > maxBatchNodes {
 			return nil, nil
 		}
+
 		path := absolutePath(relativePath(z.Path, m.Root()), to)
 		txn = append(txn, ops.CreateOp(path, z.dataToWrite(), ops.CreateOptions{ACL: z.effectiveACL(), NullData: true}))
 		txn = append(txn, steps.incrementOps(path, z.dataToWrite(), ops.Any)...)

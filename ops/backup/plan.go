@@ -133,6 +133,7 @@ func (i *importer) plan(ctx context.Context) error {
 	var unknown []string // roots of subtrees whose contents are unknown
 	var lacking []string
 	atTarget, _ := parseSubtrees(i.Ignore.Paths) // already validated by NewPlan
+
 	err := i.forEachBatch(ctx, "compared", func(ctx context.Context, batch []sourceNode) error {
 		found, err := i.compare(ctx, batch)
 		if err != nil {
@@ -197,6 +198,7 @@ func (i *importer) plan(ctx context.Context) error {
 	if !i.Prune {
 		return i.probeIgnored(ctx)
 	}
+
 	if _, ok := i.tree.(*Folder); ok && len(i.tasks) == 1 {
 		return ErrEmpty
 	}
@@ -249,6 +251,7 @@ func (i *importer) validateNode(ctx context.Context, known pathIndex, n sourceNo
 	if n.Path == i.root {
 		return nil
 	}
+
 	parent, ok := known.find(ops.Parent(n.Path))
 	if !ok {
 		return fmt.Errorf("%w: the parent of %s must appear before it", ErrFormat, n.Path)
@@ -264,6 +267,7 @@ func (i *importer) reportAction(a Action, n Node, old *Node) {
 	if n.Omitted {
 		return
 	}
+
 	i.counts[a]++
 	switch {
 	case a == Change && i.firstDifferent == "":
@@ -271,6 +275,7 @@ func (i *importer) reportAction(a Action, n Node, old *Node) {
 	case a == Unread:
 		i.failures = append(i.failures, &ops.Error{Op: "import", Path: n.Path, Err: ops.ErrNoAuth})
 	}
+
 	if i.Report != nil {
 		i.Report(Step{a, n.Path, old, &n})
 	}

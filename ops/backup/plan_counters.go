@@ -80,6 +80,7 @@ func (i *importer) collectCounters(known pathIndex, n sourceNode, t task) {
 			sequenceRecorded: n.Sequence > 0, required: n.Version > 0, temporaryAccess: i.hasTemporaryACL(n.Node, t),
 		}
 	}
+
 	if n.Path == i.root {
 		return
 	}
@@ -93,6 +94,7 @@ func (i *importer) collectCounters(known pathIndex, n sourceNode, t task) {
 	if !isSequential || n.Ephemeral || !i.tasks[at].accessible {
 		return
 	}
+
 	if i.counterLags[at] == nil {
 		i.counterLags[at] = &counterLag{path: ops.Parent(n.Path)}
 	}
@@ -111,6 +113,7 @@ func (i *importer) laggingCounters(known pathIndex) (lags []*counterLag) {
 		if t.action == Unread && !skippedEarlier {
 			continue
 		}
+
 		have := Counters{Sequence: int64(t.sequence), Version: int64(uint32(t.version))}
 		l.cost = l.want.minus(have).cost(l.dataBytes)
 		if l.cost > 0 {
@@ -118,6 +121,7 @@ func (i *importer) laggingCounters(known pathIndex) (lags []*counterLag) {
 			lags = append(lags, l)
 		}
 	}
+
 	slices.SortStableFunc(lags, func(a, b *counterLag) int { return cmp.Or(a.kind()-b.kind(), cmp.Compare(a.cost, b.cost)) })
 	return lags
 }
@@ -129,6 +133,7 @@ func (i *importer) planCounters(known pathIndex) error {
 	var report CounterReport
 	var inferred []string
 	var costliestRequired string
+
 	for _, l := range i.laggingCounters(known) {
 		if l.kind() != unusedCounter {
 			report.Needed += l.cost

@@ -100,14 +100,17 @@ func deleteUnchanged(ctx context.Context, c *ops.Conn, entries []ops.Entry, p Pr
 		_, err := c.DeleteUnchanged(ctx, entries, ops.RemoveOptions{Progress: deleteProgress(p)})
 		return err
 	})
+
 	kept, ok := errors.AsType[ops.Failures](err)
 	if !ok {
 		return err
 	}
+
 	others := slices.DeleteFunc(slices.Clone(kept), func(e *ops.Error) bool { return errors.Is(e.Err, ops.ErrNotEmpty) })
 	if len(others) > 0 { // omit ancestors that failed only because a descendant remains
 		kept = others
 	}
+
 	for _, e := range kept {
 		if errors.Is(e.Err, ops.ErrNotEmpty) || errors.Is(e.Err, ops.ErrBadVersion) {
 			e.Err = ErrConflict

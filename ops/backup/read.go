@@ -243,6 +243,7 @@ func (rd *Reader) errorAtPosition(err error) error {
 	if errors.Is(err, io.ErrUnexpectedEOF) {
 		err = errTruncated
 	}
+
 	where := "near the start of the file"
 	if rd.recordsRead > 1 {
 		where = fmt.Sprintf("in record %d", rd.recordsRead)
@@ -250,6 +251,7 @@ func (rd *Reader) errorAtPosition(err error) error {
 	if rd.lastPath != "" {
 		where += " (after the znode " + rd.lastPath + ")"
 	}
+
 	text := strings.NewReplacer("yaml: ", "", "json: ", "", "unmarshal errors:\n  ", "", "\n", ";").Replace(err.Error())
 	if _, wrongType := errors.AsType[*yaml.TypeError](err); !wrongType && strings.HasPrefix(err.Error(), "yaml: ") {
 		text = "invalid YAML: " + text
@@ -281,6 +283,7 @@ func (l *limitedReader) Read(p []byte) (int, error) {
 	if l.err != nil {
 		return 0, l.err
 	}
+
 	n, err := l.r.Read(p)
 	l.bytesRead += n
 	if !errors.Is(err, io.EOF) {

@@ -23,6 +23,7 @@ func roundTrip(t *testing.T, n Node, format Format, maxValue int) (Node, error) 
 		err = errors.Join(w.writeRecord(record{Format: formatName + "1", Root: n.Path}), w.writeNode(n), w.writeRecord(record{End: new(1)}), w.finish())
 	}
 	require.NoError(t, err)
+
 	r, err := newReader(&file, maxValue)
 	if err != nil {
 		return Node{}, err
@@ -34,16 +35,19 @@ func roundTrip(t *testing.T, n Node, format Format, maxValue int) (Node, error) 
 func TestExportReaderEnforcesValueSizeLimit(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	const maxValue = 20_000
 	full := Node{Path: "/a", Data: bytes.Repeat([]byte(","), maxValue)}
 	for i := range 600 {
 		full.ACL = append(full.ACL, wire.ACL{Perms: wire.PermRead, Scheme: "ip", ID: fmt.Sprintf("10.0.%d.%d", i/200, i%200)})
 	}
+
 	for _, format := range []Format{{}, {YAML: true}, {YAML: true, Gzip: true}} {
 		got, err := roundTrip(t, full, format, maxValue)
 		assert.NoError(t, err, "roundTrip, %+v", format)
 		assert.Equal(t, string(full.Data), string(got.Data), "roundTrip, %+v: Data", format)
 		assert.ElementsMatch(t, full.ACL, got.ACL, "ACL after a round trip in %+v", format)
+
 		for _, size := range []int{2 * maxValue, 20 * maxValue} {
 			_, err := roundTrip(t, Node{Path: "/a", Data: make([]byte, size)}, format, maxValue)
 			assert.ErrorIs(t, err, ops.ErrTooLarge, "roundTrip, %+v", format)

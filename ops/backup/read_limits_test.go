@@ -59,6 +59,7 @@ func TestInvalidYAMLIsRejectedWithBoundedMemory(t *testing.T) {
 		_, err := read(yamlWith(fields))
 		runtime.ReadMemStats(&after)
 		used := after.TotalAlloc - before.TotalAlloc
+
 		require.ErrorIs(t, err, backup.ErrFormat, "read, %s", name)
 		assert.LessOrEqual(t, len(err.Error()), 200, "read, %s: length of the error message", name)
 		assert.LessOrEqual(t, used, uint64(100<<20), "read, %s: bytes allocated", name)

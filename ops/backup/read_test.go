@@ -36,6 +36,7 @@ func read(file string) (all []backup.Node, err error) {
 		return nil, err
 	}
 	defer r.Close()
+
 	for {
 		n, err := r.Next()
 		if errors.Is(err, io.EOF) {
@@ -167,6 +168,7 @@ func TestReadingABackupFailsIfRecordsFollowItsEndMarker(t *testing.T) {
 		assert.ErrorIs(t, err, backup.ErrFormat, "read, %s", name)
 		assert.ErrorContains(t, err, "must be the last", "read, %s", name)
 	}
+
 	for _, file := range []string{sampleExport + "\n---\n# done\n", lines + "\n\n"} {
 		_, err := read(file)
 		assert.NoError(t, err, "read(%q)", file)
@@ -179,9 +181,11 @@ func TestReaderRejectsTruncatedCompressedFile(t *testing.T) {
 	w := gzip.NewWriter(&gz)
 	io.WriteString(w, sampleExport)
 	require.NoError(t, errors.Join(err, w.Close()))
+
 	for name, file := range map[string]string{"zstd": zstd.String(), "gzip": gz.String()} {
 		_, err := read(file)
 		require.NoError(t, err, "read, %s", name)
+
 		for n := range len(file) {
 			_, err := read(file[:n])
 			require.ErrorIs(t, err, backup.ErrFormat, "read, %s, %d of %d bytes", name, n, len(file))

@@ -20,6 +20,7 @@ import (
 func yamlRecordDecoder(in *bufio.Reader, limit *limitedReader, maxValue int) func(*record) error {
 	lines := &yamlLineChecker{in: in, maxItems: maxValue + 1000}
 	dec := yaml.NewDecoder(lines)
+
 	return func(r *record) error {
 		var doc yaml.Node
 		err := dec.Decode(&doc)
@@ -187,6 +188,7 @@ func (y *yamlLineChecker) Read(p []byte) (int, error) {
 	if y.err != nil {
 		return 0, y.err
 	}
+
 	n := copy(p, y.pending)
 	y.pending = y.pending[n:]
 	return n, nil
@@ -204,6 +206,7 @@ func (y *yamlLineChecker) checkLine(line []byte) error {
 	case droppedValueRegexp().Match(line):
 		return unquotedValueError("data")
 	}
+
 	items := &y.items
 	if bytes.HasPrefix(line, []byte("acl: ")) {
 		items = &y.aclItems
@@ -213,6 +216,7 @@ func (y *yamlLineChecker) checkLine(line []byte) error {
 	for _, mark := range []byte(",[{-?:") {
 		*items += bytes.Count(line, []byte{mark})
 	}
+
 	if *items > y.maxItems {
 		return fmt.Errorf("%w: the record is too long to be a valid znode", ops.ErrTooLarge)
 	}

@@ -104,6 +104,7 @@ func recordOf(n Node) record {
 	} else {
 		r.Base64 = text(base64.StdEncoding.EncodeToString(n.Data))
 	}
+
 	if !isUnrestricted(n.ACL) {
 		for _, e := range n.ACL {
 			r.ACL = append(r.ACL, ops.FormatACL(e))

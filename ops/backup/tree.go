@@ -79,6 +79,7 @@ func (f *File) Nodes(context.Context) iter.Seq2[Node, error] {
 			return
 		}
 		defer in.Close()
+
 		for {
 			n, err := in.Next()
 			if errors.Is(err, io.EOF) || !yield(n, f.Explain.wrap(err)) || err != nil {
@@ -139,6 +140,7 @@ func (f *Folder) toNode(z folder.Znode) (Node, error) {
 	if err != nil {
 		return n, &folder.Error{File: folder.ACLs, Err: err}
 	}
+
 	n.Data, n.Null, n.Ephemeral = z.Data, z.Null, z.Ephemeral
 	if z.Path == "" {
 		n.ignoredPatterns = pattern.Rebase(z.Ignored, cmp.Or(f.dir.Origin(), f.root), f.root)
@@ -147,6 +149,7 @@ func (f *Folder) toNode(z folder.Znode) (Node, error) {
 	}
 	n.AnyACL, n.anyData = z.ACL == nil, z.AnyData
 	n.Counters = Counters{Sequence: z.Sequence, Version: z.Version}
+
 	if err := n.validate(); err != nil {
 		return n, &folder.Error{File: folder.Metadata, Err: err}
 	}
@@ -294,6 +297,7 @@ func writeFolder(ctx context.Context, dir string, t Tree, p Progress, write fold
 	if err != nil {
 		return s, err
 	}
+
 	_, err = write(dir, t.Root(), func(yield func(folder.Znode, error) bool) {
 		for n, err := range withProgress(nodes, p, "written") {
 			if err != nil {
@@ -303,6 +307,7 @@ func writeFolder(ctx context.Context, dir string, t Tree, p Progress, write fold
 			if n.Ephemeral {
 				continue
 			}
+
 			s.add(n)
 			z := toFolderZnode(n, t.Root())
 			if z.Path == "" {

@@ -17,6 +17,7 @@ func TestJSONExportEncodesZnodesExactlyAsTheStandardLibraryDoes(t *testing.T) {
 	for r := range rune(0x3000) { // this range includes all control characters and U+2028
 		all.WriteRune(r)
 	}
+
 	digest := []wire.ACL{{Perms: wire.PermRead, Scheme: "digest", ID: `a"b:c`}, {Scheme: "ip", ID: "127.0.0.1"}}
 	nodes := []Node{
 		{Path: "/"}, {Path: "/all", Data: []byte(all.String())}, {Path: "/binary", Data: []byte("\xff\x00")},
@@ -24,6 +25,7 @@ func TestJSONExportEncodesZnodesExactlyAsTheStandardLibraryDoes(t *testing.T) {
 		{Path: "/null", Null: true, ACL: digest, Counters: Counters{Sequence: 7, Version: 3}}, {Path: "/omitted", Omitted: true},
 		{Path: "/world", ACL: wire.WorldACL()}, {Path: "/none", ACL: []wire.ACL{}},
 	}
+
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 2000 {
 		data := make([]byte, random.IntN(6))
@@ -32,6 +34,7 @@ func TestJSONExportEncodesZnodesExactlyAsTheStandardLibraryDoes(t *testing.T) {
 		}
 		nodes = append(nodes, Node{Path: "/random", Data: data})
 	}
+
 	for _, n := range nodes {
 		var want strings.Builder
 		enc := json.NewEncoder(&want)

@@ -17,10 +17,12 @@ func appendYAML(b []byte, r record) ([]byte, error) {
 	if doc, ok := appendSimpleYAML(b, r); ok {
 		return doc, nil
 	}
+
 	doc, err := yamltext.Marshal(r)
 	if err != nil || !bytes.ContainsFunc(doc, isInvisible) {
 		return append(b, doc...), err
 	}
+
 	// The YAML library does not escape invisible characters such as U+202E, which reverses the text in a
 	// terminal or code review. Escape them here, which requires double-quoted strings.
 	var fields yaml.Node
@@ -29,6 +31,7 @@ func appendYAML(b []byte, r record) ([]byte, error) {
 	}
 	quoteInvisible(&fields)
 	doc, err = yamltext.Marshal(&fields)
+
 	for _, c := range string(doc) {
 		switch {
 		case !isInvisible(c):

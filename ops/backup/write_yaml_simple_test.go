@@ -26,6 +26,7 @@ func compareWithLibrary(t *testing.T, r record) bool {
 func TestFastPathOfYAMLExportProducesSameOutputAsYAMLLibrary(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	random := rand.New(rand.NewPCG(1, 2))
 	parts := []string{"null", "false", "True", "abc", "/", "{", "[", " ", ": ", " #", "---", "1", "\n", "é", " many words that make a long line"}
 	word := func() (s string) {
@@ -36,6 +37,7 @@ func TestFastPathOfYAMLExportProducesSameOutputAsYAMLLibrary(t *testing.T) {
 		}
 		return s
 	}
+
 	simple := 0
 	for i := range 5000 {
 		r := record{Path: "/a", Null: i%3 == 0, Ephemeral: i%5 == 0, Counters: Counters{Sequence: int64(i % 7), Version: int64(i%4 - 1)}}
@@ -51,6 +53,7 @@ func TestFastPathOfYAMLExportProducesSameOutputAsYAMLLibrary(t *testing.T) {
 			simple++
 		}
 	}
+
 	assert.GreaterOrEqual(t, simple, 1000, "records that appendSimpleYAML supports")
 }
 

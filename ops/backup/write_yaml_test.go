@@ -15,6 +15,7 @@ func TestYAMLEscapesInvisibleCharactersInEveryField(t *testing.T) {
 		doc, err := appendYAML(nil, want)
 		assert.NoError(t, err, "appendYAML must escape %+q, and wrote %+q", odd, doc)
 		assert.False(t, bytes.ContainsFunc(doc, isInvisible), "appendYAML must escape %+q, and wrote %+q", odd, doc)
+
 		var got record
 		err = yaml.Unmarshal(doc, &got)
 		assert.NoError(t, err, "Unmarshal(%+q)", doc)

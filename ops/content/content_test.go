@@ -34,6 +34,7 @@ func TestDecodeDetectsCompression(t *testing.T) {
 	w := snappy.NewBufferedWriter(&stream)
 	must.Get(w.Write(text))(t)
 	require.NoError(t, w.Close())
+
 	for _, test := range []struct {
 		encoding string
 		data     []byte
@@ -45,6 +46,7 @@ func TestDecodeDetectsCompression(t *testing.T) {
 		assert.NoError(t, err, "Decode, %s of %.10q", test.encoding, test.data)
 		assert.Equal(t, string(text), string(got), "Decode, %s of %.10q", test.encoding, test.data)
 	}
+
 	for _, encoding := range []string{"gzip", "zstd", "snappy", "lzma"} {
 		_, err := content.Decode([]byte("plain text"), encoding)
 		assert.ErrorIs(t, err, content.ErrEncoding, "Decode, %s of plain text", encoding)
@@ -72,12 +74,14 @@ func TestJSONFieldsCanBeReadAndReplacedByPath(t *testing.T) {
 		got, err := content.Field([]byte(data), field)
 		assert.NoError(t, err, "Field, %s", name)
 		assert.Equal(t, want, string(got), "Field, %s", name)
+
 		changed, err := content.SetField([]byte(data), field, "a <b>")
 		require.NoError(t, err)
 		got, err = content.Field(changed, field)
 		assert.NoError(t, err, "Field, %s changed", name)
 		assert.Equal(t, "a <b>", string(got), "Field, %s changed", name)
 	}
+
 	for _, name := range []string{"", "a", ".", ".a..b", ".a[x]", ".a[]", `."a`, ".a[1", `.a["b`, `.a["b"`, `.a["b"]c`} {
 		_, err := content.ParseField(name)
 		assert.ErrorIs(t, err, content.ErrBadField, "ParseField(%q)", name)
@@ -111,12 +115,14 @@ func FuzzSetField(f *testing.F) {
 	f.Add(`{"a":{"b":1}}`, "a", "b", "2")
 	f.Add(`[1,2]`, "1", "x.y", `"q`)
 	f.Add(``, "a b", "*", "")
+
 	f.Fuzz(func(t *testing.T, data, first, second, value string) {
 		quoted := func(s string) string { b, _ := json.Marshal(s); return "." + string(b) }
 		field, err := content.ParseField(quoted(first) + quoted(second))
 		if err != nil {
 			return
 		}
+
 		changed, err := content.SetField([]byte(data), field, value)
 		if err != nil {
 			return

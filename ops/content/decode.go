@@ -83,6 +83,7 @@ func EncodingOf(data []byte) string {
 	case len(data) < 2 || data[0]&0x8f != 8 || binary.BigEndian.Uint16(data)%31 != 0: // not a zlib header
 		return ""
 	}
+
 	r, err := zlib.NewReader(bytes.NewReader(data))
 	if err == nil {
 		_, err = io.Copy(io.Discard, io.LimitReader(r, 64<<10))
@@ -112,6 +113,7 @@ func readBounded(r io.Reader) ([]byte, error) {
 	if err != nil || len(start) < smallBytes {
 		return start, err
 	}
+
 	all := bytes.NewBuffer(make([]byte, 0, MaxDecoded+1+bytes.MinRead))
 	all.Write(start)
 	_, err = all.ReadFrom(io.LimitReader(r, MaxDecoded+1-smallBytes))

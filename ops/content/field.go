@@ -130,12 +130,14 @@ func SetField(data []byte, field FieldPath, value string) ([]byte, error) {
 	if len(bytes.TrimSpace(data)) == 0 {
 		data = []byte("{}")
 	}
+
 	if !json.Valid(data) {
 		return nil, ErrNotJSON
 	}
 	if !json.Valid([]byte(value)) {
 		value = jsondiff.EncodeScalar(value)
 	}
+
 	changed, err := sjson.SetRawBytes(bytes.Clone(data), pathForWrite(data, field), []byte(value))
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrBadField, err)

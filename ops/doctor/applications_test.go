@@ -17,10 +17,12 @@ import (
 func TestDoctorReportsNoProblemsForZnodesOfTypicalApplications(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
+
 	const table = "/clickhouse/tables/01/hits"
 	for _, name := range []string{"metadata", "columns", "block_numbers/all", "replicas/r1/log_pointer"} {
 		create(t, c, table+"/"+name, 0, ops.CreateOptions{})
 	}
+
 	for _, prefix := range []string{
 		table + "/log/log-", table + "/mutations/", "/clickhouse/task_queue/ddl/query-",
 		"/kafka/config/changes/config_change_", "/kafka/kafka-acl-changes/acl_changes_",
@@ -28,6 +30,7 @@ func TestDoctorReportsNoProblemsForZnodesOfTypicalApplications(t *testing.T) {
 		create(t, c, ops.Parent(prefix+"x"), 0, ops.CreateOptions{})
 		createMany(t, c, prefix, 101, wire.FlagSequential)
 	}
+
 	for _, form := range []string{
 		table + "/blocks/all_1234567890123456%04d",
 		"/solr/overseer/collection-map-completed/mn-backup-000000%04d",
@@ -42,12 +45,14 @@ func TestDoctorReportsNoProblemsForZnodesOfTypicalApplications(t *testing.T) {
 		create(t, c, ops.Parent(fmt.Sprintf(form, 0)), 0, ops.CreateOptions{})
 		must.Get(c.Multi(t.Context(), batch))(t)
 	}
+
 	for i := range 51 {
 		candidate := clustertest.Dial(t, servers)
 		for _, path := range []string{"/solr/overseer_elect/election/%d-web:8983_solr-n_", "/leaders/api/_c_%d-latch-"} {
 			create(t, candidate, fmt.Sprintf(path, i), 0, ops.CreateOptions{Ephemeral: true, Sequential: true})
 		}
 	}
+
 	r := examine(t, servers, Options{Now: time.Now().AddDate(0, 1, 0)})
 	for _, f := range r.Findings {
 		if strings.HasPrefix(f.Where, "/") {
@@ -61,6 +66,7 @@ func TestDoctorSuggestsListingRatherThanDeletingOldSequentialZnodes(t *testing.T
 	c := clustertest.Dial(t, servers)
 	create(t, c, "/a b", 0, ops.CreateOptions{})
 	createMany(t, c, "/a b/n", 101, wire.FlagSequential)
+
 	r := examine(t, servers, Options{Now: time.Now().AddDate(0, 1, 0)})
 	assertFinding(t, r, "leaked-sequentials", "/a b")
 	for _, f := range r.Findings {

@@ -41,11 +41,13 @@ func (exam *examination) readQuotas(ctx context.Context, conn *ops.Conn) error {
 	for top != "/" && ops.Parent(top) != "/" {
 		top = ops.Parent(top)
 	}
+
 	all, err := conn.Quotas(ctx, top)
 	if errors.Is(err, ops.ErrNoAuth) {
 		exam.unreadQuotas = []Unchecked{{Rules: []string{"quota-nearly-full"}, Servers: []string{conn.Server()}, Words: []string{}, Why: "this session may not read the quotas"}}
 		return nil
 	}
+
 	exam.quotas = slices.DeleteFunc(all, func(q ops.Quota) bool { return !zpath.Within(q.Path, root) && !zpath.Within(root, q.Path) })
 	slices.SortFunc(exam.quotas, func(a, b ops.Quota) int { return cmp.Compare(a.Path, b.Path) })
 	return err

@@ -28,6 +28,7 @@ func clientCertificates(secure *ops.TLS) (all []certificate) {
 	if secure == nil || secure.Certificate == nil {
 		return nil
 	}
+
 	subject := "this client"
 	if secure.CertificateFrom != nil {
 		subject = secure.CertificateFrom.File

@@ -110,6 +110,7 @@ func (s *Servers) unevenClients(limit int64) []evidence {
 			most = server
 		}
 	}
+
 	if sum <= unevenClientsThreshold || len(clients) < 2 || int64(len(clients[most])*len(clients)) < int64(sum)*limit {
 		return nil
 	}
@@ -124,10 +125,12 @@ func (s *Servers) hostsNearConnectionLimit(limit int64) []evidence {
 		if allowed <= 0 {
 			continue
 		}
+
 		hosts := make(map[string]int)
 		for _, c := range x.Clients {
 			hosts[host(c.Address)]++
 		}
+
 		for _, name := range slices.Sorted(maps.Keys(hosts)) {
 			if int64(hosts[name])*100 >= int64(allowed)*limit {
 				all = append(all, evidence{name, fmt.Sprintf("%d of %d connections to %s", hosts[name], allowed, x.Address)})
@@ -168,10 +171,12 @@ func (s *Servers) watchHerds(limit int64) []evidence {
 		if int64(len(sessions)) <= limit {
 			continue
 		}
+
 		hosts := make(map[string]int)
 		for session := range sessions {
 			hosts[cmp.Or(host(addresses[session]), "unknown hosts")]++
 		}
+
 		names := slices.SortedFunc(maps.Keys(hosts), func(a, b string) int { return cmp.Or(hosts[b]-hosts[a], cmp.Compare(a, b)) })
 		var parts []string
 		for _, name := range names[:min(len(names), maxHosts)] {
@@ -192,6 +197,7 @@ func (exam *examination) heavyWatchers(limit int64) []evidence {
 			loads[session] = load{l.paths + 1, l.bytes + len(path) + lengthPrefixBytes}
 		}
 	}
+
 	var all []evidence
 	addresses := exam.servers.addressesBySession()
 	for _, session := range slices.Sorted(maps.Keys(loads)) {

@@ -84,7 +84,9 @@ func TestDoctorReportsNoWarningsForHealthyEnsemble(t *testing.T) {
 		create(t, c, "/locks/a/_c_5b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-lock-", 10, ops.CreateOptions{Ephemeral: true, Sequential: true})
 		create(t, c, "/tasks/qn-", 1000, ops.CreateOptions{Sequential: true})
 	}
+
 	r := examine(t, servers, Options{Deep: true})
+
 	// The doctor may skip only its "replicas-differ" check, which needs a digest of each server's data. zooctl's
 	// built-in server provides no digests, and a new Apache ZooKeeper server has none yet.
 	for _, u := range r.Unchecked {
@@ -110,11 +112,13 @@ func TestDoctorReportsProblemsInZnodeTree(t *testing.T) {
 	lock := ops.CreateOptions{Ephemeral: true, Sequential: true}
 	create(t, c, "/blocked/lock-", 0, ops.CreateOptions{Sequential: true})
 	create(t, c, "/blocked/lock-", 0, lock)
+
 	other := clustertest.Dial(t, servers)
 	create(t, c, "/cycle/a/lock-", 0, lock)
 	create(t, other, "/cycle/b/lock-", 0, lock)
 	create(t, c, "/cycle/b/lock-", 0, lock)
 	create(t, other, "/cycle/a/lock-", 0, lock)
+
 	for range 51 {
 		create(t, clustertest.Dial(t, servers), "/queue/lock-", 0, lock)
 	}
@@ -128,6 +132,7 @@ func TestDoctorReportsProblemsInZnodeTree(t *testing.T) {
 		assertFinding(t, r, rule, where)
 	}
 	assert.Equal(t, Critical, r.Worst(), "worst severity")
+
 	again := examine(t, servers, Options{Now: time.Now().Add(8 * 24 * time.Hour), Known: r.Findings})
 	assert.Empty(t, again.Findings, "findings that are not in the baseline")
 }
@@ -145,6 +150,7 @@ func TestDoctorReportsWorldWritableLocksAndQueues(t *testing.T) {
 	} {
 		create(t, c, path, 0, ops.CreateOptions{})
 	}
+
 	var found []string
 	for _, f := range examine(t, servers, Options{}).Findings {
 		if f.Rule == "open-recipe" {
@@ -157,6 +163,7 @@ func TestDoctorReportsWorldWritableLocksAndQueues(t *testing.T) {
 // The test covers short session timeouts, connections that are spread unevenly across servers, and excessive watches.
 func TestDoctorReportsProblemsCausedByClients(t *testing.T) {
 	testkind.Timed(t) // timing-sensitive: the sessions use the minimum session timeout
+
 	servers := clustertest.Start(t, 3)
 	one := clustertest.First(servers)
 	for i := range 102 {
@@ -171,6 +178,7 @@ func TestDoctorReportsProblemsCausedByClients(t *testing.T) {
 			require.NoError(t, err)
 		}
 	}
+
 	r := examine(t, servers, Options{MaxBuffer: 10_000})
 	assertFinding(t, r, "short-session", "*")
 	assertFinding(t, r, "uneven-connections", one)
@@ -200,10 +208,12 @@ func TestDoctorReportsEnsembleProblems(t *testing.T) {
 
 func TestDoctorPredictsHowAServerFailureWouldAffectQuorumAndSessions(t *testing.T) {
 	testkind.Timed(t) // timing-sensitive: the session uses the minimum session timeout
+
 	servers := clustertest.Start(t, 3)
 	all := strings.Split(servers, ",")
 	clustertest.Dial(t, all[0], clustertest.Shortest)
 	s := Ask(t.Context(), health.Config{Ensemble: ops.Config{Servers: all, ConnectTimeout: testwait.Timeout}}, false)
+
 	l, err := s.Lost(all[0])
 	require.NoError(t, err, "losing one server") // the lost server is the one that the test's client is connected to
 	assert.True(t, l.Serves, "losing one server: Serves")
@@ -211,11 +221,13 @@ func TestDoctorPredictsHowAServerFailureWouldAffectQuorumAndSessions(t *testing.
 	assert.Zero(t, l.Spare, "losing one server: Spare")
 	assert.Equal(t, 1, l.Moving, "losing one server: Moving")
 	assert.Len(t, l.Expiring, 1, "losing one server: Expiring")
+
 	l, err = s.Lost("leader," + all[0] + "," + all[1] + "," + all[2])
 	require.NoError(t, err, "losing all servers")
 	assert.False(t, l.Serves, "losing all servers: Serves")
 	assert.True(t, l.Elects, "losing all servers: Elects")
 	assert.Zero(t, l.Left, "losing all servers: Left")
+
 	_, err = s.Lost("zk9")
 	assert.ErrorIs(t, err, ErrNoSuchServer, "Lost error for an unknown server")
 }
@@ -227,6 +239,7 @@ func TestDoctorReportsZnodesThatItCannotRead(t *testing.T) {
 	create(t, c, "/seen", 200_000, ops.CreateOptions{})
 	must.Get(c.SetACL(t.Context(), "/hidden", []wire.ACL{{Perms: wire.PermWrite | wire.PermAdmin, Scheme: "world", ID: "anyone"}}, ops.Any))(t)
 	defer c.SetACL(t.Context(), "/hidden", wire.WorldACL(), ops.Any) // restore the open ACL, so that the test cleanup can delete /hidden
+
 	none := newServers(&health.Sample{}, health.Verdict{})
 	r, err := Examine(context.Background(), c, none, Options{Root: "/"})
 	var failures ops.Failures
@@ -262,6 +275,7 @@ func TestDoctorReportsOnlyNearlyFullHardQuotas(t *testing.T) {
 		create(t, c, q.Path+"/a", 90, ops.CreateOptions{})
 		require.NoError(t, c.SetQuota(t.Context(), q))
 	}
+
 	for root, want := range map[string][]string{"/": {"/teams/bytes", "/teams/znodes"}, "/teams/bytes/a": {"/teams/bytes"}, "/teams/roomy": nil} {
 		var got []string
 		for _, f := range examine(t, servers, Options{Root: root}).Findings {

@@ -86,6 +86,7 @@ func newExamination(servers *Servers, o Options) *examination {
 		o.Now = time.Now()
 	}
 	o.MaxBuffer = cmp.Or(o.MaxBuffer, ops.MaxRequest)
+
 	s := &examination{
 		Options: o, servers: servers, rules: Rules(), findingsByRule: make(map[string][]Finding),
 		baseline: make(map[[2]string]bool), truncatedInBaseline: make(map[string]bool), sessions: make(map[int64]*sessionEphemerals),

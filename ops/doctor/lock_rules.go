@@ -80,14 +80,17 @@ func (q *lockQueue) add(s *examination, path, name string, stat *ops.Stat) {
 	if line, err := s.InLine(path, []string{name}); err != nil || len(line) == 0 {
 		return
 	}
+
 	mark, _, _ := recipelayout.SplitLockName(name)
 	q.isShared = q.isShared || recipelayout.IsPermit(mark) || recipelayout.IsReader(mark)
 	q.isElection = q.isElection || recipelayout.IsCandidate(mark)
+
 	if q.first == "" || ops.BySequence(name, q.first) < 0 {
 		q.first = name
 		q.firstOwner = stat.EphemeralOwner
 		q.firstStat = *stat
 	}
+
 	if stat.EphemeralOwner != 0 {
 		if q.owners == nil {
 			q.owners = make(map[int64]bool)

@@ -41,6 +41,7 @@ func (r *recipeACLChecker) add(ctx context.Context, z *znode) error {
 	if _, siblingKind := recipelayout.ParseSibling(z.path); len(kinds) == 0 && siblingKind == "" {
 		return nil
 	}
+
 	znodes := recipeZnodes{z.path}
 	for _, kind := range kinds {
 		for _, name := range recipelayout.ParentZnodes(kind) {
@@ -49,6 +50,7 @@ func (r *recipeACLChecker) add(ctx context.Context, z *znode) error {
 			}
 		}
 	}
+
 	r.recipes = append(r.recipes, znodes)
 	if len(r.recipes) < aclBatchSize {
 		return nil
@@ -61,6 +63,7 @@ func (r *recipeACLChecker) flush(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	for _, znodes := range r.recipes {
 		if r.lastReportedPath != "" && zpath.IsDescendant(znodes[0], r.lastReportedPath) {
 			continue
@@ -70,6 +73,7 @@ func (r *recipeACLChecker) flush(ctx context.Context) error {
 			r.lastReportedPath = znodes[0]
 		}
 	}
+
 	r.recipes = r.recipes[:0]
 	return nil
 }
@@ -87,6 +91,7 @@ func (r *recipeACLChecker) read(ctx context.Context) (map[string]ops.FoundACL, e
 			}
 		}
 	}
+
 	found, err := r.conn.ACLs(ctx, paths)
 	for i := range found {
 		acls[paths[i]] = found[i]
@@ -102,6 +107,7 @@ func openBelowRestricted(znodes recipeZnodes, acls map[string]ops.FoundACL) stri
 	isRestricted := func(path string) bool {
 		return (len(acls[path].ACL) > 0 && !isOpen(path)) || errors.Is(acls[path].Err, ops.ErrNoAuth)
 	}
+
 	for _, path := range znodes {
 		for above := path; above != "/" && isOpen(path); {
 			above = ops.Parent(above)

@@ -34,20 +34,24 @@ func TestDoctorReportsProblemsInRecordedServerMetrics(t *testing.T) {
 		{Address: "zk2:2181", Role: health.Follower, Version: "3.8.4", Session: 2, Opened: 10 * time.Millisecond, Clients: []ops.Client{client(2, 3*time.Second)}},
 	}}
 	servers := newServers(sample, health.Verdict{})
+
 	for server, answer := range map[string]string{
 		"zk1:2181": "100000080: 2171547658440\n100000100: 2309781650337\n",
 		"zk2:2181": `{"digests":[{"zxid":4294967424,"digest":2171547658440,"digest_version":2},{"zxid":4294967552,"digest":2309781650338,"digest_version":2}],"command":"hash","error":null}`,
 	} {
 		require.NoError(t, servers.readDigests(server, answer))
 	}
+
 	err := servers.readWatches("zk1:2181", `{"path_to_session_ids":{"/":[72057902995668998]},"command":"watches_by_path","error":null}`)
 	require.NoError(t, err, "readWatches must record the watch on /, and recorded %v", servers.watches)
 	assert.True(t, servers.watches["/"][72057902995668998], "readWatches must record the watch on /, and recorded %v", servers.watches)
+
 	s := newExamination(servers, Options{})
 	s.visit(&znode{path: "/jobs", stat: ops.Stat{Cversion: -600_000_000, NumChildren: 100}})
 	s.visit(&znode{path: "/status", stat: ops.Stat{Version: 2_000_000_000}})
 	s.visit(&znode{path: "/busy", stat: ops.Stat{Cversion: 1_000_000_000, Version: 1_000_000_000}})
 	r := s.applyFinalRules()
+
 	for rule, where := range map[string]string{
 		"slow-fsync": "zk1:2181", "slow-requests": "zk1:2181", "zxid-rollover": "", "mixed-versions": "version", "clock-skew": "zk2:2181",
 		"replicas-differ": "zk2:2181", "many-connections": "10.0.0.7", "counter-overflow": "/jobs",
@@ -104,6 +108,7 @@ func TestServerCanBeSelectedByShortHostNameOrLocalhost(t *testing.T) {
 		{Address: "127.0.0.1:3", ID: 1, Role: health.Leader, Members: members},
 		{Address: "zk2.example.com:3", ID: 2, Role: health.Follower, Members: members},
 	}}, health.Verdict{})
+
 	for name, want := range map[string]string{
 		"localhost:3": "127.0.0.1:3", "localhost": "127.0.0.1:3", "ZK2:3": "zk2.example.com:3", "zk3": "server 3", "zk3:3": "server 3",
 		"localhost:4": "", "127": "", "127.0": "", "zk": "", ":3": "", "": "",
@@ -125,6 +130,7 @@ func TestEveryDoctorRuleHasADescriptionAndATest(t *testing.T) {
 		require.NoError(t, err)
 		tests.Write(text)
 	}
+
 	id := regexp.MustCompile(`^[a-z]+(-[a-z]+)+$`)
 	seen := make(map[string]bool)
 	for _, r := range Rules() {
@@ -134,6 +140,7 @@ func TestEveryDoctorRuleHasADescriptionAndATest(t *testing.T) {
 		assert.NotEmpty(t, r.Threshold(), "rule %s: Threshold", r.ID)
 		assert.NotEmpty(t, r.Source, "rule %s: Source", r.ID)
 		assert.NotEmpty(t, r.Advice, "rule %s: Advice", r.ID)
+
 		seen[r.ID] = true
 		if !strings.Contains(tests.String(), `"`+r.ID+`"`) {
 			t.Errorf("no test mentions the rule %s, want one that triggers it", r.ID)
@@ -153,6 +160,7 @@ func TestDocsContainUpToDateTableOfDoctorRules(t *testing.T) {
 	if !ok || !closed {
 		t.Fatalf("%s lacks the marker %q or %q", file, begin, end)
 	}
+
 	var table strings.Builder
 	table.WriteString("| Rule | Severity | What it checks | Condition or threshold |\n|---|---|---|---|\n")
 	for _, r := range Rules() {
@@ -162,6 +170,7 @@ func TestDocsContainUpToDateTableOfDoctorRules(t *testing.T) {
 		}
 		fmt.Fprintf(&table, "| `%s` | %v | %s | %s |\n", r.ID, r.Severity, looks, r.Threshold())
 	}
+
 	want := head + begin + table.String() + end + tail
 	switch {
 	case string(have) == want:
@@ -190,6 +199,7 @@ func TestExpiringCertificateIsReported(t *testing.T) {
 	for where, days := range map[string]int{"ended": -1, "soon": 13, "later": 15} {
 		servers.certificates = append(servers.certificates, certificate{where, &x509.Certificate{NotAfter: now.AddDate(0, 0, days)}})
 	}
+
 	rule := Find("certificate-ends")
 	found := rule.checkEnsemble(newExamination(servers, Options{Now: now}), rule.limit)
 	require.Len(t, found, 2, "certificate findings")

@@ -62,6 +62,7 @@ var serverRules = []Rule{
 			if c == nil || c.Spare(setOf(c.Voters)) > 0 {
 				return nil
 			}
+
 			if c.Weighted() {
 				var essential []string
 				for _, id := range c.Voters {
@@ -236,6 +237,7 @@ func (s *Servers) configDrift() []evidence {
 	for _, key := range sharedConfKeys {
 		all = append(all, disagreement(key, s.collectValues(func(x *health.Server) string { return x.Conf[key] }))...)
 	}
+
 	if !s.picture().Drifts() {
 		return all
 	}
@@ -284,9 +286,11 @@ func (s *Servers) clockSkews(limit int64) []evidence {
 			}
 		}
 	}
+
 	if len(clocks) < 2 {
 		return nil
 	}
+
 	slices.SortFunc(clocks, func(a, b clock) int { return cmp.Compare(a.ahead, b.ahead) })
 	low, high := clocks[0], clocks[len(clocks)-1]
 	if apart := high.ahead - high.within - low.ahead; apart > limit {

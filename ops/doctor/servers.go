@@ -121,11 +121,13 @@ func (s *Servers) omittedMetrics(x *health.Server) []health.Unseen {
 	if _, ok := x.Metrics[health.AvgFsync]; hasMntr && !ok {
 		all = append(all, health.Unseen{What: health.AvgFsync, Why: "the server does not report it"})
 	}
+
 	for _, key := range []string{"tickTime", "maxClientCnxns"} {
 		if len(x.Conf) > 0 && x.Conf[key] == "" {
 			all = append(all, health.Unseen{What: key, Why: "the server does not report it"})
 		}
 	}
+
 	if sums, answered := s.digests[x.Address]; answered && len(sums) == 0 && x.Role != health.Standalone {
 		all = append(all, health.Unseen{What: "hash", Why: "the server has no checksums of its tree"})
 	}
@@ -150,12 +152,14 @@ func (q *serverQuery) ask(ctx context.Context, cfg *health.Config, x *health.Ser
 	if n := x.Metrics[health.Watches]; q.word == "wchp" && n > maxWatches && !deep {
 		return "", fmt.Errorf("it has %s watches, and lists them only for --deep", formatNumber(int64(n)))
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout(&cfg.Ensemble))
 	defer cancel()
 	text, err := x.Word(ctx, q.word)
 	if err == nil || cfg.AdminPort == 0 {
 		return text, err
 	}
+
 	answer, err := ops.AdminCommand(ctx, x.Address, cfg.AdminPort, q.command)
 	if errors.Is(err, context.DeadlineExceeded) {
 		return "", q.adminTimeout(x)

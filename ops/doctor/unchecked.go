@@ -23,12 +23,14 @@ func (exam *examination) unansweredRules() []Unchecked {
 		}
 		return append(to, what)
 	}
+
 	for _, x := range exam.servers.picture().Servers {
 		for _, u := range slices.Concat(x.Unseen, exam.servers.unanswered[x.Address], exam.servers.omittedMetrics(&x)) {
 			for _, r := range exam.rules {
 				if !slices.Contains(r.requiredData, u.What) {
 					continue
 				}
+
 				i := slices.IndexFunc(all, func(same Unchecked) bool { return same.Why == u.Why })
 				if i < 0 {
 					i = len(all)
@@ -50,14 +52,17 @@ func (exam *examination) unaskedServers() []Unchecked {
 			u.Servers = append(u.Servers, quorum.FormatServerIDs([]int64{id}))
 		}
 	}
+
 	for _, t := range exam.servers.Verdict.Troubles {
 		if t.Level == health.Unknown && t.Server != "" {
 			u.Servers, u.Why = append(u.Servers, t.Server), t.What
 		}
 	}
+
 	if len(u.Servers) == 0 {
 		return nil
 	}
+
 	for _, r := range exam.rules {
 		if r.ID == "server-trouble" || (r.checkEnsemble != nil && len(r.requiredData) > 0 && exam.needsAllServers(&r)) {
 			u.Rules = append(u.Rules, r.ID)
@@ -93,6 +98,7 @@ func (s *Servers) unlistedWatches() []Unchecked {
 			counted = counted && reported
 		}
 	}
+
 	switch {
 	case !counted:
 		u.Why = "servers do not list watches on children, and only mntr counts them"

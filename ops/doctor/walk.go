@@ -139,6 +139,7 @@ func (z *parentZnode) add(s *examination, child *znode) {
 	if name == recipelayout.PoolDone || name == recipelayout.PoolDead {
 		z.results += int64(child.stat.NumChildren)
 	}
+
 	if !sequence.HasSuffix(name) {
 		return
 	}
@@ -151,6 +152,7 @@ func (z *parentZnode) add(s *examination, child *znode) {
 			z.oldSequentials++
 		}
 	}
+
 	z.queue.add(s, z.path, name, &child.stat)
 }
 
@@ -178,6 +180,7 @@ func (a *aclReader) flush(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	for i, found := range all {
 		if found.Err != nil {
 			if err := a.failures.Add(&ops.Error{Op: "doctor", Path: a.paths[i], Err: found.Err}); err != nil {
@@ -185,12 +188,14 @@ func (a *aclReader) flush(ctx context.Context) error {
 			}
 			continue
 		}
+
 		for j := range a.exam.rules {
 			if r := &a.exam.rules[j]; r.checkACL != nil {
 				a.exam.addFinding(r, a.paths[i], r.checkACL(found.ACL))
 			}
 		}
 	}
+
 	a.paths = a.paths[:0]
 	return nil
 }

@@ -55,6 +55,7 @@ func (l Loss) MarshalJSON() ([]byte, error) {
 		}
 		return value
 	}
+
 	return json.Marshal(struct {
 		plain
 
@@ -90,15 +91,18 @@ func (s *Servers) Lost(names string) (*Loss, error) {
 		l.markUnknownIf(true, "voters", "left", "spare", "elects", "moving", "stay", "expiring")
 		return l, nil
 	}
+
 	v, err := findLostServers(p, names)
 	if err != nil {
 		return nil, err
 	}
+
 	l.Lost = v.names
 	l.setVoteCounts(p.Census, p.Census.Lose(v.members, v.includesUnknownLeader))
 	if doubt := s.voteCountCaveat(p); doubt != "" {
 		l.Answer, l.Why, l.Serves = CannotTell, doubt, false
 	}
+
 	l.countClients(p, v)
 	return l, nil
 }
@@ -132,6 +136,7 @@ func (l *Loss) setVoteCounts(c *quorum.Census, o quorum.Outcome) {
 	l.markUnknownIf(o.Left.Min != o.Left.Max, "left")
 	l.markUnknownIf(o.Spare.Min != o.Spare.Max, "spare")
 	l.markUnknownIf(o.Elects == quorum.CannotTell, "elects")
+
 	left := fmt.Sprintf("%v of %d voting servers", o.Left, l.Voters)
 	needed := fmt.Sprintf("it takes %d", l.Voters/2+1)
 	if c.Weighted() {
@@ -246,6 +251,7 @@ func (s *lostServers) addFromMemberList(p *health.Picture, name string) (found b
 		if name == "" || (name != strconv.FormatInt(m.ID, 10) && !sameHost(name, peer) && !sameAddress(name, client)) {
 			continue
 		}
+
 		found = true
 		i := slices.IndexFunc(p.Servers, func(x health.Server) bool { id, known := x.Member(); return known && id == m.ID })
 		s.members[m.ID] = true

@@ -116,6 +116,7 @@ func nearMaxBuffer(s *examination, z *znode, limit int64) string {
 	for _, name := range z.children {
 		names += len(name) + lengthPrefixBytes
 	}
+
 	of := func(size int, what string) string {
 		return fmt.Sprintf("%s of %s, %d %% of %s", formatBytes(int64(size)), what, size*100/s.MaxBuffer, formatBytes(int64(s.MaxBuffer)))
 	}

@@ -198,11 +198,13 @@ func (f *Filter) matchesWithoutACL(path string, stat *ops.Stat, readErr error) b
 			return false
 		}
 	}
+
 	for _, holds := range f.statConditions {
 		if readErr != nil || !holds(stat) {
 			return false
 		}
 	}
+
 	for _, other := range f.excluded {
 		if (readErr != nil && len(other.statConditions) > 0) || (len(other.requiredACL) == 0 && other.matchesWithoutACL(path, stat, readErr)) {
 			return false

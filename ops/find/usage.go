@@ -24,6 +24,7 @@ func Usages(ctx context.Context, conn *ops.Conn, roots []string, depth int, fail
 		if err != nil {
 			return nil, err
 		}
+
 		if v.Depth <= depth {
 			open = append(open[:v.Depth], len(all))
 			all = append(all, Usage{Path: v.Path})
@@ -33,6 +34,7 @@ func Usages(ctx context.Context, conn *ops.Conn, roots []string, depth int, fail
 			all[i].Znodes++
 		}
 	}
+
 	slices.SortStableFunc(all, func(x, y Usage) int { return cmp.Or(cmp.Compare(y.Size, x.Size), cmp.Compare(y.Znodes, x.Znodes)) })
 	return all, nil
 }

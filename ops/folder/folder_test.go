@@ -35,6 +35,7 @@ func read(t *testing.T, dir string) (all []folder.Znode, ignored []string, err e
 		return nil, nil, err
 	}
 	defer f.Close()
+
 	f.Ignored = func(file string) { ignored = append(ignored, file) }
 	for z, err := range f.Znodes() {
 		if err != nil {
@@ -53,11 +54,13 @@ func TestExportDirectoryRoundTrip(t *testing.T) {
 	if filetree.IgnoresCase(t.TempDir()) {
 		names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "A!" })
 	}
+
 	rng := rand.New(rand.NewPCG(1, 0))
 	trees := 20
 	if runtime.GOOS == "windows" { // file operations are much slower on Windows
 		trees = 4
 	}
+
 	for range trees {
 		paths := []string{""}
 		for range 100 {
@@ -69,6 +72,7 @@ func TestExportDirectoryRoundTrip(t *testing.T) {
 		slices.SortFunc(paths, func(a, b string) int {
 			return strings.Compare(strings.ReplaceAll(a, "/", "\x00"), strings.ReplaceAll(b, "/", "\x00"))
 		})
+
 		var want []folder.Znode
 		for i, p := range paths {
 			z := folder.Znode{Path: p, Data: []byte([]string{"", "x\n", "\x00\xff\r\n"}[rng.IntN(3)])}
@@ -77,10 +81,12 @@ func TestExportDirectoryRoundTrip(t *testing.T) {
 			}
 			want = append(want, z)
 		}
+
 		dir := filepath.Join(t.TempDir(), "f")
 		n, err := folder.Write(dir, "/x", iterate(want))
 		require.NoError(t, err, "Write /x")
 		require.Equal(t, len(want), n, "Write /x: znodes written")
+
 		got, ignored, err := read(t, dir)
 		require.NoError(t, err, "reading the export directory")
 		require.Empty(t, ignored, "ignored files")
@@ -103,6 +109,7 @@ func TestReadConvertsManuallyCreatedFilesToZnodes(t *testing.T) {
 		write(t, filepath.Join(dir, name), text)
 	}
 	require.NoError(t, os.Mkdir(filepath.Join(dir, "empty"), 0o700))
+
 	got, ignored, err := read(t, dir)
 	text := ""
 	for _, z := range got {

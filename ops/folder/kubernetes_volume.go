@@ -17,6 +17,7 @@ func resolveKubernetesVolume(dir string) string {
 	if err != nil || !filepath.IsLocal(current) {
 		return dir
 	}
+
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return dir

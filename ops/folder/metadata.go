@@ -98,6 +98,7 @@ func (m *metadata) readChroot(top *os.Root) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
+
 	m.chroot = parsePathFile(text)
 	if err == nil {
 		err = ops.CheckPath(m.chroot)
@@ -118,6 +119,7 @@ func (m *metadata) readEphemerals(top *os.Root) error {
 		return &Error{Written, errorWithoutPath(err)}
 	}
 	defer file.Close()
+
 	lines := bufio.NewScanner(file)
 	lines.Buffer(nil, maxLineBytes)
 	for lines.Scan() {

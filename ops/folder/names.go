@@ -57,6 +57,7 @@ func nameForOS(goos, below string) string {
 	if below == "" {
 		return "."
 	}
+
 	parts := strings.Split(strings.ReplaceAll(below, "%", "%25"), "/")
 	for i, p := range parts {
 		if rest, ok := strings.CutPrefix(p, "."); ok {

@@ -15,6 +15,7 @@ func FuzzName(f *testing.F) {
 	for _, name := range []string{"a", ".value", "%", "%2E", "..a", "a/b", "%2f", "ü", "\x00", "%zz", "%C3"} {
 		f.Add(name)
 	}
+
 	f.Fuzz(func(t *testing.T, name string) {
 		if ops.CheckPath("/"+name) == nil && name != "" && !strings.Contains(name, "/") {
 			file := Name("/" + name)
@@ -24,6 +25,7 @@ func FuzzName(f *testing.F) {
 			assert.False(t, strings.HasPrefix(file, "."), "file name %q for the znode %q", file, name)
 			assert.NotContains(t, file, "/", "file name %q for the znode %q", file, name)
 		}
+
 		znode, err := unescapeName(name)
 		if err == nil && name != "" {
 			assert.NotEmpty(t, znode, "unescapeName(%q)", name)

@@ -20,6 +20,7 @@ func Preview(dir, znode string, znodes iter.Seq2[Znode, error], refresh bool) ([
 	if err != nil {
 		return nil, err
 	}
+
 	files := filetree.NewRecorder(nil)
 	if exists {
 		top, err := os.OpenRoot(dir)
@@ -30,9 +31,11 @@ func Preview(dir, znode string, znodes iter.Seq2[Znode, error], refresh bool) ([
 		defer dirs.Close()
 		files = filetree.NewRecorder(&filetree.Disk{Dirs: dirs})
 	}
+
 	if _, err := replaceContent(filetree.DetectCollisions(files, dir), znode, znodes); err != nil {
 		return nil, err
 	}
+
 	recorded, err := files.Changes()
 	changes := make([]Change, len(recorded))
 	for i, c := range recorded {

@@ -65,6 +65,7 @@ func Open(dir string) (*Folder, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	f := &Folder{dirs: &Dirs{Top: top}, nested: make(map[string]nestedExport)}
 	f.path, f.metadata, err = readRootAndMetadata(top)
 	f.origin = f.path
@@ -95,6 +96,7 @@ func readRootAndMetadata(top *os.Root) (owner string, l *metadata, err error) {
 			return "", nil, &Error{staged, errUnfinished}
 		}
 	}
+
 	l, err = readMetadata(top)
 	if err == nil && l.missing[""] == Unfinished {
 		err = &Error{Missing, errUnfinished}
@@ -132,9 +134,11 @@ func (f *Folder) Znodes() iter.Seq2[Znode, error] {
 			}
 			return yield(z, err)
 		}
+
 		if !f.visit(use, entry{name: "."}, "") {
 			return
 		}
+
 		for _, znode := range slices.Sorted(maps.Keys(f.metadata.acls)) {
 			// The znode's file may have been renamed, which would leave the znode unrestricted.
 			if !used[znode] && !f.metadata.isMissing(znode) {
@@ -289,6 +293,7 @@ func (f *Folder) readFile(name string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	limit := cmp.Or(f.MaxValue, ops.MaxRequest)
 	info, err := dir.Lstat(base)
 	switch {
@@ -299,6 +304,7 @@ func (f *Folder) readFile(name string) ([]byte, error) {
 	case info.Size() > int64(limit):
 		return nil, fmt.Errorf("%w: it has %d bytes, and the request limit is %d", ops.ErrTooLarge, info.Size(), limit)
 	}
+
 	return dir.ReadFile(base)
 }
 

@@ -41,9 +41,11 @@ func replaceContent(files filetree.Target, znode string, znodes iter.Seq2[Znode,
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, files.RemoveAll(staged)) }()
+
 	if n, err = writeContents(files, staged, znode, znodes); err != nil {
 		return 0, err
 	}
+
 	if err := files.Replace(Missing, missingLines(map[string]Absence{"": Unfinished}), 0o600); err != nil {
 		return 0, err
 	}

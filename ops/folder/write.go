@@ -62,6 +62,7 @@ func write(dir, znode string, znodes iter.Seq2[Znode, error], refresh bool) (n i
 	} else if exists { // replace only the contents, since dir may be a mount point or a working directory
 		return withDiskTarget(dir, func(files filetree.Target) (int, error) { return replaceContent(files, znode, znodes) })
 	}
+
 	dir = filepath.Clean(dir)
 	tempDir, err := os.MkdirTemp(filepath.Dir(dir), filepath.Base(dir)+".*") // mode 0700: values may be secrets
 	if err != nil {
@@ -72,10 +73,12 @@ func write(dir, znode string, znodes iter.Seq2[Znode, error], refresh bool) (n i
 			err = errors.Join(err, os.RemoveAll(tempDir))
 		}
 	}()
+
 	n, err = withDiskTarget(tempDir, func(files filetree.Target) (int, error) { return writeContents(files, ".", znode, znodes) })
 	if err != nil {
 		return 0, err
 	}
+
 	// atomicfile.Rename retries on Windows, where a virus scanner may still have the new files open.
 	return n, atomicfile.Rename(tempDir, dir)
 }
@@ -84,6 +87,7 @@ func write(dir, znode string, znodes iter.Seq2[Znode, error], refresh bool) (n i
 func writeContents(files filetree.Target, dir, znode string, znodes iter.Seq2[Znode, error]) (int, error) {
 	w := writer{files: files, dir: dir, rootPath: znode, missing: make(map[string]Absence)}
 	err := w.writeAll(znodes)
+
 	records := map[string][]byte{Owner: []byte(znode + "\n"), ACLs: w.acls.Bytes(), Metadata: w.meta.Bytes(), Missing: missingLines(w.missing)}
 	if w.chroot != "" {
 		records[chrootFile] = []byte(w.chroot + "\n")
@@ -114,6 +118,7 @@ func (w *writer) writeAll(znodes iter.Seq2[Znode, error]) error {
 		if err != nil {
 			return err
 		}
+
 		if z.Path == "" {
 			w.chroot = z.Chroot
 		}
@@ -121,6 +126,7 @@ func (w *writer) writeAll(znodes iter.Seq2[Znode, error]) error {
 			w.missing[z.Path] = z.Absence
 			continue
 		}
+
 		if last != nil {
 			if err := w.writeZnode(*last, zpath.IsDescendant(z.Path, last.Path)); err != nil {
 				return err
@@ -128,6 +134,7 @@ func (w *writer) writeAll(znodes iter.Seq2[Znode, error]) error {
 		}
 		last = &z
 	}
+
 	if last == nil {
 		return nil
 	}
@@ -152,6 +159,7 @@ func (w *writer) writeZnodeFiles(z Znode, hasChildren bool) error {
 	if z.Meta != (Meta{}) || isNameTooLong(z.Path) || len(z.Ignored) > 0 {
 		appendLine(&w.meta, metaLine{z.Path, z.Meta, z.Ignored})
 	}
+
 	name := path.Join(w.dir, shortName(z.Path))
 	switch {
 	case z.Path == "":
@@ -162,6 +170,7 @@ func (w *writer) writeZnodeFiles(z Znode, hasChildren bool) error {
 			return err
 		}
 	}
+
 	if len(z.Data) == 0 {
 		return nil
 	}

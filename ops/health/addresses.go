@@ -127,6 +127,7 @@ func (m *Monitor) resolveMembers(ctx context.Context, s *Sample) {
 		if x.Members == nil {
 			continue
 		}
+
 		first = cmp.Or(first, x.Members)
 		needed = needed || !first.equivalent(x.Members, m.nextRound.hosts)
 		for _, member := range x.Members.Servers[:min(len(x.Members.Servers), maxDiscovered)] {
@@ -135,6 +136,7 @@ func (m *Monitor) resolveMembers(ctx context.Context, s *Sample) {
 			}
 		}
 	}
+
 	if needed && len(names) > 0 {
 		m.resolve(ctx, names)
 	}
@@ -147,6 +149,7 @@ func (m *Monitor) discover(s *Sample) []*target {
 	if p.Members == nil {
 		return nil
 	}
+
 	var found []*target
 	for _, member := range p.Members.Servers[:min(len(p.Members.Servers), maxDiscovered)] {
 		from := origin{discovered: true, memberID: member.ID}

@@ -42,6 +42,7 @@ func TestServerWithTwoAddressesIsCountedOnce(t *testing.T) {
 		for _, server := range servers {
 			all = append(all, startMock(t, roundRobin(server)), server)
 		}
+
 		s, v := newMonitor(t, false, all...).Examine(t.Context())
 		p := s.Picture()
 		assert.Equal(t, health.Healthy, v.Level, "Examine of %d servers returned %+v: Level", size, v)
@@ -61,6 +62,7 @@ func TestHealthCheckIdentifiesEachServerBehindALoadBalancer(t *testing.T) {
 	} else {
 		list = clustertest.Start(t, 3)
 	}
+
 	servers := strings.Split(list, ",")
 	s, v := newMonitor(t, false, startMock(t, roundRobin(servers...))).Examine(t.Context())
 	x := s.Servers[0]
@@ -68,10 +70,12 @@ func TestHealthCheckIdentifiesEachServerBehindALoadBalancer(t *testing.T) {
 	assert.Len(t, x.Behind, 3, "three servers behind the load balancer, verdict %+v: Behind", v)
 	assert.Empty(t, x.Role, "three servers behind the load balancer, verdict %+v: Role", v)
 	assert.Empty(t, x.Metrics, "three servers behind the load balancer, verdict %+v: Metrics", v)
+
 	two := startMock(t, roundRobin(servers[:2]...))
 	s, v = newMonitor(t, false, two).Examine(t.Context())
 	assert.Equal(t, health.Unknown, v.Level, "two servers behind the load balancer, verdict %+v: Level", v)
 	assert.Equal(t, 1, s.Unasked(), "two servers behind the load balancer, verdict %+v: servers not queried", v)
+
 	s, v = newMonitor(t, true, two).Examine(t.Context())
 	p := s.Picture()
 	assert.Equal(t, health.Healthy, v.Level, "Examine with discovery, verdict %+v: Level", v)
@@ -84,6 +88,7 @@ func TestHealthCheckQueriesEveryAddressOfAHostName(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("needs several loopback addresses")
 	}
+
 	reserved := testport.Listen(t)
 	defer reserved.Close()
 	_, port, _ := net.SplitHostPort(reserved.Addr().String())
@@ -92,8 +97,10 @@ func TestHealthCheckQueriesEveryAddressOfAHostName(t *testing.T) {
 		ips = append(ips, netip.AddrFrom4([4]byte{127, 0, 0, byte(i + 2)}))
 		tcptest.Serve(t, must.Get(net.Listen("tcp", net.JoinHostPort(ips[i].String(), port)))(t), roundRobin(server))
 	}
+
 	m := newMonitor(t, false, "zk.test:"+port)
 	m.ResolveTo(ips...)
+
 	s, v := m.Examine(t.Context())
 	p := s.Picture()
 	assert.Equal(t, health.Healthy, v.Level, "Examine returned %+v: Level", v)

@@ -60,6 +60,7 @@ func (t *target) findBackends(ctx context.Context, a *replyCollector, list *Memb
 		if err != nil {
 			break
 		}
+
 		a.update(func() { a.probeSessions = append(a.probeSessions, session) })
 		if id := list.serverIDOfSession(session); !seenIDs[id] {
 			seenIDs[id] = true
@@ -67,6 +68,7 @@ func (t *target) findBackends(ctx context.Context, a *replyCollector, list *Memb
 			attemptsLeft = 4 * members // confirmed as a balancer: try longer, since it may pick at random
 		}
 	}
+
 	slices.Sort(ids)
 	return ids
 }

@@ -113,16 +113,19 @@ func (p *Picture) addLeaderInfo(c *quorum.Census) {
 			c.Leaders = quorum.Set{id: true}
 		}
 	}
+
 	i := slices.IndexFunc(leaders, func(x Server) bool { _, reported := x.Metrics[SyncedFollowers]; return reported })
 	if i < 0 {
 		return
 	}
+
 	followers := leaders[i].Metrics[SyncedFollowers]
 	nonVoting, reported := leaders[i].Metrics[nonVotingFollowers]
 	if !reported {
 		nonVoting = float64(len(p.nonMemberFollowers()))
 	}
 	synced := int(followers-nonVoting) + 1
+
 	hung := 0 // the leader keeps counting hung followers for syncLimit ticks
 	for _, x := range p.Servers {
 		if isDown(&x) && !tcp.IsRefused(x.Err) && !errors.Is(x.Err, ops.ErrNoQuorum) {

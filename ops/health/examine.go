@@ -31,6 +31,7 @@ func (m *Monitor) Examine(ctx context.Context) (*Sample, Verdict) {
 	if !m.nextRound.sawLeaderConflict {
 		return s, Judge(s, nil)
 	}
+
 	latest := slices.MaxFunc(s.serving(), func(a, b Server) int { return a.Time.Compare(b.Time) })
 	if !await.Sleep(ctx, max(time.Until(latest.Time.Add(resampleDelay)), 0)) {
 		return s, Judge(s, nil)
@@ -82,8 +83,10 @@ func (m *Monitor) Await(ctx context.Context, limit time.Duration) (*Sample, Verd
 	if limit == 0 {
 		return m.Examine(ctx)
 	}
+
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, errWaitExpired)
 	defer cancel()
+
 	s, v := m.Examine(ctx)
 	for v.Level != Healthy && await.Sleep(ctx, awaitPollInterval) {
 		m.Close() // reconnect, to verify that the servers still accept new sessions

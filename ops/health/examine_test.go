@@ -31,6 +31,7 @@ func TestHealthCheckTimeoutIncludesRetries(t *testing.T) {
 	testkind.Timed(t)
 	testkind.Embedded(t, "it starts two ensembles")
 	t.Parallel()
+
 	const limit, delay = 6 * time.Second, 4 * time.Second
 	addresses := strings.Split(clustertest.Start(t, 3)+","+clustertest.Start(t, 3), ",")
 	firstSampleEnds := time.Now().Add(limit)
@@ -45,8 +46,10 @@ func TestHealthCheckTimeoutIncludesRetries(t *testing.T) {
 			tcptest.Forward(c, address)
 		}))
 	}
+
 	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: servers, ConnectTimeout: limit}})
 	defer m.Close()
+
 	s, v := m.Examine(t.Context())
 	assert.NotEqual(t, health.Healthy, v.Level, "Examine: Level")
 	for _, x := range s.Servers {
@@ -58,6 +61,7 @@ func TestHealthCheckTimeoutIncludesRetries(t *testing.T) {
 func TestHealthCheckBlamesAHungLeaderRatherThanItsFollowers(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
+
 	follower := func(c net.Conn) {
 		if readCommand(c) == "srvr" {
 			_, _ = io.WriteString(c, strings.Replace(srvr, "leader", "follower", 1))
@@ -65,9 +69,11 @@ func TestHealthCheckBlamesAHungLeaderRatherThanItsFollowers(t *testing.T) {
 		}
 		hang(c)
 	}
+
 	servers := []string{startMock(t, follower), startMock(t, hang), startMock(t, follower)}
 	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: servers, ConnectTimeout: 2 * time.Second}})
 	defer m.Close()
+
 	s, v := m.Examine(t.Context())
 	assert.Equal(t, health.Down, v.Level, "Examine returned %+v: Level", v)
 	assert.Contains(t, v.Troubles[0].What, servers[1]+" is silent", "Examine returned %+v: What", v)
@@ -79,6 +85,7 @@ func TestHealthCheckBlamesAHungLeaderRatherThanItsFollowers(t *testing.T) {
 
 func TestHealthCheckCanWaitUntilASingleServerBecomesHealthy(t *testing.T) {
 	testkind.Slow(t)
+
 	address := clustertest.First(clustertest.Start(t, 3))
 	var open atomic.Bool
 	gate := startMock(t, func(c net.Conn) {
@@ -86,12 +93,15 @@ func TestHealthCheckCanWaitUntilASingleServerBecomesHealthy(t *testing.T) {
 			tcptest.Forward(c, address)
 		}
 	})
+
 	const timeout = 3 * time.Second
 	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: []string{gate}, ConnectTimeout: timeout}, Alone: true})
 	defer m.Close()
+
 	_, v := m.Await(t.Context(), time.Second)
 	require.Equal(t, health.Down, v.Level, "Await while the server is unreachable returned %+v", v)
 	assert.Equal(t, gate, v.Troubles[0].Server, "server reported as down")
+
 	time.AfterFunc(timeout*3/2, func() { open.Store(true) }) // make the server reachable only after the first health check has failed
 	_, v = m.Await(t.Context(), testwait.Timeout)
 	assert.Equal(t, health.Healthy, v.Level, "Await after the server became reachable returned %+v", v)
@@ -103,8 +113,10 @@ func TestHealthCheckDoesNotReportTimeoutAsLostQuorum(t *testing.T) {
 	p := faultproxy.New(t, server, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		return faultproxy.Fate{Drop: r.Op == wire.OpMulti, Cut: r.Op == wire.OpCloseSession}
 	}})
+
 	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: []string{p.Addr}, ConnectTimeout: testwait.Timeout}})
 	defer m.Close()
+
 	s, v := m.Await(t.Context(), 500*time.Millisecond)
 	assert.NotEqual(t, health.Healthy, v.Level, "Await: Level")
 	assert.NotErrorIs(t, s.Servers[0].Err, ops.ErrNoQuorum, "Await: server error")

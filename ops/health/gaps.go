@@ -25,6 +25,7 @@ func (p *Picture) Gaps() []string {
 	case p.Unasked() > 0:
 		all = append(all, p.unaskedMessage())
 	}
+
 	for _, x := range p.unreached {
 		all = append(all, fmt.Sprintf("not reached: server %d at %s: %v; no member serves at such an address", x.origin.memberID, x.Address, x.Err))
 	}
@@ -36,6 +37,7 @@ func (p *Picture) unaskedMessage() string {
 	if p.unattributedFailures > 0 {
 		which = fmt.Sprintf("%d of %s", p.Unasked(), which)
 	}
+
 	switch {
 	case !p.discovered:
 		return "not asked: " + which + "; use --servers or --discover"

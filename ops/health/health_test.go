@@ -26,8 +26,10 @@ func TestHealthyEnsembleReportsAllMetrics(t *testing.T) {
 	first := m.Sample(t.Context(), health.Detail{})
 	second := m.Sample(t.Context(), health.Detail{Clients: true})
 	v := health.Judge(second, first)
+
 	assert.Equal(t, health.Healthy, v.Level, "Judge returned %+v", v)
 	assert.Len(t, second.Leaders(), 1, "leaders in the second sample")
+
 	for i, s := range second.Servers {
 		assert.NoError(t, s.Err, "sample of %s", s.Address)
 		assert.Empty(t, s.Unseen, "sample of %s: Unseen", s.Address)
@@ -36,6 +38,7 @@ func TestHealthyEnsembleReportsAllMetrics(t *testing.T) {
 		assert.NotZero(t, s.Zxid, "sample of %s: Zxid", s.Address)
 		assert.NotZero(t, s.Opened, "sample of %s: Opened", s.Address)
 		assert.NotZero(t, s.Synced, "sample of %s: Synced", s.Address)
+
 		assert.Equal(t, int64(i+1), s.ID, "configuration of %s: ID", s.Address)
 		assert.Equal(t, 3, s.Members.Voters(), "configuration of %s: number of voters", s.Address)
 		assert.NotEmpty(t, s.Conf["tickTime"], "configuration of %s: tickTime", s.Address)
@@ -45,9 +48,11 @@ func TestHealthyEnsembleReportsAllMetrics(t *testing.T) {
 		} {
 			assert.Contains(t, s.Metrics, name, "metrics of %s", s.Address)
 		}
+
 		rate, known := s.Rate(&first.Servers[i], health.Received)
 		assert.True(t, known, "request rate of %s must be known and positive", s.Address)
 		assert.Greater(t, rate, float64(0), "request rate of %s must be known and positive", s.Address)
+
 		if !slices.ContainsFunc(s.Clients, func(c ops.Client) bool { return c.Session == s.Session && c.LastOp != "" }) {
 			t.Errorf("the monitor's own session 0x%x is not among %+v", s.Session, s.Clients)
 		}

@@ -38,6 +38,7 @@ func (t *target) readSessionHoldings(ctx context.Context, a *replyCollector) {
 			}
 		}
 		a.addUnseen(appendUnseen(nil, h.word, err)...)
+
 		for session, some := range paths {
 			if all[session] == nil {
 				all[session] = &Holding{}
@@ -45,6 +46,7 @@ func (t *target) readSessionHoldings(ctx context.Context, a *replyCollector) {
 			*h.of(all[session]) = some
 		}
 	}
+
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.Holdings = all

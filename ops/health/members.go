@@ -38,6 +38,7 @@ func ParseMembers(text string) *Members {
 	if len(lines) == 0 {
 		return nil
 	}
+
 	version, _ := strconv.ParseUint(hex, 16, 64) // 0 if there is no version
 	m := &Members{Version: int64(version), groups: quorum.ParseGroups(text)}
 	for _, line := range lines {
@@ -47,6 +48,7 @@ func ParseMembers(text string) *Members {
 		}
 		m.Servers = append(m.Servers, Member(line))
 	}
+
 	slices.SortFunc(m.Servers, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
 	return m
 }
@@ -68,6 +70,7 @@ func (m *Members) String() string {
 		}
 		parts = append(parts, part)
 	}
+
 	for _, group := range slices.Sorted(maps.Keys(q.Groups)) {
 		parts = append(parts, fmt.Sprintf("group %d=%v", group, q.Groups[group]))
 	}

@@ -32,6 +32,7 @@ func parsePrometheusPage(s *Server, text string) error {
 		}
 	}
 	s.Metrics.normalizeNames()
+
 	if len(s.Metrics) == before {
 		return errNotZooKeeper
 	}
@@ -81,6 +82,7 @@ func parseConfiguration(answer []byte) (map[string]string, error) {
 	if err := d.Decode(&reported); err != nil {
 		return nil, errNotZooKeeper
 	}
+
 	conf := make(map[string]string)
 	for name, value := range reported {
 		first, rest, _ := strings.Cut(name, "_")

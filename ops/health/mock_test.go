@@ -47,9 +47,11 @@ const srvr = "Zookeeper version: 3.9.4-72, built on 2025-08-19 19:53 UTC\nLatenc
 // the healthy server.
 func TestHealthCheckExplainsWhyAServerIsNotServing(t *testing.T) {
 	testkind.Timed(t)
+
 	good := clustertest.Start(t, 1)
 	secure := httptest.NewTLSServer(nil)
 	defer secure.Close()
+
 	for name, c := range map[string]struct {
 		serve     func(net.Conn)
 		reason    string
@@ -74,6 +76,7 @@ func TestHealthCheckExplainsWhyAServerIsNotServing(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: []string{startMock(t, c.serve), good}, ConnectTimeout: 2 * time.Second}})
 			defer m.Close()
+
 			s, v := m.Examine(t.Context())
 			bad := s.Servers[0]
 			assert.ErrorContains(t, bad.Err, c.reason, "sample of the broken server")
@@ -104,6 +107,7 @@ func TestServerWithoutQuorumIsNotSuspectedOfLimitingConnections(t *testing.T) {
 			_, _ = io.WriteString(c, "This ZooKeeper instance is not currently serving requests\n")
 		}
 	})
+
 	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: []string{address}, ConnectTimeout: 3 * time.Second}})
 	defer m.Close()
 
@@ -118,11 +122,13 @@ func TestServerKnownToHangDoesNotDelayLaterHealthChecks(t *testing.T) {
 	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: []string{hangs, clustertest.Start(t, 1)}, ConnectTimeout: time.Hour}})
 	defer m.Close()
 	defer close(release)
+
 	var first *health.Sample
 	testwait.Until(t, "the other server answers in time", func() bool {
 		first = m.Glance(t.Context(), health.Detail{}, 500*time.Millisecond)
 		return first.Servers[1].Err == nil
 	})
+
 	for range 3 { // each iteration would take an hour if Glance waited for the hung server
 		s := m.Glance(t.Context(), health.Detail{}, time.Hour)
 		assert.ErrorIs(t, s.Servers[0].Err, health.ErrSilent, "Glance, the server that hangs")

@@ -140,6 +140,7 @@ func (m *Monitor) Glance(ctx context.Context, detail Detail, timeout time.Durati
 		s.Servers = append(s.Servers, collect(ctx, found, m.nextRound, detail, timeout)...)
 		m.resolveMembers(ctx, s)
 	}
+
 	m.nextRound.hadFailure = slices.ContainsFunc(s.Servers, func(x Server) bool { return x.Err != nil })
 	m.nextRound.sawLeaderConflict = s.Picture().hasLeaderConflict()
 	return s

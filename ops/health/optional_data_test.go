@@ -109,6 +109,7 @@ func TestGlanceDoesNotAskSilentAdminPortForUnreadableMemberList(t *testing.T) {
 func TestLateStatisticsLeaveTimeForDiscoveredServers(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
+
 	_, list := clustertest.Cluster(t, 3) // in-process servers do not publish their client addresses
 	first := startMock(t, func(c net.Conn) {
 		word := readCommand(c)
@@ -145,6 +146,7 @@ func TestSilentAdminPortLeavesTimeToConfirmLeaderChange(t *testing.T) {
 		})
 		servers = append(servers, wiretest.Distant(t, claimant, 200*time.Millisecond))
 	}
+
 	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: servers, ConnectTimeout: limit}, AdminPort: silentPort(t)})
 	defer m.Close()
 

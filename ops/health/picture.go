@@ -34,6 +34,7 @@ func (s *Sample) Picture() *Picture {
 			p.ownSessions[session] = true
 		}
 	}
+
 	p.Members = p.authoritativeMembers()
 	p.memberSources = slices.DeleteFunc(p.serving(), func(x Server) bool {
 		return p.Members == nil || x.Members == nil || x.Members.Version != p.Members.Version || p.isOfOtherEnsemble(&x)
@@ -68,6 +69,7 @@ func (p *Picture) authoritativeMembers() *Members {
 			related += boolToInt(x.Members.sharesMember(other.Members, p.addressing.hosts))
 			same += boolToInt(x.Members.equivalent(other.Members, p.addressing.hosts))
 		}
+
 		leads := boolToInt(x.Role == Leader)
 		if rank := []int64{related, leads, x.Members.Version, same}; slices.Compare(rank, bestRank) > 0 {
 			best, bestRank = x.Members, rank
@@ -95,16 +97,19 @@ func (p *Picture) mergeAliases() {
 		if x.origin.configuredAddress != "" {
 			x.Aliases = append(slices.Clone(x.Aliases), x.origin.configuredAddress)
 		}
+
 		i := slices.IndexFunc(all, func(y Server) bool { return p.sameServer(&x, &y) })
 		if i < 0 {
 			all = append(all, x)
 			continue
 		}
+
 		kept := all[i]
 		// Prefer the listed address, because the other address may be a load balancer.
 		if p.servesAtListedAddress(&x) && !p.servesAtListedAddress(&kept) {
 			kept, x = x, kept
 		}
+
 		names := slices.Concat(kept.Aliases, x.Aliases, []string{x.Address})
 		slices.Sort(names)
 		kept.Aliases = slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == kept.Address })

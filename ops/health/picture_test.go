@@ -15,6 +15,7 @@ import (
 func TestEnsembleIsClassifiedAsHealthyDegradedOrDown(t *testing.T) {
 	const static = "server.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2\n"
 	three := ParseMembers(static)
+
 	up := func(address string, id int64, role Role, changes ...func(*Server)) Server {
 		s := Server{Address: address, ID: id, Role: role, Members: three, Session: id<<56 | 1<<40, Zxid: 1 << 32, isNewSession: true}
 		for _, change := range changes {
@@ -34,9 +35,11 @@ func TestEnsembleIsClassifiedAsHealthyDegradedOrDown(t *testing.T) {
 		return Server{Address: address, Err: syscall.ECONNREFUSED, origin: origin{discovered: true, memberID: id, portGuessed: true}}
 	}
 	idle := func(address string) Server { return Server{Address: address, Err: ops.ErrNoQuorum} }
+
 	five, oneHost := listing(static+"server.4=d:1:2\nserver.5=e:1:2"), listing("server.1=h:1:2\nserver.2=h:3:4\nserver.3=h:5:6")
 	b5, c5, d5 := up("b:3", 2, Follower, five), up("c:3", 3, Follower, five), up("d:3", 4, Follower, five)
 	a, b, c := up("a:3", 1, Leader), up("b:3", 2, Follower), up("c:3", 3, Follower)
+
 	for name, test := range map[string]struct {
 		servers []Server
 		level   Level
@@ -73,6 +76,7 @@ func TestEnsembleIsClassifiedAsHealthyDegradedOrDown(t *testing.T) {
 		s := &Sample{Servers: test.servers}
 		p, v := s.Picture(), Judge(s, s)
 		text := fmt.Sprintf("%d servers; %v; %v", len(p.Servers), v.Troubles, p.Gaps())
+
 		assert.Equal(t, test.level, v.Level, "Judge, %s: Level", name)
 		assert.Contains(t, text, test.says, "Judge, %s: reported problems", name)
 	}
@@ -87,6 +91,7 @@ func TestFailedServerIsReportedEvenIfLeaderHasOutdatedMemberList(t *testing.T) {
 		moved  = "server.1=a:11:21;a:1\nserver.2=a:12:22;a:9\nserver.3=a:13:23;a:3\n"
 		spread = "server.1=a:11:21\nserver.2=b:11:21\nserver.3=c:11:21\n"
 	)
+
 	for name, c := range map[string]struct {
 		ofFollower, ofLeader string
 		addresses            [3]string // client addresses of the follower, the failed server and the leader, in that order
@@ -105,6 +110,7 @@ func TestFailedServerIsReportedEvenIfLeaderHasOutdatedMemberList(t *testing.T) {
 			{Address: c.addresses[1], Err: syscall.ECONNREFUSED, origin: origin{discovered: true, memberID: 2}},
 			{Address: c.addresses[2], ID: 3, Role: Leader, Members: ParseMembers(c.ofLeader)},
 		}}
+
 		p, v := s.Picture(), Judge(s, nil)
 		text := fmt.Sprint(v.Troubles, p.Gaps())
 		assert.Equal(t, c.level, v.Level, "Judge, %s: Level", name)

@@ -13,8 +13,10 @@ import (
 func TestPrometheusMetricsFromApacheZooKeeperAreParsed(t *testing.T) {
 	page, err := os.ReadFile("testdata/metrics-3.9.txt")
 	require.NoError(t, err)
+
 	s := Server{Metrics: Metrics{}}
 	require.NoError(t, parsePrometheusPage(&s, string(page)))
+
 	for name, want := range map[string]float64{
 		SyncedFollowers: 2, "quorum_size": 3, DataSize: 230, Watches: 0,
 		"sum_fsynctime": s.Metrics["fsynctime_sum"], AvgFsync: s.Metrics["fsynctime_sum"] / s.Metrics["fsynctime_count"],
@@ -37,6 +39,7 @@ func FuzzRead(f *testing.F) {
 	} {
 		f.Add(text)
 	}
+
 	f.Fuzz(func(t *testing.T, text string) {
 		for _, read := range []func(*Server, string) error{parseSrvrReply, parseMntrReply, parsePrometheusPage, parseMonitorReply} {
 			s := Server{Metrics: Metrics{}}
@@ -44,6 +47,7 @@ func FuzzRead(f *testing.F) {
 				t.Errorf("parsing %q succeeded without a version or metrics, want an error", text)
 			}
 		}
+
 		_, _ = parseConf(text)
 		_, _ = parseConfiguration([]byte(text))
 		m := ParseMembers(text)

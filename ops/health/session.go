@@ -27,12 +27,14 @@ func (t *target) testSession(ctx context.Context, a *replyCollector, r *round) e
 			return underlyingCause(err)
 		}
 	}
+
 	t.broken = true
 	began := time.Now()
 	if err := t.conn.Sync(ctx, "/"); t.isServerFailure(err) {
 		return underlyingCause(err)
 	}
 	synced := time.Since(began)
+
 	members, membersErr := t.readMembers(ctx)
 	standalone := members == nil && membersErr == nil
 	if !standalone && (fresh || r.hadFailure) {

@@ -22,11 +22,13 @@ func TestHealthMonitorUsesHTTPEndpointsWhenFourLetterCommandsAreDisabled(t *test
 		l := testport.Listen(t)
 		return l, l.Addr().(*net.TCPAddr).Port
 	}
+
 	admin, adminPort := listen()
 	metrics, metricsPort := listen()
 	address := clustertest.Embedded(t, 1, func(c *server.Config) {
 		c.Words, c.Admin, c.AdminPath, c.Metrics = []string{"srvr"}, admin, server.DefaultAdminPath, metrics
 	})
+
 	for name, c := range map[string]struct {
 		cfg    health.Config
 		unseen []string
@@ -39,14 +41,17 @@ func TestHealthMonitorUsesHTTPEndpointsWhenFourLetterCommandsAreDisabled(t *test
 			c.cfg.Ensemble = ops.Config{Servers: []string{address}, ConnectTimeout: testwait.Timeout}
 			m := health.NewMonitor(c.cfg)
 			defer m.Close()
+
 			s := m.Sample(t.Context(), health.Detail{Clients: true, Holdings: true})
 			v := health.Judge(s, nil)
 			assert.Equal(t, health.Healthy, v.Level, "Judge returned %+v", v)
+
 			var unseen []string
 			for _, u := range s.Servers[0].Unseen {
 				unseen = append(unseen, u.What)
 			}
 			assert.Equal(t, c.unseen, unseen, "unavailable commands")
+
 			_, ok := s.Servers[0].Metrics[health.Watches]
 			assert.Equal(t, !slices.Contains(c.unseen, "mntr"), ok, "whether the watch count is in %v", s.Servers[0].Metrics)
 		})

@@ -152,12 +152,14 @@ func (t *target) readMetrics(ctx context.Context, a *replyCollector) {
 	text, err := t.fourLetterWord(ctx, "mntr")
 	err = a.mergeReply(text, err, parseMntrReply)
 	unseen := appendUnseen(nil, "mntr", err)
+
 	if port := t.cfg.AdminPort; err != nil && port != 0 {
 		var answer []byte
 		answer, err = t.askAdminForMetrics(ctx)
 		err = a.mergeReply(string(answer), err, parseMonitorReply)
 		unseen = appendUnseen(unseen, "AdminServer", err)
 	}
+
 	if port := t.cfg.MetricsPort; err != nil && port != 0 {
 		var page []byte
 		page, err = ops.Page(ctx, t.address, port, "/metrics")

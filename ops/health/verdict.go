@@ -52,6 +52,7 @@ func Judge(s, earlier *Sample) Verdict {
 	if all == nil {
 		all = p.unknownSyncTroubles()
 	}
+
 	if all == nil {
 		return Verdict{}
 	}
@@ -65,11 +66,13 @@ func (p *Picture) monitorFailures() []Trouble {
 		dns, ok := errors.AsType[*net.DNSError](x.Err)
 		return ok && (dns.IsNotFound || dns.IsTimeout || dns.IsTemporary)
 	}
+
 	refused := slices.ContainsFunc(p.Servers, func(x Server) bool { return x.Unknown() })
 	resolved := slices.ContainsFunc(p.Servers, func(x Server) bool { return !hasDNSError(x) })
 	if len(p.serving()) > 0 || p.lacksQuorum() || (resolved && !refused) || len(p.Servers) == 0 {
 		return nil
 	}
+
 	all := []Trouble{{Unknown, "", "no server could be asked with these settings"}}
 	for _, x := range p.Servers {
 		all = append(all, Trouble{Unknown, x.Address, x.Err.Error()})
@@ -109,6 +112,7 @@ func (p *Picture) frozenLeader() string {
 			silent = append(silent, x.Address)
 		}
 	}
+
 	if !waiting || len(silent) != 1 {
 		return ""
 	}
@@ -135,6 +139,7 @@ func (p *Picture) splitBrainTroubles(earlier *Sample) []Trouble {
 			add("%s and %s are two servers with the id %d: the servers are not one ensemble", serving[twin].Address, x.Address, x.ID)
 		}
 	}
+
 	if len(alone) > 0 && len(serving) > 1 {
 		add("%s standalone: the servers are not one ensemble, and each has its own znodes", strings.Join(alone, " and "))
 	}
@@ -169,6 +174,7 @@ func (p *Picture) serverTroubles() []Trouble {
 			all = append(all, Trouble{Degraded, x.Address, "it runs as an observer, but the list of members gives it a vote"})
 		}
 	}
+
 	for _, x := range p.nonMemberFollowers() {
 		all = append(all, Trouble{Degraded, x.Address, fmt.Sprintf("server %d follows the leader, but is no member and has no vote", x.ID)})
 	}
@@ -180,10 +186,12 @@ func (p *Picture) outOfSyncTroubles() []Trouble {
 	if p.Census == nil || p.Assumed {
 		return nil
 	}
+
 	now, voters := p.Census.Now(), len(p.Census.Voters)
 	if now.Left.Max == voters {
 		return nil
 	}
+
 	text := fmt.Sprintf("%v of %d voting servers are in sync", now.Left, voters)
 	switch {
 	case now.Spare.Max > 0:

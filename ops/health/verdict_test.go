@@ -23,6 +23,7 @@ func TestHealthRatingDetectsSplitBrainLostQuorumAndUnsyncedFollowers(t *testing.
 	noQuorum := health.Server{Address: "b", Err: ops.ErrNoQuorum}
 	readOnly := health.Server{Address: "b", Role: health.ReadOnly}
 	of := func(all ...health.Server) *health.Sample { return &health.Sample{Servers: all} }
+
 	for name, c := range map[string]struct {
 		now, before *health.Sample
 		level       health.Level
@@ -44,6 +45,7 @@ func TestHealthRatingDetectsSplitBrainLostQuorumAndUnsyncedFollowers(t *testing.
 		for _, x := range v.Troubles {
 			text += x.What + "\n"
 		}
+
 		assert.Equal(t, c.level, v.Level, "Judge, %s: Level", name)
 		assert.Contains(t, text, c.says, "Judge, %s: reported problems", name)
 		if c.level == health.Healthy {

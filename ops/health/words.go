@@ -34,6 +34,7 @@ func parseSrvrReply(s *Server, text string) error {
 	if zxid, err := strconv.ParseUint(a.Zxid, 0, 64); err == nil {
 		s.Zxid = int64(zxid)
 	}
+
 	if latency, ok := a.Lines["Latency min/avg/max"]; ok {
 		for i, v := range strings.SplitN(latency, "/", 3) {
 			s.Metrics.put([]string{"min_latency", AvgLatency, MaxLatency}[i], v)
@@ -44,6 +45,7 @@ func parseSrvrReply(s *Server, text string) error {
 			s.Metrics.put(name, value)
 		}
 	}
+
 	switch {
 	case s.Version == "":
 		return errNotZooKeeper
@@ -77,6 +79,7 @@ func parseMntrReply(s *Server, text string) error {
 		}
 	}
 	s.Metrics.normalizeNames()
+
 	switch {
 	case len(s.Metrics) == before:
 		return errNotZooKeeper
@@ -95,6 +98,7 @@ func parseConf(text string) (map[string]string, error) {
 			conf[key] = value
 		}
 	}
+
 	switch {
 	case len(conf) == 0:
 		return nil, errNotZooKeeper

@@ -50,11 +50,13 @@ func (j Journal) carryCountersOfEarlierUndo(entry Entry, changes []Change) {
 	if !strings.HasPrefix(entry.Command, "mv ") {
 		return
 	}
+
 	all, _ := j.List() // after an error, the counters from the time of the move apply
 	for _, undo := range all {
 		if undo.Undoes != entry.ID {
 			continue
 		}
+
 		undone, _ := j.Changes(undo.ID)
 		var deleted []*State
 		for _, c := range deletions(undone) {
@@ -70,11 +72,13 @@ func withoutUnusedCounters(report func(backup.CounterReport), changes []Change) 
 	if report == nil {
 		return nil
 	}
+
 	changed := make(map[string]bool)
 	for _, c := range changes {
 		changed[c.Path] = true
 	}
 	exists := func(path string) bool { return changed[path] }
+
 	return func(r backup.CounterReport) {
 		r.Skipped = slices.DeleteFunc(r.Skipped, func(path string) bool { return recipelayout.IsCounterUnused(path, exists) })
 		report(r)

@@ -28,9 +28,11 @@ import (
 func TestUndoRestoresTheTreeWhileLeaderIsRepeatedlyKilled(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
+
 	seed := uint64(clustertest.EnvInt(t, "UNDO_SEED", 1))
 	rng := rand.New(rand.NewPCG(seed, 0))
 	zk, ctx := clustertest.New(t, clustertest.Size(3)), t.Context()
+
 	var onWrite atomic.Pointer[func()]
 	trace := afterWrite(func() {
 		if f := onWrite.Swap(nil); f != nil {
@@ -42,6 +44,7 @@ func TestUndoRestoresTheTreeWhileLeaderIsRepeatedlyKilled(t *testing.T) {
 		Trace: trace,
 	}))(t)
 	defer c.Close()
+
 	readable := []wire.ACL{{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}} // Undo must use a temporary ACL to restore znodes with this read-only ACL
 	const znodes = 2000
 	creates := []wire.MultiOp{{Op: wire.OpCreate, Create: wire.CreateRequest{Path: "/t", ACL: wire.WorldACL()}}}
@@ -54,6 +57,7 @@ func TestUndoRestoresTheTreeWhileLeaderIsRepeatedlyKilled(t *testing.T) {
 		}
 	}
 	must.Get(c.Multi(ctx, creates))(t)
+
 	before := export(t, c)
 	j := journal.New(t.TempDir())
 
@@ -70,6 +74,7 @@ func TestUndoRestoresTheTreeWhileLeaderIsRepeatedlyKilled(t *testing.T) {
 			d.Add(journal.Change{Path: paths[i], Old: old, New: &journal.State{Data: []byte("new"), ACL: wire.WorldACL()}})
 		}
 		entry := must.Get(j.Save(journal.Entry{}, &d))(t)
+
 		must.Get(c.Remove(ctx, "/t/gone", ops.RemoveOptions{Recursive: true}))(t)
 		writes := make([]wire.MultiOp, len(paths))
 		for i, path := range paths {
@@ -88,6 +93,7 @@ func TestUndoRestoresTheTreeWhileLeaderIsRepeatedlyKilled(t *testing.T) {
 			}
 		}
 		onWrite.Store(&hold)
+
 		undone := make(chan error, 1)
 		go func() {
 			for { // retry Undo after connection errors, as a user would
@@ -98,6 +104,7 @@ func TestUndoRestoresTheTreeWhileLeaderIsRepeatedlyKilled(t *testing.T) {
 				}
 			}
 		}()
+
 		select {
 		case <-writing:
 		case err := <-undone:
@@ -109,6 +116,7 @@ func TestUndoRestoresTheTreeWhileLeaderIsRepeatedlyKilled(t *testing.T) {
 			err := ops.Retry(ctx, func(error) bool { return true }, func() error { _, err := c.Set(ctx, paths[0], []byte("other"), ops.Any); return err })
 			require.NoError(t, err)
 		}
+
 		zk.Start("all")
 		for range 2 { // limit the kills, so that a slow undo can finish
 			time.Sleep(time.Duration(rng.IntN(60)) * time.Millisecond)
@@ -118,6 +126,7 @@ func TestUndoRestoresTheTreeWhileLeaderIsRepeatedlyKilled(t *testing.T) {
 			zk.Kill("leader")
 			zk.Start("all")
 		}
+
 		if err := <-undone; err != nil && !(last && errors.Is(err, ops.ErrBadVersion)) {
 			t.Fatalf("Undo with seed %d, round %d: %v", seed, round, err)
 		}
@@ -167,6 +176,7 @@ func TestRepeatedlyInterruptedUndoEventuallyRestoresTheTree(t *testing.T) {
 		must.Get(c.SetACL(ctx, path, fixed, ops.Any))(t)
 	}
 	before := export(t, c)
+
 	var d journal.Draft
 	require.NoError(t, d.AddRemoval(ctx, c, "/t/a"))
 	paths := []string{"/t/c", "/t/d"}
@@ -174,6 +184,7 @@ func TestRepeatedlyInterruptedUndoEventuallyRestoresTheTree(t *testing.T) {
 		d.Add(journal.Change{Path: paths[i], Old: old, New: &journal.State{Data: []byte("new"), ACL: c.Identities()}})
 	}
 	entry := must.Get(j.Save(journal.Entry{}, &d))(t)
+
 	must.Get(c.Remove(ctx, "/t/a", ops.RemoveOptions{Recursive: true}))(t)
 	for _, path := range paths {
 		must.Get(c.Set(ctx, path, []byte("new"), ops.Any))(t)
@@ -185,9 +196,11 @@ func TestRepeatedlyInterruptedUndoEventuallyRestoresTheTree(t *testing.T) {
 		undoer := must.Get(ops.Dial(ctx, ops.Config{
 			Servers: []string{c.Server()}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("alice:secret")}}, Trace: afterWrite(interrupt),
 		}))(t)
+
 		_, err := j.Undo(interrupted, undoer, entry.ID, false)
 		interrupt()
 		_ = undoer.Close()
+
 		if err == nil {
 			t.Logf("%d attempts", attempts)
 			assert.GreaterOrEqual(t, attempts, 3, "attempts needed; too few means that Undo was hardly interrupted")
@@ -197,5 +210,6 @@ func TestRepeatedlyInterruptedUndoEventuallyRestoresTheTree(t *testing.T) {
 			t.Fatalf("Undo attempt %d returned %v, want a cancellation or an unknown outcome", attempts, err)
 		}
 	}
+
 	assert.Equal(t, before, export(t, c), "tree after Undo")
 }

@@ -103,16 +103,19 @@ func (j Journal) Save(e Entry, d *Draft) (Entry, error) {
 	if err := j.ensureDir(); err != nil {
 		return e, err
 	}
+
 	ids, err := j.entryIDs()
 	if err != nil {
 		return e, err
 	}
+
 	e.ID = 1
 	e.Time = time.Now()
 	e.Znodes, e.quota = d.Len(), j.quotaFor(e, d)
 	if len(ids) > 0 {
 		e.ID = ids[len(ids)-1] + 1
 	}
+
 	f, err := j.createEntryFile(&e.ID)
 	if err != nil {
 		return e, err
@@ -120,6 +123,7 @@ func (j Journal) Save(e Entry, d *Draft) (Entry, error) {
 	if err := errors.Join(writeEntry(f, e, d), f.Sync(), f.Close()); err != nil {
 		return e, errors.Join(err, os.Remove(f.Name()))
 	}
+
 	return e, j.prune(append(ids, e.ID))
 }
 
@@ -129,13 +133,16 @@ func (j Journal) CheckRoom(d *Draft) error {
 	if err := j.ensureDir(); err != nil {
 		return err
 	}
+
 	f, err := os.CreateTemp(j.dir, "trial")
 	if err != nil {
 		return err
 	}
+
 	_ = os.Remove(f.Name()) // unlink now, in case this process is killed
 	err = cmp.Or(writeEntry(f, Entry{}, d), f.Close())
 	_ = os.Remove(f.Name()) // Windows cannot remove an open file
+
 	if bad, ok := errors.AsType[*fs.PathError](err); ok {
 		return &fs.PathError{Op: "write", Path: j.dir, Err: bad.Err}
 	}
@@ -185,6 +192,7 @@ func (j Journal) List() ([]Entry, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var all []Entry
 	undone := make(map[int]bool)
 	for _, id := range slices.Backward(ids) {
@@ -192,6 +200,7 @@ func (j Journal) List() ([]Entry, error) {
 		if err != nil {
 			continue // another command is writing the entry, or was killed while doing so
 		}
+
 		e.Undone = undone[id]
 		if e.Undoes != 0 && !e.Undone {
 			undone[e.Undoes] = true
@@ -207,6 +216,7 @@ func (j Journal) entryIDs() ([]int, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
+
 	var ids []int
 	for _, f := range files {
 		if id, err := strconv.Atoi(f.Name()); err == nil && id > 0 && f.Type().IsRegular() {
@@ -262,6 +272,7 @@ func (j Journal) ensureDir() error {
 	if err := os.MkdirAll(j.dir, 0o700); err != nil {
 		return err
 	}
+
 	info, err := os.Lstat(j.dir)
 	switch {
 	case err != nil:

@@ -31,6 +31,7 @@ func start(t *testing.T) *ops.Conn {
 	c := must.Get(ops.Dial(t.Context(), ops.Config{
 		Servers: strings.Split(servers, ","), SessionTimeout: testwait.SessionTimeout, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("alice:secret")}}, ConnectTimeout: testwait.Timeout,
 	}))(t)
+
 	t.Cleanup(func() {
 		ctx := context.Background() // t.Context is already cancelled when cleanups run
 		_, err := c.Remove(ctx, "/t", ops.RemoveOptions{Recursive: true})
@@ -62,6 +63,7 @@ func applyRandomChange(t *testing.T, c *ops.Conn, j journal.Journal, rng *rand.R
 	value := func() []byte {
 		return []byte([]string{"", "text\n", "\x00\xff\xfe", strings.Repeat("x", 3000)}[rng.IntN(4)])
 	}
+
 	var d journal.Draft
 	var do []func() error
 	seen := make(map[string]bool)
@@ -71,6 +73,7 @@ func applyRandomChange(t *testing.T, c *ops.Conn, j journal.Journal, rng *rand.R
 			continue
 		}
 		seen[path] = true
+
 		old := must.Get(journal.Current(ctx, c, path))(t)[0]
 		next := *old
 		switch rng.IntN(3) {
@@ -87,12 +90,14 @@ func applyRandomChange(t *testing.T, c *ops.Conn, j journal.Journal, rng *rand.R
 		}
 		d.Add(journal.Change{Path: path, Old: old, New: &journal.State{Data: next.Data, ACL: next.ACL}})
 	}
+
 	if len(all) > 20 { // once the tree is large, discard the planned changes and delete a random subtree
 		do, d = nil, journal.Draft{}
 		path := all[rng.IntN(len(all))].Path
 		require.NoError(t, d.AddRemoval(ctx, c, path))
 		do = append(do, func() error { _, err := c.Remove(ctx, path, ops.RemoveOptions{Recursive: true}); return err })
 	}
+
 	e := must.Get(j.Save(journal.Entry{Command: "random"}, &d))(t)
 	for _, f := range do {
 		require.NoError(t, f())
@@ -107,6 +112,7 @@ func TestUndoRestoresZnodeDataAndACLsAfterRandomChanges(t *testing.T) {
 	for _, path := range []string{"/t", "/t/a", "/t/b", "/t/a/c"} {
 		must.Get(c.Create(ctx, path, []byte(path), ops.CreateOptions{ACL: c.Identities()}))(t)
 	}
+
 	var before []string
 	var entries []journal.Entry
 	for range 40 {
@@ -114,10 +120,12 @@ func TestUndoRestoresZnodeDataAndACLsAfterRandomChanges(t *testing.T) {
 		entries = append(entries, applyRandomChange(t, c, j, rng))
 	}
 	last := export(t, c)
+
 	for i := len(entries) - 1; i >= 0; i-- {
 		steps := must.Get(j.Undo(ctx, c, entries[i].ID, false))(t)
 		require.Equal(t, before[i], export(t, c), "tree after undoing entry %d with %v, seed %d", entries[i].ID, steps, seed)
 	}
+
 	// An undo can itself be undone.
 	for _, e := range must.Get(j.List())(t) {
 		if e.Undoes != 0 {
@@ -132,6 +140,7 @@ func TestUndoRefusesToOverwriteLaterChanges(t *testing.T) {
 	for _, path := range []string{"/t", "/t/gone", "/t/set"} {
 		must.Get(c.Create(ctx, path, []byte("old"), ops.CreateOptions{}))(t)
 	}
+
 	paths := []string{"/t/gone", "/t/set", "/t/new"}
 	old := must.Get(journal.Current(ctx, c, paths...))(t)
 	next := &journal.State{Data: []byte("new"), ACL: wire.WorldACL()}
@@ -140,6 +149,7 @@ func TestUndoRefusesToOverwriteLaterChanges(t *testing.T) {
 		d.Add(journal.Change{Path: paths[i], Old: old[i], New: state})
 	}
 	e := must.Get(j.Save(journal.Entry{}, &d))(t)
+
 	require.NoError(t, c.Delete(ctx, "/t/gone", ops.Any))
 	must.Get(c.Set(ctx, "/t/set", next.Data, ops.Any))(t)
 	must.Get(c.Create(ctx, "/t/new", next.Data, ops.CreateOptions{}))(t)
@@ -154,6 +164,7 @@ func TestUndoRefusesToOverwriteLaterChanges(t *testing.T) {
 		{"/t/new/child", func() error { _, err := c.Create(ctx, "/t/new/child", nil, ops.CreateOptions{}); return err }, func() error { return c.Delete(ctx, "/t/new/child", ops.Any) }},
 	} {
 		require.NoError(t, other.do())
+
 		before := c.Seen()
 		_, err := j.Undo(ctx, c, e.ID, false)
 		var changed *journal.ChangedError
@@ -161,6 +172,7 @@ func TestUndoRefusesToOverwriteLaterChanges(t *testing.T) {
 		assert.Equal(t, other.path, changed.Path, "Undo, %s: Path", other.path)
 		assert.ErrorIs(t, err, ops.ErrBadVersion, "Undo, %s", other.path)
 		assert.Equal(t, before, c.Seen(), "Undo, %s: last zxid", other.path)
+
 		require.NoError(t, other.back())
 	}
 
@@ -198,11 +210,14 @@ func TestUndoRestoresDataAndReadOnlyACL(t *testing.T) {
 	readOnly := []wire.ACL{{Perms: wire.PermRead | wire.PermAdmin, Scheme: "world", ID: "anyone"}}
 	must.Get(c.Create(ctx, "/t", []byte("old"), ops.CreateOptions{ACL: readOnly}))(t)
 	before := export(t, c)
+
 	var d journal.Draft
 	d.Add(journal.Change{Path: "/t", Old: must.Get(journal.Current(ctx, c, "/t"))(t)[0], New: &journal.State{Data: []byte("new"), ACL: wire.WorldACL()}})
 	entry := must.Get(j.Save(journal.Entry{}, &d))(t)
+
 	must.Get(c.SetACL(ctx, "/t", wire.WorldACL(), ops.Any))(t)
 	must.Get(c.Set(ctx, "/t", []byte("new"), ops.Any))(t)
+
 	must.Get(j.Undo(ctx, c, entry.ID, false))(t)
 	assert.Equal(t, before, export(t, c), "tree after Undo")
 }
@@ -213,7 +228,9 @@ func TestInterruptedImportCanBeUndone(t *testing.T) {
 	var d journal.Draft
 	d.Add(journal.Change{Path: "/t", New: &journal.State{ACL: final}})
 	entry := must.Get(j.Save(journal.Entry{}, &d))(t)
+
 	must.Get(c.Create(ctx, "/t", nil, ops.CreateOptions{ACL: backup.Temporary(c.Identities(), final)}))(t)
+
 	must.Get(j.Undo(ctx, c, entry.ID, false))(t)
 	_, exists, err := c.Exists(ctx, "/t")
 	assert.NoError(t, err, "Exists /t")

@@ -102,10 +102,12 @@ func (s subtree) withRelaxedParents(ctx context.Context, c *ops.Conn) (relaxed s
 	if len(c.Identities()) > 0 { // unnecessary: the import grants the session's digest identities temporary access
 		return s, nil
 	}
+
 	reported := sync.OnceValue(func() []wire.Identity {
 		ids, _ := c.WhoAmI(ctx) // unsupported before ZooKeeper 3.7
 		return ids
 	})
+
 	relaxed = slices.Clone(s)
 	for i, z := range s[:len(s)-1] {
 		if ops.Parent(s[i+1].Path) != z.Path || ops.WorldPerms(z.desired.ACL)&wire.PermCreate != 0 {

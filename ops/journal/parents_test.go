@@ -22,10 +22,12 @@ func TestUndoRetriesPermissionCheckAfterLostReply(t *testing.T) {
 	must.Get(c.Create(ctx, "/t/closed/x", []byte("v"), ops.CreateOptions{Parents: true}))(t)
 	must.Get(c.SetACL(ctx, "/t/closed", []wire.ACL{{Perms: wire.PermAll &^ wire.PermCreate, Scheme: "world", ID: "anyone"}}, ops.Any))(t)
 	must.Get(c.Create(ctx, "/t/closed/x/child", nil, ops.CreateOptions{}))(t) // with a child, x is a subtree, which Undo would restore only after deleting /t/moved
+
 	var d journal.Draft
 	require.NoError(t, d.AddRemoval(ctx, c, "/t/closed/x"))
 	d.Add(journal.Change{Path: "/t/moved", New: &journal.State{Data: []byte("v"), ACL: wire.WorldACL()}})
 	entry := must.Get(j.Save(journal.Entry{}, &d))(t)
+
 	must.Get(c.Create(ctx, "/t/moved", []byte("v"), ops.CreateOptions{}))(t)
 	must.Get(c.Remove(ctx, "/t/closed/x", ops.RemoveOptions{Recursive: true}))(t)
 	before := export(t, c)
@@ -35,6 +37,7 @@ func TestUndoRetriesPermissionCheckAfterLostReply(t *testing.T) {
 		isCheck := len(r.Ops) == 2 && r.Ops[0].Create.Path == "/t/closed/x" && r.Ops[1].Create.Path == "/t/closed/x"
 		return faultproxy.Fate{CutReply: isCheck && checks.Add(1) == 1}
 	}})
+
 	_, err := j.Undo(ctx, clustertest.Dial(t, p.Addr), entry.ID, false)
 	assert.ErrorIs(t, err, ops.ErrNoAuth, "Undo")
 	assert.Equal(t, int32(2), checks.Load(), "number of permission checks sent by Undo")

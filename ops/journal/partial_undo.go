@@ -65,6 +65,7 @@ func addMissingParents(ctx context.Context, c *ops.Conn, wanted, deleted map[str
 			parents = append(parents, path)
 		}
 	}
+
 	for _, path := range parents {
 		_, exists, err := c.Exists(ctx, path)
 		if err != nil {

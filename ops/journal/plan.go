@@ -103,9 +103,11 @@ func readCurrentStates(ctx context.Context, c *ops.Conn, changes []Change) ([]*S
 	for i, change := range changes {
 		paths[i] = change.Path
 	}
+
 	if slices.ContainsFunc(changes, func(change Change) bool { return !change.OnlyACL }) {
 		return Current(ctx, c, paths...)
 	}
+
 	found, err := c.ACLs(ctx, paths)
 	states := make([]*State, len(found))
 	for i, f := range found {
@@ -202,6 +204,7 @@ func checkParents(ctx context.Context, c *ops.Conn, steps []Step, conflicts *Cha
 			parents = append(parents, parent)
 		}
 	}
+
 	found, err := c.ReadAll(ctx, parents, ops.Want{Stat: true})
 	for i, f := range found {
 		if errors.Is(f.Err, ops.ErrNoNode) || f.Stat.EphemeralOwner != 0 {
@@ -226,6 +229,7 @@ func (s *State) isExplainedBy(change Change, own []wire.ACL) bool {
 	if s == nil {
 		return change.New == nil
 	}
+
 	var data, acl bool
 	for _, end := range []*State{change.Old, change.New} {
 		if end != nil {

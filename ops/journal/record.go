@@ -38,6 +38,7 @@ func (d *Draft) records() []changeRecord {
 	for _, path := range paths {
 		children[ops.Parent(path)] = append(children[ops.Parent(path)], ops.Base(path))
 	}
+
 	all := make([]changeRecord, len(paths))
 	for i, path := range paths {
 		c := d.changes[path]
@@ -50,6 +51,7 @@ func (d *Draft) records() []changeRecord {
 			}
 		}
 	}
+
 	if d.source != nil {
 		for _, l := range d.source.records() {
 			l.AtSource = true

@@ -72,6 +72,7 @@ func (z recreatedZnode) raiseCounters(ctx context.Context, c *ops.Conn, o UndoOp
 			}
 		}
 	}
+
 	plan, err := backup.NewPlan(ctx, c, subtree{{Path: z.Path, desired: z.Old}}, opts)
 	if err == nil && !o.DryRun && plan.Counts()[backup.Keep] == 1 { // otherwise it has been deleted again
 		err = plan.Run(ctx)

@@ -35,12 +35,14 @@ func (j Journal) quotaFor(e Entry, d *Draft) quota {
 		}
 		return singleUndoQuota
 	}
+
 	znodes := d.Len()
 	for _, c := range d.changes {
 		if c.Parent {
 			znodes--
 		}
 	}
+
 	switch {
 	case e.Scripted:
 		return scriptedQuota

@@ -26,9 +26,11 @@ func TestLoopsEvictOnlyTheirOwnKindOfEntry(t *testing.T) {
 			must.Get(j.Save(e, d))(t)
 		}
 	}
+
 	save(1, journal.Entry{Command: "tree", Ensemble: "a"}, "/t", "/t/child")
 	save(102, journal.Entry{Command: "typed", Ensemble: "b"}, "/x")
 	assert.Equal(t, "tree", must.Get(j.Last("a"))(t).Command, "last command after evictions on another ensemble")
+
 	save(1, journal.Entry{Command: "evicted", Ensemble: "a", Scripted: true}, "/x")
 	save(102, journal.Entry{Command: "scripted", Ensemble: "b", Scripted: true}, "/x")
 	save(1, journal.Entry{Command: "undo", Ensemble: "b", Undoes: 200}, "/x")
@@ -38,6 +40,7 @@ func TestLoopsEvictOnlyTheirOwnKindOfEntry(t *testing.T) {
 		counts[e.Command]++
 	}
 	assert.Equal(t, map[string]int{"tree": 1, "typed": 100, "scripted": 100, "undo": 1}, counts, "entries by command")
+
 	_, err := j.Last("a")
 	assert.ErrorContains(t, err, "'evicted', cannot be undone", "Last must not skip an evicted command")
 	assert.Len(t, must.Get(filepath.Glob(filepath.Join(dir, "*.then-*")))(t), 3, "marks of the evicted entries")
@@ -54,9 +57,11 @@ func TestEntriesAreEvictedAfter30DaysOr256MiB(t *testing.T) {
 		j, d := journal.New(dir), &journal.Draft{}
 		d.Add(journal.Change{Path: "/a", Old: &journal.State{}})
 		must.Get(j.Save(journal.Entry{}, d))(t)
+
 		file, savedAt := filepath.Join(dir, "1"), time.Now().AddDate(0, 0, -test.days)
 		require.NoError(t, os.Truncate(file, test.mebibytes<<20))
 		require.NoError(t, os.Chtimes(file, savedAt, savedAt))
+
 		must.Get(j.Save(journal.Entry{}, d))(t)
 		assert.Len(t, must.Get(j.List())(t), test.want, "entries if the first has %d MiB and is %d days old", test.mebibytes, test.days)
 	}

@@ -128,6 +128,7 @@ func planEnsembles(ctx context.Context, ensembles []*ensembleChanges, o UndoOpti
 		}
 		steps, deleted = append(steps, s.steps...), append(deleted, deletions(s.changes)...)
 	}
+
 	carryCounters(statesToDelete(steps), deleted)
 	for _, s := range ensembles {
 		if s.recreated, err = s.findRecreated(ctx, s.steps); err != nil {
@@ -158,11 +159,13 @@ func (e *ensembleChanges) checkRestorable(ctx context.Context, o UndoOptions) er
 	if o.DryRun { // a real run reports the counters when it restores them
 		check.OnCounters = o.OnCounters
 	}
+
 	for _, z := range e.recreated {
 		if err := z.raiseCounters(ctx, e.conn, check); err != nil {
 			return err
 		}
 	}
+
 	for _, tree := range subtreesOf(e.steps) {
 		if !tree.hasCounters() && (len(tree) == 1 || !tree.isRestricted()) {
 			continue
@@ -180,6 +183,7 @@ func (e *ensembleChanges) undo(ctx context.Context, stale bool, o UndoOptions) e
 	for _, step := range e.steps {
 		e.redo.Add(Change{Path: step.Path, Old: step.current, New: step.desired, OnlyACL: step.onlyACL})
 	}
+
 	left := e.steps
 	return ops.Retry(ctx, ops.Unanswered, func() (err error) {
 		if stale {
@@ -203,6 +207,7 @@ func applySteps(ctx context.Context, c *ops.Conn, steps []Step, recreated []recr
 	if err := ensureParentAccess(ctx, c, steps); err != nil {
 		return err
 	}
+
 	var writes []wire.MultiOp
 	for _, s := range slices.Backward(steps) {
 		if s.hasPlaceholder {
@@ -235,10 +240,12 @@ func applySteps(ctx context.Context, c *ops.Conn, steps []Step, recreated []recr
 			return err
 		}
 	}
+
 	var counterErr error // a counter that cannot be raised must not keep the values from being restored
 	for _, z := range recreated {
 		counterErr = cmp.Or(counterErr, z.raiseCounters(ctx, c, o))
 	}
+
 	updates := slices.DeleteFunc(slices.Clone(steps), func(s Step) bool { return s.current == nil || s.desired == nil })
 	return cmp.Or(revertUpdates(ctx, c, updates, o.OnRevert), counterErr)
 }

@@ -50,10 +50,12 @@ func (j Journal) MarkUnsaved(ensemble, command, valueOf string) (unmark func()) 
 	if len(ids) == 0 || j.changesOnlyValue(ids[len(ids)-1], ensemble, valueOf) {
 		return func() {}
 	}
+
 	name := j.entryPath(ids[len(ids)-1]) + markSuffix(ensemble)
 	previous, missing := os.ReadFile(name)
 	text := fmt.Appendf(nil, "%s\n%d %d\n", command, os.Getpid(), time.Now().UnixNano())
 	_ = os.WriteFile(name, text, 0o600)
+
 	return func() {
 		switch now, _ := os.ReadFile(name); {
 		case !bytes.Equal(now, text): // a later command has overwritten the mark and still needs it
@@ -71,10 +73,12 @@ func (j Journal) changesOnlyValue(id int, ensemble, path string) bool {
 	if path == "" {
 		return false
 	}
+
 	e, _, err := j.readEntry(id, false)
 	if err != nil || e.Znodes != 1 || e.Undoes != 0 || !e.IsOn(ensemble) {
 		return false
 	}
+
 	_, changes, err := j.readEntry(id, true)
 	if err != nil || len(changes) != 1 {
 		return false
@@ -94,6 +98,7 @@ func (j Journal) Last(ensemble string) (Entry, error) {
 	if i < 0 {
 		return Entry{}, ErrNoEntry
 	}
+
 	marks, err := j.unsavedMarks()
 	latest := 0
 	for name, after := range marks {
@@ -104,6 +109,7 @@ func (j Journal) Last(ensemble string) (Entry, error) {
 	if err != nil || latest < all[i].ID {
 		return all[i], err
 	}
+
 	text, _ := os.ReadFile(j.entryPath(latest) + markSuffix(ensemble)) // may be empty if the disk was full
 	command, _, _ := strings.Cut(string(text), "\n")
 	return Entry{}, &UnsavedError{cmp.Or(command, "the last command"), all[i]}

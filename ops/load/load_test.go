@@ -41,6 +41,7 @@ func dial(servers string) load.Dial {
 // requests and lag behind the replies.
 func TestLoadTestReportsAsManyRequestsAsTheServerReceived(t *testing.T) {
 	testkind.Timed(t) // timing-sensitive: each load run must send a request within 300 ms
+
 	server := clustertest.Start(t, 1)
 	for _, test := range []struct {
 		mix, idle string
@@ -52,6 +53,7 @@ func TestLoadTestReportsAsManyRequestsAsTheServerReceived(t *testing.T) {
 		t.Run(test.mix, func(t *testing.T) {
 			idle := plan(t, test.idle)
 			idle.Rate, idle.Duration = 1, time.Nanosecond // a one-request baseline run measures how many requests the setup alone sends
+
 			run := func(p load.Plan) (served int64, result *load.Result) {
 				proxy := wiretest.NewProxy(t, server)
 				next := server // the first session bypasses the proxy, because it only creates and deletes the parent znode
@@ -66,13 +68,16 @@ func TestLoadTestReportsAsManyRequestsAsTheServerReceived(t *testing.T) {
 				}
 				return served, result
 			}
+
 			preparation, _ := run(idle)
 			served, result := run(plan(t, test.mix))
+
 			all := result.Requests[len(result.Requests)-1]
 			assert.Equal(t, load.All, all.Op, "request totals: Op")
 			assert.Zero(t, all.Failed, "request totals: Failed")
 			assert.NotZero(t, all.Answered, "request totals: Answered")
 			assert.Equal(t, served-preparation, all.Answered, "request totals: Answered")
+
 			sum := int64(0)
 			for _, b := range all.Spread {
 				sum += b.Count
@@ -86,11 +91,13 @@ func TestLoadTestReportsAsManyRequestsAsTheServerReceived(t *testing.T) {
 // slow, even though they could not be sent on time.
 func TestLoadGeneratorIncludesServerPauseInReportedLatency(t *testing.T) {
 	testkind.Timed(t)
+
 	const pause = 600 * time.Millisecond
 	proxy := wiretest.NewProxy(t, clustertest.Start(t, 1))
 	p := plan(t, "set")
 	p.Connections = 1
 	p.Rate, p.Duration = 200, 2*time.Second
+
 	first, free := proxy.Catch(wire.OpSetData)
 	go func() {
 		defer free()
@@ -100,8 +107,10 @@ func TestLoadGeneratorIncludesServerPauseInReportedLatency(t *testing.T) {
 		case <-t.Context().Done():
 		}
 	}()
+
 	result, err := load.Run(t.Context(), dial(proxy.Addr), "/", p)
 	require.NoError(t, err)
+
 	all, late := result.Requests[len(result.Requests)-1], int64(0)
 	for _, b := range all.Spread {
 		if b.UpTo > 100 {
@@ -125,17 +134,20 @@ func waitForLoad(t *testing.T, c *ops.Conn) {
 // On a busy server, Close can time out before the session's ephemeral znodes have been deleted.
 func TestLoadTestDeletesItsZnodesEvenIfSessionsCloseSlowly(t *testing.T) {
 	testkind.Slow(t)
+
 	server := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, server)
 	before := clustertest.Children(t, conn, "/")
 	p := plan(t, "get")
 	p.Connections = 1
 	next, distant := server, wiretest.Distant(t, server, 1100*time.Millisecond)
+
 	_, err := load.Run(t.Context(), func(context.Context) (*ops.Conn, error) {
 		c := clustertest.Dial(t, next)
 		next = distant // slow down only the second session, which owns the ephemeral znodes
 		return c, nil
 	}, "/", p)
+
 	after := clustertest.Children(t, conn, "/")
 	assert.NoError(t, err, "cleanup after Run")
 	assert.Equal(t, before, after, "children of / after Run")
@@ -146,17 +158,21 @@ func TestInterruptedLoadTestDeletesItsZnodes(t *testing.T) {
 	conn := clustertest.Dial(t, servers)
 	before := clustertest.Children(t, conn, "/")
 	why := errors.New("interrupted")
+
 	for _, rate := range []float64{0, 0.001} { // the very low rate tests cancellation while all workers are idle between requests
 		ctx, cancel := context.WithCancelCause(t.Context())
 		p := plan(t, "create")
 		p.Duration, p.Rate = time.Hour, rate
+
 		done := make(chan error, 1)
 		go func() {
 			_, err := load.Run(ctx, dial(servers), "/", p)
 			done <- err
 		}()
+
 		waitForLoad(t, conn)
 		cancel(why)
+
 		if err := <-done; !errors.Is(err, context.Canceled) {
 			require.ErrorIs(t, err, why, "interrupted Run")
 		}

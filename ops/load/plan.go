@@ -53,10 +53,12 @@ func ParseMix(s string) (Mix, error) {
 		default:
 			return nil, fmt.Errorf("unknown request type %q: must be get, set, exists, ls or create", name)
 		}
+
 		if seen[share.Op] {
 			return nil, fmt.Errorf("%s is listed twice", name)
 		}
 		seen[share.Op] = true
+
 		if weighted {
 			n, err := strconv.Atoi(number)
 			if err != nil || n < 1 || n > maxWeight {
@@ -120,6 +122,7 @@ func (p *Plan) Check() error {
 		}
 		sum += size
 	}
+
 	switch {
 	case len(p.Mix) == 0 || len(p.Sizes) == 0 || p.Znodes < 1 || p.Connections < 1 || p.InFlight < 1 || p.Duration <= 0:
 		return fmt.Errorf("%w: the duration and the numbers of znodes, connections and requests in flight must be positive, and at least one request type and size is required", ErrPlan)

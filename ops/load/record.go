@@ -106,6 +106,7 @@ type Bucket struct {
 func (r *recorder) result(plan *Plan, took time.Duration) *Result {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	result := &Result{Plan: *plan, Seconds: took.Seconds()}
 	all := newOpStats()
 	for _, op := range Ops {
@@ -120,6 +121,7 @@ func (r *recorder) result(plan *Plan, took time.Duration) *Result {
 		all.unsent += k.unsent
 		all.firstFailure = cmp.Or(all.firstFailure, k.firstFailure)
 	}
+
 	result.Requests = append(result.Requests, all.summarize(All, took))
 	return result
 }
@@ -146,6 +148,7 @@ func (s *opStats) histogram() []Bucket {
 		if bar.Count == 0 {
 			continue
 		}
+
 		for bar.To > limit(i) {
 			i++
 			if len(buckets) > 0 {

@@ -19,6 +19,7 @@ func Run(ctx context.Context, dial Dial, parent string, plan Plan) (*Result, err
 	if err := plan.Check(); err != nil {
 		return nil, err
 	}
+
 	f, err := newFixture(ctx, dial, parent, &plan)
 	defer f.remove(ctx)
 	if ctx.Err() != nil {
@@ -27,6 +28,7 @@ func Run(ctx context.Context, dial Dial, parent string, plan Plan) (*Result, err
 	if err != nil {
 		return nil, err
 	}
+
 	r := &run{plan: &plan, fixture: f, recorder: newRecorder()}
 	return r.measure(ctx)
 }
@@ -44,6 +46,7 @@ type run struct {
 func (r *run) measure(ctx context.Context) (*Result, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
+
 	r.began = time.Now()
 	r.end = r.began.Add(r.plan.Duration)
 	var wg sync.WaitGroup
@@ -58,6 +61,7 @@ func (r *run) measure(ctx context.Context) (*Result, error) {
 		}
 	}
 	wg.Wait()
+
 	result := r.recorder.result(r.plan, time.Since(r.began))
 	if ctx.Err() != nil {
 		return result, context.Cause(ctx)
@@ -76,11 +80,13 @@ func (r *run) awaitNextRequest(ctx context.Context, a *alarm) (from time.Time, o
 	if r.plan.Rate == 0 {
 		return now, now.Before(r.end) && ctx.Err() == nil
 	}
+
 	n := r.claimedRequests.Add(1) - 1
 	offset := float64(n) / r.plan.Rate * float64(time.Second) // with a tiny rate, too large for a Duration
 	if offset >= float64(r.end.Sub(r.began)) || ctx.Err() != nil {
 		return now, false
 	}
+
 	planned := r.began.Add(time.Duration(offset))
 	if wait := planned.Sub(now); wait > 0 {
 		if !a.wait(ctx, wait) {
@@ -102,20 +108,24 @@ func (r *run) missed(planned time.Time) bool {
 func (w *worker) work(ctx context.Context) error {
 	a := newAlarm(ctx)
 	defer a.close()
+
 	for {
 		from, ok := w.run.awaitNextRequest(ctx, a)
 		if !ok {
 			return nil
 		}
+
 		op := w.pickOp()
 		if w.run.missed(from) {
 			w.run.recorder.recordUnsent(op, w.run.end.Sub(from))
 			continue
 		}
+
 		err := w.send(ctx, op)
 		if ctx.Err() != nil {
 			return nil // interrupted
 		}
+
 		w.run.recorder.recordCompleted(op, time.Since(from), err)
 		if errors.Is(err, ops.ErrSessionExpired) || errors.Is(err, ops.ErrClosed) {
 			return err

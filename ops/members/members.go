@@ -73,6 +73,7 @@ func (c *Change) Replace(lines []string) error {
 	if m == nil {
 		return errtext.New(ops.ErrBadArguments, "the list of servers is empty")
 	}
+
 	c.lines, c.joining, c.leaving, c.replacesAll = lines, m.Servers, nil, true
 	return nil
 }
@@ -149,6 +150,7 @@ func (c *Change) readMembers(ctx context.Context, conn *ops.Conn) (*health.Membe
 	if err != nil {
 		return nil, err
 	}
+
 	current := health.ParseMembers(string(text))
 	if current == nil {
 		return nil, ErrStandalone

@@ -17,6 +17,7 @@ func TestReconfigIsRejectedUnlessAMajorityOfTheNewVotersIsUp(t *testing.T) {
 		{Address: "c:3", Err: ops.ErrNoServer},
 		{Address: "z:3", ID: 3, Members: health.ParseMembers("server.3=z:1:2;3")}, // this server belongs to another ensemble
 	}}
+
 	for name, test := range map[string]struct {
 		add    []string
 		remove []int64

@@ -25,6 +25,7 @@ const outcomeTimeout = time.Minute
 func (c *Change) resolveOutcome(ctx context.Context, conn *ops.Conn, oldVersion int64, unknownErr error) (*health.Members, error) {
 	ctx, cancel := context.WithTimeout(ctx, outcomeTimeout)
 	defer cancel()
+
 	warnOfWait := sync.OnceFunc(func() { c.warn("the connection was lost during the reconfiguration; waiting for it to finish") })
 	current, ended := c.readWhenIdle(ctx, conn, warnOfWait)
 	for current == nil { // the change may outlast several short sessions
@@ -38,6 +39,7 @@ func (c *Change) resolveOutcome(ctx context.Context, conn *ops.Conn, oldVersion 
 		current, ended = c.readWhenIdle(ctx, next, warnOfWait)
 		_ = next.Close() // the session owns no znodes, so a close error is harmless
 	}
+
 	switch {
 	case c.isApplied(current):
 		return current, nil
@@ -62,6 +64,7 @@ func (c *Change) readWhenIdle(ctx context.Context, conn *ops.Conn, onWait func()
 			}
 			break
 		}
+
 		onWait()
 		if conn.Err() == nil && !await.Sleep(ctx, 10*ops.RetryPause) {
 			break
@@ -83,11 +86,13 @@ func (c *Change) isApplied(current *health.Members) bool {
 	if c.replacesAll && health.ParseMembers(strings.Join(c.lines, "\n")).String() != current.String() {
 		return false
 	}
+
 	for _, id := range c.leaving {
 		if slices.ContainsFunc(current.Servers, withID(id)) && !slices.ContainsFunc(c.joining, withID(id)) {
 			return false
 		}
 	}
+
 	for _, want := range c.joining {
 		i := slices.IndexFunc(current.Servers, withID(want.ID))
 		if i < 0 || current.Servers[i].Peer != want.Peer || current.Servers[i].Observer != want.Observer || !sameClientAddresses(current.Servers[i], want) {

@@ -21,9 +21,11 @@ func TestZnodeNamesDifferingOnlyInCaseAreNotMirroredToSameFile(t *testing.T) {
 		k.expect(map[string]string{".value": "/m", "DB": "/m/DB", "db": "/", "db/.value": "/m/db", "db/x": "/m/db/x"})
 		return
 	}
+
 	w, m := k.open(mirror.Options{DeleteExtra: true}, "db: this file system ignores case, so it would share a file with /m/DB")
 	value, _ := os.ReadFile(filepath.Join(k.dir, "DB"))
 	assert.Equal(t, "/m/DB", string(value), "content of the file DB")
+
 	require.NoError(t, k.c.Delete(k.ctx, "/m/DB", ops.Any))
 	for len(m.Problems()) > 0 {
 		events, err := w.Next(k.ctx)

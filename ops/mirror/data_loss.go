@@ -73,13 +73,16 @@ func (g Guard) mustKeepFiles(ctx context.Context, c *ops.Conn, dataLost bool) (b
 	}
 	defer func() { _ = written.root.Close() }() // the manifest is not buffered
 	defer written.close()
+
 	if written.has(dataLostEntry) {
 		return true, nil
 	}
+
 	pzxid := written.pzxid()
 	if pzxid == 0 {
 		return false, nil
 	}
+
 	var err error
 	if !dataLost && !g.OtherSource {
 		dataLost, err = c.RolledBack(ctx, g.Top, pzxid)
@@ -87,6 +90,7 @@ func (g Guard) mustKeepFiles(ctx context.Context, c *ops.Conn, dataLost bool) (b
 	if !dataLost || g.OnWait == nil {
 		return dataLost, err
 	}
+
 	// Append instead of compacting, because a running Mirror has the same file open.
 	if written.file, err = written.root.OpenFile(folder.Written, os.O_WRONLY|os.O_APPEND, 0); err == nil {
 		_, err = written.file.WriteString("+" + dataLostEntry + "\n")

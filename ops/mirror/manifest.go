@@ -37,6 +37,7 @@ func openManifest(root *os.Root) (l *manifest, hasManifest bool, err error) {
 	default:
 		defer f.Close()
 		hasManifest = true
+
 		r := bufio.NewReader(f)
 		for {
 			line, err := r.ReadString('\n')
@@ -91,10 +92,12 @@ func (m *manifest) compact() error {
 	for _, name := range slices.Sorted(maps.Keys(m.names)) { // sorted, so that an unchanged mirror keeps the same file
 		text = append(text, "+"+name+"\n"...)
 	}
+
 	m.close() // Windows cannot replace an open file
 	if err := atomicfile.WriteUnsynced(m.root, folder.Written, filetree.TempFileName, text); err != nil {
 		return err
 	}
+
 	f, err := m.root.OpenFile(folder.Written, os.O_WRONLY|os.O_APPEND, 0)
 	if err != nil {
 		return err

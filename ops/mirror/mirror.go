@@ -255,6 +255,7 @@ func (m *Mirror) retryCollisions() error {
 			shared = append(shared, p.Znode)
 		}
 	}
+
 	slices.Sort(shared) // parents first
 	for _, znode := range shared {
 		if err := m.update(znode); err != nil {
@@ -269,12 +270,14 @@ func (m *Mirror) retryCollisions() error {
 func (m *Mirror) update(znode string) error {
 	name := m.fileName(znode)
 	err := m.syncZnode(znode, name)
+
 	if bad, ok := errors.AsType[*filetree.NameCollisionError](err); ok {
 		err = sameFileError(bad.MessageFor(znode))
 	}
 	if bad, ok := errors.AsType[*fs.PathError](err); ok && (Problem{Err: bad.Err}).isZnodeSpecific() {
 		err = bad.Err // the Problem already contains the file name
 	}
+
 	if p := (Problem{Znode: znode, File: name, Err: err}); err != nil && !p.isZnodeSpecific() {
 		return err
 	}
@@ -330,6 +333,7 @@ func (m *Mirror) writeLeaf(name string, data []byte, ephemeral bool) error {
 			return err
 		}
 	}
+
 	if err := m.write(name, data); err != nil || ephemeral {
 		return err
 	}
@@ -400,6 +404,7 @@ func (m *Mirror) removeDir(name string) error {
 	if info, err := m.files.Lstat(name); err != nil || !info.IsDir() {
 		return ignoreNotExist(err)
 	}
+
 	if !m.opts.DeleteExtra {
 		if err := m.removeFile(path.Join(name, folder.Value)); err != nil {
 			return err
@@ -412,6 +417,7 @@ func (m *Mirror) removeDir(name string) error {
 			return ErrInTheWay
 		}
 	}
+
 	if err := m.written.add(filesRemovedEntry); err != nil {
 		return err
 	}
@@ -426,6 +432,7 @@ func (m *Mirror) removeFile(name string) error {
 	if !m.mayOverwrite(name) {
 		return nil
 	}
+
 	_, err := m.files.Lstat(name)
 	if err == nil {
 		err = m.written.add(filesRemovedEntry)
@@ -436,6 +443,7 @@ func (m *Mirror) removeFile(name string) error {
 	if err := ignoreNotExist(err); err != nil {
 		return err
 	}
+
 	return errors.Join(m.written.remove(name), m.written.remove(folder.EphemeralMark+name))
 }
 
@@ -463,5 +471,6 @@ func (m *Mirror) write(name string, data []byte) error {
 	case !m.mayOverwrite(name):
 		return ErrInTheWay
 	}
+
 	return m.create(name, func() error { return m.files.Replace(name, data, m.opts.fileMode(info)) })
 }

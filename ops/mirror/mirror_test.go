@@ -32,12 +32,14 @@ func files(t *testing.T, dir string) map[string]string {
 		if err != nil || name == dir || e.Name() == ".zooctl-mirror" || e.Name() == ".zooctl-files" || e.Name() == ".zooctl-missing" {
 			return err
 		}
+
 		rel, _ := filepath.Rel(dir, name) // cannot fail, because name is below dir
 		rel = filepath.ToSlash(rel)
 		if e.IsDir() {
 			all[rel] = "/"
 			return nil
 		}
+
 		text, err := os.ReadFile(name)
 		all[rel] = string(text)
 		return err
@@ -57,6 +59,7 @@ func TestMirrorUpdatesFilesAsZnodesAreCreatedAndDeleted(t *testing.T) {
 	c, err := dial(ctx, 0)
 	require.NoError(t, err)
 	defer func() { _ = c.Close() }()
+
 	create := func(p, v string) {
 		t.Helper()
 		must.Get(c.Create(ctx, p, []byte(v), ops.CreateOptions{}))(t)
@@ -65,15 +68,18 @@ func TestMirrorUpdatesFilesAsZnodesAreCreatedAndDeleted(t *testing.T) {
 		t.Helper()
 		must.Get(c.Remove(ctx, p, ops.RemoveOptions{Recursive: true}))(t)
 	}
+
 	create("/m", "top")
 	create("/m/leaf", "1")
 	w, err := watch.Open(ctx, dial, watch.Options{Paths: []string{"/m"}, Recursive: true, Values: true})
 	require.NoError(t, err)
 	defer w.Close()
+
 	dir := filepath.Join(t.TempDir(), "new", "dir")
 	m, err := mirror.Open(w, "/m", dir)
 	require.NoError(t, err)
 	defer m.Close()
+
 	expect := func(want map[string]string) {
 		t.Helper()
 		for !maps.Equal(files(t, dir), want) {
@@ -86,17 +92,23 @@ func TestMirrorUpdatesFilesAsZnodesAreCreatedAndDeleted(t *testing.T) {
 			}
 		}
 	}
+
 	expect(map[string]string{".value": "top", "leaf": "1"})
+
 	create("/m/leaf/below", "2")
 	create("/m/.hidden%", "3")
 	expect(map[string]string{".value": "top", "leaf": "/", "leaf/.value": "1", "leaf/below": "2", "%2Ehidden%25": "3"})
+
 	remove("/m/leaf/below")
 	expect(map[string]string{".value": "top", "leaf": "1", "%2Ehidden%25": "3"})
+
 	create("/m/leaf/a", "")
 	create("/m/leaf/a/b", "4")
 	expect(map[string]string{".value": "top", "leaf": "/", "leaf/.value": "1", "leaf/a": "/", "leaf/a/b": "4", "%2Ehidden%25": "3"})
+
 	remove("/m")
 	expect(map[string]string{})
+
 	create("/m", "")
 	create("/m/x", "5")
 	expect(map[string]string{"x": "5"})
@@ -107,6 +119,7 @@ func TestMirrorUpdatesFilesAsZnodesAreCreatedAndDeleted(t *testing.T) {
 		_, err := mirror.Open(w, top, dir)
 		assert.ErrorIs(t, err, mirror.ErrForeign, "Open, %s in %s", top, dir)
 	}
+
 	_, err = os.Stat(bystander)
 	assert.NoError(t, err, "the unrelated file must still exist")
 	assert.Equal(t, "[x]", fmt.Sprint(slices.Sorted(maps.Keys(files(t, dir)))), "files after the rejected Open calls")

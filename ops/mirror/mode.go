@@ -42,12 +42,14 @@ func (o Options) makeDirs(dir string) error {
 	if _, err := os.Stat(dir); o.Mode == 0 || !errors.Is(err, fs.ErrNotExist) || dir == filepath.Dir(dir) {
 		return os.MkdirAll(dir, o.dirMode())
 	}
+
 	if err := o.makeDirs(filepath.Dir(dir)); err != nil {
 		return err
 	}
 	if err := os.MkdirAll(dir, o.dirMode()); err != nil {
 		return err
 	}
+
 	info, err := os.Stat(dir)
 	if err != nil {
 		return err

@@ -40,12 +40,14 @@ func (o Options) checkExists(w *watch.Watcher, top, dir string) error {
 	if _, exists := w.Get(top); exists || !o.MustExist {
 		return nil
 	}
+
 	if root, err := os.OpenRoot(dir); err == nil { // skip the check if the directory cannot be opened
 		defer func() { _ = root.Close() }() // nothing was written, so the error is irrelevant
 		if _, err := isMirrorOf(top, root); errors.Is(err, ErrForeign) {
 			return err
 		}
 	}
+
 	if w.IsDenied(top) {
 		return &ops.Error{Op: "mirror", Path: top, Err: ops.ErrNoAuth}
 	}

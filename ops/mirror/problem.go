@@ -86,6 +86,7 @@ func (m *Mirror) recordMissing() error {
 			missing[below] = folder.Omitted
 		}
 	}
+
 	if m.missing != nil && maps.Equal(m.missing, missing) {
 		return nil
 	}

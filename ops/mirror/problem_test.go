@@ -58,6 +58,7 @@ func (f fixture) setPermissions(path string, perms wire.Perm) {
 		_, err := f.c.SetACL(ctx, path, []wire.ACL{{Perms: perms, Scheme: "world", ID: "anyone"}}, ops.Any)
 		return err
 	}
+
 	require.NoError(f.t, set(perms))
 	f.t.Cleanup(func() {
 		err := set(wire.PermAll)
@@ -80,11 +81,13 @@ func (f fixture) open(opts mirror.Options, problems ...string) (*watch.Watcher, 
 	}, watch.Options{Paths: []string{"/m"}, Recursive: true, Values: true})
 	require.NoError(f.t, err)
 	f.t.Cleanup(w.Close)
+
 	var reported []string
 	opts.Report = func(p mirror.Problem) { reported = append(reported, p.File) }
 	m, err := mirror.New(w, "/m", f.dir, opts)
 	require.NoError(f.t, err)
 	f.t.Cleanup(m.Close)
+
 	var got []string
 	for _, p := range m.Problems() {
 		got = append(got, fmt.Sprintf("%s: %v", p.File, p.Err))
@@ -104,10 +107,12 @@ func (f fixture) expect(want map[string]string) {
 func TestMirrorKeepsFilesItDidNotWrite(t *testing.T) {
 	k := start(t, "/m/a", "/m/sub", "/m/sub/b")
 	k.open(mirror.Options{})
+
 	k.write("local.conf", "mine")
 	k.write("sub/local.conf", "mine")
 	require.NoError(t, os.Mkdir(filepath.Join(k.dir, "own"), 0o700))
 	k.write("own/file", "mine")
+
 	extra, inTheWay := ": "+mirror.ErrExtra.Error(), ": "+mirror.ErrInTheWay.Error()
 	w, m := k.open(mirror.Options{}, "local.conf"+extra, "own"+extra, "sub/local.conf"+extra)
 
@@ -122,12 +127,15 @@ func TestMirrorKeepsFilesItDidNotWrite(t *testing.T) {
 		require.NoError(t, err)
 		require.NoError(t, m.Apply(events))
 	}
+
 	kept := map[string]string{
 		".value": "/m", "local.conf": "mine", "own": "/", "own/file": "mine", "sub": "/", "sub/local.conf": "mine", "z": "/m/z",
 	}
 	k.expect(kept)
+
 	k.open(mirror.Options{}, "local.conf"+inTheWay, "own"+inTheWay, "own/file"+extra, "sub"+inTheWay, "sub/local.conf"+extra)
 	k.expect(kept)
+
 	k.open(mirror.Options{DeleteExtra: true})
 	k.expect(map[string]string{".value": "/m", "local.conf": "/m/local.conf", "own": "/m/own", "sub": "/m/sub", "z": "/m/z"})
 }
@@ -138,6 +146,7 @@ func TestMirrorKeepsFilesOfUnreadableZnodes(t *testing.T) {
 	w, m := k.open(mirror.Options{})
 	all := map[string]string{".value": "/m", "cert": "/m/cert", "sub": "/", "sub/.value": "/m/sub", "sub/key": "/m/sub/key", "z": "/m/z"}
 	k.expect(all)
+
 	const unreadable = wire.PermAll &^ wire.PermRead
 	k.setPermissions("/m/cert", unreadable)
 	k.setPermissions("/m/sub", unreadable)
@@ -171,10 +180,12 @@ func TestMirrorAcceptsDirectoryWrittenByAnOlderRelease(t *testing.T) {
 	} {
 		k.write(name, text)
 	}
+
 	_, m := k.open(mirror.Options{}, "deleted: "+mirror.ErrExtra.Error())
 	m.Close()
 	now := map[string]string{".value": "/m", "a": "/m/a", "b": "/m/b", "deleted": "since", "sub": "/", "sub/.value": "/m/sub", "sub/c": "/m/sub/c"}
 	k.expect(now)
+
 	require.NoError(t, k.c.Delete(k.ctx, "/m/a", ops.Any))
 	k.open(mirror.Options{}, "deleted: "+mirror.ErrExtra.Error())
 	delete(now, "a")
@@ -195,6 +206,7 @@ func TestMirrorReportsZnodeNameThatIsTooLongForAFileName(t *testing.T) {
 
 func TestMirrorCreatesAndDeletesFilesForDeeplyNestedZnodes(t *testing.T) {
 	testkind.Slow(t)
+
 	k := start(t)
 	depth := clustertest.EnvInt(t, "MIRROR_DEPTH", 300)
 	p := "/m"
@@ -202,8 +214,10 @@ func TestMirrorCreatesAndDeletesFilesForDeeplyNestedZnodes(t *testing.T) {
 		p += "/d"
 		k.create(p)
 	}
+
 	k.open(mirror.Options{})
 	assert.Equal(t, 2*depth, len(files(t, k.dir)), "number of files and directories")
+
 	_, err := k.c.Remove(k.ctx, "/m/d", ops.RemoveOptions{Recursive: true})
 	require.NoError(t, err)
 	k.open(mirror.Options{})

@@ -47,11 +47,13 @@ func SetSource(dir, source string) error {
 		return err
 	}
 	defer func() { _ = root.Close() }() // nothing to flush
+
 	written, hasManifest, err := openManifest(root)
 	if err != nil || !hasManifest || includesSource(written.source(), source) {
 		return err
 	}
 	defer written.close()
+
 	if err := written.setSource(source); err != nil {
 		return err
 	}

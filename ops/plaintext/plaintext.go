@@ -128,11 +128,13 @@ func (r *Reader) skipBOM() error {
 	if err != nil {
 		return err
 	}
+
 	size := map[byte]int{0xef: 3, 0xfe: 2, 0xff: 2}[first[0]]
 	start, err := r.in.Peek(size)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return err
 	}
+
 	order := unicode.BigEndian
 	switch string(start) {
 	case "\xef\xbb\xbf":
@@ -144,6 +146,7 @@ func (r *Reader) skipBOM() error {
 	default:
 		return nil
 	}
+
 	r.utf16 = true
 	r.in = bufio.NewReaderSize(unicode.UTF16(order, unicode.ExpectBOM).NewDecoder().Reader(r.in), 64<<10)
 	return nil
@@ -174,11 +177,13 @@ func (r *Reader) Read(p []byte) (int, error) {
 		if err != nil {
 			return 0, err
 		}
+
 		r.pending = line
 		if hasNewline {
 			r.pending = append(line, '\n')
 		}
 	}
+
 	n := copy(p, r.pending)
 	r.pending = r.pending[n:]
 	return n, nil

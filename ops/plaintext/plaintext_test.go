@@ -43,6 +43,7 @@ func utf16Of(s string, bigEndian bool) string {
 func TestReaderNormalizesEncodingsAndLineEndings(t *testing.T) {
 	const text = "a b\r\nnaïve 😀\r\n\r\n-"
 	want := []string{"a b", "naïve 😀", "", "-"}
+
 	for name, saved := range map[string]string{
 		"Unix":                    strings.ReplaceAll(text, "\r", ""),
 		"Windows":                 text,
@@ -58,6 +59,7 @@ func TestReaderNormalizesEncodingsAndLineEndings(t *testing.T) {
 			assert.NoError(t, err, "readLines, %s, %s", name, how)
 			assert.Equal(t, want, got, "readLines, %s, %s", name, how)
 		}
+
 		all, err := io.ReadAll(plaintext.NewReader(strings.NewReader(saved)))
 		got := strings.TrimSuffix(string(all), "\n")
 		assert.NoError(t, err, "ReadAll, %s", name)
@@ -90,6 +92,7 @@ func TestReaderRejectsMalformedText(t *testing.T) {
 		assert.ErrorIs(t, err, plaintext.ErrText, "readLines, %s", test.name)
 		assert.EqualError(t, err, test.want, "readLines, %s", test.name)
 	}
+
 	r := plaintext.NewReader(strings.NewReader("short\nlonger\n"))
 	r.MaxLine = 5
 	got, err := readLines(r)
@@ -103,10 +106,12 @@ func TestReaderReturnsFirstLineWithoutWaitingForMoreInput(t *testing.T) {
 	in, out := io.Pipe()
 	r := plaintext.NewReader(in)
 	go func() { _, _ = out.Write([]byte("a\n")) }()
+
 	line, err := r.Line()
 	require.NoError(t, err, "Line")
 	assert.Equal(t, "a", string(line), "first line")
 	assert.True(t, r.Waits(), "Waits after the first line")
+
 	_ = out.Close()
 	_, err = r.Line()
 	assert.ErrorIs(t, err, io.EOF, "Line error after the input is closed")

@@ -48,6 +48,7 @@ func (w *Watcher) Get(path string) (Znode, bool) {
 	if n == nil || n.denied {
 		return Znode{}, false
 	}
+
 	stat := n.stat
 	// The cached count may be stale, because a recursive watch does not reread the parent of a new child.
 	if w.opts.Recursive {
@@ -154,10 +155,12 @@ func (w *Watcher) processBatch(ctx context.Context) ([]Event, error) {
 	for i, n := range w.batch {
 		paths[i], byPath[n.Path] = n.Path, n
 	}
+
 	reads, err := w.read(ctx, paths, false)
 	if err != nil {
 		return nil, err
 	}
+
 	d := w.newReconciler()
 	d.notices = byPath
 	w.deferred = nil
@@ -177,17 +180,20 @@ func (w *Watcher) reconcileFullRead(reads []readResult, seen ops.Mark) []Event {
 	if w.loaded && seen.Zxid > w.reportedUpTo.Zxid {
 		d.events = append(d.events, Event{Time: time.Now(), Kind: Gap, Zxid: seen.Zxid, After: w.reportedUpTo})
 	}
+
 	there := make(map[string]bool, len(w.nodes))
 	for _, s := range reads {
 		if w.nodes[s.path] != nil && !errors.Is(s.Err, ops.ErrNoNode) {
 			there[s.path] = true
 		}
 	}
+
 	for _, p := range slices.Sorted(maps.Keys(w.nodes)) {
 		if w.nodes[p] != nil && !there[p] {
 			d.remove(p, ops.Stat{})
 		}
 	}
+
 	d.compareAll(reads)
 	w.loaded, w.reportedUpTo = true, seen
 	return d.events

@@ -41,11 +41,13 @@ func yieldChanges(ctx context.Context, dial Dial, opts Options, yield func(Event
 		return err
 	}
 	defer w.Close()
+
 	for {
 		events, err := w.Next(ctx)
 		if err != nil {
 			return err
 		}
+
 		for _, e := range events {
 			// Stop in the middle of a batch, because cancellation may mean that the caller has lost a lock and must not
 			// act.

@@ -80,6 +80,7 @@ func (r *recorder) write(ctx context.Context, first, writers int, rng *rand.Rand
 		return err
 	}
 	defer func() { _ = c.Close() }()
+
 	for r.left.Add(-1) >= 0 {
 		p := path(first + writers*rng.IntN(maxZnodes/writers))
 		for {
@@ -87,6 +88,7 @@ func (r *recorder) write(ctx context.Context, first, writers int, rng *rand.Rand
 			if err == nil {
 				break
 			}
+
 			if c.Err() != nil { // the session can expire on a busy machine
 				next, err := r.dial(ctx)
 				if err != nil {
@@ -117,6 +119,7 @@ func (r *recorder) change(ctx context.Context, c *ops.Conn, p string, rng *rand.
 		}
 		return err
 	}
+
 	if rng.IntN(5) == 0 {
 		err := c.Delete(ctx, p, ops.Any)
 		if errors.Is(err, ops.ErrNotEmpty) || errors.Is(err, ops.ErrNoNode) {
@@ -124,6 +127,7 @@ func (r *recorder) change(ctx context.Context, c *ops.Conn, p string, rng *rand.
 		}
 		return err
 	}
+
 	s, err := c.Set(ctx, p, []byte(strconv.Itoa(rng.Int())), ops.Any)
 	if errors.Is(err, ops.ErrNoNode) {
 		if _, err = c.Create(ctx, p, nil, ops.CreateOptions{}); errors.Is(err, ops.ErrNoNode) {
@@ -133,6 +137,7 @@ func (r *recorder) change(ctx context.Context, c *ops.Conn, p string, rng *rand.
 			s, err = c.Stat(ctx, p) // this Stat reflects our create, because each znode has a single writer
 		}
 	}
+
 	if err == nil {
 		r.record(p, s)
 	}
@@ -148,17 +153,20 @@ func (r *recorder) injectFaults(ctx context.Context, cluster *localcluster.Clust
 	if clustertest.Engine() != "embedded" {
 		acts = acts[:2] // only embedded servers can be partitioned
 	}
+
 	faults := 0
 	for next := r.left.Load() - r.changesPerFault; r.left.Load() > 0 && ctx.Err() == nil; time.Sleep(time.Millisecond) {
 		if r.left.Load() > next {
 			continue
 		}
+
 		whom := []string{"1", "2", "3", "leader", "1", "2", "3", "majority"}[rng.IntN(8)]
 		if _, err := acts[rng.IntN(len(acts))](ctx, []string{whom}); err != nil && !errors.Is(err, localcluster.ErrNoNode) {
 			return faults, err
 		}
 		faults++
 		time.Sleep(time.Duration(rng.IntN(600)) * time.Millisecond)
+
 		if err := restoreCluster(ctx, cluster); err != nil {
 			return faults, err
 		}
@@ -192,15 +200,18 @@ func TestWatcherNeverSilentlyMissesChangesWhileServersFail(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
+
 	usual := 2000
 	if clustertest.Engine() != "embedded" {
 		usual = 500 // Apache servers take seconds to restart
 	}
 	changes, seed := clustertest.EnvInt(t, "WATCH_CHANGES", usual), uint64(clustertest.EnvInt(t, "WATCH_SEED", 1))
 	t.Logf("%d changes, seed %d", changes, seed)
+
 	cluster, servers := clustertest.Cluster(t, 3)
 	c := dial(t, servers)
 	must.Get(c.Create(t.Context(), "/t", nil, ops.CreateOptions{}))(t)
+
 	r := &recorder{t: t, servers: servers, written: make(map[string][]written)}
 	r.left.Store(int64(changes))
 	r.changesPerFault = int64(max(200, changes/100))
@@ -208,6 +219,7 @@ func TestWatcherNeverSilentlyMissesChangesWhileServersFail(t *testing.T) {
 
 	ctx, cancel := context.WithCancelCause(t.Context())
 	defer cancel(nil)
+
 	var wg, writers sync.WaitGroup
 	const parties = 10 // the number of writers must divide the 20 parents, so that a parent and its children share a writer
 	for i := range parties {
@@ -217,12 +229,14 @@ func TestWatcherNeverSilentlyMissesChangesWhileServersFail(t *testing.T) {
 			}
 		})
 	}
+
 	faults := 0
 	wg.Go(func() {
 		var err error
 		if faults, err = r.injectFaults(ctx, cluster, rand.New(rand.NewPCG(seed, 100))); err != nil {
 			cancel(fmt.Errorf("faults: %w", err))
 		}
+
 		writers.Wait()
 		c, err := r.dial(ctx)
 		if err != nil {
@@ -230,6 +244,7 @@ func TestWatcherNeverSilentlyMissesChangesWhileServersFail(t *testing.T) {
 			return
 		}
 		defer func() { _ = c.Close() }()
+
 		// Creating /t/end signals that there are no more changes.
 		for {
 			_, err := c.Create(ctx, "/t/end", nil, ops.CreateOptions{})
@@ -242,6 +257,7 @@ func TestWatcherNeverSilentlyMissesChangesWhileServersFail(t *testing.T) {
 			}
 		}
 	})
+
 	rng := rand.New(rand.NewPCG(seed, 200))
 	var log []watch.Event
 	moves := 0
@@ -254,6 +270,7 @@ func TestWatcherNeverSilentlyMissesChangesWhileServersFail(t *testing.T) {
 			ended = ended || (e.Kind == watch.Created && e.Path == "/t/end")
 		}
 		log = append(log, events...)
+
 		if rng.IntN(100) == 0 {
 			s.conn.Cut()
 			moves++
@@ -263,6 +280,7 @@ func TestWatcherNeverSilentlyMissesChangesWhileServersFail(t *testing.T) {
 		}
 	}
 	wg.Wait()
+
 	references := strings.Split(servers, ",")
 	if clustertest.Engine() != "embedded" {
 		// Apache servers can diverge after a crash, and the watcher sees only its own server's tree.
@@ -271,6 +289,7 @@ func TestWatcherNeverSilentlyMissesChangesWhileServersFail(t *testing.T) {
 	for _, server := range references {
 		r.checkCache(dial(t, server), s)
 	}
+
 	r.checkEvents(log, faults, moves)
 }
 
@@ -283,6 +302,7 @@ func (r *recorder) checkCache(c *ops.Conn, s *testWatcher) {
 	for _, e := range top.Flat() {
 		tree[e.Path] = *e.Stat
 	}
+
 	n := 0
 	for z := range s.All() {
 		n++
@@ -312,6 +332,7 @@ func (r *recorder) checkEvents(log []watch.Event, faults, moves int) {
 			synthetic++
 		}
 	}
+
 	inGap := func(zxid int64) bool {
 		for _, g := range gaps {
 			if g.After.Zxid < zxid && zxid <= g.Zxid {
@@ -320,6 +341,7 @@ func (r *recorder) checkEvents(log []watch.Event, faults, moves int) {
 		}
 		return false
 	}
+
 	all, reported, skips := 0, 0, 0
 	for p, events := range byPath {
 		var last version
@@ -337,6 +359,7 @@ func (r *recorder) checkEvents(log []watch.Event, faults, moves int) {
 			last = now
 		}
 	}
+
 	for p, versions := range r.written {
 		for _, m := range versions {
 			all++
@@ -348,6 +371,7 @@ func (r *recorder) checkEvents(log []watch.Event, faults, moves int) {
 			}
 		}
 	}
+
 	r.t.Logf("%d versions written, %d events (%d synthetic), %d gaps, %d versions reported, %d coalesced events, %d faults, %d reconnects",
 		all, len(log), synthetic, len(gaps), reported, skips, faults, moves)
 }

@@ -40,6 +40,7 @@ func ParseCondition(text string) (Condition, error) {
 	if at < 0 {
 		return bad("expected a field, an operator and a value, such as version=3 (operators: = != ~ < <= > >=)")
 	}
+
 	name := strings.TrimSpace(text[:at])
 	field := conditionFields[name]
 	if field == nil {
@@ -109,10 +110,12 @@ func (c Condition) Check(opts Options) error {
 	bad := func(format string, args ...any) error {
 		return fmt.Errorf("%w %q: %s", ErrCondition, c.text, fmt.Sprintf(format, args...))
 	}
+
 	isEquality := c.op == "=" || c.op == "!="
 	meant := strings.TrimSpace(strings.TrimPrefix(c.operand, "="))
 	_, notNumber := strconv.Atoi(c.operand)
 	fulfils := func(k Kind) bool { return c.holds(Znode{}, k) }
+
 	switch {
 	case isEquality && meant != c.operand && (c.operand[0] == '=' || c.operand[0] == ' '):
 		return bad("unexpected %[4]q after the operator; did you mean '%[1]s%[2]s%[3]s'? To match a %[1]s that begins with that character, use ~ and a regular expression", c.field, c.op, meant, c.operand[:1])

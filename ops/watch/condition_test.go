@@ -18,12 +18,14 @@ func FuzzParseCondition(f *testing.F) {
 	for _, seed := range []string{"value=ready", "value~^a+$", "version>=3", "size<10", "children != 0", "event=deleted", "path~(", "!=", "value=a=b", "value=!=", "value<1", "size<9999999999999999999"} {
 		f.Add(seed, []byte("ready"))
 	}
+
 	f.Fuzz(func(t *testing.T, text string, data []byte) {
 		c, err := ParseCondition(text)
 		if err != nil {
 			return
 		}
 		assert.Equal(t, text, c.String(), "String of the parsed condition")
+
 		events := []Event{
 			{Kind: Changed, Path: "/a", Stat: ops.Stat{Version: 3, DataLength: int32(len(data)), NumChildren: 1}, Data: data},
 			{Kind: Deleted, Path: "/a", Before: data},
@@ -34,10 +36,12 @@ func FuzzParseCondition(f *testing.F) {
 			if !ok {
 				continue
 			}
+
 			other, err := ParseCondition(text[:at] + o.other + operand)
 			if err != nil {
 				break // the opposite operator may not accept this operand
 			}
+
 			for _, e := range events {
 				holds, otherHolds := c.Of(e), other.Of(e)
 				if (holds && otherHolds) || (!holds && !otherHolds && !strings.ContainsAny(o.op, "<>")) {
@@ -46,6 +50,7 @@ func FuzzParseCondition(f *testing.F) {
 			}
 			break
 		}
+
 		for _, e := range events {
 			_ = c.Of(e)
 		}

@@ -21,6 +21,7 @@ func (w *Watcher) needsReconnect(err error) bool {
 	w.tail = nil
 	w.batch = nil
 	w.deferred = nil
+
 	switch {
 	case errors.Is(err, ops.ErrMissed), errors.Is(err, ops.ErrSessionExpired), errors.Is(err, ops.ErrSessionMoved):
 		return true
@@ -95,6 +96,7 @@ func (w *Watcher) checkRoots(ctx context.Context, roots []readResult) error {
 				w.acceptDataLoss()
 			}
 		}
+
 		onlyBuiltIn := r.path == "/" && slices.Equal(r.Children, []string{"zookeeper"})
 		if w.opts.OnEmpty != nil && (r.Stat.NumChildren == 0 || onlyBuiltIn) && r.Stat.DataLength == 0 {
 			w.calledOnEmpty = true

@@ -24,11 +24,13 @@ func (w *Watcher) holdEvents(events []Event) {
 	if slices.ContainsFunc(events, w.limits.wants) {
 		s.releaseAt = time.Now().Add(w.opts.Settle)
 	}
+
 	s.events = concat(s.events, events)
 	if len(s.events) > 2*s.lenAfterMerge+64 {
 		s.events = Merge(s.events)
 		s.lenAfterMerge = len(s.events)
 	}
+
 	if latest := s.firstEventAt.Add(w.opts.Pause); w.opts.Pause > 0 && s.releaseAt.After(latest) {
 		s.releaseAt = latest
 	}
@@ -62,6 +64,7 @@ func Merge(events []Event) []Event {
 		path string
 		kind Kind
 	}
+
 	newest := make(map[key]int, len(events)) // index in events
 	kept := len(events)                      // events[kept:] is the result so far
 	for _, e := range slices.Backward(events) {
@@ -69,11 +72,13 @@ func Merge(events []Event) []Event {
 		if !outdated {
 			at, outdated = newest[key{e.Path, e.Kind}]
 		}
+
 		if !outdated {
 			kept--
 			newest[key{e.Path, e.Kind}], events[kept] = kept, e
 			continue
 		}
+
 		next := &events[at]
 		next.Coalesced = e.Kind != Gap
 		if e.Kind == next.Kind && e.Kind != Deleted {

@@ -36,11 +36,13 @@ func TestDebouncedWatchDelaysEventsUntilChangesStop(t *testing.T) {
 	dial := func(ctx context.Context, seen int64) (*ops.Conn, error) {
 		return ops.Dial(ctx, ops.Config{Servers: []string{server}, SessionTimeout: testwait.SessionTimeout, Seen: seen, ConnectTimeout: testwait.Timeout})
 	}
+
 	for settle, wantHeld := range map[time.Duration]bool{time.Hour: true, time.Millisecond: false} {
 		path := fmt.Sprint("/", settle)
 		w, err := watch.Open(t.Context(), dial, watch.Options{Paths: []string{path}, Settle: settle})
 		require.NoError(t, err)
 		defer w.Close()
+
 		must.Get(c.Create(t.Context(), path, nil, ops.CreateOptions{}))(t)
 		var events []watch.Event
 		testwait.Until(t, "the change is held or reported", func() bool {
@@ -49,6 +51,7 @@ func TestDebouncedWatchDelaysEventsUntilChangesStop(t *testing.T) {
 			events, _ = w.Next(ctx)
 			return len(events) > 0 || (wantHeld && len(w.State().Rest) > 0)
 		})
+
 		assert.Equal(t, wantHeld, len(events) == 0, "whether Settle=%v delays the event; got %v", settle, events)
 	}
 }
@@ -62,10 +65,12 @@ func TestDebouncedWatchDeliversPendingEventsBeforeStopping(t *testing.T) {
 	}
 	ready, err := watch.ParseCondition("value=ready")
 	require.NoError(t, err)
+
 	for path, limits := range map[string]watch.Limits{"/until": {Until: &ready}, "/for": {For: time.Nanosecond}} {
 		w, err := watch.Open(t.Context(), dial, watch.Options{Paths: []string{path}, Values: true, Settle: time.Hour})
 		require.NoError(t, err)
 		defer w.Close()
+
 		must.Get(c.Create(t.Context(), path, []byte("ready"), ops.CreateOptions{}))(t)
 		testwait.Until(t, "the change is held", func() bool {
 			if limits.For == 0 {
@@ -76,6 +81,7 @@ func TestDebouncedWatchDeliversPendingEventsBeforeStopping(t *testing.T) {
 			_, _ = w.Next(ctx)
 			return len(w.State().Rest) > 0
 		})
+
 		ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 		defer cancel()
 		var all []watch.Event
@@ -83,6 +89,7 @@ func TestDebouncedWatchDeliversPendingEventsBeforeStopping(t *testing.T) {
 			all = append(all, events...)
 			assert.NoError(t, err, "Follow %s", path)
 		}
+
 		require.Len(t, all, 1, "events for %s", path)
 		assert.Equal(t, watch.Created, all[0].Kind, "events for %s: Kind", path)
 	}

@@ -40,6 +40,7 @@ func diffLines(before, after []byte) []string {
 		}
 		removed, added = nil, nil
 	}
+
 	unified := diff.Diff("", withFinalNewline(before), "", withFinalNewline(after))
 	_, hunks, _ := strings.Cut(string(unified), "@@\n")
 	for line := range strings.SplitSeq(hunks, "\n") { // the final empty string flushes the last change

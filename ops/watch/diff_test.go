@@ -47,6 +47,7 @@ func TestEventsCanBeFilteredByTypePathValueAndStat(t *testing.T) {
 		assert.Equal(t, want, c.Of(e), "ParseCondition, %s: whether the event matches", text)
 		assert.Equal(t, text, c.String(), "ParseCondition, %s: String", text)
 	}
+
 	for _, text := range []string{"", "value", "colour=red", "version>many", "value~(", "value!x"} {
 		_, err := ParseCondition(text)
 		assert.ErrorIs(t, err, ErrCondition, "ParseCondition(%q)", text)
@@ -70,6 +71,7 @@ func TestDiffOfLongValuesShowsOnlyChangedLines(t *testing.T) {
 			}
 			after = append(after, line...)
 		}
+
 		assert.Equal(t, want, len(Diff(before, after)), "Diff, %+v: number of changed lines", c)
 	}
 }

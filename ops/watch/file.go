@@ -55,6 +55,7 @@ func readState(name string) (*State, error) {
 	if info, err := file.Stat(); err == nil && info.Size() > maxStateSize {
 		return nil, fmt.Errorf("%s: %w: it has more than %d bytes", name, ErrBadFile, maxStateSize)
 	}
+
 	var s State
 	dec := json.NewDecoder(io.LimitReader(file, maxStateSize))
 	if err = dec.Decode(&s); err == nil && s.Zxid > 0 {
@@ -62,6 +63,7 @@ func readState(name string) (*State, error) {
 			return &s, nil
 		}
 	}
+
 	if _, unreadable := errors.AsType[*fs.PathError](err); unreadable {
 		return nil, err
 	}
@@ -79,6 +81,7 @@ func (f *File) acquireLock() error {
 		if !ok {
 			return fmt.Errorf("%s: %w", f.name, ErrInUse)
 		}
+
 		mine, err1 := f.lock.Stat()
 		there, err2 := os.Stat(f.lock.Path())
 		if err1 == nil && err2 == nil && os.SameFile(mine, there) {

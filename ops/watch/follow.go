@@ -84,6 +84,7 @@ func (w *Watcher) nextOrWake(ctx context.Context, wake <-chan struct{}) ([]Event
 	if wake == nil {
 		return w.Next(ctx)
 	}
+
 	awake, cancel := context.WithCancel(ctx)
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -95,6 +96,7 @@ func (w *Watcher) nextOrWake(ctx context.Context, wake <-chan struct{}) ([]Event
 		case <-awake.Done():
 		}
 	})
+
 	events, err := w.Next(awake)
 	if err != nil && awake.Err() != nil && ctx.Err() == nil {
 		return nil, nil

@@ -42,6 +42,7 @@ func (s *pollSchedule) recordPoll(nodes map[string]*cacheEntry) {
 	for _, n := range nodes {
 		bytes += statBytes + int(n.stat.DataLength)
 	}
+
 	now := time.Now()
 	s.interval = min(max(2*s.interval, minPollInterval), maxPollInterval)
 	s.notBefore = now.Add(time.Duration(bytes) * time.Second / maxPollRate)
@@ -69,18 +70,21 @@ func (s *pollSchedule) rotate(nodes map[string]*cacheEntry) (paths []string) {
 	if time.Now().Before(s.rotateAt) {
 		return nil
 	}
+
 	s.rotateAt = time.Now().Add(maxPollInterval)
 	if len(s.rotation) == 0 {
 		s.rotation = slices.SortedFunc(maps.Keys(nodes), func(a, b string) int {
 			return cmp.Or(len(nodes[b].cachedChildren)-len(nodes[a].cachedChildren), cmp.Compare(a, b))
 		})
 	}
+
 	for p, n := range nodes { // a recursive ACL mistake usually starts near the root
 		if len(n.cachedChildren) > 0 && nodes[ops.Parent(p)] != nil {
 			paths = append(paths, p)
 		}
 	}
 	slices.SortFunc(paths, func(a, b string) int { return strings.Count(a, "/") - strings.Count(b, "/") })
+
 	for paths = paths[:min(len(paths), topParents)]; len(s.rotation) > 0 && len(paths) < rotationSize; s.rotation = s.rotation[1:] {
 		if nodes[s.rotation[0]] != nil {
 			paths = append(paths, s.rotation[0])
@@ -108,6 +112,7 @@ func (w *Watcher) awaitNotices(ctx context.Context) ([]ops.Notice, ops.Mark, err
 			return silent, w.reportedUpTo, err
 		}
 	}
+
 	pause := w.opts.Pause
 	if w.opts.Settle > 0 {
 		pause = 0
@@ -128,15 +133,18 @@ func (w *Watcher) poll(ctx context.Context) ([]ops.Notice, error) {
 	for _, p := range w.opts.Paths {
 		always[p] = cmp.Or(w.nodes[p], &cacheEntry{})
 	}
+
 	paths := slices.Collect(maps.Keys(always))
 	schedule := w.polls // a copy, so that an interrupted poll does not cost znodes their turn
 	if len(w.nodes) > smallTree && !w.opts.NoRotation {
 		paths = append(paths, schedule.rotate(w.nodes)...)
 	}
+
 	silent, err := w.pollChanges(ctx, toSet(paths))
 	if err == nil {
 		w.polls = schedule
 	}
+
 	w.polls.recordPoll(always)
 	if len(silent) > 0 {
 		w.polls.recordChange()

@@ -80,6 +80,7 @@ func (w *Watcher) dropUnchanged(ctx context.Context, paths []string) (rest []str
 			rest = append(rest, p)
 		}
 	}
+
 	found, err := w.tail.Read(ctx, wide, ops.Want{Stat: true})
 	for i, f := range found {
 		n := w.nodes[wide[i]]
@@ -96,10 +97,12 @@ func (w *Watcher) changedChildren(path string, f ops.Found) (paths []string) {
 	if !w.opts.Recursive || f.Err != nil {
 		return nil
 	}
+
 	var cached map[string]bool
 	if n := w.nodes[path]; n != nil {
 		cached = n.cachedChildren
 	}
+
 	listed := toSet(f.Children)
 	for _, name := range append(setDifference(listed, cached), setDifference(cached, listed)...) {
 		// A child that was cached before its unreadable parent is missing from cachedChildren.

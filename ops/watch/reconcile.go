@@ -41,11 +41,13 @@ func (r *reconciler) compareAll(reads []readResult) (deferred []readResult) {
 		}
 		return wait
 	})
+
 	for _, s := range reads {
 		if old := r.nodes[s.path]; old != nil && (errors.Is(s.Err, ops.ErrNoNode) || (s.Err == nil && !old.isSameZnode(s.Stat))) {
 			r.remove(s.path, s.Stat)
 		}
 	}
+
 	slices.SortStableFunc(reads, func(a, b readResult) int { return cmp.Compare(r.eventOrder(a), r.eventOrder(b)) })
 	for i, s := range reads {
 		r.compareOne(s)

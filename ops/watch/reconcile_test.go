@@ -21,17 +21,21 @@ func TestStaleReadDoesNotAddDeletedChildBackToWatcherCache(t *testing.T) {
 	ctx, servers := t.Context(), clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	must.Get(c.Create(ctx, "/t/parent/child", nil, ops.CreateOptions{Parents: true}))(t)
+
 	dial := func(context.Context, int64) (*ops.Conn, error) { return clustertest.Dial(t, servers), nil }
 	w, err := Open(ctx, dial, Options{Paths: []string{"/t"}, Recursive: true})
 	require.NoError(t, err)
 	defer w.Close()
+
 	child, err := w.read(ctx, []string{"/t/parent/child"}, false)
 	require.NoError(t, err)
 	must.Get(c.Remove(ctx, "/t/parent", ops.RemoveOptions{Recursive: true}))(t)
 	parent, err := w.read(ctx, []string{"/t/parent"}, false)
 	require.NoError(t, err)
+
 	d := w.newReconciler()
 	d.compareAll(slices.Concat(child, parent))
+
 	var got []string
 	for _, e := range d.events {
 		got = append(got, fmt.Sprint(e.Kind, " ", e.Path))

@@ -22,6 +22,7 @@ import (
 func TestWatchRecoversWhenEnsembleIsReplaced(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	var servers [2]string
 	var seen [2]int64
 	var clusters [2]*localcluster.Cluster
@@ -31,6 +32,7 @@ func TestWatchRecoversWhenEnsembleIsReplaced(t *testing.T) {
 		must.Get(c.Create(t.Context(), "/app", []byte{byte('a' + i)}, ops.CreateOptions{}))(t)
 		seen[i] = c.Seen()
 	}
+
 	old, replacement := 0, 1
 	if seen[0] < seen[1] {
 		old, replacement = 1, 0
@@ -39,6 +41,7 @@ func TestWatchRecoversWhenEnsembleIsReplaced(t *testing.T) {
 	for c.Seen() <= seen[replacement]+10 {
 		must.Get(c.Set(t.Context(), "/app", []byte("old"), ops.Any))(t)
 	}
+
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	current := servers[old]
@@ -53,8 +56,10 @@ func TestWatchRecoversWhenEnsembleIsReplaced(t *testing.T) {
 	}, watch.Options{Paths: []string{"/app"}, Values: true, OnMessage: func(s string) { t.Log(s) }})
 	require.NoError(t, err)
 	defer w.Close()
+
 	current = servers[replacement]
 	must.Get(clusters[old].Kill(ctx, []string{"all"}))(t)
+
 	for {
 		events, err := w.Next(ctx)
 		require.NoError(t, err)

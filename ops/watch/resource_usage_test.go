@@ -44,9 +44,11 @@ func TestWatcherDoesNotStoreAnEventForEachPreexistingZnode(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "it measures the client")
 	testkind.SkipIfShort(t)
+
 	const znodes, least, most = 10_000, 100, 400
 	servers := clustertest.Start(t, 1)
 	createMany(t, dial(t, servers), znodes)
+
 	// The watcher's size is measured as the memory that is freed when it is garbage collected. Keep the sessions open
 	// until the test ends, so that their buffers are not counted.
 	connect := func(context.Context, int64) (*ops.Conn, error) { return dial(t, servers), nil }
@@ -59,6 +61,7 @@ func TestWatcherDoesNotStoreAnEventForEachPreexistingZnode(t *testing.T) {
 				require.Equal(t, "/many", events[0].Path, "initial events from Follow: Path")
 			}
 		}
+
 		with := liveBytes()
 		runtime.KeepAlive(w)
 		if each := (with - liveBytes()) / znodes; each < least || each > most {
@@ -72,17 +75,20 @@ func TestWatcherDoesNotStoreAnEventForEachPreexistingZnode(t *testing.T) {
 func TestRecursiveWatchUsesOneServerWatch(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	const znodes = 10_000
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
 	createMany(t, c, znodes)
 	catchUp(t, servers)
+
 	s := open(t, servers, watch.Options{Paths: []string{"/many"}, Recursive: true})
 	n := 0
 	for range s.All() {
 		n++
 	}
 	assert.Equal(t, znodes+1, n, "number of cached znodes")
+
 	got, most := clustertest.Watches(t, s.conn.Server()), 2
 	if !hasPersistentWatches(t, s.conn) {
 		most = 2 * (znodes + 1) // without persistent watches, each znode needs a data watch and a child watch

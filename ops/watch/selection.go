@@ -98,6 +98,7 @@ func (t target) relation(path string) (r relation) {
 	if !zpath.Within(path, t.prefix) {
 		return relation{isAncestor: zpath.Within(t.prefix, path)}
 	}
+
 	// at[i] is true if the components so far can match the first i parts of the pattern.
 	at := make([]bool, len(t.parts)+1)
 	at[0] = true
@@ -117,6 +118,7 @@ func (t target) relation(path string) (r relation) {
 		}
 		at = next
 	}
+
 	r.matches, r.isAncestor = at[len(t.parts)], slices.Contains(at[:len(t.parts)], true)
 	return r
 }
@@ -164,9 +166,11 @@ func (w *Watcher) filterEvents(events []Event) []Event {
 			events[i].Stat.NumChildren--
 		}
 	}
+
 	if w.opts.Recursive && (w.opts.Children || !s.recursive) {
 		events = append(events, w.childrenEvents(events)...)
 	}
+
 	kept := events[:0]
 	for _, e := range events {
 		names := len(e.Added) + len(e.Removed)

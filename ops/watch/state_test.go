@@ -24,6 +24,7 @@ func TestWatchResumesFromStateFile(t *testing.T) {
 		must.Get(c.Create(ctx, p, []byte("1"), ops.CreateOptions{}))(t)
 	}
 	catchUp(t, servers)
+
 	name := filepath.Join(t.TempDir(), "state")
 	opts := watch.Options{Paths: []string{"/app"}, Recursive: true, Values: true, Initial: true}
 	run := func(count int) (got []string) {
@@ -31,8 +32,10 @@ func TestWatchResumesFromStateFile(t *testing.T) {
 		f, state, err := watch.OpenFile(name)
 		require.NoError(t, err)
 		defer f.Close()
+
 		_, _, err = watch.OpenFile(name)
 		assert.ErrorIs(t, err, watch.ErrInUse, "OpenFile, a second watch on the file")
+
 		opts.State = state
 		s := open(t, servers, opts)
 		for events, err := range s.Follow(s.ctx, watch.Limits{Count: count}) {
@@ -43,14 +46,18 @@ func TestWatchResumesFromStateFile(t *testing.T) {
 				}
 			}
 		}
+
 		require.NoError(t, f.Save(s.State()))
 		return got
 	}
+
 	expect := func(got []string, want ...string) {
 		t.Helper()
 		require.Equal(t, want, got, "events from Follow")
 	}
+
 	expect(run(3), "created /app synthetic ", "created /app/a synthetic ", "created /app/b synthetic ")
+
 	must.Get(c.Set(ctx, "/app/a", []byte("2"), ops.Any))(t)
 	require.NoError(t, c.Delete(ctx, "/app/b", ops.Any))
 	catchUp(t, servers)

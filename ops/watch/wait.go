@@ -131,11 +131,13 @@ func (o WaitOptions) initialState(w *Watcher) (*waitState, error) {
 	for _, text := range o.Patterns {
 		now.patterns = append(now.patterns, newPatternState(text))
 	}
+
 	for path := range w.Denied() {
 		if w.selection.includes(Event{Kind: Denied, Path: path}) { // it may hide a match
 			return nil, &ops.Error{Op: "wait", Path: path, Err: ops.ErrNoAuth}
 		}
 	}
+
 	for z := range w.All() {
 		o.update(now, z.Path, &z)
 	}
@@ -172,6 +174,7 @@ func (o WaitOptions) unmetConditions(now *waitState) string {
 			return missing
 		}
 	}
+
 	for _, p := range o.Paths {
 		z := now.paths[p]
 		switch {

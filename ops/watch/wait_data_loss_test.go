@@ -18,8 +18,10 @@ import (
 func TestWaitFailsOnlyIfLostZnodesSatisfyIt(t *testing.T) {
 	testkind.Embedded(t, "needs new ensembles with low zxids")
 	t.Parallel()
+
 	when := func(text string) []watch.Condition { return []watch.Condition{must.Get(watch.ParseCondition(text))(t)} }
 	allReady := watch.WaitOptions{Patterns: []string{"/s/*"}, All: when("value=ready")}
+
 	for name, c := range map[string]struct {
 		opts          watch.WaitOptions
 		before, after string // the znodes; those after the loss are ready
@@ -33,9 +35,11 @@ func TestWaitFailsOnlyIfLostZnodesSatisfyIt(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+
 			ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 			defer cancel()
 			server := clustertest.Start(t, 1)
+
 			create := func(paths, value string) {
 				var txn []ops.Op
 				for path := range strings.FieldsSeq(paths) {
@@ -43,10 +47,12 @@ func TestWaitFailsOnlyIfLostZnodesSatisfyIt(t *testing.T) {
 				}
 				must.Get(dial(t, server).Multi(ctx, txn))(t)
 			}
+
 			for conn, i := dial(t, server), 0; i < 30; i++ {
 				must.Get(conn.Set(ctx, "/", nil, ops.Any))(t)
 			}
 			create(c.before, "starting")
+
 			connect := func(context.Context, int64) (*ops.Conn, error) { return dial(t, server), nil }
 			w := must.Get(watch.Open(ctx, connect, watch.Options{
 				Paths: c.opts.Paths, Patterns: c.opts.Patterns, Values: true,
@@ -56,6 +62,7 @@ func TestWaitFailsOnlyIfLostZnodesSatisfyIt(t *testing.T) {
 				},
 			}))(t)
 			defer w.Close()
+
 			w.Close() // the next session goes to the new ensemble
 			server = clustertest.Start(t, 1)
 			assert.ErrorIs(t, watch.WaitOn(ctx, w, c.opts), c.want, "result of the wait")

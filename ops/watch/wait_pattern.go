@@ -45,12 +45,14 @@ func (p *patternState) describeUnmet(gone bool) string {
 	if p.hasLiteralMatch() && !gone {
 		return ""
 	}
+
 	if gone {
 		for path := range p.matches {
 			return path + " still exists"
 		}
 		return ""
 	}
+
 	if len(p.matches) == 0 {
 		return "no znode matches " + p.text
 	}

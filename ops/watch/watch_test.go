@@ -41,6 +41,7 @@ func open(t testing.TB, servers string, opts watch.Options) *testWatcher {
 		s.conn, s.seen = c, seen
 		return c, err
 	}
+
 	w, err := watch.Open(ctx, dial, opts)
 	require.NoError(t, err)
 	t.Cleanup(func() {
@@ -88,6 +89,7 @@ func (w *testWatcher) expect(want ...string) (events []watch.Event) {
 		}
 		events = append(events, next...)
 	}
+
 	require.Equal(w.t, want, got, "events from Next")
 	return events
 }
@@ -97,6 +99,7 @@ func (w *testWatcher) expect(want ...string) (events []watch.Event) {
 func TestWatchReportsChangesToTheRootZnode(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
 	set := func(value string) {
@@ -104,12 +107,15 @@ func TestWatchReportsChangesToTheRootZnode(t *testing.T) {
 		must.Get(c.Set(ctx, "/", []byte(value), ops.Any))(t)
 		catchUp(t, servers)
 	}
+
 	for _, opts := range []watch.Options{{}, {Recursive: true}, {Recursive: true, Values: true}} {
 		t.Run(fmt.Sprintf("recursive %v values %v", opts.Recursive, opts.Values), func(t *testing.T) {
 			opts.Paths = []string{"/"}
 			s := open(t, servers, opts)
+
 			set("seen")
 			s.expect("changed /")
+
 			opts.State = s.State()
 			s.Close()
 			set("")
@@ -134,26 +140,32 @@ func TestRecursiveWatchReportsEachCreateUpdateAndDelete(t *testing.T) {
 	assert.Zero(t, e.Stat.Version, "creation event: Version")
 	assert.Equal(t, e.Stat.Czxid, e.Zxid, "creation event: Zxid")
 	assert.NotZero(t, e.Zxid, "creation event: Zxid")
+
 	create("/app/a", "x")
 	s.expect("created /app/a")
 	create("/app/a/b", "y")
 	s.expect("created /app/a/b")
+
 	stat := must.Get(c.Set(ctx, "/app/a/b", []byte("z"), ops.Any))(t)
 	e = s.expect("changed /app/a/b")[0]
 	assert.Equal(t, "z", string(e.Data), "change event: Data")
 	assert.Equal(t, "y", string(e.Before), "change event: Before")
 	assert.Equal(t, int32(1), e.Stat.Version, "change event: Version")
 	assert.Equal(t, stat.Mzxid, e.Zxid, "change event: Zxid")
+
 	require.NoError(t, c.Delete(ctx, "/app/a/b", ops.Any))
 	e = s.expect("deleted /app/a/b")[0]
 	assert.Equal(t, "z", string(e.Before), "old value in the deletion event")
+
 	var current []string
 	for z := range s.All() {
 		current = append(current, fmt.Sprintf("%s=%s %d", z.Path, z.Data, z.Stat.NumChildren))
 	}
 	assert.Equal(t, []string{"/app=1 1", "/app/a=x 0"}, current, "cached znodes")
+
 	must.Get(c.Remove(ctx, "/app", ops.RemoveOptions{Recursive: true}))(t)
 	s.expect("deleted /app/a", "deleted /app")
+
 	create("/app", "2")
 	s.expect("created /app")
 }
@@ -164,18 +176,22 @@ func TestNonRecursiveWatchReportsDataAndChildList(t *testing.T) {
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
 	must.Get(c.Create(ctx, "/app/old", nil, ops.CreateOptions{Parents: true}))(t)
+
 	s := open(t, servers, watch.Options{Paths: []string{"/app"}, Initial: true})
 	s.expect("created /app synthetic")
+
 	must.Get(c.Create(ctx, "/app/new", nil, ops.CreateOptions{}))(t)
 	e := s.expect("children /app")[0]
 	assert.Equal(t, []string{"new"}, e.Added, "event for the added child: Added")
 	assert.Nil(t, e.Removed, "event for the added child: Removed")
 	assert.Equal(t, int32(2), e.Stat.NumChildren, "event for the added child: NumChildren")
+
 	must.Get(c.Set(ctx, "/app/new", nil, ops.Any))(t) // changing a child's value must not produce an event
 	require.NoError(t, c.Delete(ctx, "/app/old", ops.Any))
 	e = s.expect("children /app")[0]
 	assert.Equal(t, []string{"old"}, e.Removed, "event for the removed child: Removed")
 	assert.Nil(t, e.Added, "event for the removed child: Added")
+
 	must.Get(c.Set(ctx, "/app", nil, ops.Any))(t)
 	s.expect("changed /app")
 }
@@ -188,12 +204,14 @@ func TestEventThatCombinesSeveralChangesIsMarkedAsCoalesced(t *testing.T) {
 	c, ctx := dial(t, servers), t.Context()
 	must.Get(c.Create(ctx, "/app/a", nil, ops.CreateOptions{Parents: true}))(t)
 	s := open(t, servers, watch.Options{Paths: []string{"/app"}, Recursive: true})
+
 	for range 5 {
 		must.Get(c.Set(ctx, "/app/a", nil, ops.Any))(t)
 	}
 	must.Get(c.Create(ctx, "/app/brief", nil, ops.CreateOptions{}))(t)
 	require.NoError(t, c.Delete(ctx, "/app/brief", ops.Any))
 	require.NoError(t, s.conn.Sync(ctx, "/app")) // all events arrive before the reply to Sync
+
 	brief := []string{"created /app/brief coalesced", "deleted /app/brief coalesced"}
 	if !hasPersistentWatches(t, s.conn) {
 		brief = []string{"children /app coalesced"}
@@ -212,11 +230,14 @@ func TestWatchReportsRecreatedSubtreeInOrder(t *testing.T) {
 			must.Get(c.Create(ctx, p, nil, ops.CreateOptions{Parents: true}))(t)
 		}
 	}
+
 	create()
 	s := open(t, servers, watch.Options{Paths: []string{"/app"}, Recursive: true})
+
 	must.Get(c.Remove(ctx, "/app/a", ops.RemoveOptions{Recursive: true}))(t)
 	create()
 	require.NoError(t, s.conn.Sync(ctx, "/app")) // all events arrive before the reply to Sync
+
 	var got []string
 	for _, e := range s.expectAny(6) {
 		got = append(got, string(e.Kind)+" "+e.Path)
@@ -225,6 +246,7 @@ func TestWatchReportsRecreatedSubtreeInOrder(t *testing.T) {
 		"deleted /app/a/b/c", "deleted /app/a/b", "deleted /app/a", "created /app/a", "created /app/a/b", "created /app/a/b/c",
 	}
 	assert.Equal(t, want, got, "order of events")
+
 	for _, p := range []string{"/app", "/app/a", "/app/a/b"} {
 		z, ok := s.Get(p)
 		assert.True(t, ok, "Get, %s: whether the znode is cached", p)
@@ -255,15 +277,18 @@ func TestWatchReportsInterruptionAndMissedChangesAfterReconnect(t *testing.T) {
 	for _, p := range []string{"/app", "/app/changed", "/app/deleted", "/app/same", "/app/again"} {
 		must.Get(c.Create(ctx, p, nil, ops.CreateOptions{}))(t)
 	}
+
 	for _, end := range []string{"connection", "session"} {
 		t.Run(end, func(t *testing.T) {
 			s := open(t, servers, watch.Options{Paths: []string{"/app"}, Recursive: true})
+
 			if end == "session" {
 				require.NoError(t, s.conn.SessionHandle().End(ctx))
 				<-s.conn.Lost()
 			} else {
 				s.conn.Cut()
 			}
+
 			must.Get(c.Set(ctx, "/app/changed", nil, ops.Any))(t)
 			must.Get(c.Set(ctx, "/app/changed", nil, ops.Any))(t)
 			for _, p := range []string{"/app/deleted", "/app/again"} {
@@ -273,6 +298,7 @@ func TestWatchReportsInterruptionAndMissedChangesAfterReconnect(t *testing.T) {
 			must.Get(c.Create(ctx, "/app/new", nil, ops.CreateOptions{}))(t)
 			must.Get(c.Create(ctx, "/app/new/below", nil, ops.CreateOptions{}))(t)
 			catchUp(t, servers)
+
 			events := s.expect("gap ", "deleted /app/deleted synthetic", "deleted /app/again synthetic", "changed /app/changed synthetic coalesced",
 				"created /app/again synthetic", "created /app/new synthetic", "created /app/new/below synthetic")
 			g := events[0]
@@ -281,8 +307,10 @@ func TestWatchReportsInterruptionAndMissedChangesAfterReconnect(t *testing.T) {
 			assert.False(t, g.After.Time.IsZero(), "gap %+v must span the missed change", g)
 			assert.LessOrEqual(t, events[3].Zxid, g.Zxid, "gap %+v must span the missed change: Zxid", g)
 			assert.Greater(t, events[3].Zxid, g.After.Zxid, "gap %+v must span the missed change: Zxid", g)
+
 			must.Get(c.Set(ctx, "/app/same", nil, ops.Any))(t)
 			s.expect("changed /app/same")
+
 			must.Get(c.Create(ctx, "/app/deleted", nil, ops.CreateOptions{}))(t)
 			must.Get(c.Remove(ctx, "/app/new", ops.RemoveOptions{Recursive: true}))(t)
 		})
@@ -297,12 +325,15 @@ func TestWatcherAvoidsLaggingServersAfterSessionLoss(t *testing.T) {
 	c, ctx := dial(t, servers), t.Context()
 	must.Get(c.Create(ctx, "/app", nil, ops.CreateOptions{}))(t)
 	s := open(t, servers, watch.Options{Paths: []string{"/app"}})
+
 	must.Get(c.Set(ctx, "/app", nil, ops.Any))(t)
 	reported := s.expect("changed /app")[0].Zxid
+
 	must.Get(c.Set(ctx, "/app", nil, ops.Any))(t)
 	// End the session before the watcher has processed the second change.
 	require.NoError(t, errors.Join(s.conn.Sync(ctx, "/"), s.conn.SessionHandle().End(ctx)))
 	<-s.conn.Lost()
+
 	s.expect("gap ", "changed /app synthetic")
 	assert.GreaterOrEqual(t, s.seen, reported, "minimum zxid requested for the new session")
 }
@@ -315,6 +346,7 @@ func TestWatchReportsUnreadableZnodeAfterReconnect(t *testing.T) {
 	c, ctx := dial(t, servers), t.Context()
 	must.Get(c.Create(ctx, "/app/a", nil, ops.CreateOptions{Parents: true}))(t)
 	s := open(t, servers, watch.Options{Paths: []string{"/app"}, Recursive: true})
+
 	must.Get(c.Create(ctx, "/app/secret", nil, ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermAll &^ wire.PermRead, Scheme: "world", ID: "anyone"}}}))(t)
 	catchUp(t, servers)
 	s.conn.Cut()
@@ -325,11 +357,14 @@ func TestWatchReportsUnreadableZnodeAfterReconnect(t *testing.T) {
 			break
 		}
 	}
+
 	must.Get(c.Set(ctx, "/app/a", nil, ops.Any))(t)
 	s.expect("changed /app/a")
+
 	_, err := watch.Open(ctx, func(ctx context.Context, seen int64) (*ops.Conn, error) {
 		return ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Seen: seen})
 	}, watch.Options{Paths: []string{"/app/secret"}})
 	assert.ErrorIs(t, err, ops.ErrNoAuth, "Open with an unreadable root")
+
 	assert.NoError(t, c.Delete(ctx, "/app/secret", ops.Any), "Delete /app/secret") // delete the unreadable znode here, because the automatic test cleanup cannot list it
 }

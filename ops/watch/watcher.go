@@ -154,10 +154,12 @@ func (w *Watcher) Next(ctx context.Context) ([]Event, error) {
 		w.queued = nil
 		return events, nil
 	}
+
 	for {
 		if len(w.debounce.events) > 0 && w.awaitQuiet(ctx) {
 			return w.releaseHeld(), nil
 		}
+
 		events, err := w.step(ctx)
 		events = w.filterEvents(events)
 		switch {
@@ -190,10 +192,12 @@ func (w *Watcher) step(ctx context.Context) ([]Event, error) {
 		notices = slices.DeleteFunc(notices, func(n ops.Notice) bool { return !w.selection.tracks(n.Path) })
 		w.batch, w.batchUpTo = mergeNotices(w.deferred, notices), seen
 	}
+
 	events, err := w.processBatch(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	w.batch = nil
 	if w.deferred == nil {
 		w.reportedUpTo = w.batchUpTo
@@ -206,16 +210,19 @@ func mergeNotices(older, notices []ops.Notice) []ops.Notice {
 	if len(older) == 0 {
 		return notices
 	}
+
 	at := make(map[string]int, len(notices))
 	for i, n := range notices {
 		at[n.Path] = i
 	}
+
 	for _, o := range older {
 		i, ok := at[o.Path]
 		if !ok {
 			notices = append(notices, o)
 			continue
 		}
+
 		n := &notices[i]
 		n.Created = n.Created + o.Created
 		n.Changed = n.Changed + o.Changed

@@ -30,6 +30,7 @@ func (c *conversation) records(toServer bool, frame []byte) (string, []record, e
 		}
 		return "connected", []record{&wire.ConnectResponse{}}, nil
 	}
+
 	d := wire.NewDecoder(frame)
 	if toServer {
 		var h wire.RequestHeader
@@ -38,6 +39,7 @@ func (c *conversation) records(toServer bool, frame []byte) (string, []record, e
 		body, err := request(h.Op)
 		return h.Op.String(), append([]record{&h}, body...), err
 	}
+
 	var h wire.ReplyHeader
 	h.Decode(&d)
 	switch {
@@ -46,6 +48,7 @@ func (c *conversation) records(toServer bool, frame []byte) (string, []record, e
 	case h.Xid == wire.XidPing:
 		return "pong", []record{&h}, nil
 	}
+
 	op, ok := c.asked[h.Xid]
 	if !ok {
 		return "", nil, fmt.Errorf("reply with xid %d has no matching request", h.Xid)
@@ -54,6 +57,7 @@ func (c *conversation) records(toServer bool, frame []byte) (string, []record, e
 	if h.Err != wire.CodeOK {
 		return op.String() + " failed", []record{&h}, nil
 	}
+
 	body, err := response(op)
 	return op.String() + " done", append([]record{&h}, body...), err
 }
@@ -110,6 +114,7 @@ func TestCapturedFramesRoundTrip(t *testing.T) {
 	files, err := filepath.Glob("../../testdata/frames/*.txt")
 	require.NoError(t, err, "Glob")
 	require.Len(t, files, 2, "files with captured frames")
+
 	seen := make(map[string]int)
 	for _, file := range files {
 		text, err := os.ReadFile(file)
@@ -119,10 +124,12 @@ func TestCapturedFramesRoundTrip(t *testing.T) {
 			if strings.HasPrefix(line, "#") {
 				continue
 			}
+
 			f := strings.Fields(line)
 			require.Len(t, f, 3, "fields at %s:%d", file, i+1)
 			frame, err := hex.DecodeString(f[2])
 			require.NoError(t, err, "DecodeString, %s:%d", file, i+1)
+
 			c := conversations[f[0]]
 			if c == nil {
 				c = &conversation{asked: make(map[int32]wire.Op)}
@@ -131,6 +138,7 @@ func TestCapturedFramesRoundTrip(t *testing.T) {
 			kind, records, err := c.records(f[1] == ">", frame)
 			require.NoError(t, err, "records, %s:%d", file, i+1)
 			seen[kind]++
+
 			d := wire.NewDecoder(frame)
 			var again []byte
 			for _, r := range records {
@@ -142,6 +150,7 @@ func TestCapturedFramesRoundTrip(t *testing.T) {
 			assert.Equal(t, string(frame), string(again), "round trip of the %s frame at %s:%d", kind, file, i+1)
 		}
 	}
+
 	for _, kind := range strings.Split("connect,connected,event,create,create done,create failed,create2,create2 done,delete,delete done,delete failed,exists,exists done,"+
 		"exists failed,getData,getData done,getData failed,setData,setData done,setData failed,getChildren,getChildren done,getChildren2,getChildren2 done,"+
 		"sync,sync done,multi,multi done,setWatches,setWatches done,closeSession,closeSession done", ",") {

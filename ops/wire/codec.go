@@ -130,6 +130,7 @@ func (d *Decoder) sharedStrings() []string {
 	if n == 0 || d.err != nil {
 		return nil
 	}
+
 	text := string(list.b[:len(list.b)-len(d.b)])
 	s := make([]string, n)
 	for i := range s {

@@ -80,6 +80,7 @@ func TestProtocolRecordsAreUnchangedAfterEncodingAndDecoding(t *testing.T) {
 		assert.NoError(t, d.Err(), "decoding %T", r)
 		assert.Zero(t, d.Len(), "decoding %T: unread bytes", r)
 		assert.Equal(t, r, got, "round trip of %T", r)
+
 		for n := range b { // a truncated record must fail to decode, unless its last field is optional
 			d := wire.NewDecoder(b[:n])
 			reflect.New(reflect.TypeOf(r).Elem()).Interface().(record).Decode(&d)
@@ -97,6 +98,7 @@ func FuzzDecode(f *testing.F) {
 	for i, r := range records() {
 		f.Add(uint8(i), r.Append(nil))
 	}
+
 	kinds := records()
 	f.Fuzz(func(t *testing.T, kind uint8, b []byte) {
 		typ := reflect.TypeOf(kinds[int(kind)%len(kinds)]).Elem()
@@ -106,6 +108,7 @@ func FuzzDecode(f *testing.F) {
 		if d.Err() != nil {
 			return
 		}
+
 		once := first.Append(nil)
 		second := reflect.New(typ).Interface().(record)
 		d = wire.NewDecoder(once)
@@ -145,15 +148,19 @@ func TestReadFrame(t *testing.T) {
 	long := bytes.Repeat([]byte("z"), 300_000)
 	in := append(wire.PutLength(append(make([]byte, 4), long...), 0), 0, 0, 0, 0)
 	r := bytes.NewReader(in)
+
 	got, err := wire.ReadFrame(r, len(long), nil)
 	require.NoError(t, err, "ReadFrame")
 	require.Equal(t, string(long), string(got), "content of the long frame")
+
 	got, err = wire.ReadFrame(r, 10, nil)
 	require.NoError(t, err, "ReadFrame")
 	require.Empty(t, got, "content of the empty frame")
+
 	if _, err := wire.ReadFrame(r, 10, nil); err != io.EOF {
 		t.Fatalf("ReadFrame at the end of the input returned %v, want io.EOF", err)
 	}
+
 	for in, want := range map[string]string{
 		"\x00\x00\x00\x05ab": "unexpected EOF",
 		"\x00\x00":           "unexpected EOF",

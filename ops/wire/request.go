@@ -246,6 +246,7 @@ func (m *MultiOp) append(b []byte) []byte {
 	case OpGetData, OpGetChildren:
 		return AppendMultiRead(b, m.Op, m.Path)
 	}
+
 	b = AppendMultiHeader(b, m.Op, false, -1)
 	switch m.Op {
 	case OpCreate, OpCreate2, OpCreateContainer:

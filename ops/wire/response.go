@@ -128,6 +128,7 @@ func (m *MultiResult) Next(d *Decoder) bool {
 	if d.err != nil || done {
 		return false
 	}
+
 	*m = MultiResult{Op: op, Err: code}
 	if op != OpError && code != CodeOK { // for a failed read, ClickHouse Keeper sends the original opcode and no body
 		m.Op = OpError
@@ -171,6 +172,7 @@ func (m *MultiResult) append(b []byte) []byte {
 	if m.Op == OpError {
 		return AppendInt32(AppendMultiHeader(b, OpError, false, m.Err), int32(m.Err))
 	}
+
 	b = AppendMultiHeader(b, m.Op, false, 0)
 	switch m.Op {
 	case OpCreate:

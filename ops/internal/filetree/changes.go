@@ -51,6 +51,7 @@ func (c *comparison) compareEntries(name string, old, now *node) error {
 	if _, err := c.loadEntries(old); err != nil {
 		return err
 	}
+
 	entries, err := c.loadEntries(now)
 	for base, n := range entries {
 		err = cmp.Or(err, c.compare(path.Join(name, base), old.diskEntries[base], n))
@@ -69,6 +70,7 @@ func (c *comparison) addAll(action, name string, n *node) error {
 		c.changes = append(c.changes, Change{action, name})
 		return nil
 	}
+
 	entries, err := c.loadEntries(n)
 	if action == "delete" {
 		entries = n.diskEntries

@@ -46,6 +46,7 @@ func (r *Recorder) loadEntries(dir *node) (map[string]*node, error) {
 	if dir.entries != nil {
 		return dir.entries, nil
 	}
+
 	dir.diskEntries = make(map[string]*node)
 	if dir.diskName != "" {
 		found, err := r.disk.ReadDir(dir.diskName)
@@ -61,6 +62,7 @@ func (r *Recorder) loadEntries(dir *node) (map[string]*node, error) {
 			}
 		}
 	}
+
 	dir.entries = maps.Clone(dir.diskEntries)
 	return dir.entries, nil
 }

@@ -33,6 +33,7 @@ func Diff(before, after []byte) (lines []string, ok bool) {
 	if !ok {
 		return nil, false
 	}
+
 	names := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
@@ -58,6 +59,7 @@ func flatten(data []byte) (map[string]string, bool) {
 	if first := bytes.TrimSpace(data)[0]; first != '{' && first != '[' {
 		return nil, false
 	}
+
 	l := flattener{data: data, in: json.NewDecoder(bytes.NewReader(data)), fields: make(map[string]string)}
 	l.in.UseNumber() // avoids rounding to float64
 	return l.fields, l.readValue("", 0)
@@ -90,6 +92,7 @@ func (f *flattener) readValue(path string, depth int) bool {
 	if !ok || depth > maxDepth || f.memoryUsed > maxBytes {
 		return false
 	}
+
 	switch token {
 	case json.Delim('{'):
 		ok = f.readObject(path, depth)
@@ -99,6 +102,7 @@ func (f *flattener) readValue(path string, depth int) bool {
 		f.fields[path] = EncodeScalar(token)
 		return true
 	}
+
 	if ok {
 		_, ok = f.nextToken() // the closing bracket
 	}
@@ -109,6 +113,7 @@ func (f *flattener) readObject(path string, depth int) bool {
 	if !f.in.More() {
 		f.fields[cmp.Or(path, ".")] = "{}"
 	}
+
 	seen := make(map[string]bool)
 	for f.in.More() {
 		token, ok := f.nextToken()

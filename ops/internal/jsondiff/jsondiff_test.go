@@ -26,6 +26,7 @@ func TestDiffRejectsInvalidOrOversizedJSON(t *testing.T) {
 		_, ok := Diff([]byte("{}"), []byte(value))
 		assert.False(t, ok, "whether Diff accepts the value: %s", name)
 	}
+
 	lines, ok := Diff([]byte(`{"a":"\ud83d\ude00","b":[]}`), []byte(` {"b": [ ], "a": "😀"}`))
 	assert.True(t, ok, "Diff of equivalent JSON")
 	assert.Empty(t, lines, "Diff of equivalent JSON")
@@ -42,6 +43,7 @@ func FuzzEqualFieldsMeanEqualValues(f *testing.F) {
 	f.Add(`{"a":{"b":1}}`, `{"a.b":1}`)
 	f.Add(`{"0":1}`, `[1]`)
 	f.Add(`{"a":[],"b":null}`, `{"b":null, "a":[]}`)
+
 	f.Fuzz(func(t *testing.T, a, b string) {
 		decode := func(s string) (v any) {
 			dec := json.NewDecoder(strings.NewReader(s))
@@ -49,6 +51,7 @@ func FuzzEqualFieldsMeanEqualValues(f *testing.F) {
 			dec.Decode(&v)
 			return v
 		}
+
 		lines, ok := Diff([]byte(a), []byte(b))
 		if ok {
 			assert.Equal(t, reflect.DeepEqual(decode(a), decode(b)), len(lines) == 0, "whether %s equals %s, given the diff %q", a, b, lines)

@@ -126,6 +126,7 @@ func (c Census) Lose(lost Set, leader bool) Outcome {
 			all = append(all, o)
 		}
 	}
+
 	if len(all) == 0 {
 		return Outcome{Left: Range{0, len(c.Voters)}, Spare: Range{0, len(c.Voters)}}
 	}

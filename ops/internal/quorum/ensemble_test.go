@@ -27,6 +27,7 @@ func quorum(groups string, voters ...int64) Quorum {
 func TestQuorumRequiresAMajorityOfVotersOrOfWeightedGroups(t *testing.T) {
 	nine := quorum("group.1=1:2:3\ngroup.2=4:5:6\ngroup.3=7:8:9", 1, 2, 3, 4, 5, 6, 7, 8, 9)
 	heavy := quorum("group.1=1:2:3\nweight.1=3", 1, 2, 3)
+
 	for name, c := range map[string]struct {
 		q    Quorum
 		up   Set
@@ -56,6 +57,7 @@ func TestNumberOfTolerableServerFailuresMatchesBruteForceSearch(t *testing.T) {
 			q.Groups[group] = append(q.Groups[group], id)
 			q.Weights[id] = random.Int64N(4)
 		}
+
 		fewest := len(q.Voters)
 		for lost := range uint(1 << len(q.Voters)) {
 			up := make(Set)
@@ -66,6 +68,7 @@ func TestNumberOfTolerableServerFailuresMatchesBruteForceSearch(t *testing.T) {
 				fewest = min(fewest, bits.OnesCount(lost))
 			}
 		}
+
 		require.Equal(t, fewest-1, q.Spare(set(q.Voters...)), "Spare, %+v", q)
 	}
 }
@@ -75,6 +78,7 @@ func TestPredictsWhetherQuorumSurvivesLossOfServer(t *testing.T) {
 	three, five := quorum("", 1, 2, 3), quorum("", 1, 2, 3, 4, 5)
 	heavy := quorum("group.1=1:2:3\nweight.1=3", 1, 2, 3)
 	many := quorum("", 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15)
+
 	for name, c := range map[string]struct {
 		census Census
 		lost   Set // the servers assumed to fail; nil means the leader

@@ -24,16 +24,19 @@ func Resolve(ctx context.Context, lookUp LookUp, names []string) Hosts {
 		if _, err := netip.ParseAddr(name); err == nil || name == "" {
 			continue
 		}
+
 		wg.Go(func() {
 			found, err := lookUp(ctx, name)
 			if err != nil {
 				return
 			}
+
 			ips := make([]netip.Addr, len(found))
 			for i, ip := range found {
 				ips[i] = ip.Unmap()
 			}
 			slices.SortFunc(ips, netip.Addr.Compare)
+
 			mu.Lock()
 			defer mu.Unlock()
 			all[name] = slices.Compact(ips)
@@ -133,6 +136,7 @@ func ClientAddress(peer, client string, secure bool) string {
 	if secure {
 		address = withTLS
 	}
+
 	host, port := "", address
 	if colon := strings.LastIndexByte(address, ':'); colon >= 0 {
 		host, port = strings.Trim(address[:colon], "[]"), address[colon+1:]
@@ -140,6 +144,7 @@ func ClientAddress(peer, client string, secure bool) string {
 	if IsWildcard(host) {
 		host, _ = SplitHostPorts(peer)
 	}
+
 	if port == "" || IsWildcard(host) {
 		return ""
 	}

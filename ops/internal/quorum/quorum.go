@@ -30,6 +30,7 @@ func ParseGroups(config string) Quorum {
 		if err != nil {
 			continue
 		}
+
 		for text := range strings.SplitSeq(value, ":") {
 			v, err := strconv.ParseInt(text, 10, 64)
 			switch {
@@ -41,6 +42,7 @@ func ParseGroups(config string) Quorum {
 			}
 		}
 	}
+
 	for _, ids := range q.Groups {
 		slices.Sort(ids)
 	}
@@ -82,6 +84,7 @@ func (q Quorum) Spare(up Set) int {
 	if !q.Weighted() {
 		groups = map[int64][]int64{0: q.Voters}
 	}
+
 	counted := 0
 	var costs []int
 	for _, ids := range groups {
@@ -91,6 +94,7 @@ func (q Quorum) Spare(up Set) int {
 			costs = append(costs, cost)
 		}
 	}
+
 	slices.Sort(costs)
 	losses := 0
 	// The worst case disables the groups that need the fewest failures, until the rest are not a majority.
@@ -113,6 +117,7 @@ func (q Quorum) failuresToLoseMajority(group []int64, up Set) (losses int, hasWe
 			weights = append(weights, weight)
 		}
 	}
+
 	slices.SortFunc(weights, func(a, b int64) int { return cmp.Compare(b, a) })
 	for losses < len(weights) && present > total/2 {
 		present -= weights[losses]

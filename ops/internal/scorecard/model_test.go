@@ -76,6 +76,7 @@ func (e *ensemble) route(addr netip.AddrPort) (server int, active fault) {
 		}
 		server = e.balancers[client].IntN(e.servers)
 	}
+
 	if i := slices.IndexFunc(e.faults, func(f fault) bool { return server < f.servers && time.Since(e.began) < f.until }); i >= 0 {
 		active = e.faults[i]
 	}
@@ -93,6 +94,7 @@ func (e *ensemble) dial(ctx context.Context, addr string) (net.Conn, error) {
 		return nil, ctx.Err()
 	case <-time.After(delay):
 	}
+
 	if f.state == refusing {
 		return nil, syscall.ECONNREFUSED
 	}
@@ -122,6 +124,7 @@ func (e *ensemble) read(conn net.Conn, frames chan<- []byte) {
 			io.Copy(io.Discard, conn)
 			return
 		}
+
 		frame := make([]byte, binary.BigEndian.Uint32(head))
 		io.ReadFull(conn, frame)
 		if first {
@@ -157,15 +160,18 @@ func (e *ensemble) serve(conn net.Conn, frames <-chan []byte, server int, f faul
 		}
 		return
 	}
+
 	if f.state == frozen {
 		time.Sleep(time.Until(e.began.Add(f.until)))
 	}
+
 	var open int
 	e.locked(func() { e.openConns[server]++; open = e.openConns[server] })
 	defer e.locked(func() { e.openConns[server]-- })
 	if e.maxClientCnxns > 0 && open > e.maxClientCnxns {
 		return
 	}
+
 	first := <-frames
 	time.Sleep(e.roundTrip)
 	switch {
@@ -183,6 +189,7 @@ func (e *ensemble) handshake(conn net.Conn, frame []byte, server int) *modelSess
 	var req wire.ConnectRequest
 	req.Decode(new(wire.NewDecoder(frame)))
 	resp := wire.ConnectResponse{Timeout: req.Timeout, SessionID: req.SessionID, Password: make([]byte, 16)}
+
 	s := &modelSession{conn: conn}
 	e.locked(func() {
 		if req.SessionID == 0 {
@@ -193,6 +200,7 @@ func (e *ensemble) handshake(conn net.Conn, frame []byte, server int) *modelSess
 			s.conn = conn
 		}
 	})
+
 	e.process(true, req.SessionID == 0)
 	e.locked(func() {
 		if req.SessionID != 0 && min(time.Since(s.heardAt), time.Since(e.began)-e.outage) > time.Duration(req.Timeout)*ms {

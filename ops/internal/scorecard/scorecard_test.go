@@ -99,6 +99,7 @@ var scenarios = []scenario{
 func TestScorecard(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
+
 	session.SimulatedNow = func() time.Duration { return time.Since(time.Unix(0, 0)) }
 	for i, s := range slices.Concat(scenarios, tlsScenarios) {
 		s.roundTrip, s.fsync = cmp.Or(s.roundTrip, ms), cmp.Or(s.fsync, 2*ms)
@@ -142,6 +143,7 @@ func (e *ensemble) runClients(subnet int) score {
 	if !e.resume {
 		e.began = time.Now()
 	}
+
 	for client := range e.clients {
 		cfg := ops.Config{SessionTimeout: e.sessionTimeout, StartTimeout: e.startTimeout, ConnectTimeout: e.connectTimeout}
 		if e.serverTLS != nil {
@@ -156,6 +158,7 @@ func (e *ensemble) runClients(subnet int) score {
 				cfg.Servers = append(cfg.Servers, fmt.Sprintf("127.0.%d.%d:%d", subnet, server+1, client+1))
 			}
 		}
+
 		wg.Go(func() {
 			started := time.Now()
 			if at, ok := e.connect(cfg); ok {
@@ -166,6 +169,7 @@ func (e *ensemble) runClients(subnet int) score {
 			time.Sleep(cmp.Or(e.every, 10*ms))
 		}
 	}
+
 	if e.resume {
 		time.Sleep(sec)
 		e.locked(func() {
@@ -175,9 +179,11 @@ func (e *ensemble) runClients(subnet int) score {
 			}
 		})
 	}
+
 	wg.Wait()
 	time.Sleep(2 * forever) // let the abandoned attempts finish
 	synctest.Wait()
+
 	slices.Sort(times)
 	n := float64(e.clients)
 	return score{100 * float64(len(times)) / n, append(times, forever)[len(times)*99/100], float64(e.requests) / n}
@@ -187,11 +193,13 @@ func (e *ensemble) runClients(subnet int) score {
 func (e *ensemble) connect(cfg ops.Config) (at time.Time, ok bool) {
 	ctx, cancel := context.WithTimeout(context.Background(), cmp.Or(e.deadline, forever))
 	defer cancel()
+
 	c, err := ops.Dial(ctx, cfg)
 	if err != nil {
 		return at, false
 	}
 	defer c.Close()
+
 	if !e.resume {
 		return time.Now(), true
 	}

@@ -54,8 +54,10 @@ func serve[T any](link *Link, cfg Config[T]) {
 		link.closeWithCause(ErrSevered)
 		return
 	}
+
 	f := &forwarder[T]{link: link, handler: handler, maxRequest: max(cfg.MaxRequest, DefaultMaxRequest), linger: cfg.Linger, backlog: newBacklog()}
 	link.closeWithCause(f.run(cfg.Dial))
+
 	unanswered := make([]T, len(f.pending))
 	for i, p := range f.pending {
 		unanswered[i] = p.state
@@ -119,6 +121,7 @@ func (f *forwarder[T]) forwardWord(server net.Conn) error {
 		_, _ = io.Copy(f.link.client, answer)
 		f.link.closeWithCause(ErrServerClosed)
 	})
+
 	_, _ = io.Copy(server, f.fromClient) // copy everything, because the word stmk is followed by an argument
 	if f.linger > 0 && sleep(unanswered, time.Now().Add(f.linger)) {
 		f.link.closeWithCause(ErrClientClosed)
@@ -136,6 +139,7 @@ func (f *forwarder[T]) forwardRequests() error {
 			f.link.Sleep(time.Now().Add(time.Second)) // the server's last frames may still be on their way
 			return ErrServerClosed
 		}
+
 		frame, err := readFrame(f.fromClient, f.maxRequest, &buf)
 		if _, tooLong := errors.AsType[*wire.FrameTooLongError](err); tooLong {
 			return &FrameError{Err: err}
@@ -146,6 +150,7 @@ func (f *forwarder[T]) forwardRequests() error {
 			f.link.Drain(f.linger)
 			return ErrClientClosed
 		}
+
 		if err := f.forwardRequest(frame, first); err != nil {
 			return err
 		}
@@ -258,12 +263,14 @@ func (f *forwarder[T]) removePending(xid int32) (request pendingRequest[T], foun
 	if xid == wire.XidNotification {
 		return request, false
 	}
+
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	i := slices.IndexFunc(f.pending, func(p pendingRequest[T]) bool { return p.xid == xid })
 	if i < 0 {
 		return request, false
 	}
+
 	request = f.pending[i]
 	copy(f.pending[1:], f.pending[:i])
 	f.pending[0] = pendingRequest[T]{}

@@ -29,14 +29,17 @@ func sendRuok(t *testing.T, linger time.Duration) (client, server net.Conn) {
 		Dial: TCP(l.Addr().String()), Linger: linger, Accept: func(*Link) Handler[struct{}] { return passAll{} },
 	})
 	t.Cleanup(func() { r.Close(0) })
+
 	client, err := TCP(r.Addr())(t.Context())
 	require.NoError(t, err)
 	t.Cleanup(func() { client.Close() })
 	io.WriteString(client, "ruok")
 	client.(*net.TCPConn).CloseWrite()
+
 	server, err = l.Accept()
 	require.NoError(t, err)
 	t.Cleanup(func() { server.Close() })
+
 	client.SetDeadline(time.Now().Add(testwait.Timeout))
 	server.SetDeadline(time.Now().Add(testwait.Timeout))
 	return client, server
@@ -53,9 +56,11 @@ func TestRelayDisconnectsFromHungServerAfterClientHalfCloses(t *testing.T) {
 func TestHalfClosedClientStillReceivesReply(t *testing.T) {
 	t.Parallel()
 	client, server := sendRuok(t, time.Hour)
+
 	io.ReadFull(server, make([]byte, 4))
 	io.WriteString(server, "imok")
 	server.Close()
+
 	got, err := io.ReadAll(client)
 	assert.NoError(t, err, "reply received by the client")
 	assert.Equal(t, "imok", string(got), "reply received by the client")

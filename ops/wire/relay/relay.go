@@ -62,10 +62,12 @@ func Start[T any](listener net.Listener, cfg Config[T]) *Relay {
 				time.Sleep(acceptRetryDelay)
 				continue
 			}
+
 			link := newLink(client)
 			r.mu.Lock()
 			r.links[link] = true
 			r.mu.Unlock()
+
 			r.serving.Go(func() {
 				serve(link, cfg)
 				r.mu.Lock()

@@ -60,6 +60,7 @@ func (s *syscallState) run(whenReady func(func(uintptr) bool) error, buf []byte)
 	s.buf = buf
 	err := whenReady(s.attempt)
 	s.buf = nil
+
 	switch {
 	case err != nil:
 		return 0, err

@@ -43,6 +43,7 @@ func TestDataLargerThanSocketBufferIsTransferredCompletely(t *testing.T) {
 func TestReadAndWriteFailOnClosedConnection(t *testing.T) {
 	testkind.Unix(t, "a write that fails halfway")
 	a, b := connectedPair(t)
+
 	read := make(chan error, 1)
 	go func() {
 		_, err := streamOf(a).Read(make([]byte, 1))
@@ -50,6 +51,7 @@ func TestReadAndWriteFailOnClosedConnection(t *testing.T) {
 	}()
 	_ = a.Close()
 	assert.ErrorIs(t, <-read, net.ErrClosed, "Read from a closed connection")
+
 	n, err := streamOf(b).Write(make([]byte, 16<<20))
 	assert.Error(t, err, "Write to a closed peer")
 	assert.GreaterOrEqual(t, n, 0, "Write to a closed peer: bytes written")

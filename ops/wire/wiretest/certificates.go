@@ -25,10 +25,12 @@ import (
 func Certificates(t testing.TB) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
+
 	key := newKey(t)
 	ca := &x509.Certificate{Subject: pkix.Name{CommonName: "test CA"}, IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign}
 	raw := sign(t, ca, ca, key, key)
 	writePEM(t, filepath.Join(dir, "ca.pem"), &pem.Block{Type: "CERTIFICATE", Bytes: raw})
+
 	for name, c := range map[string]*x509.Certificate{
 		"server": {Subject: pkix.Name{CommonName: "server"}, DNSNames: []string{"localhost"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}},
 		"named":  {Subject: pkix.Name{CommonName: "ensemble"}},

@@ -74,6 +74,7 @@ func Connect(t testing.TB, addr string, timeoutMS int32) *Client {
 		}
 		_ = c.Conn.Close()
 	}
+
 	t.Fatalf("no session on %s: %v", addr, err)
 	return nil
 }
@@ -89,11 +90,13 @@ func (c *Client) Send(op wire.Op, r wire.Record) int32 {
 	case wire.OpSetWatches:
 		xid = wire.XidSetWatches
 	}
+
 	h := wire.RequestHeader{Xid: xid, Op: op}
 	frame := wire.Frame(&h)
 	if r != nil {
 		frame = wire.Frame(&h, r)
 	}
+
 	_ = c.Conn.SetDeadline(time.Now().Add(Patience)) // if the connection is closed, Write reports that
 	if _, err := c.Conn.Write(frame); err != nil {
 		c.t.Fatalf("send %v: %v", op, err)
@@ -148,6 +151,7 @@ func (c *Client) Event() wire.WatcherEvent {
 	if r.Xid != wire.XidNotification {
 		c.t.Fatalf("got a reply to %d, want an event", r.Xid)
 	}
+
 	var e wire.WatcherEvent
 	d := wire.NewDecoder(r.Body)
 	e.Decode(&d)

@@ -45,6 +45,7 @@ func NewProxy(t testing.TB, addr string) *Proxy {
 		requestsToCut: make(map[wire.Op]bool), repliesToCut: make(map[wire.Op]int), refusalCodes: make(map[wire.Op]wire.Code), traps: make(map[wire.Op]*trap),
 	}
 	p.changed = sync.NewCond(&p.mu)
+
 	p.relay = relay.Start(l, relay.Config[request]{Dial: relay.TCP(addr), Accept: p.accept})
 	t.Cleanup(func() {
 		p.Release()
@@ -191,13 +192,16 @@ func (c connection) Reply(r *relay.Reply, req request) relay.Action {
 	if req.probe || req.refused {
 		return relay.Pass
 	}
+
 	r.Flush()
+
 	p := c.proxy
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for p.held && req.op != wire.OpCreateSession {
 		p.changed.Wait()
 	}
+
 	switch {
 	case req.counted && p.repliesToCut[req.op] > 0:
 		p.repliesToCut[req.op]--

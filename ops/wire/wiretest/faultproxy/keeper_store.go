@@ -62,6 +62,7 @@ func (k *keeperStore) rewriteReply(r Request, body []byte) []byte {
 	if len(body) == 0 { // the request failed, or has no result
 		return body
 	}
+
 	var stat wire.Stat
 	switch r.Op {
 	case wire.OpMulti:
@@ -90,6 +91,7 @@ func (k *keeperStore) rewriteMultiReply(txn []wire.MultiOp, body []byte) []byte 
 	if d.Err() != nil || len(reply.Results) != len(txn) {
 		return body
 	}
+
 	for i := range txn {
 		result, znode := &reply.Results[i], txn[i].Path
 		if result.Op == wire.OpCreate {

@@ -166,9 +166,11 @@ func (p *Proxy) connect(d *wire.Decoder) relay.Fate {
 	if p.rules.Connect == nil {
 		return relay.Fate{}
 	}
+
 	var hello wire.ConnectRequest
 	hello.Decode(d)
 	hello.Password = slices.Clone(hello.Password) // the rule may keep it
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if refusal := p.rules.Connect(&hello); refusal != nil {
@@ -182,20 +184,24 @@ func (c *connection) Reply(r *relay.Reply, request *pendingRequest) relay.Action
 	if request != nil && request.Rewrite != nil {
 		r.Flush() // send earlier replies first, because Rewrite may block
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !c.connected {
 		c.connected = true
 		return relay.Pass
 	}
+
 	p.ReplyBytes.Add(int64(size))
 	p.Longest.Store(max(p.Longest.Load(), int64(size)))
 	if request == nil {
 		return relay.Pass
 	}
+
 	c.replyBytes += size
 	// These replies were all outstanding when the request arrived.
 	p.peakReplyBytes = max(p.peakReplyBytes, c.replyBytes-request.replyBytesBefore)
+
 	if request.CutReply {
 		return relay.Cut
 	}
