@@ -84,6 +84,8 @@ func (c *Conn) Tail(ctx context.Context, paths []string, recursive bool) (*Tail,
 		return nil, wrapError("watch", paths[0], err)
 	}
 
+	// If ctx is already done, AfterFunc starts Close at once in another goroutine. The lock keeps Close from calling
+	// t.detach before it is set.
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.detach = context.AfterFunc(ctx, t.Close)

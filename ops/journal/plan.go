@@ -157,6 +157,8 @@ func (e *ChangedError) add(path string) {
 // and records them as conflicts. If such a znode is only an implicitly created parent, its deletion is
 // dropped from the returned steps instead.
 func checkChildren(ctx context.Context, c *ops.Conn, steps []Step, conflicts *ChangedError) ([]Step, error) {
+	// Going backward puts children before their parents. An implicit parent that has to stay then leaves toDelete
+	// before its own parent is checked, and counts as a remaining child there.
 	var paths []string
 	toDelete := make(map[string]*Step)
 	for i, s := range slices.Backward(steps) {

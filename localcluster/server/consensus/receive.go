@@ -60,6 +60,9 @@ func (n *Node) receive(nc net.Conn) {
 	} else if !ok {
 		return
 	}
+
+	// The connection may end because the peer is restarting as a follower. The peer must act as leader again
+	// before leaderReachable takes its frames as a sign of a live leader.
 	defer func() {
 		if l := n.link(in.id); l != nil {
 			l.actedAsLeader.Store(false)
