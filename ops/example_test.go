@@ -20,11 +20,13 @@ func Example() {
 	if _, err := conn.Create(ctx, "/app/mode", []byte("blue"), ops.CreateOptions{Parents: true}); err != nil {
 		log.Fatal(err)
 	}
+
 	data, stat, err := conn.Get(ctx, "/app/mode")
 	if err != nil {
 		log.Fatal(err)
 	}
 	fmt.Println(string(data), stat.Version)
+
 	if _, err := conn.Set(ctx, "/app/mode", []byte("green"), stat.Version); err != nil {
 		log.Fatal(err)
 	}
@@ -48,6 +50,7 @@ func ExampleConn_Multi() {
 	if failed, ok := errors.AsType[*ops.Error](err); ok {
 		fmt.Println("failed at", failed.Path)
 	}
+
 	_, exists, err := conn.Exists(ctx, "/release")
 	if err != nil {
 		log.Fatal(err)

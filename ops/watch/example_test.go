@@ -18,11 +18,13 @@ func followWhileLocked(ctx context.Context, cfg ops.Config, apply func(watch.Eve
 		return err
 	}
 	defer conn.Close()
+
 	held, err := recipes.Acquire(ctx, conn, "/lock", recipes.LockOptions{})
 	if err != nil {
 		return err
 	}
 	defer held.Release(ctx)
+
 	opts := watch.Options{Paths: []string{"/cfg"}, Recursive: true, Values: true, Initial: true}
 	for e, err := range watch.Changes(held.Context(ctx), cfg, opts) {
 		if err != nil {
