@@ -68,17 +68,10 @@ func (w *worker) runSlot(ctx context.Context, stop context.CancelCauseFunc) {
 // 0 of the next one's.
 func (w *worker) finishAndStart(ctx context.Context, last *finishedAttempt, next *assignment) (started bool, err error) {
 	for last != nil || next != nil {
-		all := []wire.MultiOp{txn.CheckExists(w.subpath(workersDir, w.name))}
-		if last != nil {
-			all = append(append(all, w.stillOwnedOp(last.job)), last.resultOps...)
-		}
-		if next != nil {
-			all = append(all, w.stillOwnedOp(next), ops.SetOp(next.Node, marshalJSON(next.entry.desc), 0))
-		}
-
 		// The worker needs the outcome even if it is being stopped.
+		all := w.finishAndStartOps(last, next)
 		results, err := w.commitResult(context.WithoutCancel(ctx), all)
-		at := failedPath(err)
+
 		switch {
 		case err == nil && next != nil:
 			// Refresh the fencing token, because the task may have moved to another worker and back.
@@ -92,40 +85,78 @@ func (w *worker) finishAndStart(ctx context.Context, last *finishedAttempt, next
 			if applied, err := w.wasApplied(ctx, last, next); applied || err != nil {
 				return next != nil, err
 			}
+
 			// The transaction appears not to have been applied. It would look the same if it had been applied
 			// and a task with the same ID had since been assigned to this worker, so compare the czxids
 			// before retrying.
-			for verified := false; !verified; verified = err == nil {
-				if last, next, err = w.verifyAttempts(ctx, last, next); err != nil && !ops.Transient(err) {
-					return false, err
-				}
+			last, next, err = w.verifyAttemptsSurely(ctx, last, next)
+			if err != nil {
+				return false, err
 			}
 		case ops.Transient(err):
-		case last != nil && errors.Is(err, wire.CodeQuotaExceeded):
-			w.handleFullQuota(ctx, last)
-		case next != nil && at == next.Node:
-			w.assignments.remove(next)
-			next = nil
-		case last != nil && at == last.node:
-			last = nil // the task was cancelled, so its result does not count
-		case at == w.subpath(assignedDir, w.name) && errors.Is(err, ops.ErrBadVersion):
-			if last, next, err = w.verifyAttempts(ctx, last, next); err != nil && !ops.Transient(err) {
-				return false, err
-			}
-		case at == w.subpath(workersDir, w.name), at == w.subpath(assignedDir, w.name):
-			return false, errWorkerRemoved
-		case lacksDir(all, err):
-			if err := w.repair(ctx); err != nil && !ops.Transient(err) && !errors.Is(err, ops.ErrNoNode) {
-				return false, err
-			}
-		case last != nil && len(last.resultOps) > 1 && isConflict(err):
-			w.notify("cannot store a task's result, because the pool's znodes were modified externally: %v", err)
-			last.resultOps = last.resultOps[:1]
+			// Send the same transaction again.
 		default:
-			return false, err
+			last, next, err = w.handleRejection(ctx, last, next, all, err)
+			if err != nil && !ops.Transient(err) {
+				return false, err
+			}
 		}
 	}
 	return false, nil
+}
+
+// finishAndStartOps returns the transaction of finishAndStart. If next is not nil, the last operation marks it as
+// started.
+func (w *worker) finishAndStartOps(last *finishedAttempt, next *assignment) []wire.MultiOp {
+	all := []wire.MultiOp{txn.CheckExists(w.subpath(workersDir, w.name))}
+	if last != nil {
+		all = append(all, w.stillOwnedOp(last.job))
+		all = append(all, last.resultOps...)
+	}
+	if next != nil {
+		all = append(all, w.stillOwnedOp(next), ops.SetOp(next.Node, marshalJSON(next.entry.desc), 0))
+	}
+	return all
+}
+
+// verifyAttemptsSurely is like verifyAttempts, but retries after transient errors.
+func (w *worker) verifyAttemptsSurely(ctx context.Context, last *finishedAttempt, next *assignment) (*finishedAttempt, *assignment, error) {
+	for {
+		var err error
+		last, next, err = w.verifyAttempts(ctx, last, next)
+		if err == nil || !ops.Transient(err) {
+			return last, next, err
+		}
+	}
+}
+
+// handleRejection prepares another try after all, the transaction of finishAndStart, has failed with err. It returns
+// last and next, with nil in place of a task that the worker no longer owns. If it returns an error that is not
+// transient, another try cannot succeed.
+func (w *worker) handleRejection(ctx context.Context, last *finishedAttempt, next *assignment, all []wire.MultiOp, err error) (*finishedAttempt, *assignment, error) {
+	switch at := failedPath(err); {
+	case last != nil && errors.Is(err, wire.CodeQuotaExceeded):
+		w.handleFullQuota(ctx, last)
+	case next != nil && at == next.Node:
+		w.assignments.remove(next)
+		next = nil
+	case last != nil && at == last.node:
+		last = nil // the task was cancelled, so its result does not count
+	case at == w.subpath(assignedDir, w.name) && errors.Is(err, ops.ErrBadVersion):
+		return w.verifyAttempts(ctx, last, next)
+	case at == w.subpath(workersDir, w.name), at == w.subpath(assignedDir, w.name):
+		return last, next, errWorkerRemoved
+	case lacksDir(all, err):
+		if err := w.repair(ctx); err != nil && !errors.Is(err, ops.ErrNoNode) {
+			return last, next, err
+		}
+	case last != nil && len(last.resultOps) > 1 && isConflict(err):
+		w.notify("cannot store a task's result, because the pool's znodes were modified externally: %v", err)
+		last.resultOps = last.resultOps[:1]
+	default:
+		return last, next, err
+	}
+	return last, next, nil
 }
 
 // quotaBackoff paces the attempts to store a result under a full quota.
