@@ -110,15 +110,18 @@ var errCanceled = errors.New("canceled by the test")
 func TestConnectionLossDoesNotOpenBarrier(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
 		k := wiretest.NewProxy(t, clustertest.First(s))
 		other := clustertest.Dial(t, s)
 		a := enter(clustertest.Dial(t, k.Addr), 2)
 		awaitChildren(t, other, path, 1)
+
 		for range 3 {
 			a.requireBlocked(t, s, a.watches)
 			k.Sever()
 		}
+
 		b := enter(other, 2)
 		a.awaitPassed(t)
 		b.awaitPassed(t)
@@ -128,12 +131,15 @@ func TestConnectionLossDoesNotOpenBarrier(t *testing.T) {
 
 func TestBarrierDoesNotCountParticipantWhoseSessionExpired(t *testing.T) {
 	t.Parallel()
+
 	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
 		other, lost := clustertest.Dial(t, s), clustertest.Dial(t, s)
 		a := enter(lost, 2)
 		awaitChildren(t, other, path, 1)
+
 		expireSession(t, lost)
 		require.ErrorIs(t, <-a.done, ops.ErrSessionExpired, "entering on an expired session")
+
 		b := enter(other, 2)
 		awaitChildren(t, other, path, 1)
 		c := enter(clustertest.Dial(t, s), 2)
@@ -145,13 +151,16 @@ func TestBarrierDoesNotCountParticipantWhoseSessionExpired(t *testing.T) {
 
 func TestBarrierDoesNotCountCanceledParticipant(t *testing.T) {
 	t.Parallel()
+
 	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
 		c := clustertest.Dial(t, s)
 		a := enter(clustertest.Dial(t, s), 2)
 		awaitChildren(t, c, path, 1)
+
 		a.stop(errCanceled)
 		require.ErrorIs(t, <-a.done, errCanceled, "entering with a canceled context")
 		awaitChildren(t, c, path, 0)
+
 		b := enter(clustertest.Dial(t, s), 2)
 		awaitChildren(t, c, path, 1)
 		d := enter(c, 2)
@@ -164,11 +173,14 @@ func TestBarrierDoesNotCountCanceledParticipant(t *testing.T) {
 func TestParticipantArrivingAtFullBarrierWaitsForNextOpening(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
 		a, b := enter(clustertest.Dial(t, s), 2), enter(clustertest.Dial(t, s), 2)
 		a.awaitPassed(t)
 		b.awaitPassed(t)
+
 		late := enter(clustertest.Dial(t, s), 2)
+
 		// Participant "a" leaves the barrier with a canceled context, so it does not wait for participant "b".
 		ctx, cancel := context.WithCancelCause(t.Context())
 		cancel(errCanceled)
@@ -176,6 +188,7 @@ func TestParticipantArrivingAtFullBarrierWaitsForNextOpening(t *testing.T) {
 			t.Errorf("leaving returned %v, want nil or %v", err, errCanceled)
 		}
 		leaveAll(t, b)
+
 		next := enter(clustertest.Dial(t, s), 2)
 		late.awaitPassed(t)
 		next.awaitPassed(t)
@@ -186,6 +199,7 @@ func TestParticipantArrivingAtFullBarrierWaitsForNextOpening(t *testing.T) {
 func TestSlowParticipantPassesBarrierAfterOthersStartLeaving(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
 		k := wiretest.NewProxy(t, clustertest.First(s))
 		other := clustertest.Dial(t, s)
@@ -193,11 +207,14 @@ func TestSlowParticipantPassesBarrierAfterOthersStartLeaving(t *testing.T) {
 		awaitChildren(t, other, path, 1)
 		k.Close()
 		k.Mute()
+
 		a, b := enter(other, 3), enter(clustertest.Dial(t, s), 3)
 		a.awaitPassed(t)
 		b.awaitPassed(t)
+
 		left := runAsync(t, func(ctx context.Context) error { return errors.Join(a.leave(ctx)) })
 		also := runAsync(t, func(ctx context.Context) error { return errors.Join(b.leave(ctx)) })
+
 		k.Open()
 		k.Sever()
 		slow.awaitPassed(t)
@@ -211,12 +228,14 @@ func TestSlowParticipantPassesBarrierAfterOthersStartLeaving(t *testing.T) {
 // session is closed.
 func TestDoubleBarrierIsNotOpenedByZnodeLeftFromPreviousUse(t *testing.T) {
 	t.Parallel()
+
 	s := clustertest.Start(t, 3)
 	c, crashed := clustertest.Dial(t, s), clustertest.Dial(t, s)
 	_, err := crashed.Create(t.Context(), "/b/0-crashed", nil, ops.CreateOptions{Ephemeral: true, Parents: true})
 	require.NoError(t, err, "Create")
 	_, err = c.Create(t.Context(), "/b/ready", nil, ops.CreateOptions{})
 	require.NoError(t, err, "Create")
+
 	enter := func() *participant {
 		e := &participant{}
 		own := clustertest.Dial(t, s)
@@ -229,12 +248,15 @@ func TestDoubleBarrierIsNotOpenedByZnodeLeftFromPreviousUse(t *testing.T) {
 		})
 		return e
 	}
+
 	a := enter()
 	a.requireBlocked(t, s, 1) // participant a watches the crashed member's znode
+
 	must.Close(t, crashed)
 	b := enter()
 	a.awaitPassed(t)
 	b.awaitPassed(t)
+
 	leaveAll(t, a, b)
 	awaitChildren(t, c, "/b", 0)
 }
@@ -242,6 +264,7 @@ func TestDoubleBarrierIsNotOpenedByZnodeLeftFromPreviousUse(t *testing.T) {
 func TestReusedBarrierWaitsForAllParticipantsDespiteDisconnects(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	forEachBarrierKind(t, func(t *testing.T, s, _ string, enter func(*ops.Conn, int) *participant) {
 		const members, rounds = 4, 12
 		var links []*wiretest.Proxy
@@ -250,6 +273,7 @@ func TestReusedBarrierWaitsForAllParticipantsDespiteDisconnects(t *testing.T) {
 			links = append(links, wiretest.NewProxy(t, addr))
 			all = append(all, links[len(links)-1].Addr)
 		}
+
 		var arrived [rounds]atomic.Int32
 		var wg sync.WaitGroup
 		for range members {
@@ -268,6 +292,7 @@ func TestReusedBarrierWaitsForAllParticipantsDespiteDisconnects(t *testing.T) {
 				}
 			})
 		}
+
 		for round := range rounds {
 			testwait.Until(t, "the round has started", func() bool { return t.Failed() || arrived[round].Load() > 0 })
 			links[round%len(links)].Sever()
@@ -280,11 +305,13 @@ func TestReusedBarrierWaitsForAllParticipantsDespiteDisconnects(t *testing.T) {
 // client B resets the barrier and starts waiting. A must enter together with B instead of waiting for B to leave.
 func TestClientEntersDoubleBarrierThatIsResetConcurrently(t *testing.T) {
 	t.Parallel()
+
 	s := clustertest.Start(t, 1)
 	proxy := wiretest.NewProxy(t, s)
 	c := clustertest.Dial(t, s)
 	_, err := c.Create(t.Context(), "/b/ready", nil, ops.CreateOptions{Parents: true})
 	require.NoError(t, err, "Create")
+
 	enter := func(own *ops.Conn) <-chan error {
 		return runAsync(t, func(ctx context.Context) error {
 			ctx, cancel := context.WithTimeout(ctx, testwait.Timeout)
@@ -293,15 +320,18 @@ func TestClientEntersDoubleBarrierThatIsResetConcurrently(t *testing.T) {
 			return err
 		})
 	}
+
 	slow := clustertest.Dial(t, proxy.Addr)
 	caught, free := proxy.Catch(wire.OpGetChildren2)
 	late := enter(slow)
 	<-caught
+
 	first := enter(c)
 	testwait.Until(t, "the first process has entered", func() bool {
 		names, _, err := c.Children(t.Context(), "/b")
 		return err == nil && len(names) == 1 && names[0] != "ready"
 	})
+
 	free()
 	assert.NoError(t, errors.Join(<-late, <-first), "Enter of both participants")
 }

@@ -37,11 +37,13 @@ func completeRoundWithGap(t *testing.T, servers, path string) {
 
 func TestOpeningBarrierLeavesNoZnodesBehind(t *testing.T) {
 	t.Parallel()
+
 	s := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, s)
 	mustCreate(t, c, "/job/b", "1 -1")
 	completeRoundWithGap(t, s, "/job/b")
 	awaitChildren(t, c, "/job", 2) // the children are the barrier znode and a znode that lists skipped sequence numbers
+
 	require.NoError(t, barrier.Open(t.Context(), c, "/job/b"))
 	require.NoError(t, c.Delete(t.Context(), "/job", ops.Any))
 }
@@ -64,10 +66,12 @@ func TestBarrierNeedsNoCreatePermissionOnParent(t *testing.T) {
 func TestBarrierIgnoresParticipantLimitIfAnyClientRunsOlderZooctl(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	for name, op := range map[string]wire.Op{"old member arrives before the count": wire.OpGetData, "old member arrives after the count": wire.OpMulti} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := clustertest.Start(t, 1)
+
 			var done []<-chan error
 			var frees []func()
 			enter := func(stopAt wire.Op) {
@@ -81,11 +85,13 @@ func TestBarrierIgnoresParticipantLimitIfAnyClientRunsOlderZooctl(t *testing.T) 
 				<-caught
 				frees = append(frees, free)
 			}
+
 			observer := clustertest.Dial(t, s)
 			mustCreate(t, observer, "/b", "")
 			enter(op)
 			mustCreate(t, observer, "/b/"+recipelayout.NewID(), "old"+recipelayout.HaltOnFailureSuffix)
 			enter(wire.OpGetData)
+
 			for i, free := range frees {
 				free()
 				require.NoError(t, <-done[i])

@@ -18,10 +18,12 @@ func (m *Meeting) rewind(ctx context.Context, c *ops.Conn, n int, parent ops.Sta
 	if err != nil {
 		return err
 	}
+
 	first := nextSequence(parent)
 	if len(waiting) > 0 {
 		first = min(first, waiting[0].order)
 	}
+
 	if _, err = c.Set(ctx, m.path, recipelayout.FormatMeeting(n, first-1), parent.Version); isConflict(err) {
 		return nil
 	}

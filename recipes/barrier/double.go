@@ -103,6 +103,7 @@ func (m *Member) awaitPreviousRound(ctx context.Context) error {
 		if err != nil || !started {
 			return err == nil, nil, err
 		}
+
 		names, parent, change, err := m.conn.ChildrenW(ctx, m.path)
 		if errors.Is(err, ops.ErrNoNode) || (err == nil && !slices.Contains(names, recipelayout.BarrierReady)) {
 			return true, nil, nil // the round has just finished; any listed members are waiting for the next round
@@ -114,8 +115,10 @@ func (m *Member) awaitPreviousRound(ctx context.Context) error {
 			running = err == nil
 			return false, change, err
 		}
+
 		return false, nil, m.deleteReady(ctx, parent)
 	})
+
 	if running && errors.Is(err, recipes.ErrWaitTimeout) {
 		return errtext.New(recipes.ErrWaitTimeout, "an earlier group of processes is still using the barrier")
 	}

@@ -23,6 +23,7 @@ func Close(ctx context.Context, c *ops.Conn, path string) error {
 		if !errors.Is(err, ops.ErrNodeExists) {
 			return err
 		}
+
 		locks, err := container.IsLock(ctx, c, path)
 		switch {
 		case locks:
@@ -81,6 +82,7 @@ func (w *Waiter) PassGateWith(ctx context.Context, c *ops.Conn, try bool, onMess
 	if err := syncWithRetry(ctx, c, w.Path); err != nil {
 		return err
 	}
+
 	wasDeleted := false
 	return reread.Until(ctx, try, func(ctx context.Context, last ops.Event) (bool, <-chan ops.Event, error) {
 		wasDeleted = wasDeleted || last.Type == "deleted"
@@ -88,6 +90,7 @@ func (w *Waiter) PassGateWith(ctx context.Context, c *ops.Conn, try bool, onMess
 			err := w.rollback.Check(ctx, c)
 			return err == nil, nil, err // the gate was open, even if it is closed again
 		}
+
 		// Unlike exists, getData leaves no watch on a missing znode.
 		data, stat, change, err := c.GetW(ctx, w.Path)
 		missing := errors.Is(err, ops.ErrNoNode)
@@ -97,9 +100,11 @@ func (w *Waiter) PassGateWith(ctx context.Context, c *ops.Conn, try bool, onMess
 		if err != nil || missing {
 			return err == nil, nil, err
 		}
+
 		if n, _, isMeeting := recipelayout.ParseMeeting(data); isMeeting && w.czxid == 0 && onMessage != nil {
 			onMessage(fmt.Sprintf("%s is a counting barrier that processes enter in groups of %d, but this wait ends only when the znode is deleted", w.Path, n))
 		}
+
 		w.rollback.Observe(w.Path, stat.Pzxid)
 		return w.wasRecreated(stat), change, nil // a recreated znode means that the gate was open in between
 	})

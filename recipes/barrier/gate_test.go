@@ -41,22 +41,26 @@ func awaitWatches(t *testing.T, servers string, n int) {
 
 func TestChangingDataOfBarrierZnodeDoesNotUnblockWaiter(t *testing.T) {
 	t.Parallel()
+
 	s := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, s)
 	require.NoError(t, barrier.Close(t.Context(), c, "/a/b"))
 	waiter := clustertest.Dial(t, s)
 	passed := runAsync(t, func(ctx context.Context) error { return barrier.Pass(ctx, waiter, "/a/b", false) })
+
 	for range 3 { // each change fires the watch, and the waiter must set it again
 		awaitWatches(t, s, 1)
 		_, err := c.Set(t.Context(), "/a/b", []byte("changed"), ops.Any)
 		require.NoError(t, err, "Set")
 	}
+
 	awaitWatches(t, s, 1)
 	select {
 	case err := <-passed:
 		t.Fatalf("Pass returned %v, want it to block while the gate is closed", err)
 	default:
 	}
+
 	require.NoError(t, barrier.Open(t.Context(), c, "/a/b"))
 	assert.NoError(t, <-passed, "Pass after Open")
 }
@@ -65,6 +69,7 @@ func TestChangingDataOfBarrierZnodeDoesNotUnblockWaiter(t *testing.T) {
 // disconnected.
 func TestWaiterPassesBarrierThatOpensOnlyBriefly(t *testing.T) {
 	t.Parallel()
+
 	s := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, s)
 	k := wiretest.NewProxy(t, clustertest.First(s))
@@ -72,9 +77,11 @@ func TestWaiterPassesBarrierThatOpensOnlyBriefly(t *testing.T) {
 	require.NoError(t, barrier.Close(t.Context(), c, "/b"))
 	passed := runAsync(t, func(ctx context.Context) error { return barrier.Pass(ctx, waiter, "/b", false) })
 	awaitWatches(t, s, 1)
+
 	k.Close()
 	k.Mute()
 	require.NoError(t, errors.Join(barrier.Open(t.Context(), c, "/b"), barrier.Close(t.Context(), c, "/b")))
+
 	k.Open()
 	k.Sever()
 	assert.NoError(t, <-passed, "Pass")

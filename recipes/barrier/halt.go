@@ -51,8 +51,10 @@ func (m *Member) watchVerdict(ctx context.Context) (_ context.Context, stop func
 	if !m.isHalting() {
 		return ctx, func() { end(nil) }
 	}
+
 	// List the peers before the command starts, because a crashed peer's name can no longer be read.
 	err := retryWhileUnreachable(ctx, func() error { return m.findPeers(ctx) })
+
 	done := make(chan struct{})
 	go func() { // exits when ctx is done
 		defer close(done)
@@ -61,6 +63,7 @@ func (m *Member) watchVerdict(ctx context.Context) (_ context.Context, stop func
 		}
 		end(err)
 	}()
+
 	return ctx, func() {
 		end(nil)
 		<-done
@@ -95,6 +98,7 @@ func (m *Member) readNamedMembers(ctx context.Context, names []string) (all map[
 	for _, name := range memberNames(names) {
 		nodes = append(nodes, ops.Join(m.path, name))
 	}
+
 	found, err := m.conn.ReadAll(ctx, nodes, ops.Want{Data: true})
 	all, admitted = make(map[string]ops.Found), m.admittedZxid
 	for i, f := range found {
@@ -104,6 +108,7 @@ func (m *Member) readNamedMembers(ctx context.Context, names []string) (all map[
 			admitted = m.openedZxid
 		}
 	}
+
 	return all, admitted, err
 }
 
@@ -143,6 +148,7 @@ func (m *Member) checkVerdict(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	gone := maps.Clone(m.peers.names)
 	for _, name := range names {
 		delete(gone, name)
@@ -217,6 +223,7 @@ func (m *Member) publishAndAwaitVerdict(ctx, round context.Context, failure stri
 	if err != nil {
 		return cmp.Or(context.Cause(ctx), err)
 	}
+
 	select {
 	case <-ctx.Done():
 		return context.Cause(ctx)

@@ -41,12 +41,14 @@ func startRound(t *testing.T, c *ops.Conn, path string, halting, plain int) []ru
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	t.Cleanup(cancel)
+
 	all := make([]runningMember, halting+plain)
 	err := runConcurrently(ctx, len(all), func(ctx context.Context, i int) (err error) {
 		all[i].Member, err = EnterWith(ctx, c, path, len(all), Options{ID: fmt.Sprint("host", i), Halt: i < halting})
 		return err
 	})
 	require.NoError(t, err)
+
 	for i, m := range all {
 		all[i].round, all[i].stop = m.watchVerdict(ctx)
 		t.Cleanup(all[i].stop)
@@ -76,6 +78,7 @@ func TestBarrierAllowsMembersWithAndWithoutCrashDetection(t *testing.T) {
 // supervisor has read it.
 func TestMemberThatDisappearsAtTheOpeningFailsTheRoundOnlyIfItHalts(t *testing.T) {
 	t.Parallel()
+
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	for halts, want := range map[bool]error{true: recipes.ErrHalted, false: nil} {
 		var all [2]*Member
@@ -83,6 +86,7 @@ func TestMemberThatDisappearsAtTheOpeningFailsTheRoundOnlyIfItHalts(t *testing.T
 			all[i], err = EnterWith(ctx, c, fmt.Sprint("/", halts), len(all), Options{Halt: i == 0 || halts})
 			return err
 		}))
+
 		all[1].withdraw(t.Context())
 		round, stop := all[0].watchVerdict(t.Context())
 		assert.ErrorIs(t, all[0].publishAndAwaitVerdict(t.Context(), round, ""), want, "result of the round if the other member has Halt=%v", halts)
@@ -92,16 +96,19 @@ func TestMemberThatDisappearsAtTheOpeningFailsTheRoundOnlyIfItHalts(t *testing.T
 
 func TestMemberCrashIsReportedToAllOtherBarrierMembers(t *testing.T) {
 	t.Parallel()
+
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	for name, crashed := range map[string][2]int{"first": {0, 1}, "last": {11, 12}, "all-but-last": {0, 11}} {
 		t.Run(name, func(t *testing.T) {
 			all := startRound(t, c, "/"+name, 12, 0)
+
 			for _, m := range all[crashed[0]:crashed[1]] {
 				m.stop()
 			}
 			for _, m := range all[crashed[0]:crashed[1]] {
 				m.withdraw(t.Context())
 			}
+
 			for _, m := range slices.Delete(all, crashed[0], crashed[1]) {
 				err := m.publishAndAwaitVerdict(t.Context(), m.round, "")
 				assert.ErrorIs(t, err, recipes.ErrHalted, "result of the round")

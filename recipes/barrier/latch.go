@@ -48,6 +48,7 @@ func Hit(ctx context.Context, c *ops.Conn, path, id string) (Latch, error) {
 		if _, err := l.readRequiredHits(ctx, c); err != nil {
 			return false, nil, err
 		}
+
 		_, err := latch.Create(ctx, ops.Join(path, recipelayout.LatchHitPrefix+id), []byte(recipes.Who()), ops.CreateOptions{})
 		mayHaveCounted = mayHaveCounted || err == nil || errors.Is(err, ops.ErrOutcomeUnknown)
 		if err != nil && !errors.Is(err, ops.ErrNodeExists) {
@@ -147,14 +148,17 @@ func (l *Latch) countHits(ctx context.Context, c *ops.Conn) (ops.Stat, error) {
 	if err != nil {
 		return stat, err
 	}
+
 	l.Hits = int(stat.NumChildren)
 	if l.Hits < l.N {
 		return stat, nil
 	}
+
 	names, _, err := c.Children(ctx, l.Path)
 	if err != nil {
 		return stat, err
 	}
+
 	l.Hits = 0
 	for _, name := range names {
 		if strings.HasPrefix(name, recipelayout.LatchHitPrefix) {

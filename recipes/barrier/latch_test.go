@@ -17,17 +17,20 @@ import (
 
 func TestLatchOpensAfterRequiredNumberOfClientsCountDown(t *testing.T) {
 	t.Parallel()
+
 	s := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, s)
 	const n = 5
 	_, err := barrier.MakeLatch(t.Context(), c, "/a/latch", n)
 	require.NoError(t, err, "MakeLatch")
 	must.Get(c.Create(t.Context(), "/a/latch/not-a-hit", nil, ops.CreateOptions{}))(t)
+
 	var passed []<-chan error
 	for range 3 {
 		w := clustertest.Dial(t, s)
 		passed = append(passed, runAsync(t, func(ctx context.Context) error { return barrier.PassLatch(ctx, w, "/a/latch", false) }))
 	}
+
 	var wg sync.WaitGroup
 	for i := range n - 1 {
 		h := clustertest.Dial(t, s)
@@ -40,6 +43,7 @@ func TestLatchOpensAfterRequiredNumberOfClientsCountDown(t *testing.T) {
 	}
 	wg.Wait()
 	assert.ErrorIs(t, barrier.PassLatch(t.Context(), c, "/a/latch", true), recipes.ErrBusy, "PassLatch after %v of %v hits", n-1, n)
+
 	l, err := barrier.Hit(t.Context(), c, "/a/latch", "last")
 	assert.NoError(t, err, "Hit")
 	assert.True(t, l.Open, "the last hit must open the latch")

@@ -79,9 +79,11 @@ func (m *Meeting) joinOrWithdraw(ctx context.Context, c *ops.Conn) error {
 	if err == nil || c.Err() != nil {
 		return err
 	}
+
 	if ctx.Err() != nil {
 		err = context.Cause(ctx)
 	}
+
 	switch admitted, unknown := m.withdraw(ctx, c); {
 	case admitted:
 		return nil // the round opened before this process could give up
@@ -262,10 +264,12 @@ func (m *Meeting) findUnacknowledged(ctx context.Context, c *ops.Conn) error {
 	if m.unackedSession == 0 {
 		return nil
 	}
+
 	names, err := c.FreshChildren(ctx, m.path)
 	if err != nil && !errors.Is(err, ops.ErrNoNode) {
 		return err
 	}
+
 	slices.Sort(names) // if a retry created a duplicate, use the lower sequence number
 	for _, name := range names {
 		if strings.HasPrefix(name, m.guid) {
@@ -292,6 +296,7 @@ func (m *Meeting) tryOpen(ctx context.Context, c *ops.Recipe, n int, last int64,
 	if err != nil {
 		return false, nil, err
 	}
+
 	switch round := countable(waiting, n); {
 	case n != m.n && len(round) > 0:
 		return false, nil, errSizeMismatch(m.path, n, m.n)
@@ -303,6 +308,7 @@ func (m *Meeting) tryOpen(ctx context.Context, c *ops.Recipe, n int, last int64,
 	case len(round) < n:
 		return false, change, nil // too few of the children count; some may belong to an earlier round
 	}
+
 	admitted, err := m.openIfComplete(ctx, c, waiting, last, version)
 	return admitted, nil, err
 }
@@ -335,6 +341,7 @@ func (m *Meeting) admitRound(ctx context.Context, c *ops.Recipe, waiting, round 
 			return err
 		}
 	}
+
 	_, err := c.Multi(ctx, txn)
 	return err
 }
@@ -377,6 +384,7 @@ func (m *Meeting) wasAdmitted(ctx context.Context, c *ops.Conn) (admitted bool, 
 		}
 		return err
 	})
+
 	if err == nil || errors.Is(err, ops.ErrNoNode) {
 		return admitted, nil
 	}

@@ -66,6 +66,7 @@ func (m *Meeting) readGaps(ctx context.Context, c *ops.Conn) (gaps []gap, exists
 	case err != nil:
 		return nil, false, err
 	}
+
 	created, gaps, ok := parseGapRecord(data)
 	switch {
 	case !ok:
@@ -96,10 +97,12 @@ func (m *Meeting) recordGapsOp(ctx context.Context, c *ops.Conn, more []gap) (wi
 		gaps[extra].first = gaps[0].first
 		gaps = gaps[extra:]
 	}
+
 	data := fmt.Appendf(nil, "%d\n", m.parentCzxid)
 	for _, g := range gaps {
 		data = fmt.Appendf(data, "%d-%d\n", g.first, g.last)
 	}
+
 	if exists {
 		return ops.SetOp(gapRecordPath(m.path), data, ops.Any), err
 	}
@@ -119,6 +122,7 @@ func (m *Meeting) wasCounted(ctx context.Context, c *ops.Conn, n int, last int64
 	if err != nil || countSkipped(gaps, m.sequence, m.sequence) > 0 {
 		return false, err
 	}
+
 	// Each round writes the parent once and admits n sequence numbers. If the barrier has advanced further
 	// than the rounds and recorded gaps explain, some round did not record its gaps.
 	passed, rounds := last-m.lastAdmittedAtArrival-countSkipped(gaps, m.lastAdmittedAtArrival+1, last), int64(version-m.versionAtArrival)

@@ -177,6 +177,7 @@ func (m *Member) arrivals(ctx context.Context) ([]arrival, error) {
 	if len(all) <= m.n && len(countable(all, m.n)) == len(all) {
 		return all, nil
 	}
+
 	found, err := m.conn.ReadAll(ctx, nodes, ops.Want{Stat: true})
 	for i, f := range found {
 		all[i].order = f.Stat.Czxid

@@ -22,11 +22,13 @@ func TestRefusedLoginEndsSessionOnlyBeforeAdmission(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	addr := clustertest.Embedded(t, 1, func(c *server.Config) { c.SASLUsers = map[string]string{"user": "pw"} })
 	var refuses atomic.Bool
 	proxy := faultproxy.New(t, addr, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		return faultproxy.Fate{Cut: r.Op == wire.OpSASL && refuses.Load()}
 	}})
+
 	dial := func() *ops.Conn {
 		c := must.Get(ops.Dial(t.Context(), ops.Config{
 			Servers: []string{proxy.Addr}, SessionTimeout: 15 * time.Second, ConnectTimeout: testwait.Timeout,
@@ -35,6 +37,7 @@ func TestRefusedLoginEndsSessionOnlyBeforeAdmission(t *testing.T) {
 		t.Cleanup(func() { c.Close() })
 		return c
 	}
+
 	admitted, waiting := must.Get(barrier.Enter(t.Context(), dial(), "/open", 1))(t), dial()
 	result := make(chan error, 1)
 	go func() {
@@ -50,6 +53,7 @@ func TestRefusedLoginEndsSessionOnlyBeforeAdmission(t *testing.T) {
 	proxy.Sever()
 	testwait.Until(t, "the waiting member has stepped aside", func() bool { return len(result) > 0 })
 	require.ErrorIs(t, <-result, ops.ErrSessionExpired, "Enter")
+
 	time.Sleep(waiting.SessionTimeout() / 3) // the two sessions do not retry in step
 	refuses.Store(false)
 	require.NoError(t, admitted.Leave(t.Context()), "Leave after the repair")

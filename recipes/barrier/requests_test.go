@@ -20,6 +20,7 @@ import (
 func TestWaitingAtBarrierSendsNoUnnecessaryRequests(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	s := clustertest.Start(t, 3)
 	other := clustertest.Dial(t, s)
 	p := wiretest.NewProxy(t, clustertest.First(s))

@@ -22,6 +22,7 @@ func createBarrier(ctx context.Context, c *ops.Conn, path string, data []byte, n
 			root = ops.Parent(path)
 		}
 	}
+
 	_, err := c.Recipe(root).Create(ctx, path, data, ops.CreateOptions{Parents: true})
 	if errors.Is(err, ops.ErrNodeExists) {
 		return nil

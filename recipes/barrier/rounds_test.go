@@ -41,18 +41,22 @@ func useSequenceNumbers(t *testing.T, c *ops.Conn, path string, n int) {
 
 func TestParticipantThatMissedBarrierOpeningWaitsForNextOpening(t *testing.T) {
 	t.Parallel()
+
 	s := clustertest.Start(t, 1)
 	join := func(m *barrier.Meeting, c *ops.Conn) <-chan error {
 		return runAsync(t, func(ctx context.Context) error { return m.Join(ctx, c) })
 	}
+
 	observer, lost, first := clustertest.Dial(t, s), clustertest.Dial(t, s), barrier.NewMeeting("/b", 2)
 	ended := join(first, lost)
 	awaitWatches(t, s, 2)
 	expireSession(t, lost)
 	require.ErrorIs(t, <-ended, ops.ErrSessionExpired, "Join on an expired session")
+
 	second, third := join(barrier.NewMeeting("/b", 2), clustertest.Dial(t, s)), join(barrier.NewMeeting("/b", 2), clustertest.Dial(t, s))
 	require.NoError(t, <-second)
 	require.NoError(t, <-third)
+
 	again := join(first, clustertest.Dial(t, s))
 	awaitChildren(t, observer, "/b", 3) // two znodes belong to the clients that have passed, and one to the client that has rejoined
 	require.NoError(t, <-join(barrier.NewMeeting("/b", 2), observer))
@@ -65,6 +69,7 @@ func TestParticipantThatMissedBarrierOpeningWaitsForNextOpening(t *testing.T) {
 func TestJoinReportsUnknownOutcomeIfBarrierMayHaveCountedExpiredSession(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	s := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, s)
 	for name, round := range map[string]struct {
@@ -80,15 +85,18 @@ func TestJoinReportsUnknownOutcomeIfBarrierMayHaveCountedExpiredSession(t *testi
 		_, err := c.Create(t.Context(), path, recipelayout.FormatMeeting(2, -1), ops.CreateOptions{})
 		require.NoError(t, err)
 		useSequenceNumbers(t, c, path, round.gone)
+
 		proxy := wiretest.NewProxy(t, s)
 		lost, m := clustertest.Dial(t, proxy.Addr), barrier.NewMeeting(path, 2)
 		ended := runAsync(t, func(ctx context.Context) error { return m.Join(ctx, lost) })
 		testwait.Until(t, "the participant reads its znode", func() bool { return proxy.Peek()[wire.OpGetData] >= 2 })
 		expireSession(t, lost)
 		require.ErrorIs(t, <-ended, ops.ErrSessionExpired, "Join on an expired session")
+
 		useSequenceNumbers(t, c, path, round.last-round.gone)
 		_, err = c.Set(t.Context(), path, recipelayout.FormatMeeting(2, int64(round.last)), ops.Any)
 		require.NoError(t, err)
+
 		assert.ErrorIs(t, m.Join(t.Context(), c), round.want, "%v: Join on a new session", name)
 	}
 }
@@ -97,15 +105,18 @@ func TestJoinReportsUnknownOutcomeIfBarrierMayHaveCountedExpiredSession(t *testi
 // cannot tell whether it was counted, so Join must return ErrOutcomeUnknown.
 func TestJoinReportsUnknownOutcomeIfCanceledJustAsBarrierOpens(t *testing.T) {
 	t.Parallel()
+
 	s := clustertest.Start(t, 1)
 	c, proxy := clustertest.Dial(t, s), wiretest.NewProxy(t, s)
 	_, err := c.Create(t.Context(), "/b", recipelayout.FormatMeeting(2, -1), ops.CreateOptions{})
 	require.NoError(t, err)
+
 	own := clustertest.Dial(t, proxy.Addr)
 	waits, giveUp := context.WithCancel(t.Context())
 	defer giveUp()
 	ended := runAsync(t, func(context.Context) error { return barrier.NewMeeting("/b", 2).Join(waits, own) })
 	testwait.Until(t, "the participant has read its znode and reread the barrier", func() bool { return proxy.Peek()[wire.OpGetData] >= 3 })
+
 	caught, free := proxy.Catch(wire.OpDelete)
 	defer free()
 	giveUp()
@@ -114,6 +125,7 @@ func TestJoinReportsUnknownOutcomeIfCanceledJustAsBarrierOpens(t *testing.T) {
 	_, err = c.Set(t.Context(), "/b", recipelayout.FormatMeeting(2, 2), ops.Any)
 	require.NoError(t, err)
 	free()
+
 	assert.ErrorIs(t, <-ended, ops.ErrOutcomeUnknown, "canceled Join")
 	assert.NoError(t, own.Err(), "the session must stay open")
 }
@@ -122,24 +134,29 @@ func TestJoinReportsUnknownOutcomeIfCanceledJustAsBarrierOpens(t *testing.T) {
 // that was opened and closed again, and a countdown latch that was deleted.
 func TestWaitingClientDetectsThatBarrierOpenedWhileItHadNoSession(t *testing.T) {
 	t.Parallel()
+
 	s, ctx := clustertest.Start(t, 1), t.Context()
 	before, after := clustertest.Dial(t, s), clustertest.Dial(t, s)
 	_, err := barrier.MakeLatch(ctx, after, "/latch", 1)
 	require.NoError(t, err)
 	require.NoError(t, barrier.Close(ctx, after, "/gate"))
+
 	gate, latch := barrier.Waiter{Path: "/gate"}, barrier.Waiter{Path: "/latch"}
 	g, l := gate.PassGate(ctx, before, true), latch.PassLatch(ctx, before, true)
 	require.ErrorIs(t, g, recipes.ErrBusy, "PassGate on a closed gate")
 	require.ErrorIs(t, l, recipes.ErrBusy, "PassLatch on a closed latch")
+
 	require.NoError(t, barrier.Open(ctx, after, "/gate"))
 	require.NoError(t, barrier.Close(ctx, after, "/gate"))
 	require.NoError(t, after.Delete(ctx, "/latch", ops.Any))
+
 	assert.NoError(t, gate.PassGate(ctx, after, true), "PassGate after the gate was opened and closed again")
 	assert.ErrorIs(t, latch.PassLatch(ctx, after, true), ops.ErrNoNode, "PassLatch after the latch was deleted")
 }
 
 func TestParticipantsWithSameIDCountOnce(t *testing.T) {
 	t.Parallel()
+
 	s := clustertest.Start(t, 1)
 	for path, enter := range map[string]func(ctx context.Context, c *ops.Conn, id string) error{
 		"/meeting": func(ctx context.Context, c *ops.Conn, id string) error {
@@ -163,6 +180,7 @@ func TestParticipantsWithSameIDCountOnce(t *testing.T) {
 				return enter(ctx, c, id)
 			}))
 		}
+
 		require.NoError(t, <-done[1])
 		require.NoError(t, <-done[2]) // b would block if the two participants named a had completed a round
 	}
@@ -171,13 +189,16 @@ func TestParticipantsWithSameIDCountOnce(t *testing.T) {
 func TestEnteringBarrierFailsIfClientsDisagreeOnParticipantCount(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
 		c := clustertest.Dial(t, s)
 		a := enter(clustertest.Dial(t, s), 2)
 		awaitChildren(t, c, path, 1)
+
 		for _, n := range []int{1, 3} {
 			require.ErrorIs(t, <-enter(c, n).done, barrier.ErrOther, "entering a barrier of size 2 with size %v", n)
 		}
+
 		b := enter(c, 2)
 		a.awaitPassed(t)
 		b.awaitPassed(t)
@@ -187,8 +208,10 @@ func TestEnteringBarrierFailsIfClientsDisagreeOnParticipantCount(t *testing.T) {
 
 func TestConcurrentArrivalsDoNotOverfillDoubleBarrier(t *testing.T) {
 	t.Parallel()
+
 	s := clustertest.Start(t, 1)
 	observer := clustertest.Dial(t, s)
+
 	var done []<-chan error
 	var opens []func()
 	var mu sync.Mutex
@@ -202,11 +225,14 @@ func TestConcurrentArrivalsDoNotOverfillDoubleBarrier(t *testing.T) {
 			if err != nil {
 				return err
 			}
+
 			mu.Lock()
 			inside++
 			most = max(most, inside)
 			mu.Unlock()
+
 			time.Sleep(100 * time.Millisecond) // stay in the barrier long enough to overlap with any member that was wrongly admitted
+
 			mu.Lock()
 			inside--
 			mu.Unlock()
@@ -215,10 +241,12 @@ func TestConcurrentArrivalsDoNotOverfillDoubleBarrier(t *testing.T) {
 		<-caught
 		opens = append(opens, free)
 	}
+
 	awaitChildren(t, observer, "/b", 6)
 	for _, free := range opens {
 		free()
 	}
+
 	for _, d := range done {
 		require.NoError(t, <-d)
 	}

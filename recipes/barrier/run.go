@@ -32,6 +32,7 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, timeout time.Durat
 
 	round, stop := m.watchVerdict(ctx)
 	defer stop()
+
 	interrupted, callerHook := false, cmd.Interrupted
 	cmd.Interrupted = func(s syscall.Signal) {
 		interrupted = true
@@ -39,10 +40,12 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, timeout time.Durat
 			callerHook(s)
 		}
 	}
+
 	if cmd.Env == nil {
 		cmd.Env = os.Environ()
 	}
 	cmd.Env = lockenv.AddTo(cmd.Env, lockenv.BarrierVariable, m.node)
+
 	held := lease.Keep(m.conn, m.node, 0)
 	o, err := runner.Run(round, cmd, held)
 	held.Stop()
@@ -62,6 +65,7 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, timeout time.Durat
 		m.withdraw(ctx)
 		return o, err
 	}
+
 	ctx, cancel := await.WithOptionalTimeout(ctx, timeout, errtext.New(recipes.ErrWaitTimeout, "the other members have not finished in time"))
 	defer cancel()
 	ctx = cleanup.WithDeadlineOf(ctx)
@@ -70,6 +74,7 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, timeout time.Durat
 	} else {
 		m.withdraw(ctx)
 	}
+
 	switch {
 	case errors.Is(err, ops.ErrSessionExpired):
 		o.Lost, o.LostErr = true, err

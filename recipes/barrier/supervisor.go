@@ -59,6 +59,7 @@ func (m *Member) findPeers(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	first := slices.DeleteFunc(memberNames(names), func(name string) bool { return !isHaltingName(name) })
 	if slices.Index(first, ops.Base(m.node)) >= maxSupervisors {
 		// Some of these may be waiting for the next round. If too few remain, this member supervises as well.
@@ -66,6 +67,7 @@ func (m *Member) findPeers(ctx context.Context) error {
 			return err
 		}
 	}
+
 	var count int
 	if m.peers.names, count, err = m.haltingMembers(ctx, names); err != nil {
 		return err
@@ -96,11 +98,13 @@ func (m *Member) watchProgress(ctx context.Context) (<-chan ops.Event, error) {
 		if err != nil || stat.Version == 0 {
 			return change, err
 		}
+
 		others := p.unfinished[1:]
 		found, err := m.conn.ReadAll(ctx, others, ops.Want{Stat: true})
 		if err != nil {
 			return nil, err
 		}
+
 		p.unfinished = nil
 		for _, i := range rand.Perm(len(others)) {
 			if found[i].Stat.Version == 0 {
@@ -108,5 +112,6 @@ func (m *Member) watchProgress(ctx context.Context) (<-chan ops.Event, error) {
 			}
 		}
 	}
+
 	return nil, m.writeVerdict(ctx, verdictSucceeded)
 }
