@@ -65,6 +65,7 @@ func (c *Counter) Set(ctx context.Context, v int64) error {
 	if err != nil {
 		return wrapError(c.path, err)
 	}
+
 	for {
 		stat, err := c.conn.Stat(ctx, c.path)
 		if err == nil {
@@ -117,6 +118,7 @@ func (c *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 		if err != nil {
 			return 0, err
 		}
+
 		sum := v + delta
 		if delta != 0 && (sum > v) != (delta > 0) {
 			return 0, wrapError(c.path, errtext.New(ErrRange, "the sum of %d and %d is outside the range of a 64-bit integer", v, delta))
@@ -173,6 +175,7 @@ func (c *Counter) compareAndSet(ctx context.Context, v int64, version int32) (do
 	if err != nil {
 		return false, wrapError(c.path, err)
 	}
+
 	// At most one write per version is applied, so a write that got no reply is safe to retry. If the retry
 	// is rejected, either the first attempt or another client has changed the znode.
 	var unknownErr error
@@ -209,6 +212,7 @@ func (c *Counter) write(ctx context.Context, data []byte, version int32) error {
 		_, err := c.conn.Multi(ctx, []wire.MultiOp{set, secondSet})
 		return err
 	}
+
 	_, err := c.conn.Set(ctx, c.path, data, version)
 	return err
 }

@@ -35,6 +35,7 @@ func requireAdd(t *testing.T, k *counter.Counter, delta, want int64) {
 // The stored bytes must match kazoo's Counter and Curator's SharedCount and DistributedAtomicLong.
 func TestCounterStoresSameBytesAsKazooAndCurator(t *testing.T) {
 	t.Parallel()
+
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	for _, f := range []struct {
 		format   counter.Format
@@ -47,19 +48,23 @@ func TestCounterStoresSameBytesAsKazooAndCurator(t *testing.T) {
 	} {
 		path := "/n/" + string(f.format)
 		k := counter.New(c, path, f.format)
+
 		requireAdd(t, k, 42, 42)
 		requireAdd(t, k, -300, -258)
 		data, _, err := c.Get(t.Context(), path)
 		assert.NoError(t, err, "%v: Get", f.format)
 		assert.Equal(t, f.bytes, string(data), "%v: stored bytes", f.format)
+
 		now, swapped, err := k.Swap(t.Context(), 7, 8)
 		assert.NoError(t, err, "%v: Swap with the wrong old value", f.format)
 		assert.False(t, swapped, "%v: Swap with the wrong old value", f.format)
 		assert.Equal(t, int64(-258), now, "%v: Swap with the wrong old value", f.format)
+
 		now, swapped, err = k.Swap(t.Context(), -258, f.maxValue)
 		assert.NoError(t, err, "%v: Swap with the right old value", f.format)
 		assert.True(t, swapped, "%v: Swap with the right old value", f.format)
 		assert.Equal(t, f.maxValue, now, "%v: Swap with the right old value", f.format)
+
 		now, err = k.Add(t.Context(), 1)
 		assert.ErrorIs(t, err, counter.ErrRange, "%v: Add beyond the maximum (result %v)", f.format, now)
 		now, err = k.Get(t.Context())
@@ -95,6 +100,7 @@ func TestDecodeIgnoresFinalNewlineOnlyInDecimalValue(t *testing.T) {
 
 func TestBinaryCounterRejectsZnodeThatHoldsDecimalText(t *testing.T) {
 	t.Parallel()
+
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	for _, text := range []string{"1234", "-999", "12345678", "-1234567"} {
 		_, err := c.Create(t.Context(), "/n", []byte(text), ops.CreateOptions{})
@@ -104,13 +110,16 @@ func TestBinaryCounterRejectsZnodeThatHoldsDecimalText(t *testing.T) {
 			format = counter.Int64
 		}
 		k := counter.New(c, "/n", format)
+
 		v, err := k.Get(t.Context())
 		assert.ErrorIs(t, err, counter.ErrFormat, "Get of %q (result %v)", text, v)
 		v, err = k.Add(t.Context(), 1)
 		assert.ErrorIs(t, err, counter.ErrFormat, "Add to %q (result %v)", text, v)
+
 		data, _, err := c.Get(t.Context(), "/n")
 		assert.NoError(t, err, "Get")
 		assert.Equal(t, text, string(data), "data after the rejected Add")
+
 		require.NoError(t, c.Delete(t.Context(), "/n", ops.Any))
 	}
 }
@@ -118,7 +127,9 @@ func TestBinaryCounterRejectsZnodeThatHoldsDecimalText(t *testing.T) {
 func TestCounterLosesNoUpdateWhenZnodeVersionWrapsAround(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	s := clustertest.Start(t, 3)
+
 	t.Run("version passes -1", func(t *testing.T) {
 		const adders, each = 4, 10
 		addr := startVersionOffsetProxy(t, clustertest.First(s), -adders*each/2)
@@ -133,10 +144,12 @@ func TestCounterLosesNoUpdateWhenZnodeVersionWrapsAround(t *testing.T) {
 			})
 		}
 		wg.Wait()
+
 		v, err := counter.New(clustertest.Dial(t, s), "/past", counter.Text).Get(t.Context())
 		assert.NoError(t, err, "Get")
 		assert.Equal(t, int64(adders*each), v, "final counter value")
 	})
+
 	t.Run("version is -1", func(t *testing.T) { // a write by another client library can leave the znode at version -1
 		k := counter.New(clustertest.Dial(t, startVersionOffsetProxy(t, clustertest.First(s), -1)), "/at", counter.Text)
 		v, err := k.Add(t.Context(), 1)
@@ -144,6 +157,7 @@ func TestCounterLosesNoUpdateWhenZnodeVersionWrapsAround(t *testing.T) {
 		require.NoError(t, k.Set(t.Context(), 5))
 		requireAdd(t, k, 1, 6)
 	})
+
 	t.Run("Next uses the full unsigned range", func(t *testing.T) {
 		c := clustertest.Dial(t, startVersionOffsetProxy(t, clustertest.First(s), math.MaxInt32-2))
 		for want := uint32(math.MaxInt32 - 1); want < math.MaxInt32+4; want++ {
@@ -151,6 +165,7 @@ func TestCounterLosesNoUpdateWhenZnodeVersionWrapsAround(t *testing.T) {
 			require.NoError(t, err, "Next")
 			require.Equal(t, want, n, "Next")
 		}
+
 		c = clustertest.Dial(t, startVersionOffsetProxy(t, clustertest.First(s), -2))
 		n, err := counter.Next(t.Context(), c, "/last")
 		assert.NoError(t, err, "Next")
@@ -164,6 +179,7 @@ func TestCounterLosesNoUpdateWhenZnodeVersionWrapsAround(t *testing.T) {
 // such as a counter written by Add.
 func TestConcurrentCallsToNextReturnUniqueNumbers(t *testing.T) {
 	t.Parallel()
+
 	s := clustertest.Start(t, 3)
 	var mu sync.Mutex
 	got := make(map[uint32]bool)
@@ -184,6 +200,7 @@ func TestConcurrentCallsToNextReturnUniqueNumbers(t *testing.T) {
 		})
 	}
 	wg.Wait()
+
 	c := clustertest.Dial(t, s)
 	requireAdd(t, counter.New(c, "/value", counter.Text), 3, 3)
 	n, err := counter.Next(t.Context(), c, "/value")
@@ -195,6 +212,7 @@ func TestConcurrentCallsToNextReturnUniqueNumbers(t *testing.T) {
 func TestConnectionLossNeverDuplicatesAnAddition(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	s := clustertest.Start(t, 3)
 	const adders, each = 4, 50
 	var confirmed, unknown atomic.Int64
@@ -203,6 +221,7 @@ func TestConnectionLossNeverDuplicatesAnAddition(t *testing.T) {
 	for addr := range strings.SplitSeq(s, ",") {
 		links = append(links, wiretest.NewProxy(t, addr))
 	}
+
 	for range adders {
 		c := clustertest.Dial(t, links[0].Addr+","+links[1].Addr+","+links[2].Addr)
 		k := counter.New(c, "/n", counter.Text)
@@ -219,12 +238,14 @@ func TestConnectionLossNeverDuplicatesAnAddition(t *testing.T) {
 			}
 		})
 	}
+
 	const breaks = 15 // number of disconnections, spread evenly over the additions
 	for i := range breaks {
 		testwait.Until(t, "some additions are applied", func() bool { return t.Failed() || confirmed.Load()+unknown.Load() >= int64(i+1)*adders*each/(breaks+1) })
 		links[i%len(links)].Sever()
 	}
 	wg.Wait()
+
 	c := clustertest.Dial(t, s)
 	require.NoError(t, c.Sync(t.Context(), "/n"))
 	sum, err := counter.New(c, "/n", counter.Text).Get(t.Context())
@@ -236,13 +257,16 @@ func TestConnectionLossNeverDuplicatesAnAddition(t *testing.T) {
 
 func TestSetNeedsNoReadOrCreatePermission(t *testing.T) {
 	t.Parallel()
+
 	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
 	for _, perms := range []string{"wa", "rwa"} {
 		path := "/" + perms
 		acl, parseErr := ops.ParseACL("world:anyone:" + perms)
 		_, createErr := c.Create(ctx, path+"/lock-0000000000", nil, ops.CreateOptions{Parents: true})
 		_, aclErr := c.SetACL(ctx, path, []ops.ACL{acl}, ops.Any)
+
 		assert.NoError(t, errors.Join(parseErr, createErr, aclErr, counter.New(c, path, counter.Text).Set(ctx, 2)), "Set with the permissions %v", perms)
+
 		acl.Perms = wire.PermAll // restore all permissions, so that the znode can be deleted before another test reuses the server
 		_, err := c.SetACL(ctx, path, []ops.ACL{acl}, ops.Any)
 		assert.NoError(t, err, "SetACL")
@@ -262,9 +286,11 @@ func TestAddCreatesNoChildrenUnderCounterZnode(t *testing.T) {
 
 func TestAddIsNotRepeatedAfterLostReply(t *testing.T) {
 	t.Parallel()
+
 	proxy := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
 	k := counter.New(clustertest.Dial(t, proxy.Addr), "/n", counter.Text)
 	requireAdd(t, k, 10, 10)
+
 	proxy.CutReply(wire.OpSetData)
 	_, err := k.Add(t.Context(), 1)
 	assert.ErrorIs(t, err, ops.ErrOutcomeUnknown, "Add whose reply was lost")
@@ -273,11 +299,13 @@ func TestAddIsNotRepeatedAfterLostReply(t *testing.T) {
 
 func TestAddDoesNotOverwriteConcurrentUpdate(t *testing.T) {
 	t.Parallel()
+
 	server := clustertest.First(clustertest.Start(t, 1))
 	other := counter.New(clustertest.Dial(t, server), "/n", counter.Text)
 	requireAdd(t, other, 10, 10)
 	proxy := wiretest.NewProxy(t, server)
 	slow := counter.New(clustertest.Dial(t, proxy.Addr), "/n", counter.Text)
+
 	caught, free := proxy.Catch(wire.OpSetData)
 	defer free()
 	done := make(chan error, 1)
@@ -286,17 +314,21 @@ func TestAddDoesNotOverwriteConcurrentUpdate(t *testing.T) {
 		done <- err
 	}()
 	<-caught // the slow client has read 10 and is about to write 11
+
 	requireAdd(t, other, 100, 110)
 	free()
+
 	require.NoError(t, <-done, "Add of the slow client")
 	assert.Equal(t, int64(111), must.Get(slow.Get(t.Context()))(t), "counter value")
 }
 
 func TestSwapFailsIfValueChangesAfterItWasRead(t *testing.T) {
 	t.Parallel()
+
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	other := counter.New(c, "/n", counter.Text)
 	requireAdd(t, other, 10, 10)
+
 	change := sync.OnceFunc(func() { assert.NoError(t, other.Set(t.Context(), 20), "Set") })
 	p := faultproxy.New(t, c.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) (fate faultproxy.Fate) {
 		if r.Op == wire.OpGetData && r.Path == "/n" {
@@ -304,6 +336,7 @@ func TestSwapFailsIfValueChangesAfterItWasRead(t *testing.T) {
 		}
 		return fate
 	}})
+
 	now, _, err := counter.New(clustertest.Dial(t, p.Addr), "/n", counter.Text).Swap(t.Context(), 10, 11)
 	require.NoError(t, err, "Swap")
 	assert.Equal(t, int64(20), now, "value after Swap(10, 11)")

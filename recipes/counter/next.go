@@ -42,6 +42,7 @@ func incrementVersion(ctx context.Context, c *ops.Conn, path string) (ops.Stat, 
 	if err != nil {
 		return ops.Stat{}, err
 	}
+
 	if len(data) > 0 {
 		return ops.Stat{}, errtext.New(ErrFormat, "the znode contains data, but this command needs an empty znode and would erase the data; use a separate znode for the counter")
 	}

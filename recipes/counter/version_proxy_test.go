@@ -18,6 +18,7 @@ func startVersionOffsetProxy(t *testing.T, server string, offset int32) string {
 	var wg sync.WaitGroup
 	var mu sync.Mutex
 	var open []net.Conn
+
 	wg.Go(func() { // exits when the listener is closed
 		for {
 			client, err := l.Accept()
@@ -29,14 +30,17 @@ func startVersionOffsetProxy(t *testing.T, server string, offset int32) string {
 				_ = client.Close()
 				continue
 			}
+
 			mu.Lock()
 			open = append(open, client, upstream)
 			mu.Unlock()
+
 			v := &versionRewriter{offset: offset, sent: make(map[int32]wire.Op)}
 			wg.Go(func() { forwardFrames(client, upstream, v.request) }) // both goroutines exit when a connection is closed
 			wg.Go(func() { forwardFrames(upstream, client, v.reply) })
 		}
 	})
+
 	t.Cleanup(func() {
 		_ = l.Close()
 		mu.Lock()
@@ -78,9 +82,11 @@ func (v *versionRewriter) request(frame []byte) []byte {
 	var h wire.RequestHeader
 	d := wire.NewDecoder(frame)
 	h.Decode(&d)
+
 	v.mu.Lock()
 	v.sent[h.Xid] = h.Op
 	v.mu.Unlock()
+
 	subtract := func(version *int32) {
 		if *version != ops.Any {
 			*version -= v.offset
@@ -107,10 +113,12 @@ func (v *versionRewriter) reply(frame []byte) []byte {
 	var h wire.ReplyHeader
 	d := wire.NewDecoder(frame)
 	h.Decode(&d)
+
 	v.mu.Lock()
 	op := v.sent[h.Xid]
 	delete(v.sent, h.Xid)
 	v.mu.Unlock()
+
 	if h.Err != wire.CodeOK {
 		return frame
 	}
