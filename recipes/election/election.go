@@ -37,10 +37,12 @@ func Current(ctx context.Context, c *ops.Conn, path string) (*Leader, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	names, err = recipes.InLine(path, names)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, name := range names {
 		node := ops.Join(path, name)
 		data, stat, err := c.Get(ctx, node)
@@ -96,6 +98,7 @@ func Resign(ctx context.Context, c *ops.Conn, l *Leader, now, try bool) error {
 	if !now {
 		return l.requestResignation(ctx, c, try, false)
 	}
+
 	if !try {
 		asking, cancel := await.WithOptionalTimeout(ctx, ackTimeout, errAckTimeout)
 		err := l.requestResignation(asking, c, false, true)
@@ -107,6 +110,7 @@ func Resign(ctx context.Context, c *ops.Conn, l *Leader, now, try bool) error {
 			return err
 		}
 	}
+
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		err := removeLeader(ctx, c, l)
 		return err == nil || errors.Is(err, ops.ErrNoNode), nil, err

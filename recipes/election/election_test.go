@@ -52,6 +52,7 @@ func startCandidate(t *testing.T, servers, id string, observer *ops.Conn) *candi
 	t.Helper()
 	k := &candidate{dial(t, servers), make(chan *recipes.Held, 1)}
 	before := len(candidates(t, observer))
+
 	done := make(chan struct{})
 	ctx := t.Context() // this context is canceled before the t.Cleanup functions run
 	go func() {
@@ -64,6 +65,7 @@ func startCandidate(t *testing.T, servers, id string, observer *ops.Conn) *candi
 		}
 	}()
 	t.Cleanup(func() { <-done })
+
 	testwait.Until(t, id+" has joined the election", func() bool { return len(candidates(t, observer)) > before })
 	return k
 }
@@ -102,12 +104,14 @@ func leaderID(t *testing.T, c *ops.Conn) string {
 // leadership passes to the next candidate after a release, a resignation and a session expiry.
 func TestLeaderStaysTheSameWhenCandidatesReconnect(t *testing.T) {
 	t.Parallel()
+
 	cluster, servers := clustertest.Cluster(t, 3)
 	observer := dial(t, servers)
 	a := startCandidate(t, servers, "a", observer)
 	held := a.awaitLeadership(t)
 	b, c := startCandidate(t, servers, "b", observer), startCandidate(t, servers, "c", observer)
 	before := candidates(t, observer)
+
 	for _, step := range []struct {
 		name  string
 		do    func(context.Context, []string) (localcluster.Status, error)
@@ -125,6 +129,7 @@ func TestLeaderStaysTheSameWhenCandidatesReconnect(t *testing.T) {
 			}
 			testwait.Until(t, "the client has reconnected", func() bool { return conn.Sync(t.Context(), "/e") == nil })
 		}
+
 		require.True(t, b.isWaiting(), "after %v: b must still be waiting", step.name)
 		require.True(t, c.isWaiting(), "after %v: c must still be waiting", step.name)
 		require.NoError(t, held.Err(), "after %v: a must still be the leader", step.name)
@@ -136,12 +141,14 @@ func TestLeaderStaysTheSameWhenCandidatesReconnect(t *testing.T) {
 	held = b.awaitLeadership(t)
 	assert.Equal(t, "b", leaderID(t, observer), "leader after the release")
 	assert.True(t, c.isWaiting(), "c must still be waiting")
+
 	// Candidate b is asked to resign, but stays the leader until it calls Release.
 	term, stop := election.Term(t.Context(), b.c, held.Node())
 	defer stop()
 	resigned := make(chan error, 1)
 	l := must.Get(election.Current(t.Context(), observer, "/e"))(t)
 	go func() { resigned <- election.Resign(t.Context(), observer, l, false, false) }()
+
 	select {
 	case <-term.Done():
 	case <-time.After(testwait.Timeout):
@@ -150,9 +157,11 @@ func TestLeaderStaysTheSameWhenCandidatesReconnect(t *testing.T) {
 	assert.ErrorIs(t, context.Cause(term), election.ErrResign, "cancellation cause of the term")
 	assert.True(t, c.isWaiting(), "c must wait until b releases")
 	assert.Empty(t, resigned, "Resign must block until b releases")
+
 	require.NoError(t, held.Release(t.Context()))
 	assert.NoError(t, <-resigned, "Resign")
 	held = c.awaitLeadership(t)
+
 	// Simulate a crash of candidate c by closing its session.
 	d := startCandidate(t, servers, "d", observer)
 	require.NoError(t, c.c.SessionHandle().End(t.Context()))
@@ -166,9 +175,11 @@ func TestLeaderStaysTheSameWhenCandidatesReconnect(t *testing.T) {
 func TestForcedResignationDeletesZnodeOfUnresponsiveLeader(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	servers := clustertest.Start(t, 1)
 	observer := dial(t, servers)
 	proxy := wiretest.NewProxy(t, servers)
+
 	resign := func() <-chan error {
 		l, err := election.Current(t.Context(), observer, "/e")
 		require.NoError(t, err, "Current")
@@ -188,6 +199,7 @@ func TestForcedResignationDeletesZnodeOfUnresponsiveLeader(t *testing.T) {
 		stat, err := observer.Stat(t.Context(), held.Node())
 		return err == nil && stat.Version == 2
 	})
+
 	stop()
 	require.NoError(t, held.Release(t.Context()))
 	assert.NoError(t, <-resigned, "Resign of a responsive leader")
@@ -217,6 +229,7 @@ func leaderIDs(leaders iter.Seq2[*election.Leader, error]) iter.Seq2[string, err
 func TestWatchingElectionReportsEachLeaderOnce(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
 	next, stop := iter.Pull2(leaderIDs(election.Follow(t.Context(), dialer(servers), "/e", nil)))
@@ -227,6 +240,7 @@ func TestWatchingElectionReportsEachLeaderOnce(t *testing.T) {
 		require.Equal(t, want, id, "next leader")
 		require.NoError(t, err, "Follow")
 	}
+
 	expect("-")
 	a := startCandidate(t, servers, "a", c)
 	expect("a")
@@ -242,6 +256,7 @@ func TestWatchingElectionReportsEachLeaderOnce(t *testing.T) {
 func TestWatchingElectionContinuesAfterSessionExpiryAndOutage(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	cluster, servers := clustertest.Cluster(t, 1)
 	c := dial(t, servers)
 	var session atomic.Pointer[ops.Conn]
@@ -254,6 +269,7 @@ func TestWatchingElectionContinuesAfterSessionExpiryAndOutage(t *testing.T) {
 		session.Store(conn)
 		return conn, err
 	}
+
 	messages := make(chan string, 100)
 	leaders := make(chan string, 100)
 	done := make(chan struct{})
@@ -265,6 +281,7 @@ func TestWatchingElectionContinuesAfterSessionExpiryAndOutage(t *testing.T) {
 		}
 	}()
 	t.Cleanup(func() { <-done })
+
 	receive := func(from chan string) string {
 		t.Helper()
 		select {
@@ -279,16 +296,20 @@ func TestWatchingElectionContinuesAfterSessionExpiryAndOutage(t *testing.T) {
 		t.Helper()
 		require.Equal(t, want, receive(leaders), "next leader and error from Follow")
 	}
+
 	expect("- <nil>")
+
 	require.NoError(t, session.Load().SessionHandle().End(t.Context()))
 	startCandidate(t, servers, "a", c)
 	expect("a <nil>")
 	for len(messages) > 0 {
 		<-messages // on a slow machine, Follow may already have reported a delay
 	}
+
 	_, err := cluster.Kill(t.Context(), []string{"all"})
 	require.NoError(t, err, "Kill")
 	gone := receive(messages)
+
 	_, err = cluster.Start(t.Context(), []string{"all"})
 	require.NoError(t, err, "Start")
 	assert.NotEqual(t, gone, receive(messages), "the message after the restart must not repeat the outage message")
@@ -302,6 +323,7 @@ func TestWatchingElectionContinuesAfterSessionExpiryAndOutage(t *testing.T) {
 func TestWatchingElectionNeverReportsFormerLeader(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	const rounds = 5
 	cluster, servers := clustertest.Cluster(t, 3)
 	list := strings.Split(servers, ",")
@@ -312,9 +334,11 @@ func TestWatchingElectionNeverReportsFormerLeader(t *testing.T) {
 			behind = i
 		}
 	}
+
 	others := slices.Delete(slices.Clone(list), behind, behind+1)
 	writer := dial(t, strings.Join(others, ","))
 	node := []string{fmt.Sprint(behind + 1)}
+
 	elect := func(id string) {
 		t.Helper()
 		for _, q := range candidates(t, writer) {
@@ -323,11 +347,13 @@ func TestWatchingElectionNeverReportsFormerLeader(t *testing.T) {
 		_, err := writer.Create(t.Context(), "/e/_c_5b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-latch-", []byte(id), ops.CreateOptions{Sequential: true, Parents: true})
 		require.NoError(t, err, "Create")
 	}
+
 	for round := range rounds {
 		elect(fmt.Sprintf("old %d", round))
 		_, err := cluster.Pause(t.Context(), node)
 		require.NoError(t, err, "Pause")
 		elect(fmt.Sprintf("new %d", round))
+
 		p := wiretest.NewProxy(t, list[behind])
 		p.Hold()
 		messages := make(chan string, 1)
@@ -337,12 +363,14 @@ func TestWatchingElectionNeverReportsFormerLeader(t *testing.T) {
 				return
 			}
 		}()
+
 		_, err = cluster.Resume(t.Context(), node)
 		require.NoError(t, err, "Resume")
 		testwait.Until(t, "Follow sends its first request", func() bool { return len(p.Peek()) > 0 })
 		asked := p.Peek()
 		assert.Equal(t, 1, asked[wire.OpSync], "sync requests")
 		assert.Len(t, asked, 1, "request types sent before the sync reply")
+
 		p.Release()
 		select {
 		case got := <-messages:
@@ -362,12 +390,14 @@ func TestLosingLeadershipCancelsContext(t *testing.T) {
 			held := leader.awaitLeadership(t)
 			term, stop := election.Term(t.Context(), leader.c, held.Node())
 			defer stop()
+
 			if loss == "expired" {
 				proxy.Fault("expire sync once")
 				_ = leader.c.Sync(t.Context(), "/") // triggers the injected session expiry
 			} else if err := other.Delete(t.Context(), held.Node(), ops.Any); err != nil {
 				t.Fatalf("deleting the leader's znode: %v", err)
 			}
+
 			testwait.Until(t, "the term ends", func() bool { return term.Err() != nil })
 			if cause := context.Cause(term); !errors.Is(cause, runner.ErrNoLease) {
 				t.Errorf("the term ended with %v, want %v", cause, runner.ErrNoLease)

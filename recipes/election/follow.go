@@ -71,6 +71,7 @@ func cachedLeader(w *watch.Watcher, path string) (*Leader, error) {
 			names = append(names, ops.Base(z.Path))
 		}
 	}
+
 	names, err := recipes.InLine(path, names)
 	if err != nil || len(names) == 0 {
 		return nil, err

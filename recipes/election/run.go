@@ -28,6 +28,7 @@ func Run(ctx context.Context, c *ops.Conn, path, id string, work func(ctx contex
 	if err != nil {
 		return err
 	}
+
 	term, endTerm := Term(held.Context(ctx), c, held.Node())
 	defer func() {
 		endTerm()
@@ -42,6 +43,7 @@ func Run(ctx context.Context, c *ops.Conn, path, id string, work func(ctx contex
 			_ = c.Close() // the session expires even if this fails
 		}
 	}()
+
 	err = work(ops.Fence(term, held.Node()), held.Fence())
 	switch cause := context.Cause(term); {
 	case cause == nil || errors.Is(err, cause):

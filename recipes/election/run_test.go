@@ -40,6 +40,7 @@ func TestRunReturnsResultOfWorkAndStepsDown(t *testing.T) {
 		assert.Equal(t, want, err, "result of Run")
 		require.Empty(t, candidates(t, c), "candidates after work returned %v", want)
 	}
+
 	assert.Panics(t, func() {
 		election.Run(t.Context(), c, "/e", "a", func(context.Context, int64) error { panic(errWork) })
 	}, "Run with work that panics")
@@ -61,6 +62,7 @@ func TestRunKeepsLeadershipUntilInterruptedWorkReturns(t *testing.T) {
 				} else {
 					cancel()
 				}
+
 				awaitEndOfTerm(term, t)
 				_, err := c.Set(context.WithoutCancel(term), "/e", nil, ops.Any)
 				assert.NoError(t, err, "fenced write after %q", cause)
@@ -68,6 +70,7 @@ func TestRunKeepsLeadershipUntilInterruptedWorkReturns(t *testing.T) {
 				return result
 			})
 			cancel()
+
 			assert.ErrorIs(t, err, cause, "result of Run after work returned %v", result)
 			if result != nil {
 				assert.ErrorIs(t, err, result, "result of Run after %q", cause)
@@ -81,16 +84,19 @@ func TestRunLeavesElectionWhenCanceledWhileWaiting(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := dial(t, servers)
 	defer startCandidate(t, servers, "a", c).awaitLeadership(t).Release(t.Context())
+
 	ctx, cancel := context.WithCancel(t.Context())
 	result := make(chan error, 1)
 	go func() {
 		result <- election.Run(ctx, c, "/e", "b", func(context.Context, int64) error { return errWork })
 	}()
 	testwait.Until(t, "b has joined the election", func() bool { return len(candidates(t, c)) == 2 })
+
 	cancel()
 	err := <-result
 	assert.ErrorIs(t, err, context.Canceled, "result of Run")
 	assert.NotErrorIs(t, err, errWork, "result of Run, which must not call work")
+
 	observer := dial(t, servers)
 	testwait.Until(t, "b has left the election", func() bool { return len(candidates(t, observer)) == 1 })
 }
@@ -111,6 +117,7 @@ func TestRunCancelsAndFencesWorkAfterLoss(t *testing.T) {
 		"znode deletion": func(c *ops.Conn) { require.NoError(t, recipes.Break(t.Context(), observer, candidates(t, c)[0])) },
 	} {
 		c := dial(t, proxy.Addr)
+
 		err := election.Run(t.Context(), c, "/e", "a", func(term context.Context, _ int64) error {
 			lose(c)
 			awaitEndOfTerm(term, t)
