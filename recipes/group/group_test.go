@@ -64,20 +64,25 @@ func ownerSession(t *testing.T, c *ops.Conn, id string) int64 {
 
 func TestRestartedMemberJoinsOnlyAfterItsOldZnodeIsDeleted(t *testing.T) {
 	t.Parallel()
+
 	s := clustertest.Start(t, 3)
 	other, crashed, c := clustertest.Dial(t, s), clustertest.Dial(t, s), clustertest.Dial(t, s)
 	_, err := crashed.Create(t.Context(), "/g/a", nil, ops.CreateOptions{Ephemeral: true, Parents: true})
 	require.NoError(t, err, "Create")
+
 	unique := &group.Member{ID: "a", Unique: true}
 	assert.ErrorIs(t, unique.Stay(t.Context(), other, "/g"), recipes.ErrBusy, "Stay with Unique and an ID that is in use")
 	require.Equal(t, crashed.SessionID(), ownerSession(t, other, "a"), "owner of the znode after the rejected member has left")
+
 	messages := make(chan string, 10)
 	again := startMember(t, c, &group.Member{ID: "a", OnMessage: func(line string) { messages <- line }})
 	assert.Contains(t, <-messages, "already", "message of the waiting member")
 	assert.Equal(t, crashed.SessionID(), ownerSession(t, other, "a"), "owner of the znode while the old session is alive")
+
 	must.Close(t, crashed)
 	again.awaitJoined(t)
 	assert.Equal(t, c.SessionID(), ownerSession(t, other, "a"), "owner of the znode after the old session is closed")
+
 	again.leave()
 	assert.ErrorIs(t, <-again.done, context.Canceled, "canceled Stay")
 	assert.Zero(t, ownerSession(t, other, "a"), "owner of the znode after the member has left")
@@ -100,21 +105,26 @@ func TestMemberRejoinsGroupAfterItsZnodeIsDeleted(t *testing.T) {
 // must then be able to join on a new session.
 func TestMemberCanRejoinAfterSessionExpiry(t *testing.T) {
 	t.Parallel()
+
 	s := clustertest.Start(t, 3)
 	other, c := clustertest.Dial(t, s), clustertest.Dial(t, s)
 	m := startMember(t, c, &group.Member{ID: "a"})
 	m.awaitJoined(t)
+
 	testwait.Until(t, "the client notices that its session has expired", func() bool {
 		require.NoError(t, c.SessionHandle().End(t.Context()))
 		return c.Err() != nil
 	})
+
 	assert.ErrorIs(t, <-m.done, ops.ErrSessionExpired, "Stay on an expired session")
 	assert.Zero(t, ownerSession(t, other, "a"), "owner of the znode after the expiry")
+
 	startMember(t, clustertest.Dial(t, s), &group.Member{ID: "a"}).awaitJoined(t)
 }
 
 func TestOnlyHealthyMembersAreInTheGroup(t *testing.T) {
 	t.Parallel()
+
 	s := clustertest.Start(t, 1)
 	other := clustertest.Dial(t, s)
 	var healthy atomic.Bool
@@ -124,14 +134,17 @@ func TestOnlyHealthyMembersAreInTheGroup(t *testing.T) {
 		}
 		return nil
 	}})
+
 	for range 3 {
 		_, err := group.Gather(t.Context(), other, "/g", 1, true)
 		assert.ErrorIs(t, err, recipes.ErrBusy, "Gather while the only member is unhealthy")
+
 		healthy.Store(true)
 		m.awaitJoined(t)
 		n, err := group.Gather(t.Context(), other, "/g", 1, false)
 		assert.NoError(t, err, "Gather while the member is healthy")
 		assert.Equal(t, 1, n, "Gather while the member is healthy")
+
 		healthy.Store(false)
 		testwait.Until(t, "the unhealthy member has left", func() bool { return ownerSession(t, other, "a") == 0 })
 	}
@@ -141,20 +154,24 @@ func TestOnlyHealthyMembersAreInTheGroup(t *testing.T) {
 func TestWatchingGroupReportsEveryMembershipChangeDespiteSessionExpiry(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	s := clustertest.Start(t, 3)
 	other := clustertest.Dial(t, s)
 	startMember(t, clustertest.Dial(t, s), &group.Member{ID: "a", Data: []byte("1")}).awaitJoined(t)
+
 	var last atomic.Pointer[ops.Conn]
 	dial := func(ctx context.Context, seen int64) (*ops.Conn, error) {
 		c, err := ops.Dial(ctx, ops.Config{Servers: strings.Split(s, ","), SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout, Seen: seen})
 		last.Store(c)
 		return c, err
 	}
+
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	want := []string{"created a 1", "created b 2", "changed a 3", "deleted b"}
 	var got []string
 	var b *runningMember
+
 	for c, err := range group.Follow(ctx, dial, "/g", nil) {
 		require.NoError(t, err, "Follow after the events %q", got)
 		event := string(c.Kind) + " " + c.ID
@@ -162,6 +179,7 @@ func TestWatchingGroupReportsEveryMembershipChangeDespiteSessionExpiry(t *testin
 			event += " " + string(c.Data)
 		}
 		got = append(got, event)
+
 		require.NoError(t, last.Load().SessionHandle().End(ctx)) // expire the session before the next change
 		switch len(got) {
 		case 1:
@@ -178,6 +196,7 @@ func TestWatchingGroupReportsEveryMembershipChangeDespiteSessionExpiry(t *testin
 			break
 		}
 	}
+
 	assert.Equal(t, want, got, "events from Follow")
 }
 

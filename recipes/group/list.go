@@ -35,6 +35,7 @@ func List(ctx context.Context, c *ops.Conn, path string, long bool) ([]Entry, er
 	if !long {
 		return all, nil
 	}
+
 	paths := make([]string, len(names))
 	for i, name := range names {
 		paths[i] = ops.Join(path, name)
@@ -43,6 +44,7 @@ func List(ctx context.Context, c *ops.Conn, path string, long bool) ([]Entry, er
 	if err != nil {
 		return nil, err
 	}
+
 	present := all[:0]
 	for i, f := range found {
 		switch {

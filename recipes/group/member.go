@@ -74,6 +74,7 @@ func (m *Member) Stay(ctx context.Context, c *ops.Conn, path string) error {
 			}
 			err = m.monitor(ctx, c, node, own)
 		}
+
 		switch {
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
@@ -99,15 +100,18 @@ func (m *Member) awaitHealthy(ctx context.Context, starting bool) error {
 	if starting {
 		pause = min(initialCheckInterval, m.healthCheckInterval())
 	}
+
 	for m.Health != nil {
 		err := m.Health(ctx)
 		if err == nil {
 			break
 		}
+
 		if pause == m.healthCheckInterval() && !warned && ctx.Err() == nil {
 			m.notify("%s is not healthy, and not in the group: %v", m.id(), err)
 			warned = true
 		}
+
 		if !await.Sleep(ctx, pause) {
 			return context.Cause(ctx)
 		}
@@ -138,6 +142,7 @@ func (m *Member) join(ctx context.Context, c *ops.Conn, node string, own *owned.
 		if !errors.Is(err, ops.ErrNodeExists) {
 			return err == nil, nil, err
 		}
+
 		_, stat, gone, err := c.GetW(ctx, node)
 		switch {
 		case errors.Is(err, ops.ErrNoNode):
@@ -150,11 +155,13 @@ func (m *Member) join(ctx context.Context, c *ops.Conn, node string, own *owned.
 		case stat.EphemeralOwner == 0:
 			return false, nil, &ops.Error{Op: "join", Path: node, Err: errPersistentZnode}
 		}
+
 		if !m.Unique {
 			warn()
 		}
 		return false, gone, nil
 	})
+
 	if errors.Is(err, recipes.ErrBusy) {
 		return errTaken
 	}
@@ -174,6 +181,7 @@ func (m *Member) monitor(ctx context.Context, c *ops.Conn, node string, own *own
 		if err != nil {
 			return err
 		}
+
 		if healthy, err := m.watchWhileHealthy(ctx, change); err != nil {
 			return err
 		} else if !healthy {
@@ -190,6 +198,7 @@ func (m *Member) watchWhileHealthy(ctx context.Context, change <-chan ops.Event)
 		defer t.Stop()
 		tick = t.C
 	}
+
 	for {
 		select {
 		case ev := <-change:
