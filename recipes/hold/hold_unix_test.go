@@ -29,6 +29,7 @@ func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 func TestStatusFileShowsWhetherLockIsHeld(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	held := must.Get(recipes.Acquire(t.Context(), clustertest.Dial(t, servers), "/l", recipes.LockOptions{}))(t)
+
 	ctx, end := context.WithCancel(t.Context())
 	defer end()
 	files, lost, kept := make(chan string, 1), make(chan struct{}), make(chan error, 1)
@@ -36,15 +37,18 @@ func TestStatusFileShowsWhetherLockIsHeld(t *testing.T) {
 		kept <- hold.Keep(ctx, held, func(file string) error { files <- file; return nil }, func() { close(lost) })
 	}()
 	file := <-files
+
 	assert.NoError(t, hold.Check(file), "Check")
 	h, err := hold.Read(file)
 	assert.NoError(t, err, "Read")
 	assert.Equal(t, hold.Holder{PID: os.Getpid(), Path: "/l", Node: held.Node(), Fence: held.Fence()}, h, "Read")
+
 	require.NoError(t, clustertest.Dial(t, servers).Delete(t.Context(), held.Node(), ops.Any))
 	<-lost
 	err = hold.Check(file)
 	assert.ErrorIs(t, err, hold.ErrLost, "Check after the lock znode was deleted")
 	assert.EqualError(t, err, "the lock is lost: "+held.Err().Error(), "Check after the lock znode was deleted")
+
 	end()
 	assert.NoError(t, <-kept, "Keep")
 	assert.ErrorIs(t, hold.Check(file), hold.ErrLost, "Check after Keep has returned")
@@ -66,6 +70,7 @@ func TestCheckFailsOneGracePeriodBeforeLeaseOfPausedHolderEnds(t *testing.T) {
 	const grace = 10 * time.Second
 	c := clustertest.Dial(t, clustertest.Start(t, 1), testwait.SessionTimeout)
 	held := must.Get(recipes.Acquire(t.Context(), c, "/l", recipes.LockOptions{Grace: grace}))(t)
+
 	ctx, end := context.WithCancel(t.Context())
 	defer end()
 	whilePaused := func(file string) error { // Keep does not update the file during this call
@@ -81,5 +86,6 @@ func TestCheckFailsOneGracePeriodBeforeLeaseOfPausedHolderEnds(t *testing.T) {
 		assert.ErrorIs(t, hold.Check(file), hold.ErrLost, "Check after the deadline")
 		return nil
 	}
+
 	assert.NoError(t, hold.Keep(ctx, held, whilePaused, func() {}), "Keep")
 }

@@ -34,10 +34,12 @@ func KeepUntilReleased(ctx context.Context, held *recipes.Held, onReady func(fil
 	sigterm := make(chan os.Signal, 1)
 	signal.Notify(sigterm, unix.SIGTERM)
 	defer signal.Stop(sigterm)
+
 	var requests sync.WaitGroup
 	defer requests.Wait()
 	ctx, release := context.WithCancel(ctx)
 	defer release()
+
 	return keep(ctx, held, func(f *os.File) error {
 		requests.Go(func() { // exits when ctx is done
 			awaitReleaseRequest(ctx, f, sigterm)

@@ -14,6 +14,7 @@ func Ended(pid int) (<-chan struct{}, error) {
 	if err != nil {
 		return pollExit(pid) // a kernel before 5.3, or no such process
 	}
+
 	ended := make(chan struct{})
 	go func() { // runs until process pid exits
 		defer close(ended)

@@ -54,9 +54,11 @@ func awaitReleaseRequest(ctx context.Context, f *os.File, sigterm <-chan os.Sign
 		case <-ctx.Done():
 			return
 		}
+
 		if hasReleaseRequest(f) || hasFlockWaiter(ctx, f) {
 			return
 		}
+
 		next = nil
 		if pause < maxRequestPollDelay {
 			next = time.After(pause)
