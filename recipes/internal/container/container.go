@@ -30,6 +30,7 @@ func (s *subtreeWalk) looksLikeContainer(ctx context.Context, path string, isRoo
 	if s.reads > maxReads {
 		return true, nil
 	}
+
 	names, stat, err := s.conn.Children(ctx, path)
 	switch {
 	case errors.Is(err, ops.ErrNoNode) && !isRoot:
@@ -39,6 +40,7 @@ func (s *subtreeWalk) looksLikeContainer(ctx context.Context, path string, isRoo
 	case err != nil:
 		return false, err
 	}
+
 	for _, name := range names {
 		if _, _, isLockNode := recipelayout.SplitLockName(name); isLockNode {
 			s.lockCount++
@@ -74,6 +76,7 @@ func PreventDeletion(ctx context.Context, c *ops.Conn, path string, stat ops.Sta
 	if stat.NumChildren == 0 || path == "/" {
 		return nil
 	}
+
 	err := ops.Retry(ctx, ops.Unanswered, func() error {
 		s := subtreeWalk{conn: c}
 		if isContainer, err := s.looksLikeContainer(ctx, path, true); !isContainer || s.lockCount == 0 {
@@ -82,6 +85,7 @@ func PreventDeletion(ctx context.Context, c *ops.Conn, path string, stat ops.Sta
 		_, err := c.Recipe(path).Create(ctx, ops.Join(path, recipelayout.Placeholder), nil, ops.CreateOptions{})
 		return err
 	})
+
 	switch {
 	case errors.Is(err, ops.ErrNodeExists), errors.Is(err, ops.ErrNoAuth):
 		return nil

@@ -16,6 +16,7 @@ func Stats(ctx context.Context, c *ops.Conn, dirs ...string) ([]ops.Stat, error)
 	for _, dir := range dirs {
 		paths = append(paths, ops.Join(dir, recipelayout.Placeholder))
 	}
+
 	found, err := c.ReadAll(ctx, paths, ops.Want{Stat: true})
 	if err != nil {
 		return nil, err

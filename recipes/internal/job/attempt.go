@@ -224,6 +224,7 @@ func (a Attempt) environment(env []string) []string {
 	if len(a.FenceNodes) > 0 {
 		env = lockenv.Add(env, a.FenceNodes...)
 	}
+
 	env = slices.Concat(env, a.Env)
 	if a.Number > 0 {
 		env = append(env, EnvTry+"="+strconv.Itoa(a.Number))

@@ -26,6 +26,7 @@ func (lostLease) Err() error              { return runner.ErrUnconfirmed }
 
 func TestExitCodeDeterminesWhetherJobIsDoneFailedOrRetried(t *testing.T) {
 	t.Parallel()
+
 	lost := lostLease{make(chan struct{})}
 	close(lost.lost)
 	for _, c := range []struct {
@@ -48,6 +49,7 @@ func TestExitCodeDeterminesWhetherJobIsDoneFailedOrRetried(t *testing.T) {
 		assert.Contains(t, r.Why, c.why, "%q: failure reason", c.attempt.Command.Argv)
 		assert.Equal(t, c.verdict == job.Done, r.Code == 0, "%q: the exit code (%v) must be 0 exactly on success", c.attempt.Command.Argv, r.Code)
 	}
+
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	r := (job.Attempt{Command: shell("exec sleep 60")}).Run(ctx)

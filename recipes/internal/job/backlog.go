@@ -28,12 +28,15 @@ const BlockedMessage = "this worker takes no new work until its output is read"
 func (b *Backlog) add(awaitPrinted func() error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	b.count++
 	if b.count == 1 {
 		b.printed = make(chan struct{})
 	}
+
 	go func() { // a write cannot be interrupted, so this runs until the reader reads or closes
 		err := awaitPrinted()
+
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		b.err = cmp.Or(b.err, err)
@@ -59,10 +62,12 @@ func (b *Backlog) Wait(ctx context.Context) error {
 	if printed == nil {
 		return nil
 	}
+
 	select {
 	case <-printed:
 	case <-ctx.Done():
 	}
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.err
@@ -103,6 +108,7 @@ func (q *writeQueue) enqueue(f func()) <-chan struct{} {
 	defer q.mu.Unlock()
 	previous, done := q.last, make(chan struct{})
 	q.last = done
+
 	go func() { // runs until the reader reads or closes
 		defer close(done)
 		if previous != nil {
@@ -128,6 +134,7 @@ func (w queuedWriter) Write(b []byte) (int, error) {
 	if q.queued.Add(size) > maxQueuedBytes {
 		wait = minPrintWait
 	}
+
 	written := q.enqueue(func() {
 		_, _ = w.to.Write(data)
 		q.queued.Add(-size)

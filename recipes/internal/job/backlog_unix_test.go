@@ -19,6 +19,7 @@ import (
 func TestBlockedOutputDoesNotDelayTheResultPastTheLimit(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
+
 	for name, test := range map[string]struct {
 		script  string
 		streams runner.Streams
@@ -38,11 +39,13 @@ func TestBlockedOutputDoesNotDelayTheResultPastTheLimit(t *testing.T) {
 				return printed.Write(b)
 			})
 			cmd.Stderr = cmd.Stdout
+
 			ctx, cancel := context.WithCancel(t.Context())
 			r := job.Attempt{Command: cmd, Limit: 2 * time.Second, Backlog: &backlog, Messages: io.Discard, Output: job.NewOutput(cmd, test.streams)}.Run(ctx)
 			cancel()
 			assert.Equal(t, test.code, r.Code, "exit code in %+v", r)
 			assert.True(t, backlog.IsBlocked(), "IsBlocked before the output is read")
+
 			close(reading)
 			assert.NoError(t, backlog.Wait(t.Context()), "Wait")
 			assert.Equal(t, "text\n", printed.String(), "output")
@@ -53,6 +56,7 @@ func TestBlockedOutputDoesNotDelayTheResultPastTheLimit(t *testing.T) {
 
 func TestSlowReaderGetsAllOutputBeforeTheResultWithinTheLimit(t *testing.T) {
 	t.Parallel()
+
 	var printed bytes.Buffer
 	var backlog job.Backlog
 	cmd := shell("echo text")
@@ -60,7 +64,9 @@ func TestSlowReaderGetsAllOutputBeforeTheResultWithinTheLimit(t *testing.T) {
 		time.Sleep(700 * time.Millisecond)
 		return printed.Write(b)
 	})
+
 	r := job.Attempt{Command: cmd, Limit: time.Hour, Backlog: &backlog, Output: job.NewOutput(cmd, runner.Streams{Group: true})}.Run(t.Context())
+
 	assert.Equal(t, job.Done, r.Verdict, "verdict of %+v", r)
 	assert.False(t, backlog.IsBlocked(), "IsBlocked")
 	assert.Equal(t, "text\n", printed.String(), "output")
@@ -69,6 +75,7 @@ func TestSlowReaderGetsAllOutputBeforeTheResultWithinTheLimit(t *testing.T) {
 func TestCanceledAttemptWithBlockedOutputIsNotAWorkerFault(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
+
 	var backlog job.Backlog
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -78,6 +85,7 @@ func TestCanceledAttemptWithBlockedOutputIsNotAWorkerFault(t *testing.T) {
 		<-t.Context().Done()
 		return len(b), nil
 	})
+
 	job.Attempt{Command: cmd, Limit: 2 * time.Second, Backlog: &backlog, Output: job.NewOutput(cmd, runner.Streams{Group: true})}.Run(ctx)
 	assert.NoError(t, backlog.Wait(t.Context()), "Wait")
 }

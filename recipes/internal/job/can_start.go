@@ -37,6 +37,7 @@ func AwaitProcesses(ctx context.Context, stop <-chan struct{}, isFinished func(c
 		case <-ctx.Done():
 		}
 	})
+
 	return session.AwaitRepair(ctx, func() bool { return canFork() || isFinished(ctx) })
 }
 
@@ -60,6 +61,7 @@ func inspect(cmd runner.Command) (modified time.Time, ok bool) {
 	if cmd.Check() != nil || !canFork() || pipe.ReaderIsGone(cmd.Stdout) || pipe.ReaderIsGone(cmd.Stderr) {
 		return modified, false
 	}
+
 	name := cmd.Argv[0]
 	if cmd.Dir != "" && filepath.Base(name) != name && !filepath.IsAbs(name) {
 		name = filepath.Join(cmd.Dir, name)
@@ -70,9 +72,11 @@ func inspect(cmd runner.Command) (modified time.Time, ok bool) {
 		return modified, true // an executable need not be readable
 	}
 	defer file.Close()
+
 	if info, err := file.Stat(); err == nil {
 		modified = info.ModTime()
 	}
+
 	head := make([]byte, 256)
 	n, _ := file.Read(head)
 	line, _, _ := strings.Cut(string(head[:n]), "\n")

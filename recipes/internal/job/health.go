@@ -51,6 +51,7 @@ func NewHealth() *Health { return &Health{changed: make(chan struct{}, 1)} }
 func (h *Health) Record(id string, v Verdict) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	switch {
 	case v == Done && len(h.streak) > 0:
 		h.streak, h.tracked, h.doneElsewhere = nil, nil, 0
@@ -62,6 +63,7 @@ func (h *Health) Record(id string, v Verdict) {
 	default:
 		return
 	}
+
 	select {
 	case h.changed <- struct{}{}:
 	default:

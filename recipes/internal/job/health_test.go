@@ -41,6 +41,7 @@ func TestWorkerIsMarkedUnhealthyIfItFailsJobsThatOtherWorkersComplete(t *testing
 				return nil
 			}, t.Logf)
 			synctest.Wait()
+
 			for id := range strings.FieldsSeq(attempts) {
 				verdict := job.Failed
 				if id == "ok" {
@@ -53,6 +54,7 @@ func TestWorkerIsMarkedUnhealthyIfItFailsJobsThatOtherWorkersComplete(t *testing
 				}
 				time.Sleep(time.Minute)
 			}
+
 			cancel()
 			synctest.Wait()
 			assert.Equal(t, want, published, "published standings after the attempts %q", attempts)

@@ -15,6 +15,7 @@ import (
 // prefix is not repeated if the output goes to a file.
 func TestTerminalOutputRepeatsJobPrefixAfterCarriageReturn(t *testing.T) {
 	t.Parallel()
+
 	for _, c := range []struct {
 		name                 string
 		terminal, lineBuffer bool
@@ -37,22 +38,26 @@ func TestTerminalOutputRepeatsJobPrefixAfterCarriageReturn(t *testing.T) {
 				got, err := os.ReadFile(file.Name())
 				assert.Equal(t, want, string(got), "output (read error: %v)", err)
 			}
+
 			device := file
 			if c.terminal { // any character device counts as a terminal
 				device, err = os.OpenFile(os.DevNull, os.O_WRONLY, 0)
 				require.NoError(t, err, "OpenFile")
 				defer func() { _ = device.Close() }()
 			}
+
 			o := NewOutput(runner.Command{Stdout: device, Stderr: device}, runner.Streams{Prefix: true, LineBuffer: c.lineBuffer})
 			o.stdout.writer = file
 			o.stdout.buffer.Reset(file)
 			fail := func(err error) { t.Errorf("printing the output: %v", err) }
 			a, b := o.newPrinter(t.Context(), []byte("a"), fail), o.newPrinter(t.Context(), []byte("b"), fail)
 			streams := map[byte]*stream{'a': &a.stdout, 'A': &a.stderr, 'b': &b.stdout}
+
 			for _, w := range c.writes {
 				_, _ = streams[w[0]].Write([]byte(w[1:]))
 			}
 			expect(c.running)
+
 			assert.NoError(t, a.finish(), "finish")
 			expect(c.running + c.atExit)
 		})

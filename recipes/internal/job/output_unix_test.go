@@ -62,7 +62,9 @@ func TestLongJobOutputIsNotKeptInMemory(t *testing.T) { // not parallel, because
 			printed += len(b)
 			return len(b), nil
 		})
+
 		r := job.Attempt{Command: cmd, Output: job.NewOutput(cmd, streams)}.Run(t.Context())
+
 		assert.Equal(t, job.Done, r.Verdict, "options %+v: verdict of %+v", streams, r)
 		assert.Equal(t, size, printed, "options %+v: bytes printed", streams)
 		assert.LessOrEqual(t, heap.HeapAlloc, uint64(size/4), "options %+v: heap size", streams)
@@ -81,6 +83,7 @@ func TestFailureToWriteJobOutputIsReportedAsWorkerError(t *testing.T) {
 func TestCanceledJobReturnsEvenIfStdoutIsBlocked(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	cmd := shell(`echo result`)
@@ -89,6 +92,7 @@ func TestCanceledJobReturnsEvenIfStdoutIsBlocked(t *testing.T) {
 		<-t.Context().Done()
 		return 0, io.ErrClosedPipe
 	})
+
 	r := (job.Attempt{Command: cmd, Output: job.NewOutput(cmd, runner.Streams{Group: true})}).Run(ctx)
 	assert.Equal(t, job.Cancelled, r.Verdict, "verdict of %+v", r)
 }

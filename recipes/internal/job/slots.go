@@ -18,11 +18,13 @@ type Slots struct {
 func (s *Slots) Acquire() (slot int, release func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	i := slices.Index(s.used, false)
 	if i < 0 {
 		i, s.used = len(s.used), append(s.used, false)
 	}
 	s.used[i] = true
+
 	return i + 1, func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()

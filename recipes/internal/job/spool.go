@@ -25,12 +25,14 @@ func (s *spool) add(b []byte) (err error) {
 	if len(s.inMemory) < spoolMemoryLimit {
 		return nil
 	}
+
 	if s.file == nil {
 		if s.file, err = userdir.CreateTemp("zooctl-output-"); err != nil {
 			return err
 		}
 		_ = os.Remove(s.file.Name()) // on failure, the temporary file is merely left behind
 	}
+
 	if _, err := s.file.WriteAt(s.inMemory, s.fileSize); err != nil {
 		return err
 	}

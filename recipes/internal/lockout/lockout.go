@@ -60,6 +60,7 @@ func (a Access) Check(ctx context.Context, c *ops.Conn) error {
 			return err
 		}
 	}
+
 	for _, path := range a.Parents {
 		child := ops.Join(path, probeName)
 		_, err := c.Multi(ctx, []wire.MultiOp{txn.CheckExists(path), txn.Create(child, nil), txn.Delete(child), txn.CheckExists(child)})

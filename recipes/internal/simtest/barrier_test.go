@@ -19,6 +19,7 @@ func TestCyclicBarrierAdmitsOnlyCompleteRounds(t *testing.T) {
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		n, total := w.Between(2, 3), w.Between(3, 7)
 		arrived, passed, unknown := 0, 0, 0
+
 		for i := range total {
 			w.StartService(fmt.Sprint("member", i), w.Duration(sim.FaultWindow), func(ctx context.Context, p *sim.Process) {
 				w.WithCheckLock(func() { arrived++ })
@@ -28,6 +29,7 @@ func TestCyclicBarrierAdmitsOnlyCompleteRounds(t *testing.T) {
 					w.WithCheckLock(func() { unknown++ })
 					return
 				}
+
 				p.Logf("passes")
 				w.WithCheckLock(func() {
 					if passed++; passed > arrived/n*n {
@@ -36,6 +38,7 @@ func TestCyclicBarrierAdmitsOnlyCompleteRounds(t *testing.T) {
 				})
 			})
 		}
+
 		w.AwaitFaultsOver()
 		w.Eventually(func() (unmet string) {
 			w.WithCheckLock(func() {
@@ -54,6 +57,7 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 		n, total := w.Between(2, 3), w.Between(3, 7)
 		spread := []time.Duration{time.Millisecond, time.Second, sim.FaultWindow}[w.Rand.IntN(3)]
 		arrived, finished, inside := 0, 0, map[*ops.Conn]string{}
+
 		hasZnode := func(c *ops.Conn) bool {
 			names, _, _ := w.Operator.Children(ctx, "/b")
 			for _, name := range names {
@@ -63,6 +67,7 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 			}
 			return false
 		}
+
 		for i := range total {
 			w.StartService(fmt.Sprint("member", i), w.Duration(spread), func(ctx context.Context, p *sim.Process) {
 				w.WithCheckLock(func() { arrived++ })
@@ -71,6 +76,7 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 					if err != nil {
 						return err
 					}
+
 					p.Logf("is inside")
 					var present []*ops.Conn
 					w.WithCheckLock(func() {
@@ -82,6 +88,7 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 							present = append(present, other)
 						}
 					})
+
 					members := 0 // count only members that still have a znode, because a real member stops working when it loses its znode
 					for _, other := range present {
 						if hasZnode(other) {
@@ -91,6 +98,7 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 					if members > n {
 						w.Failf("%v processes are inside the barrier, want at most %v", members, n)
 					}
+
 					await.Sleep(ctx, p.Duration(2*time.Second))
 					w.WithCheckLock(func() { delete(inside, c) })
 					if err := m.Leave(ctx); err != nil {
@@ -101,6 +109,7 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 				w.WithCheckLock(func() { finished++ })
 			})
 		}
+
 		w.Eventually(func() (unmet string) {
 			w.WithCheckLock(func() {
 				if total-finished >= n || len(inside) > 0 {
@@ -133,8 +142,10 @@ func TestWaitingClientPassesBarrierThatOpensOnlyBriefly(t *testing.T) {
 				}
 			})
 		})
+
 		awaitIdle(ctx, waiter)
 		await.Sleep(ctx, w.Duration(sim.FaultWindow))
+
 		w.WithCheckLock(func() { opened = true })
 		w.Logf("the operator opens the gate, and closes it again")
 		w.Must(barrier.Open(ctx, w.Operator, "/gate"))
@@ -148,6 +159,7 @@ func TestLatchBlocksUntilCountReachesZeroOrLatchIsDeleted(t *testing.T) {
 		n, begun, removed := w.Between(1, 3), 0, false
 		_, err := barrier.MakeLatch(ctx, w.Operator, "/latch", n)
 		w.Must(err)
+
 		waiter := w.StartClient("waiter", 0, func(ctx context.Context, p *sim.Process) {
 			latch := barrier.Waiter{Path: "/latch"}
 			err := p.RetryOnExpiry(ctx, func(c *ops.Conn) error { return latch.PassLatch(ctx, c, false) })
@@ -158,6 +170,7 @@ func TestLatchBlocksUntilCountReachesZeroOrLatchIsDeleted(t *testing.T) {
 			})
 		})
 		awaitIdle(ctx, waiter)
+
 		for i := range n {
 			w.StartClient(fmt.Sprint("hitter", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
 				w.WithCheckLock(func() { begun++ })
@@ -167,12 +180,14 @@ func TestLatchBlocksUntilCountReachesZeroOrLatchIsDeleted(t *testing.T) {
 				}), ops.ErrNoNode)
 			})
 		}
+
 		w.Eventually(func() string {
 			if err := barrier.PassLatch(ctx, w.Operator, "/latch", true); err != nil {
 				return "the latch does not open: " + err.Error()
 			}
 			return ""
 		})
+
 		w.WithCheckLock(func() { removed = true })
 		w.Logf("the operator removes the latch")
 		removeTree(ctx, w, "/latch")

@@ -57,6 +57,7 @@ func runSimulatedCommand(ctx context.Context, a job.Attempt) job.Result {
 	var seconds float64
 	var code int
 	k.batch.w.WithCheckLock(func() { seconds, code = k.command(item) })
+
 	k.starts.Add(1)
 	switch {
 	case !await.Sleep(ctx, processStartTime+time.Duration(seconds*float64(time.Second))):
@@ -75,6 +76,7 @@ func (b *batch) start(slots int, c command) *batchWorker {
 	program, err := os.Executable() // must exist, but does not run
 	b.w.Must(err)
 	cmd, untilEmpty := runner.Command{Argv: []string{program}, Stdin: k, NoGuard: true}, b.untilEmpty
+
 	k.Process = b.w.StartService(fmt.Sprint("worker", len(b.workers)), 0, func(ctx context.Context, p *sim.Process) {
 		err := p.WithSession(ctx, func(c *ops.Conn) error {
 			if b.isQueue {
@@ -86,6 +88,7 @@ func (b *batch) start(slots int, c command) *batchWorker {
 			b.w.Failf("%s: Work returned %v, want no error", p.Name, err)
 		}
 	})
+
 	b.workers = append(b.workers, k)
 	await.Sleep(b.ctx, 100*time.Millisecond)
 	return k
@@ -126,6 +129,7 @@ func (b *batch) push(from, to int) {
 		items = append(items, strconv.Itoa(i))
 		tasks = append(tasks, pool.Task{ID: fmt.Sprintf("t%04d", i), Payload: []byte(strconv.Itoa(i)), Tries: b.tries})
 	}
+
 	if b.isQueue {
 		pushItems(b.ctx, b.w, items...)
 		return

@@ -38,6 +38,7 @@ func TestCounterAppliesEachAdditionOnce(t *testing.T) {
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		lock := randomLockPath(w, "/total")
 		var confirmed, unknown int64 // each addition has its own pair of bits, so a duplicate is visible in the sum
+
 		for i := range w.Between(2, 4) {
 			w.StartClient(fmt.Sprint("client", i), w.Duration(time.Second), func(ctx context.Context, p *sim.Process) {
 				for j := range 3 {
@@ -59,6 +60,7 @@ func TestCounterAppliesEachAdditionOnce(t *testing.T) {
 				}
 			})
 		}
+
 		w.Wait()
 		w.AwaitFaultsOver()
 		if sum, err := counter.New(w.Operator, "/total", counter.Text).Get(ctx); sum&^unknown != confirmed {
@@ -71,6 +73,7 @@ func TestCounterNextNeverRepeatsANumber(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		lock, given := randomLockPath(w, "/build"), map[uint32]string{}
+
 		for i := range w.Between(2, 4) {
 			w.StartClient(fmt.Sprint("client", i), 0, func(ctx context.Context, p *sim.Process) {
 				for range 3 {
@@ -85,6 +88,7 @@ func TestCounterNextNeverRepeatsANumber(t *testing.T) {
 							if err != nil {
 								return err
 							}
+
 							w.WithCheckLock(func() {
 								if given[n] != "" {
 									w.Failf("Next returned %v to both %v and %v, want unique numbers", n, given[n], p.Name)

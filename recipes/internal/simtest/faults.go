@@ -40,6 +40,7 @@ func faultDuration(r *rand.Rand) time.Duration {
 func (l *link) chooseFault(write bool) (fault, time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	chance := l.world.faultChance
 	if !write {
 		chance /= 5
@@ -47,6 +48,7 @@ func (l *link) chooseFault(write bool) (fault, time.Duration) {
 	if l.faultRand.Float64() >= chance || l.faultsLeft == 0 || l.world.Now() > FaultWindow {
 		return noFault, 0
 	}
+
 	l.faultsLeft--
 	kinds := []fault{lostRequest, lostReply, lostReply, stall}
 	return kinds[l.faultRand.IntN(len(kinds))], faultDuration(l.faultRand)
@@ -61,6 +63,7 @@ func (w *World) scheduleFaults() {
 			if len(all) == 0 {
 				return
 			}
+
 			switch p := all[victim%len(all)]; kind {
 			case 0:
 				w.Logf("FAULT outage for %v", d)
@@ -112,14 +115,17 @@ func (w *World) MaybeRevokePermission(paths ...string) {
 	if !w.Chance(0.25) {
 		return
 	}
+
 	path, d := paths[w.Rand.IntN(len(paths))], 5*time.Second+w.Duration(5*time.Second)
 	denied := []wire.Perm{wire.PermRead, wire.PermCreate, wire.PermDelete, wire.PermWrite}[w.Rand.IntN(4)]
 	w.Schedule(w.Duration(FaultWindow/2), func(ctx context.Context) {
 		if _, err := w.Operator.SetACL(ctx, path, []wire.ACL{{Perms: wire.PermAll &^ denied, Scheme: "world", ID: "anyone"}}, ops.Any); err != nil {
 			return // the znode does not exist now
 		}
+
 		w.Logf("FAULT permission %d on %s is denied for %v", denied, path, d)
 		await.Sleep(ctx, d)
+
 		// This fails if the znode has been deleted, which is harmless.
 		_, _ = w.Operator.SetACL(ctx, path, wire.WorldACL(), ops.Any)
 	})
@@ -132,6 +138,7 @@ func (w *World) AllowOnly(ctx context.Context, root string, names ...string) {
 	for _, name := range append([]string{"operator"}, names...) {
 		acl = append(acl, wire.ACL{Perms: wire.PermAll, Scheme: "digest", ID: ops.DigestID(name, name)})
 	}
+
 	for paths := []string{root}; len(paths) > 0; paths = paths[1:] {
 		_, _ = w.Operator.SetACL(ctx, paths[0], acl, ops.Any) // fails if the znode has been deleted, which is harmless
 		children, _, _ := w.Operator.Children(ctx, paths[0])

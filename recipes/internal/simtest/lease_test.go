@@ -45,6 +45,7 @@ func TestOnlyAcknowledgedWritesExtendTheLease(t *testing.T) {
 		requested := time.Now().Add(-latency)
 		createZnodes(ctx, w, nil, "/denied")
 		w.AllowOnly(ctx, "/denied")
+
 		for _, k := range []struct {
 			name string
 			send func()
@@ -61,6 +62,7 @@ func TestOnlyAcknowledgedWritesExtendTheLease(t *testing.T) {
 				w.Failf("Elapsed() = %v after %s, want at least %v", got, k.name, want)
 			}
 		}
+
 		w.Must(c.Confirm(ctx, "/"))
 		if !c.Steady() {
 			w.Failf("Steady() = false after a heartbeat, want true")
@@ -97,6 +99,7 @@ func (c leasedCommand) run(ctx context.Context, l runner.Lease) job.Result {
 			}
 		}()
 	}
+
 	c.work(ctx)
 	return job.Result{Verdict: job.Cancelled, Code: 1}
 }
@@ -154,14 +157,17 @@ func TestEveryRecipeWorksOnlyWithinItsLease(t *testing.T) {
 			if holder.name == "queue" {
 				testkind.Unix(t, "a queue worker needs signals")
 			}
+
 			wantStop := leaseBudget.SuspectAfter() // the default grace period does not fit into the session timeout
 			if holder.takesGrace {
 				wantStop = leaseBudget.UsableTime() - time.Second
 			}
+
 			withOneSession(t, 0, func(ctx context.Context, w *sim.World, p *sim.Process, c *ops.Conn) {
 				ctx, finish := context.WithCancel(ctx)
 				defer finish()
 				rollback.RecordOldLeases([]string{c.Server()}, sim.SessionTimeout)
+
 				err := holder.run(ctx, w, c, func(work context.Context) {
 					defer finish()
 					if left := rollback.OldLeasesLeft(c.Server()); left > 0 {
@@ -170,9 +176,11 @@ func TestEveryRecipeWorksOnlyWithinItsLease(t *testing.T) {
 					if !c.Steady() {
 						w.Failf("the work started at Elapsed() = %v, want the full safety margin", c.Elapsed())
 					}
+
 					if !await.Sleep(work, 2*sim.SessionTimeout) {
 						w.Failf("the work was stopped on a healthy server: %v", context.Cause(work))
 					}
+
 					p.Stall(sim.SessionTimeout)
 					await.Sleep(work, sim.SessionTimeout)
 					if got := c.Elapsed(); got != wantStop {
@@ -252,6 +260,7 @@ func TestForcedResignationWaitsOnlyForResponsiveLeader(t *testing.T) {
 			if responds {
 				election.Term(ctx, c, held.Node()) // ends with the run
 			}
+
 			go election.Resign(ctx, w.Operator, &election.Leader{Node: held.Node()}, true, false)
 			await.Sleep(ctx, sim.SessionTimeout)
 			if leader, err := election.Current(ctx, c, "/e"); err != nil || (leader != nil) != responds {

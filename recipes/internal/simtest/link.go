@@ -107,6 +107,7 @@ func (l *link) dial(ctx context.Context) (net.Conn, error) {
 	if down {
 		return nil, syscall.ECONNREFUSED
 	}
+
 	select {
 	case l.world.listener.sockets <- &socket{in: c.requests, out: c.replies, onFrame: c.sendReply}:
 		return &socket{in: c.replies, out: c.requests, onFrame: c.sendRequest}, nil
@@ -177,9 +178,11 @@ func (c *connection) sendRequest(frame []byte) {
 	if fault != noFault {
 		l.world.Logf("FAULT %s: %s at %s, for %v", l.name, fault, description, d)
 	}
+
 	if fault != lostRequest {
 		c.requests.send(frame, isWrite)
 	}
+
 	switch fault {
 	case lostRequest, lostReply:
 		l.disconnect(d)

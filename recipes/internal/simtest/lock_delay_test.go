@@ -18,6 +18,7 @@ func TestNextHolderWaitsForConfiguredDelayAfterLockIsLost(t *testing.T) {
 	const delay = time.Second
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		unfinished := map[string]string{} // maps each lock path to its last holder, if that holder did not finish its work
+
 		for i := range w.Between(3, 5) {
 			w.StartClient(fmt.Sprint("client", i), w.Duration(3*time.Second), func(ctx context.Context, p *sim.Process) {
 				paths := randomLockPaths(p)
@@ -26,10 +27,12 @@ func TestNextHolderWaitsForConfiguredDelayAfterLockIsLost(t *testing.T) {
 					if err != nil {
 						return err
 					}
+
 					began := time.Now()
 					if err := held.Settle(ctx); err != nil {
 						return errors.Join(err, release(ctx, held))
 					}
+
 					p.Logf("works under %v", paths)
 					w.WithCheckLock(func() {
 						for _, path := range paths {
@@ -39,11 +42,13 @@ func TestNextHolderWaitsForConfiguredDelayAfterLockIsLost(t *testing.T) {
 							unfinished[path] = p.Name
 						}
 					})
+
 					finished := workWhileHeld(ctx, held, p.Duration(3*time.Second))
 					if p.Chance(0.3) {
 						p.Expire(ctx)
 						finished = workWhileHeld(ctx, held, time.Minute)
 					}
+
 					w.WithCheckLock(func() {
 						for _, path := range paths {
 							if finished && unfinished[path] == p.Name {

@@ -74,6 +74,7 @@ func TestLockIsExclusiveAndFencingTokensIncrease(t *testing.T) {
 		working := map[string]holders{"/l/a": {}, "/l/b": {}}
 		fences := map[string]int64{}
 		w.MaybeRevokePermission("/l")
+
 		for i := range w.Between(2, 5) {
 			w.StartClient(fmt.Sprint("client", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
 				for range 2 {
@@ -84,11 +85,13 @@ func TestLockIsExclusiveAndFencingTokensIncrease(t *testing.T) {
 					if p.Chance(0.3) {
 						opts.Wait = p.Duration(5 * time.Second)
 					}
+
 					err := p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
 						held, err := recipes.AcquireAll(ctx, c, paths, opts)
 						if err != nil {
 							return err
 						}
+
 						h := &holder{p.Name, c, opts.Kind == recipes.Reader}
 						p.Logf("holds %v", paths)
 						w.WithCheckLock(func() {
@@ -105,7 +108,9 @@ func TestLockIsExclusiveAndFencingTokensIncrease(t *testing.T) {
 								working[path][h] = true
 							}
 						})
+
 						workWhileHeld(ctx, held, p.Duration(3*time.Second))
+
 						w.WithCheckLock(func() {
 							for _, path := range paths {
 								delete(working[path], h)
@@ -133,6 +138,7 @@ func TestElectionHasOneLeaderAndCurrentReportsIt(t *testing.T) {
 					if err != nil {
 						return err
 					}
+
 					h := &holder{name: p.Name, conn: c}
 					w.WithCheckLock(func() {
 						if others := leaders.conflicting(w, h); len(others) > 0 {
@@ -143,15 +149,18 @@ func TestElectionHasOneLeaderAndCurrentReportsIt(t *testing.T) {
 					if l, err := election.Current(ctx, w.Operator, "/e"); !w.Expired(c) && (err != nil || l == nil || l.ID != p.Name) {
 						w.Failf("Current() = %v, %v; want %v", l, err, p.Name)
 					}
+
 					term, end := election.Term(ctx, c, held.Node())
 					workWhileHeld(term, held, 2*time.Second+p.Duration(5*time.Second))
 					end()
+
 					w.WithCheckLock(func() { delete(leaders, h) })
 					_ = release(ctx, held) // if the release fails, closing the session deletes the ephemeral znodes
 					return nil
 				}))
 			})
 		}
+
 		w.StartClient("resigner", w.Duration(sim.FaultWindow), func(ctx context.Context, p *sim.Process) {
 			_ = p.WithSession(ctx, func(c *ops.Conn) error { // ignore the error, because injected faults may make this client fail
 				l, err := election.Current(ctx, c, "/e")
@@ -161,6 +170,7 @@ func TestElectionHasOneLeaderAndCurrentReportsIt(t *testing.T) {
 				if err := election.Resign(ctx, c, l, false, false); err != nil {
 					return err
 				}
+
 				if _, exists, _ := w.Operator.Exists(ctx, l.Node); exists {
 					w.Failf("%s still leads after it has resigned", l.ID)
 				}

@@ -39,8 +39,10 @@ func TestLockedOutWorkersHandOverTheirTasksAndRejoin(t *testing.T) {
 				}
 			})
 		}
+
 		w.AwaitFaultsOver()
 		await.Sleep(ctx, w.Duration(time.Minute))
+
 		healthy := names[:w.Between(0, 2)]
 		w.AllowOnly(ctx, "/p", healthy...)
 		submit(ctx, w, pool.Task{ID: "1"}, pool.Task{ID: "2"}, pool.Task{ID: "3"})
@@ -48,6 +50,7 @@ func TestLockedOutWorkersHandOverTheirTasksAndRejoin(t *testing.T) {
 		if unmet := hasChildren(ctx, w, "/p/tasks", 0)(); unmet != "" && len(healthy) > 0 {
 			w.Failf("%s", unmet)
 		}
+
 		w.AllowOnly(ctx, "/p", names...)
 		w.Eventually(hasChildren(ctx, w, "/p/done", 3))
 		w.Eventually(hasChildren(ctx, w, "/p/workers", 3))
@@ -74,6 +77,7 @@ func TestLockedOutWaitersLetOthersPassAndRejoin(t *testing.T) {
 		if w.Must(err); err != nil {
 			return
 		}
+
 		var names []string
 		var last *sim.Process
 		for i := range []int{2, 3, 4, 14}[w.Rand.IntN(4)] {
@@ -85,12 +89,14 @@ func TestLockedOutWaitersLetOthersPassAndRejoin(t *testing.T) {
 				}))
 			})
 		}
+
 		w.AwaitFaultsOver()
 		w.AllowOnly(ctx, "/app", last.Name)
 		w.Must(held.Release(ctx))
 		if await.Sleep(ctx, handOverTime); !last.Done() {
 			w.Failf("%s is still waiting after %v, want it to get the permit", last.Name, handOverTime)
 		}
+
 		w.AllowOnly(ctx, "/app", names...)
 	})
 }
@@ -104,6 +110,7 @@ func checkWaitersOutlastDenial(t *testing.T, path string) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		held, err := recipes.AcquirePermit(ctx, w.Operator, "/s", 1, recipes.LockOptions{})
 		w.Must(err)
+
 		for _, name := range []string{"a", "b"} {
 			w.StartClient(name, 0, func(ctx context.Context, p *sim.Process) {
 				if err := p.RunCommand(ctx, func(ctx context.Context, c *ops.Conn) error {
@@ -114,6 +121,7 @@ func checkWaitersOutlastDenial(t *testing.T, path string) {
 				}
 			})
 		}
+
 		await.Sleep(ctx, sim.SessionTimeout)
 		replaceACL(ctx, w, path, unreadableACL)
 		await.Sleep(ctx, handOverTime)
@@ -128,6 +136,7 @@ func TestReadOnlySemaphoreWaiterFailsAtFrontOfQueue(t *testing.T) {
 		w.Must(err)
 		held, err := recipes.AcquirePermit(ctx, w.Operator, "/s", 1, recipes.LockOptions{})
 		w.Must(err)
+
 		for i, want := range []error{nil, ops.ErrNoAuth} { // the first waiter already has its permit znode
 			w.StartClient(fmt.Sprint("waiter", i), 0, func(ctx context.Context, p *sim.Process) {
 				if err := p.RunCommand(ctx, func(ctx context.Context, c *ops.Conn) error {
@@ -139,6 +148,7 @@ func TestReadOnlySemaphoreWaiterFailsAtFrontOfQueue(t *testing.T) {
 			})
 			await.Sleep(ctx, sim.SessionTimeout)
 		}
+
 		replaceACL(ctx, w, "/s/leases", []wire.ACL{{Perms: wire.PermAll &^ wire.PermCreate, Scheme: "world", ID: "anyone"}})
 		w.Must(held.Release(ctx))
 	})
@@ -148,6 +158,7 @@ func TestLockedOutLockWaiterFailsOnlyWhenItsTurnHasCome(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		held, err := recipes.Acquire(ctx, w.Operator, "/l", recipes.LockOptions{})
 		w.Must(err)
+
 		var released atomic.Bool
 		w.StartClient("waiter", 0, func(ctx context.Context, p *sim.Process) {
 			err := p.RunCommand(ctx, func(ctx context.Context, c *ops.Conn) error {
@@ -158,6 +169,7 @@ func TestLockedOutLockWaiterFailsOnlyWhenItsTurnHasCome(t *testing.T) {
 				w.Failf("Acquire() = %v, want ErrNoAuth after the release", err)
 			}
 		})
+
 		await.Sleep(ctx, time.Second)
 		w.AllowOnly(ctx, "/")
 		await.Sleep(ctx, handOverTime)
@@ -170,6 +182,7 @@ func TestLockedOutRecipesKeepTheCallersSession(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		_, err := recipes.Acquire(ctx, w.Operator, "/l", recipes.LockOptions{})
 		w.Must(err)
+
 		w.StartService("worker", 0, func(ctx context.Context, p *sim.Process) {
 			w.Failf("Work() = %v, want it to keep waiting", p.WithSession(ctx, func(c *ops.Conn) error { return idleWorker(ctx, c) }))
 		})
@@ -179,6 +192,7 @@ func TestLockedOutRecipesKeepTheCallersSession(t *testing.T) {
 				return err
 			}))
 		})
+
 		await.Sleep(ctx, 2*time.Second)
 		w.AllowOnly(ctx, "/")
 		await.Sleep(ctx, 2*handOverTime)
@@ -200,6 +214,7 @@ func TestLockedOutDispatcherFinishesItsTaskFirst(t *testing.T) {
 				}})
 			})
 		})
+
 		awaitResult(ctx, w, "long", "")
 		w.Eventually(hasChildren(ctx, w, "/p/leader", 0))
 	})
@@ -218,11 +233,14 @@ func TestLockedOutShardMemberLeavesOnlyIfIdle(t *testing.T) {
 				}))
 			})
 		}
+
 		await.Sleep(ctx, sim.SessionTimeout)
 		stops.Store(0)
+
 		w.AllowOnly(ctx, "/s/members")
 		await.Sleep(ctx, handOverTime)
 		w.Eventually(hasChildren(ctx, w, "/s/members", 1))
+
 		w.AllowOnly(ctx, "/s/members", "a", "b")
 		w.Eventually(hasChildren(ctx, w, "/s/members", 2))
 		if n := stops.Load(); n != 0 {

@@ -25,9 +25,11 @@ func TestGroupMembersRejoinAfterFaults(t *testing.T) {
 				allowErrors(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error { return m.Stay(ctx, c, "/g") }))
 			})
 		}
+
 		w.Schedule(w.Duration(sim.FaultWindow), func(ctx context.Context) {
 			_ = w.Operator.Delete(ctx, "/g/member0", ops.Any) // ignore the error, because member0 may not have joined yet
 		})
+
 		w.AwaitFaultsOver()
 		w.Eventually(func() string {
 			if list, err := group.List(ctx, w.Operator, "/g", false); len(list) != n {
@@ -41,6 +43,7 @@ func TestGroupMembersRejoinAfterFaults(t *testing.T) {
 func TestEachShardKeyHasOneOwnerEvenIfAnotherClientFailsToJoin(t *testing.T) {
 	testkind.Slow(t)
 	keys := []string{"a", "b", "c"}
+
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		working, starts := map[string]holders{"a": {}, "b": {}, "c": {}}, 0
 		for i := range w.Between(1, 2) {
@@ -56,12 +59,14 @@ func TestEachShardKeyHasOneOwnerEvenIfAnotherClientFailsToJoin(t *testing.T) {
 							working[key][h] = true
 							starts++
 						})
+
 						<-ctx.Done()
 						w.WithCheckLock(func() { delete(working[key], h) })
 					}})
 				})
 			})
 		}
+
 		allAtWork := func() (unmet string) {
 			w.WithCheckLock(func() {
 				for _, key := range keys {
@@ -74,6 +79,7 @@ func TestEachShardKeyHasOneOwnerEvenIfAnotherClientFailsToJoin(t *testing.T) {
 		}
 		w.AwaitFaultsOver()
 		w.Eventually(allAtWork)
+
 		var before int
 		w.WithCheckLock(func() { before = starts })
 		w.StartClient("stranger", 0, func(ctx context.Context, p *sim.Process) {
@@ -81,6 +87,7 @@ func TestEachShardKeyHasOneOwnerEvenIfAnotherClientFailsToJoin(t *testing.T) {
 				return shard.Join(ctx, c, "/s", []string{"x"}, shard.Options{Name: p.Name, Do: func(context.Context, string, *recipes.Held) {}})
 			}), recipes.ErrBadData)
 		})
+
 		w.Wait()
 		await.Sleep(ctx, 2*time.Second)
 		w.Eventually(allAtWork)

@@ -32,6 +32,7 @@ func TestSuccessfulPopDeletesItsItemExactlyOnce(t *testing.T) {
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		l := newDeliveryLog(w)
 		w.Must(l.push(ctx, w.Operator, queue.PushOptions{}, "a", "b", "c", "d", "e", "f"))
+
 		deleted := map[string]bool{} // paths of the items whose pop reported success
 		for i := range w.Between(2, 4) {
 			w.StartClient(fmt.Sprint("popper", i), 0, func(ctx context.Context, p *sim.Process) {
@@ -61,6 +62,7 @@ func TestSuccessfulPopDeletesItsItemExactlyOnce(t *testing.T) {
 				}
 			})
 		}
+
 		w.Wait()
 		w.AwaitFaultsOver()
 		for path := range deleted {
@@ -68,6 +70,7 @@ func TestSuccessfulPopDeletesItsItemExactlyOnce(t *testing.T) {
 				w.Failf("Exists(%v) = %v, %v after a successful pop, want false", path, exists, err)
 			}
 		}
+
 		w.StartService("consumer", 0, func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0) })
 		l.awaitDelivery()
 	})
@@ -80,6 +83,7 @@ func TestPushAcrossSessionExpiryReportsItsOutcomeCorrectly(t *testing.T) {
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		l := newDeliveryLog(w)
 		w.Must(l.push(ctx, w.Operator, queue.PushOptions{ID: "first"}, "first"))
+
 		for i := range 3 {
 			w.StartClient(fmt.Sprint("pusher", i), 0, func(ctx context.Context, p *sim.Process) {
 				for j := range 4 {
@@ -92,6 +96,7 @@ func TestPushAcrossSessionExpiryReportsItsOutcomeCorrectly(t *testing.T) {
 				}
 			})
 		}
+
 		w.Wait()
 		w.AwaitFaultsOver()
 		w.StartService("consumer", 0, func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0) })

@@ -86,6 +86,7 @@ func (p *pipe) Read(b []byte) (int, error) {
 		if n > 0 || err != nil {
 			return n, err
 		}
+
 		if retry.IsZero() {
 			<-p.changed
 			continue

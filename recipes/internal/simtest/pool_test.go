@@ -60,8 +60,10 @@ func TestPoolRunsExactlyTheSubmittedTasks(t *testing.T) {
 		for i := range w.Between(1, 3) {
 			startWorker(w, fmt.Sprint("worker", i), pool.WorkerOptions{Slots: w.Between(1, 2)})
 		}
+
 		submit(ctx, w, pool.Task{ID: "used", Payload: []byte("used")})
 		submitted, rejected := []string{"used"}, []string{}
+
 		for i := range 2 {
 			w.StartClient(fmt.Sprint("submitter", i), w.Duration(10*time.Second), func(ctx context.Context, p *sim.Process) {
 				a, b := p.Name+"a", p.Name+"b"
@@ -69,6 +71,7 @@ func TestPoolRunsExactlyTheSubmittedTasks(t *testing.T) {
 				if p.Chance(0.4) {
 					batch = slices.Insert(batch, 0, pool.Task{ID: "used", Payload: []byte("another")})
 				}
+
 				err := p.WithSession(ctx, func(c *ops.Conn) error {
 					_, err := pool.Submit(maybeOneShot(ctx, p), c, "/p", batch)
 					return err
@@ -82,6 +85,7 @@ func TestPoolRunsExactlyTheSubmittedTasks(t *testing.T) {
 				})
 			})
 		}
+
 		w.Wait()
 		for _, id := range submitted {
 			awaitResult(ctx, w, id, id)
@@ -101,6 +105,7 @@ func TestPoolLosesNoTaskWhenUrgentTasksArrive(t *testing.T) {
 		for i := range w.Between(1, 3) {
 			startWorker(w, fmt.Sprint("worker", i), pool.WorkerOptions{Slots: w.Between(1, 2)})
 		}
+
 		var ids []string
 		for priority := 3; priority >= 0; priority-- {
 			for i := range 1 + 2*priority {
@@ -110,6 +115,7 @@ func TestPoolLosesNoTaskWhenUrgentTasksArrive(t *testing.T) {
 			}
 			await.Sleep(ctx, w.Duration(2*taskTime))
 		}
+
 		for _, id := range ids {
 			awaitResult(ctx, w, id, id)
 		}
@@ -131,6 +137,7 @@ func TestConcurrentSubmitDoesNotOverwritePoolSettings(t *testing.T) {
 				})
 			})
 		}
+
 		w.Wait()
 		if data, _, _ := w.Operator.Get(ctx, "/p"); initErr == nil && !strings.Contains(string(data), `"tries":1,`) {
 			w.Failf("pool settings = %s, want the single attempt that Init configured", data)
@@ -147,17 +154,20 @@ func TestPoolDistinguishesResubmittedTaskWithSameID(t *testing.T) {
 			startWorker(w, "dispatcher", pool.WorkerOptions{}),
 			startWorker(w, "worker", pool.WorkerOptions{Tags: []string{"t"}, NeverLead: true}),
 		}
+
 		oldTag := []string{"t", "t", "nobody"}[w.Rand.IntN(3)]
 		submit(ctx, w, pool.Task{ID: "job", Payload: []byte("old"), Tags: []string{oldTag}})
 		await.Sleep(ctx, w.Duration(2*time.Second))
 		w.AwaitQuiet(ctx)
 		processes[w.Rand.IntN(2)].Stall(w.Duration(3 * time.Second))
+
 		w.Logf("the operator cancels the task, deletes its result, and submits a new task with the same ID")
 		if err := pool.Cancel(ctx, w.Operator, "/p", []string{"job"}); !errors.Is(err, ops.ErrNoNode) {
 			w.Must(err)
 		}
 		results, err := pool.Wait(ctx, w.Operator, "/p", nil, 0)
 		w.Must(errors.Join(err, pool.Forget(ctx, w.Operator, "/p", results)))
+
 		submit(ctx, w, pool.Task{ID: "job", Payload: []byte("new"), Tags: []string{"t"}})
 		awaitResult(ctx, w, "job", "new")
 	})
@@ -172,10 +182,13 @@ func TestPoolKeepsWorkingAfterPayloadIsDeleted(t *testing.T) {
 		first := pool.Task{ID: "first", Payload: []byte([]string{"bad", "good"}[w.Rand.IntN(2)])}
 		submit(ctx, w, first, pool.Task{ID: "second", After: []string{"first"}})
 		w.Must(w.Operator.Delete(ctx, "/p/tasks/second", ops.Any))
+
 		startWorker(w, "worker", pool.WorkerOptions{})
 		await.Sleep(ctx, w.Duration(10*time.Second))
+
 		submit(ctx, w, pool.Task{ID: "other", Payload: []byte("other")})
 		awaitResult(ctx, w, "other", "other")
+
 		w.Eventually(func() string {
 			if s, _ := pool.Look(ctx, w.Operator, "/p"); s.Waiting+s.Ready+s.Running > 0 {
 				return fmt.Sprintf("pool status = %+v, want no unfinished tasks", s)
@@ -191,6 +204,7 @@ func TestWaitingForTaskReturnsResultOrErrorIfTaskIsCanceledAndDeleted(t *testing
 	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		submit(ctx, w, pool.Task{ID: "job"})
+
 		waiter := w.StartClient("waiter", 0, func(ctx context.Context, p *sim.Process) {
 			wait := pool.Waiter{Path: "/p"}
 			var results []pool.Result
@@ -204,8 +218,10 @@ func TestWaitingForTaskReturnsResultOrErrorIfTaskIsCanceledAndDeleted(t *testing
 				return err
 			})
 		})
+
 		awaitIdle(ctx, waiter)
 		await.Sleep(ctx, w.Duration(sim.FaultWindow))
+
 		w.Logf("the operator cancels the task, and soon forgets it")
 		w.Must(pool.Cancel(ctx, w.Operator, "/p", []string{"job"}))
 		await.Sleep(ctx, w.Duration(time.Second))

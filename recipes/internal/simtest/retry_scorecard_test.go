@@ -19,6 +19,7 @@ func TestRetryScorecard(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Unix(t, "queue workers")
 	t.Parallel()
+
 	for _, row := range scorecard {
 		for _, kind := range []string{"queue", "pool"} {
 			if row.only != "" && row.only != kind {
@@ -49,9 +50,11 @@ var scorecard = []struct {
 		k := b.start(2, healthy(1))
 		b.start(2, broken)
 		b.push(0, 80)
+
 		b.until("the broken worker is known", func() bool { return b.done.Load() >= 20 && b.backoffReports.Load() > 0 })
 		close(k.stop)
 		b.until("the healthy worker has exited", k.Done)
+
 		b.sleep(25)
 		b.atMost("dead", b.dead(), 5)
 	}},
@@ -68,6 +71,7 @@ var scorecard = []struct {
 		})
 		b.startSeveral(2, 1, broken)
 		b.push(0, 50)
+
 		b.until("the long job has started", func() bool { return k.starts.Load() >= 16 })
 		b.sleep(25)
 		b.atMost("dead", b.dead(), 5)
@@ -85,9 +89,11 @@ var scorecard = []struct {
 		b.start(2, failsOnce(0.5, func(i int) bool { return i < 100 && i%4 == 0 }))
 		b.start(2, broken)
 		b.push(100, 116)
+
 		b.until("the broken worker is known", func() bool { return b.done.Load()+b.dead() >= 16 && b.backoffReports.Load() > 0 })
 		b.push(0, 60)
 		b.finish(76)
+
 		b.atMost("dead", b.dead(), 4)
 	}},
 	{name: "hosts fail half of their jobs", run: func(b *batch) {
@@ -103,6 +109,7 @@ var scorecard = []struct {
 		b.push(0, 5000)
 		b.start(4, healthy(1))
 		b.start(4, broken)
+
 		b.sleep(60)
 		b.atMost("dead", b.dead(), 50)
 	}},
@@ -115,6 +122,7 @@ var scorecard = []struct {
 		b.push(0, 800)
 		b.start(2, healthy(2))
 		b.start(4, broken)
+
 		b.sleep(90)
 		load := b.loadDuring(30)
 		b.atMost("requests in 30 s", int64(load.Requests+load.Heartbeats+load.Pings), 500)
@@ -125,9 +133,11 @@ var scorecard = []struct {
 		b.startSeveral(2, 1, fails(0, func(i int) bool { return i < 100 }))
 		b.push(100, 104)
 		b.finish(4)
+
 		b.push(0, 3)
 		b.finish(7)
 		b.sleep(15)
+
 		b.atMost("failing workers", b.backoffReports.Load(), 0)
 	}},
 	{name: "cron job succeeds on retry", run: func(b *batch) {
@@ -173,6 +183,7 @@ var scorecard = []struct {
 			}
 			return 1, 0
 		})
+
 		b.push(0, 30)
 		b.finish(30)
 		b.atMost("dead", b.dead(), 0)
@@ -182,6 +193,7 @@ var scorecard = []struct {
 		b.push(0, 24)
 		b.startSeveral(2, 1, fails(1, func(i int) bool { return i%6 == 5 }))
 		b.start(1, broken)
+
 		b.atMost("seconds", b.until("all workers have exited", func() bool {
 			return !slices.ContainsFunc(b.workers, func(k *batchWorker) bool { return !k.Done() })
 		}), 45)
@@ -210,6 +222,7 @@ var scorecard = []struct {
 		dispatcher, k := b.start(1, healthy(1)), b.start(4, healthy(1))
 		b.push(0, 100)
 		b.sleep(6)
+
 		before := k.starts.Load()
 		dispatcher.Stall(5 * time.Second)
 		b.sleep(4)
@@ -239,9 +252,11 @@ func largeBacklog(b *batch) {
 	b.push(0, 5000)
 	b.start(4, healthy(1))
 	b.start(4, broken)
+
 	b.sleep(30)
 	early := b.failed.Load()
 	load := b.loadDuring(30)
+
 	b.atMost("failures in seconds 30 to 60", b.failed.Load()-early, 5)
 	b.atMost("writes in seconds 30 to 60", int64(load.Writes+load.Heartbeats), 350)
 	b.atLeast("done", b.done.Load(), 200)

@@ -61,6 +61,7 @@ func runSeeds(t *testing.T, faults bool, scenario Scenario) {
 	testkind.Embedded(t, "the simulator has a server of its own")
 	t.Parallel()
 	installSimulation()
+
 	count := uint64(defaultSeeds)
 	switch {
 	case os.Getenv("SIM_SEED") != "":
@@ -69,6 +70,7 @@ func runSeeds(t *testing.T, faults bool, scenario Scenario) {
 		count = shortSeeds
 	}
 	first, count := numberFromEnv(t, "SIM_SEED", 1), numberFromEnv(t, "SIM_SEEDS", count)
+
 	began, failures, seed := time.Now(), 0, first
 	for ; seed < first+count && failures < maxFailures; seed++ {
 		if report := runSeed(t, seed, count == 1, faults, scenario); report != "" {
@@ -123,6 +125,7 @@ func runSeed(t *testing.T, seed uint64, verbose, faults bool, scenario Scenario)
 
 	stream := fnv.New64()
 	_, _ = stream.Write([]byte(t.Name())) // writing to a hash cannot fail
+
 	synctest.Test(t, func(t *testing.T) {
 		w := &World{Dice: Dice{rand.New(rand.NewPCG(seed, stream.Sum64()))}, verbose: verbose}
 		w.ctx, w.stop = context.WithCancel(t.Context())

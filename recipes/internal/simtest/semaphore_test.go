@@ -25,6 +25,7 @@ func TestSemaphoreHasNoMoreHoldersThanPermits(t *testing.T) {
 					if err != nil {
 						return err
 					}
+
 					h := &holder{name: p.Name, conn: c}
 					w.WithCheckLock(func() {
 						if others := working.conflicting(w, h); len(others) >= permits {
@@ -32,6 +33,7 @@ func TestSemaphoreHasNoMoreHoldersThanPermits(t *testing.T) {
 						}
 						working[h] = true
 					})
+
 					workWhileHeld(ctx, held, p.Duration(5*time.Second))
 					w.WithCheckLock(func() { delete(working, h) })
 					_ = release(ctx, held) // if the release fails, closing the session deletes the ephemeral znodes
@@ -49,6 +51,7 @@ func TestWaitingClientDoesNotUndoReductionOfSemaphoreLimit(t *testing.T) {
 			_, err := recipes.TakePermit(ctx, w.Operator, "/s", id, 2, recipes.LockOptions{})
 			w.Must(err)
 		}
+
 		w.StartService("waiter", 0, func(ctx context.Context, p *sim.Process) {
 			request := recipes.PermitRequest{Permits: 2}
 			_ = p.RetryOnExpiry(ctx, func(c *ops.Conn) error { // blocks until the simulation finishes
@@ -62,9 +65,11 @@ func TestWaitingClientDoesNotUndoReductionOfSemaphoreLimit(t *testing.T) {
 			}
 			return ""
 		})
+
 		_, err := w.Operator.Set(ctx, "/s", []byte("1"), ops.Any)
 		w.Must(err)
 		w.Logf("the operator lowers the number to 1")
+
 		w.AwaitFaultsOver()
 		if n, _, _, _ := recipes.Permits(ctx, w.Operator, "/s"); n != 1 {
 			w.Failf("Permits() = %v after the limit was lowered, want 1", n)
@@ -87,14 +92,17 @@ func TestClientHoldsSemaphorePermitIfAndOnlyIfTakePermitSucceeded(t *testing.T) 
 				w.WithCheckLock(func() { answers[p.Name] = err })
 			})
 		}
+
 		w.Wait()
 		w.AwaitFaultsOver()
+
 		taken := map[string]bool{}
 		queue, err := recipes.Contenders(ctx, w.Operator, "/s/leases")
 		w.Must(err)
 		for _, q := range queue {
 			taken[q.Who] = strings.Contains(q.Node, "taken-")
 		}
+
 		if len(queue) > permits {
 			w.Failf("%v permits are held, want at most %v", len(queue), permits)
 		}
@@ -109,11 +117,13 @@ func TestClientHoldsSemaphorePermitIfAndOnlyIfTakePermitSucceeded(t *testing.T) 
 func TestWaiterObeysLoweredSemaphoreLimit(t *testing.T) {
 	withOneSession(t, 0, func(ctx context.Context, w *sim.World, _ *sim.Process, c *ops.Conn) {
 		createZnodes(ctx, w, []byte("2"), "/s", "/s/leases/a-lease-0000000000", "/s/leases/b-lease-0000000001")
+
 		w.Schedule(2*time.Second, func(ctx context.Context) {
 			_, err := w.Operator.Set(ctx, "/s", []byte("1"), ops.Any)
 			w.Must(err)
 		})
 		w.Schedule(3*time.Second, func(ctx context.Context) { removeTree(ctx, w, "/s/leases/a-lease-0000000000") })
+
 		request := recipes.PermitRequest{Permits: 2}
 		for attempt := range 2 {
 			if _, err := request.Acquire(ctx, c, "/s", recipes.LockOptions{Wait: 8 * time.Second}); !errors.Is(err, recipes.ErrWaitTimeout) {

@@ -292,6 +292,7 @@ func TestGoroutinesLeaveSharedConnOpenAndClean(t *testing.T) {
 // Goroutines that share a Conn push each item once, and never work on the same item at the same time.
 func TestGoroutinesShareQueueLikeSeparateClients(t *testing.T) {
 	testkind.Slow(t)
+
 	var claims atomic.Int64
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		w.AllowBursts = true // the limit is meant for one consumer
@@ -312,6 +313,7 @@ func TestGoroutinesShareQueueLikeSeparateClients(t *testing.T) {
 		consume := func(ctx context.Context, c *ops.Conn, q *queue.Queue, limit time.Duration, retry bool) {
 			ctx, cancel := context.WithTimeout(ctx, limit)
 			defer cancel()
+
 			item, err := q.NewConsumer().TryNext(ctx)
 			if err != nil {
 				return

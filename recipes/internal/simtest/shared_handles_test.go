@@ -100,6 +100,7 @@ func start(ctx context.Context, f func(context.Context) error) (stop func() erro
 
 func TestEndedItemLeavesNextClaimAlone(t *testing.T) {
 	t.Parallel()
+
 	endings := map[string]func(context.Context, service, *queue.Item){
 		"Retry": func(ctx context.Context, s service, item *queue.Item) { s.want("Retry", item.Retry(ctx, 0), nil) },
 		"unanswered Retry": func(ctx context.Context, s service, item *queue.Item) {
@@ -139,6 +140,7 @@ func TestEndedItemLeavesNextClaimAlone(t *testing.T) {
 					s.want("Done", item.Done(ctx), queue.ErrNotClaimed)
 					deliver := func(*queue.Item) error { return errors.New("the item was delivered") }
 					s.want("Deliver", openQueue(s.World, s.conn).NewConsumer().Deliver(ctx, item, 1, deliver), queue.ErrNotClaimed)
+
 					s.want("Done of the next consumer", next.Done(ctx), nil)
 				})
 			})

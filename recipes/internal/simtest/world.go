@@ -86,6 +86,7 @@ func (w *World) start(dir string) (err error) {
 	if err != nil {
 		return err
 	}
+
 	addr := w.register(&link{world: w, name: "operator", faultFree: true})
 	w.Operator, err = ops.Dial(w.ctx, ops.Config{Servers: []string{addr}, SessionTimeout: time.Hour, Auth: []ops.Auth{{Scheme: "digest", Data: []byte(super)}}})
 	w.began = time.Now()
@@ -97,8 +98,10 @@ func (w *World) shutdown() error {
 	w.stop()
 	w.clients.Wait()
 	w.services.Wait()
+
 	_ = w.Operator.Close() // the server stops anyway
 	err := w.server.Stop()
+
 	time.Sleep(time.Minute) // let the goroutines of closed sessions exit
 	for _, addr := range w.addrs {
 		links.Delete(addr)
@@ -153,9 +156,11 @@ func (w *World) newRand() *rand.Rand { return rand.New(rand.NewPCG(w.Rand.Uint64
 func (w *World) spawn(group *sync.WaitGroup, name string, after time.Duration, f func(context.Context, *Process)) *Process {
 	l := &link{world: w, name: name, latencyRand: w.newRand(), faultRand: w.newRand(), faultsLeft: maxRequestFaults}
 	p := &Process{Dice: Dice{w.newRand()}, Name: name, world: w, link: l, addr: w.register(l)}
+
 	w.mu.Lock()
 	w.processes = append(w.processes, p)
 	w.mu.Unlock()
+
 	group.Go(func() {
 		defer p.done.Store(true)
 		if await.Sleep(w.ctx, after) {
