@@ -153,9 +153,11 @@ func loseRejectedLeases(leases []*Lease, err error) {
 			leases = affected
 		}
 	}
+
 	if errors.Is(err, ops.ErrNoNode) {
 		err = ErrDeleted
 	}
+
 	for _, l := range leases {
 		l.markLost(err)
 	}

@@ -141,6 +141,7 @@ func (l *Lease) Deadline() time.Time { return time.Now().Add(l.usableTimeout - l
 func (l *Lease) Ready(ctx context.Context) error {
 	l.addWaiters(1)
 	defer l.addWaiters(-1)
+
 	for {
 		beat := l.heartbeat.nextBeat()
 		if done, err := l.tryReady(); done {

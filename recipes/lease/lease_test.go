@@ -26,6 +26,7 @@ func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 func TestActiveLeaseIsLostIfServerStopsRespondingOrZnodeIsDeleted(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
+
 	servers := clustertest.Start(t, 3)
 	for _, tc := range []struct {
 		name string
@@ -89,8 +90,10 @@ func testUnresponsiveServer(t *testing.T, h *holder) {
 	_, ok, events, err := clustertest.Dial(t, h.servers).ExistsW(t.Context(), node)
 	require.NoError(t, err, "ExistsW")
 	require.True(t, ok, "the leased znode must exist")
+
 	h.proxy.Close()
 	h.proxy.Mute()
+
 	select {
 	case ev := <-events:
 		select {
@@ -109,6 +112,7 @@ func testUnresponsiveServer(t *testing.T, h *holder) {
 func testReconnectsWithoutQuorum(t *testing.T, h *holder) {
 	l := h.keep(h.createNode(8 * time.Second))
 	h.proxy.Hold() // only handshake replies reach the client
+
 	disconnects := 0
 	for over := false; !over; {
 		changed := h.conn.Changed()
@@ -124,6 +128,7 @@ func testReconnectsWithoutQuorum(t *testing.T, h *holder) {
 			t.Fatal("timed out waiting until the lease is lost")
 		}
 	}
+
 	assertLost(t, l, lease.ErrSilent)
 	t.Logf("%d connections were cut meanwhile", disconnects)
 }
@@ -132,6 +137,7 @@ func testReconnectsWithoutQuorum(t *testing.T, h *holder) {
 func testDeletedZnode(t *testing.T, h *holder) {
 	node := h.createNode(12 * time.Second)
 	l := h.keep(node)
+
 	caught, free := h.proxy.Catch(wire.OpMulti)
 	defer free()
 	select {
@@ -139,6 +145,7 @@ func testDeletedZnode(t *testing.T, h *holder) {
 	case <-time.After(testwait.Timeout):
 		t.Fatal("timed out waiting for a heartbeat")
 	}
+
 	require.NoError(t, clustertest.Dial(t, h.servers).Delete(t.Context(), node, ops.Any))
 	free()
 	assertLost(t, l, lease.ErrDeleted)

@@ -81,16 +81,19 @@ func (s *simulatedSession) remainingOutage(write bool) time.Duration {
 func (s *simulatedSession) request(ctx context.Context, write bool) error {
 	sent := s.now()
 	await.Sleep(ctx, s.upTo(s.delay))
+
 	s.mu.Lock()
 	if s.now() >= s.to {
 		s.touches = append(s.touches, s.now())
 	}
 	s.mu.Unlock()
+
 	await.Sleep(ctx, s.upTo(s.delay))
 	if rest := s.remainingOutage(write); rest > 0 || ctx.Err() != nil {
 		await.Sleep(ctx, rest)
 		return ops.ErrOutcomeUnknown
 	}
+
 	if write {
 		s.tracker.RecordQuorumAck(sent)
 	} else {
@@ -124,11 +127,13 @@ func (*simulatedSession) Cut()                     {}
 func (s *simulatedSession) start(t *testing.T, seed uint64) *Lease {
 	timeout := s.SessionTimeout()
 	time.Sleep(s.upTo(2 * timeout))
+
 	outage := seed%3 == 0
 	if outage {
 		s.startOutage(s.upTo(timeout), false)
 		time.Sleep(s.upTo(timeout))
 	}
+
 	l := startLease(s, 0, []string{"/lock"})
 	t.Cleanup(l.Stop)
 	if seed%3 == 1 {
@@ -137,6 +142,7 @@ func (s *simulatedSession) start(t *testing.T, seed uint64) *Lease {
 	for outage && s.remainingOutage(true) > 0 && s.Steady() { // the client has not noticed the outage yet
 		time.Sleep(timeout / 100)
 	}
+
 	asked := s.now()
 	require.NoError(t, l.Ready(t.Context()), "seed %v: Ready", seed)
 	if took := s.now() - asked; !outage && took > 2*s.delay {
@@ -202,6 +208,7 @@ func TestLeaseIsReportedLostBeforeServersCanExpireSession(t *testing.T) {
 
 func TestLeasesOfASessionShareOneHeartbeat(t *testing.T) {
 	t.Parallel()
+
 	synctest.Test(t, func(t *testing.T) {
 		b := leasetime.Budget{Timeout: leasetime.DefaultTimeout}
 		s := newSimulatedSession(t, 1, b)
@@ -209,11 +216,13 @@ func TestLeasesOfASessionShareOneHeartbeat(t *testing.T) {
 		for range 50 {
 			all = append(all, startLease(s, 0, []string{"/lock"}))
 		}
+
 		time.Sleep(100 * b.HeartbeatInterval())
 		for _, l := range all {
 			l.Stop()
 		}
 		time.Sleep(100 * b.HeartbeatInterval())
+
 		assert.GreaterOrEqual(t, s.writes, 80, "writes during 100 heartbeat intervals")
 		assert.LessOrEqual(t, s.writes, 110, "writes during 100 heartbeat intervals")
 	})
@@ -234,12 +243,15 @@ func (e expiredSession) Lost() <-chan struct{}                  { return e.lost 
 // only that error makes callers retry on a new session.
 func TestWaitingForLeaseFailsIfHeartbeatFindsSessionExpired(t *testing.T) {
 	t.Parallel()
+
 	synctest.Test(t, func(t *testing.T) {
 		s := expiredSession{newSimulatedSession(t, 1, leasetime.Budget{Timeout: 4 * time.Second}), make(chan struct{})}
 		l := startLease(s, 0, []string{"/lock"})
 		defer l.Stop()
+
 		ready := make(chan error, 1)
 		go func() { ready <- l.Ready(t.Context()) }()
+
 		<-l.heartbeat.done
 		synctest.Wait()
 		close(s.lost)
@@ -275,13 +287,16 @@ func (expiredSteadySession) Steady() bool { return true }
 
 func TestLeaseOnExpiredSessionNeverBecomesUsable(t *testing.T) {
 	t.Parallel()
+
 	synctest.Test(t, func(t *testing.T) {
 		s := expiredSteadySession{expiredSession{newSimulatedSession(t, 1, leasetime.Budget{Timeout: leasetime.DefaultTimeout}), make(chan struct{})}}
 		l := startLease(s, 0, []string{"/lock"})
 		defer l.Stop()
+
 		ready := make(chan error, 1)
 		go func() { ready <- l.Ready(t.Context()) }()
 		synctest.Wait()
+
 		close(s.lost)
 		assert.ErrorIs(t, <-ready, ops.ErrSessionExpired, "Ready")
 	})
