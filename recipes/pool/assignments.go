@@ -126,12 +126,14 @@ func (s *assignmentSet) list() []*assignment {
 func (s *assignmentSet) reconcile(names []string) (fresh []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	listed := toSet(names)
 	for _, id := range names {
 		if s.byID[id] == nil {
 			fresh = append(fresh, id)
 		}
 	}
+
 	for id, j := range s.byID {
 		if listed[id] {
 			continue
@@ -141,6 +143,7 @@ func (s *assignmentSet) reconcile(names []string) (fresh []string) {
 			j.cancel()
 		}
 	}
+
 	s.pending = slices.DeleteFunc(s.pending, func(j *assignment) bool { return s.byID[j.Task] != j })
 	return fresh
 }
@@ -239,11 +242,13 @@ func (w *worker) handleUnreadablePayload(ctx context.Context, e *taskEntry, read
 	if !errors.Is(readErr, ops.ErrNoNode) {
 		return &ops.Error{Op: "get", Path: w.subpath(tasksDir, e.id), Err: readErr}
 	}
+
 	e.desc.Why = reasonPayloadDeleted
 	_, err := w.conn.Multi(ctx, append(w.markDeadOps(e, resultHeader{}, nil, nil), txn.Delete(w.descriptorPath(e))))
 	if err == nil {
 		w.warn("task %s is dead: %s", e.id, reasonPayloadDeleted)
 	}
+
 	// The task may have been canceled or moved in the meantime.
 	if failedPath(err) == w.descriptorPath(e) || failedPath(err) == w.subpath(deadDir, e.id) {
 		return nil

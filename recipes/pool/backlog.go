@@ -117,6 +117,7 @@ func (b *backlog) removeRunnable(maxTasks int, place func(*taskEntry) bool) (pla
 		if len(classes) == 0 {
 			break
 		}
+
 		next := slices.MinFunc(classes, func(x, y *taskHeap) int { return compareSchedulingOrder(x.first(), y.first()) })
 		switch e := next.first(); {
 		case !b.contains(e):

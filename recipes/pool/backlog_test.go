@@ -16,6 +16,7 @@ func viewWithBacklog(n int) (*view, *workerState) {
 	v := newView(pool{})
 	m := &workerState{name: "w.1", profile: workerProfile{Slots: 2}, assigned: map[string]bool{}}
 	v.workers[m.name] = m
+
 	for i := range n {
 		for _, e := range []*taskEntry{
 			{id: fmt.Sprint("tagged", i), desc: descriptor{Tags: []string{"gpu"}}},
@@ -27,6 +28,7 @@ func viewWithBacklog(n int) (*view, *workerState) {
 			v.backlog.byID[e.id] = e
 		}
 	}
+
 	v.backlog.byID[fmt.Sprint("chained", n-1)].desc.After = []string{"runnable1"}
 	v.backlog.reindex()
 	return v, m
@@ -35,12 +37,14 @@ func viewWithBacklog(n int) (*view, *workerState) {
 func TestDispatcherDoesNotScanEveryBlockedTaskToFindRunnableOnes(t *testing.T) {
 	t.Parallel()
 	v, _ := viewWithBacklog(1000)
+
 	var examined []string
 	v.backlog.removeRunnable(3, func(e *taskEntry) bool {
 		examined = append(examined, e.id)
 		v.chooseWorker(e)
 		return e.chosenWorker != nil
 	})
+
 	if want := []string{"tagged0", "runnable0", "runnable1", "runnable2"}; !slices.Equal(examined, want) {
 		t.Errorf("examined %v, want %v", examined, want)
 	}

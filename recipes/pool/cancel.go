@@ -33,6 +33,7 @@ func Cancel(ctx context.Context, c *ops.Conn, path string, ids []string) error {
 	if err != nil {
 		return err
 	}
+
 	if len(ids) == 1 {
 		return errors.Join(p.cancel(ctx, ids[0]))
 	}
@@ -57,6 +58,7 @@ func Cancel(ctx context.Context, c *ops.Conn, path string, ids []string) error {
 			failures = append(failures, r.err)
 		}
 	}
+
 	if len(skipped) > 0 {
 		failures = append(failures, outage, errors.New("because of this error, these tasks were not cancelled: "+strings.Join(skipped, " ")))
 	}
@@ -113,6 +115,7 @@ func CancelAll(ctx context.Context, c *ops.Conn, path string) (cancelled []strin
 	if err := p.conn.Sync(ctx, p.path); err != nil {
 		return nil, err
 	}
+
 	ids, err := p.children(ctx, tasksDir)
 	if err != nil {
 		return nil, err
@@ -135,6 +138,7 @@ func CancelAll(ctx context.Context, c *ops.Conn, path string) (cancelled []strin
 			failures = append(failures, r.err)
 		}
 	}
+
 	if outage != nil {
 		return cancelled, errors.Join(outage, errors.Join(failures...))
 	}

@@ -52,6 +52,7 @@ func CommandWithStreams(c runner.Command, placeholder string, s runner.Streams) 
 			// With this error, Work requeues the task and returns nil.
 			e.Err = errtext.New(context.Canceled, "%s", r.Why)
 		}
+
 		e.Output, e.Cut = out.bytes()
 		if line := messages.lastLine(); r.Ran && r.Code != 0 && line != "" {
 			e.Why += ": " + line

@@ -23,9 +23,11 @@ func racingPool(t *testing.T, matches func(faultproxy.Request) bool, change ...w
 		_, err := other.Multi(t.Context(), all)
 		assert.NoError(t, err, "applying the concurrent change")
 	}
+
 	_, err := Submit(t.Context(), other, "/pool", []Task{{ID: "t"}})
 	require.NoError(t, err)
 	apply(txn.Create("/pool/workers/w.1", []byte("{}")), txn.Create("/pool/given/w.1", nil))
+
 	var once sync.Once
 	proxy := faultproxy.New(t, other.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if matches(r) {
@@ -48,13 +50,16 @@ func TestListIncludesConcurrentlyAssignedTask(t *testing.T) {
 
 func TestWorkerShutdownPreservesConcurrentStatusUpdate(t *testing.T) {
 	t.Parallel()
+
 	p := racingPool(t, func(r faultproxy.Request) bool { return r.Op == wire.OpSetData },
 		ops.SetOp("/pool/workers/w.1", marshalJSON(workerProfile{Failing: true}), ops.Any))
 	w := &worker{pool: p, name: "w.1"}
 	w.assignments.init()
+
 	requested := make(chan struct{})
 	close(requested)
 	w.watchLocalDrain(t.Context(), requested)
+
 	s, err := Look(t.Context(), p.conn.Conn, p.path)
 	require.NoError(t, err, "Look")
 	assert.True(t, s.Workers[0].Drain, "the worker must be marked as draining")

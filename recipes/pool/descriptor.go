@@ -179,6 +179,7 @@ func (p pool) readStates(ctx context.Context, ids []string) (map[string]string, 
 		if len(remaining) == 0 {
 			break
 		}
+
 		found, err := p.conn.ReadAll(ctx, nodes, ops.Want{Stat: true})
 		if err != nil {
 			return nil, err

@@ -33,6 +33,7 @@ func (p pool) createDirs(ctx context.Context, missing []string) error {
 		if err != nil || len(missing) == 0 {
 			return err
 		}
+
 		var all []wire.MultiOp
 		for _, name := range missing {
 			all = append(all, txn.Create(p.subpath(name), nil))

@@ -334,6 +334,7 @@ func (d *dispatcher) rebalance(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+
 		var all []wire.MultiOp
 		for _, e := range d.planMoves(from, list) {
 			all = append(all, d.moveOps(e)...)
@@ -341,6 +342,7 @@ func (d *dispatcher) rebalance(ctx context.Context) error {
 		if len(all) == 0 {
 			continue
 		}
+
 		if err := d.commit(ctx, all); err != nil {
 			return err
 		}

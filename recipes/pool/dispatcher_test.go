@@ -18,10 +18,12 @@ import (
 // is deleted. The next dispatcher must assign each remaining task exactly once.
 func TestDispatcherCannotAssignTasksAfterLosingLeadership(t *testing.T) {
 	t.Parallel()
+
 	ctx := t.Context()
 	servers := strings.Split(clustertest.Start(t, 3), ",")
 	c := must.Get(ops.Dial(ctx, ops.Config{Servers: servers, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout}))(t)
 	defer func() { _ = c.Close() }()
+
 	_, err := Submit(ctx, c, "/pool", make([]Task, 20))
 	require.NoError(t, err)
 	p := newPool(c, "/pool")
@@ -32,6 +34,7 @@ func TestDispatcherCannotAssignTasksAfterLosingLeadership(t *testing.T) {
 			require.NoError(t, err, "Create")
 		}
 	}
+
 	elect := func() *dispatcher {
 		election := must.Get(c.Create(ctx, p.subpath(electionDir, "election-"), nil, ops.CreateOptions{Sequential: true}))(t)
 		d := newDispatcher(p, election, t.Logf, t.Logf)
@@ -39,6 +42,7 @@ func TestDispatcherCannotAssignTasksAfterLosingLeadership(t *testing.T) {
 		require.NoError(t, errors.Join(d.loadWorkers(ctx), d.refresh(ctx)))
 		return d
 	}
+
 	count := func() (open, assigned int) {
 		list := must.Get(p.unfinishedTasks(ctx))(t)
 		for _, e := range list {
@@ -51,13 +55,16 @@ func TestDispatcherCannotAssignTasksAfterLosingLeadership(t *testing.T) {
 
 	old := elect()
 	require.NoError(t, old.assign(ctx, old.planAssignments(5)))
+
 	batch := old.planAssignments(15)
 	require.NoError(t, c.Delete(ctx, old.electionNode, ops.Any))
 	assert.Len(t, batch, 15, "planned assignments")
 	assert.ErrorIs(t, old.assign(ctx, batch), errDeposed, "assign by the deposed dispatcher")
+
 	open, assigned := count()
 	assert.Equal(t, 20, open, "unfinished tasks")
 	assert.Equal(t, 5, assigned, "assigned tasks")
+
 	require.NoError(t, elect().runRound(ctx))
 	open, assigned = count()
 	assert.Equal(t, 20, open, "after the next election: unfinished tasks")

@@ -70,9 +70,11 @@ func assertAllDone(t testing.TB, ids []string, results map[string]pool.Result, l
 func TestAllTasksFinishAfterWorkerIsKilled(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	servers, log := clustertest.Start(t, 3), filepath.Join(t.TempDir(), "log")
 	c := dial(t, servers)
 	ids := submit(t, c, make([]pool.Task, 1000)...)
+
 	// The worker named victim never finishes a task, so it is certain to be running one when the test kills it.
 	const victimTimeout = 8 * time.Second
 	granted := dial(t, servers, victimTimeout).SessionTimeout()
@@ -82,6 +84,7 @@ func TestAllTasksFinishAfterWorkerIsKilled(t *testing.T) {
 		other := workerProcess{Servers: servers, Name: "w" + strconv.Itoa(i), Log: log, Took: 10 * time.Millisecond, Session: testwait.SessionTimeout, Lead: true}.start(t)
 		defer kill(other)
 	}
+
 	testwait.Until(t, "the victim runs a task", func() bool {
 		s, err := pool.Look(t.Context(), c, "/pool")
 		return err == nil && slices.ContainsFunc(s.Workers, func(w pool.WorkerStatus) bool { return w.Name == "victim" && w.Running > 0 })
@@ -90,6 +93,7 @@ func TestAllTasksFinishAfterWorkerIsKilled(t *testing.T) {
 	i := slices.IndexFunc(names, func(name string) bool { return strings.HasPrefix(name, "victim.") })
 	require.NoError(t, err, "Children")
 	require.GreaterOrEqual(t, i, 0, "index of the victim in %v", names)
+
 	gone := func(path string) <-chan time.Time {
 		at := make(chan time.Time, 1)
 		_, exists, events, err := c.ExistsW(t.Context(), path)
@@ -107,8 +111,10 @@ func TestAllTasksFinishAfterWorkerIsKilled(t *testing.T) {
 		return at
 	}
 	expiry, reassignment := gone("/pool/workers/"+names[i]), gone("/pool/given/"+names[i])
+
 	kill(victim)
 	victim = nil
+
 	results := awaitResults(t, c)
 	expiredAt, reassignedAt := awaitDeletion(t, expiry), awaitDeletion(t, reassignment)
 	t.Logf("the victim's tasks were reassigned %v after its session expired (%.4f of the session timeout)", reassignedAt.Sub(expiredAt), reassignedAt.Sub(expiredAt).Seconds()/granted.Seconds())
@@ -132,14 +138,17 @@ func awaitDeletion(t testing.TB, at <-chan time.Time) time.Time {
 func TestEveryTaskIsDoneWhileWorkersAndServersFail(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	count, seed := clustertest.EnvInt(t, "POOL_TASKS", 150), clustertest.EnvInt(t, "POOL_SEED", 1)
 	cluster, servers := clustertest.Cluster(t, 3)
 	log := filepath.Join(t.TempDir(), "log")
 	c := dial(t, servers)
+
 	list := make([]pool.Task, count)
 	for i := range list {
 		list[i].Tries = 1000 // allow many attempts, because killing a worker counts as a failed attempt of its running task
 	}
+
 	var fleet [10]*exec.Cmd
 	started := 0
 	start := func(i int) {
@@ -150,7 +159,9 @@ func TestEveryTaskIsDoneWhileWorkersAndServersFail(t *testing.T) {
 		start(i)
 		defer func() { kill(fleet[i]) }()
 	}
+
 	ids := submit(t, c, list...)
+
 	ctx, stop := context.WithCancel(t.Context())
 	var faults sync.WaitGroup
 	workerFaults, serverFaults := 0, 0
@@ -173,6 +184,7 @@ func TestEveryTaskIsDoneWhileWorkersAndServersFail(t *testing.T) {
 			await.Sleep(ctx, time.Duration(rng.IntN(1000))*time.Millisecond)
 		}
 	})
+
 	faults.Go(func() {
 		rng := rand.New(rand.NewPCG(uint64(seed), 1))
 		for ctx.Err() == nil {
@@ -181,6 +193,7 @@ func TestEveryTaskIsDoneWhileWorkersAndServersFail(t *testing.T) {
 			await.Sleep(ctx, time.Duration(500+rng.IntN(1500))*time.Millisecond)
 		}
 	})
+
 	// Stop injecting faults when 90% of the tasks have finished, because recovering from each fault takes a session
 	// timeout.
 	for end := time.Now().Add(testwait.Timeout + time.Duration(count)*200*time.Millisecond); ; await.Sleep(ctx, 5*time.Millisecond) {
@@ -193,6 +206,7 @@ func TestEveryTaskIsDoneWhileWorkersAndServersFail(t *testing.T) {
 	}
 	stop()
 	faults.Wait()
+
 	results := awaitResults(t, c)
 	t.Logf("seed %d: %d faults of workers, %d of servers", seed, workerFaults, serverFaults)
 	assertAllDone(t, ids, results, log)
@@ -214,6 +228,7 @@ func injectServerFault(ctx context.Context, t testing.TB, cluster *localcluster.
 	targets := []string{[]string{"1", "2", "3", "leader"}[rng.IntN(4)]}
 	uncanceled := context.WithoutCancel(ctx)
 	duration := time.Duration(rng.IntN(2000)) * time.Millisecond
+
 	var err error
 	switch kind := rng.IntN(3); {
 	case kind == 0:

@@ -19,6 +19,7 @@ import (
 // of the other worker.
 func TestFencingTokenComesFromTheLatestAssignment(t *testing.T) {
 	t.Parallel()
+
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	var reassignedAt atomic.Int64
 	p := faultproxy.New(t, c.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
@@ -33,6 +34,7 @@ func TestFencingTokenComesFromTheLatestAssignment(t *testing.T) {
 		}
 		return faultproxy.Fate{}
 	}})
+
 	submit(t, c, pool.Task{ID: "task"})
 	startWorker(t, p.Addr, pool.WorkerOptions{Do: func(_ context.Context, j pool.Job) pool.Ending {
 		assert.Equal(t, reassignedAt.Load(), j.Fence, "fencing token")

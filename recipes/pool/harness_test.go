@@ -62,10 +62,12 @@ type localWorker struct {
 // startWorker starts a worker on a new session. The worker runs until it is asked to stop or the test finishes.
 func startWorker(t testing.TB, servers string, opts pool.WorkerOptions) *localWorker {
 	t.Helper()
+
 	c := must.Get(connect(t.Context(), servers, testwait.SessionTimeout))(t)
 	h := &localWorker{conn: c, drain: make(chan struct{}), done: make(chan struct{})}
 	opts.Drain = h.drain
 	opts.OnMessage = func(line string) { t.Log(opts.Name + ": " + line) }
+
 	ctx, stop := context.WithCancel(context.WithoutCancel(t.Context()))
 	go func() {
 		defer close(h.done)
@@ -110,6 +112,7 @@ type workerProcess struct {
 
 func (p workerProcess) start(t testing.TB) *exec.Cmd {
 	t.Helper()
+
 	config := must.Get(json.Marshal(p))(t)
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), envWorker+"="+string(config), "GORACE=atexit_sleep_ms=0")
@@ -125,10 +128,12 @@ func workerMain() int {
 	if err := json.Unmarshal([]byte(os.Getenv(envWorker)), &p); err != nil {
 		panic(err)
 	}
+
 	log, err := os.OpenFile(p.Log, os.O_APPEND|os.O_WRONLY|os.O_CREATE, 0o600)
 	if err != nil {
 		panic(err)
 	}
+
 	do := func(ctx context.Context, j pool.Job) pool.Ending {
 		_, _ = fmt.Fprintf(log, "%s %d\n", j.Task, j.Fence)
 		select {
@@ -137,6 +142,7 @@ func workerMain() int {
 		}
 		return pool.Ending{}
 	}
+
 	ctx := context.Background()
 	for {
 		c, err := connect(ctx, p.Servers, p.Session)

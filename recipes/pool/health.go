@@ -54,6 +54,7 @@ func (v *view) eligibleFor(o descriptor) func(*workerState) bool {
 			lowestRank[s] = min(lowestRank[s], m.failureRank(o))
 		}
 	}
+
 	tries, turn := o.tries(), lowestRank[job.Trusted]
 	switch {
 	case fleet.Healthy() == 0:
@@ -61,6 +62,7 @@ func (v *view) eligibleFor(o descriptor) func(*workerState) bool {
 	case !job.Suspect.MustDecline(tries, fleet):
 		turn = min(turn, lowestRank[job.Suspect])
 	}
+
 	return func(m *workerState) bool {
 		s := m.profile.standing()
 		return m.hasTags(o) && !s.MustDecline(tries, fleet) && (m.failureRank(o) <= turn || s.MayRunOutOfTurn(tries, fleet))

@@ -43,11 +43,13 @@ func (w *worker) verifyOwnership(ctx context.Context, j *assignment) (owned bool
 	if err != nil {
 		return false, err
 	}
+
 	descNode, payload := found[0], found[1]
 	if descNode.Stat.Czxid != j.entry.stat.Czxid || (payload.Err == nil && payload.Stat.Czxid != j.payloadCzxid) {
 		w.assignments.removeAndCancel(j)
 		return false, nil
 	}
+
 	j.verifiedVersion.Store(dir.Version)
 	return true, nil
 }
@@ -74,6 +76,7 @@ func (w *worker) verifyAttempts(ctx context.Context, last *finishedAttempt, next
 			last = nil
 		}
 	}
+
 	if next != nil {
 		if owned, err := w.verifyOwnership(ctx, next); err != nil || owned {
 			return last, next, err

@@ -22,10 +22,12 @@ import (
 
 func TestSubmitRejectsDuplicateTaskIDEvenIfServerReplyIsLost(t *testing.T) {
 	t.Parallel()
+
 	s := clustertest.Start(t, 1)
 	submit(t, dial(t, s), pool.Task{ID: "used"})
 	proxy := wiretest.NewProxy(t, s)
 	c := dial(t, proxy.Addr)
+
 	proxy.CutReply(wire.OpMulti)
 	ids, err := pool.Submit(t.Context(), c, "/pool", []pool.Task{{ID: "used"}, {ID: "new"}})
 	assert.ErrorIs(t, err, ops.ErrNodeExists, "Submit with a used ID (returned IDs %v)", ids)
@@ -33,6 +35,7 @@ func TestSubmitRejectsDuplicateTaskIDEvenIfServerReplyIsLost(t *testing.T) {
 
 func TestDeletingOldTaskResultKeepsNewerResultWithSameID(t *testing.T) {
 	t.Parallel()
+
 	proxy := wiretest.NewProxy(t, clustertest.Start(t, 1))
 	c, ctx := dial(t, proxy.Addr), t.Context()
 	cancelled := func() []pool.Result {
@@ -40,9 +43,11 @@ func TestDeletingOldTaskResultKeepsNewerResultWithSameID(t *testing.T) {
 		require.NoError(t, pool.Cancel(ctx, c, "/pool", ids))
 		return []pool.Result{awaitResults(t, c)["job"]}
 	}
+
 	old := cancelled()
 	proxy.CutReply(wire.OpMulti)
 	require.NoError(t, pool.Forget(ctx, c, "/pool", old))
+
 	cancelled()
 	assert.NoError(t, pool.Forget(ctx, c, "/pool", old), "Forget")
 	assert.Len(t, awaitResults(t, c), 1, "results after the old result was deleted again")
@@ -52,8 +57,10 @@ func TestDeletingOldTaskResultKeepsNewerResultWithSameID(t *testing.T) {
 // payload. The stored result must come from the new payload.
 func TestWorkerUsesNewPayloadIfTaskIsResubmittedDuringNetworkStall(t *testing.T) {
 	t.Parallel()
+
 	s, ctx := clustertest.Start(t, 1), t.Context()
 	c, proxy := dial(t, s), wiretest.NewProxy(t, s)
+
 	started, proceed := make(chan struct{}, 2), make(chan struct{})
 	startWorker(t, s, pool.WorkerOptions{Name: "dispatcher", Do: echo})
 	startWorker(t, proxy.Addr, pool.WorkerOptions{Name: "stalled", Tags: []string{"t"}, NeverLead: true, Do: func(ctx context.Context, j pool.Job) pool.Ending {
@@ -64,8 +71,10 @@ func TestWorkerUsesNewPayloadIfTaskIsResubmittedDuringNetworkStall(t *testing.T)
 		}
 		return echo(ctx, j)
 	}})
+
 	ids := submit(t, c, pool.Task{ID: "job", Payload: []byte("old"), Tags: []string{"t"}})
 	<-started
+
 	proxy.Hold()
 	require.NoError(t, errors.Join(pool.Cancel(ctx, c, "/pool", ids), pool.Forget(ctx, c, "/pool", []pool.Result{{Task: "job", State: "dead"}})))
 	submit(t, c, pool.Task{ID: "job", Payload: []byte("new"), Tags: []string{"t"}})
@@ -73,6 +82,7 @@ func TestWorkerUsesNewPayloadIfTaskIsResubmittedDuringNetworkStall(t *testing.T)
 		s, err := pool.Look(ctx, c, "/pool")
 		return err == nil && s.Ready == 1
 	})
+
 	close(proceed)
 	proxy.Release()
 	assert.Equal(t, "new", string(awaitResults(t, c)["job"].Output), "output of the resubmitted task")
@@ -82,9 +92,11 @@ func TestWorkerUsesNewPayloadIfTaskIsResubmittedDuringNetworkStall(t *testing.T)
 // the same ID. The worker must not store the old result for the new task.
 func TestResubmittedTaskDoesNotGetResultOfOldTaskWithSameID(t *testing.T) {
 	t.Parallel()
+
 	s, ctx := clustertest.Start(t, 1), t.Context()
 	c, proxy := dial(t, s), wiretest.NewProxy(t, s)
 	startWorker(t, s, pool.WorkerOptions{Name: "dispatcher", Do: echo})
+
 	// Replies are held only once the result is sent, because the worker may have to read an ACL first.
 	hold := sync.OnceFunc(proxy.Hold)
 	front := faultproxy.New(t, proxy.Addr, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
@@ -94,13 +106,16 @@ func TestResubmittedTaskDoesNotGetResultOfOldTaskWithSameID(t *testing.T) {
 		return faultproxy.Fate{}
 	}})
 	startWorker(t, front.Addr, pool.WorkerOptions{Name: "cut", Tags: []string{"t"}, NeverLead: true, Do: echo})
+
 	submit(t, c, pool.Task{ID: "job", Payload: []byte("old"), Tags: []string{"t"}})
 	require.NoError(t, pool.Forget(ctx, c, "/pool", []pool.Result{awaitResults(t, c)["job"]}))
+
 	submit(t, c, pool.Task{ID: "job", Payload: []byte("new"), Tags: []string{"t"}})
 	testwait.Until(t, "the worker has the new task", func() bool {
 		s, err := pool.Look(ctx, c, "/pool")
 		return err == nil && s.Ready == 1
 	})
+
 	proxy.Sever()
 	proxy.Release()
 	assert.Equal(t, "new", string(awaitResults(t, c)["job"].Output), "output of the resubmitted task")
@@ -108,15 +123,18 @@ func TestResubmittedTaskDoesNotGetResultOfOldTaskWithSameID(t *testing.T) {
 
 func TestTaskWithDeletedPayloadFailsAndCannotBeRequeued(t *testing.T) {
 	t.Parallel()
+
 	s, ctx := clustertest.Start(t, 1), t.Context()
 	c := dial(t, s)
 	submit(t, c, pool.Task{ID: "bad"}, pool.Task{ID: "after", After: []string{"bad"}}, pool.Task{ID: "alone"})
 	require.NoError(t, errors.Join(c.Delete(ctx, "/pool/tasks/after", ops.Any), c.Delete(ctx, "/pool/tasks/alone", ops.Any), pool.Cancel(ctx, c, "/pool", []string{"bad"})))
+
 	startWorker(t, s, pool.WorkerOptions{Do: echo})
 	testwait.Until(t, "all three tasks are dead", func() bool {
 		s, err := pool.Look(ctx, c, "/pool")
 		return err == nil && s.Dead == 3
 	})
+
 	_, err := pool.Revive(ctx, c, "/pool", []string{"alone"})
 	assert.ErrorIs(t, err, recipes.ErrBadData, "Revive of a task without a payload")
 }

@@ -33,9 +33,11 @@ func (w *worker) callDo(ctx context.Context, j Job) (e Ending, started bool) {
 	call := &doCall{task: ctx, limit: w.Limit, backlog: &w.slots.Backlog}
 	ctx, cancel := await.WithOptionalTimeout(context.WithValue(ctx, doCallKey{}, call), w.Limit, errLimit)
 	defer cancel()
+
 	slot, release := w.slots.Acquire()
 	defer release()
 	j.Slot = slot
+
 	e = w.Do(ctx, j)
 	if ctx.Err() != nil && e.Code != 0 && call.commands.Load() != 1 {
 		timedOut := job.TimedOut(w.Limit)
@@ -51,6 +53,7 @@ func runAttempt(ctx context.Context, try job.Attempt) job.Result {
 	if !ok || (ctx.Err() != nil && call.commands.Load() == 0) || call.commands.Add(1) > 1 {
 		return try.Run(ctx)
 	}
+
 	unlimited, cancel := context.WithCancelCause(call.task)
 	defer cancel(nil)
 	defer context.AfterFunc(ctx, func() { // a function that wraps Command may cancel ctx for its own reasons
@@ -58,6 +61,7 @@ func runAttempt(ctx context.Context, try job.Attempt) job.Result {
 			cancel(cause)
 		}
 	})()
+
 	try.Limit, try.Backlog = call.limit, call.backlog
 	r := try.Run(unlimited)
 	call.notStarted.Store(r.NoStart)

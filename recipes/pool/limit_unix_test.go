@@ -19,6 +19,7 @@ import (
 // The context of Do expires before the command starts if the worker has to wait for a process.
 func TestLimitCountsFromTheStartOfTheCommand(t *testing.T) {
 	t.Parallel()
+
 	for name, test := range map[string]struct {
 		cause       error // cancels the context of Do just before the command starts
 		limit       time.Duration
@@ -39,6 +40,7 @@ func TestLimitCountsFromTheStartOfTheCommand(t *testing.T) {
 			}
 			return Command(cmd)(ctx, j)
 		}
+
 		e, _ := w.callDo(t.Context(), Job{})
 		assert.Equal(t, test.want, e.Why, "%s: failure reason", name)
 	}
@@ -46,6 +48,7 @@ func TestLimitCountsFromTheStartOfTheCommand(t *testing.T) {
 
 func TestLaterCommandsOfATaskShareItsLimit(t *testing.T) {
 	t.Parallel()
+
 	w := &worker{WorkerOptions: WorkerOptions{Limit: time.Hour}}
 	w.Do = func(ctx context.Context, j Job) Ending {
 		ctx, cancel := context.WithCancelCause(ctx)
@@ -53,12 +56,14 @@ func TestLaterCommandsOfATaskShareItsLimit(t *testing.T) {
 		cmd := runner.Command{Argv: []string{"true"}, IgnoreSignals: true, NoGuard: true}
 		Command(cmd)(ctx, j)
 		Command(cmd)(ctx, j)
+
 		cmd.OnStart = func() func(bool, error) {
 			cancel(errLimit)
 			return func(bool, error) {}
 		}
 		return Command(cmd)(ctx, j)
 	}
+
 	e, _ := w.callDo(t.Context(), Job{})
 	assert.NotZero(t, e.Code, "exit code of the third command, which starts after the timeout")
 }
@@ -70,8 +75,10 @@ func (expiringLease) Deadline() time.Time { return time.Now() }
 
 func TestTaskThatTheLeaseKeepsFromStartingUsesNoAttempt(t *testing.T) {
 	t.Parallel()
+
 	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
 	must.Get(Submit(ctx, c, "/pool", []Task{{Tries: 1}}))(t)
+
 	calls := 0
 	require.NoError(t, Work(ctx, c, "/pool", WorkerOptions{UntilEmpty: true, Do: func(ctx context.Context, j Job) Ending {
 		if calls++; calls > 1 {
@@ -80,5 +87,6 @@ func TestTaskThatTheLeaseKeepsFromStartingUsesNoAttempt(t *testing.T) {
 		cmd := runner.Command{Argv: []string{"true"}, IgnoreSignals: true, NoGuard: true}
 		return Ending{Code: runAttempt(ctx, job.Attempt{Command: cmd, Lease: expiringLease{j.Lease}}).Code}
 	}}))
+
 	assert.Equal(t, 2, calls, "calls to Do for one prevented start and one failure")
 }

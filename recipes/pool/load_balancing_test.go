@@ -58,6 +58,7 @@ func (g *taskGate) startWorker(t testing.TB, servers, name string, slots int) *l
 func TestTasksAreSpreadEvenlyAcrossWorkers(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	const workers, slots, rounds = 5, 2, 15
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
@@ -65,6 +66,7 @@ func TestTasksAreSpreadEvenlyAcrossWorkers(t *testing.T) {
 	for i := range workers {
 		g.startWorker(t, servers, "w"+strconv.Itoa(i), slots)
 	}
+
 	submit(t, c, make([]pool.Task, workers*slots*rounds)...)
 	share := make(map[string]int)
 	for round := range rounds {
@@ -75,6 +77,7 @@ func TestTasksAreSpreadEvenlyAcrossWorkers(t *testing.T) {
 			g.ends <- struct{}{}
 		}
 	}
+
 	largest := 0
 	for _, n := range share {
 		largest = max(largest, n)
@@ -100,18 +103,22 @@ func receive(t testing.TB, from <-chan string, condition string) string {
 // has not started. Running tasks must stay with their worker, even when the pool elects a new leader.
 func TestNewWorkerTakesOverUnstartedTasksFromBusyWorker(t *testing.T) {
 	t.Parallel()
+
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
 	g := newTaskGate()
+
 	submit(t, c, make([]pool.Task, 5)...)
 	first := g.startWorker(t, servers, "first", 2)
 	for range 2 {
 		receive(t, g.started, "the first worker starts a task")
 	}
+
 	g.startWorker(t, servers, "second", 3)
 	for range 3 {
 		assert.Equal(t, "second", receive(t, g.started, "the second worker starts a task"), "worker that started the task")
 	}
+
 	held := first.conn
 	names, _, err := held.Children(t.Context(), "/pool/leader")
 	require.NoError(t, err, "Children")
@@ -120,6 +127,7 @@ func TestNewWorkerTakesOverUnstartedTasksFromBusyWorker(t *testing.T) {
 			require.NoError(t, held.DeleteSurely(t.Context(), "/pool/leader/"+name))
 		}
 	}
+
 	for range 5 {
 		g.ends <- struct{}{}
 	}
@@ -134,21 +142,26 @@ func TestNewWorkerTakesOverUnstartedTasksFromBusyWorker(t *testing.T) {
 // queue. In the meantime, the same process must be able to start another worker with the same name.
 func TestGracefulWorkerShutdownRequeuesUnstartedTasks(t *testing.T) {
 	t.Parallel()
+
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
 	g := newTaskGate()
+
 	submit(t, c, make([]pool.Task, 3)...)
 	first := g.startWorker(t, servers, "w", 1)
 	receive(t, g.started, "the first worker starts a task")
+
 	first.once.Do(func() { close(first.drain) })
 	testwait.Until(t, "the unstarted tasks are requeued", func() bool {
 		s, err := pool.Look(t.Context(), c, "/pool")
 		return err == nil && s.Waiting == 2 && s.Running == 1
 	})
+
 	g.startWorker(t, servers, "w", 2)
 	for range 2 {
 		receive(t, g.started, "the second worker starts a task")
 	}
+
 	for range 3 {
 		g.ends <- struct{}{}
 	}

@@ -73,6 +73,7 @@ func (p pool) workersNamed(ctx context.Context, names []string) ([]string, error
 	if err != nil || len(names) == 0 {
 		return all, err
 	}
+
 	var chosen []string
 	for _, name := range names {
 		i := slices.IndexFunc(all, func(w string) bool { return w == name || recipelayout.WorkerName(w) == name })
@@ -102,10 +103,12 @@ func (p pool) updateProfile(ctx context.Context, name string, change func(*worke
 		if err != nil {
 			return err
 		}
+
 		var profile workerProfile
 		if err := json.Unmarshal(data, &profile); err != nil {
 			return err
 		}
+
 		change(&profile)
 		if _, err := p.conn.Set(ctx, node, marshalJSON(profile), stat.Version); !errors.Is(err, ops.ErrBadVersion) {
 			return err

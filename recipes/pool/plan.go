@@ -42,6 +42,7 @@ func (v *view) chooseWorkerBy(e *taskEntry, capacity func(*workerState) int) {
 			e.chosenWorker = m
 		}
 	}
+
 	if e.chosenWorker != nil {
 		e.chosenWorker.assigned[e.id] = true
 		e.chosenWorker.cacheDescriptor(&taskEntry{id: e.id, worker: e.chosenWorker.name, desc: e.desc})
@@ -93,6 +94,7 @@ func (v *view) dropFinishedDependencies(ctx context.Context) (unrunnable []*task
 			}
 		}
 	}
+
 	states, err := v.readStates(ctx, sortedKeys(unknown))
 	if err != nil {
 		return nil, err
@@ -106,6 +108,7 @@ func (v *view) dropFinishedDependencies(ctx context.Context) (unrunnable []*task
 	for _, e := range blocked {
 		e.desc.After = slices.DeleteFunc(e.desc.After, func(dep string) bool { return states[dep] == doneDir })
 		v.backlog.index(e, time.Now())
+
 		i := slices.IndexFunc(e.desc.After, func(dep string) bool { return unknown[dep] && states[dep] != tasksDir })
 		if i >= 0 {
 			dep := e.desc.After[i]
@@ -148,6 +151,7 @@ func (v *view) overloadedWorkers() []*workerState {
 	if !idle {
 		return nil
 	}
+
 	slices.SortFunc(full, func(a, b *workerState) int {
 		if b.isLessLoaded(a) {
 			return -1
@@ -162,6 +166,7 @@ func (v *view) overloadedWorkers() []*workerState {
 func (v *view) planMoves(from *workerState, assignedTasks []*taskEntry) []*taskEntry {
 	// Sort the least urgent tasks first.
 	slices.SortFunc(assignedTasks, func(a, b *taskEntry) int { return compareSchedulingOrder(b, a) })
+
 	var moved []*taskEntry
 	for _, e := range assignedTasks {
 		if e.started() || len(from.assigned) <= from.profile.Slots {

@@ -20,8 +20,10 @@ import (
 
 func TestPoolCompletesEveryTaskOnce(t *testing.T) {
 	t.Parallel()
+
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
+
 	var list []pool.Task
 	for i := range 250 {
 		list = append(list, pool.Task{Payload: fmt.Appendf(nil, "payload %d", i)})
@@ -29,9 +31,11 @@ func TestPoolCompletesEveryTaskOnce(t *testing.T) {
 	ids := submit(t, c, list...)
 	require.Len(t, ids, len(list), "IDs returned by Submit")
 	require.IsNonDecreasing(t, ids, "IDs returned by Submit")
+
 	for i := range 3 {
 		startWorker(t, servers, pool.WorkerOptions{Name: fmt.Sprint("w", i), Slots: 2, NeverLead: i == 0, Do: echo})
 	}
+
 	results := awaitResults(t, c)
 	for i, id := range ids {
 		r := results[id]
@@ -57,21 +61,26 @@ func (o *startOrder) do(_ context.Context, job pool.Job) pool.Ending {
 
 func TestTasksStartInPriorityAndDependencyOrder(t *testing.T) {
 	t.Parallel()
+
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
 	submit(t, c, pool.Task{ID: "last", After: []string{"b", "c"}, Priority: 0}, pool.Task{ID: "c", Priority: 5, After: []string{"b"}}, pool.Task{ID: "b", Priority: 9})
 	submit(t, c, pool.Task{ID: "first", Priority: 1})
 	submit(t, c, pool.Task{ID: "d", Priority: 9, After: []string{"last"}})
+
 	var j startOrder
 	startWorker(t, servers, pool.WorkerOptions{Do: j.do})
 	awaitResults(t, c)
+
 	assert.Equal(t, []string{"first", "b", "c", "last", "d"}, j.ids, "order in which the tasks started")
 }
 
 func TestSubmitRejectsInvalidTasks(t *testing.T) {
 	t.Parallel()
+
 	c := dial(t, clustertest.Start(t, 3))
 	submit(t, c, pool.Task{ID: "there"})
+
 	for i, test := range []struct {
 		list []pool.Task
 		want error
@@ -99,9 +108,11 @@ func TestSubmitRejectsInvalidTasks(t *testing.T) {
 // limit. Any other failure uses up one attempt. When a task fails permanently, so do the tasks that depend on it.
 func TestExitCodeDeterminesWhetherTaskIsRetried(t *testing.T) {
 	t.Parallel()
+
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
 	submit(t, c, pool.Task{ID: "bad", Tries: 2, Payload: []byte("x")}, pool.Task{ID: "hopeless"}, pool.Task{ID: "later"}, pool.Task{ID: "after", After: []string{"bad"}})
+
 	var mu sync.Mutex
 	tries, repaired := make(map[string]int), false
 	startWorker(t, servers, pool.WorkerOptions{Do: func(_ context.Context, j pool.Job) pool.Ending {
@@ -120,6 +131,7 @@ func TestExitCodeDeterminesWhetherTaskIsRetried(t *testing.T) {
 		}
 		return pool.Ending{}
 	}})
+
 	results := awaitResults(t, c)
 	for id, want := range map[string]string{
 		"bad": "dead 3 2 exit code 3 oh", "hopeless": "dead 65 1 no such thing ", "later": "done 0 1  ", "after": "dead 0 0 it needs bad, which is dead ",
@@ -127,15 +139,18 @@ func TestExitCodeDeterminesWhetherTaskIsRetried(t *testing.T) {
 		r := results[id]
 		assert.Equal(t, want+"\n", fmt.Sprintln(r.State, r.Code, r.Tries, r.Why, string(r.Output)), "state, exit code, attempts, reason and output of task %v", id)
 	}
+
 	mu.Lock()
 	assert.Equal(t, 2, tries["bad"], "runs of the failing task")
 	assert.Equal(t, 3, tries["later"], "runs of the postponed task")
 	assert.Zero(t, tries["after"], "runs of the dependent task")
 	repaired = true
 	mu.Unlock()
+
 	ids, err := pool.Revive(t.Context(), c, "/pool", nil)
 	require.NoError(t, err, "Revive")
 	require.Len(t, ids, 3, "revived tasks")
+
 	results = awaitResults(t, c)
 	r := results["bad"]
 	assert.Equal(t, "done", r.State, "after Revive: state")
@@ -145,9 +160,11 @@ func TestExitCodeDeterminesWhetherTaskIsRetried(t *testing.T) {
 
 func TestTaskThatCrashesWorkersEventuallyFails(t *testing.T) {
 	t.Parallel()
+
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
 	submit(t, c, pool.Task{ID: "killer", Tries: 3}, pool.Task{ID: "innocent"})
+
 	for range 4 {
 		var h *localWorker
 		ready := make(chan struct{})
@@ -161,6 +178,7 @@ func TestTaskThatCrashesWorkersEventuallyFails(t *testing.T) {
 		}})
 		close(ready)
 	}
+
 	results := awaitResults(t, c)
 	r := results["killer"]
 	assert.Equal(t, "dead", r.State, "task that crashes its workers: state")
@@ -171,9 +189,11 @@ func TestTaskThatCrashesWorkersEventuallyFails(t *testing.T) {
 
 func TestCancelStopsRunningAndWaitingTasks(t *testing.T) {
 	t.Parallel()
+
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
 	submit(t, c, pool.Task{ID: "runs"}, pool.Task{ID: "waits", Tags: []string{"nobody"}})
+
 	started, canceled := make(chan struct{}), make(chan struct{})
 	startWorker(t, servers, pool.WorkerOptions{Do: func(ctx context.Context, _ pool.Job) pool.Ending {
 		close(started)
@@ -182,8 +202,10 @@ func TestCancelStopsRunningAndWaitingTasks(t *testing.T) {
 		return pool.Ending{}
 	}})
 	<-started
+
 	require.NoError(t, pool.Cancel(t.Context(), c, "/pool", []string{"runs", "waits"}))
 	<-canceled
+
 	assert.ErrorIs(t, pool.Cancel(t.Context(), c, "/pool", []string{"runs"}), ops.ErrNoNode, "second Cancel")
 	for id, r := range awaitResults(t, c) {
 		assert.Equal(t, "dead", r.State, "task %v: state", id)

@@ -80,11 +80,13 @@ func (v *view) queuedTasks() (all []*taskEntry) {
 			unstarted[m] = append(unstarted[m], known)
 		}
 	})
+
 	for m, list := range unstarted {
 		slices.SortFunc(list, compareSchedulingOrder)
 		aboutToStart := max(m.profile.Slots-(len(m.assigned)-len(list)), 0)
 		all = append(all, list[aboutToStart:]...)
 	}
+
 	slices.SortFunc(all, compareSchedulingOrder)
 	return all
 }
@@ -200,6 +202,7 @@ func (d *dispatcher) fixPriorityInversions(ctx context.Context) (found bool, err
 	if first > last {
 		return false, nil
 	}
+
 	waiting := d.cutoffsFor(d.backlog.firstOfEachClass())
 	for _, priority := range waiting {
 		first, last = min(first, priority), max(last, priority)
@@ -207,9 +210,11 @@ func (d *dispatcher) fixPriorityInversions(ctx context.Context) (found bool, err
 	if first == last {
 		return false, nil
 	}
+
 	if err := d.readQueuedDescriptors(ctx); err != nil {
 		return false, err
 	}
+
 	leaving := d.planPriorityMoves(waiting)
 	for from, list := range leaving {
 		for batch := range slices.Chunk(list, assignBatchSize) {
@@ -228,11 +233,13 @@ func (d *dispatcher) moveQueued(ctx context.Context, from *workerState, list []*
 	for _, e := range list {
 		all = append(all, d.moveOps(e)...)
 	}
+
 	err := d.commit(ctx, all)
 	changed := errors.Is(err, ops.ErrBadVersion) || errors.Is(err, ops.ErrNoNode)
 	if !changed || !slices.ContainsFunc(list, func(e *taskEntry) bool { return d.descriptorPath(e) == failedPath(err) }) {
 		return err
 	}
+
 	from.assignedCache.stale.Store(true)
 	for _, e := range list {
 		if e.chosenWorker != nil {

@@ -71,6 +71,7 @@ func parseResult(path string, f ops.Found) (Result, error) {
 	if err := json.Unmarshal(head, &e); err != nil || !found || e.Payload < 0 || e.Payload > len(body) {
 		return Result{}, errtext.New(recipes.ErrBadData, "%s is not the result of a task", path)
 	}
+
 	r := Result{
 		Task: ops.Base(path), State: ops.Base(ops.Parent(path)), Code: e.Code, Tries: e.Order.Failed, Worker: recipelayout.WorkerName(e.Worker),
 		Ended: f.Stat.Created(), Took: e.Took, Cut: e.Cut, Output: body[e.Payload:], Payload: body[:e.Payload], desc: e.Order,
@@ -173,6 +174,7 @@ func (p pool) deleteResults(ctx context.Context, batch []Result) error {
 	if err != nil {
 		return err
 	}
+
 	var all []wire.MultiOp
 	seen := make(map[string]bool)
 	for i, f := range found {
@@ -181,6 +183,7 @@ func (p pool) deleteResults(ctx context.Context, batch []Result) error {
 			all, seen[nodes[i]] = append(all, txn.Delete(nodes[i])), true
 		}
 	}
+
 	if len(all) > 0 {
 		_, err = p.conn.Multi(ctx, all)
 	}

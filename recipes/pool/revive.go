@@ -70,6 +70,7 @@ func selectTasksToRevive(results []Result, requested, revived map[string]bool) (
 		stillDead[r.Task] = &results[i]
 		list[i] = Task{ID: r.Task, After: r.desc.After}
 	}
+
 	list, err := sortByDependencies(list)
 	if err != nil {
 		return nil, err

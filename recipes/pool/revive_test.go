@@ -30,6 +30,7 @@ func failFirstRun() func(context.Context, pool.Job) pool.Ending {
 
 func TestRequeuingFailedTaskRequeuesTasksThatDependOnIt(t *testing.T) {
 	t.Parallel()
+
 	e := clustertest.New(t)
 	c := e.Connect()
 	submit(t, c,
@@ -42,12 +43,14 @@ func TestRequeuingFailedTaskRequeuesTasksThatDependOnIt(t *testing.T) {
 	)
 	require.NoError(t, pool.Cancel(t.Context(), c, "/pool", []string{"cancelled"}))
 	startWorker(t, e.Servers(), pool.WorkerOptions{Name: "w", Slots: 1, Do: failFirstRun()})
+
 	for _, want := range [][]string{{"a", "child", "grandchild"}, {"b", "both"}} {
 		awaitResults(t, c)
 		got, err := pool.Revive(t.Context(), c, "/pool", want[:1])
 		require.NoError(t, err, "Revive")
 		require.Equal(t, want, got, "revived tasks")
 	}
+
 	for id, r := range awaitResults(t, c) {
 		assert.Equal(t, id == "cancelled", r.State == "dead", "only the canceled task may stay dead; %v is %v (%v)", id, r.State, r.Why)
 	}
@@ -57,14 +60,17 @@ func TestRequeuingFailedTaskRequeuesTasksThatDependOnIt(t *testing.T) {
 func TestDependentTasksFinishAfterPrerequisiteIsRequeued(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	e := clustertest.New(t)
 	c := e.Connect()
 	submit(t, c, pool.Task{ID: "a", Payload: []byte("fail")})
 	submit(t, c, slices.Repeat([]pool.Task{{After: []string{"a"}}}, 100)...)
 	startWorker(t, e.Servers(), pool.WorkerOptions{Name: "w", Slots: 1, Do: failFirstRun()})
+
 	halting := pool.Waiter{Path: "/pool", Halt: true}
 	_, err := halting.Wait(t.Context(), c, testwait.Timeout)
 	require.NoError(t, err, "Wait")
+
 	_, err = pool.Revive(t.Context(), c, "/pool", []string{"a"})
 	require.NoError(t, err, "Revive")
 	for id, r := range awaitResults(t, c) {

@@ -215,6 +215,7 @@ func (w *worker) wasApplied(ctx context.Context, last *finishedAttempt, next *as
 func (w *worker) runLeased(ctx context.Context, stop context.CancelCauseFunc, j *assignment) *finishedAttempt {
 	held := lease.Keep(w.conn.Conn, w.subpath(workersDir, w.name), w.Grace)
 	j.Lease = held
+
 	taskDone := make(chan struct{})
 	var watch sync.WaitGroup
 	watch.Go(func() { // exits when the task finishes
@@ -226,10 +227,12 @@ func (w *worker) runLeased(ctx context.Context, stop context.CancelCauseFunc, j 
 			stop(sessionLostError(err))
 		}
 	})
+
 	var last *finishedAttempt
 	if held.Ready(ctx) == nil {
 		last = w.runTask(ctx, j)
 	}
+
 	held.Stop()
 	close(taskDone)
 	watch.Wait()

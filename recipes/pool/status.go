@@ -64,10 +64,12 @@ func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 	if s.Leader, err = p.dispatcherName(ctx); err != nil {
 		return Status{}, err
 	}
+
 	names, err := p.children(ctx, workersDir)
 	if err != nil {
 		return Status{}, err
 	}
+
 	list, err := p.listAssigned(ctx)
 	if err == nil {
 		list, err = p.readDescriptors(ctx, list)
@@ -75,6 +77,7 @@ func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 	if err != nil {
 		return Status{}, err
 	}
+
 	running, ready := make(map[string]int), make(map[string]int)
 	for _, e := range list {
 		if e.started() {
@@ -85,6 +88,7 @@ func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 			s.Ready++
 		}
 	}
+
 	found, err := c.ReadAll(ctx, p.subpaths(workersDir, names), ops.Want{Data: true})
 	s.Workers = []WorkerStatus{}
 	for i, f := range found {

@@ -28,6 +28,7 @@ func (w *worker) stepAsideIfLockedOut(ctx context.Context, denial error, parents
 	if !session.IsOwnedByProgram(ctx) || len(w.assignments.list()) > 0 || !errors.Is(access.Check(ctx, w.conn.Conn), ops.ErrNoAuth) {
 		return
 	}
+
 	var awaited []string
 	if task := w.awaitedTask.Load(); task != nil {
 		awaited = append(awaited, *task)
@@ -42,6 +43,7 @@ func (w *worker) awaitProcesses(ctx context.Context) (rejoin bool, err error) {
 	var helpers sync.WaitGroup
 	defer helpers.Wait()
 	defer stop(nil)
+
 	w.beginDrain = stop
 	w.assignments.reconcile(nil)
 	helpers.Go(func() { // both helpers exit when waiting is canceled
@@ -50,6 +52,7 @@ func (w *worker) awaitProcesses(ctx context.Context) (rejoin bool, err error) {
 	if !w.NeverLead {
 		helpers.Go(func() { w.campaign(waiting) })
 	}
+
 	rejoin = job.AwaitProcesses(waiting, w.Drain, func(ctx context.Context) bool {
 		if !w.UntilEmpty {
 			return false

@@ -95,6 +95,7 @@ func (s *Submitter) Submit(ctx context.Context, c *ops.Conn, path string, list [
 		for i, t := range part {
 			writes[i] = p.submitOps(t, idPrefix, settings)
 		}
+
 		for len(part) > 0 {
 			n := p.conn.BatchLength(ctx, writes)
 			if err := p.commitBatch(ctx, part[:n], slices.Concat(writes[:n]...)); err != nil {
@@ -177,6 +178,7 @@ func sortByDependencies(list []Task) ([]Task, error) {
 				}
 			}
 		}
+
 		chain = chain[:len(chain)-1]
 		state[i] = visited
 		sorted = append(sorted, t)
@@ -198,6 +200,7 @@ func (p pool) checkDependencies(ctx context.Context, list []Task) error {
 	for _, t := range list {
 		own[t.ID] = true
 	}
+
 	for _, t := range list {
 		for _, dep := range t.After {
 			if strings.Contains(dep, "/") || ops.CheckPath("/"+dep) != nil {

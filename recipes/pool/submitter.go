@@ -26,11 +26,13 @@ func (s *Submitter) warnOfLimits(path string, unfinished int, extra []Task) {
 	if s.OnMessage == nil {
 		return
 	}
+
 	if unfinished+len(extra) > taskCountThreshold && !s.warnedOfCount {
 		s.warnedOfCount = true
 		s.OnMessage(fmt.Sprintf("%s will have more than %d unfinished tasks, which makes ZooKeeper slow for all clients; "+
 			"submit them in parts, or put more work into each task", path, taskCountThreshold))
 	}
+
 	if !s.warnedOfSize && slices.ContainsFunc(extra, func(t Task) bool { return len(t.Payload) > payloadSizeThreshold }) {
 		s.warnedOfSize = true
 		s.OnMessage(fmt.Sprintf("%s will contain a payload of more than %d kB, which makes ZooKeeper slow for all clients; "+

@@ -12,9 +12,11 @@ import (
 
 func TestSubmitWarnsOnlyOnceAboutLargePayloadsOrTooManyTasks(t *testing.T) {
 	t.Parallel()
+
 	c := clustertest.Dial(t, clustertest.Start(t, 3))
 	var warnings []string
 	s := Submitter{OnMessage: func(line string) { warnings = append(warnings, line) }}
+
 	for _, step := range []struct {
 		tasks []Task
 		want  string
@@ -32,8 +34,10 @@ func TestSubmitWarnsOnlyOnceAboutLargePayloadsOrTooManyTasks(t *testing.T) {
 			assert.Contains(t, got, step.want, "warnings")
 		}
 	}
+
 	s.warnOfLimits("/pool", 3, make([]Task, taskCountThreshold-3))
 	assert.Empty(t, warnings, "warnings with exactly the maximum number of tasks")
+
 	// Submit enough tasks to trigger the warning about too many tasks; the pool already has three. The first task
 	// reuses an existing ID, so Submit fails after the warning instead of creating thousands of znodes.
 	many := make([]Task, taskCountThreshold-2)
@@ -42,6 +46,7 @@ func TestSubmitWarnsOnlyOnceAboutLargePayloadsOrTooManyTasks(t *testing.T) {
 		_, err := s.Submit(t.Context(), c, "/pool", many)
 		require.Error(t, err, "Submit with a duplicate ID")
 	}
+
 	require.Len(t, warnings, 1, "warnings above the task limit")
 	assert.Contains(t, warnings[0], "more than 10000 unfinished tasks", "warnings above the task limit")
 }

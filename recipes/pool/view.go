@@ -219,6 +219,7 @@ func (v *view) findMissedEvents(ctx context.Context) {
 	for name, m := range v.workers {
 		lists[v.subpath(assignedDir, name)] = &m.assignedCache
 	}
+
 	for path, s := range lists {
 		// Compare the child count too, because ClickHouse Keeper does not update pzxid when a child is
 		// deleted.
@@ -321,6 +322,7 @@ func (v *view) readWaitingTasks(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	err = v.updateBacklog(ctx, names)
 	v.backlog.reindex()
 	if err != nil {
@@ -341,12 +343,14 @@ func (v *view) updateBacklog(ctx context.Context, names []string) error {
 			return err
 		}
 	}
+
 	maps.DeleteFunc(v.backlog.byID, func(id string, _ *taskEntry) bool { return !listed[id] })
 	for _, id := range names {
 		if v.backlog.byID[id] == nil {
 			fresh = append(fresh, id)
 		}
 	}
+
 	list, err := v.readDescriptors(ctx, newEntries("", fresh))
 	if err != nil {
 		return err

@@ -79,6 +79,7 @@ func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]
 		if err != nil {
 			return nil, err
 		}
+
 		list, err := w.results(ctx, p)
 		if err != nil {
 			return nil, err
@@ -112,6 +113,7 @@ func (p pool) checkNoLostPayloads(ctx context.Context, empty ops.Stat) error {
 	if err != nil || len(waiting)+len(assigned) == 0 {
 		return err
 	}
+
 	if now, err := p.conn.Stat(ctx, p.subpath(tasksDir)); err != nil || now.Pzxid != empty.Pzxid {
 		return err // the tasks were submitted after the listing, or a worker has already marked one as dead
 	}
@@ -203,6 +205,7 @@ func (p pool) resultPathsOf(ctx context.Context, ids []string) ([]string, error)
 	if err != nil {
 		return nil, err
 	}
+
 	var nodes []string
 	for _, id := range ids {
 		switch state := states[id]; state {
@@ -249,9 +252,11 @@ func (w *Waiter) report(p pool, list []Result) error {
 	if w.OnResult == nil {
 		return nil
 	}
+
 	if w.reported == nil {
 		w.reported = make(map[string]int64)
 	}
+
 	byEnd := func(a, b Result) int { return cmp.Compare(a.zxid, b.zxid) }
 	for _, r := range slices.SortedFunc(slices.Values(list), byEnd) {
 		node := p.subpath(r.State, r.Task)

@@ -136,6 +136,7 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	if opts.Do == nil {
 		return errtext.New(recipes.ErrBadData, "WorkerOptions.Do is not set")
 	}
+
 	for {
 		w := &worker{pool: newPool(c, path), WorkerOptions: opts, health: job.NewHealth()}
 		if err := w.run(ctx); !errors.Is(err, job.ErrNoProcesses) {
@@ -144,6 +145,7 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 		if w.drainedRemotely {
 			return nil
 		}
+
 		if rejoin, err := w.awaitProcesses(ctx); !rejoin {
 			return err
 		}
@@ -317,6 +319,7 @@ func (w *worker) checkNameUnused(ctx context.Context, name string) error {
 		if recipelayout.WorkerName(other) != name {
 			continue
 		}
+
 		data, _, err := w.conn.Get(ctx, w.subpath(workersDir, other))
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return err
@@ -393,6 +396,7 @@ func (w *worker) requeueTasks(ctx context.Context, filter func(*taskEntry) bool,
 		if err == nil || isRemoved {
 			return err == nil
 		}
+
 		await.Sleep(ctx, pause.Next())
 	}
 	return false
@@ -412,6 +416,7 @@ func (w *worker) watchRemoteDrain(ctx context.Context, stop context.CancelCauseF
 			await.Sleep(ctx, pause.Next())
 			continue
 		}
+
 		var current workerProfile
 		if json.Unmarshal(data, &current) == nil && current.Drain {
 			w.drainedRemotely = w.assignments.close()
@@ -419,6 +424,7 @@ func (w *worker) watchRemoteDrain(ctx context.Context, stop context.CancelCauseF
 			w.requeueTasks(session.WithoutFence(ctx), func(e *taskEntry) bool { return !e.started() })
 			return
 		}
+
 		select {
 		case <-events:
 		case <-ctx.Done():
@@ -438,6 +444,7 @@ func (w *worker) watchLocalDrain(ctx context.Context, drainRequested <-chan stru
 	case <-ctx.Done():
 		return
 	}
+
 	w.assignments.close()
 	// If this fails, the dispatcher may assign more tasks, which the worker requeues when it exits.
 	_ = w.requestDrain(ctx, w.name)
@@ -456,6 +463,7 @@ func (w *worker) awaitEmpty(ctx context.Context) error {
 			if err != nil || len(remaining) == 0 {
 				return err == nil, nil, err
 			}
+
 			rollback.DetectorOf(ctx).Observe(w.subpath(tasksDir), stat.Pzxid)
 			task := w.subpath(tasksDir, slices.Max(remaining))
 			w.awaitedTask.Store(&task)
