@@ -14,6 +14,7 @@ import (
 
 func TestBatchedPushCountsACLsTowardRequestSizeLimit(t *testing.T) {
 	t.Parallel()
+
 	c := dial(t, startEnsemble(t))
 	acl := []wire.ACL{{Perms: wire.PermAll, Scheme: "ip", ID: "127.0.0.0/8"}}
 	for i := range 250 {
@@ -21,6 +22,7 @@ func TestBatchedPushCountsACLsTowardRequestSizeLimit(t *testing.T) {
 	}
 	_, err := c.Create(t.Context(), "/q", nil, ops.CreateOptions{ACL: acl})
 	require.NoError(t, err, "Create")
+
 	items := make([][]byte, 200) // together with their ACLs, these items exceed the request size limit
 	n, err := openQueue(t, c, queue.Kazoo).PushInBatches(t.Context(), items, queue.PushOptions{})
 	assert.NoError(t, err, "PushInBatches")

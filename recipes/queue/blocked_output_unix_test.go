@@ -19,9 +19,11 @@ import (
 func TestWorkerPrintsBlockedOutputAfterLosingItsSession(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
+
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "item")
+
 	reader, writer := io.Pipe()
 	lost := make(chan struct{})
 	o := queue.WorkOptions{Limit: 2 * time.Second, Streams: runner.Streams{Group: true}, OnMessage: func(line string) {
@@ -34,6 +36,7 @@ func TestWorkerPrintsBlockedOutputAfterLosingItsSession(t *testing.T) {
 		defer writer.Close() // discards unread output, as the exit of a process would
 		assert.Error(t, q.Work(t.Context(), runner.Command{Argv: []string{"cat"}, Stdout: writer}, o), "Work")
 	}()
+
 	<-lost
 	time.Sleep(500 * time.Millisecond) // the reader is slow
 	assert.Equal(t, "item", string(must.Get(io.ReadAll(reader))(t)), "output")

@@ -28,12 +28,14 @@ import (
 func TestNoItemIsLostWhenConsumersAndServersFail(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	cluster, servers := clustertest.Cluster(t, 3)
 	n, seed := clustertest.EnvInt(t, "QUEUE_ITEMS", 60), clustertest.EnvInt(t, "QUEUE_SEED", 1)
 	h := &faultInjector{t: t, cluster: cluster, servers: servers, log: newLog(t), rng: rand.New(rand.NewPCG(uint64(seed), 0))}
 	for range 4 {
 		h.consumers = append(h.consumers, startConsumer(t, servers, h.log))
 	}
+
 	const perFault = 10
 	items := numberedItems(n)
 	for i := 0; i < n; i += perFault {
@@ -42,6 +44,7 @@ func TestNoItemIsLostWhenConsumersAndServersFail(t *testing.T) {
 		h.injectRandom()
 		wg.Wait()
 	}
+
 	q := openQueue(t, dial(t, servers), queue.Kazoo)
 	testwait.Until(t, "the queue is empty", func() bool {
 		c, err := q.Count(t.Context())
@@ -50,6 +53,7 @@ func TestNoItemIsLostWhenConsumersAndServersFail(t *testing.T) {
 	for _, p := range h.consumers { // stop the writers before reading the log
 		p.kill()
 	}
+
 	again, unconfirmed := 0, 0
 	for _, item := range items {
 		r := readLog(t, h.log)[item]
@@ -99,12 +103,14 @@ func (f *faultInjector) injectRandom() {
 	f.t.Helper()
 	ctx, cancel := context.WithTimeout(f.t.Context(), testwait.Timeout)
 	defer cancel()
+
 	server := func(do, undo func(context.Context, []string) (localcluster.Status, error), which string) error {
 		_, err := do(ctx, []string{which})
 		f.wait()
 		_, back := undo(ctx, []string{"all"})
 		return errors.Join(err, back)
 	}
+
 	one := f.rng.IntN(len(f.consumers))
 	var err error
 	what := []string{"kill a consumer", "stop a consumer", "kill the leader", "kill a follower", "kill all servers", "stop the leader"}[f.rng.IntN(6)]
@@ -125,6 +131,7 @@ func (f *faultInjector) injectRandom() {
 	case "stop the leader":
 		err = server(f.cluster.Pause, f.cluster.Resume, "leader")
 	}
+
 	assert.NoError(f.t, err, "injecting the fault %q", what)
 	f.done = append(f.done, what)
 }

@@ -22,6 +22,7 @@ func (w *worker) checkClock(ctx context.Context, began time.Time) {
 	if err != nil {
 		return // the worker's next request reports the problem
 	}
+
 	skew, direction := began.Sub(stat.Created()), "ahead of"
 	if skew < 0 {
 		skew, direction = time.Until(stat.Created()), "behind"

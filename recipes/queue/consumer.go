@@ -119,6 +119,7 @@ func (c *Consumer) tryClaim(ctx context.Context, sync bool, limit int) ([]*Item,
 			}
 			e, ok = c.pick()
 		}
+
 		if items, err := c.claimEach(ctx, append([]string{e.name}, c.pickNames(limit-1)...)); len(items) > 0 || err != nil {
 			return items, err
 		}

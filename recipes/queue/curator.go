@@ -31,6 +31,7 @@ func (l Layout) decodeItems(b []byte) ([][]byte, error) {
 	if len(b) < 5 || binary.BigEndian.Uint32(b) != curatorVersion {
 		return nil, newError(ErrBad, "it does not begin as Curator's items do")
 	}
+
 	var items [][]byte
 	for rest := b[4:]; ; {
 		switch {
@@ -39,6 +40,7 @@ func (l Layout) decodeItems(b []byte) ([][]byte, error) {
 		case len(rest) < 5 || rest[0] != itemTag:
 			return nil, newError(ErrBad, "it does not continue as Curator's items do, after %d bytes", len(b)-len(rest))
 		}
+
 		n := binary.BigEndian.Uint32(rest[1:])
 		if uint64(n) > uint64(len(rest)-5) {
 			return nil, newError(ErrBad, "%s", fmt.Sprintf("an item of %d bytes is cut off", n))

@@ -151,6 +151,7 @@ func applyInBatches(ctx context.Context, letters []Letter, batchLength func(cont
 			done += n
 			continue
 		}
+
 		failures = append(failures, err)
 		if ctx.Err() != nil {
 			break

@@ -34,11 +34,13 @@ func (w *worker) decline(ctx context.Context, name string) bool {
 	if standing == job.Trusted || w.Tries == 1 { // the fleet does not matter, so save the reads
 		return false
 	}
+
 	stat, err := w.q.conn.Stat(ctx, path)
 	tries := job.Tries{Failed: attemptCount(stat), Limit: w.Tries}
 	if err != nil || tries.Failed+1 != tries.Limit {
 		return ops.Transient(err)
 	}
+
 	// The claim's holder may not have read the item yet, and would then mistake a pass for its own turn.
 	if _, claimed, err := w.q.conn.Exists(ctx, w.q.claimPath(name)); claimed || err != nil {
 		return claimed || ops.Transient(err)
@@ -46,12 +48,14 @@ func (w *worker) decline(ctx context.Context, name string) bool {
 	if all, err := w.readFleet(ctx, standing); err != nil || !all.mustDecline(standing, tries) {
 		return ops.Transient(err)
 	}
+
 	if standing == job.Suspect {
 		if stat, err = w.passTurn(ctx, path); err != nil {
 			// After a conflict or a lost reply, the next listing decides again. A worker that may not pass runs the item.
 			return errors.Is(err, ops.ErrBadVersion) || ops.Unanswered(err)
 		}
 	}
+
 	w.failures.set(name, failure{stat.Czxid, turnCount(stat), standing})
 	return true
 }

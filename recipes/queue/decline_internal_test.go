@@ -32,6 +32,7 @@ func newDecliningFleet(t *testing.T, conn *ops.Conn) (workers [3]*worker, item *
 			makeSuspect(t, w)
 		}
 	}
+
 	must.Get(q.Push(ctx, [][]byte{[]byte("x")}, PushOptions{}))(t)
 	for range 2 {
 		require.NoError(t, must.Get(q.NewConsumer().TryNext(ctx))(t).Retry(ctx, 0), "Retry")
@@ -120,8 +121,10 @@ func TestPassingATurnKeepsPasswordHashes(t *testing.T) {
 				t.Cleanup(func() { _ = conn.Close() })
 				return conn
 			}
+
 			workers, item := newDecliningFleet(t, logIn("app:original"))
 			require.NoError(t, item.Retry(ctx, 0), "Retry")
+
 			admin := logIn("app:" + password)
 			want := []ops.ACL{
 				{Perms: wire.PermAll, Scheme: "digest", ID: ops.DigestID("app", password)},

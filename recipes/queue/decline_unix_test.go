@@ -21,6 +21,7 @@ import (
 // so a declined attempt must not use a number.
 func TestDeclinedAttemptKeepsItsNumber(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		acl              []ops.ACL
 		olderPeer, waits bool
@@ -48,14 +49,17 @@ func TestDeclinedAttemptKeepsItsNumber(t *testing.T) {
 				assert.NoError(t, claimNext(t, q.NewConsumer()).Retry(ctx, 0), "Retry")
 			}
 			held := claimNext(t, q.NewConsumer())
+
 			script := `case $(cat) in
 				long) until [ -e ` + log + `.go ]; do sleep 0.05; done ;;
 				bad) exit 1 ;;
 				*) echo $ZOOCTL_TRY >>` + log + ` ;;
 			esac`
 			startWorkers(t, servers, 4, script, script, script)
+
 			push(t, q, queue.PushOptions{}, "long")
 			testwait.Until(t, "one worker is busy", func() bool { return stat("/q/taken").NumChildren == 2 })
+
 			push(t, q, queue.PushOptions{}, "bad", "bad", "bad")
 			testwait.Until(t, "two workers are suspect", func() bool {
 				var values []byte
@@ -65,6 +69,7 @@ func TestDeclinedAttemptKeepsItsNumber(t *testing.T) {
 				}
 				return strings.Count(string(values), "suspect") == 2
 			})
+
 			if c.olderPeer {
 				must.Get(conn.Create(ctx, "/q/workers/older", nil, ops.CreateOptions{Ephemeral: true}))(t)
 			}
@@ -76,6 +81,7 @@ func TestDeclinedAttemptKeepsItsNumber(t *testing.T) {
 				assert.NotZero(t, stat(last), "the item must wait for the busy worker")
 				assert.NoError(t, os.WriteFile(log+".go", nil, 0o600))
 			}
+
 			testwait.Until(t, "the item is done", func() bool { return stat(last).Czxid == 0 })
 			assert.Equal(t, "4\n", string(must.Get(os.ReadFile(log))(t)), "ZOOCTL_TRY in the last of four attempts")
 		})

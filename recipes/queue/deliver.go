@@ -56,6 +56,7 @@ func (c *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*I
 			bytes += len(batch[n].Data)
 			n++
 		}
+
 		keptUp := n == len(batch) && time.Since(began) < maxBatchTime // measured here to exclude server latency
 		err = errors.Join(err, openErr, c.q.endBatch(ctx, batch, n))
 		if n < len(batch) {
@@ -65,6 +66,7 @@ func (c *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*I
 		if err != nil || delivered == limit {
 			return err
 		}
+
 		size := max(1, n/2)
 		if keptUp {
 			size = min(2*n, maxBatchItems, max(1, maxBatchBytes*n/max(bytes, 1)))
@@ -72,6 +74,7 @@ func (c *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*I
 		if limit > 0 {
 			size = min(size, limit-delivered)
 		}
+
 		batch, openErr = c.tryClaimBatch(ctx, size)
 		if errors.Is(openErr, ErrEmpty) {
 			return nil
@@ -104,6 +107,7 @@ func (c *Consumer) tryClaimBatch(ctx context.Context, size int) ([]*Item, error)
 	if err != nil {
 		return nil, err
 	}
+
 	extra, err := c.q.claimAll(ctx, c.pickNames(size-1))
 	if err != nil {
 		// Another consumer has probably claimed one of the entries. The rest are still in the queue, so
@@ -111,6 +115,7 @@ func (c *Consumer) tryClaimBatch(ctx context.Context, size int) ([]*Item, error)
 		c.recordCollision()
 		c.readAt = time.Time{}
 	}
+
 	batch := []*Item{first}
 	var openErr error
 	for _, i := range extra {
@@ -152,6 +157,7 @@ func (q *Queue) claimAll(ctx context.Context, names []string) ([]*Item, error) {
 		mark := ops.Join(paths[i], "try")
 		claims = append(claims, txn.CreateEphemeral(q.claimPath(name), clientName), txn.Create(mark, nil), txn.Delete(mark))
 	}
+
 	err := q.write(ctx, claims, func() (bool, error) { return q.holdsClaim(ctx, names[0]) })
 	if isOutcomeUnknown(err) {
 		q.undoClaims(ctx, names...)
@@ -159,11 +165,13 @@ func (q *Queue) claimAll(ctx context.Context, names []string) ([]*Item, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	found, err := q.conn.ReadAll(ctx, paths, ops.Want{Data: true})
 	if err != nil {
 		q.undoClaims(ctx, names...)
 		return nil, err
 	}
+
 	var items []*Item
 	for i, f := range found {
 		if f.Err != nil { // deleted by a client that ignores claims

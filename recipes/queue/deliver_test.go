@@ -37,10 +37,12 @@ func accept(string) error { return nil }
 
 func TestConsumerReceivesAllItemsOfLongQueueInOrder(t *testing.T) {
 	t.Parallel()
+
 	c := dial(t, clustertest.Start(t, 1))
 	q := openQueue(t, c, queue.Kazoo)
 	const n = 1000
 	push(t, q, queue.PushOptions{}, numberedItems(n)...)
+
 	got, err := deliver(t, q.NewConsumer(), 0, accept)
 	assert.NoError(t, err, "Deliver")
 	assert.Equal(t, numberedItems(n), got, "delivered items")
@@ -52,9 +54,11 @@ func TestConsumerReceivesAllItemsOfLongQueueInOrder(t *testing.T) {
 func TestConsumerIncreasesBatchSizeEvenIfServerIsSlow(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	server := clustertest.First(startEnsemble(t))
 	const n = 63 // 63 items fill six batches if the batch size starts at 1 and doubles each time
 	push(t, openQueue(t, dial(t, server), queue.Kazoo), queue.PushOptions{}, numberedItems(n)...)
+
 	var transactions atomic.Int32
 	proxy := faultproxy.New(t, server, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.Op == wire.OpMulti {
@@ -63,6 +67,7 @@ func TestConsumerIncreasesBatchSizeEvenIfServerIsSlow(t *testing.T) {
 		}
 		return faultproxy.Fate{}
 	}})
+
 	got, err := deliver(t, openQueue(t, dial(t, proxy.Addr), queue.Kazoo).NewConsumer(), 0, accept)
 	assert.NoError(t, err, "Deliver")
 	assert.Equal(t, numberedItems(n), got, "delivered items")
@@ -71,9 +76,11 @@ func TestConsumerIncreasesBatchSizeEvenIfServerIsSlow(t *testing.T) {
 
 func TestRemainingItemsStayInQueueIfConsumerStopsEarly(t *testing.T) {
 	t.Parallel()
+
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, numberedItems(60)...)
+
 	full := errors.New("no space left")
 	got, err := deliver(t, q.NewConsumer(), 0, func(item string) error {
 		if item == "00020" {
@@ -87,10 +94,12 @@ func TestRemainingItemsStayInQueueIfConsumerStopsEarly(t *testing.T) {
 	})
 	assert.ErrorIs(t, err, full, "Deliver with a failing callback")
 	assert.Equal(t, numberedItems(20), got, "items delivered before the failure")
+
 	k := q.NewConsumer()
 	got, err = deliver(t, k, 25, accept)
 	require.NoError(t, err, "Deliver with a limit of 25")
 	assert.Equal(t, numberedItems(45)[20:], got, "Deliver with a limit of 25")
+
 	i := claimNext(t, k)
 	assert.Equal(t, "00045", string(i.Data), "next item: item data")
 	assert.Equal(t, 1, i.Try, "next item: attempt number")
@@ -101,14 +110,17 @@ func TestRemainingItemsStayInQueueIfConsumerStopsEarly(t *testing.T) {
 func TestConsumerReturnsPrefetchedItemsToQueueIfCallbackIsSlow(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, numberedItems(100)...)
+
 	claimedAt := func(name string) int64 {
 		stat, _, err := c.Exists(t.Context(), "/q/taken/"+name)
 		require.NoError(t, err, "Exists")
 		return stat.Czxid
 	}
+
 	var last string // the last item of the slow batch
 	var claimed int64
 	checked := false
@@ -124,6 +136,7 @@ func TestConsumerReturnsPrefetchedItemsToQueueIfCallbackIsSlow(t *testing.T) {
 		}
 		return nil
 	})
+
 	assert.True(t, checked, "at least one batch must have more than one item")
 	assert.NoError(t, err, "Deliver")
 	assert.Equal(t, numberedItems(100), got, "delivered items")
@@ -132,8 +145,10 @@ func TestConsumerReturnsPrefetchedItemsToQueueIfCallbackIsSlow(t *testing.T) {
 func TestBatchingConsumersNeverGetTheSameItem(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	s := startEnsemble(t)
 	push(t, openQueue(t, dial(t, s), queue.Kazoo), queue.PushOptions{}, numberedItems(600)...)
+
 	var (
 		wg  sync.WaitGroup
 		mu  sync.Mutex
@@ -158,23 +173,27 @@ func TestBatchingConsumersNeverGetTheSameItem(t *testing.T) {
 		})
 	}
 	wg.Wait()
+
 	slices.Sort(all)
 	assert.Equal(t, numberedItems(600), all, "items delivered to all consumers")
 }
 
 func TestDeliverFailsIfCorruptItemCannotBeMovedToDeadLetterQueue(t *testing.T) {
 	t.Parallel()
+
 	server := clustertest.First(startEnsemble(t))
 	c := dial(t, server)
 	push(t, openQueue(t, c, queue.Curator), queue.PushOptions{}, "a", "b", "damaged")
 	_, err := c.Set(t.Context(), "/q/"+slices.Max(children(t, c, "/q")), []byte("?"), ops.Any)
 	require.NoError(t, err, "Set")
+
 	p := faultproxy.New(t, server, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if slices.ContainsFunc(r.Ops, func(op wire.MultiOp) bool { return strings.HasSuffix(op.Create.Path, "/letter-") }) {
 			return faultproxy.Fate{Code: wire.CodeNoAuth}
 		}
 		return faultproxy.Fate{}
 	}})
+
 	got, err := deliver(t, openQueue(t, dial(t, p.Addr), queue.Curator).NewConsumer(), 0, accept)
 	assert.ErrorIs(t, err, ops.ErrNoAuth, "Deliver")
 	assert.Equal(t, []string{"a", "b"}, got, "delivered items")

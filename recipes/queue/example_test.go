@@ -20,9 +20,11 @@ func Example() {
 	if err != nil {
 		log.Fatal(err)
 	}
+
 	if _, err := q.Push(ctx, [][]byte{[]byte("a.csv"), []byte("b.csv")}, queue.PushOptions{}); err != nil {
 		log.Fatal(err)
 	}
+
 	consumer := q.NewConsumer()
 	defer consumer.Close()
 	for {

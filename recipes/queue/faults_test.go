@@ -25,11 +25,14 @@ import (
 
 func TestConsumerSkipsItemCompletedByAnotherConsumer(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	c, other := dial(t, s), dial(t, s)
 	a, b := openQueue(t, c, queue.Kazoo).NewConsumer(), openQueue(t, other, queue.Kazoo).NewConsumer()
 	push(t, openQueue(t, c, queue.Kazoo), queue.PushOptions{}, "1", "2", "3")
+
 	assert.Equal(t, "1", complete(t, claimNext(t, a)), "first item")
+
 	// Call Sync so that the second consumer sees that item 1 is deleted. A consumer that fails to take an item picks
 	// the next one at random to reduce contention, which would make this test flaky.
 	require.NoError(t, other.Sync(t.Context(), "/q"))
@@ -41,15 +44,18 @@ func TestConsumerSkipsItemCompletedByAnotherConsumer(t *testing.T) {
 
 func TestMarkingItemDoneFailsAfterSessionExpiry(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	c, d := dial(t, s), dial(t, s)
 	q := openQueue(t, d, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")
 	first := claimNext(t, openQueue(t, c, queue.Kazoo).NewConsumer())
+
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	require.NoError(t, c.SessionHandle().End(ctx))
 	second := claimNext(t, q.NewConsumer())
+
 	err := first.Done(ctx)
 	assert.Error(t, err, "Done on the expired session")
 	assert.NotErrorIs(t, err, queue.ErrBad, "Done on the expired session")
@@ -64,9 +70,11 @@ func TestQueueWorkersResumeAfterSessionExpiresDuringOutage(t *testing.T) {
 		t.Skip("this platform cannot run commands")
 	}
 	t.Parallel()
+
 	cluster, s := clustertest.Cluster(t, 3)
 	q := openQueue(t, dial(t, s), queue.Kazoo)
 	push(t, q, queue.PushOptions{}, numberedItems(6)...)
+
 	log := newLog(t)
 	dialing := func(ctx context.Context) (*ops.Conn, error) {
 		return ops.Dial(ctx, ops.Config{Servers: strings.Split(s, ","), SessionTimeout: time.Millisecond, ConnectTimeout: testwait.Timeout})
@@ -86,6 +94,7 @@ func TestQueueWorkersResumeAfterSessionExpiresDuringOutage(t *testing.T) {
 		}})
 	}()
 	testwait.Until(t, "two items have been started", func() bool { return len(readLog(t, log)) >= 2 })
+
 	_, err := cluster.Kill(ctx, []string{"all"})
 	require.NoError(t, err, "Kill")
 	select {
@@ -93,6 +102,7 @@ func TestQueueWorkersResumeAfterSessionExpiresDuringOutage(t *testing.T) {
 	case <-time.After(testwait.Timeout):
 		t.Fatal("timed out waiting until the worker reports its lost session")
 	}
+
 	require.NoError(t, os.WriteFile(log+".go", nil, 0o600))
 	_, err = cluster.Start(ctx, []string{"all"})
 	require.NoError(t, err, "Start")
@@ -108,8 +118,10 @@ func TestQueueWorkersResumeAfterSessionExpiresDuringOutage(t *testing.T) {
 func TestRetriedItemKeepsItsZnodeName(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")
+
 	k := q.NewConsumer()
 	var name string
 	n := clustertest.EnvInt(t, "QUEUE_RETRIES", 100)
@@ -130,6 +142,7 @@ func TestRepeatedWaitsLeakNoWatchesGoroutinesOrMemory(t *testing.T) {
 	q := openQueue(t, dial(t, s), queue.Kazoo)
 	mine := openQueue(t, dial(t, s), queue.Kazoo)
 	k := mine.NewConsumer()
+
 	pops := func(n int) {
 		for i := range n {
 			if i%10 == 0 {
@@ -150,8 +163,10 @@ func TestRepeatedWaitsLeakNoWatchesGoroutinesOrMemory(t *testing.T) {
 			cancel()
 		}
 	}
+
 	pops(20)
 	watches, goroutines, bytes := clustertest.Watches(t, s), runtime.NumGoroutine(), heapSize()
+
 	n := clustertest.EnvInt(t, "QUEUE_POPS", 60)
 	pops(n)
 	t.Logf("%d pops: watches %d, then %d; goroutines %d, then %d; heap %d kB, then %d kB",
@@ -172,11 +187,13 @@ func heapSize() uint64 {
 
 func TestOnePushWakesOneConsumer(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	c := dial(t, s)
 	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")
 	complete(t, claimNext(t, q.NewConsumer())) // the queue now exists and is empty
+
 	const waiting = 5
 	got := make(chan error, waiting)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -196,6 +213,7 @@ func TestOnePushWakesOneConsumer(t *testing.T) {
 		watches += max(1, min(n-1, 3))
 		testwait.Until(t, "the new consumer is waiting", func() bool { return len(children(t, c, "/q/idle")) == n && clustertest.Watches(t, s) == watches })
 	}
+
 	for left := waiting - 1; left >= 0; left-- {
 		push(t, q, queue.PushOptions{}, "x")
 		assert.NoError(t, <-got, "Next and Done")
@@ -208,17 +226,21 @@ func TestOnePushWakesOneConsumer(t *testing.T) {
 
 func TestConsumerWaitsForAQueueWithoutCreatingIt(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	c := dial(t, s)
 	k := openQueue(t, dial(t, s), queue.Kazoo).NewConsumer()
 	assertNothingToClaim(t, k)
+
 	short, stop := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer stop()
 	_, err := k.Next(short, false)
 	assert.ErrorIs(t, err, context.DeadlineExceeded, "Next on a missing queue")
+
 	_, exists, err := c.Exists(t.Context(), "/q")
 	assert.False(t, exists, "a waiting consumer must not create the queue")
 	assert.NoError(t, err, "Exists")
+
 	got := make(chan error, 1)
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
@@ -226,6 +248,7 @@ func TestConsumerWaitsForAQueueWithoutCreatingIt(t *testing.T) {
 		_, err := k.Next(ctx, false)
 		got <- err
 	}()
+
 	push(t, openQueue(t, c, queue.Kazoo), queue.PushOptions{}, "x")
 	assert.NoError(t, <-got, "Next after the first push")
 }
@@ -234,13 +257,16 @@ func TestConsumerWaitsForAQueueWithoutCreatingIt(t *testing.T) {
 func TestKilledIdleConsumerDoesNotBlockOthers(t *testing.T) {
 	testkind.Unix(t, "the watchdog")
 	t.Parallel()
+
 	s := startEnsemble(t)
 	c := dial(t, s)
 	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")
 	complete(t, claimNext(t, q.NewConsumer())) // the queue now exists and is empty
+
 	dead := startConsumer(t, s, newLog(t))
 	testwait.Until(t, "the first consumer is waiting", func() bool { return len(children(t, c, "/q/idle")) == 1 })
+
 	behind := openQueue(t, dial(t, s), queue.Kazoo).NewConsumer()
 	got := make(chan error, 1)
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
@@ -250,6 +276,7 @@ func TestKilledIdleConsumerDoesNotBlockOthers(t *testing.T) {
 		got <- err
 	}()
 	testwait.Until(t, "both consumers are waiting", func() bool { return len(children(t, c, "/q/idle")) == 2 })
+
 	dead.kill()
 	push(t, q, queue.PushOptions{}, "x")
 	assert.NoError(t, <-got, "Next of the surviving consumer")
@@ -264,8 +291,10 @@ func TestItemIsRedeliveredIfBriefOutageInterruptsItsWorker(t *testing.T) {
 		t.Skip("this platform cannot run commands")
 	}
 	t.Parallel()
+
 	server := clustertest.First(clustertest.Start(t, 1))
 	push(t, openQueue(t, dial(t, server), queue.Kazoo), queue.PushOptions{}, "x")
+
 	proxy, log := wiretest.NewProxy(t, server), newLog(t)
 	dialing := func(ctx context.Context) (*ops.Conn, error) {
 		return ops.Dial(ctx, ops.Config{Servers: []string{proxy.Addr}, SessionTimeout: 6 * time.Second, ConnectTimeout: testwait.Timeout})
@@ -281,6 +310,7 @@ func TestItemIsRedeliveredIfBriefOutageInterruptsItsWorker(t *testing.T) {
 			}
 		},
 	}
+
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	ended := make(chan error, 1)
@@ -288,6 +318,7 @@ func TestItemIsRedeliveredIfBriefOutageInterruptsItsWorker(t *testing.T) {
 		ended <- queue.Serve(ctx, dialing, queue.Place{Path: "/q"}, cmd, queue.WorkOptions{Drain: true, Tries: 100})
 	}()
 	testwait.Until(t, "the command runs", func() bool { return len(readLog(t, log)) == 1 })
+
 	hold.Do(proxy.Hold)
 	assert.NoError(t, <-ended, "Serve")
 }

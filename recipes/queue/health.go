@@ -205,6 +205,7 @@ func (r *finalStateReader) newLetters(ctx context.Context) (letters []Letter, co
 	if err != nil || len(names) == 0 {
 		return nil, true, err
 	}
+
 	complete = len(names) <= maxNewLetters
 	if complete {
 		letters, err = r.q.Letters(ctx, names)

@@ -16,15 +16,18 @@ import (
 // worker completes it. The first worker must be able to tell the two cases apart.
 func TestWorkerDistinguishesDeletedItemsFromCompletedItems(t *testing.T) {
 	t.Parallel()
+
 	ctx := t.Context()
 	q := must.Get(Open(clustertest.Dial(t, clustertest.Start(t, 1)), Place{Path: "/q"}))(t)
 	must.Get(q.register(ctx, recipelayout.QueueWorkers, passingPrefix))(t)
 	r := finalStateReader{q: q, failures: &failureLog{}}
+
 	for _, want := range []job.FinalState{job.Inconclusive, job.DoneElsewhere} { // Clear deletes the first item; the second item is pushed afterwards and completes normally
 		must.Get(q.Push(ctx, [][]byte{[]byte("x")}, PushOptions{}))(t)
 		item, err := q.NewConsumer().TryNext(ctx)
 		require.NoError(t, err, "TryNext")
 		r.failures.add(item)
+
 		if want == job.Inconclusive {
 			require.NoError(t, item.Retry(ctx, 0))
 			_, _, err = q.Clear(ctx)
@@ -32,6 +35,7 @@ func TestWorkerDistinguishesDeletedItemsFromCompletedItems(t *testing.T) {
 			err = item.Done(ctx)
 		}
 		require.NoError(t, err, "removing the item")
+
 		states, err := r.finalStates(ctx, []string{item.Name})
 		assert.NoError(t, err, "finalStates")
 		assert.Equal(t, want, states[item.Name], "final state of the item")

@@ -20,13 +20,16 @@ import (
 
 func TestMarkingOldItemDoneDoesNotDeleteNewItemWithSameName(t *testing.T) {
 	t.Parallel()
+
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "old")
 	old := claimNext(t, q.NewConsumer())
+
 	_, err := c.Remove(t.Context(), ops.Parent(old.Path()), ops.RemoveOptions{Recursive: true})
 	require.NoError(t, err, "Remove")
 	push(t, q, queue.PushOptions{}, "new")
+
 	require.ErrorIs(t, old.Done(t.Context()), queue.ErrBad, "Done of the deleted item")
 	assert.Equal(t, "new", complete(t, claimNext(t, q.NewConsumer())), "next item")
 }
@@ -43,14 +46,17 @@ func TestConsumerCannotRetryItemAfterLosingOwnership(t *testing.T) {
 
 func TestConsumingDeletedItemDoesNotDeleteNewItemWithSameName(t *testing.T) {
 	t.Parallel()
+
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "old")
+
 	ctx := t.Context()
 	k := q.NewConsumer()
 	old, err := k.TryNext(ctx)
 	require.NoError(t, err, "TryNext")
+
 	err = k.Deliver(ctx, old, 1, func(*queue.Item) error {
 		_, err := c.Remove(t.Context(), ops.Parent(old.Path()), ops.RemoveOptions{Recursive: true})
 		push(t, q, queue.PushOptions{}, "new")
@@ -62,13 +68,16 @@ func TestConsumingDeletedItemDoesNotDeleteNewItemWithSameName(t *testing.T) {
 
 func TestDelayedItemsPushedTogetherKeepTheirOrder(t *testing.T) {
 	t.Parallel()
+
 	q := openQueue(t, clustertest.Dial(t, clustertest.Start(t, 1)), queue.Kazoo)
 	items := numberedItems(12)
 	push(t, q, queue.PushOptions{Delay: time.Millisecond, Lines: true}, items...)
+
 	testwait.Until(t, "the delay is over", func() bool {
 		all, err := q.List(t.Context(), false)
 		return err == nil && !slices.ContainsFunc(all, func(e queue.Entry) bool { return e.State == queue.Delayed })
 	})
+
 	k := q.NewConsumer()
 	for _, want := range items {
 		require.Equal(t, want, complete(t, claimNext(t, k)), "next item")
@@ -79,12 +88,15 @@ func TestDelayedItemsPushedTogetherKeepTheirOrder(t *testing.T) {
 // consumer must clean up those extra znodes.
 func TestQueueIsEmptyAfterItsOnlyScheduledItemIsDeleted(t *testing.T) {
 	t.Parallel()
+
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{Delay: time.Millisecond}, "item")
+
 	all, err := q.List(t.Context(), false)
 	require.NoError(t, err, "List")
 	require.NoError(t, c.Delete(t.Context(), all[0].Path, ops.Any), "deleting the item")
+
 	testwait.Until(t, "the item's claim and delay znodes are deleted", func() bool {
 		assertNothingToClaim(t, q.NewConsumer())
 		n, err := q.Count(t.Context())
@@ -94,14 +106,17 @@ func TestQueueIsEmptyAfterItsOnlyScheduledItemIsDeleted(t *testing.T) {
 
 func TestDeliveredItemsAreDeletedEvenIfOneIsAlreadyGone(t *testing.T) {
 	t.Parallel()
+
 	servers := clustertest.Start(t, 1)
 	c, popper := clustertest.Dial(t, servers), clustertest.Dial(t, servers)
 	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "a", "b", "c")
+
 	ctx := t.Context()
 	k := openQueue(t, popper, queue.Kazoo).NewConsumer()
 	first, err := k.TryNext(ctx)
 	require.NoError(t, err, "TryNext")
+
 	err = k.Deliver(ctx, first, 3, func(item *queue.Item) error {
 		if string(item.Data) != "c" {
 			return nil
@@ -116,10 +131,12 @@ func TestDeliveredItemsAreDeletedEvenIfOneIsAlreadyGone(t *testing.T) {
 // After reconnecting, the first consumer must not mistake that claim for its own.
 func TestReconnectingConsumerDoesNotTakeItemClaimedByAnotherConsumer(t *testing.T) {
 	t.Parallel()
+
 	server := clustertest.First(clustertest.Start(t, 1))
 	q, proxy := openQueue(t, dial(t, server), queue.Kazoo), wiretest.NewProxy(t, server)
 	push(t, q, queue.PushOptions{}, "item")
 	interrupted := openQueue(t, dial(t, proxy.Addr), queue.Kazoo).NewConsumer()
+
 	proxy.Close()
 	proxy.CutRequest(wire.OpMulti)
 	result := make(chan error, 1)
@@ -128,17 +145,21 @@ func TestReconnectingConsumerDoesNotTakeItemClaimedByAnotherConsumer(t *testing.
 		result <- err
 	}()
 	testwait.Until(t, "the claim request is dropped", func() bool { return proxy.Peek()[wire.OpMulti] > 0 })
+
 	item := claimNext(t, q.NewConsumer())
 	proxy.Open()
+
 	assert.ErrorIs(t, <-result, queue.ErrEmpty, "TryNext of the interrupted consumer")
 	assert.NoError(t, item.Done(t.Context()), "Done by the owner of the claim")
 }
 
 func TestCanceledConsumerDoesNotReleaseClaimOfAnotherConsumer(t *testing.T) {
 	t.Parallel()
+
 	c := dial(t, clustertest.Start(t, 1))
 	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "item")
+
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	p := faultproxy.New(t, c.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) (fate faultproxy.Fate) {
@@ -150,8 +171,10 @@ func TestCanceledConsumerDoesNotReleaseClaimOfAnotherConsumer(t *testing.T) {
 		}
 		return fate
 	}})
+
 	_, err := openQueue(t, dial(t, p.Addr), queue.Kazoo).NewConsumer().TryNext(ctx)
 	assert.ErrorIs(t, err, queue.ErrClaimUnconfirmed, "canceled TryNext")
+
 	_, err = q.NewConsumer().TryNext(t.Context())
 	assert.ErrorIs(t, err, queue.ErrEmpty, "TryNext while the other consumer has the only item")
 }

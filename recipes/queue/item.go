@@ -79,6 +79,7 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 	case err != nil:
 		return nil, err
 	}
+
 	if stat.Czxid == 0 { // the connection was lost before the read
 		seen = entryWatch{}
 		err = q.retryRead(ctx, func() (err error) {
@@ -90,6 +91,7 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 			return nil, err
 		}
 	}
+
 	item := q.newClaimedItem(name, data, stat)
 	item.watch = seen
 	reserved.Owner = item.claim

@@ -70,6 +70,7 @@ func (l Layout) newEntryPrefix(o PushOptions, now time.Time) (string, error) {
 	case o.Prioritized && l == Curator && o.ID != "":
 		return "", newError(ErrOptions, "an item in the %s layout can have a priority or an id, but not both", l)
 	}
+
 	switch l {
 	case Kazoo, KazooQueue:
 		p := DefaultPriority
@@ -127,10 +128,12 @@ func (l Layout) parseEntry(name string) (entry, bool) {
 	if !ok {
 		return entry{}, false
 	}
+
 	e := entry{name: name, sortKey: name}
 	if !l.usesCuratorEncoding() || !strings.HasPrefix(rest, "|") {
 		return e, true
 	}
+
 	middle, last, ok := strings.Cut(rest[1:], "|")
 	if !ok {
 		return e, true

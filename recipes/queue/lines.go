@@ -197,6 +197,7 @@ func (i *Item) isLine(ctx context.Context) (bool, error) {
 	if current && marks.covers(i) {
 		return true, nil
 	}
+
 	var wg sync.WaitGroup
 	var readErr error
 	if !current {
@@ -208,6 +209,7 @@ func (i *Item) isLine(ctx context.Context) (bool, error) {
 	}
 	acl, _, err := i.q.conn.ACL(ctx, i.Path())
 	wg.Wait()
+
 	if errors.Is(err, ops.ErrNoNode) {
 		err = nil // the next operation on the item reports that it is gone
 	}
@@ -239,6 +241,7 @@ func (q *Queue) removeLineMarks(ctx context.Context, marks []string, entries []e
 	if len(marks) == 0 {
 		return
 	}
+
 	var numbers []int64
 	for _, e := range entries {
 		if n, ok := sequenceOf(e.name); ok {
@@ -246,6 +249,7 @@ func (q *Queue) removeLineMarks(ctx context.Context, marks []string, entries []e
 		}
 	}
 	slices.Sort(numbers)
+
 	old := slices.DeleteFunc(slices.Clone(marks), func(mark string) bool {
 		span, ok := parseLineSpan(mark)
 		if !ok {
@@ -254,6 +258,7 @@ func (q *Queue) removeLineMarks(ctx context.Context, marks []string, entries []e
 		next, _ := slices.BinarySearch(numbers, span.first)
 		return next < len(numbers) && span.covers(numbers[next])
 	})
+
 	q.lineCache.forget(old)
 	_ = forEachConcurrently(old, func(_ int, mark *string) error {
 		_ = q.conn.Delete(ctx, q.lineMarkPath(*mark), ops.Any)

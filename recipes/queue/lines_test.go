@@ -33,18 +33,23 @@ func assertLineFlags(t *testing.T, k *queue.Consumer, want ...bool) {
 // The metadata in this test is a flag that tells a worker to append a newline to the queue item's data.
 func TestPushStoresItemMetadataEvenIfReplyIsLost(t *testing.T) {
 	t.Parallel()
+
 	p := wiretest.NewProxy(t, clustertest.First(startEnsemble(t)))
 	c := dial(t, p.Addr)
 	q := openQueue(t, c, queue.Kazoo)
+
 	push(t, q, queue.PushOptions{Lines: true}, "a")
 	push(t, q, queue.PushOptions{}, "b")
 	p.CutReply(wire.OpMulti)
 	push(t, q, queue.PushOptions{Lines: true}, "c", "d")
 	push(t, q, queue.PushOptions{}, "e")
+
 	k := q.NewConsumer()
 	assertLineFlags(t, k, true, false, true, true, false)
+
 	push(t, q, queue.PushOptions{Lines: true, Delay: time.Millisecond}, "f")
 	assertLineFlags(t, k, true)
+
 	assertNothingToClaim(t, k)
 	assert.Empty(t, children(t, c, "/q/lines"), "line markers of the empty queue")
 }
@@ -64,12 +69,15 @@ func TestConsumerReadsItemMetadataWrittenByOlderReleases(t *testing.T) {
 
 func TestItemInRecreatedQueueDoesNotInheritMetadataOfOldItem(t *testing.T) {
 	t.Parallel()
+
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Plain)
 	push(t, q, queue.PushOptions{Lines: true}, "a", "b")
 	assertLineFlags(t, q.NewConsumer(), true)
+
 	_, err := c.Remove(t.Context(), "/q", ops.RemoveOptions{Recursive: true})
 	require.NoError(t, err, "Remove")
+
 	push(t, q, queue.PushOptions{}, "c")
 	assertLineFlags(t, q.NewConsumer(), false)
 }
@@ -78,13 +86,16 @@ func TestItemInRecreatedQueueDoesNotInheritMetadataOfOldItem(t *testing.T) {
 func TestPushCleansUpMetadataOfDeletedItems(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)
+
 	const pushes = 70
 	for range pushes {
 		push(t, q, queue.PushOptions{Lines: true}, "a")
 		require.NoError(t, c.Delete(t.Context(), "/q/entries/"+children(t, c, "/q/entries")[0], ops.Any))
 	}
+
 	if left := children(t, c, "/q/lines"); len(left) > pushes/2 {
 		t.Errorf("%v line markers remain after %v pushes, want at most %v", len(left), pushes, pushes/2)
 	}
@@ -94,15 +105,19 @@ func TestPushCleansUpMetadataOfDeletedItems(t *testing.T) {
 // queue has a restricted ACL, Push must omit the entry, which could expose the item to everyone.
 func TestPushedItemGetsSameRestrictedACLAsItsQueue(t *testing.T) {
 	t.Parallel()
+
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)
+
 	push(t, q, queue.PushOptions{Lines: true}, "revived")
 	require.NoError(t, claimNext(t, q.NewConsumer()).Bury(t.Context(), "test"))
 	letters := must.Get(q.Letters(t.Context(), nil))(t)
 	require.NoError(t, q.Revive(t.Context(), letters[0]))
+
 	push(t, q, queue.PushOptions{Lines: true}, "pushed")
 	push(t, q, queue.PushOptions{Lines: true, Delay: time.Hour}, "delayed")
 	push(t, q, queue.PushOptions{}, "no line")
+
 	restricted := []wire.ACL{{Perms: wire.PermAll &^ wire.PermWrite, Scheme: "world", ID: "anyone"}}
 	_, err := c.SetACL(t.Context(), "/q", restricted, ops.Any)
 	require.NoError(t, err, "SetACL")

@@ -42,6 +42,7 @@ func (q *Queue) List(ctx context.Context, long bool) ([]Entry, error) {
 	if err := q.checkLayout(ctx, len(n.entries)); err != nil {
 		return nil, err
 	}
+
 	all := make([]Entry, len(n.entries))
 	for i, e := range n.entries {
 		all[i] = Entry{Name: e.name, Path: q.entryPath(e.name), State: Waiting}
@@ -54,6 +55,7 @@ func (q *Queue) List(ctx context.Context, long bool) ([]Entry, error) {
 			all[i].State = Taken
 		}
 	}
+
 	if !long {
 		return all, nil
 	}
@@ -66,6 +68,7 @@ func (q *Queue) fillDetails(ctx context.Context, e *Entry) error {
 	if err != nil || !ok {
 		return err
 	}
+
 	pushed := stat.Created()
 	e.Tries = max(attemptCount(stat), 0)
 	e.Size = int(stat.DataLength)
@@ -73,6 +76,7 @@ func (q *Queue) fillDetails(ctx context.Context, e *Entry) error {
 	if e.State != Taken {
 		return nil
 	}
+
 	by, _, err := q.conn.Get(ctx, q.claimPath(e.Name))
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil
@@ -110,6 +114,7 @@ func (q *Queue) Count(ctx context.Context) (Counts, error) {
 	if err != nil || q.layout != CuratorDelay {
 		return counts, err
 	}
+
 	names, err := q.children(ctx, q.entriesDir)
 	for _, name := range names {
 		if e, ok := q.layout.parseEntry(name); ok && time.Until(e.due) > 0 {
@@ -126,10 +131,12 @@ func (q *Queue) Peek(ctx context.Context) (Entry, []byte, error) {
 	if err != nil {
 		return Entry{}, nil, noNodeAsErrNone(err)
 	}
+
 	for _, e := range all {
 		if e.State != Waiting {
 			continue
 		}
+
 		raw, _, err := q.conn.Get(ctx, e.Path)
 		if errors.Is(err, ops.ErrNoNode) {
 			continue // a consumer finished the item after the listing
@@ -137,6 +144,7 @@ func (q *Queue) Peek(ctx context.Context) (Entry, []byte, error) {
 		if err != nil {
 			return e, nil, err
 		}
+
 		items, err := q.layout.decodeItems(raw)
 		if err != nil || len(items) == 0 {
 			return e, raw, err

@@ -42,6 +42,7 @@ func (q *Queue) readListing(ctx context.Context) (n listing, err error) {
 	wg.Go(func() { names, n.entriesStat, err = q.childrenAndStat(ctx, q.entriesDir) })
 	claimsErr := q.readClaims(ctx, &n)
 	wg.Wait()
+
 	for _, name := range names {
 		if e, ok := q.layout.parseEntry(name); ok {
 			e.hash = hashName(name)
@@ -59,6 +60,7 @@ func (q *Queue) readClaims(ctx context.Context, n *listing) (err error) {
 	wg.Go(func() { claims, n.claimsStat, err = q.childrenAndStat(ctx, q.claimsDir) })
 	delays, delaysErr := q.children(ctx, q.metaPath(recipelayout.QueueDelayed))
 	wg.Wait()
+
 	n.claimed, n.delayed = make(map[string]bool, len(claims)), make(map[string]string, len(delays))
 	for _, name := range claims {
 		n.claimed[name] = true
@@ -85,10 +87,12 @@ func (l *listing) orphanedDelays() (orphans []entry) {
 	if len(l.delayed) == 0 {
 		return nil
 	}
+
 	delayNames := maps.Clone(l.delayed)
 	for _, e := range l.entries {
 		delete(delayNames, e.name)
 	}
+
 	for name := range delayNames {
 		if e := (entry{name: name}); time.Now().After(l.dueAt(e)) {
 			orphans = append(orphans, e)
@@ -160,6 +164,7 @@ func (q *Queue) endDelays(ctx context.Context, entries []entry, delayNames map[s
 	for _, e := range entries {
 		all = append(all, txn.Delete(q.metaPath(recipelayout.QueueDelayed, delayNames[e.name])), txn.Delete(q.claimPath(e.name)))
 	}
+
 	err := q.write(ctx, all, q.appliedIfDeleted(ctx, all[0].Path))
 	switch {
 	case len(entries) > 1 && (errors.Is(err, ops.ErrNoNode) || errors.Is(err, ops.ErrTooLarge)):

@@ -20,15 +20,18 @@ func (q *Queue) updateListing(ctx context.Context, old listing) (listing, error)
 	if len(old.entries) < minEntriesToReuse {
 		return q.readListing(ctx)
 	}
+
 	found, err := q.readAll(ctx, []string{q.entriesDir}, ops.Want{Stat: true})
 	if err != nil {
 		return listing{}, err
 	}
+
 	was, now := old.entriesStat, found[0].Stat
 	deleted := old.deleted + int(was.NumChildren-now.NumChildren)
 	if pushedBetween(was, now) || deleted*namesPerProbe >= int(now.NumChildren) {
 		return q.readListing(ctx)
 	}
+
 	n := listing{entries: slices.Clone(old.entries), entriesStat: now, deleted: deleted}
 	if err := q.readClaims(ctx, &n); err != nil {
 		return n, err
@@ -36,6 +39,7 @@ func (q *Queue) updateListing(ctx context.Context, old listing) (listing, error)
 	if ok, err := q.dropDeleted(ctx, &n, old.claimed); ok || err != nil {
 		return n, err
 	}
+
 	return q.readListing(ctx)
 }
 
@@ -62,6 +66,7 @@ func (q *Queue) dropDeleted(ctx context.Context, n *listing, wasClaimed map[stri
 	if unexplained := n.deleted - len(paths); unexplained > 0 {
 		paths = append(paths, front[:min(2*unexplained+extraProbes, len(front))]...)
 	}
+
 	found, err := q.readAll(ctx, paths, ops.Want{Children: true}) // unlike exists, this read is batched
 	gone := make(map[string]bool)
 	for i, f := range found {
@@ -70,6 +75,7 @@ func (q *Queue) dropDeleted(ctx context.Context, n *listing, wasClaimed map[stri
 			gone[name], ok = true, ok || !wasClaimed[name]
 		}
 	}
+
 	n.entries = slices.DeleteFunc(n.entries, func(e entry) bool { return gone[e.name] })
 	n.deleted -= len(gone)
 	return ok || n.deleted <= 0, err

@@ -25,6 +25,7 @@ func forEachConcurrently[T any](all []T, f func(i int, one *T) error) error {
 			return errs[i]
 		})
 	}
+
 	first := g.Wait()
 	for _, err := range errs {
 		if errors.Is(err, ops.ErrOutcomeUnknown) {

@@ -30,6 +30,7 @@ func consumerMain(servers, log string) {
 		panic(err)
 	}
 	logEvent := func(what string, i *queue.Item) { fmt.Fprintf(out, "%s %s %d\n", what, i.Data, os.Getpid()) }
+
 	for {
 		c, err := ops.Dial(context.Background(), ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: testwait.SessionTimeout})
 		if err != nil {
@@ -39,12 +40,14 @@ func consumerMain(servers, log string) {
 		if err = errors.Join(err, runner.Guard(c)); err != nil {
 			panic(err)
 		}
+
 		k := q.NewConsumer()
 		for err == nil {
 			var i *queue.Item
 			if i, err = k.Next(context.Background(), false); err != nil {
 				break
 			}
+
 			logEvent("begun", i)
 			if string(i.Data) == "deadly" {
 				select {} // block until the test kills this process
@@ -59,6 +62,7 @@ func consumerMain(servers, log string) {
 				logEvent("unsure", i)
 			}
 		}
+
 		_ = c.Close()
 	}
 }
@@ -75,6 +79,7 @@ func startConsumer(t *testing.T, servers, log string) *consumerProcess {
 	cmd.Env = append(os.Environ(), "QUEUE_CONSUMER="+servers, "QUEUE_LOG="+log)
 	cmd.Stderr = os.Stderr
 	testproc.KillOnTestExit(cmd)
+
 	require.NoError(t, cmd.Start())
 	p := &consumerProcess{Cmd: cmd}
 	t.Cleanup(p.kill)
@@ -103,6 +108,7 @@ func newLog(t *testing.T) string {
 func readLog(t *testing.T, name string) eventCounts {
 	t.Helper()
 	b := must.Get(os.ReadFile(name))(t)
+
 	r := make(eventCounts)
 	for line := range strings.Lines(string(b)) {
 		var what, item string
@@ -119,13 +125,16 @@ func readLog(t *testing.T, name string) eventCounts {
 func TestItemIsRedeliveredAfterItsConsumerIsKilled(t *testing.T) {
 	testkind.Unix(t, "the watchdog")
 	t.Parallel()
+
 	s := startEnsemble(t)
 	q := openQueue(t, dial(t, s), queue.Kazoo)
 	log := newLog(t)
 	push(t, q, queue.PushOptions{}, "deadly")
+
 	p := startConsumer(t, s, log)
 	testwait.Until(t, "the consumer has started the item", func() bool { return readLog(t, log)["deadly"]["begun"] == 1 })
 	p.kill()
+
 	i := claimNext(t, q.NewConsumer())
 	assert.Equal(t, "deadly", string(i.Data), "item data")
 	assert.Equal(t, 2, i.Try, "attempt number")

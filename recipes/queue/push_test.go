@@ -27,9 +27,11 @@ func pushAsCommand(t *testing.T, servers string, items [][]byte, o queue.PushOpt
 
 func TestPushLeavesNoTemporaryZnodes(t *testing.T) {
 	t.Parallel()
+
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	one := [][]byte{[]byte("item")}
+
 	check := func(what string, items [][]byte, want error, entries int) {
 		t.Helper()
 		_, err := pushAsCommand(t, servers, items, queue.PushOptions{})
@@ -42,11 +44,14 @@ func TestPushLeavesNoTemporaryZnodes(t *testing.T) {
 		_, err := c.SetACL(t.Context(), path, []wire.ACL{{Perms: perms, Scheme: "world", ID: "anyone"}}, ops.Any)
 		require.NoError(t, err, "SetACL")
 	}
+
 	check("the first push", one, nil, 1)
 	check("the second push", one, nil, 2)
 	check("a push beyond the limit", make([][]byte, queue.MaxEntries), queue.ErrFull, 2)
+
 	setPerms("/q/entries", wire.PermAll&^wire.PermCreate)
 	check("a push without create permission", one, ops.ErrNoAuth, 2)
+
 	setPerms("/q/entries", wire.PermAll)
 	setPerms("/q/pushing", wire.PermAll&^wire.PermDelete)
 	check("a push without delete permission", one, nil, 3)
@@ -56,10 +61,12 @@ func TestPushLeavesNoTemporaryZnodes(t *testing.T) {
 // temporary marker znode. If neither is available and the queue has a new item, Push must return ErrOutcomeUnknown.
 func TestPushDoesNotDuplicateItemAfterSessionExpiry(t *testing.T) {
 	t.Parallel()
+
 	server := clustertest.First(clustertest.Start(t, 1))
 	c, one := clustertest.Dial(t, server), [][]byte{[]byte("item")}
 	_, err := pushAsCommand(t, server, one, queue.PushOptions{ID: "first"})
 	require.NoError(t, err)
+
 	for _, k := range []struct {
 		applied, noToken bool
 		id               string
@@ -73,6 +80,7 @@ func TestPushDoesNotDuplicateItemAfterSessionExpiry(t *testing.T) {
 			_, err := c.SetACL(t.Context(), "/q/pushing", acl, ops.Any)
 			require.NoError(t, err, "SetACL")
 		}
+
 		before := len(clustertest.Children(t, c, "/q/entries"))
 		cut := false
 		rules := faultproxy.Rules{
@@ -89,6 +97,7 @@ func TestPushDoesNotDuplicateItemAfterSessionExpiry(t *testing.T) {
 				return nil
 			},
 		}
+
 		n, err := pushAsCommand(t, faultproxy.New(t, server, rules).Addr, one, queue.PushOptions{ID: k.id})
 		added := len(clustertest.Children(t, c, "/q/entries")) - before
 		assert.True(t, cut, "%+v: the proxy must interrupt the push", k)
@@ -105,8 +114,10 @@ func TestPushDoesNotDuplicateItemAfterSessionExpiry(t *testing.T) {
 // in both cases.
 func TestPushSucceedsEvenIfServerRejectsEphemeralZnodes(t *testing.T) {
 	t.Parallel()
+
 	server := clustertest.First(clustertest.Start(t, 1))
 	c := clustertest.Dial(t, server)
+
 	pushes := 0
 	for _, code := range []wire.Code{wire.CodeEphemeralOnLocalSession, wire.CodeSessionExpired} {
 		proxy := faultproxy.New(t, server, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
@@ -120,6 +131,7 @@ func TestPushSucceedsEvenIfServerRejectsEphemeralZnodes(t *testing.T) {
 			}
 			return faultproxy.Fate{}
 		}})
+
 		for _, o := range []queue.PushOptions{{}, {ID: code.Error()}, {Lines: true}} {
 			pushes++
 			n, err := pushAsCommand(t, proxy.Addr, [][]byte{nil}, o)
@@ -128,20 +140,24 @@ func TestPushSucceedsEvenIfServerRejectsEphemeralZnodes(t *testing.T) {
 			assert.Len(t, clustertest.Children(t, c, "/q/entries"), pushes, "%v, %+v: items in the queue", code, o)
 		}
 	}
+
 	assert.Empty(t, clustertest.Children(t, c, "/q/pushing"), "remaining temporary znodes")
 }
 
 func TestPushedItemInheritsQueueACL(t *testing.T) {
 	t.Parallel()
+
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	restricted := []wire.ACL{{Perms: wire.PermAll, Scheme: "ip", ID: "127.0.0.0/8"}}
 	_, err := c.Create(t.Context(), "/q", nil, ops.CreateOptions{ACL: restricted})
 	require.NoError(t, err, "Create")
+
 	for range 2 { // the second push creates an idempotency token before it knows the queue's ACL
 		_, err := pushAsCommand(t, servers, [][]byte{nil}, queue.PushOptions{})
 		require.NoError(t, err)
 	}
+
 	acl, stat, err := c.ACL(t.Context(), "/q/entries/entry-100-0000000001")
 	assert.NoError(t, err, "ACL")
 	assert.Equal(t, restricted, acl, "ACL of the item")

@@ -53,6 +53,7 @@ func (q *Queue) createToken(ctx context.Context) *pushToken {
 	if err != nil {
 		return nil
 	}
+
 	t.parentCzxid, t.zxidBeforePush = found[0].Stat.Czxid, found[0].Stat.Pzxid
 	q.removeOldTokens(ctx, t, found[0].Children, tokenLifetime)
 	return t
@@ -78,10 +79,12 @@ func (q *Queue) removeOldTokens(ctx context.Context, own *pushToken, names []str
 	if len(paths) == 1 {
 		return
 	}
+
 	found, err := q.conn.ReadAll(ctx, paths, ops.Want{Stat: true})
 	if err != nil || found[0].Err != nil {
 		return
 	}
+
 	_ = forEachConcurrently(found, func(i int, f *ops.Found) error { // on failure, a later push tries again
 		if i == 0 || f.Err != nil || found[0].Stat.Ctime-f.Stat.Ctime < lifetime.Milliseconds() {
 			return nil
@@ -131,6 +134,7 @@ func (q *Queue) isTokenUsed(ctx context.Context, t *pushToken) (bool, error) {
 	case dir.Czxid != t.parentCzxid, time.Since(t.created) > tokenTrustPeriod:
 		return false, errTokenInconclusive
 	}
+
 	// The token is gone, but another client may have deleted it. A successful push would also have changed
 	// the list of items, so require that too. This is not proof, because other clients change that list as
 	// well.

@@ -27,12 +27,15 @@ func queueWithTokens(t *testing.T, names ...string) *Queue {
 // clock) and the znode's timestamp (from the server's clock) are old.
 func TestOnlyExpiredIdempotencyTokensAreDeleted(t *testing.T) {
 	t.Parallel()
+
 	old, recent := "ticket-2001-01-01-A", "ticket-"+utcDate(time.Now(), 0)+"-B"
 	q := queueWithTokens(t, "1000a", old, recent)
+
 	own := q.createToken(t.Context())
 	names := clustertest.Children(t, q.conn.Conn, "/q/pushing")
 	require.NotNil(t, own, "createToken")
 	require.Len(t, names, 4, "a new token with an old date in its name must be kept")
+
 	q.removeOldTokens(t.Context(), own, names, 0)
 	names = clustertest.Children(t, q.conn.Conn, "/q/pushing")
 	assert.Len(t, names, 3, "tokens after removeOldTokens")
@@ -43,6 +46,7 @@ func TestOnlyExpiredIdempotencyTokensAreDeleted(t *testing.T) {
 // client may have deleted the token, isTokenUsed must return an error.
 func TestPushOutcomeIsUnknownIfAnotherClientMayHaveDeletedIdempotencyToken(t *testing.T) {
 	t.Parallel()
+
 	q := queueWithTokens(t, "1000a")
 	own := q.createToken(t.Context())
 	q.deleteToken(t.Context(), own)
@@ -50,9 +54,11 @@ func TestPushOutcomeIsUnknownIfAnotherClientMayHaveDeletedIdempotencyToken(t *te
 	require.NoError(t, err, "Create")
 	stat, err := q.conn.Stat(t.Context(), entries)
 	require.NoError(t, err, "Stat")
+
 	used, err := q.isTokenUsed(t.Context(), own)
 	assert.True(t, used, "isTokenUsed of a deleted token")
 	assert.NoError(t, err, "isTokenUsed of a deleted token")
+
 	for name, other := range map[string]pushToken{
 		"the token's parent was recreated": {own.path, own.parentCzxid - 1, own.zxidBeforePush, own.created},
 		"no item was added":                {own.path, own.parentCzxid, stat.Pzxid, own.created},

@@ -19,10 +19,12 @@ import (
 // another client has deleted that znode.
 func TestPushReportsUnknownOutcomeIfItCannotVerifyItsWrite(t *testing.T) {
 	t.Parallel()
+
 	server := clustertest.First(clustertest.Start(t, 1))
 	c, proxy, one := clustertest.Dial(t, server), wiretest.NewProxy(t, server), [][]byte{[]byte("item")}
 	_, err := pushAsCommand(t, server, one, queue.PushOptions{}) // the first push to a queue uses no idempotency token
 	require.NoError(t, err)
+
 	q := openQueue(t, clustertest.Dial(t, proxy.Addr), queue.Kazoo)
 	caught, free := proxy.Catch(wire.OpMulti) // pause the transaction that creates the idempotency token
 	defer free()
@@ -31,6 +33,7 @@ func TestPushReportsUnknownOutcomeIfItCannotVerifyItsWrite(t *testing.T) {
 		_, err := q.Push(session.OneShot(session.OwnedByProgram(t.Context())), one, queue.PushOptions{})
 		pushed <- err
 	}()
+
 	<-caught
 	proxy.CutRequest(wire.OpMulti)
 	proxy.Close()
@@ -40,6 +43,7 @@ func TestPushReportsUnknownOutcomeIfItCannotVerifyItsWrite(t *testing.T) {
 		tokens = clustertest.Children(t, c, "/q/pushing")
 		return proxy.Peek()[wire.OpMulti] == 2 && len(tokens) == 1
 	})
+
 	require.NoError(t, c.Delete(t.Context(), "/q/pushing/"+tokens[0], ops.Any))
 	proxy.Open()
 	assert.ErrorIs(t, <-pushed, ops.ErrOutcomeUnknown, "Push")

@@ -48,11 +48,13 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 	if err := ops.CheckPath(at.Path); err != nil {
 		return nil, &ops.Error{Op: "queue", Path: at.Path, Err: err}
 	}
+
 	q := &Queue{lineCache: &lineCache{}, clientName: recipes.Who(), path: at.Path, layout: l, entriesDir: at.Path, metaPrefix: at.Path + recipelayout.QueueSiblingSuffix + "/"}
 	if l.hasEntriesDir() {
 		q.entriesDir, q.metaPrefix = ops.Join(at.Path, recipelayout.QueueEntries), strings.TrimSuffix(at.Path, "/")+"/"
 	}
 	q.claimsDir = q.metaPath(recipelayout.QueueTaken)
+
 	switch {
 	case at.Locks == "":
 	case l.hasEntriesDir():
@@ -62,6 +64,7 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 	default:
 		q.claimsDir = at.Locks
 	}
+
 	q.conn = c.Recipe(q.path).Beside(q.path+recipelayout.QueueSiblingSuffix, q.claimsDir)
 	return q, nil
 }
@@ -162,6 +165,7 @@ func (q *Queue) missingParent(all []wire.MultiOp, err error) (dir string, ok boo
 	if !ok || !errors.Is(err, ops.ErrNoNode) {
 		return "", false
 	}
+
 	for _, op := range all {
 		if op.Op == wire.OpDelete && op.Path == cause.Path {
 			return "", false // a delete failed, so the znode itself is missing rather than its parent

@@ -17,11 +17,13 @@ import (
 
 func TestItemsAreOrderedByPriorityThenFIFO(t *testing.T) {
 	t.Parallel()
+
 	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "1", "2")
 	push(t, q, queue.PushOptions{Prioritized: true, Priority: 5}, "first")
 	push(t, q, queue.PushOptions{Prioritized: true, Priority: 999}, "last")
 	push(t, q, queue.PushOptions{}, "3")
+
 	k := q.NewConsumer()
 	var got []string
 	for range 5 {
@@ -33,17 +35,21 @@ func TestItemsAreOrderedByPriorityThenFIFO(t *testing.T) {
 
 func TestReleasingOrPostponingItemDoesNotIncreaseItsAttemptCount(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	q := openQueue(t, dial(t, s), queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")
+
 	k := q.NewConsumer()
 	for want := 1; want <= 4; want++ {
 		i := claimNext(t, k)
 		assert.Equal(t, want, i.Try, "attempt number")
 		assert.Equal(t, "x", string(i.Data), "item data")
+
 		require.NoError(t, i.Release(t.Context()))
 		i = claimNext(t, k)
 		assert.Equal(t, want, i.Try, "attempt number after Release")
+
 		var err error
 		if want%2 == 0 {
 			err = i.Retry(t.Context(), 0)
@@ -52,6 +58,7 @@ func TestReleasingOrPostponingItemDoesNotIncreaseItsAttemptCount(t *testing.T) {
 		}
 		require.NoError(t, err, "Retry")
 	}
+
 	require.NoError(t, claimNext(t, k).Postpone(t.Context(), time.Millisecond))
 	i := claimNext(t, k)
 	assert.Equal(t, 5, i.Try, "attempt number after Postpone")
@@ -74,8 +81,10 @@ func TestDelayedItemIsDeliveredOnlyAfterItsDelay(t *testing.T) {
 func TestManyItemsWithSameDelayAreAllDelivered(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{Delay: time.Millisecond}, numberedItems(150)...)
+
 	k := q.NewConsumer()
 	got := make(map[string]bool)
 	for range 150 {
@@ -87,15 +96,18 @@ func TestManyItemsWithSameDelayAreAllDelivered(t *testing.T) {
 
 func TestDeletedOrUnlockedItemCannotBeMarkedDone(t *testing.T) {
 	t.Parallel()
+
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")
 	k := q.NewConsumer()
+
 	i := claimNext(t, k)
 	require.NoError(t, c.Delete(t.Context(), "/q/taken/"+i.Name, ops.Any))
 	err := i.Done(t.Context())
 	assert.ErrorIs(t, err, queue.ErrNotClaimed, "Done after the claim was deleted")
 	assert.ErrorIs(t, err, lease.ErrDeleted, "Done after the claim was deleted")
+
 	i = claimNext(t, k)
 	require.NoError(t, c.Delete(t.Context(), i.Path(), ops.Any))
 	assert.ErrorIs(t, i.Done(t.Context()), queue.ErrBad, "Done after the item was deleted")
@@ -104,34 +116,42 @@ func TestDeletedOrUnlockedItemCannotBeMarkedDone(t *testing.T) {
 
 func TestPushDeduplicatesByIDEvenAfterItemIsDone(t *testing.T) {
 	t.Parallel()
+
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{ID: "a/b ü"}, "x")
+
 	for range 2 {
 		n, err := openQueue(t, c, queue.Kazoo).Push(t.Context(), [][]byte{[]byte("x")}, queue.PushOptions{ID: "a/b ü"})
 		assert.Zero(t, n, "Push with a duplicate ID")
 		assert.NoError(t, err, "Push with a duplicate ID")
+
 		k := q.NewConsumer()
 		if i, err := k.TryNext(t.Context()); err == nil {
 			complete(t, i)
 		}
 		assertNothingToClaim(t, k)
 	}
+
 	push(t, q, queue.PushOptions{ID: ".."}, "y")
 }
 
 func TestPushEnforcesSizeLimitsUnlessForced(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)
+
 	big := make([]byte, queue.MaxBytes+1)
 	_, err := q.Push(t.Context(), [][]byte{big}, queue.PushOptions{})
 	assert.ErrorIs(t, err, queue.ErrTooLong, "Push of an oversized item")
 	assert.ErrorIs(t, err, ops.ErrTooLarge, "Push of an oversized item")
+
 	push(t, q, queue.PushOptions{Force: true}, string(big))
 	_, err = q.Push(t.Context(), [][]byte{make([]byte, ops.MaxRequest)}, queue.PushOptions{Force: true})
 	assert.ErrorIs(t, err, queue.ErrTooLong, "forced Push beyond the request size limit")
+
 	for n := 1; n < queue.MaxEntries; {
 		batch := numberedItems(min(2000, queue.MaxEntries-n))
 		push(t, q, queue.PushOptions{}, batch...)
@@ -146,6 +166,7 @@ func TestPushEnforcesSizeLimitsUnlessForced(t *testing.T) {
 func TestItemDataRoundTripsInEveryQueueFormat(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	c := dial(t, startEnsemble(t))
 	for _, name := range queue.Layouts() {
 		q, err := queue.Open(c, queue.Place{Path: "/" + name, Layout: queue.Layout(name)})
@@ -153,13 +174,16 @@ func TestItemDataRoundTripsInEveryQueueFormat(t *testing.T) {
 		push(t, q, queue.PushOptions{}, "", "b\n\x00\xff")
 		k := q.NewConsumer()
 		assert.Empty(t, complete(t, claimNext(t, k)), "layout %v: data of the empty item", name)
+
 		require.NoError(t, claimNext(t, k).Bury(t.Context(), "no use"), "layout %v: Bury", name)
 		assertNothingToClaim(t, k)
+
 		letters, err := q.Letters(t.Context(), nil)
 		require.NoError(t, err, "layout %v: Letters", name)
 		require.Len(t, letters, 1, "layout %v: dead letters", name)
 		require.Equal(t, "no use", letters[0].Reason, "layout %v: reason of the dead letter", name)
 		require.Equal(t, "b\n\x00\xff", string(q.Data(letters[0])), "layout %v: data of the dead letter", name)
+
 		require.NoError(t, q.Revive(t.Context(), letters[0]), "layout %v: Revive", name)
 		i := claimNext(t, k)
 		assert.Equal(t, 1, i.Try, "layout %v, revived item: attempt number", name)
@@ -171,6 +195,7 @@ func TestItemDataRoundTripsInEveryQueueFormat(t *testing.T) {
 
 func TestPushFailsWithoutWritingIfQueueFormatDoesNotSupportAnOption(t *testing.T) {
 	t.Parallel()
+
 	c := dial(t, startEnsemble(t))
 	for l, o := range map[queue.Layout]queue.PushOptions{
 		queue.Plain:        {Prioritized: true},
@@ -182,18 +207,22 @@ func TestPushFailsWithoutWritingIfQueueFormatDoesNotSupportAnOption(t *testing.T
 		_, err := openQueue(t, c, l).Push(t.Context(), [][]byte{nil}, o)
 		assert.ErrorIs(t, err, queue.ErrOptions, "Push with layout %v and options %+v", l, o)
 	}
+
 	_, err := queue.Open(c, queue.Place{Path: "/q", Layout: "kafka"})
 	assert.ErrorIs(t, err, queue.ErrOptions, "Open with an unknown layout")
+
 	assert.Empty(t, children(t, c, "/q"), "znodes written by the rejected calls")
 }
 
 func TestItemsThatCuratorStoresInOneZnodeAreDeliveredSeparately(t *testing.T) {
 	t.Parallel()
+
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Curator)
 	two := "\x00\x01\x00\x01\x01\x00\x00\x00\x01a\x01\x00\x00\x00\x01b\x02"
 	_, err := c.Create(t.Context(), "/q/queue-", []byte(two), ops.CreateOptions{Parents: true, Sequential: true})
 	require.NoError(t, err, "Create")
+
 	k := q.NewConsumer()
 	a, b := complete(t, claimNext(t, k)), complete(t, claimNext(t, k))
 	assert.Equal(t, "a", a, "first item")
@@ -205,16 +234,19 @@ func TestItemsThatCuratorStoresInOneZnodeAreDeliveredSeparately(t *testing.T) {
 func TestConsumerReceivesItemsEvenIfChildListExceedsOneMegabyte(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)
 	const n = 40_000 // the names of this many znodes add up to more than 1 MB
 	for range n / 8000 {
 		push(t, q, queue.PushOptions{Force: true}, make([]string, 8000)...)
 	}
+
 	k := q.NewConsumer()
 	for range 3 {
 		complete(t, claimNext(t, k))
 	}
+
 	got, err := q.Count(t.Context())
 	assert.NoError(t, err, "Count")
 	assert.Equal(t, n-3, got.Items, "remaining items")
@@ -222,6 +254,7 @@ func TestConsumerReceivesItemsEvenIfChildListExceedsOneMegabyte(t *testing.T) {
 
 func TestCountIncludesDelayedItems(t *testing.T) {
 	t.Parallel()
+
 	for _, layout := range []queue.Layout{queue.Kazoo, queue.CuratorDelay} {
 		q := openQueue(t, dial(t, startEnsemble(t)), layout)
 		push(t, q, queue.PushOptions{}, "retried", "taken", "waiting")
@@ -229,6 +262,7 @@ func TestCountIncludesDelayedItems(t *testing.T) {
 		k := q.NewConsumer()
 		require.NoError(t, claimNext(t, k).Retry(t.Context(), time.Hour))
 		claimNext(t, k)
+
 		n, err := q.Count(t.Context())
 		assert.NoError(t, err, "layout %v: Count", layout)
 		assert.Equal(t, queue.Counts{Items: 4, Taken: 1, Delayed: 2}, n, "layout %v: Count", layout)

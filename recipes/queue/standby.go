@@ -121,6 +121,7 @@ func (w *idleWaiter) mayHaveItems(ctx context.Context, last *listing, due time.T
 	case entries.Pzxid == last.entriesStat.Pzxid && claims.Pzxid == last.claimsStat.Pzxid:
 		return false, nil
 	}
+
 	// The counts do not reveal new delayed items, so consumers near the front reread the queue after any change.
 	return entries.NumChildren > claims.NumChildren || len(w.ahead) < watchedPredecessors, nil
 }

@@ -20,6 +20,7 @@ import (
 func TestCanceledDequeueDoesNotCountAsDeliveryAttempt(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	for name, consume := range map[string]func(context.Context, *queue.Queue) error{
 		"worker": func(ctx context.Context, q *queue.Queue) error {
 			return q.Work(context.WithoutCancel(ctx), runner.Command{Argv: []string{"false"}}, queue.WorkOptions{Jobs: 4, Stop: ctx.Done()})
@@ -37,9 +38,11 @@ func TestCanceledDequeueDoesNotCountAsDeliveryAttempt(t *testing.T) {
 			q := openQueue(t, dial(t, s), queue.Kazoo)
 			push(t, q, queue.PushOptions{}, numberedItems(5)...)
 			complete(t, claimNext(t, q.NewConsumer())) // creates the parent znode of the claims
+
 			server, _, _ := strings.Cut(s, ",")
 			proxy := wiretest.NewProxy(t, server)
 			stopped := openQueue(t, dial(t, proxy.Addr), queue.Kazoo)
+
 			caught, free := proxy.Catch(wire.OpMulti)
 			ctx, stop := context.WithCancel(t.Context())
 			defer stop()
@@ -49,6 +52,7 @@ func TestCanceledDequeueDoesNotCountAsDeliveryAttempt(t *testing.T) {
 			stop()
 			free()
 			require.NoError(t, <-ended)
+
 			k := stopped.NewConsumer()
 			for range 4 {
 				i := claimNext(t, k)

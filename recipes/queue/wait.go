@@ -75,6 +75,7 @@ func (w *idleWaiter) wait(ctx context.Context, last *listing, due time.Time) err
 				}
 			}
 		}
+
 		if len(w.ahead) == 0 {
 			return w.awaitChange(ctx, len(last.entries) > 0, due)
 		}
@@ -127,6 +128,7 @@ func (w *idleWaiter) awaitChange(ctx context.Context, claimed bool, due time.Tim
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
+
 	delete(w.events, dir)
 	if ev.Err != nil { // not necessarily fatal: the watch may have been canceled with the context of an earlier call
 		return cmp.Or(context.Cause(ctx), w.q.conn.Err())
@@ -164,6 +166,7 @@ func (w *idleWaiter) watch(ctx context.Context, dir string) error {
 		if err != nil {
 			return err
 		}
+
 		if w.events == nil {
 			w.events = make(map[string]<-chan ops.Event)
 		}

@@ -140,6 +140,7 @@ func (q *Queue) runWorker(ctx context.Context, cmd runner.Command, o WorkOptions
 		// worker is killed. Without it, the worker's claims would last until the session expired.
 		_ = runner.Guard(q.conn.Conn) // retried, with error reporting, when the first command starts
 	}
+
 	began := time.Now()
 	node, err := q.register(ctx, recipelayout.QueueWorkers, passingPrefix)
 	if err != nil {
@@ -147,6 +148,7 @@ func (q *Queue) runWorker(ctx context.Context, cmd runner.Command, o WorkOptions
 	}
 	w.node = node
 	w.checkClock(ctx, began)
+
 	w.sessionCtx, w.abandonSession = context.WithCancelCause(context.Background())
 	defer w.abandonSession(nil)
 	ctx, release := job.WithStopDetector(ctx, o.Stop)
@@ -363,6 +365,7 @@ func (w *worker) processItem(ctx, claimCtx context.Context, held *lease.Lease, i
 		i.Try-- // do not count this claim as an attempt
 		return w.deadLetter(i, "its last worker died, or lost its session")
 	}
+
 	line, err := i.IsLine(ctx)
 	if err != nil {
 		if ctx.Err() != nil || w.isUnansweredOrEnded(err) {
@@ -370,10 +373,12 @@ func (w *worker) processItem(ctx, claimCtx context.Context, held *lease.Lease, i
 		}
 		return cmp.Or(w.finishItem(i, "given back", i.Release), err)
 	}
+
 	// The goroutine that cancels claimCtx may not have seen a stop request yet.
 	if claimCtx.Err() != nil || await.IsClosed(w.Stop) || w.slots.Backlog.IsBlocked() {
 		return w.finishItem(i, "given back", i.Release)
 	}
+
 	slot, release := w.slots.Acquire()
 	began := time.Now()
 	r := job.Attempt{
@@ -422,6 +427,7 @@ func (w *worker) processItem(ctx, claimCtx context.Context, held *lease.Lease, i
 	case job.WorkerFault:
 		w.notify("%s is returned to the queue, and this worker stops taking items: %v", i.Name, r.Err)
 	}
+
 	released := w.finishItem(i, "given back", i.Release)
 	return cmp.Or(r.Err, released)
 }

@@ -31,6 +31,7 @@ func drainWithCommand(t *testing.T, q *queue.Queue, o queue.WorkOptions, argv ..
 func TestRequeuedDeadLetterKeepsItsTrailingNewline(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	c := dial(t, startEnsemble(t))
 	for _, layout := range queue.Layouts() {
 		q := must.Get(queue.Open(c, queue.Place{Path: "/" + layout, Layout: queue.Layout(layout)}))(t)
@@ -38,10 +39,12 @@ func TestRequeuedDeadLetterKeepsItsTrailingNewline(t *testing.T) {
 			push(t, q, queue.PushOptions{Lines: line}, "x")
 			k := q.NewConsumer()
 			require.NoError(t, claimNext(t, k).Bury(t.Context(), "a test"))
+
 			letters, err := q.Letters(t.Context(), nil)
 			require.NoError(t, err, "Letters")
 			require.Len(t, letters, 1, "layout %v: dead letters", layout)
 			require.NoError(t, q.Revive(t.Context(), letters[0]))
+
 			i := claimNext(t, k)
 			is, err := i.IsLine(t.Context())
 			assert.Equal(t, line, is, "layout %v: IsLine", layout)
@@ -64,10 +67,13 @@ func TestWorkerAppendsNewlineToItemPushedWithLinesOption(t *testing.T) {
 
 func TestWorkerReplacesPlaceholderInCommandArgumentsWithItemData(t *testing.T) {
 	t.Parallel()
+
 	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "a  b;$(exit)", "with a NUL \x00")
+
 	got := drainWithCommand(t, q, queue.WorkOptions{Placeholder: "{}"}, "sh", "-c", `printf '%s|' "$@" >> "$OUT"`, "sh", "{}", "--file={}.txt")
 	assert.Equal(t, "a  b;$(exit)|--file=a  b;$(exit).txt|", got, "arguments of the command")
+
 	letters, err := q.Letters(t.Context(), nil)
 	require.NoError(t, err, "Letters")
 	require.Len(t, letters, 1, "dead letters")
