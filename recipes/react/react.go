@@ -150,6 +150,7 @@ func (r *runState) start(ctx context.Context, events []watch.Event) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	done := make(chan struct{})
 	r.cancel, r.done = func() { cancel(errRestarted) }, done
+
 	go func() {
 		defer close(done)
 		defer cancel(nil)
@@ -157,6 +158,7 @@ func (r *runState) start(ctx context.Context, events []watch.Event) {
 		if code != 0 {
 			r.exitCode = code
 		}
+
 		switch {
 		case errors.Is(err, errRestarted):
 			r.interruptedEvents = events
@@ -187,6 +189,7 @@ func (r *runState) runWithRetries(ctx context.Context, events []watch.Event) (in
 		if err != nil || o.Code == 0 {
 			return 0, err
 		}
+
 		if remaining <= 0 {
 			report := r.OnMessage
 			if r.OnWarning != nil && !r.isFailing && ctx.Err() == nil {
@@ -195,6 +198,7 @@ func (r *runState) runWithRetries(ctx context.Context, events []watch.Event) (in
 			report(fmt.Sprintf("the command exited with code %d", o.Code))
 			return o.Code, nil
 		}
+
 		r.OnMessage(fmt.Sprintf("the command exited with code %d; running it again in %v", o.Code, pause))
 		if !await.Sleep(ctx, pause) {
 			return o.Code, context.Cause(ctx)

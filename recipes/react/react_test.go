@@ -66,6 +66,7 @@ func readLog(t *testing.T, dir string) string {
 func TestEventDuringCommandIsQueuedOrSkippedOrRestartsCommand(t *testing.T) {
 	testkind.Unix(t, "sh")
 	t.Parallel()
+
 	for _, c := range []struct {
 		name  string
 		busy  react.Busy
@@ -89,6 +90,7 @@ func TestEventDuringCommandIsQueuedOrSkippedOrRestartsCommand(t *testing.T) {
 					assert.NoError(t, os.WriteFile(filepath.Join(dir, "release"), nil, 0o600), "WriteFile")
 				}
 			}
+
 			code, err := react.Run(t.Context(), release, react.Options{Command: shellCommand(dir, text), Busy: c.busy, OnMessage: func(s string) { t.Log(s) }})
 			assert.Zero(t, code, "exit code")
 			assert.NoError(t, err, "Run")
@@ -102,12 +104,15 @@ func TestEventDuringCommandIsQueuedOrSkippedOrRestartsCommand(t *testing.T) {
 func TestRunRetriesFailedCommand(t *testing.T) {
 	testkind.Unix(t, "sh")
 	t.Parallel()
+
 	dir := t.TempDir()
 	text := `echo "$1" >> log; test "$1" = /good || { test "$1" = /again && test -e tried; } || { touch tried; exit 7; }`
+
 	code, err := react.Run(t.Context(), batches(t, dir, "/again", "/bad", "/good"), react.Options{Command: shellCommand(dir, text), Retry: 1, OnMessage: func(s string) { t.Log(s) }})
 	assert.Equal(t, 7, code, "exit code")
 	assert.NoError(t, err, "Run")
 	assert.Equal(t, "/again /again /bad /bad /good", readLog(t, dir), "paths that the command ran for")
+
 	missing := func([]watch.Event) runner.Command { return runner.Command{Argv: []string{"no-such-command"}} }
 	_, err = react.Run(t.Context(), batches(t, dir), react.Options{Command: missing})
 	assert.ErrorIs(t, err, runner.ErrNotFound, "Run with a nonexistent command")
@@ -116,10 +121,12 @@ func TestRunRetriesFailedCommand(t *testing.T) {
 func TestCanceledContextTerminatesCommand(t *testing.T) {
 	testkind.Unix(t, "sh")
 	t.Parallel()
+
 	dir := t.TempDir()
 	ctx, cancel := context.WithCancelCause(t.Context())
 	defer cancel(nil)
 	why := errors.New("canceled by the test")
+
 	text := `touch started; while :; do sleep 0.02; done`
 	done := make(chan error, 1)
 	go func() {
@@ -127,6 +134,7 @@ func TestCanceledContextTerminatesCommand(t *testing.T) {
 		done <- err
 	}()
 	awaitFile(t, filepath.Join(dir, "started"))
+
 	cancel(why)
 	assert.ErrorIs(t, <-done, why, "canceled Run")
 }
@@ -134,6 +142,7 @@ func TestCanceledContextTerminatesCommand(t *testing.T) {
 func TestReconnectWithoutChangesDoesNotRunCommand(t *testing.T) {
 	testkind.Unix(t, "sh")
 	t.Parallel()
+
 	gap := watch.Event{Kind: watch.Gap, Path: "gap"}
 	for _, busy := range []react.Busy{react.Queue, react.Skip, react.Restart} {
 		dir := t.TempDir()
@@ -144,6 +153,7 @@ func TestReconnectWithoutChangesDoesNotRunCommand(t *testing.T) {
 				}
 			}
 		}
+
 		_, err := react.Run(t.Context(), reconnects, react.Options{Busy: busy, Command: shellCommand(dir, `echo "$@" >>log`)})
 		assert.NoError(t, err, "policy %v: Run", busy)
 		assert.Equal(t, "gap /a", readLog(t, dir), "policy %v: paths that the command ran for", busy)

@@ -19,9 +19,11 @@ func (r *runState) beginRun(events []watch.Event) []watch.Event {
 		next, isOnlyUnfinished = mergeEvents(r.interruptedEvents, events), isSameSlice(r.interruptedEvents, r.unfinished)
 	}
 	r.interruptedEvents = nil
+
 	if r.OnUnfinished == nil {
 		return next
 	}
+
 	if isOnlyUnfinished {
 		r.unfinished = next // share the slice to save memory: the first run has an event for every znode
 	} else {
@@ -64,6 +66,7 @@ func withoutSuperseded(unfinished, events []watch.Event) []watch.Event {
 			names[e.Path+"/"+name] = true
 		}
 	}
+
 	remaining := make([]watch.Event, 0, len(unfinished))
 	for _, e := range unfinished {
 		isDone := func(name string) bool { return names[e.Path+"/"+name] }
@@ -72,6 +75,7 @@ func withoutSuperseded(unfinished, events []watch.Event) []watch.Event {
 			remaining = append(remaining, e)
 		}
 	}
+
 	if len(remaining) == 0 || onlyGaps(remaining) {
 		return nil
 	}
@@ -87,6 +91,7 @@ func mergeEvents(older, newer []watch.Event) []watch.Event {
 			excess++
 		}
 	}
+
 	all := make([]watch.Event, 0, len(older)+len(newer))
 	for _, e := range older {
 		if e.Kind == watch.Deleted && excess > 0 {

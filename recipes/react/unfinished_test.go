@@ -17,6 +17,7 @@ func TestTrackingUnhandledWatchEventsAllocatesLittleMemory(t *testing.T) {
 	for i := range first {
 		first[i] = watch.Event{Kind: watch.Created, Path: fmt.Sprint("/", i)}
 	}
+
 	var unfinished, merged []watch.Event
 	r := &runState{Options: Options{Carry: true, OnUnfinished: func(events []watch.Event) { unfinished = events }}}
 	for _, step := range []struct {
@@ -33,6 +34,7 @@ func TestTrackingUnhandledWatchEventsAllocatesLittleMemory(t *testing.T) {
 		runtime.ReadMemStats(&before)
 		step.do()
 		runtime.ReadMemStats(&after)
+
 		assert.LessOrEqual(t, (after.TotalAlloc-before.TotalAlloc)/uint64(len(first)), step.maxBytes, "%v: bytes allocated per znode", step.name)
 		assert.Len(t, unfinished, step.unfinished, "%v: unfinished changes", step.name)
 	}
