@@ -29,6 +29,7 @@ func Command(c runner.Command) func(ctx context.Context, key string, lock *recip
 			Command: c, Lease: lock, Env: []string{envKey + "=" + key},
 			Lock: job.Lock{Path: lock.Path(), Node: lock.Node(), Fence: lock.Fence()}, FenceNodes: []string{lock.Node()},
 		}.Run(ctx)
+
 		cannotRun := r.Verdict == job.WorkerFault && !errors.Is(r.Err, runner.ErrGuardKilled)
 		if report, ok := ctx.Value(resultKey{}).(*result); ok && r.Verdict != job.LeaseLost && r.Verdict != job.Cancelled {
 			report.failure = r.Why
@@ -36,6 +37,7 @@ func Command(c runner.Command) func(ctx context.Context, key string, lock *recip
 				report.unstartable, report.hitLimit = &c, errors.Is(r.Err, syscall.EAGAIN)
 			}
 		}
+
 		if ctx.Err() == nil && lock.Err() == nil && onMessage != nil {
 			event := "has ended; starting it again"
 			if cannotRun {

@@ -30,6 +30,7 @@ func TestDivideSpreadsKeysEvenlyAmongMembers(t *testing.T) {
 	for _, size := range []struct{ keys, members int }{{1, 3}, {7, 3}, {12, 4}, {100, 7}, {1000, 10}} {
 		keys, members := numberedNames("key-", size.keys), numberedNames("host", size.members)
 		before := shard.Divide(keys, members)
+
 		load := make(map[string]int)
 		for _, m := range before {
 			load[m]++
@@ -37,9 +38,11 @@ func TestDivideSpreadsKeysEvenlyAmongMembers(t *testing.T) {
 		most := slices.Max(slices.Collect(maps.Values(load)))
 		assert.Len(t, before, size.keys, "%+v: assigned keys", size)
 		assert.Less(t, float64(most), 1.25*float64(size.keys)/float64(size.members)+1, "%+v: keys of the busiest member", size)
+
 		reversed := slices.Clone(members)
 		slices.Reverse(reversed)
 		assert.Equal(t, before, shard.Divide(keys, reversed), "%+v: assignment with the members in reverse order", size)
+
 		moved, had := 0, 0
 		for gone := range members {
 			after := shard.Divide(keys, slices.Delete(slices.Clone(members), gone, gone+1))
@@ -56,6 +59,7 @@ func TestDivideSpreadsKeysEvenlyAmongMembers(t *testing.T) {
 			assert.LessOrEqual(t, moved, had/2, "%+v: keys moved between the remaining members", size)
 		}
 	}
+
 	assert.Empty(t, shard.Divide(numberedNames("k", 3), nil), "Divide without members")
 }
 
@@ -79,6 +83,7 @@ func TestDivideGivesEveryMemberOneKeyBeforeGivingAnyMemberTwo(t *testing.T) {
 // the released version of Divide.
 func TestKeyAssignmentMatchesEarlierReleases(t *testing.T) {
 	t.Parallel()
+
 	digest := sha256.New()
 	for _, keys := range []int{0, 1, 2, 3, 7, 16, 40, 64, 160, 256} {
 		for _, members := range []int{1, 2, 3, 5, 20, 50, 159, 200} {
@@ -86,6 +91,7 @@ func TestKeyAssignmentMatchesEarlierReleases(t *testing.T) {
 			fmt.Fprint(digest, shard.Divide(append(numberedNames("é", keys), "", "é0"), append(numberedNames("", members), "", "0", "0")))
 		}
 	}
+
 	const want = "c530b1db0a02f4f5d24312a9b4c6b6d6e3ef77972d01db5b998bef67bd3e5d1f"
 	if got := hex.EncodeToString(digest.Sum(nil)); got != want {
 		t.Errorf("digest of the assignments = %s, want %s", got, want)

@@ -23,6 +23,7 @@ func ExampleJoin() {
 		started <- key
 		<-ctx.Done() // canceled when the key moves to another member or this member leaves
 	}
+
 	serving, leave := context.WithCancel(ctx)
 	var member sync.WaitGroup
 	defer member.Wait()
@@ -32,6 +33,7 @@ func ExampleJoin() {
 			log.Fatal(err)
 		}
 	})
+
 	for range keys {
 		fmt.Println(<-started)
 	}

@@ -64,6 +64,7 @@ func (k *keyState) isFailing() bool {
 func (m *member) failingKeys() (list []recipelayout.FailingKey) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	var failing []*keyState
 	for k := range m.states {
 		if k.isFailing() {
@@ -73,6 +74,7 @@ func (m *member) failingKeys() (list []recipelayout.FailingKey) {
 	slices.SortFunc(failing, func(a, b *keyState) int {
 		return cmp.Or(a.failingSince.Compare(b.failingSince), cmp.Compare(a.key, b.key))
 	})
+
 	for _, k := range failing[:min(len(failing), maxFailingKeys)] {
 		list = append(list, recipelayout.FailingKey{Key: k.key, Reason: k.reason, Millis: time.Since(k.failingSince).Milliseconds(), CannotStart: k.cannotStart})
 	}
@@ -95,6 +97,7 @@ func (m *member) publishFailures(ctx context.Context) {
 				pause = m.conn.SessionTimeout()
 			}
 		}
+
 		if !await.Sleep(ctx, pause) {
 			return
 		}

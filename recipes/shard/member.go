@@ -87,11 +87,13 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 	if opts.Do == nil {
 		return errtext.New(recipes.ErrBadData, "Options.Do is not set")
 	}
+
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	m := &member{Options: opts, conn: c, path: path, keys: slices.Compact(slices.Sorted(slices.Values(keys)))}
 	m.ownsSession, m.states, m.failed = session.IsOwnedByProgram(ctx), make(map[*keyState]bool), make(chan struct{}, 1)
 	sum := sha256.Sum256([]byte(strings.Join(m.keys, "\x00")))
 	m.digest = hex.EncodeToString(sum[:8])
+
 	m.name = opts.Name
 	if m.name == "" {
 		host, _ := os.Hostname() // "" if unknown
@@ -145,12 +147,14 @@ func (m *member) run(ctx context.Context) error {
 	if err := m.register(ctx, node); err != nil {
 		return err
 	}
+
 	work, stop := context.WithCancelCause(ctx)
 	m.stop = stop
 	m.wg.Go(func() { m.publishFailures(work) })
 	m.wg.Go(func() { // exits when work is canceled
 		job.StopOnSessionLoss(work, c, func(why error) { stop(errtext.New(ops.ErrSessionExpired, "%v", why)) })
 	})
+
 	err := m.watchMembers(work)
 	if errors.Is(err, ops.ErrClosed) { // a lock request that cannot clean up closes the session
 		err = errtext.New(errors.Join(ops.ErrSessionExpired, err), "%v", err)
@@ -197,11 +201,13 @@ func (m *member) register(ctx context.Context, node string) error {
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return false, nil, err
 		}
+
 		_, err = m.conn.Recipe(m.path).Create(ctx, node, data, ops.CreateOptions{Ephemeral: true, Parents: true})
 		m.znode.Record(err)
 		if !errors.Is(err, ops.ErrNodeExists) {
 			return err == nil, nil, err
 		}
+
 		_, stat, change, err := m.conn.GetW(ctx, node)
 		if errors.Is(err, ops.ErrNoNode) {
 			return false, deletedEvent(), nil
@@ -240,7 +246,9 @@ func (m *member) watchMembers(work context.Context) error {
 		if r.czxids, err = m.membersWithSameKeys(ctx, names, r.czxids); err != nil {
 			return false, nil, err
 		}
+
 		m.rebalance(work, slices.Collect(maps.Keys(r.czxids)), parent.Mzxid >= parent.Pzxid) // see stepAside
+
 		var quiet <-chan time.Time
 		if r.inDoubt {
 			quiet = time.After(await.Jitter(quietPeriod))
@@ -309,6 +317,7 @@ const restartPause = time.Second
 // the membership ends.
 func (m *member) serveKey(ctx, work context.Context, key string) {
 	state, path := &keyState{key: key}, Lock(m.path, key)
+
 	m.mu.Lock()
 	m.states[state] = true
 	m.mu.Unlock()
@@ -344,6 +353,7 @@ func (m *member) serveKey(ctx, work context.Context, key string) {
 				await.Sleep(ctx, restartPause)
 			}
 		}
+
 		if lock.Err() != nil && m.OnMessage != nil {
 			m.OnMessage(fmt.Sprintf("lost the lock for key %s: %v", key, lock.Err()))
 		}
@@ -371,6 +381,7 @@ func (m *member) release(work context.Context, state *keyState, lock *recipes.He
 func (m *member) callDo(ctx context.Context, key string, lock *recipes.Held) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	var watch sync.WaitGroup
 	defer watch.Wait()
 	defer cancel()
@@ -381,6 +392,7 @@ func (m *member) callDo(ctx context.Context, key string, lock *recipes.Held) {
 		case <-ctx.Done():
 		}
 	})
+
 	m.Do(ctx, key, lock)
 }
 

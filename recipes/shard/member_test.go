@@ -32,7 +32,9 @@ func (o *ownerTracker) handler(name string) func(context.Context, string, *recip
 		assert.Greater(o.t, lock.Fence(), o.fence[key], "fencing token of %v", key)
 		o.owner[key], o.fence[key] = name, lock.Fence()
 		o.mu.Unlock()
+
 		<-ctx.Done()
+
 		o.mu.Lock()
 		delete(o.owner, key)
 		o.mu.Unlock()
@@ -61,9 +63,11 @@ func (o *ownerTracker) fences() map[string]int64 {
 // A key must never have two owners, even while it moves between members.
 func TestKeysMoveWhenMembersJoinAndLeave(t *testing.T) {
 	t.Parallel()
+
 	servers := clustertest.Start(t, 3)
 	keys := append(numberedNames("k", 28), "a/b", ".")
 	l := &ownerTracker{t: t, owner: make(map[string]string), fence: make(map[string]int64)}
+
 	join := func(name string) (leave func()) {
 		c := clustertest.Dial(t, servers)
 		ctx, stop := context.WithCancel(context.WithoutCancel(t.Context()))
@@ -76,11 +80,14 @@ func TestKeysMoveWhenMembersJoinAndLeave(t *testing.T) {
 		t.Cleanup(leave)
 		return leave
 	}
+
 	join("a")
 	l.awaitAssignment(keys, "a")
+
 	join("b")
 	two := l.awaitAssignment(keys, "a", "b")
 	before := l.fences()
+
 	leave := join("c")
 	three := l.awaitAssignment(keys, "a", "b", "c")
 	after := l.fences()
@@ -94,6 +101,7 @@ func TestKeysMoveWhenMembersJoinAndLeave(t *testing.T) {
 		}
 	}
 	assert.LessOrEqual(t, len(amongOld), len(keys)/10, "keys moved between the existing members: %q", amongOld) // a few keys may move between existing members, because the number of keys per member is capped
+
 	leave()
 	l.awaitAssignment(keys, "a", "b")
 
@@ -102,9 +110,11 @@ func TestKeysMoveWhenMembersJoinAndLeave(t *testing.T) {
 
 func TestWorkOnKeyIsCanceledWhenItsLockIsLost(t *testing.T) {
 	t.Parallel()
+
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	ctx, leave := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer leave()
+
 	var lost error
 	err := shard.Join(ctx, c, "/shards", []string{"key"}, shard.Options{Do: func(work context.Context, _ string, lock *recipes.Held) {
 		defer leave()
@@ -113,6 +123,7 @@ func TestWorkOnKeyIsCanceledWhenItsLockIsLost(t *testing.T) {
 		assert.NoError(t, ctx.Err(), "the lost lock must cancel the work before the test times out")
 		lost = lock.Err()
 	}})
+
 	assert.NoError(t, err, "Join")
 	assert.ErrorIs(t, lost, lease.ErrDeleted, "reason for the loss of the lock")
 }

@@ -38,6 +38,7 @@ func (r *roster) update(names []string, parent ops.Stat) {
 			kept++
 		}
 	}
+
 	switch changes := int(parent.Cversion - r.cversion); {
 	case changes == 0 && r.inDoubt:
 		r.czxids, r.inDoubt = nil, false

@@ -59,10 +59,12 @@ func (m *member) record(ctx context.Context, k *keyState, r result) {
 		m.running--
 		m.stopIfMoved(k.key)
 	}
+
 	k.cannotStart = r.unstartable != nil
 	if k.record(r.failure); k.isFailing() && len(m.failed) == 0 {
 		m.failed <- struct{}{}
 	}
+
 	isStalled := r.unstartable != nil || r.denied != nil
 	if !isStalled {
 		m.stall.Reset()
@@ -70,6 +72,7 @@ func (m *member) record(ctx context.Context, k *keyState, r result) {
 	}
 	isDue := isStalled && m.stall.Fail(m.conn)
 	m.mu.Unlock()
+
 	if isDue {
 		m.stepAside(ctx, r)
 	}
@@ -89,12 +92,14 @@ func (m *member) stepAside(ctx context.Context, fault result) {
 	if !mayLeave || (fault.unstartable != nil && m.stayIfShared(ctx, peers, fault.failure)) {
 		return
 	}
+
 	leave := []wire.MultiOp{txn.CheckExists(ops.Join(membersPath(m.path), peers[0])), txn.Delete(m.node()), ops.SetOp(membersPath(m.path), nil, ops.Any)}
 	_, err := m.conn.Multi(ctx, leave)
 	if errors.Is(err, ops.ErrNoAuth) { // members do not need the write permission
 		_, err = m.conn.Multi(ctx, leave[:2])
 	}
 	m.znode.Record(err) // m.fault keeps other goroutines from doing this concurrently
+
 	if errors.Is(err, ops.ErrNoNode) || ops.Transient(err) || (errors.Is(err, ops.ErrNoAuth) && !m.ownsSession) {
 		m.mu.Lock()
 		defer m.mu.Unlock()
@@ -113,6 +118,7 @@ func (m *member) stayIfShared(ctx context.Context, peers []string, reason string
 	for _, i := range rand.Perm(len(peers))[:min(len(peers), sampleSize)] {
 		nodes = append(nodes, ops.Join(membersPath(m.path), peers[i]))
 	}
+
 	found, err := m.conn.ReadAll(ctx, nodes, ops.Want{Data: true})
 	isShared := err == nil && !slices.ContainsFunc(found, func(f ops.Found) bool {
 		var peer recipelayout.ShardMember
@@ -120,6 +126,7 @@ func (m *member) stayIfShared(ctx context.Context, peers []string, reason string
 		// Release 478c3a99 publishes only the reason.
 		return !slices.ContainsFunc(peer.Failing, func(k recipelayout.FailingKey) bool { return k.CannotStart || k.Reason == reason })
 	})
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
@@ -145,6 +152,7 @@ func (m *member) awaitReadable(ctx context.Context) error {
 		if !errors.Is(err, ops.ErrNoAuth) {
 			return err
 		}
+
 		m.mu.Lock()
 		isIdle := m.running == 0
 		if isIdle { // the member cannot see whether others exist
@@ -164,6 +172,7 @@ func (m *member) standAside(ctx context.Context) error {
 	if fault.denied != nil {
 		return fault.denied.StepAside(errors.New(fault.failure))
 	}
+
 	isRepaired := job.RepairCheck(*fault.unstartable)
 	stalled := &session.StalledError[*ops.Conn]{
 		Err: errtext.New(ops.ErrSessionExpired, "%s", fault.failure),
@@ -172,10 +181,12 @@ func (m *member) standAside(ctx context.Context) error {
 			return err == nil && (members[0].NumChildren == 0 || isRepaired())
 		},
 	}
+
 	// After the process limit, a session runs only one job at a time for a while, so rejoin with a new one.
 	if (fault.hitLimit && m.ownsSession) || !m.hasLeft(ctx) {
 		return stalled
 	}
+
 	m.notify("%v", stalled)
 	if !session.AwaitRepair(ctx, func() bool { return m.conn.Err() != nil || stalled.MayRejoin(ctx, m.conn) }) {
 		return nil

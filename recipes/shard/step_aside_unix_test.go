@@ -34,11 +34,13 @@ func TestMemberLeavesAfterItsLastJobAndRejoinsAfterTheRepair(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	c := clustertest.Dial(t, clustertest.Start(t, 1), 10*time.Second)
 	dir, keys := t.TempDir(), numberedNames("k", 6)
 	shell, program := filepath.Join(dir, "sh"), filepath.Join(dir, "job")
 	require.NoError(t, os.Symlink("/bin/sh", shell))
 	require.NoError(t, os.WriteFile(program, []byte("#!./sh\necho $$ >$ZOOCTL_KEY; exec sleep 300\n"), 0o700))
+
 	var members sync.WaitGroup
 	t.Cleanup(members.Wait)
 	awaitMembers := func(n int) {
@@ -50,9 +52,11 @@ func TestMemberLeavesAfterItsLastJobAndRejoinsAfterTheRepair(t *testing.T) {
 	join := func(name string, do func(context.Context, string, *recipes.Held)) {
 		members.Go(func() { shard.Join(t.Context(), c, "/s", keys, shard.Options{Name: name, Do: do}) })
 	}
+
 	join("peer", func(ctx context.Context, _ string, _ *recipes.Held) { <-ctx.Done() })
 	awaitMembers(1)
 	join("sick", shard.Command(runner.Command{Argv: []string{program}, Dir: dir, IgnoreSignals: true}))
+
 	var pids []int
 	for key, owner := range shard.Divide(keys, []string{"peer", "sick"}) {
 		testwait.Until(t, key+" is running", func() bool {
@@ -73,10 +77,12 @@ func TestMemberLeavesAfterItsLastJobAndRejoinsAfterTheRepair(t *testing.T) {
 	}
 	time.Sleep(c.SessionTimeout() * 3 / 2)
 	require.True(t, testproc.IsAlive(pids[0]), "the remaining job is running")
+
 	syscall.Kill(pids[0], syscall.SIGKILL)
 	awaitMembers(1)
 	time.Sleep(c.SessionTimeout() / 2)
 	assert.EqualValues(t, 1, must.Get(c.Stat(t.Context(), "/s/members"))(t).NumChildren, "members before the repair")
+
 	require.NoError(t, os.Symlink("/bin/sh", shell))
 	awaitMembers(2)
 }
@@ -86,6 +92,7 @@ func TestSteppingAsideStopsNoJobOfAnotherMember(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	all := []string{"a", "b", "sick"}
 	var keys []string
 	var moved string
@@ -98,18 +105,22 @@ func TestSteppingAsideStopsNoJobOfAnotherMember(t *testing.T) {
 			}
 		}
 	}
+
 	for _, departure := range []string{"steps aside", "exits"} {
 		t.Run(departure, func(t *testing.T) {
 			t.Parallel()
+
 			c := clustertest.Dial(t, clustertest.Start(t, 1), 10*time.Second)
 			var members sync.WaitGroup
 			t.Cleanup(members.Wait)
+
 			var runsOn sync.Map
 			awaitOwners := func(want map[string]string) {
 				for key, owner := range want {
 					testwait.Until(t, key+" runs on "+owner, func() bool { got, _ := runsOn.Load(key); return got == owner })
 				}
 			}
+
 			fault, endMovedJob := make(chan struct{}), make(chan struct{})
 			sickCtx, exit := context.WithCancel(t.Context())
 			defer exit()
@@ -136,13 +147,16 @@ func TestSteppingAsideStopsNoJobOfAnotherMember(t *testing.T) {
 				}
 				members.Go(func() { shard.Join(ctx, c, "/s", keys, shard.Options{Name: name, Do: do}) })
 			}
+
 			before, after := shard.Divide(keys, all), shard.Divide(keys, all[:2])
 			awaitOwners(before)
+
 			if departure == "exits" {
 				exit()
 				awaitOwners(after)
 				return
 			}
+
 			close(fault)
 			for key, owner := range before {
 				if owner == "sick" {
@@ -156,8 +170,10 @@ func TestSteppingAsideStopsNoJobOfAnotherMember(t *testing.T) {
 					return string(name) == after[moved]
 				})
 			})
+
 			got, _ := runsOn.Load(moved)
 			require.Equal(t, before[moved], got, "the member that runs %s", moved)
+
 			endMovedJob <- struct{}{}
 			awaitOwners(map[string]string{moved: after[moved]})
 		})
@@ -168,12 +184,14 @@ func TestMembersKeepTheirKeysOnlyIfNoPeerCanStartItsCommand(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	const keys = 3
 	c := clustertest.Dial(t, clustertest.Start(t, 1), 10*time.Second)
 	var members sync.WaitGroup
 	t.Cleanup(members.Wait)
 	dir := t.TempDir()
 	count := func(path string) int { names, _, _ := c.Children(t.Context(), path+"/members"); return len(names) }
+
 	for path, names := range map[string][]string{"/equal": {"a", "b", "c"}, "/spare": {"d", "e", "f", "g"}} {
 		for _, name := range names {
 			do := shard.Command(runner.Command{Argv: []string{filepath.Join(dir, name)}, IgnoreSignals: true})
@@ -181,6 +199,7 @@ func TestMembersKeepTheirKeysOnlyIfNoPeerCanStartItsCommand(t *testing.T) {
 		}
 		testwait.Until(t, "all members have joined "+path, func() bool { return count(path) == len(names) })
 	}
+
 	time.Sleep(c.SessionTimeout() * 3 / 2)
 	assert.Equal(t, keys, count("/equal"), "members during a fault on all hosts")
 	assert.GreaterOrEqual(t, count("/spare"), keys, "members during a fault on all hosts, one of which was idle")
