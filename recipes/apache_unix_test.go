@@ -26,6 +26,7 @@ func startApacheEnsemble(t *testing.T) partitionableEnsemble {
 	if !ok {
 		e = startBehindRelays(t)
 	}
+
 	testwait.Until(t, "all servers are ready and have a leader", func() bool {
 		serve := 0
 		for i, addr := range e.servers {
@@ -39,6 +40,7 @@ func startApacheEnsemble(t *testing.T) partitionableEnsemble {
 		}
 		return serve == len(e.servers) && e.leader >= 0
 	})
+
 	return e
 }
 
@@ -68,6 +70,7 @@ func startBehindRelays(t *testing.T) partitionableEnsemble {
 	for i := range n {
 		client[i], quorum[i], election[i] = freePort(t), freePort(t), freePort(t)
 	}
+
 	e := partitionableEnsemble{leader: -1, isolate: func(i int) { mute[i].Store(true) }}
 	for i := range n {
 		var peers strings.Builder
@@ -79,9 +82,11 @@ func startBehindRelays(t *testing.T) partitionableEnsemble {
 			}
 			fmt.Fprintf(&peers, "server.%d=127.0.0.1:%s:%s\n", j+1, q, l)
 		}
+
 		startApache(t, nil, i+1, client[i], peers.String())
 		e.servers = append(e.servers, "127.0.0.1:"+client[i])
 	}
+
 	return e
 }
 

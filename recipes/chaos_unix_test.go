@@ -39,11 +39,13 @@ func TestLockPreventsLostUpdatesWhileServersFail(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
+
 	const contenders = 4
 	rounds, seed := clustertest.EnvInt(t, "LOCK_TURNS", 60), uint64(clustertest.EnvInt(t, "LOCK_SEED", 1))
 	cluster, servers := clustertest.Cluster(t, 3)
 	file := filepath.Join(t.TempDir(), "counter")
 	require.NoError(t, os.WriteFile(file, []byte("0\n"), 0o600))
+
 	var done, lost, sessions atomic.Int64
 	ctx, end := context.WithCancel(t.Context())
 	defer end()
@@ -74,8 +76,10 @@ func TestLockPreventsLostUpdatesWhileServersFail(t *testing.T) {
 			}
 		})
 	}
+
 	ended := make(chan struct{})
 	go func() { wg.Wait(); close(ended) }()
+
 	faults := 0
 	random := rand.New(rand.NewPCG(seed, 0))
 	for over := false; !over; faults++ {
@@ -88,6 +92,7 @@ func TestLockPreventsLostUpdatesWhileServersFail(t *testing.T) {
 		case <-time.After(time.Duration(random.IntN(1000)) * time.Millisecond): // let the ensemble run normally between faults
 		}
 	}
+
 	text, err := os.ReadFile(file)
 	require.NoError(t, err, "ReadFile")
 	n, err := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64)
@@ -108,16 +113,20 @@ func injectServerFault(ctx context.Context, cluster *localcluster.Cluster, rando
 	if clustertest.Engine() != "embedded" {
 		faults = faults[:2] // only embedded servers can be isolated
 	}
+
 	f := faults[random.IntN(len(faults))]
 	targets := []string{[]string{"leader", "minority", "all"}[random.IntN(3)]}
+
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 3*testwait.Timeout)
 	defer cancel()
 	_, err := f.do(ctx, targets)
+
 	lasts := time.Duration(random.IntN(2000)) * time.Millisecond
 	if random.IntN(5) == 0 {
 		lasts += 5 * time.Second // make the fault last so long that the lock holder loses its lock
 	}
 	time.Sleep(lasts)
+
 	_, undone := f.undo(ctx, []string{"all"})
 	return errors.Join(err, undone)
 }

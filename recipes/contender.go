@@ -37,6 +37,7 @@ func parseContenders(path string, children []string) ([]contender, error) {
 		if !ok {
 			continue
 		}
+
 		n, err := strconv.ParseInt(number, 10, 64)
 		switch {
 		case err != nil || n > math.MaxInt32 || n < math.MinInt32:
@@ -50,8 +51,10 @@ func parseContenders(path string, children []string) ([]contender, error) {
 			return nil, &ops.Error{Op: "lock", Path: path, Err: fmt.Errorf("%w: the znode %q has %s sequence number: the numbers under this path are used up, and the order of the queue is lost; "+
 				"delete the path when it is not in use, and they start again at 0", ErrBadLock, name, which)}
 		}
+
 		queue = append(queue, contender{name: name, sequence: n, marker: mark, clientID: recipelayout.ContenderID(name, mark, number)})
 	}
+
 	slices.SortFunc(queue, func(a, b contender) int {
 		// Two znodes can have the same number if a client chose the name itself, as Curator does when it
 		// downgrades a write lock to a read lock. Any tie-break works as long as all clients agree on it.

@@ -64,6 +64,7 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 			foreign = append(foreign, ops.Join(path, name))
 		}
 	}
+
 	others, err := c.ReadAll(ctx, foreign, ops.Want{Stat: true})
 	if err != nil {
 		return nil, err
@@ -76,6 +77,7 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 	for i, q := range queue {
 		nodes[i] = ops.Join(path, q.name)
 	}
+
 	read, err := c.ReadAll(ctx, nodes, ops.Want{Stat: true})
 	if err != nil {
 		return nil, err
@@ -111,6 +113,7 @@ func diagnoseForeignChild(node string, stat ops.Stat) Finding {
 	if stat.EphemeralOwner != 0 {
 		fix = findOwner.With(node)
 	}
+
 	key := name // Curator compares the part after the last "lock-", or the whole name
 	if i := strings.LastIndex(name, "lock-"); i >= 0 {
 		key = name[i+len("lock-"):]
@@ -131,6 +134,7 @@ func findIncompatibleClients(path string, queue []contender) []Finding {
 	for _, c := range queue {
 		clients[c.clientID] = append(clients[c.clientID], c)
 	}
+
 	kinds := make(map[string][]contender) // one client per combination of markers, to keep the loops below short
 	for _, p := range clients {
 		var markers []string
@@ -139,6 +143,7 @@ func findIncompatibleClients(path string, queue []contender) []Finding {
 		}
 		kinds[strings.Join(markers, " ")] = p
 	}
+
 	for _, a := range kinds {
 		for _, b := range kinds {
 			if (!a[0].isReader() || !b[0].isReader()) && isIgnoredBy(a, b) {

@@ -25,12 +25,14 @@ func ExampleAcquire() {
 	if err != nil {
 		log.Fatal(err)
 	}
+
 	select {
 	case <-held.Lost(): // stop at once: another client may soon hold the lock
 		fmt.Println("lost:", held.Err())
 	case <-time.After(time.Millisecond): // do the work here, and send held.Fence() with each write
 		fmt.Println("done")
 	}
+
 	if err := held.Release(ctx); err != nil {
 		log.Fatal(err)
 	}
@@ -52,8 +54,10 @@ func ExamplePlace() {
 	if err != nil {
 		log.Fatal(err)
 	}
+
 	n, err := second.Before(ctx)
 	fmt.Println(n, err)
+
 	queue, err := recipes.Contenders(ctx, conn, "/line")
 	for _, q := range queue {
 		fmt.Println(q.Who, q.First)
@@ -61,6 +65,7 @@ func ExamplePlace() {
 	if err != nil {
 		log.Fatal(err)
 	}
+
 	second.Leave()
 	first.Leave()
 	// Output:

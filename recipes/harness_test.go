@@ -115,6 +115,7 @@ func startWaiterWith(t *testing.T, c, observer *ops.Conn, path string, n int, op
 		stop(nil)
 		<-w.done
 	})
+
 	testwait.Until(t, fmt.Sprintf("%d clients are queued", n), func() bool { return len(queuedNodes(t, observer, path)) == n })
 	return w
 }

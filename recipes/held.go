@@ -86,6 +86,7 @@ func (h *Held) Context(ctx context.Context) context.Context {
 			cancelAsLost()
 		case <-ctx.Done():
 		}
+
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		delete(h.contexts, ctx)
@@ -206,6 +207,7 @@ func (h *Held) deleteWithMarkers(ctx context.Context, deleteOnce deleteFunc) (lo
 		}
 		return len(markers) > 0 && ops.Unanswered(err)
 	}
+
 	err = ops.Retry(ctx, shouldRetry, func() error { return deleteOnce(ctx, append(h.Nodes(), markers...)) })
 	if errors.Is(err, ops.ErrNoNode) && !unanswered {
 		lost = lease.ErrDeleted

@@ -28,28 +28,34 @@ func TestReleaseFreesLockEvenIfContextIsCanceled(t *testing.T) {
 
 func TestLockIsEventuallyFreedAfterReleaseTimesOut(t *testing.T) {
 	t.Parallel()
+
 	ensemble := clustertest.Start(t, 1)
 	p := wiretest.NewProxy(t, clustertest.First(ensemble))
 	h := acquire(t, dial(t, p.Addr), "/l")
 	next := startWaiter(t, dial(t, ensemble), "/l", 2)
+
 	p.Close()
 	p.Sever()
 	ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
 	defer cancel()
 	assert.Error(t, h.Release(ctx), "Release without a reachable server")
+
 	p.Open()
 	next.awaitHeld(t)
 }
 
 func TestLockContextIsCanceledWhenLockIsReleasedOrLost(t *testing.T) {
 	t.Parallel()
+
 	c := dial(t, clustertest.Start(t, 1))
 	released, lost := acquire(t, c, "/released"), acquire(t, c, "/lost")
 	ofReleased, ofLost := released.Context(t.Context()), lost.Context(t.Context())
+
 	release(t, released)
 	require.Error(t, ofReleased.Err(), "context created before the release")
 	require.Error(t, released.Context(t.Context()).Err(), "context created after the release")
 	require.NoError(t, ofLost.Err(), "context of a lock that is still held")
+
 	require.NoError(t, c.Delete(t.Context(), lost.Node(), ops.Any))
 	awaitLoss(t, lost)
 	<-ofLost.Done()

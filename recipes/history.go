@@ -81,10 +81,12 @@ func (h *Held) addToHistory(ctx context.Context, path string, run recipelayout.P
 			return err
 		}
 		node := recordNode{path: path, exists: err == nil, version: stat.Version}
+
 		history, err := recipelayout.ParseHistory(data)
 		if err != nil {
 			return err
 		}
+
 		if data, err = json.Marshal(history.WithRun(run, h.runPolicy.History)); err == nil {
 			_, err = h.siblingConn(path).Multi(ctx, []ops.Op{node.writeOp(data)})
 		}
@@ -98,6 +100,7 @@ func (h *Held) recordFailure(ctx context.Context, run *onceRun, end recipelayout
 	if run == nil || !run.recordsAttempts || end.Status == recipelayout.RunSucceeded || h.Err() != nil {
 		return
 	}
+
 	tried := run.record
 	tried.Failure = &end
 	data, err := json.Marshal(tried)

@@ -22,6 +22,7 @@ import (
 // zooctl runs a command under it, the user must get a warning.
 func TestLockHolderWarnsWhenIncompatibleClientLibraryUsesSamePath(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	const kazoo, curator = "0123456789abcdef0123456789abcdef__lock__", "_c_5b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-lock-"
 	for _, test := range []struct {
@@ -50,6 +51,7 @@ func TestLockHolderWarnsWhenIncompatibleClientLibraryUsesSamePath(t *testing.T) 
 				}
 			}
 			h := must.Get(acquire(t.Context(), c, test.path, test.opts))(t)
+
 			ctx, end := context.WithTimeout(t.Context(), testwait.Timeout)
 			defer end()
 			begun, ended := make(chan struct{}), make(chan error, 1)
@@ -62,6 +64,7 @@ func TestLockHolderWarnsWhenIncompatibleClientLibraryUsesSamePath(t *testing.T) 
 				ended <- err
 			}()
 			<-begun
+
 			create(t, other, test.newcomer, ops.CreateOptions{Ephemeral: true, Sequential: strings.HasSuffix(test.newcomer, "-") || strings.HasSuffix(test.newcomer, "_")})
 			if test.warning != "" {
 				select {
@@ -72,6 +75,7 @@ func TestLockHolderWarnsWhenIncompatibleClientLibraryUsesSamePath(t *testing.T) 
 					t.Error("timed out waiting for the warning")
 				}
 			}
+
 			end()
 			if err := <-ended; err != nil && !errors.Is(err, context.Canceled) {
 				t.Errorf("Run returned %v, want nil or context.Canceled", err)

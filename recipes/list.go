@@ -39,6 +39,7 @@ func Contenders(ctx context.Context, c *ops.Conn, path string) ([]Queued, error)
 	for i, q := range line {
 		nodes[i] = ops.Join(path, q.name)
 	}
+
 	found, err := c.ReadAll(ctx, nodes, ops.Want{Data: true})
 	if err != nil {
 		return nil, err

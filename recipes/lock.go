@@ -165,6 +165,7 @@ func checkFree(ctx context.Context, c *ops.Conn, path string, k Kind) error {
 	if err != nil {
 		return err
 	}
+
 	queue, err := parseContenders(path, names)
 	for _, c := range queue {
 		if k != Reader || !c.isReader() {

@@ -26,12 +26,14 @@ import (
 // lock, and no update may be lost.
 func TestLockHasOneHolderAtATime(t *testing.T) {
 	t.Parallel()
+
 	const contenders, rounds = 4, 10
 	s := startEnsemble(t)
 	c := dial(t, s)
 	create(t, c, "/n", ops.CreateOptions{})
 	_, err := c.Set(t.Context(), "/n", []byte("0"), ops.Any)
 	require.NoError(t, err, "Set")
+
 	var inside atomic.Int32
 	var mu sync.Mutex
 	var fences []int64
@@ -55,6 +57,7 @@ func TestLockHasOneHolderAtATime(t *testing.T) {
 		})
 	}
 	wg.Wait()
+
 	require.NoError(t, c.Sync(t.Context(), "/n")) // c's server may lag behind the last write
 	data, _, err := c.Get(t.Context(), "/n")
 	require.NoError(t, err)
@@ -69,6 +72,7 @@ func increment(ctx context.Context, c *ops.Conn) error {
 	if err := c.Sync(ctx, "/n"); err != nil {
 		return err
 	}
+
 	d, _, err := c.Get(ctx, "/n")
 	if err != nil {
 		return err
@@ -77,6 +81,7 @@ func increment(ctx context.Context, c *ops.Conn) error {
 	if err != nil {
 		return err
 	}
+
 	_, err = c.Set(ctx, "/n", []byte(strconv.Itoa(n+1)), ops.Any)
 	return err
 }
@@ -87,10 +92,12 @@ var curatorLockName = regexp.MustCompile(`^/l/_c_[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-
 // znode.
 func TestAcquiredLockExposesItsZnodeAndFencingToken(t *testing.T) {
 	t.Parallel()
+
 	c := dial(t, startEnsemble(t))
 	h := acquire(t, c, "/l")
 	data, stat, err := c.Get(t.Context(), h.Node())
 	require.NoError(t, err, "Get")
+
 	assert.Equal(t, "/l", h.Path(), "Path")
 	assert.Regexp(t, curatorLockName, h.Node(), "Node")
 	assert.Equal(t, stat.Czxid, h.Fence(), "Fence")
@@ -99,11 +106,13 @@ func TestAcquiredLockExposesItsZnodeAndFencingToken(t *testing.T) {
 	assert.NoError(t, h.Err(), "Err of a held lock")
 	assert.True(t, h.Deadline().After(time.Now()), "Deadline() = %v, want a time in the future", h.Deadline())
 	assert.False(t, h.Deadline().After(time.Now().Add(c.SessionTimeout())), "Deadline() = %v, want a time within the session timeout", h.Deadline())
+
 	// Changing the znode's data must not cause the loss of the lock.
 	for range 2 {
 		_, err := c.Set(t.Context(), h.Node(), []byte("changed"), ops.Any)
 		require.NoError(t, err, "Set")
 	}
+
 	release(t, h)
 	release(t, h) // Release is idempotent
 	select {
@@ -112,6 +121,7 @@ func TestAcquiredLockExposesItsZnodeAndFencingToken(t *testing.T) {
 	default:
 	}
 	assert.Empty(t, children(t, c, "/l"), "remaining znodes")
+
 	h, err = recipes.Acquire(t.Context(), c, "/l", recipes.LockOptions{Data: []byte("me")})
 	require.NoError(t, err, "Acquire")
 	data, _, err = c.Get(t.Context(), h.Node())
@@ -124,9 +134,11 @@ func TestAcquiredLockExposesItsZnodeAndFencingToken(t *testing.T) {
 // predecessor, so a release wakes a single waiter.
 func TestWaitersAcquireLockInArrivalOrder(t *testing.T) {
 	t.Parallel()
+
 	const n = 10
 	s := startEnsemble(t)
 	holder := acquire(t, dial(t, s), "/l")
+
 	var queue []*waiter
 	var conns []*ops.Conn
 	var traces []*listingCounter
@@ -140,6 +152,7 @@ func TestWaitersAcquireLockInArrivalOrder(t *testing.T) {
 		queue = append(queue, startObservedWaiter(t, c, observer, "/l", i+2))
 	}
 	testwait.Until(t, "each waiter watches one znode", func() bool { return watchCount(t, s) == n })
+
 	// Cancel a waiter in the middle, so that its successor must watch a different znode. Also close its session,
 	// because its watch would otherwise stay on the server.
 	queue[4].stop(errTest)
@@ -148,6 +161,7 @@ func TestWaitersAcquireLockInArrivalOrder(t *testing.T) {
 	assert.NoError(t, conns[4].Close(), "Close")
 	queue, traces = slices.Delete(queue, 4, 5), slices.Delete(traces, 4, 5)
 	testwait.Until(t, "the successor has moved its watch", func() bool { return watchCount(t, s) == n-1 })
+
 	before := holder
 	for i, w := range queue {
 		for j, other := range queue[i:] {
@@ -163,6 +177,7 @@ func TestWaitersAcquireLockInArrivalOrder(t *testing.T) {
 		before = h
 	}
 	release(t, before)
+
 	for i, l := range traces {
 		want := int32(2) // each waiter lists the children once when it joins the queue and once when it reaches the front
 		if i == 4 {

@@ -28,16 +28,20 @@ func acquireWithDelay(t *testing.T, c *ops.Conn, paths ...string) *recipes.Held 
 
 func TestRetriedReleaseDoesNotDeleteZnodesOfNextLockHolder(t *testing.T) {
 	t.Parallel()
+
 	s := clustertest.Start(t, 1)
 	proxy := wiretest.NewProxy(t, s)
 	first, other := acquireWithDelay(t, clustertest.Dial(t, proxy.Addr), "/a", "/b"), clustertest.Dial(t, s)
+
 	proxy.Close()
 	proxy.CutReply(wire.OpMulti)
 	released := make(chan error, 1)
 	go func() { released <- first.Release(t.Context()) }()
+
 	acquireWithDelay(t, other, "/a", "/b")
 	proxy.Open()
 	require.NoError(t, <-released, "Release")
+
 	for _, marker := range []string{"/a.held", "/b.held"} {
 		_, err := other.Stat(t.Context(), marker)
 		assert.NoError(t, err, "the next holder's marker %v must still exist", marker)
@@ -46,10 +50,12 @@ func TestRetriedReleaseDoesNotDeleteZnodesOfNextLockHolder(t *testing.T) {
 
 func TestConcurrentSemaphoreRequestsWithSameIDShareOnePermit(t *testing.T) {
 	t.Parallel()
+
 	s := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, s)
 	_, err := recipes.TakePermit(t.Context(), c, "/s", "a", 1, recipes.LockOptions{})
 	require.NoError(t, err, "TakePermit")
+
 	var taken []chan error
 	for i, id := range []string{"b", "c", "b"} {
 		own, done := clustertest.Dial(t, s), make(chan error, 1)
@@ -63,6 +69,7 @@ func TestConcurrentSemaphoreRequestsWithSameIDShareOnePermit(t *testing.T) {
 			return err == nil && len(waiters) == i+1
 		})
 	}
+
 	_, err = recipes.GivePermit(t.Context(), c, "/s", "a")
 	assert.NoError(t, errors.Join(err, <-taken[0], <-taken[2]), "GivePermit for a, and both TakePermit calls for b")
 }

@@ -27,6 +27,7 @@ func startInNamespaces(t *testing.T) (e partitionableEnsemble, ok bool) {
 			t.Fatalf("ip "+line+": %v %s", append(args, err, out)...)
 		}
 	}
+
 	bridge := name(0)
 	if err := exec.Command("ip", "netns", "add", bridge).Run(); err != nil {
 		t.Logf("no network namespaces: %v", err)
@@ -36,10 +37,12 @@ func startInNamespaces(t *testing.T) (e partitionableEnsemble, ok bool) {
 	t.Cleanup(func() { remove(bridge) })
 	ip("-n %s link add bridge type bridge", bridge)
 	ip("-n %s link set bridge up", bridge)
+
 	var peers strings.Builder
 	for i := 1; i <= n; i++ {
 		fmt.Fprintf(&peers, "server.%d=10.0.0.%d:2888:3888\n", i, i)
 	}
+
 	for i := 1; i <= n; i++ {
 		ns := name(i)
 		ip("netns add %s", ns)
@@ -49,12 +52,14 @@ func startInNamespaces(t *testing.T) (e partitionableEnsemble, ok bool) {
 		ip("-n %s addr add 10.0.0.%d/24 dev eth0", ns, i)
 		ip("-n %s link set eth0 up", ns)
 		ip("-n %s link set lo up", ns)
+
 		startApache(t, []string{"ip", "netns", "exec", ns}, i, "2181", peers.String())
 		// Clients connect from inside the server's network namespace, so that they can reach the server even when it is
 		// cut off from its peers.
 		port := relayTo(t, func() (net.Conn, error) { return dialIn(ns, "127.0.0.1:2181") }, func() bool { return false })
 		e.servers = append(e.servers, "127.0.0.1:"+port)
 	}
+
 	e.leader = -1
 	e.isolate = func(i int) { ip("-n %s link set port%d down", bridge, i+1) }
 	return e, true
@@ -67,6 +72,7 @@ func dialIn(ns, addr string) (net.Conn, error) {
 		conn net.Conn
 		err  error
 	}
+
 	done := make(chan result)
 	go func() {
 		runtime.LockOSThread() // never unlocked, so the thread that changed its namespace exits with the goroutine
@@ -75,12 +81,14 @@ func dialIn(ns, addr string) (net.Conn, error) {
 			err = unix.Setns(int(f.Fd()), unix.CLONE_NEWNET)
 			_ = f.Close()
 		}
+
 		var r result
 		if r.err = err; err == nil {
 			r.conn, r.err = net.Dial("tcp", addr)
 		}
 		done <- r
 	}()
+
 	r := <-done
 	return r.conn, r.err
 }

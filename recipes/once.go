@@ -76,9 +76,11 @@ func (h *Held) readRecord(ctx context.Context, path string) (recordNode, error) 
 	if err != nil {
 		return n, err
 	}
+
 	if err := json.Unmarshal(data, &n.RunRecord); err != nil {
 		return n, &ops.Error{Op: "lock", Path: h.Path(), Err: errtext.New(ErrBadData, "cannot tell when the command last ran: %s contains invalid data", path)}
 	}
+
 	n.copyOnly = n.Copy && n.Covered == nil
 	n.RunRecord = n.Original()
 	if n.Tick.IsZero() {
@@ -168,9 +170,11 @@ func (h *Held) recordAttempt(ctx context.Context, run *onceRun, tried recordNode
 	if run.recordsAttempts && !run.lastSuccess.exists && !tried.exists && write() == nil {
 		return nil
 	}
+
 	if err := h.dryRun(ctx, run.conn, run.lastSuccess.writeOp(run.recordJSON)); err != nil {
 		return &ops.Error{Op: "lock", Path: run.lastSuccess.path, Err: fmt.Errorf("the command was not run, because zooctl cannot write this znode, in which --once and --once-per record a successful run: %w", err)}
 	}
+
 	if run.recordsAttempts && write() != nil {
 		if err := h.putIfHeld(ctx, tried.path, data); errors.Is(err, ops.ErrFenced) {
 			return deletedBeforeStartError(err)
@@ -185,6 +189,7 @@ func (h *Held) checkDone(ctx context.Context, done recordNode, requestedAt time.
 	if h.runPolicy.Once { // deleting the lock's path does not delete the record, which is its sibling
 		remark = "; to allow another run, delete " + done.path
 	}
+
 	if len(h.paths) > 1 {
 		remark = cmp.Or(remark, "; the record is "+done.path)
 		first, err := h.readRecord(ctx, h.Path()+recipelayout.DoneSuffix)
@@ -195,6 +200,7 @@ func (h *Held) checkDone(ctx context.Context, done recordNode, requestedAt time.
 			last, remark = first, "; "+first.path+" does not name its locks: delete it if it is about another job"
 		}
 	}
+
 	if h.inSamePeriod(last, requestedAt) {
 		return errtext.New(ErrDone, "skipped: the job was done already by %s, at %s%s", last.Who, last.Began.Format(time.RFC3339), remark)
 	}
@@ -264,14 +270,17 @@ func (h *Held) copyToFirstLock(ctx context.Context, run recipelayout.RunRecord) 
 	if len(h.paths) == 1 {
 		return nil
 	}
+
 	first, err := h.readRecord(ctx, h.Path()+recipelayout.DoneSuffix)
 	if err != nil {
 		return err
 	}
+
 	data, err := json.Marshal(run.CompatibilityCopy(first.RunRecord))
 	if err != nil {
 		return err
 	}
+
 	_, err = retry(ctx, func() (any, error) { return h.siblingConn(first.path).Multi(ctx, []wire.MultiOp{first.writeOp(data)}) })
 	// A conflict means that an earlier attempt or a later holder wrote the record.
 	if errors.Is(err, ops.ErrBadVersion) || errors.Is(err, ops.ErrNodeExists) {

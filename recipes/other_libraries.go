@@ -27,6 +27,7 @@ func (c contender) waitsFor(markers []string, shared bool) bool {
 	has := func(mark string) bool {
 		return slices.ContainsFunc(markers, func(m string) bool { return strings.HasSuffix(m, mark) })
 	}
+
 	switch c.marker {
 	case "__lock__":
 		return has("__lock__")

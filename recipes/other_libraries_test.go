@@ -17,6 +17,7 @@ import (
 // deleting the write-lock znode. Only readers may acquire the lock while the read-lock znode exists.
 func TestDowngradedCuratorLockAdmitsOnlyReaders(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	curator, observer := dial(t, s), dial(t, s)
 	for kind, name := range map[recipes.Kind]string{
@@ -27,8 +28,10 @@ func TestDowngradedCuratorLockAdmitsOnlyReaders(t *testing.T) {
 			write := create(t, curator, path+"/_c_5b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-__WRIT__", ops.CreateOptions{Ephemeral: true, Sequential: true})
 			w := startWaiterWith(t, dial(t, s), observer, path, 2, recipes.LockOptions{Kind: kind})
 			testwait.Until(t, "the waiter watches the write znode", func() bool { return isWatched(t, s, write) })
+
 			read := create(t, curator, path+"/_c_0b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-__READ__"+write[len(write)-10:], ops.CreateOptions{Ephemeral: true})
 			require.NoError(t, curator.Delete(t.Context(), write, ops.Any))
+
 			if kind != recipes.Reader {
 				testwait.Until(t, "the waiter watches the read znode or returns", func() bool { return !w.isWaiting() || isWatched(t, s, read) })
 				if !w.isWaiting() {

@@ -31,10 +31,12 @@ type blockedCommand struct {
 
 func runUnderLock(t *testing.T, servers, path string, timeout time.Duration, terms recipes.Terms) *blockedCommand {
 	t.Helper()
+
 	in, end := io.Pipe()
 	r, w := io.Pipe()
 	u := &blockedCommand{end: end, done: make(chan struct{})}
 	c := dial(t, servers, timeout)
+
 	ctx := t.Context() // this context is canceled before the t.Cleanup functions run
 	go func() {
 		defer close(u.done)
@@ -43,6 +45,7 @@ func runUnderLock(t *testing.T, servers, path string, timeout time.Duration, ter
 		_ = w.Close()
 	}()
 	t.Cleanup(func() { _ = r.Close(); _ = end.Close(); <-u.done })
+
 	_, err := io.ReadFull(r, make([]byte, len("runs\n")))
 	require.NoError(t, err, "ReadFull")
 	return u
@@ -71,12 +74,15 @@ func TestRunLockedReturnsExitStatusOfCommandEvenIfAllServersDie(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
+
 	cluster, servers := clustertest.Cluster(t, 3)
+
 	plain := runUnderLock(t, servers, "/plain", testwait.SessionTimeout, recipes.Terms{})
 	onAllServers(t, cluster.Kill)
 	_ = plain.end.Close()
 	plain.awaitSuccess(t)
 	assert.NoError(t, plain.err, "RunLocked without OncePer")
+
 	onAllServers(t, cluster.Start)
 	once := runUnderLock(t, servers, "/once", 10*time.Second, recipes.Terms{OncePer: time.Hour})
 	onAllServers(t, cluster.Kill)
@@ -90,14 +96,18 @@ func TestRunLockedReturnsExitStatusOfCommandEvenIfAllServersDie(t *testing.T) {
 func TestCommandThatSucceedsDuringOutageIsNotRunTwice(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	cluster, servers := clustertest.Cluster(t, 3)
 	once := recipes.Terms{OncePer: time.Hour}
 	u := runUnderLock(t, servers, "/l", testwait.SessionTimeout, once)
+
 	onAllServers(t, cluster.Kill)
 	_ = u.end.Close()
 	onAllServers(t, cluster.Start)
+
 	u.awaitSuccess(t)
 	assert.NoError(t, u.err, "first RunLocked")
+
 	_, err := recipes.RunLocked(t.Context(), dial(t, servers), "/l", recipes.LockOptions{Terms: once}, runner.Command{Argv: []string{"true"}})
 	assert.ErrorIs(t, err, recipes.ErrDone, "second RunLocked in the same period")
 }
@@ -107,17 +117,21 @@ func TestCommandThatSucceedsDuringOutageIsNotRunTwice(t *testing.T) {
 func TestDisconnectedLockHolderGivesUpBeforeItsSessionExpires(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
+
 	s := startEnsemble(t)
 	p := wiretest.NewProxy(t, firstServer(s))
 	u := runUnderLock(t, p.Addr, "/l", 12*time.Second, recipes.Terms{})
+
 	other := dial(t, s)
 	nodes := queuedNodes(t, other, "/l")
 	require.Len(t, nodes, 1, "queued clients")
 	_, ok, expired, err := other.ExistsW(t.Context(), nodes[0])
 	require.NoError(t, err, "ExistsW")
 	require.True(t, ok, "the holder's znode must exist")
+
 	p.Close()
 	p.Mute()
+
 	select {
 	case <-u.done:
 	case ev := <-expired:

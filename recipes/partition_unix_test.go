@@ -38,6 +38,7 @@ func startPartitionableEnsemble(t *testing.T) partitionableEnsemble {
 	if clustertest.Engine() == "apache" {
 		return startApacheEnsemble(t)
 	}
+
 	cluster, servers := clustertest.Cluster(t, 3)
 	status := must.Get(cluster.Status(t.Context()))(t)
 	return partitionableEnsemble{
@@ -57,6 +58,7 @@ func TestLockStaysExclusiveDuringNetworkPartition(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
+
 	for _, who := range []string{"follower", "leader"} {
 		t.Run(who, func(t *testing.T) {
 			t.Parallel()
@@ -80,10 +82,12 @@ func TestLockStaysExclusiveDuringNetworkPartition(t *testing.T) {
 				assert.NoError(t, err, "RunLocked")
 				assert.True(t, o.Lost, "the outcome must report the lost lease")
 			}()
+
 			line, err := bufio.NewReader(read).ReadString('\n')
 			pid, bad := strconv.Atoi(strings.TrimSpace(line))
 			require.NoError(t, err, "reading the command's PID")
 			require.NoError(t, bad, "parsing the command's PID")
+
 			gone := make(chan time.Time, 1)
 			go func() { // this goroutine polls until the command has exited
 				for !errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) {
@@ -91,6 +95,7 @@ func TestLockStaysExclusiveDuringNetworkPartition(t *testing.T) {
 				}
 				gone <- time.Now()
 			}()
+
 			e.isolate(victim)
 			var held *recipes.Held
 			for held == nil { // retry while the majority elects a leader
@@ -99,6 +104,7 @@ func TestLockStaysExclusiveDuringNetworkPartition(t *testing.T) {
 					t.Fatalf("Acquire on the majority side returned %v, want nil or a transient error", err)
 				}
 			}
+
 			assert.ErrorIs(t, syscall.Kill(pid, 0), syscall.ESRCH, "process %v must exit before the next client acquires the lock", pid)
 			had := time.Now()
 			t.Logf("the command exited %v before the next client acquired the lock", had.Sub(<-gone))

@@ -201,6 +201,7 @@ func (p *Place) createOps(parent, node wire.Op, missing []string) (txn []wire.Mu
 		}
 		txn = append(txn, ops.CreateOp(m, data, ops.CreateOptions{Container: parent == wire.OpCreateContainer}))
 	}
+
 	for _, s := range p.entries {
 		for _, prefix := range nodePrefixes(s.path, p.opts.Kind, p.opts.Layout, p.guid, p.guidHex) {
 			op := ops.CreateOp(prefix, p.opts.Data, ops.CreateOptions{Ephemeral: true, Sequential: true})
@@ -220,6 +221,7 @@ func (p *Place) recordCreated(created []wire.MultiResult, found []ops.Found) {
 			p.root.snapshot.Children = found[len(p.entries)].Children
 		}
 	}
+
 	each := p.nodesPerQueue()
 	own := created[len(created)-each*len(p.entries):]
 	for i, s := range p.entries {
@@ -229,6 +231,7 @@ func (p *Place) recordCreated(created []wire.MultiResult, found []ops.Found) {
 			s.nodes = append(s.nodes, m.Path)
 		}
 	}
+
 	for _, m := range created { // one transaction created them all, so they share a czxid
 		if m.Stat.Czxid > 0 {
 			p.setFence(m.Stat.Czxid, m.Stat.Ctime)
@@ -274,6 +277,7 @@ func (p *Place) findUnacknowledged(ctx context.Context) (all bool, err error) {
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return false, err
 		}
+
 		own, err := p.ownNodes(ctx, s, names)
 		if err != nil {
 			return false, err
@@ -282,6 +286,7 @@ func (p *Place) findUnacknowledged(ctx context.Context) (all bool, err error) {
 		s.nodes = own[:min(len(own), p.nodesPerQueue())]
 		all = all && len(own) >= p.nodesPerQueue()
 	}
+
 	if !all {
 		return false, nil
 	}
@@ -294,11 +299,13 @@ func (p *Place) ownNodes(ctx context.Context, s *queueEntry, names []string) (ow
 		if !strings.Contains(name, p.guid) && !strings.Contains(name, p.guidHex) {
 			continue
 		}
+
 		path := ops.Join(s.path, name)
 		if slices.Contains(s.nodes, path) {
 			own = append(own, path)
 			continue
 		}
+
 		stat, ok, err := p.conn.Exists(ctx, path)
 		for shouldWaitForServer(ctx, err) {
 			stat, ok, err = p.conn.Exists(ctx, path)
@@ -310,6 +317,7 @@ func (p *Place) ownNodes(ctx context.Context, s *queueEntry, names []string) (ow
 			own = append(own, path)
 		}
 	}
+
 	slices.SortFunc(own, ops.BySequence)
 	return own, nil
 }

@@ -48,12 +48,14 @@ func (p *Place) awaitFirst(ctx context.Context, s *queueEntry) (waited bool, err
 		case p.opts.Try:
 			return waited, ErrBusy
 		}
+
 		ahead = nil
 		if p.opts.Within == "" {
 			for _, c := range slices.CompactFunc(slices.Clone(before), func(a, b contender) bool { return a.clientID == b.clientID }) {
 				ahead = append(ahead, ops.Join(s.path, c.name))
 			}
 		}
+
 		// Reread the queue afterwards, even if there was only one predecessor: when Curator downgrades a
 		// write lock to a read lock, it creates a new znode with its old sequence number.
 		if err := p.awaitDeletion(ctx, ops.Join(s.path, before[len(before)-1].name), ahead, len(before) <= maxAheadForPolling); err != nil {
@@ -109,6 +111,7 @@ func (p *Place) checkOwnNodes(ctx context.Context, limit time.Duration) ops.Even
 	if !p.conn.Connected() {
 		return ops.Event{}
 	}
+
 	changed := p.conn.Changed()
 	requestCtx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -119,6 +122,7 @@ func (p *Place) checkOwnNodes(ctx context.Context, limit time.Duration) ops.Even
 			return ops.Event{Path: node, Err: err}
 		}
 	}
+
 	select {
 	case <-changed:
 	default:
@@ -183,15 +187,18 @@ func (p *Place) blockers(ctx context.Context, s *queueEntry) ([]contender, error
 	if err != nil {
 		return nil, err
 	}
+
 	queue, err := parseContenders(s.path, names)
 	if err != nil {
 		return nil, err
 	}
+
 	ownIndex := slices.IndexFunc(queue, func(c contender) bool { return c.name == ops.Base(s.nodes[0]) })
 	incomplete := slices.ContainsFunc(s.nodes, func(node string) bool { return !slices.Contains(names, ops.Base(node)) })
 	if ownIndex < 0 || incomplete {
 		return nil, lease.ErrDeleted
 	}
+
 	if err := p.checkLockPath(ctx, s.path, names, queue); err != nil {
 		return nil, err
 	}
@@ -242,6 +249,7 @@ func (p *Place) checkLockPath(ctx context.Context, path string, names []string, 
 	case there:
 		return &ops.Error{Op: "lock", Path: path, Err: errtext.New(ErrBadLock, "the path is in use by a semaphore; use another path")}
 	}
+
 	if p.opts.OnWarning == nil && !p.opts.Strict {
 		return nil
 	}
@@ -251,6 +259,7 @@ func (p *Place) checkLockPath(ctx context.Context, path string, names []string, 
 		}
 		p.warnOnce(p.opts.OnWarning, path+": "+warning)
 	}
+
 	if last := queue[len(queue)-1].sequence; last > 1<<31-sequenceWarningThreshold {
 		p.warnOnce(p.opts.OnMessage, fmt.Sprintf("%s: %d sequence numbers are left for the clients that queue there; delete the path when it is not in use, and they start again at 0", path, 1<<31-1-last))
 	}

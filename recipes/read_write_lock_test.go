@@ -20,10 +20,12 @@ import (
 // waiting writer.
 func TestReadersShareALock(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	observer := dial(t, s)
 	p := wiretest.NewProxy(t, firstServer(s))
 	read := recipes.LockOptions{Kind: recipes.Reader}
+
 	one := acquireWith(t, dial(t, s), "/l", read)
 	two := acquireWith(t, dial(t, s), "/l", recipes.LockOptions{Kind: recipes.Reader, Try: true})
 	writer := startWaiterWith(t, dial(t, s), observer, "/l", 3, recipes.LockOptions{})
@@ -31,17 +33,21 @@ func TestReadersShareALock(t *testing.T) {
 	late := startWaiterWith(t, dial(t, p.Addr), observer, "/l", 5, read)
 	testwait.Until(t, "the late reader sets its watch", func() bool { return p.Peek()[wire.OpGetData] == 1 })
 	p.Counts()
+
 	release(t, one)
 	if !writer.isWaiting() {
 		t.Errorf("the writer's Acquire returned %v, want it to wait for the second reader", writer.err)
 	}
+
 	release(t, two)
 	h := writer.awaitHeld(t)
 	assert.True(t, other.isWaiting(), "the second writer must wait for the first")
 	assert.True(t, late.isWaiting(), "the late reader must wait for the writers")
+
 	release(t, h)
 	h = other.awaitHeld(t)
 	assert.Zero(t, p.Counts()[wire.OpGetChildren2], "queue listings by the reader, which only the nearest writer may wake")
+
 	release(t, h)
 	release(t, late.awaitHeld(t))
 }
@@ -50,9 +56,11 @@ func TestReadersShareALock(t *testing.T) {
 // for compatibility with Curator and others with kazoo.
 func TestWriterExcludesAllOtherHolders(t *testing.T) {
 	t.Parallel()
+
 	const clients = 20
 	s := startEnsemble(t)
 	seed := uint64(1)
+
 	var readers, writers atomic.Int32
 	var wg sync.WaitGroup
 	var most atomic.Int32
@@ -68,6 +76,7 @@ func TestWriterExcludesAllOtherHolders(t *testing.T) {
 				if !assert.NoError(t, err, "Acquire") {
 					return
 				}
+
 				if kind == recipes.Reader {
 					if n := readers.Add(1); n > most.Load() {
 						most.Store(n)
@@ -79,6 +88,7 @@ func TestWriterExcludesAllOtherHolders(t *testing.T) {
 				if r, w := readers.Load(), writers.Load(); r > 0 && w > 0 {
 					t.Errorf("%v readers and %v writers hold the lock together, want only one kind", r, w)
 				}
+
 				if kind == recipes.Reader {
 					readers.Add(-1)
 				} else {
@@ -89,6 +99,7 @@ func TestWriterExcludesAllOtherHolders(t *testing.T) {
 		})
 	}
 	wg.Wait()
+
 	t.Logf("seed %d: %d locks, at most %d readers at once", seed, clients*rounds, most.Load())
 	assert.Empty(t, children(t, dial(t, s), "/l"), "remaining znodes")
 }
@@ -97,9 +108,11 @@ func TestWriterExcludesAllOtherHolders(t *testing.T) {
 // gets all of its locks or none.
 func TestAcquireAllNeverDeadlocks(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	var inside [3]atomic.Int32
 	paths := []string{"/a", "/b/c", "/d"}
+
 	var wg sync.WaitGroup
 	for i := range 6 {
 		c := dial(t, s)
@@ -110,17 +123,20 @@ func TestAcquireAllNeverDeadlocks(t *testing.T) {
 				if !assert.NoError(t, err, "AcquireAll") {
 					return
 				}
+
 				for _, k := range []int{x, y} {
 					assert.Equal(t, int32(1), inside[k].Add(1), "concurrent holders of %v", paths[k])
 				}
 				for _, k := range []int{x, y} {
 					inside[k].Add(-1)
 				}
+
 				assert.NoError(t, h.Release(t.Context()), "Release")
 			}
 		})
 	}
 	wg.Wait()
+
 	c := dial(t, s)
 	h := acquire(t, c, "/d")
 	_, err := recipes.AcquireAll(t.Context(), c, paths, recipes.LockOptions{Try: true})

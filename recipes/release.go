@@ -29,6 +29,7 @@ func (h *Held) releaseAfterRun(ctx context.Context, o runner.Outcome) (lost erro
 	if o.Lost && !errors.Is(o.LostErr, lease.ErrDeleted) {
 		limit = lostReleaseTimeout
 	}
+
 	deleteOnce := h.deleteOnce
 	var listed [][]string
 	if len(h.pathsToRecheck) > 0 {
@@ -37,6 +38,7 @@ func (h *Held) releaseAfterRun(ctx context.Context, o runner.Outcome) (lost erro
 			return err
 		}
 	}
+
 	err := h.withCleanupTimeout(ctx, min(limit, h.conn.SessionTimeout()), "release "+h.Path(), func(ctx context.Context) (err error) {
 		lost, err = h.release(ctx, deleteOnce)
 		return err
@@ -44,6 +46,7 @@ func (h *Held) releaseAfterRun(ctx context.Context, o runner.Outcome) (lost erro
 	if err != nil {
 		_ = h.conn.Close() // the session expires even if this fails
 	}
+
 	h.warnIncompatibleClients(listed)
 	return lost
 }

@@ -36,6 +36,7 @@ func assertRequests(t *testing.T, what string, p *wiretest.Proxy, want wiretest.
 
 func TestLockOperationsSendNoUnnecessaryRequests(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	other := dial(t, s)
 	for _, path := range []string{"/l", "/a", "/b"} {
@@ -60,10 +61,12 @@ func TestLockOperationsSendNoUnnecessaryRequests(t *testing.T) {
 	_, err := recipes.Acquire(t.Context(), c, "/l", recipes.LockOptions{Try: true})
 	assert.ErrorIs(t, err, recipes.ErrBusy, "Acquire")
 	assertRequests(t, "a failed non-blocking attempt", p, wiretest.Counts{wire.OpSync: 1, wire.OpGetChildren2: 1})
+
 	waitBegan := time.Now()
 	next := startObservedWaiter(t, c, other, "/l", 2)
 	testwait.Until(t, "the waiter sets its watch", func() bool { return p.Peek()[wire.OpGetData] > 0 })
 	assertRequests(t, "a waiter", p, wiretest.Counts{wire.OpMulti: 1, wire.OpGetACL: 1, wire.OpGetChildren2: 1, wire.OpGetData: 1})
+
 	release(t, h)
 	h = next.awaitHeld(t)
 	want := wiretest.Counts{wire.OpGetChildren2: 1}
@@ -73,6 +76,7 @@ func TestLockOperationsSendNoUnnecessaryRequests(t *testing.T) {
 		want[wire.OpExists] = checks
 	}
 	assertRequests(t, "a waiter that acquires the lock", p, want)
+
 	release(t, h)
 	p.Counts()
 
@@ -104,14 +108,17 @@ func TestAcquireCreatesMissingParentsAsContainerZnodes(t *testing.T) {
 // reject transactions that contain createContainer or create2.
 func TestAcquireSucceedsOnServersThatLackContainerZnodes(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	p := wiretest.NewProxy(t, firstServer(s))
 	c := dial(t, p.Addr)
+
 	for i, refusal := range []wire.Code{wire.CodeUnimplemented, wire.CodeMarshallingError} {
 		for _, paths := range [][]string{{"/one"}, {"/two", "/three/below"}} {
 			for j := range paths {
 				paths[j] = fmt.Sprintf("/old%d%s", i, paths[j])
 			}
+
 			p.Refuse(wire.OpMulti, refusal)
 			h, err := recipes.AcquireAll(t.Context(), c, paths, recipes.LockOptions{})
 			require.NoError(t, err, "AcquireAll(%v)", paths)

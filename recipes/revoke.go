@@ -21,6 +21,7 @@ func Ask(ctx context.Context, c *ops.Conn, path string) ([]Queued, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var holders []Queued
 	for _, q := range queue {
 		if !q.First {
@@ -42,6 +43,7 @@ func requestRevocation(ctx context.Context, c *ops.Conn, node string) error {
 			if revocationRequested {
 				return nil
 			}
+
 			text := who + "\n" + recipelayout.RevokeRequest
 			// Such a znode probably belongs to a Curator client, which recognizes the request only if it is the entire
 			// value.
@@ -50,6 +52,7 @@ func requestRevocation(ctx context.Context, c *ops.Conn, node string) error {
 			}
 			_, err = c.Set(ctx, node, []byte(text), stat.Version)
 		}
+
 		switch {
 		case err == nil, errors.Is(err, ops.ErrNoNode): // ErrNoNode means that the holder has already released the lock
 			return nil
@@ -76,6 +79,7 @@ func Contended(ctx context.Context, c *ops.Conn, node string) (waiting int, want
 	if err != nil {
 		return 0, false, err
 	}
+
 	var held *Queued
 	for i, q := range queue {
 		switch {
@@ -85,6 +89,7 @@ func Contended(ctx context.Context, c *ops.Conn, node string) (waiting int, want
 			waiting++
 		}
 	}
+
 	if held == nil {
 		return 0, false, lease.ErrDeleted
 	}

@@ -41,6 +41,7 @@ func RunLocked(ctx context.Context, c *ops.Conn, path string, opts LockOptions, 
 	if err := cmd.Check(); err != nil {
 		return runner.Outcome{}, err
 	}
+
 	opts.Guard = !cmd.NoGuard
 	h, err := Acquire(ctx, c, path, opts)
 	if err != nil {
@@ -70,10 +71,12 @@ func (h *Held) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, err
 	if err == nil {
 		err = h.Settle(ctx)
 	}
+
 	began := time.Now()
 	if err == nil {
 		o, err = h.runAndRecord(ctx, cmd, once)
 	}
+
 	ran := err == nil
 	if rest := h.runPolicy.MinHold - time.Since(began); rest > 0 && ran && !o.Lost {
 		ran = false // losing the lock from here on does not affect the command's outcome

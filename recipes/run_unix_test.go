@@ -44,6 +44,7 @@ func runLocked(t *testing.T, c *ops.Conn, script string, cmd runner.Command) *lo
 	read, write := io.Pipe()
 	cmd.Argv, cmd.Stdout = []string{"sh", "-c", script}, write
 	r := &lockedScript{lines: bufio.NewReader(read), done: make(chan struct{})}
+
 	ctx := t.Context() // this context is canceled before the t.Cleanup functions run
 	go func() {
 		r.outcome, r.err = recipes.RunLocked(ctx, c, "/l", recipes.LockOptions{}, cmd)
@@ -79,12 +80,14 @@ func (s *lockedScript) wait(t *testing.T) runner.Outcome {
 // have exited by then.
 func assertExitsBeforeRelease(t *testing.T, c *ops.Conn, pid int, act func()) {
 	t.Helper()
+
 	nodes := queuedNodes(t, c, "/l")
 	require.Len(t, nodes, 1, "queued clients")
 	_, ok, events, err := c.ExistsW(t.Context(), nodes[0])
 	require.NoError(t, err, "ExistsW")
 	require.True(t, ok, "the holder's znode must exist")
 	require.NoError(t, syscall.Kill(pid, 0), "process %v must be running at first", pid)
+
 	act()
 	select {
 	case ev := <-events:
@@ -98,8 +101,10 @@ func assertExitsBeforeRelease(t *testing.T, c *ops.Conn, pid int, act func()) {
 // that the command receives the lock's path, znode and fencing token in environment variables.
 func TestLockIsHeldWhileTheCommandRuns(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	c, other := dial(t, s), dial(t, s)
+
 	var out bytes.Buffer
 	in, hold := io.Pipe()
 	done := make(chan runner.Outcome, 1)
@@ -112,12 +117,14 @@ func TestLockIsHeldWhileTheCommandRuns(t *testing.T) {
 		assert.NoError(t, err, "RunLocked")
 		done <- o
 	}()
+
 	create(t, other, "/l/x", ops.CreateOptions{}) // an unrelated child, which does not count as a waiter
 	testwait.Until(t, "the lock is held", func() bool { return len(queuedNodes(t, other, "/l")) == 1 })
 	node := queuedNodes(t, other, "/l")[0]
 	stat := must.Get(other.Stat(t.Context(), node))(t)
 	_, err := recipes.Acquire(t.Context(), other, "/l", recipes.LockOptions{Try: true})
 	assert.ErrorIs(t, err, recipes.ErrBusy, "Acquire while the command runs")
+
 	_, _ = io.WriteString(hold, "end\n")
 	_ = hold.Close()
 	assert.Equal(t, runner.Outcome{Code: 7}, <-done, "outcome of the command")
@@ -129,11 +136,13 @@ func TestLockIsHeldWhileTheCommandRuns(t *testing.T) {
 // command ignores SIGTERM.
 func TestLockIsReleasedAfterProcessGroupExits(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	in, end := io.Pipe()
 	defer end.Close()
 	r := runLocked(t, dial(t, s), `trap "" TERM; sleep 1000 & echo $!; read x; exit 3`, runner.Command{Stdin: in, Leftovers: 300 * time.Millisecond})
 	pid := r.pid(t)
+
 	assertExitsBeforeRelease(t, dial(t, s), pid, func() { _ = end.Close() })
 	assert.Equal(t, runner.Outcome{Code: 3}, r.wait(t), "outcome of the command")
 }
@@ -143,10 +152,12 @@ func TestLockIsReleasedAfterProcessGroupExits(t *testing.T) {
 func TestDisconnectedLockHolderKillsItsCommandBeforeSessionExpires(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
+
 	s := startEnsemble(t)
 	k := wiretest.NewProxy(t, firstServer(s))
 	r := runLocked(t, dial(t, k.Addr, minSessionTimeout), `trap "" TERM; sleep 1000 & echo $!; wait`, runner.Command{Grace: time.Hour})
 	pid := r.pid(t)
+
 	assertExitsBeforeRelease(t, dial(t, s), pid, func() { k.Close(); k.Mute() })
 	o := r.wait(t)
 	assert.True(t, o.Lost, "the outcome must report the lost lease")
@@ -157,13 +168,16 @@ func TestDisconnectedLockHolderKillsItsCommandBeforeSessionExpires(t *testing.T)
 func TestDeletingLockZnodeTerminatesCommand(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	s := startEnsemble(t)
 	other := dial(t, s)
 	r := runLocked(t, dial(t, s), `trap "exit 4" TERM; echo $$; while :; do sleep 0.01; done`, runner.Command{Grace: time.Hour})
 	r.pid(t)
+
 	for _, name := range children(t, other, "/l") {
 		require.NoError(t, other.Delete(t.Context(), "/l/"+name, ops.Any))
 	}
+
 	o := r.wait(t)
 	assert.Equal(t, 4, o.Code, "exit code")
 	assert.True(t, o.Lost, "the outcome must report the lost lease")
@@ -174,13 +188,16 @@ func TestDeletingLockZnodeTerminatesCommand(t *testing.T) {
 // nonexistent command, and does not run a command if the lock is busy.
 func TestRunLockedDoesNotAcquireLockIfCommandIsNotFound(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	c := dial(t, s)
+
 	_, err := recipes.RunLocked(t.Context(), c, "/l", recipes.LockOptions{}, runner.Command{Argv: []string{"no-such-command-here"}})
 	assert.ErrorIs(t, err, runner.ErrNotFound, "RunLocked")
 	_, ok, err := c.Exists(t.Context(), "/l")
 	assert.False(t, ok, "the lock path must not be created for a missing command")
 	assert.NoError(t, err, "Exists")
+
 	h := acquire(t, dial(t, s), "/l")
 	mark := t.TempDir() + "/mark"
 	_, err = recipes.RunLocked(t.Context(), c, "/l", recipes.LockOptions{Try: true}, runner.Command{Argv: []string{"touch", mark}})
@@ -194,9 +211,11 @@ func TestRunLockedDoesNotAcquireLockIfCommandIsNotFound(t *testing.T) {
 // return the command's exit code without an error, and leave no lock znode behind.
 func TestLockIsReleasedEvenIfReplyToDeleteIsLost(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	p := wiretest.NewProxy(t, firstServer(s))
 	h := acquireWith(t, dial(t, p.Addr), "/l", recipes.LockOptions{Kind: recipes.Selector}) // a Selector has one znode, so it is released with a plain delete request
+
 	p.CutReply(wire.OpDelete)
 	o, err := h.Run(t.Context(), runner.Command{Argv: []string{"sh", "-c", "exit 7"}})
 	assert.Equal(t, runner.Outcome{Code: 7}, o, "outcome of the command")

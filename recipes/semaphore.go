@@ -63,10 +63,12 @@ func (r *PermitRequest) Acquire(ctx context.Context, c *ops.Conn, path string, o
 	if err := ops.CheckPath(path); err != nil {
 		return nil, &ops.Error{Op: "semaphore", Path: path, Err: err}
 	}
+
 	ctx, cancel := await.WithOptionalTimeout(ctx, opts.Wait, errPermitTimeout)
 	defer cancel()
 	s, end := r.begin(c, path, opts)
 	defer end()
+
 	h, err := s.acquire(ctx)
 	if err != nil {
 		return nil, wrapLockError(ctx, path, err)
@@ -96,6 +98,7 @@ func (s *semaphore) acquire(ctx context.Context) (*Held, error) {
 	if err := ops.Retry(ctx, retryable, func() error { return s.checkAvailable(ctx) }); err != nil {
 		return nil, err
 	}
+
 	for {
 		h, err := s.createPermit(ctx, false)
 		mustWait := errors.Is(err, errNoFreePermit) && !s.opts.Try
@@ -171,10 +174,12 @@ func (s *semaphore) waitInQueue(ctx context.Context) (*Held, error) {
 	opts.Kind, opts.Layout = Selector, Curator
 	opts.OnMessage, opts.OnWarning, opts.Strict = nil, nil, false
 	opts.Within = cmp.Or(opts.Within, s.path)
+
 	p, err := Enter(ctx, s.conn, []string{ops.Join(s.path, recipelayout.PermitWaiters)}, opts)
 	if err != nil {
 		return nil, err
 	}
+
 	waiting, stop := s.cancelWhenIDHasPermit(ctx)
 	err = preferContextCause(waiting, p.First(waiting))
 	stop()
@@ -182,6 +187,7 @@ func (s *semaphore) waitInQueue(ctx context.Context) (*Held, error) {
 		return nil, p.giveUp(ctx, err)
 	}
 	defer p.Leave()
+
 	return s.createPermit(ctx, true)
 }
 
@@ -193,12 +199,14 @@ func (s *semaphore) createPermit(ctx context.Context, wait bool) (*Held, error) 
 	opts.Within = cmp.Or(opts.Within, s.path)
 	root := &recipeRoot{path: s.path, data: []byte(strconv.Itoa(s.limit)), missingParents: s.missingParents, wantChildren: s.hasOtherChildren && !wait}
 	s.missingParents = nil
+
 	p, err := enterWithRoot(ctx, s.conn, []string{ops.Join(s.path, recipelayout.Permits)}, opts, root)
 	if err != nil && wait {
 		return nil, s.stepAsideIfDenied(ctx, err)
 	} else if err != nil {
 		return nil, err
 	}
+
 	err = s.syncLimit(ctx, root.snapshot, !wait)
 	if err == nil {
 		err = s.awaitPermit(ctx, p, wait)
@@ -344,10 +352,12 @@ func (s *semaphore) setWatches(ctx context.Context, entry *queueEntry, watches *
 			}
 		}
 	}
+
 	if watches.holders == nil && err == nil {
 		// Only this watch reports a denial, because the waiter can take a permit without rereading their number.
 		entry.cachedChildren, _, watches.holders, err = s.conn.ChildrenW(lockout.WatchContext(ctx), entry.path)
 	}
+
 	if errors.Is(err, ops.ErrNoNode) {
 		return lease.ErrDeleted
 	}
@@ -364,10 +374,12 @@ func Permits(ctx context.Context, c *ops.Conn, path string) (n int, holders, wai
 	if err != nil {
 		return 0, nil, nil, err
 	}
+
 	data, _, err := c.Get(ctx, path)
 	if err != nil && !errors.Is(err, ops.ErrNoNode) {
 		return 0, nil, nil, err
 	}
+
 	n, _ = strconv.Atoi(string(data))
 	if n > 0 && len(holders) > n && len(waiters) > 0 {
 		// The first waiter also has a znode among the permits. There may be more than n holders if the number

@@ -45,12 +45,14 @@ func (r *PermitRequest) Take(ctx context.Context, c *ops.Conn, path, id string, 
 	if err := ops.CheckPath(path); err != nil {
 		return false, &ops.Error{Op: "semaphore", Path: path, Err: err}
 	}
+
 	ctx, cancel := await.WithOptionalTimeout(ctx, opts.Wait, errPermitTimeout)
 	defer cancel()
 	opts.Data = []byte(id)
 	s, end := r.begin(c, path, opts)
 	defer end()
 	s.permitPrefix = persistentPermitPrefix(id)
+
 	for {
 		err := s.acquirePersistent(ctx)
 		switch {
@@ -95,12 +97,14 @@ func (s *semaphore) persist(ctx context.Context, h *Held) (err error) {
 func (s *semaphore) replaceEphemeral(ctx context.Context, node string) error {
 	taken := ops.Join(ops.Parent(node), s.permitPrefix+node[strings.LastIndexByte(node, '-')+1:])
 	swap := []wire.MultiOp{ops.CreateOp(taken, s.opts.Data, ops.CreateOptions{}), ops.DeleteOp(node, ops.Any)}
+
 	unanswered := false
 	_, err := retry(ctx, func() (any, error) {
 		_, err := s.conn.Recipe(cmp.Or(s.opts.Within, s.path)).Multi(ctx, swap)
 		unanswered = unanswered || errors.Is(err, ops.ErrOutcomeUnknown)
 		return nil, err
 	})
+
 	switch {
 	case err == nil, errors.Is(err, ops.ErrNodeExists):
 		if own, _ := s.persistentPermits(ctx); len(own) > 1 { // two processes with the same ID each acquired a permit
@@ -133,6 +137,7 @@ func (s *semaphore) cancelWhenIDHasPermit(ctx context.Context) (_ context.Contex
 			}
 		}
 	})
+
 	return ctx, func() {
 		cancel(nil)
 		polling.Wait()
@@ -166,11 +171,13 @@ func GivePermit(ctx context.Context, c *ops.Conn, path, id string) (bool, error)
 	if err := ops.CheckPath(path); err != nil {
 		return false, &ops.Error{Op: "semaphore", Path: path, Err: err}
 	}
+
 	s := &semaphore{conn: c, path: path, permitPrefix: persistentPermitPrefix(id)}
 	nodes, err := s.persistentPermits(ctx)
 	if err != nil || len(nodes) == 0 {
 		return false, err
 	}
+
 	if err := c.DeleteSurely(ctx, nodes...); err != nil {
 		return false, err
 	}

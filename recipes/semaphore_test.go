@@ -56,6 +56,7 @@ func startPermitWaiter(t *testing.T, c, observer *ops.Conn, permits, n int) *wai
 		stop(nil)
 		<-w.done
 	})
+
 	testwait.Until(t, fmt.Sprintf("%d clients are waiting", n), func() bool { return len(children(t, observer, "/s/locks")) == n })
 	return w
 }
@@ -72,25 +73,31 @@ var curatorLeaseName = regexp.MustCompile(`^/s/leases/_c_[0-9a-f]{8}-[0-9a-f]{4}
 // a released permit goes to the first waiter.
 func TestAcquirePermitWaitsWhileAllPermitsAreHeld(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	observer := dial(t, s)
+
 	first, second := acquirePermit(t, dial(t, s), 2), acquirePermit(t, dial(t, s), 2)
 	assert.Regexp(t, curatorLeaseName, first.Node(), "Node")
 	assert.Equal(t, "/s", first.Path(), "Path")
 	assert.Greater(t, second.Fence(), first.Fence(), "fencing token of the second holder")
+
 	children(t, observer, "/s/leases") // called only to sync this client's server with the leader
 	before := must.Get(observer.Stat(t.Context(), "/s/leases"))(t)
 	assert.ErrorIs(t, tryPermit(t, observer, 2), recipes.ErrBusy, "request for a third permit")
 	after, err := observer.Stat(t.Context(), "/s/leases")
 	assert.NoError(t, err, "Stat")
 	assert.Equal(t, before, after, "a failed non-blocking request must not write")
+
 	third := startPermitWaiter(t, dial(t, s), observer, 2, 1)
 	fourth := startPermitWaiter(t, dial(t, s), observer, 2, 2)
+
 	release(t, second) // releasing any permit, not only the oldest one, must wake the first waiter
 	h := third.awaitHeld(t)
 	if !fourth.isWaiting() {
 		t.Errorf("the fourth AcquirePermit returned %v, want it to wait", fourth.err)
 	}
+
 	release(t, first)
 	release(t, fourth.awaitHeld(t))
 	release(t, h)
@@ -101,17 +108,21 @@ func TestAcquirePermitWaitsWhileAllPermitsAreHeld(t *testing.T) {
 // toward the limit, and that a waiting Curator client keeps its place in the queue.
 func TestSemaphoreCountsPermitsHeldByCuratorClientsTowardItsLimit(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	c, curator := dial(t, s), dial(t, s)
 	queued := ops.CreateOptions{Ephemeral: true, Sequential: true}
+
 	theirs := create(t, curator, "/s/leases/_c_5b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-lease-", queued)
 	assert.ErrorIs(t, tryPermit(t, c, 1), recipes.ErrBusy, "request while Curator holds the only permit")
+
 	ahead := create(t, curator, "/s/locks/_c_5b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-lock-", queued)
 	w := startPermitWaiter(t, c, curator, 1, 2)
 	require.NoError(t, curator.Delete(t.Context(), theirs, ops.Any))
 	if !w.isWaiting() {
 		t.Errorf("AcquirePermit returned %v, want it to wait behind the Curator client", w.err)
 	}
+
 	require.NoError(t, curator.Delete(t.Context(), ahead, ops.Any))
 	release(t, w.awaitHeld(t))
 	assertSemaphoreUnused(t, c)
@@ -121,14 +132,17 @@ func TestSemaphoreCountsPermitsHeldByCuratorClientsTowardItsLimit(t *testing.T) 
 // permits for all clients, including those that are already waiting.
 func TestSemaphoreUsesPermitLimitFromMostRecentAcquireCall(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	observer := dial(t, s)
 	first, second := acquirePermit(t, dial(t, s), 2), acquirePermit(t, dial(t, s), 2)
 	third := startPermitWaiter(t, dial(t, s), observer, 2, 1)
+
 	var messages []string
 	fourth := must.Get(recipes.AcquirePermit(t.Context(), dial(t, s), "/s", 4, recipes.LockOptions{OnMessage: func(line string) { messages = append(messages, line) }}))(t)
 	assert.Contains(t, messages, "/s: the number of permits was 2 and is 4 now, for all clients", "warnings")
 	held := []*recipes.Held{first, second, fourth, third.awaitHeld(t)}
+
 	// Lower the limit to one while four clients hold permits. The new waiter must wait until all four have released
 	// theirs.
 	fifth := startPermitWaiter(t, dial(t, s), observer, 1, 1)
@@ -137,6 +151,7 @@ func TestSemaphoreUsesPermitLimitFromMostRecentAcquireCall(t *testing.T) {
 		require.NoError(t, err, "Permits")
 		return n == 1 && len(waiters) == 1 && len(holders) == 4
 	})
+
 	for _, h := range held {
 		if !fifth.isWaiting() {
 			t.Errorf("AcquirePermit returned %v, want it to wait for the remaining holders", fifth.err)
@@ -144,6 +159,7 @@ func TestSemaphoreUsesPermitLimitFromMostRecentAcquireCall(t *testing.T) {
 		release(t, h)
 	}
 	release(t, fifth.awaitHeld(t))
+
 	create(t, observer, "/s/stays", ops.CreateOptions{}) // keeps the servers from deleting the empty container /s
 	_, err := observer.Set(t.Context(), "/s", []byte("many"), ops.Any)
 	require.NoError(t, err, "Set")
@@ -157,15 +173,18 @@ func TestSemaphoreUsesPermitLimitFromMostRecentAcquireCall(t *testing.T) {
 // path, because kazoo counts every child as a permit.
 func TestSemaphoreRejectsPathUsedByKazoo(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	c, kazoo := dial(t, s), dial(t, s)
 	theirs := create(t, kazoo, "/s/0123456789abcdef0123456789abcdef", ops.CreateOptions{Ephemeral: true})
+
 	for _, try := range []bool{true, false} {
 		_, err := recipes.AcquirePermit(t.Context(), c, "/s", 2, recipes.LockOptions{Try: try})
 		assert.ErrorIs(t, err, recipes.ErrBadLock, "AcquirePermit on kazoo's path")
 		assert.ErrorContains(t, err, "use a different path for each", "AcquirePermit on kazoo's path")
 	}
 	assert.Len(t, children(t, c, "/s"), 1, "children of /s after the rejected requests")
+
 	require.NoError(t, kazoo.Delete(t.Context(), theirs, ops.Any))
 	release(t, acquirePermit(t, c, 2))
 }
@@ -173,14 +192,17 @@ func TestSemaphoreRejectsPathUsedByKazoo(t *testing.T) {
 // The test counts the ZooKeeper requests of each type that a client sends to acquire and release a free permit.
 func TestAcquiringFreePermitTakesSixRequests(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	release(t, acquirePermit(t, dial(t, s), 2)) // creates the parent znodes
 	keep := acquirePermit(t, dial(t, s), 2)     // keeps the servers from deleting the parents
 	p := wiretest.NewProxy(t, firstServer(s))
 	c := dial(t, p.Addr)
+
 	h := acquirePermit(t, c, 2)
 	assertRequests(t, "a free permit", p, wiretest.Counts{wire.OpSync: 1, wire.OpCreate2: 1, wire.OpGetACL: 1, wire.OpGetChildren2: 2, wire.OpGetData: 1})
 	assert.ErrorIs(t, tryPermit(t, dial(t, s), 2), recipes.ErrBusy, "request for a third permit")
+
 	release(t, h)
 	assertRequests(t, "a release", p, wiretest.Counts{wire.OpDelete: 1})
 	release(t, keep)
@@ -191,19 +213,23 @@ func TestAcquiringFreePermitTakesSixRequests(t *testing.T) {
 func TestSemaphoreNeitherLeaksNorDuplicatesPermitsWhenRepliesAreLost(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	s := startEnsemble(t)
 	observer, other := dial(t, s), dial(t, s)
 	p := wiretest.NewProxy(t, firstServer(s))
 	c := dial(t, p.Addr)
+
 	for _, op := range []wire.Op{wire.OpCreate2, wire.OpGetChildren2, wire.OpGetData, wire.OpSetData, wire.OpMulti, wire.OpSync, wire.OpExists, wire.OpDelete} {
 		t.Run(op.String(), func(t *testing.T) {
 			p.CutReply(op)
 			h := acquirePermit(t, c, 2) // a permit is available
 			keep := acquirePermit(t, other, 2)
 			assert.ErrorIs(t, tryPermit(t, observer, 2), recipes.ErrBusy, "request for a third permit")
+
 			p.CutReply(op)
 			release(t, h)
 			h = acquirePermit(t, observer, 2)
+
 			p.CutReply(op)
 			w := startPermitWaiter(t, c, observer, 2, 1) // both permits are held
 			p.CutReply(op)
@@ -211,6 +237,7 @@ func TestSemaphoreNeitherLeaksNorDuplicatesPermitsWhenRepliesAreLost(t *testing.
 			keep = w.awaitHeld(t)
 			assert.ErrorIs(t, tryPermit(t, other, 2), recipes.ErrBusy, "request for a third permit")
 			release(t, keep)
+
 			// A canceled waiter must delete its znodes.
 			keep = acquirePermit(t, other, 2)
 			w = startPermitWaiter(t, c, observer, 2, 1)
@@ -218,6 +245,7 @@ func TestSemaphoreNeitherLeaksNorDuplicatesPermitsWhenRepliesAreLost(t *testing.
 			w.stop(errTest)
 			<-w.done
 			assert.ErrorIs(t, w.err, errTest, "canceled AcquirePermit")
+
 			release(t, h)
 			release(t, keep)
 			assertSemaphoreUnused(t, observer)
@@ -231,10 +259,12 @@ func TestSemaphoreNeverExceedsItsLimitWhileConnectionsFail(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
+
 	const contenders, permits = 6, 2
 	rounds := clustertest.EnvInt(t, "RECIPES_TURNS", 5)
 	s := startEnsemble(t)
 	observer := dial(t, s)
+
 	var inside, most atomic.Int32
 	var proxies []*wiretest.Proxy
 	ctx := t.Context()
@@ -250,6 +280,7 @@ func TestSemaphoreNeverExceedsItsLimitWhileConnectionsFail(t *testing.T) {
 				if !assert.NoError(t, err, "AcquirePermit") {
 					return
 				}
+
 				given <- struct{}{}
 				n := inside.Add(1)
 				assert.LessOrEqual(t, n, int32(permits), "concurrent permit holders")
@@ -257,10 +288,12 @@ func TestSemaphoreNeverExceedsItsLimitWhileConnectionsFail(t *testing.T) {
 				}
 				time.Sleep(2 * time.Millisecond)
 				inside.Add(-1)
+
 				assert.NoError(t, h.Release(ctx), "Release")
 			}
 		})
 	}
+
 	const seed = 34
 	done := 0
 	faults.Go(func() {
@@ -277,6 +310,7 @@ func TestSemaphoreNeverExceedsItsLimitWhileConnectionsFail(t *testing.T) {
 			done++
 		}
 	})
+
 	work.Wait()
 	close(given)
 	faults.Wait()
@@ -288,9 +322,11 @@ func TestSemaphoreNeverExceedsItsLimitWhileConnectionsFail(t *testing.T) {
 // Every client must eventually succeed, and no znode may remain.
 func TestNonBlockingPermitRequestsDoNotLivelock(t *testing.T) {
 	t.Parallel()
+
 	const contenders, permits, rounds = 8, 2, 3
 	s := startEnsemble(t)
 	observer := dial(t, s)
+
 	var inside atomic.Int32
 	var wg sync.WaitGroup
 	ctx, cancel := context.WithTimeout(t.Context(), 2*testwait.Timeout)
@@ -306,6 +342,7 @@ func TestNonBlockingPermitRequestsDoNotLivelock(t *testing.T) {
 				if !assert.NoError(t, err, "AcquirePermit") {
 					return
 				}
+
 				assert.LessOrEqual(t, inside.Add(1), int32(permits), "concurrent permit holders")
 				had++
 				inside.Add(-1)
@@ -319,11 +356,14 @@ func TestNonBlockingPermitRequestsDoNotLivelock(t *testing.T) {
 
 func TestPersistentPermitOutlivesItsSession(t *testing.T) {
 	t.Parallel()
+
 	s := clustertest.Start(t, 1)
 	c, other := dial(t, s), dial(t, s)
+
 	require.True(t, must.Get(recipes.TakePermit(t.Context(), c, "/s", "a", 1, recipes.LockOptions{}))(t), "TakePermit")
 	must.Close(t, c)
 	assert.ErrorIs(t, tryPermit(t, other, 1), recipes.ErrBusy, "request after the holder's session was closed")
+
 	assert.True(t, must.Get(recipes.GivePermit(t.Context(), other, "/s", "a"))(t), "GivePermit must find the permit")
 	assert.NoError(t, tryPermit(t, other, 1), "request after GivePermit")
 }

@@ -31,6 +31,7 @@ func TestClientNeverOverestimatesSessionLifetimeWhenFollowerDies(t *testing.T) {
 	testkind.SlowOnApache(t)
 	t.Parallel()
 	testkind.Apache(t, "embedded servers report every 250 ms")
+
 	const tick, many = 6 * time.Second, 20
 	var client, quorum, election [3]string
 	lines := fmt.Sprintf("tickTime=%d\n", tick.Milliseconds()) // overrides the tickTime that startApache writes
@@ -38,10 +39,12 @@ func TestClientNeverOverestimatesSessionLifetimeWhenFollowerDies(t *testing.T) {
 		client[i], quorum[i], election[i] = freePort(t), freePort(t), freePort(t)
 		lines += fmt.Sprintf("server.%d=127.0.0.1:%s:%s\n", i+1, quorum[i], election[i])
 	}
+
 	pidFile := filepath.Join(t.TempDir(), "pid")
 	for i := range client {
 		startApache(t, []string{"sh", "-c", `echo $$ > "$0"; exec "$@"`, fmt.Sprint(pidFile, i)}, i+1, client[i], lines)
 	}
+
 	leader, follower := "", -1
 	testwait.Until(t, "the ensemble has a leader and a follower", func() bool {
 		leader, follower = "", -1
@@ -70,6 +73,7 @@ func TestClientNeverOverestimatesSessionLifetimeWhenFollowerDies(t *testing.T) {
 		require.NoError(t, err, "ExistsW")
 		require.True(t, ok, "%v must exist", nodes[i])
 		gone[i] = events
+
 		write.Go(func() {
 			for {
 				select {
@@ -101,6 +105,7 @@ func TestClientNeverOverestimatesSessionLifetimeWhenFollowerDies(t *testing.T) {
 		}
 		return all
 	}
+
 	// The follower periodically reports its active sessions to the leader. Wait until just before the next report, when
 	// the leader's information is oldest. Retry if the sleep overshoots that report.
 	for missed := true; missed; {
@@ -110,14 +115,17 @@ func TestClientNeverOverestimatesSessionLifetimeWhenFollowerDies(t *testing.T) {
 		time.Sleep(tick/2 - 400*time.Millisecond)
 		missed = expiryTimes() != reported
 	}
+
 	text, err := os.ReadFile(fmt.Sprint(pidFile, follower))
 	var pid int
 	_, bad := fmt.Sscan(string(bytes.TrimSpace(text)), &pid)
 	require.NoError(t, err, "ReadFile")
 	require.NoError(t, bad, "parsing the follower's PID")
 	require.GreaterOrEqual(t, pid, 2, "the follower's PID")
+
 	require.NoError(t, syscall.Kill(pid, syscall.SIGKILL))
 	close(killed)
+
 	for i, c := range sessions {
 		select {
 		case <-gone[i]:

@@ -62,9 +62,11 @@ func TestLockHolderCanPauseOrTerminateItsCommandOnConnectionLoss(t *testing.T) {
 
 func checkSuspendPolicies(t *testing.T, servers, path string) (conclusive bool) {
 	t.Helper()
+
 	p := wiretest.NewProxy(t, firstServer(servers))
 	end := t.TempDir() + "/end"
 	all := make(map[runner.OnSuspend]*monitoredCommand)
+
 	for _, policy := range []runner.OnSuspend{runner.SuspendWait, runner.SuspendStop, runner.SuspendTerm} {
 		c := dial(t, p.Addr, 12*time.Second)
 		d := &monitoredCommand{events: make(chan string, 10)}
@@ -73,6 +75,7 @@ func checkSuspendPolicies(t *testing.T, servers, path string) (conclusive bool) 
 			for range d.events { // wait for RunLocked to return
 			}
 		})
+
 		pid := t.TempDir() + "/pid"
 		go func() { // this goroutine exits when the test's context is canceled
 			defer close(d.events)
@@ -81,6 +84,7 @@ func checkSuspendPolicies(t *testing.T, servers, path string) (conclusive bool) 
 				OnSuspend: policy, Grace: 100 * time.Millisecond, Notify: func(e runner.Event) { d.events <- e.Event },
 			})
 		}()
+
 		if d.nextEvent(t) != runner.EventAcquired {
 			return false
 		}
@@ -90,6 +94,7 @@ func checkSuspendPolicies(t *testing.T, servers, path string) (conclusive bool) 
 			return err == nil
 		})
 	}
+
 	p.Close()
 	p.Mute()
 	conclusive = true
@@ -101,10 +106,12 @@ func checkSuspendPolicies(t *testing.T, servers, path string) (conclusive bool) 
 		testwait.Until(t, "the command with SuspendStop is paused", func() bool { return paused.isStopped() || len(paused.events) > 0 })
 		assert.False(t, all[runner.SuspendWait].isStopped(), "the command with SuspendWait must not be paused")
 	}
+
 	p.Open()
 	for _, policy := range []runner.OnSuspend{runner.SuspendWait, runner.SuspendStop} {
 		conclusive = conclusive && all[policy].nextEvent(t) == runner.EventResumed
 	}
+
 	require.NoError(t, os.WriteFile(end, nil, 0o600))
 	for policy, d := range all {
 		for range d.events { // wait for RunLocked to return

@@ -45,6 +45,7 @@ func runScript(t *testing.T, c *ops.Conn, terms recipes.Terms, script string) (m
 // period, while a failed command may run again.
 func TestPeriodicJobIsSkippedIfItAlreadySucceededInCurrentPeriod(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	daily := recipes.Terms{OncePer: 24 * time.Hour}
 	for i, step := range []struct {
@@ -60,6 +61,7 @@ func TestPeriodicJobIsSkippedIfItAlreadySucceededInCurrentPeriod(t *testing.T) {
 		assert.ErrorIs(t, err, step.err, "step %v: RunLocked", i)
 		assert.Equal(t, step.code, o.Code, "step %v: exit code", i)
 	}
+
 	c := dial(t, s)
 	_, err := c.Set(t.Context(), "/j.done", []byte("something else"), ops.Any)
 	require.NoError(t, err, "Set")
@@ -71,6 +73,7 @@ func TestPeriodicJobIsSkippedIfItAlreadySucceededInCurrentPeriod(t *testing.T) {
 // at hour 36, the next run must be allowed at hour 48, not postponed to hour 60.
 func TestLateRunDoesNotShiftScheduleOfDailyJob(t *testing.T) {
 	t.Parallel()
+
 	c := dial(t, startEnsemble(t))
 	first := time.Now().Add(-100 * time.Hour)
 	for _, step := range []struct {
@@ -153,6 +156,7 @@ func TestRecordFromTheFarFutureDoesNotSuspendAPeriodicJob(t *testing.T) {
 // and is then skipped forever.
 func TestOnceOptionSkipsCommandAfterItsFirstSuccess(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	once := recipes.Terms{Once: true}
 	for i, step := range []struct {
@@ -164,6 +168,7 @@ func TestOnceOptionSkipsCommandAfterItsFirstSuccess(t *testing.T) {
 		assert.ErrorIs(t, err, step.err, "step %v: RunLocked", i)
 		assert.Equal(t, step.code, o.Code, "step %v: exit code", i)
 	}
+
 	c := dial(t, s)
 	_, err := c.Set(t.Context(), "/j.done", []byte(`{"began":"2001-02-03T04:05:06Z","who":"db1:7"}`), ops.Any)
 	require.NoError(t, err, "Set")
@@ -183,6 +188,7 @@ func TestOnceOptionSkipsCommandAfterItsFirstSuccess(t *testing.T) {
 // previous holder lost the lock instead of releasing it.
 func TestNewLockHolderDelaysItsCommandIfPreviousHolderLostTheLock(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	terms := recipes.Terms{Delay: 10 * time.Millisecond}
 	for i, step := range []struct{ lost, waits bool }{{false, false}, {true, false}, {false, true}, {false, false}} {
@@ -192,6 +198,7 @@ func TestNewLockHolderDelaysItsCommandIfPreviousHolderLostTheLock(t *testing.T) 
 			script = "trap 'exit 0' TERM; : > '" + runs + "'; while :; do sleep 0.01; done"
 		}
 		terms.Once = step.lost // an attempt to record this run as a success would fail
+
 		var wg sync.WaitGroup
 		wg.Go(func() {
 			messages, o, err := runScript(t, c, terms, script)
@@ -205,6 +212,7 @@ func TestNewLockHolderDelaysItsCommandIfPreviousHolderLostTheLock(t *testing.T) 
 		}
 		wg.Wait()
 	}
+
 	_, ok, err := dial(t, s).Exists(t.Context(), "/j.held")
 	assert.False(t, ok, "a clean release must delete the marker /j.held")
 	assert.NoError(t, err, "Exists")
@@ -212,6 +220,7 @@ func TestNewLockHolderDelaysItsCommandIfPreviousHolderLostTheLock(t *testing.T) 
 
 func TestCommandIsTerminatedIfItHoldsLockLongerThanMaximumTime(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	for hold := 50 * time.Millisecond; ; hold *= 4 {
 		_, o, err := runScript(t, dial(t, s), recipes.Terms{MaxHold: hold}, "exec sleep 1000")
@@ -227,8 +236,10 @@ func TestCommandIsTerminatedIfItHoldsLockLongerThanMaximumTime(t *testing.T) {
 
 func TestLockStaysHeldForMinimumTimeEvenIfCommandExitsEarlier(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	c := dial(t, s)
+
 	ctx, stop := context.WithCancel(t.Context())
 	done := make(chan runner.Outcome, 1)
 	ended := make(chan struct{})
@@ -239,9 +250,11 @@ func TestLockStaysHeldForMinimumTimeEvenIfCommandExitsEarlier(t *testing.T) {
 		assert.NoError(t, err, "RunLocked")
 		done <- o
 	}()
+
 	<-ended // the command has exited
 	_, err := recipes.Acquire(t.Context(), c, "/j", recipes.LockOptions{Try: true})
 	assert.ErrorIs(t, err, recipes.ErrBusy, "Acquire during the minimum hold time")
+
 	stop()
 	o := <-done
 	assert.Equal(t, 3, o.Code, "exit code")
@@ -253,6 +266,7 @@ func TestLockStaysHeldForMinimumTimeEvenIfCommandExitsEarlier(t *testing.T) {
 func TestCommandDoesNotStartIfLockIsLostDuringSetup(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	expire := func(t *testing.T, _, holder *ops.Conn, server string) faultproxy.Fate {
 		closeSession(t, server, holder)
 		return faultproxy.Fate{Cut: true}
@@ -263,6 +277,7 @@ func TestCommandDoesNotStartIfLockIsLostDuringSetup(t *testing.T) {
 		}
 		return faultproxy.Fate{}
 	}
+
 	for _, c := range []struct {
 		name, record string
 		terms        recipes.Terms
@@ -275,10 +290,12 @@ func TestCommandDoesNotStartIfLockIsLostDuringSetup(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
+
 			s := clustertest.Start(t, 1)
 			other := dial(t, s)
 			_, _, err := runScript(t, other, c.terms, "true")
 			require.NoError(t, err)
+
 			isRecord := func(op wire.MultiOp) bool { return op.Path == c.record || op.Create.Path == c.record }
 			for range 10 { // repeat, because starting the command races with detecting the loss
 				var holder atomic.Pointer[ops.Conn]
@@ -296,6 +313,7 @@ func TestCommandDoesNotStartIfLockIsLostDuringSetup(t *testing.T) {
 					// a time.
 					Connect: func(*wire.ConnectRequest) *wire.ConnectResponse { return nil },
 				})
+
 				holder.Store(dial(t, proxy.Addr))
 				_, o, err := runScript(t, holder.Load(), c.terms, "true")
 				require.ErrorIs(t, err, runner.ErrNoLease, "RunLocked must not start the command (outcome %+v)", o)

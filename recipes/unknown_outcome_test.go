@@ -26,6 +26,7 @@ import (
 // have reconnected to a server that lags. A stale answer would make it repeat the write.
 func TestRecipesSyncBeforeCheckingWriteWithLostReply(t *testing.T) {
 	t.Parallel()
+
 	servers := clustertest.Start(t, 1)
 	direct, ctx := clustertest.Dial(t, servers), t.Context()
 	for _, k := range []struct {
@@ -47,11 +48,13 @@ func TestRecipesSyncBeforeCheckingWriteWithLostReply(t *testing.T) {
 		{"pool", "/pool/done/", func(t *testing.T, c *ops.Conn) {
 			must.Get(pool.Submit(ctx, direct, "/pool", []pool.Task{{ID: "task", Tags: []string{"proxy"}}}))(t)
 			succeed := func(context.Context, pool.Job) pool.Ending { return pool.Ending{} }
+
 			var dispatcher sync.WaitGroup // on another session, so that its syncs do not count
 			defer dispatcher.Wait()
 			dispatcher.Go(func() {
 				assert.NoError(t, pool.Work(ctx, direct, "/pool", pool.WorkerOptions{UntilEmpty: true, Do: succeed}), "Work of the dispatcher")
 			})
+
 			assert.NoError(t, pool.Work(ctx, c, "/pool", pool.WorkerOptions{UntilEmpty: true, NeverLead: true, Tags: []string{"proxy"}, Do: succeed}), "Work")
 		}},
 	} {
@@ -65,6 +68,7 @@ func TestRecipesSyncBeforeCheckingWriteWithLostReply(t *testing.T) {
 				matches := r.Op.IsWrite() && (strings.HasPrefix(r.Path, k.written) || slices.ContainsFunc(r.Ops, creates))
 				return faultproxy.Fate{CutReply: matches && !lost.Swap(true)}
 			}})
+
 			k.run(t, clustertest.Dial(t, p.Addr))
 			assert.True(t, synced.Load(), "the client must sync after the lost reply")
 		})
@@ -74,10 +78,12 @@ func TestRecipesSyncBeforeCheckingWriteWithLostReply(t *testing.T) {
 // A client that cannot find out whether its write was applied must report neither success nor a harmless failure.
 func TestRecipesReportWriteThatTheyCannotVerify(t *testing.T) {
 	t.Parallel()
+
 	direct, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
 	must.Get(barrier.MakeLatch(ctx, direct, "/latch", 2))(t)
 	must.Get(counter.New(direct, "/counter", counter.Text).Add(ctx, 1))(t)
 	must.Get(recipes.TakePermit(ctx, direct, "/give", "id", 1, recipes.LockOptions{}))(t)
+
 	// dialUntil returns a session whose first write under prefix times out. The next request calls onExpiry, and
 	// finds the session expired.
 	dialUntil := func(prefix string, onExpiry func()) *ops.Conn {
@@ -95,13 +101,17 @@ func TestRecipesReportWriteThatTheyCannotVerify(t *testing.T) {
 			return faultproxy.Fate{}
 		}}).Addr)
 	}
+
 	_, err := counter.New(dialUntil("/counter", func() {}), "/counter", counter.Text).Add(ctx, 1)
 	assert.ErrorIs(t, err, ops.ErrOutcomeUnknown, "Add")
+
 	_, err = recipes.TakePermit(ctx, dialUntil("/take/leases/taken-", func() {}), "/take", "id", 1, recipes.LockOptions{})
 	assert.ErrorIs(t, err, ops.ErrOutcomeUnknown, "TakePermit")
+
 	_, err = recipes.GivePermit(ctx, dialUntil("/give/leases/", func() {}), "/give", "id")
 	assert.Error(t, err, "GivePermit")
 	assert.Error(t, recipes.Break(ctx, dialUntil("/lock/", func() {}), recipes.Queued{Node: "/lock/holder"}), "Break")
+
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	_, err = barrier.Hit(ctx, dialUntil("/latch/", cancel), "/latch", "id")

@@ -20,17 +20,20 @@ import (
 
 func TestTryLockWritesNothingWhenLockIsBusy(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	c, other := dial(t, s), dial(t, s)
 	try := recipes.LockOptions{Try: true}
 	h, err := recipes.Acquire(t.Context(), c, "/p/l", try)
 	require.NoError(t, err, "Acquire")
+
 	stat := func() ops.Stat {
 		t.Helper()
 		require.NoError(t, other.Sync(t.Context(), "/p/l"))
 		st := must.Get(other.Stat(t.Context(), "/p/l"))(t)
 		return st
 	}
+
 	before := stat()
 	for range 3 {
 		_, err := recipes.Acquire(t.Context(), other, "/p/l", try)
@@ -38,6 +41,7 @@ func TestTryLockWritesNothingWhenLockIsBusy(t *testing.T) {
 	}
 	assert.Equal(t, before, stat(), "stat of the lock path after the failed attempts")
 	assert.Equal(t, int32(3), before.Cversion, "child version after the first Acquire")
+
 	release(t, h)
 	for range 20 { // a released lock must be available at once, whichever server the client uses
 		h, err = recipes.Acquire(t.Context(), other, "/p/l", try)
@@ -51,6 +55,7 @@ func TestTryLockWritesNothingWhenLockIsBusy(t *testing.T) {
 // succeeds, and that the others delete their znodes.
 func TestConcurrentTryLocksHaveOneWinner(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	var mu sync.Mutex
 	var held []*recipes.Held
@@ -70,6 +75,7 @@ func TestConcurrentTryLocksHaveOneWinner(t *testing.T) {
 		})
 	}
 	wg.Wait()
+
 	if len(held) != 1 {
 		t.Fatalf("%v clients acquired the lock, want 1", len(held))
 	}
@@ -79,13 +85,16 @@ func TestConcurrentTryLocksHaveOneWinner(t *testing.T) {
 
 func TestTimedOutOrCanceledAcquireLeavesNoZnode(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	h := acquire(t, dial(t, s), "/l")
 	c := dial(t, s)
+
 	_, err := recipes.Acquire(t.Context(), c, "/l", recipes.LockOptions{Wait: 100 * time.Millisecond})
 	assert.ErrorIs(t, err, recipes.ErrWaitTimeout, "Acquire with a wait limit")
 	assert.EqualError(t, err, "lock /l: "+recipes.ErrWaitTimeout.Error(), "Acquire with a wait limit")
 	assert.Len(t, queuedNodes(t, c, "/l"), 1, "remaining znodes")
+
 	ended, cancel := context.WithCancelCause(t.Context())
 	cancel(errTest)
 	_, err = recipes.Acquire(ended, c, "/l", recipes.LockOptions{})
@@ -99,11 +108,13 @@ func TestTimedOutOrCanceledAcquireLeavesNoZnode(t *testing.T) {
 // client must find and delete the znodes after it reconnects.
 func TestLockAttemptThatTimesOutDuringCreateLeavesNoZnode(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	k := wiretest.NewProxy(t, firstServer(s))
 	c, other := dial(t, k.Addr), dial(t, s)
 	create(t, other, "/l", ops.CreateOptions{})
 	require.NoError(t, c.Sync(t.Context(), "/l"))
+
 	k.Mute()
 	waiting, endWait := context.WithCancelCause(t.Context())
 	defer endWait(nil)
@@ -113,8 +124,10 @@ func TestLockAttemptThatTimesOutDuringCreateLeavesNoZnode(t *testing.T) {
 		done <- err
 	}()
 	testwait.Until(t, "the lock znode exists", func() bool { return len(queuedNodes(t, other, "/l")) == 1 })
+
 	endWait(recipes.ErrWaitTimeout)
 	k.Sever()
+
 	assert.ErrorIs(t, <-done, recipes.ErrWaitTimeout, "Acquire")
 	assert.Empty(t, children(t, other, "/l"), "remaining znodes")
 	assert.NoError(t, c.Err(), "the session must stay open")
@@ -122,10 +135,12 @@ func TestLockAttemptThatTimesOutDuringCreateLeavesNoZnode(t *testing.T) {
 
 func TestClientKeepsWaitingForLockAfterItsZnodesAreDeleted(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	c := dial(t, s)
 	h := acquire(t, dial(t, s), "/l")
 	w := startWaiter(t, dial(t, s), "/l", 2)
+
 	clients, err := recipes.Contenders(t.Context(), c, "/l")
 	if err == nil {
 		err = recipes.Break(t.Context(), c, clients[1])
@@ -135,6 +150,7 @@ func TestClientKeepsWaitingForLockAfterItsZnodesAreDeleted(t *testing.T) {
 	if !w.isWaiting() {
 		t.Errorf("Acquire returned %v, want it to keep waiting", w.err)
 	}
+
 	release(t, h)
 	got := w.awaitHeld(t)
 	assert.Equal(t, []string{got.Node()}, queuedNodes(t, c, "/l"), "queued clients")
@@ -148,10 +164,12 @@ func TestAcquiringTwoLocksFailsIfOneLockZnodeIsDeleted(t *testing.T) {
 	for busy, free := range map[string]string{"/a": "/b", "/b": "/a"} {
 		t.Run("waiting for "+busy[1:], func(t *testing.T) {
 			t.Parallel()
+
 			s := startEnsemble(t)
 			c, waiter := dial(t, s), dial(t, s)
 			h := acquire(t, c, busy)
 			place := must.Get(recipes.Enter(t.Context(), waiter, []string{"/a", "/b"}, recipes.LockOptions{}))(t)
+
 			require.NoError(t, c.DeleteSurely(t.Context(), queuedNodes(t, c, free)...))
 			release(t, h)
 			require.NoError(t, waiter.Sync(t.Context(), "/"))

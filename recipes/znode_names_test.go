@@ -20,6 +20,7 @@ import (
 // client libraries. It must neither wait for other znodes nor delete them.
 func TestAcquireIgnoresChildrenThatAreNotNamedLikeLockZnodes(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	c, other := dial(t, s), dial(t, s)
 	queued := ops.CreateOptions{Ephemeral: true, Sequential: true}
@@ -51,6 +52,7 @@ func TestAcquireIgnoresChildrenThatAreNotNamedLikeLockZnodes(t *testing.T) {
 			} else {
 				assert.NoError(t, err, "Acquire behind an unrelated znode")
 			}
+
 			if blocks {
 				w := startWaiter(t, c, "/l", 2)
 				if !w.isWaiting() {
@@ -60,6 +62,7 @@ func TestAcquireIgnoresChildrenThatAreNotNamedLikeLockZnodes(t *testing.T) {
 				release(t, w.awaitHeld(t))
 				return
 			}
+
 			if h != nil {
 				release(t, h)
 			}
@@ -70,11 +73,13 @@ func TestAcquireIgnoresChildrenThatAreNotNamedLikeLockZnodes(t *testing.T) {
 
 func TestLockWaiterIsNotBlockedByKazooClientThatArrivedLater(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	h := acquire(t, dial(t, s), "/l")
 	c := dial(t, s)
 	w := startWaiter(t, c, "/l", 2)
 	create(t, dial(t, s), "/l/0123456789abcdef0123456789abcdef__lock__", ops.CreateOptions{Ephemeral: true, Sequential: true})
+
 	release(t, h)
 	release(t, w.awaitHeld(t))
 }
@@ -83,6 +88,7 @@ func TestLockWaiterIsNotBlockedByKazooClientThatArrivedLater(t *testing.T) {
 // counter has overflowed, because the order of the queue is then unknown.
 func TestAcquireRejectsOverflowedSequenceNumbers(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	c := dial(t, s)
 	for _, name := range []string{
@@ -97,6 +103,7 @@ func TestAcquireRejectsOverflowedSequenceNumbers(t *testing.T) {
 		assert.Len(t, children(t, c, "/l"), 1, "remaining znodes, including %v", name)
 		require.NoError(t, c.Delete(t.Context(), p, ops.Any))
 	}
+
 	release(t, acquire(t, c, "/l"))
 }
 
@@ -104,11 +111,13 @@ func TestAcquireRejectsOverflowedSequenceNumbers(t *testing.T) {
 // ephemeral.
 func TestAcquireRejectsMalformedReadOnlyOrEphemeralPath(t *testing.T) {
 	t.Parallel()
+
 	c := dial(t, startEnsemble(t))
 	leaf := create(t, c, "/ephemeral", ops.CreateOptions{Ephemeral: true})
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	closed := must.Get(c.Create(t.Context(), "/closed", nil, ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}}))(t)
+
 	for path, want := range map[string]error{
 		closed: ops.ErrNoAuth, closed + "/l": ops.ErrNoAuth,
 		leaf: ops.ErrNoChildrenForEphemerals, leaf + "/l": ops.ErrNoChildrenForEphemerals, "l": ops.ErrBadPath, "/l/": ops.ErrBadPath,
@@ -116,6 +125,7 @@ func TestAcquireRejectsMalformedReadOnlyOrEphemeralPath(t *testing.T) {
 		_, err := recipes.Acquire(ctx, c, path, recipes.LockOptions{Wait: time.Hour})
 		assert.ErrorIs(t, err, want, "Acquire(%q)", path)
 	}
+
 	assert.NoError(t, c.Err(), "the session must stay open")
 	release(t, acquire(t, c, "/"))
 }
@@ -124,14 +134,17 @@ func TestAcquireRejectsMalformedReadOnlyOrEphemeralPath(t *testing.T) {
 // retried it. The client must delete the duplicate znode instead of waiting for it.
 func TestWaitingClientDeletesItsDuplicateLockZnode(t *testing.T) {
 	t.Parallel()
+
 	s := startEnsemble(t)
 	c := dial(t, s)
 	h, between := acquire(t, dial(t, s), "/l"), startWaiter(t, dial(t, s), "/l", 2)
 	w := startWaiter(t, c, "/l", 3)
 	own := queuedNodes(t, c, "/l")[2]
 	duplicate := create(t, c, own[:len(own)-10]+"0000000000", ops.CreateOptions{Ephemeral: true})
+
 	between.stop(nil)
 	testwait.Until(t, "the waiter deletes the duplicate", func() bool { _, ok, err := c.Exists(t.Context(), duplicate); return !ok && err == nil })
+
 	release(t, h)
 	got := w.awaitHeld(t)
 	nodes := queuedNodes(t, c, "/l")
