@@ -36,9 +36,11 @@ func (s *Shell) Beside() io.Writer {
 func (s *Shell) HoldBeside() (release func()) {
 	s.Beside()
 	w := s.background
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.holds++
+
 	return func() {
 		w.mu.Lock()
 		defer w.mu.Unlock()
@@ -63,6 +65,7 @@ func (o *backgroundOutput) Write(b []byte) (int, error) {
 		defer o.mu.Unlock()
 		return len(b), o.flushLocked()
 	}
+
 	full, taken := len(o.pending) > limit, o.flushed
 	o.mu.Unlock()
 	if full {

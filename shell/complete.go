@@ -140,16 +140,19 @@ func (c *completer) suggest(doc prompt.Document) []prompt.Suggest {
 	} else if c.shown != nil && !c.isOutdated() {
 		return c.shown
 	}
+
 	if c.isHidden() {
 		c.shown, c.sourceSuggestions = nil, nil
 		return nil
 	}
+
 	words, raw := splitPartial(line)
 	if c.completeFunc == nil || words == nil || (strings.TrimSpace(line) == "" && !c.tabPressed) {
 		c.cancelPending()
 		c.status = completion.Final
 		return nil
 	}
+
 	if result := c.lookup(line, words, laterWords(line, firstLine(doc.TextAfterCursor()))); result != nil {
 		c.shown, c.sourceSuggestions = toMenu(result.list, raw, result.kind)
 		c.status = result.status
@@ -204,6 +207,7 @@ func (c *completer) lookup(line string, words, later []string) *completionResult
 	c.mu.Lock()
 	lateResult, pending := c.lateResult, c.pendingLine == line && line != "" && !c.suggestionsOutdated
 	c.mu.Unlock()
+
 	switch {
 	case lateResult != nil && lateResult.line == line:
 		c.mu.Lock()
@@ -244,11 +248,13 @@ type completionRequest struct {
 // startRequest cancels the pending request and starts a new one.
 func (c *completer) startRequest(line string, words, later []string) *completionRequest {
 	c.cancelPending()
+
 	q := &completionRequest{done: make(chan struct{}), willBlock: make(chan struct{})}
 	ctx, cancel := context.WithCancel(context.WithValue(c.ctx, laterKey{}, sync.OnceFunc(func() { close(q.willBlock) })))
 	c.mu.Lock()
 	c.pendingLine, c.cancel = line, cancel
 	c.mu.Unlock()
+
 	c.wg.Go(func() { // exits when Complete returns; cancel makes it return early
 		defer close(q.done)
 		if !c.acquireToken(ctx) {
@@ -286,6 +292,7 @@ func (c *completer) storeResult(ctx context.Context, q *completionRequest, resul
 	if ctx.Err() != nil {
 		return false
 	}
+
 	q.result = result
 	c.pendingLine = ""
 	c.cancel() // releases the context
@@ -305,6 +312,7 @@ func toMenu(list []Suggestion, raw string, kind completion.Kind) (texts []prompt
 	cut := strings.LastIndexByte(raw, ' ') + 1
 	var others []prompt.Suggest
 	var near []Suggestion
+
 	for _, s := range list {
 		if strings.ContainsFunc(s.Text, unicode.IsControl) {
 			continue
@@ -319,6 +327,7 @@ func toMenu(list []Suggestion, raw string, kind completion.Kind) (texts []prompt
 			near = append(near, s)
 		}
 	}
+
 	if len(texts) == 0 {
 		return others, near
 	}

@@ -39,19 +39,23 @@ func TestCompletionRequestsNeverOverlap(t *testing.T) {
 		return []Suggestion{{Text: words[len(words)-1] + "!"}}
 	}, func() { woken <- struct{}{} })
 	defer c.close()
+
 	require.Nil(t, c.suggest(document("a")), "suggestions while the request is blocked")
 	require.Equal(t, "a", <-begun, "first request")
 	for _, line := range []string{"ab", "abc"} {
 		require.Nil(t, c.suggest(document(line)), "suggestions for %q while the first request is blocked", line)
 	}
+
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	assert.False(t, c.awaitIdle(ctx), "awaitIdle with a running request and a cancelled context")
+
 	end <- struct{}{} // let the first request return
 	assert.Equal(t, "abc", <-begun, "second request")
 	end <- struct{}{}
 	<-woken
 	assert.Equal(t, []prompt.Suggest{{Text: "abc!"}}, c.suggest(document("abc")), "final suggestions")
+
 	assert.True(t, c.awaitIdle(t.Context()), "awaitIdle after all requests have returned")
 	assert.Zero(t, asking.Load(), "running requests")
 	assert.EqualValues(t, 1, most.Load(), "maximum number of concurrent requests")
@@ -69,8 +73,10 @@ func TestCancelledCompletionCausesNoRedraw(t *testing.T) {
 		return []Suggestion{{Text: words[0]}}
 	}, func() { t.Error("the cancelled request caused a redraw, want none") })
 	defer c.close()
+
 	c.suggest(document("slow"))
 	assert.True(t, c.isPending("slow"), "the request is pending")
+
 	<-began                  // a request that is cancelled before it starts would never run
 	c.suggest(document("#")) // typing a comment cancels the pending request without starting another
 	<-ended
@@ -87,10 +93,12 @@ func TestOldCompletionsStayVisibleUntilNewOnesArrive(t *testing.T) {
 		t.Helper()
 		require.Equal(t, []prompt.Suggest{{Text: want}}, c.suggest(doc), "visible suggestions")
 	}
+
 	require.Nil(t, c.suggest(document("a")), "suggestions before the first result")
 	answers <- "1"
 	<-woken
 	shows(document("a"), "a1")
+
 	c.invalidate()
 	<-woken
 	shows(document("a"), "a1")
@@ -113,9 +121,11 @@ func TestStaleTabCompletionsAreRefreshed(t *testing.T) {
 		}
 	})
 	defer c.close()
+
 	c.suggest(document("a"))
 	answers <- "1"
 	testwait.Until(t, "the first result arrives", c.isOutdated)
+
 	answers <- "2"
 	c.invalidate()
 	for got := ""; got != "a2"; {
@@ -164,10 +174,12 @@ func FuzzComplete(f *testing.F) {
 		f.Add(raw, "a b")
 		f.Add(raw, "it's \"$x\" \\ `y` !")
 	}
+
 	f.Fuzz(func(t *testing.T, raw, rest string) {
 		if strings.ContainsFunc(raw+rest, unicode.IsControl) {
 			return
 		}
+
 		words, last := Begun(raw)
 		word := words[len(words)-1] + rest
 		if last != raw || word == "" {
@@ -178,6 +190,7 @@ func FuzzComplete(f *testing.F) {
 		if got, err := Split(text); ok && (err != nil || !slices.Equal(got, []string{word})) {
 			t.Fatalf("completing %q gave %q, which splits into %q (error %v), want %q", raw, text, got, err, word)
 		}
+
 		if words, last = splitPartial(raw); last != raw || len(words) != 1 {
 			return
 		}
@@ -195,6 +208,7 @@ func TestTabCompletionQuotesSpecialCharactersInPaths(t *testing.T) {
 	testkind.Slow(t)
 	parts := strings.Split(`a,1,2,ä,日, ,',",\,;,&,|,>,<,<<,#,!,$,$?,{,[,*,-,=,~,@`, ",")
 	random := rand.New(rand.NewPCG(1, 2))
+
 	for range 5000 {
 		line, path := "get ", []string{"", "/"}[random.IntN(2)]
 		line += path
@@ -202,6 +216,7 @@ func TestTabCompletionQuotesSpecialCharactersInPaths(t *testing.T) {
 			for range 1 + random.IntN(3) {
 				path += parts[random.IntN(len(parts))]
 			}
+
 			_, raw := splitPartial(line)
 			if random.IntN(2) == 0 {
 				c := completer{shownFor: line}
@@ -214,6 +229,7 @@ func TestTabCompletionQuotesSpecialCharactersInPaths(t *testing.T) {
 				path += "x"
 				_, raw = splitPartial(line)
 			}
+
 			shown, _ := toMenu([]Suggestion{{Text: path}}, raw, completion.Word)
 			if len(shown) != 1 {
 				t.Fatalf("suggestions after %q = %v, want only %q", line, shown, path)
@@ -222,6 +238,7 @@ func TestTabCompletionQuotesSpecialCharactersInPaths(t *testing.T) {
 			if level < 2 {
 				line, path = line+"/", path+"/"
 			}
+
 			if got, err := parse(line); err != nil || len(got) != 1 || !slices.Equal(got[0].words, []string{"get", path}) {
 				t.Fatalf("parse(%q) = %+v, %v; want the path %q", line, got, err, path)
 			}

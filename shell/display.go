@@ -47,6 +47,7 @@ func (d *display) draw(f frame) {
 	if height > d.rows {
 		height = max(1, d.rows-1)
 	}
+
 	d.top = max(min(d.top, cursorRow, len(rows)-height), cursorRow-height+1)
 	if height < len(rows) && height < d.rows {
 		position := fmt.Sprintf("rows %d-%d of %d", d.top+1, d.top+height, len(rows))
@@ -61,6 +62,7 @@ func (d *display) draw(f frame) {
 			out += faintText + strings.Map(displayRune, truncate(f.hint, room-1)) + normalText
 		}
 	}
+
 	if len(below) > 0 {
 		out += "\r\n" + strings.Join(below, "\r\n")
 	}
@@ -104,6 +106,7 @@ func (d *display) paint(text palette.Text, rows []row) string {
 		b.WriteString(eraseRows)
 	}
 	b.WriteString(normalText)
+
 	for i, r := range rows {
 		switch {
 		case i == 0:

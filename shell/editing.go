@@ -121,6 +121,7 @@ func (e *editor) insertLastArgument(b *prompt.Buffer) {
 	if e.lineAfterLastArg == "" || e.lineAfterLastArg != b.Text() || !strings.HasSuffix(b.Document().TextBeforeCursor(), e.lastArg) {
 		e.lastArg, e.lastArgHistoryIndex = "", len(e.history.lines)
 	}
+
 	for e.lastArgHistoryIndex > 0 {
 		e.lastArgHistoryIndex--
 		l := lexer{line: e.history.lines[e.lastArgHistoryIndex], dialect: native}
@@ -131,6 +132,7 @@ func (e *editor) insertLastArgument(b *prompt.Buffer) {
 		if len(tokens) == 0 {
 			continue
 		}
+
 		last := tokens[len(tokens)-1]
 		b.DeleteBeforeCursor(utf8.RuneCountInString(e.lastArg))
 		e.lastArg = toEditor(l.line[last.from:last.to])
@@ -176,6 +178,7 @@ func wordAfterCursor(doc *prompt.Document) string {
 	if at == len(line) {
 		return ""
 	}
+
 	l := lexer{line: line, dialect: native}
 	for _, t := range l.tokens() {
 		if t.operator || at < t.from || at >= t.to {

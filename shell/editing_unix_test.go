@@ -23,6 +23,7 @@ func (s session) runSteps(steps [][2]string) {
 
 func TestKeyboardShortcutsCutAndPasteTextAndRecallHistory(t *testing.T) {
 	t.Parallel()
+
 	const up, left = "\x1b[A", "\x1b[D"
 	start(t, t.TempDir()).runSteps([][2]string{
 		{"say ä b\x17\x17c \x19", "said [c|ä|b]"},
@@ -51,6 +52,7 @@ func TestTabInsideAWordDoesNotDuplicateText(t *testing.T) {
 
 func TestPastedControlCharactersAreInsertedLiterally(t *testing.T) {
 	t.Parallel()
+
 	paste := func(text string) string { return pasteBegin + text + pasteEnd }
 	s := start(t, t.TempDir())
 	s.runSteps([][2]string{

@@ -202,6 +202,7 @@ func (e *editor) endLine(doc *prompt.Document) {
 	default:
 		e.display.finish(e.styled())
 	}
+
 	if e.exitInput || doc.LastKeyStroke() != prompt.ControlC { // Input continues after Ctrl-C
 		close(e.term.ended)
 	}
@@ -215,6 +216,7 @@ func (e *editor) interruptInput(*prompt.Buffer) { e.exitInput = true }
 func (e *editor) beforeDraw(doc prompt.Document) []prompt.Suggest {
 	e.setDocument(&doc)
 	e.menuRows = nil
+
 	switch {
 	case doc.Text == "" && doc.LastKeyStroke() == 0:
 		return nil // go-prompt passes an empty document to reset its list
@@ -230,6 +232,7 @@ func (e *editor) beforeDraw(doc prompt.Document) []prompt.Suggest {
 			e.changes.record(e.input, e.typedText)
 		}
 	}
+
 	e.updateMenu()
 	return nil
 }
@@ -246,6 +249,7 @@ func (e *editor) updateMenu() {
 		e.menuRows = e.search.draw(columns, rows, e.compactMenuRows())
 		return
 	}
+
 	if !e.hasSelection() {
 		e.menu = e.suggest(e.doc)
 	}

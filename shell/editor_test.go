@@ -44,6 +44,7 @@ func TestEditorLeaksNoFileDescriptors(t *testing.T) {
 		s.Expect("test> ")
 		return n
 	}
+
 	before := count()
 	for range 20 {
 		s.Send("say x\r")
@@ -51,6 +52,7 @@ func TestEditorLeaksNoFileDescriptors(t *testing.T) {
 		s.Expect("test> ")
 	}
 	assert.Equal(t, before, count(), "open file descriptors after 20 commands")
+
 	s.Send("\x04")
 	s.expectExit(0)
 }
@@ -82,6 +84,7 @@ func TestTabAcceptsAUniqueSuggestion(t *testing.T) {
 		s.Expect(c.said)
 		s.Expect("test> ")
 	}
+
 	s.Send("\x04")
 	s.expectExit(0)
 }
@@ -90,11 +93,13 @@ func TestTabAcceptsAUniqueSuggestion(t *testing.T) {
 // suggestions in order.
 func TestTabCompletesCommonPrefix(t *testing.T) {
 	s := start(t, t.TempDir())
+
 	s.Send("say /a")
 	s.Expect("/app/other")
 	s.Send("\tx\r")
 	s.Expect("said [/app/ox]")
 	s.Expect("test> ")
+
 	s.Send("say /a")
 	s.Expect("/app/other")
 	s.Send("\t")
@@ -102,6 +107,7 @@ func TestTabCompletesCommonPrefix(t *testing.T) {
 	s.Expect("/app/other")
 	s.Send("\t\t\t\r\r")
 	s.Expect("said [/app/other]")
+
 	s.quit()
 }
 
@@ -109,11 +115,13 @@ func TestTabWaitsForSlowSuggestions(t *testing.T) {
 	dir := t.TempDir()
 	touch(t, dir, "slow")
 	s := start(t, dir)
+
 	s.Send("say /app/ot")
 	s.Expect("/app/ot")
 	s.Expect(showCursor)
 	s.Send("\t")
 	s.Expect(showCursor)
+
 	touch(t, dir, "go")
 	s.Expect("say /app/other ")
 	s.Send("x\r")
@@ -133,10 +141,12 @@ func TestAltBackspaceDeletesAPathComponent(t *testing.T) {
 
 func TestCtrlZKeepsTypedTextWhenJobControlIsUnavailable(t *testing.T) {
 	s := start(t, t.TempDir())
+
 	s.Send("say be")
 	s.Expect("say be")
 	s.Send("\x1a")
 	s.Expect("test> ")
+
 	s.Send("fore\r")
 	s.Expect("said [before]")
 	s.quit()
@@ -174,8 +184,10 @@ func TestCtrlDExitsShellEvenIfMoreKeystrokesFollow(t *testing.T) {
 
 func TestSIGINTActsLikeCtrlC(t *testing.T) {
 	s := start(t, t.TempDir())
+
 	s.Send("say never")
 	s.Expect("never")
+
 	for _, wait := range []string{"test> ", "woken"} {
 		require.NoError(t, s.Cmd.Process.Signal(syscall.SIGINT))
 		s.Expect(wait)
@@ -184,6 +196,7 @@ func TestSIGINTActsLikeCtrlC(t *testing.T) {
 			s.Expect("sleeping")
 		}
 	}
+
 	s.quit()
 }
 
@@ -201,14 +214,17 @@ func TestShellReadsAndRunsCommandsOnDumbTerminal(t *testing.T) {
 	dir := t.TempDir()
 	touch(t, dir, "dumb")
 	s := start(t, dir)
+
 	s.Send("say a\n")
 	s.Expect("said [a]")
 	s.Expect("test> ")
+
 	s.Send("ask\n")
 	s.Expect("ask")
 	s.Send("yes\n")
 	s.Expect("heard [yes]")
 	s.Expect("test> ")
+
 	s.Send("\x04")
 	s.expectExit(0)
 }

@@ -69,6 +69,7 @@ func (e *editor) handleEvents() {
 		e.background.setInterrupt(e.scheduleRepaint) // prints the buffered output
 		e.updatePrompt()
 	}
+
 	if e.suggestionsChanged.Swap(false) || repaint {
 		e.updateMenu()
 		e.draw()

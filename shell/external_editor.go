@@ -14,16 +14,19 @@ import (
 func (e *editor) editExternally(ctx context.Context) {
 	e.background.setInterrupt(nil)
 	e.completer.reset()
+
 	ctx, leave := e.foreground.enter(ctx)
 	defer leave()
 	if e.System == nil || !e.completer.awaitIdle(ctx) {
 		return
 	}
+
 	text, err := e.runEditor(ctx, fromEditor(e.input.text()))
 	if err != nil {
 		e.notice("the line is unchanged: " + err.Error())
 		return
 	}
+
 	e.replacementLine = toEditor(text)
 	e.term.inject(replaceLineKey)
 }
@@ -34,13 +37,16 @@ func (e *editor) runEditor(ctx context.Context, text string) (string, error) {
 		return "", err
 	}
 	defer func() { _ = os.Remove(f.Name()) }() // the editor may have moved it
+
 	_, err = f.WriteString(text + "\n")
 	if err := errors.Join(err, f.Close()); err != nil {
 		return "", err
 	}
+
 	if e.System(ctx, editorCommand(f.Name()), nil) != 0 {
 		return "", errors.New("the editor exited with an error")
 	}
+
 	if info, err := os.Stat(f.Name()); err == nil && info.Size() > maxLine {
 		return "", errTooLong
 	}

@@ -23,12 +23,14 @@ type foreground struct {
 // enter starts a foreground activity. Signals cancel the returned context until leave is called.
 func (f *foreground) enter(parent context.Context) (ctx context.Context, leave func()) {
 	ctx, cancel := context.WithCancel(parent)
+
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.cancel = cancel
 	if f.status != 0 { // a termination signal has already arrived
 		cancel()
 	}
+
 	return ctx, func() {
 		f.mu.Lock()
 		defer f.mu.Unlock()
@@ -45,6 +47,7 @@ func (f *foreground) deliver(sig syscall.Signal) bool {
 	}
 	cancel := f.cancel
 	f.mu.Unlock()
+
 	switch {
 	case cancel == nil:
 		return false

@@ -12,6 +12,7 @@ func Fuzzy(names []string, text string, n int) []string {
 	if text == "" {
 		return nil
 	}
+
 	text = strings.ToLower(text)
 	var near, far []string
 	for _, name := range names {
@@ -25,6 +26,7 @@ func Fuzzy(names []string, text string, n int) []string {
 			return near
 		}
 	}
+
 	return slices.Concat(near, far[:min(len(far), n-len(near))])
 }
 

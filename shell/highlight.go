@@ -18,6 +18,7 @@ func (s *Shell) highlight(line string) palette.Text {
 	if len(line) > maxHighlighted {
 		return palette.Text{Plain: line}
 	}
+
 	l := lexer{line: line, dialect: native}
 	h := highlighter{Shell: s, text: palette.Text{Plain: line}}
 	after := "" // the operator before the command
@@ -35,6 +36,7 @@ func (s *Shell) highlight(line string) palette.Text {
 		}
 		tokens = tokens[n:]
 	}
+
 	h.skipTo(len(line))
 	return h.text
 }
@@ -110,10 +112,12 @@ func (h *highlighter) nameStyles(tokens []token, after string) []palette.Style {
 		styles[0] = palette.Command // assume it is valid; only sh can tell
 		return styles
 	}
+
 	words := make([]string, len(tokens))
 	for i, t := range tokens {
 		words[i] = t.text
 	}
+
 	names, known := h.FindCommand(words)
 	for _, i := range names {
 		styles[i] = palette.Command

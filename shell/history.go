@@ -101,6 +101,7 @@ func resolveOwnedSymlinks(file string) (string, error) {
 		case !userdir.OwnedByCurrentUser(info):
 			return "", &fs.PathError{Op: "open", Path: file, Err: errNotOwned}
 		}
+
 		to, err := os.Readlink(file)
 		if err != nil {
 			return "", err
@@ -136,10 +137,12 @@ func (h *history) add(line string) {
 	if n := len(h.lines); n > 0 && h.lines[n-1] == line {
 		return
 	}
+
 	h.lines = append(h.lines, line)
 	if h.file == "" || len(line) > maxStoredLineBytes {
 		return
 	}
+
 	mkdirErr := os.MkdirAll(filepath.Dir(h.file), 0o700)
 	f, err := openOwned(h.file, os.O_WRONLY|os.O_CREATE|os.O_APPEND)
 	if err != nil {
@@ -149,6 +152,7 @@ func (h *history) add(line string) {
 	if info, err := f.Stat(); err == nil && info.Mode().Perm()&0o077 != 0 {
 		_ = f.Chmod(0o600) // an existing file may be readable by other users
 	}
+
 	_, err = f.WriteString(storedForm(line))
 	if err := errors.Join(err, f.Close()); err != nil {
 		h.disableSaving(err)

@@ -26,8 +26,10 @@ func TestHistoryDoesNotChmodOrBlockOnNamedPipe(t *testing.T) {
 	reader, err := os.OpenFile(device, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 	require.NoError(t, err)
 	defer reader.Close()
+
 	h := openHistory(file, nil)
 	h.add("x")
+
 	assert.Equal(t, os.FileMode(0o666), must.Get(os.Stat(file))(t).Mode().Perm(), "permissions of the pipe")
 	assert.Equal(t, []string{"x"}, h.lines, "history in memory")
 }
@@ -41,9 +43,11 @@ func TestHistoryFileIsReadAndWrittenThroughSymlinks(t *testing.T) {
 	for from, to := range map[string]string{file: "link", link: target} {
 		require.NoError(t, os.Symlink(to, from))
 	}
+
 	fail := func(err error) { assert.NoError(t, err, "accessing the history file") }
 	openHistory(file, fail).add("new") // creates the file
 	assert.Equal(t, []string{"new"}, openHistory(file, fail).lines, "reloaded history")
+
 	require.NoError(t, os.WriteFile(target, []byte(strings.Repeat("line\n", historySize+10)), 0o600))
 	assert.Len(t, openHistory(file, fail).lines, historySize, "truncated history")
 	assert.Equal(t, historySize, strings.Count(string(must.Get(os.ReadFile(target))(t)), "\n"), "lines in the truncated file")
@@ -56,12 +60,14 @@ func TestHistoryIgnoresFilesOfOtherUsers(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root can change the owner of a file")
 	}
+
 	dir := t.TempDir()
 	ours, theirs, link := filepath.Join(dir, "ours"), filepath.Join(dir, "theirs"), filepath.Join(dir, "link")
 	for _, file := range []string{ours, theirs} {
 		require.NoError(t, os.WriteFile(file, []byte("old\n"), 0o644))
 	}
 	require.NoError(t, os.Symlink(ours, link))
+
 	for _, file := range []string{theirs, link} {
 		require.NoError(t, os.Lchown(file, 12345, 12345))
 		warnings := 0
@@ -71,6 +77,7 @@ func TestHistoryIgnoresFilesOfOtherUsers(t *testing.T) {
 		assert.Equal(t, []string{"new", "newer"}, h.lines, "history in memory for %s", file)
 		assert.Equal(t, 1, warnings, "warnings about %s", file)
 	}
+
 	for _, file := range []string{ours, theirs} {
 		assert.Equal(t, "old\n", string(must.Get(os.ReadFile(file))(t)), "contents of %s", file)
 		assert.Equal(t, os.FileMode(0o644), must.Get(os.Stat(file))(t).Mode().Perm(), "permissions of %s", file)

@@ -19,18 +19,22 @@ import (
 // Otherwise lines are read without an editor.
 func (s *Shell) Interactive(ctx context.Context) int {
 	s.history, s.interactive = openHistory(s.History, s.warnNoHistory), true
+
 	term, ok := s.openEditorTerminal()
 	if !ok {
 		return s.runWithoutEditor(ctx)
 	}
 	defer term.close()
+
 	s.Beside()
 	s.background.busy = s.Busy
+
 	e := newEditor(ctx, s, term)
 	defer e.completer.close()
 	s.activeCompleter.Store(e.completer)
 	defer s.activeCompleter.Store(nil)
 	defer s.listenForSignals(ctx, e.handleSignal)()
+
 	return e.loop(ctx)
 }
 
@@ -44,6 +48,7 @@ func (s *Shell) openEditorTerminal() (*terminal, bool) {
 	if !xterm.IsTerminal(int(out.Fd())) {
 		return nil, false
 	}
+
 	term, err := openTerminal(in)
 	if err != nil {
 		return nil, false
@@ -62,6 +67,7 @@ func (e *editor) loop(ctx context.Context) int {
 		if !more {
 			return e.exitStatus()
 		}
+
 		e.completer.reset()
 		// A recalled line is shown for confirmation instead of run. Lines with secrets are not in the
 		// history, so !! may not be the line that ran last.
@@ -76,6 +82,7 @@ func (e *editor) loop(ctx context.Context) int {
 			}
 			e.term.keys = keyDecoder{} // the terminal driver has discarded only the input that was still unread
 		}
+
 		if status, ok := e.exitRequested(); ok {
 			return status
 		}
@@ -89,6 +96,7 @@ func (e *editor) loop(ctx context.Context) int {
 func (e *editor) readStatement(ctx context.Context) (text string, more bool) {
 	e.makeRaw()
 	defer e.term.restore()
+
 	var st statement
 	for {
 		line, more := e.read(ctx, st.text.Len() > 0)
@@ -122,6 +130,7 @@ func (e *editor) evalEntered(ctx context.Context, text string) (status int) {
 	if len(text) > maxLine {
 		return e.fail(errTooLong)
 	}
+
 	all := splitStatements(text)
 	for _, line := range all {
 		if _, status := e.parseAndCheck(line); status != 0 {
@@ -130,6 +139,7 @@ func (e *editor) evalEntered(ctx context.Context, text string) (status int) {
 			return status
 		}
 	}
+
 	for i, line := range all {
 		e.addToHistory(line)
 		status = e.Eval(ctx, line)

@@ -43,6 +43,7 @@ func (l *lexer) jsonEnd(from int) (int, *SyntaxError) {
 	if l.dialect != native || from < l.skipJSONUntil || (l.line[from] != '{' && l.line[from] != '[') {
 		return 0, nil
 	}
+
 	n, err := scanJSON(l.line[from:])
 	value, to := l.line[from:from+n], from+n
 	if err != nil {
@@ -50,6 +51,7 @@ func (l *lexer) jsonEnd(from int) (int, *SyntaxError) {
 	} else if l.isWordEnd(to) && strings.ContainsAny(value, "\"\n") {
 		return to, nil
 	}
+
 	unfinished := errors.Is(err, io.ErrUnexpectedEOF)
 	switch first, _, multiLine := strings.Cut(value, "\n"); {
 	case !unfinished && (!multiLine || !isOpenJSON(first)), !l.argumentCanContinue():
@@ -90,9 +92,11 @@ func wordError(line string, tokens []token) *SyntaxError {
 			open += bracketBalance(line[t.from:t.to])
 		}
 	}
+
 	if start < 0 || bad.err.terminator != "" || !strings.ContainsAny(line[start:bad.to], `"'`) {
 		return bad.err
 	}
+
 	err := invalidJSON(line, start)
 	isObject := strings.HasPrefix(line[start:], `{"`) && line[bad.to-1] == '}'
 	if start == bad.from && open == 0 && !isObject { // the word is complete, so it may be other text in brackets

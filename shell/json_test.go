@@ -10,16 +10,20 @@ import (
 // checkScript runs text line by line, as one string, and through Words. A nil want means that text must be rejected.
 func checkScript(t *testing.T, text string, want []string) {
 	t.Helper()
+
 	status := 0
 	if want == nil {
 		status = exitUsage
 	}
+
 	s, ran := recordingShell(strings.NewReader(text))
 	assert.Equal(t, status, s.Lines(t.Context()), "exit code of Lines for %.80q", text)
 	assert.Equal(t, want, *ran, "commands run by Lines for %.80q", text)
+
 	s, ran = recordingShell(nil)
 	assert.Equal(t, status, s.Eval(t.Context(), text), "exit code of Eval(%.80q)", text)
 	assert.Equal(t, want, *ran, "commands run by Eval(%.80q)", text)
+
 	var got []string
 	_, err := Words(text, func(_ int, words []string) error {
 		got = append(got, strings.Join(words, "|"))

@@ -247,6 +247,7 @@ func escapeLen(b []byte) int {
 	if b[1] == keyEscape || b[1] == keyInterrupt || b[1] == 0 { // Esc, and then another key
 		return 1
 	}
+
 	if b[1] != '[' && b[1] != 'O' {
 		if !utf8.FullRune(b[1:]) {
 			return 0
@@ -254,6 +255,7 @@ func escapeLen(b []byte) int {
 		_, size := utf8.DecodeRune(b[1:])
 		return 1 + size
 	}
+
 	for i := 2; i < len(b); i++ {
 		if !isText(b[i]) || b[i] >= utf8.RuneSelf || i == longestEscape { // not a sequence after all, as after Alt-[
 			return i

@@ -23,6 +23,7 @@ func startWithHistory(t *testing.T, lines ...string) session {
 
 func TestEditingAndHistoryShortcutsProduceExpectedCommandLine(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct{ keys, said string }{
 		"Alt-B stops at a slash":              {"say /a/bc/d\x1bb\x1bbX\r", "/a/Xbc/d"},
 		"Alt-F stops at a slash":              {"say /a/bc/d\x01\x1bf\x1bfX\r", "/aX/bc/d"},
@@ -52,11 +53,13 @@ func TestEditingAndHistoryShortcutsProduceExpectedCommandLine(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := startWithHistory(t, "say older line", "say newer line")
+
 			s.Send(c.keys)
 			if !strings.HasSuffix(c.keys, "\r") {
 				s.Expect("say " + c.said)
 				s.Send("\r")
 			}
+
 			s.Expect("said [")
 			s.Until("the end of the output", func() bool { return strings.Contains(s.Seen(), "]") })
 			got, _, _ := strings.Cut(s.Seen(), "]")
@@ -74,9 +77,11 @@ func TestAutosuggestionFromHistoryIsDimmed(t *testing.T) {
 
 func TestDownArrowSelectsEntriesInCompletionMenu(t *testing.T) {
 	t.Parallel()
+
 	s := start(t, t.TempDir())
 	s.Send("say /app/o")
 	s.Expect("/app/other")
+
 	s.Send("\x1b[B\x1b[B")
 	s.Expect(reverseText + " /app/other")
 	s.Send("\r\r")
@@ -85,8 +90,10 @@ func TestDownArrowSelectsEntriesInCompletionMenu(t *testing.T) {
 
 func TestHistorySearchDoesNotRunCommandTooLongToDisplay(t *testing.T) {
 	t.Parallel()
+
 	wraps, overflows := "say wraps"+strings.Repeat("x", 1730)+"END", "say overflows"+strings.Repeat("x", 3000)
 	s := startWithHistory(t, wraps, overflows)
+
 	s.Send("\x12wraps")
 	for row := range slices.Chunk([]byte(wraps), 80-1-cellPadding) {
 		s.Expect(reverseText + " " + string(row))
@@ -94,10 +101,12 @@ func TestHistorySearchDoesNotRunCommandTooLongToDisplay(t *testing.T) {
 	s.Send("\r")
 	s.Expect("said [wraps")
 	s.Expect("test> ")
+
 	s.Send("\x12overflows")
 	s.Expect("…")
 	s.Send("\r")
 	s.Expect("rows 16-38 of 38")
+
 	s.Send("\x03say next\r")
 	s.Until("the next command's output", func() bool { return strings.Contains(s.Seen(), "said [next]") })
 	assert.NotContains(t, s.Seen(), "said [overflows", "Enter must not run a match that was truncated")
@@ -116,17 +125,21 @@ func TestUpArrowRecallsMultiLineCommandAfterRestart(t *testing.T) {
 
 func TestCtrlCDoesNotExitOnADumbTerminal(t *testing.T) {
 	t.Parallel()
+
 	dir := t.TempDir()
 	touch(t, dir, "dumb")
 	s := start(t, dir)
+
 	s.Send("say 'never\n")
 	s.Expect("\r\n> ")
 	s.Send("\x03")
 	s.Expect("test> ")
+
 	s.Send("sleep\n")
 	s.Expect("sleeping")
 	s.Send("\x03")
 	s.Expect("test> ")
+
 	s.Send("say next\n")
 	s.Expect("said [next]")
 	s.quit()

@@ -32,6 +32,7 @@ func splitRows(text string, columns int) []row {
 				widths[r] = width
 			}
 		}
+
 		current.to = i
 		if current.width > 0 && current.width+width > columns {
 			rows, current = append(rows, current), row{from: i, to: i}

@@ -143,6 +143,7 @@ func (l *lexer) readHereDocs(i int) int {
 			i += len(line) + 1
 		}
 	}
+
 	l.pendingHereDocs = nil
 	return i
 }
@@ -342,6 +343,7 @@ func (w *wordReader) readBackslash() {
 		w.endsInBackslash = true
 		return
 	}
+
 	c := w.line[w.at]
 	w.at++
 	w.text.WriteByte(c)
@@ -410,6 +412,7 @@ func unescape(b *strings.Builder, rest string) int {
 	case c >= '0' && c <= '7':
 		most, base = 3, 8
 	}
+
 	start := 1
 	if base == 8 {
 		start = 0

@@ -76,6 +76,7 @@ func TestCancellationInterruptsReadingAScript(t *testing.T) {
 	why := errors.New("enough")
 	var reported error
 	s.Fail = func(err error) int { reported = err; return 99 }
+
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cancel(why)
 	assert.Equal(t, 99, s.Lines(ctx), "exit code")
@@ -89,15 +90,18 @@ func TestHistoryIsSavedToFileAndReloaded(t *testing.T) {
 	for _, line := range []string{"a", "b", "b", "", " secret", "c"} {
 		h.add(line)
 	}
+
 	assert.Equal(t, []string{"a", "b", "c"}, openHistory(file, nil).lines, "reloaded history")
 	if info := must.Get(os.Stat(file))(t); runtime.GOOS != "windows" {
 		assert.Equal(t, os.FileMode(0o600), info.Mode().Perm(), "permissions of the history file")
 	}
+
 	require.NoError(t, os.WriteFile(file, []byte(strings.Repeat("old\n", historySize+5)+"new\n"), 0o600))
 	lines := openHistory(file, nil).lines
 	require.Len(t, lines, historySize, "truncated history")
 	assert.Equal(t, "new", lines[historySize-1], "last line")
 	assert.Equal(t, historySize, bytes.Count(must.Get(os.ReadFile(file))(t), []byte("\n")), "lines in the truncated file")
+
 	openHistory(filepath.Join(file, "no", "where"), nil).add("x") // an unusable path must not cause a panic
 }
 
@@ -121,11 +125,14 @@ func TestShellRejectsSemicolonInsideUnquotedPath(t *testing.T) {
 
 func TestOnlyLinesWithTooManyWordsAreRejected(t *testing.T) {
 	t.Parallel()
+
 	longest := strings.Repeat("1 ", maxWords)
 	_, err := statementTokens(longest)
 	assert.NoError(t, err, "splitting %d words", maxWords)
+
 	_, err = parse(longest + "1")
 	assert.ErrorContains(t, err, "a line has more than 250000 words", "parsing %d words", maxWords+1)
+
 	_, err = parse("set /a '" + longest + "'")
 	assert.NoError(t, err, "parsing a quoted value of %d words", maxWords)
 }

@@ -53,6 +53,7 @@ func newMenu(typed string, entries []prompt.Suggest, sources []Suggestion) *menu
 	if len(m.entries) == 0 {
 		return nil
 	}
+
 	m.total = max(len(m.entries), sources[0].Total)
 	m.hasTotal = sources[0].Total > 0
 	return m
@@ -83,18 +84,21 @@ func (m *menu) arrange(areaWidth, areaHeight int) {
 	room := max(areaWidth-cellPadding-reservedDescriptionWidth, areaWidth/2)
 	long := len(m.entries) > areaHeight
 	list := stripTypedPrefix(m.readableEntries(), m.typed, room, long)
+
 	m.labels, m.labelWidth, m.descriptionWidth = nil, 0, 0
 	for _, entry := range list {
 		m.labels = append(m.labels, entry.Text)
 		m.labelWidth = max(m.labelWidth, min(displayWidth(entry.Text), room))
 		m.descriptionWidth = max(m.descriptionWidth, displayWidth(entry.Description))
 	}
+
 	// Omit descriptions from a multi-column list that reports a Total, such as a list of znodes. Those
 	// descriptions arrive asynchronously and would shift the columns.
 	if long && m.hasTotal && 2*(m.labelWidth+cellPadding) <= areaWidth {
 		m.descriptionWidth = 0
 	}
 	m.descriptionWidth = max(0, min(m.descriptionWidth, areaWidth-m.labelWidth-2*cellPadding))
+
 	m.columns = 1
 	if long {
 		m.columns = max(1, areaWidth/m.cellWidth())
@@ -133,9 +137,11 @@ func (m *menu) draw(areaWidth, height, indent int, colour bool) []string {
 	if height < 1 {
 		return nil
 	}
+
 	first := max(m.selected, 0) / m.pageSize() * m.pageSize()
 	end := min(first+m.pageSize(), len(m.entries))
 	indent = max(0, min(indent, areaWidth-m.columns*m.cellWidth()))
+
 	rows := make([]string, min(m.rows, end-first))
 	for row := range rows {
 		rows[row] = strings.Repeat(" ", indent) + normalText
@@ -143,6 +149,7 @@ func (m *menu) draw(areaWidth, height, indent int, colour bool) []string {
 			rows[row] += m.drawEntry(i, m.labels[first:end], colour)
 		}
 	}
+
 	if m.total == 1 {
 		return rows
 	}
@@ -157,6 +164,7 @@ func (m *menu) drawEntry(i int, page []string, colour bool) string {
 	if m.descriptionWidth > 0 {
 		description = pad(truncate(m.entries[i].Description, m.descriptionWidth), m.descriptionWidth)
 	}
+
 	switch {
 	case i == m.selected:
 		return reverseText + label + description + normalText
@@ -180,6 +188,7 @@ func (m *menu) footer(first, end int) string {
 			text += " (" + description + ")"
 		}
 	}
+
 	switch {
 	case end < len(m.entries):
 		text += "  PgDn: next page"

@@ -39,6 +39,7 @@ func (e *editor) moveSelection(b *prompt.Buffer, move func(*menu)) bool {
 	if m == nil || m.line() != line {
 		return false
 	}
+
 	move(m)
 	b.DeleteBeforeCursor(utf8.RuneCountInString(line))
 	b.InsertText(m.line(), false, true)

@@ -29,10 +29,12 @@ func TestCompletionMenuKeepsItsLayoutWhenDescriptionsLoad(t *testing.T) {
 			if truncated {
 				sources[0].Total, sources[0].Hidden = 50000, true
 			}
+
 			m := newMenu("get n", entries, sources)
 			m.arrange(80, 12)
 			return m.draw(80, 12, 0, false)
 		}
+
 		assert.Equal(t, draw(""), draw("0 B"), "menu after the descriptions arrive (truncated=%v)", truncated)
 	}
 }
@@ -47,6 +49,7 @@ func TestCompletionMenuFitsWindowWhenEllipsisIsTwoColumnsWide(t *testing.T) {
 		assert.NoError(t, err, "output of the child process:\n%s", out)
 		return
 	}
+
 	long := strings.Repeat("x", 30)
 	unstyled := strings.NewReplacer(normalText, "", faintText, "")
 	for columns := 3; columns < 40; columns++ {

@@ -54,9 +54,11 @@ func (e *editor) moveToRow(b *prompt.Buffer, step int) bool {
 	if !strings.Contains(b.Text(), editorNewline) || to < rowAt(rows, len(e.prefix)) || to == len(rows) {
 		return false
 	}
+
 	if state != e.goalFor {
 		e.goalColumn = displayWidth(text[rows[from].from:cursor])
 	}
+
 	target, column := rows[to], e.goalColumn
 	if rowAt(rows, target.to) != to { // the end of a wrapped row is the start of the next one
 		column = min(column, target.width-1)

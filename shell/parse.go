@@ -112,6 +112,7 @@ func systemCommandAt(line string, tokens []token, at int) (text string, last int
 			return "", 0, next.err
 		}
 	}
+
 	text = line[t.to:end]
 	if strings.TrimSpace(text) == "" {
 		return "", 0, &SyntaxError{Column: t.from + 1, Reason: "nothing follows " + t.text}
@@ -128,6 +129,7 @@ func splitPartial(line string) (words []string, raw string) {
 	if l.endsInComment {
 		return nil, ""
 	}
+
 	first := 0
 	for i, t := range tokens {
 		switch {

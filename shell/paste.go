@@ -35,6 +35,7 @@ func toEditor(text string) string {
 	if utf8.ValidString(text) && !strings.ContainsFunc(text, needsStandIn) {
 		return text
 	}
+
 	var b strings.Builder
 	for text != "" {
 		r, size := utf8.DecodeRuneInString(text)
@@ -94,6 +95,7 @@ func quotePaste(line, text string) string {
 	if len(words) < valuePosition || raw != "" || systemPrefixByOperator[words[0]] != "" {
 		return text
 	}
+
 	l := lexer{line: strings.TrimSuffix(text, "\n"), dialect: native}
 	tokens := l.tokens()
 	switch {
@@ -128,6 +130,7 @@ func splitThroughShellEscape(text string) (all []string, rest string) {
 	start := 0
 	first := true // the token begins a command
 	ended := false
+
 	for _, t := range l.tokens() {
 		if ended {
 			end := strings.LastIndexByte(text[:t.from], '\n')

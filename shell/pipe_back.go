@@ -14,6 +14,7 @@ func (s *Shell) splitAtOwnCommand(c command) (stages []string, rest string) {
 	if s.ReadsInput == nil {
 		return nil, ""
 	}
+
 	l := lexer{line: c.systemCommand, dialect: native}
 	tokens := l.tokens()
 	start := 0
@@ -26,6 +27,7 @@ func (s *Shell) splitAtOwnCommand(c command) (stages []string, rest string) {
 			}
 			return stages, c.systemCommand[t.from:]
 		}
+
 		piped = t.operator && t.text == "|"
 		if piped {
 			stages = append(stages, c.systemCommand[start:t.from])
@@ -57,6 +59,7 @@ func (s *Shell) pipeIntoOwnCommand(ctx context.Context, c command, in io.Reader,
 	if status != 0 {
 		return status
 	}
+
 	dir, err := os.MkdirTemp("", "zooctl-pipe-")
 	if err != nil {
 		return s.fail(err)
@@ -67,9 +70,11 @@ func (s *Shell) pipeIntoOwnCommand(ctx context.Context, c command, in io.Reader,
 		return s.fail(err)
 	}
 	defer output.Close()
+
 	if status := s.redirectToFile(ctx, c, in, stages, output); status != 0 {
 		return status
 	}
+
 	if _, err := output.Seek(0, io.SeekStart); err != nil {
 		return s.fail(err)
 	}

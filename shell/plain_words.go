@@ -49,6 +49,7 @@ func plainWords(line string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for i, t := range tokens {
 		if t.operator || t.hereDoc {
 			return nil, &SyntaxError{Column: t.from + 1, Reason: "shell operators are not supported in this input", fix: quote(line[t.from:t.to])}

@@ -40,10 +40,12 @@ func runTestShell(dir string) int {
 	if exists(dir, "dumb") {
 		_ = os.Setenv("TERM", "dumb") // Setenv cannot fail with a valid name and value
 	}
+
 	tabTimeout = testwait.Timeout
 	if exists(dir, "impatient") {
 		tabTimeout = 50 * time.Millisecond
 	}
+
 	left := false
 	s := &Shell{
 		In: os.Stdin, Out: os.Stdout, Err: os.Stderr, History: filepath.Join(dir, "history"),
@@ -51,6 +53,7 @@ func runTestShell(dir string) int {
 		Leave:  func() (int, bool) { return 0, left },
 		Secret: func(line string) bool { return strings.Contains(line, "PW") },
 	}
+
 	s.Run = func(ctx context.Context, words []string) int {
 		switch words[0] {
 		case "say":
@@ -79,17 +82,20 @@ func runTestShell(dir string) int {
 		}
 		return 0
 	}
+
 	s.Redirect = func(_ context.Context, words []string, in io.Reader, _ io.Writer) int {
 		b, err := io.ReadAll(in)
 		fmt.Printf("read [%s] %v\n", b, err)
 		return 0
 	}
+
 	s.System = func(ctx context.Context, line string, _ io.Reader) int {
 		cmd := exec.CommandContext(ctx, "sh", "-c", line)
 		cmd.Env = append(os.Environ(), "VISUAL=sed -i.old s/typed/saved/")
 		_ = cmd.Run() // the exit code is returned below
 		return cmd.ProcessState.ExitCode()
 	}
+
 	s.Start = func(_ context.Context, words []string) int { // the fake background job prints a line when each named file appears
 		go func() {
 			for _, name := range words[1:] {
@@ -101,6 +107,7 @@ func runTestShell(dir string) int {
 		}()
 		return 0
 	}
+
 	s.Complete = func(ctx context.Context, words []string) []Suggestion {
 		if slices.Contains(words, "panic-in-background") {
 			panic("planted")
@@ -116,7 +123,9 @@ func runTestShell(dir string) int {
 		}
 		return all
 	}
+
 	status := s.Interactive(context.Background())
+
 	// Write the result to the file "end", so that the test can tell that Interactive returned instead of exiting the
 	// process.
 	if err := os.WriteFile(filepath.Join(dir, "end"), fmt.Append(nil, status), 0o600); err != nil {
@@ -155,12 +164,15 @@ func (s session) expectExit(status int) {
 
 func TestTypedCommandsRunWithNormalTerminalSettings(t *testing.T) {
 	s := start(t, t.TempDir())
+
 	s.Send("say 'a b' c\r")
 	s.Expect("said [a b|c]")
 	s.Expect("test> ")
+
 	s.Send("tty\r")
 	s.Expect("cooked true")
 	s.Expect("test> ")
+
 	s.Send("exit\r")
 	s.expectExit(0)
 }
@@ -186,15 +198,18 @@ func TestCtrlDExitsOnlyOnAnEmptyLine(t *testing.T) {
 // Ctrl-C must discard a partly typed line and must interrupt a running command. In both cases the shell keeps running.
 func TestCtrlCClearsTheLine(t *testing.T) {
 	s := start(t, t.TempDir())
+
 	s.Send("say never")
 	s.Expect("never")
 	s.Send("\x03")
 	s.Expect("test> ")
+
 	s.Send("sleep\r")
 	s.Expect("sleeping")
 	s.Send("\x03")
 	s.Expect("woken\r\n\r\n") // the shell prints a newline after ^C
 	s.Expect("test> ")
+
 	s.Send("say still here\r")
 	s.Expect("said [still|here]")
 	s.quit()
@@ -202,14 +217,17 @@ func TestCtrlCClearsTheLine(t *testing.T) {
 
 func TestTabCompletesPaths(t *testing.T) {
 	s := start(t, t.TempDir())
+
 	s.Send("say /app/ot")
 	s.Expect("/app/other")
 	s.Send("\t\r")
 	s.Expect("said [/app/other]")
+
 	s.Send("say /wi")
 	s.Expect("/with space")
 	s.Send("\t\r")
 	s.Expect("said [/with space]")
+
 	s.quit()
 }
 
@@ -217,10 +235,12 @@ func TestSlowCompletionDoesNotBlockTyping(t *testing.T) {
 	dir := t.TempDir()
 	touch(t, dir, "slow")
 	s := start(t, dir)
+
 	for _, key := range "say /app/o" {
 		s.Send(string(key))
 		s.Expect(string(key))
 	}
+
 	touch(t, dir, "go")
 	s.Expect("/app/other")
 	s.Send("\t\t\r\r")
@@ -233,8 +253,10 @@ func TestSlowCompletionDoesNotBlockTyping(t *testing.T) {
 func TestBackgroundOutputAppearsAboveTheInputLine(t *testing.T) {
 	dir := t.TempDir()
 	s := start(t, dir)
+
 	s.Send("tell one two three &\r")
 	s.Expect("test> ")
+
 	s.Send("say half")
 	s.Expect("half")
 	touch(t, dir, "one")
@@ -244,14 +266,17 @@ func TestBackgroundOutputAppearsAboveTheInputLine(t *testing.T) {
 	s.Send("-done\r")
 	s.Expect("said [half-done]")
 	s.Expect("test> ")
+
 	s.Send("sleep\r")
 	s.Expect("sleeping")
 	touch(t, dir, "two")
 	s.Expect("there is two\r\n")
 	s.Send("\x03")
 	s.Expect("test> ")
+
 	touch(t, dir, "three")
 	s.Expect("there is three\r\n")
+
 	s.Send("say 'a &'\r")
 	s.Expect("said [a &]")
 	s.quit()
@@ -312,8 +337,10 @@ func TestShellExitsWhenTerminalClosesAtThePrompt(t *testing.T) {
 
 func TestTypedTextIsKeptWhenWindowIsResized(t *testing.T) {
 	s := start(t, t.TempDir())
+
 	s.Send("say before")
 	s.Expect("before")
+
 	s.Resize(30, 40)
 	s.Expect("say before")
 	s.Send("-after\r")
@@ -329,9 +356,11 @@ func TestCtrlRFindsEarlierLines(t *testing.T) {
 		s.Expect("said [" + word + "]")
 		s.Expect("test> ")
 	}
+
 	s.Send("y o\x12\r")
 	s.Expect("said [other]")
 	s.Expect("test> ")
+
 	s.Send("y o\x12\x12\r")
 	s.Expect("said [one]")
 	s.quit()
@@ -344,6 +373,7 @@ func TestHistorySearchUpdatesWithEachKey(t *testing.T) {
 		s.Expect("said [" + word + "]")
 		s.Expect("test> ")
 	}
+
 	s.Send("\x12o")
 	s.Expect(reverseText + " say two")
 	s.Expect("say other")
@@ -353,11 +383,13 @@ func TestHistorySearchUpdatesWithEachKey(t *testing.T) {
 	s.Send("\r")
 	s.Expect("said [other]")
 	s.Expect("test> ")
+
 	s.Send("\x12one")
 	s.Expect(reverseText + " say one")
 	s.Send("\x05x\r")
 	s.Expect("said [onex]")
 	s.Expect("test> ")
+
 	s.Send("\x12nothing")
 	s.Expect("no match")
 	s.Send("\x03")
@@ -372,20 +404,24 @@ const secondPrompt = "m> "
 // Ctrl-C discards all of them.
 func TestUnclosedQuotePromptsForAnotherLine(t *testing.T) {
 	s := start(t, t.TempDir())
+
 	s.Send("say 'a\r")
 	s.Expect(secondPrompt)
 	s.Send("b'\r")
 	s.Expect("said [a\r\nb]")
 	s.Expect("test> ")
+
 	s.Send("say 'never\r")
 	s.Expect(secondPrompt)
 	s.Send("never")
 	s.Expect("never")
 	s.Send("\x03")
 	s.Expect("test> ")
+
 	s.Send("read <<EOF\rone\rtwo\rEOF\r")
 	s.Expect("read [one\r\ntwo\r\n]")
 	s.Expect("test> ")
+
 	s.Send("say 'open\r")
 	s.Expect(secondPrompt)
 	s.Send("\x04")
@@ -396,6 +432,7 @@ func TestUnclosedQuotePromptsForAnotherLine(t *testing.T) {
 func TestCommandContainingSecretCanBeRecalledButIsNotSavedToHistoryFile(t *testing.T) {
 	dir := t.TempDir()
 	s := start(t, dir)
+
 	s.runSteps([][2]string{
 		{"say first", "said [first]"},
 		{"say PW", "said [PW]"},
@@ -403,21 +440,26 @@ func TestCommandContainingSecretCanBeRecalledButIsNotSavedToHistoryFile(t *testi
 		{" say private", "said [private]"},
 		{keyUp + " again", "said [private|again]"},
 	})
+
 	s.Send(keyUp + keyUp + "\r")
 	s.Expect("said [first]")
 	s.quit()
+
 	assert.Equal(t, "say first\n", string(must.Get(os.ReadFile(filepath.Join(dir, "history")))(t)), "history file")
 }
 
 func TestHistoryPersistsAcrossShellRestarts(t *testing.T) {
 	dir := t.TempDir()
+
 	s := start(t, dir)
 	s.Send("say remembered\r")
 	s.Expect("said [remembered]")
 	s.quit()
+
 	s = start(t, dir)
 	s.Send("\x1b[A\r")
 	s.Expect("said [remembered]")
 	s.quit()
+
 	assert.Equal(t, os.FileMode(0o600), must.Get(os.Stat(filepath.Join(dir, "history")))(t).Mode().Perm(), "permissions of the history file")
 }

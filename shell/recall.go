@@ -16,6 +16,7 @@ func expandHistoryReference(line string, history []string) (string, error) {
 	if parts == nil {
 		return "", nil
 	}
+
 	number := -1
 	if parts[1] != "!" {
 		number, _ = strconv.Atoi(parts[1]) // on overflow, the range check below fails
@@ -23,6 +24,7 @@ func expandHistoryReference(line string, history []string) (string, error) {
 	if number < 0 {
 		number += len(history) + 1
 	}
+
 	if number < 1 || number > len(history) {
 		return "", &SyntaxError{Column: 1, Reason: "the history has no line !" + parts[1]}
 	}

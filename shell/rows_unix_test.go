@@ -11,6 +11,7 @@ import (
 
 func TestArrowKeysMoveCursorBetweenRowsOfMultiLineInput(t *testing.T) {
 	t.Parallel()
+
 	paste := func(text string) string { return pasteBegin + text + pasteEnd }
 	long := strings.Repeat("x", 80)
 	start(t, t.TempDir()).runSteps([][2]string{
@@ -61,6 +62,7 @@ func FuzzRowsCoverTheText(f *testing.F) {
 // last row of multi-line input or the current word is empty.
 func TestPressingTabTwiceCompletesOnlyTheCommonPrefix(t *testing.T) {
 	t.Parallel()
+
 	for name, c := range map[string]struct{ typed, keys, said string }{
 		"Down on the last row":        {pasteBegin + "tty\nsay /app/o" + pasteEnd, keyDown, "/app/o"},
 		"Down on an empty word":       {"say x ", keyDown, "x"},
@@ -68,9 +70,11 @@ func TestPressingTabTwiceCompletesOnlyTheCommonPrefix(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := start(t, t.TempDir())
+
 			s.Send(c.typed)
 			s.Expect("/app/other")
 			s.Send(c.keys + "\r")
+
 			s.Expect("said [")
 			s.Until("the arguments", func() bool { return strings.Contains(s.Seen(), "]") })
 			got, _, _ := strings.Cut(s.Seen(), "]")

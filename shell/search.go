@@ -52,6 +52,7 @@ func (s *search) update(text string) {
 	if text == s.text && s.menu.total > 0 {
 		return
 	}
+
 	matches := searchHistory(s.lines, text)
 	s.text, s.menu = text, menu{total: len(matches), columns: 1, selected: noSelection}
 	for _, line := range matches[:min(len(matches), maxListedMatches)] {
@@ -59,6 +60,7 @@ func (s *search) update(text string) {
 		s.menu.entries = append(s.menu.entries, prompt.Suggest{Text: line})
 		s.menu.labels = append(s.menu.labels, truncate(line, maxLabelWidth))
 	}
+
 	if text != "" {
 		s.move(1)
 	}
@@ -82,6 +84,7 @@ func (s *search) match() (line string, ok bool) {
 func (s *search) draw(columns, rows, pageSize int) []string {
 	m := &s.menu
 	m.labelWidth = min(columns-cellPadding, maxLabelWidth)
+
 	rest, _ := s.match()
 	var wrapped []string
 	for rest != "" && len(wrapped) <= rows {
@@ -89,12 +92,14 @@ func (s *search) draw(columns, rows, pageSize int) []string {
 		wrapped, rest = append(wrapped, reverseText+pad(part, m.labelWidth)+normalText), rest[len(part):]
 	}
 	s.shownInFull = rest == ""
+
 	switch {
 	case m.total == 0 && rows > 0:
 		return []string{faintText + truncate(" no match", columns) + normalText}
 	case wrapped == nil || !s.shownInFull:
 		return m.draw(columns, min(rows, pageSize), 0, false)
 	}
+
 	list := m.draw(columns, min(rows+1-len(wrapped), pageSize), 0, false)
 	at := m.selected % m.pageSize()
 	return slices.Replace(list, at, min(at+1, len(list)), wrapped...)
@@ -120,6 +125,7 @@ func (e *editor) searchKeys() []prompt.KeyBind {
 			}
 		}},
 	}
+
 	for _, key := range []prompt.Key{prompt.Escape, prompt.Left, prompt.Right, prompt.Home, prompt.End, prompt.ControlA, prompt.ControlE} {
 		keys = append(keys, prompt.KeyBind{Key: key, Fn: e.editMatch})
 	}

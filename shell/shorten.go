@@ -20,6 +20,7 @@ func stripTypedPrefix(list []prompt.Suggest, line string, room int, namesOnly bo
 		if !strip || slices.ContainsFunc(list, func(s prompt.Suggest) bool { return !strings.HasPrefix(s.Text, typed) || s.Text == typed }) {
 			break
 		}
+
 		short = slices.Clone(list)
 		for i := range short {
 			short[i].Text = short[i].Text[len(typed):]

@@ -34,6 +34,7 @@ func TestCompletionMenuOmitsTypedPrefixInNarrowWindow(t *testing.T) {
 		for _, text := range c.list {
 			list = append(list, prompt.Suggest{Text: text})
 		}
+
 		short := stripTypedPrefix(list, c.line, c.room, false)
 		var got []string
 		for i, s := range short {

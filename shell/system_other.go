@@ -33,9 +33,11 @@ func (s *Shell) runStages(ctx context.Context, c command, in io.Reader, stages [
 		stages[i] = fmt.Sprintf("{ ( %s\n) || echo $? >> %s; }", stage, singleQuoted(failures))
 	}
 	c.systemCommand = strings.Join(stages, " | ") + " > " + singleQuoted(output.Name())
+
 	if status := s.runDirectly(ctx, c, in); status != 0 {
 		return status
 	}
+
 	text, _ := os.ReadFile(failures) // it is missing if no stage has failed
 	for word := range strings.FieldsSeq(string(text)) {
 		if status, err := strconv.Atoi(word); err == nil && status != exitBrokenPipe {

@@ -70,6 +70,7 @@ func (s *Shell) runStages(ctx context.Context, c command, in io.Reader, stages [
 		}
 		last = file
 	}
+
 	f, err := os.Open(last)
 	if err == nil {
 		_, err = io.Copy(output, f)

@@ -125,6 +125,7 @@ func (e *editor) finishCompletion(b *prompt.Buffer) {
 		b.InsertText(e.suffix, false, true)
 		e.term.addedSlash = e.suffix == "/"
 	}
+
 	if strings.HasSuffix(line, "/") && strings.HasPrefix(b.Document().TextAfterCursor(), "/") {
 		b.Delete(1)
 	}

@@ -58,12 +58,14 @@ func (t *terminal) close() {
 func (t *terminal) makeRaw() error {
 	t.keyboard.Raw()
 	_, _ = os.Stdout.WriteString(enableBracketedPaste)
+
 	b := make([]byte, readSize)
 	n, _, _ := t.keyboard.Read(b, 0) // the next read returns the error again
 	if !input.MayBeTruncated(b[:n]) {
 		t.queue(b[:n])
 		return nil
 	}
+
 	t.keys = keyDecoder{}
 	var err error
 	for woken := false; err == nil && (n > 0 || woken); {
@@ -165,12 +167,14 @@ func (t *terminal) readInput(timeout time.Duration) {
 	if ambiguous && timeout != 0 {
 		timeout = escapeTimeout
 	}
+
 	b := make([]byte, readSize)
 	n, woken, err := t.keyboard.Read(b, timeout)
 	t.hungUp = t.hungUp || err != nil
 	if ambiguous && n == 0 && !woken && time.Since(t.lastInput) >= escapeTimeout {
 		t.keys.pause()
 	}
+
 	for t.queue(b[:n]); n > minPasteBytes || (n > 0 && t.keys.inPaste()); t.queue(b[:n]) {
 		n, _, _ = t.keyboard.Read(b, pasteTimeout) // the next read returns the error again
 	}
@@ -194,6 +198,7 @@ func (t *terminal) takeTyped() string {
 			return t.takeTyped()
 		}
 	}
+
 	if text, ok := strings.CutPrefix(key, pasteBegin); ok {
 		t.pasted = text
 		return pasteBegin
@@ -211,6 +216,7 @@ func (t *terminal) takeInjected() string {
 	case len(t.injectedKeys) == 0:
 		return ""
 	}
+
 	key := t.injectedKeys[0]
 	t.injectedKeys = t.injectedKeys[1:]
 	if key == interruptSignalKey {

@@ -34,9 +34,11 @@ func (s session) expectNextSaid(want string) {
 
 func TestCtrlCDiscardsCommandsTypedAhead(t *testing.T) {
 	t.Parallel()
+
 	s := startWith(t)
 	s.Send("sleep\rsay never\r")
 	s.Expect("sleeping")
+
 	s.Send("\x03")
 	s.Expect("test> ")
 	s.Send("say next\r")
@@ -56,10 +58,12 @@ func TestCtrlCWithNothingTypedAheadPrintsNoNotice(t *testing.T) {
 // A program that reads keys in raw mode, such as ssh, can report Ctrl-C only through its exit code.
 func TestOnlyExitCode130DiscardsCommandsTypedAhead(t *testing.T) {
 	t.Parallel()
+
 	s := startWith(t)
 	s.Send("!exit 131\rsay first\r")
 	s.expectNextSaid("first")
 	s.Expect("test> ")
+
 	s.Send("!exit 130\rsay never\r")
 	s.Expect("entered together with it did not run")
 	s.Send("say next\r")
@@ -96,12 +100,15 @@ func TestKeysMayArriveInSlowPieces(t *testing.T) {
 
 func TestSelectionSurvivesBackgroundOutputAndResize(t *testing.T) {
 	t.Parallel()
+
 	s := startWith(t)
 	s.Send("tell one &\rsay /\t\t")
 	s.Expect("1 of 4")
+
 	touch(t, s.dir, "one")
 	s.Until("the background output", func() bool { return strings.Contains(s.Seen(), "there is one") })
 	assert.NotContains(t, s.Seen(), disableBracketedPaste, "the editor must keep the terminal while it prints")
+
 	s.Resize(20, 60)
 	s.Send("\t\r x\r") // the first Enter only accepts the entry
 	s.expectNextSaid("/app/other|x")
@@ -119,6 +126,7 @@ func TestTypedJSONContinuesOnTheNextLine(t *testing.T) {
 func TestOnlyLinesThatTheTerminalTruncatedAreRejected(t *testing.T) {
 	testkind.Linux(t, "the terminal's line limit")
 	t.Parallel()
+
 	for _, files := range [][]string{nil, {"dumb"}} {
 		t.Run(fmt.Sprint(files), func(t *testing.T) {
 			t.Parallel()
@@ -130,10 +138,12 @@ func TestOnlyLinesThatTheTerminalTruncatedAreRejected(t *testing.T) {
 				s.Until("a complete line in the terminal's buffer", func() bool { return s.Unread() > 0 })
 				touch(t, s.dir, name)
 			}
+
 			fits := strings.Repeat("x", 4090)
 			typeDuringCommand("first", "say "+fits)
 			s.expectNextSaid(fits)
 			s.Expect("test> ")
+
 			typeDuringCommand("second", "say "+fits+"too long\rsay never")
 			s.Expect("may have truncated")
 			s.Expect("test> ")

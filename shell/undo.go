@@ -38,12 +38,14 @@ func (u *undoStack) record(state lineState, typed bool) {
 			u.push(lineState{state.before[:start], state.after}, string(r))
 		}
 	}
+
 	last := u.current
 	if state.text() == last.text() {
 		u.current = state
 		u.lastChangeAddedChar = u.lastChangeAddedChar && u.current == last
 		return
 	}
+
 	added, grown := strings.CutPrefix(state.before, last.before)
 	if !grown || state.after != last.after || utf8.RuneCountInString(added) != 1 {
 		added = ""

@@ -18,6 +18,7 @@ func (s *Shell) checkUnspaced(line string, isMissing func(words []string, word s
 	if s.FindCommand == nil {
 		return nil
 	}
+
 	for _, c := range commands {
 		for i, t := range c.tokens {
 			from, to, found := s.unspacedOperator(line, t, c.words[i+1:])
@@ -51,6 +52,7 @@ func (s *Shell) unspacedOperator(line string, t token, later []string) (from, to
 		if to == t.to && len(later) > 0 {
 			next, arguments = later[0], later[1:]
 		}
+
 		switch {
 		case !operators[operator], next == "":
 		case operator[0] == '>':

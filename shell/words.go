@@ -155,10 +155,12 @@ func continueTyped(raw, word string) (text, closing string, ok bool) {
 		}
 		return text, closing, ok && parsesAs(text+closing, word)
 	}
+
 	ok = strings.HasPrefix(word, raw) || strings.HasPrefix(word, "./"+raw)
 	if isLiteral(word) {
 		return word, "", ok
 	}
+
 	text, _, _ = native.complete("", word)
 	if parsesAs(text, word) && parsesAs(text+"/x", word+"/x") {
 		return text, "", ok

@@ -105,6 +105,7 @@ func TestKeyDecoderSplitsInputIntoTextAndControlKeys(t *testing.T) {
 				got = append(got, string(key))
 			}
 		}
+
 		k.pause()
 		for key := k.next(); key != nil; key = k.next() {
 			got = append(got, string(key))
@@ -204,6 +205,7 @@ func TestEvalPassesPipesAndOutputRedirectionsToSystemShell(t *testing.T) {
 		if runtime.GOOS == "windows" && strings.Contains(want, " to cat >") {
 			continue // on Windows, the shell writes the file itself
 		}
+
 		var got []string
 		s := &Shell{Err: io.Discard}
 		s.Redirect = func(_ context.Context, words []string, in io.Reader, out io.Writer) int {
@@ -234,9 +236,11 @@ func TestEvalPassesPipesAndOutputRedirectionsToSystemShell(t *testing.T) {
 			got = append(got, string(b)+" to "+line)
 			return 0
 		}
+
 		s.Eval(t.Context(), line)
 		assert.Equal(t, want, strings.Join(got, ", "), "commands run by %q", line)
 	}
+
 	assert.Equal(t, "set /a '>' '$?'", Quote([]string{"set", "/a", ">", "$?"}), "quoted operators")
 }
 
@@ -269,6 +273,7 @@ func TestEvalRunsCommandsJoinedByShellOperators(t *testing.T) {
 			ran = append(ran, "&"+words[0])
 			return 0
 		}
+
 		s.Eval(t.Context(), line)
 		assert.Equal(t, want, strings.Join(ran, " "), "commands run by %q", line)
 	}

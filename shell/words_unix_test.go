@@ -14,6 +14,7 @@ import (
 
 func TestBashExpandsNothingInACompletedWord(t *testing.T) {
 	t.Parallel()
+
 	script, want := `printf '%s\n'`, ""
 	for _, raw := range []string{"", "'", `"`, "$'"} {
 		for _, word := range []string{"`echo x`", "$(echo x)", "$PWD", `a\`, `'"`, "a;b", "a&b", "a|b", "a<b", "a>b", "a b", "/*", "{a,b}", "~", "#a"} {
@@ -23,6 +24,7 @@ func TestBashExpandsNothingInACompletedWord(t *testing.T) {
 			want += word + "\n"
 		}
 	}
+
 	bash := exec.Command(testkind.Program(t, "bash"), "-c", script)
 	bash.Dir = t.TempDir()
 	out, err := bash.CombinedOutput()
