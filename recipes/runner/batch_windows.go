@@ -37,6 +37,7 @@ func quoteForCmd(cmd *exec.Cmd) error {
 		}
 		words[i] = quoteBatchArg(word)
 	}
+
 	system, err := windows.GetSystemDirectory()
 	if err != nil {
 		return err
@@ -51,6 +52,7 @@ func quoteBatchArg(word string) string {
 	if word != "" && !strings.ContainsAny(word, " \t\"%&|<>()^!,;=") {
 		return word
 	}
+
 	var b strings.Builder
 	b.WriteByte('"')
 	backslashes := 0

@@ -18,6 +18,7 @@ import (
 // The test runs itself in a time namespace that looks as if the machine had slept for an hour.
 func TestLeaseClocksCountSystemSleep(t *testing.T) {
 	t.Parallel()
+
 	const envSlept = "RUNNER_TEST_SLEPT"
 	if os.Getenv(envSlept) != "" {
 		var awake unix.Timespec
@@ -27,6 +28,7 @@ func TestLeaseClocksCountSystemSleep(t *testing.T) {
 		assert.GreaterOrEqual(t, watchdog.Now(), want, "the watchdog's clock")
 		return
 	}
+
 	afterSleep := func(argv ...string) ([]byte, error) {
 		cmd := exec.Command("unshare", append([]string{"--map-root-user", "--time", "--boottime", "3600", "--fork"}, argv...)...)
 		cmd.Env = append(os.Environ(), envSlept+"=1")
@@ -35,6 +37,7 @@ func TestLeaseClocksCountSystemSleep(t *testing.T) {
 	if out, err := afterSleep("true"); err != nil {
 		t.Skipf("cannot create a time namespace: %v: %s", err, out)
 	}
+
 	out, err := afterSleep(must.Get(os.Executable())(t), "-test.run=^"+t.Name()+"$")
 	assert.NoError(t, err, "test in the time namespace:\n%s", out)
 }

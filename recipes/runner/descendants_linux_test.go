@@ -32,9 +32,11 @@ func TestCancelingCommandSendsSIGTERMToDaemonizedChild(t *testing.T) {
 			ctx, cancel := context.WithCancelCause(t.Context())
 			k := start(t, ctx, detachedProcess+"exec sleep 1000", runner.Command{Grace: time.Hour, NoGuard: noWatchdog}, nil)
 			detached := k.line()
+
 			cancel(errTest)
 			printed, _ := io.ReadAll(k.lines)
 			o, err := k.wait()
+
 			assert.Equal(t, syscall.SIGTERM, o.Signal, "signal that terminated the command")
 			assert.ErrorIs(t, err, errTest, "Run")
 			assert.Equal(t, "term\nclean\n", string(printed), "output of the detached process")
@@ -56,6 +58,7 @@ func TestTerminatingOneJobDoesNotAffectAnother(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
 			canceled, other := start(t, ctx, c.script+"exec sleep 1000", command, nil), start(t, t.Context(), c.script+"exec sleep 1000", command, nil)
 			detached, otherDetached := canceled.line(), other.line()
+
 			cancel()
 			canceled.wait()
 			assert.True(t, isGone(t, detached), "the canceled job's process must have exited")
@@ -68,9 +71,11 @@ func TestCommandIsTerminatedIfItsWatchdogProcessIsKilled(t *testing.T) {
 	called := false
 	k := start(t, t.Context(), "echo $PPID; "+detachedProcess+"exec sleep 1000", runner.Command{Grace: time.Hour, OnGuardKilled: func() { called = true }}, nil)
 	watchdog, detached := k.pid(), k.line()
+
 	require.NoError(t, syscall.Kill(watchdog, syscall.SIGKILL))
 	printed, _ := io.ReadAll(k.lines)
 	o, err := k.wait()
+
 	assert.Equal(t, 137, o.Code, "exit code")
 	assert.ErrorIs(t, err, runner.ErrGuardKilled, "Run")
 	assert.True(t, called, "OnGuardKilled must be called")
@@ -118,15 +123,18 @@ func TestWatchdogProcessStartsWithoutInitializingUnneededPackages(t *testing.T) 
 // command was not running under a ZooKeeper lock.
 func TestCommandIsTerminatedWhenCallingProcessIsKilled(t *testing.T) {
 	t.Parallel()
+
 	cmd := runnerProcess(t, `(env -i setsid sh -c 'trap "echo got; exit" TERM; echo $0 $$; while :; do sleep 0.01; done' $$ &); exec sleep 1000`)
 	out := must.Get(cmd.StdoutPipe())(t)
 	require.NoError(t, cmd.Start())
 	defer cmd.Wait()
+
 	lines := bufio.NewReader(out)
 	var command, daemon int
 	must.Get(fmt.Fscanln(lines, &command, &daemon))(t)
 	defer killIfFailed(t, command)
 	defer killIfFailed(t, daemon)
+
 	require.NoError(t, cmd.Process.Kill())
 	// A job that survives for a whole session timeout has outlived any lease.
 	require.NoError(t, out.(*os.File).SetReadDeadline(time.Now().Add(testwait.SessionTimeout)))

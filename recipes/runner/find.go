@@ -22,6 +22,7 @@ func (c Command) findExecutable() (string, error) {
 	if len(c.Argv) == 0 || c.Argv[0] == "" {
 		return "", fmt.Errorf("the command is empty: %w", ErrNotFound)
 	}
+
 	name := c.Argv[0]
 	if c.Dir != "" && strings.ContainsRune(name, filepath.Separator) && !filepath.IsAbs(name) {
 		abs, err := filepath.Abs(filepath.Join(c.Dir, name)) // the command starts in Dir, but LookPath does not
@@ -30,6 +31,7 @@ func (c Command) findExecutable() (string, error) {
 		}
 		name = abs
 	}
+
 	path, err := exec.LookPath(name)
 	if errors.Is(err, exec.ErrNotFound) {
 		path, err = c.searchCommandPath(name)
@@ -52,6 +54,7 @@ func (c Command) searchCommandPath(name string) (string, error) {
 			dirs = value
 		}
 	}
+
 	for _, dir := range filepath.SplitList(dirs) {
 		if path, err := exec.LookPath(filepath.Join(dir, name)); err == nil && filepath.IsAbs(path) {
 			return path, nil

@@ -66,6 +66,7 @@ func (c Command) WithItem(item Item, placeholder string) (Command, error) {
 	if c.Env == nil {
 		c.Env = os.Environ()
 	}
+
 	// Drop any item that this process inherited.
 	c.Env = slices.DeleteFunc(slices.Clone(c.Env), func(v string) bool { return strings.HasPrefix(v, EnvItem+"=") })
 	if v := EnvItem + "=" + string(data); !hasNUL && len(v) < maxArgSize {

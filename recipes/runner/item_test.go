@@ -15,6 +15,7 @@ func TestWorkItemIsPassedToCommandInEnvironmentStdinAndArguments(t *testing.T) {
 	long := strings.Repeat("x", 128<<10)
 	fits := long[:len(long)-len("ZOOCTL_ITEM=")-1]
 	base := runner.Command{Argv: []string{"cp", "{}", "--to={}.old"}, Env: []string{"A=1", "ZOOCTL_ITEM=of the outer worker"}}
+
 	for _, test := range []struct {
 		name  string
 		item  runner.Item
@@ -34,6 +35,7 @@ func TestWorkItemIsPassedToCommandInEnvironmentStdinAndArguments(t *testing.T) {
 			c, err := base.WithItem(test.item, "")
 			require.NoError(t, err, "WithItem")
 			require.Equal(t, base.Argv, c.Argv, "arguments without a placeholder")
+
 			want := []string{"A=1"}
 			if test.env != "" {
 				want = append(want, "ZOOCTL_ITEM="+test.env)
@@ -42,6 +44,7 @@ func TestWorkItemIsPassedToCommandInEnvironmentStdinAndArguments(t *testing.T) {
 			got, err := io.ReadAll(c.Stdin)
 			assert.Equal(t, test.stdin, string(got), "stdin")
 			assert.NoError(t, err, "ReadAll")
+
 			c, err = base.WithItem(test.item, "{}")
 			if test.argv == nil {
 				assert.ErrorIs(t, err, runner.ErrNoArgument, "WithItem with a placeholder")

@@ -181,10 +181,12 @@ func (r *run) maintainTerminal() {
 		r.noteForeground(r.tty.foregroundGroup())
 		r.noteTerminalModes()
 	}
+
 	if r.neighbourWaits && r.tty.inForeground() {
 		r.neighbourWaits = false
 		continueOwnGroup()
 	}
+
 	switch {
 	case r.mainExited:
 	case !r.jobWaitsSince.IsZero():

@@ -19,6 +19,7 @@ func withJobMarker(env []string) (with []string, variable string) {
 	if env == nil {
 		env = os.Environ()
 	}
+
 	mark := rand.Text()
 	variable = EnvRun + "=" + mark
 	for _, v := range env {
@@ -26,6 +27,7 @@ func withJobMarker(env []string) (with []string, variable string) {
 			variable = v + "/" + mark
 		}
 	}
+
 	// Environ keeps the last value of each name. Shells would do that too, but other programs read the first.
 	all := exec.Cmd{Env: append(env[:len(env):len(env)], variable)}
 	return all.Environ(), variable

@@ -19,23 +19,29 @@ import (
 // grace period.
 func TestLostLeaseTerminatesCommand(t *testing.T) {
 	t.Parallel()
+
 	t.Run("command handles SIGTERM", func(t *testing.T) {
 		l := &fakeLease{lost: make(chan struct{}), err: errTest}
 		k := start(t, t.Context(), `trap "echo got; exit 4" TERM; echo ready; while :; do sleep 0.01; done`, runner.Command{Grace: time.Hour}, l)
 		k.expect("ready")
+
 		close(l.lost)
 		k.expect("got")
 		o, err := k.wait()
+
 		assert.Equal(t, runner.Outcome{Code: 4, Lost: true, LostErr: errTest}, o, "outcome of the command")
 		assert.NoError(t, err, "Run")
 		assert.ErrorIs(t, o.LostErr, errTest, "reason for the loss of the lease")
 	})
+
 	t.Run("command ignores SIGTERM", func(t *testing.T) {
 		l := &fakeLease{deadline: time.Now().Add(time.Hour), lost: make(chan struct{}), err: errTest}
 		k := start(t, t.Context(), `trap "" TERM; echo ready; while :; do sleep 0.01; done`, runner.Command{Grace: 50 * time.Millisecond}, l)
 		k.expect("ready")
+
 		close(l.lost)
 		o, err := k.wait()
+
 		assert.Equal(t, syscall.SIGKILL, o.Signal, "signal that terminated the command")
 		assert.True(t, o.Lost, "the outcome must report the lost lease")
 		assert.NoError(t, err, "Run")
@@ -46,12 +52,15 @@ func TestLostLeaseTerminatesCommand(t *testing.T) {
 func TestCommandThatIgnoresSIGTERMIsKilledWhenLeaseExpires(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
+
 	l := &fakeLease{deadline: time.Now().Add(3 * time.Second), lost: make(chan struct{}), err: errTest}
 	k := start(t, t.Context(), `trap "" TERM; sleep 1000 & echo $!; wait`, runner.Command{Grace: time.Hour}, l)
 	pid := k.line()
+
 	close(l.lost)
 	o, err := k.wait()
 	t.Logf("the process group exited %v before the lease deadline", time.Until(l.deadline))
+
 	assert.True(t, isGone(t, pid), "process %s must have exited", pid)
 	o.Overdue = false // ignore this field, which depends on how long the kill takes
 	assert.Equal(t, runner.Outcome{Code: 137, Signal: syscall.SIGKILL, Lost: true, LostErr: errTest}, o, "outcome of the command")
@@ -64,9 +73,11 @@ func TestCommandThatIgnoresSIGTERMIsKilledWhenLeaseExpires(t *testing.T) {
 func TestCommandIsTerminatedAtLeaseDeadline(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
+
 	l := &fakeLease{deadline: time.Now().Add(2 * time.Second), lost: make(chan struct{})}
 	k := start(t, t.Context(), `echo ready; while :; do sleep 0.01; done`, runner.Command{Grace: time.Hour}, l)
 	k.expect("ready")
+
 	o, err := k.wait()
 	t.Logf("the process group exited %v before the lease deadline", time.Until(l.deadline))
 	assert.True(t, o.Lost, "the outcome must report the lost lease")
@@ -77,6 +88,7 @@ func TestCommandIsTerminatedAtLeaseDeadline(t *testing.T) {
 
 func TestCommandDoesNotStartUnderLostOrExpiredLease(t *testing.T) {
 	t.Parallel()
+
 	closed := make(chan struct{})
 	close(closed)
 	for name, l := range map[string]*fakeLease{
@@ -113,10 +125,13 @@ func TestRunReportsWhetherCommandWasRunningAfterItsLeaseExpired(t *testing.T) {
 		if late {
 			held = l
 		}
+
 		k := start(t, t.Context(), `echo ready; exec sleep 1000`, runner.Command{}, held)
 		k.expect("ready")
+
 		close(l.lost)
 		o, err := k.wait()
+
 		assert.True(t, o.Lost, "late = %v: the outcome must report the lost lease", late)
 		assert.Equal(t, late, o.Overdue, "late = %v: Overdue", late)
 		assert.NoError(t, err, "late = %v: Run", late)

@@ -55,6 +55,7 @@ func (r *run) checkLease() error {
 	if r.lease == nil {
 		return nil
 	}
+
 	select {
 	case <-r.lease.Lost():
 		return fmt.Errorf("%w: %w", ErrNoLease, r.lease.Err())
@@ -80,11 +81,13 @@ func (r *run) leaseDeadlines() (times shutdown.Lease) {
 	if end.IsZero() {
 		return times
 	}
+
 	times.Kill = max(now+time.Until(end)-killMargin, 1)
 	times.Term = times.Kill
 	if r.session != nil {
 		times.Term = max(min(times.Kill, times.Kill-r.session.Grace()+holderHeadStart), 1)
 	}
+
 	next := times.Term
 	if r.outcome.Lost {
 		next = times.Kill
@@ -98,6 +101,7 @@ func (r *run) nextLeaseCheck() time.Duration {
 	if r.renewAt.IsZero() {
 		return time.Hour
 	}
+
 	wait := time.Until(r.renewAt)
 	if !r.onSuspendApplies() {
 		return wait
@@ -148,6 +152,7 @@ func (r *run) setSuspended(suspended bool) {
 		return
 	}
 	r.suspended = suspended
+
 	if !suspended {
 		r.notify(EventResumed, nil)
 		if r.OnSuspend == SuspendStop {
@@ -155,6 +160,7 @@ func (r *run) setSuspended(suspended bool) {
 		}
 		return
 	}
+
 	r.notify(EventSuspended, nil)
 	switch r.OnSuspend {
 	case SuspendStop:
@@ -204,6 +210,7 @@ func (r *run) notify(what string, why error) {
 	if r.Notify == nil || r.lease == nil {
 		return
 	}
+
 	e := Event{Event: what}
 	if l, ok := r.lease.(interface{ Path() string }); ok {
 		e.Path = l.Path()
@@ -217,5 +224,6 @@ func (r *run) notify(what string, why error) {
 	if why != nil {
 		e.Reason = why.Error()
 	}
+
 	r.notifier.enqueue(func() { r.Notify(e) })
 }

@@ -37,6 +37,7 @@ func TestDaemonSurvivesCommandThatStartedIt(t *testing.T) {
 func TestHandlingOfLeftoverProcessesIsConfigurable(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	type state struct{ daemonLives, otherLives, daemonNamed, warned bool }
 	for survivors, want := range map[runner.Survivors]state{
 		runner.SurvivorsWarn:  {daemonLives: true, daemonNamed: true, warned: true},
@@ -50,6 +51,7 @@ func TestHandlingOfLeftoverProcessesIsConfigurable(t *testing.T) {
 		}, nil)
 		daemon, other := k.pid(), k.pid()
 		o, err := k.wait()
+
 		assert.Equal(t, runner.Outcome{}, o, "outcome of the command")
 		assert.NoError(t, err, "Run")
 		got := state{isAlive(t, daemon), isAlive(t, other), strings.Contains(messages, fmt.Sprintf("(%d)", daemon)), strings.Contains(warnings, fmt.Sprintf("(%d)", other))}

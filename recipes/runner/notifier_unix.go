@@ -26,6 +26,7 @@ func (n *notifier) enqueue(f func()) {
 			}
 		}(n.calls)
 	}
+
 	waits := n.isIdle()
 	returned := make(chan struct{})
 	select {
@@ -34,6 +35,7 @@ func (n *notifier) enqueue(f func()) {
 	default:
 		return
 	}
+
 	if waits {
 		n.wait(callbackTimeout)
 	}

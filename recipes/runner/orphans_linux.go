@@ -44,6 +44,7 @@ type orphanTracker struct {
 // might not do.
 func adoptOrphans(mark string) *orphanTracker {
 	a := &orphanTracker{jobMarker: mark, startedAt: watchdog.Now(), known: map[int]time.Duration{}}
+
 	orphanTrackers.mu.Lock()
 	defer orphanTrackers.mu.Unlock()
 	if len(orphanTrackers.all) == 0 {
@@ -114,10 +115,12 @@ func (t *orphanTracker) children() []int {
 	ownChildren.forking.Lock() // wait until concurrent startChild calls have registered their children
 	children := watchdog.Children(os.Getpid())
 	ownChildren.forking.Unlock()
+
 	orphanTrackers.mu.Lock()
 	group := t.group
 	alone := !slices.ContainsFunc(orphanTrackers.all, func(other *orphanTracker) bool { return other != t && other.noWatchdog })
 	orphanTrackers.mu.Unlock()
+
 	return slices.DeleteFunc(children, func(pid int) bool {
 		p, exists := watchdog.Inspect(pid)
 		if !exists || !t.belongsToJob(p, group, alone) {
@@ -139,6 +142,7 @@ func (t *orphanTracker) belongsToJob(p watchdog.Process, group int, alone bool) 
 	case isOwnChild(p.PID), p.Group == syscall.Getpgrp(), p.Began > 0 && p.Began+watchdog.ClockTick < t.startedAt:
 		return false
 	}
+
 	inherited := EnvRun + "=" + os.Getenv(EnvRun)
 	for _, v := range watchdog.Environ(p.PID) {
 		if strings.HasPrefix(v, EnvRun+"=") && v != inherited {
@@ -211,12 +215,14 @@ func reapOrphans() bool {
 	if pid == 0 {
 		return true
 	}
+
 	// The zombie is not an orphan, and waitid keeps reporting it instead of the others. Give the goroutine
 	// that started it time to reap it. If it is still there afterwards, check each child individually.
 	time.Sleep(reapDelay)
 	if peekZombie(unix.P_PID, pid) == 0 {
 		return false
 	}
+
 	for _, other := range watchdog.Children(os.Getpid()) {
 		if peekZombie(unix.P_PID, other) > 0 {
 			reapIfOrphan(other)

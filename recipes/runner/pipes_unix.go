@@ -35,10 +35,12 @@ func (p *pipes) files(stdin io.Reader, stdout, stderr io.Writer) ([]*os.File, er
 	if err != nil {
 		return nil, err
 	}
+
 	out, err := p.outputFile(stdout)
 	if err != nil {
 		return nil, err
 	}
+
 	if sameWriter(stdout, stderr) {
 		return []*os.File{in, out, out}, nil
 	}
@@ -74,6 +76,7 @@ func (p *pipes) stdinFile(r io.Reader) (*os.File, error) {
 	if item, ok := r.(*bytes.Reader); ok && item.Len() <= minPipeSize {
 		return p.prefilled(*item)
 	}
+
 	childEnd, parentEnd, err := os.Pipe()
 	if err != nil {
 		return nil, err
@@ -107,12 +110,14 @@ func (p *pipes) outputFile(w io.Writer) (*os.File, error) {
 	if w == nil {
 		return p.openDevNull(os.O_WRONLY)
 	}
+
 	parentEnd, childEnd, err := os.Pipe()
 	if err != nil {
 		return nil, err
 	}
 	p.childFiles = append(p.childFiles, childEnd)
 	p.outputReaders = append(p.outputReaders, parentEnd)
+
 	// If w fails, the pipe must still be read, or the command would block.
 	p.outputCopiers = append(p.outputCopiers, func() {
 		output := &outputPipe{file: parentEnd}
@@ -138,6 +143,7 @@ func (o *outputPipe) Read(b []byte) (int, error) {
 	if !errors.Is(err, os.ErrDeadlineExceeded) || o.bytesAfterDeadline >= maxPipeSize {
 		return n, err
 	}
+
 	raw, err := o.file.SyscallConn()
 	if err == nil {
 		err = raw.Control(func(fd uintptr) { n, _ = syscall.Read(int(fd), b) }) // the descriptor is non-blocking
@@ -155,9 +161,11 @@ func (p *pipes) startCopying() {
 	for _, f := range p.childFiles {
 		_ = f.Close() // the command has its own copy
 	}
+
 	for _, f := range p.outputCopiers {
 		p.wg.Go(f) // returns at EOF or at the deadline set by finish
 	}
+
 	if p.stdinWriter != nil {
 		input, source := p.stdinWriter, p.stdinSource
 		go func() { // returns at EOF or when a write fails; see Command.Stdin

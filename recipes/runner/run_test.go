@@ -35,18 +35,22 @@ func TestMain(m *testing.M) {
 	if code, ok := reexec.Child(); ok {
 		os.Exit(code)
 	}
+
 	if servers := os.Getenv(envHolder); servers != "" {
 		_ = os.Unsetenv(envHolder)
 		os.Exit(holderMain(servers))
 	}
+
 	if os.Getenv(envRunner) == "" {
 		os.Exit(m.Run())
 	}
+
 	_ = os.Unsetenv(envRunner)
 	o, err := runner.Run(context.Background(), runner.Command{Argv: os.Args[1:], Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr}, nil)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 	}
+
 	line, _ := bufio.NewReader(os.Stdin).ReadString('\n')
 	fmt.Fprintf(os.Stderr, "afterwards: %q\n", line)
 	os.Exit(o.Code)
@@ -64,10 +68,12 @@ type runningCommand struct {
 // start runs a shell script in the background. The script is terminated when the test finishes.
 func start(t *testing.T, ctx context.Context, script string, c runner.Command, lease runner.Lease) *runningCommand {
 	t.Helper()
+
 	ctx, cancel := context.WithCancel(ctx)
 	read, write := io.Pipe()
 	c.Argv, c.Stdout = []string{"sh", "-c", script}, write
 	k := &runningCommand{t: t, lines: bufio.NewReader(read), done: make(chan struct{})}
+
 	go func() {
 		k.outcome, k.err = runner.Run(ctx, c, lease)
 		_ = write.Close()
@@ -153,9 +159,11 @@ func TestRunPassesArgumentsEnvironmentAndStreams(t *testing.T) {
 		Env:  []string{"A=b c", "PATH=" + os.Getenv("PATH")}, Dir: dir,
 		Stdin: strings.NewReader("input\n"), Stdout: &out, Stderr: &out,
 	}, nil)
+
 	assert.NoError(t, err, "Run")
 	assert.Zero(t, o.Code, "exit code")
 	assert.Equal(t, dir+"\nan argument b c:\ninput\nerr\n", out.String(), "output")
+
 	// Run must return even if stdin never reaches EOF.
 	endless, hold := io.Pipe()
 	defer hold.Close()
@@ -172,6 +180,7 @@ func TestRunReportsWhyCommandCannotStart(t *testing.T) {
 		return p
 	}
 	script := write("ok", 0o700, "#!/bin/sh\nexit 5\n")
+
 	for _, c := range []struct {
 		argv []string
 		want error
@@ -188,6 +197,7 @@ func TestRunReportsWhyCommandCannotStart(t *testing.T) {
 		assert.ErrorIs(t, err, c.want, "Run(%q)", c.argv)
 		assert.Equal(t, runner.Outcome{}, o, "Run(%q)", c.argv)
 	}
+
 	o, err := runner.Run(t.Context(), runner.Command{Argv: []string{"./" + filepath.Base(script)}, Dir: dir}, nil)
 	assert.Equal(t, 5, o.Code, "path relative to Dir: exit code")
 	assert.NoError(t, err, "path relative to Dir: Run")
@@ -235,15 +245,18 @@ func TestRunForwardsSignalsToCommand(t *testing.T) {
 		if signal.Ignored(s) {
 			continue // a shell cannot trap a signal that was ignored at startup, for example by nohup
 		}
+
 		t.Run(name, func(t *testing.T) {
 			suspended := 0
 			c := runner.Command{SuspendSignals: func() func() { suspended++; return func() { suspended-- } }}
 			// Use short sleeps, because SIGWINCH does not interrupt sleep and the shell runs its trap only afterwards.
 			k := start(t, t.Context(), `trap "echo got; exit 9" `+name+`; echo ready; while :; do sleep 0.01; done`, c, nil)
 			k.expect("ready")
+
 			require.NoError(t, syscall.Kill(os.Getpid(), s))
 			k.expect("got")
 			o, err := k.wait()
+
 			assert.Equal(t, runner.Outcome{Code: 9}, o, "outcome of the command")
 			assert.NoError(t, err, "Run")
 			assert.Zero(t, suspended, "SuspendSignals calls that were not undone")
@@ -259,16 +272,20 @@ func TestSecondSIGTERMOrSIGINTKillsCommand(t *testing.T) {
 		if signal.Ignored(s) {
 			continue
 		}
+
 		t.Run(name, func(t *testing.T) {
 			k := start(t, t.Context(), `trap "echo got" `+name+`; echo ready; while :; do sleep 0.01; done`, runner.Command{Grace: time.Hour}, nil)
 			k.expect("ready")
+
 			keep := make(chan os.Signal, 1) // catches signals that arrive after Run has returned
 			signal.Notify(keep, s)
 			defer signal.Stop(keep)
+
 			began := time.Now()
 			repeat := func() { _ = syscall.Kill(os.Getpid(), s); <-keep }
 			repeat()
 			k.expect("got")
+
 			for pace, running := time.Tick(50*time.Millisecond), true; running; {
 				select {
 				case <-pace:
@@ -278,6 +295,7 @@ func TestSecondSIGTERMOrSIGINTKillsCommand(t *testing.T) {
 				}
 			}
 			o, err := k.wait()
+
 			assert.Equal(t, runner.Outcome{Code: 137, Signal: syscall.SIGKILL}, o, "outcome of the command")
 			assert.NoError(t, err, "Run")
 			assert.GreaterOrEqual(t, time.Since(began), time.Second, "time from the first signal to the kill")
@@ -309,10 +327,12 @@ func TestScriptWithoutShebangRunsInShell(t *testing.T) {
 func TestRunFindsCommandIfPATHIsDotOrUnset(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("here", []byte("#!/bin/sh\nexit 7\n"), 0o700))
+
 	t.Setenv("PATH", ".")
 	o, err := runner.Run(t.Context(), runner.Command{Argv: []string{"here"}}, nil)
 	assert.Equal(t, 7, o.Code, "PATH=.: exit code")
 	assert.NoError(t, err, "PATH=.: Run")
+
 	os.Unsetenv("PATH")
 	o, err = runner.Run(t.Context(), runner.Command{Argv: []string{"sh", "-c", "exit 8"}}, nil)
 	assert.Equal(t, 8, o.Code, "PATH unset: exit code")
@@ -335,18 +355,22 @@ func TestCancelingContextTerminatesJob(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(t.Context())
 	k := start(t, ctx, `trap "echo got; exit 4" TERM; echo ready; while :; do sleep 0.01; done`, runner.Command{Grace: time.Hour}, nil)
 	k.expect("ready")
+
 	cancel(errTest)
 	k.expect("got")
 	o, err := k.wait()
 	assert.Equal(t, runner.Outcome{Code: 4}, o, "outcome of the command")
 	assert.ErrorIs(t, err, errTest, "Run")
+
 	ctx, cancel = context.WithCancelCause(t.Context())
 	k = start(t, ctx, `trap "" TERM; echo ready; while :; do sleep 0.01; done`, runner.Command{Grace: 50 * time.Millisecond}, nil)
 	k.expect("ready")
+
 	cancel(errTest)
 	o, err = k.wait()
 	assert.Equal(t, syscall.SIGKILL, o.Signal, "signal that terminated the command")
 	assert.ErrorIs(t, err, errTest, "Run")
+
 	_, err = runner.Run(ctx, runner.Command{Argv: []string{"true"}}, nil)
 	assert.ErrorIs(t, err, errTest, "Run with an already canceled context")
 }
@@ -389,6 +413,7 @@ func TestRunTerminatesCommandEvenIfItsNotificationCallbacksBlock(t *testing.T) {
 	}, l)
 	t.Cleanup(func() { _ = full.Close() }) // unblock the callbacks before another cleanup function waits for Run to return
 	k.expect("ready")
+
 	close(l.lost)
 	select {
 	case <-k.done:
@@ -396,6 +421,7 @@ func TestRunTerminatesCommandEvenIfItsNotificationCallbacksBlock(t *testing.T) {
 		t.Fatal("timed out waiting until Run returns")
 	}
 	o, err := k.wait()
+
 	assert.Equal(t, syscall.SIGKILL, o.Signal, "signal that terminated the command")
 	assert.True(t, o.Lost, "the outcome must report the lost lease")
 	assert.NoError(t, err, "Run")

@@ -261,12 +261,14 @@ func (r *run) recordStatus(status syscall.WaitStatus) {
 		return
 	}
 	r.mainExited = true
+
 	o := &r.outcome
 	o.Code = status.ExitStatus()
 	if status.Signaled() {
 		o.Signal = status.Signal()
 		o.Code = 128 + int(o.Signal)
 	}
+
 	r.recordKeyOutcome()
 	r.propagateKeySignal()
 }

@@ -90,12 +90,14 @@ func (r *run) handleSignals() (stop func()) {
 	if r.IgnoreSignals {
 		return func() {}
 	}
+
 	r.signals = make(chan os.Signal, 4)
 	signal.Notify(r.signals, os.Interrupt, syscall.SIGTERM)
 	restore := func() {}
 	if r.SuspendSignals != nil {
 		restore = r.SuspendSignals()
 	}
+
 	return func() {
 		restore()
 		signal.Stop(r.signals)

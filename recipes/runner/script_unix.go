@@ -40,6 +40,7 @@ func explainMissingInterpreter(path string, err error) error {
 	if !errors.Is(err, ErrNotFound) {
 		return err
 	}
+
 	line, _ := firstLine(path)
 	line, isScript := strings.CutPrefix(line, "#!")
 	words := strings.Fields(line)
@@ -49,6 +50,7 @@ func explainMissingInterpreter(path string, err error) error {
 	case len(words) == 1 && strings.HasSuffix(line, "\r\n"):
 		return errtext.New(ErrNotFound, "%s: its #! line ends with CRLF; save it with LF", path)
 	}
+
 	if _, failed := os.Stat(words[0]); failed == nil {
 		return err
 	}

@@ -59,6 +59,7 @@ func (r *run) maintainSentinel() {
 	if r.nextSentinelCheck() > 0 {
 		return
 	}
+
 	r.sentinelDueAt = time.Time{}
 	switch {
 	case !r.IgnoreSignals:

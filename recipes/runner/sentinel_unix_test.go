@@ -31,6 +31,7 @@ func TestSignalMonitorRunsOutsideProcessGroupOfCommand(t *testing.T) {
 			cmd := exec.CommandContext(ctx, self, "sh", "-c", awaitSentinel+script)
 			cmd.Env, cmd.WaitDelay = append(os.Environ(), envRunner+"=1"), time.Second
 			cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+
 			out, err := cmd.Output()
 			assert.Equal(t, "fine\n", string(out), "output of the job (error %v)", err)
 		})

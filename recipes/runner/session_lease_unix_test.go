@@ -49,6 +49,7 @@ func TestWatchdogKillsJobBeforeLeaseDeadline(t *testing.T) {
 // The owner may be paused right after the start, so the supervisor must not depend on a later renewal.
 func TestSupervisorEnforcesTheDeadlineFromTheStartRequest(t *testing.T) {
 	t.Parallel()
+
 	servers := clustertest.Start(t, 1)
 	for name, c := range map[string]runner.Command{"watchdog": {}, "shared watchdog": {IgnoreSignals: true}, "no watchdog": {NoGuard: true}} {
 		calls := 0
@@ -58,6 +59,7 @@ func TestSupervisorEnforcesTheDeadlineFromTheStartRequest(t *testing.T) {
 			}
 			return time.Now().Add(time.Hour)
 		}}
+
 		c.Argv = []string{"sleep", "60"}
 		o := must.Get(runner.Run(t.Context(), c, held))(t)
 		assert.ErrorIs(t, o.LostErr, runner.ErrUnconfirmed, "%s: reason for the loss of the lease", name)

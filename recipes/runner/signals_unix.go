@@ -19,6 +19,7 @@ func (r *run) handleSignals() (stop func()) {
 	if r.IgnoreSignals {
 		return func() {}
 	}
+
 	r.signals, r.forwarded = make(chan os.Signal, 16), map[syscall.Signal]bool{}
 	for _, s := range []os.Signal{
 		syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT, syscall.SIGUSR1,
@@ -29,10 +30,12 @@ func (r *run) handleSignals() (stop func()) {
 		}
 	}
 	forwardingRuns.Add(1)
+
 	restore := func() {}
 	if r.SuspendSignals != nil {
 		restore = r.SuspendSignals()
 	}
+
 	return func() {
 		restore()
 		forwardingRuns.Add(-1)
@@ -66,6 +69,7 @@ func (r *run) forwardSignal(s syscall.Signal) {
 		}
 		r.jobWaitsSince = time.Time{} // once resumed, the job requests the terminal again
 	}
+
 	r.signal(s)
 	r.forwarded[s] = true
 

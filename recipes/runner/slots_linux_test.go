@@ -45,6 +45,7 @@ func TestParallelJobsCanBeTerminatedIndividually(t *testing.T) {
 			node := must.Get(c.Create(t.Context(), "/worker", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}))(t)
 			held := lease.Keep(c, node, 0)
 			t.Cleanup(held.Stop)
+
 			test(t, held)
 		})
 	}
@@ -75,6 +76,7 @@ func testSlotsSeparateOrphans(t *testing.T, held runner.Lease) {
 	ctx, cancel := context.WithCancel(t.Context())
 	canceled, other := start(t, ctx, detachedProcess+"exec sleep 1000", slotCommand, held), start(t, t.Context(), detachedProcess+"exec sleep 1000", slotCommand, held)
 	detached, otherDetached := canceled.line(), other.line()
+
 	cancel()
 	printed, _ := io.ReadAll(canceled.lines)
 	assert.Equal(t, "term\nclean\n", string(printed), "output of the canceled job")
@@ -86,6 +88,7 @@ func testKilledSubreaper(t *testing.T, held runner.Lease) {
 	otherDetached := start(t, t.Context(), detachedProcess+"exec sleep 1000", slotCommand, held).line()
 	k := start(t, t.Context(), "echo $PPID; "+detachedProcess+"exec sleep 1000", slotCommand, held)
 	subreaper, detached := k.pid(), k.line()
+
 	require.NoError(t, syscall.Kill(subreaper, syscall.SIGKILL))
 	_, err := k.wait()
 	assert.ErrorIs(t, err, runner.ErrGuardKilled, "Run")
@@ -102,12 +105,14 @@ func testKilledSharedWatchdog(t *testing.T, held runner.Lease) {
 		subreaper = k.pid()
 		detached = append(detached, k.line())
 	}
+
 	require.NoError(t, syscall.Kill(parentOf(subreaper), syscall.SIGKILL))
 	for i, k := range jobs {
 		_, err := k.wait()
 		assert.ErrorIs(t, err, runner.ErrGuardKilled, "job %v: Run", i)
 		assert.True(t, isGone(t, detached[i]), "job %v: the detached process must have exited", i)
 	}
+
 	o, err := start(t, t.Context(), "exit 3", slotCommand, held).wait()
 	assert.Equal(t, 3, o.Code, "next job: exit code")
 	assert.NoError(t, err, "next job: Run")
@@ -124,11 +129,13 @@ func testDaemonSurvivesNextJob(t *testing.T, held runner.Lease) {
 	daemon := k.pid()
 	defer syscall.Kill(daemon, syscall.SIGKILL)
 	k.wait()
+
 	ctx, cancel := context.WithCancel(t.Context())
 	k = start(t, ctx, "echo ready; exec sleep 1000", slotCommand, held)
 	k.expect("ready")
 	cancel()
 	k.wait()
+
 	assert.True(t, isAlive(t, daemon), "the daemon must survive the cancellation of the next job")
 }
 
@@ -136,6 +143,7 @@ func testSlotMatchesStandaloneRun(t *testing.T, held runner.Lease) {
 	dir := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "plain"), []byte(`echo "$1"; exit 6`), 0o700))
 	large := slices.Repeat([]string{strings.Repeat("x", 100_000)}, 5)
+
 	for _, c := range []runner.Command{
 		{Argv: []string{"grep", "-E", "^Sig(Blk|Ign)", "/proc/self/status"}},
 		{Argv: []string{"sh", "-c", `ulimit -Sn; pwd; ls /proc/self/fd; echo "$A"; cat; echo err >&2`}, Dir: dir, Env: []string{"A=b c"}},

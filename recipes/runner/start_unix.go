@@ -162,6 +162,7 @@ func (r *run) launchDirectly(job watchdog.Job) (err error) {
 		stopSignalState.mu.Lock()
 		defer stopSignalState.mu.Unlock()
 	}
+
 	r.orphans.setNoWatchdog(0)
 	lease := r.leaseDeadlines()
 	r.mainPID, err = startChild(func() (int, error) {
@@ -177,6 +178,7 @@ func (r *run) launchDirectly(job watchdog.Job) (err error) {
 		r.orphans.setNoWatchdog(report.First)
 		return report.First, nil
 	})
+
 	r.group = r.mainPID
 	return err
 }

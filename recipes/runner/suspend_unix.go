@@ -39,6 +39,7 @@ func (r *run) preventSuspension() (allow func()) {
 	defer suspension.Unlock()
 	leasedJobs.Add(1)
 	suspension.onMessage = r.OnMessage
+
 	mayHandle := r.JobControl || r.SuspendSignals != nil // a caller that sets neither field may handle SIGTSTP itself
 	if r.IgnoreSignals && mayHandle && !suspension.handled && !isIgnored(syscall.SIGTSTP) {
 		suspension.handled = true
@@ -51,6 +52,7 @@ func (r *run) preventSuspension() (allow func()) {
 			}
 		}(r.JobControl)
 	}
+
 	return func() {
 		suspension.Lock()
 		defer suspension.Unlock()
@@ -64,12 +66,14 @@ func handleSuspend(jobControl bool) {
 	if forwardingRuns.Load() > 0 {
 		return
 	}
+
 	suspension.Lock()
 	busy, onMessage := leasedJobs.Load() > 0 || time.Now().Before(suspension.busyUntil), suspension.onMessage
 	if !busy && jobControl {
 		stopSelf()
 	}
 	suspension.Unlock()
+
 	if busy {
 		if continuePipeline(); onMessage != nil {
 			onMessage(suspendRejectedMessage)

@@ -26,11 +26,13 @@ var stopSignalState struct {
 func listenForStops(c chan os.Signal) (stop func()) {
 	stopSignalState.mu.Lock()
 	defer stopSignalState.mu.Unlock()
+
 	if len(stopSignalState.listeners) == 0 {
 		stopSignalState.ignored = slices.DeleteFunc(slices.Clone(stopSignals), func(s syscall.Signal) bool { return !isIgnored(s) })
 	}
 	stopSignalState.listeners = append(stopSignalState.listeners, c)
 	signal.Notify(c, syscall.SIGTTIN, syscall.SIGTTOU)
+
 	return func() {
 		stopSignalState.mu.Lock()
 		defer stopSignalState.mu.Unlock()
@@ -39,6 +41,7 @@ func listenForStops(c chan os.Signal) (stop func()) {
 		if len(stopSignalState.listeners) > 0 {
 			return
 		}
+
 		for _, s := range stopSignals {
 			if signal.Ignore(s); !slices.Contains(stopSignalState.ignored, s) {
 				restoreDefault(s)

@@ -73,10 +73,12 @@ func isTerminalFile(f any) bool {
 	if !ok || file == nil {
 		return false
 	}
+
 	raw, err := file.SyscallConn() // file.Fd would put the descriptor in blocking mode
 	if err != nil {
 		return false
 	}
+
 	is := false
 	err = raw.Control(func(fd uintptr) {
 		_, err := unix.IoctlGetTermios(int(fd), getModes)
@@ -120,11 +122,13 @@ func (t *terminal) takeBack(jobGroups ...int) {
 	if t == nil || !t.givenToJob {
 		return
 	}
+
 	t.givenToJob = false
 	owner := t.foregroundGroup()
 	if !slices.Contains(jobGroups, owner) && owner != 0 && syscall.Kill(-owner, 0) != syscall.ESRCH {
 		return
 	}
+
 	if t.setForeground(unix.Getpgrp()) && t.modes != nil && !t.usedByPipeline {
 		withSIGTTOUIgnored(func() {
 			// If this fails, the user can reset the terminal.

@@ -25,6 +25,7 @@ func TestCommandReadsFromTheTerminal(t *testing.T) {
 			cmd.Path = "/bin/sh"
 			cmd.Args = append([]string{"sh", "-c", `modes=$(stty -g); "$0" "$@"` + c.pipe + ` && test "$(stty -g)" = "$modes"`}, cmd.Args...)
 			w := ptytest.Start(t, cmd)
+
 			w.Send("one\n")
 			w.Expect("command: one")
 			w.Send("two\n")

@@ -31,9 +31,11 @@ func churnDuration(t *testing.T) time.Duration {
 // orphan processes to wake the goroutine that reaps them, so that Go can move that goroutine to another thread.
 func TestCommandOutlivesTheThreadThatForkedIt(t *testing.T) {
 	testkind.Slow(t)
+
 	in, end := io.Pipe()
 	defer end.Close()
 	k := start(t, t.Context(), `(while :; do (true &); sleep 0.002; done) & read x; kill $!; exit 3`, runner.Command{Stdin: in, NoGuard: true}, nil)
+
 	var wg sync.WaitGroup
 	stop := time.Now().Add(churnDuration(t))
 	threads := 0
@@ -46,6 +48,7 @@ func TestCommandOutlivesTheThreadThatForkedIt(t *testing.T) {
 		}
 		wg.Wait()
 	}
+
 	_, _ = io.WriteString(end, "end\n")
 	o, err := k.wait()
 	assert.Equal(t, runner.Outcome{Code: 3}, o, "outcome of the command")

@@ -62,6 +62,7 @@ func Guard(c *ops.Conn) error {
 	if guarded {
 		return nil
 	}
+
 	p, g, err := borrowWatchdog(c, false)
 	if err == nil {
 		p.release(g)
@@ -91,9 +92,11 @@ func borrowWatchdog(c *ops.Conn, parallel bool) (p *watchdogPool, g *watchdogPro
 	p.borrowed++
 	parallel = parallel || p.borrowed > 1
 	pools.mu.Unlock()
+
 	if !known && c != nil {
 		c.AtEnd(p.onSessionEnd)
 	}
+
 	if g, err = p.selectWatchdog(parallel); err != nil {
 		p.release(nil)
 	}
@@ -108,23 +111,27 @@ func (p *watchdogPool) selectWatchdog(parallel bool) (g *watchdogProcess, err er
 	if time.Now().Before(p.disabledUntil) {
 		return nil, syscall.EAGAIN
 	}
+
 	if p.shared != nil && !p.shared.isAlive() {
 		p.stopShared()
 	}
 	if n := p.threadsNeeded(parallel); n > 0 && !hasRoomForThreads(n) {
 		return nil, syscall.EAGAIN
 	}
+
 	sharing := watchdog.SupportsParallelJobs && p.conn != nil && !p.slotsDisabled
 	g = p.takeUsable()
 	if g == nil && sharing && p.shared != nil && p.shared.canTakeJob() {
 		return p.shared.addSlot()
 	}
+
 	if g == nil {
 		g, err = p.start()
 	}
 	if err != nil || !sharing || !parallel || p.shared != nil || g.isSlot {
 		return g, err
 	}
+
 	p.shared = g
 	return g.addSlot()
 }
@@ -135,9 +142,11 @@ func (p *watchdogPool) threadsNeeded(parallel bool) (n int) {
 		perWatchdog = 8 // including its reserved threads
 		perSlot     = 2 // the subreaper and the command
 	)
+
 	pools.mu.Lock()
 	idle, onlyJob := len(p.idle) > 0, p.borrowed <= 1
 	pools.mu.Unlock()
+
 	switch {
 	case p.shared != nil && idle && onlyJob:
 		return 0 // skip the check, because rejecting the only job would disable the watchdog
@@ -148,6 +157,7 @@ func (p *watchdogPool) threadsNeeded(parallel bool) (n int) {
 	case !idle && p.spare.Load() == nil:
 		n = perWatchdog
 	}
+
 	if parallel {
 		n += perSlot
 	}
@@ -183,6 +193,7 @@ func disableWatchdogs(c *ops.Conn) {
 	if p == nil {
 		return
 	}
+
 	p.selectMu.Lock()
 	defer p.selectMu.Unlock()
 	pools.mu.Lock()
@@ -192,6 +203,7 @@ func disableWatchdogs(c *ops.Conn) {
 	if stopAll(idle); unused {
 		p.stopShared()
 	}
+
 	if time.Now().After(p.disabledUntil) {
 		p.disabledUntil = time.Now().Add(time.Minute)
 	}
@@ -245,12 +257,14 @@ func (p *watchdogPool) start() (*watchdogProcess, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var handle []byte
 	if p.conn != nil {
 		if handle, err = json.Marshal(p.conn.SessionHandle()); err != nil { //nolint:gosec // only the watchdog reads it
 			return nil, err
 		}
 	}
+
 	if prepared := p.spare.Swap(nil); prepared != nil {
 		if g := prepared.claim(string(handle)); g != nil {
 			return g, nil
@@ -349,6 +363,7 @@ func (p *watchdogPool) update(change func()) {
 		delete(pools.all, p.conn)
 	}
 	pools.mu.Unlock()
+
 	stopAll(toStop)
 	if last {
 		p.selectMu.Lock()

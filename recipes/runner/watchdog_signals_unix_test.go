@@ -21,12 +21,15 @@ import (
 func TestShellScriptStopsWhenLockHolderIsKilled(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	for round := range 5 {
 		t.Run(strconv.Itoa(round), func(t *testing.T) {
 			h := startHolder(t, `trap 'echo stopped; sleep 0.05; exit' TERM; sleep 1000 & echo $!; wait; echo next step`, envLongGrace+"=1")
 			pids := h.pids(t, 1)
+
 			require.NoError(t, h.Process.Kill())
 			h.assertExitBeforeRelease(t, pids)
+
 			printed, err := io.ReadAll(h.lines)
 			assert.NoError(t, err, "ReadAll")
 			assert.Equal(t, "stopped\n", string(printed), "output of the script")

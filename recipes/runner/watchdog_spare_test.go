@@ -25,6 +25,7 @@ func prepareWatchdog(state string) {
 	if state == "" {
 		return
 	}
+
 	stop := runner.PrepareGuard()
 	pid, err := runner.AwaitSpareGuard()
 	switch {
@@ -46,14 +47,17 @@ func prepareWatchdog(state string) {
 func TestRunReplacesDeadWatchdogProcess(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	for _, state := range []string{"used", "stopped", "killed"} {
 		t.Run(state, func(t *testing.T) {
 			h := startHolder(t, `echo $PPID; echo $$; exec sleep 1000`, envSpareWatchdog+"="+state)
 			pids := h.pids(t, 3)
+
 			prepared, parent := pids[0], pids[1]
 			used := state == "used"
 			assert.Equal(t, used, parent == prepared, "whether the spare watchdog %v is the job's parent %v", prepared, parent)
 			assert.Equal(t, used, isAlive(t, prepared), "whether the spare watchdog is alive")
+
 			require.NoError(t, h.Process.Kill())
 			h.assertExitBeforeRelease(t, pids[2:])
 		})

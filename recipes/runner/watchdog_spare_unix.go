@@ -42,8 +42,10 @@ func PrepareGuard() (stop func()) {
 	if hasLowProcessLimit() {
 		ownprocess.ReserveThreads()
 	}
+
 	// Start the watchdog synchronously. With GOMAXPROCS=1, a goroutine would not run until the caller blocks.
 	_, _ = s.startOnce() // claim and stop handle a failure
+
 	return func() {
 		if !unclaimedSpare.CompareAndSwap(s, nil) {
 			return

@@ -57,6 +57,7 @@ func holderMain(servers string) int {
 	if os.Getenv(envShortSession) != "" {
 		timeout = 10 * time.Second
 	}
+
 	prepareWatchdog(os.Getenv(envSpareWatchdog))
 	c, err := ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: timeout, ConnectTimeout: testwait.Timeout})
 	if err != nil {
@@ -64,6 +65,7 @@ func holderMain(servers string) int {
 		return 1
 	}
 	defer c.Close()
+
 	node, err := c.Create(ctx, "/held", nil, ops.CreateOptions{Ephemeral: true})
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -71,11 +73,13 @@ func holderMain(servers string) int {
 	}
 	l := lease.Keep(c, node, 0)
 	defer l.Stop()
+
 	supervision := os.Getenv(envSupervision)
 	if supervision == twoWatchdogs {
 		grace = 2 * time.Second // leaves the second watchdog time to close the session too early
 		go runner.Run(ctx, runner.Command{Argv: []string{"sh", "-c", "echo $$; exec sleep 1000"}, Stdout: os.Stdout}, l)
 	}
+
 	o, err := runner.Run(ctx, runner.Command{
 		Argv: os.Args[1:], Stdout: os.Stdout, Stderr: os.Stderr, Grace: grace,
 		NoGuard: supervision == noWatchdog, IgnoreSignals: supervision == sharedWatchdog,
@@ -101,9 +105,11 @@ type holder struct {
 
 func startHolder(t *testing.T, script string, env ...string) *holder {
 	t.Helper()
+
 	servers := clustertest.Start(t, 3)
 	exe, err := os.Executable()
 	require.NoError(t, err, "Executable")
+
 	h := &holder{Cmd: exec.Command(exe, "sh", "-c", script), proxy: wiretest.NewProxy(t, clustertest.First(servers))}
 	h.Env = append(append(os.Environ(), envHolder+"="+h.proxy.Addr), env...)
 	h.Stderr = os.Stderr
@@ -113,6 +119,7 @@ func startHolder(t *testing.T, script string, env ...string) *holder {
 	t.Cleanup(func() { _ = h.Process.Kill(); _ = h.Wait() })
 	require.NoError(t, out.(*os.File).SetReadDeadline(time.Now().Add(testwait.Timeout)))
 	h.lines = bufio.NewReader(out)
+
 	h.c, err = ops.Dial(t.Context(), ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout})
 	require.NoError(t, err, "Dial")
 	t.Cleanup(func() { _ = h.c.Close() })
@@ -132,6 +139,7 @@ func (h *holder) pids(t *testing.T, n int) (pids []int) {
 		require.GreaterOrEqual(t, pid, 2, "PID")
 		pids = append(pids, pid)
 	}
+
 	require.NoError(t, h.c.Sync(t.Context(), "/held"))
 	_, ok, events, err := h.c.ExistsW(t.Context(), "/held")
 	require.NoError(t, err, "ExistsW")
@@ -163,8 +171,10 @@ const startDaemon = `exec 3>&1; setsid sh -c 'echo $$ >&3; exec sleep 1000' & `
 func TestCommandIsTerminatedIfLockHolderIsSuspended(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
+
 	h := startHolder(t, `echo $$; sleep 1000 & echo $!; wait`, envShortSession+"=1")
 	pids := h.pids(t, 2)
+
 	require.NoError(t, h.Process.Signal(syscall.SIGSTOP))
 	select {
 	case ev := <-h.events:
@@ -174,6 +184,7 @@ func TestCommandIsTerminatedIfLockHolderIsSuspended(t *testing.T) {
 	case <-time.After(testwait.Timeout):
 		t.Fatal("timed out waiting until the stopped holder's session expires")
 	}
+
 	require.NoError(t, h.Process.Signal(syscall.SIGCONT))
 	err := h.Wait()
 	assert.Equal(t, 79, h.ProcessState.ExitCode(), "exit code of the holder (Wait returned %v)", err)
@@ -230,9 +241,11 @@ func TestCommandWithoutWatchdogIsKilledWithItsHolder(t *testing.T) {
 	testkind.Linux(t, "the parent-death signal")
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	h := startHolder(t, `trap "" TERM; echo $$; exec sleep 1000`, envSupervision+"="+noWatchdog)
 	command := h.pids(t, 1)[0]
 	defer killIfFailed(t, command)
+
 	require.NoError(t, h.Process.Kill())
 	testwait.Until(t, "the command has exited", func() bool { return !testproc.IsAlive(command) })
 }
@@ -243,6 +256,7 @@ func TestSessionIsNotClosedWhileUnsupervisedJobMayBeRunning(t *testing.T) {
 	testkind.Linux(t, "subreapers")
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	h := startHolder(t, `trap "echo term" TERM; echo $$; while :; do sleep 0.05; done`, envSupervision+"="+sharedWatchdog, envLongGrace+"=1")
 	command := h.pids(t, 1)[0]
 	defer syscall.Kill(-must.Get(syscall.Getpgid(command))(t), syscall.SIGKILL)
@@ -254,6 +268,7 @@ func TestSessionIsNotClosedWhileUnsupervisedJobMayBeRunning(t *testing.T) {
 	require.NoError(t, syscall.Kill(subreaper, syscall.SIGKILL))
 	_, err := h.lines.ReadString('\n')
 	require.NoError(t, err, "waiting until the command reports SIGTERM")
+
 	require.NoError(t, h.Process.Kill())
 	testwait.Until(t, "the watchdog has exited", func() bool { return !testproc.IsAlive(guard) })
 	assert.Zero(t, h.proxy.Counts()[wire.OpCloseSession], "closeSession requests")

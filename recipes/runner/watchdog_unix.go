@@ -56,11 +56,13 @@ func startWatchdog(handle string, files [2]*os.File) (*watchdogProcess, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	link, childEnd, err := watchdog.NewLink(len(handle))
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = syscall.Close(childEnd) }() // the watchdog has inherited it
+
 	g := &watchdogProcess{link: link, dir: workingDir(), inbox: make(chan watchdog.Report, supervisorQueueSize)}
 	// Send the session handle first, so that the watchdog has it even if this program is killed right after
 	// the fork.
@@ -77,6 +79,7 @@ func startWatchdog(handle string, files [2]*os.File) (*watchdogProcess, error) {
 		_ = link.Close()
 		return nil, err
 	}
+
 	go g.receive() // runs until the watchdog exits or stop is called
 	return g, nil
 }
@@ -88,10 +91,12 @@ func (p *watchdogProcess) addSlot() (*watchdogProcess, error) {
 		return nil, err
 	}
 	defer func() { _ = syscall.Close(childEnd) }() // the watchdog receives its own copy of the descriptor
+
 	if err := p.send(watchdog.Request{Kind: watchdog.AddSlot, Job: watchdog.Job{Files: []int{childEnd}}}); err != nil {
 		_ = link.Close()
 		return nil, err
 	}
+
 	slot := &watchdogProcess{pid: p.pid, dir: p.dir, link: link, inbox: make(chan watchdog.Report, supervisorQueueSize), isSlot: true}
 	go slot.receive() // runs until the watchdog exits or stop is called
 	return slot, nil
@@ -154,6 +159,7 @@ func (p *watchdogProcess) stop() {
 		p.closeSlot()
 		return
 	}
+
 	_ = syscall.Kill(p.pid, syscall.SIGKILL) // it may have exited
 	for {
 		if _, err := syscall.Wait4(p.pid, nil, 0, nil); !errors.Is(err, syscall.EINTR) {
@@ -161,6 +167,7 @@ func (p *watchdogProcess) stop() {
 		}
 	}
 	forgetChild(p.pid)
+
 	_ = p.link.Close()
 	for range p.inbox { // drain until the receive goroutine exits
 	}

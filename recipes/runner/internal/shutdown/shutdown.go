@@ -154,14 +154,17 @@ func (m *Machine) Signal(now time.Duration, s syscall.Signal) {
 		m.send(s, targetOf(s))
 		return
 	}
+
 	if m.forwardedWithin(now, s, leasetime.DuplicateSignalWindow) {
 		return
 	}
 	m.forwarded[s] = now
+
 	isStopRequest := s == syscall.SIGTERM || s == syscall.SIGINT
 	if isStopRequest && m.firstStopSignalAt == 0 {
 		m.firstStopSignalAt = now
 	}
+
 	switch {
 	case isStopRequest && now-m.firstStopSignalAt >= leasetime.DuplicateSignalWindow:
 		m.addNotice(KilledOnRequest)
@@ -209,6 +212,7 @@ func (m *Machine) MainExited(now time.Duration, killedBy syscall.Signal) {
 		m.Terminate(now) // the other processes did not receive the signal, so they are not about to exit
 		return
 	}
+
 	if m.exitSignal == 0 && (killedBy == syscall.SIGHUP || m.forwardedWithin(now, syscall.SIGHUP, reloadWindow)) {
 		m.exitSignal = syscall.SIGHUP
 		m.addNotice(Interrupted)
@@ -216,6 +220,7 @@ func (m *Machine) MainExited(now time.Duration, killedBy syscall.Signal) {
 	if m.exitSignal == 0 && (killedBy == syscall.SIGINT || killedBy == syscall.SIGQUIT) {
 		m.exitSignal, m.firstStopSignalAt = killedBy, now
 	}
+
 	switch {
 	case m.stage >= terminating:
 	case m.exitSignal == syscall.SIGTERM: // a second SIGTERM would interrupt cleanup commands
@@ -274,6 +279,7 @@ func (m *Machine) Step(now time.Duration, remainingProcs Remaining) Step {
 		m.step.Next = m.nextTime()
 		m.step.Polls = m.mainExited || m.stage == killing
 	}
+
 	step := m.step
 	m.step = Step{}
 	return step
@@ -311,6 +317,7 @@ func (m *Machine) advance(now time.Duration, remainingProcs Remaining) {
 		m.addNotice(KilledAfterGrace)
 		m.stage = killing
 	}
+
 	if m.stage == killing { // repeat SIGKILL on every step, because a process may have forked just before it was killed
 		m.send(syscall.SIGKILL, m.mustExit)
 	}
@@ -320,6 +327,7 @@ func (m *Machine) nextTime() (next time.Duration) {
 	if m.stage == killing {
 		return 0
 	}
+
 	times := []time.Duration{m.stageDeadline, m.Lease.Kill}
 	if !m.leaseExpired {
 		times = append(times, m.Lease.Term)

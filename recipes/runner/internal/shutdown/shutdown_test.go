@@ -63,6 +63,7 @@ func (s *simulation) run(t *testing.T) {
 	}
 	m := New(Rules{Grace: grace, LeftoverGrace: grace, Leftovers: s.leftovers}, lease)
 	events, firstReported := s.events, false
+
 	for now, steps := time.Duration(0), 0; ; steps++ {
 		if steps > 1000 {
 			t.Fatalf("the job is still running after 1000 steps, want it to finish; log: %q", s.log)
@@ -72,6 +73,7 @@ func (s *simulation) run(t *testing.T) {
 			firstReported = true
 			m.MainExited(boot+now, s.all[0].killedBy)
 		}
+
 		for ; len(events) > 0 && events[0].at <= now; events = events[1:] {
 			if events[0].signal == 0 {
 				m.Terminate(boot + now)
@@ -79,6 +81,7 @@ func (s *simulation) run(t *testing.T) {
 				m.Signal(boot+now, events[0].signal)
 			}
 		}
+
 		step := m.Step(boot+now, left)
 		if step.Over {
 			s.overAt = now
@@ -115,6 +118,7 @@ func (s *simulation) nextChange(t *testing.T, now time.Duration, step Step, even
 			times = append(times, p.exitAt)
 		}
 	}
+
 	if len(times) == 0 {
 		t.Fatalf("the job is stuck at %v, want a pending event or timer; log: %q", now, s.log)
 	}
@@ -129,10 +133,12 @@ func (s *simulation) deliver(now time.Duration, send SignalRequest) {
 		if p.dead || !selected || (send.Signal == syscall.SIGTERM && len(p.terms) > 0) {
 			continue
 		}
+
 		s.record(now, signalNames[send.Signal]+" "+p.name)
 		if send.Signal == syscall.SIGTERM {
 			p.terms = append(p.terms, now)
 		}
+
 		switch end := now + p.cleanup; {
 		case send.Signal == syscall.SIGINT && p.background:
 		case send.Signal == syscall.SIGKILL, p.cleanup == 0:
@@ -155,6 +161,7 @@ func TestShutdownSendsSIGTERMAndThenSIGKILLAfterGracePeriod(t *testing.T) {
 	finished := func(others ...*process) []*process { return append([]*process{{name: "sh", exitAt: s}}, others...) }
 	stubborn := func() *process { return &process{name: "stubborn", cleanup: -1} }
 	daemon := func() *process { return &process{name: "daemon", daemon: true, exitAt: 100 * s} }
+
 	for name, c := range map[string]struct {
 		simulation
 		want string
@@ -237,12 +244,14 @@ func randomSimulation(r *rand.Rand) *simulation {
 	moment := func() time.Duration { return time.Duration(1+r.IntN(80)) * s / 2 }
 	w := &simulation{leftovers: LeftoverPolicy(r.IntN(4)), lease: Lease{Term: 2 * moment()}}
 	w.lease.Kill = w.lease.Term + moment()/2
+
 	for i := range 1 + r.IntN(4) {
 		w.all = append(w.all, &process{
 			name: fmt.Sprint("p", i), daemon: i > 0 && r.IntN(2) == 0, background: i > 0 && r.IntN(3) == 0,
 			exitAt: []time.Duration{never, moment()}[r.IntN(2)], cleanup: []time.Duration{-1, 0, moment() / 3}[r.IntN(3)],
 		})
 	}
+
 	var at time.Duration
 	for range r.IntN(3) {
 		at += moment() / 4
@@ -258,6 +267,7 @@ func TestRandomizedShutdownsKillProcessesBeforeTheirLockExpires(t *testing.T) {
 	for seed := range uint64(20000) {
 		w := randomSimulation(rand.New(rand.NewPCG(seed, 0)))
 		w.run(t)
+
 		stops, stopRequested := 0, w.lease.Term < w.overAt
 		for _, e := range w.events {
 			if e.at < w.overAt && (e.signal == syscall.SIGTERM || e.signal == syscall.SIGINT) {
@@ -265,6 +275,7 @@ func TestRandomizedShutdownsKillProcessesBeforeTheirLockExpires(t *testing.T) {
 			}
 			stopRequested = stopRequested || (e.at < w.overAt && e.signal != syscall.SIGHUP)
 		}
+
 		fail := func(violation string) { t.Fatalf("seed %d: %s: %q", seed, violation, w.log) }
 		if w.overAt > w.lease.Kill {
 			fail("the job has run past its lease")

@@ -40,6 +40,7 @@ func NewLink(firstSize int) (ours *Link, theirs int, err error) {
 	if err != nil {
 		return nil, 0, err
 	}
+
 	const leastBuffer = 8 << 10 // the default on macOS
 	if firstSize > leastBuffer/2 {
 		// This is best effort. Linux's default buffer is normally large enough.

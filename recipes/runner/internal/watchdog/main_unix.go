@@ -80,9 +80,11 @@ func serve(owner int) (handle string) {
 	setProcessName()
 	link := openLink(linkFD)
 	relaySignals(owner)
+
 	// Reserve threads before reading a request. If that crashes the watchdog, the owner finds its request
 	// unread and knows that no job was started.
 	ownprocess.ReserveThreads()
+
 	requests := receiveAll(link)
 	report, _ := newReporter(link)
 	s := NewSupervisor(requests, report, nil)
@@ -145,6 +147,7 @@ func newReporter(link *Link) (report func(Report), finish func()) {
 			_ = link.Send(&r) // if the owner has died, receiveAll detects that
 		}
 	}()
+
 	return func(r Report) {
 		repeats := r.Kind == SignalDenied || r.Kind == SignalObserved
 		if !repeats || len(waiting) < cap(waiting)/2 {
@@ -165,6 +168,7 @@ func relaySignals(owner int) {
 			signal.Notify(received, s)
 		}
 	}
+
 	go func() { // runs until this process exits
 		for s := range received {
 			if n, ok := s.(syscall.Signal); ok && os.Getppid() == owner {

@@ -195,6 +195,7 @@ func (c *codec) fdsField(field *[]int) {
 		c.fds = *field
 		return
 	}
+
 	for range n {
 		fd := -1
 		if len(c.fds) > 0 {

@@ -330,6 +330,7 @@ func (t *processTree) targets(send shutdown.SignalRequest, members []Process) (t
 			t.sigtermSent[p.identity()] = t.sigtermSent[p.identity()] || send.Signal == syscall.SIGTERM
 		}
 	}
+
 	for _, group := range append(spared, 0) { // group 0 means that the group is unknown
 		delete(wholeGroups, group)
 	}

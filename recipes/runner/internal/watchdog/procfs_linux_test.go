@@ -39,6 +39,7 @@ func TestSystemdUnitMembershipIsDeterminedByCgroup(t *testing.T) {
 	} {
 		assert.Equal(t, want, isWithinCgroups([]byte(groups), []byte(unit)), "isWithinCgroups(%q)", groups)
 	}
+
 	assert.True(t, isInOwnUnit(os.Getpid()), "isInOwnUnit of this process")
 }
 
@@ -48,8 +49,10 @@ func FuzzProcessName(f *testing.F) {
 	for _, name := range []string{"sleep", "", "a) Z 1 1 (", "x\n)"} {
 		f.Add(name)
 	}
+
 	f.Fuzz(func(t *testing.T, name string) {
 		parseStat([]byte(name))
+
 		p, ok := parseStat([]byte("7 (" + name + ") S 5 6" + strings.Repeat(" 1", 45) + "\n"))
 		assert.True(t, ok, "parseStat with the name %q: success", name)
 		assert.Equal(t, 7, p.PID, "parseStat with the name %q: PID", name)

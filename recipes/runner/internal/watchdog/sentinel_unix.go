@@ -37,15 +37,18 @@ func (t *processTree) maintainSentinels() {
 	if t.terminalObserver.Sentinel != nil && (t.mainStatus != nil || t.terminalObserver.group != t.commandGroup()) {
 		t.terminalObserver.Dismiss()
 	}
+
 	// Keep the unit sentinel until the whole job has exited, because systemd may terminate the main process
 	// before it signals the sentinel and the other processes.
 	if t.unitObserver.Sentinel != nil && t.mainStatus != nil && len(t.liveProcesses(shutdown.Everyone)) == 0 {
 		t.unitObserver.Dismiss()
 	}
+
 	for _, o := range t.observers() {
 		if !o.wanted || o.Sentinel != nil || t.mainStatus != nil {
 			continue
 		}
+
 		options := sentinel.Options{Group: sentinel.OwnSession, Env: t.env}
 		if o == &t.terminalObserver {
 			options.Group, options.ForkName = t.commandGroup(), processName
@@ -53,6 +56,7 @@ func (t *processTree) maintainSentinels() {
 				options.ForkName = "sentinel"
 			}
 		}
+
 		var err error
 		o.Sentinel, err = sentinel.Start(options)
 		o.wanted, o.group = err == nil, options.Group

@@ -20,6 +20,7 @@ type slots struct {
 // and reports whether all their jobs are known to have exited.
 func serveSlots(first Request, further <-chan Request) (allJobsEnded bool) {
 	SetSubreaper(false) // if a subreaper is killed, the owner must adopt its job in order to terminate it
+
 	var all slots
 	// This goroutine is initialising packages, so it is locked to its thread. On a busy machine each wakeup
 	// may make Go start a thread, which is fatal at the process limit. Another goroutine therefore does the
@@ -47,6 +48,7 @@ func (ss *slots) serve(link *Link) {
 	report, finish := newReporter(link)
 	s := NewSupervisor(requests, report, nil)
 	s.inSlot = true
+
 	closed := false
 	for r := range requests {
 		switch {
@@ -61,9 +63,11 @@ func (ss *slots) serve(link *Link) {
 			finish()
 		}
 	}
+
 	if s.subreaperKilled && !closed {
 		ss.jobMayBeRunning.Store(true)
 	}
+
 	s.Close()
 	finish()
 	_ = link.Close()

@@ -155,6 +155,7 @@ func (ss *sharedState) start() {
 			rawSyscallNoError(syscall.SYS_WAIT4, first, 0, syscall.WALL, 0)
 		}
 	}
+
 	rawSyscallNoError(syscall.SYS_WRITE, ss.eventFD, uintptr(unsafe.Pointer(e)), unsafe.Sizeof(*e), 0)
 }
 
@@ -199,6 +200,7 @@ func (ss *sharedState) reap() {
 	if e.mainPID == 0 || e.childless {
 		return
 	}
+
 	for e.statusChanged = false; ; {
 		pid, errno := rawSyscall(syscall.SYS_WAIT4, ^uintptr(0), uintptr(unsafe.Pointer(&ss.status)), syscall.WNOHANG|syscall.WUNTRACED|syscall.WALL, 0)
 		if errno != 0 || pid == 0 {
@@ -209,6 +211,7 @@ func (ss *sharedState) reap() {
 			e.statusChanged, e.status = true, ss.status
 		}
 	}
+
 	if e.statusChanged || e.childless {
 		rawSyscallNoError(syscall.SYS_WRITE, ss.eventFD, uintptr(unsafe.Pointer(e)), unsafe.Sizeof(*e), 0)
 	}

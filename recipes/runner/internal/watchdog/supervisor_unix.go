@@ -67,11 +67,13 @@ func (s *Supervisor) Run(job Job, lease shutdown.Lease) {
 		<-s.outerShutdown
 	}
 	s.sigtermSeenAt = 0
+
 	f := &processTree{roots: s.roots, env: job.Env, terminalObserver: observer{wanted: job.Observed}, ownerGroup: job.OwnerGroup}
 	if len(job.Files) > 3 {
 		f.terminalModes = saveModes(job.Files[3])
 	}
 	defer f.killSentinels()
+
 	startReport := s.start(job, f)
 	if s.subreaperKilled {
 		return
@@ -256,14 +258,17 @@ func (s *Supervisor) jobGetsSigtermToo(f *processTree, lease shutdown.Lease) boo
 	if lease.Kill > 0 {
 		end = min(end, lease.Kill)
 	}
+
 	for s.sigtermSeenAt == 0 || began-s.sigtermSeenAt > leasetime.DuplicateSignalWindow {
 		if f.unitObserver.Sentinel == nil || Now() >= end {
 			return false
 		}
+
 		// On a busy machine the signal may still be pending, so make the sentinel exit and check its status.
 		if Now() >= began+unitStopDelay {
 			f.unitObserver.Dismiss()
 		}
+
 		time.Sleep(time.Millisecond)
 		f.reap()
 		s.reportSignals(f)
@@ -292,6 +297,7 @@ func (s *Supervisor) reportChanges(f *processTree, m *shutdown.Machine) {
 	if f.mainStatus == nil || f.awaitsSentinel() || m.HasMainExited() {
 		return
 	}
+
 	var killedBy syscall.Signal
 	if f.mainStatus.Signaled() {
 		killedBy = f.mainStatus.Signal()
@@ -316,6 +322,7 @@ func (s *Supervisor) performStep(f *processTree, step shutdown.Step) {
 		}
 		s.report(r)
 	}
+
 	for _, send := range step.Sends {
 		if denied := f.signal(send); len(denied) > 0 {
 			s.report(Report{Kind: SignalDenied, Names: denied})

@@ -19,6 +19,7 @@ func unreportedGroups(requested time.Time) (groups []int) {
 	for _, p := range all {
 		groupOf[p.Proc.P_pid] = p.Eproc.Pgid
 	}
+
 	session, _ := unix.Getsid(0) // cannot fail for the calling process
 	fits := map[int32]bool{}
 	for _, p := range all {
@@ -30,6 +31,7 @@ func unreportedGroups(requested time.Time) (groups []int) {
 		othersFit, hasOthers := fits[p.Eproc.Pgid]
 		fits[p.Eproc.Pgid] = young && orphaned && (othersFit || !hasOthers)
 	}
+
 	for group, ok := range fits {
 		if ok {
 			groups = append(groups, int(group))

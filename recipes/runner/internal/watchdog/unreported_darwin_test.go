@@ -28,6 +28,7 @@ func startSleeper(t *testing.T, script string) int {
 	}
 	require.NoError(t, err, "starting the script")
 	t.Cleanup(func() { _ = syscall.Kill(-sh.Process.Pid, syscall.SIGKILL) })
+
 	var pid int
 	_, err = fmt.Fscan(out, &pid)
 	require.NoError(t, err, "Fscan")
@@ -51,6 +52,7 @@ func TestOrphanedJobIsTerminatedEvenIfItsPIDIsUnknown(t *testing.T) {
 		require.NoError(t, err, "running the test in a new session: %v", string(out))
 		return
 	}
+
 	const orphan = `sleep 1000 & echo $!`
 	older := startSleeper(t, orphan)
 	requested := time.Now().Add(20 * time.Millisecond) // the macOS emulation reports start times with a resolution of 10 ms
