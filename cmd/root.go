@@ -159,6 +159,10 @@ func Tree() *cobra.Command {
 	return newRoot(&a)
 }
 
+// NewRoot builds the command tree for an invocation of a. Tests pass it to [cli.New] to run commands in their own
+// process.
+func NewRoot(a *cli.App) *cobra.Command { return newRoot(a) }
+
 // Synopsis returns the usage line of cmd, which must come from [Tree].
 func Synopsis(cmd *cobra.Command) string { return synopsis(cmd) }
 

@@ -48,7 +48,7 @@ if [ "$selection" = sample ]; then
   mapfile -t packages < <(cut -d' ' -f1 <<<"$tests" | sort -u)
   single=(-p 2 -parallel 2 -run "^($(cut -d' ' -f2 <<<"$tests" | paste -sd'|' -))\$" "${packages[@]}")
 else
-  commands+=(./cmd ./cmd/{cluster,cluster/internal/control,internal/e2e,repl,work})
+  commands+=(./cmd ./cmd/{cluster,cluster/internal/control,internal/e2e,internal/e2e/safeguards,repl,work})
   libraries+=(./recipes/... ./ops/... ./scripts/examples)
   single=(-run '^TestScript$' ./cmd/{admin,browse}) # their other tests run on embedded servers
 fi

@@ -1,2 +1,2 @@
-// Package e2e contains the tests that run zooctl as a process and span several command groups.
+// Package e2e contains the tests that span several command groups. Most of them run zooctl as a process.
 package e2e

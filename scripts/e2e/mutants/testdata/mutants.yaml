@@ -228,7 +228,7 @@
   file: cmd/internal/data/mutation/remove_delete.go
   old: 'if n > 0 || r.deletedBelow[root] {'
   new: 'if err == nil || n > 0 || r.deletedBelow[root] {'
-  package: ./cmd
+  package: ./cmd/internal/e2e/safeguards
   test: TestUndoAfterLostRaceKeepsTheWinnersDeletion
 
 - promise: The loser of a race for a literal path fails.
@@ -242,14 +242,14 @@
   file: cmd/internal/data/mutation/remove_batch.go
   old: len(r.roots) < 2 ||
   new: true ||
-  package: ./cmd
+  package: ./cmd/internal/e2e/safeguards
   test: TestRemovalOfManyMatchesSharesTransactionsAndCountsNoSubtree
 
 - promise: A move never loses a concurrent write.
   file: ops/backup/move.go
   old: ops.DeleteOp(e.Path, e.Stat.Version)
   new: ops.DeleteOp(e.Path, ops.Any)
-  package: ./cmd
+  package: ./cmd/internal/e2e/safeguards
   test: TestCommandsKeepChangeMadeJustBeforeTheirWrite/mv
 
 - promise: A nested command cannot escape a read-only context by connecting above its chroot.
@@ -263,28 +263,28 @@
   file: ops/journal/undo.go
   old: s.desired.Data, s.current.stat.Version
   new: s.desired.Data, ops.Any
-  package: ./cmd
+  package: ./cmd/internal/e2e/safeguards
   test: TestCommandsKeepChangeMadeJustBeforeTheirWrite/undo
 
 - promise: A value that set overwrites is saved for undo, even if it was written concurrently.
   file: cmd/internal/data/mutation/txn.go
   old: send(ctx, conn, pinned)
   new: send(ctx, conn, t.writes[:len(pinned)])
-  package: ./cmd
+  package: ./cmd/internal/e2e/safeguards
   test: TestCommandsKeepChangeMadeJustBeforeTheirWrite/set
 
 - promise: The undo of a move honours the safeguards of the source context.
   file: cmd/internal/data/mutation/undo.go
   old: 'sourceGate: source, write'
   new: write
-  package: ./cmd
+  package: ./cmd/internal/e2e/safeguards
   test: TestUndoOfMoveNeedsConfirmationIfEitherContextIsProtected
 
 - promise: Enter alone does not confirm a change.
   file: cmd/cli/confirm.go
   old: 'case "y", "yes":'
   new: 'case "y", "yes", "":'
-  package: ./cmd
+  package: ./cmd/internal/e2e/safeguards
   test: TestRiskyCommandsAskOnceAndWriteOnlyAfterYes
 
 - promise: A bare undo asks before it reverts a command other than the terminal's latest write.
@@ -298,7 +298,7 @@
   file: cmd/internal/data/mutation/undo.go
   old: opts.DryRun = dryRun
   new: opts.DryRun = dryRun && err != nil
-  package: ./cmd
+  package: ./cmd/internal/e2e/safeguards
   test: TestDryRunChangesNeitherZnodesNorLocalState
 
 - promise: After a failed cluster env, cluster down does not delete the stopped cluster instead of the one in use.
@@ -319,7 +319,7 @@
   file: cmd/znode/apply.go
   old: 'Out: a.Err, Err'
   new: 'Out: a.Out, Err'
-  package: ./cmd
+  package: ./cmd/internal/e2e/safeguards
   test: TestRiskyCommandsAskOnceAndWriteOnlyAfterYes
 
 - promise: A status line on a paused terminal does not keep a waiter from running its job.
@@ -368,7 +368,7 @@
   file: cmd/internal/data/mutation/save.go
   old: g.Warn(
   new: g.Notice(
-  package: ./cmd
+  package: ./cmd/internal/e2e/safeguards
   test: TestQuietFlagDoesNotHideThatJournalIsUnwritable
 
 - promise: The --quiet flag does not hide that a copy has opened a restricted znode.

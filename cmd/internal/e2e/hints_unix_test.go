@@ -1,6 +1,6 @@
 //go:build unix
 
-package cmd
+package e2e_test
 
 import (
 	"context"
@@ -11,7 +11,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
@@ -44,9 +46,9 @@ func (w *hookedWriter) Write(line []byte) (int, error) {
 
 // runWithOutputHook runs zooctl in this process and returns its combined output. onWrite may be nil.
 func runWithOutputHook(ctx context.Context, t *testing.T, onWrite func(line string), words ...string) string {
-	env := inProcessEnv(t.TempDir())
+	env := cmdtest.InProcessEnv(t.TempDir())
 	out := &hookedWriter{onWrite: onWrite}
-	a := cli.New(strings.NewReader(""), out, out, func(name string) string { return env[name] }, newRoot)
+	a := cli.New(strings.NewReader(""), out, out, func(name string) string { return env[name] }, cmd.NewRoot)
 	a.Run(ctx, words)
 	a.Shell.Close()
 	return string(out.text)

@@ -1,6 +1,6 @@
 //go:build linux || darwin
 
-package cmd
+package safeguards_test
 
 import (
 	"encoding/json"
@@ -20,8 +20,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
@@ -74,9 +76,9 @@ func TestEveryFileArgumentIsClassifiedAsInputOrOutput(t *testing.T) {
 		}
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) { check(spec.KindOf(f), "--"+f.Name) })
 	}
-	root := Tree()
+	root := cmd.Tree()
 	checkCommand(root) // the root command holds the global flags
-	forEachCommand(root, checkCommand)
+	cmdtest.ForEachCommand(root, checkCommand)
 	assert.Empty(t, unused, "unused entries in outputFiles and inputFiles")
 }
 
@@ -133,7 +135,7 @@ func TestEmptyListsAreNeverPrintedAsJSONNull(t *testing.T) {
 	null, emptyLists := regexp.MustCompile(`(?m)^null$|[a-z]s":null`), 0
 	blocking := []string{"bench", "browse", "edit"} // these commands are skipped, because they wait for input or run for a long time
 	var skipped []string
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
 		declared, name := spec.Of(c), cli.CommandName(c)
 		least, _ := declared.ArgRange()
 		mayWait := c.Flags().Lookup("wait") != nil || strings.Contains(name, "watch")

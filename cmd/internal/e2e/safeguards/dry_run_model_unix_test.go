@@ -1,6 +1,6 @@
 //go:build linux || darwin
 
-package cmd
+package safeguards_test
 
 import (
 	"cmp"
@@ -19,6 +19,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/cmd"
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -63,7 +65,7 @@ var dryRunCases = []dryRunCase{
 
 func TestEveryDryRunFlagHasTestCase(t *testing.T) {
 	t.Parallel()
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
 		runs := func(line dryRunCase) bool {
 			found, _, err := c.Root().Find(strings.Fields(line.text))
 			return err == nil && found == c

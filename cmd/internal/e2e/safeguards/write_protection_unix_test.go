@@ -1,6 +1,6 @@
 //go:build linux || darwin
 
-package cmd
+package safeguards_test
 
 import (
 	"fmt"
@@ -17,8 +17,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -68,7 +70,7 @@ func TestCommandsThatChangeZnodesAskFirstAndCanBeUndone(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	unused := maps.Clone(mutatingArgs)
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
 		name, usesPipeline := cli.CommandName(c), spec.Has(c, spec.UsesMutationPipeline)
 		delete(unused, name)
 		writesZnodes := c.GroupID == cli.GroupZnode && spec.Of(c).Access >= spec.AccessMayWrite
@@ -122,7 +124,7 @@ func TestSafeguardsRejectUnattendedWrites(t *testing.T) {
 	o.requireTree(before, "the rejected commands")
 
 	// The session is the second defence, in case a command omits its own check.
-	a := cli.New(cli.NoInput, &dialog{}, &dialog{}, func(name string) string { return o.env()[name] }, newRoot)
+	a := cmdtest.NewApp(o.env(), &dialog{}, &dialog{})
 	cfg, err := a.InContext("read-only").DialConfig(t.Context(), 0)
 	require.NoError(t, err)
 	assert.True(t, cfg.ReadOnly, "ReadOnly in the session settings of a read-only context")
@@ -134,10 +136,10 @@ func TestZnodeCommandsDoNotBypassReadOnlyCheck(t *testing.T) {
 	t.Parallel()
 	writes := strings.Fields("Create Set SetUnchanged Update Delete DeleteUnchanged Remove Multi Commit SetACL SetQuota RemoveQuota " +
 		"Apply Import Change AtOnce DeleteSource Undo UndoWith")
-	files, _ := filepath.Glob("znode/*.go")
-	more, _ := filepath.Glob("browse/*.go")
+	files, _ := filepath.Glob("../../../znode/*.go")
+	more, _ := filepath.Glob("../../../browse/*.go")
 	guarded := make(map[string]bool) // source files that may write directly, because App.Begin enforces write protection for them
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
 		file := "znode/" + strings.ReplaceAll(cli.CommandName(c), " ", "_") + ".go"
 		guarded[file] = spec.Of(c).Access == spec.AccessWrite && !spec.Has(c, spec.UsesMutationPipeline)
 	})

@@ -1,6 +1,6 @@
 //go:build linux || darwin
 
-package cmd
+package safeguards_test
 
 import (
 	"context"
@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
@@ -68,7 +68,7 @@ func (m *mover) runWithHook(onTrace func(trace string, stop func())) (status int
 	defer stop()
 	d := &dialog{onOutput: func(line string) { onTrace(line, stop) }}
 	env := m.env()
-	a := cli.New(cli.NoInput, d, d, func(name string) string { return env[name] }, newRoot)
+	a := cmdtest.NewApp(env, d, d)
 	defer a.Shell.Close()
 	status = a.Run(ctx, strings.Fields("mv "+m.from+" "+strings.Replace(m.to, "~", m.home, 1)+" --trace"+smallRequests))
 	d.mu.Lock()

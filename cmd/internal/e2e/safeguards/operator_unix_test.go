@@ -1,6 +1,6 @@
 //go:build linux || darwin
 
-package cmd
+package safeguards_test
 
 import (
 	"bytes"
@@ -19,7 +19,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -126,7 +126,7 @@ func (o *operator) run(line string, d *dialog) int {
 		return o.runProcess(line, d)
 	}
 	env := o.env()
-	a := cli.New(cli.NoInput, io.MultiWriter(d, &d.stdout), d, func(name string) string { return env[name] }, newRoot)
+	a := cmdtest.NewApp(env, io.MultiWriter(d, &d.stdout), d)
 	defer a.Shell.Close()
 	a.Shell.Interactive = d.atPrompt
 	if d.answer != "" {
@@ -145,7 +145,7 @@ func (o *operator) run(line string, d *dialog) int {
 
 // env returns the environment variables with which the test runs zooctl.
 func (o *operator) env() map[string]string {
-	env := inProcessEnv(o.home)
+	env := cmdtest.InProcessEnv(o.home)
 	env["ZOOCTL_CONTEXT"] = "one"
 	return env
 }

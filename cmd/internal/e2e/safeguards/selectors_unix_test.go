@@ -1,6 +1,6 @@
 //go:build linux || darwin
 
-package cmd
+package safeguards_test
 
 import (
 	"maps"
@@ -13,7 +13,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
@@ -81,7 +83,7 @@ func TestCommandsWarnIfZnodeOrACLPatternMatchesNothing(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	noMatchWarning := regexp.MustCompile(`(?m)^zooctl: .*(matches no|cannot match anything|s nothing for|no entry of).*$`)
 	unusedCases, unusedExemptions := maps.Clone(selectorCases), maps.Clone(exemptSelectors)
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
 		name := cli.CommandName(c)
 		var keys []string
 		if selectorWords.MatchString(c.Use) && !strings.Contains(c.Use, "--") {
@@ -206,7 +208,7 @@ func TestACLEntriesRejectPlaintextPasswordInPlaceOfHash(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	takesEntry := regexp.MustCompile(`ENTRY|OLD=NEW`)
 	unused := maps.Clone(aclEntryCases)
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
 		check := func(key, usage string) {
 			if takesEntry.MatchString(usage) {
 				delete(unused, key)

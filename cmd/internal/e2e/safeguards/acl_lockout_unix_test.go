@@ -1,6 +1,6 @@
 //go:build linux || darwin
 
-package cmd
+package safeguards_test
 
 import (
 	"maps"
@@ -10,8 +10,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/assert"
 
+	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
@@ -52,7 +54,7 @@ func TestCommandsWarnBeforeRemovingOwnAdminPermission(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	unused := maps.Clone(lockouts)
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
 		name := cli.CommandName(c)
 		if spec.Has(c, spec.UsesMutationPipeline) {
 			assert.Contains(t, lockouts, name, "every command that uses the mutation pipeline needs an entry in lockouts")

@@ -1,6 +1,6 @@
 //go:build linux || darwin
 
-package cmd
+package safeguards_test
 
 import (
 	"maps"
@@ -12,8 +12,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -76,7 +78,7 @@ var existingPathCases = map[string]existingPathCase{
 func forEachExistingPathCase(t *testing.T, try func(o *operator, line string, tc existingPathCase)) {
 	servers := clustertest.Start(t, 1)
 	unused := maps.Clone(existingPathCases)
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
 		declared, name := spec.Of(c), cli.CommandName(c)
 		tc, listed := existingPathCases[name]
 		needsEntry := declared.Access == spec.AccessWrite && declared.KindAt(0) == spec.Znode && !spec.Has(c, spec.CreatesNothing)

@@ -1,4 +1,4 @@
-package cmd
+package e2e_test
 
 import (
 	"crypto/rand"
@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/proxy"
 	"github.com/zooctl/zooctl/internal/proxy/fault"
@@ -31,7 +32,7 @@ import (
 // expectLine runs a command line, checks its exit code, and returns its output.
 func expectLine(t *testing.T, env map[string]string, want int, words ...string) string {
 	t.Helper()
-	status, output := runLine(t, env, words...)
+	status, output := cmdtest.RunInProcess(t, env, words...)
 	assert.Equal(t, want, status, "exit code of %q, which printed:\n%s", words, output)
 	return output
 }
@@ -49,7 +50,7 @@ func changeRecords(t *testing.T, records *dnstest.Records, addr string) {
 func TestCommandsAcceptSRVAddress(t *testing.T) {
 	server := clustertest.Start(t, 1)
 	records := dnstest.InstallRecords(t, server)
-	env := inProcessEnv(t.TempDir())
+	env := cmdtest.InProcessEnv(t.TempDir())
 	root := "/" + rand.Text()
 	address, host := records.Address, records.Server(server)
 	expectLine(t, env, 0, "-z", address, "create", "-p", root+"/a", "hello")
@@ -82,12 +83,12 @@ func TestCommandsUseEverySRVRecord(t *testing.T) {
 	server := clustertest.Start(t, 1)
 	down := fmt.Sprint("127.0.0.1:", must.Get(testport.Reserve())(t))
 	records := dnstest.InstallRecords(t, down, server)
-	env := inProcessEnv(t.TempDir())
+	env := cmdtest.InProcessEnv(t.TempDir())
 	env["ZOOCTL_SERVERS"] = records.Address
 	expectLine(t, env, 0, "ls", "/")
 
 	for _, line := range []string{"admin srvr", "health"} {
-		_, output := runLine(t, env, strings.Fields(line)...)
+		_, output := cmdtest.RunInProcess(t, env, strings.Fields(line)...)
 		assert.Contains(t, output, records.Server(server), "output of %q", line)
 		assert.Contains(t, output, records.Server(down), "output of %q", line)
 	}
@@ -96,12 +97,12 @@ func TestCommandsUseEverySRVRecord(t *testing.T) {
 func TestProxyListensOnOneAddressForEachSRVRecord(t *testing.T) {
 	server := clustertest.Start(t, 1)
 	records := dnstest.InstallRecords(t, server, wiretest.NewProxy(t, server).Addr)
-	env := inProcessEnv(t.TempDir())
+	env := cmdtest.InProcessEnv(t.TempDir())
 	env["ZOOCTL_SERVERS"] = records.Address
 
 	// A port that is in use makes the proxy exit after it has accepted the list.
 	busy := wiretest.NewProxy(t, server).Addr
-	_, output := runLine(t, env, "proxy", "--listen", "0,"+busy)
+	_, output := cmdtest.RunInProcess(t, env, "proxy", "--listen", "0,"+busy)
 	assert.Contains(t, output, busy+": the port is in use", "output with two addresses")
 
 	output = expectLine(t, env, exit.Usage, "proxy", "--listen", "0,0,0")
@@ -110,7 +111,7 @@ func TestProxyListensOnOneAddressForEachSRVRecord(t *testing.T) {
 
 func TestCommandsReportMissingSRVRecords(t *testing.T) {
 	records := dnstest.InstallRecords(t)
-	env := inProcessEnv(t.TempDir())
+	env := cmdtest.InProcessEnv(t.TempDir())
 	delete(env, "ZOOCTL_CONNECT_TIMEOUT") // it would make the commands wait for the records
 	env["ZOOCTL_SERVERS"] = records.Address
 
@@ -122,7 +123,7 @@ func TestCommandsReportMissingSRVRecords(t *testing.T) {
 
 func TestSeedAcceptsSRVAddressWithoutPath(t *testing.T) {
 	records := dnstest.InstallRecords(t)
-	env := inProcessEnv(t.TempDir())
+	env := cmdtest.InProcessEnv(t.TempDir())
 	delete(env, "ZOOCTL_CONNECT_TIMEOUT") // it would make the command wait for the records
 
 	// The failed lookup shows that the argument is read as servers, and no cluster has to start.
@@ -134,7 +135,7 @@ func TestSRVNameIdentifiesTheEnsembleAfterItsRecordsChange(t *testing.T) {
 	server := clustertest.Start(t, 1)
 	old := wiretest.NewProxy(t, server)
 	records := dnstest.InstallRecords(t, old.Addr)
-	env := inProcessEnv(t.TempDir())
+	env := cmdtest.InProcessEnv(t.TempDir())
 	root := "/" + rand.Text()
 	mirror := filepath.Join(t.TempDir(), "mirror")
 
