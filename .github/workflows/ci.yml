@@ -22,8 +22,8 @@ jobs:
           - { name: Lint and tests, cache: tests, targets: lint test test-slow test-timed }
           - { name: Race detector, cache: race, targets: race }
           - { name: Apache ZooKeeper, cache: apache, targets: apache-sample }
-          - { name: Compatibility, cache: compat, targets: compat fixtures suites }
-          - { name: Jobs and networks, cache: jobs, targets: wrappers everyday fleet stalls }
+          - { name: Compatibility, cache: compat, targets: compat fixtures test-client-suites }
+          - { name: Jobs and networks, cache: jobs, targets: wrappers test-default-flags fleet stalls }
           - { name: Packages and platforms, cache: platforms, targets: cross packages macos windows }
     runs-on: ubuntu-24.04
     timeout-minutes: 90

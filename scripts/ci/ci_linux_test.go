@@ -55,7 +55,9 @@ func TestEveryRunPatternInCIAndDocsMatchesAnExistingTest(t *testing.T) {
 			}
 		}
 	}
-	for _, file := range []string{"Makefile", "scripts/ci/apache.sh", "scripts/bench/README.md", "CONTRIBUTING.md", "docs/development/testing.md"} {
+	for _, file := range []string{
+		"Makefile", "scripts/ci/ci.mk", "scripts/ci/apache.sh", "scripts/bench/README.md", "CONTRIBUTING.md", "docs/development/testing.md",
+	} {
 		check(file, `run[ =]'?\^?(Test[\w(|)$]+)`, "")
 	}
 	for _, file := range []string{"scripts/platforms/macos.txt", "scripts/platforms/windows.txt"} {

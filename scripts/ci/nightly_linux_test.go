@@ -114,11 +114,12 @@ func TestManualListsTheNightlyGroups(t *testing.T) {
 }
 
 func TestNightlyTargetsExistAndBelongToOneGroup(t *testing.T) {
-	rules := findAll(t, root+"Makefile", `(?m)^([a-z][a-z0-9.%-]*):`)
+	const ruleName = `(?m)^([a-z][a-z0-9.%-]*):`
+	rules := append(findAll(t, root+"Makefile", ruleName), findAll(t, "ci.mk", ruleName)...)
 	seen := map[string]bool{}
 	for _, target := range nightlyTargets(t) {
 		builds := func(rule string) bool { return must.Get(filepath.Match(strings.ReplaceAll(rule, "%", "*"), target))(t) }
-		assert.True(t, slices.ContainsFunc(rules, builds), "whether the Makefile has a rule for %s", target)
+		assert.True(t, slices.ContainsFunc(rules, builds), "whether the Makefile or ci.mk has a rule for %s", target)
 		assert.False(t, seen[target], "whether an earlier group also has %s", target)
 		seen[target] = true
 	}

@@ -13,8 +13,8 @@ cd "$(dirname "$0")/../.." || exit
 # take at most 45 minutes on two cores with a warm cache. Each group needs a target that records its tests with
 # scripts/ci/gotest, because count.sh fails if no test has passed.
 nightly_groups='
-tiers        test-timed aged test test-slow
-scripts      test-shell keeper histories
+tiers        test-timed test-old-ensemble test test-slow
+scripts      test-shell test-clickhouse histories
 apache       apache-3.10
 apache-older apache-3.8 apache-3.9
 apache-slow  apache-slow
@@ -24,7 +24,7 @@ macos        macos
 windows      windows
 guests       systemd images
 hosts        hosts
-builds       stranger reproduce compat-fixtures
+builds       test-readme reproduce compat-fixtures
 mutants      mutants
 compat-1     compat-all-1
 compat-2     compat-all-2
@@ -70,8 +70,8 @@ each_change() {
   # These targets need little CPU time.
   (
     niceness=10 part packages &
-    part everyday &
-    part suites &
+    part test-default-flags &
+    part test-client-suites &
     part stalls &
     part wrappers
     wait

@@ -63,7 +63,7 @@ func TestAllTxtarScriptsPassLintChecks(t *testing.T) {
 	}
 }
 
-// 'make keeper' and 'make compat' run the scripts of all packages together, and identify them by name.
+// 'make test-clickhouse' and 'make compat' run the scripts of all packages together, and identify them by name.
 func TestScriptNamesAreUniqueAcrossPackages(t *testing.T) {
 	seen := map[string]string{}
 	for _, dir := range []string{"cmd", "cmd/*"} {

@@ -129,10 +129,12 @@ func PythonWithYAML(t testing.TB) string {
 }
 
 // Target skips the test unless it is run by the given Makefile target. Each target sets an environment
-// variable: 'make compat' sets ZOOCTL_TEST_COMPAT=required, for example.
+// variable: 'make compat' sets ZOOCTL_TEST_COMPAT=required, and 'make test-default-flags' sets
+// ZOOCTL_TEST_DEFAULT_FLAGS=required.
 func Target(t testing.TB, target string) {
 	t.Helper()
-	if !required(target) {
+	feature := strings.ReplaceAll(strings.TrimPrefix(target, "test-"), "-", "_")
+	if !required(feature) {
 		t.Skipf("'make %s' runs it", target)
 	}
 }

@@ -52,8 +52,8 @@
 //
 // # Limits
 //
-//   - There is only one server, so there are no elections or lagging followers. 'make histories' and 'make
-//     everyday' cover those.
+//   - There is only one server, so there are no elections or lagging followers. 'make histories' and
+//     'make test-default-flags' cover those.
 //   - No subprocesses run, so the runner is not covered. Queue and pool workers call Go functions.
 //   - A transaction cannot compare a czxid. A client reads it one round trip before its write, and the
 //     operator never replaces a znode within that round trip. 'queue pop' relies on a watch instead, for at

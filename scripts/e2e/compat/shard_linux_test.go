@@ -74,7 +74,7 @@ func TestShardsCoverEveryInputExactlyOnce(t *testing.T) {
 		inputs = append(inputs, input{Name: "scripts/" + name}, input{Name: "help/" + name}, input{Name: "manual/" + name})
 	}
 
-	for _, file := range []string{"Makefile", "scripts/ci/schedule.sh"} {
+	for _, file := range []string{"scripts/ci/ci.mk", "scripts/ci/schedule.sh"} {
 		shards := shardsIn(t, file)
 		sizes := map[shard]int{}
 		for _, in := range inputs {

@@ -52,7 +52,7 @@ func (w *workload) startSingleJobs(seconds int) {
 }
 
 func TestJobsRunExactlyOnceOnHealthyEnsemble(t *testing.T) {
-	testkind.Target(t, "everyday")
+	testkind.Target(t, "test-default-flags")
 	_, servers := clustertest.Cluster(t, 3)
 	w := newWorkload(t, servers)
 	w.startSingleJobs(20)
@@ -72,7 +72,7 @@ func TestJobsRunExactlyOnceOnHealthyEnsemble(t *testing.T) {
 }
 
 func TestJobsRunExactlyOnceDespiteServerFailures(t *testing.T) {
-	testkind.Target(t, "everyday")
+	testkind.Target(t, "test-default-flags")
 	cluster, servers := clustertest.Cluster(t, 3)
 	w := newWorkload(t, servers)
 	w.startSingleJobs(75)

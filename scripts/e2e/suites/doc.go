@@ -6,9 +6,10 @@
 // an error, so that the table stays accurate. Failed tests are retried a few times, because some have races
 // of their own.
 //
-// 'make suites' runs them. Set ZOOCTL_TEST_SUITES=required where .cache/suites contains Python with the
-// packages in requirements.txt. With ZOOCTL_TEST_ENGINE=apache, and ZOOKEEPER_HOME set to a directory with a
-// distribution's jars, the suites run on Apache ZooKeeper and are checked against its column in the table.
+// 'make test-client-suites' runs them. Set ZOOCTL_TEST_CLIENT_SUITES=required where .cache/suites contains
+// Python with the packages in requirements.txt. With ZOOCTL_TEST_ENGINE=apache, and ZOOKEEPER_HOME set to a
+// directory with a distribution's jars, the suites run on Apache ZooKeeper and are checked against its column
+// in the table.
 //
 // The package also runs Telegraf's parsers on zooctl's output.
 //

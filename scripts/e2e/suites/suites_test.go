@@ -32,7 +32,7 @@ const maxRetries = 3
 // TestClientLibrarySuitesHaveOnlyKnownFailures runs the test suites of kazoo and go-zookeeper. They run in parallel,
 // because they mostly wait.
 func TestClientLibrarySuitesHaveOnlyKnownFailures(t *testing.T) {
-	testkind.Target(t, "suites")
+	testkind.Target(t, "test-client-suites")
 	table := expectations(t)
 	d := distributionFor(t)
 	for _, s := range []struct {

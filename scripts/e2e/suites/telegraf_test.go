@@ -20,7 +20,7 @@ const telegraf = "v1.37.2"
 // TestTelegrafParsesHealthOutput feeds the output of 'zooctl health' to Telegraf's Prometheus and Nagios parsers. One
 // of the two servers is down.
 func TestTelegrafParsesHealthOutput(t *testing.T) {
-	testkind.Target(t, "suites")
+	testkind.Target(t, "test-client-suites")
 	dir := t.TempDir()
 	copyFiles(t, "testdata", dir)
 	do := func(dir, input string, argv ...string) string {
