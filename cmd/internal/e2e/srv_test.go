@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/proxy"
-	"github.com/zooctl/zooctl/internal/proxy/fault"
+	injected "github.com/zooctl/zooctl/internal/proxy/fault"
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
 	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/internal/testutil/dnstest"
@@ -165,7 +165,7 @@ func TestMonitorAndProxyFollowSRVRecords(t *testing.T) {
 	defer m.Close()
 	require.Equal(t, records.Server(old.Addr), m.Sample(t.Context(), health.Detail{}).Servers[0].Address, "first sample")
 
-	cfg := proxy.Config{Servers: servers, Faults: fault.NewInjector(nil, 0), Observe: func(traffic.Event) {}, Problem: func(string) {}}
+	cfg := proxy.Config{Servers: servers, Faults: injected.NewInjector(nil, 0), Observe: func(traffic.Event) {}, Problem: func(string) {}}
 	require.NoError(t, cfg.AwaitServer(t.Context(), testwait.Timeout), "AwaitServer")
 	listeners := must.Get(proxy.Listen([]string{"127.0.0.1:0"}, cfg.Servers))(t)
 	defer proxy.Start(listeners, cfg).Close(0)

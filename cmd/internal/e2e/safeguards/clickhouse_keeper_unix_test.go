@@ -7,10 +7,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
-	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
@@ -38,13 +35,4 @@ func TestACLsThatClickHouseKeeperWouldAlterAreRejected(t *testing.T) {
 	o.mustRun("acl set /a world:anyone:ra digest:bob:@~/password")
 	o.mustRun("undo")
 	o.requireTree(before, "undo")
-}
-
-func TestClickHouseKeeperEmulatorIncrementsParentCversionOnSetData(t *testing.T) {
-	t.Parallel()
-	o := newKeeperOperator(t)
-	o.create("/one/a", "")
-	o.mustRun("set /a 1")
-	must.Get(o.other.Multi(t.Context(), []wire.MultiOp{ops.SetOp("/one/a", nil, ops.Any)}))(t)
-	assert.EqualValues(t, 3, must.Get(o.other.Stat(t.Context(), "/one"))(t).Cversion, "parent's cversion after one create and two sets")
 }

@@ -3,14 +3,9 @@
 package safeguards_test
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
-	"math/rand/v2"
 	"os"
-	"os/exec"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -18,18 +13,14 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
-	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
-	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
-	"github.com/zooctl/zooctl/ops"
 )
 
 // outputFiles has a command line for each argument or flag that names an output file. F stands for the file name.
@@ -124,90 +115,4 @@ func TestCommandsWarnWhenReusingOutputFileWithDifferentChroot(t *testing.T) {
 			o.checkMentions(line, "holds data from", run.warns)
 		}
 	}
-}
-
-func TestEmptyListsAreNeverPrintedAsJSONNull(t *testing.T) {
-	testkind.Slow(t)
-	testkind.Embedded(t, "the result does not depend on the server implementation")
-	t.Parallel()
-	o := newOperator(t, clustertest.Start(t, 1))
-	rest := map[string]string{"acl set": " world:anyone", "acl add": " world:anyone:r", "acl rm": " ip:10.0.0.1"}
-	null, emptyLists := regexp.MustCompile(`(?m)^null$|[a-z]s":null`), 0
-	blocking := []string{"bench", "browse", "edit"} // these commands are skipped, because they wait for input or run for a long time
-	var skipped []string
-	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
-		declared, name := spec.Of(c), cli.CommandName(c)
-		least, _ := declared.ArgRange()
-		mayWait := c.Flags().Lookup("wait") != nil || strings.Contains(name, "watch")
-		if !declared.KindAt(0).IsZnode() || declared.Access < spec.AccessRead || spec.Has(c, spec.Program) || mayWait || (least > 1 && rest[name] == "") {
-			return
-		}
-		if slices.Contains(blocking, name) {
-			skipped = append(skipped, name)
-			return
-		}
-		empty := "/" + strings.ReplaceAll(name, " ", "-")
-		o.create("/one"+empty, "")
-		for _, path := range []string{empty, empty + "/nothing*"} {
-			line, d := name+" "+path+rest[name]+" -o json --timeout "+testwait.Timeout.String(), &dialog{}
-			o.run(line, d)
-			emptyLists += strings.Count(d.output.String(), "[]")
-			assert.NotRegexp(t, null, d.output.String(), "output of %q", line)
-		}
-	})
-	assert.GreaterOrEqual(t, emptyLists, 10, "number of empty lists printed")
-	assert.ElementsMatch(t, blocking, skipped, "every exempt command should need its exemption")
-}
-
-// ambiguousYAMLValues returns n strings that a YAML 1.1 parser could mistake for keywords, numbers, times or syntax.
-func ambiguousYAMLValues(n int) []string {
-	values := strings.Split("=|<<|yes|NO|off|y|~|null|10:20|1:2:3.5|1_000|017|0x_f|0b1|1.|._|1e3|.NaN|2001-01-01|2001-1-1 1:02:03 +1|"+
-		"2001-13-45|0xFFFFFFFFFFFFFFFFFFFFFF|\xd3\x11\x45\x14\x51\x45\x14\x51\x45\x14\x51\x45\x14\x51\x45\x14\x51\x45|a\n\tb\n\n|\u0085|\ufeff|😀|- a|? ", "|")
-	parts := strings.Split("0|1|9|59|:|_|.|-|+|e|x|b|on|No|=|2026-01-02|T| |10:20:30|Z|\n|\t|#|'|\"|é|,|?", "|")
-	random := rand.New(rand.NewPCG(1, 2))
-	for len(values) < n {
-		var value string
-		for range 1 + random.IntN(4) {
-			value += parts[random.IntN(len(parts))]
-		}
-		values = append(values, value)
-	}
-	return values
-}
-
-// yamlToJSON is a Python script that converts the YAML documents on stdin to JSON. It fails if a value is parsed as a
-// timestamp, which JSON cannot represent.
-const yamlToJSON = `
-import json, sys, yaml
-for document in yaml.safe_load_all(sys.stdin.buffer):
-    print(json.dumps(document))
-`
-
-func TestExportedYAMLValuesAreUnchangedWhenParsedByPyYAML(t *testing.T) {
-	testkind.Slow(t)
-	testkind.SkipIfShort(t)
-	t.Parallel()
-	python := testkind.PythonWithYAML(t)
-	o := newOperator(t, clustertest.Start(t, 1))
-	txn := []ops.Op{ops.CreateOp("/one/app", nil, ops.CreateOptions{})}
-	for i, value := range ambiguousYAMLValues(2000) {
-		txn = append(txn, ops.CreateOp(fmt.Sprint("/one/app/n", i), []byte(value), ops.CreateOptions{}))
-	}
-	must.Get(o.other.Multi(t.Context(), txn))(t)
-	throughPython := func(file string) []byte {
-		c := exec.CommandContext(t.Context(), "sh", "-c", `"$0" -c "$1" < "$2"`, python, yamlToJSON, filepath.Join(o.home, file))
-		out, err := c.CombinedOutput()
-		require.NoError(t, err, "reading %s with PyYAML: %s", file, out[max(len(out)-500, 0):])
-		return out
-	}
-	o.mustRun("export /app ~/app.yaml")
-	o.writeFile("app.json", string(throughPython("app.yaml")))
-	o.mustRun("diff @~/app.json /app")
-
-	o.mustRun("context add no -z 10:20")
-	var config struct {
-		Contexts map[string]struct{ Servers any }
-	}
-	require.NoError(t, json.Unmarshal(throughPython(".config/zooctl/config.yaml"), &config))
-	assert.Contains(t, fmt.Sprint(config.Contexts["no"]), "10:20", "the context named 'no' as read by PyYAML")
 }

@@ -136,11 +136,12 @@ func TestZnodeCommandsDoNotBypassReadOnlyCheck(t *testing.T) {
 	t.Parallel()
 	writes := strings.Fields("Create Set SetUnchanged Update Delete DeleteUnchanged Remove Multi Commit SetACL SetQuota RemoveQuota " +
 		"Apply Import Change AtOnce DeleteSource Undo UndoWith")
-	files, _ := filepath.Glob("../../../znode/*.go")
-	more, _ := filepath.Glob("../../../browse/*.go")
+	const cmdDir = "../../../"
+	files, _ := filepath.Glob(cmdDir + "znode/*.go")
+	more, _ := filepath.Glob(cmdDir + "browse/*.go")
 	guarded := make(map[string]bool) // source files that may write directly, because App.Begin enforces write protection for them
 	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
-		file := "znode/" + strings.ReplaceAll(cli.CommandName(c), " ", "_") + ".go"
+		file := cmdDir + "znode/" + strings.ReplaceAll(cli.CommandName(c), " ", "_") + ".go"
 		guarded[file] = spec.Of(c).Access == spec.AccessWrite && !spec.Has(c, spec.UsesMutationPipeline)
 	})
 	calls := 0

@@ -1,0 +1,29 @@
+package faultproxy_test
+
+import (
+	"os"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
+)
+
+func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
+
+func TestClickHouseKeeperEmulatorIncrementsParentCversionOnSetData(t *testing.T) {
+	t.Parallel()
+	server := clustertest.Dial(t, clustertest.Start(t, 1)).Server()
+	conn := clustertest.Dial(t, faultproxy.New(t, server, faultproxy.Keeper(true)).Addr)
+	parent := must.Get(conn.Create(t.Context(), "/parent-", nil, ops.CreateOptions{Sequential: true}))(t)
+
+	child := must.Get(conn.Create(t.Context(), parent+"/a", nil, ops.CreateOptions{}))(t)
+	must.Get(conn.Set(t.Context(), child, []byte("1"), ops.Any))(t)
+	must.Get(conn.Multi(t.Context(), []wire.MultiOp{ops.SetOp(child, nil, ops.Any)}))(t)
+
+	assert.EqualValues(t, 3, must.Get(conn.Stat(t.Context(), parent))(t).Cversion, "parent's cversion after one create and two sets")
+}
