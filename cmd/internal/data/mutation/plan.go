@@ -43,58 +43,85 @@ type Plan struct {
 func (g *Gate) NewPlan(ctx context.Context, conn *ops.Conn, tree backup.Tree, opts backup.ImportOptions, report func(backup.Step)) (*Plan, error) {
 	p := &Plan{gate: g, conn: conn, bar: g.Progress("compared", 0)}
 	defer p.bar.Stop()
+
 	p.subject = cmp.Or(opts.Path, tree.Root())
 	p.draft = &journal.Draft{}
 	p.pathsWithNewACL = make(map[string]bool)
 	p.refresh = p.draft.Verify
-	opts.Memory = g.Imports
-	opts.OnMessage = g.Notice
-	if opts.MaxAdvance >= 0 {
-		opts.OnCounters = func(r backup.CounterReport) {
-			p.counterSteps += r.Steps
-			p.LostCounters.add(r)
-		}
-	}
-	opts.RefuseEmpty = true
-	opts.Progress = func(phase string, done int) {
-		if phase == "deleted" {
-			p.pruned = done
-		}
-		p.bar.Show(phase, done)
-	}
+
 	review := newPlanReview(ctx, conn, p.subject, tree.Root())
 	if len(opts.Ignore.Paths) > 0 {
 		review.matchTally.CheckReach(p.subject, tree.Root())
 	}
+
 	opts.Report = func(s backup.Step) {
 		review.checkStep(ctx, s)
 		p.recordStep(s)
-		if opensZnode(s) {
-			p.opened = append(p.opened, s.Path)
-		}
-		if report != nil && (s.Action == backup.Create || s.Action == backup.Change || s.Action == backup.Delete) {
-			p.bar.Stop() // from here on the output shows the progress
-			if s.Action == backup.Create && s.Path == p.subject {
-				for _, parent := range slices.Backward(missingParents(ctx, conn, s.Path)) {
-					report(backup.Step{Action: backup.Create, Path: parent})
-				}
-			}
-			report(s)
+		if report != nil {
+			p.reportStep(ctx, s, report)
 		}
 	}
-	var err error
-	if p.plan, err = backup.NewPlan(ctx, conn, tree, opts); err != nil {
+	if err := p.compare(ctx, tree, opts); err != nil {
 		return p, err
-	}
-	if opts.MapACL != nil && len(p.opened) > 0 {
-		if err := p.forgetOpenedByMapping(ctx, tree); err != nil {
-			return p, err
-		}
 	}
 
 	p.bar.Stop()
 	p.lockoutMessage = review.acls.lockoutMessage()
 	return p, g.reportReview(review, p.Unread() == nil)
+}
+
+// compare compares tree with the ensemble, and stores the result in p.plan. The callbacks that it adds to opts
+// stay in use during [Plan.Run].
+func (p *Plan) compare(ctx context.Context, tree backup.Tree, opts backup.ImportOptions) error {
+	opts.RefuseEmpty = true
+	opts.Memory = p.gate.Imports
+	opts.OnMessage = p.gate.Notice
+	opts.Progress = p.showProgress
+	if opts.MaxAdvance >= 0 {
+		opts.OnCounters = p.recordCounters
+	}
+
+	var err error
+	p.plan, err = backup.NewPlan(ctx, p.conn, tree, opts)
+	if err != nil {
+		return err
+	}
+
+	if opts.MapACL != nil && len(p.opened) > 0 {
+		return p.forgetOpenedByMapping(ctx, tree)
+	}
+	return nil
+}
+
+// showProgress updates the progress bar, and remembers how many znodes have been deleted.
+func (p *Plan) showProgress(phase string, done int) {
+	if phase == "deleted" {
+		p.pruned = done
+	}
+	p.bar.Show(phase, done)
+}
+
+func (p *Plan) recordCounters(r backup.CounterReport) {
+	p.counterSteps += r.Steps
+	p.LostCounters.add(r)
+}
+
+// reportStep passes s to report if s would write. The creation of the plan's root also creates its missing parents,
+// which have no steps of their own, so they are reported first.
+func (p *Plan) reportStep(ctx context.Context, s backup.Step, report func(backup.Step)) {
+	writes := s.Action == backup.Create || s.Action == backup.Change || s.Action == backup.Delete
+	if !writes {
+		return
+	}
+
+	p.bar.Stop() // from here on the output shows the progress
+
+	if s.Action == backup.Create && s.Path == p.subject {
+		for _, parent := range slices.Backward(missingParents(ctx, p.conn, s.Path)) {
+			report(backup.Step{Action: backup.Create, Path: parent})
+		}
+	}
+	report(s)
 }
 
 // Counts returns the number of znodes for each action. After Run, it counts only the deletions that
@@ -120,8 +147,12 @@ func (p *Plan) Advances() int { return p.plan.Advances() }
 // Unread returns an [ops.Failures] that lists the znodes that could not be read for comparison, or nil.
 func (p *Plan) Unread() error { return p.plan.Unread() }
 
-// recordStep records the undo data for one step of the plan.
+// recordStep records the undo data for one step of the plan, and whether the step opens a restricted znode.
 func (p *Plan) recordStep(s backup.Step) {
+	if opensZnode(s) {
+		p.opened = append(p.opened, s.Path)
+	}
+
 	switch s.Action {
 	case backup.Create:
 		p.draft.Add(journal.Change{Path: s.Path, New: stateOf(s.New)})
