@@ -89,10 +89,13 @@ func (cr *Credentials) tlsConfig(ctx context.Context, t *Target) (*ops.TLS, erro
 	return c, cr.openStore(ctx, t, "--tls-cert", t.settings.Cert, func(s keystore.Store, passwordFile string) error {
 		s.KeyName = t.settings.Key
 		c.CertificateFrom = rereadableStore(s, passwordFile)
-		s.Data = append(append(s.Data, '\n'), key...)
-		if key == nil {
-			s.Data = s.Data[:len(s.Data)-1]
+
+		// A separate key is PEM text, which must start on a new line even if the certificate file lacks a final
+		// newline. Without such a key, the store may be binary, and a newline would corrupt it.
+		if key != nil {
+			s.Data = append(append(s.Data, '\n'), key...)
 		}
+
 		cert, err := keystore.Key(s)
 		c.Certificate = &cert
 		return err
