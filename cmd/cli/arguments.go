@@ -67,11 +67,13 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 // rejectDashAsOutput rejects "-" as an output file or directory. The user would expect output on stdout and get none.
 func rejectDashAsOutput(cmd *cobra.Command, declared spec.Command, args []string) (err error) {
 	const reason = `this output cannot be written to stdout; use ./- for a file or directory named "-"`
+
 	if last := len(declared.Args) - 1; declared.Traits&spec.WritesLastArgument != 0 && last < len(args) {
 		if args[last] == "-" || (args[last] == "@-" && declared.KindAt(last) == spec.Location) {
 			return UsageErrorf(cmd, "%s: %s", args[last], reason)
 		}
 	}
+
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if spec.IsOutputFile(f) && f.Value.String() == "-" {
 			err = UsageErrorf(cmd, "--%s -: %s", f.Name, reason)
@@ -115,6 +117,7 @@ func (r *argumentResolver) chooseEnsemble(cmd *cobra.Command, byFlag Ensemble) e
 	if i < 0 {
 		return nil
 	}
+
 	on := r.ensembles[i]
 	switch name := on.Context; {
 	case spec.Of(cmd).Access == spec.AccessLocal, spec.Has(cmd, spec.ShellOnly):

@@ -59,6 +59,7 @@ func (a *App) WaitLeft(wait time.Duration) time.Duration {
 func (a *App) Await(cmd *cobra.Command, w WaitFlag, path, timeoutText string, f func(ctx context.Context, conn *ops.Conn, try bool) error) error {
 	reason := errtext.New(recipes.ErrWaitTimeout, "%s", timeoutText)
 	try := w.Time == 0 && cmd.Flags().Changed("wait")
+
 	connected := true
 	sessions := a.Keep(cmd.Context(), false)
 	sessions.FailAfterDataLoss = true
@@ -66,6 +67,7 @@ func (a *App) Await(cmd *cobra.Command, w WaitFlag, path, timeoutText string, f 
 		defer func() { connected = conn.Connected() }()
 		return TimeoutCause(ctx, f(ctx, conn, try))
 	})
+
 	switch {
 	case err == nil:
 		return nil

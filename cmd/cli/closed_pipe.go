@@ -24,6 +24,7 @@ func WhileRead(parent context.Context, out io.Writer) (ctx context.Context, stop
 	if !ok {
 		return ctx, func() { cancel(nil) }
 	}
+
 	var wg sync.WaitGroup
 	wg.Go(func() { // exits when ctx is done
 		for await.Sleep(ctx, pipePollInterval) {
@@ -32,6 +33,7 @@ func WhileRead(parent context.Context, out io.Writer) (ctx context.Context, stop
 			}
 		}
 	})
+
 	return ctx, func() {
 		cancel(nil)
 		wg.Wait()

@@ -156,10 +156,12 @@ func (a *App) addSlashToParents(ctx context.Context, cmd *cobra.Command, conn *o
 	if a.Shell.Getenv("ZOOCTL_COMPLETE_PARENTS") == "" || (!reads && len(names) != 1) {
 		return names
 	}
+
 	paths := make([]string, len(names))
 	for i, name := range names {
 		paths[i] = pathOf(name)
 	}
+
 	found, _ := conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true}) // on error, offer the plain names
 	for i, f := range found {
 		switch {
@@ -202,10 +204,12 @@ func (a *App) CompleteClusters(cmd *cobra.Command, args []string, word string) (
 	if len(args) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
+
 	all, err := localcluster.List(cmd.Context())
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveError
 	}
+
 	var names []string
 	for _, s := range all {
 		if strings.HasPrefix(s.Name, word) {
@@ -262,6 +266,7 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 // its other flags, the global flags, and --help. Within a group, flags that have a shorthand come first.
 func sortFlags(cmd *cobra.Command, list []shell.Suggestion) {
 	common, lookup, global := spec.CommonFlags(cmd), token.FlagsOf(cmd), token.LookupIn(cmd.Root().PersistentFlags())
+
 	ranks := make(map[string]int, len(list))
 	for _, s := range list {
 		f, rank := lookup(s.Text), len(common)
@@ -280,6 +285,7 @@ func sortFlags(cmd *cobra.Command, list []shell.Suggestion) {
 		}
 		ranks[s.Text] = rank
 	}
+
 	slices.SortStableFunc(list, func(x, y shell.Suggestion) int { return ranks[x.Text] - ranks[y.Text] })
 }
 
@@ -289,16 +295,19 @@ func (a App) parsePartial(done []string, partial string) (cmd *cobra.Command, fl
 	if !strings.HasPrefix(partial, "-") && !slices.ContainsFunc(done, func(word string) bool { return strings.HasPrefix(word, "-") }) {
 		return new(cobra.Command), "", nil // no flags to check, so avoid building another command tree
 	}
+
 	a.Line.Words = slices.Concat([]string{cobra.ShellCompRequestCmd}, done, []string{partial})
 	root := a.Shell.newRoot(&a)
 	read := guess.ExpandShortForm(a.parseLine(root, done), partial)
 	cmd, rest, _ := root.Find(read.ForCompletion()) // cannot fail, because the root command accepts any arguments
+
 	if flag, _, ok := strings.Cut(partial, "="); ok {
 		rest = append(rest, flag) // omit the incomplete value
 	}
 	if t := read.PartialValue(partial); t.HasValue {
 		flagPrefix = t.Name + "="
 	}
+
 	err = cmd.ParseFlags(rest)
 	if _, valueFollows := errors.AsType[*pflag.ValueRequiredError](err); valueFollows {
 		err = nil

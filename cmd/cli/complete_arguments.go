@@ -29,6 +29,7 @@ func (a *App) completeByKind(cmd *cobra.Command) {
 		kind := spec.Of(cmd).KindAt(len(args))
 		_, _, onDisk := a.DiskSide(word)
 		_, _, namesEnsemble := argument.CutEnsemble(word)
+
 		switch {
 		case spec.Has(cmd, spec.Program) && a.Line.parsed.HasDoubleDash():
 			return nil, cobra.ShellCompDirectiveDefault // the child command and its arguments
@@ -53,6 +54,7 @@ func (a *App) completeByKind(cmd *cobra.Command) {
 // completion command. partial is the word being completed.
 func (a *App) wordsToComplete(root *cobra.Command, partial string) []string {
 	a.completeByKind(root)
+
 	read := a.Line.parsed
 	flag := read.PartialValue(partial)
 	var complete cobra.CompletionFunc
@@ -62,6 +64,7 @@ func (a *App) wordsToComplete(root *cobra.Command, partial string) []string {
 	if complete == nil {
 		return append(read.ForCompletion(), partial)
 	}
+
 	// Complete the flag value as the argument of a temporary hidden command. Registering a flag completion
 	// function would leak: cobra keeps those for the life of the process, and every invocation creates new
 	// flags.
@@ -71,6 +74,7 @@ func (a *App) wordsToComplete(root *cobra.Command, partial string) []string {
 		return complete(values, nil, flag.Value)
 	}
 	root.AddCommand(values)
+
 	given := slices.DeleteFunc(slices.Clone(read.Tokens), func(t token.Token) bool { return t.Kind != token.Flag || t.LacksValue() })
 	return slices.Concat([]string{values.Use}, token.Join(given), []string{"--", ""})
 }
@@ -136,12 +140,14 @@ func (a *App) completeLocation(cmd *cobra.Command, word string) ([]string, cobra
 		if !ok || name == "" {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
+
 		paths, directive := a.InContext(name).completePath(cmd, path)
 		for i := range paths {
 			paths[i] = prefix + paths[i]
 		}
 		return paths, directive
 	}
+
 	local := strings.HasPrefix(word, "@") || strings.HasPrefix(word, "~")
 	switch {
 	case strings.HasPrefix(word, "/"), a.atPrompt() && !local:

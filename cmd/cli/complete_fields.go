@@ -71,6 +71,7 @@ func quoteIfNeeded(word string, fields []string) string {
 // fieldSuggestions formats those results of [sample.Values.Fields] that start with prefix.
 func fieldSuggestions(fields []string, prefix string, assigns bool) ([]string, cobra.ShellCompDirective) {
 	directive := cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveKeepOrder
+
 	var names, suggestions []string
 	for _, field := range fields {
 		name, jsonType, _ := strings.Cut(field, "\t")
@@ -106,6 +107,7 @@ func (a *App) valuesOfArguments() (on *App, values sample.Values) {
 	values.Encoding = line.Value("decode")
 
 	on = a
+
 	for _, t := range line.Tokens {
 		if t.Kind != token.Argument {
 			continue

@@ -22,6 +22,7 @@ func (a *App) Confirm(ctx context.Context, what string) error {
 		fmt.Fprintln(a.Err)
 		return context.Cause(ctx)
 	}
+
 	switch strings.ToLower(strings.TrimSpace(answer)) {
 	case "y", "yes":
 		return nil

@@ -43,6 +43,7 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 		if !isSessionLost(conn) {
 			return conn, nil
 		}
+
 		a.Shell.storeConn(key, nil)
 		_ = conn.Close() // the session is already lost, so an error does not matter
 		if !a.Shell.InShell {
@@ -62,6 +63,7 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 			}
 		}
 	})
+
 	// In a shell, each key press cancels the dial of a completion. That failure says nothing about the servers, so it
 	// is not recorded.
 	if err == nil || !errors.Is(ctx.Err(), context.Canceled) {

@@ -20,6 +20,7 @@ func (a *App) ContextOfFlags(cmd *cobra.Command) (config.Context, error) {
 	if err != nil {
 		return config.Context{}, UsageErrorf(cmd, "--servers %s: %v", a.Line.Ensemble.Servers, err)
 	}
+
 	c := config.Context{Servers: servers, Chroot: chroot, ReadOnly: flags.Changed("read-only") && a.readOnly}
 	if flags.Changed("session-timeout") {
 		c.SessionTimeout = config.Duration(a.sessionTimeout)
@@ -27,6 +28,7 @@ func (a *App) ContextOfFlags(cmd *cobra.Command) (config.Context, error) {
 	if flags.Changed("connect-timeout") {
 		c.ConnectTimeout = config.Duration(a.connectTimeout)
 	}
+
 	err = explicitConnectionFlags(flags).StoreIn(&c)
 	return c, err
 }

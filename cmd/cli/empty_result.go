@@ -41,11 +41,13 @@ func (a *App) explainEmptyResult(err error) {
 	if a.Line.result != emptyResult || !forPeople || (err != nil && status != exit.No) {
 		return
 	}
+
 	cmd := a.Line.cmd
 	declared := spec.Of(cmd)
 	if declared.IfEmpty == "" && declared.Access == spec.AccessWrite {
 		return
 	}
+
 	path := ""
 	if args := cmd.Flags().Args(); declared.KindAt(0).IsZnode() && len(args) <= 1 {
 		path = a.Paths(args)[0]

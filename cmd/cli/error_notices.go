@@ -21,12 +21,14 @@ func (a *App) ErrorWarning(line string) {
 		a.Warn(line)
 		return
 	}
+
 	pending := a.Line.errorNotices
 	time.AfterFunc(maxNoticeDelay, func() {
 		pending.mu.Lock()
 		lines := pending.lines
 		pending.lines = nil
 		pending.mu.Unlock()
+
 		for _, line := range lines {
 			a.Warn(line)
 		}

@@ -36,6 +36,7 @@ func (a *App) FlagError(cmd *cobra.Command, err error) error {
 	if word := cmd.Flags().Arg(0); word != "" && cmd.HasSubCommands() && (len(spec.Of(cmd).Args) == 0 || len(guess.SimilarCommands(cmd, word)) > 0) {
 		return UnknownCommand(cmd, word) // the flag may be valid for the subcommand that was meant
 	}
+
 	if bad, ok := errors.AsType[*pflag.NotExistError](err); ok {
 		if bad.GetSpecifiedShortnames() == "" {
 			return a.unknownFlag(cmd, "--"+bad.GetSpecifiedName())
@@ -103,6 +104,7 @@ func similarFlag(cmd *cobra.Command, word string) string {
 			return flag
 		}
 	}
+
 	var names []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		if !f.Hidden {

@@ -20,8 +20,10 @@ func TestFinalErrorDelaysExitOnlyUntilReadSignalOrLimit(t *testing.T) { // not p
 			defer stop()
 			ctx, cancel := context.WithTimeout(t.Context(), c.signal)
 			defer cancel()
+
 			errorBacklog.Store(written.Done())
 			defer errorBacklog.Store((<-chan struct{})(nil))
+
 			began := time.Now()
 			flushError(ctx)
 			assert.Equal(t, c.want, time.Since(began), "%s: duration of flushError", name)

@@ -95,6 +95,7 @@ func (a *App) applyEnvironment(cmd *cobra.Command) error {
 	a.Line.flags = cmd.Root().PersistentFlags()
 	r := resolverOf(a)
 	errs := r.CheckEnvironment()
+
 	a.Line.flags.VisitAll(func(f *pflag.Flag) {
 		if f.Changed {
 			a.IsSet[f.Name] = true
@@ -104,10 +105,12 @@ func (a *App) applyEnvironment(cmd *cobra.Command) error {
 		case "yes", "servers", "cluster", "context":
 			return
 		}
+
 		values := r.UserValues(f.Name)
 		if values == nil || a.Shell.InShell {
 			return
 		}
+
 		for _, v := range values {
 			if err := f.Value.Set(v); err != nil {
 				errs = errors.Join(errs, UsageErrorf(cmd, "%s: %s", target.VariableOf(f.Name), describeInvalidValue(f, v, err)))

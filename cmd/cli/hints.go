@@ -74,6 +74,7 @@ func destinationFlags(cmd *cobra.Command) []string {
 	if cmd == nil || cmd.Flags().NArg() == 0 {
 		return nil
 	}
+
 	last := cmd.Flags().NArg() - 1
 	prefix, _, found := argument.CutEnsemble(cmd.Flags().Arg(last))
 	switch name, isContext := strings.CutSuffix(prefix, ":"); {
@@ -98,6 +99,7 @@ func hintApplies(cmd *cobra.Command, hint, onlyFlag string) bool {
 		flag := cmd.Flags().Lookup(onlyFlag)
 		return flag != nil && !flag.Changed
 	}
+
 	word := hint[:strings.IndexAny(hint+" ", " =,")]
 	if name, long := strings.CutPrefix(word, "--"); name == "" || (!long && (len(word) != len("-x") || word[0] != '-')) {
 		return true

@@ -61,6 +61,7 @@ func (a *App) InBackground(cmd *cobra.Command, h HoldFor, args []string, keep fu
 		if err != nil {
 			return err
 		}
+
 		return keep(ctx, held)
 	})
 }

@@ -33,12 +33,14 @@ func (q *logQueue) Write(message []byte) (int, error) {
 		q.pending = []byte("zooctl: earlier messages were dropped because stderr was blocked\n")
 	}
 	q.pending = append(q.pending, message...)
+
 	if q.drained == nil {
 		q.drained, q.busySince = make(chan struct{}), time.Now()
 		go q.drain() // exits when nothing is pending
 	}
 	limit := logStallAfter - time.Since(q.busySince)
 	q.mu.Unlock()
+
 	q.Flush(limit)
 	return len(message), nil
 }

@@ -43,6 +43,7 @@ func (a *App) OpenGate(cmd *cobra.Command) (*mutation.Gate, error) {
 	if a.readOnly { // applies to every ensemble, so there is no need to resolve one
 		return nil, &Failure{Op: CommandName(cmd), Err: mutation.ErrReadOnly}
 	}
+
 	g, err := a.Gate(cmd)
 	if err != nil {
 		return nil, err
@@ -135,6 +136,7 @@ func (a *App) CheckWritable(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
+
 	g.Confirmed = g.Confirmed || spec.Has(cmd, spec.OwnConfirmation)
 	if spec.Has(cmd, spec.TemporaryWritesOnly) {
 		err = g.Admit()
@@ -169,11 +171,13 @@ func (a *App) WriteUnsaved(write func() error) error {
 	if err != nil {
 		return err
 	}
+
 	g.Ask = nil
 	mark, err := g.Unsaved()
 	if err != nil {
 		return err
 	}
+
 	err = write()
 	mark.Done(err)
 	return err

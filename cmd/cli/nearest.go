@@ -20,12 +20,14 @@ func (a *App) findNearestPath(ctx context.Context, err error) {
 	if a.Quiet || a.Line.Target == nil || !errors.Is(err, ops.ErrNoNode) {
 		return
 	}
+
 	path := a.Explain(err).Path
 	conn := a.Shell.conn(a.Line.Target.Key())
 	typed := slices.Contains(a.Paths(a.Line.cmd.Flags().Args()), path) // excludes paths on another ensemble
 	if conn == nil || !typed {
 		return
 	}
+
 	// A suggestion is worth only a short wait: one second by default, and more where the user expects slow servers.
 	ctx, cancel := context.WithTimeout(ctx, max(time.Second, a.Line.Target.ConnectTimeout/5))
 	defer cancel()
@@ -45,12 +47,14 @@ func nearestPath(ctx context.Context, conn *ops.Conn, path string) string {
 	if ops.CheckPath(path) != nil || strings.Count(path, "/") > maxNearestDepth {
 		return ""
 	}
+
 	at := "/"
 	for name := range strings.SplitSeq(path[1:], "/") {
 		_, found, err := conn.Exists(ctx, ops.Join(at, name))
 		if err != nil {
 			return ""
 		}
+
 		if !found {
 			name = nearestChild(ctx, conn, at, name)
 		}

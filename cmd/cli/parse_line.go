@@ -66,6 +66,7 @@ func (a *App) checkRepeatedFlags(cmd *cobra.Command) error {
 	if cmd.DisableFlagParsing || cmd != a.Line.parsed.Command {
 		return nil
 	}
+
 	for _, name := range a.Line.parsed.RepeatedFlags() {
 		global := cmd.Root().PersistentFlags().Lookup(name) != nil
 		if names := guess.Spellings(a.Line.parsed, name); len(names) > 1 && !global {

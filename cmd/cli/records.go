@@ -34,6 +34,7 @@ func (a *App) localCluster() *localcluster.Cluster {
 	if a.Shell.isDemo(t.String()) {
 		return a.Shell.Demo
 	}
+
 	name, err := localcluster.WithServer(t.Servers)
 	if err != nil || name == "" {
 		return nil

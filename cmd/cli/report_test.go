@@ -38,6 +38,7 @@ func TestReportPrintsEveryErrorCombinedByErrorsJoin(t *testing.T) {
 		a := &App{Shell: &ShellState{}}
 		a.Err, a.Line.cmd = &stderr, &cobra.Command{Use: "pop"}
 		(&cobra.Command{Use: "zooctl"}).AddCommand(a.Line.cmd)
+
 		status := a.Report(t.Context(), c.err)
 		assert.Equal(t, c.status, status, "%s: exit code returned by Report", name)
 		assert.Equal(t, c.want, strings.ReplaceAll(stderr.String(), "zooctl: ", ""), "%s: text printed by Report", name)

@@ -44,6 +44,7 @@ func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Comm
 		if most > 1 {
 			wanted = "PATH…"
 		}
+
 		switch {
 		case err != nil:
 			return err
@@ -101,6 +102,7 @@ func Child(a *App, argv, env []string) runner.Command {
 		OnMessage: a.Notice, OnWarning: a.Warn, SurvivorsHint: keepLeftovers.With(), Interrupted: a.Shell.signals.OnJobInterrupted,
 		OnGuardKilled: subprocess.KillSelf, // a job's 'kill -9 $PPID' hits the watchdog but is meant for zooctl
 	}
+
 	if a.Line.cmd != nil && a.Line.cmd.Flags().Lookup("grace") != nil {
 		run.GraceHint = extendGrace.With()
 	}
@@ -110,6 +112,7 @@ func Child(a *App, argv, env []string) runner.Command {
 	if a.In != NoInput {
 		run.Stdin = a.In
 	}
+
 	a.Line.Running.options.Apply(&run)
 	return run
 }
@@ -127,6 +130,7 @@ func RunStep(ctx context.Context, a *App, run runner.Command) (code int, err err
 		interrupted = s
 		a.Shell.signals.OnJobInterrupted(s)
 	}
+
 	o, err := runner.Run(ctx, run, nil)
 	if sig, ok := errors.AsType[*runner.SignalError](err); ok {
 		run.Interrupted(sig.Signal)
@@ -134,6 +138,7 @@ func RunStep(ctx context.Context, a *App, run runner.Command) (code int, err err
 		interrupted = cmp.Or(o.Caught, o.Signal)
 		a.Shell.recordKeyboardSignal(o)
 	}
+
 	if interrupted != 0 {
 		err = subprocess.Signalled{Signal: interrupted}
 	}
@@ -147,6 +152,7 @@ func (a *App) ChildResult(ctx context.Context, cmd *cobra.Command, path string, 
 		a.Shell.signals.OnJobInterrupted(sig.Signal)
 		return subprocess.Signalled{Signal: sig.Signal}
 	}
+
 	a.Shell.recordKeyboardSignal(o)
 	if o.Lost {
 		return subprocess.LeaseLostError(CommandName(cmd), path, o)

@@ -36,13 +36,16 @@ func (s *ShellState) sessionsWith(t *Target) map[string]*ops.Conn {
 // identities.
 func EndSession(ctx context.Context, a *App) (err error) {
 	a.Shell.Watches.Remove(func(k watches.Key) bool { return k.Ensemble == a.Shell.Ensemble })
+
 	t, err := a.Target(ctx)
 	if err != nil {
 		return err
 	}
 	credentialsOf(a).ForgetAdded(t)
+
 	for key, conn := range a.Shell.sessionsWith(t) {
 		a.Shell.storeConn(key, nil)
+
 		detecting, cancel := context.WithTimeout(ctx, 2*time.Second)
 		conn.DetectServers(detecting) // so that Close does not expect a reply from ClickHouse Keeper
 		cancel()
@@ -59,15 +62,18 @@ func AddIdentity(a *App, cmd *cobra.Command, scheme, secret string) error {
 	if err != nil {
 		return err
 	}
+
 	id, err := credentials.Identity(ctx, scheme, secret)
 	if err != nil {
 		return err
 	}
+
 	// A server closes a session whose authentication fails, so try the identity on a separate session first.
 	withIt := func(c *ops.Config) { c.Auth = append(c.Auth, id) }
 	if err := a.DoApart(ctx, withIt, func(ctx context.Context, conn *ops.Conn) error { return conn.Sync(ctx, "/") }); err != nil {
 		return err
 	}
+
 	credentials.Add(t, id)
 	ctx, cancel := a.WithTimeout(ctx)
 	defer cancel()

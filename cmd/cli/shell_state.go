@@ -91,6 +91,7 @@ type ShellState struct {
 func (s *ShellState) Close() {
 	s.Jobs.End(s.Jobs.List())
 	s.Watches.Remove(func(watches.Key) bool { return true })
+
 	s.mu.Lock()
 	all := s.conns
 	s.conns = nil
@@ -98,5 +99,6 @@ func (s *ShellState) Close() {
 	for _, conn := range all {
 		_ = conn.Close() // if Close fails, the session expires
 	}
+
 	stderrQueue.Flush(maxFlushTime)
 }

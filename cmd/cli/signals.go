@@ -35,6 +35,7 @@ func (s *ShellState) setExitSignal(d subprocess.SignalExit) {
 		}
 		d = received.SignalExit
 	}
+
 	s.mu.Lock() // both sides of a pipe can report the signal
 	defer s.mu.Unlock()
 	if s.exitSignal.Signal == 0 {

@@ -45,12 +45,14 @@ func (a *App) Target(ctx context.Context) (*Target, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		if a.Line.Target, err = r.Resolve(ctx, chosen.Ensemble); err != nil {
 			if chosen.Cluster != "" && chosen.Variable == "ZOOCTL_SERVERS" && !a.Shell.checkedVariables.Swap(true) {
 				a.Notice("a failed cluster env command has selected cluster " + chosen.Cluster + "; unset ZOOCTL_SERVERS to undo that")
 			}
 			return nil, err
 		}
+
 		a.Line.usesSavedContext, a.Line.outages = chosen.SavedContext, &session.OutageLimiter{}
 	}
 	return a.Line.Target, nil
@@ -106,9 +108,11 @@ func (a *App) UseEnsemble(e Ensemble) {
 		pinned = r.Pin(e)
 	}
 	a.Shell.pinEnsemble(pinned)
+
 	if origin == nil || (!origin.ReadOnly && !origin.Protected) {
 		return
 	}
+
 	safeguard := "protected"
 	if origin.ReadOnly {
 		safeguard = "read-only"

@@ -67,6 +67,7 @@ func (a *App) warnOfIgnoredTimeout() {
 	if isShell || use.warned.Swap(true) {
 		return
 	}
+
 	switch flags := cmd.Flags(); {
 	case flags.Changed("sweep"): // a sweep applies --timeout to each of its runs
 	// In flock(1), --timeout limits the wait.
@@ -91,12 +92,14 @@ func explainInterruption(ctx context.Context, cmd *cobra.Command, err error) err
 	if err == nil || ctx.Err() == nil || errors.Is(err, ops.ErrOutcomeUnknown) {
 		return err
 	}
+
 	cause := context.Cause(ctx)
 	if session.WriteTrackerOf(ctx).OutcomeUnknown() {
 		cause = errtext.New(ops.ErrOutcomeUnknown, "%v; a write got no reply, so it may have been applied", cause)
 	} else if !errors.Is(cause, failure.ErrTimedOut) {
 		return err
 	}
+
 	if bad, ok := errors.AsType[*ops.Error](err); ok {
 		return &Failure{Op: displayOp(cmd, bad), Path: bad.Path, Err: cause}
 	}

@@ -109,6 +109,7 @@ func (a *App) runExists(ctx context.Context, l token.Line, arg string, kind spec
 			return exit.No
 		}
 	}
+
 	global := token.LookupIn(l.Command.Root().PersistentFlags())
 	flags := slices.DeleteFunc(slices.Clone(l.Tokens), func(t token.Token) bool { return t.Kind != token.Flag || global(t.Name) == nil })
 	probe := a.Nested(Streams{In: NoInput, Out: io.Discard, Err: stderr})

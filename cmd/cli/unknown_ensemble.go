@@ -16,6 +16,7 @@ func (a *App) checkUnknownEnsembles(cmd *cobra.Command) (err error) {
 	declared := spec.Of(cmd)
 	loadsTree := spec.Has(cmd, spec.ReadsInput) && (declared.KindAt(0) == spec.Source || declared.KindAt(0) == spec.File)
 	writes := declared.Access != spec.AccessLocal && declared.Access != spec.AccessRead && !spec.OnlyReads(cmd)
+
 	for i, arg := range ownArguments(cmd) {
 		prefix, path, found := argument.CutEnsemble(arg)
 		switch {

@@ -71,6 +71,7 @@ func Between(least, most int) cobra.PositionalArgs {
 		if len(args) >= least && len(args) <= most {
 			return nil
 		}
+
 		_, wanted, _ := strings.Cut(cmd.Use, " ")
 		switch {
 		case wanted == "":
@@ -80,6 +81,7 @@ func Between(least, most int) cobra.PositionalArgs {
 			s.Hint = cmp.Or(s.Hint, failure.HelpHint(CommandName(cmd)))
 			return s.UsageError(cmd, "an argument is missing: expected "+wanted)
 		}
+
 		if reason := splitJSONMistake(args); reason != "" && zkcompat.InShell(cmd) { // bash may have removed the quotes
 			return UsageErrorf(cmd, "too many arguments, because the value is not valid JSON: %s; correct it, or quote a value that is not JSON", reason)
 		}
@@ -112,6 +114,7 @@ func UnknownCommand(cmd *cobra.Command, word string) error {
 // CommandGroup makes cmd a command that only has subcommands.
 func CommandGroup(cmd *cobra.Command, subs ...*cobra.Command) *cobra.Command {
 	cmd.AddCommand(subs...)
+
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
 		if len(args) > 0 {
 			return UnknownCommand(cmd, args[0])
@@ -121,6 +124,7 @@ func CommandGroup(cmd *cobra.Command, subs ...*cobra.Command) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return UsageErrorf(cmd, "a command is missing: expected %s", guess.SubcommandNames(cmd))
 	}
+
 	own := spec.Of(cmd)
 	cmd.Annotations = spec.Command{Traits: spec.Group | own.Traits&spec.ImpliesRun, Topics: own.Topics}.Annotations()
 	return cmd

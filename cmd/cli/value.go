@@ -37,6 +37,7 @@ func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (da
 	if err != nil {
 		return nil, false, err
 	}
+
 	switch {
 	case byFile && len(args) > 0:
 		return nil, false, UsageErrorf(cmd, "the value is given twice: as an argument and by --file")
@@ -71,10 +72,12 @@ func (a *App) checkAtFileValue(cmd *cobra.Command, path, value string) error {
 	if !strings.HasPrefix(value, "@") && !strings.HasPrefix(value, "<") {
 		return nil
 	}
+
 	name := value[1:]
 	if info, err := os.Stat(a.LocalPath(name)); err != nil || !info.Mode().IsRegular() {
 		return nil //nolint:nilerr // without such a file it is text
 	}
+
 	reason, hint := "the value "+value+" is literal text, not a file reference", "--file "+shellquote.Word(name)+" reads the file"
 	if !a.CanPrompt() {
 		a.Warn(Label(CommandName(cmd), path) + reason + "; " + hint)

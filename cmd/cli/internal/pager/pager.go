@@ -70,10 +70,12 @@ func (p *pager) Write(b []byte) (int, error) {
 		p.exitedEarly = errors.Is(err, syscall.EPIPE)
 		return n, err
 	}
+
 	p.buffered.Write(b)
 	if p.fits() {
 		return len(b), nil
 	}
+
 	if err := p.start(); err != nil {
 		return 0, err
 	}
@@ -101,6 +103,7 @@ func (p *pager) start() error {
 	if err != nil {
 		return err
 	}
+
 	p.pipe, p.exited = w, make(chan error, 1)
 	run := runner.Command{Argv: []string{"sh", "-c", p.Command}, Stdin: r, Stdout: p.Out, Stderr: p.Err, SuspendSignals: p.SuspendSignals}
 	go func() { // returns when the program exits; close waits for that
