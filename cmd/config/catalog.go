@@ -60,6 +60,7 @@ func (c *catalog) add(n *yaml.Node, depthLeft int) error {
 	if len(merged) > 0 && depthLeft == 0 {
 		return fmt.Errorf("line %d: YAML merge keys (<<) are nested too deeply", n.Line)
 	}
+
 	// The mapping's own keys take precedence, followed by those of earlier merges.
 	for _, m := range merged {
 		more := make(catalog)
@@ -97,6 +98,7 @@ func checkFields(n *yaml.Node) error {
 	if n.Kind != yaml.MappingNode {
 		return nil
 	}
+
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		key := n.Content[i]
 		if key.Tag == "!!merge" {
@@ -107,6 +109,7 @@ func checkFields(n *yaml.Node) error {
 			}
 			continue
 		}
+
 		if !contextFields()[key.Value] {
 			return errtext.New(failure.ErrContextField, "line %d: field %s not found in a context", key.Line, key.Value)
 		}

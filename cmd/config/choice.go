@@ -34,6 +34,7 @@ func (d Dirs) readChoice(file string) (Choice, error) {
 	if err != nil || text == nil {
 		return Choice{}, err
 	}
+
 	kind, name, ok := strings.Cut(strings.TrimSuffix(string(text), "\n"), " ")
 	switch {
 	case !ok || name == "" || strings.ContainsAny(name, " \n\x00"):
@@ -53,6 +54,7 @@ func (d Dirs) Choose(c Choice) error {
 			return err
 		}
 	}
+
 	if c.IsZero() {
 		return d.removeStateFile(choiceFile)
 	}

@@ -19,13 +19,16 @@ func TestContextIsReadFromConfigFile(t *testing.T) {
 	d := Dirs{Config: t.TempDir()}
 	_, err := d.Context("prod")
 	assert.ErrorIs(t, err, ErrNoContext, "Context without a config file")
+
 	text := `contexts:
   dev: {servers: [c:1]}
   prod: {servers: [a:2181, b:2181], chroot: /x, session_timeout: 2d, auth: [digest:env:PW], protected: true}
 `
 	require.NoError(t, os.WriteFile(filepath.Join(d.Config, contextFile), []byte(text), 0o600))
+
 	want := Context{Servers: []string{"a:2181", "b:2181"}, Chroot: "/x", SessionTimeout: Duration(48 * time.Hour), Auth: []string{"digest:env:PW"}, Protected: true}
 	assert.Equal(t, want, must.Get(d.Context("prod"))(t), "context prod")
+
 	_, err = d.Context("test")
 	assert.ErrorIs(t, err, ErrNoContext, "Context with an undefined name")
 }
@@ -39,6 +42,7 @@ func TestContextsSupportYAMLAnchorsAndMergeKeys(t *testing.T) {
   <<: {more: {servers: [b:1]}, own: {servers: [c:1]}}
 `
 	require.NoError(t, os.WriteFile(filepath.Join(d.Config, contextFile), []byte(text), 0o600))
+
 	for name, want := range map[string]Context{
 		"own": {Servers: []string{"a:1"}, Chroot: "/y"}, "same": {Servers: []string{"a:1"}, Chroot: "/x"}, "more": {Servers: []string{"b:1"}},
 	} {
@@ -74,6 +78,7 @@ func BenchmarkContexts(b *testing.B) {
 		if err := os.WriteFile(filepath.Join(d.Config, contextFile), text, 0o600); err != nil {
 			b.Fatal(err)
 		}
+
 		b.Run(strconv.Itoa(n), func(b *testing.B) {
 			for b.Loop() {
 				if _, err := d.Context("c7"); err != nil {
@@ -108,6 +113,7 @@ func TestCorruptFileCausesOneLineErrorWithFileName(t *testing.T) {
 			assert.NotContains(t, err.Error(), "\n", "error for %.40q", content)
 		}
 	}
+
 	file = filepath.Join(d.State, choiceFile)
 	for _, content := range []string{"", "cluster", "cluster ", "server x\n", "cluster a\ncluster b\n", "cluster a b"} {
 		os.WriteFile(file, []byte(content), 0o600)

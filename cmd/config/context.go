@@ -86,11 +86,13 @@ func parseContexts(text []byte) (catalog, error) {
 	var doc struct {
 		Contexts catalog `yaml:"contexts"`
 	}
+
 	dec := yaml.NewDecoder(bytes.NewReader(text))
 	dec.KnownFields(true)
 	if err := dec.Decode(&doc); err != nil && !errors.Is(err, io.EOF) {
 		return nil, explainYAMLError(text, err)
 	}
+
 	for name, c := range doc.Contexts {
 		if len(c.Servers) == 0 {
 			return nil, fmt.Errorf("context %q has no servers", name)
@@ -121,10 +123,12 @@ func (d Dirs) Context(name string) (Context, error) {
 	if d.Config == "" {
 		return contextWithoutHome(name)
 	}
+
 	all, err := d.readContexts()
 	if err != nil {
 		return Context{}, err
 	}
+
 	c, ok := all[name]
 	if !ok {
 		return Context{}, ErrNoContext
@@ -139,6 +143,7 @@ func contextWithoutHome(name string) (Context, error) {
 	if d.Config == "" {
 		return Context{}, errtext.New(ErrNoContext, "%v: %v", ErrNoContext, errNoHome)
 	}
+
 	c, err := d.Context(name)
 	switch {
 	case errors.Is(err, ErrNoContext):

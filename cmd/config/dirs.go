@@ -55,6 +55,7 @@ func readOptionalFile(dir, name string) ([]byte, error) {
 	if dir == "" {
 		return nil, nil
 	}
+
 	file := filepath.Join(dir, name)
 	text, err := plaintext.ReadFile(file, limit)
 	if errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) { // ENOTDIR occurs with HOME=/dev/null

@@ -45,15 +45,18 @@ func (d Dirs) PutContext(name string, c Context, replace bool) error {
 	if err := CheckContextName(name); err != nil {
 		return err
 	}
+
 	return d.edit(func(all map[string]Context, contexts *yaml.Node) error {
 		if _, found := all[name]; found && !replace {
 			return ErrContextExists
 		}
+
 		var value yaml.Node
 		if err := value.Encode(c); err != nil {
 			return err
 		}
 		yamltext.Quote(&value)
+
 		all[name] = c
 		if at := keyIndex(contexts, name); at >= 0 {
 			contexts.Content[at+1] = &value
@@ -147,12 +150,14 @@ func ensureContextsNode(doc *yaml.Node) *yaml.Node {
 		comments := doc.HeadComment
 		*doc = yaml.Node{Kind: yaml.DocumentNode, HeadComment: comments, Content: []*yaml.Node{{Kind: yaml.MappingNode}}}
 	}
+
 	root := doc.Content[0]
 	at := keyIndex(root, "contexts")
 	if at < 0 {
 		root.Content = append(root.Content, &yaml.Node{Kind: yaml.ScalarNode, Value: "contexts"}, &yaml.Node{Kind: yaml.MappingNode})
 		at = len(root.Content) - 2
 	}
+
 	if value := resolveAlias(root.Content[at+1]); value.Kind == yaml.MappingNode {
 		if len(value.Content) == 0 {
 			value.Style = 0 // the flow style of "{}" would put all new entries on one line

@@ -42,15 +42,18 @@ contexts:
 `
 	require.NoError(t, os.WriteFile(elsewhere, []byte(text), 0o644))
 	require.NoError(t, os.Symlink(elsewhere, filepath.Join(d.Config, contextFile)))
+
 	yes := true
 	added := Context{
 		Servers: []string{"b:1", "[::1]:2"}, Chroot: "/y", SessionTimeout: Duration(90 * time.Second), ConnectTimeout: Duration(time.Millisecond),
 		Auth: []string{"digest:@/a b", "sasl"}, TLS: TLS{On: &yes, CA: "/ca", Cert: "/c", Key: "/k", Password: "env:P", Name: "*"}, MaxBuffer: 1 << 22, ReadOnly: true, Protected: true,
 	}
+
 	require.NoError(t, d.PutContext("new", added, false))
 	assert.ErrorIs(t, d.PutContext("new", Context{Servers: []string{"z:1"}}, false), ErrContextExists, "adding a context twice")
 	assert.NoError(t, d.RemoveContext("old"))
 	assert.ErrorIs(t, d.RemoveContext("old"), ErrNoContext, "removing a context twice")
+
 	assert.Equal(t, added, must.Get(d.Context("new"))(t), "the added context")
 	got, err := os.ReadFile(elsewhere)
 	require.NoError(t, err)
@@ -126,18 +129,22 @@ func FuzzContexts(f *testing.F) {
 	} {
 		f.Add(s)
 	}
+
 	f.Fuzz(func(t *testing.T, text string) {
 		before, err := parseContexts([]byte(text))
 		if err != nil {
 			return
 		}
+
 		d := Dirs{Config: t.TempDir()}
 		file := filepath.Join(d.Config, contextFile)
 		require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+
 		if err := d.PutContext("fuzz", Context{Servers: []string{"f:1"}}, true); err != nil {
 			assert.Equal(t, text, string(must.Get(os.ReadFile(file))(t)), "config file after PutContext failed with %v", err)
 			return
 		}
+
 		_, after, err := d.Contexts()
 		require.NoError(t, err, "reading the contexts after editing %q", text)
 		for name, c := range before {

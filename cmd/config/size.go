@@ -34,6 +34,7 @@ func ParseSize(s string) (Size, error) {
 			return 0, errSize
 		}
 	}
+
 	n, err := strconv.ParseUint(digits, base, 31)
 	if err != nil || n == 0 || int64(n) > maxSize/unit {
 		return 0, errSize

@@ -30,11 +30,14 @@ func TestContextAddedThroughSudoBelongsToOwnerOfHome(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Setenv("SUDO_UID", c.sudoUID)
 			t.Setenv("SUDO_GID", c.sudoUID)
+
 			home := t.TempDir()
 			require.NoError(t, os.Chown(home, c.homeOwner, -1), "chown the home directory")
 			dirs := Dirs{Config: filepath.Join(home, ".config", "zooctl")}
+
 			for _, name := range []string{"first", "second"} {
 				require.NoError(t, dirs.PutContext(name, Context{Servers: []string{"zk1:2181"}}, false), "add the %s context", name)
+
 				err := filepath.Walk(filepath.Dir(dirs.Config), func(file string, info fs.FileInfo, err error) error {
 					if err == nil {
 						owner, _ := userdir.Owner(info)
