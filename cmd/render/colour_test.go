@@ -31,14 +31,17 @@ func TestColoursDoNotChangeTableLayout(t *testing.T) {
 	table := Table[palette.Text]{Rows: Rows(rows), Columns: []Column[palette.Text]{
 		{Name: "text", Cell: func(t palette.Text) any { return t }}, {Name: "size", Cell: func(t palette.Text) any { return len(t.Plain) }},
 	}}
+
 	for _, width := range []int{40, 41, 42, 80} {
 		coloured := printed(t, Printer{Terminal: true, Colour: true, Width: width}, table)
 		assert.Equal(t, printed(t, Printer{Terminal: true, Width: width}, table), sequence.ReplaceAllString(coloured, ""), "layout in %d columns", width)
+
 		found := ""
 		for _, m := range regexp.MustCompile(string(palette.Match)+`m(\w+)`).FindAllStringSubmatch(coloured, -1) {
 			found += m[1]
 		}
 		assert.Equal(t, strings.Repeat("needle", 3), found, "highlighted text in %d columns:\n%s", width, coloured)
 	}
+
 	assert.NotRegexp(t, sequence, printed(t, Printer{Colour: true}, table), "piped output must have no colours")
 }

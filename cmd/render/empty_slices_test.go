@@ -10,6 +10,7 @@ import (
 
 func TestNilSliceIsEncodedAsEmptyJSONArray(t *testing.T) {
 	t.Parallel()
+
 	type inner struct {
 		List []int `json:"list"`
 	}
@@ -23,6 +24,7 @@ func TestNilSliceIsEncodedAsEmptyJSONArray(t *testing.T) {
 		Any     any              `json:"any"`
 		Map     map[string][]int `json:"map"`
 	}
+
 	shared := &inner{}
 	for want, value := range map[string]any{
 		`[]`:   []string(nil),
@@ -35,5 +37,6 @@ func TestNilSliceIsEncodedAsEmptyJSONArray(t *testing.T) {
 	} {
 		assert.Equal(t, want, string(must.Get(compactJSON(value, false))(t)), "compactJSON(%#v)", value)
 	}
+
 	assert.Nil(t, shared.List, "compactJSON must not modify its argument")
 }

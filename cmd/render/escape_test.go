@@ -30,6 +30,7 @@ func TestEveryViewEscapesControlCharactersOnATerminal(t *testing.T) {
 	table := func(cell any) Table[string] {
 		return Table[string]{Rows: Rows([]string{text}), Columns: []Column[string]{{Name: "name", Cell: func(string) any { return cell }}}}
 	}
+
 	for name, view := range map[string]View{
 		"string cell": table(text),
 		"styled cell": table(palette.Bold.Text(text)),

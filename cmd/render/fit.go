@@ -179,9 +179,11 @@ func Wrap(line string, width int) []string {
 			}
 			end += size
 		}
+
 		if end == len(line) {
 			return append(lines, line)
 		}
+
 		if blank := strings.LastIndexByte(line[:end+1], ' '); blank > 0 {
 			end = blank
 		}

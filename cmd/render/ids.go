@@ -31,6 +31,7 @@ func withHexIDs(text []byte) []byte {
 				i++
 			}
 		}
+
 		field := text[start:i]
 		if !isIDField(field) || !bytes.HasPrefix(text[i:], []byte(`":`)) {
 			continue

@@ -65,6 +65,7 @@ func (p Printer) writeJSONValue(w *bufio.Writer, value any, indent bool) error {
 	if err != nil {
 		return err
 	}
+
 	if indent {
 		var b bytes.Buffer
 		if err := json.Indent(&b, text, "", "  "); err != nil {
@@ -72,6 +73,7 @@ func (p Printer) writeJSONValue(w *bufio.Writer, value any, indent bool) error {
 		}
 		text = b.Bytes()
 	}
+
 	_, err = w.Write(append(text, '\n'))
 	return err
 }
@@ -114,6 +116,7 @@ func escapeQuoted(b []byte) []byte {
 	if !bytes.ContainsFunc(b, isUnescapedControl) {
 		return b
 	}
+
 	safe := make([]byte, 0, len(b)+64)
 	for _, r := range string(b) {
 		if isUnescapedControl(r) {

@@ -127,6 +127,7 @@ func (w *textWriter) setHeader(table *tablewriter.Table, fit *tableFit, head []s
 			align[at] = tw.AlignRight
 		}
 	}
+
 	table.Header(titles)
 	table.Options(tablewriter.WithRowAlignmentConfig(tw.CellAlignment{PerColumn: align}))
 }
@@ -175,6 +176,7 @@ func (r *borderlessRenderer) writeLine(texts, cells map[int]tw.CellContext) {
 		if cells[i].Align == tw.AlignRight {
 			text, blanks = blanks+text, ""
 		}
+
 		r.out.WriteString(text)
 		if i < len(r.fit.widths)-1 {
 			r.out.WriteString(blanks)

@@ -77,6 +77,7 @@ func (w *logWriter) writeHeadline(e termview.LogEntry) {
 	last := len(lines) - 1
 	used := Width(lines[last].Plain)
 	wraps := last > 0 || used > w.width
+
 	for _, details := range []string{joinDetails(w.sanitize(e.Details), note), note} {
 		if details == "" {
 			break
@@ -186,6 +187,7 @@ func writeBlock[T any](w *logWriter, lines iter.Seq[T], limited bool, layout fun
 			skipped++ // a decompressed value can have millions of lines
 		}
 	}
+
 	if len(rows) <= maxLogValueLines {
 		w.writeLines(rows)
 		return

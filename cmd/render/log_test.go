@@ -89,6 +89,7 @@ func TestLogLayout(t *testing.T) {
 func TestLogTruncatesValuesButNotChanges(t *testing.T) {
 	value := []byte(strings.Repeat("line\n", 50))
 	diff := strings.Fields(strings.Repeat("+line ", 50))
+
 	for _, c := range []struct {
 		name, format string
 		entry        termview.LogEntry
@@ -101,6 +102,7 @@ func TestLogTruncatesValuesButNotChanges(t *testing.T) {
 	} {
 		p := terminalAtNoon()
 		p.Format = c.format
+
 		got := printed(t, p, logOf(80, c.entry))
 		assert.Equal(t, c.want, strings.Count(got, "line\n"), "lines of the %s", c.name)
 		assert.Equal(t, c.want < 50, strings.Contains(got, "31 more lines"), "whether the %s has a note:\n%s", c.name, got)

@@ -19,6 +19,7 @@ func TestTableDoesNotRetainPrintedRows(t *testing.T) {
 		runtime.ReadMemStats(&m)
 		return int64(m.HeapAlloc)
 	}
+
 	before := heap()
 	p := Printer{Out: io.Discard, Terminal: true}
 	err := p.Print(Table[int]{Rows: Rows(make([]int, rows)), Columns: []Column[int]{
@@ -26,6 +27,7 @@ func TestTableDoesNotRetainPrintedRows(t *testing.T) {
 		{Name: "b", Cell: distinctCells(strings.Repeat("x", rowBytes))},
 	}})
 	require.NoError(t, err)
+
 	assert.LessOrEqual(t, heap()-before, int64(rows*rowBytes/2), "bytes retained after printing")
 }
 

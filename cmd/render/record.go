@@ -36,6 +36,7 @@ func (r Record) text(p *textWriter) error {
 	if !p.terminal {
 		return p.writeTable(nil, rows)
 	}
+
 	return p.writeBorderlessTable(nil, func(yield func([]any, error) bool) {
 		for row := range rows {
 			value := p.formatCell(row[1])

@@ -94,6 +94,7 @@ func (p Printer) print(w *bufio.Writer, v View) error {
 	case "wide":
 		return p.newTextWriter(w, true).writeView(v)
 	}
+
 	if e, ok := v.(Exported); ok && p.Format == FormatEnv {
 		return e.writeEnv(w)
 	}

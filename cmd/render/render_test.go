@@ -49,6 +49,7 @@ func TestPrinterRendersTablesRecordsAndValuesAsTextJSONAndYAML(t *testing.T) {
 	tree := Tree[string]{Root: "/", Label: func(s string) string { return s }, Children: func(s string) []string {
 		return map[string][]string{"/": {"a", "b"}, "a": {"c"}}[s]
 	}}
+
 	for _, c := range []struct {
 		name string
 		p    Printer
@@ -151,6 +152,7 @@ func TestTablePrintsEarlierRowsWhenRowIteratorFails(t *testing.T) {
 	seq := iter.Seq2[row, error](func(yield func(row, error) bool) {
 		_ = yield(row{Path: "/a"}, nil) && yield(row{}, bad)
 	})
+
 	for _, p := range []Printer{{}, {Terminal: true}, {Format: "json"}, {Format: "yaml"}} {
 		var b strings.Builder
 		p.Out = &b
@@ -187,12 +189,14 @@ func TestSizesAndTimesAreFormattedInHumanReadableUnits(t *testing.T) {
 func FuzzEscape(f *testing.F) {
 	f.Add("plain")
 	f.Add("\x1b]0;title\x07\u009b31m\xc3\u2028")
+
 	f.Fuzz(func(t *testing.T, s string) {
 		for _, r := range Escape(s) {
 			if valuetext.IsControl(r) || (r == '\uFFFD' && !strings.ContainsRune(s, '\uFFFD')) {
 				t.Errorf("Escape(%q) = %q, want %q to be escaped", s, Escape(s), r)
 			}
 		}
+
 		if !strings.ContainsFunc(s, func(r rune) bool { return r < ' ' || r > '~' }) && Escape(s) != s {
 			t.Errorf("Escape(%q) = %q, want it unchanged", s, Escape(s))
 		}
@@ -204,15 +208,18 @@ func FuzzYAML(f *testing.F) {
 	f.Add("a: b", "")
 	f.Add("yes\r\n\x7f\u0085\u2028", "- 0x1f")
 	f.Add("\x00", "\ufeff ")
+
 	f.Fuzz(func(t *testing.T, path, data string) {
 		path = strings.ToValidUTF8(path, "?")
 		in := row{Path: path, Size: 7, Payload: Bytes([]byte(data))}
+
 		var out struct {
 			Path    string
 			Size    int
 			Data    *string
 			DataB64 *string `yaml:"data_b64"`
 		}
+
 		text := show(t, Printer{Format: "yaml"}, Record{Value: in})
 		require.NoError(t, yaml.Unmarshal([]byte(text), &out), "parsing %q", text)
 		assert.Equal(t, path, out.Path, "path in %q", text)
@@ -226,6 +233,7 @@ func FuzzYAML(f *testing.F) {
 func FuzzTerminalFormats(f *testing.F) {
 	f.Add("plain")
 	f.Add("\u009b31m \u202e\u2066 \u007f\u0085\u2028\x1b[2J\n\t\u00e9\U0001f600")
+
 	f.Fuzz(func(t *testing.T, s string) {
 		s = strings.ToValidUTF8(s, "?")
 		for _, format := range []string{"json", "yaml"} {
@@ -236,6 +244,7 @@ func FuzzTerminalFormats(f *testing.F) {
 						t.Errorf("the %s %s of %q contains %q, want it escaped", format, name, s, r)
 					}
 				}
+
 				var one row
 				all := []row{{}}
 				var to any = &one

@@ -75,10 +75,12 @@ func (s Stream[T]) text(p *textWriter) error {
 		if err != nil {
 			return err
 		}
+
 		row := make([]any, len(columns))
 		for i, c := range columns {
 			row[i] = c.Cell(v)
 		}
+
 		err := p.writeTabbed(row)
 		if s.Below != nil {
 			for _, line := range s.Below(v) {
@@ -86,6 +88,7 @@ func (s Stream[T]) text(p *textWriter) error {
 				p.WriteString("\t" + p.paint(colour, p.sanitize(line)) + "\n")
 			}
 		}
+
 		if err := errors.Join(err, p.Flush()); err != nil {
 			return err
 		}
@@ -114,12 +117,14 @@ func rowCells[T any](rows iter.Seq2[T, error], columns []Column[T]) iter.Seq2[[]
 		if rows == nil {
 			return
 		}
+
 		row := make([]any, len(columns))
 		for v, err := range rows {
 			if err != nil {
 				yield(nil, err)
 				return
 			}
+
 			for i, c := range columns {
 				row[i] = c.Cell(v)
 			}
@@ -136,6 +141,7 @@ func (w *textWriter) writeTable(head []string, rows iter.Seq2[[]any, error], wid
 	if w.terminal && len(head) > 1 {
 		return w.writeBorderlessTable(head, rows, wideColumns...)
 	}
+
 	for row, err := range rows {
 		if err != nil {
 			return err
@@ -166,6 +172,7 @@ func (w *textWriter) writeTabbed(row []any) error {
 			line = append(line, w.renderStyled(c.styled())...)
 		}
 	}
+
 	_, err := w.Write(append(line, '\n'))
 	return err
 }

@@ -27,6 +27,7 @@ func encodedValues() map[string]string {
 	z := zlib.NewWriter(&solr)
 	z.Write([]byte(`{"shards":1}`))
 	z.Close()
+
 	const server = "\n\x08\n\x03hb1\x10\x80}\x10\x00"
 	const fields = "by field number)\n1: {\n  1: \"hb1\"\n  2: 16000\n}\n2: 0\n"
 	deep := strings.Repeat("[", 5000) + strings.Repeat("]", 5000)
@@ -75,6 +76,7 @@ func TestTablesFitTheWindow(t *testing.T) {
 	for i := range 9 {
 		table.Columns = append(table.Columns, Column[int]{Name: fmt.Sprint("figure", i), Cell: func(n int) any { return n }})
 	}
+
 	for _, p := range []Printer{{Width: 40}, {Width: 80}, {Width: 80, Format: "table"}} {
 		p.Terminal = true
 		text := printed(t, p, table)
@@ -84,6 +86,7 @@ func TestTablesFitTheWindow(t *testing.T) {
 		assert.Equal(t, len(numbers), strings.Count(text, "end"), "names that keep their ending with %+v:\n%s", p, text[len(text)-400:])
 		assert.Contains(t, text, "figure8,", "note about omitted columns with %+v", p)
 	}
+
 	for _, p := range []Printer{{Width: 40}, {Width: 40, Terminal: true, Format: "wide"}} {
 		assert.NotContains(t, printed(t, p, table), "…", "%+v must not shorten cells", p)
 	}

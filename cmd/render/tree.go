@@ -46,11 +46,13 @@ func (t Tree[T]) drawChildren(p *textWriter, node T, indent string) error {
 		if i == len(children)-1 {
 			branch, deeper = "└── ", "    "
 		}
+
 		p.WriteString(p.paint(palette.Faint, indent+branch))
 		p.WriteString(p.renderStyled(t.label(p, c)))
 		if err := p.WriteByte('\n'); err != nil {
 			return err
 		}
+
 		if err := t.drawChildren(p, c, indent+deeper); err != nil {
 			return err
 		}

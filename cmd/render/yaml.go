@@ -32,6 +32,7 @@ func (p Printer) writeYAML(w *bufio.Writer, v View) error {
 		if form == shapeList {
 			node = &yaml.Node{Kind: yaml.SequenceNode, Tag: "!!seq", Content: []*yaml.Node{node}}
 		}
+
 		text, err := yamltext.Marshal(node)
 		if err != nil {
 			return err
@@ -76,6 +77,7 @@ func yamlValue(dec *json.Decoder) (*yaml.Node, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	switch t := token.(type) {
 	case json.Delim:
 		return yamlCollection(dec, t)
@@ -95,6 +97,7 @@ func yamlNumber(text string) *yaml.Node {
 	if !strings.ContainsAny(text, ".eE") {
 		return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!int", Value: text}
 	}
+
 	if digits, exponent, ok := strings.Cut(strings.ToLower(text), "e"); ok {
 		if !strings.Contains(digits, ".") {
 			digits += ".0"
@@ -134,6 +137,7 @@ func yamlCollection(dec *json.Decoder, open json.Delim) (*yaml.Node, error) {
 	if open == '{' {
 		node = &yaml.Node{Kind: yaml.MappingNode, Tag: "!!map"}
 	}
+
 	for dec.More() {
 		child, err := yamlValue(dec)
 		if err != nil {
@@ -141,6 +145,7 @@ func yamlCollection(dec *json.Decoder, open json.Delim) (*yaml.Node, error) {
 		}
 		node.Content = append(node.Content, child)
 	}
+
 	_, err := dec.Token()
 	return node, err
 }
