@@ -52,12 +52,14 @@ func (b *Bar) Set(done int) { b.Show("", done) }
 func (b *Bar) Show(label string, done int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	if label != "" {
 		b.label.Store(&label)
 	}
 	if b.line == nil || (b.container == nil && time.Since(b.startedAt) < showDelay) {
 		return
 	}
+
 	if b.container == nil {
 		b.createBar()
 	}
