@@ -53,6 +53,7 @@ func (r Row) Fit(width int) Row {
 				s.Text += "…"
 			}
 		}
+
 		width -= render.Width(s.Text)
 		last = s.Style
 		fitted = append(fitted, s)

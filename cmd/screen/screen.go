@@ -63,18 +63,22 @@ func (p *Panic) Stack() []byte { return p.stack }
 func Run(ctx context.Context, t Terminal, start func(*Window) Page) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	w := &Window{ctx: ctx}
 	w.program = tea.NewProgram(model{w}, tea.WithContext(ctx), tea.WithInput(t.In), tea.WithOutput(t.Out),
 		// No signal handler is needed, because the caller cancels ctx on signals.
 		tea.WithEnvironment(withBooleanNoColor(t.Environ)), tea.WithoutSignalHandler())
+
 	w.callRecovering(func() { w.page = start(w) })
 	var err error
 	if w.firstPanic == nil {
 		_, err = w.program.Run()
 	}
+
 	ended := context.Cause(ctx)
 	cancel()
 	w.tasks.Wait()
+
 	if w.firstPanic != nil {
 		panic(w.firstPanic)
 	}
@@ -119,6 +123,7 @@ func (w *Window) Update(f func()) bool {
 			f()
 		})
 	}))
+
 	select {
 	case <-done:
 		return true
@@ -200,6 +205,7 @@ func (m model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 			}
 		}
 	})
+
 	commands := m.commands
 	m.commands = nil
 	return m, tea.Batch(commands...)

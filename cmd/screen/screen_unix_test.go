@@ -23,12 +23,14 @@ func TestMain(m *testing.M) {
 	if where == "" {
 		os.Exit(m.Run())
 	}
+
 	defer func() {
 		if bad, ok := recover().(*screen.Panic); ok {
 			fmt.Printf("caught %v, with %d bytes of stack\n", bad, len(bad.Stack()))
 			os.Exit(3)
 		}
 	}()
+
 	terminal := screen.Terminal{In: os.Stdin, Out: os.Stdout, Environ: os.Environ()}
 	err := screen.Run(context.Background(), terminal, func(w *screen.Window) screen.Page { return &panickingPage{w, where, false} })
 	fmt.Println("no panic:", err)
@@ -71,6 +73,7 @@ func TestPanicRestoresTheTerminal(t *testing.T) {
 			cmd.Env = append(os.Environ(), "PANIC_IN="+where, "TERM=xterm-256color", "GORACE=atexit_sleep_ms=0")
 			s := screentest.Start(t, cmd, 80, 24)
 			s.Shows("ready")
+
 			s.Send("x")
 			s.Shows("caught oops")
 			s.Hides("ready")

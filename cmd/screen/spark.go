@@ -10,12 +10,14 @@ var bars = []rune("▁▂▃▄▅▆▇█")
 // Sparkline draws the last width values, one per column, scaled to the largest of them. NaN leaves a gap.
 func Sparkline(values []float64, width int) string {
 	values = values[max(0, len(values)-max(0, width)):]
+
 	highest := 0.0
 	for _, v := range values {
 		if v > highest {
 			highest = v
 		}
 	}
+
 	var b strings.Builder
 	for _, v := range values {
 		switch {

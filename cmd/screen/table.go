@@ -58,8 +58,10 @@ func (t *Table[T]) Rows(all []T, width, height int) []Row {
 		}
 		return order
 	})
+
 	t.height = max(0, height-1)
 	t.top = max(0, min(t.top, len(sorted)-t.height))
+
 	rows := []Row{t.drawRow(width, func(i int, c Column[T]) Span {
 		switch {
 		case i == t.By && t.Reverse:
@@ -82,10 +84,12 @@ func (t *Table[T]) drawRow(width int, cell func(i int, c Column[T]) Span) Row {
 		if i > 0 && width < c.Width {
 			break
 		}
+
 		w := min(c.Width, width)
 		if i == len(t.Columns)-1 && !c.Number {
 			w = width
 		}
+
 		text := Row{cell(i, c)}
 		if blanks := w - text.Width(); c.Number && blanks > 0 {
 			text = append(Row{{Text: strings.Repeat(" ", blanks)}}, text...)

@@ -35,6 +35,7 @@ func Start(t testing.TB, cmd *exec.Cmd, columns, rows int) *Screen {
 	t.Helper()
 	s := &Screen{t: t, vt: vt.NewSafeEmulator(columns, rows)}
 	s.Terminal = ptytest.StartSized(t, cmd, uint16(rows), uint16(columns))
+
 	s.replyForwarder.Go(func() { // forwards the emulator's replies to terminal queries until it is closed
 		b := make([]byte, 256)
 		for {
@@ -45,6 +46,7 @@ func Start(t testing.TB, cmd *exec.Cmd, columns, rows int) *Screen {
 			s.Answer(string(b[:n]))
 		}
 	})
+
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Log("the screen shows:\n" + s.Text())
