@@ -57,6 +57,7 @@ func Absolute(dir, arg string) string {
 	if strings.HasPrefix(arg, "/") || arg == "" {
 		return arg
 	}
+
 	for part := range strings.SplitSeq(arg, "/") {
 		switch part {
 		case ".":
@@ -97,6 +98,7 @@ func (r Reader) Znode(arg string) (string, target.Ensemble, error) {
 	if _, _, onDisk := r.SplitDiskLocation(arg); onDisk || !named {
 		return r.trimTrailingSlash(arg), target.Ensemble{}, r.checkRelative(arg)
 	}
+
 	err := config.ErrNoContext
 	if name != "" {
 		_, err = (&target.Resolver{Getenv: r.Getenv}).NamedEnsemble(name)
@@ -120,6 +122,7 @@ func (r Reader) checkRelative(arg string) error {
 	dir, _, _ := strings.Cut(dirs, ",")
 	name, endsWithColon := strings.CutSuffix(arg, ":")
 	file, hasAt := strings.CutPrefix(arg, "@")
+
 	switch {
 	case onDisk && !r.OnlyReads && (looksLikeFilePath(arg[len(diskPrefix):]) || (arg != diskPrefix && exists(dir))):
 		// A command that only reads fails with DiskHint instead.
@@ -181,9 +184,11 @@ func (r Reader) Location(arg string) (string, error) {
 	if prefix, path, found := CutEnsemble(arg); found {
 		return prefix + r.trimTrailingSlash(path), nil
 	}
+
 	if name, ok := strings.CutSuffix(arg, ":"); ok && name != "" && !strings.ContainsAny(name, "/@") && (r.isContext(name) || (!r.AtPrompt && !exists(arg))) {
 		return "", &failure.UsageError{Reason: "the path is missing after '" + arg + "'", Hint: "NAME:/PATH means a znode in the context (saved connection) NAME; write '" + arg + "/PATH' for a znode, or '@" + arg + "/' for a local directory with that name"}
 	}
+
 	switch local := userdir.Expand(r.Getenv, arg); {
 	case arg == "" || arg == "-":
 		return arg, nil

@@ -70,6 +70,7 @@ func (r Reader) completeLocal(word string, start int) []string {
 	dir, stem := filepath.Split(word[start:])
 	local := cmp.Or(userdir.Expand(r.Getenv, dir), ".")
 	entries, _ := os.ReadDir(local) // on error, offer nothing
+
 	var names []string
 	for _, e := range entries {
 		name := e.Name()
@@ -77,6 +78,7 @@ func (r Reader) completeLocal(word string, start int) []string {
 		if hidden || !strings.HasPrefix(name, stem) || strings.ContainsFunc(name, unicode.IsControl) {
 			continue
 		}
+
 		if info, err := os.Stat(filepath.Join(local, name)); err == nil && info.IsDir() {
 			name += "/"
 		}

@@ -20,6 +20,7 @@ func (r Reader) CheckGitBash(word string, kind spec.Kind) (warning string, err e
 
 	file, inList := r.pathUnderGitBashRoot(word)
 	onDrive := len(word) >= 3 && word[1:3] == ":/" && 'A' <= word[0] && word[0] <= 'Z' && !r.isContext(word[:1])
+
 	var refused bool
 	switch kind {
 	case spec.Znode, spec.Pattern:
@@ -55,12 +56,14 @@ func (r Reader) pathUnderGitBashRoot(word string) (file string, inList bool) {
 	if root == "/" {
 		return "", false
 	}
+
 	_, value, _ := strings.Cut(word, "=")
 	for _, name := range []string{word, value} {
 		if strings.HasPrefix(strings.ToLower(name), root) && !r.isInHome(name) {
 			return name, false
 		}
 	}
+
 	for _, name := range strings.Split(word, ";")[1:] {
 		if strings.HasPrefix(normalizePath(name), root) {
 			return name, true

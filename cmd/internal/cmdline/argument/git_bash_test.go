@@ -14,6 +14,7 @@ func TestPathsAreRejectedOnlyIfGitBashConvertedThemToWindowsPaths(t *testing.T) 
 	os.Mkdir("C:", 0o700) // simulate the C: drive on systems other than Windows
 	env := map[string]string{"MSYSTEM": "UCRT64", "MSYSTEM_PREFIX": "C:/msys64/ucrt64", "HOME": `C:\msys64\home\ann`, "XDG_CONFIG_HOME": t.TempDir()}
 	r := Reader{Getenv: func(name string) string { return env[name] }}
+
 	for _, c := range []struct {
 		word     string
 		kind     spec.Kind

@@ -49,6 +49,7 @@ func SuggestCommand(parent *cobra.Command, word string, topics ...Page) Suggesti
 	if hint := zkcompat.Hint(strings.TrimSpace(fullName(parent)+" "+word), zkcompat.InShell(parent)); hint != "" {
 		return Suggestion{Hint: hint}
 	}
+
 	switch {
 	case len(word) > maxWordLength:
 		return Suggestion{Hint: listCommands.With("commands")}
@@ -74,11 +75,13 @@ func suggestSubcommand(group *cobra.Command, word string) Suggestion {
 	if run := ImpliedRun(group); run != nil && strings.Contains(word, "/") {
 		return Suggestion{"to run a program, use '" + run.Use + "';", Example(run, "")}
 	}
+
 	meant := filterByKeyword(visibleSubcommands(group), word)
 	// The word "help" needs no suggestion, because the caller's hint already points to the help.
 	if len(meant) == 0 && word != "help" {
 		meant = SimilarCommands(group, word)
 	}
+
 	if len(meant) == 0 {
 		s := Suggestion{Example: Example(group, "")}
 		// The counter group gets no recipe hint, because a counter is a plain znode.
@@ -87,6 +90,7 @@ func suggestSubcommand(group *cobra.Command, word string) Suggestion {
 		}
 		return s
 	}
+
 	s := didYouMean(group, meant)
 	// The word may be a flag of the suggested command: 'lock try' means 'lock run --try'.
 	if flag := "--" + word; len(meant) == 1 && meant[0].LocalFlags().Lookup(word) != nil {
@@ -146,6 +150,7 @@ func SimilarCommands(parent *cobra.Command, word string) []*cobra.Command {
 	if len(word) > maxWordLength {
 		return nil
 	}
+
 	for _, c := range visibleSubcommands(parent) {
 		for i, name := 1, c.Name(); i < len(name); i++ {
 			if word == name[:i-1]+name[i:i+1]+name[i-1:i]+name[i+1:] {
@@ -153,6 +158,7 @@ func SimilarCommands(parent *cobra.Command, word string) []*cobra.Command {
 			}
 		}
 	}
+
 	// The limit is lower for short words, since any two-letter words are within edit distance 2.
 	parent.SuggestionsMinimumDistance = min(len(word)/2, 2)
 	var near []*cobra.Command
@@ -184,6 +190,7 @@ func SuggestSibling(cmd *cobra.Command) Suggestion {
 	if fullName(cmd) == "cluster stop" {
 		return Suggestion{Hint: stopCluster.With()}
 	}
+
 	for _, c := range confusedWith(cmd) {
 		if least, _ := spec.Of(c).ArgRange(); least == 0 && !canDestroy(c) {
 			return Suggestion{"did you mean '" + fullName(c) + "' (" + c.Short + ")?", Example(cmd, "")}

@@ -45,6 +45,7 @@ func (c corrector) cutGlobalFlags(words []string) (globals, rest []string) {
 	if c.suggests() && len(rest) >= 4 && rest[0] == "-h" && rest[2] == "-p" && token.IsNumber(rest[3]) {
 		rest = slices.Replace(rest, 0, 4, "-z", net.JoinHostPort(rest[1], rest[3]))
 	}
+
 	for len(rest) > 0 {
 		c.correctFirstFlag(c.root, rest)
 		tokens, next := token.Next(token.FlagsOf(c.root), rest)
@@ -53,6 +54,7 @@ func (c corrector) cutGlobalFlags(words []string) (globals, rest []string) {
 		}
 		globals, rest = append(globals, rest[:len(rest)-len(next)]...), next
 	}
+
 	if !slices.Equal(globals, words[:len(globals)]) { // the unknown flag may have hidden a zkCli.sh command
 		if rewritten, err := zkcompat.Rewrite(c.root, rest); err == nil {
 			rest = rewritten.Words
@@ -132,6 +134,7 @@ func (c corrector) reword(words []string) []translation {
 	replaceWord := func(with ...string) {
 		all = append(all, translation{words: slices.Concat(with, rest[1:])})
 	}
+
 	word, names := rest[0], strings.Fields(fullName(group))
 	switch sub := subcommand(group, strings.ToLower(word)); {
 	case sub != nil && (c.suggests() || spec.Of(sub).Access == spec.AccessRead):

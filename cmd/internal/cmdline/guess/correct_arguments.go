@@ -54,6 +54,7 @@ func (c corrector) correctArguments(cmd *cobra.Command, tokens []token.Token) []
 			tokens[args[1]] = token.Token{Kind: token.Flag, Name: name, Word: name, Declared: flag, Value: value, HasValue: true}
 		}
 	}
+
 	switch {
 	case !c.suggests():
 	case lacksProgram(cmd, tokens) && spec.Has(cmd.Parent(), spec.ImpliesRun):
@@ -77,6 +78,7 @@ func (c corrector) correctFileAndPath(tokens []token.Token, args []int) []token.
 		return err == nil || name == "-"
 	}
 	isZnode := func(name string) bool { return path.IsAbs(name) && path.Ext(name) == "" && !isFile(name) }
+
 	switch {
 	case len(args) == 2 && isZnode(tokens[args[0]].Value) && isFile(tokens[args[1]].Value):
 		tokens[args[0]], tokens[args[1]] = tokens[args[1]], tokens[args[0]]

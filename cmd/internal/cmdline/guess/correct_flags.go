@@ -61,13 +61,16 @@ func (c corrector) correctEachFlag(cmd *cobra.Command, words []string) (tokens [
 			moved[index], words = []token.Token{{Value: value}}, rest
 			continue
 		}
+
 		if c.suggests() && startsProgram(cmd, tokens, words) {
 			words = slices.Insert(words, 0, "--")
 		}
+
 		c.correctFirstFlag(cmd, words)
 		next, rest := token.Next(token.FlagsOf(cmd), words)
 		tokens, words = append(tokens, next...), rest
 	}
+
 	tokens = slices.Concat(moved[0], tokens)
 	if args := argumentIndexes(cmd, tokens); len(args) > 0 {
 		return slices.Insert(tokens, args[0]+1, moved[1]...)
@@ -86,9 +89,11 @@ func cutArgumentFlag(cmd *cobra.Command, words []string) (index int, value strin
 	if !attached && len(rest) > 0 {
 		value, rest = rest[0], rest[1:]
 	}
+
 	if flag := token.FlagsOf(cmd)(name); !strings.HasPrefix(name, "-") || (flag != nil && (flag.Name != "output" || !strings.ContainsAny(value, "./"))) {
 		return 0, "", nil
 	}
+
 	for _, row := range argumentFlags {
 		looksLikeFlag := strings.HasPrefix(value, "-") && !token.IsNumber(value) && (value != "-" || row.index > 0)
 		if isOneOf(fullName(cmd), row.commands) && (isOneOf(name, row.flags) || isOneOf("-"+name, row.flags)) && !looksLikeFlag {
@@ -105,6 +110,7 @@ func (c corrector) correctFirstFlag(cmd *cobra.Command, words []string) {
 	if !attached && len(words) > 1 {
 		value = words[1]
 	}
+
 	switch {
 	case name != "-timeout" || !token.IsNumber(value):
 		words[0] = c.correctFlag(cmd, words)

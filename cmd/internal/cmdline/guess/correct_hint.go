@@ -37,6 +37,7 @@ func CorrectionHint(root *cobra.Command, words []string, opts HintOptions) strin
 
 	c, typed := corrector{root, &opts}, token.Read(root, words)
 	globals, rest := c.cutGlobalFlags(words)
+
 	var alternatives []token.Line
 	for _, line := range c.search(globals, translation{words: rest}, 0) {
 		if line.Command != typed.Command || !slices.Equal(token.Join(line.Tokens), token.Join(typed.Tokens)) {
@@ -47,6 +48,7 @@ func CorrectionHint(root *cobra.Command, words []string, opts HintOptions) strin
 			alternatives = append(alternatives, timeoutAsWait(line))
 		}
 	}
+
 	if len(alternatives) == 0 || len(alternatives) > maxCorrections {
 		return ""
 	}

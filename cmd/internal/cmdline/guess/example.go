@@ -26,10 +26,12 @@ func Example(cmd *cobra.Command, message string) string {
 	if len(calls) == 0 {
 		return ""
 	}
+
 	flags, mentioned := token.FlagsOf(cmd), flagPattern().FindStringSubmatch(message)
 	if mentioned == nil || flags(mentioned[1]) == nil {
 		return calls[0]
 	}
+
 	usesFlag := func(line string) bool {
 		return slices.ContainsFunc(token.Split(flags, strings.Fields(line)), func(t token.Token) bool { return t.Declared == flags(mentioned[1]) })
 	}

@@ -86,6 +86,7 @@ func FlagSynonym(cmd *cobra.Command, typed string) (flag string, accepted bool) 
 			return row.flag, false
 		}
 	}
+
 	for _, row := range flagSynonyms {
 		if token.FlagsOf(cmd)(row.flag) == nil {
 			continue

@@ -136,6 +136,7 @@ func mistakeIn(line token.Line) string {
 func fillHint(hint hints.Hint, line token.Line) string {
 	command := strings.Fields(fullName(line.Command))
 	known := map[string]any{"group": command[0], "command": command, "path": "PATH"}
+
 	args := argumentIndexes(line.Command, line.Tokens)
 	if spec.Has(line.Command, spec.Group) && len(args) > 0 {
 		args = args[1:]
@@ -145,6 +146,7 @@ func fillHint(hint hints.Hint, line token.Line) string {
 			known["path"] = arg
 		}
 	}
+
 	var values []any
 	for _, part := range hint.Parts() {
 		if value, ok := known[part.Text]; ok && part.IsValue {

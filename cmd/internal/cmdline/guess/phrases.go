@@ -162,6 +162,7 @@ func replacePhrase(typed, native, words []string) []string {
 			}
 			return word == want || (word != "" && word[0] == '-' && "-"+word == want)
 		})
+
 		switch {
 		case at < 0, at > 0 && !anywhere, slices.Contains(words[:at], "--"):
 			return nil

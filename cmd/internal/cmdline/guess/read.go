@@ -35,6 +35,7 @@ func readGuesses(root *cobra.Command, words []string) token.Line {
 	default:
 		return timeoutAsWait(line)
 	}
+
 	if corrected, ok := accept(root, line.Words); ok {
 		return corrected
 	}
@@ -52,6 +53,7 @@ func readSynonyms(root *cobra.Command, words []string) token.Line {
 			return implied
 		}
 	}
+
 	if passesFlagsOn(cmd) || line.FirstUnknownFlag() == "" {
 		return line
 	}
@@ -66,6 +68,7 @@ func ExpandShortForm(line token.Line, partial string) token.Line {
 	if at < 0 || !spec.Has(line.Command, spec.Group) {
 		return line
 	}
+
 	top, _ := corrector{root: root}.findCommand(line.Words[at : at+1])
 	for _, t := range translate(acceptedPhrases, top.Name(), line.Words[at:]) {
 		words := slices.Concat(line.Words[:at], t.words)

@@ -29,6 +29,7 @@ func redact(lines []token.Line, interactive bool) (redacted [][]string) {
 			}
 		}
 	}
+
 	for _, line := range lines {
 		tokens := slices.Clone(line.Tokens)
 		for i, t := range tokens {
@@ -36,11 +37,13 @@ func redact(lines []token.Line, interactive bool) (redacted [][]string) {
 				tokens = append(tokens[:i+1], redactProgram(tokens[i+1:])...)
 				break
 			}
+
 			unsafe := (t.Kind == token.Argument && hidden[t.Value]) || (t.HasValue && !interactive && !isSafeFlagValue(t))
 			if unsafe || mayHoldCredentials(t) || strings.ContainsAny(t.Value, "\r\n") {
 				tokens[i].Value = "VALUE"
 			}
 		}
+
 		redacted = append(redacted, append(strings.Fields(fullName(line.Command)), spell(tokens)...))
 	}
 	return redacted

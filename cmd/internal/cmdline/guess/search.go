@@ -60,6 +60,7 @@ func Search(pages []Page, query string) []Match {
 
 func (p Page) score(terms []string) int {
 	title, text := stems(p.Name+" "+p.Title), stems(p.Text)
+
 	total := 0
 	for _, term := range terms {
 		switch {

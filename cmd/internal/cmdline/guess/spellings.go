@@ -39,6 +39,7 @@ func resolveLongFlag(cmd *cobra.Command, word string) (typed, meant string) {
 	if !strings.HasPrefix(word, "-") {
 		return "", ""
 	}
+
 	typed, _, _ = strings.Cut("--"+strings.TrimLeft(word, "-"), "=")
 	if token.FlagsOf(cmd)(typed) != nil {
 		return typed, typed

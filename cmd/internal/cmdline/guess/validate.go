@@ -30,6 +30,7 @@ func isComplete(line token.Line) bool {
 	if spec.Has(cmd, spec.NegativeNumbers) && !slices.ContainsFunc(args, func(i int) bool { return !token.IsNumber(tokens[i].Word) }) {
 		return false // the path is missing
 	}
+
 	for n, i := range args {
 		// A relative path is probably something else here: 'lock /l try -- CMD' must not wait for the lock /try.
 		isRelative := spec.Of(cmd).KindAt(n).IsZnode() && !strings.HasPrefix(tokens[i].Value, "/")
@@ -40,6 +41,7 @@ func isComplete(line token.Line) bool {
 			return false
 		}
 	}
+
 	return !slices.ContainsFunc(requiredWords(cmd), func(word string) bool {
 		flag := token.FlagsOf(cmd)(word)
 		return flag != nil && !hasFlag(tokens, flag.Name)
@@ -53,6 +55,7 @@ func hasInvalidValue(t token.Token) bool {
 	if t.Is("cluster") && strings.HasPrefix(t.Value, "-") {
 		return true
 	}
+
 	switch t.Declared.Value.Type() {
 	case "bool":
 		_, err := strconv.ParseBool(t.Value)

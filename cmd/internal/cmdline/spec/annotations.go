@@ -93,6 +93,7 @@ func Of(cmd *cobra.Command) Command {
 		Namesake: cmd.Annotations[unixToolKey],
 		Topics:   strings.Fields(cmd.Annotations[topicsKey]),
 	}
+
 	if flags, ok := cmd.Annotations[writeFlagsKey]; ok {
 		c.Access, c.WriteFlags = AccessMayWrite, strings.Fields(flags)
 	}
@@ -101,6 +102,7 @@ func Of(cmd *cobra.Command) Command {
 			c.Traits |= t.trait
 		}
 	}
+
 	for word := range strings.FieldsSeq(cmd.Annotations[argsKey]) {
 		c.Args = append(c.Args, Arg{Kind: Kind(word[0]), Optional: strings.Contains(word, "?"), Repeats: strings.Contains(word, "+")})
 	}

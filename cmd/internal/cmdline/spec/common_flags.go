@@ -25,6 +25,7 @@ func CommonFlags(cmd *cobra.Command) (common []*pflag.Flag) {
 			calls = append(calls, commandEndPattern().Split(rest, 2)[0])
 		}
 	}
+
 	flags := cmd.LocalFlags()
 	for _, m := range flagPattern().FindAllStringSubmatch(strings.Join(calls, " "), -1) {
 		f := flags.Lookup(m[2])

@@ -36,6 +36,7 @@ func Read(root *cobra.Command, words []string) Line {
 		}
 		parent, names, rest = sub, append(names, rest[at]), slices.Concat(rest[:at], rest[at+1:])
 	}
+
 	l := Line{Words: words, reorderedWords: append(names, rest...)}
 	l.Command, rest, _ = root.Find(l.reorderedWords) // cobra reports an unknown command when the line runs
 	l.Tokens = Split(FlagsOf(l.Command), rest)
@@ -87,6 +88,7 @@ func (l Line) NumbersLast() []string {
 	if !l.hasNegativeNumbers() {
 		return l.Words
 	}
+
 	var flags, others, numbers []Token
 	for _, t := range l.Tokens {
 		switch {
@@ -100,6 +102,7 @@ func (l Line) NumbersLast() []string {
 			flags = append(flags, t)
 		}
 	}
+
 	return append(l.commandPath(), Join(slices.Concat(flags, []Token{{Kind: DoubleDash}}, others, numbers))...)
 }
 
@@ -123,6 +126,7 @@ func (l Line) PartialValue(word string) Token {
 		t.Value = word
 		return t
 	}
+
 	if l.HasDoubleDash() || !strings.HasPrefix(word, "--") {
 		return Token{}
 	}
@@ -187,6 +191,7 @@ func (l Line) Value(name string) string {
 		}
 		return nil // treat it as unknown so that it does not consume the next word
 	}
+
 	for _, t := range slices.Backward(slices.Concat(Split(others, l.Words), l.Tokens)) {
 		if t.Is(name) && t.HasValue {
 			return t.Value
@@ -203,6 +208,7 @@ func (l Line) RepeatedFlags() (repeated []string) {
 	isArgument := func(t Token) bool { return t.Kind == Argument }
 	notArguments := slices.DeleteFunc(slices.Clone(l.Tokens), isArgument)
 	hasInner := l.Command.Flags().NArg() > len(l.Tokens)-len(notArguments)
+
 	values := make(map[string]string)
 	for _, t := range l.Tokens {
 		if hasInner && isArgument(t) {
@@ -211,10 +217,12 @@ func (l Line) RepeatedFlags() (repeated []string) {
 		if t.Kind != Flag {
 			continue
 		}
+
 		name, value := t.Declared.Name, t.Value
 		if !t.HasValue {
 			value = t.Declared.NoOptDefVal
 		}
+
 		_, isList := t.Declared.Value.(pflag.SliceValue)
 		if earlier, given := values[name]; given && earlier != value && !isList && !slices.Contains(repeated, name) {
 			repeated = append(repeated, name)

@@ -147,10 +147,12 @@ func (p *findParser) addCondition(typed, flag string) error {
 	if p.action != "" {
 		return &UnsupportedError{typed + " comes after " + p.action + ", which it would not restrict", "put all conditions before " + p.action}
 	}
+
 	tokens := p.tokensOf(flag)
 	if tokens[0].LacksValue() {
 		return &UnsupportedError{typed + " needs a value", failure.HelpHint(Find)}
 	}
+
 	flag = token.Join(tokens)[0]
 	if p.negated {
 		flag = "--not=" + flag[len("--"):]
@@ -166,10 +168,12 @@ func (p *findParser) addAction(text string) error {
 	if p.action == "" && text == "-quit" {
 		return &UnsupportedError{"-quit alone prints nothing", "--limit 1 prints the first znode"}
 	}
+
 	p.action, p.out = text, append(p.out, findActions[text]...)
 	if text != "-exec" {
 		return nil
 	}
+
 	p.argv = []string{"--"}
 	for arg, ok := p.next(); ok && arg != ";"; arg, ok = p.next() {
 		if arg == "+" && p.argv[len(p.argv)-1] == "{}" {

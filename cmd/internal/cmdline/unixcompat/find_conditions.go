@@ -65,6 +65,7 @@ func FilterBySize(f *find.Filter, text string) error {
 	number := strings.TrimRight(text, "cwbkMG")
 	unit, known := sizeUnits[text[len(number):]]
 	sign, n, err := parseCount(number)
+
 	switch {
 	case err != nil || !known:
 		return fmt.Errorf("invalid size %q: -size takes +N, -N or N followed by c (bytes), k or M; --size takes a comparison such as '>10k'", text)

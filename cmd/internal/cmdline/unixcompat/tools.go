@@ -121,6 +121,7 @@ func finishGrep(tokens []token.Token) ([]token.Token, error) {
 	if expressions == nil {
 		return tokens, nil
 	}
+
 	args := append([]token.Token{{Value: strings.Join(expressions, "\n")}}, paths...)
 	if slices.ContainsFunc(args, func(w token.Token) bool { return strings.HasPrefix(w.Value, "-") }) {
 		flags = append(flags, token.Token{Kind: token.DoubleDash})

@@ -18,6 +18,7 @@ func TestHintsSuggestOnlyExistingCommandsAndFlags(t *testing.T) {
 			line, _, _ = strings.Cut(line, " -- ")
 			line, forSh := strings.CutPrefix(line, "zooctl ")
 			words := strings.Fields(line)
+
 			c, _, err := cmd.Tree().Find(words)
 			if err != nil || !c.HasParent() {
 				t.Errorf("the hint for %q suggests %q, want an existing command", word, m[1])
@@ -26,6 +27,7 @@ func TestHintsSuggestOnlyExistingCommandsAndFlags(t *testing.T) {
 			if forSh == spec.Has(c, spec.ShellOnly) {
 				t.Errorf("the hint for %q suggests %q, want a zooctl prefix unless the command is shell-only", word, m[1])
 			}
+
 			c.InheritedFlags()
 			for _, w := range words {
 				name, long := strings.CutPrefix(w, "--")
