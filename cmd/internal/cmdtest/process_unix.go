@@ -42,11 +42,13 @@ func start(t *testing.T, args []string, env ...string) *Process {
 		t.Fatal(err)
 	}
 	defer out.Close() // the child has its own descriptor
+
 	p.Env = append(p.Env, env...)
 	p.Stdout, p.Stderr = out, out
 	if err := p.Cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() { // usually the process has already exited
 		_ = p.Process.Kill()
 		_ = p.Wait()

@@ -22,10 +22,12 @@ func Scripts(t *testing.T) {
 	if err != nil || len(scripts) == 0 {
 		t.Fatalf("found no scripts in testdata/script (error: %v)", err)
 	}
+
 	scripts = slices.DeleteFunc(scripts, func(file string) bool { return !testkind.RunsScript(t, file) })
 	if len(scripts) == 0 {
 		t.Skip("no script of this package is in the selected tier")
 	}
+
 	ensemble := scripttest.Start(t)
 	mode := cmp.Or(os.Getenv("ZOOCTL_TEST_VIA"), "cli")
 	t.Run(mode, func(t *testing.T) { ensemble.Run(t, mode, *update, scripts) })

@@ -56,9 +56,11 @@ func Bash(t *testing.T, servers string) *ptytest.Terminal {
 	t.Helper()
 	cmd := exec.Command("bash", "--norc", "--noprofile", "-i")
 	cmd.Env = append(Env(t.TempDir()), "zooctl="+os.Args[0], "PS1=ready> ", "ZOOCTL_SERVERS="+servers, "TERM=dumb")
+
 	interrupts := make(chan os.Signal, 1)
 	signal.Notify(interrupts, os.Interrupt) // a backgrounded test run ignores SIGINT, and bash would inherit that
 	t.Cleanup(func() { signal.Stop(interrupts) })
+
 	w := ptytest.Start(t, cmd)
 	w.Expect("ready> ")
 	return w
