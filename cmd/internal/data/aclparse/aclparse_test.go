@@ -35,6 +35,7 @@ func TestACLMappingPrefersExactIdentityOverUserName(t *testing.T) {
 	for _, text := range []string{"digest:" + old + "=sasl:a", "digest:bob=digest:" + long, "sasl:a=sasl:b", "sasl:b=sasl:a"} {
 		require.NoError(t, m.Add(text, fixedPassword, selector.New(nil)))
 	}
+
 	acl := []wire.ACL{{Scheme: "digest", ID: old}, {Scheme: "digest", ID: "bob:x"}, {Scheme: "digest", ID: "bobby:x"}, {Scheme: "sasl", ID: "a"}}
 	var got []string
 	for _, e := range m.Apply(acl) {
@@ -54,11 +55,14 @@ func TestInvalidOrUnmatchedACLRewriteRuleCausesWarning(t *testing.T) {
 		var m Map
 		var got string
 		tally := selector.New(func(warning string) { got += warning })
+
 		for text := range strings.FieldsSeq(texts) {
 			require.NoError(t, m.Add(text, fixedPassword, tally))
 		}
+
 		m.Apply(wire.WorldACL())
 		tally.NameMisses()
+
 		assert.Contains(t, got, want, "warnings for %s", texts)
 		if want == "" {
 			assert.Empty(t, got, "warnings for %s", texts)

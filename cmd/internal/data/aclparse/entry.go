@@ -59,6 +59,7 @@ func Parse(text string) (wire.ACL, error) {
 	e, err := parseFields(text)
 	user, secret, _ := strings.Cut(e.ID, ":")
 	isInvalidInAddress := func(r rune) bool { return !strings.ContainsRune("0123456789abcdefABCDEF.:/", r) }
+
 	switch {
 	case err != nil:
 		return e, err

@@ -34,6 +34,7 @@ func continuesName(before, separator, after string) bool {
 		secret, _, _ := strings.Cut(rest, ":")
 		return IsHash(secret) || IsSecretReference(rest)
 	}
+
 	if end := strings.IndexAny(rest, ",; \t"); end >= 0 { // more entries follow
 		rest = rest[:end]
 	}
@@ -51,11 +52,13 @@ func Split(list string) []string {
 			if at == nil {
 				break
 			}
+
 			start, end := from+max(at[2], at[4]), from+max(at[3], at[5]) // the group that did not match has index -1
 			if continuesName(line[:start], line[start:end], line[end:]) {
 				from = end
 				continue
 			}
+
 			all = append(all, line[:start])
 			line, from = line[end:], 0
 		}
@@ -63,6 +66,7 @@ func Split(list string) []string {
 			all = append(all, line)
 		}
 	}
+
 	if len(all) == 0 {
 		return []string{""}
 	}
@@ -78,10 +82,12 @@ func ParseLists(lists []string, passwords PasswordFunc, warn func(string)) ([]wi
 		if err != nil {
 			return nil, err
 		}
+
 		for i, text := range Split(list) {
 			if i > 0 && !strings.Contains(text, ":") {
 				return nil, errtext.New(ErrInvalidEntry, "invalid ACL: entry %d is not of the form SCHEME:ID:PERMISSIONS", i+1)
 			}
+
 			e, err := parsePrintedEntry(text, passwords, warn)
 			if err != nil {
 				return nil, err
@@ -118,6 +124,7 @@ func parsePrintedEntry(text string, passwords PasswordFunc, warn func(string)) (
 		}
 		return e, err
 	}
+
 	e, err := ParseAndHash(text, passwords)
 	if _, isPassword := errors.AsType[*PasswordError](err); !isPassword || !hasPerms(e, text) {
 		return e, err

@@ -66,6 +66,7 @@ func TestMistypedACLEntryCausesErrorOrWarning(t *testing.T) {
 			t.Errorf("ParseLists(%q) = %q, want an error", list, got)
 		}
 	}
+
 	for _, list := range []string{
 		"sasl:kafka:hunter2", "sasl:kafka:hunter2:r", "sasl:kafka,bob:r", "sasl:kafka:31", "x509:CN=a:cdrwq", "auth:r", "auth::read",
 		"x509:CN=system:admin",

@@ -55,6 +55,7 @@ func (m *Map) Add(text string, passwords PasswordFunc, tally *selector.Tally) er
 	if e, err := ops.ParseACL(parts[1]); err == nil && e.Scheme+":"+e.ID != parts[1] {
 		reason = "OLD must be SCHEME:ID, without permissions"
 	}
+
 	*m = append(*m, replacement{old, newIdentity, tally.Add(fmt.Sprintf("--map-acl replaces nothing for %v: %s", old, reason))})
 	return nil
 }
@@ -69,6 +70,7 @@ func (m Map) Apply(acl []wire.ACL) []wire.ACL {
 			if !r.oldIdentity.Matches(e) {
 				continue
 			}
+
 			r.hits.Hit()
 			if !exact || r.oldIdentity.MatchesExactly(e) {
 				exact = r.oldIdentity.MatchesExactly(e)

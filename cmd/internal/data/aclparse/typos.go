@@ -46,6 +46,7 @@ func TypoWarning(e wire.ACL, text string) string {
 			return "this auth entry grants all permissions: to grant fewer, write two colons and letters from cdrwa, as in auth::r"
 		}
 	}
+
 	if at < 0 {
 		return ""
 	}

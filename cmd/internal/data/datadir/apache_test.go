@@ -30,20 +30,24 @@ import (
 func TestCheckPredictsHowZooKeeperReactsToDamagedFiles(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
+
 	for _, in := range damageCases() {
 		t.Run(in.name, func(t *testing.T) {
 			server := newServers(t, "3.9", 1, 100_000)[0]
 			require.NoError(t, os.CopyFS(server.Dir, os.DirFS(filepath.Join(samplesDir, "3.9"))))
 			in.do(newDamagedDir(t, server.DataDir()))
+
 			d := open(t, server.DataDir())
 			report, err := d.Check(t.Context())
 			require.NoError(t, err)
+
 			want := readFile(t, server.Dir, "end.yaml")
 			if !report.Has(Fatal, Loss) { // the server discards a partially written record
 				tree, err := d.Load(t.Context(), "/", Point{})
 				require.NoError(t, err)
 				want = exported(t, tree)
 			}
+
 			require.NoError(t, server.Start())
 			srvr, err := waitReady(t, server)
 			if report.Has(Fatal) {
@@ -52,6 +56,7 @@ func TestCheckPredictsHowZooKeeperReactsToDamagedFiles(t *testing.T) {
 				return
 			}
 			require.NoError(t, err)
+
 			// The server's node count is one higher than the report's, because the server counts the root znode twice.
 			assert.Contains(t, srvr, fmt.Sprintf("Node count: %d\n", report.Znodes+1), "the server's znode count must match the report")
 			assert.Equal(t, report.Has(Loss), dial(t, server).export() != want, "whether the findings %+v predict data loss", report.Findings)
@@ -88,6 +93,7 @@ func testLargerBufferHint(t *testing.T, version string) {
 	usual := server.JVM
 	server.JVM = append(slices.Clone(usual), "-Djute.maxbuffer=8000000")
 	start(t, server)
+
 	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{server.Address}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, MaxBuffer: 8_000_000})
 	require.NoError(t, err)
 	writer := client{c, t}
@@ -95,15 +101,18 @@ func testLargerBufferHint(t *testing.T, version string) {
 	want := writer.export()
 	require.NoError(t, c.Close())
 	stop(t, server)
+
 	d := open(t, server.DataDir())
 	assertTree(t, d, Point{}, want)
 	report, err := d.Check(t.Context())
 	require.NoError(t, err)
 	require.True(t, report.Has(Fatal), "want a fatal finding, got %+v", report.Findings)
+
 	server.JVM = usual
 	require.NoError(t, server.Start())
 	_, err = waitReady(t, server)
 	assert.ErrorIs(t, err, apachetest.ErrExited, "server start with the default buffer size")
+
 	server.JVM = append(slices.Clone(usual), "-Djute.maxbuffer="+hinttest.Values(t, "datadir.raiseBuffer", report.Findings[0].Remedy)["bytes"])
 	start(t, server)
 	c, err = ops.Dial(t.Context(), ops.Config{Servers: []string{server.Address}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, MaxBuffer: 8_000_000})
@@ -129,12 +138,14 @@ func killLeaderUnderLoad(t *testing.T, version string) {
 		srvr, _ := waitReady(t, s)
 		return strings.Contains(srvr, "Mode: leader")
 	})]
+
 	underLoad(t, servers, func(progress func()) {
 		progress()
 		checkWhileInUse(t, leader)
 		leader.Kill()
 		progress()
 	})
+
 	removeUnfinishedSnapshot(t, leader)
 	start(t, leader)
 	c := dial(t, leader)
@@ -143,6 +154,7 @@ func killLeaderUnderLoad(t *testing.T, version string) {
 	underLoad(t, servers, func(progress func()) { progress() })
 	last := c.set("/", "end")
 	end := c.export()
+
 	for _, s := range servers {
 		testwait.Until(t, "the server has logged the last write", func() bool {
 			_, err := open(t, s.DataDir()).Load(t.Context(), "/", Point{Zxid: last})
@@ -152,10 +164,12 @@ func killLeaderUnderLoad(t *testing.T, version string) {
 	for _, s := range servers {
 		stop(t, s)
 	}
+
 	for _, s := range servers {
 		d := open(t, s.DataDir())
 		assertTree(t, d, Point{}, end)
 		assertTree(t, d, Point{Zxid: middle}, before)
+
 		report, err := d.Check(t.Context())
 		require.NoError(t, err)
 		assert.True(t, report.Healthy(), "want %s to be healthy, got %+v", s.Dir, report.Findings)
@@ -177,12 +191,14 @@ func removeUnfinishedSnapshot(t *testing.T, s *apachetest.Server) {
 		require.NoError(t, err)
 		return
 	}
+
 	report, err := d.Check(t.Context())
 	require.NoError(t, err)
 	warns := slices.ContainsFunc(report.Findings, func(f Finding) bool { return f.File == newest.Path && f.Severity == Warning })
 	if !warns || report.Has(Fatal, Loss) {
 		t.Fatalf("got %+v, want a warning about %s and no data loss", report.Findings, newest.Path)
 	}
+
 	t.Logf("removing the unfinished snapshot %s", newest.Path)
 	require.NoError(t, os.Remove(newest.Path))
 }
@@ -192,10 +208,12 @@ func checkWhileInUse(t *testing.T, s *apachetest.Server) {
 	if _, err := os.Stat("/proc/self/fd"); err == nil {
 		testwait.Until(t, "WriterPID finds the server process", func() bool { return open(t, s.DataDir()).WriterPID() != 0 })
 	}
+
 	for range 20 {
 		tree, err := open(t, s.DataDir()).Load(t.Context(), "/", Point{})
 		require.NoError(t, err)
 		require.NoError(t, tree.Wrong)
+
 		report, err := open(t, s.DataDir()).Check(t.Context())
 		require.NoError(t, err)
 		require.True(t, report.Healthy(), "want a running server's directory to be healthy, got %+v", report.Findings)
@@ -212,6 +230,7 @@ func underLoad(t *testing.T, servers []*apachetest.Server, steps func(progress f
 	for _, s := range servers {
 		addresses = append(addresses, s.Address)
 	}
+
 	var conns []*ops.Conn
 	defer func() {
 		cancel()
@@ -221,6 +240,7 @@ func underLoad(t *testing.T, servers []*apachetest.Server, steps func(progress f
 			_ = c.Close()
 		}
 	}()
+
 	for range 4 {
 		c := clustertest.Dial(t, strings.Join(addresses, ","))
 		conns = append(conns, c)
@@ -234,6 +254,7 @@ func underLoad(t *testing.T, servers []*apachetest.Server, steps func(progress f
 			})
 		}
 	}
+
 	steps(func() {
 		goal := writes.Load() + 3000
 		testwait.Until(t, "writes succeed", func() bool { return writes.Load() > goal })
@@ -246,6 +267,7 @@ func randomWrite(ctx context.Context, c *ops.Conn) (err error) {
 	path := fmt.Sprint(parent, "/", rand.IntN(30))
 	value := fmt.Append(nil, rand.Int())
 	acl := []wire.ACL{wire.WorldACL()[0], {Perms: wire.PermRead, Scheme: "ip", ID: fmt.Sprint("10.0.0.", rand.IntN(200))}}
+
 	switch rand.IntN(8) {
 	case 0:
 		_, err = c.Create(ctx, path, value, ops.CreateOptions{Parents: true, ACL: acl})

@@ -72,6 +72,7 @@ func openArchive(ctx context.Context, name string, file *os.File, size int64) (*
 	if err != nil {
 		return nil, err
 	}
+
 	u := &unpacker{archivePath: name, spool: spool, bytesLeft: baseUnpackLimit + maxExpansionRatio*size, buffer: make([]byte, readBufferSize), dirs: make(map[string]*Dir)}
 	in, _ := decompress(file)
 	var d *Dir
@@ -119,6 +120,7 @@ func (u *unpacker) unpack(ctx context.Context, in io.Reader) error {
 		case slices.Contains(strings.Split(h.Name, "/"), ".."):
 			return errtext.New(ErrBadData, "the archive contains the unsafe path %.200q, which may escape its directory", h.Name)
 		}
+
 		u.bytesLeft -= before - counted.N // count headers too, since long names can make them large
 		if err := u.add(ctx, h, archive); err != nil {
 			return err
@@ -136,6 +138,7 @@ func (u *unpacker) add(ctx context.Context, h *tar.Header, content io.Reader) er
 	dirPath, base := path.Split(path.Clean(h.Name))
 	kind, zxid := parseName(base)
 	wanted := (kind != "" || strings.HasPrefix(base, currentEpochFile) || base == acceptedEpochFile) && len(h.Name) <= maxPath
+
 	switch {
 	case u.bytesLeft < 0 || h.Size > u.bytesLeft+maxPadding:
 		return errArchiveTooLarge
@@ -168,6 +171,7 @@ func (u *unpacker) add(ctx context.Context, h *tar.Header, content io.Reader) er
 func (u *unpacker) copy(ctx context.Context, content io.Reader, store bool) error {
 	for zeros := int64(0); ctx.Err() == nil; {
 		n, err := readChunk(content, u.buffer)
+
 		isPadding := bytes.Count(u.buffer[:n], []byte{0}) == n
 		if isPadding {
 			zeros, u.paddingBytes = zeros+int64(n), u.paddingBytes+int64(n)
@@ -216,16 +220,19 @@ func (u *unpacker) findDataDir() (*Dir, error) {
 			kind, _ := parseName(base)
 			d.addFile(kind, d.archivedFiles[base])
 		}
+
 		sortByZxid(d.snapshots)
 		sortByZxid(d.logs)
 		if d.empty() {
 			continue
 		}
+
 		parts = append(parts, d)
 		if filepath.Base(dirPath) == versionDir {
 			regular = append(regular, d)
 		}
 	}
+
 	if len(regular) > 0 { // ignore other directories, which are copies such as version-2.bak
 		parts = regular
 	}

@@ -42,6 +42,7 @@ func TestOpenRejectsInvalidDataDirArchives(t *testing.T) {
 	runScript(t, dir, "tar -cf all.tar data && gzip < all.tar > all.tgz")
 	plain, zipped := []byte(readFile(t, dir, "all.tar")), []byte(readFile(t, dir, "all.tgz"))
 	two := tarOf(t, tar.Header{Name: "version-2/log.1"}, tar.Header{Name: "version-2/log.2"})
+
 	for _, c := range []struct {
 		content []byte
 		reason  string
@@ -61,6 +62,7 @@ func TestOpenRejectsInvalidDataDirArchives(t *testing.T) {
 	} {
 		name := filepath.Join(dir, "bad")
 		require.NoError(t, os.WriteFile(name, c.content, 0o600))
+
 		_, err := Open(t.Context(), name)
 		assert.ErrorIs(t, err, ErrBadData, "Open error for an invalid archive")
 		assert.ErrorContains(t, err, c.reason, "Open error for an invalid archive")

@@ -134,6 +134,7 @@ func (l *changeLister) trackEphemerals(t *txn) {
 			t.steps = append(t.steps, step{op: wire.OpDelete, path: []byte(path)})
 		}
 	}
+
 	for _, s := range t.steps {
 		switch {
 		case s.ephemeral && l.matchesPath(s.path):
@@ -147,6 +148,7 @@ func (l *changeLister) trackEphemerals(t *txn) {
 			delete(l.ownerByPath, string(s.path))
 		}
 	}
+
 	if t.op == wire.OpCloseSession {
 		delete(l.pathsByOwner, t.session)
 	}
@@ -157,12 +159,14 @@ func (l *changeLister) emit(t *txn) bool {
 	if l.Session != 0 && t.session != l.Session {
 		return true
 	}
+
 	c := &l.change
 	*c = Change{Zxid: t.zxid, Session: t.session, Millis: t.millis, Op: t.op, Timeout: t.timeout, Failure: t.failure}
 	alone := len(t.steps) == 0 || t.op == wire.OpCloseSession
 	if alone && l.matchesPath(nil) && !l.yield(c, nil) {
 		return false
 	}
+
 	if t.op == wire.OpMulti || t.op == wire.OpCloseSession {
 		c.Part = t.op
 	}
@@ -171,6 +175,7 @@ func (l *changeLister) emit(t *txn) bool {
 		if !l.matchesPath(s.path) {
 			continue
 		}
+
 		c.Op, c.Path, c.Data, c.acl = s.op, s.path, s.data, s.acl
 		c.Version, c.Ephemeral, c.TTL = s.version, s.ephemeral, s.ttl
 		if !l.yield(c, nil) {

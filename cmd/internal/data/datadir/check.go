@@ -107,15 +107,18 @@ func (d *Dir) Check(ctx context.Context) (*Report, error) {
 		}
 		c.checkOwners()
 	}
+
 	if d.inSubdir {
 		c.DataDir = stripVersionDir(d.dataDir)
 	}
+
 	if err := c.checkEpochs(c.At.Zxid); err != nil {
 		return nil, err
 	}
 
 	order := []Severity{Fatal, Loss, Warning, Info}
 	slices.SortStableFunc(c.Findings, func(a, b Finding) int { return slices.Index(order, a.Severity) - slices.Index(order, b.Severity) })
+
 	if c.Healthy() && d.spool == nil {
 		c.Spare = c.unneededFiles()
 	}
@@ -217,12 +220,14 @@ func (c *checker) checkTree() {
 	r := c.replay
 	c.Replayed = r.appliedTxns
 	c.Digests = r.digestsMatched
+
 	if c.Has(Fatal, Loss) { // an earlier finding already explains any mismatch
 		return
 	}
 	if r.firstMismatch != nil {
 		c.addDamage(Loss, r.firstMismatch, "", textRemedy("%s; %s", c.compareWithReplica(), resyncFromLeaderHint))
 	}
+
 	err := r.checkEndOfLogs(c.Dir, 0)
 	if err == nil {
 		err = c.checkLogsReach(r.position.Zxid)

@@ -22,6 +22,7 @@ func (c *checker) checkDirs() {
 		if i < 0 {
 			continue
 		}
+
 		from := filepath.Dir(group.files[i].Path)
 		words := []string{shellPath(from) + "/" + string(group.kind) + ".*"}
 		for _, name := range []string{currentEpochFile, acceptedEpochFile} {
@@ -29,6 +30,7 @@ func (c *checker) checkDirs() {
 				words = append(words, shellPath(filepath.Join(from, name)))
 			}
 		}
+
 		problem := "with a dataLogDir, the server refuses logs among its snapshots, and snapshots among its logs"
 		c.addFileFinding(Fatal, group.files[i].Path, problem, remedy{"move all such files to " + group.folder, moveCommand(group.folder, words...)})
 	}

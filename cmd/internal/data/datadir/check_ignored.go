@@ -50,10 +50,12 @@ func (c *checker) checkNeighbours(ctx context.Context, dirPath string) error {
 	for _, path := range entryPaths(filepath.Dir(dirPath), dirPath) {
 		candidates = append(candidates, path, filepath.Join(path, versionDir))
 	}
+
 	for _, path := range candidates {
 		if sameFile(path, c.dataDir) || sameFile(path, c.logDir) || slices.ContainsFunc(c.Findings, func(f Finding) bool { return f.File == path }) {
 			continue
 		}
+
 		other, err := listFiles(path)
 		if err != nil || other.empty() {
 			continue
@@ -114,20 +116,24 @@ func (c *checker) checkMisplaced(ctx context.Context, other *Dir) (needed bool, 
 		kind, files, to = Snapshot, other.snapshots, c.dataDir
 		own = &whole.snapshots
 	}
+
 	// A duplicate file name means that other is a copy, not a missing part.
 	if len(files) == 0 || shareAZxid(c.logs, other.logs) || shareAZxid(c.snapshots, other.snapshots) {
 		return false, nil
 	}
+
 	*own = sortByZxid(slices.Concat(*own, files))
 	trial, err := whole.checkContent(ctx)
 	if err != nil {
 		return false, context.Cause(ctx) // unreadable files cannot help, so report only cancellation
 	}
+
 	gains := trial.At.Zxid > c.At.Zxid || c.lacksData
 	mayBeForeign := kind == Log && len(other.snapshots) > 0 && trial.Digests <= c.Digests
 	if !gains || mayBeForeign || trial.lacksData {
 		return false, nil
 	}
+
 	problem := fmt.Sprintf("the server ignores the %ss in this folder; with them it has %d znodes at %#x", kind, trial.Znodes, trial.At.Zxid)
 	move := moveCommand(to, shellPath(other.dataDir)+"/"+string(kind)+".*")
 	c.addFileFinding(Loss, other.dataDir, problem, remedy{"before the server starts, move them to " + to, move})

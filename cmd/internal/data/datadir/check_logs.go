@@ -40,6 +40,7 @@ func (c *checker) checkLogs(ctx context.Context) error {
 			l.handleRecord(t)
 		}
 	}
+
 	l.reportSkipped()
 	return nil
 }
@@ -50,6 +51,7 @@ func (l *logCheck) handleRecord(t *txn) {
 	if l.stopsAt != nil && l.stopsAt.File != t.file {
 		l.reportSkipped()
 	}
+
 	if l.prevZxid != 0 && t.zxid <= l.prevZxid {
 		l.handleDamage(&Damage{File: t.file, Offset: t.offset, Text: fmt.Sprintf("transaction %#x comes after %#x", t.zxid, l.prevZxid), kind: gap})
 	} else {
@@ -58,6 +60,7 @@ func (l *logCheck) handleRecord(t *txn) {
 	if l.possibleGap != nil {
 		l.preferLosslessFix(t)
 	}
+
 	l.prevZxid = t.zxid
 	l.possibleGap = nil
 	switch {
@@ -76,6 +79,7 @@ func (l *logCheck) checkGap(t *txn) {
 	if (l.possibleGap != nil && l.possibleGap.kind != truncated) || (l.prevZxid == 0 && base.Path == "") {
 		return
 	}
+
 	if t.zxid > base.Zxid {
 		if bad := l.gapBefore(max(l.prevZxid, base.Zxid), t); bad != nil {
 			l.addDamage(Loss, bad, "; the server starts without them, so changes are undone and deleted znodes come back",
@@ -83,6 +87,7 @@ func (l *logCheck) checkGap(t *txn) {
 			return
 		}
 	}
+
 	if l.prevZxid == 0 {
 		return
 	}
@@ -153,14 +158,17 @@ func (l *logCheck) preferLosslessFix(t *txn) {
 	if len(l.truncateFindings) == 0 {
 		return
 	}
+
 	first := &l.Findings[l.truncateFindings[0]]
 	if first.File != t.file || t.zxid > l.replay.base.Zxid+1 {
 		l.truncateFindings = nil
 		return
 	}
+
 	for _, i := range l.truncateFindings {
 		l.Findings[i].Remedy = "the same as for the first damage in this log"
 	}
+
 	r := dropLogPrefix(t)
 	first.Remedy = r.text
 	if l.spool == nil {

@@ -112,9 +112,11 @@ func TestCheckReportsDamagedOrMissingFilesInDataDirectory(t *testing.T) {
 		t.Run(in.name, func(t *testing.T) {
 			dir := copySample(t, "3.9")
 			in.do(newDamagedDir(t, dir))
+
 			d := open(t, dir)
 			report, err := d.Check(t.Context())
 			require.NoError(t, err)
+
 			worst := append(report.Findings, Finding{})[0]
 			assert.Equal(t, in.severity, worst.Severity, "findings %+v: Severity", report.Findings)
 			assert.Contains(t, worst.Problem, in.problem, "findings %+v: Problem", report.Findings)
@@ -122,10 +124,12 @@ func TestCheckReportsDamagedOrMissingFilesInDataDirectory(t *testing.T) {
 			if !report.Healthy() {
 				assert.Empty(t, report.Spare, "removable files in an unhealthy directory")
 			}
+
 			tree, err := d.Load(t.Context(), "/", Point{})
 			if err == nil {
 				err = tree.Wrong
 			}
+
 			stopped, rejected := errors.AsType[*IncompleteError](err)
 			switch {
 			case rejected != in.rejected || (err != nil && !rejected):
@@ -145,6 +149,7 @@ func TestListingTransactionsContinuesPastACorruptLogRecord(t *testing.T) {
 	dir := copySample(t, "3.9")
 	v := newDamagedDir(t, dir)
 	v.setLength(v.fromEnd(3), -5)
+
 	var zxids, offsets []int64
 	for c, err := range open(t, dir).Changes(t.Context(), Filter{Since: Point{Zxid: v.tail[len(v.tail)-4].zxid}}) {
 		if bad, ok := errors.AsType[*Damage](err); ok {
@@ -154,6 +159,7 @@ func TestListingTransactionsContinuesPastACorruptLogRecord(t *testing.T) {
 		require.NoError(t, err)
 		zxids = append(zxids, c.Zxid)
 	}
+
 	last := v.tail[len(v.tail)-1].zxid
 	assert.Equal(t, []int64{last - 3, last - 1, last}, zxids, "zxids listed by Changes")
 	assert.Equal(t, []int64{v.fromEnd(3)}, offsets, "offsets of the damaged records")
@@ -166,6 +172,7 @@ func TestLogRecordBeingWrittenIsNotReportedAsCorrupt(t *testing.T) {
 	v := newDamagedDir(t, dir)
 	whole := readFile(t, v.log)
 	v.patch(v.log, v.fromEnd(2)+30, make([]byte, 400)...)
+
 	n := 0
 	for _, err := range v.transactions(t.Context(), v.logs[len(v.logs)-1:]) {
 		require.NoError(t, err)
@@ -173,5 +180,6 @@ func TestLogRecordBeingWrittenIsNotReportedAsCorrupt(t *testing.T) {
 			v.write(v.log, whole)
 		}
 	}
+
 	assert.Equal(t, len(v.tail), n, "number of records read")
 }

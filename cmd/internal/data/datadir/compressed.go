@@ -69,10 +69,12 @@ func (r *snappyReader) nextBlock() error {
 	if length > maxSnappyBlock {
 		return errSnappy
 	}
+
 	r.compressed = resized(r.compressed, int(length))
 	if _, err := io.ReadFull(r.in, r.compressed); err != nil {
 		return noEOF(err)
 	}
+
 	size, err := s2.DecodedLen(r.compressed)
 	if err != nil || size > maxSnappyBlock {
 		return errSnappy
@@ -81,6 +83,7 @@ func (r *snappyReader) nextBlock() error {
 	if err != nil {
 		return errSnappy
 	}
+
 	r.unread = r.block
 	return nil
 }

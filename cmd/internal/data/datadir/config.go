@@ -21,15 +21,18 @@ func openConfig(name string) (*Dir, error) {
 	if _, unreadable := errors.AsType[*fs.PathError](err); unreadable {
 		return nil, err
 	}
+
 	properties, _ := zoocfg.Properties(string(text)) // a file that is not a zoo.cfg fails the dataDir check below
 	values := make(map[string]string)
 	for _, p := range properties {
 		values[p.Key] = strings.TrimSpace(p.Value)
 	}
+
 	dataDir := values["dataDir"]
 	if dataDir == "" {
 		return nil, errtext.New(ErrBadData, "not an Apache ZooKeeper snapshot, a transaction log, or a zoo.cfg with a dataDir")
 	}
+
 	logDir := cmp.Or(values["dataLogDir"], dataDir)
 	d, err := openPair(findRelativeDir(name, dataDir), findRelativeDir(name, logDir), joinDirs)
 	if err != nil {

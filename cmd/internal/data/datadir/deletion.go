@@ -164,6 +164,7 @@ func (d *Dir) findDeletion(ctx context.Context, root string, until Point) (found
 		if run == nil {
 			continue
 		}
+
 		if run.Znodes == 0 {
 			run.Path, run.createdBefore = root, created
 		}
@@ -197,6 +198,7 @@ func (d *Dir) findDeletion(ctx context.Context, root string, until Point) (found
 	if earlier.Znodes > 0 {
 		notes = append(notes, fmt.Sprintf("%d more znodes of %s were deleted shortly before; --at %v includes them too", earlier.Znodes, root, earlier.Before()))
 	}
+
 	if span, err := d.Span(ctx); err == nil && !span.FromTheStart && firstChange == found.First.Zxid &&
 		found.First.Time.Sub(span.First.Time).Milliseconds() <= maxDeletePauseMillis {
 		notes = append(notes, fmt.Sprintf("the deletion may have begun before the oldest log, which begins at %v", span.First))
@@ -268,6 +270,7 @@ func (l *loader) setTargetBeforeDeletion(ctx context.Context, root string) error
 		}
 		return errtext.New(ErrBadData, "no client has deleted %s or a znode below it in these logs; %v%s; if the client used a chroot, include it in the path", root, span, older)
 	}
+
 	l.target = found.Before().Zxid
 	l.notes = slices.Concat(l.notes, []string{found.String()}, notes)
 	return nil

@@ -24,6 +24,7 @@ func writeLog(t *testing.T, steps string) *Dir {
 			millis += 3_600_000
 			continue
 		}
+
 		zxid++
 		b := wire.AppendInt64(wire.AppendInt64(wire.AppendInt32(wire.AppendInt64(nil, int64(step[0])), 0), zxid), millis+zxid)
 		if step[1] == '-' {
@@ -35,8 +36,10 @@ func writeLog(t *testing.T, steps string) *Dir {
 			b = wire.AppendString(wire.AppendString(wire.AppendInt32(b, int32(wire.OpCreate)), step[2:]), "v")
 			b = wire.AppendInt32(append(wire.AppendACLs(b, wire.WorldACL()), 0), created[parent])
 		}
+
 		log = append(wire.AppendString(wire.AppendInt64(log, int64(adler32.Checksum(b))), string(b)), endMark)
 	}
+
 	dir := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "log.1"), log, 0o600))
 	return open(t, dir)
@@ -46,6 +49,7 @@ const smallTree = "a+/app a+/app/x a+/app/x/1 a+/app/y a+/app/y/1 "
 
 func TestLoadCanReturnTheTreeAsItWasBeforeARecursiveDelete(t *testing.T) {
 	const depthFirst, breadthFirst = "b-/app/x/1 b-/app/x b-/app/y/1 b-/app/y b-/app ", "b-/app/x/1 b-/app/y/1 b-/app/x b-/app/y b-/app "
+
 	for name, c := range map[string]struct {
 		steps, root string
 		znodes      int
@@ -70,10 +74,12 @@ func TestLoadCanReturnTheTreeAsItWasBeforeARecursiveDelete(t *testing.T) {
 		assert.Equal(t, c.znodes, n, "tree before the deletion, %s: number of znodes", name)
 		assert.Contains(t, strings.Join(tree.Notes, "\n"), c.note, "tree before the deletion, %s: notes", name)
 	}
+
 	_, err := writeLog(t, smallTree+depthFirst).Load(t.Context(), "/app", Point{})
 	var absent *NotFoundError
 	require.ErrorAs(t, err, &absent, "Load /app")
 	assert.Equal(t, int64(5), absent.Deletion.Before().Zxid, "Load /app: Zxid")
+
 	assertLoadFails(t, writeLog(t, smallTree), Point{BeforeDelete: true}, "no client has deleted")
 }
 
@@ -84,6 +90,7 @@ func TestRecursiveDeleteIsListedAsOneChange(t *testing.T) {
 		require.NoError(t, err)
 		finder.Add(c)
 	}
+
 	var got []string
 	for c, err := range foldDeletions(d.Changes(t.Context(), Filter{Since: Point{Zxid: 8}}), finder.All()) {
 		require.NoError(t, err)
@@ -93,6 +100,7 @@ func TestRecursiveDeleteIsListedAsOneChange(t *testing.T) {
 		}
 		got = append(got, line)
 	}
+
 	assert.Equal(t, []string{"8 delete /app 5", "9 delete /q/1", "14 create /app", "15 delete /app"}, got, "changes from foldDeletions")
 }
 

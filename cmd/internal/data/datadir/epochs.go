@@ -63,6 +63,7 @@ func (c *checker) checkEpochs(lastZxid int64) error {
 	logged := epochOf(lastZxid)
 	least := logged
 	reason := "that of the last zxid"
+
 	for _, name := range []string{currentEpochFile, acceptedEpochFile} {
 		epoch, err := c.readEpoch(name)
 		if errors.Is(err, fs.ErrNotExist) {

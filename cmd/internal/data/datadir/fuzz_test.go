@@ -23,20 +23,24 @@ func readEverything(t *testing.T, name string, content []byte) {
 	dir := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))
 	d := open(t, dir+","+dir)
+
 	requireAllowed := func(err error) {
 		t.Helper()
 		if err != nil && !errors.Is(err, ErrBadData) {
 			require.ErrorIs(t, err, ops.ErrNoNode, "reading %s", name)
 		}
 	}
+
 	_, err := d.Check(t.Context())
 	requireAllowed(err)
+
 	for c, err := range d.Changes(t.Context(), Filter{}) {
 		requireAllowed(err)
 		if err == nil {
 			c.ACL()
 		}
 	}
+
 	tree, err := d.Load(t.Context(), "/", Point{})
 	requireAllowed(err)
 	if err == nil {
@@ -82,6 +86,7 @@ func withChecksums(log []byte) []byte {
 		if length <= 0 || end >= len(rest) {
 			break
 		}
+
 		binary.BigEndian.PutUint64(rest, uint64(adler32.Checksum(rest[recordHeadBytes:end])))
 		rest[end] = endMark
 		rest = rest[end+1:]
@@ -94,6 +99,7 @@ func TestTruncatedSnapshotNeverYieldsWrongData(t *testing.T) {
 		f := open(t, copySample(t, s.version)).snapshots[1]
 		whole, err := startReplay(t.Context(), snapshot{File: f}, subtreeMatcher("/"))
 		require.NoError(t, err)
+
 		for size := f.Size - 1; size >= 0; size -= 7 {
 			require.NoError(t, os.Truncate(f.Path, size))
 			r, err := startReplay(t.Context(), snapshot{File: f}, subtreeMatcher("/"))
@@ -122,6 +128,7 @@ func TestCorruptLengthsDoNotCauseLargeAllocations(t *testing.T) {
 		runtime.ReadMemStats(&before)
 		readEverything(t, c.name, []byte(c.content))
 		runtime.ReadMemStats(&after)
+
 		if used := after.TotalAlloc - before.TotalAlloc; used > 10<<20 {
 			t.Errorf("reading %q allocated %d bytes, want at most 10 MiB", c.content, used)
 		}

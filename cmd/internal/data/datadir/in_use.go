@@ -44,6 +44,7 @@ func (d *Dir) WriterPID() int {
 		if program, _ := os.ReadFile(name); string(program) != "java\n" {
 			continue
 		}
+
 		process := filepath.Dir(name)
 		open, _ := filepath.Glob(process + "/fd/*")
 		isLog := func(fd string) bool {

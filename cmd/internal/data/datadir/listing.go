@@ -55,6 +55,7 @@ func (l *Listing) FullDeletion(ctx context.Context, d Deletion) (Deletion, error
 	if l.Since.IsZero() {
 		return d, nil
 	}
+
 	var all recursiveDeletes
 	for c, err := range l.dir.Changes(ctx, Filter{Path: d.Path, Session: d.Session, Until: Point{Zxid: d.Last.Zxid}}) {
 		if err == nil {
@@ -63,6 +64,7 @@ func (l *Listing) FullDeletion(ctx context.Context, d Deletion) (Deletion, error
 			return d, err
 		}
 	}
+
 	for _, whole := range all.All() {
 		if whole.Path == d.Path && whole.Last.Zxid == d.Last.Zxid {
 			return whole, nil

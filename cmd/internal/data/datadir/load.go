@@ -23,6 +23,7 @@ func (d *Dir) Load(ctx context.Context, root string, at Point) (*Subtree, error)
 			return nil, err
 		}
 	}
+
 	if !at.Time.IsZero() {
 		var err error
 		if l.target, err = d.zxidAt(ctx, at); err != nil {
@@ -83,9 +84,11 @@ func (l *loader) load(ctx context.Context) (*replay, error) {
 	if l.isSingleFile() && base.endZxid > base.Zxid {
 		l.addNote("clients were writing during the snapshot: it has only some of the changes from %#x to %#x", base.Zxid+1, base.endZxid)
 	}
+
 	if l.target == 0 || base.endKnown || base.Zxid == 0 || l.isSingleFile() {
 		return l.replayFrom(ctx, base)
 	}
+
 	// A snapshot from before 3.6 does not record its last zxid, so base may contain changes after the target.
 	// The previous snapshot is safe, because it was finished before base began.
 	older, err := l.newestUsable(ctx, l.snapshots[:slices.Index(l.snapshots, base.File)])
@@ -94,6 +97,7 @@ func (l *loader) load(ctx context.Context) (*replay, error) {
 			return r, nil
 		}
 	}
+
 	l.addNote("%s does not say when it was finished: znodes that were deleted soon after %#x may be missing", base.Path, l.target)
 	return l.replayFrom(ctx, base)
 }
@@ -156,6 +160,7 @@ func (l *loader) replayFrom(ctx context.Context, base snapshot) (*replay, error)
 	if err != nil {
 		return nil, err
 	}
+
 	skippedDamage, err := r.run(ctx, l.Dir, l.target)
 	if err == nil && l.target == 0 {
 		err = l.checkLogsReach(r.position.Zxid)
@@ -163,6 +168,7 @@ func (l *loader) replayFrom(ctx context.Context, base snapshot) (*replay, error)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, bad := range skippedDamage {
 		l.addNote("%v", bad)
 	}
@@ -178,6 +184,7 @@ func (d *Dir) checkLogsReach(end int64) error {
 			return newIncompleteError(&Damage{File: f.Path, Text: text, kind: gap}, end)
 		}
 	}
+
 	for _, f := range d.logs {
 		if f.Zxid > end+1 && counterOf(f.Zxid) != 1 {
 			text := fmt.Sprintf("the transactions between %#x and %#x are missing", end, f.Zxid)

@@ -83,8 +83,10 @@ func checkSample(t *testing.T, dir string, hasDigests bool) {
 	d := open(t, dir)
 	end := assertTree(t, d, Point{}, readFile(t, dir, "end.yaml"))
 	assert.Equal(t, []string{"/app"}, end.Quotas, "paths with quotas")
+
 	before := assertTree(t, d, Point{Zxid: zxidBefore(t, dir)}, readFile(t, dir, "before.yaml"))
 	assertTree(t, d, Point{Time: before.At.Time.Add(time.Millisecond)}, readFile(t, dir, "before.yaml"))
+
 	checkDigests(t, d, hasDigests)
 	report, err := d.Check(t.Context())
 	require.NoError(t, err)
@@ -101,6 +103,7 @@ func checkDigests(t *testing.T, d *Dir, hasDigests bool) {
 		require.NoError(t, err)
 		r, err := startReplay(t.Context(), base, subtreeMatcher("/"))
 		require.NoError(t, err)
+
 		for x, err := range d.transactions(t.Context(), d.logsAfter(f.Zxid)) {
 			require.NoError(t, err)
 			matched := r.digestsMatched
@@ -150,6 +153,7 @@ func TestSingleSnapshotFileCanBeLoaded(t *testing.T) {
 		f := d.snapshots[len(d.snapshots)-1]
 		renamed := filepath.Join(t.TempDir(), "download")
 		require.NoError(t, os.WriteFile(renamed, []byte(readFile(t, f.Path)), 0o600))
+
 		for _, name := range []string{f.Path, renamed} {
 			tree, err := open(t, name).Load(t.Context(), "/app/secret", Point{})
 			require.NoError(t, err)
@@ -157,6 +161,7 @@ func TestSingleSnapshotFileCanBeLoaded(t *testing.T) {
 			assert.Contains(t, got, "digest:ann:", "tree loaded from %s", name)
 			assert.GreaterOrEqual(t, tree.At.Zxid, f.Zxid, "tree loaded from %s: Zxid", name)
 		}
+
 		assertLoadFails(t, open(t, f.Path), Point{Zxid: 1}, "before the oldest snapshot")
 		assertLoadFails(t, open(t, f.Path), Point{Time: time.Now()}, "no logged transaction")
 	}
@@ -167,15 +172,19 @@ func TestLoadRejectsZxidsAndTimesOutsideTheLogs(t *testing.T) {
 	d := open(t, dir)
 	all := records(t, d, d.logs...)
 	first, last := all[0].point(), all[len(all)-1].point()
+
 	assertLoadFails(t, d, Point{Zxid: last.Zxid + 1}, "after the last transaction")
 	assertLoadFails(t, d, Point{Zxid: 3 << 32}, "after the last transaction")
 	assertLoadFails(t, d, Point{Zxid: 1<<32 + 9999}, "there is no transaction")
 	assertLoadFails(t, d, Point{Time: first.Time.Add(-time.Hour)}, "before the oldest")
+
 	tree, err := d.Load(t.Context(), "/", Point{Zxid: 2 << 32})
 	require.NoError(t, err, "Load /, the zxid of an election")
 	assert.LessOrEqual(t, epochOf(tree.At.Zxid), int64(2), "Load /, the zxid of an election: epoch")
+
 	late := assertTree(t, d, Point{Time: last.Time.Add(time.Hour)}, readFile(t, dir, "end.yaml"))
 	assert.Contains(t, strings.Join(late.Notes, "\n"), "no transaction after", "notes for a time after the last transaction")
+
 	_, err = d.Load(t.Context(), "/app/config", Point{})
 	assert.ErrorIs(t, err, ops.ErrNoNode, "Load /app/config, a deleted znode")
 
@@ -229,12 +238,15 @@ func TestDeletingFilesReportedAsUnneededLosesNoData(t *testing.T) {
 	dir := copySample(t, "3.9")
 	report, err := open(t, dir).Check(t.Context())
 	require.NoError(t, err)
+
 	for _, f := range report.Spare {
 		require.NoError(t, os.Remove(f.Path))
 	}
+
 	d := open(t, dir)
 	require.Len(t, d.snapshots, minRetainedSnapshots, "snapshots left after deleting the spare files")
 	require.NotEqual(t, report.Logs, len(d.logs), "number of logs left after deleting the spare files")
+
 	for range minRetainedSnapshots {
 		d := open(t, dir)
 		assertTree(t, d, Point{}, readFile(t, dir, "end.yaml"))
@@ -256,18 +268,21 @@ func TestTransactionListCanBeFilteredByPathSessionAndTime(t *testing.T) {
 	for _, s := range samples() {
 		dir := filepath.Join(samplesDir, s.version)
 		d := open(t, dir)
+
 		want := func(f Filter, lines ...string) Change {
 			t.Helper()
 			got, last := changes(t, d, f)
 			assert.Equal(t, lines, got, "changes, %s, %+v", s.version, f)
 			return last
 		}
+
 		// The sample log includes a failed multi request with a delete operation. That operation never took effect, so
 		// it must not be listed.
 		deletion := want(Filter{Path: "/app/config"}, "create /app/config", "setData /app/config", "setData /app/config", "delete /app/config")
 		want(Filter{Session: deletion.Session}, "createSession", "delete /app/config",
 			"delete /app/jobs/j-0000000000", "delete /app/jobs/j-0000000001", "delete /app/jobs", "closeSession")
 		assert.Equal(t, wire.OpCloseSession, want(Filter{Path: "/app/owner"}, "create /app/owner", "delete /app/owner").Part, "%s: cause of the ephemeral znode's deletion", s.version)
+
 		want(Filter{Path: "/app/conf"})
 		want(Filter{Since: Point{Zxid: zxidBefore(t, dir)}, Until: Point{Zxid: deletion.Zxid}}, "setData /app/config", "delete /app/config")
 		when := Point{Time: time.UnixMilli(deletion.Millis)}

@@ -37,6 +37,7 @@ func (d *Dir) transactions(ctx context.Context, logs []File) iter.Seq2[*txn, err
 			if i+1 < len(logs) {
 				r.nextLogZxid = logs[i+1].Zxid
 			}
+
 			more, err := r.readFile(ctx, f, yield)
 			if err != nil {
 				yield(nil, err)
@@ -66,18 +67,22 @@ func (r *logReader) readFile(ctx context.Context, f File, yield func(*txn, error
 		return false, err
 	}
 	defer closeFile()
+
 	r.file = file
 	r.txn.file = f.Path
 	r.txn.zxid = f.Zxid - 1
 	r.seek(0)
+
 	bad, err := r.readHeader(ctx)
 	if err != nil || (bad != nil && !yield(nil, bad)) {
 		return false, err
 	}
+
 	for n := 0; r.offset >= 0; n++ {
 		if n%1024 == 0 && ctx.Err() != nil {
 			return false, context.Cause(ctx)
 		}
+
 		intact, bad, err := r.next(ctx)
 		if err != nil || (bad != nil && !yield(nil, bad)) || (intact && !yield(&r.txn, nil)) {
 			return false, err
@@ -117,6 +122,7 @@ func (r *logReader) readHeader(ctx context.Context) (bad *Damage, err error) {
 	case string(header[:len(logMagic)]) != logMagic:
 		bad = r.newDamage(corrupt, "the file does not begin with the header of a log")
 	}
+
 	first := int64(headerBytes)
 	if bad != nil {
 		first, err = r.findIntactRecord(ctx, first, r.txn.zxid)
@@ -181,6 +187,7 @@ func (r *logReader) readRecord() (intact bool, bad *Damage, err error) {
 	if err != nil {
 		return r.endOfFile(err, true)
 	}
+
 	body := record[recordHeadBytes : recordHeadBytes+length]
 	switch {
 	case record[len(record)-1] != endMark:

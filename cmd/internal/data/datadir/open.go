@@ -25,6 +25,7 @@ func Open(ctx context.Context, name string) (*Dir, error) {
 	if data, logs, two := strings.Cut(name, ","); two && errors.Is(err, fs.ErrNotExist) {
 		return openPair(data, logs, joinInAnyOrder)
 	}
+
 	switch {
 	case err != nil:
 		return nil, err
@@ -42,6 +43,7 @@ func openFile(ctx context.Context, name string, size int64) (*Dir, error) {
 		return nil, err
 	}
 	defer f.Close()
+
 	content := Sniff(f)
 	if content == "" && IsArchive(f) {
 		return openArchive(ctx, name, f, size)
@@ -49,6 +51,7 @@ func openFile(ctx context.Context, name string, size int64) (*Dir, error) {
 	if format := unsupportedArchiveFormat(f); content == "" && format != "" {
 		return nil, errtext.New(ErrBadData, "the archive is packed with %s, but only .tar and .tar.gz are supported: unpack it, and specify the data directory", format)
 	}
+
 	kind, zxid := parseName(filepath.Base(name))
 	files := []File{{Path: name, Zxid: zxid, Size: size}}
 	switch cmp.Or(content, kind) {
@@ -133,14 +136,17 @@ func openPair(dataDir, logDir string, join func(data, logs *Dir) *Dir) (*Dir, er
 	if err != nil {
 		return nil, err
 	}
+
 	logs, err := listDataDir(logDir)
 	if err != nil {
 		return nil, err
 	}
+
 	d := data
 	if !sameFile(data.dataDir, logs.dataDir) && !sameFile(dataDir, logDir) {
 		d = join(data, logs)
 	}
+
 	if d.empty() {
 		if d, err = openDir(dataDir); err != nil {
 			return nil, err
@@ -148,6 +154,7 @@ func openPair(dataDir, logDir string, join func(data, logs *Dir) *Dir) (*Dir, er
 		d.dirServerReads = data.dataDir
 		return d, nil
 	}
+
 	d.logDirKnown = true
 	return d, nil
 }
@@ -179,8 +186,10 @@ func listDataDir(dirPath string) (*Dir, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	inside, err := listFiles(inner)
 	isVersionDir, hasInner := filepath.Base(dirPath) == versionDir, err == nil
+
 	switch {
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return nil, err
@@ -204,6 +213,7 @@ func listFiles(dirPath string) (*Dir, error) {
 	if info, err := os.Stat(dirPath); err == nil && !info.IsDir() { // a named pipe would block
 		return nil, errtext.New(ErrBadData, "%s is not a directory", dirPath)
 	}
+
 	entries, err := os.ReadDir(dirPath)
 	if err != nil {
 		return nil, err

@@ -58,6 +58,7 @@ func (d *Dir) logsSince(ctx context.Context, p Point) []File {
 	if p.Time.IsZero() {
 		return d.logsAfter(p.Zxid - 1)
 	}
+
 	for i := len(d.logs) - 1; i > 0; i-- {
 		for t, err := range d.transactions(ctx, d.logs[i:i+1]) {
 			if err == nil && t.before(p) {
@@ -74,6 +75,7 @@ func (d *Dir) logsSince(ctx context.Context, p Point) []File {
 func (d *Dir) zxidAt(ctx context.Context, p Point) (int64, error) {
 	var last int64
 	var possibleGap *Damage
+
 	for t, err := range d.transactions(ctx, d.logsSince(ctx, p)) {
 		if bad, ok := errors.AsType[*Damage](err); ok {
 			possibleGap = firstPossibleGap(possibleGap, bad)

@@ -34,11 +34,13 @@ func (r *recursiveDeletes) Add(c *Change) {
 	if *run == nil {
 		*run = make(deletesByParent)
 	}
+
 	d := c.deletion()
 	if children := (*run)[d.Path]; children != nil {
 		d.First, d.Znodes = children.sum.First, children.sum.Znodes+1
 		delete(*run, d.Path)
 	}
+
 	parent := ops.Parent(d.Path)
 	if (*run)[parent] == nil {
 		(*run)[parent] = &deletedChildren{}

@@ -93,12 +93,15 @@ func (c repairCase) damageAndRepair(t *testing.T, dir string) {
 		c.do(newDamagedDir(t, filepath.Join(dir, "data")))
 	}
 	runScript(t, dir, c.script)
+
 	report := checkDir(t, config)
 	require.NotEmpty(t, report.Findings, "findings before the repair: Findings")
 	require.Equal(t, c.severity, report.Findings[0].Severity, "findings before the repair: Severity")
+
 	for _, f := range report.Findings {
 		followCommand(t, f.Command)
 	}
+
 	after := checkDir(t, config)
 	require.True(t, after.Healthy(), "want a healthy directory after repairing %+v, got %+v", report.Findings, after.Findings)
 	for _, f := range after.Findings {
@@ -121,12 +124,14 @@ func TestSuggestedDataDirRepairsLoseNoData(t *testing.T) {
 func TestZooKeeperStartsWithAllDataAfterDataDirIsRepaired(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
+
 	for _, version := range []string{"3.8", "3.9"} {
 		for _, m := range repairCases() {
 			t.Run(version+"/"+m.name, func(t *testing.T) {
 				server := newServers(t, version, 1, 100_000)[0]
 				server.Config = append(server.Config, m.config)
 				require.NoError(t, os.CopyFS(server.Dir, os.DirFS(filepath.Join(samplesDir, "3.9"))))
+
 				m.damageAndRepair(t, server.Dir)
 				start(t, server)
 				assert.Equal(t, readFile(t, server.Dir, "end.yaml"), dial(t, server).export(), "the server's tree after the repair")
@@ -143,11 +148,13 @@ func damageAndTruncate(t *testing.T, dir string) string {
 	tree, err := v.Load(t.Context(), "/", kept)
 	require.NoError(t, err)
 	promised := exported(t, tree)
+
 	v.patch(v.log, v.fromEnd(2)+50, 0xff)
 	remedy := checkDir(t, dir).Findings[0].Remedy
 	if !strings.HasSuffix(remedy, "loses all after "+kept.String()) {
 		t.Errorf("got the remedy %q, want it to end with the last preserved zxid, %v", remedy, kept)
 	}
+
 	hinttest.Follow(t, "datadir.cutLog", remedy)
 	return promised
 }
@@ -195,6 +202,7 @@ func TestCheckReportsMismatchesBetweenDataDirAndServerConfiguration(t *testing.T
 		dir := copySample(t, "3.9")
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "zoo.cfg"), []byte("dataDir=data\n"+c.config), 0o600))
 		runScript(t, dir, c.script)
+
 		findings := checkDir(t, filepath.Join(dir, "zoo.cfg")).Findings
 		worst := append(findings, Finding{})[0]
 		assert.Equal(t, c.severity, worst.Severity, "Check, %s: Severity", name)
@@ -205,14 +213,17 @@ func TestCheckReportsMismatchesBetweenDataDirAndServerConfiguration(t *testing.T
 func TestCheckReportsFilesWithWrongOwner(t *testing.T) {
 	testkind.Unix(t, "owners of files")
 	dir := copySample(t, "3.9")
+
 	const user = 4711
 	if err := os.Chown(filepath.Join(dir, "data"), user, -1); err != nil {
 		t.Skip("only root can change a file's owner:", err)
 	}
 	require.NoError(t, os.Chmod(filepath.Join(dir, "data", versionDir), 0o700))
+
 	report := checkDir(t, dir)
 	require.True(t, report.Has(Warning), "want a warning about the owner, got %+v", report.Findings)
 	require.Contains(t, report.Findings[0].Problem, fmt.Sprint(user), "want a warning about the owner, got %+v: Problem", report.Findings)
+
 	hinttest.Follow(t, "datadir.giveToUser", report.Findings[0].Command)
 	assert.Empty(t, checkDir(t, dir).Findings, "Check: Findings")
 }
@@ -226,6 +237,7 @@ func TestGapInFollowerTransactionLogIsReported(t *testing.T) {
 		inGap := records(t, d, d.logs[3])[0].point()
 		runScript(t, dir, "mv snapshot.100000033 snapshot.200000000; rm log.100000031; "+script)
 		d = open(t, dir)
+
 		var gaps int
 		for _, err := range d.Changes(t.Context(), Filter{}) {
 			if bad, ok := errors.AsType[*Damage](err); ok && bad.MayHideTxns() {
@@ -233,6 +245,7 @@ func TestGapInFollowerTransactionLogIsReported(t *testing.T) {
 			}
 		}
 		assert.Equal(t, 1, gaps, "gaps reported by Changes")
+
 		assertLoadFails(t, d, Point{Time: inGap.Time}, "missing")
 	}
 }
@@ -259,6 +272,7 @@ func TestCheckReportsMisplacedTransactionLogAsDataLoss(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9", "data"))))
 	runScript(t, dir, "rm version-2/log.200000020; mv version-2/log.200000012 .")
+
 	report := checkDir(t, dir)
 	i := slices.IndexFunc(report.Findings, func(f Finding) bool { return f.File == dir })
 	require.NotEqual(t, -1, i, "want a finding for %s, got %+v", dir, report.Findings)

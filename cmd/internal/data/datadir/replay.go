@@ -174,6 +174,7 @@ func (r *replay) checkEndOfLogs(d *Dir, target int64) error {
 		}
 		return errtext.New(ErrBadData, "the logs end at %#x, but %s has changes up to %#x: a log is missing; %s", r.position.Zxid, r.base.Path, r.base.endZxid, advice)
 	}
+
 	if target == 0 {
 		return nil
 	}

@@ -55,10 +55,12 @@ func samples() []sample {
 func TestDataDirOfEachZooKeeperVersionCanBeLoaded(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
+
 	for _, s := range samples() {
 		t.Run(s.version, func(t *testing.T) {
 			dir := s.write(t)
 			checkSample(t, dir, s.hasDigests())
+
 			if *update && !t.Failed() {
 				stored := filepath.Join(samplesDir, s.version)
 				require.NoError(t, os.RemoveAll(stored))
@@ -82,8 +84,10 @@ func newServers(t *testing.T, version string, members, snapCount int) []*apachet
 	}
 	jars, err := filepath.Abs(jars)
 	require.NoError(t, err)
+
 	servers, err := apachetest.New(t.TempDir(), jars, members)
 	require.NoError(t, err)
+
 	for _, s := range servers {
 		s.JVM = []string{
 			fmt.Sprint("-Dzookeeper.snapCount=", snapCount), "-Dzookeeper.preAllocSize=1",
@@ -167,10 +171,12 @@ func (s sample) write(t *testing.T) string {
 	server := newServers(t, s.version, s.members, 20)[0]
 	server.Config = append(server.Config, s.config...)
 	server.JVM = append(server.JVM, s.jvm...)
+
 	out := t.TempDir()
 	save := func(name, text string) {
 		require.NoError(t, os.WriteFile(filepath.Join(out, name), []byte(text), 0o600))
 	}
+
 	start(t, server)
 	s.firstRun(dial(t, server))
 	stop(t, server)
@@ -180,11 +186,13 @@ func (s sample) write(t *testing.T) string {
 	writer.create("/app/keeper", "", ops.CreateOptions{Ephemeral: true})
 	save("before.zxid", fmt.Sprintf("%#x\n", writer.set("/app/config", "v3")))
 	save("before.yaml", writer.export())
+
 	deletion := time.Now()
 	testwait.Until(t, "the clock has advanced past the last write", func() bool { return time.Since(deletion) > 5*time.Millisecond })
 	require.NoError(t, deleter.Delete(t.Context(), "/app/config", ops.Any))
 	require.NoError(t, deleter.multi(ops.DeleteOp("/app/jobs/j-0000000000", ops.Any), ops.DeleteOp("/app/jobs/j-0000000001", ops.Any), ops.DeleteOp("/app/jobs", ops.Any)))
 	require.NoError(t, deleter.Close())
+
 	for n := range 25 {
 		writer.set("/app/counter", strconv.Itoa(100+n))
 	}
@@ -194,6 +202,7 @@ func (s sample) write(t *testing.T) string {
 	}
 	save("end.yaml", writer.export())
 	stop(t, server)
+
 	for _, subdir := range []string{"data/version-2", "datalog/version-2"} {
 		err := os.CopyFS(filepath.Join(out, subdir), os.DirFS(filepath.Join(server.Dir, subdir)))
 		if !errors.Is(err, os.ErrNotExist) {
@@ -213,16 +222,20 @@ func (s sample) firstRun(c client) {
 	c.create("/app/größe", "\x00\xff binary", plain)
 	c.create("/app/owner", "", ops.CreateOptions{Ephemeral: true})
 	c.create("/app/secret", "s", ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermAll, Scheme: "auth"}, {Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}})
+
 	c.create("/app/jobs", "", plain)
 	c.create("/app/jobs/j-", "first", ops.CreateOptions{Sequential: true})
 	c.create("/app/jobs/j-", "second", ops.CreateOptions{Sequential: true})
+
 	c.set("/", "root")
 	_, err := c.SetACL(t.Context(), "/app/größe", []wire.ACL{{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}, ops.Any)
 	require.NoError(t, err)
+
 	require.NoError(t, c.multi(ops.CheckOp("/app/config", 0), ops.SetOp("/app/config", []byte("v2"), ops.Any), ops.CreateOp("/app/old", nil, plain)))
 	require.ErrorIs(t, c.multi(ops.DeleteOp("/app/config", ops.Any), ops.CheckOp("/app", 99)), ops.ErrBadVersion, "multi")
 	_, err = c.Create(t.Context(), "/app", nil, plain)
 	require.ErrorIs(t, err, ops.ErrNodeExists, "Create /app")
+
 	require.NoError(t, c.SetQuota(t.Context(), ops.Quota{Path: "/app", SoftZnodes: 1000, SoftBytes: -1, HardZnodes: -1, HardBytes: -1}))
 	if s.version != "3.4" {
 		c.create("/crate", "", ops.CreateOptions{Container: true})
@@ -234,6 +247,7 @@ func (s sample) firstRun(c client) {
 			return err == nil && !exists
 		})
 	}
+
 	for n := range 25 {
 		c.set("/app/counter", strconv.Itoa(n))
 	}

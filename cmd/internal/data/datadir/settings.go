@@ -81,11 +81,13 @@ func (c *checker) checkMyID() {
 	if !c.settings.needsMyID {
 		return
 	}
+
 	f := Finding{Severity: Fatal, File: filepath.Join(stripVersionDir(c.dataDir), "myid")}
 	f.Remedy = fmt.Sprintf("write the number of this host's server.N line of %s into the file", c.settings.configFile)
 	if len(c.settings.memberIDs) == 1 {
 		f.Command = writeNumber.Line(c.settings.memberIDs[0], hints.File(f.File))
 	}
+
 	id, err := readNumber(f.File)
 	switch {
 	case err != nil:
@@ -95,5 +97,6 @@ func (c *checker) checkMyID() {
 	default:
 		return
 	}
+
 	c.add(f)
 }

@@ -44,6 +44,7 @@ func readSnapshot(ctx context.Context, f File, into *tree) (snapshot, error) {
 		return snapshot{}, err
 	}
 	defer closeFile()
+
 	content, compression := decompress(io.NewSectionReader(file, 0, math.MaxInt64))
 	r := &snapshotReader{in: bufio.NewReaderSize(content, readBufferSize), sum: adler32.New(), tree: into}
 	r.result = snapshot{File: f, endZxid: max(f.Zxid, 0), compression: compression}
@@ -51,9 +52,11 @@ func readSnapshot(ctx context.Context, f File, into *tree) (snapshot, error) {
 	if _, unreadable := errors.AsType[*fs.PathError](r.err); unreadable || r.err == nil {
 		return r.result, r.err
 	}
+
 	if ctx.Err() != nil {
 		return snapshot{}, context.Cause(ctx)
 	}
+
 	bad := &Damage{File: f.Path, Offset: r.offset, Text: r.err.Error(), kind: corrupt}
 	if errors.Is(r.err, io.ErrUnexpectedEOF) {
 		bad.Text = "the snapshot ends too early"
@@ -79,14 +82,17 @@ func (r *snapshotReader) read(ctx context.Context) {
 	if start, _ := r.in.Peek(len(snapshotMagic)); string(start) != snapshotMagic[:len(start)] {
 		r.fail("the file does not begin with the header of a snapshot")
 	}
+
 	r.readNext(headerBytes)
 	r.skip(int64(r.readLength()) * sessionBytes)
 	r.readACLs()
+
 	for n := 0; r.err == nil && r.readNode(); n++ {
 		if n%1024 == 0 && r.err == nil {
 			r.err = ctx.Err()
 		}
 	}
+
 	r.readChecksum()
 	r.readTrailers()
 }
@@ -96,6 +102,7 @@ func (r *snapshotReader) readACLs() {
 	if r.tree != nil {
 		r.acls[openACLKey] = r.tree.internACL(wire.AppendACLs(nil, wire.WorldACL()))
 	}
+
 	for lists := r.readLength(); lists > 0 && r.err == nil; lists-- {
 		key := r.int64()
 		var acl []wire.ACL
@@ -107,6 +114,7 @@ func (r *snapshotReader) readACLs() {
 				acl = append(acl, e)
 			}
 		}
+
 		if r.tree != nil {
 			r.acls[key] = &acl
 		}
@@ -159,11 +167,13 @@ func (r *snapshotReader) readTrailers() {
 			}
 			return
 		}
+
 		zxid := r.int64()
 		if len(rest) != zxidTrailer+checksumBytes {
 			r.readNext(digestTrailer - zxidTrailer)
 		}
 		r.readChecksum()
+
 		r.result.endZxid = max(r.result.endZxid, zxid)
 		r.result.endKnown = true
 	}
@@ -190,12 +200,14 @@ func (r *snapshotReader) readNext(n int) []byte {
 	if r.err != nil {
 		return nil
 	}
+
 	b, err := r.in.Peek(n)
 	if err != nil {
 		r.offset += int64(len(b))
 		r.err = noEOF(err)
 		return nil
 	}
+
 	_, _ = r.sum.Write(b)  // writing to a hash cannot fail
 	_, _ = r.in.Discard(n) // cannot fail after Peek
 	r.offset += int64(n)
@@ -240,10 +252,12 @@ func (r *snapshotReader) readBuffer(scratch *[]byte) []byte {
 	if n > r.result.maxValueLen {
 		r.result.maxValueLen, r.result.maxValueOffset = n, r.offset
 	}
+
 	if n < 0 || r.tree == nil {
 		r.skip(int64(n))
 		return nil
 	}
+
 	b := (*scratch)[:0]
 	for ; n > 0 && r.err == nil; n -= readBufferSize {
 		b = append(b, r.readNext(min(n, readBufferSize))...)

@@ -45,6 +45,7 @@ func (d *Dir) Span(ctx context.Context) (Span, error) {
 			return s, err
 		}
 	}
+
 	for _, log := range slices.Backward(d.logs) {
 		for t, err := range d.transactions(ctx, []File{log}) {
 			if err == nil {

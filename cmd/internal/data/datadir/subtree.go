@@ -40,6 +40,7 @@ func newSubtree(r *replay, root string) *Subtree {
 	if r.firstMismatch != nil {
 		s.Wrong = newIncompleteError(r.firstMismatch, r.lastGoodZxid)
 	}
+
 	prefix += "/"
 	for path, n := range r.znodes {
 		if limited, ok := quotaOf(path); ok && strings.HasPrefix(limited+"/", prefix) {
@@ -48,12 +49,14 @@ func newSubtree(r *replay, root string) *Subtree {
 		if n.owner != 0 && !n.ephemeral() && (n == s.rootNode || strings.HasPrefix(path, prefix)) {
 			s.Expiring++
 		}
+
 		if strings.HasPrefix(path, prefix) {
 			slash := strings.LastIndexByte(path, '/')
 			parent := r.znodes[path[:slash]]
 			s.children[parent] = append(s.children[parent], child{path[slash+1:], n})
 		}
 	}
+
 	for _, children := range s.children {
 		slices.SortFunc(children, func(a, b child) int { return strings.Compare(a.name, b.name) })
 	}
@@ -82,6 +85,7 @@ func (s *Subtree) walk(ctx context.Context, path string, n *znode, yield func(ba
 	if (n.ephemeral() && !s.ListsEphemerals) || (path == "/zookeeper" && s.root == "/") {
 		return true
 	}
+
 	node, err := s.node(path, n)
 	if ctx.Err() != nil {
 		err = context.Cause(ctx)
@@ -89,6 +93,7 @@ func (s *Subtree) walk(ctx context.Context, path string, n *znode, yield func(ba
 	if !yield(node, err) || err != nil {
 		return false
 	}
+
 	for _, c := range s.children[n] {
 		if !s.walk(ctx, ops.Join(path, c.name), c.znode, yield) {
 			return false
@@ -104,6 +109,7 @@ func (s *Subtree) node(path string, n *znode) (backup.Node, error) {
 	if n.acl == nil || len(*n.acl) == 0 {
 		return backup.Node{}, errtext.New(ErrBadData, "the ACL of %s is missing from the snapshot: read the snapshot together with the transaction logs that follow it", path)
 	}
+
 	found := ops.Found{Data: n.data}
 	for _, c := range s.children[n] {
 		found.Children = append(found.Children, c.name)
@@ -112,6 +118,7 @@ func (s *Subtree) node(path string, n *znode) (backup.Node, error) {
 	// Clients see the number of creates plus deletes, but only the creates are stored.
 	found.Stat.Cversion = 2*n.cversion - found.Stat.NumChildren
 	found.Stat.Version = n.version
+
 	return backup.Node{
 		Path:     path,
 		Data:     n.data,

@@ -89,10 +89,12 @@ func Summarize(changes iter.Seq2[*Change, error], root string) (*Summary, error)
 			sessions.count(c)
 		}
 	}
+
 	for pattern, writes := range patterns.All() {
 		s.Patterns = append(s.Patterns, PatternWrites{pattern, *writes})
 	}
 	slices.SortStableFunc(s.Patterns, func(x, y PatternWrites) int { return mostWritesFirst(x.Writes, y.Writes) })
+
 	for _, session := range sessions.busiestFirst()[:min(len(sessions), MaxSummarySessions)] {
 		s.Sessions = append(s.Sessions, *session)
 	}

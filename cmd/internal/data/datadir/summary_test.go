@@ -15,6 +15,7 @@ import (
 func TestTransactionLogSummaryFindsSessionWithMostWrites(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	const brief, busy = maxSessionsCounted + 1000, 7
 	s, err := Summarize(func(yield func(*Change, error) bool) {
 		for i := range int64(brief) {
@@ -25,6 +26,7 @@ func TestTransactionLogSummaryFindsSessionWithMostWrites(t *testing.T) {
 		}
 	}, "/")
 	require.NoError(t, err)
+
 	sets := Writes{Total: brief / 1000, Sets: brief / 1000, Bytes: 2 * brief / 1000}
 	want := []PatternWrites{{"/tables/*/log/*", Writes{Total: brief, Creates: brief}}, {"/state", sets}}
 	assert.Equal(t, want, s.Patterns, "Summarize /: Patterns")

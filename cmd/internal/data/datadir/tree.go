@@ -81,6 +81,7 @@ func (t *tree) insert(path, data []byte, acl *[]wire.ACL, s stat) {
 	t.setData(path, n, data)
 	t.znodes[name] = n
 	t.updateDigests(path, n, 1)
+
 	if !s.ephemeral() {
 		return
 	}
@@ -115,6 +116,7 @@ func (t *tree) updateDigests(path []byte, n *znode, sign int64) {
 	if bytes.HasPrefix(path, []byte("/zookeeper/")) {
 		return
 	}
+
 	b := t.scratch[:0]
 	for _, v := range [...]int64{n.czxid, n.mzxid, n.pzxid, n.ctime, n.mtime} {
 		b = binary.BigEndian.AppendUint64(b, uint64(v))
@@ -123,6 +125,7 @@ func (t *tree) updateDigests(path []byte, n *znode, sign int64) {
 		b = binary.BigEndian.AppendUint32(b, uint32(v))
 	}
 	t.scratch = binary.BigEndian.AppendUint64(b, uint64(n.owner))
+
 	var crc uint32
 	for i, content := range n.contentCRC {
 		if i == 0 || content != n.contentCRC[0] {
@@ -219,10 +222,12 @@ func (t *tree) remove(path []byte, zxid int64) (existed bool) {
 		parent.pzxid = zxid
 		t.updateDigests(parentPath, parent, 1)
 	}
+
 	n := t.znodes[string(path)]
 	if n == nil {
 		return false
 	}
+
 	t.updateDigests(path, n, -1)
 	delete(t.znodes, string(path))
 	delete(t.ephemerals[n.owner], string(path))

@@ -26,6 +26,7 @@ func Descriptor(name string) (fd int, ok bool) {
 				return fd, err == nil
 			}
 		}
+
 		target, err := os.Readlink(name)
 		if err != nil {
 			break

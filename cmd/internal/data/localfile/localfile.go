@@ -20,6 +20,7 @@ func WriteError(name string, err error) error {
 	if pipe.IsBroken(err) {
 		return err
 	}
+
 	if bad, ok := errors.AsType[*fs.PathError](err); ok {
 		reason = bad.Err.Error()
 	} else if bad, ok := errors.AsType[*os.LinkError](err); ok {
@@ -40,10 +41,12 @@ func CreateTemp() (*os.File, error) {
 	if err != nil {
 		return nil, TempError(err)
 	}
+
 	if runtime.GOOS != "windows" {
 		_ = os.Remove(f.Name()) // the file is usable even if this fails
 		return f, nil
 	}
+
 	// Windows cannot remove an open file, but can open one for deletion on close.
 	const deleteOnClose = 0x04000000 // FILE_FLAG_DELETE_ON_CLOSE
 	name := f.Name()

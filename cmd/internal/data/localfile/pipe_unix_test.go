@@ -24,6 +24,7 @@ func TestWriteToNamedPipeStopsOnCancel(t *testing.T) {
 		})
 		return err
 	}
+
 	ctx, end := context.WithCancelCause(t.Context())
 	end(signalled)
 	assert.ErrorIs(t, write(ctx), signalled, "write without a reader")
@@ -31,6 +32,7 @@ func TestWriteToNamedPipeStopsOnCancel(t *testing.T) {
 	reader, err := os.OpenFile(name, os.O_RDWR, 0) // with O_RDWR, opening the pipe does not block until there is a writer
 	require.NoError(t, err)
 	defer reader.Close()
+
 	ctx, end = context.WithCancelCause(t.Context())
 	go func() {
 		_, _ = reader.Read(make([]byte, 1))

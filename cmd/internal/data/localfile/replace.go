@@ -26,6 +26,7 @@ func ReplaceBackup(ctx context.Context, name string, write func(*os.File) (compl
 	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() { // a terminal, or a pipe
 		return false, writeDevice(ctx, name, writeAny)
 	}
+
 	if fd, ok := Descriptor(name); ok { // an inherited descriptor, possibly opened for appending
 		f, err := dupDescriptor(fd, name)
 		if err == nil {
@@ -45,6 +46,7 @@ func ReplaceBackup(ctx context.Context, name string, write func(*os.File) (compl
 		}
 		return nil
 	})
+
 	if keptOld {
 		return true, nil
 	}
@@ -58,11 +60,13 @@ func writeDevice(ctx context.Context, name string, write func(*os.File) error) e
 	if err != nil {
 		return WriteError(name, err)
 	}
+
 	if info, errStat := f.Stat(); runtime.GOOS == "darwin" && errStat == nil && info.Mode()&fs.ModeNamedPipe != 0 {
 		err = writeThroughPipe(ctx, f, write)
 	} else {
 		err = writeAndClose(ctx, f, write)
 	}
+
 	if errors.Is(err, os.ErrDeadlineExceeded) && ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
@@ -82,11 +86,13 @@ func writeThroughPipe(ctx context.Context, named *os.File, write func(*os.File) 
 	if err != nil {
 		return errors.Join(err, named.Close())
 	}
+
 	copied := make(chan error, 1)
 	go func() { // runs until the reader has read everything or closed the pipe, or the program exits
 		_, err := io.Copy(named, r)
 		copied <- errors.Join(err, r.Close(), named.Close())
 	}()
+
 	err = writeAndClose(ctx, w, write)
 	select {
 	case errCopy := <-copied:

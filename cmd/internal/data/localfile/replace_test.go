@@ -28,11 +28,13 @@ func TestReplaceBackupKeepsExistingFileIfNewBackupIsIncomplete(t *testing.T) {
 			_, err := f.WriteString(step.text)
 			return step.complete, errors.Join(err, step.err)
 		})
+
 		text, _ := os.ReadFile(name)
 		assert.Equal(t, step.kept, kept, "ReplaceBackup with %q: whether the old file was kept", step.text)
 		assert.ErrorIs(t, err, step.err, "ReplaceBackup with %q", step.text)
 		assert.Equal(t, step.want, string(text), "ReplaceBackup with %q: file content", step.text)
 	}
+
 	_, err := ReplaceBackup(t.Context(), filepath.Join(name, "below"), func(*os.File) (bool, error) { return true, nil })
 	assert.ErrorIs(t, err, failure.ErrNotWritten, "ReplaceBackup error for a path below a regular file")
 }

@@ -32,11 +32,13 @@ func (l Location) openDataDir(ctx context.Context) (backup.Tree, func(), error) 
 	if err := ops.CheckPath(l.Path); err != nil {
 		return nil, nil, l.Fail(l.Path, err, "")
 	}
+
 	dir, err := l.OpenDataDir(ctx, l.Disk)
 	if err != nil {
 		return nil, nil, err
 	}
 	defer dir.Close()
+
 	before := debug.SetGCPercent(treeGCPercent)
 	closeTree := func() { debug.SetGCPercent(before) }
 	tree, err := dir.Load(ctx, l.Path, l.At)
@@ -44,6 +46,7 @@ func (l Location) openDataDir(ctx context.Context) (backup.Tree, func(), error) 
 		closeTree()
 		return nil, nil, l.DataDirFailure(l.Disk, err)
 	}
+
 	for _, note := range tree.Notes {
 		l.Notice("note: " + note)
 	}
@@ -71,6 +74,7 @@ func (e *Env) DataDirFailure(name string, err error) error {
 	if bad, ok := errors.AsType[*fs.PathError](err); ok {
 		return e.Fail("", failure.InputFileError(bad.Path, bad), "")
 	}
+
 	var hint string
 	if bad, ok := errors.AsType[*datadir.IncompleteError](err); ok && bad.Last != 0 {
 		hint = checkDisk.With(fmt.Sprintf("%#x", bad.Last), hints.File(name))
@@ -78,6 +82,7 @@ func (e *Env) DataDirFailure(name string, err error) error {
 	if absent, ok := errors.AsType[*datadir.NotFoundError](err); ok {
 		hint = notFoundHint(name, absent)
 	}
+
 	if _, ok := errors.AsType[*datadir.Damage](err); ok { // the error already includes the file name
 		err, name = fmt.Errorf("the data in '%s' is incomplete or damaged: %w", name, err), ""
 	}

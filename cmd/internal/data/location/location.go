@@ -79,6 +79,7 @@ func (l Location) Open(ctx context.Context, other Location) (backup.Tree, func()
 	if l.Disk != "" {
 		return l.openDataDir(ctx)
 	}
+
 	if !l.Znode {
 		root := ""
 		if other.Znode {
@@ -87,6 +88,7 @@ func (l Location) Open(ctx context.Context, other Location) (backup.Tree, func()
 		// The size limit comes from the other ensemble.
 		return l.openLocal(ctx, l.Path, root, "/", other.Ensemble.MaxValue(ctx))
 	}
+
 	conn, err := l.Ensemble.Conn(ctx)
 	return &backup.Subtree{Conn: conn, Path: l.Path}, func() {}, err
 }
@@ -176,6 +178,7 @@ func (e *Env) openSeekable(ctx context.Context, name string, maxValue int) (*os.
 	if name == "-" {
 		return spool(e.In, "stdin", maxValue, maxForeignStream)
 	}
+
 	f, err := input.Open(ctx, name)
 	if err != nil {
 		return nil, failure.InputFileError(name, err)
@@ -183,6 +186,7 @@ func (e *Env) openSeekable(ctx context.Context, name string, maxValue int) (*os.
 	if _, err := f.Seek(0, io.SeekStart); err == nil {
 		return f, nil
 	}
+
 	defer f.Close()
 	return spool(input.Reader(ctx, f), name, maxValue, maxForeignStream)
 }

@@ -49,6 +49,7 @@ func parsePoint(s string, now time.Time) (datadir.Point, error) {
 	if strings.Trim(s, "0123456789.") == "" {
 		return parseZxid(s, 10)
 	}
+
 	if age, err := config.ParseDuration(s); err == nil {
 		return datadir.Point{Time: now.Add(-age)}, nil
 	}
@@ -57,11 +58,13 @@ func parsePoint(s string, now time.Time) (datadir.Point, error) {
 			return datadir.Point{Time: lastTimeOfDay(t, now)}, nil
 		}
 	}
+
 	// Accept the format that zooctl's messages use, but only for the local zone and UTC. The offset of any
 	// other zone abbreviation is unknown.
 	if t, err := time.ParseInLocation(time.DateTime+" MST", s, now.Location()); err == nil && (t.Location() == now.Location() || t.Location() == time.UTC) {
 		return datadir.Point{Time: t}, nil
 	}
+
 	s = strings.Replace(s, " ", "T", 1)
 	for _, clock := range []string{"", "T15:04", "T15:04:05", "T15:04Z07:00", "T15:04:05Z07:00"} {
 		if t, err := time.ParseInLocation(time.DateOnly+clock, s, now.Location()); err == nil && !t.IsZero() {

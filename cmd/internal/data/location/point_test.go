@@ -31,12 +31,14 @@ func TestPointInTimeCanBeATimestampADurationOrAZxid(t *testing.T) {
 		assert.Equal(t, want, got, "parsePoint(%q)", typed)
 		assert.Zero(t, p.Zxid, "parsePoint(%q): Zxid", typed)
 	}
+
 	for _, typed := range []string{"0x100000007", "0X100000007", "4294967303"} {
 		p, err := parsePoint(typed, now)
 		assert.NoError(t, err, "parsePoint, %s", typed)
 		assert.Equal(t, int64(0x100000007), p.Zxid, "parsePoint, %s: Zxid", typed)
 		assert.Equal(t, time.Time{}, p.Time, "parsePoint, %s: Time", typed)
 	}
+
 	// The last two inputs are hexadecimal zxids without 0x, as in log file names. They must not be parsed as durations.
 	for _, typed := range []string{"", "0", "0x", "-1", "1.5", "25:00", "noon", "2026-12-25 12:00:01.500 PST", "0xffffffffffffffff", "0001-01-01T00:00Z", "20000002a", "10000001d"} {
 		if p, err := parsePoint(typed, now); err == nil {

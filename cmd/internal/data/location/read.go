@@ -19,6 +19,7 @@ func (e *Env) Read(ctx context.Context, arg string) (backup.Tree, func(), error)
 	if s.IsLocal() {
 		s.Path = e.LocalPath(s.Path)
 	}
+
 	if err := e.CheckAtFlag(s); err != nil {
 		return nil, nil, err
 	}

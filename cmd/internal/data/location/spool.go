@@ -29,6 +29,7 @@ func spool(r io.Reader, name string, maxValue int, maxForeign int64) (*os.File, 
 	if err != nil {
 		return nil, err
 	}
+
 	stream := &stickyReader{r: io.TeeReader(r, f)}
 	in := bufio.NewReader(stream)
 	var invalid error
@@ -39,6 +40,7 @@ func spool(r io.Reader, name string, maxValue int, maxForeign int64) (*os.File, 
 	} else if _, invalid = backup.OpenFileLimit(unseekable{in}, maxValue); invalid == nil {
 		_, _ = io.Copy(io.Discard, stream) // stream keeps the error
 	}
+
 	if err := stream.err; err != nil && !errors.Is(err, io.EOF) {
 		_ = f.Close()
 		return nil, localfile.WriteError("the copy of "+name, localfile.TempError(err))

@@ -27,6 +27,7 @@ func isNonASCIIUTF16(r io.Reader) bool {
 		_, err := io.ReadFull(r, unit)
 		return err == nil
 	}
+
 	next()
 	order := map[string]binary.ByteOrder{"\xff\xfe": binary.LittleEndian, "\xfe\xff": binary.BigEndian}[string(unit)]
 	for order != nil && next() {

@@ -63,6 +63,7 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 		bar := g.newWriteProgressBar("changed", len(selected))
 		changed, err = acl.Change(ctx, conn, selected, version, edit, bar)
 		bar.Stop()
+
 		if err := failures.AddAll(err); err != nil {
 			if len(selected) > 1 {
 				g.reportPartialProgress(ctx, c.subject, display.CountPhrase(countModified(changed), "ACL", "changed"), err)

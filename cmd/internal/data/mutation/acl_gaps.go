@@ -36,6 +36,7 @@ func (g *Gate) warnIfRecipeUnprotected(ctx context.Context, conn *ops.Conn, root
 		if search.readsLeft == 0 {
 			return
 		}
+
 		if search.looksLikeContainer(ctx, c.Path) {
 			g.Notice(keepACL.With(c.Path, ops.Join(c.Path, recipelayout.Placeholder)))
 		}

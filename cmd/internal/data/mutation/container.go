@@ -21,17 +21,20 @@ func (g *Gate) preserveContainerValue(ctx context.Context, conn *ops.Conn, path 
 	if stat.Version != 1 || stat.Cversion == 0 || stat.DataLength == 0 || stat.NumChildren > maxChildrenToList || path == "/" {
 		return
 	}
+
 	names, _, err := conn.Children(ctx, path)
 	search := containerDetector{conn: conn, readsLeft: maxContainerReads}
 	isPermanent := func(name string) bool {
 		_, _, isClient := recipelayout.SplitLockName(name)
 		return !isClient && !search.looksLikeContainer(ctx, ops.Join(path, name))
 	}
+
 	// A semaphore's value is meant to be deleted with the container.
 	isSemaphore := slices.Contains(names, recipelayout.Permits)
 	if err != nil || isSemaphore || slices.ContainsFunc(names, isPermanent) {
 		return
 	}
+
 	if slices.ContainsFunc(names, recipelayout.IsEntry) || search.recipesFound > 0 {
 		_, err := conn.Recipe(path).Create(ctx, ops.Join(path, recipelayout.Placeholder), nil, ops.CreateOptions{})
 		if err == nil || errors.Is(err, ops.ErrNodeExists) {

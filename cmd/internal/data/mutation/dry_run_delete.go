@@ -82,6 +82,7 @@ func (g *Gate) PreviewDeleteFound(patterns []string, filter *find.Filter, noPres
 	if err != nil {
 		return nil, err
 	}
+
 	var deleted []ops.Entry
 	deletedChildren := make(map[string]int32)
 	for _, v := range slices.Backward(targets) { // children first, as in the real deletion
@@ -92,6 +93,7 @@ func (g *Gate) PreviewDeleteFound(patterns []string, filter *find.Filter, noPres
 		deletedChildren[ops.Parent(v.Path)]++
 		deleted = append(deleted, v)
 	}
+
 	slices.Reverse(deleted)
 	return deleted, failures.OrNil()
 }

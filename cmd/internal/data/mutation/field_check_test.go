@@ -38,6 +38,7 @@ func TestCheckFieldReportsOnlyLikelyMistakes(t *testing.T) {
 		t.Run(c.name+"="+c.value, func(t *testing.T) {
 			field, err := content.ParseField(c.name)
 			require.NoError(t, err)
+
 			warning, err := CheckField([]byte(data), field, c.name, c.value)
 			if c.err != "" {
 				assert.ErrorContains(t, err, c.err)

@@ -22,6 +22,7 @@ func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoo
 	var failures ops.Failures
 	typed := pattern.PlainAll(patterns)
 	c := &change{subject: summarizePaths(typed) + " --delete", draft: &journal.Draft{}}
+
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
 		targets, failures, err = selectForDeletion(ctx, conn, patterns, filter, noPreserveRoot)
 		if err != nil {
@@ -73,6 +74,7 @@ func selectForDeletion(ctx context.Context, conn *ops.Conn, patterns []string, f
 	if err != nil {
 		return nil, nil, err
 	}
+
 	targets, err := collectDeletable(conn, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: true, HideKeepers: true}, &failures))
 	return targets, failures, err
 }

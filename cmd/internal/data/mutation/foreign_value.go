@@ -27,6 +27,7 @@ func (m *NoUndoMark) SaveForeignValue(ctx context.Context, conn *ops.Conn, path 
 
 	m.gate.discardUndo(&m.change)
 	m.change.subject = path
+
 	for range maxSaveAttempts {
 		if m.change.draft, err = draftOfValue(ctx, conn, path, next); err != nil {
 			return err

@@ -111,21 +111,25 @@ func (g *Gate) MoveOut(source *backup.Move, name string, store func(context.Cont
 	c := &change{subject: source.Root(), draft: &journal.Draft{}}
 	c.promptDescription = fmt.Sprintf("moves %s (%s) from %s to the local %s", source.Root(), FormatZnodeCount(source.Len()), g.Ensemble, name)
 	c.refresh = c.draft.Verify
+
 	err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
 		return g.recordSourceRemoval(ctx, conn, c.draft, source)
 	})
 	if err != nil {
 		return err
 	}
+
 	c.write = func(ctx context.Context, _ *ops.Conn) error {
 		if err := store(ctx); err != nil {
 			g.discardUndo(c)
 			return err
 		}
+
 		err := g.deleteSource(ctx, source)
 		g.forgetUnmoved(c, c.draft, err)
 		return err
 	}
+
 	return g.confirmAndApply(c)
 }
 

@@ -80,12 +80,15 @@ func TestRemoveDeletesNothingIfReadOnlyOrUnconfirmed(t *testing.T) {
 	f := newFixture(t)
 	f.Ensemble.ReadOnly, f.Confirmed = true, true
 	assert.ErrorIs(t, f.removeApp(), ErrReadOnly, "Remove /app, read-only")
+
 	f.Ensemble.ReadOnly, f.Confirmed, f.Ensemble.Protected = false, false, true
 	assert.ErrorIs(t, f.removeApp(), ErrProtected, "Remove /app, protected")
+
 	f.answerWith(func() error { return errDeclined })
 	err := f.removeApp()
 	assert.ErrorIs(t, err, errDeclined, "Remove /app, declined")
 	assert.Equal(t, "rm deletes /app (3 znodes) from the protected context prod.", f.questions[0], "Remove /app, declined: confirmation prompt")
+
 	f.assertValue("/app/a", "1")
 	entries, err := f.Journal.List()
 	assert.NoError(t, err, "listing the journal")
@@ -112,10 +115,12 @@ func TestUndoOfDeleteRestoresChildCreatedWhilePromptWasOpen(t *testing.T) {
 func TestUndoFailsIfLatestWriteSavedNoUndoData(t *testing.T) {
 	f := newFixture(t)
 	require.NoError(t, f.removeApp())
+
 	mark, err := f.Unsaved()
 	require.NoError(t, err)
 	var unsaved *journal.UnsavedError
 	assert.ErrorAs(t, f.undoLast(journal.UndoOptions{}), &unsaved, "Undo after a change that was not saved")
+
 	mark.Done(ops.ErrNoAuth)
 	require.NoError(t, f.undoLast(journal.UndoOptions{}))
 	f.assertValue("/app/a", "1")
@@ -127,6 +132,7 @@ func TestConfirmationPromptWarnsWhenUndoJournalCannotBeWritten(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, nil, 0o600))
 	f.Journal = journal.New(file)
 	f.answerWith(func() error { return errDeclined })
+
 	err := f.removeApp()
 	assert.ErrorIs(t, err, errDeclined, "Remove /app")
 	assert.Contains(t, f.questions[0], "This cannot be undone", "Remove /app: confirmation prompt")
@@ -137,12 +143,15 @@ func TestUndoCanRestoreOneDeletedZnodeFirstAndTheRestLater(t *testing.T) {
 	require.NoError(t, f.removeApp())
 	removal, err := f.Journal.Last(f.Ensemble.Servers)
 	require.NoError(t, err)
+
 	_, err = f.Undo(removal, nil, journal.UndoOptions{Part: "/app/a"})
 	require.NoError(t, err)
 	f.assertValue("/app/a", "1")
 	f.assertValue("/app/b", "")
+
 	_, err = f.Undo(removal, nil, journal.UndoOptions{Part: "/ap"})
 	assert.ErrorIs(t, err, ops.ErrNoNode, "Undo, a path that the command has not changed")
+
 	_, err = f.Undo(removal, nil, journal.UndoOptions{})
 	require.NoError(t, err)
 	f.assertValue("/app/b", "2")
@@ -153,6 +162,7 @@ func TestScriptedUpdateProceedsSilentlyUnderContention(t *testing.T) {
 	f.Attended = true
 	f.Warn = func(message string) { t.Errorf("got the warning %q, want none", message) }
 	must.Get(f.Set("/app/b", []byte("saved"), ops.Any, false))(t)
+
 	conflicts := 0
 	must.Get(f.Update("/app/a", func([]byte) ([]byte, error) {
 		if conflicts++; conflicts <= maxSaveAttempts {
@@ -160,6 +170,7 @@ func TestScriptedUpdateProceedsSilentlyUnderContention(t *testing.T) {
 		}
 		return []byte("mine"), nil
 	}))(t)
+
 	f.assertValue("/app/a", "mine")
 	assert.ErrorContains(t, f.undoLast(journal.UndoOptions{}), "cannot be undone", "undo after the unsaved update")
 }
@@ -169,10 +180,12 @@ func TestScriptedWritesDoNotEvictTypedWrite(t *testing.T) {
 	f.Attended, f.Typed = true, true
 	must.Get(f.Set("/app/a", []byte("typed"), ops.Any, false))(t)
 	typed := must.Get(f.Journal.Last(f.Ensemble.Servers))(t)
+
 	f.Typed = false
 	for range 100 {
 		must.Get(f.Set("/app/b", []byte("scripted"), ops.Any, false))(t)
 	}
+
 	_, err := f.Undo(typed, nil, journal.UndoOptions{})
 	require.NoError(t, err, "undoing the typed write")
 	f.assertValue("/app/a", "1")

@@ -161,6 +161,7 @@ func (p *Plan) recordStep(s backup.Step) {
 			p.draft.Fail(&ops.Error{Op: "get", Path: s.Path, Err: ops.ErrNoAuth})
 			return
 		}
+
 		next := stateOf(s.New)
 		if s.Old.AnyACL {
 			next.ACL = s.Old.ACL
@@ -217,13 +218,16 @@ func (p *Plan) Run(ask bool) error {
 	if lost := p.LostCounters; p.gate.DryRun != nil && len(lost.Skipped) > 0 {
 		p.gate.Notice(fmt.Sprintf("%v; --max-advance %d advances all counters", lost.SkippedError(), lost.Needed))
 	}
+
 	if err := p.gate.Do(p.completeDraft); err != nil {
 		return err
 	}
+
 	n := p.Counts()
 	if p.Changes() == 0 && n[backup.Finish]+p.plan.Advances() > 0 {
 		p.draft.Fail(errors.New("the command's only changes cannot be undone: it advances sequence counters or completes an interrupted command"))
 	}
+
 	p.alwaysConfirm = ask && p.Changes() > 0
 	p.promptDescription = fmt.Sprintf("creates %d, changes %d and deletes %d znodes in %s", n[backup.Create], n[backup.Change], n[backup.Delete], p.gate.Ensemble)
 	p.write = p.run
@@ -235,10 +239,12 @@ func (p *Plan) run(ctx context.Context, conn *ops.Conn) error {
 	p.started = true
 	err := p.plan.Run(ctx)
 	p.bar.Stop()
+
 	if created, changed := p.plan.Written(); display.Aborted(err) && created+changed+p.pruned > 0 {
 		progress := fmt.Sprintf("%s: created %d, changed %d, deleted %d", FormatZnodeCount(created+changed+p.pruned), created, changed, p.pruned)
 		p.gate.reportPartialProgress(ctx, p.subject, progress, err)
 	}
+
 	p.gate.forgetUndeleted(&p.change, p.draft, err)
 	p.discardIfRejected(ctx, conn, err)
 	p.warnOfOpened(err)

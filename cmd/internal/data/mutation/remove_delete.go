@@ -52,6 +52,7 @@ func (r *removal) deleteAll(ctx context.Context, conn *ops.Conn) error {
 	case len(r.failures) > 0 || r.lostRoots:
 		r.gate.saveUndo(&r.change)
 	}
+
 	if r.opts.Recursive {
 		r.gate.reportPartialDeletion(r.subject, r.deleted, r.failures)
 	}

@@ -45,16 +45,19 @@ func (g *Gate) saveUndo(c *change) {
 	if g.DryRun != nil {
 		return
 	}
+
 	if c.draft != nil {
 		err := g.writeJournalEntry(c)
 		if err == nil {
 			return
 		}
+
 		if !c.warnedNoUndo && !c.scripted && (g.onTerminal() || g.Typed || errors.Is(err, errTooMuchContention) || isDiskFull(err)) {
 			g.Warn(g.newJournalEntry(c).Command + ": this cannot be undone: " + err.Error())
 			c.warnedNoUndo = true
 		}
 	}
+
 	if c.removeMarks != nil {
 		return
 	}
@@ -81,6 +84,7 @@ func (g *Gate) writeJournalEntry(c *change) error {
 	case c.savedEntry.ID != 0:
 		return g.Journal.Amend(c.savedEntry, c.draft)
 	}
+
 	saved, err := g.Journal.Save(g.newJournalEntry(c), c.draft)
 	if err == nil {
 		c.savedEntry = saved

@@ -35,6 +35,7 @@ func mergePaths(paths []string, recursive bool) ([]string, error) {
 		}
 		selected[path] = true
 	}
+
 	return slices.DeleteFunc(distinct(paths), func(path string) bool {
 		for recursive && path != "/" {
 			path = ops.Parent(path)

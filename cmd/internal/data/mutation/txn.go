@@ -159,6 +159,7 @@ func (t *transaction) readAndPin(ctx context.Context, conn *ops.Conn) ([]wire.Mu
 		if needsNoState(w) {
 			continue
 		}
+
 		path := pathOf(w)
 		if !written[path] && w.Version == ops.Any {
 			pinned[i].Version = missingVersion
@@ -166,6 +167,7 @@ func (t *transaction) readAndPin(ctx context.Context, conn *ops.Conn) ([]wire.Mu
 				pinned[i].Version = now[path].Stat().Version
 			}
 		}
+
 		written[path] = true
 		if now[path], err = stateAfter(ctx, conn, w, path, now[path]); err != nil {
 			return nil, err

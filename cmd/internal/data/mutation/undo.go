@@ -65,6 +65,7 @@ func (g *Gate) undo(e journal.Entry, source *Gate, reasonToAsk string, opts jour
 		}
 		return err
 	}
+
 	c := &change{sourceGate: source, write: write, draft: &journal.Draft{}} // UndoWith saves its own journal entry
 
 	// If restoring the ACLs would lock the session out, report that before anything is changed.
@@ -167,6 +168,7 @@ func (g *Gate) reportCountersOfUndo(lost *LostCounters, e journal.Entry, opts jo
 	if warning := lost.RefusedWarning(); warning != "" {
 		warn(warning)
 	}
+
 	args := []string{strconv.Itoa(e.ID)}
 	if opts.Part != "" {
 		args = append(args, pattern.Plain(opts.Part))

@@ -25,6 +25,7 @@ func (g *Gate) Set(path string, data []byte, version int32, create bool) (stat o
 	if t.draft == nil && isBlank(data) { // the program that produces the value may have failed
 		t.draft, t.savesOnly = &journal.Draft{}, isPublicValue
 	}
+
 	if g.needsConfirmation(false) {
 		err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
 			old, _, err := conn.Get(ctx, path)
@@ -127,6 +128,7 @@ func (g *Gate) update(path string, c *change, edit func([]byte, ops.Stat) ([]byt
 
 			// If this reads a newer version than seen, the write fails and Update starts over.
 			states, err := journal.Current(ctx, conn, path)
+
 			// Saving makes a conflict more likely, so parallel jobs could run out of retries.
 			attempts++
 			if c.toleratesReadError(ctx, err) || (c.scripted && attempts > maxSaveAttempts) {
@@ -142,6 +144,7 @@ func (g *Gate) update(path string, c *change, edit func([]byte, ops.Stat) ([]byt
 			}
 			return data, err
 		})
+
 		if err == nil {
 			g.preserveContainerValue(ctx, conn, path, stat)
 		}

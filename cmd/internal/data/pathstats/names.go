@@ -11,6 +11,7 @@ func isGenerated(name string) bool {
 	if len(name) > maxLiteralLength {
 		return true
 	}
+
 	var decimal, hex int // lengths of the current runs of decimal and hex digits
 	var hasDigit bool
 	for i := range len(name) {
@@ -24,6 +25,7 @@ func isGenerated(name string) bool {
 		default:
 			decimal, hex, hasDigit = 0, 0, false
 		}
+
 		if decimal >= sequenceDigits || (hex >= idDigits && hasDigit) {
 			return true
 		}

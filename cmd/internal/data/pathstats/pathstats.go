@@ -55,6 +55,7 @@ func (a *Aggregator[C]) CountersFor(path string) *C {
 	if a.nodeCount > maxNodes {
 		a.shrink()
 	}
+
 	n := a.root
 	rest := strings.TrimPrefix(strings.TrimPrefix(path, a.prefix), "/")
 	for depth := 0; rest != ""; depth++ {
@@ -66,6 +67,7 @@ func (a *Aggregator[C]) CountersFor(path string) *C {
 		name, rest, _ = strings.Cut(rest, "/")
 		n = a.childOf(n, name)
 	}
+
 	if n.counters == nil {
 		n.counters = new(C)
 	}
@@ -93,11 +95,13 @@ func (n *node[C]) visit(path string, depth int, yield func(string, *C) bool) boo
 	if n.counters != nil && !yield(cmp.Or(path, "/"), n.counters) {
 		return false
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(n.literalChildren)) {
 		if !n.literalChildren[name].visit(path+"/"+pattern.Escape(name), depth+1, yield) {
 			return false
 		}
 	}
+
 	if depth == maxDepth {
 		path += "/**"
 	} else {
@@ -135,6 +139,7 @@ func (a *Aggregator[C]) childOf(n *node[C], name string) *node[C] {
 	if n.stemCounts == nil {
 		n.stemCounts = make(map[string]int)
 	}
+
 	child := &node[C]{}
 	n.literalChildren[strings.Clone(name)] = child
 	n.stemCounts[string(stem)]++
@@ -160,10 +165,12 @@ func (a *Aggregator[C]) foldStem(n *node[C], stem string) {
 		a.foldAll(n)
 		return
 	}
+
 	if n.stemCounts == nil {
 		n.stemCounts = make(map[string]int)
 	}
 	n.stemCounts[stem] = maxNumberedSiblings + 1
+
 	for name, child := range n.literalChildren {
 		if string(appendStem(nil, name)) == stem {
 			delete(n.literalChildren, name)
@@ -190,6 +197,7 @@ func (a *Aggregator[C]) mergeSubtree(into, from *node[C]) {
 	case from.counters != nil:
 		a.merge(into.counters, from.counters)
 	}
+
 	if from.allFolded {
 		a.foldAll(into)
 	}
@@ -198,6 +206,7 @@ func (a *Aggregator[C]) mergeSubtree(into, from *node[C]) {
 			a.foldStem(into, stem)
 		}
 	}
+
 	for name, child := range from.literalChildren {
 		a.mergeSubtree(a.childOf(into, name), child)
 	}
@@ -222,6 +231,7 @@ func (n *node[C]) deepestLargeFork(minSize int) (size int, fork *node[C]) {
 	if n.wildcard != nil {
 		children = append(children, n.wildcard)
 	}
+
 	size = 1
 	largest := 0
 	for _, child := range children {
@@ -231,6 +241,7 @@ func (n *node[C]) deepestLargeFork(minSize int) (size int, fork *node[C]) {
 		}
 		size += below
 	}
+
 	if fork == nil && len(children) > 1 && size >= minSize-maxDepth {
 		fork = n
 	}

@@ -46,6 +46,7 @@ func named(format string, n int) (paths []string) {
 
 func TestAggregatorGroupsSimilarPathsIntoWildcardPatterns(t *testing.T) {
 	t.Parallel()
+
 	type want = map[string]int
 	for name, c := range map[string]struct {
 		paths []string
@@ -64,6 +65,7 @@ func TestAggregatorGroupsSimilarPathsIntoWildcardPatterns(t *testing.T) {
 	} {
 		assert.Equal(t, c.want, counts(New(add), c.paths...), "patterns, %s", name)
 	}
+
 	assert.Len(t, counts(New(add), named("/%s", 32)...), 32, "patterns for 32 distinct names")
 }
 
@@ -77,6 +79,7 @@ func TestGroupingPathsNeverReplacesTheRootPathWithAWildcard(t *testing.T) {
 func TestPatternsDoNotDependOnInputOrder(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	for seed := range uint64(100) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		words, numbers := 1+r.IntN(45), 1+r.IntN(7)
@@ -86,10 +89,12 @@ func TestPatternsDoNotDependOnInputOrder(t *testing.T) {
 				paths[i] += "/" + []string{word(r.IntN(words)), fmt.Sprint(word(r.IntN(3)), r.IntN(numbers)), fmt.Sprintf("%010d", i)}[r.IntN(3)]
 			}
 		}
+
 		f := New(add)
 		first := counts(f, paths...)
 		size, _ := f.root.deepestLargeFork(0)
 		require.Equal(t, f.nodeCount, size, "node count, seed %d", seed)
+
 		slices.Reverse(paths)
 		require.Equal(t, counts(New(add), paths...), first, "patterns for the reversed input, seed %d", seed)
 	}
@@ -109,10 +114,12 @@ func narrowPath(i int) string {
 func TestAggregatingTenMillionPathsUsesAtMost20MiB(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
+
 	const total = 10_000_000
 	var before, after runtime.MemStats
 	runtime.GC()
 	runtime.ReadMemStats(&before)
+
 	f := New(add)
 	*f.CountersFor("/app/config")++
 	for i := range total - 1 {
@@ -121,9 +128,11 @@ func TestAggregatingTenMillionPathsUsesAtMost20MiB(t *testing.T) {
 			t.Fatalf("got %d nodes after %d paths, want at most %d", f.nodeCount, i, maxNodes+maxDepth+1)
 		}
 	}
+
 	runtime.GC()
 	runtime.ReadMemStats(&after)
 	assert.LessOrEqual(t, after.HeapAlloc, before.HeapAlloc+20<<20, "heap size after adding the paths")
+
 	all, sum := counts(f), 0
 	for _, n := range all {
 		sum += n
@@ -135,6 +144,7 @@ func TestAggregatingTenMillionPathsUsesAtMost20MiB(t *testing.T) {
 func TestPathStatisticsUseBoundedMemoryForDeepRandomPaths(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	r := rand.New(rand.NewPCG(1, 0))
 	f := New(add)
 	for range 5000 {

@@ -31,6 +31,7 @@ func UsageByPattern(visits iter.Seq2[ops.Visit, error], root string, depth int) 
 		}
 		add(usage, &Usage{Size: int64(v.Stat.DataLength), Znodes: 1})
 	}
+
 	var all []Usage
 	for pattern, u := range aggregator.All() {
 		all = append(all, Usage{pattern, u.Size, u.Znodes})

@@ -40,6 +40,7 @@ type Seed struct {
 func Open(ctx context.Context, env *location.Env, name string, spec *localcluster.Spec) (*Seed, error) {
 	s := &Seed{env: env, name: name, superCredentials: spec.Super}
 	s.acls.supportsX509 = spec.TLS || spec.Engine == "apache" || (spec.Engine == "" && spec.Dist != "")
+
 	var err error
 	s.tree, s.closeTree, err = env.Read(ctx, expandEnsembleName(env, name))
 	if unread, partial := errors.AsType[ops.Failures](err); partial && len(unread) > 0 {
@@ -49,10 +50,12 @@ func Open(ctx context.Context, env *location.Env, name string, spec *localcluste
 	if err != nil {
 		return nil, err
 	}
+
 	if spec.SeedID, err = s.scan(ctx); err != nil {
 		s.Close()
 		return nil, err
 	}
+
 	spec.Seed = s.populate
 	spec.SkipACL = s.acls.restrictedCount > 0 && spec.Super == ""
 	return s, nil
@@ -107,6 +110,7 @@ func (s *Seed) scan(ctx context.Context) (string, error) {
 		}
 		if !n.Ephemeral {
 			s.acls.count(n.ACL)
+
 			h := sha256.New()
 			fmt.Fprintf(h, "%q %t %d %s", n.Path, n.Null, len(n.Data), n.Data)
 			for _, e := range n.ACL {
@@ -129,10 +133,12 @@ func (s *Seed) populate(ctx context.Context, servers []string) error {
 		return err
 	}
 	defer func() { _ = conn.Close() }() // a close error is harmless, since every write has been acknowledged
+
 	counts, warnings, err := s.write(ctx, conn)
 	if err != nil {
 		return fmt.Errorf("--seed %s: %w", s.name, err)
 	}
+
 	s.written = true
 	s.env.Notice(s.summary(counts))
 	for _, line := range append(s.acls.notices(s.superCredentials != ""), warnings...) {

@@ -49,6 +49,7 @@ func populateShop(ctx context.Context, conn *ops.Conn) error {
 			return err
 		}
 	}
+
 	orders, err := queue.Open(conn, queue.Place{Path: "/shop/orders"})
 	if err != nil {
 		return err
@@ -57,6 +58,7 @@ func populateShop(ctx context.Context, conn *ops.Conn) error {
 	if _, err := orders.Push(ctx, items, queue.PushOptions{}); err != nil {
 		return err
 	}
+
 	// The lock is released when the session closes.
 	_, err = recipes.Acquire(ctx, conn, "/shop/lock", recipes.LockOptions{Data: []byte("web-1")})
 	return err
