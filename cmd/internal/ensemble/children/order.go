@@ -19,6 +19,7 @@ func Compare(x, y string) int {
 		if order != 0 {
 			return order
 		}
+
 		x, y = x[max(i, 1):], y[max(j, 1):]
 	}
 	return cmp.Or(len(x)-len(y), tie)

@@ -23,6 +23,7 @@ func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 func TestZnodeCountOmitsZnodesThatZooctlCreatesForItself(t *testing.T) {
 	t.Parallel()
 	conn := clustertest.Dial(t, clustertest.Start(t, 1))
+
 	for root, c := range map[string]struct {
 		names, want int
 	}{
@@ -39,6 +40,7 @@ func TestZnodeCountOmitsZnodesThatZooctlCreatesForItself(t *testing.T) {
 		for _, batch := range conn.Batches(txn) {
 			must.Get(conn.Multi(t.Context(), batch))(t)
 		}
+
 		n, err := (&Counter{Walkable: MaxScannedZnodes}).Count(t.Context(), conn, root)
 		assert.NoError(t, err, "Count %s", root)
 		assert.Equal(t, c.want, n, "Count %s", root)

@@ -33,6 +33,7 @@ func Open(getenv func(string) string, files []string, secrets *Secrets) (*Import
 			return nil, Failure(err)
 		}
 	}
+
 	client, err := loader.Client()
 	if err != nil {
 		return nil, Failure(err)
@@ -46,10 +47,12 @@ func (im *Import) Fill(c *config.Context) error {
 	c.SessionTimeout = cmp.Or(c.SessionTimeout, config.Duration(im.Connection.SessionTimeout))
 	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, config.Duration(im.Connection.ConnectTimeout))
 	c.MaxBuffer = cmp.Or(c.MaxBuffer, config.Size(im.Connection.MaxBuffer))
+
 	if im.Connection.SetACL && c.DefaultACL == "" {
 		c.DefaultACL = kafkaACL
 		im.notes = append(im.notes, "zookeeper.set.acl: every client may read new znodes; use --acl auth::cdrwa to create znodes that contain credentials")
 	}
+
 	if err := im.fillTLS(&c.TLS); err != nil {
 		return Failure(err)
 	}

@@ -20,16 +20,19 @@ func (im *Import) fillTLS(c *config.TLS) error {
 	if c.On == nil && on {
 		c.On = &on
 	}
+
 	if !target.UsesTLS(*c) {
 		if unused := im.client.UnusedTLS(); unused != nil && c.On == nil {
 			return errtext.New(failure.ErrInput, "%s; add --tls to enable TLS with these settings, or --tls=false to ignore them", unused)
 		}
 		return nil
 	}
+
 	t, err := im.client.TLS()
 	if err != nil {
 		return err
 	}
+
 	c.Versions = cmp.Or(c.Versions, t.Versions)
 	c.Ciphers = cmp.Or(c.Ciphers, t.Ciphers)
 	if t.AnyName {
@@ -65,6 +68,7 @@ func (im *Import) fillStores(c *config.TLS, key, trust javaconf.Store) {
 	if trust.File == "" {
 		return
 	}
+
 	c.CA = im.absolutePath(trust.File)
 	isPEM := false
 	im.checkStore("the trust store", trust, func(s keystore.Store) error {
@@ -96,6 +100,7 @@ func (im *Import) checkStore(description string, store javaconf.Store, open func
 	if !found {
 		return
 	}
+
 	s := keystore.Store{Name: store.File, Password: store.Password, Data: []byte(data)}
 	if store.PasswordFile != "" {
 		password, found := im.readNamedFile("the password of "+description, store.PasswordFile)
@@ -104,6 +109,7 @@ func (im *Import) checkStore(description string, store javaconf.Store, open func
 		}
 		s.Password = string(plaintext.Secret([]byte(password)))
 	}
+
 	if err := open(s); err != nil {
 		im.notes = append(im.notes, "cannot use "+description+" "+err.Error())
 	}

@@ -17,6 +17,7 @@ func Members(file string) (lines []string, err error) {
 	if err != nil && !errors.Is(err, plaintext.ErrTooLarge) {
 		return nil, &failure.Failure{Op: "reconfig", Path: file, Err: failure.Unreadable(err)}
 	}
+
 	var all []javaconf.Property
 	if err == nil {
 		all, err = javaconf.Properties(string(text))
@@ -30,6 +31,7 @@ func Members(file string) (lines []string, err error) {
 			err = fmt.Errorf("line %d must start with server.N=, group.N= or weight.N=", p.Line)
 		}
 	}
+
 	if err == nil && lines == nil {
 		err = errors.New("the file lists no servers")
 	}

@@ -53,6 +53,7 @@ func secretFiles(c config.Context) []string {
 		_, ref, _ := strings.Cut(identity, ":")
 		references = append(references, ref)
 	}
+
 	var files []string
 	for _, ref := range references {
 		if file, ok := strings.CutPrefix(ref, "@"); ok {
@@ -71,6 +72,7 @@ func (s *Secrets) write(kind, description, secret string) (string, error) {
 	if s.dirs.Config == "" {
 		return "", errtext.New(failure.ErrNotWritten, "cannot determine the home directory: set HOME")
 	}
+
 	file := filepath.Join(s.dir(), fmt.Sprintf("%.60s.%s.%.8s", url.QueryEscape(s.context), kind, rand.Text()))
 	defer userdir.ReturnToSudoUser(file)()
 	err := os.MkdirAll(s.dir(), 0o700)
@@ -90,6 +92,7 @@ func (s *Secrets) Prune() error {
 	if len(s.files) == 0 {
 		return nil
 	}
+
 	_, all, err := s.dirs.Contexts()
 	if err != nil && s.hadFiles { // a context in the broken file may still need them
 		return err
@@ -98,6 +101,7 @@ func (s *Secrets) Prune() error {
 	for _, c := range all {
 		used = append(used, secretFiles(c)...)
 	}
+
 	for _, file := range s.files {
 		if slices.Contains(used, file) {
 			continue

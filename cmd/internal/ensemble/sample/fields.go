@@ -46,6 +46,7 @@ func (v Values) Fields(ctx context.Context, conn *ops.Conn, parent string) ([]st
 		if budget <= 0 {
 			break
 		}
+
 		if v.Encoding != "" {
 			// Decoding may expand the value up to its limit before it fails, so a failure uses part of the budget too.
 			if data, err = content.Decode(data, v.Encoding); err != nil {
@@ -183,6 +184,7 @@ func members(data []byte) []string {
 			key, _ := token.(string)
 			name = "." + quoteKey(key)
 		}
+
 		if dec.Decode(&value) != nil {
 			return nil
 		}

@@ -56,8 +56,10 @@ func TestChildrenReturnsTheNamesBelowAllMatches(t *testing.T) {
 func TestRequestsDoNotGrowWithTheTree(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	server := clustertest.First(clustertest.Start(t, 1))
 	direct := clustertest.Dial(t, server)
+
 	var writes []wire.MultiOp
 	add := func(value string, format string, args ...any) {
 		writes = append(writes, ops.CreateOp(fmt.Sprintf(format, args...), []byte(value), ops.CreateOptions{ACL: wire.WorldACL()}))
@@ -67,6 +69,7 @@ func TestRequestsDoNotGrowWithTheTree(t *testing.T) {
 		add(`{"version":1}`, "/t/%d", i)
 		add("", "/t/%d/parts", i)
 	}
+
 	for _, batch := range direct.Batches(writes) {
 		require.NoError(t, direct.Commit(t.Context(), batch), "creating the tree")
 	}
@@ -90,6 +93,7 @@ func TestRequestsDoNotGrowWithTheTree(t *testing.T) {
 		assert.LessOrEqual(t, requests, limit, "requests for %s", what)
 		assert.True(t, slices.ContainsFunc(got, func(s string) bool { return strings.HasSuffix(s, want) }), "results for %s lack %q", what, want)
 	}
+
 	for dir, limit := range map[string]int{"/t/*": 210, "/t/**": 510} {
 		check(dir, "/parts", limit, func() ([]string, error) { return Children(t.Context(), conn, dir) })
 	}
@@ -111,6 +115,7 @@ func TestFieldsReadsPlainAndCompressedValues(t *testing.T) {
 		require.NoError(t, w.Close())
 		return b.String()
 	}
+
 	create(t, conn, "/v/a", `{"a":1,"both":1}`)
 	create(t, conn, "/v/b", `{"both":"","b":null}`)
 	create(t, conn, "/v/c", compress(`{"c":true}`))

@@ -64,6 +64,7 @@ func (r *reader) readLatch(path string) *Recipe {
 	if !ok {
 		return nil
 	}
+
 	hits := len(filterNames(top.Children, func(name string) bool { return strings.HasPrefix(name, recipelayout.LatchHitPrefix) }))
 	recipe := &Recipe{State: Open, Needed: KnownMetric(needed), Hits: KnownMetric(hits)}
 	if hits < needed && !slices.Contains(top.Children, recipelayout.LatchOpen) {

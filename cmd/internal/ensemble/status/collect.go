@@ -32,6 +32,7 @@ func Collect(ctx context.Context, conn *ops.Conn, root string, limit time.Durati
 	if err := conn.Sync(ctx, root); err != nil {
 		return nil, err
 	}
+
 	f := finder{conn: conn, candidates: make(map[candidate]bool)}
 	if err := f.checkSiblings(ctx, root); err != nil {
 		return nil, err
@@ -40,14 +41,17 @@ func Collect(ctx context.Context, conn *ops.Conn, root string, limit time.Durati
 	if missing != nil && !errors.Is(missing, ops.ErrNoNode) {
 		return nil, missing
 	}
+
 	report := &Report{Unread: f.unreadable}
 	if err := report.addRecipes(ctx, conn, slices.Collect(maps.Keys(f.candidates))); err != nil {
 		return nil, err
 	}
+
 	// The root itself may be missing if it is an idle lock whose --once records are in sibling znodes.
 	if missing != nil && len(report.Jobs) == 0 && len(report.Unread) == 0 {
 		return nil, missing
 	}
+
 	report.Time = time.Now()
 	report.sortAndDeduplicate()
 	for i := range report.Jobs {
@@ -61,10 +65,12 @@ func (r *Report) addRecipes(ctx context.Context, conn *ops.Conn, candidates []ca
 	var results, bulk sync.Mutex
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallelRecipes)
+
 	for _, p := range candidates {
 		group.Go(func() error {
 			reader := reader{ctx: ctx, conn: conn, bulkMu: &bulk}
 			recipe := reader.readRecipe(p)
+
 			results.Lock()
 			defer results.Unlock()
 			r.Unread = append(r.Unread, reader.unreadable...)

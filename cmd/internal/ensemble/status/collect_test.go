@@ -94,6 +94,7 @@ const (
 func TestStatusIdentifiesRecipesByTheirZnodeLayout(t *testing.T) {
 	t.Parallel()
 	c := connect(t)
+
 	for i, test := range []struct{ name, znodes, want, unread string }{
 		{"a client with three znodes counts once", "~l/_c_U2-lock-#0=a ~l/_c_H2__WRIT__#1=a ~l/H2__lock__#2=a ~l/H1__lock__#3=b", "l lock held holders:[a] waiters:1", ""},
 		{"readers ahead of a writer share the lock", "~l/H1__rlock__#0=a ~l/_c_U2-__READ__#1=b ~l/H3__lock__#2=c ~l/x__rlock__#3=d", "l lock held holders:[a b] waiters:2", ""},
@@ -124,9 +125,11 @@ func TestStatusIdentifiesRecipesByTheirZnodeLayout(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			root := fmt.Sprint("/", i)
 			createZnodes(t, c, root, test.znodes)
+
 			report := collect(t, c, root, 0)
 			got, want := summarize(t, root, report.Jobs), ids.Replace(test.want)
 			assert.Equal(t, want, got, "recipes found by Collect")
+
 			var unread []string
 			for _, e := range report.Unread {
 				unread = append(unread, strings.TrimPrefix(e.Path, root+"/"))
@@ -145,12 +148,14 @@ func TestStatusReportsOldLocksAndQueueItemsAsUnhealthy(t *testing.T) {
 	c := connect(t)
 	createZnodes(t, c, "/", "~lock/lock-#0 ~leader/a-latch-#0 ~leader/b-latch-#1 ~group/a closed=2 closed/h-a open=1 open/h-a ~round/U1 "+
 		`q/qn-#0 later/queue-|3FFFFFFFFFF|#0 daily.done=`+oldRun+` never.tried=`+oldRun+` setup.done={"began":"2020-01-01T00:00:00Z","once":true} `+poolTree+" p/waiting/t")
+
 	unhealthyPaths := func(limit time.Duration) (paths []string) {
 		for _, j := range collect(t, c, "/", limit).UnhealthyRecipes() {
 			paths = append(paths, j.Path)
 		}
 		return paths
 	}
+
 	for limit, want := range map[time.Duration]string{0: "", time.Hour: "/daily /never", time.Nanosecond: "/closed /daily /lock /never /p /q /round"} {
 		assert.Equal(t, want, strings.Join(unhealthyPaths(limit), " "), "unhealthyPaths, older than %v", limit)
 	}
@@ -171,8 +176,10 @@ func TestLockThatBecomesUnreadableIsReportedAsUnknownRatherThanDeleted(t *testin
 	createZnodes(t, c, "/t", "~a/l/lock-#0=a ~b/lock-#0=b ~c/lock-#0=c")
 	var changes status.Changes
 	changes.Next(collect(t, c, "/t", 0))
+
 	makeUnreadable(t, c, "/t/a")
 	require.NoError(t, c.Delete(t.Context(), "/t/b/lock-0000000000", ops.Any))
+
 	for _, want := range []string{"a/l lock unknown; b lock gone", ""} {
 		assert.Equal(t, want, summarize(t, "/t", changes.Next(collect(t, c, "/t", 0))), "changes since the previous report")
 	}
@@ -207,12 +214,14 @@ func TestStatusOfLongQueueNeedsFewRequests(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	c := connect(t)
 	createZnodes(t, c, "/q", "taken entries/entry-900-#0")
 	first, err := c.Stat(t.Context(), "/q/entries/entry-900-0000000000")
 	require.NoError(t, err)
 	testwait.Until(t, "the clock has advanced by a millisecond", func() bool { return time.Now().UnixMilli() > first.Ctime })
 	createMany(t, c, "/q/entries/entry-100-1%09d", 99_999, ops.CreateOptions{})
+
 	for _, root := range []string{"/", "/q/entries"} {
 		report, batched, singly := collectAndCountReads(t, c, root)
 		got := summarize(t, "", report.Jobs)
@@ -230,6 +239,7 @@ func TestStatusReadsOrdinaryZnodesInBatches(t *testing.T) {
 	createZnodes(t, c, "/t", "a b")
 	createMany(t, c, "/t/a/%d", 1000, ops.CreateOptions{})
 	createMany(t, c, "/t/b/%d", 1000, ops.CreateOptions{})
+
 	report, batched, singly := collectAndCountReads(t, c, "/t")
 	assert.Empty(t, report.Jobs, "Collect /t: Jobs")
 	assert.LessOrEqual(t, batched, 2010, "Collect /t: batched reads")
@@ -243,9 +253,11 @@ func TestStatusOfLargeTreeNeedsFewUnbatchedReads(t *testing.T) {
 	createZnodes(t, c, "/t", "data groups ~z/other/member")
 	createMany(t, c, "/t/data/%d", 2000, ops.CreateOptions{})
 	createMany(t, c, "/t/data/%d/state", 2000, ops.CreateOptions{})
+
 	report, _, singly := collectAndCountReads(t, c, "/t")
 	assert.Len(t, report.Jobs, 1, "Collect /t: Jobs")
 	assert.LessOrEqual(t, singly, 300, "Collect /t: individual reads")
+
 	createMany(t, c, "/t/groups/%d", 600, ops.CreateOptions{})
 	createMany(t, c, "/t/groups/%d/member", 600, ops.CreateOptions{Ephemeral: true})
 	assert.Equal(t, 601, len(collect(t, c, "/t", 0).Jobs), "number of groups")
@@ -255,6 +267,7 @@ func TestStatusReportsNewHolderAfterConcurrentLockHandover(t *testing.T) {
 	t.Parallel()
 	c := connect(t)
 	createZnodes(t, c, "/l", "~lock-#0=first")
+
 	proxy := faultproxy.New(t, c.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.Op == wire.OpGetData && r.Path == "/l/lock-0000000000" {
 			next := ops.CreateOp("/l/lock-0000000001", []byte("next"), ops.CreateOptions{Ephemeral: true})
@@ -263,5 +276,6 @@ func TestStatusReportsNewHolderAfterConcurrentLockHandover(t *testing.T) {
 		}
 		return faultproxy.Fate{}
 	}})
+
 	assert.Equal(t, "l lock held holders:[next] waiters:0", summarize(t, "", collect(t, clustertest.Dial(t, proxy.Addr), "/l", 0).Jobs), "lock status after the handover")
 }

@@ -34,11 +34,13 @@ func (f *finder) walk(ctx context.Context, root string) error {
 		if v.Err != nil {
 			f.unreadable = append(f.unreadable, &ops.Error{Op: "status", Path: v.Path, Err: v.Err})
 		}
+
 		recognized := f.addCandidates(v.Path, v.Children)
 		if err := groups.visit(ctx, &v, recognized); err != nil {
 			return err
 		}
 	}
+
 	paths, err := groups.finish(ctx)
 	for _, path := range paths {
 		f.candidates[candidate{path, recipelayout.Group}] = true
@@ -56,6 +58,7 @@ func (f *finder) addCandidates(path string, children []string) (recognized bool)
 			return true
 		}
 	}
+
 	for _, kind := range recipelayout.Recognize(children) {
 		add(recipelayout.RecipeRoot(kind, path), kind)
 		recognized = recognized || kind != recipelayout.Latch // group members can be named like latch hits
@@ -88,6 +91,7 @@ func (f *finder) childrenToVisit(path string, children []string) []string {
 	if len(kinds) == 0 {
 		return children
 	}
+
 	var dirs []string
 	for _, kind := range kinds {
 		// Still visit a semaphore's children, because "locks" is also a common name for application znodes.
@@ -95,6 +99,7 @@ func (f *finder) childrenToVisit(path string, children []string) []string {
 			dirs = append(dirs, recipelayout.ParentZnodes(kind)...)
 		}
 	}
+
 	keys := slices.Contains(kinds, recipelayout.Shards)
 	var chosen []string
 	for _, name := range children {
@@ -112,6 +117,7 @@ func (f *finder) checkSiblings(ctx context.Context, root string) error {
 	if err != nil {
 		return err
 	}
+
 	all, err := f.conn.ReadAll(ctx, paths, wantNames)
 	for i, sibling := range all {
 		if errors.Is(sibling.Err, ops.ErrNoNode) {
@@ -132,6 +138,7 @@ func (f *finder) siblings(ctx context.Context, root string) ([]string, error) {
 	if root == "/" {
 		return nil, nil
 	}
+
 	parent := ops.Parent(root)
 	names, _, err := f.conn.Children(ctx, parent)
 	switch {
@@ -140,6 +147,7 @@ func (f *finder) siblings(ctx context.Context, root string) ([]string, error) {
 	case errors.Is(err, ops.ErrNoNode):
 		return nil, nil
 	}
+
 	var paths []string
 	for _, name := range names {
 		basePath, kind := recipelayout.ParseSibling(name)

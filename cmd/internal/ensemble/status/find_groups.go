@@ -61,6 +61,7 @@ func (g *groupFinder) visit(ctx context.Context, v *ops.Visit, recognized bool) 
 			parent.firstChild = v.Path
 		}
 	}
+
 	if len(v.Children) > 0 {
 		next := parentZnode{shape: shape{depth: v.Depth}, cannotBeGroup: recognized}
 		for _, name := range v.Children {
@@ -68,6 +69,7 @@ func (g *groupFinder) visit(ctx context.Context, v *ops.Visit, recognized bool) 
 		}
 		g.ancestors = append(g.ancestors, next)
 	}
+
 	if len(g.pendingProbes) < probeBatchSize {
 		return nil
 	}
@@ -93,6 +95,7 @@ func (g *groupFinder) probe(ctx context.Context) error {
 	for i, f := range g.pendingProbes {
 		paths[i] = f.firstChild
 	}
+
 	children, err := g.conn.ReadAll(ctx, paths, wantStat)
 	for i, child := range children {
 		known := g.shapes[g.pendingProbes[i].shape]
@@ -105,6 +108,7 @@ func (g *groupFinder) probe(ctx context.Context) error {
 		}
 		g.shapes[g.pendingProbes[i].shape] = known
 	}
+
 	g.pendingProbes = g.pendingProbes[:0]
 	return err
 }

@@ -16,6 +16,7 @@ func (r *reader) readGroup(path string) *Recipe {
 	if (ok && len(members) == 0) || slices.ContainsFunc(members, isPersistent) {
 		return nil
 	}
+
 	var names []string
 	for _, z := range members {
 		names = append(names, z.name)
@@ -25,6 +26,7 @@ func (r *reader) readGroup(path string) *Recipe {
 			return recipe
 		}
 	}
+
 	if slices.ContainsFunc(names, recipelayout.IsPartyMember) {
 		var read bool
 		members, read = r.readZnodes(childPaths(path, names), wantValue)

@@ -56,6 +56,7 @@ func firstZnodePerClient(names []string) (first []string, ordered bool) {
 		}
 	}
 	slices.SortFunc(entries, func(a, b entry) int { return cmp.Or(cmp.Compare(a.number, b.number), cmp.Compare(a.name, b.name)) })
+
 	seen := make(map[string]bool)
 	for _, e := range entries {
 		if !seen[e.party] {
@@ -72,17 +73,20 @@ func (r *reader) readLock(path string, kind recipelayout.Kind) *Recipe {
 	if ok && len(contenders) == 0 {
 		return nil
 	}
+
 	n := min(1, len(contenders))
 	for n < len(contenders) && isShared(contenders[0]) && isShared(contenders[n]) {
 		n++
 	}
 	holders, waiters := contenders[:n], contenders[n:]
+
 	recipe := &Recipe{State: Held}
 	if kind == recipelayout.Election {
 		recipe.State = Led
 	}
 	recipe.setHolders(holders, ok)
 	recipe.setWaiters(waiters, ok)
+
 	hasSession := func(z znode) bool { return !isPersistent(z) }
 	orphan := slices.IndexFunc(holders, isPersistent)
 	if ok && orphan >= 0 && slices.ContainsFunc(waiters, hasSession) {

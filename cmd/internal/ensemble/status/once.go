@@ -15,6 +15,7 @@ func (r *reader) readOnce(basePath string) *Recipe {
 	if doneRead && triedRead && done.Began.IsZero() && tried.Began.IsZero() {
 		return nil
 	}
+
 	recipe := &Recipe{State: Done, Success: knownTimeIf(done.Began, doneRead), By: sanitizeName(done.Who), Process: sanitizeName(done.Process), Final: done.Once}
 	last := done
 	if tried.Began.After(done.Began) || !triedRead {
@@ -27,6 +28,7 @@ func (r *reader) readOnce(basePath string) *Recipe {
 			recipe.Trouble = "the last try, by " + recipe.Failure.Who + ", has failed: " + recipe.Failure.Reason
 		}
 	}
+
 	recipe.lastRecord = last.Began.UTC()
 	if len(last.Paths) > 1 {
 		recipe.Locks = last.Paths

@@ -22,6 +22,7 @@ func (r *reader) readPool(path string) *Recipe {
 		_ = json.Unmarshal(z.Data, &profile) // a worker with an invalid value is not reported as failing
 		return recipelayout.WorkerName(z.name), profile.Failing
 	})
+
 	candidates, ok := r.readContenders(ops.Join(path, recipelayout.PoolLeader))
 	leader := []Client{}
 	if len(candidates) > 0 {
@@ -41,6 +42,7 @@ func (r *reader) readPool(path string) *Recipe {
 		running++
 		firstStart = earlier(firstStart, task.Stat.Modified())
 	}
+
 	recipe.Backlog = knownIf(len(waiting), waitingRead && assignedRead)
 	recipe.Oldest = knownTimeIf(oldestCreationTime(waiting), waitingRead && assignedRead)
 	recipe.Running = knownIf(running, assignedRead)
@@ -74,6 +76,7 @@ func (r *reader) readShards(path string) *Recipe {
 	if slices.ContainsFunc(members, isPersistent) {
 		return nil
 	}
+
 	names, listed := r.listChildren(path)
 	keys, keysRead := r.readZnodes(childPaths(path, filterNames(names, recipelayout.IsShardKey)), wantNames)
 	held := 0
@@ -82,6 +85,7 @@ func (r *reader) readShards(path string) *Recipe {
 			held++
 		}
 	}
+
 	recipe := &Recipe{State: Active, Members: knownIf(clientsByAge(members, znodeName), membersRead), Keys: knownIf(held, listed && keysRead)}
 	if len(members) == 0 {
 		recipe.State = Idle
@@ -98,6 +102,7 @@ func (r *reader) failingKeys(path string, members []znode) (keys []FailingKey) {
 			changed = append(changed, z.name)
 		}
 	}
+
 	members, _ = r.readZnodes(childPaths(path, changed), wantValue) // a failure makes the state unknown
 	for _, z := range members {
 		var member recipelayout.ShardMember
@@ -107,6 +112,7 @@ func (r *reader) failingKeys(path string, members []znode) (keys []FailingKey) {
 			keys = append(keys, FailingKey{Key: sanitizeName(f.Key), Who: sanitizeName(z.name), Since: since, Reason: sanitizeName(f.Reason)})
 		}
 	}
+
 	slices.SortStableFunc(keys, func(a, b FailingKey) int { return a.Since.Compare(b.Since) })
 	return keys
 }

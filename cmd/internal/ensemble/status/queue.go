@@ -21,11 +21,13 @@ func (r *reader) readQueue(path string) *Recipe {
 		items, listed = r.listChildren(dir)
 		items = filterNames(items, recipelayout.IsItem)
 	}
+
 	metaListed := true
 	if dir == path {
 		metaPath = path + recipelayout.QueueSiblingSuffix
 		dirs, metaListed = r.listChildren(metaPath)
 	}
+
 	taken, takenListed := r.listChildrenIfPresent(metaPath, dirs, recipelayout.QueueTaken)
 	delays, delaysListed := r.listChildrenIfPresent(metaPath, dirs, recipelayout.QueueDelayed)
 	ok := listed && metaListed && takenListed && delaysListed
@@ -33,6 +35,7 @@ func (r *reader) readQueue(path string) *Recipe {
 	b := classifyItems(items, taken, delays, time.Now())
 	recipe := &Recipe{Backlog: knownIf(len(b.ready)+b.due, ok), Running: knownIf(len(b.claimed), ok), Delayed: knownIf(b.delayed, ok)}
 	recipe.State = workState(len(b.claimed), len(items))
+
 	recipe.Oldest = unknown[time.Time]()
 	recipe.Since = unknown[time.Time]()
 	if ok {
@@ -41,6 +44,7 @@ func (r *reader) readQueue(path string) *Recipe {
 		claims, read := r.readZnodes(childPaths(ops.Join(metaPath, recipelayout.QueueTaken), b.claimed), wantStat)
 		recipe.Since = knownTimeIf(oldestCreationTime(claims), read)
 	}
+
 	switch {
 	case !metaListed:
 		recipe.Dead = unknown[int]()
@@ -62,6 +66,7 @@ func (r *reader) failingWorkers(dir string, count Metric[int], parse func(znode)
 	if n, _ := count.Get(); n == 0 {
 		return Metric[[]Client]{}
 	}
+
 	workers, ok := r.readChildren(dir, wantValue)
 	var failing []Client
 	for _, z := range workers {
@@ -69,6 +74,7 @@ func (r *reader) failingWorkers(dir string, count Metric[int], parse func(znode)
 			failing = append(failing, newClient(who, z.Stat))
 		}
 	}
+
 	if ok && failing == nil {
 		return Metric[[]Client]{}
 	}
@@ -155,10 +161,12 @@ func (r *reader) oldestPushTime(dir string, names []string) (time.Time, bool) {
 	}
 	// Sort the items in push order, ignoring their priority.
 	slices.SortFunc(items, func(a, b item) int { return cmp.Compare(a.number, b.number) })
+
 	var paths []string
 	for n := 1; n <= len(items); n *= 2 {
 		paths = append(paths, ops.Join(dir, items[n-1].name))
 	}
+
 	for i, f := range r.fetch(paths, wantStat) {
 		switch {
 		case f.Err == nil:

@@ -38,6 +38,7 @@ func (r *reader) readSemaphore(path string) *Recipe {
 
 	recipe.setHolders(holders, read && held)
 	recipe.setWaiters(waiters, read && queued)
+
 	switch {
 	case len(holders) > 0:
 		recipe.State = Held

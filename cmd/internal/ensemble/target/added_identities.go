@@ -32,6 +32,7 @@ func (cr *Credentials) Identity(ctx context.Context, scheme, secret string) (id 
 	case secret == "" && !slices.Contains(secretlessSchemes, scheme):
 		id.Data, err = cr.Ask(ctx, loginPrompt(scheme))
 	}
+
 	if err == nil && scheme == "digest" && (!slices.Contains(id.Data, ':') || slices.Contains(id.Data, 0)) {
 		// Servers would treat such a secret as a user name.
 		err = &failure.UsageError{Reason: "a digest secret must have the form USER:PASSWORD"}

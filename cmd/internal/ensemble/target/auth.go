@@ -77,6 +77,7 @@ func (cr *Credentials) identities(ctx context.Context, t *Target) ([]ops.Auth, e
 		if err := CheckAuth(value); err != nil {
 			return nil, err
 		}
+
 		scheme, ref, _ := strings.Cut(value, ":")
 		if scheme == schemeKerberos {
 			continue
@@ -128,6 +129,7 @@ func (cr *Credentials) readSecret(ctx context.Context, flag, ref, what, cacheKey
 		}
 		return data, err
 	}
+
 	if name, ok := strings.CutPrefix(ref, "env:"); ok {
 		data := []byte(cr.Getenv(name))
 		if len(data) == 0 {
@@ -135,6 +137,7 @@ func (cr *Credentials) readSecret(ctx context.Context, flag, ref, what, cacheKey
 		}
 		return data, nil
 	}
+
 	if typed, ok := cr.Typed.Get(cacheKey); ok {
 		return typed, nil
 	}

@@ -101,9 +101,11 @@ func (r *Resolver) passSettings(env environment, t *Target, s Settings) []string
 	if UsesTLS(s.TLS) {
 		s.On = new(true)
 	}
+
 	portable, _ := s.withAbsolutePaths() // the child reports invalid settings
 	forScripts := portable
-	forScripts.Auth = s.Auth          // scripts see the identities as they were given
+	forScripts.Auth = s.Auth // scripts see the identities as they were given
+
 	h, _ := r.readInheritedSettings() // CheckEnvironment reports the error
 	h.Named = readEnsembleEnv(os.Getenv)
 	h.Named.Servers = t.String()
@@ -118,6 +120,7 @@ func (r *Resolver) withInherited(env environment, h inheritedSettings, t *Target
 		return slices.Equal(e.Servers, t.Servers) && e.Context == t.Context
 	})
 	next.Ensembles = append(next.Ensembles, inheritedEnsemble{t.Servers, t.Context, settings, t.loginWithheld})
+
 	for _, name := range SettingFlags() {
 		variable := VariableOf(name)
 		v := exportedVariable{Shown: strings.ToValidUTF8(strings.Join(forScripts[name], ","), "\uFFFD"), Own: h.userValue(variable, r.Getenv(variable))}
@@ -126,6 +129,7 @@ func (r *Resolver) withInherited(env environment, h inheritedSettings, t *Target
 			next.Variables[variable] = v
 		}
 	}
+
 	text, _ := json.Marshal(next) // cannot fail for strings
 	env.set(envInherited, string(text))
 	return env

@@ -18,6 +18,7 @@ func (r *Resolver) GuardEnvironment(t *Target) []string {
 	if r.ReadOnly {
 		return []string{VariableOf("read-only") + "=true"}
 	}
+
 	var safeguard string
 	switch {
 	case t.ReadOnly:
@@ -27,6 +28,7 @@ func (r *Resolver) GuardEnvironment(t *Target) []string {
 	case !t.Protected:
 		return nil
 	}
+
 	lines := slices.DeleteFunc(strings.Split(r.Getenv(envSafeguards), "\n"), func(line string) bool {
 		return line == "" || line == safeguard || line == "protected "+t.String()
 	})

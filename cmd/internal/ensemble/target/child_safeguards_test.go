@@ -24,6 +24,7 @@ func TestNestedCommandInheritsSafeguardsIfItCanReachTheSameZnodes(t *testing.T) 
 		outer := &Target{Servers: []string{"a:1", "b:1"}, Chroot: "/app", ReadOnly: readOnly, Protected: !readOnly}
 		child := nestedResolver(&Resolver{Getenv: func(string) string { return "" }}, outer)
 		grandchild := nestedResolver(child, &Target{Servers: []string{"other:1"}, ReadOnly: true})
+
 		for servers, inherits := range map[string]bool{
 			"a:1,b:1/app": true, "a:1,b:1": true, "a:1,b:1/app/below": true, "b:1/app": true, "c:1,a:1/app": true,
 			"a:1,b:1/ap": false, "a:1,b:1/apple": false, "a:2/app": false, "c:1/app": false,

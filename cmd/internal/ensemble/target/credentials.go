@@ -31,6 +31,7 @@ func (cr *Credentials) Config(ctx context.Context, t *Target) (c ops.Config, err
 	if t.pinned != nil {
 		return *t.pinned, nil
 	}
+
 	c = ops.Config{
 		Servers: t.Servers, Chroot: t.Chroot, Name: t.Label(), ReadOnly: t.ReadOnly,
 		ConnectTimeout: t.ConnectTimeout, SessionTimeout: t.SessionTimeout, MaxBuffer: t.MaxBuffer(),
@@ -45,12 +46,14 @@ func (cr *Credentials) Config(ctx context.Context, t *Target) (c ops.Config, err
 	if c.TLS, err = cr.tlsConfig(ctx, t); err != nil {
 		return c, err
 	}
+
 	c.Kerberos = KerberosLogin(t.settings.Auth, t.settings.Kerberos)
 	if c.Kerberos != nil {
 		if err := checkKerberos(t.settings.Auth); err != nil {
 			return c, err
 		}
 	}
+
 	c.Auth, err = cr.identities(ctx, t)
 	c.Auth = append(c.Auth, cr.addedIdentities(t)...)
 	return c, err

@@ -22,6 +22,7 @@ func parseDefaultACL(text string) ([]wire.ACL, error) {
 	if text == "" || text == parentACL {
 		return nil, nil
 	}
+
 	var entries []wire.ACL
 	for _, part := range aclparse.Split(text) {
 		e, err := parseDefaultEntry(part)
@@ -30,6 +31,7 @@ func parseDefaultACL(text string) ([]wire.ACL, error) {
 		}
 		entries = append(entries, e)
 	}
+
 	if err := aclparse.CheckGrants(entries); err != nil {
 		return nil, &failure.Failure{Op: "--default-acl", Err: &failure.UsageError{Reason: err.Error()}}
 	}
@@ -48,6 +50,7 @@ func parseDefaultEntry(text string) (wire.ACL, error) {
 	case e.Scheme != "digest" || aclparse.IsHash(secret):
 		return e, nil
 	}
+
 	secret, err = absoluteReference(secret)
 	e.ID = user + ":" + secret
 	return e, err
@@ -74,6 +77,7 @@ func (cr *Credentials) configureACL(ctx context.Context, text string, c *ops.Con
 	if err != nil {
 		return err
 	}
+
 	passwords := func(user, ref string) (string, error) { return cr.Password(ctx, user, ref) }
 	for i, e := range entries {
 		if warning := aclparse.TypoWarning(e, aclparse.Split(text)[i]); warning != "" {
@@ -83,8 +87,10 @@ func (cr *Credentials) configureACL(ctx context.Context, text string, c *ops.Con
 			return err
 		}
 	}
+
 	c.DefaultACL = entries
 	c.ParentACL = text == parentACL
+
 	var warned sync.Map // warn only once, since a service keeps creating znodes across sessions
 	c.OnMessage = func(line string) {
 		if _, repeated := warned.LoadOrStore(line, true); !repeated {

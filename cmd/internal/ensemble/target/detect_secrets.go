@@ -42,11 +42,13 @@ func HoldsSecret(line string) bool {
 			return true
 		}
 	}
+
 	for _, m := range namedPasswordPattern().FindAllStringSubmatch(line, -1) {
 		if !aclparse.IsSecretReference(m[1]) && (!strings.HasPrefix(m[1], "/") || !searchCommandPattern().MatchString(line)) {
 			return true
 		}
 	}
+
 	for _, entry := range aclparse.Split(line) {
 		for _, m := range identityPattern().FindAllStringSubmatch(entry, -1) {
 			if holdsPassword(m[1], m[2], m[3]) {
@@ -54,6 +56,7 @@ func HoldsSecret(line string) bool {
 			}
 		}
 	}
+
 	if m := addauthArgsPattern().FindStringSubmatch(line); m != nil && !aclparse.IsSecretReference(m[1]) {
 		return true
 	}

@@ -15,6 +15,7 @@ func (r *Resolver) LockTarget(ctx context.Context, e lockenv.Ensemble, own *Targ
 	if err != nil {
 		return nil, err
 	}
+
 	isLockServer := func(server string) bool { return slices.Contains(t.Servers, server) }
 	if own != nil && slices.ContainsFunc(own.Servers, isLockServer) {
 		same := *own
@@ -29,11 +30,13 @@ func (r *Resolver) LockTarget(ctx context.Context, e lockenv.Ensemble, own *Targ
 		}
 		return &same, nil
 	}
+
 	if e.Context != "" {
 		if named, err := r.lookupTarget(ctx, Ensemble{Context: e.Context}); err == nil && named.String() == e.Servers {
 			t = named
 		}
 	}
+
 	h, _ := r.readInheritedSettings() // CheckEnvironment reports the error
 	if fromParent, ok := h.settingsFor(t); ok {
 		t.settings.override(r.acceptableTo(ctx, t, fromParent.Settings))

@@ -69,6 +69,7 @@ func (cr *Credentials) javaClient(files []string) (*javaconf.Client, error) {
 		data, err := readSmallFile(name)
 		return string(data), err
 	}}
+
 	if err := loader.AddEnvironment(javaconf.ClientFlags); err != nil {
 		return nil, err
 	}
@@ -95,6 +96,7 @@ func javaTLS(client *javaconf.Client, fallback *ops.TLS) (*ops.TLS, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	unused := client.UnusedTLS()
 	if !on && (fallback == nil || unused == nil) {
 		if unused != nil {
@@ -149,10 +151,12 @@ func openJavaStore(what string, store javaconf.Store, read func(keystore.Store) 
 	if store.File == "" {
 		return nil
 	}
+
 	data, err := readSmallFile(store.File)
 	if err != nil {
 		return &failure.Failure{Op: what, Path: store.File, Err: err}
 	}
+
 	s := keystore.Store{Name: store.File, Type: store.Type, Password: store.Password, Data: data}
 	if store.PasswordFile != "" {
 		password, err := readSecretFile("password of the "+what, store.PasswordFile)
@@ -161,6 +165,7 @@ func openJavaStore(what string, store javaconf.Store, read func(keystore.Store) 
 		}
 		s.Password = string(password)
 	}
+
 	if err := read(s); err != nil {
 		return &failure.Failure{Op: what, Err: errtext.New(failure.ErrInput, "%s", err)}
 	}
@@ -174,6 +179,7 @@ func applyLogin(cfg *ops.Config, login javaconf.Login) {
 		cfg.Kerberos = nil
 		cfg.Auth = slices.DeleteFunc(slices.Clone(cfg.Auth), func(a ops.Auth) bool { return a.Scheme == ops.SchemeSASL })
 	}
+
 	if login.User != "" {
 		cfg.Auth = append(cfg.Auth, ops.Auth{Scheme: ops.SchemeSASL, Data: []byte(login.User + ":" + login.Password)})
 	}
@@ -183,6 +189,7 @@ func applyLogin(cfg *ops.Config, login javaconf.Login) {
 			Canonicalize: new(true), // Java's default, regardless of krb5.conf
 		}
 	}
+
 	if k := cfg.Kerberos; k != nil {
 		k.Config = cmp.Or(login.Krb5Conf, k.Config)
 		k.Service = cmp.Or(login.Service, k.Service)

@@ -33,6 +33,7 @@ func TestTLSSettingIsReadFromJavaPropertiesFileInEverySyntax(t *testing.T) {
 		file := filepath.Join(t.TempDir(), "client.properties")
 		require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
 		a := Credentials{Getenv: func(string) string { return "" }}
+
 		secure, err := a.JavaTLS(file, nil)
 		got := "plain"
 		if err != nil {
@@ -40,6 +41,7 @@ func TestTLSSettingIsReadFromJavaPropertiesFileInEverySyntax(t *testing.T) {
 		} else if secure != nil {
 			got = "TLS"
 		}
+
 		assert.Equal(t, want, got, "JavaTLS for %q (error: %v)", text, err)
 	}
 }
@@ -49,10 +51,12 @@ func TestSettingsFromJVMOptionsAreMergedIntoConnectionConfig(t *testing.T) {
 	require.NoError(t, os.WriteFile(jaas, []byte("Client { a.DigestLoginModule required username=ann password=pw; };"), 0o600))
 	env := map[string]string{"JAVA_TOOL_OPTIONS": "-Dzookeeper.ssl.hostnameVerification=false -Djava.security.auth.login.config='" + jaas + "'"}
 	a := Credentials{Getenv: func(name string) string { return env[name] }}
+
 	digest := ops.Auth{Scheme: "digest", Data: []byte("bob:pw")}
 	versions := []uint16{tls.VersionTLS13}
 	cfg := ops.Config{TLS: &ops.TLS{Versions: versions}, Auth: []ops.Auth{{Scheme: "sasl", Data: []byte("eve:pw")}, digest}}
 	want := ops.Config{TLS: &ops.TLS{Versions: versions, ServerName: "*"}, Auth: []ops.Auth{digest, {Scheme: "sasl", Data: []byte("ann:pw")}}}
+
 	err := a.ConfigureAsJava(&cfg)
 	assert.NoError(t, err, "ConfigureAsJava")
 	assert.Equal(t, want, cfg, "ConfigureAsJava: resulting configuration")

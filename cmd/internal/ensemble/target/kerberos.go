@@ -22,6 +22,7 @@ func KerberosLogin(auth []string, k config.Kerberos) *ops.Kerberos {
 		}
 		cache = cache || value == schemeKerberos
 	}
+
 	if !cache && keytab == "" {
 		return nil
 	}
@@ -42,6 +43,7 @@ func checkKerberos(auth []string) error {
 			passwords++
 		}
 	}
+
 	if keytabs > 1 || passwords > 0 {
 		return &failure.UsageError{Reason: "--auth: a session can have only one SASL identity: specify one keytab, the ticket cache, or sasl"}
 	}

@@ -17,6 +17,7 @@ func (r *Resolver) PinAsMember(e Ensemble) (pinned *PinnedEnsemble, origin *Targ
 	if err != nil {
 		return pinned, nil
 	}
+
 	for _, used := range slices.Backward(pinned.usedContexts) {
 		replaced := slices.ContainsFunc(pinned.origins, func(t *Target) bool { return t.Context == used.Context })
 		if !replaced && chrootsOverlap(chroot, used.Chroot) && shareServer(servers, used.Servers) {

@@ -28,6 +28,7 @@ func (r *Resolver) Pin(e Ensemble) *PinnedEnsemble {
 	if r.Pinned != nil {
 		pinned.usedContexts = slices.Clip(r.Pinned.usedContexts)
 	}
+
 	if e.Context != "" {
 		if c, err := r.dirs().Context(e.Context); err == nil {
 			pinned.context = &c
@@ -38,6 +39,7 @@ func (r *Resolver) Pin(e Ensemble) *PinnedEnsemble {
 			e, _ = r.NamedEnsemble(e.Context) // the next command reports an error
 		}
 	}
+
 	pinned.Ensemble, pinned.formerCluster = e, e.Cluster
 	return pinned
 }
@@ -51,11 +53,13 @@ func (r *Resolver) PinChosen() (pinned *PinnedEnsemble, named bool) {
 	if err != nil || (r.Pinned != nil && chosen == r.Shell) {
 		return nil, false
 	}
+
 	named = chosen.Count() > 0
 	former, _ := r.dirs().Former() // the next command reports an error
 	if !named && former == "" {
 		chosen.Servers = defaultEnsemble
 	}
+
 	pinned = r.Pin(chosen)
 	pinned.selection, pinned.formerCluster = selection, cmp.Or(pinned.formerCluster, former)
 	return pinned, named

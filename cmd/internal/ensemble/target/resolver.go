@@ -122,6 +122,7 @@ func findCluster(ctx context.Context, name string) (*Target, error) {
 	if err != nil {
 		return nil, &failure.Failure{Op: "cluster", Path: name, Err: err}
 	}
+
 	status, err := cluster.Status(ctx)
 	if err != nil {
 		return nil, &failure.Failure{Op: "cluster", Path: name, Err: err}

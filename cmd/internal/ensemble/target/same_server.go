@@ -40,6 +40,7 @@ func sameServer(ctx context.Context, a, b string) bool {
 	if strings.EqualFold(strings.TrimSuffix(hostA, "."), strings.TrimSuffix(hostB, ".")) {
 		return true
 	}
+
 	// A name that does not resolve has no addresses to match.
 	ipsA, _ := dns.Resolve(ctx, hostA)
 	ipsB, _ := dns.Resolve(ctx, hostB)

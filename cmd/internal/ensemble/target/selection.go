@@ -51,6 +51,7 @@ func (r *Resolver) Choose() (Selection, error) {
 	if r.Named.Count() > 0 {
 		return Selection{Ensemble: r.Named}, nil
 	}
+
 	if r.Shell.Count() > 0 {
 		var s Selection
 		if r.Pinned != nil && r.Pinned.Ensemble == r.Shell {
@@ -59,10 +60,12 @@ func (r *Resolver) Choose() (Selection, error) {
 		s.Ensemble = r.Shell
 		return s, nil
 	}
+
 	// A shell ignores the stored choice, which another process may have changed.
 	if s := r.selectByEnv(); s.Count() > 0 || r.Pinned != nil {
 		return s, nil
 	}
+
 	current, err := r.dirs().Current()
 	return Selection{Ensemble: Ensemble{Cluster: current.Cluster, Context: current.Context}, SavedContext: current.Context != ""}, err
 }
@@ -83,6 +86,7 @@ func (r *Resolver) selectByEnv() Selection {
 			return Selection{Ensemble: Ensemble{Cluster: name}, Variable: "ZOOCTL_SERVERS"}
 		}
 	}
+
 	set := named.variables()
 	if len(set) == 0 {
 		return Selection{}

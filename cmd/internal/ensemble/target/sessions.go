@@ -126,18 +126,21 @@ func (s *Sessions) OpenWith(ctx context.Context, adjust func(*ops.Config)) (*ops
 		}
 		s.config.Store(&c)
 	}
+
 	c := *s.config.Load()
 	adjust(&c)
 	conn, err := ops.Dial(ctx, c)
 	if err != nil {
 		return nil, err
 	}
+
 	if previous := s.latest.Load(); previous != nil && s.FailAfterDataLoss {
 		if err := checkNoDataLoss(ctx, previous, conn); err != nil {
 			_ = conn.Close() // the session owns nothing
 			return nil, err
 		}
 	}
+
 	s.latest.Store(conn)
 	return conn, nil
 }

@@ -86,6 +86,7 @@ func (s *Settings) override(l Layer) {
 	if len(l["tls-cert"]) > 0 {
 		s.Key = "" // the key belongs to the certificate being replaced
 	}
+
 	for name, field := range s.fields() {
 		values := l[name]
 		if len(values) == 0 {
@@ -128,6 +129,7 @@ func (s Settings) withAbsolutePaths() (Settings, error) {
 			*value = abs
 		}
 	}
+
 	s.Auth = slices.Clone(s.Auth)
 	for i := range s.Auth {
 		change(&s.Auth[i], absoluteIdentity)

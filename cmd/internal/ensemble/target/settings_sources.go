@@ -147,12 +147,14 @@ func (r *Resolver) envSettingsFor(t *Target) Layer {
 	fromParent, same := h.settingsFor(t)
 	l := Layer{}
 	maps.Copy(l, fromParent.Settings)
+
 	for _, name := range SettingFlags() {
 		variable := VariableOf(name)
 		value := r.Getenv(variable)
 		if same && value == h.Variables[variable].Shown {
 			continue
 		}
+
 		delete(l, name)
 		value = h.userValue(variable, value)
 		if value != "" {

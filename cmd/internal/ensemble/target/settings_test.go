@@ -45,10 +45,12 @@ func TestChildProcessInheritsConnectionSettingsOnlyForTheSameEnsemble(t *testing
 	given := everySetting(t)
 	dir := t.TempDir()
 	t.Chdir(dir)
+
 	want, err := given.withAbsolutePaths()
 	files := strings.Count((&Target{settings: want}).Key(), dir)
 	require.NoError(t, err, "absolute paths in %v", want)
 	require.Equal(t, 9, files, "absolute paths in %v", want)
+
 	env := resolverIn(nil).ChildEnvironment(&Target{Servers: []string{"a:1", "b:1"}, childSettings: given})
 	t.Chdir(t.TempDir())
 	for servers, want := range map[string]Settings{"": want, "b:1/app": want, "c:1": {}, "a:1,c:1": {}} {

@@ -44,6 +44,7 @@ func tlsWithoutFiles(t config.TLS) (*ops.TLS, error) {
 	if t.CAPassword != "" && !aclparse.IsSecretReference(t.CAPassword) {
 		return nil, &failure.UsageError{Reason: "--tls-ca-password: secrets are not accepted on the command line", Hint: errLiteralPassword.Hint}
 	}
+
 	versions, err := javaconf.ClientTLSVersions(t.Versions)
 	if err != nil {
 		return nil, &failure.UsageError{Reason: "--tls-versions: " + err.Error()}
@@ -52,6 +53,7 @@ func tlsWithoutFiles(t config.TLS) (*ops.TLS, error) {
 	if err != nil {
 		return nil, &failure.UsageError{Reason: "--tls-ciphers: " + err.Error()}
 	}
+
 	return &ops.TLS{ServerName: t.Name, Versions: versions, Ciphers: ciphers}, nil
 }
 

@@ -76,6 +76,7 @@ func (s *Set) Add(keys []Key, cancel context.CancelFunc) (ended func()) {
 
 func (s *Set) add(keys []Key, w *watch) (ended func()) {
 	w.done = make(chan struct{})
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.byKey == nil {
@@ -84,6 +85,7 @@ func (s *Set) add(keys []Key, w *watch) (ended func()) {
 	for _, k := range keys {
 		s.byKey[k] = append(s.byKey[k], w)
 	}
+
 	return func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -103,6 +105,7 @@ func (s *Set) Remove(match func(Key) bool) bool {
 	if s == nil {
 		return false
 	}
+
 	var chosen []*watch
 	s.mu.Lock()
 	for k, some := range s.byKey {
@@ -111,6 +114,7 @@ func (s *Set) Remove(match func(Key) bool) bool {
 		}
 	}
 	s.mu.Unlock()
+
 	cancelAndWait(chosen)
 	return len(chosen) > 0
 }
@@ -165,6 +169,7 @@ func (s *Set) Once(ctx context.Context, conn *ops.Conn, k Key, format string, re
 
 	cancelAndWait(earlier)
 	ended := s.add([]Key{k}, w)
+
 	go func() { // exits on the first event; cancellation also delivers one
 		defer ended()
 		defer release()
