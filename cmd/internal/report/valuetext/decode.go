@@ -51,10 +51,12 @@ func (v Value) Styled(colourJSON bool, showAll string) palette.Text {
 		v.notes = append(v.notes, fmt.Sprintf("showing %d bytes, or all with %s", maxHexDumpBytes, showAll))
 	}
 	v.text += hex.Dump(shown)
+
 	text := palette.Text{Plain: v.text}
 	if v.isJSON && colourJSON {
 		text.Spans = jsonSpans(v.text)
 	}
+
 	if len(v.notes) == 0 {
 		return text
 	}
@@ -75,6 +77,7 @@ func Decode(data []byte) Value {
 		}
 		data = plain
 	}
+
 	if note := v.format(data); note != "" {
 		v.notes = append(v.notes, note)
 	}

@@ -18,10 +18,12 @@ func Diff(before, after []byte, whole bool) []string {
 	if bytes.Equal(before, after) {
 		return nil
 	}
+
 	a, b := Decode(before), Decode(after)
 	if a.tooLarge || b.tooLarge || (len(a.notes)+len(b.notes) == 0 && utf8.Valid(before) && utf8.Valid(after)) {
 		return nil
 	}
+
 	var lines []string
 	if !whole {
 		lines = watch.Diff([]byte(a.text+printableRuns(a.binary, "\n")), []byte(b.text+printableRuns(b.binary, "\n")))
@@ -30,6 +32,7 @@ func Diff(before, after []byte, whole bool) []string {
 	if !partial {
 		lines = watch.Diff([]byte(a.text+hex.Dump(a.binary)), []byte(b.text+hex.Dump(b.binary)))
 	}
+
 	switch isBinary := a.binary != nil || b.binary != nil; {
 	case len(lines) == 0:
 		return []string{"(only the encoding or a header differs)"}

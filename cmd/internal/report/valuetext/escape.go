@@ -14,6 +14,7 @@ func Escape(s, keep string) string {
 	if isPrintableASCII(s) {
 		return s
 	}
+
 	var b strings.Builder
 	for len(s) > 0 {
 		r, n := utf8.DecodeRuneInString(s)

@@ -22,6 +22,7 @@ func jsonSpans(text string) []palette.Span {
 		case c == 't' || c == 'f' || c == 'n':
 			span.To, span.Style = endOfScalar(text, at), palette.Literal
 		}
+
 		if span.Style != palette.Plain {
 			spans = append(spans, span)
 		}

@@ -51,6 +51,7 @@ func formatProtobuf(data []byte, depth int) (string, bool) {
 		if size <= 0 {
 			return "", false
 		}
+
 		fmt.Fprintf(&b, "%*s%d: %s\n", 2*depth, "", tag>>3, text)
 		data = data[n+size:]
 	}
@@ -71,6 +72,7 @@ func formatProtobufField(wireType uint64, data []byte, depth int) (text string, 
 	case wireType != wireBytes || n <= 0 || number > uint64(len(data)-n):
 		return "", 0
 	}
+
 	size = n + int(number)
 	inner := data[n:size]
 	// A message that starts with a string in field 1 can look like text, because that tag is the byte "\n".

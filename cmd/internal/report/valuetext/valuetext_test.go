@@ -20,6 +20,7 @@ func TestDiffComparesDecodedValues(t *testing.T) {
 		require.NoError(t, z.Close())
 		return b.String()
 	}
+
 	for _, c := range []struct{ name, before, after, want string }{
 		{"text", "a", "b", `^$`},
 		{"compressed JSON", packed(`{"a":1,"b":2}`), packed(`{"a":1,"b":3}`), `^-\.b 2\n\+\.b 3$`},

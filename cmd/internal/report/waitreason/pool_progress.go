@@ -28,11 +28,13 @@ func PoolProgress(conn *ops.Conn, path string, ids []string) Reason {
 		stuck    bool
 		nextRead time.Time
 	)
+
 	return func(ctx context.Context) (string, error) {
 		n, err := countTasks(ctx, conn, path, ids)
 		if err != nil {
 			return "", err
 		}
+
 		now := time.Now()
 		if now.After(nextRead) {
 			backlog, err := ReadBacklog(ctx, conn, path)

@@ -76,6 +76,7 @@ func (b *Backlog) obstacle(ids []string) (text string, stuck bool) {
 	if len(ids) == 0 {
 		ids = b.order
 	}
+
 	seen := make(map[string]bool)
 	for next := slices.Clone(ids); len(next) > 0; next = next[1:] {
 		task := b.tasks[next[0]]
@@ -83,6 +84,7 @@ func (b *Backlog) obstacle(ids []string) (text string, stuck bool) {
 			continue
 		}
 		seen[task.Task], next = true, append(next, task.After...)
+
 		switch why, stuck := b.Why(task); {
 		case stuck && len(task.Tags) > 0:
 			return fmt.Sprintf("no worker has the tags %s (task %s)", strings.Join(task.Tags, ","), task.Task), true
@@ -92,6 +94,7 @@ func (b *Backlog) obstacle(ids []string) (text string, stuck bool) {
 			text = fmt.Sprintf("a task %s (task %s)", why, task.Task)
 		}
 	}
+
 	if slices.ContainsFunc(ids, func(id string) bool { return b.tasks[id].State == "running" }) {
 		return "", false
 	}

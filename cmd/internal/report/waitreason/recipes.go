@@ -25,6 +25,7 @@ func ofZnode(conn *ops.Conn, kind recipelayout.Kind, path string, describe func(
 		if err != nil || !exists {
 			return fmt.Sprintf("waiting for a %s that does not exist yet: %s", kind, path), err
 		}
+
 		if stat != described {
 			if text, err = describe(ctx, stat); err == nil {
 				described = stat
@@ -54,6 +55,7 @@ func Arrivals(conn *ops.Conn, path string, n int) Reason {
 			}
 			return fmt.Sprintf("waiting for %d processes to arrive at %s", n, path), err
 		}
+
 		var names []string
 		for _, member := range members {
 			names = append(names, cmp.Or(member.Who, "session "+member.Session))

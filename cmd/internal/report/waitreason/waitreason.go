@@ -43,6 +43,7 @@ func Report(reason Reason, notice func(string)) (stop func()) {
 			}
 		}
 	})
+
 	return func() {
 		cancel()
 		wg.Wait()

@@ -35,6 +35,7 @@ func (w *IdleWorker) Report(stderr io.Writer, quiet bool, job *runner.Command, n
 	}
 
 	w.countRuns(job)
+
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
 	wg.Go(func() {
