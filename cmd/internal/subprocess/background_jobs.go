@@ -29,16 +29,19 @@ type BackgroundJobs struct {
 // job.
 func (j *BackgroundJobs) Start(ctx context.Context, text string, log io.Writer, run func(context.Context) int) {
 	ctx, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
+
 	j.mu.Lock()
 	j.lastNumber++
 	job := &BackgroundJob{Number: j.lastNumber, Line: text, cancel: cancel, done: make(chan struct{})}
 	j.jobs = append(j.jobs, job)
 	j.mu.Unlock()
+
 	fmt.Fprintf(log, "[%d] %s\n", job.Number, text)
 	go func() { // runs until the job finishes or End cancels it
 		defer close(job.done)
 		defer cancel(nil)
 		status := run(ctx)
+
 		j.mu.Lock()
 		j.jobs = slices.DeleteFunc(j.jobs, func(other *BackgroundJob) bool { return other == job })
 		j.mu.Unlock()

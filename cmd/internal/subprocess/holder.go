@@ -104,11 +104,13 @@ func copyUntil(end byte, w io.Writer, r *bufio.Reader) error {
 		if _, err := r.Peek(1); err != nil {
 			return err
 		}
+
 		text, _ := r.Peek(r.Buffered())
 		part, _, found := bytes.Cut(text, []byte{end})
 		if _, err := w.Write(part); err != nil {
 			return err
 		}
+
 		n := len(part)
 		if found {
 			n++
@@ -163,6 +165,7 @@ func (h HolderProcess) Serve(line context.Context, keep func(ctx context.Context
 		// The write fails only if nobody is waiting for the output.
 		_, _ = h.Err.Write(append(append([]byte{0}, output.Bytes()...), 0))
 	}))
+
 	if ctx.Err() != nil && line.Err() == nil {
 		return nil
 	}

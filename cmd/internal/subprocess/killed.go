@@ -24,6 +24,7 @@ func UntilKilled(parent context.Context) (ctx context.Context, stop func()) {
 	received := make(chan os.Signal, 1)
 	signal.Notify(received, terminationSignals()...)
 	unit := startSentinel()
+
 	var listening sync.WaitGroup
 	listening.Go(func() { // returns at the latest when ctx is cancelled
 		select {
@@ -35,6 +36,7 @@ func UntilKilled(parent context.Context) (ctx context.Context, stop func()) {
 			cancel()
 		}
 	})
+
 	return ctx, func() {
 		cancel()
 		listening.Wait()

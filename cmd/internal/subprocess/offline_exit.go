@@ -47,6 +47,7 @@ func (e *OfflineExit) closeIfUnreachable(ctx context.Context, conn *ops.Conn) {
 	case <-conn.Lost():
 		return
 	}
+
 	ticker := time.NewTicker(offlineExitDelay)
 	defer ticker.Stop()
 	for {

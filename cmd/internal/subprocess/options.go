@@ -57,6 +57,7 @@ func (s *StatusFile) Set(text string) error {
 	if !wasInherited(n) {
 		return errors.New("the file descriptor is not open")
 	}
+
 	statusFiles.Lock()
 	defer statusFiles.Unlock()
 	if statusFiles.all[n] == nil {

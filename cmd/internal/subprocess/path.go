@@ -24,6 +24,7 @@ func WithZooctlOnPath(env []string) []string {
 	if dir == "" {
 		return env
 	}
+
 	env = (&exec.Cmd{Env: env}).Environ()
 	i := slices.IndexFunc(env, isPathVariable)
 	switch {
@@ -67,14 +68,17 @@ func dirWithZooctl(program, state string) string {
 		}
 		return ""
 	}
+
 	info, err := os.Stat(dir)
 	if err == nil && filepath.Base(program) == programName && info.Mode().Perm()&0o002 == 0 && !strings.ContainsRune(dir, filepath.ListSeparator) {
 		return dir
 	}
+
 	dir = filepath.Join(state, "bin", fmt.Sprintf("%.8x", sha256.Sum256([]byte(program))))
 	if state == "" || os.MkdirAll(dir, 0o700) != nil {
 		return ""
 	}
+
 	link := filepath.Join(dir, programName)
 	_ = os.Symlink(program, link) // the link may already exist; it is verified below
 	if target, err := os.Readlink(link); err != nil || target != program {

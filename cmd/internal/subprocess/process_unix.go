@@ -34,7 +34,8 @@ func wasInherited(n int) bool {
 // The calling script may want to unmount the directory, or wait for EOF on a pipe.
 func Detach() {
 	_ = os.Chdir("/") // best effort
-	last := 255       // the highest descriptor that shells use, in case /dev/fd lists none
+
+	last := 255 // the highest descriptor that shells use, in case /dev/fd lists none
 	if dir, err := os.Open("/dev/fd"); err == nil {
 		// os.ReadDir is unsuitable: on macOS it stops at the first kqueue descriptor, because stat fails on it.
 		names, _ := dir.Readdirnames(-1)
@@ -44,6 +45,7 @@ func Detach() {
 			last = max(last, n)
 		}
 	}
+
 	syscall.ForkLock.Lock() // on macOS, a new socket looks inherited until Go sets close-on-exec under this lock
 	defer syscall.ForkLock.Unlock()
 	for n := 3; n <= last; n++ {

@@ -80,6 +80,7 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 		if sig == syscall.SIGHUP {
 			s.receivedHangup.Store(true)
 		}
+
 		switch {
 		case sig == syscall.SIGPIPE, sig == syscall.SIGHUP && s.isReload():
 			return

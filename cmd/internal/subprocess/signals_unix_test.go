@@ -24,11 +24,13 @@ func TestParentHandlesSignalThatArrivesBeforeChildStarts(t *testing.T) {
 		if !comesFirst {
 			s.Suspend()
 		}
+
 		require.NoError(t, syscall.Kill(os.Getpid(), syscall.SIGTERM))
 		testwait.Until(t, "the signal is received", func() bool { return s.Last.Load() != 0 })
 		if comesFirst {
 			s.Suspend()
 		}
+
 		assert.Equal(t, !comesFirst, s.AreLeftToChild(), "AreLeftToChild (signal came first: %t)", comesFirst)
 		stop()
 	}
