@@ -60,7 +60,8 @@ func (w *worker) decline(ctx context.Context, name string) bool {
 	return true
 }
 
-// passTurn rewrites an entry's ACL unchanged, and returns the entry's new stat.
+// passTurn rewrites an entry's ACL unchanged, and returns the entry's new stat. It fails for a worker that lacks the
+// admin permission on the entry, and for a fenced worker, because ACL changes cannot be fenced.
 func (w *worker) passTurn(ctx context.Context, path string) (ops.Stat, error) {
 	acl, stat, err := w.q.conn.ACL(ctx, path)
 	if err != nil {

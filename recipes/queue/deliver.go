@@ -27,7 +27,8 @@ const (
 // Deliver calls f with item, which this consumer must have claimed, and then with the following items in the
 // queue. It stops after limit items in total or when the queue is empty; a limit of 0 means no limit. An item
 // is deleted after f returns nil for it. If f fails, that item and all later ones stay in the queue, and
-// Deliver returns the error. Claims and deletions are batched into transactions.
+// Deliver returns the error. Claims and deletions are batched into transactions. During an outage, a deletion is
+// retried for up to one session timeout, so that the item is not delivered again.
 //
 // Deliver ends all its items, even if f panics. It closes the Conn if it cannot delete their claims.
 func (c *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*Item) error) error {

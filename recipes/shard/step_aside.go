@@ -80,7 +80,9 @@ func (m *member) record(ctx context.Context, k *keyState, r result) {
 
 // stepAside ends the membership if no job is running and another member exists. The transaction checks for
 // that member, so that one member remains to report a fault that affects all of them. It also writes to the
-// members' parent, so that the others can tell this departure from an ordinary one.
+// members' parent, so that the others can tell this departure from an ordinary one. They then move a key between
+// healthy members only when its job exits, or when another member joins or leaves. Without the write permission on
+// the members' parent, such keys move at once.
 func (m *member) stepAside(ctx context.Context, fault result) {
 	m.mu.Lock()
 	peers := m.peers

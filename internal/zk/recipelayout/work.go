@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Names of the fixed children of a queue's znode. docs/reference/znode-layouts.md describes their contents.
+// Names of the fixed children of a queue's znode. The documentation of package queue describes their contents.
 const (
 	QueueEntries = "entries" // the items
 	QueueTaken   = "taken"   // consumers' claims on items
