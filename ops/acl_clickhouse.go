@@ -26,7 +26,8 @@ func (c *Conn) usesSASL() bool {
 	return c.cfg.Kerberos != nil || slices.ContainsFunc(c.currentAuth(), func(a Auth) bool { return a.Scheme == "sasl" })
 }
 
-// droppedByKeeper describes what ClickHouse Keeper may drop from an ACL, or returns "".
+// droppedByKeeper describes what ClickHouse Keeper may drop from an ACL, or returns "". Only releases from before
+// September 2026 drop world:anyone:cdrwa from a list with other entries.
 func droppedByKeeper(acl []ACL) string {
 	var open, others bool
 	for _, e := range acl {

@@ -76,6 +76,7 @@ func lookUp(r *net.Resolver, network, host string) ([]netip.Addr, error) {
 //
 // Package net hides such a failure if the other family has an answer. It also reports "no such host" if a search
 // domain fails and the bare name does not exist. A strict lookup of the missing family reveals both failures.
+// This is reliable only on Linux, because the native resolvers of other systems have no strict mode.
 func lookUpKeeping(r *net.Resolver, host string, old entry) ([]netip.Addr, error) {
 	addrs, err := lookUp(r, "ip", host)
 	if old.removed || (err != nil && !IsNotFound(err)) {
