@@ -49,8 +49,13 @@ type serverAnswer struct {
 	text   string
 }
 
+// adminFlags holds the flags of admin.
+type adminFlags struct {
+	sources sourceFlags
+}
+
 func newAdmin(a *cli.App) *cobra.Command {
-	var p sourceFlags
+	var f adminFlags
 	cmd := &cobra.Command{
 		Use:        "admin WORD",
 		SuggestFor: []string{"4lw", "ruok", "mntr", "srvr", "cons", "envi", "wchs", "stats"},
@@ -73,43 +78,48 @@ Tab completion covers both kinds of command.`,
 			return slices.Concat(fourLetterWords, adminServerCommands), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			word := args[0]
-			isWord := slices.ContainsFunc(fourLetterWords, func(w string) bool { return strings.HasPrefix(w, word+"\t") })
-			switch {
-			case !isWord && !slices.Contains(adminServerCommands, word):
-				return cli.UsageErrorf(cmd, "%s is not a known server command: expected a four-letter word such as srvr, or a read-only AdminServer command", word)
-			case !isWord && p.adminPort == 0:
-				return cli.UsageErrorf(cmd, "%s is an AdminServer command: specify the port with --admin-port, usually 8080; the servers need admin.enableServer=true", word)
-			}
-
-			if slices.Contains(resetCommands, word) {
-				if err := a.CheckWritable(cmd); err != nil {
-					return err
-				}
-			}
-
-			cfg, err := a.DialConfig(cmd.Context(), 0)
-			if err != nil {
-				return err
-			}
-
-			if cfg.Servers, err = resolveServers(cmd.Context(), cfg); err != nil {
-				return err
-			}
-
-			answers, failures := queryAllServers(cmd.Context(), cfg, func(ctx context.Context, server string) (serverAnswer, error) {
-				if isWord {
-					return askWord(ctx, server, cfg.TLS, int(p.adminPort), word)
-				}
-				return askAdminServer(ctx, server, int(p.adminPort), word)
-			})
-			return cmp.Or(a.Print(answersView(answers, len(cfg.Servers) > 1)), context.Cause(cmd.Context()), failures.OrNil())
+			return f.run(a, cmd, args)
 		},
 	}
 
-	p.registerAdminPort(cmd.Flags())
+	f.sources.registerAdminPort(cmd.Flags())
 
 	return cmd
+}
+
+// run sends a four-letter word or an AdminServer command to every server, and prints the answers.
+func (f *adminFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	word := args[0]
+	isWord := slices.ContainsFunc(fourLetterWords, func(w string) bool { return strings.HasPrefix(w, word+"\t") })
+	switch {
+	case !isWord && !slices.Contains(adminServerCommands, word):
+		return cli.UsageErrorf(cmd, "%s is not a known server command: expected a four-letter word such as srvr, or a read-only AdminServer command", word)
+	case !isWord && f.sources.adminPort == 0:
+		return cli.UsageErrorf(cmd, "%s is an AdminServer command: specify the port with --admin-port, usually 8080; the servers need admin.enableServer=true", word)
+	}
+
+	if slices.Contains(resetCommands, word) {
+		if err := a.CheckWritable(cmd); err != nil {
+			return err
+		}
+	}
+
+	cfg, err := a.DialConfig(cmd.Context(), 0)
+	if err != nil {
+		return err
+	}
+
+	if cfg.Servers, err = resolveServers(cmd.Context(), cfg); err != nil {
+		return err
+	}
+
+	answers, failures := queryAllServers(cmd.Context(), cfg, func(ctx context.Context, server string) (serverAnswer, error) {
+		if isWord {
+			return askWord(ctx, server, cfg.TLS, int(f.sources.adminPort), word)
+		}
+		return askAdminServer(ctx, server, int(f.sources.adminPort), word)
+	})
+	return cmp.Or(a.Print(answersView(answers, len(cfg.Servers) > 1)), context.Cause(cmd.Context()), failures.OrNil())
 }
 
 // askWord sends a four-letter word to a server. If the whitelist refuses the word and adminPort is not 0, it

@@ -45,39 +45,46 @@ their maxSessionTimeout, and a shorter timeout shortens the outage that a job su
 		Annotations:       spec.Reads(spec.Word.ZeroOrMore(), spec.ExitCodes(exit.BadData)),
 		ValidArgsFunction: a.CompleteContexts,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				name, err := currentContextName(a)
-				if err != nil {
-					return err
-				}
-				if name == "" {
-					return cli.UsageErrorf(cmd, "no context (saved connection) is selected: specify a context name as the argument")
-				}
-				args = []string{name}
-			}
-			var rows []contextCheckResult
-			var codes []int
-			for _, name := range args {
-				row, err := checkContext(a, cmd, name)
-				if err != nil {
-					if len(args) > 1 && cmd.Context().Err() == nil { // the error names the servers, but not the context
-						a.Notice("context " + name + " failed the check")
-					}
-					codes = append(codes, a.Report(cmd.Context(), err))
-					continue
-				}
-				if row.closedRoot && isTerminalText(a) {
-					a.Notice("context " + name + " connects, but may not read the root znode, so its permissions were not checked")
-				}
-				rows = append(rows, row)
-			}
-
-			if err := a.Print(contextCheckTable(rows, isTerminalText(a))); err != nil {
-				return err
-			}
-			return cli.Exit(cli.Worst(codes))
+			return runContextCheck(a, cmd, args)
 		},
 	}
+}
+
+// runContextCheck checks the contexts that args name, or else the current context.
+func runContextCheck(a *cli.App, cmd *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		name, err := currentContextName(a)
+		if err != nil {
+			return err
+		}
+		if name == "" {
+			return cli.UsageErrorf(cmd, "no context (saved connection) is selected: specify a context name as the argument")
+		}
+		args = []string{name}
+	}
+
+	var rows []contextCheckResult
+	var codes []int
+	for _, name := range args {
+		row, err := checkContext(a, cmd, name)
+		if err != nil {
+			if len(args) > 1 && cmd.Context().Err() == nil { // the error names the servers, but not the context
+				a.Notice("context " + name + " failed the check")
+			}
+			codes = append(codes, a.Report(cmd.Context(), err))
+			continue
+		}
+
+		if row.closedRoot && isTerminalText(a) {
+			a.Notice("context " + name + " connects, but may not read the root znode, so its permissions were not checked")
+		}
+		rows = append(rows, row)
+	}
+
+	if err := a.Print(contextCheckTable(rows, isTerminalText(a))); err != nil {
+		return err
+	}
+	return cli.Exit(cli.Worst(codes))
 }
 
 // checkContext opens a session with the named context and lists its root znode.

@@ -29,39 +29,44 @@ are already open do not switch.`,
 		Annotations:       spec.Local(spec.Word, spec.ExitCodes(exit.BadData, exit.NotFound)),
 		ValidArgsFunction: a.CompleteEnsembles,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			choice := config.Choice{Context: args[0]}
-			if args[0] == "-" {
-				var err error
-				if choice, err = a.Dirs().Previous(); err != nil {
-					return err
-				}
-				if choice.IsZero() {
-					return &cli.Failure{Op: cli.CommandName(cmd), Path: "-", Err: errNoPrevious, Hint: "specify a context name instead of -"}
-				}
-			}
-
-			if choice.Context != "" {
-				named, err := a.NamedEnsemble(choice.Context)
-				if err != nil {
-					return contextError(cmd, choice.Context, err)
-				}
-				choice = config.Choice{Context: named.Context, Cluster: named.Cluster}
-			}
-
-			saved := cli.Ensemble{Context: choice.Context, Cluster: choice.Cluster}
-			if a.Shell.InShell {
-				a.UseEnsemble(saved)
-			}
-			if err := a.Dirs().Choose(choice); err != nil {
-				return err
-			}
-
-			if override := target.DefaultOverride(a.Shell.Getenv, a.Shell.InShell, saved); override != "" {
-				a.Notice("the default is now " + choice.String() + override)
-			} else {
-				a.Notice("commands now use " + choice.String())
-			}
-			return nil
+			return runContextUse(a, cmd, args)
 		},
 	}
+}
+
+// runContextUse makes a context or local cluster the default ensemble.
+func runContextUse(a *cli.App, cmd *cobra.Command, args []string) error {
+	choice := config.Choice{Context: args[0]}
+	if args[0] == "-" {
+		var err error
+		if choice, err = a.Dirs().Previous(); err != nil {
+			return err
+		}
+		if choice.IsZero() {
+			return &cli.Failure{Op: cli.CommandName(cmd), Path: "-", Err: errNoPrevious, Hint: "specify a context name instead of -"}
+		}
+	}
+
+	if choice.Context != "" {
+		named, err := a.NamedEnsemble(choice.Context)
+		if err != nil {
+			return contextError(cmd, choice.Context, err)
+		}
+		choice = config.Choice{Context: named.Context, Cluster: named.Cluster}
+	}
+
+	saved := cli.Ensemble{Context: choice.Context, Cluster: choice.Cluster}
+	if a.Shell.InShell {
+		a.UseEnsemble(saved)
+	}
+	if err := a.Dirs().Choose(choice); err != nil {
+		return err
+	}
+
+	if override := target.DefaultOverride(a.Shell.Getenv, a.Shell.InShell, saved); override != "" {
+		a.Notice("the default is now " + choice.String() + override)
+	} else {
+		a.Notice("commands now use " + choice.String())
+	}
+	return nil
 }

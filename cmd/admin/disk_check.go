@@ -65,38 +65,43 @@ Exit codes:
   zooctl disk check /data,/datalog -o json`,
 		Annotations: spec.Local(spec.File, spec.ExitCodes(exit.No, exit.BadData, exit.NotFound, exit.NotNow)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, path, err := parseDirArgument(a, cmd, args[0])
-			if err != nil {
-				return err
-			}
-			if path != "/" {
-				return cli.UsageErrorf(cmd, "this command always checks the whole data directory '%s': omit the suffix ':%s'", name, path)
-			}
-
-			ctx, cancel := a.WithTimeout(cmd.Context())
-			defer cancel()
-
-			env := locationflags.Env(a, cmd)
-			dir, err := env.OpenDataDir(ctx, name)
-			if err != nil {
-				return err
-			}
-			defer dir.Close()
-			if cmd.Flags().Changed("maxbuffer") {
-				dir.AssumeMaxBuffer(a.MaxValue(ctx))
-			}
-
-			report, err := dir.Check(ctx)
-			if err != nil {
-				return env.DataDirFailure(name, err)
-			}
-
-			if err := a.Print(diskReportView(a, report)); err != nil || report.Healthy() {
-				return err
-			}
-			return cli.Exit(exit.No)
+			return runDiskCheck(a, cmd, args)
 		},
 	}
+}
+
+// runDiskCheck checks a data directory and prints the report.
+func runDiskCheck(a *cli.App, cmd *cobra.Command, args []string) error {
+	name, path, err := parseDirArgument(a, cmd, args[0])
+	if err != nil {
+		return err
+	}
+	if path != "/" {
+		return cli.UsageErrorf(cmd, "this command always checks the whole data directory '%s': omit the suffix ':%s'", name, path)
+	}
+
+	ctx, cancel := a.WithTimeout(cmd.Context())
+	defer cancel()
+
+	env := locationflags.Env(a, cmd)
+	dir, err := env.OpenDataDir(ctx, name)
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+	if cmd.Flags().Changed("maxbuffer") {
+		dir.AssumeMaxBuffer(a.MaxValue(ctx))
+	}
+
+	report, err := dir.Check(ctx)
+	if err != nil {
+		return env.DataDirFailure(name, err)
+	}
+
+	if err := a.Print(diskReportView(a, report)); err != nil || report.Healthy() {
+		return err
+	}
+	return cli.Exit(exit.No)
 }
 
 func diskReportOf(r *datadir.Report) diskReport {

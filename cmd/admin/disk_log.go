@@ -39,7 +39,7 @@ type diskLogFlags struct {
 }
 
 func newDiskLog(a *cli.App) *cobra.Command {
-	var flags diskLogFlags
+	var f diskLogFlags
 	cmd := &cobra.Command{
 		Use:   "log DIR [PATH]",
 		Short: "List the transactions in the logs",
@@ -67,52 +67,57 @@ Exit codes:
   zooctl disk log /var/lib/zookeeper --summary --since 1h`,
 		Annotations: spec.Local(spec.File, spec.Pattern.Optional(), spec.ExitCodes(exit.BadData, exit.NotFound, exit.NotNow), spec.IfEmpty("no change in the logs")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, filter, err := flags.parse(a, cmd, args)
-			if err != nil {
-				return err
-			}
-
-			ctx, cancel := a.WithTimeout(cmd.Context())
-			defer cancel()
-
-			env := locationflags.Env(a, cmd)
-			dir, err := env.OpenDataDir(ctx, name)
-			if err != nil {
-				return err
-			}
-			defer dir.Close()
-
-			if !cmd.Flags().Changed("fold") {
-				flags.fold = a.Terminal && a.Output == "text" && !flags.summary
-			}
-
-			var damage damageList
-			listing := dir.List(ctx, filter, flags.fold)
-			err = flags.print(a, damage.collect(listing.Changes()))
-			if damage.readErr != nil {
-				return env.DataDirFailure(name, damage.readErr)
-			}
-			if err != nil {
-				return err
-			}
-
-			if _, err := pattern.ParsePath(flags.glob); err != nil && listing.IsEmpty() {
-				return cli.UsageErrorf(cmd, "the logs have no transaction with the exact path %s, and the path is not a valid pattern either: %v", filter.Path, errors.Unwrap(err))
-			}
-			if err := printListingNotices(ctx, a, listing, name); err != nil {
-				return env.DataDirFailure(name, err)
-			}
-			return damage.report(a, env, name)
+			return f.run(a, cmd, args)
 		},
 	}
 
-	cmd.Flags().StringVar(&flags.session, "session", "", "`ID`: show only the changes made by this session")
-	cmd.Flags().Var(&flags.since, "since", "`ZXID|TIME`: start at this zxid or time")
-	cmd.Flags().Var(&flags.until, "until", "`ZXID|TIME`: stop at this zxid or time")
-	cmd.Flags().BoolVar(&flags.fold, "fold", false, "show each recursive delete as one line (default on a terminal)")
-	cmd.Flags().BoolVar(&flags.summary, "summary", false, "count the changes by pattern and by session")
+	cmd.Flags().StringVar(&f.session, "session", "", "`ID`: show only the changes made by this session")
+	cmd.Flags().Var(&f.since, "since", "`ZXID|TIME`: start at this zxid or time")
+	cmd.Flags().Var(&f.until, "until", "`ZXID|TIME`: stop at this zxid or time")
+	cmd.Flags().BoolVar(&f.fold, "fold", false, "show each recursive delete as one line (default on a terminal)")
+	cmd.Flags().BoolVar(&f.summary, "summary", false, "count the changes by pattern and by session")
 
 	return cmd
+}
+
+// run prints the changes in the transaction logs of a data directory.
+func (f *diskLogFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	name, filter, err := f.parse(a, cmd, args)
+	if err != nil {
+		return err
+	}
+
+	ctx, cancel := a.WithTimeout(cmd.Context())
+	defer cancel()
+
+	env := locationflags.Env(a, cmd)
+	dir, err := env.OpenDataDir(ctx, name)
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+
+	if !cmd.Flags().Changed("fold") {
+		f.fold = a.Terminal && a.Output == "text" && !f.summary
+	}
+
+	var damage damageList
+	listing := dir.List(ctx, filter, f.fold)
+	err = f.print(a, damage.collect(listing.Changes()))
+	if damage.readErr != nil {
+		return env.DataDirFailure(name, damage.readErr)
+	}
+	if err != nil {
+		return err
+	}
+
+	if _, err := pattern.ParsePath(f.glob); err != nil && listing.IsEmpty() {
+		return cli.UsageErrorf(cmd, "the logs have no transaction with the exact path %s, and the path is not a valid pattern either: %v", filter.Path, errors.Unwrap(err))
+	}
+	if err := printListingNotices(ctx, a, listing, name); err != nil {
+		return env.DataDirFailure(name, err)
+	}
+	return damage.report(a, env, name)
 }
 
 func (f *diskLogFlags) print(a *cli.App, changes iter.Seq2[*datadir.Change, error]) error {

@@ -31,7 +31,7 @@ type doctorFlags struct {
 }
 
 func newDoctor(a *cli.App) *cobra.Command {
-	var flags doctorFlags
+	var f doctorFlags
 	cmd := &cobra.Command{
 		Use:   "doctor [PATH]",
 		Short: "Diagnose problems and risks in an ensemble",
@@ -57,59 +57,64 @@ Exit codes:
 		GroupID:     cli.GroupHealth,
 		Annotations: spec.Reads(spec.Znode.Optional(), spec.ExitCodes(exit.No, exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if flags.explain != "" {
-				return explainRule(a, cmd, flags.explain)
-			}
-
-			known, err := readBaseline(flags.baseline)
-			if err != nil {
-				return err
-			}
-			lose, ok := strings.CutPrefix(flags.whatIf, "lose=")
-			if (!ok || lose == "") && flags.whatIf != "" {
-				return cli.UsageErrorf(cmd, "--whatif must have the form lose=SERVER, got %q", flags.whatIf)
-			}
-
-			ctx, cancel := a.WithTimeout(cmd.Context())
-			defer cancel()
-			cfg, err := a.DialConfig(ctx, 0)
-			if err != nil {
-				return err
-			}
-
-			servers := doctor.Ask(ctx, flags.sources.healthConfig(cfg), flags.deep)
-			if cmd.Context().Err() != nil || (ctx.Err() != nil && lose != "") {
-				return context.Cause(ctx) // do not report servers as down because their queries were cancelled
-			}
-			if err := sessions.CheckAnyServing(ctx, servers.Sample); err != nil && ctx.Err() != nil {
-				return &cli.Failure{Err: err, Hint: "--timeout expired, so the state of the ensemble is unknown"}
-			}
-			if ctx.Err() != nil {
-				a.ErrorWarning("warning: --timeout expired before all servers had answered, so the findings may describe a slow server as unavailable")
-			}
-
-			if lose != "" {
-				return runWhatIf(a, cmd, servers, lose)
-			}
-
-			o := doctor.Options{Root: "/", Deep: flags.deep, MaxBuffer: cfg.MaxBuffer, Known: known, InLine: recipes.InLine}
-			if len(args) == 1 {
-				o.Root = a.Path(args[0])
-			}
-			return runDoctor(a, cmd, servers, o, flags.sources)
+			return f.run(a, cmd, args)
 		},
 	}
 
-	f := cmd.Flags()
-	f.BoolVar(&flags.deep, "deep", false, "also check the ACL of every znode")
-	f.StringVar(&flags.explain, "explain", "", "describe the diagnostic rule `RULE` and exit")
-	spec.Choices(f, "explain", ruleIDs()...)
-	spec.FileVar(f, &flags.baseline, "baseline", "", "hide the findings of an earlier run, saved in `FILE` with -o json")
-	f.StringVar(&flags.whatIf, "whatif", "", "`lose=SERVER`: predict the effect of losing servers")
-	flags.sources.register(f)
+	flags := cmd.Flags()
+	flags.BoolVar(&f.deep, "deep", false, "also check the ACL of every znode")
+	flags.StringVar(&f.explain, "explain", "", "describe the diagnostic rule `RULE` and exit")
+	spec.Choices(flags, "explain", ruleIDs()...)
+	spec.FileVar(flags, &f.baseline, "baseline", "", "hide the findings of an earlier run, saved in `FILE` with -o json")
+	flags.StringVar(&f.whatIf, "whatif", "", "`lose=SERVER`: predict the effect of losing servers")
+	f.sources.register(flags)
 	spec.RateFlag(cmd)
 
 	return cmd
+}
+
+// run queries the servers and diagnoses the ensemble, unless --explain or --whatif asks for something else.
+func (f *doctorFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	if f.explain != "" {
+		return explainRule(a, cmd, f.explain)
+	}
+
+	known, err := readBaseline(f.baseline)
+	if err != nil {
+		return err
+	}
+	lose, ok := strings.CutPrefix(f.whatIf, "lose=")
+	if (!ok || lose == "") && f.whatIf != "" {
+		return cli.UsageErrorf(cmd, "--whatif must have the form lose=SERVER, got %q", f.whatIf)
+	}
+
+	ctx, cancel := a.WithTimeout(cmd.Context())
+	defer cancel()
+	cfg, err := a.DialConfig(ctx, 0)
+	if err != nil {
+		return err
+	}
+
+	servers := doctor.Ask(ctx, f.sources.healthConfig(cfg), f.deep)
+	if cmd.Context().Err() != nil || (ctx.Err() != nil && lose != "") {
+		return context.Cause(ctx) // do not report servers as down because their queries were cancelled
+	}
+	if err := sessions.CheckAnyServing(ctx, servers.Sample); err != nil && ctx.Err() != nil {
+		return &cli.Failure{Err: err, Hint: "--timeout expired, so the state of the ensemble is unknown"}
+	}
+	if ctx.Err() != nil {
+		a.ErrorWarning("warning: --timeout expired before all servers had answered, so the findings may describe a slow server as unavailable")
+	}
+
+	if lose != "" {
+		return runWhatIf(a, cmd, servers, lose)
+	}
+
+	o := doctor.Options{Root: "/", Deep: f.deep, MaxBuffer: cfg.MaxBuffer, Known: known, InLine: recipes.InLine}
+	if len(args) == 1 {
+		o.Root = a.Path(args[0])
+	}
+	return runDoctor(a, cmd, servers, o, f.sources)
 }
 
 // runDoctor examines the tree and the servers. If no session can be opened, it examines only the servers.

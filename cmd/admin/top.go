@@ -20,10 +20,15 @@ import (
 // hold up the display.
 const sampleTimeout = time.Second
 
+// topFlags holds the flags of top.
+type topFlags struct {
+	sources  sourceFlags
+	interval cli.Duration
+	count    int
+}
+
 func newTop(a *cli.App) *cobra.Command {
-	var p sourceFlags
-	interval := cli.Duration(time.Second)
-	count := 0
+	f := topFlags{interval: cli.Duration(time.Second)}
 	cmd := &cobra.Command{
 		Use:   "top",
 		Short: "Monitor server load and client activity",
@@ -40,46 +45,51 @@ each sample.
 		GroupID:     cli.GroupHealth,
 		Annotations: spec.Reads(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if interval <= 0 {
-				return cli.UsageErrorf(cmd, "--interval must be positive")
-			}
-			if count < 0 {
-				return cli.UsageErrorf(cmd, "-n must not be negative")
-			}
-
-			m, err := newEnsembleMonitor(cmd.Context(), a, p)
-			if err != nil {
-				return err
-			}
-			defer m.Close()
-
-			timeout, err := resolveSampleTimeout(cmd, a)
-			if err != nil {
-				return err
-			}
-
-			every := time.Duration(interval)
-			if !a.Terminal || !a.CanPrompt() || a.Output != "text" || count > 0 || a.Shell.Getenv("TERM") == "dumb" {
-				return a.Print(render.Stream[serverLoad]{Events: streamLoads(cmd.Context(), a, m, every, timeout, count), Columns: loadColumns(a.Terminal)})
-			}
-
-			if trace, _ := cmd.Flags().GetBool("trace"); trace {
-				return cli.UsageErrorf(cmd, "--trace cannot be used with the full-screen display; add -n to print lines instead")
-			}
-			defer a.HoldNotices()()
-			terminal := screen.Terminal{In: a.In, Out: a.Out, Environ: os.Environ()}
-			return screen.Run(cmd.Context(), terminal, func(w *screen.Window) screen.Page {
-				return newTopPage(w, m, a.PromptState().Name, every, timeout)
-			})
+			return f.run(a, cmd)
 		},
 	}
 
-	cmd.Flags().VarP(&interval, "interval", "", "`TIME`: the time between samples")
+	cmd.Flags().VarP(&f.interval, "interval", "", "`TIME`: the time between samples")
 	spec.AliasFlag(cmd.Flags(), "interval", "every")
-	cmd.Flags().IntVarP(&count, "count", "n", 0, "print `N` samples as lines and exit")
-	p.register(cmd.Flags())
+	cmd.Flags().IntVarP(&f.count, "count", "n", 0, "print `N` samples as lines and exit")
+	f.sources.register(cmd.Flags())
 
 	return cmd
+}
+
+// run shows the load of the servers, on the full screen or as lines.
+func (f *topFlags) run(a *cli.App, cmd *cobra.Command) error {
+	if f.interval <= 0 {
+		return cli.UsageErrorf(cmd, "--interval must be positive")
+	}
+	if f.count < 0 {
+		return cli.UsageErrorf(cmd, "-n must not be negative")
+	}
+
+	m, err := newEnsembleMonitor(cmd.Context(), a, f.sources)
+	if err != nil {
+		return err
+	}
+	defer m.Close()
+
+	timeout, err := resolveSampleTimeout(cmd, a)
+	if err != nil {
+		return err
+	}
+
+	every := time.Duration(f.interval)
+	if !a.Terminal || !a.CanPrompt() || a.Output != "text" || f.count > 0 || a.Shell.Getenv("TERM") == "dumb" {
+		return a.Print(render.Stream[serverLoad]{Events: streamLoads(cmd.Context(), a, m, every, timeout, f.count), Columns: loadColumns(a.Terminal)})
+	}
+
+	if trace, _ := cmd.Flags().GetBool("trace"); trace {
+		return cli.UsageErrorf(cmd, "--trace cannot be used with the full-screen display; add -n to print lines instead")
+	}
+	defer a.HoldNotices()()
+	terminal := screen.Terminal{In: a.In, Out: a.Out, Environ: os.Environ()}
+	return screen.Run(cmd.Context(), terminal, func(w *screen.Window) screen.Page {
+		return newTopPage(w, m, a.PromptState().Name, every, timeout)
+	})
 }
 
 // resolveSampleTimeout returns --connect-timeout if it was given, and sampleTimeout otherwise. Distant or

@@ -18,8 +18,13 @@ import (
 
 const endDemo hints.Hint = "cannot stop the demo ensemble from its own shell; it stops when you leave the shell with `exit`"
 
+// clusterDownFlags holds the flags of 'cluster down'.
+type clusterDownFlags struct {
+	all, keepData bool
+}
+
 func newClusterDown(a *cli.App) *cobra.Command {
-	var all, keepData bool
+	var f clusterDownFlags
 	cmd := &cobra.Command{
 		Use:        "down [NAME]",
 		SuggestFor: []string{"delete", "destroy", "rm", "remove"},
@@ -33,43 +38,55 @@ fail until you specify or select another ensemble.`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional()),
 		ValidArgsFunction: a.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if !all {
-				return onUnambiguousCluster(a, cmd, args, func(ctx context.Context, c *localcluster.Cluster, name string) error {
-					if c == a.Shell.Demo {
-						return cli.UsageErrorf(cmd, "%s", endDemo.With())
-					}
-
-					if len(args) == 0 {
-						err := checkRequestedCluster(ctx, a, cmd, c, name)
-						if err != nil {
-							return err
-						}
-					}
-					return takeClusterDown(ctx, a, c, name, keepData)
-				})
-			}
-			if len(args) > 0 {
-				return cli.UsageErrorf(cmd, "--all cannot be used with a cluster name")
-			}
-			if a.Line.Ensemble.Cluster != "" {
-				return cli.UsageErrorf(cmd, "--all cannot be used with --cluster")
-			}
-			ctx, cancel := a.WithTimeout(cmd.Context())
-			defer cancel()
-			list, err := localcluster.List(ctx)
-			for _, s := range list {
-				c, e := localcluster.Open(s.Name)
-				if e == nil {
-					e = takeClusterDown(ctx, a, c, s.Name, keepData)
-				}
-				err = errors.Join(err, a.ClusterError(ctx, cmd, s.Name, e))
-			}
-			return err
+			return f.run(a, cmd, args)
 		},
 	}
-	cmd.Flags().BoolVar(&all, "all", false, "stop and remove all your local clusters")
-	cmd.Flags().BoolVar(&keepData, "keep-data", false, "keep the data for the next 'cluster up'")
+	cmd.Flags().BoolVar(&f.all, "all", false, "stop and remove all your local clusters")
+	cmd.Flags().BoolVar(&f.keepData, "keep-data", false, "keep the data for the next 'cluster up'")
 	return cmd
+}
+
+// run takes down one local cluster, or all of them.
+func (f *clusterDownFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	if f.all {
+		return f.takeAllDown(a, cmd, args)
+	}
+
+	return onUnambiguousCluster(a, cmd, args, func(ctx context.Context, c *localcluster.Cluster, name string) error {
+		if c == a.Shell.Demo {
+			return cli.UsageErrorf(cmd, "%s", endDemo.With())
+		}
+		if len(args) == 0 {
+			if err := checkRequestedCluster(ctx, a, cmd, c, name); err != nil {
+				return err
+			}
+		}
+
+		return takeClusterDown(ctx, a, c, name, f.keepData)
+	})
+}
+
+// takeAllDown takes down every local cluster. A failure does not stop it from trying the others.
+func (f *clusterDownFlags) takeAllDown(a *cli.App, cmd *cobra.Command, args []string) error {
+	if len(args) > 0 {
+		return cli.UsageErrorf(cmd, "--all cannot be used with a cluster name")
+	}
+	if a.Line.Ensemble.Cluster != "" {
+		return cli.UsageErrorf(cmd, "--all cannot be used with --cluster")
+	}
+
+	ctx, cancel := a.WithTimeout(cmd.Context())
+	defer cancel()
+
+	list, err := localcluster.List(ctx)
+	for _, s := range list {
+		c, e := localcluster.Open(s.Name)
+		if e == nil {
+			e = takeClusterDown(ctx, a, c, s.Name, f.keepData)
+		}
+		err = errors.Join(err, a.ClusterError(ctx, cmd, s.Name, e))
+	}
+	return err
 }
 
 // checkRequestedCluster fails if only a failed 'cluster env' selects the stopped cluster c, and the script has also

@@ -33,10 +33,15 @@ const maxContainerInterval = 24 * 24 * time.Hour
 // proxy's faults.
 const runLineEnvVar = "ZOOCTL_RUN_LINE"
 
+// clusterRunFlags holds the flags of 'cluster run'.
+type clusterRunFlags struct {
+	cluster  localcluster.Spec
+	faults   chaosFlag
+	sweeping sweepFlags
+}
+
 func newClusterRun(a *cli.App) *cobra.Command {
-	clusterSpec := localcluster.Spec{Size: 1}
-	var faults chaosFlag
-	var sweeping sweepFlags
+	f := clusterRunFlags{cluster: localcluster.Spec{Size: 1}}
 	cmd := &cobra.Command{
 		Use:   "run [-n N] [--chaos[=SEED]] [--sweep[=RULE]] -- CMD [ARG…]",
 		Short: "Run a command against a temporary ensemble",
@@ -64,51 +69,56 @@ Exit codes:
   zooctl cluster run --sweep -- python check_counter.py`,
 		Annotations: spec.LocalCluster(spec.Program, spec.ExitCodes(exit.No, exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			before, argv, err := cli.CutAtDash(cmd, args)
-			if clusterSpec.Ports != nil && !cmd.Flags().Changed("size") {
-				clusterSpec.Size = len(clusterSpec.Ports)
-			}
-
-			switch {
-			case err != nil:
-				return err
-			case argv == nil:
-				return cli.UsageErrorf(cmd, "a command is missing: expected -- CMD [ARG…]")
-			case len(before) == 1 && faults.enabled:
-				return cli.UsageErrorf(cmd, "unexpected argument %q before --; the value of --chaos needs an equals sign, as in --chaos=SEED", before[0])
-			case len(before) > 0 && len(sweeping.rules) > 0:
-				return cli.UsageErrorf(cmd, "unexpected argument %q; the value of --sweep needs an equals sign, as in --sweep='RULE'", before[0])
-			case len(before) > 0:
-				return cli.UsageErrorf(cmd, "expected no arguments before --, got %d", len(before))
-			case a.Line.Ensemble.Count() > 0:
-				return cli.UsageErrorf(cmd, "this command starts its own ensemble and cannot be used with --servers, --cluster or --context")
-			case clusterSpec.Size < 1:
-				return cli.UsageErrorf(cmd, "-n %d: an ensemble must have at least 1 server", clusterSpec.Size)
-			case faults.enabled && clusterSpec.Size < chaos.MinSize:
-				return cli.UsageErrorf(cmd, "--chaos needs an ensemble that survives a server failure; use -n %d or more", chaos.MinSize)
-			case clusterSpec.Dist != "" && clusterSpec.Engine != "" && clusterSpec.Engine != "apache":
-				return cli.UsageErrorf(cmd, "--dist requires --engine apache")
-			case cmd.Flags().Changed("container-interval") && (clusterSpec.ContainerInterval < time.Millisecond || clusterSpec.ContainerInterval > maxContainerInterval):
-				return cli.UsageErrorf(cmd, "--container-interval must be between 1ms and 24d")
-			case len(sweeping.rules) > 0:
-				return runSweep(cmd, a, clusterSpec, &sweeping, argv)
-			case cmd.Flags().Changed("jobs") || sweeping.requireFaults:
-				return cli.UsageErrorf(cmd, "-j and --require-faults need --sweep")
-			}
-
-			return runOnNewEnsemble(cmd, a, clusterSpec, &faults, argv)
+			return f.run(a, cmd, args)
 		},
 	}
 
-	cmd.Flags().IntVarP(&clusterSpec.Size, "size", "n", clusterSpec.Size, "start `N` servers")
-	addClusterSpecFlags(a, cmd, &clusterSpec)
-	cmd.Flags().BoolVar(&clusterSpec.Fsync, "fsync", false, "sync each write to disk, as persistent ensembles do; useful for benchmarks and timing-sensitive tests")
-	cmd.Flags().Var((*cli.Duration)(&clusterSpec.ContainerInterval), "container-interval", "`TIME`: how often empty containers and expired TTL znodes are deleted (default 1s, or 1m with --sweep=all)")
-	faults.addTo(cmd)
-	sweeping.addTo(cmd)
+	cmd.Flags().IntVarP(&f.cluster.Size, "size", "n", f.cluster.Size, "start `N` servers")
+	addClusterSpecFlags(a, cmd, &f.cluster)
+	cmd.Flags().BoolVar(&f.cluster.Fsync, "fsync", false, "sync each write to disk, as persistent ensembles do; useful for benchmarks and timing-sensitive tests")
+	cmd.Flags().Var((*cli.Duration)(&f.cluster.ContainerInterval), "container-interval", "`TIME`: how often empty containers and expired TTL znodes are deleted (default 1s, or 1m with --sweep=all)")
+	f.faults.addTo(cmd)
+	f.sweeping.addTo(cmd)
 	cli.LeftoversFlag(a, cmd)
 
 	return cmd
+}
+
+// run validates the command line, and runs the command on a new ensemble or in a sweep.
+func (f *clusterRunFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	before, argv, err := cli.CutAtDash(cmd, args)
+	if f.cluster.Ports != nil && !cmd.Flags().Changed("size") {
+		f.cluster.Size = len(f.cluster.Ports)
+	}
+
+	switch {
+	case err != nil:
+		return err
+	case argv == nil:
+		return cli.UsageErrorf(cmd, "a command is missing: expected -- CMD [ARG…]")
+	case len(before) == 1 && f.faults.enabled:
+		return cli.UsageErrorf(cmd, "unexpected argument %q before --; the value of --chaos needs an equals sign, as in --chaos=SEED", before[0])
+	case len(before) > 0 && len(f.sweeping.rules) > 0:
+		return cli.UsageErrorf(cmd, "unexpected argument %q; the value of --sweep needs an equals sign, as in --sweep='RULE'", before[0])
+	case len(before) > 0:
+		return cli.UsageErrorf(cmd, "expected no arguments before --, got %d", len(before))
+	case a.Line.Ensemble.Count() > 0:
+		return cli.UsageErrorf(cmd, "this command starts its own ensemble and cannot be used with --servers, --cluster or --context")
+	case f.cluster.Size < 1:
+		return cli.UsageErrorf(cmd, "-n %d: an ensemble must have at least 1 server", f.cluster.Size)
+	case f.faults.enabled && f.cluster.Size < chaos.MinSize:
+		return cli.UsageErrorf(cmd, "--chaos needs an ensemble that survives a server failure; use -n %d or more", chaos.MinSize)
+	case f.cluster.Dist != "" && f.cluster.Engine != "" && f.cluster.Engine != "apache":
+		return cli.UsageErrorf(cmd, "--dist requires --engine apache")
+	case cmd.Flags().Changed("container-interval") && (f.cluster.ContainerInterval < time.Millisecond || f.cluster.ContainerInterval > maxContainerInterval):
+		return cli.UsageErrorf(cmd, "--container-interval must be between 1ms and 24d")
+	case len(f.sweeping.rules) > 0:
+		return runSweep(cmd, a, f.cluster, &f.sweeping, argv)
+	case cmd.Flags().Changed("jobs") || f.sweeping.requireFaults:
+		return cli.UsageErrorf(cmd, "-j and --require-faults need --sweep")
+	}
+
+	return runOnNewEnsemble(cmd, a, f.cluster, &f.faults, argv)
 }
 
 // runOnNewEnsemble starts an ensemble, runs argv against it and removes the ensemble. If the command fails,

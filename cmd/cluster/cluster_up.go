@@ -25,9 +25,14 @@ const (
 	movePorts        hints.Hint = "a cluster keeps its ports across restarts: stop the program that uses this port, or change the ports with `zooctl cluster up {name} --ports PORTS`"
 )
 
+// clusterUpFlags holds the flags of 'cluster up'.
+type clusterUpFlags struct {
+	cluster localcluster.Spec
+	unique  bool
+}
+
 func newClusterUp(a *cli.App) *cobra.Command {
-	var clusterSpec localcluster.Spec
-	var unique bool
+	var f clusterUpFlags
 	cmd := &cobra.Command{
 		Use:        "up [NAME]",
 		Aliases:    []string{"create"},
@@ -55,79 +60,99 @@ cluster fails to start, the printed code makes your script exit.`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional(), spec.Formats(render.FormatEnv)),
 		ValidArgsFunction: a.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			switch {
-			case unique && len(args) > 0:
-				return cli.UsageErrorf(cmd, "--unique cannot be used with a cluster name")
-			case unique:
-				clusterSpec.Name, clusterSpec.AnyPorts = localcluster.UniqueName(), true
-			default:
-				chosen, err := selectCluster(a, args)
-				if err != nil {
-					return err
-				}
-				chosen.warnOfConflict(a)
-				clusterSpec.Name = chosen.name
-			}
-			if cmd.Flags().Changed("size") && clusterSpec.Size < 1 {
-				return cli.UsageErrorf(cmd, "-n %d: an ensemble must have at least 1 server", clusterSpec.Size)
-			}
-
-			ctx, cancel := a.WithTimeout(cmd.Context())
-			defer cancel()
-
-			source, err := locationflags.OpenSeed(ctx, a, cmd, &clusterSpec)
-			if err != nil && ctx.Err() == nil && locationflags.HasSeed(cmd) && clusterExists(clusterSpec.Name) {
-				return cli.UsageErrorf(cmd, "cluster %s exists, and the seed cannot be read (%s); omit --seed to start the cluster with its data",
-					clusterSpec.Name, strings.TrimPrefix(err.Error(), cli.CommandName(cmd)+": "))
-			}
-			if err != nil {
-				return err
-			}
-			defer source.Close()
-
-			status, wasRunning, err := localcluster.Up(ctx, clusterSpec)
-			if wasRunning {
-				status = awaitElection(ctx, status)
-				err = context.Cause(cmd.Context())
-			}
-			if err == nil && !unique { // parallel jobs must not change each other's current cluster
-				err = setCurrentCluster(a, clusterSpec.Name)
-			}
-			if err == nil && unique && a.Output != render.FormatEnv {
-				err = markUnselected(status)
-			}
-
-			if errors.Is(err, localcluster.ErrPortInUse) && clusterSpec.Ports == nil {
-				return &cli.Failure{Op: cli.CommandName(cmd), Path: clusterSpec.Name, Err: err, Hint: movePorts.With(clusterSpec.Name)}
-			}
-			if err != nil {
-				return a.ClusterError(ctx, cmd, clusterSpec.Name, err)
-			}
-
-			if source.Skipped() {
-				a.Notice(fmt.Sprintf("cluster %s was already seeded from the same content, and keeps its current data", status.Name))
-			}
-			printClusterReady(a, status, wasRunning, !unique)
-			if os.Getpid() == 1 && !a.Shell.InShell {
-				a.Warn("warning: zooctl is PID 1, so the container stops and the servers are killed when this command exits; " + stayInForeground.With())
-			}
-			if clusterSpec.Dist != "" && status.Engine != "apache" {
-				a.Notice(fmt.Sprintf("--dist is not used: the engine of cluster %s is %s", clusterSpec.Name, status.Engine))
-			}
-
-			view := nodeTable(status)
-			if unique {
-				view = render.Text{Text: clusterSpec.Name, Value: status}
-			}
-			return a.Print(withEnvVariables(a, view, status))
+			return f.run(a, cmd, args)
 		},
 	}
 
-	cmd.Flags().IntVarP(&clusterSpec.Size, "size", "n", 0, "start `N` servers (default 3)")
-	cmd.Flags().BoolVar(&unique, "unique", false, "generate and print an unused cluster name, and do not change the default ensemble")
-	addClusterSpecFlags(a, cmd, &clusterSpec)
+	cmd.Flags().IntVarP(&f.cluster.Size, "size", "n", 0, "start `N` servers (default 3)")
+	cmd.Flags().BoolVar(&f.unique, "unique", false, "generate and print an unused cluster name, and do not change the default ensemble")
+	addClusterSpecFlags(a, cmd, &f.cluster)
 
 	return cmd
+}
+
+// run starts the cluster unless it is running, and prints its servers.
+func (f *clusterUpFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	if err := f.chooseName(a, cmd, args); err != nil {
+		return err
+	}
+	if cmd.Flags().Changed("size") && f.cluster.Size < 1 {
+		return cli.UsageErrorf(cmd, "-n %d: an ensemble must have at least 1 server", f.cluster.Size)
+	}
+
+	ctx, cancel := a.WithTimeout(cmd.Context())
+	defer cancel()
+
+	source, err := locationflags.OpenSeed(ctx, a, cmd, &f.cluster)
+	if err != nil && ctx.Err() == nil && locationflags.HasSeed(cmd) && clusterExists(f.cluster.Name) {
+		return cli.UsageErrorf(cmd, "cluster %s exists, and the seed cannot be read (%s); omit --seed to start the cluster with its data",
+			f.cluster.Name, strings.TrimPrefix(err.Error(), cli.CommandName(cmd)+": "))
+	}
+	if err != nil {
+		return err
+	}
+	defer source.Close()
+
+	status, wasRunning, err := localcluster.Up(ctx, f.cluster)
+	if wasRunning {
+		status = awaitElection(ctx, status)
+		err = context.Cause(cmd.Context())
+	}
+	if err == nil && !f.unique { // parallel jobs must not change each other's current cluster
+		err = setCurrentCluster(a, f.cluster.Name)
+	}
+	if err == nil && f.unique && a.Output != render.FormatEnv {
+		err = markUnselected(status)
+	}
+
+	if errors.Is(err, localcluster.ErrPortInUse) && f.cluster.Ports == nil {
+		return &cli.Failure{Op: cli.CommandName(cmd), Path: f.cluster.Name, Err: err, Hint: movePorts.With(f.cluster.Name)}
+	}
+	if err != nil {
+		return a.ClusterError(ctx, cmd, f.cluster.Name, err)
+	}
+
+	if source.Skipped() {
+		a.Notice(fmt.Sprintf("cluster %s was already seeded from the same content, and keeps its current data", status.Name))
+	}
+	return f.report(a, status, wasRunning)
+}
+
+// chooseName sets the name of the cluster to start.
+func (f *clusterUpFlags) chooseName(a *cli.App, cmd *cobra.Command, args []string) error {
+	if f.unique && len(args) > 0 {
+		return cli.UsageErrorf(cmd, "--unique cannot be used with a cluster name")
+	}
+	if f.unique {
+		f.cluster.Name = localcluster.UniqueName()
+		f.cluster.AnyPorts = true
+		return nil
+	}
+
+	chosen, err := selectCluster(a, args)
+	if err != nil {
+		return err
+	}
+	chosen.warnOfConflict(a)
+	f.cluster.Name = chosen.name
+	return nil
+}
+
+// report prints the notices and the result for a cluster that is ready.
+func (f *clusterUpFlags) report(a *cli.App, status localcluster.Status, wasRunning bool) error {
+	printClusterReady(a, status, wasRunning, !f.unique)
+	if os.Getpid() == 1 && !a.Shell.InShell {
+		a.Warn("warning: zooctl is PID 1, so the container stops and the servers are killed when this command exits; " + stayInForeground.With())
+	}
+	if f.cluster.Dist != "" && status.Engine != "apache" {
+		a.Notice(fmt.Sprintf("--dist is not used: the engine of cluster %s is %s", f.cluster.Name, status.Engine))
+	}
+
+	view := nodeTable(status)
+	if f.unique {
+		view = render.Text{Text: f.cluster.Name, Value: status}
+	}
+	return a.Print(withEnvVariables(a, view, status))
 }
 
 // printClusterReady prints that a cluster is ready, and whether it has become the current ensemble.

@@ -14,13 +14,15 @@ import (
 	"github.com/zooctl/zooctl/recipes/election"
 )
 
-func newElectResign(a *cli.App) *cobra.Command {
-	var (
-		w   cli.WaitFlag
-		id  string
-		now bool
-	)
+// resignFlags holds the flags of 'elect resign'.
+type resignFlags struct {
+	wait cli.WaitFlag
+	id   string
+	now  bool
+}
 
+func newElectResign(a *cli.App) *cobra.Command {
+	var f resignFlags
 	cmd := &cobra.Command{
 		Use:        "resign PATH [--id ID] [-w TIME] [--now]",
 		SuggestFor: []string{"step-down", "stepdown", "leave", "failover"},
@@ -38,43 +40,48 @@ Exit codes:
   zooctl elect resign /leaders/billing --id db2 -w 30s`,
 		Annotations: spec.Writes(spec.Znode, spec.ExitCodes(exit.No), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path := a.Path(args[0])
-
-			// The leader is kept across retries, so that a retry does not ask the next leader to resign.
-			var leader *election.Leader
-			notResigned := ""
-			err := a.Await(cmd, w, path, "the leader has not resigned in time", func(ctx context.Context, conn *ops.Conn, try bool) (err error) {
-				if leader == nil {
-					leader, err = election.Current(ctx, conn, path)
-				}
-
-				switch {
-				case err != nil:
-				case leader == nil:
-					notResigned = "the election has no leader"
-				case id != "" && leader.ID != id:
-					notResigned = leader.ID + " leads"
-				default:
-					defer waitreason.Show(a.Err, a.Quiet, waitreason.Text("waiting for the leader "+leader.ID+" to resign from "+path))()
-					err = election.Resign(ctx, conn, leader, now, try)
-				}
-				return err
-			})
-			if err != nil {
-				return err
-			}
-
-			if notResigned != "" {
-				a.Notice(cli.Label(cli.CommandName(cmd), path) + notResigned)
-				return cli.Reported(exit.No)
-			}
-			return a.Print(render.Silent{Value: leader})
+			return f.run(a, cmd, args)
 		},
 	}
 
-	w.Flag(cmd)
-	cmd.Flags().StringVar(&id, "id", "", "`ID`: send the request only if the leader has this ID")
-	cmd.Flags().BoolVar(&now, "now", false, "delete the leader's znode if the leader does not respond")
+	f.wait.Flag(cmd)
+	cmd.Flags().StringVar(&f.id, "id", "", "`ID`: send the request only if the leader has this ID")
+	cmd.Flags().BoolVar(&f.now, "now", false, "delete the leader's znode if the leader does not respond")
 
 	return cmd
+}
+
+// run asks the leader to resign, and waits until it has.
+func (f *resignFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	path := a.Path(args[0])
+
+	// The leader is kept across retries, so that a retry does not ask the next leader to resign.
+	var leader *election.Leader
+	notResigned := ""
+	err := a.Await(cmd, f.wait, path, "the leader has not resigned in time", func(ctx context.Context, conn *ops.Conn, try bool) (err error) {
+		if leader == nil {
+			leader, err = election.Current(ctx, conn, path)
+		}
+
+		switch {
+		case err != nil:
+		case leader == nil:
+			notResigned = "the election has no leader"
+		case f.id != "" && leader.ID != f.id:
+			notResigned = leader.ID + " leads"
+		default:
+			defer waitreason.Show(a.Err, a.Quiet, waitreason.Text("waiting for the leader "+leader.ID+" to resign from "+path))()
+			err = election.Resign(ctx, conn, leader, f.now, try)
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+
+	if notResigned != "" {
+		a.Notice(cli.Label(cli.CommandName(cmd), path) + notResigned)
+		return cli.Reported(exit.No)
+	}
+	return a.Print(render.Silent{Value: leader})
 }

@@ -45,47 +45,7 @@ Exit codes:
   zooctl group join /workers "$(hostname)" --pid $$`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Program, spec.TemporaryWritesOnly),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			args, argv, err := cli.CutAtDash(cmd, args)
-			if err == nil {
-				err = cli.Between(1, 2)(cmd, args)
-			}
-			if err != nil {
-				return err
-			}
-
-			j.path = a.Path(args[0])
-			switch byFlag := cmd.Flags().Changed("id"); {
-			case byFlag && len(args) == 2:
-				return cli.UsageErrorf(cmd, "the member ID is specified twice: use either the ID argument or --id")
-			case len(args) == 2:
-				j.ID = args[1]
-			case !byFlag:
-				j.ID = recipes.Who()
-			}
-
-			if err := cli.CheckName(cmd, "ID", j.ID, func(string) {}); err != nil {
-				return err
-			}
-			if j.Every <= 0 {
-				return cli.UsageErrorf(cmd, "--every must be greater than 0")
-			}
-
-			if !cmd.Flags().Changed("pid") {
-				return j.join(cmd.Context(), a, cmd, argv, func() { sdnotify.Ready("member of " + j.path) })
-			}
-
-			if len(argv) > 0 {
-				return cli.UsageErrorf(cmd, "--pid and a command cannot be used together")
-			}
-			return a.InBackground(cmd, j.holdFor, []string{j.path, j.ID}, func(ctx context.Context, held func()) error {
-				// A health check needs the script's working directory and descriptors.
-				if j.healthCommand == "" {
-					subprocess.Detach()
-				}
-				ctx, stop := subprocess.UntilKilled(ctx)
-				defer stop()
-				return j.join(ctx, a, cmd, nil, held)
-			})
+			return j.run(a, cmd, args)
 		},
 	}
 
@@ -100,6 +60,51 @@ Exit codes:
 	a.RunFlags(cmd)
 
 	return cmd
+}
+
+// run validates the command line, and joins the group in this process or in the background.
+func (j *joinFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	args, argv, err := cli.CutAtDash(cmd, args)
+	if err == nil {
+		err = cli.Between(1, 2)(cmd, args)
+	}
+	if err != nil {
+		return err
+	}
+
+	j.path = a.Path(args[0])
+	switch byFlag := cmd.Flags().Changed("id"); {
+	case byFlag && len(args) == 2:
+		return cli.UsageErrorf(cmd, "the member ID is specified twice: use either the ID argument or --id")
+	case len(args) == 2:
+		j.ID = args[1]
+	case !byFlag:
+		j.ID = recipes.Who()
+	}
+
+	if err := cli.CheckName(cmd, "ID", j.ID, func(string) {}); err != nil {
+		return err
+	}
+	if j.Every <= 0 {
+		return cli.UsageErrorf(cmd, "--every must be greater than 0")
+	}
+
+	if !cmd.Flags().Changed("pid") {
+		return j.join(cmd.Context(), a, cmd, argv, func() { sdnotify.Ready("member of " + j.path) })
+	}
+
+	if len(argv) > 0 {
+		return cli.UsageErrorf(cmd, "--pid and a command cannot be used together")
+	}
+	return a.InBackground(cmd, j.holdFor, []string{j.path, j.ID}, func(ctx context.Context, held func()) error {
+		// A health check needs the script's working directory and descriptors.
+		if j.healthCommand == "" {
+			subprocess.Detach()
+		}
+		ctx, stop := subprocess.UntilKilled(ctx)
+		defer stop()
+		return j.join(ctx, a, cmd, nil, held)
+	})
 }
 
 // defaultHealthInterval is the default interval between health checks, and their minimum timeout.

@@ -36,44 +36,49 @@ therefore overlap. Use 'lock ask' to avoid an overlap.`,
   zooctl lock break /locks/nightly db2:4711 --yes`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path := a.Path(args[0])
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				queue, err := recipes.Contenders(ctx, conn, path)
-				if err != nil {
-					return err
-				}
-
-				victims := slices.DeleteFunc(queue, func(q recipes.Queued) bool {
-					if len(args) == 1 {
-						return !q.First
-					}
-					return args[1] != q.Who && args[1] != q.Node && args[1] != ops.Base(q.Node)
-				})
-				if len(victims) == 0 && len(args) > 1 {
-					err := errtext.New(ops.ErrNoNode, "no client named %q holds or waits for the lock", args[1])
-					return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err}
-				}
-				if len(victims) == 0 {
-					return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: errNoHolder}
-				}
-
-				if a.CanPrompt() && !a.Yes {
-					if err := a.Confirm(ctx, "This takes "+path+" away from "+clientNames(victims)+"."); err != nil {
-						return err
-					}
-				}
-
-				for _, q := range victims {
-					err = errors.Join(err, recipes.Break(ctx, conn, q))
-				}
-				if err != nil {
-					return err
-				}
-
-				return a.Print(queueView(victims))
-			})
+			return runLockBreak(a, cmd, args)
 		},
 	}
+}
+
+// runLockBreak removes a lock's holders, or the client that args name.
+func runLockBreak(a *cli.App, cmd *cobra.Command, args []string) error {
+	path := a.Path(args[0])
+	return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+		queue, err := recipes.Contenders(ctx, conn, path)
+		if err != nil {
+			return err
+		}
+
+		victims := slices.DeleteFunc(queue, func(q recipes.Queued) bool {
+			if len(args) == 1 {
+				return !q.First
+			}
+			return args[1] != q.Who && args[1] != q.Node && args[1] != ops.Base(q.Node)
+		})
+		if len(victims) == 0 && len(args) > 1 {
+			err := errtext.New(ops.ErrNoNode, "no client named %q holds or waits for the lock", args[1])
+			return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err}
+		}
+		if len(victims) == 0 {
+			return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: errNoHolder}
+		}
+
+		if a.CanPrompt() && !a.Yes {
+			if err := a.Confirm(ctx, "This takes "+path+" away from "+clientNames(victims)+"."); err != nil {
+				return err
+			}
+		}
+
+		for _, q := range victims {
+			err = errors.Join(err, recipes.Break(ctx, conn, q))
+		}
+		if err != nil {
+			return err
+		}
+
+		return a.Print(queueView(victims))
+	})
 }
 
 // clientNames returns a comma-separated list of the clients' names.

@@ -40,44 +40,49 @@ Exit codes:
   zooctl lock contended || echo "nobody is waiting"`,
 		Annotations: spec.Reads(spec.ExitCodes(exit.No)),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			nodes := a.Shell.Getenv(recipes.EnvLockNode)
-			if nodes == "" {
-				return cli.UsageErrorf(cmd, "%s is not set: run this command from a job that holds a lock", recipes.EnvLockNode)
-			}
-
-			// One command acquired all these locks, so the first identifies the ensemble.
-			first, _, _ := strings.Cut(nodes, "\n")
-			lockApp, err := a.OnLock(cmd.Context(), first)
-			if err != nil {
-				return err
-			}
-
-			return lockApp.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				var all contention
-				for node := range strings.SplitSeq(nodes, "\n") {
-					waiting, asked, err := recipes.Contended(ctx, conn, node)
-					if errors.Is(err, lease.ErrDeleted) {
-						err = fmt.Errorf("this job no longer holds the lock: %w", err)
-					}
-					if err != nil {
-						return &cli.Failure{Op: cli.CommandName(cmd), Path: ops.Parent(node), Err: err}
-					}
-					all.Waiting, all.Asked = max(all.Waiting, waiting), all.Asked || asked
-				}
-
-				var answer render.View = render.Silent{Value: all}
-				if a.Terminal {
-					answer = render.Text{Text: fmt.Sprintf("%d waiting", all.Waiting), Value: all}
-				}
-				if err := a.Print(answer); err != nil {
-					return err
-				}
-
-				if all.Waiting == 0 && !all.Asked {
-					return cli.Reported(exit.No)
-				}
-				return nil
-			})
+			return runLockContended(a, cmd)
 		},
 	}
+}
+
+// runLockContended reports whether another client wants a lock that the calling job holds.
+func runLockContended(a *cli.App, cmd *cobra.Command) error {
+	nodes := a.Shell.Getenv(recipes.EnvLockNode)
+	if nodes == "" {
+		return cli.UsageErrorf(cmd, "%s is not set: run this command from a job that holds a lock", recipes.EnvLockNode)
+	}
+
+	// One command acquired all these locks, so the first identifies the ensemble.
+	first, _, _ := strings.Cut(nodes, "\n")
+	lockApp, err := a.OnLock(cmd.Context(), first)
+	if err != nil {
+		return err
+	}
+
+	return lockApp.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+		var all contention
+		for node := range strings.SplitSeq(nodes, "\n") {
+			waiting, asked, err := recipes.Contended(ctx, conn, node)
+			if errors.Is(err, lease.ErrDeleted) {
+				err = fmt.Errorf("this job no longer holds the lock: %w", err)
+			}
+			if err != nil {
+				return &cli.Failure{Op: cli.CommandName(cmd), Path: ops.Parent(node), Err: err}
+			}
+			all.Waiting, all.Asked = max(all.Waiting, waiting), all.Asked || asked
+		}
+
+		var answer render.View = render.Silent{Value: all}
+		if a.Terminal {
+			answer = render.Text{Text: fmt.Sprintf("%d waiting", all.Waiting), Value: all}
+		}
+		if err := a.Print(answer); err != nil {
+			return err
+		}
+
+		if all.Waiting == 0 && !all.Asked {
+			return cli.Reported(exit.No)
+		}
+		return nil
+	})
 }

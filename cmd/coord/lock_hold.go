@@ -38,16 +38,16 @@ type heldLock struct {
 	File  string `json:"file"` // the local lock file, as listed in ZOOCTL_HOLD
 }
 
+// lockHoldFlags holds the flags of 'lock hold'.
+type lockHoldFlags struct {
+	lock   lockFlags
+	script cli.HoldFor
+	term   bool
+}
+
 func newLockHold(a *cli.App) *cobra.Command {
-	var h lockFlags
-	h.Layout = recipes.Curator
-	var script cli.HoldFor
-	term := false
-	onLost := func() {
-		if p, err := os.FindProcess(script.PID); term && err == nil {
-			_ = p.Signal(syscall.SIGTERM) // the script may have exited
-		}
-	}
+	var f lockHoldFlags
+	f.lock.Layout = recipes.Curator
 
 	cmd := &cobra.Command{
 		Use:        "hold PATH --pid PID [-n|--try] [-w TIME]",
@@ -73,52 +73,70 @@ Exit codes:
   for f in *.csv; do zooctl lock check || exit; ./load "$f"; done`,
 		Annotations: spec.Writes(spec.Znode, spec.OutputForEval, spec.TemporaryWritesOnly, spec.ExitCodes(exit.CannotCreate), spec.HelpTopic("fencing")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			// The background process has no terminal, so it shows its queue position only with --verbose.
-			if a.CanPrompt() {
-				if err := cmd.Flags().Set("verbose", "true"); err != nil {
-					return err
-				}
-			}
-
-			path := a.Path(args[0])
-			h.Data = []byte(strings.TrimSuffix(recipes.Who(), strconv.Itoa(os.Getpid())) + strconv.Itoa(script.PID))
-			return a.InBackground(cmd, script, []string{path}, func(_ context.Context, answer func()) error {
-				if term && holding.IsInitWithoutTermHandler(script.PID) {
-					a.Notice("warning: " + trapTerm.With())
-				}
-
-				dir, err := lockFileDir()
-				if err != nil {
-					return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "set TMPDIR to a writable directory"}
-				}
-
-				return h.run(a, cmd, []string{path}, nil, func(ctx context.Context, c holding.Client, run runner.Command) (holding.Result, error) {
-					owner := holding.Owner{PID: script.PID, Servers: a.Line.Target.String(), Path: path}
-					if !h.Try && owner.HoldsLock(dir) {
-						a.Notice(fmt.Sprintf("warning: the script (process %d) already holds %s and may be waiting for itself; in parallel subshells, $$ is the same for all of them, so assign me=$BASHPID in each subshell and pass --pid $me instead", script.PID, path))
-					}
-
-					return h.Hold(ctx, c, func(held *recipes.Held) error {
-						warnOfShortGrace(a, h.Grace, held)
-						return hold.KeepUntilReleased(ctx, held, func(file string) error {
-							defer answer()
-							_ = owner.Record(file) // only the warning above depends on it
-							subprocess.Detach()
-							return printLockVariables(a, held, file, run.Env)
-						}, onLost)
-					})
-				})
-			})
+			return f.run(a, cmd, args)
 		},
 	}
 
-	h.addFlags(cmd, holding.Lock())
-	script.Flag(cmd)
-	cmd.Flags().Var((*cli.Duration)(&h.Terms.Delay), "lock-delay", "`TIME`: wait this long before starting if the previous holder lost the lock instead of releasing it")
-	cmd.Flags().BoolVar(&term, "term", false, "send SIGTERM to the script if the lock is lost")
+	f.lock.addFlags(cmd, holding.Lock())
+	f.script.Flag(cmd)
+	cmd.Flags().Var((*cli.Duration)(&f.lock.Terms.Delay), "lock-delay", "`TIME`: wait this long before starting if the previous holder lost the lock instead of releasing it")
+	cmd.Flags().BoolVar(&f.term, "term", false, "send SIGTERM to the script if the lock is lost")
 	cmd.Flags().Var(&a.Line.Running.Grace, "grace", "`TIME`: the duration of the script's longest step; the lock is reported as lost this long before another client can acquire it, if the session timeout allows")
 
 	return cmd
+}
+
+// run starts the background process that holds the lock for the script.
+func (f *lockHoldFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	// The background process has no terminal, so it shows its queue position only with --verbose.
+	if a.CanPrompt() {
+		if err := cmd.Flags().Set("verbose", "true"); err != nil {
+			return err
+		}
+	}
+
+	path := a.Path(args[0])
+	f.lock.Data = []byte(strings.TrimSuffix(recipes.Who(), strconv.Itoa(os.Getpid())) + strconv.Itoa(f.script.PID))
+	return a.InBackground(cmd, f.script, []string{path}, func(_ context.Context, answer func()) error {
+		return f.holdLock(a, cmd, path, answer)
+	})
+}
+
+// holdLock runs in the background process. It acquires the lock, prints its variables, calls answer to let the
+// script continue, and keeps the lock until it is released or lost.
+func (f *lockHoldFlags) holdLock(a *cli.App, cmd *cobra.Command, path string, answer func()) error {
+	if f.term && holding.IsInitWithoutTermHandler(f.script.PID) {
+		a.Notice("warning: " + trapTerm.With())
+	}
+
+	dir, err := lockFileDir()
+	if err != nil {
+		return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "set TMPDIR to a writable directory"}
+	}
+
+	return f.lock.run(a, cmd, []string{path}, nil, func(ctx context.Context, c holding.Client, run runner.Command) (holding.Result, error) {
+		owner := holding.Owner{PID: f.script.PID, Servers: a.Line.Target.String(), Path: path}
+		if !f.lock.Try && owner.HoldsLock(dir) {
+			a.Notice(fmt.Sprintf("warning: the script (process %d) already holds %s and may be waiting for itself; in parallel subshells, $$ is the same for all of them, so assign me=$BASHPID in each subshell and pass --pid $me instead", f.script.PID, path))
+		}
+
+		return f.lock.Hold(ctx, c, func(held *recipes.Held) error {
+			warnOfShortGrace(a, f.lock.Grace, held)
+			return hold.KeepUntilReleased(ctx, held, func(file string) error {
+				defer answer()
+				_ = owner.Record(file) // only the warning above depends on it
+				subprocess.Detach()
+				return printLockVariables(a, held, file, run.Env)
+			}, f.onLost)
+		})
+	})
+}
+
+// onLost terminates the script if --term asks for that.
+func (f *lockHoldFlags) onLost() {
+	if p, err := os.FindProcess(f.script.PID); f.term && err == nil {
+		_ = p.Signal(syscall.SIGTERM) // the script may have exited
+	}
 }
 
 // warnOfShortGrace warns if the session timeout is too short for the grace period that the user requested.

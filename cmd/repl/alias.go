@@ -23,8 +23,13 @@ type alias struct {
 	Command string `json:"command"`
 }
 
+// aliasFlags holds the flags of alias.
+type aliasFlags struct {
+	remove bool
+}
+
 func newAlias(a *cli.App) *cobra.Command {
-	var remove bool
+	var f aliasFlags
 	cmd := &cobra.Command{
 		Use:   "alias [NAME COMMAND [ARG…]]",
 		Short: "Define or list command aliases",
@@ -39,42 +44,47 @@ the same directory as config.yaml. The interactive shell runs that file at start
 		Annotations:       spec.Local(spec.Word.ZeroOrMore(), spec.ShellOnly, spec.ExitCodes(exit.NotFound), spec.IfEmpty("no aliases")),
 		ValidArgsFunction: completeCommand(a, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			args, err := splitDefinition(args)
-			switch {
-			case err != nil:
-				return cli.UsageErrorf(cmd, "%v", err)
-			case remove && len(args) != 1:
-				return cli.UsageErrorf(cmd, "expected one NAME, got %d arguments", len(args))
-			case remove && a.Shell.Aliases[args[0]] == nil:
-				return &cli.Failure{Op: "alias", Path: args[0], Err: errtext.New(cli.ErrNoJob, "no such alias")}
-			case remove:
-				delete(a.Shell.Aliases, args[0])
-				return nil
-			case len(args) == 1:
-				return cli.UsageErrorf(cmd, "a command is missing after %s", args[0])
-			case len(args) > 1:
-				if a.Shell.Aliases == nil {
-					a.Shell.Aliases = make(map[string][]string)
-				}
-				a.Shell.Aliases[args[0]] = slices.Clone(args[1:])
-				return nil
-			}
-
-			var all []alias
-			for _, name := range slices.Sorted(maps.Keys(a.Shell.Aliases)) {
-				all = append(all, alias{name, shell.Quote(a.Shell.Aliases[name])})
-			}
-			return a.Print(render.Table[alias]{Rows: render.Rows(all), Columns: []render.Column[alias]{
-				{Name: "name", Cell: func(a alias) any { return a.Name }},
-				{Name: "command", Cell: func(a alias) any { return a.Command }},
-			}})
+			return f.run(a, cmd, args)
 		},
 	}
 
-	cmd.Flags().BoolVarP(&remove, "delete", "d", false, "remove the alias")
+	cmd.Flags().BoolVarP(&f.remove, "delete", "d", false, "remove the alias")
 	cmd.Flags().SetInterspersed(false) // later flags belong to the inner command
 
 	return cmd
+}
+
+// run removes, defines or lists aliases.
+func (f *aliasFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	args, err := splitDefinition(args)
+	switch {
+	case err != nil:
+		return cli.UsageErrorf(cmd, "%v", err)
+	case f.remove && len(args) != 1:
+		return cli.UsageErrorf(cmd, "expected one NAME, got %d arguments", len(args))
+	case f.remove && a.Shell.Aliases[args[0]] == nil:
+		return &cli.Failure{Op: "alias", Path: args[0], Err: errtext.New(cli.ErrNoJob, "no such alias")}
+	case f.remove:
+		delete(a.Shell.Aliases, args[0])
+		return nil
+	case len(args) == 1:
+		return cli.UsageErrorf(cmd, "a command is missing after %s", args[0])
+	case len(args) > 1:
+		if a.Shell.Aliases == nil {
+			a.Shell.Aliases = make(map[string][]string)
+		}
+		a.Shell.Aliases[args[0]] = slices.Clone(args[1:])
+		return nil
+	}
+
+	var all []alias
+	for _, name := range slices.Sorted(maps.Keys(a.Shell.Aliases)) {
+		all = append(all, alias{name, shell.Quote(a.Shell.Aliases[name])})
+	}
+	return a.Print(render.Table[alias]{Rows: render.Rows(all), Columns: []render.Column[alias]{
+		{Name: "name", Cell: func(a alias) any { return a.Name }},
+		{Name: "command", Cell: func(a alias) any { return a.Command }},
+	}})
 }
 
 // splitDefinition converts an sh-style alias definition, NAME='COMMAND ARG…', into separate words. Other

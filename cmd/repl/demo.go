@@ -20,9 +20,14 @@ import (
 // cleanupTimeout limits the time spent removing a demo's ensemble.
 const cleanupTimeout = 20 * time.Second
 
+// demoFlags holds the flags of demo.
+type demoFlags struct {
+	cluster localcluster.Spec
+	empty   bool
+}
+
 func newDemo(a *cli.App) *cobra.Command {
-	wanted := localcluster.Spec{Name: "demo"}
-	empty := false
+	f := demoFlags{cluster: localcluster.Spec{Name: "demo"}}
 	cmd := &cobra.Command{
 		Use:   "demo",
 		Short: "Open a shell on a temporary ensemble",
@@ -38,53 +43,58 @@ and files when it exits, even after a signal.`,
 		GroupID:     cli.GroupCluster,
 		Annotations: spec.LocalCluster(spec.HelpTopic("keys")),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if a.Shell.InShell {
-				return cli.UsageErrorf(cmd, "this command opens its own zooctl shell, and cannot start a shell inside a shell")
-			}
-			if a.Line.Ensemble.Count() > 0 {
-				return cli.UsageErrorf(cmd, "this command starts its own ensemble and cannot be used with --servers, --cluster or --context")
-			}
-			if wanted.Size < 1 {
-				return cli.UsageErrorf(cmd, "-n %d: an ensemble must have at least 1 server", wanted.Size)
-			}
-			if empty && locationflags.HasSeed(cmd) {
-				return cli.UsageErrorf(cmd, "--empty and --seed cannot be used together")
-			}
-
-			typed := a.CanPrompt() && a.Terminal
-			source, err := locationflags.OpenSeed(cmd.Context(), a, cmd, &wanted)
-			if err != nil {
-				return err
-			}
-			cluster, status, connectFlag, err := startDemo(cmd.Context(), wanted, typed)
-			source.Close()
-			if err != nil {
-				return a.ClusterError(cmd.Context(), cmd, "", err)
-			}
-
-			a.Shell.Demo = cluster
-			a.UseEnsemble(cli.Ensemble{Servers: strings.Join(status.Servers, ",")})
-			code := runDemo(cmd.Context(), a, status, connectFlag, typed && !empty && !locationflags.HasSeed(cmd))
-			a.Shell.Close()
-			a.Shell.Demo = nil
-
-			ctx, cancel := context.WithTimeout(context.WithoutCancel(cmd.Context()), cleanupTimeout)
-			defer cancel()
-			if err := cluster.Down(ctx, false); err != nil {
-				return a.ClusterError(ctx, cmd, "", err)
-			}
-			return cli.Exit(code)
+			return f.run(a, cmd)
 		},
 	}
 
-	cmd.Flags().IntVarP(&wanted.Size, "size", "n", 3, "start `N` servers")
-	cmd.Flags().StringVar(&wanted.Engine, "engine", "embedded", "`ENGINE`: the server to run: embedded or apache")
+	cmd.Flags().IntVarP(&f.cluster.Size, "size", "n", 3, "start `N` servers")
+	cmd.Flags().StringVar(&f.cluster.Engine, "engine", "embedded", "`ENGINE`: the server to run: embedded or apache")
 	spec.Choices(cmd.Flags(), "engine", "embedded", "apache")
-	spec.FileVar(cmd.Flags(), &wanted.Dist, "dist", "", "use the Apache distribution in `DIR`")
-	cmd.Flags().BoolVar(&empty, "empty", false, "start without the sample data")
+	spec.FileVar(cmd.Flags(), &f.cluster.Dist, "dist", "", "use the Apache distribution in `DIR`")
+	cmd.Flags().BoolVar(&f.empty, "empty", false, "start without the sample data")
 	locationflags.AddSeedFlags(cmd)
 
 	return cmd
+}
+
+// run starts a temporary ensemble, opens a shell on it, and removes the ensemble when the shell exits.
+func (f *demoFlags) run(a *cli.App, cmd *cobra.Command) error {
+	if a.Shell.InShell {
+		return cli.UsageErrorf(cmd, "this command opens its own zooctl shell, and cannot start a shell inside a shell")
+	}
+	if a.Line.Ensemble.Count() > 0 {
+		return cli.UsageErrorf(cmd, "this command starts its own ensemble and cannot be used with --servers, --cluster or --context")
+	}
+	if f.cluster.Size < 1 {
+		return cli.UsageErrorf(cmd, "-n %d: an ensemble must have at least 1 server", f.cluster.Size)
+	}
+	if f.empty && locationflags.HasSeed(cmd) {
+		return cli.UsageErrorf(cmd, "--empty and --seed cannot be used together")
+	}
+
+	typed := a.CanPrompt() && a.Terminal
+	source, err := locationflags.OpenSeed(cmd.Context(), a, cmd, &f.cluster)
+	if err != nil {
+		return err
+	}
+	cluster, status, connectFlag, err := startDemo(cmd.Context(), f.cluster, typed)
+	source.Close()
+	if err != nil {
+		return a.ClusterError(cmd.Context(), cmd, "", err)
+	}
+
+	a.Shell.Demo = cluster
+	a.UseEnsemble(cli.Ensemble{Servers: strings.Join(status.Servers, ",")})
+	code := runDemo(cmd.Context(), a, status, connectFlag, typed && !f.empty && !locationflags.HasSeed(cmd))
+	a.Shell.Close()
+	a.Shell.Demo = nil
+
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(cmd.Context()), cleanupTimeout)
+	defer cancel()
+	if err := cluster.Down(ctx, false); err != nil {
+		return a.ClusterError(ctx, cmd, "", err)
+	}
+	return cli.Exit(code)
 }
 
 // startDemo starts the demo ensemble and returns, in connectFlag, the flag that other terminals use to reach

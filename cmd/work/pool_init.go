@@ -14,9 +14,13 @@ import (
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
-func newPoolInit(a *cli.App) *cobra.Command {
-	var s pool.Settings
+// poolInitFlags holds the flags of 'pool init'.
+type poolInitFlags struct {
+	settings pool.Settings
+}
 
+func newPoolInit(a *cli.App) *cobra.Command {
+	var f poolInitFlags
 	cmd := &cobra.Command{
 		Use:        "init PATH",
 		SuggestFor: []string{"create"},
@@ -28,41 +32,47 @@ Settings that you do not specify are unchanged. Existing tasks keep their attemp
   zooctl pool init /reports --keep 65536`,
 		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if s.Tries < 1 {
-				return cli.UsageErrorf(cmd, "--tries must be at least 1")
-			}
-			if s.Output < 1 || s.Output > pool.MaxOutput {
-				return cli.UsageErrorf(cmd, "--keep must be between 1 and %d bytes of output per task", pool.MaxOutput)
-			}
-
-			path, given := a.Path(args[0]), s
-			if !cmd.Flags().Changed("tries") {
-				given.Tries = 0
-			}
-			if !cmd.Flags().Changed("keep") {
-				given.Output = 0
-			}
-
-			return runPoolOp(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
-				if err := pool.Init(ctx, conn, path, given); err != nil {
-					return err
-				}
-
-				// Read the settings back, so that the result includes those that were not specified.
-				data, _, err := conn.Get(ctx, path)
-				if err := cmp.Or(err, json.Unmarshal(data, &s)); err != nil {
-					return err
-				}
-				return a.Print(render.Silent{Value: struct {
-					Path string `json:"path"`
-					pool.Settings
-				}{path, s}})
-			})
+			return f.run(a, cmd, args)
 		},
 	}
 
-	cmd.Flags().IntVar(&s.Tries, "tries", pool.DefaultTries, "attempt each task up to `N` times before marking it dead (permanently failed)")
-	cmd.Flags().Var(spec.Size(&s.Output, pool.DefaultOutput), "keep", "keep the last `BYTES` of each task's output, such as 64k")
+	cmd.Flags().IntVar(&f.settings.Tries, "tries", pool.DefaultTries, "attempt each task up to `N` times before marking it dead (permanently failed)")
+	cmd.Flags().Var(spec.Size(&f.settings.Output, pool.DefaultOutput), "keep", "keep the last `BYTES` of each task's output, such as 64k")
 
 	return cmd
+}
+
+// run creates the pool or changes its settings.
+func (f *poolInitFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	if f.settings.Tries < 1 {
+		return cli.UsageErrorf(cmd, "--tries must be at least 1")
+	}
+	if f.settings.Output < 1 || f.settings.Output > pool.MaxOutput {
+		return cli.UsageErrorf(cmd, "--keep must be between 1 and %d bytes of output per task", pool.MaxOutput)
+	}
+
+	path := a.Path(args[0])
+	given := f.settings
+	if !cmd.Flags().Changed("tries") {
+		given.Tries = 0
+	}
+	if !cmd.Flags().Changed("keep") {
+		given.Output = 0
+	}
+
+	return runPoolOp(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
+		if err := pool.Init(ctx, conn, path, given); err != nil {
+			return err
+		}
+
+		// Read the settings back, so that the result includes those that were not specified.
+		data, _, err := conn.Get(ctx, path)
+		if err := cmp.Or(err, json.Unmarshal(data, &f.settings)); err != nil {
+			return err
+		}
+		return a.Print(render.Silent{Value: struct {
+			Path string `json:"path"`
+			pool.Settings
+		}{path, f.settings}})
+	})
 }

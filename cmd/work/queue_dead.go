@@ -25,12 +25,14 @@ type deadLetter struct {
 	Problem string `json:"problem,omitempty"`
 }
 
-func newQueueDead(a *cli.App) *cobra.Command {
-	var (
-		flags               queueFlags
-		retry, drop, dryRun bool
-	)
+// queueDeadFlags holds the flags of 'queue dead'.
+type queueDeadFlags struct {
+	queue               queueFlags
+	retry, drop, dryRun bool
+}
 
+func newQueueDead(a *cli.App) *cobra.Command {
+	var f queueDeadFlags
 	cmd := &cobra.Command{
 		Use:        "dead PATH [LETTER…] [--retry|--remove]",
 		Aliases:    []string{"failed", "dlq"},
@@ -46,48 +48,54 @@ unreadable dead letter is listed with the error, and can be deleted but not retr
   zooctl queue dead /todo --retry`,
 		Annotations: spec.MayWrite(spec.Znode, spec.Word.ZeroOrMore(), spec.WritesWith("retry", "remove"), spec.IfEmpty("no dead letters"), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if retry && drop {
-				return cli.UsageErrorf(cmd, "--retry and --remove cannot be used together")
-			}
-			if len(args) > 1 && strings.HasPrefix(args[1], "/") { // as in 'queue dead retry /todo'
-				return cli.UsageErrorf(cmd, "the queue's path must be the first argument; to change dead letters, add --retry or --remove")
-			}
-
-			retry, drop := retry && !dryRun, drop && !dryRun
-			if retry || drop {
-				if err := a.CheckWritable(cmd); err != nil {
-					return err
-				}
-			}
-
-			path := a.Path(args[0])
-			err := runQueueOp(a, cmd, path, flags, func(ctx context.Context, q *queue.Queue) error {
-				letters, err := q.Letters(ctx, args[1:])
-				if len(args) > 1 && errors.Is(err, ops.ErrNoNode) {
-					return &cli.Failure{Err: err, Hint: listLetterNames.With(path)}
-				}
-				if err != nil {
-					return err
-				}
-
-				switch {
-				case retry:
-					return applyToDeadLetters(ctx, a, cmd, letters, q.ReviveAll, "requeued")
-				case drop:
-					return applyToDeadLetters(ctx, a, cmd, letters, q.ForgetAll, "deleted")
-				}
-				return a.Print(deadLettersView(a, q, letters))
-			})
-			return hintIfPool(cmd, path, err, listDeadPoolTasks)
+			return f.run(a, cmd, args)
 		},
 	}
 
-	flags.addFlags(cmd)
-	cmd.Flags().BoolVar(&retry, "retry", false, "put the dead letters back into the queue as new items")
-	cmd.Flags().BoolVar(&drop, "remove", false, "delete the dead letters")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the affected dead letters without changing them")
+	f.queue.addFlags(cmd)
+	cmd.Flags().BoolVar(&f.retry, "retry", false, "put the dead letters back into the queue as new items")
+	cmd.Flags().BoolVar(&f.drop, "remove", false, "delete the dead letters")
+	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "list the affected dead letters without changing them")
 
 	return cmd
+}
+
+// run lists, requeues or deletes a queue's dead letters.
+func (f *queueDeadFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	if f.retry && f.drop {
+		return cli.UsageErrorf(cmd, "--retry and --remove cannot be used together")
+	}
+	if len(args) > 1 && strings.HasPrefix(args[1], "/") { // as in 'queue dead retry /todo'
+		return cli.UsageErrorf(cmd, "the queue's path must be the first argument; to change dead letters, add --retry or --remove")
+	}
+
+	retry := f.retry && !f.dryRun
+	drop := f.drop && !f.dryRun
+	if retry || drop {
+		if err := a.CheckWritable(cmd); err != nil {
+			return err
+		}
+	}
+
+	path := a.Path(args[0])
+	err := runQueueOp(a, cmd, path, f.queue, func(ctx context.Context, q *queue.Queue) error {
+		letters, err := q.Letters(ctx, args[1:])
+		if len(args) > 1 && errors.Is(err, ops.ErrNoNode) {
+			return &cli.Failure{Err: err, Hint: listLetterNames.With(path)}
+		}
+		if err != nil {
+			return err
+		}
+
+		switch {
+		case retry:
+			return applyToDeadLetters(ctx, a, cmd, letters, q.ReviveAll, "requeued")
+		case drop:
+			return applyToDeadLetters(ctx, a, cmd, letters, q.ForgetAll, "deleted")
+		}
+		return a.Print(deadLettersView(a, q, letters))
+	})
+	return hintIfPool(cmd, path, err, listDeadPoolTasks)
 }
 
 // applyToDeadLetters calls change, and reports how many letters it has changed if it fails. pastTense describes

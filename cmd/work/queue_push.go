@@ -22,14 +22,16 @@ type pushResult struct {
 	Pushed int    `json:"pushed"`
 }
 
-func newQueuePush(a *cli.App) *cobra.Command {
-	var (
-		flags      queueFlags
-		opts       queue.PushOptions
-		v          cli.Value
-		stdinItems stdinFlags
-	)
+// queuePushFlags holds the flags of 'queue push'.
+type queuePushFlags struct {
+	queue      queueFlags
+	opts       queue.PushOptions
+	value      cli.Value
+	stdinItems stdinFlags
+}
 
+func newQueuePush(a *cli.App) *cobra.Command {
+	var f queuePushFlags
 	cmd := &cobra.Command{
 		Use:        "push PATH [VALUE|-] [--lines|-0]",
 		Aliases:    []string{"submit", "put", "add", "enqueue", "send"},
@@ -51,57 +53,62 @@ affected items. Queues are designed for thousands of small items.`,
   zooctl queue push /todo report.csv --id "report-$(date +%F)"`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.ReadsInput),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path := a.Path(args[0])
-			opts.Prioritized = cmd.Flags().Changed("priority")
-
-			if stdinItems.lines && stdinItems.null {
-				return cli.UsageErrorf(cmd, "--lines and -0 cannot be used together")
-			}
-			if stdinItems.enabled() && opts.ID != "" {
-				return cli.UsageErrorf(cmd, "--id cannot be used with --lines or -0")
-			}
-			if cmd.Flags().Changed("id") && opts.ID == "" {
-				a.ErrorNotice("--id is empty, so this push is not deduplicated; check the variable, or leave --id out")
-			}
-
-			if stdinItems.enabled() {
-				if v.File != "" || (len(args) == 2 && args[1] != "-") {
-					return cli.UsageErrorf(cmd, "the flags --lines and -0 read stdin, and cannot be used with VALUE or --file")
-				}
-				return hintIfOutcomeUnknown(cmd, path, pushFromStdin(a, cmd, path, flags, opts, stdinItems), listItems)
-			}
-
-			data, given, err := v.Read(a, cmd, path, args[1:])
-			if err != nil {
-				return err
-			}
-			if !given {
-				return cli.UsageErrorf(cmd, "specify an item: pass its value as an argument, pass - to read it from stdin, or use one of the flags --file, --lines and -0")
-			}
-
-			err = runQueueOp(a, cmd, path, flags, func(ctx context.Context, q *queue.Queue) error {
-				n, err := q.Push(cli.Disposable(ctx, a), [][]byte{data}, opts)
-				if err != nil {
-					return err
-				}
-				if n == 0 {
-					reportDuplicate(a, cmd, path, opts.ID)
-				}
-				return a.Print(render.Silent{Value: pushResult{path, n}})
-			})
-			return hintIfOutcomeUnknown(cmd, path, err, listItems)
+			return f.run(a, cmd, args)
 		},
 	}
 
-	flags.addFlags(cmd)
-	v.Flag(cmd)
-	stdinItems.addFlags(cmd)
-	cmd.Flags().IntVarP(&opts.Priority, "priority", "p", queue.DefaultPriority, "`N`: the priority, from 0 to 999; lower numbers are processed first")
-	cmd.Flags().StringVar(&opts.ID, "id", "", "skip the push if an item with this `ID` was pushed today or yesterday, even if it has been processed")
-	cmd.Flags().Var((*cli.Duration)(&opts.Delay), "delay", "`TIME`: make the item available to consumers only after this delay")
-	cmd.Flags().BoolVar(&opts.Force, "force", false, "allow more than 10000 items, or an item of more than 256 kB")
+	f.queue.addFlags(cmd)
+	f.value.Flag(cmd)
+	f.stdinItems.addFlags(cmd)
+	cmd.Flags().IntVarP(&f.opts.Priority, "priority", "p", queue.DefaultPriority, "`N`: the priority, from 0 to 999; lower numbers are processed first")
+	cmd.Flags().StringVar(&f.opts.ID, "id", "", "skip the push if an item with this `ID` was pushed today or yesterday, even if it has been processed")
+	cmd.Flags().Var((*cli.Duration)(&f.opts.Delay), "delay", "`TIME`: make the item available to consumers only after this delay")
+	cmd.Flags().BoolVar(&f.opts.Force, "force", false, "allow more than 10000 items, or an item of more than 256 kB")
 
 	return cmd
+}
+
+// run pushes one item, or the items on stdin.
+func (f *queuePushFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	path := a.Path(args[0])
+	f.opts.Prioritized = cmd.Flags().Changed("priority")
+
+	if f.stdinItems.lines && f.stdinItems.null {
+		return cli.UsageErrorf(cmd, "--lines and -0 cannot be used together")
+	}
+	if f.stdinItems.enabled() && f.opts.ID != "" {
+		return cli.UsageErrorf(cmd, "--id cannot be used with --lines or -0")
+	}
+	if cmd.Flags().Changed("id") && f.opts.ID == "" {
+		a.ErrorNotice("--id is empty, so this push is not deduplicated; check the variable, or leave --id out")
+	}
+
+	if f.stdinItems.enabled() {
+		if f.value.File != "" || (len(args) == 2 && args[1] != "-") {
+			return cli.UsageErrorf(cmd, "the flags --lines and -0 read stdin, and cannot be used with VALUE or --file")
+		}
+		return hintIfOutcomeUnknown(cmd, path, pushFromStdin(a, cmd, path, f.queue, f.opts, f.stdinItems), listItems)
+	}
+
+	data, given, err := f.value.Read(a, cmd, path, args[1:])
+	if err != nil {
+		return err
+	}
+	if !given {
+		return cli.UsageErrorf(cmd, "specify an item: pass its value as an argument, pass - to read it from stdin, or use one of the flags --file, --lines and -0")
+	}
+
+	err = runQueueOp(a, cmd, path, f.queue, func(ctx context.Context, q *queue.Queue) error {
+		n, err := q.Push(cli.Disposable(ctx, a), [][]byte{data}, f.opts)
+		if err != nil {
+			return err
+		}
+		if n == 0 {
+			reportDuplicate(a, cmd, path, f.opts.ID)
+		}
+		return a.Print(render.Silent{Value: pushResult{path, n}})
+	})
+	return hintIfOutcomeUnknown(cmd, path, err, listItems)
 }
 
 // reportDuplicate explains that a push was skipped because of its ID. Scripts rely on such skips, so a log gets a

@@ -33,9 +33,7 @@ func (c applyCounts) String() string {
 }
 
 func newApply(a *cli.App) *cobra.Command {
-	var w applyFlags
-	var watch, dryRun bool
-
+	var f applyFlags
 	cmd := &cobra.Command{
 		Use:   "apply LOCATION|- [PATH]",
 		Short: "Make the ensemble match an exported file or a directory",
@@ -60,46 +58,51 @@ Exit codes:
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Writes(spec.Source, spec.Znode.Optional(), spec.UsesMutationPipeline, spec.ExitCodes(exit.No, exit.CannotCreate), spec.ReadsInput),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := w.parse(a, cmd, args); err != nil {
-				return err
-			}
-			if watch && isPipe(w.file) {
-				return cli.UsageErrorf(cmd, "--watch needs a file or directory, not stdin or a pipe")
-			}
-			if watch && w.source.Disk != "" {
-				return cli.UsageErrorf(cmd, "--watch cannot be used with a data directory")
-			}
-			if watch && dryRun {
-				return cli.UsageErrorf(cmd, "--watch and --dry-run cannot be used together")
-			}
-
-			if dryRun {
-				return w.runPlan(a, cmd)
-			}
-
-			g, err := a.OpenGate(cmd)
-			if err != nil {
-				return err
-			}
-			if watch {
-				return w.applyContinuously(a, cmd, g)
-			}
-
-			n, err := w.apply(a, cmd, g)
-			if !hasResult(err) {
-				return err
-			}
-			return cmp.Or(err, a.Print(render.Text{Text: n.String(), Value: n}))
+			return f.run(a, cmd, args)
 		},
 	}
 
-	w.register(cmd)
-	cmd.Flags().BoolVar(&watch, "watch", false, "keep running, and keep the ensemble in sync with the source")
-	cmd.Flags().BoolVar(&w.noPreserveRoot, "no-preserve-root", false, "allow --prune to delete everything below /")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show the changes without applying them, like 'plan'")
+	f.register(cmd)
+	cmd.Flags().BoolVar(&f.watch, "watch", false, "keep running, and keep the ensemble in sync with the source")
+	cmd.Flags().BoolVar(&f.noPreserveRoot, "no-preserve-root", false, "allow --prune to delete everything below /")
+	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "show the changes without applying them, like 'plan'")
 	spec.RateFlag(cmd)
 
 	return cmd
+}
+
+// run makes the znodes match the source, once or continuously.
+func (f *applyFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	if err := f.parse(a, cmd, args); err != nil {
+		return err
+	}
+	if f.watch && isPipe(f.file) {
+		return cli.UsageErrorf(cmd, "--watch needs a file or directory, not stdin or a pipe")
+	}
+	if f.watch && f.source.Disk != "" {
+		return cli.UsageErrorf(cmd, "--watch cannot be used with a data directory")
+	}
+	if f.watch && f.dryRun {
+		return cli.UsageErrorf(cmd, "--watch and --dry-run cannot be used together")
+	}
+
+	if f.dryRun {
+		return f.runPlan(a, cmd)
+	}
+
+	g, err := a.OpenGate(cmd)
+	if err != nil {
+		return err
+	}
+	if f.watch {
+		return f.applyContinuously(a, cmd, g)
+	}
+
+	n, err := f.apply(a, cmd, g)
+	if !hasResult(err) {
+		return err
+	}
+	return cmp.Or(err, a.Print(render.Text{Text: n.String(), Value: n}))
 }
 
 // apply makes the ensemble match the source. If confirmation is needed, it first shows the plan and prompts.

@@ -16,11 +16,16 @@ import (
 	"github.com/zooctl/zooctl/ops/mirror"
 )
 
-func newCp(a *cli.App) *cobra.Command {
-	var opts backup.ImportOptions
-	var maps, omit []string
-	var noCounters bool
+// cpFlags holds the flags of cp.
+type cpFlags struct {
+	opts        backup.ImportOptions
+	aclMappings []string
+	ignore      []string
+	noCounters  bool
+}
 
+func newCp(a *cli.App) *cobra.Command {
+	var f cpFlags
 	cmd := &cobra.Command{
 		Use:        "cp FROM TO",
 		SuggestFor: []string{"clone", "migrate"},
@@ -46,70 +51,76 @@ Exit codes:
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.MayWrite(spec.Location, spec.Location, spec.WritesLastArgument, spec.LikeUnixTool("cp"), spec.UsesMutationPipeline, spec.ExitCodes(exit.CannotCreate), spec.IfEmpty("nothing would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := cmp.Or(rejectEmptyArgs(cmd, args), rejectKeepWithOverwrite(cmd, opts)); err != nil {
-				return err
-			}
-
-			env := locationflags.Env(a, cmd)
-			from, to := env.Parse(args[0]), env.Parse(args[1])
-			if len(maps) > 0 && to.IsLocal() {
-				return cli.UsageErrorf(cmd, "--map-acl requires a znode path as the destination")
-			}
-			if opts.KeepExisting && to.IsLocal() {
-				return cli.UsageErrorf(cmd, "--keep-existing requires a znode path as the destination")
-			}
-
-			ignore, err := parseIgnoreForCopy(a, cmd, omit)
-			if err != nil {
-				return err
-			}
-			ignore.Counters = noCounters
-			if opts.MapACL, err = parseACLMap(a, cmd, maps); err != nil {
-				return err
-			}
-
-			ctx, cancel := a.WithTimeout(cmd.Context())
-			defer cancel()
-			source, err := warnOfReplacedDirectory(a, from, to, opts.Overwrite)
-			if err != nil {
-				return err
-			}
-
-			if opts.DryRun {
-				return printDryRun(ctx, a, func(report func(backup.Step)) error {
-					opts.Report = report
-					n, err := transfer.Copy(ctx, from, to, ignore, opts)
-					return cmp.Or(err, n.Flaw)
-				})
-			}
-
-			n, err := transfer.Copy(ctx, from, to, ignore, opts)
-			if err == nil && source != "" {
-				err = localfile.WriteError(to.Path, mirror.SetSource(to.Path, source))
-			}
-			if err != nil {
-				return err
-			}
-
-			// Print no summary if stdout carries the export.
-			if to.IsLocal() && localfile.IsStdout(to.Path) {
-				return n.Flaw
-			}
-			return checkCounters(a, cmd, n.LostCounters, cmp.Or(a.Print(render.Text{Text: n.String(), Value: n}), n.Flaw))
+			return f.run(a, cmd, args)
 		},
 	}
 
-	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "overwrite znodes that differ, or replace an existing file or directory")
-	cmd.Flags().BoolVar(&noCounters, "no-counters", false, noCountersHelp)
-	cmd.Flags().StringArrayVar(&omit, "ignore", nil, copyIgnoreHelp)
-	addKeepExistingFlag(cmd, &opts.KeepExisting)
-	addDryRunFlag(cmd, &opts.DryRun)
-	addMapACLFlag(cmd, &maps)
-	addMaxAdvanceFlag(cmd, &opts.MaxAdvance)
+	cmd.Flags().BoolVar(&f.opts.Overwrite, "overwrite", false, "overwrite znodes that differ, or replace an existing file or directory")
+	cmd.Flags().BoolVar(&f.noCounters, "no-counters", false, noCountersHelp)
+	cmd.Flags().StringArrayVar(&f.ignore, "ignore", nil, copyIgnoreHelp)
+	addKeepExistingFlag(cmd, &f.opts.KeepExisting)
+	addDryRunFlag(cmd, &f.opts.DryRun)
+	addMapACLFlag(cmd, &f.aclMappings)
+	addMaxAdvanceFlag(cmd, &f.opts.MaxAdvance)
 	locationflags.AddAtFlag(cmd)
 	spec.RateFlag(cmd)
 	spec.IgnoredFlag(cmd.Flags(), "recursive", "r") // cp is always recursive
 	spec.AliasShorthand(cmd.Flags(), "recursive", "R")
 
 	return cmd
+}
+
+// run copies the first location in args to the second.
+func (f *cpFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	if err := cmp.Or(rejectEmptyArgs(cmd, args), rejectKeepWithOverwrite(cmd, f.opts)); err != nil {
+		return err
+	}
+
+	env := locationflags.Env(a, cmd)
+	from, to := env.Parse(args[0]), env.Parse(args[1])
+	if len(f.aclMappings) > 0 && to.IsLocal() {
+		return cli.UsageErrorf(cmd, "--map-acl requires a znode path as the destination")
+	}
+	if f.opts.KeepExisting && to.IsLocal() {
+		return cli.UsageErrorf(cmd, "--keep-existing requires a znode path as the destination")
+	}
+
+	ignore, err := parseIgnoreForCopy(a, cmd, f.ignore)
+	if err != nil {
+		return err
+	}
+	ignore.Counters = f.noCounters
+	if f.opts.MapACL, err = parseACLMap(a, cmd, f.aclMappings); err != nil {
+		return err
+	}
+
+	ctx, cancel := a.WithTimeout(cmd.Context())
+	defer cancel()
+
+	source, err := warnOfReplacedDirectory(a, from, to, f.opts.Overwrite)
+	if err != nil {
+		return err
+	}
+
+	if f.opts.DryRun {
+		return printDryRun(ctx, a, func(report func(backup.Step)) error {
+			f.opts.Report = report
+			n, err := transfer.Copy(ctx, from, to, ignore, f.opts)
+			return cmp.Or(err, n.Flaw)
+		})
+	}
+
+	n, err := transfer.Copy(ctx, from, to, ignore, f.opts)
+	if err == nil && source != "" {
+		err = localfile.WriteError(to.Path, mirror.SetSource(to.Path, source))
+	}
+	if err != nil {
+		return err
+	}
+
+	// Print no summary if stdout carries the export.
+	if to.IsLocal() && localfile.IsStdout(to.Path) {
+		return n.Flaw
+	}
+	return checkCounters(a, cmd, n.LostCounters, cmp.Or(a.Print(render.Text{Text: n.String(), Value: n}), n.Flaw))
 }

@@ -58,41 +58,7 @@ Exit codes:
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.ExitCodes(exit.CannotCreate), spec.ReadsInput, spec.NamesNewZnodes, spec.Creates),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := c.validate(cmd, args); err != nil {
-				return err
-			}
-			path := a.Path(args[0])
-			if !cmd.Flags().Changed("pid") {
-				path, err := c.create(a, cmd, path, args[1:])
-				if err != nil || !c.Ephemeral || a.Shell.InShell {
-					return err
-				}
-
-				// Ctrl-C does not reach a background job.
-				if a.CanPrompt() && input.CanReadTerminal() {
-					a.Notice(cli.Label("create", path) + "holding the ephemeral znode; press Ctrl-C to delete it and exit")
-				}
-				return holdSession(cmd.Context(), a, path)
-			}
-			if len(args) == 1 && c.value.File == "" && !a.Shell.Background { // the background process has no stdin
-				warnOfUnreadStdin(a, path)
-			}
-			if !a.Shell.Background { // prompt for passwords now; the background process cannot
-				if _, err := parseACL(cmd.Context(), a, cmd, c.acl); err != nil {
-					return err
-				}
-			}
-			return a.InBackground(cmd, c.ownerProcess, append([]string{"--", path}, args[1:]...), func(ctx context.Context, held func()) error {
-				path, err := c.create(a, cmd, path, args[1:])
-				if err != nil {
-					return err
-				}
-				subprocess.Detach()
-				ctx, stop := subprocess.UntilKilled(ctx)
-				defer stop()
-				held()
-				return holdSession(ctx, a, path)
-			})
+			return c.run(a, cmd, args)
 		},
 	}
 	c.value.Flag(cmd)
@@ -104,6 +70,57 @@ Exit codes:
 	cmd.Flags().StringArrayVar(&c.acl, "acl", nil, "add `ENTRY` to the new znode's ACL; may be repeated")
 	c.ownerProcess.Flag(cmd)
 	return cmd
+}
+
+// run creates the znode. Outside the shell, it then keeps the session of an ephemeral znode open.
+func (c *createFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	if err := c.validate(cmd, args); err != nil {
+		return err
+	}
+
+	path := a.Path(args[0])
+	if cmd.Flags().Changed("pid") {
+		return c.createInBackground(a, cmd, path, args[1:])
+	}
+
+	path, err := c.create(a, cmd, path, args[1:])
+	if err != nil || !c.Ephemeral || a.Shell.InShell {
+		return err
+	}
+
+	// Ctrl-C does not reach a background job.
+	if a.CanPrompt() && input.CanReadTerminal() {
+		a.Notice(cli.Label("create", path) + "holding the ephemeral znode; press Ctrl-C to delete it and exit")
+	}
+	return holdSession(cmd.Context(), a, path)
+}
+
+// createInBackground creates an ephemeral znode in a background process, which holds it for the process that
+// --pid names. valueArgs holds the VALUE argument, if there is one.
+func (c *createFlags) createInBackground(a *cli.App, cmd *cobra.Command, path string, valueArgs []string) error {
+	// The background process has no stdin and cannot prompt for passwords, so deal with both now.
+	if !a.Shell.Background {
+		if len(valueArgs) == 0 && c.value.File == "" {
+			warnOfUnreadStdin(a, path)
+		}
+		if _, err := parseACL(cmd.Context(), a, cmd, c.acl); err != nil {
+			return err
+		}
+	}
+
+	return a.InBackground(cmd, c.ownerProcess, append([]string{"--", path}, valueArgs...), func(ctx context.Context, held func()) error {
+		path, err := c.create(a, cmd, path, valueArgs)
+		if err != nil {
+			return err
+		}
+
+		subprocess.Detach()
+		ctx, stop := subprocess.UntilKilled(ctx)
+		defer stop()
+
+		held()
+		return holdSession(ctx, a, path)
+	})
 }
 
 // create creates the znode and prints its path.

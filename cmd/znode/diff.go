@@ -19,9 +19,13 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-func newDiff(a *cli.App) *cobra.Command {
-	var ignore []string
+// diffFlags holds the flags of diff.
+type diffFlags struct {
+	ignore []string
+}
 
+func newDiff(a *cli.App) *cobra.Command {
+	var f diffFlags
 	cmd := &cobra.Command{
 		Use:     "diff A B",
 		Aliases: []string{"compare"},
@@ -42,77 +46,83 @@ Exit codes:
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Location, spec.Location, spec.LikeUnixTool("diff"), spec.FiniteStream, spec.ExitCodes(exit.No, exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := rejectEmptyArgs(cmd, args); err != nil {
-				return err
-			}
-			ignore, err := parseIgnoreForCompare(a, cmd, ignore, true)
-			if err != nil {
-				return err
-			}
-
-			ctx, cancel := a.WithTimeout(cmd.Context())
-			defer cancel()
-			env := locationflags.Env(a, cmd)
-			sides := [2]location.Location{env.Parse(args[0]), env.Parse(args[1])}
-			if err := env.CheckAtFlag(sides[:]...); err != nil {
-				return err
-			}
-
-			var trees [2]backup.Tree
-			var diverged error
-			for i, s := range sides {
-				tree, closeTree, err := s.Open(ctx, sides[1-i])
-				if location.IsDiverged(err) {
-					a.Notice(err.Error())
-					diverged = err
-				} else if err != nil {
-					return suggestLocalFile(err, args)
-				}
-				defer closeTree()
-
-				// Compare ephemeral znodes between data directories, because a replica may have kept one after its
-				// session expired.
-				if stored, ok := tree.(*datadir.Subtree); ok {
-					stored.ListsEphemerals = sides[1-i].Disk != ""
-				}
-				trees[i] = tree
-			}
-
-			a.Selectors(cmd).CheckReach(trees[0].Root(), trees[1].Root())
-			a.Selectors(cmd).CheckReach(trees[1].Root(), trees[0].Root())
-
-			bar := a.Progress("compared", 0)
-			defer bar.Stop()
-			found := false
-			err = a.Print(differencesView(func(yield func(difference, error) bool) {
-				for d, err := range significantDifferences(ctx, a, trees, ignore, bar.Show) {
-					bar.Stop() // from here on the output shows the progress
-					found = found || err == nil
-					if !yield(d, err) {
-						return
-					}
-				}
-			}))
-
-			switch {
-			case err != nil:
-				return suggestLocalFile(err, args)
-			case found:
-				return cli.Exit(exit.No)
-			case diverged != nil:
-				return &cli.Failure{Op: "diff", Err: errtext.New(cli.ErrInput, "no differences found, but the result is unreliable, because a data directory may be corrupt: its znodes do not match the digest that the server recorded")}
-			}
-			return nil
+			return f.run(a, cmd, args)
 		},
 	}
 
-	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, ignoreHelp+", or .FIELD (a JSON field); may be repeated")
+	cmd.Flags().StringArrayVar(&f.ignore, "ignore", nil, ignoreHelp+", or .FIELD (a JSON field); may be repeated")
 	locationflags.AddAtFlag(cmd)
 	spec.RateFlag(cmd)
 	spec.IgnoredFlag(cmd.Flags(), "recursive", "r") // diff is always recursive
 	spec.AliasShorthand(cmd.Flags(), "recursive", "R")
 
 	return cmd
+}
+
+// run compares the two locations in args.
+func (f *diffFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	if err := rejectEmptyArgs(cmd, args); err != nil {
+		return err
+	}
+	ignore, err := parseIgnoreForCompare(a, cmd, f.ignore, true)
+	if err != nil {
+		return err
+	}
+
+	ctx, cancel := a.WithTimeout(cmd.Context())
+	defer cancel()
+
+	env := locationflags.Env(a, cmd)
+	sides := [2]location.Location{env.Parse(args[0]), env.Parse(args[1])}
+	if err := env.CheckAtFlag(sides[:]...); err != nil {
+		return err
+	}
+
+	var trees [2]backup.Tree
+	var diverged error
+	for i, s := range sides {
+		tree, closeTree, err := s.Open(ctx, sides[1-i])
+		if location.IsDiverged(err) {
+			a.Notice(err.Error())
+			diverged = err
+		} else if err != nil {
+			return suggestLocalFile(err, args)
+		}
+		defer closeTree()
+
+		// Compare ephemeral znodes between data directories, because a replica may have kept one after its
+		// session expired.
+		if stored, ok := tree.(*datadir.Subtree); ok {
+			stored.ListsEphemerals = sides[1-i].Disk != ""
+		}
+		trees[i] = tree
+	}
+
+	a.Selectors(cmd).CheckReach(trees[0].Root(), trees[1].Root())
+	a.Selectors(cmd).CheckReach(trees[1].Root(), trees[0].Root())
+
+	bar := a.Progress("compared", 0)
+	defer bar.Stop()
+	found := false
+	err = a.Print(differencesView(func(yield func(difference, error) bool) {
+		for d, err := range significantDifferences(ctx, a, trees, ignore, bar.Show) {
+			bar.Stop() // from here on the output shows the progress
+			found = found || err == nil
+			if !yield(d, err) {
+				return
+			}
+		}
+	}))
+
+	switch {
+	case err != nil:
+		return suggestLocalFile(err, args)
+	case found:
+		return cli.Exit(exit.No)
+	case diverged != nil:
+		return &cli.Failure{Op: "diff", Err: errtext.New(cli.ErrInput, "no differences found, but the result is unreliable, because a data directory may be corrupt: its znodes do not match the digest that the server recorded")}
+	}
+	return nil
 }
 
 // suggestLocalFile adds a hint to err if an argument names both a missing znode and an existing file.

@@ -48,55 +48,60 @@ and prints the file name.`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Writes(spec.Znode, spec.UsesMutationPipeline, spec.ExitCodes(exit.CannotRun, exit.NoProgram), spec.CreatesNothing, spec.ChecksVersion),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			g, err := a.OpenGate(cmd)
-			if err != nil {
-				return err
-			}
-
-			// Check the safeguards before the user spends time editing.
-			if err := g.Admit(); err != nil {
-				return err
-			}
-
-			path := a.Path(args[0])
-			var data []byte
-			var stat ops.Stat
-			err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
-				data, stat, err = conn.Get(ctx, path)
-				return err
-			})
-			if err != nil {
-				return err
-			}
-			if !utf8.Valid(data) {
-				if err := rejectCompressed(data, content.ErrNotText); err != nil {
-					return &cli.Failure{Op: "edit", Path: path, Err: err}
-				}
-				return &cli.Failure{Op: "edit", Path: path, Err: content.ErrNotText, Hint: editAsFile.With(path)}
-			}
-
-			d := newEditBuffer(data)
-			file, err := d.writeTempFile(ops.Base(path))
-			if err != nil {
-				return localfile.TempError(err)
-			}
-			err = edit(a, cmd, g, path, stat, d, file)
-			if err == nil {
-				return os.RemoveAll(filepath.Dir(file))
-			}
-
-			// The edit failed. Keep the file unless it holds no changes.
-			if now, readErr := os.ReadFile(file); errors.Is(readErr, os.ErrNotExist) || (readErr == nil && bytes.Equal(now, d.text)) {
-				return errors.Join(err, os.RemoveAll(filepath.Dir(file))) // there are no edits to preserve
-			}
-			a.Notice("edit " + path + ": the edit did not complete; your text is in " + file)
-			return err
+			return runEdit(a, cmd, args)
 		},
 	}
 
 	cli.LeftoversFlag(a, cmd)
 
 	return cmd
+}
+
+// runEdit copies a znode's value to a temporary file, and has the user edit it there.
+func runEdit(a *cli.App, cmd *cobra.Command, args []string) error {
+	g, err := a.OpenGate(cmd)
+	if err != nil {
+		return err
+	}
+
+	// Check the safeguards before the user spends time editing.
+	if err := g.Admit(); err != nil {
+		return err
+	}
+
+	path := a.Path(args[0])
+	var data []byte
+	var stat ops.Stat
+	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
+		data, stat, err = conn.Get(ctx, path)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if !utf8.Valid(data) {
+		if err := rejectCompressed(data, content.ErrNotText); err != nil {
+			return &cli.Failure{Op: "edit", Path: path, Err: err}
+		}
+		return &cli.Failure{Op: "edit", Path: path, Err: content.ErrNotText, Hint: editAsFile.With(path)}
+	}
+
+	d := newEditBuffer(data)
+	file, err := d.writeTempFile(ops.Base(path))
+	if err != nil {
+		return localfile.TempError(err)
+	}
+	err = edit(a, cmd, g, path, stat, d, file)
+	if err == nil {
+		return os.RemoveAll(filepath.Dir(file))
+	}
+
+	// The edit failed. Keep the file unless it holds no changes.
+	if now, readErr := os.ReadFile(file); errors.Is(readErr, os.ErrNotExist) || (readErr == nil && bytes.Equal(now, d.text)) {
+		return errors.Join(err, os.RemoveAll(filepath.Dir(file))) // there are no edits to preserve
+	}
+	a.Notice("edit " + path + ": the edit did not complete; your text is in " + file)
+	return err
 }
 
 // editBuffer is a znode value prepared for editing.

@@ -36,8 +36,7 @@ type findFlags struct {
 }
 
 func newFind(a *cli.App) *cobra.Command {
-	var w findFlags
-
+	var f findFlags
 	cmd := &cobra.Command{
 		Use:        "find [PATH…] [-- CMD [ARG…]]",
 		SuggestFor: []string{"search", "keys", "scan", "ephemerals"},
@@ -67,67 +66,72 @@ failed run.`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.MayWrite(spec.Pattern.ZeroOrMore(), spec.LikeUnixTool("find"), spec.Program, spec.UsesMutationPipeline, spec.WritesWith("delete"), spec.IfEmpty("no znode matches the conditions")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			roots, argv, err := cli.CutAtDash(cmd, args)
-			if err != nil {
-				return err
-			}
-
-			w.filter.resolveACLEntries(a, cmd)
-			filter, err := w.filter.parse(cmd)
-			switch {
-			case err != nil:
-				return err
-			case w.delete && argv != nil:
-				return cli.UsageErrorf(cmd, "--delete and a command cannot be used together")
-			case w.dryRun && !w.delete:
-				return cli.UsageErrorf(cmd, "--dry-run requires --delete")
-			case w.limit < 0:
-				return cli.UsageErrorf(cmd, "--limit must not be negative")
-			case w.limit > 0 && w.delete:
-				return cli.UsageErrorf(cmd, "--limit cannot be used with --delete")
-			case w.print0 && (w.delete || w.long || argv != nil || a.Output == "json" || a.Output == "yaml"):
-				return cli.UsageErrorf(cmd, "--print0 prints only paths and cannot be used with -l, -o, --delete or a command")
-			case w.delete:
-				return w.deleteFound(a, cmd, roots, filter)
-			case argv != nil:
-				err = validateFindCommand(cmd, runner.Command{Argv: argv, OnWarning: a.Warn})
-			}
-			if err != nil {
-				return err
-			}
-
-			return withExpandedPaths(a, cmd, roots, func(ctx context.Context, conn *ops.Conn, roots []string) error {
-				var failures ops.Failures
-				found := limitRows(w.limit, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: w.long, HideKeepers: true}, &failures))
-				switch {
-				case argv != nil:
-					err = runForEach(a, cmd, conn, argv, found, &failures)
-				case w.print0:
-					err = printWithNULs(a.Out, found)
-				default:
-					err = a.Print(listingTable(rowsOrFailures(visitsToEntries(found), &failures), listStyle{fullPaths: true, long: w.long}))
-				}
-
-				if status, ran := errors.AsType[cli.Reported](err); ran || err == nil {
-					return cmp.Or(failures.OrNil(), cli.Exit(int(status)))
-				}
-				return err
-			})
+			return f.run(a, cmd, args)
 		},
 	}
 
-	w.filter.register(cmd)
-	cmd.Flags().BoolVarP(&w.long, "long", "l", false, "also show size, child count, version, time and owner")
-	cmd.Flags().BoolVar(&w.delete, "delete", false, "delete the matching znodes, children first")
-	cmd.Flags().BoolVar(&w.noPreserveRoot, "no-preserve-root", false, "allow --delete to delete every znode")
-	cmd.Flags().BoolVar(&w.dryRun, "dry-run", false, "list what --delete would delete")
-	cmd.Flags().BoolVar(&w.print0, "print0", false, "end each path with NUL, for xargs -0")
-	cmd.Flags().IntVar(&w.limit, "limit", 0, "stop after `N` znodes")
+	f.filter.register(cmd)
+	cmd.Flags().BoolVarP(&f.long, "long", "l", false, "also show size, child count, version, time and owner")
+	cmd.Flags().BoolVar(&f.delete, "delete", false, "delete the matching znodes, children first")
+	cmd.Flags().BoolVar(&f.noPreserveRoot, "no-preserve-root", false, "allow --delete to delete every znode")
+	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "list what --delete would delete")
+	cmd.Flags().BoolVar(&f.print0, "print0", false, "end each path with NUL, for xargs -0")
+	cmd.Flags().IntVar(&f.limit, "limit", 0, "stop after `N` znodes")
 	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
 	cli.LeftoversFlag(a, cmd)
 
 	return cmd
+}
+
+// run lists or deletes the matching znodes, or runs a command for each.
+func (f *findFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	roots, argv, err := cli.CutAtDash(cmd, args)
+	if err != nil {
+		return err
+	}
+
+	f.filter.resolveACLEntries(a, cmd)
+	filter, err := f.filter.parse(cmd)
+	switch {
+	case err != nil:
+		return err
+	case f.delete && argv != nil:
+		return cli.UsageErrorf(cmd, "--delete and a command cannot be used together")
+	case f.dryRun && !f.delete:
+		return cli.UsageErrorf(cmd, "--dry-run requires --delete")
+	case f.limit < 0:
+		return cli.UsageErrorf(cmd, "--limit must not be negative")
+	case f.limit > 0 && f.delete:
+		return cli.UsageErrorf(cmd, "--limit cannot be used with --delete")
+	case f.print0 && (f.delete || f.long || argv != nil || a.Output == "json" || a.Output == "yaml"):
+		return cli.UsageErrorf(cmd, "--print0 prints only paths and cannot be used with -l, -o, --delete or a command")
+	case f.delete:
+		return f.deleteFound(a, cmd, roots, filter)
+	case argv != nil:
+		err = validateFindCommand(cmd, runner.Command{Argv: argv, OnWarning: a.Warn})
+	}
+	if err != nil {
+		return err
+	}
+
+	return withExpandedPaths(a, cmd, roots, func(ctx context.Context, conn *ops.Conn, roots []string) error {
+		var failures ops.Failures
+		found := limitRows(f.limit, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: f.long, HideKeepers: true}, &failures))
+		switch {
+		case argv != nil:
+			err = runForEach(a, cmd, conn, argv, found, &failures)
+		case f.print0:
+			err = printWithNULs(a.Out, found)
+		default:
+			err = a.Print(listingTable(rowsOrFailures(visitsToEntries(found), &failures), listStyle{fullPaths: true, long: f.long}))
+		}
+
+		if status, ran := errors.AsType[cli.Reported](err); ran || err == nil {
+			return cmp.Or(failures.OrNil(), cli.Exit(int(status)))
+		}
+		return err
+	})
 }
 
 func printWithNULs(w io.Writer, found iter.Seq2[ops.Visit, error]) error {

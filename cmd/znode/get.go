@@ -32,10 +32,15 @@ type getResult struct {
 	Stat ops.Stat `json:"stat"`
 }
 
-func newGet(a *cli.App) *cobra.Command {
-	var field, encoding string
-	var as textEncodingFlags
+// getFlags holds the flags of get.
+type getFlags struct {
+	field        string
+	compression  string
+	textEncoding textEncodingFlags
+}
 
+func newGet(a *cli.App) *cobra.Command {
+	var f getFlags
 	cmd := &cobra.Command{
 		Use:        "get PATH…",
 		Aliases:    []string{"cat", "read"},
@@ -54,51 +59,56 @@ base64-encoded in "data_b64".`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.ExitCodes(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			v := valueTransformer{compression: encoding, typedField: field, textEncoding: as, rawOutput: isRawOutput(a)}
-			if err := validateDecodeFlag(cmd, encoding); err != nil {
-				return err
-			}
-			if cmd.Flags().Changed("field") {
-				var err error
-				if v.field, err = content.ParseField(field); err != nil {
-					return cli.UsageErrorf(cmd, "--field: %v", err)
-				}
-			}
-
-			return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
-				found, err := conn.ReadAll(lastReadContext(ctx, a, paths), paths, ops.Want{Data: true})
-				if err != nil {
-					return err
-				}
-
-				values := valueIterator{transformer: v, paths: paths, found: found}
-				if !values.next() {
-					return values.failures
-				}
-
-				lines := v.field != "" || as != (textEncodingFlags{}) || cmd.Flags().Changed("watch")
-				if err := a.Print(render.Data{Many: isList(a, args, paths), Lines: lines, Stream: values.all}); err != nil {
-					return err
-				}
-
-				if v.rawOutput && !lines && values.missingSeparator.Missing() {
-					a.Notice("get: the values were printed without a separator; " + a.Addressed(separateValues.With(args)))
-				}
-				return cmp.Or(printStatsIfRequested(a, cmd, values.stats), values.failures.OrNil())
-			})
+			return f.run(a, cmd, args)
 		},
 	}
 
-	cmd.Flags().StringVar(&field, "field", "", "`NAME`: print one field of each JSON value, such as .a.b, .servers[0] or .\"a b\"")
-	addDecodeFlag(cmd, &encoding, "decompress the value first")
-	cli.ZkCliFlag(a, cmd, &as.base64, "base64", "b")
-	cli.ZkCliFlag(a, cmd, &as.hex, "hex", "x")
+	cmd.Flags().StringVar(&f.field, "field", "", "`NAME`: print one field of each JSON value, such as .a.b, .servers[0] or .\"a b\"")
+	addDecodeFlag(cmd, &f.compression, "decompress the value first")
+	cli.ZkCliFlag(a, cmd, &f.textEncoding.base64, "base64", "b")
+	cli.ZkCliFlag(a, cmd, &f.textEncoding.hex, "hex", "x")
 	addWatchFlag(a, cmd, dataWatchKeys)
 	addStatFlag(cmd)
 	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
 
 	return cmd
+}
+
+// run prints the values of the znodes that args name.
+func (f *getFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	v := valueTransformer{compression: f.compression, typedField: f.field, textEncoding: f.textEncoding, rawOutput: isRawOutput(a)}
+	if err := validateDecodeFlag(cmd, f.compression); err != nil {
+		return err
+	}
+	if cmd.Flags().Changed("field") {
+		var err error
+		if v.field, err = content.ParseField(f.field); err != nil {
+			return cli.UsageErrorf(cmd, "--field: %v", err)
+		}
+	}
+
+	return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+		found, err := conn.ReadAll(lastReadContext(ctx, a, paths), paths, ops.Want{Data: true})
+		if err != nil {
+			return err
+		}
+
+		values := valueIterator{transformer: v, paths: paths, found: found}
+		if !values.next() {
+			return values.failures
+		}
+
+		lines := v.field != "" || f.textEncoding != (textEncodingFlags{}) || cmd.Flags().Changed("watch")
+		if err := a.Print(render.Data{Many: isList(a, args, paths), Lines: lines, Stream: values.all}); err != nil {
+			return err
+		}
+
+		if v.rawOutput && !lines && values.missingSeparator.Missing() {
+			a.Notice("get: the values were printed without a separator; " + a.Addressed(separateValues.With(args)))
+		}
+		return cmp.Or(printStatsIfRequested(a, cmd, values.stats), values.failures.OrNil())
+	})
 }
 
 // textEncodingFlags holds the zkCli.sh flags that print a value as base64 or as a hex dump.

@@ -31,12 +31,14 @@ type importResult struct {
 	Denied     int `json:"denied"`     // unreadable at export time
 }
 
-func newImport(a *cli.App) *cobra.Command {
-	var (
-		opts backup.ImportOptions
-		maps []string
-	)
+// importFlags holds the flags of import.
+type importFlags struct {
+	opts        backup.ImportOptions
+	aclMappings []string
+}
 
+func newImport(a *cli.App) *cobra.Command {
+	var f importFlags
 	cmd := &cobra.Command{
 		Use:        "import FILE|DIR|- [PATH]",
 		SuggestFor: []string{"restore", "load"},
@@ -61,65 +63,70 @@ Exit codes:
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Writes(spec.File, spec.Znode.Optional(), spec.UsesMutationPipeline, spec.ExitCodes(exit.CannotCreate), spec.ReadsInput, spec.IfEmpty("nothing would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := cmp.Or(rejectEmptyArgs(cmd, args), rejectKeepWithOverwrite(cmd, opts)); err != nil {
-				return err
-			}
-			if len(args) == 2 {
-				opts.Path = a.Path(args[1])
-			}
-
-			g, err := a.OpenGate(cmd)
-			if err != nil {
-				return err
-			}
-			if opts.MapACL, err = parseACLMap(a, cmd, maps); err != nil {
-				return err
-			}
-
-			tree, closeTree, err := openImportSource(a, cmd, args[0], opts.Path)
-			if err != nil {
-				return err
-			}
-			defer closeTree()
-
-			// The root is empty if neither the export directory nor the arguments specify a path.
-			if tree.Root() == "" {
-				return cli.UsageErrorf(cmd, "%s does not record which znode it was exported from: specify a destination path after the directory", args[0])
-			}
-
-			var plan *mutation.Plan
-			compare := func(report func(backup.Step)) error {
-				return g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
-					plan, err = g.NewPlan(ctx, conn, tree, opts, report)
-					return importFailure(args[0], err)
-				})
-			}
-
-			if opts.DryRun {
-				return printDryRun(cmd.Context(), a, func(report func(backup.Step)) error {
-					if err := compare(report); err != nil {
-						return err
-					}
-					return plan.Run(false)
-				})
-			}
-
-			if err := compare(nil); err != nil {
-				return err
-			}
-			return runImport(a, cmd, plan)
+			return f.run(a, cmd, args)
 		},
 	}
 
-	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "overwrite existing znodes that differ from the file")
-	addKeepExistingFlag(cmd, &opts.KeepExisting)
-	addDryRunFlag(cmd, &opts.DryRun)
-	addMapACLFlag(cmd, &maps)
-	addMaxAdvanceFlag(cmd, &opts.MaxAdvance)
+	cmd.Flags().BoolVar(&f.opts.Overwrite, "overwrite", false, "overwrite existing znodes that differ from the file")
+	addKeepExistingFlag(cmd, &f.opts.KeepExisting)
+	addDryRunFlag(cmd, &f.opts.DryRun)
+	addMapACLFlag(cmd, &f.aclMappings)
+	addMaxAdvanceFlag(cmd, &f.opts.MaxAdvance)
 	locationflags.AddAtFlag(cmd)
 	spec.RateFlag(cmd)
 
 	return cmd
+}
+
+// run imports an export file or directory.
+func (f *importFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	if err := cmp.Or(rejectEmptyArgs(cmd, args), rejectKeepWithOverwrite(cmd, f.opts)); err != nil {
+		return err
+	}
+	if len(args) == 2 {
+		f.opts.Path = a.Path(args[1])
+	}
+
+	g, err := a.OpenGate(cmd)
+	if err != nil {
+		return err
+	}
+	if f.opts.MapACL, err = parseACLMap(a, cmd, f.aclMappings); err != nil {
+		return err
+	}
+
+	tree, closeTree, err := openImportSource(a, cmd, args[0], f.opts.Path)
+	if err != nil {
+		return err
+	}
+	defer closeTree()
+
+	// The root is empty if neither the export directory nor the arguments specify a path.
+	if tree.Root() == "" {
+		return cli.UsageErrorf(cmd, "%s does not record which znode it was exported from: specify a destination path after the directory", args[0])
+	}
+
+	var plan *mutation.Plan
+	compare := func(report func(backup.Step)) error {
+		return g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
+			plan, err = g.NewPlan(ctx, conn, tree, f.opts, report)
+			return importFailure(args[0], err)
+		})
+	}
+
+	if f.opts.DryRun {
+		return printDryRun(cmd.Context(), a, func(report func(backup.Step)) error {
+			if err := compare(report); err != nil {
+				return err
+			}
+			return plan.Run(false)
+		})
+	}
+
+	if err := compare(nil); err != nil {
+		return err
+	}
+	return runImport(a, cmd, plan)
 }
 
 const setFromFile hints.Hint = "if the file is the value of a single znode, run `zooctl set {path} --file {file} --create`"

@@ -36,7 +36,7 @@ type listStyle struct {
 }
 
 func newLs(a *cli.App) *cobra.Command {
-	var l lsFlags
+	var f lsFlags
 	cmd := &cobra.Command{
 		Use:        "ls [PATH…]",
 		Aliases:    []string{"list", "children", "dir"},
@@ -58,53 +58,22 @@ children.`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.LikeUnixTool("ls"), spec.IfEmpty("no children")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			switch _, known := sortOrders[l.order]; {
-			case !known:
-				return cli.UsageErrorf(cmd, "--sort %s: expected one of %s", l.order, orderNames())
-			case l.limit < 0:
-				return cli.UsageErrorf(cmd, "--limit must not be negative")
-			case cmd.Flags().Changed("depth") && l.depth < 1:
-				return cli.UsageErrorf(cmd, "--depth must be at least 1")
-			case cmd.Flags().Changed("depth") && !l.recursive:
-				return cli.UsageErrorf(cmd, "--depth requires -R")
-			}
-
-			return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
-				var failures ops.Failures
-				_, l.rateLimited = spec.RateOf(cmd)
-				l.fromGlob = hasPattern(a, args, paths)
-				l.fullPaths = l.recursive || l.listSelf || isList(a, args, paths)
-
-				// If only names are needed, listing the children is the last request, so the same round trip can close
-				// the session.
-				needsStats := l.long || sortOrders[l.order] != nil || hasStatFlag(cmd) || isHumanOutput(a)
-				if !l.recursive && !needsStats {
-					ctx = lastReadContext(ctx, a, paths)
-				}
-
-				found := rowsOrFailures(l.rows(ctx, a, conn, paths, &failures), &failures)
-				if hasStatFlag(cmd) && (a.Output == "json" || a.Output == "yaml") {
-					return cmp.Or(printWithStats(ctx, a, conn, found, paths), failures.OrNil())
-				}
-
-				err := a.Print(l.view(ctx, a, conn, found))
-				return cmp.Or(err, readAndPrintStatsIfRequested(ctx, a, cmd, conn, paths), failures.OrNil())
-			})
+			return f.run(a, cmd, args)
 		},
 	}
 
-	cmd.Flags().BoolVarP(&l.recursive, "recursive", "R", false, "list the whole subtree (alias: -r)")
-	cmd.Flags().IntVar(&l.depth, "depth", 0, "with -R, list `N` levels")
-	cmd.Flags().BoolVarP(&l.long, "long", "l", false, "also show size, child count, version, time and owner")
-	cmd.Flags().BoolVarP(&l.listSelf, "directory", "d", false, "list each PATH itself, not its children")
-	cmd.Flags().BoolVarP(&l.oneColumn, "one-column", "1", false, "print one name per line, even on a terminal")
-	cmd.Flags().BoolVar(&l.reverse, "reverse", false, "reverse the sort order")
-	cmd.Flags().StringVar(&l.order, "sort", "name", "`KEY`: sort by "+orderNames()+", with the largest or newest first; -S sorts by size, and -t by modification time")
+	cmd.Flags().BoolVarP(&f.recursive, "recursive", "R", false, "list the whole subtree (alias: -r)")
+	cmd.Flags().IntVar(&f.depth, "depth", 0, "with -R, list `N` levels")
+	cmd.Flags().BoolVarP(&f.long, "long", "l", false, "also show size, child count, version, time and owner")
+	cmd.Flags().BoolVarP(&f.listSelf, "directory", "d", false, "list each PATH itself, not its children")
+	cmd.Flags().BoolVarP(&f.oneColumn, "one-column", "1", false, "print one name per line, even on a terminal")
+	cmd.Flags().BoolVar(&f.reverse, "reverse", false, "reverse the sort order")
+	cmd.Flags().StringVar(&f.order, "sort", "name", "`KEY`: sort by "+orderNames()+", with the largest or newest first; -S sorts by size, and -t by modification time")
 	spec.Choices(cmd.Flags(), "sort", slices.Sorted(maps.Keys(sortOrders))...)
-	cmd.Flags().IntVar(&l.limit, "limit", 0, "list only the first `N` znodes")
+	cmd.Flags().IntVar(&f.limit, "limit", 0, "list only the first `N` znodes")
 	spec.AliasShorthand(cmd.Flags(), "recursive", "r")
-	addHumanReadableFlag(cmd, &l.withUnits)
-	addWatchFlag(a, cmd, l.watchKeys)
+	addHumanReadableFlag(cmd, &f.withUnits)
+	addWatchFlag(a, cmd, f.watchKeys)
 	addStatFlag(cmd)
 	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
@@ -112,38 +81,92 @@ children.`,
 	return cmd
 }
 
-// rows returns the znodes to list, in order.
-func (l *lsFlags) rows(ctx context.Context, a *cli.App, conn *ops.Conn, paths []string, failures *ops.Failures) iter.Seq2[ops.Entry, error] {
-	found := l.walk(ctx, a, conn, paths, failures)
-	if isHumanOutput(a) && !l.recursive {
-		found = inNaturalOrder(found)
+// run lists the children of the znodes that args name.
+func (f *lsFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	if err := f.validate(cmd); err != nil {
+		return err
 	}
-	if compare := sortOrders[l.order]; compare != nil {
-		found = sorted(found, compare)
-	}
-	if l.reverse {
-		found = transformAll(found, func(all []ops.Entry) error { slices.Reverse(all); return nil })
-	}
-	return limitRows(l.limit, found)
+
+	return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+		_, f.rateLimited = spec.RateOf(cmd)
+		f.fromGlob = hasPattern(a, args, paths)
+		f.fullPaths = f.recursive || f.listSelf || isList(a, args, paths)
+
+		return f.list(ctx, a, cmd, conn, paths)
+	})
 }
 
-func (l *lsFlags) walk(ctx context.Context, a *cli.App, conn *ops.Conn, paths []string, failures *ops.Failures) iter.Seq2[ops.Entry, error] {
-	opts := ops.ScanOptions{Stat: l.long || sortOrders[l.order] != nil, Depth: 1, HideKeepers: true}
-	if l.listSelf {
+// validate rejects invalid flags before zooctl connects.
+func (f *lsFlags) validate(cmd *cobra.Command) error {
+	_, knownOrder := sortOrders[f.order]
+	hasDepth := cmd.Flags().Changed("depth")
+
+	switch {
+	case !knownOrder:
+		return cli.UsageErrorf(cmd, "--sort %s: expected one of %s", f.order, orderNames())
+	case f.limit < 0:
+		return cli.UsageErrorf(cmd, "--limit must not be negative")
+	case hasDepth && f.depth < 1:
+		return cli.UsageErrorf(cmd, "--depth must be at least 1")
+	case hasDepth && !f.recursive:
+		return cli.UsageErrorf(cmd, "--depth requires -R")
+	}
+	return nil
+}
+
+// list prints the listing of paths. A path that cannot be read does not stop the others; its failure is
+// returned at the end.
+func (f *lsFlags) list(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, paths []string) error {
+	// If only names are needed, listing the children is the last request, so the same round trip can close
+	// the session.
+	needsStats := f.long || sortOrders[f.order] != nil || hasStatFlag(cmd) || isHumanOutput(a)
+	if !f.recursive && !needsStats {
+		ctx = lastReadContext(ctx, a, paths)
+	}
+
+	var failures ops.Failures
+	found := rowsOrFailures(f.rows(ctx, a, conn, paths, &failures), &failures)
+
+	if hasStatFlag(cmd) && (a.Output == "json" || a.Output == "yaml") {
+		return cmp.Or(printWithStats(ctx, a, conn, found, paths), failures.OrNil())
+	}
+
+	err := a.Print(f.view(ctx, a, conn, found))
+	return cmp.Or(err, readAndPrintStatsIfRequested(ctx, a, cmd, conn, paths), failures.OrNil())
+}
+
+// rows returns the znodes to list, in order.
+func (f *lsFlags) rows(ctx context.Context, a *cli.App, conn *ops.Conn, paths []string, failures *ops.Failures) iter.Seq2[ops.Entry, error] {
+	found := f.walk(ctx, a, conn, paths, failures)
+	if isHumanOutput(a) && !f.recursive {
+		found = inNaturalOrder(found)
+	}
+	if compare := sortOrders[f.order]; compare != nil {
+		found = sorted(found, compare)
+	}
+	if f.reverse {
+		found = transformAll(found, func(all []ops.Entry) error { slices.Reverse(all); return nil })
+	}
+	return limitRows(f.limit, found)
+}
+
+func (f *lsFlags) walk(ctx context.Context, a *cli.App, conn *ops.Conn, paths []string, failures *ops.Failures) iter.Seq2[ops.Entry, error] {
+	opts := ops.ScanOptions{Stat: f.long || sortOrders[f.order] != nil, Depth: 1, HideKeepers: true}
+	if f.listSelf {
 		var roots find.Filter
 		roots.MaxDepth(0)
 		return visitsToEntries(roots.Find(ctx, conn, paths, opts, failures))
 	}
 
-	if l.recursive {
-		opts.Depth = l.depth
+	if f.recursive {
+		opts.Depth = f.depth
 	}
 	visits := find.Subtrees(ctx, conn, paths, opts, failures)
 
-	if l.fromGlob && !isHumanOutput(a) && !l.recursive {
+	if f.fromGlob && !isHumanOutput(a) && !f.recursive {
 		return visitsToEntries(childrenWithLeafNotice(a, visits))
 	}
-	showsLeafItself := isHumanOutput(a) && !l.recursive && (l.long || l.fullPaths)
+	showsLeafItself := isHumanOutput(a) && !f.recursive && (f.long || f.fullPaths)
 	if !showsLeafItself {
 		return visitsToEntries(withoutRoots(visits))
 	}
@@ -160,18 +183,18 @@ func (l *lsFlags) walk(ctx context.Context, a *cli.App, conn *ops.Conn, paths []
 	}
 }
 
-func (l *lsFlags) view(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.Seq2[ops.Entry, error]) render.View {
+func (f *lsFlags) view(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.Seq2[ops.Entry, error]) render.View {
 	switch {
 	case !isHumanOutput(a):
-		return listingTable(found, l.listStyle)
-	case l.long || l.recursive || l.oneColumn:
-		hasStats := l.long || sortOrders[l.order] != nil
-		if hasColours(a) && !l.rateLimited && !hasStats {
+		return listingTable(found, f.listStyle)
+	case f.long || f.recursive || f.oneColumn:
+		hasStats := f.long || sortOrders[f.order] != nil
+		if hasColours(a) && !f.rateLimited && !hasStats {
 			found = withStatsIfShort(ctx, conn, found)
 		}
-		return listingTable(found, listStyle{fullPaths: l.fullPaths, long: l.long})
+		return listingTable(found, listStyle{fullPaths: f.fullPaths, long: f.long})
 	}
-	return namesView(withIndicators(ctx, a, conn, found), l.fullPaths)
+	return namesView(withIndicators(ctx, a, conn, found), f.fullPaths)
 }
 
 // printWithStats prints the children and the Stats of their parents as one JSON or YAML document.

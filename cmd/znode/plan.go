@@ -28,6 +28,7 @@ type applyFlags struct {
 	source        location.Location
 	sourceReadErr error // failures for the unreadable znodes of a live source
 
+	watch, dryRun  bool
 	noPreserveRoot bool
 	warnedCounters map[string]bool // znodes whose lost counters were reported, so that --watch warns once
 	warnedOpen     map[string]bool // the same for restricted znodes that were opened

@@ -28,9 +28,13 @@ var quotaLimits = []quotaLimit{
 	{"hard-bytes", "B", "set a hard limit of `N` bytes of data", func(q *ops.Quota) *int64 { return &q.HardBytes }},
 }
 
-func newQuotaSet(a *cli.App) *cobra.Command {
-	var limits ops.Quota
+// quotaSetFlags holds the flags of 'quota set'.
+type quotaSetFlags struct {
+	limits ops.Quota
+}
 
+func newQuotaSet(a *cli.App) *cobra.Command {
+	var f quotaSetFlags
 	cmd := &cobra.Command{
 		Use:        "set PATH",
 		SuggestFor: []string{"add", "create"},
@@ -45,50 +49,55 @@ unchanged. A value of -1 means no limit. Quotas cannot be nested.`,
 		Annotations: spec.Writes(spec.Znode, spec.ExitCodes(exit.CannotCreate), spec.CreatesNothing),
 	}
 
-	for _, f := range quotaLimits {
-		if strings.HasSuffix(f.name, "bytes") {
-			cmd.Flags().VarP(spec.Size(f.field(&limits), -1), f.name, f.shorthand, f.usage)
+	for _, limit := range quotaLimits {
+		if strings.HasSuffix(limit.name, "bytes") {
+			cmd.Flags().VarP(spec.Size(limit.field(&f.limits), -1), limit.name, limit.shorthand, limit.usage)
 		} else {
-			cmd.Flags().Int64VarP(f.field(&limits), f.name, f.shorthand, -1, f.usage)
+			cmd.Flags().Int64VarP(limit.field(&f.limits), limit.name, limit.shorthand, -1, limit.usage)
 		}
 	}
 
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		some := false
-		for _, f := range quotaLimits {
-			some = some || cmd.Flags().Changed(f.name)
-			if *f.field(&limits) < -1 {
-				return cli.UsageErrorf(cmd, "--%s must not be negative", f.name)
-			}
-		}
-		if !some {
-			return cli.UsageErrorf(cmd, "a limit is missing: expected --znodes, --hard-znodes, --bytes or --hard-bytes")
-		}
-
-		return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-			q := ops.Quota{SoftZnodes: -1, HardZnodes: -1, SoftBytes: -1, HardBytes: -1}
-			path := a.Path(args[0])
-			old, err := conn.Quotas(ctx, path)
-			if err != nil {
-				return err
-			}
-			if i := slices.IndexFunc(old, func(q ops.Quota) bool { return q.Path == path }); i >= 0 {
-				q = old[i]
-			}
-
-			for _, f := range quotaLimits {
-				if cmd.Flags().Changed(f.name) {
-					*f.field(&q) = *f.field(&limits)
-				}
-			}
-			q.Path = path
-
-			if err := conn.SetQuota(ctx, q); err != nil {
-				return err
-			}
-			return a.Print(render.Silent{Value: q})
-		})
+		return f.run(a, cmd, args)
 	}
 
 	return cmd
+}
+
+// run changes the limits that the flags specify, and keeps the quota's other limits.
+func (f *quotaSetFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	some := false
+	for _, limit := range quotaLimits {
+		some = some || cmd.Flags().Changed(limit.name)
+		if *limit.field(&f.limits) < -1 {
+			return cli.UsageErrorf(cmd, "--%s must not be negative", limit.name)
+		}
+	}
+	if !some {
+		return cli.UsageErrorf(cmd, "a limit is missing: expected --znodes, --hard-znodes, --bytes or --hard-bytes")
+	}
+
+	return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+		q := ops.Quota{SoftZnodes: -1, HardZnodes: -1, SoftBytes: -1, HardBytes: -1}
+		path := a.Path(args[0])
+		old, err := conn.Quotas(ctx, path)
+		if err != nil {
+			return err
+		}
+		if i := slices.IndexFunc(old, func(q ops.Quota) bool { return q.Path == path }); i >= 0 {
+			q = old[i]
+		}
+
+		for _, limit := range quotaLimits {
+			if cmd.Flags().Changed(limit.name) {
+				*limit.field(&q) = *limit.field(&f.limits)
+			}
+		}
+		q.Path = path
+
+		if err := conn.SetQuota(ctx, q); err != nil {
+			return err
+		}
+		return a.Print(render.Silent{Value: q})
+	})
 }

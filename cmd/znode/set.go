@@ -16,11 +16,15 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-func newSet(a *cli.App) *cobra.Command {
-	var v cli.Value
-	var create, inBase64 bool
-	version := ops.Any
+// setFlags holds the flags of set.
+type setFlags struct {
+	value            cli.Value
+	version          int32
+	create, inBase64 bool
+}
 
+func newSet(a *cli.App) *cobra.Command {
+	var f setFlags
 	cmd := &cobra.Command{
 		Use:        "set PATH [VALUE|-]",
 		SuggestFor: []string{"write", "store", "upsert", "kv"},
@@ -37,60 +41,65 @@ Exit codes:
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.UsesMutationPipeline, spec.ReadsInput, spec.ChecksVersion),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path := a.Path(args[0])
-			data, given, err := v.Read(a, cmd, path, args[1:])
-			switch {
-			case err != nil:
-				return err
-			case !given:
-				return cli.UsageErrorf(cmd, "a value is missing: pass it as an argument, pass - to read it from stdin, or use --file FILE")
-			case create && version != ops.Any:
-				return cli.UsageErrorf(cmd, "-v and --create cannot be used together")
-			}
-
-			// Base64 padding is optional, as in Java.
-			if inBase64 {
-				if data, err = base64.RawStdEncoding.AppendDecode(nil, bytes.TrimRight(data, "=\r\n")); err != nil {
-					return cli.UsageErrorf(cmd, "-b: the value is not base64")
-				}
-			}
-
-			g, err := a.OpenGate(cmd)
-			if err != nil {
-				return err
-			}
-
-			var oldSize int32
-			// If stdin was empty, the program that feeds it may have failed. The old size shows whether to warn.
-			if len(data) == 0 && len(args) > 1 && args[1] == "-" {
-				if oldSize, err = currentSize(g, path); err != nil {
-					return err
-				}
-			}
-
-			stat, err := g.Set(path, data, version, create)
-			if errors.Is(err, ops.ErrNoNode) && version == ops.Any {
-				return &cli.Failure{Err: err, Hint: "--create creates the znode and its parents"}
-			}
-			if err != nil {
-				return err
-			}
-
-			if oldSize > 0 {
-				a.Notice(cli.Label("set", path) + "stdin was empty, so the value is now empty")
-			}
-			now := statResult{Path: path, Stat: stat}
-			return cmp.Or(a.Print(render.Silent{Value: now}), printStatsIfRequested(a, cmd, []statResult{now}))
+			return f.run(a, cmd, args)
 		},
 	}
 
-	v.Flag(cmd)
-	cmd.Flags().Int32VarP(&version, "version", "v", ops.Any, "make the change only if the znode's data version is `N`; -1 matches any version")
-	cmd.Flags().BoolVar(&create, "create", false, "create the znode and its parents if they are missing")
-	cli.ZkCliFlag(a, cmd, &inBase64, "base64", "b")
+	f.value.Flag(cmd)
+	cmd.Flags().Int32VarP(&f.version, "version", "v", ops.Any, "make the change only if the znode's data version is `N`; -1 matches any version")
+	cmd.Flags().BoolVar(&f.create, "create", false, "create the znode and its parents if they are missing")
+	cli.ZkCliFlag(a, cmd, &f.inBase64, "base64", "b")
 	addStatFlag(cmd)
 
 	return cmd
+}
+
+// run replaces the value of a znode.
+func (f *setFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	path := a.Path(args[0])
+	data, given, err := f.value.Read(a, cmd, path, args[1:])
+	switch {
+	case err != nil:
+		return err
+	case !given:
+		return cli.UsageErrorf(cmd, "a value is missing: pass it as an argument, pass - to read it from stdin, or use --file FILE")
+	case f.create && f.version != ops.Any:
+		return cli.UsageErrorf(cmd, "-v and --create cannot be used together")
+	}
+
+	// Base64 padding is optional, as in Java.
+	if f.inBase64 {
+		if data, err = base64.RawStdEncoding.AppendDecode(nil, bytes.TrimRight(data, "=\r\n")); err != nil {
+			return cli.UsageErrorf(cmd, "-b: the value is not base64")
+		}
+	}
+
+	g, err := a.OpenGate(cmd)
+	if err != nil {
+		return err
+	}
+
+	// If stdin was empty, the program that feeds it may have failed. The old size shows whether to warn.
+	var oldSize int32
+	if len(data) == 0 && len(args) > 1 && args[1] == "-" {
+		if oldSize, err = currentSize(g, path); err != nil {
+			return err
+		}
+	}
+
+	stat, err := g.Set(path, data, f.version, f.create)
+	if errors.Is(err, ops.ErrNoNode) && f.version == ops.Any {
+		return &cli.Failure{Err: err, Hint: "--create creates the znode and its parents"}
+	}
+	if err != nil {
+		return err
+	}
+
+	if oldSize > 0 {
+		a.Notice(cli.Label("set", path) + "stdin was empty, so the value is now empty")
+	}
+	now := statResult{Path: path, Stat: stat}
+	return cmp.Or(a.Print(render.Silent{Value: now}), printStatsIfRequested(a, cmd, []statResult{now}))
 }
 
 // currentSize returns the length of a znode's value, or 0 if the znode is missing or unreadable.

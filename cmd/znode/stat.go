@@ -25,10 +25,14 @@ type statResult struct {
 	Client string `json:"client,omitempty"` // the address of the owner of an ephemeral znode, with --owner
 }
 
-func newStat(a *cli.App) *cobra.Command {
-	owner := false
-	var admin adminPort
+// statFlags holds the flags of stat.
+type statFlags struct {
+	owner bool
+	admin adminPort
+}
 
+func newStat(a *cli.App) *cobra.Command {
+	var f statFlags
 	cmd := &cobra.Command{
 		Use:        "stat PATH…",
 		Aliases:    []string{"describe"},
@@ -42,47 +46,53 @@ Multiple znodes are shown as a table. ` + clientAddressHelp,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.OneOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
-				var all []statResult
-				var failures ops.Failures
-				if !owner {
-					ctx = lastReadContext(ctx, a, paths)
-				}
-				for result, err := range statEach(ctx, conn, "stat", paths) {
-					if err == nil {
-						all = append(all, result)
-					} else if err := failures.Add(err); err != nil {
-						return err
-					}
-				}
-				if len(all) == 0 {
-					return failures
-				}
-
-				if owner {
-					clients, err := conn.Clients(ctx, int(admin))
-					if err != nil {
-						return err
-					}
-					for i := range all {
-						all[i].Client = clients[all[i].Stat.EphemeralOwner]
-					}
-				}
-
-				if isList(a, args, paths) {
-					return cmp.Or(a.Print(statsTable(all, owner)), failures.OrNil())
-				}
-				return a.Print(statRecord(all[0], owner))
-			})
+			return f.run(a, cmd, args)
 		},
 	}
 
-	cmd.Flags().BoolVar(&owner, "owner", false, "also show the address of the client that owns an ephemeral znode")
-	admin.register(cmd)
+	cmd.Flags().BoolVar(&f.owner, "owner", false, "also show the address of the client that owns an ephemeral znode")
+	f.admin.register(cmd)
 	addWatchFlag(a, cmd, existsWatchKeys)
 	addSyncFlag(cmd)
 
 	return cmd
+}
+
+// run prints the Stats of the znodes that args name.
+func (f *statFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	return withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+		if !f.owner {
+			ctx = lastReadContext(ctx, a, paths)
+		}
+
+		var all []statResult
+		var failures ops.Failures
+		for result, err := range statEach(ctx, conn, "stat", paths) {
+			if err == nil {
+				all = append(all, result)
+			} else if err := failures.Add(err); err != nil {
+				return err
+			}
+		}
+		if len(all) == 0 {
+			return failures
+		}
+
+		if f.owner {
+			clients, err := conn.Clients(ctx, int(f.admin))
+			if err != nil {
+				return err
+			}
+			for i := range all {
+				all[i].Client = clients[all[i].Stat.EphemeralOwner]
+			}
+		}
+
+		if isList(a, args, paths) {
+			return cmp.Or(a.Print(statsTable(all, f.owner)), failures.OrNil())
+		}
+		return a.Print(statRecord(all[0], f.owner))
+	})
 }
 
 // statEach yields what [ops.Conn.Stat] would return for each path, but sends the requests together. op is the

@@ -53,40 +53,45 @@ failed.`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Writes(spec.File.Optional(), spec.UsesMutationPipeline, spec.ExitCodes(exit.CannotCreate), spec.ReadsInput),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			in, name := a.In, "stdin"
-			if len(args) == 1 && args[0] != "-" {
-				f, err := input.Open(cmd.Context(), args[0])
-				if err != nil {
-					return &cli.Failure{Op: "txn", Err: cli.FileError("", args[0], err)}
-				}
-				defer f.Close()
-				in, name = f, args[0]
-			}
-
-			txn, steps, err := readTxn(a, input.Reader(cmd.Context(), in), a.MaxValue(cmd.Context()))
-			if err != nil {
-				return &cli.Failure{Op: "txn", Path: name, Err: err}
-			}
-			if len(txn) == 0 {
-				return cli.UsageErrorf(cmd, "the input %q contains no operations", name)
-			}
-
-			g, err := a.OpenGate(cmd)
-			if err != nil {
-				return err
-			}
-			results, err := g.Multi(txn)
-			if refused, ok := errors.AsType[*ops.RefusedError](err); ok && refused.Index < len(steps) {
-				s := steps[refused.Index]
-				return &cli.Failure{Op: "txn", Path: name, Err: errtext.New(refused, "line %d: %s %s: %v", s.Line, s.Op, s.Path, refused), Hint: "nothing was applied"}
-			}
-			if err != nil {
-				return err
-			}
-
-			return a.Print(transactionView(steps, results))
+			return runTxn(a, cmd, args)
 		},
 	}
+}
+
+// runTxn reads operations from a file or stdin, and applies them atomically.
+func runTxn(a *cli.App, cmd *cobra.Command, args []string) error {
+	in, name := a.In, "stdin"
+	if len(args) == 1 && args[0] != "-" {
+		f, err := input.Open(cmd.Context(), args[0])
+		if err != nil {
+			return &cli.Failure{Op: "txn", Err: cli.FileError("", args[0], err)}
+		}
+		defer f.Close()
+		in, name = f, args[0]
+	}
+
+	txn, steps, err := readTxn(a, input.Reader(cmd.Context(), in), a.MaxValue(cmd.Context()))
+	if err != nil {
+		return &cli.Failure{Op: "txn", Path: name, Err: err}
+	}
+	if len(txn) == 0 {
+		return cli.UsageErrorf(cmd, "the input %q contains no operations", name)
+	}
+
+	g, err := a.OpenGate(cmd)
+	if err != nil {
+		return err
+	}
+	results, err := g.Multi(txn)
+	if refused, ok := errors.AsType[*ops.RefusedError](err); ok && refused.Index < len(steps) {
+		s := steps[refused.Index]
+		return &cli.Failure{Op: "txn", Path: name, Err: errtext.New(refused, "line %d: %s %s: %v", s.Line, s.Op, s.Path, refused), Hint: "nothing was applied"}
+	}
+	if err != nil {
+		return err
+	}
+
+	return a.Print(transactionView(steps, results))
 }
 
 // readTxn parses the operations of a transaction, with their positions in the input.

@@ -41,9 +41,13 @@ func rejectCompressed(data []byte, err error) error {
 	return &cli.Failure{Err: err, Hint: changeCompressed.With()}
 }
 
-func newUpdate(a *cli.App) *cobra.Command {
-	var fields []string
+// updateFlags holds the flags of update.
+type updateFlags struct {
+	fields []string
+}
 
+func newUpdate(a *cli.App) *cobra.Command {
+	var f updateFlags
 	cmd := &cobra.Command{
 		Use:        "update PATH [--field NAME=VALUE] [-- CMD [ARG…]]",
 		SuggestFor: []string{"patch", "modify", "set", "edit"},
@@ -69,51 +73,56 @@ the result. Set pipefail, so that nothing is written if a step fails.`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.UsesMutationPipeline, spec.ChecksVersion),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			args, argv, err := cli.CutAtDash(cmd, args)
-			switch {
-			case err != nil:
-				return err
-			case len(args) != 1:
-				return cli.UsageErrorf(cmd, "expected one PATH, got %d arguments", len(args))
-			case (argv == nil) == (len(fields) == 0):
-				return cli.UsageErrorf(cmd, "expected either --field or a command after --")
-			}
-
-			path := a.Path(args[0])
-			code := 0
-			var warnings []string
-			edit, err := setFields(cmd, fields, &warnings)
-			if err == nil && argv != nil {
-				edit, err = filterThrough(a, cmd, argv, path, &code)
-			}
-			if err != nil {
-				return err
-			}
-
-			g, err := a.OpenGate(cmd)
-			if err != nil {
-				return err
-			}
-			stat, err := g.Update(path, edit)
-			if errors.Is(err, errFilterFailed) {
-				a.Notice("update " + path + ": " + errFilterFailed.Error())
-				return cli.Exit(code)
-			}
-			if err != nil {
-				return err
-			}
-
-			for _, warning := range warnings {
-				a.Notice("update " + path + ": " + warning)
-			}
-			return a.Print(render.Silent{Value: statResult{Path: path, Stat: stat}})
+			return f.run(a, cmd, args)
 		},
 	}
 
-	cmd.Flags().StringArrayVar(&fields, "field", nil, "`NAME=VALUE`: set one field of a JSON value, such as .a.b, .servers[0] or .\"a b\"; a VALUE that is not valid JSON is stored as a string; may be repeated")
+	cmd.Flags().StringArrayVar(&f.fields, "field", nil, "`NAME=VALUE`: set one field of a JSON value, such as .a.b, .servers[0] or .\"a b\"; a VALUE that is not valid JSON is stored as a string; may be repeated")
 	cli.LeftoversFlag(a, cmd)
 
 	return cmd
+}
+
+// run changes a znode's value with --field or a filter command.
+func (f *updateFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
+	args, argv, err := cli.CutAtDash(cmd, args)
+	switch {
+	case err != nil:
+		return err
+	case len(args) != 1:
+		return cli.UsageErrorf(cmd, "expected one PATH, got %d arguments", len(args))
+	case (argv == nil) == (len(f.fields) == 0):
+		return cli.UsageErrorf(cmd, "expected either --field or a command after --")
+	}
+
+	path := a.Path(args[0])
+	code := 0
+	var warnings []string
+	edit, err := setFields(cmd, f.fields, &warnings)
+	if err == nil && argv != nil {
+		edit, err = filterThrough(a, cmd, argv, path, &code)
+	}
+	if err != nil {
+		return err
+	}
+
+	g, err := a.OpenGate(cmd)
+	if err != nil {
+		return err
+	}
+	stat, err := g.Update(path, edit)
+	if errors.Is(err, errFilterFailed) {
+		a.Notice("update " + path + ": " + errFilterFailed.Error())
+		return cli.Exit(code)
+	}
+	if err != nil {
+		return err
+	}
+
+	for _, warning := range warnings {
+		a.Notice("update " + path + ": " + warning)
+	}
+	return a.Print(render.Silent{Value: statResult{Path: path, Stat: stat}})
 }
 
 // setFields returns a function that sets fields of a JSON value. The function may be retried, so each call

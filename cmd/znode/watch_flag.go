@@ -25,8 +25,8 @@ func existsWatchKeys(_ context.Context, _ *ops.Conn, path string) ([]watches.Key
 	return []watches.Key{{Path: path, Kind: watches.Existence}}, nil
 }
 
-func (l *lsFlags) watchKeys(ctx context.Context, conn *ops.Conn, path string) (all []watches.Key, _ error) {
-	if !l.recursive {
+func (f *lsFlags) watchKeys(ctx context.Context, conn *ops.Conn, path string) (all []watches.Key, _ error) {
+	if !f.recursive {
 		return []watches.Key{{Path: path, Kind: watches.Children}}, nil
 	}
 	for v, err := range conn.Scan(ctx, path, ops.ScanOptions{}) {
@@ -63,19 +63,7 @@ func addWatchFlag(a *cli.App, cmd *cobra.Command, keys watchKeysFunc) {
 		}
 
 		err := withExpandedPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
-			var failures ops.Failures
-			for _, path := range paths {
-				all, err := keys(ctx, conn, path)
-				for i := 0; i < len(all) && err == nil; i++ {
-					err = a.Shell.Watches.Once(ctx, conn, all[i].On(a.Shell.Ensemble), a.Output, nil)
-				}
-				if err != nil {
-					if err = failures.Add(err); err != nil {
-						return err
-					}
-				}
-			}
-			return failures.OrNil()
+			return setWatches(ctx, a, conn, paths, keys)
 		})
 		if !hasResult(err) {
 			return err
@@ -83,6 +71,26 @@ func addWatchFlag(a *cli.App, cmd *cobra.Command, keys watchKeysFunc) {
 
 		return cmp.Or(answer(cmd, args), err)
 	}
+}
+
+// setWatches sets the shell's one-time watches for each of paths.
+func setWatches(ctx context.Context, a *cli.App, conn *ops.Conn, paths []string, keys watchKeysFunc) error {
+	var failures ops.Failures
+	for _, path := range paths {
+		all, err := keys(ctx, conn, path)
+		for i := 0; i < len(all) && err == nil; i++ {
+			err = a.Shell.Watches.Once(ctx, conn, all[i].On(a.Shell.Ensemble), a.Output, nil)
+		}
+		if err == nil {
+			continue
+		}
+
+		if err := failures.Add(err); err != nil {
+			return err
+		}
+	}
+
+	return failures.OrNil()
 }
 
 // isLegacyWatchSyntax reports whether the arguments use zkCli.sh's old syntax for -w, "PATH true" or "PATH

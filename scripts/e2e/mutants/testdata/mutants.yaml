@@ -310,7 +310,7 @@
 
 - promise: Taking all clusters down with --keep-data keeps their data.
   file: cmd/cluster/cluster_down.go
-  old: c, s.Name, keepData)
+  old: c, s.Name, f.keepData)
   new: c, s.Name, false)
   package: ./cmd/cluster
   test: TestScript/cli/cluster_down
