@@ -118,6 +118,7 @@ func printNewACLs(a *cli.App, changed []acl.Changed) error {
 			all = append(all, toZnodeACL(c.List))
 		}
 	}
+
 	return a.Print(render.Table[znodeACL]{Rows: render.Rows(all), Columns: []render.Column[znodeACL]{
 		{Name: "path", Cell: func(c znodeACL) any { return termview.Path(c.Path) }},
 		{Name: "acl", Cell: func(c znodeACL) any {

@@ -62,11 +62,13 @@ func aclView(all []znodeACL, withPath bool) render.View {
 			rows = append(rows, row{c.Path, e.Scheme + ":" + e.ID + ":" + e.Perms})
 		}
 	}
+
 	columns := []render.Column[row]{{Name: "entry", Cell: func(r row) any { return r.entry }}}
 	var value any = all[0]
 	if withPath {
 		value = all
 		columns = slices.Insert(columns, 0, render.Column[row]{Name: "path", Cell: func(r row) any { return termview.Path(r.path) }})
 	}
+
 	return render.Listed[row]{Value: value, Table: render.Table[row]{Rows: render.Rows(rows), Columns: columns}}
 }

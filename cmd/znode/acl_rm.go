@@ -36,7 +36,9 @@ rejects an empty ACL.`,
 			return changeACLs(a, cmd, a.Paths(args[:1]), aclOpts, removeIdentitiesEdit(a.Selectors(cmd), ids))
 		},
 	}
+
 	aclOpts.register(cmd)
+
 	return cmd
 }
 
@@ -49,6 +51,7 @@ func removeIdentitiesEdit(tally *selector.Tally, ids []aclparse.Identity) acl.Ed
 		spellings = append(spellings, id.StoredForms()...)
 		hits[i] = tally.Add(fmt.Sprintf("warning: acl rm removes nothing for '%v', because none of the selected znodes has that identity in its ACL", id))
 	}
+
 	remove := acl.Remove(spellings)
 	return func(old []wire.ACL) ([]wire.ACL, error) {
 		for i, id := range ids {

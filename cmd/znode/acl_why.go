@@ -111,6 +111,7 @@ func recordIdentityMatches(ctx context.Context, conn *ops.Conn, tally *selector.
 	if err != nil {
 		return err
 	}
+
 	for _, id := range ids {
 		hits := tally.Add(fmt.Sprintf("no entry of %s or its parent names %v", path, id))
 		if slices.ContainsFunc(slices.Concat(found[0].ACL, found[1].ACL), id.IsCoveredBy) {

@@ -36,15 +36,18 @@ func (f *applyFlags) openSource(a *cli.App, cmd *cobra.Command) (backup.Tree, fu
 	if f.source.IsLocal() {
 		return env.OpenLocal(cmd.Context(), f.source.Path, f.opts.Path)
 	}
+
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
 	if f.source.Disk != "" {
 		return location.RejectDiverged(f.source.Snapshot(ctx, env.File(""), backup.Ignore{}))
 	}
+
 	target := env.Subtree(cmp.Or(f.opts.Path, f.source.Path))
 	if err := rejectOverlap(ctx, cmd, f.source, target); err != nil {
 		return nil, nil, err
 	}
+
 	tree, closeTree, err := f.source.Snapshot(ctx, target, backup.Ignore{Paths: f.opts.Ignore.Paths})
 	if !hasResult(err) {
 		return nil, nil, err
@@ -64,6 +67,7 @@ func rejectOverlap(ctx context.Context, cmd *cobra.Command, from, to location.Lo
 	if err != nil {
 		return err
 	}
+
 	overlap, err := (&backup.Subtree{Conn: source, Path: from.Path}).Overlaps(ctx, target, to.Path)
 	if overlap {
 		return cli.UsageErrorf(cmd, "%s and %s overlap: the source and the destination must not contain each other; copy the source to another path first", from.Path, to.Path)

@@ -14,6 +14,7 @@ func TestApplyShowsPlanAndAsksBeforeWriting(t *testing.T) {
 	t.Parallel()
 	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
 		`cd "$HOME"; mkdir conf; echo 5 > conf/replicas; "$0" create -p /app/replicas 3; "$0" apply conf /app; "$0" get /app/replicas; "$0" apply conf /app; "$0" get /app/replicas`))
+
 	for _, answer := range []string{"n", "y"} {
 		w.Expect("/app/replicas")
 		w.Expect("-3")
@@ -26,6 +27,7 @@ func TestApplyShowsPlanAndAsksBeforeWriting(t *testing.T) {
 			w.Expect("3")
 		}
 	}
+
 	w.Expect("created 0, changed 1, deleted 0")
 	w.Expect("5")
 	w.Ends()

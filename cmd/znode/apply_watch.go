@@ -21,21 +21,25 @@ func (f *applyFlags) applyContinuously(a *cli.App, cmd *cobra.Command, g *mutati
 	if firstErr != nil && !reconcile.IsRace(firstErr) { // probably a usage error, so do not retry
 		return firstErr
 	}
+
 	// A concurrent write may have aborted the first apply before it asked for confirmation. Later applies never
 	// prompt, so make sure that the user has confirmed.
 	if err := g.Admit(); err != nil {
 		return err
 	}
+
 	cfg := reconcile.Config{File: f.file, FilePause: time.Second, RetryAfter: 10 * time.Second, Notice: a.Notice, Warn: a.Warn}
 	cfg.Subtrees = []reconcile.Subtree{{Dial: home.OpenForWatch, Path: f.opts.Path}}
 	if f.source.Znode {
 		cfg.Subtrees = append(cfg.Subtrees, reconcile.Subtree{Dial: source.OpenForWatch, Path: f.source.Path})
 	}
+
 	loop, err := reconcile.Start(cmd.Context(), cfg)
 	if err != nil {
 		return err
 	}
 	defer loop.Close()
+
 	sdnotify.Ready("applying " + f.source.Path)
 	return a.Print(render.Stream[applyCounts]{
 		Columns: []render.Column[applyCounts]{{Name: "applied", Cell: func(n applyCounts) any { return n.String() }}},

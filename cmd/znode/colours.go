@@ -38,6 +38,7 @@ func withStatsIfShort(ctx context.Context, conn *ops.Conn, found iter.Seq2[ops.E
 			held = nil
 			return true
 		}
+
 		n := 0
 		for e, err := range found {
 			n++
@@ -47,6 +48,7 @@ func withStatsIfShort(ctx context.Context, conn *ops.Conn, found iter.Seq2[ops.E
 				return
 			}
 		}
+
 		if err := addStats(ctx, conn, held); release() && err != nil {
 			yield(ops.Entry{}, err)
 		}
@@ -58,10 +60,12 @@ func addStats(ctx context.Context, conn *ops.Conn, all []ops.Entry) error {
 	if len(all) == 0 {
 		return nil
 	}
+
 	paths := make([]string, len(all))
 	for i, e := range all {
 		paths[i] = e.Path
 	}
+
 	stats, err := conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true})
 	for i := range stats {
 		all[i].Stat = &stats[i].Stat

@@ -61,6 +61,7 @@ that it can count the small subtrees together.`,
 						return err
 					}
 				}
+
 				if !isList(a, args, paths) && len(all) == 1 {
 					return a.Print(render.Text{Text: strconv.Itoa(all[0].Znodes), Value: all[0]})
 				}
@@ -71,7 +72,9 @@ that it can count the small subtrees together.`,
 			})
 		},
 	}
+
 	addSyncFlag(cmd)
 	spec.RateFlag(cmd)
+
 	return cmd
 }

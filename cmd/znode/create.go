@@ -61,6 +61,7 @@ Exit codes:
 			return c.run(a, cmd, args)
 		},
 	}
+
 	c.value.Flag(cmd)
 	cmd.Flags().BoolVarP(&c.Ephemeral, "ephemeral", "e", false, "delete the znode when the session ends")
 	cmd.Flags().BoolVarP(&c.Sequential, "sequential", "s", false, "append a ten-digit sequence number to the name")
@@ -69,6 +70,7 @@ Exit codes:
 	cmd.Flags().Var((*cli.Duration)(&c.TTL), "ttl", "create a TTL znode, which ZooKeeper deletes if it has no children and is unchanged for `TIME`")
 	cmd.Flags().StringArrayVar(&c.acl, "acl", nil, "add `ENTRY` to the new znode's ACL; may be repeated")
 	c.ownerProcess.Flag(cmd)
+
 	return cmd
 }
 
@@ -129,10 +131,12 @@ func (c *createFlags) create(a *cli.App, cmd *cobra.Command, path string, value 
 	if c.ACL, err = parseACL(cmd.Context(), a, cmd, c.acl); err != nil {
 		return "", err
 	}
+
 	data, given, err := c.value.Read(a, cmd, path, value)
 	if err != nil {
 		return "", err
 	}
+
 	parent := ops.Parent(path)
 	err = a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 		if err := c.warnOfACL(ctx, a, cmd, conn, path); err != nil {
@@ -153,6 +157,7 @@ func (c *createFlags) create(a *cli.App, cmd *cobra.Command, path string, value 
 		case err != nil:
 			return err
 		}
+
 		if !given {
 			warnOfUnreadStdin(a, path)
 		}
@@ -206,10 +211,12 @@ func (c *createFlags) warnOfACL(ctx context.Context, a *cli.App, cmd *cobra.Comm
 	if len(conn.Identities()) == 0 {
 		return nil
 	}
+
 	entries := c.ACL
 	if entries == nil && !conn.CopiesParentACL() {
 		entries, _ = conn.DefaultACL(ctx, path) // Create will report an invalid path
 	}
+
 	g, err := a.Gate(cmd)
 	if err == nil {
 		g.WarnOfNewACL(ctx, conn, path, entries)

@@ -50,6 +50,7 @@ func (d *decompressor) decompressAll(visits iter.Seq2[ops.Visit, error]) iter.Se
 				v.Data, v.Err = nil, failed
 				*d.failures = append(*d.failures, &ops.Error{Op: "read", Path: v.Path, Err: failed})
 			}
+
 			large := failed != nil || len(v.Data) > maxFormattedBytes
 			if !yield(v, err) {
 				return

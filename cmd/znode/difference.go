@@ -40,10 +40,12 @@ func readableDiff(a *cli.App, lines []string, before, after []byte) []string {
 	if len(lines) == 0 || !isTerminalText(a) {
 		return lines
 	}
+
 	decoded := valuetext.Diff(before, after, a.Output == "wide")
 	if decoded == nil {
 		return lines
 	}
+
 	stored := watch.Diff(before, after)
 	// If lines does not begin with the diff of the stored values, the values were ignored or a note describes them.
 	if len(stored) == 0 || !slices.Equal(stored, lines[:min(len(stored), len(lines))]) {
@@ -76,6 +78,7 @@ func parseIgnoreForCompare(a *cli.App, cmd *cobra.Command, values []string, fiel
 	for _, text := range g.Paths {
 		a.Selectors(cmd).AddSubtrees("--ignore", text, "no znode")
 	}
+
 	for _, name := range g.fields {
 		field, parseErr := content.ParseField(name)
 		a.Selectors(cmd).AddInValues("--ignore "+name+" matches no field of a JSON value", func(data []byte) bool {
@@ -102,6 +105,7 @@ func parseIgnoreValues(cmd *cobra.Command, values []string, fields bool) (ignore
 			return g, cli.UsageErrorf(cmd, `--ignore %s: expected "acl", "newline" or a znode path pattern such as /app/locks`, v)
 		}
 	}
+
 	if err := g.Check(); err != nil {
 		return g, cli.UsageErrorf(cmd, "--ignore: %v", err)
 	}

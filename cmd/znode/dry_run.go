@@ -62,6 +62,7 @@ func inPlannedOrder(log *dryrun.Log, planned []dryrun.Write) []dryrun.Write {
 	for _, w := range planned {
 		plannedSet[w] = struct{}{}
 	}
+
 	var others []dryrun.Write
 	for w := range log.All() {
 		if _, ok := plannedSet[w]; !ok {

@@ -79,6 +79,7 @@ func runEdit(a *cli.App, cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	if !utf8.Valid(data) {
 		if err := rejectCompressed(data, content.ErrNotText); err != nil {
 			return &cli.Failure{Op: "edit", Path: path, Err: err}
@@ -91,6 +92,7 @@ func runEdit(a *cli.App, cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return localfile.TempError(err)
 	}
+
 	err = edit(a, cmd, g, path, stat, d, file)
 	if err == nil {
 		return os.RemoveAll(filepath.Dir(file))
@@ -132,6 +134,7 @@ func (b editBuffer) toZnodeData(text []byte) []byte {
 		}
 		text = bytes.TrimSuffix(text, newline)
 	}
+
 	var compact bytes.Buffer
 	if b.compactJSON && json.Compact(&compact, text) == nil {
 		return compact.Bytes()
@@ -146,6 +149,7 @@ func (b editBuffer) writeTempFile(name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	name = strings.TrimLeft(name, "/-")
 	if name == "" || len(name) > 100 || (runtime.GOOS == "windows" && (strings.ContainsAny(name, `<>:"\|?*%`) || !filepath.IsLocal(name))) {
 		name = "value"
@@ -153,6 +157,7 @@ func (b editBuffer) writeTempFile(name string) (string, error) {
 	if b.isJSON && filepath.Ext(name) == "" {
 		name += ".json"
 	}
+
 	file := filepath.Join(dir, name)
 	if err := os.WriteFile(file, b.text, 0o600); err != nil {
 		return "", errors.Join(err, os.RemoveAll(dir))

@@ -56,7 +56,9 @@ Exit codes:
 			})
 		},
 	}
+
 	addSyncFlag(cmd)
+
 	return cmd
 }
 

@@ -87,9 +87,11 @@ func (f *filterFlags) register(cmd *cobra.Command) {
 		}
 		flags.Lookup(c.flag).Hidden = c.usage == ""
 	}
+
 	spec.Choices(flags, "type", "d", "f")
 	flags.StringArrayVar(&f.negated, "not", nil, "")
 	flags.Lookup("not").Hidden = true
+
 	flags.IntVar(&f.depth, "depth", 0, "search at most `N` levels below PATH")
 	flags.IntVar(&f.minDepth, "min-depth", 0, "select znodes at least `N` levels below PATH")
 	f.adminPort.register(cmd)
@@ -106,6 +108,7 @@ func (f *filterFlags) resolveACLEntries(a *cli.App, cmd *cobra.Command) {
 				return ops.FormatACL(e)
 			}
 		}
+
 		_, typed := errors.AsType[*aclparse.PasswordError](err)
 		_, unread := errors.AsType[passwordReadError](err)
 		if unread || errors.Is(err, aclparse.ErrInvalidEntry) || (typed && secret != "x" && !aclparse.MayBeHash(secret)) {
@@ -115,6 +118,7 @@ func (f *filterFlags) resolveACLEntries(a *cli.App, cmd *cobra.Command) {
 		}
 		return text
 	}
+
 	for i, text := range *f.values["acl"] {
 		(*f.values["acl"])[i] = read(text)
 	}

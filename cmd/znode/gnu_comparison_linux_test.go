@@ -32,9 +32,11 @@ func newGNUFixture(t *testing.T, program string) gnuFixture {
 	if version, _ := exec.Command(program, "--version").Output(); !strings.Contains(string(version), "GNU") {
 		t.Skip("the system's " + program + " is not GNU's")
 	}
+
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	w := gnuFixture{rand.New(rand.NewPCG(42, 1)), t.TempDir(), servers, t.TempDir()}
+
 	for i := range 40 {
 		dir := w.root
 		for range w.IntN(4) {
@@ -58,6 +60,7 @@ func (f gnuFixture) pick(choices ...string) string { return choices[f.IntN(len(c
 // rejects the command line with a usage error.
 func (f gnuFixture) compare(t *testing.T, words []string, normalize func(line string) string) bool {
 	t.Helper()
+
 	zooctl := cmdtest.Command(f.home, words...)
 	zooctl.Env = append(zooctl.Env, "ZOOCTL_SERVERS="+f.servers)
 	got, _ := zooctl.CombinedOutput() // the exit code is checked below
@@ -65,9 +68,11 @@ func (f gnuFixture) compare(t *testing.T, words []string, normalize func(line st
 	if status == exit.Usage {
 		return false
 	}
+
 	gnu := exec.Command(words[0], words[1:]...)
 	gnu.Env = append(os.Environ(), "LC_ALL=C.UTF-8")
 	want, _ := gnu.Output() // the exit code is checked below
+
 	rows := func(text string) []string {
 		var all []string
 		for line := range strings.Lines(strings.ReplaceAll(text, "\x00", "<NUL>\n")) {
@@ -78,6 +83,7 @@ func (f gnuFixture) compare(t *testing.T, words []string, normalize func(line st
 		slices.Sort(all)
 		return all
 	}
+
 	assert.Equal(t, gnu.ProcessState.ExitCode(), status, "exit code of %q, compared with GNU", words)
 	assert.Equal(t, rows(string(want)), rows(string(got)), "output of %q, compared with GNU", words)
 	return true
@@ -88,6 +94,7 @@ func TestGrepGivesSameOutputAsGNUGrep(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	w := newGNUFixture(t, "grep")
+
 	withoutDirectories := func(line string) string { // drop results for parent znodes, because GNU grep prints none for directories
 		line = strings.ReplaceAll(line, "\t", ":")
 		path, _, _ := strings.Cut(strings.TrimSpace(line), ":")
@@ -100,6 +107,7 @@ func TestGrepGivesSameOutputAsGNUGrep(t *testing.T) {
 		return w.pick("^port=", "db1$", "^$", "", "db1", "host", "db[0-9]+", `db[0-9]\+`, "db1|db2", `db1\|db2`, `\<db1\>`, "(c+)", "a|b",
 			"[[:upper:]]", "[^x]=", `1[^a]*port`, "x{511}", `x\{511\}`, "gr..e", "-a", "nothing", "db1\nport")
 	}
+
 	for range 120 {
 		words := []string{"grep", "-rn" + w.pick("E", "G", "F") + w.pick("", "i") + w.pick("", "", "v") + w.pick("", "", "w", "x"), "-e", expression()}
 		words = append(words, strings.Fields(w.pick("", "", "-c", "-l", "-L", "-q", "-m1", "-cm 2", "--only-matching", "-e 5432"))...)
@@ -114,10 +122,12 @@ func TestGrepWithMultilinePatternFindsSamePathsAsGNUGrep(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	w := newGNUFixture(t, "grep")
+
 	files := func(c *exec.Cmd) []string {
 		out, _ := c.Output() // grep exits with 1 if nothing matches
 		return slices.Sorted(strings.Lines(string(out)))
 	}
+
 	for re, spans := range map[string]bool{
 		`(?s)db1.*port`: true, `(?is)DB1.*PORT`: true, `(?ms)db1$.^port`: true, `(?is)db\d+\s+[a-z]`: true,
 		`\d\n\w`: true, `\d\x0a\w`: true, `\d[\s\n]+\w`: true, `db1[\s\S]*port`: true,
@@ -125,6 +135,7 @@ func TestGrepWithMultilinePatternFindsSamePathsAsGNUGrep(t *testing.T) {
 	} {
 		byLine, byFile := files(exec.Command("grep", "-rlP", re, w.root)), files(exec.Command("grep", "-rlPz", re, w.root))
 		assert.NotEqual(t, byLine, byFile, "the test data should distinguish single-line from multiline matching of %s", re)
+
 		want := byLine
 		if spans {
 			want = byFile
@@ -140,6 +151,7 @@ func TestFindGivesSameOutputAsGNUFind(t *testing.T) {
 	w := newGNUFixture(t, "find")
 	unsupported := []string{"-regex", "-o", "(", "-newer", "-prune"}
 	unused := slices.Clone(unsupported)
+
 	for range 120 {
 		line := w.pick("", "", "-maxdepth 0", "-maxdepth 1", "-mindepth 2", "-mindepth 1 -maxdepth 2")
 		for range w.IntN(4) {
@@ -148,6 +160,7 @@ func TestFindGivesSameOutputAsGNUFind(t *testing.T) {
 				"-name app -o -name old", "( -empty )", "-regex .*json", "-newer "+w.root, "-name old -prune")
 		}
 		line += " " + w.pick("", "", "-type f -size "+w.pick("+", "-", "")+w.pick("0", "1", "2", "9c", "1k", "1M")) + " " + w.pick("", "-print", "-print0")
+
 		words := append([]string{"find", w.root}, strings.Fields(line)...)
 		mayReject := slices.ContainsFunc(words, func(word string) bool { return slices.Contains(unsupported, word) })
 		if !w.compare(t, words, func(line string) string { return line }) {
@@ -155,5 +168,6 @@ func TestFindGivesSameOutputAsGNUFind(t *testing.T) {
 			unused = slices.DeleteFunc(unused, func(word string) bool { return slices.Contains(words, word) })
 		}
 	}
+
 	assert.Empty(t, unused, "operators that are listed as unsupported but were never rejected")
 }

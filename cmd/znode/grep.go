@@ -124,9 +124,11 @@ func (g *grepFlags) compile(cmd *cobra.Command, text string) (*grep.Matcher, err
 	case g.basic:
 		g.Syntax = grep.Basic
 	}
+
 	if g.pathsOnly || g.withoutMatch || g.silent {
 		g.MaxCount, g.OnlyMatching = 1, false
 	}
+
 	m, err := grep.Compile(text, g.Options)
 	if err != nil {
 		return nil, cli.UsageErrorf(cmd, "%v", err)

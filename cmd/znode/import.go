@@ -138,6 +138,7 @@ func openImportSource(a *cli.App, cmd *cobra.Command, name, root string) (backup
 	if err := env.CheckAtFlag(source); err != nil {
 		return nil, nil, err
 	}
+
 	if source.Disk == "" {
 		tree, closeTree, err := env.OpenLocal(cmd.Context(), name, root)
 		if bad, ok := location.PlainFileFailure(name, err); ok && root != "" {

@@ -25,8 +25,10 @@ func TestMirrorPreservesOwnerAndGroupOfFileThatItUpdates(t *testing.T) {
 	cmdtest.Run(t, 0, servers, "create", "-p", "/app/db.conf", "old")
 	cmdtest.Run(t, 0, servers, "mirror", "/app", dir, "--once", "--mode", "640")
 	require.NoError(t, os.Chown(file, 4241, 4242))
+
 	cmdtest.Run(t, 0, servers, "set", "/app/db.conf", "newer")
 	cmdtest.Run(t, 0, servers, "mirror", "/app", dir, "--once")
+
 	var got syscall.Stat_t
 	require.NoError(t, syscall.Stat(file, &got))
 	assert.EqualValues(t, 4241, got.Uid, "owner of the updated file")

@@ -47,6 +47,7 @@ func (f *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error 
 	f.opts.Overwrite = true
 	f.warnedCounters = make(map[string]bool)
 	f.warnedOpen = make(map[string]bool)
+
 	env := locationflags.Env(a, cmd)
 	f.source = parseSource(env, args)
 	if f.source.IsLocal() {
@@ -55,12 +56,14 @@ func (f *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error 
 	if err := env.CheckAtFlag(f.source); err != nil {
 		return err
 	}
+
 	if err := rejectEmptyArgs(cmd, args); err != nil {
 		return err
 	}
 	if len(args) == 2 {
 		f.opts.Path = a.Path(args[1])
 	}
+
 	ignore, err := parseIgnoreForCompare(a, cmd, f.ignore, false)
 	if err == nil {
 		f.opts.MapACL, err = parseACLMap(a, cmd, f.aclMappings)
@@ -98,6 +101,7 @@ func (f *applyFlags) compareAndPrint(ctx context.Context, a *cli.App, g *mutatio
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		more := true
+
 		plan, err = g.NewPlan(ctx, conn, tree, f.opts, func(s backup.Step) {
 			if !more {
 				return
@@ -123,11 +127,13 @@ func (f *applyFlags) runPlan(a *cli.App, cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
+
 	tree, closeTree, err := f.open(a, cmd)
 	if err != nil {
 		return err
 	}
 	defer closeTree()
+
 	var plan *mutation.Plan
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
 		plan, err = f.compareAndPrint(ctx, a, g, conn, tree)
@@ -142,6 +148,7 @@ func (f *applyFlags) runPlan(a *cli.App, cmd *cobra.Command) error {
 	if err := cmp.Or(plan.Run(false), f.sourceReadErr); err != nil {
 		return err
 	}
+
 	if plan.Advances() > 0 {
 		a.Notice(fmt.Sprintf("apply would advance the counters of %d znodes", plan.Advances()))
 	}

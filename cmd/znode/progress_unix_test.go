@@ -24,11 +24,13 @@ func TestProgressBarAppearsDuringSlowRemovalAndIsErased(t *testing.T) {
 	t.Parallel()
 	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
 		`"$0" create /slow; for i in 1 2 3 4 5 6 7 8 9; do "$0" create /slow/$i; done; "$0" rm -r --yes --rate 5 /slow && echo "all gone"`))
+
 	w.Expect("deleted ")
 	w.Expect(" of 10")
 	seen := ""
 	w.Until("the end", func() bool { seen = w.Seen(); return strings.Contains(seen, "all gone\r\n") })
 	w.Ends()
+
 	const eraseRow = "\r\x1b[K"
 	assert.Contains(t, seen[strings.LastIndexByte(seen, ']'):], eraseRow, "the last progress bar should be erased: %q", seen)
 }
@@ -38,6 +40,7 @@ func TestProgressBarAppearsDuringSlowRemovalAndIsErased(t *testing.T) {
 func TestRecursiveCommandsShowProgress(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	server := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, server)
 	creates := []wire.MultiOp{{Op: wire.OpCreate, Create: wire.CreateRequest{Path: "/t", ACL: wire.WorldACL()}}}
@@ -45,6 +48,7 @@ func TestRecursiveCommandsShowProgress(t *testing.T) {
 		creates = append(creates, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: fmt.Sprint("/t/", i), ACL: wire.WorldACL()}})
 	}
 	require.NoError(t, c.Commit(t.Context(), creates))
+
 	config := "{servers: [" + wiretest.Distant(t, server, 20*time.Millisecond) + "]}"
 	for line, want := range map[string]string{
 		"export /t > out":          "exported ",

@@ -68,6 +68,7 @@ func quotaTable(all []ops.Quota) render.View {
 		}
 		return render.Size(n)
 	}
+
 	return render.Table[ops.Quota]{Rows: render.Rows(all), Columns: []render.Column[ops.Quota]{
 		{Name: "path", Cell: func(q ops.Quota) any { return termview.Path(q.Path) }},
 		{Name: "znodes", Cell: func(q ops.Quota) any { return number(q.Znodes) }},

@@ -31,6 +31,7 @@ func (o *onChangeFlags) validate(cmd *cobra.Command, argv []string) error {
 			chosen++
 		}
 	}
+
 	switch {
 	case chosen > 1:
 		return cli.UsageErrorf(cmd, "specify only one of --skip, --restart and --queue")

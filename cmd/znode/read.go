@@ -41,10 +41,12 @@ func withExpandedPaths(a *cli.App, cmd *cobra.Command, args []string, f func(ctx
 		if a.Terminal && (a.Output == "text" || a.Output == "wide") && spec.OnlyReads(cmd) {
 			ctx = zpath.WithOrder(ctx, children.Compare)
 		}
+
 		paths, failures, err := visibleMatches(ctx, conn, patternsOf(a, args))
 		if err != nil {
 			return err
 		}
+
 		err = f(ctx, conn, paths)
 		if partial, ok := errors.AsType[ops.Failures](err); ok || err == nil {
 			for _, f := range partial {

@@ -43,17 +43,20 @@ func warnOfReplacedDirectory(a *cli.App, from, to location.Location, overwrite b
 	if !overwrite || !from.Znode || !to.IsLocal() {
 		return "", nil
 	}
+
 	earlier, unreadable := folder.Open(to.Path)
 	if unreadable != nil { // not a directory, or a damaged export that the copy will repair
 		return "", nil
 	}
 	defer earlier.Close()
+
 	g, err := from.Ensemble.Gate()
 	if err != nil {
 		return "", err
 	}
 	source = g.Ensemble.Servers
 	_, chroot, _ := ops.ParseServers(source) // already validated by package target
+
 	if recorded := mirror.SourceOf(from.Path, to.Path); recorded != "" {
 		warnOfOtherSource(a, to.Path, recorded, source)
 	} else if was := earlier.Chroot(); was != strings.TrimSuffix(chroot, "/") && earlier.Origin() == from.Path {

@@ -22,6 +22,7 @@ func TestInterruptedRemovalReportsNumberOfDeletedZnodes(t *testing.T) {
 	const all, batch = 10000, 1000
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
+
 	create := func(path string) wire.MultiOp {
 		return wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: path, ACL: wire.WorldACL()}}
 	}
@@ -34,15 +35,18 @@ func TestInterruptedRemovalReportsNumberOfDeletedZnodes(t *testing.T) {
 		must.Get(c.Multi(t.Context(), txn))(t)
 		txn = nil
 	}
+
 	proxy := wiretest.NewProxy(t, servers)
 	caught, free := proxy.Catch(wire.OpMulti)
 	l := cmdtest.Start(t, proxy.Addr, "rm", "-r", "/big")
 	<-caught
+
 	interrupted := time.Now()
 	l.Signal(syscall.SIGINT)
 	free()
 	l.ExpectExit(130)
 	waited := time.Since(interrupted)
+
 	gone := all - len(clustertest.Children(t, c, "/big"))
 	// After SIGINT, "zooctl rm" waits one second for the replies to its pending delete requests. If the replies take
 	// longer, it reports "at least N" deleted znodes instead of an exact count.

@@ -33,6 +33,7 @@ func TestRecursiveCommandsDoNotExhaustSmallServerHeap(t *testing.T) {
 	cluster, status, err := localcluster.Temporary(t.Context(), localcluster.Spec{Size: 3, Engine: "apache", Dist: os.Getenv("ZOOCTL_TEST_DIST")})
 	require.NoError(t, err)
 	t.Cleanup(func() { cluster.Down(context.Background(), false) })
+
 	other := clustertest.Dial(t, status.Servers[0])
 	writes := []wire.MultiOp{ops.CreateOp("/t", nil, ops.CreateOptions{})}
 	value := []byte(strings.Repeat("v", 1_000_000))
@@ -51,6 +52,7 @@ func TestRecursiveCommandsDoNotExhaustSmallServerHeap(t *testing.T) {
 	for _, batch := range other.Batches(writes) {
 		require.NoError(t, other.Commit(t.Context(), batch))
 	}
+
 	home := t.TempDir()
 	elsewhere := clustertest.Embedded(t, 1, func(*server.Config) {}) // cp writes to this server, because a second copy would not fit in the small heap
 	for _, line := range []string{
@@ -62,12 +64,14 @@ func TestRecursiveCommandsDoNotExhaustSmallServerHeap(t *testing.T) {
 		cmd.Env = append(cmd.Env, "ZOOCTL_SERVERS="+other.Server())
 		var stderr strings.Builder
 		cmd.Dir, cmd.Stderr = home, &stderr
+
 		began := time.Now()
 		p99 := latencyDuring(t, other, func() { cmd.Run() })
 		t.Logf("%-28s %6.1f s, p99 of another client %v", line, time.Since(began).Seconds(), p99.Round(time.Millisecond))
 		// grep and doctor report their findings with exit codes 1 and 2.
 		assert.Contains(t, []int{0, 1, 2}, cmd.ProcessState.ExitCode(), "exit code of %q: %s", line, &stderr)
 	}
+
 	for _, addr := range status.Servers {
 		text, err := ops.FourLetterWord(t.Context(), addr, nil, "envi")
 		if assert.NoError(t, err, "server %s should still be running", addr) {
@@ -88,12 +92,14 @@ func latencyDuring(t *testing.T, c *ops.Conn, f func()) time.Duration {
 		f()
 	}()
 	defer func() { <-ctx.Done() }()
+
 	var all []time.Duration
 	for len(all) == 0 || await.Sleep(ctx, 2*time.Millisecond) {
 		began := time.Now()
 		must.Get(c.Stat(t.Context(), "/"))(t)
 		all = append(all, time.Since(began))
 	}
+
 	slices.Sort(all)
 	return all[len(all)*99/100]
 }

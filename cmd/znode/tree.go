@@ -191,11 +191,13 @@ func newTreeNode(a *cli.App, v ops.Visit, opts treeOptions) *treeNode {
 	if v.Depth == 0 {
 		b.Name = v.Path // the root shows its full path
 	}
+
 	b.label = b.Name
 	if isHumanOutput(a) {
 		b.label = render.ReadableName(b.Name)
 	}
 	b.nameLength = len(b.label)
+
 	if !opts.Stat || v.Err != nil {
 		return b
 	}
@@ -239,9 +241,11 @@ func readStyles(ctx context.Context, conn *ops.Conn, trees []*treeNode) error {
 			leaves = append(leaves, queue[0])
 		}
 	}
+
 	if len(leaves) > maxDecoratedEntries {
 		return nil
 	}
+
 	entries := make([]ops.Entry, len(leaves))
 	for i, leaf := range leaves {
 		entries[i].Path = leaf.Path

@@ -108,6 +108,7 @@ func readTxn(a *cli.App, in io.Reader, maxValue int) (txn []wire.MultiOp, steps 
 	if err != nil {
 		return nil, nil, cli.Unreadable(err)
 	}
+
 	line, err := shell.Words(string(text), func(line int, words []string) error {
 		op, err := parseTxnOp(a, words)
 		txn = append(txn, op)
@@ -161,6 +162,7 @@ func parseTxnOp(a *cli.App, words []string) (wire.MultiOp, error) {
 	if err := argument.CheckNestedWrite(a.Shell.Getenv, args[0]); err != nil && !a.Shell.InShell {
 		return wire.MultiOp{}, err
 	}
+
 	path := a.Path(args[0])
 	sent := path
 	if *sequential {

@@ -89,6 +89,7 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 	if err := rejectEmptyArgs(cmd, args); err != nil {
 		return err
 	}
+
 	g, err := a.OpenGate(cmd)
 	if err != nil {
 		return err
@@ -152,6 +153,7 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 	for _, s := range steps {
 		n[s.Action]++
 	}
+
 	r := undoResult{e.ID, e.Command, n["create"], n["change"], n["delete"]}
 	return a.Print(render.Text{
 		Text:  fmt.Sprintf("undone: %s; created %d, changed %d, deleted %d", what, r.Created, r.Changed, r.Deleted),

@@ -119,6 +119,7 @@ func (u undoUser) run(w *ptytest.Terminal, lines []string) {
 func TestBareUndoAsksUnlessItRevertsTheTerminalsLatestWrite(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	const elsewhere = "That command did not run on this terminal."
 	for _, c := range []struct {
 		name   string

@@ -69,6 +69,7 @@ func savedChangeOf(c journal.Change) savedChange {
 	if c.Old == nil {
 		return savedChange{Action: "created", Path: c.Path}
 	}
+
 	row := savedChange{Action: "changed", Path: c.Path, oldData: c.Old.Data}
 	if c.New == nil {
 		row.Action = "deleted"

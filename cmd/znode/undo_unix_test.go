@@ -23,6 +23,7 @@ func TestUndoRevertsInteractiveUpdateAndDeletion(t *testing.T) {
 	t.Parallel()
 	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
 		`"$0" create /typed old; "$0" set /typed new; "$0" rm /typed; "$0" undo; "$0" undo; echo "it is $("$0" get /typed)"; "$0" rm /typed`))
+
 	w.Expect("undone: rm /typed (context prod, ")
 	w.Expect(" ago); created 1, changed 0, deleted 0")
 	w.Expect("undone: set /typed (context prod, ")
@@ -34,6 +35,7 @@ func TestUndoRevertsInteractiveUpdateAndDeletion(t *testing.T) {
 func TestPromptWarnsIfRemovalIsTooLargeToUndo(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	txn := []wire.MultiOp{}
@@ -48,6 +50,7 @@ func TestPromptWarnsIfRemovalIsTooLargeToUndo(t *testing.T) {
 			txn = nil
 		}
 	}
+
 	// At zooctl's own prompt, every such command asks, even in a pipeline. A small one does not.
 	prompt := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+servers+"]}", `TERM=dumb exec "$0" shell`))
 	for _, line := range []string{"rm -r /many | echo reader $((1+1))", "rm -r /many > /dev/null", "ls -d /many | xargs zooctl rm -r", "acl set -R /many world:anyone:rwda"} {
@@ -57,6 +60,7 @@ func TestPromptWarnsIfRemovalIsTooLargeToUndo(t *testing.T) {
 		assert.NotContains(t, prompt.Seen(), "reader 2", "a pager must not start before the question")
 		prompt.Send("n\r")
 	}
+
 	prompt.Expect("/> ")
 	prompt.Send("mkdir -p /few/a; rm -r /few | cat; undo; exit\r")
 	prompt.Expect("undone: rm /few")
@@ -73,12 +77,14 @@ func TestPromptWarnsIfRemovalIsTooLargeToUndo(t *testing.T) {
 func TestLargeChangeAtThePromptRunsIfNobodyCanBeAsked(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	var export strings.Builder
 	export.WriteString(`{"format":"zooctl-export/1","root":"/many"}` + "\n" + `{"path":"/many"}` + "\n")
 	for i := range journal.MaxZnodes {
 		fmt.Fprintf(&export, `{"path":"/many/%d"}`+"\n", i)
 	}
 	fmt.Fprintf(&export, `{"end":%d,"stable":true}`+"\n", journal.MaxZnodes+1)
+
 	for _, c := range []struct{ name, line, linuxTool string }{
 		{"background job", "rm -r /many -o json &", ""},
 		{"redirected stderr", "!zooctl rm -r /many -o json 2>&1 | cat", ""},
@@ -90,10 +96,12 @@ func TestLargeChangeAtThePromptRunsIfNobodyCanBeAsked(t *testing.T) {
 				testkind.Linux(t, c.linuxTool)
 			}
 			t.Parallel()
+
 			settings := "{servers: [" + clustertest.Start(t, 1) + "]}"
 			seed := cmdtest.ScriptInContext(t, settings, `"$0" import -`)
 			seed.Stdin = strings.NewReader(export.String())
 			must.Get(seed.Output())(t)
+
 			prompt := ptytest.Start(t, cmdtest.ScriptInContext(t, settings, `TERM=dumb exec "$0" shell`))
 			prompt.Expect("/> ")
 			prompt.Send(c.line + "\r")

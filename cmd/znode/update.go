@@ -202,13 +202,16 @@ func filterThrough(a *cli.App, cmd *cobra.Command, argv []string, path string, c
 		return nil, err
 	}
 	t, err := a.Target(cmd.Context())
+
 	return func(data []byte) ([]byte, error) {
 		ctx, stop := context.WithCancelCause(cmd.Context())
 		defer stop(nil)
+
 		out := &valueBuffer{limit: a.MaxValue(ctx), onFull: stop}
 		run := a.ChildCommand(t, argv)
 		run.Env = append(run.Env, "ZOOCTL_PATH="+path)
 		run.Stdin, run.Stdout = bytes.NewReader(data), out
+
 		status, err := cli.RunStep(ctx, a, run)
 		switch {
 		case out.err != nil:

@@ -48,6 +48,7 @@ func newEventOutput(e watch.Event, values, diff bool) eventOutput {
 		Time: e.Time, Event: string(e.Kind), Path: e.Path, Zxid: e.Zxid, Added: e.Added, Removed: e.Removed,
 		Synthetic: e.Synthetic, Coalesced: e.Coalesced, oldValue: e.Before, value: e.Data,
 	}
+
 	if e.Kind == watch.Gap {
 		c.After, c.Since = e.After.Zxid, &e.After.Time
 	}
@@ -57,6 +58,7 @@ func newEventOutput(e watch.Event, values, diff bool) eventOutput {
 		c.Children = &e.Stat.NumChildren
 		c.Owner = e.Stat.EphemeralOwner
 	}
+
 	isWrite := e.Kind == watch.Created || e.Kind == watch.Changed
 	if values && isWrite {
 		c.Payload = render.Bytes(e.Data)
@@ -147,6 +149,7 @@ func eventColumns(values bool) []render.Column[eventOutput] {
 		}
 		return *n
 	}
+
 	columns := []render.Column[eventOutput]{
 		{Name: "time", Cell: func(c eventOutput) any { return c.Time }},
 		{Name: "event", Cell: func(c eventOutput) any { return c.Event }},

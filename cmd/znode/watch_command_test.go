@@ -18,6 +18,7 @@ func TestEncodingWatchEventsAsJSONAllocatesLittleMemory(t *testing.T) {
 	for i := range events {
 		events[i] = watch.Event{Kind: watch.Created, Path: fmt.Sprintf("/%0100d", i), Data: []byte("value")}
 	}
+
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	lines, start := &eventJSONReader{events: events}, make([]byte, 4096)
@@ -25,8 +26,10 @@ func TestEncodingWatchEventsAsJSONAllocatesLittleMemory(t *testing.T) {
 	paths := pathLines(events)
 	runtime.ReadMemStats(&after)
 	require.NoError(t, err)
+
 	assert.LessOrEqual(t, (after.TotalAlloc-before.TotalAlloc)/uint64(len(events)), uint64(50), "bytes allocated per event")
 	assert.Zero(t, len(paths), "length of pathLines for an oversized batch")
+
 	rest, err := io.ReadAll(lines)
 	require.NoError(t, err)
 	assert.Equal(t, len(events), bytes.Count(append(start, rest...), []byte("}\n")), "number of JSON lines")

@@ -29,6 +29,7 @@ func (f *lsFlags) watchKeys(ctx context.Context, conn *ops.Conn, path string) (a
 	if !f.recursive {
 		return []watches.Key{{Path: path, Kind: watches.Children}}, nil
 	}
+
 	for v, err := range conn.Scan(ctx, path, ops.ScanOptions{}) {
 		switch {
 		case err != nil:

@@ -30,6 +30,7 @@ func TestWatchAndMirrorCommandsCatchUpAfterRestart(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	const fromStdin = `cd "$0"; cat > in.$$; sleep 0.03; cat in.$$ >> seen`
 	const fromFiles = `cd "$0"; for f in copy/*; do test -f $f && printf '{"path":"/k/%s","data":"%s"}\n' ${f##*/} $(cat $f); done > in.$$; sleep 0.03; mv in.$$ seen`
 	for name, args := range map[string]string{
@@ -44,6 +45,7 @@ func TestWatchAndMirrorCommandsCatchUpAfterRestart(t *testing.T) {
 			start := func() *cmdtest.Process {
 				return cmdtest.Start(t, servers, append(strings.Fields(strings.ReplaceAll(args, "DIR", dir)), "--", "sh", "-c", job, dir)...)
 			}
+
 			seed := uint64(clustertest.EnvInt(t, "ZOOCTL_TEST_SEED", 1))
 			random, want := rand.New(rand.NewPCG(seed, uint64(len(name)))), map[string]string{}
 			change := func(step int) {
@@ -62,6 +64,7 @@ func TestWatchAndMirrorCommandsCatchUpAfterRestart(t *testing.T) {
 				}
 				require.NoError(t, err)
 			}
+
 			for round := range 12 {
 				l := start()
 				for i := range 1 + random.IntN(5) {
@@ -72,6 +75,7 @@ func TestWatchAndMirrorCommandsCatchUpAfterRestart(t *testing.T) {
 				l.Signal([]syscall.Signal{syscall.SIGKILL, syscall.SIGTERM}[random.IntN(2)])
 				_ = l.Wait()
 			}
+
 			l := start()
 			testwait.Until(t, fmt.Sprint("the command has seen ", want, " with seed ", seed), func() bool { return maps.Equal(seenValues(dir), want) })
 			l.Signal(syscall.SIGTERM)

@@ -72,10 +72,12 @@ func (f *Feed) Run(ctx context.Context, opts react.Options) (code int, err error
 	f.wake = make(chan struct{}, 1)
 	following, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
+
 	opts.Carry, opts.OnError = true, stop
 	if f.Save != nil {
 		opts.OnUnfinished = f.setUnfinished
 	}
+
 	allDelivered := false
 	code, err = react.Run(ctx, func(yield func([]watch.Event, error) bool) {
 		var err error
@@ -172,10 +174,12 @@ func (f *Feed) saveCheckpoint() error {
 	if f.Save == nil {
 		return nil
 	}
+
 	f.mu.Lock()
 	unfinished := f.unfinished
 	f.isDirty = false
 	f.mu.Unlock()
+
 	began := time.Now()
 	err := f.Save(unfinished)
 	f.nextSave = time.Now().Add(max(f.minSaveInterval, 9*time.Since(began)))

@@ -25,10 +25,12 @@ func TestWatchCallbackCanBeSkippedForPreexistingZnodes(t *testing.T) {
 		must.Get(conn.Create(t.Context(), path, nil, ops.CreateOptions{}))(t)
 	}
 	create("/a")
+
 	dial := func(context.Context, int64) (*ops.Conn, error) { return clustertest.Dial(t, servers), nil }
 	w, err := watch.Open(t.Context(), dial, watch.Options{Paths: []string{"/a"}, Recursive: true, Initial: true})
 	require.NoError(t, err)
 	defer w.Close()
+
 	var applied, yielded []string
 	f := Feed{Watcher: w, Limits: watch.Limits{Count: 2}, InitialIsApplied: true, Apply: func(events []watch.Event) error {
 		applied = append(applied, events[0].Path)
@@ -40,6 +42,7 @@ func TestWatchCallbackCanBeSkippedForPreexistingZnodes(t *testing.T) {
 			create("/a/b")
 		}
 	}
+
 	assert.Equal(t, []string{"/a", "/a/b"}, yielded, "paths yielded by Batches")
 	assert.Equal(t, []string{"/a/b"}, applied, "paths passed to Apply")
 }

@@ -62,6 +62,7 @@ func (m *Matcher) summarizeBinary(first Match, data []byte) Match {
 	case first.matchRange == nil:
 		width = 3 * excerptContext
 	}
+
 	summary.Line, summary.Text = first.Line, valuetext.Decode(data).Line(width)
 	if first.matchRange != nil {
 		summary.matchRange = m.boundedRegexp.FindStringIndex(summary.Text)

@@ -209,11 +209,13 @@ func (m *Matcher) SyntaxHint() string {
 	if m.matched || m.opts.Syntax != Go {
 		return ""
 	}
+
 	for _, escape := range escapeRegexp().FindAllString(m.expr, -1) {
 		if strings.Contains(basicOperators+"<>", escape[1:]) {
 			return "note: " + escape + " matches a literal " + escape[1:] + ", because the default syntax is that of grep -E; use -G for basic regular expressions"
 		}
 	}
+
 	if m.basicMatched {
 		return "nothing matched, because the characters + ? | ( ) { } are operators by default, as in grep -E; the pattern does match if you add -G, which treats them as literal characters"
 	}

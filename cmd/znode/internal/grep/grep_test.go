@@ -95,12 +95,14 @@ func TestExcerptHighlightsMatches(t *testing.T) {
 
 func FuzzCountAndItsInverseAddUp(f *testing.F) {
 	f.Add(`^a\|[b\]\{2\}$`, "a\nbb\n\nc")
+
 	f.Fuzz(func(t *testing.T, text, value string) {
 		m, err := Compile(text, Options{Syntax: Basic})
 		if err != nil {
 			return
 		}
 		inverse, _ := Compile(text, Options{Syntax: Basic, Invert: true})
+
 		lines := 0
 		for range strings.Lines(value) {
 			lines++

@@ -50,6 +50,7 @@ type Loop struct {
 func Start(ctx context.Context, cfg Config) (*Loop, error) {
 	l := &Loop{Config: cfg, changed: make(chan struct{}, 1)}
 	l.ctx, l.cancel = context.WithCancelCause(ctx)
+
 	for _, s := range cfg.Subtrees {
 		w, err := watch.Open(l.ctx, s.Dial, watch.Options{Paths: []string{s.Path}, Recursive: true, OnMessage: cfg.Notice})
 		if err != nil {
@@ -58,6 +59,7 @@ func Start(ctx context.Context, cfg Config) (*Loop, error) {
 		}
 		l.watchers.Go(func() { l.watchZnodes(w) })
 	}
+
 	last := fingerprint(l.File)
 	l.watchers.Go(func() { l.pollFiles(last) })
 	l.scheduleApply() // something may have changed since the caller's apply
@@ -125,6 +127,7 @@ func (l *Loop) awaitNextApply(err error) bool {
 			l.scheduleApply()
 		}
 	}
+
 	select {
 	case <-l.ctx.Done():
 	case <-l.changed:
@@ -168,6 +171,7 @@ func fingerprint(name string) uint64 {
 	if name == "" {
 		return 0
 	}
+
 	h := fnv.New64a()
 	// Errors are hashed too.
 	_ = filepath.WalkDir(localfile.ResolveSymlinks(name), func(name string, e fs.DirEntry, err error) error {

@@ -26,11 +26,13 @@ func runSteps(t *testing.T, cfg Config, steps ...func() error) (notices []string
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
+
 	cfg.FilePause, cfg.Notice = time.Millisecond, func(line string) { notices = append(notices, line) }
 	cfg.Warn = cfg.Notice
 	l, err := Start(ctx, cfg)
 	require.NoError(t, err)
 	defer l.Close()
+
 	done := 0
 	apply := func() (bool, error) {
 		done++

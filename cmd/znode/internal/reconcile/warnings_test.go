@@ -16,6 +16,7 @@ func TestLastingFailureCausesOneWarning(t *testing.T) {
 		Notice: func(string) { got += "notice" },
 		Warn:   func(string) { got += "warning" },
 	}}
+
 	invalid := errors.New("invalid file")
 	for i, step := range []struct {
 		err  error

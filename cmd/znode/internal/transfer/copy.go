@@ -112,6 +112,7 @@ func describeLocation(s location.Location) string {
 	case s.IsLocal():
 		return "the local file " + s.Path + ", as an export"
 	}
+
 	text := "the znode " + s.Path
 	if g, err := s.Ensemble.Gate(); err == nil {
 		text += " in " + g.Ensemble.Name
@@ -191,6 +192,7 @@ func addParentHint(ctx context.Context, to location.Location, tree backup.Tree, 
 	if !differs || bad.Path != to.Path || tree.Root() == "/" || ops.Base(tree.Root()) == ops.Base(to.Path) {
 		return failed
 	}
+
 	conn, err := to.Ensemble.Conn(ctx)
 	if err != nil {
 		return failed
@@ -198,6 +200,7 @@ func addParentHint(ctx context.Context, to location.Location, tree backup.Tree, 
 	if child, _, _ := compareChildren(ctx, conn, to.Path, tree); child == "" { // child is also empty after an error
 		return failed
 	}
+
 	below := strings.TrimSuffix(to.Arg, "/") + "/" + ops.Base(tree.Root())
 	return to.Fail(to.Path, differsFromSourceError(bad), "to copy into "+to.Path+", specify "+below+" as the destination; to change "+to.Path+" itself, add --overwrite")
 }
@@ -217,6 +220,7 @@ func planSubtree(ctx context.Context, s location.Location, tree backup.Tree, opt
 	if err != nil {
 		return nil, err
 	}
+
 	opts.Path = s.Path
 	plan, err := g.NewPlan(ctx, conn, tree, opts, opts.Report)
 	if bad, differs := errors.AsType[*backup.DiffersError](err); differs {

@@ -30,6 +30,7 @@ func countDirectoryChanges(ctx context.Context, to location.Location, tree backu
 		}
 		return [2]uint64{hashContent("data", "", z.Data), hashACL("", z.ACL)}
 	}
+
 	stored, closeTree := openExistingExport(to.Path)
 	defer closeTree()
 	if stored != nil {

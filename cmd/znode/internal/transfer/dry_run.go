@@ -27,6 +27,7 @@ func dryRunLocal(ctx context.Context, to location.Location, tree backup.Tree, ov
 	if isDirectory(to) {
 		return dryRunDirectory(ctx, to, tree, overwrite, report)
 	}
+
 	_, err := os.Stat(to.Path)
 	switch {
 	case err != nil:
@@ -35,6 +36,7 @@ func dryRunLocal(ctx context.Context, to location.Location, tree backup.Tree, ov
 	case !overwrite:
 		return fileExistsError(to)
 	}
+
 	next := sha256.New()
 	if _, err := writeExport(ctx, to, tree, next, nil); err != nil {
 		return err
@@ -50,11 +52,13 @@ func hashFile(name string) []byte {
 	if !hasContent(name) {
 		return nil
 	}
+
 	f, err := os.Open(name)
 	if err != nil {
 		return nil
 	}
 	defer f.Close()
+
 	sum := sha256.New()
 	if _, err := io.Copy(sum, f); err != nil {
 		return nil
@@ -67,6 +71,7 @@ func dryRunDirectory(ctx context.Context, to location.Location, tree backup.Tree
 	if err != nil || len(changes) == 0 {
 		return directoryFailure(to, tree, overwrite, err)
 	}
+
 	name := "@" + strings.TrimSuffix(to.Path, "/") + "/"
 	if slices.Contains(changes, folder.Change{Action: "create", File: folder.Owner}) {
 		report(backup.Step{Action: backup.Create, Path: name})
@@ -74,6 +79,7 @@ func dryRunDirectory(ctx context.Context, to location.Location, tree backup.Tree
 		to.Notice(fmt.Sprintf("%s would be a new export directory; znode files in it: %d", name, len(files)))
 		return nil
 	}
+
 	report(backup.Step{Action: backup.Change, Path: name})
 	actions := map[string]backup.Action{"create": backup.Create, "replace": backup.Change, "delete": backup.Delete}
 	for _, c := range changes {

@@ -112,6 +112,7 @@ func checkReplacement(ctx context.Context, to location.Location, tree backup.Tre
 		to.Notice(diverged.Error())
 		return to.Fail(to.Path, errtext.New(failure.ErrInput, "the existing export was not replaced, because the source data directory may be corrupt: its znodes do not match the digests that the server recorded"), "specify a new file")
 	}
+
 	switch denied, hidden, err := countIncompleteZnodes(ctx, tree); {
 	case err != nil:
 		return err

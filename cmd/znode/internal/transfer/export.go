@@ -28,6 +28,7 @@ type ExportResult struct {
 func ExportFile(ctx context.Context, conn *ops.Conn, path, name string, opts backup.ExportOptions) (e ExportResult, err error) {
 	opts.Format = FormatOf(name, opts.Format)
 	_, isStream := localfile.Descriptor(name) // treat an inherited descriptor as a pipe, even if it is a regular file
+
 	e.Kept, err = localfile.ReplaceBackup(ctx, name, func(f *os.File) (complete bool, err error) {
 		opts.Chroot = localfile.IsRegular(f) && !isStream
 		e.Summary, err = retryUntilStable(f, opts.Stable && !isStream, func(w io.Writer) (backup.Summary, error) {

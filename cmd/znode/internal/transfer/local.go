@@ -27,6 +27,7 @@ func isDirectory(s location.Location) bool {
 func writeLocal(ctx context.Context, s location.Location, tree backup.Tree, overwrite bool) (written backup.Summary, err error) {
 	bar := s.Progress("written", 0)
 	defer bar.Stop()
+
 	if isDirectory(s) {
 		write := backup.WriteFolder
 		if overwrite {
@@ -35,6 +36,7 @@ func writeLocal(ctx context.Context, s location.Location, tree backup.Tree, over
 		written, err = write(ctx, localfile.ResolveSymlinks(s.Path), tree, bar.Show)
 		return written, directoryFailure(s, tree, overwrite, err)
 	}
+
 	if _, err := os.Stat(s.Path); err == nil && !overwrite {
 		return written, fileExistsError(s)
 	}

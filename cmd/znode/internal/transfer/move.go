@@ -117,10 +117,12 @@ func (m *move) recordStart(ctx context.Context, own []wire.ACL) error {
 	if m.opts.DryRun {
 		return nil
 	}
+
 	m.startedWriting = true
 	if !m.resumed {
 		m.record.removeRecoveryFile()
 	}
+
 	m.record.Sums = slices.Clone(m.record.Sums) // m.previousRecord shares the slice
 	if err := m.record.addHashes(ctx, m.source, own); err != nil {
 		return err
@@ -145,9 +147,11 @@ func (m *move) finish(err error) error {
 	if err != nil && m.record.Copied && !m.opts.DryRun {
 		m.gate.Warn(fmt.Sprintf("warning: do not delete %s: it may hold the only complete copy, because mv may already have deleted part of the source %s", m.describeTarget(), m.from.Path))
 	}
+
 	if bad, ok := errors.AsType[*failure.Failure](err); err == nil || !m.startedWriting || (ok && bad.Hint == newDestinationHint) {
 		return err
 	}
+
 	if m.record.saveFailed {
 		m.to.Notice("no record of the move could be written under XDG_STATE_HOME or HOME, so repeating the command finishes the move only if no source znode has been changed or deleted")
 	}

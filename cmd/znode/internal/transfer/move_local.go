@@ -85,6 +85,7 @@ func (m *move) withLocalCopy(ctx context.Context, write func(tree backup.Tree, o
 	if containsWholeSource(ctx, m.to.Path, m.source) {
 		return nil
 	}
+
 	if m.resumed && !isMirrorOrSubdirectory(m.to.Path) {
 		earlier, closeTree := openExistingExport(m.to.Path)
 		if earlier == nil && isDirectory(m.to) {
@@ -98,6 +99,7 @@ func (m *move) withLocalCopy(ctx context.Context, write func(tree backup.Tree, o
 			return write(m.source.Onto(earlier, m.checkUnedited), true)
 		}
 	}
+
 	err := write(m.source, false)
 	if bad, ok := errors.AsType[*failure.Failure](err); ok && bad.HintFlag == "overwrite" {
 		bad.Hint, bad.HintFlag = newDestinationHint, ""

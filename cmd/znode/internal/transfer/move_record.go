@@ -78,6 +78,7 @@ func (r *moveRecord) belongsTo(source *backup.Move) bool {
 func (r *moveRecord) addHashes(ctx context.Context, source *backup.Move, own []wire.ACL) error {
 	root := source.RootStat()
 	r.Czxid, r.Ctime = root.Czxid, root.Ctime
+
 	for n, err := range source.Nodes(ctx) {
 		if err != nil {
 			return err
@@ -88,6 +89,7 @@ func (r *moveRecord) addHashes(ctx context.Context, source *backup.Move, own []w
 			r.Sums = append(r.Sums, hashACL(below, n.ACL), hashACL(below, backup.Temporary(own, n.ACL)))
 		}
 	}
+
 	slices.Sort(r.Sums)
 	r.Sums = slices.Compact(r.Sums)
 	return nil
@@ -127,6 +129,7 @@ func (r *moveRecord) save() error {
 	if r.saveFailed {
 		return nil
 	}
+
 	dir := filepath.Dir(r.file)
 	text, err := json.Marshal(r)
 	if err = errors.Join(err, os.MkdirAll(dir, 0o700)); err == nil {
@@ -137,6 +140,7 @@ func (r *moveRecord) save() error {
 		return r.remove()
 	}
 	r.exists = true
+
 	others, _ := os.ReadDir(dir) // cleanup is best effort
 	for _, e := range others {
 		if info, err := e.Info(); err == nil && time.Since(info.ModTime()) > maxRecordAge {

@@ -34,6 +34,7 @@ func (m *move) toSubtree(ctx context.Context) error {
 	} else if err != nil {
 		return err
 	}
+
 	makePlan := m.planNewMove
 	if m.resumed {
 		makePlan = m.planResume
@@ -42,6 +43,7 @@ func (m *move) toSubtree(ctx context.Context) error {
 	if err == nil {
 		err = m.runWithCounters(ctx, target, plan)
 	}
+
 	if err == nil && !m.opts.DryRun {
 		m.to.Notice(fmt.Sprintf("moved %s to %s", mutation.FormatZnodeCount(m.source.Len()), describeLocation(m.to)))
 	}
@@ -58,6 +60,7 @@ func (m *move) planNewMove(ctx context.Context, target *ops.Conn) (*mutation.Pla
 	if err != nil {
 		return nil, err
 	}
+
 	plan, err := planSubtree(ctx, m.to, m.source, m.opts)
 	bad, differs := errors.AsType[*backup.DiffersError](err)
 	if extra == "" && differs {
@@ -66,6 +69,7 @@ func (m *move) planNewMove(ctx context.Context, target *ops.Conn) (*mutation.Pla
 	if extra == "" || (err != nil && !differs) {
 		return plan, err
 	}
+
 	hint := mergeOrReplace.With(m.from.Arg, m.to.Arg, rmCommand(m.from), rmCommand(m.to))
 	emptied := m.source.Len() == 1 && m.source.RootStat().Cversion > 0 && !differs // as by an interrupted move
 	// In this case, the user probably meant the destination as the parent.
@@ -98,6 +102,7 @@ func findExtraZnode(ctx context.Context, conn *ops.Conn, root string, source bac
 		}
 		own[relative(n.Path, source.Root())] = true
 	}
+
 	for v, err := range conn.Scan(ctx, root, ops.ScanOptions{HideKeepers: true}) {
 		if err != nil {
 			return "", err
@@ -116,6 +121,7 @@ func compareChildren(ctx context.Context, conn *ops.Conn, path string, source ba
 	if err != nil || len(found[0].Children) == 0 { // the plan reports a znode that cannot be read
 		return "", false, err
 	}
+
 	own := make(map[string]bool)
 	for n, err := range source.Nodes(ctx) {
 		if err != nil {
@@ -125,6 +131,7 @@ func compareChildren(ctx context.Context, conn *ops.Conn, path string, source ba
 			own[ops.Base(n.Path)] = true
 		}
 	}
+
 	children := len(found[0].Children)
 	others := slices.DeleteFunc(found[0].Children, func(name string) bool { return own[name] })
 	if len(others) > 0 {
@@ -160,6 +167,7 @@ func (m *move) planResume(ctx context.Context, target *ops.Conn) (*mutation.Plan
 		err := errtext.New(ops.ErrNodeExists, "another client modified the destination, which now differs from the source")
 		return nil, m.to.Fail(r.firstConflict, err, mergeFirst.With(m.from.Arg, m.to.Arg))
 	}
+
 	m.record.Copied = m.record.Copied || !r.incomplete
 	if m.opts.Report != nil {
 		for _, s := range r.steps {
@@ -185,6 +193,7 @@ func (m *move) compareForResume(ctx context.Context, prune bool) (r resumePlan, 
 			r.firstConflict = cmp.Or(r.firstConflict, s.Path)
 		}
 	}
+
 	r.plan, err = planSubtree(ctx, m.to, m.source, opts)
 	return r, err
 }

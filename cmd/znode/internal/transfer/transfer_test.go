@@ -77,15 +77,18 @@ func TestResumingMoveFailsIfSourceHasNewZnodes(t *testing.T) {
 		e.create("/app/a", "/app/b/c")
 		_, err := e.copy("/app", to)
 		require.NoError(t, err)
+
 		require.NoError(t, e.conn.Delete(t.Context(), "/app/a", ops.Any))
 		e.create("/app/b/new")
 		require.Error(t, e.move("/app", to), "Move should fail because %s lacks a source znode", to)
+
 		require.NoError(t, e.conn.Delete(t.Context(), "/app/b/new", ops.Any))
 		if to == "/copy" { // without a move record, the extra znode may belong to a stale copy
 			require.ErrorIs(t, e.move("/app", to), ops.ErrNodeExists)
 			e.create("/app/a")
 		}
 		require.NoError(t, e.move("/app", to))
+
 		assert.EqualValues(t, 4, must.Get(e.copy(to, fmt.Sprint("/back", i)))(t).Created, "znodes copied back from %s", to)
 		_, exists, err := e.conn.Exists(t.Context(), "/app")
 		require.NoError(t, err)
@@ -102,16 +105,20 @@ func TestBackupWithPasswordHashesIsNotOverwrittenByBackupWithoutThem(t *testing.
 		_, err := e.copy("/app", to)
 		require.NoError(t, err)
 	}
+
 	acl := []wire.ACL{{Perms: wire.PermAll, Scheme: "digest", ID: "ann:hash"}, {Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}
 	_, err := e.conn.SetACL(t.Context(), "/app/secret", acl, ops.Any)
 	require.NoError(t, err)
+
 	for _, to := range []string{"@app.json", "dir"} {
 		_, err := e.copy("/app", to)
 		assert.ErrorIs(t, err, ops.ErrNoAuth, "Copy to %s", to)
 	}
+
 	_, err = ExportFile(t.Context(), e.conn, "/app", "app.json", backup.ExportOptions{})
 	assert.ErrorIs(t, err, ops.ErrNoAuth, "ExportFile over a complete export")
 	assert.True(t, hasAllHashes(t.Context(), "app.json"), "app.json should keep its ACL hashes")
+
 	for range 2 { // an export that already lacks the hashes may be overwritten
 		_, err := ExportFile(t.Context(), e.conn, "/app", "new.json", backup.ExportOptions{})
 		require.NoError(t, err)
@@ -125,9 +132,11 @@ func TestMoveRejectsTargetDirectoryCreatedByCopyOrMirrorCommand(t *testing.T) {
 	e.create("/app/a/b")
 	_, err := e.copy("/app", "conf")
 	require.NoError(t, err)
+
 	require.Error(t, e.move("/app/a", "conf/a"), "Move into a subdirectory of a copy")
 	require.NoError(t, os.WriteFile("conf/"+folder.Written, nil, 0o600))
 	require.Error(t, e.move("/app", "conf"), "Move into a mirror")
+
 	_, exists, err := e.conn.Exists(t.Context(), "/app/a/b")
 	require.NoError(t, err)
 	assert.True(t, exists, "the source should still exist after the rejected moves")
