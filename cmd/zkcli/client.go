@@ -55,10 +55,12 @@ func commandErrorf(format string, args ...any) error {
 func run(ctx context.Context, a *cli.App, o options) int {
 	c := &client{app: a, opts: o, out: bufio.NewWriter(a.Out), printsEvents: true, watches: make(map[string][]watch)}
 	defer c.close()
+
 	c.printf("Connecting to %s\n", o.server)
 	if len(o.command) == 0 {
 		c.printf("Welcome to ZooKeeper!\nJLine support is disabled\n")
 	}
+
 	if err := c.connect(ctx, o.server); err != nil {
 		return c.report(err)
 	}
@@ -194,6 +196,7 @@ func (c *client) report(err error) int {
 // connect closes the current session, if any, and opens a new one with server.
 func (c *client) connect(ctx context.Context, server string) (err error) {
 	c.disconnect()
+
 	c.opts.server = server
 	c.app.Line.Ensemble, c.app.Line.Target = cli.Ensemble{Servers: server}, nil
 	c.sessions = c.app.Keep(ctx, false)
@@ -201,6 +204,7 @@ func (c *client) connect(ctx context.Context, server string) (err error) {
 	if c.conn, err = c.sessions.Open(ctx); err != nil {
 		return err
 	}
+
 	c.sessionCtx, c.cancel = context.WithCancel(ctx)
 	c.printEvent("SyncConnected", "None", "null")
 	c.wg.Go(func() { c.reportSessionEvents(c.sessionCtx, c.conn) })
@@ -259,6 +263,7 @@ func (c *client) reportSessionEvents(ctx context.Context, conn *ops.Conn) {
 			connected = now
 			c.printEvent(map[bool]string{true: "SyncConnected", false: "Disconnected"}[now], "None", "null")
 		}
+
 		select {
 		case <-changed:
 		case <-conn.Lost():

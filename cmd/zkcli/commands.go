@@ -77,6 +77,7 @@ func commands() map[string]command {
 		"redo":         {worksOffline: true, run: redo},
 		"printwatches": {worksOffline: true, run: printWatches},
 	}
+
 	for _, zk := range zkcompat.ZkCli() {
 		if known, ok := all[zk.Name]; ok {
 			known.ZkCliCommand = zk
@@ -129,15 +130,18 @@ func redo(ctx context.Context, c *client, line parsedArgs) error {
 	if len(line.args) == 0 {
 		return nil
 	}
+
 	last := len(c.history) - 1 // the redo command itself
 	n, err := strconv.Atoi(line.args[0])
 	if err != nil || n < 0 || n >= last {
 		return commandErrorf("there is no line %s", line.args[0])
 	}
+
 	earlier := splitWords(c.history[n])
 	if len(earlier) > 0 && earlier[0] == "redo" {
 		return commandErrorf("line %d is a redo itself", n)
 	}
+
 	c.history[last] = c.history[n]
 	return cli.Exit(c.run(ctx, earlier))
 }

@@ -36,10 +36,12 @@ func TestZkCliEmulationAndNativeShellProduceSameZnodes(t *testing.T) {
 	if os.Getenv("ZOOCTL_TEST_ENGINE") == "apache" && jars == "" {
 		t.Skip("the installed ZooKeeper lacks some of the flags")
 	}
+
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	f := newFixture(ctx, t, jars)
+
 	home := t.TempDir()
 	programs := []program{
 		{name: "zooctl zkcli", cmd: cmdtest.Command(home, "zkcli", "-server", f.address)},
@@ -52,6 +54,7 @@ func TestZkCliEmulationAndNativeShellProduceSameZnodes(t *testing.T) {
 		java := exec.Command("java", "-cp", path, "org.apache.zookeeper.ZooKeeperMain", "-server", f.address)
 		programs = slices.Insert(programs, 0, program{name: "zkCli.sh", cmd: java, original: true})
 	}
+
 	var want []effect
 	for _, p := range programs {
 		got := f.run(ctx, t, p)
@@ -109,6 +112,7 @@ type fixture struct {
 func newFixture(ctx context.Context, t *testing.T, jars string) *fixture {
 	servers, err := apachetest.New(t.TempDir(), jars, 1)
 	require.NoError(t, err)
+
 	s, hash := servers[0], sha1.Sum([]byte("super:secret"))
 	self := s.Config[len(s.Config)-2] + ":participant;" + s.Address
 	s.Config = []string{
@@ -116,6 +120,7 @@ func newFixture(ctx context.Context, t *testing.T, jars string) *fixture {
 		"admin.enableServer=false", "4lw.commands.whitelist=*", "extendedTypesEnabled=true",
 		"DigestAuthenticationProvider.superDigest=super:" + base64.StdEncoding.EncodeToString(hash[:]),
 	}
+
 	if jars == "" {
 		cmdtest.WriteFile(t, filepath.Join(s.DataDir(), "myid"), "1\n")
 		cmdtest.WriteFile(t, filepath.Join(s.Dir, "zoo.cfg"), strings.Join(s.Config, "\n"))
@@ -127,9 +132,11 @@ func newFixture(ctx context.Context, t *testing.T, jars string) *fixture {
 	if _, err := s.WaitReady(ctx); err != nil {
 		t.Fatalf("waiting for the server to start: %v\n%s", err, s.Log())
 	}
+
 	conn, err := ops.Dial(ctx, ops.Config{Servers: []string{s.Address}, ConnectTimeout: testwait.Timeout, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("super:secret")}}})
 	require.NoError(t, err)
 	t.Cleanup(func() { conn.Close() })
+
 	f := &fixture{s.Address, conn, map[string]string{"SERVERS": s.Address, "SELF": self, "FILE": filepath.Join(s.Dir, "members")}}
 	for _, id := range []string{"2", "3"} { // these servers are added to the configuration but never started
 		p := cmdtest.FreePorts(t, 3)
@@ -179,6 +186,7 @@ func (f *fixture) run(ctx context.Context, t *testing.T, p program) (all []effec
 	defer context.AfterFunc(ctx, func() { p.cmd.Process.Kill() })()
 	defer p.cmd.Wait()
 	defer in.Close()
+
 	printed, typed := bufio.NewScanner(out), 0
 	var events []string
 	var answer strings.Builder
@@ -193,15 +201,18 @@ func (f *fixture) run(ctx context.Context, t *testing.T, p program) (all []effec
 			answer.WriteString(printed.Text() + "\n")
 		}
 	}
+
 	ask := func(line string) string {
 		io.WriteString(in, line+p.suffix+"\nprintwatches\n")
 		f.values["LAST"], typed = strconv.Itoa(typed), typed+2
 		readUntil(line, func() bool { return strings.Contains(answer.String(), "printwatches is ") })
 		return answer.String()
 	}
+
 	if usage := ask("nonsense"); p.original {
 		checkUsage(t, usage)
 	}
+
 	for line := range strings.Lines(readLines(t)) {
 		line = os.Expand(strings.TrimSpace(line), func(name string) string { return f.values[name] })
 		line, pattern, _ := strings.Cut(line, " => ")
@@ -216,6 +227,7 @@ func (f *fixture) run(ctx context.Context, t *testing.T, p program) (all []effec
 			assert.Regexp(t, pattern, all[len(all)-1].answer, "output of %q in %s", line, p.name)
 		}
 	}
+
 	io.WriteString(in, "quit\n")
 	for printed.Scan() { // read until the program exits
 		events = append(events, event.FindAllString(printed.Text(), -1)...)

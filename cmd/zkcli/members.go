@@ -19,11 +19,13 @@ func config(ctx context.Context, c *client, line parsedArgs) error {
 	if err != nil {
 		return err
 	}
+
 	text := string(data)
 	if line.hasFlag('c') {
 		version, addresses := serverline.ClientAddresses(text)
 		text = version + " " + addresses
 	}
+
 	c.printf("%s\n", text)
 	if line.hasFlag('s') {
 		c.printStat(stat)

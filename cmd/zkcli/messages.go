@@ -30,6 +30,7 @@ func errorMessage(err error) string {
 	if !ok {
 		return err.Error()
 	}
+
 	for _, m := range errorPrefixes {
 		switch {
 		case !errors.Is(err, m.err):
@@ -39,6 +40,7 @@ func errorMessage(err error) string {
 			return m.text + bad.Path
 		}
 	}
+
 	if errors.Is(err, ops.ErrNoServer) || ops.Transient(err) {
 		return "ConnectionLoss: " + err.Error()
 	}

@@ -84,6 +84,7 @@ func splitWords(line string) []string {
 		if line == "" {
 			return all
 		}
+
 		end := strings.IndexAny(line, blanks)
 		if quote := line[0]; quote == '"' || quote == '\'' {
 			at := strings.IndexByte(line[1:], quote)

@@ -18,6 +18,7 @@ func FuzzWords(f *testing.F) {
 	for _, line := range []string{`ls /`, `set "/a b" 'it "is"'  x`, `a"b c" "d"e`, `"`, `'a "b`, `create /a ""`, " \t ", `"a'b" 'c`, `get /漢字`} {
 		f.Add(line)
 	}
+
 	f.Fuzz(func(t *testing.T, line string) {
 		var want []string
 		for _, m := range word.FindAllStringSubmatch(line, -1) {
@@ -27,6 +28,7 @@ func FuzzWords(f *testing.F) {
 			}
 			want = append(want, w)
 		}
+
 		if strings.ContainsRune(line, '\v') {
 			return // \s matches a vertical tab in Java but not in Go
 		}
@@ -42,6 +44,7 @@ func TestParseSeparatesFlagsFromArguments(t *testing.T) {
 	} {
 		c, err := parse("sv:", nil, strings.Fields(line))
 		require.NoError(t, err, "parse(%q)", line)
+
 		var got []string
 		for _, flag := range []byte("sv") {
 			if c.hasFlag(flag) {
@@ -50,6 +53,7 @@ func TestParseSeparatesFlagsFromArguments(t *testing.T) {
 		}
 		assert.Equal(t, want, strings.Join(got, " ")+" "+strings.Join(c.args, " "), "parse(%q)", line)
 	}
+
 	for _, line := range []string{"-x /a", "/a -v", "/a -1", "--s"} {
 		if _, err := parse("sv:", nil, strings.Fields(line)); err == nil {
 			t.Errorf("parse(%q) succeeded, want an error", line)

@@ -55,6 +55,7 @@ func setQuota(ctx context.Context, c *client, line parsedArgs) error {
 	if err != nil {
 		return err
 	}
+
 	exceeds := func(used, soft, hard int64) bool { return (soft > -1 && soft < used) || (hard > -1 && hard < used) }
 	if exceeds(q.Znodes, q.SoftZnodes, q.HardZnodes) {
 		c.printf("[Warning]: the count quota you create is less than the existing count:%d\n", q.Znodes)
@@ -74,6 +75,7 @@ func listQuota(ctx context.Context, c *client, line parsedArgs) error {
 		c.printError("quota for " + q.Path + " does not exist.")
 		return nil
 	}
+
 	path := c.escapeForTerminal(q.Path)
 	c.printf("Output quota for %s count=%d,bytes=%d=;byteHardLimit=%d;countHardLimit=%d\n", path, q.SoftZnodes, q.SoftBytes, q.HardBytes, q.HardZnodes)
 	c.printf("Output stat for %s count=%d,bytes=%d\n", path, q.Znodes, q.Bytes)
@@ -93,6 +95,7 @@ func removeQuota(ctx context.Context, c *client, line parsedArgs) error {
 	case len(line.flags) == 0:
 		return c.conn.RemoveQuota(ctx, q.Path)
 	}
+
 	for flag := range line.flags {
 		*quotaFieldByFlag[flag](&q) = -1
 	}

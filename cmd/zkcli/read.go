@@ -105,6 +105,7 @@ func get(ctx context.Context, c *client, line parsedArgs) error {
 	if err != nil {
 		return err
 	}
+
 	if data == nil {
 		data = []byte("null")
 	}
@@ -117,6 +118,7 @@ func get(ctx context.Context, c *client, line parsedArgs) error {
 	default:
 		text = c.escapeForTerminal(text)
 	}
+
 	c.printf("%s\n", text)
 	if line.hasFlag('s') {
 		c.printStat(stat)
@@ -130,10 +132,12 @@ func hexDump(data []byte) string {
 	if len(data) == 0 {
 		return ""
 	}
+
 	const rule = "+--------+-------------------------------------------------+----------------+"
 	var b strings.Builder
 	b.WriteString("         +-------------------------------------------------+\n")
 	b.WriteString("         |  0  1  2  3  4  5  6  7  8  9  a  b  c  d  e  f |\n" + rule)
+
 	for at := 0; at < len(data); at += 16 {
 		row := data[at:min(at+16, len(data))]
 		text := []byte(strings.Repeat(" ", 16))
@@ -145,6 +149,7 @@ func hexDump(data []byte) string {
 		}
 		fmt.Fprintf(&b, "\n|%08x| %-48s|%s|", at, fmt.Sprintf("% x", row), text)
 	}
+
 	b.WriteString("\n" + rule)
 	return b.String()
 }
@@ -158,6 +163,7 @@ func stat(ctx context.Context, c *client, line parsedArgs) error {
 		}
 		c.printOnEvent(path, 'd', events)
 	}
+
 	found, err := c.conn.Stat(ctx, path)
 	if err == nil {
 		c.printStat(found)
@@ -186,6 +192,7 @@ func ephemerals(ctx context.Context, c *client, line parsedArgs) error {
 	if len(line.args) > 0 {
 		prefix = cmp.Or(line.args[0], prefix)
 	}
+
 	var own []string
 	for v, err := range c.conn.Scan(ctx, "/", ops.ScanOptions{Stat: true}) {
 		if err != nil {
@@ -195,6 +202,7 @@ func ephemerals(ctx context.Context, c *client, line parsedArgs) error {
 			own = append(own, v.Path)
 		}
 	}
+
 	c.printf("[%s]\n", c.escapeForTerminal(strings.Join(own, ", ")))
 	return nil
 }

@@ -46,6 +46,7 @@ func (c *client) printOnEvent(path string, kind byte, events <-chan ops.Event) {
 	if events == nil {
 		return
 	}
+
 	w := watch{kind: kind, probes: make(chan chan bool), deletion: new(sync.Once)}
 	for _, other := range c.watches[path] {
 		if !other.isPending() {
@@ -56,6 +57,7 @@ func (c *client) printOnEvent(path string, kind byte, events <-chan ops.Event) {
 		}
 		w.deletion = other.deletion
 	}
+
 	w = c.registerWatch(path, w)
 	c.wg.Go(func() {
 		defer w.stop()
@@ -154,6 +156,7 @@ func removeWatches(_ context.Context, c *client, line parsedArgs) error {
 	if !slices.ContainsFunc(c.watches[path], asked) {
 		return commandErrorf("there is no such watch of %s", path)
 	}
+
 	c.watches[path] = slices.DeleteFunc(c.watches[path], func(w watch) bool {
 		if !asked(w) {
 			return false

@@ -70,10 +70,12 @@ func set(ctx context.Context, c *client, line parsedArgs) error {
 			return err
 		}
 	}
+
 	version, err := line.intFlag('v', 32)
 	if err := cmp.Or(err, checkPath(line.args[0])); err != nil {
 		return err
 	}
+
 	stat, err := c.conn.Set(ctx, line.args[0], data, int32(version))
 	if err == nil && line.hasFlag('s') {
 		c.printStat(stat)
@@ -115,11 +117,13 @@ func setACL(ctx context.Context, c *client, line parsedArgs) error {
 	if err := cmp.Or(err, checkPath(line.args[0])); err != nil {
 		return err
 	}
+
 	path, acl := line.args[0], c.parseACL(line.args[1])
 	g, err := c.app.LineGate()
 	if err != nil {
 		return err
 	}
+
 	g.WarnOfACL(ctx, c.conn, path, line.hasFlag('R'), int32(version), acl)
 	if !line.hasFlag('R') {
 		stat, err := c.conn.SetACL(ctx, path, acl, int32(version))

@@ -19,13 +19,16 @@ func TestShellSuggestsReplacementForZkCliCommandOnlyOnce(t *testing.T) {
 	w := cmdtest.Bash(t, clustertest.Start(t, 1))
 	w.Send("$zooctl shell\r")
 	w.Expect("/> ")
+
 	w.Send("getAcl /\r")
 	w.Expect("getAcl is a command of zkCli.sh; zooctl's own is 'acl get PATH'\r\n")
 	w.Expect("world:anyone:cdrwa")
+
 	w.Send("getAcl / ; pwd\r")
 	w.Until("the second answer", func() bool { return strings.Contains(w.Seen(), "\n/\r\n") })
 	assert.NotContains(t, w.Seen(), "zooctl's own", "output of the second getAcl")
 	assert.Contains(t, w.Seen(), "world:anyone:cdrwa", "output of the second getAcl")
+
 	w.Send("exit\r")
 	w.Expect("ready> ")
 	w.Send("exit\r")
@@ -39,20 +42,26 @@ func TestInteractiveZkCliSanitizesItsOutput(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	must.Get(conn.Create(t.Context(), "/a", []byte("\x1b[31mred"), ops.CreateOptions{}))(t)
+
 	w := cmdtest.Bash(t, servers)
 	w.Send("$zooctl zkcli -server " + servers + "\r")
 	w.Expect("[zk: " + servers + "(CONNECTED) 0] ")
+
 	w.Send("get -w /a\r")
 	w.Expect(`\x1b[31mred` + "\r\n")
 	w.Expect("(CONNECTED) 1] ")
+
 	must.Get(conn.Set(t.Context(), "/a", nil, ops.Any))(t)
 	w.Expect("type:NodeDataChanged path:/a\r\n")
+
 	w.Send("addauth digest bob:s3cret\rhistory\r")
 	w.Expect("1 - (a line with a secret)\r\n")
+
 	w.Send("\x03")
 	w.Expect("ready> ")
 	w.Send("echo status $?\r")
 	w.Expect("status 130\r\n")
+
 	w.Send("exit\r")
 	w.Ends()
 }
