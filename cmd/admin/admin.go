@@ -180,12 +180,14 @@ func resolveServers(ctx context.Context, cfg ops.Config) ([]string, error) {
 func queryAllServers(ctx context.Context, cfg ops.Config, ask func(ctx context.Context, server string) (serverAnswer, error)) ([]serverAnswer, ops.Failures) {
 	ctx, cancel := context.WithTimeout(ctx, cfg.ConnectTimeout)
 	defer cancel()
+
 	answers, errs := make([]serverAnswer, len(cfg.Servers)), make([]error, len(cfg.Servers))
 	var wg sync.WaitGroup
 	for i, server := range cfg.Servers {
 		wg.Go(func() { answers[i], errs[i] = ask(ctx, server) })
 	}
 	wg.Wait()
+
 	var good []serverAnswer
 	var failures ops.Failures
 	for i, err := range errs {

@@ -54,6 +54,7 @@ stops are included.`,
 			if len(args) == 1 {
 				parent = a.Path(args[0])
 			}
+
 			result, err := load.Run(cmd.Context(), a.Keep(cmd.Context(), false).Open, parent, flags.plan)
 			if errors.Is(err, load.ErrPlan) {
 				return cli.UsageErrorf(cmd, "%v", err)
@@ -88,6 +89,7 @@ func (f *benchFlags) parse(cmd *cobra.Command) (err error) {
 	if f.plan.Mix, err = load.ParseMix(f.mix); err != nil {
 		return cli.UsageErrorf(cmd, "--mix: %v", err)
 	}
+
 	for word := range strings.SplitSeq(f.sizes, ",") {
 		size, err := config.ParseSize(word)
 		if err != nil {
@@ -95,6 +97,7 @@ func (f *benchFlags) parse(cmd *cobra.Command) (err error) {
 		}
 		f.plan.Sizes = append(f.plan.Sizes, int(size))
 	}
+
 	if err := f.plan.Check(); err != nil {
 		return cli.UsageErrorf(cmd, "%v", err)
 	}

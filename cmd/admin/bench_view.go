@@ -22,10 +22,12 @@ func readBenchResult(name string) (*load.Result, error) {
 	if name == "" {
 		return nil, nil //nolint:nilnil // no file was asked for
 	}
+
 	text, err := plaintext.ReadFile(name, maxReportBytes)
 	if err != nil {
 		return nil, cli.FileError("compare", name, err)
 	}
+
 	var r load.Result
 	if err := json.Unmarshal(text, &r); err != nil || len(r.Requests) == 0 {
 		return nil, &cli.Failure{Op: "bench", Err: errtext.New(cli.ErrInput, "--compare %s: the file is not JSON output from an earlier run", name), Hint: saveRun.With()}

@@ -121,6 +121,7 @@ func membersView(m *health.Members) render.View {
 		}
 		all.Servers = append(all.Servers, memberJSON{s.ID, role, s.Peer, s.Client})
 	}
+
 	return render.Listed[memberJSON]{Value: all, Table: render.Table[memberJSON]{Rows: render.Rows(all.Servers), Columns: []render.Column[memberJSON]{
 		{Name: "id", Cell: func(s memberJSON) any { return s.ID }},
 		{Name: "type", Cell: func(s memberJSON) any { return s.Role }},

@@ -49,6 +49,7 @@ If an environment variable overrides that context, zooctl says so on stderr.`,
 			for i, name := range names {
 				rows[i] = listedContext{name, name == used, newContextJSON(all[name])}
 			}
+
 			return a.Print(render.Table[listedContext]{Rows: render.Rows(rows), Columns: []render.Column[listedContext]{
 				{Name: "name", Cell: func(c listedContext) any { return c.Name }},
 				{Name: "used", Cell: func(c listedContext) any {

@@ -118,12 +118,14 @@ func contextRecord(s contextJSON) render.Record {
 			r.Fields = append(r.Fields, render.Field{Name: f.name, Value: f.value})
 		}
 	}
+
 	if s.KerberosCanonicalize != nil {
 		r.Fields = append(r.Fields, render.Field{Name: "kerberos_canonicalize", Value: *s.KerberosCanonicalize})
 	}
 	if s.MaxBuffer > 0 {
 		r.Fields = append(r.Fields, render.Field{Name: "maxbuffer", Value: s.MaxBuffer})
 	}
+
 	r.Fields = append(r.Fields, []render.Field{{Name: "tls", Value: s.TLS}, {Name: "read_only", Value: s.ReadOnly}, {Name: "protected", Value: s.Protected}}...)
 	return r
 }

@@ -110,10 +110,12 @@ func diskReportOf(r *datadir.Report) diskReport {
 		Digests: r.Digests, Snapshots: r.Snapshots, Logs: r.Logs, Transactions: r.Transactions,
 		Findings: append([]datadir.Finding{}, r.Findings...), Spare: []string{},
 	}
+
 	if !r.OneFile {
 		v.Starts = new(!r.Has(datadir.Fatal))
 		v.LosesData = new(r.Has(datadir.Loss))
 	}
+
 	for _, f := range r.Spare {
 		v.Spare = append(v.Spare, f.Path)
 		v.SpareBytes += f.Size
@@ -128,6 +130,7 @@ func diskReportView(a *cli.App, r *datadir.Report) render.View {
 	if isTerminalText(a) {
 		return render.Text{Text: formatDiskReport(a, r, value)}
 	}
+
 	var rows []datadir.Finding
 	for _, f := range r.Findings {
 		rows = append(rows, f)
@@ -139,6 +142,7 @@ func diskReportView(a *cli.App, r *datadir.Report) render.View {
 		rows = append(rows, datadir.Finding{Severity: "spare", File: f.Path, Problem: fmt.Sprintf("%d bytes", f.Size), Remedy: "it can be deleted"})
 	}
 	rows = append(rows, datadir.Finding{Severity: "verdict", File: "-", Problem: diskVerdict(r), Remedy: "-"})
+
 	type row = datadir.Finding
 	return render.Listed[row]{Value: value, Table: render.Table[row]{Rows: render.Rows(rows), Columns: []render.Column[row]{
 		{Name: "severity", Cell: func(f row) any { return string(f.Severity) }},
@@ -158,6 +162,7 @@ func formatDiskReport(a *cli.App, r *datadir.Report, value diskReport) string {
 			lines = append(lines, "    "+render.Escape(f.Command))
 		}
 	}
+
 	if len(r.Spare) > 0 {
 		size := render.Size(value.SpareBytes).Text(true)
 		lines = append(lines, "", formatSentence(a, fmt.Sprintf("the three newest snapshots do not need these files (%s)", size)))

@@ -159,6 +159,7 @@ func printListingNotices(ctx context.Context, a *cli.App, l *datadir.Listing, di
 			a.Notice(fmt.Sprintf("%v; %s", d, a.Addressed(bringBack.With("disk:"+dir+":"+d.Path, stripChroot(ctx, a, d.Path), d.Before()))))
 		}
 	}
+
 	span, mayBeIncomplete, err := l.Coverage(ctx)
 	if err == nil && (mayBeIncomplete || a.Terminal) {
 		a.Notice(span.String())
@@ -217,12 +218,14 @@ func (d *damageList) collect(changes iter.Seq2[*datadir.Change, error]) iter.Seq
 				}
 				continue
 			}
+
 			bad, ok := errors.AsType[*datadir.Damage](err)
 			if !ok {
 				d.readErr = err
 				yield(nil, err)
 				return
 			}
+
 			if len(d.entries) < maxDamageShown || (bad.MayHideTxns() && !d.mayHideChanges) {
 				d.entries = append(d.entries, bad)
 			}
@@ -240,9 +243,11 @@ func (d *damageList) report(a *cli.App, env *location.Env, name string) error {
 			a.Notice(bad.Error())
 		}
 	}
+
 	if len(d.entries) >= maxDamageShown {
 		a.Notice(checkAllFiles.With(hints.File(name)))
 	}
+
 	if d.mayHideChanges {
 		return cli.Reported(exit.BadData)
 	}

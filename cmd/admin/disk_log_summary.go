@@ -28,6 +28,7 @@ type writesRow struct {
 
 func summaryView(s *datadir.Summary) render.View {
 	value := logSummary{Patterns: s.Patterns, Sessions: []sessionWrites{}, WithoutPath: s.WithoutPath}
+
 	var patterns, sessions []writesRow
 	for _, p := range s.Patterns {
 		patterns = append(patterns, writesRow{p.Pattern, p.Writes})
@@ -39,6 +40,7 @@ func summaryView(s *datadir.Summary) render.View {
 		value.Sessions = append(value.Sessions, sessionWrites{formatSessionID(busy.Session), busy.Writes})
 		sessions = append(sessions, writesRow{formatSessionID(busy.Session), busy.Writes})
 	}
+
 	return render.Parts{Value: value, Views: []render.View{writesTable("pattern", patterns), writesTable("session", sessions)}}
 }
 

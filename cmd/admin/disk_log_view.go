@@ -120,6 +120,7 @@ func loggedChangeOf(c *datadir.Change) loggedChange {
 		Time: time.UnixMilli(c.Millis).UTC(), Zxid: c.Zxid, Session: formatSessionID(c.Session), Op: c.Op.String(),
 		Path: string(c.Path), ACL: aclOf(c), Ephemeral: c.Ephemeral, TTL: c.TTL, Timeout: c.Timeout,
 	}
+
 	if c.Data != nil {
 		line.Payload = render.Bytes(c.Data)
 	}

@@ -123,6 +123,7 @@ func runDoctor(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, o doctor
 	if err := sessions.CheckAnyServing(cmd.Context(), servers.Sample); err != nil { // no session can be opened
 		return cmp.Or(showReport(a, doctor.ExamineServers(servers, o), scope, false), err)
 	}
+
 	connected := false
 	err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 		connected = true
@@ -130,11 +131,13 @@ func runDoctor(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, o doctor
 		if report == nil {
 			return err
 		}
+
 		if servers.TimedOut {
 			err = cmp.Or(err, failure.ErrTimedOut)
 		}
 		return cmp.Or(showReport(a, report, scope, err == nil), err, cli.Exit(min(int(report.Worst()), 1)))
 	})
+
 	if connected || err == nil {
 		return err
 	}
@@ -149,10 +152,12 @@ func readBaseline(name string) ([]doctor.Finding, error) {
 	if name == "" {
 		return nil, nil
 	}
+
 	text, err := plaintext.ReadFile(name, maxReportBytes)
 	if err != nil {
 		return nil, cli.FileError("baseline", name, err)
 	}
+
 	var r doctor.Report
 	if err := json.Unmarshal(text, &r); err != nil || r.Findings == nil {
 		return nil, &cli.Failure{Op: "doctor", Err: errtext.New(cli.ErrInput, "--baseline %s: the file is not JSON output from an earlier run", name), Hint: saveBaseline.With()}

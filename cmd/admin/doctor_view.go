@@ -153,6 +153,7 @@ func explainRule(a *cli.App, cmd *cobra.Command, id string) error {
 	if r == nil {
 		return cli.UsageErrorf(cmd, "--explain: unknown rule %q: must be one of %s", id, strings.Join(ruleIDs(), ", "))
 	}
+
 	type explained struct {
 		Rule      string `json:"rule"`
 		Severity  string `json:"severity"`

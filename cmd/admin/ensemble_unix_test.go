@@ -51,11 +51,13 @@ func startProcessEnsemble(t *testing.T, l layout) *processEnsemble {
 	if clustertest.Engine() == "apache" && os.Getenv("ZOOCTL_TEST_DIST") == "" {
 		t.Skip("needs the jars of Apache ZooKeeper 3.9 or later in ZOOCTL_TEST_DIST")
 	}
+
 	e := &processEnsemble{t: t, dir: t.TempDir(), running: make(map[int]*exec.Cmd)}
 	roles := []string{"participant", "participant", "participant"}
 	if l.observer {
 		roles = append(roles, "observer")
 	}
+
 	shared := "tickTime=2000\ninitLimit=10\nsyncLimit=5\nforceSync=no\nadmin.enableServer=false\nmaxClientCnxns=0\n" + l.lines
 	var own []string
 	for i, role := range roles {
@@ -70,6 +72,7 @@ func startProcessEnsemble(t *testing.T, l layout) *processEnsemble {
 		}
 		shared += "\n"
 	}
+
 	for i := range roles {
 		dataDir := e.dataDir(i + 1)
 		err := errors.Join(os.Mkdir(dataDir, 0o700),
@@ -77,6 +80,7 @@ func startProcessEnsemble(t *testing.T, l layout) *processEnsemble {
 			os.WriteFile(filepath.Join(dataDir, "zoo.cfg"), []byte(own[i]+shared), 0o600))
 		require.NoError(t, err)
 	}
+
 	t.Cleanup(func() {
 		for id := range e.running {
 			e.kill(id)
@@ -97,18 +101,21 @@ func (e *processEnsemble) startAll() {
 		if e.running[id] != nil {
 			continue
 		}
+
 		file := filepath.Join(e.dataDir(id), "zoo.cfg")
 		argv := []string{os.Args[0], "server", "--config", file}
 		if clustertest.Engine() == "apache" {
 			jars := filepath.Join(os.Getenv("ZOOCTL_TEST_DIST"), "*")
 			argv = []string{"java", "-Xmx128m", "-cp", jars, "org.apache.zookeeper.server.quorum.QuorumPeerMain", file}
 		}
+
 		cmd := exec.Command(argv[0], argv[1:]...)
 		cmd.Env = cmdtest.Env(e.dir)
 		testproc.KillOnTestExit(cmd)
 		require.NoError(e.t, cmd.Start())
 		e.running[id] = cmd
 	}
+
 	e.awaitLeader()
 }
 

@@ -99,13 +99,16 @@ func checkEnsembleHealth(a *cli.App, cmd *cobra.Command, p sourceFlags, alone bo
 	if err != nil {
 		return nil, health.Verdict{}, err
 	}
+
 	if alone && (len(ensemble.Servers) > 1 || p.discover) {
 		return nil, health.Verdict{}, cli.UsageErrorf(cmd, "--alone requires exactly one server: specify it with -z, without --discover")
 	}
+
 	cfg := p.healthConfig(ensemble)
 	cfg.Alone = alone
 	m := health.NewMonitor(cfg)
 	defer m.Close()
+
 	defer waitreason.Show(a.Err, a.Quiet || spec.WaitOf(cmd).Limit == 0, waitreason.Text("waiting for the servers to become healthy"))()
 	s, v := m.Await(ctx, spec.WaitOf(cmd).Limit)
 	return s.Picture(), v, ctx.Err()

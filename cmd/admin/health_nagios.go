@@ -20,6 +20,7 @@ func nagiosSummary(p *health.Picture, v health.Verdict) string {
 		parts = append(parts, "all voting servers are in sync")
 	}
 	parts = append(parts, uncheckedMemberNotes(p, v)...)
+
 	var words []string
 	for _, word := range []string{"srvr", "mntr"} {
 		if len(sessions.ServersNotAnswering(p, word)) > 0 {

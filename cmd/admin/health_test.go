@@ -30,10 +30,12 @@ func TestPrometheusOutputIsParsable(t *testing.T) {
 	parser := expfmt.NewTextParser(model.LegacyValidation)
 	families, err := parser.TextToMetricFamilies(strings.NewReader(verdictMetrics("prod", v.Level) + serverMetrics(s)))
 	require.NoError(t, err)
+
 	value := func(name string, i int) float64 {
 		m := families[name].GetMetric()[i]
 		return m.GetGauge().GetValue() + m.GetCounter().GetValue()
 	}
+
 	for name, want := range map[string]float64{
 		"zooctl_health": 1, "zooctl_up": 1, "zooctl_requests_total": 12, "zooctl_latency_seconds": 0.0005, "zooctl_data_bytes": 1 << 40,
 	} {

@@ -32,6 +32,7 @@ func printWithNotes(a *cli.App, answer render.Parts, notes []string) error {
 		answer.Views = append(answer.Views, render.Text{Text: strings.Join(lines, "\n")})
 		notes = nil
 	}
+
 	if err := a.Print(answer); err != nil {
 		return err
 	}
@@ -236,6 +237,7 @@ func missingMetricNotes(p *health.Picture, sources *sourceFlags) []string {
 			servers[u] = append(servers[u], x.Address)
 		}
 	}
+
 	var notes []string
 	for _, u := range all {
 		note := fmt.Sprintf("not seen on %s: %s (%s: %s)", strings.Join(servers[u], ", "), metricsByWord[u.What], u.What, u.Why)

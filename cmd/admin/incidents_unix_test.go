@@ -79,6 +79,7 @@ func TestHealthExplainsConnectionLimitOfThisHost(t *testing.T) {
 func TestHealthSuggestsDoctorOnlyForAProblem(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	address := clustertest.Embedded(t, 1, allowOnlySrvr)
 	var repaired atomic.Bool
 	gate := tcptest.Serve(t, testport.Listen(t), func(c net.Conn) {

@@ -24,6 +24,7 @@ func newReconfig(a *cli.App) *cobra.Command {
 	if a.Shell.InShell {
 		subs = append(subs, newReconfigChange(a))
 	}
+
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "reconfig",
 		Short: "Add servers to the ensemble, or remove them",
@@ -62,6 +63,7 @@ func reconfigCommand(a *cli.App, cmd *cobra.Command, add func(change *members.Ch
 		}
 		return reconfigure(a, cmd, &change, flags)
 	}
+
 	flags.register(cmd)
 	return cmd
 }
@@ -71,6 +73,7 @@ func reconfigure(a *cli.App, cmd *cobra.Command, change *members.Change, flags r
 	sessions := a.Keep(cmd.Context(), false)
 	change.OnMessage = a.Notice
 	change.Redial = func(ctx context.Context) (*ops.Conn, error) { return sessions.OpenWith(ctx, withoutChroot) }
+
 	return a.DoApart(cmd.Context(), withoutChroot, func(ctx context.Context, conn *ops.Conn) error {
 		if !flags.force {
 			m, err := newEnsembleMonitor(ctx, a, flags.sources)
@@ -80,6 +83,7 @@ func reconfigure(a *cli.App, cmd *cobra.Command, change *members.Change, flags r
 			defer m.Close()
 			change.Monitor = m
 		}
+
 		now, err := change.Apply(ctx, conn)
 		if err != nil {
 			return reconfigFailure(cmd, err)

@@ -96,6 +96,7 @@ func startMember(t *testing.T, id int, members []member) {
 		text += m.line + "\n"
 	}
 	require.NoError(t, errors.Join(os.WriteFile(filepath.Join(dir, "myid"), fmt.Appendln(nil, id), 0o600), os.WriteFile(file, []byte(text), 0o600)))
+
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- localcluster.Serve(ctx, localcluster.ServeOptions{Config: file, Log: io.Discard}) }()
@@ -108,6 +109,7 @@ func startMember(t *testing.T, id int, members []member) {
 // TestReconfigAddsANewServer adds a fourth server to a running ensemble and then removes it.
 func TestReconfigAddsANewServer(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir()) // the servers store their shared secret here
+
 	var members []member
 	var servers []string
 	for id := 1; id <= 4; id++ {
@@ -119,19 +121,23 @@ func TestReconfigAddsANewServer(t *testing.T) {
 		t.Helper()
 		testwait.Until(t, servers+" are healthy", func() bool { code, _ := zooctl(t, servers, "health"); return code == 0 })
 	}
+
 	for id := 1; id <= 3; id++ {
 		startMember(t, id, members[:3])
 	}
 	awaitHealthy(three)
+
 	joining := newMember(t, 5).line + " " + newMember(t, 6).line + " " + newMember(t, 7).line
 	out := expectExit(t, 75, three, "reconfig add "+joining)
 	assert.Contains(t, out, "3 of its 6 voters; IDs of the servers that are not serving: 5, 6, 7", "error from adding three stopped servers")
+
 	startMember(t, 4, members)
 	require.Contains(t, expectExit(t, 0, three, "reconfig add "+members[3].line), "\n4\tparticipant\t", "members after adding server 4")
 	awaitHealthy(four)
 	_, want := zooctl(t, servers[0], "get /zookeeper/config")
 	_, got := zooctl(t, servers[3], "get /zookeeper/config")
 	assert.Equal(t, want, got, "configuration on the new server")
+
 	require.NotContains(t, expectExit(t, 0, servers[3], "reconfig rm 4 --force"), "\n4\t", "members after removing server 4")
 	awaitHealthy(three)
 }
@@ -149,6 +155,7 @@ func TestReconfigReportsWhetherChangeWasAppliedAfterConnectionLoss(t *testing.T)
 	t.Parallel()
 	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Reconfig, c.SkipACL, c.TickTime = true, true, 100*time.Millisecond })
 	one, _, _ := strings.Cut(servers, ",")
+
 	// Make "reconfig add" outlast its 300ms session timeout by adding a server that is not running. The leader waits
 	// one second for that server, and sends the client no replies in the meantime.
 	add, code, text := "reconfig add --force --session-timeout 300ms "+newMember(t, 4).line, 0, ""
@@ -162,9 +169,11 @@ func TestReconfigReportsWhetherChangeWasAppliedAfterConnectionLoss(t *testing.T)
 	})
 	assert.Zero(t, code, "exit code of a reconfig that takes longer than the session timeout: %s", text)
 	assert.Contains(t, text, "\n4\tparticipant\t", "members after adding server 4")
+
 	proxy := wiretest.NewProxy(t, one)
 	proxy.CutReply(wire.OpReconfig)
 	assert.NotContains(t, expectExit(t, 0, proxy.Addr, "reconfig rm 4 --force"), "\n4\t", "members after a lost reply")
+
 	proxy.CutRequest(wire.OpReconfig)
 	assert.Contains(t, expectExit(t, 69, proxy.Addr, "reconfig rm 3 --force"), "the members are unchanged", "error after a lost request")
 }
@@ -187,6 +196,7 @@ func TestFailedReconfigReportsThatMembersAreUnchanged(t *testing.T) {
 		}
 		return faultproxy.Fate{}
 	}})
+
 	text := expectExit(t, 69, proxy.Addr, "reconfig rm 3 --force")
 	assert.Contains(t, text, "the members are unchanged", "error from reconfig")
 	assert.Equal(t, 1, strings.Count(text, "waiting for it to finish"), "number of waiting notices in:\n%s", text)

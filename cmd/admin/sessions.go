@@ -106,10 +106,12 @@ func findSessions(ctx context.Context, a *cli.App, p sourceFlags) (all []session
 	if err != nil {
 		return nil, nil, err
 	}
+
 	list, err := sessions.Find(ctx, p.healthConfig(cfg))
 	for _, note := range list.Notes {
 		a.Notice(note)
 	}
+
 	for _, s := range list.Sessions {
 		all = append(all, newSessionJSON(s))
 	}
@@ -176,6 +178,7 @@ func sessionPathsView(s sessionJSON) render.View {
 	for _, path := range s.Watches {
 		rows = append(rows, row{"watch", path})
 	}
+
 	return render.Listed[row]{Value: s, Table: render.Table[row]{Rows: render.Rows(rows), Columns: []render.Column[row]{
 		{Name: "held", Cell: func(r row) any { return r.kind }},
 		{Name: "path", Cell: func(r row) any { return termview.Path(r.path) }},

@@ -81,6 +81,7 @@ func embeddedCluster(ctx context.Context, a *cli.App) (*localcluster.Cluster, er
 			return nil, err
 		}
 	}
+
 	st, err := c.Status(ctx)
 	if err != nil || st.Engine != "embedded" {
 		return nil, err
@@ -95,10 +96,12 @@ func explainForeignSession(ctx context.Context, cmd *cobra.Command, a *cli.App, 
 	if err != nil {
 		return err
 	}
+
 	i := slices.IndexFunc(all, func(s sessionJSON) bool { return s.Session == formatSessionID(id) })
 	if i < 0 {
 		return noSessionError(cmd, id)
 	}
+
 	hint := "stop the client; its ephemeral znodes are deleted when the session expires"
 	if all[i].Client != "" {
 		hint = "stop the client at " + all[i].Client + ", which is connected to " + all[i].Server + "; its ephemeral znodes are deleted when the session expires"

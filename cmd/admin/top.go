@@ -113,6 +113,7 @@ func streamLoads(ctx context.Context, a *cli.App, m *health.Monitor, every, time
 				yield(serverLoad{}, context.Cause(ctx))
 				return
 			}
+
 			s := m.Glance(ctx, health.Detail{}, timeout).Picture()
 			for _, note := range missingDataNotes(s) {
 				if !reported[note] {
@@ -120,6 +121,7 @@ func streamLoads(ctx context.Context, a *cli.App, m *health.Monitor, every, time
 				}
 				reported[note] = true
 			}
+
 			for _, l := range serverLoads(s, earlier) {
 				if !yield(l, nil) {
 					return

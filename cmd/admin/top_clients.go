@@ -27,12 +27,14 @@ type clientRow struct {
 func buildClientRows(s, earlier, holdingsSample *health.Picture) []clientRow {
 	held, unlisted := heldBySession(holdingsSample), sessions.ServersNotAnswering(holdingsSample, "wchc")
 	noEphemerals := sessions.NoServerAnswered(holdingsSample, "dump")
+
 	before := make(map[string]ops.Client)
 	for _, x := range earlier.Servers {
 		for _, c := range x.Clients {
 			before[x.Address+" "+c.Address] = c
 		}
 	}
+
 	seconds := s.Time.Sub(earlier.Time).Seconds()
 	var all []clientRow
 	for _, x := range s.Servers {
@@ -40,6 +42,7 @@ func buildClientRows(s, earlier, holdingsSample *health.Picture) []clientRow {
 			if !s.IsClient(c.Session) {
 				continue
 			}
+
 			requests := unreported
 			if old, ok := before[x.Address+" "+c.Address]; ok && c.Received >= old.Received && seconds > 0 {
 				requests = metricValue(float64(c.Received-old.Received) / seconds)

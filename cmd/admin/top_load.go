@@ -95,6 +95,7 @@ func serverLoads(s, earlier *health.Picture) []serverLoad {
 			v, ok := x.Metrics[name]
 			return metricIfKnown(v, ok)
 		}
+
 		l := serverLoad{
 			Time: s.Time, Server: x.Address, Role: string(x.Role), Outstanding: metric(health.Outstanding),
 			Connections: metric(health.Connections), Watches: metric(health.Watches), Behind: unreported, Unasked: unasked,

@@ -58,10 +58,12 @@ const holdingsInterval = 10 * time.Second
 func (p *topPage) scheduleSample(pause time.Duration) {
 	detail := health.Detail{Clients: p.showClients}
 	detail.Holdings = p.showClients && (p.holdingsSample == nil || time.Since(p.holdingsSample.Time) > holdingsInterval)
+
 	p.window.Do(func(ctx context.Context) func() {
 		if pause > 0 && !await.Sleep(ctx, pause) {
 			return nil
 		}
+
 		sample := p.monitor.Glance(ctx, detail, p.answerTimeout)
 		s := sample.Picture()
 		return func() {
@@ -154,6 +156,7 @@ func (p *topPage) heading(width int) screen.Row {
 		style = screen.Style(palette.Alarm)
 		state += ": " + strings.TrimPrefix(v.Troubles[0].Server+": "+v.Troubles[0].What, ": ")
 	}
+
 	clock := p.current.Time.Local().Format("2006-01-02 15:04:05 ")
 	name := elide.Name(palette.Text{Plain: p.ensembleName}, nil, max(width/4, width-render.Width(state)-4), render.Width)
 	title := screen.Text(" " + name.Plain + "  " + state)
@@ -170,14 +173,17 @@ func (p *topPage) serverRows(width, height int) []screen.Row {
 		history := p.history[s.Address]
 		all = append(all, history[len(history)-1])
 	}
+
 	rows := noteRows(missingDataNotes(p.current), min(height/2, height-len(all)-1))
 	p.serverTable.Columns = serverColumnsForWidth(width)
 	rows = append(rows, p.serverTable.Rows(all, width, height-len(rows))...)
+
 	const name = 22
 	each := (width - name - 2) / 2
 	if height < len(rows)+3 || each < 10 {
 		return rows
 	}
+
 	rows = append(rows, nil, screen.Row{{Text: fmt.Sprintf("%-*s%-*s  %s", name, "", each, "   PEAK REQUESTS", "   PEAK LATENCY"), Style: screen.Bold}})
 	spaced := len(rows)+2*len(all)-1 <= height
 	for i, l := range all {

@@ -20,6 +20,7 @@ func TestTopCommandShowsLossOfQuorum(t *testing.T) {
 	ensemble := clustertest.New(t, clustertest.Size(3))
 	servers := ensemble.Servers()
 	ensemble.Kill("1", "2")
+
 	s := screentest.Start(t, cmdtest.Command(t.TempDir(), "-z", servers, "top", "--interval", "200ms"), 80, 24)
 	for i, role := range []string{"down", "down", "no quorum"} {
 		s.Shows(fmt.Sprintf("%-20s %s", strings.Split(servers, ",")[i], role))

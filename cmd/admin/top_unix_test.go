@@ -33,6 +33,7 @@ func startTop(t *testing.T, servers string, columns, rows int, flags ...string) 
 	require.NoError(t, os.MkdirAll(dir, 0o700))
 	text := "contexts:\n  test: {servers: ['" + strings.ReplaceAll(servers, ",", "', '") + "']}\n"
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "config.yaml"), []byte(text), 0o600))
+
 	cmd := cmdtest.Command(home, append([]string{"--context", "test", "top", "--interval", "200ms"}, flags...)...)
 	cmd.Env = append(cmd.Env, "TERM=xterm-256color", "TZ=UTC")
 	return screentest.Start(t, cmd, columns, rows)
@@ -59,6 +60,7 @@ func keepReading(t *testing.T, conn *ops.Conn) {
 		cancel()
 		<-done
 	})
+
 	go func() {
 		defer close(done)
 		for await.Sleep(ctx, 10*time.Millisecond) {
@@ -80,6 +82,7 @@ func TestTopRendersServerAndClientPagesAtThreeTerminalSizes(t *testing.T) {
 	require.NoError(t, err)
 	keepReading(t, worker)
 	keepReading(t, watcher)
+
 	for _, size := range []struct {
 		name          string
 		columns, rows int
@@ -90,11 +93,13 @@ func TestTopRendersServerAndClientPagesAtThreeTerminalSizes(t *testing.T) {
 			s.Send("s") // sort by role, because the addresses differ between runs
 			s.Shows("ROLE↓")
 			s.Golden(size.name+"-servers", "leader", maskMetrics)
+
 			s.Send("\t")
 			s.Shows("REQ/S↓")
 			s.Send("s")
 			s.Send("s") // sort by the clients' ephemeral znodes and watches
 			s.Golden(size.name+"-clients", "get", maskMetrics)
+
 			s.Send("\t")
 			s.Shows("ROLE")
 			s.Send("q")
@@ -109,11 +114,13 @@ func TestTopKeepsWorkingWhenOneServerIsUnresponsive(t *testing.T) {
 	s := startTop(t, clustertest.Start(t, 2)+","+l.Addr().String(), 120, 24)
 	s.Shows("no answer")
 	s.Shows("degraded: " + l.Addr().String() + ": it does not answer")
+
 	s.Send("?")
 	s.Shows("requests queued on the server")
 	s.Send("q") // close the help page
 	s.Shows("OUTSTANDING  CONNECTIONS")
 	s.Shows("leader")
+
 	s.Send("q")
 	assert.Zero(t, s.Ends(), "exit code of top")
 }

@@ -31,6 +31,7 @@ func TestDoctorPredictsWhetherEnsembleAcceptsWritesAfterServerIsKilled(t *testin
 	testkind.SkipIfShort(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
+
 	for name, c := range map[string]struct {
 		layout
 		losses []string // each entry lists servers to kill in order; all are restarted before the next entry
@@ -45,10 +46,12 @@ func TestDoctorPredictsWhetherEnsembleAcceptsWritesAfterServerIsKilled(t *testin
 					testkind.Apache(t, "embedded servers have no weights")
 				}
 				t.Parallel()
+
 				l := c.layout
 				l.lines += line
 				e := startProcessEnsemble(t, l)
 				balancer := e.balancer()
+
 				for _, round := range c.losses {
 					e.startAll()
 					for victim := range strings.FieldsSeq(round) {
@@ -76,10 +79,12 @@ func checkLoss(t *testing.T, e *processEnsemble, l layout, balancer, victim stri
 		{"a balancer", balancer, "", false},
 		{"a balancer and --discover", balancer, " --discover", l.listed},
 	}
+
 	answers := make([]string, len(views))
 	for i, v := range views {
 		answers[i] = steadyAnswer(t, e, v.servers, "doctor --quiet -o json --whatif lose="+victim+v.flags)
 	}
+
 	id, err := strconv.Atoi(victim)
 	if err != nil {
 		id = e.awaitLeader()
@@ -87,11 +92,13 @@ func checkLoss(t *testing.T, e *processEnsemble, l layout, balancer, victim stri
 	if e.running[id] != nil {
 		e.kill(id)
 	}
+
 	truth := doctor.Stops
 	if acceptsWrites(t, e, slices.Contains(answers, doctor.GoesOn)) {
 		truth = doctor.GoesOn
 	}
 	t.Logf("running %v, lose=%s (server %d): %s; answers %q", running, victim, id, truth, answers)
+
 	for i, v := range views {
 		if answers[i] != truth && (v.mustPredict || answers[i] != doctor.CannotTell) {
 			t.Errorf("with servers %v running, --whatif lose=%s through %s answered %q, want %q", running, victim, v.name, answers[i], truth)
@@ -126,6 +133,7 @@ func acceptsWrites(t *testing.T, e *processEnsemble, expected bool) bool {
 	if expected {
 		limit = "1m"
 	}
+
 	for range 3 { // retry, because a leader election can interrupt the write
 		code, _ := zooctl(t, e.servers(), "set / x --connect-timeout "+limit+" --timeout "+limit)
 		if code == 0 || (!expected && code != 74) {
@@ -143,6 +151,7 @@ func TestAdminCommandsReportWhichServersWereNotQueried(t *testing.T) {
 	testkind.Embedded(t, "the formats are the same for all servers")
 	t.Parallel()
 	one := startProcessEnsemble(t, layout{listed: true}).clients[0]
+
 	for _, c := range []struct {
 		line string
 		code int
@@ -176,6 +185,7 @@ func TestHealthAndDoctorCommandsPrintSummaryFirstOnTerminal(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Words, c.PeerTick = []string{"srvr"}, time.Second/5 })
+
 	for line, want := range map[string]string{
 		"health":                      "The ensemble is healthy: 3 of 3 servers serve.",
 		"doctor":                      "Doctor found no problems in 3 servers and ",
@@ -186,6 +196,7 @@ func TestHealthAndDoctorCommandsPrintSummaryFirstOnTerminal(t *testing.T) {
 		cmd.Env = append(cmd.Env, "TERM=xterm-256color")
 		s := screentest.Start(t, cmd, 200, 50)
 		s.Shows("Not ") // wait for the end of the output, which lists the skipped checks
+
 		out := s.Text()
 		assert.Regexp(t, "^"+regexp.QuoteMeta(want), out, "output of %q", line)
 		assert.NotContains(t, out, "zooctl:", "output of %q", line)

@@ -36,10 +36,12 @@ type List struct {
 func Find(ctx context.Context, cfg health.Config) (List, error) {
 	m := health.NewMonitor(cfg)
 	defer m.Close()
+
 	p := m.Sample(ctx, health.Detail{Clients: true, Holdings: true}).Picture()
 	if err := CheckAnyServing(ctx, &p.Sample); err != nil {
 		return List{}, err
 	}
+
 	list := List{Notes: ClientNotes(p, p)}
 	var owned map[int64][]string
 	if NoServerAnswered(p, "dump") {
@@ -48,6 +50,7 @@ func Find(ctx context.Context, cfg health.Config) (List, error) {
 			return List{}, err
 		}
 	}
+
 	list.Sessions = mergeSessions(p, owned)
 	return list, nil
 }

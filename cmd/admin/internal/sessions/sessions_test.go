@@ -25,10 +25,12 @@ func TestMergeSessionsDistinguishesNoWatchesFromUnknownWatches(t *testing.T) {
 			Holdings: map[int64]*health.Holding{1: {Ephemerals: ephemerals}},
 		},
 	}}
+
 	var got []string
 	for _, s := range mergeSessions(sample.Picture(), map[int64][]string{4: {"/orphan"}}) {
 		got = append(got, fmt.Sprintf("%d@%s %v %v known=%v", s.ID, s.Server, s.Ephemerals, s.Watches, s.Watches != nil))
 	}
+
 	want := []string{"4@ [/orphan] [] known=false", "1@a:1 [/e] [/w] known=true", "2@a:1 [] [] known=true", "3@b:1 [] [] known=false"}
 	assert.Equal(t, want, got, "merged sessions")
 }

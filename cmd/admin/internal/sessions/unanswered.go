@@ -87,6 +87,7 @@ func unlistedWatches(p *health.Picture) int {
 		if x.Err != nil || unansweredReason(&x, "wchc") != "" {
 			continue
 		}
+
 		n := int(x.Metrics[health.Watches])
 		for _, h := range x.Holdings {
 			n -= len(h.Watches)
