@@ -47,6 +47,7 @@ func environ(t *testing.T, term, servers, settings string) []string {
 	text := fmt.Sprintf("contexts:\n  test: {servers: ['%s']%s}\n", strings.ReplaceAll(servers, ",", "', '"), settings)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "config.yaml"), []byte(text), 0o600))
 	require.NoError(t, os.WriteFile(filepath.Join(home, "editor"), []byte("echo edited > \"$1\"\n"), 0o600))
+
 	return append(os.Environ(), "HOME="+home, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "ZOOCTL_SERVERS=", "TERM="+term,
 		"VISUAL=", "EDITOR=sh "+filepath.Join(home, "editor"), "ZOOCTL_TEST_MAIN=yes", "GORACE=atexit_sleep_ms=0", "TZ=UTC")
 }
@@ -69,15 +70,18 @@ func TestBrowseScreensMatchGoldenFiles(t *testing.T) {
 		"/app/jobs/1": "first", "/app/jobs/2": "second", "/app/日本語": "wide", "/empty": "",
 	})
 	must.Get(conn.Create(t.Context(), "/app/worker", []byte("host:1"), ops.CreateOptions{Ephemeral: true}))(t)
+
 	for _, size := range []struct{ columns, rows int }{{80, 24}, {200, 50}, {40, 10}} {
 		name := fmt.Sprintf("%dx%d", size.columns, size.rows)
 		t.Run(name, func(t *testing.T) {
 			s := browse(t, size.columns, size.rows, servers, "", "/app/evil")
 			s.Golden(name+"-tree", "2 children")
+
 			s.Send("\r")
 			s.Golden(name+"-value", "Esc back")
 			s.Send("\x1b")
 			s.Shows("q quit")
+
 			s.Send("?")
 			s.Golden(name+"-help", "Esc back")
 			s.Send("qq")
@@ -90,17 +94,22 @@ func TestBrowseShowsChangesByOtherClients(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/app/config": "before"})
+
 	s := browse(t, 80, 24, servers, "", "/app/config")
 	s.Shows("before")
+
 	must.Get(conn.Set(t.Context(), "/app/config", []byte("after"), ops.Any))(t)
 	s.Shows("after")
+
 	createZnodes(t, conn, map[string]string{"/app/new": ""})
 	s.Shows("new")
 	s.Send("j")
 	s.Shows("│ /app/new")
+
 	require.NoError(t, conn.Delete(t.Context(), "/app/new", ops.Any))
 	s.Hides("new")
 	s.Shows("│ /zookeeper") // the selection moves to the next znode
+
 	s.Send("\x03")
 	s.Ends()
 }
@@ -111,12 +120,14 @@ func TestBrowseCanDeleteRestoreEditAndCopyZnodes(t *testing.T) {
 	createZnodes(t, conn, map[string]string{"/app/config/deep": "", "/text": "original"})
 	s := browse(t, 80, 24, servers, "", "/app")
 	s.Shows("▸ config") // browse expands the znode given on the command line
+
 	s.Send("d")
 	s.Shows("rm deletes /app (3 znodes) from context test. Go on? [y/N]")
 	s.Send("n\r")
 	s.Shows("rm: not confirmed")
 	s.Hides("under way")
 	assert.NotContains(t, s.Text(), "hint:", "screen after declining")
+
 	s.Send("d")
 	s.Shows("Go on?")
 	s.Send("y\r")
@@ -124,16 +135,20 @@ func TestBrowseCanDeleteRestoreEditAndCopyZnodes(t *testing.T) {
 	s.Shows("│ /text")
 	s.Shows("original")
 	s.Hides("under way")
+
 	s.Send("u")
 	s.Shows("Take back 'rm /app'? [y/N]")
 	s.Send("y\r")
 	s.Shows("▸ app")
 	s.Hides("under way")
+
 	s.Send("e")
 	s.Shows("edited")
+
 	s.Send("c\x15/copies/text\r")
 	s.Shows("created 1,")
 	s.Hides("under way")
+
 	s.Send("q")
 	s.Ends()
 	assertValue(t, conn, "/copies/text", "edited")
@@ -153,6 +168,7 @@ func TestEnterKeyExpandsZnodeThatHasChildrenButNoValue(t *testing.T) {
 	s := browse(t, 80, 24, servers, "")
 	s.Shows("▸ app")
 	s.Shows("1 child")
+
 	s.Send("j\r")
 	s.Shows("▾ app")
 	s.Shows("inner")
@@ -164,9 +180,11 @@ func TestBrowseAcceptsRelativePathsWhenCreatingAndCopyingZnodes(t *testing.T) {
 	createZnodes(t, conn, map[string]string{"/app/config": "x"})
 	s := browse(t, 80, 24, servers, "", "/app/config")
 	s.Shows("world:anyone:cdrwa")
+
 	s.Send("acancelled\r\x03aport\r-1\r")
 	s.Shows("│ /app/config/port") // the new znode is selected
 	s.Hides("under way")
+
 	s.Send("hc\x15backup\r")
 	s.Shows("created 2,")
 	assertValue(t, conn, "/app/backup/port", "-1")
@@ -188,6 +206,7 @@ func TestBrowseCopiesValueOrPathToClipboard(t *testing.T) {
 	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/long": strings.Repeat("x", 70_001), "/text": "line 1\nline 2"})
 	s := browse(t, 80, 24, servers, "", "/text")
 	s.Shows("│ line 2")
+
 	for _, k := range []struct{ key, says, copied string }{
 		{"y", "the value of /text is on the clipboard", "line 1\nline 2"},
 		{"Y", "the path of /text is on the clipboard", "/text"},
@@ -198,10 +217,12 @@ func TestBrowseCopiesValueOrPathToClipboard(t *testing.T) {
 			return strings.Contains(s.Seen(), "\x1b]52;c;"+base64.StdEncoding.EncodeToString([]byte(k.copied))+"\a")
 		})
 	}
+
 	s.Send("k")
 	s.Shows("│ xxx")
 	s.Send("y")
 	s.Shows("the value is too long for the clipboard: 70.0 kB")
+
 	s.Send("q")
 	s.Ends()
 }
@@ -211,20 +232,25 @@ func TestCtrlZSuspendsBrowse(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/text": "before"})
+
 	cmd := exec.Command("bash", "--norc", "--noprofile", "-i")
 	cmd.Env = append(environ(t, "xterm-256color", servers, ""), "zooctl="+os.Args[0], "PS1=ready> ")
 	s := screentest.Start(t, cmd, 80, 24)
 	s.Shows("ready>")
+
 	s.Send("stty -a > $HOME/before; $zooctl --context test browse /text\r")
 	s.Shows("│ before")
+
 	s.Send("\x1a")
 	s.Shows("Stopped")
 	s.Hides("│ before")
 	s.Send("stty -a | cmp - $HOME/before && echo same as before\r")
 	s.Shows("\nsame as before")
+
 	must.Get(conn.Set(t.Context(), "/text", []byte("after"), ops.Any))(t)
 	s.Send("fg\r")
 	s.Shows("│ after")
+
 	s.Send("q")
 	s.Shows("ready>")
 	s.Send("exit\r")
@@ -235,8 +261,10 @@ func TestBrowseSurvivesCtrlZWithoutJobControl(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	s := browse(t, 80, 24, servers, "")
 	s.Shows("▸ zookeeper")
+
 	s.Send("\x1a")
 	s.Until("the switch back to the main screen", func() bool { return strings.Contains(s.Seen(), "\x1b[?1049l") })
+
 	s.Send("j")
 	s.Shows("│ /zookeeper")
 	s.Send("q")
@@ -282,12 +310,14 @@ func TestSearchFindsZnodesInCollapsedSubtrees(t *testing.T) {
 	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/a/b/Needle-1": "found", "/c/needle-2": "as well", "/d": ""})
 	s := browse(t, 80, 24, servers, "")
 	s.Shows("1 child")
+
 	s.Send("/needle\r")
 	s.Shows(`match 1 of 2 for "needle"`)
 	s.Shows("│ /a/b/Needle-1")
 	s.Shows("│ found")
 	s.Send("n")
 	s.Shows("│ /c/needle-2")
+
 	s.Send("/none\r")
 	s.Shows(`no match for "none"`)
 	s.Send("q")
@@ -302,6 +332,7 @@ func TestBrowseRunsInTinyWindow(t *testing.T) {
 	s := browse(t, 40, 3, servers, "", "/text")
 	s.Shows("▾ /")
 	s.Shows("text ")
+
 	s.Send("d")
 	s.Shows("Go on? [y/N]")
 	s.Send("\x1b")
@@ -309,6 +340,7 @@ func TestBrowseRunsInTinyWindow(t *testing.T) {
 	s.Send("j") // dismiss the message, which covers the command's status
 	s.Hides("not confirmed")
 	s.Hides("under way")
+
 	s.Resize(1, 5)
 	s.Send("kq")
 	s.Ends()
@@ -333,18 +365,22 @@ func TestBrowseRespondsToKeysWhileServerIsPaused(t *testing.T) {
 		}
 		must.Get(conn.Multi(t.Context(), all))(t)
 	}
+
 	s := browse(t, 80, 24, zk.Servers(), "", "/many/000000")
 	s.Shows("3 of 100003")
 	s.Shows("│ /many/000000")
+
 	zk.Pause("1")
 	s.Send("G")
 	s.Shows("100003 of 100003")
 	s.Send("k")
 	s.Shows("│ /many/099999")
 	s.Shows("no answer for")
+
 	zk.Heal()
 	s.Hides("no answer for")
 	s.Shows("mzxid")
+
 	require.NoError(t, s.Cmd.Process.Signal(syscall.SIGTERM))
 	assert.Equal(t, 128+int(syscall.SIGTERM), s.Ends(), "exit code")
 	s.Until("the switch back to the main screen", func() bool { return strings.Contains(s.Seen(), "\x1b[?1049l") })
@@ -357,6 +393,7 @@ func TestBrowseMarksUnreadableZnodes(t *testing.T) {
 	for _, path := range []string{"/secret/inner", "/secret"} {
 		must.Get(conn.SetACL(t.Context(), path, []wire.ACL{{Perms: wire.PermAdmin, Scheme: "world", ID: "anyone"}}, ops.Any))(t)
 	}
+
 	s := browse(t, 80, 24, servers, "", "/secret")
 	s.Shows("│ not authorized")
 	s.Send("l")
@@ -371,6 +408,7 @@ func TestBrowseRecoversFromSessionExpiry(t *testing.T) {
 	conn := zk.Connect()
 	s := browse(t, 80, 24, zk.Servers(), "")
 	s.Shows("zookeeper")
+
 	clients, err := conn.Clients(t.Context(), 0)
 	require.NoError(t, err)
 	for session := range clients {
@@ -378,9 +416,11 @@ func TestBrowseRecoversFromSessionExpiry(t *testing.T) {
 			zk.Expire(session)
 		}
 	}
+
 	s.Shows("the session was lost")
 	createZnodes(t, conn, map[string]string{"/later": ""})
 	s.Shows("later")
+
 	s.Send("q")
 	s.Ends()
 }

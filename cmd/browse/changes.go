@@ -87,6 +87,7 @@ func (p *page) edit() {
 		p.run("edit", path) // shows why editing is not possible
 		return
 	}
+
 	p.confirmIf(p.keyInWord, "Open "+path+" in the editor?", func() {
 		p.window.Lend(func(ctx context.Context) {
 			app := p.foregroundApp

@@ -18,9 +18,11 @@ func (p *page) runIn(dir string, words ...string) {
 		p.addMessage("wait for the running command to finish")
 		return
 	}
+
 	p.runningCommand, p.quitWarningShown = strings.Join(words, " "), false
 	p.app.Shell.Dir = dir
 	keyCount, inWord := p.keyCount, p.keyInWord
+
 	p.window.Do(func(ctx context.Context) func() {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
@@ -57,6 +59,7 @@ func (c *commandIO) Write(b []byte) (int, error) {
 			c.page.addMessage(text)
 			return
 		}
+
 		// If more keys followed the command key, it may have been the start of a word such as "deploy".
 		strict := c.keyInWord || c.page.keyCount != c.keyCount
 		c.lastQuestion = &question{text: strings.TrimSuffix(text, " [y/N] "), strict: strict, onAnswer: func(yes bool) {
@@ -69,6 +72,7 @@ func (c *commandIO) Write(b []byte) (int, error) {
 		}}
 		c.page.question = c.lastQuestion
 	}
+
 	if !c.page.window.Update(show) {
 		c.page.outputAfterClose.WriteString(text)
 	}

@@ -84,6 +84,7 @@ func (p *page) metadataRows(width int) []screen.Row {
 		field("owner", "%s", cli.OwnerOf(&s))
 		field("client", "%s", p.cache.clients[s.EphemeralOwner])
 	}
+
 	field("size", "%s", render.Size(s.DataLength).Text(true))
 	field("children", "%d", s.NumChildren)
 	field("version", "%d (cversion %d, aversion %d)", s.Version, s.Cversion, s.Aversion)

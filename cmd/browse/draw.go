@@ -31,12 +31,14 @@ func (p *page) Rows(width, height int) []screen.Row {
 	if height == 0 {
 		return nil // the window size is not known yet
 	}
+
 	p.width = width
 	foot := p.footerRows(width, height)
 	p.height = max(1, height-len(foot))
 	if height >= minHeadingHeight {
 		p.height = max(1, p.height-1)
 	}
+
 	var rows []screen.Row
 	var position string
 	if p.pager != nil {
@@ -44,6 +46,7 @@ func (p *page) Rows(width, height int) []screen.Row {
 	} else {
 		rows, position = p.panes(width), fmt.Sprintf("%d of %d", p.selectedRow()+1, 1+p.root.rowsBelow())
 	}
+
 	if height >= minHeadingHeight {
 		rows = slices.Insert(rows, 0, p.heading(width, position))
 	}
@@ -73,9 +76,11 @@ func (p *page) heading(width int, position string) screen.Row {
 	case !since.IsZero() && time.Since(since) > slowReplyDelay:
 		left += fmt.Sprintf(" (no answer for %d s)", int(time.Since(since).Seconds()))
 	}
+
 	if p.pager != nil && !p.pager.showsHelp && p.pager.top > 0 { // the path has scrolled away
 		left += "  " + render.ReadableName(p.selected)
 	}
+
 	right := " " + position + " "
 	return screen.Text(left).Beside(width-len(right), screen.Text(right)).In(screen.Style(style))
 }
@@ -86,9 +91,11 @@ func (p *page) panes(width int) []screen.Row {
 	if width < minTwoPaneWidth {
 		return p.drawTreeRows(lines, width)
 	}
+
 	left := width * 9 / 20
 	details := p.detailsPaneRows(width - left - 3)
 	rows := p.drawTreeRows(lines, left)
+
 	for i := range p.height {
 		if i == len(rows) {
 			rows = append(rows, nil)
@@ -109,6 +116,7 @@ func (p *page) drawTreeRows(lines []treeRow, width int) []screen.Row {
 		parent := ops.Parent(l.path)
 		siblings[parent] = append(siblings[parent], displayName(l.path))
 	}
+
 	var rows []screen.Row
 	for _, l := range lines {
 		row := p.drawTreeRow(l, siblings[ops.Parent(l.path)], width)
@@ -212,6 +220,7 @@ func (p *page) footerRows(width, height int) []screen.Row {
 	if p.commandFailed {
 		style = palette.Bad
 	}
+
 	var rows []screen.Row
 	for _, m := range p.messages {
 		rows = append(rows, wrapToRows(m, width, style)...)

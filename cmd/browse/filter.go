@@ -19,6 +19,7 @@ func (p *page) promptFilter() {
 	if d == nil {
 		return // the parent has just been deleted
 	}
+
 	narrow := func(typed string) {
 		d.setFilter(typed)
 		if _, shown := p.root.rowIndex(p.selected); shown && p.selected != d.path {
@@ -29,6 +30,7 @@ func (p *page) promptFilter() {
 			p.selected = ops.Join(d.path, d.names[0])
 		}
 	}
+
 	p.prompt = &prompt{
 		question: "Filter the children of " + d.path + ": ", input: d.filter,
 		onChange: narrow, onCancel: func() { narrow("") }, onSubmit: func(string) {},

@@ -67,6 +67,7 @@ func (p *page) Key(key string) {
 	p.keyCount++
 	word := p.typedWord
 	p.typedWord = ""
+
 	switch {
 	case p.question != nil:
 		p.handleQuestionKey(key)
@@ -85,6 +86,7 @@ func (p *page) Key(key string) {
 			}
 		}
 	}
+
 	p.refresh()
 }
 

@@ -72,15 +72,18 @@ func (p *page) selectedRow() int {
 			p.selected, p.pendingSelection = p.pendingSelection, ""
 		}
 	}
+
 	if p.selected == "/" {
 		p.row = 0
 		return 0
 	}
+
 	row, found := p.root.rowIndex(p.selected)
 	if found {
 		p.row = row + 1
 		return p.row
 	}
+
 	if p.root.find(ops.Parent(p.selected)).isLoading() { // the parent's children are still loading
 		return p.row
 	}
@@ -111,6 +114,7 @@ func (p *page) visibleRows() []treeRow {
 	if p.height == 0 {
 		return nil // nothing was drawn yet
 	}
+
 	if d := p.root.find(p.selected); d != nil && p.selected == p.justExpanded { // also show as many children as fit
 		p.top = max(p.top, row+d.rowsBelow()-p.height+1)
 	} else if p.selected != p.justExpanded {
@@ -118,6 +122,7 @@ func (p *page) visibleRows() []treeRow {
 	}
 	p.top = min(p.top, row, max(0, 1+p.root.rowsBelow()-p.height))
 	p.top = max(p.top, row-p.height+1)
+
 	var all []treeRow
 	for l := range p.rows(p.top) {
 		if len(all) >= p.height {

@@ -96,6 +96,7 @@ func (p *page) pagerRows() (rows []screen.Row, position string) {
 	for n := p.pager.top; n < end; n++ {
 		rows = append(rows, d.row(n, p.pager.match))
 	}
+
 	shown := d.text.countRows(max(0, end-len(d.head)))
 	if shown == 0 {
 		return rows, ""
@@ -134,6 +135,7 @@ func (p *page) showMatch(index int) {
 	if n == 0 {
 		return
 	}
+
 	p.pager.match = (index + n) % n
 	row := len(d.head) + d.text.rowAt(d.text.matches[p.pager.match].From)
 	if row < p.pager.top || row >= p.pager.top+p.height-1 { // the search status may cover the last row
@@ -162,6 +164,7 @@ func helpText() *wrappedText {
 			}
 		}
 	}
+
 	section("In the tree", treeBindings())
 	section("\nIn a value", pagerBindings())
 	return newWrappedText(palette.Join(parts...))

@@ -44,6 +44,7 @@ func (p *page) handleQuestionKey(key string) {
 	q := p.question
 	yes := q.tabPressed && strings.EqualFold(key, "y")
 	q.tabPressed = key == "tab"
+
 	switch {
 	case key == "enter":
 		// "yes" is rejected, because otherwise the word "dyes" would delete a znode (d) and confirm the deletion.

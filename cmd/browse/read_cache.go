@@ -81,10 +81,12 @@ func (p *page) startRead() {
 	if !p.cache.readStartedAt.IsZero() {
 		return
 	}
+
 	paths := p.visiblePaths()
 	selected := p.selected
 	old := p.value
 	p.cache.requestedPaths, p.cache.readStartedAt = paths, time.Now()
+
 	p.window.Do(func(ctx context.Context) func() {
 		found, now, err := p.readAll(ctx, paths, selected, old)
 		return func() {
@@ -109,19 +111,23 @@ func (p *page) readAll(ctx context.Context, paths []string, selected string, old
 	if err != nil {
 		return nil, old, err
 	}
+
 	found, err := conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true})
 	if err != nil {
 		return nil, old, err
 	}
+
 	f := found[slices.Index(paths, selected)]
 	if f.Err == nil && old.path == selected && old.mzxid == f.Stat.Mzxid && old.aversion == f.Stat.Aversion && old.err == nil {
 		return found, old, nil
 	}
+
 	// Use ReadAll, because Get would add the value to the server's response cache.
 	values, err := conn.ReadAll(ctx, []string{selected}, ops.Want{Data: true})
 	if err != nil {
 		return nil, old, err
 	}
+
 	f = values[0]
 	now := znodeValue{path: selected, mzxid: f.Stat.Mzxid, aversion: f.Stat.Aversion, data: f.Data}
 	if f.Err != nil {
@@ -200,6 +206,7 @@ func (p *page) rereadOnChange(d *branch, list children.List) {
 				return nil
 			}
 		}
+
 		if !await.Sleep(ctx, pause) {
 			return nil
 		}
@@ -213,6 +220,7 @@ func (p *page) lookUpOwner() {
 	if _, known := p.cache.clients[owner]; owner == 0 || known || time.Since(p.cache.clientsRequestedAt) < minClientLookupInterval {
 		return
 	}
+
 	p.cache.clientsRequestedAt = time.Now()
 	p.window.Do(func(ctx context.Context) func() {
 		conn, err := p.app.Conn(ctx)

@@ -80,6 +80,7 @@ func (p *page) scan(ctx context.Context, f func(path string) bool) error {
 	if err != nil {
 		return err
 	}
+
 	for v, err := range conn.Scan(ctx, "/", ops.ScanOptions{HideKeepers: true}) {
 		if err != nil {
 			return err
@@ -112,6 +113,7 @@ func (p *page) addMatches(s *search, visited int, found []string) {
 	if p.search != s {
 		return // the user has ended this search or started another
 	}
+
 	current := ""
 	if len(s.found) > 0 {
 		current = s.found[s.selectedIndex]
@@ -120,9 +122,11 @@ func (p *page) addMatches(s *search, visited int, found []string) {
 	if len(s.found) >= maxSearchMatches {
 		s.cancel()
 	}
+
 	if len(found) == 0 {
 		return
 	}
+
 	slices.SortFunc(s.found, compareTreeOrder) // the scan yields byte order, which differs from display order
 	if current == "" || (s.selectedIndex == 0 && p.selected == current && p.pager == nil) {
 		p.reveal(s.found[0])

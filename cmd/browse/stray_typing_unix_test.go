@@ -51,11 +51,14 @@ func TestAccidentalKeystrokesInBrowseChangeNoZnodes(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/app/config": `{"body":"needle"}`})
+
 	rounds := 2
 	if testkind.Nightly() {
 		rounds = 80
 	}
+
 	s, check := browseWithUndo(t, servers, conn)
+
 	// Simulate a user who slowly types a word such as "body". The "d" opens the prompt to confirm a deletion before the
 	// "y" is typed.
 	for _, word := range [][2]string{{"bod", "y"}, {"stud", "y"}, {"bu", "y"}, {"gu", "y"}, {"d", "yes"}, {"d", ""}, {"d", "eploy\t"}, {"d", "d\ry"}, {"d", "\x19"}} {
@@ -64,10 +67,12 @@ func TestAccidentalKeystrokesInBrowseChangeNoZnodes(t *testing.T) {
 		s.Send(word[1] + "\r")
 		check(word[0] + word[1])
 	}
+
 	for _, word := range english {
 		s.Send(word + "\r\r")
 		check(word)
 	}
+
 	random := rand.New(rand.NewPCG(1, 0))
 	pick := func(from []string) string { return from[random.IntN(len(from))] }
 	strayKeys := func(view string, keys func() string) string {
@@ -77,6 +82,7 @@ func TestAccidentalKeystrokesInBrowseChangeNoZnodes(t *testing.T) {
 			}
 		}
 	}
+
 	for range rounds {
 		for _, view := range views {
 			typed := ""
@@ -100,10 +106,12 @@ func TestAccidentalKeystrokesChangeNoZnodesWhenConfirmationIsDisabled(t *testing
 	conn := clustertest.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/app/config": `{"body":"needle"}`})
 	s, check := browseWithUndo(t, servers, conn, "--yes")
+
 	for _, word := range strings.Fields("body ready study buy guy today okay focus the") {
 		s.Send(word + "\r\r")
 		check(word)
 	}
+
 	s.Send("cache\r")
 	s.Shows("configache")
 	s.Hides("under way")
@@ -116,17 +124,20 @@ func TestAccidentalKeystrokesChangeNoZnodesWhenConfirmationIsDisabled(t *testing
 func browseWithUndo(t *testing.T, servers string, conn *ops.Conn, flags ...string) (s *screentest.Screen, check func(typed string)) {
 	s = browse(t, 80, 24, servers, "", append(flags, "/app/config")...)
 	s.Shows("needle")
+
 	s.Send("aundoable1\r\r")
 	s.Shows("│ /app/config/undoable1")
 	s.Hides("under way")
 	s.Send("e") // edit the new znode, because undo can revert an edit but not a create
 	s.Shows("edited")
+
 	before, marks := statsOf(t, conn), 0
 	check = func(typed string) {
 		marks++
 		returnToTree(s, marks)
 		require.Equal(t, before, statsOf(t, conn), "znodes after typing %q", typed)
 	}
+
 	check("")
 	return s, check
 }
@@ -151,6 +162,7 @@ func returnToTree(s *screentest.Screen, n int) {
 		}
 		return false
 	})
+
 	s.Send("//app/config\r")
 	s.Shows("│ /app/config\n")
 	s.Shows("match 1 of")

@@ -76,6 +76,7 @@ func (t *wrappedText) addRow() bool {
 			next.indent = t.continuationIndent(t.Plain[last.from:last.to])
 		}
 	}
+
 	if next.from == len(t.Plain) {
 		return false
 	}
@@ -107,6 +108,7 @@ func rowLength(s string, width int) int {
 		}
 		return word
 	}
+
 	return len(s) - len(strings.TrimPrefix(strings.TrimLeft(s[end:], " "), "\n"))
 }
 
@@ -135,6 +137,7 @@ func (t *wrappedText) draw(n, current int) screen.Row {
 	r := t.rows[n]
 	row := screen.Text(strings.Repeat(" ", r.indent))
 	end := r.from + len(strings.TrimRight(t.Plain[r.from:r.to], " \n"))
+
 	for part := range (palette.Text{Spans: t.matches}).Parts(r.from, end) {
 		switch {
 		case part.Style == palette.Plain:
@@ -160,6 +163,7 @@ func matchesIn(s, query string) []palette.Span {
 	if query == "" {
 		return nil
 	}
+
 	var all []palette.Span
 	s, query = foldCase(s), foldCase(query)
 	for at := 0; ; {

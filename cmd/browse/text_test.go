@@ -38,10 +38,12 @@ func TestLongValuesWrapAtWordBoundariesAndStayIndented(t *testing.T) {
 func FuzzWrappingAndSearchingLoseNoText(f *testing.F) {
 	f.Add(`{"İ":["a b c", 1]}`, "i", uint8(5))
 	f.Add("\t\t  Ⱥ 語語\n\n x ", "ⱥ", uint8(0))
+
 	f.Fuzz(func(t *testing.T, value, sought string, columns uint8) {
 		text, width := newWrappedText(render.Styled([]byte(value))), 4+int(columns)
 		text.highlight(sought)
 		rows := rowsOf(text, width)
+
 		withoutBlanks := strings.NewReplacer(" ", "", "\n", "").Replace
 		assert.Equal(t, withoutBlanks(text.Plain), withoutBlanks(strings.Join(rows, "")), "text after wrapping")
 		for _, row := range rows {

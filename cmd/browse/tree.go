@@ -62,17 +62,20 @@ func (b *branch) yieldRows(skip *int, depth int, yield func(treeRow) bool) bool 
 			return false
 		}
 		next = i + 1
+
 		if *skip > 0 {
 			*skip--
 		} else if !yield(treeRow{sub.path, depth, sub}) {
 			return false
 		}
+
 		if n := sub.rowsBelow(); *skip >= n {
 			*skip -= n
 		} else if !sub.yieldRows(skip, depth+1, yield) {
 			return false
 		}
 	}
+
 	return b.yieldCollapsed(next, len(b.names), skip, depth, yield)
 }
 

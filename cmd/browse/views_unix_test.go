@@ -20,10 +20,12 @@ func TestSearchingAZnodeValueScrollsToEachMatch(t *testing.T) {
 		fmt.Fprintf(&value, "line %d%s\n", line, map[int]string{40: " has a Needle", 800: " has a needle, and a needle"}[line])
 	}
 	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/text": value.String()})
+
 	s := browse(t, 80, 24, servers, "", "/text")
 	s.Shows("│ line 1")
 	s.Send("\rxiz:.") // unbound keys are ignored
 	s.Shows("lines 1-21 of 900")
+
 	s.Send("/needle\r")
 	s.Shows(`match 1 of 3 for "needle"`)
 	s.Shows("line 40 has a Needle")
@@ -34,11 +36,14 @@ func TestSearchingAZnodeValueScrollsToEachMatch(t *testing.T) {
 	s.Shows("line 40 has")
 	s.Send("N")
 	s.Shows("line 800 has")
+
 	s.Send("gff/needle\r") // the search starts at the current page
 	s.Shows("match 2 of 3")
+
 	s.Send("/thread\rG")
 	s.Shows(`no match for "thread"`)
 	s.Shows("-900 of 900, 100%")
+
 	s.Send("?")
 	s.Shows("In the tree")
 	s.Send(esc)
@@ -52,6 +57,7 @@ func TestBrowseSortsAndFiltersChildren(t *testing.T) {
 	conn := clustertest.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/ids/node-1": "", "/ids/node-2/a": "", "/ids/node-10/b": "", "/ids/node-11": ""})
 	s := browse(t, 60, 24, servers, "", "/ids")
+
 	lists := func(want string) {
 		t.Helper()
 		s.Until(want, func() bool {
@@ -62,22 +68,27 @@ func TestBrowseSortsAndFiltersChildren(t *testing.T) {
 			return strings.Join(names, " ") == want
 		})
 	}
+
 	lists("node-1 node-2 node-10 node-11")
 	s.Send("jjl")
 	lists("node-1 node-2 a node-10 node-11")
+
 	s.Send("/node\r")
 	s.Shows("match 1 of 4")
 	s.Send("nv")
 	s.Shows("\n/ids/node-2\n")
+
 	s.Send(esc + esc + "kfE-1")
 	lists("node-1 node-10 node-11")
 	s.Shows("3 of 4")
 	s.Send("0\rl")
 	lists("node-10 b")
+
 	createZnodes(t, conn, map[string]string{"/ids/node-100": "", "/ids/node-3": ""})
 	lists("node-10 b node-100")
 	s.Send(esc)
 	lists("node-1 node-2 node-3 node-10 b node-11 node-100")
+
 	s.Send("kfnothing")
 	lists("")
 	s.Send(esc)
