@@ -80,12 +80,14 @@ func (f *chaosFlag) start(ctx context.Context, a *cli.App, c *localcluster.Clust
 	if !f.enabled {
 		return func() *chaos.Report { return nil }
 	}
+
 	canPartition := status.Engine == "embedded"
 	kinds := "killed or paused"
 	if canPartition {
 		kinds = "killed, paused or cut off"
 	}
 	a.Notice(fmt.Sprintf("--chaos=%d: while the command runs, random servers are %s, but never a majority at once", f.seed, kinds))
+
 	run := chaos.Start(ctx, c, status, chaos.Schedule(f.seed, chaos.Minority(len(status.Servers), canPartition)))
 	return func() *chaos.Report {
 		report := run.Stop()
@@ -106,6 +108,7 @@ func printChaosReport(a *cli.App, report *chaos.Report, logDir, reproLine string
 		since := e.Time.Sub(report.Events[0].Time)
 		lines = append(lines, fmt.Sprintf("  %s %8.3fs  %s\n", e.Time.Format("15:04:05.000"), since.Seconds(), e.Text))
 	}
+
 	kept := logDir != "" && os.WriteFile(filepath.Join(logDir, "chaos.log"), []byte(strings.Join(lines, "")), 0o600) == nil
 	heading := "the faults and elections:"
 	if kept && len(lines) > maxShownEvents {
@@ -137,6 +140,7 @@ func quoteForShell(word string) string {
 	if flat := strings.ReplaceAll(word, "\n", ""); render.Escape(flat) == flat {
 		return shellquote.Word(word)
 	}
+
 	var quoted strings.Builder
 	for _, b := range []byte(word) {
 		if b < ' ' || b > '~' || b == '\'' || b == '\\' {

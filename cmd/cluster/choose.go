@@ -49,6 +49,7 @@ func selectCluster(a *cli.App, args []string) (clusterSelection, error) {
 	if len(args) > 0 {
 		return clusterSelection{name: args[0]}, nil
 	}
+
 	chosen, err := selectClusterByEnsemble(a)
 	// A missing cluster has its own error.
 	if conflict := a.EnsembleConflict(); conflict != "" && clusterExists(chosen.name) {
@@ -73,6 +74,7 @@ func selectClusterByEnsemble(a *cli.App) (clusterSelection, error) {
 	case c.Context != "":
 		return selectClusterByContext(a, c.Context)
 	}
+
 	former, err := a.Dirs().Former()
 	// If the default cluster was used last, it may have kept its data.
 	if former == localcluster.DefaultName && !a.Shell.InShell {
@@ -94,6 +96,7 @@ func selectClusterByContext(a *cli.App, name string) (clusterSelection, error) {
 	if named, _ := a.NamedEnsemble(name); named.Cluster != "" {
 		return clusterSelection{name: named.Cluster}, nil
 	}
+
 	settings, _ := a.Dirs().Context(name) // an unreadable context has no servers
 	cluster, _ := clusterWithServers(strings.Join(settings.Servers, ","))
 	isFlag := a.Line.Ensemble.Context != ""
@@ -133,10 +136,12 @@ func selectClusterByServers(a *cli.App, servers string) (clusterSelection, error
 		}
 		return clusterSelection{name: name}, nil
 	}
+
 	named := ""
 	if servers == a.Shell.Getenv("ZOOCTL_SERVERS") {
 		named = a.Shell.Getenv("ZOOCTL_CLUSTER")
 	}
+
 	switch {
 	// Trust the name, because a newer cluster may have reused the deleted cluster's ports.
 	case named != "" && !clusterExists(named):
@@ -188,12 +193,14 @@ func onUnambiguousCluster(a *cli.App, cmd *cobra.Command, args []string, f clust
 			chosen.guessReason = "cluster " + chosen.name + " is the default, but " + newer + " was started later with --unique, so the target is ambiguous"
 		}
 	}
+
 	if chosen.guessReason != "" {
 		return &cli.Failure{
 			Op: cli.CommandName(cmd), Err: errtext.New(localcluster.ErrNoCluster, "%s", chosen.guessReason),
 			Hint: nameCluster.With(),
 		}
 	}
+
 	chosen.warnOfConflict(a)
 	return runClusterFunc(a, cmd, c, chosen.name, err, f)
 }
@@ -203,10 +210,12 @@ func onUnambiguousCluster(a *cli.App, cmd *cobra.Command, args []string, f clust
 func runClusterFunc(a *cli.App, cmd *cobra.Command, c *localcluster.Cluster, name string, openErr error, f clusterFunc) error {
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
+
 	err := openErr
 	if err == nil {
 		err = f(ctx, c, name)
 	}
+
 	switch {
 	case c == a.Shell.Demo: // the demo's cluster has no name to put in a hint
 	case errors.Is(err, localcluster.ErrNoNode):

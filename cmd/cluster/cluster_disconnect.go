@@ -21,6 +21,7 @@ Apache ZooKeeper.`,
   zooctl cluster disconnect --path /members/web-1`,
 		Annotations: spec.LocalCluster(spec.Word.Optional()),
 	}, &all, (*localcluster.Cluster).Disconnect)
+
 	cmd.Flags().BoolVar(&all, "all", false, "disconnect every client")
 	return cmd
 }

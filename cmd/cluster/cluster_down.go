@@ -41,8 +41,10 @@ fail until you specify or select another ensemble.`,
 			return f.run(a, cmd, args)
 		},
 	}
+
 	cmd.Flags().BoolVar(&f.all, "all", false, "stop and remove all your local clusters")
 	cmd.Flags().BoolVar(&f.keepData, "keep-data", false, "keep the data for the next 'cluster up'")
+
 	return cmd
 }
 
@@ -138,11 +140,13 @@ func takeClusterDown(ctx context.Context, a *cli.App, c *localcluster.Cluster, n
 	if err := c.Down(ctx, keepData); err != nil {
 		return err
 	}
+
 	end := "its data is deleted"
 	if keepData {
 		end = "its data is kept"
 	}
 	fmt.Fprintf(a.Err, "cluster %s is down; %s\n", name, end)
+
 	if a.Shell.Ensemble.Cluster == name {
 		a.Shell.Ensemble = cli.Ensemble{}
 	}

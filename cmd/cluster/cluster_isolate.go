@@ -27,6 +27,7 @@ servers, not with Apache ZooKeeper.`,
 	}, func(c *localcluster.Cluster, ctx context.Context, nodes []string) (localcluster.Status, error) {
 		return c.Isolate(ctx, nodes, opts)
 	})
+
 	addPartitionFlags(cmd, &opts)
 	return cmd
 }

@@ -32,6 +32,7 @@ only with embedded servers, not with Apache ZooKeeper.`,
 		}
 		return c.Partition(ctx, groups, opts)
 	})
+
 	addPartitionFlags(cmd, &opts)
 	cmd.ValidArgsFunction = completeGroups(a)
 	return cmd

@@ -165,6 +165,7 @@ func printClusterReady(a *cli.App, s localcluster.Status, wasRunning, current bo
 	default:
 		fmt.Fprintf(a.Err, "cluster %s is ready after %v\n", s.Name, s.ReadyIn.Round(time.Millisecond))
 	}
+
 	if current {
 		fmt.Fprintf(a.Err, "cluster %s is now the current ensemble%s\n", s.Name, target.DefaultOverride(a.Shell.Getenv, a.Shell.InShell, cli.Ensemble{Cluster: s.Name}))
 	}

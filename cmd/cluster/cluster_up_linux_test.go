@@ -20,6 +20,7 @@ func TestClusterUpWarnsOnlyAsPID1(t *testing.T) {
 		t.Skipf("cannot create a PID namespace: %v", err)
 	}
 	t.Parallel()
+
 	entrypoint := func(script string) string {
 		cmd := exec.CommandContext(t.Context(), "unshare", "-r", "--pid", "--kill-child", "sh", "-ec", script)
 		cmd.Env = cmdtest.Env(t.TempDir())
@@ -27,6 +28,7 @@ func TestClusterUpWarnsOnlyAsPID1(t *testing.T) {
 		require.NoError(t, err, "%s:\n%s", script, output)
 		return string(output)
 	}
+
 	help := hinttest.Follow(t, "cluster.stayInForeground", entrypoint("exec zooctl cluster up --unique -n 1"))
 	assert.Contains(t, help, "foreground", "output of the suggested command")
 	assert.NotContains(t, entrypoint("zooctl cluster up --unique -n 1; true"), "PID 1", "output in an entrypoint script")

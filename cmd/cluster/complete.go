@@ -26,11 +26,13 @@ func completeNodes(a *cli.App) cobra.CompletionFunc {
 				found = append(found, fmt.Sprintf("%d\t%s %s", n.ID, n.State, n.Address))
 			}
 		}
+
 		for s := range strings.FieldsSeq(localcluster.Selectors) {
 			if s[0] >= 'a' && s[0] <= 'z' { // skip the example IDs in Selectors
 				found = append(found, s)
 			}
 		}
+
 		return slices.DeleteFunc(found, func(s string) bool { return !strings.HasPrefix(s, word) }), cobra.ShellCompDirectiveNoFileComp
 	}
 }

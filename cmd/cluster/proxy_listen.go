@@ -25,6 +25,7 @@ func listenAddresses(text string, servers int) ([]string, error) {
 	if len(given) != 1 && len(given) != servers {
 		return nil, &failure.UsageError{Reason: fmt.Sprintf("--listen has %d addresses for %d servers", len(given), servers), Hint: listenHint}
 	}
+
 	addresses := make([]string, servers)
 	for i := range addresses {
 		address := given[i%len(given)]

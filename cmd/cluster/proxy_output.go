@@ -40,6 +40,7 @@ func openProxyOutput(ctx context.Context, a *cli.App, flags *proxyFlags, hasComm
 	if hasCommand {
 		o.console.Out, o.console.Terminal = a.Err, isTerminal(a.Err)
 	}
+
 	tracePrinter := o.console
 	if flags.logFile != "" {
 		var err error
@@ -49,6 +50,7 @@ func openProxyOutput(ctx context.Context, a *cli.App, flags *proxyFlags, hasComm
 		}
 		tracePrinter.Out, tracePrinter.Terminal = o.logFile, isTerminal(o.logFile)
 	}
+
 	o.notices = proxy.StartNotices(a.Warn)
 	if quiet := hasCommand && a.Quiet; o.logFile != nil || (!flags.showSummary && !quiet) {
 		o.trace = trace.Start(tracePrinter, o.notices.AddSlowTrace)
@@ -90,13 +92,16 @@ func (o *proxyOutput) close(ctx context.Context) (err error) {
 			o.notices.AddTruncatedTrace(o.trace.Unwritten())
 		}
 	}
+
 	if o.logFile != nil {
 		if err = cmp.Or(err, o.logFile.Close()); err != nil {
 			err = cli.WriteError("log", o.logFile.Name(), err)
 		}
 	}
+
 	o.notices.Close()
 	awaitWriter(ctx, o.notices.Done(), noticeFlushTimeout)
+
 	if o.summary != nil {
 		if file, ok := o.console.Out.(*os.File); ok && o.console.Terminal {
 			o.console.Width, _, _ = term.GetSize(int(file.Fd())) // width 0 on failure means no limit

@@ -33,9 +33,11 @@ func (r *proxyRun) reproCommand(argv []string) string {
 	default:
 		words = slices.Insert(words, 1, "--servers", t.String())
 	}
+
 	if slices.ContainsFunc(r.flags.rules, (*fault.Rule).IsRandom) && !r.cmd.Flags().Changed("fault-seed") {
 		words = slices.Insert(words, len(words)-len(argv)-1, formatSeedFlag(r.flags.seed))
 	}
+
 	for _, word := range words {
 		line = append(line, quoteForShell(word))
 	}
@@ -73,6 +75,7 @@ func (r *proxyRun) ensembleSetupPrefix() []string {
 		// Not advice: this zooctl command is part of the reproduction, so it need not be declared as a hint.
 		steps = append(steps, `zooctl mkdir -p "$0" >/dev/null`, "ZOOCTL_SERVERS=$ZOOCTL_SERVERS$0")
 	}
+
 	if steps == nil {
 		return nil
 	}

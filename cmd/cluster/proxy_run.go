@@ -42,16 +42,19 @@ func runProxy(a *cli.App, cmd *cobra.Command, flags *proxyFlags, argv []string) 
 			return a.ChildResult(cmd.Context(), cmd, "", runner.Outcome{}, err)
 		}
 	}
+
 	r := &proxyRun{app: a, cmd: cmd, flags: flags}
 	if err := r.listen(argv != nil); err != nil {
 		return err
 	}
 	defer r.listeners.Close()
+
 	out, err := openProxyOutput(cmd.Context(), a, flags, argv != nil)
 	if err != nil {
 		return err
 	}
 	r.cfg.Observe, r.cfg.Problem = out.observe, out.notices.Add
+
 	if argv == nil {
 		return r.runUntilInterrupted(out)
 	}
@@ -122,6 +125,7 @@ func (r *proxyRun) warnAboutAccess() {
 	if tls := r.cfg.TLS; tls != nil && tls.Certificate != nil {
 		r.app.Warn("warning: while the proxy runs, " + users + " can act with your client certificate")
 	}
+
 	if r.direct.ReadOnly {
 		r.app.Notice("note: the proxy will refuse all writes, because the connection is read-only")
 	} else if r.cfg.ReadOnly {
@@ -141,6 +145,7 @@ type listenRecord struct {
 func (r *proxyRun) runUntilInterrupted(out *proxyOutput) error {
 	ctx, stop := cli.WhileRead(r.cmd.Context(), r.app.Out)
 	defer stop()
+
 	err := out.console.Print(render.Stream[listenRecord]{
 		Events:  render.Rows([]listenRecord{{"listen", r.proxied.String(), r.proxied.Servers, r.cfg.Servers}}),
 		Columns: []render.Column[listenRecord]{{Name: "connect", Cell: func(l listenRecord) any { return l.Connect }}},
@@ -153,6 +158,7 @@ func (r *proxyRun) runUntilInterrupted(out *proxyOutput) error {
 		}
 		p.Close(0)
 	}
+
 	err = cmp.Or(err, out.close(ctx))
 	return cmp.Or(err, r.reportFaults(nil), context.Cause(ctx))
 }
@@ -163,6 +169,7 @@ func (r *proxyRun) runCommand(argv []string, out *proxyOutput) error {
 	if r.app.Shell.Script {
 		run.Stdin = nil // stdin holds the rest of the script, which the command must not consume
 	}
+
 	run.Env = slices.DeleteFunc(run.Env, func(entry string) bool {
 		name, _, _ := strings.Cut(entry, "=")
 		return slices.Contains(connectionStringEnvVars, name)
@@ -170,12 +177,14 @@ func (r *proxyRun) runCommand(argv []string, out *proxyOutput) error {
 	for _, name := range connectionStringEnvVars {
 		run.Env = append(run.Env, name+"="+r.proxied.String())
 	}
+
 	p := proxy.Start(r.listeners, r.cfg)
 	o, err := r.runChild(ctx, run, p)
 	p.Close(drainTimeout)
 	if unwritten := out.close(ctx); unwritten != nil { // only warn, because scripts rely on the command's exit code
 		r.app.Warn("the trace is incomplete: " + unwritten.Error())
 	}
+
 	if err == nil && o.Code == 0 {
 		return r.reportFaults(nil)
 	}

@@ -20,6 +20,7 @@ func awaitElection(ctx context.Context, s localcluster.Status) localcluster.Stat
 	if err != nil {
 		return s
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, electionTimeout)
 	defer cancel()
 	for ctx.Err() == nil && canFormQuorum(s) && !hasLeader(s) {

@@ -18,6 +18,7 @@ func TestWipedServersDoNotFormSecondEnsemble(t *testing.T) {
 	f.start(three, three...)
 	f.write(1, "/kept")
 	f.requireZnode("kept", three...)
+
 	f.stop(2, 3)
 	f.wipe(2)
 	f.wipe(3)
@@ -25,11 +26,13 @@ func TestWipedServersDoNotFormSecondEnsemble(t *testing.T) {
 	f.awaitLog(2, "waits to get it from the leader")
 	f.awaitLog(1, "peer 2")
 	f.stop(1, 2)
+
 	f.start(three, 2, 3)
 	testwait.Until(t, "server 2 refuses its vote", func() bool {
 		require.NotContains(t, f.awaitLog(3, ""), "leader 3", "the two empty servers must not elect a leader")
 		return strings.Contains(f.awaitLog(2, ""), "server 3, which also has no data")
 	})
+
 	f.start(three, 1)
 	f.awaitLog(1, "2 of 3 voters have lost their data")
 }

@@ -60,6 +60,7 @@ func (g *serverGroup) start(members []int, ids ...int) {
 			text += fmt.Sprintf("server.%d=127.0.0.1:%d:%d\n", m, g.ports[5+m], g.ports[10+m])
 		}
 		cmdtest.WriteFile(g.t, g.file("cfg", id), text+g.extra)
+
 		log, err := os.Create(g.file("log", id))
 		require.NoError(g.t, err)
 		ctx, stop := context.WithCancel(context.Background())
@@ -156,11 +157,14 @@ func TestServerWithStandaloneDataRefusesToJoinEnsemble(t *testing.T) {
 	f.start(nil, 1)
 	f.write(1, "/kept")
 	f.stop(1)
+
 	f.start(three, 1)
 	output, backup := f.awaitDataError(1), "FILE="+f.file("backup", 0)+".yaml"
+
 	f.start([]int{1}, 1)
 	f.requireZnode("kept", 1)
 	hinttest.Follow(t, "localcluster.growStandalone", output, "SERVER="+f.address(1), backup)
+
 	f.stop(1)
 	step, _ := hinttest.Find("localcluster.growStandalone", output) // cannot fail, because Follow found the same hint
 	f.moveAway(step.Values["folder"])
@@ -197,6 +201,7 @@ func TestReconfigAddsMembersToOneServerEnsemble(t *testing.T) {
 func TestServerExitsIfPeersFormedEnsembleWithoutIt(t *testing.T) {
 	f := newServerGroup(t)
 	f.prepareSingleServer()
+
 	f.start(three, 2, 3)
 	f.write(2, "/other")
 	f.requireZnode("other", 3)
@@ -217,6 +222,7 @@ func TestEditingConfigFileUpdatesServerAddressesButNotMembership(t *testing.T) {
 	f.start(three, three...)
 	f.write(1, "/kept")
 	f.stop(three...)
+
 	f.ports[5+2] = f.ports[0]
 	replaced := []int{1, 2, 4}
 	f.start(replaced, replaced...)
@@ -228,11 +234,13 @@ func TestEditingConfigFileUpdatesServerAddressesButNotMembership(t *testing.T) {
 		}
 		return err
 	})
+
 	hinttest.Follow(t, "localcluster.moveToNewMembers", output, "SERVERS="+f.address(1), backup)
 	f.stop(replaced...)
 	for _, id := range replaced {
 		f.wipe(id)
 	}
+
 	f.start(replaced, replaced...)
 	f.requireZnode("zookeeper", 4)
 	hinttest.Follow(t, "localcluster.moveToNewMembers:2", output, "SERVERS="+f.address(4), backup)
@@ -244,16 +252,20 @@ func TestServerLogSuggestsWorkingCommandsForReplacingAMember(t *testing.T) {
 	f.extra = "reconfigEnabled=true\nskipACL=yes\n"
 	f.start(three, three...)
 	f.write(1, "/kept")
+
 	f.stop(three...)
 	f.start([]int{1, 2, 4}, 1, 2, 4)
 	f.start(three, 3)
 	f.requireZnode("kept", three...)
 	f.awaitLog(4, "waiting to be added")
 	output, servers := f.awaitLog(1, "remain in effect"), "SERVERS="+strings.Join([]string{f.address(1), f.address(2), f.address(3), f.address(4)}, ",")
+
 	hinttest.Follow(t, "localcluster.reconfigureMembers", output, servers, fmt.Sprintf("LINE=server.4=127.0.0.1:%d:%d;%s", f.ports[5+4], f.ports[10+4], f.address(4)))
 	f.requireZnode("kept", 4)
+
 	hinttest.Follow(t, "localcluster.reconfigureMembers:2", output, servers, "ID=3")
 	f.awaitLog(1, "3 (has left)")
+
 	f.stop(1)
 	f.start([]int{1, 2, 4}, 1)
 	assert.NotContains(t, f.awaitLog(1, "serves clients"), "remain in effect", "log after the reconfiguration")
@@ -266,6 +278,7 @@ func TestWipedServerRejoinsWithoutLosingWrites(t *testing.T) {
 	f := newServerGroup(t)
 	f.start(three, three...)
 	f.requireZnode("zookeeper", three...)
+
 	f.stop(2)
 	f.write(3, "/acknowledged")
 	f.stop(1, 3)
@@ -273,6 +286,7 @@ func TestWipedServerRejoinsWithoutLosingWrites(t *testing.T) {
 	f.start(three, 2, 3)
 	assert.NotContains(t, f.awaitLog(3, "waits to get it from the leader"), "stopping", "log of server 3")
 	f.awaitLog(2, "peer 3")
+
 	f.start(three, 1)
 	f.requireZnode("acknowledged", three...)
 	f.awaitLog(3, ": [1 2 3]")
@@ -292,6 +306,7 @@ func TestServerLogsHowToRecoverWhenAllItsPeersHaveLostTheirData(t *testing.T) {
 	f.start(three, three...)
 	f.write(1, "/kept")
 	f.requireZnode("kept", three...)
+
 	f.stop(2, 3)
 	for _, id := range []int{2, 3} {
 		f.wipe(id)
@@ -299,6 +314,7 @@ func TestServerLogsHowToRecoverWhenAllItsPeersHaveLostTheirData(t *testing.T) {
 		f.awaitLog(id, "waits to get it from the leader")
 	}
 	output := f.awaitLog(1, "2 of 3 voters have lost their data")
+
 	f.stop(1)
 	hinttest.Follow(t, "consensus.continueWithThisData", output)
 	f.start(three, 1)
@@ -313,6 +329,7 @@ func TestServerExitsIfItsDataBelongsToAnotherEnsemble(t *testing.T) {
 	f.start(three, three...)
 	f.write(1, "/kept")
 	f.requireZnode("kept", three...)
+
 	f.stop(three...)
 	f.wipe(3)
 	aside := f.file("aside", 2)
@@ -321,6 +338,7 @@ func TestServerExitsIfItsDataBelongsToAnotherEnsemble(t *testing.T) {
 	f.write(3, "/foreign")
 	f.stop(2, 3)
 	require.NoError(t, errors.Join(os.RemoveAll(f.file("data", 2)), os.Rename(aside, f.file("data", 2))))
+
 	f.start(three, three...)
 	f.moveAway(hinttest.Values(t, "localcluster.startWithoutData", f.awaitDataError(3))["folder"])
 	f.start(three, 3)

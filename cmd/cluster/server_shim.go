@@ -60,10 +60,12 @@ func executablePath() (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	invokedPath, err := exec.LookPath(os.Args[0])
 	if err != nil {
 		return exe, nil
 	}
+
 	invokedPath, err = filepath.Abs(invokedPath)
 	is, err1 := os.Stat(exe)
 	as, err2 := os.Stat(invokedPath)

@@ -26,12 +26,14 @@ func TestRestartedServerCatchesUpOnWrites(t *testing.T) {
 	home := t.TempDir()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
+
 	ports := cmdtest.FreePorts(t, 9)
 	var files, addrs, members []string
 	for i := range 3 {
 		members = append(members, fmt.Sprintf("server.%d=localhost:%d:%d", i+1, ports[3*i], ports[3*i+1]))
 		addrs = append(addrs, fmt.Sprintf("127.0.0.1:%d", ports[3*i+2]))
 	}
+
 	for i := range 3 {
 		data := filepath.Join(home, fmt.Sprint("data", i+1))
 		require.NoError(t, os.Mkdir(data, 0o700))
@@ -42,10 +44,12 @@ func TestRestartedServerCatchesUpOnWrites(t *testing.T) {
 		}
 		files = append(files, file)
 	}
+
 	var servers []*exec.Cmd
 	for _, f := range files {
 		servers = append(servers, cmdtest.StartServer(t, home, f))
 	}
+
 	one := dialServers(t, ctx, addrs[0])
 	must.Get(one.Create(ctx, "/a", []byte("one"), ops.CreateOptions{}))(t)
 	assertValueOn(t, ctx, addrs[1], "/a", "one")

@@ -86,10 +86,12 @@ func (s *secretFlag) Set(text string) error {
 		}
 		return nil
 	}
+
 	name, ok := strings.CutPrefix(text, "@")
 	if !ok {
 		return errors.New("expected @FILE or env:VAR, so that other users do not see the password")
 	}
+
 	data, err := plaintext.ReadFile(name, maxSecretBytes)
 	if err != nil {
 		return err

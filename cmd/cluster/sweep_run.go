@@ -42,17 +42,20 @@ func runSweep(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec, fla
 	if err != nil {
 		return err
 	}
+
 	// The proxy listens on these ports, so that a command with hard-coded ports cannot bypass it.
 	clusterSpec.Ports = nil
 	r := &sweepRun{app: a, cmd: cmd, clusterSpec: clusterSpec, command: cli.Child(a, argv, os.Environ())}
 	if err := r.command.Check(); err != nil {
 		return a.ChildResult(ctx, cmd, "", runner.Outcome{}, err)
 	}
+
 	source, err := locationflags.OpenSeed(ctx, a, cmd, &r.clusterSpec)
 	if err != nil {
 		return err
 	}
 	defer source.Close()
+
 	s.Env, s.Stderr = withContainerInterval(r.command.Env, clusterSpec), a.Err
 	s.StartEnsemble, s.RunCommand, s.ReproCommand = r.startEnsemble, r.runCommand, r.reproCommand
 
@@ -64,17 +67,20 @@ func runSweep(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec, fla
 	if err != nil {
 		return cmp.Or(context.Cause(ctx), err)
 	}
+
 	if plan.UsesFixtures && slices.ContainsFunc([]string{"size", "engine", "dist", "tick", "seed", "super", "fsync", "ports"}, cmd.Flags().Changed) {
 		a.Warn("warning: test fixtures start their own ensembles, which ignore flags such as -n, --engine, --tick and --seed; set the fixture's options instead")
 	}
 	for _, warning := range plan.Warnings {
 		a.Warn("warning: " + warning)
 	}
+
 	r.seedQuietly()
 	report, err := r.execute(ctx, s, plan)
 	if err := cmp.Or(context.Cause(ctx), err, a.Print(report.View())); err != nil { // prints even after an interruption
 		return err
 	}
+
 	switch {
 	case !report.OK():
 		if report.Passed == 0 && report.Failed > 1 {
@@ -93,6 +99,7 @@ func runSweep(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec, fla
 // execute runs the plan, and shows its progress and its failures on stderr.
 func (r *sweepRun) execute(ctx context.Context, s *sweep.Sweep, plan *sweep.Plan) (*sweep.Report, error) {
 	r.app.Notice(plan.String())
+
 	// The bar has no total, because its own estimate would assume that all runs take equally long.
 	bar, estimatedAt := r.app.Progress("sweeping", 0), time.Now()
 	defer func() { bar.Stop() }()
@@ -101,9 +108,11 @@ func (r *sweepRun) execute(ctx context.Context, s *sweep.Sweep, plan *sweep.Plan
 		r.app.Notice(text)
 		bar = r.app.Progress("sweeping", 0)
 	}
+
 	return s.Run(ctx, plan, func(p sweep.Progress) {
 		r.outputMu.Lock()
 		defer r.outputMu.Unlock()
+
 		switch {
 		case p.Failure != nil:
 			notice(p.Failure.Headline())

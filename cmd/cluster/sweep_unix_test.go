@@ -21,6 +21,7 @@ import (
 func TestInterruptedFaultInjectionRunPrintsPartialResults(t *testing.T) {
 	testkind.Embedded(t, "it starts its own servers")
 	t.Parallel()
+
 	// zooctl runs this script once per injected fault. The first such run fails. The second passes, slowly enough for
 	// zooctl to print its progress. The third ignores Ctrl-C and hangs.
 	const script = `trap '' INT
@@ -34,6 +35,7 @@ func TestInterruptedFaultInjectionRunPrintsPartialResults(t *testing.T) {
 		_, err := os.Stat(filepath.Join(w.Home, "hanging"))
 		return err == nil
 	})
+
 	w.Send("\x03")
 	w.Expect("FAILED create /a")
 	w.Expect("3 runs: 1 passed, 1 failed, 0 missed, 1 not run")

@@ -56,6 +56,7 @@ func Serve(parent context.Context, in io.Reader, out io.Writer, o Options) error
 	ctx, cancel := context.WithCancelCause(parent)
 	defer cancel(nil)
 	d := &controller{Options: o, replies: make(chan jsonObject), awaitSemaphore: make(chan struct{}, maxPendingAwaits)}
+
 	written := make(chan struct{})
 	go func() { // exits when replies is closed or a write fails
 		defer close(written)
@@ -63,8 +64,10 @@ func Serve(parent context.Context, in io.Reader, out io.Writer, o Options) error
 			cancel(err)
 		}
 	}()
+
 	d.send(ctx, jsonObject{"protocol": protocolVersion, "version": version()})
 	err := d.serveRequests(ctx, in)
+
 	for _, s := range d.scopes.items {
 		s.cancelWaits(errScopeClosed)
 	}
@@ -99,6 +102,7 @@ func (c *controller) serveRequests(ctx context.Context, in io.Reader) error {
 		} else if len(line) > 0 && ctx.Err() == nil {
 			c.handleRequest(ctx, bytes.TrimPrefix(line, []byte("\ufeff")))
 		}
+
 		if errors.Is(err, io.EOF) {
 			return nil
 		}

@@ -51,6 +51,7 @@ func newControlClient(t *testing.T) *controlClient {
 	replies, out := io.Pipe()
 	served := make(chan error, 1)
 	go func() { served <- Serve(t.Context(), requests, out, Options{Getenv: os.Getenv, Records: trace.JSON}) }()
+
 	b := &controlClient{t: t, in: in, replies: json.NewDecoder(replies), end: func() {
 		in.Close()
 		assert.NoError(t, <-served, "Serve")
@@ -90,6 +91,7 @@ func TestControllerKeepsServingAfterInvalidRequest(t *testing.T) {
 	t.Parallel()
 	b := newControlClient(t)
 	defer b.end()
+
 	for _, c := range []struct {
 		line    string
 		id      any
@@ -152,12 +154,14 @@ func TestControllerGivesEachUserTestItsOwnChrootAndFaultRules(t *testing.T) {
 	up := b.call(0, `"op":"up","engine":%q`, clustertest.Engine())
 	first, second := b.call(0, `"op":"open","ensemble":1`), b.call(0, `"op":"open","ensemble":1`)
 	conn, other := b.dial(first.Connect), b.dial(second.Connect)
+
 	b.call(64, `"op":"fault","scope":1,"rule":"lose create"`)
 	b.call(0, `"op":"fault","scope":1,"rule":"error NoAuth create /a once"`)
 	b.call(0, `"op":"fault","scope":1,"rule":"expire /typo"`)
 	b.call(1, `"op":"await","fault":1,"timeout":"1ms"`)
 	fmt.Fprintln(b.in, `{"id":"waits","op":"await","fault":1,"timeout":180}`)
 	b.call(75, `"op":"kill","scope":1,"servers":[1]`)
+
 	_, err := other.Create(t.Context(), "/a", nil, ops.CreateOptions{})
 	assert.NoError(t, err, "create in the scope without rules")
 	_, err = conn.Create(t.Context(), "/a", nil, ops.CreateOptions{})
@@ -165,6 +169,7 @@ func TestControllerGivesEachUserTestItsOwnChrootAndFaultRules(t *testing.T) {
 	awaited := b.receive()
 	assert.Equal(t, "waits", awaited.ID, "ID in the reply to await")
 	assert.Equal(t, 1, awaited.Fired, "firings in the reply to await")
+
 	before := b.call(0, `"op":"trace","scope":1`).Next
 	closed := []wire.ACL{{Perms: wire.PermRead, Scheme: "ip", ID: "192.0.2.1"}}
 	_, err1 := conn.Create(t.Context(), "/a", nil, ops.CreateOptions{})
@@ -174,16 +179,19 @@ func TestControllerGivesEachUserTestItsOwnChrootAndFaultRules(t *testing.T) {
 	records := fmt.Sprint(b.call(0, `"op":"trace","scope":1,"after":%d`, before).Records)
 	assert.Contains(t, records, " /a/n- /a/n-0000000000 ok", "new trace records")
 	assert.NotContains(t, records, "NoAuth", "new trace records")
+
 	conn.Close()
 	verdict := b.call(0, `"op":"close","scope":1`)
 	require.Len(t, verdict.Unfired, 1, "unfired rules")
 	assert.Contains(t, verdict.Unfired[0], "/typo", "unfired rule")
 	assert.NotContains(t, verdict.Report, first.Chroot, "report")
+
 	b.call(66, `"op":"remove","fault":2`)
 	root := b.dial(up.Servers[0].(string))
 	names := clustertest.Children(t, root, "/")
 	assert.NotContains(t, names, first.Chroot[1:], "the closed scope's chroot must be deleted")
 	assert.Contains(t, names, second.Chroot[1:], "the open scope's chroot must be kept")
+
 	root.Close()
 	other.Close()
 	b.end()
@@ -200,12 +208,15 @@ func TestFaultRuleThatMatchedNoRequestIsReportedEvenIfRemoved(t *testing.T) {
 	defer b.end()
 	b.call(0, `"op":"up"`)
 	b.call(0, `"op":"open","ensemble":1`)
+
 	b.call(0, `"op":"fault","scope":1,"rule":"expire /a"`)
 	b.call(0, `"op":"fault","scope":1,"rule":"expire /b"`)
 	b.call(0, `"op":"fault","scope":1,"rule":"expire /c","optional":true`)
+
 	b.call(1, `"op":"remove","fault":1`)
 	b.call(0, `"op":"remove","fault":2,"optional":true`)
 	b.call(0, `"op":"remove","fault":3`)
+
 	unfired := b.call(0, `"op":"verdict","scope":1`).Unfired
 	require.Len(t, unfired, 2, "unfired rules")
 	assert.Contains(t, unfired[0], "/a", "first unfired rule")
@@ -222,17 +233,20 @@ func TestControllerRestoresFailedServersWhenAUserTestEnds(t *testing.T) {
 	defer b.end()
 	b.call(0, `"op":"up","size":3`)
 	scope := b.call(0, `"op":"open","ensemble":1`)
+
 	b.call(66, `"op":"expire","scope":1`)
 	member, leaked := b.dial(scope.Connect), b.dial(scope.Connect)
 	must.Get(member.Create(t.Context(), "/member", nil, ops.CreateOptions{Ephemeral: true}))(t)
 	id := fmt.Sprintf("%#x", member.SessionID())
 	assert.Equal(t, []string{id}, b.call(0, `"op":"expire","scope":1,"path":"/member"`).Sessions, "expired sessions")
 	<-member.Lost()
+
 	for _, change := range []string{`"kill","servers":["leader"]`, `"start","servers":["all"]`, `"kill","servers":[1]`, `"isolate","servers":[2]`, `"pause","servers":[3]`} {
 		assert.Len(t, b.call(0, `"scope":1,"op":%s`, change).Servers, 1, "servers affected by %s", change)
 	}
 	b.call(66, `"op":"kill","scope":1,"servers":[1]`)
 	b.call(75, `"op":"open","ensemble":1`)
+
 	b.call(0, `"op":"close","scope":1`)
 	next := b.call(0, `"op":"open","ensemble":1,"chroot":false`)
 	for server := range strings.SplitSeq(next.Direct, ",") {
@@ -246,6 +260,7 @@ func TestControllerLeaksNoGoroutinesOrFileDescriptors(t *testing.T) {
 	b := newControlClient(t)
 	defer b.end()
 	b.call(0, `"op":"up"`)
+
 	run := func(tests int) (held int) {
 		for range tests {
 			scope := b.call(0, `"op":"open","ensemble":1`)
@@ -253,12 +268,14 @@ func TestControllerLeaksNoGoroutinesOrFileDescriptors(t *testing.T) {
 			b.dial(scope.Connect).Close()
 			b.call(0, `"op":"close","scope":%d`, scope.Scope)
 		}
+
 		// go-zookeeper takes up to a second to close a client. Those goroutines belong to this test, not to the controller.
 		testwait.Until(t, "the clients have finished closing", func() bool {
 			var stacks strings.Builder
 			require.NoError(t, pprof.Lookup("goroutine").WriteTo(&stacks, 1))
 			return !strings.Contains(stacks.String(), "zk.(*Conn).Close")
 		})
+
 		if runtime.GOOS == "windows" { // skip file descriptors, because Wine would report those of its wineserver process
 			return runtime.NumGoroutine()
 		}
@@ -266,6 +283,7 @@ func TestControllerLeaksNoGoroutinesOrFileDescriptors(t *testing.T) {
 		require.NoError(t, err)
 		return runtime.NumGoroutine() + open
 	}
+
 	const tests = 30
 	early := run(2)
 	assert.Less(t, run(tests), early+tests/2, "goroutines and file descriptors after %d more scopes", tests)

@@ -35,6 +35,7 @@ func (c *controller) handleUp(ctx context.Context, r *request) (jsonObject, erro
 	if err != nil {
 		return nil, err
 	}
+
 	clusterSpec := localcluster.Spec{Size: 1, Engine: r.Engine, Tick: tick, Fsync: r.Fsync, ContainerInterval: fixture.ContainerInterval()}
 	if r.Size != nil {
 		clusterSpec.Size = *r.Size

@@ -32,6 +32,7 @@ func toReplyError(err error) *replyError {
 	if errors.Is(err, fixture.ErrNotFired) {
 		return &replyError{Code: exit.No, Message: err.Error()}
 	}
+
 	code, _ := outcome.Of(err)
 	p := &replyError{Code: code, Message: err.Error()}
 	if bad, ok := errors.AsType[*failure.Failure](err); ok {

@@ -14,10 +14,12 @@ const chrootNote = "note: the connection string ends in a chroot; if the client 
 func (c *controller) beginTest(ctx context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
+
 	s, err := c.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
 	}
+
 	if r.Restore && s.snapshot == nil {
 		before, err := s.ensemble.takeSnapshot(ctx)
 		if err != nil {
@@ -26,6 +28,7 @@ func (c *controller) beginTest(ctx context.Context, r *request) (jsonObject, err
 		s.snapshot = before
 		s.proxy.TrackWrites()
 	}
+
 	s.proxy.BeginTest()
 	s.statesBeforeRepair = nil
 	if s.ensemble.faultOwner != s { // keep the history while server faults from shared setup code are still in effect
@@ -39,14 +42,17 @@ func (c *controller) beginTest(ctx context.Context, r *request) (jsonObject, err
 func (c *controller) finishTest(ctx context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
+
 	s, err := c.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
 	}
+
 	verdict := s.checkRulesAndReport()
 	if s.proxy.ChrootSeemsUnsupported() {
 		verdict["report"] = fmt.Sprint(verdict["report"], "\n", chrootNote)
 	}
+
 	s.proxy.CancelRules()
 	if err := s.repairServers(ctx); err != nil {
 		return nil, fmt.Errorf("cannot repair the servers after the test: %w", err)

@@ -35,6 +35,7 @@ func TestFixtureCleanupDoesNotRevertWritesOfUnrelatedClients(t *testing.T) {
 	direct := b.dial(b.call(0, `"op":"up","engine":%q`, clustertest.Engine()).Servers[0].(string))
 	defer direct.Close()
 	b.create(direct, "/old")
+
 	ignoreChroot := func(restore bool) *ops.Conn {
 		scope := b.call(0, `"op":"open","ensemble":1`)
 		b.call(0, `"op":"begin","scope":%d,"restore":%v`, scope.Scope, restore)
@@ -59,9 +60,11 @@ func TestFixtureCleanupDoesNotRevertWritesOfUnrelatedClients(t *testing.T) {
 		must.Get(conn.SetACL(ctx, path, []wire.ACL{{Perms: wire.PermAdmin, Scheme: "world", ID: "anyone"}}, ops.Any))(b.t)
 	}
 	conn.Close()
+
 	if report := b.call(0, `"op":"finish","scope":1`).Report; !strings.Contains(report, chrootNote) {
 		t.Errorf("the report does not mention the chroot:\n%s", report)
 	}
+
 	b.call(0, `"op":"close","scope":1`)
 	wantChildren("/", "direct", "old", "parent", "recreated", "zookeeper")
 	wantChildren("/old")
@@ -75,6 +78,7 @@ func TestFixtureCleanupDoesNotRevertWritesOfUnrelatedClients(t *testing.T) {
 	b.create(unrestored, "/old/unrestored")
 	overlapping.Close()
 	unrestored.Close()
+
 	b.call(0, `"op":"close","scope":2`)
 	b.call(0, `"op":"close","scope":3`)
 	wantChildren("/old", "overlapping", "unrestored")
@@ -89,6 +93,7 @@ func TestFixtureTeardownCancelsInjectedNetworkDelay(t *testing.T) {
 	b.call(0, `"op":"up","engine":%q`, clustertest.Engine())
 	conn := b.dial(b.call(0, `"op":"open","ensemble":1`).Connect)
 	defer conn.Close()
+
 	for i, action := range []string{"silence", "delay"} {
 		b.call(0, `"op":"begin","scope":1`)
 		b.call(0, `"op":"fault","scope":1,"rule":"%s 1h create"`, action)
@@ -97,6 +102,7 @@ func TestFixtureTeardownCancelsInjectedNetworkDelay(t *testing.T) {
 			_, err := conn.Create(t.Context(), "/"+action, nil, ops.CreateOptions{})
 			created <- err
 		}()
+
 		b.call(0, `"op":"await","fault":%d,"timeout":180`, i+1)
 		b.call(0, `"op":"remove","fault":%d`, i+1)
 		report := b.call(0, `"op":"finish","scope":1`).Report
@@ -105,6 +111,7 @@ func TestFixtureTeardownCancelsInjectedNetworkDelay(t *testing.T) {
 		assert.NotContains(t, report, chrootNote, "report")
 		require.NoError(t, <-created)
 	}
+
 	for _, record := range b.call(0, `"op":"trace","scope":1`).Records {
 		if record.Path == "/silence" {
 			t.Errorf("the trace includes the previous test: %+v", record)
@@ -121,9 +128,11 @@ func TestFixtureTeardownEndsSimulatedServerOutage(t *testing.T) {
 	b.call(0, `"op":"up","engine":%q`, clustertest.Engine())
 	conn := b.dial(b.call(0, `"op":"open","ensemble":1`).Connect)
 	defer conn.Close()
+
 	b.call(0, `"op":"fault","scope":1,"rule":"disconnect 1h create"`)
 	b.create(conn, "/a")
 	b.call(0, `"op":"await","fault":1,"timeout":180`)
+
 	b.call(0, `"op":"finish","scope":1`)
 	assert.Equal(t, []string{"a"}, clustertest.Children(t, conn, "/"), "znodes after the outage")
 }
@@ -135,6 +144,7 @@ func TestStartingOrResumingARunningServerSucceeds(t *testing.T) {
 	defer b.end()
 	b.call(0, `"op":"up"`)
 	scope := b.call(0, `"op":"open","ensemble":1`)
+
 	for fault, undo := range map[string]string{"kill": "start", "pause": "resume"} {
 		b.call(0, `"op":%q,"scope":1,"servers":["leader"]`, fault)
 		b.call(0, `"op":"finish","scope":1`)
@@ -156,12 +166,14 @@ func TestFrequentFaultDoesNotCrowdRareFaultOutOfReport(t *testing.T) {
 	b.call(0, `"op":"up"`)
 	conn := b.dial(b.call(0, `"op":"open","ensemble":1`).Connect)
 	defer conn.Close()
+
 	b.call(0, `"op":"fault","scope":1,"rule":"error NoAuth exists at 2"`)
 	b.call(0, `"op":"fault","scope":1,"rule":"error NoNode exists"`)
 	for i := 1; i <= 100; i++ {
 		_, _, err := conn.Exists(t.Context(), fmt.Sprint("/n", i))
 		assert.Equal(t, i == 2, errors.Is(err, ops.ErrNoAuth), "whether request %d failed with NoAuth: %v", i, err)
 	}
+
 	if report := b.call(0, `"op":"verdict","scope":1`).Report; !strings.Contains(report, "exists /n2  (match 2") {
 		t.Errorf("the report lacks the faulted request:\n%s", report)
 	}
@@ -172,6 +184,7 @@ func TestFsyncIsOffUnlessRequested(t *testing.T) {
 	t.Parallel()
 	b := newControlClient(t)
 	defer b.end()
+
 	b.call(64, `"op":"up","fsync":"yes"`)
 	for _, fsync := range []string{"null", "true"} {
 		server := b.call(0, `"op":"up","fsync":%s`, fsync).Servers[0].(string)

@@ -168,6 +168,7 @@ func recoverRequestID(line []byte) json.RawMessage {
 	if first, err := decoder.Token(); err != nil || first != json.Delim('{') {
 		return nil
 	}
+
 	for {
 		var value json.RawMessage
 		name, err := decoder.Token()

@@ -64,6 +64,7 @@ func (s treeSnapshot) restoreZnode(ctx context.Context, conn *ops.Conn, v *ops.V
 	}
 	isNew := !existed || old.Stat.Czxid != v.Stat.Czxid
 	resetValue, resetACL := w.WroteValue(&v.Stat), w.WroteACL(&v.Stat)
+
 	if isNew && w.CreatedZnode(&v.Stat) {
 		if err := conn.Delete(ctx, v.Path, ops.Any); !errors.Is(err, ops.ErrNotEmpty) {
 			return err
@@ -72,6 +73,7 @@ func (s treeSnapshot) restoreZnode(ctx context.Context, conn *ops.Conn, v *ops.V
 		resetValue = resetValue || v.Stat.Version == 0
 		resetACL = resetACL || v.Stat.Aversion == 0
 	}
+
 	if resetValue {
 		if _, err := conn.Set(ctx, v.Path, old.Data, ops.Any); err != nil {
 			return err

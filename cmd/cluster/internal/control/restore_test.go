@@ -38,6 +38,7 @@ func TestRollbackKeepsLaterWritesByOtherClients(t *testing.T) {
 			must.Get(conn.SetACL(ctx, path, acls[writer], ops.Any))(b.t)
 		}
 	}
+
 	overwrite(direct, "direct", "/proxied-last")
 	overwrite(proxied, "proxied", "/direct-last", "/proxied-last", "/direct-value", "/direct-acl", "/recreated")
 	b.create(proxied, "/parent")
@@ -48,6 +49,7 @@ func TestRollbackKeepsLaterWritesByOtherClients(t *testing.T) {
 	overwrite(direct, "direct", "/direct-last", "/recreated", "/parent")
 	must.Get(direct.Set(ctx, "/direct-value", []byte("direct"), ops.Any))(b.t)
 	must.Get(direct.SetACL(ctx, "/direct-acl", acls["direct"], ops.Any))(b.t)
+
 	proxied.Close()
 	b.call(0, `"op":"close","scope":1`)
 
@@ -57,6 +59,7 @@ func TestRollbackKeepsLaterWritesByOtherClients(t *testing.T) {
 	for _, v := range znodes {
 		got[v.Path] = v
 	}
+
 	for path, want := range map[string]struct{ value, acl string }{
 		"/direct-last":      {"direct", "direct"},
 		"/proxied-last":     {"initial", "initial"},

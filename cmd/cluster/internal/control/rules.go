@@ -50,11 +50,13 @@ func (c *controller) awaitRule(ctx context.Context, r *request) (jsonObject, err
 	if err != nil {
 		return nil, err
 	}
+
 	select {
 	case c.awaitSemaphore <- struct{}{}:
 	default:
 		return nil, &replyError{Code: exit.NotNow, Message: fmt.Sprintf("%d requests are waiting already", maxPendingAwaits)}
 	}
+
 	c.pendingAwaits.Go(func() { // exits at the latest when the scope is closed
 		err := rule.Wait(rule.scope.waitCtx, limit)
 		c.reply(ctx, r.ID, rule.counts(), err)

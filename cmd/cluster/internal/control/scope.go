@@ -138,10 +138,12 @@ func (s *scope) checkRulesAndReport() jsonObject {
 func (c *controller) closeScope(ctx context.Context, r *request) (jsonObject, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
+
 	s, err := c.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
 	}
+
 	verdict := s.checkRulesAndReport()
 	c.dropScope(s)
 	err = s.cleanUp(ctx)

@@ -86,6 +86,7 @@ func changedServers(before, after []localcluster.NodeStatus) []int {
 	conditionOf := func(n localcluster.NodeStatus) condition {
 		return condition{n.PID, n.State == "paused", len(n.CutTo) == len(after)-1}
 	}
+
 	changed := []int{}
 	for i, n := range after {
 		if conditionOf(n) != conditionOf(before[i]) {
@@ -102,17 +103,20 @@ func (s *scope) repairServers(ctx context.Context) error {
 	if e.faultOwner != s {
 		return nil
 	}
+
 	e.closeAdmin()
 	before, err := e.cluster.Status(ctx)
 	if err != nil {
 		return err
 	}
+
 	if _, err := e.cluster.Heal(ctx); err != nil {
 		return err
 	}
 	if _, err := e.cluster.Start(ctx, []string{"all"}); err != nil {
 		return err
 	}
+
 	e.faultOwner, s.statesBeforeRepair = nil, before.Nodes
 	return nil
 }

@@ -78,10 +78,12 @@ func (s *scope) ephemeralOwner(ctx context.Context, path string) (int64, error) 
 	if err := ops.CheckPath(path); err != nil {
 		return 0, usageErrorf("path %q: %v", path, err)
 	}
+
 	absolute := path
 	if s.chroot != "" {
 		absolute = strings.TrimSuffix(s.chroot+path, "/")
 	}
+
 	var stat ops.Stat
 	var exists bool
 	err := s.ensemble.withAdminConn(ctx, func(conn *ops.Conn) (err error) {

@@ -51,11 +51,13 @@ func (d *herdDetector) add(n *traffic.Notification) herdStats {
 	if w.key != key || w.zxid != n.Zxid || n.Time.Sub(w.lastEventAt) > maxBurstGap || slices.Contains(w.sessions, n.Session) {
 		*w = eventBurst{key: key, zxid: n.Zxid, sessions: w.sessions[:0]}
 	}
+
 	if len(w.sessions) < maxBurstSessions {
 		w.sessions = append(w.sessions, n.Session)
 	}
 	w.lastEventAt = n.Time
 	w.wokenSessions++
+
 	switch {
 	case w.wokenSessions == MinHerdSessions:
 		return herdStats{changes: 1, maxSessions: w.wokenSessions}

@@ -34,6 +34,7 @@ func (l *latencyHistogram) addToBucket(bucket int, n int64) {
 	if missing := bucket - l.firstBucket + 1 - len(l.counts); missing > 0 {
 		l.counts = append(l.counts, make([]int64, missing)...)
 	}
+
 	l.counts[bucket-l.firstBucket] += n
 	l.total += n
 }

@@ -44,6 +44,7 @@ func (d *pollDetector) add(session int64, s *traffic.Step, at time.Duration) (fo
 		path    string
 	}{session, s.Op, s.Path})
 	e := &d[key%uint64(len(d))]
+
 	switch {
 	case e.key != key:
 		e.key, e.repeats, e.held = key, 0, pollStats{}
@@ -54,6 +55,7 @@ func (d *pollDetector) add(session int64, s *traffic.Step, at time.Duration) (fo
 			found, e.held = e.held, pollStats{}
 		}
 	}
+
 	e.digest, e.last = s.Digest, at
 	return found
 }

@@ -74,6 +74,7 @@ func (c *counters) metrics() RequestMetrics {
 func (s *Summary) Report() Report {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	r := Report{
 		Type: "summary", Seconds: float64(time.Since(s.startedAt).Milliseconds()) / 1000, Sessions: s.sessions, Events: s.events,
 		Total: s.total.metrics(), Rows: []Row{}, Polling: []Polling{}, Herds: []ThunderingHerd{},
@@ -82,6 +83,7 @@ func (s *Summary) Report() Report {
 		r.add(pattern, *rows)
 	}
 	r.add("", s.rowsWithoutPath)
+
 	slices.SortStableFunc(r.Rows, func(a, b Row) int { return cmp.Compare(b.Count, a.Count) })
 	slices.SortStableFunc(r.Polling, func(a, b Polling) int { return cmp.Compare(b.Repeats, a.Repeats) })
 	slices.SortStableFunc(r.Herds, func(a, b ThunderingHerd) int { return cmp.Compare(b.Largest, a.Largest) })

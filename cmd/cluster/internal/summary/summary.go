@@ -132,6 +132,7 @@ func New() *Summary { return &Summary{startedAt: time.Now(), patterns: pathstats
 func (s *Summary) Add(event traffic.Event) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	switch e := event.(type) {
 	case *traffic.Request:
 		s.addRequest(e)

@@ -38,11 +38,13 @@ func TestSummaryAggregatesCountsAndLatenciesOfSimilarPaths(t *testing.T) {
 	}
 	s.Add(&traffic.Request{Step: traffic.Step{Op: wire.OpMulti}, Lost: true, Sent: 50, Parts: []traffic.Step{{Op: wire.OpCreate, Path: "/x", ValueSize: new(7)}}})
 	s.Add(&traffic.FourLetterCommand{Word: "ruok"})
+
 	report := s.Report()
 	first := &report.Rows[0]
 	assert.InDelta(t, 52.5, float64(first.P50), 2.5, "median of 1 to 100 ms")
 	assert.InDelta(t, 99.5, float64(first.P99), 0.5, "99th percentile of 1 to 100 ms")
 	first.P50, first.P99 = 0, 0
+
 	lost := map[string]int64{"lost": 1}
 	want := []Row{
 		{RowKey{"getData", "/tables/*/log/*"}, RequestMetrics{Count: 100, Errors: map[string]int64{"NoNode": 4}, Sent: 1000, Received: 3000, Max: 100}},
@@ -60,6 +62,7 @@ func TestSummaryShowsErrorColumnEvenOnNarrowTerminal(t *testing.T) {
 	r := read(at(1, 0), "/services/billing/config", 0)
 	r.Latency, r.Code = 4540*time.Microsecond, wire.CodeNoAuth
 	s.Add(r)
+
 	var out strings.Builder
 	p := render.Printer{Out: &out, Terminal: true, Width: 72}
 	require.NoError(t, p.Print(s.Report().View(p)))
@@ -99,6 +102,7 @@ func TestTrafficSummaryDetectsThunderingHerds(t *testing.T) {
 		"separate znodes":     {sessions: 8, ownPath: true, want: []ThunderingHerd{}},
 	} {
 		s := New()
+
 		for change := range 4 { // each change notifies one session fewer, as when waiters acquire a lock in turn
 			for session := change; session < k.sessions; session++ {
 				n := &traffic.Notification{Origin: at(session, (change*k.sessions+session)*k.msApart), Type: wire.EventNodeDeleted, Path: "/lock", Zxid: -1}
@@ -111,6 +115,7 @@ func TestTrafficSummaryDetectsThunderingHerds(t *testing.T) {
 				s.Add(n)
 			}
 		}
+
 		assert.Equal(t, k.want, s.Report().Herds, "herds in the case %q", name)
 	}
 }
@@ -124,6 +129,7 @@ func TestSummaryUsesBoundedMemoryForManyDistinctPathsAndOpcodes(t *testing.T) {
 		runtime.ReadMemStats(&m)
 		return int64(m.HeapAlloc)
 	}
+
 	before, s := heap(), New()
 	const n = 200_000
 	for i := range n {
@@ -131,6 +137,7 @@ func TestSummaryUsesBoundedMemoryForManyDistinctPathsAndOpcodes(t *testing.T) {
 		s.Add(read(at(i, i), letters, i))
 		s.Add(&traffic.Request{Step: traffic.Step{Op: wire.Op(1000 + i)}})
 	}
+
 	assert.LessOrEqual(t, heap()-before, int64(16<<20), "heap growth in bytes")
 	var counted int64
 	for _, row := range s.Report().Rows {

@@ -20,11 +20,13 @@ func (r Report) View(p render.Printer) render.View {
 	if p.Format == "json" || p.Format == "yaml" { // print it as one more record in the proxy's stream
 		return render.Stream[Report]{Events: render.Rows([]Report{r})}
 	}
+
 	rows, lines := r.Rows, r.pollingAndHerdWarnings()
 	if p.Terminal && p.Format != "wide" && len(rows) > maxTerminalRows {
 		lines = slices.Insert(lines, 0, fmt.Sprintf("the total includes %d more rows, which -o wide shows", len(rows)-maxTerminalRows))
 		rows = rows[:maxTerminalRows]
 	}
+
 	rows = append(slices.Clip(rows), Row{RowKey{Op: "total"}, r.Total})
 	views := []render.View{render.Table[Row]{Rows: render.Rows(rows), Columns: columns}}
 	if len(lines) > 0 {
@@ -74,6 +76,7 @@ func (r Report) pollingAndHerdWarnings() (lines []string) {
 		lines = append(lines, fmt.Sprintf("polling: %s %s got the same answer again %d times, about every %v; a watch would save these reads",
 			p.Op, render.Escape(p.Pattern), p.Repeats, interval))
 	}
+
 	for _, h := range r.Herds {
 		changes := fmt.Sprintf("%d changes each woke up to", h.Changes)
 		if h.Changes == 1 {

@@ -28,6 +28,7 @@ func (s *Sweep) Run(ctx context.Context, plan *Plan, progress func(Progress)) (*
 	if err != nil || report.Passed > 0 || report.hasFailure() {
 		return report, err
 	}
+
 	// No fault hit its intended request, which happens if the command uses different paths in every run. Repeat the
 	// sweep, and inject each fault into the Nth matching request instead.
 	for i := range plan.runs {
@@ -38,6 +39,7 @@ func (s *Sweep) Run(ctx context.Context, plan *Plan, progress func(Progress)) (*
 		byPosition.UntestedWrites = report.UntestedWrites
 		return byPosition, err
 	}
+
 	report.PassedByPosition = byPosition.Passed
 	return report, err
 }
@@ -49,6 +51,7 @@ func (s *Sweep) runAll(ctx context.Context, plan *Plan, progress func(Progress))
 		finished = make(map[int]time.Duration)
 		runs     = make([]*Run, len(plan.runs))
 	)
+
 	update := func(failure *Run, change func()) {
 		mu.Lock()
 		defer mu.Unlock()
@@ -108,6 +111,7 @@ func (s *Sweep) runWithFault(ctx context.Context, planned *plannedRun) (*Run, *r
 	if err != nil {
 		return nil, nil, err
 	}
+
 	run := &Run{Result: Missed, Injection: planned.injection(planned.step)}
 	hit := recorded.faulted
 	if planned.is(hit) {
@@ -115,6 +119,7 @@ func (s *Sweep) runWithFault(ctx context.Context, planned *plannedRun) (*Run, *r
 	} else if planned.request.Writes() {
 		run.untested = new(run.Injection)
 	}
+
 	if outcome.failed() || outcome.NeverConnected {
 		run.Outcome, run.Trace = outcome, recorded.traceTail()
 		if hit != nil { // a failure is worth reporting even if the fault hit another request

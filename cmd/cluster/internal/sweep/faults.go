@@ -44,6 +44,7 @@ func (s *Sweep) selections() (all []selection, err error) {
 	for _, rule := range s.Rules {
 		all = append(all, selection{rule: rule, mustMatch: true})
 	}
+
 	for _, preset := range presets {
 		if s.All || (s.Default && preset.isDefault) {
 			rule, err := fault.Parse(preset.rule)

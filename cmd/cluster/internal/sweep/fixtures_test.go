@@ -35,6 +35,7 @@ func TestFaultInjectionWarnsAboutTestsThatBypassTheProxy(t *testing.T) {
 		})
 		return 0, nil
 	}
+
 	plan := must.Get(s.Plan(t.Context()))(t)
 	assert.Equal(t, []string{"expire getData /a at 1"}, plannedRules(plan), "planned rules")
 	assert.Equal(t, []string{"the sweep cannot inject faults into tests that do not use Ensemble.Proxy: TestFaultInjectionWarnsAboutTestsThatBypassTheProxy/direct"}, plan.Warnings, "warnings")

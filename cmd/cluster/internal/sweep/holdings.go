@@ -29,6 +29,7 @@ func (h holdings) applyRequest(request *traffic.Request) {
 	if isRejected(request) && !watchesMissingZnode {
 		return
 	}
+
 	for _, step := range append([]traffic.Step{request.Step}, request.Parts...) {
 		switch {
 		case isEphemeral(step):

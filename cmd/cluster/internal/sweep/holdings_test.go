@@ -24,6 +24,7 @@ func TestSessionIsLostBetweenRequestsOnlyIfItOwnsSomething(t *testing.T) {
 	}
 	lock := traffic.Step{Op: wire.OpCreate, Path: "/l-", Created: "/l-0000000001", Mode: "ephemeral sequential"}
 	changed := &traffic.Notification{Type: wire.EventNodeDataChanged, Path: "/w"}
+
 	for name, c := range map[string]struct {
 		before events
 		want   bool
@@ -48,12 +49,14 @@ func TestSessionIsLostBetweenRequestsOnlyIfItOwnsSomething(t *testing.T) {
 			r.observe(event)
 		}
 		r.observe(request(traffic.Step{Op: wire.OpGetChildren, Path: "/last"}))
+
 		var got, want []string
 		for _, run := range must.Get(s.newPlan(r, time.Second))(t).runs {
 			if run.step.Path == "/last" && (run.rule.Action == fault.ExpireAfter || run.rule.Action == fault.SilenceAfter) {
 				got = append(got, run.rule.Text)
 			}
 		}
+
 		if c.want {
 			want = []string{"expire-after getChildren /last at 1", "silence-after 6s getChildren /last at 1"}
 		}

@@ -57,6 +57,7 @@ func (p *Plan) timeLeft(finished map[int]time.Duration) time.Duration {
 			longest = max(longest, run.rule.Time)
 		}
 	}
+
 	left := len(p.runs) - len(finished)
 	average := beyondFaults / time.Duration(len(finished)+1)
 	perJob := (faultsLeft + average*time.Duration(left)) / time.Duration(max(1, min(p.jobs, left)))
@@ -134,11 +135,13 @@ func (s *Sweep) timeLimit(baseline *recorder, elapsed time.Duration) time.Durati
 	for _, timeout := range baseline.sessionTimeouts { // a client may need this long to give up on a lost request
 		expiry = max(expiry, timeout)
 	}
+
 	// A scenario that waits for a session to expire has deadlines of more than 1.5 timeouts. It must reach them to
 	// print what went wrong.
 	if baseline.hasEphemerals || s.All {
 		expiry *= 2
 	}
+
 	// The baseline had the machine to itself, but parallel runs compete for the CPU.
 	return time.Duration(slowdownFactor+min(max(s.Jobs, 1), maxRuns)-1)*elapsed + reconnectTime + longestRule + expiry
 }

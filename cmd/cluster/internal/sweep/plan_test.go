@@ -117,8 +117,10 @@ func TestRemainingTimeEstimateUsesDurationsOfFinishedRuns(t *testing.T) {
 	p.runTime = time.Second
 	assert.Equal(t, 33*time.Second, p.timeLeft(nil), "initial estimate")
 	assert.Equal(t, 60*time.Second, p.timeLeft(map[int]time.Duration{0: 49 * time.Second}), "estimate after a slow run")
+
 	p.jobs = 8
 	assert.Equal(t, 11*time.Second, p.timeLeft(nil), "estimate for parallel runs")
+
 	p.runs[2].rule = p.runs[2].rule.WithDuration(time.Minute)
 	assert.Equal(t, 61*time.Second, p.timeLeft(nil), "estimate for parallel runs with one long fault")
 }

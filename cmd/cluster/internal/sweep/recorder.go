@@ -45,6 +45,7 @@ func newRecorder(selections []selection) *recorder {
 func (r *recorder) observe(event traffic.Event) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	switch e := event.(type) {
 	case *traffic.SessionChange:
 		r.sessionTimeouts[e.Session] = max(r.sessionTimeouts[e.Session], e.Timeout)
@@ -56,6 +57,7 @@ func (r *recorder) observe(event traffic.Event) {
 			return
 		}
 	}
+
 	r.lastEvents = append(r.lastEvents[max(0, len(r.lastEvents)+1-traceLines):], event)
 }
 
@@ -64,16 +66,19 @@ func (r *recorder) addRequest(request *traffic.Request) {
 	if request.Fault != "" {
 		r.faulted = request
 	}
+
 	selects := func(s selection) bool { return s.selects(request) }
 	if r.isFull() || (r.bytes > maxRecordedBytes && !slices.ContainsFunc(r.selections, selects)) {
 		return
 	}
 	r.bytes += traffic.SizeOf(request)
+
 	if r.holdings[request.Session] == nil {
 		r.holdings[request.Session] = make(holdings)
 	}
 	r.holdings[request.Session].applyRequest(request)
 	r.byHolder[request] = len(r.holdings[request.Session]) > 0
+
 	i := len(r.requests)
 	for i > 0 && arrival(r.requests[i-1]).After(arrival(request)) { // the proxy reports requests as they complete
 		i--

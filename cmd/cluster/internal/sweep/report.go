@@ -98,6 +98,7 @@ func (r *Report) add(run *Run) {
 	if run.untested != nil {
 		r.UntestedWrites = append(r.UntestedWrites, *run.untested)
 	}
+
 	switch run.Result {
 	case Passed:
 		r.Passed++
@@ -128,15 +129,18 @@ func (r *Report) View() render.View {
 			failures = append(failures, render.Escape(run.label()))
 		}
 	}
+
 	for _, write := range r.UntestedWrites {
 		fmt.Fprintln(&text, "write never tested:", render.Escape(write.label()))
 	}
 	if r.PassedByPosition > 0 {
 		fmt.Fprintf(&text, "the command survived %s in other requests, which were selected by position\n", plural(r.PassedByPosition, "fault"))
 	}
+
 	if len(failures) > 1 || (len(failures) == 1 && strings.Count(text.String(), "\n") > longReportLines) {
 		fmt.Fprintf(&text, "failures:\n  %s\n", strings.Join(failures, "\n  "))
 	}
+
 	fmt.Fprintf(&text, "%s: %d passed, %d failed, %d missed", plural(r.Planned, "run"), r.Passed, r.Failed, r.Missed)
 	if left := r.Planned - len(r.Runs); left > 0 {
 		fmt.Fprintf(&text, ", %d not run", left)

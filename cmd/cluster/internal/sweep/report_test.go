@@ -24,6 +24,7 @@ func TestReportExplainsWhatAnOutageDoesToTheSession(t *testing.T) {
 	report := func(result Result, rule string) string {
 		return (&Run{Result: result, Injection: Injection{rule, "create", "/a"}, Outcome: Outcome{ExitCode: 1}}).details()
 	}
+
 	for rule, want := range map[string]string{
 		"silence 6s create /a at 1":       "expires the session",
 		"silence-after 6s create /a at 1": "expires the session",
@@ -32,6 +33,7 @@ func TestReportExplainsWhatAnOutageDoesToTheSession(t *testing.T) {
 		assert.Contains(t, report(Failed, rule), want, "report of a failure under %q", rule)
 		assert.NotContains(t, report(Missed, rule), want, "report of a run that %q missed", rule)
 	}
+
 	for _, rule := range []string{"disconnect create /a at 1", "delay 1s create /a at 1", "lose-reply create /a at 1"} {
 		assert.NotContains(t, report(Failed, rule), "session", "report of a failure under %q", rule)
 	}

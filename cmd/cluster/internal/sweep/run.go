@@ -49,6 +49,7 @@ func (s *Sweep) listen(n int) (proxy.Listeners, error) {
 	for i, port := range s.Ports {
 		addresses[i] = fmt.Sprint("127.0.0.1:", port)
 	}
+
 	listeners, err := proxy.Listen(addresses, nil)
 	switch {
 	case tcp.IsAddrInUse(err):

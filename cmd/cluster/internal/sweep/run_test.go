@@ -51,6 +51,7 @@ func TestParallelRunsDoNotInvokeReproCommandCallbackConcurrently(t *testing.T) {
 		time.Sleep(50 * time.Millisecond) // gives the other run a chance to overlap
 		return rule
 	}
+
 	report := must.Get(s.Run(t.Context(), planFor(t, s, create("/a"), create("/b")), func(Progress) {}))(t)
 	assert.Equal(t, "expire create /b at 1", report.Runs[1].Reproduce, "reproduction command")
 }

@@ -55,6 +55,7 @@ func (s *scenario) exists(path string) bool {
 func TestInjectedFaultsExposeTypicalClientBugs(t *testing.T) {
 	testkind.Embedded(t, "each run starts an ensemble")
 	member := wiretest.Create("/member", "", wire.FlagEphemeral)
+
 	for _, c := range []struct {
 		bug, foundBy, harmless string
 		run                    func(*scenario) bool
@@ -106,6 +107,7 @@ func TestFaultInjectionCatchesClientThatGuessesOutcomeOfTimedOutWrite(t *testing
 	testkind.Timed(t)
 	testkind.Embedded(t, "each run starts an ensemble")
 	t.Parallel()
+
 	for rule, guess := range map[string]bool{"delay 1m": false, "silence 1m": true} {
 		t.Run(rule, func(t *testing.T) {
 			t.Parallel()
@@ -121,6 +123,7 @@ func TestFaultInjectionCatchesClientThatGuessesOutcomeOfTimedOutWrite(t *testing
 func TestExpiryAfterReplyExposesHolderThatOutlivesItsSession(t *testing.T) {
 	testkind.Embedded(t, "each run starts an ensemble")
 	t.Parallel()
+
 	for _, c := range []struct {
 		fault   string
 		careful bool
@@ -144,6 +147,7 @@ func TestSilenceAfterReplyExposesLeaderThatIgnoresSilentNetwork(t *testing.T) {
 	testkind.Timed(t)
 	testkind.Embedded(t, "each run starts an ensemble")
 	t.Parallel()
+
 	for careful, want := range map[bool]Result{false: Failed, true: Passed} {
 		t.Run(string(want), func(t *testing.T) {
 			t.Parallel()
@@ -154,6 +158,7 @@ func TestSilenceAfterReplyExposesLeaderThatIgnoresSilentNetwork(t *testing.T) {
 				if careful {
 					defer time.AfterFunc(time.Second, func() { s.client.Conn.Close() }).Stop()
 				}
+
 				var resigned atomic.Bool
 				go func() {
 					s.try(wire.OpExists, wiretest.Read("/"))
@@ -182,6 +187,7 @@ func sweepScenario(t *testing.T, rule string, run func(*scenario) bool) Result {
 		}
 		return 1, nil
 	}
+
 	plan := must.Get(s.Plan(t.Context()))(t)
 	require.Len(t, plan.runs, 1, "planned runs")
 	return must.Get(s.runUntilHit(t.Context(), &plan.runs[0]))(t).Result

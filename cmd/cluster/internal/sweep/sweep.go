@@ -58,6 +58,7 @@ func (s *Sweep) Plan(ctx context.Context) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	baseline, began := newRecorder(selections), time.Now()
 	outcome, err := s.runOnce(ctx, baseline, cmp.Or(s.Timeout, baselineTimeout))
 	if s.Stderr != nil && (err != nil || outcome.failed() || outcome.NeverConnected) {
@@ -69,6 +70,7 @@ func (s *Sweep) Plan(ctx context.Context) (*Plan, error) {
 	if outcome.failed() {
 		return nil, &BaselineError{outcome}
 	}
+
 	plan, err := s.newPlan(baseline, outcome.elapsed)
 	if err != nil {
 		return nil, err

@@ -176,10 +176,12 @@ func mergePatterns(a, b string) string {
 	if len(names) != len(others) {
 		return ""
 	}
+
 	for i, name := range names {
 		if name == others[i] {
 			continue
 		}
+
 		const separators = "-_.:@"
 		other, prefix, suffix := others[i], "", ""
 		for j, r := range name {

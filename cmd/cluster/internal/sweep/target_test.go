@@ -50,6 +50,7 @@ func TestFaultInjectionIdentifiesMultiRequestByItsOperations(t *testing.T) {
 	assert.True(t, want.is(multi(check, create("/by/17"), job, job)), "a larger batch in another order")
 	assert.False(t, want.is(multi(check, job)), "a multi that lacks an operation")
 	assert.False(t, want.is(multi(check, job, create("/by/17"), create("/b"))), "a multi with an additional operation")
+
 	want.widen(record(multi(check, job, create("/by/18"))))
 	assert.True(t, want.is(multi(check, job, create("/by/19"))), "another process ID in the last operation")
 	assert.False(t, want.is(multi(check, job, create("/other/19"))), "another parent in the last operation")

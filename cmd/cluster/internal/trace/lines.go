@@ -25,6 +25,7 @@ func textView(events iter.Seq[traffic.Event], terminal bool) render.View {
 			}
 		}
 	}}
+
 	if terminal {
 		view.Columns = []render.Column[line]{{Name: "event", Cell: func(l line) any { return l.String() }}}
 	}

@@ -61,6 +61,7 @@ func (t *Trace) Add(e traffic.Event) {
 		return
 	default:
 	}
+
 	t.pending.Add(1)
 	// After a drop, keep dropping until the queue is half empty. Without this hysteresis, gaps and events
 	// would alternate.
@@ -72,6 +73,7 @@ func (t *Trace) Add(e traffic.Event) {
 		t.drop(1)
 		return
 	}
+
 	if n := t.dropped.Swap(0); n > 0 && !t.enqueue(newGap(n), traffic.EventBytes) {
 		t.drop(n)
 	}
@@ -124,6 +126,7 @@ func (t *Trace) print() error {
 	var failed error
 	p, out := t.printer, t.printer.Out
 	p.Out = &batch
+
 	flush := func() bool {
 		_, failed = batch.WriteTo(out)
 		if failed == nil {

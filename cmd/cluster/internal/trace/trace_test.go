@@ -20,6 +20,7 @@ func TestTraceCountsEventsDroppedForSlowReader(t *testing.T) {
 	r, w := io.Pipe()
 	notices := 0
 	trace := Start(render.Printer{Out: w, Format: "text"}, func() { notices++ })
+
 	const n = 1000
 	// A large znode value quickly fills the trace's buffer of unwritten events. The output stays small, because the
 	// text format truncates values.
@@ -29,6 +30,7 @@ func TestTraceCountsEventsDroppedForSlowReader(t *testing.T) {
 	}
 	trace.Close()
 	assert.EqualValues(t, n, trace.Unwritten(), "unwritten events before the first read")
+
 	go func() {
 		<-trace.Done()
 		w.Close()
@@ -43,6 +45,7 @@ func TestTraceCountsEventsDroppedForSlowReader(t *testing.T) {
 		}
 		missing += events
 	}
+
 	assert.Positive(t, missing, "dropped events")
 	assert.Equal(t, n, shown+missing, "shown plus dropped events")
 	assert.Zero(t, trace.Unwritten(), "unwritten events at the end")
@@ -68,6 +71,7 @@ func TestTraceEscapesControlCharacters(t *testing.T) {
 		trace.Add(&traffic.Notification{Path: odd})
 		trace.Close()
 		<-trace.Done()
+
 		text := out.String()
 		assert.Equal(t, 2, strings.Count(text, "\n"), "lines in %q", text)
 		assert.NotContains(t, text, "\x1b", "trace")
@@ -81,9 +85,11 @@ func TestTraceEscapesControlCharacters(t *testing.T) {
 func TestTraceOfHugeMultiRequestReportsNumberOfOmittedOperations(t *testing.T) {
 	const maxParts = 60_000
 	multi := &traffic.Request{Step: traffic.Step{Op: wire.OpMulti}, Parts: make([]traffic.Step, maxParts+7)}
+
 	lines := traffic.Lines(multi, formatSize)
 	require.Equal(t, 1+maxParts, len(lines), "number of lines")
 	assert.Contains(t, lines[0].String(), "the last 7 of 60007 parts are left out", "first line")
+
 	r, _ := recordOf(multi).(requestRecord)
 	assert.Equal(t, maxParts, len(r.Parts), "operations in the JSON record")
 	assert.Equal(t, 7, r.OmittedParts, "operations omitted from the JSON record")
