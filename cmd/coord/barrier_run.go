@@ -84,6 +84,7 @@ func runInBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.Wait
 	ctx := cmd.Context()
 	errTimeout := errtext.New(recipes.ErrWaitTimeout, "%s", barrierTimeoutMessage(n))
 	a.NotifyStatus(runner.EventWaiting, path)
+
 	err = a.Keep(ctx, false).RunFor(ctx, time.Duration(w.Time), errTimeout, func(enterCtx context.Context, conn *ops.Conn) error {
 		if err := backUpReadyZnode(enterCtx, a, conn, path); err != nil {
 			return cli.TimeoutCause(enterCtx, err)

@@ -39,6 +39,7 @@ type counterValue struct {
 func counterCommand(a *cli.App, cmd *cobra.Command, f func(ctx context.Context, conn *ops.Conn, k *counter.Counter, n []int64) (int64, error)) *cobra.Command {
 	format := formatValue(counter.Text)
 	spec.Add(cmd, spec.NegativeNumbers)
+
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		path := a.Path(args[0])
 		numbers := make([]int64, len(args)-1)
@@ -48,6 +49,7 @@ func counterCommand(a *cli.App, cmd *cobra.Command, f func(ctx context.Context, 
 				return cli.UsageErrorf(cmd, "%q is not a 64-bit integer", arg)
 			}
 		}
+
 		return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 			v, err := f(ctx, conn, counter.New(conn, path, counter.Format(format)), numbers)
 			if err != nil {
@@ -56,8 +58,10 @@ func counterCommand(a *cli.App, cmd *cobra.Command, f func(ctx context.Context, 
 			return a.Print(render.Text{Text: strconv.FormatInt(v, 10), Value: counterValue{path, v}})
 		})
 	}
+
 	cmd.Flags().Var(&format, "format", "`FORMAT`: how the number is stored: text (kazoo's Counter), int32 (Curator's SharedCount) or int64 (Curator's DistributedAtomicLong)")
 	spec.Choices(cmd.Flags(), "format", counter.Formats()...)
+
 	return cmd
 }
 

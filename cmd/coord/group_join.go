@@ -124,11 +124,13 @@ func (j *joinFlags) join(ctx context.Context, a *cli.App, cmd *cobra.Command, ar
 	if err != nil {
 		return err
 	}
+
 	run := a.ChildCommand(t, argv)
 	j.Data, j.OnMessage, j.Joined = []byte(j.data), a.Notice, func(*ops.Conn) { joined() }
 	if j.healthCommand != "" {
 		j.Health = membership.HealthCheck(j.healthCommand, run.Env, run.NoGuard, max(j.Every, defaultHealthInterval))
 	}
+
 	m := membership.Membership{Member: j.Member, Path: j.path, Sessions: &a.Keep(ctx, true).Loop, OnSession: a.StartGuard}
 	if len(argv) == 0 {
 		return a.ChildResult(ctx, cmd, j.path, runner.Outcome{}, m.Maintain(ctx))

@@ -81,6 +81,7 @@ func membersView(all []members.Entry, long bool) render.View {
 			rows[i].setDetails(e)
 		}
 	}
+
 	columns := []render.Column[member]{{Name: "id", Cell: func(m member) any { return termview.Path(m.ID) }}}
 	if long {
 		columns = append(columns,

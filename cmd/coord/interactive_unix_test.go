@@ -16,12 +16,14 @@ func TestBackgroundCommandCanReadTerminalAfterMovingToForeground(t *testing.T) {
 	w := cmdtest.Bash(t, clustertest.Start(t, 3))
 	w.Send("$zooctl lock run /l -- sh -c 'read x; echo got $x' &\r")
 	w.Expect("it wants the terminal")
+
 	w.Send("fg\r")
 	w.Expect("fg\r\n")
 	w.Expect("echo got $x'\r\n") // bash echoes the job after it has restored the terminal mode
 	w.Send("this\r")
 	w.Expect("got this\r\n")
 	w.Expect("ready> ")
+
 	w.Send("exit\r")
 	w.Ends()
 }
@@ -33,6 +35,7 @@ func TestCtrlCStopsTheScriptThatCalledZooctl(t *testing.T) {
 	servers := clustertest.Start(t, 3)
 	cmdtest.AcquireLock(t, clustertest.Dial(t, servers), "/held")
 	w := cmdtest.Bash(t, servers)
+
 	for _, run := range []struct{ line, output string }{
 		{`lock run /l -- sh -c "echo \$ZOOCTL_LOCK_PATH runs; exec sleep 1000"`, "/l runs\r\n"},
 		{`lock run /held -- true`, "in line behind"},
@@ -45,6 +48,7 @@ func TestCtrlCStopsTheScriptThatCalledZooctl(t *testing.T) {
 		w.Expect("status 130\r\n")
 		w.Expect("ready> ")
 	}
+
 	w.Send("exit\r")
 	w.Ends()
 }

@@ -62,13 +62,16 @@ func lockLostError(cmd *cobra.Command, path string, err error) error {
 func checkInheritedLocks(a *cli.App, cmd *cobra.Command) error {
 	paths := strings.Split(a.Shell.Getenv(recipes.EnvLockPath), "\n")
 	innermost := strings.Split(a.Shell.Getenv(recipes.EnvLockNode), "\n")
+
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
+
 	for _, node := range a.EnclosingLocks() {
 		path := ops.Parent(node)
 		if i := slices.Index(innermost, node); i >= 0 && i < len(paths) && paths[i] != "" {
 			path = paths[i]
 		}
+
 		lockApp, err := a.OnLock(ctx, node)
 		if err != nil {
 			return err
@@ -80,6 +83,7 @@ func checkInheritedLocks(a *cli.App, cmd *cobra.Command) error {
 		if !held {
 			return lockLostError(cmd, path, lease.ErrDeleted)
 		}
+
 		a.Notice(path + " is held by the zooctl that started this script, which terminates the script if the lock is lost")
 	}
 	return nil

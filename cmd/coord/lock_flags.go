@@ -100,12 +100,14 @@ func (f *lockFlags) newClient(ctx context.Context, a *cli.App) holding.Client {
 		Sessions: sessions, AskedTimeout: a.Line.Target.SessionTimeout,
 		Notice: a.Notice, OnEvent: a.NotifyStatus, SpeaksForUnit: cli.SpeaksForUnit(a),
 	}
+
 	var warned sync.Map // a lasting condition is found again on every acquisition
 	c.Warn = func(line string) {
 		if _, repeated := warned.LoadOrStore(line, true); !repeated {
 			a.Warn(line)
 		}
 	}
+
 	if !a.Quiet {
 		c.Stderr = a.Err
 		c.Interactive = a.CanPrompt()
@@ -122,6 +124,7 @@ func (f *lockFlags) exitError(a *cli.App, cmd *cobra.Command, path string, res h
 		}
 		return nil
 	}
+
 	conflict := res.IsConflict(err)
 	err = a.ChildResult(cmd.Context(), cmd, path, res.Outcome, err)
 	if conflict && f.conflictCode.code != nil {

@@ -47,13 +47,16 @@ func runHoldScript(t *testing.T, servers, script string) string {
 		err = os.Symlink(self, filepath.Join(home, "zooctl"))
 	}
 	require.NoError(t, err)
+
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-c", helpersFunction+"\n"+script+"\nexit")
 	cmd.Dir, cmd.WaitDelay = home, testwait.Timeout
 	cmd.Env = append(cmdtest.Env(home), "ZOOCTL_SERVERS="+servers, "MARK="+home, "PATH="+home+":"+os.Getenv("PATH"), "P=/"+strings.ReplaceAll(t.Name(), "/", "-"))
+
 	out, err := cmd.CombinedOutput()
 	assert.NoError(t, err, "running the script: %s", out)
+
 	// Wait for the background processes, which outlive the script. Their health checks could otherwise write to the
 	// temporary directory while it is being removed.
 	testwait.Until(t, "the script's background processes have exited", func() bool { return len(testproc.WithEnvironment("MARK="+home+"\x00")) == 0 })
@@ -89,6 +92,7 @@ func TestBackgroundProcessKeepsItsLockDespiteSignals(t *testing.T) {
 		done
 		sleep 0.5 # give the processes time to handle the signals
 		is_free || echo held`
+
 	for name, hold := range holdFunctions {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -104,6 +108,7 @@ func TestTerminatingOwnerProcessDeletesEphemeralZnode(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
+
 	for _, name := range []string{"create", "group join"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -126,6 +131,7 @@ func TestSIGTERMAloneDoesNotReleaseBackgroundLock(t *testing.T) {
 	testkind.Program(t, "flock")
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
+
 	for name, release := range map[string]string{
 		"current version": `zooctl lock release >/dev/null`,
 		"older version":   `{ kill $holder; flock -s 4; } 4<"$ZOOCTL_HOLD"`,

@@ -84,6 +84,7 @@ func releaseLocks(ctx context.Context, cmd *cobra.Command, files, paths []string
 			kept = append(kept, file)
 			continue
 		}
+
 		missing = slices.DeleteFunc(missing, func(path string) bool { return path == lock.Path })
 		if lockErr == nil {
 			released = append(released, lock.Path)
@@ -93,9 +94,11 @@ func releaseLocks(ctx context.Context, cmd *cobra.Command, files, paths []string
 			err = errors.Join(err, &cli.Failure{Op: cli.CommandName(cmd), Path: lock.Path, Err: lockErr, Hint: "another client may have held the lock while the script was still working"})
 		}
 	}
+
 	for _, path := range missing {
 		err = errors.Join(err, &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: errNotHeld})
 	}
+
 	slices.Reverse(kept)
 	return kept, released, err
 }

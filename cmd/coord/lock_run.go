@@ -93,6 +93,7 @@ func checkDurationAfterTryFlag(a *cli.App, cmd *cobra.Command, paths []string) e
 		if t.Kind == token.DoubleDash || len(paths) == 1 {
 			break
 		}
+
 		if _, err := config.ParseDuration(t.Value); try.Word != "" && t.Kind == token.Argument && (err == nil || token.IsNumber(t.Value)) {
 			reason := fmt.Sprintf("%s means \"do not wait\" and takes no number: use '-w %[2]s' to set a timeout; to acquire a second lock named %[2]s, specify its absolute path", try.Name, t.Value)
 			if try.Word == "-n" && afterPath && token.IsNumber(t.Value) {
@@ -100,6 +101,7 @@ func checkDurationAfterTryFlag(a *cli.App, cmd *cobra.Command, paths []string) e
 			}
 			a.ErrorWarning(cli.Label(cli.CommandName(cmd), a.Path(t.Value)) + "treated as another lock path, because " + reason)
 		}
+
 		if t.Is("try") {
 			try = t
 		} else if t.Word != try.Word || t.HasValue {

@@ -41,13 +41,16 @@ func TestSuspendedLockWaiterRejoinsQueueAfterSessionExpiry(t *testing.T) {
 	c := clustertest.Dial(t, servers)
 	h := cmdtest.AcquireLock(t, c, "/l")
 	free := filepath.Join(t.TempDir(), "free")
+
 	l := cmdtest.Start(t, servers, "lock", "run", "/l", "--session-timeout", "1ms", "--", "test", "-e", free)
 	cmdtest.AwaitContenders(t, c, "/l", 2)
 	testwait.Until(t, "the waiter watches the holder's znode", func() bool { return clustertest.Watches(t, servers) > 0 })
+
 	l.Signal(syscall.SIGSTOP)
 	testwait.Until(t, "the waiter is suspended", func() bool { return testproc.IsStopped(l.Process.Pid) })
 	cmdtest.ReleaseLock(t, h)
 	h = cmdtest.AcquireLock(t, c, "/l") // blocks until the waiter's session expires
+
 	l.Signal(syscall.SIGCONT)
 	cmdtest.AwaitContenders(t, c, "/l", 2)
 	require.NoError(t, os.WriteFile(free, nil, 0o600))
@@ -62,8 +65,10 @@ func TestLockIsReacquiredIfLostBeforeCommandStarts(t *testing.T) {
 	c := clustertest.Dial(t, servers)
 	const mark = "/l.held" // a crashed lock holder leaves this znode behind, which makes the next holder wait for --lock-delay
 	must.Get(c.Create(t.Context(), mark, nil, ops.CreateOptions{}))(t)
+
 	l := cmdtest.Start(t, servers, "lock", "run", "/l", "--lock-delay", "1h", "--session-timeout", "4s", "--", "sh", "-c", "exit 3")
 	testwait.Until(t, "zooctl holds the lock and waits for --lock-delay", func() bool { return strings.Contains(l.OutputSoFar(), "waiting 1h") })
+
 	require.NoError(t, c.Delete(t.Context(), mark, ops.Any))
 	deleteChildren(t, c, "/l")
 	l.ExpectExit(3)
@@ -77,9 +82,11 @@ func TestLosingLockBeforeCommandStartsIsReportedAsWaitTimeout(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	must.Get(c.Create(t.Context(), "/l.held", nil, ops.CreateOptions{}))(t)
+
 	const wait = 3 * time.Second
 	l := cmdtest.Start(t, servers, "lock", "run", "/l", "-w", wait.String(), "-E", "9", "--lock-delay", "1h", "--session-timeout", "4s", "--", "true")
 	testwait.Until(t, "zooctl holds the lock and waits for --lock-delay", func() bool { return strings.Contains(l.OutputSoFar(), "waiting 1h") })
+
 	time.Sleep(wait) // sleep, because zooctl gives no sign when its --wait timeout expires
 	require.NoError(t, c.Delete(t.Context(), "/l.held", ops.Any))
 	deleteChildren(t, c, "/l")
@@ -105,10 +112,12 @@ func TestSIGTERMDuringLockAcquisitionReleasesLock(t *testing.T) {
 	turns := clustertest.EnvInt(t, "LOCK_TURNS", 10)
 	servers := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, servers)
+
 	for turn := range turns {
 		h := cmdtest.AcquireLock(t, c, "/l")
 		l := cmdtest.Start(t, servers, "lock", "run", "/l", "--", "sleep", "1000")
 		cmdtest.AwaitContenders(t, c, "/l", 2)
+
 		released := make(chan error, 1)
 		go func() { released <- h.Release(t.Context()) }()
 		time.Sleep(time.Duration(turn%10) * time.Millisecond) // vary the timing of the signal
@@ -116,6 +125,7 @@ func TestSIGTERMDuringLockAcquisitionReleasesLock(t *testing.T) {
 		l.ExpectExit(143)
 		require.NoError(t, <-released)
 	}
+
 	cmdtest.ReleaseLock(t, cmdtest.AcquireLock(t, c, "/l"))
 }
 
@@ -125,10 +135,12 @@ func TestSignalCancelsWaitForLock(t *testing.T) {
 	servers := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, servers)
 	h := cmdtest.AcquireLock(t, c, "/l")
+
 	for _, s := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT} {
 		if signal.Ignored(s) {
 			continue // the tests run under nohup or in the background, and zooctl would ignore the signal too
 		}
+
 		l := cmdtest.Start(t, servers, "lock", "run", "/l", "--", "echo", "it runs")
 		cmdtest.AwaitContenders(t, c, "/l", 2)
 		l.Signal(s)
@@ -136,6 +148,7 @@ func TestSignalCancelsWaitForLock(t *testing.T) {
 		cmdtest.AwaitContenders(t, c, "/l", 1)
 		assert.Empty(t, l.OutputSoFar(), "output after the signal %q", s)
 	}
+
 	cmdtest.ReleaseLock(t, h)
 }
 
@@ -150,12 +163,15 @@ func TestCommandUnderLockReceivesTerminalSignals(t *testing.T) {
 		echo size $(stty size)
 		while :; do sleep 0.02; done`)
 	w.Expect("size 24 80\r\n")
+
 	w.Resize(40, 120)
 	w.Expect("now 40 120\r\n")
+
 	for range 30 { // repeat, so that Ctrl-Z sometimes arrives during a fork
 		w.Send("\x1a")
 		w.Expect("continued: a stopped command would delay all waiters")
 	}
+
 	w.Send("\x03")
 	w.Expect("interrupted\r\n")
 	w.ExpectCleanExit(5)
@@ -169,6 +185,7 @@ func TestBusyLockCausesConfigurableExitCode(t *testing.T) {
 	servers := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, servers)
 	h := cmdtest.AcquireLock(t, c, "/l")
+
 	for _, run := range []struct {
 		args   []string
 		status int
@@ -183,6 +200,7 @@ func TestBusyLockCausesConfigurableExitCode(t *testing.T) {
 		cmdtest.Start(t, servers, args...).ExpectExit(run.status)
 		cmdtest.Start(t, servers, "shell", "-c", shell.Quote(args)).ExpectExit(run.status)
 	}
+
 	cmdtest.ReleaseLock(t, h)
 }
 
@@ -194,6 +212,7 @@ func TestClientKilledWhileWaitingForLockDoesNotBlockOthers(t *testing.T) {
 	servers := clustertest.Start(t, 3)
 	server, _, _ := strings.Cut(servers, ",")
 	c := clustertest.Dial(t, servers)
+
 	lock, elect, semaphore := []string{"lock", "run"}, []string{"elect", "run"}, []string{"semaphore", "run", "--permits", "1"}
 	for name, run := range map[string]struct {
 		words      []string
@@ -215,6 +234,7 @@ func TestClientKilledWhileWaitingForLockDoesNotBlockOthers(t *testing.T) {
 			command := func(servers string, argv ...string) *cmdtest.Process {
 				return cmdtest.Start(t, servers, slices.Concat(run.words, []string{path, "--session-timeout", "1h", "--"}, argv)...)
 			}
+
 			queued := func() int {
 				names, err := c.FreshChildren(t.Context(), path+run.queue)
 				if err != nil && !errors.Is(err, ops.ErrNoNode) {
@@ -222,9 +242,11 @@ func TestClientKilledWhileWaitingForLockDoesNotBlockOthers(t *testing.T) {
 				}
 				return len(names)
 			}
+
 			holder := command(servers, "sh", "-c", "echo it runs; exec sleep 1000")
 			testwait.Until(t, "the holder's command is running", func() bool { return strings.Contains(holder.OutputSoFar(), "it runs") })
 			before := queued()
+
 			caught, free := proxy.Catch(run.create)
 			waiter := command(proxy.Addr, "true")
 			<-caught
@@ -233,10 +255,12 @@ func TestClientKilledWhileWaitingForLockDoesNotBlockOthers(t *testing.T) {
 			}
 			free()
 			testwait.Until(t, "the waiter has created its znode", func() bool { return queued() > before })
+
 			next := command(servers, "true")
 			waiter.Signal(syscall.SIGKILL)
 			holder.Signal(syscall.SIGTERM)
 			next.ExpectExit(0)
+
 			// When zooctl is killed, a helper process sends closeSession on its behalf. Wait for that request, because
 			// the next client may have taken a free semaphore permit and finished before the request arrives.
 			testwait.Until(t, "the watchdog has closed the session", func() bool { return proxy.Peek()[wire.OpCloseSession] > 0 })
@@ -253,9 +277,11 @@ func TestKillingZooctlStopsItsBackgroundWaitForLock(t *testing.T) {
 	server, _, _ := strings.Cut(servers, ",")
 	proxy := wiretest.NewProxy(t, server)
 	cmdtest.AcquireLock(t, c, "/l")
+
 	l := cmdtest.Start(t, proxy.Addr, "lock", "hold", "/l", "--pid", strconv.Itoa(os.Getpid()))
 	cmdtest.AwaitContenders(t, c, "/l", 2)
 	proxy.Counts() // reset the request counts
+
 	l.Signal(syscall.SIGKILL)
 	cmdtest.AwaitContenders(t, c, "/l", 1)
 	counts := proxy.Counts()
@@ -274,6 +300,7 @@ func TestLockHoldCommandAsksForPasswordBeforeDaemonizing(t *testing.T) {
 	require.NoError(t, err)
 	defer func() { _ = c.Close() }()
 	must.Get(c.Create(t.Context(), "/l", nil, ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermAll, Scheme: "auth"}}}))(t)
+
 	w := ptytest.Start(t, cmdtest.ScriptInContext(t, "{servers: ["+servers+"], protected: true, auth: [digest]}",
 		`lock=$("$0" lock hold /l --pid $$) || exit; eval "$lock"; "$0" lock check && echo "it is held"`))
 	w.Expect("Go on? [y/N] ")
@@ -281,12 +308,14 @@ func TestLockHoldCommandAsksForPasswordBeforeDaemonizing(t *testing.T) {
 	w.Expect("digest secret (USER:PASSWORD): ")
 	w.Send("me:mine\r")
 	w.Expect("it is held\r\n")
+
 	assert.Zero(t, w.Ends(), "exit code of the script")
 	assert.NotContains(t, w.Seen(), "mine", "the password should not be echoed")
 	testwait.Until(t, "the lock is released after the script exits", func() bool {
 		names, err := c.FreshChildren(t.Context(), "/l")
 		return err == nil && len(names) == 0
 	})
+
 	// Delete /l now, because its ACL admits only this client. Other tests may reuse the ensemble and could not clean up
 	// the znode.
 	assert.NoError(t, c.Delete(t.Context(), "/l", ops.Any))

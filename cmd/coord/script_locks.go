@@ -50,10 +50,12 @@ func envAfterRelease(getenv func(string) string, files, released []string) envVa
 		}
 		return env
 	}
+
 	if last, err := hold.Read(files[len(files)-1]); err == nil {
 		env[recipes.EnvLockPath], env[recipes.EnvLockNode], env[recipes.EnvFence] = last.Path, last.Node, formatFencingToken(last.Fence)
 	}
 	env[lockenv.LocksVariable] = remainingLockEnv(getenv, files)
+
 	locks := strings.Split(getenv(envLocks), "\n")
 	for _, path := range released {
 		for i, line := range slices.Backward(locks) {
@@ -100,6 +102,7 @@ func (v envVars) shellCommand() string {
 			export += " " + name + "=" + shellquote.Quote(v[name])
 		}
 	}
+
 	switch {
 	case export == "":
 		return "unset" + unset

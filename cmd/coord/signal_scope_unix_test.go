@@ -46,6 +46,7 @@ func expectChildSignal(t *testing.T, file, want string) {
 func TestSignalScopeFlagControlsWhetherChildProcessesGetSignals(t *testing.T) {
 	restoreSIGHUP(t)
 	servers := clustertest.Start(t, 1)
+
 	for name, c := range map[string]struct {
 		flags  string
 		signal syscall.Signal
@@ -60,8 +61,10 @@ func TestSignalScopeFlagControlsWhetherChildProcessesGetSignals(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "signals")
 			p := cmdtest.Start(t, servers, append(strings.Fields("elect run /e "+c.flags), "--", "sh", "-c", reloadingService, file)...)
 			testwait.Until(t, "the service starts", func() bool { return strings.Contains(p.OutputSoFar(), "started") })
+
 			p.Signal(c.signal)
 			testwait.Until(t, "the service reloads", func() bool { return strings.Contains(p.OutputSoFar(), "reloaded") })
+
 			if c.want == "TERM" {
 				p.Signal(syscall.SIGTERM)
 			}
@@ -77,6 +80,7 @@ func TestLockRunTerminatesLeftoverProcessesAfterSIGHUPKillsCommand(t *testing.T)
 	_, withoutTrap, _ := strings.Cut(reloadingService, "\n")
 	p := cmdtest.Start(t, clustertest.Start(t, 1), "lock", "run", "/l", "--signal-scope", "command", "--", "sh", "-c", withoutTrap, file)
 	testwait.Until(t, "the service starts", func() bool { return strings.Contains(p.OutputSoFar(), "started") })
+
 	p.Signal(syscall.SIGHUP)
 	expectChildSignal(t, file, "TERM")
 	p.ExpectExit(129)

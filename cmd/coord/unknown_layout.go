@@ -24,6 +24,7 @@ func noticeUnknownLayout(ctx context.Context, a *cli.App, cmd *cobra.Command, co
 	if !a.Terminal || a.Output == "json" || a.Output == "yaml" {
 		return false
 	}
+
 	sample := func(_ string, names []string) []string { return names[:min(len(names), maxLayoutChildren)] }
 	for v, err := range conn.ScanSome(ctx, path, ops.ScanOptions{Stat: true, Depth: 1}, sample) {
 		if err != nil || v.Stat.EphemeralOwner == 0 {

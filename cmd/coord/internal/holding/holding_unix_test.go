@@ -78,6 +78,7 @@ func TestIsConflictReturnsTrueOnlyIfAnotherClientHoldsLock(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	holdLock(t, servers)
+
 	for name, c := range map[string]struct {
 		path     string
 		opts     recipes.LockOptions
@@ -99,6 +100,7 @@ func TestWaitingClientRejoinsLockQueueAfterLosingItsSession(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	held := holdLock(t, servers)
+
 	var (
 		rec recorder
 		wg  sync.WaitGroup
@@ -114,11 +116,13 @@ func TestWaitingClientRejoinsLockQueueAfterLosingItsSession(t *testing.T) {
 		}
 		res, err = r.Run(t.Context(), rec.client(servers), shell("exit 3"))
 	})
+
 	const place = "/l: 1st in line behind other"
 	testwait.Until(t, "the client waits for the lock", func() bool { return rec.count(place) == 1 })
 	lostAt := time.Now()
 	rec.closeSession(t)
 	testwait.Until(t, "the client waits for the lock again", func() bool { return rec.count(place) == 2 })
+
 	require.NoError(t, held.Release(t.Context()))
 	wg.Wait()
 	require.NoError(t, err, "Run")
@@ -131,10 +135,12 @@ func TestWaitingClientRejoinsLockQueueAfterLosingItsSession(t *testing.T) {
 func TestLeaderRejoinsElectionAfterLosingItsSession(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
+
 	file := filepath.Join(t.TempDir(), "log")
 	log := func() string { text, _ := os.ReadFile(file); return string(text) }
 	onLost := shell(`echo "lost $ZOOCTL_LOCK_PATH" >> "$1"`, file)
 	k := Candidate{Rejoin: true, OnLost: &onLost, WasSignalled: func() bool { return strings.Count(log(), "led") == 2 }}
+
 	var (
 		rec recorder
 		wg  sync.WaitGroup
@@ -144,9 +150,11 @@ func TestLeaderRejoinsElectionAfterLosingItsSession(t *testing.T) {
 		r := Request{LockOptions: recipes.LockOptions{Kind: recipes.Latch}, Resource: Leadership(), Paths: []string{"/e"}}
 		_, err = k.Run(t.Context(), rec.client(servers), &r, shell(`echo led >> "$1"; grep -q lost "$1" || exec sleep 60`, file))
 	})
+
 	testwait.Until(t, "the candidate becomes the leader", func() bool { return log() != "" })
 	rec.closeSession(t)
 	wg.Wait()
+
 	assert.NoError(t, err, "Run")
 	assert.Equal(t, "led\nlost /e\nled\n", log(), "log written by the command and the OnLost hook")
 	assert.Equal(t, 1, rec.count("rejoining the election"), "number of rejoin notices in %q", rec.lines)

@@ -59,6 +59,7 @@ func (r *Request) logPosition(c Client, conn *ops.Conn) (stop func()) {
 			}
 		}
 	})
+
 	return func() {
 		cancel()
 		wg.Wait()

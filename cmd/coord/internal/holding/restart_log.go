@@ -41,6 +41,7 @@ func (l *restartLog) reportExit(o runner.Outcome) {
 	if time.Since(l.lastExitAt) >= crashLoopWindow {
 		l.count = 0
 	}
+
 	l.lastExit, l.lastExitAt = fmt.Sprintf("the command exited with code %d", o.Code), time.Now()
 	if o.Signal != 0 {
 		l.lastExit += fmt.Sprintf(" (signal: %v)", o.Signal)
@@ -49,6 +50,7 @@ func (l *restartLog) reportExit(o runner.Outcome) {
 	if l.count > 1 {
 		l.lastExit += fmt.Sprintf(" (%d exits in a row)", l.count)
 	}
+
 	if !l.isMuted() {
 		l.notice(l.lastExit + "; rejoining the election")
 	}

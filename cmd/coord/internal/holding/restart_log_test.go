@@ -13,6 +13,7 @@ func TestCrashLoopIsLoggedLessAndLessOften(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
 		l := restartLog{notice: func(line string) { log.WriteString(line + "\n") }}
+
 		for _, step := range []struct {
 			runs, code int
 			runTime    time.Duration
@@ -30,6 +31,7 @@ func TestCrashLoopIsLoggedLessAndLessOften(t *testing.T) {
 				t.Errorf("%d runs of %v logged %d exits, want %d:\n%s", step.runs, step.runTime, got, step.want, &log)
 			}
 		}
+
 		if got := strings.Count(log.String(), "became the leader"); got != 5 {
 			t.Errorf("five long runs after a crash loop logged %d takeovers, want 5:\n%s", got, &log)
 		}

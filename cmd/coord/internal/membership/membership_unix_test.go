@@ -61,6 +61,7 @@ func TestGroupMemberRejoinsAfterConflictingZnodeIsDeleted(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c, messages, stopFile := clustertest.Dial(t, servers), make(chan string, 100), filepath.Join(t.TempDir(), "over")
+
 	var wg sync.WaitGroup
 	wg.Go(func() {
 		out, err := newMembership(servers, messages).Run(t.Context(), untilFile(stopFile))
@@ -69,10 +70,13 @@ func TestGroupMemberRejoinsAfterConflictingZnodeIsDeleted(t *testing.T) {
 	})
 	t.Cleanup(wg.Wait)
 	awaitLine(t, messages, "joined")
+
 	must.Get(c.Multi(t.Context(), []ops.Op{ops.DeleteOp("/g/m", ops.Any), occupy}))(t)
 	awaitLine(t, messages, "m is not in the group, and keeps trying to join")
+
 	require.NoError(t, c.Delete(t.Context(), "/g/m", ops.Any))
 	awaitLine(t, messages, "m is in the group again")
+
 	require.NoError(t, os.WriteFile(stopFile, nil, 0o600))
 	wg.Wait()
 	_, exists, err := c.Exists(t.Context(), "/g/m")
