@@ -131,9 +131,11 @@ func TestPoolWaitCountsDeadTasksOnlyOnATerminal(t *testing.T) {
 	} {
 		assert.Contains(t, e.onTerminal(line, 200), want, "output of %q", line)
 	}
+
 	for _, line := range []string{"pool wait /p good", "pool wait /p --quiet", "pool wait /p -o json"} {
 		assert.NotContains(t, e.onTerminal(line, 200), "zooctl:", "output of %q", line)
 	}
+
 	stdout, stderr := e.piped("pool wait /p", 1)
 	assert.Regexp(t, `^good\tdone\t0\t1\t\S+\t\S+\t\nbad\tdead\t1\t1\t\S+\t\S+\texit code 1\n$`, stdout, "piped stdout")
 	assert.Empty(t, stderr, "piped stderr")
@@ -153,6 +155,7 @@ func TestListsKeepTheEndOfALongInput(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	e := startEnsemble(t)
+
 	long := strings.Repeat(recordings, 8)
 	inputs := []string{long + "take-17.wav", long + "take-18.wav"}
 	for _, input := range inputs {

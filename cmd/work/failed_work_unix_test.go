@@ -37,11 +37,13 @@ func TestJobListsShowPayloadAndHostOnlyOnATerminal(t *testing.T) {
 		}
 		return string(out)
 	}
+
 	piped("queue push /queue broken.wav")
 	piped("queue work /queue --until-empty --tries 1 -- false")
 	piped("pool cancel /pool " + piped("pool submit /pool broken.wav"))
 	piped("lock run /failed --id nightly --once-per 1h --history 3 -- false")
 	piped("lock run /done --id nightly --once-per 1h -- true")
+
 	host, _ := os.Hostname()
 	for line, want := range map[string]string{
 		"queue dead /queue": "broken.wav", "pool ls /pool": "broken.wav", "pool wait /pool": "broken.wav", "pool wait /pool -f": "broken.wav",
@@ -50,6 +52,7 @@ func TestJobListsShowPayloadAndHostOnlyOnATerminal(t *testing.T) {
 		w := ptytest.StartSized(t, command(line), 24, 250)
 		w.Expect(want)
 		w.Ends()
+
 		assert.NotContains(t, piped(line), want, "piped output of %q", line)
 		if out := piped(line + " -o json"); !strings.HasPrefix(line, "pool wait") {
 			assert.Contains(t, out, want, "JSON output of %q", line)
@@ -64,8 +67,10 @@ func TestDeletingTaskResultDoesNotChangeCountOfFinishedTasks(t *testing.T) {
 	require.NoError(t, err)
 	before, err := pool.Look(ctx, conn, "/pool")
 	require.NoError(t, err)
+
 	require.NoError(t, pool.Cancel(ctx, conn, "/pool", ids))
 	require.NoError(t, pool.Forget(ctx, conn, "/pool", []pool.Result{{Task: "job", State: "dead"}}))
+
 	after := must.Get(pool.Look(ctx, conn, "/pool"))(t)
 	assert.Zero(t, after.Dead, "dead tasks after Forget")
 	assert.Equal(t, before.Ends+1, after.Ends, "finished tasks after Cancel and Forget")

@@ -20,6 +20,7 @@ import (
 func waitThroughOutages(ctx context.Context, sessions *target.Sessions, limit time.Duration, timeout error, f func(*ops.Conn) error) error {
 	waitCtx, cancel := await.WithOptionalTimeout(ctx, sessions.WaitLeft(limit), timeout)
 	defer cancel()
+
 	err := sessions.Repeat(waitCtx, func(conn *ops.Conn, err error) bool {
 		// If the outcome is unknown, f may have claimed an item. A retry is safe only if the session, and with it the
 		// ephemeral claim, is gone.

@@ -53,6 +53,7 @@ func wrapPoolError(cmd *cobra.Command, path string, err error) error {
 	if _, ended := errors.AsType[cli.Reported](err); err == nil || named || done || ended {
 		return err
 	}
+
 	bad := &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err}
 	switch {
 	case errors.Is(err, ops.ErrNodeExists):

@@ -69,8 +69,10 @@ func runPoolShard(a *cli.App, cmd *cobra.Command, path string, keys []string, op
 	if err != nil {
 		return err
 	}
+
 	opts.OnMessage = a.Notice
 	opts.Do = shard.Command(run)
+
 	sessions := a.Keep(cmd.Context(), true)
 	defer sessions.Close()
 	err = sessions.Run(cmd.Context(), func(conn *ops.Conn) error {
@@ -78,6 +80,7 @@ func runPoolShard(a *cli.App, cmd *cobra.Command, path string, keys []string, op
 		sdnotify.Ready("sharing the keys of " + path)
 		return shard.Join(cmd.Context(), conn, path, keys, opts)
 	})
+
 	if cmd.Context().Err() != nil {
 		return context.Cause(cmd.Context())
 	}

@@ -122,6 +122,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 			inputModes++
 		}
 	}
+
 	if err := s.Check(); err != nil { // the embedded Task holds the flag values
 		return nil, cli.UsageErrorf(cmd, "%v", err)
 	}

@@ -117,6 +117,7 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn
 	sessions.FailAfterDataLoss = true
 	sessions.Borrow(conn)
 	defer sessions.Close()
+
 	show := w.printWhenDone
 	if w.follow {
 		show = w.printAsCompleted
@@ -125,12 +126,14 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn
 	if err != nil {
 		return err
 	}
+
 	if w.outputOnly && a.Output == "text" && !a.Terminal && w.separators.Missing() {
 		a.Notice("pool wait: the results were printed without a separator; end each task's output with a newline, or use -o json")
 	}
 	if err := w.reportDeadTasks(a, list); err != nil {
 		return err
 	}
+
 	failed := slices.ContainsFunc(list, isDead)
 	halted := failed && w.Halt // after --halt, keep the results, because unfinished tasks may depend on them
 	forget := w.forget && !halted
@@ -179,6 +182,7 @@ func (w *poolWait) reportDeadTasks(a *cli.App, list []pool.Result) error {
 	if !w.outputOnly && (!w.forget || a.Quiet || a.Output == "json" || a.Output == "yaml") {
 		return nil
 	}
+
 	for _, r := range list {
 		if !isDead(r) {
 			continue
@@ -201,6 +205,7 @@ func (w *poolWait) awaitResults(ctx context.Context, a *cli.App, sessions *targe
 		progress := waitreason.PoolProgress(conn, w.Path, w.Tasks)
 		hide := waitreason.Show(a.Err, a.Quiet, progress)
 		defer func() { hide() }()
+
 		w.OnResult = onResult
 		if onResult != nil && a.Terminal { // each result replaces the progress bar
 			w.OnResult = func(r pool.Result) error {
@@ -209,6 +214,7 @@ func (w *poolWait) awaitResults(ctx context.Context, a *cli.App, sessions *targe
 				return onResult(r)
 			}
 		}
+
 		list, err = w.Wait(w.wait.Context(ctx, errTimeout), conn, a.WaitLeft(w.wait.Limit))
 		return err
 	})
@@ -221,6 +227,7 @@ func (w *poolWait) printWhenDone(ctx context.Context, a *cli.App, sessions *targ
 	if err != nil {
 		return nil, err
 	}
+
 	defer w.warnOfTruncation(a, list...)
 	for _, r := range list {
 		w.separators.Add(r.Output)

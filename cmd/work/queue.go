@@ -104,6 +104,7 @@ func wrapQueueError(cmd *cobra.Command, path string, err error) error {
 	if errors.Is(err, queue.ErrOptions) {
 		return cli.UsageErrorf(cmd, "%v", err)
 	}
+
 	bad := &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: cli.TrimPath(err, path)}
 	switch {
 	case errors.Is(err, queue.ErrFull), errors.Is(err, queue.ErrTooLong):

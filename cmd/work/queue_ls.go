@@ -58,8 +58,10 @@ permanently are listed by 'queue dead'. On a terminal, a notice gives their numb
 			})
 		},
 	}
+
 	flags.addFlags(cmd)
 	cmd.Flags().BoolVarP(&long, "long", "l", false, "also show each item's attempt count, size, push time and consumer")
+
 	return cmd
 }
 

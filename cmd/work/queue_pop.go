@@ -104,6 +104,7 @@ func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at
 		}
 		return err
 	}
+
 	if opts.wait == 0 {
 		err = claim(conn)
 	} else {
@@ -124,6 +125,7 @@ func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at
 		return err
 	}
 	defer k.Close()
+
 	end, maxItems := "", opts.count
 	switch {
 	case opts.null:
@@ -134,6 +136,7 @@ func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at
 	if opts.all {
 		maxItems = 0
 	}
+
 	delivered := 0
 	err = k.Deliver(ctx, first, maxItems, func(item *queue.Item) error {
 		err := deliver(ctx, a, item, end)
@@ -147,9 +150,11 @@ func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at
 		// delivered.
 		reportPartialProgress(cmd.Context(), a, cmd, err, delivered, "item", "delivered")
 	}
+
 	if errors.Is(err, ops.ErrOutcomeUnknown) && !errors.Is(err, queue.ErrClaimUnconfirmed) {
 		return &cli.Failure{Err: err, Hint: "the printed item may still be in the queue, so it may be delivered again"}
 	}
+
 	// After exit code 75 a script assumes that nothing was taken, and would discard the printed items.
 	if cause := context.Cause(ctx); err != nil && delivered > 0 && errors.Is(cause, failure.ErrTimedOut) {
 		return &cli.Failure{

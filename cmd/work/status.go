@@ -62,10 +62,12 @@ Exit codes:
 			if err == nil && flags.follow {
 				return followStatus(cmd, a, root, flags)
 			}
+
 			var report *status.Report
 			if err == nil {
 				report, err = collectStatus(cmd, a, root, flags)
 			}
+
 			switch {
 			case a.Output == monitoring.FormatNagios && err != nil:
 				return printNagiosFailure(a, err)
@@ -84,11 +86,13 @@ Exit codes:
 			return err
 		},
 	}
+
 	cmd.Flags().BoolVarP(&flags.follow, "follow", "f", false, "keep updating the table; when output is piped, print each row that changes")
 	cmd.Flags().Var(&flags.interval, "interval", "`TIME`: the minimum time between updates with -f")
 	spec.AliasFlag(cmd.Flags(), "interval", "every")
 	cmd.Flags().Var(&flags.maxAge, "older", "report what has been stuck or overdue for more than `TIME`")
 	spec.RateFlag(cmd)
+
 	token.OnRejected(cmd, func(err error) error {
 		// Nagios treats exit codes above 3 as a missing plugin.
 		if a.ParsedLine().Value("output") == monitoring.FormatNagios {
@@ -96,6 +100,7 @@ Exit codes:
 		}
 		return err
 	})
+
 	return cmd
 }
 

@@ -29,11 +29,13 @@ func followStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlags
 	ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
 	defer stop()
 	cmd.SetContext(ctx)
+
 	reports := statusReports(cmd, a, root, flags)
 	if !a.Terminal || (a.Output != "text" && a.Output != "wide") {
 		cli.ReportOutages(a)
 		return a.Print(changeStream(a, reports))
 	}
+
 	defer a.HoldNotices()()
 	for r, err := range reports {
 		if err == nil {
@@ -93,6 +95,7 @@ func changeStream(a *cli.App, reports iter.Seq2[*status.Report, error]) render.V
 	for _, column := range (recipeFormatter{}).columns() {
 		columns = append(columns, render.Column[recipeChange]{Name: column.Name, Cell: func(c recipeChange) any { return column.Cell(c.Recipe) }})
 	}
+
 	events := func(yield func(recipeChange, error) bool) {
 		var changes status.Changes
 		var named map[string]bool
@@ -101,6 +104,7 @@ func changeStream(a *cli.App, reports iter.Seq2[*status.Report, error]) render.V
 				yield(recipeChange{}, err)
 				return
 			}
+
 			named = reportNewlyUnreadable(a, r.Unread, named)
 			for _, j := range changes.Next(r) {
 				if !yield(recipeChange{r.Time.UTC(), j}, nil) {
@@ -137,18 +141,22 @@ func redrawStatus(a *cli.App, root string, r *status.Report) error {
 	if len(r.Unread) > 1 {
 		head += fmt.Sprintf(", and %d more", len(r.Unread)-1)
 	}
+
 	for _, line := range render.Wrap(render.Escape(head), cmp.Or(columns, 80)) {
 		page.WriteString(line + "\n")
 	}
 	page.WriteString("\n")
+
 	printer := render.Printer{Out: &page, Format: a.Output, Terminal: true, Colour: palette.Enabled(a.Shell.Getenv), Width: columns}
 	if err := printer.Print(statusView(a, root, r)); err != nil {
 		return err
 	}
+
 	lines := strings.Split(strings.TrimSuffix(page.String(), "\n"), "\n")
 	if room := rows - 2; room > 0 && len(lines) > room+1 {
 		lines = append(lines[:room], fmt.Sprintf("(%d more lines)", len(lines)-room))
 	}
+
 	const clearWindow = "\x1b[H\x1b[2J"
 	_, err := io.WriteString(a.Out, clearWindow+strings.Join(lines, "\n")+"\n")
 	return err

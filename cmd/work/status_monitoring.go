@@ -75,10 +75,12 @@ func statusMetrics(root string, r *status.Report) string {
 	m.WriteSample("status", float64(nagiosCode(r)), "path", root)
 	m.WriteHeader("status_unread_znodes", "gauge", "Znodes that cannot be read.")
 	m.WriteSample("status_unread_znodes", float64(len(r.Unread)), "path", root)
+
 	m.WriteHeader("recipe_state", "gauge", "1 for the state that the recipe has.")
 	for _, j := range r.Jobs {
 		m.WriteSample("recipe_state", 1, "path", j.Path, "kind", string(j.Kind), "state", string(j.State))
 	}
+
 	for _, g := range gauges(r.Time) {
 		name := "recipe_" + g.name
 		m.WriteHeader(name, "gauge", g.help)
@@ -106,6 +108,7 @@ func printNagiosStatus(a *cli.App, root string, r *status.Report) error {
 	for _, e := range r.Unread {
 		unread = append(unread, fmt.Sprintf("cannot read %s: %v", e.Path, e.Err))
 	}
+
 	summary := fmt.Sprintf("%d of %d recipes at %s are stuck or overdue", len(troubles), len(r.Jobs), root)
 	switch {
 	case len(troubles) > 0:
@@ -117,6 +120,7 @@ func printNagiosStatus(a *cli.App, root string, r *status.Report) error {
 		summary = fmt.Sprintf("recipes at %s: %d", root, len(r.Jobs))
 	}
 	text := strings.Join(slices.Concat([]string{summary}, truncateProblems(troubles), truncateProblems(unread)), "; ")
+
 	perfData := fmt.Sprintf("recipes=%d stuck=%d unread=%d", len(r.Jobs), len(troubles), len(unread))
 	if len(r.Jobs) <= maxNagiosRecipes {
 		perfData += performanceData(r)
@@ -158,6 +162,7 @@ func performanceData(r *status.Report) string {
 			if !known {
 				continue
 			}
+
 			name, isTime := strings.CutSuffix(g.name, "_seconds")
 			fmt.Fprintf(&b, " %s_%s_%s=%s", monitoring.PerfDataLabel(j.Path), j.Kind, name, strconv.FormatFloat(value, 'f', -1, 64))
 			if isTime {

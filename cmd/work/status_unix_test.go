@@ -53,10 +53,13 @@ func TestStatusInFollowModeTruncatesOutputToTerminalSize(t *testing.T) {
 	for i := range 40 {
 		hold(fmt.Sprint("/c/", i), "other")
 	}
+
 	w := ptytest.Start(t, statusCommand(t, conn.Server(), "-f", "--interval", "50ms"))
 	w.Until("the first page", func() bool { return strings.Contains(w.Seen(), "more lines)") })
+
 	hold("/a", "newcomer")
 	w.Until("the new lock", func() bool { return strings.Contains(w.Seen(), "holder newcomer") })
+
 	w.Send("\x03")
 	assert.Equal(t, 130, w.Ends(), "exit code after Ctrl-C")
 	assert.Contains(t, w.Seen(), `\x1b]0;title`, "control characters in the holder's name should be escaped")
@@ -73,6 +76,7 @@ func TestStatusInFollowModeShowsStateAsUnknownUntilServerIsBack(t *testing.T) {
 	t.Parallel()
 	ensemble := clustertest.New(t, clustertest.Size(1))
 	must.Get(ensemble.Connect().Create(t.Context(), "/q/qn-0000000000", nil, ops.CreateOptions{Parents: true}))(t)
+
 	c := statusCommand(t, ensemble.Servers(), "-f", "--interval", "50ms")
 	c.Env = append(c.Env, cmdtest.DefaultConnectTimeout)
 	out, _ := c.StdoutPipe()
@@ -81,6 +85,7 @@ func TestStatusInFollowModeShowsStateAsUnknownUntilServerIsBack(t *testing.T) {
 	defer c.Wait()
 	defer c.Process.Kill()
 	defer time.AfterFunc(testwait.Timeout, func() { c.Process.Kill() }).Stop()
+
 	await := func(want string) {
 		t.Helper()
 		for lines.Scan() && !strings.Contains(lines.Text(), "gone") {
@@ -90,9 +95,12 @@ func TestStatusInFollowModeShowsStateAsUnknownUntilServerIsBack(t *testing.T) {
 		}
 		t.Fatalf("the last line of status -f is %q, want a line with %q", lines.Text(), want)
 	}
+
 	await("/q\tqueue\twaiting")
+
 	ensemble.Kill("all")
 	await("/q\tqueue\tunknown")
+
 	ensemble.Start("all")
 	await("/q\tqueue\twaiting")
 }

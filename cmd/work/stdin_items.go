@@ -130,6 +130,7 @@ func (r *stallReader) Read(p []byte) (int, error) {
 	if r.onStall == nil {
 		return r.in.Read(p)
 	}
+
 	var (
 		n   int
 		err error
@@ -139,6 +140,7 @@ func (r *stallReader) Read(p []byte) (int, error) {
 		defer close(done)
 		n, err = r.in.Read(buffer) // returns at the latest when the command is cancelled
 	}()
+
 	select {
 	case <-done:
 	case <-time.After(stallTime):
@@ -186,6 +188,7 @@ func (r *nulReader) next() ([]byte, error) {
 		if len(item)+len(part) > ops.MaxRequest { // checked as it is read, since the NUL may never come
 			return nil, fmt.Errorf("%w: an item exceeds the request size limit of %d bytes", ops.ErrTooLarge, ops.MaxRequest)
 		}
+
 		item = append(item, part...)
 		switch {
 		case errors.Is(err, bufio.ErrBufferFull):

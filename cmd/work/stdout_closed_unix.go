@@ -21,6 +21,7 @@ func isStdoutClosed(stdout io.Writer) bool {
 	if !ok {
 		return false
 	}
+
 	is, err := f.Stat()
 	if err != nil {
 		return true
@@ -29,6 +30,7 @@ func isStdoutClosed(stdout io.Writer) bool {
 	if err != nil || !os.SameFile(is, null) {
 		return false
 	}
+
 	raw, err := f.SyscallConn()
 	if err != nil {
 		return true

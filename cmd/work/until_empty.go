@@ -19,6 +19,7 @@ const finalCheckTimeout = 2 * time.Second
 func interruptedBatchResult(ctx context.Context, a *cli.App, sessions *target.Sessions, isDone func(context.Context, *ops.Conn) bool) error {
 	ctx, cancel := context.WithTimeout(ctx, finalCheckTimeout)
 	defer cancel()
+
 	if sessions.HasConnected() {
 		if conn, err := sessions.OpenWith(ctx, func(c *ops.Config) { c.StartTimeout, c.Starting, c.NoServer = 0, nil, nil }); err == nil {
 			defer func() { _ = conn.Close() }() // if Close fails, the session expires
@@ -27,6 +28,7 @@ func interruptedBatchResult(ctx context.Context, a *cli.App, sessions *target.Se
 			}
 		}
 	}
+
 	// The remaining items are not lost, and cron jobs limit their batches with a signal, so this is no warning.
 	a.Notice("a signal has stopped the worker, and work may remain; run the command again to finish it")
 	return cmp.Or(cli.Signals(a).Interruption(), context.Cause(ctx))
