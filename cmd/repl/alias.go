@@ -97,6 +97,7 @@ func splitDefinition(args []string) ([]string, error) {
 	if !ok || name == "" {
 		return args, nil
 	}
+
 	words, err := shell.Split(text)
 	for _, word := range words {
 		if slices.Contains([]string{"|", "||", "&", "&&", ">", ">>"}, word) || strings.HasSuffix(word, ";") {

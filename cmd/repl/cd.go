@@ -47,6 +47,7 @@ must match exactly one znode.`,
 			if bad, ok := errors.AsType[*ops.Error](err); ok {
 				return &cli.Failure{Op: "cd", Path: to, Err: bad.Err}
 			}
+
 			if err == nil {
 				a.Shell.PreviousDir, a.Shell.Dir = a.Shell.Dir, to
 			}

@@ -78,12 +78,14 @@ func (cc *childCache) children(ctx context.Context, a *cli.App, path string) ([]
 	if err != nil {
 		return nil, err
 	}
+
 	select {
 	case <-l.ready:
 		return l.names, l.err
 	default:
 		shell.Later(ctx)
 	}
+
 	select {
 	case <-l.ready:
 		return l.names, l.err
@@ -219,12 +221,14 @@ func (s *listSession) read(ctx context.Context, path string) (children.List, err
 	if s.err != nil {
 		return children.List{}, s.err
 	}
+
 	synced := make(chan error, 1)
 	go func() { synced <- s.conn.Sync(ctx, path) }()
 	list, err := children.Watch(ctx, s.conn, path)
 	if err := <-synced; err != nil {
 		return children.List{}, err
 	}
+
 	if errors.Is(err, ops.ErrNoNode) || len(list.Stale()) > 0 {
 		return children.Watch(ctx, s.conn, path)
 	}

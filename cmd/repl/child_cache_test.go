@@ -36,15 +36,18 @@ func TestCacheOfChildZnodeNamesRemovesItsWatchesWhenIdle(t *testing.T) {
 		require.NoError(t, err)
 		return names
 	}
+
 	before := clustertest.Watches(t, servers)
 	for range 3 {
 		read("/")
 		read("/zookeeper")
 	}
 	assert.Equal(t, 2, clustertest.Watches(t, servers)-before, "watches after listing two znodes")
+
 	conn := clustertest.Dial(t, servers)
 	must.Get(conn.Create(t.Context(), "/new", nil, ops.CreateOptions{}))(t)
 	testwait.Until(t, "the cache lists /new", func() bool { return slices.Contains(read("/"), "new") })
+
 	z.mu.Lock()
 	z.idleTimeout = time.Millisecond
 	z.mu.Unlock()

@@ -54,6 +54,7 @@ func TestTheShellHasColoursUnlessNoColorIsSet(t *testing.T) {
 	conn := clustertest.Dial(t, servers)
 	cmdtest.Create(t, conn, "/app/parent/child")
 	must.Get(conn.Create(t.Context(), "/app/worker", []byte(`{"host":"db1"}`), ops.CreateOptions{Ephemeral: true}))(t)
+
 	for _, noColor := range []string{"", "yes"} {
 		t.Setenv("NO_COLOR", noColor)
 		w := shellOn(t, servers)
@@ -68,6 +69,7 @@ func TestTheShellHasColoursUnlessNoColorIsSet(t *testing.T) {
 				assert.Contains(t, w.Seen()[before:], c.shows, "output of %q", c.line)
 			}
 		}
+
 		assert.Equal(t, noColor == "", anyColour.MatchString(w.Seen()), "use of colour with NO_COLOR=%q", noColor)
 	}
 }
@@ -86,12 +88,14 @@ func TestCompletionMenuUsesSameZnodeColoursAsLs(t *testing.T) {
 	conn := clustertest.Dial(t, servers)
 	cmdtest.Create(t, conn, "/app/parent/child", "/app/simple")
 	must.Get(conn.Create(t.Context(), "/app/worker", nil, ops.CreateOptions{Ephemeral: true}))(t)
+
 	for _, noColor := range []string{"", "yes"} {
 		t.Setenv("NO_COLOR", noColor)
 		w := shellOn(t, servers)
 		w.Send("get /app/")
 		w.Shows("0 B, 1 child")
 		w.Shows("/app/worker  0 B")
+
 		for name, style := range map[string]palette.Style{"parent": palette.Parent, "worker": palette.Ephemeral, "simple": palette.Plain} {
 			if noColor != "" {
 				style = palette.Plain
@@ -109,20 +113,24 @@ func TestBackgroundJobOutputIsHeldUntilFullScreenCommandExits(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	w := shellOn(t, servers)
+
 	for _, page := range []string{"browse", "top"} {
 		// Start a background job, and then a full-screen command. The job waits for the test to create a znode under
 		// /gates, prints a line, and then creates a child named "done".
 		w.Send("lock run /lock -- sh -c '" + os.Args[0] + " wait /gates/" + page + "; echo news of $0; " + os.Args[0] + " create /gates/$0/done' " + page + " &\r" + page + "\r")
 		w.Shows("q quit")
+
 		cmdtest.Create(t, conn, "/gates/"+page)
 		w.Until("the end of the job", func() bool {
 			names, _, err := conn.Children(t.Context(), "/lock")
 			_, missing := conn.Stat(t.Context(), "/gates/"+page+"/done")
 			return missing == nil && (err != nil || len(names) == 0)
 		})
+
 		w.Send("?")
 		w.Hides("q quit")
 		assert.NotContains(t, w.Seen(), "news of "+page, "background output must wait until %s exits", page)
+
 		w.Send("qq")
 		w.Shows("news of " + page)
 		w.Shows("/gates/" + page + "/done\n")

@@ -53,11 +53,13 @@ func complete(ctx context.Context, a *cli.App, root *cobra.Command, words []stri
 	if len(words) > 1 {
 		words = expandAlias(a, words)
 	}
+
 	list, file := suggest(ctx, a, root, words)
 	last := len(words) - 1
 	if words[last] == "-" {
 		list = mergeShorthands(list)
 	}
+
 	if last == 0 {
 		list = append(list, suggestAliases(a, words[0])...)
 		if len(list) == 0 {
@@ -72,11 +74,13 @@ func complete(ctx context.Context, a *cli.App, root *cobra.Command, words []stri
 	if c.handled || len(list) > 0 || words[last] == "" || isAssignment || ctx.Err() != nil {
 		return append(c.paths, list...)
 	}
+
 	begin := ""
 	if strings.HasPrefix(words[last], "-") {
 		begin = "--"
 	}
 	list, _ = suggest(ctx, a, root, append(words[:last:last], begin))
+
 	var names []string
 	for _, s := range list {
 		names = append(names, s.Text)
@@ -121,6 +125,7 @@ func suggestFiles(a *cli.App, text string) []shell.Suggestion {
 	if text == "" {
 		return nil
 	}
+
 	name := strings.TrimPrefix(text, "@")
 	dir, stem := filepath.Split(name)
 	typed := strings.TrimSuffix(text, stem)
@@ -129,12 +134,14 @@ func suggestFiles(a *cli.App, text string) []shell.Suggestion {
 	files = slices.DeleteFunc(files, func(f os.DirEntry) bool {
 		return !strings.HasPrefix(f.Name(), stem) || (stem == "" && f.Name()[0] == '.')
 	})
+
 	var all []shell.Suggestion
 	// Tab inserts the common prefix, so add a hidden entry that stands for the omitted names.
 	if total := len(files); total > maxSuggested {
 		all = append(all, shell.Suggestion{Text: typed + files[total-1].Name(), Total: total, Hidden: true})
 		files = files[:maxSuggested]
 	}
+
 	for _, f := range files {
 		info, err := os.Stat(filepath.Join(dir, f.Name())) // follows symbolic links
 		isDir := err == nil && info.IsDir()
@@ -187,11 +194,13 @@ func (cc *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, s
 	if len(names) == 0 && !all.isSample {
 		names = shell.Fuzzy(all.names, stem, maxFuzzyMatches)
 	}
+
 	total := len(names)
 	// Tab inserts the common prefix, so add an entry that stands for the omitted names.
 	if total > maxSuggested {
 		c.paths = append(c.paths, shell.Suggestion{Text: typed + cli.CommonPrefix(names[0], names[total-1]), Hidden: true})
 	}
+
 	if total > 0 && strings.HasPrefix(names[0], stem) { // fuzzy matches keep their ranking
 		names = slices.SortedFunc(slices.Values(names[:min(total, maxSorted)]), children.Compare)
 	}

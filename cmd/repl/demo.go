@@ -77,6 +77,7 @@ func (f *demoFlags) run(a *cli.App, cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
+
 	cluster, status, connectFlag, err := startDemo(cmd.Context(), f.cluster, typed)
 	source.Close()
 	if err != nil {

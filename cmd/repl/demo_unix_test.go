@@ -25,9 +25,11 @@ func TestDemoRunsTypedCommandsAndExitsCleanly(t *testing.T) {
 	w := cmdtest.StartOnTerminal(t, "demo")
 	w.Expect("servers are ready after")
 	w.Expect("demo /> ")
+
 	w.Send("create -p /app/config hello\r")
 	w.Expect("/app/config\r\n")
 	w.Expect("demo /> ")
+
 	w.Send("get /ap")
 	w.Expect(" /app ") // wait for /app to appear in the completion menu
 	w.Send("\t")
@@ -39,19 +41,23 @@ func TestDemoRunsTypedCommandsAndExitsCleanly(t *testing.T) {
 	w.Send("\r")
 	w.Expect("hello\r\n")
 	w.Expect("demo /> ")
+
 	w.Send("cd /app\r")
 	w.Expect("demo /app> ")
 	w.Send("ls\r")
 	w.Expect("config\r\n")
 	w.Expect("demo /app> ")
+
 	w.Send("lock run /l -- sleep 600\r")
 	w.Until("the command", func() bool { return len(w.Processes()) > 5 })
 	w.Send("\x03")
 	w.Expect("demo /app> ")
+
 	w.Send("rm -r /app\r")
 	w.Expect("rm deletes /app (2 znodes) from the demo. Go on? [y/N] ")
 	w.Send("n\r")
 	w.Expect("demo /app> ")
+
 	w.Send("exit\r")
 	w.ExpectCleanExit(0)
 }
@@ -61,14 +67,17 @@ func TestDemoHasSampleDataAndLeavesNoStateFiles(t *testing.T) {
 	w := cmdtest.StartOnTerminal(t, "demo", "-n", "1")
 	w.Expect("zooctl --cluster demo ls /")
 	w.Expect("demo /> ")
+
 	second := exec.Command(os.Args[0], "--cluster", "demo", "rm", "-r", "/shop/orders")
 	second.Env = w.Cmd.Env
 	out, err := second.CombinedOutput()
 	require.NoError(t, err, "rm from a second process: %s", out)
+
 	w.Send("undo -y && lock ls /shop/lock && tree --values /shop/orders\r")
 	w.Expect("web-1")
 	w.Expect(`"item": "tea"`)
 	w.Expect("demo /> ")
+
 	w.Send("exit\r")
 	w.ExpectCleanExit(0)
 	assert.Empty(t, must.Get(filepath.Glob(w.Home+"/.local/state/zooctl/*/*"))(t), "state files after the demo")
@@ -103,10 +112,12 @@ func TestDemoCleansUpAfterCtrlCDuringStartup(t *testing.T) {
 	t.Parallel()
 	w := cmdtest.StartOnTerminal(t, "demo")
 	w.Until("the first process", func() bool { return len(w.Processes()) > 1 })
+
 	w.Send("\x03")
 	w.Until("the end of every process, or a prompt", func() bool {
 		return len(w.Processes()) == 0 || strings.Contains(w.Seen(), "demo /> ")
 	})
+
 	if len(w.Processes()) > 0 { // startup had already finished, so Ctrl-C only cleared the line
 		w.Send("\x04")
 		w.ExpectCleanExit(0)
@@ -128,6 +139,7 @@ func TestSignalBeforeFirstPromptDeterminesExitCode(t *testing.T) {
 			cmd.Env = append(cmd.Env, "XDG_CONFIG_HOME="+config)
 			w := ptytest.Start(t, cmd)
 			w.Expect("/started")
+
 			require.NoError(t, cmd.Process.Signal(sig))
 			assert.Equal(t, want, w.Ends(), "exit code of the shell")
 		})

@@ -22,6 +22,7 @@ func findCommand(root *cobra.Command, aliases map[string][]string, words []strin
 	if words[0] == root.Name() {
 		names, next = []int{0}, 1
 	}
+
 	start := next
 	for cmd := root; cmd.HasSubCommands(); {
 		at := token.CommandWordIndex(cmd, words[next:])
@@ -58,6 +59,7 @@ func subcommand(parent *cobra.Command, word string) *cobra.Command {
 		// Drop implied flags, such as the -r that deleteall adds to rm.
 		path = slices.DeleteFunc(zkcompat.NativeWords(word), func(w string) bool { return strings.HasPrefix(w, "-") })
 	}
+
 	for _, name := range path {
 		subs := parent.Commands()
 		i := slices.IndexFunc(subs, func(c *cobra.Command) bool { return c.Name() == name || c.HasAlias(name) })

@@ -65,12 +65,14 @@ func runInteractive(ctx context.Context, a *cli.App, s *shell.Shell, history str
 // invalidateAfterWrites makes s invalidate lists after every command that is not known to be read-only.
 func invalidateAfterWrites(a *cli.App, s *shell.Shell, lists *childCache) {
 	redirect, system := s.Redirect, s.System
+
 	s.Redirect = func(ctx context.Context, words []string, in io.Reader, out io.Writer) int {
 		if spec.Of(a.Nested(a.Streams()).Command(expandAlias(a, words))).Access != spec.AccessRead {
 			defer lists.invalidate()
 		}
 		return redirect(ctx, words, in, out)
 	}
+
 	s.Run = func(ctx context.Context, words []string) int { return s.Redirect(ctx, words, nil, nil) }
 	s.System = func(ctx context.Context, line string, in io.Reader) int {
 		defer lists.invalidate()

@@ -22,6 +22,7 @@ func TestCtrlCInterruptsForegroundCommandButNotBackgroundJobs(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	const reads = "(reads stdin without a prompt)"
+
 	for _, term := range []string{"xterm", "dumb"} {
 		t.Run(term, func(t *testing.T) {
 			t.Parallel()
@@ -32,9 +33,11 @@ func TestCtrlCInterruptsForegroundCommandButNotBackgroundJobs(t *testing.T) {
 			cmd.Env = append(cmd.Env, "TERM="+term)
 			w := ptytest.Start(t, cmd)
 			w.Expect("/> ")
+
 			w.Send("pool init /pool; barrier set /barrier; lock run /lock -- sleep 600 & elect run /elect -- sleep 600 & queue work /work -- true &\r")
 			cmdtest.AwaitContenders(t, conn, "/lock", 1)
 			w.Expect("[3] queue work")
+
 			for i, c := range []struct{ line, shows string }{
 				{"rm -r /app", "[y/N]"},
 				{"ls / --auth digest", "secret (USER:PASSWORD): "},
@@ -56,17 +59,20 @@ func TestCtrlCInterruptsForegroundCommandButNotBackgroundJobs(t *testing.T) {
 				} else {
 					w.Expect(c.shows)
 				}
+
 				w.Send("\x03")
 				w.Expect("/> ")
 				w.Send(fmt.Sprintf("create -p /after%d/x && pwd\r", i))
 				w.Expect(fmt.Sprintf("/after%d/x\r\n/\r\n", i))
 			}
+
 			w.Expect("/> ")
 			w.Send("jobs -o json\r")
 			for _, job := range []string{"lock run", "elect run", "queue work"} {
 				w.Expect(`"` + job)
 			}
 			cmdtest.AwaitContenders(t, conn, "/lock", 1)
+
 			w.Expect("/> ")
 			w.Send("exit\r")
 			w.Ends()

@@ -63,6 +63,7 @@ func removalAfter(text string, end int, currentZnode string) []string {
 	for _, m := range binding().FindAllStringSubmatch(text, -1) {
 		variables = append(variables, strings.Fields(strings.Join(m[1:], " "))...)
 	}
+
 	holdsName := func(m []string) bool { return m[1] == "" || slices.Contains(variables, m[1]) }
 	// Assume that "cache/$name" is a local path, unless "cache" appears in the listing command or in the current
 	// znode's path. An absolute path is ambiguous, because containers often have directories such as /config.
@@ -70,6 +71,7 @@ func removalAfter(text string, end int, currentZnode string) []string {
 		dir := relativeDirectory().FindStringSubmatch(operand)
 		return dir != nil && !strings.Contains(text[:end]+currentZnode, dir[1])
 	}
+
 	for _, m := range removalWithOperand().FindAllStringSubmatch(text[end:], -1) {
 		if isLocal(m[2]) {
 			continue
@@ -78,6 +80,7 @@ func removalAfter(text string, end int, currentZnode string) []string {
 			return m
 		}
 	}
+
 	if m := removalByXargs().FindStringSubmatch(text[end:]); m != nil && m[2] == "" && !isLocal(m[3]) {
 		return m
 	}

@@ -67,6 +67,7 @@ func completeCommand(a *cli.App, n int) cobra.CompletionFunc {
 		if len(args) < n {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
+
 		directive := cobra.ShellCompDirectiveNoFileComp
 		var all []string
 		list, _ := a.Suggest(cmd.Context(), append(args[n:len(args):len(args)], word))

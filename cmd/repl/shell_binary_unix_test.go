@@ -23,6 +23,7 @@ func startWithForeignZnodes(t *testing.T) string {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	cmdtest.Create(t, conn, "/hbase", "/idle/persistent")
+
 	checkpoint := "\xac\xed\x00\x1b" + strings.Repeat("\x00", 268)
 	for path, value := range map[string]string{
 		"/hbase/master": "PBUF\n\x0c\n\x07master2\x10\x80\x7d", "/old": checkpoint + "file:/chk-18", "/new": checkpoint + "file:/chk-19",
@@ -68,6 +69,7 @@ func TestBinaryValuesAreDecodedOnlyOnATerminal(t *testing.T) {
 func TestUnknownLayoutIsNotReportedAsUnused(t *testing.T) {
 	t.Parallel()
 	servers := startWithForeignZnodes(t)
+
 	var output string
 	for _, c := range []struct {
 		command, want string
@@ -86,5 +88,6 @@ func TestUnknownLayoutIsNotReportedAsUnused(t *testing.T) {
 		output = w.Seen()
 		assert.Equal(t, 1, strings.Count(output, "zooctl: "), "number of messages from %s", c.command)
 	}
+
 	assert.Contains(t, hinttest.Follow(t, "coord.showUnknownLayout", output), "master2", "output of the suggested command")
 }

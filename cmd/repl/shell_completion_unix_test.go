@@ -54,12 +54,15 @@ func TestCompletionMenuUpdatesWhenAnotherClientCreatesOrDeletesZnodes(t *testing
 	conn := clustertest.Dial(t, servers)
 	cmdtest.Create(t, conn, "/app/one", "/app/other/child")
 	w := shellOn(t, servers)
+
 	w.Send("get /app/o")
 	w.Shows("0 B, 1 child")
+
 	cmdtest.Create(t, conn, "/app/over")
 	w.Shows("/app/over")
 	require.NoError(t, conn.Delete(t.Context(), "/app/over", ops.Any))
 	w.Hides("/app/over")
+
 	w.Send("t")
 	w.Shows("get /app/ot")
 	w.Shows("0 B, 1 child")
@@ -67,10 +70,12 @@ func TestCompletionMenuUpdatesWhenAnotherClientCreatesOrDeletesZnodes(t *testing
 	w.Shows("get /app/other/\n")
 	described := regexp.MustCompile(`/app/other/child +0 B`) // Tab appends a space only once the znode is known to be a leaf
 	w.Until("the child's description", func() bool { return described.MatchString(w.Text()) })
+
 	w.Send("/chi\t")
 	w.Shows("> get /app/other/child\n")
 	w.Send("x") // type a character to make the space that Tab appended visible
 	w.Shows("> get /app/other/child x\n")
+
 	w.Send("\x03exit\r")
 	w.Ends()
 }
@@ -83,6 +88,7 @@ func TestCompletionMenuFiltersFiftyThousandChildren(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	cmdtest.Create(t, conn, "/big")
+
 	const children, batch = 50000, 1000
 	for i := 0; i < children; i += batch {
 		var all []wire.MultiOp
@@ -91,21 +97,26 @@ func TestCompletionMenuFiltersFiftyThousandChildren(t *testing.T) {
 		}
 		must.Get(conn.Multi(t.Context(), all))(t)
 	}
+
 	w := shellOn(t, servers)
 	w.Send("get /big/n")
 	w.Shows("1-72 of 50000")
 	w.Send("\t")
 	w.Shows("get /big/node-\n")
+
 	w.Send("1234")
 	w.Shows("1-10 of 10")
+
 	w.Send("\x7f\x7f\x7f\x7f\x7f\x7f\x7f\x7f\x7f49999")
 	w.Shows("get /big/49999\n")
 	w.Shows("/big/node-49999")
 	w.Send("\t")
 	w.Shows("get /big/node-49999\n")
+
 	w.Send("\x03wtch")
 	w.Shows("> wtch\n")
 	w.Shows(" watch ")
+
 	w.Send("\x03exit\r")
 	w.Ends()
 }
@@ -116,15 +127,18 @@ func TestCompletionMenuShowsOnlyChildNamesIfParentPathIsLong(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	const parent = "/applications/production/payment-service"
 	cmdtest.Create(t, clustertest.Dial(t, servers), parent+"/endpoints", parent+"/errors/latest")
+
 	cmd := exec.Command(os.Args[0], "-z", servers, "shell")
 	cmd.Env = cmdtest.Env(t.TempDir())
 	w := screentest.Start(t, cmd, 50, 16)
 	w.Shows(" />")
+
 	w.Send("ls " + parent + "/e")
 	w.Shows(" endpoints ")
 	w.Shows(" errors ")
 	w.Send(down + down + "\r\r")
 	w.Shows("\nlatest\n")
+
 	w.Send("exit\r")
 	w.Ends()
 }
@@ -137,16 +151,19 @@ func TestCompletionMenuSuggestsFlagsAndLocalFiles(t *testing.T) {
 	t.Cleanup(func() { _ = os.RemoveAll(home) })
 	cmdtest.WriteFile(t, filepath.Join(home, "lines", "first.txt"), "create /sourced\n")
 	w := shellIn(t, home, "-z", clustertest.Start(t, 1), "shell")
+
 	w.Send("mkdir -") // mkdir has few flags, so the completion menu has room for a global flag
 	w.Shows(" --parents ")
 	w.Shows(" --auth ")
 	assert.Regexp(t, `(?s)--parents.*--auth`, w.Text(), "mkdir's own flags must come first")
+
 	w.Send("\x03source " + home + "/li")
 	w.Shows("/lines\n")
 	w.Send("\t")
 	w.Shows("/lines/first.txt")
 	w.Send("\t\r")
 	w.Shows("\n/sourced\n")
+
 	w.Send("exit\r")
 	w.Ends()
 }
@@ -159,14 +176,19 @@ func TestTabCompletesAfterPipeOrRedirection(t *testing.T) {
 	home := t.TempDir()
 	cmdtest.WriteFile(t, filepath.Join(home, "saved.txt"), "")
 	w := shellIn(t, home, "-z", servers, "shell")
+
 	w.Send("get /x | tr a b | set /app/c\t")
 	w.Shows("| set /app/config")
+
 	w.Send("\x15get /x > ~/sa\t")
 	w.Shows("> ~/saved.txt")
+
 	w.Send("\x15find /app -maxd\t")
 	w.Shows("find /app -maxdepth")
+
 	w.Send("\x15mkdir -")
 	w.Shows(" -p, ") // the menu shows the short flag -p next to --parents
+
 	w.Send("\x15wait /never &\r")
 	w.Shows("[1]")
 	w.Send("kill \t")
@@ -180,14 +202,18 @@ func TestShellWrapsLineOfWideCharacters(t *testing.T) {
 	w.Send("pwd\r")
 	w.Shows("pwd\n")
 	prompt, _, _ := strings.Cut(w.Text(), "pwd")
-	w.Shows("pwd\n/\n" + strings.TrimSpace(prompt))                       // keys sent before the prompt would be echoed twice
+	w.Shows("pwd\n/\n" + strings.TrimSpace(prompt)) // keys sent before the prompt would be echoed twice
+
 	text := strings.Repeat("x", 79-len(prompt)) + strings.Repeat("日", 40) // 40 wide characters fill the second row exactly
 	w.Send(text)
 	w.Shows("x\n" + strings.Repeat("日", 40) + "\n")
+
 	w.Send("\x01ab")
 	w.Shows("pwd\n/\n" + prompt + "abxxx")
+
 	w.Send("\x05\x02é")
 	w.Shows("日é\n日\n")
+
 	w.Send("\x05\x15pwd\r")
 	w.Shows("pwd\n/\n" + prompt + "pwd\n/\n")
 }

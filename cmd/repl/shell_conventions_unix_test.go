@@ -19,16 +19,19 @@ func TestShellResolvesPathsRelativeToCurrentZnode(t *testing.T) {
 	cmdtest.Create(t, clustertest.Dial(t, servers), "/w/n10/child", "/w/n9", "/w/old", "/w/x%3A%2F%2Fh")
 	home := t.TempDir()
 	w := shellIn(t, home, "-z", servers, "shell")
+
 	w.Send("cd /w/; create -e own; mv -y old new; cp -r n10/ @~/saved.yaml; clear; list\r")
 	w.Shows("n9  n10/  new  own*  x://h\n")
 	assert.FileExists(t, filepath.Join(home, "saved.yaml"))
 	w.Shows("/w>")
+
 	w.Send("diff n10 @~/sa")
 	w.Shows("@~/saved.yaml")
 	w.Send("\x1b") // closes the menu
 	w.Hides("saved.yaml")
 	w.Send("\t")
 	w.Shows("diff n10 @~/saved.yaml")
+
 	w.Send("\x15watch --initial n9\r")
 	w.Shows("version 0")
 }
@@ -38,13 +41,16 @@ func TestCtrlZSuspendsShellAfterAPipelineHasRun(t *testing.T) {
 	w := cmdtest.Bash(t, clustertest.Start(t, 1))
 	w.Send("TERM=xterm $zooctl shell\r")
 	w.Expect("/> ")
+
 	w.Send("ls / | tr a-z A-Z\r")
 	w.Expect("ZOOKEEPER")
 	w.Expect("/> ")
+
 	w.Send("\x1a")
 	w.Expect("Stopped")
 	w.Send("fg\r")
 	w.Expect("/> ")
+
 	w.Send("exit\r")
 }
 
@@ -54,17 +60,21 @@ func TestShellRunsBuiltinCommandsOnATerminal(t *testing.T) {
 	server := clustertest.First(clustertest.Start(t, 1))
 	cmdtest.Create(t, clustertest.Dial(t, server), "/app/n10", "/app/n9")
 	w := shellOn(t, server)
+
 	w.Send("help\r")
 	w.Shows("/> help\nType commands")
 	w.Shows("quotes and pipes.\n" + server + " />") // the help fits without a pager
+
 	w.Send("use " + server + "/app\r")
 	w.Shows(server + "/app />")
 	w.Send("clear; use -\r")
 	w.Hides("/app />")
+
 	w.Send("ls -l /app/n9; ls /app/n10; history 1\r")
 	w.Shows("\n/app/n9 ")
 	w.Shows("ls /app/n10: no children")
 	w.Shows("4  ls -l /app/n9")
+
 	w.Send("clear\rget /app/n")
 	w.Until("the names in the order of ls", func() bool {
 		_, below, ok := strings.Cut(w.Text(), " /app/n9 ")
@@ -77,6 +87,7 @@ func TestShellPrintsAMessageWhenAListingIsEmpty(t *testing.T) {
 	server := clustertest.First(clustertest.Start(t, 1))
 	cmdtest.Create(t, clustertest.Dial(t, server), "/e", "/app/one")
 	w := shellOn(t, server)
+
 	for line, says := range map[string]string{
 		"ls /e": "ls /e: no children", "find /e --name x": "find /e: no znode matches", "grep x /e": "grep: no match",
 		"lock ls /e": "lock ls /e: no holder", "semaphore ls /e": "semaphore ls /e: no holder", "group ls /e": "group ls /e: no members",
@@ -89,6 +100,7 @@ func TestShellPrintsAMessageWhenAListingIsEmpty(t *testing.T) {
 		w.Send("clear; " + line + "\r")
 		w.Shows(says)
 	}
+
 	w.Send("clear; lock ls /e -o json; lock ls /e | cat; group ls /e --quiet; ls /e/missing; pwd\r")
 	w.Shows("no such znode")
 	w.Shows("\n/\n")
@@ -99,16 +111,20 @@ func TestCtrlZSuspendsShellAndKeepsTypedText(t *testing.T) {
 	w := cmdtest.Bash(t, clustertest.Start(t, 1))
 	w.Send("TERM=xterm $zooctl shell\r")
 	w.Expect("/> ")
+
 	w.Send("ls /zoo")
 	w.Expect("ls /zoo")
+
 	w.Send("\x1a")
 	w.Expect("Stopped")
 	w.Expect("ready> ")
+
 	w.Send("fg\r")
 	w.Expect("ls /zoo")
 	w.Send("keeper\r")
 	w.Expect("quota\r\n")
 	w.Expect("/> ")
+
 	w.Send("exit\r")
 	w.Expect("ready> ")
 	w.Send("exit\r")

@@ -23,14 +23,17 @@ func TestPastedValueTallerThanWindowScrollsAndIsStoredUnchanged(t *testing.T) {
 	}
 	value := strings.Join(lines, "\n")
 	w := shellOn(t, servers)
+
 	w.Send("create /doc \x1b[200~" + value + "\x1b[201~")
 	w.Shows("row49:⇥日本語\nrow50:⇥日本語'\nrows 28-50 of 50")
+
 	w.Send(strings.Repeat(up, 23))
 	w.Shows("row49:⇥日本語\nrows 27-49 of 50")
 	w.Send(ctrlA)
 	w.Shows("/> create /doc 'row01:⇥日本語\nrow02")
 	w.Resize(12, 60)
 	w.Shows("rows 1-11 of 50")
+
 	w.Send("\r")
 	w.Shows("row50:⇥日本語'\n/doc\n")
 	stored, _, err := clustertest.Dial(t, servers).Get(t.Context(), "/doc")
@@ -54,11 +57,13 @@ func TestRmConfirmationPromptListsAtMostTenPaths(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	cmdtest.Create(t, clustertest.Dial(t, servers), strings.Fields("/a /b /c /d /e /f /g /h /i /j /k /l")...)
 	w := plainShell(t, servers)
+
 	w.Send("rm -r /[a-l]\r")
 	w.Expect("rm deletes /a, /b, /c, /d, /e, /f, /g, /h, /i, /j and 2 more (12 znodes)")
 	w.Expect("[y/N]")
 	w.Send("y\r")
 	w.Expect("/> ")
+
 	w.Send("undo ls\r")
 	w.Expect("rm /a and 11 more")
 }

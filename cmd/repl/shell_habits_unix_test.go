@@ -24,6 +24,7 @@ func promptIn(t *testing.T, servers, dir string) func(line string) string {
 	cmd.Dir, cmd.Env = dir, append(cmd.Env, "TERM=dumb", "NO_COLOR=1", "VISUAL=sh ./script")
 	w := ptytest.StartSized(t, cmd, 24, 400)
 	w.Expect("/> ")
+
 	return func(line string) string {
 		t.Helper()
 		w.Send(line + "\r")
@@ -40,6 +41,7 @@ func TestNestedZooctlRejectsRelativeWritesAfterCd(t *testing.T) {
 	cmdtest.Create(t, conn, "/cfg", "/app/cfg", "/j")
 	cmdtest.WriteFile(t, filepath.Join(dir, "script"), "zooctl set cfg scripted\n")
 	run := promptIn(t, servers, dir)
+
 	run("cd /app")
 	for _, line := range []string{
 		"ls | xargs zooctl rm -r", "!zooctl set cfg new", "watch /j --initial --count 1 -- zooctl set cfg new",
@@ -53,6 +55,7 @@ func TestNestedZooctlRejectsRelativeWritesAfterCd(t *testing.T) {
 
 	path := hinttest.Values(t, "argument.typeAbsolute", run("!zooctl set cfg new"))["absolute"]
 	assert.Contains(t, run("!zooctl set "+path+" followed && zooctl get /app/cfg"), "followed", "value after following the hint")
+
 	for _, line := range []string{
 		"!sh script", "!zooctl lock run l -- true", "!zooctl shell -c 'set cfg x'", "cd /; !zooctl set cfg x",
 	} {
@@ -155,12 +158,14 @@ func TestErrorsForBashHabitsShowAWorkingForm(t *testing.T) {
 	file := filepath.Join(dir, "config")
 	cmdtest.WriteFile(t, file, "local")
 	run := promptIn(t, servers, dir)
+
 	for _, line := range []string{"rm -r $(ls /app | grep old)", "for n in a; do ls; rm /app/a; done"} {
 		output := run(line)
 		assert.Contains(t, output, "use absolute paths", "output of %s", line)
 		example := hinttest.Values(t, "shell.useSystemShell", output)["example"]
 		assert.Contains(t, run(example+" && echo worked"), "worked", "output of %s", example)
 	}
+
 	assert.Contains(t, run("set /config <config"), "--file config reads the file", "output for <FILE")
 	assert.Contains(t, run("set /config <xml/>; get /config"), "<xml/>", "value that names no file")
 
@@ -178,8 +183,10 @@ func TestPromptAllowsLocalRemovalInUnrelatedDirectory(t *testing.T) {
 	cmdtest.Create(t, clustertest.Dial(t, servers), "/hosts/web")
 	run := promptIn(t, servers, dir)
 	run("cd /hosts; !mkdir -p cache/web hosts/web")
+
 	run("ls | xargs -I{} rm -r cache/{}")
 	assert.NoDirExists(t, filepath.Join(dir, "cache", "web"))
+
 	assert.Contains(t, run("ls | xargs -I{} rm -r hosts/{}"), "would change local files", "output for the current znode's name")
 	assert.DirExists(t, filepath.Join(dir, "hosts", "web"))
 }
@@ -208,10 +215,13 @@ func TestEnterOnMenuEntryAddsSlashOrSpace(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	cmdtest.Create(t, clustertest.Dial(t, servers), "/app/leaf", "/app/web/a", "/app/web2")
 	w := shellOn(t, servers)
+
 	w.Send("create /app/" + down + down + "\rapi\r")
 	w.Shows("\n/app/web/api\n")
+
 	w.Send("set /app/" + down + "\ron")
 	w.Shows("> set /app/leaf on")
+
 	w.Send("\x15get /app/" + down + down + "\r/x")
 	w.Shows("> get /app/web/x")
 }
@@ -222,8 +232,10 @@ func TestTabDuringAKnownOutageKeepsTheTypedText(t *testing.T) {
 	w := shellOn(t, cluster.Servers())
 	w.Send("ls /\r")
 	w.Shows("zookeeper/\n")
+
 	cluster.Kill("all")
 	w.Shows("(not connected)")
+
 	w.Send("get /zookeeper/\txyz")
 	w.Shows("get /zookeeper/xyz")
 	w.Shows("cannot complete the word")

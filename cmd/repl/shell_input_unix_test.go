@@ -39,6 +39,7 @@ func TestShellRejectsCommandsJoinedByOperatorWithoutSpaces(t *testing.T) {
 	w := shellOn(t, servers)
 	w.Send("alias del rm -f\r")
 	w.Shows("rm -f\n")
+
 	for _, line := range []string{
 		"rm /old;get /keep", "rm /old ;get /keep", "rm -f old;get keep", "rm /old&& get /keep", "rm /old &&get /keep", "rm /old||stat /keep",
 		"rm /old& cat /keep", "rm /old|tee /keep", "rm /old| wc /keep", "rm /old> /keep", "rm /old;echo /keep", `rm /o\ d;get /keep`,
@@ -49,9 +50,11 @@ func TestShellRejectsCommandsJoinedByOperatorWithoutSpaces(t *testing.T) {
 		w.Send(line + "\r")
 		w.Shows("without spaces")
 	}
+
 	names, _, err := conn.Children(t.Context(), "/")
 	require.NoError(t, err)
 	assert.Len(t, names, 4, "children of the root after the rejected lines")
+
 	clearScreen(w)
 	w.Send("create /a;b a;ls && create '/c;ls' && create /x?a=1&b=2 && rm /was;ls && get /a;b && pwd\r")
 	w.Shows("\na;ls\n")
@@ -66,6 +69,7 @@ func TestTabEscapesSpecialZnodeNames(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
+
 	paths := []string{"my app/key", "plain/key", "-x/-y", "#a b/it's ", "a;ls/b;", ">3/$?", "disk:/x", "@/tmp", "prod:/a", `\\a/{"a":1}`}
 	parts := strings.Split(`a,1,日, ,',",\,;,&,|,>,<,#,!,$,{,[,*,-,=,~,@,:`, ",")
 	random := rand.New(rand.NewPCG(1, 2))
@@ -75,12 +79,14 @@ func TestTabEscapesSpecialZnodeNames(t *testing.T) {
 	for len(paths) < 20 || (testkind.Nightly() && len(paths) < 300) {
 		paths = append(paths, name()+"/"+name()+"/"+name())
 	}
+
 	w := shellOn(t, servers)
 	for i, path := range paths {
 		dir, value := fmt.Sprint("/", i), fmt.Sprintf("value%03d", i)
 		must.Get(conn.Create(t.Context(), dir+"/"+path, []byte(value), ops.CreateOptions{Parents: true}))(t)
 		w.Send("cd " + dir + "\r")
 		w.Shows(dir + ">")
+
 		clearScreen(w)
 		w.Send(" get ") // the leading space keeps the line out of the history, so it does not appear as a hint later
 		begun := map[int]string{0: "m", 1: `"p`}[i]
@@ -89,6 +95,7 @@ func TestTabEscapesSpecialZnodeNames(t *testing.T) {
 		}
 		w.Send(begun)
 		w.Shows(strings.TrimSpace("get " + begun))
+
 		slashes := func() int {
 			line, _, _ := strings.Cut(strings.TrimSpace(w.Text()), "\n")
 			return strings.Count(line, "/") - strings.Count(line, "./")
@@ -99,6 +106,7 @@ func TestTabEscapesSpecialZnodeNames(t *testing.T) {
 			w.Send("\t")
 			w.Until("the next level of "+path, func() bool { return slashes() > before })
 		}
+
 		w.Until("the leaf of "+path, func() bool {
 			return strings.Contains(w.Text(), "8 B") || strings.Contains(w.Text(), "ends with a space")
 		})
@@ -127,6 +135,7 @@ func TestAddauthSecretIsNotSavedInTheHistory(t *testing.T) {
 	history := filepath.Join(home, ".local", "state", "zooctl", "history")
 	cmdtest.WriteFile(t, history, "create /from-an-earlier-shell\n")
 	w := shellIn(t, home, "-z", servers, "shell")
+
 	w.Send("addauth digest\r")
 	w.Shows("digest secret (USER:PASSWORD):")
 	w.Send("ann:s3cret\r")
@@ -136,10 +145,12 @@ func TestAddauthSecretIsNotSavedInTheHistory(t *testing.T) {
 		w.Shows(line + "\n")
 	}
 	w.Shows("bob")
+
 	clearScreen(w)
 	w.Send("redo 2\r")
 	w.Shows("ann")
 	w.Shows("bob")
+
 	clearScreen(w)
 	w.Send("redo 1\r")
 	w.Shows("create /from-an-earlier-shell.")
@@ -147,6 +158,7 @@ func TestAddauthSecretIsNotSavedInTheHistory(t *testing.T) {
 	assert.Regexp(t, `create /from-an-earlier-shell\.\s+Go on\?`, w.Text(), "confirmation prompt")
 	w.Send("n\r")
 	w.Shows("not confirmed")
+
 	assert.NotContains(t, string(must.Get(os.ReadFile(history))(t)), "s3cret", "history file")
 }
 
@@ -156,10 +168,12 @@ func TestWatchEventsFromZkCliCommandsArePrintedAboveThePrompt(t *testing.T) {
 	conn := clustertest.Dial(t, servers)
 	cmdtest.Create(t, conn, "/a", "/b")
 	w := shellOn(t, servers)
+
 	w.Send("ls -w /a; addWatch /b; version\r")
 	w.Shows("[1] addWatch /b")
 	w.Until("the prompt", func() bool { return strings.HasSuffix(strings.TrimSpace(w.Text()), ">") })
 	w.Send("half a line")
+
 	cmdtest.Create(t, conn, "/a/child", "/b/child")
 	w.Shows("\nchildren /a\n")
 	w.Shows("/b/child")

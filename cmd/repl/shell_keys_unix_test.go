@@ -65,6 +65,7 @@ func TestEditingKeysProduceSameLineAsInBashAndFish(t *testing.T) {
 		must.Get(conn.Create(t.Context(), path, []byte("value of "+path+"\n"), ops.CreateOptions{Parents: true}))(t)
 		cmdtest.WriteFile(t, filepath.Join(dir, path), "value of "+path+"\n")
 	}
+
 	for name, args := range map[string][]string{
 		"bash":   {"--norc", "--noprofile", "-i"},
 		"fish":   {"--no-config", "-i", "-C", "set fish_autosuggestion_enabled 0; function fish_prompt; echo '/> '; end"},
@@ -78,11 +79,13 @@ func TestEditingKeysProduceSameLineAsInBashAndFish(t *testing.T) {
 			}
 			w := screentest.Start(t, cmd, 80, 24)
 			w.Shows("/>")
+
 			for _, file := range []string{"api-key", "config-db"} {
 				w.Send("cat " + file + "\r")
 				w.Shows("value of /" + file)
 				awaitInput(w, "", "")
 			}
+
 			for _, steps := range commonKeySequences {
 				for i := 0; i < len(steps); i += 2 {
 					if name == "zooctl" && (steps[i][0] == '\t' || strings.HasPrefix(steps[i], down)) {
@@ -91,6 +94,7 @@ func TestEditingKeysProduceSameLineAsInBashAndFish(t *testing.T) {
 					w.Send(steps[i])
 					awaitInput(w, steps[i+1], "")
 				}
+
 				w.Send(ctrlE + ctrlU + "\x0c") // Ctrl-L
 				awaitInput(w, "", "")
 				w.Until("a cleared screen", func() bool { return strings.Count(w.Text(), "/>") == 1 })
@@ -116,10 +120,12 @@ func TestPressingTabAgainAfterCompletingAPathInsertsNothing(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	cmdtest.Create(t, clustertest.Dial(t, servers), "/api-key", "/old-flag")
 	w := shellOn(t, servers)
+
 	w.Send("rm ol")
 	awaitInput(w, "rm ol", "0 B")
 	w.Send("\t")
 	awaitInput(w, "rm old-flag", "api-key")
+
 	w.Send("\t\rls\r")
 	w.Shows("api-key  zookeeper/")
 }

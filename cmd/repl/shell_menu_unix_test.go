@@ -22,11 +22,13 @@ func TestArrowAndPageKeysMoveSelectionInCompletionMenu(t *testing.T) {
 		creates = append(creates, ops.CreateOp(fmt.Sprintf("/big/node-%03d", i), nil, ops.CreateOptions{}))
 	}
 	must.Get(clustertest.Dial(t, servers).Multi(t.Context(), creates))(t)
+
 	w := shellOn(t, servers)
 	w.Send("get /big/")
 	w.Shows("1-84 of 300")
 	w.Send("\t")
 	w.Shows("1-154 of 300")
+
 	for _, step := range []struct {
 		keys     string
 		position int
@@ -35,6 +37,7 @@ func TestArrowAndPageKeysMoveSelectionInCompletionMenu(t *testing.T) {
 		w.Shows(fmt.Sprintf("> get /big/node-%03d\n", step.position))
 		w.Shows(fmt.Sprintf(" %d of 300", step.position))
 	}
+
 	w.Send("x")
 	w.Shows("> get /big/node-300x\n")
 	w.Hides("of 300")
@@ -45,8 +48,10 @@ func TestCompletionMenuStaysVisibleWhenLongEntryIsSelected(t *testing.T) {
 	servers, long := clustertest.Start(t, 1), strings.Repeat("-x", 50)
 	cmdtest.Create(t, clustertest.Dial(t, servers), "/p/a"+long+long, "/p/b"+long+"-east"+long, "/p/b"+long+"-west"+long)
 	w := shellOn(t, servers)
+
 	w.Send("get /p/")
 	w.Shows("1-3 of 3")
+
 	w.Send(down)
 	for _, text := range []string{" 1 of 3", " a-x-x", "east", "west"} {
 		w.Shows(text)
@@ -58,10 +63,12 @@ func TestCompletionMenuListsCommandsAndFlags(t *testing.T) {
 	w := shellOn(t, clustertest.Start(t, 1))
 	w.Send("\t")
 	w.Shows("1-22 of ")
+
 	w.Send("lock run --")
 	for _, text := range []string{"1-12 of ", " --try ", " --wait "} {
 		w.Shows(text)
 	}
+
 	w.Send("\x1b[Z") // Shift-Tab selects the last entry
 	w.Shows("> lock run --help\n")
 }

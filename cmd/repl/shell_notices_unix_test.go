@@ -21,6 +21,7 @@ func TestBackgroundJobsPrintAboveTheLineBeingEdited(t *testing.T) {
 	conn := clustertest.Dial(t, servers)
 	cmdtest.Create(t, conn, "/app", "/release")
 	w := shellOn(t, servers)
+
 	w.Send("watch /app &\r")
 	w.Shows("[1] watch /app")
 	w.Send("lock run /l -- echo the lock is ours &\r")
@@ -28,12 +29,14 @@ func TestBackgroundJobsPrintAboveTheLineBeingEdited(t *testing.T) {
 	w.Shows("[2] ended with 0")
 	w.Send("elect watch /e &\r")
 	w.Shows("[3] elect watch /e")
+
 	w.Send("say half")
 	w.Shows("> say half\n")
 	testwait.Until(t, "the watches are set", func() bool { return clustertest.Watches(t, servers) > 1 })
 	must.Get(conn.Set(t.Context(), "/app", []byte("new"), ops.Any))(t)
 	w.Shows("changed  /app")
 	w.Shows("> say half\n")
+
 	w.Send("\x03exit\r")
 	w.Ends()
 }
@@ -46,14 +49,17 @@ func TestSessionExpiryNoticeListsLostEphemerals(t *testing.T) {
 	w.Send("create -e /here x\r")
 	w.Shows("\n/here\n")
 	w.Send("say half")
+
 	conn := e.Connect()
 	stat, err := conn.Stat(t.Context(), "/here")
 	require.NoError(t, err)
 	e.Expire(stat.EphemeralOwner)
 	w.Shows("zooctl: the session was lost, and with it the ephemeral /here; the next command")
 	w.Shows("> say half\n")
+
 	w.Send("\x03ls /\r")
 	w.Shows("zookeeper/\n")
+
 	w.Send("exit\r")
 	w.Ends()
 }
@@ -68,16 +74,19 @@ func TestShellReportsQuorumLossAndRecovery(t *testing.T) {
 	w.Shows("zookeeper/\n")
 	w.Send("get /z")
 	w.Shows("> get /z\n")
+
 	e.Kill("majority")
 	w.Shows("the ensemble has no quorum: no answer from 127.0.0.1:")
 	w.Shows("(not connected) 127.0.0.1:")
 	e.Pause("minority")
 	w.Send("ookeeper/q")
 	w.Shows("> get /zookeeper/q\n")
+
 	e.Heal()
 	e.Start("all")
 	w.Shows("zooctl: connected to 127.0.0.1:")
 	w.Shows("/zookeeper/quota")
+
 	w.Send("\x03exit\r")
 	w.Ends()
 }
@@ -93,13 +102,16 @@ func TestCompletionMenuAppearsOnceShellHasReconnected(t *testing.T) {
 	w := shellOn(t, proxy.Servers())
 	w.Send("whoami\r")
 	w.Shows("ip ")
+
 	silence := proxy.Fault("silence 10m sync /zookeeper once")
 	w.Send("get /zookeeper/q")
 	silence.Wait()
 	e.Isolate("1", "2")
 	w.Shows("its servers do not find each other")
+
 	e.Heal()
 	w.Shows("/zookeeper/quota")
+
 	w.Send("\x03exit\r")
 	w.Ends()
 }

@@ -26,15 +26,20 @@ func TestShellStaysReadOnlyAfterSwitchingServers(t *testing.T) {
 	members, secret := strings.Split(servers, ","), filepath.Join(home, "secret")
 	cmdtest.WriteFile(t, secret, "alice:password")
 	w := shellIn(t, home, "-z", servers, "shell")
+
 	w.Send(fmt.Sprintf("context add prod -z %s,%s --read-only --auth digest:@%s; use prod\r", members[0], members[1], secret))
 	w.Shows("(read-only) prod />")
+
 	w.Send("connect " + members[0] + "; use " + members[1] + "; whoami; create /refused\r")
 	w.Shows("alice")
 	w.Shows("(read-only) " + members[1] + " />")
+
 	w.Send("use " + members[2] + "; create /allowed\r") // this server is writable, because the read-only context prod does not list it
 	w.Shows("\n/allowed\n" + members[2] + " />")
+
 	w.Send("context add careful -z " + servers + " --protected; use careful; connect " + members[2] + "; create /refused\r")
 	w.Shows("the protected " + members[2])
+
 	_, err := clustertest.Dial(t, members[2]).Stat(t.Context(), "/refused")
 	assert.ErrorIs(t, err, ops.ErrNoNode, "/refused must not have been created")
 }
@@ -45,10 +50,13 @@ func TestPromptShowsConnectionStateOfCurrentEnsembleOnly(t *testing.T) {
 	w := shellOn(t, other.Servers())
 	w.Send("ls /\r")
 	w.Shows("zookeeper/\n")
+
 	other.Kill("all")
 	w.Shows("(not connected)")
+
 	w.Send("use " + current + "; create /here\r")
 	w.Shows("\n/here\n" + current + " />")
+
 	w.Send("clear; use -; pwd\r")
 	w.Hides("/here")
 	w.Shows("(not connected)")
@@ -77,8 +85,10 @@ func TestPromptSaysNotConnectedAfterConnectFails(t *testing.T) {
 	cmd.Env = append(cmd.Env, cmdtest.DefaultConnectTimeout)
 	w := screentest.Start(t, cmd, 80, 24)
 	w.Shows(" />")
+
 	w.Send("connect " + down + "\r")
 	w.Shows("(not connected) " + down + " />")
+
 	w.Send("connect " + server + "; create /back\r")
 	w.Shows("\n/back\n" + server + " />")
 }
@@ -99,10 +109,12 @@ func TestSessionExpiryMessageIdentifiesTheEnsemble(t *testing.T) {
 	testkind.Embedded(t, "Apache ZooKeeper cannot expire a session on request")
 	other, current := clustertest.New(t, clustertest.Size(1)), clustertest.Start(t, 1)
 	w := shellOn(t, other.Servers())
+
 	w.Send("create -e /e; use " + current + "\r")
 	w.Shows("\n" + current + " />")
 	w.Send("use -; ls /; use -\r")
 	w.Shows("zookeeper/\n" + current + " />")
+
 	stat, err := other.Connect().Stat(t.Context(), "/e")
 	require.NoError(t, err)
 	other.Expire(stat.EphemeralOwner)

@@ -33,18 +33,22 @@ func TestShellScreensMatchGoldenFiles(t *testing.T) {
 	}
 	home := t.TempDir()
 	cmdtest.WriteFile(t, filepath.Join(home, ".config", "zooctl", "config.yaml"), "contexts:\n  prod: {servers: ['"+clustertest.First(servers)+"'], protected: true}\n")
+
 	for name, size := range map[string][2]int{"80x24": {80, 24}, "200x50": {200, 50}, "40x10": {40, 10}} {
 		t.Run(name, func(t *testing.T) {
 			cmd := exec.Command(os.Args[0], "--context", "prod", "shell")
 			cmd.Env = append(cmdtest.Env(home), "XDG_STATE_HOME="+t.TempDir()) // history from another subtest would appear as an autosuggestion
 			w := screentest.Start(t, cmd, size[0], size[1])
 			w.Shows("prod />")
+
 			w.Send("get /app/config\r")
 			w.Shows("3\n}\nprod />")
+
 			w.Send("get /app/")
 			w.Golden("shell-"+name, "14 B")
 			w.Send("日\t")
 			w.Shows("prod /> get /app/日本語\n")
+
 			w.Send("\x03exit\r")
 			w.Ends()
 		})
@@ -66,6 +70,7 @@ func TestShellRunsCommandsInThreeRowWindow(t *testing.T) {
 	s := plainShell(t, servers)
 	s.Send("get /zoo")
 	s.Expect(" /zookeeper ")
+
 	s.Resize(3, 80)
 	s.Send("keeper/quota\r")
 	s.Expect("\r\n") // the line was submitted
@@ -73,6 +78,7 @@ func TestShellRunsCommandsInThreeRowWindow(t *testing.T) {
 	s.Send("ls /\r")
 	s.Expect("zookeeper/\r\n")
 	s.Expect("/> ")
+
 	s.Send("exit\r")
 	s.Ends()
 }
@@ -87,10 +93,12 @@ func TestShellRunsCommandsWithoutAControllingTerminal(t *testing.T) {
 	cmd := exec.Command(setsid, "--wait", os.Args[0], "-z", servers, "shell")
 	cmd.Env = cmdtest.Env(t.TempDir())
 	w := ptytest.Start(t, cmd)
+
 	w.Expect("/> ")
 	w.Send("ls /\n")
 	w.Expect("zookeeper/\r\n")
 	w.Expect("/> ")
+
 	w.Send("exit\n")
 	assert.Equal(t, 0, w.Ends(), "exit code")
 }
@@ -101,6 +109,7 @@ func TestCtrlCInterruptsCommandThatPrintsEndlessly(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	w := plainShell(t, clustertest.Start(t, 1))
+
 	for _, k := range []struct{ line, output string }{
 		{"repeat 1000000 0 ls /", "zookeeper/\r\n"}, {"!yes", "\r\ny\r\n"}, {"repeat 1000000 0 ls / | cat", "zookeeper\r\n"},
 	} {
@@ -111,6 +120,7 @@ func TestCtrlCInterruptsCommandThatPrintsEndlessly(t *testing.T) {
 		w.Send("\x03")
 		w.Expect("/> ")
 	}
+
 	w.Send("exit\r")
 	w.Ends()
 }
@@ -139,12 +149,14 @@ func TestShellSetsZnodeToOneMegabyteValue(t *testing.T) {
 	conn := clustertest.Dial(t, servers)
 	cmdtest.Create(t, conn, "/big")
 	w := shellOn(t, servers)
+
 	value := strings.Repeat("0123456789abcdef", 1<<16-8)
 	w.Send("set /big " + value + "\r")
 	w.Until("the value", func() bool {
 		got, _, err := conn.Get(t.Context(), "/big")
 		return err == nil && string(got) == value
 	})
+
 	w.Send("exit\r")
 	w.Ends()
 }
@@ -154,10 +166,12 @@ func TestShellWarnsOnceAboutAnUnwritableHistory(t *testing.T) {
 	home := t.TempDir()
 	cmdtest.WriteFile(t, filepath.Join(home, ".local"), "a file where a directory should be")
 	w := shellIn(t, home, "-z", clustertest.Start(t, 1), "shell")
+
 	for range 2 {
 		w.Send("pwd\r")
 	}
 	w.Shows("pwd\n/\n")
+
 	w.Send("exit\r")
 	w.Ends()
 	assert.Equal(t, 1, strings.Count(w.Text(), "cannot save the history"), "number of warnings")

@@ -54,6 +54,7 @@ func (tm timing) run(t *testing.T, server string, random *rand.Rand, lines []str
 	address, stop, err := delayproxy.Start(server, tm.roundTrip/2)
 	require.NoError(t, err)
 	defer stop()
+
 	home := t.TempDir()
 	cmd := exec.Command(os.Args[0], "-z", address, "shell")
 	cmd.Env = cmdtest.Env(home)
@@ -64,6 +65,7 @@ func (tm timing) run(t *testing.T, server string, random *rand.Rand, lines []str
 		w.Expect("changed")
 		w.Expect("/> ")
 	}
+
 	for i, line := range lines {
 		// The final command shows that the line has run. Until the next prompt, the terminal driver would handle
 		// the editing keys.
@@ -81,9 +83,11 @@ func (tm timing) run(t *testing.T, server string, random *rand.Rand, lines []str
 			w.Send(rest[:n])
 			rest = rest[n:]
 		}
+
 		w.Expect(fmt.Sprint("done", i))
 		w.Expect("/> ")
 	}
+
 	w.Send("exit\r")
 	w.Ends()
 	return string(must.Get(os.ReadFile(filepath.Join(home, ".local", "state", "zooctl", "history")))(t))
@@ -96,6 +100,7 @@ func TestCommandsDependOnTheKeysAndNotOnTheirTiming(t *testing.T) {
 	server := clustertest.First(clustertest.Start(t, 1))
 	conn := clustertest.Dial(t, server)
 	cmdtest.Create(t, conn, "/tick", "/app/services/web", "/jobs/job-a/x", "/jobs/job-b", "/jobs/job-c", "/日本/語")
+
 	var ticker sync.WaitGroup
 	t.Cleanup(ticker.Wait)
 	ticker.Go(func() {
@@ -103,6 +108,7 @@ func TestCommandsDependOnTheKeysAndNotOnTheirTiming(t *testing.T) {
 			_, _ = conn.Set(context.Background(), "/tick", nil, ops.Any) // the shells wait for an event
 		}
 	})
+
 	seeds := uint64(1)
 	if testkind.Nightly() {
 		seeds = 10
@@ -114,6 +120,7 @@ func TestCommandsDependOnTheKeysAndNotOnTheirTiming(t *testing.T) {
 			lines[i] = randomLine(random)
 		}
 		want := timing{}.run(t, server, random, lines)
+
 		for name, c := range map[string]timing{
 			"distant server":    {roundTrip: 200 * time.Millisecond},
 			"split input":       {maxPause: 80 * time.Millisecond},
@@ -148,6 +155,7 @@ func TestEnterAfterTabRunsOnlyIfTheServerAnswered(t *testing.T) {
 	address, stop, err := delayproxy.Start(clustertest.First(clustertest.Start(t, 1)), 0)
 	require.NoError(t, err)
 	w := plainShell(t, address)
+
 	w.Send("get /missing/a\tb\r")
 	w.Expect("/missing/ab: no such znode")
 	w.Expect("/> ")
@@ -162,6 +170,7 @@ func TestEnterAfterTabRunsOnlyIfTheServerAnswered(t *testing.T) {
 	cmd.Env = append(cmd.Env, cmdtest.DefaultConnectTimeout)
 	w = ptytest.Start(t, cmd)
 	w.Expect("/> ")
+
 	for _, command := range []string{"get", "get -o json"} {
 		for _, word := range []string{"/a", "/*/a", "/a --field .a"} {
 			w.Send(ctrlU + command + " " + word + "\tb\r")
@@ -173,6 +182,7 @@ func TestEnterAfterTabRunsOnlyIfTheServerAnswered(t *testing.T) {
 func TestShellRejectsOversizedWords(t *testing.T) {
 	t.Parallel()
 	servers, word := clustertest.Start(t, 1), strings.Repeat("x", 3<<20)
+
 	for script, want := range map[string]string{
 		word:                     "unknown command",
 		"'" + word + "\n" + word: "a line has more than",

@@ -22,6 +22,7 @@ import (
 func TestShellFormatsValuesForTheTerminal(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
+
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)
 	must.Get(z.Write(bytes.Repeat([]byte("text "), 100)))(t)
@@ -31,26 +32,34 @@ func TestShellFormatsValuesForTheTerminal(t *testing.T) {
 	} {
 		must.Get(conn.Create(t.Context(), path, []byte(value), ops.CreateOptions{}))(t)
 	}
+
 	home := t.TempDir()
 	t.Setenv("PAGER", "tail -n 1 | sed 's/^/paged: /'")
 	w := shellIn(t, home, "-z", servers, "shell")
+
 	w.Send("get /json\r")
 	w.Shows("\n  \"port\": 8080\n}\n")
 	w.Until("a coloured number", func() bool { return strings.Contains(w.Seen(), "\x1b[35m8080\x1b[0m") })
+
 	w.Send("get /packed\r")
 	w.Shows("\n(500 B, stored compressed in ")
 	w.Shows(" B)\ntext text ")
+
 	w.Send("get /evil\r")
 	w.Shows("\n(5 B of binary data)\n00000000  00 1b 5b 32 4a  ")
+
 	w.Send("get /text\r")
 	w.Shows("\nplain   text\n")
+
 	w.Send("get /long\r")
 	w.Shows("\npaged: a line\n")
 	w.Send("help commands\r")
 	w.Shows("\npaged:   version")
+
 	file := filepath.Join(home, "exact")
 	w.Send("get /json > " + file + "\r")
 	w.Until("the file", func() bool { b, err := os.ReadFile(file); return err == nil && string(b) == `{"port":8080}` })
+
 	w.Send("exit\r")
 	w.Ends()
 }

@@ -31,6 +31,8 @@ code is returned unchanged.`,
 			return cli.Exit(status)
 		},
 	}
+
 	cmd.Flags().SetInterspersed(false) // later flags belong to the inner command
+
 	return cmd
 }

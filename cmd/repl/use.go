@@ -62,6 +62,7 @@ func ensembleToUse(a *cli.App, cmd *cobra.Command, name string, mayBeServers boo
 	case name == "-":
 		return a.Shell.PreviousEnsemble, nil
 	}
+
 	named, err := a.NamedEnsemble(name)
 	switch {
 	case err == nil:
@@ -69,6 +70,7 @@ func ensembleToUse(a *cli.App, cmd *cobra.Command, name string, mayBeServers boo
 	case !mayBeServers:
 		return none, &cli.Failure{Op: cli.CommandName(cmd), Path: name, Err: err, Hint: listEnsembles.With()}
 	}
+
 	if _, _, err := ops.ParseServers(name); err != nil { // do not echo the argument, which may contain a password
 		return none, cli.UsageErrorf(cmd, "%v", err)
 	}

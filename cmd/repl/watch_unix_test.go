@@ -27,26 +27,31 @@ func TestBackgroundWatchPreservesTheTypedLine(t *testing.T) {
 	})
 	conn := clustertest.Dial(t, servers)
 	w.Expect("demo /> ")
+
 	w.Send("watch /app --initial --values &\r")
 	w.Expect("[1] watch /app --initial --values\r\n")
 	w.Expect("demo /> ")
+
 	w.Send("create /x typ")
 	w.Expect("typ")
 	must.Get(conn.Create(t.Context(), "/app", []byte("told"), ops.CreateOptions{}))(t)
 	w.Expect("    told\r\n")
 	w.Expect("create /x typ")
+
 	w.Send("ed\r")
 	w.Expect("/x\r\n")
 	w.Expect("demo /> ")
 	w.Send("get /x\r")
 	w.Expect("typed\r\n")
 	w.Expect("demo /> ")
+
 	w.Send("jobs\r")
 	w.Expect("watch /app")
 	w.Expect("demo /> ")
 	w.Send("kill %1\r")
 	w.Expect("ended with 143")
 	w.Expect("demo /> ")
+
 	w.Send("exit\r")
 	w.ExpectCleanExit(0)
 }

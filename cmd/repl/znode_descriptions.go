@@ -41,6 +41,7 @@ func (d description) isLeaf() bool { return d.text != "" && !d.hasChildren }
 func (cc *childCache) describe(names []string, pathOf func(name string) string) []description {
 	cc.mu.Lock()
 	defer cc.mu.Unlock()
+
 	var old []string
 	all := make([]description, 0, len(names))
 	for _, name := range names {
@@ -51,6 +52,7 @@ func (cc *childCache) describe(names []string, pathOf func(name string) string) 
 			old = append(old, path)
 		}
 	}
+
 	if s := cc.session; len(old) > 0 && !cc.descriptions.fetching && s != nil {
 		cc.descriptions.fetching = true
 		cache := cc.descriptions
@@ -80,6 +82,7 @@ func readStats(ctx context.Context, conn *ops.Conn, paths []string) ([]ops.Found
 	if len(paths) > maxPipelined {
 		return conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true})
 	}
+
 	all := slices.Clone(paths)
 	for _, path := range paths {
 		all = append(all, ops.Join(path, recipelayout.Placeholder))
@@ -88,6 +91,7 @@ func readStats(ctx context.Context, conn *ops.Conn, paths []string) ([]ops.Found
 	if err != nil {
 		return nil, err
 	}
+
 	for i, placeholder := range found[len(paths):] {
 		if placeholder.Err == nil && placeholder.Stat.Czxid <= found[i].Stat.Pzxid { // a newer one is not in the count
 			found[i].Stat.NumChildren--
@@ -100,9 +104,11 @@ func readStats(ctx context.Context, conn *ops.Conn, paths []string) ([]ops.Found
 func (cc *childCache) cacheDescriptions(cache *descriptions, paths []string, found []ops.Found) bool {
 	cc.mu.Lock()
 	defer cc.mu.Unlock()
+
 	if cc.descriptions != cache { // the cache was cleared, and Tab may be waiting for another fetch
 		return true
 	}
+
 	if cc.descriptions.byPath == nil || len(cc.descriptions.byPath) > maxDescriptions {
 		cc.descriptions.byPath = make(map[string]description)
 	}
@@ -118,6 +124,7 @@ func newDescription(f ops.Found) description {
 	if f.Err != nil {
 		return d
 	}
+
 	d.text, d.hasChildren = render.Size(f.Stat.DataLength).Text(true), f.Stat.NumChildren > 0
 	d.ephemeral = f.Stat.EphemeralOwner != 0
 	switch n := f.Stat.NumChildren; {
