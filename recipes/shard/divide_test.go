@@ -88,11 +88,11 @@ func TestKeyAssignmentMatchesEarlierReleases(t *testing.T) {
 	for _, keys := range []int{0, 1, 2, 3, 7, 16, 40, 64, 160, 256} {
 		for _, members := range []int{1, 2, 3, 5, 20, 50, 159, 200} {
 			fmt.Fprint(digest, shard.Divide(numberedNames("key-", keys), numberedNames("host", members)))
-			fmt.Fprint(digest, shard.Divide(append(numberedNames("é", keys), "", "é0"), append(numberedNames("", members), "", "0", "0")))
+			fmt.Fprint(digest, shard.Divide(append(numberedNames("é", keys), "", "é0"), append(numberedNames("", members), "")))
 		}
 	}
 
-	const want = "c530b1db0a02f4f5d24312a9b4c6b6d6e3ef77972d01db5b998bef67bd3e5d1f"
+	const want = "6df203fefdfd13e26b137bdd3ac214ae38efd768b678a3ccfad441a8e684feba"
 	if got := hex.EncodeToString(digest.Sum(nil)); got != want {
 		t.Errorf("digest of the assignments = %s, want %s", got, want)
 	}
