@@ -154,6 +154,7 @@ var listCases = []listCase{
 // uncountedCommands gives the reason why a command that takes a list or a subtree has no entry in listCases.
 var uncountedCommands = map[string]string{
 	"bench":         "it generates a load of its own",
+	"cd":            "it needs exactly one match, and runs only in the shell",
 	"context check": "each context needs its own session",
 	"create":        "with -p, it creates one missing level at a time; very deep paths are rare",
 	"doctor":        "it opens several connections, which roundTripProxy cannot relay",
