@@ -29,40 +29,49 @@ func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Comm
 	cmd.ValidArgsFunction = a.CompletePaths(most)
 
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		paths, argv, err := CutAtDash(cmd, args)
-		if line := cmd.Flags().Lookup(shellLineFlag); line != nil && line.Changed {
-			if argv != nil {
-				return UsageErrorf(cmd, "specify either -c or a command after --, not both")
-			}
-			if len(paths) > 1 { // as in 'lock run /l su app -c LINE', which would run LINE as the caller
-				return UsageErrorf(cmd, "-c was read as a flag of zooctl and %[1]q as a second path, which -c does not allow; if %[1]q begins the command, put -- before it", paths[1])
-			}
-			argv = []string{cmp.Or(a.Shell.Getenv("SHELL"), "/bin/sh"), "-c", line.Value.String()}
-		}
-
-		wanted := "PATH"
-		if most > 1 {
-			wanted = "PATH…"
-		}
-
-		switch {
-		case err != nil:
+		paths, argv, err := a.pathsAndCommand(cmd, args, most)
+		if err != nil {
 			return err
-		case argv == nil && len(paths) > 1:
-			return UsageErrorf(cmd, "a command is missing: put -- before it, as in %s -- CMD [ARG…]", wanted)
-		case argv == nil:
-			return UsageErrorf(cmd, "a command is missing: expected %s -- CMD [ARG…]", wanted)
-		case len(paths) == 0:
-			return UsageErrorf(cmd, "an argument is missing: expected %s before --", wanted)
-		case len(paths) > most:
-			return UsageErrorf(cmd, "unexpected argument %q: expected only %s before --", abbreviate(paths[most]), wanted)
 		}
-
 		return run(cmd, a.Paths(paths), argv)
 	}
 
 	a.RunFlags(cmd)
 	return cmd
+}
+
+// pathsAndCommand splits args into between one and most paths, and the command that follows "--" or -c.
+func (a *App) pathsAndCommand(cmd *cobra.Command, args []string, most int) (paths, argv []string, err error) {
+	paths, argv, err = CutAtDash(cmd, args)
+	if line := cmd.Flags().Lookup(shellLineFlag); line != nil && line.Changed {
+		if argv != nil {
+			return nil, nil, UsageErrorf(cmd, "specify either -c or a command after --, not both")
+		}
+		if len(paths) > 1 { // as in 'lock run /l su app -c LINE', which would run LINE as the caller
+			return nil, nil, UsageErrorf(cmd, "-c was read as a flag of zooctl and %[1]q as a second path, which -c does not allow; if %[1]q begins the command, put -- before it", paths[1])
+		}
+		argv = []string{cmp.Or(a.Shell.Getenv("SHELL"), "/bin/sh"), "-c", line.Value.String()}
+	}
+
+	wanted := "PATH"
+	if most > 1 {
+		wanted = "PATH…"
+	}
+
+	switch {
+	case err != nil:
+		return nil, nil, err
+	case argv == nil && len(paths) > 1:
+		return nil, nil, UsageErrorf(cmd, "a command is missing: put -- before it, as in %s -- CMD [ARG…]", wanted)
+	case argv == nil:
+		return nil, nil, UsageErrorf(cmd, "a command is missing: expected %s -- CMD [ARG…]", wanted)
+	case len(paths) == 0:
+		return nil, nil, UsageErrorf(cmd, "an argument is missing: expected %s before --", wanted)
+	case len(paths) > most:
+		return nil, nil, UsageErrorf(cmd, "unexpected argument %q: expected only %s before --", abbreviate(paths[most]), wanted)
+	}
+
+	return paths, argv, nil
 }
 
 const shellLineFlag = "command"
