@@ -40,6 +40,7 @@ func (l *Loader) Client() (*Client, error) {
 			c.warn(s, "no effect on this client")
 		}
 	}
+
 	return c, c.checkSecurityProperties()
 }
 
@@ -57,6 +58,7 @@ func (c *Client) checkSecurityProperties() error {
 	if s.Value == "" {
 		return nil
 	}
+
 	file, err := JAASFile(s.Value) // same syntax as the location of a JAAS file
 	if err != nil {
 		return s.errorf("%v", err)
@@ -65,6 +67,7 @@ func (c *Client) checkSecurityProperties() error {
 	if err != nil {
 		return err
 	}
+
 	properties, err := Properties(text)
 	for _, p := range properties {
 		if group, _, _ := strings.Cut(p.Key, "."); slices.Contains([]string{"jdk", "login", "ocsp", "ssl"}, group) {
@@ -125,11 +128,13 @@ func (c *Client) Connection() (Connection, error) {
 		return conn, err
 	}
 	conn.SessionTimeout = time.Duration(session) * time.Millisecond
+
 	connect, err := c.positiveInt("connection.timeout.ms")
 	if err != nil {
 		return conn, err
 	}
 	conn.ConnectTimeout = time.Duration(connect) * time.Millisecond
+
 	if conn.MaxBuffer, err = c.positiveInt("jute.maxbuffer"); err != nil {
 		return conn, err
 	}
@@ -142,6 +147,7 @@ func (c *Client) positiveInt(name string) (int, error) {
 	if s.Value == "" {
 		return 0, nil
 	}
+
 	base := 10
 	if name == "jute.maxbuffer" {
 		base = 0 // ZooKeeper's manual writes it as 0xfffff

@@ -61,6 +61,7 @@ func (c *Client) clientSection() (string, *section, error) {
 	if err != nil {
 		return "", nil, err
 	}
+
 	chosen := c.firstSet("sasl.clientconfig")
 	name := cmp.Or(chosen.Value, "Client")
 	for _, f := range slices.Backward(files) {
@@ -68,17 +69,20 @@ func (c *Client) clientSection() (string, *section, error) {
 			return f.name, found, withFileName(f.name, err)
 		}
 	}
+
 	if len(files) == 0 {
 		if chosen.Value != "" {
 			return "", nil, chosen.errorf("no JAAS file is specified: set %s", keyJAAS)
 		}
 		return "", nil, nil
 	}
+
 	missing := &Error{File: files[len(files)-1].name, Reason: fmt.Sprintf("the JAAS file has no section %.60s", name)}
 	if chosen.Value != "" || len(c.loader.jaas) > 0 {
 		missing.Reason += "; " + zookeeperPrefix + "sasl.clientconfig names the section"
 		return "", nil, missing
 	}
+
 	// Only warn, because Kafka's tools are often given a JAAS file that has no section for ZooKeeper.
 	c.Warnings = append(c.Warnings, missing.Error()+", so the client does not log in, as in Java")
 	return "", nil, nil
@@ -89,6 +93,7 @@ func (c *Client) jaasFiles() ([]jaasFile, error) {
 	if len(c.loader.jaas) > 0 || s.Value == "" {
 		return c.loader.jaas, nil
 	}
+
 	file, err := JAASFile(s.Value)
 	if err != nil {
 		return nil, s.errorf("%v", err)
@@ -97,6 +102,7 @@ func (c *Client) jaasFiles() ([]jaasFile, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	sections, err := parseJAAS(text)
 	return []jaasFile{{file, sections}}, withFileName(file, err)
 }
@@ -144,6 +150,7 @@ func (c *Client) applyPasswordModule(line int, o moduleOptions, login *Login) er
 	if err != nil {
 		return err
 	}
+
 	login.User = o["username"].Value
 	login.Password = o["password"].Value
 	switch _, hasPassword := o["password"]; {

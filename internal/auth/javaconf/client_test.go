@@ -40,6 +40,7 @@ func (src sources) load() (s settings, err error) {
 			return "", fs.ErrNotExist
 		},
 	}
+
 	if err := l.AddEnvironment(javaconf.ClientFlags); err != nil {
 		return s, err
 	}
@@ -51,6 +52,7 @@ func (src sources) load() (s settings, err error) {
 			return s, err
 		}
 	}
+
 	c, err := l.Client()
 	if err != nil {
 		return s, err
@@ -64,6 +66,7 @@ func (src sources) load() (s settings, err error) {
 	if s.TLS, err = c.TLS(); err != nil {
 		return s, err
 	}
+
 	s.Login, err = c.Login()
 	s.Warnings = c.Warnings
 	return s, err
@@ -201,6 +204,7 @@ func TestDigestAndKerberosLoginsAreReadFromJAASFiles(t *testing.T) {
 		assert.Equal(t, c.want, got.Login, "load %q: Login", c.w)
 		assert.Nil(t, got.Warnings, "load %q: Warnings", c.w)
 	}
+
 	got := (sources{"from": zookeeperProperties("sasl.client.canonicalize.hostname=false")}).mustLoad(t).Login.Canonicalize
 	require.NotNil(t, got, "Canonicalize with canonicalize.hostname=false")
 	assert.False(t, *got, "Canonicalize with canonicalize.hostname=false")
@@ -293,6 +297,7 @@ func FuzzFiles(f *testing.F) {
 	f.Add(clientSection(kerberos+"useKeyTab=true keyTab=k"), `-Djava.security.properties=f "`)
 	f.Add("export A=${B:-c} JVMFLAGS+=\"$A \\\n${\"'", jaasFlag+"f")
 	f.Add("-Dzookeeper.connect=\"a\\n\" # b", "-XX:VMOptionsFile=f")
+
 	f.Fuzz(func(t *testing.T, text, flags string) {
 		for _, w := range []sources{{"from": text, "$JVMFLAGS": flags}, {"f": text, "$_JAVA_OPTIONS": flags}} {
 			_, err := w.load()

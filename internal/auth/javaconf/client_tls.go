@@ -97,6 +97,7 @@ func (c *Client) rejectUnsupportedTLS() error {
 			return c.byName[name].errorf("checking for revoked certificates is not supported: set it to false to skip the check")
 		}
 	}
+
 	if s := c.firstSet("ssl.context.supplier.class"); s.Value != "" {
 		return s.errorf("Java classes are not supported: specify a key store and a trust store")
 	}

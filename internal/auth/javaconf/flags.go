@@ -78,6 +78,7 @@ func (l *Loader) addFlagFile(file, text string) error {
 		if err != nil {
 			return errorAt(line, "%v", err)
 		}
+
 		for _, word := range words {
 			if _, named := flagFileOf(word); named {
 				return errorAt(line, "a JVM argument file cannot include another argument file")
@@ -99,6 +100,7 @@ func (l *Loader) addFlag(word string, s Setting) error {
 		l.Settings = append(l.Settings, s)
 		return nil
 	}
+
 	// Reject a property whose -D is missing, quoted, or typed with a typographic dash. It would otherwise be
 	// ignored silently.
 	key, _, hasValue := strings.Cut(word, "=")

@@ -31,6 +31,7 @@ func parseJAAS(text string) ([]section, error) {
 		if name.kind == punctuation {
 			return nil, errorAt(s.line, "the name of a section is missing before %q", name.text)
 		}
+
 		found := section{name: name.text, line: s.line}
 		if err := s.expect("{"); err != nil {
 			return nil, err
@@ -41,6 +42,7 @@ func parseJAAS(text string) ([]section, error) {
 		if err := s.expect(";"); err != nil {
 			return nil, err
 		}
+
 		all = append(all, found)
 	}
 }
@@ -90,6 +92,7 @@ func (s *jaasScanner) parseOptions() ([]Property, error) {
 		case name.kind != word:
 			return nil, errorAt(s.line, "missing semicolon after a login module")
 		}
+
 		line := s.line
 		if err := s.expect("="); err != nil {
 			return nil, err
@@ -101,6 +104,7 @@ func (s *jaasScanner) parseOptions() ([]Property, error) {
 		if value.kind != word {
 			return nil, errorAt(line, "an option has no value")
 		}
+
 		all = append(all, Property{Key: name.text, Value: value.text, Line: line})
 	}
 }

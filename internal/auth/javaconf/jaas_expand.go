@@ -49,6 +49,7 @@ func systemProperty(system map[string]string, name string) (string, bool) {
 	if value, found := system[name]; found {
 		return value, true
 	}
+
 	switch name {
 	case "/", "file.separator":
 		return string(filepath.Separator), true

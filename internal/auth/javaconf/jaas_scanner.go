@@ -35,6 +35,7 @@ func (s *jaasScanner) next() (token, error) {
 	if err := s.skipSpaceAndComments(); err != nil || s.text == "" {
 		return token{}, err
 	}
+
 	switch c := s.text[0]; {
 	case strings.IndexByte("{};=", c) >= 0:
 		s.text = s.text[1:]
@@ -42,6 +43,7 @@ func (s *jaasScanner) next() (token, error) {
 	case c == '"' || c == '\'':
 		return s.scanQuoted(c)
 	}
+
 	end := 1
 	for end < len(s.text) && !endsWord(s.text[end:]) {
 		end++
@@ -50,6 +52,7 @@ func (s *jaasScanner) next() (token, error) {
 	if strings.ContainsAny(text, "“”„‘’") {
 		return token{}, errorAt(s.line, `typographic quotes do not quote: type "`)
 	}
+
 	s.text = s.text[end:]
 	return token{word, text}, nil
 }
@@ -63,6 +66,7 @@ func (s *jaasScanner) scanQuoted(quote byte) (token, error) {
 	for rest := s.text[1:]; rest != ""; {
 		c := rest[0]
 		rest = rest[1:]
+
 		switch {
 		case c == quote:
 			s.text = rest
@@ -90,6 +94,7 @@ func writeEscape(b *strings.Builder, rest string) string {
 		b.WriteRune(code)
 		return rest[digits:]
 	}
+
 	if i := strings.IndexByte("abfnrtv", rest[0]); i >= 0 {
 		b.WriteByte("\a\b\f\n\r\t\v"[i])
 	} else {
@@ -118,6 +123,7 @@ func (s *jaasScanner) skipSpaceAndComments() error {
 		default:
 			return nil
 		}
+
 		s.line += strings.Count(s.text[:end], "\n")
 		s.text = s.text[end:]
 	}

@@ -80,6 +80,7 @@ func CanonicalKey(key string) string {
 	case "ssl.crl.enable", "ssl.ocsp.enable":
 		return strings.TrimSuffix(lower, ".enable")
 	}
+
 	for _, known := range slices.Concat(tlsKeys(), serverTrustKeys(), []string{"sasl.client.allowReverseDnsLookup"}) {
 		if strings.EqualFold(known, key) {
 			return known

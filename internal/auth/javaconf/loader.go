@@ -53,6 +53,7 @@ func (l *Loader) readFile(file string, referrer Setting) (string, error) {
 		bad.Err = err
 		return "", bad
 	}
+
 	if strings.Contains(text, "\x00") {
 		return "", &Error{File: file, Reason: "not a text file: it has NUL bytes; if it is UTF-16, save it as UTF-8"}
 	}

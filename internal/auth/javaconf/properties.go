@@ -33,6 +33,7 @@ func Properties(text string) ([]Property, error) {
 		if err != nil {
 			return all, &Error{Line: s.start, Reason: err.Error()}
 		}
+
 		all = append(all, p)
 	}
 	return all, nil
@@ -89,6 +90,7 @@ func (s *scanner) physicalLine() string {
 		s.rest = ""
 		return line
 	}
+
 	line, end := s.rest[:i], i+1
 	if strings.HasPrefix(s.rest[i:], "\r\n") {
 		end++
@@ -120,6 +122,7 @@ func cutKey(line string) (key, value string) {
 			break
 		}
 	}
+
 	value = strings.TrimLeft(line[end:], blanks)
 	if value != "" && (value[0] == '=' || value[0] == ':') {
 		value = strings.TrimLeft(value[1:], blanks)

@@ -37,6 +37,7 @@ func TestPropertiesFilesAreParsedAsInJava(t *testing.T) {
 		require.NoError(t, err, "%s: Properties(%q)", c.name, c.text)
 		assert.Equal(t, c.want, got, "%s: Properties(%q)", c.name, c.text)
 	}
+
 	for _, text := range []string{`a=\u12`, `a=\u12g4`, "ok=1\nb=\\u"} {
 		if got, err := javaconf.Properties(text); err == nil {
 			t.Errorf("Properties(%q) = %v, want an error", text, got)

@@ -55,6 +55,7 @@ func (l *Loader) addScript(file, text string) error {
 			return needsShellError(s.line, err)
 		}
 	}
+
 	for _, name := range flagVariables(ClientFlags) {
 		v := s.variables[name]
 		if v.evalErr != nil {
@@ -174,6 +175,7 @@ func (s *scriptParser) parseWord() (variable, error) {
 			if v.evalErr != nil {
 				unknown = v.evalErr
 			}
+
 			s.expansionBudget -= len(v.value)
 			if s.expansionBudget < 0 {
 				return variable{}, errTooLarge
@@ -199,12 +201,14 @@ func (s *scriptParser) parseExpansion() variable {
 		}
 		return s.lookUp(name)
 	}
+
 	inner, _, _ := strings.Cut(s.text[1:], "}")
 	s.consume(min(len(inner)+2, len(s.text)))
 	name, fallback, hasFallback := strings.Cut(inner, ":-")
 	if !isVariableName(name) || strings.ContainsAny(fallback, "$`\"'\\") {
 		return variable{evalErr: errors.New("this form of ${…} is not supported")}
 	}
+
 	v := s.lookUp(name)
 	if hasFallback && v.value == "" && s.variables[name].evalErr == nil {
 		return variable{value: fallback}

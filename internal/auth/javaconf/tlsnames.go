@@ -28,6 +28,7 @@ func ClientTLSVersions(list string) ([]uint16, error) {
 			versions = append(versions, version)
 		}
 	}
+
 	if list != "" && len(versions) == 0 {
 		return nil, fmt.Errorf("%.40q is not supported: expected TLSv1.2 or TLSv1.3", list)
 	}

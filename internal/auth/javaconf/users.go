@@ -26,11 +26,13 @@ func Users(text, name string, system map[string]string) (map[string]string, erro
 	if found == nil {
 		return nil, err
 	}
+
 	users := make(map[string]string)
 	for _, m := range found.modules {
 		if !m.isPasswordBased() {
 			return nil, errorAt(m.line, "%.100s is not supported: expected DigestLoginModule or PlainLoginModule", m.class)
 		}
+
 		options, err := m.expand(system)
 		if err != nil {
 			return nil, err
@@ -51,6 +53,7 @@ func JAASFile(value string) (string, error) {
 	if value == "" {
 		return "", errors.New("the value is not a file name")
 	}
+
 	if !strings.HasPrefix(value, "file:") && !strings.Contains(value, "://") {
 		return value, nil
 	}

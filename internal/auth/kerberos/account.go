@@ -46,6 +46,7 @@ func (a *account) tgt(ctx context.Context, k kdcClient, keys *clientKeys) (crede
 	case <-ctx.Done():
 		return credential{}, noKDCErrorf("no KDC of the realm %s answers in time; check the KDC and its address in krb5.conf", keys.client.Realm)
 	}
+
 	s := a.load()
 	if time.Now().Before(s.renewAt) {
 		return s.tgt, nil
@@ -53,12 +54,14 @@ func (a *account) tgt(ctx context.Context, k kdcClient, keys *clientKeys) (crede
 	if s.keyErr != nil {
 		return credential{}, s.keyErr
 	}
+
 	tgt, err := k.login(ctx, keys)
 	if err == nil {
 		s.tgt, s.renewAt = tgt, halfwayTo(tgt.End)
 	} else if errors.Is(err, errKeyRefused) {
 		s.keyErr = err
 	}
+
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.state = s

@@ -69,6 +69,7 @@ func (p profile) loadCache(ctx context.Context, name string, client principal) (
 	default:
 		err = unsupportedCacheError(kind)
 	}
+
 	if err == nil && !client.matches(c.client) {
 		return nil, loginErrorf("the ticket cache %s belongs to %s; run %s %s", c.name, c.client, kinitCommand(runtime.GOOS, c.name), client)
 	}
@@ -85,6 +86,7 @@ func chooseCache(all cacheCollection, name string, client principal) (*cache, er
 	if name != "" {
 		return all.read(name)
 	}
+
 	name, err := all.primary()
 	if err != nil {
 		return nil, err
@@ -93,6 +95,7 @@ func chooseCache(all cacheCollection, name string, client principal) (*cache, er
 	if client.Name == "" || (err == nil && client.matches(primary.client)) {
 		return primary, err
 	}
+
 	for _, name := range all.names() {
 		if c, err := all.read(name); err == nil && client.matches(c.client) {
 			return c, nil

@@ -20,6 +20,7 @@ func readCache(file string) (*cache, error) {
 	case len(data) == 0:
 		return nil, loginErrorf("the ticket cache %s is empty; run %s", file, kinitCommand(runtime.GOOS, file))
 	}
+
 	c, ok := parseCache(data)
 	if !ok {
 		return nil, damagedCacheError(file)

@@ -17,6 +17,7 @@ func parseCache(data []byte) (*cache, bool) {
 	default:
 		return nil, false
 	}
+
 	c := &cache{client: r.principal()}
 	for len(r.rest) > 0 {
 		c.credentials = append(c.credentials, r.credential())
@@ -60,16 +61,19 @@ func (r *cacheReader) principal() principal {
 func (r *cacheReader) credential() (c credential) {
 	c.Client = r.principal()
 	c.Service = r.principal()
+
 	c.Key.KeyType = int32(r.uint16())
 	if r.version == 0x503 {
 		r.uint16() // version 3 stores the key type twice
 	}
 	c.Key.KeyValue = r.readCountedBytes()
+
 	r.readBytes(4 + 4) // authtime, starttime
 	c.End = time.Unix(int64(r.uint32()), 0)
 	r.readBytes(4 + 1 + 4) // renew_till, is_skey, ticket flags
 	r.skipList()           // addresses
 	r.skipList()           // authorization data
+
 	c.Ticket = r.readCountedBytes()
 	r.readCountedBytes() // second ticket
 	return c

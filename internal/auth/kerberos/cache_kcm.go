@@ -56,6 +56,7 @@ func loadKCM(ctx context.Context, socket, name string, client principal) (*cache
 	defer conn.Close()
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer stop()
+
 	c, err := chooseCache(&kcm{conn, maxFileBytes}, name, client)
 	if err != nil && ctx.Err() != nil {
 		err = loginErrorf("the KCM daemon at %s does not answer; restart it, or specify another ticket cache with --kerberos-cache", socket)
@@ -82,6 +83,7 @@ func (k *kcm) call(op kcmOperation, arguments string) ([]byte, error) {
 	if head.Status != 0 {
 		return nil, head.Status
 	}
+
 	k.bytesLeft -= int64(head.Length)
 	if k.bytesLeft < 0 || head.Length < 4 {
 		return nil, errors.New("the socket does not belong to a KCM daemon")
@@ -142,10 +144,12 @@ func (k *kcm) read(name string) (*cache, error) {
 	if err != nil {
 		return nil, unreadableCacheError(full, err)
 	}
+
 	credentials, err := k.list(kcmListCredentials, kcmGetCredential, name+"\x00")
 	if err != nil {
 		return nil, unreadableCacheError(full, err)
 	}
+
 	c, ok := parseRecords(client, credentials)
 	if !ok {
 		return nil, damagedCacheError(full)

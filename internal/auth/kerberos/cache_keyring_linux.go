@@ -38,12 +38,14 @@ func loadKeyring(name string, client principal) (*cache, error) {
 	// Only the thread that has asked for the persistent keyring may read the keys in it.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
+
 	anchor, rest, anchored := strings.Cut(name, ":")
 	if !anchored {
 		anchor, rest = "legacy", name
 	}
 	group, cacheName, _ := strings.Cut(rest, ":")
 	all := keyring{name: "KEYRING:" + anchor + ":" + group, defaultName: cmp.Or(group, "tkt")}
+
 	root, nameInRoot, err := keyringAnchor(anchor, group)
 	if err != nil {
 		return nil, unreadableCacheError(all.name, err)
@@ -55,6 +57,7 @@ func loadKeyring(name string, client principal) (*cache, error) {
 	if err != nil && !errors.Is(err, unix.ENOKEY) {
 		return nil, unreadableCacheError(all.name, err)
 	}
+
 	return chooseCache(all, cacheName, client)
 }
 
@@ -86,10 +89,12 @@ func (k keyring) primary() (string, error) {
 	if !found {
 		return k.defaultName, nil
 	}
+
 	data, err := readKey(id)
 	if err != nil {
 		return "", unreadableCacheError(k.name, err)
 	}
+
 	r := cacheReader{rest: data}
 	version := r.uint32()
 	name := r.readCountedBytes()

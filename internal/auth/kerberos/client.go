@@ -86,6 +86,7 @@ func (c *Client) Prepare(ctx context.Context, server Server) (*Login, error) {
 	if found && !old.Refused && time.Now().Before(old.End) {
 		return &Login{client: c, server: server, ticket: old}, nil
 	}
+
 	if found {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, renewTimeout)
@@ -123,6 +124,7 @@ func (c *Client) fetchFrom(ctx context.Context, k kdcClient, server Server) (tic
 	if err != nil {
 		return ticket{}, err
 	}
+
 	old, _ := c.heldTicket(server)
 	names := func(ctx context.Context) iter.Seq2[principal, bool] {
 		return c.settings.servicePrincipals(ctx, k.profile, server, from.client.Realm)
@@ -132,6 +134,7 @@ func (c *Client) fetchFrom(ctx context.Context, k kdcClient, server Server) (tic
 		return ticket{}, err
 	}
 	got.RenewAt, got.fetchedAt = halfwayTo(got.End), time.Now()
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.identity = from.client

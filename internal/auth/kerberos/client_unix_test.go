@@ -46,10 +46,12 @@ func prepareLogin(t *testing.T, c *Client, server Server) string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
+
 	login, err := c.Prepare(ctx, server)
 	if err == nil {
 		return fmt.Sprint(login.Client, " for ", login.Service)
 	}
+
 	assert.ErrorAs(t, err, new(*Error), "Prepare error")
 	assert.NotContains(t, err.Error(), "\n", "Prepare error")
 	return err.Error()
@@ -77,6 +79,7 @@ func TestLoginSucceedsOnlyWithValidKrb5Conf(t *testing.T) {
 	realm := func(lines string) string { return "[realms]\nZOO.TEST = {\n" + lines + "\nkdc = " + r.Addr + "\n}\n" }
 	included := write(t, dir+"/conf.d/zoo.conf", realm(""))
 	write(t, dir+"/conf.d/zoo.conf.rpmsave", "[broken")
+
 	for name, text := range map[string]string{
 		"includedir at the top":     "includedir " + dir + "/conf.d/\n" + defaults,
 		"includedir in libdefaults": defaults + "includedir " + dir + "/conf.d\ndefault_realm = ZOO.TEST\n",
@@ -94,6 +97,7 @@ func TestLoginSucceedsOnlyWithValidKrb5Conf(t *testing.T) {
 		s.Config = write(t, dir+"/krb5.conf", text)
 		assertLogin(t, name, s, aliceLogin)
 	}
+
 	s.Config = dir + "/none:" + write(t, dir+"/krb5.conf", defaults) + ":" + included
 	assertLogin(t, "list", s, aliceLogin)
 
@@ -150,13 +154,16 @@ func TestLoginReadsTicketsFromFileAndDirectoryCaches(t *testing.T) {
 	write(t, dir+"/all/tktA", whole)
 	write(t, dir+"/all/tktB", read(t, r.Cache("bob")))
 	write(t, dir+"/all/primary", "tktA\n")
+
 	for _, name := range []string{file, "FILE:" + file, "DIR:" + dir + "/all", "DIR::" + dir + "/all/tktA"} {
 		assertLogin(t, name, with(name), aliceLogin)
 	}
+
 	assertLogin(t, "collection", Settings{Config: r.Config, Cache: "DIR:" + dir + "/all", Principal: "bob"}, "bob@ZOO.TEST for")
 	assertLogin(t, "other owner", Settings{Config: r.Config, Cache: file, Principal: "bob"}, "belongs to alice@ZOO.TEST; run "+kinitCommand(runtime.GOOS, file)+" bob")
 	assertLogin(t, "API", with("API:"), "type API are not supported here; export KRB5CCNAME=FILE:")
 	assertLogin(t, "missing", with(dir+"/none"), "there is no ticket cache")
+
 	for n := range len(whole) {
 		if got := prepareLogin(t, New(with(write(t, dir+"/cut", whole[:n]))), localServer); !strings.HasSuffix(got, "run "+kinitCommand(runtime.GOOS, dir+"/cut")) && got != aliceLogin {
 			t.Errorf("login with a cache truncated to %d bytes: got %q, want success or a hint to run kinit", n, got)
@@ -178,13 +185,16 @@ func TestLoginFailsWithExpiredTicketCacheAndSucceedsAfterRenewal(t *testing.T) {
 	tgt, _ := found.tgt()
 	stamp := func(at time.Time) string { return string(binary.BigEndian.AppendUint32(nil, uint32(at.Unix()))) }
 	write(t, file, strings.ReplaceAll(read(t, file), stamp(tgt.End), stamp(time.Now().Add(-time.Hour))))
+
 	c := New(Settings{Config: r.Config, Cache: file})
 	got := prepareLogin(t, c, localServer)
 	assert.Contains(t, got, "expired at", "login with an expired cache")
 	assert.True(t, strings.HasSuffix(got, "run "+kinitCommand(runtime.GOOS, file)),
 		"login with an expired cache: got %q, want the suffix %q", got, "run "+kinitCommand(runtime.GOOS, file))
+
 	r.Cache("alice")
 	assert.Equal(t, aliceLogin, prepareLogin(t, c, localServer), "login after renewing the cache")
+
 	write(t, file, read(t, r.Cache("bob")))
 	assert.Contains(t, prepareLogin(t, c, Server{"second", "127.0.0.1"}), "belongs to bob@ZOO.TEST",
 		"login after another user replaced the cache")
@@ -198,6 +208,7 @@ func TestServicePrincipalIsDerivedFromSettingsAndServerHost(t *testing.T) {
 	for _, realm := range []*kdctest.Realm{r, other} {
 		realm.Admin("addprinc", "-pw", "trust-test", "krbtgt/OTHER.TEST@ZOO.TEST")
 	}
+
 	both := r.Config + ":" + other.Config
 	mapped := both + ":" + write(t, t.TempDir()+"/krb5.conf", "[domain_realm]\nlocalhost = OTHER.TEST\n")
 	address := Server{"127.0.0.1", "127.0.0.1"}
@@ -219,6 +230,7 @@ func TestServicePrincipalIsDerivedFromSettingsAndServerHost(t *testing.T) {
 		}
 		assert.Contains(t, prepareLogin(t, New(k.Settings), k.server), k.want, "login result (%s)", name)
 	}
+
 	names, _ := net.LookupAddr("127.0.0.1") // /etc/hosts answers this reverse lookup
 	if len(names) > 0 {
 		canonical := "zookeeper/" + normalizeHost(names[0])
@@ -235,6 +247,7 @@ func TestPrefetchedServiceTicketsAllowLoginWhileKDCIsDown(t *testing.T) {
 	r.Keytab("zookeeper/127.0.0.2")
 	second := Server{"127.0.0.2", "127.0.0.2"}
 	c := New(s)
+
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	var wg sync.WaitGroup
 	hosts := func() []string { return []string{localServer.Host, second.Host} }
@@ -246,10 +259,12 @@ func TestPrefetchedServiceTicketsAllowLoginWhileKDCIsDown(t *testing.T) {
 	})
 	cancel()
 	wg.Wait()
+
 	r.Pause()
 	restoredClient := Restore(c.Save())
 	assert.Equal(t, "alice@ZOO.TEST for zookeeper/127.0.0.2@ZOO.TEST", prepareLogin(t, restoredClient, second),
 		"login while the KDC is paused")
+
 	saved, _ := c.heldTicket(second)
 	restored, _ := restoredClient.heldTicket(second)
 	assert.Equal(t, saved.Key, restored.Key, "session key after Save and Restore")
@@ -257,6 +272,7 @@ func TestPrefetchedServiceTicketsAllowLoginWhileKDCIsDown(t *testing.T) {
 	c.withTicket(localServer, func(t *ticket) { t.End = time.Now() })
 	login, err := c.Prepare(t.Context(), localServer)
 	require.NoError(t, err, "Prepare must fall back to the expired ticket")
+
 	err = login.Run(func([]byte) ([]byte, error) { return nil, ErrRefused })
 	failed, ok := errors.AsType[*Error](err)
 	require.True(t, ok, "login with a rejected ticket while the KDC is paused: got %v, want a *Error", err)
@@ -295,6 +311,7 @@ func fakeKDC(t *testing.T, message []byte) string {
 	if message == nil {
 		reply = []byte("HTTP/1.1 400 Bad Request\r\n\r\n")
 	}
+
 	var wg sync.WaitGroup
 	t.Cleanup(func() {
 		l.Close()

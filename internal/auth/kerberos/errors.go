@@ -82,6 +82,7 @@ func explainKRBError(r *krbError, client, service principal) *Error {
 			return clockSkewError(r.Time)
 		}
 	}
+
 	return loginErrorf("the KDC denied %s a ticket for %s with error %d (%.200q); see the KDC's log", client, service, r.Code, cmp.Or(r.Text, errorcode.Lookup(r.Code)))
 }
 

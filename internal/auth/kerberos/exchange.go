@@ -25,14 +25,17 @@ func (k kdcClient) login(ctx context.Context, keys *clientKeys) (credential, err
 	if err != nil {
 		return credential{}, err
 	}
+
 	tgt, asked, err := k.loginAt(ctx, routes, keys)
 	if err == nil || asked == (route{}) {
 		return tgt, err
 	}
+
 	if refusal, ok := errors.AsType[*Error](err); ok && k.timeoutErr != nil {
 		k.timeoutErr.Store(refusal) // a caller that cannot wait for the primary KDC gets the replica's answer
 		k.timeoutErr = nil
 	}
+
 	primary := k.primaryRoutes(ctx, realm)
 	if len(primary) == 0 || slices.ContainsFunc(primary, asked.sameKDC) {
 		return tgt, err
@@ -89,10 +92,12 @@ func (k *clientKeys) decryptReply(data []byte, request requestBody, skew time.Du
 	if kindASReply.decode(data, &reply) != nil {
 		return credential{}, mismatchedReplyError(request.Realm)
 	}
+
 	for _, e := range k.entries {
 		if e.Key.KeyType != reply.Grant.EType {
 			continue
 		}
+
 		g, err := reply.decryptEncPart(e.Key, keyusage.AS_REP_ENCPART)
 		if err != nil {
 			continue
@@ -115,6 +120,7 @@ func (k *clientKeys) preauthKey(r *krbError, allowed []int32) (key keytab.Entry,
 			_ = recoverPanic(func() error { return wanted.Unmarshal(hint.PADataValue) })
 		}
 	}
+
 	for _, w := range wanted {
 		if key, ok := k.newest(w.EType); ok && slices.Contains(allowed, w.EType) {
 			return key, true
@@ -152,10 +158,12 @@ func (k kdcClient) serviceTicket(ctx context.Context, tgt credential, service pr
 		if !strings.EqualFold(service.Realm, realm) {
 			next = tgsPrincipal(service.Realm, realm)
 		}
+
 		got, err := k.tgsExchange(ctx, tgt, next)
 		if err != nil || !got.Service.isTGS() {
 			return got, err
 		}
+
 		if next == service {
 			service.Realm = strings.TrimPrefix(got.Service.Name, "krbtgt/")
 		}
@@ -221,6 +229,7 @@ func addTicket(request *kdcRequest, tgt credential) error {
 	if err != nil {
 		return err
 	}
+
 	a, err := types.NewAuthenticator(tgt.Client.Realm, tgt.Client.wireName())
 	if err != nil {
 		return err
@@ -230,6 +239,7 @@ func addTicket(request *kdcRequest, tgt credential) error {
 	if err != nil {
 		return err
 	}
+
 	apReq, err := tgt.apRequest(a, keyusage.TGS_REQ_PA_TGS_REQ_AP_REQ_AUTHENTICATOR, types.NewKrbFlags())
 	request.Proofs = append(request.Proofs, types.PAData{PADataType: patype.PA_TGS_REQ, PADataValue: apReq})
 	return err
@@ -266,6 +276,7 @@ func (r *kdcReply) credential(g encKDCRepPart, client principal, request request
 		Service: principal{g.Service.PrincipalNameString(), g.Realm},
 		Key:     g.Key, End: g.End, Ticket: r.Ticket.Bytes,
 	}
+
 	// Active Directory does not keep the case of names.
 	sameClient := strings.EqualFold(c.Client.String(), client.String())
 	sameService := strings.EqualFold(c.Service.Name, request.Service.PrincipalNameString())

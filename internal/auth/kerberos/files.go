@@ -21,6 +21,7 @@ func readFile(name string) (data []byte, err error) {
 			err = bad.Err
 		}
 	}()
+
 	info, err := os.Stat(name)
 	if err != nil {
 		return nil, err
@@ -28,11 +29,13 @@ func readFile(name string) (data []byte, err error) {
 	if info.Mode()&fs.ModeNamedPipe != 0 {
 		return nil, errors.New("a pipe cannot be used, because the file is reread at every login")
 	}
+
 	f, err := os.Open(name)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
+
 	data, err = io.ReadAll(io.LimitReader(f, maxFileBytes+1))
 	if len(data) > maxFileBytes {
 		return nil, fmt.Errorf("the file is larger than %d MiB", maxFileBytes>>20)

@@ -17,12 +17,14 @@ import (
 func FuzzProfile(f *testing.F) {
 	f.Add("include /x\n[libdefaults]\npermitted_enctypes = DEFAULT,-aes +\nclockskew = 1m\n[realms]\nA =\n{\nkdc = \"tcp/[::1]\"\nb = {\n}\n}*\n[domain_realm]\n.b = A")
 	f.Add("[a]\n" + strings.Repeat("b = {\n", 2000))
+
 	f.Fuzz(func(t *testing.T, text string) {
 		p := profile{}
 		err := p.parse("f", text, func(string, string) error { return nil })
 		if err != nil {
 			assert.NotContains(t, err.Error(), "\n", "parse error")
 		}
+
 		p.enctypes("default_tkt_enctypes")
 		p.realmOf("a.b")
 		p.defaultCache()
@@ -62,6 +64,7 @@ func FuzzReplies(f *testing.F) {
 	sealed, _ := kindAPReply.encode(apReply{protocolVersion, int(kindAPReply), types.EncryptedData{EType: aes128, Cipher: []byte("short")}})
 	f.Add(append([]byte(apRepTokenPrefix), sealed...))
 	f.Add([]byte("\x05\x04\x01\xff\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x01\x01\x00\x00"))
+
 	key := types.EncryptionKey{KeyType: aes128, KeyValue: make([]byte, 16)}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		h := handshake{credential: credential{Key: key}}
@@ -70,6 +73,7 @@ func FuzzReplies(f *testing.F) {
 		var reply kdcReply
 		kindTGSReply.decode(data, &reply)
 		_, granted := reply.decryptEncPart(key, 8)
+
 		assert.Error(t, proof, "verify(%x)", data)
 		assert.Error(t, offer, "chooseLayer(%x)", data)
 		assert.Error(t, granted, "decryptEncPart of %x", data)
@@ -84,6 +88,7 @@ func FuzzKCM(f *testing.F) {
 	}
 	f.Add([]byte(reply("0\x00") + reply(client) + reply(strings.Repeat("i", kcmIDBytes)) + reply(client+client+"\x00\x12"+strings.Repeat("\x00", 41))))
 	f.Add([]byte("\xff\xff\xff\xff\x00\x00\x00\x00"))
+
 	f.Fuzz(func(t *testing.T, replies []byte) {
 		daemon := struct {
 			io.Reader

@@ -44,6 +44,7 @@ func prepareOnce(t *testing.T, s Settings, server Server) error {
 			return len(c.requests) == 0
 		})
 	})
+
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
 	_, err := c.Prepare(ctx, server)
@@ -88,6 +89,7 @@ func TestSilentDNSHidesNeitherCachedTicketNorAnswerOfKDC(t *testing.T) {
 	r.Keytab("zookeeper/known.zoo.test")
 	s := Settings{Config: r.Config, Cache: r.Cache("carol"), Canonicalize: new(true)}
 	r.RunClient(s.Cache, "kvno", "zookeeper/known.zoo.test")
+
 	resolver := net.DefaultResolver
 	t.Cleanup(func() { net.DefaultResolver = resolver })
 	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(ctx context.Context, _, _ string) (net.Conn, error) {
@@ -97,6 +99,7 @@ func TestSilentDNSHidesNeitherCachedTicketNorAnswerOfKDC(t *testing.T) {
 		}
 		return nil, errTimedOut
 	}}
+
 	testwait.Until(t, "a login uses the cached ticket", func() bool {
 		return prepareOnce(t, s, Server{Host: "known.zoo.test", IP: "127.0.0.77"}) == nil
 	})
@@ -130,6 +133,7 @@ func TestSilentKDCIsDialedAgainAndEitherConnectionMayAnswer(t *testing.T) {
 				}
 				_, _ = io.Copy(conns[answering], conns[answering])
 			}()
+
 			ctx, cancel := context.WithTimeout(t.Context(), exchangeTimeout)
 			defer cancel()
 			got, err := sendHedged(ctx, "ZOO.TEST", []route{{"tcp", l.Addr().String()}}, []byte("echo"), hedgeDelay)
@@ -151,9 +155,11 @@ func TestKDCIsNotDialedAgainBeforeTheHedgeDelay(t *testing.T) {
 			dials.Add(1)
 		}
 	}()
+
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
 	_, err := sendHedged(ctx, "ZOO.TEST", []route{{"tcp", l.Addr().String()}}, nil, time.Hour)
+
 	assert.ErrorIs(t, err, errTimedOut, "error from a silent KDC")
 	assert.LessOrEqual(t, dials.Load(), int32(1), "connections to the KDC")
 }

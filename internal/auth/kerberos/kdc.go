@@ -114,6 +114,7 @@ func (r route) exchange(ctx context.Context, request []byte) (kdcResponse, error
 	case err != nil:
 		return kdcResponse{}, err
 	}
+
 	var refused krbError
 	if kindKRBError.decode(reply, &refused) != nil {
 		return kdcResponse{reply: reply}, nil

@@ -69,11 +69,13 @@ func (l *Login) run(send func([]byte) ([]byte, error)) error {
 	if !isAES(l.Key.KeyType) {
 		return loginErrorf("the session key for %s is RC4 or DES, which is not supported; give that principal AES keys", l.Service)
 	}
+
 	h := handshake{credential: l.credential}
 	var token []byte
 	if recoverPanic(func() (err error) { token, err = h.request(); return err }) != nil {
 		return unusableTicketError(l.Client)
 	}
+
 	for _, step := range []func([]byte) ([]byte, error){h.verify, h.chooseLayer} {
 		reply, err := send(token)
 		if err != nil {
@@ -86,6 +88,7 @@ func (l *Login) run(send func([]byte) ([]byte, error)) error {
 			return err
 		}
 	}
+
 	_, err := send(token)
 	return err
 }
@@ -102,11 +105,13 @@ func (h *handshake) request() (_ []byte, err error) {
 	if h.authenticator, err = types.NewAuthenticator(h.Client.Realm, h.Client.wireName()); err != nil {
 		return nil, err
 	}
+
 	const bindingBytes = 16 // length of the channel binding, which is all zeros
 	options := make([]byte, 4+bindingBytes+4)
 	binary.LittleEndian.PutUint32(options, bindingBytes)
 	binary.LittleEndian.PutUint32(options[4+bindingBytes:], gssapi.ContextFlagMutual|gssapi.ContextFlagInteg)
 	h.authenticator.Cksum = types.Checksum{CksumType: chksumtype.GSSAPI, Checksum: options}
+
 	mutual := types.NewKrbFlags()
 	types.SetFlag(&mutual, flags.APOptionMutualRequired)
 	body, err := h.apRequest(h.authenticator, keyusage.AP_REQ_AUTHENTICATOR, mutual)
@@ -121,6 +126,7 @@ func (h *handshake) verify(token []byte) ([]byte, error) {
 	if err := kindAPReply.decode(body, &reply); err != nil {
 		return nil, err
 	}
+
 	plain, err := decrypt(reply.Proof, h.Key, keyusage.AP_REP_ENCPART)
 	if err != nil {
 		return nil, err
@@ -129,6 +135,7 @@ func (h *handshake) verify(token []byte) ([]byte, error) {
 	if err := kindEncAPRepPart.decode(plain, &proof); err != nil {
 		return nil, err
 	}
+
 	if proof.ClientTime.Unix() != h.authenticator.CTime.Unix() || proof.ClientMicros != h.authenticator.Cusec {
 		return nil, errMalformed
 	}
@@ -147,6 +154,7 @@ func (h *handshake) chooseLayer(token []byte) ([]byte, error) {
 	if ok, _ := offer.Verify(h.Key, keyusage.GSSAPI_ACCEPTOR_SEAL); !ok || len(offer.Payload) != 4 || offer.Payload[0]&noSecurityLayer == 0 {
 		return nil, errMalformed
 	}
+
 	enctype, err := crypto.GetEtype(h.Key.KeyType)
 	if err != nil {
 		return nil, err

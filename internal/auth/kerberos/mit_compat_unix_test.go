@@ -36,10 +36,13 @@ func TestOutdatedKeytabCausesOnlyOneFailedLogin(t *testing.T) {
 	r, s := startRealm(t)
 	r.Admin("cpw", "-randkey", "alice")
 	failed := func() int { return strings.Count(r.Log(), "PREAUTH_FAILED") }
+
 	require.False(t, r.RunClient(t.TempDir()+"/cache", "kinit", "-k", "-t", s.Keytab, "alice"), "kinit must fail with an outdated keytab")
 	require.Equal(t, 1, failed(), "failed logins caused by kinit")
+
 	assertConcurrentLogins(t, s, "the keytab is out of date")
 	assert.Equal(t, 2, failed(), "failed logins, including the one by kinit")
+
 	r.Admin("ktadd", "-norandkey", "-k", s.Keytab, "alice")
 	assertConcurrentLogins(t, s, aliceLogin)
 	if logins := strings.Count(r.Log(), "NEEDED_PREAUTH"); logins != 3 {
@@ -60,11 +63,13 @@ func TestCachedTicketIsUsedUntilServerRejectsIt(t *testing.T) {
 	file := r.Cache("alice")
 	require.True(t, r.RunClient(file, "kvno", "zookeeper/localhost"), "kvno must fetch a service ticket")
 	requests := func() int { return strings.Count(r.Log(), "TGS_REQ") }
+
 	c := New(Settings{Config: r.Config, Cache: file})
 	for i, wantRetry := range []bool{true, false} {
 		login, err := c.Prepare(t.Context(), localServer)
 		require.NoError(t, err, "ticket requests after login %d, including the one by kvno", i)
 		require.Equal(t, 1+i, requests(), "ticket requests after login %d, including the one by kvno", i)
+
 		err = login.Run(func([]byte) ([]byte, error) { return nil, ErrRefused })
 		failed, ok := errors.AsType[*Error](err)
 		require.True(t, ok, "login %d with a rejected ticket: got %v, want a *Error", i, err)
@@ -76,10 +81,12 @@ func TestLoginRetriesOnPrimaryKDCIfReplicaRejectsKey(t *testing.T) {
 	r, s := startRealm(t)
 	replica := kdctest.Start(t)
 	replica.Keytab("alice") // the replica has a different key for alice
+
 	for setting, want := range map[string]string{"primary_kdc": "alice@ZOO.TEST", "master_kdc": "alice@ZOO.TEST", "admin_server": "out of date"} {
 		p := profile{"realms\nZOO.TEST\nkdc": {"tcp/" + replica.Addr}, "realms\nZOO.TEST\n" + setting: {r.Addr}}
 		assert.Contains(t, loginOutcome(t, newKDCClient(p), s.Keytab), want, "login with the setting %s", setting)
 	}
+
 	before := strings.Count(replica.Log(), "PREAUTH_FAILED")
 	loginOutcome(t, newKDCClient(profile{"realms\nZOO.TEST\nkdc": {replica.Addr}, "realms\nZOO.TEST\nprimary_kdc": {replica.Addr}}), s.Keytab)
 	failed := strings.Count(replica.Log(), "PREAUTH_FAILED") - before
@@ -125,6 +132,7 @@ func TestRequestToKDCIsResentIfUDPDatagramIsLost(t *testing.T) {
 			kdc.WriteTo([]byte("reply"), from)
 		}
 	})
+
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	got, err := (route{"udp", kdc.LocalAddr().String()}).roundTrip(ctx, []byte("request"))
@@ -139,12 +147,14 @@ func TestClientObtainsServiceTicketThroughCrossRealmReferrals(t *testing.T) {
 			realm.Admin("addprinc", "-pw", "trust-test", trust)
 		}
 	}
+
 	middle.Keytab("zookeeper/zk.middle.test")
 	far.Keytab("zookeeper/zk.far.test")
 	r.Configure("[domain_realm]\n.test = MIDDLE.TEST")
 	middle.Configure("[domain_realm]\n.far.test = FAR.TEST")
 	far.Configure("[capaths]\nZOO.TEST = {\nFAR.TEST = MIDDLE.TEST\n}")
 	s.Config = strings.Join([]string{r.Config, middle.Config, far.Config}, ":")
+
 	for host, want := range map[string]string{"zk.middle.test": "alice@ZOO.TEST for zookeeper/zk.middle.test@MIDDLE.TEST", "zk.far.test": "alice@ZOO.TEST for zookeeper/zk.far.test@FAR.TEST"} {
 		assert.Contains(t, prepareLogin(t, New(s), Server{host, "127.0.0.1"}), want, "login to %s", host)
 	}
@@ -176,11 +186,14 @@ func TestLoginUsesDefaultClientKeytabIfTicketCacheIsMissing(t *testing.T) {
 	r := kdctest.Start(t)
 	r.Keytab("zookeeper/localhost")
 	none := t.TempDir() + "/none"
+
 	t.Setenv("KRB5_CLIENT_KTNAME", "FILE:"+r.Keytab("alice"))
 	assertLogin(t, "variable", Settings{Config: r.Config, Cache: none}, aliceLogin)
 	assertLogin(t, "cache", Settings{Config: r.Config, Cache: r.Cache("bob")}, "bob@ZOO.TEST for")
+
 	got := prepareLogin(t, Restore(New(Settings{Config: r.Config, Cache: none}).Save()), localServer)
 	assert.Equal(t, aliceLogin, got, "login after Save and Restore")
+
 	t.Setenv("KRB5_CLIENT_KTNAME", "")
 	config := write(t, t.TempDir()+"/krb5.conf", fmt.Sprintf("[libdefaults]\ndefault_client_keytab_name = %s\n", r.Keytab("bob")))
 	assertLogin(t, "setting", Settings{Config: config + ":" + r.Config, Cache: none}, "bob@ZOO.TEST for")
@@ -200,6 +213,7 @@ func TestLoginUsesLastValidKeytabIfKeytabFileBecomesInvalid(t *testing.T) {
 	stale := read(t, s.Keytab)
 	r.Admin("ktadd", "-k", s.Keytab+".new", "alice")
 	good := read(t, s.Keytab+".new")
+
 	var last LastKeytab
 	for _, step := range []struct{ text, warning string }{
 		{good, ""},
@@ -214,9 +228,11 @@ func TestLoginUsesLastValidKeytabIfKeytabFileBecomesInvalid(t *testing.T) {
 			c.LastKeytab, c.Warn = &last, func(line string) { warnings = append(warnings, line) }
 			assert.Equal(t, aliceLogin, prepareLogin(t, c, localServer), "login after replacing the keytab")
 		}
+
 		require.Len(t, warnings, min(len(step.warning), 1), "warnings after replacing the keytab")
 		assert.Contains(t, strings.Join(warnings, ""), step.warning, "warnings after replacing the keytab")
 	}
+
 	assert.Equal(t, 1, strings.Count(r.Log(), "PREAUTH_FAILED"), "number of failed logins")
 }
 
@@ -226,6 +242,7 @@ func TestLoginWithRejectedTicketIsRetriedOnlyOnce(t *testing.T) {
 	file := r.Cache("alice")
 	r.RunClient(file, "kvno", "zookeeper/localhost")
 	r.Stop()
+
 	c := New(Settings{Config: r.Config, Cache: file})
 	for _, wantRetry := range []bool{true, false} {
 		login := must.Get(c.Prepare(t.Context(), localServer))(t)

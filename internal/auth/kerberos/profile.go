@@ -86,6 +86,7 @@ func (r *profileReader) loadDir(name string) error {
 	if err != nil {
 		return err
 	}
+
 	for _, e := range entries {
 		if e.IsDir() || !isIncluded(e.Name()) {
 			continue
@@ -145,6 +146,7 @@ func (p profile) parse(name, text string, include func(directive, name string) e
 			return fmt.Errorf("%s: line %d: %w", name, number, err)
 		}
 	}
+
 	if len(at.openKeys) > 1 {
 		return fmt.Errorf("%s ends inside a block: } is missing", name)
 	}
@@ -195,10 +197,12 @@ func (s *parserState) parseAssignment(p profile, line string) error {
 	if !ok || name == "" {
 		return errors.New("expected NAME = VALUE")
 	}
+
 	key := s.openKeys[len(s.openKeys)-1] + "\n" + name
 	if len(key) > maxKeyBytes {
 		return errors.New("the setting name is too long or nested too deeply")
 	}
+
 	value = strings.TrimSpace(value)
 	switch {
 	case value == "":

@@ -25,6 +25,7 @@ func (c *Client) Renew(ctx context.Context, hosts func() []string, expired func(
 			return
 		case <-time.After(pause):
 		}
+
 		pause = maxRenewalInterval
 		var problem error
 		for _, server := range resolve(ctx, hosts()) {
@@ -34,6 +35,7 @@ func (c *Client) Renew(ctx context.Context, hosts func() []string, expired func(
 				problem = err
 			}
 		}
+
 		if problem != nil && !reported && ctx.Err() == nil {
 			expired(problem)
 		}
@@ -48,6 +50,7 @@ func (c *Client) renew(ctx context.Context, server Server) (time.Duration, error
 	if found && time.Now().Before(old.RenewAt) {
 		return time.Until(old.RenewAt), nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
 	fresh, err := c.fetch(ctx, server)

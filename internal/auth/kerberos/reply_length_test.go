@@ -22,6 +22,7 @@ func TestOversizedKDCReplyIsRejectedBeforeItsBodyArrives(t *testing.T) {
 			_ = binary.Write(conn, binary.BigEndian, uint32(maxResponseBytes+1))
 		}
 	}()
+
 	_, err := route{network: "tcp", addr: l.Addr().String()}.roundTrip(t.Context(), nil)
 	assert.ErrorContains(t, err, "not a KDC", "read a reply that exceeds the limit")
 }

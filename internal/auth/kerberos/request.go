@@ -31,6 +31,7 @@ func (c *Client) fetch(ctx context.Context, server Server) (ticket, error) {
 		go c.runRequest(ctx, r, server) // exits after requestTimeout or at the deadline of ctx, whichever is later
 	}
 	c.mu.Unlock()
+
 	select {
 	case <-r.done:
 		return r.ticket, r.err
@@ -44,6 +45,7 @@ func (c *Client) runRequest(ctx context.Context, r *ticketRequest, server Server
 	deadline, _ := ctx.Deadline()
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), max(requestTimeout, time.Until(deadline)))
 	defer cancel()
+
 	var p profile
 	if p, r.err = loadProfile(c.settings.Config); r.err == nil {
 		k := newKDCClient(p)
@@ -53,6 +55,7 @@ func (c *Client) runRequest(ctx context.Context, r *ticketRequest, server Server
 			r.ticket, r.err = c.fetchFrom(ctx, k, server)
 		}
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.requests, server)

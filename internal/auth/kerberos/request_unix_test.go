@@ -57,6 +57,7 @@ func TestExchangeTimesOutUnlessCallerAllowsMoreTime(t *testing.T) {
 	r, s := startRealm(t)
 	s.Keytab, s.Cache = "", r.Cache("carol")
 	resume := r.Pause()
+
 	var patient sync.WaitGroup
 	patient.Go(func() {
 		ctx, cancel := context.WithTimeout(t.Context(), exchangeTimeout+testwait.Timeout)
@@ -64,8 +65,10 @@ func TestExchangeTimesOutUnlessCallerAllowsMoreTime(t *testing.T) {
 		_, err := New(s).Prepare(ctx, localServer)
 		assert.NoError(t, err, "Prepare with a deadline after exchangeTimeout")
 	})
+
 	_, err := New(s).Prepare(t.Context(), localServer)
 	assert.ErrorContains(t, err, r.Addr+": timed out", "Prepare without a deadline")
+
 	time.AfterFunc(time.Second, resume) // the other request may have started a little later
 	patient.Wait()
 }

@@ -50,6 +50,7 @@ func (k kdcClient) routes(ctx context.Context, realm string) ([]route, error) {
 	if len(listed) == 0 {
 		return nil, loginErrorf("no KDC of the realm %s is known; add one under [realms] in krb5.conf, or specify another file with --kerberos-config", realm)
 	}
+
 	routes := k.routesTo(listed)
 	if len(routes) == 0 {
 		return nil, loginErrorf("the realm %s has only KDC proxies (https), which are not supported; add kdc = HOST to krb5.conf", realm)
@@ -77,6 +78,7 @@ func (k kdcClient) lookupKDCs(ctx context.Context, service, realm string) (liste
 	if k.isOff("dns_lookup_kdc") || k.isOff("dns_fallback") {
 		return nil, nil
 	}
+
 	for _, network := range []string{"tcp", "udp"} {
 		_, records, failed := k.lookupSRV(ctx, service, network, realm+".")
 		if dns, ok := errors.AsType[*net.DNSError](failed); ok && !dns.IsNotFound {
@@ -91,6 +93,7 @@ func (k kdcClient) lookupKDCs(ctx context.Context, service, realm string) (liste
 				listed = append(listed, "udp/"+listed[len(listed)-1])
 			}
 		}
+
 		if len(listed) > 0 {
 			return listed, nil
 		}
@@ -106,6 +109,7 @@ func (p profile) routesTo(listed []string) []route {
 		if strings.Contains(kdc, "://") {
 			continue
 		}
+
 		only, addr := splitKDC(firstWord(kdc))
 		if only != "udp" {
 			tcp = append(tcp, route{"tcp", addr})

@@ -57,12 +57,14 @@ func (p profile) withDomain(host string) []string {
 	if strings.ContainsAny(host, ".:") {
 		return []string{host}
 	}
+
 	domain := p.setting("qualify_shortname")
 	if len(p.values("libdefaults", "qualify_shortname")) == 0 {
 		resolver, _ := readFile("/etc/resolv.conf") // without it there is no search domain
 		domain = cmp.Or(firstWord(os.Getenv("LOCALDOMAIN")), searchDomain(string(resolver)))
 	}
 	domain = normalizeHost(domain)
+
 	if domain == "" {
 		return []string{host}
 	}

@@ -20,10 +20,12 @@ func TestTicketRequestFinishesAfterItsCallerGivesUp(t *testing.T) {
 	c, resume := New(s), r.Pause()
 	expired, cancel := context.WithDeadline(t.Context(), time.Now())
 	defer cancel()
+
 	testwait.Until(t, "the error names the silent KDC", func() bool {
 		_, err := c.Prepare(expired, localServer)
 		return strings.Contains(err.Error(), r.Addr+": timed out")
 	})
+
 	resume()
 	testwait.Until(t, "the ticket arrives", func() bool {
 		_, err := c.Prepare(expired, localServer)
@@ -35,6 +37,7 @@ func TestNewSessionReusesTicketUntilItIsRefused(t *testing.T) {
 	r, s := startRealm(t)
 	var shared SharedCredentials
 	require.Equal(t, aliceLogin, prepareLogin(t, shared.NewClient(t.Context(), s, nil), localServer), "first login")
+
 	r.Stop()
 	login := must.Get(shared.NewClient(t.Context(), s, nil).Prepare(t.Context(), localServer))(t)
 	var refusal *Error

@@ -125,6 +125,7 @@ func (s ticketSource) ticket(ctx context.Context, names func(context.Context) it
 	if usable && !old.Refused {
 		return saved, savedByAddress, nil
 	}
+
 	if usable { // a silent KDC must not delay the fallback
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, renewTimeout)
@@ -164,6 +165,7 @@ func (s ticketSource) fromKDC(ctx context.Context, names iter.Seq2[principal, bo
 	if s.tgtErr != nil {
 		return credential{}, false, s.tgtErr
 	}
+
 	var unknown []string
 	for service, byAddress := range names {
 		got, err := s.kdcs.serviceTicket(ctx, s.tgt, service)
@@ -173,6 +175,7 @@ func (s ticketSource) fromKDC(ctx context.Context, names iter.Seq2[principal, bo
 		if !errors.Is(err, errUnknownService) {
 			return got, byAddress, err
 		}
+
 		unknown = append(unknown, service.String())
 		// The next name may need a slow DNS lookup. A caller that stops waiting gets the KDC's answer so far.
 		provisional := unknownServiceError(strings.Join(unknown, " or "))

@@ -44,8 +44,10 @@ func TestErrorForLegacyPKCS12FileSuggestsWorkingConversionCommand(t *testing.T) 
 	s, dir := readStore(t, "legacy.p12"), t.TempDir()
 	s.Name = filepath.Join(dir, "it's old.p12")
 	require.NoError(t, os.WriteFile(s.Name, s.Data, 0o600))
+
 	_, err := keystore.Certificates(s)
 	hinttest.Follow(t, "keystore.convertStore", fmt.Sprint(err), fmt.Sprintf("NEW=%s/new -srcstorepass %s -deststorepass %[2]s", dir, password))
+
 	s.Data = must.Get(os.ReadFile(dir + "/new"))(t)
 	_, err = keystore.Key(s)
 	assert.NoError(t, err)

@@ -98,10 +98,12 @@ func (s *Store) jksKey() (tls.Certificate, error) {
 	if err != nil {
 		return tls.Certificate{}, err
 	}
+
 	for _, e := range entries {
 		if e.tag != jksKey {
 			continue
 		}
+
 		der, err := s.decryptKey(e.key)
 		if err != nil {
 			return tls.Certificate{}, err

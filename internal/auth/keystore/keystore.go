@@ -42,6 +42,7 @@ func (s *Store) detectFormat() (string, error) {
 	case bytes.Contains(s.Data, []byte("-----BEGIN ")):
 		found = "PEM"
 	}
+
 	switch kind := strings.ToUpper(s.Type); kind {
 	case "BCFKS":
 		return "", s.errorf("BCFKS is not supported: %s, and pass the BCFKS provider to keytool", ConvertHint(s.Name))
@@ -83,6 +84,7 @@ func readKey(s Store) (tls.Certificate, error) {
 	if err != nil {
 		return tls.Certificate{}, err
 	}
+
 	c, err := map[string]func() (tls.Certificate, error){"PEM": s.pemKey, "JKS": s.jksKey, "PKCS12": s.pkcs12Key}[kind]()
 	if err == nil {
 		err = checkKeyMatchesCert(&c)
@@ -105,6 +107,7 @@ func checkKeyMatchesCert(c *tls.Certificate) error {
 	if err != nil {
 		return err
 	}
+
 	type key interface {
 		Public() crypto.PublicKey
 	}
@@ -116,6 +119,7 @@ func checkKeyMatchesCert(c *tls.Certificate) error {
 	if certKey, ok := leaf.PublicKey.(public); !ok || !certKey.Equal(privateKey.Public()) {
 		return errors.New("the private key does not match the certificate")
 	}
+
 	c.Leaf = leaf
 	return nil
 }
@@ -145,10 +149,12 @@ func readCertificates(s Store) ([]*x509.Certificate, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	ders, err := map[string]func() ([][]byte, error){"PEM": s.pemTrusted, "JKS": s.jksTrusted, "PKCS12": s.pkcs12Trusted}[kind]()
 	if err == nil && len(ders) == 0 {
 		err = errors.New("the file contains no certificate")
 	}
+
 	var certs []*x509.Certificate
 	for _, der := range ders {
 		c, bad := x509.ParseCertificate(der)
@@ -203,6 +209,7 @@ func (s *Store) pemKey() (tls.Certificate, error) {
 	if key == nil {
 		return tls.Certificate{}, errors.New("the file contains no key")
 	}
+
 	der, err := s.decryptPEM(key)
 	if err != nil {
 		return tls.Certificate{}, err
@@ -222,6 +229,7 @@ func (s *Store) decryptPEM(key *pem.Block) ([]byte, error) {
 	if key.Type != encryptedKeyPEMType && key.Headers["Proc-Type"] == "" {
 		return key.Bytes, nil
 	}
+
 	var encrypted struct {
 		Algorithm pkix.AlgorithmIdentifier
 		Data      []byte

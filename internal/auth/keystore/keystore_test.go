@@ -35,6 +35,7 @@ func TestTLSHandshakeSucceedsWithEveryKeyStoreFormat(t *testing.T) {
 		for _, trust := range []string{"trust.jks", "cert.pem", "trust.p12"} {
 			cert := must.Get(keystore.Key(readStore(t, key)))(t)
 			pool := must.Get(keystore.CertPool(readStore(t, trust)))(t)
+
 			a, b := net.Pipe()
 			var wg sync.WaitGroup
 			wg.Go(func() {
@@ -42,6 +43,7 @@ func TestTLSHandshakeSucceedsWithEveryKeyStoreFormat(t *testing.T) {
 				_, _ = s.Write([]byte("hello")) // a failure shows up in the client's read
 				_ = s.Close()
 			})
+
 			// The certificate has no subject alternative name, so verify only its chain.
 			c := tls.Client(b, &tls.Config{RootCAs: pool, InsecureSkipVerify: true, VerifyConnection: func(cs tls.ConnectionState) error {
 				_, err := cs.PeerCertificates[0].Verify(verifyOptions(pool))
@@ -50,6 +52,7 @@ func TestTLSHandshakeSucceedsWithEveryKeyStoreFormat(t *testing.T) {
 			got, err := io.ReadAll(c)
 			require.NoError(t, err, "read over TLS with %s and %s", key, trust)
 			assert.Equal(t, "hello", string(got), "read over TLS with %s and %s", key, trust)
+
 			_ = b.Close()
 			wg.Wait()
 		}
@@ -66,6 +69,7 @@ func TestUnreadableKeyStoresAreRejectedWithoutRevealingPassword(t *testing.T) {
 		f(&s)
 		return s
 	}
+
 	for want, s := range map[string]keystore.Store{
 		"server.jks: the password is wrong":                            with(func(s *keystore.Store) { s.Password = "another" }),
 		"changed.jks: the password is wrong, or the file was modified": with(func(s *keystore.Store) { s.Name = "changed.jks"; s.Data[100] ^= 1 }),
@@ -86,9 +90,11 @@ func TestUnreadableKeyStoresAreRejectedWithoutRevealingPassword(t *testing.T) {
 		assert.True(t, strings.HasPrefix(err.Error(), want), "Key(%s): got %q, want the prefix %q", s.Name, err.Error(), want)
 		assert.NotContains(t, err.Error(), password, "Key(%s)", s.Name)
 	}
+
 	_, err := keystore.CertPool(readStore(t, "server.jks"))
 	require.Error(t, err, "use a key store as a trust store")
 	assert.Equal(t, "server.jks: the file contains no certificate", err.Error(), "use a key store as a trust store: Error")
+
 	_, err = keystore.Key(keystore.Store{Name: "x", Type: "pkcs12", Data: jks.Data, Password: password})
 	assert.NoError(t, err, "read a JKS file that is declared as PKCS12")
 }

@@ -17,6 +17,7 @@ func (s *Store) pkcs12Key() (tls.Certificate, error) {
 	if err != nil {
 		return tls.Certificate{}, pkcs12Error(err)
 	}
+
 	// Search for the key's certificate, since trusted certificates may come before or after it.
 	all := append([]*x509.Certificate{first}, others...)
 	leaf := first
@@ -58,6 +59,7 @@ func (s *Store) pkcs12Trusted() (ders [][]byte, err error) {
 	if err != nil {
 		return nil, pkcs12Error(err)
 	}
+
 	for _, c := range certs {
 		ders = append(ders, c.Raw)
 	}

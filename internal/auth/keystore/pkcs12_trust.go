@@ -79,6 +79,7 @@ func (s *Store) trustedCertsInKeyStore(own []byte) ([][]byte, error) {
 			if bag.Type.String() != oidCertBag {
 				continue
 			}
+
 			var cert typedContent
 			d.decode(bag.Content.Bytes, &cert)
 			der := d.octets(cert)
