@@ -18,9 +18,11 @@ func TestExpireAfterEndsOnlyTheIdleSessionThatGotTheReply(t *testing.T) {
 	c, bystander := f.connect(), f.connect()
 	c.Must(wire.OpCreate, wiretest.Create(f.root+"/a", "", wire.FlagEphemeral))
 	bystander.Must(wire.OpCreate, wiretest.Create(f.root+"/b", "", wire.FlagEphemeral))
+
 	c.Must(wire.OpGetChildren, wiretest.ReadWatch(f.root))
 	frame, err := c.Frame()
 	assert.Error(t, err, "got the frame %q, want a closed connection", frame)
+
 	assert.Equal(t, "by the proxy", f.awaitState(traffic.Closed).Reason, "reason for the end of the session")
 	assert.Equal(t, []string{"/b"}, f.existing("/a", "/b"), "remaining ephemeral znodes")
 }

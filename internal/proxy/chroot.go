@@ -20,12 +20,14 @@ func (cfg *Config) removeChroot(r *traffic.Request, field func(*traffic.Step) *s
 	if cfg.Chroot == "" {
 		return
 	}
+
 	strip := func(s *traffic.Step) {
 		if path := field(s); *path != "" {
 			stripped := cfg.clientPath(*path)
 			s.InChroot, *path = stripped != *path, stripped
 		}
 	}
+
 	strip(&r.Step)
 	for i := range r.Parts {
 		strip(&r.Parts[i])

@@ -125,6 +125,7 @@ func (c *connection) decode(frame relay.Request) (*traffic.Request, error) {
 	} else if frame.Op == wire.OpCreateSession {
 		return nil, errors.New("it is a second connect request")
 	}
+
 	return c.decoder().Request(frame.RequestHeader, frame.Body)
 }
 
@@ -149,12 +150,14 @@ func (c *connection) Reply(frame *relay.Reply, pending *pendingRequest) relay.Ac
 	if pending.rule != nil {
 		action = c.injectOnReply(frame, pending)
 	}
+
 	// With an expire fault, this is the reply to the closeSession that replaced the request.
 	if pending.rule != nil && pending.rule.Action == fault.Expire {
 		c.reportLost(pending)
 		c.reportEndOfSession(traffic.Closed, "by the proxy")
 		return action
 	}
+
 	if pending.rule != nil && pending.rule.Action.FollowsReply() {
 		// The call is deferred, because this reply may be the one that grants the session.
 		defer c.injectAfterReply(pending.activeRule)
@@ -253,18 +256,21 @@ func (c *connection) reportConnect(frame *relay.Reply, pending *pendingRequest) 
 		c.report(pending)
 		return
 	}
+
 	if granted.Timeout <= 0 {
 		pending.Code = wire.CodeSessionExpired
 		c.report(pending)
 		c.reportEndOfSession(traffic.Expired, "")
 		return
 	}
+
 	c.granted = granted
 	c.granted.Password = bytes.Clone(granted.Password) // the frame's buffer is reused
 	state := traffic.Opened
 	if c.sessionID.Swap(granted.SessionID) == granted.SessionID {
 		state = traffic.Resumed
 	}
+
 	c.report(pending)
 	c.reportChange(traffic.SessionChange{State: state, Timeout: time.Duration(granted.Timeout) * time.Millisecond})
 }

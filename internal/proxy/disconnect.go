@@ -22,11 +22,13 @@ func (c *connection) disconnectAfterReply(rule *fault.ActiveRule) {
 	if outage > 0 {
 		over = p.beginOutage()
 	}
+
 	p.disconnects.Go(func() {
 		c.link.Sleep(time.Now().Add(settleTime))
 		c.link.Drain(replyTimeout)
 		c.link.Cut()
 		rule.MarkEffect()
+
 		if outage > 0 {
 			ctx, cancel := context.WithCancel(rule.Context())
 			defer cancel()
@@ -34,6 +36,7 @@ func (c *connection) disconnectAfterReply(rule *fault.ActiveRule) {
 			timer, stop := context.WithTimeout(ctx, outage)
 			defer stop()
 			context.AfterFunc(timer, p.outageElapsed)
+
 			p.keepAlive(ctx, session, over)
 			p.outages.Add(-1) // only now, or keepAlive could take the session away from the client's new connection
 		}
@@ -74,6 +77,7 @@ func (p *Proxy) keepAlive(ctx context.Context, session wire.ConnectResponse, ove
 		if last {
 			return
 		}
+
 		select {
 		case <-time.After(pause):
 		case <-over:
@@ -88,11 +92,13 @@ func (p *Proxy) keepAlive(ctx context.Context, session wire.ConnectResponse, ove
 func (p *Proxy) renew(ctx context.Context, server string, session wire.ConnectResponse, timeout time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+
 	conn, err := p.cfg.dial(ctx, server)
 	if err != nil {
 		return err
 	}
 	context.AfterFunc(ctx, func() { _ = conn.Close() })
+
 	request := wire.ConnectRequest{Timeout: session.Timeout, SessionID: session.SessionID, Password: session.Password, HasReadOnly: true}
 	if _, err := conn.Write(wire.Frame(&request)); err != nil {
 		return err

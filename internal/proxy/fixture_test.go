@@ -58,6 +58,7 @@ func startProxy(t *testing.T, server string, cfg proxy.Config, texts ...string) 
 	for _, text := range texts {
 		rules = append(rules, must.Get(fault.Parse(text))(t))
 	}
+
 	listeners := proxy.Listeners{testport.Listen(t)}
 	f := &fixture{t: t, addr: listeners.Addresses()[0]}
 	cfg.Servers, cfg.Faults = []string{server}, fault.NewInjector(rules, 1)
@@ -71,6 +72,7 @@ func startProxy(t *testing.T, server string, cfg proxy.Config, texts ...string) 
 		defer f.mu.Unlock()
 		f.problems = append(f.problems, text)
 	}
+
 	p := proxy.Start(listeners, cfg)
 	t.Cleanup(func() { p.Close(0) })
 	return f
@@ -151,6 +153,7 @@ func resultCodes(t *testing.T, r wiretest.Reply) (codes []wire.Code) {
 	reply.Decode(&d)
 	require.Equal(t, wire.CodeOK, r.Err, "result of the multi")
 	require.NoError(t, d.Err(), "decode the multi's reply")
+
 	for _, result := range reply.Results {
 		codes = append(codes, result.Err)
 	}

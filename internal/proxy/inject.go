@@ -102,11 +102,13 @@ func (c *connection) injectOnWriteReply(pending *pendingRequest) relay.Action {
 	if pending.rule != nil && pending.rule.Action == fault.Error { // the request never reached the server
 		return relay.Pass
 	}
+
 	refused := pending.Code != wire.CodeOK
 	droppingRule := c.proxy.cfg.Faults.ChooseAtReply(&pending.choice, refused)
 	if droppingRule == nil {
 		return relay.Pass
 	}
+
 	c.closing.Store(true)
 	pending.Lost, pending.Fault = true, droppingRule.Rule.Text
 	if !refused {

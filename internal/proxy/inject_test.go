@@ -29,10 +29,12 @@ func TestProxyDeliversPendingRepliesBeforeDisconnecting(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "lose-request create /*/b")
 	c := f.connect()
+
 	f.pipelineCreates(c, "/a", "/b", "/c")
 	assertReply(t, c, 1, wire.CodeOK)
 	requireClosed(t, c)
 	assert.Equal(t, []string{"/a"}, f.existing("/a", "/b", "/c"), "created znodes")
+
 	r := f.awaitRequest("/b")
 	assert.True(t, r.Lost, "Lost in the trace")
 	assert.False(t, r.Answered, "Answered in the trace")
@@ -43,11 +45,14 @@ func TestWriteIsAppliedAndSessionSurvivesWhenProxyDropsReply(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "lose-reply create once")
 	c := f.connect()
+
 	c.Send(wire.OpCreate2, wiretest.Create(f.root+"/a", "", wire.FlagEphemeral))
 	requireClosed(t, c)
+
 	next := must.Get(f.resume(c))(t)
 	require.Equal(t, c.Resp.SessionID, next.Resp.SessionID, "resumed session")
 	assert.Equal(t, wire.CodeNodeExists, next.Call(wire.OpCreate, f.create("/a")).Err, "second create")
+
 	r := f.awaitRequest("/a")
 	assert.True(t, r.Lost, "Lost in the trace")
 	assert.True(t, r.Answered, "Answered in the trace")
@@ -65,16 +70,20 @@ func TestRejectedWriteDoesNotUseUpOneShotFaultRule(t *testing.T) {
 		if op == wire.OpMulti {
 			write = &wire.MultiRequest{Ops: []wire.MultiOp{{Op: wire.OpCreate, Create: *f.create("/dir/a")}}}
 		}
+
 		c := f.connect()
 		c.Send(op, write)
 		requireClosed(t, c)
+
 		c = f.connect()
 		c.Call(op, write) // the second error reply must be delivered, or a client would retry forever
+
 		f.pipelineCreates(c, "/dir/none/a", "/dir", "/dir/b", "/behind")
 		assertReply(t, c, 1, wire.CodeNoNode)
 		assertReply(t, c, 2, wire.CodeOK)
 		requireClosed(t, c)
 		assert.Equal(t, []string{"/dir/b"}, f.existing("/dir/b", "/behind"), "created znodes after a rejected %v", op)
+
 		f.connect().Must(wire.OpCreate, f.create("/dir/c"))
 	}
 }
@@ -83,8 +92,10 @@ func TestProxyKeepsForwardingPipelinedRequestsAfterAnErrorReply(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "lose-reply create /*/dir/* once", "delay 1ms create")
 	c := f.connect()
+
 	f.pipelineCreates(c, "/dir/a")
 	requireClosed(t, c)
+
 	c = f.connect()
 	f.pipelineCreates(c, "/dir/a", "/dir", "/dir/b")
 	assertReply(t, c, 1, wire.CodeNoNode)
@@ -103,6 +114,7 @@ func TestInjectedErrorPreservesReplyOrder(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "error NoAuth write every 2")
 	c := f.connect()
+
 	f.pipelineCreates(c, "/a", "/b", "/c")
 	assertReply(t, c, 1, wire.CodeOK)
 	assert.Empty(t, assertReply(t, c, 2, wire.CodeNoAuth).Body, "body of the error reply")
@@ -117,11 +129,14 @@ func TestInjectedMultiErrorMatchesRealServerReply(t *testing.T) {
 	for _, name := range []string{"/a", "/b", "/c"} {
 		multi.Ops = append(multi.Ops, wire.MultiOp{Op: wire.OpCreate, Create: *f.create(name)})
 	}
+
 	injected := f.connect().Call(wire.OpMulti, multi)
 	f.direct.Must(wire.OpCreate, f.create("/b"))
 	genuine := f.direct.Call(wire.OpMulti, multi)
+
 	assert.Equal(t, genuine.Err, injected.Err, "result of the injected reply")
 	assert.Equal(t, genuine.Body, injected.Body, "body of the injected reply")
+
 	r := awaitEvent(f, func(r *traffic.Request) bool { return r.Op == wire.OpMulti })
 	got := []string{r.Result(&r.Step), r.Result(&r.Parts[0]), r.Result(&r.Parts[1]), r.Result(&r.Parts[2])}
 	assert.Equal(t, []string{"NodeExists", traffic.RolledBack, "NodeExists", traffic.RolledBack}, got, "results in the trace")
@@ -132,8 +147,10 @@ func TestInjectedErrorFailsOnlyTheMatchingReadsOfAMultiRead(t *testing.T) {
 	f := newFixture(t, proxy.Config{}, "error NoAuth getData /*/a", "error Throttled multi")
 	f.direct.Must(wire.OpCreate, f.create("/a"))
 	c := f.connect()
+
 	reads := &wire.MultiRequest{Ops: []wire.MultiOp{{Op: wire.OpGetData, Path: f.root + "/a"}, {Op: wire.OpGetData, Path: f.root}}}
 	assert.Equal(t, []wire.Code{wire.CodeNoAuth, wire.CodeOK}, resultCodes(t, c.Call(wire.OpMultiRead, reads)), "results of the reads")
+
 	r := c.Call(wire.OpMulti, &wire.MultiRequest{Ops: []wire.MultiOp{{Op: wire.OpCheck, Path: f.root}}})
 	assert.Equal(t, wire.CodeThrottled, r.Err, "an error that applies to the whole multi")
 }
@@ -145,12 +162,14 @@ func TestInjectedSessionExpiryDisconnectsClientWithoutSendingWatchEvents(t *test
 		c := f.connect()
 		c.Must(wire.OpCreate, wiretest.Create(f.root+"/own", "", wire.FlagEphemeral))
 		c.Must(wire.OpExists, wiretest.ReadWatch(f.root+"/own"))
+
 		if op == wire.OpPing {
 			c.Send(op, nil)
 		} else {
 			f.pipelineCreates(c, "/late", "/later")
 		}
 		requireClosed(t, c)
+
 		assert.Empty(t, f.existing("/own", "/late", "/later"), "znodes after an expiry at %v", op)
 		assert.LessOrEqual(t, must.Get(f.resume(c))(t).Resp.Timeout, int32(0), "granted timeout after an expiry at %v", op)
 		f.awaitState(traffic.Expired)
@@ -161,13 +180,16 @@ func TestInjectedDelayPostponesReplyButNotTheWrite(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{}, "delay 1h create /*/b", "delay 30ms getData")
 	c := f.connect()
+
 	c.Must(wire.OpGetData, wiretest.Read(f.root))
 	assert.GreaterOrEqual(t, f.awaitRequest("").Latency, 30*time.Millisecond, "latency of the delayed read")
+
 	f.direct.Call(wire.OpExists, wiretest.ReadWatch(f.root+"/b"))
 	f.pipelineCreates(c, "/a", "/b")
 	f.direct.Event()
 	c.Recv()
 	requireNoFrameYet(t, c)
+
 	c.Conn.Close()
 	r := f.awaitRequest("/b")
 	assert.True(t, r.Lost, "Lost in the trace, after the client disconnected")
@@ -189,10 +211,12 @@ func TestReconnectingDoesNotBypassSimulatedNetworkPartition(t *testing.T) {
 	f := newFixture(t, proxy.Config{}, "silence 1h create /*/a once")
 	c, other := f.connect(), f.connect()
 	c.Must(wire.OpGetChildren, wiretest.ReadWatch(f.root))
+
 	c.Send(wire.OpCreate, f.create("/a"))
 	f.awaitState(traffic.Silenced)
 	other.Must(wire.OpCreate, f.create("/b"))
 	requireNoFrameYet(t, c)
+
 	next := f.dial()
 	next.Conn.Write(wire.Frame(&wire.ConnectRequest{Timeout: sessionTimeout, SessionID: c.Resp.SessionID, Password: c.Resp.Password}))
 	awaitEvent(f, func(r *traffic.Request) bool { return r.Op == wire.OpCreateSession && r.Lost })

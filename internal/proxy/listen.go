@@ -41,6 +41,7 @@ func Listen(addresses, servers []string) (Listeners, error) {
 			}
 			return nil, &ListenError{address, err}
 		}
+
 		all = append(all, l)
 		if slices.ContainsFunc(servers, func(server string) bool { return reachesListener(server, addressOf(l)) }) {
 			all.Close()
@@ -59,6 +60,7 @@ func reachesListener(server string, listener *net.TCPAddr) bool {
 	if !strings.HasSuffix(server, ":"+strconv.Itoa(listener.Port)) {
 		return false
 	}
+
 	to, err := net.ResolveTCPAddr("tcp", server)
 	if err != nil {
 		return false
@@ -66,6 +68,7 @@ func reachesListener(server string, listener *net.TCPAddr) bool {
 	if !listener.IP.IsUnspecified() {
 		return to.IP.Equal(listener.IP) || to.IP.IsUnspecified()
 	}
+
 	own, _ := net.InterfaceAddrs()
 	return to.IP.IsLoopback() || slices.ContainsFunc(own, func(a net.Addr) bool {
 		network, ok := a.(*net.IPNet)

@@ -18,6 +18,7 @@ func TestProxyWarnsAboutSlowLogReaderDespiteWarningLimit(t *testing.T) {
 		<-read
 		shown = append(shown, text)
 	})
+
 	for i := range 2 * maxNotices {
 		n.Add(strconv.Itoa(i))
 	}
@@ -25,6 +26,7 @@ func TestProxyWarnsAboutSlowLogReaderDespiteWarningLimit(t *testing.T) {
 	n.Close()
 	close(read)
 	<-n.Done()
+
 	require.Len(t, shown, maxNotices+1, "notices shown")
 	assert.Contains(t, shown[maxNotices], "too slowly", "last notice")
 }

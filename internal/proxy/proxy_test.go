@@ -36,6 +36,7 @@ func TestProxyForwardsUnknownFramesUnchanged(t *testing.T) {
 		random.Read(b)
 		return b
 	}
+
 	requests := wire.Frame(&wire.ConnectRequest{Timeout: 1, Password: noise(16), HasReadOnly: true}, noise(3))
 	replies := wire.Frame(&wire.ConnectResponse{Timeout: 1, SessionID: 7, Password: noise(16)}, noise(5))
 	for i, size := range []int{0, 1, 100, 32<<10 - 12, 32 << 10, 3 << 20, 9} {
@@ -43,6 +44,7 @@ func TestProxyForwardsUnknownFramesUnchanged(t *testing.T) {
 		requests = append(requests, wire.Frame(&wire.RequestHeader{Xid: xid, Op: 500}, noise(size))...)
 		replies = append(replies, wire.Frame(&wire.ReplyHeader{Xid: xid, Zxid: -3, Err: -999}, noise(size))...)
 	}
+
 	unknownPart := rawBody(wire.AppendMultiHeader(nil, 503, false, -1))
 	requests = append(requests, wire.Frame(&wire.RequestHeader{Xid: 20, Op: wire.OpMulti}, unknownPart, noise(40))...)
 	replies = append(replies, wire.Frame(&wire.ReplyHeader{Xid: 20}, noise(11))...)
@@ -53,16 +55,19 @@ func TestProxyForwardsUnknownFramesUnchanged(t *testing.T) {
 	f := startProxy(t, l.Addr().String(), proxy.Config{KeepValues: true})
 	c := f.dial()
 	go c.Conn.Write(requests)
+
 	server, err := l.Accept()
 	require.NoError(t, err)
 	got := make([]byte, len(requests))
 	must.Get(io.ReadFull(server, got))(t)
 	require.True(t, bytes.Equal(got, requests), "the server must receive exactly the bytes that the client sent")
+
 	go func() {
 		server.Write(replies)
 		server.Close()
 	}()
 	require.True(t, bytes.Equal(must.Get(io.ReadAll(c.Conn))(t), replies), "the client must receive exactly the bytes that the server sent")
+
 	r := awaitEvent(f, func(r *traffic.Request) bool { return r.Xid == 3 })
 	assert.Equal(t, "op500", traffic.OpName(r.Op), "traced operation")
 	assert.Equal(t, "-999", r.Result(&r.Step), "traced result")
@@ -94,8 +99,10 @@ func TestMalformedFrameClosesOnlyItsConnection(t *testing.T) {
 		if k.session {
 			c = f.connect()
 		}
+
 		io.WriteString(c.Conn, k.bytes)
 		requireClosed(t, c)
+
 		awaitEvent(f, func(s *traffic.SessionChange) bool {
 			return s.State == traffic.Disconnected && s.Client == c.Conn.LocalAddr().String()
 		})
@@ -118,14 +125,17 @@ func TestAuthRequestsAndWatchEventsAreTraced(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, proxy.Config{})
 	c := f.connect()
+
 	login := wire.Frame(&wire.RequestHeader{Xid: wire.XidAuth, Op: wire.OpAuth}, &wire.AuthRequest{Scheme: "digest", Auth: []byte("u:p")})
 	c.Conn.Write(slices.Concat(wire.Frame(&wire.RequestHeader{Xid: 77, Op: wire.OpCreate}, f.create("/a")), login, login))
 	for range 3 { // ignore the order, because Apache ZooKeeper replies to auth requests first
 		c.Recv()
 	}
+
 	c.Must(wire.OpGetData, wiretest.ReadWatch(f.root+"/a"))
 	f.direct.Must(wire.OpDelete, &wire.DeleteRequest{Path: f.root + "/a", Version: -1})
 	c.Event()
+
 	events, _ := f.seen()
 	var got []string
 	for _, event := range events {
@@ -146,6 +156,7 @@ func TestReadOnlyProxyRejectsWritesAndUnknownOperations(t *testing.T) {
 	f.direct.Must(wire.OpCreate, f.create("/a"))
 	c, path := f.connect(), f.root+"/a"
 	check := wire.MultiOp{Op: wire.OpCheck, Path: path}
+
 	for op, body := range map[wire.Op]wire.Record{
 		wire.OpCreate: f.create("/b"), wire.OpCreate2: f.create("/b"), wire.OpCreateContainer: f.create("/b"),
 		wire.OpCreateTTL:       &wire.CreateTTLRequest{CreateRequest: *f.create("/b")},
@@ -160,12 +171,15 @@ func TestReadOnlyProxyRejectsWritesAndUnknownOperations(t *testing.T) {
 	} {
 		assert.Equal(t, wire.CodeNotReadOnly, c.Call(op, body).Err, "result of %v", op)
 	}
+
 	c.Must(wire.OpSync, &wire.PathRequest{Path: path})
 	c.Must(wire.OpMulti, &wire.MultiRequest{Ops: []wire.MultiOp{check}})
+
 	value, stat := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read(path)))
 	assert.Equal(t, "v", value, "value after the rejected writes")
 	assert.Zero(t, stat.Aversion, "ACL version after the rejected writes")
 	assert.Empty(t, f.existing("/b"), "znodes created by the rejected writes")
+
 	for word, want := range map[string]string{"srvr": "Zookeeper version", "srst": "read-only proxy"} {
 		text, _ := wiretest.Word(f.addr, word)
 		assert.Contains(t, text, want, "reply to %s", word)
@@ -177,6 +191,7 @@ func TestProxyHidesServerAddressesFromClientsThatWatchTheConfigZnode(t *testing.
 	testkind.Embedded(t, "a standalone Apache server has an empty configuration")
 	t.Parallel()
 	server := clustertest.First(clustertest.New(t, clustertest.Size(3)).Servers())
+
 	for chroot, addresses := range map[string]int{"": 3, "/test": 0} {
 		f := startProxy(t, server, proxy.Config{Chroot: chroot})
 		c := f.connect()
@@ -185,6 +200,7 @@ func TestProxyHidesServerAddressesFromClientsThatWatchTheConfigZnode(t *testing.
 		assert.Equal(t, addresses, strings.Count(followed, ";"+f.addr+"\n"), "proxy addresses in %q", followed)
 		assert.Equal(t, 3, strings.Count(followed, ":participant"), "members in %q", followed)
 		assert.EqualValues(t, len(followed), stat.DataLength, "DataLength of the rewritten configuration")
+
 		read, _ := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read("/zookeeper/config")))
 		assert.Contains(t, read, ";"+server, "configuration read without a watch")
 	}

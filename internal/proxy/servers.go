@@ -120,6 +120,7 @@ func (cfg *Config) dialAnyServer(parent context.Context) error {
 		})
 	}
 	dialing.Wait()
+
 	if ctx.Err() != nil {
 		return context.Cause(parent)
 	}

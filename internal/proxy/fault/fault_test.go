@@ -132,6 +132,7 @@ func fired(t *testing.T, n int, seed uint64, texts ...string) (numbers []int) {
 	for _, text := range texts {
 		rules = append(rules, mustParse(t, text))
 	}
+
 	in := NewInjector(rules, seed)
 	for i := range n {
 		in.Choose(request(wire.OpPing, ""))
@@ -139,6 +140,7 @@ func fired(t *testing.T, n int, seed uint64, texts ...string) (numbers []int) {
 			numbers = append(numbers, i+1)
 		}
 	}
+
 	report := in.Report()
 	assert.EqualValues(t, len(numbers), report.Tallies[len(rules)-1].Fired, "reported firings of %q", texts)
 	assert.Len(t, report.Recent, int(min(report.Total, maxRecentFaults)), "recent faults of %q", texts)
@@ -177,6 +179,7 @@ func FuzzParse(f *testing.F) {
 	for _, text := range exampleRules {
 		f.Add(text, "/locks/x")
 	}
+
 	f.Fuzz(func(t *testing.T, text, path string) {
 		r, err := Parse(text)
 		if bad, ok := errors.AsType[*SyntaxError](err); ok {
@@ -184,12 +187,14 @@ func FuzzParse(f *testing.F) {
 			return
 		}
 		require.NoError(t, err, "Parse(%q)", text)
+
 		require.Equal(t, r, mustParse(t, r.Text), "round trip of %q", text)
 		require.Contains(t, exampleRules, r.Action, "action of %q", text)
 		if r.Action != Disconnect {
 			require.Equal(t, r.Action == Delay || r.Action == Silence || r.Action == SilenceAfter, r.Time > 0, "whether %q has a duration", text)
 		}
 		require.Equal(t, r.Action == Error, r.Code < 0, "whether %q has an error code", text)
+
 		NewInjector([]*Rule{r}, 0).Choose(request(wire.OpCreate, path))
 	})
 }

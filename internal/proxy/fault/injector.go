@@ -161,17 +161,20 @@ func (in *Injector) countMatch(c *Choice, a *ActiveRule, request *traffic.Reques
 	if a.removed || a.ctx.Err() != nil {
 		return false
 	}
+
 	r, t := a.Rule, &a.tally
 	t.Matched++
 	if (r.once && t.HasFired()) || !r.isDue(t.Matched) || (r.probability > 0 && a.random.Float64() >= r.probability) {
 		return false
 	}
+
 	m := match{a, Fault{request.Origin, r, t.Matched, step.Op, step.Path}}
 	if r.once && r.Action == LoseReply && request.Writes() {
 		c.awaitingReply = append(c.awaitingReply, m)
 		// After dropping the reply to one rejected write, the rule may let this reply pass, so try later rules too.
 		return t.Fired == 0
 	}
+
 	in.fire(m)
 	c.Active = a
 	return true
@@ -185,11 +188,13 @@ func (in *Injector) countMatch(c *Choice, a *ActiveRule, request *traffic.Reques
 func (in *Injector) ChooseAtReply(c *Choice, rejected bool) *ActiveRule {
 	in.mu.Lock()
 	defer in.mu.Unlock()
+
 	for _, m := range c.awaitingReply {
 		t := &m.active.tally
 		if m.active.removed || t.HasFired() || (rejected && t.Refused > 0) {
 			continue
 		}
+
 		if rejected {
 			t.Refused++
 		}

@@ -39,6 +39,7 @@ func operationsNamed(name string) []wire.Op {
 	case "write":
 		return filterOperations(func(op wire.Op) bool { return traffic.IsWrite(op) && op != wire.OpReconfig })
 	}
+
 	if op, ok := commandNames[name]; ok {
 		name = op.String()
 	}

@@ -42,6 +42,7 @@ var exampleRules = map[Action]string{
 func Parse(text string) (*Rule, error) {
 	p := parser{words: strings.Fields(text)}
 	p.rule.Text = strings.Join(p.words, " ")
+
 	for _, step := range []func() error{p.parseAction, p.parseOperations, p.parsePattern, p.parseFrequency, p.expectEnd} {
 		if err := step(); err != nil {
 			example, ok := exampleRules[p.rule.Action]
@@ -91,6 +92,7 @@ func (p *parser) parseAction() (err error) {
 	default:
 		return fmt.Errorf("the action must be lose-request, lose-reply, disconnect [TIME], delay TIME, error CODE, silence TIME, silence-after TIME, expire or expire-after, got %s", quoteWord(string(r.Action)))
 	}
+
 	r.actionText = strings.TrimSpace(strings.TrimSuffix(r.Text, strings.Join(p.words, " ")))
 	return err
 }
@@ -133,6 +135,7 @@ func (p *parser) parseOperations() error {
 	if word := p.peek(); word == "" || word[0] == '/' || isFrequency(word) {
 		return nil
 	}
+
 	for name := range strings.SplitSeq(p.next(), ",") {
 		if _, part, ok := strings.Cut(name, ":"); ok {
 			return fmt.Errorf("replace %q with %q, which also matches operations inside a multi", name, part)
@@ -140,12 +143,14 @@ func (p *parser) parseOperations() error {
 		if name == "" {
 			return errors.New("the operation list has an empty entry; separate operations with commas and no spaces")
 		}
+
 		ops := operationsNamed(withoutSeparators(name))
 		if ops == nil {
 			return fmt.Errorf("unknown operation %q (a pattern must begin with /); the operations are %s", name, strings.Join(operationNames(), ", "))
 		}
 		p.rule.ops = append(p.rule.ops, ops...)
 	}
+
 	switch r := &p.rule; {
 	case (r.Action == Error || r.Action == Expire) && slices.Contains(r.ops, wire.OpCreateSession):
 		return fmt.Errorf("%s cannot be used with connect, because the session is not established yet", r.Action)
@@ -159,6 +164,7 @@ func (p *parser) parsePattern() (err error) {
 	if !strings.HasPrefix(p.peek(), "/") {
 		return nil
 	}
+
 	text := p.next()
 	if text != "/" && slices.Contains(strings.Split(text[1:], "/"), "") {
 		return fmt.Errorf("the pattern %q has a trailing or repeated slash; use PATH/** to match all descendants of a znode", text)
@@ -166,6 +172,7 @@ func (p *parser) parsePattern() (err error) {
 	if i := slices.IndexFunc(p.rule.ops, hasNoPath); i >= 0 {
 		return fmt.Errorf("a pattern cannot be used with %s, because that request has no path", traffic.OpName(p.rule.ops[i]))
 	}
+
 	p.rule.patternText = text
 	p.rule.pattern, err = pattern.ParsePath(text)
 	return err
@@ -175,6 +182,7 @@ func (p *parser) parseFrequency() (err error) {
 	if !isFrequency(p.peek()) {
 		return nil
 	}
+
 	switch word := p.next(); word {
 	case "once":
 		p.rule.once = true

@@ -202,6 +202,7 @@ func (dec Decoder) decodeResults(r *Request, d *wire.Decoder) {
 		if !result.Next(d) || d.Err() != nil {
 			return
 		}
+
 		s := &r.Parts[i]
 		s.Code, s.Created = result.Err, result.Path
 		s.Digest = maphash.Bytes(digestSeed, rest[:len(rest)-d.Len()])

@@ -24,6 +24,7 @@ func captured(t testing.TB) (all []exchange) {
 	for _, client := range []string{"kazoo", "go-zookeeper"} {
 		text, err := os.ReadFile("../../../testdata/frames/" + client + ".txt")
 		require.NoError(t, err)
+
 		requests, greeted := map[string][]byte{}, map[string]bool{}
 		for line := range strings.Lines(string(text)) {
 			fields := strings.Fields(line)
@@ -31,6 +32,7 @@ func captured(t testing.TB) (all []exchange) {
 				greeted[fields[0]+fields[1]] = true
 				continue
 			}
+
 			frame, _ := hex.DecodeString(fields[2])
 			if xid := fields[0] + fields[2][:8]; fields[1] == ">" {
 				requests[xid] = frame
@@ -95,12 +97,14 @@ func FuzzDecoder(f *testing.F) {
 	for _, e := range captured(f) {
 		f.Add(e.request, e.reply, len(e.request)%2 == 0)
 	}
+
 	f.Fuzz(func(t *testing.T, request, reply []byte, keepValues bool) {
 		e := exchange{append([]byte{}, request...), append([]byte{}, reply...)}
 		r, err := e.decode(Decoder{KeepValues: keepValues})
 		if err != nil {
 			return
 		}
+
 		assert.LessOrEqual(t, len(r.Parts), len(request)/9, "operations decoded from %d bytes", len(request))
 		for _, s := range append(r.Parts[:len(r.Parts):len(r.Parts)], r.Step) {
 			if !keepValues {
@@ -110,6 +114,7 @@ func FuzzDecoder(f *testing.F) {
 				t.Errorf("operation and result = %q, want no whitespace", names)
 			}
 		}
+
 		before, _ := json.Marshal(r)
 		clear(e.request) // the proxy reuses its frame buffers, so the result must not point into them
 		clear(e.reply)
@@ -130,11 +135,13 @@ func TestDecodingLongListsAllocatesLittle(t *testing.T) {
 		{wire.OpSetWatches2, &wire.SetWatches2{Persistent: make([]string, n-1), Recursive: []string{"/a"}}, 1},
 	} {
 		body := k.body.Append(nil)
+
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		r, err := Decoder{}.Request(wire.RequestHeader{Op: k.op}, body)
 		runtime.ReadMemStats(&after)
 		require.NoError(t, err, "decode %v", k.op)
+
 		if len(r.Parts) != n {
 			require.Equal(t, new(n), r.Count, "elements in %v", k.op)
 		}

@@ -72,6 +72,7 @@ func requestLines(r *Request, size func(int) string) []Line {
 	if r.Fault != "" {
 		whole.Details = append(whole.Details, "fault: "+r.Fault)
 	}
+
 	parts, omitted := r.ShownParts()
 	if omitted > 0 {
 		whole.Details = append(whole.Details, fmt.Sprintf("the last %d of %d parts are left out", omitted, len(r.Parts)))
