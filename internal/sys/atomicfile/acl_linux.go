@@ -16,11 +16,13 @@ func copyACL(root *os.Root, name, temp string) {
 		return
 	}
 	defer from.Close()
+
 	acl := make([]byte, 4096) // about 500 entries
 	size, err := unix.Fgetxattr(int(from.Fd()), aclAttribute, acl)
 	if err != nil {
 		return
 	}
+
 	if to, err := root.Open(temp); err == nil {
 		defer to.Close()
 		_ = unix.Fsetxattr(int(to.Fd()), aclAttribute, acl[:size], 0) // the file must still be replaced

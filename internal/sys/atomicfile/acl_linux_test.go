@@ -17,6 +17,7 @@ func TestReplacedFileKeepsPOSIXACL(t *testing.T) {
 		"\x04\x00\x00\x00\xff\xff\xff\xff" + // group::
 		"\x10\x00\x04\x00\xff\xff\xff\xff" + // mask::r
 		"\x20\x00\x00\x00\xff\xff\xff\xff" // other::
+
 	root, err := os.OpenRoot(t.TempDir())
 	require.NoError(t, err)
 	defer root.Close()

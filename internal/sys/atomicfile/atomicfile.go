@@ -43,6 +43,7 @@ func replace(name string, write func(*os.File) error) error {
 	if err := commit(f, name, write); err != nil {
 		return err
 	}
+
 	err = SyncDir(dir)
 	if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
 		return nil // write-only directories and network shares cannot be synced
@@ -73,6 +74,7 @@ func commit(f *os.File, name string, write func(*os.File) error) error {
 	if closeErr := f.Close(); err == nil {
 		err = closeErr
 	}
+
 	if err == nil {
 		err = Rename(f.Name(), name)
 	}

@@ -25,12 +25,14 @@ func TestFailedWriteKeepsOldContentAndRemovesTemporaryFile(t *testing.T) {
 		dir := t.TempDir()
 		name := filepath.Join(dir, "file")
 		require.NoError(t, Write(name, []byte("old")))
+
 		full := errors.New("disk full")
 		err := replace(name, func(f *os.File) error {
 			f.WriteString("half")
 			assertContent(t, name, "old")
 			return full
 		})
+
 		assert.Same(t, full, err, "error of the failed write")
 		assertContent(t, name, "old")
 		left, _ := os.ReadDir(dir)
@@ -45,10 +47,12 @@ func TestWritingToSymlinkReplacesItsTarget(t *testing.T) {
 	target := filepath.Join(t.TempDir(), strings.Repeat("n", 255))
 	link := filepath.Join(t.TempDir(), "link")
 	require.NoError(t, errors.Join(os.WriteFile(target, nil, 0o644), os.Symlink(target, link)))
+
 	require.NoError(t, Write(link, []byte("new")))
 	assertContent(t, target, "new")
 	info, _ := os.Stat(target)
 	assert.Equal(t, os.FileMode(0o600), info.Mode().Perm(), "permissions of the target")
+
 	require.NoError(t, WriteNoFollow(link, []byte("own")))
 	assertContent(t, target, "new")
 	assertContent(t, link, "own")

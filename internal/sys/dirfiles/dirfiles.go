@@ -19,6 +19,7 @@ func Match(dir, pattern string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var paths []string
 	for _, e := range entries {
 		matches, err := filepath.Match(pattern, e.Name())

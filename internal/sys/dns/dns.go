@@ -47,6 +47,7 @@ func refresh(host string) entry {
 	if ip, err := netip.ParseAddr(host); err == nil {
 		return entry{addrs: []netip.Addr{ip}}
 	}
+
 	mu.Lock()
 	defer mu.Unlock()
 	e := entries[host]
@@ -119,6 +120,7 @@ func query(r *net.Resolver, host string, old entry) {
 	if failure, ok := errors.AsType[*net.DNSError](err); ok && failure.IsTimeout {
 		err = timeoutError(host) // the original text has a port number that differs on every attempt
 	}
+
 	mu.Lock()
 	defer mu.Unlock()
 	e := entries[host]
@@ -179,6 +181,7 @@ func (l Lookup) wait(ctx context.Context, allowRemoved bool) ([]netip.Addr, erro
 		}
 		e = current(l.host)
 	}
+
 	switch {
 	case len(e.addrs) > 0 && (allowRemoved || !e.removed):
 		return slices.Clone(e.addrs), nil
@@ -224,5 +227,6 @@ func AwaitFirst(ctx context.Context, servers []string) {
 			finish()
 		})
 	}
+
 	waiters.Wait()
 }

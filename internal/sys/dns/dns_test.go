@@ -29,6 +29,7 @@ func lookUpAgain() Lookup {
 	e.answeredAt = time.Time{}
 	entries[host] = e
 	mu.Unlock()
+
 	l := Start(host)
 	<-l.known.pending
 	return l
@@ -66,17 +67,20 @@ func TestDNSLookupContinuesAfterCallerIsCancelled(t *testing.T) {
 	clear(entries)
 	mu.Unlock()
 	dnstest.Install(t, zone("127.0.0.1"))
+
 	// Block the DNS query until the first call to Resolve has returned.
 	release, dial := make(chan struct{}), net.DefaultResolver.Dial
 	net.DefaultResolver.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
 		<-release
 		return dial(ctx, network, address)
 	}
+
 	cancelled, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := Resolve(cancelled, host); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("Resolve before the answer: %v, want a timeout", err)
 	}
+
 	close(release)
 	AwaitFirst(t.Context(), []string{host + ":2181"})
 	if got, err := Resolve(cancelled, host); len(got) != 1 {
@@ -90,6 +94,7 @@ func TestNewAddressIsUsedWhileTheOtherFamilyIsStillBeingChecked(t *testing.T) {
 	mu.Unlock()
 	server := dnstest.Install(t, zone("::1"))
 	lookUpAgain()
+
 	server.Set(zone("127.0.0.2"))
 	var queries atomic.Int32
 	dial := net.DefaultResolver.Dial
@@ -100,6 +105,7 @@ func TestNewAddressIsUsedWhileTheOtherFamilyIsStillBeingChecked(t *testing.T) {
 		}
 		return dial(ctx, network, address)
 	}
+
 	lookUpAgain()
 	if want := "[127.0.0.2 ::1]"; fmt.Sprint(got) != want {
 		t.Errorf("addresses during the strict lookup = %v, want %s", got, want)

@@ -40,6 +40,7 @@ func readCancellable(ctx context.Context, f *os.File, read func() ([]byte, error
 		defer close(done)
 		data, err = read()
 	}()
+
 	select {
 	case <-done:
 		return data, err

@@ -16,6 +16,7 @@ func readFile(ctx context.Context, f *os.File, b []byte) (int, error) {
 	if err != nil {
 		return 0, err
 	}
+
 	var waitErr error
 	wait := func(fd uintptr) {
 		if waitErr = awaitInput(ctx, int(fd)); waitErr == nil {
@@ -28,6 +29,7 @@ func readFile(ctx context.Context, f *os.File, b []byte) (int, error) {
 	if waitErr != nil {
 		return 0, waitErr
 	}
+
 	return f.Read(b)
 }
 
@@ -37,6 +39,7 @@ func awaitInput(ctx context.Context, fd int) error {
 	if n, err := pollInput(fds, 0); err == nil && n > 0 {
 		return nil
 	}
+
 	cancelled, cancel, err := os.Pipe()
 	if err != nil {
 		return err
@@ -44,6 +47,7 @@ func awaitInput(ctx context.Context, fd int) error {
 	defer cancelled.Close()
 	defer cancel.Close()
 	defer context.AfterFunc(ctx, func() { _ = cancel.Close() })()
+
 	fds = append(fds, unix.PollFd{Fd: int32(cancelled.Fd()), Events: unix.POLLIN})
 	for {
 		_, err := pollInput(fds, -1)
@@ -63,6 +67,7 @@ func ReadPassword(ctx context.Context, terminal *os.File, prompt func()) (string
 	if err != nil {
 		return "", err
 	}
+
 	hidden := *original
 	hidden.Lflag = (hidden.Lflag &^ unix.ECHO) | unix.ICANON | unix.ISIG
 	hidden.Iflag |= unix.ICRNL
@@ -70,6 +75,7 @@ func ReadPassword(ctx context.Context, terminal *os.File, prompt func()) (string
 		return "", err
 	}
 	defer func() { _ = unix.IoctlSetTermios(fd, SetTermios, original) }() // fails if the terminal is closed
+
 	prompt()
 	return ReadLine(ctx, terminal)
 }

@@ -22,11 +22,13 @@ func TestCancelledReadConsumesNothing(t *testing.T) {
 	require.NoError(t, err)
 	defer r.Close()
 	defer w.Close()
+
 	cause := errors.New("interrupted")
 	ctx, cancel := context.WithTimeoutCause(t.Context(), 20*time.Millisecond, cause)
 	defer cancel()
 	_, err = ReadLine(ctx, r)
 	require.ErrorIs(t, err, cause, "cancelled ReadLine")
+
 	must.Get(w.WriteString("get /app\n"))(t)
 	line, err := ReadLine(t.Context(), r)
 	assert.Equal(t, "get /app", line, "ReadLine after a cancelled read")

@@ -27,6 +27,7 @@ func OpenKeyboard(f *os.File) (*Keyboard, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	r, w, err := os.Pipe()
 	if err != nil {
 		return nil, err
@@ -73,10 +74,12 @@ func (k *Keyboard) Read(b []byte, timeout time.Duration) (n int, woken bool, err
 	} else if err != nil {
 		return 0, false, io.EOF
 	}
+
 	woken = fds[1].Revents != 0
 	if woken {
 		_, _ = unix.Read(k.wakeFD, b) // drain the self-pipe
 	}
+
 	if fds[0].Revents == 0 {
 		return 0, woken, nil
 	}

@@ -71,6 +71,7 @@ func (k *Keyboard) Read(b []byte, timeout time.Duration) (n int, woken bool, err
 			return 0, false, nil
 		}
 	}
+
 	n = copy(b, k.pending)
 	k.pending = k.pending[n:]
 	return n, n == 0, nil
@@ -109,6 +110,7 @@ func (k *Keyboard) appendEvent(e keyEvent) {
 	if e.kind != windows.KEY_EVENT || (e.down == 0 && !composed) {
 		return
 	}
+
 	r, text := rune(e.codeUnit), []byte(keySequences[e.key])
 	switch {
 	case len(text) > 0 || r == 0:
@@ -124,6 +126,7 @@ func (k *Keyboard) appendEvent(e keyEvent) {
 	default:
 		text = utf8.AppendRune(nil, r)
 	}
+
 	for range max(e.repeats, 1) {
 		k.pending = append(k.pending, text...)
 	}

@@ -11,6 +11,7 @@ func Open(ctx context.Context, name string) (*os.File, error) {
 	if info, err := os.Stat(name); err != nil || info.Mode()&fs.ModeNamedPipe == 0 {
 		return os.Open(name)
 	}
+
 	var (
 		pipe *os.File
 		err  error
@@ -24,6 +25,7 @@ func Open(ctx context.Context, name string) (*os.File, error) {
 			_ = pipe.Close() // Open has returned without the file
 		}
 	}()
+
 	select {
 	case <-opened:
 		return pipe, err

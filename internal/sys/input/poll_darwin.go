@@ -21,11 +21,13 @@ func pollInput(fds []unix.PollFd, milliseconds int) (int, error) {
 		}
 		readable.Set(int(fd.Fd))
 	}
+
 	var limit *unix.Timeval
 	if milliseconds >= 0 {
 		limit = new(unix.NsecToTimeval(int64(milliseconds) * int64(time.Millisecond)))
 	}
 	n, err := unix.Select(highest+1, &readable, nil, nil, limit)
+
 	for i, fd := range fds {
 		fds[i].Revents = 0
 		if err == nil && readable.IsSet(int(fd.Fd)) {

@@ -20,6 +20,7 @@ func rejectTruncatedLine(fd int) error {
 	if n, err := unix.IoctlGetUint32(fd, unix.TIOCINQ); err != nil || n <= linuxLineLimit {
 		return nil
 	}
+
 	fds := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLIN}}
 	for unix.IoctlSetInt(fd, unix.TCFLSH, unix.TCIFLUSH) == nil {
 		if n, _ := pollInput(fds, int(PasteGap.Milliseconds())); n == 0 {

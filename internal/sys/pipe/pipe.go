@@ -32,6 +32,7 @@ func AwaitDrained(ctx context.Context, out io.Writer) error {
 	if info, err := f.Stat(); err != nil || info.Mode()&os.ModeNamedPipe == 0 {
 		return nil
 	}
+
 	for pause := 20 * time.Microsecond; ; pause = min(2*pause, 20*time.Millisecond) {
 		unread, gone := false, false
 		withDescriptor(f, func(fd uintptr) {
@@ -40,6 +41,7 @@ func AwaitDrained(ctx context.Context, out io.Writer) error {
 			gone = readerIsGone(fd)
 			unread = hasUnread(fd)
 		})
+
 		switch {
 		case !unread:
 			return nil

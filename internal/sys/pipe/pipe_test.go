@@ -30,11 +30,14 @@ func TestWaitingForPipeToDrainBlocksWhileBytesAreUnread(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows does not report the number of unread bytes to a writer")
 	}
+
 	r, w := newPipe(t)
 	cancelled, cancel := context.WithCancel(t.Context())
 	cancel()
+
 	w.WriteString("x")
 	assert.ErrorIs(t, AwaitDrained(cancelled, w), context.Canceled, "AwaitDrained with an unread byte")
+
 	r.Read(make([]byte, 1))
 	assert.NoError(t, AwaitDrained(cancelled, w), "AwaitDrained on an empty pipe")
 }

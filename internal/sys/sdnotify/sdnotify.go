@@ -44,6 +44,7 @@ func Waiting(why string) {
 		send(statusLine(why))
 		return
 	}
+
 	extend := fmt.Sprint("EXTEND_TIMEOUT_USEC=", timeoutExtension.Microseconds())
 	if !send(extend, statusLine(why)) {
 		return
@@ -75,6 +76,7 @@ func IsMainProcess() bool {
 	if pid := os.Getenv("SYSTEMD_EXEC_PID"); pid != "" {
 		return pid == strconv.Itoa(os.Getpid())
 	}
+
 	for _, pid := range ancestry.PIDs() {
 		// The service manager's environment may be unreadable.
 		environ, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/environ")

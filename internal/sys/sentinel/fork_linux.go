@@ -57,10 +57,12 @@ func startFork(o Options) (*Sentinel, error) {
 		awaited:     maskOf(syscall.SIGINT, syscall.SIGQUIT, dismissSignal),
 	}
 	copy(f.name[:], o.ForkName)
+
 	pid, errno := f.start()
 	if errno != 0 {
 		return nil, errno
 	}
+
 	s := &Sentinel{PID: int(pid), stdinFD: -1}
 	if err := syscall.Setpgid(s.PID, o.Group); err != nil {
 		_ = syscall.Kill(s.PID, syscall.SIGKILL) // signalling our own child cannot fail
@@ -98,11 +100,13 @@ func (f *forkArgs) awaitKeyboardSignal() uintptr {
 	if rawSyscall(syscall.SYS_GETPPID, 0, 0, 0) != f.parent {
 		return 0
 	}
+
 	rawSyscall(syscall.SYS_PRCTL, syscall.PR_SET_NAME, uintptr(unsafe.Pointer(&f.name)), 0)
 	for s := syscall.SIGTSTP; s <= syscall.SIGTTOU; s++ {
 		rawSyscall(syscall.SYS_RT_SIGACTION, uintptr(s), uintptr(unsafe.Pointer(&f.zero)), 0)
 	}
 	rawSyscall(syscall.SYS_RT_SIGPROCMASK, setMask(), uintptr(unsafe.Pointer(&f.allButStops)), 0)
+
 	for {
 		switch s := rawSyscall(syscall.SYS_RT_SIGTIMEDWAIT, uintptr(unsafe.Pointer(&f.awaited)), uintptr(unsafe.Pointer(&f.info)), 0); s {
 		case uintptr(dismissSignal):

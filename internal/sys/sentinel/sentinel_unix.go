@@ -57,6 +57,7 @@ func startShell(o Options) (*Sentinel, error) {
 		return nil, err
 	}
 	defer func() { _ = syscall.Close(ends[0]) }()
+
 	sys := &syscall.SysProcAttr{Setsid: o.Group == OwnSession}
 	if !sys.Setsid && o.Group != syscall.Getpgrp() {
 		sys.Setpgid, sys.Pgid = true, o.Group
@@ -124,12 +125,14 @@ func (s *Sentinel) HandleWaitStatus(status syscall.WaitStatus) (seen syscall.Sig
 		_ = syscall.Kill(s.PID, syscall.SIGCONT) // signalling our own child cannot fail
 		return by, false
 	}
+
 	if s.stdinFD >= 0 {
 		_ = syscall.Close(s.stdinFD)
 	}
 	running.Lock()
 	delete(running.pids, s.PID)
 	running.Unlock()
+
 	if status.Signaled() {
 		return status.Signal(), true
 	}

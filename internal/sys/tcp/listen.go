@@ -38,6 +38,7 @@ func acceptsConnections(ctx context.Context, network, address string) bool {
 	if !isLocal(at.IP) { // let bind report the real error
 		return false
 	}
+
 	c, err := (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", at.String())
 	if err == nil {
 		_ = c.Close() // nothing was sent

@@ -24,6 +24,7 @@ func CreateTemp(pattern string) (*os.File, error) {
 		if dir == state {
 			_ = os.MkdirAll(dir, 0o700) // if this fails, so does createIn
 		}
+
 		f, err := createIn(dir, pattern)
 		if err == nil {
 			return f, nil
@@ -40,6 +41,7 @@ func TempError(kind, err error) error {
 	if !ok || bad.Op == "read" {
 		return err
 	}
+
 	dir, variable := bad.Path, "TMPDIR"
 	if dir != os.TempDir() { // MkdirTemp reports a missing parent under the parent's name
 		dir = filepath.Dir(dir)
@@ -58,10 +60,12 @@ func createIn(dir, pattern string) (*os.File, error) {
 	if strings.ContainsRune(dir, filepath.ListSeparator) {
 		return nil, &os.PathError{Op: "open", Path: dir, Err: os.ErrInvalid}
 	}
+
 	f, err := os.CreateTemp(dir, pattern)
 	if err != nil {
 		return nil, err
 	}
+
 	if _, err = f.WriteAt([]byte{0}, 0); err == nil { // creating an empty file succeeds even on a full disk
 		err = f.Truncate(0)
 	}

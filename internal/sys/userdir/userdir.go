@@ -43,6 +43,7 @@ func resolveDir(getenv func(string) string, xdgVariable, belowHome, windowsVaria
 	default:
 		dir = filepath.Join(getenv("HOME"), belowHome)
 	}
+
 	if !filepath.IsAbs(dir) {
 		return ""
 	}
