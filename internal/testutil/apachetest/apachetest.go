@@ -48,6 +48,7 @@ func New(dir, jars string, n int) (servers []*Server, err error) {
 				return nil, err
 			}
 		}
+
 		if n > 0 {
 			members = append(members, fmt.Sprintf("server.%d=127.0.0.1:%d:%d", id, ports[1], ports[2]))
 		}
@@ -57,6 +58,7 @@ func New(dir, jars string, n int) (servers []*Server, err error) {
 			Address: fmt.Sprint("127.0.0.1:", ports[0]), ID: id,
 		})
 	}
+
 	if n == 1 {
 		members = append(members, "standaloneEnabled=false")
 	}
@@ -88,11 +90,13 @@ func (s *Server) Start() error {
 	if err != nil {
 		return err
 	}
+
 	log, err := os.Create(filepath.Join(s.Dir, "server.log"))
 	if err != nil {
 		return err
 	}
 	defer log.Close()
+
 	java := []string{"java", "-Dzookeeper.admin.enableServer=false", "-Dzookeeper.jmx.log4j.disable=true", "-Dfile.encoding=UTF-8"}
 	main := []string{"-cp", cmp.Or(s.ClassPath, filepath.Join(s.Jars, "*")), "org.apache.zookeeper.server.quorum.QuorumPeerMain", "./zoo.cfg"}
 	cmd := exec.Command("sh", slices.Concat([]string{"-c", killOnEOFScript, "sh"}, s.Prefix, java, s.JVM, main)...)
@@ -103,6 +107,7 @@ func (s *Server) Start() error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
+
 	ended := make(chan struct{})
 	s.cmd, s.exited = cmd, ended
 	go func() { // exits when the server does

@@ -17,6 +17,7 @@ func Start(addr string, delay time.Duration) (proxyAddr string, stop func(), err
 	if err != nil {
 		return "", nil, err
 	}
+
 	d := &delayProxy{delay: delay, conns: make(map[net.Conn]bool)}
 	d.wg.Go(func() {
 		for {
@@ -33,6 +34,7 @@ func Start(addr string, delay time.Duration) (proxyAddr string, stop func(), err
 			d.wg.Go(func() { d.forward(client, server) })
 		}
 	})
+
 	return l.Addr().String(), func() {
 		_ = l.Close()
 		d.close()
@@ -60,6 +62,7 @@ func (d *delayProxy) forward(to, from net.Conn) {
 		_ = to.Close()
 		return
 	}
+
 	inFlight := make(chan delayedChunk, 1<<10)
 	d.wg.Go(func() {
 		for p := range inFlight {
@@ -70,6 +73,7 @@ func (d *delayProxy) forward(to, from net.Conn) {
 		}
 		_ = to.Close()
 	})
+
 	b := make([]byte, 64<<10)
 	for {
 		n, err := from.Read(b)

@@ -91,9 +91,11 @@ func (z Zone) answer(query []byte) []byte {
 	for ; query[end] != 0; end += 1 + int(query[end]) {
 		labels = append(labels, string(query[end+1:end+1+int(query[end])]))
 	}
+
 	reply := query[:end+5]       // the question ends with the root label, a type and a class
 	reply[2], reply[3] = 0x84, 0 // an authoritative response
 	clear(reply[6:header])
+
 	kind := binary.BigEndian.Uint16(query[end+1:])
 	name := strings.Join(labels, ".")
 	switch ips := z.Hosts[name]; {

@@ -52,6 +52,7 @@ func find(hint hints.Hint, command int, output string) (Step, error) {
 			}
 		}
 	}
+
 	marks := []string{"'"}
 	if strings.Count(string(hint), "`") == 2 && strings.HasPrefix(string(hint), "`") && strings.HasSuffix(string(hint), "`") {
 		marks = append(marks, "") // hints.Hint.Line prints a lone command without quotes
@@ -62,6 +63,7 @@ func find(hint hints.Hint, command int, output string) (Step, error) {
 		if match == nil {
 			continue
 		}
+
 		for i, name := range printed.SubexpNames() {
 			step.Values[name] = match[i]
 		}
@@ -94,6 +96,7 @@ func hintRegexp(hint hints.Hint, command int, mark string) *regexp.Regexp {
 				part.Text = rest
 			}
 		}
+
 		switch {
 		case !part.IsValue:
 			text.WriteString(regexp.QuoteMeta(part.Text))
@@ -114,11 +117,13 @@ func (s Step) FillPlaceholders(words ...string) (string, error) {
 		name, value, _ := strings.Cut(word, "=")
 		given[name] = value
 	}
+
 	for _, name := range s.userPlaceholders {
 		if _, ok := given[name]; !ok {
 			return "", fmt.Errorf("%s: placeholder %s has no value; print the value in the hint, or pass %[2]s=VALUE", s.Line, name)
 		}
 	}
+
 	return uppercaseWord.ReplaceAllStringFunc(s.Line, func(word string) string {
 		if value, ok := given[word]; ok {
 			return value
@@ -147,6 +152,7 @@ func Follow(t testing.TB, step, output string, words ...string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if runtime.GOOS == "windows" {
 		t.Skip("needs Unix: hints are quoted for sh")
 	}

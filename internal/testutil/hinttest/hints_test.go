@@ -45,6 +45,7 @@ func countStepTests(t *testing.T, root string) map[string]int {
 			count(step)
 		}
 	}
+
 	require.NoError(t, forEachGoFile(root, isTest, "hinttest.", func(f sourceFile) {
 		for n := range ast.Preorder(f.File) {
 			if call, ok := n.(*ast.CallExpr); ok && (isSelector(call.Fun, "hinttest", "Follow") || isSelector(call.Fun, "hinttest", "Values")) {
@@ -97,6 +98,7 @@ func commandPattern(t *testing.T, root string) *regexp.Regexp {
 			}
 		}
 	}))
+
 	names := "(" + strings.Join(commands, "|") + ")"
 	return regexp.MustCompile("(^|[ (])['`](zooctl|" + names + "|[a-z-]+ [a-z]* ?-+[a-z0-9]+|chmod|chown)([ '`]|$)" + `|(^|run |: |")zooctl (-|%|` + names + `( |$))|with "[a-z]+ `)
 }
@@ -135,6 +137,7 @@ func exemptNodes(f sourceFile) map[ast.Node]bool {
 func undeclaredHints(t *testing.T, root string) (found []string) {
 	form := commandPattern(t, root)
 	isMessages := func(path string) bool { return isProductionCode(path) && !strings.HasPrefix(path, "cmd/help") }
+
 	require.NoError(t, forEachGoFile(root, isMessages, "", func(f sourceFile) {
 		exempted := exemptNodes(f)
 		ast.Inspect(f.File, func(n ast.Node) bool {
@@ -178,6 +181,7 @@ func TestLinterFindsUntestedCommandSuggestions(t *testing.T) {
 	} {
 		require.NoError(t, os.WriteFile(filepath.Join(root, name), []byte(text), 0o600))
 	}
+
 	missing, _ := untestedSteps(t, root)
 	assert.Equal(t, []string{"p.skipped", "p.two:2"}, missing, "steps without a test")
 	assert.Len(t, undeclaredHints(t, root), 4, "undeclared hints")
@@ -189,11 +193,14 @@ func TestSuggestedCommandIsExtractedFromErrorOutput(t *testing.T) {
 	t.Parallel()
 	const hint = "`zooctl ls {path}` lists {what}, `zooctl cp {path} TO`"
 	printed := `hint: 'zooctl --context p ls "/it's"' lists all, 'zooctl --context p cp '/a'\''$' TO'`
+
 	step := must.Get(find(hint, 2, printed))(t)
 	assert.Equal(t, `zooctl --context p cp '/a'\''$' /b`, must.Get(step.FillPlaceholders("TO=/b"))(t), "second command of the hint")
 	assert.Equal(t, "all", step.Values["what"], "second command of the hint")
+
 	line, err := step.FillPlaceholders()
 	assert.Error(t, err, "FillPlaceholders without a value returned %q", line)
+
 	_, err = find(hint, 1, strings.Replace(printed, "lists", "shows", 1))
 	assert.Error(t, err, "find in the text of a different hint")
 }

@@ -49,6 +49,7 @@ func parseHintsBelow(root string) (map[string]hints.Hint, error) {
 			if !ok {
 				continue
 			}
+
 			name = f.Name.Name + "." + name
 			if _, taken := byName[name]; taken {
 				failed = fmt.Errorf("two hints are named %s", name)
@@ -113,10 +114,12 @@ func forEachGoFile(root string, wanted func(path string) bool, text string, use 
 		case !strings.HasSuffix(path, ".go") || !wanted(path):
 			return nil
 		}
+
 		source, err := fs.ReadFile(files, path)
 		if err != nil || !strings.Contains(string(source), text) {
 			return err
 		}
+
 		positions := token.NewFileSet()
 		file, err := parser.ParseFile(positions, path, source, parser.ParseComments|parser.SkipObjectResolution)
 		if err == nil {

@@ -41,12 +41,14 @@ func (r *Realm) StartKCM(t testing.TB) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+
 	isolated := func(program string) *exec.Cmd {
 		return exec.Command("unshare", "-rm", "sh", "-c", `mount --bind "$0" /run && exec "$1"`, dir, program)
 	}
 	if out, err := isolated("true").CombinedOutput(); err != nil {
 		t.Skipf("needs a mount namespace: %v: %s", err, out)
 	}
+
 	daemon := isolated(program)
 	daemon.Env = []string{"PATH=" + os.Getenv("PATH"), "KRB5_CONFIG=" + os.DevNull}
 	if err := daemon.Start(); err != nil {
@@ -56,12 +58,14 @@ func (r *Realm) StartKCM(t testing.TB) {
 		_ = daemon.Process.Signal(syscall.SIGKILL) // it may have exited
 		_ = daemon.Wait()
 	})
+
 	socket := filepath.Join(dir, ".heim_org.h5l.kcm-socket")
 	for deadline := time.Now().Add(time.Minute); !isListening(socket); time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatal("the KCM daemon did not start within a minute")
 		}
 	}
+
 	config, err := os.ReadFile(r.Config)
 	if err != nil {
 		t.Fatal(err)

@@ -60,6 +60,7 @@ func (r *Realm) writeConfig() {
 	l := testport.Listen(r.t)
 	r.Addr = l.Addr().String()
 	_ = l.Close()
+
 	r.write("krb5.conf", fmt.Sprintf(`[libdefaults]
   dns_lookup_kdc = false
   dns_lookup_realm = false
@@ -73,6 +74,7 @@ func (r *Realm) writeConfig() {
     kdc = %[2]s
   }
 `, r.Name, r.Addr))
+
 	r.write("kdc.conf", fmt.Sprintf(`[kdcdefaults]
   kdc_listen = %[2]s
   kdc_tcp_listen = %[2]s
@@ -93,12 +95,14 @@ func (r *Realm) startKDC() bool {
 	if err := kdc.Start(); err != nil {
 		r.t.Fatal(err)
 	}
+
 	r.kdc, r.exited = kdc, ended
 	go func() { // exits when the KDC does
 		_ = kdc.Wait()
 		close(ended)
 	}()
 	r.t.Cleanup(r.Stop)
+
 	timeout := time.After(time.Minute)
 	for !strings.Contains(r.Log(), "commencing operation") {
 		select {

@@ -60,6 +60,7 @@ func (m *Meter) Take() (load Load) {
 func (m *Meter) CountRequest(op wire.Op, body []byte, size int) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	switch {
 	case op == wire.OpPing:
 		m.load.Pings++
@@ -77,6 +78,7 @@ func (m *Meter) CountRequest(op wire.Op, body []byte, size int) bool {
 	default:
 		m.load.Reads++
 	}
+
 	m.load.Requests++
 	m.load.Bytes += size
 	return true

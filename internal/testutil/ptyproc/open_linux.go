@@ -16,6 +16,7 @@ func Open() (master, tty *os.File, err error) {
 	if master, err = os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0); err != nil {
 		return nil, nil, err
 	}
+
 	var number uint32
 	if err = unix.IoctlSetPointerInt(int(master.Fd()), unix.TIOCSPTLCK, 0); err == nil {
 		number, err = unix.IoctlGetUint32(int(master.Fd()), unix.TIOCGPTN)
@@ -37,6 +38,7 @@ func Start(cmd *exec.Cmd, rows, columns uint16) (*os.File, error) {
 		return nil, err
 	}
 	defer tty.Close()
+
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = tty, tty, tty
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
 	if err = unix.IoctlSetWinsize(int(master.Fd()), unix.TIOCSWINSZ, &unix.Winsize{Row: rows, Col: columns}); err == nil {

@@ -70,6 +70,7 @@ func Handshake(w io.Writer, nextFrame func() ([]byte, error), req wire.ConnectRe
 	if _, err := w.Write(wire.Frame(&req)); err != nil {
 		return resp, err
 	}
+
 	frame, err := nextFrame()
 	if err != nil {
 		return resp, err

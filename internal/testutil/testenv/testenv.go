@@ -37,6 +37,7 @@ func isolate() {
 	if options := os.Getenv("JAVA_TOOL_OPTIONS"); options != "" && os.Getenv("ZOOCTL_TEST_APACHE") != "" {
 		env["JAVA_TOOL_OPTIONS"] = options // scripts/ci/apache.sh tunes the JVMs
 	}
+
 	self, err := os.Executable()
 	if err != nil {
 		panic(err)

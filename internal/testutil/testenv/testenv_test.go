@@ -16,6 +16,7 @@ func TestOnlyTheOutermostTestBinaryLosesTheUsersSettings(t *testing.T) {
 		fmt.Println(strings.Join(os.Environ(), "\n"))
 		return
 	}
+
 	settings := []string{"ZOOCTL_CONTEXT=prod", "NO_COLOR=1", "LANG=de_DE.UTF-8", "LC_ALL=fr_FR", "XDG_STATE_HOME=/state", "HOME=" + os.Getenv("HOME")}
 	for marker, wantKept := range map[string]bool{isolatedVariable + "=": false, Isolated: true} {
 		child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")

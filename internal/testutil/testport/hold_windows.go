@@ -17,6 +17,7 @@ func holdShared(_ context.Context, port int) (io.Closer, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if err = windows.SetsockoptInt(socket, windows.SOL_SOCKET, windows.SO_REUSEADDR, 1); err == nil {
 		err = windows.Bind(socket, &windows.SockaddrInet4{Port: port, Addr: [4]byte{127, 0, 0, 1}})
 	}

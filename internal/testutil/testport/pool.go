@@ -44,10 +44,12 @@ type releasedPort struct {
 func (p *portPool) reserve() (port int, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	canReuse := len(p.released) > 0 && (time.Since(p.released[0].at) >= quarantine || len(p.blocks) >= maxBlocks)
 	if len(p.unused) == 0 && !canReuse {
 		err = p.addBlock()
 	}
+
 	switch {
 	case len(p.unused) > 0:
 		port, p.unused = p.unused[0], p.unused[1:]
@@ -79,6 +81,7 @@ func (p *portPool) addBlock() (err error) {
 		if l, err = listen(first); err != nil {
 			continue
 		}
+
 		p.blocks = append(p.blocks, l)
 		for port := first + 1; port < first+blockSize; port++ {
 			p.unused = append(p.unused, port)
@@ -112,6 +115,7 @@ func Listen(t testing.TB) net.Listener {
 		}
 		return l
 	}
+
 	l, port, err := ports.listen()
 	if err != nil {
 		t.Fatal(err)

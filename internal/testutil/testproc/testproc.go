@@ -27,6 +27,7 @@ func WithEnvironment(text string) (found []Process) {
 	case "windows": // Wine would expose the host's /proc
 		return nil
 	}
+
 	dirs, _ := filepath.Glob("/proc/[0-9]*") // fails for a bad pattern only
 	for _, dir := range dirs {
 		pid, _ := strconv.Atoi(filepath.Base(dir))               // the glob matches only PID directories
@@ -34,6 +35,7 @@ func WithEnvironment(text string) (found []Process) {
 		if pid == os.Getpid() || !bytes.Contains(environ, []byte(text)) {
 			continue
 		}
+
 		line, _ := os.ReadFile(filepath.Join(dir, "cmdline")) // also empty after the process exits
 		found = append(found, Process{pid, strings.ReplaceAll(string(line), "\x00", " ")})
 	}
