@@ -16,6 +16,7 @@ func Parse(s string) (time.Duration, error) {
 	if strings.Trim(s, "0123456789.") == "" {
 		s += "s"
 	}
+
 	var sum time.Duration
 	if days, rest, ok := strings.Cut(s, "d"); ok {
 		// time.ParseDuration has no days: parse the number as hours, and multiply by 24.
@@ -28,6 +29,7 @@ func Parse(s string) (time.Duration, error) {
 			s = "0"
 		}
 	}
+
 	d, err := time.ParseDuration(s)
 	if err != nil || d < 0 || sum < 0 || d > math.MaxInt64-sum {
 		return 0, errDuration

@@ -28,12 +28,14 @@ func Name(name palette.Text, siblings []string, columns int, width func(string) 
 	if columns < width(ellipsis) {
 		return palette.Text{}
 	}
+
 	runes := []rune(name.Plain)
 	s := selection{runes: runes, kept: make([]bool, len(runes)), freeColumns: columns - width(ellipsis), width: width}
 	offsets := make([]int, 0, len(runes)+1)
 	for offset := range name.Plain {
 		offsets = append(offsets, offset)
 	}
+
 	points := differences(name.Plain, offsets, siblings)
 	for _, at := range points {
 		s.keep(at)
@@ -44,6 +46,7 @@ func Name(name palette.Text, siblings []string, columns int, width func(string) 
 		s.keepWord(at, -1)
 	}
 	s.keepEnds(len(runes))
+
 	return s.apply(name, append(offsets, len(name.Plain)))
 }
 
@@ -61,6 +64,7 @@ func differences(name string, offsets []int, siblings []string) (points []int) {
 		next, _ := slices.BinarySearch(offsets, common+1)
 		points = append(points, next-1)
 	}
+
 	slices.Sort(points)
 	slices.Reverse(points)
 	return slices.Compact(points)
@@ -81,6 +85,7 @@ func (s *selection) keep(i int) bool {
 	if s.kept[i] {
 		return true
 	}
+
 	cost := s.width(string(s.runes[i]))
 	switch before, after := s.isOmitted(i-1), s.isOmitted(i+1); {
 	case before && after: // splits an ellipsis in two
@@ -88,6 +93,7 @@ func (s *selection) keep(i int) bool {
 	case !before && !after: // replaces an ellipsis
 		cost -= s.width(ellipsis)
 	}
+
 	if cost <= s.freeColumns {
 		s.kept[i], s.freeColumns = true, s.freeColumns-cost
 	}

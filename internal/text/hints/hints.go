@@ -34,6 +34,7 @@ func (h Hint) Parts() []Part {
 		if i%2 == 1 {
 			command = (i + 1) / 2
 		}
+
 		for {
 			before, rest, _ := strings.Cut(text, "{")
 			name, after, found := strings.Cut(rest, "}")
@@ -65,6 +66,7 @@ func (h Hint) fill(mark string, quote func(string) string, values []any) string 
 			text = append(text, mark...)
 			command = part.Command
 		}
+
 		if !part.IsValue {
 			text = append(text, part.Text...)
 			continue
@@ -93,10 +95,12 @@ func shellWords(value any, quote func(string) string) string {
 	if quoted, ok := value.(Quoted); ok {
 		return string(quoted)
 	}
+
 	words, ok := value.([]string)
 	if !ok {
 		words = []string{fmt.Sprint(value)}
 	}
+
 	quoted := make([]string, len(words))
 	for i, word := range words {
 		quoted[i] = quote(word)

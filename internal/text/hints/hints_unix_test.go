@@ -44,10 +44,12 @@ func FuzzShReadsTheValuesOfACommand(f *testing.F) {
 	for _, value := range []string{"", "/a b", `it's "so"`, "$HOME`id`\\", "~", "*", "{x}", "a;b#", "zooctl ls", "/a 'zooctl ls'"} {
 		f.Add(value)
 	}
+
 	f.Fuzz(func(t *testing.T, value string) {
 		if strings.Contains(value, "\x00") {
 			return
 		}
+
 		const hint Hint = "`zooctl rm disk:{value}:/x {value}`"
 		flags := []string{"--context", value}
 		quoted := WithTargetFlags(hint.With(value), flags)

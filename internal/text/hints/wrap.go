@@ -9,6 +9,7 @@ func Wrap(message string, columns int, width func(string) int) string {
 	if columns <= 0 {
 		return message
 	}
+
 	var b strings.Builder
 	for at, used := 0, 0; at < len(message); {
 		word := message[at:endOfWord(message, at)]
@@ -32,6 +33,7 @@ func endOfWord(text string, start int) int {
 	if correctsSyntax || (strings.HasSuffix(before, ": ") && strings.HasPrefix(rest, commandPrefix)) {
 		return len(text) // a command without quotes extends to the end of the message
 	}
+
 	end := len(text) - len(strings.TrimPrefix(rest, "("))
 	if strings.HasPrefix(text[end:], "'") {
 		end = endOfCommand(text, end)

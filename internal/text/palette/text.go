@@ -42,6 +42,7 @@ func (t Text) Parts(from, to int) iter.Seq[Span] {
 				part.To, part.Style = min(to, spans[0].To), spans[0].Style
 				spans = spans[1:]
 			}
+
 			if part.From < part.To && !yield(part) {
 				return
 			}

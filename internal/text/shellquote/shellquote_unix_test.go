@@ -21,11 +21,13 @@ func TestShellParsesQuotedWordsBackToOriginalText(t *testing.T) {
 	for c := rune(1); c < 128; c++ {
 		words = append(words, string(c), "a"+string(c)+"b", string(c)+"b", "a"+string(c))
 	}
+
 	for name, quote := range map[string]func(string) string{"Word": Word, "Quote": Quote, "InHint": InHint} {
 		line := `printf '%s\0'`
 		for _, w := range words {
 			line += " " + quote(w)
 		}
+
 		for _, shell := range []string{"sh", "zsh"} {
 			t.Run(name+"/"+shell, func(t *testing.T) {
 				sh := exec.Command(testkind.Program(t, shell), "-c", line)

@@ -19,6 +19,7 @@ func Closest(word string, names []string) string {
 		if max(len(word), len(name)) > maxLength {
 			continue
 		}
+
 		d := distance(typed, []rune(strings.ToLower(name)))
 		if len(typed) >= 3 && strings.HasPrefix(name, word) {
 			d = min(d, 1)
