@@ -77,6 +77,7 @@ func run(ctx context.Context, c Conn, exit *Exit, path string, remove func(conte
 	if err := c.Err(); err != nil {
 		return err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, c.SessionTimeout())
 	defer cancel()
 	if exit != nil {
@@ -86,6 +87,7 @@ func run(ctx context.Context, c Conn, exit *Exit, path string, remove func(conte
 			cancel()
 		}()
 	}
+
 	err := remove(ctx)
 	unanswered := (err != nil && ctx.Err() != nil) || c.Err() != nil
 	if err != nil {

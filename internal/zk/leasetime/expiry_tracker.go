@@ -71,6 +71,7 @@ func (t *ExpiryTracker) RecordReply(sent time.Duration) {
 func (t *ExpiryTracker) RecordQuorumAck(sent time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	for _, at := range t.answeredRequests {
 		if at+t.reportDelay(false) > sent {
 			break
@@ -80,6 +81,7 @@ func (t *ExpiryTracker) RecordQuorumAck(sent time.Duration) {
 			t.observerBound = max(t.observerBound, at)
 		}
 	}
+
 	t.rememberRequest(sent)
 }
 
@@ -117,6 +119,7 @@ func (t *ExpiryTracker) timeoutStart() time.Duration {
 func (t *ExpiryTracker) HasFullMargin(now time.Duration) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	b := t.budget()
 	last := t.timeoutStart()
 	// gap is the longest tolerated time between replies. The second term is for short timeouts, where a round
@@ -126,6 +129,7 @@ func (t *ExpiryTracker) HasFullMargin(now time.Duration) bool {
 	if now-last > b.ReportDelay()+gap {
 		return false
 	}
+
 	for _, at := range t.answeredRequests {
 		if at-last > gap {
 			return false
@@ -141,6 +145,7 @@ func (t *ExpiryTracker) HasFullMargin(now time.Duration) bool {
 func (t *ExpiryTracker) NextHeartbeatAt(now time.Duration) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	b := t.budget()
 	since := t.timeoutStart()
 	next := since
@@ -150,6 +155,7 @@ func (t *ExpiryTracker) NextHeartbeatAt(now time.Duration) time.Duration {
 		}
 		next = max(next, at)
 	}
+
 	if next == since { // there is no newer request to advance to yet, so one must be sent first
 		return since + b.HeartbeatInterval()
 	}

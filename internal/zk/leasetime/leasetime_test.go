@@ -15,6 +15,7 @@ func TestEstimatedSessionExpiryAdvancesOnlyAfterWriteIsCommitted(t *testing.T) {
 	at := func(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
 	var k ExpiryTracker
 	k.RecordConnect(at(100), timeout)
+
 	for _, step := range []struct {
 		what               string
 		do                 func()
@@ -35,6 +36,7 @@ func TestEstimatedSessionExpiryAdvancesOnlyAfterWriteIsCommitted(t *testing.T) {
 		{"a late reply", func() { k.RecordQuorumAck(at(120)) }, at(146), at(142)},
 	} {
 		step.do()
+
 		for role, times := range map[string][2]time.Duration{"follower": {k.followerBound, step.follower}, "observer": {k.observerBound, step.observer}} {
 			got, want := times[0], times[1]
 			assert.LessOrEqual(t, got, want, "%s: %s bound", step.what, role)
@@ -42,6 +44,7 @@ func TestEstimatedSessionExpiryAdvancesOnlyAfterWriteIsCommitted(t *testing.T) {
 		}
 		assert.LessOrEqual(t, len(k.answeredRequests), 200, "%s: number of stored request times", step.what)
 	}
+
 	assert.Equal(t, k.observerBound, k.EarliestTimeoutStart(), "EarliestTimeoutStart when there may be observers")
 	k.SetObservers(false)
 	assert.Equal(t, k.followerBound, k.EarliestTimeoutStart(), "EarliestTimeoutStart without observers")

@@ -38,6 +38,7 @@ func FuzzAnchor(f *testing.F) {
 	f.Add("**", "a")
 	f.Add("v[", "v")
 	f.Add(`CORP\alice`, "CORPalice")
+
 	f.Fuzz(func(t *testing.T, name, sibling string) {
 		for _, n := range []string{name, sibling} {
 			if _, err := ParseName(Escape(n)); err != nil || strings.Contains(n, anchorMark) {

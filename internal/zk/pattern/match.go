@@ -8,6 +8,7 @@ func (p *Path) Match(path string) bool {
 	if !absolute {
 		return false
 	}
+
 	// On a mismatch, backtrack: the most recent "**" consumes one more level. Earlier ones never need to.
 	retryPart, retryRest := -1, ""
 	for i := 0; ; {

@@ -116,12 +116,14 @@ func parseName(text string) (Name, error) {
 	case !HasMeta(text):
 		return Name{text: text}, nil
 	}
+
 	t := translator{rest: text}
 	for t.rest != "" {
 		if err := t.element(); err != nil {
 			return Name{}, err
 		}
 	}
+
 	re, err := regexp.Compile(`(?s)^` + t.out.String() + `$`)
 	return Name{text, re}, err
 }
@@ -168,6 +170,7 @@ func (t *translator) bracketExpr() error {
 	if t.consume("!") || t.consume("^") {
 		t.out.WriteString("^")
 	}
+
 	for t.rest != "" {
 		if err := t.bracketItem(); err != nil {
 			return err
@@ -188,10 +191,12 @@ func (t *translator) bracketItem() error {
 	if t.consume("[.") || t.consume("[=") {
 		return errors.New(`"[." and "[=" are not supported, because they depend on the locale`)
 	}
+
 	low, err := t.character()
 	if err != nil || t.rest == "-" || strings.HasPrefix(t.rest, "-]") || !t.consume("-") {
 		return err
 	}
+
 	t.out.WriteString("-")
 	high, err := t.character()
 	if err == nil && high < low {

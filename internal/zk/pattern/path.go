@@ -60,6 +60,7 @@ func (p *Path) Covers(path string) bool {
 	if zpath.Within(path, p.text) {
 		return true
 	}
+
 	rest := strings.TrimPrefix(path, "/")
 	// On a mismatch, backtrack: the most recent "**" consumes one more level. Earlier ones never need to.
 	retryPart, retryRest := -1, ""

@@ -19,6 +19,7 @@ func TestGlobMatchesSameNamesAsShell(t *testing.T) {
 	elements := strings.Fields(`* * ? a k 1 ! - {a,k} \* \[ [!k] [a-k] [!a-k] []a] [!]] [a-] [-a] [[:digit:]] [![:alpha:]1] [a\]]`)
 	names := strings.Fields(`a k ak ka 1 a1 ! - ] [ * .a {a,k} keep`)
 	random := rand.New(rand.NewPCG(1, 2))
+
 	var script strings.Builder
 	for range 400 {
 		text := ""
@@ -33,10 +34,12 @@ func TestGlobMatchesSameNamesAsShell(t *testing.T) {
 			fmt.Fprintf(&script, "case '%[1]s' in (%[2]s) m=true;; *) m=false;; esac; [ $m = %[3]t ] || echo '%[2]s on %[1]s: %[3]t'\n", name, text, p.Match(name))
 		}
 	}
+
 	sh := exec.Command("sh")
 	sh.Env = []string{"LC_ALL=C"}
 	sh.Stdin = strings.NewReader(script.String())
 	out, err := sh.CombinedOutput()
+
 	assert.NoError(t, err, "run sh")
 	assert.Empty(t, string(out), "results of Match that differ from sh")
 }

@@ -13,6 +13,7 @@ func Rebase(patterns []string, from, to string) []string {
 	if from == to {
 		return patterns
 	}
+
 	var rebased []string
 	for _, text := range patterns {
 		parts := splitPath(text)

@@ -37,6 +37,7 @@ func (f Fields) Get(key string) int64 {
 // Encode returns the znode value, with count and bytes first and the other fields sorted by name.
 func (f Fields) Encode() []byte {
 	b := fmt.Appendf(nil, "count=%d,bytes=%d", f.Get("count"), f.Get("bytes"))
+
 	var more []string
 	for key := range f {
 		if key != "count" && key != "bytes" {
@@ -44,6 +45,7 @@ func (f Fields) Encode() []byte {
 		}
 	}
 	slices.Sort(more)
+
 	for i, key := range more {
 		if i == 0 {
 			b = append(b, '=')

@@ -31,6 +31,7 @@ func isWorkBookkeeping(znode string, exists func(path string) bool) bool {
 		children := slices.DeleteFunc(ParentZnodes(kind), func(name string) bool { return !exists(path.Join(root, name)) })
 		return slices.Contains(Recognize(children), kind)
 	}
+
 	parent, name := path.Dir(znode), path.Base(znode)
 	if path.Base(parent) == PoolAssigned { // the tasks of one worker
 		return isRoot(path.Dir(parent), Pool)
@@ -38,6 +39,7 @@ func isWorkBookkeeping(znode string, exists func(path string) bool) bool {
 	if path.Base(parent) == QueueIDs && isWorkBookkeeping(parent, exists) { // the IDs of one day
 		return true
 	}
+
 	if slices.Contains(ParentZnodes(Pool), name) && isRoot(parent, Pool) {
 		return true
 	}

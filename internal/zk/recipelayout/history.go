@@ -87,6 +87,7 @@ func (h History) WithRun(run PastRun, keep int) History {
 	} else {
 		runs = append(runs, run)
 	}
+
 	first, size := len(runs)-1, 0
 	for ; first > 0 && len(runs)-first < min(keep, MaxHistory); first-- {
 		const fixedBytes = 280

@@ -21,6 +21,7 @@ func TestJobHistoryDropsOldestEntriesWhenFull(t *testing.T) {
 	require.Len(t, h.Runs, 3, "history limited to three runs: Runs")
 	assert.Equal(t, int64(2), h.Runs[0].Fence, "history limited to three runs: Fence")
 	assert.Equal(t, int64(4), h.Runs[2].Fence, "history limited to three runs: Fence")
+
 	for fence := range int64(300) {
 		h = h.WithRun(recipelayout.PastRun{Fence: fence, Node: strings.Repeat("n", 5000)}, 1000)
 	}

@@ -63,6 +63,7 @@ func Recognize(children []string) []Kind {
 			add(kind, kind != "")
 		}
 	}
+
 	if slices.Contains(kinds, Election) { // an election candidate may also create lock-style znodes
 		return slices.DeleteFunc(kinds, func(k Kind) bool { return k == Lock })
 	}
@@ -86,6 +87,7 @@ func kindOfEntry(name string) Kind {
 	if IsItem(name) {
 		return Queue
 	}
+
 	mark, _, isLockName := SplitLockName(name)
 	_, isMeetingName := ParseMeetingSequence(name)
 	switch {

@@ -15,6 +15,7 @@ func FuzzNames(f *testing.F) {
 	} {
 		f.Add(name)
 	}
+
 	f.Fuzz(func(t *testing.T, name string) {
 		number := ItemNumber(name)
 		if number != "" {
@@ -24,13 +25,16 @@ func FuzzNames(f *testing.F) {
 		if IsEntry(name) {
 			assert.Len(t, Recognize([]string{name}), 1, "Recognize(%q)", name)
 		}
+
 		stem, _ := ParseSibling(name)
 		assert.True(t, strings.HasPrefix(name, FirstLock(stem)),
 			"name compared with the stem from ParseSibling: got %q, want the prefix %q", name, FirstLock(stem))
+
 		mark, number, _ := SplitLockName(name)
 		if party := ContenderID(name, mark, number); party != name && !IsHexUUID(party) {
 			t.Errorf("ContenderID(%q) = %q, want the name itself or a UUID", name, party)
 		}
+
 		ParseDelay(name)
 		CuratorDueTime(name)
 		ParseMeeting([]byte(name))

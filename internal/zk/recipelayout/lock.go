@@ -18,6 +18,7 @@ func SplitLockName(name string) (mark, number string, ok bool) {
 	if mark != "" && len(number) == 10 {
 		return mark, number, true
 	}
+
 	stem, negative := strings.CutSuffix(stem, "-")
 	mark = markOf(stem)
 	if mark != "" && negative && (len(number) == 9 || len(number) == 10) {

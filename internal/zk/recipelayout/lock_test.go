@@ -15,6 +15,7 @@ func FuzzSplit(f *testing.F) {
 			f.Add(mark, number)
 		}
 	}
+
 	f.Fuzz(func(t *testing.T, mark, number string) {
 		for _, name := range []string{mark + number, "a" + mark + number} {
 			want := append(grammar.FindStringSubmatch(name), "", "", "")

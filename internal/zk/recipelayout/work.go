@@ -44,6 +44,7 @@ func ItemNumber(name string) string {
 		}
 		return ""
 	}
+
 	cut := max(len(name)-SequenceDigits, 0)
 	stem, number := name[:cut], name[cut:]
 	if (stem == PlainItemPrefix || strings.HasPrefix(stem, CuratorItemPrefix)) && isNumber(number) {

@@ -31,6 +31,7 @@ func TestWaitersGetNameInOrderOfArrival(t *testing.T) {
 			}()
 			synctest.Wait()
 		}
+
 		quit()
 		synctest.Wait()
 

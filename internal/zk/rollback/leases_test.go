@@ -13,8 +13,10 @@ func TestWaitForOldLeasesIsReportedOncePerDataLoss(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var got []string
 		ctx := WithNotice(t.Context(), func(line string) { got = append(got, line) })
+
 		assert.NoError(t, AwaitOldLeases(ctx, "intact:2181"))
 		assert.Empty(t, got, "messages without a data loss")
+
 		for range 2 {
 			got = nil
 			RecordOldLeases([]string{"restored:2181"}, 40*time.Second)

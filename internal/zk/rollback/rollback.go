@@ -48,6 +48,7 @@ func (d *Detector) Check(ctx context.Context, c Conn) error {
 	if d == nil {
 		return nil
 	}
+
 	connection := c.Changed()
 	if d.path != "" && connection != d.connection {
 		if lost, err := c.RolledBack(ctx, d.path, d.pzxid); err != nil {

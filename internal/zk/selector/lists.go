@@ -33,6 +33,7 @@ func splitPathList(text string) (members []string) {
 			members, previous = append(members, member), member
 		}
 	}
+
 	slices.Sort(members)
 	return slices.Compact(members)
 }
@@ -61,6 +62,7 @@ func (t *Tally) FromLists(root, other string) (all []PatternSuggestion) {
 		if s.matched.Load() || slices.Equal(members, []string{s.text}) {
 			continue
 		}
+
 		var flags []string
 		meanings := slices.Concat(members, pattern.Rebase(members, other, root))
 		for _, member := range members {
@@ -68,6 +70,7 @@ func (t *Tally) FromLists(root, other string) (all []PatternSuggestion) {
 			meanings = append(meanings, pattern.JoinRoot(root, member))
 		}
 		list := strings.Join(flags, " ")
+
 		for _, meant := range meanings {
 			if p, err := pattern.ParseSubtrees(meant); err == nil {
 				all = append(all, PatternSuggestion{Flag: s.flag, Given: s.text, Meant: meant, List: list, Path: p})

@@ -30,6 +30,7 @@ func (t *Tally) AddSubtrees(flag, text, noMatchPhrase string) {
 	if err != nil {
 		return
 	}
+
 	noMatchWarning := fmt.Sprintf("%s %s matches %s", flag, text, noMatchPhrase)
 	if pathListSyntax().MatchString(text) {
 		noMatchWarning += ": a pattern cannot list several paths, so give each subtree its own " + flag
@@ -39,6 +40,7 @@ func (t *Tally) AddSubtrees(flag, text, noMatchPhrase string) {
 	s.mayMatchNothing = func() bool {
 		return (t.Unattended || t.partialSearch.Load()) && !pathListSyntax().MatchString(text) && !t.looksLikeTypo(s)
 	}
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.subtrees = append(t.subtrees, s)
@@ -120,6 +122,7 @@ func (t *Tally) ForBothTrees(patterns []string, root, other string) []string {
 		if p, err := pattern.ParseSubtrees(text); err != nil || root == other || p.Covers(other) {
 			continue
 		}
+
 		rebased := pattern.Rebase([]string{text}, other, root)
 		both = append(both, rebased...)
 		for _, s := range t.patterns() {

@@ -38,6 +38,7 @@ func (t *Tally) SeePath(znode string) {
 	if t == nil {
 		return
 	}
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, s := range t.subtrees {

@@ -61,6 +61,7 @@ func Parse(value string) (Server, error) {
 			return s, errors.New("the server's addresses have different roles")
 		}
 	}
+
 	plain, secure, _ := strings.Cut(clients, ";")
 	var err error
 	if s.Client, err = parseAddress(plain); err != nil {
@@ -79,6 +80,7 @@ func parsePeer(text string) (Peer, error) {
 	if parts[1] == parts[2] {
 		return Peer{}, errors.New("a server's quorum port and election port must differ")
 	}
+
 	port, err := parsePort(parts[1])
 	if err != nil {
 		return Peer{}, err
@@ -87,6 +89,7 @@ func parsePeer(text string) (Peer, error) {
 	if err != nil {
 		return Peer{}, err
 	}
+
 	if len(parts) == 4 {
 		return Peer{}, fmt.Errorf("%q is neither participant nor observer", parts[3])
 	}
@@ -158,6 +161,7 @@ func SplitConfig(config string) (servers []Line, version string) {
 		if key == "version" {
 			version = value
 		}
+
 		number, ok := strings.CutPrefix(key, Prefix)
 		id, err := strconv.ParseInt(number, 10, 64)
 		if !ok || err != nil {

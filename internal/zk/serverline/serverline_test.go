@@ -21,11 +21,13 @@ func TestParseAcceptsValidServerLinesAndRejectsMalformedOnes(t *testing.T) {
 		require.NoError(t, err, "Parse(%q)", text)
 		assert.Equal(t, want, got, "Parse(%q)", text)
 	}
+
 	for _, text := range []string{"", "a:1", "a:1:1", "a:x:2", "a:1:2:x", "a:1:2:x:observer", "[::1:1:2", "a:1:2;b:c:3", "a:1:2|b:1:2:observer"} {
 		_, err := Parse(text)
 		require.Error(t, err, "Parse(%q)", text)
 		assert.NotErrorIs(t, err, ErrPortRange, "Parse(%q)", text)
 	}
+
 	_, err := Parse("a:1:2;65536")
 	assert.ErrorIs(t, err, ErrPortRange, "Parse with a port out of range")
 }

@@ -90,6 +90,7 @@ type OutageLimiter struct {
 // the outage, and always yields a change.
 func (o *OutageLimiter) Observe(why error) (c Change, ok bool) {
 	ok = o.ShouldReport(why)
+
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.wasConnected = o.wasConnected || why == nil
@@ -113,6 +114,7 @@ func (o *OutageLimiter) Observe(why error) (c Change, ok bool) {
 func (o *OutageLimiter) ShouldReport(why error) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+
 	switch {
 	case why == nil:
 		o.reasons, o.interval = nil, 0
@@ -124,6 +126,7 @@ func (o *OutageLimiter) ShouldReport(why error) bool {
 	default:
 		return false
 	}
+
 	o.reportedAt = time.Now()
 	return true
 }

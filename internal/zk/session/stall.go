@@ -88,6 +88,7 @@ func (l *Loop[C]) standAside(ctx context.Context, failure error) (err error) {
 	if !ok {
 		return nil
 	}
+
 	l.isAside = true
 	defer func() { l.isAside = false }()
 	isOver := AwaitRepair(ctx, func() bool {
@@ -95,6 +96,7 @@ func (l *Loop[C]) standAside(ctx context.Context, failure error) (err error) {
 		conn, err = l.Conn(ctx)
 		return err != nil || stalled.MayRejoin(ctx, conn)
 	})
+
 	switch {
 	case errors.Is(ctx.Err(), context.DeadlineExceeded): // a timeout would wrongly blame other processes
 		return stalled.Err

@@ -39,6 +39,7 @@ func TestStallCountsOnlyConsecutiveFailuresWhileConnected(t *testing.T) {
 					link.isDown, link.changed = !link.isDown, make(chan struct{})
 				}
 			}
+
 			assert.Equal(t, want, got, "Fail() after %s", events)
 		})
 	}
@@ -60,6 +61,7 @@ func TestTimeLimitReportsTheFaultOfAProcessThatStandsAside(t *testing.T) {
 			if c.interrupted {
 				time.AfterFunc(time.Second, cancel)
 			}
+
 			err := newScriptedLoop(nil).Run(ctx, func(conn *fakeConn) error {
 				if conn.id == 1 {
 					return &session.StalledError[*fakeConn]{Err: errDenied, MayRejoin: func(context.Context, *fakeConn) bool { return c.repaired }}
@@ -67,6 +69,7 @@ func TestTimeLimitReportsTheFaultOfAProcessThatStandsAside(t *testing.T) {
 				<-ctx.Done()
 				return context.Cause(ctx)
 			})
+
 			assert.Equal(t, c.want, err, "%s: result of Run", name)
 		})
 	}

@@ -11,6 +11,7 @@ func Outermost(paths []string) []string {
 	for _, p := range paths {
 		given[p] = true
 	}
+
 	hasGivenAncestor := func(p string) bool {
 		for len(p) > 1 {
 			p = path.Dir(p)
@@ -20,5 +21,6 @@ func Outermost(paths []string) []string {
 		}
 		return false
 	}
+
 	return slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(paths))), hasGivenAncestor)
 }
