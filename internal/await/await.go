@@ -44,6 +44,7 @@ func ForEach(ctx context.Context, n int, f func(ctx context.Context, i int) erro
 			return f(running, i)
 		})
 	}
+
 	if g.Wait() != nil {
 		return context.Cause(running) // the first error, or ctx's cause if ctx was cancelled earlier
 	}
