@@ -24,12 +24,15 @@ func TestAPIIsBackwardCompatibleWithNewestRelease(t *testing.T) {
 	t.Run("every released name compiles", func(t *testing.T) {
 		output(t, root, "go", "build", writeFile(t, filepath.Join(t.TempDir(), "uses.go"), output(t, old, api, "uses")))
 	})
+
 	t.Run("apidiff finds no incompatible change", func(t *testing.T) { checkTypes(t, old) })
+
 	t.Run("internal types keep their reachable members", func(t *testing.T) {
 		if report := output(t, root, api, "compare", old); report != "" {
 			t.Errorf("a program that worked with the release may not compile:\n%s", report)
 		}
 	})
+
 	t.Run("new names are listed", func(t *testing.T) {
 		checkNewNames(t, without(strings.Fields(output(t, root, api, "names")), strings.Fields(output(t, old, api, "names"))))
 	})

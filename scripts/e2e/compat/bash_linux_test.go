@@ -45,10 +45,12 @@ func (s *servers) bash(command string, idleTimeout time.Duration) outcome {
 	require.NoError(s.t, err)
 	defer os.Remove(stderr.Name())
 	defer stderr.Close()
+
 	var stdout strings.Builder
 	c := bashCommand(command)
 	c.Stdout, c.Stderr, c.SysProcAttr = &stdout, stderr, &syscall.SysProcAttr{Setpgid: true}
 	c.WaitDelay = time.Second // a background process may keep stdout open
+
 	s.requests.Store(0)
 	require.NoError(s.t, c.Start())
 	status := waitForExit(c, idleTimeout)
@@ -73,6 +75,7 @@ func (s *servers) bashOnTerminal(command string, idleTimeout time.Duration) outc
 func waitForExit(c *exec.Cmd, idleTimeout time.Duration) string {
 	exited := make(chan error, 1)
 	go func() { exited <- c.Wait() }()
+
 	const tick = 100 * time.Millisecond
 	signal := unix.SIGTERM
 	for left := idleTimeout; ; {
@@ -87,6 +90,7 @@ func waitForExit(c *exec.Cmd, idleTimeout time.Duration) string {
 			return strconv.Itoa(c.ProcessState.ExitCode())
 		case <-time.After(tick):
 		}
+
 		if isBusy() {
 			left -= tick / 20
 		} else {

@@ -51,14 +51,17 @@ func TestBehaviour(t *testing.T) {
 		runJob(t)
 		return
 	}
+
 	all := releases(t)
 	needHistory(t)
 	t.Parallel()
+
 	if *oldRelease != "" {
 		if all = all[:slices.Index(all, release(*oldRelease))+1]; len(all) == 0 {
 			t.Fatalf("%s is not a release", *oldRelease)
 		}
 	}
+
 	last := all[len(all)-1]
 	base := job{
 		Old: buildCommit(t, string(last)), New: buildCommit(t, *newCommit), Changes: readFile(t, last.file("changes.txt")),
@@ -81,6 +84,7 @@ func TestBehaviour(t *testing.T) {
 	var running errgroup.Group
 	running.SetLimit(8) // the subtests spend most of their time waiting
 	defer running.Wait()
+
 	for _, r := range slices.Backward(all) {
 		base.Source = unpackRelease(t, r)
 		inputs := scriptsOf(t, r, base.Source)
@@ -89,6 +93,7 @@ func TestBehaviour(t *testing.T) {
 			inputs = slices.Concat(idioms(t), inputs, unreleased, transcriptsOf(t, base.Source), examplesOf(t, base.Source))
 			checkInputSelectors(t, changes, inputs)
 		}
+
 		for _, in := range inputs {
 			j := base
 			j.Input = in
@@ -113,6 +118,7 @@ func TestBehaviour(t *testing.T) {
 					if t.Log(log); !passed {
 						t.Fail()
 					}
+
 					mu.Lock()
 					defer mu.Unlock()
 					unused, finished = unusedIn(log, unused), finished+1
@@ -143,10 +149,12 @@ func TestCompatibilityCheckDetectsChangedGrepOutput(t *testing.T) {
 	assert.False(t, passed, "the comparison passed:%s", log)
 	assert.Contains(t, log, "$ zooctl grep", "reported differences")
 	assert.NotContains(t, log, "$ zooctl create", "reported differences")
+
 	j.Changes = "Used.\n    $ zooctl grep\n    status:\n    - 0\n    + 1\n    stdout:\n    - /a\n\n" +
 		"Unused.\n    $ zooctl create\n    status:\n    - 0\n    + 1\n"
 	log, passed = j.run(t)
 	assert.True(t, passed, "the comparison must pass once the difference is listed:%s", log)
+
 	changes, err := parseChanges(j.Changes)
 	require.NoError(t, err)
 	assert.Equal(t, changes[1:], unusedIn(log, changes), "unused entries according to the log:%s", log)

@@ -54,6 +54,7 @@ func parseChanges(text string) ([]*change, error) {
 			return nil, fmt.Errorf("changes.txt:%d: %w", i+1, err)
 		}
 	}
+
 	isEmpty := func(s section) bool { return s.removed == nil && s.added == nil }
 	for _, c := range all {
 		if c.input == nil && c.command == nil || c.sections == nil || slices.ContainsFunc(c.sections, isEmpty) {
@@ -163,6 +164,7 @@ It hid a failure.
     + kept
 `)
 	require.NoError(t, err)
+
 	of := func(command, what, old, now string) difference {
 		return difference{subject{command: command, what: what}, old, now}
 	}
@@ -184,6 +186,7 @@ It hid a failure.
 			t.Errorf("%s: got %v, want %d differences", name, left, c.left)
 		}
 	}
+
 	left, used := applyChanges(changes, "scripts/rm", "JSON", []difference{status})
 	assert.NotEmpty(t, left, "remaining differences for an unlisted variant")
 	assert.Empty(t, used, "entries used for an unlisted variant")
@@ -219,6 +222,7 @@ func FuzzParseChanges(f *testing.F) {
 		}
 		f.Add(string(text))
 	}
+
 	f.Fuzz(func(_ *testing.T, text string) {
 		if changes, err := parseChanges(text); err == nil {
 			applyChanges(changes, "scripts/rm", "as written", []difference{{subject{1, "zooctl rm /a", "status"}, "0", "1"}})

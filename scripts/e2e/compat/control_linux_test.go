@@ -23,6 +23,7 @@ import (
 func TestClusterControlProtocolIsBackwardCompatible(t *testing.T) {
 	all := releases(t)
 	t.Parallel()
+
 	for _, r := range all {
 		file := r.file("control.txt")
 		if _, err := os.Stat(file); os.IsNotExist(err) {
@@ -49,6 +50,7 @@ func replay(t *testing.T, program, file string) {
 	require.NoError(t, err)
 	stdout, err := control.StdoutPipe()
 	require.NoError(t, err)
+
 	require.NoError(t, control.Start())
 	defer func() {
 		require.NoError(t, requests.Close())
@@ -70,6 +72,7 @@ func replay(t *testing.T, program, file string) {
 			where := fmt.Sprintf("%s:%d", file, i+1)
 			require.NoError(t, err, "%s: read the reply", where)
 			require.NoError(t, json.Unmarshal(reply, &got), "%s: decode %s", where, reply)
+
 			assert.True(t, covers(want, got, matchesReply), "%s: got the reply %s, want %s", where, reply, text)
 			if want["error"] == nil {
 				assert.Nil(t, got["error"], "%s: error in the reply", where)

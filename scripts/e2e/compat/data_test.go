@@ -31,6 +31,7 @@ func checkData(t *testing.T, r release) {
 	// tar -m gives the extracted files the current time. Otherwise zooctl would treat the files that it saved for
 	// 'zooctl undo' as expired and discard them.
 	output(t, ".", "tar", "-xmzf", r.file("data.tar.gz"), "-C", home)
+
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	read := exec.CommandContext(ctx, "./read.sh")
@@ -41,6 +42,7 @@ func checkData(t *testing.T, r release) {
 	if err != nil {
 		t.Errorf("read.sh: %v", err)
 	}
+
 	want, got := splitByCommand(readFile(t, r.file("data.txt"))), splitByCommand(string(out))
 	if r == "554a660" {
 		omitEmptyContainers(t, want)
@@ -54,6 +56,7 @@ func checkData(t *testing.T, r release) {
 			t.Errorf("the release printed:\n%s\nbut the current build prints:\n%s", strings.Join(w, "\n"), strings.Join(g, "\n"))
 		}
 	}
+
 	if t.Failed() {
 		t.Logf("stderr:\n%s", stderr.String())
 	}

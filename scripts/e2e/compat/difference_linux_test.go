@@ -24,6 +24,7 @@ func pairs(old, now *result) (all []difference, index map[subject]int) {
 		if _, known := index[f.subject]; !known {
 			index[f.subject], all = len(all), append(all, difference{subject: f.subject})
 		}
+
 		// Two znodes can be recorded under the same name, because the test replaces random IDs in names with a
 		// placeholder. Append to the recorded text, so that the second znode does not overwrite the first.
 		if d := &all[index[f.subject]]; i < len(old.observations) {
@@ -44,11 +45,13 @@ func differences(old, now *result) []difference {
 		case d.what != "stderr" && d.what != "requests":
 			return slices.EqualFunc(strings.Split(d.old, "\n"), strings.Split(d.now, "\n"), isCompatibleLine)
 		}
+
 		// If the command's exit code differs between the two builds, ignore its stderr and request count. They are expected
 		// to differ too, and the exit code is reported separately.
 		if status := all[index[subject{d.n, d.command, "status"}]]; status.old != status.now {
 			return true
 		}
+
 		if d.what == "stderr" {
 			return d.old != "" || d.now == ""
 		}
@@ -56,6 +59,7 @@ func differences(old, now *result) []difference {
 		after, errAfter := strconv.Atoi(d.now)
 		return errBefore != nil || errAfter != nil || after <= 2*before
 	}
+
 	return slices.DeleteFunc(slices.Clone(all), isHarmless)
 }
 

@@ -68,6 +68,7 @@ func parseExceptions(text string) ([]exception, error) {
 		if len(all) > 0 {
 			last = &all[len(all)-1]
 		}
+
 		switch old, isOld := strings.CutPrefix(line, "- "); {
 		case line == "" || line[0] == '#':
 		case isOld && last != nil && last.now == "":

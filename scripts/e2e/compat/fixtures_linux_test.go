@@ -27,16 +27,19 @@ func TestReleasedPytestAndJUnitSuitesPassWithCurrentZooctl(t *testing.T) {
 	all := releases(t)
 	needHistory(t)
 	t.Parallel()
+
 	first := len(all) - 1
 	if testkind.Nightly() {
 		first = slices.Index(all, firstWithFixtures)
 	}
+
 	for _, r := range all[first:] {
 		source := unpackRelease(t, r)
 		plugins := map[string]string{"current": absolute(t, root)}
 		if testkind.Nightly() {
 			plugins["released"] = source
 		}
+
 		for name, tree := range plugins {
 			t.Run(string(r)+"/pytest/"+name, func(t *testing.T) { checkPytest(t, source, tree) })
 			t.Run(string(r)+"/JUnit/"+name, func(t *testing.T) { checkJUnit(t, source, tree) })
@@ -120,6 +123,7 @@ var (
 func runSuite(t *testing.T, dir, reports, runner string, args ...string) {
 	program, err := exec.LookPath("zooctl") // TestMain has put the current build first on the PATH
 	require.NoError(t, err)
+
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	defer cancel()
 	c := exec.CommandContext(ctx, runner, args...)
@@ -139,6 +143,7 @@ func runSuite(t *testing.T, dir, reports, runner string, args ...string) {
 			t.Errorf("%s did not pass: %s", c.Name, problems)
 		}
 	}
+
 	assert.NotEmpty(t, cases, "test cases in the reports")
 	assert.Equal(t, 1, c.ProcessState.ExitCode(), "exit code of %s", runner) // some tests fail on purpose
 	if t.Failed() {

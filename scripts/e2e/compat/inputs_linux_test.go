@@ -110,6 +110,7 @@ func transcriptsOf(t *testing.T, source string) (all []input) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
+
 		if strings.Contains(strings.Join(commands, "\n"), "zooctl cluster") {
 			commands = slices.Insert(commands, 0, "unset ZOOCTL_SERVERS; zooctl cluster up dev -n 1 --ports 2181")
 		}
@@ -139,6 +140,7 @@ func examplesOf(t *testing.T, source string) (all []input) {
 				in.Examples = append(in.Examples, exampleHosts.ReplaceAllString(strings.TrimSpace(line), "$1 $$ZOOCTL_SERVERS"))
 			}
 		}
+
 		if in.Examples != nil && !strings.HasSuffix(name, "_test.go") {
 			in.Commands = []string{"examples=" + quote(strings.Join(in.Examples, "\n")) + "\n" + fixture}
 			all = append(all, in)

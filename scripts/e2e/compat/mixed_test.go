@@ -18,15 +18,18 @@ func TestOldAndNewZooctlVersionsCanShareLocksAndQueues(t *testing.T) {
 	all := releases(t)
 	needHistory(t)
 	t.Parallel()
+
 	scripts, err := filepath.Glob("mixed/*.sh")
 	require.NoError(t, err)
 	require.NotEmpty(t, scripts, "scripts in the mixed directory")
 	helpers := readFile(t, "mixed/helpers.bash")
 	ensemble := scripttest.Start(t)
+
 	for _, r := range all {
 		t.Run(string(r), func(t *testing.T) {
 			t.Parallel()
 			old := strings.TrimSpace(output(t, ".", "./build.sh", string(r)))
+
 			dir := t.TempDir()
 			var files []string
 			for _, script := range scripts {
@@ -37,6 +40,7 @@ func TestOldAndNewZooctlVersionsCanShareLocksAndQueues(t *testing.T) {
 					files = append(files, writeFile(t, filepath.Join(dir, name), text))
 				}
 			}
+
 			ensemble.Run(t, "cli", false, files)
 		})
 	}

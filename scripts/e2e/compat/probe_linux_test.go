@@ -41,6 +41,7 @@ func (r *jobRunner) addProbe(command string, asWritten bool) bool {
 	if !ok || background.MatchString(command) || timingDependent.MatchString(command) {
 		return true
 	}
+
 	var p probe
 	if asWritten {
 		p.variants = []variant{{name: "as written", command: command}}
@@ -51,6 +52,7 @@ func (r *jobRunner) addProbe(command string, asWritten bool) bool {
 			return !slices.Contains(r.Input.Always, v.name) && !r.isSampled(v.name+v.command)
 		})...)
 	}
+
 	if len(p.variants) > 0 {
 		p.state = fmt.Sprintf("/tmp/state-%d", len(r.probes))
 		output(r.t, "/tmp", "cp", "-a", "--sparse=always", stateDir, p.state)
@@ -84,6 +86,7 @@ func (r *jobRunner) runVariant(program string, p probe, v variant, idleTimeout t
 	output(r.t, "/tmp", "cp", "-a", p.state, stateDir)
 	s := startServers(r.t, 1, false)
 	defer s.stop()
+
 	if v.prepare != nil {
 		s.asSuper(r.chroot, func(ctx context.Context, c *ops.Conn) error {
 			_ = v.prepare(ctx, c) // a failed setup affects the release and the current build equally
@@ -94,6 +97,7 @@ func (r *jobRunner) runVariant(program string, p probe, v variant, idleTimeout t
 		useProgram(r.t, oldProgram)
 		s.bash(v.before, time.Minute)
 	}
+
 	useProgram(r.t, program)
 	command, endFaults := v.command, func() []string { return nil }
 	if v.fault != "" {
@@ -101,6 +105,7 @@ func (r *jobRunner) runVariant(program string, p probe, v variant, idleTimeout t
 		address, endFaults = s.startFaultProxy(v.fault, faultAt)
 		command = fmt.Sprintf("ZOOCTL_SERVERS=${ZOOCTL_SERVERS/%s/%s}\n%s", s.addresses[0], address, command)
 	}
+
 	res = &result{}
 	run := s.bash
 	if v.terminal {
@@ -109,6 +114,7 @@ func (r *jobRunner) runVariant(program string, p probe, v variant, idleTimeout t
 	o := run(command, idleTimeout)
 	o.racy = v.fault != ""
 	writes = endFaults() // stop the faults first, so that a late write cannot expire the session that reads the final state
+
 	res.addCommand(v.command, o)
 	if res.statusOnly = o.status == waiting || faultAt > 0 && o.status != "0"; !res.statusOnly {
 		r.addState(res, s)
@@ -135,10 +141,12 @@ func (s *servers) startFaultProxy(f fault, at int) (address string, end func() [
 		if !r.Op.IsWrite() || r.Op == wire.OpSync || r.Op == wire.OpCloseSession {
 			return faultproxy.Fate{}
 		}
+
 		write := fmt.Sprint(r.Op, " ", r.Path)
 		for _, op := range r.Ops {
 			write += fmt.Sprint(" ", op.Op, " ", op.Path)
 		}
+
 		mu.Lock()
 		defer mu.Unlock()
 		if seen = append(seen, masked(write)); len(seen) != at {
@@ -149,6 +157,7 @@ func (s *servers) startFaultProxy(f fault, at int) (address string, end func() [
 		}
 		return faultproxy.Fate{Cut: f == expire, CutReply: f == loseReply}
 	}})
+
 	return proxy.Addr, func() []string {
 		mu.Lock()
 		defer mu.Unlock()
@@ -169,12 +178,14 @@ func (r *jobRunner) differencesUnderFaults(p probe, v variant, idleTimeout time.
 	if plain.observations[0].text == waiting {
 		return nil
 	}
+
 	idleTimeout += 3 * time.Second // allow for the client's reconnect delay
 	known := []*result{plain}
 	for at := 1; at <= min(len(writes), maxFaults); at++ {
 		old, _ := r.runVariant(oldProgram, p, v, idleTimeout, at)
 		known = append(known, old)
 	}
+
 	for at := 1; at <= maxFaults; at++ {
 		now, writes := r.runVariant(newProgram, p, v, idleTimeout, at)
 		if len(writes) < at {

@@ -38,9 +38,11 @@ func (c *countingConn) Read(b []byte) (int, error) {
 			c.body, rest = c.body-skip, rest[skip:]
 			continue
 		}
+
 		if c.header, rest = append(c.header, rest[0]), rest[1:]; len(c.header) < headerSize {
 			continue
 		}
+
 		// Ignore closeSession, because it may arrive after the client has exited and would be counted for the next command.
 		if op := wire.Op(int32(binary.BigEndian.Uint32(c.header[8:]))); op != wire.OpPing && op != wire.OpCloseSession {
 			c.requests.Add(1)

@@ -60,6 +60,7 @@ func (res *result) addCommand(command string, o outcome) {
 	case printsMetrics.MatchString(command):
 		o.stdout = maskMetrics(o.stdout)
 	}
+
 	add := func(what, text string) {
 		res.observations = append(res.observations, observation{subject{res.commands, command, what}, text})
 	}
@@ -143,6 +144,7 @@ func (r *jobRunner) addState(res *result, s *servers) {
 	if res.raced {
 		return
 	}
+
 	s.asSuper("", func(ctx context.Context, c *ops.Conn) error {
 		for v, err := range c.Scan(ctx, "/", ops.ScanOptions{Data: true, ACL: true}) {
 			if err != nil {
@@ -154,6 +156,7 @@ func (r *jobRunner) addState(res *result, s *servers) {
 		}
 		return nil
 	})
+
 	require.NoError(r.t, filepath.WalkDir(stateDir, func(path string, entry fs.DirEntry, err error) error {
 		name := strings.TrimPrefix(path, stateDir+"/")
 		if err != nil || !strings.Contains(name, "/") || slices.Contains(r.stderrFiles, entry.Name()) {
@@ -162,6 +165,7 @@ func (r *jobRunner) addState(res *result, s *servers) {
 		if internalFile.MatchString(name) {
 			return nil
 		}
+
 		info, err := entry.Info()
 		if err != nil {
 			return nil // the file may have been removed

@@ -53,9 +53,11 @@ func runJob(t *testing.T) {
 	require.NoError(t, json.NewDecoder(os.Stdin).Decode(&r.job))
 	setUpSandbox(t, r.job)
 	debug.SetGCPercent(800) // servers restart often, and replaying their logs creates much garbage
+
 	var err error
 	r.changes, err = parseChanges(r.Changes)
 	require.NoError(t, err)
+
 	in := r.Input
 	if r.cleansContainers = needsContainerCleanup.MatchString(in.Script); needsEnsemble.MatchString(in.Script) {
 		r.size = 3
@@ -64,6 +66,7 @@ func runJob(t *testing.T) {
 	if in.Script != "" {
 		r.chroot, otherRoot, variant = otherRoot, "", "without a chroot"
 	}
+
 	text := in.Script + strings.Join(in.Commands, "\n") + strings.Join(in.Examples, "\n")
 	for _, found := range stderrFile.FindAllStringSubmatch(text, -1) {
 		r.stderrFiles = append(r.stderrFiles, found[1]+found[2]+found[3])
@@ -77,10 +80,12 @@ func runJob(t *testing.T) {
 		r.runInput(newProgram, r.chroot, 0, false)
 		return
 	}
+
 	r.compare("as written", func(round int) []difference {
 		old := r.runInput(oldProgram, r.chroot, round, round == 0)
 		return differences(old, r.runInput(newProgram, r.chroot, round, false))
 	})
+
 	// Compare the two zooctl builds a second time, so that the test case runs both with and without a chroot. Skip
 	// scripts with background commands, because changing the chroot could make those scripts hang.
 	if in.Examples == nil && !background.MatchString(in.Script) && r.isSampled(variant) {
@@ -88,12 +93,14 @@ func runJob(t *testing.T) {
 			return differences(r.runInput(oldProgram, otherRoot, round, false), r.runInput(newProgram, otherRoot, round, false))
 		})
 	}
+
 	for _, name := range in.Always {
 		assert.True(t, r.hasVariant(name), "the directive '# always: %s' must match a variant", name)
 	}
 	for _, p := range r.probes {
 		r.compareVariants(p)
 	}
+
 	t.Logf("%d comparisons; %d differences are listed, and %d are not reproducible", r.compared, r.listed, r.unreproducible)
 }
 
@@ -115,6 +122,7 @@ func (r *jobRunner) runInput(program, chroot string, round int, collect bool) *r
 	s := startServers(r.t, r.size, r.cleansContainers)
 	defer s.stop()
 	s.createRoot(chroot)
+
 	ensemble := strings.Join(s.addresses, ",")
 	variables := map[string]string{
 		"PATH": os.Getenv("PATH"), "HOME": homeDir, "TMPDIR": homeDir, "ZOOCTL_SERVERS": ensemble + chroot, "ENSEMBLE": ensemble,
@@ -148,6 +156,7 @@ func (r *jobRunner) runInput(program, chroot string, round int, collect bool) *r
 			}
 		}
 	}
+
 	r.addState(res, s)
 	return res
 }
@@ -175,6 +184,7 @@ func (r *jobRunner) compare(variant string, run func(round int) []difference) {
 	found := run(0)
 	left := r.unlisted(variant, found)
 	r.listed += len(found) - len(left)
+
 	for round := 1; round < r.Rounds && left != nil; round++ {
 		var lasting []difference
 		found = r.unlisted(variant, run(round))
@@ -190,6 +200,7 @@ func (r *jobRunner) compare(variant string, run func(round int) []difference) {
 		}
 		left = lasting
 	}
+
 	if left != nil {
 		var text strings.Builder
 		for _, d := range left {

@@ -52,6 +52,7 @@ func (j job) run(t *testing.T) (log string, passed bool) {
 	require.NoError(t, err)
 	self, err := os.Executable()
 	require.NoError(t, err)
+
 	// Run the test binary under sh, which is PID 1 in the new PID namespace and reaps orphaned processes. The trailing
 	// "exit" keeps sh from replacing itself with the test binary.
 	c := exec.CommandContext(t.Context(), "sh", "-c", `"$@"; exit`, "sh", self, "-test.run=^TestBehaviour$", "-test.v="+strconv.FormatBool(testing.Verbose()))
@@ -65,6 +66,7 @@ func (j job) run(t *testing.T) (log string, passed bool) {
 		c.SysProcAttr.UidMappings = []syscall.SysProcIDMap{{HostID: os.Getuid(), Size: 1}}
 		c.SysProcAttr.GidMappings = []syscall.SysProcIDMap{{HostID: os.Getgid(), Size: 1}}
 	}
+
 	out, err := c.CombinedOutput()
 	if c.ProcessState == nil {
 		t.Fatalf("needs root, or the permission to create user namespaces: %v", err)
@@ -87,12 +89,14 @@ func setUpSandbox(t *testing.T, j job) {
 	if outside := strings.Fields(os.Getenv(inSandbox)); len(without(outside, namespaces(t))) != 4 || os.Getppid() != 1 {
 		t.Fatalf("%s is set outside a sandbox", inSandbox)
 	}
+
 	require.NoError(t, unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""))
 	require.NoError(t, unix.MountSetattr(unix.AT_FDCWD, "/", unix.AT_RECURSIVE, &unix.MountAttr{Attr_set: unix.MOUNT_ATTR_RDONLY}))
 	require.NoError(t, unix.Mount("proc", "/proc", "proc", 0, ""))
 	if priority, err := unix.Getpriority(unix.PRIO_PROCESS, 0); err == nil { // with autogroup scheduling, a new session would lose its nice value
 		_ = os.WriteFile("/proc/self/autogroup", []byte(strconv.Itoa(20-priority)), 0) // not every kernel has this file
 	}
+
 	dirs := map[string]*os.File{} // opened before the new /tmp hides them
 	for inside, outside := range map[string]string{
 		filepath.Dir(oldProgram): filepath.Dir(j.Old), filepath.Dir(newProgram): filepath.Dir(j.New), sourceDir: j.Source,
@@ -101,6 +105,7 @@ func setUpSandbox(t *testing.T, j job) {
 		require.NoError(t, err)
 		dirs[inside] = f
 	}
+
 	require.NoError(t, unix.Mount("tmpfs", "/run", "tmpfs", 0, "")) // hide the sockets of the host's services
 	require.NoError(t, unix.Mount("tmpfs", "/tmp", "tmpfs", 0, ""))
 	for inside, f := range dirs {

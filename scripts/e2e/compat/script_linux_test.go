@@ -44,6 +44,7 @@ var (
 func (s *scriptRun) run() (log string, passed bool) {
 	script := txtar.Parse([]byte(s.Input.Script))
 	script.Comment = stdinLine.ReplaceAll(execLine.ReplaceAll(script.Comment, []byte("${1}observe $2")), []byte("keep-stdin $1\n$0"))
+
 	t, ended := &scriptT{}, make(chan struct{})
 	params := testscript.Params{
 		Files: []string{writeFile(s.t, "/tmp/input.txtar", string(txtar.Format(script)))}, WorkdirRoot: stateDir, ContinueOnError: true,
@@ -61,6 +62,7 @@ func (s *scriptRun) run() (log string, passed bool) {
 			return nil
 		},
 	}
+
 	go func() {
 		defer close(ended)
 		testscript.RunT(t, params)
@@ -94,6 +96,7 @@ func (s *scriptRun) observe(ts *testscript.TestScript, args []string) (status in
 		words = append(words, shellquote.Word(arg))
 	}
 	command := strings.Join(words, " ")
+
 	text := command + s.textOfFiles(args) // include the shell scripts that the command runs
 	races := s.cleansContainers || len(ts.BackgroundCmds()) > 0 || background.MatchString(text)
 	if s.collect = s.collect && !startsServers.MatchString(text); s.collect && !races {
@@ -104,6 +107,7 @@ func (s *scriptRun) observe(ts *testscript.TestScript, args []string) (status in
 		}
 		s.addProbe(line, false)
 	}
+
 	s.stdin = ""
 	s.servers.requests.Store(0)
 	err := ts.Exec(args[0], args[1:]...)
@@ -112,6 +116,7 @@ func (s *scriptRun) observe(ts *testscript.TestScript, args []string) (status in
 	} else if err != nil {
 		status = 127
 	}
+
 	// This output is later compared between two zooctl releases. Discard it if it can differ from run to run, for
 	// example because a background command is running.
 	stdout := ts.ReadFile("stdout")
@@ -121,6 +126,7 @@ func (s *scriptRun) observe(ts *testscript.TestScript, args []string) (status in
 	if printsMetrics.MatchString(text) {
 		stdout = maskMetrics(stdout)
 	}
+
 	s.result.addCommand(command, outcome{
 		status: strconv.Itoa(status), stdout: stdout, stderr: ts.ReadFile("stderr"), requests: s.servers.requests.Load(), racy: races || isRacy(text),
 	})
@@ -159,6 +165,7 @@ func (s *scriptRun) hide(ts *testscript.TestScript, neg bool, paths []string) {
 	if !neg {
 		acl[0].Perms &^= wire.PermRead
 	}
+
 	_, chroot, err := ops.ParseServers(ts.Getenv("ZOOCTL_SERVERS"))
 	ts.Check(err)
 	s.servers.asSuper(chroot, func(ctx context.Context, c *ops.Conn) error {

@@ -40,6 +40,7 @@ func startServers(t *testing.T, size int, cleansContainers bool) *servers {
 			ID: uint64(id), Addr: fmt.Sprintf("127.0.0.1:%d", 24280+id), Election: fmt.Sprintf("127.0.0.1:%d", 24380+id), Client: s.addresses[id-1],
 		})
 	}
+
 	for _, p := range peers {
 		cfg := server.Config{
 			ID: p.ID, Peers: peers, DataDir: fmt.Sprintf("%s/servers/%d", stateDir, p.ID), Client: countingListener{s.listen(p.Client), &s.requests},
@@ -51,10 +52,12 @@ func startServers(t *testing.T, size int, cleansContainers bool) *servers {
 		if !cleansContainers {
 			cfg.ContainerInterval = time.Hour
 		}
+
 		started, err := server.Start(cfg)
 		require.NoError(t, err)
 		s.running = append(s.running, started)
 	}
+
 	for _, address := range s.addresses {
 		testwait.Until(t, address+" serves requests", func() bool { return strings.Contains(fourLetterWord(address, "srvr"), "Mode: ") })
 	}

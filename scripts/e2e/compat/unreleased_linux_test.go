@@ -118,6 +118,7 @@ exec zooctl mkdir -p /app/a /top
 exec zooctl rm -r top
 exits 64 zooctl rm 'app//*'
 `
+
 	log, passed := j.run(t)
 	assert.False(t, passed, "the comparison passed:%s", log)
 	assert.Regexp(t, `\$ zooctl rm -r top\n.*stderr:`, log, "reported differences")

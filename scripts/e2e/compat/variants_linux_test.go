@@ -51,6 +51,7 @@ func split(command string) (w words, ok bool) {
 	if at == nil {
 		return w, false
 	}
+
 	w.head, w.tail = command[:at[2]], command[at[3]:]
 	text := command[at[2]:at[3]]
 	for _, span := range word.FindAllStringIndex(text, -1) {
@@ -61,6 +62,7 @@ func split(command string) (w words, ok bool) {
 		}
 		w.all = append(w.all, next)
 	}
+
 	for parent := tree(); w.named < len(w.all); w.named++ {
 		child, _, _ := parent.Find(w.all[w.named : w.named+1]) // Find returns the parent for an unknown subcommand
 		if child == nil || child == parent {
@@ -95,6 +97,7 @@ func (w words) variants() []variant {
 		{name: "a lost reply", command: command, fault: loseReply},
 		{name: "an expired session", command: command, fault: expire},
 	}
+
 	for i := w.named; i < end; i++ {
 		replace := func(name, text string, prepare func(context.Context, *ops.Conn) error) {
 			all = append(all, variant{name: name, command: w.with(i, i+1, quote(text)), prepare: prepare})
@@ -147,6 +150,7 @@ func copyZnodes(from, to string) func(context.Context, *ops.Conn) error {
 			}
 			return err
 		}
+
 		err := create(from, nil)
 		for _, v := range scan(ctx, c, from) {
 			if err == nil {

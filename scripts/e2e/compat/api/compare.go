@@ -49,6 +49,7 @@ func (c *comparison) match(path string, old, now types.Type) bool {
 	if reflect.TypeOf(old) != reflect.TypeOf(now) {
 		return false
 	}
+
 	switch old := old.(type) {
 	case *types.Named:
 		return c.matchNamed(path, old, now.(*types.Named))
@@ -85,11 +86,13 @@ func (c *comparison) matchNamed(path string, old, now *types.Named) bool {
 			slices.EqualFunc(slices.Collect(old.TypeArgs().Types()), slices.Collect(now.TypeArgs().Types()),
 				func(a, b types.Type) bool { return c.match(path, a, b) })
 	}
+
 	pair := [2]string{old.String(), now.String()}
 	if c.seen[pair] {
 		return true
 	}
 	c.seen[pair] = true
+
 	if !types.IsInterface(old) {
 		c.compareMembers(path, exportedMethods(old), old, now)
 	}
@@ -115,6 +118,7 @@ func fieldsAndPromoted(t types.Type, seen map[types.Type]bool) []string {
 	if !ok || seen[all] {
 		return nil
 	}
+
 	seen[all] = true
 	names := exportedFields(all)
 	for f := range all.Fields() {

@@ -19,6 +19,7 @@ func TestCompareReportsRemovedAndChangedMembersOfRenamedTypes(t *testing.T) {
 		type rule struct { Limit int }
 		func (*rule) Check()`
 	renamed := strings.NewReplacer("gate", "guard", "base", "common", "rule", "policy").Replace(released)
+
 	for _, c := range []struct{ old, now, want string }{
 		{"Limit int", "Limit, Added int", ""},
 		{"Name", "Title", "p.Open().Name: removed\n"},

@@ -25,6 +25,7 @@ func packageDeclarations(pkg *types.Package) ([]byte, []string, error) {
 			done[name], more = true, true
 		}
 	}
+
 	text, err := s.format()
 	return text, slices.Sorted(maps.Keys(s.imports)), err
 }
@@ -80,6 +81,7 @@ func withoutUnexportedFields(t types.Type) types.Type {
 	if !ok {
 		return t
 	}
+
 	var fields []*types.Var
 	var tags []string
 	for i := range all.NumFields() {
@@ -87,6 +89,7 @@ func withoutUnexportedFields(t types.Type) types.Type {
 			fields, tags = append(fields, f), append(tags, all.Tag(i))
 		}
 	}
+
 	if len(fields) < all.NumFields() {
 		var rest types.Type = types.NewStruct(nil, nil)
 		if !types.Comparable(all) {

@@ -36,6 +36,7 @@ func main() {
 		fmt.Fprintln(os.Stderr, "usage: api names|declarations|uses|compare DIR")
 		os.Exit(64)
 	}
+
 	var text []byte
 	packages, err := load(".")
 	if err == nil {
@@ -61,6 +62,7 @@ func declarations(packages []loadedPackage) ([]byte, error) {
 			return nil, err
 		}
 		fmt.Fprintf(&archive, "-- %s/api.go --\n%s", pkg.dir, text)
+
 		module := strings.TrimSuffix(pkg.Path(), pkg.dir)
 		for _, path := range imports {
 			dir, own := strings.CutPrefix(path, module)
@@ -100,6 +102,7 @@ func load(root string) ([]loadedPackage, error) {
 	if err != nil {
 		return nil, fmt.Errorf("go list: %w", err)
 	}
+
 	files, dirs, paths := map[string]string{}, map[string]string{}, []string{}
 	for line := range strings.Lines(string(out)) {
 		cells := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
@@ -111,6 +114,7 @@ func load(root string) ([]loadedPackage, error) {
 			dirs[path] = filepath.ToSlash(dir)
 		}
 	}
+
 	gc := importer.ForCompiler(token.NewFileSet(), "gc", func(path string) (io.ReadCloser, error) { return os.Open(files[path]) })
 	var all []loadedPackage
 	for _, path := range paths {

@@ -21,6 +21,7 @@ func listNames(packages []loadedPackage) ([]byte, error) {
 			}
 		}
 	}
+
 	slices.Sort(all)
 	return []byte(strings.Join(all, "\n") + "\n"), nil
 }

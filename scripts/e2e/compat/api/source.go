@@ -33,6 +33,7 @@ func (s *sourceFile) qualifier(p *types.Package) string {
 	if name, ok := s.imports[p.Path()]; ok {
 		return name
 	}
+
 	taken := func(name string) bool {
 		return slices.Contains(slices.Collect(maps.Values(s.imports)), name) || (s.ownPackage != nil && s.ownPackage.Scope().Lookup(name) != nil)
 	}
@@ -65,6 +66,7 @@ func (s *sourceFile) format() ([]byte, error) {
 		}
 		b.WriteString(")\n\n")
 	}
+
 	b.Write(s.body.Bytes())
 	text, err := format.Source(b.Bytes())
 	if err != nil {
