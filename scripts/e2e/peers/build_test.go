@@ -23,11 +23,13 @@ func buildOnce(t *testing.T, name string, build func(output string) *exec.Cmd) s
 	t.Helper()
 	builds.Lock()
 	defer builds.Unlock()
+
 	var err error
 	if builds.dir == "" {
 		builds.dir, err = os.MkdirTemp("", "zooctl-peers-")
 		require.NoError(t, err)
 	}
+
 	path := filepath.Join(builds.dir, name)
 	if _, err := os.Stat(path); err == nil {
 		return path

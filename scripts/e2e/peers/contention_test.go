@@ -24,6 +24,7 @@ import (
 func checkLockContention(t *testing.T, engines []ensemble, classes string) {
 	python, err := filepath.Abs("../../../.cache/venv/bin/python")
 	require.NoError(t, err)
+
 	const turns = "100"
 	for _, e := range engines {
 		java := func(args ...string) []string {
@@ -49,6 +50,7 @@ func contend(t *testing.T, e ensemble, path, dir string, programs ...[]string) {
 	defer cancel()
 	conn := clustertest.Dial(t, e.servers)
 	must.Get(conn.Create(ctx, path, nil, ops.CreateOptions{}))(t) // Curator would create a container znode, whose automatic deletion kazoo does not handle
+
 	var running atomic.Int32
 	running.Store(int32(len(programs)))
 	var all sync.WaitGroup
@@ -61,19 +63,23 @@ func contend(t *testing.T, e ensemble, path, dir string, programs ...[]string) {
 		})
 	}
 	defer all.Wait()
+
 	ours := 0
 	for ; running.Load() > 0; ours++ {
 		h, err := recipes.Acquire(ctx, conn, path, recipes.LockOptions{})
 		require.NoError(t, err)
+
 		here := filepath.Join(dir, "zooctl")
 		require.NoError(t, os.WriteFile(here, nil, 0o600))
 		for range 2 {
 			assert.Len(t, must.Get(os.ReadDir(dir))(t), 1, "holders' files while zooctl holds the lock")
 			time.Sleep(time.Millisecond) // give an overlapping holder time to appear
 		}
+
 		require.NoError(t, os.Remove(here))
 		assert.NoError(t, h.Release(ctx))
 	}
+
 	all.Wait()
 	t.Logf("zooctl acquired the lock %d times", ours)
 }

@@ -49,6 +49,7 @@ func startRemoteClient(t *testing.T, cmd *exec.Cmd) *remoteClient {
 	in, err1 := cmd.StdinPipe()
 	out, err2 := cmd.StdoutPipe()
 	require.NoError(t, errors.Join(err1, err2, cmd.Start()))
+
 	t.Cleanup(func() {
 		_ = in.Close()
 		if err := cmd.Wait(); err != nil && !t.Failed() {
@@ -90,6 +91,7 @@ func (c *remoteClient) checkSemaphore(ctx context.Context, t *testing.T, conn *o
 		t.Helper()
 		require.NoError(t, h.Release(ctx))
 	}
+
 	c.expectEcho(t, "acquire")
 	ours, err := acquire(false)
 	require.NoError(t, err)
@@ -97,11 +99,13 @@ func (c *remoteClient) checkSemaphore(ctx context.Context, t *testing.T, conn *o
 	assert.ErrorIs(t, err, recipes.ErrBusy, "acquiring a third permit out of two")
 	c.send(t, "try")
 	c.expectReply(t, "none")
+
 	// Curator must block until zooctl releases its semaphore permit.
 	c.send(t, "acquire")
 	awaitWaiter()
 	release(ours)
 	c.expectReply(t, "acquire")
+
 	// zooctl must block until Curator releases one of the two semaphore permits that it holds.
 	acquired := make(chan error, 1)
 	go func() {
@@ -112,6 +116,7 @@ func (c *remoteClient) checkSemaphore(ctx context.Context, t *testing.T, conn *o
 	awaitWaiter()
 	c.expectEcho(t, "return")
 	require.NoError(t, <-acquired)
+
 	c.expectEcho(t, "return")
 	release(ours)
 }
@@ -123,15 +128,18 @@ func (c *remoteClient) checkElection(ctx context.Context, t *testing.T, conn *op
 		require.NoError(t, err)
 		return h
 	}
+
 	ours := becomeLeader()
 	c.expectEcho(t, "stand")
 	c.send(t, "leader")
 	c.expectReply(t, "zooctl")
+
 	require.NoError(t, ours.Release(ctx))
 	c.expectEcho(t, "lead")
 	leader := must.Get(election.Current(ctx, conn, "/election"))(t)
 	require.NotNil(t, leader, "leader after zooctl resigned")
 	assert.Equal(t, "curator", leader.ID, "leader after zooctl resigned")
+
 	c.expectEcho(t, "leave")
 	require.NoError(t, becomeLeader().Release(ctx))
 }

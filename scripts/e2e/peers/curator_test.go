@@ -51,6 +51,7 @@ func (e ensemble) runWithServerControl(ctx context.Context, cmd *exec.Cmd) (stri
 	if err := cmd.Start(); err != nil {
 		return "", err
 	}
+
 	var failed error
 	lines := bufio.NewScanner(stdout)
 	for lines.Scan() {
@@ -59,6 +60,7 @@ func (e ensemble) runWithServerControl(ctx context.Context, cmd *exec.Cmd) (stri
 			fmt.Fprintln(&out, lines.Text())
 			continue
 		}
+
 		if e.killClientInstead {
 			failed = errors.Join(errClientKilled, cmd.Process.Kill())
 			break
@@ -70,6 +72,7 @@ func (e ensemble) runWithServerControl(ctx context.Context, cmd *exec.Cmd) (stri
 			break
 		}
 	}
+
 	_ = stdin.Close() // makes the program exit if it is still running
 	if _, err := io.Copy(io.Discard, stdout); err != nil {
 		failed = errors.Join(failed, err)

@@ -46,10 +46,12 @@ func newJavaFiles(t *testing.T, files map[string]string) javaFiles {
 	t.Helper()
 	testkind.Tools(t)
 	testkind.Repeated(t)
+
 	quiet, err1 := filepath.Abs("zkcli")
 	jars, err2 := filepath.Abs("../../../.cache/zookeeper-3.10/*")
 	f := javaFiles{dir: t.TempDir(), classPath: quiet + string(os.PathListSeparator) + jars, shim: shimScript(t)}
 	require.NoError(t, errors.Join(err1, err2, os.CopyFS(f.dir, os.DirFS("../../../internal/auth/keystore/testdata"))))
+
 	key, err := keystore.Key(f.store(t, "both.p12"))
 	require.NoError(t, err)
 	f.write(t, "issuer.pem", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: key.Certificate[1]})))
@@ -100,10 +102,12 @@ func (f javaFiles) startApache(t *testing.T, flags string) (port string) {
 	require.NoError(t, err)
 	f.write(t, "errors.xml", `<configuration><appender name="E" class="ch.qos.logback.core.ConsoleAppender"><target>System.err</target>
 		<encoder><pattern>%m%n</pattern></encoder></appender><root level="ERROR"><appender-ref ref="E"/></root></configuration>`)
+
 	port = fmt.Sprint(must.Get(testport.Reserve())(t))
 	jvm := append(strings.Fields(flags), "-Dlogback.configurationFile=errors.xml")
 	server := apachetest.Server{Dir: f.dir, ClassPath: f.classPath, Config: tlsOnlyConfig(t, port), JVM: jvm}
 	server.Run(t)
+
 	testwait.Until(t, "Apache ZooKeeper serves requests", func() bool {
 		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 		defer cancel()
@@ -117,6 +121,7 @@ func (f javaFiles) startApache(t *testing.T, flags string) (port string) {
 func (f javaFiles) startShim(t *testing.T, flags string) (port string) {
 	t.Helper()
 	f.write(t, "zoo.cfg", strings.Join(tlsOnlyConfig(t, fmt.Sprint(must.Get(testport.Reserve())(t))), "\n"))
+
 	cmd := f.command(t.Context(), filepath.Join(filepath.Dir(f.shim), "zkServer.sh"), "start-foreground", "./zoo.cfg")
 	cmd.Env = append(cmd.Env, "SERVER_JVMFLAGS="+flags)
 	stdout, err := cmd.StdoutPipe()
@@ -124,6 +129,7 @@ func (f javaFiles) startShim(t *testing.T, flags string) (port string) {
 	cmd.Stderr = t.Output()
 	require.NoError(t, cmd.Start())
 	t.Cleanup(func() { _ = cmd.Wait() }) // the process is killed when the test finishes
+
 	addr, err := bufio.NewReader(stdout).ReadString('\n')
 	require.NoError(t, err, "read the address of the shim's server")
 	_, port, _ = net.SplitHostPort(strings.TrimSpace(addr))
@@ -143,6 +149,7 @@ func (f javaFiles) compare(t *testing.T, c javaClient, ports ...string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
+
 	args := func(port string) []string {
 		words := []string{"-server", net.JoinHostPort(c.host, port), "-timeout", "60000"}
 		if c.properties != "" {
@@ -150,12 +157,14 @@ func (f javaFiles) compare(t *testing.T, c javaClient, ports ...string) {
 		}
 		return append(words, "whoami")
 	}
+
 	clients := []*exec.Cmd{f.java(ctx, c.flags+" org.apache.zookeeper.ZooKeeperMain", args(ports[0])...)}
 	for _, port := range ports {
 		shim := f.command(ctx, append([]string{f.shim}, args(port)...)...)
 		shim.Env = append(shim.Env, "CLIENT_JVMFLAGS="+c.flags)
 		clients = append(clients, shim)
 	}
+
 	for _, cmd := range clients {
 		out, err := output(cmd)
 		got := fmt.Sprint(slices.Sorted(slices.Values(identityLine.FindAllString(out, -1))))
@@ -182,10 +191,12 @@ func TestZkCliAndZkServerReplacementsAuthenticateLikeApache(t *testing.T) {
 			"zookeeper.ssl.server.trustStore.location=issuer.pem\nzookeeper.sasl.client.allowReverseDnsLookup=false",
 		"password": "apassword\n",
 	})
+
 	const login = jaasFlag + "jaas.conf -Dzookeeper.fips-mode=false -Dwho=bob"
 	const secure = login + " -D" + nettyClient + " -Dzookeeper.client.secure=true" +
 		" -Dzookeeper.ssl.trustStore.location=trust.jks -Dzookeeper.ssl.trustStore.password=apassword"
 	ports := []string{f.startApache(t, login), f.startShim(t, login)}
+
 	for _, c := range []javaClient{
 		{"one store", "localhost", login, "one-store.properties", "[ip: 127.0.0.1 sasl: ann x509: CN=client]"},
 		{"separate stores", "localhost", secure, "own-stores.properties", "[ip: 127.0.0.1 sasl: ann x509: CN=client]"},

@@ -25,6 +25,7 @@ func TestZkCliShimGetsTheSameKerberosIdentityAsApacheZkCli(t *testing.T) {
 	f.write(t, "jaas.conf", fmt.Sprintf(`
 		Client { %[1]s useKeyTab=true storeKey=true keyTab=%[2]q principal="alice@ZOO.TEST"; };
 		Cached { %[1]s useTicketCache=true ticketCache=%[3]q; };`, module, realm.Keytab("alice"), realm.Cache("bob")))
+
 	port := f.startApache(t, strings.Join(realm.ServerFlags(), " "))
 	login := jaasFlag + "jaas.conf -Djava.security.krb5.conf=" + realm.Config
 	for _, c := range []javaClient{
@@ -46,6 +47,7 @@ func TestZkCliShimGetsTheSameKerberosIdentityAsApacheZkCli(t *testing.T) {
 	if out, err := output(add); err != nil {
 		t.Fatalf("zooctl context add: %v\n%s", err, out)
 	}
+
 	whoami := f.command(t.Context(), zooctl, "--context", "java", "--connect-timeout", "60s", "whoami")
 	whoami.Dir = t.TempDir()
 	out, err := output(whoami)

@@ -43,6 +43,7 @@ type contender struct {
 func checkLockCompatibility(t *testing.T, engines []ensemble, classes string) {
 	python, err := filepath.Abs("../../../.cache/venv/bin/python")
 	require.NoError(t, err)
+
 	var measured []string
 	for _, e := range engines {
 		t.Run(e.engine, func(t *testing.T) {
@@ -51,11 +52,13 @@ func checkLockCompatibility(t *testing.T, engines []ensemble, classes string) {
 			kazoo := &partner{"kazoo", startRemoteClient(t, exec.CommandContext(ctx, python, "-B", "kazoo/partner.py", e.servers))}
 			curator := &partner{"curator", startRemoteClient(t, exec.CommandContext(ctx, e.java[0], "-XX:TieredStopAtLevel=1", "-cp", classes, "Partner", e.servers))}
 			c := clustertest.Dial(t, e.servers)
+
 			t.Run("a waiter waits for a downgraded write lock", func(t *testing.T) { checkDowngrade(t, e, c, curator) })
 			t.Run("the path of a kazoo semaphore is rejected", func(t *testing.T) { checkKazooSemaphore(t, c, kazoo) })
 			t.Run("exclusion", func(t *testing.T) { measured = append(measured, exclusionTables(t, e, c, kazoo, curator)) })
 		})
 	}
+
 	if t.Failed() {
 		return
 	}
@@ -69,6 +72,7 @@ func checkDocumentedTables(t *testing.T, tables string) {
 	t.Helper()
 	text, err := os.ReadFile(locksPage)
 	require.NoError(t, err)
+
 	before, rest, ok := strings.Cut(string(text), tableBegin)
 	old, after, end := strings.Cut(rest, tableEnd)
 	switch {
@@ -96,6 +100,7 @@ func exclusionTables(t *testing.T, e ensemble, c *ops.Conn, kazoo, curator *part
 		kazoo.lock("kazoo's WriteLock", "WriteLock"),
 		goLock(e),
 	}
+
 	elections := []contender{
 		zooctlLock(c, "`elect run`", recipes.LockOptions{Kind: recipes.Latch}),
 		zooctlLock(c, "`elect run --selector`", recipes.LockOptions{Kind: recipes.Selector}),
@@ -104,11 +109,13 @@ func exclusionTables(t *testing.T, e ensemble, c *ops.Conn, kazoo, curator *part
 		curator.lock("Curator's LeaderSelector", "mutex"), // LeaderSelector uses InterProcessMutex internally
 		kazoo.lock("kazoo's Election", "Election"),
 	}
+
 	var tables strings.Builder
 	tables.WriteString("\n| lock holder | shares the lock with | does **not** block |\n|---|---|---|\n")
 	for _, r := range measureExclusion(t, c, "/locks", locks) {
 		fmt.Fprintf(&tables, "| %s | %s | %s |\n", r.holder, list(r.readers), list(r.notBlocked))
 	}
+
 	tables.WriteString("\n| leader | does **not** block |\n|---|---|\n")
 	for _, r := range measureExclusion(t, c, "/elections", elections) {
 		fmt.Fprintf(&tables, "| %s | %s |\n", r.holder, list(r.notBlocked))
@@ -131,11 +138,13 @@ func measureExclusion(t *testing.T, c *ops.Conn, root string, all []contender) (
 			if i == j {
 				continue
 			}
+
 			path := fmt.Sprintf("%s/%d/%d", root, i, j)
 			must.Get(c.Create(t.Context(), path, nil, ops.CreateOptions{Parents: true}))(t)
 			if !holder.acquire(t, path) {
 				t.Fatalf("%s failed to acquire a free lock", holder.name)
 			}
+
 			if next.acquire(t, path) {
 				if holder.reader && next.reader {
 					row.readers = append(row.readers, next.name)
@@ -228,6 +237,7 @@ func goLock(e ensemble) contender {
 			var err error
 			session, _, err = zk.Connect(strings.Split(e.servers, ","), patience, zk.WithLogInfo(false))
 			require.NoError(t, err)
+
 			locked := make(chan error, 1)
 			go func() { locked <- zk.NewLock(session, path, zk.WorldACL(zk.PermAll)).Lock() }() // closing the session unblocks Lock
 			testwait.Until(t, "the client holds the lock or waits", func() bool {
@@ -239,6 +249,7 @@ func goLock(e ensemble) contender {
 				}
 				return held || hasWatch(t, e.servers, path+"/")
 			})
+
 			if !held {
 				session.Close()
 			}
@@ -275,6 +286,7 @@ func hasWatch(t *testing.T, servers, prefix string) bool {
 // creates a new znode ahead of all waiters.
 func checkDowngrade(t *testing.T, e ensemble, c *ops.Conn, curator *partner) {
 	curator.call(t, "write /downgraded", "writes")
+
 	held := make(chan error, 1)
 	var h *recipes.Held
 	go func() {
@@ -283,6 +295,7 @@ func checkDowngrade(t *testing.T, e ensemble, c *ops.Conn, curator *partner) {
 		held <- err
 	}()
 	testwait.Until(t, "zooctl waits for the writer", func() bool { return hasWatch(t, e.servers, "/downgraded/") })
+
 	curator.call(t, "read /downgraded", "reads")
 	testwait.Until(t, "zooctl waits for the reader", func() bool {
 		select {
@@ -293,6 +306,7 @@ func checkDowngrade(t *testing.T, e ensemble, c *ops.Conn, curator *partner) {
 		queue, err := recipes.Contenders(t.Context(), c, "/downgraded")
 		return err == nil && len(queue) == 2 && queue[0].Shared && hasWatch(t, e.servers, queue[0].Node)
 	})
+
 	curator.call(t, "release /downgraded read", "released")
 	require.NoError(t, <-held)
 	assert.NoError(t, h.Release(t.Context()))
@@ -305,6 +319,7 @@ func checkKazooSemaphore(t *testing.T, c *ops.Conn, kazoo *partner) {
 	_, err := recipes.AcquirePermit(t.Context(), c, "/semaphore", 2, recipes.LockOptions{})
 	assert.ErrorIs(t, err, recipes.ErrBadLock, "AcquirePermit")
 	assert.ErrorContains(t, err, "use a different path for each", "AcquirePermit")
+
 	kazoo.call(t, "acquire /semaphore Semaphore", "True")
 	kazoo.call(t, "acquire /semaphore Semaphore", "False")
 	kazoo.call(t, "release /semaphore Semaphore", "released")

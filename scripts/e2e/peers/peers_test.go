@@ -151,6 +151,7 @@ func start(t *testing.T, spec localcluster.Spec) ensemble {
 		defer cancel()
 		assert.NoError(t, c.Down(ctx, false))
 	})
+
 	e := ensemble{cluster: c, engine: st.Engine, servers: strings.Join(st.Servers, ",")}
 	if st.Engine == "apache" {
 		e.java = javaOf(t, st.Nodes[0].PID)

@@ -29,14 +29,17 @@ func TestProxyIsTransparentToThirdPartyClients(t *testing.T) {
 	testkind.Tools(t)
 	testkind.Repeated(t)
 	apache, zooctl := start(t, localcluster.Spec{Size: 3, Engine: "apache"}), buildZooctl(t)
+
 	for _, p := range append([]peer{gozk}, withTools...) {
 		t.Run(p.name, func(t *testing.T) {
 			if (p.name == "curator" || p.name == "kazoo") && !*allThroughProxy {
 				t.Skip("needs -all-through-proxy")
 			}
+
 			before := apache.received(t)
 			through, stop := apache.throughProxy(t, zooctl)
 			checkTranscript(t, p.file(), "the proxy", p.transcript(t, through), p.lines)
+
 			counted, lost := stop()
 			if p.name == "kazoo" {
 				before-- // kazoo sends one invalid admin command, which the servers do not count
@@ -46,7 +49,9 @@ func TestProxyIsTransparentToThirdPartyClients(t *testing.T) {
 			}
 		})
 	}
+
 	t.Run("a lost reply", func(t *testing.T) { checkLocksAfterLostReply(t, apache, zooctl) })
+
 	// Some client programs kill a server, and that server loses its request count. The counts of the proxy and the
 	// servers are therefore comparable only up to the first kill. These programs run last, because they leave znodes
 	// behind.
@@ -60,11 +65,13 @@ func TestProxyIsTransparentToThirdPartyClients(t *testing.T) {
 func countUntilFirstKill(t *testing.T, p peer, e ensemble, zooctl string) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
+
 	before := e.received(t)
 	through, stop := e.throughProxy(t, zooctl)
 	through.killClientInstead = true
 	out, err := p.run(t, ctx, through)
 	require.ErrorIs(t, err, errClientKilled, "running %s, which printed:\n%s", p.name, out)
+
 	counted, lost := stop()
 	e.compareCounts(t, before, counted, lost)
 }
@@ -86,6 +93,7 @@ func (e ensemble) compareCounts(t *testing.T, before, counted, lost int) {
 func checkLocksAfterLostReply(t *testing.T, e ensemble, zooctl string) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
+
 	const rule = "lose-reply create /locks/job/* once"
 	naive := []string{"../../../.cache/venv/bin/python", "-B", "kazoo/naive_lock.py", "/locks/job"}
 	for _, k := range []struct {
@@ -103,6 +111,7 @@ func checkLocksAfterLostReply(t *testing.T, e ensemble, zooctl string) {
 		cmd.Stderr = &stderr
 		stdout, _ := cmd.Output()
 		out := string(stdout) + stderr.String()
+
 		assert.Equal(t, k.code, cmd.ProcessState.ExitCode(), "exit code of %s\n%s", cmd, out)
 		assert.Regexp(t, k.want, out, "output of %s", cmd)
 	}
@@ -125,10 +134,12 @@ func (e ensemble) throughProxy(t *testing.T, zooctl string) (through ensemble, s
 	}
 	require.NoError(t, err)
 	t.Cleanup(func() { cmd.Wait() })
+
 	lines := json.NewDecoder(stdout)
 	var listening struct{ Connect string }
 	require.NoError(t, lines.Decode(&listening))
 	e.servers = listening.Connect
+
 	return e, func() (requests, lost int) {
 		cmd.Process.Signal(syscall.SIGTERM)
 		var summary struct {

@@ -36,6 +36,7 @@ func startQueueClient(t *testing.T, cmd *exec.Cmd) *queueClient {
 	require.NoError(t, err)
 	cmd.Stderr = io.Discard // discard the libraries' logs
 	require.NoError(t, cmd.Start())
+
 	late := time.AfterFunc(patience, func() { _ = cmd.Process.Kill() })
 	t.Cleanup(func() {
 		late.Stop()
@@ -108,14 +109,17 @@ func checkKazooQueues(t *testing.T, servers string) {
 	require.NoError(t, err)
 	kazoo := startQueueClient(t, exec.Command(python, "-B", "queues/queues.py", servers))
 	ours := openSharedQueue(t, servers, queue.Place{Path: "/kazoo"})
+
 	kazoo.expectReply("put", "locking put /kazoo b")
 	kazoo.expectReply("put", "locking put /kazoo a 7")
 	a := ours.take("a")
 	kazoo.expectReply("b", "locking take /kazoo") // zooctl has claimed "a"
+
 	ours.push("late", queue.PushOptions{Delay: time.Hour})
 	ours.push("c", queue.PushOptions{})
 	kazoo.expectReply("c", "locking take /kazoo")
 	kazoo.expectReply("nothing", "locking take /kazoo") // "a" is claimed and "late" is delayed
+
 	require.NoError(t, a.Release(t.Context()))
 	kazoo.expectReply("a", "locking take /kazoo")
 
@@ -124,6 +128,7 @@ func checkKazooQueues(t *testing.T, servers string) {
 	ours.push("b", queue.PushOptions{Prioritized: true, Priority: 3})
 	ours.push("c", queue.PushOptions{})
 	kazoo.expectReply("b", "simple take /simple")
+
 	ours = openSharedQueue(t, servers, queue.Place{Path: "/simple", Layout: queue.KazooQueue}) // reopen the queue, because a consumer that lost an item to another client may take items out of order
 	ours.done("a")
 	ours.done("c")
@@ -138,6 +143,7 @@ func checkCuratorQueues(t *testing.T, servers string) {
 	if out, err := exec.Command("javac", "-nowarn", "-d", classes, "-cp", path, "queues/Queues.java").CombinedOutput(); err != nil {
 		t.Fatalf("the client program failed: %v: %s", err, out)
 	}
+
 	curator := startQueueClient(t, exec.Command("java", "-XX:TieredStopAtLevel=1", "-cp", path, "Queues", servers))
 	for _, q := range []struct {
 		kind   string
@@ -160,12 +166,14 @@ func checkCuratorQueues(t *testing.T, servers string) {
 		_, err := ours.k.TryNext(t.Context())
 		assert.Error(t, err, "TryNext on the drained %s queue", q.kind)
 	}
+
 	ours := openSharedQueue(t, servers, queue.Place{Path: "/priority", Layout: queue.Curator})
 	ours.push("second", queue.PushOptions{Prioritized: true, Priority: -1})
 	ours.push("third", queue.PushOptions{Prioritized: true, Priority: 1})
 	curator.expectReply("put", "priority put /priority first -2")
 	ours.done("first")
 	curator.expectReply("second", "priority take /priority")
+
 	ours = openSharedQueue(t, servers, queue.Place{Path: "/id", Layout: queue.Curator})
 	ours.push("x", queue.PushOptions{ID: "to/remove"})
 	curator.expectReply("1", "id remove /id to_remove")

@@ -50,14 +50,17 @@ func TestRecursiveDeleteCanBeRestoredFromTheDataDirectory(t *testing.T) {
 	e := start(t, localcluster.Spec{Size: 1, Engine: "apache"})
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
+
 	home, program := t.TempDir(), buildZooctl(t)
 	zooctl := func(args ...string) *exec.Cmd {
 		cmd := exec.CommandContext(ctx, program, append([]string{"-z", e.servers}, args...)...)
 		cmd.Env = append(os.Environ(), "HOME="+home, "XDG_STATE_HOME="+home, "XDG_CONFIG_HOME="+home)
 		return cmd
 	}
+
 	file, data := filepath.Join(home, "tree.json"), filepath.Join(e.cluster.Folder(), "nodes", "1", "data")
 	require.NoError(t, os.WriteFile(file, []byte(treeToDelete()), 0o600))
+
 	for path, remove := range map[string]*exec.Cmd{
 		"/zkcli":  exec.CommandContext(ctx, e.java[0], append(e.zkCliArgs(), "deleteall", "/zkcli")...),
 		"/kazoo":  exec.CommandContext(ctx, "../../../.cache/venv/bin/python", "-c", kazooDelete, e.servers, "/kazoo"),
@@ -72,14 +75,17 @@ func TestRecursiveDeleteCanBeRestoredFromTheDataDirectory(t *testing.T) {
 				}
 				return out
 			}
+
 			run(zooctl("import", file, path))
 			before := run(zooctl("export", path, "-o", "json", "--no-counters"))
 			run(remove)
+
 			event := regexp.MustCompile(fmt.Sprintf(`(?m)^\S+Z\t0x\w+\t0x\w+\tdelete\t%s\t%d znodes$`, path, deletedZnodes))
 			log := run(zooctl("disk", "log", data, path, "--fold"))
 			end := log[max(len(log)-500, 0):]
 			assert.Equal(t, 1, strings.Count(log, "\tdelete\t"), "delete events in the log, which ends with:\n%s", end)
 			assert.True(t, event.MatchString(log), "want a line that matches %s in the log, which ends with:\n%s", event, end)
+
 			assert.Regexp(t, fmt.Sprintf("^created %d,", deletedZnodes), run(zooctl("cp", "disk:"+data+":"+path, path, "--at", "before-delete")), "output of cp")
 			assert.Equal(t, before, run(zooctl("export", path, "-o", "json", "--no-counters")), "export of the restored znodes")
 		})

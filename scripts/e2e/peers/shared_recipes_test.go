@@ -35,6 +35,7 @@ func checkBarriersGroupsAndCounters(t *testing.T, engines []ensemble, classes st
 				{"curator", startRemoteClient(t, exec.CommandContext(ctx, e.java[0], "-XX:TieredStopAtLevel=1", "-cp", classes, "Partner", e.servers))},
 			}
 			c := clustertest.Dial(t, e.servers)
+
 			for _, p := range partners {
 				t.Run("barrier/"+p.name, func(t *testing.T) { checkBarrier(t, c, p) })
 				t.Run("counter/"+p.name, func(t *testing.T) { checkCounters(t, c, p) })
@@ -64,10 +65,12 @@ func (p *partner) call(t *testing.T, request, want string) {
 func checkBarrier(t *testing.T, c *ops.Conn, p *partner) {
 	path := "/together/gate-" + p.name
 	pass := func(try bool) error { return barrier.Pass(t.Context(), c, path, try) }
+
 	p.call(t, "close "+path, "closed")
 	assert.ErrorIs(t, pass(true), recipes.ErrBusy, "passing a barrier that %s has set", p.name)
 	p.call(t, "open "+path, "True")
 	require.NoError(t, errors.Join(pass(false), barrier.Close(t.Context(), c, path)))
+
 	p.send(t, "pass "+path)
 	require.NoError(t, barrier.Open(t.Context(), c, path))
 	p.expectReply(t, "True")
@@ -91,6 +94,7 @@ func checkDoubleBarrier(t *testing.T, c *ops.Conn, partners []*partner) {
 				}()
 			},
 		}
+
 		for i := range enter {
 			if i == len(enter)-1 {
 				awaitChildren(t, c, path, i) // wait until the other members have arrived
@@ -102,6 +106,7 @@ func checkDoubleBarrier(t *testing.T, c *ops.Conn, partners []*partner) {
 			}
 			enter[(i+round)%len(enter)]()
 		}
+
 		m := <-entered
 		require.NotNil(t, m, "member returned by Enter")
 		for _, p := range partners {
@@ -134,6 +139,7 @@ func checkCounters(t *testing.T, c *ops.Conn, p *partner) {
 	if p.name == "curator" {
 		formats = map[string]counter.Format{"add32": counter.Int32, "add64": counter.Int64}
 	}
+
 	for act, format := range formats {
 		path := "/together/" + p.name + "-" + act
 		k := counter.New(c, path, format)
@@ -158,9 +164,11 @@ func checkGroups(t *testing.T, c *ops.Conn, kazoo, curator *partner) {
 	}
 	<-in
 	<-in
+
 	curator.call(t, "join "+path+" theirs", "joined")
 	kazoo.call(t, "join "+party+" theirs", "joined")
 	awaitChildren(t, c, path, 2)
+
 	var ids []string
 	all, err := group.List(t.Context(), c, path, true)
 	for _, e := range all {
@@ -170,6 +178,7 @@ func checkGroups(t *testing.T, c *ops.Conn, kazoo, curator *partner) {
 	assert.Equal(t, []string{"ours=ours", "theirs=theirs"}, ids, "group members")
 	curator.call(t, "members "+path+" 2", "ours theirs")
 	kazoo.call(t, "members "+party+" 2", "ours theirs")
+
 	curator.call(t, "part "+path, "left")
 	kazoo.call(t, "part "+party, "left")
 	leave()

@@ -46,18 +46,21 @@ func TestZkCliShimHasTheSameOutputAndExitCodesAsApacheZkCli(t *testing.T) {
 	embedded := start(t, localcluster.Spec{Size: 1})
 	embedded.java = apache.java
 	script := shimScript(t)
+
 	var commands strings.Builder
 	for _, file := range []string{"zkcli/commands.txt", "zkcli/more.txt"} {
 		b, err := os.ReadFile(file)
 		require.NoError(t, err)
 		commands.Write(b)
 	}
+
 	apaches := func(ctx context.Context, e ensemble, args ...string) *exec.Cmd {
 		return exec.CommandContext(ctx, e.java[0], append(e.zkCliArgs(), args...)...)
 	}
 	ours := func(ctx context.Context, e ensemble, args ...string) *exec.Cmd {
 		return exec.CommandContext(ctx, script, append([]string{"-server", e.servers}, args...)...)
 	}
+
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	lines := func(e ensemble, cmd *exec.Cmd) string {
@@ -67,6 +70,7 @@ func TestZkCliShimHasTheSameOutputAndExitCodesAsApacheZkCli(t *testing.T) {
 		}
 		return normalize(out)
 	}
+
 	shots := func(e ensemble, program func(context.Context, ensemble, ...string) *exec.Cmd) string {
 		var all strings.Builder
 		for _, args := range oneShots {
@@ -79,14 +83,17 @@ func TestZkCliShimHasTheSameOutputAndExitCodesAsApacheZkCli(t *testing.T) {
 			if failed {
 				status = exit.ExitCode()
 			}
+
 			answer := sessionEvent.ReplaceAllString(strings.ReplaceAll(string(out), e.servers, "$SERVERS"), "")
 			fmt.Fprintf(&all, "> %q\n%sstatus %d\n", args, answer, status)
 		}
 		return normalize(all.String())
 	}
+
 	wantLines, wantShots := lines(apache, apaches(ctx, apache)), shots(apache, apaches)
 	require.GreaterOrEqual(t, strings.Count(wantLines, "\n"), 300, "lines printed by Apache's zkCli:\n%s", wantLines)
 	require.Contains(t, wantShots, "status 127", "results of Apache's zkCli")
+
 	for _, e := range []ensemble{apache, embedded} {
 		if d := diff.Diff("zkCli on apache", []byte(wantLines), "shim on "+e.engine, []byte(lines(e, ours(ctx, e)))); d != nil {
 			t.Errorf("the output of interactive commands differs:\n%s", d)

@@ -49,6 +49,7 @@ func checkStatusOfAllLibraries(t *testing.T, e ensemble, classes string) {
 	testkind.Repeated(t)
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	t.Cleanup(cancel) // runs after the cleanups that wait for the clients to exit
+
 	python, err := filepath.Abs("../../../.cache/venv/bin/python")
 	require.NoError(t, err)
 	kazoo := startRemoteClient(t, exec.CommandContext(ctx, python, "-B", "kazoo/busy.py", e.servers))
@@ -56,12 +57,14 @@ func checkStatusOfAllLibraries(t *testing.T, e ensemble, classes string) {
 	zooctl := buildZooctl(t)
 	kazoo.expectReply(t, "busy")
 	curator.expectReply(t, "busy")
+
 	conn := clustertest.Dial(t, e.servers)
 	for path, kind := range map[string]recipes.Kind{
 		"zooctl/lock": recipes.Mutex, "zooctl/election": recipes.Latch, "curator/rw": recipes.Reader, "kazoo/lock": recipes.Mutex,
 	} {
 		must.Get(recipes.Enter(ctx, conn, []string{"/status/" + path}, recipes.LockOptions{Kind: kind, Data: []byte("z")}))(t)
 	}
+
 	varying := regexp.MustCompile(`(?m)^/status/| \(since \S+Z\)`)
 	// Poll, because the clients' threads join the wait queues asynchronously.
 	var got string

@@ -42,10 +42,12 @@ func expectSweep(t *testing.T, code int, want string, args ...string) {
 	zooctl := buildZooctl(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*testwait.Timeout)
 	defer cancel()
+
 	cmd := exec.CommandContext(ctx, zooctl, append([]string{"cluster", "run"}, args...)...)
 	cmd.Env, cmd.Stderr = ownHome(t), t.Output()
 	report, err := cmd.Output()
 	t.Logf("%s", report)
+
 	assert.Equal(t, code, cmd.ProcessState.ExitCode(), "exit code of the sweep: %v", err)
 	assert.Regexp(t, want, string(report), "report of the sweep")
 }

@@ -39,6 +39,7 @@ func replaceWithRank(text string, number *regexp.Regexp, name string) string {
 		}
 		return n
 	}
+
 	for _, m := range number.FindAllStringSubmatch(text, -1) {
 		if n := value(m[1]); n != 0 {
 			all = append(all, n)
@@ -46,6 +47,7 @@ func replaceWithRank(text string, number *regexp.Regexp, name string) string {
 	}
 	slices.Sort(all)
 	all = slices.Compact(all)
+
 	return number.ReplaceAllStringFunc(text, func(s string) string {
 		digits := number.FindStringSubmatch(s)[1]
 		n := value(digits)

@@ -23,6 +23,7 @@ import (
 func javaOf(t *testing.T, pid int) []string {
 	t.Helper()
 	testkind.Linux(t, "the arguments of a process are in /proc")
+
 	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
 	require.NoError(t, err)
 	args := strings.Split(string(b), "\x00")
@@ -30,6 +31,7 @@ func javaOf(t *testing.T, pid int) []string {
 	if i < 0 || i+1 == len(args) {
 		t.Fatalf("no class path in %q", args)
 	}
+
 	path := []string{"zkcli"} // the zkcli directory, whose configuration disables logging, replaces the server's configuration directory
 	entries := filepath.SplitList(args[i+1])
 	for _, entry := range entries[:len(entries)-1] {
@@ -41,6 +43,7 @@ func javaOf(t *testing.T, pid int) []string {
 		require.NoError(t, err)
 		path = append(path, slices.DeleteFunc(jars, func(jar string) bool { return strings.HasPrefix(filepath.Base(jar), "jline-") })...)
 	}
+
 	return []string{args[0], "-cp", strings.Join(path, string(os.PathListSeparator))}
 }
 
@@ -84,11 +87,13 @@ func (e ensemble) feedZkCli(ctx context.Context, cmd *exec.Cmd, commands string,
 	if err := cmd.Start(); err != nil {
 		return "", err
 	}
+
 	answers, events := make(chan string), make(chan string, 100)
 	go splitEvents(ctx, stdout, answers, events) // returns when the program exits
 	cli := zkCli{ctx: ctx, stdin: stdin, answers: answers, events: events}
 	var out strings.Builder
 	err := cli.feed(&out, strings.ReplaceAll(commands, "$SERVERS", e.servers))
+
 	_ = stdin.Close() // the program may have exited already
 	for range answers {
 		// Drain the output until the program exits.
@@ -121,6 +126,7 @@ func (c zkCli) feed(out *strings.Builder, commands string) error {
 	if _, err := c.send(endCommand); err != nil { // discard the startup banner
 		return err
 	}
+
 	for line := range strings.Lines(commands) {
 		line = strings.TrimSpace(line)
 		switch {
@@ -140,6 +146,7 @@ func (c zkCli) feed(out *strings.Builder, commands string) error {
 			fmt.Fprintf(out, "> %s\n%s", line, answer)
 		}
 	}
+
 	if len(c.events) > 0 {
 		return fmt.Errorf("unexpected watch event: %s", <-c.events)
 	}
@@ -152,6 +159,7 @@ func (c zkCli) send(commands ...string) (string, error) {
 	if _, err := io.WriteString(c.stdin, strings.Join(commands, "\n")+"\n"); err != nil {
 		return "", err
 	}
+
 	var answer strings.Builder
 	for {
 		select {

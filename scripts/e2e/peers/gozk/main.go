@@ -43,6 +43,7 @@ func run(out io.Writer, servers []string) error {
 		return err
 	}
 	defer a.Close()
+
 	p := &peer{Conn: a, servers: servers, transcript: transcript{out: out}}
 	for _, part := range []struct {
 		name string
@@ -56,6 +57,7 @@ func run(out io.Writer, servers []string) error {
 			return fmt.Errorf("%s: %w", part.name, err)
 		}
 	}
+
 	p.children("what is left", "/")
 	return nil
 }
@@ -66,6 +68,7 @@ func connect(servers []string) (*zk.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	deadline := time.After(waitTimeout)
 	for {
 		select {
@@ -100,11 +103,13 @@ func (p *peer) testCreate() error {
 	p.create("create a child", "/g/c", "", 0)
 	p.create("create ephemeral", "/g/e", "", zk.FlagEphemeral)
 	p.create("create under an ephemeral", "/g/e/x", "", 0)
+
 	for range 3 {
 		p.create("create sequential", "/g/s-", "", zk.FlagSequence)
 	}
 	p.result("delete one", p.Delete("/g/s-0000000003", 0))
 	p.create("create ephemeral sequential", "/g/es-", "", zk.FlagEphemeral|zk.FlagSequence)
+
 	p.create("create with a name in Greek", "/g/αβγ 1", "λόγος", 0)
 	p.create("create with an empty name", "/g//x", "", 0)
 	p.create("create with a slash at its end", "/g/x/", "", 0)
@@ -112,6 +117,7 @@ func (p *peer) testCreate() error {
 	p.create("create with no slash", "g", "", 0)
 	p.create("create with a control byte", "/g/\x01", "", 0)
 	p.create("create /", "/", "", 0)
+
 	for _, acl := range [][]zk.ACL{nil, {{Perms: zk.PermAll, Scheme: "nope", ID: "x"}}, zk.AuthACL(zk.PermAll)} {
 		_, err := p.Create("/g/acl", nil, 0, acl)
 		p.result(fmt.Sprintf("create with ACL %v", acl), err)
@@ -124,8 +130,10 @@ func (p *peer) testRead() error {
 	p.get("get an ephemeral", "/g/e")
 	p.get("get the name in Greek", "/g/αβγ 1")
 	p.get("get what is not there", "/g/no")
+
 	p.exists("exists", "/g/c")
 	p.exists("exists what is not there", "/g/no")
+
 	p.children("children", "/g")
 	p.children("children of none", "/g/c")
 	p.children("children of what is not there", "/g/no")
@@ -141,20 +149,24 @@ func (p *peer) testWrite() error {
 	p.get("get", "/g")
 	p.set("set a child", "/g/c", "x", 0)
 	p.exists("its parent", "/g")
+
 	_, err := p.Set("/g/c", nil, -1)
 	p.result("set to null", err)
 	p.get("get null", "/g/c")
+
 	big := bytes.Repeat([]byte("x"), 1_000_000)
 	_, err = p.Set("/g/c", big, -1)
 	p.result("set a million bytes", err)
 	got, _, err := p.Get("/g/c")
 	p.result(fmt.Sprint("get a million bytes: ", bytes.Equal(got, big)), err)
+
 	var all sync.WaitGroup
 	for range 50 {
 		all.Go(func() { _, _ = p.Set("/g/e", []byte("y"), -1) }) // the Stat printed below shows the result
 	}
 	all.Wait()
 	p.exists("fifty sets at once", "/g/e")
+
 	path, err := p.Sync("/g")
 	p.result("sync "+path, err)
 	path, err = p.Sync("/none")
@@ -194,6 +206,7 @@ func (p *peer) testMulti() error {
 	remove := func(path string, version int32) *zk.DeleteRequest {
 		return &zk.DeleteRequest{Path: path, Version: version}
 	}
+
 	for _, m := range []struct {
 		label string
 		ops   []any
@@ -214,6 +227,7 @@ func (p *peer) testMulti() error {
 		}
 		p.result(m.label+" ["+strings.Join(parts, ", ")+"]", err)
 	}
+
 	p.get("after all", "/m/a")
 	p.children("children", "/m")
 	return p.deleteAll("/m")

@@ -27,6 +27,7 @@ func formatStat(s *zk.Stat) string {
 	if s == nil {
 		return "no stat"
 	}
+
 	changed := "never"
 	switch {
 	case s.Mtime < s.Ctime, s.Version == 0 && s.Mtime != s.Ctime:

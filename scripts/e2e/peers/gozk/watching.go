@@ -27,11 +27,13 @@ func (p *peer) recordFired(label string, w watches) error {
 	if _, err := p.Create(markerPath, nil, zk.FlagEphemeral, openACL); err != nil {
 		return err
 	}
+
 	select {
 	case <-passed:
 	case <-time.After(waitTimeout):
 		return errors.New("timed out waiting for a watch event")
 	}
+
 	var all []string
 	for name, c := range w {
 		select {
@@ -43,6 +45,7 @@ func (p *peer) recordFired(label string, w watches) error {
 	}
 	slices.Sort(all)
 	p.printf("%s: [%s]", label, strings.Join(all, ", "))
+
 	return p.Delete(markerPath, -1)
 }
 
@@ -69,6 +72,7 @@ func (p *peer) testWatches() error {
 	}
 	end := sync.OnceFunc(b.Close)
 	defer end()
+
 	w := watches{}
 	steps := []struct {
 		label, watch string
@@ -86,6 +90,7 @@ func (p *peer) testWatches() error {
 		{"the end of its session", "/w/e", func() error { end(); return nil }},
 		{"deletion", "/w", func() error { return p.Delete("/w", -1) }},
 	}
+
 	for _, s := range steps {
 		if s.watch != "" {
 			p.watch(w, s.watch)
@@ -97,6 +102,7 @@ func (p *peer) testWatches() error {
 			return fmt.Errorf("%s: %w", s.label, err)
 		}
 	}
+
 	p.printf("never fired: %d", len(w))
 	return nil
 }
@@ -127,9 +133,11 @@ func (p *peer) testLocks() error {
 		return err
 	}
 	defer b.Close()
+
 	first, second := zk.NewLock(p.Conn, "/lock/of/two", openACL), zk.NewLock(b, "/lock/of/two", openACL)
 	p.result("first", first.Lock())
 	p.result("first again", first.Lock())
+
 	got := make(chan error, 1)
 	go func() { got <- second.LockWithData([]byte("second")) }() // returns when the lock is acquired or the session is closed
 	for n, end := 0, time.Now().Add(waitTimeout); n < 2; {
@@ -145,6 +153,7 @@ func (p *peer) testLocks() error {
 	default:
 		p.printf("second waits")
 	}
+
 	p.result("first unlocks", first.Unlock())
 	select {
 	case err := <-got:
@@ -152,6 +161,7 @@ func (p *peer) testLocks() error {
 	case <-time.After(waitTimeout):
 		return errors.New("the second session never acquired the lock")
 	}
+
 	p.result("first unlocks again", first.Unlock())
 	p.result("second unlocks", second.Unlock())
 	if _, err := p.Sync("/lock"); err != nil {

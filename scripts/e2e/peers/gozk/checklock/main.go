@@ -35,6 +35,7 @@ func check() error {
 	if _, err := direct.Create("/lock", nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
 		return err
 	}
+
 	conn, err := connect("ZK_HOSTS")
 	if err != nil {
 		return err
