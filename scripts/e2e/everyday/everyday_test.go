@@ -55,6 +55,7 @@ func TestJobsRunExactlyOnceOnHealthyEnsemble(t *testing.T) {
 	testkind.Target(t, "test-default-flags")
 	_, servers := clustertest.Cluster(t, 3)
 	w := newWorkload(t, servers)
+
 	w.startSingleJobs(20)
 	w.startClients("lock run /lock", 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 20)
 	w.startClients("semaphore run /semaphore --permits 2", 2, 3, 5, 7, 11, 13, 17)
@@ -68,6 +69,7 @@ func TestJobsRunExactlyOnceOnHealthyEnsemble(t *testing.T) {
 	w.start("zooctl create /value; zooctl update /value -- sh -c 'job %s 20; echo new'", w.newJob("update"))
 	w.start("zooctl find /conf/a -- sh -c 'job %s 20'", w.newJob("find"))
 	w.startClients("cluster run", 20)
+
 	w.waitAndCheck()
 }
 
@@ -75,6 +77,7 @@ func TestJobsRunExactlyOnceDespiteServerFailures(t *testing.T) {
 	testkind.Target(t, "test-default-flags")
 	cluster, servers := clustertest.Cluster(t, 3)
 	w := newWorkload(t, servers)
+
 	w.startSingleJobs(75)
 	for i := range 4 {
 		w.startClients(fmt.Sprint("lock run /lock", i), 20, 20, 16+i, 2+i)
@@ -83,6 +86,7 @@ func TestJobsRunExactlyOnceDespiteServerFailures(t *testing.T) {
 	w.startClients("elect run /election", 20, 20, 15, 5)
 	w.startWorker("queue work /queue", "queue push /queue", 0, 4, 16)
 	w.startWorker("pool worker /pool", "pool submit /pool", 0, 4, 16)
+
 	const holders = 16
 	testwait.Until(t, "every holder runs a job", func() bool { return w.running() >= holders })
 
@@ -98,6 +102,7 @@ func TestJobsRunExactlyOnceDespiteServerFailures(t *testing.T) {
 		assert.GreaterOrEqual(t, n, holders/4, "jobs running before %s", name)
 		f()
 	}
+
 	fault("a stall of all servers", func() {
 		do(cluster.Pause, "all")
 		time.Sleep(leasetime.MaxStall)
@@ -117,5 +122,6 @@ func TestJobsRunExactlyOnceDespiteServerFailures(t *testing.T) {
 			do(cluster.Restart, server)
 		}
 	})
+
 	w.waitAndCheck()
 }

@@ -63,6 +63,7 @@ func newWorkload(t *testing.T, servers string) *workload {
 	for name, text := range programs {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte("#!/usr/bin/env bash\n"+text), 0o700))
 	}
+
 	ctx, cancel := context.WithTimeout(t.Context(), workloadTimeout)
 	w := &workload{t: t, ctx: ctx, dir: dir, env: []string{"PATH=" + dir + ":" + os.Getenv("PATH"), "HOME=" + dir, "TMPDIR=" + dir, "ZOOCTL_SERVERS=" + servers}}
 	t.Cleanup(func() {

@@ -73,11 +73,13 @@ var faults = []fault{
 	{name: "long-outage", nightly: true, effect: stopsJobs, inject: func(f *fleet) {
 		f.stopServers(serverHosts...)
 		time.Sleep(faultDuration)
+
 		since := time.Now()
 		time.Sleep(faultDuration / 2)
 		if running := f.jobs(since); len(running) > 0 {
 			f.t.Errorf("jobs after a session timeout without servers = %+v, want none", running)
 		}
+
 		f.startServers(serverHosts...)
 	}},
 	{name: "slow-dns", nightly: true, inject: (*fleet).reconnectAndQuery, prepare: func(f *fleet) {
@@ -100,6 +102,7 @@ var faults = []fault{
 		time.Sleep(9 * time.Second) // less than syncLimit, so that the server stays in the quorum
 		f.signalHosts("CONT", host)
 		f.sh("zooctl health -w 2m")
+
 		f.signalHosts("STOP", host)
 		f.checkSuccessRate(588, 600) // one command in 243 reaches the frozen server with all five attempts
 		f.signalHosts("CONT", host)

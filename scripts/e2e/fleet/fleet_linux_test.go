@@ -53,6 +53,7 @@ func (fault fault) runIsolated(t *testing.T) {
 	if err != nil {
 		t.Fatalf("install zooctl: %v", err)
 	}
+
 	c := exec.Command("unshare", "--net", "--pid", "--mount-proc", "--kill-child",
 		"bash", "-ec", `PATH=$HOME:$PWD/testdata:$PATH:/usr/sbin "$@"; exit`, "init", self, "-test.v", "-test.timeout=10m", "-test.run=^"+strings.ReplaceAll(t.Name(), "/", "$/^")+"$")
 	c.Env = []string{
@@ -60,12 +61,14 @@ func (fault fault) runIsolated(t *testing.T) {
 		"ZOOCTL_SERVERS=" + cmp.Or(fault.servers, namedServers),
 	}
 	testproc.KillOnTestExit(c)
+
 	out, err := c.CombinedOutput()
 	logs, _ := try("sort " + home + "/logs/web*")
 	t.Logf("%s", out)
 	if err != nil {
 		t.Errorf("the isolated test: %v, want success; the clients logged:\n%s", err, logs)
 	}
+
 	if dir := os.Getenv("ZOOCTL_TEST_LOGS"); dir != "" {
 		if err := os.WriteFile(filepath.Join(dir, fault.name+".log"), []byte(logs), 0o600); err != nil {
 			t.Errorf("save the logs: %v", err)

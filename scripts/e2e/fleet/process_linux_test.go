@@ -27,10 +27,12 @@ func (f *fleet) start(host, name, script string) *process {
 	// Start each process with setsid. Linux can divide CPU time equally among Unix sessions, so processes that shared
 	// one session could be starved on a busy machine.
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+
 	log, err := os.OpenFile("logs/"+p.String(), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		f.t.Fatalf("open the log of %s: %v", p, err)
 	}
+
 	stderr, err := p.cmd.StderrPipe()
 	if err == nil {
 		err = p.cmd.Start()
@@ -38,6 +40,7 @@ func (f *fleet) start(host, name, script string) *process {
 	if err != nil {
 		f.t.Fatalf("start %s: %v", p, err)
 	}
+
 	go func() {
 		defer close(p.exited)
 		defer log.Close()

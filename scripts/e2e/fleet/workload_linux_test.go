@@ -66,6 +66,7 @@ func (f *fleet) startServices(commands map[string]string) {
 func (f *fleet) startWorkload() {
 	f.sh(`zooctl create -p /app/config/version first; zooctl create /observed; zooctl queue push /queue first
 		zooctl barrier set /gates/a; zooctl barrier set /gates/b; zooctl latch create /latch 1; zooctl pool submit /batch task`)
+
 	if f.services == nil {
 		f.startServices(services)
 	}
@@ -74,6 +75,7 @@ func (f *fleet) startWorkload() {
 	for name, w := range waiters {
 		f.waiters = append(f.waiters, f.start("web1", name, "zooctl "+w.command))
 	}
+
 	f.awaitScript("grep HOLDING web1.kazoo.out")
 	f.checkServicesWork("before")
 }
@@ -95,6 +97,7 @@ func (f *fleet) jobs(since time.Time) []job {
 		if _, err := fmt.Sscan(line, &j.resource, &j.host, &j.pid, &j.last); err != nil || !strings.HasSuffix(line, "\n") {
 			continue // the line is still being written
 		}
+
 		j.first = j.last
 		if earlier, ok := byPID[j.pid]; ok {
 			j.first = earlier.first
@@ -105,6 +108,7 @@ func (f *fleet) jobs(since time.Time) []job {
 			byPID[j.pid] = j
 		}
 	}
+
 	return slices.DeleteFunc(slices.Collect(maps.Values(byPID)), func(j job) bool { return j.last < unixTime(since) })
 }
 
@@ -136,6 +140,7 @@ func (f *fleet) checkServicesWork(tag string) {
 	f.sh(strings.ReplaceAll(`zooctl exists /app/config/version || zooctl create -p /app/config/version
 		zooctl set /app/config/version TAG; zooctl create /members/TAG; printf TAG >source/version
 		zooctl elect run /observed --id TAG -- sh -c 'until [ -e TAG.seen ]; do sleep 1; done' >/dev/null 2>&1 &`, "TAG", tag))
+
 	for _, host := range slices.Backward(clientHosts) {
 		fill := strings.NewReplacer("TAG", tag, "HOST", host).Replace
 		f.awaitScript(fill("grep 'item-TAG HOST' done.log || { zooctl queue push /queue item-TAG; zooctl queue push /queue item-TAG; false; }"))
@@ -145,11 +150,13 @@ func (f *fleet) checkServicesWork(tag string) {
 		for _, file := range []string{"config/version", "chroot/version", "watch.out", "group-watch.out", "elect-watch.out", "status.out"} {
 			f.awaitScript(fill("grep TAG HOST." + file))
 		}
+
 		f.awaitJob("shard", host, false)
 		for _, resource := range contested {
 			f.awaitJob(resource, host, true)
 		}
 	}
+
 	f.sh("touch " + tag + ".seen")
 	f.checkServicesRun()
 }
@@ -169,6 +176,7 @@ func (f *fleet) produce() (stop func() []string) {
 		}
 		result <- acknowledged
 	}()
+
 	return func() []string {
 		cancel()
 		return <-result
@@ -206,6 +214,7 @@ func (f *fleet) checkWaiters(dataLost bool) {
 		default:
 			f.start("web2", "release", "ZOOCTL_SERVERS="+operatorServers+" "+w.release)
 		}
+
 		f.await(p.String()+" exits", p.hasExited)
 		if got := p.cmd.ProcessState.ExitCode(); !slices.Contains(want, got) {
 			f.t.Errorf("%s exited with %d, want one of %v", p, got, want)

@@ -35,6 +35,7 @@ func TestMutants(t *testing.T) {
 	table.KnownFields(true)
 	var mutants []mutant
 	require.NoError(t, table.Decode(&mutants), "reading mutants.yaml")
+
 	for _, m := range mutants {
 		t.Run(m.Promise, func(t *testing.T) {
 			t.Parallel()
@@ -80,6 +81,7 @@ func (m mutant) runTest(t *testing.T, timeout time.Duration, buildFlag string) (
 	// GOFLAGS also reaches the programs that a test builds.
 	cmd.Env = append(cmd.Environ(), "GOFLAGS="+os.Getenv("GOFLAGS")+" "+buildFlag)
 	output, err := cmd.CombinedOutput()
+
 	if found := regexp.MustCompile(`(?m)^ *--- (PASS|FAIL|SKIP): ` + name + ` \(`).FindSubmatch(output); found != nil {
 		return string(found[1]), output
 	}

@@ -42,6 +42,7 @@ func (c *cell) newHost(name string) *host {
 	h.dir = must.Get(os.MkdirTemp(filepath.Dir(c.program), name))(c.t)
 	require.NoError(c.t, os.Chown(h.dir, int(h.uid), int(h.uid)), "chown")
 	require.NoError(c.t, os.Link(c.program, h.file("zooctl")), "install zooctl")
+
 	script := "#!/bin/sh -e\n[ \"$ZOOCTL_ITEM\" != bad ] || exit 65\n"
 	if c.role.prints {
 		script += "echo; echo >&2\n"
@@ -51,6 +52,7 @@ func (c *cell) newHost(name string) *host {
 		script += "exec sleep 600\n"
 	}
 	h.sh(`umask 077; mkdir cwd tmp; mkfifo out err; echo "$1:pw" >secret; printf %s "$2" >job; chmod +x job`, name, script)
+
 	h.stdout, h.stderr = h.newFIFO("out"), h.newFIFO("err")
 	h.proxy = faultproxy.New(c.t, c.server, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.Op == wire.OpGetData || r.Op == wire.OpGetChildren2 {
@@ -90,16 +92,19 @@ func (h *host) launch() {
 	} else if h.fault.name == "maxbuffer" && h == h.sick {
 		zooctl += " --maxbuffer 64k"
 	}
+
 	h.exited.Store(false)
 	h.process = h.command("exec >out 2>err; cd cwd; " + h.role.script)
 	h.process.Env = append(h.process.Env, "Z="+zooctl, "P="+h.path, "NAME="+h.name, "JOB="+h.file("job"))
 	h.process.SysProcAttr.Pdeathsig = syscall.SIGKILL
 	require.NoError(h.t, h.process.Start(), "start zooctl")
+
 	var wait sync.WaitGroup
 	wait.Go(func() {
 		h.process.Wait()
 		h.exited.Store(true)
 	})
+
 	h.t.Cleanup(func() {
 		for _, pid := range h.processTree() {
 			syscall.Kill(pid, syscall.SIGKILL)
@@ -122,6 +127,7 @@ func (h *host) processTree() []int {
 	if h.exited.Load() {
 		return nil
 	}
+
 	pids := []int{h.process.Process.Pid}
 	for i := 0; i < len(pids); i++ {
 		lists, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", pids[i]))

@@ -64,11 +64,13 @@ func (h *host) startAndAwaitJob() {
 func shards(c *cell) (func(), func() bool) {
 	c.sick.startAndAwaitJob()
 	c.peer.startAndAwaitJob()
+
 	var killed []job
 	allRun := func() bool {
 		running := slices.Concat(c.sick.runningJobs(), c.peer.runningJobs())
 		return countInputs(slices.DeleteFunc(running, func(j job) bool { return slices.Contains(killed, j) })) == 4
 	}
+
 	owners := shard.Divide([]string{"a", "b", "c", "d"}, []string{"sick", "peer"})
 	isBalanced := func() bool {
 		isMisplaced := func(h *host) bool {
@@ -77,6 +79,7 @@ func shards(c *cell) (func(), func() bool) {
 		return !isMisplaced(c.sick) && !isMisplaced(c.peer) && allRun()
 	}
 	testwait.Until(c.t, "the keys are divided", isBalanced)
+
 	return func() {
 			for _, h := range c.broken {
 				killed = append(killed, h.runningJobs()...)
@@ -99,6 +102,7 @@ func workers(c *cell) (func(), func() bool) {
 	if c.fault.name == "nproc" && c.role.name != "queue" { // a task that never starts must not use its only attempt
 		c.zooctl("pool", "init", c.path, "--tries", "1")
 	}
+
 	for _, h := range []*host{first, second} {
 		h.start()
 		testwait.Until(c.t, h.name+" is a candidate", func() bool {
@@ -106,6 +110,7 @@ func workers(c *cell) (func(), func() bool) {
 			return n == 2 || (n == 1 && h == first) || c.role.name == "queue"
 		})
 	}
+
 	return func() {
 			for i := range items {
 				c.zooctl(push[0], push[1], c.path, fmt.Sprint(i))

@@ -55,11 +55,13 @@ type cell struct {
 
 func TestBrokenHostDoesNotBlockHealthyHost(t *testing.T) {
 	testkind.Target(t, "stalls")
+
 	dir := must.Get(os.MkdirTemp("/tmp", "zooctl-stalls"))(t) // other users cannot enter t.TempDir
 	t.Cleanup(func() { os.RemoveAll(dir) })
 	require.NoError(t, os.Chmod(dir, 0o755), "chmod")
 	program := filepath.Join(dir, "zooctl")
 	require.NoError(t, exec.Command("install", cmp.Or(os.Getenv("ZOOCTL_TEST_PROGRAM"), must.Get(os.Executable())(t)), program).Run(), "install zooctl")
+
 	addr := clustertest.Embedded(t, 1, func(c *server.Config) {
 		c.SASLUsers = map[string]string{"sick": "pw", "peer": "pw", "third": "pw"}
 	})
@@ -67,6 +69,7 @@ func TestBrokenHostDoesNotBlockHealthyHost(t *testing.T) {
 		Servers: []string{addr}, ConnectTimeout: testwait.Timeout, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("third:pw")}},
 	}))(t)
 	t.Cleanup(func() { admin.Close() })
+
 	for _, r := range roles {
 		for _, f := range faults {
 			modes := []string{"permanent", "brief", "everywhere"}
@@ -77,6 +80,7 @@ func TestBrokenHostDoesNotBlockHealthyHost(t *testing.T) {
 			} else if r.isIn(f.hangs) {
 				modes = modes[1:]
 			}
+
 			for _, mode := range modes {
 				name := r.name + "," + f.name + "," + mode
 				t.Run(name, (&cell{role: r, fault: f, mode: mode, program: program, server: addr, path: "/" + name, admin: admin}).run)
@@ -93,12 +97,14 @@ func (c *cell) run(t *testing.T) {
 	if c.broken = []*host{c.sick}; c.mode == "everywhere" {
 		c.broken = append(c.broken, c.peer)
 	}
+
 	demand, isDone := c.role.setUp(c)
 	testwait.Until(t, "both hosts are waiting", func() bool { // a process that is still joining fails instead of stalling
 		before := c.sick.reads.Load() + c.peer.reads.Load()
 		time.Sleep(2 * time.Second)
 		return c.sick.reads.Load()+c.peer.reads.Load() == before
 	})
+
 	for _, h := range c.broken {
 		c.fault.inject(h)
 	}
@@ -107,11 +113,13 @@ func (c *cell) run(t *testing.T) {
 	} else if demand(); c.role.isIn(c.fault.alerts) {
 		isDone = c.isAlerting
 	}
+
 	began := time.Now()
 	for ; !isDone(); time.Sleep(250 * time.Millisecond) {
 		require.Less(t, time.Since(began), 2*pollInterval, "time for which the work was blocked")
 	}
 	t.Logf("%s: continued after %v", c.path[1:], time.Since(began).Round(time.Second))
+
 	if c.mode != "permanent" && c.role.name == "shard" {
 		testwait.Until(t, "the alert has cleared", func() bool { return !c.isAlerting() })
 	}
@@ -126,6 +134,7 @@ func (c *cell) outlastFault(demand func()) {
 	} else {
 		defer demand()
 	}
+
 	switch {
 	case c.mode == "brief":
 		time.Sleep(2 * time.Second)
@@ -134,9 +143,11 @@ func (c *cell) outlastFault(demand func()) {
 	default:
 		time.Sleep(2 * sessionTimeout)
 	}
+
 	for _, h := range c.broken {
 		c.fault.repair(h)
 	}
+
 	if c.mode == "brief" {
 		time.Sleep(sessionTimeout)
 		assert.NotContains(c.t, c.sick.stderr.text(), "stepping aside", "messages after a brief fault")
@@ -144,6 +155,7 @@ func (c *cell) outlastFault(demand func()) {
 	if c.role.isService && !isBusy {
 		assert.Equal(c.t, jobs, slices.Concat(c.sick.runningJobs(), c.peer.runningJobs()), "running jobs after the fault")
 	}
+
 	for _, h := range c.broken {
 		if h.exited.Load() && h.ranOutOfThreads() {
 			h.launch() // as a service manager would

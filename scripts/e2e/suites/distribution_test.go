@@ -47,6 +47,7 @@ func embeddedDistribution(t *testing.T, dir string) distribution {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
+
 	zooctl, shim := filepath.Join(dir, "zooctl"), filepath.Join(dir, "shim")
 	for _, argv := range [][]string{
 		{"go", "build", "-o", zooctl, repository(t) + "/cmd/zooctl"},
@@ -56,6 +57,7 @@ func embeddedDistribution(t *testing.T, dir string) distribution {
 			t.Fatalf("%v: %v\n%s", argv, err, out)
 		}
 	}
+
 	bin := filepath.Join(shim, "bin")
 	return distribution{engine: "embedded", version: "3.9.0", bin: bin, env: []string{
 		"ZOOKEEPER_CLASSPATH=none", "PATH=" + bin + ":" + os.Getenv("PATH"), "JVMFLAGS=-Dzooctl.oldDates=true",
@@ -69,6 +71,7 @@ func apacheDistribution(t *testing.T, dir string) distribution {
 	jars, err := filepath.Glob(filepath.Join(os.Getenv("ZOOKEEPER_HOME"), "*.jar"))
 	require.NoError(t, err)
 	require.NotEmpty(t, jars, "ZOOKEEPER_HOME must be a directory with Apache ZooKeeper's jars")
+
 	version := ""
 	for _, jar := range jars {
 		if v := regexp.MustCompile(`/zookeeper-(\d+\.\d+\.\d+)\.jar$`).FindStringSubmatch(jar); v != nil {
@@ -76,6 +79,7 @@ func apacheDistribution(t *testing.T, dir string) distribution {
 			require.NoError(t, patchBuildDate(jar, dir))
 		}
 	}
+
 	script := fmt.Sprintf("#!/bin/sh\nexec java $SERVER_JVMFLAGS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp '%s' org.apache.zookeeper.server.quorum.QuorumPeerMain \"$2\"\n",
 		dir+":"+strings.Join(jars, ":"))
 	silence := `<configuration><root level="OFF"/></configuration>`
@@ -83,6 +87,7 @@ func apacheDistribution(t *testing.T, dir string) distribution {
 	require.NoError(t, os.Mkdir(bin, 0o700))
 	require.NoError(t, os.WriteFile(filepath.Join(bin, "zkServer.sh"), []byte(script), 0o700))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "logback.xml"), []byte(silence), 0o600))
+
 	return distribution{engine: "apache", version: version, bin: bin, env: []string{
 		"ZOOKEEPER_CLASSPATH=" + dir + ":" + strings.Join(jars, ":"),
 	}}
@@ -96,11 +101,13 @@ func patchBuildDate(jar, dir string) error {
 		return err
 	}
 	defer r.Close()
+
 	date, copied := regexp.MustCompile(`(20\d\d)-(\d\d)-(\d\d)( \d\d:\d\d UTC)`), 0
 	for _, f := range r.File {
 		if !regexp.MustCompile(`^org/apache/zookeeper/(Version|version/\w+)\.class$`).MatchString(f.Name) {
 			continue
 		}
+
 		in, err := f.Open()
 		if err != nil {
 			return err
@@ -113,6 +120,7 @@ func patchBuildDate(jar, dir string) error {
 		}
 		copied++
 	}
+
 	if copied == 0 {
 		return fmt.Errorf("%s has no version class", jar)
 	}

@@ -21,14 +21,17 @@ func runGoZooKeeper(t *testing.T, d distribution, only []string) map[string]outc
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), suiteTimeout)
 	defer cancel()
+
 	from, err := exec.CommandContext(ctx, "go", "list", "-m", "-f", "{{.Dir}}", "github.com/go-zookeeper/zk").Output()
 	require.NoError(t, err)
 	dir := t.TempDir()
 	copyFiles(t, strings.TrimSpace(string(from)), dir)
+
 	out, err := suiteCommand{ctx: ctx, dir: dir,
 		env: append(d.env, "ZOOKEEPER_BIN_PATH="+d.bin, "ZK_VERSION="+d.version, "GOFLAGS="),
 		// The timeout is just below suiteTimeout, so that 'go test' can report which test hangs.
 		argv: []string{"go", "test", "-json", "-count=1", "-timeout=14m", "-run=" + goPattern(only), "."}}.run()
+
 	got, problems := parseGoTestJSON(out)
 	if !completed(err, 1) {
 		t.Fatalf("go test: %v\n%s", err, tail(out))
@@ -56,6 +59,7 @@ func copyFiles(t *testing.T, from, to string) {
 	t.Helper()
 	entries, err := os.ReadDir(from)
 	require.NoError(t, err)
+
 	for _, e := range entries {
 		if e.IsDir() {
 			continue // the subdirectories contain only examples
@@ -78,6 +82,7 @@ func parseGoTestJSON(out string) (got map[string]outcome, problems map[string]st
 		if json.Unmarshal([]byte(line), &e) != nil {
 			continue // skip the go command's own messages
 		}
+
 		if output[e.Test] == nil {
 			output[e.Test] = &strings.Builder{}
 		}
@@ -112,6 +117,7 @@ not JSON
 	assert.Equal(t, map[string]outcome{"A": fails, "B/c": passes, "D": skipped}, got, "outcomes")
 	assert.Equal(t, map[string]string{"A": "why\n"}, problems, "output of the failed tests")
 	assert.Equal(t, "^(TestA|TestB)$", goPattern([]string{"TestA", "TestB/c"}), "-run pattern")
+
 	got, _ = parseGoTestJSON(`{"Action":"fail"}`)
 	assert.Equal(t, map[string]outcome{"package": fails}, got, "outcomes after a failure outside any test")
 }

@@ -32,6 +32,7 @@ func runKazoo(t *testing.T, d distribution, only []string) map[string]outcome {
 	ctx, cancel := context.WithTimeout(t.Context(), suiteTimeout)
 	defer cancel()
 	k := kazoo{ctx: ctx, d: d, only: only, dir: t.TempDir(), python: filepath.Join(repository(t), ".cache/suites/bin/python")}
+
 	files := make(chan string)
 	var wg sync.WaitGroup
 	k.got = map[string]outcome{}
@@ -50,6 +51,7 @@ func runKazoo(t *testing.T, d distribution, only []string) map[string]outcome {
 			}
 		})
 	}
+
 	for _, file := range k.files(t) {
 		if only == nil || len(pytestIDs(file, only)) > 0 {
 			files <- file
@@ -57,6 +59,7 @@ func runKazoo(t *testing.T, d distribution, only []string) map[string]outcome {
 	}
 	close(files)
 	wg.Wait()
+
 	for _, err := range k.errors {
 		t.Errorf("run kazoo's tests: %v", err)
 	}
@@ -115,6 +118,7 @@ func (k *kazoo) runFile(file string, base int) error {
 	if err != nil {
 		return err
 	}
+
 	report := filepath.Join(dir, "report.xml")
 	// Use --timeout-method=thread, which exits pytest on a timeout. The default method interrupts only the test
 	// function, and tearDown would then wait forever for the test's threads.
@@ -126,6 +130,7 @@ func (k *kazoo) runFile(file string, base int) error {
 	if !completed(err, 1) {
 		return fmt.Errorf("%s: %w\n%s", name, err, tail(out))
 	}
+
 	text, err := os.ReadFile(report)
 	if err != nil && strings.Contains(out, "+ Timeout +") {
 		return fmt.Errorf("%s: %w\n%s", name, errHangs, tail(out))
@@ -137,6 +142,7 @@ func (k *kazoo) runFile(file string, base int) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", report, err)
 	}
+
 	k.withLock(func() {
 		maps.Copy(k.got, got)
 		k.problems = append(k.problems, problems...)
@@ -181,11 +187,13 @@ func parseJUnit(text []byte) (map[string]outcome, []string, error) {
 	if err := xml.Unmarshal(text, &report); err != nil {
 		return nil, nil, err
 	}
+
 	got, problems := map[string]outcome{}, []string(nil)
 	for _, c := range report.Cases {
 		parts := strings.Split(c.Class, ".")
 		parts = parts[max(0, slices.IndexFunc(parts, func(p string) bool { return strings.HasPrefix(p, "test_") })):]
 		name := strings.Join(append(parts, c.Name), ".")
+
 		switch {
 		case c.Failure != nil || c.Error != nil:
 			got[name] = fails
@@ -218,6 +226,7 @@ func TestParseJUnitReportsPassedFailedAndSkippedTests(t *testing.T) {
 	assert.Equal(t, want, got, "outcomes")
 	assert.Len(t, problems, 3, "messages from failed and skipped tests")
 	assert.Equal(t, []string{"/x/test_a.py::T::test_two"}, pytestIDs("/x/test_a.py", []string{"test_a.T.test_two", "test_ab.T.test_x"}), "pytest node IDs")
+
 	_, _, err = parseJUnit([]byte("no"))
 	assert.Error(t, err, "parsing an invalid report")
 }

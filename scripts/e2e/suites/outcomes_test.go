@@ -45,6 +45,7 @@ func parseExpectations(text string) ([]expectation, error) {
 	if !ok || !end {
 		return nil, fmt.Errorf("docs/reference/embedded-server.md has no table of tests that do not pass")
 	}
+
 	var all []expectation
 	for i, line := range slices.Collect(strings.Lines(table)) {
 		cells := strings.Split(strings.TrimSpace(line), "|")
@@ -54,6 +55,7 @@ func parseExpectations(text string) ([]expectation, error) {
 		if len(cells) != 7 {
 			return nil, fmt.Errorf("not a row of five cells: %s", line)
 		}
+
 		for i, cell := range cells {
 			cells[i] = strings.Trim(strings.TrimSpace(cell), "`")
 		}
@@ -73,6 +75,7 @@ func (e expectation) check() error {
 			return fmt.Errorf("invalid outcome %q for %s", o, engine)
 		}
 	}
+
 	switch {
 	case e.want["embedded"] == passes:
 		return fmt.Errorf("a test that passes needs no row")
@@ -106,6 +109,7 @@ func mismatches(suite, engine string, got map[string]outcome, table []expectatio
 			want[e.test] = e
 		}
 	}
+
 	var wrong []string
 	for _, test := range slices.Sorted(maps.Keys(got)) {
 		expected := passes
@@ -116,6 +120,7 @@ func mismatches(suite, engine string, got map[string]outcome, table []expectatio
 			wrong = append(wrong, fmt.Sprintf("%s: %s, expected: %s", test, got[test], expected))
 		}
 	}
+
 	for _, test := range slices.Sorted(maps.Keys(want)) {
 		if _, ok := got[test]; !ok {
 			wrong = append(wrong, test+": is in the table, and there is no such test")
@@ -142,6 +147,7 @@ func TestMalformedRowsInTheTableOfKnownFailuresAreRejected(t *testing.T) {
 		}
 		seen[e.suite+" "+e.test] = true
 	}
+
 	head := "<!-- suites -->\n| suite | test | here | Apache | why |\n|---|---|---|---|---|\n"
 	for _, row := range []string{
 		"| kazoo | a | fails | passes | |", "| kazoo | | fails | passes | x |", "| other | a | fails | passes | x |",
@@ -150,6 +156,7 @@ func TestMalformedRowsInTheTableOfKnownFailuresAreRejected(t *testing.T) {
 		_, err := parseExpectations(head + row + "\n<!-- end -->")
 		assert.Error(t, err, "parsing the row %q", row)
 	}
+
 	_, err := parseExpectations("no table")
 	assert.Error(t, err, "parsing a page without a table")
 }
@@ -158,6 +165,7 @@ func TestResultsThatDifferFromTheTableOfKnownFailuresAreReported(t *testing.T) {
 	table, err := parseExpectations("<!-- suites -->\n| suite | test | here | Apache | why |\n|---|---|---|---|---|\n" +
 		"| kazoo | `a` | fails | passes | x |\n| kazoo | `b` | skipped | fails | x |\n| go-zookeeper | `z` | fails | fails | x |\n<!-- end -->")
 	require.NoError(t, err)
+
 	for _, c := range []struct {
 		engine string
 		got    map[string]outcome
@@ -173,6 +181,7 @@ func TestResultsThatDifferFromTheTableOfKnownFailuresAreReported(t *testing.T) {
 			t.Errorf("%v on %s: %q, want %q", c.got, c.engine, got, c.want)
 		}
 	}
+
 	got := map[string]outcome{"a": fails, "b": skipped, "d": fails, "c": fails, "e": passes}
 	assert.Equal(t, []string{"c", "d"}, unexpectedFailures("kazoo", "embedded", got, table), "unexpected failures")
 	assert.Equal(t, "2 passed, 1 failed, 0 skipped", summarize(map[string]outcome{"a": passes, "b": fails, "c": passes}), "summary")

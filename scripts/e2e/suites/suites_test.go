@@ -35,6 +35,7 @@ func TestClientLibrarySuitesHaveOnlyKnownFailures(t *testing.T) {
 	testkind.Target(t, "test-client-suites")
 	table := expectations(t)
 	d := distributionFor(t)
+
 	for _, s := range []struct {
 		name  string
 		tests int // the minimum number of tests
@@ -45,6 +46,7 @@ func TestClientLibrarySuitesHaveOnlyKnownFailures(t *testing.T) {
 	} {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
+
 			began := time.Now()
 			got := s.run(t, d, nil)
 			for range maxRetries {
@@ -55,6 +57,7 @@ func TestClientLibrarySuitesHaveOnlyKnownFailures(t *testing.T) {
 				t.Logf("run again: %s", strings.Join(failed, ", "))
 				maps.Copy(got, s.run(t, d, failed))
 			}
+
 			t.Logf("%s on %s: %s, in %d s", s.name, d.engine, summarize(got), int(time.Since(began).Seconds()))
 			assert.GreaterOrEqual(t, len(got), s.tests, "number of tests that ran")
 			for _, line := range mismatches(s.name, d.engine, got, table) {
@@ -83,6 +86,7 @@ func (s suiteCommand) run() (string, error) {
 	cmd.Stdout, cmd.Stderr = &out, &out
 	cmd.WaitDelay = 10 * time.Second // leftover servers may keep the output pipe open
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
+
 	if err := cmd.Start(); err != nil {
 		return "", err
 	}
@@ -103,6 +107,7 @@ func completed(err error, statuses ...int) bool {
 	if !errors.As(err, &exit) {
 		return false
 	}
+
 	for _, status := range statuses {
 		if exit.ExitCode() == status {
 			return true
@@ -135,6 +140,7 @@ func allFree(base, n int) bool {
 			_ = l.Close()
 		}
 	}()
+
 	for port := base; port < base+n; port++ {
 		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
 		if err != nil {

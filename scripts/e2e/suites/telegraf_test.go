@@ -23,6 +23,7 @@ func TestTelegrafParsesHealthOutput(t *testing.T) {
 	testkind.Target(t, "test-client-suites")
 	dir := t.TempDir()
 	copyFiles(t, "testdata", dir)
+
 	do := func(dir, input string, argv ...string) string {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), argv[0], argv[1:]...)
@@ -35,6 +36,7 @@ func TestTelegrafParsesHealthOutput(t *testing.T) {
 		}
 		return string(out)
 	}
+
 	parsers := "github.com/influxdata/telegraf/plugins/parsers/"
 	do(dir, "", "go", "mod", "init", "telegraf")
 	do(dir, "", "go", "get", parsers+"nagios@"+telegraf, parsers+"prometheus@"+telegraf)

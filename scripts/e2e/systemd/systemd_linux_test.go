@@ -55,6 +55,7 @@ func runChecks(t *testing.T, stage string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 25*time.Minute)
 	defer cancel()
+
 	dir := t.TempDir()
 	guest := exec.CommandContext(ctx, "sh", "-ec", boot, dir, stage)
 	guest.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}

@@ -96,6 +96,7 @@ func newLockFixture(t *testing.T, servers string, withFlock bool) *fixture {
 	outer, inner := lockScripts(withFlock)
 	f.script("HOLD", outer)
 	f.script("INNER", inner)
+
 	// Tests run the script "before-fg" before bash's "fg" command. With flock, the script waits until bash lists the
 	// job as stopped; otherwise "fg" would send no SIGCONT. With zooctl, the script is empty, because zooctl resumes
 	// its child itself.
@@ -104,6 +105,7 @@ func newLockFixture(t *testing.T, servers string, withFlock bool) *fixture {
 		beforeFg = `until [ -n "$(jobs -s)" ]; do sleep 0.1; done`
 	}
 	f.script("before-fg", beforeFg)
+
 	for name, text := range steps {
 		f.script(name, text)
 	}
@@ -126,6 +128,7 @@ func (f *fixture) awaitPrompts(n int) {
 func (f *fixture) runInteractively(line string, inputs []keystrokes) (statuses []string) {
 	f.startShell()
 	f.terminal.Send(line + "\r")
+
 	prompts := 2
 	for _, input := range inputs {
 		f.await(input.after)
@@ -135,6 +138,7 @@ func (f *fixture) runInteractively(line string, inputs []keystrokes) (statuses [
 		}
 		f.terminal.Send(input.keys)
 	}
+
 	f.awaitPrompts(prompts)
 	return strings.Fields(f.read("statuses"))
 }
@@ -155,6 +159,7 @@ func TestLockCommandBehavesLikeFlockInInteractiveShell(t *testing.T) {
 	for _, d := range interactiveCases {
 		t.Run(d.line, func(t *testing.T) {
 			t.Parallel()
+
 			result := func(withFlock bool) []string {
 				f := newLockFixture(t, servers, withFlock)
 				t.Logf("with flock: %v", withFlock)
@@ -164,6 +169,7 @@ func TestLockCommandBehavesLikeFlockInInteractiveShell(t *testing.T) {
 				}
 				return append(statuses, f.sortedLog()...)
 			}
+
 			assert.Equal(t, result(true), result(false), "exit codes and log with flock (expected) and zooctl (actual)")
 		})
 	}
@@ -208,6 +214,7 @@ func TestSigintFromJobDoesNotKillCallingScript(t *testing.T) {
 			t.Parallel()
 			f := newLockFixture(t, servers, false)
 			f.script("caller", c.line+"; echo after $? >> log")
+
 			f.runInteractively("./caller", c.inputs)
 			assert.Equal(t, c.log, f.read("log"), "log of the job and its caller")
 		})
@@ -224,11 +231,13 @@ func TestCtrlCAbortsCallingScriptWhenJobRunsUnderSudo(t *testing.T) {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()
 			f := newLockFixture(t, servers, false)
+
 			// zooctl polls the terminal settings to detect that a child such as sudo has opened its own
 			// pseudo-terminal. "sleep 2" gives zooctl time to detect this before the test types Ctrl-C.
 			f.script("step", dashScript+`sleep 2; touch ready; while :; do sleep 0.1; done`)
 			f.script("relay", "script -qec ./step /dev/null; kill -INT $$")
 			f.script("caller", line+"; echo after $? >> log")
+
 			f.runInteractively("./caller", ctrlC)
 			assert.Empty(t, f.read("log"), "the caller must not continue after Ctrl-C")
 		})
@@ -264,6 +273,7 @@ func TestCommandRunByQueueWorkerCanReadFromTheTerminal(t *testing.T) {
 			t.Parallel()
 			f := newLockFixture(t, servers, false)
 			f.run("zooctl queue push $P item")
+
 			f.runInteractively("zooctl queue work $P --until-empty --pause 1h -- "+c.job, c.inputs)
 			assert.Equal(t, c.log, f.read("log"), "the job's log")
 		})
@@ -282,6 +292,7 @@ func TestQueueWorkerDoesNotHangWhenChildCommandsSendSigttin(t *testing.T) {
 			f.script("insist", `trap '' TTIN; end=$((${EPOCHREALTIME/[.,]} + 200000))
 				while ((${EPOCHREALTIME/[.,]} < end)); do kill -TTIN 0; done; echo ends >> log`)
 			f.run("seq 20 | zooctl queue push $P --lines")
+
 			f.runInteractively("zooctl queue work $P --until-empty --pause 1h "+flag+" -- ./insist", nil)
 			assert.Equal(t, strings.Repeat("ends\n", 20), f.read("log"), "log of the 20 jobs")
 		})
@@ -296,13 +307,16 @@ func TestQueueWorkerDoesNotResumeCommandSuspendedBySigstop(t *testing.T) {
 	t.Parallel()
 	f.script("idle", `trap '' TTIN; echo $$ > pid.new; mv pid.new pid; exec sleep 600`)
 	f.run("zooctl queue push $P item")
+
 	f.startShell()
 	f.terminal.Send("zooctl queue work $P -- ./idle\r")
 	f.await("pid")
+
 	job, err := strconv.Atoi(strings.TrimSpace(f.read("pid")))
 	require.NoError(f.t, err)
 	keeper := testproc.Parent(t, job)
 	watchdog := testproc.Parent(t, keeper)
+
 	stop := func(pid int) {
 		f.until("the process to be suspended", func() bool { return syscall.Kill(pid, syscall.SIGSTOP) == nil && testproc.IsStopped(pid) })
 	}
@@ -311,9 +325,11 @@ func TestQueueWorkerDoesNotResumeCommandSuspendedBySigstop(t *testing.T) {
 	group, err := syscall.Getpgid(job)
 	require.NoError(f.t, err)
 	f.until("the sentinel", func() bool { return f.bash(fmt.Sprintf("pgrep -P %d -g %d", watchdog, group)).Run() == nil })
+
 	stop(watchdog)
 	awaitContinued(watchdog)
 	time.Sleep(time.Second) // just after startup, zooctl assumes that a suspended job is waiting for terminal input
+
 	stop(job)
 	for range 6 { // repeat, because the worker's check of the keeper races with the resumed watchdog
 		stop(watchdog)

@@ -60,8 +60,10 @@ func TestQueueWorkerDoesNotExitWhileAJobIsRunning(t *testing.T) {
 	c.start("./line")
 	c.await("slot-a/started")
 	c.await("slot-b/started")
+
 	c.killWatchdog()
 	c.until("both warnings", func() bool { return strings.Count(c.read("stderr"), "was killed") == 2 })
+
 	c.touch("slot-a/finish")
 	c.until("zooctl to exit", func() bool { return !c.holderIsAlive() })
 	assert.False(t, c.isWorking("slot-b"), "a job is still running after zooctl exited")

@@ -104,6 +104,7 @@ func newFixture(t *testing.T, servers string) *fixture {
 		"ZOOCTL_SERVERS=" + servers, "P=/" + filepath.Base(dir),
 	}}
 	t.Cleanup(f.cleanUp)
+
 	self, err := os.Executable()
 	require.NoError(f.t, err)
 	require.NoError(f.t, os.Chmod(dir, 0o755))

@@ -37,6 +37,7 @@ func TestLockRunGivesTheSameOutputAndExitCodeAsFlock(t *testing.T) {
 				out, _ := f.bash(line + "; echo status $?").Output()
 				return string(out)
 			}
+
 			want := answer(`[ "$1" != -- ] || shift; exec flock $FLAGS lockfile "$@"`)
 			assert.NotContains(t, want, "status 127", "result with flock")
 			assert.Equal(t, want, answer(`exec zooctl lock run $FLAGS $P "$@"`), "result with flock (expected) and zooctl (actual)")

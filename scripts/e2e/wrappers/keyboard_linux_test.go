@@ -15,30 +15,36 @@ import (
 func TestCtrlCAbortsShellLoopThatCallsZooctl(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
+
 	holders := append([]command{{name: "flock"}}, commands...)
 	forms := []struct{ name, before, after string }{
 		{"terminal", "", ""}, {"file", "", "> file"}, {"pipe", "", "| cat"}, {"timeout", "timeout 1h", ""}, {"setsid", "setsid", ""},
 	}
+
 	for _, holder := range holders {
 		for _, form := range forms {
 			line := "zooctl " + holder.args + " --"
 			if holder.name == "flock" {
 				line = "flock lockfile"
 			}
+
 			t.Run(holder.name+","+form.name, func(t *testing.T) {
 				t.Parallel()
 				f := newFixture(t, servers)
 				f.run(holder.setup)
 				f.script("step", "echo $1 >> steps; exec sleep 1000")
+
 				// Reset SIGINT, in case the test was started with the signal ignored.
 				f.terminal = ptytest.Start(t, f.bash("exec env --default-signal=INT bash -c 'for i in 1 2; do "+line+" "+form.before+" ./step $i "+form.after+"; done'"))
 				f.until("the first step", func() bool { return f.read("steps") == "1\n" })
 				f.until("the step to be in the foreground", func() bool { return f.keysReachTheJob(form.before) })
+
 				f.terminal.Send("\x03")
 				if holder.worker {
 					f.terminal.Expect("another signal ends them")
 					f.terminal.Send("\x03")
 				}
+
 				ended := make(chan int, 1)
 				go func() { ended <- f.terminal.Ends() }()
 				f.until("the script to exit", func() bool { return len(ended) > 0 || f.read("steps") != "1\n" })
@@ -72,8 +78,10 @@ func TestCtrlZSuspendsCommandsThatHoldNoLock(t *testing.T) {
 			f.script("step", `echo $$ > pid; echo begun; until [ -e finish ]; do sleep 0.1; done; read -r line < /dev/tty; echo "got $line"`)
 			f.terminal = ptytest.Start(t, f.bash("PS1='ready> ' TERM=dumb exec bash --norc"))
 			f.terminal.Expect("ready> ")
+
 			f.terminal.Send(line + "\r")
 			f.terminal.Expect("begun")
+
 			f.terminal.Send("\x1a")
 			f.terminal.Expect("Stopped")
 			f.terminal.Expect("ready> ")
@@ -81,6 +89,7 @@ func TestCtrlZSuspendsCommandsThatHoldNoLock(t *testing.T) {
 				state, _ := f.bash("ps -o stat= -p $(cat pid)").Output()
 				return strings.ContainsAny(string(state), "TD") // the state is D if the job is waiting for a child that was suspended before exec
 			})
+
 			f.touch("finish")
 			f.terminal.Send("fg\r")
 			f.terminal.Expect("./step")
@@ -112,10 +121,13 @@ func TestCtrlZDoesNotSuspendAPipelineThatHoldsALock(t *testing.T) {
 	f.script("step", `echo begun; until [ -e finish ]; do sleep 0.1; done; echo ended`)
 	f.terminal = ptytest.Start(t, f.bash("PS1='ready> ' TERM=dumb exec bash --norc"))
 	f.terminal.Expect("ready> ")
+
 	f.terminal.Send("zooctl lock run $P -- ./step | cat\r")
 	f.terminal.Expect("begun")
+
 	f.terminal.Send("\x1a")
 	f.terminal.Expect("not stopped")
+
 	f.touch("finish")
 	f.terminal.Expect("ended")
 }

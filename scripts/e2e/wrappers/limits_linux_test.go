@@ -39,11 +39,13 @@ func TestQueueWorkerFinishesAllItemsUnderAProcessLimit(t *testing.T) {
 			if c.fits {
 				unblockJobs = "flock -u 9"
 			}
+
 			f.run(fmt.Sprintf(`seq 20 | zooctl queue push $P --lines; cp zooctl copy; `+blockJobs+`
 				setpriv --reuid %d --regid %[1]d --clear-groups prlimit --nproc=%d bash -c \
 					'GOMAXPROCS=2 exec -a zooctl ./copy queue work $P -j 20 --until-empty --tries 1 -- `+blockedJob+` %s' 2> stderr &
 				%s; wait $!
 				[ "$(zooctl queue len $P)$(zooctl queue dead $P)" = 0 ]`, user, c.limit, c.sleep, unblockJobs))
+
 			if stderr := f.read("stderr"); !c.fits {
 				hinttest.Values(t, "job.raiseProcessLimit", stderr) // the hint says to raise the limit; the case with limit 64 shows that doing so helps
 			} else {
@@ -74,12 +76,14 @@ func TestQueueWorkersDoNotCrashUnderALowProcessLimit(t *testing.T) {
 func TestQueueWorkerStaysBelowTheProcessLimit(t *testing.T) {
 	f := newFixture(t, ensemble(t))
 	t.Parallel()
+
 	f.run(fmt.Sprintf(`cp zooctl copy; seq 20 | zooctl queue push $P --lines; `+blockJobs+`
 		strace -f -qq --seccomp-bpf -e trace=clone,clone3 -e signal=none -o forks \
 			setpriv --reuid %d --regid %[1]d --clear-groups prlimit --nproc=34 bash -c \
 			'GOMAXPROCS=1 exec -a zooctl ./copy queue work $P -j 20 --until-empty --tries 1 -- `+blockedJob+` 1' 2> stderr &
 		`+unblockJobsAtLimit+`; wait $!
 		[ "$(zooctl queue len $P)$(zooctl queue dead $P)" = 0 ]`, 400_000_000+os.Getpid()))
+
 	assert.Contains(t, f.read("forks"), "clone", "strace output")
 	assert.NotContains(t, f.read("forks"), "EAGAIN", "strace output")
 	stderr := f.read("stderr")
@@ -135,10 +139,12 @@ func TestZooctlWarnsIfChildProcessesMayHaveRunAfterLockWasLost(t *testing.T) {
 			proxy := wiretest.NewProxy(t, clustertest.First(servers))
 			f.start(wrapper + " zooctl -z " + proxy.Addr + " lock run $P --session-timeout 20s -- sh -c 'timeout 1h ./slow; exit' 2> stderr; touch ended")
 			f.await("ready")
+
 			proxy.Close()
 			proxy.Sever()
 			f.run("HOLD touch finish")
 			f.await("ended")
+
 			want, unwanted := "exited before another", "may have taken over"
 			if !inTime {
 				want, unwanted = unwanted, want

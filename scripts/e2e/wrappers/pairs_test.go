@@ -19,6 +19,7 @@ func allPairs(sizes []int, valid func(row []int) bool) (rows [][]int) {
 		}
 		candidates = longer
 	}
+
 	covered := map[pair]bool{}
 	for {
 		var best []int
@@ -37,6 +38,7 @@ func allPairs(sizes []int, valid func(row []int) bool) (rows [][]int) {
 		if best == nil {
 			return rows
 		}
+
 		for _, p := range pairsOf(best) {
 			covered[p] = true
 		}

@@ -49,6 +49,7 @@ func TestChildCommandReceivesExactlyOneSigtermOnSystemdStyleShutdown(t *testing.
 				f.stopUnit()
 				return f.sortedLog()
 			}
+
 			want := result(true)
 			assert.Len(t, want, 2, "log with flock")
 			assert.Equal(t, want, result(false), "log with flock (expected) and zooctl (actual)")
@@ -64,6 +65,7 @@ func TestOrphanedChildReceivesExactlyOneSigtermOnSystemdStyleShutdown(t *testing
 	f.script("job", cleanupJob)
 	f.start(`HOLD sh -c 'echo $$ > wrapper; ./job; exit'`)
 	f.await("ready")
+
 	f.run(`kill $(< wrapper); while [ -e /proc/$(< wrapper) ]; do sleep 0.01; done`)
 	f.stopUnit()
 	assert.Equal(t, []string{"clean\n", "term\n"}, f.sortedLog(), "the job's log")
@@ -77,6 +79,7 @@ func TestSigtermToAllZooctlProcessesIsForwardedToTheChildCommand(t *testing.T) {
 	f.writeHolder("HOLD ./job")
 	f.start("./line")
 	f.await("ready")
+
 	pid, _ := f.holderPIDs()
 	f.run(fmt.Sprintf("kill %d $(pgrep -P %[1]d)", pid))
 	assert.Equal(t, []string{"clean\n", "term\n"}, f.sortedLog(), "the job's log")
@@ -99,6 +102,7 @@ func TestLockHoldCommandBehavesLikeFlockOnAFileDescriptor(t *testing.T) {
 				f := newLockFixture(t, servers, withFlock)
 				f.env = append(f.env, "TAKE="+take, "TRY="+try+"; echo try $? >> log")
 				f.script("job", script+"\ntouch ended")
+
 				f.start("./job")
 				if strings.Contains(script, "ready") {
 					f.await("ready")
@@ -107,6 +111,7 @@ func TestLockHoldCommandBehavesLikeFlockOnAFileDescriptor(t *testing.T) {
 				f.await("ended")
 				return f.sortedLog()
 			}
+
 			want := result(true, `exec 9> $FIXTURE/lockfile; flock 9`, `flock -n -E 9 lockfile true`)
 			got := result(false, `zooctl lock hold $P --pid $$ > /dev/null`, `zooctl lock run -n -E 9 $P -- true`)
 			assert.Contains(t, want, "try 9\n", "log with flock")

@@ -29,6 +29,7 @@ func TestCtrlCInterruptsAllJobsRunByMakeOrXargs(t *testing.T) {
 				// jobs.
 				f.script("deploy", dashScript+`trap 'touch $1.stops; until [ -e a.stops -a -e b.stops ]; do sleep 0.1; done; exit 1' INT
 					touch $1.began; while :; do sleep 0.1; done`)
+
 				f.runInteractively(line, []keystrokes{{"a.began", ""}, {"b.began", "\x03"}})
 				f.await("a.stops")
 				f.await("b.stops")
@@ -67,8 +68,10 @@ func TestScriptThatGetsSigtermCanKeepLockUntilItsChildExits(t *testing.T) {
 			f.script("step", `trap '' TERM; touch ready; until [ -e finish ]; do sleep 0.1; done; sleep 1; echo step >> log`)
 			f.script("script", c.take+"; ./step; echo further step >> log")
 			f.writeHolder(c.line)
+
 			f.start("./line")
 			f.await("ready")
+
 			f.signalHolder(syscall.SIGTERM)
 			f.run(`touch finish; HOLD sh -c 'echo next holder >> log'`)
 			assert.Equal(t, "step\nnext holder\n", f.read("log"), "order of the step and the next lock holder")
@@ -84,8 +87,10 @@ func TestUserCanLetBackgroundProcessesOutliveZooctl(t *testing.T) {
 			t.Parallel()
 			f := newLockFixture(t, servers, false)
 			f.script("restart", "nohup ./slow &> /dev/null & echo started")
+
 			f.run("zooctl create $P; zooctl " + command + " -- ./restart 2> stderr")
 			hinttest.Values(t, "cli.keepLeftovers", f.read("stderr"))
+
 			f.run("zooctl " + command + " --leftovers leave -- ./restart; touch finish")
 			f.until("the service to finish", func() bool { return strings.Contains(f.read("log"), "ends") })
 		})

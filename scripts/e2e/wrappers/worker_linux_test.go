@@ -22,11 +22,13 @@ var workers = []struct{ submit, work string }{
 func TestOnlyInterruptedJobsAreRetriedAfterWorkerShutdown(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
+
 	drain := func(f *fixture) {
 		f.signalHolder(syscall.SIGTERM)
 		f.until("the drain", func() bool { return strings.Contains(f.read("stderr"), "another signal") })
 		f.touch("finish")
 	}
+
 	stopUnit := func(f *fixture) { // like systemd, send SIGTERM to the main process first and then to the others
 		pid, _ := f.holderPIDs()
 		all := testproc.WithEnvironment("FIXTURE=" + f.dir + "\x00")
@@ -37,6 +39,7 @@ func TestOnlyInterruptedJobsAreRetriedAfterWorkerShutdown(t *testing.T) {
 			}
 		}
 	}
+
 	for _, w := range workers {
 		for _, c := range []struct {
 			name, trap string
@@ -55,10 +58,13 @@ func TestOnlyInterruptedJobsAreRetriedAfterWorkerShutdown(t *testing.T) {
 				f.run(w.submit)
 				f.script("job", "trap '"+c.trap+"' TERM; "+steps["slow"])
 				f.writeHolder(w.work + " -- ./job")
+
 				f.start("trap : TERM; ./line; echo $? > status")
 				f.await("ready")
+
 				c.stop(f)
 				f.until("the worker's exit", func() bool { return f.read("status") != "" })
+
 				f.run(w.work + " --until-empty -- touch again")
 				assert.Equal(t, c.runsAgain, f.exists("again"), "whether the item ran again")
 				assert.Equal(t, "0\n", f.read("status"), "the worker's exit code")
@@ -78,8 +84,10 @@ func TestCtrlZSuspendsWorkerOnlyWhenIdle(t *testing.T) {
 			f.startShell()
 			f.terminal.Send(w.work + " -- ./slow\r")
 			f.await("ready")
+
 			f.terminal.Send("\x1a")
 			f.terminal.Expect("not stopped")
+
 			f.touch("finish")
 			f.until("the idle worker to stop", func() bool {
 				f.terminal.Send("\x1a")
@@ -93,19 +101,23 @@ func TestCtrlZSuspendsWorkerOnlyWhenIdle(t *testing.T) {
 func TestQueueWorkerOnATerminalDoesNotScanProcfsExcessively(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
+
 	const jobs = 30
 	reads := func(prefix string) (n int) {
 		f := newFixture(t, servers)
 		f.run(fmt.Sprintf("seq %d | zooctl queue push $P --lines", jobs))
 		f.writeHolder(fmt.Sprintf("zooctl queue work $P -j %d -- sh -c 'sleep 2; echo >> log'", jobs))
+
 		f.startShell()
 		f.terminal.Send(prefix + " ./line\r")
 		f.until("all jobs", func() bool { return len(f.read("log")) == jobs })
+
 		f.run(`read pid _ < pids; grep syscr /proc/$pid/io > reads`)
 		_, err := fmt.Sscanf(f.read("reads"), "syscr: %d", &n)
 		require.NoError(f.t, err)
 		return n
 	}
+
 	without, with := reads("setsid -w"), reads("")
 	assert.LessOrEqual(t, with, 5*without, "read calls on a terminal, compared with %d without one", without)
 }

@@ -33,6 +33,7 @@ type scenario struct {
 func TestJobsStopGracefullyUnderSudoCronAndOtherWrappers(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
+
 	fits := func(row []int) bool { return stopReasons[row[0]].appliesTo(commands[row[1]]) }
 	for _, row := range allPairs([]int{len(stopReasons), len(commands), len(parents), len(children)}, fits) {
 		c := scenario{stopReason: stopReasons[row[0]], command: commands[row[1]], parent: parents[row[2]], child: children[row[3]]}
@@ -68,6 +69,7 @@ func (s scenario) compareWithFlock(t *testing.T, servers string) {
 		s.fixture = newFixture(t, servers)
 		s.launch(line)
 		s.touch("slot-a/finish")
+
 		last := "output"
 		if s.child.name == "substitution" { // flock does not wait for a process substitution
 			last = "last words"
@@ -76,6 +78,7 @@ func (s scenario) compareWithFlock(t *testing.T, servers string) {
 		assert.NoFileExists(t, s.path("slot-a/terms"), "%s: a healthy job received SIGTERM", line)
 		return slices.Sorted(strings.Lines(s.output()))
 	}
+
 	assert.Equal(t, result("flock lockfile"), result("zooctl "+s.command.args+" --"), "output with flock (expected) and zooctl (actual)")
 }
 
@@ -89,12 +92,14 @@ func (s *scenario) checkStop(t *testing.T, servers string) {
 		s.proxy = wiretest.NewProxy(t, clustertest.First(servers))
 		line = "env ZOOCTL_SERVERS=" + s.proxy.Addr + " " + line
 	}
+
 	s.start(s.stopReason.before)
 	s.earliestStop = time.Now().Add(s.stopReason.limit)
 	s.launch(line + " --")
 	if s.stopReason.name == keyTaken {
 		s.await("slot-b/started")
 	}
+
 	if s.stopReason.cause != nil {
 		s.earliestStop = time.Now() // record the time before a second zooctl starts, because that process may take over the shard immediately
 	}
@@ -104,9 +109,11 @@ func (s *scenario) checkStop(t *testing.T, servers string) {
 	if s.stopReason.cause != nil {
 		s.stopReason.cause(s)
 	}
+
 	slot := s.awaitSigterm()
 	s.start(s.stopReason.then)
 	s.checkGrace(slot)
+
 	if s.command.next || s.stopReason.name == "restart" {
 		s.await(slot + "/next")
 	} else {
@@ -148,6 +155,7 @@ func (s *scenario) checkGrace(slot string) {
 		}
 		return !isWorking
 	})
+
 	assert.GreaterOrEqual(s.t, time.Since(s.earliestStop), runner.DefaultGrace, "the job's grace period")
 }
 
@@ -159,11 +167,14 @@ func TestWarningNamesProcessThatZooctlCannotKill(t *testing.T) {
 	c := scenario{fixture: newFixture(t, servers), parent: parents[1], child: child{line: `setpriv --reuid nobody ./work "$slot"`}}
 	c.proxy = wiretest.NewProxy(t, clustertest.First(servers))
 	c.launch("setpriv --bounding-set -kill zooctl -z " + c.proxy.Addr + " lock run $P --quiet --session-timeout 20s --")
+
 	c.proxy.Close()
 	c.proxy.Sever()
 	c.until("the warning", func() bool { return strings.Contains(c.read("stderr"), "not permitted to signal work (") })
+
 	c.run("zooctl lock run $P -- true")
 	assert.True(t, c.holderIsAlive(), "zooctl must not exit before its job")
+
 	c.touch("slot-a/finish")
 	c.until("status 79", func() bool { return strings.Contains(c.output(), "status 79") })
 	assert.NotContains(t, c.read("stderr"), "exited before another client", "zooctl's stderr")
@@ -186,6 +197,7 @@ func TestSuspendingZooctlDoesNotLetCommandOutliveLock(t *testing.T) {
 	t.Parallel()
 	c := scenario{fixture: newFixture(t, servers), parent: parents[1], child: children[2]}
 	c.launch("zooctl lock run $P --session-timeout 20s --")
+
 	c.signalHolder(syscall.SIGSTOP)
 	c.run("zooctl lock run $P -- ./job")
 	assert.NoFileExists(t, c.path("slot-a/overlap"), "the next lock holder started while the job was running")
