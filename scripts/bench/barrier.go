@@ -32,6 +32,7 @@ func measureBarrier(ctx context.Context, _ *options, e *ensemble, f *sampleSet) 
 	if err != nil {
 		return err
 	}
+
 	var times []float64
 	for range barrierOpenings {
 		took, err := e.timeBarrierOpen(ctx, all[0], all[1:])
@@ -40,6 +41,7 @@ func measureBarrier(ctx context.Context, _ *options, e *ensemble, f *sampleSet) 
 		}
 		times = append(times, took.Seconds())
 	}
+
 	f.add(fmt.Sprintf("barrier opened → the last of %d who wait has passed", barrierWaiters), seconds, median(times))
 	return nil
 }
@@ -63,6 +65,7 @@ func (e *ensemble) timeBarrierOpen(ctx context.Context, opener *ops.Conn, all []
 	if err := barrier.Close(ctx, opener, path); err != nil {
 		return 0, err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, ensembleTimeout)
 	defer cancel()
 	errs := make([]error, len(all))
@@ -70,6 +73,7 @@ func (e *ensemble) timeBarrierOpen(ctx context.Context, opener *ops.Conn, all []
 	for i, c := range all {
 		wg.Go(func() { errs[i] = barrier.Pass(ctx, c, path, false) }) // returns when the barrier opens
 	}
+
 	for watches := 0; watches < len(all); {
 		if err := pause(ctx, 20*time.Millisecond); err != nil {
 			return 0, err
@@ -79,6 +83,7 @@ func (e *ensemble) timeBarrierOpen(ctx context.Context, opener *ops.Conn, all []
 			return 0, err
 		}
 	}
+
 	began := time.Now()
 	err := barrier.Open(ctx, opener, path)
 	wg.Wait()
@@ -93,6 +98,7 @@ func (e *ensemble) countWatches(ctx context.Context) (sum int, err error) {
 		if err != nil {
 			return 0, err
 		}
+
 		_ = nc.SetDeadline(time.Now().Add(ensembleTimeout))
 		_, err = io.WriteString(nc, "mntr")
 		text, readErr := io.ReadAll(nc)
@@ -100,6 +106,7 @@ func (e *ensemble) countWatches(ctx context.Context) (sum int, err error) {
 		if err := errors.Join(err, readErr); err != nil {
 			return 0, err
 		}
+
 		_, rest, _ := strings.Cut(string(text), "zk_watch_count\t")
 		var n int
 		if _, err := fmt.Sscan(rest, &n); err != nil {

@@ -51,6 +51,7 @@ func buildWithLibraries(ctx context.Context, dir, pkg string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	source := []byte("package main\nimport \"runtime/debug\"\n")
 	for _, library := range slices.Compact(slices.Sorted(strings.FieldsSeq(imports))) {
 		if !strings.HasPrefix(library, module) {
@@ -58,6 +59,7 @@ func buildWithLibraries(ctx context.Context, dir, pkg string) (string, error) {
 		}
 	}
 	source = append(source, "func init() { debug.SetGCPercent(200) }\n"...) // like zooctl, to avoid a garbage collection at startup
+
 	folder, err := goTool(ctx, "list", "-f", "{{.Dir}}", pkg)
 	if err != nil {
 		return "", err
@@ -67,6 +69,7 @@ func buildWithLibraries(ctx context.Context, dir, pkg string) (string, error) {
 	if err := errors.Join(err, os.WriteFile(exe+".go", source, 0o600), os.WriteFile(exe+".json", overlay, 0o600)); err != nil {
 		return "", err
 	}
+
 	return buildAs(ctx, exe, pkg, "-overlay", exe+".json")
 }
 

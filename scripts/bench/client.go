@@ -13,6 +13,7 @@ func connect(ctx context.Context, server string) (*zk.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, sessionTimeout)
 	defer cancel()
 	for {

@@ -42,6 +42,7 @@ func measureClients(ctx context.Context, o *options, stderr io.Writer) (string, 
 		}
 		return nil
 	})
+
 	return describeSetup(o, &r) + "\n\n" + warmUps + "\n" + r.table(o.engines), err
 }
 
@@ -75,11 +76,13 @@ func withEngines(ctx context.Context, o *options, setups []engineSetup, use func
 	if len(setups) == len(o.engines) {
 		return use(setups)
 	}
+
 	var next ensembleBenchmark = func(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
 		costs, err := e.warmUp(ctx, o)
 		if err != nil {
 			return err
 		}
+
 		return withClients(ctx, o, e, func(clients []clientBenchmark) error {
 			for _, c := range clients {
 				for range c.warmUpRuns {
@@ -88,9 +91,11 @@ func withEngines(ctx context.Context, o *options, setups []engineSetup, use func
 					}
 				}
 			}
+
 			return withEngines(ctx, o, append(setups, engineSetup{e.engine, *f, clients, describeWarmUp(f.title, costs)}), use)
 		})
 	}
+
 	_, err := next.runOn(ctx, o, o.engines[len(setups)])
 	return err
 }

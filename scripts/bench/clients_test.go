@@ -29,6 +29,7 @@ func TestOrderOfClientsAndServersRotatesBetweenBenchmarkRounds(t *testing.T) {
 			sides[i].clients = append(sides[i].clients, clientBenchmark{title: title, measure: turn})
 		}
 	}
+
 	for round := range 2 {
 		require.NoError(t, clientRound(t.Context(), round, sides, new(results)))
 	}

@@ -23,14 +23,17 @@ func measureCommands(ctx context.Context, o *options, stderr io.Writer, b *testb
 	if err != nil {
 		return "", err
 	}
+
 	script := findZkCli(o.apacheDir)
 	if script == "" {
 		return "", errNoZkCli
 	}
+
 	etcd, version, err := prepareCommands(ctx, b)
 	if err != nil {
 		return "", err
 	}
+
 	farServers, err := withLatency(ctx, b.servers)
 	if err != nil {
 		return "", err
@@ -39,6 +42,7 @@ func measureCommands(ctx context.Context, o *options, stderr io.Writer, b *testb
 	if err != nil {
 		return "", err
 	}
+
 	farRuns := min(o.runs, max(minHighLatencyRuns, o.rounds))
 	programs := clientPrograms{zooctl: b.zooctl, minimal: small, minimalWithLibraries: lowerBoundExe, zkCli: script}
 	loopback, delayed := programs.commands(b.servers, etcd, o.runs), programs.commands(farServers, farEtcd, farRuns)
@@ -48,6 +52,7 @@ func measureCommands(ctx context.Context, o *options, stderr io.Writer, b *testb
 		}
 		fmt.Fprintf(stderr, "%d runs of each command\n", cmds[0].runs)
 	}
+
 	return fmt.Sprintf("%s; etcd %s; medians of %d alternating runs at 0 ms (%d of `zkCli.sh`), and of %d at 30 ms.\n\n%s",
 		describeMachine(), version, o.runs, min(zkCliRuns, o.runs), farRuns, commandTable(loopback, delayed)), nil
 }
@@ -61,6 +66,7 @@ func prepareCommands(ctx context.Context, b *testbed) (etcd, version string, err
 			return "", "", err
 		}
 	}
+
 	urls, err := startEtcdCluster(ctx, b.dir, ensembleSize)
 	if err != nil {
 		return "", "", fmt.Errorf("etcd: %w", err)
@@ -68,6 +74,7 @@ func prepareCommands(ctx context.Context, b *testbed) (etcd, version string, err
 	if err := putEtcd(ctx, urls[0], value); err != nil {
 		return "", "", err
 	}
+
 	version, err = etcdVersion(ctx)
 	return strings.ReplaceAll(strings.Join(urls, ","), "http://", ""), version, err
 }
@@ -80,6 +87,7 @@ func (p clientPrograms) commands(servers, etcd string, runs int) []command {
 	value := strings.Repeat("v", valueSize)
 	ours := func(args ...string) []string { return slices.Concat([]string{p.zooctl, "-z", servers}, args) }
 	theirs := func(args ...string) []string { return slices.Concat([]string{"etcdctl", "--endpoints", etcd}, args) }
+
 	return []command{
 		{title: "smallest Go program on go-zookeeper: connect, get, print", argv: []string{p.minimal, servers, "/bench-get"}, want: value, exact: true, runs: runs},
 		{title: "the same program linked with zooctl's libraries", argv: []string{p.minimalWithLibraries, servers, "/bench-get"}, want: value, exact: true, runs: runs},

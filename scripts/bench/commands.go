@@ -46,20 +46,24 @@ func withTestbed(measure func(context.Context, *options, io.Writer, *testbed) (s
 			return "", err
 		}
 		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+
 		zooctl, err := o.installZooctl(ctx, dir)
 		if err != nil {
 			return "", err
 		}
+
 		e, err := startEnsemble(ctx, engineEmbedded, "")
 		if err != nil {
 			return "", err
 		}
 		defer func() { err = errors.Join(err, e.down()) }()
+
 		c, err := connect(ctx, e.Servers[0])
 		if err != nil {
 			return "", err
 		}
 		defer c.Close()
+
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		return measure(ctx, o, stderr, &testbed{dir, zooctl, strings.Join(e.Servers, ","), c})
@@ -90,6 +94,7 @@ func runInterleaved(ctx context.Context, cmds []command, dir string, env []strin
 			if i >= c.runs+warm {
 				continue
 			}
+
 			took, err := c.run(ctx, dir, env)
 			if err != nil {
 				return err

@@ -42,10 +42,12 @@ func measureDisk(ctx context.Context, o *options, stderr io.Writer) (_ string, e
 		return "", err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+
 	zooctl, err := o.installZooctl(ctx, dir)
 	if err != nil {
 		return "", err
 	}
+
 	jars := apacheJarDir
 	if o.apacheDir != "" {
 		jars = filepath.Join(o.apacheDir, "lib")
@@ -53,6 +55,7 @@ func measureDisk(ctx context.Context, o *options, stderr io.Writer) (_ string, e
 	if jars, err = filepath.Abs(jars); err != nil {
 		return "", err
 	}
+
 	servers, err := apachetest.New(dir, jars, 0)
 	if err != nil {
 		return "", err
@@ -62,6 +65,7 @@ func measureDisk(ctx context.Context, o *options, stderr io.Writer) (_ string, e
 	if err != nil {
 		return "", err
 	}
+
 	cmds := diskCommands(zooctl, server)
 	for round := range o.rounds {
 		for _, cmd := range cmds {
@@ -71,6 +75,7 @@ func measureDisk(ctx context.Context, o *options, stderr io.Writer) (_ string, e
 		}
 		fmt.Fprintf(stderr, "round %d of %d measured\n", round+1, o.rounds)
 	}
+
 	java, err := javaVersion(ctx)
 	facts := fmt.Sprintf("%s; Apache ZooKeeper %s on Java %s; rounds: %d.", describeMachine(), version, java, o.rounds)
 	return facts + "\n\n" + diskTable(cmds), err
@@ -84,15 +89,18 @@ func populateDataDir(ctx context.Context, server *apachetest.Server) (string, er
 		return "", err
 	}
 	defer server.Kill()
+
 	srvr, err := server.WaitReady(ctx)
 	if err != nil {
 		return "", fmt.Errorf("%w: %s", err, server.Log())
 	}
+
 	c, err := ops.Dial(ctx, ops.Config{Servers: []string{server.Address}, SessionTimeout: ensembleTimeout})
 	if err != nil {
 		return "", err
 	}
 	defer func() { _ = c.Close() }() // best effort
+
 	value := bytes.Repeat([]byte("v"), valueSize)
 	parent := func(n int) string { return fmt.Sprintf("/p%03d", n%(diskZnodes/treeWidth)) }
 	path := func(n int) string { return fmt.Sprintf("%s/znode-%07d", parent(n), n) }
@@ -100,6 +108,7 @@ func populateDataDir(ctx context.Context, server *apachetest.Server) (string, er
 		_, err := c.Create(ctx, path, value, ops.CreateOptions{})
 		return err
 	}
+
 	err = errors.Join(
 		inParallel(diskZnodes/treeWidth, func(n int) error { return create(parent(n)) }),
 		inParallel(diskZnodes, func(n int) error { return create(path(n)) }),
@@ -107,6 +116,7 @@ func populateDataDir(ctx context.Context, server *apachetest.Server) (string, er
 			_, err := c.Set(ctx, path(n), value, ops.Any)
 			return err
 		}))
+
 	version, _, _ := strings.Cut(strings.TrimPrefix(srvr, "Zookeeper version: "), "-")
 	return version, err
 }
@@ -125,6 +135,7 @@ func inParallel(count int, write func(n int) error) error {
 			}
 		})
 	}
+
 	writers.Wait()
 	close(failures)
 	return <-failures
@@ -152,6 +163,7 @@ func (c *diskCommand) run(ctx context.Context, dir string) error {
 		return err
 	}
 	defer out.Close()
+
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, c.argv[0], c.argv[1:]...)
 	cmd.Env = append(os.Environ(), "HOME="+dir, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=")
@@ -159,13 +171,16 @@ func (c *diskCommand) run(ctx context.Context, dir string) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
+
 	peak := make(chan int64, 1)
 	go func() { peak <- peakMemory(cmd.Process.Pid) }() // returns when the process exits
 	if err := cmd.Wait(); err != nil {
 		return fmt.Errorf("%s: %w: %s", c.title, err, bytes.TrimSpace(stderr.Bytes()))
 	}
+
 	c.peakMemoryBytes = max(c.peakMemoryBytes, <-peak)
 	c.cpu = append(c.cpu, (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds())
+
 	text, err := os.ReadFile(out.Name())
 	if lines := bytes.Count(text, []byte("\n")); err == nil && lines < c.minLines {
 		return fmt.Errorf("%s printed %d lines, not %d", c.title, lines, c.minLines)

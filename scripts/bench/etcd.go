@@ -28,6 +28,7 @@ func startEtcdCluster(ctx context.Context, dir string, n int) ([]string, error) 
 			return nil, err
 		}
 	}
+
 	urls, err := freeURLs(2 * n)
 	if err != nil {
 		return nil, err
@@ -37,6 +38,7 @@ func startEtcdCluster(ctx context.Context, dir string, n int) ([]string, error) 
 	for i, peer := range peers {
 		members = append(members, fmt.Sprintf("etcd%d=%s", i, peer))
 	}
+
 	for i, peer := range peers {
 		name := fmt.Sprint("etcd", i)
 		_, err := startWithAutoKill(ctx, "etcd", "--name", name, "--data-dir", filepath.Join(dir, name), "--log-level", "error",
@@ -46,6 +48,7 @@ func startEtcdCluster(ctx context.Context, dir string, n int) ([]string, error) 
 			return nil, err
 		}
 	}
+
 	for end := time.Now().Add(ensembleTimeout); ; {
 		if err := putEtcd(ctx, clients[0], ""); err == nil || time.Now().After(end) {
 			return clients, err
@@ -89,11 +92,13 @@ func putEtcd(ctx context.Context, url, value string) error {
 	if err != nil {
 		return err
 	}
+
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
 		return err
 	}
 	defer resp.Body.Close()
+
 	if _, err := io.Copy(io.Discard, resp.Body); err != nil {
 		return err
 	}

@@ -45,20 +45,24 @@ func withClients(ctx context.Context, o *options, e *ensemble, use func([]client
 		return err
 	}
 	e.Servers = rotated(e.Servers, slices.Index(e.Servers, follower.Address))
+
 	return withJavaClient(ctx, o, e, "scripts/bench/everyday/Everyday.java", func(s benchEnv) error {
 		s.consumers = connections
 		s.path = "/everyday"
 		args := []string{strings.Join(s.Servers, ","), fmt.Sprint(connections), fmt.Sprint(s.duration.Seconds()), fmt.Sprint(inFlight)}
+
 		kazoo, err := startExternalClient(ctx, ".cache/venv/bin/python", append([]string{"scripts/bench/everyday/everyday.py"}, args...)...)
 		if err != nil {
 			return err
 		}
 		defer kazoo.stop()
+
 		java, err := startExternalClient(ctx, "java", append([]string{"-cp", s.classpath, "Everyday"}, args...)...)
 		if err != nil {
 			return err
 		}
 		defer java.stop()
+
 		return use([]clientBenchmark{
 			{"go-zookeeper", 1, s.recordLibraryMetrics(s.measureGoClient)},
 			{"kazoo", 0, s.recordLibraryMetrics(s.measureExternalClient(kazoo))},
@@ -106,6 +110,7 @@ func (e *benchEnv) measureGoClient(ctx context.Context) ([]float64, error) {
 		defer c.Close()
 		clients = append(clients, c)
 	}
+
 	top := e.path
 	if err := create(clients[0], top, nil); err != nil {
 		return nil, err
@@ -115,9 +120,11 @@ func (e *benchEnv) measureGoClient(ctx context.Context) ([]float64, error) {
 			return nil, err
 		}
 	}
+
 	value := slices.Repeat([]byte("v"), valueSize)
 	of := func(i int) *zk.Conn { return clients[i%len(clients)] }
 	node := func(i int) string { return fmt.Sprintf("%s/%d", top, i) }
+
 	made, creates, err := e.saturate(ctx, math.MaxInt, func(i int) error { return create(of(i), node(i), value) })
 	if err != nil {
 		return nil, err
@@ -126,6 +133,7 @@ func (e *benchEnv) measureGoClient(ctx context.Context) ([]float64, error) {
 	if whole == 0 {
 		return nil, fmt.Errorf("%d znodes were created in %v", made, e.duration)
 	}
+
 	sets, perSet, err := e.saturateWithCost(ctx, func(i int) error { _, err := of(i).Set(node(i%whole), value, -1); return err })
 	if err != nil {
 		return nil, err
@@ -138,6 +146,7 @@ func (e *benchEnv) measureGoClient(ctx context.Context) ([]float64, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	one, err := e.medianLatency(ctx, func(i int) error { return create(of(0), fmt.Sprintf("%s/one-%d", top, i), value) })
 	if err != nil {
 		return nil, err
@@ -181,6 +190,7 @@ func (e *benchEnv) saturate(ctx context.Context, limit int, op func(i int) error
 	began := time.Now()
 	timer := time.AfterFunc(e.duration, func() { over.Store(true) })
 	defer timer.Stop()
+
 	errs := make([]error, inFlight)
 	var wg sync.WaitGroup
 	for w := range inFlight {
@@ -197,6 +207,7 @@ func (e *benchEnv) saturate(ctx context.Context, limit int, op func(i int) error
 		})
 	}
 	wg.Wait()
+
 	sent = min(int(next.Load()), limit)
 	rate = float64(sent) / time.Since(began).Seconds()
 	if ctx.Err() != nil {

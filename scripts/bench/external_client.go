@@ -29,6 +29,7 @@ func startExternalClient(ctx context.Context, name string, args ...string) (*ext
 	if err != nil {
 		return nil, err
 	}
+
 	p := &externalClient{cmd: cmd, in: in, out: bufio.NewReader(out)}
 	cmd.Stderr = &p.stderr
 	return p, cmd.Start()

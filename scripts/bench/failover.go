@@ -24,6 +24,7 @@ func (e *ensemble) measureFailovers(ctx context.Context) ([]float64, error) {
 				return nil, err
 			}
 		}
+
 		took, err := e.measureFailover(ctx)
 		if err != nil {
 			return nil, err
@@ -53,8 +54,10 @@ func (e *ensemble) measureFailover(ctx context.Context) (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, ensembleTimeout)
 	defer cancel()
+
 	marks := make(chan ackedWrite)
 	done := make(chan struct{})
 	writers := 0
@@ -69,12 +72,14 @@ func (e *ensemble) measureFailover(ctx context.Context) (time.Duration, error) {
 			done <- struct{}{}
 		}()
 	}
+
 	defer func() {
 		cancel()
 		for range writers {
 			<-done
 		}
 	}()
+
 	return killAndWait(ctx, leader, marks, writers)
 }
 
@@ -90,6 +95,7 @@ func killAndWait(ctx context.Context, leader localcluster.NodeStatus, marks <-ch
 			return 0, fmt.Errorf("no write before the leader was killed: %w", context.Cause(ctx))
 		}
 	}
+
 	p, err := os.FindProcess(leader.PID)
 	if err != nil {
 		return 0, err
@@ -98,6 +104,7 @@ func killAndWait(ctx context.Context, leader localcluster.NodeStatus, marks <-ch
 	if err := p.Kill(); err != nil {
 		return 0, fmt.Errorf("kill server %d: %w", leader.ID, err)
 	}
+
 	var gone time.Time
 	for {
 		if gone.IsZero() && !processExists(p) {

@@ -37,17 +37,20 @@ func measureFixtures(ctx context.Context, o *options, stderr io.Writer) (string,
 		return "", err
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // best effort
+
 	zooctl := o.zooctl
 	if zooctl == "" {
 		if zooctl, err = buildProgram(ctx, dir, module+"/cmd/zooctl"); err != nil {
 			return "", err
 		}
 	}
+
 	classes := dir + ":.cache/curator/*:.cache/fixture-jars/*"
 	javac := exec.CommandContext(ctx, "javac", "-nowarn", "-XDstringConcat=inline", "-d", dir, "-cp", classes, "-sourcepath", "localcluster/java/src/main/java", "scripts/bench/fixtures/Fixtures.java")
 	if output, err := javac.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("javac: %w: %s", err, bytes.TrimSpace(output))
 	}
+
 	var times [3][5][]float64 // indexed by fixture (zooctl, Curator, none), row and round
 	for round := range o.rounds {
 		ours, err1 := fixtureRound(ctx, zooctl, classes, "three", "one")
@@ -56,6 +59,7 @@ func measureFixtures(ctx context.Context, o *options, stderr io.Writer) (string,
 		if err := errors.Join(err1, err2, err3); err != nil {
 			return "", err
 		}
+
 		for side, got := range [][]float64{ours, theirs, alone} {
 			for row, v := range got {
 				times[side][row] = append(times[side][row], v)
@@ -63,6 +67,7 @@ func measureFixtures(ctx context.Context, o *options, stderr io.Writer) (string,
 		}
 		fmt.Fprintf(stderr, "round %d of %d is measured\n", round+1, o.rounds)
 	}
+
 	text := fmt.Sprintf("%s; fsync off for zooctl and on for Curator (their defaults); rounds: %d.\n\n| | compared with | zooctl | Curator | times as fast | client only | Curator ÷ client only |\n|---|---|---|---|---|---|---|\n", describeMachine(), o.rounds)
 	for row, title := range fixtureRows {
 		ours, theirs, alone := times[0][row], times[1][row], times[2][row]
@@ -72,6 +77,7 @@ func measureFixtures(ctx context.Context, o *options, stderr io.Writer) (string,
 		}
 		text += fmt.Sprintf("| %s | %s | %s | %s | %s |\n", title, seconds.format(median(ours)), seconds.format(median(theirs)), formatMedianRatio(theirs, ours), bound)
 	}
+
 	growth, err := measureManyTests(ctx, zooctl, dir)
 	return text + "\n" + growth, err
 }
@@ -97,6 +103,7 @@ func fixtureRound(ctx context.Context, zooctl, classes, three, one string) ([]fl
 	if err != nil {
 		return nil, err
 	}
+
 	var toReady, toWrite, whole []float64
 	for i := range 4 + 2*measuredTests {
 		kind := one
@@ -110,6 +117,7 @@ func fixtureRound(ctx context.Context, zooctl, classes, three, one string) ([]fl
 		toReady, toWrite, whole = append(toReady, ready), append(toWrite, write), append(whole, write+end)
 	}
 	jvm.stop()
+
 	const warm = 4 + measuredTests
 	return []float64{toWrite[0], median(toWrite[1:4]), median(toWrite[warm:]), median(whole[warm:]), median(toReady[warm:])}, nil
 }
@@ -123,6 +131,7 @@ func measureManyTests(ctx context.Context, zooctl, dir string) (string, error) {
 		return "", err
 	}
 	defer control.stop()
+
 	replies := json.NewDecoder(control.out)
 	var reply struct {
 		Scope   int
@@ -140,8 +149,10 @@ func measureManyTests(ctx context.Context, zooctl, dir string) (string, error) {
 			err = fmt.Errorf("cluster control: %v", reply.Error)
 		}
 	}
+
 	err = replies.Decode(&reply)
 	call(`"op":"up","size":3`)
+
 	var highest peakResources
 	text := "| peak after this many tests | memory of `cluster control` | its descriptors | memory of the three servers and their supervisor | their descriptors |\n|---|---|---|---|---|\n"
 	for test := 1; test <= 10_000 && err == nil; test++ {
@@ -154,6 +165,7 @@ func measureManyTests(ctx context.Context, zooctl, dir string) (string, error) {
 		if err == nil && test%100 == 0 {
 			err = highest.updatePeak(mark, control.cmd.Process.Pid)
 		}
+
 		if test == 100 || test == 1000 || test%5000 == 0 {
 			text += fmt.Sprintf("| %s | %s | %d | %s | %d |\n", formatCount(float64(test)),
 				memoryUse.format(float64(highest.memory[0])), highest.descriptors[0], memoryUse.format(float64(highest.memory[1])), highest.descriptors[1])
@@ -189,6 +201,7 @@ func (r *peakResources) updatePeak(mark string, pid int) error {
 		if p.PID == pid {
 			column = 0
 		}
+
 		smaps, err := os.ReadFile(filepath.Join(proc, "smaps_rollup"))
 		if err != nil {
 			return err
@@ -201,9 +214,11 @@ func (r *peakResources) updatePeak(mark string, pid int) error {
 		if err != nil {
 			return err
 		}
+
 		memory[column] += pss
 		descriptors[column] += int64(len(open))
 	}
+
 	for i := range memory {
 		r.memory[i], r.descriptors[i] = max(r.memory[i], memory[i]), max(r.descriptors[i], descriptors[i])
 	}

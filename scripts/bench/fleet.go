@@ -32,6 +32,7 @@ func measureFleets(ctx context.Context, o *options, stderr io.Writer) (_ string,
 	if err != nil {
 		return "", err
 	}
+
 	dir, err := os.MkdirTemp("", "zooctl-bench-")
 	if err != nil {
 		return "", err
@@ -41,6 +42,7 @@ func measureFleets(ctx context.Context, o *options, stderr io.Writer) (_ string,
 	if err != nil {
 		return "", err
 	}
+
 	cluster, status, err := localcluster.Temporary(ctx, localcluster.Spec{Size: 1, Engine: engineApache, Dist: o.apacheDir})
 	if err != nil {
 		return "", err
@@ -58,6 +60,7 @@ func measureFleets(ctx context.Context, o *options, stderr io.Writer) (_ string,
 			if !selected.MatchString(fmt.Sprint(recipe.title, " ", size)) || room.Acquire(running, weight) != nil {
 				continue
 			}
+
 			path := fmt.Sprint("/fleet", len(fleets))
 			f := &fleet{fleetRecipe: recipe, size: size, path: path, bed: testbed{dir: dir + path, zooctl: zooctl, servers: e.Servers[0]}}
 			fleets = append(fleets, f)
@@ -74,6 +77,7 @@ func measureFleets(ctx context.Context, o *options, stderr io.Writer) (_ string,
 	if err := causeOf(ctx, group.Wait()); err != nil {
 		return "", err
 	}
+
 	setup := fmt.Sprintf("%s; %s; idle for %.0f s; %v after each operation.\n\n", describeMachine(), e.title(), o.idleDuration.Seconds(), o.duration)
 	return setup + fleetTables(fleets, o.idleDuration.Minutes()), nil
 }
@@ -82,6 +86,7 @@ func fleetTables(fleets []*fleet, idleMinutes float64) string {
 	var busy, idle strings.Builder
 	busy.WriteString("| whole fleet, per operation | clients | requests | reads | writes | events | bytes |\n|---|---|---|---|---|---|---|\n")
 	idle.WriteString("| one client, per idle minute | clients | requests | reads | writes | events | bytes | heartbeats | pings |\n|---|---|---|---|---|---|---|---|---|\n")
+
 	row := func(table io.Writer, title string, size int, divisor float64, l meter.Load, more ...int) {
 		fmt.Fprintf(table, "| %s | %d |", title, size)
 		for _, n := range append([]int{l.Requests, l.Reads, l.Writes, l.Events, l.Bytes}, more...) {
@@ -93,6 +98,7 @@ func fleetTables(fleets []*fleet, idleMinutes float64) string {
 		}
 		fmt.Fprintln(table)
 	}
+
 	for _, f := range fleets {
 		row(&busy, f.title+": "+f.operation, f.size, float64(f.operations), f.busy)
 		if !f.neverIdle {

@@ -80,6 +80,7 @@ func fleetRecipes() []fleetRecipe {
 		title: "`queue work`", operation: "item", setup: "zooctl queue push $path x", command: "zooctl queue work $path -- echo",
 		readyLines: exactly(1), operate: run("zooctl queue push $path x", exactly(1)),
 	}
+
 	return []fleetRecipe{
 		lock, lock.inKazoo("Lock", "lock"),
 		elect, elect.inKazoo("Election", "election"),
@@ -122,11 +123,13 @@ func groupSession(ctx context.Context, f *fleet, i int) error {
 		}
 		return nil
 	}
+
 	c, err := f.dial(ctx, 0)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = c.Close() }()
+
 	member := group.Member{ID: fmt.Sprint("host", i)}
 	return member.Stay(ctx, c, f.path)
 }
@@ -137,11 +140,13 @@ func candidateSession(ctx context.Context, f *fleet, _ int) error {
 		return err
 	}
 	defer func() { _ = c.Close() }()
+
 	held, err := recipes.Acquire(ctx, c, f.path, recipes.LockOptions{Kind: recipes.Latch})
 	if err != nil {
 		return err
 	}
 	f.lines.Add(1)
+
 	defer context.AfterFunc(ctx, func() { f.finishJobs(1) })()
 	if _, err := f.gate.Read(make([]byte, 1)); err != nil {
 		return err

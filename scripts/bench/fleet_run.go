@@ -49,6 +49,7 @@ func (f *fleet) measure(ctx context.Context, o *options, starting *sync.Mutex) (
 		return err
 	}
 	defer func() { _ = f.gate.Close() }()
+
 	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
 		return err
@@ -65,6 +66,7 @@ func (f *fleet) measure(ctx context.Context, o *options, starting *sync.Mutex) (
 	f.until(ctx, "the clients to connect", func() bool { return len(f.proxy.Links()) >= f.size })
 	starting.Unlock()
 	f.awaitLines(ctx, f.readyLines(f.size))
+
 	if f.neverIdle {
 		f.meter.Take()
 		before := int(f.lines.Load())
@@ -72,16 +74,19 @@ func (f *fleet) measure(ctx context.Context, o *options, starting *sync.Mutex) (
 		f.busy, f.operations = f.meter.Take(), int(f.lines.Load())-before
 		return context.Cause(ctx)
 	}
+
 	f.settle(ctx, o.duration)
 	entering := f.meter.Take()
 	f.check(pause(ctx, o.idleDuration))
 	f.idle = f.meter.Take()
+
 	if f.operate == nil {
 		f.finishJobs(f.size)
 		f.until(ctx, "the clients to exit", func() bool { return len(f.proxy.Links()) == 0 })
 		f.busy, f.operations = f.meter.Take().Plus(entering), f.size
 		return context.Cause(ctx)
 	}
+
 	for ; f.operations < fleetOperations; f.operations++ {
 		before := int(f.lines.Load())
 		f.awaitLines(ctx, before+f.operate(ctx, f))

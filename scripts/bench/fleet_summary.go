@@ -14,8 +14,10 @@ func fleetSummary(results string) string {
 	const title, clients, requests, bytes = 0, 1, 2, 6 // columns
 	setup, tables, _ := strings.Cut(results, "\n\n")
 	busy, _, _ := strings.Cut(tables, "\n\n")
+
 	var summary strings.Builder
 	summary.WriteString(setup + "\n\n| operation | kazoo's recipe | requests | with kazoo | bytes | with kazoo |\n|---|---|---|---|---|---|\n")
+
 	var previous []string
 	for line := range strings.SplitSeq(busy, "\n") {
 		row := strings.Split(strings.Trim(line, "| "), " | ")

@@ -58,6 +58,7 @@ func (b *testbed) footprintTable(ctx context.Context, heading string, jobs int, 
 func (b *testbed) measureFootprint(ctx context.Context, jobs int, argv []string) (w footprint, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, ensembleTimeout, errors.New("timed out waiting for the jobs to start"))
 	defer cancel()
+
 	cmd := b.command(ctx, append(argv[:len(argv):len(argv)], waitingJob...)...)
 	cmd.Stdin = itemLines(jobs)
 	if cmd.Dir, err = os.MkdirTemp(b.dir, "weight"); err != nil {
@@ -71,6 +72,7 @@ func (b *testbed) measureFootprint(ctx context.Context, jobs int, argv []string)
 		stopWorker(cmd)
 		err = withStderr(cmd, err)
 	}()
+
 	for started := 0; started < jobs; {
 		lines, _ := os.ReadFile(filepath.Join(cmd.Dir, "running")) // each job appends one byte; the file is missing until the first job starts
 		started = len(lines)
@@ -78,6 +80,7 @@ func (b *testbed) measureFootprint(ctx context.Context, jobs int, argv []string)
 			return w, err
 		}
 	}
+
 	err = w.add(cmd.Process.Pid)
 	return w, err
 }
@@ -88,6 +91,7 @@ func (f *footprint) add(pid int) error {
 	if env, _ := os.ReadFile(proc + "environ"); bytes.Contains(env, []byte(jobEnvMarker)) {
 		return nil
 	}
+
 	memory, err := os.ReadFile(proc + "smaps_rollup")
 	if err != nil {
 		return err
@@ -102,6 +106,7 @@ func (f *footprint) add(pid int) error {
 			f.pss += kB << 10
 		}
 	}
+
 	threads, _ := filepath.Glob(proc + "task/*") // the pattern is well-formed
 	f.processes, f.threads = f.processes+1, f.threads+len(threads)
 	for _, thread := range threads {

@@ -17,6 +17,7 @@ func startHAProxy(ctx context.Context, dir string, servers []string) ([]string, 
 	if err != nil {
 		return nil, err
 	}
+
 	config := []byte("global\n maxconn 100\ndefaults\n mode tcp\n timeout connect 10s\n timeout client 1h\n timeout server 1h\n")
 	for i, server := range servers {
 		addresses[i] = strings.TrimPrefix(addresses[i], "http://")
@@ -26,9 +27,11 @@ func startHAProxy(ctx context.Context, dir string, servers []string) ([]string, 
 	if err := os.WriteFile(file, config, 0o600); err != nil {
 		return nil, err
 	}
+
 	if _, err := startWithAutoKill(ctx, "haproxy", "-q", "-db", "-f", file); err != nil {
 		return nil, err
 	}
+
 	for end := time.Now().Add(ensembleTimeout); ; {
 		conn, err := net.Dial("tcp", addresses[len(addresses)-1])
 		if err == nil {

@@ -50,6 +50,7 @@ func sendGarbage(r *rawSession, seed uint64) error {
 	if err := r.dial(context.Background()); err != nil {
 		return err
 	}
+
 	rnd := rand.New(rand.NewPCG(seed, uint64(time.Now().UnixNano()))) //nolint:gosec // the bytes need not be secret
 	b := make([]byte, 64<<10)
 	for i := range b {
@@ -58,6 +59,7 @@ func sendGarbage(r *rawSession, seed uint64) error {
 	if rnd.IntN(2) == 0 { // use a valid length prefix, so that the server reads the whole frame
 		b[0], b[1], b[2], b[3] = 0, 0, 0xff, 0xfc
 	}
+
 	_, err := r.conn.Write(b)
 	return err
 }
@@ -95,9 +97,11 @@ func flood(ctx context.Context, r *rawSession, op wire.Op, body wire.Record, tim
 	if err := r.conn.SetDeadline(time.Time{}); err != nil {
 		return err
 	}
+
 	nc := r.conn
 	stop := context.AfterFunc(ctx, func() { _ = nc.Close() }) // the server may stop reading
 	defer stop()
+
 	one := wire.Frame(&wire.RequestHeader{Xid: 1, Op: op}, body)
 	const batch = 1000
 	many := slices.Repeat(one, batch)
@@ -106,6 +110,7 @@ func flood(ctx context.Context, r *rawSession, op wire.Op, body wire.Record, tim
 			return err
 		}
 	}
+
 	<-ctx.Done()
 	return nil
 }
@@ -117,6 +122,7 @@ func measureHostile(ctx context.Context, o *options, e *ensemble, f *sampleSet) 
 		return err
 	}
 	defer c.Close()
+
 	for path, size := range map[string]int{"/hostile": valueSize, "/calm": valueSize} {
 		if err := create(c, path, make([]byte, size)); err != nil {
 			return err
@@ -125,6 +131,7 @@ func measureHostile(ctx context.Context, o *options, e *ensemble, f *sampleSet) 
 	if err := create(c, "/hostile/big", make([]byte, largeValueBytes)); err != nil {
 		return err
 	}
+
 	for _, a := range attacks(o.seed) {
 		if err := e.latencyUnderAttack(ctx, o, f, a); err != nil {
 			return fmt.Errorf("%s: %w", a.description, err)
@@ -140,6 +147,7 @@ func (e *ensemble) latencyUnderAttack(ctx context.Context, o *options, f *sample
 		return err
 	}
 	defer normalClient.Close()
+
 	bad, stop := context.WithCancel(ctx)
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -154,6 +162,7 @@ func (e *ensemble) latencyUnderAttack(ctx context.Context, o *options, f *sample
 			}
 		})
 	}
+
 	var times []time.Duration
 	peak, value := int64(0), make([]byte, valueSize)
 	for began, sampled := time.Now(), time.Now(); time.Since(began) < o.duration; {
@@ -165,9 +174,11 @@ func (e *ensemble) latencyUnderAttack(ctx context.Context, o *options, f *sample
 			return fmt.Errorf("the well-behaved client's get: %w", err)
 		}
 		times = append(times, time.Since(t))
+
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
+
 		if peak == 0 || time.Since(sampled) > o.duration/10 {
 			now, err := e.totalPSS()
 			if err != nil {
@@ -176,6 +187,7 @@ func (e *ensemble) latencyUnderAttack(ctx context.Context, o *options, f *sample
 			peak, sampled = max(peak, now), time.Now()
 		}
 	}
+
 	slices.Sort(times)
 	f.add("wait | "+a.description, seconds, quantile(times, 0.5).Seconds(), quantile(times, 0.99), times[len(times)-1])
 	f.add("memory | "+a.description, memoryUse, float64(peak))
@@ -187,12 +199,14 @@ func (r *results) hostileTable(engines []string) string {
 	if len(r.rows) == 0 {
 		return ""
 	}
+
 	var b strings.Builder
 	b.WriteString("\n| bad clients send |")
 	for _, e := range engines {
 		fmt.Fprintf(&b, " %s: another client's set and get (p50, p99, worst) | memory (PSS), at most |", r.titles[e])
 	}
 	b.WriteString("\n|---|" + strings.Repeat("---|---|", len(engines)) + "\n")
+
 	for _, a := range attacks(0) {
 		fmt.Fprintf(&b, "| %s |", a.description)
 		for _, e := range engines {

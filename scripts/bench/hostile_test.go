@@ -20,6 +20,7 @@ func TestServerAcceptsWritesWhileAnotherClientMisbehaves(t *testing.T) {
 	require.NoError(t, err)
 	defer c.Close()
 	require.NoError(t, errors.Join(create(c, "/hostile", nil), create(c, "/hostile/big", make([]byte, largeValueBytes)), create(c, "/calm", nil)))
+
 	for _, a := range attacks(1)[1:] {
 		ctx, stop := context.WithCancel(t.Context())
 		ended := make(chan struct{})
@@ -29,10 +30,12 @@ func TestServerAcceptsWritesWhileAnotherClientMisbehaves(t *testing.T) {
 			_ = a.run(ctx, r) // the server is expected to drop this client
 			r.disconnect()
 		}()
+
 		for range 50 {
 			_, err := c.Set("/calm", nil, -1)
 			require.NoError(t, err, "write during %q", a.description)
 		}
+
 		stop()
 		<-ended
 	}

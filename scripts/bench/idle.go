@@ -15,6 +15,7 @@ func measureIdle(ctx context.Context, o *options, e *ensemble, f *sampleSet) err
 	if err := pause(ctx, idleTime); err != nil { // let the servers finish starting
 		return err
 	}
+
 	before, err := e.cpuTime()
 	if err != nil {
 		return err
@@ -26,6 +27,7 @@ func measureIdle(ctx context.Context, o *options, e *ensemble, f *sampleSet) err
 	if err != nil {
 		return err
 	}
+
 	f.add(fmt.Sprintf("processor time of idle servers, with an idle session each, over %v", o.idleDuration), cpuShare, (after-before).Seconds()/o.idleDuration.Seconds())
 	return nil
 }

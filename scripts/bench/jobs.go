@@ -23,10 +23,12 @@ func measureJobs(ctx context.Context, o *options, stderr io.Writer, b *testbed) 
 	if err != nil {
 		return "", err
 	}
+
 	lowerBoundExe, err := buildProgram(ctx, b.dir, module+"/scripts/bench/smalllock")
 	if err != nil {
 		return "", err
 	}
+
 	rates, err := compareJobs(ctx, o, stderr, b.environment(), []command{
 		{title: "`zooctl lock run`, embedded", argv: []string{b.zooctl, "-z", b.servers, "lock", "run", "/job", "--", "true"}},
 		{title: "minimal program, embedded", argv: []string{lowerBoundExe, b.servers, "/job", "true"}},
@@ -35,6 +37,7 @@ func measureJobs(ctx context.Context, o *options, stderr io.Writer, b *testbed) 
 	if err != nil {
 		return "", err
 	}
+
 	footprints, err := b.footprintTable(ctx, "while one job runs", 1, []command{
 		{title: "`zooctl lock run`", argv: b.zooctlArgv("lock", "run", "/weight", "--")},
 		{title: "`etcdctl lock`", argv: []string{"etcdctl", "--endpoints", strings.Join(etcd, ","), "lock", "/weight", "--"}},
@@ -60,9 +63,11 @@ func compareJobs(ctx context.Context, o *options, stderr io.Writer, env []string
 				r.add(c.title, f)
 			}
 		}
+
 		slices.Reverse(order)
 		fmt.Fprintf(stderr, "round %d of %d\n", round, o.rounds)
 	}
+
 	text := fmt.Sprintf("%s; %d rounds of %v.\n", describeMachine(), o.rounds, o.duration)
 	last := len(candidates) - 1
 	for _, c := range candidates[:last] {
@@ -87,5 +92,6 @@ func (c *command) rate(ctx context.Context, env []string, scripts int, length ti
 		})
 	}
 	wg.Wait()
+
 	return float64(runs.Load()) / time.Since(began).Seconds(), errors.Join(errs...)
 }

@@ -37,11 +37,13 @@ func measureKeystrokes(ctx context.Context, o *options, stderr io.Writer, b *tes
 		return nil, err
 	}
 	fmt.Fprintf(stderr, "%d znodes are there\n", completionCandidates)
+
 	many := command{title: fmt.Sprintf("%d children", completionCandidates)}
 	var err error
 	if many.times, err = typeKeys(ctx, o, b, b.servers, func() error { return nil }); err != nil {
 		return nil, err
 	}
+
 	e, err := startEnsemble(ctx, engineEmbedded, "")
 	if err != nil {
 		return nil, err
@@ -51,6 +53,7 @@ func measureKeystrokes(ctx context.Context, o *options, stderr io.Writer, b *tes
 		_, err := e.Cluster.Pause(ctx, []string{"all"})
 		return err
 	})
+
 	return []command{many, paused}, errors.Join(err, e.down())
 }
 
@@ -59,6 +62,7 @@ func createMany(c *zk.Conn, dir string, n int) error {
 	if err := create(c, dir, nil); err != nil {
 		return err
 	}
+
 	const batch = 1000
 	for i := 0; i < n; i += batch {
 		var all []any
@@ -77,6 +81,7 @@ func createMany(c *zk.Conn, dir string, n int) error {
 func typeKeys(ctx context.Context, o *options, b *testbed, servers string, before func() error) ([]float64, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel() // kills the shell
+
 	cmd := exec.CommandContext(ctx, b.zooctl, "-z", servers, "shell")
 	cmd.Env = append(os.Environ(), "HOME="+filepath.Join(b.dir, "home"), "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "TERM=xterm", "NO_COLOR=")
 	master, err := ptyproc.Start(cmd, 24, 80)
@@ -88,6 +93,7 @@ func typeKeys(ctx context.Context, o *options, b *testbed, servers string, befor
 		_ = master.Close()
 		_ = cmd.Wait() // it was killed
 	}()
+
 	t := &terminalDriver{master: master, output: make(chan []byte, 1024)}
 	go ptyproc.ReadChunks(master, t.output)
 	if _, err := t.press("ls /\r", "zookeeper/\r\n"); err != nil {
@@ -96,6 +102,7 @@ func typeKeys(ctx context.Context, o *options, b *testbed, servers string, befor
 	if err := before(); err != nil {
 		return nil, err
 	}
+
 	var all []float64
 	for range o.runs {
 		for i := range typedLine {
@@ -106,6 +113,7 @@ func typeKeys(ctx context.Context, o *options, b *testbed, servers string, befor
 			}
 			all = append(all, took.Seconds())
 		}
+
 		if !bytes.Contains(t.seen, []byte(palette.Command.Paint("get"))) {
 			return nil, fmt.Errorf("the line has no colours: %q", t.seen)
 		}
@@ -130,11 +138,13 @@ func (t *terminalDriver) press(keys, text string) (time.Duration, error) {
 	for len(t.output) > 0 {
 		<-t.output
 	}
+
 	timeout := time.After(keyTimeout)
 	began := time.Now()
 	if _, err := t.master.WriteString(keys); err != nil {
 		return 0, err
 	}
+
 	t.seen = nil
 	for !bytes.Contains(colourEscapes.ReplaceAll(t.seen, nil), []byte(text)) {
 		select {

@@ -32,12 +32,14 @@ func measureLatency(ctx context.Context, o *options, e *ensemble, f *sampleSet) 
 			Mix: load.Mix{{Op: load.Get, Weight: 90}, {Op: load.Set, Weight: 10}}, Sizes: []int{valueSize}, Znodes: 1000,
 			Connections: latencyConnections, InFlight: 1, Duration: latencyRunDuration,
 		}
+
 		java, err := startExternalClient(ctx, "java", "-cp", s.classpath, "Latency", strings.Join(s.Servers, ","), "/latency",
 			fmt.Sprint(plan.Connections), fmt.Sprint(plan.Duration.Seconds()))
 		if err != nil {
 			return err
 		}
 		defer java.stop()
+
 		reached := 0.0
 		for range latencyWarmUpRuns {
 			plan.Rate = 0
@@ -51,6 +53,7 @@ func measureLatency(ctx context.Context, o *options, e *ensemble, f *sampleSet) 
 			}
 			reached = min(ours.Rate, theirs.Rate)
 		}
+
 		plan.Rate = reached / 2
 		f.add("rate", perSecond, plan.Rate)
 		for range latencyRuns {
@@ -62,6 +65,7 @@ func measureLatency(ctx context.Context, o *options, e *ensemble, f *sampleSet) 
 			if err != nil {
 				return err
 			}
+
 			f.add(zooctlRowPrefix+"p50", seconds, ours.P50/1000)
 			f.add(zooctlRowPrefix+"p99", seconds, ours.P99/1000)
 			f.add(javaRowPrefix+"p50", seconds, theirs.P50/1000)

@@ -71,6 +71,7 @@ func newGenerator(ctx context.Context, servers []string, sh loadConcurrency) (_ 
 			g.close()
 		}
 	}()
+
 	for i := range sh.connections {
 		s, err := newPipelinedSession(ctx, servers[i%len(servers)])
 		if err != nil {
@@ -78,6 +79,7 @@ func newGenerator(ctx context.Context, servers []string, sh loadConcurrency) (_ 
 		}
 		g.sessions = append(g.sessions, s)
 	}
+
 	if err := g.sessions[0].runOne(createTask(g.root, nil)); err != nil {
 		return nil, err
 	}
@@ -87,6 +89,7 @@ func newGenerator(ctx context.Context, servers []string, sh loadConcurrency) (_ 
 		s := g.sessions[i%len(g.sessions)]
 		s.workers = append(s.workers, w)
 	}
+
 	_, err = g.runWorkers(ctx, func(w *worker) *task {
 		switch {
 		case w.started == 0:
@@ -152,6 +155,7 @@ func (g *loadGenerator) run(ctx context.Context, op operation, length time.Durat
 	var over atomic.Bool
 	timer := time.AfterFunc(length, func() { over.Store(true) })
 	defer timer.Stop()
+
 	t, err := g.runWorkers(ctx, func(w *worker) *task {
 		if over.Load() {
 			return nil
@@ -162,6 +166,7 @@ func (g *loadGenerator) run(ctx context.Context, op operation, length time.Durat
 		}
 		return next
 	})
+
 	if err == nil && len(t.times) == 0 {
 		err = fmt.Errorf("%s: nothing was done in %v", op, length)
 	}
@@ -201,6 +206,7 @@ func (g *loadGenerator) runWorkers(ctx context.Context, next func(*worker) *task
 		}
 	})
 	defer stop()
+
 	errs := make([]error, len(g.sessions))
 	var failed atomic.Bool
 	began := time.Now()
@@ -220,12 +226,14 @@ func (g *loadGenerator) runWorkers(ctx context.Context, next func(*worker) *task
 	}
 	wg.Wait()
 	t := &timings{elapsed: time.Since(began)}
+
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
 	if err := firstError(errs); err != nil {
 		return nil, err
 	}
+
 	for _, s := range g.sessions {
 		t.times = append(t.times, s.times...)
 	}

@@ -66,6 +66,7 @@ func measureLocks(ctx context.Context, o *options, e *ensemble, f *sampleSet) er
 		for _, r := range slices.Backward(lockImpls()) { // repeat in reverse to cancel out ordering bias
 			order = append(order, r)
 		}
+
 		for i, r := range order {
 			s := &on
 			s.path, s.consumers = fmt.Sprintf("/lock-%d", i), lockClients
@@ -73,6 +74,7 @@ func measureLocks(ctx context.Context, o *options, e *ensemble, f *sampleSet) er
 			if err != nil && !errors.Is(err, exec.ErrNotFound) {
 				return fmt.Errorf("%s: %w", r.title, err)
 			}
+
 			for i, v := range values {
 				f.add(r.title+lockColumns[i].title, lockColumns[i].unit, v)
 			}
@@ -95,6 +97,7 @@ func (e *benchEnv) measureZooctlLibraryLock(ctx context.Context) ([]float64, err
 		var freed atomic.Int64 // time of the last release since start; also synchronizes access to times
 		start := time.Now()
 		e.consumers = clients
+
 		n, took, err := e.runConsumers(ctx, func(c *ops.Conn) (func(context.Context) error, error) {
 			return func(ctx context.Context) error {
 				began := time.Since(start)
@@ -104,6 +107,7 @@ func (e *benchEnv) measureZooctlLibraryLock(ctx context.Context) ([]float64, err
 				}
 				took := time.Since(start) - max(began, time.Duration(freed.Load()))
 				times = append(times, took.Seconds())
+
 				if clients == 2 {
 					time.Sleep(50 * time.Millisecond)
 				}
@@ -114,6 +118,7 @@ func (e *benchEnv) measureZooctlLibraryLock(ctx context.Context) ([]float64, err
 		if err != nil {
 			return nil, err
 		}
+
 		if clients > 2 {
 			return append(waits, float64(n)/took.Seconds()), nil
 		}
@@ -144,6 +149,7 @@ func (e *benchEnv) measureEtcdLock(ctx context.Context) ([]float64, error) {
 func (e *benchEnv) measureLockCommand(ctx context.Context, argv ...string) ([]float64, error) {
 	argv = argv[:len(argv):len(argv)]
 	short := command{argv: append(argv, "true"), exact: true}
+
 	n, took, err := e.runConsumers(ctx, func(*ops.Conn) (func(context.Context) error, error) { // each process opens its own session
 		return func(ctx context.Context) error {
 			_, err := short.run(ctx, "", nil)
@@ -153,6 +159,7 @@ func (e *benchEnv) measureLockCommand(ctx context.Context, argv ...string) ([]fl
 	if err != nil {
 		return nil, err
 	}
+
 	times := make([][]float64, 3) // time to acquire a free lock, a released lock, and the lock of a killed holder
 	for range lockCommandRuns {
 		// The first holder's command ends, the second holder is killed, and the third acquires the lock.
@@ -173,6 +180,7 @@ func (e *benchEnv) measureLockCommand(ctx context.Context, argv ...string) ([]fl
 				return nil, err
 			}
 		}
+
 		for i, pid := range []*int{&all[0].childPID, &all[1].pid} {
 			began = time.Now()
 			if err := errors.Join(kill(*pid), all[i+1].waitForChild()); err != nil {
@@ -180,11 +188,13 @@ func (e *benchEnv) measureLockCommand(ctx context.Context, argv ...string) ([]fl
 			}
 			times[i+1] = append(times[i+1], time.Since(began).Seconds())
 		}
+
 		_ = kill(all[1].childPID) // etcdctl leaves its command running
 		if err := errors.Join(kill(all[2].childPID), pause(ctx, settleTime)); err != nil {
 			return nil, err
 		}
 	}
+
 	return []float64{median(times[0]), median(times[1]), float64(n) / took.Seconds(), median(times[2])}, nil
 }
 
@@ -229,6 +239,7 @@ func (r *results) lockTable(engines []string) string {
 	if len(r.rows) == 0 {
 		return ""
 	}
+
 	var b strings.Builder
 	b.WriteString("\nLocks, and what each figure is to that of zooctl's library or command. Commands are measured from their start until the command that they are given runs;\namong many clients each is started anew.\n")
 	for _, e := range engines {
@@ -237,6 +248,7 @@ func (r *results) lockTable(engines []string) string {
 			fmt.Fprintf(&b, " %s |", c.title)
 		}
 		b.WriteString("\n|" + strings.Repeat("---|", 1+len(lockColumns)) + "\n")
+
 		for _, impl := range lockImpls() {
 			if len(r.values[e][impl.title+lockColumns[0].title]) == 0 {
 				impl.title += ": not installed"

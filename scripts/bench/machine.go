@@ -57,6 +57,7 @@ func fileSystem(dir string) string {
 	if err != nil {
 		return ""
 	}
+
 	best, kind := "", ""
 	for line := range strings.Lines(string(b)) {
 		fields := strings.Fields(line)
@@ -80,10 +81,12 @@ func javaVersion(ctx context.Context) (string, error) {
 			java = named
 		}
 	}
+
 	out, err := exec.CommandContext(ctx, java, "-version").CombinedOutput() // java prints its version to stderr
 	if err != nil {
 		return "", fmt.Errorf("java -version: %w", err)
 	}
+
 	_, rest, _ := strings.Cut(string(out), `"`)
 	version, _, _ := strings.Cut(rest, `"`)
 	return version, nil

@@ -101,6 +101,7 @@ func main() {
 	if code, ok := localcluster.Child(); ok {
 		os.Exit(code)
 	}
+
 	opts, err := parseFlags(os.Args[1:])
 	if errors.Is(err, flag.ErrHelp) {
 		return
@@ -109,6 +110,7 @@ func main() {
 		fmt.Fprintln(os.Stderr, "bench:", err)
 		os.Exit(64)
 	}
+
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err = bench(ctx, opts, os.Stdout, os.Stderr)
 	stop()
@@ -137,6 +139,7 @@ func parseFlags(args []string) (options, error) {
 	if err := fs.Parse(args); err != nil {
 		return o, err
 	}
+
 	o.engines = strings.Split(engines, ",")
 	if only != "" {
 		o.only = strings.Split(only, ",")
@@ -146,6 +149,7 @@ func parseFlags(args []string) (options, error) {
 			return o, fmt.Errorf("unknown benchmark %q; -only accepts %s", p, strings.Join(allParts(), ", "))
 		}
 	}
+
 	switch {
 	case fs.NArg() > 0:
 		return o, fmt.Errorf("unexpected argument %q", fs.Arg(0))
@@ -184,6 +188,7 @@ func bench(ctx context.Context, o options, out, stderr io.Writer) error {
 			}
 		}
 	}
+
 	for _, s := range wanted {
 		text, err := s.measure(ctx, &o, stderr)
 		if err == nil && o.resultsFile != "" {

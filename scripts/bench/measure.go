@@ -104,6 +104,7 @@ func (e *ensemble) leaderAndFollower() (leader, follower localcluster.NodeStatus
 			follower = n
 		}
 	}
+
 	if leader.PID == 0 || follower.PID == 0 {
 		return leader, follower, fmt.Errorf("no leader and follower among %+v", e.Nodes)
 	}
@@ -125,6 +126,7 @@ func (b ensembleBenchmark) runOn(ctx context.Context, o *options, engine string)
 		}
 		err = errors.Join(err, e.down())
 	}()
+
 	f := &sampleSet{title: e.title()}
 	if engine == engineApache {
 		if f.javaVersion, err = javaVersion(ctx); err != nil {
@@ -137,6 +139,7 @@ func (b ensembleBenchmark) runOn(ctx context.Context, o *options, engine string)
 // measureBasics measures startup time, memory use and failover time.
 func measureBasics(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
 	f.add("from `up` to a write that all three have", seconds, e.ReadyIn.Seconds())
+
 	if o.wants(partMemory) {
 		if err := e.recordMemory(f, "memory (PSS) when ready"); err != nil {
 			return err
@@ -151,6 +154,7 @@ func measureBasics(ctx context.Context, o *options, e *ensemble, f *sampleSet) e
 			return err
 		}
 	}
+
 	if o.wants(partFailover) {
 		times, err := e.measureFailovers(ctx)
 		if err != nil {
@@ -169,6 +173,7 @@ func (e *ensemble) measureThroughput(ctx context.Context, o *options, f *sampleS
 		return err
 	}
 	defer g.close()
+
 	for _, op := range []operation{opCreate, opSet, opGet, opDelete} {
 		before, err := e.cpuTime()
 		if err != nil {
@@ -182,7 +187,9 @@ func (e *ensemble) measureThroughput(ctx context.Context, o *options, f *sampleS
 		if err != nil {
 			return err
 		}
+
 		f.add(fmt.Sprintf("%s, %d in flight", op, inFlight), perSecond, t.rate(), t.p50(), t.p99(), (after-before)/time.Duration(len(t.times)))
 	}
+
 	return g.clear(ctx)
 }

@@ -35,6 +35,7 @@ func (e *ensemble) totalPSS() (int64, error) {
 	for _, n := range e.Nodes {
 		pids = append(pids, n.PID)
 	}
+
 	total := int64(0)
 	for _, pid := range pids {
 		b, err := os.ReadFile(fmt.Sprintf("/proc/%d/smaps_rollup", pid))
@@ -47,6 +48,7 @@ func (e *ensemble) totalPSS() (int64, error) {
 		}
 		total += n
 	}
+
 	if e.engine == engineEmbedded {
 		exe, err := os.Executable()
 		if err != nil {
@@ -84,6 +86,7 @@ func processCPUTime(pid int) (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
+
 	total := time.Duration(0)
 	for _, f := range fields[11:13] { // utime and stime
 		ticks, err := strconv.ParseInt(f, 10, 64)
@@ -130,12 +133,14 @@ func sumPSS(smaps []byte, file string) (int64, error) {
 		if len(fields) == 0 {
 			continue
 		}
+
 		if !strings.HasSuffix(fields[0], ":") { // header line of a mapping
 			if file != "" {
 				counts = strings.HasSuffix(sc.Text(), " "+file)
 			}
 			continue
 		}
+
 		if !counts || fields[0] != "Pss:" || len(fields) < 2 {
 			continue
 		}
@@ -145,6 +150,7 @@ func sumPSS(smaps []byte, file string) (int64, error) {
 		}
 		total, found = total+kb<<10, true
 	}
+
 	if !found {
 		return 0, errors.New("no matching Pss line in smaps")
 	}

@@ -57,11 +57,13 @@ func (s *pipelinedSession) run(next func(*worker) *task) error {
 	if err := s.conn.SetDeadline(time.Time{}); err != nil { // runWorkers closes the connection on cancellation
 		return err
 	}
+
 	s.times, s.waiting = s.times[:0], s.waiting[:0]
 	for _, w := range s.workers {
 		w.started = 0
 		s.enqueue(w, next)
 	}
+
 	var frame []byte
 	var failure error
 	for len(s.waiting) > 0 {
@@ -71,16 +73,19 @@ func (s *pipelinedSession) run(next func(*worker) *task) error {
 			}
 			s.out = s.out[:0]
 		}
+
 		var err error
 		if frame, err = wire.ReadFrame(s.br, wire.DefaultMaxFrame, frame); err != nil {
 			return err
 		}
+
 		w := s.waiting[0]
 		s.waiting = s.waiting[1:]
 		if err := s.checkReply(w, frame); err != nil && failure == nil {
 			failure = fmt.Errorf("%s %s: %w", w.task.op, w.task.path, err)
 			next = func(*worker) *task { return nil }
 		}
+
 		s.times = append(s.times, time.Since(w.sent))
 		s.enqueue(w, next)
 	}
@@ -102,9 +107,11 @@ func (s *pipelinedSession) enqueue(w *worker, next func(*worker) *task) {
 	if t == nil {
 		return
 	}
+
 	start := len(s.out)
 	h := wire.RequestHeader{Xid: s.conn.NextXid(t.op), Op: t.op}
 	s.out = wire.PutLength(t.body.Append(h.Append(append(s.out, 0, 0, 0, 0))), start)
+
 	s.waiting = append(s.waiting, w)
 	w.task = t
 	w.xid = h.Xid
@@ -117,6 +124,7 @@ func (s *pipelinedSession) checkReply(w *worker, frame []byte) error {
 	var h wire.ReplyHeader
 	d := wire.NewDecoder(frame)
 	h.Decode(&d)
+
 	switch {
 	case d.Err() != nil:
 		return d.Err()
@@ -127,6 +135,7 @@ func (s *pipelinedSession) checkReply(w *worker, frame []byte) error {
 	case w.task.op != wire.OpGetData:
 		return nil
 	}
+
 	if n := len(d.Bytes()); n != valueSize {
 		return fmt.Errorf("reply has %d bytes of data, want %d", n, valueSize)
 	}

@@ -37,6 +37,7 @@ func startProxy(ctx context.Context, b *testbed, servers string) (*runningProxy,
 	if err != nil {
 		return nil, err
 	}
+
 	p := &runningProxy{cmd: cmd, lines: json.NewDecoder(out)}
 	if err := p.lines.Decode(p); err != nil {
 		p.kill()
@@ -61,6 +62,7 @@ func measureProxy(ctx context.Context, o *options, stderr io.Writer, b *testbed)
 	compare := func(ctx context.Context, o *options, e *ensemble, _ *sampleSet) error {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
+
 		p, err := startProxy(ctx, b, strings.Join(e.Servers, ","))
 		if err != nil {
 			return err
@@ -70,6 +72,7 @@ func measureProxy(ctx context.Context, o *options, stderr io.Writer, b *testbed)
 		if err != nil {
 			return err
 		}
+
 		routes := []route{{throughProxy, p.Listen}, {direct, e.Servers}, {throughHAProxy, haproxy}}
 		for round := range o.rounds {
 			for _, sh := range []loadConcurrency{{connections, inFlight}, {1, 1}} {
@@ -82,6 +85,7 @@ func measureProxy(ctx context.Context, o *options, stderr io.Writer, b *testbed)
 		}
 		return nil
 	}
+
 	f, err := withWarmUp(compare).runOn(ctx, o, engineApache)
 	if err != nil {
 		return "", err
@@ -108,6 +112,7 @@ func measureRoutes(ctx context.Context, o *options, routes []route, sh loadConcu
 		defer g.close()
 		generators = append(generators, g)
 	}
+
 	for _, op := range []operation{opCreate, opSet, opGet} {
 		for i, g := range generators {
 			t, err := g.run(ctx, op, o.duration)
@@ -119,6 +124,7 @@ func measureRoutes(ctx context.Context, o *options, routes []route, sh loadConcu
 			r.add(f.title, f)
 		}
 	}
+
 	for _, g := range generators {
 		if err := g.clear(ctx); err != nil {
 			return err
@@ -134,6 +140,7 @@ func measureSummary(ctx context.Context, o *options, _ io.Writer, b *testbed) (s
 		return "", err
 	}
 	defer p.kill()
+
 	peak := make(chan int64, 1)
 	go func() { peak <- peakMemory(p.cmd.Process.Pid) }() // returns when the proxy exits
 	began := time.Now()
@@ -141,6 +148,7 @@ func measureSummary(ctx context.Context, o *options, _ io.Writer, b *testbed) (s
 		return "", err
 	}
 	rate := distinctPaths / time.Since(began).Seconds()
+
 	var summary struct {
 		Rows []struct {
 			Op    string
@@ -150,6 +158,7 @@ func measureSummary(ctx context.Context, o *options, _ io.Writer, b *testbed) (s
 	if err := errors.Join(p.cmd.Process.Signal(syscall.SIGTERM), p.lines.Decode(&summary)); err != nil {
 		return "", err
 	}
+
 	counted := 0
 	for _, row := range summary.Rows {
 		if row.Op == "exists" {
@@ -159,6 +168,7 @@ func measureSummary(ctx context.Context, o *options, _ io.Writer, b *testbed) (s
 	if counted != distinctPaths {
 		return "", fmt.Errorf("the summary counts %d of %d requests", counted, distinctPaths)
 	}
+
 	return fmt.Sprintf("%s.\n\n| distinct paths | rate | rows of the summary | peak memory of the proxy |\n|---|---|---|---|\n| %s | %s | %d | %s |\n",
 		describeMachine(), formatCount(distinctPaths), perSecond.format(rate), len(summary.Rows), memoryUse.format(float64(<-peak))), nil
 }
@@ -184,16 +194,19 @@ func readDistinctPaths(ctx context.Context, addr string) error {
 	if err := s.connect(ctx); err != nil {
 		return err
 	}
+
 	var frames, reply []byte
 	for first := 0; first < distinctPaths && ctx.Err() == nil; first += batch {
 		frames = frames[:0]
 		for n := first; n < first+batch; n++ {
 			frames = append(frames, wire.Frame(&wire.RequestHeader{Xid: int32(n + 1), Op: wire.OpExists}, &wire.PathWatchRequest{Path: nthPath(n)})...)
 		}
+
 		err := s.conn.SetDeadline(time.Now().Add(s.timeout()))
 		if err == nil {
 			_, err = s.conn.Write(frames)
 		}
+
 		for i := 0; i < batch && err == nil; i++ {
 			reply, err = wire.ReadFrame(s.conn, wire.DefaultMaxFrame, reply)
 		}

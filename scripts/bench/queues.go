@@ -72,11 +72,13 @@ func measureQueues(ctx context.Context, o *options, e *ensemble, f *sampleSet) e
 				if err := s.fillQueue(ctx, r.layout); err != nil {
 					return err
 				}
+
 				pops, took, err := r.consume(s, ctx)
 				if err != nil {
 					return fmt.Errorf("%s, %d consumers: %w", r.title, n, err)
 				}
 				f.add(rowSuffix(r.title, n), perSecond, float64(pops)/took.Seconds())
+
 				if err := s.deleteZnodes(ctx); err != nil {
 					return err
 				}
@@ -94,12 +96,14 @@ func withJavaClient(ctx context.Context, o *options, e *ensemble, source string,
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+
 	path := strings.Join([]string{dir, filepath.Join(".cache", "curator", "*")}, string(filepath.ListSeparator))
 	// The classfile warnings are about annotations in ZooKeeper's jar.
 	javac := exec.CommandContext(ctx, "javac", "-Xlint:all,-classfile", "-Werror", "-d", dir, "-cp", path, source)
 	if out, err := javac.CombinedOutput(); err != nil {
 		return fmt.Errorf("javac: %w: %s", err, bytes.TrimSpace(out))
 	}
+
 	return measure(benchEnv{ensemble: e, options: o, duration: o.duration, dir: dir, classpath: path})
 }
 
@@ -113,10 +117,12 @@ func (e *benchEnv) fillQueue(ctx context.Context, l queue.Layout) error {
 		return err
 	}
 	defer func() { _ = c.Close() }() // best effort
+
 	q, err := queue.Open(c, queue.Place{Path: e.path, Layout: l})
 	if err != nil {
 		return err
 	}
+
 	batch := slices.Repeat([][]byte{bytes.Repeat([]byte("v"), valueSize)}, 1000)
 	for n := 0; n < queueItems && err == nil; n += len(batch) {
 		_, err = q.Push(ctx, batch, queue.PushOptions{})
@@ -152,6 +158,7 @@ func (e *benchEnv) runConsumers(ctx context.Context, begin func(*ops.Conn) (f fu
 		}
 		takers = append(takers, f)
 	}
+
 	counts := make([]int, len(takers))
 	errs := make([]error, len(takers))
 	ends := make([]time.Duration, len(takers))
@@ -172,6 +179,7 @@ func (e *benchEnv) runConsumers(ctx context.Context, begin func(*ops.Conn) (f fu
 		})
 	}
 	wg.Wait()
+
 	sum := 0
 	for _, n := range counts {
 		sum += n
@@ -185,6 +193,7 @@ func (e *benchEnv) consumeWithZooctl(ctx context.Context) (int, time.Duration, e
 		if err != nil {
 			return nil, err
 		}
+
 		k := q.NewConsumer()
 		return func(ctx context.Context) error {
 			item, err := k.TryNext(ctx)
@@ -206,6 +215,7 @@ func (e *benchEnv) consumeWithStandardRecipe(ctx context.Context) (int, time.Dur
 				return err
 			}
 			slices.Sort(names)
+
 			for _, name := range names {
 				if _, _, err = c.Get(ctx, ops.Join(e.path, name)); err == nil {
 					err = c.Delete(ctx, ops.Join(e.path, name), ops.Any)
@@ -233,6 +243,7 @@ func (e *benchEnv) runAndScanNumbers(ctx context.Context, numbers []any, program
 	if kind != "" {
 		args = append(args, kind)
 	}
+
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Stderr = &stderr
@@ -240,6 +251,7 @@ func (e *benchEnv) runAndScanNumbers(ctx context.Context, numbers []any, program
 	if err != nil {
 		return fmt.Errorf("%w: %s", err, bytes.TrimSpace(stderr.Bytes()))
 	}
+
 	if _, err := fmt.Sscan(string(out), numbers...); err != nil {
 		return fmt.Errorf("%s printed %q", program, out)
 	}
@@ -252,6 +264,7 @@ func (r *results) queueTable(engines []string) string {
 	if len(r.rows) == 0 {
 		return ""
 	}
+
 	var b strings.Builder
 	for _, e := range engines {
 		fmt.Fprintf(&b, "\n| items taken from a queue of %s in a second, %s |", formatCount(queueItems), r.titles[e])
@@ -259,6 +272,7 @@ func (r *results) queueTable(engines []string) string {
 			fmt.Fprintf(&b, " %d consumers |", n)
 		}
 		b.WriteString("\n|" + strings.Repeat("---|", 1+len(consumerCounts)) + "\n")
+
 		for _, impl := range queueImpls() {
 			fmt.Fprintf(&b, "| %s |", impl.title)
 			for _, n := range consumerCounts {
@@ -266,6 +280,7 @@ func (r *results) queueTable(engines []string) string {
 			}
 			b.WriteString("\n")
 		}
+
 		b.WriteString("| the first to the second |")
 		for _, n := range consumerCounts {
 			fmt.Fprintf(&b, " %s |", formatMedianRatio(valuesOf(r.values[e][rowSuffix(titleZooctlQueue, n)]), valuesOf(r.values[e][rowSuffix(titleRacingQueue, n)])))

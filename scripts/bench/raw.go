@@ -28,6 +28,7 @@ func (r *rawSession) connect(ctx context.Context) error {
 	if err := r.conn.SetDeadline(time.Now().Add(r.timeout())); err != nil {
 		return err
 	}
+
 	session, err := r.conn.Handshake(wire.ConnectRequest{
 		Timeout: int32(sessionTimeout.Milliseconds()), SessionID: r.session.SessionID, Password: r.session.Password,
 	})

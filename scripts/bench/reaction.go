@@ -36,6 +36,7 @@ func reactions() []reaction {
 		lock     = "zooctl lock run $path" + job
 		permit   = "zooctl semaphore run $path --permits 1" + job
 	)
+
 	return []reaction{
 		{title: "`queue work`: one item", setup: newQueue, command: worker, event: "zooctl queue push $path x", oneReacts: true},
 		{title: "`queue work`: N items", setup: newQueue, command: worker, event: pushAll},

@@ -25,6 +25,7 @@ func TestTripCounterFollowsWatchEventsBetweenProcesses(t *testing.T) {
 		t.Cleanup(c.Close)
 		return p, c
 	}
+
 	writer, writerConn := start()
 	watcher, watcherConn := start()
 	unrelated, unrelatedConn := start()

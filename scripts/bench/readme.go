@@ -66,6 +66,7 @@ func replaceResults(file, section, newResults string) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
+
 	info, err := os.Stat(file)
 	if err != nil {
 		return err

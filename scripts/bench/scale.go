@@ -42,20 +42,24 @@ func measureScale(ctx context.Context, o *options, e *ensemble, f *sampleSet) er
 	if err != nil {
 		return err
 	}
+
 	s := &scaleBenchmark{ensemble: e, options: o, samples: f, loader: &treeLoader{rawSession: rawSession{addr: leader.Address}}}
 	if s.conn, err = connect(ctx, leader.Address); err != nil {
 		return err
 	}
 	defer s.conn.Close()
+
 	if err := s.loader.connect(ctx); err != nil {
 		return err
 	}
 	defer s.loader.disconnect()
+
 	for _, path := range []string{"/scale", "/scale/probe", "/scale/watched", "/scale/children", "/scale/nodes"} {
 		if err := create(s.conn, path, make([]byte, valueSize)); err != nil {
 			return err
 		}
 	}
+
 	return errors.Join(s.measureSessions(ctx), s.measureTreeSizes(ctx))
 }
 
@@ -91,6 +95,7 @@ func (s *scaleBenchmark) measureWatchDelivery(ctx context.Context, c *sessionPoo
 				return err
 			}
 		}
+
 		events := c.expectedEvents()
 		began := time.Now()
 		if err := create(s.conn, s.nextChildPath("/scale/watched"), nil); err != nil {
@@ -104,6 +109,7 @@ func (s *scaleBenchmark) measureWatchDelivery(ctx context.Context, c *sessionPoo
 		}
 		times = append(times, time.Since(began).Seconds()/float64(watches))
 	}
+
 	s.samples.add("event, each of them"+at, seconds, median(times))
 	return nil
 }
@@ -118,6 +124,7 @@ func (s *scaleBenchmark) measureTreeSizes(ctx context.Context) error {
 		{"znodes", "/scale/nodes", manyNodes / scaleFactor}, {"children of one parent", "/scale/children", manyChildren / scaleFactor},
 		{"children of one parent", "/scale/children", manyChildren}, {"znodes", "/scale/nodes", manyNodes},
 	}
+
 	for _, st := range steps {
 		width := 0 // a single parent
 		if st.what == "znodes" {
@@ -126,10 +133,12 @@ func (s *scaleBenchmark) measureTreeSizes(ctx context.Context) error {
 		if err := s.loader.fill(ctx, st.below, st.count, width); err != nil {
 			return fmt.Errorf("%d %s: %w", st.count, st.what, err)
 		}
+
 		// Wait for the snapshots that these writes triggered, so that they do not disturb the measurement.
 		if err := pause(ctx, idleTime); err != nil {
 			return err
 		}
+
 		at := rowSuffix(st.what, st.count)
 		if err := s.probe(ctx, at); err != nil {
 			return err
@@ -153,6 +162,7 @@ func (s *scaleBenchmark) probe(ctx context.Context, at string) error {
 	if err != nil {
 		return err
 	}
+
 	return s.recordMedian(ctx, "get"+at, func() error {
 		_, _, err := s.conn.Get("/scale/probe")
 		return err
@@ -175,6 +185,7 @@ func (s *scaleBenchmark) recordMedian(ctx context.Context, row string, f func() 
 			times = append(times, time.Since(t))
 		}
 	}
+
 	slices.Sort(times)
 	s.samples.add(row, seconds, quantile(times, 0.50).Seconds())
 	return nil
@@ -195,6 +206,7 @@ func (r *results) scaleTable(engines []string) string {
 	if len(r.rows) == 0 {
 		return ""
 	}
+
 	var b strings.Builder
 	b.WriteString("\n| p50, no concurrent requests | with |")
 	for _, e := range engines {
@@ -206,6 +218,7 @@ func (r *results) scaleTable(engines []string) string {
 		rule += "---|"
 	}
 	b.WriteString("\n|" + rule + "\n")
+
 	for _, row := range r.rows {
 		what, size, _ := strings.Cut(row, " | ")
 		kind, count, _ := strings.Cut(size, " | ")
@@ -213,6 +226,7 @@ func (r *results) scaleTable(engines []string) string {
 		if small == "" {
 			continue
 		}
+
 		var n float64
 		_, _ = fmt.Sscan(count, &n) // rowSuffix formatted it as an integer
 		fmt.Fprintf(&b, "| %s | %s %s |", what, formatCount(n), kind)

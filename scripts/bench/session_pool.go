@@ -57,12 +57,14 @@ func (p *sessionPool) grow(ctx context.Context, n int) error {
 	if err := firstError(errs); err != nil {
 		return err
 	}
+
 	for _, r := range fresh {
 		if err := r.conn.SetDeadline(time.Time{}); err != nil {
 			return err
 		}
 		p.wg.Go(func() { p.readFrames(r) }) // exits when the connection is closed
 	}
+
 	p.mu.Lock()
 	p.sessions = append(p.sessions, fresh...)
 	p.mu.Unlock()
@@ -80,6 +82,7 @@ func (p *sessionPool) readFrames(r *rawSession) {
 		if err == nil {
 			h.Decode(&d)
 		}
+
 		p.mu.Lock()
 		switch {
 		case err != nil:
@@ -104,6 +107,7 @@ func (p *sessionPool) setWatches(ctx context.Context) error {
 	p.mu.Lock()
 	want := p.replies + 2*len(p.sessions)
 	p.mu.Unlock()
+
 	for _, r := range p.sessions {
 		if err := r.send(wire.OpGetData, &wire.PathWatchRequest{Path: p.path, Watch: true}); err != nil {
 			return err
@@ -112,6 +116,7 @@ func (p *sessionPool) setWatches(ctx context.Context) error {
 			return err
 		}
 	}
+
 	return p.waitUntil(ctx, func() bool { return p.replies >= want })
 }
 
@@ -138,6 +143,7 @@ func (p *sessionPool) waitUntil(ctx context.Context, done func() bool) error {
 		p.changed.Broadcast()
 	})
 	defer stop()
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for !done() {
@@ -162,6 +168,7 @@ func (p *sessionPool) keepAlive() {
 			return
 		case <-t.C:
 		}
+
 		p.mu.Lock()
 		all := p.sessions
 		p.mu.Unlock()
@@ -209,6 +216,7 @@ func (l *treeLoader) fill(ctx context.Context, below string, count, width int) e
 	if l.createdCount == nil {
 		l.createdCount = make(map[string]int)
 	}
+
 	value := bytes.Repeat([]byte("v"), valueSize)
 	var ops []wire.MultiOp
 	waiting := 0
@@ -219,6 +227,7 @@ func (l *treeLoader) fill(ctx context.Context, below string, count, width int) e
 		}
 		return l.submit(ctx, &ops, &waiting, loaderInFlight-1)
 	}
+
 	for ; l.createdCount[below] < count; l.createdCount[below]++ {
 		path := fmt.Sprintf("%s/%07d", below, l.createdCount[below])
 		if width > 0 {
@@ -235,6 +244,7 @@ func (l *treeLoader) fill(ctx context.Context, below string, count, width int) e
 			return err
 		}
 	}
+
 	return l.submit(ctx, &ops, &waiting, 0)
 }
 
@@ -244,6 +254,7 @@ func (l *treeLoader) submit(ctx context.Context, ops *[]wire.MultiOp, waiting *i
 	if err := l.conn.SetDeadline(time.Now().Add(ensembleTimeout)); err != nil {
 		return err
 	}
+
 	if len(*ops) > 0 {
 		if err := l.send(wire.OpMulti, &wire.MultiRequest{Ops: *ops}); err != nil {
 			return err
@@ -251,6 +262,7 @@ func (l *treeLoader) submit(ctx context.Context, ops *[]wire.MultiOp, waiting *i
 		*ops = (*ops)[:0]
 		*waiting++
 	}
+
 	for ; *waiting > limit; *waiting-- {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
@@ -273,6 +285,7 @@ func multiError(frame []byte) error {
 	if h.Decode(&d); h.Err != wire.CodeOK {
 		return h.Err
 	}
+
 	var res wire.MultiResponse
 	if res.Decode(&d); d.Err() != nil {
 		return d.Err()

@@ -56,10 +56,12 @@ func (r *results) add(engine string, f *sampleSet) {
 	if r.values[engine] == nil {
 		r.values[engine] = make(map[string][]sample)
 	}
+
 	r.titles[engine] = f.title
 	if f.javaVersion != "" {
 		r.javaVersion = f.javaVersion
 	}
+
 	for _, x := range f.samples {
 		if !slices.Contains(r.rows, x.row) {
 			r.rows = append(r.rows, x.row)
@@ -74,6 +76,7 @@ func (r *results) table(engines []string) string {
 	if len(r.rows) == 0 {
 		return ""
 	}
+
 	var b strings.Builder
 	b.WriteString("| three servers |")
 	for _, e := range engines {
@@ -85,6 +88,7 @@ func (r *results) table(engines []string) string {
 		rule += "---|"
 	}
 	b.WriteString("\n|" + rule + "\n")
+
 	for _, row := range r.rows {
 		fmt.Fprintf(&b, "| %s |", row)
 		var columns [][]float64
@@ -115,6 +119,7 @@ func formatCell(fs []sample) string {
 	if len(fs) == 0 {
 		return "–"
 	}
+
 	text := fs[0].unit.format(median(valuesOf(fs)))
 	var notes []string
 	for i, name := range []string{"p50", "p99", "CPU"} {
@@ -128,6 +133,7 @@ func formatCell(fs []sample) string {
 			notes = append(notes, name+" "+seconds.format(median(all)))
 		}
 	}
+
 	if len(notes) > 0 {
 		text += " (" + strings.Join(notes, ", ") + ")"
 	}

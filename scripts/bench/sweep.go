@@ -26,6 +26,7 @@ func measureSweep(ctx context.Context, o *options, _ io.Writer, b *testbed) (str
 			want: fmt.Sprintf("%d runs: %[1]d passed", sweepRequests), runs: runs,
 		},
 	}
+
 	cluster, status, err := localcluster.Temporary(ctx, localcluster.Spec{Size: 1}) // for timing the command alone, on the same kind of ensemble as in the sweep
 	if err != nil {
 		return "", err
@@ -34,12 +35,14 @@ func measureSweep(ctx context.Context, o *options, _ io.Writer, b *testbed) (str
 	if err := errors.Join(err, cluster.Down(ctx, false)); err != nil {
 		return "", err
 	}
+
 	empty, alone := cmds[0].times, cmds[1].times
 	var perRun, overhead []float64
 	for i, total := range cmds[2].times {
 		perRun = append(perRun, total/(sweepRequests+1)) // +1 for the sweep's initial run without faults
 		overhead = append(overhead, perRun[i]-alone[i])
 	}
+
 	text := fmt.Sprintf("%s; one server, fsync off; medians of %d sweeps.\n\n", describeMachine(), runs) +
 		"| one run of a sweep | the command alone | overhead | `cluster run -- true` | ratio |\n|---|---|---|---|---|\n"
 	for _, times := range [][]float64{perRun, alone, overhead, empty} {

@@ -56,6 +56,7 @@ func treeCommands(zooctl, zkCli, server string, znodes int) []treeCommand {
 		t.argv = []string{".cache/venv/bin/python", "scripts/bench/trees/trees.py", server, action, t.tree}
 		return t
 	}
+
 	all := []treeCommand{
 		java(treeCommand{title: titleZkCliList, printsEachZnode: true}, "ls", "-R"),
 		own(treeCommand{title: "`zooctl ls -R`", repeatable: true, printsEachZnode: true}, "ls", "-R"),
@@ -67,6 +68,7 @@ func treeCommands(zooctl, zkCli, server string, znodes int) []treeCommand {
 		own(treeCommand{title: "`zooctl rm -r`, kept for `undo`", tree: undoTree, znodes: undoZnodes}, "rm", "-r"),
 		python(treeCommand{title: "kazoo, `delete(recursive=True)`"}, "delete"),
 	}
+
 	for i, t := range all {
 		if t.znodes != znodes {
 			all[i].title += ", " + formatCount(float64(t.znodes)) + " znodes"
@@ -84,10 +86,12 @@ func (t *treeCommand) run(ctx context.Context, dir string) (time.Duration, int64
 	}
 	defer out.Close()
 	defer func() { _ = os.Remove(out.Name()) }() // otherwise the kernel would flush the file to disk during the next measurement
+
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, t.argv[0], t.argv[1:]...)
 	cmd.Env = append(os.Environ(), "HOME="+dir, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "ZOO_LOG_DIR="+dir)
 	cmd.Stdout, cmd.Stderr = out, &stderr
+
 	began := time.Now()
 	if err := cmd.Start(); err != nil {
 		return 0, 0, fmt.Errorf("%s: %w", t.title, err)
@@ -96,9 +100,11 @@ func (t *treeCommand) run(ctx context.Context, dir string) (time.Duration, int64
 	go func() { peak <- peakMemory(cmd.Process.Pid) }() // returns when the process exits
 	_ = cmd.Wait()                                      // the status is checked below
 	took, memory := time.Since(began), <-peak
+
 	if cmd.ProcessState.ExitCode() != t.wantExitCode {
 		return 0, 0, fmt.Errorf("%s: %v: %s", t.title, cmd.ProcessState, bytes.TrimSpace(stderr.Bytes()))
 	}
+
 	if t.printsEachZnode {
 		text, err := os.ReadFile(out.Name())
 		if err != nil {

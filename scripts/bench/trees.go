@@ -60,10 +60,12 @@ func atFollower(measure func(context.Context, *options, *ensemble, *treeTestbed,
 			return err
 		}
 		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+
 		zooctl, err := o.installZooctl(ctx, dir)
 		if err != nil {
 			return err
 		}
+
 		_, follower, err := e.leaderAndFollower()
 		if err != nil {
 			return err
@@ -73,6 +75,7 @@ func atFollower(measure func(context.Context, *options, *ensemble, *treeTestbed,
 			return err
 		}
 		defer func() { _ = c.Close() }() // best effort
+
 		return measure(ctx, o, e, &treeTestbed{dir, zooctl, follower.Address, c}, f)
 	}
 }
@@ -85,6 +88,7 @@ func (t *treeCommand) measure(ctx context.Context, c *ops.Conn, dir string, f *s
 			return err
 		}
 	}
+
 	warmUp, runs := 0, 1
 	if t.repeatable {
 		warmUp, runs = 1, repeatedRuns
@@ -98,6 +102,7 @@ func (t *treeCommand) measure(ctx context.Context, c *ops.Conn, dir string, f *s
 		}
 		rates, peak = append(rates, float64(t.znodes)/took.Seconds()), max(peak, memory)
 	}
+
 	if t.readsACLs {
 		after, err := readACLs(ctx, c, t.tree)
 		if err != nil {
@@ -105,6 +110,7 @@ func (t *treeCommand) measure(ctx context.Context, c *ops.Conn, dir string, f *s
 		}
 		f.add(titleGetACL, perSecond, 2*float64(t.znodes)/(before+after).Seconds())
 	}
+
 	f.add(t.title, perSecond, median(rates[warmUp:]))
 	if t.isZooctl && peak > 0 {
 		f.add(t.title+memoryRowSuffix, memoryUse, float64(peak))
@@ -123,6 +129,7 @@ func createTrees(ctx context.Context, e *ensemble, c *ops.Conn, cmds []treeComma
 		return err
 	}
 	defer l.disconnect()
+
 	for _, cmd := range cmds {
 		if l.createdCount[cmd.tree] > 0 {
 			continue
@@ -134,6 +141,7 @@ func createTrees(ctx context.Context, e *ensemble, c *ops.Conn, cmds []treeComma
 			return fmt.Errorf("%d znodes: %w", cmd.znodes, err)
 		}
 	}
+
 	return c.Sync(ctx, "/trees")
 }
 
@@ -146,6 +154,7 @@ func readACLs(ctx context.Context, c *ops.Conn, path string) (time.Duration, err
 	if err != nil {
 		return 0, err
 	}
+
 	s, err := newPipelinedSession(ctx, c.Server())
 	if err != nil {
 		return 0, err
@@ -155,6 +164,7 @@ func readACLs(ctx context.Context, c *ops.Conn, path string) (time.Duration, err
 	for range aclsInFlight {
 		s.workers = append(s.workers, &worker{})
 	}
+
 	took, err := g.runWorkers(ctx, func(*worker) *task {
 		if len(all) == 0 {
 			return nil
@@ -174,12 +184,14 @@ func (r *results) treeTable(engines []string) string {
 	if len(r.rows) == 0 {
 		return ""
 	}
+
 	var b strings.Builder
 	b.WriteString("| znodes per second |")
 	for _, e := range engines {
 		fmt.Fprintf(&b, " %s | ratio | memory |", r.titles[e])
 	}
 	b.WriteString("\n|" + strings.Repeat("---|", 1+3*len(engines)) + "\n")
+
 	baseline := ""
 	for _, row := range r.rows {
 		if strings.HasSuffix(row, memoryRowSuffix) {
@@ -188,6 +200,7 @@ func (r *results) treeTable(engines []string) string {
 		if strings.HasPrefix(row, titleZkCliList) || strings.HasPrefix(row, titleZkCliDelete) || row == titleGetACL {
 			baseline = row
 		}
+
 		fmt.Fprintf(&b, "| %s |", row)
 		for _, e := range engines {
 			values, ratio := r.values[e], "baseline"

@@ -17,6 +17,7 @@ func TestTreeBenchmarkReportShowsResultsRelativeToBaseline(t *testing.T) {
 	}
 	f.add("rm"+memoryRowSuffix, memoryUse, 30<<20)
 	r.add(engineEmbedded, f)
+
 	const want = "| znodes per second | embedded | ratio | memory |\n|---|---|---|---|\n" +
 		"| `zkCli.sh ls -R`, 9 znodes | 10/s | baseline | – |\n| ours | 200/s | 20 | – |\n" +
 		"| " + titleGetACL + " | 50/s | baseline | – |\n| export | 45/s | 0.90 | – |\n" +

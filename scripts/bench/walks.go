@@ -22,6 +22,7 @@ func measureWalks(ctx context.Context, o *options, stderr io.Writer) (string, er
 	if script == "" {
 		return "", errNoZkCli
 	}
+
 	f, err := atFollower(func(ctx context.Context, o *options, e *ensemble, b *treeTestbed, f *sampleSet) error {
 		err := createTrees(ctx, e, b.conn, []treeCommand{
 			{tree: zooctlTree, znodes: walkZnodes}, {tree: zkCliTree, znodes: walkZkCliZnodes},
@@ -30,6 +31,7 @@ func measureWalks(ctx context.Context, o *options, stderr io.Writer) (string, er
 		if err != nil {
 			return err
 		}
+
 		ours := []string{b.zooctl, "-z", b.server}
 		for round := range o.rounds + 1 {
 			into := f
@@ -46,6 +48,7 @@ func measureWalks(ctx context.Context, o *options, stderr io.Writer) (string, er
 			}
 			fmt.Fprintf(stderr, "round %d of %d\n", round, o.rounds)
 		}
+
 		mirror := treeCommand{
 			title: "`zooctl mirror --once`, 200,000 znodes, one run", znodes: mirrorZnodes, isZooctl: true,
 			argv: slices.Concat(ours, []string{"mirror", "--once", "/trees", filepath.Join(b.dir, "mirror")}),
@@ -55,6 +58,7 @@ func measureWalks(ctx context.Context, o *options, stderr io.Writer) (string, er
 	if err != nil {
 		return "", err
 	}
+
 	var r results
 	r.add(engineApache, f)
 	return describeSetup(o, &r) + "\n\n" + r.treeTable([]string{engineApache}), nil
@@ -83,6 +87,7 @@ func walkCommands(zooctl []string) []treeCommand {
 		{title: "`zooctl export --no-acl`, JSON", printsEachZnode: true, argv: []string{"export", "--no-acl", "-o", "json"}},
 		{title: "`zooctl export --no-acl`, YAML", printsEachZnode: true, argv: []string{"export", "--no-acl"}},
 	}
+
 	for i := range all {
 		t := &all[i]
 		t.isZooctl, t.znodes, t.argv = true, walkZnodes, slices.Concat(zooctl, t.argv, []string{zooctlTree})

@@ -33,11 +33,13 @@ func (e *ensemble) warmUp(ctx context.Context, o *options) ([]float64, error) {
 	if o.skipWarmUp {
 		return nil, nil
 	}
+
 	g, err := newGenerator(ctx, e.Servers, loadConcurrency{connections, inFlight})
 	if err != nil {
 		return nil, err
 	}
 	defer g.close()
+
 	var costs []float64
 	for !hasLevelledOff(costs) {
 		if len(costs) == warmMaxBatches {
@@ -49,6 +51,7 @@ func (e *ensemble) warmUp(ctx context.Context, o *options) ([]float64, error) {
 		}
 		costs = append(costs, worked.Seconds()/warmBatch)
 	}
+
 	return costs, g.clear(ctx)
 }
 
@@ -58,6 +61,7 @@ func (e *ensemble) runBatch(ctx context.Context, g *loadGenerator) (time.Duratio
 	if err != nil {
 		return 0, err
 	}
+
 	for _, op := range []operation{opCreate, opSet, opGet, opDelete} {
 		_, err := g.runWorkers(ctx, func(w *worker) *task {
 			if w.started >= warmZnodes {
@@ -69,6 +73,7 @@ func (e *ensemble) runBatch(ctx context.Context, g *loadGenerator) (time.Duratio
 			return 0, err
 		}
 	}
+
 	after, err := e.cpuTime()
 	return after - before, err
 }

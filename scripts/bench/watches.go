@@ -36,11 +36,13 @@ func measureWatches(ctx context.Context, o *options, stderr io.Writer, b *testbe
 		{command: command{title: "`zooctl watch --values`", argv: []string{b.zooctl, "-z", b.servers, "watch", "--values", "/bench-zooctl"}}, write: setter(b.conn, "/bench-zooctl")},
 		{command: command{title: "kazoo's DataWatch", argv: []string{".cache/venv/bin/python", "scripts/bench/watches/watch.py", b.servers, "/bench-kazoo"}}, write: setter(b.conn, "/bench-kazoo")},
 	}
+
 	for _, path := range []string{"/bench-zooctl", "/bench-kazoo"} {
 		if err := create(b.conn, path, nil); err != nil {
 			return nil, err
 		}
 	}
+
 	etcd, err := startEtcd(ctx, b.dir)
 	if err != nil {
 		fmt.Fprintln(stderr, "etcd is not measured:", err)
@@ -50,6 +52,7 @@ func measureWatches(ctx context.Context, o *options, stderr io.Writer, b *testbe
 			write:   func(ctx context.Context, value string) error { return putEtcd(ctx, etcd, value) },
 		})
 	}
+
 	for _, w := range all {
 		out, err := startWithAutoKill(ctx, w.argv...)
 		if err != nil {
@@ -60,6 +63,7 @@ func measureWatches(ctx context.Context, o *options, stderr io.Writer, b *testbe
 			return nil, fmt.Errorf("%s: %w", w.title, err)
 		}
 	}
+
 	var cmds []command
 	for i := range o.rounds * watchWrites {
 		for _, w := range all {
@@ -70,6 +74,7 @@ func measureWatches(ctx context.Context, o *options, stderr io.Writer, b *testbe
 			w.times = append(w.times, took.Seconds())
 		}
 	}
+
 	for _, w := range all {
 		cmds = append(cmds, w.command)
 	}
@@ -96,6 +101,7 @@ func startWithAutoKill(ctx context.Context, argv ...string) (io.Reader, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
@@ -108,6 +114,7 @@ func startWithAutoKill(ctx context.Context, argv ...string) (io.Reader, error) {
 func (w *watcher) awaitReady(ctx context.Context) error {
 	seen := make(chan error, 1)
 	go func() { seen <- w.readUntil("ready") }() // returns at the latest when the program exits
+
 	for end := time.Now().Add(ensembleTimeout); time.Now().Before(end); {
 		if err := w.write(ctx, "ready"); err != nil {
 			return err

@@ -53,6 +53,7 @@ func measureWorkers(ctx context.Context, o *options, stderr io.Writer, b *testbe
 	if err := b.submitItems(ctx, largeBacklog, "pool", "submit", "/backlog"); err != nil {
 		return "", err
 	}
+
 	var r results
 	for round := range o.rounds {
 		f := new(sampleSet)
@@ -67,6 +68,7 @@ func measureWorkers(ctx context.Context, o *options, stderr io.Writer, b *testbe
 		r.add(engineEmbedded, f)
 		fmt.Fprintf(stderr, "round %d of %d\n", round+1, o.rounds)
 	}
+
 	footprints, err := b.workerFootprints(ctx)
 	return describeSetup(o, &r) + "\n\n" + r.workerTable() + "\n" + footprints, err
 }
@@ -91,6 +93,7 @@ func (b *testbed) workLoads(delayed string, length time.Duration) []workLoad {
 	dispatch := func(ctx context.Context, path string) (float64, time.Duration, error) {
 		return b.timeWorker(ctx, length, b.zooctlArgv("pool", "worker", path, "-j", "2")...)
 	}
+
 	return []workLoad{
 		{rowXargs, local(workItems, "xargs", "-P", "2", "-n", "1", "true")},
 		{"`queue work -j 2`", b.drainQueue(false, workItems, "2", "true")},
@@ -126,6 +129,7 @@ func (b *testbed) drainQueue(onTerminal bool, items int, slots string, job ...st
 		if err := b.submitItems(ctx, items, "queue", "push", path); err != nil {
 			return 0, 0, err
 		}
+
 		worker := b.command(ctx, append(b.zooctlArgv("queue", "work", path, "-j", slots, "--until-empty", "--"), job...)...)
 		worker.SysProcAttr = newSessionProcAttr(onTerminal)
 		if onTerminal {
@@ -137,6 +141,7 @@ func (b *testbed) drainQueue(onTerminal bool, items int, slots string, job ...st
 			defer terminal.Close()
 			worker.Stdin, worker.Stdout = terminal, terminal
 		}
+
 		return timeItems(items, worker, nil)
 	}
 }
@@ -193,12 +198,14 @@ func timeItems(items int, worker, waiter *exec.Cmd) (rate float64, cost time.Dur
 	if err := worker.Start(); err != nil {
 		return 0, 0, err
 	}
+
 	if waiter == nil {
 		err = withStderr(worker, worker.Wait())
 	} else {
 		err = withStderr(waiter, waiter.Run())
 		stopWorker(worker)
 	}
+
 	used := worker.ProcessState.UserTime() + worker.ProcessState.SystemTime()
 	return float64(items) / time.Since(began).Seconds(), used / time.Duration(items), err
 }
@@ -215,6 +222,7 @@ func (b *testbed) timeWorker(ctx context.Context, length time.Duration, argv ...
 	if err := os.WriteFile(done, nil, 0o600); err != nil {
 		return 0, 0, err
 	}
+
 	worker := b.command(ctx, append(argv, "--", "tee", "-a", done)...)
 	if err := worker.Start(); err != nil {
 		return 0, 0, err
@@ -223,6 +231,7 @@ func (b *testbed) timeWorker(ctx context.Context, length time.Duration, argv ...
 		stopWorker(worker)
 		err = withStderr(worker, err)
 	}()
+
 	const startUp = 300 * time.Millisecond // time for the worker to start its helper processes
 	var marks [3]progressSample
 	for i, wait := range []time.Duration{0, startUp, length} {
@@ -233,6 +242,7 @@ func (b *testbed) timeWorker(ctx context.Context, length time.Duration, argv ...
 			return 0, 0, err
 		}
 	}
+
 	from, to := marks[1], marks[2]
 	items := to.items - from.items
 	return float64(items) / to.at.Sub(from.at).Seconds(), (to.cpuTime - from.cpuTime) / time.Duration(items), nil
@@ -250,6 +260,7 @@ type progressSample struct {
 func sampleAtNextItem(ctx context.Context, done string, pid int) (progressSample, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, ensembleTimeout, errors.New("timed out waiting for the worker to complete an item"))
 	defer cancel()
+
 	for before := -1; ; {
 		text, err := os.ReadFile(done)
 		if err != nil {
@@ -260,6 +271,7 @@ func sampleAtNextItem(ctx context.Context, done string, pid int) (progressSample
 			used, err := preciseCPUTime(pid)
 			return progressSample{time.Now(), items, used}, err
 		}
+
 		before = items
 		if err := pause(ctx, 2*time.Millisecond); err != nil {
 			return progressSample{}, err
@@ -274,6 +286,7 @@ func preciseCPUTime(pid int) (total time.Duration, err error) {
 	if len(files) == 0 {
 		return 0, errors.Join(err, errors.New("/proc has no schedstat for the worker"))
 	}
+
 	for _, file := range files {
 		var nanoseconds int64
 		text, err := os.ReadFile(file)
@@ -292,6 +305,7 @@ func preciseCPUTime(pid int) (total time.Duration, err error) {
 func (r *results) workerTable() string {
 	var b strings.Builder
 	b.WriteString("| worker | items | ratio | CPU time per item | ratio |\n|---|---|---|---|---|\n")
+
 	values, baseline := r.values[engineEmbedded], ""
 	for _, row := range r.rows {
 		if strings.HasSuffix(row, costRowSuffix) {
@@ -300,6 +314,7 @@ func (r *results) workerTable() string {
 		if row == rowXargs || row == rowSlowJobs || row == rowOneSlot || row == rowBacklog {
 			baseline = row
 		}
+
 		fmt.Fprintf(&b, "| %s |", row)
 		for _, suffix := range []string{"", costRowSuffix} {
 			ratio := "baseline"

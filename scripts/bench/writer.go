@@ -42,11 +42,13 @@ func (w *failoverWriter) run(ctx context.Context) {
 			_ = pause(ctx, reconnectDelay) // the loop condition handles cancellation
 			continue
 		}
+
 		select {
 		case w.acks <- m:
 		case <-ctx.Done():
 		}
 	}
+
 	w.closeSession()
 }
 
@@ -57,6 +59,7 @@ func (w *failoverWriter) write(ctx context.Context) (ackedWrite, error) {
 			return ackedWrite{}, err
 		}
 	}
+
 	m := ackedWrite{addr: w.addr, sent: time.Now()}
 	code, err := w.call(wire.OpSetData, &wire.SetDataRequest{Path: w.path, Version: -1})
 	if err == nil && code == wire.CodeNoNode {

@@ -16,6 +16,7 @@ func main() {
 		fmt.Fprintln(os.Stderr, "usage: small HOST:PORT,… PATH")
 		os.Exit(64)
 	}
+
 	c, _, err := zk.Connect(strings.Split(os.Args[1], ","), 10*time.Second, zk.WithLogInfo(false))
 	if err == nil {
 		var data []byte
