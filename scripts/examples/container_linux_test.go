@@ -28,10 +28,12 @@ func (ws *workspace) container(setup string, argv ...string) *exec.Cmd {
 	if out, err := exec.Command("unshare", "-rpf", "--mount-proc", "true").CombinedOutput(); err != nil {
 		ws.t.Skipf("cannot create namespaces: %v: %s", err, out)
 	}
+
 	script := `mount -t proc none /proc; mount -t tmpfs none /dev/shm; mount -o remount,bind,ro /
 		unset HOME XDG_CONFIG_HOME XDG_STATE_HOME XDG_RUNTIME_DIR; export TMPDIR=/etc
 		` + setup + `
 		exec setpriv --no-new-privs --bounding-set -all "$@"`
+
 	c := exec.CommandContext(ws.t.Context(), "sh", append([]string{"-ec", script, "sh"}, argv...)...)
 	c.Dir, c.Env = ws.dir, ws.env
 	c.SysProcAttr = &syscall.SysProcAttr{
@@ -55,6 +57,7 @@ func (ws *workspace) containerOf(kind string) containerSpec {
 	manifest, err := os.Open("kubernetes.yaml")
 	require.NoError(ws.t, err)
 	defer manifest.Close()
+
 	type object struct {
 		Kind string
 		Spec struct {
@@ -69,6 +72,7 @@ func (ws *workspace) containerOf(kind string) containerSpec {
 			ws.t.Fatalf("cannot find a %s in the manifest: %v", kind, err)
 		}
 	}
+
 	if o.Spec.JobTemplate != nil {
 		o = o.Spec.JobTemplate
 	}
@@ -115,6 +119,7 @@ func TestLockHoldWarnsOnlyIfTermCannotStopTheScript(t *testing.T) {
 		hold = `lock=$(zooctl lock hold /l --try --pid $$ $1) || exit; eval "$lock"; trap 'zooctl lock release' EXIT`
 	)
 	ws.script("child", hold)
+
 	for _, shell := range []string{"sh", "bash"} {
 		// With --try, each script also checks that the previous one released the lock.
 		for _, c := range []struct {
@@ -153,6 +158,7 @@ func TestStandbyPodBecomesLeaderWhenLeaderPodGetsSigterm(t *testing.T) {
 	log, err := os.Create(filepath.Join(ws.dir, "log"))
 	require.NoError(t, err)
 	defer log.Close()
+
 	names := []string{"first", "second"}
 	var pods []*exec.Cmd
 	for i, name := range names {
@@ -162,6 +168,7 @@ func TestStandbyPodBecomesLeaderWhenLeaderPodGetsSigterm(t *testing.T) {
 		pods = append(pods, pod)
 		must.Get(ws.run("zooctl", "wait", "/leaders/billing", "--children", fmt.Sprint(">=", i+1), "-w", testwait.Timeout.String()))(t)
 	}
+
 	for i, name := range names {
 		testwait.Until(t, name+" leads", func() bool { return strings.Contains(ws.read("log"), name+" leads") })
 		require.NoError(t, pods[i].Process.Signal(syscall.SIGTERM))
@@ -169,6 +176,7 @@ func TestStandbyPodBecomesLeaderWhenLeaderPodGetsSigterm(t *testing.T) {
 			t.Errorf("the %s pod ended with %v, want exit code 0", name, err)
 		}
 	}
+
 	if got, want := ws.read("log"), "first leads\nfirst stops\nsecond leads\nsecond stops\n"; got != want {
 		t.Errorf("log = %q, want %q", got, want)
 	}
@@ -177,6 +185,7 @@ func TestStandbyPodBecomesLeaderWhenLeaderPodGetsSigterm(t *testing.T) {
 func TestCronJobRunsAgainAfterFailureButNotAfterSuccess(t *testing.T) {
 	ws := newWorkspace(t)
 	ws.script("report", `echo ran; [ "$POD_NAME" != failing ]`)
+
 	for _, want := range []struct {
 		pod, output string
 		code        int
@@ -196,6 +205,7 @@ func TestCommandsInReadOnlyContainerSucceedOrExplainTheFailure(t *testing.T) {
 		zooctl context add prod -z "$ZOOCTL_SERVERS"; zooctl context use prod
 		echo "root:x:0:0::$HOME:/bin/sh" > passwd`)
 	must.Get(ws.run("prepare"))(t)
+
 	const (
 		noShm    = "mount -o remount,bind,ro /dev/shm"
 		smallShm = "mount -t tmpfs -o size=4k none /dev/shm"

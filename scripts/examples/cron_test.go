@@ -44,6 +44,7 @@ func TestCronLinesPrintNothingOnAHealthyEnsemble(t *testing.T) {
 		zooctl queue push /shop/orders first
 		zooctl --context jobs create /shop/restricted value --acl auth::cdrwa`)
 	must.Get(ws.run("setup"))(t)
+
 	ws.script("cron", `unset ZOOCTL_SERVERS; ZOOCTL_CONTEXT=jobs exec sh -c "$1"`)
 	localPaths := strings.NewReplacer("/opt/", "./", "cd /backups", "cd .")
 	for _, line := range lines {
@@ -57,6 +58,7 @@ func TestCronLinesPrintNothingOnAHealthyEnsemble(t *testing.T) {
 		}
 		machines.Wait()
 	}
+
 	assert.Equal(t, "run\nrun\n", ws.read("reports"), "reports of the cron guide and nightly.sh")
 	assert.Len(t, must.Get(filepath.Glob(ws.dir+"/shop-*"))(t), 1, "backup files")
 }

@@ -63,6 +63,7 @@ func startEnsemble(t *testing.T, dir string) (servers string) {
 	if seed == "" {
 		return clustertest.Start(t, 3)
 	}
+
 	run := exec.Command(filepath.Join(dir, "zooctl"), "cluster", "run", "-n", "3", "--engine", clustertest.Engine(), "--chaos="+seed,
 		"--", "sh", "-c", `echo "$ZOOCTL_SERVERS"; cat`)
 	run.Env = append(os.Environ(), "XDG_STATE_HOME="+dir)
@@ -73,6 +74,7 @@ func startEnsemble(t *testing.T, dir string) (servers string) {
 	t.Cleanup(func() {
 		assert.NoError(t, errors.Join(stdin.Close(), run.Wait()))
 	})
+
 	must.Get(fmt.Fscanln(stdout, &servers))(t)
 	return servers
 }
@@ -122,6 +124,7 @@ func (ws *workspace) runConcurrently(n int, name string, args ...string) (failed
 		all.Go(func() { _, errs[i] = machine.run(name, args...) })
 	}
 	all.Wait()
+
 	for _, err := range errs {
 		if err != nil {
 			ws.t.Log(err)
@@ -158,12 +161,15 @@ func TestNightlyJobIsSkippedOnceAnotherMachineHasCompletedIt(t *testing.T) {
 	ws := newWorkspace(t)
 	ws.env = append(ws.env, "PING=echo ping >> pings")
 	ws.script("report", `echo run >> runs; mkdir first 2> /dev/null && exit 1; echo done >> done`)
+
 	assert.Equal(t, 1, ws.runConcurrently(4, "nightly.sh", "/jobs/report", "./report"), "failed machines")
 	assert.Equal(t, "run\nrun\n", ws.read("runs"), "attempts")
 	assert.Equal(t, "done\n", ws.read("done"), "successful attempts")
 	assert.Equal(t, "ping\n", ws.read("pings"), "monitoring pings")
+
 	history := must.Get(ws.run("zooctl", "lock", "ls", "/jobs/report", "--history"))(t)
 	assert.Equal(t, 2, strings.Count(history, "\n"), "lines in the history %q", history)
+
 	out, code := ws.exitCode("nightly.sh", "/jobs/report")
 	assert.Zero(t, code, "exit code of the monitoring check after a success: %s", out)
 }
@@ -199,17 +205,20 @@ func TestRollingRestartPausesAfterAFailure(t *testing.T) {
 	testkind.Slow(t)
 	ws := newWorkspace(t)
 	ws.env = append(ws.env, "PAUSE=0")
+
 	restart := func(id, how, healthy string, env ...string) int {
 		machine := *ws
 		machine.env = slices.Concat(ws.env, env, []string{"ID=" + id})
 		_, code := machine.exitCode("rolling-restart.sh", "/web", "echo $ID >> restarts; "+how, healthy)
 		return code
 	}
+
 	for id, how := range map[string]string{"unhealthy": ":", "killed": "kill -9 $$"} {
 		_ = os.Remove(ws.dir + "/restarts")
 		assert.Equal(t, 1, restart(id, how, "false"), "exit code of the %s machine", id)
 		assert.Contains(t, []int{75, 69}, restart(id+"-next", ":", "true", "WAIT=1s"), "exit code of the machine after the %s one", id)
 		assert.Equal(t, id+"\n", ws.read("restarts"), "restarts before the barrier is cleared")
+
 		must.Get(ws.run("zooctl", "barrier", "clear", "/web/gate"))(t)
 		assert.Zero(t, restart(id, ":", "true"), "exit code of the %s machine's retry", id)
 		assert.Zero(t, restart(id+"-next", ":", "true"), "exit code of the machine after the %s one", id)
@@ -226,10 +235,12 @@ func TestMapReduceExampleCountsWords(t *testing.T) {
 		require.NoError(t, os.WriteFile(fmt.Sprintf("%s/%d.txt", texts, i), []byte("The znode, the session\nand the watch.\n"), 0o600))
 	}
 	require.NoError(t, os.WriteFile(texts+"/no words", []byte("1 2 3\n"), 0o600))
+
 	assert.Zero(t, ws.runConcurrently(3, "mapreduce.sh", "/counts", texts), "failed machines")
 	if _, err := ws.run("mapreduce.sh", "/counts", texts); err != nil {
 		t.Errorf("a machine that starts after the work is done: %v", err)
 	}
+
 	if got, want := ws.read("texts/counts/sum"), "and 6\nsession 6\nthe 18\nwatch 6\nznode 6\n"; got != want {
 		t.Errorf("counted %q, want %q", got, want)
 	}
@@ -249,15 +260,18 @@ func TestWorkerPoolExampleFinishesTasksWhenWorkersAreKilled(t *testing.T) {
 	testkind.Slow(t)
 	ws := newWorkspace(t)
 	testkind.Linux(t, "the program flock")
+
 	// The last tasks block while this file exists, so that there is always a busy worker to kill.
 	hold := filepath.Join(ws.dir, "hold")
 	require.NoError(t, os.WriteFile(hold, nil, 0o600))
 	ws.script("task", `exec 9> "lock.$ZOOCTL_TASK"; flock -n 9 || echo "$ZOOCTL_TASK" >> together; sleep 0.1
 		n=$(cat); while [ "$n" -ge 50 ] && [ -e hold ]; do sleep 0.1; done; echo "$n"`)
+
 	fleet := ws.command("fleet.sh", "/jobs", "3", "./task")
 	fleet.Stderr = os.Stderr
 	fleet.Cancel = func() error { return fleet.Process.Signal(syscall.SIGTERM) } // SIGKILL would leave the workers running
 	require.NoError(t, fleet.Start())
+
 	var numbers strings.Builder
 	for i := range 60 {
 		fmt.Fprintln(&numbers, i)
@@ -267,16 +281,19 @@ func TestWorkerPoolExampleFinishesTasksWhenWorkersAreKilled(t *testing.T) {
 	if out, err := submit.CombinedOutput(); err != nil {
 		t.Fatalf("pool submit: %v\n%s", err, out)
 	}
+
 	for range 4 {
 		pid := ws.busyWorkerPID()
 		require.NoError(t, syscall.Kill(pid, syscall.SIGKILL))
 		testwait.Until(t, "the killed worker is gone", func() bool { return syscall.Kill(pid, 0) != nil })
 	}
 	require.NoError(t, os.Remove(hold))
+
 	out, err := ws.run("zooctl", "pool", "wait", "/jobs", "--text", "-w", testwait.Timeout.String())
 	assert.NoError(t, err)
 	assert.Equal(t, numbers.String(), out, "task results")
 	assert.Empty(t, ws.read("together"), "tasks that ran on two workers at once")
+
 	require.NoError(t, fleet.Process.Signal(syscall.SIGTERM))
 	assert.NoError(t, fleet.Wait(), "fleet.sh after SIGTERM")
 }
@@ -292,6 +309,7 @@ func (ws *workspace) busyWorkerPID() (pid int) {
 		if err != nil || json.Unmarshal([]byte(out), &status) != nil {
 			return false
 		}
+
 		for _, w := range status.Workers {
 			if w.Running > 0 && syscall.Kill(w.Pid, 0) == nil {
 				pid = w.Pid

@@ -33,6 +33,7 @@ func startDefaultServers(t *testing.T) (servers []*apachetest.Server, addresses 
 	if jars == "" {
 		t.Skip("needs the jars of ZOOCTL_TEST_DIST")
 	}
+
 	servers, err := apachetest.New(t.TempDir(), jars, 3)
 	require.NoError(t, err)
 	for _, s := range servers {
@@ -61,10 +62,12 @@ func TestRollingRestartOfApacheKeepsSessionAndAcknowledgedWrites(t *testing.T) {
 	servers, addresses := startDefaultServers(t)
 	ws := newWorkspaceOn(t, func(*testing.T, string) string { return strings.Join(addresses, ",") })
 	must.Get(ws.run("zooctl", "health", "-w", testwait.Timeout.String()))(t)
+
 	conn, err := ops.Dial(t.Context(), ops.Config{Servers: addresses, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout})
 	require.NoError(t, err)
 	defer func() { _ = conn.Close() }()
 	must.Get(conn.Create(t.Context(), "/writer", nil, ops.CreateOptions{Ephemeral: true}))(t)
+
 	writing, stop := context.WithCancel(t.Context())
 	var acknowledged []string
 	var writer sync.WaitGroup
@@ -79,6 +82,7 @@ func TestRollingRestartOfApacheKeepsSessionAndAcknowledgedWrites(t *testing.T) {
 	assert.Equal(t, []string{"follower", "follower", "leader"}, roles, "roles of the restarted servers")
 	assert.NotEmpty(t, acknowledged, "acknowledged writes")
 	t.Logf("%d writes were acknowledged", len(acknowledged))
+
 	for _, address := range addresses {
 		out, err := ws.run("zooctl", "-z", address, "ls", "--sync", "/")
 		require.NoError(t, err)
@@ -100,21 +104,25 @@ func restartAll(t *testing.T, ws *workspace, servers []*apachetest.Server) (role
 	done, err1 := script.StdinPipe()
 	requests, err2 := script.StdoutPipe()
 	require.NoError(t, cmp.Or(err1, err2, script.Start()))
+
 	for lines := bufio.NewScanner(requests); lines.Scan(); {
 		i := slices.IndexFunc(servers, func(s *apachetest.Server) bool { return lines.Text() == "restart "+s.Address })
 		if i < 0 {
 			continue
 		}
+
 		srvr, err := servers[i].WaitReady(t.Context())
 		_, mode, _ := strings.Cut(srvr, "Mode: ")
 		role, _, _ := strings.Cut(mode, "\n")
 		roles = append(roles, role)
+
 		servers[i].Kill()
 		if err = cmp.Or(err, servers[i].Start()); err == nil {
 			_, err = fmt.Fprintln(done)
 		}
 		require.NoError(t, err)
 	}
+
 	require.NoError(t, script.Wait())
 	return roles
 }

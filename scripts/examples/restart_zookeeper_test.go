@@ -24,6 +24,7 @@ zooctl cluster kill "$(cat id)"`)
 	ws.script("rollout", `set -e
 "$1" './kill-server && zooctl cluster start "$(cat id)"'
 if WAIT=3s "$1" ./kill-server; then exit 1; fi`)
+
 	must.Get(ws.run("zooctl", "cluster", "run", "-n", "3", "--", "./rollout", ws.command("restart-zookeeper.sh").Path))(t)
 	assert.Equal(t, []string{"follower", "follower", "leader", "follower"}, strings.Fields(ws.read("roles")), "roles of the restarted servers")
 }

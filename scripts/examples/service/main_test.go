@@ -74,6 +74,7 @@ func TestServiceRecoversFromSessionExpiry(t *testing.T) {
 			return len(clustertest.Children(t, conn, "/queues/orders/entries")) == 0
 		})
 	}
+
 	expectService()
 	ensemble.Expire(session)
 	expectService()
@@ -118,6 +119,7 @@ func TestLeadCampaignsAgainAfterResigning(t *testing.T) {
 	t.Parallel()
 	ensemble := clustertest.New(t)
 	conn := ensemble.Connect()
+
 	var terms history[int64]
 	start(t, func(ctx context.Context) error {
 		return lead(ctx, conn, "web1", func(ctx context.Context, fence int64) error {
@@ -156,6 +158,7 @@ func TestWatchConfigAppliesOnlyValues(t *testing.T) {
 	ensemble := clustertest.New(t)
 	conn, cfg := ensemble.Connect(), configOf(ensemble)
 	must.Get(conn.Create(t.Context(), "/config/billing", []byte("old"), ops.CreateOptions{Parents: true}))(t)
+
 	var values history[string]
 	start(t, func(ctx context.Context) error {
 		return watchConfig(ctx, cfg, func(data []byte) { values.add(string(data)) })
