@@ -24,11 +24,13 @@ func saveHistory(dir string, h []record, violations, faultLog []string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
+
 	f, err := os.OpenFile(filepath.Join(dir, "history.jsonl"), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
 	}
 	err = errors.Join(write(f, h), f.Close())
+
 	for name, lines := range map[string][]string{"violations.txt": violations, "nemesis.txt": faultLog} {
 		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), []byte(strings.Join(lines, "\n")+"\n"), 0o600))
 	}

@@ -73,6 +73,7 @@ func (c *client) openSession(ctx context.Context) error {
 		return err
 	}
 	c.nc = nc
+
 	call := c.log.now()
 	c.setDeadline()
 	resp, err := nc.Handshake(wire.ConnectRequest{
@@ -85,6 +86,7 @@ func (c *client) openSession(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	c.session, c.password = resp.SessionID, resp.Password
 	c.timeout = time.Duration(resp.Timeout) * time.Millisecond
 	c.addRecord(record{Kind: kindConnect, Call: call, Return: c.log.now(), Timeout: c.timeout})
@@ -154,6 +156,7 @@ func (c *client) onWatchEvent(r reply) error {
 	if d.Err() != nil {
 		return d.Err()
 	}
+
 	delete(c.watched, e.Path)
 	now := c.log.now()
 	c.addRecord(record{Kind: kindWatchEvent, Path: e.Path, Call: now, Return: now})

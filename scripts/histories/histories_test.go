@@ -75,6 +75,7 @@ func newTestEnsemble(t *testing.T, size int, mix chaos.Mix) *testEnsemble {
 	t.Helper()
 	seed := uint64(clustertest.EnvInt(t, "HISTORY_SEED", 1))
 	t.Logf("HISTORY_SEED=%d", seed)
+
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	// Enable fsync, so that some faults occur while a server is waiting for the disk.
@@ -96,9 +97,11 @@ func (e *testEnsemble) runRound(t *testing.T, length time.Duration, kills int) *
 	log := &recorder{began: time.Now()}
 	seed := e.seed + uint64(e.rounds)
 	e.prepare(t, root, log, seed)
+
 	n := &nemesis{cluster: e.cluster, schedule: chaos.Schedule(seed, e.mix), log: log}
 	deadline, cancel := context.WithTimeout(t.Context(), length)
 	defer cancel()
+
 	var wg sync.WaitGroup
 	working, stop := context.WithCancel(t.Context())
 	defer stop()
@@ -106,12 +109,14 @@ func (e *testEnsemble) runRound(t *testing.T, length time.Duration, kills int) *
 		w := &worker{client: newClient(id+1, e.servers, seed, log), root: root}
 		wg.Go(func() { w.run(working) })
 	}
+
 	err := n.run(t.Context(), deadline, func() bool { return kills > 0 && n.kills >= kills })
 	stop()
 	wg.Wait()
 	if err == nil {
 		err = e.finish(t, root, log)
 	}
+
 	e.checkHistory(t, log.history(), n, err)
 	return n
 }
@@ -121,16 +126,19 @@ func (e *testEnsemble) prepare(t *testing.T, root string, log *recorder, seed ui
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
+
 	w := &worker{client: newClient(0, e.servers, seed, log), root: root}
 	w.longTimeout = true
 	require.NoError(t, w.ensureConnected(ctx))
 	defer w.disconnect()
+
 	for _, path := range []string{root, root + sequentialParent, root + ephemeralParent, twinPath(root, 0), twinPath(root, 1)} {
 		w.create(kindCreate, path, 0)
 		if w.nc == nil {
 			t.Fatal("the connection was lost during setup, before any fault")
 		}
 	}
+
 	w.setTwins()
 	w.close()
 }
@@ -141,6 +149,7 @@ func (e *testEnsemble) finish(t *testing.T, root string, log *recorder) error {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
+
 	for i, addr := range e.servers {
 		w := &worker{client: newClient(1000+i, []string{addr}, e.seed, log), root: root}
 		err := w.readFinalState(ctx)
@@ -159,6 +168,7 @@ func (w *worker) readFinalState(ctx context.Context) error {
 	if err := w.ensureConnected(ctx); err != nil {
 		return err
 	}
+
 	paths := []string{twinPath(w.root, 0), twinPath(w.root, 1)}
 	for i := range keyCount {
 		paths = append(paths, keyPath(w.root, i))
@@ -168,9 +178,11 @@ func (w *worker) readFinalState(ctx context.Context) error {
 			return fmt.Errorf("read %s: the connection was lost although no fault is active", path)
 		}
 	}
+
 	if _, ok := w.list(w.root + sequentialParent); !ok {
 		return fmt.Errorf("cannot list the children of %s", w.root+sequentialParent)
 	}
+
 	for {
 		l, ok := w.list(w.root + ephemeralParent)
 		switch {
@@ -195,6 +207,7 @@ func (e *testEnsemble) checkHistory(t *testing.T, h []record, n *nemesis, err er
 		dir = filepath.Join(os.TempDir(), "zooctl-histories")
 	}
 	dir = filepath.Join(dir, fmt.Sprintf("%d-servers-seed-%d-round-%d", len(e.servers), e.seed, e.rounds))
+
 	bad := findViolations(h, n.faults, visualizer(dir))
 	if err != nil {
 		bad = append(bad, err.Error())
@@ -203,6 +216,7 @@ func (e *testEnsemble) checkHistory(t *testing.T, h []record, n *nemesis, err er
 	if len(bad) == 0 {
 		return
 	}
+
 	assert.NoError(t, saveHistory(dir, h, bad, n.actions))
 	for _, line := range bad[:min(len(bad), 10)] {
 		t.Errorf("violation: %s", line)

@@ -64,6 +64,7 @@ func (z znode) nextStates(r *record) []any {
 	case code != wire.CodeOK:
 		return []any{z}
 	}
+
 	next := z.after(r)
 	if r.Kind == kindSet && r.Made != next.version {
 		return nil

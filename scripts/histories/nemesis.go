@@ -29,6 +29,7 @@ func (n *nemesis) run(ctx, deadline context.Context, enough func() bool) error {
 		if deadline.Err() != nil || enough() {
 			break
 		}
+
 		from := n.log.now()
 		for _, f := range round.Faults {
 			err := n.inject(ctx, f)
@@ -38,6 +39,7 @@ func (n *nemesis) run(ctx, deadline context.Context, enough func() bool) error {
 			}
 			await.Sleep(deadline, f.Lasts)
 		}
+
 		if err := chaos.Mend(ctx, n.cluster, round); err != nil {
 			return err
 		}
@@ -54,6 +56,7 @@ func (n *nemesis) inject(ctx context.Context, f chaos.Fault) error {
 		_, err := chaos.Inject(ctx, n.cluster, f)
 		return err
 	}
+
 	before, err := n.cluster.Status(ctx)
 	if err != nil {
 		return err

@@ -18,6 +18,7 @@ func acknowledged(r *record) bool { return r.isWrite() && r.Outcome == outcomeOK
 func forEachWithLastAcked(writes, rs []*record, f func(r, lastAcked *record)) {
 	acked := slices.Clone(writes)
 	slices.SortStableFunc(acked, func(a, b *record) int { return cmp.Compare(a.Return, b.Return) })
+
 	lastAcked := new(record)
 	for _, r := range rs {
 		for len(acked) > 0 && acked[0].Return < r.Call {
@@ -37,6 +38,7 @@ func checkOrder(h []record) []string {
 	ordered := filterAndSortByCall(h, func(r *record) bool {
 		return acknowledged(r) || ((r.Kind == kindSyncedRead || r.Kind == kindList) && r.Outcome != outcomeUnknown) || r.Kind == kindConnect
 	})
+
 	asked := map[*record]*record{} // for each connect record, the last write acknowledged before it
 	forEachWithLastAcked(filterAndSortByCall(h, acknowledged), ordered, func(r, lastAcked *record) {
 		switch {
@@ -46,6 +48,7 @@ func checkOrder(h []record) []string {
 			violations = append(violations, fmt.Sprintf("order: %v comes after %v was acknowledged", r, lastAcked))
 		}
 	})
+
 	for _, clientRecords := range byClient(h) {
 		var lastAcked *record
 		for _, r := range clientRecords {
@@ -94,6 +97,7 @@ func appliedWrites(h []record) (known map[string][]appliedWrite, violations []st
 		}
 	}
 	values := func(r *record) bool { return r.Kind == kindCreate || r.Kind == kindSet }
+
 	for i := range h {
 		r := &h[i]
 		if values(r) {
@@ -103,6 +107,7 @@ func appliedWrites(h []record) (known map[string][]appliedWrite, violations []st
 			add(r, r.Zxid)
 		}
 	}
+
 	at := map[string]string{} // the value at a path and mzxid
 	for i := range h {
 		r := &h[i]
@@ -124,6 +129,7 @@ func appliedWrites(h []record) (known map[string][]appliedWrite, violations []st
 			add(w, r.Mzxid)
 		}
 	}
+
 	for _, es := range known {
 		slices.SortFunc(es, func(a, b appliedWrite) int { return cmp.Compare(a.zxid, b.zxid) })
 	}
@@ -138,11 +144,13 @@ func checkSnapshots(h []record) []string {
 	for i := range h {
 		maybeDeleted[h[i].Path] = maybeDeleted[h[i].Path] || (h[i].Kind == kindDelete && h[i].Outcome == outcomeUnknown)
 	}
+
 	for i := range h {
 		r := &h[i]
 		if !r.isReadResult() {
 			continue
 		}
+
 		es := known[r.Path]
 		n, exact := slices.BinarySearchFunc(es, r.Zxid, func(e appliedWrite, z int64) int { return cmp.Compare(e.zxid, z) })
 		if exact {

@@ -49,6 +49,7 @@ func checkWatches(h []record) []string {
 				violations = append(violations, fmt.Sprintf("watch: %v came before the event that %v waits for", r, w))
 				delete(armed, r.Path)
 			}
+
 			if r.Kind == kindGet && r.Watch && r.Outcome == outcomeOK {
 				armed[r.Path] = r
 			}
@@ -77,6 +78,7 @@ func checkSequence(h []record) []string {
 		}
 		return n
 	}
+
 	by := map[int]*record{}
 	for _, r := range named {
 		if other := by[number(r)]; other != nil {
@@ -84,15 +86,18 @@ func checkSequence(h []record) []string {
 		}
 		by[number(r)] = r
 	}
+
 	forEachWithLastAcked(named, named, func(r, lastAcked *record) {
 		if lastAcked.Zxid != 0 && number(r) <= number(lastAcked) {
 			violations = append(violations, fmt.Sprintf("sequence: %v comes after %v", r, lastAcked))
 		}
 	})
+
 	for i := range h {
 		if h[i].Kind != kindList || !strings.HasSuffix(h[i].Path, sequentialParent) || h[i].Outcome != outcomeOK {
 			continue
 		}
+
 		present := map[string]bool{}
 		for _, name := range h[i].Names {
 			present[name] = true
@@ -139,11 +144,13 @@ func checkEphemerals(h []record) []string {
 	var violations []string
 	held := filterAndSortByCall(h, func(r *record) bool { return r.Kind == kindCreateEphemeral })
 	sessions := lifetimes(h)
+
 	for i := range h {
 		l := &h[i]
 		if l.Kind != kindList || l.Outcome != outcomeOK {
 			continue
 		}
+
 		present := map[string]bool{}
 		for _, name := range l.Names {
 			present[l.Path+"/"+name] = true
@@ -177,6 +184,7 @@ func checkExpiry(h []record, faults []span) []string {
 	noFaultBetween := func(from, to time.Duration) bool {
 		return !slices.ContainsFunc(faults, func(f span) bool { return f.from <= to && from <= f.to })
 	}
+
 	for _, clientRecords := range byClient(h) {
 		lastContact := map[int64]*record{}
 		for _, r := range clientRecords {

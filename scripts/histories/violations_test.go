@@ -24,6 +24,7 @@ func validHistory() (names []string, h []record) {
 		}
 		names, h = append(names, name), append(h, r)
 	}
+
 	add("connect1", 1, kindConnect, 0, 1, record{})
 	add("connect2", 2, kindConnect, 0, 1, record{})
 	add("create", 1, kindCreate, 2, 4, record{Path: k, Value: "a", Zxid: 1})
@@ -72,6 +73,7 @@ func TestConsistencyViolationsAreDetected(t *testing.T) {
 			r.Outcome, r.Code, r.Value, r.Version, r.Mzxid, r.Zxid = outcomeOK, wire.CodeOK, value, version, mzxid, zxid
 		}
 	}
+
 	for name, c := range map[string]struct {
 		checker string
 		edits   map[string]edit
@@ -113,6 +115,7 @@ func TestConsistencyViolationsAreDetected(t *testing.T) {
 				}
 				f(&h[i])
 			}
+
 			boundUnknownOutcomes(h)
 			bad := findViolations(h, nil, noVisualizer)
 			if !slices.ContainsFunc(bad, func(line string) bool { return strings.HasPrefix(line, c.checker+":") }) {
@@ -138,6 +141,7 @@ func TestConsistencyCheckerRejectsOldWriteAppliedAfterClientReconnects(t *testin
 			h = append(h, record{Client: 2, Session: 2, Kind: kindSyncedRead, Path: "/h/k0", Value: value, Version: int32(1 + at), Zxid: int64(6 + at), Mzxid: int64(2 + 5*at),
 				Outcome: outcomeOK, Call: time.Duration(30+2*at) * time.Millisecond, Return: time.Duration(31+2*at) * time.Millisecond})
 		}
+
 		boundUnknownOutcomes(h)
 		violations := findViolations(h, nil, noVisualizer)
 		assert.Equal(t, reconnects, len(violations) > 0, "whether the late write is a violation (reconnects: %v); found %q", reconnects, violations)

@@ -134,6 +134,7 @@ func (w *worker) finish(r record, got reply, err error) bool {
 	default:
 		r.Outcome = outcomeOK
 	}
+
 	w.addRecord(r)
 	return r.Outcome == outcomeOK
 }
@@ -204,6 +205,7 @@ func (w *worker) list(path string) (record, bool) {
 	if got, err := w.call(wire.OpSync, &wire.PathRequest{Path: path}); err != nil || got.Err != wire.CodeOK {
 		return r, false
 	}
+
 	got, err := w.call(wire.OpGetChildren, &wire.PathWatchRequest{Path: path})
 	if err == nil && got.Err == wire.CodeOK {
 		var children wire.GetChildrenResponse
@@ -248,18 +250,21 @@ func (w *worker) multi(m *wire.MultiRequest, rs []record) {
 		}
 		return
 	}
+
 	var results wire.MultiResponse
 	d := wire.NewDecoder(got.Body)
 	results.Decode(&d)
 	if d.Err() != nil || len(results.Results) != len(rs) {
 		return // the multi was rejected without per-operation results
 	}
+
 	for i, r := range rs {
 		res := results.Results[i]
 		failed := res.Op == wire.OpError
 		if failed && (res.Err == wire.CodeRuntimeInconsistency || (res.Err == wire.CodeOK && r.Kind != kindCheck)) {
 			continue // this operation was rolled back or skipped because another one failed
 		}
+
 		got.Err = res.Err
 		r.Made = res.Stat.Version
 		r.Mzxid = res.Stat.Mzxid
