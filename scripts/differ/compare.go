@@ -24,6 +24,7 @@ func (p ensemblePair) compare(s sequence) (string, error) {
 			wg.Go(func() { texts[i], errs[i] = e.runSequence(s) })
 		}
 		wg.Wait()
+
 		if errs[0] == nil && errs[1] == nil {
 			return p.difference(s, texts[0], texts[1]), nil
 		}
@@ -75,6 +76,7 @@ func (p ensemblePair) minimize(s sequence) (sequence, string) {
 			}
 			at += size
 		}
+
 		if !smaller || size > 1 {
 			size /= 2
 		}

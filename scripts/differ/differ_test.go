@@ -47,6 +47,7 @@ func startApache(t *testing.T) *ensemble {
 	// The JVM gives _JAVA_OPTIONS precedence over its command line.
 	t.Setenv("_JAVA_OPTIONS", "-Dzookeeper.enforceQuota=true -Dzookeeper.DigestAuthenticationProvider.superDigest="+superDigest+
 		" -Dznode.container.checkIntervalMs="+strconv.FormatInt(noCleanupInterval.Milliseconds(), 10)+" -Dzookeeper.forceSync=no")
+
 	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	defer cancel()
 	cluster, status, err := localcluster.Temporary(ctx, localcluster.Spec{Size: serverCount, Engine: "apache"})
@@ -54,6 +55,7 @@ func startApache(t *testing.T) *ensemble {
 	t.Cleanup(func() {
 		assert.NoError(t, cluster.Down(context.Background(), false))
 	})
+
 	version, _, _ := strings.Cut(status.Nodes[0].Version, "-")
 	e := &ensemble{name: version, addrs: status.Servers, isZK38: strings.HasPrefix(version, "3.8.")}
 	for i, n := range status.Nodes {
@@ -71,11 +73,13 @@ func TestApacheZooKeeperAndEmbeddedServerGiveSameRepliesToRandomRequests(t *test
 	p := ensemblePair{startEmbedded(t, "embedded", func(*server.Config) {}), startApache(t)}
 	p.first.isZK38 = p.second.isZK38
 	p.compareStates(t)
+
 	c := comparison{ensemblePair: p, seed: uint64(clustertest.EnvInt(t, "DIFFER_SEED", 1))}
 	from, n := 0, clustertest.EnvInt(t, "DIFFER_SEQUENCES", 500)
 	if os.Getenv("DIFFER_ONLY") != "" {
 		from, n = clustertest.EnvInt(t, "DIFFER_ONLY", 0), 1
 	}
+
 	began := time.Now()
 	c.run(t, uint64(from), uint64(n))
 	t.Logf("%s, seed %d: %d sequences, %d steps, %d sequences run in isolation, in %v: %d with a difference, %d not reproducible",
@@ -88,6 +92,7 @@ func (p ensemblePair) compareStates(t *testing.T) {
 	require.NoError(t, err)
 	other, err := p.second.describeServerState()
 	require.NoError(t, err)
+
 	for _, line := range one {
 		if !slices.Contains(other, line) {
 			t.Errorf("server state reported only by %s: %s", p.first.name, line)
@@ -120,6 +125,7 @@ func (c *comparison) run(t *testing.T, from, n uint64) {
 				}
 			})
 		}
+
 		for k := from; k < from+n && c.found.Load() < maxDifferences; k++ {
 			if newSequence(c.seed, k, c.ensemblePair.second.isZK38).runsAlone == alone {
 				numbers <- k
@@ -139,6 +145,7 @@ func (c *comparison) compareSequence(t *testing.T, number uint64) {
 	if s.runsAlone {
 		c.alone.Add(1)
 	}
+
 	found, err := c.compare(s)
 	if err != nil {
 		t.Errorf("sequence %d cannot be run: %v", number, err)
@@ -147,11 +154,13 @@ func (c *comparison) compareSequence(t *testing.T, number uint64) {
 	if found == "" {
 		return
 	}
+
 	if text, err := c.reproducibleDifference(s); text == "" {
 		c.unreproducible.Add(1)
 		t.Logf("DIFFER_SEED=%d DIFFER_ONLY=%d: cannot reproduce the difference: %s (%v)", c.seed, number, found, err)
 		return
 	}
+
 	c.found.Add(1)
 	s, found = c.minimize(s)
 	t.Errorf("DIFFER_SEED=%d DIFFER_ONLY=%d: %s", c.seed, number, report(s, found))

@@ -21,6 +21,7 @@ func TestDifferenceBetweenEnsemblesIsReducedToAMinimalRequestSequence(t *testing
 	strict := startEmbedded(t, "strict", func(*server.Config) {})
 	lax := startEmbedded(t, "lax", func(cfg *server.Config) { cfg.SkipACL = true })
 	identical := startEmbedded(t, "identical", func(*server.Config) {})
+
 	var found string
 	var s sequence
 	for number := uint64(0); found == ""; number++ {
@@ -31,14 +32,17 @@ func TestDifferenceBetweenEnsemblesIsReducedToAMinimalRequestSequence(t *testing
 		assert.Empty(t, must.Get(ensemblePair{strict, identical}.reproducibleDifference(s))(t), "difference between identical ensembles in sequence %d", number)
 		found = must.Get(ensemblePair{strict, lax}.reproducibleDifference(s))(t)
 	}
+
 	short, found := ensemblePair{strict, lax}.minimize(s)
 	assert.NotEmpty(t, found, "difference after minimizing")
 	assert.LessOrEqual(t, len(short.steps), 5, "steps after minimizing")
+
 	for i := range short.steps {
 		less := short
 		less.steps = slices.Delete(slices.Clone(short.steps), i, i+1)
 		assert.Empty(t, must.Get(ensemblePair{strict, lax}.reproducibleDifference(less))(t), "difference without step %d of the minimized sequence", i)
 	}
+
 	t.Logf("%s", report(short, found))
 }
 

@@ -39,12 +39,14 @@ func (l *outcomeLog) normalizedLines() []string {
 		n, _ := strconv.ParseInt(s[2:len(s)-1], 10, 64) // markZxid writes only valid numbers
 		return n
 	}
+
 	var all []int64
 	for _, s := range zxidMarker.FindAllString(text, -1) {
 		all = append(all, number(s))
 	}
 	slices.Sort(all)
 	all = slices.Compact(all)
+
 	return strings.Split(zxidMarker.ReplaceAllStringFunc(text, func(s string) string {
 		rank, _ := slices.BinarySearch(all, number(s))
 		return fmt.Sprint("z", rank)
@@ -72,6 +74,7 @@ func (l *outcomeLog) recordReply(op wire.Op, r reply, exact bool, last int64) {
 		at = "any"
 	}
 	l.printf("%d at %s", int32(r.Err), at)
+
 	d := wire.NewDecoder(r.Body)
 	if r.Err == wire.CodeOK {
 		l.recordBody(op, &d)
@@ -127,6 +130,7 @@ func (l *outcomeLog) recordMultiResults(d *wire.Decoder) {
 		if plain { // before 3.8.2, create2 in a multi was treated as create and returned no Stat
 			op = wire.OpCreate
 		}
+
 		l.printf(" [%v %t %d", op, done, code)
 		switch op {
 		case wire.OpError:

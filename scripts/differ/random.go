@@ -35,10 +35,12 @@ func newSequence(seed, number uint64, isZK38 bool) sequence {
 		m.persistent = kind == 2
 		m.recursive = kind == 3
 	}
+
 	s := sequence{runsAlone: number%20 == 0}
 	for i := range s.initialServers {
 		s.initialServers[i] = m.IntN(serverCount)
 	}
+
 	s.steps = append(s.steps, step{op: wire.OpCreate, record: &wire.CreateRequest{Path: root, ACL: wire.WorldACL()}})
 	if m.IntN(8) == 0 {
 		s.steps = append(s.steps, m.setQuotaStep())
@@ -106,12 +108,14 @@ func (g generator) create() (wire.Op, wire.CreateRequest, int64) {
 	default:
 		r.Flags = pick(g, 0, 0, 0, wire.FlagEphemeral, wire.FlagSequential, wire.FlagEphemeral|wire.FlagSequential)
 	}
+
 	if g.IntN(40) == 0 {
 		r.Flags = pick[int32](g, 0, 1, 2, 3, 4, 5, 6, 7, -1)
 	}
 	if r.Flags == wire.FlagSequential || r.Flags == wire.FlagTTLSeq || r.Flags == wire.FlagEphemeral|wire.FlagSequential {
 		r.Path = root + pick(g, "/", "/s", "/a/s")
 	}
+
 	ttl := pick[int64](g, 1<<39, 1<<39, 1<<39, 1<<39, 0, -1, 1<<40)
 	if op == wire.OpCreateTTL && r.Flags != wire.FlagTTL && r.Flags != wire.FlagTTLSeq {
 		ttl = max(ttl, 0) // otherwise Apache's servers would log a transaction that they cannot apply

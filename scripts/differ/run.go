@@ -47,12 +47,14 @@ func (e *ensemble) runSequence(seq sequence) ([]string, error) {
 	if _, err = r.admin.call(wire.OpAuth, (&wire.AuthRequest{Scheme: "digest", Auth: []byte(superuserAuth)}).Append(nil)); err != nil {
 		return nil, err
 	}
+
 	for i, s := range seq.steps {
 		if err = r.runStep(s); err != nil {
 			err = fmt.Errorf("%s: step %d, %v: %w", e.name, i, s, err)
 			break
 		}
 	}
+
 	if err = errors.Join(err, r.cleanUp()); err != nil {
 		return nil, err
 	}
@@ -65,6 +67,7 @@ func (r *sequenceRun) runStep(s step) error {
 	if err := r.executeStep(s); err != nil {
 		return err
 	}
+
 	for i, c := range r.clients {
 		if c == nil {
 			continue
@@ -76,6 +79,7 @@ func (r *sequenceRun) runStep(s step) error {
 		if s.op == wire.OpCloseSession {
 			slices.Sort(events) // a session's ephemeral znodes are deleted in unspecified order
 		}
+
 		for _, e := range events {
 			r.printf("; client %d is told %s", i, e)
 		}
@@ -105,6 +109,7 @@ func (r *sequenceRun) connectClient(s step, c *client) error {
 	if s.op == opMove {
 		server = s.server
 	}
+
 	if c != nil {
 		c.close()
 		id, password = c.sessionID, c.password
@@ -115,6 +120,7 @@ func (r *sequenceRun) connectClient(s step, c *client) error {
 	}
 	r.clients[s.client], r.closed[s.client] = c, false
 	r.sessions[c.sessionID] = s.client
+
 	opened, err := c.call(wire.OpPing, nil)
 	if err != nil {
 		return err
@@ -122,6 +128,7 @@ func (r *sequenceRun) connectClient(s step, c *client) error {
 	if err := r.syncServers(max(opened.Zxid, r.lastZxid())); err != nil {
 		return err
 	}
+
 	if s.op == opMove {
 		r.printf("moved")
 		return nil
@@ -139,6 +146,7 @@ func (r *sequenceRun) request(s step, c *client) error {
 		}
 		op, body = wire.OpSetWatches2, &watches
 	}
+
 	var b []byte
 	if body != nil {
 		b = bytes.ReplaceAll(body.Append(nil), []byte(root), []byte(r.root))
@@ -151,6 +159,7 @@ func (r *sequenceRun) request(s step, c *client) error {
 	if err != nil {
 		return err
 	}
+
 	write := op.IsWrite() && op != wire.OpSync
 	r.recordReply(op, got, write || r.seq.runsAlone, r.lastZxid())
 	r.recordCreated(op, got)
@@ -158,6 +167,7 @@ func (r *sequenceRun) request(s step, c *client) error {
 		c.close()
 		r.clients[s.client], r.closed[s.client] = nil, true
 	}
+
 	if (got.Err == wire.CodeUnimplemented && !write) || (op == wire.OpAuth && got.Err != wire.CodeOK) {
 		if ends, err := c.closedByServer(); err != nil {
 			return err
@@ -166,6 +176,7 @@ func (r *sequenceRun) request(s step, c *client) error {
 			return r.reconnect(s, c)
 		}
 	}
+
 	if !write {
 		return nil
 	}
@@ -211,6 +222,7 @@ func (r *sequenceRun) recordCreated(op wire.Op, got reply) {
 	if got.Err != wire.CodeOK {
 		return
 	}
+
 	d := wire.NewDecoder(got.Body)
 	switch op {
 	case wire.OpCreate, wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL:
@@ -238,6 +250,7 @@ func (r *sequenceRun) cleanUp() error {
 			return err
 		}
 	}
+
 	paths := slices.Sorted(maps.Keys(r.created))
 	var xids []int32
 	for _, p := range slices.Backward(paths) {
@@ -255,6 +268,7 @@ func (r *sequenceRun) cleanUp() error {
 			return err
 		}
 	}
+
 	_, err := r.admin.call(wire.OpCloseSession, nil)
 	return err
 }

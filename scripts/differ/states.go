@@ -27,6 +27,7 @@ func (e *ensemble) describeServerState() ([]string, error) {
 				return nil, err
 			}
 		}
+
 		got, err := c.call(wire.OpGetData, wiretest.Read("/zookeeper/config").Append(nil))
 		if err != nil {
 			return nil, err
@@ -36,6 +37,7 @@ func (e *ensemble) describeServerState() ([]string, error) {
 		d.Bytes()
 		s.Decode(&d)
 		lines = append(lines, fmt.Sprintf("server %d: /zookeeper/config has version %d, its mtime is set: %t", i+1, s.Version, s.Mtime > 0))
+
 		if err := c.awaitZxid(got.Zxid); err != nil {
 			return nil, err
 		}
@@ -52,6 +54,7 @@ func (e *ensemble) describeServerState() ([]string, error) {
 			}
 		}
 	}
+
 	others := names[(e.leader+1)%len(names)]
 	for _, name := range slices.Sorted(maps.Keys(names[e.leader])) {
 		_, everywhere := others[name]
@@ -69,6 +72,7 @@ func (c *client) createWithQuota(path string) error {
 	if _, err := c.call(wire.OpAuth, (&wire.AuthRequest{Scheme: "digest", Auth: []byte(superuserAuth)}).Append(nil)); err != nil {
 		return err
 	}
+
 	for _, r := range []*wire.CreateRequest{
 		wiretest.Create(path, "", 0), wiretest.Create(quotaPath, "", 0),
 		wiretest.Create(quotaPath+"/zookeeper_limits", "count=5,bytes=-1", 0), wiretest.Create(quotaPath+"/zookeeper_stats", "count=1,bytes=0", 0),
