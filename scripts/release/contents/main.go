@@ -28,6 +28,7 @@ func write(programFile, licensesFile, sbomFile string) error {
 	if err != nil {
 		return err
 	}
+
 	licenses, err := linked.Licenses(program)
 	if err != nil {
 		return err
@@ -36,5 +37,6 @@ func write(programFile, licensesFile, sbomFile string) error {
 	if err != nil {
 		return err
 	}
+
 	return errors.Join(os.WriteFile(licensesFile, licenses, 0o644), os.WriteFile(sbomFile, sbom, 0o644))
 }

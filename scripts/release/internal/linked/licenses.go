@@ -37,6 +37,7 @@ func Licenses(program []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	text := []byte("zooctl contains the following works of others, under these terms.\n")
 	for _, s := range sources {
 		terms, err := s.licenseTexts()
@@ -57,6 +58,7 @@ func sourcesOf(info *debug.BuildInfo) ([]source, error) {
 	if len(info.Deps) == 0 {
 		return sources, nil
 	}
+
 	args := []string{"list", "-m", "-f", "{{.Version}} {{.Dir}}"}
 	for _, module := range info.Deps {
 		args = append(args, module.Path)
@@ -65,6 +67,7 @@ func sourcesOf(info *debug.BuildInfo) ([]source, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for i, line := range strings.Split(listed, "\n") {
 		module := info.Deps[i]
 		version, dir, _ := strings.Cut(line, " ")
@@ -118,11 +121,13 @@ func (s source) licenseTexts() ([]byte, error) {
 		if entry.IsDir() || !isLicense && !noticeName.MatchString(entry.Name()) {
 			return nil
 		}
+
 		content, err := fs.ReadFile(s.files, file)
 		content = bytes.Trim(content, "\r\n")
 		if err != nil || len(content) == 0 {
 			return err
 		}
+
 		// Some distributions move Go's LICENSE out of GOROOT. The vendored golang.org/x modules have the same
 		// licence text.
 		licensed = licensed || isLicense && (path.Dir(file) == "." || strings.HasPrefix(file, "src/vendor/golang.org/x/"))
@@ -132,6 +137,7 @@ func (s source) licenseTexts() ([]byte, error) {
 		}
 		return nil
 	})
+
 	if err == nil && !licensed {
 		err = errNoLicense
 	}

@@ -33,12 +33,14 @@ func SBOM(program []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	self := componentOf("application", info.Main.Path, info.Main.Version)
 	self.Hashes = []hash{{"SHA-256", fmt.Sprintf("%x", sha256.Sum256(program))}}
 	parts := []component{componentOf("library", "stdlib", strings.TrimPrefix(info.GoVersion, "go"))} // the name used by the Go vulnerability database
 	for _, module := range info.Deps {
 		parts = append(parts, componentOf("library", module.Path, module.Version))
 	}
+
 	return json.MarshalIndent(map[string]any{
 		"bomFormat": "CycloneDX", "specVersion": "1.6", "version": 1,
 		"metadata": map[string]any{"component": self}, "components": parts,
