@@ -17,6 +17,7 @@ func runGoZookeeper(ctx context.Context, p *proxy) error {
 		return err
 	}
 	defer c.Close()
+
 	var failed []error
 	want := func(what string, got, wanted error) {
 		if !errors.Is(got, wanted) {
@@ -28,6 +29,7 @@ func runGoZookeeper(ctx context.Context, p *proxy) error {
 		_, err := c.Create(path, []byte("data of "+path), flags, open)
 		want("create "+path, err, wanted)
 	}
+
 	create("/go", 0, nil)
 	create("/go", 0, zk.ErrNodeExists)
 	create("/go/e", zk.FlagEphemeral, nil)
@@ -48,6 +50,7 @@ func runGoZookeeper(ctx context.Context, p *proxy) error {
 	want("children", err, nil)
 	_, _, exists, err := c.ExistsW("/go/later")
 	want("exists", err, nil)
+
 	_, err = c.Set("/go", []byte("new"), 0)
 	want("set", err, nil)
 	_, err = c.Set("/go", nil, 7)
@@ -60,11 +63,13 @@ func runGoZookeeper(ctx context.Context, p *proxy) error {
 			return errors.New("timed out waiting for a watch event")
 		}
 	}
+
 	want("delete of what has children", c.Delete("/go", -1), zk.ErrNotEmpty)
 	want("delete of another version", c.Delete("/go/later", 5), zk.ErrBadVersion)
 	want("delete", c.Delete("/go/later", 0), nil)
 	_, err = c.Sync("/go")
 	want("sync", err, nil)
+
 	_, err = c.Multi(&zk.CreateRequest{Path: "/go/m", Acl: open, Data: []byte("m")}, &zk.SetDataRequest{Path: "/go/m", Data: []byte("n"), Version: -1},
 		&zk.CheckVersionRequest{Path: "/go/m", Version: 1}, &zk.DeleteRequest{Path: "/go/m", Version: 1})
 	want("multi", err, nil)
@@ -77,6 +82,7 @@ func runGoZookeeper(ctx context.Context, p *proxy) error {
 	want("children before the cut", err, nil)
 	_, _, _, err = c.ExistsW("/go/never")
 	want("exists before the cut", err, nil)
+
 	p.dropConnections()
 	for lost, again := false, false; !again; {
 		select {
@@ -87,6 +93,7 @@ func runGoZookeeper(ctx context.Context, p *proxy) error {
 			return errors.New("the session was not resumed")
 		}
 	}
+
 	_, _, err = c.Get("/go/e")
 	want("get of the session's own after the cut", err, nil)
 	_, err = c.Set("/go", []byte("newer"), -1)

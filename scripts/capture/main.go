@@ -33,6 +33,7 @@ func main() {
 		fmt.Fprintln(os.Stderr, "usage: capture PYTHON DIRECTORY")
 		os.Exit(64)
 	}
+
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
 	ctx, cancel := context.WithTimeout(ctx, runTimeout)
@@ -49,9 +50,11 @@ func run(ctx context.Context, python, dir string) error {
 		return err
 	}
 	defer func() { _ = cluster.Down(context.WithoutCancel(ctx), false) }() // the cluster cannot outlive this process anyway
+
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
+
 	clients := map[string]func(context.Context, *proxy) error{
 		"go-zookeeper": runGoZookeeper,
 		"kazoo": func(ctx context.Context, p *proxy) error {
@@ -61,6 +64,7 @@ func run(ctx context.Context, python, dir string) error {
 			return cmd.Run()
 		},
 	}
+
 	for name, client := range clients {
 		p, err := startProxy(status.Servers)
 		if err != nil {
@@ -70,6 +74,7 @@ func run(ctx context.Context, python, dir string) error {
 		if err = errors.Join(err, p.close()); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
+
 		version, _, _ := strings.Cut(status.Nodes[0].Version, "-")
 		head := fmt.Sprintf("# %s and Apache ZooKeeper %s. 'make frames' makes it anew.\n", name, version)
 		if err := os.WriteFile(filepath.Join(dir, name+".txt"), append([]byte(head), p.recordedFrames()...), 0o644); err != nil {

@@ -46,6 +46,7 @@ func (p *proxy) accept() {
 		if err != nil {
 			return
 		}
+
 		p.mu.Lock()
 		n := p.connCount
 		p.connCount++
@@ -55,6 +56,7 @@ func (p *proxy) accept() {
 			_ = client.Close() // the client will retry
 			continue
 		}
+
 		p.mu.Lock()
 		p.openConns = append(p.openConns, client, server)
 		p.mu.Unlock()

@@ -44,6 +44,7 @@ func TestEveryRunPatternInCIAndDocsMatchesAnExistingTest(t *testing.T) {
 	for _, file := range must.Get(filepath.Glob(root + "cmd/*/testdata/script/*.txtar"))(t) {
 		names = append(names, "TestScript/cli/"+strings.TrimSuffix(filepath.Base(file), ".txtar"))
 	}
+
 	check := func(file, finder, anchor string) {
 		patterns := findAll(t, root+file, finder)
 		require.NotEmpty(t, patterns, "test patterns in %s", file)
@@ -55,6 +56,7 @@ func TestEveryRunPatternInCIAndDocsMatchesAnExistingTest(t *testing.T) {
 			}
 		}
 	}
+
 	for _, file := range []string{
 		"Makefile", "scripts/ci/ci.mk", "scripts/ci/apache.sh", "scripts/bench/README.md", "CONTRIBUTING.md", "docs/development/testing.md",
 	} {

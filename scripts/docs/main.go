@@ -32,6 +32,7 @@ func write(dir string) error {
 	root := cmd.Tree()
 	files := map[string][]byte{}
 	addManPages(root, files)
+
 	for name, shell := range map[string]string{
 		"completions/zooctl.bash": "bash", "completions/_zooctl": "zsh", "completions/zooctl.fish": "fish", "completions/zooctl.ps1": "powershell",
 	} {
@@ -41,6 +42,7 @@ func write(dir string) error {
 		}
 		files[name] = b.Bytes()
 	}
+
 	for name, text := range files {
 		file := filepath.Join(dir, name)
 		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
@@ -71,6 +73,7 @@ func renderManPage(c *cobra.Command, name string) []byte {
 	fmt.Fprintf(&b, ".TH %q 1 \"\" zooctl \"User Commands\"\n", strings.ToUpper(name))
 	fmt.Fprintf(&b, ".SH NAME\n%s \\- %s\n", escapeRoff(name), escapeRoff(c.Short))
 	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B %s\n", escapeRoff(cmd.Synopsis(c)))
+
 	b.WriteString(".SH DESCRIPTION\n")
 	for paragraph := range strings.SplitSeq(strings.TrimSpace(c.Long), "\n\n") {
 		if strings.Contains("\n"+paragraph, "\n ") { // preserve the line breaks of an indented list
@@ -79,10 +82,12 @@ func renderManPage(c *cobra.Command, name string) []byte {
 			fmt.Fprintf(&b, ".PP\n%s\n", escapeRoff(paragraph))
 		}
 	}
+
 	if c.HasAvailableSubCommands() {
 		b.WriteString(".SH COMMANDS\n")
 		listCommands(&b, c)
 	}
+
 	flags := flagusage.List(c.LocalFlags())
 	c.LocalFlags().VisitAll(func(f *pflag.Flag) { // remove the "VALUE: " prefix of a description, which repeats the flag's value name
 		value, _ := pflag.UnquoteUsage(f)
@@ -91,6 +96,7 @@ func renderManPage(c *cobra.Command, name string) []byte {
 	if flags != "" {
 		fmt.Fprintf(&b, ".SH OPTIONS\n.nf\n%s.fi\n", escapeRoff(flags))
 	}
+
 	if c.HasExample() {
 		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s\n.fi\n", escapeRoff(c.Example))
 	}
@@ -101,6 +107,7 @@ func renderManPage(c *cobra.Command, name string) []byte {
 		fmt.Fprintf(&b, ".SH SEE ALSO\n.BR %s (1)\n", escapeRoff(strings.ReplaceAll(c.Parent().CommandPath(), " ", "-")))
 		return b.Bytes()
 	}
+
 	topics := cmd.Topics()
 	for _, topic := range slices.Sorted(maps.Keys(topics)) {
 		if topic != "commands" && topic != "exit-codes" { // these topics have their own sections above

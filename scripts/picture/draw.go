@@ -31,6 +31,7 @@ func draw(screen *vt.SafeEmulator) []byte {
 	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" width="%.0f" height="%d" font-family="ui-monospace,Menlo,Consolas,monospace" font-size="14">`+"\n",
 		columns*charWidth+24, rows*charHeight+24)
 	b.WriteString(`<rect width="100%" height="100%" rx="8" fill="` + backgroundColour + `"/>` + "\n")
+
 	for y := range rows {
 		for x := 0; x < columns; {
 			first := screen.CellAt(x, y)
@@ -44,10 +45,12 @@ func draw(screen *vt.SafeEmulator) []byte {
 				text.WriteString(c.Content)
 				n += max(1, c.Width)
 			}
+
 			drawSpan(&b, first.Style, text.String(), x, y, n)
 			x += n
 		}
 	}
+
 	b.WriteString("</svg>\n")
 	return b.Bytes()
 }
@@ -65,6 +68,7 @@ func drawSpan(b *bytes.Buffer, style uv.Style, text string, x, y, n int) {
 	if style.Attrs&uv.AttrFaint != 0 {
 		attributes += ` opacity="0.6"`
 	}
+
 	left, top := 12+float64(x)*charWidth, 12+y*charHeight
 	if back != backgroundColour {
 		fmt.Fprintf(b, `<rect x="%.1f" y="%d" width="%.1f" height="%d" fill="%s"/>`+"\n", left, top, float64(n)*charWidth, charHeight, back)

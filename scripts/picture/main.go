@@ -77,10 +77,12 @@ func write(outputDir string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+
 	exe := filepath.Join(dir, "zooctl")
 	if out, err := exec.Command("go", "build", "-o", exe, "./cmd/zooctl").CombinedOutput(); err != nil {
 		return fmt.Errorf("%w: %s", err, out)
 	}
+
 	const settleTime = 5 * time.Second // also fills top's charts
 	pictures, err := takeScreenshots(exe, dir, func(_ string, _ []byte, waited time.Duration) bool { return waited > settleTime })
 	for file, svg := range pictures {
@@ -101,6 +103,7 @@ func takeScreenshots(exe, dir string, accept acceptFunc) (map[string][]byte, err
 		return nil, err
 	}
 	defer master.Close()
+
 	screen := vt.NewSafeEmulator(columns, rows)
 	defer func() { _ = screen.Close() }() // the screenshots are already rendered
 	go func() {                           // forward the emulator's replies to terminal queries until it is closed
@@ -108,6 +111,7 @@ func takeScreenshots(exe, dir string, accept acceptFunc) (map[string][]byte, err
 	}()
 	output := make(chan []byte)
 	go ptyproc.ReadChunks(master, output)
+
 	runElsewhere := func(args []string) error {
 		other := exec.Command(exe, append([]string{"--cluster", "demo"}, args...)...)
 		other.Env = cmd.Env
@@ -116,10 +120,12 @@ func takeScreenshots(exe, dir string, accept acceptFunc) (map[string][]byte, err
 		}
 		return nil
 	}
+
 	pictures, err := runScript(screen, master, output, runElsewhere, accept)
 	if err != nil {
 		_ = cmd.Process.Kill() // its servers exit with it
 	}
+
 	_, _ = master.WriteString("\x04") // Ctrl-D exits
 	timer := time.AfterFunc(timeout, func() { _ = cmd.Process.Kill() })
 	defer timer.Stop()
@@ -162,6 +168,7 @@ func runScript(screen *vt.SafeEmulator, keyboard io.Writer, output <-chan []byte
 				return nil, fmt.Errorf("unexpected screen after typing %q:\n%s", step.keys, screen.String())
 			}
 		}
+
 		if step.file != "" {
 			pictures[step.file] = draw(screen)
 		}

@@ -97,6 +97,7 @@ func TestStoredScreenshotsMatchCurrentTerminalOutput(t *testing.T) {
 	defer os.RemoveAll(home)
 	exe := filepath.Join(home, "zooctl")
 	require.NoError(t, os.Symlink(must.Get(os.Executable())(t), exe))
+
 	var got, want string
 	_, err := takeScreenshots(exe, home, func(file string, svg []byte, _ time.Duration) bool {
 		stored, err := os.ReadFile(filepath.Join("../../testdata", file))

@@ -69,6 +69,7 @@ func runHelper(name string, args []string) int {
 				return 1
 			}
 		}
+
 		all, _ := localcluster.List(context.Background())
 		for _, n := range all[0].Nodes {
 			if n.PID != 0 {
@@ -115,6 +116,7 @@ func (u user) run(status int, input string, args ...string) string {
 	c := u.command(args...)
 	var stderr strings.Builder
 	c.Stdin, c.Stderr = strings.NewReader(input), &stderr
+
 	out, err := c.Output()
 	if c.ProcessState.ExitCode() != status {
 		u.Fatalf("%q: %v, want status %d\n%s%s", args, err, status, out, &stderr)
@@ -179,6 +181,7 @@ func TestPlatform_TemporaryClusterIsRemovedWhenZooctlIsKilled(t *testing.T) {
 	}
 	supervisor, _ := strconv.Atoi(strings.Fields(pids)[0])
 	pids += " " + strconv.Itoa(testproc.Parent(t, supervisor))
+
 	c.Process.Kill()
 	c.Wait()
 	u.awaitExit(pids)
@@ -199,6 +202,7 @@ func TestPlatform_ServerKeepsItsDataWhenKilled(t *testing.T) {
 	require.NoError(t, err)
 	u.servers = fmt.Sprint("127.0.0.1:", port)
 	u.write("zoo.cfg", asPowerShell(fmt.Sprintf("dataDir=data\nclientPort=%d\nadmin.enableServer=false\n", port)))
+
 	for _, line := range []string{"create /a", "set /a kept"} {
 		server := u.command("server", "--config", "zoo.cfg")
 		require.NoError(t, server.Start())
@@ -222,11 +226,13 @@ func TestPlatform_CommandsCanRunExternalPrograms(t *testing.T) {
 	u := newUser(t, 1)
 	const path = "/a b&c"
 	u.run(0, "", "create", path, "one")
+
 	edit := u.command("edit", path)
 	edit.Env = append(edit.Env, `VISUAL="`+self+`" as editor`)
 	if output, err := edit.CombinedOutput(); err != nil {
 		t.Fatalf("zooctl edit: %v: %s", err, output)
 	}
+
 	u.assertContains(u.run(0, "", "find", path, "--", self, "as", "upper"), "EDITED")
 	u.assertContains(u.run(0, "", "watch", path, "--initial", "--count", "1", "--", self, "as", "upper"), "/A B")
 
@@ -256,6 +262,7 @@ func asPowerShell(text string) string {
 func TestPlatform_CommandsAcceptUTF16FilesWrittenByPowerShell(t *testing.T) {
 	u := newUser(t, 1)
 	u.run(0, "", "create", "/a", "grün\nblau")
+
 	for _, format := range []string{"yaml", "json"} {
 		name := "saved." + format
 		u.write(name, asPowerShell(u.run(0, "", "export", "/a", "-o", format)))
@@ -263,6 +270,7 @@ func TestPlatform_CommandsAcceptUTF16FilesWrittenByPowerShell(t *testing.T) {
 		u.assertContains(u.run(0, "", "get", "/"+format), "grün\nblau")
 		u.run(0, "", "diff", "@"+name, "/a")
 	}
+
 	u.write("lines", asPowerShell("create /b grün\n"))
 	u.run(0, "", "txn", "lines")
 	u.assertContains(u.run(0, asPowerShell("get /b\n"), "shell"), "grün")

@@ -33,6 +33,7 @@ func TestPlatform_ErrorExplainsThatGitBashRewroteTheZnodePath(t *testing.T) {
 	u := newUser(t, 1)
 	u.run(0, "", "create", "/a", "kept")
 	u.write("value", "of a file")
+
 	root := filepath.ToSlash(u.home)
 	inGitBash := func(status int, want string, args ...string) {
 		t.Helper()
@@ -42,10 +43,12 @@ func TestPlatform_ErrorExplainsThatGitBashRewroteTheZnodePath(t *testing.T) {
 		assert.Equal(t, status, c.ProcessState.ExitCode(), "exit code of %q (%v): %s", args, err, out)
 		assert.Contains(t, string(out), want, "output of %q", args)
 	}
+
 	inGitBash(64, "MSYS_NO_PATHCONV=1", "create", "-p", root+"/app")
 	inGitBash(64, "has rewritten", "cp", "a", root+"/copy")
 	inGitBash(64, "has rewritten", "set", "a", root+"/data")
 	inGitBash(64, "has rewritten", "export", "a", "--ignore", root+"/a/locks")
+
 	inGitBash(0, "kept", "get", "a")
 	inGitBash(0, "may have rewritten", "set", "a", root+"/value")
 	inGitBash(0, "", "set", "a", "--file", root+"/value")

@@ -64,6 +64,7 @@ func startCluster(t testing.TB, spec localcluster.Spec) string {
 	for range spec.Size {
 		spec.Ports = append(spec.Ports, reservePort(t))
 	}
+
 	cluster, status, err := localcluster.Temporary(t.Context(), spec)
 	if err != nil {
 		t.Fatalf("start the ensemble: %v", err)
@@ -82,6 +83,7 @@ func reservePort(t testing.TB) int {
 	l := testport.Listen(t)
 	address := l.Addr().String()
 	_ = l.Close()
+
 	// A process that another script has just forked keeps the listener open until it calls exec.
 	testwait.Until(t, address+" is free", func() bool {
 		conn, err := net.Dial("tcp", address)

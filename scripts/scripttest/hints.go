@@ -36,10 +36,12 @@ func (e *Ensemble) RunAdvice(t *testing.T, files []string) {
 		if err := setup(env); err != nil {
 			return err
 		}
+
 		const name = `it's a "$b" *`
 		env.Setenv("NAME", name)
 		env.Setenv("ODD", "/"+name)
 		env.Values[hintOutputKey{}] = new(string)
+
 		dir := filepath.Join(env.Getenv("HOME"), ".config", "zooctl")
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			return err
@@ -49,6 +51,7 @@ func (e *Ensemble) RunAdvice(t *testing.T, files []string) {
 		contexts := fmt.Sprintf("contexts:\n  prod:\n    servers: [%s]\n    chroot: %s\n", servers, chroot)
 		return os.WriteFile(filepath.Join(dir, "config.yaml"), []byte(contexts), 0o600)
 	}
+
 	testscript.Run(t, params)
 }
 
@@ -60,6 +63,7 @@ func cmdFollow(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) == 0 {
 		ts.Fatalf("usage: follow STEP [WORD=VALUE…] [exits=STATUS] [while=SCRIPT | via=SCRIPT]")
 	}
+
 	earlier, _ := ts.Value(hintOutputKey{}).(*string)
 	output := ts.ReadFile("stderr") + ts.ReadFile("stdout")
 	step, err := hinttest.Find(args[0], output)
@@ -68,15 +72,18 @@ func cmdFollow(ts *testscript.TestScript, neg bool, args []string) {
 	} else if step, _ = hinttest.Find(args[0], *earlier); step.Values == nil {
 		ts.Fatalf("%v", err)
 	}
+
 	for name, value := range step.Values {
 		ts.Setenv("hint_"+name, value)
 	}
 	if step.Line == "" {
 		return
 	}
+
 	line, err := step.FillPlaceholders(args[1:]...)
 	ts.Check(err)
 	ts.Logf("$ %s", line)
+
 	elsewhere := "" // stays empty if the script has no default ensemble
 	if ts.Getenv("ZOOCTL_SERVERS") != "" {
 		elsewhere = ts.Getenv("ENSEMBLE") + "/another-ensemble"
@@ -94,5 +101,6 @@ func cmdFollow(ts *testscript.TestScript, neg bool, args []string) {
 			run = `export OUT=$(mktemp); ZOOCTL_SERVERS=$1 $0 -c "exec $2" >$OUT 2>&1 & sh -ec "$3"; status=$?; kill $! 2>/dev/null; wait; cat $OUT; exit $status`
 		}
 	}
+
 	cmdExits(ts, false, []string{status, "sh", "-c", run, hinttest.Shell(), elsewhere, line, meanwhile})
 }

@@ -57,6 +57,7 @@ func terminateLeftovers(t testing.TB, env *testscript.Env) {
 func killIfStuck(env *testscript.Env) {
 	ended, stopped := make(chan struct{}), make(chan struct{})
 	var report strings.Builder
+
 	go func() {
 		defer close(stopped)
 		// Send SIGQUIT first, so that Go programs print their stacks, and then SIGKILL every second.
@@ -72,6 +73,7 @@ func killIfStuck(env *testscript.Env) {
 			}
 		}
 	}()
+
 	env.Defer(func() {
 		close(ended)
 		<-stopped

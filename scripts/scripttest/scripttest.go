@@ -85,10 +85,12 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	workRoot, homePattern := "", "zh-"
 	if mode == "shell" {
 		workRoot, homePattern = awkwardDir(t), awkwardName+"*"
 	}
+
 	return testscript.Params{
 		WorkdirRoot: workRoot,
 		Files:       selectScripts(t, files), UpdateScripts: update, RequireExplicitExec: true, RequireUniqueNames: true,
@@ -110,6 +112,7 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 				return err
 			}
 			skipIfUnixIsNeeded(env, script)
+
 			servers := e.acquire(t, testkind.ScriptMarkers(t, file))
 			conn, err := ops.Dial(t.Context(), ops.Config{
 				Servers: strings.Split(servers, ","), ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout,
@@ -119,6 +122,7 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 			}
 			t.Cleanup(func() { _ = conn.Close() })
 			env.Values[connKey{}] = conn
+
 			root := fmt.Sprintf("/%s-%019d", mode, rand.Int64()) // random, because the Windows clock is too coarse for unique names
 			if _, err := conn.Create(t.Context(), root, nil, ops.CreateOptions{}); err != nil {
 				return err
@@ -126,6 +130,7 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 			if e.keeper {
 				servers = startKeeperProxies(t, servers)
 			}
+
 			env.Setenv("ENSEMBLE", servers)
 			env.Setenv("ZOOCTL_SERVERS", servers+root)
 			env.Setenv("ZOOCTL_CONNECT_TIMEOUT", testwait.Timeout.String())
@@ -134,6 +139,7 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 			env.Setenv("DATADIRS", samples)
 			env.Setenv("ENGINE", e.engine)
 			env.Setenv("GORACE", "atexit_sleep_ms=0") // otherwise the race detector delays each process's exit by a second
+
 			reserveNamedPorts(t, env, script)
 			killIfStuck(env)
 			env.Defer(func() { terminateLeftovers(t, env) })
@@ -214,6 +220,7 @@ func setUpHome(t testing.TB, env *testscript.Env, pattern string) error {
 		return err
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(home) })
+
 	env.Setenv("HOME", home)
 	env.Setenv("XDG_STATE_HOME", "")
 	env.Setenv("XDG_CONFIG_HOME", "")
@@ -223,6 +230,7 @@ func setUpHome(t testing.TB, env *testscript.Env, pattern string) error {
 		env.Setenv("LocalAppData", filepath.Join(home, ".local", "state"))
 		env.Setenv("TMP", home)
 	}
+
 	env.Defer(func() {
 		if clusters, _ := os.ReadDir(home + "/.local/state/zooctl/clusters"); len(clusters) == 0 {
 			return
@@ -245,6 +253,7 @@ func cmdExits(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	want, err := strconv.Atoi(args[0])
 	ts.Check(err)
+
 	err = ts.Exec(args[1], args[2:]...)
 	got := 0
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {

@@ -45,6 +45,7 @@ func (b *block) commands() []string {
 			stdin[last] += typed[2] + "\n"
 		}
 	}
+
 	for i, text := range stdin {
 		if text != "" {
 			lines[i] = "printf %s " + shellquote.Quote(text) + " | " + lines[i]

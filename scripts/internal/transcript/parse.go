@@ -53,6 +53,7 @@ func parse(page string) ([]block, error) {
 			}
 			continue
 		}
+
 		b := block{line: i + 1, indent: opening[1]}
 		comments := directiveRE.FindAllStringSubmatch(strings.Join(lines[textStart:i], "\n"), -1)
 		isTranscript := strings.HasSuffix(lines[i], "```console")
@@ -62,9 +63,11 @@ func parse(page string) ([]block, error) {
 			isTranscript = isTranscript || strings.HasPrefix(strings.TrimSpace(line), bashPrompt)
 		}
 		textStart = i
+
 		if !isTranscript && len(comments) == 0 {
 			continue
 		}
+
 		if err := b.applyDirectives(comments); err != nil {
 			return nil, fmt.Errorf("line %d: %w", b.line, err)
 		}
@@ -83,6 +86,7 @@ func (b *block) applyDirectives(comments [][]string) error {
 		if value == "" && name != "keeps running" {
 			return fmt.Errorf("the comment %q needs a text after its colon", name)
 		}
+
 		switch name {
 		case "not run":
 			b.notRun = true
@@ -120,6 +124,7 @@ func (b *block) steps() []step {
 			last.output = append(last.output, line)
 		}
 	}
+
 	if !b.keepsRunning {
 		steps[len(steps)-1].prompt = promptAfter(steps)
 	}

@@ -54,6 +54,7 @@ func (s *Sandbox) Play(page string) ([]Difference, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var differences []Difference
 	for _, b := range blocks {
 		found, err := s.playBlock(b)
@@ -70,12 +71,14 @@ func (s *Sandbox) playBlock(b block) (differences []Difference, err error) {
 			return nil, fmt.Errorf("%d: setup: %w", b.line, err)
 		}
 	}
+
 	if b.notRun {
 		return nil, nil
 	}
 	if b.file != "" {
 		return nil, os.WriteFile(filepath.Join(s.Home, b.file), []byte(strings.Join(b.lines, "\n")+"\n"), 0o700)
 	}
+
 	term := s.terminals[b.terminal]
 	if term == nil {
 		if term, err = s.openTerminal(); err != nil {
@@ -83,15 +86,18 @@ func (s *Sandbox) playBlock(b block) (differences []Difference, err error) {
 		}
 		s.terminals[b.terminal] = term
 	}
+
 	steps := b.steps()
 	for i, st := range steps {
 		if st.keys == "" && st.output == nil && st.prompt == term.lastPrompt {
 			continue
 		}
+
 		shown, err := s.playStep(term, st, b)
 		if !matches(st.output, shown.lines, b.varies) {
 			differences = append(differences, Difference{st.line + 1, st.output, shown.lines, b.indent})
 		}
+
 		statusIsShown := i+1 < len(steps) && steps[i+1].keys == "echo $?\n"
 		if err == nil && shown.exitCode != "" && shown.exitCode != "0" && !statusIsShown && st.keys != ctrlC {
 			err = fmt.Errorf("the exit status is %s, and no 'echo $?' follows", shown.exitCode)
@@ -110,10 +116,12 @@ func (s *Sandbox) playStep(term *terminal, st step, b block) (screen, error) {
 			return screen{}, err
 		}
 	}
+
 	shown, err := term.await(func(now screen) bool {
 		return now.prompt != "" || (st.prompt == "" && matches(st.output, s.replaceHomeDir(now.lines), b.varies))
 	}, s.Patience)
 	shown.lines = s.replaceHomeDir(shown.lines)
+
 	if err == nil && !matches([]string{st.prompt}, s.replaceHomeDir([]string{shown.prompt}), b.varies) {
 		err = fmt.Errorf("the prompt is %q, not %q", shown.prompt, st.prompt)
 	}

@@ -63,6 +63,7 @@ func NewSandbox(t *testing.T) *Sandbox {
 	}
 	s.Home = home
 	t.Cleanup(s.remove)
+
 	self, errSelf := os.Executable()
 	repository, errTop := repositoryRoot()
 	bin := filepath.Join(home, "bin")
@@ -73,6 +74,7 @@ func NewSandbox(t *testing.T) *Sandbox {
 		runAsZooctlEnvVar + "=yes", "HOME=" + home, "TMPDIR=" + home, "PATH=" + bin + ":" + os.Getenv("PATH"), "REPOSITORY=" + repository,
 		"TERM=dumb", "TZ=UTC", "LC_ALL=C.UTF-8", "GORACE=atexit_sleep_ms=0",
 	}
+
 	testport.HoldDefaultPort(t) // keep the page's clusters off the default port
 	port, err := testport.Reserve()
 	if err != nil {
@@ -109,11 +111,13 @@ func (s *Sandbox) Run(script string) error {
 		return err
 	}
 	defer log.Close()
+
 	c := s.Command("-e", "-c", script)
 	c.Stdout, c.Stderr = log, log
 	if err := c.Start(); err != nil {
 		return err
 	}
+
 	limit := time.AfterFunc(s.Patience, func() { _ = c.Process.Kill() }) // Wait then returns an error
 	defer limit.Stop()
 	if err := c.Wait(); err != nil {

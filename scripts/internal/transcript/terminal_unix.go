@@ -49,6 +49,7 @@ func (s *Sandbox) openTerminal() (*terminal, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	t := &terminal{master: master, chunks: make(chan []byte)}
 	go ptyproc.ReadChunks(master, t.chunks)
 	s.t.Cleanup(func() {
@@ -59,6 +60,7 @@ func (s *Sandbox) openTerminal() (*terminal, error) {
 		for range t.chunks { // drain until ReadChunks returns
 		}
 	})
+
 	_, err = t.await(func(s screen) bool { return s.prompt != "" }, s.Patience)
 	return t, err
 }
@@ -84,6 +86,7 @@ func (t *terminal) await(done func(screen) bool, limit time.Duration) (screen, e
 			t.unread, t.echo, t.lastPrompt = "", "", s.prompt
 			return s, nil
 		}
+
 		select {
 		case chunk, open := <-t.chunks:
 			if !open {
@@ -101,6 +104,7 @@ func (t *terminal) screen() screen {
 	text = overwrittenTextRE.ReplaceAllString(strings.Replace(text, t.echo, "", 1), "")
 	// Unwrap messages, because their line breaks depend on the length of temporary paths.
 	text = wrappedMessageRE.ReplaceAllStringFunc(text, strings.NewReplacer("\n", "").Replace)
+
 	var s screen
 	if m := markedPrompt.FindStringSubmatch(text); m != nil {
 		text, s.prompt, s.exitCode = strings.TrimSuffix(text, m[0]), bashPrompt, m[1]
