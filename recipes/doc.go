@@ -11,7 +11,7 @@
 //	defer conn.Close()
 //	h, err := recipes.Acquire(ctx, conn, "/locks/report", recipes.LockOptions{Wait: time.Minute})
 //	if err != nil {
-//		return err // errors.Is(err, recipes.ErrWaitTimeout): another client holds it
+//		return err // errors.Is(err, recipes.ErrWaitTimeout): it was not acquired in time
 //	}
 //	defer h.Release(ctx)
 //	return work(h.Context(ctx), h.Fence()) // the context is canceled if the lock is lost
@@ -71,7 +71,8 @@
 //
 //  6. Each cleanup waits for at most one session timeout, so a call can outlast its deadline during an outage. A
 //     call that cannot have created a znode does not wait. Only [Held.Release] continues in the background, at most
-//     until the session ends. election.Run and hold.Keep release their lock in that way.
+//     until the session ends. election.Run and hold.Keep release their lock in that way. To end the wait sooner,
+//     close the Conn.
 //
 //  7. A recipe closes the Conn only if it cannot delete a znode that it may have created. That happens if the
 //     servers deny the deletion, or stay unreachable for a session timeout; [Held.Run] gives up sooner. All other

@@ -74,6 +74,9 @@ type LockOptions struct {
 // an orphaned znode would block every client behind it. The session stays open if the request was denied or never
 // sent.
 //
+// After an outage, even a free lock can take a quarter of the session timeout to acquire, because Acquire waits
+// for [lease.Lease.Ready]. That applies with opts.Try too, and a shorter opts.Wait ends with ErrWaitTimeout.
+//
 // Locks are not reentrant: a second call on the same Conn waits like any other client.
 func Acquire(ctx context.Context, c *ops.Conn, path string, opts LockOptions) (*Held, error) {
 	return AcquireAll(ctx, c, []string{path}, opts)

@@ -45,8 +45,9 @@ UTF-8 or UTF-16, with Unix or Windows line endings. Workers receive each line wi
 newline, which the shell's read command requires.
 
 If a server fails, zooctl checks whether the items were stored, so no item is lost or duplicated. If
-the session expires during a write, zooctl exits with code 74 (outcome unknown) and lists the
-affected items. Queues are designed for thousands of small items.`,
+the session expires during a write and zooctl cannot tell, it exits with code 74 (outcome unknown).
+With --lines or -0, it also lists the affected items. Queues are designed for thousands of small
+items.`,
 		Example: `  zooctl queue push /todo --lines < todo.txt
   find . -name '*.wav' -print0 | zooctl queue push /todo -0
   # The item is added only once, even if several machines run this command.

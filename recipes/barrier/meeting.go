@@ -54,8 +54,9 @@ func NewMeeting(path string, n int) *Meeting { return &Meeting{path: path, n: n,
 // is lost during the wait, Join can be called again with a new session; it then checks whether this process was
 // already admitted.
 //
-// The znode of each successful call lives as long as the session of c. A program that joins many rounds should
-// therefore replace its session now and then.
+// The znode of each successful call lives as long as the session of c, and every round lists the znodes of the
+// earlier rounds, so the traffic per round grows. A program that joins many rounds should therefore replace its
+// session now and then.
 //
 // If ctx is done before n have joined, this process is not counted, and the error is the cause of ctx. The
 // error is [ErrOther] if other processes at the path use a different n, and [ops.ErrOutcomeUnknown] if Join

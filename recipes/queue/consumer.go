@@ -337,6 +337,9 @@ func (i *Item) decodeOrReplace(ctx context.Context) (bool, error) {
 // Next does not limit the attempts at an item, as [Queue.Work] does. To give up on an item that keeps failing, check
 // Item.Try and call [Item.Bury].
 //
+// If ctx is done while a claim is in flight, the error can match [ops.ErrOutcomeUnknown] instead of the context's
+// error. The item stays in the queue.
+//
 // While it waits, the consumer has a znode in the queue of idle consumers, which remains after an error until Close
 // is called. If the program has called reexec.Child, waiting also starts the watchdog process of [runner.Guard].
 //
