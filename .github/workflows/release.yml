@@ -92,7 +92,7 @@ jobs:
           docs=$GITHUB_SERVER_URL/$GH_REPO/blob/$GITHUB_REF_NAME/docs
           mapfile -t files < <(awk '{ print $2 }' checksums.txt)
           gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes \
-            --notes "[Install]($docs/guides/install.md) or [upgrade]($docs/guides/upgrading.md)." checksums.txt "${files[@]}"
+            --notes "[Install]($docs/guides/install.md) or [upgrade]($docs/guides/install.md#upgrade)." checksums.txt "${files[@]}"
 
   image:
     needs: github

@@ -47,12 +47,13 @@ func TestREADMEShowsAPartOfTheProgram(t *testing.T) {
 	}
 }
 
-func TestGuideShowsTheWholeProgram(t *testing.T) {
+func TestGuideShowsTheProgramUpToRun(t *testing.T) {
 	blocks := goBlocks(t, "../../../docs/guides/go.md")
 
 	source := string(must.Get(os.ReadFile("main.go"))(t))
 	_, afterImports, _ := strings.Cut(source, "\n)\n\n")
-	assert.Equal(t, afterImports, strings.Join(blocks, "\n"), "the Go code in docs/guides/go.md must match main.go")
+	beforeRun, _, _ := strings.Cut(afterImports, "\n// run runs ")
+	assert.Equal(t, beforeRun, strings.Join(blocks, "\n"), "the Go code in docs/guides/go.md must match main.go")
 }
 
 func TestServiceRecoversFromSessionExpiry(t *testing.T) {
