@@ -23,12 +23,11 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// longRunningCommands lists the zooctl subcommands that can run for a long time.
-var longRunningCommands = []string{
-	"wait", "watch", "mirror", "bench", "barrier wait", "barrier enter", "barrier run", "latch wait", "lock run", "lock hold",
-	"semaphore run", "semaphore take", "elect run", "elect resign", "elect watch", "group join", "group wait", "group watch",
-	"queue work", "pool wait", "pool drain",
-}
+// longRunningCommands lists the commands that can run for a long time, although they have no --wait flag.
+var longRunningCommands = []string{"watch", "mirror", "bench", "elect watch", "group join", "group watch", "queue work"}
+
+// waitOnlyOnRequest lists the commands that do not wait unless --wait is given.
+var waitOnlyOnRequest = []string{"health", "queue pop"}
 
 // extraLongRunningLines lists long-running zooctl command lines that the test runs in addition to one basic invocation
 // of each subcommand. A trailing "…" means that the test must interrupt the command.
@@ -82,14 +81,16 @@ func TestLongRunningCommandsPrintNameOfConnectionProfileOnce(t *testing.T) {
 		if wantNotice {
 			want = 1
 		}
-		assert.Equal(t, want, strings.Count(printed, "using context staging"), "number of context notices printed by %q: %s", words, printed)
+		assert.Equal(t, want, strings.Count(printed, "using context staging"),
+			"number of context notices printed by %q; list a long-running command in cmd/internal/e2e/context_notice_unix_test.go: %s", words, printed)
 	}
 	run(false, "context", "add", "staging", "-z", clustertest.Start(t, 1))
 	run(false, "context", "use", "staging")
 	var checked []string
-	for _, s := range stops(tour) {
+	for _, s := range stops(tour()) {
 		if spec.Of(s.command).Access >= spec.AccessRead && !spec.Has(s.command, spec.ShellOnly) {
-			check(s, slices.Contains(longRunningCommands, s.name))
+			waits := spec.HasWaitFlag(s.command) && !slices.Contains(waitOnlyOnRequest, s.name)
+			check(s, waits || slices.Contains(longRunningCommands, s.name))
 			checked = append(checked, s.name)
 		}
 	}

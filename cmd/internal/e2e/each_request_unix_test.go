@@ -12,12 +12,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/zooctl/zooctl/cmd"
+	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
@@ -121,22 +120,21 @@ var faultCases = []faultCase{
 	{text: "sessions kill 0x1", status: exit.NotFound},
 }
 
-// commandsWithoutFaultCase returns the commands whose writes are not tested by any entry in faultCases.
-func commandsWithoutFaultCase(c *cobra.Command) (missing []string) {
-	for _, sub := range c.Commands() {
-		missing = append(missing, commandsWithoutFaultCase(sub)...)
+func TestEveryCommandIsListedInFaultCases(t *testing.T) {
+	t.Parallel()
+
+	for _, c := range allCommands() {
+		declared := spec.Of(c)
+		writes := func(line faultCase) bool {
+			text, _, _ := strings.Cut(line.text, "<")
+			hasFlag := func(flag string) bool { return strings.Contains(text, " --"+flag) }
+			return invokes(text, c) && (len(declared.WriteFlags) == 0 || slices.ContainsFunc(declared.WriteFlags, hasFlag))
+		}
+
+		if declared.Access >= spec.AccessMayWrite && !slices.ContainsFunc(faultCases, writes) {
+			t.Errorf("%s writes: add it to faultCases in cmd/internal/e2e/each_request_unix_test.go", cli.CommandName(c))
+		}
 	}
-	declared := spec.Of(c)
-	writes := func(line faultCase) bool {
-		text, _, _ := strings.Cut(line.text, "<")
-		found, _, err := c.Root().Find(strings.Fields(text))
-		hasFlag := func(flag string) bool { return strings.Contains(text, " --"+flag) }
-		return err == nil && found == c && (len(declared.WriteFlags) == 0 || slices.ContainsFunc(declared.WriteFlags, hasFlag))
-	}
-	if declared.Access >= spec.AccessMayWrite && !slices.ContainsFunc(faultCases, writes) {
-		missing = append(missing, c.CommandPath())
-	}
-	return missing
 }
 
 // runsJob reports whether zooctl starts a child process that must stop if the session is lost.
@@ -172,7 +170,6 @@ func TestCommandsRecoverOrReportFailureWhenAnySingleRequestFails(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	assert.Empty(t, commandsWithoutFaultCase(cmd.Tree()), "commands that write and need an entry in faultCases")
 	fixture := newFaultFixture(t)
 	var lines errgroup.Group
 	lines.SetLimit(8) // the commands spend most of their time waiting

@@ -104,7 +104,7 @@ func TestEveryCommandEscapesZnodeNames(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	home, servers := t.TempDir(), clustertest.Start(t, 1)
-	for _, s := range stops(strings.ReplaceAll(tour, "/", "/"+reverseText)) {
+	for _, s := range stops(strings.ReplaceAll(tour(), "/", "/"+reverseText)) {
 		if s.name == "lock hold" { // its background process would outlive the test
 			cmdtest.AcquireLock(t, clustertest.Dial(t, servers), s.args[0])
 		}

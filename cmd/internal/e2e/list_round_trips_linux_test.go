@@ -14,10 +14,9 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/zooctl/zooctl/cmd"
+	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
@@ -70,13 +69,13 @@ const (
 	submitTasks = "pool submit /p --json"
 )
 
+// listCases needs no entry for a command that only reads the znodes in its arguments: see derivedListCases.
 var listCases = []listCase{
 	{line: "get /p/{}", given: leaves},
 	{line: "get /p/*/*", given: subtrees},
 	{line: "get /p/*/a/*/s", given: nested},
 	{line: "get /p/*/**/s", given: nested},
 	{line: "get /p/{}/*", given: subtrees, exception: "each pattern is expanded on its own; long lists of patterns are rare"},
-	{line: "stat /p/*", given: leaves},
 	{line: "exists /p/{}", given: leaves},
 	{line: "ls /p/{}", given: subtrees},
 	{line: "ls /p/*", given: subtrees, terminal: true},
@@ -207,8 +206,9 @@ func TestRoundTripsDoNotGrowWithEachEntry(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
+	derived, _ := derivedListCases()
 
-	for i, c := range listCases {
+	for i, c := range slices.Concat(listCases, derived) {
 		name := strings.ReplaceAll(c.line, "/", "")
 		if c.terminal {
 			name += " on a terminal"
@@ -236,25 +236,43 @@ func TestRoundTripsDoNotGrowWithEachEntry(t *testing.T) {
 	}
 }
 
-func TestEveryCommandWithAListHasARoundTripCase(t *testing.T) {
+func TestEveryCommandIsListedInListCases(t *testing.T) {
 	t.Parallel()
-	root := cmd.Tree()
 
-	counted := make(map[*cobra.Command]bool)
-	for _, c := range listCases {
-		found, _, err := root.Find(strings.Fields(c.line))
-		require.NoError(t, err, "find the command of %q", c.line)
-		counted[found] = true
+	_, missing := derivedListCases()
+	for _, name := range missing {
+		t.Errorf("%s takes a list, a pattern or a subtree: add it to listCases or uncountedCommands in "+
+			"cmd/internal/e2e/list_round_trips_linux_test.go", name)
 	}
+}
 
-	var missing []string
-	for queue := []*cobra.Command{root}; len(queue) > 0; queue = append(queue[1:], queue[0].Commands()...) {
-		name := strings.TrimPrefix(queue[0].CommandPath(), "zooctl ")
-		if takesManyEntries(queue[0]) && !counted[queue[0]] && uncountedCommands[name] == "" {
+// derivedListCases returns cases for the commands that take many entries and are in neither listCases nor
+// uncountedCommands. It also returns the names of the commands for which it cannot derive a case.
+func derivedListCases() (derived []listCase, missing []string) {
+	for _, c := range allCommands() {
+		name, declared := cli.CommandName(c), spec.Of(c)
+		isListed := slices.ContainsFunc(listCases, func(l listCase) bool { return invokes(l.line, c) })
+		if !takesManyEntries(c) || isListed || uncountedCommands[name] != "" {
+			continue
+		}
+
+		var path string
+		switch {
+		case declared.Takes(spec.Pattern):
+			path = "/p/*"
+		case slices.Contains(declared.Args, spec.Znode.OneOrMore()), slices.Contains(declared.Args, spec.Znode.ZeroOrMore()):
+			path = "/p/{}"
+		case c.Flags().Lookup("rate") != nil:
+			path = "/p"
+		}
+
+		if line, ok := derivedLine(c, path); ok && path != "" && declared.Access == spec.AccessRead {
+			derived = append(derived, listCase{line: line, given: subtrees})
+		} else {
 			missing = append(missing, name)
 		}
 	}
-	assert.Empty(t, missing, "commands that need an entry in listCases or uncountedCommands")
+	return derived, missing
 }
 
 // takesManyEntries reports whether a command sends requests for a list, a pattern or a subtree.

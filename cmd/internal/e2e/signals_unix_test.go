@@ -20,7 +20,6 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
@@ -60,19 +59,14 @@ type signalCase struct {
 
 const givenOneItem = "zooctl queue push /q a; " + givenTask
 
+// signalCases needs no entry for a command that is interrupted while it connects, and for which derivedLine works.
 var signalCases = []signalCase{
 	{at: whileConnecting, lines: []string{
-		"get /t", "exists /t", "stat /t", "count /t", "sync /t", "whoami", "create /n", "mkdir /n", "set /t v", "touch /n",
-		"edit /t", "rm -rf /t", "txn <<E\ncreate /n\nE", "import conf /n", "apply conf /n", "plan conf /t",
-		"acl get /t", "acl why /t", "acl add /t ip:127.0.0.1:r", "acl rm /t ip:127.0.0.1",
-		"quota get /t", "quota set /t --znodes 5", "quota rm /t",
-		"lock run /l -- true", "lock hold /l --pid $PPID", "lock ls /l", "lock ask /l", "lock break /l -y", "lock doctor /l",
-		"elect who /e", "elect resign /e", "group ls /g", "semaphore take /s --id a", "semaphore give /s --id a", "semaphore ls /s",
-		"barrier set /b", "barrier clear /b", "latch create /n 1", "latch hit /n",
-		"counter get /c", "counter add /c 1", "counter set /c 1", "counter cas /c 1 2", "counter next /c",
-		"queue push /q a", "queue len /q", "queue ls /q", "queue peek /q", "queue dead /q", "queue clear /q -y",
-		"pool init /p", "pool submit /p a", "pool ls /p", "pool status /p", "pool cancel /p a", "pool drain /p",
-		"status /t", "doctor", "health", "health -w 1h", "top -n 100", "admin ruok", "config", "sessions", "sessions kill 0x1 -y",
+		"set /t v", "rm -rf /t", "txn <<E\ncreate /n\nE", "import conf /n", "apply conf /n", "plan conf /t",
+		"acl add /t ip:127.0.0.1:r", "acl rm /t ip:127.0.0.1", "quota set /t --znodes 5",
+		"lock run /l -- true", "lock hold /l --pid $PPID", "lock break /l -y", "semaphore take /s --id a", "semaphore give /s --id a",
+		"queue push /q a", "queue clear /q -y", "pool submit /p a", "pool cancel /p a",
+		"doctor", "health", "health -w 1h", "top -n 100", "admin ruok", "sessions kill 0x1 -y",
 		"reconfig add 'server.2=127.0.0.1:1:2;3' -y", "reconfig rm 1 -y",
 	}},
 	{at: whileConnecting, warning: "work may remain", lines: []string{
@@ -119,18 +113,41 @@ var signalCases = []signalCase{
 	}},
 }
 
-// commandsWithoutSignalCase returns the commands that open a session, but are missing from signalCases.
-func commandsWithoutSignalCase() (missing []string) {
-	for all := slices.Clone(cmd.Tree().Commands()); len(all) > 0; all = append(all[1:], all[0].Commands()...) {
-		c, name := all[0], cli.CommandName(all[0])
-		tested := slices.ContainsFunc(signalCases, func(group signalCase) bool {
-			return slices.ContainsFunc(group.lines, func(line string) bool { return strings.HasPrefix(line+" ", name+" ") })
-		})
-		if !tested && !c.Hidden && spec.Of(c).Access >= spec.AccessRead && !spec.Has(c, spec.ShellOnly) {
-			missing = append(missing, name)
+// endlessCommands have no goal that a signal could interrupt, so signalCases omits them.
+var endlessCommands = []string{"browse", "elect watch", "group watch", "pool shard"}
+
+// derivedSignalCase returns a case for the commands that open a session and have no entry in signalCases. It also
+// returns the names of the commands for which it cannot derive a command line.
+func derivedSignalCase() (derived signalCase, missing []string) {
+	var listed []string
+	for _, c := range signalCases {
+		listed = append(listed, c.lines...)
+	}
+
+	derived.at = whileConnecting
+	for _, c := range allCommands() {
+		opensSession := !c.Hidden && spec.Of(c).Access >= spec.AccessRead && !spec.Has(c, spec.ShellOnly)
+		isListed := slices.ContainsFunc(listed, func(line string) bool { return invokes(line, c) })
+		if !opensSession || isListed || slices.Contains(endlessCommands, cli.CommandName(c)) {
+			continue
+		}
+
+		if line, ok := derivedLine(c, "/t"); ok {
+			derived.lines = append(derived.lines, line)
+		} else {
+			missing = append(missing, cli.CommandName(c))
 		}
 	}
-	return missing
+	return derived, missing
+}
+
+func TestEveryCommandIsListedInSignalCases(t *testing.T) {
+	t.Parallel()
+
+	_, missing := derivedSignalCase()
+	for _, name := range missing {
+		t.Errorf("%s opens a session: add it to signalCases in cmd/internal/e2e/signals_unix_test.go", name)
+	}
 }
 
 // handleSignalsInChildren keeps children from inheriting signals that the test run ignores, as it does under nohup.
@@ -149,12 +166,11 @@ func TestInterruptedCommandDoesNotReportSuccess(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	handleSignalsInChildren(t)
-	endless := []string{"browse", "elect watch", "group watch", "pool shard"}
-	assert.ElementsMatch(t, endless, commandsWithoutSignalCase(), "commands without an entry in signalCases")
+	derived, _ := derivedSignalCase()
 	fixture := newFaultFixture(t)
 	var runs errgroup.Group
 	runs.SetLimit(12) // the commands spend most of their time waiting
-	for _, c := range signalCases {
+	for _, c := range append(slices.Clone(signalCases), derived) {
 		for _, line := range c.lines {
 			for _, sig := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP} {
 				runs.Go(func() error {
@@ -218,7 +234,8 @@ func (c signalCase) run(t *testing.T, fx *faultFixture, line string, sig syscall
 		close(exited)
 	}()
 	testwait.Until(t, "the command is ready for the signal", func() bool { return isReady() || await.IsClosed(exited) })
-	require.NoError(t, p.Process.Signal(sig), "signalling the command; stderr: %s", messages())
+	require.NoError(t, p.Process.Signal(sig),
+		"signalling the command; if it needs other arguments, list it in cmd/internal/e2e/signals_unix_test.go; stderr: %s", messages())
 	if c.at == duringItem {
 		testwait.Until(t, "the worker announces its shutdown", func() bool { return strings.Contains(messages(), "shutting down") })
 		cmdtest.WriteFile(t, filepath.Join(home, "finish"), "")
@@ -231,7 +248,8 @@ func (c signalCase) run(t *testing.T, fx *faultFixture, line string, sig syscall
 		assert.NotRegexp(t, "work may remain|not recorded", messages(), "stderr")
 	}
 	assert.Contains(t, messages(), c.warning, "stderr")
-	assert.Equal(t, want, ptytest.Status(p.ProcessState), "exit code; stderr: %s", messages())
+	assert.Equal(t, want, ptytest.Status(p.ProcessState),
+		"exit code; if the command needs other arguments, list it in cmd/internal/e2e/signals_unix_test.go; stderr: %s", messages())
 	if !c.succeeds && (sig == syscall.SIGINT || c.at == duringItem) { // bash continues its script after a normal exit
 		assert.False(t, p.ProcessState.Exited(), "got %v, want termination by the signal", p.ProcessState)
 	}

@@ -86,7 +86,7 @@ func TestEveryCommandPrintsValidJSONAndYAML(t *testing.T) {
 	list, _, _ = strings.Cut(list, "\n\n")
 	streams := strings.Split(strings.Join(strings.Fields(list), " "), ", ")
 	var documents []any
-	for _, s := range stops(tour) {
+	for _, s := range stops(tour()) {
 		t.Run(s.name, func(t *testing.T) {
 			name := s.name
 			if slices.Contains(s.args, "--follow") {
@@ -130,7 +130,8 @@ func output(t *testing.T, s stop, c *exec.Cmd) []byte {
 	out, _ := io.ReadAll(r)
 	c.Wait()
 	stderr, _ := os.ReadFile(messages.Name())
-	assert.Contains(t, []int{0, 1, 75, 130}, ptytest.Status(c.ProcessState), "exit code of %q; stderr: %s", c.Args[1:], stderr)
+	assert.Contains(t, []int{0, 1, 75, 130}, ptytest.Status(c.ProcessState),
+		"exit code of %q; if the command needs other arguments, list it in cmd/internal/e2e/tour_unix_test.go; stderr: %s", c.Args[1:], stderr)
 	return out
 }
 

@@ -30,7 +30,7 @@ func TestEveryCommandAcceptsTabCompletedPath(t *testing.T) {
 	conn := clustertest.Dial(t, servers)
 	w := screentest.Start(t, u.zooctl("-z", servers, "shell"), 160, 50)
 	const more = "pool worker /p -- sh -c 'echo child > /dev/tty' …\npool shard /p child -- sh -c 'echo $ZOOCTL_KEY; sleep 600' …\nbrowse /p …"
-	for n, s := range stops(tour + more) {
+	for n, s := range stops(tour() + more) {
 		at := slices.IndexFunc(s.args, func(arg string) bool { return arg[0] == '/' })
 		if at < 0 {
 			continue

@@ -14,9 +14,12 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
-// The tour constant lists a sample command line for every zooctl command. Later lines depend on earlier ones. A line
-// ends with an ellipsis if its command runs until it is interrupted.
-const tour = `
+// tourOutline lists sample command lines. Later lines depend on earlier ones. A line ends with an ellipsis if its
+// command runs until it is interrupted.
+//
+// A command that only reads and does not wait needs no line. "GROUP * PATH" stands for all such commands of a group,
+// and "* PATH" for the remaining ones.
+const tourOutline = `
 version
 cluster up tour -n 3 --ports PORTS
 cluster use tour
@@ -25,10 +28,8 @@ cluster status
 cluster env
 cluster logs
 health
-config
 admin srvr
 top -n 1 --interval 100ms
-whoami
 context add other -z SERVERS
 context ls
 context show other
@@ -45,21 +46,17 @@ get /app /app/b -s
 ls /app -l -s
 tree /app --values
 stat /app /app/b
-exists /app
-sync /app
-count /app
-du /app
+* /app
 find /app -l
 grep no /app
 wait /app --exists
 watch /app --initial …
 acl add /app/b ip:127.0.0.1:r
-acl get /app/b
-acl why /app/b
+acl * /app/b
 acl rm /app/b ip:127.0.0.1
 acl set /app/b world:anyone:cdrwa
 quota set /app --znodes 1
-quota get /app
+quota * /app
 doctor /app
 quota rm /app
 export /app app.yaml
@@ -81,48 +78,47 @@ bench /app --duration 50ms
 counter set /counter 1
 counter add /counter
 counter cas /counter 2 3
-counter get /counter
+counter * /counter
 counter next /ids
 barrier set /barrier
+barrier * /barrier
 barrier wait /barrier -w 10ms
 barrier clear /barrier
 barrier enter /meeting -n 1 -w 1s
 barrier run /round -n 1 -w 1s --leave-wait 1s -- true
 latch create /latch 1
 latch hit /latch
+latch * /latch
 latch wait /latch -w 10ms
 lock run /lock -- true
 lock hold /lock --pid PID
-lock ls /lock
-lock doctor /lock
+lock * /lock
 lock ask /lock
 sessions
 lock break /lock -y
 semaphore run /permits --permits 2 -- true
-semaphore ls /permits
+semaphore * /permits
 semaphore take /slots --permits 2 --id me
 semaphore give /slots --id me
 elect run /election -- true
-elect who /election
+elect * /election
 elect resign /election
 elect watch /election …
 group join /group -- true
 group ls /app -l
+group * /app
 group wait /app -n 1
 group watch /app …
 queue push /queue one
 queue push /queue two
-queue len /queue
-queue ls /queue
-queue peek /queue
+queue * /queue
 queue pop /queue --all
 queue work /queue --until-empty -- true
 queue dead /queue
 queue clear /queue -y
 pool init /pool
 pool submit /pool task --id first
-pool ls /pool
-pool status /pool
+pool * /pool
 status
 status --follow …
 pool cancel /pool first
@@ -164,7 +160,51 @@ var omittedFromTour = map[string][]string{
 	"it needs servers with a zoo.cfg":               {"server", "server status", "server shim", "reconfig add", "reconfig rm"},
 }
 
-// A stop is one parsed line of the "tour" constant, which lists sample zooctl command lines.
+// tour returns a sample command line for every command. It replaces the wildcards in tourOutline.
+func tour() string {
+	outline := strings.Split(strings.TrimSpace(tourOutline), "\n")
+	commands := slices.DeleteFunc(allCommands(), func(c *cobra.Command) bool {
+		readsOnce := spec.Of(c).Access == spec.AccessRead && !spec.HasWaitFlag(c) && !spec.Has(c, spec.Watches)
+		return !readsOnce || !needsTourLine(c, outline)
+	})
+
+	var lines strings.Builder
+	for _, line := range outline {
+		group, path, isWildcard := strings.Cut(line, "* ")
+		if !isWildcard {
+			lines.WriteString(line + "\n")
+			continue
+		}
+
+		for _, c := range commands {
+			if derived, ok := derivedLine(c, path); ok && wildcardGroup(c) == group {
+				lines.WriteString(derived + "\n")
+			}
+		}
+	}
+	return lines.String()
+}
+
+// wildcardGroup returns the text before the "*" of the line in tourOutline that stands for c.
+func wildcardGroup(c *cobra.Command) string {
+	group, _, _ := strings.Cut(cli.CommandName(c), " ")
+	if strings.Contains(tourOutline, "\n"+group+" * ") {
+		return group + " "
+	}
+	return ""
+}
+
+// needsTourLine reports whether c is neither run by one of the lines nor exempt from the tour.
+func needsTourLine(c *cobra.Command, lines []string) bool {
+	for _, names := range omittedFromTour {
+		if slices.Contains(names, cli.CommandName(c)) {
+			return false
+		}
+	}
+	return !c.Hidden && !slices.ContainsFunc(lines, func(line string) bool { return invokes(line, c) })
+}
+
+// A stop is one parsed line of the tour.
 type stop struct {
 	command *cobra.Command
 	name    string
@@ -183,18 +223,13 @@ func stops(lines string) []stop {
 	return all
 }
 
-func TestListOfSampleCommandLinesCoversEveryCommand(t *testing.T) {
+func TestEveryCommandIsListedInTour(t *testing.T) {
 	t.Parallel()
-	var known []string
-	for _, s := range stops(tour) {
-		known = append(known, s.name)
-	}
-	for _, names := range omittedFromTour {
-		known = append(known, names...)
-	}
-	for all := slices.Clone(cmd.Tree().Commands()); len(all) > 0; all = append(all[1:], all[0].Commands()...) {
-		if c := all[0]; !c.Hidden && !spec.Has(c, spec.Group) && !slices.Contains(known, cli.CommandName(c)) {
-			t.Errorf("the tour needs a line for %q", cli.CommandName(c))
+	lines := strings.Split(tour(), "\n")
+
+	for _, c := range allCommands() {
+		if needsTourLine(c, lines) {
+			t.Errorf("%s needs a sample command line: add it to tourOutline in cmd/internal/e2e/tour_unix_test.go", cli.CommandName(c))
 		}
 	}
 }

@@ -6,17 +6,12 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
-	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
-	"github.com/zooctl/zooctl/cmd"
-	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
@@ -48,20 +43,29 @@ var zeroWaitCases = map[string]struct {
 	"pool drain":     {[]string{"pool init /p", "create -p /p/workers/w {}", "pool init /q"}, "/p", "/q"},
 }
 
+func TestEveryCommandIsListedInZeroWaitCases(t *testing.T) {
+	t.Parallel()
+	unused := maps.Clone(zeroWaitCases)
+
+	for name, c := range commandsWithFlag("wait") {
+		if _, ok := zeroWaitCases[name]; !ok {
+			t.Errorf("%s has -w: add it to zeroWaitCases in cmd/internal/e2e/wait_flag_unix_test.go", name)
+		}
+		assert.True(t, spec.HasWaitFlag(c), "the file of %s must declare -w with spec.WaitFlag", name)
+		delete(unused, name)
+	}
+
+	assert.Empty(t, unused, "unused entries of zeroWaitCases in cmd/internal/e2e/wait_flag_unix_test.go")
+}
+
 func TestBlockingCommandsReturnImmediatelyIfWaitFlagIsZero(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	deadServer := fmt.Sprint("127.0.0.1:", cmdtest.FreePorts(t, 1)[0])
-	commands := commandsWithFlag("wait")
-	assert.ElementsMatch(t, slices.Collect(maps.Keys(commands)), slices.Collect(maps.Keys(zeroWaitCases)),
-		"commands with -w (A) and entries in zeroWaitCases (B)")
-	for name, c := range commands {
+	for name, lines := range zeroWaitCases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			lines, ok := zeroWaitCases[name]
-			require.True(t, ok, "the command needs an entry in zeroWaitCases")
-			require.True(t, spec.HasWaitFlag(c), "-w must be declared with spec.WaitFlag")
 			root := "/" + strings.ReplaceAll(name, " ", "-")
 			expand := strings.NewReplacer(" /p", " "+root+"-p", " /q", " "+root+"-q", "DEAD_SERVER", deadServer, "PID", strconv.Itoa(os.Getpid()))
 			run := func(line string, want int) {
@@ -81,15 +85,4 @@ func TestBlockingCommandsReturnImmediatelyIfWaitFlagIsZero(t *testing.T) {
 			}
 		})
 	}
-}
-
-// commandsWithFlag returns the commands that have the given flag, keyed by name.
-func commandsWithFlag(flag string) map[string]*cobra.Command {
-	found := map[string]*cobra.Command{}
-	for all := slices.Clone(cmd.Tree().Commands()); len(all) > 0; all = append(all[1:], all[0].Commands()...) {
-		if c := all[0]; c.Flags().Lookup(flag) != nil {
-			found[cli.CommandName(c)] = c
-		}
-	}
-	return found
 }

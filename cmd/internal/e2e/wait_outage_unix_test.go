@@ -11,10 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/assert"
 
-	"github.com/zooctl/zooctl/cmd"
+	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
@@ -50,13 +49,14 @@ var blockingCases = []faultCase{
 	{text: "health"},
 }
 
-func checkBlockingCasesAreComplete(t *testing.T, c *cobra.Command) {
-	name := strings.TrimPrefix(c.CommandPath(), "zooctl ")
-	if spec.HasWaitFlag(c) && !slices.ContainsFunc(blockingCases, func(l faultCase) bool { return strings.HasPrefix(l.text, name) }) {
-		t.Errorf("%s has -w and needs an entry in blockingCases", name)
-	}
-	for _, sub := range c.Commands() {
-		checkBlockingCasesAreComplete(t, sub)
+func TestEveryCommandIsListedInBlockingCases(t *testing.T) {
+	t.Parallel()
+
+	for _, c := range allCommands() {
+		isListed := slices.ContainsFunc(blockingCases, func(line faultCase) bool { return invokes(line.text, c) })
+		if spec.HasWaitFlag(c) && !isListed {
+			t.Errorf("%s has -w: add it to blockingCases in cmd/internal/e2e/wait_outage_unix_test.go", cli.CommandName(c))
+		}
 	}
 }
 
@@ -64,7 +64,6 @@ func checkBlockingCasesAreComplete(t *testing.T, c *cobra.Command) {
 func TestBlockingCommandsTimeOutEvenIfServerStopsReplying(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	checkBlockingCasesAreComplete(t, cmd.Tree())
 	fixture := &faultFixture{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
 	defer stopOrphans(t)
 	var lines sync.WaitGroup

@@ -163,7 +163,7 @@ var uncountedCommands = map[string]string{
 	"lock hold": "it waits in a background process, with the code of 'lock run'",
 }
 
-func TestEveryWaitingCommandHasACostRow(t *testing.T) {
+func TestEveryCommandIsListedInCostTable(t *testing.T) {
 	t.Parallel()
 
 	for all := slices.Clone(cmd.Tree().Commands()); len(all) > 0; all = append(all[1:], all[0].Commands()...) {
@@ -180,6 +180,6 @@ func TestEveryWaitingCommandHasACostRow(t *testing.T) {
 				}
 			}
 		}
-		assert.Subset(t, modes, anyStreams, "modes of the rows for %q", name)
+		assert.Subset(t, modes, anyStreams, "%s has -w: it needs a row for each mode in recipes/internal/costtest/table_test.go", name)
 	}
 }

@@ -31,9 +31,14 @@ func TestHelpExamplesRunAsDocumented(t *testing.T) {
 	archive, err := txtar.ParseFile("testdata/help_pages.txtar")
 	require.NoError(t, err)
 	scripts := map[string]string{}
+	defaults := map[string]string{} // by group
 	for _, f := range archive.Files {
 		for page := range strings.SplitSeq(f.Name, ", ") {
-			scripts[page] += string(f.Data)
+			if group, ok := strings.CutSuffix(page, " *"); ok {
+				defaults[group] += string(f.Data)
+			} else {
+				scripts[page] += string(f.Data)
+			}
 		}
 	}
 	var pages errgroup.Group
@@ -44,10 +49,13 @@ func TestHelpExamplesRunAsDocumented(t *testing.T) {
 			continue
 		}
 		page.script = scripts[page.name]
+		if page.script == "" && all[0].Annotations["access"] == "reads" {
+			page.script = defaults[all[0].Parent().Name()]
+		}
 		delete(scripts, page.name)
 		pages.Go(func() error {
 			t.Run(page.name, func(t *testing.T) {
-				assert.NoError(t, page.run(t))
+				assert.NoError(t, page.run(t), "correct the examples, or declare their setup in scripts/e2e/manual/testdata/help_pages.txtar")
 			})
 			return nil
 		})

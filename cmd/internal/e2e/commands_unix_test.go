@@ -1,0 +1,64 @@
+//go:build unix
+
+package e2e_test
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd"
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+)
+
+// allCommands returns every command, except those that only group subcommands.
+func allCommands() (all []*cobra.Command) {
+	for queue := slices.Clone(cmd.Tree().Commands()); len(queue) > 0; queue = append(queue[1:], queue[0].Commands()...) {
+		if !spec.Has(queue[0], spec.Group) {
+			all = append(all, queue[0])
+		}
+	}
+	return all
+}
+
+// invokes reports whether a command line runs c.
+func invokes(line string, c *cobra.Command) bool {
+	found, _, err := c.Root().Find(strings.Fields(line))
+	return err == nil && found == c
+}
+
+// derivedLine builds a command line from the declaration of c, so that most commands need no entry in the tests' tables.
+// Each znode argument is path, and each required word is "1". It returns false if c needs a file or a program.
+func derivedLine(c *cobra.Command, path string) (line string, ok bool) {
+	if spec.Has(c, spec.Program) {
+		return "", false
+	}
+
+	line = cli.CommandName(c)
+	for _, arg := range spec.Of(c).Args {
+		switch {
+		case arg.Kind.IsZnode():
+			line += " " + path
+		case arg.Optional:
+			return line, true
+		case arg.Kind == spec.Word:
+			line += " 1"
+		default:
+			return "", false
+		}
+	}
+	return line, true
+}
+
+// commandsWithFlag returns the commands that have the given flag, keyed by name.
+func commandsWithFlag(flag string) map[string]*cobra.Command {
+	found := map[string]*cobra.Command{}
+	for _, c := range allCommands() {
+		if c.Flags().Lookup(flag) != nil {
+			found[cli.CommandName(c)] = c
+		}
+	}
+	return found
+}
