@@ -15,6 +15,7 @@ unexport CDPATH
 pkg := ./...
 run :=
 group :=
+name :=
 cache := $(CURDIR)/.cache
 # 'go test' with all cores busy.
 gotest := scripts/ci/gotest
@@ -36,6 +37,9 @@ test: ## run the fast tests; pkg=./DIR selects packages, and run=PATTERN selects
 
 test-all: ## run the tests of all tiers
 	$(MAKE) -j 1 -k test test-slow test-timed
+
+check-command: ## report everything that a command lacks, as in: make check-command name='lock run'
+	@scripts/ci/check-command.sh '$(name)'
 
 # More rounds of the dry-run property test would exceed the timeout.
 race: ## run the fast tests of the concurrent packages with the race detector ('nightly' runs all); needs a C compiler

@@ -67,7 +67,7 @@ func TestAllCommandsParsePathArgumentsConsistently(t *testing.T) {
 	status, out := runLine(t, env, "context", "add", "prod", "-z", fmt.Sprint("127.0.0.1:", must.Get(testport.Reserve())(t)))
 	require.Equal(t, exit.OK, status, "exit code of context add: %s", out)
 	seen, defaultEnsemble := 0, cli.Ensemble{Servers: env["ZOOCTL_SERVERS"]}
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	checkEachCommand(t, func(t *testing.T, c *cobra.Command) {
 		declared := spec.Of(c)
 		for i, arg := range declared.Args {
 			check := func(given string, wantStatus int, want string, wantEnsemble cli.Ensemble) {
@@ -121,7 +121,7 @@ func TestNoCommandSilentlyTreatsGlobAsLiteralName(t *testing.T) {
 	env := inProcessEnv(t.TempDir())
 	env["ZOOCTL_SERVERS"] = servers
 	outcomes := make(map[string]int)
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	checkEachCommand(t, func(t *testing.T, c *cobra.Command) {
 		declared := spec.Of(c)
 		for i, arg := range declared.Args {
 			if declared.Access == spec.AccessLocal || (!arg.Kind.IsZnode() && arg.Kind != spec.Location) {

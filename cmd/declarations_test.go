@@ -66,7 +66,7 @@ func TestCommandsReferOnlyToHelpTopicsThatExist(t *testing.T) {
 	check = func(c *cobra.Command) {
 		for _, name := range spec.Of(c).Topics {
 			if !slices.ContainsFunc(topics, func(t topic) bool { return t.name == name }) {
-				t.Errorf("%s refers to the topic %q, which does not exist", c.CommandPath(), name)
+				t.Errorf("%s: the topic %q is not in cmd/help_topics.go", sourceOf(c.CommandPath()), name)
 			}
 		}
 		for _, sub := range c.Commands() {

@@ -192,7 +192,7 @@ func TestFlagsParseIdenticallyInAnyOrderAndSyntax(t *testing.T) {
 	}
 
 	random, lines := rand.New(rand.NewPCG(1, 2)), 0
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	checkEachCommand(t, func(t *testing.T, c *cobra.Command) {
 		if c.DisableFlagParsing {
 			return
 		}

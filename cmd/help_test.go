@@ -21,7 +21,7 @@ func checkWidth(t *testing.T, name string, p *helpPage) {
 	t.Helper()
 	for line := range strings.Lines(p.String()) {
 		if render.Width(line) > p.width {
-			t.Errorf("help %s is wider than %d columns: %s", name, p.width, line)
+			t.Errorf("%s: help %s is wider than %d columns: %s", sourceOf(name), name, p.width, line)
 		}
 	}
 }
@@ -74,7 +74,7 @@ func TestHelpOverviewBeginsWithExamplesAndTheWayToConnect(t *testing.T) {
 
 func TestLineWrappingAHelpExampleDoesNotChangeItsArguments(t *testing.T) {
 	t.Parallel()
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	checkEachCommand(t, func(t *testing.T, c *cobra.Command) {
 		for line := range strings.SplitSeq(c.Example, "\n") {
 			if strings.HasPrefix(line, "  #") {
 				continue
@@ -116,10 +116,10 @@ func TestHelpPagesMeetStyleRules(t *testing.T) {
 	avoided := regexp.MustCompile(`(?i)[^-]\b(guards?|(a|the|two) sides?|overrules?|blanks?|yet)\b`)
 	for name, page := range allPages(t) {
 		if rows := strings.Count(page, "\n"); rows > maxRows && name != "commands" {
-			t.Errorf("help %s has %d rows, want at most %d; move shared text into a topic", name, rows, maxRows)
+			t.Errorf("%s: help %s has %d rows, want at most %d; move shared text into a topic", sourceOf(name), name, rows, maxRows)
 		}
 		if word := avoided.FindString(page); word != "" {
-			t.Errorf("help %s uses %q, want a term from the glossary in docs/reference/glossary.md", name, word)
+			t.Errorf("%s: help %s uses %q, want a term from the glossary in docs/reference/glossary.md", sourceOf(name), name, word)
 		}
 	}
 }
@@ -131,7 +131,7 @@ func TestHelpRefersToPagesThatExist(t *testing.T) {
 	for name, page := range pages {
 		for _, m := range reference.FindAllStringSubmatch(strings.Join(strings.Fields(page), " "), -1) {
 			if pages[m[1]] == "" {
-				t.Errorf("help %s refers to %s, which does not exist", name, m[0])
+				t.Errorf("%s: help %s refers to %s, which does not exist", sourceOf(name), name, m[0])
 			}
 		}
 	}
@@ -141,7 +141,7 @@ func TestHelpListsEveryFlagMentionedInDescription(t *testing.T) {
 	t.Parallel()
 	pages := allPages(t)
 	otherCommand, flag := regexp.MustCompile(`\s'[a-z][^']*'`), regexp.MustCompile(`--[a-z][a-z-]*`)
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	checkEachCommand(t, func(t *testing.T, c *cobra.Command) {
 		_, listed, _ := strings.Cut(pages[cli.CommandName(c)], "\nFlags:\n")
 		listed, _, _ = strings.Cut(listed, "\nExit codes:\n")
 		for _, name := range flag.FindAllString(otherCommand.ReplaceAllString(c.Long, ""), -1) {
@@ -154,7 +154,7 @@ func TestHelpListsEveryFlagMentionedInDescription(t *testing.T) {
 
 func TestHelpListsOnlyExitCodesThatTheCommandCanReturn(t *testing.T) {
 	t.Parallel()
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	checkEachCommand(t, func(t *testing.T, c *cobra.Command) {
 		declared := spec.Of(c).ExitCodes
 		var listed []int
 		for line := range strings.Lines(splitDescription(c.Long).exitCodes) {

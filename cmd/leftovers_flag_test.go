@@ -13,7 +13,7 @@ import (
 // the program.
 func TestDefaultPolicyForLeftoverProcessesIsToWarn(t *testing.T) {
 	t.Parallel()
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	checkEachCommand(t, func(t *testing.T, c *cobra.Command) {
 		if f := c.Flags().Lookup("leftovers"); spec.Has(c, spec.Program) && assert.NotNil(t, f, "--leftovers flag of %s", c.CommandPath()) {
 			assert.Equal(t, "warn", f.Value.String(), "default of %s --leftovers", c.CommandPath())
 		}

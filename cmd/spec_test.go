@@ -56,7 +56,7 @@ func fitsPlaceholder(kind spec.Kind, placeholder string) bool {
 
 func TestPlaceholdersInHelpTextMatchArgumentTypes(t *testing.T) {
 	t.Parallel()
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	checkEachCommand(t, func(t *testing.T, c *cobra.Command) {
 		declared := spec.Of(c)
 		for i, word := range strings.Fields(c.Use)[1:] {
 			if strings.HasPrefix(strings.TrimPrefix(word, "["), "-") {
@@ -88,7 +88,7 @@ func TestEveryCommandRejectsWrongArgumentCount(t *testing.T) {
 	t.Parallel()
 	env := inProcessEnv(t.TempDir())
 	env["ZOOCTL_CONTEXT"] = "none"
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	checkEachCommand(t, func(t *testing.T, c *cobra.Command) {
 		if c.Args != nil || spec.Has(c, spec.Program|spec.ShellOnly) {
 			return
 		}
@@ -113,7 +113,7 @@ func TestCompletionOffersAllowedValuesOfEveryFlag(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	seen := 0
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	checkEachCommand(t, func(t *testing.T, c *cobra.Command) {
 		c.Flags().VisitAll(func(f *pflag.Flag) {
 			choices := spec.ChoicesOf(f)
 			if name, _ := pflag.UnquoteUsage(f); choices == nil && (slices.Contains([]string{"LAYOUT", "ENGINE", "FORMAT", "STATES"}, name) || (strings.Contains(name, "|") && name == strings.ToLower(name))) {

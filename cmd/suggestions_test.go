@@ -172,7 +172,7 @@ func TestHintsAreNoMoreDestructiveThanTheRequest(t *testing.T) {
 
 func TestFirstExampleOfEachWaitingCommandLimitsTheWait(t *testing.T) {
 	t.Parallel()
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	checkEachCommand(t, func(t *testing.T, c *cobra.Command) {
 		if name := cli.CommandName(c); spec.HasWaitFlag(c) && name != "health" { // health waits only with -w
 			assert.Contains(t, guess.Example(c, ""), " -w ", "first example of %s", name)
 		}
@@ -224,7 +224,7 @@ func TestErrorForValueThatLooksLikeAFlagSuggestsDoubleDash(t *testing.T) {
 
 func TestEveryCommandHasAnExampleToShowInUsageErrors(t *testing.T) {
 	t.Parallel()
-	forEachCommand(Tree(), func(c *cobra.Command) {
+	checkEachCommand(t, func(t *testing.T, c *cobra.Command) {
 		if !c.Hidden && guess.Example(c, "") == "" {
 			t.Errorf("help %s has no example that runs the command itself", cli.CommandName(c))
 		}
@@ -239,11 +239,11 @@ func TestDestructiveCommandsHaveNoAliases(t *testing.T) {
 		c := all[0]
 		keepsData := c.Flags().Lookup("overwrite") != nil // a command with --overwrite replaces no data by default
 		if len(c.Aliases) > 0 && !keepsData && spec.Has(c, spec.UsesMutationPipeline|spec.Deletes|spec.ChangesFiles) {
-			t.Errorf("%s can delete or overwrite data: move its aliases to SuggestFor", c.CommandPath())
+			t.Errorf("%s: the command can delete or overwrite data: move its aliases to SuggestFor", sourceOf(c.CommandPath()))
 		}
 		for _, name := range append([]string{c.Name()}, c.Aliases...) {
 			if name = c.Parent().CommandPath() + " " + name; seen[name] {
-				t.Errorf("%s names two commands", name)
+				t.Errorf("%s: %s names two commands", sourceOf(c.CommandPath()), name)
 			}
 			seen[name] = true
 		}

@@ -61,7 +61,8 @@ func TestFlagAliasesAreAcceptedOnlyByAllowlistedCommands(t *testing.T) {
 		})
 		slices.Sort(commands)
 		if got := strings.Join(slices.Compact(commands), ","); got != row.commands {
-			t.Errorf("synonyms of %s are accepted by %q, want %q", row.flag, got, row.commands)
+			t.Errorf("synonyms of %s are accepted by %q, want %q: if they suit these commands, update checkedSynonyms in cmd/synonyms_test.go",
+				row.flag, got, row.commands)
 		}
 	}
 }

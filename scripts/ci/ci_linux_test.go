@@ -62,8 +62,22 @@ func TestEveryRunPatternInCIAndDocsMatchesAnExistingTest(t *testing.T) {
 	} {
 		check(file, `run[ =]'?\^?(Test[\w(|)$]+)`, "")
 	}
+	check("scripts/ci/check-command.sh", `[(|^](Test\w+)`, "")
 	for _, file := range []string{"scripts/platforms/macos.txt", "scripts/platforms/windows.txt"} {
 		check(file, `(?m)^(?:wine )?(?:test|without) (\S+)`, "$")
+	}
+}
+
+// A contributor who runs only 'make test' must learn about a missing table entry.
+func TestChecksForMissingTableEntriesAreInTheFastTier(t *testing.T) {
+	const prefix = "TestEveryCommandIsListedIn"
+	checks := must.Get(exec.Command("./find-tests.sh", "^func "+prefix).Output())(t)
+	marked := must.Get(exec.Command("./find-tests.sh", "testkind[.](Slow|Timed|Target)[(]", "cmd", "recipes").Output())(t)
+
+	for check := range strings.Lines(string(checks)) {
+		if strings.Contains(string(marked), check) {
+			t.Errorf("%s has a tier mark, want it in the fast tier", strings.TrimSpace(check))
+		}
 	}
 }
 

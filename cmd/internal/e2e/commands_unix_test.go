@@ -3,7 +3,6 @@
 package e2e_test
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -11,15 +10,12 @@ import (
 	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 )
 
 // allCommands returns every command, except those that only group subcommands.
 func allCommands() (all []*cobra.Command) {
-	for queue := slices.Clone(cmd.Tree().Commands()); len(queue) > 0; queue = append(queue[1:], queue[0].Commands()...) {
-		if !spec.Has(queue[0], spec.Group) {
-			all = append(all, queue[0])
-		}
-	}
+	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) { all = append(all, c) })
 	return all
 }
 

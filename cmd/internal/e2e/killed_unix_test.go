@@ -8,8 +8,6 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/stretchr/testify/assert"
-
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
@@ -18,30 +16,39 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
+// watchdogCases maps each command with a watchdog to the arguments after its path.
+var watchdogCases = map[string]string{
+	"lock run":       "-- true",
+	"elect run":      "-- true",
+	"semaphore run":  "--permits 1 -- true",
+	"semaphore take": "--id a",
+	"barrier enter":  "-n 2",
+	"barrier run":    "-n 2 -- true",
+	"group join":     "-- true",
+	"queue work":     "-- true",
+	"pool worker":    "-- true",
+	"pool shard":     "key -- true",
+}
+
+func TestEveryCommandIsListedInWatchdogCases(t *testing.T) {
+	t.Parallel()
+
+	for name := range commandsWithFlag("no-guard") {
+		if _, ok := watchdogCases[name]; !ok {
+			t.Errorf("%s has a watchdog: add it to watchdogCases in cmd/internal/e2e/killed_unix_test.go", name)
+		}
+	}
+}
+
 // zooctl starts a helper process that closes the session if zooctl is killed. The helper must learn the session ID
 // before the first znode is created, or that znode could block other clients until the session expires.
 func TestSessionIsClosedEvenIfCommandIsKilledDuringItsFirstWrite(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	commands := map[string]string{ // maps each command to the arguments after its path
-		"lock run":       "-- true",
-		"elect run":      "-- true",
-		"semaphore run":  "--permits 1 -- true",
-		"semaphore take": "--id a",
-		"barrier enter":  "-n 2",
-		"barrier run":    "-n 2 -- true",
-		"group join":     "-- true",
-		"queue work":     "-- true",
-		"pool worker":    "-- true",
-		"pool shard":     "key -- true",
-	}
-	for name := range commandsWithFlag("no-guard") {
-		assert.Contains(t, commands, name, "every command with a watchdog needs an entry in this test")
-	}
 	server := clustertest.First(clustertest.Start(t, 1))
 	c := clustertest.Dial(t, server)
 	cmdtest.Create(t, c, "/queue-work") // 'queue work' sends no write until its queue exists
-	for name, rest := range commands {
+	for name, rest := range watchdogCases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			proxy := wiretest.NewProxy(t, server)

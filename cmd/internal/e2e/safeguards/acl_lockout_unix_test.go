@@ -49,22 +49,36 @@ func lockoutFixture(t *testing.T, servers string) *operator {
 	return o
 }
 
+func TestEveryCommandIsListedInLockouts(t *testing.T) {
+	t.Parallel()
+	const table = "lockouts in cmd/internal/e2e/safeguards/acl_lockout_unix_test.go"
+	unused := maps.Clone(lockouts)
+
+	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
+		if !spec.Has(c, spec.UsesMutationPipeline) {
+			return
+		}
+
+		name := cli.CommandName(c)
+		if _, listed := lockouts[name]; !listed {
+			t.Errorf("%s uses the mutation pipeline: add it to %s", name, table)
+		}
+		delete(unused, name)
+	})
+
+	assert.Empty(t, unused, "unused entries of %s", table)
+}
+
 func TestCommandsWarnBeforeRemovingOwnAdminPermission(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	unused := maps.Clone(lockouts)
-	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
-		name := cli.CommandName(c)
-		if spec.Has(c, spec.UsesMutationPipeline) {
-			assert.Contains(t, lockouts, name, "every command that uses the mutation pipeline needs an entry in lockouts")
-			delete(unused, name)
-		}
-		for _, args := range lockouts[name] {
+
+	for name, all := range lockouts {
+		for _, args := range all {
 			t.Run(name, func(t *testing.T) { checkLockoutWarning(lockoutFixture(t, servers), name+" "+args+asBob) })
 		}
-	})
-	assert.Empty(t, unused, "unused entries in lockouts")
+	}
 }
 
 func checkLockoutWarning(o *operator, line string) {

@@ -20,6 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd"
+	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
@@ -63,7 +64,7 @@ var dryRunCases = []dryRunCase{
 	{text: "queue dead /q --remove", setup: "queue push /q a;queue work /q --tries 1 --until-empty -- false", action: "delete", within: "/q/dead"},
 }
 
-func TestEveryDryRunFlagHasTestCase(t *testing.T) {
+func TestEveryCommandIsListedInDryRunCases(t *testing.T) {
 	t.Parallel()
 	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
 		runs := func(line dryRunCase) bool {
@@ -71,7 +72,7 @@ func TestEveryDryRunFlagHasTestCase(t *testing.T) {
 			return err == nil && found == c
 		}
 		if c.Flags().Lookup("dry-run") != nil && !slices.ContainsFunc(dryRunCases, runs) {
-			t.Errorf("%s has --dry-run and needs an entry in dryRunCases", c.CommandPath())
+			t.Errorf("%s has --dry-run: add it to dryRunCases in cmd/internal/e2e/safeguards/dry_run_model_unix_test.go", cli.CommandName(c))
 		}
 	})
 }

@@ -33,7 +33,7 @@ type existingPathCase struct {
 const createEmpty = "mkdir -p /p/r"
 
 // existingPathCases has a test case for each zooctl command that can create a znode at or below its path argument. The
-// keys are command names.
+// keys are command names. A command that needs only the path has a default case: see existingPathCaseOf.
 var existingPathCases = map[string]existingPathCase{
 	"mkdir":     {setup: createEmpty, args: "-p /p/r"},
 	"create":    {setup: createEmpty, args: "-p /p/r", status: 77},
@@ -44,8 +44,6 @@ var existingPathCases = map[string]existingPathCase{
 	"cp":        {setup: createEmpty, args: "@~/conf /p/r"},
 	"quota set": {setup: createEmpty, args: "/p/r --znodes 9"},
 
-	"barrier set":    {setup: createEmpty, args: "/p/r"},
-	"barrier clear":  {setup: createEmpty, args: "/p/r"},
 	"barrier enter":  {setup: "barrier enter /p/r -n 1", args: "/p/r -n 1"},
 	"barrier run":    {setup: createEmpty, args: "/p/r -n 1 -- true"},
 	"latch create":   {setup: "latch create /p/r 1", args: "/p/r 1", status: 77},
@@ -53,7 +51,6 @@ var existingPathCases = map[string]existingPathCase{
 	"counter add":    {setup: "counter set /p/r 1", args: "/p/r"},
 	"counter cas":    {setup: "counter set /p/r 1", args: "/p/r 1 2"},
 	"counter set":    {setup: createEmpty, args: "/p/r 1"},
-	"counter next":   {setup: createEmpty, args: "/p/r"},
 	"lock run":       {setup: createEmpty, args: "/p/r -- true"},
 	"elect run":      {setup: createEmpty, args: "/p/r -- true"},
 	"group join":     {setup: createEmpty, args: "/p/r me -- true"},
@@ -63,7 +60,6 @@ var existingPathCases = map[string]existingPathCase{
 	"queue pop":      {setup: "queue push /p/r v", args: "/p/r"},
 	"queue clear":    {setup: "queue push /p/r v", args: "/p/r --yes"},
 	"queue work":     {setup: "queue push /p/r v", args: "/p/r --until-empty -- true"},
-	"pool init":      {setup: createEmpty, args: "/p/r"},
 	"pool submit":    {setup: createEmpty, args: "/p/r task"},
 	"pool wait":      {setup: "pool init /p/r", args: "/p/r"},
 	"pool worker":    {setup: createEmpty, args: "/p/r --until-empty -- true"},
@@ -74,32 +70,64 @@ var existingPathCases = map[string]existingPathCase{
 	"update":     {skip: "it creates nothing"},
 }
 
-// forEachExistingPathCase calls the try function for each entry of existingPathCases, in a subtest with its own chroot.
-func forEachExistingPathCase(t *testing.T, try func(o *operator, line string, tc existingPathCase)) {
-	servers := clustertest.Start(t, 1)
+// createsAtPath reports whether c can create a znode at or below its first argument.
+func createsAtPath(c *cobra.Command) bool {
+	declared := spec.Of(c)
+	return declared.Access == spec.AccessWrite && declared.KindAt(0) == spec.Znode && !spec.Has(c, spec.CreatesNothing)
+}
+
+// existingPathCaseOf returns the entry of c in existingPathCases, or else a case derived from its declaration.
+func existingPathCaseOf(c *cobra.Command) (tc existingPathCase, ok bool) {
+	if tc, listed := existingPathCases[cli.CommandName(c)]; listed {
+		return tc, true
+	}
+
+	least, _ := spec.Of(c).ArgRange()
+	needsOnlyPath := least <= 1 && !spec.Has(c, spec.Program) && !spec.HasWaitFlag(c)
+	return existingPathCase{setup: createEmpty, args: "/p/r"}, createsAtPath(c) && needsOnlyPath
+}
+
+func TestEveryCommandIsListedInExistingPathCases(t *testing.T) {
+	t.Parallel()
+	const table = "existingPathCases in cmd/internal/e2e/safeguards/existing_path_unix_test.go"
 	unused := maps.Clone(existingPathCases)
+
 	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
-		declared, name := spec.Of(c), cli.CommandName(c)
-		tc, listed := existingPathCases[name]
-		needsEntry := declared.Access == spec.AccessWrite && declared.KindAt(0) == spec.Znode && !spec.Has(c, spec.CreatesNothing)
-		if needsEntry || tc.skip == "" {
+		name := cli.CommandName(c)
+		tc, ok := existingPathCaseOf(c)
+		if createsAtPath(c) && !ok {
+			t.Errorf("%s writes at a path: add it to %s", name, table)
+		}
+		if createsAtPath(c) || tc.skip == "" {
 			delete(unused, name)
 		}
-		if needsEntry && !listed {
-			t.Errorf("%s writes at a path: add it to existingPathCases", name)
-		}
-		if !listed || tc.skip != "" {
+	})
+
+	assert.Empty(t, unused, "unused entries of %s", table)
+}
+
+// forEachExistingPathCase calls the try function for each command with a case, in a subtest with its own chroot.
+func forEachExistingPathCase(t *testing.T, try func(o *operator, line string, tc existingPathCase)) {
+	servers := clustertest.Start(t, 1)
+	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
+		tc, ok := existingPathCaseOf(c)
+		if !ok || tc.skip != "" {
 			return
 		}
+
+		name := cli.CommandName(c)
 		t.Run(name, func(t *testing.T) {
 			o := newOperator(t, servers)
 			require.NoError(t, os.Mkdir(o.home+"/conf", 0o700))
 			o.writeFile("conf/workers", "5")
 			defer o.run("quota rm /p/r", &dialog{}) // a quota would outlive the test, because it is stored outside the chroot
+
 			try(o, name+" "+tc.args, tc)
+			if t.Failed() {
+				t.Log("if the command needs other arguments or setup, edit existingPathCases in cmd/internal/e2e/safeguards/existing_path_unix_test.go")
+			}
 		})
 	})
-	assert.Empty(t, unused, "unused entries in existingPathCases")
 }
 
 // runAny runs a zooctl command line and returns the exit code. A command that starts child processes, such as "lock

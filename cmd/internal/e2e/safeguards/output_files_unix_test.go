@@ -47,7 +47,7 @@ var inputFiles = []string{
 }
 
 // Every argument or flag that names a file must be listed in inputFiles or outputFiles.
-func TestEveryFileArgumentIsClassifiedAsInputOrOutput(t *testing.T) {
+func TestEveryCommandIsListedInInputOrOutputFiles(t *testing.T) {
 	t.Parallel()
 	unused := slices.AppendSeq(slices.Clone(inputFiles), maps.Keys(outputFiles))
 	checkCommand := func(c *cobra.Command) {
@@ -59,7 +59,7 @@ func TestEveryFileArgumentIsClassifiedAsInputOrOutput(t *testing.T) {
 				unused = slices.DeleteFunc(unused, func(entry string) bool { return entry == name || entry == which })
 			}
 			if isFile && !written && !slices.Contains(inputFiles, name) && !slices.Contains(inputFiles, which) {
-				t.Errorf("%q names a file: add it to outputFiles or inputFiles", name)
+				t.Errorf("%q names a file: add it to outputFiles or inputFiles in cmd/internal/e2e/safeguards/output_files_unix_test.go", name)
 			}
 		}
 		for i, arg := range spec.Of(c).Args {
@@ -70,7 +70,7 @@ func TestEveryFileArgumentIsClassifiedAsInputOrOutput(t *testing.T) {
 	root := cmd.Tree()
 	checkCommand(root) // the root command holds the global flags
 	cmdtest.ForEachCommand(root, checkCommand)
-	assert.Empty(t, unused, "unused entries in outputFiles and inputFiles")
+	assert.Empty(t, unused, "unused entries of outputFiles and inputFiles in cmd/internal/e2e/safeguards/output_files_unix_test.go")
 }
 
 // If the output file is "-", a command must either write to stdout or report a usage error.

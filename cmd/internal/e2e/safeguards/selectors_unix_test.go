@@ -15,6 +15,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -77,52 +78,68 @@ func selectorFixture(t *testing.T, servers string) *operator {
 	return o
 }
 
+// selectorsOf returns the keys of the arguments and flags of c that select znodes or ACL entries.
+func selectorsOf(c *cobra.Command) (keys []string) {
+	name := cli.CommandName(c)
+	if selectorWords.MatchString(c.Use) && !strings.Contains(c.Use, "--") {
+		keys = append(keys, name)
+	}
+
+	c.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
+		if selectorWords.MatchString(f.Usage) {
+			keys = append(keys, name+" --"+f.Name)
+		}
+	})
+	return keys
+}
+
+func TestEveryCommandIsListedInSelectorCases(t *testing.T) {
+	t.Parallel()
+	const file = "cmd/internal/e2e/safeguards/selectors_unix_test.go"
+	unusedCases, unusedExemptions := maps.Clone(selectorCases), maps.Clone(exemptSelectors)
+
+	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
+		for _, key := range selectorsOf(c) {
+			switch {
+			case selectorCases[key] != nil:
+				delete(unusedCases, key)
+			case exemptSelectors[key] != "":
+				delete(unusedExemptions, key)
+			default:
+				t.Errorf("%s takes a selector: add it to selectorCases in %s", key, file)
+			}
+		}
+	})
+
+	assert.Empty(t, unusedCases, "unused entries of selectorCases in %s", file)
+	assert.Empty(t, unusedExemptions, "unused entries of exemptSelectors in %s", file)
+}
+
 func TestCommandsWarnIfZnodeOrACLPatternMatchesNothing(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	noMatchWarning := regexp.MustCompile(`(?m)^zooctl: .*(matches no|cannot match anything|s nothing for|no entry of).*$`)
-	unusedCases, unusedExemptions := maps.Clone(selectorCases), maps.Clone(exemptSelectors)
-	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
-		name := cli.CommandName(c)
-		var keys []string
-		if selectorWords.MatchString(c.Use) && !strings.Contains(c.Use, "--") {
-			keys = append(keys, name)
-		}
-		c.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
-			if selectorWords.MatchString(f.Usage) {
-				keys = append(keys, name+" --"+f.Name)
+
+	for key, cases := range selectorCases {
+		name, _, _ := strings.Cut(key, " --")
+		o := selectorFixture(t, servers)
+		for _, tc := range cases {
+			try := func(value string) (line, warning string) {
+				line, d := name+" "+strings.Replace(tc.args, "%", value, 1), &dialog{}
+				assert.LessOrEqual(t, o.run(line, d), 1, "exit code of %q:\n%s", line, &d.output)
+				return line, noMatchWarning.FindString(d.output.String())
 			}
-		})
-		for _, key := range keys {
-			delete(unusedCases, key)
-			if selectorCases[key] == nil {
-				delete(unusedExemptions, key)
-				if exemptSelectors[key] == "" {
-					t.Errorf("%s takes a selector: add it to selectorCases", key)
-				}
-				continue
+			for value := range strings.FieldsSeq(tc.hits) {
+				line, warning := try(value)
+				assert.Empty(t, warning, "warning printed by %q", line)
 			}
-			o := selectorFixture(t, servers)
-			for _, tc := range selectorCases[key] {
-				try := func(value string) (line, warning string) {
-					line, d := name+" "+strings.Replace(tc.args, "%", value, 1), &dialog{}
-					assert.LessOrEqual(t, o.run(line, d), 1, "exit code of %q:\n%s", line, &d.output)
-					return line, noMatchWarning.FindString(d.output.String())
-				}
-				for value := range strings.FieldsSeq(tc.hits) {
-					line, warning := try(value)
-					assert.Empty(t, warning, "warning printed by %q", line)
-				}
-				for value := range strings.FieldsSeq(tc.misses) {
-					line, warning := try(value)
-					assert.Contains(t, warning, value, "warning printed by %q", line)
-				}
+			for value := range strings.FieldsSeq(tc.misses) {
+				line, warning := try(value)
+				assert.Contains(t, warning, value, "warning printed by %q", line)
 			}
 		}
-	})
-	assert.Empty(t, unusedCases, "unused entries in selectorCases")
-	assert.Empty(t, unusedExemptions, "unused entries in exemptSelectors")
+	}
 }
 
 func TestIgnorePatternCanNameEitherSourceOrDestinationPath(t *testing.T) {
@@ -189,7 +206,7 @@ func TestWorldACLCanBeReplacedWhileCopyingZnodes(t *testing.T) {
 }
 
 // aclEntryCases maps each flag or command that accepts an ACL entry to sample arguments. The test replaces % with an
-// ACL entry. An empty string marks a read-only command, which the test skips.
+// ACL entry. An empty string marks a flag that writes no ACL. Commands that only read need no entry.
 var aclEntryCases = map[string]string{
 	"acl set":          "/new world:anyone:a %",
 	"acl add":          "/new %",
@@ -198,31 +215,44 @@ var aclEntryCases = map[string]string{
 	"import --map-acl": "~/app.yaml /new --overwrite --map-acl digest:bob=%",
 	"cp --map-acl":     "/app /new --overwrite --map-acl digest:bob=%",
 	"apply --map-acl":  "~/app.yaml /new --map-acl digest:bob=%",
-	"plan --map-acl":   "",
 	"find --acl":       "",
+}
+
+func TestEveryCommandIsListedInACLEntryCases(t *testing.T) {
+	t.Parallel()
+	const table = "aclEntryCases in cmd/internal/e2e/safeguards/selectors_unix_test.go"
+	takesEntry := regexp.MustCompile(`ENTRY|OLD=NEW`)
+	unused := maps.Clone(aclEntryCases)
+
+	check := func(key, usage string) {
+		if !takesEntry.MatchString(usage) {
+			return
+		}
+		if _, listed := aclEntryCases[key]; !listed {
+			t.Errorf("%s takes an ACL entry: add it to %s", key, table)
+		}
+		delete(unused, key)
+	}
+
+	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
+		if spec.Of(c).Access != spec.AccessRead {
+			check(cli.CommandName(c), c.Use)
+			c.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) { check(cli.CommandName(c)+" --"+f.Name, f.Usage) })
+		}
+	})
+
+	for key, args := range unused {
+		assert.NotEmpty(t, args, "%s is an unused exception of %s", key, table)
+	}
 }
 
 func TestACLEntriesRejectPlaintextPasswordInPlaceOfHash(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	takesEntry := regexp.MustCompile(`ENTRY|OLD=NEW`)
-	unused := maps.Clone(aclEntryCases)
-	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
-		check := func(key, usage string) {
-			if takesEntry.MatchString(usage) {
-				delete(unused, key)
-			}
-			if _, listed := aclEntryCases[key]; takesEntry.MatchString(usage) && !listed {
-				t.Errorf("%s takes an ACL entry: add it to aclEntryCases", key)
-			}
-		}
-		check(cli.CommandName(c), c.Use)
-		c.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) { check(cli.CommandName(c)+" --"+f.Name, f.Usage) })
-	})
+
 	for key, args := range aclEntryCases {
 		if args == "" {
-			assert.NotContains(t, unused, key, "unused exception in aclEntryCases")
 			continue
 		}
 		name, _, _ := strings.Cut(key, " --")

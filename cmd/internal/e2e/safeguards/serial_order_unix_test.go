@@ -12,9 +12,13 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/cmd"
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -139,14 +143,20 @@ func TestRacingCommandsActAsIfRunOneAfterTheOther(t *testing.T) {
 	}
 }
 
-func TestEveryWritingZnodeCommandHasRaceTest(t *testing.T) {
+func TestEveryCommandIsListedInContenders(t *testing.T) {
 	t.Parallel()
-	for name := range mutatingArgs {
+
+	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
+		name := cli.CommandName(c)
+		if !changesZnodes(c) && mutatingArgs[name] == nil {
+			return
+		}
+
 		covered := slices.ContainsFunc(contenders, func(c contender) bool { return strings.HasPrefix(c.line+" ", name+" ") })
 		if !covered && name != "queue push" { // the simulations of the recipes cover queues
-			t.Errorf("contenders has no entry for %q, want one", name)
+			t.Errorf("%s changes znodes: add it to contenders in cmd/internal/e2e/safeguards/serial_order_unix_test.go", name)
 		}
-	}
+	})
 }
 
 // arena runs races. The contender connects through a proxy, which holds one of its requests while the rival runs.

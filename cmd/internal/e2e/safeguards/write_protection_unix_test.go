@@ -63,25 +63,40 @@ func mutationFixture(t *testing.T, servers string) *operator {
 	return o
 }
 
+// changesZnodes reports whether c writes znodes of the user's choice, as opposed to those of a recipe.
+func changesZnodes(c *cobra.Command) bool {
+	return spec.Has(c, spec.UsesMutationPipeline) || (c.GroupID == cli.GroupZnode && spec.Of(c).Access >= spec.AccessMayWrite)
+}
+
+func TestEveryCommandIsListedInMutatingArgs(t *testing.T) {
+	t.Parallel()
+	const table = "mutatingArgs in cmd/internal/e2e/safeguards/write_protection_unix_test.go"
+	unused := maps.Clone(mutatingArgs)
+
+	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
+		name := cli.CommandName(c)
+		if changesZnodes(c) && mutatingArgs[name] == nil {
+			t.Errorf("%s changes znodes: add it to %s", name, table)
+		}
+		delete(unused, name)
+	})
+
+	assert.Empty(t, unused, "unused entries of %s", table)
+}
+
 // In a protected context, a command must ask before writing. If the command supports "zooctl undo", undoing it must
 // restore the znodes.
 func TestCommandsThatChangeZnodesAskFirstAndCanBeUndone(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	unused := maps.Clone(mutatingArgs)
+
 	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
 		name, usesPipeline := cli.CommandName(c), spec.Has(c, spec.UsesMutationPipeline)
-		delete(unused, name)
-		writesZnodes := c.GroupID == cli.GroupZnode && spec.Of(c).Access >= spec.AccessMayWrite
-		if (usesPipeline || writesZnodes) && mutatingArgs[name] == nil {
-			t.Errorf("%s changes znodes: add it to mutatingArgs", name)
-		}
 		for _, args := range mutatingArgs[name] {
 			t.Run(name, func(t *testing.T) { checkWriteProtection(mutationFixture(t, servers), name+" "+args, usesPipeline) })
 		}
 	})
-	assert.Empty(t, unused, "entries of mutatingArgs that name no command")
 }
 
 func checkWriteProtection(o *operator, line string, undoable bool) {

@@ -1,0 +1,66 @@
+#!/usr/bin/env bash
+# Reports everything that a command lacks: check-command.sh 'lock run'. A failed step does not stop the others.
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit
+
+name=${1:-}
+if [[ ! $name =~ ^[a-zA-Z][a-zA-Z\ -]*$ ]]; then
+  echo "specify a command, as in: make check-command name='lock run'" >&2
+  exit 64
+fi
+
+# Scripts and subtests are named after the command.
+id=${name// /_}
+export ZOOCTL_TEST_COMMAND=$name ZOOCTL_TEST_TIER=all
+
+logs=$(mktemp -d)
+trap 'rm -rf "$logs"' EXIT
+titles=()
+pids=()
+
+# step TITLE COMMAND… starts a step in the background, because the steps mostly wait.
+step() {
+  "${@:2}" >"$logs/${#pids[@]}" 2>&1 &
+  pids+=($!)
+  titles+=("$1")
+}
+
+gotest() { go test -timeout 5m -parallel 8 "$@"; }
+
+# Without this, every step would repeat a compiler error.
+go build -o /dev/null ./cmd/zooctl || exit
+
+# The skipped tests are slow, and test the code that all commands share.
+step "declaration, help and generated tables" \
+  gotest ./cmd -skip '^(TestScript$|TestKeeperScripts|TestCommandsSuggestedBy|TestZnodeCommandsPassTheir|TestDeprecated|TestFlagsParseIdentically|TestAllCommandsParsePath|TestNoCommandSilently)'
+step "entries in test tables" \
+  gotest -run '^TestEveryCommandIsListedIn' ./cmd/internal/e2e/... ./recipes/internal/costtest
+step "output formats, signals and round trips" \
+  gotest ./cmd/internal/e2e -run "^TestEveryCommandPrintsValidJSON|^TestEmptyListsAreNever|^TestLongRunningCommandsPrint|^TestInterruptedCommandDoesNot/^${id}_|^TestRoundTripsDoNotGrow/^${id}_"
+step "help examples" \
+  gotest ./scripts/e2e/manual -run "^TestHelpExamplesRunAsDocumented/^$id\$"
+step "hints and script conventions" \
+  gotest -run '^TestEveryCommandSuggested|^TestMessagesThatSuggest|^TestAllTxtarScripts|^TestScriptNames' ./internal/testutil/hinttest ./scripts/scripttest
+ZOOCTL_TEST_COMPAT=required step "exported names" \
+  gotest -count=1 ./scripts/e2e/compat -run '^TestAPI/new_names'
+
+# The first step reports a missing script.
+for script in cmd/testdata/script/"$id".txtar cmd/*/testdata/script/"$id".txtar; do
+  [ -e "$script" ] || continue
+  for via in cli shell; do
+    ZOOCTL_TEST_VIA=$via step "$script ($via)" \
+      gotest "./${script%/testdata/*}" -run "^TestScript\$/^$via\$/^$id\$"
+  done
+done
+
+status=0
+for i in "${!pids[@]}"; do
+  if wait "${pids[i]}"; then
+    echo "ok    ${titles[i]}"
+  else
+    status=1
+    echo "FAIL  ${titles[i]}"
+    grep -Ev '^(ok|FAIL)([[:space:]]|$)' "$logs/$i" | sed 's/^/      /'
+  fi
+done
+exit "$status"
