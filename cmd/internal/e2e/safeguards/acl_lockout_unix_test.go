@@ -42,6 +42,7 @@ func lockoutFixture(t *testing.T, servers string) *operator {
 		o.writeFile(name, text)
 	}
 	o.writeFile("closed.yaml", "format: zooctl-export/1\nroot: /app\n---\npath: /app\n---\npath: /app/x\nacl: ['world:anyone:r']\n---\nend: 2\n")
+
 	o.mustRun("mkdir /app")
 	o.mustRun("create /app/x --acl world:anyone:r --acl digest:ann:@~/right")
 	o.mustRun("acl set /app/x world:anyone:r digest:bob:@~/right --auth digest:@~/ann") // undoing this command removes the user bob from the ACL
@@ -89,12 +90,15 @@ func checkLockoutWarning(o *operator, line string) {
 		assert.Equal(o.t, questions, d.questions, "number of confirmation prompts for %q", line)
 		assert.Contains(o.t, d.output.String(), "loses the permission a on /app", "output of %q", line)
 	}
+
 	run(line+" --dry-run", &dialog{}, 0)
 	if rest, isApply := strings.CutPrefix(line, "apply "); isApply {
 		run("plan "+rest, &dialog{}, 0)
 	}
+
 	run(line, &dialog{answer: "n", atPrompt: true}, 1)
 	o.requireTree(before, "the dry runs and the declined run of "+line)
+
 	script := &dialog{answer: "n"}         // simulates a script that runs on a terminal
 	if strings.HasPrefix(line, "apply ") { // apply always prompts if it has a terminal
 		script.answer = ""
@@ -107,6 +111,7 @@ func TestMistypedPasswordInNewACLCausesWarning(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
+
 	for _, line := range []string{
 		"create /new --acl %",
 		"create /new --default-acl %",
@@ -119,6 +124,7 @@ func TestMistypedPasswordInNewACLCausesWarning(t *testing.T) {
 		o := lockoutFixture(t, servers)
 		o.mustRun("mkdir /open")
 		o.mustRun("export /open ~/open.yaml")
+
 		for entry, warns := range map[string]bool{"digest:bob:@~/wrong": true, "digest:bob:@~/right": false, "digest:ann:@~/wrong": false} {
 			line, d := strings.Replace(line, "%", entry, 1)+asBob, &dialog{}
 			status := o.run(line, d)

@@ -57,6 +57,7 @@ func (o *operator) removeFirst(path string) {
 func TestUndoAfterLostRaceKeepsTheWinnersDeletion(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
+
 	for line, status := range map[string]int{
 		"rm /j/a": 66, "rm -r /j/a": 66, "rm /j/a /j/b": 66, "rm -r /j/b /j/a": 66, `rm /j/\a`: 66,
 		"rm -f /j/a /j/b": 0, "rm /j/*": 0, "rm /j/[a]": 0, "rm /j/* /j/a": 66,
@@ -77,6 +78,7 @@ func TestUndoAfterLostRaceKeepsTheWinnersDeletion(t *testing.T) {
 func TestRemovalSucceedsIfOnlyItsEmptiedRootDisappears(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
+
 	for _, line := range []string{"rm -r /j --rate 19", "rm -r /j /k --rate 19"} { // one znode per transaction
 		o := newJobs(t, servers)
 		o.create("/one/k", "3")
@@ -101,6 +103,7 @@ func TestRemovalSucceedsIfOnlyItsEmptiedRootDisappears(t *testing.T) {
 func TestUndoRestoresValueOfZnodeThatWasRecreatedDuringRemoval(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
+
 	for _, line := range []string{"rm -r /j --rate 19", "rm -r /j /k --rate 19"} { // one znode per transaction
 		o := newJobs(t, servers)
 		o.create("/one/k", "3")
@@ -142,6 +145,7 @@ func TestWritesGiveUpIfTheZnodeKeepsDisappearing(t *testing.T) {
 func TestPromptOfRemovalCountsOnlyLargeSubtreesOnTheServer(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	o := newJobs(t, clustertest.Start(t, 1))
 	o.create("/one/j/c", "")
 	o.create("/one/j/d", "")
@@ -172,6 +176,7 @@ func TestPromptOfRemovalCountsOnlyLargeSubtreesOnTheServer(t *testing.T) {
 func TestLostReplyIsNoLostRace(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
+
 	for _, c := range []struct {
 		line, answer string
 		status       int
@@ -273,6 +278,7 @@ func TestMoveThatHasDeletedPartOfItsSourceSucceeds(t *testing.T) {
 func TestCreatingCommandsPrintTheStatOfTheirOwnWrite(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
+
 	for line, size := range map[string]int32{"set --create /new 12": 2, "touch /new": 0} {
 		o := newOperator(t, servers)
 		var created atomic.Bool
@@ -301,6 +307,7 @@ func TestCreatingCommandsPrintTheStatOfTheirOwnWrite(t *testing.T) {
 func TestRemovalOfManyMatchesSharesTransactionsAndCountsNoSubtree(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
+
 	for _, line := range []string{"rm -r /j/*", "rm /j/**"} {
 		for _, undoable := range []bool{true, false} {
 			o := newJobs(t, servers)
@@ -310,6 +317,7 @@ func TestRemovalOfManyMatchesSharesTransactionsAndCountsNoSubtree(t *testing.T) 
 			if !undoable {
 				o.mustRun("acl set /j/n0/child digest:user:aGFzaGhhc2hoYXNoaGFzaGhhc2g=:a world:anyone:r") // hides the hash
 			}
+
 			var counts, deletions atomic.Int64
 			o.addProxiedContext(func(r faultproxy.Request) faultproxy.Fate {
 				if r.Op == wire.OpGetAllChildrenNumber {

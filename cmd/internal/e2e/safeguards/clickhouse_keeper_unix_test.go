@@ -23,6 +23,7 @@ func TestACLsThatClickHouseKeeperWouldAlterAreRejected(t *testing.T) {
 	o.writeFile("password", "secret")
 	o.create("/one/a", "value")
 	o.checkMentions("acl get /a", "world:anyone:cdrwa", true)
+
 	before := o.snapshot()
 	for _, line := range []string{
 		"acl add /a digest:bob:@~/password:r", "acl add /a digest:bob:@~/password:r --dry-run", "acl set /a world:anyone:r ip:127.0.0.1",
@@ -32,6 +33,7 @@ func TestACLsThatClickHouseKeeperWouldAlterAreRejected(t *testing.T) {
 		assert.Contains(t, o.outputOf(65, line), "ClickHouse Keeper", "output of %q", line)
 		o.requireTree(before, line)
 	}
+
 	o.mustRun("acl set /a world:anyone:ra digest:bob:@~/password")
 	o.mustRun("undo")
 	o.requireTree(before, "undo")

@@ -83,6 +83,7 @@ func (w writeRace) run(o *operator, n int) bool {
 		if !w.conflictsWith(r, o.other.Absolute(path)) || writesLeft.Add(-1) != 0 {
 			return faultproxy.Fate{}
 		}
+
 		var err error
 		if w.acl {
 			_, err = o.other.SetACL(t.Context(), path, append(wire.WorldACL(), wire.ACL{Scheme: "ip", ID: theirs, Perms: wire.PermRead}), ops.Any)
@@ -92,10 +93,12 @@ func (w writeRace) run(o *operator, n int) bool {
 		assert.NoError(t, err, "the other client's write to %s", w.path)
 		return faultproxy.Fate{}
 	})
+
 	o.writeFile("login", "user:password")
 	for _, line := range w.setup {
 		o.mustRun(line + " --context proxied")
 	}
+
 	writesLeft.Store(int64(n))
 	d := &dialog{answer: "y"}
 	status := o.run(w.line+" --context proxied --yes", d)
@@ -103,6 +106,7 @@ func (w writeRace) run(o *operator, n int) bool {
 		assert.Zero(t, status, "exit code of %q without a conflict:\n%s", w.line, &d.output)
 		return false
 	}
+
 	assert.Equal(t, w.status, status, "exit code of %q with a conflict at write %d:\n%s", w.line, n, &d.output)
 	if w.saved {
 		o.mustRun("undo --context proxied")

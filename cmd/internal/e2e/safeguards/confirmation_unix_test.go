@@ -14,6 +14,7 @@ import (
 func TestRiskyCommandsAskOnceAndWriteOnlyAfterYes(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
+
 	for _, line := range []string{
 		"rm -r /app", "rm /app/b/*", "find /app --name a --delete", "apply ~/b.yaml /new", "acl set /app/a world:anyone:r",
 		"mv protected:/app one:/new", "mv one:/app protected:/new", "mv protected:/app two:/new", "mv two:/far protected:/new",
@@ -21,10 +22,12 @@ func TestRiskyCommandsAskOnceAndWriteOnlyAfterYes(t *testing.T) {
 	} {
 		o := mutationFixture(t, servers)
 		before := o.snapshot()
+
 		for _, answer := range []string{" ", "no"} {
 			o.expectExit(64, line, &dialog{answer: answer, atPrompt: true})
 		}
 		o.requireTree(before, "declining "+line)
+
 		d := &dialog{answer: "yes", atPrompt: true}
 		o.expectExit(0, line+" -o json", d)
 		assert.Equal(t, 1, d.questions, "number of confirmation prompts for %q", line)

@@ -82,10 +82,12 @@ func TestEveryCommandIsListedInDryRunCases(t *testing.T) {
 func TestDryRunListsSameChangesAsRealRun(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	rounds := 4
 	if testkind.Nightly() {
 		rounds = 40
 	}
+
 	m := newDryRunModel(t)
 	changing := make(map[dryRunCase]bool)
 	for round := range clustertest.EnvInt(t, "DRY_RUN_ROUNDS", rounds) {
@@ -94,6 +96,7 @@ func TestDryRunListsSameChangesAsRealRun(t *testing.T) {
 			if line.within != "" && round > 0 { // the queue commands use no random paths, so one round is enough
 				continue
 			}
+
 			m.refill()
 			m.addRandomChanges()
 			text, listed, changed := m.compare(line, func() {})
@@ -103,6 +106,7 @@ func TestDryRunListsSameChangesAsRealRun(t *testing.T) {
 			changing[line] = changing[line] || len(changed) > 0
 		}
 	}
+
 	for _, line := range dryRunCases {
 		if !changing[line] {
 			t.Errorf("%q changed nothing in any round, want at least one change", line.text)
@@ -115,14 +119,17 @@ func TestDryRunListsSameChangesAsRealRun(t *testing.T) {
 func TestComparisonWithRealRunFindsChangesThatDryRunOmitted(t *testing.T) {
 	testkind.Embedded(t, "the result does not depend on the server implementation")
 	t.Parallel()
+
 	m := newDryRunModel(t)
 	m.refill()
 	m.create("/two/planted", "")
 	m.writeFile("files/planted", "")
+
 	_, listed, changed := m.compare(dryRunCase{text: "cp / @~/files/copy/"}, func() {
 		m.other.Delete(t.Context(), "/two/planted", ops.Any)
 		os.Remove(filepath.Join(m.home, "files/planted"))
 	})
+
 	omitted := slices.DeleteFunc(changed, func(change string) bool { return slices.Contains(listed, change) })
 	assert.Equal(t, []string{"delete /two/planted", "delete ~/files/planted"}, omitted, "changes that the dry run did not list")
 }
@@ -140,11 +147,13 @@ func newDryRunModel(t *testing.T) dryRunModel {
 // "zooctl cp" and "zooctl mirror".
 func (m dryRunModel) addRandomChanges() {
 	m.other.Set(m.t.Context(), "/one"+m.oneOf(m.existing()...), []byte(m.value()), ops.Any)
+
 	for _, dir := range []string{"files/copy", "files/mirror"} {
 		dir = filepath.Join(m.home, dir)
 		if _, err := os.Stat(dir); err != nil {
 			continue
 		}
+
 		name := dir + m.oneOf(m.anyPath(), m.anyPath()+"/.keep", "/README", "/.gitignore")
 		os.MkdirAll(filepath.Dir(name), 0o700) // errors are ignored, because the random path may collide with an existing file
 		switch m.random.IntN(3) {
@@ -162,6 +171,7 @@ func (m dryRunModel) state() map[string]string {
 	for path, c := range m.snapshot() {
 		all[path] = fmt.Sprint(c)
 	}
+
 	err := filepath.WalkDir(filepath.Join(m.home, "files"), func(name string, e fs.DirEntry, err error) error {
 		if short := "~" + strings.TrimPrefix(name, m.home); err == nil && e.IsDir() {
 			all[short+"/"] = ""
@@ -184,6 +194,7 @@ func changesBetween(before, after map[string]string) (changes []string) {
 			changes = append(changes, action+" "+name)
 		}
 	}
+
 	for name, old := range before {
 		if now, stays := after[name]; !stays {
 			add("delete", name, before)
@@ -211,19 +222,23 @@ func (m dryRunModel) compare(line dryRunCase, afterRun func()) (text string, lis
 			m.mustRun(setup)
 		}
 	}
+
 	text = fill(line.text)
 	before, dry, realRun := m.state(), &dialog{}, &dialog{}
 	status := m.run(text+" --dry-run -o json --quiet", dry)
 	require.Empty(m.t, changesBetween(before, m.state()), "changes made by %s --dry-run", text)
+
 	refused := status > exit.No && line.action == ""
 	if got := m.run(text, realRun); refused && got != status {
 		m.t.Fatalf("%q exited with %d, want %d as in the dry run:\n%s", text, got, status, &realRun.output)
 	}
+
 	afterRun()
 	changed = changesBetween(before, m.state())
 	if !refused {
 		listed = m.listed(line, text, dry.output.String())
 	}
+
 	changed = slices.DeleteFunc(changed, func(change string) bool {
 		action, name, _ := strings.Cut(change, " ")
 		inNewDir := slices.ContainsFunc(listed, func(row string) bool {
@@ -232,6 +247,7 @@ func (m dryRunModel) compare(line dryRunCase, afterRun func()) (text string, lis
 		isRecord := strings.HasPrefix(text, "mirror") && strings.Contains(name, "/.zooctl-")
 		return inNewDir || isRecord || (line.within != "" && ops.Parent(name) != "/one"+line.within)
 	})
+
 	after := m.state()
 	listed = slices.DeleteFunc(listed, func(row string) bool { // drop the rows in which cp names its target directory rather than a file
 		action, name, _ := strings.Cut(row, " ")
@@ -240,9 +256,11 @@ func (m dryRunModel) compare(line dryRunCase, afterRun func()) (text string, lis
 		isTop := strings.HasSuffix(name, "/") && strings.Count(name, "/") == 3
 		return isTop && exists && existed == (action == "change") && (!existed || len(changed) > 0)
 	})
+
 	if line.within != "" {
 		m.mustRun("rm -r /q")
 	}
+
 	slices.Sort(listed)
 	slices.Sort(changed)
 	return text, listed, changed
@@ -262,6 +280,7 @@ func (m dryRunModel) listed(line dryRunCase, text, output string) (lines []strin
 		require.NoError(m.t, json.Unmarshal(value, &some), "decoding the rows printed by %q:\n%s", text, output)
 		rows = append(rows, some...)
 	}
+
 	for _, r := range rows {
 		action, name := cmp.Or(strings.Replace(r.Action, "replace", "change", 1), line.action), "/one"+strings.TrimSuffix(r.Path, "/")
 		switch {

@@ -22,6 +22,7 @@ import (
 // A leftover journal entry or move record would mislead the next undo or mv.
 func TestDryRunChangesNeitherZnodesNorLocalState(t *testing.T) {
 	t.Parallel()
+
 	o := mutationFixture(t, clustertest.Start(t, 1))
 	listFiles := func() (names []string) {
 		require.NoError(t, filepath.WalkDir(o.home, func(name string, _ fs.DirEntry, err error) error {
@@ -31,10 +32,12 @@ func TestDryRunChangesNeitherZnodesNorLocalState(t *testing.T) {
 		return names
 	}
 	znodes, files := o.snapshot(), listFiles()
+
 	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
 		if c.Flags().Lookup("dry-run") == nil {
 			return
 		}
+
 		name, status := cli.CommandName(c), 0
 		if name == "apply" {
 			status = 1 // there are differences
@@ -54,6 +57,7 @@ func TestDryRunWarnsIfParentForbidsChange(t *testing.T) {
 	t.Parallel()
 	o := mutationFixture(t, clustertest.Start(t, 1))
 	o.mustRun("mv /app/a /app/z")
+
 	for _, perms := range []wire.Perm{wire.PermAll, wire.PermRead | wire.PermAdmin} {
 		must.Get(o.other.SetACL(t.Context(), "/one/app", []wire.ACL{{Scheme: "world", ID: "anyone", Perms: perms}}, ops.Any))(t)
 		for permission, lines := range map[string][]string{

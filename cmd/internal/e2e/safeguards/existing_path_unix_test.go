@@ -156,11 +156,13 @@ func TestCommandsNeedNoCreatePermissionForExistingPath(t *testing.T) {
 func TestCommandsKeepExistingZnodeDataOrLetUndoRestoreIt(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	const value = "02:00-04:00"
 	forEachExistingPathCase(t, func(o *operator, line string, tc existingPathCase) {
 		if tc.replaces {
 			return
 		}
+
 		o.create("/one/p/r", value)
 		current := func() string {
 			data, _, err := o.other.Get(o.t.Context(), "/one/p/r")
@@ -169,6 +171,7 @@ func TestCommandsKeepExistingZnodeDataOrLetUndoRestoreIt(t *testing.T) {
 			}
 			return string(data)
 		}
+
 		d := &dialog{}
 		if o.runAny(line, d); current() != value {
 			o.run("undo", d)
@@ -200,6 +203,7 @@ func TestCreateWithParentsIsAllOrNothing(t *testing.T) {
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))
 	before := o.snapshot()
+
 	for _, line := range []string{
 		"create -p --acl world:anyone:r /a/b/c v", "create -p -s --acl world:anyone:r /a/b-", "create -p --default-acl world:anyone:r /a/b",
 		"mkdir -p --default-acl world:anyone:r /a/b", "set --create --default-acl world:anyone:r /a/b v", "touch --default-acl world:anyone:r /a/b",
@@ -207,12 +211,14 @@ func TestCreateWithParentsIsAllOrNothing(t *testing.T) {
 		o.expectExit(77, line, &dialog{})
 		o.requireTree(before, line)
 	}
+
 	o.mustRun("create -p -c --acl world:anyone:cdr /a/b/c v")
 	for _, path := range []string{"/one/a", "/one/a/b", "/one/a/b/c"} {
 		acl, _, err := o.other.ACL(t.Context(), path)
 		require.NoError(t, err)
 		assert.Equal(t, []wire.ACL{{Scheme: "world", ID: "anyone", Perms: wire.PermCreate | wire.PermDelete | wire.PermRead}}, acl, "ACL of %s", path)
 	}
+
 	_, err := o.other.Create(t.Context(), "/one/a/b/c", nil, ops.CreateOptions{Parents: true, ACL: wire.WorldACL()})
 	assert.ErrorIs(t, err, ops.ErrNodeExists, "creating the znode again")
 }

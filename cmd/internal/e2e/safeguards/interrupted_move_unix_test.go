@@ -66,11 +66,13 @@ func (m *mover) write() {
 func (m *mover) runWithHook(onTrace func(trace string, stop func())) (status int, output string) {
 	ctx, stop := context.WithCancel(m.t.Context())
 	defer stop()
+
 	d := &dialog{onOutput: func(line string) { onTrace(line, stop) }}
 	env := m.env()
 	a := cmdtest.NewApp(env, d, d)
 	defer a.Shell.Close()
 	status = a.Run(ctx, strings.Fields("mv "+m.from+" "+strings.Replace(m.to, "~", m.home, 1)+" --trace"+smallRequests))
+
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return status, d.output.String()
@@ -92,17 +94,20 @@ func (m *mover) finish(output string) {
 func (m *mover) check(when string) {
 	m.t.Helper()
 	m.mustRun("cp " + m.to + " /result")
+
 	got := make(map[string]string)
 	for v, err := range m.other.Scan(m.t.Context(), "/one/result", ops.ScanOptions{Data: true}) {
 		require.NoError(m.t, err)
 		got[strings.TrimPrefix(v.Path, "/one/result")] = string(v.Data)
 	}
+
 	_, exists, err := m.other.Exists(m.t.Context(), "/one"+m.from)
 	require.NoError(m.t, err)
 	require.False(m.t, exists, "%s: the source should have been deleted", when)
 	require.Equal(m.t, m.want, got, "%s: values at the target", when)
 	records, _ := filepath.Glob(filepath.Join(m.home, ".local/state/zooctl/moves/*"))
 	require.Empty(m.t, records, "%s: leftover state files", when)
+
 	m.other.Remove(m.t.Context(), "/one/result", ops.RemoveOptions{Recursive: true})
 }
 
@@ -111,6 +116,7 @@ func TestMoveCanBeResumedAfterInterruptionAtAnyRequest(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
+
 	for name, to := range map[string]string{"znodes": "/newN", "ensemble": "two:/newN", "directory": "@~/newN/", "file": "@~/newN.yaml"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -120,6 +126,7 @@ func TestMoveCanBeResumedAfterInterruptionAtAnyRequest(t *testing.T) {
 					if !signal && n%3 != 0 && !testkind.Nightly() {
 						continue
 					}
+
 					moves++
 					m, left := newMover(o, moves, to), n
 					status, output := m.runWithHook(func(_ string, stop func()) {
@@ -129,6 +136,7 @@ func TestMoveCanBeResumedAfterInterruptionAtAnyRequest(t *testing.T) {
 							m.write()
 						}
 					})
+
 					if reached = left <= 0; status != exit.OK {
 						unfinished++
 						m.write()
@@ -137,6 +145,7 @@ func TestMoveCanBeResumedAfterInterruptionAtAnyRequest(t *testing.T) {
 					m.check(fmt.Sprintf("request %d, signal %v", n, signal))
 				}
 			}
+
 			assert.GreaterOrEqual(t, unfinished, 5, "number of interrupted moves out of %d", moves)
 		})
 	}
@@ -157,12 +166,15 @@ func (m *mover) stopAtFirstWrite() (output string) {
 func TestResumedMoveOmitsZnodesDeletedFromSource(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	m := newMover(newOperator(t, clustertest.Start(t, 1)), 1, "/new")
 	output := m.stopAtFirstWrite()
 	m.mustRun("exists /new/a")
+
 	m.mustRun("rm -r " + m.from + "/a")
 	delete(m.want, "/a")
 	delete(m.want, "/a/x")
+
 	m.finish(output)
 	m.check("after a deletion")
 }
@@ -171,11 +183,14 @@ func TestResumedMovePreservesOtherClientsWritesAtTarget(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "the result does not depend on the server implementation")
 	t.Parallel()
+
 	m := newMover(newOperator(t, clustertest.Start(t, 1)), 1, "/new")
 	output := m.stopAtFirstWrite()
+
 	m.mustRun("create /new/theirs precious")
 	m.mustRun("set /new/a theirs")
 	m.expectExit(exit.CannotCreate, "mv "+m.from+" /new", &dialog{})
+
 	m.mustRun("set " + m.from + "/a theirs")
 	m.want["/theirs"], m.want["/a"] = "precious", "theirs"
 	m.finish(output)
@@ -186,16 +201,19 @@ func TestKilledMoveToLocalDirectoryCanBeResumed(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "the result does not depend on the server implementation")
 	t.Parallel()
+
 	m := newMover(newOperator(t, clustertest.Start(t, 1)), 1, "@~/new/")
 	m.mustRun("acl set " + m.from + "/a world:anyone:crwa")
 	m.expectExit(exit.NotAuthorized, "mv "+m.from+" "+m.to, &dialog{})
 	m.mustRun("acl set " + m.from + "/a world:anyone:cdrwa")
 	m.write()
+
 	// Simulate an mv command that was killed while it was replacing the files in its target directory.
 	records, _ := filepath.Glob(filepath.Join(m.home, ".local/state/zooctl/moves/*"))
 	m.mustRun("cp " + m.to + " @" + records[0] + ".jsonl")
 	m.writeFile("new/.zooctl-missing", `{"path":"","reason":"unfinished"}`)
 	require.NoError(t, os.Remove(filepath.Join(m.home, "new/d")))
+
 	m.mustRun("mv " + m.from + " " + m.to)
 	m.check("after a kill")
 }
@@ -203,15 +221,19 @@ func TestKilledMoveToLocalDirectoryCanBeResumed(t *testing.T) {
 func TestMoveWarnsAndLosesNoDataIfItsProgressCannotBeSaved(t *testing.T) {
 	testkind.Embedded(t, "the result does not depend on the server implementation")
 	t.Parallel()
+
 	m := newMover(newOperator(t, clustertest.Start(t, 1)), 1, "@~/new/")
 	m.writeFile(".local", "this file prevents the creation of the state directory")
 	m.mustRun("acl set " + m.from + "/a world:anyone:crwa")
+
 	d := &dialog{}
 	m.expectExit(exit.NotAuthorized, "mv "+m.from+" "+m.to, d)
 	assert.Contains(t, d.output.String(), "no record of the move", "output of the failed move")
+
 	m.mustRun("acl set " + m.from + "/a world:anyone:cdrwa")
 	m.write()
 	m.expectExit(exit.CannotCreate, "mv "+m.from+" "+m.to, &dialog{})
+
 	m.mustRun("mv " + m.from + " @~/rest/")
 	m.mustRun("cp @~/rest/ /result")
 	m.mustRun("cp " + m.to + " /result --keep-existing")

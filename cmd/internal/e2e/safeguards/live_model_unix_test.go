@@ -38,6 +38,7 @@ func forEachLiveTree(t *testing.T, lines []string, check func(m *liveModel, line
 		model:       &model{operator: newOperator(t, clustertest.Start(t, 1)), random: rand.New(rand.NewPCG(seed, 0))},
 		churnRandom: rand.New(rand.NewPCG(seed, 1)),
 	}
+
 	for round := range clustertest.EnvInt(t, "LIVE_ROUNDS", 4) {
 		perms := []string{"cdrwa", "rwa", "crwa", "drwa"}[round%4]
 		for i, line := range lines {
@@ -62,12 +63,14 @@ func (m *liveModel) buildTree(line, perms string) string {
 	m.create("/one"+q+"/exported", m.value())
 	m.mustRun("export " + q + " ~/tree.json")
 	m.create("/one"+p+"/inner/ab", m.value())
+
 	m.parents, m.ephemerals = append(m.existing(), p, p, p), nil
 	if !strings.HasPrefix(line, "mv ") { // mv rejects a source with ephemeral znodes
 		m.addEphemeral(p)
 		m.addEphemeral(p)
 	}
 	m.mustRun("acl set " + p + "/inner world:anyone:" + perms)
+
 	fill := strings.NewReplacer("P", p, "Q", q, "N", m.anyPath(), "V", m.value()).Replace
 	m.writeFile("txn", fill("set P 'V'\ncreate -s P/s-\nrm P/inner/ab\n"))
 	return fill(line)
@@ -103,6 +106,7 @@ func (m *liveModel) runLive(line string) (status int, output string) {
 		}
 		left--
 	}}
+
 	status = m.run(line+" --trace", d)
 	return status, d.output.String()
 }
@@ -119,18 +123,21 @@ func (m *liveModel) changedSince(before snapshot) []string {
 func TestUndoRevertsCommandsWhileAnotherClientCreatesAndDeletesEphemerals(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	lines := []string{"acl set -r P world:anyone:ra", "cp P /copy", "mv P/inner/ab /moved"}
 	for _, command := range modelCommands {
 		if !strings.HasPrefix(command.line, "edit ") {
 			lines = append(lines, command.line)
 		}
 	}
+
 	forEachLiveTree(t, lines, func(m *liveModel, line, perms string) {
 		before := m.snapshot()
 		m.runLive(line)
 		if len(m.changedSince(before)) == 0 {
 			return
 		}
+
 		after := m.snapshot()
 		status, output := m.runLive("undo --yes")
 		if oneWay := perms == "crwa" || perms == "drwa"; status == exit.NotAuthorized && oneWay && !strings.HasPrefix(line, "cp ") {
@@ -146,17 +153,20 @@ func TestUndoRevertsCommandsWhileAnotherClientCreatesAndDeletesEphemerals(t *tes
 func TestDryRunPredictsPermissionErrorsWhileAnotherClientChangesTree(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	lines := map[string]bool{"apply ~/tree.json P --prune": true, "apply ~/tree.json P/inner --prune --ignore acl": true, "cp Q P/inner/new": true}
 	for _, line := range dryRunCases {
 		if line.within == "" && line.text != "undo" && !strings.Contains(line.text, "~/files") {
 			lines[line.text] = true
 		}
 	}
+
 	forEachLiveTree(t, slices.Sorted(maps.Keys(lines)), func(m *liveModel, line, perms string) {
 		before := m.snapshot()
 		dryStatus, output := m.runLive(line + " --dry-run")
 		assert.Empty(t, m.changedSince(before), "znodes changed by %s --dry-run", line)
 		warned := dryStatus == exit.NotAuthorized || strings.Contains(output, "lacks the permission")
+
 		status, _ := m.runLive(line)
 		if status == exit.NotAuthorized && dryStatus <= exit.No {
 			assert.True(t, warned, "%q was denied (parent permissions %s), so its dry run should have warned:\n%s", line, perms, output)
@@ -172,17 +182,20 @@ func TestDryRunPredictsPermissionErrorsWhileAnotherClientChangesTree(t *testing.
 func TestUndoDoesNotCauseDuplicateSequenceNumbers(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	lines := []string{
 		"rm -r P/app", "rm -r P/app/*", "find P/app --name * --delete --yes", "mv P/app /moved", "mv P/app two:/moved",
 	}
 	forEachLiveTree(t, lines, func(m *liveModel, line, _ string) {
 		parent := "/one" + line[strings.Index(line, "/"):strings.Index(line, "/app")] + "/app/jobs"
 		highest := m.issueNumbers(parent, 3+m.random.IntN(5), m.random.IntN(3))
+
 		m.mustRun(line)
 		if strings.HasSuffix(line, " /moved") {
 			highest = max(highest, m.issueNumbers("/one/moved/jobs", 2, 0))
 		}
 		highest = max(highest, m.issueNumbers(parent, []int{1, 1, 20}[m.random.IntN(3)], 0))
+
 		m.mustRun("undo --yes")
 		if next := m.issueNumbers(parent, 1, 0); next <= highest {
 			t.Errorf("%s: the first znode after undo is %s, want one that sorts after %s", line, next, highest)

@@ -45,9 +45,11 @@ func newOperator(t *testing.T, servers string) *operator {
 	other, err := ops.Dial(t.Context(), ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: testwait.Timeout, Chroot: root})
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = other.Close() })
+
 	o := &operator{t: t, home: t.TempDir(), other: other}
 	o.create("/one", "")
 	o.create("/two", "")
+
 	for name, rest := range map[string]string{"one": "/one", "two": "/two", "protected": "/one --protected", "read-only": "/one --read-only"} {
 		o.mustRun("context add " + name + " -z " + servers + root + rest)
 	}
@@ -106,6 +108,7 @@ func (d *dialog) Read(b []byte) (int, error) {
 		}
 		d.unread = d.answer + "\n"
 	}
+
 	n := copy(b, d.unread)
 	d.unread = d.unread[n:]
 	return n, nil
@@ -125,6 +128,7 @@ func (o *operator) run(line string, d *dialog) int {
 	if strings.HasPrefix(line, "edit ") {
 		return o.runProcess(line, d)
 	}
+
 	env := o.env()
 	a := cmdtest.NewApp(env, io.MultiWriter(d, &d.stdout), d)
 	defer a.Shell.Close()
@@ -132,11 +136,13 @@ func (o *operator) run(line string, d *dialog) int {
 	if d.answer != "" {
 		a.In, a.Answerable = d, true
 	}
+
 	words := strings.Fields(line)
 	for i := range words {
 		words[i] = strings.Replace(words[i], "~", o.home, 1)
 	}
 	status := a.Run(o.t.Context(), words)
+
 	for _, marker := range []string{"zooctl: ", "hint: ", "[y/N]"} {
 		assert.NotContains(o.t, d.stdout.String(), marker, "stdout of %q should carry only the result", line)
 	}
@@ -161,11 +167,13 @@ func (o *operator) runProcess(line string, d *dialog) int {
 	for name, value := range o.env() {
 		cmd.Env = append(cmd.Env, name+"="+value)
 	}
+
 	if d.answer == "" || strings.Contains(line, "--yes") {
 		cmd.Stderr = d
 		cmd.Run()
 		return cmd.ProcessState.ExitCode()
 	}
+
 	w := ptytest.Start(o.t, cmd)
 	w.Expect("[y/N] ")
 	w.Send(d.answer + "\r")

@@ -50,6 +50,7 @@ var inputFiles = []string{
 func TestEveryCommandIsListedInInputOrOutputFiles(t *testing.T) {
 	t.Parallel()
 	unused := slices.AppendSeq(slices.Clone(inputFiles), maps.Keys(outputFiles))
+
 	checkCommand := func(c *cobra.Command) {
 		check := func(kind spec.Kind, which string) {
 			name := cli.CommandName(c) + " " + which
@@ -62,14 +63,17 @@ func TestEveryCommandIsListedInInputOrOutputFiles(t *testing.T) {
 				t.Errorf("%q names a file: add it to outputFiles or inputFiles in cmd/internal/e2e/safeguards/output_files_unix_test.go", name)
 			}
 		}
+
 		for i, arg := range spec.Of(c).Args {
 			check(arg.Kind, fmt.Sprint(i+1))
 		}
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) { check(spec.KindOf(f), "--"+f.Name) })
 	}
+
 	root := cmd.Tree()
 	checkCommand(root) // the root command holds the global flags
 	cmdtest.ForEachCommand(root, checkCommand)
+
 	assert.Empty(t, unused, "unused entries of outputFiles and inputFiles in cmd/internal/e2e/safeguards/output_files_unix_test.go")
 }
 
@@ -79,6 +83,7 @@ func TestCommandsNeverCreateAnOutputFileNamedDash(t *testing.T) {
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))
 	o.create("/one/app", "precious")
+
 	for _, file := range outputFiles {
 		line, d := strings.Replace(file.line, "F", "-", 1), &dialog{}
 		status := o.run(line, d)
@@ -88,6 +93,7 @@ func TestCommandsNeverCreateAnOutputFileNamedDash(t *testing.T) {
 		} else {
 			assert.Equal(t, exit.Usage, status, "exit code of %q:\n%s", line, out)
 		}
+
 		if _, err := os.Stat("-"); err == nil {
 			t.Errorf("%q created a file named '-', want no file", line)
 			os.RemoveAll("-")
@@ -103,6 +109,7 @@ func TestCommandsWarnWhenReusingOutputFileWithDifferentChroot(t *testing.T) {
 	o := newOperator(t, clustertest.Start(t, 1))
 	o.create("/one/app/a", "1")
 	o.create("/two/app/a", "2")
+
 	for name, file := range outputFiles {
 		if !file.resumes {
 			continue

@@ -69,6 +69,7 @@ func selectorFixture(t *testing.T, servers string) *operator {
 	t.Helper()
 	o := newOperator(t, servers)
 	o.writeFile("password", "secret")
+
 	o.create("/one/app/config", `{"n":1}`)
 	o.create("/one/app/locks/a", "")
 	o.mustRun("acl add /app/config digest:bob:@~/password:r")
@@ -130,6 +131,7 @@ func TestCommandsWarnIfZnodeOrACLPatternMatchesNothing(t *testing.T) {
 				assert.LessOrEqual(t, o.run(line, d), 1, "exit code of %q:\n%s", line, &d.output)
 				return line, noMatchWarning.FindString(d.output.String())
 			}
+
 			for value := range strings.FieldsSeq(tc.hits) {
 				line, warning := try(value)
 				assert.Empty(t, warning, "warning printed by %q", line)
@@ -145,10 +147,12 @@ func TestCommandsWarnIfZnodeOrACLPatternMatchesNothing(t *testing.T) {
 func TestIgnorePatternCanNameEitherSourceOrDestinationPath(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	o := selectorFixture(t, clustertest.Start(t, 1))
 	o.mustRun("rm /stage/extra")
 	o.mustRun("mv /stage/locks/a /stage/locks/b")
 	before := o.snapshot()
+
 	for _, spelling := range []string{"/app/locks", "/stage/locks", "/*/locks/", "/**/app/locks/*"} {
 		for _, line := range []string{
 			"diff @~/app.yaml /stage", "plan ~/app.yaml /stage --prune", "apply ~/app.yaml /stage --prune", "apply :/app /stage --prune",
@@ -158,6 +162,7 @@ func TestIgnorePatternCanNameEitherSourceOrDestinationPath(t *testing.T) {
 			o.requireTree(before, line+" --ignore "+spelling)
 		}
 	}
+
 	o.mustRun("cp /app /tmp/app --ignore /**/tmp")
 	o.mustRun("diff /app /tmp/app")
 }
@@ -167,18 +172,22 @@ func TestIgnorePatternCanNameEitherSourceOrDestinationPath(t *testing.T) {
 func TestPruneRejectsIgnorePatternThatLacksDestinationPrefix(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	o := selectorFixture(t, clustertest.Start(t, 1))
 	o.create("/one/stage/extra/lock", "")
 	before := o.snapshot()
+
 	for _, line := range []string{"apply --ignore /extra", "apply --ignore /ex*/", "apply --ignore /*/lock", "plan --ignore /extra", "apply --dry-run --ignore /extra"} {
 		d := &dialog{}
 		o.expectExit(64, line+" ~/app.yaml /stage --prune", d)
 		o.requireTree(before, line)
+
 		meant := regexp.MustCompile(`--ignore '?([^ ']+)'? keeps the znode`).FindStringSubmatch(d.output.String())
 		require.NotNil(t, meant, "%q should suggest a corrected pattern:\n%s", line, &d.output)
 		o.mustRun("apply ~/app.yaml /stage --prune --ignore " + meant[1])
 		o.requireTree(before, "the hint of "+line)
 	}
+
 	o.mustRun("apply ~/app.yaml /stage --prune --ignore /other/extra") // a pattern for an unrelated tree is accepted
 	o.expectExit(1, "exists /stage/extra", &dialog{})
 }
@@ -187,10 +196,12 @@ func TestPruneRejectsIgnorePatternThatLacksDestinationPrefix(t *testing.T) {
 func TestWorldACLCanBeReplacedWhileCopyingZnodes(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	o := selectorFixture(t, clustertest.Start(t, 1))
 	o.writeFile("ann", "ann:secret")
 	defer o.mustRun("acl set -r / world:anyone --auth digest:@~/ann") // lets the next test on a shared ensemble delete these znodes
 	o.mustRun("cp /app @~/dir/")
+
 	for target, line := range map[string]string{
 		"/a": "import ~/app.yaml", "/b": "import ~/dir", "/c": "cp /app", "/d": "apply ~/dir", "/stage": "apply ~/app.yaml",
 	} {
@@ -199,6 +210,7 @@ func TestWorldACLCanBeReplacedWhileCopyingZnodes(t *testing.T) {
 		o.expectExit(77, "set "+target+"/locks/a stranger", &dialog{})
 		o.mustRun("set " + target + "/locks/a ann --auth digest:@~/ann")
 	}
+
 	// When "zooctl apply" reads from a local directory, it leaves the ACLs of existing znodes unchanged. The command
 	// must warn about world-writable /app, but not about /d, whose ACL is already restricted.
 	o.checkMentions("apply ~/dir /app --map-acl world:anyone=auth: --auth digest:@~/ann", "keeps its own", true)
@@ -255,10 +267,12 @@ func TestACLEntriesRejectPlaintextPasswordInPlaceOfHash(t *testing.T) {
 		if args == "" {
 			continue
 		}
+
 		name, _, _ := strings.Cut(key, " --")
 		o := selectorFixture(t, servers)
 		o.mustRun("mkdir /new")
 		before, line := o.snapshot(), name+" "+args
+
 		for _, entry := range []string{"digest:ann:hunter2", "world:rwcda", "ip:localhost"} {
 			d := &dialog{}
 			status := o.run(strings.Replace(line, "%", entry, 1), d)
@@ -266,6 +280,7 @@ func TestACLEntriesRejectPlaintextPasswordInPlaceOfHash(t *testing.T) {
 			assert.NotContains(t, d.output.String(), "hunter2", "output of %q with %s", line, entry)
 			o.requireTree(before, line)
 		}
+
 		o.mustRun(strings.Replace(line, "%", "digest:ann:@~/password", 1))
 		o.writeFile("ann", "ann:secret")
 		d := &dialog{}

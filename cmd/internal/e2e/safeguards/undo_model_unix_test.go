@@ -131,6 +131,7 @@ func (m *model) step() {
 	if strings.Contains(command.line, "tree.json") {
 		m.mustRun(fill("export Q ~/tree.json"))
 	}
+
 	line := fill(command.line) + " --trace"
 	d := &dialog{answer: m.oneOf("", "y")}
 	timing := m.oneOf("never", "never", "question", "request", "request", "after")
@@ -148,9 +149,11 @@ func (m *model) step() {
 			}
 		}
 	}
+
 	status := m.run(line, d)
 	m.log = append(m.log, fmt.Sprintf("%s (answer %q, writer: %s): %d", line, d.answer, timing, status))
 	require.Contains(m.t, []int{0, 64, 65, 66, 73}, status, "exit code of %q:\n%s", line, &d.output)
+
 	selected := regexp.MustCompile("^(" + fill(command.selects) + ")$")
 	changed := m.snapshot().differences(m.want)
 	for _, path := range changed {
@@ -160,6 +163,7 @@ func (m *model) step() {
 			m.t.Fatalf("%q changed %s, want changes only to paths matching %s", line, path, selected)
 		}
 	}
+
 	if timing == "after" {
 		write()
 	}
@@ -174,6 +178,7 @@ func (m *model) step() {
 func (m *model) writer(path string, mayRecreate bool) func() {
 	path = "/one" + path
 	next := znodeState{data: m.value(), acl: fmt.Sprint(wire.WorldACL())}
+
 	var txn []wire.MultiOp
 	switch kind := m.random.IntN(3); {
 	case kind == 0:
@@ -188,6 +193,7 @@ func (m *model) writer(path string, mayRecreate bool) func() {
 		next.acl = m.want[path].acl
 		txn = append(txn, ops.SetOp(path, []byte(next.data), ops.Any))
 	}
+
 	return func() {
 		if _, err := m.other.Multi(m.t.Context(), txn); err == nil {
 			m.want[path] = next

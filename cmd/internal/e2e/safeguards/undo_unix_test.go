@@ -20,12 +20,14 @@ import (
 
 func TestWriteWithUnknownOutcomeCanBeUndone(t *testing.T) {
 	t.Parallel()
+
 	o := mutationFixture(t, clustertest.Start(t, 1))
 	var cut atomic.Bool
 	o.addProxiedContext(func(r faultproxy.Request) faultproxy.Fate {
 		return faultproxy.Fate{CutReply: r.Op == wire.OpSetData && cut.Swap(false)}
 	})
 	before := o.snapshot()
+
 	for _, line := range []string{"set /app/a mine", "update /app/a --field .n=2"} {
 		cut.Store(true)
 		o.expectExit(74, line+" --context proxied", &dialog{atPrompt: true})
@@ -46,6 +48,7 @@ func TestUndoOfMoveKeepsCopyIfSourceCannotBeRestored(t *testing.T) {
 
 func TestUndoGrantsTemporaryPermissionsOnlyToAdmins(t *testing.T) {
 	t.Parallel()
+
 	o := mutationFixture(t, clustertest.Start(t, 1))
 	var checked atomic.Bool
 	o.addProxiedContext(func(r faultproxy.Request) faultproxy.Fate {
@@ -60,9 +63,11 @@ func TestUndoGrantsTemporaryPermissionsOnlyToAdmins(t *testing.T) {
 		}
 		return faultproxy.Fate{}
 	})
+
 	o.writeFile("login", "user:password")
 	o.mustRun("acl set /app/b world:anyone:ra ip:10.0.0.1:r")
 	o.mustRun("cp /app/b /new --context proxied" + withLogin)
+
 	checked.Store(false)
 	o.mustRun("undo --context proxied")
 	assert.True(t, checked.Load(), "whether undo set a temporary ACL")
@@ -70,10 +75,13 @@ func TestUndoGrantsTemporaryPermissionsOnlyToAdmins(t *testing.T) {
 
 func TestQuietFlagDoesNotHideThatJournalIsUnwritable(t *testing.T) {
 	t.Parallel()
+
 	o := mutationFixture(t, clustertest.Start(t, 1))
 	require.NoError(t, os.RemoveAll(filepath.Join(o.home, ".local/state/zooctl/undo")))
 	o.writeFile(".local/state/zooctl/undo", "not a directory")
+
 	o.checkMentions("counter set /app/a 1 --quiet", "cannot be kept for undo", true)
+
 	typed := &dialog{atPrompt: true}
 	o.expectExit(0, "rm -r /app --quiet", typed)
 	assert.Contains(t, typed.output.String(), "this cannot be undone", "output of rm -r --quiet")

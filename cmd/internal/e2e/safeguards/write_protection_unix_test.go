@@ -54,10 +54,12 @@ func mutationFixture(t *testing.T, servers string) *operator {
 	t.Helper()
 	o := newOperator(t, servers)
 	t.Cleanup(o.resetACLs)
+
 	o.create("/one/app/a", `{"n":1}`)
 	o.create("/one/app/b/c", "text")
 	o.create("/two/far", "away")
 	o.writeFile("txn", "rm /app/b/c\nset /app/a 1\nset /app/a 2\ncreate -s /app/s- x\n")
+
 	o.mustRun("export /app/b ~/b.yaml")
 	o.mustRun("acl add /app/a ip:10.0.0.2:r") // puts an earlier change in the undo history; undoing a later command must keep it
 	return o
@@ -109,6 +111,7 @@ func checkWriteProtection(o *operator, line string, undoable bool) {
 	after := o.snapshot()
 	require.Equal(o.t, 1, d.questions, "number of confirmation prompts for %q", line)
 	require.NotEmpty(o.t, before.differences(after), "znodes changed by %q", line)
+
 	switch {
 	case !undoable:
 		o.expectExit(65, "undo", &dialog{})
@@ -149,21 +152,25 @@ func TestSafeguardsRejectUnattendedWrites(t *testing.T) {
 // mutation.Gate or belong to a command that declares spec.AccessWrite. Both enforce read-only mode.
 func TestZnodeCommandsDoNotBypassReadOnlyCheck(t *testing.T) {
 	t.Parallel()
+
 	writes := strings.Fields("Create Set SetUnchanged Update Delete DeleteUnchanged Remove Multi Commit SetACL SetQuota RemoveQuota " +
 		"Apply Import Change AtOnce DeleteSource Undo UndoWith")
 	const cmdDir = "../../../"
 	files, _ := filepath.Glob(cmdDir + "znode/*.go")
 	more, _ := filepath.Glob(cmdDir + "browse/*.go")
+
 	guarded := make(map[string]bool) // source files that may write directly, because App.Begin enforces write protection for them
 	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
 		file := cmdDir + "znode/" + strings.ReplaceAll(cli.CommandName(c), " ", "_") + ".go"
 		guarded[file] = spec.Of(c).Access == spec.AccessWrite && !spec.Has(c, spec.UsesMutationPipeline)
 	})
+
 	calls := 0
 	for _, name := range append(files, more...) {
 		if strings.HasSuffix(name, "_test.go") {
 			continue
 		}
+
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
 		require.NoError(t, err)
 		for node := range ast.Preorder(file) {
@@ -175,18 +182,21 @@ func TestZnodeCommandsDoNotBypassReadOnlyCheck(t *testing.T) {
 			if !ok || !slices.Contains(writes, method.Sel.Name) || fmt.Sprint(method.X) == "g" {
 				continue
 			}
+
 			calls++
 			if !guarded[name] {
 				t.Errorf("%s calls %s: make the change through a mutation.Gate named g", name, method.Sel.Name)
 			}
 		}
 	}
+
 	assert.Positive(t, calls, "number of write calls found; the create command has at least one")
 }
 
 func TestUndoRestoresDataWrittenDuringConfirmationPrompt(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
+
 	for _, line := range []string{"rm -r /app", "rm /app/a", "set /app/a mine", "txn ~/txn"} {
 		o := mutationFixture(t, servers)
 		var want snapshot
@@ -195,6 +205,7 @@ func TestUndoRestoresDataWrittenDuringConfirmationPrompt(t *testing.T) {
 			o.create("/one/app/late", "theirs")
 			want = o.snapshot()
 		}})
+
 		o.mustRun("undo")
 		o.requireTree(want, line)
 	}
