@@ -53,23 +53,27 @@ func agedZnodes(children int32) map[string]agedZnode {
 		"/wrapped/barrier":               {data: "2 1499999999", sequence: 1_500_000_000},
 		"/exhausted/lock":                {sequence: math.MaxInt32},
 	}
+
 	backlog := func(path, prefix string, next, left int32) {
 		all[path] = agedZnode{sequence: next}
 		for n := next - left; n < next; n++ {
 			all[fmt.Sprintf("%s/%s%010d", path, prefix, n)] = agedZnode{data: "item"}
 		}
 	}
+
 	backlog("/kafka/config/changes", "config_change_", 9000, 1)
 	backlog("/storm/errors/bolt", "e", 2_500_000, 10)
 	backlog("/clickhouse/log", "log-", 17_030_135, 10)
 	backlog("/fleet/q/entries", "entry-100-", 3_000_000, 3)
 	backlog("/wide/jobs", "qn-", children+1000, children)
+
 	for month := range int32(36) {
 		all[fmt.Sprint("/clickhouse/block_numbers/", month)] = agedZnode{sequence: 300_000 + 1000*month}
 	}
 	for _, name := range recipelayout.ParentZnodes(recipelayout.Pool) {
 		all["/pool/"+name] = agedZnode{sequence: 3_000_000}
 	}
+
 	return all
 }
 
@@ -79,6 +83,7 @@ func startAgedEnsemble(t *testing.T) (servers string) {
 	t.Helper()
 	admin := testport.Listen(t)
 	servers = clustertest.Embedded(t, 1, func(cfg *server.Config) { cfg.Admin = admin })
+
 	call := func(method, command string, body []byte) []byte {
 		url := fmt.Sprintf("http://%s/commands/%s", admin.Addr(), command)
 		req := must.Get(http.NewRequestWithContext(t.Context(), method, url, bytes.NewReader(body)))(t)
@@ -88,6 +93,7 @@ func startAgedEnsemble(t *testing.T) (servers string) {
 		require.Equal(t, http.StatusOK, res.StatusCode, "status of %s", url)
 		return must.Get(io.ReadAll(res.Body))(t)
 	}
+
 	znodes := agedZnodes(int32(clustertest.EnvInt(t, "AGED_CHILDREN", 1000)))
 	call(http.MethodPost, "restore", addToSnapshot(call(http.MethodGet, "snapshot", nil), znodes))
 	return servers
@@ -96,6 +102,7 @@ func startAgedEnsemble(t *testing.T) (servers string) {
 // addToSnapshot adds znodes and their ancestors to the snapshot of an empty server. Package tree defines the format.
 func addToSnapshot(snapshot []byte, znodes map[string]agedZnode) []byte {
 	const nodeRecord, endRecord, endRecordBytes, openACL = 4, 5, 9, 0
+
 	children := make(map[string]int32)
 	paths := make(map[string]bool)
 	for path := range znodes {
@@ -104,6 +111,7 @@ func addToSnapshot(snapshot []byte, znodes map[string]agedZnode) []byte {
 			children[ops.Parent(path)]++
 		}
 	}
+
 	snapshot = snapshot[:len(snapshot)-endRecordBytes]
 	created := time.Now().AddDate(-3, 0, 0).UnixMilli()
 	for path := range paths {
@@ -117,6 +125,7 @@ func addToSnapshot(snapshot []byte, znodes map[string]agedZnode) []byte {
 		}
 		snapshot = wire.AppendBytes(snapshot, b)
 	}
+
 	checksum := crc32.Checksum(snapshot, crc32.MakeTable(crc32.Castagnoli))
 	return wire.AppendBytes(snapshot, binary.BigEndian.AppendUint32([]byte{endRecord}, checksum))
 }

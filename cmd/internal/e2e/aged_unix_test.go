@@ -23,7 +23,9 @@ func TestGuidesOnAgedEnsemble(t *testing.T) {
 	testkind.SkipIfShort(t)
 	testkind.Embedded(t, "the fixture is a snapshot of the embedded server")
 	t.Parallel()
+
 	old, fresh := startAgedEnsemble(t), clustertest.Start(t, 1)
+
 	guide := string(must.Get(os.ReadFile("../../../docs/guides/backup.md"))(t))
 	excerpt := func(pattern string) string {
 		match := regexp.MustCompile("(?s)" + pattern).FindStringSubmatch(guide)
@@ -45,7 +47,9 @@ func TestGuidesOnAgedEnsemble(t *testing.T) {
 		t.Run(app.root[1:], func(t *testing.T) {
 			sh := scriptRunner(t, "ZOOCTL_SERVERS="+old, "NEW="+fresh)
 			sh(`zooctl context add prod -z $ZOOCTL_SERVERS; zooctl context add new -z $NEW`)
+
 			assert.Empty(t, sh("exec 2>&1\n"+backUp, app.root), "output of backup.sh, which also seeds a cluster")
+
 			const restore = `zooctl --context new import shop-* /restored$1`
 			if app.steps == "" {
 				for _, step := range []string{restore, migrate("cp"), migrate("diff"), migrate("--context prod rm")} {
@@ -53,6 +57,7 @@ func TestGuidesOnAgedEnsemble(t *testing.T) {
 				}
 				return
 			}
+
 			for _, step := range []string{restore, `zooctl mv prod:$1 new:$1`, migrate("cp")} {
 				assert.Regexp(t, " "+app.steps+" steps.* 65$", sh("code "+step+" --quiet 2>&1", app.root), "message and exit code of %s", step)
 			}

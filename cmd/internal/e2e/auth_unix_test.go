@@ -40,23 +40,27 @@ func TestLoginPromptNamesTheFormOfTheSecret(t *testing.T) {
 // The background process of "lock hold" and the watchdog of "lock run" both need the password.
 func TestTypedPasswordIsInNoCommandLineOrEnvironment(t *testing.T) {
 	t.Parallel()
+
 	home, password := t.TempDir(), rand.Text()
 	t.Cleanup(func() { cmdtest.StopOrphans(t, home) })
 	cmd := cmdtest.Command(home, "-z", clustertest.Start(t, 1), "--auth", "digest", "lock")
 	const script = `"$@" hold /a --pid $$ && "$@" run /b -- sh -c 'echo running; read -r line'`
 	cmd.Path, cmd.Args = "/bin/sh", append([]string{"sh", "-c", script, "sh"}, cmd.Args...)
+
 	w := ptytest.Start(t, cmd)
 	for range 2 {
 		w.Expect("digest secret (USER:PASSWORD): ")
 		w.Send("me:" + password + "\r")
 	}
 	w.Expect("running\r\n")
+
 	commandLines := fmt.Sprint(testproc.WithEnvironment(home))
 	assert.Contains(t, commandLines, "lock hold", "command lines of the processes")
 	for _, secret := range []string{password, base64.StdEncoding.EncodeToString([]byte("me:" + password))} { // JSON uses base64
 		assert.NotContains(t, commandLines, secret, "command lines of the processes")
 		assert.Empty(t, testproc.WithEnvironment(secret), "processes with the password in their environment")
 	}
+
 	w.Send("\r")
 	assert.Zero(t, w.Ends(), "exit code of the script")
 }

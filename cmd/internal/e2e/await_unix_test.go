@@ -20,6 +20,7 @@ import (
 
 func TestWaitTimeoutReportsUnreachableServers(t *testing.T) {
 	t.Parallel()
+
 	withCommand := func(a *cli.App) *cobra.Command {
 		var w cli.WaitFlag
 		cutOff := &cobra.Command{Use: "cut-off", Annotations: spec.Reads(), RunE: func(c *cobra.Command, _ []string) error {
@@ -29,14 +30,17 @@ func TestWaitTimeoutReportsUnreachableServers(t *testing.T) {
 				return ctx.Err()
 			})
 		}}
+
 		w.Flag(cutOff)
 		root := cmd.NewRoot(a)
 		root.AddCommand(cutOff)
 		return root
 	}
+
 	env, out := cmdtest.InProcessEnv(t.TempDir()), &hookedWriter{}
 	a := cli.New(cli.NoInput, out, out, func(name string) string { return env[name] }, withCommand)
 	defer a.Shell.Close()
+
 	status := a.Run(t.Context(), []string{"cut-off", "-w", "50ms", "-z", clustertest.Start(t, 1)})
 	assert.Equal(t, exit.NotNow, status, "exit code after the wait timed out")
 	assert.Contains(t, string(out.text), "no server can be reached", "timeout message")

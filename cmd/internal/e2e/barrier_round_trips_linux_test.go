@@ -25,9 +25,11 @@ import (
 func (fixture roundTripFixture) join(ctx context.Context, t *testing.T, path string, n int) (wait func() error) {
 	t.Helper()
 	must.Get(fixture.conn.Create(ctx, path, recipelayout.FormatMeeting(n, -1), ops.CreateOptions{Parents: true}))(t)
+
 	p := wiretest.NewProxy(t, fixture.server)
 	conn, done := clustertest.Dial(t, p.Addr), make(chan error, 1)
 	go func() { done <- barrier.NewMeeting(path, n).Join(ctx, conn) }()
+
 	testwait.Until(t, "the first member has sent its three reads", func() bool { return p.Peek()[wire.OpGetData] == 3 })
 	_, _, err := conn.Exists(ctx, path) // replies arrive in order, so Exists returns only after the three reads have finished
 	require.NoError(t, err)
@@ -43,6 +45,7 @@ func TestEnteringBarrierTakesAtMostSevenNetworkRoundTrips(t *testing.T) {
 	fixture := newRoundTripFixture(t)
 	const line = "barrier enter /barrier -n 3"
 	first := fixture.join(t.Context(), t, "/barrier", 3)
+
 	waits := make(chan struct{})
 	second := fixture.startWith(t, line, func(r *roundTripProxy) {
 		r.afterRoundTrip = func(count int) {
@@ -51,6 +54,7 @@ func TestEnteringBarrierTakesAtMostSevenNetworkRoundTrips(t *testing.T) {
 			}
 		}
 	})
+
 	ended := make(chan tripResult, 1)
 	go func() { ended <- second() }()
 	select {
@@ -58,7 +62,9 @@ func TestEnteringBarrierTakesAtMostSevenNetworkRoundTrips(t *testing.T) {
 	case res := <-ended:
 		t.Fatalf("the second member exited, want it to wait for the third: %+v", res)
 	}
+
 	checkRoundTrips(t, "the last member", fixture.mustRun(t, line), 5)
+
 	// A member that has to wait may use seven network round trips: five to join the barrier and two after the barrier
 	// opens.
 	res := <-ended
@@ -71,6 +77,7 @@ func TestEnteringBarrierSucceedsIfAnotherClientOpensItConcurrently(t *testing.T)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
 	first := fixture.join(t.Context(), t, "/barrier", 2)
+
 	res := fixture.startWith(t, "barrier enter /barrier -n 2", func(r *roundTripProxy) {
 		r.lossAt = isOpening
 		r.beforeLoss = func() {
@@ -78,6 +85,7 @@ func TestEnteringBarrierSucceedsIfAnotherClientOpensItConcurrently(t *testing.T)
 			assert.NoError(t, err, "opening the barrier")
 		}
 	})()
+
 	checkRoundTrips(t, "a member whose attempt to open the barrier is rejected", res, 7)
 	assert.NoError(t, first(), "first member")
 	res.checkExit(t, 0)
@@ -87,9 +95,11 @@ func TestBarrierStaysClosedIfOneMemberLeavesJustAsTheLastArrives(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
+
 	for path, l := range map[string]loss{"/refused": noLoss, "/unanswered": lostReplies} {
 		ctx, giveUp := context.WithCancel(t.Context())
 		first, refused := fixture.join(ctx, t, path, 2), make(chan struct{})
+
 		last := fixture.startWith(t, "barrier enter "+path+" -n 2", func(r *roundTripProxy) {
 			r.lossAt, r.loss = isOpening, l
 			r.beforeLoss = func() {
@@ -98,11 +108,13 @@ func TestBarrierStaysClosedIfOneMemberLeavesJustAsTheLastArrives(t *testing.T) {
 			}
 			r.afterLoss = func() { close(refused) }
 		})
+
 		select {
 		case <-refused:
 		case <-time.After(testwait.Timeout):
 			t.Fatalf("%s: timed out waiting for the last member to try to open the barrier", path)
 		}
+
 		fixture.mustRun(t, "barrier enter "+path+" -n 2")
 		data, _, err := fixture.conn.Get(t.Context(), path)
 		last().checkExit(t, 0)
@@ -118,6 +130,7 @@ func TestEnteringBarrierSucceedsAfterLostReply(t *testing.T) {
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
 	first := fixture.join(t.Context(), t, "/barrier", 2)
+
 	res := fixture.startWith(t, "barrier enter /barrier -n 2", func(r *roundTripProxy) {
 		r.lossAt, r.loss = isOpening, lostReplies
 		r.afterLoss = func() {
@@ -127,6 +140,7 @@ func TestEnteringBarrierSucceedsAfterLostReply(t *testing.T) {
 			assert.NoError(t, err, "advancing the barrier to a later round")
 		}
 	})()
+
 	assert.NoError(t, first(), "first member")
 	res.checkExit(t, 0)
 }

@@ -55,10 +55,12 @@ func startSystemShell(t *testing.T, name, servers string) systemShell {
 	testkind.Program(t, sh.start[0])
 	home := t.TempDir()
 	require.NoError(t, os.Symlink(os.Args[0], filepath.Join(home, "zooctl")))
+
 	cmd := exec.Command(sh.start[0], sh.start[1:]...)
 	cmd.Dir = home
 	cmd.Env = append(os.Environ(), "PATH="+home+":"+os.Getenv("PATH"), "HOME="+home, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "TERM=xterm",
 		"ZOOCTL_TEST_MAIN=yes", "ZOOCTL_SERVERS="+servers, "GORACE=atexit_sleep_ms=0", "LC_ALL=C.UTF-8")
+
 	w := systemShell{ptytest.Start(t, cmd), home}
 	w.Send(sh.setup + "\r")
 	w.expectArgs(t, "show ready", "ready")
@@ -105,11 +107,13 @@ func TestCompletionQuotesSpecialCharacters(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	seed := uint64(clustertest.EnvInt(t, "COMPLETION_SEED", 1))
 	count := clustertest.EnvInt(t, "COMPLETION_NAMES", 10)
 	random := rand.New(rand.NewPCG(seed, 0))
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
+
 	names := []string{"10x`touch ran`", "11it's", `12"$(touch ran)`, `13a\b`}
 	for len(names) < count {
 		name := strconv.Itoa(10 + len(names))
@@ -118,9 +122,11 @@ func TestCompletionQuotesSpecialCharacters(t *testing.T) {
 		}
 		names = append(names, name)
 	}
+
 	for _, name := range names {
 		must.Get(conn.Create(t.Context(), "/one/"+name, nil, ops.CreateOptions{Parents: true}))(t)
 	}
+
 	for name := range shells {
 		t.Run(name, func(t *testing.T) {
 			w := startSystemShell(t, name, servers)
@@ -130,15 +136,18 @@ func TestCompletionQuotesSpecialCharacters(t *testing.T) {
 					if i := strings.IndexAny(znode, special); i > 2 {
 						begun = znode[:i]
 					}
+
 					closing := ""
 					// After completing a quoted word, zsh never adds the closing quote. fish omits the closing quote
 					// only if the word ends in certain punctuation.
 					if name == "zsh" || (name == "fish" && strings.ContainsAny(znode[len(znode)-1:], "=@:.,-")) {
 						closing = strings.TrimPrefix(opening, "$")
 					}
+
 					w.expectArgs(t, "zooctl get "+opening+"/one/"+begun+"\t"+closing+atStart+"show ", "zooctl", "get", "/one/"+znode)
 				}
 			}
+
 			assert.NoFileExists(t, filepath.Join(w.home, "ran"), "the shell must not execute part of a name")
 		})
 	}
@@ -151,10 +160,12 @@ func TestTabCompletesZnodesLocalFilesAndProgramNames(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.First(clustertest.Start(t, 1))
 	cmdtest.Create(t, clustertest.Dial(t, servers), "/chroot/inner")
+
 	for name, assign := range map[string]string{"bash": "ZK=", "zsh": "ZK=", "fish": "set ZK "} {
 		t.Run(name, func(t *testing.T) {
 			w := startSystemShell(t, name, servers)
 			cmdtest.WriteFile(t, filepath.Join(w.home, "saved.yaml"), "")
+
 			w.expectArgs(t, assign+servers+"/chroot; show set", "set")
 			w.expectArgs(t, "zooctl -z $ZK get /in\t"+atStart+"show ", "zooctl", "-z", servers+"/chroot", "get", "/inner")
 			w.expectArgs(t, "zooctl cp /app @sa\t"+atStart+"show ", "zooctl", "cp", "/app", "@saved.yaml")
@@ -171,6 +182,7 @@ func TestTabCompletesNestedZnodePathsInBashZshAndFish(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	cmdtest.Create(t, clustertest.Dial(t, servers), "/shop/my app/key")
+
 	for name := range shells {
 		t.Run(name, func(t *testing.T) {
 			w := startSystemShell(t, name, servers)
@@ -203,9 +215,11 @@ func TestTabCompletesFieldsInBash(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	servers := clustertest.First(clustertest.Start(t, 1))
 	value := []byte(`{"port":1,"config":{"retention.ms":"5"},"servers":[{"host":"a"}],"log.ms":1,"log.bytes":2}`)
 	must.Get(clustertest.Dial(t, servers).Create(t.Context(), "/ids/1", value, ops.CreateOptions{Parents: true}))(t)
+
 	w := startSystemShell(t, "bash", servers)
 	w.expectArgs(t, "ZK="+servers+"/ids; zooctl context add ids -z $ZK; show set", "set")
 

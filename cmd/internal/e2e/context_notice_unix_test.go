@@ -48,18 +48,22 @@ func TestLongRunningCommandsPrintNameOfConnectionProfileOnce(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	home := t.TempDir()
 	defer stopOrphans(t) // the owner given to --pid outlives this test
 	cmdtest.WriteFile(t, filepath.Join(home, "changes.txt"), "create /together 1\n")
+
 	run := func(endless bool, words ...string) (messages string) {
 		c := cmdtest.Command(home, words...)
 		file, err := os.CreateTemp(home, "stderr") // use a file, because a background process could keep a pipe open and block Wait
 		require.NoError(t, err)
 		defer file.Close()
 		c.Dir, c.Stderr, c.Env = home, file, append(c.Env, "VISUAL=true")
+
 		pipe, _ := c.StdoutPipe()
 		require.NoError(t, c.Start())
 		defer time.AfterFunc(testwait.Timeout, func() { t.Errorf("timed out waiting for %q to exit", words); c.Process.Kill() }).Stop()
+
 		out := bufio.NewReader(pipe)
 		if endless {
 			out.Peek(1)
@@ -67,15 +71,18 @@ func TestLongRunningCommandsPrintNameOfConnectionProfileOnce(t *testing.T) {
 		}
 		io.Copy(io.Discard, out)
 		c.Wait()
+
 		printed, _ := os.ReadFile(file.Name())
 		assert.NotEqual(t, 64, c.ProcessState.ExitCode(), "%q should not be a usage error: %s", words, printed)
 		return string(printed)
 	}
+
 	check := func(s stop, wantNotice bool) {
 		words := slices.Concat(strings.Fields(s.name), s.args)
 		if i := slices.Index(words, "PID"); i >= 0 {
 			words[i] = strconv.Itoa(os.Getpid())
 		}
+
 		printed := run(s.endless, words...)
 		want := 0
 		if wantNotice {
@@ -84,8 +91,10 @@ func TestLongRunningCommandsPrintNameOfConnectionProfileOnce(t *testing.T) {
 		assert.Equal(t, want, strings.Count(printed, "using context staging"),
 			"number of context notices printed by %q; list a long-running command in cmd/internal/e2e/context_notice_unix_test.go: %s", words, printed)
 	}
+
 	run(false, "context", "add", "staging", "-z", clustertest.Start(t, 1))
 	run(false, "context", "use", "staging")
+
 	var checked []string
 	for _, s := range stops(tour()) {
 		if spec.Of(s.command).Access >= spec.AccessRead && !spec.Has(s.command, spec.ShellOnly) {
@@ -95,6 +104,7 @@ func TestLongRunningCommandsPrintNameOfConnectionProfileOnce(t *testing.T) {
 		}
 	}
 	assert.Subset(t, checked, longRunningCommands, "every entry in longRunningCommands should be used")
+
 	for _, s := range stops(extraLongRunningLines) {
 		check(s, true)
 	}

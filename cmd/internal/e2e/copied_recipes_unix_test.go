@@ -24,14 +24,17 @@ func scriptRunner(t *testing.T, env ...string) func(script string, args ...strin
 	t.Helper()
 	home := t.TempDir()
 	t.Cleanup(func() { cmdtest.StopOrphans(t, home) })
+
 	return func(script string, args ...string) string {
 		t.Helper()
 		const code = `code() { "$@" >&2 && echo 0 || echo $?; }; `
 		ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 		defer cancel()
+
 		cmd := exec.CommandContext(ctx, "sh", append([]string{"-ec", code + script, "sh"}, args...)...)
 		var stderr strings.Builder
 		cmd.Dir, cmd.Env, cmd.Stderr, cmd.WaitDelay = home, append(cmdtest.Env(home), env...), &stderr, time.Minute
+
 		out, err := cmd.Output()
 		require.NoError(t, err, "script %s with arguments %q printed:\n%s%s", script, args, out, &stderr)
 		t.Log(&stderr)
@@ -46,11 +49,13 @@ func TestRecipesAfterCopyWithoutCounters(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
+
 	const (
 		enter = `zooctl barrier enter $1 2 & zooctl barrier enter $1 2; wait $!`
 		run   = `zooctl barrier run $1 -n 2 -- true & zooctl barrier run $1 -n 2 -- true; wait $!`
 		shard = `rm -f key; zooctl pool shard $1 a -- sh -c 'echo $ZOOCTL_KEY >key; exec sleep 600' & eventually test -s key; kill $!; wait $! || true; cat key`
 	)
+
 	for _, recipe := range []struct {
 		name, before, after, want string
 		wantUnadvanced            string // the result with --max-advance 0, if it differs
@@ -91,6 +96,7 @@ func TestRecipesAfterCopyWithoutCounters(t *testing.T) {
 			sh(`zooctl mkdir $1`, root)
 			sh(recipe.before, root+"/r")
 			sh(`zooctl cp $1 $1-unrecorded --no-counters; zooctl cp $1 $1-unadvanced --max-advance 0`, root)
+
 			assert.Equal(t, recipe.want, sh(recipe.after, root+"-unrecorded/r"), "after --no-counters: %s", recipe.after)
 			assert.Equal(t, cmp.Or(recipe.wantUnadvanced, recipe.want), sh(recipe.after, root+"-unadvanced/r"), "after --max-advance 0: %s", recipe.after)
 		})

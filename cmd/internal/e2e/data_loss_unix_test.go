@@ -22,6 +22,7 @@ func TestUntilEmptyDistinguishesARestoreFromDeletedWork(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "copies the data directory of zooctl server")
 	t.Parallel()
+
 	for event, want := range map[string]int{"restore": 79, "restart and deletion": 0} {
 		t.Run(event, func(t *testing.T) {
 			t.Parallel()
@@ -29,12 +30,15 @@ func TestUntilEmptyDistinguishesARestoreFromDeletedWork(t *testing.T) {
 			config, data, addr := filepath.Join(home, "zoo.cfg"), filepath.Join(home, "data"), fmt.Sprint("127.0.0.1:", port)
 			cmdtest.WriteFile(t, config, fmt.Sprintf("dataDir=%s\nclientPort=%d\nadmin.enableServer=false\n", data, port))
 			server := cmdtest.StartServer(t, home, config)
+
 			run := func(args ...string) string { return cmdtest.Run(t, 0, addr, args...) }
 			run("pool", "init", "/p")
 			run("create", "-p", "/q/entries")
 			require.NoError(t, os.CopyFS(data+".backup", os.DirFS(data)))
+
 			run("pool", "submit", "/p", "task", "--id", "last", "--tags", "gpu")
 			run("queue", "push", "/q", "item", "--delay", "1h")
+
 			pool := cmdtest.Start(t, addr, "pool", "worker", "/p", "--until-empty", "--trace", "--", "true")
 			queue := cmdtest.Start(t, addr, "queue", "work", "/q", "--until-empty", "--trace", "--", "true")
 			testwait.Until(t, "both workers have seen their work", func() bool {
@@ -52,6 +56,7 @@ func TestUntilEmptyDistinguishesARestoreFromDeletedWork(t *testing.T) {
 				run("pool", "cancel", "/p", "--all")
 				run("queue", "clear", "/q", "--yes")
 			}
+
 			pool.ExpectExit(want)
 			queue.ExpectExit(want)
 		})

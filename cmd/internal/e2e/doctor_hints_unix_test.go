@@ -25,6 +25,7 @@ func TestDoctorSuggestsCommandsToInspectOldZnodesAndLocks(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	for range 101 {
@@ -33,14 +34,18 @@ func TestDoctorSuggestsCommandsToInspectOldZnodesAndLocks(t *testing.T) {
 	for _, client := range []*ops.Conn{conn, clustertest.Dial(t, servers)} {
 		must.Get(client.Create(t.Context(), "/l o c k/lock-", nil, ops.CreateOptions{Parents: true, Ephemeral: true, Sequential: true}))(t)
 	}
+
 	asked := doctor.Ask(t.Context(), health.Config{Ensemble: ops.Config{Servers: []string{servers}, ConnectTimeout: testwait.Timeout}}, false)
 	report, err := doctor.Examine(t.Context(), conn, asked, doctor.Options{InLine: recipes.InLine, Now: time.Now().Add(8 * 24 * time.Hour)})
 	require.NoError(t, err)
+
 	var printed string
 	for _, f := range report.Findings {
 		printed += hints.WithTargetFlags(f.Advice, []string{"--servers", servers}) + "\n"
 	}
+
 	assert.Contains(t, hinttest.Follow(t, "doctor.showHolder", printed), "holds", "the suggested command should show the lock holder")
+
 	// The test made the znodes look old by passing a time eight days in the future to doctor.Examine. The command that
 	// the report suggests for listing old znodes uses the real clock, so its output must be empty.
 	assert.Empty(t, hinttest.Follow(t, "doctor.listOld", printed), "old znodes listed by the suggested command")

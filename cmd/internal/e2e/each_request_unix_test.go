@@ -171,6 +171,7 @@ func TestCommandsRecoverOrReportFailureWhenAnySingleRequestFails(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	fixture := newFaultFixture(t)
+
 	var lines errgroup.Group
 	lines.SetLimit(8) // the commands spend most of their time waiting
 	for _, line := range faultCases {
@@ -182,6 +183,7 @@ func TestCommandsRecoverOrReportFailureWhenAnySingleRequestFails(t *testing.T) {
 			return nil
 		})
 	}
+
 	_ = lines.Wait() // the subtests report their own failures
 }
 
@@ -192,6 +194,7 @@ func (fx *faultFixture) sweep(t *testing.T, line faultCase) {
 	plain := faultproxy.New(t, fx.conn.Server(), faultproxy.Rules{})
 	want, stderr := fx.run(t.Context(), t, plain, line)
 	require.Equal(t, line.status, want.status, "exit code without a fault: %+v %s", want, stderr)
+
 	s := baseline{fx, line, want, plain.Connections.Load()}
 	for n := 1; n <= int(plain.Requests.Load()); n++ {
 		write := s.try(t, n, requestFaults[n%2])
@@ -205,6 +208,7 @@ func (fx *faultFixture) sweep(t *testing.T, line faultCase) {
 			}
 		}
 	}
+
 	if line.notOnKeeper {
 		return
 	}
@@ -230,6 +234,7 @@ func (b baseline) try(t *testing.T, n int, f fault) (write bool) {
 		connecting bool  // no request has arrived since the last connect request
 		redials    int32 // the number of connect requests that directly followed another connect request
 	)
+
 	rules := faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		mu.Lock()
 		defer mu.Unlock()
@@ -240,6 +245,7 @@ func (b baseline) try(t *testing.T, n int, f fault) (write bool) {
 		hit = r
 		return f.fate
 	}}
+
 	rules.Connect = func(hello *wire.ConnectRequest) *wire.ConnectResponse {
 		mu.Lock()
 		if connecting {
@@ -253,14 +259,17 @@ func (b baseline) try(t *testing.T, n int, f fault) (write bool) {
 		}
 		return nil
 	}
+
 	p := faultproxy.New(t, b.fixture.conn.Server(), rules)
 	began := time.Now()
 	got, stderr := b.fixture.run(t.Context(), t, p, b.line)
 	mu.Lock()
 	defer mu.Unlock()
+
 	if hit.Op == wire.OpCloseSession || (b.line.abandonsSession && f.fate.Code != wire.CodeThrottled) { // the session may still be open, so ignore its ephemeral znodes
 		got.ephemerals = b.want.ephemerals
 	}
+
 	write = changesZnodes(hit.Op)
 	mayDiffer, connections := false, b.connections+2
 	switch got.status {
@@ -271,12 +280,14 @@ func (b baseline) try(t *testing.T, n int, f fault) (write bool) {
 	case b.want.status:
 		mayDiffer = f.closesSession && b.line.startsOver && strings.Contains(stderr, "the session was lost")
 	}
+
 	if f.closesSession {
 		connections++ // the client connects once more to confirm that its old session is closed
 	}
 	// On a busy machine, a slow handshake makes the client open up to two extra connections per second. Allow for those
 	// connections, which are unrelated to the injected fault.
 	connections += min(redials, int32(time.Since(began)/(500*time.Millisecond)))
+
 	injected := fmt.Sprintf("fault %q at request %d (%v %s)", f.name, hit.N, hit.Op, hit.Path)
 	if !mayDiffer {
 		assert.Equal(t, b.want, got, "result after %s: %s", injected, stderr)

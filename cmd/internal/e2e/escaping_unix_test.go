@@ -33,6 +33,7 @@ func terminalOutput(t *testing.T, home, servers string, args ...string) string {
 	c.Dir = home
 	c.Env = append(c.Env, "ZOOCTL_SERVERS="+servers, "VISUAL=true", "ZOOCTL_PAGER=cat", "zooctl="+c.Path)
 	c.Path, c.Args = "/bin/sh", append([]string{"sh", "-c", `"$@"; echo "exit $? the-end"; read -r line`, "sh"}, c.Args...)
+
 	w := ptytest.Start(t, c)
 	answered := false
 	w.Until("the end of the command", func() bool {
@@ -42,6 +43,7 @@ func terminalOutput(t *testing.T, home, servers string, args ...string) string {
 		}
 		return strings.Contains(w.Seen(), "the-end")
 	})
+
 	out := w.Seen()
 	if strings.Contains(out, reverseText) || strings.Contains(out, setTitle) {
 		t.Errorf("zooctl %q printed %q, want its control characters escaped", args, out)
@@ -51,6 +53,7 @@ func terminalOutput(t *testing.T, home, servers string, args ...string) string {
 
 func TestListingsAndMessagesEscapeNamesAndValues(t *testing.T) {
 	t.Parallel()
+
 	home, servers := t.TempDir(), clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	const path = "/a" + reverseText
@@ -60,6 +63,7 @@ func TestListingsAndMessagesEscapeNamesAndValues(t *testing.T) {
 	cmdtest.Create(t, conn, "/empty")
 	cmdtest.WriteFile(t, filepath.Join(home, "get.sh"), `"$zooctl" get "$1" >/dev/null`)
 	cmdtest.WriteFile(t, filepath.Join(home, path+".cfg"), "autopurge.purgeInterval=1")
+
 	for _, line := range []string{
 		"ls @", "ls -l @", "ls -R @", "tree --values @", "find @", "grep value @", "get @ @@", "stat @ @@", "du @",
 		"diff @ /empty", "cp @ /copy --dry-run", "export @", "watch @ --initial --count 1",
@@ -104,15 +108,18 @@ func TestEveryCommandEscapesZnodeNames(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	home, servers := t.TempDir(), clustertest.Start(t, 1)
+
 	for _, s := range stops(strings.ReplaceAll(tour(), "/", "/"+reverseText)) {
 		if s.name == "lock hold" { // its background process would outlive the test
 			cmdtest.AcquireLock(t, clustertest.Dial(t, servers), s.args[0])
 		}
+
 		group, _, _ := strings.Cut(s.name, " ")
 		showsPaths := strings.Contains(strings.Join(s.args, " "), "/") || group == "undo" || group == "status"
 		if !showsPaths || group == "cluster" || group == "disk" || s.endless || spec.Has(s.command, spec.ShellOnly) || slices.Contains(s.args, "PID") {
 			continue
 		}
+
 		out := terminalOutput(t, home, servers, append(strings.Fields(s.name), s.args...)...)
 		assert.Regexp(t, `exit (0|1|75) the-end`, out, "output of %s", s.name)
 	}

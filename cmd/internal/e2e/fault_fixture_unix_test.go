@@ -105,6 +105,7 @@ func (fx *faultFixture) runScript(t *testing.T, home, servers, script string) {
 // path of the chroot.
 func (fx *faultFixture) newTree(t *testing.T, given string) (root string) {
 	root = fmt.Sprint("/", fx.trees.Add(1))
+
 	var txn []ops.Op
 	if given == "" {
 		for _, path := range []string{"", "/t", "/t/a", "/t/b"} {
@@ -123,6 +124,7 @@ func (fx *faultFixture) newTree(t *testing.T, given string) (root string) {
 			txn = append(txn, ops.CreateOp(root+strings.TrimPrefix(v.Path, template), v.Data, ops.CreateOptions{ACL: v.ACL}))
 		}
 	}
+
 	_, err := fx.conn.Multi(t.Context(), txn)
 	assert.NoError(t, err, "creating the znodes under %s", root)
 	return root
@@ -146,6 +148,7 @@ func (fx *faultFixture) startBackground(t *testing.T, home, root string, line fa
 func (fx *faultFixture) run(ctx context.Context, t *testing.T, p *faultproxy.Proxy, line faultCase) (r runResult, stderr string) {
 	ctx, cancel := context.WithTimeout(ctx, testwait.Timeout)
 	defer cancel()
+
 	root, home := fx.newTree(t, line.given), t.TempDir()
 	cmdtest.WriteFile(t, filepath.Join(home, "w"), "w\n")
 	if line.before != "" {
@@ -154,10 +157,12 @@ func (fx *faultFixture) run(ctx context.Context, t *testing.T, p *faultproxy.Pro
 		p.Requests.Store(0)
 		p.Connections.Store(0)
 	}
+
 	stopBackground := func() {}
 	if line.background != "" {
 		stopBackground = fx.startBackground(t, home, root, line)
 	}
+
 	text, input, _ := strings.Cut(line.text, "<")
 	cmd := zooctlOrScript(ctx, home, p.Addr+root, "", strings.Fields(text)...)
 	if line.wrapper != "" {
@@ -168,8 +173,10 @@ func (fx *faultFixture) run(ctx context.Context, t *testing.T, p *faultproxy.Pro
 	}
 	var errOutput strings.Builder
 	cmd.Stdin, cmd.Stderr = strings.NewReader(input), &errOutput
+
 	out := captureStdout(t, cmd, line.service, cancel)
 	stopBackground()
+
 	r.tree, r.ephemerals = fx.describe(t, root)
 	mask := func(text string) string {
 		if line.varies != nil {
@@ -187,6 +194,7 @@ func captureStdout(t *testing.T, cmd *exec.Cmd, service bool, stop func()) strin
 		out, _ := cmd.Output() // the caller checks the exit code
 		return string(out)
 	}
+
 	pipe, err := cmd.StdoutPipe()
 	if err == nil {
 		err = cmd.Start()
@@ -194,6 +202,7 @@ func captureStdout(t *testing.T, cmd *exec.Cmd, service bool, stop func()) strin
 	if !assert.NoError(t, err, "starting %q", cmd.Args) {
 		return ""
 	}
+
 	first, _ := bufio.NewReader(pipe).ReadString('\n')
 	stop()
 	_, _ = io.Copy(io.Discard, pipe)
@@ -219,6 +228,7 @@ func (fx *faultFixture) describe(t *testing.T, root string) (tree string, epheme
 			}
 		}
 	}
+
 	slices.Sort(lines)
 	return strings.Join(lines, ""), ephemerals
 }

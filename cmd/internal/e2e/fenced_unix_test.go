@@ -40,12 +40,14 @@ func TestEveryWriteOfAFencedCommandChecksTheLock(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	fx := newFaultFixture(t)
+
 	for _, line := range faultCases {
 		if line.status != 0 && !line.service {
 			continue
 		}
 		t.Run(strings.ReplaceAll(line.text, "/", ""), func(t *testing.T) {
 			defer stopOrphans(t)
+
 			line.wrapper = "export ZOOCTL_FENCED=true ZOOCTL_LOCK_NODE=/; " + cmp.Or(line.wrapper, `zooctl() { exec "$0" "$@"; }; %s`)
 			isCleanup := func(write string) bool { return unfencedCleanup.MatchString(line.text + ": " + write) }
 			p := faultproxy.New(t, fx.conn.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
@@ -54,6 +56,7 @@ func TestEveryWriteOfAFencedCommandChecksTheLock(t *testing.T) {
 				}
 				return faultproxy.Fate{}
 			}})
+
 			got, stderr := fx.run(t.Context(), t, p, line)
 			if cannotBeFenced.MatchString(line.text) {
 				line.status = exit.Usage
@@ -73,6 +76,7 @@ func unfencedWrites(r faultproxy.Request) (writes []string) {
 	case len(r.Ops) > 0 && r.Ops[0].Op == wire.OpCheck && ops.Parent(r.Ops[0].Path) == "/":
 		return nil
 	}
+
 	for _, op := range r.Ops {
 		if op.Op != wire.OpCheck {
 			writes = append(writes, fmt.Sprint(op.Op, " ", op.Path, op.Create.Path))

@@ -65,29 +65,35 @@ func TestRecursiveDeleteSuggestsHowToFindConcurrentWriter(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	servers := clustertest.Start(t, 1)
 	owner := clustertest.Dial(t, servers)
 	createWithParents(t, owner, "/s v c", ops.CreateOptions{})
+
 	output := runWithOutputHook(t.Context(), t, func(line string) {
 		if strings.HasPrefix(line, "getChildren") || strings.HasPrefix(line, "getAllChildrenNumber") {
 			createWithParents(t, owner, "/s v c/alive-", ops.CreateOptions{Ephemeral: true, Sequential: true})
 		}
 	}, "--servers", servers, "--trace", "rm", "-r", "/s v c")
+
 	assert.Contains(t, hinttest.Follow(t, "outcome.findClient", output), "127.0.0.1:", "the suggested command should show the client's address")
 }
 
 func TestReconfigSuggestsListingMembersIfItsOutcomeIsUnknown(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	proxy := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 3)))
 	proxy.CutReply(wire.OpReconfig)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
+
 	output := runWithOutputHook(ctx, t, func(line string) {
 		if strings.HasPrefix(line, "reconfig") {
 			cancel()
 		}
 	}, "--servers", proxy.Addr, "--trace", "reconfig", "rm", "3", "--force", "--yes")
+
 	members := hinttest.Follow(t, "admin.checkChange", output)
 	assert.Equal(t, 3, strings.Count(members, "participant"), "participants after the rejected change:\n%s", members)
 }
@@ -95,11 +101,13 @@ func TestReconfigSuggestsListingMembersIfItsOutcomeIsUnknown(t *testing.T) {
 func TestFailureToSetLockACLPrintsRepairCommand(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	servers := clustertest.Start(t, 1)
 	admin, proxy := clustertest.Dial(t, servers), wiretest.NewProxy(t, servers)
 	proxy.Refuse(wire.OpSetACL, wire.CodeNoAuth)
 	local := []wire.ACL{{Perms: wire.PermAll, Scheme: "ip", ID: "127.0.0.1"}}
 	createWithParents(t, admin, "/a b", ops.CreateOptions{ACL: local})
+
 	// 'lock run' creates its znode with an open ACL and then tries to apply the parent's ACL, which the proxy rejects.
 	// The sleep command keeps the lock held until the test cancels ctx.
 	warning := make(chan string, 1)
@@ -115,7 +123,9 @@ func TestFailureToSetLockACLPrintsRepairCommand(t *testing.T) {
 			}
 		}, "--servers", proxy.Addr, "lock", "run", "/a b", "--", "sleep", "600")
 	})
+
 	hinttest.Follow(t, "ops.setACLAgain", strings.ReplaceAll(<-warning, proxy.Addr, servers), "ENTRY=ip:127.0.0.1:cdrwa")
+
 	entries, _, err := admin.Children(t.Context(), "/a b")
 	require.NoError(t, err)
 	require.NotEmpty(t, entries, "lock entries")

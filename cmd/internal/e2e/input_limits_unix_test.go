@@ -20,11 +20,13 @@ import (
 func TestCommandsRejectOversizedStdinAndInputFiles(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	fixture := newFaultFixture(t)
 	p := faultproxy.New(t, fixture.conn.Server(), faultproxy.Rules{})
 	sparse := filepath.Join(t.TempDir(), "state")
 	cmdtest.WriteFile(t, sparse, `{"paths":["`)
 	require.NoError(t, os.Truncate(sparse, 1<<30+1))
+
 	const longLine = "head -c 100000000 /dev/zero | %s"
 	for _, line := range []faultCase{
 		{text: "pool submit /p --json", wrapper: longLine, status: exit.BadData},

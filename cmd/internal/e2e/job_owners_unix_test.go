@@ -57,6 +57,7 @@ func (o jobOwner) checkFences(t *testing.T, c *ops.Conn, root, printed string) {
 	t.Helper()
 	values := strings.Split(printed, "|")
 	require.Len(t, values, 3, "fencing variables")
+
 	locks := lockenv.Parse(values[2])
 	require.Len(t, locks, len(o.fences), "znodes in ZOOCTL_FENCE_NODES")
 	for i, l := range locks {
@@ -65,6 +66,7 @@ func (o jobOwner) checkFences(t *testing.T, c *ops.Conn, root, printed string) {
 		_, err := c.Stat(t.Context(), root+l.Node)
 		assert.NoError(t, err, "Stat of a znode in ZOOCTL_FENCE_NODES")
 	}
+
 	if o.hasToken {
 		node, _, _ := strings.Cut(values[1], "\n")
 		assert.Equal(t, fmt.Sprint(must.Get(c.Stat(t.Context(), root+node))(t).Czxid), values[0], "ZOOCTL_FENCE")
@@ -76,9 +78,11 @@ func (o jobOwner) start(t *testing.T, fx *faultFixture, rules faultproxy.Rules) 
 	t.Helper()
 	root, file := fx.newTree(t, o.given), filepath.Join(t.TempDir(), "job")
 	script := `trap "" TERM; { echo $$; ` + printFences + `; } >"$0.new"; mv "$0.new" "$0"; exec sleep 1000`
+
 	p := faultproxy.New(t, fx.conn.Server(), rules)
 	owner = cmdtest.Start(t, p.Addr+root, append(strings.Fields(o.text), "--grace", "1s", "--", "sh", "-c", script, file)...)
 	testwait.Until(t, "the job has started", cmdtest.FileExists(file))
+
 	pid, fences, _ := strings.Cut(string(must.Get(os.ReadFile(file))(t)), "\n")
 	o.checkFences(t, fx.conn, root, fences)
 	return owner, must.Get(strconv.Atoi(pid))(t)
@@ -104,6 +108,7 @@ func TestEveryJobExitsBeforeSessionOfItsKilledOwnerIsClosed(t *testing.T) {
 			closed.CompareAndSwap(false, r.Op == wire.OpCloseSession)
 			return faultproxy.Fate{}
 		}})
+
 		owner.Signal(syscall.SIGKILL)
 		testwait.Until(t, "the watchdog closes the session", closed.Load)
 		assert.False(t, testproc.IsAlive(pid), "the job must exit before the session is closed")
@@ -118,6 +123,7 @@ func TestEveryLeasedJobIsKilledWhenItsSessionExpires(t *testing.T) {
 		if o.survivesLoss {
 			return
 		}
+
 		var expires atomic.Bool
 		_, pid := o.start(t, fx, faultproxy.Rules{Request: func(faultproxy.Request) faultproxy.Fate {
 			if expires.Swap(false) { // the request is a heartbeat, at the latest
@@ -125,6 +131,7 @@ func TestEveryLeasedJobIsKilledWhenItsSessionExpires(t *testing.T) {
 			}
 			return faultproxy.Fate{}
 		}})
+
 		expires.Store(true)
 		testwait.Until(t, "the job has exited", func() bool { return !testproc.IsAlive(pid) })
 	})
@@ -133,15 +140,18 @@ func TestEveryLeasedJobIsKilledWhenItsSessionExpires(t *testing.T) {
 func TestLockHoldExportsItsFences(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	defer stopOrphans(t)
 	fx := newFaultFixture(t)
 	root := fx.newTree(t, "")
+
 	script := zooctlOrScript(t.Context(), t.TempDir(), fx.conn.Server()+root,
 		`for l in /a /b; do held=$(zooctl lock hold $l --pid $$); eval "$held"; done; `+printFences+`; echo '#'; read -r line`)
 	stdin, stdout := must.Get(script.StdinPipe())(t), must.Get(script.StdoutPipe())(t)
 	require.NoError(t, script.Start())
 	defer script.Wait()
 	defer stdin.Close()
+
 	printed := must.Get(bufio.NewReader(stdout).ReadString('#'))(t)
 	jobOwner{fences: []string{"/a/", "/b/"}, hasToken: true}.checkFences(t, fx.conn, root, strings.TrimSuffix(printed, "#"))
 }

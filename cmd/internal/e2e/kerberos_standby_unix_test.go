@@ -25,6 +25,7 @@ import (
 func TestWaiterWithRefusedTicketStepsAsideUntilKinit(t *testing.T) {
 	testkind.ApacheJars(t, "the embedded servers have no Kerberos")
 	t.Parallel()
+
 	realm := kdctest.Start(t)
 	addr := securedApache(t, realm.ServerFlags()...)
 	var refuses, isWaiting atomic.Bool
@@ -32,6 +33,7 @@ func TestWaiterWithRefusedTicketStepsAsideUntilKinit(t *testing.T) {
 		isWaiting.CompareAndSwap(false, r.Op == wire.OpExists && strings.HasPrefix(r.Path, "/l/"))
 		return faultproxy.Fate{Cut: r.Op == wire.OpSASL && refuses.Load()}
 	}})
+
 	c, cache := clustertest.Dial(t, addr), realm.Cache("alice")
 	held := must.Get(recipes.Acquire(t.Context(), c, "/l", recipes.LockOptions{}))(t)
 	waiter := cmdtest.Start(t, strings.Replace(proxy.Addr, "127.0.0.1", "localhost", 1), "--session-timeout", "10s",

@@ -38,6 +38,7 @@ func securedApache(t *testing.T, flags ...string) string {
 	_, port, _ := net.SplitHostPort(addr)
 	cfg := filepath.Join(dir, "zoo.cfg")
 	cmdtest.WriteFile(t, cfg, fmt.Sprintf("dataDir=%s\nclientPortAddress=127.0.0.1\nclientPort=%s\nadmin.enableServer=false\nforceSync=no\nmaxSessionTimeout=600000\n", dir, port))
+
 	l.Close()
 	startApache(t, cfg, addr, flags...)
 	return addr
@@ -72,6 +73,7 @@ func startLockHolder(t *testing.T, servers, lock string, flags ...string) (l *cm
 func TestKerberosLoginSucceedsOnlyWithValidCredentials(t *testing.T) {
 	testkind.ApacheJars(t, "the embedded servers have no Kerberos")
 	t.Parallel()
+
 	realm := kdctest.Start(t)
 	addr := securedApache(t, append(realm.ServerFlags(), "-Dzookeeper.sessionRequireClientSASLAuth=true", "-Dsun.security.krb5.acceptor.subkey=true")...)
 	withHostname := func(addr string) string { return strings.Replace(addr, "127.0.0.1", "localhost", 1) }
@@ -79,6 +81,7 @@ func TestKerberosLoginSucceedsOnlyWithValidCredentials(t *testing.T) {
 	withAuth := func(identity string, args ...string) []string {
 		return append([]string{"--kerberos-config", realm.Config, "--auth", identity}, args...)
 	}
+
 	alice := "kerberos:@" + realm.Keytab("alice")
 	cmdtest.Run(t, 0, server, withAuth(alice, "create", "/secret", "hello", "--acl", "sasl:alice@ZOO.TEST:cdrwa")...)
 	cmdtest.Run(t, 0, server, withAuth(alice, "create", "/l", "", "--acl", "sasl:alice@ZOO.TEST:cdrwa")...)
@@ -112,6 +115,7 @@ func TestKerberosLoginSucceedsOnlyWithValidCredentials(t *testing.T) {
 		old := realm.Keytab("carol")
 		realm.Admin("cpw", "-randkey", "carol")
 		servers := strings.Join([]string{server, withHostname(wiretest.NewProxy(t, addr).Addr), withHostname(wiretest.NewProxy(t, addr).Addr)}, ",")
+
 		for i, command := range [][]string{{"ls", "/"}, {"health"}, {"doctor"}, {"lock", "run", "/l", "--", "true"}} {
 			_ = cmdtest.Start(t, servers, withAuth("kerberos:@"+old, command...)...).Wait()
 			require.Equal(t, i+1, strings.Count(realm.Log(), "PREAUTH_FAILED: carol"), "total failed logins after %q", command)
@@ -144,11 +148,13 @@ func TestKerberosLoginSucceedsOnlyWithValidCredentials(t *testing.T) {
 		})
 		require.NoError(t, err)
 		defer observer.Close()
+
 		cmdtest.Run(t, 0, server, withAuth(alice, "create", "/m", "", "--acl", "sasl:alice@ZOO.TEST:cdrwa")...)
 		realm.Admin("modprinc", "-maxlife", "2 seconds", "zookeeper/localhost")
 		proxy := wiretest.NewProxy(t, addr)
 		moved, dir := startLockHolder(t, withHostname(proxy.Addr), "/l", withAuth("kerberos", "--kerberos-cache", realm.Cache("alice"))...)
 		killed, _ := startLockHolder(t, server, "/m", withAuth(alice)...)
+
 		realm.Stop()
 		for _, l := range []*cmdtest.Process{moved, killed} {
 			testwait.Until(t, "the ticket has expired", func() bool { return strings.Contains(l.OutputSoFar(), "needs a new ticket to reconnect") })
@@ -159,6 +165,7 @@ func TestKerberosLoginSucceedsOnlyWithValidCredentials(t *testing.T) {
 		testwait.Until(t, "the holder logs in again", func() bool { return proxy.Peek()[wire.OpSASL] >= 3 })
 		cmdtest.WriteFile(t, filepath.Join(dir, "end"), "")
 		moved.ExpectExit(0)
+
 		killed.Signal(syscall.SIGKILL)
 		for _, lock := range []string{"/l", "/m"} {
 			testwait.Until(t, lock+" is free", func() bool { return len(clustertest.Children(t, observer, lock)) == 0 })
@@ -175,11 +182,13 @@ func TestKerberosLoginSucceedsOnlyWithValidCredentials(t *testing.T) {
 func TestRejectedLoginDoesNotWaitForeverForUnresponsiveKDC(t *testing.T) {
 	testkind.Embedded(t, "Apache ZooKeeper would need a realm")
 	t.Parallel()
+
 	realm := kdctest.Start(t)
 	realm.Keytab("zookeeper/localhost")
 	cache := realm.Cache("alice")
 	realm.RunClient(cache, "kvno", "zookeeper/localhost")
 	defer realm.Pause()()
+
 	cmdtest.Run(t, 77, clustertest.Start(t, 1), "--auth", "kerberos", "--kerberos-config", realm.Config, "--kerberos-cache", cache,
 		"--kerberos-service", "zookeeper/localhost", "--connect-timeout", "1h", "ls", "/")
 }
@@ -189,10 +198,12 @@ func TestRejectedLoginDoesNotWaitForeverForUnresponsiveKDC(t *testing.T) {
 func TestKillingAnAuthenticatedClientReleasesItsLock(t *testing.T) {
 	testkind.ApacheJars(t, "the embedded servers have no enforce.auth")
 	t.Parallel()
+
 	server := securedApache(t, "-Dzookeeper.enforce.auth.enabled=true", "-Dzookeeper.enforce.auth.schemes=digest")
 	secret := filepath.Join(t.TempDir(), "secret")
 	cmdtest.WriteFile(t, secret, "team:example")
 	flags := []string{"--auth", "digest:@" + secret}
+
 	l, _ := startLockHolder(t, server, "/l", flags...)
 	l.Signal(syscall.SIGKILL)
 	cmdtest.Run(t, 0, server, append(flags, "lock", "run", "/l", "-w", "2m", "--", "true")...)

@@ -45,9 +45,11 @@ func TestEveryCommandIsListedInWatchdogCases(t *testing.T) {
 func TestSessionIsClosedEvenIfCommandIsKilledDuringItsFirstWrite(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	server := clustertest.First(clustertest.Start(t, 1))
 	c := clustertest.Dial(t, server)
 	cmdtest.Create(t, c, "/queue-work") // 'queue work' sends no write until its queue exists
+
 	for name, rest := range watchdogCases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -59,15 +61,18 @@ func TestSessionIsClosedEvenIfCommandIsKilledDuringItsFirstWrite(t *testing.T) {
 				t.Cleanup(free)
 				frees = append(frees, free)
 			}
+
 			l := cmdtest.Start(t, proxy.Addr, strings.Fields(name+" /"+strings.ReplaceAll(name, " ", "-")+" "+rest)...)
 			testwait.Until(t, "the command sends its first write", func() bool {
 				return slices.ContainsFunc(writes, func(op wire.Op) bool { return proxy.Peek()[op] > 0 })
 			})
+
 			l.Signal(syscall.SIGKILL)
 			l.ExpectExit(128 + int(syscall.SIGKILL))
 			for _, free := range frees {
 				free()
 			}
+
 			testwait.Until(t, "the watchdog has closed the session", func() bool { return proxy.Peek()[wire.OpCloseSession] > 0 })
 		})
 	}

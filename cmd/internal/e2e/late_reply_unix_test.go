@@ -40,6 +40,7 @@ func withoutReturnedClaims(tree string) string {
 func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 	const timeout = 300 * time.Millisecond
 	defer stopOrphans(t)
+
 	var firstWrite atomic.Int64
 	plain := faultproxy.New(t, fx.conn.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.N > 0 && changesZnodes(r.Op) {
@@ -47,15 +48,18 @@ func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 		}
 		return faultproxy.Fate{}
 	}})
+
 	want, stderr := fx.run(t.Context(), t, plain, line.withFlags("--timeout 1h"))
 	require.Equal(t, line.status, want.status, "exit code without a fault: %+v %s", want, stderr)
 	if firstWrite.Load() == 0 || strings.Contains(stderr, "--timeout does not limit") {
 		return
 	}
+
 	requests := int(plain.Requests.Load())
 	idle := line
 	idle.text, idle.wrapper = "exists /", ""
 	untouched, _ := fx.run(t.Context(), t, plain, idle)
+
 	for n := int(firstWrite.Load()); n < requests; n++ { // skip the last request, which only closes the session
 		var write atomic.Bool
 		began := time.Now()
@@ -73,8 +77,10 @@ func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 				return body
 			}}
 		}})
+
 		got, stderr := fx.run(t.Context(), t, p, line.withFlags("--timeout "+timeout.String()))
 		got.ephemerals = want.ephemerals // a command that times out may leave its session to expire
+
 		truthful := got == want
 		switch got.status {
 		case exit.OutcomeUnknown:
@@ -90,6 +96,7 @@ func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 		case exit.Unavailable: // on a slow machine, the time can run out while connecting
 			truthful = got.tree == untouched.tree
 		}
+
 		if !truthful {
 			t.Errorf("late reply to request %d (write: %t): %s\ngot  %+v\nwant %+v", n, write.Load(), stderr, got, want)
 		}

@@ -367,6 +367,7 @@ func startOnTerminal(t *testing.T, process *exec.Cmd) (output func() []byte) {
 	t.Helper()
 	terminal := must.Get(ptyproc.Start(process, 40, 120))(t)
 	t.Cleanup(func() { _ = terminal.Close() })
+
 	chunks := make(chan []byte)
 	go ptyproc.ReadChunks(terminal, chunks)
 
@@ -383,6 +384,7 @@ func startOnTerminal(t *testing.T, process *exec.Cmd) (output func() []byte) {
 		}
 		shown <- all
 	}()
+
 	return func() []byte { return <-shown }
 }
 

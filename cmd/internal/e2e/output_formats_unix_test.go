@@ -62,11 +62,13 @@ func TestEmptyListsAreNeverPrintedAsJSONNull(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "the result does not depend on the server implementation")
 	t.Parallel()
+
 	env, conn := newChroot(t)
 	rest := map[string]string{"acl set": " world:anyone", "acl add": " world:anyone:r", "acl rm": " ip:10.0.0.1"}
 	null, emptyLists := regexp.MustCompile(`(?m)^null$|[a-z]s":null`), 0
 	blocking := []string{"bench", "browse", "edit"} // these commands are skipped, because they wait for input or run for a long time
 	var skipped []string
+
 	cmdtest.ForEachCommand(cmd.Tree(), func(c *cobra.Command) {
 		declared, name := spec.Of(c), cli.CommandName(c)
 		least, _ := declared.ArgRange()
@@ -78,6 +80,7 @@ func TestEmptyListsAreNeverPrintedAsJSONNull(t *testing.T) {
 			skipped = append(skipped, name)
 			return
 		}
+
 		empty := "/" + strings.ReplaceAll(name, " ", "-")
 		must.Get(conn.Create(t.Context(), empty, []byte{}, ops.CreateOptions{}))(t)
 		for _, path := range []string{empty, empty + "/nothing*"} {
@@ -87,6 +90,7 @@ func TestEmptyListsAreNeverPrintedAsJSONNull(t *testing.T) {
 			assert.NotRegexp(t, null, output, "output of %q", line)
 		}
 	})
+
 	assert.GreaterOrEqual(t, emptyLists, 10, "number of empty lists printed")
 	assert.ElementsMatch(t, blocking, skipped, "every exempt command should need its exemption")
 }
@@ -97,6 +101,7 @@ func ambiguousYAMLValues(n int) []string {
 		"2001-13-45|0xFFFFFFFFFFFFFFFFFFFFFF|\xd3\x11\x45\x14\x51\x45\x14\x51\x45\x14\x51\x45\x14\x51\x45\x14\x51\x45|a\n\tb\n\n|\u0085|\ufeff|😀|- a|? ", "|")
 	parts := strings.Split("0|1|9|59|:|_|.|-|+|e|x|b|on|No|=|2026-01-02|T| |10:20:30|Z|\n|\t|#|'|\"|é|,|?", "|")
 	random := rand.New(rand.NewPCG(1, 2))
+
 	for len(values) < n {
 		var value string
 		for range 1 + random.IntN(4) {
@@ -119,6 +124,7 @@ func TestExportedYAMLValuesAreUnchangedWhenParsedByPyYAML(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	python := testkind.PythonWithYAML(t)
 	env, conn := newChroot(t)
 	txn := []ops.Op{ops.CreateOp("/app", nil, ops.CreateOptions{})}
@@ -126,6 +132,7 @@ func TestExportedYAMLValuesAreUnchangedWhenParsedByPyYAML(t *testing.T) {
 		txn = append(txn, ops.CreateOp(fmt.Sprint("/app/n", i), []byte(value), ops.CreateOptions{}))
 	}
 	must.Get(conn.Multi(t.Context(), txn))(t)
+
 	throughPython := func(file string) []byte {
 		c := exec.CommandContext(t.Context(), "sh", "-c", `"$0" -c "$1" < "$2"`, python, yamlToJSON, filepath.Join(env["HOME"], file))
 		out, err := c.CombinedOutput()

@@ -32,6 +32,7 @@ func pause(t *testing.T, screen *screentest.Screen) (resume func()) {
 func TestStatusLineDoesNotBlockOnAPausedTerminal(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	for name, c := range map[string]struct{ user, script string }{
 		"lock":                                {"lock", "%s"},
 		"lock without a controlling terminal": {"lock", "setsid -w %s"},

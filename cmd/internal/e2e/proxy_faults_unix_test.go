@@ -23,15 +23,18 @@ func TestCommandsBackOffIfServerClosesEveryConnection(t *testing.T) {
 	testkind.Timed(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	const window, maxConnections = 5 * time.Second, 20
 	services := []string{"watch -r /t", "group join /g", "queue work /q -- true", "elect run /e --rejoin -- true", "semaphore run /s --permits 1 -- true"}
 	fixture := newFaultFixture(t)
 	defer stopOrphans(t)
 	var wg sync.WaitGroup
 	defer wg.Wait()
+
 	try := func(line string, rules faultproxy.Rules, connectTimeout time.Duration) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
+
 		var first time.Time
 		var cuts atomic.Int32
 		var p atomic.Pointer[faultproxy.Proxy]
@@ -47,8 +50,10 @@ func TestCommandsBackOffIfServerClosesEveryConnection(t *testing.T) {
 			return faultproxy.Fate{Cut: true}
 		}
 		p.Store(faultproxy.New(t, fixture.conn.Server(), rules))
+
 		began, statuses := time.Now(), []int{exit.Unavailable, exit.OutcomeUnknown, exit.Lost}
 		got, stderr := fixture.run(ctx, t, p.Load(), faultCase{text: line, defaultConnectTimeout: true})
+
 		if strings.Contains(stderr, ops.ErrTimeout.Error()) && time.Since(began) >= connectTimeout {
 			statuses = append(statuses, exit.NotNow) // --connect-timeout may expire before the test cancels the command
 		}
@@ -57,18 +62,21 @@ func TestCommandsBackOffIfServerClosesEveryConnection(t *testing.T) {
 			assert.Contains(t, statuses, got.status, "exit code of %q: %s", line, stderr)
 		}
 	}
+
 	lines := slices.Clone(services)
 	for _, line := range faultCases {
 		if line.isPlain() {
 			lines = append(lines, line.text)
 		}
 	}
+
 	for _, line := range lines {
 		wg.Go(func() { try(line, faultproxy.Rules{}, ops.DefaultConnectTimeout) })
 	}
 	for _, line := range services { // on ClickHouse Keeper, losing the connection also loses the session
 		wg.Go(func() { try(line, faultproxy.Keeper(false), ops.DefaultConnectTimeout) })
 	}
+
 	// On a busy machine, a command can reach its connect timeout before it runs out of retries. A short timeout
 	// covers that outcome on an idle machine too.
 	try("sessions kill 0x1 --connect-timeout 100ms", faultproxy.Rules{}, 100*time.Millisecond)
@@ -80,9 +88,11 @@ func TestLockRunUsesOlderOpcodesIfServerDisconnectsOnNewerOnes(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	fixture := newFaultFixture(t)
 	rules := faultproxy.Keeper(false)
 	rules.Request = func(r faultproxy.Request) faultproxy.Fate { return faultproxy.Fate{Cut: !r.IsOld()} }
+
 	got, stderr := fixture.run(t.Context(), t, faultproxy.New(t, fixture.conn.Server(), rules), faultCase{text: "lock run /l -w 1m -- echo ran"})
 	assert.Zero(t, got.status, "exit code of lock run: %s", stderr)
 	assert.Equal(t, "ran\n", got.stdout, "output of the job")
@@ -93,6 +103,7 @@ func TestAdminCommandsSucceedOrReportMissingFeatureOnClickHouseKeeper(t *testing
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	fixture := newFaultFixture(t)
+
 	for _, k := range []struct {
 		line   string
 		status int

@@ -95,6 +95,7 @@ func tlsServer(t *testing.T, dir string) (secure, plain string) {
 	listeners := []net.Listener{testport.Listen(t), testport.Listen(t)}
 	secure, plain = listeners[0].Addr().String(), listeners[1].Addr().String()
 	port := func(addr string) string { return addr[strings.LastIndexByte(addr, ':')+1:] }
+
 	settings := []string{
 		"secureClientPort=" + port(secure), "secureClientPortAddress=127.0.0.1", "4lw.commands.whitelist=*", "ssl.keyStore.location=" + dir + "/server.pem",
 		"ssl.trustStore.location=" + dir + "/ca.pem",
@@ -104,11 +105,13 @@ func tlsServer(t *testing.T, dir string) (secure, plain string) {
 	}
 	settings = append(settings, "dataDir="+dir+"/data", "clientPort="+port(plain), "clientPortAddress=127.0.0.1", "admin.enableServer=false", "maxSessionTimeout=600000")
 	cmdtest.WriteFile(t, dir+"/zoo.cfg", strings.Join(settings, "\n"))
+
 	if os.Getenv("ZOOCTL_TEST_DIST") == "" {
 		cmdtest.Start(t, "", "server", "--config", dir+"/zoo.cfg")
 	} else {
 		startApache(t, dir+"/zoo.cfg", plain, "-Dzookeeper.serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory")
 	}
+
 	cmdtest.Run(t, 0, strings.Replace(secure, "127.0.0.1", "localhost", 1), "--tls-ca", dir+"/ca.pem", "--tls-cert", dir+"/server.pem", "create", "/k")
 	return secure, plain
 }
@@ -124,6 +127,7 @@ func startServices(t *testing.T, servers, plain, dir string, flags ...string) ma
 		}
 		all[name] = cmdtest.StartWithDefaultConnectTimeout(t, servers, args...)
 	}
+
 	start("leader", "elect run /e --rejoin", "touch leader; exec sleep 1000")
 	start("holder", "lock run /l", "touch holder; exec sleep 1000")
 	start("member", "group join /g one", "touch member; exec sleep 1000")
@@ -132,6 +136,7 @@ func startServices(t *testing.T, servers, plain, dir string, flags ...string) ma
 	start("queue", "queue work /q", "cat >> queue")
 	start("pool", "pool worker /p", "cat >> pool")
 	start("shard", "pool shard /s key", "touch shard; exec sleep 1000")
+
 	// On a slow machine, the short-lived certificate can expire before a zooctl process first connects. The process
 	// then exits, so the test restarts it.
 	awaitWithRestarts := func(_ testing.TB, what string, ok func() bool) {
@@ -146,12 +151,15 @@ func startServices(t *testing.T, servers, plain, dir string, flags ...string) ma
 			return ok()
 		})
 	}
+
 	for _, name := range []string{"leader", "holder", "member", "shard"} {
 		awaitWithRestarts(t, name+" runs", cmdtest.FileExists(filepath.Join(dir, name)))
 	}
+
 	start("standby", "elect run /e", "touch standby; exec sleep 1000")
 	c := clustertest.Dial(t, plain)
 	awaitWithRestarts(t, "the standby waits", func() bool { return len(clustertest.Children(t, c, "/e")) >= 2 })
+
 	publishAndAwait(t, plain, dir, "start", awaitWithRestarts)
 	return all
 }
@@ -184,6 +192,7 @@ func TestLongRunningCommandsReloadRenewedCertificates(t *testing.T) {
 		testkind.ApacheJars(t, "it starts an Apache server with TLS")
 	}
 	t.Parallel()
+
 	const lifetime = 6 * time.Second
 	dir := t.TempDir()
 	ca, client := newAuthority(t, dir+"/ca.pem"), dir+"/client.pem"
@@ -208,6 +217,7 @@ func TestLongRunningCommandsReloadRenewedCertificates(t *testing.T) {
 			}
 		}
 	})
+
 	all := startServices(t, servers, plain, dir, flags...)
 	for round := range 2 {
 		time.Sleep(lifetime) // let every certificate used so far expire
@@ -231,6 +241,7 @@ func TestLongRunningCommandsReloadRenewedCertificates(t *testing.T) {
 		bad.replaceCert()
 		r.cut()
 		publishAndAwait(t, plain, dir, fmt.Sprint("replaced", i), testwait.Until)
+
 		testwait.Until(t, "all services are connected", func() bool { return countTLSServices(t, secure, dir) >= len(all) })
 		for name, l := range all {
 			testwait.Until(t, name+" logs "+bad.warning, func() bool { return strings.Contains(l.OutputSoFar(), bad.warning) })
@@ -255,6 +266,7 @@ func TestLongRunningCommandsReloadRenewedCertificates(t *testing.T) {
 	doctor := cmdtest.Start(t, servers, append(flags, "doctor", "-o", "json")...)
 	_ = doctor.Wait()
 	assert.Equal(t, 2, strings.Count(doctor.OutputSoFar(), `"certificate-ends"`), "doctor should warn about the client and server certificates: %s", doctor.OutputSoFar())
+
 	ca.issue(t, client, -time.Minute)
 	assert.Contains(t, cmdtest.Run(t, 69, servers, append(flags, "ls", "/")...), client+", which expired at", "error from ls with an expired certificate")
 }
@@ -263,6 +275,7 @@ func TestLongRunningCommandsLogConnectionErrors(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	dir := t.TempDir()
 	newAuthority(t, dir+"/ca.pem").issue(t, dir+"/server.pem", time.Hour)
 	_, plain := tlsServer(t, dir)
@@ -270,11 +283,13 @@ func TestLongRunningCommandsLogConnectionErrors(t *testing.T) {
 	all := startServices(t, r.Addr().String(), plain, dir)
 	cmdtest.Run(t, 0, plain, "pool", "wait", "/p") // let the task finish, or the worker would refuse to exit during the outage
 	testwait.Until(t, "the item is done", func() bool { return cmdtest.Run(t, 0, plain, "queue", "len", "/q") == "0\n" })
+
 	r.Close()
 	r.cut()
 	for name, l := range all {
 		testwait.Until(t, name+" logs the connection error", func() bool { return strings.Contains(l.OutputSoFar(), "connection refused") })
 	}
+
 	for name, l := range all { // each service must exit without waiting for its ten-minute session to expire
 		l.Signal(syscall.SIGTERM)
 		defer l.ExpectExit(map[bool]int{false: 143, true: 0}[name == "queue" || name == "pool"])
@@ -287,12 +302,14 @@ func TestWorkerSavesResultDespiteSIGTERMDuringOutage(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	server, dir := clustertest.First(clustertest.Start(t, 1)), t.TempDir()
 	proxy := wiretest.NewProxy(t, server)
 	cmdtest.Run(t, 0, server, "pool", "submit", "/p", "x")
 	worker := cmdtest.StartWithDefaultConnectTimeout(t, proxy.Addr, "pool", "worker", "/p", "--session-timeout", testwait.SessionTimeout.String(), "--",
 		"sh", "-c", `cd "$0"; touch up; until [ -e end ]; do sleep 0.05; done; echo result`, dir)
 	testwait.Until(t, "the task runs", cmdtest.FileExists(dir+"/up"))
+
 	proxy.Close()
 	proxy.Sever()
 	worker.Signal(syscall.SIGTERM)
@@ -301,6 +318,7 @@ func TestWorkerSavesResultDespiteSIGTERMDuringOutage(t *testing.T) {
 	cmdtest.WriteFile(t, dir+"/end", "")
 	time.Sleep(longerThanShutdownWait)
 	proxy.Open()
+
 	worker.ExpectExit(0)
 	assert.Equal(t, "result\n", cmdtest.Run(t, 0, server, "pool", "wait", "/p", "--text", "-w", "0"), "stored result of the task")
 }

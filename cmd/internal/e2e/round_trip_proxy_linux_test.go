@@ -94,6 +94,7 @@ func (r *roundTripProxy) serve(pid int) {
 			if err != nil {
 				return
 			}
+
 			if relaying.Swap(true) {
 				_ = client.Close()
 				continue
@@ -119,10 +120,12 @@ func (r *roundTripProxy) stop() []roundTrip {
 func (r *roundTripProxy) record(f roundTrip) (l loss, hit bool, count int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	r.roundTrips = append(r.roundTrips, f)
 	if hit = !r.injected && r.lossAt(f); hit {
 		l, r.injected = r.loss, true
 	}
+
 	for _, f := range r.roundTrips {
 		if !f.timerDriven {
 			count++
@@ -136,23 +139,27 @@ func (r *roundTripProxy) relayConnection(client *net.TCPConn, pid int) {
 	if err != nil {
 		return
 	}
+
 	frames := readFrames(server)
 	defer func() {
 		_ = server.Close()
 		for range frames { // drain the channel so that the reader goroutine exits
 		}
 	}()
+
 	lastSent := map[wire.Op]time.Time{}
 	for first := true; ; first = false {
 		sent, err := awaitRequests(client, pid, frames)
 		if len(sent) == 0 {
 			return
 		}
+
 		f := parseRoundTrip(sent, first)
 		f.timerDriven = f.timerDriven || isCacheRefresh(f, lastSent)
 		for _, op := range f.requests {
 			lastSent[op] = time.Now()
 		}
+
 		l, hit, count := r.record(f)
 		if hit && r.beforeLoss != nil {
 			r.beforeLoss()
@@ -161,6 +168,7 @@ func (r *roundTripProxy) relayConnection(client *net.TCPConn, pid int) {
 		if hit && r.afterLoss != nil {
 			r.afterLoss()
 		}
+
 		if !open || err != nil {
 			return
 		}
@@ -187,6 +195,7 @@ func forwardRoundTrip(f roundTrip, l loss, client, server net.Conn, frames <-cha
 	if l != noLoss { // drop pings, so that the simulated failure hits one of the command's real requests
 		f = parseRoundTrip(f.work, false)
 	}
+
 	pending := len(f.requests)
 	switch l {
 	case lostRequests:
@@ -197,9 +206,11 @@ func forwardRoundTrip(f roundTrip, l loss, client, server net.Conn, frames <-cha
 		f.bytes, pending = wire.Frame(&wire.RequestHeader{Xid: 1, Op: wire.OpCloseSession}), 1
 	case noLoss, lostReplies:
 	}
+
 	if _, err := server.Write(f.bytes); err != nil {
 		return false
 	}
+
 	var replies []byte
 	if f.connects {
 		replies = <-frames
@@ -212,6 +223,7 @@ func forwardRoundTrip(f roundTrip, l loss, client, server net.Conn, frames <-cha
 		}
 		replies = append(replies, frame...)
 	}
+
 	if code, ok := map[loss]wire.Code{closedExpired: wire.CodeSessionExpired, closedMoved: wire.CodeSessionMoved}[l]; ok {
 		var errorReplies []byte
 		for _, xid := range f.xids {
@@ -219,6 +231,7 @@ func forwardRoundTrip(f roundTrip, l loss, client, server net.Conn, frames <-cha
 		}
 		_, _ = client.Write(errorReplies) // a write error is harmless, because the connection is closed next
 	}
+
 	if l != noLoss {
 		return false
 	}
@@ -268,11 +281,13 @@ func readAvailable(conn *net.TCPConn) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	buf, n := make([]byte, 16<<10), 0
 	var failed error
 	if err := raw.Control(func(fd uintptr) { n, failed = syscall.Read(int(fd), buf) }); err != nil {
 		return nil, err
 	}
+
 	switch {
 	case errors.Is(failed, syscall.EAGAIN), errors.Is(failed, syscall.EINTR):
 		return nil, nil
@@ -298,6 +313,7 @@ func isAsleep(pid int) bool {
 		}
 		return all
 	}
+
 	first := states()
 	return first != "" && first == states()
 }
@@ -312,10 +328,12 @@ func parseRoundTrip(sent []byte, connects bool) roundTrip {
 		if connects {
 			continue
 		}
+
 		var h wire.RequestHeader
 		d := wire.NewDecoder(frame)
 		h.Decode(&d)
 		f.requests, f.xids = append(f.requests, h.Op), append(f.xids, h.Xid)
+
 		if !isHeartbeat(h.Op, d) {
 			if h.Op == wire.OpMulti {
 				var multi wire.MultiRequest

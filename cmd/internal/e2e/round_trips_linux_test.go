@@ -94,6 +94,7 @@ func (fixture roundTripFixture) startWith(t *testing.T, line string, setUp func(
 	r := newRoundTripProxy(t, fixture.server)
 	r.lossAt = containsWrite(wire.OpCloseSession)
 	setUp(r)
+
 	home := t.TempDir()
 	items := "a\nb\n"
 	if strings.HasSuffix(line, "-0") {
@@ -104,16 +105,20 @@ func (fixture roundTripFixture) startWith(t *testing.T, line string, setUp func(
 	stdin, err := os.Open(input)
 	require.NoError(t, err)
 	defer stdin.Close()
+
 	stdout, err := os.CreateTemp(home, "stdout") // use a file, because 'queue pop' would wait for a pipe to be read
 	require.NoError(t, err)
+
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	var stderr strings.Builder
 	cmd := exec.CommandContext(ctx, os.Args[0], strings.Fields(line)...)
 	// On a busy machine, the proxy can hold requests for seconds, so the session timeout must be long.
 	cmd.Env = append(cmdtest.Env(home), "ZOOCTL_SERVERS="+r.listener.Addr().String(), "ZOOCTL_SESSION_TIMEOUT=10m")
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = stdin, stdout, &stderr
+
 	require.NoError(t, cmd.Start())
 	r.serve(cmd.Process.Pid)
+
 	return func() tripResult {
 		defer cancel()
 		defer stdout.Close()
@@ -145,6 +150,7 @@ func TestCommandsMakeNoMoreNetworkRoundTripsThanExpected(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
+
 	for _, c := range []struct {
 		line string
 		most int // the maximum number of round trips, or 0 if the command only prepares the next case
@@ -189,6 +195,7 @@ func TestCommandsMakeNoMoreNetworkRoundTripsThanExpected(t *testing.T) {
 	} {
 		if res := fixture.mustRun(t, c.line); c.most > 0 {
 			checkRoundTrips(t, c.line, res, c.most)
+
 			i := slices.IndexFunc(res.roundTrips, containsWrite(wire.OpCloseSession))
 			if assert.NotEqual(t, -1, i, "%q should close its session: %v", c.line, res.roundTrips) {
 				assert.Len(t, res.roundTrips[i].writes, 1, "%q should wait for the reply to its last write before it closes the session", c.line)
@@ -203,6 +210,7 @@ func TestGetAndLsRetryTheirReadAfterConnectionLoss(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
+
 	for name, l := range map[string]loss{"requests": lostRequests, "close": lostClose, "replies": lostReplies} {
 		for line, stdout := range map[string]string{"get /app": "value", "ls /app": "a\n"} {
 			t.Run(line+" with lost "+name, func(t *testing.T) {
@@ -219,9 +227,11 @@ func TestGetAndLsRetryTheirReadAfterConnectionLoss(t *testing.T) {
 func TestRecipeWritesApplyExactlyOnceDespiteSessionLoss(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	fixture := newRoundTripFixture(t)
 	fixture.mustRun(t, "queue push /queue first --id first")
 	fixture.mustRun(t, "pool init /pool")
+
 	for line, stdout := range map[string]string{
 		"counter next /counter":                  "1\n",
 		"pool submit /pool task --id once":       "once\n",
@@ -231,10 +241,12 @@ func TestRecipeWritesApplyExactlyOnceDespiteSessionLoss(t *testing.T) {
 		res := fixture.startWith(t, line, func(r *roundTripProxy) {
 			r.lossAt, r.loss = func(f roundTrip) bool { return len(f.writes) > 0 }, closedSilently
 		})()
+
 		res.checkExit(t, 0)
 		assert.Equal(t, stdout, res.stdout, "output of %q", line)
 		res.checkReconnected(t)
 	}
+
 	items, tasks := clustertest.Children(t, fixture.conn, "/queue/entries"), clustertest.Children(t, fixture.conn, "/pool/tasks")
 	assert.Len(t, items, 3, "queue items")
 	assert.Len(t, tasks, 1, "pool tasks")
@@ -260,11 +272,13 @@ func TestQueueItemIsRedeliveredIfConsumerLosesSession(t *testing.T) {
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
 	fixture.mustRun(t, "queue push /queue item")
+
 	var second tripResult
 	first := fixture.startWith(t, "queue pop /queue", func(r *roundTripProxy) {
 		r.lossAt, r.loss = containsWrite(wire.OpDelete), closedSilently
 		r.afterLoss = func() { second = fixture.start(t, "queue pop /queue", noLoss)() }
 	})()
+
 	first.checkExit(t, 74)
 	second.checkExit(t, 0)
 	assert.Equal(t, "item", second.stdout, "output of the second queue pop")
@@ -275,6 +289,7 @@ func TestLockAndQueueCommandsFailIfSessionIsClosedPrematurely(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
+
 	for name, c := range map[string]struct {
 		loss loss
 		pop  int
@@ -287,8 +302,10 @@ func TestLockAndQueueCommandsFailIfSessionIsClosedPrematurely(t *testing.T) {
 			res := fixture.runLosingDeletion(t, line, c.loss)
 			assert.Equal(t, 79, res.status, "exit code of %q (%s): %s", line, name, res.stderr)
 		}
+
 		fixture.mustRun(t, "queue push /"+name+" item")
 		fixture.runLosingDeletion(t, "queue pop /"+name, c.loss).checkExit(t, c.pop)
+
 		want := 1
 		if fixture.startWith(t, "queue push /"+name+" more", func(r *roundTripProxy) { r.lossAt, r.loss = containsWrite(wire.OpCreate), c.loss })().status == 0 {
 			want++
@@ -304,6 +321,7 @@ func TestLockAndQueueCommandsFailIfTheirEphemeralZnodeIsDeleted(t *testing.T) {
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
 	fixture.mustRun(t, "queue push /queue item")
+
 	for _, c := range []struct {
 		line, parent string
 		status       int
@@ -324,8 +342,10 @@ func TestLockAndQueueCommandsFailIfTheirEphemeralZnodeIsDeleted(t *testing.T) {
 				}
 			}
 		})()
+
 		res.checkExit(t, c.status)
 	}
+
 	assert.Len(t, clustertest.Children(t, fixture.conn, "/queue/entries"), 2, "queue items")
 }
 
@@ -335,7 +355,9 @@ func TestQueuePushAddsItemOnceDespiteLostReply(t *testing.T) {
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
 	fixture.mustRun(t, "queue push /queue first")
+
 	res := fixture.startWith(t, "queue push /queue second", func(r *roundTripProxy) { r.lossAt, r.loss = containsWrite(wire.OpCreate), lostReplies })()
+
 	items, tickets := clustertest.Children(t, fixture.conn, "/queue/entries"), clustertest.Children(t, fixture.conn, "/queue/pushing")
 	res.checkExit(t, 0)
 	assert.Len(t, items, 2, "queue items")
@@ -361,6 +383,7 @@ func TestQueueWorkerClaimsItemsForAllParallelJobsInOneRoundTrip(t *testing.T) {
 	fixture := newRoundTripFixture(t)
 	const slots = 8
 	fixture.fillQueue(t, slots)
+
 	res := fixture.mustRun(t, fmt.Sprintf("queue work /queue --until-empty -j %d -- true", slots))
 	for _, f := range res.roundTrips {
 		if claims := strings.Count(string(f.bytes), "/queue/taken/entry-"); claims > 0 {
@@ -370,6 +393,7 @@ func TestQueueWorkerClaimsItemsForAllParallelJobsInOneRoundTrip(t *testing.T) {
 			return
 		}
 	}
+
 	t.Errorf("the worker made the round trips %v, want one that claims items", res.roundTrips)
 }
 
@@ -381,7 +405,9 @@ func TestQueueWorkerAvoidsReadingItemsTwice(t *testing.T) {
 	fixture := newRoundTripFixture(t)
 	const items = 8
 	fixture.fillQueue(t, items)
+
 	res := fixture.mustRun(t, "queue work /queue --until-empty -- true")
+
 	rereads := 0
 	for _, f := range res.roundTrips {
 		if slices.Contains(f.requests, wire.OpExists) && strings.Contains(string(f.bytes), "/queue/entries/entry-") {
@@ -400,9 +426,11 @@ func TestLargerMaxbufferFlagMakesQueueWorkerClaimFewerItemsAtOnce(t *testing.T) 
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	fixture := newRoundTripFixture(t)
+
 	for flags, want := range map[string]int{"": 16, "--maxbuffer 4194304": 4} {
 		fixture.fillQueue(t, 20)
 		res := fixture.mustRun(t, "queue work /queue --until-empty -j 64 "+flags+" -- true")
+
 		most := 0
 		for _, f := range res.roundTrips {
 			most = max(most, strings.Count(string(f.bytes), "/try")/2)

@@ -25,17 +25,21 @@ import (
 
 func TestSIGHUPDoesNotTerminateElectionCandidateOrLeader(t *testing.T) {
 	handleSignalsInChildren(t)
+
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	leader := cmdtest.AcquireLock(t, c, "/e")
 	l := cmdtest.Start(t, servers, "elect", "run", "/e", "--rejoin", "--", "sh", "-c", "trap 'exit 0' HUP; echo leads; while :; do sleep 0.05; done")
 	cmdtest.AwaitContenders(t, c, "/e", 2)
+
 	l.Signal(syscall.SIGHUP)
 	cmdtest.ReleaseLock(t, leader)
 	terms := func() int { return strings.Count(l.OutputSoFar(), "leads") }
 	testwait.Until(t, "the standby becomes the leader", func() bool { return terms() >= 1 })
+
 	l.Signal(syscall.SIGHUP)
 	testwait.Until(t, "the command becomes the leader again", func() bool { return terms() >= 2 })
+
 	l.Signal(syscall.SIGTERM)
 	l.ExpectExit(143)
 }
@@ -45,6 +49,7 @@ func TestLongRunningCommandsNotifySystemdWhenReady(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
 	defer cmdtest.ReleaseLock(t, cmdtest.AcquireLock(t, c, "/e"))
+
 	for line, status := range map[string]string{
 		"elect run /e":    "waiting for leadership at /e",
 		"queue work /q":   "working on the queue /q",
@@ -58,12 +63,15 @@ func TestLongRunningCommandsNotifySystemdWhenReady(t *testing.T) {
 		socket, err := net.ListenPacket("unixgram", name)
 		require.NoError(t, err)
 		t.Setenv("NOTIFY_SOCKET", name)
+
 		l := cmdtest.Start(t, servers, append(strings.Fields(line), "--", "sleep", "1000")...)
+
 		socket.SetDeadline(time.Now().Add(testwait.Timeout))
 		got := make([]byte, 1000)
 		n, _, err := socket.ReadFrom(got)
 		assert.NoError(t, err, "reading the notification from %q", line)
 		assert.Equal(t, "READY=1\nSTATUS="+status+"\n", string(got[:n]), "notification from %q", line)
+
 		socket.Close()
 		l.Signal(syscall.SIGTERM)
 		l.Wait()
@@ -74,17 +82,21 @@ func TestOpeningAReplacementSessionClosesThePreviousSession(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	proxy := wiretest.NewProxy(t, clustertest.First(servers))
+
 	var a cli.App
 	cfg := ops.Config{Servers: []string{proxy.Addr}, ConnectTimeout: testwait.Timeout}
 	old, err := a.DialAfter(t.Context(), cfg) //nolint:staticcheck // the deprecated method must keep working
 	require.NoError(t, err)
 	cmdtest.AcquireLock(t, old, "/l").Stop()
+
 	proxy.Close()
 	proxy.Sever()
 	old.Close() // the close request cannot reach the server
+
 	cfg.Servers = []string{clustertest.First(servers)}
 	next, err := a.DialAfter(t.Context(), cfg) //nolint:staticcheck // the deprecated method must keep working
 	require.NoError(t, err)
 	defer next.Close()
+
 	assert.Empty(t, clustertest.Children(t, next, "/l"), "ephemeral znodes of the abandoned session")
 }

@@ -166,8 +166,10 @@ func TestInterruptedCommandDoesNotReportSuccess(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	handleSignalsInChildren(t)
+
 	derived, _ := derivedSignalCase()
 	fixture := newFaultFixture(t)
+
 	var runs errgroup.Group
 	runs.SetLimit(12) // the commands spend most of their time waiting
 	for _, c := range append(slices.Clone(signalCases), derived) {
@@ -180,6 +182,7 @@ func TestInterruptedCommandDoesNotReportSuccess(t *testing.T) {
 			}
 		}
 	}
+
 	_ = runs.Wait() // the subtests report their own failures
 }
 
@@ -201,12 +204,14 @@ func TestSIGTERMIsReportedEvenIfJobExitsCleanly(t *testing.T) {
 func (c signalCase) run(t *testing.T, fx *faultFixture, line string, sig syscall.Signal) {
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
+
 	root, home := fx.newTree(t, c.given), t.TempDir()
 	cmdtest.WriteFile(t, filepath.Join(home, "job"), signalJob)
 	cmdtest.WriteFile(t, filepath.Join(home, "conf", "a"), "v")
 	stderr := must.Get(os.Create(filepath.Join(home, "stderr")))(t)
 	defer stderr.Close()
 	messages := func() string { return string(must.Get(os.ReadFile(stderr.Name()))(t)) }
+
 	server, isReady := fx.conn.Server(), cmdtest.FileExists(filepath.Join(home, "started"))
 	switch c.at {
 	case whileConnecting:
@@ -225,6 +230,7 @@ func (c signalCase) run(t *testing.T, fx *faultFixture, line string, sig syscall
 		}})
 		server, isReady = proxy.Addr, dropped.Load
 	}
+
 	p := zooctlOrScript(ctx, home, server+root, c.before+"\n"+`exec "$0" `+line)
 	p.Stderr, p.SysProcAttr = stderr, &syscall.SysProcAttr{Setsid: true}
 	require.NoError(t, p.Start())
@@ -233,6 +239,7 @@ func (c signalCase) run(t *testing.T, fx *faultFixture, line string, sig syscall
 		_ = p.Wait() // the exit code is checked below
 		close(exited)
 	}()
+
 	testwait.Until(t, "the command is ready for the signal", func() bool { return isReady() || await.IsClosed(exited) })
 	require.NoError(t, p.Process.Signal(sig),
 		"signalling the command; if it needs other arguments, list it in cmd/internal/e2e/signals_unix_test.go; stderr: %s", messages())
@@ -240,8 +247,10 @@ func (c signalCase) run(t *testing.T, fx *faultFixture, line string, sig syscall
 		testwait.Until(t, "the worker announces its shutdown", func() bool { return strings.Contains(messages(), "shutting down") })
 		cmdtest.WriteFile(t, filepath.Join(home, "finish"), "")
 	}
+
 	<-exited
 	require.NoError(t, ctx.Err(), "waiting for the command to exit")
+
 	want := 128 + int(sig)
 	if c.succeeds {
 		want = 0
@@ -253,6 +262,7 @@ func (c signalCase) run(t *testing.T, fx *faultFixture, line string, sig syscall
 	if !c.succeeds && (sig == syscall.SIGINT || c.at == duringItem) { // bash continues its script after a normal exit
 		assert.False(t, p.ProcessState.Exited(), "got %v, want termination by the signal", p.ProcessState)
 	}
+
 	assert.Equal(t, c.at == duringItem, cmdtest.FileExists(filepath.Join(home, "finished"))(), "the job ran to its end")
 	_, err := fx.conn.Stat(ctx, root+"/next")
 	assert.ErrorIs(t, err, ops.ErrNoNode, "reading the znode that the next command would create")
@@ -276,9 +286,11 @@ func listenWithoutAnswering(t *testing.T) (addr string, accept func() bool) {
 func TestShellScriptContinuesAfterItsJobReloads(t *testing.T) {
 	testkind.Slow(t)
 	handleSignalsInChildren(t)
+
 	job := `trap "sleep 2; exit 0" HUP; echo started; while :; do sleep 0.1; done` // a reload is a SIGHUP that the job survives for a second
 	p := cmdtest.Start(t, clustertest.Start(t, 1), "shell", "-c", "lock run /l -- sh -c '"+job+"' && create /next")
 	testwait.Until(t, "the job has started", func() bool { return strings.Contains(p.OutputSoFar(), "started") })
+
 	p.Signal(syscall.SIGHUP)
 	p.ExpectExit(0)
 	assert.Contains(t, p.OutputSoFar(), "/next", "output of the script")
@@ -287,12 +299,15 @@ func TestShellScriptContinuesAfterItsJobReloads(t *testing.T) {
 // The job has the terminal, so it is the only process that receives the key's signal.
 func TestCtrlCInAJobStopsTheShellScriptAndItsCaller(t *testing.T) {
 	testkind.Slow(t)
+
 	servers := clustertest.Start(t, 1)
 	w := cmdtest.Bash(t, servers)
 	w.Send(`export job='read x; echo "got $x"; exec cat' line="lock run /l -- sh -c 'eval \$job' ; create /next"` + "\r")
 	w.Expect("ready> ")
+
 	w.Send(`bash -c '"$zooctl" shell -c "$line"; "$zooctl" create /next'` + "\rinput\n")
 	w.Expect("got input")
+
 	w.Send("\x03")
 	w.Expect("ready> ")
 	cmdtest.Run(t, 1, servers, "exists", "/next")

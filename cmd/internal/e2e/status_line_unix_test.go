@@ -57,6 +57,7 @@ func TestStatusLineLeavesEarlierOutputIntact(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	for name, user := range statusLineUsers {
 		for kind, earlier := range map[string]string{"unfinished line": "Step 3... ", "complete line": `Step 3...\n`} {
 			t.Run(name+" after "+kind, func(t *testing.T) {
@@ -77,16 +78,19 @@ func TestStatusLineIsNotRedrawnWhereThatCouldDoHarm(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	for name, user := range statusLineUsers {
 		for place, command := range map[string]string{"background job": "set -m; %s & set +m; wait", "dumb terminal": "TERM=dumb %s"} {
 			t.Run(name+" in "+place, func(t *testing.T) {
 				t.Parallel()
 				screen, finish := user.start(t, "printf 'ready> half typed'; "+command+"; echo ok", 200)
+
 				wantLines := 0
 				if !user.isBar {
 					user.awaitStatus(screen)
 					wantLines = 1
 				}
+
 				finish()
 				screen.Shows("ok\n")
 

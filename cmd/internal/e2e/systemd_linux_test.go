@@ -31,10 +31,12 @@ func startUnit(t *testing.T, servers, line string, env ...string) unit {
 	name := "@" + recipelayout.NewID()
 	socket, err := net.ListenPacket("unixgram", name)
 	require.NoError(t, err)
+
 	u := unit{t, socket, exec.Command("sh", "-c", line)}
 	home := t.TempDir()
 	u.Env = append(cmdtest.Env(home), append(env, "NOTIFY_SOCKET="+name, "ZOOCTL_SERVERS="+servers, "SYSTEMD_EXEC_PID=")...)
 	require.NoError(t, u.Start())
+
 	t.Cleanup(func() {
 		u.Process.Kill()
 		u.Wait()
@@ -61,6 +63,7 @@ func TestDaemonsExtendSystemdTimeoutWhileServerIsDown(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
+
 	for _, line := range []string{
 		"elect run /e", "lock run /l -w 1h", "queue work /q", "pool worker /p", "pool shard /s a", "group join /g", "watch /w",
 		"mirror /zookeeper/quota " + filepath.Join(t.TempDir(), "copy"),
@@ -68,10 +71,12 @@ func TestDaemonsExtendSystemdTimeoutWhileServerIsDown(t *testing.T) {
 		t.Run(strings.Fields(line)[0], func(t *testing.T) {
 			proxy := wiretest.NewProxy(t, clustertest.First(servers))
 			proxy.Close()
+
 			u := startUnit(t, proxy.Addr, "exec zooctl "+line+" -- sleep 1000", cmdtest.DefaultConnectTimeout)
 			got := u.await("EXTEND_TIMEOUT_USEC=")
 			assert.NotContains(t, got, "READY", "notifications while the server is down")
 			assert.Contains(t, got, proxy.Addr, "notifications while the server is down")
+
 			proxy.Open()
 			u.await("READY=1")
 		})

@@ -26,10 +26,12 @@ import (
 func TestQueuePopDeliversEachItemOnceOnThrottlingServer(t *testing.T) {
 	testkind.ApacheJars(t, "it starts a throttling Apache server")
 	t.Parallel()
+
 	dir, port := t.TempDir(), cmdtest.FreePorts(t, 1)[0]
 	server := fmt.Sprint("127.0.0.1:", port)
 	cmdtest.WriteFile(t, dir+"/zoo.cfg", fmt.Sprintf("dataDir=%s\nclientPortAddress=127.0.0.1\nclientPort=%d\nadmin.enableServer=false\n", dir, port))
 	startApache(t, dir+"/zoo.cfg", server, "-Dzookeeper.request_throttle_max_requests=1", "-Dzookeeper.throttled_op_wait_time=2")
+
 	var items [][]byte
 	for i := range 40 {
 		items = append(items, fmt.Appendf(nil, "%02d", i))
@@ -39,6 +41,7 @@ func TestQueuePopDeliversEachItemOnceOnThrottlingServer(t *testing.T) {
 		_, err = q.Push(t.Context(), items, queue.PushOptions{})
 	}
 	require.NoError(t, err)
+
 	var loops sync.WaitGroup
 	var delivered [4][]string
 	for i := range delivered {
@@ -56,6 +59,7 @@ func TestQueuePopDeliversEachItemOnceOnThrottlingServer(t *testing.T) {
 		})
 	}
 	loops.Wait()
+
 	got := slices.Sorted(slices.Values(slices.Concat(delivered[:]...)))
 	if !slices.EqualFunc(got, items, func(a string, b []byte) bool { return a == string(b) }) {
 		t.Errorf("queue pop delivered %q, want %q", got, items)
@@ -68,6 +72,7 @@ func TestWriteCommandTimesOutIfServerThrottlesEveryAttempt(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	fixture := newFaultFixture(t)
+
 	for _, text := range []string{"queue push /q v", "counter next /c", "barrier set /b"} {
 		p := faultproxy.New(t, fixture.conn.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 			if r.Op.IsWrite() && r.Op != wire.OpCloseSession {
@@ -75,6 +80,7 @@ func TestWriteCommandTimesOutIfServerThrottlesEveryAttempt(t *testing.T) {
 			}
 			return faultproxy.Fate{}
 		}})
+
 		// --timeout can expire while a write is in flight. In that case zooctl reports that the write "may have been
 		// applied", which the test accepts in place of the timeout exit code.
 		got, stderr := fixture.run(t.Context(), t, p, faultCase{text: text + " --timeout 1s"})

@@ -21,6 +21,7 @@ import (
 func TestCommandsConnectOverTLS(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	certs := wiretest.Certificates(t)
 	home := t.TempDir()
 	ports := cmdtest.FreePorts(t, 2)
@@ -29,6 +30,7 @@ func TestCommandsConnectOverTLS(t *testing.T) {
 		home, ports[0], ports[1], certs+"/server.pem", certs+"/ca.pem")
 	require.NoError(t, os.WriteFile(cfg, []byte(text), 0o600))
 	cmdtest.StartServer(t, home, cfg)
+
 	plain, secure := fmt.Sprint("127.0.0.1:", ports[0]), fmt.Sprint("127.0.0.1:", ports[1])
 	pair := fmt.Sprintf("tls_ca: %s/ca.pem, tls_cert: %s/client.pem", certs, certs)
 	for name, k := range map[string]struct{ context, line, want string }{

@@ -68,6 +68,7 @@ func (r tourRunner) command(t *testing.T, s stop, format string) *exec.Cmd {
 			words[i] = regexp.MustCompile(`127\.0\.0\.1:\d+`).FindString(string(out))
 		}
 	}
+
 	if spec.Has(s.command, spec.ShellOnly) {
 		words = []string{"shell", "-c", shell.Quote(words)}
 	}
@@ -80,11 +81,14 @@ func TestEveryCommandPrintsValidJSONAndYAML(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	inJSON, inYAML, inText := newTourRunner(t), newTourRunner(t), newTourRunner(t)
+
 	help, _ := inText.zooctl("help", "output").Output()
 	_, list, _ := strings.Cut(string(help), "for each event:\n\n")
 	list, _, _ = strings.Cut(list, "\n\n")
 	streams := strings.Split(strings.Join(strings.Fields(list), " "), ", ")
+
 	var documents []any
 	for _, s := range stops(tour()) {
 		t.Run(s.name, func(t *testing.T) {
@@ -94,6 +98,7 @@ func TestEveryCommandPrintsValidJSONAndYAML(t *testing.T) {
 			}
 			stream := slices.Contains(streams, name)
 			asJSON, asYAML := inJSON.command(t, s, "json"), inYAML.command(t, s, "yaml")
+
 			var formats sync.WaitGroup
 			defer formats.Wait()
 			formats.Go(func() {
@@ -106,9 +111,11 @@ func TestEveryCommandPrintsValidJSONAndYAML(t *testing.T) {
 				out := output(t, s, asYAML)
 				checkDocuments(t, "YAML", out, yaml.NewDecoder(bytes.NewReader(out)).Decode, stream)
 			})
+
 			checkFitsTheWindow(t, s, inText.command(t, s, "text"))
 		})
 	}
+
 	t.Run("PyYAML reads the same data", func(t *testing.T) { checkWithPyYAML(t, documents) })
 }
 
@@ -118,10 +125,12 @@ func output(t *testing.T, s stop, c *exec.Cmd) []byte {
 	messages, _ := os.Create(filepath.Join(c.Dir, "stderr")) // use a file, because the background process of 'lock hold' would keep a pipe open
 	defer messages.Close()
 	c.Stderr = messages
+
 	pipe, _ := c.StdoutPipe()
 	if !assert.NoError(t, c.Start(), "starting %q", c.Args[1:]) {
 		return nil
 	}
+
 	r := bufio.NewReader(pipe)
 	if s.endless {
 		r.Peek(1)
@@ -129,6 +138,7 @@ func output(t *testing.T, s stop, c *exec.Cmd) []byte {
 	}
 	out, _ := io.ReadAll(r)
 	c.Wait()
+
 	stderr, _ := os.ReadFile(messages.Name())
 	assert.Contains(t, []int{0, 1, 75, 130}, ptytest.Status(c.ProcessState),
 		"exit code of %q; if the command needs other arguments, list it in cmd/internal/e2e/tour_unix_test.go; stderr: %s", c.Args[1:], stderr)
@@ -150,6 +160,7 @@ func checkDocuments(t *testing.T, format string, out []byte, decode func(any) er
 		}
 		all = append(all, document)
 	}
+
 	for _, m := range regexp.MustCompile(`"(\w+)":-?\d{16,}[,}]`).FindAllSubmatch(out, -1) {
 		assert.Contains(t, string(out), string(m[1])+"_hex", "%s needs a hexadecimal form, because jq rounds large numbers", m[0])
 	}
@@ -185,12 +196,14 @@ func checkWithPyYAML(t *testing.T, documents []any) {
 	for text := range strings.SplitSeq(ambiguous, "|") {
 		documents = append(documents, map[string]any{text: []any{text, 1e-7, 1e21}})
 	}
+
 	var pairs [][2]any
 	for _, document := range documents {
 		var text strings.Builder
 		require.NoError(t, (render.Printer{Out: &text, Format: "yaml"}).Print(render.Silent{Value: document}))
 		pairs = append(pairs, [2]any{document, text.String()})
 	}
+
 	input, _ := json.Marshal(pairs)
 	c := exec.Command(python, "-c", compareInPython)
 	c.Stdin = bytes.NewReader(input)

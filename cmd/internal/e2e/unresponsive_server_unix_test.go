@@ -26,6 +26,7 @@ func TestCommandStoppedBySignalOrTimeoutDoesNotClaimThatServersAreDown(t *testin
 	testkind.Timed(t)
 	t.Parallel()
 	address := clustertest.Dial(t, clustertest.Embedded(t, 3, func(*server.Config) {})).Server()
+
 	for _, c := range []struct {
 		line       string
 		unanswered wire.Op
@@ -45,11 +46,13 @@ func TestCommandStoppedBySignalOrTimeoutDoesNotClaimThatServersAreDown(t *testin
 				stalled.CompareAndSwap(false, r.Op == c.unanswered)
 				return faultproxy.Fate{Drop: r.Op == c.unanswered}
 			}})
+
 			process := cmdtest.Start(t, p.Addr, strings.Fields(c.line)...)
 			if !strings.Contains(c.line, "--timeout") {
 				testwait.Until(t, "a request is unanswered", stalled.Load)
 				process.Signal(syscall.SIGINT)
 			}
+
 			process.ExpectExit(c.status)
 			assert.NotRegexp(t, "quorum|down", process.OutputSoFar(), "the output should not report an outage")
 		})
@@ -73,6 +76,7 @@ func TestDoctorReportsTimeoutIfServerAnswersOnlySomeQueries(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	address := clustertest.Dial(t, clustertest.Embedded(t, 3, func(*server.Config) {})).Server()
+
 	// The proxy answers every four-letter word except "cons", on which it hangs.
 	slow := faultproxy.New(t, address, faultproxy.Rules{Word: func(word string) string {
 		if word == "cons" {
@@ -82,6 +86,7 @@ func TestDoctorReportsTimeoutIfServerAnswersOnlySomeQueries(t *testing.T) {
 		answer, _ := wiretest.Word(address, word) // doctor treats an empty answer as a failure
 		return answer
 	}})
+
 	process := cmdtest.Start(t, address+","+slow.Addr, "--timeout", "2s", "doctor")
 	testwait.Until(t, "doctor mentions the timeout", func() bool {
 		return strings.Contains(process.OutputSoFar(), "--timeout expired")

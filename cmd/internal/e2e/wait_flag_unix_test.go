@@ -63,6 +63,7 @@ func TestBlockingCommandsReturnImmediatelyIfWaitFlagIsZero(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	deadServer := fmt.Sprint("127.0.0.1:", cmdtest.FreePorts(t, 1)[0])
+
 	for name, lines := range zeroWaitCases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -76,9 +77,11 @@ func TestBlockingCommandsReturnImmediatelyIfWaitFlagIsZero(t *testing.T) {
 				}
 				start(t, servers, strings.Fields(expand.Replace(line))...).ExpectExit(want)
 			}
+
 			for _, line := range lines.prepare {
 				run(line, exit.OK)
 			}
+
 			run(name+" -w 0 "+lines.blocks, exit.NotNow)
 			if lines.returns != "" {
 				run(name+" -w 0 "+lines.returns, exit.OK)

@@ -66,6 +66,7 @@ func TestBlockingCommandsTimeOutEvenIfServerStopsReplying(t *testing.T) {
 	t.Parallel()
 	fixture := &faultFixture{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
 	defer stopOrphans(t)
+
 	var lines sync.WaitGroup
 	for _, line := range blockingCases {
 		lines.Go(func() {
@@ -73,6 +74,7 @@ func TestBlockingCommandsTimeOutEvenIfServerStopsReplying(t *testing.T) {
 			p := faultproxy.New(t, fixture.conn.Server(), faultproxy.Rules{Request: func(faultproxy.Request) faultproxy.Fate {
 				return faultproxy.Fate{Drop: time.Since(connected()) > 900*time.Millisecond || strings.HasPrefix(line.text, "health")}
 			}})
+
 			words, program, _ := strings.Cut(line.text, " -- ")
 			if line.text = words + " -w 2s --session-timeout 1h"; program != "" {
 				line.text += " -- " + program
@@ -80,6 +82,7 @@ func TestBlockingCommandsTimeOutEvenIfServerStopsReplying(t *testing.T) {
 			line.defaultConnectTimeout = true
 			got, stderr := fixture.run(t.Context(), t, p, line)
 			t.Logf("%s: exit code %d after %v", words, got.status, time.Since(connected()))
+
 			want := []int{exit.NotNow}
 			if line.mayBeUnknown {
 				want = append(want, exit.OutcomeUnknown)
@@ -91,6 +94,7 @@ func TestBlockingCommandsTimeOutEvenIfServerStopsReplying(t *testing.T) {
 			}
 		})
 	}
+
 	lines.Wait()
 }
 
@@ -102,6 +106,7 @@ func TestBlockingCommandsReportUnknownOutcomeIfWriteTimesOut(t *testing.T) {
 	fixture := &faultFixture{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
 	createsTaken := func(op wire.MultiOp) bool { return strings.Contains(op.Create.Path, "/taken") }
 	defer stopOrphans(t)
+
 	var lines sync.WaitGroup
 	for _, line := range []faultCase{
 		{text: "semaphore take /s --id me", given: givenPermits},
@@ -113,11 +118,13 @@ func TestBlockingCommandsReportUnknownOutcomeIfWriteTimesOut(t *testing.T) {
 				silent.CompareAndSwap(false, slices.ContainsFunc(r.Ops, createsTaken))
 				return faultproxy.Fate{Drop: silent.Load()}
 			}})
+
 			line.text += " -w 3s --session-timeout 1h"
 			line.defaultConnectTimeout = true
 			began := time.Now()
 			got, stderr := fixture.run(t.Context(), t, p, line)
 			t.Logf("%s: after %v: %s", line.text, time.Since(began), stderr)
+
 			want := exit.OutcomeUnknown
 			if !silent.Load() { // on a busy machine, the wait can expire before the write
 				want = exit.NotNow
@@ -127,6 +134,7 @@ func TestBlockingCommandsReportUnknownOutcomeIfWriteTimesOut(t *testing.T) {
 			}
 		})
 	}
+
 	lines.Wait()
 }
 
@@ -137,6 +145,7 @@ func TestLeavingBarrierTimesOutIfServerStopsReplying(t *testing.T) {
 	t.Parallel()
 	fixture := &faultFixture{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
 	defer stopOrphans(t)
+
 	var lines sync.WaitGroup
 	for _, flag := range []string{"", "--halt"} {
 		lines.Go(func() {
@@ -145,6 +154,7 @@ func TestLeavingBarrierTimesOutIfServerStopsReplying(t *testing.T) {
 				_, err := os.Stat(finished)
 				return faultproxy.Fate{Drop: err == nil}
 			}})
+
 			line := faultCase{text: "barrier run /n -n 1 --leave-wait 1s --session-timeout 1h " + flag + " -- touch " + finished}
 			line.defaultConnectTimeout = true
 			if got, stderr := fixture.run(t.Context(), t, p, line); got.status != exit.NotNow {
@@ -152,5 +162,6 @@ func TestLeavingBarrierTimesOutIfServerStopsReplying(t *testing.T) {
 			}
 		})
 	}
+
 	lines.Wait()
 }

@@ -19,6 +19,7 @@ import (
 
 func TestWaitsExplainThemselvesOnlyOnATerminal(t *testing.T) {
 	t.Parallel()
+
 	servers := clustertest.Start(t, 1)
 	run := func(line string) string { return cmdtest.Run(t, 0, servers, strings.Fields(line)...) }
 	onTerminal := func(line string) *ptytest.Terminal {
@@ -26,20 +27,24 @@ func TestWaitsExplainThemselvesOnlyOnATerminal(t *testing.T) {
 		cmd.Env = append(cmd.Env, "TERM=xterm")
 		return ptytest.Start(t, cmd)
 	}
+
 	stubbornJob := filepath.Join(t.TempDir(), "job.sh")
 	require.NoError(t, os.WriteFile(stubbornJob, []byte(`trap '' TERM; echo started >&2; while test -e "$0"; do sleep 0.2; done`), 0o600))
 	silentServer, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	defer silentServer.Close()
+
 	for _, line := range []string{"pool submit /busy x", "queue push /later x --delay 1h", "queue push /once x", "barrier set /gate", "create -p /group/a", "pool submit /pool x --id a --tags cuda", "pool submit /pool x --id second-task-with-a-long-name --after a"} {
 		run(line)
 	}
 	run("create /group/zooctl_keep__2147483647") // a placeholder is not a member
+
 	var piped strings.Builder
 	script := cmdtest.Command(t.TempDir(), "-z", servers, "latch", "wait", "/latch", "-w", "5m")
 	script.Stderr = &piped
 	require.NoError(t, script.Start())
 	t.Cleanup(func() { _ = script.Process.Kill() })
+
 	quiet, latch := onTerminal("latch wait /latch --quiet"), onTerminal("latch wait /latch")
 	onTerminal("barrier run /leave -n 2 -- sleep 600")
 	onTerminal("elect run /leader --id a --grace 5m -- sh " + stubbornJob).Expect("started")
@@ -70,6 +75,7 @@ func TestWaitsExplainThemselvesOnlyOnATerminal(t *testing.T) {
 	} {
 		waiting[want] = onTerminal(line)
 	}
+
 	for want, terminal := range waiting {
 		terminal.Expect(want)
 	}
