@@ -39,10 +39,12 @@ func TestGoExamplesCanBeRerunAfterInterruption(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "it expires the sessions of killed processes")
 	t.Parallel()
+
 	program, outputs := buildGoExamples(t)
 	for name := range otherOutputs {
 		assert.Contains(t, outputs, name, "otherOutputs has an unused entry")
 	}
+
 	ensemble := clustertest.New(t)
 	for name, output := range outputs {
 		pattern := regexp.QuoteMeta(output)
@@ -50,6 +52,7 @@ func TestGoExamplesCanBeRerunAfterInterruption(t *testing.T) {
 			pattern += "|" + other
 		}
 		example := goExample{program, name, regexp.MustCompile(`^(?:` + pattern + `)$`)}
+
 		for _, fault := range []string{"kill", "expire"} {
 			t.Run(name+"/"+fault, func(t *testing.T) {
 				write := 1
@@ -76,12 +79,14 @@ func (e goExample) interrupt(t *testing.T, ensemble *clustertest.Ensemble, fault
 	defer conn.Close()
 	_, err := conn.Create(t.Context(), chroot, nil, ops.CreateOptions{})
 	require.NoError(t, err)
+
 	proxy.OptionalFault(fmt.Sprint(map[string]string{"kill": "silence 1h", "expire": "expire"}[fault], " write at ", n))
 	fired := func() bool {
 		return slices.ContainsFunc(proxy.Trace(), func(l clustertest.TraceLine) bool {
 			return l.Result == "silenced" || strings.Contains(l.String(), "fault:")
 		})
 	}
+
 	first := startParticipant(t, "", nil, e.program, e.name, proxy.Servers(), chroot)
 	testwait.Until(t, "the example exits or reaches the fault", func() bool { return first.hasExited() || fired() })
 	if fault == "kill" {
@@ -90,6 +95,7 @@ func (e goExample) interrupt(t *testing.T, ensemble *clustertest.Ensemble, fault
 	if code := first.wait(); code == 0 || (fault == "expire" && code != 1) { // log.Fatal exits with 1
 		e.check(t, first, fmt.Sprint("fault at write ", n))
 	}
+
 	expireOwners(t, ensemble, conn, chroot)
 	e.check(t, startParticipant(t, "", nil, e.program, e.name, ensemble.Servers(), chroot), fmt.Sprint("restart after write ", n))
 	return fired()
@@ -143,6 +149,7 @@ func buildGoExamples(t *testing.T) (program string, outputs map[string]string) {
 	nested, _ := filepath.Glob("../../../recipes/*/example*_test.go")
 	dir, outputs := t.TempDir(), make(map[string]string)
 	build := exec.Command("go", "build", "-o", dir+"/examples", dir+"/main.go")
+
 	var table strings.Builder
 	for _, name := range slices.Concat(top, nested) {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ParseComments)
@@ -152,12 +159,14 @@ func buildGoExamples(t *testing.T) (program string, outputs map[string]string) {
 			outputs[pkg+"Example"+example.Name] = example.Output
 			fmt.Fprintf(&table, "%q: %[1]s, ", pkg+"Example"+example.Name)
 		}
+
 		source := strings.NewReplacer("package "+file.Name.Name, "package main", "func Example", "func "+pkg+"Example",
 			"clustertest.Sandbox()", "dial()", `"github.com/zooctl/zooctl/localcluster/clustertest"`, "").Replace(readFile(t, name))
 		copied := fmt.Sprintf("%s/example%d.go", dir, len(build.Args))
 		require.NoError(t, os.WriteFile(copied, []byte(source), 0o600))
 		build.Args = append(build.Args, copied)
 	}
+
 	require.NoError(t, os.WriteFile(dir+"/main.go", fmt.Appendf(nil, goExamplesMain, &table), 0o600))
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("building the examples: %v\n%s", err, out)

@@ -28,8 +28,10 @@ func TestHelpExamplesRunAsDocumented(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	archive, err := txtar.ParseFile("testdata/help_pages.txtar")
 	require.NoError(t, err)
+
 	scripts := map[string]string{}
 	defaults := map[string]string{} // by group
 	for _, f := range archive.Files {
@@ -41,6 +43,7 @@ func TestHelpExamplesRunAsDocumented(t *testing.T) {
 			}
 		}
 	}
+
 	var pages errgroup.Group
 	pages.SetLimit(8) // the subtests mostly wait, so run more of them at once than t.Parallel would
 	for all := []*cobra.Command{cmd.Tree()}; len(all) > 0; all = append(all[1:], all[0].Commands()...) {
@@ -48,11 +51,13 @@ func TestHelpExamplesRunAsDocumented(t *testing.T) {
 		if len(page.examples) == 0 {
 			continue
 		}
+
 		page.script = scripts[page.name]
 		if page.script == "" && all[0].Annotations["access"] == "reads" {
 			page.script = defaults[all[0].Parent().Name()]
 		}
 		delete(scripts, page.name)
+
 		pages.Go(func() error {
 			t.Run(page.name, func(t *testing.T) {
 				assert.NoError(t, page.run(t), "correct the examples, or declare their setup in scripts/e2e/manual/testdata/help_pages.txtar")
@@ -60,6 +65,7 @@ func TestHelpExamplesRunAsDocumented(t *testing.T) {
 			return nil
 		})
 	}
+
 	_ = pages.Wait() // the subtests report their own failures
 	for name := range scripts {
 		t.Errorf("help_pages.txtar has a script for %q, which has no examples", name)
@@ -70,6 +76,7 @@ func TestBrokenHelpExamplesAreDetected(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	for _, c := range []struct{ example, script, want string }{
 		{"zooctl create /no/parent", "", "exits with 66"},
 		{"zooctl get /missing | cat", "", "exits with 66"},
@@ -113,6 +120,7 @@ func (p helpPage) run(t *testing.T) error {
 	for i, example := range p.examples {
 		fmt.Fprintf(&script, "examples[%d]=%s\n", i+1, quoted(example))
 	}
+
 	if strings.Contains(p.script, "port") {
 		for i := range 12 {
 			port, err := testport.Reserve()
@@ -123,6 +131,7 @@ func (p helpPage) run(t *testing.T) error {
 		}
 	}
 	script.WriteString(". \"$REPOSITORY/scripts/e2e/manual/testdata/help_functions.sh\"\n" + p.script + "\nother_examples\n")
+
 	sandbox := transcript.NewSandbox(t)
 	if err := os.WriteFile(filepath.Join(sandbox.Home, ".page"), []byte(script.String()), 0o600); err != nil {
 		return err

@@ -26,6 +26,7 @@ func TestTranscriptsInTheManualMatchActualOutput(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	files, _ := filepath.Glob("../../../docs/*/*.md")
 	total := 0
 	for _, file := range append(files, "../../../README.md", "testdata/upgrading.md") {
@@ -35,6 +36,7 @@ func TestTranscriptsInTheManualMatchActualOutput(t *testing.T) {
 		if err != nil {
 			t.Errorf("%s: %v", file, err)
 		}
+
 		if total += run; run > 0 {
 			t.Run(strings.ReplaceAll(strings.TrimPrefix(file, "../../../"), "/", "_"), func(t *testing.T) {
 				t.Parallel()
@@ -42,6 +44,7 @@ func TestTranscriptsInTheManualMatchActualOutput(t *testing.T) {
 			})
 		}
 	}
+
 	if total == 0 {
 		t.Error("the manual has no transcripts")
 	}
@@ -65,14 +68,17 @@ func checkPage(t *testing.T, file, page string) {
 	if python := ".cache/venv/bin/python"; strings.Contains(page, python) { // 'make tools' installs this interpreter, with kazoo
 		testkind.Program(t, "../../../"+python)
 	}
+
 	sandbox := transcript.NewSandbox(t)
 	if *update {
 		sandbox.Patience = 15 * time.Second // outdated output of a long-running command is detected only by this timeout
 	}
+
 	differences, err := sandbox.Play(page)
 	if err != nil {
 		t.Errorf("%s:%v", file, err)
 	}
+
 	if *update && len(differences) > 0 {
 		require.NoError(t, os.WriteFile(file, []byte(transcript.Correct(page, differences)), 0o644))
 		return

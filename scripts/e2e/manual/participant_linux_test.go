@@ -30,6 +30,7 @@ func startParticipant(t *testing.T, dir string, env []string, argv ...string) *p
 	p.cmd.Dir, p.cmd.Env, p.cmd.SysProcAttr = dir, append(os.Environ(), env...), &syscall.SysProcAttr{Setpgid: true}
 	p.cmd.Cancel = func() error { return syscall.Kill(-p.cmd.Process.Pid, syscall.SIGKILL) }
 	t.Cleanup(cancel)
+
 	require.NoError(t, p.cmd.Start())
 	go func() {
 		defer close(p.exited)

@@ -33,6 +33,7 @@ func TestDocumentationCheckerAcceptsCorrectExamplesAndRejectsWrongOnes(t *testin
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	sandbox := transcript.NewSandbox(t)
+
 	for _, c := range []struct {
 		name, page string
 		valid      bool

@@ -19,12 +19,14 @@ func TestGuidesWorkTogether(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	r := guideReader{t, transcript.NewSandbox(t)}
 	r.play("getting-started", "Connect to your own ensemble")
 	r.play("connecting", "Contexts")
 	r.play("connecting", "Passwords")
 	r.play("connecting", "A context for jobs")
 	r.play("acls", "Restrict a team's znodes")
+
 	r.run("add users", `
 		for user in mailer monitor; do echo pw >$user.password; echo $user:pw >$user.secret; done
 		zooctl set /shop/config db1
@@ -41,13 +43,16 @@ func (r guideReader) checkCronJobAndAlert() {
 	job, alert := r.cronLine("cron", "0 3"), r.cronLine("cron", "0 6")
 	const asMailer, asMonitor = "export ZOOCTL_AUTH=digest:@mailer.secret\n", "export ZOOCTL_AUTH=digest:@monitor.secret\n"
 	r.run("create the lock path and a failing report", "zooctl create /locks/report; echo false >report.sh; chmod +x report.sh")
+
 	r.expect("alert before the first run", asMonitor+alert, "no successful run")
 	r.expect("failing job", job+" || echo $?", `^1\n$`)
 	r.expect("alert after a failure", asMonitor+alert, "no successful run")
+
 	r.run("repair the report", "echo 'echo sent' >report.sh")
 	r.expect("job of the second user", asMailer+job, `^sent\n$`)
 	r.expect("repeated job", job, `^$`)
 	r.expect("alert after a success", asMonitor+alert, `^$`)
+
 	r.expect("alert for an overdue job", asMonitor+strings.Replace(alert, "26h", "1ns", 1), "overdue")
 	r.expect("failing job in the next period", "echo false >report.sh\n"+strings.Replace(job, " 12h ", " 1ms ", 1)+" || echo $?", `^1\n$`)
 	r.expect("alert after that failure", asMonitor+alert, "failed")
@@ -67,15 +72,19 @@ func (r guideReader) checkGitWorkflowAcrossPasswordRotation() {
 		line := strings.Replace(r.find("connecting", "`("+start+" [^`]*)`"), "HASH", "$(cat old.hash)", 1)
 		return line + "\n" + strings.Replace(line, "/shop", "/locks", 1)
 	}
+
 	r.run("copy the configuration", typed("zooctl cp"))
 	r.expect("password hashes in the directory", "grep -r digest: shop || true", `^$`)
+
 	r.run("note the old hash", "zooctl acl get /shop | cut -d : -f 3 >old.hash; echo new >new.password")
 	r.run("grant the new password", inBothTrees("zooctl acl add"))
 	r.run("replace the password file", "mv team.secret revoked.secret; echo team:new >team.secret")
 	r.run("revoke the old password", inBothTrees("zooctl acl rm"))
+
 	r.run("edit the configuration", typed("perl")+"; echo hello >shop/motd")
 	r.expect("plan", typed("zooctl plan")+" || echo $?", `(?s)db2.*\n1\n$`)
 	r.expect("apply", typed("zooctl apply"), `^created 1, changed 1, deleted 0\n$`)
+
 	r.expect("read with the revoked password", "zooctl --auth digest:@revoked.secret get /shop/config || echo $?", `\n77\n$`)
 	r.run("forget the last backup", "zooctl rm /locks/backup.done")
 	r.expect("backup job with the new password", r.cronLine("backup", "0 2"), `^$`)
@@ -87,6 +96,7 @@ func TestDocumentedPermissionsAreSufficient(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	r := guideReader{t, transcript.NewSandbox(t)}
+
 	for i, c := range []struct{ use, value, commands string }{
 		{"Lock,", "", "lock run $P -- true"},
 		{"semaphore,", "", "semaphore run $P --permits 1 -- true"},
@@ -109,6 +119,7 @@ func TestDocumentedPermissionsAreSufficient(t *testing.T) {
 		if onParent != "" {
 			parentACL += ",digest:user:@pw:" + onParent
 		}
+
 		script := fmt.Sprintf(`umask 077; echo pw >pw; echo admin:pw >admin; echo user:pw >user; P=/%d/path
 			zooctl --auth digest:@admin create /%[1]d --acl %s
 			zooctl --auth digest:@admin create $P '%s' --acl auth::cdrwa,digest:user:@pw:%s
