@@ -37,6 +37,7 @@ func resolveArguments(t *testing.T, env map[string]string, stderr io.Writer, wor
 	})
 	a.Shell.InShell = true
 	defer a.Shell.Close()
+
 	return a.Run(t.Context(), words), args, ensemble
 }
 
@@ -59,6 +60,7 @@ func commandLineWithArg(c *cobra.Command, i int, word string) []string {
 func TestAllCommandsParsePathArgumentsConsistently(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	home := t.TempDir()
 	// The test needs a server because "stage:/x" is ambiguous. If no ensemble is configured as "stage", read-only
 	// commands ask the server whether the argument is a relative znode path.
@@ -66,6 +68,7 @@ func TestAllCommandsParsePathArgumentsConsistently(t *testing.T) {
 	env["ZOOCTL_SERVERS"] = clustertest.Start(t, 1)
 	status, out := runLine(t, env, "context", "add", "prod", "-z", fmt.Sprint("127.0.0.1:", must.Get(testport.Reserve())(t)))
 	require.Equal(t, exit.OK, status, "exit code of context add: %s", out)
+
 	seen, defaultEnsemble := 0, cli.Ensemble{Servers: env["ZOOCTL_SERVERS"]}
 	checkEachCommand(t, func(t *testing.T, c *cobra.Command) {
 		declared := spec.Of(c)
@@ -79,9 +82,11 @@ func TestAllCommandsParsePathArgumentsConsistently(t *testing.T) {
 					assert.Nil(t, args, "%q should be rejected before the command runs", words)
 					return
 				}
+
 				assert.Equal(t, want, args[i], "argument %d of %q", i, words)
 				assert.Equal(t, wantEnsemble, ensemble, "ensemble selected by %q", words)
 			}
+
 			switch {
 			case arg.Kind == spec.File:
 				check("@dump.yaml", exit.OK, "dump.yaml", defaultEnsemble)
@@ -107,12 +112,14 @@ func TestAllCommandsParsePathArgumentsConsistently(t *testing.T) {
 			}
 		}
 	})
+
 	assert.GreaterOrEqual(t, seen, 200, "number of command lines checked")
 }
 
 func TestNoCommandSilentlyTreatsGlobAsLiteralName(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	for _, path := range []string{"/app/one", "/certs/www.org", "/certs/*.org"} {
@@ -120,6 +127,7 @@ func TestNoCommandSilentlyTreatsGlobAsLiteralName(t *testing.T) {
 	}
 	env := inProcessEnv(t.TempDir())
 	env["ZOOCTL_SERVERS"] = servers
+
 	outcomes := make(map[string]int)
 	checkEachCommand(t, func(t *testing.T, c *cobra.Command) {
 		declared := spec.Of(c)
@@ -127,6 +135,7 @@ func TestNoCommandSilentlyTreatsGlobAsLiteralName(t *testing.T) {
 			if declared.Access == spec.AccessLocal || (!arg.Kind.IsZnode() && arg.Kind != spec.Location) {
 				continue
 			}
+
 			want, starInName := "rejected", "warned"
 			switch {
 			case arg.Kind == spec.Pattern:
@@ -135,10 +144,12 @@ func TestNoCommandSilentlyTreatsGlobAsLiteralName(t *testing.T) {
 				want = "warned"
 			}
 			outcomes[want]++
+
 			for path, want := range map[string]string{"/app/*/x": want, "/app/**": want, "/app/*e/x": starInName, "/certs/*.org": "accepted"} {
 				var stderr strings.Builder
 				words := commandLineWithArg(c, i, path)
 				status, args, _ := resolveArguments(t, env, &stderr, words)
+
 				explained := strings.Contains(stderr.String(), "does not stand for /app/one")
 				assert.Equal(t, want != "accepted", explained, "whether %q explains that the glob is not expanded: %s", words, &stderr)
 				assert.Equal(t, want != "rejected", args != nil, "whether %q runs the command: %s", words, &stderr)
@@ -146,6 +157,7 @@ func TestNoCommandSilentlyTreatsGlobAsLiteralName(t *testing.T) {
 			}
 		}
 	})
+
 	for _, outcome := range []string{"accepted", "warned", "rejected"} {
 		assert.GreaterOrEqual(t, outcomes[outcome], 10, "number of arguments with the outcome %q", outcome)
 	}

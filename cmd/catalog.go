@@ -38,11 +38,13 @@ var completionIndex = sync.OnceValue(func() map[string]catalog.List {
 			index[alias] = catalog.List{entry}
 		}
 	}
+
 	for _, builtin := range repl.ShellCommands(&a) {
 		if builtin.ValidArgsFunction == nil { // a custom function may look up other commands
 			index[builtin.Name()] = nil
 		}
 	}
+
 	return index
 })
 
@@ -56,16 +58,19 @@ func commandsFor(a *cli.App, root *cobra.Command) catalog.List {
 	if completing {
 		words = words[1 : len(words)-1] // the last word is incomplete
 	}
+
 	at := token.CommandWordIndex(root, words)
 	if at < 0 || guess.NeedsOtherCommands(words[at:]) {
 		return all
 	}
+
 	name := zkcompat.NativeWords(words[at])[0]
 	if completing && a.Shell.Interactive {
 		if needed, ok := completionIndex()[name]; ok {
 			return needed
 		}
 	}
+
 	if i := slices.IndexFunc(all, func(e catalog.Entry) bool { return e.Name == name }); i >= 0 {
 		return all[i : i+1]
 	}

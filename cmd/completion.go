@@ -67,6 +67,7 @@ In bash, the script has no dependencies. In zsh, run compinit before you load th
 			if args[0] == "bash" && cmd.Flags().Changed("line") {
 				return completeBash(a, cmd, request)
 			}
+
 			if ok, err := CompletionScript(cmd.Root(), args[0], a.Out); ok {
 				return err
 			}
@@ -157,6 +158,7 @@ func (r bashCompletionRequest) candidates(rawWord string, list []shell.Suggestio
 		if !ok || strings.ContainsFunc(s.Text, unicode.IsControl) {
 			continue
 		}
+
 		texts = append(texts, s.Text)
 		switch {
 		case r.width > 0 && len(list) > 1 && s.Description != "":
@@ -179,5 +181,6 @@ func (r bashCompletionRequest) candidates(rawWord string, list []shell.Suggestio
 			answers = append(answers, common)
 		}
 	}
+
 	return answers
 }

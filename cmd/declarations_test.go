@@ -35,6 +35,7 @@ var forbiddenPatterns = []struct {
 func TestCommandSourceFilesMatchNoForbiddenRegexp(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	sources := map[string]string{}
 	err := fs.WalkDir(os.DirFS("."), ".", func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
@@ -46,12 +47,14 @@ func TestCommandSourceFilesMatchNoForbiddenRegexp(t *testing.T) {
 	})
 	require.NoError(t, err)
 	require.GreaterOrEqual(t, len(sources), 100, "number of source files read")
+
 	for _, s := range forbiddenPatterns {
 		pattern := regexp.MustCompile(s.pattern)
 		assert.Regexp(t, pattern, s.sample, "the pattern should match its own sample")
 		for _, path := range s.allowed {
 			assert.True(t, pattern.MatchString(sources[path]), "unused exception: cmd/%s does not match %s", path, pattern)
 		}
+
 		for path, text := range sources {
 			if found := pattern.FindString(text); found != "" && !slices.Contains(s.allowed, path) {
 				t.Errorf("cmd/%s contains %q; %s instead", path, found, s.instead)
@@ -62,6 +65,7 @@ func TestCommandSourceFilesMatchNoForbiddenRegexp(t *testing.T) {
 
 func TestCommandsReferOnlyToHelpTopicsThatExist(t *testing.T) {
 	t.Parallel()
+
 	var check func(*cobra.Command)
 	check = func(c *cobra.Command) {
 		for _, name := range spec.Of(c).Topics {
@@ -73,5 +77,6 @@ func TestCommandsReferOnlyToHelpTopicsThatExist(t *testing.T) {
 			check(sub)
 		}
 	}
+
 	check(Tree())
 }

@@ -32,6 +32,7 @@ func deprecationProblems(t *testing.T, source fs.FS) (problems []string) {
 		case path.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go"):
 			return nil
 		}
+
 		text, err := fs.ReadFile(source, name)
 		if err != nil {
 			return err
@@ -40,6 +41,7 @@ func deprecationProblems(t *testing.T, source fs.FS) (problems []string) {
 		if err != nil {
 			return err
 		}
+
 		inDeprecatedFile := entry.Name() == "deprecated.go"
 		ast.Inspect(file, func(n ast.Node) bool {
 			switch n := n.(type) {
@@ -63,6 +65,7 @@ func deprecationProblems(t *testing.T, source fs.FS) (problems []string) {
 		return nil
 	})
 	require.NoError(t, err)
+
 	for _, key := range deprecated {
 		if called[key] != "" {
 			problems = append(problems, key+" is deprecated, but "+called[key]+" calls it")

@@ -49,12 +49,14 @@ var (
 func TestExamplesArePortableToMacOS(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	typed := exampleLines()
 	for _, page := range readMatchingFiles(t, "../README.md", "../docs/*/*.md") {
 		for _, found := range append(shellBlock.FindAllStringSubmatch(page, -1), typedLine.FindAllStringSubmatch(page, -1)...) {
 			typed = append(typed, found[1])
 		}
 	}
+
 	withoutHints := len(typed)
 	for _, source := range readMatchingFiles(t, "../[a-z]*/*.go", "../[a-z]*/*/*.go", "../[a-z]*/*/*/*.go", "../[a-z]*/*/*/*/*.go") {
 		for _, hint := range hintText.FindAllString(source, -1) {
@@ -64,6 +66,7 @@ func TestExamplesArePortableToMacOS(t *testing.T) {
 	if len(typed) == withoutHints {
 		t.Error("found no suggested commands in the hints")
 	}
+
 	for _, text := range typed {
 		if strings.Contains(text, "$HOSTNAME") && !strings.Contains(text, "#!/bin/bash") {
 			t.Errorf("the example uses $HOSTNAME, which zsh does not set: %s", text)
@@ -72,6 +75,7 @@ func TestExamplesArePortableToMacOS(t *testing.T) {
 			t.Errorf("the example has a trailing comment, which interactive zsh treats as arguments: %s", pasted)
 		}
 	}
+
 	lines := strings.Split(strings.Join(append(typed, readMatchingFiles(t, "complete.bash", "../scripts/examples/*.sh")...), "\n"), "\n")
 	for pattern, sample := range unsupportedOnMacOS {
 		unsupported := regexp.MustCompile(pattern)

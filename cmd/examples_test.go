@@ -57,12 +57,14 @@ func TestHelpPageExamplesParseInBashAndZsh(t *testing.T) {
 func checkExamples(t *testing.T, shell string) {
 	home := t.TempDir()
 	lines := slices.DeleteFunc(exampleLines(), func(line string) bool { return !strings.Contains(line, "zooctl ") }) // skip examples for the interactive shell
+
 	sh := exec.Command(shell, "-c", exampleRunner, "shell")
 	for _, line := range lines {
 		sh.Args = append(sh.Args, strings.ReplaceAll(line, "./", "run "))
 	}
 	sh.Env = append(os.Environ(), "HOME="+home)
 	_ = sh.Run() // only the recorded zooctl calls matter, not the shell's exit code
+
 	for i, line := range lines {
 		calls, err := os.ReadFile(filepath.Join(home, strconv.Itoa(i+1)+".calls"))
 		assert.NoError(t, err, "the example %q should call zooctl", line)
@@ -80,6 +82,7 @@ func parseCommandLine(words []string) error {
 	a := cli.New(strings.NewReader(""), nil, nil, func(string) string { return "" }, newRoot)
 	a.Line.Words, a.IsSet = words, map[string]bool{}
 	root := newRoot(&a)
+
 	root.PersistentPreRunE = func(c *cobra.Command, args []string) error {
 		if c.Args != nil || spec.Has(c, spec.Program) {
 			return nil
@@ -87,6 +90,7 @@ func parseCommandLine(words []string) error {
 		return cli.Between(spec.Of(c).ArgRange())(c, args)
 	}
 	forEachCommand(root, func(c *cobra.Command) { c.RunE = func(*cobra.Command, []string) error { return nil } })
+
 	root.SetArgs(token.Read(root, words).ForCobra())
 	return root.Execute()
 }

@@ -48,11 +48,13 @@ func parseInvocation(t *testing.T, words []string) (invocation, string) {
 	t.Helper()
 	got := invocation{flags: map[string]string{}}
 	record := func(f *pflag.Flag) { f.Value = anyValue{f.Value, f.Name, got.flags} }
+
 	var out strings.Builder
 	a := cli.New(cli.NoInput, &out, &out, func(string) string { return "" }, func(a *cli.App) *cobra.Command {
 		root := newRoot(a)
 		root.PersistentPreRunE = nil
 		root.PersistentFlags().VisitAll(record)
+
 		forEachCommand(root, func(c *cobra.Command) {
 			c.Flags().VisitAll(record)
 			c.PersistentFlags().VisitAll(record)
@@ -65,10 +67,12 @@ func parseInvocation(t *testing.T, words []string) (invocation, string) {
 				return err
 			}
 		})
+
 		return root
 	})
 	a.Shell.InShell = true
 	defer a.Shell.Close()
+
 	a.Run(t.Context(), words)
 	return got, out.String()
 }
@@ -112,8 +116,10 @@ func (g lineGenerator) invocation() invocation {
 			m.flags[f.Name] = g.oneOf("5", "-1", "", "--", "-h", "-n", "-t", "!", "a=b", "get", "--quiet")
 		}
 	}
+
 	g.cmd.LocalFlags().VisitAll(choose)
 	g.cmd.InheritedFlags().VisitAll(choose)
+
 	for _, arg := range spec.Of(g.cmd).Args {
 		if arg.Kind == spec.Word && spec.Has(g.cmd, spec.NegativeNumbers) {
 			m.args = append(m.args, g.oneOf("-1", "-20", "3"))
@@ -121,6 +127,7 @@ func (g lineGenerator) invocation() invocation {
 			m.args = append(m.args, g.oneOf("/a", "b", "7"))
 		}
 	}
+
 	if spec.Has(g.cmd, spec.Program) {
 		m.program = []string{"sleep", "-w", "-1", "--", "-o"}
 	}
@@ -135,6 +142,7 @@ func (g lineGenerator) spell(f *pflag.Flag, value string) (words []string, joins
 	if f.Shorthand != "" && value != "" {
 		ways = append(ways, []string{letter + "=" + value})
 	}
+
 	switch {
 	case f.NoOptDefVal == "" && f.Shorthand != "" && value != "":
 		ways = append(ways, []string{long, value}, []string{letter, value}, []string{letter + value})
@@ -145,6 +153,7 @@ func (g lineGenerator) spell(f *pflag.Flag, value string) (words []string, joins
 	case value == f.NoOptDefVal:
 		ways = append(ways, []string{long})
 	}
+
 	return ways[g.IntN(len(ways))], false
 }
 
@@ -154,6 +163,7 @@ func (g lineGenerator) line(m invocation) []string {
 	fixed := slices.Concat(names, m.args)
 	before := make([][]string, len(fixed)+1) // the flags to insert before each word of fixed, and at the end
 	joins := make([]bool, len(before))
+
 	order := slices.Sorted(maps.Keys(m.flags))
 	g.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
 	for _, name := range order {
@@ -164,6 +174,7 @@ func (g lineGenerator) line(m invocation) []string {
 		if spec.Has(g.cmd, spec.ShellOnly) { // put flags before the arguments, which may form a nested command line
 			last = len(names)
 		}
+
 		at := first + g.IntN(last-first+1)
 		words, open := g.spell(g.cmd.Flag(name), m.flags[name])
 		if joins[at] && !strings.HasPrefix(words[0], "--") {
@@ -172,6 +183,7 @@ func (g lineGenerator) line(m invocation) []string {
 		}
 		before[at], joins[at] = append(before[at], words...), open
 	}
+
 	words := before[0]
 	for i, word := range fixed {
 		words = append(append(words, word), before[i+1]...)
@@ -196,6 +208,7 @@ func TestFlagsParseIdenticallyInAnyOrderAndSyntax(t *testing.T) {
 		if c.DisableFlagParsing {
 			return
 		}
+
 		s := lineGenerator{random, c}
 		for range perCommand {
 			want := s.invocation()
@@ -207,6 +220,7 @@ func TestFlagsParseIdenticallyInAnyOrderAndSyntax(t *testing.T) {
 			}
 		}
 	})
+
 	assert.GreaterOrEqual(t, lines, 100*perCommand, "number of command lines checked")
 }
 

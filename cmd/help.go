@@ -56,12 +56,14 @@ bindings instead. If the argument is not a command or topic, help searches all p
 					names = append(names, t.name+"\t"+t.title)
 				}
 			}
+
 			return names, cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 && a.Shell.Typed != nil { // in the interactive shell
 				args = []string{"keys"}
 			}
+
 			if len(args) == 0 {
 				return showHelp(cmd.Context(), a, cmd.Root())
 			}
@@ -155,6 +157,7 @@ func synopsis(cmd *cobra.Command) string {
 	if spec.Has(cmd, spec.ShellOnly) {
 		line = cli.CommandName(cmd)
 	}
+
 	if _, args, ok := strings.Cut(cmd.Use, " "); ok {
 		line += " " + args
 	}
@@ -174,6 +177,7 @@ func (p *helpPage) writeSubcommands(cmd *cobra.Command) {
 			}
 		}
 	}
+
 	if len(cmd.Groups()) == 0 {
 		list("Commands", "")
 	}
@@ -190,6 +194,7 @@ func (p *helpPage) writeExitCodes(only []int) {
 		if only != nil && !slices.Contains(only, c.Code) {
 			continue
 		}
+
 		if c.Code == cli.SignalBase {
 			number, meaning, _ := strings.Cut(c.Meaning, ": ")
 			if only != nil && !slices.Contains(only, exit.CannotRun) {
@@ -198,6 +203,7 @@ func (p *helpPage) writeExitCodes(only []int) {
 			p.writeItem(number, column, meaning)
 			continue
 		}
+
 		p.writeItem(strconv.Itoa(c.Code), column, c.Meaning)
 	}
 }

@@ -57,12 +57,14 @@ func (p *helpPage) writeGlobalFlags(root *cobra.Command, auth bool) {
 			flags = append(flags, f)
 		}
 	})
+
 	family := func(f *pflag.Flag) int {
 		name, _, _ := strings.Cut(f.Name, "-")
 		return slices.Index([]string{"auth", "tls", "kerberos"}, name)
 	}
 	flags = slices.DeleteFunc(flags, func(f *pflag.Flag) bool { return (family(f) >= 0) != auth })
 	slices.SortStableFunc(flags, func(a, b *pflag.Flag) int { return family(a) - family(b) })
+
 	p.writeHeading("Flags")
 	p.writeFlags(flags)
 }

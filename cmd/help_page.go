@@ -22,11 +22,13 @@ func (p *helpPage) writeProse(text string) {
 		}
 		paragraph = nil
 	}
+
 	for line := range strings.SplitSeq(text, "\n") {
 		if line != "" && line[0] != ' ' {
 			paragraph = append(paragraph, line)
 			continue
 		}
+
 		flush()
 		label := len(line) - len(strings.TrimLeft(line, " "))
 		// In a two-column list item, indent continuation lines to the second column.
@@ -35,6 +37,7 @@ func (p *helpPage) writeProse(text string) {
 		}
 		p.writeHangingIndent(line[:label], line[label:])
 	}
+
 	flush()
 }
 
@@ -69,6 +72,7 @@ func (p *helpPage) writeExample(line string) {
 		p.writeComment("  ", text)
 		return
 	}
+
 	for render.Width(line) > p.width {
 		at, quote := breakPoint(line, p.width)
 		switch quote {
@@ -86,6 +90,7 @@ func (p *helpPage) writeExample(line string) {
 			line = string(quote) + line[at:]
 		}
 	}
+
 	p.WriteString(line + "\n")
 }
 
@@ -102,6 +107,7 @@ func breakPoint(line string, width int) (at int, kind rune) {
 	start := len(line) - len(strings.TrimLeft(line, " "))
 	var quote rune
 	escaped := false
+
 	for i, r := range line {
 		switch {
 		case i <= start || escaped:
@@ -126,5 +132,6 @@ func breakPoint(line string, width int) (at int, kind rune) {
 			quote = r
 		}
 	}
+
 	return at, kind
 }

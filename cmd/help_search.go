@@ -20,6 +20,7 @@ func showNamedHelp(ctx context.Context, a *cli.App, root *cobra.Command, words [
 			return showPage(ctx, a, func(p *helpPage) { p.writeTopic(t, a, root) })
 		}
 	}
+
 	at := Tree() // includes the shell-only commands
 	for _, word := range words {
 		i := slices.IndexFunc(at.Commands(), func(c *cobra.Command) bool { return c.Name() == word || c.HasAlias(word) })
@@ -27,6 +28,7 @@ func showNamedHelp(ctx context.Context, a *cli.App, root *cobra.Command, words [
 			at = at.Commands()[i]
 			continue
 		}
+
 		query := strings.Join(words, " ")
 		matches := guess.Search(slices.Concat(topicPages(), guess.Pages(at.Root())), query)
 		if isZkCli := zkcompat.NativeWords(query)[0] != query; isZkCli || len(matches) == 0 {
@@ -34,6 +36,7 @@ func showNamedHelp(ctx context.Context, a *cli.App, root *cobra.Command, words [
 		}
 		return showMatches(ctx, a, root, query, matches)
 	}
+
 	return showHelp(ctx, a, at)
 }
 
@@ -45,6 +48,7 @@ func showMatches(ctx context.Context, a *cli.App, root *cobra.Command, query str
 		a.Notice(fmt.Sprintf("showing 'zooctl help %s', the best match for %q", best.Name, query))
 		return showNamedHelp(ctx, a, root, strings.Fields(best.Name))
 	}
+
 	return showPage(ctx, a, func(p *helpPage) {
 		p.writeProse(fmt.Sprintf("The best matches for %q:", query))
 		for _, m := range matches[:min(len(matches), maxMatches)] {

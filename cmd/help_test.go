@@ -28,6 +28,7 @@ func checkWidth(t *testing.T, name string, p *helpPage) {
 
 func TestEveryHelpPageFitsTerminalWidth(t *testing.T) {
 	t.Parallel()
+
 	root := Tree()
 	for all := []*cobra.Command{root}; len(all) > 0; all = append(all[1:], all[0].Commands()...) {
 		for _, width := range []int{minHelpWidth, defaultHelpWidth, maxHelpWidth} {
@@ -36,6 +37,7 @@ func TestEveryHelpPageFitsTerminalWidth(t *testing.T) {
 			checkWidth(t, all[0].CommandPath(), p)
 		}
 	}
+
 	a := cli.New(nil, nil, nil, func(string) string { return "/home/user" }, newRoot)
 	for _, topic := range topics {
 		p := &helpPage{width: defaultHelpWidth}
@@ -47,6 +49,7 @@ func TestEveryHelpPageFitsTerminalWidth(t *testing.T) {
 func TestHelpOverviewDescribesMainCommandsAndListsOthers(t *testing.T) {
 	t.Parallel()
 	_, page := runLine(t, nil, "--help")
+
 	for _, section := range mainCommands {
 		for name := range strings.FieldsSeq(section.names) {
 			if !regexp.MustCompile(`(?m)^  ` + name + ` +[A-Z]`).MatchString(page) {
@@ -54,6 +57,7 @@ func TestHelpOverviewDescribesMainCommandsAndListsOthers(t *testing.T) {
 			}
 		}
 	}
+
 	for _, c := range treeFor("").Commands() {
 		if c.IsAvailableCommand() && !regexp.MustCompile(` `+c.Name()+`(  |,|\n)`).MatchString(page) {
 			t.Errorf("the overview does not list %s", c.Name())
@@ -103,6 +107,7 @@ func allPages(t *testing.T) map[string]string {
 		if pages[name] != "" {
 			t.Errorf("the help topic %s has the same name as a command", name)
 		}
+
 		p.writeCommand(all[0])
 		pages[name] = p.String()
 	}
@@ -141,6 +146,7 @@ func TestHelpListsEveryFlagMentionedInDescription(t *testing.T) {
 	t.Parallel()
 	pages := allPages(t)
 	otherCommand, flag := regexp.MustCompile(`\s'[a-z][^']*'`), regexp.MustCompile(`--[a-z][a-z-]*`)
+
 	checkEachCommand(t, func(t *testing.T, c *cobra.Command) {
 		_, listed, _ := strings.Cut(pages[cli.CommandName(c)], "\nFlags:\n")
 		listed, _, _ = strings.Cut(listed, "\nExit codes:\n")
@@ -156,6 +162,7 @@ func TestHelpListsOnlyExitCodesThatTheCommandCanReturn(t *testing.T) {
 	t.Parallel()
 	checkEachCommand(t, func(t *testing.T, c *cobra.Command) {
 		declared := spec.Of(c).ExitCodes
+
 		var listed []int
 		for line := range strings.Lines(splitDescription(c.Long).exitCodes) {
 			code, err := strconv.Atoi(strings.Fields(line)[0])
@@ -164,6 +171,7 @@ func TestHelpListsOnlyExitCodesThatTheCommandCanReturn(t *testing.T) {
 			}
 			listed = append(listed, code)
 		}
+
 		runsLines := spec.Has(c, spec.ShellOnly) || c.Name() == "shell"
 		if slices.Contains(declared, exit.No) && !slices.Contains(listed, exit.No) && !runsLines {
 			t.Errorf("help %s does not explain exit code 1", cli.CommandName(c))
@@ -178,8 +186,10 @@ func TestHelpListsFlagsFromExamplesBeforeOtherFlags(t *testing.T) {
 	c.Flags().Bool("soap", false, "use soap")
 	c.Flags().BoolP("brush", "b", false, "use a brush")
 	c.Flags().StringP("wait", "w", "", "`TIME`: wait this long")
+
 	p := helpPage{width: defaultHelpWidth}
 	p.writeCommand(c)
+
 	const want = `Wash it.
 
 zooctl wash PATH [-w TIME]

@@ -30,6 +30,7 @@ func keeperExceptions(t *testing.T) (files []string) {
 		if entry = strings.TrimSpace(entry); entry == "" {
 			continue
 		}
+
 		pkg, name := filepath.Split(strings.TrimPrefix(entry, "cmd/"))
 		file := pkg + "testdata/script/" + name + ".txtar"
 		require.FileExists(t, file, "script for %q in keeper_exceptions.txt", entry)
@@ -50,6 +51,7 @@ func TestKeeperScripts(t *testing.T) {
 		ensemble.Run(t, "cli", false, []string{*keeperScript})
 		return
 	}
+
 	exceptions := keeperExceptions(t)
 	for _, file := range exceptions {
 		name := strings.TrimSuffix(filepath.Base(file), ".txtar")
@@ -60,6 +62,7 @@ func TestKeeperScripts(t *testing.T) {
 			assert.Contains(t, string(out), "--- FAIL: TestKeeperScripts/"+name, "if %s passes, remove it from keeper_exceptions.txt", file)
 		})
 	}
+
 	scripts := append(must.Get(filepath.Glob("testdata/script/*.txtar"))(t), must.Get(filepath.Glob("*/testdata/script/*.txtar"))(t)...)
 	ensemble.Run(t, "cli", false, slices.DeleteFunc(scripts, func(file string) bool { return slices.Contains(exceptions, file) }))
 }

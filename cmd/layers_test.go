@@ -67,6 +67,7 @@ func brokenRule(pkg, imp string) string {
 	from, to := layerOf(pkg), layerOf(imp)
 	_, ours := allowedImports[to]
 	declares := imp == "cmd/cli" || within(imp, "github.com/spf13/cobra")
+
 	switch {
 	case ours && from != to && !slices.Contains(allowedImports[from], to):
 		return "a package may import only lower layers"
@@ -98,6 +99,7 @@ func productImports(t *testing.T) map[string][]string {
 func TestLayersImportOnlyAllowedPackages(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
+
 	importer := map[string]string{}
 	unused := slices.Clone(sharedLibraries)
 	for pkg, imports := range productImports(t) {
@@ -105,6 +107,7 @@ func TestLayersImportOnlyAllowedPackages(t *testing.T) {
 			if rule := brokenRule(pkg, imp); rule != "" {
 				t.Errorf("%s imports %s, but %s", pkg, imp, rule)
 			}
+
 			if !strings.Contains(layerOf(imp), ".") {
 				continue
 			}
@@ -115,6 +118,7 @@ func TestLayersImportOnlyAllowedPackages(t *testing.T) {
 			importer[imp] = pkg
 		}
 	}
+
 	assert.Empty(t, unused, "unused exceptions in sharedLibraries")
 }
 

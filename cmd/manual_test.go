@@ -23,6 +23,7 @@ func manualPages(t *testing.T) map[string]string {
 	docs, _ := filepath.Glob("../docs/*.md")
 	nested, _ := filepath.Glob("../docs/*/*.md")
 	require.NotEmpty(t, docs, "Markdown files in docs")
+
 	pages := make(map[string]string)
 	for _, file := range slices.Concat(top, docs, nested) {
 		text, err := os.ReadFile(file)
@@ -36,12 +37,14 @@ func TestLinksInManualPointToExistingFilesAndHeadings(t *testing.T) {
 	t.Parallel()
 	pages := manualPages(t)
 	link := regexp.MustCompile(`\]\(([\w./-]*)(?:#([\w-]+))?\)`)
+
 	for file, text := range pages {
 		for _, m := range link.FindAllStringSubmatch(text, -1) {
 			target := file
 			if m[1] != "" {
 				target = path.Join(path.Dir(file), m[1])
 			}
+
 			if _, err := os.Stat(target); err != nil {
 				t.Errorf("%s has a broken link: %v", file, err)
 			} else if m[2] != "" && !hasAnchor(string(must.Get(os.ReadFile(target))(t)), m[2]) {
@@ -55,12 +58,14 @@ func TestIndexOfManualLinksToEveryPage(t *testing.T) {
 	t.Parallel()
 	pages := manualPages(t)
 	const index = "../docs/README.md"
+
 	for _, redirect := range []string{"../docs/control.md", "../docs/testing.md"} {
 		if pages[redirect] == "" {
 			t.Errorf("%s is missing, but a released program or jar links to it", redirect)
 		}
 		delete(pages, redirect)
 	}
+
 	for file := range pages {
 		if name, inDocs := strings.CutPrefix(file, "../docs/"); inDocs && file != index && !strings.Contains(pages[index], "]("+name+")") {
 			t.Errorf("%s has no link to %s", index, name)
@@ -136,6 +141,7 @@ func findUnknownNamesInCall(root *cobra.Command, words []string) (mistakes []str
 	if len(rest) > 0 && c.HasSubCommands() && commandName.MatchString(rest[0]) && rest[0] != "help" {
 		return []string{c.CommandPath() + " has no command " + rest[0]}
 	}
+
 	for _, word := range rest {
 		m := flagWord.FindStringSubmatch(word)
 		if m == nil || m[1] == "help" || c.Flag(m[1]) != nil {
@@ -151,6 +157,7 @@ func findUnknownNamesInCall(root *cobra.Command, words []string) (mistakes []str
 func TestPackageListHasTopTwoDirectoryLevels(t *testing.T) {
 	t.Parallel()
 	page := manualPages(t)["../docs/development/packages.md"]
+
 	for _, top := range []string{"cmd", "docs", "internal", "localcluster", "ops", "recipes", "scripts", "shell", "testdata"} {
 		entries, err := os.ReadDir("../" + top)
 		require.NoError(t, err)
@@ -158,6 +165,7 @@ func TestPackageListHasTopTwoDirectoryLevels(t *testing.T) {
 		if part == "" {
 			t.Errorf("the directory tree in docs/development/packages.md does not list %s", top)
 		}
+
 		for _, e := range entries {
 			if e.IsDir() && e.Name() != "testdata" && !regexp.MustCompile(`\b`+regexp.QuoteMeta(e.Name())+`\b`).MatchString(part) {
 				t.Errorf("the directory tree in docs/development/packages.md does not list %s/%s", top, e.Name())

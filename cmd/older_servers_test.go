@@ -24,6 +24,7 @@ func TestZnodeCommandsPassTheirTestScriptsOnOldZooKeeperVersions(t *testing.T) {
 	names := []string{
 		"acl_set", "count", "create", "du", "export", "find", "get", "grep", "import", "mirror", "quota_set", "rm", "set", "tree", "txn", "update", "wait", "watch",
 	}
+
 	for _, version := range versions {
 		t.Run(version, func(t *testing.T) {
 			scripts := []string{"coord/testdata/script/lock_run.txtar"}
@@ -35,6 +36,7 @@ func TestZnodeCommandsPassTheirTestScriptsOnOldZooKeeperVersions(t *testing.T) {
 					scripts = append(scripts, "znode/testdata/script/"+name+".txtar")
 				}
 			}
+
 			dist, err := filepath.Abs("../.cache/others/zookeeper-" + version)
 			require.NoError(t, err)
 			t.Setenv("ZOOCTL_TEST_DIST", dist)

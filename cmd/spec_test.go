@@ -31,9 +31,11 @@ func runLine(t *testing.T, env map[string]string, words ...string) (int, string)
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
+
 	var out, errs bytes.Buffer
 	a := cli.New(cli.NoInput, &out, &errs, func(name string) string { return env[name] }, newRoot)
 	defer a.Shell.Close()
+
 	status := a.Run(ctx, words)
 	assert.NoError(t, ctx.Err(), "%q should return before the timeout", words)
 	return status, out.String() + errs.String()
@@ -66,6 +68,7 @@ func TestPlaceholdersInHelpTextMatchArgumentTypes(t *testing.T) {
 				t.Errorf("%s: the placeholder %s does not match the declared argument kind %c", c.CommandPath(), word, kind)
 			}
 		}
+
 		assert.Equal(t, spec.Has(c, spec.Program), strings.Contains(c.Use, "-- CMD"),
 			"the usage of %s should contain '-- CMD' exactly if it declares spec.Program", c.CommandPath())
 		c.Flags().VisitAll(func(f *pflag.Flag) {
@@ -88,15 +91,18 @@ func TestEveryCommandRejectsWrongArgumentCount(t *testing.T) {
 	t.Parallel()
 	env := inProcessEnv(t.TempDir())
 	env["ZOOCTL_CONTEXT"] = "none"
+
 	checkEachCommand(t, func(t *testing.T, c *cobra.Command) {
 		if c.Args != nil || spec.Has(c, spec.Program|spec.ShellOnly) {
 			return
 		}
+
 		least, most := spec.Of(c).ArgRange()
 		counts := []int{least - 1}
 		if most < math.MaxInt {
 			counts = append(counts, most+1)
 		}
+
 		for _, n := range counts {
 			if n < 0 {
 				continue
@@ -112,6 +118,7 @@ func TestEveryCommandRejectsWrongArgumentCount(t *testing.T) {
 func TestCompletionOffersAllowedValuesOfEveryFlag(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
+
 	seen := 0
 	checkEachCommand(t, func(t *testing.T, c *cobra.Command) {
 		c.Flags().VisitAll(func(f *pflag.Flag) {
@@ -119,6 +126,7 @@ func TestCompletionOffersAllowedValuesOfEveryFlag(t *testing.T) {
 			if name, _ := pflag.UnquoteUsage(f); choices == nil && (slices.Contains([]string{"LAYOUT", "ENGINE", "FORMAT", "STATES"}, name) || (strings.Contains(name, "|") && name == strings.ToLower(name))) {
 				t.Errorf("%s: --%s %s needs spec.Choices", c.CommandPath(), f.Name, name)
 			}
+
 			if choices == nil {
 				return
 			}
@@ -132,7 +140,9 @@ func TestCompletionOffersAllowedValuesOfEveryFlag(t *testing.T) {
 			}
 		})
 	})
+
 	assert.GreaterOrEqual(t, seen, 20, "number of flags with a fixed set of values")
+
 	_, out := runLine(t, nil, "__complete", "pool", "ls", "/p", "--state", "ready,de")
 	assert.Regexp(t, "^ready,dead\n:", out, "completion of the second item in a comma-separated list")
 }

@@ -234,6 +234,7 @@ func TestEveryCommandHasAnExampleToShowInUsageErrors(t *testing.T) {
 // A command that can delete or overwrite data must have no aliases. No name or alias may refer to two commands.
 func TestDestructiveCommandsHaveNoAliases(t *testing.T) {
 	t.Parallel()
+
 	seen := map[string]bool{}
 	for all := slices.Clone(Tree().Commands()); len(all) > 0; all = append(all[1:], all[0].Commands()...) {
 		c := all[0]
@@ -241,6 +242,7 @@ func TestDestructiveCommandsHaveNoAliases(t *testing.T) {
 		if len(c.Aliases) > 0 && !keepsData && spec.Has(c, spec.UsesMutationPipeline|spec.Deletes|spec.ChangesFiles) {
 			t.Errorf("%s: the command can delete or overwrite data: move its aliases to SuggestFor", sourceOf(c.CommandPath()))
 		}
+
 		for _, name := range append([]string{c.Name()}, c.Aliases...) {
 			if name = c.Parent().CommandPath() + " " + name; seen[name] {
 				t.Errorf("%s: %s names two commands", sourceOf(c.CommandPath()), name)
@@ -254,10 +256,12 @@ func FuzzGuessesLeaveValidLinesAlone(f *testing.F) {
 	for _, line := range []string{"lock -n /l -- job", "lock run /l --id --name -- job --read", "--server h ls", "-- lock /l", "lock  --", "kv put -cas /a", "import /a -f b", "elect /e a b", "-server h decr"} {
 		f.Add(line)
 	}
+
 	root := Tree()
 	f.Fuzz(func(t *testing.T, line string) {
 		words := strings.Split(line, " ")
 		guess.CorrectionHint(root, words, guess.HintOptions{HasInput: true, SimilarFlag: func(*cobra.Command, string) string { return "" }}) // must not panic
+
 		plain, got := token.Read(root, words), guess.Read(root, words)
 		if !guess.IsMalformed(plain) && !spec.Has(plain.Command, spec.Group) && !slices.Equal(got.Words, words) {
 			t.Errorf("guess.Read(%q) = %q, want the valid command line unchanged", words, got.Words)

@@ -44,6 +44,7 @@ var checkedSynonyms = []struct{ flag, synonyms, commands string }{
 func TestFlagAliasesAreAcceptedOnlyByAllowlistedCommands(t *testing.T) {
 	t.Parallel()
 	root := Tree()
+
 	for _, row := range checkedSynonyms {
 		var commands []string
 		forEachCommand(root, func(c *cobra.Command) {
@@ -51,6 +52,7 @@ func TestFlagAliasesAreAcceptedOnlyByAllowlistedCommands(t *testing.T) {
 				if flag, accepted := guess.FlagSynonym(c, synonym); !accepted || flag != row.flag || token.FlagsOf(c)(synonym) != nil {
 					continue
 				}
+
 				commands = append(commands, cli.CommandName(c))
 				words := append(strings.Fields(cli.CommandName(c)), row.flag+"=1", synonym+"=0")
 				got, want := guess.Spellings(guess.Read(root, words), row.flag[len("--"):]), []string{row.flag, synonym}
@@ -59,6 +61,7 @@ func TestFlagAliasesAreAcceptedOnlyByAllowlistedCommands(t *testing.T) {
 				}
 			}
 		})
+
 		slices.Sort(commands)
 		if got := strings.Join(slices.Compact(commands), ","); got != row.commands {
 			t.Errorf("synonyms of %s are accepted by %q, want %q: if they suit these commands, update checkedSynonyms in cmd/synonyms_test.go",

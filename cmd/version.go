@@ -44,6 +44,7 @@ func readBuildInfo() buildInfo {
 	if !ok {
 		return b
 	}
+
 	if v := info.Main.Version; v != "" && v != "(devel)" {
 		b.Version = v
 	}
