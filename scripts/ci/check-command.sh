@@ -30,9 +30,12 @@ gotest() { go test -timeout 5m -parallel 8 "$@"; }
 # Without this, every step would repeat a compiler error.
 go build -o /dev/null ./cmd/zooctl || exit
 
-# The skipped tests are slow, and test the code that all commands share.
+# These tests of package cmd cover the manual, other commands, or the code that all commands share.
+unrelated='^(TestScript$|TestKeeperScripts|TestCommandsSuggestedBy|TestZnodeCommandsPassTheir|TestDeprecated|TestLinksInManual'
+unrelated+='|TestIndexOfManual|TestFlagsParseIdentically|TestAllCommandsParsePath|TestNoCommandSilently)'
+
 step "declaration, help and generated tables" \
-  gotest ./cmd -skip '^(TestScript$|TestKeeperScripts|TestCommandsSuggestedBy|TestZnodeCommandsPassTheir|TestDeprecated|TestFlagsParseIdentically|TestAllCommandsParsePath|TestNoCommandSilently)'
+  gotest ./cmd -skip "$unrelated"
 step "entries in test tables" \
   gotest -run '^TestEveryCommandIsListedIn' ./cmd/internal/e2e/... ./recipes/internal/costtest
 step "output formats, signals and round trips" \
