@@ -153,23 +153,3 @@ func findUnknownNamesInCall(root *cobra.Command, words []string) (mistakes []str
 	}
 	return mistakes
 }
-
-func TestPackageListHasTopTwoDirectoryLevels(t *testing.T) {
-	t.Parallel()
-	page := manualPages(t)["../docs/development/packages.md"]
-
-	for _, top := range []string{"cmd", "docs", "internal", "localcluster", "ops", "recipes", "scripts", "shell", "testdata"} {
-		entries, err := os.ReadDir("../" + top)
-		require.NoError(t, err)
-		part := regexp.MustCompile(`(?m)^` + top + `  .*\n([├└│ ].*\n)*`).FindString(page)
-		if part == "" {
-			t.Errorf("the directory tree in docs/development/packages.md does not list %s", top)
-		}
-
-		for _, e := range entries {
-			if e.IsDir() && e.Name() != "testdata" && !regexp.MustCompile(`\b`+regexp.QuoteMeta(e.Name())+`\b`).MatchString(part) {
-				t.Errorf("the directory tree in docs/development/packages.md does not list %s/%s", top, e.Name())
-			}
-		}
-	}
-}

@@ -1,6 +1,6 @@
 // Package container detects znodes that a lock may have created as containers. The servers delete an empty
 // container along with its data. They do not reveal whether a znode is a container, so this package infers it
-// from the znode's children.
+// from the znode's children. It also discounts the placeholders that keep a container from being deleted.
 package container
 
 import (
