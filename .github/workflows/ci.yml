@@ -30,6 +30,8 @@ jobs:
     env:
       # A cache for each commit would exceed the repository's quota of 10 GB, so only the scheduled run saves build
       # caches. It starts without them, so that they do not accumulate the builds of earlier commits.
+      # Beyond the quota, GitHub evicts the least recently used caches. Only main saves caches, and Go modules and
+      # the guests of 'make systemd images hosts' are not cached at all.
       RENEW_BUILD_CACHE: ${{ github.event_name == 'schedule' }}
     container: &debian
       # The tag names no patch, so it is the newest one of Go 1.26. Debian 12 packages Apache ZooKeeper 3.8.

@@ -13,9 +13,11 @@ test-timed: ## run the tests that depend on real timers; needs an idle machine
 test-old-ensemble: ## follow the guides on an old ensemble with a very wide znode; needs an idle machine
 	AGED_CHILDREN=312763 $(gotest) -count=1 -run '^TestGuidesOnAgedEnsemble$$' ./cmd/internal/e2e
 
+# The scripts run in directories with names like 'z [a] *'.
 test-shell: ## run the scripts again, with each command sent through 'zooctl shell'
 	ZOOCTL_TEST_VIA=shell $(gotest) -run '^TestScript$$' $(scripted)
 
+# The scripts in cmd/testdata/keeper_exceptions.txt must fail. Those in cmd/testdata/keeper also run for each change.
 test-clickhouse: ## run the scripts again, through a proxy that imitates ClickHouse Keeper
 	ZOOCTL_TEST_CLICKHOUSE=required $(gotest) -count=1 -run '^TestKeeperScripts$$' ./cmd
 
@@ -48,6 +50,7 @@ images: ## build and run the container images under Docker in the same guest; ne
 	scripts/ci/install.sh systemd-guest
 	ZOOCTL_TEST_IMAGES=required $(gotest) -count=1 -v -timeout 30m ./scripts/e2e/systemd
 
+# HOST is arm64, linux-3.10 or busybox.
 hosts: ## check the main promises on emulated arm64, imitated Linux 3.10 and BusyBox; run=HOST selects one; needs Debian and root
 	scripts/ci/install.sh hosts
 	ZOOCTL_TEST_HOSTS=required $(gotest) -count=1 -timeout 45m -run 'TestSurvey/$(value run)' $(flags) ./scripts/e2e/hosts

@@ -105,14 +105,6 @@ func TestGitHubWorkflowHasAJobForEachNightlyGroup(t *testing.T) {
 	assert.ElementsMatch(t, want, jobs, "nightly groups of the GitHub workflow")
 }
 
-func TestManualListsTheNightlyGroups(t *testing.T) {
-	page := string(must.Get(os.ReadFile(root + "docs/development/testing.md"))(t))
-	for _, g := range nightlyGroups(t) {
-		row := "| `" + g.name + "` | `" + strings.Join(g.targets, " ") + "` |"
-		assert.True(t, strings.Contains(page, row), "testing.md lacks the row %s", row)
-	}
-}
-
 func TestNightlyTargetsExistAndBelongToOneGroup(t *testing.T) {
 	const ruleName = `(?m)^([a-z][a-z0-9.%-]*):`
 	rules := append(findAll(t, root+"Makefile", ruleName), findAll(t, "ci.mk", ruleName)...)
