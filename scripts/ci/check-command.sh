@@ -25,6 +25,7 @@ step() {
   titles+=("$1")
 }
 
+# shellcheck disable=SC2317 # step calls it
 gotest() { go test -timeout 5m -parallel 8 "$@"; }
 
 # Without this, every step would repeat a compiler error.
