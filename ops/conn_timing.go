@@ -132,6 +132,9 @@ func (s *serverSearch) redialInterval() time.Duration { return s.retryInterval(r
 //
 // A new session therefore waits for half of the time that Dial has left. A resuming session waits longer as
 // the search goes on, because each request undoes a slow server's progress. Silent addresses take turns.
+//
+// With the default timeout, Dial tries a single address at least five times. If one of three backends is
+// frozen, fewer than one command in 200 then fails.
 func (s *serverSearch) untilRedial(a *connectAttempt) time.Duration {
 	spent, silent := a.startedAt.Sub(s.startedAt), len(s.pending)
 	wait := maxSessionHeadStart

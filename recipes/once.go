@@ -44,7 +44,8 @@ const periodToleranceDivisor = 10
 
 // inSamePeriod reports whether the recorded run falls into the same period as a request made at the given time.
 // With Terms.Once, any recorded run does. Otherwise a record from the far future is ignored with a warning,
-// because one run under a wrong clock would suspend the job until that time.
+// because one run under a wrong clock would suspend the job until that time. The far future begins one period
+// from now, or one hour from now if the period is shorter.
 func (h *Held) inSamePeriod(n recordNode, requestedAt time.Time) bool {
 	period := h.runPolicy.OncePer
 	switch {

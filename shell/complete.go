@@ -335,7 +335,8 @@ func toMenu(list []Suggestion, raw string, kind completion.Kind) (texts []prompt
 }
 
 // quoteSuggestion is like completeTyped, but lets the user go on typing a field. This shell rejects text after a
-// closing quote.
+// closing quote. An assignment still needs its value, so its field preferably gets backslashes instead of outer
+// quotes, as in .config.\"retention.ms\".
 func quoteSuggestion(raw string, s Suggestion, kind completion.Kind) (text string, ok bool) {
 	if kind == completion.Word || !s.Open {
 		return completeTyped(raw, s.Text)

@@ -12,7 +12,7 @@ import (
 
 // handleFirstTab handles Tab when no suggestion is selected. For an ambiguous word, it inserts only the common prefix
 // of the suggestions. It selects one only if the previous Tab inserted nothing. Otherwise a habitual double Tab after
-// "rm a" would pick an arbitrary operand.
+// "rm a" would pick an arbitrary operand. Inside a multi-line value, the key inserts a tab character.
 func (e *editor) handleFirstTab(b *prompt.Buffer) {
 	e.menuClosed = false
 	if e.search != nil {

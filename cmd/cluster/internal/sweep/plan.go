@@ -127,6 +127,8 @@ func (s *Sweep) newPlan(baseline *recorder, elapsed time.Duration) (*Plan, error
 }
 
 // timeLimit returns the time after which a run counts as hanging, apart from the allowance for its own fault.
+// For example, if the baseline takes 2 s and holds a lock with a session timeout of 30 s, a plain sweep without
+// parallel runs allows 5*2 + 10 + 2*30 = 80 s.
 func (s *Sweep) timeLimit(baseline *recorder, elapsed time.Duration) time.Duration {
 	var longestRule, expiry time.Duration
 	for _, rule := range s.Rules {

@@ -92,6 +92,9 @@ func (t *target) selectByPosition() {
 }
 
 // is reports whether hit, the request on which t.rule fired, is the intended request. hit may be nil.
+//
+// A run that hits another request counts as missed. Unless t is selected by position, hit must have the same
+// operations and path patterns as the original, and must set a watch if and only if the original did.
 func (t *target) is(hit *traffic.Request) bool {
 	if hit == nil || t.selector.Match(hit) == nil {
 		return false

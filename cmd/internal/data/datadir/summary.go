@@ -13,7 +13,8 @@ import (
 const (
 	// MaxSummarySessions is the maximum number of sessions in a [Summary].
 	MaxSummarySessions = 10
-	// maxSessionsCounted bounds the memory for logs of clients that open a session for each write.
+	// maxSessionsCounted bounds the memory for logs of clients that open a session for each write. With more
+	// sessions, the counts per session may be too low.
 	maxSessionsCounted = 100_000
 )
 

@@ -42,7 +42,8 @@ type probeResults struct {
 const (
 	probeBatchSize = 200
 	// A shape is no longer probed after maxProbesPerShape persistent children and no ephemeral child. Kafka and
-	// ClickHouse repeat the same shape for each partition or part.
+	// ClickHouse repeat the same shape for each partition or part. A tree whose subtrees all differ needs a probe
+	// for each of them, so its search takes several times longer.
 	maxProbesPerShape = 100
 )
 

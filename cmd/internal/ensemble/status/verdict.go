@@ -9,7 +9,8 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 )
 
-// maxClockSkew is how far a run record may always be in the future.
+// maxClockSkew is how far a run record may always be in the future. A job is reported as overdue if its record is
+// further ahead than both maxClockSkew and the limit of --older.
 const maxClockSkew = time.Hour
 
 // markIfStuck marks the recipe stuck or overdue if a client, an item or its last success is older than limit.
