@@ -135,7 +135,8 @@ func setACL(ctx context.Context, c *client, line parsedArgs) error {
 	return c.setSubtreeACL(ctx, path, acl, int32(version))
 }
 
-// parseACL parses comma-separated entries, and skips invalid ones.
+// parseACL parses comma-separated entries, and skips invalid ones. As in zkCli.sh, a digest entry must contain the
+// password hash, so @FILE is not read.
 func (c *client) parseACL(list string) []wire.ACL {
 	var acl []wire.ACL
 	for text := range strings.SplitSeq(list, ",") {

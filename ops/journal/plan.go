@@ -121,7 +121,8 @@ func readCurrentStates(ctx context.Context, c *ops.Conn, changes []Change) ([]*S
 }
 
 // planACL returns the step, if any, that reverts an ACL change. Applications keep creating, writing and
-// deleting znodes in the meantime, so only a different ACL is a conflict.
+// deleting znodes in the meantime, so only a different ACL is a conflict. A deleted znode is skipped. An
+// ephemeral znode gets its old ACL back like any other.
 func planACL(change Change, now *State, conflicts *ChangedError) []Step {
 	switch {
 	case now == nil, backup.SameACL(now.ACL, change.Old.ACL):

@@ -44,6 +44,9 @@ type UndoOptions struct {
 
 // UndoWith is like [Journal.Undo] but takes options. For a move between ensembles, it checks both ensembles
 // for conflicts first. It deletes the znodes on one only after it has recreated them on the other.
+//
+// Writes compare only versions. Between the check for conflicts and the last write, UndoWith therefore misses a znode
+// that is recreated with the same version, and a new ACL on a znode that it deletes.
 func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoOptions) ([]Step, error) {
 	if o.OnRevert == nil {
 		o.OnRevert = func(int) {}

@@ -15,6 +15,9 @@ import (
 // duty. After one session timeout, it gives up whatever blocks other processes. Any success resets the clock,
 // and outages do not count.
 //
+// The process normally keeps running, because the same fault may affect every host. Commands that block nobody,
+// such as 'group join', 'watch' and 'mirror', never step aside.
+//
 // The zero value is ready to use. It is not safe for concurrent use.
 type Stall struct {
 	elapsed     time.Duration

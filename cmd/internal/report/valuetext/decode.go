@@ -1,4 +1,5 @@
-// Package valuetext decodes znode values for display on a terminal.
+// Package valuetext decodes znode values for display on a terminal. Its users include get, tree --values,
+// browse, watch, diff, plan and group ls -l.
 package valuetext
 
 import (
