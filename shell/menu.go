@@ -106,6 +106,7 @@ func (m *menu) arrange(areaWidth, areaHeight int) {
 }
 
 // readableEntries returns the entries with znode names decoded as in a listing. Only a list of znodes has a total.
+// The decoded names are only displayed; Tab inserts the stored name.
 func (m *menu) readableEntries() []prompt.Suggest {
 	if !m.hasTotal {
 		return m.entries
