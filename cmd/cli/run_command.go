@@ -40,7 +40,8 @@ func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Comm
 	return cmd
 }
 
-// pathsAndCommand splits args into between one and most paths, and the command that follows "--" or -c.
+// pathsAndCommand splits args into the paths and the command that follows "--" or -c. The number of paths must be
+// between 1 and most.
 func (a *App) pathsAndCommand(cmd *cobra.Command, args []string, most int) (paths, argv []string, err error) {
 	paths, argv, err = CutAtDash(cmd, args)
 	if line := cmd.Flags().Lookup(shellLineFlag); line != nil && line.Changed {

@@ -100,7 +100,7 @@ func (c *createFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 // createInBackground creates an ephemeral znode in a background process, which holds it for the process that
 // --pid names. valueArgs holds the VALUE argument, if there is one.
 func (c *createFlags) createInBackground(a *cli.App, cmd *cobra.Command, path string, valueArgs []string) error {
-	// The background process has no stdin and cannot prompt for passwords, so deal with both now.
+	// The background process has no stdin and cannot prompt, so warn of unread stdin and ask for passwords now.
 	if !a.Shell.Background {
 		if len(valueArgs) == 0 && c.value.File == "" {
 			warnOfUnreadStdin(a, path)

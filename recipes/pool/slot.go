@@ -130,9 +130,9 @@ func (w *worker) verifyAttemptsSurely(ctx context.Context, last *finishedAttempt
 	}
 }
 
-// handleRejection prepares another try after all, the transaction of finishAndStart, has failed with err. It returns
+// handleRejection prepares a retry of finishAndStart's transaction, whose operations (all) failed with err. It returns
 // last and next, with nil in place of a task that the worker no longer owns. If it returns an error that is not
-// transient, another try cannot succeed.
+// transient, a retry cannot succeed.
 func (w *worker) handleRejection(ctx context.Context, last *finishedAttempt, next *assignment, all []wire.MultiOp, err error) (*finishedAttempt, *assignment, error) {
 	switch at := failedPath(err); {
 	case last != nil && errors.Is(err, wire.CodeQuotaExceeded):

@@ -148,6 +148,12 @@ func TestEveryCommandIsListedInSignalCases(t *testing.T) {
 	for _, name := range missing {
 		t.Errorf("%s opens a session: add it to signalCases in cmd/internal/e2e/signals_unix_test.go", name)
 	}
+
+	var names []string
+	for _, c := range allCommands() {
+		names = append(names, cli.CommandName(c))
+	}
+	assert.Subset(t, names, endlessCommands, "commands that endlessCommands names")
 }
 
 // handleSignalsInChildren keeps children from inheriting signals that the test run ignores, as it does under nohup.

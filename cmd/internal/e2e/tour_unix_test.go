@@ -17,8 +17,8 @@ import (
 // tourOutline lists sample command lines. Later lines depend on earlier ones. A line ends with an ellipsis if its
 // command runs until it is interrupted.
 //
-// A command that only reads and does not wait needs no line. "GROUP * PATH" stands for all such commands of a group,
-// and "* PATH" for the remaining ones.
+// A command that only reads, does not wait, and takes no file or program needs no line. "GROUP * PATH" stands for all
+// such commands of a group, and "* PATH" for the remaining ones.
 const tourOutline = `
 version
 cluster up tour -n 3 --ports PORTS

@@ -44,6 +44,7 @@ var existingPathCases = map[string]existingPathCase{
 	"cp":        {setup: createEmpty, args: "@~/conf /p/r"},
 	"quota set": {setup: createEmpty, args: "/p/r --znodes 9"},
 
+	"barrier clear":  {setup: createEmpty, args: "/p/r"},
 	"barrier enter":  {setup: "barrier enter /p/r -n 1", args: "/p/r -n 1"},
 	"barrier run":    {setup: createEmpty, args: "/p/r -n 1 -- true"},
 	"latch create":   {setup: "latch create /p/r 1", args: "/p/r 1", status: 77},
