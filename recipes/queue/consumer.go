@@ -30,9 +30,11 @@ type Consumer struct {
 	candidates      []entry   // cached list of the unclaimed entries, in delivery order
 	cursor          int       // entries before this index are taken or belong to other buckets
 	readAt          time.Time // when the list was read; zero if it must be read again
+	requestedAt     time.Time // when the list was last requested
 	pickedSinceRead bool      // an entry has been picked since the list was read
 	listing         listing   // the source of the list
 	nextDue         time.Time // when the first delay ends; zero if there is none
+	lastReserved    string    // the last entry that was skipped because of errReserved, if any
 
 	bucketCount uint32    // number of buckets that the entries are partitioned into
 	bucket      uint32    // selects this consumer's bucket, modulo bucketCount
@@ -101,6 +103,12 @@ func (c *Consumer) tryClaim(ctx context.Context, sync bool, limit int) ([]*Item,
 				c.readAt = time.Time{}
 				return nil, ErrEmpty
 			}
+			if listsRead > 0 {
+				if err := c.awaitLastReserved(ctx); err != nil {
+					return nil, err
+				}
+			}
+
 			previous = c.listing.entriesStat
 			listsRead++
 		}
@@ -124,6 +132,23 @@ func (c *Consumer) tryClaim(ctx context.Context, sync bool, limit int) ([]*Item,
 			return items, err
 		}
 	}
+}
+
+// awaitLastReserved waits until the entry that the consumer skipped last is no longer reserved. Claims can wait for
+// the Conn's reply budget for several round trips. Until they are sent, every new list offers the same entries.
+func (c *Consumer) awaitLastReserved(ctx context.Context) error {
+	if c.lastReserved == "" {
+		return nil
+	}
+
+	name, err := c.q.reserveClaim(ctx, c.lastReserved)
+	if err != nil {
+		return err
+	}
+
+	name.Free()
+	c.lastReserved = ""
+	return nil
 }
 
 // isSurplus is called for a consumer that has lost its races in several lists. It reports whether the consumer should
@@ -154,8 +179,13 @@ func (c *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, erro
 	}
 
 	items, declined := make([]*Item, len(names)), make([]bool, len(names))
+	reserved := make([]bool, len(names))
 	var collided, replaced atomic.Bool
 	err := forEachConcurrently(names, func(n int, name *string) error {
+		if c.q.finished.hasSince(*name, c.requestedAt) {
+			return nil
+		}
+
 		declined[n] = c.decline != nil && c.decline(ctx, *name)
 		if declined[n] {
 			return nil
@@ -164,6 +194,7 @@ func (c *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, erro
 		item, err := c.q.claimEntry(ctx, *name)
 		switch {
 		case errors.Is(err, errReserved): // no request was wasted, so this is no reason to spread out or reread the list
+			reserved[n] = true
 			return nil
 		case errors.Is(err, errTaken):
 			collided.Store(true)
@@ -185,6 +216,9 @@ func (c *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, erro
 	for n, name := range names {
 		if !declined[n] { // this consumer or another has claimed it; see dropDeleted
 			c.listing.claimed[name] = true
+		}
+		if reserved[n] {
+			c.lastReserved = name
 		}
 	}
 

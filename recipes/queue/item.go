@@ -182,7 +182,14 @@ func (q *Queue) cleanupContext(ctx context.Context) (context.Context, context.Ca
 // Done deletes the item. It fails with ErrNotClaimed if the claim was lost, so that another consumer
 // has the item or will get it. It fails with ErrBad if a client that ignores claims has taken the
 // item.
-func (i *Item) Done(ctx context.Context) error { return i.releaseClaim(ctx, txn.Delete(i.Path())) }
+func (i *Item) Done(ctx context.Context) error {
+	if err := i.releaseClaim(ctx, txn.Delete(i.Path())); err != nil {
+		return err
+	}
+
+	i.q.finished.add(i.Name)
+	return nil
+}
 
 // Release returns the item to the queue without counting the attempt.
 func (i *Item) Release(ctx context.Context) error { return i.giveBack(ctx, i.uncountClaimOp()) }

@@ -104,6 +104,7 @@ func (l *listing) orphanedDelays() (orphans []entry) {
 // refresh rereads the consumer's cached list of unclaimed entries. It also makes up to maxInFlight entries
 // available again whose delay has elapsed.
 func (c *Consumer) refresh(ctx context.Context) error {
+	c.requestedAt = time.Now()
 	marks := c.q.lineCache.get().names
 	var acl sync.WaitGroup
 	if !c.aclPrefetched { // prefetch the queue's ACL for the first claim; later claims read it along with their write

@@ -29,6 +29,7 @@ type Queue struct {
 	ownsSession bool // Serve has dialed the session, and closes it when the worker returns
 
 	lineCache *lineCache // records which items are lines of text; see lines.go
+	finished  *finishedLog
 }
 
 // Place identifies a queue by its path and layout.
@@ -49,7 +50,7 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 		return nil, &ops.Error{Op: "queue", Path: at.Path, Err: err}
 	}
 
-	q := &Queue{lineCache: &lineCache{}, clientName: recipes.Who(), path: at.Path, layout: l, entriesDir: at.Path, metaPrefix: at.Path + recipelayout.QueueSiblingSuffix + "/"}
+	q := &Queue{lineCache: &lineCache{}, finished: &finishedLog{}, clientName: recipes.Who(), path: at.Path, layout: l, entriesDir: at.Path, metaPrefix: at.Path + recipelayout.QueueSiblingSuffix + "/"}
 	if l.hasEntriesDir() {
 		q.entriesDir, q.metaPrefix = ops.Join(at.Path, recipelayout.QueueEntries), strings.TrimSuffix(at.Path, "/")+"/"
 	}
@@ -143,7 +144,7 @@ func (q *Queue) writeFunc(ctx context.Context, all []wire.MultiOp, applied func(
 
 // withClientName returns a copy of q that uses a different client name.
 func (q *Queue) withClientName(clientName string) *Queue {
-	return &Queue{conn: q.conn, path: q.path, layout: q.layout, entriesDir: q.entriesDir, claimsDir: q.claimsDir, metaPrefix: q.metaPrefix, clientName: clientName, lineCache: q.lineCache, ownsSession: q.ownsSession}
+	return &Queue{conn: q.conn, path: q.path, layout: q.layout, entriesDir: q.entriesDir, claimsDir: q.claimsDir, metaPrefix: q.metaPrefix, clientName: clientName, lineCache: q.lineCache, finished: q.finished, ownsSession: q.ownsSession}
 }
 
 // wrapError adds the queue's path to an ops.Error that has no path, as is the case when a transaction fails

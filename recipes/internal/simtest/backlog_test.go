@@ -1,0 +1,87 @@
+package simtest_test
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/zooctl/zooctl/ops"
+	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
+	"github.com/zooctl/zooctl/recipes/queue"
+)
+
+// An item needs three requests. In a long backlog, the risk is that consumers try entries that the others have
+// finished. In a short one, it is that they keep rereading the list while the last claims are on their way.
+func TestConsumersOnOneConnDrainABacklogCheaply(t *testing.T) {
+	t.Parallel()
+
+	for _, c := range []struct{ items, maxRequests int }{{200, 1750}, {1000, 5500}} {
+		t.Run(fmt.Sprint(c.items, " items"), func(t *testing.T) {
+			sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+				w.AllowBursts = true
+				pushItems(ctx, w, numberedNames("item", c.items)...)
+
+				w.StartClient("service", 0, func(ctx context.Context, p *sim.Process) {
+					w.Must(p.WithSession(ctx, func(conn *ops.Conn) error {
+						p.AddLatency(burstRoundTrip)
+						requests := requestsToDrain(ctx, w, p, openQueue(w, conn), c.items)
+						wantAtMost(w, "requests", requests, c.maxRequests)
+						return nil
+					}))
+				})
+			})
+		})
+	}
+}
+
+// requestsToDrain runs 100 consumers, and returns the requests that p has sent when the last item starts.
+func requestsToDrain(ctx context.Context, w *sim.World, p *sim.Process, q *queue.Queue, items int) (requests int) {
+	waiting, stop := context.WithCancel(ctx)
+	defer stop()
+
+	var started atomic.Int64
+	var consumers sync.WaitGroup
+	for range 100 {
+		consumers.Go(func() {
+			consumer := q.NewConsumer()
+			for waiting.Err() == nil {
+				item, err := consumer.Next(waiting, false)
+				if err != nil {
+					if waiting.Err() == nil {
+						w.Must(err)
+					}
+					return
+				}
+
+				if started.Add(1) == int64(items) {
+					requests = p.TakeLoad().Requests
+					stop()
+				}
+				w.Must(item.Done(ctx))
+			}
+		})
+	}
+
+	consumers.Wait()
+	return requests
+}
+
+// Entry names start again from zero when a queue is recreated.
+func TestConsumerTakesAnEntryWithTheNameOfAFinishedOne(t *testing.T) {
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		consumer := openQueue(w, w.Operator).NewConsumer()
+
+		for range 2 {
+			pushItems(ctx, w, "item")
+			item, err := consumer.TryNext(ctx)
+			if w.Must(err); err != nil {
+				return
+			}
+
+			w.Must(item.Done(ctx))
+			w.Must(w.Operator.Delete(ctx, "/q/entries", ops.Any))
+		}
+	})
+}
