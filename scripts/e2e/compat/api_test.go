@@ -81,7 +81,7 @@ func checkNewNames(t *testing.T, added []string) {
 	}
 	listed := strings.Fields(readFile(t, list))
 	for _, name := range without(added, listed) {
-		t.Errorf("%s is a new exported name: unexport it, move it to an internal package, or run 'make exports'", name)
+		t.Errorf("%s is a new exported name: unexport it, move it to an internal package, or run 'make exports' to list it in testdata/new-exports.txt", name)
 	}
 	for _, name := range without(listed, added) {
 		t.Errorf("%s is listed, but is not a new exported name: run 'make exports'", name)
