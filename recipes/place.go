@@ -379,7 +379,11 @@ func (p *Place) leave() bool {
 	// If the cleanup fails, it closes the session.
 	_ = cleanup.Run(p.conn, p.processExit, strings.Join(p.paths(), ", "), func(ctx context.Context) error {
 		if !p.knowsAllNodes() {
-			if _, err := p.findUnacknowledged(ctx); err != nil && !p.knowsAllNodes() {
+			_, err := p.findUnacknowledged(ctx)
+			if errors.Is(err, ops.ErrNoAuth) && p.ownsNoNode(ctx) {
+				return nil
+			}
+			if err != nil && !p.knowsAllNodes() {
 				return err
 			}
 		}
@@ -391,6 +395,18 @@ func (p *Place) leave() bool {
 		return err
 	})
 	return lockedOut.Load()
+}
+
+// ownsNoNode reports whether the servers confirm that the client has no znode in any queue. Unlike a listing of the
+// queues, this needs no permission.
+func (p *Place) ownsNoNode(ctx context.Context) bool {
+	if err := p.conn.Sync(ctx, p.entries[0].path); err != nil {
+		return false
+	}
+
+	paths, err := p.conn.Ephemerals(ctx)
+	isOwn := func(path string) bool { return strings.Contains(path, p.guid) || strings.Contains(path, p.guidHex) }
+	return err == nil && !slices.ContainsFunc(paths, isOwn)
 }
 
 // knowsAllNodes reports whether the client's znodes are known for every queue. An interrupted search for them may

@@ -383,6 +383,40 @@ func TestDeniedShardKeyLeavesOtherKeysRunning(t *testing.T) {
 	})
 }
 
+// The create request is in flight at the deadline, and the client may not list the lock to learn its outcome.
+func TestInterruptedAttemptAtDeniedLockKeepsConn(t *testing.T) {
+	runService(t, func(ctx context.Context, s service) {
+		create(ctx, s.World, "/l")
+		allowOnly(ctx, s.World, "/l", wire.PermAdmin)
+
+		for limit := roundTrip / 4; limit < 4*roundTrip; limit += roundTrip {
+			if _, err := recipes.Enter(within(ctx, limit), s.conn, []string{"/l"}, recipes.LockOptions{}); err == nil {
+				s.Failf("Enter() within %v succeeded, want an error", limit)
+			}
+			checkNotClosed(s.World, s.conn)
+		}
+	})
+}
+
+// Unlike in the previous test, the znode is created. It cannot be deleted, so it must go with the session.
+func TestInterruptedAttemptAtCreateOnlyLockClosesConn(t *testing.T) {
+	runService(t, func(ctx context.Context, s service) {
+		create(ctx, s.World, "/l")
+		allowOnly(ctx, s.World, "/l", wire.PermAdmin|wire.PermCreate)
+
+		for limit := roundTrip / 4; limit < 4*roundTrip && s.conn.Err() == nil; limit += roundTrip {
+			if place, err := recipes.Enter(within(ctx, limit), s.conn, []string{"/l"}, recipes.LockOptions{}); err == nil {
+				place.Leave()
+				s.Failf("Enter() within %v succeeded, want an error", limit)
+			}
+		}
+
+		if s.conn.Err() == nil {
+			s.Failf("the Conn is still open, want it closed")
+		}
+	})
+}
+
 func TestWorkerThatMayNotLeadSaysSoOnceAndKeepsItsSession(t *testing.T) {
 	runService(t, func(ctx context.Context, s service) {
 		opts := pool.WorkerOptions{Do: func(context.Context, pool.Job) pool.Ending { return pool.Ending{} }}
