@@ -99,14 +99,14 @@
   old: len(before) <= maxAheadForPolling
   new: 'true'
   package: ./recipes/internal/costtest
-  test: TestCost/Acquire,_hand-over
+  test: TestCost/Acquire,_hand-over/sessions
 
 - promise: Idle queue consumers near the front poll only every few seconds.
   file: recipes/queue/standby.go
   old: min(interval, lookoutDelay)
   new: min(interval, 100*time.Millisecond)
   package: ./recipes/internal/costtest
-  test: TestCost/Consumer.Next,_long_line
+  test: TestCost/Consumer.Next,_long_line/sessions
 
 - promise: Breaking a lock leaves its waiters alone.
   file: cmd/coord/lock_break.go
