@@ -39,6 +39,7 @@ func TestCronLinesPrintNothingOnAHealthyEnsemble(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(ws.dir, "backup.sh"), backup[1], 0o700))
 	require.NoError(t, os.Symlink(must.Get(filepath.Abs("nightly.sh"))(t), filepath.Join(ws.dir, "nightly.sh")))
 	ws.script("report.sh", "echo run >> reports")
+	ws.script("sync.sh", "true")
 	ws.script("setup", `set -e; umask 077; echo team:password > team.secret
 		zooctl context add jobs -z "$ZOOCTL_SERVERS" --auth digest:@team.secret --default-acl parent
 		zooctl queue push /shop/orders first
