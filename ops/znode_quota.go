@@ -231,15 +231,22 @@ func (c *Conn) RemoveQuota(ctx context.Context, path string) error {
 	}
 
 	fullPath := strings.TrimSuffix(addChroot(c.cfg.Chroot, path), "/")
-	for _, name := range []string{limitsName, statsName} {
-		err := c.doAndDecode(ctx, "quota rm", wire.OpDelete, path, &wire.DeleteRequest{Path: quotaRoot + fullPath + name, Version: Any}, nil)
-		if err != nil && (name == limitsName || !errors.Is(err, ErrNoNode)) {
-			return err
-		}
+	remove := func(ctx context.Context, name string) error {
+		return c.doAndDecode(ctx, "quota rm", wire.OpDelete, path, &wire.DeleteRequest{Path: quotaRoot + name, Version: Any}, nil)
+	}
+	if err := remove(ctx, fullPath+limitsName); err != nil {
+		return err
+	}
+
+	// Without its limits the quota is gone, so a second call would fail instead of deleting the remaining znodes.
+	ctx, cancel := withGracePeriod(ctx, deleteGracePeriod)
+	defer cancel()
+	if err := remove(ctx, fullPath+statsName); err != nil && !errors.Is(err, ErrNoNode) {
+		return err
 	}
 
 	for ; fullPath != ""; fullPath = fullPath[:strings.LastIndexByte(fullPath, '/')] { // delete empty parents
-		err := c.doAndDecode(ctx, "quota rm", wire.OpDelete, path, &wire.DeleteRequest{Path: quotaRoot + fullPath, Version: Any}, nil)
+		err := remove(ctx, fullPath)
 		if errors.Is(err, ErrNotEmpty) {
 			break
 		}
