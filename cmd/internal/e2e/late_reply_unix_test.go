@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
@@ -33,6 +34,9 @@ var queueEntryVersion = regexp.MustCompile(`(?m)^(/q/entries/\S+ ".*") \d+ `)
 func withoutReturnedClaims(tree string) string {
 	return queueEntryVersion.ReplaceAllString(tree, "$1 ")
 }
+
+// tracedUnknownOutcome matches the line that --trace prints for a write that got no reply.
+var tracedUnknownOutcome = regexp.MustCompile(`(?m)\dms ` + regexp.QuoteMeta(ops.ErrOutcomeUnknown.Error()) + `$`)
 
 // sweepLateReplies runs a command repeatedly. Each run delays the reply to a different request until --timeout has
 // expired, starting with the first write request. If a write may have been applied, the command must not exit with code
@@ -78,8 +82,12 @@ func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 			}}
 		}})
 
-		got, stderr := fx.run(t.Context(), t, p, line.withFlags("--timeout "+timeout.String()))
+		got, stderr := fx.run(t.Context(), t, p, line.withFlags("--trace --timeout "+timeout.String()))
 		got.ephemerals = want.ephemerals // a command that times out may leave its session to expire
+
+		// If zooctl gets no CPU time between the timeout and the reply, it may handle the reply first. It then knows
+		// the outcome of the write, and stops before its next request.
+		unconfirmedWrite := write.Load() && tracedUnknownOutcome.MatchString(stderr)
 
 		truthful := got == want
 		switch got.status {
@@ -87,9 +95,9 @@ func (fx *faultFixture) sweepLateReplies(t *testing.T, line faultCase) {
 			truthful = true
 		case exit.NotNow:
 			// exit.NotNow tells the caller to retry. That is always safe if no znode changed. If znodes did change, the
-			// delayed reply must belong to a read, and the command must either have work left to do or be idempotent.
+			// command must know the outcome of each write, and must either have work left to do or be idempotent.
 			unchanged := withoutReturnedClaims(got.tree) == withoutReturnedClaims(untouched.tree)
-			truthful = unchanged || (!write.Load() && (got.tree != want.tree || line.idempotent))
+			truthful = unchanged || (!unconfirmedWrite && (got.tree != want.tree || line.idempotent))
 			if strings.Contains(stderr, " delivered") { // queue pop must not exit with 75 (try again) after it has delivered an item
 				truthful = false
 			}
