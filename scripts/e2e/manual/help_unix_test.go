@@ -3,7 +3,9 @@
 package manual
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -44,6 +46,7 @@ func TestHelpExamplesRunAsDocumented(t *testing.T) {
 		}
 	}
 
+	unusedDefaults := maps.Clone(defaults)
 	var pages errgroup.Group
 	pages.SetLimit(8) // the subtests mostly wait, so run more of them at once than t.Parallel would
 	for all := []*cobra.Command{cmd.Tree()}; len(all) > 0; all = append(all[1:], all[0].Commands()...) {
@@ -53,10 +56,12 @@ func TestHelpExamplesRunAsDocumented(t *testing.T) {
 		}
 
 		page.script = scripts[page.name]
-		if page.script == "" && all[0].Annotations["access"] == "reads" {
-			page.script = defaults[all[0].Parent().Name()]
-		}
 		delete(scripts, page.name)
+		if all[0].Annotations["access"] == "reads" {
+			group := all[0].Parent().Name()
+			page.script = cmp.Or(page.script, defaults[group])
+			delete(unusedDefaults, group)
+		}
 
 		pages.Go(func() error {
 			t.Run(page.name, func(t *testing.T) {
@@ -69,6 +74,9 @@ func TestHelpExamplesRunAsDocumented(t *testing.T) {
 	_ = pages.Wait() // the subtests report their own failures
 	for name := range scripts {
 		t.Errorf("help_pages.txtar has a script for %q, which has no examples", name)
+	}
+	for group := range unusedDefaults {
+		t.Errorf(`help_pages.txtar has a script for "%s *", which matches no read-only subcommand with examples`, group)
 	}
 }
 
