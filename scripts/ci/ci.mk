@@ -50,10 +50,10 @@ images: ## build and run the container images under Docker in the same guest; ne
 	scripts/ci/install.sh systemd-guest
 	ZOOCTL_TEST_IMAGES=required $(gotest) -count=1 -v -timeout 30m ./scripts/e2e/systemd
 
-# HOST is arm64, linux-3.10 or busybox.
-hosts: ## check the main promises on emulated arm64, imitated Linux 3.10 and BusyBox; run=HOST selects one; needs Debian and root
+# The hosts are arm64, linux-3.10 and busybox. The parentheses keep a|b within the subtest's name.
+hosts: ## check the main promises on emulated arm64, imitated Linux 3.10 and BusyBox; run=PATTERN selects hosts; needs Debian and root
 	scripts/ci/install.sh hosts
-	ZOOCTL_TEST_HOSTS=required $(gotest) -count=1 -timeout 45m -run 'TestSurvey/$(value run)' $(flags) ./scripts/e2e/hosts
+	ZOOCTL_TEST_HOSTS=required $(gotest) -count=1 -timeout 45m -run 'TestSurvey/($(value run))' $(flags) ./scripts/e2e/hosts
 
 test-client-suites: ## run the tests of kazoo and go-zookeeper on embedded servers; needs 'make tools'
 	ZOOCTL_TEST_CLIENT_SUITES=required $(gotest) -count=1 -v ./scripts/e2e/suites
