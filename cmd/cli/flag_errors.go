@@ -182,8 +182,14 @@ func abbreviate(word string) string {
 // describeInvalidValue explains why value is invalid for flag.
 func describeInvalidValue(flag *pflag.Flag, value string, why error) string {
 	switch flag.Value.Type() {
-	case "int", "int32", "int64", "uint", "uint64", "count":
-		_, err := strconv.ParseInt(value, 0, 64) // pflag does not pass on the cause
+	case "int", "int32", "int64", "uint", "uint16", "uint64", "count":
+		// pflag does not pass on the cause, so parse the value again.
+		bits := 64
+		if flag.Value.Type() == "int32" {
+			bits = 32
+		}
+
+		_, err := strconv.ParseInt(value, 0, bits)
 		if errors.Is(err, strconv.ErrRange) || token.IsNumber(value) {
 			return fmt.Sprintf("%q is out of range", value)
 		}
