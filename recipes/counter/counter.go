@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"time"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/reserve"
@@ -100,7 +101,7 @@ func (c *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 	// Only one of several concurrent writes could succeed. Each call reads the value after taking its turn,
 	// because the previous call's result may predate a change that was complete before this call began.
 	// If ctx is done first, the read reports that, with the same error as for a call that did not wait.
-	if turn, err := reserve.Await(ctx, c.conn, c.turnName()); err == nil {
+	if turn, err := c.awaitTurn(ctx); err == nil {
 		defer turn.Free()
 	}
 
@@ -133,6 +134,25 @@ func (c *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 			return sum, err
 		}
 	}
+}
+
+// awaitTurn waits until no other call of Add on the Conn uses the counter.
+//
+// If calls arrive faster than they finish, a strict order of arrival would give each call its turn just before its
+// deadline, and all of them would fail. A call that has used up most of its time therefore goes to the end of the
+// line, behind the calls that can still finish.
+func (c *Counter) awaitTurn(ctx context.Context) (*reserve.Name, error) {
+	deadline, hasDeadline := ctx.Deadline()
+	for hasDeadline && ctx.Err() == nil && time.Until(deadline) > time.Millisecond {
+		early, cancel := context.WithTimeout(ctx, time.Until(deadline)/4*3)
+		turn, err := reserve.Await(early, c.conn, c.turnName())
+		cancel()
+		if err == nil {
+			return turn, nil
+		}
+	}
+
+	return reserve.Await(ctx, c.conn, c.turnName())
 }
 
 // turnName returns the name that Add reserves. It is not a valid path, so it cannot be in use for an ephemeral znode.
