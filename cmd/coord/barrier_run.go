@@ -35,8 +35,8 @@ The first N processes form a round, and later arrivals wait for the next round. 
 the others wait until its session is closed or expires. If every member passes --halt, a failed
 command or a dead member stops the whole round.
 
-Give each barrier its own path. Every ephemeral child of PATH counts as a member, and zooctl deletes
-a child named "ready".
+Give each barrier its own path. Every ephemeral child of PATH counts as a member, and a child named
+"ready" may be deleted as the leftover of an earlier round.
 
 Curator's DistributedDoubleBarrier and kazoo's DoubleBarrier can share the barrier. With those
 clients, use a different --round name for every round, or departing and arriving members will block
@@ -126,15 +126,12 @@ func explainFinalWait(a *cli.App, run runner.Command, path string) (job runner.C
 	return job, func() { hideLine() }
 }
 
-// backUpReadyZnode saves the barrier's child "ready" in the undo journal if it holds application data. Double
-// barriers use that name for their start marker, so a member would mistake the znode for a leftover of a crashed
-// round and delete it.
+// backUpReadyZnode saves the barrier's only child in the undo journal if the child is named "ready" and holds
+// application data. Double barriers use that name for their start marker, so a member would mistake the znode
+// for a leftover of a crashed round and delete it.
 func backUpReadyZnode(ctx context.Context, a *cli.App, conn *ops.Conn, path string) error {
 	names, _, _ := conn.Children(ctx, path) // entering the barrier hits the same error and handles it
-
-	// If there are members, the znode belongs to their round.
-	hasMembers := slices.ContainsFunc(names, recipelayout.IsUUID)
-	if hasMembers || !slices.Contains(names, recipelayout.BarrierReady) {
+	if !slices.Equal(recipelayout.WithoutPlaceholders(names), []string{recipelayout.BarrierReady}) {
 		return nil
 	}
 	return a.SaveForeignValue(ctx, conn, ops.Join(path, recipelayout.BarrierReady), nil, recipelayout.IsReadyValue)

@@ -108,10 +108,12 @@ func (m *Member) awaitPreviousRound(ctx context.Context) error {
 		if errors.Is(err, ops.ErrNoNode) || (err == nil && !slices.Contains(names, recipelayout.BarrierReady)) {
 			return true, nil, nil // the round has just finished; any listed members are waiting for the next round
 		}
+
+		inUse := false
 		if err == nil {
-			names, err = m.participants(ctx, names)
+			inUse, err = m.isReadyInUse(ctx, names)
 		}
-		if err != nil || len(names) > 0 {
+		if err != nil || inUse {
 			running = err == nil
 			return false, change, err
 		}
@@ -123,6 +125,34 @@ func (m *Member) awaitPreviousRound(ctx context.Context) error {
 		return errtext.New(recipes.ErrWaitTimeout, "an earlier group of processes is still using the barrier")
 	}
 	return err
+}
+
+// isReadyInUse reports whether the ready znode belongs to a running round or to an application, instead of being a
+// leftover. A waiting process calls it after every change of the barrier's children, so it reads as few as it can.
+func (m *Member) isReadyInUse(ctx context.Context, children []string) (bool, error) {
+	names := memberNames(children)
+	if len(names) == 0 {
+		return false, nil
+	}
+	if slices.ContainsFunc(names, recipelayout.IsUUID) {
+		return true, nil
+	}
+
+	// If the participants choose their own names, the first child usually settles the question.
+	for _, some := range [][]string{names[:1], names[1:]} {
+		if found, err := m.participants(ctx, some); err != nil || len(found) > 0 {
+			return err == nil, err
+		}
+	}
+
+	// The other children suggest that the path is an application's. A round leaves a persistent znode, which is
+	// empty if the round included another library or an older release.
+	data, stat, err := m.conn.Get(ctx, m.readyPath())
+	if errors.Is(err, ops.ErrNoNode) {
+		return false, nil
+	}
+	hasForeignValue := len(data) > 0 && !recipelayout.IsReadyValue(data)
+	return hasForeignValue || stat.EphemeralOwner != 0, err
 }
 
 // create creates the member's znode. The name is unique, so a request with an unknown outcome is safe to

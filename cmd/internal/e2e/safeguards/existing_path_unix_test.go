@@ -186,9 +186,8 @@ func TestUndoRestoresUserZnodeDeletedByBarrierCommand(t *testing.T) {
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))
 	o.create("/one/kept/zooctl_keep__2147483647", "")
-	o.create("/one/shared/config", "not a participant")
 
-	for _, path := range []string{"/job", "/kept", "/shared"} {
+	for _, path := range []string{"/job", "/kept"} {
 		o.create("/one"+path+"/ready", "since Monday")
 		d := &dialog{}
 		require.Zero(t, o.runAny("barrier run "+path+" -n 1 -- true", d), "exit code of barrier run %s:\n%s", path, &d.output)
