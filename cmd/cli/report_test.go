@@ -3,6 +3,9 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"io/fs"
+	"net"
+	"os"
 	"strings"
 	"syscall"
 	"testing"
@@ -42,6 +45,26 @@ func TestReportPrintsEveryErrorCombinedByErrorsJoin(t *testing.T) {
 		status := a.Report(t.Context(), c.err)
 		assert.Equal(t, c.status, status, "%s: exit code returned by Report", name)
 		assert.Equal(t, c.want, strings.ReplaceAll(stderr.String(), "zooctl: ", ""), "%s: text printed by Report", name)
+	}
+}
+
+// A server that closes its socket causes the same errno as a reader that closes stdout.
+func TestReportIsSilentForAClosedPipeButNotForAClosedSocket(t *testing.T) {
+	socket := &net.OpError{Op: "write", Net: "tcp", Err: os.NewSyscallError("write", syscall.EPIPE)}
+	for name, c := range map[string]struct {
+		err    error
+		status int
+	}{
+		"stdout":     {&fs.PathError{Op: "write", Path: "/dev/stdout", Err: syscall.EPIPE}, exit.Signal + int(syscall.SIGPIPE)},
+		"server":     {&ops.Error{Op: "connect", Path: "zk1", Err: fmt.Errorf("%w: %w", ops.ErrNoServer, socket)}, exit.Unavailable},
+		"supervisor": {fmt.Errorf("%w: %w", localcluster.ErrNotRunning, socket), exit.Unavailable},
+	} {
+		var stderr strings.Builder
+		a := &App{Shell: &ShellState{}}
+		a.Err, a.Line.cmd = &stderr, &cobra.Command{Use: "get"}
+
+		assert.Equal(t, c.status, a.Report(t.Context(), c.err), "%s: exit code returned by Report", name)
+		assert.Equal(t, name == "stdout", stderr.Len() == 0, "%s: whether Report is silent (it printed %q)", name, stderr.String())
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"net"
 	"os"
 	"syscall"
 	"time"
@@ -18,8 +19,14 @@ func ReaderIsGone(out io.Writer) (gone bool) {
 	return gone
 }
 
-// IsBroken reports whether err comes from a write to a pipe that has no reader.
-func IsBroken(err error) bool { return errors.Is(err, syscall.EPIPE) || isBroken(err) }
+// IsBroken reports whether err comes from a write to a pipe that has no reader. A connection that a server has closed
+// also fails with EPIPE, but does not count. An inherited socket does, because it is an *os.File.
+func IsBroken(err error) bool {
+	if _, isConnection := errors.AsType[*net.OpError](err); isConnection {
+		return false
+	}
+	return errors.Is(err, syscall.EPIPE) || isBroken(err)
+}
 
 // AwaitDrained waits until all bytes written to out have been read, if out is a pipe. If the reader closes
 // the pipe first, the bytes are lost although the write succeeded. That is reported as EPIPE, but only on
