@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -138,7 +140,7 @@ func TestOnlyLinesWithTooManyWordsAreRejected(t *testing.T) {
 }
 
 func TestFailedScriptReportsItsLineOnlyIfCommandsRemain(t *testing.T) {
-	for script, line := range map[string]int{
+	for script, want := range map[string]int{
 		"fail 7\nb\n":                    1,
 		"a\n\n# note\nfail 7\nb":         4,
 		"a 'b\nc'\nfail 7; a; fail 7\nb": 3,
@@ -151,20 +153,23 @@ func TestFailedScriptReportsItsLineOnlyIfCommandsRemain(t *testing.T) {
 	} {
 		s, _ := recordingShell(strings.NewReader(script))
 		s.Redirect = func(context.Context, []string, io.Reader, io.Writer) int { return 0 }
-		var got, want []string
-		s.OnMessage = func(text string) { got = append(got, text) }
-		if line > 0 {
-			want = []string{fmt.Sprintf("the script stopped at line %d; the remaining lines did not run", line)}
-		}
+		got := 0
+		s.OnStop = func(line int) { got = line }
 
 		s.Lines(t.Context())
-		assert.Equal(t, want, got, "messages for %q", script)
+		assert.Equal(t, want, got, "reported line of %q", script)
 	}
 }
 
 func TestFailedScriptDoesNotWaitForItsInputToEnd(t *testing.T) {
-	in, w := io.Pipe()
-	defer w.Close()
-	s, _ := recordingShell(io.MultiReader(strings.NewReader("fail 7\n"), in))
-	assert.Equal(t, 7, s.Lines(t.Context()), "exit code")
+	synctest.Test(t, func(t *testing.T) {
+		in, w := io.Pipe()
+		defer w.Close()
+		s, _ := recordingShell(io.MultiReader(strings.NewReader("fail 7\n"), in))
+		s.OnStop = func(line int) { t.Errorf("OnStop(%d) was called, want no call", line) }
+
+		start := time.Now()
+		assert.Equal(t, 7, s.Lines(t.Context()), "exit code")
+		assert.Zero(t, time.Since(start), "simulated time until Lines returned")
+	})
 }

@@ -80,6 +80,8 @@ type Shell struct {
 	Check func(words []string, systemCommand string) error
 	// OnLine is called with each line before it runs. It may be nil.
 	OnLine func(line string)
+	// OnStop is called with the number of a script's failed line, if commands are known to follow it. It may be nil.
+	OnStop func(line int)
 
 	// OnMessage shows a message to the user that is not an error; nil writes it to Err.
 	OnMessage func(text string)
@@ -332,12 +334,13 @@ func (s *Shell) pipe(ctx context.Context, c command, in io.Reader) int {
 }
 
 // Lines runs the lines of In as a script. It stops at EOF, at the first failure, when a command exits the
-// shell, or when ctx is done. It returns the last exit code. If a failure leaves commands unrun, Lines passes the
-// line number to OnMessage.
+// shell, or when ctx is done. It returns the last exit code.
 func (s *Shell) Lines(ctx context.Context) int {
 	reading, stopReading := context.WithCancel(context.WithoutCancel(ctx)) // isAtEnd reads after a signal
 	defer stopReading()
-	next, stop := iter.Pull2(s.statements(reading))
+
+	in := &scriptReader{from: s.In}
+	next, stop := iter.Pull2(s.statements(reading, in))
 	defer stop()
 
 	for {
@@ -368,9 +371,11 @@ func (s *Shell) Lines(ctx context.Context) int {
 		}
 
 		if status != 0 {
+			in.limitToBuffer()
+
 			// A script may end with a test such as "exists", whose exit code is the answer and needs no message.
-			if status != exitBrokenPipe && !isAtEnd(next, stopReading) {
-				s.notice(fmt.Sprintf("the script stopped at line %d; the remaining lines did not run", current.line))
+			if s.OnStop != nil && status != exitBrokenPipe && !isAtEnd(next, stopReading) {
+				s.OnStop(current.line)
 			}
 			return status
 		}
@@ -408,9 +413,9 @@ type scriptStatement struct {
 	line int // the number of its first line
 }
 
-// statements yields the lines of In, joined where a quote, JSON or <<EOF continues. An incomplete statement at the
+// statements yields the lines of in, joined where a quote, JSON or <<EOF continues. An incomplete statement at the
 // end is included.
-func (s *Shell) statements(ctx context.Context) iter.Seq2[scriptStatement, error] {
+func (s *Shell) statements(ctx context.Context, in io.Reader) iter.Seq2[scriptStatement, error] {
 	return func(yield func(scriptStatement, error) bool) {
 		var st statement
 		linesAdded, firstLine := 0, 1
@@ -420,7 +425,7 @@ func (s *Shell) statements(ctx context.Context) iter.Seq2[scriptStatement, error
 			return taken
 		}
 
-		for line, err := range s.lines(ctx) {
+		for line, err := range readLines(ctx, in) {
 			if err != nil {
 				yield(scriptStatement{}, err)
 				return
@@ -455,15 +460,15 @@ type readResult struct {
 	err  error
 }
 
-// lines yields the lines of In. It reads on demand, because on a terminal the running command may consume the
+// readLines yields the lines of in. It reads on demand, because on a terminal the running command may consume the
 // following input. A read cannot be interrupted, so after ctx is done the reading goroutine stays blocked
 // until the read returns or the process exits.
-func (s *Shell) lines(ctx context.Context) func(yield func(string, error) bool) {
+func readLines(ctx context.Context, in io.Reader) func(yield func(string, error) bool) {
 	return func(yield func(string, error) bool) {
 		wanted := make(chan struct{})
 		lines := make(chan readResult, 1)
 		defer close(wanted)
-		go s.scanOnDemand(wanted, lines)
+		go scanOnDemand(in, wanted, lines)
 
 		for ctx.Err() == nil {
 			select {
@@ -484,11 +489,11 @@ func (s *Shell) lines(ctx context.Context) func(yield func(string, error) bool) 
 	}
 }
 
-// scanOnDemand reads one line from In for each value received on wanted, and sends it on lines. It closes
+// scanOnDemand reads one line from in for each value received on wanted, and sends it on lines. It closes
 // lines at EOF, after an error, or when wanted is closed.
-func (s *Shell) scanOnDemand(wanted <-chan struct{}, lines chan<- readResult) {
+func scanOnDemand(in io.Reader, wanted <-chan struct{}, lines chan<- readResult) {
 	defer close(lines)
-	sc := bufio.NewScanner(s.In)
+	sc := bufio.NewScanner(in)
 	sc.Buffer(nil, maxLine+2) // leave room for a CRLF
 
 	for range wanted {

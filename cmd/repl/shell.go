@@ -3,6 +3,7 @@ package repl
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/url"
 	"os"
@@ -16,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/watches"
+	"github.com/zooctl/zooctl/cmd/internal/report/statusline"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/sys/input"
 	"github.com/zooctl/zooctl/internal/text/elide"
@@ -103,7 +105,18 @@ func runShell(ctx context.Context, a *cli.App, history string) int {
 	script := plaintext.NewReader(s.In)
 	script.MaxLine = maxSourceLine
 	s.In = script
+	s.OnStop = func(line int) { reportStoppedScript(a, "", line) }
 	return awaitLastWatch(ctx, a, s.Lines(ctx))
+}
+
+// reportStoppedScript says at which line a script failed. The error has been printed by then, so the message cannot
+// be part of a JSON error. It is omitted if a program may parse that error.
+func reportStoppedScript(a *cli.App, prefix string, line int) {
+	_, onTerminal := statusline.AsTerminal(a.Err)
+	if a.Output == "json" && !onTerminal {
+		return
+	}
+	a.Notice(fmt.Sprintf("%sthe script stopped at line %d; the remaining lines did not run", prefix, line))
 }
 
 // newTopLevelShell creates the top-level shell and initializes the shell state in a.

@@ -47,7 +47,7 @@ after ; runs even after a failure, so use && if it depends on success.`,
 			text.MaxLine = maxSourceLine
 			text.RefuseCR = true
 			s.In = text
-			s.OnMessage = func(message string) { a.Notice("source " + args[0] + ": " + message) }
+			s.OnStop = func(line int) { reportStoppedScript(a, "source "+args[0]+": ", line) }
 			return cli.Exit(s.Lines(cmd.Context()))
 		},
 	}
