@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/reserve"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -217,6 +218,13 @@ func utcDate(now time.Time, offsetDays int) string {
 // Both clocks must agree that a day is over, so that one wrong clock cannot delete every producer's IDs. Errors
 // are ignored, because the next such call deletes any leftovers.
 func (q *Queue) removeOldIDs(ctx context.Context, newDay string, now time.Time) {
+	// Overlapping pushes all find the day's parent missing, and would each try to delete every record.
+	turn := reserve.Try(q.conn.Conn, q.metaPath(recipelayout.QueueIDs))
+	if turn == nil {
+		return
+	}
+	defer turn.Free()
+
 	days, err := q.children(ctx, q.metaPath(recipelayout.QueueIDs))
 	if err != nil || len(days) == 0 || slices.Min(days) >= utcDate(now, -2) {
 		return

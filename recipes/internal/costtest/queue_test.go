@@ -1,0 +1,48 @@
+//go:build linux || darwin
+
+package costtest
+
+import (
+	"context"
+	"fmt"
+	"testing"
+
+	"github.com/zooctl/zooctl/ops"
+	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
+	"github.com/zooctl/zooctl/recipes/queue"
+)
+
+// The first push of a day deletes the IDs of earlier days. Overlapping pushes must not each repeat that work.
+func TestOverlappingPushesDeleteOldIDsOnce(t *testing.T) {
+	const (
+		oldDay      = root + "/ids/1999-01-01"
+		oldIDs      = 1000
+		maxRequests = oldIDs + 550
+	)
+
+	pushWithID := func(ctx context.Context, m member, c *ops.Conn) error {
+		q, err := queue.Open(c, queue.Place{Path: root})
+		if err != nil {
+			return err
+		}
+
+		_, err = q.Push(ctx, make([][]byte, 1), queue.PushOptions{ID: m.Name})
+		return err
+	}
+
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		f := newFleet(ctx, w, onSignal(pushWithID), oneConn, 32, nil)
+		for i := range oldIDs {
+			f.create(fmt.Sprint(oldDay, "/id-", i), "")
+		}
+
+		allUseQueue(f)
+		f.wantAtMost("requests", f.cost.requests, maxRequests)
+
+		_, exists, err := w.Operator.Exists(ctx, oldDay)
+		w.Must(err)
+		if exists {
+			w.Failf("%s exists after the pushes, want it deleted", oldDay)
+		}
+	})
+}
