@@ -96,18 +96,8 @@ func (w *idleWaiter) awaitChange(ctx context.Context, claimed bool, due time.Tim
 		dirs = append(dirs, w.q.claimsDir)
 	}
 
-	addedWatch := false
-	for _, dir := range dirs {
-		if w.events[dir] != nil {
-			continue
-		}
-		if err := w.watch(ctx, dir); err != nil {
-			return err
-		}
-		addedWatch = true
-	}
-	if addedWatch {
-		return nil
+	if slices.ContainsFunc(dirs, func(dir string) bool { return w.events[dir] == nil }) {
+		return w.renewWatches(ctx, dirs)
 	}
 
 	limit := maxIdleWait
@@ -136,6 +126,28 @@ func (w *idleWaiter) awaitChange(ctx context.Context, claimed bool, due time.Tim
 
 	w.entriesChanged = dir == w.q.entriesDir
 	return w.throttle(ctx)
+}
+
+// renewWatches sets a watch on each of dirs that has none. It discards pending events, because the caller is about to
+// reread the queue. Finishing an item fires both watches, and would otherwise wake the consumer twice.
+func (w *idleWaiter) renewWatches(ctx context.Context, dirs []string) error {
+	for dir, events := range w.events {
+		select {
+		case <-events:
+			delete(w.events, dir)
+		default:
+		}
+	}
+
+	for _, dir := range dirs {
+		if w.events[dir] != nil {
+			continue
+		}
+		if err := w.watch(ctx, dir); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // throttle limits the rate of wakeups. Every claim or deletion by another consumer fires a watch, but rarely makes an

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/zooctl/zooctl/ops"
 	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
@@ -44,5 +45,32 @@ func TestOverlappingPushesDeleteOldIDsOnce(t *testing.T) {
 		if exists {
 			w.Failf("%s exists after the pushes, want it deleted", oldDay)
 		}
+	})
+}
+
+// Finishing an item fires the first idle consumer's watches on both the entries and the claims.
+func TestFinishedItemWakesIdleConsumerOnce(t *testing.T) {
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		w.Must(pushItems(ctx, w.Operator, 2))
+		item, err := claimItem(ctx, w.Operator)
+		if w.Must(err); err != nil {
+			return
+		}
+
+		// The second claim stays, so the idle consumer keeps watching the claims.
+		_, err = claimItem(ctx, w.Operator)
+		w.Must(err)
+
+		f := newFleet(ctx, w, calls(awaitItem), sessions, 1, nil)
+		f.start(f.size)
+		f.sleep(startupTime)
+		f.takeLoads()
+
+		w.Must(item.Done(ctx))
+		f.sleep(time.Second)
+
+		// The consumer prefetches the ACL, lists the queue with three reads, sets two watches and lists it again.
+		_, load := f.takeLoads()
+		f.wantAtMost("reads", load.Reads, 9)
 	})
 }
