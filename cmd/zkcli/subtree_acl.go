@@ -74,15 +74,14 @@ func (c *client) setACLs(ctx context.Context, paths []string, acl []wire.ACL, ve
 			continue
 		}
 
-		if !isRefusal(err) {
-			if c.conn.Err() != nil {
-				return false, err
-			}
-			answered = false
-		}
+		answered = answered && isRefusal(err)
 		c.printError(errorMessage(err))
 	}
-	return answered, interrupted
+
+	if !answered {
+		return false, cmp.Or(interrupted, c.conn.Err())
+	}
+	return true, interrupted
 }
 
 // isRefusal reports whether err is the server's verdict on a request, such as a denial.
