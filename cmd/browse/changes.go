@@ -17,7 +17,9 @@ import (
 // been accidental.
 func (p *page) deleteSelected() {
 	path := p.selected
-	p.confirmIf(p.keyInWord && p.app.Yes, "Delete "+path+" and all below it?", func() { p.run("rm", "-r", path) })
+	p.confirmIf(p.keyInWord && p.app.Yes, "Delete "+path+" and all below it?", func() {
+		p.runIn(path, "rm", "-r", path) // the current znode is never a pattern, even if it has vanished
+	})
 }
 
 // mayBeAccidental reports whether a command key and the lines entered at its prompts may be ordinary text

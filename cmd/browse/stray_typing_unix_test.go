@@ -177,3 +177,20 @@ func statsOf(t *testing.T, conn *ops.Conn) map[string]ops.Stat {
 	}
 	return stats
 }
+
+func TestBrowseDoesNotTakeAVanishedNameForAPattern(t *testing.T) {
+	servers := clustertest.Start(t, 1)
+	conn := clustertest.Dial(t, servers)
+	createZnodes(t, conn, map[string]string{"/certs/*": "", "/certs/sibling": ""})
+	s := browse(t, 80, 24, servers, "", "--yes", "/certs/*")
+	s.Shows("│ /certs/*")
+
+	s.Send("bod")
+	s.Shows("Delete /certs/* and all below it?")
+	require.NoError(t, conn.Delete(t.Context(), "/certs/*", ops.Any))
+	s.Send("\ty")
+
+	s.Shows("rm /certs/*: no such znode")
+	_, err := conn.Stat(t.Context(), "/certs/sibling")
+	require.NoError(t, err, "Stat of the deleted znode's sibling")
+}
