@@ -106,6 +106,7 @@ var outcomes = []struct {
 	{wire.CodeEphemeralOnLocalSession, exit.Unavailable, Hint{}},
 	{ops.ErrNested, exit.CannotCreate, Hint{Advice: showQuotas}},
 	{content.ErrNoField, exit.NotFound, Hint{Text: "the znode's JSON value does not contain the requested field"}},
+	{content.ErrBadField, exit.BadData, Hint{}},
 	{content.ErrNotText, exit.BadData, Hint{}},
 	{content.ErrNotJSON, exit.BadData, Hint{Text: "if the value is compressed, add --decode auto", Flag: "decode"}},
 	{content.ErrEncoding, exit.BadData, Hint{}},
