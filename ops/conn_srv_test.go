@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -54,6 +55,24 @@ func TestSessionFindsChangedSRVRecordsWhenItReconnects(t *testing.T) {
 	require.NoError(t, c.Sync(t.Context(), "/"), "Sync on the new server")
 	assert.Equal(t, id, c.SessionID(), "session ID")
 	assert.Positive(t, rollback.OldLeasesLeft(c.Server()), "wait for old leases on the new server")
+}
+
+// The old server still accepts connections, as it does while an ensemble is being moved.
+func TestSessionAvoidsRunningServerWhoseSRVRecordIsGone(t *testing.T) {
+	server := clustertest.Start(t, 1)
+	old := wiretest.NewProxy(t, server)
+	records := dnstest.InstallRecords(t, old.Addr)
+	c := dialSRV(t, records, &messages{})
+
+	records.Set(server)
+	testwait.Until(t, "the process has the new records", func() bool {
+		servers, _ := dns.PollServers(t.Context(), []string{records.Address})
+		return slices.Equal(servers, []string{records.Server(server)})
+	})
+	old.Sever()
+
+	require.NoError(t, c.Sync(t.Context(), "/"), "Sync after the connection was cut")
+	assert.Equal(t, records.Server(server), c.Server(), "server after reconnecting")
 }
 
 func TestLastKnownServersOutliveTheirSRVRecords(t *testing.T) {

@@ -113,3 +113,12 @@ func TestDivideIgnoresDuplicateMembers(t *testing.T) {
 	assert.Len(t, got, len(keys), "assigned keys")
 	assert.Equal(t, shard.Divide(keys, []string{"a", "b"}), got, "owners of the keys")
 }
+
+// With few keys for each member, the load limit decides many owners.
+func TestDuplicateMemberGetsNoLargerShare(t *testing.T) {
+	t.Parallel()
+	keys, members := numberedNames("key-", 40), numberedNames("member-", 20)
+
+	got := shard.Divide(keys, slices.Concat(members, members[:10], members[:10]))
+	assert.Equal(t, shard.Divide(keys, members), got, "owners of the keys")
+}

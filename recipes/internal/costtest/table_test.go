@@ -37,8 +37,9 @@ const (
 // Each cost is {clients, requests in an idle minute, requests after the event, round trips}. The requests are those of
 // the whole fleet.
 //
-// A budget is about a tenth, or one round trip, above the count. The idle budgets of queues are exact. Latch waiters
-// poll at random times, and colliding consumers pick random entries, so their budgets have more room.
+// A budget is about a tenth, or one round trip, above the count. The idle budgets of queues are exact, and so are
+// the round trips for one item in Consumer.Next. Latch waiters poll at random times, and colliding consumers pick
+// random entries, so their budgets have more room.
 var table = []row{
 	// Locks, semaphores and elections
 	{"Acquire, free lock", onSignal(useOwnLock), allUseOwnZnodes, []budget{
@@ -170,7 +171,7 @@ var table = []row{
 		{sharedConn, []cost{{4, 0, 40, 4}, {32, 0, 300, 5}}, ""},
 	}},
 	{"Consumer.Next, one item", calls(awaitItem), oneItemIsPushed, []budget{
-		{anyConn, []cost{{4, 58, 24, 4}, {32, 325, 35, 4}}, ""},
+		{anyConn, []cost{{4, 58, 24, 3}, {32, 325, 35, 3}}, ""},
 	}},
 	{"Consumer.Next, long line", calls(awaitItem), oneItemWakesTheFront, []budget{
 		{ownSessions, []cost{{60, 458, 24, 4}}, ""},
