@@ -61,8 +61,9 @@ compat: ## check backward compatibility: Go API, scripts, stored data, fixtures 
 	ZOOCTL_TEST_COMPAT=required $(gotest) -count=1 ./scripts/e2e/compat
 
 # Without the parentheses, 'go test' would read a|b as TestMutants/a or a top-level test b.
+# Some mutants name tests of 'make wrappers', which would otherwise be skipped.
 mutants: ## break each of the main promises in the source, and check that its test fails; run=PATTERN selects promises
-	ZOOCTL_TEST_MUTANTS=required $(gotest) -count=1 -v -timeout 1h $(if $(value run),-run 'TestMutants/($(value run))') ./scripts/e2e/mutants
+	ZOOCTL_TEST_MUTANTS=required ZOOCTL_TEST_WRAPPERS=required $(gotest) -count=1 -v -timeout 1h $(if $(value run),-run 'TestMutants/($(value run))') ./scripts/e2e/mutants
 
 docs: ## rewrite the tables of the manual that come from the code
 	go test ./cmd -run TestDocs -update

@@ -31,19 +31,29 @@ type mutant struct {
 
 func TestMutants(t *testing.T) {
 	testkind.Target(t, "mutants")
-	table := yaml.NewDecoder(bytes.NewReader(must.Get(os.ReadFile("testdata/mutants.yaml"))(t)))
-	table.KnownFields(true)
-	var mutants []mutant
-	require.NoError(t, table.Decode(&mutants), "reading mutants.yaml")
+	files := must.Get(filepath.Glob("testdata/*.yaml"))(t)
+	require.NotEmpty(t, files, "files with mutants")
 
-	for _, m := range mutants {
-		t.Run(m.Promise, func(t *testing.T) {
-			t.Parallel()
-			if err := m.check(t, 5*time.Minute); err != nil {
-				t.Error(err)
-			}
-		})
+	for _, file := range files {
+		for _, m := range readMutants(t, file) {
+			t.Run(m.Promise, func(t *testing.T) {
+				t.Parallel()
+				if err := m.check(t, 5*time.Minute); err != nil {
+					t.Error(err)
+				}
+			})
+		}
 	}
+}
+
+func readMutants(t *testing.T, file string) []mutant {
+	t.Helper()
+	table := yaml.NewDecoder(bytes.NewReader(must.Get(os.ReadFile(file))(t)))
+	table.KnownFields(true)
+
+	var mutants []mutant
+	require.NoError(t, table.Decode(&mutants), "reading %s", file)
+	return mutants
 }
 
 // check returns an error unless the test passes without the mistake and fails with it.

@@ -1,0 +1,78 @@
+# These mistakes leave every result right. They only add requests or round trips.
+
+- promise: Pushes on one Conn overlap.
+  file: recipes/queue/push_marker.go
+  old: make(chan struct{}, maxMarkers)
+  new: make(chan struct{}, 1)
+  package: ./recipes/internal/costtest
+  test: TestCost/Queue.Push/one_Conn
+
+- promise: A push remembers that its marker exists.
+  file: recipes/queue/push_marker.go
+  old: 'suffix: m.suffix, session: id}'
+  new: 'suffix: m.suffix}'
+  package: ./recipes/queue
+  test: TestPushToEstablishedQueueSendsFewRequests
+
+- promise: Goroutines take turns at a counter.
+  file: recipes/counter/counter.go
+  old: defer turn.Free()
+  new: turn.Free()
+  package: ./recipes/counter
+  test: TestConcurrentAddsOnOneConnSendTwoRequestsEach
+
+- promise: An idle consumer does not wait a round trip for the queue's ACL.
+  file: recipes/queue/wait.go
+  old: w.entriesChanged = dir == w.q.entriesDir
+  new: w.entriesChanged = dir == w.q.claimsDir
+  package: ./recipes/internal/costtest
+  test: TestCost/Consumer.Next,_one_item/sessions
+
+- promise: A queue burst invites no more workers than it needs.
+  file: recipes/queue/invite.go
+  old: entries -= invitableSlots(name)
+  new: entries--
+  package: ./recipes/internal/simtest
+  test: TestBurstInvitesNoMoreWorkersThanItNeeds
+
+- promise: Surplus queue workers stop racing for a stream of items.
+  file: recipes/queue/consumer.go
+  old: listsRead >= maxLostLists && c.isSurplus(previous)
+  new: false && c.isSurplus(previous)
+  package: ./recipes/internal/simtest
+  test: TestSurplusWorkersStopRacingForAStream
+
+- promise: Consumers on one Conn do not wait for each other's entries.
+  file: recipes/queue/claim.go
+  old: name := reserve.Try(q.conn.Conn, q.claimPath(entry))
+  new: name, _ := reserve.Await(ctx, q.conn.Conn, q.claimPath(entry))
+  package: ./recipes/internal/simtest
+  test: TestConsumersOnOneConnDoNotWaitForEachOthersEntries
+
+- promise: Consumers of one Queue do not claim the entries that the others have finished.
+  file: recipes/queue/consumer.go
+  old: hasSince(*name, c.requestedAt)
+  new: hasSince(*name, time.Now())
+  package: ./recipes/internal/simtest
+  test: TestConsumersOnOneConnDrainABacklogCheaply
+
+- promise: A double barrier does not read the members that have UUID names.
+  file: recipes/barrier/double.go
+  old: if recipelayout.IsUUID(name) {
+  new: if false {
+  package: ./recipes/internal/costtest
+  test: TestCost/Member.Leave/sessions
+
+- promise: A refused multiRead halves the session's batches.
+  file: ops/bulk_budget.go
+  old: min(b.multiReadSize, n/2)
+  new: min(b.multiReadSize, n-1)
+  package: ./ops
+  test: TestRefusedMultiReadHalvesTheLimitOfTheSession
+
+- promise: After a refused multiRead, only a single znode is read plainly.
+  file: ops/bulk_pass.go
+  old: n == 1 && (failed || refused == 1)
+  new: (n == 1 && failed) || refused > 0
+  package: ./ops
+  test: TestReadAllAdaptsToMultiReadLimits

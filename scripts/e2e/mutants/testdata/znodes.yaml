@@ -1,0 +1,89 @@
+# These mistakes make a command or recipe act on the wrong znodes, or miss some of the right ones.
+
+# Queues, pools and other recipes
+
+- promise: A pool is not reported as an empty queue.
+  file: recipes/queue/pool_path.go
+  old: if recipelayout.IsPool(data, names) {
+  new: if recipelayout.IsPool(data, nil) {
+  package: ./cmd/work
+  test: TestScript/cli/queue_or_pool
+
+- promise: Queue commands accept a pool that is also a queue.
+  file: recipes/queue/pool_path.go
+  old: slices.Contains(names, recipelayout.QueueEntries)
+  new: slices.Contains(names, q.entriesDir)
+  package: ./cmd/work
+  test: TestScript/cli/queue_or_pool
+
+- promise: A client that may not list a queue's path skips the check for a pool.
+  file: recipes/queue/pool_path.go
+  old: ' || errors.Is(err, ops.ErrNoAuth)'
+  new: ''
+  package: ./cmd/work
+  test: TestScript/cli/queue_or_pool
+
+- promise: A pool worker does not take a queue for an empty pool.
+  file: recipes/pool/worker.go
+  old: errors.Is(err, recipelayout.ErrIsQueue) && w.UntilEmpty
+  new: errors.Is(err, recipelayout.ErrIsPool) && w.UntilEmpty
+  package: ./cmd/work
+  test: TestScript/cli/queue_or_pool
+
+- promise: Only the command that makes a queue's path a pool warns.
+  file: recipes/pool/pool.go
+  old: isNew && mode == createOrWarn
+  new: mode == createOrWarn
+  package: ./cmd/work
+  test: TestScript/cli/queue_or_pool
+
+- promise: A double barrier does not count persistent children.
+  file: recipes/barrier/double.go
+  old: f.Stat.EphemeralOwner != 0 || isUnreadable
+  new: f.Err == nil || isUnreadable
+  package: ./cmd/coord
+  test: TestScript/cli/barrier_run_other_children
+
+- promise: Duplicate members do not change the owners of a shard's keys.
+  file: recipes/shard/divide.go
+  old: members = slices.Compact(slices.Sorted(slices.Values(members)))
+  new: members = slices.Sorted(slices.Values(members))
+  package: ./recipes/shard
+  test: TestDuplicateMemberGetsNoLargerShare
+
+# Patterns and subtrees
+
+- promise: The shell's current znode is never a pattern.
+  file: cmd/cli/app.go
+  old: pattern.Anchor(a.Path(arg), a.Shell.Dir)
+  new: pattern.Anchor(a.Path(arg), "/")
+  package: ./cmd/repl
+  test: TestScript/cli/literal_current_znode
+
+- promise: A pattern's component also matches its own text.
+  file: internal/zk/pattern/name.go
+  old: return name == n.text ||
+  new: return (n.re == nil && name == n.text) ||
+  package: ./internal/zk/pattern
+  test: TestSubtreePatternMatchesZnodeAndItsDescendants
+
+- promise: The cd command does not choose among several matches.
+  file: cmd/repl/cd.go
+  old: 'case 1:'
+  new: 'default:'
+  package: ./cmd/repl
+  test: TestScript/cli/cd
+
+- promise: A recursive setAcl fails after an unconfirmed write in any batch.
+  file: cmd/zkcli/subtree_acl.go
+  old: allAnswered = allAnswered && answered
+  new: allAnswered = answered
+  package: ./cmd/zkcli
+  test: TestScript/cli/set_acl_unconfirmed
+
+- promise: A recursive setAcl protects the remaining znodes before it fails.
+  file: cmd/zkcli/subtree_acl.go
+  old: cmp.Or(interrupted, c.conn.Err())
+  new: errReported
+  package: ./cmd/zkcli
+  test: TestScript/cli/set_acl_unconfirmed
