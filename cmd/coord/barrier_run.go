@@ -36,7 +36,7 @@ the others wait until its session is closed or expires. If every member passes -
 command or a dead member stops the whole round.
 
 Give each barrier its own path. Every ephemeral child of PATH counts as a member, and a child named
-"ready" may be deleted as the leftover of an earlier round.
+"ready" either keeps the barrier closed or is deleted as the leftover of an earlier round.
 
 Curator's DistributedDoubleBarrier and kazoo's DoubleBarrier can share the barrier. With those
 clients, use a different --round name for every round, or departing and arriving members will block

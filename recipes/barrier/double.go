@@ -145,14 +145,14 @@ func (m *Member) isReadyInUse(ctx context.Context, children []string) (bool, err
 		}
 	}
 
-	// The other children suggest that the path is an application's. A round leaves a persistent znode, which is
-	// empty if the round included another library or an older release.
+	// The other children suggest that the path is an application's. A round leaves a persistent znode without
+	// children, which is empty if the round included kazoo or an older release.
 	data, stat, err := m.conn.Get(ctx, m.readyPath())
 	if errors.Is(err, ops.ErrNoNode) {
 		return false, nil
 	}
 	hasForeignValue := len(data) > 0 && !recipelayout.IsReadyValue(data)
-	return hasForeignValue || stat.EphemeralOwner != 0, err
+	return hasForeignValue || stat.EphemeralOwner != 0 || stat.NumChildren > 0, err
 }
 
 // create creates the member's znode. The name is unique, so a request with an unknown outcome is safe to

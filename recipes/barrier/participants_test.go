@@ -61,15 +61,20 @@ func TestDoubleBarrierKeepsApplicationsReadyBesideOtherChildren(t *testing.T) {
 		name      string
 		value     string
 		ephemeral bool
+		hasChild  bool
 	}{
-		{"with data", "since Monday", false},
-		{"ephemeral", "", true},
+		{name: "with data", value: "since Monday"},
+		{name: "ephemeral", ephemeral: true},
+		{name: "with a child", hasChild: true},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			servers := clustertest.Start(t, 1)
 			app := clustertest.Dial(t, servers)
 			must.Get(app.Create(t.Context(), "/app/config", nil, ops.CreateOptions{Parents: true}))(t)
 			must.Get(app.Create(t.Context(), "/app/ready", []byte(tc.value), ops.CreateOptions{Ephemeral: tc.ephemeral}))(t)
+			if tc.hasChild {
+				must.Get(app.Create(t.Context(), "/app/ready/web1", nil, ops.CreateOptions{}))(t)
+			}
 			before := must.Get(app.Stat(t.Context(), "/app/ready"))(t)
 
 			_, err := barrier.Enter(await.NonBlocking(t.Context(), recipes.ErrBusy), clustertest.Dial(t, servers), "/app", 1)
