@@ -231,22 +231,28 @@ func (c *Conn) RemoveQuota(ctx context.Context, path string) error {
 	}
 
 	fullPath := strings.TrimSuffix(addChroot(c.cfg.Chroot, path), "/")
-	remove := func(ctx context.Context, name string) error {
-		return c.doAndDecode(ctx, "quota rm", wire.OpDelete, path, &wire.DeleteRequest{Path: quotaRoot + name, Version: Any}, nil)
-	}
-	if err := remove(ctx, fullPath+limitsName); err != nil {
+	if err := c.deleteQuotaZnode(ctx, path, fullPath+limitsName); err != nil {
 		return err
 	}
 
 	// Without its limits the quota is gone, so a second call would fail instead of deleting the remaining znodes.
-	ctx, cancel := withGracePeriod(ctx, deleteGracePeriod)
+	finishing, cancel := withGracePeriod(ctx, deleteGracePeriod)
 	defer cancel()
-	if err := remove(ctx, fullPath+statsName); err != nil && !errors.Is(err, ErrNoNode) {
+	err := c.deleteQuotaRemains(finishing, path, fullPath)
+	if errors.Is(err, context.Canceled) {
+		return wrapError("quota rm", path, ctx.Err()) // the caller's context may have a deadline
+	}
+	return err
+}
+
+// deleteQuotaRemains deletes the statistics of a quota, and the directories that become empty.
+func (c *Conn) deleteQuotaRemains(ctx context.Context, path, fullPath string) error {
+	if err := c.deleteQuotaZnode(ctx, path, fullPath+statsName); err != nil && !errors.Is(err, ErrNoNode) {
 		return err
 	}
 
-	for ; fullPath != ""; fullPath = fullPath[:strings.LastIndexByte(fullPath, '/')] { // delete empty parents
-		err := remove(ctx, fullPath)
+	for ; fullPath != ""; fullPath = fullPath[:strings.LastIndexByte(fullPath, '/')] {
+		err := c.deleteQuotaZnode(ctx, path, fullPath)
 		if errors.Is(err, ErrNotEmpty) {
 			break
 		}
@@ -255,4 +261,9 @@ func (c *Conn) RemoveQuota(ctx context.Context, path string) error {
 		}
 	}
 	return nil
+}
+
+// deleteQuotaZnode deletes the znode name below quotaRoot. Errors name path, which has the quota.
+func (c *Conn) deleteQuotaZnode(ctx context.Context, path, name string) error {
+	return c.doAndDecode(ctx, "quota rm", wire.OpDelete, path, &wire.DeleteRequest{Path: quotaRoot + name, Version: Any}, nil)
 }
