@@ -183,14 +183,9 @@ func abbreviate(word string) string {
 func describeInvalidValue(flag *pflag.Flag, value string, why error) string {
 	switch flag.Value.Type() {
 	case "int", "int32", "int64", "uint", "uint16", "uint64", "count":
-		// pflag does not pass on the cause, so parse the value again.
-		bits := 64
-		if flag.Value.Type() == "int32" {
-			bits = 32
-		}
-
-		_, err := strconv.ParseInt(value, 0, bits)
-		if errors.Is(err, strconv.ErrRange) || token.IsNumber(value) {
+		// pflag does not pass on the cause. If it has rejected an integer, the flag's type cannot hold that value.
+		_, err := strconv.ParseInt(value, 0, 64)
+		if err == nil || errors.Is(err, strconv.ErrRange) || token.IsNumber(value) {
 			return fmt.Sprintf("%q is out of range", value)
 		}
 		return fmt.Sprintf("must be an integer, got %q", value)
