@@ -278,7 +278,9 @@ func (a *App) ShowProblem(p Problem) {
 		p.Reason = shortenMessage(p.Reason)
 	}
 
-	if a.wantsFormat("json") {
+	asJSON := a.wantsFormat("json")
+	a.Shell.LastErrorIsJSON.Store(asJSON)
+	if asJSON {
 		p.Notices = append(p.Notices, a.Line.errorNotices.close()...)
 		enc := json.NewEncoder(render.JSONWriter(stderr))
 		enc.SetEscapeHTML(false)

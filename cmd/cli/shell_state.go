@@ -38,6 +38,8 @@ type ShellState struct {
 	Ensemble         Ensemble // the shell's current ensemble
 	PreviousEnsemble Ensemble // where 'use -' goes
 
+	LastErrorIsJSON atomic.Bool // the latest error was printed as JSON
+
 	// pinnedEnsemble is the ensemble fixed by [App.KeepEnsemble]. It is nil outside a shell and browse.
 	pinnedEnsemble   *target.PinnedEnsemble
 	checkedVariables atomic.Bool // the variables that select the ensemble were checked for a conflict

@@ -59,12 +59,19 @@ func TestFailedScriptKeepsAJSONErrorParsable(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 
-	for _, args := range [][]string{{"shell"}, {"shell", "-c", "source /dev/stdin"}} {
-		cmd := cmdtest.Command(t.TempDir(), append([]string{"-z", servers, "-o", "json"}, args...)...)
-		cmd.Stdin = strings.NewReader("get /absent\npwd\n")
+	for _, tc := range []struct {
+		args   []string
+		script string
+	}{
+		{[]string{"-o", "json", "shell"}, "get /absent\npwd\n"},
+		{[]string{"-o", "json", "shell", "-c", "source /dev/stdin"}, "get /absent\npwd\n"},
+		{[]string{"shell"}, "get -o json /absent\npwd\n"},
+	} {
+		cmd := cmdtest.Command(t.TempDir(), append([]string{"-z", servers}, tc.args...)...)
+		cmd.Stdin = strings.NewReader(tc.script)
 
 		output, err := cmd.CombinedOutput()
-		assert.EqualError(t, err, "exit status 66", "result of %q", args)
-		assert.JSONEq(t, `{"error":"no such znode","op":"get","path":"/absent","code":66}`, string(output), "output of %q", args)
+		assert.EqualError(t, err, "exit status 66", "result of %q", tc.args)
+		assert.JSONEq(t, `{"error":"no such znode","op":"get","path":"/absent","code":66}`, string(output), "output of %q", tc.args)
 	}
 }

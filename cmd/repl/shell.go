@@ -113,7 +113,8 @@ func runShell(ctx context.Context, a *cli.App, history string) int {
 // be part of a JSON error. It is omitted if a program may parse that error.
 func reportStoppedScript(a *cli.App, prefix string, line int) {
 	_, onTerminal := statusline.AsTerminal(a.Err)
-	if a.Output == "json" && !onTerminal {
+	isJSON := a.Output == "json" || a.Shell.LastErrorIsJSON.Load()
+	if isJSON && !onTerminal {
 		return
 	}
 	a.Notice(fmt.Sprintf("%sthe script stopped at line %d; the remaining lines did not run", prefix, line))
