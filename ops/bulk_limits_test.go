@@ -52,11 +52,15 @@ func TestReadAllAdaptsToMultiReadLimits(t *testing.T) {
 		var plainReads atomic.Int32
 		c, p := behindProxy(t, direct, refuseMultiReads(&plainReads, test.exceedsLimit))
 
-		found := must.Get(c.ReadAll(t.Context(), paths, ops.Want{Data: true}))(t)
-		unread := slices.IndexFunc(found, func(f ops.Found) bool { return len(f.Data) != 1 })
-		assert.Equal(t, -1, unread, "%s: index of the first znode without its value", name)
-		assert.Equal(t, test.plainReads, plainReads.Load(), "%s: plain reads", name)
-		assert.LessOrEqual(t, p.Requests.Load(), int32(n/10), "%s: requests", name)
+		// The first read may have sent most batches before it meets a refusal. The second starts with what the
+		// session has learned.
+		for _, pass := range []string{name + ", first read", name + ", second read"} {
+			found := must.Get(c.ReadAll(t.Context(), paths, ops.Want{Data: true}))(t)
+			unread := slices.IndexFunc(found, func(f ops.Found) bool { return len(f.Data) != 1 })
+			assert.Equal(t, -1, unread, "%s: index of the first znode without its value", pass)
+			assert.Equal(t, test.plainReads, plainReads.Swap(0), "%s: plain reads", pass)
+			assert.LessOrEqual(t, p.Requests.Swap(0), int32(n/10), "%s: requests", pass)
+		}
 	}
 }
 
