@@ -77,8 +77,15 @@
   file: recipes/place.go
   old: err == nil || errors.Is(err, ops.ErrOutcomeUnknown)
   new: 'true'
+  package: ./recipes
+  test: TestDeniedLockKeepsConnIfServerCannotListEphemerals
+
+- promise: An interrupted attempt at a denied lock does not close a shared session.
+  file: recipes/place.go
+  old: errors.Is(err, ops.ErrNoAuth) && p.ownsNoNode(ctx)
+  new: 'false'
   package: ./recipes/internal/simtest
-  test: TestDeniedRecipeKeepsSharedConn
+  test: TestInterruptedAttemptAtDeniedLockKeepsConn
 
 - promise: A second Join does not pass a barrier alone.
   file: recipes/barrier/meeting.go
