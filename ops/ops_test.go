@@ -32,6 +32,33 @@ func dial(t *testing.T, servers string) *ops.Conn {
 	return c
 }
 
+// dialWithHook connects to one server. It calls hook after each request whose trace line starts with prefix.
+func dialWithHook(t *testing.T, server, prefix string, hook func()) *ops.Conn {
+	t.Helper()
+	c, err := ops.Dial(t.Context(), ops.Config{
+		Servers:        []string{server},
+		ConnectTimeout: testwait.Timeout,
+		SessionTimeout: testwait.SessionTimeout,
+		Trace:          traceHook{prefix, hook},
+	})
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = c.Close() })
+	return c
+}
+
+// A traceHook calls hook for each line of a client's trace that starts with prefix.
+type traceHook struct {
+	prefix string
+	hook   func()
+}
+
+func (h traceHook) Write(line []byte) (int, error) {
+	if bytes.HasPrefix(line, []byte(h.prefix)) {
+		h.hook()
+	}
+	return len(line), nil
+}
+
 func TestZnodesCanBeCreatedReadUpdatedListedAndRemoved(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)

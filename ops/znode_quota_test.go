@@ -1,8 +1,8 @@
 package ops_test
 
 import (
-	"bytes"
 	"context"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -13,17 +13,14 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// afterDelete adapts a callback to an io.Writer that receives a client's request log. The callback runs whenever a
-// delete request is logged.
-type afterDelete func()
-
-func (d afterDelete) Write(line []byte) (int, error) {
-	if bytes.HasPrefix(line, []byte("delete ")) {
-		d()
-	}
-	return len(line), nil
+func createWithQuota(t *testing.T, c *ops.Conn, path string) {
+	t.Helper()
+	must.Get(c.Create(t.Context(), path, nil, ops.CreateOptions{}))(t)
+	quota := ops.Quota{Path: path, SoftZnodes: 5, SoftBytes: -1, HardZnodes: -1, HardBytes: -1}
+	require.NoError(t, c.SetQuota(t.Context(), quota))
 }
 
 func TestInterruptedRemoveQuotaChangesNothingOrFinishes(t *testing.T) {
@@ -32,8 +29,7 @@ func TestInterruptedRemoveQuotaChangesNothingOrFinishes(t *testing.T) {
 
 	servers, ctx := clustertest.Start(t, 1), t.Context()
 	c := dial(t, servers)
-	must.Get(c.Create(ctx, "/limited", nil, ops.CreateOptions{}))(t)
-	require.NoError(t, c.SetQuota(ctx, ops.Quota{Path: "/limited", SoftZnodes: 5, SoftBytes: -1, HardZnodes: -1, HardBytes: -1}))
+	createWithQuota(t, c, "/limited")
 
 	cancelled, cancel := context.WithCancel(ctx)
 	cancel()
@@ -42,12 +38,62 @@ func TestInterruptedRemoveQuotaChangesNothingOrFinishes(t *testing.T) {
 
 	interrupted, interrupt := context.WithCancel(ctx)
 	defer interrupt()
-	traced, err := ops.Dial(ctx, ops.Config{Servers: []string{servers}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Trace: afterDelete(interrupt)})
-	require.NoError(t, err)
-	defer traced.Close()
+	traced := dialWithHook(t, servers, "delete ", interrupt)
 
 	assert.NoError(t, traced.RemoveQuota(interrupted, "/limited"), "RemoveQuota, interrupted after its first deletion")
 	left, _, err := c.Children(ctx, "/zookeeper/quota")
 	require.NoError(t, err)
 	assert.Empty(t, left, "children of /zookeeper/quota after that call")
+}
+
+// An expiringContext reports its cancellation as an exceeded deadline, so that a test can choose the moment.
+type expiringContext struct{ context.Context }
+
+func (c expiringContext) Err() error {
+	if c.Context.Err() != nil {
+		return context.DeadlineExceeded
+	}
+	return nil
+}
+
+// TestRemoveQuotaGivesUpAfterItsGracePeriod lets the deadline pass and the server fail after the first deletion.
+func TestRemoveQuotaGivesUpAfterItsGracePeriod(t *testing.T) {
+	testkind.Timed(t)
+	t.Parallel()
+
+	silence := func(_ *testing.T, proxy *wiretest.Proxy, _ *ops.Conn) { proxy.Hold() }
+	disconnect := func(t *testing.T, proxy *wiretest.Proxy, c *ops.Conn) {
+		proxy.Close()
+		proxy.Sever()
+		testwait.Until(t, "the client is disconnected", func() bool { return !c.Connected() })
+	}
+
+	for _, test := range []struct {
+		name  string
+		fault func(*testing.T, *wiretest.Proxy, *ops.Conn)
+		want  error
+	}{
+		{"silent server", silence, ops.ErrOutcomeUnknown},
+		{"unreachable server", disconnect, context.DeadlineExceeded},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			t.Parallel()
+			server := clustertest.Start(t, 1)
+			createWithQuota(t, dial(t, server), "/limited")
+			proxy := wiretest.NewProxy(t, server)
+			defer proxy.Release()
+
+			ctx, expire := context.WithCancel(t.Context())
+			defer expire()
+			var c *ops.Conn
+			c = dialWithHook(t, proxy.Addr, "delete ", sync.OnceFunc(func() {
+				test.fault(t, proxy, c)
+				expire()
+			}))
+
+			err := c.RemoveQuota(expiringContext{ctx}, "/limited")
+			assert.ErrorIs(t, err, test.want, "RemoveQuota")
+			assert.NoError(t, c.Err(), "state of the session when RemoveQuota gives up")
+		})
+	}
 }

@@ -1,7 +1,6 @@
 package ops_test
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -20,17 +19,6 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// afterMulti adapts a callback to an io.Writer that receives a client's request log. The callback runs whenever a multi
-// request is logged.
-type afterMulti func()
-
-func (m afterMulti) Write(line []byte) (int, error) {
-	if bytes.HasPrefix(line, []byte("multi ")) {
-		m()
-	}
-	return len(line), nil
-}
-
 func TestInterruptedRemoveReturnsNumberOfDeletedZnodes(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
@@ -46,9 +34,7 @@ func TestInterruptedRemoveReturnsNumberOfDeletedZnodes(t *testing.T) {
 
 	interrupted, interrupt := context.WithCancelCause(ctx)
 	reason := errors.New("interrupted")
-	traced, err := ops.Dial(ctx, ops.Config{Servers: []string{servers}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Trace: afterMulti(func() { interrupt(reason) })})
-	require.NoError(t, err)
-	defer traced.Close()
+	traced := dialWithHook(t, servers, "multi ", func() { interrupt(reason) })
 
 	// After the interruption, Remove waits only one second for pending replies. The rate limit keeps each delete
 	// transaction small enough to finish in that time.
@@ -185,30 +171,17 @@ func TestDeleteRetriedAfterLostReplyDoesNotRemoveRecreatedZnode(t *testing.T) {
 	assert.ErrorIs(t, kept[0], ops.ErrBadVersion, "DeleteUnchanged: error for the znode that was kept")
 }
 
-// afterRead adapts a callback to an io.Writer that receives a client's request log. The callback runs whenever a
-// getChildren request is logged.
-type afterRead func()
-
-func (r afterRead) Write(line []byte) (int, error) {
-	if bytes.HasPrefix(line, []byte("getChildren")) {
-		r()
-	}
-	return len(line), nil
-}
-
 func TestRecursiveRemoveFailsIfAnotherClientKeepsCreatingEphemeralChildren(t *testing.T) {
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
 	owner := dial(t, servers)
 	must.Get(owner.Create(ctx, "/svc", nil, ops.CreateOptions{}))(t)
 
-	c, err := ops.Dial(ctx, ops.Config{Servers: []string{servers}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Trace: afterRead(func() {
+	c := dialWithHook(t, servers, "getChildren", func() {
 		_, _ = owner.Create(ctx, "/svc/alive-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}) // an error here would make the ErrRecreated assertion below fail
-	})})
-	require.NoError(t, err)
-	defer c.Close()
+	})
 
-	_, err = c.Remove(ctx, "/svc", ops.RemoveOptions{Recursive: true})
+	_, err := c.Remove(ctx, "/svc", ops.RemoveOptions{Recursive: true})
 	assert.ErrorIs(t, err, ops.ErrRecreated, "Remove /svc")
 	assert.ErrorContains(t, err, "rm /svc/alive-", "Remove /svc")
 }
