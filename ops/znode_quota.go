@@ -263,7 +263,7 @@ func (c *Conn) deleteQuotaRemains(ctx context.Context, path, fullPath string) er
 	return nil
 }
 
-// deleteQuotaZnode deletes the znode name below quotaRoot. Errors name path, which has the quota.
+// deleteQuotaZnode deletes the znode at quotaRoot+name. Its errors refer to path, the znode that has the quota.
 func (c *Conn) deleteQuotaZnode(ctx context.Context, path, name string) error {
 	return c.doAndDecode(ctx, "quota rm", wire.OpDelete, path, &wire.DeleteRequest{Path: quotaRoot + name, Version: Any}, nil)
 }

@@ -138,7 +138,7 @@ func (m *Member) isReadyInUse(ctx context.Context, children []string) (bool, err
 		return true, nil
 	}
 
-	// If the participants choose their own names, the first child usually settles the question.
+	// If the participants choose their own names, the first child is usually one of them, so read it alone.
 	for _, some := range [][]string{names[:1], names[1:]} {
 		if found, err := m.participants(ctx, some); err != nil || len(found) > 0 {
 			return err == nil, err
