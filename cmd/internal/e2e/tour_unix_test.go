@@ -223,6 +223,18 @@ func stops(lines string) []stop {
 	return all
 }
 
+func TestTourWildcardsNameExistingGroups(t *testing.T) {
+	t.Parallel()
+	commands := allCommands()
+
+	for line := range strings.SplitSeq(tourOutline, "\n") {
+		group, _, isWildcard := strings.Cut(line, "* ")
+		if isWildcard && !slices.ContainsFunc(commands, func(c *cobra.Command) bool { return wildcardGroup(c) == group }) {
+			t.Errorf("the line %q of tourOutline matches no command, want the name of a command group before the *", line)
+		}
+	}
+}
+
 func TestEveryCommandIsListedInTour(t *testing.T) {
 	t.Parallel()
 	lines := strings.Split(tour(), "\n")
