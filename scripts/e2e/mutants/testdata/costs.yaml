@@ -76,3 +76,24 @@
   new: (n == 1 && failed) || refused > 0
   package: ./ops
   test: TestReadAllAdaptsToMultiReadLimits
+
+- promise: Overlapping pushes delete the old IDs once.
+  file: recipes/queue/push.go
+  old: q.conn.Conn, q.metaPath(recipelayout.QueueIDs))
+  new: q.conn.Conn, q.metaPath(recipelayout.QueueIDs)+time.Now().String())
+  package: ./recipes/internal/costtest
+  test: TestOverlappingPushesDeleteOldIDsOnce
+
+- promise: A finished item wakes an idle consumer once.
+  file: recipes/queue/wait.go
+  old: for dir, events := range w.events {
+  new: for dir, events := range w.events { continue
+  package: ./recipes/internal/costtest
+  test: TestFinishedItemWakesIdleConsumerOnce
+
+- promise: A process that waits for the next round reads only one member.
+  file: recipes/barrier/double.go
+  old: '{names[:1], names[1:]}'
+  new: '{names}'
+  package: ./recipes/barrier
+  test: TestWaitingForNextRoundDoesNotReadEveryChild

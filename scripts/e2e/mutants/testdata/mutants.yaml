@@ -461,3 +461,31 @@
   new: if false {
   package: ./ops
   test: TestEmptyTransactionSucceedsButIsNotSentEmpty
+
+- promise: An overloaded Counter still completes calls that have deadlines.
+  file: recipes/counter/counter.go
+  old: for hasDeadline && ctx.Err() == nil
+  new: for false && hasDeadline && ctx.Err() == nil
+  package: ./recipes/internal/simtest
+  test: TestAddsWithDeadlinesOnOneConn
+
+- promise: A failed script leaves later input in an open pipe.
+  file: shell/script_reader.go
+  old: r.isLimited.Store(true)
+  new: r.isLimited.Store(false)
+  package: ./cmd/repl
+  test: TestFailedScriptLeavesLaterInputInAnOpenPipe
+
+- promise: An interrupted removal of a quota finishes.
+  file: ops/znode_quota.go
+  old: withGracePeriod(ctx, deleteGracePeriod)
+  new: context.WithCancel(ctx)
+  package: ./ops
+  test: TestInterruptedRemoveQuotaChangesNothingOrFinishes
+
+- promise: A removal of a quota that runs out of time reports the caller's deadline.
+  file: ops/znode_quota.go
+  old: path, ctx.Err())
+  new: path, finishing.Err())
+  package: ./ops
+  test: TestRemoveQuotaGivesUpAfterItsGracePeriod/unreachable_server

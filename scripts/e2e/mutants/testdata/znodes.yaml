@@ -87,3 +87,17 @@
   new: errReported
   package: ./cmd/zkcli
   test: TestScript/cli/set_acl_unconfirmed
+
+- promise: A double barrier keeps an application's ready znode beside other children.
+  file: recipes/barrier/double.go
+  old: return hasForeignValue || stat.EphemeralOwner != 0
+  new: return hasForeignValue
+  package: ./recipes/barrier
+  test: TestDoubleBarrierKeepsApplicationsReadyBesideOtherChildren
+
+- promise: The browser does not take the name of a vanished znode for a pattern.
+  file: cmd/browse/changes.go
+  old: p.runIn(path, "rm", "-r", path)
+  new: p.run("rm", "-r", path)
+  package: ./cmd/browse
+  test: TestBrowseDoesNotTakeAVanishedNameForAPattern
