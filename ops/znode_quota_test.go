@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -44,6 +45,22 @@ func TestInterruptedRemoveQuotaChangesNothingOrFinishes(t *testing.T) {
 	left, _, err := c.Children(ctx, "/zookeeper/quota")
 	require.NoError(t, err)
 	assert.Empty(t, left, "children of /zookeeper/quota after that call")
+}
+
+// TestRemoveQuotaWaitsForSlowServer checks that the grace period of one second starts only with an interruption.
+func TestRemoveQuotaWaitsForSlowServer(t *testing.T) {
+	t.Parallel()
+	server, ctx := clustertest.Start(t, 1), t.Context()
+	c := dial(t, server)
+	createWithQuota(t, c, "/limited")
+
+	// Two deletions follow the first, so they take at least 1.2 seconds.
+	slow := dial(t, wiretest.Distant(t, server, 300*time.Millisecond))
+	require.NoError(t, slow.RemoveQuota(ctx, "/limited"), "RemoveQuota")
+
+	left, _, err := c.Children(ctx, "/zookeeper/quota")
+	require.NoError(t, err)
+	assert.Empty(t, left, "children of /zookeeper/quota")
 }
 
 // An expiringContext reports its cancellation as an exceeded deadline, so that a test can choose the moment.

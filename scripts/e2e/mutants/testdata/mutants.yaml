@@ -489,3 +489,10 @@
   new: path, finishing.Err())
   package: ./ops
   test: TestRemoveQuotaGivesUpAfterItsGracePeriod/unreachable_server
+
+- promise: An uninterrupted removal of a quota waits for a slow server.
+  file: ops/znode_quota.go
+  old: withGracePeriod(ctx, deleteGracePeriod)
+  new: context.WithTimeout(context.WithoutCancel(ctx), deleteGracePeriod)
+  package: ./ops
+  test: TestRemoveQuotaWaitsForSlowServer
