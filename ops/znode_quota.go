@@ -263,7 +263,8 @@ func (c *Conn) deleteQuotaRemains(ctx context.Context, path, fullPath string) er
 	return nil
 }
 
-// deleteQuotaZnode deletes the znode at quotaRoot+name. Its errors refer to path, the znode that has the quota.
+// deleteQuotaZnode deletes one of the znodes below /zookeeper/quota in which the servers store a quota. Errors
+// mention the path that the user gave, not that internal znode.
 func (c *Conn) deleteQuotaZnode(ctx context.Context, path, name string) error {
 	return c.doAndDecode(ctx, "quota rm", wire.OpDelete, path, &wire.DeleteRequest{Path: quotaRoot + name, Version: Any}, nil)
 }

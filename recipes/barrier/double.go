@@ -138,7 +138,8 @@ func (m *Member) isReadyInUse(ctx context.Context, children []string) (bool, err
 		return true, nil
 	}
 
-	// If the participants choose their own names, the first child is usually one of them, so read it alone.
+	// None of the children has a UUID name, so each must be read to tell whether it is a participant.
+	// Finding one participant is enough, so check the first child before all the others.
 	for _, some := range [][]string{names[:1], names[1:]} {
 		if found, err := m.participants(ctx, some); err != nil || len(found) > 0 {
 			return err == nil, err
