@@ -76,6 +76,7 @@ recipes() {
     run zooctl lock run /named-failed --once-per 36500d -- echo again
   fi
   if since b90323e4; then run zooctl queue len /queues/empty; fi
+  if since 510a6378; then run zooctl queue work /queues/invited --until-empty -- sh -c 'cat; echo "|"'; fi
   run zooctl semaphore run /semaphore --permits 2 --try -- echo permitted
 }
 

@@ -22,6 +22,23 @@ kill_a_push() {
   rm trace
 }
 
+# invite_workers QUEUE pushes a burst for idle workers. Their tickets remain in the version of idle/.
+invite_workers() {
+  local workers=()
+  zooctl queue push "$1" --lines </dev/null
+  for _ in 1 2 3 4; do
+    zooctl queue work "$1" -- true &
+    workers+=($!)
+  done
+  until [ "$(zooctl ls "$1/idle" 2>/dev/null | wc -l)" = 4 ]; do sleep 0.05; done
+
+  seq 8 | zooctl queue push "$1" --lines
+  until [ -z "$(zooctl ls "$1/entries")" ]; do sleep 0.05; done
+  kill "${workers[@]}"
+  wait "${workers[@]}" || true
+  seq 9 10 | zooctl queue push "$1" --lines
+}
+
 recipes() {
   printf 'one\ntwo\nthree\n' | zooctl queue push /queues/kazoo --lines
   for layout in kazoo-queue curator qn; do
@@ -63,6 +80,7 @@ recipes() {
   zooctl queue push /queues/tickets before
   kill_a_push /queues/tickets
   zooctl queue push /queues/empty --lines </dev/null
+  invite_workers /queues/invited
   zooctl semaphore run /semaphore --permits 2 -- true
   zooctl create -p /znodes/text 'größer'
   printf '\0\377' | zooctl create /znodes/bytes -
