@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/probe"
 	"github.com/zooctl/zooctl/internal/sys/ownprocess"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/session"
@@ -118,7 +119,11 @@ func (r *run) execute(ctx context.Context, path string) error {
 	defer r.orphans.stopTracking()
 
 	r.notify(EventAcquired, nil)
-	r.tty = openTerminal()
+	if _, isCheck := r.Stdin.(probe.NoInput); isCheck {
+		r.Stdin = nil
+	} else {
+		r.tty = openTerminal()
+	}
 	defer r.tty.close()
 	defer r.releaseTerminal()
 	defer r.finishOwnSentinel()
