@@ -46,6 +46,16 @@ func TestMutants(t *testing.T) {
 	}
 }
 
+// TestEveryMutantMatchesItsFile finds the entries that a change has made stale, without running their tests.
+func TestEveryMutantMatchesItsFile(t *testing.T) {
+	for _, file := range must.Get(filepath.Glob("testdata/*.yaml"))(t) {
+		for _, m := range readMutants(t, file) {
+			source := must.Get(os.ReadFile(filepath.Join(repository, m.File)))(t)
+			assert.Equal(t, 1, strings.Count(string(source), m.Old), "occurrences of %#q in %s: update %s", m.Old, m.File, file)
+		}
+	}
+}
+
 func readMutants(t *testing.T, file string) []mutant {
 	t.Helper()
 	table := yaml.NewDecoder(bytes.NewReader(must.Get(os.ReadFile(file))(t)))
