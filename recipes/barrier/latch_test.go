@@ -11,6 +11,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
@@ -71,4 +73,16 @@ func TestWaiterFailsIfItsLatchIsRecreated(t *testing.T) {
 		assert.ErrorIs(t, waiter.PassLatch(t.Context(), c, true), want, "PassLatch on latch number %d", i+1)
 		require.NoError(t, c.Delete(t.Context(), "/latch", ops.Any))
 	}
+}
+
+func TestHitDoesNotListALatchThatIsNotFull(t *testing.T) {
+	t.Parallel()
+
+	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
+	c := clustertest.Dial(t, p.Addr)
+	must.Get(barrier.MakeLatch(t.Context(), c, "/latch", 3))(t)
+
+	must.Get(barrier.Hit(t.Context(), c, "/latch", "a"))(t)
+	must.Get(barrier.Hit(t.Context(), c, "/latch", "b"))(t)
+	assert.Zero(t, p.Counts()[wire.OpGetChildren2], "listings for two hits of three")
 }

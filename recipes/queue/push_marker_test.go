@@ -51,6 +51,11 @@ func TestOverlappingPushesAddEachItemOnceDespiteLostReplies(t *testing.T) {
 	server := clustertest.First(clustertest.Start(t, 1))
 	direct := dial(t, server)
 
+	// In a new queue the first transactions fail anyway, so losing their replies would prove nothing.
+	existing := openQueue(t, direct, queue.Kazoo)
+	push(t, existing, queue.PushOptions{}, "first")
+	complete(t, claimNext(t, existing.NewConsumer()))
+
 	var sent atomic.Int32
 	p := faultproxy.New(t, server, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if !isPush(r) {
@@ -79,5 +84,5 @@ func TestOverlappingPushesAddEachItemOnceDespiteLostReplies(t *testing.T) {
 		got = append(got, string(data))
 	}
 	assert.ElementsMatch(t, want, got, "items in the queue")
-	assert.LessOrEqual(t, len(children(t, direct, "/q/pushing")), 16, "markers")
+	assert.LessOrEqual(t, len(must.Get(c.Ephemerals(t.Context()))(t)), 16, "markers")
 }

@@ -4,15 +4,19 @@ package queue_test
 
 import (
 	"context"
+	"os"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 	"github.com/zooctl/zooctl/recipes/queue"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -59,5 +63,37 @@ func TestCanceledDequeueDoesNotCountAsDeliveryAttempt(t *testing.T) {
 				assert.Equal(t, 1, i.Try, "attempt number of %v", i.Name)
 			}
 		})
+	}
+}
+
+// TestStoppedWorkerRunsOrKeepsItsItem stops a worker at each of its requests in turn.
+func TestStoppedWorkerRunsOrKeepsItsItem(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+
+	server := clustertest.First(clustertest.Start(t, 1))
+	direct := dial(t, server)
+	push(t, openQueue(t, direct, queue.Kazoo), queue.PushOptions{}, "item")
+
+	log := newLog(t)
+	job := runner.Command{Argv: []string{"sh", "-c", `echo >>"$0"`, log}}
+	for stopAt, runs := 1, 0; runs == 0; stopAt++ {
+		stop := make(chan struct{})
+		requests := 0
+		p := faultproxy.New(t, server, faultproxy.Rules{Request: func(faultproxy.Request) faultproxy.Fate {
+			requests++
+			if requests == stopAt {
+				close(stop)
+			}
+			return faultproxy.Fate{}
+		}})
+
+		c := dial(t, p.Addr)
+		err := openQueue(t, c, queue.Kazoo).Work(t.Context(), job, queue.WorkOptions{Drain: true, Stop: stop})
+		require.NoError(t, err, "Work with a stop at request %d", stopAt)
+		require.NoError(t, c.Close(), "Close")
+
+		runs = len(must.Get(os.ReadFile(log))(t))
+		require.Len(t, children(t, direct, "/q/entries"), 1-runs, "items after %d runs and a stop at request %d", runs, stopAt)
 	}
 }

@@ -3,7 +3,6 @@ package peers_test
 import (
 	"context"
 	"encoding/json"
-	"flag"
 	"os"
 	"os/exec"
 	"regexp"
@@ -21,8 +20,6 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-var allThroughProxy = flag.Bool("all-through-proxy", false, "run Curator and kazoo through the proxy, too, and count the requests of all; takes minutes")
-
 // TestProxyIsTransparentToThirdPartyClients checks that each client gets the same results through 'zooctl proxy', and
 // that the proxy's request count matches the servers'.
 func TestProxyIsTransparentToThirdPartyClients(t *testing.T) {
@@ -32,8 +29,8 @@ func TestProxyIsTransparentToThirdPartyClients(t *testing.T) {
 
 	for _, p := range append([]peer{gozk}, withTools...) {
 		t.Run(p.name, func(t *testing.T) {
-			if (p.name == "curator" || p.name == "kazoo") && !*allThroughProxy {
-				t.Skip("needs -all-through-proxy")
+			if (p.name == "curator" || p.name == "kazoo") && !testkind.Nightly() {
+				t.Skip("takes minutes, so it runs only in the nightly groups")
 			}
 
 			before := apache.received(t)
@@ -56,7 +53,7 @@ func TestProxyIsTransparentToThirdPartyClients(t *testing.T) {
 	// servers are therefore comparable only up to the first kill. These programs run last, because they leave znodes
 	// behind.
 	for _, p := range withTools {
-		if p.killsServers && *allThroughProxy {
+		if p.killsServers && testkind.Nightly() {
 			t.Run(p.name+" until it kills a server", func(t *testing.T) { countUntilFirstKill(t, p, apache, zooctl) })
 		}
 	}

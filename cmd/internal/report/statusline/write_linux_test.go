@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"os"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/ptyproc"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 )
 
 // pauseFor stops the terminal's output as Ctrl-S does. resumed is closed once the output has been restarted.
@@ -74,4 +76,19 @@ func TestLineWaitsForABusyTerminalButNotForAPausedOne(t *testing.T) {
 			assert.Equal(t, c.want, texts, "texts in the output %q", output)
 		})
 	}
+}
+
+func TestPrintDoesNotBlockOnAPausedTerminal(t *testing.T) {
+	master, terminal, err := ptyproc.Open()
+	require.NoError(t, err, "open a terminal")
+	defer master.Close()
+	defer terminal.Close()
+	require.NoError(t, unix.IoctlSetInt(int(terminal.Fd()), unix.TCXONC, unix.TCOOFF), "pause the terminal")
+
+	var returned atomic.Bool
+	go func() {
+		(&Line{Terminal: terminal}).Print("waiting")
+		returned.Store(true)
+	}()
+	testwait.Until(t, "Print returns", returned.Load)
 }

@@ -97,3 +97,10 @@
   new: '{names}'
   package: ./recipes/barrier
   test: TestWaitingForNextRoundDoesNotReadEveryChild
+
+- promise: A latch lists its hits only when it may be full.
+  file: recipes/barrier/latch.go
+  old: "\tif l.Hits < l.N {\n\t\treturn stat, nil"
+  new: "\tif l.Hits == 0 {\n\t\treturn stat, nil"
+  package: ./recipes/barrier
+  test: TestHitDoesNotListALatchThatIsNotFull

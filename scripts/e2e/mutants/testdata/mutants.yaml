@@ -496,3 +496,24 @@
   new: context.WithTimeout(context.WithoutCancel(ctx), deleteGracePeriod)
   package: ./ops
   test: TestRemoveQuotaWaitsForSlowServer
+
+- promise: A worker that stops after claiming an item gives it back.
+  file: recipes/queue/work.go
+  old: "IsBlocked() {\n\t\treturn w.finishItem(i, \"given back\", i.Release)"
+  new: "IsBlocked() {\n\t\treturn w.finishItem(i, \"given back\", i.Done)"
+  package: ./recipes/queue
+  test: TestStoppedWorkerRunsOrKeepsItsItem
+
+- promise: A push keeps its marker until its outcome is known.
+  file: recipes/queue/push_once.go
+  old: defer m.free()
+  new: m.free()
+  package: ./recipes/queue
+  test: TestOverlappingPushesAddEachItemOnceDespiteLostReplies
+
+- promise: A status message that cannot be redrawn does not block on a paused terminal.
+  file: cmd/internal/report/statusline/statusline.go
+  old: write(l.Terminal, text+"\n")
+  new: _, _ = l.Terminal.WriteString(text + "\n")
+  package: ./cmd/internal/report/statusline
+  test: TestPrintDoesNotBlockOnAPausedTerminal
