@@ -29,6 +29,15 @@ type terminalSharing struct {
 
 func (r *run) allowsCtrlZ() bool { return r.JobControl && !r.IgnoreSignals && leasedJobs.Load() == 0 }
 
+// reportIgnoredCtrlZ says why allowsCtrlZ is false. leaseMessage applies only while a job runs under a lease.
+func (r *run) reportIgnoredCtrlZ(leaseMessage string) {
+	if leasedJobs.Load() == 0 {
+		r.message("not stopped: Ctrl-Z is ignored because this command runs without job control")
+		return
+	}
+	r.message("%s", leaseMessage)
+}
+
 // handleObservedSignal handles the supervisor's report that the job's process group received s. at is the
 // time of the report, on the watchdog.Now clock.
 func (r *run) handleObservedSignal(s syscall.Signal, at time.Duration) {
@@ -93,7 +102,7 @@ func continueOwnGroup() { _ = syscall.Kill(0, syscall.SIGCONT) }
 func (r *run) suspendWithJob() {
 	if !r.allowsCtrlZ() {
 		continuePipeline()
-		r.message(suspendRejectedMessage)
+		r.reportIgnoredCtrlZ(suspendRejectedMessage)
 		return
 	}
 	r.signalGroup(syscall.SIGTSTP)
@@ -117,7 +126,7 @@ func (r *run) handleCtrlZ() {
 	switch {
 	case !r.allowsCtrlZ():
 		r.continueJob()
-		r.message("continued: a stopped command would delay all waiters")
+		r.reportIgnoredCtrlZ("continued: a stopped command would delay all waiters")
 	case r.tty.isGivenToJob(): // suspend this program's whole group too, or the calling shell would keep waiting
 		// Wait for the command to stop, because a program such as an editor first restores the terminal. The
 		// wait is limited because a process that is blocked in vfork cannot stop.
