@@ -96,7 +96,7 @@ func CutAtDash(cmd *cobra.Command, args []string) (before, argv []string, err er
 }
 
 const (
-	keepLeftovers hints.Hint = "use --leftovers wait to let them finish, or --leftovers leave if they are daemons"
+	keepLeftovers hints.Hint = "use --leftovers wait if they are part of the job, or --leftovers leave if they should outlive it"
 	extendGrace   hints.Hint = "if its cleanup needs more time, increase --grace"
 )
 

@@ -45,8 +45,8 @@ type Command struct {
 	// Survivors selects what happens to processes that remain after the command exits on its own. After a
 	// signal or the loss of the lease, Run terminates all of them.
 	Survivors Survivors
-	// SurvivorsHint, if set, is appended to the warning that such processes are being terminated. It tells the
-	// user how to keep them running.
+	// SurvivorsHint, if set, is appended to the messages that such processes are being terminated or are still
+	// running. It tells the user how to change that.
 	SurvivorsHint string
 	// OnSuspend selects what happens while the session is suspended, that is, while a quorum of the servers
 	// has not confirmed it for longer than [ops.Conn.SuspectAfter].
