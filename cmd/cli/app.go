@@ -175,6 +175,9 @@ func (a *App) Begin(cmd *cobra.Command) error {
 		cmd.SetContext(ops.WithPace(cmd.Context(), ops.Pace{Rate: rate}))
 	}
 
+	if err := checkTypographicFlags(cmd); err != nil {
+		return err
+	}
 	if err := checkArgCount(cmd); err != nil {
 		return err
 	}
