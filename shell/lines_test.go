@@ -148,6 +148,8 @@ func TestFailedScriptReportsItsLineOnlyIfCommandsRemain(t *testing.T) {
 		"a\na <<EOF\nx\nEOF\nfail 7\nb":  5,
 		"a\nfail 7\n\n# note\n":          0,
 		"leave 3\nb\n":                   0,
+		"fail 1\nb\n":                    0,
+		"fail 2\nb\n":                    1,
 		"fail 141\nb\n":                  0,
 		"fail 7 || a\nb\n":               0,
 	} {

@@ -80,7 +80,8 @@ type Shell struct {
 	Check func(words []string, systemCommand string) error
 	// OnLine is called with each line before it runs. It may be nil.
 	OnLine func(line string)
-	// OnStop is called with the number of a script's failed line, if commands are known to follow it. It may be nil.
+	// OnStop is called with the number of a script's failed line, if commands are known to follow it. It is not
+	// called for exit code 1, which is the answer of a test, or for a broken pipe. It may be nil.
 	OnStop func(line int)
 
 	// OnMessage shows a message to the user that is not an error; nil writes it to Err.
@@ -294,6 +295,9 @@ func (s *Shell) runDirectly(ctx context.Context, c command, in io.Reader) int {
 	return s.Run(ctx, c.words)
 }
 
+// exitNo is the exit code of a test whose answer is no.
+const exitNo = 1
+
 // exitBrokenPipe is the exit code for SIGPIPE, which a command returns when its reader closes the pipe.
 const exitBrokenPipe = 128 + 13
 
@@ -373,8 +377,9 @@ func (s *Shell) Lines(ctx context.Context) int {
 		if status != 0 {
 			in.limitToBuffer()
 
-			// A script may end with a test such as "exists", whose exit code is the answer and needs no message.
-			if s.OnStop != nil && status != exitBrokenPipe && !isAtEnd(next, stopReading) {
+			// A test such as "exists" may stop a script on purpose. Cron would mail a message at every run.
+			isError := status != exitNo && status != exitBrokenPipe
+			if s.OnStop != nil && isError && !isAtEnd(next, stopReading) {
 				s.OnStop(current.line)
 			}
 			return status
