@@ -23,7 +23,18 @@ func TestArrowKeysMoveCursorBetweenRowsOfMultiLineInput(t *testing.T) {
 		{paste("say '\n"+long+"y'") + keyUp + "X", "said [\r\nxxX" + long[2:] + "y]"},
 		{paste("say 'a\nb") + "\x17\tc'", "said [a\r\n\tc]"},
 		{paste("say a\nsay /app/ot") + "\t", "said [/app/other]"},
-		{"say \xffa" + keyEnd + "b", "said [\ufffdab]"},
+		{"say \xffa" + keyEnd + "b", "said [\xffab]"},
+	})
+}
+
+func TestTypedTextKeepsItsBytesInAnyEncoding(t *testing.T) {
+	t.Parallel()
+	start(t, t.TempDir()).runSteps([][2]string{
+		{"say M\xfcnchen caf\xe9", "said [M\xfcnchen|caf\xe9]"}, // Latin-1
+		{keyUp + "s", "said [M\xfcnchen|caf\xe9s]"},
+		{"say \xd6\xd0\xce\xc4", "said [\xd6\xd0\xce\xc4]"}, // GBK
+		{"say a\xfc\x7fb", "said [ab]"},
+		{"say München 中 😀 \ufffd", "said [München|中|😀|\ufffd]"},
 	})
 }
 

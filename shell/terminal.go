@@ -203,6 +203,11 @@ func (t *terminal) takeTyped() string {
 		t.pasted = text
 		return pasteBegin
 	}
+
+	// go-prompt would replace the bytes of another encoding, such as Latin-1, with U+FFFD.
+	if key != "" && isText(key[0]) {
+		return toEditor(key)
+	}
 	return key
 }
 
