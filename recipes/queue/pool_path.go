@@ -40,6 +40,11 @@ func (q *Queue) rejectListedPool(ctx context.Context, names []string, stat ops.S
 		return nil
 	}
 
+	// A former pool keeps its settings, and the queue itself may have created "workers" and "dead" beside them.
+	if !recipelayout.HasPoolOnlyChild(names) {
+		return nil
+	}
+
 	// The settings are needed only to recognize a pool that has lost many of its children.
 	var data []byte
 	if stat.DataLength > 0 && !recipelayout.IsPool(nil, names) {

@@ -27,6 +27,13 @@ func IsPool(data []byte, children []string) bool {
 	return missing < len(ParentZnodes(Pool)) && hasPoolSettings(data)
 }
 
+// HasPoolOnlyChild reports whether children include a fixed child of a pool that a queue never creates.
+func HasPoolOnlyChild(children []string) bool {
+	return slices.ContainsFunc(ParentZnodes(Pool), func(name string) bool {
+		return slices.Contains(children, name) && !slices.Contains(ParentZnodes(Queue), name)
+	})
+}
+
 // MissingFromPool returns the fixed children of a pool that are not among children.
 func MissingFromPool(children []string) []string {
 	return slices.DeleteFunc(ParentZnodes(Pool), func(name string) bool { return slices.Contains(children, name) })
