@@ -77,6 +77,7 @@ Exit codes:
 				}
 			}
 			w.warnOfUnreachableIgnores(a)
+			w.warnOfFilteredInitial(a)
 
 			return runWatch(a, cmd, w, argv)
 		},
@@ -87,7 +88,7 @@ Exit codes:
 	spec.AliasShorthand(f, "recursive", "R")
 	f.BoolVar(&w.values, "values", false, "print the new value")
 	f.BoolVar(&w.diff, "diff", false, "print a diff between the old and new values")
-	f.BoolVar(&w.opts.Initial, "initial", false, "report the existing znodes at startup")
+	f.BoolVar(&w.opts.Initial, "initial", false, "report the existing znodes at startup, as created events")
 	spec.OutputFileVar(f, &w.stateFile, "state", "save progress in `FILE` and resume from it; changes that CMD did not process successfully are delivered again")
 	f.IntVar(&w.limits.Count, "count", 0, "exit after `N` changes")
 	f.StringVar(&w.until, "until", "", "`EXPR`: exit after a change that matches a condition, such as 'value=ready', 'path~/job-' or 'children>=3'; you can also test event, version and size")
@@ -197,6 +198,15 @@ func (w *watchFlags) warnOfUnreachableIgnores(a *cli.App) {
 		}
 	}
 	tally.CheckReach(tops[0], tops[1:]...)
+}
+
+// warnOfFilteredInitial warns if --event drops the events of --initial, and no --until tests them. Those events must
+// not bypass the filter, because a handler for deletions would then receive existing znodes.
+func (w *watchFlags) warnOfFilteredInitial(a *cli.App) {
+	dropsCreated := w.limits.Only != nil && !slices.Contains(*w.limits.Only, watch.Created)
+	if w.opts.Initial && dropsCreated && w.limits.Until == nil {
+		a.ErrorNotice("--initial has no effect, because it reports created events; add created to --event, or omit --initial")
+	}
 }
 
 // classifyPaths separates the arguments into literal paths and globs.
