@@ -115,7 +115,12 @@ func TestUsageErrorsSuggestCorrectCommand(t *testing.T) {
 
 		"set --field .replicas /a 5": "'update'; run 'zooctl help set' for usage\nhint: example: zooctl update /app/config --field",
 		"edit /a --field .replicas":  "example: zooctl update /app/config --field",
-		"watch --children /a":        "belongs to 'wait'; run 'zooctl help watch' for usage",
+		"watch --children /a":        "use '--event children'",
+		"watch /a --exec job":        "as in PATH -- CMD",
+		"watch --gone /a":            "belongs to 'wait'; run 'zooctl help watch' for usage",
+		"rm -q /a":                   "'zooctl rm --quiet /a'",
+		"-q ls /a":                   "--quiet",
+		"lock run /l -q -- job -q":   "'zooctl lock run /l --quiet -- job ",
 		"conf":                       "did you mean 'zooctl admin conf'",
 		"snapshot snapshot.100":      "'zooctl help disk'",
 		"create -e /a x -- job":      "'zooctl group join PATH -- CMD'",

@@ -59,6 +59,7 @@ var flagSynonyms = []struct{ flag, accepted, suggested string }{
 	{"--tls-key", "", "--key --client-key"},
 	{"--output", "", "--format --write-out --yaml"},
 	{"--trace", "", "--debug"},
+	{"--quiet", "", "-q"},
 }
 
 // commandSuggestions overrides flagSynonyms where a word's meaning depends on the command. The words are

@@ -60,6 +60,10 @@ var hintsByWord = map[string]hints.Hint{
 	"apply -f":        applyFile,
 	"create -- …":     holdDuringCommand,
 
+	// other file and key watchers
+	"watch --exec":     "put the command after '--', as in PATH -- CMD",
+	"watch --children": "use '--event children' to report changes to the list of children",
+
 	// flock
 	"lock run --nonblock": tryOnce, "lock run --nb": tryOnce, "lock hold --nonblock": tryOnce, "lock hold --nb": tryOnce,
 	"lock run -e": exclusiveAnyway, "lock hold -e": exclusiveAnyway,
