@@ -8,6 +8,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 )
 
 func newContext(a *cli.App) *cobra.Command {
@@ -46,6 +47,13 @@ func currentContextName(a *cli.App) (string, error) {
 	}
 	chosen, err := a.Dirs().Current()
 	return chosen.Context, err
+}
+
+// reportOverride prints a notice if an environment variable overrides the current context, which is name.
+func reportOverride(a *cli.App, name string) {
+	if override := target.DefaultOverride(a.Shell.Getenv, a.Shell.InShell, cli.Ensemble{Context: name}); override != "" {
+		a.Notice("the default is context " + name + override)
+	}
 }
 
 // formatServers formats a context's servers and chroot as a connection string for --servers.

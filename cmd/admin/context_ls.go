@@ -41,8 +41,8 @@ If an environment variable overrides that context, zooctl says so on stderr.`,
 			if err != nil {
 				return err
 			}
-			if override := target.DefaultOverride(a.Shell.Getenv, a.Shell.InShell, cli.Ensemble{Context: used}); used != "" && override != "" {
-				a.Notice("the default is context " + used + override)
+			if used != "" {
+				reportOverride(a, used)
 			}
 
 			rows := make([]listedContext, len(names))

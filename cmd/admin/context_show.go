@@ -12,7 +12,10 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/text/hints"
 )
+
+const findDefaultEnsemble hints.Hint = "run `zooctl cluster ls` to see whether a local cluster is the default, or `zooctl context ls` to list the contexts"
 
 // contextJSON is the JSON and YAML form of a context. Its keys match those in config.yaml.
 type contextJSON struct {
@@ -50,38 +53,60 @@ func newContextShow(a *cli.App) *cobra.Command {
 		Short:      "Show the settings of a context",
 		Long: `Show the settings of the given context, or of the current context.
 
-The output shows where secrets are stored, but never the secrets themselves.`,
+The output shows where secrets are stored, but never the secrets themselves. If an environment
+variable overrides the current context, zooctl says so on stderr.`,
 		Example: `  zooctl context show
   zooctl context show prod -o json`,
 		Annotations:       spec.Local(spec.Word.Optional(), spec.ExitCodes(exit.BadData, exit.NotFound)),
 		ValidArgsFunction: a.CompleteContexts,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := currentContextName(a)
-			if len(args) > 0 {
-				name, err = args[0], nil
-			}
-			switch {
-			case err != nil:
-				return err
-			case name == "":
-				return cli.UsageErrorf(cmd, "no context (saved connection) is selected: specify a context name as the argument")
-			}
-
-			if named, _ := a.NamedEnsemble(name); named.Cluster != "" {
-				t, err := a.InContext(name).Target(cmd.Context())
-				if err != nil {
-					return err
-				}
-				return a.Print(contextRecord(newContextJSON(config.Context{Servers: strings.Split(t.String(), ",")})))
-			}
-
-			c, err := a.Dirs().Context(name)
-			if err != nil {
-				return contextError(cmd, name, err)
-			}
-			return a.Print(contextRecord(newContextJSON(c)))
+			return runContextShow(a, cmd, args)
 		},
 	}
+}
+
+// runContextShow prints the context that args or --context names, or else the current context.
+func runContextShow(a *cli.App, cmd *cobra.Command, args []string) (err error) {
+	name := a.Line.Ensemble.Context
+	isCurrent := name == "" && len(args) == 0
+	if len(args) > 0 {
+		name = args[0]
+	}
+	if isCurrent {
+		if name, err = currentContextName(a); err != nil {
+			return err
+		}
+	}
+
+	if name == "" {
+		return &cli.Failure{Op: cli.CommandName(cmd), Err: &cli.UsageError{
+			Reason: "no context (saved connection) is selected: specify a context name as the argument",
+			Hint:   findDefaultEnsemble.With(),
+		}}
+	}
+
+	c, err := loadContext(a, cmd, name)
+	if err != nil {
+		return err
+	}
+	if isCurrent {
+		reportOverride(a, name)
+	}
+	return a.Print(contextRecord(newContextJSON(c)))
+}
+
+// loadContext returns the settings of the named context. The name of a local cluster yields only its servers.
+func loadContext(a *cli.App, cmd *cobra.Command, name string) (config.Context, error) {
+	if named, _ := a.NamedEnsemble(name); named.Cluster != "" {
+		t, err := a.InContext(name).Target(cmd.Context())
+		if err != nil {
+			return config.Context{}, err
+		}
+		return config.Context{Servers: strings.Split(t.String(), ",")}, nil
+	}
+
+	c, err := a.Dirs().Context(name)
+	return c, contextError(cmd, name, err)
 }
 
 func newContextJSON(c config.Context) contextJSON {
