@@ -94,6 +94,8 @@ func TestCorruptFileCausesOneLineErrorWithFileName(t *testing.T) {
 	file := filepath.Join(d.Config, contextFile)
 	for content, want := range map[string]string{
 		"contexts: [":                  "line 1",
+		"context: {}":                  "line 1: field context not found at the top level",
+		"- a":                          "into a mapping with the field contexts",
 		"contexts: 7":                  "line 1",
 		"contexts: {a: {server: [x]}}": "server not found",
 		"contexts: {a: {}}":            `"a" has no servers`,
@@ -111,6 +113,7 @@ func TestCorruptFileCausesOneLineErrorWithFileName(t *testing.T) {
 			assert.Equal(t, file, bad.File, "file in the error for %.40q", content)
 			assert.ErrorContains(t, err, want, "reading the config %.40q", content)
 			assert.NotContains(t, err.Error(), "\n", "error for %.40q", content)
+			assert.NotContains(t, err.Error(), "struct {", "error for %.40q", content)
 		}
 	}
 

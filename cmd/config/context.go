@@ -8,10 +8,12 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/sys/userdir"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/yamltext"
@@ -111,10 +113,22 @@ func explainYAMLError(text []byte, err error) error {
 // shortenYAMLError shortens an error from the YAML library to its first line.
 func shortenYAMLError(err error) error {
 	if many, ok := errors.AsType[*yaml.TypeError](err); ok && len(many.Errors) > 0 {
-		return errors.New(many.Errors[0])
+		return withoutStructType(many.Errors[0])
 	}
 	line, _, _ := bytes.Cut([]byte(err.Error()), []byte("\n"))
 	return errtext.New(err, "%s", bytes.TrimPrefix(line, []byte("yaml: ")))
+}
+
+// withoutStructType returns the YAML library's message as an error. A message about the top level of the file is
+// reworded, because it would spell out a Go type.
+func withoutStructType(message string) error {
+	if field, _, ok := strings.Cut(message, " in type struct {"); ok {
+		return errtext.New(failure.ErrContextField, "%s at the top level, where only contexts is allowed", field)
+	}
+	if value, _, ok := strings.Cut(message, " into struct {"); ok {
+		return errors.New(value + " into a mapping with the field contexts")
+	}
+	return errors.New(message)
 }
 
 // Context returns the named context, or [ErrNoContext] if it does not exist. If d.Config is "", as in

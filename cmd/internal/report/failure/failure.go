@@ -40,7 +40,7 @@ var (
 	ErrNotWritten = errors.New("cannot write the file")
 	// ErrInput means that the input from stdin or a file is invalid.
 	ErrInput = errors.New("bad input")
-	// ErrContextField means that a context in the configuration file has an unknown field.
+	// ErrContextField means that the configuration file, or a context in it, has an unknown field.
 	ErrContextField = errors.New("unknown field in a context")
 	// ErrTimedOut means that --timeout has expired.
 	ErrTimedOut = errors.New("timed out")
