@@ -50,7 +50,7 @@ A single item is printed byte for byte. Multiple items are printed one per line.
 
 An item is deleted only after it has been printed. On Linux, zooctl also waits until the item has
 been read from the pipe, so 'pop --all | head -3' removes exactly three items. On macOS, that
-command may remove a fourth item.
+command may remove a fourth item. A parent process must read the pipe before it waits for zooctl.
 
 If zooctl is killed before it deletes printed items, they return to the queue when the session
 expires. Up to 256 items may then be delivered twice. If stdout is closed, no items are removed. To

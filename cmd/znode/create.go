@@ -41,8 +41,9 @@ func newCreate(a *cli.App) *cobra.Command {
 		Long: `Create a znode and print its path.
 
 Pass the value as an argument, on stdin with "-", or in a file with --file. The default value is
-empty. The ACL comes from --acl or the default ACL (--default-acl). If neither is configured, the
-znode is world-writable. See 'zooctl help acl' for the ENTRY syntax.
+empty, and a pipe is ignored without "-". The ACL comes from --acl or the default ACL
+(--default-acl). If neither is configured, the znode is world-writable. See 'zooctl help acl' for
+the ENTRY syntax.
 
 An ephemeral znode exists only as long as its session. In the zooctl shell, the session lasts until
 the shell exits. On the command line, zooctl keeps running to hold the session open until it
