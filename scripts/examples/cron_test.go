@@ -64,6 +64,16 @@ func TestCronLinesPrintNothingOnAHealthyEnsemble(t *testing.T) {
 	assert.Len(t, must.Get(filepath.Glob(ws.dir+"/shop-*"))(t), 1, "backup files")
 }
 
+// With a period of a whole day, a catch-up in the morning would cancel the next night's run.
+func TestNightlyScriptUsesThePeriodOfTheCronGuide(t *testing.T) {
+	period := regexp.MustCompile(`--once-per \w+`)
+	want := period.FindString(string(must.Get(os.ReadFile("../../docs/guides/cron.md"))(t)))
+	require.NotEmpty(t, want, "period in the first example of the cron guide")
+
+	got := period.FindString(string(must.Get(os.ReadFile("nightly.sh"))(t)))
+	assert.Equal(t, want, got, "period in nightly.sh")
+}
+
 // The real ensemble needs the exported TLS settings, and the temporary ensembles of the check must ignore them.
 func TestRestoreCheckWorksWithExportedTLSAndSASLSettings(t *testing.T) {
 	testkind.Slow(t)

@@ -23,7 +23,7 @@ if [ $# -eq 0 ]; then
   exec zooctl status "$path" --older "${OVERDUE:-26h}" -o nagios
 fi
 
-zooctl lock run "$path" --once-per 1d --max-hold 4h --history 30 --skip-exit-code $skipped --quiet -- "$@" || {
+zooctl lock run "$path" --once-per 12h --max-hold 4h --history 30 --skip-exit-code $skipped --quiet -- "$@" || {
   status=$?
   exit $((status == skipped ? 0 : status))
 }
