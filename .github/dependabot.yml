@@ -7,8 +7,10 @@ updates:
     groups:
       go-modules:
         update-types: [minor, patch]
-    ignore:
-      - dependency-name: github.com/VictoriaMetrics/metrics # go.mod explains why it is pinned
+    ignore: # go.mod explains why these modules are pinned
+      - dependency-name: github.com/VictoriaMetrics/metrics
+      - dependency-name: github.com/olekukonko/ll
+      - dependency-name: github.com/olekukonko/tablewriter
   - package-ecosystem: github-actions
     directory: /
     schedule:
