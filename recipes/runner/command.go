@@ -51,6 +51,8 @@ type Command struct {
 	// OnSuspend selects what happens while the session is suspended, that is, while a quorum of the servers
 	// has not confirmed it for longer than [ops.Conn.SuspectAfter].
 	OnSuspend OnSuspend
+	// Liveness, if set, is a health check that terminates a hung job. It is ignored without a lease.
+	Liveness *Liveness
 	// NoGuard runs the job without a watchdog process. See the package comment.
 	NoGuard bool
 	// JobControl lets Ctrl-Z stop the job together with this program, as a shell expects. Ctrl-Z is
