@@ -256,7 +256,7 @@ func (r *run) handleNotice(notice shutdown.Notice, processes string) {
 	case shutdown.Waiting:
 		r.message("the command has exited; waiting for its remaining processes: %s", processes)
 	case shutdown.DaemonsLeftRunning:
-		r.message("still running after the command: %s", processes)
+		r.message("still running after the command: %s", withHint(processes, r.SurvivorsHint))
 	}
 }
 
