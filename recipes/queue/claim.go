@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync/atomic"
+	"time"
 
 	"github.com/zooctl/zooctl/internal/zk/reserve"
 	"github.com/zooctl/zooctl/ops"
@@ -112,6 +113,7 @@ func (i *Item) recordRelease(name *reserve.Name, err error) {
 	i.claim.inDoubt = isOutcomeUnknown(err)
 	if err == nil {
 		endClaim(name)
+		i.q.tickets.addJob(time.Since(i.claimedAt), i.roundTrip)
 	}
 }
 

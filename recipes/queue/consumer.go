@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"math/rand/v2"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -19,28 +18,15 @@ import (
 // Consumer takes items from a queue. It is not safe for concurrent use, but the items that it returns may be
 // passed to other goroutines.
 //
-// A Consumer works from a cached list of entry names, which it refreshes periodically. It normally takes the
-// first entry. If another consumer has already claimed that entry (a collision), it partitions the entries
-// into buckets by the hash of their names, and takes entries from one random bucket only. There are 4 buckets
-// after the first collision, 16 after the next, and so on, so consumers spread out without coordinating. The
-// number of buckets is halved after each second without a collision. A consumer that has been waiting tolerates
-// some collisions before it spreads out, so that the earliest items of a burst are the ones that start.
+// A Consumer works from a cached list of entry names, which it refreshes periodically. The package documentation
+// describes the order in which it takes the items.
 type Consumer struct {
-	q               *Queue
-	candidates      []entry   // cached list of the unclaimed entries, in delivery order
-	cursor          int       // entries before this index are taken or belong to other buckets
-	readAt          time.Time // when the list was read; zero if it must be read again
-	requestedAt     time.Time // when the list was last requested
-	pickedSinceRead bool      // an entry has been picked since the list was read
-	listing         listing   // the source of the list
-	nextDue         time.Time // when the first delay ends; zero if there is none
-	lastReserved    string    // the last entry that was skipped because of errReserved, if any
-
-	bucketCount uint32    // number of buckets that the entries are partitioned into
-	bucket      uint32    // selects this consumer's bucket, modulo bucketCount
-	collidedAt  time.Time // time of the last collision, or of the last halving of bucketCount
-	collisions  int       // number of consecutive collisions
-	patience    int       // number of further collisions after which this consumer still keeps to the order
+	q            *Queue
+	picker       picker    // has the cached list
+	listing      listing   // the source of the list
+	requestedAt  time.Time // when the list was last requested
+	nextDue      time.Time // when the first delay ends; zero if there is none
+	lastReserved string    // the last entry that was skipped because of errReserved, if any
 
 	// entriesToSkip, if set, returns the names of the entries that this consumer should leave to other
 	// consumers for now, and the minimum time until it should be asked again.
@@ -55,26 +41,13 @@ type Consumer struct {
 }
 
 const (
-	maxBuckets          = 256
-	bucketDecayInterval = time.Second // collision-free time after which the number of buckets is halved
-	listMaxAge          = time.Second // age at which the cached list is reread
-
-	// maxAgePerItem is added to listMaxAge for each entry, because a long list is expensive to reread.
-	maxAgePerItem = time.Millisecond
-
-	maxCollisions = 4 // consecutive collisions after which the list is reread
-
-	// patienceAfterWait is limited, because busy consumers could win every race for the first entry, while the loser
-	// blocks the idle consumers behind it.
-	patienceAfterWait = 16
-
 	maxLostLists = 2 // consecutive lists without a successful claim after which a consumer may be surplus
 	shortList    = 8 // a list with more unclaimed entries is a backlog, which needs every consumer
 )
 
 // NewConsumer returns a consumer of the queue. It sends no request.
 func (q *Queue) NewConsumer() *Consumer {
-	return &Consumer{q: q, bucketCount: 1, idle: idleWaiter{q: q}}
+	return &Consumer{q: q, picker: picker{bucketCount: 1}, idle: idleWaiter{q: q}}
 }
 
 // TryNext claims the next item. It fails with ErrEmpty if there is none.
@@ -94,13 +67,28 @@ func firstItem(items []*Item, err error) (*Item, error) {
 // another client. Otherwise the caller must be about to wait, and ErrEmpty can also mean that other consumers
 // keep up with the pushes.
 func (c *Consumer) tryClaim(ctx context.Context, sync bool, limit int) ([]*Item, error) {
+	if c.keepsOrder() { // the jobs may have become longer
+		c.picker.leaveBuckets()
+	}
+
 	var previous ops.Stat // of the entries' parent, in the list before the cached one
 	listsRead := 0
 	for {
-		e, ok := c.pick()
-		if !ok {
+		// With slow servers, even a list that was just read is too old after a collision. Rereading it would only
+		// repeat the collision.
+		hasRecentList := listsRead > 0 || c.picker.isUsable()
+		if c.picker.needsTickets && hasRecentList && c.keepsOrder() {
+			// The first entry went to the winner of the collision, which drew no ticket.
+			front := c.listing.claimsStat.Version
+			if items, err := c.claimByTicket(ctx, limit, front, nil); len(items) > 0 || err != nil {
+				return items, err
+			}
+		}
+
+		names := c.picker.pick(limit)
+		if len(names) == 0 {
 			if !sync && listsRead >= maxLostLists && c.isSurplus(previous) {
-				c.readAt = time.Time{}
+				c.picker.invalidate()
 				return nil, ErrEmpty
 			}
 			if listsRead > 0 {
@@ -111,27 +99,36 @@ func (c *Consumer) tryClaim(ctx context.Context, sync bool, limit int) ([]*Item,
 
 			previous = c.listing.entriesStat
 			listsRead++
-		}
 
-		for tries := 0; !ok; tries++ {
-			if (tries > 0 && !sync) || tries > 1 {
-				return nil, cmp.Or(c.checkLayout(ctx), ErrEmpty)
-			}
-			if tries == 1 {
-				if err := c.q.retryRead(ctx, func() error { return c.q.conn.Sync(ctx, c.q.path) }); err != nil {
-					return nil, err
-				}
-			}
-			if err := c.refreshAndFilter(ctx); err != nil {
+			var err error
+			if names, err = c.pickFromNewList(ctx, sync, limit); err != nil {
 				return nil, err
 			}
-			e, ok = c.pick()
 		}
 
-		if items, err := c.claimEach(ctx, append([]string{e.name}, c.pickNames(limit-1)...)); len(items) > 0 || err != nil {
+		if items, err := c.claimEach(ctx, names); len(items) > 0 || err != nil {
 			return items, err
 		}
 	}
+}
+
+// pickFromNewList rereads the list and picks up to limit entries, or fails with ErrEmpty. If sync is set, an empty list
+// is read a second time, after a sync.
+func (c *Consumer) pickFromNewList(ctx context.Context, sync bool, limit int) ([]string, error) {
+	if err := c.refreshAndFilter(ctx); err != nil {
+		return nil, err
+	}
+	if names := c.picker.pick(limit); len(names) > 0 {
+		return names, nil
+	}
+	if !sync {
+		return nil, cmp.Or(c.checkLayout(ctx), ErrEmpty)
+	}
+
+	if err := c.q.retryRead(ctx, func() error { return c.q.conn.Sync(ctx, c.q.path) }); err != nil {
+		return nil, err
+	}
+	return c.pickFromNewList(ctx, false, limit)
 }
 
 // awaitLastReserved waits until the entry that the consumer skipped last is no longer reserved. Claims can wait for
@@ -156,19 +153,7 @@ func (c *Consumer) awaitLastReserved(ctx context.Context) error {
 // queue empty, and would all race for each item. previous is the entries' Stat in the list before the cached one.
 func (c *Consumer) isSurplus(previous ops.Stat) bool {
 	canJoinLine := c.idle.node == "" && c.recheckDelay == 0
-	return canJoinLine && len(c.candidates) <= shortList && pushedBetween(previous, c.listing.entriesStat)
-}
-
-// pickNames removes up to limit entries from the cached list and returns their names.
-func (c *Consumer) pickNames(limit int) (names []string) {
-	for len(names) < limit {
-		e, ok := c.pick()
-		if !ok {
-			break
-		}
-		names = append(names, e.name)
-	}
-	return names
+	return canJoinLine && len(c.picker.entries) <= shortList && pushedBetween(previous, c.listing.entriesStat)
 }
 
 // claimEach claims entries in one round trip and returns the usable items, in order. Each claim is a separate
@@ -223,13 +208,13 @@ func (c *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, erro
 	}
 
 	if collided.Load() {
-		c.recordCollision()
+		c.picker.recordCollision(c.keepsOrder())
 	}
 	if len(items) > 0 {
-		c.collisions = 0
+		c.picker.recordClaim()
 	}
 	if replaced.Load() { // an entry may have been split into new entries
-		c.readAt = time.Time{}
+		c.picker.invalidate()
 	}
 	return items, err
 }
@@ -244,9 +229,9 @@ func (c *Consumer) refreshAndFilter(ctx context.Context) error {
 	if err := c.refresh(ctx); err != nil || c.entriesToSkip == nil {
 		return err
 	}
-	skipped, recheck, err := c.entriesToSkip(ctx, c.candidates)
+	skipped, recheck, err := c.entriesToSkip(ctx, c.picker.entries)
 	if len(skipped) > 0 {
-		c.candidates = slices.DeleteFunc(c.candidates, func(e entry) bool { return skipped[e.name] })
+		c.picker.remove(skipped)
 		c.recheckDelay = max(minRecheckDelay, recheck) + 9*time.Since(began)
 	}
 	return err
@@ -270,8 +255,8 @@ func (c *Consumer) waitForItems(ctx context.Context) error {
 func (c *Consumer) waitInLine(ctx context.Context) error {
 	err := c.idle.wait(ctx, &c.listing, c.nextDue)
 
-	c.bucketCount = 1
-	c.patience = patienceAfterWait
+	c.picker.leaveBuckets()
+	c.q.tickets.forgetShortJobs()
 
 	// The cached ACL has probably expired. Read it along with the list, but only if a claim is likely to follow.
 	if c.idle.entriesChanged || c.idle.invitation != nil {
@@ -289,52 +274,6 @@ func (c *Consumer) checkLayout(ctx context.Context) error {
 	err := c.q.checkLayout(ctx, len(c.listing.entries))
 	c.layoutChecked = err == nil
 	return noNodeAsErrNone(err)
-}
-
-// pick removes and returns the next entry in the cached list. It reports false if the list is exhausted or
-// stale.
-func (c *Consumer) pick() (entry, bool) {
-	if c.collisions >= maxCollisions || time.Since(c.readAt) > listMaxAge+time.Duration(len(c.candidates))*maxAgePerItem {
-		return entry{}, false
-	}
-	if c.bucketCount > 1 && time.Since(c.collidedAt) > bucketDecayInterval {
-		c.bucketCount = c.bucketCount / 2
-		c.collidedAt = time.Now()
-		c.cursor = 0
-	}
-	if e, ok := c.pickFromBucket(); ok || c.pickedSinceRead || len(c.candidates) == 0 {
-		return e, ok
-	}
-	// There are entries, but none in this consumer's bucket, so switch buckets.
-	c.bucket, c.cursor = c.candidates[rand.IntN(min(len(c.candidates), int(2*c.bucketCount)))].hash, 0
-	return c.pickFromBucket()
-}
-
-// pickFromBucket removes and returns the first entry in this consumer's bucket.
-func (c *Consumer) pickFromBucket() (entry, bool) {
-	for ; c.cursor < len(c.candidates); c.cursor++ {
-		e := &c.candidates[c.cursor]
-		if e.name != "" && e.hash%c.bucketCount == c.bucket%c.bucketCount {
-			found := *e
-			e.name, c.pickedSinceRead = "", true
-			return found, true
-		}
-	}
-	return entry{}, false
-}
-
-// recordCollision notes a lost race for an entry. Once the consumer's patience is used up, it increases the number of
-// buckets and picks a new one.
-func (c *Consumer) recordCollision() {
-	c.collisions++
-	if c.patience > 0 {
-		c.patience--
-		return
-	}
-
-	c.collidedAt = time.Now()
-	c.bucketCount = min(4*c.bucketCount, maxBuckets)
-	c.bucket, c.cursor = rand.Uint32(), 0
 }
 
 // decodeOrReplace decodes an item that was just claimed, and reports whether the caller can work on it. It
@@ -426,7 +365,6 @@ func (c *Consumer) fillSlots(ctx context.Context, drain bool, slots int) (items 
 
 	// A consumer with a free slot is about to claim more, and would race with those that it has invited.
 	if len(items) == slots && err == nil {
-		c.patience = 0
 		c.inviteOthers(ctx, items[0])
 	}
 	return items, err

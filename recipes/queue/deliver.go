@@ -61,7 +61,7 @@ func (c *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*I
 		keptUp := n == len(batch) && time.Since(began) < maxBatchTime // measured here to exclude server latency
 		err = errors.Join(err, openErr, c.q.endBatch(ctx, batch, n))
 		if n < len(batch) {
-			c.readAt = time.Time{} // force a reread, so that the released items are delivered next
+			c.picker.invalidate() // so that the released items are delivered next
 		}
 		delivered += n
 		if err != nil || delivered == limit {
@@ -109,12 +109,12 @@ func (c *Consumer) tryClaimBatch(ctx context.Context, size int) ([]*Item, error)
 		return nil, err
 	}
 
-	extra, err := c.q.claimAll(ctx, c.pickNames(size-1))
+	extra, err := c.q.claimAll(ctx, c.picker.pick(size-1))
 	if err != nil {
 		// Another consumer has probably claimed one of the entries. The rest are still in the queue, so
 		// reread the list to take them in order. A persistent error will surface on the next claim.
-		c.recordCollision()
-		c.readAt = time.Time{}
+		c.picker.recordCollision(c.keepsOrder())
+		c.picker.invalidate()
 	}
 
 	batch := []*Item{first}

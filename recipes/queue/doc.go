@@ -5,10 +5,12 @@
 // An item stays in the queue until a consumer reports that it is done. A consumer claims an item with an
 // ephemeral znode. If the consumer crashes, the claim disappears with its session, and another consumer gets
 // the item. No item is lost, but an unfinished one may be processed twice. A consumer that has lost its claim
-// cannot report the item as done. Items are taken by priority and then in push order; consumers that collide
-// spread out over the first few entries instead of competing for one. A push wakes one waiting consumer, which
-// wakes as many others as the remaining items need. If that consumer does not respond, the next one takes over a few
-// seconds later.
+// cannot report the item as done. A push wakes one waiting consumer, which wakes as many others as the remaining
+// items need. If that consumer does not respond, the next one takes over a few seconds later.
+//
+// A single consumer takes items by priority and then in push order. With several consumers, about two items per
+// consumer can overtake an earlier or more urgent one. Hundreds can do so if items are held for less than a second on
+// average. The manual's page on capacity lists the other exceptions.
 //
 // The transaction that claims an item also increments its attempt count, before any work starts. Queue.Work
 // limits the attempts, so it does not retry forever an item that crashes its workers. Consumer.Next has no limit:

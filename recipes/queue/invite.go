@@ -20,10 +20,9 @@ import (
 // consumer that leaves several items behind therefore invites enough idle consumers to take them. It writes to their
 // znodes, which they already watch for each other.
 //
-// The invited consumers divide the entries with a ticket dispenser. Each draws one ticket per free slot by
-// incrementing the version of idle/, and skips one entry for each earlier ticket that has not led to a claim yet. A
-// consumer that is frozen or dead draws no ticket, so no entry waits for it, as it would if the invitation named an
-// entry.
+// The invited consumers divide the entries with tickets; see picker. Each skips one entry for each earlier ticket that
+// has not led to a claim yet. A consumer that is frozen or dead draws no ticket, so no entry waits for it, as it would
+// if the invitation named an entry.
 //
 // Nobody is invited while a consumer that draws no tickets waits. It would race for the entries of the others, and
 // then take entries out of order.
@@ -32,8 +31,8 @@ import (
 
 const (
 	// invitableFormat starts the znode name of an idle consumer that draws tickets, and includes its number of free
-	// slots. The name of an older version's consumer is entirely random.
-	invitableFormat = "invite%02d"
+	// slots. Older versions draw no tickets or draw them from idle/, and their names start differently.
+	invitableFormat = "ticket%02d"
 
 	minInvitations = 2   // a departure wakes one consumer anyway
 	maxInvitations = 256 // keeps the transaction small; the first uninvited consumer invites the next ones
@@ -51,8 +50,23 @@ type invitation struct {
 	sentAt time.Time // by the servers' clock
 }
 
-// claimsMade returns the number of claims that were ever created, given the Stat of their parent.
-func claimsMade(parent ops.Stat) int32 { return (parent.Cversion + parent.NumChildren) / 2 }
+// isLate reports whether a ticket is too late for the invitation, which may be nil. drawnAt is by the servers' clock.
+func (i *invitation) isLate(drawnAt time.Time, roundTrip time.Duration) bool {
+	if i == nil {
+		return false
+	}
+
+	deadline := i.sentAt.Add(ticketGrace + ticketRoundTrips*roundTrip)
+	return !drawnAt.Before(deadline)
+}
+
+// claimsMade returns the number of claims that were ever created, given two fields of their parent's Stat.
+func claimsMade(cversion, numChildren int32) int32 { return (cversion + numChildren) / 2 }
+
+// claimsMade returns the number of claims that had been created when the listing was read.
+func (l *listing) claimsMade() int32 {
+	return claimsMade(l.claimsStat.Cversion, l.claimsStat.NumChildren)
+}
 
 // invitableSlots returns the number of free slots in an idle consumer's name, or 0 if it draws no tickets.
 func invitableSlots(name string) (slots int) {
@@ -69,16 +83,11 @@ func allInvitable(names []string) bool {
 // consumer has claimed an item. It ignores failures, because the successor tries again.
 func (c *Consumer) inviteOthers(ctx context.Context, claimed *Item) {
 	w := &c.idle
-	if w.node == "" || w.invitation != nil || w.sawUninvitable || w.invitationDenied {
+	if w.node == "" || w.invitation != nil || w.sawUninvitable || !c.mayDrawTickets() {
 		return
 	}
 
-	remaining := 0
-	for _, e := range c.candidates {
-		if e.name != "" {
-			remaining++
-		}
-	}
+	remaining := c.picker.remaining()
 	if remaining < minInvitations {
 		return
 	}
@@ -96,14 +105,14 @@ func (c *Consumer) inviteOthers(ctx context.Context, claimed *Item) {
 	writes := []wire.MultiOp{ops.SetOp(w.node, nil, w.nodeVersion)}
 
 	// Draw a ticket too. If the ACL denies that, the invited consumers would all race for the first entry.
-	writes = append(writes, ops.SetOp(ops.Parent(w.node), nil, ops.Any))
+	writes = append(writes, w.q.ticketOp())
 
 	value := []byte(strconv.Itoa(int(offset)))
 	for _, name := range invited {
 		writes = append(writes, ops.SetOp(ops.Join(ops.Parent(w.node), name), value, ops.Any))
 	}
 	_, err = w.q.conn.Multi(session.WithoutFence(ctx), writes)
-	w.invitationDenied = errors.Is(err, ops.ErrNoAuth)
+	w.q.tickets.recordWrite(err)
 }
 
 // skipOldInvitation marks an invitation as read if it is older than the claimed item. A consumer misses an invitation
@@ -120,7 +129,7 @@ func (w *idleWaiter) planInvitations(ctx context.Context, entries int) (invited 
 	var claims ops.Stat
 	var claimsErr error
 	wg.Go(func() { claims, claimsErr = w.q.conn.Stat(ctx, w.q.claimsDir) })
-	names, idle, err := w.q.conn.Children(ctx, ops.Parent(w.node))
+	names, _, err := w.q.conn.Children(ctx, ops.Parent(w.node))
 	wg.Wait()
 
 	names = recipelayout.WithoutPlaceholders(names)
@@ -138,8 +147,8 @@ func (w *idleWaiter) planInvitations(ctx context.Context, entries int) (invited 
 		entries -= invitableSlots(name)
 	}
 
-	firstTicket := idle.Version + 2 // the sender draws one
-	return invited, firstTicket - claimsMade(claims), nil
+	firstTicket := claims.Version + 2 // the sender draws one
+	return invited, firstTicket - claimsMade(claims.Cversion, claims.NumChildren), nil
 }
 
 // readInvitation is called when a predecessor's znode has changed. It reports whether this consumer has a new
@@ -166,46 +175,17 @@ func (w *idleWaiter) readInvitation(ctx context.Context) (bool, error) {
 // there had been no invitation.
 func (c *Consumer) claimInvited(ctx context.Context, limit int) ([]*Item, error) {
 	// Read the list before drawing, so that it cannot contain the claim for a later ticket.
-	if err := c.refreshAndFilter(ctx); err != nil || len(c.candidates) == 0 {
+	if err := c.refreshAndFilter(ctx); err != nil {
 		return nil, err
 	}
-
-	// The other invited consumers are about to claim the front of this list, so pick must not use it.
-	c.readAt = time.Time{}
-	frontTicket := c.idle.invitation.offset + claimsMade(c.listing.claimsStat)
-	count := min(limit, len(c.candidates))
-
-	// A consumer without a ticket, such as one that has just finished an item, may take the entry first. Drawing
-	// again is better than racing all other tickets for the first entry.
-	for range maxCollisions {
-		ticket, ok := c.idle.drawTickets(ctx, count)
-		first := int(ticket - frontTicket)
-		if !ok || first >= len(c.candidates) {
-			break
-		}
-
-		var names []string
-		for i := max(first, 0); i < min(first+count, len(c.candidates)); i++ {
-			names = append(names, c.candidates[i].name)
-		}
-		if items, err := c.claimEach(ctx, names); len(items) > 0 || err != nil {
-			return items, err
-		}
-	}
-	return nil, nil
-}
-
-// drawTickets draws count consecutive tickets and returns the first. It reports false if the tickets are late or the
-// write has failed.
-func (w *idleWaiter) drawTickets(ctx context.Context, count int) (first int32, ok bool) {
-	increment := ops.SetOp(ops.Parent(w.node), nil, ops.Any)
-	began := time.Now()
-	results, err := w.q.conn.Multi(session.WithoutFence(ctx), slices.Repeat([]wire.MultiOp{increment}, count))
-	if err != nil {
-		return 0, false
+	if len(c.picker.entries) == 0 || !c.mayDrawTickets() {
+		return nil, nil
 	}
 
-	drawn := results[0].Stat
-	deadline := w.invitation.sentAt.Add(ticketGrace + ticketRoundTrips*time.Since(began))
-	return drawn.Version, time.UnixMilli(drawn.Mtime).Before(deadline)
+	front := c.idle.invitation.offset + c.listing.claimsMade()
+	items, err := c.claimByTicket(ctx, limit, front, c.idle.invitation)
+
+	// The other invited consumers are about to claim the front of this list, so it must not be used again.
+	c.picker.invalidate()
+	return items, err
 }

@@ -36,6 +36,9 @@ type Item struct {
 	watch           entryWatch
 	uncountedClaims int // number of claims that do not count as attempts
 	turnCount       int // see the function turnCount
+
+	claimedAt time.Time     // when the claim was confirmed
+	roundTrip time.Duration // how long the claim took; 0 for an item of a batch
 }
 
 // Path returns the path of the item's znode, which is the same for every attempt.
@@ -62,6 +65,7 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 		stat ops.Stat
 		seen entryWatch
 	)
+	began := time.Now()
 	mark := ops.Join(q.entryPath(name), "try")
 	claim := []wire.MultiOp{txn.CreateEphemeral(q.claimPath(name), []byte(q.clientName)), txn.Create(mark, nil), txn.Delete(mark)}
 	err = q.writeFunc(ctx, claim, func() (bool, error) { return q.holdsClaim(ctx, name) }, func() (err error) {
@@ -94,6 +98,7 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 
 	item := q.newClaimedItem(name, data, stat)
 	item.watch = seen
+	item.roundTrip = time.Since(began)
 	reserved.Owner = item.claim
 	return item, nil
 }
@@ -102,8 +107,17 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 func (q *Queue) newClaimedItem(name string, data []byte, stat ops.Stat) *Item {
 	// Clamp the counts: if a user has edited the entry, its higher version looks like an uncounted claim.
 	return &Item{
-		Name: name, Data: data, Try: max(attemptCount(stat), 1), Runs: max(claimCount(stat), 1),
-		q: q, claim: &claimState{}, encodedItem: data, czxid: stat.Czxid, uncountedClaims: int(stat.Version), turnCount: turnCount(stat),
+		Name:            name,
+		Data:            data,
+		Try:             max(attemptCount(stat), 1),
+		Runs:            max(claimCount(stat), 1),
+		q:               q,
+		claim:           &claimState{},
+		encodedItem:     data,
+		czxid:           stat.Czxid,
+		uncountedClaims: int(stat.Version),
+		turnCount:       turnCount(stat),
+		claimedAt:       time.Now(),
 	}
 }
 

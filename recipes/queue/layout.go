@@ -119,7 +119,7 @@ type entry struct {
 	name    string
 	sortKey string    // the sort key
 	due     time.Time // when the item becomes available, in the CuratorDelay layout; otherwise zero
-	hash    uint32    // hash of the name, which selects the bucket; see Consumer
+	hash    uint32    // hash of the name, which selects the bucket; see picker
 }
 
 // parseEntry parses a znode name. It returns false if the name is not that of an entry in this layout.

@@ -27,8 +27,7 @@ type listing struct {
 	deleted                 int      // number of entries that no longer existed at entriesStat; see updateListing
 }
 
-// hashName returns the hash that assigns an entry to a bucket; see [Consumer]. It is the same in every
-// process.
+// hashName returns the hash that assigns an entry to a bucket; see picker. It is the same in every process.
 func hashName(name string) uint32 {
 	h := fnv.New32a()
 	_, _ = h.Write([]byte(name)) // writing to a hash cannot fail
@@ -123,13 +122,9 @@ func (c *Consumer) refresh(ctx context.Context) error {
 	rollback.DetectorOf(ctx).Observe(c.q.entriesDir, n.entriesStat.Pzxid)
 	c.q.removeLineMarks(ctx, marks, n.entries)
 
-	c.candidates = c.candidates[:0]
-	c.cursor = 0
-	c.readAt = time.Now()
-	c.pickedSinceRead = false
+	c.picker.reset()
 	c.listing = n
 	c.nextDue = time.Time{}
-	c.collisions = 0
 
 	var elapsed []entry
 	for _, e := range n.entries {
@@ -146,7 +141,7 @@ func (c *Consumer) refresh(ctx context.Context) error {
 		case delayed:
 			elapsed = append(elapsed, e)
 		}
-		c.candidates = append(c.candidates, e)
+		c.picker.add(e)
 	}
 
 	for batch := range slices.Chunk(append(elapsed, n.orphanedDelays()...), maxInFlight) {

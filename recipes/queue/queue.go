@@ -30,6 +30,7 @@ type Queue struct {
 
 	lineCache *lineCache // records which items are lines of text; see lines.go
 	finished  *finishedLog
+	tickets   *ticketBudget
 }
 
 // Place identifies a queue by its path and layout.
@@ -50,7 +51,16 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 		return nil, &ops.Error{Op: "queue", Path: at.Path, Err: err}
 	}
 
-	q := &Queue{lineCache: &lineCache{}, finished: &finishedLog{}, clientName: recipes.Who(), path: at.Path, layout: l, entriesDir: at.Path, metaPrefix: at.Path + recipelayout.QueueSiblingSuffix + "/"}
+	q := &Queue{
+		path:       at.Path,
+		layout:     l,
+		entriesDir: at.Path,
+		metaPrefix: at.Path + recipelayout.QueueSiblingSuffix + "/",
+		clientName: recipes.Who(),
+		lineCache:  &lineCache{},
+		finished:   &finishedLog{},
+		tickets:    &ticketBudget{},
+	}
 	if l.hasEntriesDir() {
 		q.entriesDir, q.metaPrefix = ops.Join(at.Path, recipelayout.QueueEntries), strings.TrimSuffix(at.Path, "/")+"/"
 	}
@@ -144,7 +154,9 @@ func (q *Queue) writeFunc(ctx context.Context, all []wire.MultiOp, applied func(
 
 // withClientName returns a copy of q that uses a different client name.
 func (q *Queue) withClientName(clientName string) *Queue {
-	return &Queue{conn: q.conn, path: q.path, layout: q.layout, entriesDir: q.entriesDir, claimsDir: q.claimsDir, metaPrefix: q.metaPrefix, clientName: clientName, lineCache: q.lineCache, finished: q.finished, ownsSession: q.ownsSession}
+	renamed := *q
+	renamed.clientName = clientName
+	return &renamed
 }
 
 // wrapError adds the queue's path to an ops.Error that has no path, as is the case when a transaction fails

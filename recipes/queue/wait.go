@@ -34,12 +34,11 @@ type idleWaiter struct {
 	entriesChanged  bool                        // the last wait ended with an event for the entries
 	noWatchdog      bool                        // do not start a watchdog process; see join
 
-	invitation       *invitation // the invitation that ended the last wait, if any
-	nodeVersion      int32       // version of node when it was last read; each invitation increments it
-	freeSlots        int         // number of items that the consumer is waiting for
-	drawsNoTickets   bool        // this consumer must not be invited
-	sawUninvitable   bool        // the last listing of idle/ had a consumer that draws no tickets
-	invitationDenied bool        // the servers have denied an invitation from this consumer
+	invitation     *invitation // the invitation that ended the last wait, if any
+	nodeVersion    int32       // version of node when it was last read; each invitation increments it
+	freeSlots      int         // number of items that the consumer is waiting for
+	drawsNoTickets bool        // this consumer must not be invited
+	sawUninvitable bool        // the last listing of idle/ had a consumer that draws no tickets
 
 	// processExit limits how long Consumer.Close may take when the process is about to exit. It may be nil.
 	processExit *cleanup.Exit

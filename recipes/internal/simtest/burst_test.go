@@ -61,7 +61,7 @@ func (f *idleFleet) wantStartedAfter(d time.Duration, from, to int) {
 
 // ticketsDrawn returns the number of tickets that have been drawn. Sending invitations uses up one.
 func (f *idleFleet) ticketsDrawn() int {
-	stat, _, err := f.w.Operator.Exists(f.ctx, "/q/idle")
+	stat, _, err := f.w.Operator.Exists(f.ctx, "/q/taken")
 	f.w.Must(err)
 	return int(stat.Version)
 }
@@ -192,7 +192,7 @@ func TestLateWorkerTakesTheUrgentItemAfterABurst(t *testing.T) {
 		f.wantStartedAfter(time.Second, 1, 4)
 
 		// This is the ticket of a consumer that dies before it can claim an entry.
-		_, err := w.Operator.Set(ctx, "/q/idle", nil, ops.Any)
+		_, err := w.Operator.Set(ctx, "/q/taken", nil, ops.Any)
 		w.Must(err)
 
 		w.Must(newDeliveryLog(w).push(ctx, w.Operator, queue.PushOptions{Prioritized: true, Priority: 1}, "0"))
@@ -250,7 +250,7 @@ func TestBurstStartsInOrderWithoutInvitations(t *testing.T) {
 			}
 		}},
 		{name: "only tickets are denied", lastSlots: 1, prepare: func(f *idleFleet) {
-			replaceACL(f.ctx, f.w, "/q/idle", []wire.ACL{{Perms: wire.PermAll &^ wire.PermWrite, Scheme: "world", ID: "anyone"}})
+			replaceACL(f.ctx, f.w, "/q/taken", []wire.ACL{{Perms: wire.PermAll &^ wire.PermWrite, Scheme: "world", ID: "anyone"}})
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -436,8 +436,8 @@
 
 - promise: A worker that is late for a queue burst takes the first item.
   file: recipes/queue/invite.go
-  old: 'time.UnixMilli(drawn.Mtime).Before(deadline)'
-  new: '!deadline.IsZero()'
+  old: '!drawnAt.Before(deadline)'
+  new: deadline.IsZero()
   package: ./recipes/internal/simtest
   test: TestLateWorkerTakesTheUrgentItemAfterABurst
 

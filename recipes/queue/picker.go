@@ -1,0 +1,177 @@
+package queue
+
+import (
+	"math/rand/v2"
+	"slices"
+	"time"
+)
+
+const (
+	listMaxAge = time.Second // age at which the cached list is reread
+
+	// maxAgePerItem is added to listMaxAge for each entry, because a long list is expensive to reread.
+	maxAgePerItem = time.Millisecond
+
+	maxCollisions = 4 // consecutive collisions after which the list is reread
+
+	maxBuckets          = 256
+	bucketDecayInterval = time.Second // collision-free time after which the number of buckets is halved
+)
+
+// picker chooses the entries that a consumer tries to claim, from a cached list. It sends no requests.
+//
+// The first choice is the front of the list. If another consumer has claimed that entry (a collision), all consumers
+// probably want the same entries, and must spread out. There are two ways to do that:
+//
+// Tickets keep the order, at the price of a round trip per claim. For each further claim from the list, the consumer
+// draws a ticket by incrementing the version of the claims' parent znode. It skips one entry for each ticket that was
+// drawn since the list was read, so neighboring entries go to different consumers. A ticket reserves nothing. If its
+// holder is frozen or dead, the next consumer that reads the list finds the entry at the front.
+//
+// Buckets cost nothing, but give up the order. The entries are partitioned by the hash of their names, and the consumer
+// takes entries from one random bucket only. There are 4 buckets after the first collision, 16 after the next, and so
+// on. Their number is halved after each second without a collision.
+//
+// A consumer uses tickets unless its jobs are too short to be worth them, or it may not draw any; see ticketBudget.
+type picker struct {
+	entries   []entry   // the unclaimed entries in delivery order; a picked entry has no name
+	cursor    int       // entries before this index are picked or left to other consumers
+	readAt    time.Time // when the list was read; zero if it must be read again
+	hasPicked bool      // an entry has been picked since the list was read
+
+	collisions   int  // number of consecutive collisions
+	needsTickets bool // a claim from this list has collided, so its entries are picked by ticket
+
+	bucketCount uint32    // number of buckets that the entries are partitioned into
+	bucket      uint32    // selects this consumer's bucket, modulo bucketCount
+	collidedAt  time.Time // time of the last collision, or of the last halving of bucketCount
+}
+
+// reset starts a new, empty list. The buckets stay.
+func (p *picker) reset() {
+	p.entries = p.entries[:0]
+	p.cursor = 0
+	p.readAt = time.Now()
+	p.hasPicked = false
+	p.collisions = 0
+	p.needsTickets = false
+}
+
+// add appends an entry to the list.
+func (p *picker) add(e entry) { p.entries = append(p.entries, e) }
+
+// remove deletes the named entries from a list from which nothing has been picked.
+func (p *picker) remove(names map[string]bool) {
+	p.entries = slices.DeleteFunc(p.entries, func(e entry) bool { return names[e.name] })
+}
+
+// invalidate makes the consumer reread the list before its next claim.
+func (p *picker) invalidate() { p.readAt = time.Time{} }
+
+// isUsable reports whether the list is recent enough to claim from.
+func (p *picker) isUsable() bool {
+	maxAge := listMaxAge + time.Duration(len(p.entries))*maxAgePerItem
+	return p.collisions < maxCollisions && time.Since(p.readAt) <= maxAge
+}
+
+// remaining returns the number of entries that have not been picked.
+func (p *picker) remaining() (n int) {
+	for _, e := range p.entries {
+		if e.name != "" {
+			n++
+		}
+	}
+	return n
+}
+
+// pick returns the names of up to limit entries. It returns none if the list is exhausted or stale.
+func (p *picker) pick(limit int) (names []string) {
+	for len(names) < limit {
+		name, ok := p.next()
+		if !ok {
+			break
+		}
+		names = append(names, name)
+	}
+	return names
+}
+
+// next picks one entry.
+func (p *picker) next() (name string, ok bool) {
+	if !p.isUsable() {
+		return "", false
+	}
+
+	if p.bucketCount > 1 && time.Since(p.collidedAt) > bucketDecayInterval {
+		p.bucketCount /= 2
+		p.collidedAt = time.Now()
+		p.cursor = 0
+	}
+	if name, ok := p.nextInBucket(); ok || p.hasPicked || len(p.entries) == 0 {
+		return name, ok
+	}
+
+	// There are entries, but none in this consumer's bucket, so switch buckets.
+	nearFront := rand.IntN(min(len(p.entries), int(2*p.bucketCount)))
+	p.bucket = p.entries[nearFront].hash
+	p.cursor = 0
+	return p.nextInBucket()
+}
+
+// nextInBucket picks the first entry in this consumer's bucket.
+func (p *picker) nextInBucket() (name string, ok bool) {
+	for ; p.cursor < len(p.entries); p.cursor++ {
+		e := p.entries[p.cursor]
+		if e.name != "" && e.hash%p.bucketCount == p.bucket%p.bucketCount {
+			return p.take(p.cursor), true
+		}
+	}
+	return "", false
+}
+
+// pickByTicket returns the names of the entries for count consecutive tickets. first is the index for the first ticket.
+// It may be outside the list.
+func (p *picker) pickByTicket(first, count int) (names []string) {
+	for i := max(first, 0); i < min(first+count, len(p.entries)); i++ {
+		if p.entries[i].name != "" {
+			names = append(names, p.take(i))
+		}
+	}
+	return names
+}
+
+// take marks the entry at index i as picked, and returns its name.
+func (p *picker) take(i int) string {
+	name := p.entries[i].name
+	p.entries[i].name = ""
+	p.cursor = i
+	p.hasPicked = true
+	return name
+}
+
+// recordClaim notes a successful claim.
+func (p *picker) recordClaim() { p.collisions = 0 }
+
+// recordCollision notes a lost race for an entry. The consumer either turns to tickets, or increases the number of
+// buckets and chooses a new one.
+func (p *picker) recordCollision(useTickets bool) {
+	p.collisions++
+	if useTickets {
+		p.needsTickets = p.cursor+1 < len(p.entries) // otherwise there is nothing to divide
+		return
+	}
+
+	p.collidedAt = time.Now()
+	p.bucketCount = min(4*p.bucketCount, maxBuckets)
+	p.bucket = rand.Uint32()
+	p.cursor = 0
+}
+
+// leaveBuckets returns to the front of the queue. The list must then be reread, because the entries in other buckets
+// have probably been claimed.
+func (p *picker) leaveBuckets() {
+	if p.bucketCount > 1 {
+		p.bucketCount = 1
+		p.invalidate()
+	}
+}

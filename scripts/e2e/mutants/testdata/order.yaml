@@ -1,0 +1,43 @@
+# Mistakes that break the order of a queue, or make keeping it expensive.
+
+- promise: Workers that collide keep the order of long jobs.
+  file: recipes/queue/picker.go
+  old: if useTickets {
+  new: if false {
+  package: ./recipes/internal/simtest
+  test: TestBusyWorkersKeepTheOrderOfABacklog
+
+- promise: A short first job does not break the order.
+  file: recipes/queue/ticket.go
+  old: b.balance > shortJobsBalance
+  new: b.balance >= 0
+  package: ./recipes/internal/simtest
+  test: TestBusyWorkersKeepTheOrderOfABacklog
+
+- promise: Short jobs do not break the order of a later wave.
+  file: recipes/queue/consumer.go
+  old: c.q.tickets.forgetShortJobs()
+  new: ''
+  package: ./recipes/internal/simtest
+  test: TestLongJobsKeepTheirOrderAfterAWaveOfShortOnes
+
+- promise: Short jobs draw no tickets after a collision.
+  file: recipes/queue/ticket.go
+  old: ' && c.q.tickets.hasLongJobs()'
+  new: ''
+  package: ./recipes/internal/simtest
+  test: TestShortJobsDrawTicketsOnlyWhenInvited
+
+- promise: A ticket does not erase the value of a lock path.
+  file: recipes/queue/ticket.go
+  old: 'c.listing.claimsStat.DataLength == 0 && '
+  new: ''
+  package: ./recipes/internal/simtest
+  test: TestWorkersThatMayNotDrawTicketsSpreadOut
+
+- promise: Workers that are denied tickets spread out.
+  file: recipes/queue/ticket.go
+  old: ' && !c.q.tickets.isDenied()'
+  new: ''
+  package: ./recipes/internal/simtest
+  test: TestWorkersThatMayNotDrawTicketsSpreadOut
