@@ -162,7 +162,11 @@ func (q *Queue) endDelays(ctx context.Context, entries []entry, delayNames map[s
 	}
 
 	err := q.write(ctx, all, q.appliedIfDeleted(ctx, all[0].Path))
+	cause, hasCause := errors.AsType[*ops.Error](err)
 	switch {
+	case errors.Is(err, ops.ErrNoNode) && hasCause && cause.Path == all[0].Path:
+		// Another consumer has probably ended the same delays. If any remain, the next listing shows them.
+		return nil
 	case len(entries) > 1 && (errors.Is(err, ops.ErrNoNode) || errors.Is(err, ops.ErrTooLarge)):
 		return forEachConcurrently(entries, func(i int, _ *entry) error { return q.endDelays(ctx, entries[i:i+1], delayNames) })
 	case errors.Is(err, ops.ErrNoNode):

@@ -104,3 +104,10 @@
   new: "\tif l.Hits == 0 {\n\t\treturn stat, nil"
   package: ./recipes/barrier
   test: TestHitDoesNotListALatchThatIsNotFull
+
+- promise: Workers do not retry the delays that another worker has ended.
+  file: recipes/queue/listing.go
+  old: hasCause && cause.Path == all[0].Path
+  new: hasCause && cause.Path == ""
+  package: ./recipes/internal/simtest
+  test: TestItemsThatBecomeDueTogetherCostFewWrites
