@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"time"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
-	"github.com/zooctl/zooctl/internal/zk/reserve"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/container"
@@ -92,21 +90,19 @@ const maxDeletions = 8
 
 // Add adds delta and returns the new value. A missing counter is first created with the value 0.
 //
-// Concurrent calls for the same path on one Conn take turns, so each costs one read and one write unless another
-// client changes the counter.
+// Concurrent calls for the same path on one Conn take turns, so each normally costs one read and one write. A Conn
+// completes almost one call per round trip. While it is that busy, clients that are farther from the servers may have
+// to retry many times.
 //
 // If the connection is lost during the write and the znode turns out to have changed, Add cannot know whether
 // its own write or another client's was applied. It then fails with ops.ErrOutcomeUnknown and does not retry.
 func (c *Counter) Add(ctx context.Context, delta int64) (int64, error) {
-	// Only one of several concurrent writes could succeed. Each call reads the value after taking its turn,
-	// because the previous call's result may predate a change that was complete before this call began.
-	// If ctx is done first, the read reports that, with the same error as for a call that did not wait.
-	if turn, err := c.awaitTurn(ctx); err == nil {
-		defer turn.Free()
-	}
+	turn := newTurn(c.conn, c.path)
+	defer turn.end()
 
 	deletions := 0
 	for {
+		turn.take(ctx)
 		v, stat, err := c.read(ctx)
 		if err == nil {
 			err = c.ensurePersistent(ctx, stat)
@@ -125,6 +121,7 @@ func (c *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 			return 0, wrapError(c.path, errtext.New(ErrRange, "the sum of %d and %d is outside the range of a 64-bit integer", v, delta))
 		}
 
+		turn.beforeWrite(stat.Version)
 		done, err := c.compareAndSet(ctx, sum, stat.Version)
 		if errors.Is(err, ops.ErrNoNode) && deletions < maxDeletions {
 			deletions++
@@ -135,28 +132,6 @@ func (c *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 		}
 	}
 }
-
-// awaitTurn waits until no other call of Add on the Conn uses the counter.
-//
-// If calls arrive faster than they finish, a strict order of arrival would give each call its turn just before its
-// deadline, and all of them would fail. A call that has used up most of its time therefore goes to the end of the
-// line, behind the calls that can still finish.
-func (c *Counter) awaitTurn(ctx context.Context) (*reserve.Name, error) {
-	deadline, hasDeadline := ctx.Deadline()
-	for hasDeadline && ctx.Err() == nil && time.Until(deadline) > time.Millisecond {
-		early, cancel := context.WithTimeout(ctx, time.Until(deadline)/4*3)
-		turn, err := reserve.Await(early, c.conn, c.turnName())
-		cancel()
-		if err == nil {
-			return turn, nil
-		}
-	}
-
-	return reserve.Await(ctx, c.conn, c.turnName())
-}
-
-// turnName returns the name that Add reserves. It is not a valid path, so it cannot be in use for an ephemeral znode.
-func (c *Counter) turnName() string { return c.path + "//add" }
 
 // Swap is a compare-and-swap: it sets the value to v if it equals old. It returns the resulting value, and
 // handles an unknown outcome as Add does.

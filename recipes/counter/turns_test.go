@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/counter"
 )
 
-func TestConcurrentAddsOnOneConnSendTwoRequestsEach(t *testing.T) {
+func TestConcurrentAddsOnOneConnSendFewRequests(t *testing.T) {
 	t.Parallel()
 	const callers = 50
 	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
@@ -41,7 +41,10 @@ func TestConcurrentAddsOnOneConnSendTwoRequestsEach(t *testing.T) {
 		}
 		adding.Wait()
 
-		assert.Equal(t, wiretest.Counts{wire.OpGetData: callers, wire.OpSetData: callers}, p.Counts(), "requests with %s", name)
+		// A call's read can overtake the previous call's write, but only once in each of its two turns.
+		counts := p.Counts()
+		assert.LessOrEqual(t, counts[wire.OpSetData], 3*callers, "writes with %s", name)
+		assert.Equal(t, counts[wire.OpSetData], counts[wire.OpGetData], "reads with %s", name)
 		assert.EqualValues(t, callers, must.Get(shared.Get(t.Context()))(t), "value with %s", name)
 	}
 }

@@ -28,7 +28,7 @@ const (
 	permitsPassInLine      = "only the first waiter tries for a permit, so waiters start one at a time"
 	readsShareConn         = "the members' bulk reads share the reply budget of the Conn"
 	writersCollide         = "only one compare-and-set succeeds in each round, and the others start again"
-	addsTakeTurns          = "the goroutines take turns, and each reads and then writes"
+	addsTakeTurns          = "the goroutines take turns, and each needs the result of its own read"
 	consumersCollide       = "consumers that start together try the same entries before they spread out"
 	dispatcherReadsWorkers = "a new dispatcher reads each worker and its assignments"
 	membersAreListed       = "every member rereads the list of members, although only a few keys move"
@@ -140,7 +140,7 @@ var table = []row{
 	// Counters and groups
 	{"Counter.Add", onSignal(addToCounter), allUseCounter, []budget{
 		{ownSessions, []cost{{4, 0, 24, 9}, {32, 0, 1300, 75}}, writersCollide},
-		{sharedConn, []cost{{4, 0, 9, 9}, {32, 0, 70, 75}, {50, 0, 110, 120}}, addsTakeTurns},
+		{sharedConn, []cost{{4, 0, 12, 9}, {32, 0, 70, 45}, {50, 0, 110, 70}}, addsTakeTurns},
 	}},
 	{"counter.Next", onSignal(drawNumber), allUseZnode, []budget{
 		{anyConn, []cost{{4, 0, 11, 3}, {32, 0, 75, 3}}, ""},

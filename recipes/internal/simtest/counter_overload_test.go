@@ -14,8 +14,8 @@ import (
 	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 )
 
-// TestAddsWithDeadlinesOnOneConn checks that a Conn keeps completing ten additions a second, which is all that its
-// round trip allows, however many calls with deadlines are waiting.
+// TestAddsWithDeadlinesOnOneConn checks that a Conn keeps completing almost one addition per round trip, however many
+// calls with deadlines are waiting.
 func TestAddsWithDeadlinesOnOneConn(t *testing.T) {
 	t.Parallel()
 	const roundTrip = 50 * time.Millisecond
@@ -28,8 +28,9 @@ func TestAddsWithDeadlinesOnOneConn(t *testing.T) {
 	}{
 		{"a light load", 80, time.Second / 8, time.Second, 0},
 		{"a burst that barely fits", 50, 0, 5200 * time.Millisecond, 0},
-		{"a slight overload", 140, time.Second / 14, time.Second, 40},
-		{"a heavy overload", 400, time.Second / 40, time.Second, 300},
+		{"overlapping calls", 140, time.Second / 14, time.Second, 0},
+		{"overlapping calls with no time to wait", 140, time.Second / 18, 110 * time.Millisecond, 0},
+		{"a heavy overload", 400, time.Second / 40, time.Second, 220},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
@@ -49,6 +50,44 @@ func TestAddsWithDeadlinesOnOneConn(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestBusyConnLetsAFartherClientAdd checks that a Conn whose goroutines call Add in a loop does not starve a client with
+// a longer round trip.
+func TestBusyConnLetsAFartherClientAdd(t *testing.T) {
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		w.AllowBursts = true
+		w.Must(counter.New(w.Operator, "/ids", counter.Text).Set(ctx, 0))
+		busy, stop := context.WithTimeout(ctx, time.Minute)
+		defer stop()
+
+		w.StartClient("near", 0, func(ctx context.Context, p *sim.Process) {
+			p.FixRoundTrip(50 * time.Millisecond)
+			w.Must(p.WithSession(ctx, func(conn *ops.Conn) error {
+				var adding sync.WaitGroup
+				for range 8 {
+					adding.Go(func() {
+						for busy.Err() == nil {
+							_, _ = counter.New(conn, "/ids", counter.Text).Add(busy, 1) // only the other client's calls matter
+						}
+					})
+				}
+				adding.Wait()
+				return nil
+			}))
+		})
+
+		w.StartClient("far", time.Second, func(ctx context.Context, p *sim.Process) {
+			defer stop()
+			p.FixRoundTrip(61 * time.Millisecond)
+			w.Must(p.WithSession(ctx, func(conn *ops.Conn) error {
+				failed, _ := addAtIntervals(ctx, counter.New(conn, "/ids", counter.Text), 5, 5*time.Second, 5*time.Second)
+				wantAtMost(w, "failed calls of the farther client", failed, 0)
+				return nil
+			}))
+		})
+		w.Wait()
+	})
 }
 
 // addAtIntervals starts concurrent calls of Add. It returns how many failed, and how many of those have an unknown

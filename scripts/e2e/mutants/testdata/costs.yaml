@@ -16,10 +16,24 @@
 
 - promise: Goroutines take turns at a counter.
   file: recipes/counter/counter.go
-  old: defer turn.Free()
-  new: turn.Free()
+  old: turn.take(ctx)
+  new: ''
   package: ./recipes/counter
-  test: TestConcurrentAddsOnOneConnSendTwoRequestsEach
+  test: TestConcurrentAddsOnOneConnSendFewRequests
+
+- promise: The next addition's read does not wait for the reply to the previous write.
+  file: recipes/counter/counter.go
+  old: turn.beforeWrite(stat.Version)
+  new: ''
+  package: ./recipes/internal/simtest
+  test: TestAddsWithDeadlinesOnOneConn
+
+- promise: A busy Conn lets a farther client add to a counter.
+  file: recipes/counter/turn.go
+  old: ' && !mustPause'
+  new: ' && (true || mustPause)'
+  package: ./recipes/internal/simtest
+  test: TestBusyConnLetsAFartherClientAdd
 
 - promise: An idle consumer does not wait a round trip for the queue's ACL.
   file: recipes/queue/wait.go

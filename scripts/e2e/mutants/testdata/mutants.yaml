@@ -463,9 +463,9 @@
   test: TestEmptyTransactionSucceedsButIsNotSentEmpty
 
 - promise: An overloaded Counter still completes calls that have deadlines.
-  file: recipes/counter/counter.go
-  old: for hasDeadline && ctx.Err() == nil
-  new: for false && hasDeadline && ctx.Err() == nil
+  file: recipes/counter/turn.go
+  old: if !hasDeadline ||
+  new: if true || !hasDeadline ||
   package: ./recipes/internal/simtest
   test: TestAddsWithDeadlinesOnOneConn
 
