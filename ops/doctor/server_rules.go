@@ -3,7 +3,6 @@ package doctor
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -15,8 +14,9 @@ import (
 
 const (
 	showHealth     hints.Hint = "`zooctl health` shows each server; start those that are down, and look into the logs of the others"
-	compareServers hints.Hint = "`zooctl diff SERVER/ OTHER/` compares two servers; stop the one that is wrong, move its version-2 folders aside, and let it copy the data of the leader"
-	showLoad       hints.Hint = "`zooctl top` shows which server and client are busy; look at the disks and at pauses of Java"
+	compareServers hints.Hint = "run `zooctl diff SERVER/ OTHER/` to see which server is wrong, because it may be the other one; " +
+		"stop the wrong server, move its version-2 directories aside, and let it copy the data of the leader"
+	showLoad hints.Hint = "`zooctl top` shows which server and client are busy; look at the disks and at pauses of Java"
 )
 
 // membersZnode is the health.Unseen.What value for a member list that could not be read.
@@ -247,26 +247,6 @@ func (s *Servers) configDrift() []evidence {
 		}
 		return x.Members.String()
 	}))...)
-}
-
-// digestMismatches reports servers whose tree digest differs from a reference server's at the same zxid. The
-// reference is the first server, in address order, that reported digests.
-func (s *Servers) digestMismatches() []evidence {
-	var all []evidence
-	var first string
-	for _, server := range slices.Sorted(maps.Keys(s.digests)) {
-		own := s.digests[server]
-		if first == "" && len(own) > 0 {
-			first = server
-		}
-		for _, zxid := range slices.Sorted(maps.Keys(own)) {
-			if other, both := s.digests[first][zxid]; both && other != own[zxid] {
-				all = append(all, evidence{server, fmt.Sprintf("it differs from %s since transaction 0x%x or shortly before", first, zxid)})
-				break
-			}
-		}
-	}
-	return all
 }
 
 // clockSkews reports the two servers whose clocks are furthest apart, if they differ by more than limit
