@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/text/hints"
@@ -16,6 +17,12 @@ const (
 	advanceCounter hints.Hint = "if clients create sequential znodes here, advance the counter: stop them, and run `zooctl export {path} FILE --no-counters` and `zooctl import FILE`"
 	restrictZnode  hints.Hint = "`zooctl acl set {path} ENTRY` restricts it; give an entry for each client that needs it"
 )
+
+// emptySession is the advice for a heavy session. Stopping the client would end the session, and a server that
+// cannot read the resulting transaction exits.
+const emptySession hints.Hint = "do not stop the client yet, because the end of this session can take all servers down; " +
+	"first run `zooctl find / --owner {session} --delete`, which also releases the client's locks; " +
+	"then make the client use several sessions or shorter paths"
 
 const (
 	programmersGuide = "ZooKeeper Programmer's Guide"
@@ -80,7 +87,10 @@ var znodeRules = []Rule{
 	{
 		ID: "heavy-session", Severity: Critical, Looks: "the total path length of each session's ephemeral znodes",
 		condition: "%s of jute.maxbuffer", limit: 80, formatLimit: formatPercent, Source: "Apache ZooKeeper 3.6 and later: the end of a session is one transaction that names them all",
-		Advice: "spread the ephemeral znodes over several sessions, or give them shorter paths",
+		hint: emptySession,
+		adviseOn: func(_ *Servers, subject string) string {
+			return emptySession.With(strings.TrimPrefix(subject, "session "))
+		},
 		checkEnsemble: func(s *examination, limit int64) []evidence {
 			return s.eachSession(func(h *sessionEphemerals) string {
 				if !s.reachesBufferPercent(h.bytes, limit) {

@@ -3,6 +3,8 @@
 package e2e_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -49,4 +51,42 @@ func TestDoctorSuggestsCommandsToInspectOldZnodesAndLocks(t *testing.T) {
 	// The test made the znodes look old by passing a time eight days in the future to doctor.Examine. The command that
 	// the report suggests for listing old znodes uses the real clock, so its output must be empty.
 	assert.Empty(t, hinttest.Follow(t, "doctor.listOld", printed), "old znodes listed by the suggested command")
+}
+
+// The suggested command must delete the znodes without ending the session, and spare those of other sessions.
+func TestDoctorSuggestsEmptyingAHeavySessionBeforeItEnds(t *testing.T) {
+	testkind.SkipIfShort(t)
+	t.Parallel()
+
+	servers := clustertest.Start(t, 1)
+	heavy := clustertest.Dial(t, servers)
+	light := clustertest.Dial(t, servers)
+	ephemeral := ops.CreateOptions{Parents: true, Ephemeral: true}
+	must.Get(light.Create(t.Context(), "/app/light", nil, ephemeral))(t)
+
+	// The paths exceed jute.maxbuffer, so they cannot be deleted in one transaction.
+	for i := range 60 {
+		path := fmt.Sprintf("/app/%d/%s", i, strings.Repeat("x", 20_000))
+		must.Get(heavy.Create(t.Context(), path, nil, ephemeral))(t)
+	}
+
+	asked := doctor.Ask(t.Context(), health.Config{Ensemble: ops.Config{Servers: []string{servers}, ConnectTimeout: testwait.Timeout}}, false)
+	heavySessionAdvice := func() string {
+		report := must.Get(doctor.Examine(t.Context(), light, asked, doctor.Options{}))(t)
+		for _, f := range report.Findings {
+			if f.Rule == "heavy-session" {
+				return hints.WithTargetFlags(f.Advice, []string{"--servers", servers})
+			}
+		}
+		return ""
+	}
+
+	hinttest.Follow(t, "doctor.emptySession", heavySessionAdvice())
+
+	require.NoError(t, light.Sync(t.Context(), "/"))
+	assert.Empty(t, heavySessionAdvice(), "advice after the suggested command")
+	assert.NoError(t, heavy.Sync(t.Context(), "/"), "Sync on the emptied session")
+
+	_, _, err := light.Get(t.Context(), "/app/light")
+	assert.NoError(t, err, "Get of another session's ephemeral znode")
 }
