@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/sys/dns"
@@ -18,6 +19,7 @@ type origin struct {
 	discovered        bool   // the address or its host came from the member list
 	memberID          int64  // server ID of the member, if discovered is true
 	portGuessed       bool   // the member list has no client port, so another server's port was assumed
+	listsOnlyTLS      bool   // the guessed port is for plaintext, and the member list has only a TLS port
 }
 
 const (
@@ -156,6 +158,7 @@ func (m *Monitor) discover(s *Sample) []*target {
 		address := quorum.ClientAddress(member.Peer, member.Client, s.addressing.secure)
 		if host := p.Members.exclusiveHost(member, s.addressing.hosts); address == "" && host != "" {
 			address, from.portGuessed = net.JoinHostPort(host, p.guessClientPort()), true
+			from.listsOnlyTLS = !s.addressing.secure && strings.HasPrefix(member.Client, ";")
 		}
 		if address != "" && !m.hasTarget(m.targets, address) {
 			found = append(found, m.newTarget(address, from))

@@ -27,7 +27,11 @@ func (p *Picture) Gaps() []string {
 	}
 
 	for _, x := range p.unreached {
-		all = append(all, fmt.Sprintf("not reached: server %d at %s: %v; no member serves at such an address", x.origin.memberID, x.Address, x.Err))
+		doubt := "no member serves at such an address"
+		if x.mayLackPlaintextPort() {
+			doubt = "the list of members has only a TLS port for it"
+		}
+		all = append(all, fmt.Sprintf("not reached: server %d at %s: %v; %s", x.origin.memberID, x.Address, x.Err, doubt))
 	}
 	return all
 }

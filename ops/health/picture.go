@@ -1,9 +1,11 @@
 package health
 
 import (
+	"errors"
 	"maps"
 	"slices"
 
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
@@ -223,11 +225,23 @@ func (p *Picture) hasServingAlias(name string) bool {
 // if another member was reached at its listed address. Otherwise the members may be on an unreachable
 // network, or the guessed port may be wrong.
 func (p *Picture) failureProvesDown(failed *Server) bool {
+	if failed.mayLackPlaintextPort() {
+		return false
+	}
+
 	_, port := quorum.SplitHostPorts(failed.Address)
 	return slices.ContainsFunc(p.Servers, func(x Server) bool {
 		_, own := quorum.SplitHostPorts(x.Address)
 		return p.servesAtListedAddress(&x) && (!failed.origin.portGuessed || own == port)
 	})
+}
+
+// mayLackPlaintextPort reports whether a discovered server may have failed only because it requires TLS. A member
+// whose server line has only a TLS port can still have a plaintext port, through clientPort in its zoo.cfg. A reply
+// from ZooKeeper shows that it does.
+func (s *Server) mayLackPlaintextPort() bool {
+	replied := s.Role != "" || errors.Is(s.Err, ops.ErrNoQuorum)
+	return s.origin.listsOnlyTLS && !replied
 }
 
 // servingIDs returns the IDs of this ensemble's servers that are serving.
