@@ -103,7 +103,8 @@ func reconfigFailure(cmd *cobra.Command, err error) error {
 		return &cli.Failure{Op: name, Path: failed.Path, Err: localcluster.ErrNoNode, Hint: listMembers.With()}
 	case errors.Is(err, members.ErrNoMajority):
 		temporary := errtext.New(context.DeadlineExceeded, "%v", err)
-		return &cli.Failure{Op: name, Err: temporary, Hint: "start the missing servers; if they are running, list them in --servers or add --discover; --force skips the check"}
+		hint := "start the missing servers; if they are running, list them in --servers (--discover finds only current members); --force skips the check"
+		return &cli.Failure{Op: name, Err: temporary, Hint: hint}
 	case errors.Is(err, ops.ErrNoAuth) && errors.As(err, &failed) && failed.Op == "reconfig":
 		reason := errtext.New(ops.ErrNoAuth, "not authorized: reconfig requires write permission on /zookeeper/config, which by default only the superuser has")
 		return &cli.Failure{Op: name, Err: reason, Hint: "use --auth with the identity in the servers' superDigest, or have the superuser grant you write permission on /zookeeper/config"}

@@ -129,7 +129,7 @@ func TestReconfigAddsANewServer(t *testing.T) {
 
 	joining := newMember(t, 5).line + " " + newMember(t, 6).line + " " + newMember(t, 7).line
 	out := expectExit(t, 75, three, "reconfig add "+joining)
-	assert.Contains(t, out, "3 of its 6 voters; IDs of the servers that are not serving: 5, 6, 7", "error from adding three stopped servers")
+	assert.Contains(t, out, "3 of its 6 voters; IDs of the servers that are not serving or not asked: 5, 6, 7", "error from adding three stopped servers")
 
 	startMember(t, 4, members)
 	require.Contains(t, expectExit(t, 0, three, "reconfig add "+members[3].line), "\n4\tparticipant\t", "members after adding server 4")

@@ -167,7 +167,7 @@ func TestAdminCommandsReportWhichServersWereNotQueried(t *testing.T) {
 		{"doctor --whatif lose=1 -o json", 1, `"answer":"cannot tell".*"left":null,.*"moving":null`},
 		{"top -n 1 --interval 10ms -o json", 0, `(?s)not asked: servers 2, 3.*"unasked":2`},
 		{"sessions", 0, `not asked: servers 2, 3`},
-		{"reconfig rm 3", 75, `(?s)not asked: servers 2, 3.*1 of its 2 voters; IDs of the servers that are not serving: 2`},
+		{"reconfig rm 3", 75, `(?s)not asked: servers 2, 3.*1 of its 2 voters; IDs of the servers that are not serving or not asked: 2`},
 		{"health --discover -o nagios", 0, `^ZOOKEEPER OK - 3 of 3 servers serve; not seen: the figures of mntr \|`},
 		{"doctor --discover --whatif lose=1", 0, `answer\tgoes on`},
 		{"top --discover -n 1 --interval 10ms", 0, `(?s)(\t(leader|follower)\t.*){3}`},

@@ -193,15 +193,22 @@ func (c *Change) checkMajority(current *health.Members, p *health.Picture) error
 	voters := next.Voters
 	if after := census.Under(next, serving); after.Commits != quorum.Yes {
 		var notServing []string
+		state := "not serving"
 		for _, id := range voters {
-			if census.Under(quorum.Quorum{Voters: []int64{id}}, serving).Commits != quorum.Yes {
-				notServing = append(notServing, strconv.FormatInt(id, 10))
+			if census.Under(quorum.Quorum{Voters: []int64{id}}, serving).Commits == quorum.Yes {
+				continue
+			}
+			notServing = append(notServing, strconv.FormatInt(id, 10))
+
+			// A joining server, for example, is asked only if the Monitor was given its address.
+			if !census.Down[id] {
+				state = "not serving or not asked"
 			}
 		}
 		for _, gap := range p.Gaps() {
 			c.warn("%s", gap)
 		}
-		return fmt.Errorf("%w: %d of its %d voters; IDs of the servers that are not serving: %s", ErrNoMajority, after.Left.Min, len(voters), strings.Join(notServing, ", "))
+		return fmt.Errorf("%w: %d of its %d voters; IDs of the servers that are %s: %s", ErrNoMajority, after.Left.Min, len(voters), state, strings.Join(notServing, ", "))
 	}
 	return nil
 }
