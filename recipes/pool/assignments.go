@@ -39,11 +39,15 @@ type assignmentSet struct {
 	pending []*assignment          // tasks that have not started, in scheduling order
 	byID    map[string]*assignment // keyed by ID; includes running tasks
 	closed  bool                   // the worker starts no more tasks
+	paused  bool                   // the health check forbids new tasks
+
+	addedWhilePaused chan struct{}
 }
 
 func (s *assignmentSet) init() {
 	s.changed = sync.NewCond(&s.mu)
 	s.byID = make(map[string]*assignment)
+	s.addedWhilePaused = make(chan struct{}, 1)
 }
 
 // close makes all current and future calls to next return nil. It reports whether this is the first call.
@@ -56,14 +60,15 @@ func (s *assignmentSet) close() (first bool) {
 }
 
 // next removes and returns the next pending task. If there is none and wait is set, it blocks until a task is
-// added or close is called. It returns nil if it has no task or close has been called.
+// added or close is called. It returns nil if it has no task or close has been called. A paused set behaves as if it
+// had no task.
 func (s *assignmentSet) next(wait bool) *assignment {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for wait && !s.closed && len(s.pending) == 0 {
+	for wait && !s.closed && (s.paused || len(s.pending) == 0) {
 		s.changed.Wait()
 	}
-	if s.closed || len(s.pending) == 0 {
+	if s.closed || s.paused || len(s.pending) == 0 {
 		return nil
 	}
 	j := s.pending[0]
@@ -79,6 +84,10 @@ func (s *assignmentSet) add(j *assignment) {
 	at, _ := slices.BinarySearchFunc(s.pending, j, func(a, b *assignment) int { return compareSchedulingOrder(a.entry, b.entry) })
 	s.pending = slices.Insert(s.pending, at, j)
 	s.changed.Signal()
+
+	if s.paused {
+		signal(s.addedWhilePaused)
+	}
 }
 
 // setCancel registers the cancel function of a task that is starting. If the task has already been taken from

@@ -29,12 +29,7 @@ func (w *worker) pauseForOutput(ctx context.Context, last *finishedAttempt) erro
 // publishSlots stores the number of tasks that the worker can run now.
 func (w *worker) publishSlots(ctx context.Context) error {
 	err := ops.Retry(ctx, ops.Unanswered, func() error { // safe to retry: the update is idempotent
-		return w.updateProfile(ctx, w.name, func(p *workerProfile) {
-			p.Slots = w.profile.Slots
-			if w.slots.Backlog.IsBlocked() {
-				p.Slots = 0
-			}
-		})
+		return w.updateProfile(ctx, w.name, func(p *workerProfile) { p.Slots = w.usableSlots() })
 	})
 	if errors.Is(err, ops.ErrNoNode) {
 		return errWorkerRemoved

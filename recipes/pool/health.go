@@ -107,5 +107,8 @@ func (w *worker) finalStates(ctx context.Context, ids []string) (map[string]job.
 
 // publishStanding stores this worker's standing in its znode, which the dispatcher watches.
 func (w *worker) publishStanding(ctx context.Context, s job.Standing) error {
-	return w.updateProfile(ctx, w.name, func(p *workerProfile) { p.Suspect, p.Failing = s == job.Suspect, s == job.Failing })
+	return w.updateProfile(ctx, w.name, func(p *workerProfile) {
+		p.Suspect = s == job.Suspect
+		p.Failing = w.isFailing(s)
+	})
 }

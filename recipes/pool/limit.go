@@ -28,8 +28,13 @@ type doCall struct {
 type doCallKey struct{}
 
 // callDo calls WorkerOptions.Do with a slot number and the per-task timeout. A failure after the timeout is
-// reported as a timeout. started is false if the lease did not allow the task's command to start.
+// reported as a timeout. started is false if the lease or the health check did not allow the task's command to start.
 func (w *worker) callDo(ctx context.Context, j Job) (e Ending, started bool) {
+	// A check may have failed while slow servers marked the task as started.
+	if w.assignments.isPaused() {
+		return Ending{}, false
+	}
+
 	call := &doCall{task: ctx, limit: w.Limit, backlog: &w.slots.Backlog}
 	ctx, cancel := await.WithOptionalTimeout(context.WithValue(ctx, doCallKey{}, call), w.Limit, errLimit)
 	defer cancel()

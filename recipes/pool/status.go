@@ -37,7 +37,8 @@ type WorkerStatus struct {
 	Tags  []string `json:"tags,omitempty" yaml:"tags,omitempty"`
 	Drain bool     `json:"drain,omitempty" yaml:"drain,omitempty"` // the worker takes no more tasks
 
-	// Failing means that the worker is backing off, because tasks that failed on it succeeded elsewhere.
+	// Failing means that the worker is backing off, because tasks that failed on it succeeded elsewhere, or that it
+	// is paused, because [WorkerOptions.Health] fails.
 	Failing bool `json:"failing,omitempty" yaml:"failing,omitempty"`
 
 	Running int       `json:"running" yaml:"running"`

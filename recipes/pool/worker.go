@@ -16,6 +16,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/callback"
+	"github.com/zooctl/zooctl/internal/probe"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
@@ -48,11 +49,18 @@ type WorkerOptions struct {
 	// be nil.
 	Drain <-chan struct{}
 
+	// Health, if set, checks the host at intervals of Every. The worker takes tasks only while the last check has
+	// returned nil. Running tasks continue after a failure. A check also fails, and its context is canceled, after
+	// Every or 10 seconds, whichever is longer. The next check does not start until it has returned.
+	Health func(context.Context) error
+	Every  time.Duration // 0 means 10 seconds
+
 	// OnMessage, if set, receives status messages and warnings for the user.
 	OnMessage func(line string)
 	// Deprecated: use OnMessage.
 	Tell func(line string)
-	// OnWarning, if set, replaces OnMessage for the message that a task is dead.
+	// OnWarning, if set, replaces OnMessage for the messages that a task is dead, and that the first health check
+	// has failed.
 	OnWarning func(line string)
 
 	// Deprecated: a worker may lead unless NeverLead is set.
@@ -94,7 +102,8 @@ type workerProfile struct {
 	Tags  []string `json:"tags,omitempty"`
 	Drain bool     `json:"drain,omitempty"` // the worker takes no new tasks
 
-	// Failing means that tasks that failed here succeeded elsewhere, so the dispatcher throttles this worker.
+	// Failing means that tasks that failed here succeeded elsewhere, so the dispatcher throttles this worker. It is
+	// also set, with no slots, while the worker's health check fails.
 	Failing bool `json:"failing,omitempty"`
 
 	Suspect bool `json:"suspect,omitempty"` // several tasks in a row have failed here; see job.Suspect
@@ -112,7 +121,8 @@ type worker struct {
 	assignments assignmentSet
 	slots       job.Slots
 
-	health *job.Health
+	health    *job.Health
+	readiness probe.Readiness
 
 	// beginDrain makes the worker stop taking tasks. Work returns the cause, which may be nil, after the running tasks
 	// finish.
@@ -158,6 +168,7 @@ func (w *worker) run(ctx context.Context) error {
 	c := w.conn.Conn
 	opts := w.WorkerOptions
 	w.assignments.init()
+	w.assignments.setPaused(w.Health != nil) // until the first check has passed
 	err := w.join(ctx)
 	for reread.ShouldRetry(ctx, err) { // retry while no server is reachable
 		err = w.join(ctx)
@@ -179,6 +190,10 @@ func (w *worker) run(ctx context.Context) error {
 	defer beginDrain(nil)
 	w.beginDrain = beginDrain
 
+	// A worker that is being drained takes no tasks, whatever its health check says.
+	checking, stopChecks := context.WithCancel(work)
+	defer stopChecks()
+
 	var helpers, slots sync.WaitGroup
 	helpers.Go(func() { // all helpers exit when work is canceled
 		job.StopOnSessionLoss(work, c, func(why error) { stop(sessionLostError(why)) })
@@ -189,7 +204,15 @@ func (w *worker) run(ctx context.Context) error {
 	if opts.UntilEmpty {
 		helpers.Go(func() { beginDrain(w.awaitEmpty(work)) })
 	}
-	helpers.Go(func() { w.watchRemoteDrain(work, stop) })
+	if opts.Health != nil {
+		changed := make(chan struct{}, 1)
+		helpers.Go(func() { w.runChecks(checking, changed) })
+		helpers.Go(func() { w.followChecks(checking, changed) })
+	}
+	helpers.Go(func() {
+		w.watchRemoteDrain(work, stop)
+		stopChecks()
+	})
 	helpers.Go(func() { w.watchAssignments(work, stop) })
 	if !opts.NeverLead {
 		helpers.Go(func() { w.campaign(work) })
@@ -292,7 +315,9 @@ func (w *worker) join(ctx context.Context) (err error) {
 		w.name = name + "." + strings.ToLower(rand.Text()[:8])
 	}
 
-	node := txn.CreateEphemeral(w.subpath(workersDir, w.name), marshalJSON(w.profile))
+	profile := w.profile
+	profile.Slots = w.usableSlots()
+	node := txn.CreateEphemeral(w.subpath(workersDir, w.name), marshalJSON(profile))
 	for {
 		_, err := w.conn.Multi(ctx, []wire.MultiOp{node, txn.Create(w.subpath(assignedDir, w.name), nil)})
 

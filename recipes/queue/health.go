@@ -216,9 +216,15 @@ func (r *finalStateReader) newLetters(ctx context.Context) (letters []Letter, co
 	return letters, complete, err
 }
 
-// publishStanding stores this worker's standing in its znode, where other workers read it.
+// publishStanding stores this worker's standing in its znode, where other workers read it. A paused worker counts as
+// failing, so that no retry waits for its turn.
 func (w *worker) publishStanding(ctx context.Context, s job.Standing, stopping bool) error {
-	value := recipelayout.QueueWorker{Name: w.q.clientName, Suspect: s == job.Suspect, Failing: s == job.Failing, Stopping: stopping}
+	value := recipelayout.QueueWorker{
+		Name:     w.q.clientName,
+		Suspect:  s == job.Suspect,
+		Failing:  s == job.Failing || w.readiness.IsFailing(),
+		Stopping: stopping,
+	}
 	_, err := w.q.conn.Set(ctx, w.node, value.Format(), ops.Any)
 	return err
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/callback"
+	"github.com/zooctl/zooctl/internal/probe"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
@@ -54,11 +55,18 @@ type WorkOptions struct {
 	// Stop, when it is closed, makes Work take no more items and return when the running commands have ended.
 	Stop <-chan struct{}
 
+	// Health, if set, checks the host at intervals of Every. The worker takes items only while the last check has
+	// returned nil. Running commands continue after a failure. A check also fails, and its context is canceled, after
+	// Every or 10 seconds, whichever is longer. The next check does not start until it has returned.
+	Health func(context.Context) error
+	Every  time.Duration // 0 means 10 seconds
+
 	// OnMessage, if set, receives status messages and warnings for the user.
 	OnMessage func(string)
 	// Deprecated: use OnMessage.
 	Tell func(string)
-	// OnWarning, if set, replaces OnMessage for the message that an item has become a dead letter.
+	// OnWarning, if set, replaces OnMessage for the messages that an item has become a dead letter, and that the
+	// first health check has failed.
 	OnWarning func(string)
 
 	// ID is the worker name that other clients see. It defaults to "host:pid".
@@ -133,6 +141,7 @@ func (q *Queue) hasNoEntries(ctx context.Context) bool {
 func (q *Queue) runWorker(ctx context.Context, cmd runner.Command, o WorkOptions) error {
 	w := &worker{q: q, cmd: cmd, WorkOptions: o, health: job.NewHealth(), output: job.NewOutput(cmd, o.Streams)}
 	w.consumer = q.NewConsumer()
+	w.gate = newGate()
 	w.sharesSession = !q.ownsSession && !session.IsOwnedByProgram(ctx)
 
 	if !cmd.NoGuard {
@@ -204,6 +213,9 @@ type worker struct {
 	slots  job.Slots
 	output *job.Output
 
+	gate      *gate
+	readiness probe.Readiness
+
 	health       *job.Health
 	failures     failureLog
 	backoffCount int // number of backoffs in a row
@@ -242,6 +254,9 @@ func (w *worker) claimLoop(ctx context.Context) error {
 		w.wg.Go(func() { stop(w.awaitHalt(claimCtx)) }) // exits when claimCtx is done
 	}
 	w.wg.Go(func() { w.monitorHealth(claimCtx) }) // exits when claimCtx is done
+	if w.Health != nil {
+		w.wg.Go(func() { w.runChecks(claimCtx) }) // exits when claimCtx is done
+	}
 
 	k := w.consumer
 	k.entriesToSkip = w.entriesToSkip
@@ -272,7 +287,7 @@ func (w *worker) claimLoop(ctx context.Context) error {
 		w.backOff(claimCtx)
 		var items []*Item
 		if err = cmp.Or(w.pauseForOutput(claimCtx, k), w.checkHalt(claimCtx)); err == nil {
-			items, err = k.nextItems(claimCtx, w.Drain, freeSlots)
+			items, err = w.nextItems(claimCtx, freeSlots)
 		}
 		if err != nil && claimCtx.Err() != nil {
 			err = context.Cause(claimCtx)
@@ -375,7 +390,8 @@ func (w *worker) processItem(ctx, claimCtx context.Context, held *lease.Lease, i
 	}
 
 	// The goroutine that cancels claimCtx may not have seen a stop request yet.
-	if claimCtx.Err() != nil || await.IsClosed(w.Stop) || w.slots.Backlog.IsBlocked() {
+	isStopping := claimCtx.Err() != nil || await.IsClosed(w.Stop)
+	if isStopping || w.isPaused() || w.slots.Backlog.IsBlocked() {
 		return w.finishItem(i, "given back", i.Release)
 	}
 
@@ -443,9 +459,7 @@ func (w *worker) handleFailure(i *Item, why string) error {
 
 func (w *worker) deadLetter(i *Item, why string) error {
 	w.health.Forget(i.Name)
-	if warn := callback.Or(w.OnWarning, w.OnMessage); warn != nil {
-		warn(fmt.Sprintf("the item %s will not be retried and is set aside as a dead letter after %d of %d tries: %s; %s", i.Name, i.Try, w.Tries, why, listDeadLetter.With(w.q.path)))
-	}
+	w.warn("the item %s will not be retried and is set aside as a dead letter after %d of %d tries: %s; %s", i.Name, i.Try, w.Tries, why, listDeadLetter.With(w.q.path))
 	return w.finishItem(i, "given up", func(ctx context.Context) error { return i.Bury(ctx, why) })
 }
 
@@ -483,5 +497,11 @@ func (w *worker) retryDelay(n int) time.Duration {
 func (w *worker) notify(format string, args ...any) {
 	if w.OnMessage != nil {
 		w.OnMessage(strings.TrimPrefix(fmt.Sprintf(format, args...), "queue "))
+	}
+}
+
+func (w *worker) warn(format string, args ...any) {
+	if warn := callback.Or(w.OnWarning, w.OnMessage); warn != nil {
+		warn(fmt.Sprintf(format, args...))
 	}
 }

@@ -85,7 +85,7 @@ type QueueWorker struct {
 	Name     string
 	Suspect  bool // several items in a row have failed on the worker
 	Stopping bool // the worker takes no more items
-	Failing  bool // the worker is backing off, because its failed items have succeeded elsewhere
+	Failing  bool // the worker is backing off, because its failed items have succeeded elsewhere, or its health check fails
 }
 
 // The lines that can follow a queue worker's name.

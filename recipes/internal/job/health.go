@@ -35,7 +35,8 @@ var pollBackoff = Backoff{First: 250 * time.Millisecond, Longest: 10 * time.Seco
 
 // Health collects the evidence for a worker's [Standing]. It is safe for concurrent use.
 type Health struct {
-	changed chan struct{}
+	changed   chan struct{}
+	republish chan struct{}
 
 	mu            sync.Mutex
 	streak        []string // IDs of the first few pieces of work that failed since the last success
@@ -44,7 +45,9 @@ type Health struct {
 }
 
 // NewHealth returns a Health with no recorded failures.
-func NewHealth() *Health { return &Health{changed: make(chan struct{}, 1)} }
+func NewHealth() *Health {
+	return &Health{changed: make(chan struct{}, 1), republish: make(chan struct{}, 1)}
+}
 
 // Record notes the outcome of an attempt at the work with the given ID. Call it before storing the outcome in
 // ZooKeeper, or Monitor could mistake this worker's own success for a success elsewhere.
@@ -81,11 +84,21 @@ func (h *Health) Standing() Standing {
 	return standingOf(len(h.streak), h.doneElsewhere)
 }
 
+// Republish makes Monitor call publish even if the standing has not changed. It is for other facts that publish stores
+// in the same znode, because a second writer could overwrite a newer value.
+func (h *Health) Republish() {
+	select {
+	case h.republish <- struct{}{}:
+	default:
+	}
+}
+
 // Monitor polls finalStates for the work that failed on this worker, and calls publish whenever the standing
 // changes, until ctx is done. If either callback fails, it is retried. Monitor does not poll while there are
 // no unresolved failures. It calls notify when the worker starts or stops failing.
 func (h *Health) Monitor(ctx context.Context, finalStates func(context.Context, []string) (map[string]FinalState, error), publish func(context.Context, Standing) error, notify func(string, ...any)) {
 	published := Trusted
+	mustRepublish := false
 	for rounds := 1; ; rounds++ {
 		if ids := h.unresolvedFailures(); len(ids) > 0 {
 			if found, err := finalStates(ctx, ids); err == nil && h.applyFinalStates(found) {
@@ -93,21 +106,25 @@ func (h *Health) Monitor(ctx context.Context, finalStates func(context.Context, 
 			}
 		}
 
-		if now := h.Standing(); now != published && publish(ctx, now) == nil {
-			if now == Failing || published == Failing {
+		if now := h.Standing(); (now != published || mustRepublish) && publish(ctx, now) == nil {
+			if (now == Failing) != (published == Failing) {
 				notify("%s", HealthMessage(now == Failing))
 			}
 			published = now
+			mustRepublish = false
 		}
 
 		var repeat <-chan time.Time
-		if len(h.unresolvedFailures()) > 0 || h.Standing() != published {
+		if len(h.unresolvedFailures()) > 0 || h.Standing() != published || mustRepublish {
 			repeat = time.After(pollBackoff.DelayAfter(rounds))
 		}
 		select {
 		case <-ctx.Done():
 			return
 		case <-repeat:
+		case <-h.republish:
+			mustRepublish = true
+			rounds = 0
 		case <-h.changed:
 			rounds = 0
 			await.Sleep(ctx, pollBackoff.First) // throttle polling, since a broken command can fail many times a second
