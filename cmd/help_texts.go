@@ -209,6 +209,9 @@ others, 'zooctl status' reports that worker, and the worker receives less work u
 again. If CMD cannot start, the worker returns its items without counting an attempt, and exits with
 code 126 (not executable) or 127 (not found).
 
+With --health, a worker takes new items only while its last check has passed. Running commands
+continue. 'zooctl status' shows a paused worker as failing, and no retry waits for it.
+
 With --line-buffer, --group or --prefix, buffered output beyond 256 KiB is stored in a temporary
 file. --prefix shows at most the first KiB of the item.
 

@@ -28,7 +28,10 @@ func newPoolStatus(a *cli.App) *cobra.Command {
 		Long: `Show the progress of a pool, and what each worker is doing.
 
 The output shows the number of tasks in each state, and which worker is the dispatcher (leader). For
-each worker, it shows the capacity (slots), the running tasks and the tasks that are ready to start.`,
+each worker, it shows the capacity (slots), the running tasks and the tasks that are ready to start.
+
+A worker is "failing" if it backs off because its failed tasks have succeeded elsewhere, or if it is
+paused because its --health check fails. A paused worker has 0 slots.`,
 		Example: `  zooctl pool status /jobs
   zooctl pool status /jobs -f`,
 		Annotations: spec.Reads(spec.Znode),

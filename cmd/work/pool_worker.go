@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/healthflags"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/internal/sys/sdnotify"
@@ -24,6 +25,7 @@ func newPoolWorker(a *cli.App) *cobra.Command {
 		replace string
 		streams runner.Streams
 		mayLead bool
+		health  healthflags.Flags
 	)
 
 	cmd := a.RunsCommand(&cobra.Command{
@@ -49,9 +51,12 @@ running uses up one attempt, so a task that crashes workers is not retried forev
 		if err := cmp.Or(validateReplaceFlag(a, cmd, replace, argv), validateStreamFlags(cmd, streams)); err != nil {
 			return err
 		}
+		if err := health.Validate(cmd); err != nil {
+			return err
+		}
 
 		opts.NeverLead = !mayLead
-		return wrapPoolError(cmd, paths[0], runPoolWorker(a, cmd, paths[0], opts, replace, streams, argv))
+		return wrapPoolError(cmd, paths[0], runPoolWorker(a, cmd, paths[0], opts, health, replace, streams, argv))
 	})
 
 	addReplaceFlag(cmd, &replace)
@@ -64,12 +69,13 @@ running uses up one attempt, so a task that crashes workers is not retried forev
 	f.StringVar(&opts.Name, "name", "", "`NAME`: the worker's name (default: host name and PID; alias: --id)")
 	spec.AliasFlag(f, "name", "id")
 	f.BoolVar(&mayLead, "may-lead", true, "allow this worker to be elected as the dispatcher, which assigns tasks")
+	health.Add(cmd, "take new tasks only while it succeeds")
 
 	return cmd
 }
 
 // runPoolWorker runs tasks until the worker is interrupted or drained.
-func runPoolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.WorkerOptions, replace string, streams runner.Streams, argv []string) error {
+func runPoolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.WorkerOptions, health healthflags.Flags, replace string, streams runner.Streams, argv []string) error {
 	run, err := parallelCommand(a, cmd, argv)
 	if err != nil {
 		return err
@@ -80,6 +86,7 @@ func runPoolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.Worker
 	idle := waitreason.IdleInPool(path)
 	defer idle.Report(a.Err, a.Quiet, &run, a.Notice)()
 	opts.Do, opts.Drain = pool.CommandWithStreams(run, replace, streams), acceptCtx.Done()
+	opts.Health, opts.Every = health.ForWorker(run)
 	opts.OnMessage, opts.OnWarning = a.Notice, a.Warn
 
 	sessions := a.Keep(ctx, !opts.UntilEmpty)

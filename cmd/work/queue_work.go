@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/healthflags"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
@@ -17,8 +18,9 @@ import (
 
 func newQueueWork(a *cli.App) *cobra.Command {
 	var (
-		flags queueFlags
-		opts  queue.WorkOptions
+		flags  queueFlags
+		opts   queue.WorkOptions
+		health healthflags.Flags
 	)
 	cmd := a.RunsCommand(&cobra.Command{
 		Use:        "work PATH [-j N] [--until-empty] [--halt] -- CMD [ARG…]",
@@ -28,8 +30,7 @@ func newQueueWork(a *cli.App) *cobra.Command {
 		Long: `Run a command for each item of a queue, on as many machines as you like.
 
 CMD receives the item on stdin. A failed item is retried after a pause. After --tries failures, the
-item becomes a dead letter, which you can list with 'queue dead'. With --tries 1, a worker slows
-down after 30 quick failures in a row if another worker appears healthy.
+item becomes a dead letter, which you can list with 'queue dead'.
 
 An attempt does not count as a failure if CMD exits with code 75 (try again later), or if you
 terminate CMD by signalling the worker twice. With -I, an item that cannot be passed as a
@@ -56,8 +57,11 @@ Exit codes:
 		if err := cmp.Or(validateReplaceFlag(a, cmd, opts.Placeholder, argv), validateStreamFlags(cmd, opts.Streams)); err != nil {
 			return err
 		}
+		if err := health.Validate(cmd); err != nil {
+			return err
+		}
 
-		return runQueueWorker(a, cmd, paths[0], flags, opts, argv)
+		return runQueueWorker(a, cmd, paths[0], flags, opts, health, argv)
 	})
 
 	flags.addFlags(cmd)
@@ -71,13 +75,14 @@ Exit codes:
 	opts.Pause = queue.DefaultPause
 	cmd.Flags().Var((*cli.Duration)(&opts.Pause), "pause", "`TIME`: the delay before the first retry; it doubles after each failure")
 	cmd.Flags().Var((*cli.Duration)(&opts.Limit), "limit", "`TIME`: terminate a command after this long, and count the attempt as failed")
+	health.Add(cmd, "take new items only while it succeeds")
 
 	return cmd
 }
 
 // runQueueWorker runs argv for each item of the queue. It returns after a signal or an error, or when
 // --until-empty or --halt applies.
-func runQueueWorker(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opts queue.WorkOptions, argv []string) error {
+func runQueueWorker(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opts queue.WorkOptions, health healthflags.Flags, argv []string) error {
 	run, err := parallelCommand(a, cmd, argv)
 	if err != nil {
 		return err
@@ -86,6 +91,7 @@ func runQueueWorker(a *cli.App, cmd *cobra.Command, path string, flags queueFlag
 	ctx, acceptCtx, stop := cli.WorkerSignals(a)
 	defer stop()
 	opts.Stop = acceptCtx.Done()
+	opts.Health, opts.Every = health.ForWorker(run)
 	opts.OnMessage = func(line string) { a.Notice(a.Addressed(line)) }
 	opts.OnWarning = func(line string) { a.Warn(a.Addressed(line)) }
 

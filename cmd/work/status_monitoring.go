@@ -49,7 +49,7 @@ func gauges(now time.Time) []gauge {
 		{"done", "Results that the pool keeps.", func(j job) (float64, bool) { return count(j.Done) }},
 		{"dead", "Items that were given up.", func(j job) (float64, bool) { return count(j.Dead) }},
 		{"workers", "Workers of zooctl.", func(j job) (float64, bool) { return count(j.Workers) }},
-		{"failing", "Workers that back off, because their failures succeed elsewhere.", func(j job) (float64, bool) { return clients(j.Failing) }},
+		{"failing", "Workers that back off because their failures succeed elsewhere, or pause because their health check fails.", func(j job) (float64, bool) { return clients(j.Failing) }},
 		{"keys", "Keys that a member holds.", func(j job) (float64, bool) { return count(j.Keys) }},
 		{"active_seconds", "Age of the oldest holder, running item, round or closed latch.", func(j job) (float64, bool) { return age(j.Since) }},
 		{"waiting_seconds", "Age of the first waiter, or of the oldest item in the backlog.", func(j job) (float64, bool) { return age(j.Oldest) }},

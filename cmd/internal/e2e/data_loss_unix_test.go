@@ -17,7 +17,7 @@ import (
 )
 
 // The backup is from the current epoch, so only the znodes reveal the restore. Each worker has work left that it
-// cannot start: a delayed item, or a task that needs a tag.
+// cannot start: a delayed item, or a task that needs a tag. A paused queue worker reads the queue in its own way.
 func TestUntilEmptyDistinguishesARestoreFromDeletedWork(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Embedded(t, "copies the data directory of zooctl server")
@@ -45,6 +45,11 @@ func TestUntilEmptyDistinguishesARestoreFromDeletedWork(t *testing.T) {
 				return strings.Contains(pool.OutputSoFar(), "/p/tasks/last") && strings.Contains(queue.OutputSoFar(), "/q/idle")
 			})
 
+			paused := cmdtest.Start(t, addr, "queue", "work", "/q", "--until-empty", "--health", "false", "--trace", "--", "true")
+			testwait.Until(t, "the paused worker has seen the item", func() bool {
+				return strings.Contains(paused.OutputSoFar(), "/q/entries/entry")
+			})
+
 			server.Process.Kill()
 			server.Wait()
 			if event == "restore" {
@@ -59,6 +64,7 @@ func TestUntilEmptyDistinguishesARestoreFromDeletedWork(t *testing.T) {
 
 			pool.ExpectExit(want)
 			queue.ExpectExit(want)
+			paused.ExpectExit(want)
 		})
 	}
 }

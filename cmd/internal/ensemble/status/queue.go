@@ -60,7 +60,7 @@ func (r *reader) readQueue(path string) *Recipe {
 	return recipe
 }
 
-// failingWorkers returns the workers below dir that are backing off after failures. parse decodes a worker's
+// failingWorkers returns the workers below dir that are marked as failing. parse decodes a worker's
 // znode.
 func (r *reader) failingWorkers(dir string, count Metric[int], parse func(znode) (who string, failing bool)) Metric[[]Client] {
 	if n, _ := count.Get(); n == 0 {

@@ -56,7 +56,7 @@ type Recipe struct {
 	Done    Metric[int]       `json:"done,omitzero"`
 	Dead    Metric[int]       `json:"dead,omitzero"` // items or tasks that have failed permanently
 	Workers Metric[int]       `json:"workers,omitzero"`
-	Failing Metric[[]Client]  `json:"failing,omitzero"` // workers that are backing off after failures
+	Failing Metric[[]Client]  `json:"failing,omitzero"` // workers that are backing off after failures, or whose health check fails
 	Keys    Metric[int]       `json:"keys,omitzero"`    // shard keys that are held by a member
 
 	FailingKeys []FailingKey `json:"failing_keys,omitempty"` // the longest failing first
