@@ -49,6 +49,12 @@ type batchWorker struct {
 	command command
 	stop    chan struct{} // closing it has the effect of SIGTERM
 	starts  atomic.Int64
+
+	slots      int
+	untilEmpty bool
+	health     func(context.Context) error
+	every      time.Duration
+	warnings   atomic.Int64 // counted only if health is set
 }
 
 func runSimulatedCommand(ctx context.Context, a job.Attempt) job.Result {
@@ -72,18 +78,17 @@ func runSimulatedCommand(ctx context.Context, a job.Attempt) job.Result {
 
 // start starts a worker and gives it time to join. The first worker of a pool is its dispatcher.
 func (b *batch) start(slots int, c command) *batchWorker {
-	k := &batchWorker{batch: b, command: c, stop: make(chan struct{})}
-	program, err := os.Executable() // must exist, but does not run
-	b.w.Must(err)
-	cmd, untilEmpty := runner.Command{Argv: []string{program}, Stdin: k, NoGuard: true}, b.untilEmpty
+	return b.launch(&batchWorker{slots: slots, command: c})
+}
+
+// launch is like start, for a worker that has further options.
+func (b *batch) launch(k *batchWorker) *batchWorker {
+	k.batch = b
+	k.stop = make(chan struct{})
+	k.untilEmpty = b.untilEmpty
 
 	k.Process = b.w.StartService(fmt.Sprint("worker", len(b.workers)), 0, func(ctx context.Context, p *sim.Process) {
-		err := p.WithSession(ctx, func(c *ops.Conn) error {
-			if b.isQueue {
-				return openQueue(b.w, c).Work(ctx, cmd, queue.WorkOptions{Jobs: slots, Tries: b.tries, Drain: untilEmpty, Stop: k.stop, OnMessage: b.countMessage})
-			}
-			return pool.Work(ctx, c, "/q", pool.WorkerOptions{Name: p.Name, Slots: slots, UntilEmpty: untilEmpty, Drain: k.stop, OnMessage: b.countMessage, Do: pool.Command(cmd)})
-		})
+		err := p.WithSession(ctx, func(c *ops.Conn) error { return k.work(ctx, c, p.Name) })
 		if err != nil {
 			b.w.Failf("%s: Work returned %v, want no error", p.Name, err)
 		}
@@ -92,6 +97,43 @@ func (b *batch) start(slots int, c command) *batchWorker {
 	b.workers = append(b.workers, k)
 	await.Sleep(b.ctx, 100*time.Millisecond)
 	return k
+}
+
+// work runs the worker on one session.
+func (k *batchWorker) work(ctx context.Context, c *ops.Conn, name string) error {
+	b := k.batch
+	program, err := os.Executable() // must exist, but does not run
+	b.w.Must(err)
+	cmd := runner.Command{Argv: []string{program}, Stdin: k, NoGuard: true}
+
+	var onWarning func(string)
+	if k.health != nil {
+		onWarning = func(string) { k.warnings.Add(1) }
+	}
+
+	if b.isQueue {
+		return openQueue(b.w, c).Work(ctx, cmd, queue.WorkOptions{
+			Jobs:      k.slots,
+			Tries:     b.tries,
+			Drain:     k.untilEmpty,
+			Stop:      k.stop,
+			Health:    k.health,
+			Every:     k.every,
+			OnMessage: b.countMessage,
+			OnWarning: onWarning,
+		})
+	}
+	return pool.Work(ctx, c, "/q", pool.WorkerOptions{
+		Name:       name,
+		Slots:      k.slots,
+		UntilEmpty: k.untilEmpty,
+		Do:         pool.Command(cmd),
+		Drain:      k.stop,
+		Health:     k.health,
+		Every:      k.every,
+		OnMessage:  b.countMessage,
+		OnWarning:  onWarning,
+	})
 }
 
 func (b *batch) startSeveral(workers, slots int, c command) {
