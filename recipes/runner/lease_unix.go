@@ -199,8 +199,12 @@ func (r *run) handleLeaseLoss(why error) {
 
 // recordLoss records the first reason for the loss of the lease.
 func (r *run) recordLoss(why error) {
-	if !r.outcome.Lost {
-		r.outcome.Lost, r.outcome.LostErr = true, cmp.Or(why, errLostWithoutReason)
+	if r.outcome.Lost {
+		return
+	}
+
+	r.outcome.Lost, r.outcome.LostErr = true, cmp.Or(why, errLostWithoutReason)
+	if r.checks.unhealthy == nil { // otherwise the event has been sent
 		r.notify(EventLost, r.outcome.LostErr)
 	}
 }

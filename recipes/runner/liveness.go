@@ -20,7 +20,7 @@ type Liveness struct {
 
 	// Name is the job's name in messages. It defaults to "the command".
 	Name string
-	// OnStartup, if set, is called with the last failure if the job's first three checks fail, and with nil when
+	// OnStartup, if set, is called with an error if the job's first three checks fail, and with nil when
 	// the job first passes a check. It must not block.
 	OnStartup func(error)
 }

@@ -3,6 +3,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -27,8 +28,8 @@ func Supported() bool { return true }
 // lost.
 //
 // If the command was not started, the error is ErrNotFound, ErrCannotRun, ErrNoLease or a *SignalError. If
-// ctx was cancelled, the error is its cause. If the watchdog was killed, it is ErrGuardKilled. Otherwise the
-// error is nil, whatever the command's exit code.
+// ctx was cancelled, the error is its cause. If the watchdog was killed, it is ErrGuardKilled. If the job failed
+// its [Liveness] check, the error says so. Otherwise the error is nil, whatever the command's exit code.
 func Run(ctx context.Context, c Command, lease Lease) (Outcome, error) {
 	path, err := c.findExecutable()
 	if err != nil {
@@ -82,6 +83,8 @@ type run struct {
 	renewAt   time.Time    // when to send the supervisor new lease deadlines
 	suspended bool         // no quorum of the servers confirms the lease
 
+	checks livenessChecks
+
 	signals        chan os.Signal
 	forwarded      map[syscall.Signal]bool
 	wasInterrupted bool
@@ -110,6 +113,7 @@ func (r *run) execute(ctx context.Context, path string) error {
 	}
 
 	ownprocess.ReserveThreads()
+	checkEnv := r.Env // a check is not part of the job, so it must not get the job's marker
 	var mark string
 	r.Env, mark = withJobMarker(r.Env)
 
@@ -133,6 +137,7 @@ func (r *run) execute(ctx context.Context, path string) error {
 	}
 	r.scheduleSentinel()
 	defer r.pipes.finish()
+	defer r.startChecks(ctx, checkEnv)()
 
 	return r.eventLoop(ctx)
 }
@@ -155,7 +160,7 @@ func (r *run) checkCanStart(ctx context.Context) error {
 // watchdog gets SIGCONT in case it has been suspended.
 const watchdogWakeInterval = 2 * time.Second
 
-// eventLoop handles events until the job is over. If ctx was cancelled, it returns the cause.
+// eventLoop handles events until the job is over. If the job was unhealthy or ctx was cancelled, it returns the cause.
 func (r *run) eventLoop(ctx context.Context) (cause error) {
 	done := ctx.Done()
 	var lost <-chan struct{}
@@ -168,6 +173,7 @@ func (r *run) eventLoop(ctx context.Context) (cause error) {
 	defer timer.Stop()
 
 	for over := false; !over; {
+		r.maintainChecks()
 		timer.Reset(min(watchdogWakeInterval, r.nextLeaseCheck(), r.nextSentinelCheck(), r.nextTerminalCheck(time.Since(began))))
 		select {
 		case report, alive := <-r.supervisor.reports():
@@ -187,6 +193,8 @@ func (r *run) eventLoop(ctx context.Context) (cause error) {
 		case <-lost:
 			lost = nil
 			r.handleLeaseLoss(r.lease.Err())
+		case result := <-r.checks.results:
+			r.handleCheck(ctx, result)
 		case <-done:
 			done = nil
 			cause = context.Cause(ctx)
@@ -209,7 +217,7 @@ func (r *run) eventLoop(ctx context.Context) (cause error) {
 	default:
 	}
 
-	return cause
+	return cmp.Or(r.checks.unhealthy, cause)
 }
 
 // sendRequest sends req to the supervisor. Errors are ignored because eventLoop detects a dead watchdog.

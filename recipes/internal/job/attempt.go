@@ -14,6 +14,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/probe"
 	"github.com/zooctl/zooctl/internal/sys/pipe"
 	"github.com/zooctl/zooctl/internal/zk/lockenv"
 	"github.com/zooctl/zooctl/recipes"
@@ -196,6 +197,8 @@ func (a Attempt) execute(ctx context.Context, cmd runner.Command) Result {
 		return TimedOut(a.Limit)
 	case err != nil && ctx.Err() != nil:
 		return Result{Verdict: Cancelled, Code: max(out.Code, 1), Why: err.Error()}
+	case errors.Is(err, probe.ErrUnhealthy):
+		return Result{Verdict: Failed, Code: codeTimeout, Why: err.Error()}
 	case errors.Is(err, syscall.E2BIG) && a.Item != nil:
 		// The item is too large for exec. As a WorkerFault, it would stop every worker in turn.
 		return Result{Verdict: Failed, Code: codeCannotRun, Why: err.Error()}
