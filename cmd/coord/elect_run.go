@@ -7,6 +7,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/coord/internal/holding"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/healthflags"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -17,6 +18,7 @@ func newElectRun(a *cli.App) *cobra.Command {
 		electionFlags lockFlags
 		onLost        string
 		selector      bool
+		health        healthflags.Flags
 	)
 	electionFlags.Layout = recipes.Curator
 	candidate := holding.Candidate{WasSignalled: func() bool { return a.Shell.LastSignal.Swap(0) != 0 }}
@@ -40,12 +42,16 @@ kazoo's Election recognize a zooctl leader only if you pass --layout both. Witho
 prints a warning when such a client joins.
 
 Exit codes:
-  79  leadership was lost`,
+  79  leadership was lost, or the job failed its health check`,
 		Example: `  zooctl elect run /leaders/billing --id "$(hostname)" -w 1h -- ./billing
   # Without -w, a standby waits for as long as it takes.
   zooctl elect run /leaders/cron --rejoin --on-lost ./alert.sh -- ./cron`,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.TemporaryWritesOnly, spec.HelpTopic("fencing")),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
+		if err := health.Validate(cmd); err != nil {
+			return err
+		}
+
 		electionFlags.Kind = recipes.Latch
 		if selector {
 			electionFlags.Kind = recipes.Selector
@@ -57,11 +63,13 @@ Exit codes:
 			if onLost != "" {
 				candidate.OnLost = new(a.ChildCommand(a.Line.Target, []string{"sh", "-c", onLost}))
 			}
+			child.Liveness = health.ForJob(child)
 			return candidate.Run(ctx, c, &electionFlags.Request, child)
 		})
 	})
 
 	electionFlags.addFlags(cmd, holding.Leadership())
+	health.Add(cmd, "once it has passed, three failures in a row terminate the job and end the leadership")
 	cmd.Flags().BoolVar(&candidate.Rejoin, "rejoin", false, "rejoin the election after CMD exits or leadership is lost")
 	cmd.Flags().StringVar(&onLost, "on-lost", "", "`CMD`: a shell command to run after leadership is lost and the job has stopped; it receives the reason in ZOOCTL_LOST and the election path in ZOOCTL_LOCK_PATH")
 	cmd.Flags().Var(&electionFlags.Layout, "layout", "`LAYOUT`: the client libraries to be compatible with: curator, or both (Curator and kazoo)")

@@ -1,6 +1,7 @@
 package holding
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/probe"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/election"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -42,6 +44,13 @@ func (cand Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.
 		signalled := cand.WasSignalled()
 		if sig, ok := errors.AsType[*runner.SignalError](err); ok && sig.Signal == syscall.SIGHUP && !signalled {
 			continue // a reload signal arrived just before the command started
+		}
+
+		// An unhealthy job costs the leadership, whatever its exit code. If the lease was also lost, that reason is
+		// kept, because it decides whether another leader may have overlapped with the job.
+		if errors.Is(err, probe.ErrUnhealthy) {
+			res.Lost, res.LostErr = true, cmp.Or(res.LostErr, err)
+			err = nil
 		}
 
 		resigned := errors.Is(err, election.ErrResign)
