@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/healthflags"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/internal/sys/sdnotify"
 	"github.com/zooctl/zooctl/ops"
@@ -13,7 +14,10 @@ import (
 )
 
 func newPoolShard(a *cli.App) *cobra.Command {
-	var opts shard.Options
+	var (
+		opts   shard.Options
+		health healthflags.Flags
+	)
 
 	cmd := &cobra.Command{
 		Use:   "shard PATH KEY… -- CMD [ARG…]",
@@ -47,29 +51,35 @@ other processes until the fault is over.`,
 				}
 			}
 
+			if err := health.Validate(cmd); err != nil {
+				return err
+			}
+
 			if len(argv) > 0 && hasPlaceholder(argv, "{}") {
 				a.Notice(`{} is not replaced; if you mean the key, run the command as sh -c '…', and write "$ZOOCTL_KEY"`)
 			}
 
 			path := a.Path(args[0])
-			return wrapPoolError(cmd, path, runPoolShard(a, cmd, path, args[1:], opts, argv))
+			return wrapPoolError(cmd, path, runPoolShard(a, cmd, path, args[1:], opts, health, argv))
 		},
 	}
 
 	cmd.Flags().StringVar(&opts.Name, "name", "", "`NAME`: the name of this process (default: host name and PID; alias: --id)")
 	spec.AliasFlag(cmd.Flags(), "name", "id")
+	health.Add(cmd, "once it has passed, three failures in a row restart the key's command on the same host")
 	a.RunFlags(cmd)
 
 	return cmd
 }
 
 // runPoolShard runs the command for each key assigned to this process, until it is interrupted.
-func runPoolShard(a *cli.App, cmd *cobra.Command, path string, keys []string, opts shard.Options, argv []string) error {
+func runPoolShard(a *cli.App, cmd *cobra.Command, path string, keys []string, opts shard.Options, health healthflags.Flags, argv []string) error {
 	run, err := parallelCommand(a, cmd, argv)
 	if err != nil {
 		return err
 	}
 
+	run.Liveness = health.ForJob(run)
 	opts.OnMessage = a.Notice
 	opts.Do = shard.Command(run)
 

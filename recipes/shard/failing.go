@@ -34,6 +34,11 @@ type keyState struct {
 	lastRunTime  time.Duration
 	reason       string
 	cannotStart  bool
+
+	// These are set from the warning that a job is slow to pass its health check until a check passes. They outlast
+	// the job, so that a restart does not make the key look healthy.
+	unreadySince  time.Time
+	unreadyReason string
 }
 
 // record ends an attempt. reason is empty if the attempt has succeeded.
@@ -44,8 +49,12 @@ func (k *keyState) record(reason string) {
 	}
 	if reason != "" {
 		k.failures++
-		k.reason = strings.ToValidUTF8(reason[:min(len(reason), maxReasonBytes)], "")
+		k.reason = shortenReason(reason)
 	}
+}
+
+func shortenReason(reason string) string {
+	return strings.ToValidUTF8(reason[:min(len(reason), maxReasonBytes)], "")
 }
 
 func (k *keyState) runTime() time.Duration {
@@ -55,9 +64,68 @@ func (k *keyState) runTime() time.Duration {
 	return time.Since(k.runningSince)
 }
 
-// isFailing reports whether the key is in a crash loop. A single failure is an ordinary restart.
-func (k *keyState) isFailing() bool {
+// isCrashLooping reports whether the key's job keeps failing. A single failure is an ordinary restart.
+func (k *keyState) isCrashLooping() bool {
 	return k.failures > 1 && k.runTime() < min(2*k.lastRunTime+recoveryMargin, stableRun)
+}
+
+func (k *keyState) isUnready() bool { return !k.unreadySince.IsZero() }
+
+func (k *keyState) isFailing() bool { return k.isCrashLooping() || k.isUnready() }
+
+// since returns when a failing key began to fail.
+func (k *keyState) since() time.Time {
+	if k.isUnready() {
+		return k.unreadySince
+	}
+	return k.failingSince
+}
+
+// describe returns the entry that the member publishes for a failing key.
+func (k *keyState) describe() recipelayout.FailingKey {
+	reason := k.unreadyReason
+	if k.isCrashLooping() {
+		reason = k.reason
+	}
+
+	return recipelayout.FailingKey{
+		Key:         k.key,
+		Reason:      reason,
+		Millis:      time.Since(k.since()).Milliseconds(),
+		CannotStart: k.cannotStart,
+	}
+}
+
+// recordStartup notes that the running job is slow to pass its first health check, or has passed it if err is nil.
+func (k *keyState) recordStartup(err error) {
+	if err == nil {
+		k.unreadySince = time.Time{}
+		return
+	}
+
+	switch {
+	case k.isUnready():
+	case k.isCrashLooping():
+		k.unreadySince = k.failingSince
+	default:
+		k.unreadySince = k.runningSince
+	}
+	k.unreadyReason = shortenReason(err.Error())
+	k.cannotStart = false
+}
+
+func (m *member) recordStartup(k *keyState, err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	k.recordStartup(err)
+	m.announceIfFailing(k)
+}
+
+// announceIfFailing wakes publishFailures if k is failing. The caller must hold m.mu.
+func (m *member) announceIfFailing(k *keyState) {
+	if k.isFailing() && len(m.failed) == 0 {
+		m.failed <- struct{}{}
+	}
 }
 
 // failingKeys returns the keys that have been failing longest.
@@ -72,11 +140,11 @@ func (m *member) failingKeys() (list []recipelayout.FailingKey) {
 		}
 	}
 	slices.SortFunc(failing, func(a, b *keyState) int {
-		return cmp.Or(a.failingSince.Compare(b.failingSince), cmp.Compare(a.key, b.key))
+		return cmp.Or(a.since().Compare(b.since()), cmp.Compare(a.key, b.key))
 	})
 
 	for _, k := range failing[:min(len(failing), maxFailingKeys)] {
-		list = append(list, recipelayout.FailingKey{Key: k.key, Reason: k.reason, Millis: time.Since(k.failingSince).Milliseconds(), CannotStart: k.cannotStart})
+		list = append(list, k.describe())
 	}
 	return list
 }

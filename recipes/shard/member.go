@@ -345,7 +345,7 @@ func (m *member) serveKey(ctx, work context.Context, key string) {
 
 		for ctx.Err() == nil && lock.Err() == nil {
 			if m.beginRun(state) {
-				var r result
+				r := result{onStartup: func(err error) { m.recordStartup(state, err) }}
 				m.callDo(context.WithValue(ctx, resultKey{}, &r), key, lock)
 				m.record(work, state, r)
 			}

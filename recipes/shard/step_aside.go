@@ -28,6 +28,8 @@ type result struct {
 	unstartable *runner.Command // the command, if this process cannot run it
 	hitLimit    bool            // the cause is the process limit
 	denied      *lockout.Access // the required permissions, if this process lacks them
+
+	onStartup func(error) // set by the member; see [runner.Liveness].OnStartup
 }
 
 type resultKey struct{}
@@ -61,9 +63,8 @@ func (m *member) record(ctx context.Context, k *keyState, r result) {
 	}
 
 	k.cannotStart = r.unstartable != nil
-	if k.record(r.failure); k.isFailing() && len(m.failed) == 0 {
-		m.failed <- struct{}{}
-	}
+	k.record(r.failure)
+	m.announceIfFailing(k)
 
 	isStalled := r.unstartable != nil || r.denied != nil
 	if !isStalled {
