@@ -24,6 +24,7 @@ trap "echo TERM >signal; sleep 0.5; touch cleaned; exit 143" TERM
 sh -c "whoami >>leaders; until [ -e finish ]; do sleep 0.5; done"
 touch survived
 sleep infinity'
+program /usr/local/bin/billing-ping true
 program /usr/local/bin/thumbnail 'cd /run/test
 whoami >>"$ZOOCTL_ITEM"
 [ "$ZOOCTL_ITEM" != huge ] || exec dd if=/dev/zero of=/dev/null bs=300M count=1
