@@ -185,6 +185,12 @@ var table = []row{
 	{"Queue.Work, burst", calls(workOnQueue), burstIsPushed, []budget{
 		{anyConn, []cost{{4, 58, 65, 15}, {32, 324, 490, 15}}, ""},
 	}},
+	{"Queue.Work, paused", calls(workOnQueueOnceHealthy), hostsRecoverWithOneItem, []budget{
+		{ownSessions, []cost{{4, 0, 95, 6}, {32, 0, 740, 6}}, allWorkersResume},
+	}},
+	{"Queue.Work, paused until empty", calls(awaitDrainWhilePaused), backlogIsDrained, []budget{
+		{ownSessions, []cost{{4, 36, 31, 135}, {32, 288, 250, 135}}, ""},
+	}},
 	{"queue work, one item", startsJob("queue work /r"), oneItemIsPushed, []budget{
 		{anyStreams, []cost{{4, 58, 28, 7}, {32, 323, 40, 7}}, ""},
 	}},
@@ -215,6 +221,9 @@ var table = []row{
 	}},
 	{"pool.Work, killed dispatcher", calls(workInPool), dispatcherIsKilled, []budget{
 		{anyConn, []cost{{4, 120, 35, 13}, {32, 210, 100, 13}}, dispatcherReadsWorkers},
+	}},
+	{"pool.Work, paused", calls(workInPoolOnceHealthy), hostsRecoverWithOneTask, []budget{
+		{ownSessions, []cost{{4, 130, 36, 12}, {32, 310, 160, 12}}, allWorkersResume},
 	}},
 	{"pool.Wait", calls(awaitTasks), lastTaskFinishes, []budget{
 		{anyConn, []cost{{4, 5, 22, 6}, {32, 40, 160, 7}}, ""},
