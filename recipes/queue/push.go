@@ -35,15 +35,23 @@ type PushOptions struct {
 	// Priority is ignored unless Prioritized is set. Lower numbers come first, and the range depends on the layout.
 	Priority int
 
+	// ID is a deduplication key: nothing is pushed if this ID was pushed today or yesterday. It makes a retry safe
+	// after [ops.ErrOutcomeUnknown]. Pushes that overload one Conn can end with that error, because a call may get
+	// its turn just before its deadline.
+	ID string
+
+	// Wait is how long to wait for room each time the queue is full, before failing with [ErrFull]. Zero fails at
+	// once. A waiting producer polls about once a second, and producers have no order among themselves.
+	Wait time.Duration
+
 	Prioritized bool          // use Priority; otherwise the items have DefaultPriority
-	ID          string        // deduplication key: push nothing if this ID was pushed today or yesterday
 	Delay       time.Duration // hide the items from consumers for this long
 	Force       bool          // ignore MaxEntries and MaxBytes
 	Lines       bool          // the items are lines of text: commands read them with a newline at the end
 }
 
 // Push atomically adds the items, in order. It returns the number of items added, which is 0 if o.ID has been
-// pushed before.
+// pushed before. With o.Wait, it waits until all items fit, unless there are more than MaxEntries.
 //
 // A lost reply never causes a duplicate. The push transaction also writes a random push ID to an ephemeral
 // marker znode, so Push can check whether it was applied. Push fails with [ops.ErrOutcomeUnknown] only if the
@@ -52,14 +60,14 @@ type PushOptions struct {
 //
 // Up to 16 pushes to one queue are in flight on a Conn at a time, each with its own marker. Further calls wait.
 func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, error) {
-	return q.push(ctx, items, o, true)
+	return q.pushOrWait(ctx, items, o, true)
 }
 
 // PushInBatches is like [Queue.Push], but splits the items over several transactions if necessary. On error,
-// the first n items have been added.
+// the first n items have been added. With o.Wait, it fills whatever room the queue has, and waits for more.
 func (q *Queue) PushInBatches(ctx context.Context, items [][]byte, o PushOptions) (n int, err error) {
 	for n < len(items) {
-		extra, err := q.push(ctx, items[n:], o, false)
+		extra, err := q.pushOrWait(ctx, items[n:], o, false)
 		n += extra
 		if extra == 0 {
 			return n, err
@@ -98,7 +106,7 @@ func (q *Queue) push(ctx context.Context, items [][]byte, o PushOptions, atomic 
 
 	var next int64
 	if !o.Force || clientChoosesName {
-		next, err = q.checkCapacity(ctx, len(items), o.Force)
+		next, _, err = q.checkCapacity(ctx, len(items), o.Force)
 	}
 	preparing.Wait()
 	if err != nil {
@@ -149,20 +157,22 @@ func (q *Queue) checkSizes(items [][]byte, force bool) error {
 }
 
 // checkCapacity rejects a push that would exceed MaxEntries or exhaust the sequence numbers, unless force is
-// set. It returns the next sequence number.
-func (q *Queue) checkCapacity(ctx context.Context, extra int, force bool) (next int64, err error) {
+// set. It returns the next sequence number, and how many more items the queue accepts.
+func (q *Queue) checkCapacity(ctx context.Context, extra int, force bool) (next int64, room int, err error) {
 	next, count, err := q.statEntries(ctx)
+	room = MaxEntries - count
+
 	switch {
 	case err != nil, force:
-		return next, err
+		return next, room, err
 	case next+int64(extra) >= math.MaxInt32:
 		err = q.errSequenceExhausted()
-	case count+extra > MaxEntries:
+	case extra > room:
 		err = newError(ErrFull, "the queue would have %d items: more than %d make ZooKeeper slow for all clients", count+extra, MaxEntries)
 	default:
-		return next, nil
+		return next, room, nil
 	}
-	return 0, &ops.Error{Op: "queue", Path: q.path, Err: err}
+	return 0, 0, &ops.Error{Op: "queue", Path: q.path, Err: err}
 }
 
 // statEntries returns the sequence number that the next item will get, and the current number of items.

@@ -1,0 +1,65 @@
+package queue
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// roomPollInterval is how often a producer checks a full queue. The consumers have a long backlog meanwhile. A watch
+// would wake every producer for each finished item, and setting it lists all items.
+const roomPollInterval = time.Second
+
+// pushOrWait is like push, but applies backpressure: if the items do not fit, it waits for up to o.Wait.
+//
+// Unless atomic is set, it fills whatever room the consumers make. Waiting for room for all items would time out
+// although the consumers make progress, and producers with fewer items would always take the room first.
+func (q *Queue) pushOrWait(ctx context.Context, items [][]byte, o PushOptions, atomic bool) (int, error) {
+	need := 1
+	if atomic {
+		need = len(items)
+	}
+
+	n, err := q.push(ctx, items, o, atomic)
+	mayWait := o.Wait > 0 && need <= MaxEntries
+	if !mayWait || !errors.Is(err, ErrFull) {
+		return n, err
+	}
+
+	room, err := q.awaitRoom(ctx, need, o.Wait)
+	if err != nil {
+		return 0, err
+	}
+
+	// The first attempt has checked the sizes, and awaitRoom has just checked the capacity.
+	o.Force = true
+	return q.push(ctx, items[:min(room, len(items))], o, atomic)
+}
+
+// awaitRoom polls until the queue has room for at least need items, and returns for how many. It pauses before the
+// first poll too, so that a producer that keeps the queue full writes once per interval instead of once per item.
+func (q *Queue) awaitRoom(ctx context.Context, need int, limit time.Duration) (int, error) {
+	deadline := time.Now().Add(limit)
+	timedOut := &ops.Error{Op: "queue", Path: q.path, Err: newError(ErrFull, "timed out after %v waiting for room in the queue", limit)}
+
+	// The last poll is sent at the deadline, and needs time for its reply.
+	ctx, cancel := context.WithDeadlineCause(ctx, deadline.Add(roomPollInterval), timedOut)
+	defer cancel()
+
+	for await.Sleep(ctx, min(await.Jitter(roomPollInterval), time.Until(deadline))) {
+		_, room, err := q.checkCapacity(ctx, need, false)
+		keepWaiting := errors.Is(err, ErrFull) || ops.Transient(err)
+		switch {
+		case ctx.Err() != nil:
+			return 0, context.Cause(ctx)
+		case !keepWaiting:
+			return room, err
+		case !time.Now().Before(deadline):
+			return 0, timedOut
+		}
+	}
+	return 0, context.Cause(ctx)
+}
