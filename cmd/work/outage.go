@@ -40,10 +40,21 @@ func lacksServerOrSession(err error) bool {
 	return ops.Transient(err) || errors.Is(err, ops.ErrSessionExpired) || errors.Is(err, ops.ErrNoServer)
 }
 
-// writeThroughOutages calls f and retries it if an outage or expired session prevented the write. It waits
-// for a server for up to the default session timeout.
-func writeThroughOutages(ctx context.Context, sessions *target.Sessions, f func(*ops.Conn) error) error {
-	waitCtx, cancel := await.WithOptionalTimeout(ctx, leasetime.DefaultTimeout, ops.ErrNoServer)
+// outageLimit returns how long a streaming producer waits for a server: the default session timeout, or
+// --connect-timeout if that is longer. Without a limit, producers that cron starts would pile up during an outage.
+func outageLimit(ctx context.Context, a *cli.App) (time.Duration, error) {
+	// DialConfig has the timeout too, but it rereads the secrets, and a pipe can be read only once.
+	t, err := a.Target(ctx)
+	if err != nil {
+		return 0, err
+	}
+	return max(leasetime.DefaultTimeout, t.ConnectTimeout), nil
+}
+
+// writeThroughOutages calls f and retries it if an outage or expired session prevented the write. It stops
+// retrying when limit has elapsed.
+func writeThroughOutages(ctx context.Context, sessions *target.Sessions, limit time.Duration, f func(*ops.Conn) error) error {
+	waitCtx, cancel := await.WithOptionalTimeout(ctx, limit, ops.ErrNoServer)
 	defer cancel()
 	return sessions.Repeat(waitCtx, func(_ *ops.Conn, err error) bool { return wroteNothing(err) }, f)
 }

@@ -57,7 +57,7 @@ Pass the payload as an argument, on stdin with "-", or in a file with --file. Us
 submit many tasks from stdin, as with 'queue push'. With --json, each input line is an object with a
 "payload" or "payload_b64" field, and optional "id", "priority", "tags", "after" and "tries" fields.
 A task may depend on tasks on earlier or later lines, but dependency cycles are not allowed.
---json accepts up to 500000 tasks and 128 MiB at a time.
+--json submits nothing until the end of its input, and accepts up to 500000 tasks and 128 MiB.
 
 If a task is dead (permanently failed), the tasks that depend on it are also marked dead. --again
 retries the dead tasks that you name as arguments or with --id, or all dead tasks by default. It
@@ -248,12 +248,18 @@ func (s *submission) yieldNames(ids []string, err error) iter.Seq2[submittedTask
 // submitFromStdin returns an iterator that submits tasks as they arrive on stdin, and yields their names.
 func (s *submission) submitFromStdin(ctx context.Context, a *cli.App, first *ops.Conn, path string) iter.Seq2[submittedTask, error] {
 	return func(yield func(submittedTask, error) bool) {
+		limit, err := outageLimit(ctx, a)
+		if err != nil {
+			yield(submittedTask{}, err)
+			return
+		}
+
 		sessions := a.Keep(ctx, false)
 		sessions.Borrow(first)
 		defer sessions.Close()
 
 		stopped := false
-		err := s.stdinItems.forEachBatch(a, func(batch [][]byte) error {
+		err = s.stdinItems.forEachBatch(a, func(batch [][]byte) error {
 			list := make([]pool.Task, len(batch))
 			for i, data := range batch {
 				list[i] = s.Task
@@ -262,7 +268,7 @@ func (s *submission) submitFromStdin(ctx context.Context, a *cli.App, first *ops
 			}
 
 			var ids []string
-			err := writeThroughOutages(ctx, sessions, func(conn *ops.Conn) error {
+			err := writeThroughOutages(ctx, sessions, limit, func(conn *ops.Conn) error {
 				more, err := s.submitter.Submit(ctx, conn, path, list[len(ids):])
 				ids = append(ids, more...)
 				return err

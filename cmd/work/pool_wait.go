@@ -80,6 +80,9 @@ its session expires.
 JSON and YAML output include the input of each dead task. With --text or --forget, other formats
 show it on stderr, unless you pass --quiet.
 
+--forget removes the results only at the end, also with --follow. It does so even if the reader of a
+pipe fails, so redirect the output to a file.
+
 Exit codes:
   1   at least one task is dead (permanently failed)`,
 		Example: `  zooctl pool wait /jobs -w 1h
@@ -87,7 +90,8 @@ Exit codes:
   run=/counts/$(zooctl counter next /runs)
   seq 3 | zooctl pool submit "$run" --lines
   zooctl pool worker "$run" --until-empty -- cat
-  zooctl pool wait "$run" -w 1h --text --forget | awk '{ n += $1 } END { print n+0 }'`,
+  zooctl pool wait "$run" -w 1h --text --forget > counts.txt
+  awk '{ n += $1 } END { print n+0 }' counts.txt`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore(), spec.ExitCodes(exit.No)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if w.forget && len(args) > 1 {

@@ -107,7 +107,9 @@ func wrapQueueError(cmd *cobra.Command, path string, err error) error {
 
 	bad := &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: cli.TrimPath(err, path)}
 	switch {
-	case errors.Is(err, queue.ErrFull), errors.Is(err, queue.ErrTooLong):
+	case errors.Is(err, queue.ErrFull):
+		bad.Hint, bad.HintFlag = "use -w TIME to wait for room, or --force to push anyway; the limits of the servers still apply", "wait"
+	case errors.Is(err, queue.ErrTooLong):
 		bad.Hint, bad.HintFlag = "use --force to push anyway; the limits of the servers still apply", "force"
 	case errors.Is(err, queue.ErrEmpty):
 		bad.Hint, bad.HintFlag = "no item is available now; use -w TIME to wait for one", "wait"

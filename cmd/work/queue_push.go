@@ -33,7 +33,7 @@ type queuePushFlags struct {
 func newQueuePush(a *cli.App) *cobra.Command {
 	var f queuePushFlags
 	cmd := &cobra.Command{
-		Use:        "push PATH [VALUE|-] [--lines|-0]",
+		Use:        "push PATH [VALUE|-] [--lines|-0] [-w TIME]",
 		Aliases:    []string{"submit", "put", "add", "enqueue", "send"},
 		SuggestFor: []string{"create", "publish", "lpush", "rpush"},
 		Short:      "Add items to a queue",
@@ -44,11 +44,15 @@ zooctl pushes items as they arrive on stdin, and reconnects if its session expir
 UTF-8 or UTF-16, with Unix or Windows line endings. Workers receive each line with a trailing
 newline, which the shell's read command requires.
 
+A queue is full at 10000 items. With -w, zooctl reads no more input until there is room. To outlast
+a long outage, raise --connect-timeout. If zooctl fails or is interrupted, it reports how many items
+it has pushed, and discards the others that it has read.
+
 If a server fails, zooctl checks whether the items were stored, so no item is lost or duplicated. If
 the session expires during a write and zooctl cannot tell, it exits with code 74 (outcome unknown).
 With --lines or -0, it also lists the affected items. Queues are designed for thousands of small
 items.`,
-		Example: `  zooctl queue push /todo --lines < todo.txt
+		Example: `  zooctl queue push /todo --lines -w 1h < todo.txt
   find . -name '*.wav' -print0 | zooctl queue push /todo -0
   # The item is added only once, even if several machines run this command.
   zooctl queue push /todo report.csv --id "report-$(date +%F)"`,
@@ -61,6 +65,8 @@ items.`,
 	f.queue.addFlags(cmd)
 	f.value.Flag(cmd)
 	f.stdinItems.addFlags(cmd)
+	spec.OptionalWaitVar(cmd, &f.opts.Wait)
+	cmd.Flags().Lookup("wait").Usage = "`TIME`: each time the queue is full, wait at most this long for room, then exit with code 75 (timed out)"
 	cmd.Flags().IntVarP(&f.opts.Priority, "priority", "p", queue.DefaultPriority, "`N`: the priority, from 0 to 999; lower numbers are processed first")
 	cmd.Flags().StringVar(&f.opts.ID, "id", "", "skip the push if an item with this `ID` was pushed today or yesterday, even if it has been processed")
 	cmd.Flags().Var((*cli.Duration)(&f.opts.Delay), "delay", "`TIME`: make the item available to consumers only after this delay")
@@ -88,7 +94,11 @@ func (f *queuePushFlags) run(a *cli.App, cmd *cobra.Command, args []string) erro
 		if f.value.File != "" || (len(args) == 2 && args[1] != "-") {
 			return cli.UsageErrorf(cmd, "the flags --lines and -0 read stdin, and cannot be used with VALUE or --file")
 		}
-		return hintIfOutcomeUnknown(cmd, path, pushFromStdin(a, cmd, path, f.queue, f.opts, f.stdinItems), listItems)
+
+		f.opts.Lines = f.stdinItems.lines
+		return f.produce(a, cmd, path, func(ctx context.Context, p *producer) error {
+			return p.pushStdin(ctx, f.stdinItems)
+		})
 	}
 
 	data, given, err := f.value.Read(a, cmd, path, args[1:])
@@ -97,6 +107,13 @@ func (f *queuePushFlags) run(a *cli.App, cmd *cobra.Command, args []string) erro
 	}
 	if !given {
 		return cli.UsageErrorf(cmd, "specify an item: pass its value as an argument, pass - to read it from stdin, or use one of the flags --file, --lines and -0")
+	}
+
+	// A wait can outlast the session.
+	if f.opts.Wait > 0 {
+		return f.produce(a, cmd, path, func(ctx context.Context, p *producer) error {
+			return p.push(cli.Disposable(ctx, a), [][]byte{data})
+		})
 	}
 
 	err = runQueueOp(a, cmd, path, f.queue, func(ctx context.Context, q *queue.Queue) error {
@@ -122,62 +139,26 @@ func reportDuplicate(a *cli.App, cmd *cobra.Command, path, id string) {
 	guess.WarnOfDuplicateID(a.ParsedLine(), a.Notice, "the item was dropped")
 }
 
-// pushFromStdin pushes the items read from stdin.
-func pushFromStdin(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opts queue.PushOptions, stdinItems stdinFlags) error {
-	opts.Lines = stdinItems.lines
-	return wrapQueueError(cmd, path, a.Do(cmd, func(ctx context.Context, first *ops.Conn) error {
-		q, err := queue.Open(first, flags.location(path))
+// produce calls feed with a producer for the queue at path, and reports how many items it has pushed.
+func (f *queuePushFlags) produce(a *cli.App, cmd *cobra.Command, path string, feed func(context.Context, *producer) error) error {
+	err := a.Do(cmd, func(ctx context.Context, first *ops.Conn) error {
+		p, err := newProducer(ctx, a, first, f.queue.location(path), f.opts)
 		if err != nil {
 			return err
 		}
+		defer p.close()
 
-		sessions := a.Keep(ctx, false)
-		sessions.Borrow(first)
-		defer sessions.Close()
-
-		sum, opened := 0, first
-		err = stdinItems.forEachBatch(a, func(batch [][]byte) error {
-			err := writeThroughOutages(ctx, sessions, func(conn *ops.Conn) (err error) {
-				if len(batch) == 0 {
-					return createEmptyQueue(ctx, conn, path)
-				}
-
-				// The queue is tied to one connection, so a new session must open it again.
-				if conn != opened {
-					if q, err = queue.Open(conn, flags.location(path)); err != nil {
-						return err
-					}
-					opened = conn
-				}
-
-				n, err := q.PushInBatches(ctx, batch, opts)
-				sum, batch = sum+n, batch[n:]
-				return err
-			})
-			return describeUnconfirmed(err, sum, len(batch))
-		})
-		if err != nil {
-			reportPartialProgress(ctx, a, cmd, err, sum, "item", "pushed")
+		if err := feed(ctx, p); err != nil {
+			reportPartialProgress(ctx, a, cmd, err, p.pushed, "item", "pushed")
 			return err
 		}
 
-		return a.Print(render.Silent{Value: pushResult{path, sum}})
-	}))
-}
-
-// createEmptyQueue creates the queue's znode if it is missing. An empty znode is an empty queue in every layout.
-func createEmptyQueue(ctx context.Context, conn *ops.Conn, path string) error {
-	isUnknown := func(err error) bool { return errors.Is(err, ops.ErrOutcomeUnknown) }
-	return ops.Retry(ctx, isUnknown, func() error { // safe to retry: a duplicate create is rejected
-		_, exists, err := conn.Exists(ctx, path)
-		if err == nil && !exists {
-			_, err = conn.Recipe(path).Create(ctx, path, nil, ops.CreateOptions{Parents: true})
+		if p.pushed == 0 && f.opts.ID != "" {
+			reportDuplicate(a, cmd, path, f.opts.ID)
 		}
-		if errors.Is(err, ops.ErrNodeExists) {
-			return nil
-		}
-		return err
+		return a.Print(render.Silent{Value: pushResult{path, p.pushed}})
 	})
+	return hintIfOutcomeUnknown(cmd, path, wrapQueueError(cmd, path, err), listItems)
 }
 
 // hintIfOutcomeUnknown adds a hint to an "outcome unknown" error that explains how to check which items were added.

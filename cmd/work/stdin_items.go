@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/ops/plaintext"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/queue"
 )
 
 // stdinFlags holds --lines and -0, which read newline- or NUL-terminated items from stdin.
@@ -36,12 +37,21 @@ const (
 // itemReader splits stdin into items. Its next method returns [io.EOF] after the last item.
 type itemReader interface {
 	next() ([]byte, error)
-	mayBlock() bool // reading the next item may block
+	mayBlock() bool     // reading the next item may block
+	position() position // of the item that next has returned last
 }
+
+// position identifies an item in the input.
+type position struct {
+	unit   string // "line" or "item"
+	number int    // starts at 1
+}
+
+func (p position) String() string { return fmt.Sprintf("%s %d of stdin", p.unit, p.number) }
 
 func (s *stdinFlags) newItemReader(r io.Reader) itemReader {
 	if s.null {
-		return &nulReader{bufio.NewReaderSize(r, 64<<10)}
+		return &nulReader{in: bufio.NewReaderSize(r, 64<<10)}
 	}
 	text := plaintext.NewReader(r)
 	text.MaxLine = ops.MaxRequest
@@ -67,13 +77,14 @@ func (s *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
 	}
 
 	var batch [][]byte
+	var positions []position // of the items in batch
 	size, hasItems := 0, false
 	flush := func() error {
 		if len(batch) == 0 {
 			return nil
 		}
-		err := f(batch)
-		batch, size = nil, 0
+		err := nameOversizedItem(f(batch), batch, positions)
+		batch, positions, size = nil, nil, 0
 		return err
 	}
 
@@ -107,12 +118,35 @@ func (s *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
 			}
 		}
 		batch, size, hasItems = append(batch, item), size+len(item), true
+		positions = append(positions, from.position())
 		if len(batch) == maxBatchItems || from.mayBlock() {
 			if err := flush(); err != nil {
 				return err
 			}
 		}
 	}
+}
+
+// nameOversizedItem adds the item's position to err, if err rejects a batch because one item is too large. That is
+// the largest item, because maxBatchBytes leaves no room for a second one above the limit of a queue or pool.
+func nameOversizedItem(err error, batch [][]byte, positions []position) error {
+	isAboutOneItem := errors.Is(err, queue.ErrTooLong) || (errors.Is(err, ops.ErrTooLarge) && len(batch) == 1)
+	if !isAboutOneItem {
+		return err
+	}
+
+	largest := 0
+	for i, item := range batch {
+		if len(item) > len(batch[largest]) {
+			largest = i
+		}
+	}
+
+	// The position belongs after the operation and the path.
+	if bad, ok := errors.AsType[*ops.Error](err); ok {
+		return &ops.Error{Op: bad.Op, Path: bad.Path, Err: fmt.Errorf("%v: %w", positions[largest], bad.Err)}
+	}
+	return fmt.Errorf("%v: %w", positions[largest], err)
 }
 
 // stallTime is how long a read may take before the input counts as stalled. Flushing before every read instead
@@ -155,6 +189,7 @@ func (r *stallReader) Read(p []byte) (int, error) {
 // lineReader is an itemReader that returns each non-empty line.
 type lineReader struct {
 	text    *plaintext.Reader
+	lines   int // number of lines read, including the empty ones
 	empty   int // number of empty lines
 	nonUTF8 int // number of lines with invalid UTF-8, which file names may contain
 }
@@ -162,6 +197,7 @@ type lineReader struct {
 func (r *lineReader) next() ([]byte, error) {
 	for {
 		line, err := r.text.Line()
+		r.lines++
 		if err == nil && len(line) == 0 {
 			r.empty++
 			continue
@@ -175,10 +211,16 @@ func (r *lineReader) next() ([]byte, error) {
 
 func (r *lineReader) mayBlock() bool { return r.text.Waits() }
 
+func (r *lineReader) position() position { return position{"line", r.lines} }
+
 // nulReader is an itemReader for NUL-terminated items, which it returns byte for byte.
-type nulReader struct{ in *bufio.Reader }
+type nulReader struct {
+	in    *bufio.Reader
+	items int // number of items begun
+}
 
 func (r *nulReader) next() ([]byte, error) {
+	r.items++
 	item := []byte{}
 	for {
 		part, err := r.in.ReadSlice(0)
@@ -186,7 +228,7 @@ func (r *nulReader) next() ([]byte, error) {
 			part = part[:len(part)-1]
 		}
 		if len(item)+len(part) > ops.MaxRequest { // checked as it is read, since the NUL may never come
-			return nil, fmt.Errorf("%w: an item exceeds the request size limit of %d bytes", ops.ErrTooLarge, ops.MaxRequest)
+			return nil, fmt.Errorf("%w: %v exceeds the request size limit of %d bytes", ops.ErrTooLarge, r.position(), ops.MaxRequest)
 		}
 
 		item = append(item, part...)
@@ -201,3 +243,5 @@ func (r *nulReader) next() ([]byte, error) {
 }
 
 func (r *nulReader) mayBlock() bool { return r.in.Buffered() == 0 }
+
+func (r *nulReader) position() position { return position{"item", r.items} }

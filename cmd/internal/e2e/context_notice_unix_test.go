@@ -27,7 +27,7 @@ import (
 var longRunningCommands = []string{"watch", "mirror", "bench", "elect watch", "group join", "group watch", "queue work"}
 
 // waitOnlyOnRequest lists the commands that do not wait unless --wait is given.
-var waitOnlyOnRequest = []string{"health", "queue pop"}
+var waitOnlyOnRequest = []string{"health", "queue pop", "queue push"}
 
 // extraLongRunningLines lists long-running zooctl command lines that the test runs in addition to one basic invocation
 // of each subcommand. A trailing "…" means that the test must interrupt the command.
@@ -37,6 +37,7 @@ apply /app /from-znodes -y --watch …
 watch /app --initial -- echo changed …
 group join /group --pid PID
 queue push /queue --lines
+queue push /queue item -w 1h
 queue pop /queue -w 10ms
 pool submit /pool --lines
 pool worker /pool --until-empty -- true

@@ -125,8 +125,10 @@ func (fx *faultFixture) newTree(t *testing.T, given string) (root string) {
 		}
 	}
 
-	_, err := fx.conn.Multi(t.Context(), txn)
-	assert.NoError(t, err, "creating the znodes under %s", root)
+	for part := range slices.Chunk(txn, 1000) { // a full queue does not fit into one request
+		_, err := fx.conn.Multi(t.Context(), part)
+		assert.NoError(t, err, "creating the znodes under %s", root)
+	}
 	return root
 }
 

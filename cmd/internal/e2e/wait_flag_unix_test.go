@@ -15,8 +15,10 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/recipes/queue"
 )
 
 // zeroWaitCases has an entry for each command with the --wait flag. An entry consists of setup command lines, arguments
@@ -39,8 +41,16 @@ var zeroWaitCases = map[string]struct {
 	"latch wait":     {[]string{"latch create /p 1"}, "/p", ""},
 	"group wait":     {nil, "/p", ""},
 	"queue pop":      {[]string{"queue push /q x"}, "/p", "/q"},
+	"queue push":     {nil, "/p x", "/q x"}, // the test fills /p
 	"pool wait":      {[]string{"pool submit /p x", "pool init /q"}, "/p", "/q"},
 	"pool drain":     {[]string{"pool init /p", "create -p /p/workers/w {}", "pool init /q"}, "/p", "/q"},
+}
+
+// fillQueue adds as many items as a queue accepts.
+func fillQueue(t *testing.T, servers, path string) {
+	t.Helper()
+	q := must.Get(queue.Open(clustertest.Dial(t, servers), queue.Place{Path: path}))(t)
+	must.Get(q.PushInBatches(t.Context(), make([][]byte, queue.MaxEntries), queue.PushOptions{}))(t)
 }
 
 func TestEveryCommandIsListedInZeroWaitCases(t *testing.T) {
@@ -80,6 +90,9 @@ func TestBlockingCommandsReturnImmediatelyIfWaitFlagIsZero(t *testing.T) {
 
 			for _, line := range lines.prepare {
 				run(line, exit.OK)
+			}
+			if name == "queue push" {
+				fillQueue(t, servers, root+"-p")
 			}
 
 			run(name+" -w 0 "+lines.blocks, exit.NotNow)

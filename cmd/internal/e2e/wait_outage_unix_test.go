@@ -43,6 +43,7 @@ var blockingCases = []faultCase{
 	{text: "latch wait /n"},
 	{text: "group wait /t/b -n 1"},
 	{text: "queue pop /q", given: "zooctl queue push /q a; zooctl queue pop /q", mayBeUnknown: true},
+	{text: "queue push /q a --id a", given: "seq 10000 | zooctl queue push /q --lines"},
 	{text: "pool wait /p", given: givenTask},
 	{text: "pool drain /p", given: "zooctl pool init /p; zooctl create -p /p/workers/other {}", mayBeUnknown: true},
 	{text: "wait /none"},

@@ -38,6 +38,7 @@ func TestWaitsExplainThemselvesOnlyOnATerminal(t *testing.T) {
 		run(line)
 	}
 	run("create /group/zooctl_keep__2147483647") // a placeholder is not a member
+	fillQueue(t, servers, "/full")
 
 	var piped strings.Builder
 	script := cmdtest.Command(t.TempDir(), "-z", servers, "latch", "wait", "/latch", "-w", "5m")
@@ -60,6 +61,7 @@ func TestWaitsExplainThemselvesOnlyOnATerminal(t *testing.T) {
 		"group wait /group -n 2":                          "1 of 2 members have joined /group",
 		"group wait /typo":                                "group that does not exist yet: /typo",
 		"queue pop /typo -w 5m":                           "queue that does not exist yet: /typo",
+		"queue push /full x -w 5m":                        "room in the queue /full",
 		"latch wait /typo -w 0":                           "the latch /typo does not exist",
 		"wait /gate /typo":                                "/typo does not exist",
 		"pool wait /pool":                                 "] 0 of 2 finished; no worker has the tags cuda (task a)",
