@@ -92,6 +92,9 @@ func sameFile(a, b string) bool {
 
 func (d *Dir) empty() bool { return len(d.snapshots)+len(d.logs) == 0 }
 
+// HasLogs reports whether there is any transaction log.
+func (d *Dir) HasLogs() bool { return len(d.logs) > 0 }
+
 func (d *Dir) isSingleFile() bool { return d.dataDir == "" }
 
 // complements reports whether one directory contains only snapshots and the other only logs.

@@ -50,7 +50,13 @@ func (l Location) openDataDir(ctx context.Context) (backup.Tree, func(), error) 
 	for _, note := range tree.Notes {
 		l.Notice("note: " + note)
 	}
-	l.Notice(fmt.Sprintf("note: reading the server data in '%s' as it was at transaction %v", l.Disk, tree.At))
+
+	reading := fmt.Sprintf("note: reading the server data in '%s' as it was at transaction %v", l.Disk, tree.At)
+	if !dir.HasLogs() {
+		reading += "; without transaction logs, it may mix states if clients were writing"
+	}
+	l.Notice(reading)
+
 	if tree.Wrong != nil {
 		return tree, closeTree, divergedError{l.DataDirFailure(l.Disk, tree.Wrong)}
 	}
