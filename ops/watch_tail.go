@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/zk/zpath"
+	"github.com/zooctl/zooctl/ops/internal/catchup"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -33,6 +34,8 @@ const maxNotices = 1 << 17
 // whole subtree. Older servers have only one-time watches, which [Tail.Read] sets, so only znodes that have
 // been read are watched.
 type Tail struct {
+	catchUpHook
+
 	c          *Conn
 	transport  *zkTransport
 	paths      []string
@@ -71,6 +74,8 @@ func (c *Conn) Tail(ctx context.Context, paths []string, recursive bool) (*Tail,
 			c: c, transport: s, paths: paths, recursive: recursive,
 			ended: make(chan struct{}), hasNotices: make(chan struct{}, 1), index: make(map[string]int),
 		}
+		t.catchUpHook = catchup.NewHook[Notice, Visit](catchUpTail{t})
+
 		if err := s.addTail(t); err != nil {
 			return err
 		}
@@ -205,6 +210,11 @@ func (t *Tail) Take(ctx context.Context, pause time.Duration) ([]Notice, Mark, e
 		}
 	}
 
+	return t.takeNotices()
+}
+
+// takeNotices removes and returns the pending notices.
+func (t *Tail) takeNotices() ([]Notice, Mark, error) {
 	// Read the mark first, so that it covers no notice that arrives later.
 	seen := t.Seen()
 	t.mu.Lock()

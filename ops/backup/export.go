@@ -24,6 +24,11 @@ type ExportOptions struct {
 	Stable     bool     // read the subtree twice to detect concurrent changes
 	Omit       []string // see [Subtree.Omit]
 
+	// Spool is an optional empty file that lets a Stable export succeed while clients write. The export stores
+	// the uncompressed subtree in the file, and follows the changes with a recursive watch. That needs ZooKeeper
+	// 3.6 or later. The watch lasts as long as the connection, so the export should have its own session.
+	Spool io.ReadWriteSeeker
+
 	Progress Progress
 }
 
@@ -58,13 +63,23 @@ func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o Export
 	if o.Chroot {
 		e.chroot = chrootOf(tree)
 	}
-	if o.Stable {
+
+	if o.Stable && o.Spool != nil {
+		// Without a snapshot, the two scans below decide the result and report any error.
+		if s, err := takeSnapshot(ctx, tree, o.Spool, o.Progress); err == nil {
+			tree.snapshot = s
+			e.Stable = true
+		}
+	}
+
+	needsSecondScan := o.Stable && tree.snapshot == nil
+	if needsSecondScan {
 		tree.onVisit = e.firstScan.add
 	}
 
 	err := e.writeFile(ctx, Without(tree, Ignore{Counters: o.NoCounters}), w, o.Format, func() error {
 		e.denied = tree.Denied
-		if !o.Stable {
+		if !needsSecondScan {
 			return nil
 		}
 		return e.checkStable(ctx, o.Omit)

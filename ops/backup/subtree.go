@@ -23,7 +23,8 @@ type Subtree struct {
 	// Denied lists the znodes that the last iteration could not read.
 	Denied ops.Failures
 
-	onVisit func(ops.Visit) // called for every znode; may be nil
+	onVisit  func(ops.Visit) // called for every znode; may be nil
+	snapshot *snapshot       // if set, the znodes come from here instead of the servers
 }
 
 // Root returns the path of the subtree.
@@ -39,7 +40,7 @@ func (s *Subtree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 			return
 		}
 
-		for v, err := range s.Conn.Scan(ctx, s.Path, ops.ScanOptions{Data: true, ACL: !s.NoACL}) {
+		for v, err := range s.visits(ctx) {
 			if err != nil {
 				yield(Node{}, err)
 				return
@@ -63,7 +64,7 @@ func (s *Subtree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 			}
 
 			n := s.toNode(v)
-			if v.Depth == 0 {
+			if v.Path == s.Path {
 				n.ignoredPatterns = s.Omit
 			}
 			if !yield(n, nil) {
@@ -71,6 +72,14 @@ func (s *Subtree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 			}
 		}
 	}
+}
+
+// visits yields the znodes with everything that a [Node] needs.
+func (s *Subtree) visits(ctx context.Context) iter.Seq2[ops.Visit, error] {
+	if s.snapshot != nil {
+		return s.snapshot.visits
+	}
+	return s.Conn.Scan(ctx, s.Path, ops.ScanOptions{Data: true, ACL: !s.NoACL})
 }
 
 // Snapshot copies the subtree to an empty file and returns a tree that later changes do not affect. If some
