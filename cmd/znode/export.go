@@ -43,9 +43,9 @@ per znode), which suits large subtrees. Select the format with -o or with the fi
 .json or .jsonl. Append .zst or .gz to compress the file. An existing FILE is replaced only if the
 export is complete. Only you can read the file.
 
-An export is not an atomic snapshot, so concurrent writes can make it inconsistent. --stable reads
-the subtree twice, and records 'stable: true' if nothing changed. When writing to a FILE, --stable
-makes up to three attempts.
+Concurrent writes can make an export inconsistent. --stable reads the subtree twice, and records
+'stable: true' if nothing changed. For a FILE, it then makes up to two more attempts that follow the
+changes with a watch. They need ZooKeeper 3.6 or later, and a temporary file as large as the data.
 
 The export records which znodes were omitted, so that 'apply --prune' does not delete them. To
 export the password hashes in ACLs, use --auth with an identity that has the admin permission.
@@ -54,7 +54,7 @@ export to FILE (but not to stdout) records the chroot, and 'import' warns if you
 different chroot.
 
 Exit codes:
-  1   with --stable, the subtree changed during every attempt
+  1   with --stable, no attempt found a consistent state
   77  some znodes are unreadable; the rest is exported, but an existing FILE is not replaced`,
 		Example: `  zooctl export /app app.yaml --stable
   zooctl export / -o json | zstd > everything.jsonl.zst`,
@@ -83,7 +83,7 @@ Exit codes:
 		},
 	}
 
-	cmd.Flags().BoolVar(&opts.Stable, "stable", false, "check that nothing changed during the export")
+	cmd.Flags().BoolVar(&opts.Stable, "stable", false, "export the subtree as it was at one moment, or fail")
 	cmd.Flags().BoolVar(&opts.Ephemerals, "ephemerals", false, "include ephemeral znodes, which 'import' skips")
 	cmd.Flags().BoolVar(&opts.NoACL, "no-acl", false, "omit ACLs; on import, existing znodes keep their ACLs and new znodes get the default ACL")
 	cmd.Flags().BoolVar(&opts.NoCounters, "no-counters", false, noCountersHelp)
@@ -97,7 +97,7 @@ Exit codes:
 func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name string, opts backup.ExportOptions) error {
 	bar := a.Progress("exported", 0)
 	opts.Progress = bar.Show
-	e, err := transfer.ExportFile(ctx, conn, path, name, opts)
+	e, err := transfer.ExportFile(ctx, conn, sessionForWatch(a, conn), path, name, opts)
 	bar.Stop()
 	if err != nil {
 		return err
@@ -105,9 +105,9 @@ func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name stri
 
 	switch unread := mutation.FormatZnodeCount(len(e.Unread)); {
 	case e.Kept && len(e.Unread) > 0:
-		a.ErrorNotice(name + " was not replaced, because " + unread + " could not be read; " + transfer.KeepEarlierCopy.With(name))
+		a.ErrorWarning(name + " was not replaced, because " + unread + " could not be read; " + transfer.KeepEarlierCopy.With(name))
 	case e.Kept:
-		a.ErrorNotice(name + " was not replaced, because this export is not stable: name a new file")
+		a.ErrorWarning(name + " was not replaced, because this export is not stable: name a new file")
 	case len(e.Unread) > 0:
 		a.ErrorNotice(name + " is written, but lacks " + unread + " that could not be read; any descendants are missing too")
 	}
@@ -123,6 +123,19 @@ func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name stri
 	}
 
 	return reportExportProblems(a, path, opts.Stable, e.Summary, e.Unread.OrNil())
+}
+
+// sessionForWatch returns a source of separate sessions in a shell, whose own session would keep an export's watch.
+// Elsewhere it returns nil.
+func sessionForWatch(a *cli.App, shared *ops.Conn) transfer.SessionFunc {
+	if !a.Shell.InShell {
+		return nil
+	}
+
+	return func(ctx context.Context, f func(context.Context, *ops.Conn) error) error {
+		// The export must include the writes of earlier lines, even if it connects to another server.
+		return a.DoApart(ctx, func(c *ops.Config) { c.Seen = shared.Seen() }, f)
+	}
 }
 
 func exportToStdout(ctx context.Context, a *cli.App, conn *ops.Conn, path string, opts backup.ExportOptions) error {

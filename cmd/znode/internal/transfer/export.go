@@ -24,14 +24,27 @@ type ExportResult struct {
 	Kept   bool // the export was incomplete, so the existing file was not replaced
 }
 
+// SessionFunc calls f with a session.
+type SessionFunc func(ctx context.Context, f func(context.Context, *ops.Conn) error) error
+
 // ExportFile writes a subtree to a file, in the format implied by the file extension.
-func ExportFile(ctx context.Context, conn *ops.Conn, path, name string, opts backup.ExportOptions) (e ExportResult, err error) {
+//
+// A stable export of a busy subtree sets a watch that lasts as long as the connection. If conn outlives the command,
+// apart must provide a separate session for that watch. Otherwise apart may be nil.
+func ExportFile(ctx context.Context, conn *ops.Conn, apart SessionFunc, path, name string, opts backup.ExportOptions) (e ExportResult, err error) {
 	opts.Format = FormatOf(name, opts.Format)
 	_, isStream := localfile.Descriptor(name) // treat an inherited descriptor as a pipe, even if it is a regular file
 
 	e.Kept, err = localfile.ReplaceBackup(ctx, name, func(f *os.File) (complete bool, err error) {
 		opts.Chroot = localfile.IsRegular(f) && !isStream
+
+		// Only a subtree that has changed during an attempt is worth a watch and a temporary file.
+		isRetry := false
 		e.Summary, err = retryUntilStable(f, opts.Stable && !isStream, func(w io.Writer) (backup.Summary, error) {
+			if isRetry {
+				return exportWithWatch(ctx, conn, apart, path, w, opts)
+			}
+			isRetry = true
 			return backup.Export(ctx, conn, path, w, opts)
 		})
 		if failures, partial := errors.AsType[ops.Failures](err); partial {
@@ -44,6 +57,34 @@ func ExportFile(ctx context.Context, conn *ops.Conn, path, name string, opts bac
 		return e.Stable || !opts.Stable, err
 	})
 	return e, err
+}
+
+// exportWithWatch exports a subtree while clients write to it. If it cannot get a temporary file or a session, it
+// makes an ordinary attempt, which succeeds if the writes have stopped.
+func exportWithWatch(ctx context.Context, conn *ops.Conn, apart SessionFunc, path string, w io.Writer, opts backup.ExportOptions) (backup.Summary, error) {
+	spool, err := localfile.CreateTemp()
+	if err != nil {
+		return backup.Export(ctx, conn, path, w, opts)
+	}
+	defer spool.Close()
+
+	withSpool := opts
+	withSpool.Spool = spool
+	if apart == nil {
+		return backup.Export(ctx, conn, path, w, withSpool)
+	}
+
+	var s backup.Summary
+	connected := false
+	err = apart(ctx, func(ctx context.Context, own *ops.Conn) (err error) {
+		connected = true
+		s, err = backup.Export(ctx, own, path, w, withSpool)
+		return err
+	})
+	if !connected {
+		return backup.Export(ctx, conn, path, w, opts)
+	}
+	return s, err
 }
 
 // retryUntilStable writes an export to f. If requireStable is true and the subtree changed during the export,
