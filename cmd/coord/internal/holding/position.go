@@ -1,18 +1,12 @@
 package holding
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"slices"
-	"strings"
-	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
-	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes"
 )
 
 const (
@@ -23,20 +17,29 @@ const (
 // showPosition shows this session's queue position until hide is called. On a terminal it uses a status line.
 // With Verbose, a script gets a line for each change instead.
 func (r *Request) showPosition(c Client, conn *ops.Conn) (hide func()) {
+	current := r.followPosition(conn)
+	schedule := waitreason.Schedule{Delay: positionDelay, Interval: positionInterval}
+
 	if r.Verbose && !c.Interactive {
-		return r.logPosition(c, conn)
+		return schedule.Report(func(ctx context.Context) (string, error) {
+			// Report skips an error. After an empty text, it would log the same position again.
+			p, err := current(ctx)
+			if err != nil || !p.isWaiting() {
+				return "", err
+			}
+			return p.logText(), nil
+		}, c.Notice)
 	}
 
 	// xargs, 'while read' and a script's & redirect stdin, and they are how people start many waiters. The status
-	// lines of those waiters would erase the output of the running job, and each would poll the whole queue.
+	// lines of those waiters would erase the output of the running job.
 	if !c.Interactive {
 		return func() {}
 	}
 
-	schedule := waitreason.Schedule{Delay: positionDelay, Interval: positionInterval}
 	return schedule.Show(c.Stderr, func(ctx context.Context) (string, error) {
-		p, isWaiting := r.position(ctx, conn)
-		if !isWaiting {
+		p, _ := current(ctx) // the lock request reports errors
+		if !p.isWaiting() {
 			return "", nil
 		}
 
@@ -45,24 +48,20 @@ func (r *Request) showPosition(c Client, conn *ops.Conn) (hide func()) {
 	})
 }
 
-// logPosition prints a notice whenever this session's queue position changes, until stop is called.
-func (r *Request) logPosition(c Client, conn *ops.Conn) (stop func()) {
-	ctx, cancel := context.WithCancel(context.Background())
-	var wg sync.WaitGroup
-	wg.Go(func() {
-		logged := ""
-		for pause := positionDelay; await.Sleep(ctx, pause); pause = positionInterval {
-			p, isWaiting := r.position(ctx, conn)
-			if isWaiting && p.logText() != logged {
-				logged = p.logText()
-				c.Notice(logged)
+// followPosition returns a reader for the session's position in the first queue in which it is waiting.
+func (r *Request) followPosition(conn *ops.Conn) positionReader {
+	var readers []positionReader
+	for _, path := range r.Paths {
+		readers = append(readers, r.Resource.follow(conn, path))
+	}
+
+	return func(ctx context.Context) (position, error) {
+		for _, read := range readers {
+			if p, err := read(ctx); err != nil || p.isWaiting() {
+				return p, err
 			}
 		}
-	})
-
-	return func() {
-		cancel()
-		wg.Wait()
+		return position{}, nil
 	}
 }
 
@@ -74,6 +73,8 @@ type position struct {
 	holderArrived time.Time // when the holder joined the queue
 }
 
+func (p position) isWaiting() bool { return p.place > 0 }
+
 // statusText describes p for the status line. The path comes last, because a narrow window cuts off the end.
 func (p position) statusText(now time.Time) string {
 	age := now.Sub(p.holderArrived).Round(time.Second)
@@ -83,33 +84,6 @@ func (p position) statusText(now time.Time) string {
 // logText describes p for --verbose.
 func (p position) logText() string {
 	return fmt.Sprintf("%s: %s in line behind %s", p.path, ordinal(p.place), p.holder)
-}
-
-// position returns the session's position in the first queue in which it is waiting. It ignores errors,
-// which the lock request reports.
-func (r *Request) position(ctx context.Context, conn *ops.Conn) (p position, isWaiting bool) {
-	for _, path := range r.Paths {
-		queue, err := r.Resource.listQueue(ctx, conn, path)
-		if err != nil {
-			break
-		}
-		if p, isWaiting := positionIn(path, queue, conn.SessionID()); isWaiting {
-			return p, true
-		}
-	}
-	return position{}, false
-}
-
-// positionIn returns a session's position in the queue at path.
-func positionIn(path string, queue []recipes.Queued, session int64) (p position, isWaiting bool) {
-	i := slices.IndexFunc(queue, func(q recipes.Queued) bool { return q.Stat.EphemeralOwner == session })
-	if i < 1 || queue[i].First {
-		return position{}, false
-	}
-
-	first := queue[0]
-	holder := cmp.Or(strings.TrimSpace(first.Who), fmt.Sprintf("session 0x%x", uint64(first.Stat.EphemeralOwner)))
-	return position{path: path, place: i, holder: holder, holderArrived: first.Stat.Created()}, true
 }
 
 func ordinal(n int) string {

@@ -15,7 +15,6 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/ptyproc"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes"
 )
 
 func TestWaiterReadsTheQueueOnlyIfInteractiveOrVerbose(t *testing.T) {
@@ -33,9 +32,11 @@ func TestWaiterReadsTheQueueOnlyIfInteractiveOrVerbose(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			var reads atomic.Int64
 			r := Request{Paths: []string{"/l"}, Verbose: c.verbose}
-			r.Resource.listQueue = func(context.Context, *ops.Conn, string) ([]recipes.Queued, error) {
-				reads.Add(1)
-				return nil, errors.New("no server")
+			r.Resource.follow = func(*ops.Conn, string) positionReader {
+				return func(context.Context) (position, error) {
+					reads.Add(1)
+					return position{}, errors.New("no server")
+				}
 			}
 
 			hide := r.showPosition(Client{Stderr: terminal, Interactive: c.interactive}, nil)
@@ -45,4 +46,30 @@ func TestWaiterReadsTheQueueOnlyIfInteractiveOrVerbose(t *testing.T) {
 			assert.Equal(t, c.wantReads, reads.Load() > 0, "%s: whether the queue was read (%d times in a minute)", name, reads.Load())
 		})
 	}
+}
+
+func TestVerboseWaiterDoesNotRepeatItsPositionAfterAnOutage(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		var isDown atomic.Bool
+		r := Request{Paths: []string{"/l"}, Verbose: true}
+		r.Resource.follow = func(_ *ops.Conn, path string) positionReader {
+			return func(context.Context) (position, error) {
+				if isDown.Load() {
+					return position{}, ops.ErrNoServer
+				}
+				return position{path: path, place: 2, holder: "ann"}, nil
+			}
+		}
+
+		var rec recorder
+		hide := r.showPosition(Client{Notice: rec.record}, nil)
+		for _, down := range []bool{false, true, false} {
+			isDown.Store(down)
+			time.Sleep(time.Minute)
+		}
+		hide()
+
+		assert.Equal(t, []string{"/l: 2nd in line behind ann"}, rec.lines, "notices")
+	})
 }

@@ -3,7 +3,6 @@ package holding
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops"
@@ -16,8 +15,8 @@ type Resource struct {
 	Name string // description for messages, such as "the lock"
 
 	acquire func(ctx context.Context, conn *ops.Conn, paths []string, opts recipes.LockOptions) (*recipes.Held, error)
-	// listQueue returns the clients at path in queue order, starting with a holder.
-	listQueue func(ctx context.Context, conn *ops.Conn, path string) ([]recipes.Queued, error)
+	// follow returns a reader for the session's position at path.
+	follow func(conn *ops.Conn, path string) positionReader
 	// runContext returns the context for the command that runs while the resource is held, and a function
 	// that cancels it.
 	runContext func(ctx context.Context, conn *ops.Conn, held *recipes.Held) (context.Context, func())
@@ -25,7 +24,7 @@ type Resource struct {
 
 // Lock returns the resource that consists of the locks at all of a request's paths.
 func Lock() Resource {
-	return Resource{Name: "the lock", acquire: recipes.AcquireAll, listQueue: recipes.Contenders, runContext: sameContext}
+	return Resource{Name: "the lock", acquire: recipes.AcquireAll, follow: followLock, runContext: sameContext}
 }
 
 // Permit returns the resource for one permit of a semaphore with the given size.
@@ -34,7 +33,7 @@ func Permit(permits int) Resource {
 	acquire := func(ctx context.Context, conn *ops.Conn, paths []string, opts recipes.LockOptions) (*recipes.Held, error) {
 		return request.Acquire(ctx, conn, paths[0], opts)
 	}
-	return Resource{Name: "a permit", acquire: acquire, listQueue: permitQueue, runContext: sameContext}
+	return Resource{Name: "a permit", acquire: acquire, follow: followSemaphore, runContext: sameContext}
 }
 
 // Leadership returns the resource for an election. The leader's command is cancelled when the leader is asked
@@ -55,7 +54,7 @@ func Leadership() Resource {
 			cancel(nil)
 		}
 	}
-	return Resource{Name: "leadership", acquire: acquireLeadership, listQueue: recipes.Contenders, runContext: term}
+	return Resource{Name: "leadership", acquire: acquireLeadership, follow: followLock, runContext: term}
 }
 
 func sameContext(ctx context.Context, _ *ops.Conn, _ *recipes.Held) (context.Context, func()) {
@@ -68,13 +67,4 @@ func acquireLeadership(ctx context.Context, conn *ops.Conn, paths []string, opts
 		err = errtext.New(recipes.ErrBusy, "another candidate is the leader")
 	}
 	return held, err
-}
-
-// permitQueue returns the oldest permit holder, followed by the waiters.
-func permitQueue(ctx context.Context, conn *ops.Conn, path string) ([]recipes.Queued, error) {
-	_, holders, waiters, err := recipes.Permits(ctx, conn, path)
-	for i := range waiters {
-		waiters[i].First = false // first in the queue, but not a holder
-	}
-	return slices.Concat(holders[:min(len(holders), 1)], waiters), err
 }

@@ -15,24 +15,15 @@ func Text(text string) Reason {
 	return func(context.Context) (string, error) { return text, nil }
 }
 
-// ofZnode returns a Reason that says that a recipe's znode is missing, or else calls describe. While the znode and its
-// list of children stay the same, each call costs only one request. The path comes last, where a narrow terminal cuts the line.
+// ofZnode returns a Reason that says that a recipe's znode is missing, or else calls describe after each change. The
+// path comes last, where a narrow terminal cuts the line.
 func ofZnode(conn *ops.Conn, kind recipelayout.Kind, path string, describe func(context.Context, ops.Stat) (string, error)) Reason {
-	var described ops.Stat
-	var text string
-	return func(ctx context.Context) (string, error) {
-		stat, exists, err := conn.Exists(ctx, path)
-		if err != nil || !exists {
-			return fmt.Sprintf("waiting for a %s that does not exist yet: %s", kind, path), err
+	return OnChange(conn, []string{path}, func(ctx context.Context, stats []ops.Stat) (string, error) {
+		if stats[0] == (ops.Stat{}) {
+			return fmt.Sprintf("waiting for a %s that does not exist yet: %s", kind, path), nil
 		}
-
-		if stat != described {
-			if text, err = describe(ctx, stat); err == nil {
-				described = stat
-			}
-		}
-		return text, err
-	}
+		return describe(ctx, stats[0])
+	})
 }
 
 // countChildren returns the number of a znode's children, without a placeholder.

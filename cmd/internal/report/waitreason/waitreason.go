@@ -28,11 +28,16 @@ type Reason func(context.Context) (string, error)
 // Report passes the reason to notice whenever it changes, until stop is called. It ignores errors: the wait
 // itself reports them.
 func Report(reason Reason, notice func(string)) (stop func()) {
+	return Schedule{Delay: firstReportDelay, Interval: pollInterval}.Report(reason, notice)
+}
+
+// Report is like the function [Report], on this schedule.
+func (s Schedule) Report(reason Reason, notice func(string)) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
 	wg.Go(func() {
 		last := ""
-		for pause := firstReportDelay; await.Sleep(ctx, pause); pause = pollInterval {
+		for pause := s.Delay; await.Sleep(ctx, pause); pause = s.Interval {
 			text, err := reason(ctx)
 			if err != nil || text == last {
 				continue
@@ -68,19 +73,36 @@ const (
 	maxMembersListed = 100
 )
 
-// PermitHolders returns a Reason that lists the current holders of a semaphore.
+// PermitHolders returns a Reason that lists the current holders of a semaphore. Unlike [recipes.Permits], it does not
+// read the waiters, because every one of them may be doing the same.
 func PermitHolders(conn *ops.Conn, semaphore string) Reason {
-	return func(ctx context.Context) (string, error) {
-		_, holders, _, err := recipes.Permits(ctx, conn, semaphore)
+	permits := ops.Join(semaphore, recipelayout.Permits)
+
+	return OnChange(conn, []string{permits}, func(ctx context.Context, _ []ops.Stat) (string, error) {
+		holders, err := recipes.Contenders(ctx, conn, permits)
 		if err != nil || len(holders) == 0 {
 			return "", err
 		}
+
+		data, _, err := conn.Get(ctx, semaphore)
+		if err != nil {
+			return "", err
+		}
+		limit, _ := recipelayout.ParseCount(data)
+
+		// The first waiter has an ephemeral znode after those of the holders. Other znodes beyond the limit belong
+		// to clients that got their permits before the limit was lowered.
+		last := len(holders) - 1
+		if last >= max(limit, 1) && holders[last].Stat.EphemeralOwner != 0 {
+			holders = holders[:last]
+		}
+
 		var names []string
 		for _, h := range holders {
 			names = append(names, h.Who)
 		}
 		return "waiting for a permit of " + semaphore + ", held by " + listNames(names, maxHoldersListed), nil
-	}
+	})
 }
 
 // listNames returns up to limit quoted names, followed by "and N more" if any were omitted.
