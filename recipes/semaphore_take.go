@@ -119,28 +119,35 @@ func (s *semaphore) replaceEphemeral(ctx context.Context, node string) error {
 	return err
 }
 
-// permitPollInterval is how often a queued waiter checks whether another process has acquired a permit for
-// the same ID. A watch would wake all waiters on every release.
-const permitPollInterval = time.Second
+// permitCheckInterval is the shortest time between a queued waiter's checks whether another process has acquired a
+// permit for the same ID. Without it, every release of a busy semaphore would make all waiters list the permits.
+const permitCheckInterval = time.Second
 
 // cancelWhenIDHasPermit returns a context that is canceled with errHasPermit once another process has
-// acquired a persistent permit for the request's ID. It does not poll for requests without an ID.
+// acquired a persistent permit for the request's ID. It sends no requests if there is no ID.
 func (s *semaphore) cancelWhenIDHasPermit(ctx context.Context) (_ context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
-	var polling sync.WaitGroup
-	polling.Go(func() { // exits when ctx is done
-		for s.permitPrefix != "" && await.Sleep(ctx, permitPollInterval) {
-			// Errors are left for the caller's own requests to report.
-			names, _, _ := s.conn.Children(ctx, ops.Join(s.path, recipelayout.Permits))
+	var checking sync.WaitGroup
+	checking.Go(func() { // exits when ctx is done
+		for s.permitPrefix != "" && await.Sleep(ctx, permitCheckInterval) {
+			names, _, changed, err := s.conn.ChildrenW(ctx, ops.Join(s.path, recipelayout.Permits))
+			if err != nil {
+				continue // the caller's own requests report errors
+			}
 			if slices.ContainsFunc(names, s.isOwnPersistentPermit) {
 				cancel(errHasPermit)
+			}
+
+			select {
+			case <-changed:
+			case <-ctx.Done():
 			}
 		}
 	})
 
 	return ctx, func() {
 		cancel(nil)
-		polling.Wait()
+		checking.Wait()
 	}
 }
 
