@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/auth/kerberos"
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
@@ -36,6 +37,9 @@ type Sessions struct {
 	// FailAfterDataLoss makes opening a session fail with session.ErrDataLost if the servers have lost data
 	// since the previous session. Work that waits for a znode to disappear would otherwise succeed wrongly.
 	FailAfterDataLoss bool
+	// WaitsForTicket treats a failed Kerberos login as an outage once a session has been opened. It is for services.
+	// Nobody renews the ticket of a batch job, so such jobs would pile up.
+	WaitsForTicket bool
 
 	config atomic.Pointer[ops.Config]
 	latest atomic.Pointer[ops.Conn] // nil until a session was opened or borrowed
@@ -130,6 +134,9 @@ func (s *Sessions) OpenWith(ctx context.Context, adjust func(*ops.Config)) (*ops
 	c := *s.config.Load()
 	adjust(&c)
 	conn, err := ops.Dial(ctx, c)
+	if s.WaitsForTicket && s.HasConnected() && lacksTicket(err) {
+		return nil, fmt.Errorf("%w: %w", ops.ErrNoServer, err) // the Loop dials again
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -143,6 +150,12 @@ func (s *Sessions) OpenWith(ctx context.Context, adjust func(*ops.Config)) (*ops
 
 	s.latest.Store(conn)
 	return conn, nil
+}
+
+// lacksTicket reports whether err is a Kerberos failure that lasts until someone renews the credentials.
+func lacksTicket(err error) bool {
+	_, isKerberos := errors.AsType[*kerberos.Error](err)
+	return isKerberos && errors.Is(err, ops.ErrNoAuth)
 }
 
 func checkNoDataLoss(ctx context.Context, previous, next *ops.Conn) error {
