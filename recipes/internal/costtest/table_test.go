@@ -23,8 +23,7 @@ var (
 // The reasons why a budget grows with the fleet.
 const (
 	holdersTakeTurns       = "only one client can hold the lock at a time"
-	positionIsPolled       = "each status line rereads the whole wait queue; people type only a few commands at once"
-	holdersArePolled       = "each waiter rereads all holders and waiters, to report when the holders change"
+	positionIsPolled       = "every waiter that shows its position lists the wait queue again after a change"
 	permitsPassInLine      = "only the first waiter tries for a permit, so waiters start one at a time"
 	readsShareConn         = "the members' bulk reads share the reply budget of the Conn"
 	writersCollide         = "only one compare-and-set succeeds in each round, and the others start again"
@@ -58,10 +57,14 @@ var table = []row{
 	}},
 	{"lock run, hand-over", startsJob("lock run /r --no-guard"), lockIsHandedOver, []budget{
 		{unattended, []cost{{4, 110, 6, 4}, {32, 140, 4, 4}}, ""},
-		{typed, []cost{{4, 2200, 75, 4}, {32, 198000, 8600, 4}}, positionIsPolled},
+		{typed, []cost{{4, 230, 16, 4}, {32, 1200, 40, 4}}, positionIsPolled},
+	}},
+	{"lock run, verbose", startsJob("lock run /r --no-guard --verbose"), lockIsHandedOver, []budget{
+		{anyStreams, []cost{{4, 230, 16, 4}, {32, 1200, 40, 4}}, positionIsPolled},
 	}},
 	{"lock run, readers", startsJob("lock run /r --no-guard --shared"), writerYieldsToReaders, []budget{
 		{unattended, []cost{{4, 140, 12, 5}, {32, 1100, 80, 5}}, ""},
+		{typed, []cost{{4, 270, 12, 5}, {32, 2200, 85, 5}}, ""},
 	}},
 	{"AcquirePermit, free permit", onSignal(usePermit), allUseSemaphore, []budget{
 		{anyConn, []cost{{4, 0, 50, 6}, {32, 0, 370, 6}}, ""},
@@ -75,10 +78,10 @@ var table = []row{
 	}},
 	{"semaphore run", startsJob("semaphore run /r --no-guard --permits $N"), onePermitIsFreed, []budget{
 		{unattended, []cost{{4, 140, 18, 5}, {32, 400, 14, 5}}, ""},
-		{typed, []cost{{4, 1800, 110, 5}, {32, 92000, 3700, 5}}, positionIsPolled},
+		{typed, []cost{{4, 390, 21, 5}, {32, 2400, 48, 5}}, positionIsPolled},
 	}},
 	{"semaphore take", exits("semaphore take /r --id $NAME --permits $N"), onePermitIsFreed, []budget{
-		{anyStreams, []cost{{4, 1500, 110, 9}, {32, 67000, 3200, 9}}, holdersArePolled},
+		{anyStreams, []cost{{4, 230, 20, 9}, {32, 1150, 20, 9}}, ""},
 	}},
 	{"election.Run", calls(lead), leaderLeaves, []budget{
 		{anyConn, []cost{{4, 140, 8, 4}, {32, 370, 5, 4}}, ""},
@@ -88,7 +91,7 @@ var table = []row{
 	}},
 	{"elect run", startsJob("elect run /r --no-guard"), leaderLeaves, []budget{
 		{unattended, []cost{{4, 140, 10, 4}, {32, 370, 6, 4}}, ""},
-		{typed, []cost{{4, 1100, 40, 4}, {32, 68000, 2500, 4}}, positionIsPolled},
+		{typed, []cost{{4, 270, 20, 4}, {32, 1400, 45, 4}}, positionIsPolled},
 	}},
 	{"elect watch", prints("elect watch /r"), leaderIsReplaced, []budget{
 		{anyStreams, []cost{{4, 40, 6, 2}, {32, 320, 40, 2}}, ""},
