@@ -45,6 +45,36 @@ func TestFlappingCheckCostsNoAttempt(t *testing.T) {
 	})
 }
 
+// The replies to a batch of claims arrive close together, so a random pause rarely falls between them. Here the check
+// passes for slightly longer each time, and its failures sweep across the batch.
+func TestPauseDuringABatchOfClaimsStrandsNoItem(t *testing.T) {
+	testkind.Slow(t)
+	runBatch(t, true, func(b *batch) {
+		const (
+			items = 400
+			step  = 100 * time.Microsecond
+		)
+		b.w.AllowBursts = true
+		b.tries = 1
+		b.push(0, items)
+
+		checks := 0
+		b.launch(&batchWorker{slots: 16, command: healthy(0), every: step, health: func(ctx context.Context) error {
+			checks++
+			if checks%2 == 1 {
+				await.Sleep(ctx, 100*time.Millisecond) // lets the last batch finish
+				return nil
+			}
+			await.Sleep(ctx, time.Duration(checks/2)*step)
+			return errSickHost
+		}})
+
+		b.finish(items)
+		b.exactly("runs", b.done.Load(), items)
+		b.exactly("dead letters", b.dead(), 0)
+	})
+}
+
 const (
 	flappingPushes = 5
 	itemsPerPush   = 8

@@ -5,7 +5,7 @@
   old: 'if len(items) > 0 {'
   new: 'if len(items) < 0 {'
   package: ./recipes/internal/simtest
-  test: TestFlappingCheckCostsNoAttempt
+  test: TestPauseDuringABatchOfClaimsStrandsNoItem
 
 - promise: A queue worker starts no item that it claimed just before its check failed.
   file: recipes/queue/work.go
