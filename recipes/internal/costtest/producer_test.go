@@ -114,15 +114,17 @@ func TestStreamingProducerOutlastsAnOutageOnlyWithinItsLimit(t *testing.T) {
 func TestWaitingProducerSurvivesSessionExpiryAfterALongBatch(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		makeRoom := fillQueue(ctx, w)
-		producer := startProducer(t, w, "queue push /r --lines -w 40s", strings.NewReader("1\n2\n3\n4\n"), 0)
+		const line = "queue push /r --lines -w 50s --session-timeout 10s"
+		producer := startProducer(t, w, line, strings.NewReader("1\n2\n3\n4\n"), 0)
 
 		for range 3 {
 			await.Sleep(ctx, 20*time.Second)
 			makeRoom()
 		}
+
 		await.Sleep(ctx, 5*time.Second)
-		producer.Expire(ctx)
-		await.Sleep(ctx, 5*time.Second)
+		producer.Disconnect(20 * time.Second)
+		await.Sleep(ctx, 30*time.Second)
 		makeRoom()
 
 		wantChildren(ctx, w, producer, queueEntries, queue.MaxEntries)
