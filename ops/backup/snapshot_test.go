@@ -261,6 +261,28 @@ func TestStableExportLimitsTheMemoryForRereadZnodes(t *testing.T) {
 	assert.False(t, summary.Stable, "Summary.Stable after 70 MB of new values")
 }
 
+func TestStableExportFailsIfTooManyZnodesHaveEvents(t *testing.T) {
+	testkind.Slow(t)
+	testkind.SkipIfShort(t)
+
+	b := newBusyTree(t, clustertest.Start(t, 1))
+	b.afterScan = func() {
+		for batch := range 70 {
+			var txn []ops.Op
+			for i := range 2000 {
+				path := fmt.Sprintf("%s/b/%d-%d", b.root, batch, i)
+				txn = append(txn, ops.CreateOp(path, nil, ops.CreateOptions{}), ops.DeleteOp(path, ops.Any))
+			}
+			must.Get(b.conn.Multi(t.Context(), txn))(t)
+		}
+	}
+	b.beforeVerify = func() { b.create("/b/later", nil) } // so that the Pzxid of /b reveals nothing
+
+	_, _, summary, err := b.export()
+	require.NoError(t, err, "Export")
+	assert.False(t, summary.Stable, "Summary.Stable after events for 140,000 znodes")
+}
+
 // fullDisk is a spool that accepts no data.
 type fullDisk struct{ io.ReadSeeker }
 

@@ -29,7 +29,7 @@ type Hook[N, V any] struct{ tail Tail[N, V] }
 // NewHook returns a Hook for which [Of] returns tail.
 func NewHook[N, V any](tail Tail[N, V]) Hook[N, V] { return Hook[N, V]{tail} }
 
-func (h *Hook[N, V]) hook() Tail[N, V] { return h.tail }
+func (h *Hook[N, V]) hook() Tail[N, V] { return h.tail } //nolint:unused // Of calls it through an interface
 
 // Of returns the internal operations of an ops.Tail.
 func Of[N, V any](t interface{ hook() Tail[N, V] }) Tail[N, V] { return t.hook() }

@@ -48,3 +48,10 @@
   new: a.ErrorNotice(name + " was not replaced, because this
   package: ./cmd/znode
   test: TestQuietExportSaysThatItKeptTheOldFile
+
+- promise: A stable export fails if its watch has dropped events.
+  file: ops/watch_tail_catch_up.go
+  old: if c.tail.overflowed {
+  new: if false {
+  package: ./ops/backup
+  test: TestStableExportFailsIfTooManyZnodesHaveEvents
