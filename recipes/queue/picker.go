@@ -14,6 +14,9 @@ const (
 
 	maxCollisions = 4 // consecutive collisions after which the list is reread
 
+	// maxLostTickets is the number of consecutive tickets without an item after which buckets are used instead.
+	maxLostTickets = 3
+
 	maxBuckets          = 256
 	bucketDecayInterval = time.Second // collision-free time after which the number of buckets is halved
 )
@@ -32,7 +35,9 @@ const (
 // takes entries from one random bucket only. There are 4 buckets after the first collision, 16 after the next, and so
 // on. Their number is halved after each second without a collision.
 //
-// A consumer uses tickets unless its jobs are too short to be worth them, or it may not draw any; see ticketBudget.
+// A consumer uses tickets unless its jobs are too short to be worth them, or it may not draw any; see ticketBudget. It
+// also takes its next item from a bucket if several tickets have yielded nothing. A faster consumer that never collides
+// draws no tickets, and would win every race for the entries near the front.
 type picker struct {
 	entries   []entry   // the unclaimed entries in delivery order; a picked entry has no name
 	cursor    int       // entries before this index are picked or left to other consumers
@@ -41,6 +46,7 @@ type picker struct {
 
 	collisions   int  // number of consecutive collisions
 	needsTickets bool // a claim from this list has collided, so its entries are picked by ticket
+	lostTickets  int  // number of consecutive draws that have yielded no item
 
 	bucketCount uint32    // number of buckets that the entries are partitioned into
 	bucket      uint32    // selects this consumer's bucket, modulo bucketCount
@@ -150,7 +156,16 @@ func (p *picker) take(i int) string {
 }
 
 // recordClaim notes a successful claim.
-func (p *picker) recordClaim() { p.collisions = 0 }
+func (p *picker) recordClaim() {
+	p.collisions = 0
+	p.lostTickets = 0
+}
+
+// recordLostTicket notes a draw that has yielded no item.
+func (p *picker) recordLostTicket() { p.lostTickets++ }
+
+// isOutrun reports whether other consumers keep taking the entries of this consumer's tickets.
+func (p *picker) isOutrun() bool { return p.lostTickets >= maxLostTickets }
 
 // recordCollision notes a lost race for an entry. The consumer either turns to tickets, or increases the number of
 // buckets and chooses a new one.
@@ -170,6 +185,7 @@ func (p *picker) recordCollision(useTickets bool) {
 // leaveBuckets returns to the front of the queue. The list must then be reread, because the entries in other buckets
 // have probably been claimed.
 func (p *picker) leaveBuckets() {
+	p.lostTickets = 0
 	if p.bucketCount > 1 {
 		p.bucketCount = 1
 		p.invalidate()

@@ -84,7 +84,9 @@ func (c *Consumer) mayDrawTickets() bool {
 }
 
 // keepsOrder reports whether this consumer resolves collisions with tickets rather than buckets.
-func (c *Consumer) keepsOrder() bool { return c.mayDrawTickets() && c.q.tickets.hasLongJobs() }
+func (c *Consumer) keepsOrder() bool {
+	return c.mayDrawTickets() && c.q.tickets.hasLongJobs() && !c.picker.isOutrun()
+}
 
 // ticketOp returns the operation that draws one ticket.
 func (q *Queue) ticketOp() wire.MultiOp { return ops.SetOp(q.claimsDir, nil, ops.Any) }
@@ -110,6 +112,9 @@ func (c *Consumer) claimByTicket(ctx context.Context, limit int, front int32, in
 	drawn := results[0].Stat
 	first := int(drawn.Version - front)
 	items, err := c.claimEach(ctx, c.picker.pickByTicket(first, count))
+	if len(items) == 0 {
+		c.picker.recordLostTicket()
+	}
 
 	// Each unused ticket also moves this consumer ahead of the front. That adds up in a long list, which is kept longer.
 	claimsSince := claimsMade(drawn.Cversion, drawn.NumChildren) - c.listing.claimsMade()

@@ -178,3 +178,25 @@ func TestWorkersThatMayNotDrawTicketsSpreadOut(t *testing.T) {
 		})
 	}
 }
+
+// A worker that never collides draws no tickets. If it is faster than a newcomer, it wins every race for the entries
+// near the front.
+func TestDistantWorkerGetsItemsBesideAFastOne(t *testing.T) {
+	testkind.Unix(t, "queue workers")
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		instant := func(int) (float64, int) { return 0, 0 }
+
+		w.AllowBursts = true
+		f := newIdleFleet(ctx, t, w)
+		f.start(1, instant).FixRoundTrip(time.Millisecond)
+		distant := f.start(1, instant)
+		distant.FixRoundTrip(50 * time.Millisecond)
+
+		f.push(0, 300)
+		f.sleep(3)
+
+		if got := distant.starts.Load(); got == 0 {
+			w.Failf("items that the distant worker has started after 3 s: got %d, want at least 1", got)
+		}
+	})
+}

@@ -41,3 +41,10 @@
   new: ''
   package: ./recipes/internal/simtest
   test: TestWorkersThatMayNotDrawTicketsSpreadOut
+
+- promise: A faster worker does not starve a distant one.
+  file: recipes/queue/ticket.go
+  old: ' && !c.picker.isOutrun()'
+  new: ''
+  package: ./recipes/internal/simtest
+  test: TestDistantWorkerGetsItemsBesideAFastOne
