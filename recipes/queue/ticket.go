@@ -97,9 +97,11 @@ func (q *Queue) ticketOp() wire.MultiOp { return ops.SetOp(q.claimsDir, nil, ops
 // If a ticket yields no item, the next claim rereads the list and tries its first entry. That fills the gap which the
 // unused ticket has left in the lists of the other consumers.
 func (c *Consumer) claimByTicket(ctx context.Context, limit int, front int32, invited *invitation) ([]*Item, error) {
+	// This write is tracked separately, because an unanswered ticket leaves no doubt about any item.
+	drawing := session.TrackWrites(session.WithoutFence(ctx))
 	count := min(limit, len(c.picker.entries))
 	began := time.Now()
-	results, err := c.q.conn.Multi(session.WithoutFence(ctx), slices.Repeat([]wire.MultiOp{c.q.ticketOp()}, count))
+	results, err := c.q.conn.Multi(drawing, slices.Repeat([]wire.MultiOp{c.q.ticketOp()}, count))
 	c.q.tickets.recordWrite(err)
 
 	// The consumer can do without a ticket. If the error persists, rereading the list reports it.

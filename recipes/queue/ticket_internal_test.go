@@ -1,0 +1,37 @@
+package queue
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/zk/session"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
+)
+
+// An interrupted command reports an unknown outcome if its context has tracked an unanswered write.
+func TestUnansweredTicketLeavesNoOutcomeInDoubt(t *testing.T) {
+	t.Parallel()
+
+	_, servers := clustertest.Cluster(t, 1)
+	proxy := wiretest.NewProxy(t, clustertest.First(servers))
+	q, err := Open(clustertest.Dial(t, proxy.Addr), Place{Path: "/q"})
+	require.NoError(t, err)
+	_, err = q.Push(t.Context(), [][]byte{[]byte("first"), []byte("second")}, PushOptions{})
+	require.NoError(t, err)
+
+	consumer := q.NewConsumer()
+	_, err = consumer.TryNext(t.Context())
+	require.NoError(t, err)
+
+	ctx := session.TrackWrites(t.Context())
+	proxy.CutReply(wire.OpMulti)
+	items, err := consumer.claimByTicket(ctx, 1, 0, nil)
+	require.NoError(t, err)
+
+	assert.Empty(t, items, "items claimed without a ticket")
+	assert.False(t, session.WriteTrackerOf(ctx).OutcomeUnknown(), "the outcome is unknown")
+}
