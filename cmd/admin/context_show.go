@@ -51,7 +51,7 @@ func newContextShow(a *cli.App) *cobra.Command {
 		Aliases:    []string{"view", "get"},
 		SuggestFor: []string{"current", "current-context"},
 		Short:      "Show the settings of a context",
-		Long: `Show the settings of the given context, or of the current context.
+		Long: `Show the settings of the given context, or of the one that 'context use' has made current.
 
 The output shows where secrets are stored, but never the secrets themselves. If an environment
 variable overrides the current context, zooctl says so on stderr.`,

@@ -18,6 +18,7 @@ waiter=
 script=$(printf 'cd %q && bash -c %q < /dev/null 2>&1 || exit 1' "$PWD" "$command")
 
 # A step that stops early must cancel its task, or the engine's retry would run beside it.
+# The cancelled task counts as dead until you delete it.
 cancel() {
   [ -z "$waiter" ] || kill "$waiter" 2> /dev/null
   zooctl pool cancel "$pool" "$task" > /dev/null
