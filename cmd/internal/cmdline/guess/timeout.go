@@ -21,6 +21,12 @@ func timeoutAsWait(line token.Line) token.Line {
 	if !hasWaitFlag(cmd) || !hasFlag(tokens, "timeout") || hasFlag(tokens, "wait") || hasFlag(tokens, "try") {
 		return line
 	}
+
+	// A push rarely waits for room, and scripts rely on --timeout to limit the write, which -w does not.
+	if fullName(cmd) == "queue push" {
+		return line
+	}
+
 	for i, t := range tokens {
 		if t.Is("timeout") && t.HasValue {
 			tokens[i].Name, tokens[i].Word = "-w", "-w"
