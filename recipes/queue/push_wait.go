@@ -13,6 +13,10 @@ import (
 // would wake every producer for each finished item, and setting it lists all items.
 const roomPollInterval = time.Second
 
+// maxWaitingBatch is how many items a producer that may wait offers at a time. If it offered more than a queue can
+// hold, it would pause before every transaction, even while the queue is empty.
+const maxWaitingBatch = MaxEntries / 10
+
 // pushOrWait is like push, but applies backpressure: if the items do not fit, it waits for up to o.Wait.
 //
 // Unless atomic is set, it fills whatever room the consumers make. Waiting for room for all items would time out
@@ -21,6 +25,8 @@ func (q *Queue) pushOrWait(ctx context.Context, items [][]byte, o PushOptions, a
 	need := 1
 	if atomic {
 		need = len(items)
+	} else if o.Wait > 0 {
+		items = items[:min(len(items), maxWaitingBatch)]
 	}
 
 	n, err := q.push(ctx, items, o, atomic)

@@ -110,6 +110,22 @@ func TestPushInBatchesFillsPartialRoomAndLimitsEachWait(t *testing.T) {
 	})
 }
 
+// The items do not all fit, but that is no reason to pause between transactions while the queue has plenty of room.
+func TestPushInBatchesDoesNotPauseWhileThereIsRoom(t *testing.T) {
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		items := slices.Repeat([][]byte{make([]byte, 1000)}, 2*queue.MaxEntries)
+		began := time.Now()
+		n, err := openQueue(w, w.Operator).PushInBatches(ctx, items, queue.PushOptions{Wait: time.Second})
+		if n != queue.MaxEntries || !errors.Is(err, queue.ErrFull) {
+			w.Failf("PushInBatches = %d, %v; want %d, %v", n, err, queue.MaxEntries, queue.ErrFull)
+		}
+
+		if got, want := time.Since(began), 15*time.Second; got > want {
+			w.Failf("filling an empty queue took %v, want at most %v", got, want)
+		}
+	})
+}
+
 func TestShortWaitUsesTheRoomThatThereIs(t *testing.T) {
 	withFullQueue(t, func(f *fullQueue, _ *sim.Process, q *queue.Queue) {
 		items := distinctItems(3)
