@@ -45,8 +45,8 @@ UTF-8 or UTF-16, with Unix or Windows line endings. Workers receive each line wi
 newline, which the shell's read command requires.
 
 A queue is full at 10000 items. With -w, zooctl reads no more input until there is room. To outlast
-a long outage, raise --connect-timeout. If zooctl fails or is interrupted, it reports how many items
-it has pushed, and discards the others that it has read.
+a long outage, raise --connect-timeout, and -w if you use it. If zooctl fails or is interrupted, it
+reports how many items it has pushed, and discards the others that it has read.
 
 If a server fails, zooctl checks whether the items were stored, so no item is lost or duplicated. If
 the session expires during a write and zooctl cannot tell, it exits with code 74 (outcome unknown).

@@ -134,7 +134,7 @@ func TestWaitingProducerSurvivesSessionExpiryAfterALongBatch(t *testing.T) {
 func TestWaitForRoomTimesOutDuringAnOutage(t *testing.T) {
 	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 		fillQueue(ctx, w)
-		producer := startProducer(t, w, "queue push /r item -w 90s", strings.NewReader(""), exitTimedOut)
+		producer := startProducer(t, w, "queue push /r item -w 90s --connect-timeout 10m", strings.NewReader(""), exitTimedOut)
 
 		await.Sleep(ctx, 5*time.Second)
 		producer.Disconnect(4 * time.Minute)
