@@ -55,4 +55,5 @@ func (p *helpPage) writeOverview(root *cobra.Command) {
 	p.writeHeading("Help topics")
 	p.writeHangingIndent("  ", strings.Join(topicNames, ", "))
 	p.writeProse("\nRun 'zooctl help COMMAND' for usage, or 'zooctl help WORD' to search the help.")
+	p.writeProse("The manual is at " + manualURL)
 }

@@ -76,6 +76,14 @@ func TestHelpOverviewBeginsWithExamplesAndTheWayToConnect(t *testing.T) {
 	}
 }
 
+func TestHelpSaysWhereTheManualIs(t *testing.T) {
+	t.Parallel()
+	for _, args := range [][]string{{"help"}, {"help", "manual"}, {"help", "docs"}} {
+		_, page := runLine(t, nil, args...)
+		assert.Contains(t, page, manualURL, "output of zooctl %q", args)
+	}
+}
+
 func TestLineWrappingAHelpExampleDoesNotChangeItsArguments(t *testing.T) {
 	t.Parallel()
 	checkEachCommand(t, func(t *testing.T, c *cobra.Command) {

@@ -114,6 +114,13 @@ queue and pool commands, which do not forward these signals.
   group    CMD's process group
   command  only CMD, so that a reload does not kill its child processes`
 
+const manualURL = "https://github.com/zooctl/zooctl/tree/main/docs"
+
+const manualHelp = `The manual has a tutorial, guides for common tasks, and the reference. It is in the docs
+directory of zooctl's source code:
+
+  ` + manualURL
+
 const deploymentHelp = `The deployment guide has systemd units, a Kubernetes manifest and Prometheus alert
 rules that you can copy. It also covers load balancers and read-only file systems:
 

@@ -54,6 +54,7 @@ var topics = []topic{
 	{name: "output", title: "Terminals, pipes, JSON and YAML", keywords: "format", text: outputHelp},
 	{name: "exit-codes", title: "The exit codes of all commands", text: exitCodesHelp,
 		write: func(p *helpPage, _ *cli.App, _ *cobra.Command) { p.writeExitCodes(nil) }},
+	{name: "manual", title: "Where to find the guides and the reference", keywords: "docs documentation tutorial", text: manualHelp},
 }
 
 func hasFlag(name string) func(*cobra.Command) bool {
