@@ -83,6 +83,22 @@ func TestDemoHasSampleDataAndLeavesNoStateFiles(t *testing.T) {
 	assert.Empty(t, must.Get(filepath.Glob(w.Home+"/.local/state/zooctl/*/*"))(t), "state files after the demo")
 }
 
+func TestFirstSuggestionOfDemoSummarizesTheSampleData(t *testing.T) {
+	t.Parallel()
+	w := cmdtest.StartOnTerminal(t, "demo", "-n", "1")
+	w.Expect("Try:\r\n  status /shop\r\n")
+	w.Expect("demo /> ")
+
+	w.Send("status /shop\r")
+	w.Expect("holder web-1")
+	w.Expect("backlog 2")
+	w.Expect("members 2")
+	w.Expect("demo /> ")
+
+	w.Send("exit\r")
+	w.ExpectCleanExit(0)
+}
+
 func TestDemoLeavesNoProcessesOrFilesAfterExit(t *testing.T) {
 	t.Parallel()
 	for name, end := range map[string]struct {

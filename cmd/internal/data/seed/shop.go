@@ -13,7 +13,7 @@ const shopConfig = `{"image":"shop:1.4","replicas":3,"regions":["eu","us"],"db":
 
 // ShopSuggestions lists commands to try on the demo's sample data.
 const ShopSuggestions = `A small shop runs here. Try:
-  tree --values /shop
+  status /shop
   lock ls /shop/lock
   browse /shop/config
 `
