@@ -16,7 +16,20 @@ import (
 // and outages do not count.
 //
 // The process normally keeps running, because the same fault may affect every host. Commands that block nobody,
-// such as 'group join', 'watch' and 'mirror', never step aside.
+// such as 'group join', 'watch' and 'mirror', never step aside. These do:
+//
+//   - A lock or semaphore waiter or an election standby, if its login is refused after a reconnect or it has lost
+//     its permissions. It rejoins at the back of the line.
+//   - A member of 'barrier run' whose command has not started, if its login is refused after a reconnect.
+//   - A queue or pool worker, if the process limit lets no command start.
+//   - An idle pool worker or 'pool shard' process, if it has lost its permissions.
+//   - A pool's dispatcher, if assigning tasks keeps failing. It still runs tasks.
+//   - A 'pool shard' process without a running job, if its command cannot start or its output pipe is closed.
+//
+// A process without permissions exits with code 77 instead if it has to stop a job, if its turn comes or its barrier
+// opens, or if its wait for a lock, semaphore or election times out (even with -E). Other waits may report only the
+// timeout. At the process limit, the Go runtime exits with code 2 if it cannot start a thread. A Go program that has
+// lost its permissions does not step aside, because that would close the program's connection.
 //
 // The zero value is ready to use. It is not safe for concurrent use.
 type Stall struct {
