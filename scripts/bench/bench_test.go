@@ -61,9 +61,6 @@ func TestWritingResultsToMarkdownFileRequiresSectionMarkers(t *testing.T) {
 
 func TestEveryBenchmarkHasAResultTableInDocs(t *testing.T) {
 	for _, s := range sections() {
-		if slices.Contains(optInParts(), s.name()) {
-			continue
-		}
 		_, err := findPage(resultPages, s.name())
 		assert.NoError(t, err, "find the page for the section %s", s.name())
 	}
@@ -84,23 +81,17 @@ func TestEveryResultTableInDocsIsProducedByABenchmark(t *testing.T) {
 	}
 }
 
-func TestFleetResultsAreWrittenToBothPages(t *testing.T) {
-	read := func(file string) string { return string(must.Get(os.ReadFile(file))(t)) }
-	var copies []string
-	for i, section := range []string{fleetSummarySection, partFleet} {
-		file := filepath.Join(t.TempDir(), "page.md")
-		outdated := must.Get(spliceResults(read(resultPages[i]), section, "outdated"))(t)
-		require.NoError(t, os.WriteFile(file, []byte(outdated), 0o600), "copy %s", resultPages[i])
-		copies = append(copies, file)
-	}
+func TestResultsAreWrittenToThePageWithTheirMarkers(t *testing.T) {
+	dir := t.TempDir()
+	other, page := filepath.Join(dir, "other.md"), filepath.Join(dir, "page.md")
+	begin := resultsBeginMarker("load")
+	require.NoError(t, os.WriteFile(other, []byte("text\n"), 0o600))
+	require.NoError(t, os.WriteFile(page, []byte(begin+resultsEndMarker), 0o600))
 
-	_, tables, _ := strings.Cut(read("README.md"), resultsBeginMarker(partFleet))
-	tables, _, _ = strings.Cut(tables, resultsEndMarker)
-	require.NoError(t, publishResults(copies, partFleet, tables), "publish the fleet tables")
+	require.NoError(t, publishResults([]string{other, page}, "load", "new"))
 
-	for i, page := range resultPages {
-		assert.Equal(t, read(page), read(copies[i]), "%s after publishing the recorded fleet tables", page)
-	}
+	assert.Equal(t, "text\n", string(must.Get(os.ReadFile(other))(t)), "page without the markers")
+	assert.Equal(t, begin+"new\n"+resultsEndMarker, string(must.Get(os.ReadFile(page))(t)), "page with the markers")
 }
 
 func TestBenchmarkComputesMediansAndQuantiles(t *testing.T) {
@@ -204,7 +195,7 @@ func TestParseFlagsAcceptsOnlyValidOptions(t *testing.T) {
 		assert.Error(t, err, "parseFlags(%q)", args)
 	}
 
-	must.Get(parseFlags([]string{"-readme", "R", "-only", "clients,scale"}))(t)
+	must.Get(parseFlags([]string{"-readme", "R", "-only", "clients,disk"}))(t)
 	o, err := parseFlags([]string{"-only", "memory,ready", "-engines", "apache"})
 	require.NoError(t, err)
 	assert.True(t, o.wants(partMemory), "-only selects the memory benchmark")

@@ -14,11 +14,8 @@ import (
 	"time"
 )
 
-// startEtcd starts a single etcd server and returns its client URL.
-func startEtcd(ctx context.Context, dir string) (string, error) {
-	urls, err := startEtcdCluster(ctx, dir, 1)
-	return strings.Join(urls, ""), err
-}
+// etcdKey is the etcd key that the benchmarks read and write.
+const etcdKey = "bench"
 
 // startEtcdCluster starts an etcd cluster of n servers and returns their client URLs. Its data is on the same disk
 // as ZooKeeper's. If etcd is not installed, the error is exec.ErrNotFound.
@@ -78,11 +75,6 @@ func etcdVersion(ctx context.Context) (version string, err error) {
 		_, err = fmt.Sscanf(string(out), "etcd Version: %s", &version)
 	}
 	return version, err
-}
-
-// etcdctl returns the command line that runs etcdctl against url.
-func etcdctl(url string, args ...string) []string {
-	return append([]string{"env", "ETCDCTL_API=3", "etcdctl", "--endpoints", url}, args...)
 }
 
 // putEtcd sets the value of etcdKey.

@@ -7,11 +7,11 @@
 //     data in the temporary directory and fsync enabled. They get the same clients, six connections spread
 //     over the servers, and 100-byte values. While one engine is measured, the other is idle or stopped.
 //   - Before speed is compared, the servers are warmed up until their CPU time per request stops falling.
-//     The chores, curator, failover, hostile, reaction and trees benchmarks skip this warm-up.
+//     The chores, curator, failover and reaction benchmarks skip this warm-up.
 //   - Rounds alternate between the engines. A reported ratio is the median of the per-round ratios, with the
 //     minimum and maximum in parentheses.
 //   - A failed operation aborts the run, so results never include errors. The exceptions are writes during
-//     a failover and the requests of hostile clients, which are expected to fail.
+//     a failover, which are expected to fail.
 //   - Each section of the page is replaced atomically after its last measurement.
 //   - The ensembles are temporary and never outlive this process.
 //
@@ -50,8 +50,7 @@ type options struct {
 	duration     time.Duration // how long each operation is measured in a round
 	skipWarmUp   bool          // skip the warm-up of the servers
 	runs         int           // how often each command is run
-	seed         uint64        // combined with the time to seed the garbage that the "hostile" benchmark sends
-	idleDuration time.Duration // how long to measure the CPU time of idle servers, or the load of an idle fleet
+	idleDuration time.Duration // how long to measure the load of an idle fleet
 	fleets       string        // regular expression that selects rows of the "fleet" and "reaction" benchmarks
 }
 
@@ -66,25 +65,14 @@ const (
 	partFixtures = "fixtures"
 	partSweep    = "sweep"
 
-	partQueues  = "queues"
-	partWatch   = "watch"
-	partBarrier = "barrier"
-	partLocks   = "locks"
-	partJobs    = "jobs"
-	partKeys    = "keys"
-	partTrees   = "trees"
-	partWalks   = "walks"
-	partChores  = "chores"
-	partWorkers = "workers"
-	partLatency = "latency"
-	partDisk    = "disk"
-	partProxy   = "proxy"
-	partSummary = "summary"
-	partScale   = "scale"
-	partHostile = "hostile"
-	partIdle    = "idle"
-	partFleet   = "fleet"
-
+	partJobs     = "jobs"
+	partKeys     = "keys"
+	partWalks    = "walks"
+	partChores   = "chores"
+	partWorkers  = "workers"
+	partDisk     = "disk"
+	partProxy    = "proxy"
+	partFleet    = "fleet"
 	partCurator  = "curator"
 	partReaction = "reaction"
 )
@@ -94,7 +82,7 @@ func allParts() []string {
 }
 
 func optInParts() []string {
-	return []string{partQueues, partWatch, partBarrier, partLocks, partJobs, partKeys, partTrees, partWalks, partChores, partWorkers, partLatency, partDisk, partProxy, partSummary, partScale, partHostile, partIdle, partFleet, partCurator, partReaction}
+	return []string{partJobs, partKeys, partWalks, partChores, partWorkers, partDisk, partProxy, partFleet, partCurator, partReaction}
 }
 
 func main() {
@@ -132,9 +120,8 @@ func parseFlags(args []string) (options, error) {
 	fs.StringVar(&only, "only", "", "parts to measure: "+strings.Join(allParts(), ",")+" (default: all except "+strings.Join(optInParts(), ",")+")")
 	fs.DurationVar(&o.duration, "duration", 3*time.Second, "how long each operation is measured in a round")
 	fs.BoolVar(&o.skipWarmUp, "cold", false, "skip the warm-up of the servers, for a quick trial")
-	fs.DurationVar(&o.idleDuration, "idle", time.Minute, "how long idle servers or fleets are watched in a round")
+	fs.DurationVar(&o.idleDuration, "idle", time.Minute, "how long an idle fleet is watched")
 	fs.StringVar(&o.fleets, "fleets", "", "measure only the fleets whose title and size match this `regexp`, such as 'shard.* 200$'")
-	fs.Uint64Var(&o.seed, "seed", 1, "of the random bytes that bad clients send")
 	fs.IntVar(&o.runs, "runs", 60, "how often each command is run")
 	if err := fs.Parse(args); err != nil {
 		return o, err

@@ -10,14 +10,7 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
-	"syscall"
-	"time"
-
-	"github.com/zooctl/zooctl/ops/wire"
 )
-
-// distinctPaths is the number of distinct paths that measureSummary sends through 'zooctl proxy --summary'.
-const distinctPaths = 10_000_000
 
 // runningProxy is a 'zooctl proxy --summary' process. Listen holds its addresses, decoded from its first JSON
 // record.
@@ -131,88 +124,4 @@ func measureRoutes(ctx context.Context, o *options, routes []route, sh loadConcu
 		}
 	}
 	return nil
-}
-
-// measureSummary reads many distinct paths through the proxy and measures the proxy's peak memory.
-func measureSummary(ctx context.Context, o *options, _ io.Writer, b *testbed) (string, error) {
-	p, err := startProxy(ctx, b, b.servers)
-	if err != nil {
-		return "", err
-	}
-	defer p.kill()
-
-	peak := make(chan int64, 1)
-	go func() { peak <- peakMemory(p.cmd.Process.Pid) }() // returns when the proxy exits
-	began := time.Now()
-	if err := readDistinctPaths(ctx, p.Listen[0]); err != nil {
-		return "", err
-	}
-	rate := distinctPaths / time.Since(began).Seconds()
-
-	var summary struct {
-		Rows []struct {
-			Op    string
-			Count int
-		}
-	}
-	if err := errors.Join(p.cmd.Process.Signal(syscall.SIGTERM), p.lines.Decode(&summary)); err != nil {
-		return "", err
-	}
-
-	counted := 0
-	for _, row := range summary.Rows {
-		if row.Op == "exists" {
-			counted += row.Count
-		}
-	}
-	if counted != distinctPaths {
-		return "", fmt.Errorf("the summary counts %d of %d requests", counted, distinctPaths)
-	}
-
-	return fmt.Sprintf("%s.\n\n| distinct paths | rate | rows of the summary | peak memory of the proxy |\n|---|---|---|---|\n| %s | %s | %d | %s |\n",
-		describeMachine(), formatCount(distinctPaths), perSecond.format(rate), len(summary.Rows), memoryUse.format(float64(<-peak))), nil
-}
-
-// nthPath returns a distinct path for each n. Half of the paths contain numbers, like those of real
-// applications. The rest have no digits and few siblings, so the summary merges them only when it reaches its
-// memory limit.
-func nthPath(n int) string {
-	if n%2 == 0 {
-		return fmt.Sprintf("/tables/t%d/log/log-%010d", n%1000, n)
-	}
-	path := []byte("/names")
-	for ; n > 0; n /= 26 {
-		path = append(path, '/', 'n', byte('a'+n%26))
-	}
-	return string(path)
-}
-
-func readDistinctPaths(ctx context.Context, addr string) error {
-	const batch = 500
-	s := &rawSession{addr: addr}
-	defer s.disconnect()
-	if err := s.connect(ctx); err != nil {
-		return err
-	}
-
-	var frames, reply []byte
-	for first := 0; first < distinctPaths && ctx.Err() == nil; first += batch {
-		frames = frames[:0]
-		for n := first; n < first+batch; n++ {
-			frames = append(frames, wire.Frame(&wire.RequestHeader{Xid: int32(n + 1), Op: wire.OpExists}, &wire.PathWatchRequest{Path: nthPath(n)})...)
-		}
-
-		err := s.conn.SetDeadline(time.Now().Add(s.timeout()))
-		if err == nil {
-			_, err = s.conn.Write(frames)
-		}
-
-		for i := 0; i < batch && err == nil; i++ {
-			reply, err = wire.ReadFrame(s.conn, wire.DefaultMaxFrame, reply)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return context.Cause(ctx)
 }

@@ -166,7 +166,7 @@ func (f *reactingFleet) measureReaction(ctx context.Context, r reaction, samples
 
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	row := rowSuffix(r.title, f.size)
+	row := sizedRow(r.title, f.size)
 	samples.add(row, seconds, f.lastLine.Sub(began).Seconds())
 	samples.add(row+tripsRowSuffix, count, float64(f.trips))
 	samples.add(row+requestsRowSuffix, count, float64(f.meter.Peek().Requests))
@@ -206,11 +206,14 @@ func (r *results) reactionTable(engines []string) string {
 		for _, event := range reactions() {
 			fmt.Fprintf(&b, "| %s |", event.title)
 			for _, size := range sizes {
-				row := rowSuffix(event.title, size)
+				row := sizedRow(event.title, size)
 				fmt.Fprintf(&b, " **%s** (%s) |", formatCell(r.values[e][row+tripsRowSuffix]), formatCell(r.values[e][row]))
 			}
-			fmt.Fprintf(&b, " %s |\n", formatCell(r.values[e][rowSuffix(event.title, largest)+requestsRowSuffix]))
+			fmt.Fprintf(&b, " %s |\n", formatCell(r.values[e][sizedRow(event.title, largest)+requestsRowSuffix]))
 		}
 	}
 	return b.String()
 }
+
+// sizedRow returns the name under which the results of an event in a fleet of this size are recorded.
+func sizedRow(event string, size int) string { return fmt.Sprintf("%s | %d", event, size) }

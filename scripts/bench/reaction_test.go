@@ -50,7 +50,7 @@ func TestTripCounterFollowsWatchEventsBetweenProcesses(t *testing.T) {
 func TestReactionTableShowsRoundTripsAndTimeForEachSize(t *testing.T) {
 	f := &sampleSet{title: engineEmbedded}
 	for _, size := range reactionSizes() {
-		row := rowSuffix(reactions()[0].title, size)
+		row := sizedRow(reactions()[0].title, size)
 		f.add(row, seconds, 0.25)
 		f.add(row+tripsRowSuffix, count, float64(size))
 		f.add(row+requestsRowSuffix, count, float64(10*size))

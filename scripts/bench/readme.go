@@ -77,14 +77,11 @@ func replaceResults(file, section, newResults string) error {
 	})
 }
 
-// publishResults writes a section's results, and any excerpt of them, to the files that have their markers.
+// publishResults writes a section's results to the file that has its markers.
 func publishResults(files []string, section, newResults string) error {
 	page, err := findPage(files, section)
-	if err == nil {
-		err = replaceResults(page, section, newResults)
+	if err != nil {
+		return err
 	}
-	if err == nil && section == partFleet {
-		return publishResults(files, fleetSummarySection, fleetSummary(newResults))
-	}
-	return err
+	return replaceResults(page, section, newResults)
 }

@@ -23,18 +23,9 @@ func (s *section) name() string { return s.parts[0] }
 func sections() []section {
 	return []section{
 		{[]string{partClients}, measureClients},
-		{[]string{partLatency}, compareEngines(latencyRounds, withWarmUp(measureLatency), (*results).latencyTable)},
 		{[]string{partReady, partMemory, partFailover}, compareEngines(0, measureBasics, (*results).table)},
-		{[]string{partIdle}, compareEngines(0, measureIdle, (*results).table)},
-		{[]string{partScale}, compareEngines(0, withWarmUp(measureScale), (*results).scaleTable)},
-		{[]string{partHostile}, compareEngines(1, measureHostile, (*results).hostileTable)},
 		{[]string{partCommands}, withTestbed(measureCommands)},
-		{[]string{partQueues}, compareEngines(0, withWarmUp(measureQueues), (*results).queueTable)},
-		{[]string{partBarrier}, compareEngines(0, withWarmUp(measureBarrier), (*results).table)},
-		{[]string{partLocks}, compareEngines(0, withWarmUp(measureLocks), (*results).lockTable)},
 		{[]string{partJobs}, withTestbed(measureJobs)},
-		{[]string{partWatch}, withPercentileTable(measureWatches, watchHeading)},
-		{[]string{partTrees}, ignoringDuration(compareEngines(treeRounds, measureTrees(100_000), (*results).treeTable))},
 		{[]string{partWalks}, ignoringDuration(measureWalks)},
 		{[]string{partChores}, measureChores},
 		{[]string{partWorkers}, withTestbed(measureWorkers)},
@@ -46,7 +37,6 @@ func sections() []section {
 		{[]string{partProxy}, withTestbed(measureProxy)},
 		{[]string{partFixtures}, measureFixtures},
 		{[]string{partSweep}, withTestbed(measureSweep)},
-		{[]string{partSummary}, withTestbed(measureSummary)},
 	}
 }
 

@@ -14,16 +14,10 @@ import (
 // Each benchmarked program gets its own subtree, sized so that the program finishes within about a minute.
 const (
 	zooctlTree = "/trees/zooctl"
-	undoTree   = "/trees/undo"
 	zkCliTree  = "/trees/zkcli"
-	kazooTree  = "/trees/kazoo"
-
-	undoZnodes  = 9_000 // small enough to fit in the undo journal
-	zkCliZnodes = 100_000
-	kazooZnodes = 3_000
 )
 
-// treeCommand is a program that reads or deletes a subtree.
+// treeCommand is a program that reads a subtree.
 type treeCommand struct {
 	title           string
 	tree            string
@@ -32,49 +26,7 @@ type treeCommand struct {
 	wantExitCode    int // expected exit code
 	isZooctl        bool
 	printsEachZnode bool // the output must have at least one line per znode
-	repeatable      bool // the command only reads, and is fast enough to be run several times
 	readsACLs       bool // compare the command with a client that only reads the ACLs
-}
-
-// treeCommands returns the commands to benchmark. The order matters, because the table compares each command
-// with the nearest baseline row above it, such as 'zkCli.sh ls -R'.
-func treeCommands(zooctl, zkCli, server string, znodes int) []treeCommand {
-	own := func(t treeCommand, args ...string) treeCommand {
-		if t.tree == "" {
-			t.tree, t.znodes = zooctlTree, znodes
-		}
-		t.isZooctl, t.argv = true, append(append([]string{zooctl, "-z", server}, args...), t.tree)
-		return t
-	}
-	java := func(t treeCommand, args ...string) treeCommand {
-		t.tree, t.znodes = zkCliTree, zkCliZnodes
-		t.argv = append(append([]string{zkCli, "-server", server}, args...), t.tree)
-		return t
-	}
-	python := func(t treeCommand, action string) treeCommand {
-		t.tree, t.znodes = kazooTree, kazooZnodes
-		t.argv = []string{".cache/venv/bin/python", "scripts/bench/trees/trees.py", server, action, t.tree}
-		return t
-	}
-
-	all := []treeCommand{
-		java(treeCommand{title: titleZkCliList, printsEachZnode: true}, "ls", "-R"),
-		own(treeCommand{title: "`zooctl ls -R`", repeatable: true, printsEachZnode: true}, "ls", "-R"),
-		own(treeCommand{title: "`zooctl status`", repeatable: true}, "status"),
-		python(treeCommand{title: "kazoo, `get_children_async` of each", printsEachZnode: true}, "read"),
-		own(treeCommand{title: "`zooctl export`, JSON with ACLs", readsACLs: true, printsEachZnode: true}, "export", "-o", "json"),
-		java(treeCommand{title: titleZkCliDelete}, "deleteall"),
-		own(treeCommand{title: "`zooctl rm -r`"}, "rm", "-r"),
-		own(treeCommand{title: "`zooctl rm -r`, kept for `undo`", tree: undoTree, znodes: undoZnodes}, "rm", "-r"),
-		python(treeCommand{title: "kazoo, `delete(recursive=True)`"}, "delete"),
-	}
-
-	for i, t := range all {
-		if t.znodes != znodes {
-			all[i].title += ", " + formatCount(float64(t.znodes)) + " znodes"
-		}
-	}
-	return all
 }
 
 // run runs the command once and checks its exit code and output. It returns the wall time and the peak memory

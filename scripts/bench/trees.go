@@ -12,38 +12,17 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-const (
-	treeWidth    = 1000 // children of each parent in a measured subtree
-	treeRounds   = 3    // maximum number of rounds with 100,000 znodes
-	repeatedRuns = 3    // measured runs of a repeatable command, after one run that warms up the server's JVM
-)
+// treeWidth is the number of children of each parent in a measured subtree.
+const treeWidth = 1000
 
 // Titles of the baseline rows.
 const (
-	titleZkCliList   = "`zkCli.sh ls -R`"
-	titleGetACL      = "`getACL` of each znode, 64 in flight"
-	titleZkCliDelete = "`zkCli.sh deleteall`"
+	titleZkCliList = "`zkCli.sh ls -R`"
+	titleGetACL    = "`getACL` of each znode, 64 in flight"
 )
 
 // memoryRowSuffix is the suffix for the row with the peak memory of a command.
 const memoryRowSuffix = ": memory"
-
-// measureTrees returns a benchmark of the commands that read or delete a whole subtree. znodes is the size of
-// zooctl's subtree.
-func measureTrees(znodes int) ensembleBenchmark {
-	return atFollower(func(ctx context.Context, o *options, e *ensemble, b *treeTestbed, f *sampleSet) error {
-		cmds := treeCommands(b.zooctl, findZkCli(o.apacheDir), b.server, znodes)
-		if err := createTrees(ctx, e, b.conn, cmds); err != nil {
-			return err
-		}
-		for _, cmd := range cmds {
-			if err := cmd.measure(ctx, b.conn, b.dir, f); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-}
 
 // treeTestbed is the environment for subtree benchmarks.
 type treeTestbed struct {
@@ -89,18 +68,9 @@ func (t *treeCommand) measure(ctx context.Context, c *ops.Conn, dir string, f *s
 		}
 	}
 
-	warmUp, runs := 0, 1
-	if t.repeatable {
-		warmUp, runs = 1, repeatedRuns
-	}
-	var rates []float64
-	var peak int64
-	for range warmUp + runs {
-		took, memory, err := t.run(ctx, dir)
-		if err != nil {
-			return err
-		}
-		rates, peak = append(rates, float64(t.znodes)/took.Seconds()), max(peak, memory)
+	took, peak, err := t.run(ctx, dir)
+	if err != nil {
+		return err
 	}
 
 	if t.readsACLs {
@@ -111,7 +81,7 @@ func (t *treeCommand) measure(ctx context.Context, c *ops.Conn, dir string, f *s
 		f.add(titleGetACL, perSecond, 2*float64(t.znodes)/(before+after).Seconds())
 	}
 
-	f.add(t.title, perSecond, median(rates[warmUp:]))
+	f.add(t.title, perSecond, float64(t.znodes)/took.Seconds())
 	if t.isZooctl && peak > 0 {
 		f.add(t.title+memoryRowSuffix, memoryUse, float64(peak))
 	}
@@ -197,7 +167,7 @@ func (r *results) treeTable(engines []string) string {
 		if strings.HasSuffix(row, memoryRowSuffix) {
 			continue
 		}
-		if strings.HasPrefix(row, titleZkCliList) || strings.HasPrefix(row, titleZkCliDelete) || row == titleGetACL {
+		if row == titleZkCliList || row == titleGetACL {
 			baseline = row
 		}
 

@@ -53,7 +53,21 @@ func measureWalks(ctx context.Context, o *options, stderr io.Writer) (string, er
 			title: "`zooctl mirror --once`, 200,000 znodes, one run", znodes: mirrorZnodes, isZooctl: true,
 			argv: slices.Concat(ours, []string{"mirror", "--once", "/trees", filepath.Join(b.dir, "mirror")}),
 		}
-		return mirror.measure(ctx, b.conn, b.dir, f)
+		if err := mirror.measure(ctx, b.conn, b.dir, f); err != nil {
+			return err
+		}
+
+		// This command comes last, because it adds a baseline row of its own.
+		export := treeCommand{
+			title:           "`zooctl export`, JSON with ACLs, one run",
+			znodes:          walkZnodes,
+			tree:            zooctlTree,
+			argv:            slices.Concat(ours, []string{"export", "-o", "json", zooctlTree}),
+			isZooctl:        true,
+			printsEachZnode: true,
+			readsACLs:       true,
+		}
+		return export.measure(ctx, b.conn, b.dir, f)
 	}).runOn(ctx, o, engineApache)
 	if err != nil {
 		return "", err
