@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/data/datadir"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/cmd/render"
@@ -35,7 +36,7 @@ type loggedChange struct {
 }
 
 func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.View {
-	if a.Output == "json" || a.Output == "yaml" {
+	if display.IsStructured(a.Output) {
 		return render.Stream[loggedChange]{Events: func(yield func(loggedChange, error) bool) {
 			for c, err := range changes {
 				var line loggedChange

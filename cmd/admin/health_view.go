@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/hints"
@@ -19,7 +20,7 @@ import (
 
 // isTerminalText reports whether the output is text on a terminal. Such output starts with a summary sentence
 // and ends with the notes that otherwise go to stderr.
-func isTerminalText(a *cli.App) bool { return a.Terminal && (a.Output == "text" || a.Output == "wide") }
+func isTerminalText(a *cli.App) bool { return a.Terminal && display.IsText(a.Output) }
 
 // printWithNotes prints answer, followed by notes. The notes are part of the output for text on a terminal,
 // and go to stderr otherwise.

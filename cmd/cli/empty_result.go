@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
 )
@@ -37,7 +38,7 @@ func (a *App) recordResult(v render.View, visible bool) {
 // when the result may be incomplete rather than empty.
 func (a *App) explainEmptyResult(err error) {
 	status, _ := errors.AsType[Reported](err)
-	forPeople := a.Terminal && a.Output != "json" && a.Output != "yaml"
+	forPeople := a.Terminal && !display.IsStructured(a.Output)
 	if a.Line.result != emptyResult || !forPeople || (err != nil && status != exit.No) {
 		return
 	}

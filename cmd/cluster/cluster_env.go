@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
 )
@@ -51,10 +52,10 @@ JSON output contains the servers both as a list and as a connection string.`,
 
 				connect := strings.Join(s.Servers, ",")
 				view := render.Text{Text: render.Export("ZOOCTL_SERVERS", connect), Value: clusterEnvRecord{s.Name, s.Servers, connect, s.Engine}}
-				switch a.Output {
-				case "text", "table", "wide":
+				switch {
+				case display.IsTextOrTable(a.Output):
 					target.RecordOverrides(c, target.OverrideMarkers(a.Shell.Getenv, cli.Ensemble{Servers: connect}))
-				case render.FormatEnv: // it prints its markers
+				case a.Output == render.FormatEnv: // it prints its markers
 					target.RecordOverrides(c, nil)
 				}
 

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
@@ -21,7 +22,7 @@ const maxLayoutChildren = 1000
 // in a wait queue, and reports whether it did. Systems such as HBase elect their leaders with such znodes, so
 // "no leader" would be wrong. Read errors are ignored, because the notice must not change the exit code.
 func noticeUnknownLayout(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, path string) bool {
-	if !a.Terminal || a.Output == "json" || a.Output == "yaml" {
+	if !a.Terminal || display.IsStructured(a.Output) {
 		return false
 	}
 

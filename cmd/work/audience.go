@@ -2,6 +2,7 @@ package work
 
 import (
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/statusline"
 )
 
@@ -9,6 +10,6 @@ import (
 // would be noise in a log depend on it.
 func userSeesNotices(a *cli.App) bool {
 	_, onTerminal := statusline.AsTerminal(a.Err)
-	forPeople := a.Output == "text" || a.Output == "wide" || a.Output == "table"
+	forPeople := display.IsTextOrTable(a.Output)
 	return onTerminal && forPeople && !a.Quiet
 }

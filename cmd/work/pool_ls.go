@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/cmd/render"
@@ -41,7 +42,7 @@ task cannot start. For example, "needs tags gpu" means that no worker has that t
 				}
 
 				var backlog *waitreason.Backlog
-				forPeople := a.Terminal && a.Output != "json" && a.Output != "yaml"
+				forPeople := a.Terminal && !display.IsStructured(a.Output)
 				if forPeople && slices.ContainsFunc(lines, func(l pool.Line) bool { return l.State == "waiting" || l.State == "ready" }) {
 					backlog, _ = waitreason.ReadBacklog(ctx, conn, path) // the list is useful without the reasons
 				}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/screen"
 	"github.com/zooctl/zooctl/ops"
@@ -147,7 +148,7 @@ func followPool(ctx context.Context, a *cli.App, path string) error {
 		}
 	}
 
-	if !a.Terminal || (a.Output != "text" && a.Output != "wide") {
+	if !a.Terminal || !display.IsText(a.Output) {
 		return a.Print(render.Stream[poolSample]{Events: samples, Columns: []render.Column[poolSample]{
 			{Name: "time", Cell: func(s poolSample) any { return s.Time }},
 			{Name: "workers", Cell: func(s poolSample) any { return len(s.Workers) }},

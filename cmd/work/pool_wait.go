@@ -183,7 +183,7 @@ func (w *poolWait) summary(a *cli.App, cmd *cobra.Command, list []pool.Result, r
 // reportDeadTasks prints the reason and input of each dead task, unless stdout shows enough. After --forget, this
 // is the only copy of the input, so it bypasses the message queue, which may drop lines, and must be written.
 func (w *poolWait) reportDeadTasks(a *cli.App, list []pool.Result) error {
-	if !w.outputOnly && (!w.forget || a.Quiet || a.Output == "json" || a.Output == "yaml") {
+	if !w.outputOnly && (!w.forget || a.Quiet || display.IsStructured(a.Output)) {
 		return nil
 	}
 
@@ -292,7 +292,7 @@ func (w *poolWait) printAsCompleted(ctx context.Context, a *cli.App, sessions *t
 // warnOfTruncation warns if the beginning of a printed task output was truncated.
 func (w *poolWait) warnOfTruncation(a *cli.App, printed ...pool.Result) {
 	cut := slices.DeleteFunc(slices.Clone(printed), func(r pool.Result) bool { return r.Cut == 0 })
-	if len(cut) == 0 || (!w.outputOnly && a.Output != "json" && a.Output != "yaml") {
+	if len(cut) == 0 || (!w.outputOnly && !display.IsStructured(a.Output)) {
 		return
 	}
 	line := fmt.Sprintf("warning: the output of task %q exceeded the size limit and was cut: its first %d bytes are missing", cut[0].Task, cut[0].Cut)

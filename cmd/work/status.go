@@ -13,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/status"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/monitoring"
 	"github.com/zooctl/zooctl/internal/text/hints"
@@ -163,7 +164,7 @@ func unreadableRootReport(a *cli.App, root string, err error) *status.Report {
 // printFailure prints the verdict "unknown" in machine-readable formats, so that monitoring does not keep a
 // stale result. It returns err.
 func printFailure(ctx context.Context, a *cli.App, root string, err error) error {
-	forPrograms := a.Output == monitoring.FormatPrometheus || a.Output == "json" || a.Output == "yaml"
+	forPrograms := a.Output == monitoring.FormatPrometheus || display.IsStructured(a.Output)
 	if forPrograms && ctx.Err() == nil && a.Explain(err).Code != exit.Usage {
 		_ = printReport(a, root, unreadableRootReport(a, root, err)) // err is more useful than a print error
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/status"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/text/palette"
@@ -31,7 +32,7 @@ func followStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlags
 	cmd.SetContext(ctx)
 
 	reports := statusReports(cmd, a, root, flags)
-	if !a.Terminal || (a.Output != "text" && a.Output != "wide") {
+	if !a.Terminal || !display.IsText(a.Output) {
 		cli.ReportOutages(a)
 		return a.Print(changeStream(a, reports))
 	}

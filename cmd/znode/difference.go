@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/cmd/render"
@@ -31,8 +32,8 @@ func differencesView(events func(func(difference, error) bool)) render.View {
 	}
 }
 
-// isTerminalText reports whether the output is text on a terminal, where values are decoded.
-func isTerminalText(a *cli.App) bool { return a.Terminal && a.Output != "json" && a.Output != "yaml" }
+// isTerminalText reports whether the output is text or a table on a terminal, where values are decoded.
+func isTerminalText(a *cli.App) bool { return a.Terminal && !display.IsStructured(a.Output) }
 
 // readableDiff returns diff lines for display. On a terminal, it replaces the leading lines, which compare the stored
 // bytes, with a comparison of the decoded values. It keeps the lines about ACLs.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/render"
@@ -63,7 +64,7 @@ Exit codes:
 }
 
 func existsView(a *cli.App, all []existsResult) render.View {
-	if !a.Terminal && (a.Output == "text" || a.Output == "wide") {
+	if !a.Terminal && display.IsText(a.Output) {
 		return render.Silent{}
 	}
 	return render.Table[existsResult]{Rows: render.Rows(all), Columns: []render.Column[existsResult]{

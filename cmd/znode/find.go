@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
@@ -104,7 +105,7 @@ func (f *findFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return cli.UsageErrorf(cmd, "--limit must not be negative")
 	case f.limit > 0 && f.delete:
 		return cli.UsageErrorf(cmd, "--limit cannot be used with --delete")
-	case f.print0 && (f.delete || f.long || argv != nil || a.Output == "json" || a.Output == "yaml"):
+	case f.print0 && (f.delete || f.long || argv != nil || display.IsStructured(a.Output)):
 		return cli.UsageErrorf(cmd, "--print0 prints only paths and cannot be used with -l, -o, --delete or a command")
 	case f.delete:
 		return f.deleteFound(a, cmd, roots, filter)

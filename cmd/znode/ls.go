@@ -12,6 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/palette"
@@ -127,7 +128,7 @@ func (f *lsFlags) list(ctx context.Context, a *cli.App, cmd *cobra.Command, conn
 	var failures ops.Failures
 	found := rowsOrFailures(f.rows(ctx, a, conn, paths, &failures), &failures)
 
-	if hasStatFlag(cmd) && (a.Output == "json" || a.Output == "yaml") {
+	if hasStatFlag(cmd) && display.IsStructured(a.Output) {
 		return cmp.Or(printWithStats(ctx, a, conn, found, paths), failures.OrNil())
 	}
 

@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/internal/zk/zpath"
@@ -38,7 +39,7 @@ func withExpandedPaths(a *cli.App, cmd *cobra.Command, args []string, f func(ctx
 		if err := syncIfRequested(ctx, cmd, conn); err != nil {
 			return err
 		}
-		if a.Terminal && (a.Output == "text" || a.Output == "wide") && spec.OnlyReads(cmd) {
+		if a.Terminal && display.IsText(a.Output) && spec.OnlyReads(cmd) {
 			ctx = zpath.WithOrder(ctx, children.Compare)
 		}
 

@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/termview"
 	"github.com/zooctl/zooctl/cmd/internal/report/valuetext"
 	"github.com/zooctl/zooctl/cmd/render"
@@ -153,7 +154,7 @@ func readTrees(ctx context.Context, a *cli.App, conn *ops.Conn, roots []string, 
 		b := newTreeNode(a, v, opts)
 		switch {
 		case !opts.Data || v.Err != nil:
-		case a.Output == "json" || a.Output == "yaml":
+		case display.IsStructured(a.Output):
 			b.Payload = render.Bytes(v.Data)
 		case len(v.Data) > 0:
 			b.label += " = "

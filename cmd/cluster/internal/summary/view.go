@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
@@ -17,7 +18,7 @@ const maxTerminalRows = 40
 // View formats the report for p. For JSON and YAML it is a single record. Otherwise it is a table, followed
 // by any polling and thundering herds that were detected.
 func (r Report) View(p render.Printer) render.View {
-	if p.Format == "json" || p.Format == "yaml" { // print it as one more record in the proxy's stream
+	if display.IsStructured(p.Format) { // print it as one more record in the proxy's stream
 		return render.Stream[Report]{Events: render.Rows([]Report{r})}
 	}
 

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -162,7 +163,7 @@ func (t *Trace) print() error {
 }
 
 func viewForFormat(p render.Printer, events iter.Seq[traffic.Event]) render.View {
-	if p.Format == "json" || p.Format == "yaml" {
+	if display.IsStructured(p.Format) {
 		return recordView(events)
 	}
 	return textView(events, p.Terminal)

@@ -1,5 +1,5 @@
-// Package display helps commands present their results. It formats a znode's Stat, describes the progress of an
-// aborted command, and detects printed values that run together.
+// Package display helps commands present their results. It classifies output formats, formats a znode's Stat,
+// describes the progress of an aborted command, and detects printed values that run together.
 package display
 
 import (
