@@ -1,5 +1,5 @@
-// Package cmd assembles zooctl's command tree from its subpackages. [Main] runs the program, and [Tree]
-// returns the commands for documentation generators.
+// Package cmd (not for other programs) assembles zooctl's command tree from its subpackages. [Main] runs the
+// program, and [Tree] returns the commands for documentation generators.
 //
 // Each command group has a package, such as znode, coord or work. The groups share package cli and never
 // import each other. Each command is in a file named after its command path. Both Main and the interactive
@@ -7,6 +7,4 @@
 //
 // Constructing a command accesses no server, file or environment variable, so help and the generated
 // documentation need none of them. Only package main calls os.Exit.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
 package cmd

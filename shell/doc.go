@@ -1,6 +1,6 @@
-// Package shell implements a command shell with a line editor, history and completion. The caller fills in a
-// [Shell] with functions that run and complete commands, and then calls [Shell.Interactive], [Shell.Lines] or
-// [Shell.Eval].
+// Package shell (not for other programs) implements a command shell with a line editor, history and completion. The
+// caller fills in a [Shell] with functions that run and complete commands, and then calls [Shell.Interactive],
+// [Shell.Lines] or [Shell.Eval].
 //
 // Guarantees:
 //
@@ -12,6 +12,4 @@
 //   - With non-interactive input, the shell stops at the first failing line.
 //
 // The package defines no commands, expands no environment variables or globs, and never exits the process.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
 package shell

@@ -1,7 +1,5 @@
-// Package admin implements the commands that manage connection settings and administer ensembles, such as
-// context, health, doctor and reconfig.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
+// Package admin (not for other programs) implements the commands that manage connection settings and administer
+// ensembles, such as context, health, doctor and reconfig.
 package admin
 
 import (

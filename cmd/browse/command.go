@@ -1,7 +1,5 @@
-// Package browse implements "zooctl browse", a full-screen znode browser. A single goroutine owns the UI
-// state. Requests run in the background, so key handling never waits for a server.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
+// Package browse (not for other programs) implements "zooctl browse", a full-screen znode browser. A single
+// goroutine owns the UI state. Requests run in the background, so key handling never waits for a server.
 package browse
 
 import (

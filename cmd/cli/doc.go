@@ -1,5 +1,5 @@
-// Package cli is the framework shared by all zooctl commands. It handles global flags, ensemble selection,
-// sessions, completion, child processes and error reporting.
+// Package cli (not for other programs) is the framework shared by all zooctl commands. It handles global flags,
+// ensemble selection, sessions, completion, child processes and error reporting.
 //
 // [App.Run] executes one command line. A command gets a session from [App.Do] or [App.Keep] and prints its
 // result with [App.Print]. [App.Report] prints errors and maps them to exit codes using the table in package
@@ -14,6 +14,4 @@
 //     that it can become part of the JSON error object.
 //
 // An [App] lasts for one invocation. State shared by the commands of a shell lives in [ShellState].
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
 package cli

@@ -1,7 +1,5 @@
-// Package cluster implements the cluster, server and proxy commands, which run ZooKeeper servers or a proxy
-// on this machine.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
+// Package cluster (not for other programs) implements the cluster, server and proxy commands, which run ZooKeeper
+// servers or a proxy on this machine.
 package cluster
 
 import (

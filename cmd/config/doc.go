@@ -1,6 +1,6 @@
-// Package config reads and writes the user's contexts (named connection settings) and the choice of default
-// ensemble. [Find] returns the [Dirs] whose methods access both. Contexts are stored in config.yaml in the
-// user's configuration directory. The choice is a one-line file in the state directory.
+// Package config (not for other programs) reads and writes the user's contexts (named connection settings) and the
+// choice of default ensemble. [Find] returns the [Dirs] whose methods access both. Contexts are stored in
+// config.yaml in the user's configuration directory. The choice is a one-line file in the state directory.
 //
 // The package guarantees:
 //
@@ -10,6 +10,4 @@
 //   - No secret is stored.
 //
 // Environment variables are read only through the function passed to Find.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
 package config

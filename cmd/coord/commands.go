@@ -1,7 +1,5 @@
-// Package coord implements the coordination commands: lock, semaphore, elect, barrier, latch, group and
-// counter.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
+// Package coord (not for other programs) implements the coordination commands: lock, semaphore, elect, barrier,
+// latch, group and counter.
 package coord
 
 import (

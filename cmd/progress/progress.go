@@ -1,6 +1,4 @@
-// Package progress shows a progress bar on a terminal. [Start] creates a [Bar].
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
+// Package progress (not for other programs) shows a progress bar on a terminal. [Start] creates a [Bar].
 package progress
 
 import (

@@ -1,7 +1,5 @@
-// Package repl implements the shell and demo commands ([Commands]) and the shell built-ins such as cd and
-// jobs ([ShellCommands]). The line editor is in package shell.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
+// Package repl (not for other programs) implements the shell and demo commands ([Commands]) and the shell built-ins
+// such as cd and jobs ([ShellCommands]). The line editor is in package shell.
 package repl
 
 import (

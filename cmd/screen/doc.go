@@ -1,6 +1,4 @@
-// Package screen runs full-screen terminal interfaces. A command implements [Page] and calls [Run], which
-// draws the page, delivers key presses, and restores the terminal on exit, including after a signal or a
-// panic.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
+// Package screen (not for other programs) runs full-screen terminal interfaces. A command implements [Page] and
+// calls [Run], which draws the page, delivers key presses, and restores the terminal on exit, including after a
+// signal or a panic.
 package screen

@@ -1,6 +1,4 @@
-// Package work implements the queue, pool and status commands.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
+// Package work (not for other programs) implements the queue, pool and status commands.
 package work
 
 import (

@@ -1,6 +1,4 @@
-// Package znode implements the commands that read, write and watch znodes.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
+// Package znode (not for other programs) implements the commands that read, write and watch znodes.
 package znode
 
 import (

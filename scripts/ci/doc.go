@@ -1,2 +1,2 @@
-// Package ci tests the scripts that select and run zooctl's tests.
+// Package ci (not for other programs) tests the scripts that select and run zooctl's tests.
 package ci

@@ -1,6 +1,6 @@
-// Package differ is a differential test. It sends random operation sequences to an embedded ensemble and to
-// Apache ZooKeeper, and compares every reply, error, Stat and watch event, and whether the connection stays
-// open.
+// Package differ (not for other programs) is a differential test. It sends random operation sequences to an embedded
+// ensemble and to Apache ZooKeeper, and compares every reply, error, Stat and watch event, and whether the
+// connection stays open.
 //
 // A sequence is a list of steps by a few clients on three servers. Steps cover all operations and their
 // failures, sequential znodes, multi, ACLs and identities, quotas, containers and TTLs, all watch types, and
@@ -19,6 +19,4 @@
 //
 // It reads the environment variables DIFFER_SEQUENCES (number of sequences, default 500), DIFFER_SEED and
 // DIFFER_ONLY (run only the sequence with this number).
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
 package differ

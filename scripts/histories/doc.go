@@ -1,6 +1,6 @@
-// Package histories is a Jepsen-style consistency test. It records the operations of concurrent clients while
-// servers are killed, paused, partitioned and restarted, and then checks the history against ZooKeeper's
-// guarantees:
+// Package histories (not for other programs) is a Jepsen-style consistency test. It records the operations of
+// concurrent clients while servers are killed, paused, partitioned and restarted, and then checks the history
+// against ZooKeeper's guarantees:
 //
 //   - Writes, and reads after a sync, are linearizable. Porcupine checks this per znode, and zxid order
 //     checks it across znodes. No server has lost an acknowledged write at the end.
@@ -21,6 +21,4 @@
 //   - HISTORY_SEED: the seed for operations and faults. Timing also affects the outcome.
 //   - HISTORY_KILLS: the number of kills in the test that only kills servers.
 //   - HISTORY_DIR: where to save a failing history and its Porcupine visualization.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
 package histories

@@ -1,6 +1,4 @@
-// Package scripttest runs testscript files that test zooctl against real servers.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
+// Package scripttest (not for other programs) runs testscript files that test zooctl against real servers.
 package scripttest
 
 import (

@@ -1,10 +1,8 @@
 //go:build linux || darwin
 
-// Package ptytest runs programs on a pseudo-terminal for tests. [Start] launches a program, [Terminal.Send]
-// types input, and [Terminal.Expect] waits for output. The package records raw bytes and does not emulate a
-// screen.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
+// Package ptytest (not for other programs) runs programs on a pseudo-terminal for tests. [Start] launches a program,
+// [Terminal.Send] types input, and [Terminal.Expect] waits for output. The package records raw bytes and does not
+// emulate a screen.
 package ptytest
 
 import (

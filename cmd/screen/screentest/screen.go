@@ -1,9 +1,7 @@
 //go:build linux || darwin
 
-// Package screentest runs a full-screen program in a terminal emulator, so that tests can check the screen.
-// See [Start].
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
+// Package screentest (not for other programs) runs a full-screen program in a terminal emulator, so that tests can
+// check the screen. See [Start].
 package screentest
 
 import (

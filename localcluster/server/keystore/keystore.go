@@ -1,7 +1,5 @@
-// Package keystore reads Apache ZooKeeper key stores and trust stores in PEM, PKCS12 and JKS format. It is a
-// compatibility wrapper around the internal package that zooctl's clients and servers share.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
+// Package keystore (not for other programs) reads Apache ZooKeeper key stores and trust stores in PEM, PKCS12 and
+// JKS format. It is a compatibility wrapper around the internal package that zooctl's clients and servers share.
 package keystore
 
 import (

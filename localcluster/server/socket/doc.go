@@ -1,5 +1,3 @@
-// Package socket provides socket I/O with low scheduler overhead. [TryWriter] writes as much as a socket
-// accepts without blocking, which avoids handing the data to another goroutine.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
+// Package socket (not for other programs) provides socket I/O with low scheduler overhead. [TryWriter] writes as
+// much as a socket accepts without blocking, which avoids handing the data to another goroutine.
 package socket

@@ -1,6 +1,4 @@
-// Package watch implements a server's watch [Table].
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
+// Package watch (not for other programs) implements a server's watch [Table].
 //
 // Watches are not replicated. A server registers the watches of its own connections and fires them in the
 // order in which it applies changes. A watch fires once unless it is persistent. The package does no I/O and

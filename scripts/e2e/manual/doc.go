@@ -1,4 +1,2 @@
-// Package manual tests that the manual matches zooctl's behaviour.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
+// Package manual (not for other programs) tests that the manual matches zooctl's behaviour.
 package manual

@@ -1,6 +1,6 @@
-// Package peers tests that third-party clients get the same results from the embedded ensemble as from Apache
-// ZooKeeper. Each peer is a program that performs typical operations through one client library and prints
-// one line per operation:
+// Package peers (not for other programs) tests that third-party clients get the same results from the embedded
+// ensemble as from Apache ZooKeeper. Each peer is a program that performs typical operations through one client
+// library and prints one line per operation:
 //
 //   - kazoo, in Python, with its recipes
 //   - gozk, in Go, with go-zookeeper
@@ -16,6 +16,4 @@
 //
 // The Go peer runs on the embedded ensemble with only Go installed. The other tests need Python, Node.js,
 // Java and Apache ZooKeeper. Set ZOOCTL_TEST_APACHE=required where these are installed.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
 package peers

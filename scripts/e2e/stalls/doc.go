@@ -1,5 +1,5 @@
-// Package stalls checks that a half-broken host does not block healthy ones. Each cell of its matrix runs one
-// role, such as a pool worker, on two hosts, and applies one fault in one of three ways:
+// Package stalls (not for other programs) checks that a half-broken host does not block healthy ones. Each cell of
+// its matrix runs one role, such as a pool worker, on two hosts, and applies one fault in one of three ways:
 //
 //   - permanent: one host stays broken. The work gets done, or 'status --older' fails.
 //   - brief: one host is broken for a moment. No process exits or steps aside, and no job is stopped.

@@ -1,6 +1,6 @@
-// Package suites runs the unmodified test suites of the kazoo and go-zookeeper clients against the embedded
-// ensemble. Both suites start servers from an Apache ZooKeeper distribution, and are given the directory
-// written by 'zooctl server shim' instead.
+// Package suites (not for other programs) runs the unmodified test suites of the kazoo and go-zookeeper clients
+// against the embedded ensemble. Both suites start servers from an Apache ZooKeeper distribution, and are given the
+// directory written by 'zooctl server shim' instead.
 //
 // The table in docs/reference/embedded-server.md lists the tests that do not pass; all others must. An unexpected pass is also
 // an error, so that the table stays accurate. Failed tests are retried a few times, because some have races
@@ -12,6 +12,4 @@
 // in the table.
 //
 // The package also runs Telegraf's parsers on zooctl's output.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
 package suites

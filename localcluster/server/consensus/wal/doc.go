@@ -1,7 +1,5 @@
-// Package wal implements a segmented write-ahead log. [Open] replays a log, and [Log.Append] adds records to
-// it.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
+// Package wal (not for other programs) implements a segmented write-ahead log. [Open] replays a log, and
+// [Log.Append] adds records to it.
 //
 // Guarantees, unless [Options.NoSync] is set:
 //

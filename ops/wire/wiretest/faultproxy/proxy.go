@@ -1,7 +1,6 @@
-// Package faultproxy is a fault-injecting proxy for tests. [New] starts it with [Rules] that decide how each
-// request is handled; replies keep their order. [Keeper] returns rules that imitate ClickHouse Keeper.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
+// Package faultproxy (not for other programs) is a fault-injecting proxy for tests. [New] starts it with [Rules]
+// that decide how each request is handled; replies keep their order. [Keeper] returns rules that imitate ClickHouse
+// Keeper.
 package faultproxy
 
 import (

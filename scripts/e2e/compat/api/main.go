@@ -108,8 +108,10 @@ func load(root string) ([]loadedPackage, error) {
 		cells := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
 		path, module := cells[0], cells[3]
 		files[path] = cells[1]
-		dir := strings.TrimPrefix(path, module+"/")
-		if module != "" && cells[2] != "main" && !strings.HasPrefix(dir, "scripts/") && !strings.Contains(path+"/", "/internal/") {
+
+		// This also skips other modules, and the root package, which is only documentation.
+		dir, belowRoot := strings.CutPrefix(path, module+"/")
+		if belowRoot && cells[2] != "main" && !strings.HasPrefix(dir, "scripts/") && !strings.Contains(path+"/", "/internal/") {
 			paths = append(paths, path)
 			dirs[path] = filepath.ToSlash(dir)
 		}
