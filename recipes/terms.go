@@ -115,7 +115,7 @@ func (h *Held) putIfHeld(ctx context.Context, path string, data []byte) error {
 	return err
 }
 
-// retry calls f, which must be idempotent, until a server replies or ctx is done.
+// retry calls f, which must be idempotent, until a server replies, ctx is done or [ops.Retry] runs out of attempts.
 func retry[T any](ctx context.Context, f func() (T, error)) (v T, err error) {
 	err = ops.Retry(ctx, func(err error) bool { return reread.ShouldRetry(ctx, err) }, func() (err error) {
 		v, err = f()

@@ -53,13 +53,13 @@ func (m *Member) watchVerdict(ctx context.Context) (_ context.Context, stop func
 	}
 
 	// List the peers before the command starts, because a crashed peer's name can no longer be read.
-	err := retryWhileUnreachable(ctx, func() error { return m.findPeers(ctx) })
+	err := ops.Retry(ctx, ops.Unanswered, func() error { return m.findPeers(ctx) })
 
 	done := make(chan struct{})
 	go func() { // exits when ctx is done
 		defer close(done)
 		for err == nil {
-			err = retryWhileUnreachable(ctx, func() error { return m.checkVerdict(ctx) })
+			err = ops.Retry(ctx, ops.Unanswered, func() error { return m.checkVerdict(ctx) })
 		}
 		end(err)
 	}()
@@ -71,11 +71,6 @@ func (m *Member) watchVerdict(ctx context.Context) (_ context.Context, stop func
 }
 
 var errRoundSucceeded = errors.New(verdictSucceeded)
-
-// retryWhileUnreachable retries f until a server replies.
-func retryWhileUnreachable(ctx context.Context, f func() error) error {
-	return ops.Retry(ctx, ops.Unanswered, f)
-}
 
 // readMembers returns the members' znodes by name, and the highest czxid that belongs to the round.
 //
@@ -216,7 +211,7 @@ func (m *Member) publishResult(ctx context.Context, failure string) error {
 // publishAndAwaitVerdict publishes the command's result. A halting member then waits until round, the context
 // from watchVerdict, is canceled, and returns an error unless the round succeeded.
 func (m *Member) publishAndAwaitVerdict(ctx, round context.Context, failure string) error {
-	err := retryWhileUnreachable(ctx, func() error { return m.publishResult(ctx, failure) })
+	err := ops.Retry(ctx, ops.Unanswered, func() error { return m.publishResult(ctx, failure) })
 	if !m.isHalting() {
 		return nil // best effort: only other members use the report
 	}
