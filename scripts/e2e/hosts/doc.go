@@ -1,5 +1,6 @@
-// Package hosts checks zooctl's main promises on Linux hosts that differ from a developer's machine: an emulated arm64
-// machine, an imitation of Linux 3.10, and a system that has only BusyBox. 'make hosts' runs the tests.
+// Package hosts (not for other programs) checks zooctl's main promises on Linux hosts that differ from a developer's
+// machine: an emulated arm64 machine, an imitation of Linux 3.10, and a system that has only BusyBox. 'make hosts'
+// runs the tests.
 //
 // The nightly survey checks locks, jobs, workers, logins, the shell and local clusters on each host:
 //
@@ -12,6 +13,4 @@
 //
 // boot.sh creates a host, init.sh is the host's first process, and survey.sh contains the checks. No host has a route
 // to the outside.
-//
-// This package is an implementation detail of zooctl and is not meant for other programs.
 package hosts
