@@ -68,7 +68,6 @@ func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o Export
 		// Without a snapshot, the two scans below decide the result and report any error.
 		if s, err := takeSnapshot(ctx, tree, o.Spool, o.Progress); err == nil {
 			tree.snapshot = s
-			e.Stable = true
 		}
 	}
 
@@ -80,6 +79,7 @@ func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o Export
 	err := e.writeFile(ctx, Without(tree, Ignore{Counters: o.NoCounters}), w, o.Format, func() error {
 		e.denied = tree.Denied
 		if !needsSecondScan {
+			e.Stable = tree.snapshot != nil
 			return nil
 		}
 		return e.checkStable(ctx, o.Omit)

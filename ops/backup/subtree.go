@@ -2,6 +2,7 @@ package backup
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -76,10 +77,19 @@ func (s *Subtree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 
 // visits yields the znodes with everything that a [Node] needs.
 func (s *Subtree) visits(ctx context.Context) iter.Seq2[ops.Visit, error] {
-	if s.snapshot != nil {
-		return s.snapshot.visits
+	if s.snapshot == nil {
+		return s.Conn.Scan(ctx, s.Path, ops.ScanOptions{Data: true, ACL: !s.NoACL})
 	}
-	return s.Conn.Scan(ctx, s.Path, ops.ScanOptions{Data: true, ACL: !s.NoACL})
+
+	// A snapshot sends no request that would fail once ctx is done.
+	return func(yield func(ops.Visit, error) bool) {
+		for v, err := range s.snapshot.visits {
+			err = cmp.Or(err, context.Cause(ctx))
+			if !yield(v, err) || err != nil {
+				return
+			}
+		}
+	}
 }
 
 // Snapshot copies the subtree to an empty file and returns a tree that later changes do not affect. If some
