@@ -27,6 +27,7 @@ type ExportOptions struct {
 	// Spool is an optional empty file that lets a Stable export succeed while clients write. The export stores
 	// the uncompressed subtree in the file, and follows the changes with a recursive watch. That needs ZooKeeper
 	// 3.6 or later. The watch lasts as long as the connection, so the export should have its own session.
+	// If the export cannot use the file and the file has a Truncate method, the export empties it.
 	Spool io.ReadWriteSeeker
 
 	Progress Progress
@@ -68,6 +69,8 @@ func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o Export
 		// Without a snapshot, the two scans below decide the result and report any error.
 		if s, err := takeSnapshot(ctx, tree, o.Spool, o.Progress); err == nil {
 			tree.snapshot = s
+		} else {
+			freeSpool(o.Spool)
 		}
 	}
 

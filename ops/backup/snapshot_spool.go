@@ -57,6 +57,13 @@ func readSpool(r io.ReadSeeker) iter.Seq2[ops.Visit, error] {
 	}
 }
 
+// freeSpool empties a spool that is no longer needed. It may have filled the disk that the export is written to.
+func freeSpool(spool io.Writer) {
+	if f, ok := spool.(interface{ Truncate(size int64) error }); ok {
+		_ = f.Truncate(0) // if the disk stays full, the export reports that
+	}
+}
+
 // appendVisit encodes a znode. Of the Stat and the child list, it keeps only what a snapshot and [CountersOf] need.
 func appendVisit(b []byte, v ops.Visit) []byte {
 	b = (&wire.CreateRequest{Path: v.Path, Data: v.Data, ACL: v.ACL}).Append(b)

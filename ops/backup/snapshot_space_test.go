@@ -1,0 +1,37 @@
+package backup_test
+
+import (
+	"os"
+	"path/filepath"
+	"syscall"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops/backup"
+)
+
+// fillingDisk is a spool whose disk has room for only half of a write.
+type fillingDisk struct{ *os.File }
+
+func (f fillingDisk) Write(p []byte) (int, error) {
+	n, _ := f.File.Write(p[:len(p)/2])
+	return n, syscall.ENOSPC
+}
+
+func TestStableExportFreesAFailedSpoolBeforeItWritesTheFile(t *testing.T) {
+	c := dial(t, clustertest.Start(t, 1))
+	create(t, c, "/full", "value")
+	spool := must.Get(os.Create(filepath.Join(t.TempDir(), "spool")))(t)
+	defer spool.Close()
+
+	out := onWrite(func() {
+		assert.Zero(t, must.Get(spool.Stat())(t).Size(), "size of the spool while the file is written")
+	})
+	summary, err := backup.Export(t.Context(), c, "/full", out, backup.ExportOptions{Stable: true, Spool: fillingDisk{spool}})
+	require.NoError(t, err, "Export")
+	assert.True(t, summary.Stable, "Summary.Stable")
+}
