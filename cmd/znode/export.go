@@ -103,6 +103,10 @@ func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name stri
 		return err
 	}
 
+	if e.TempErr != nil && !e.Stable {
+		a.ErrorWarning("the export could not follow the changes: " + e.TempErr.Error())
+	}
+
 	switch unread := mutation.FormatZnodeCount(len(e.Unread)); {
 	case e.Kept && len(e.Unread) > 0:
 		a.ErrorWarning(name + " was not replaced, because " + unread + " could not be read; " + transfer.KeepEarlierCopy.With(name))

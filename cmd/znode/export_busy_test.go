@@ -2,6 +2,7 @@ package znode_test
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -26,6 +27,8 @@ type exportFixture struct {
 
 	busy        bool // write to /app/a before each exists request, so that no two scans agree
 	refuseWatch bool // answer addWatch as a server before 3.6 does
+
+	prepare func(*exec.Cmd) // adjusts each command; may be nil
 }
 
 func newExportFixture(t *testing.T) *exportFixture {
@@ -49,6 +52,9 @@ func (f *exportFixture) run(wantCode int, stdin string, args ...string) string {
 	cmd.Stdin = strings.NewReader(stdin)
 	cmd.Stdout = &output
 	cmd.Stderr = &output
+	if f.prepare != nil {
+		f.prepare(cmd)
+	}
 
 	caught, free := f.proxy.Catch(wire.OpExists)
 	require.NoError(f.t, cmd.Start())

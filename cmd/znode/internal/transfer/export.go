@@ -22,6 +22,9 @@ type ExportResult struct {
 
 	Unread ops.Failures
 	Kept   bool // the export was incomplete, so the existing file was not replaced
+
+	// TempErr is the reason why the last attempt could not use a temporary file, or nil.
+	TempErr error
 }
 
 // SessionFunc calls f with a session.
@@ -42,7 +45,7 @@ func ExportFile(ctx context.Context, conn *ops.Conn, apart SessionFunc, path, na
 		isRetry := false
 		e.Summary, err = retryUntilStable(f, opts.Stable && !isStream, func(w io.Writer) (backup.Summary, error) {
 			if isRetry {
-				return exportWithWatch(ctx, conn, apart, path, w, opts)
+				return e.exportWithWatch(ctx, conn, apart, path, w, opts)
 			}
 			isRetry = true
 			return backup.Export(ctx, conn, path, w, opts)
@@ -60,16 +63,17 @@ func ExportFile(ctx context.Context, conn *ops.Conn, apart SessionFunc, path, na
 }
 
 // exportWithWatch exports a subtree while clients write to it. If it cannot get a temporary file or a session, it
-// makes an ordinary attempt, which succeeds if the writes have stopped.
-func exportWithWatch(ctx context.Context, conn *ops.Conn, apart SessionFunc, path string, w io.Writer, opts backup.ExportOptions) (backup.Summary, error) {
+// makes an ordinary attempt, which succeeds if the writes have stopped. It sets e.TempErr.
+func (e *ExportResult) exportWithWatch(ctx context.Context, conn *ops.Conn, apart SessionFunc, path string, w io.Writer, opts backup.ExportOptions) (backup.Summary, error) {
 	spool, err := localfile.CreateTemp()
+	e.TempErr = err
 	if err != nil {
 		return backup.Export(ctx, conn, path, w, opts)
 	}
 	defer spool.Close()
 
 	withSpool := opts
-	withSpool.Spool = spool
+	withSpool.Spool = spoolFile{spool, &e.TempErr}
 	if apart == nil {
 		return backup.Export(ctx, conn, path, w, withSpool)
 	}
@@ -85,6 +89,22 @@ func exportWithWatch(ctx context.Context, conn *ops.Conn, apart SessionFunc, pat
 		return backup.Export(ctx, conn, path, w, opts)
 	}
 	return s, err
+}
+
+// spoolFile records a failed write, which [backup.Export] does not report because it has a fallback.
+type spoolFile struct {
+	*os.File
+
+	writeErr *error
+}
+
+// Write writes to the file.
+func (f spoolFile) Write(p []byte) (int, error) {
+	n, err := f.File.Write(p)
+	if err != nil {
+		*f.writeErr = localfile.TempError(err)
+	}
+	return n, err
 }
 
 // retryUntilStable writes an export to f. If requireStable is true and the subtree changed during the export,
