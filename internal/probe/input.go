@@ -2,8 +2,8 @@ package probe
 
 import "io"
 
-// NoInput is the standard input of a check's process. It is empty. Package runner also keeps the terminal from a
-// command with this input, because a check that took the terminal would block the input of the job.
+// NoInput is the standard input of a check's process. It is empty. Package runner recognizes a check by this input,
+// so that the check takes neither the job's terminal nor its orphaned processes.
 type NoInput struct{}
 
 // Read returns [io.EOF].

@@ -30,6 +30,7 @@ var orphanTrackers struct {
 type orphanTracker struct {
 	jobMarker string        // the job's EnvRun variable as NAME=VALUE
 	startedAt time.Duration // when the job was started, on the watchdog.Now clock
+	isCheck   bool          // the job is a health check
 	// known maps the PID of each identified child to its start time. Children are remembered because a
 	// process's environment is unreadable during exec and exit.
 	known map[int]time.Duration
@@ -42,8 +43,8 @@ type orphanTracker struct {
 // adoptOrphans makes this program the parent of its orphaned descendants until the returned tracker's
 // stopTracking method is called. This program can then find them and reap them, which a container's PID 1
 // might not do.
-func adoptOrphans(mark string) *orphanTracker {
-	a := &orphanTracker{jobMarker: mark, startedAt: watchdog.Now(), known: map[int]time.Duration{}}
+func adoptOrphans(mark string, isCheck bool) *orphanTracker {
+	a := &orphanTracker{jobMarker: mark, startedAt: watchdog.Now(), isCheck: isCheck, known: map[int]time.Duration{}}
 
 	orphanTrackers.mu.Lock()
 	defer orphanTrackers.mu.Unlock()
@@ -118,7 +119,7 @@ func (t *orphanTracker) children() []int {
 
 	orphanTrackers.mu.Lock()
 	group := t.group
-	alone := !slices.ContainsFunc(orphanTrackers.all, func(other *orphanTracker) bool { return other != t && other.noWatchdog })
+	alone := t.ownsUnknownOrphans()
 	orphanTrackers.mu.Unlock()
 
 	return slices.DeleteFunc(children, func(pid int) bool {
@@ -132,9 +133,17 @@ func (t *orphanTracker) children() []int {
 	})
 }
 
+// ownsUnknownOrphans reports whether an orphan without a known group or marker belongs to the job. That requires that
+// every other job has a watchdog. A health check neither owns such orphans nor competes for them: it would kill a
+// job's daemon, or hide the daemon until the lock is released. The caller must hold orphanTrackers.mu.
+func (t *orphanTracker) ownsUnknownOrphans() bool {
+	isRival := func(other *orphanTracker) bool { return other != t && other.noWatchdog && !other.isCheck }
+	return !t.isCheck && !slices.ContainsFunc(orphanTrackers.all, isRival)
+}
+
 // belongsToJob reports whether child p belongs to the job whose initial process group is group. An orphan
-// that cannot be identified by its group or its EnvRun marker counts only if alone is set, meaning that every
-// other job has a watchdog.
+// that cannot be identified by its group or its EnvRun marker counts only if alone is set; see
+// ownsUnknownOrphans.
 func (t *orphanTracker) belongsToJob(p watchdog.Process, group int, alone bool) bool {
 	switch began, known := t.known[p.PID]; {
 	case p.PID == group, p.Group == group, known && began == p.Began:

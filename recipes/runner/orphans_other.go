@@ -7,11 +7,11 @@ import "syscall"
 // orphanTracker is a stub, because adopting orphaned processes is implemented only on Linux.
 type orphanTracker struct{}
 
-func adoptOrphans(string) *orphanTracker { return nil }
-func (*orphanTracker) setNoWatchdog(int) {}
-func (*orphanTracker) stopTracking()     {}
-func (*orphanTracker) children() []int   { return nil }
-func (*orphanTracker) lacksProcfs() bool { return false }
+func adoptOrphans(string, bool) *orphanTracker { return nil }
+func (*orphanTracker) setNoWatchdog(int)       {}
+func (*orphanTracker) stopTracking()           {}
+func (*orphanTracker) children() []int         { return nil }
+func (*orphanTracker) lacksProcfs() bool       { return false }
 
 func awaitProcessExit(int) {}
 

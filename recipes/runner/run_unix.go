@@ -36,6 +36,7 @@ func Run(ctx context.Context, c Command, lease Lease) (Outcome, error) {
 		return Outcome{}, err
 	}
 	r := &run{Command: c.withDefaults(), lease: lease}
+	_, r.isCheck = c.Stdin.(probe.NoInput)
 	if r.OnStart != nil {
 		onEnd := r.OnStart()
 		defer func() { onEnd(r.wasInterrupted, err) }()
@@ -64,6 +65,7 @@ func Run(ctx context.Context, c Command, lease Lease) (Outcome, error) {
 // supervisor manages the processes. Only Run's goroutine uses it.
 type run struct {
 	Command
+	isCheck  bool // the command is a health check; see probe.NoInput
 	notifier notifier
 	pipes    pipes
 	outcome  Outcome
@@ -119,11 +121,11 @@ func (r *run) execute(ctx context.Context, path string) error {
 
 	// The watchdog is released after the tracking stops, so that this program does not adopt the job's daemons.
 	defer r.releaseWatchdog()
-	r.orphans = adoptOrphans(mark)
+	r.orphans = adoptOrphans(mark, r.isCheck)
 	defer r.orphans.stopTracking()
 
 	r.notify(EventAcquired, nil)
-	if _, isCheck := r.Stdin.(probe.NoInput); isCheck {
+	if r.isCheck {
 		r.Stdin = nil
 	} else {
 		r.tty = openTerminal()

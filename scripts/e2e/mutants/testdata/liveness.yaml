@@ -48,3 +48,10 @@
   new: false, cmp.Or(res.LostErr, err)
   package: ./cmd/coord
   test: TestScript/cli/elect_run_health
+
+- promise: A health check does not hide a job's daemon.
+  file: recipes/runner/orphans_linux.go
+  old: other.noWatchdog && !other.isCheck
+  new: other.noWatchdog
+  package: ./recipes/runner
+  test: TestJobKeepsItsDaemonDuringACheck
