@@ -59,8 +59,17 @@ var errNoWatchdog = errors.New("no watchdog")
 
 var warnNoWatchdog sync.Once
 
+// checkProcesses is the number of processes in a typical health check: a shell, timeout and a client.
+const checkProcesses = 3
+
 // launch starts a job under a watchdog, or directly if the watchdog fails.
 func (r *run) launch(job watchdog.Job) error {
+	// A check that cannot fork would fail although the job is healthy. It could also take the last thread from the Go
+	// runtime, which would crash this program.
+	if r.isCheck && !hasRoomForThreads(checkProcesses) {
+		return syscall.EAGAIN
+	}
+
 	if r.NoGuard {
 		return r.launchDirectly(job)
 	}
