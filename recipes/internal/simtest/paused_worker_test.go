@@ -313,6 +313,30 @@ func TestPausedPoolWorkerReturnsItsUnstartedTasks(t *testing.T) {
 	})
 }
 
+// The worker may get a returned task's ID again before it has noticed that the task was gone. Only the version of
+// given/WORKER then makes it reread the payload.
+func TestPausedPoolWorkerVersionsTheReturnOfItsTasks(t *testing.T) {
+	runBatch(t, false, func(b *batch) {
+		k := b.startChecked(false, 1, healthy(20))
+		b.push(0, 3)
+		b.sleep(5)
+
+		given := "/q/given/" + b.children("/q/workers")[0]
+		before, err := b.w.Operator.Stat(b.ctx, given)
+		b.w.Must(err)
+
+		k.setSick(true)
+		after, err := b.w.Operator.Stat(b.ctx, given)
+		b.w.Must(err)
+		b.exactly("increments of the version", int64(after.Version-before.Version), 1)
+
+		// The new version must not cost the running task its result.
+		k.setSick(false)
+		b.finish(3)
+		b.exactly("jobs", k.starts.Load(), 3)
+	})
+}
+
 // A slow dispatcher assigns a task before it learns of the pause.
 func TestPausedPoolWorkerReturnsALateAssignment(t *testing.T) {
 	runBatch(t, false, func(b *batch) {

@@ -69,3 +69,10 @@
   new: 'signal(nil)'
   package: ./recipes/internal/simtest
   test: TestPausedPoolWorkerReturnsALateAssignment
+
+- promise: A pool worker that returns its tasks rereads them if it gets them again.
+  file: recipes/pool/readiness.go
+  old: 'isWithheld, withdraw)'
+  new: 'isWithheld, ops.CheckOp(withdraw.Path, ops.Any))'
+  package: ./recipes/internal/simtest
+  test: TestPausedPoolWorkerVersionsTheReturnOfItsTasks
