@@ -33,8 +33,11 @@ func runMain(args []string, background bool) int {
 
 	program := cli.New(nil, nil, nil, os.Getenv, newRoot)
 	app := program.Nested(cli.Streams{
-		In: os.Stdin, Out: os.Stdout, Err: os.Stderr,
-		Terminal: isTerminal(os.Stdout), CanPrompt: isTerminal(os.Stdin) && isTerminal(os.Stderr),
+		In:        os.Stdin,
+		Out:       os.Stdout,
+		Err:       os.Stderr,
+		Terminal:  isTerminal(os.Stdout),
+		CanPrompt: isTerminal(os.Stdin) && isTerminal(os.Stderr),
 	})
 	app.Shell.Background = background
 

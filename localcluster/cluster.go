@@ -129,8 +129,20 @@ func absolutePath(dir string) string {
 
 func (s *Spec) initialState() clusterState {
 	return clusterState{
-		Format: stateFormat, Name: s.Name, Engine: s.Engine, Size: s.Size, Dist: absolutePath(s.Dist), Ports: s.Ports, Tick: s.Tick, SuperDigest: superDigest(s.Super), TLS: s.TLS,
-		Listen: s.Listen, Seeded: s.Seed != nil, SeedID: s.SeedID, SkipACL: s.SkipACL, ContainerInterval: s.ContainerInterval,
+		Format:            stateFormat,
+		Name:              s.Name,
+		Engine:            s.Engine,
+		Size:              s.Size,
+		Dist:              absolutePath(s.Dist),
+		Ports:             s.Ports,
+		Tick:              s.Tick,
+		SuperDigest:       superDigest(s.Super),
+		TLS:               s.TLS,
+		Listen:            s.Listen,
+		Seeded:            s.Seed != nil,
+		SeedID:            s.SeedID,
+		SkipACL:           s.SkipACL,
+		ContainerInterval: s.ContainerInterval,
 	}
 }
 

@@ -69,8 +69,19 @@ func (embeddedEngine) command(m nodeConfig, files []*os.File) (*exec.Cmd, []byte
 
 	//nolint:gosec // the secret goes to the server on its stdin
 	in, err := json.Marshal(serverInput{
-		Bind: bind, TLSDir: tlsDir, ID: m.id, Peers: m.peers, Data: filepath.Join(m.dir, "data"), Secret: m.secret,
-		Version: version(), Links: m.faults, Tick: m.tick, Super: m.superDigest, Seeded: m.seeded, SkipACL: m.skipACL, NoSync: m.noSync,
+		Bind:              bind,
+		TLSDir:            tlsDir,
+		ID:                m.id,
+		Peers:             m.peers,
+		Data:              filepath.Join(m.dir, "data"),
+		Secret:            m.secret,
+		Version:           version(),
+		Links:             m.faults,
+		Tick:              m.tick,
+		Super:             m.superDigest,
+		Seeded:            m.seeded,
+		SkipACL:           m.skipACL,
+		NoSync:            m.noSync,
 		ContainerInterval: m.containerInterval,
 	})
 	return cmd, append(in, '\n'), err
@@ -132,8 +143,18 @@ func runEmbeddedServer(logf func(string, ...any)) error {
 	}
 
 	cfg := server.Config{
-		ID: uint64(in.ID), DataDir: in.Data, Client: client, Peer: peers, Secret: in.Secret, Version: in.Version, Links: in.Links,
-		OnMessage: func(line string) { logf("%s", line) }, TickTime: in.Tick, SuperDigest: in.Super, SkipACL: in.SkipACL, NoSync: in.NoSync,
+		ID:                uint64(in.ID),
+		DataDir:           in.Data,
+		Client:            client,
+		Peer:              peers,
+		Secret:            in.Secret,
+		Version:           in.Version,
+		Links:             in.Links,
+		OnMessage:         func(line string) { logf("%s", line) },
+		TickTime:          in.Tick,
+		SuperDigest:       in.Super,
+		SkipACL:           in.SkipACL,
+		NoSync:            in.NoSync,
 		ContainerInterval: in.ContainerInterval,
 	}
 	if in.Seeded {

@@ -49,8 +49,10 @@ func ensureCertificates(dir string, hosts []string) error {
 	}
 
 	authority := &x509.Certificate{
-		Subject: pkix.Name{CommonName: "zooctl cluster"}, // not advice: this is a certificate name rather than a suggested command
-		IsCA:    true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
+		Subject:               pkix.Name{CommonName: "zooctl cluster"}, // not advice: this is a certificate name rather than a suggested command
+		IsCA:                  true,
+		BasicConstraintsValid: true,
+		KeyUsage:              x509.KeyUsageCertSign,
 	}
 	caKey, ca, err := issueCertificate(authority, authority, nil)
 	if err != nil {
@@ -66,8 +68,11 @@ func ensureCertificates(dir string, hosts []string) error {
 
 	for name, c := range map[string]*x509.Certificate{
 		serverFile: {
-			Subject: pkix.Name{CommonName: "localhost"}, DNSNames: []string{"localhost"}, IPAddresses: ips,
-			ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}, KeyUsage: x509.KeyUsageDigitalSignature,
+			Subject:     pkix.Name{CommonName: "localhost"},
+			DNSNames:    []string{"localhost"},
+			IPAddresses: ips,
+			ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
+			KeyUsage:    x509.KeyUsageDigitalSignature,
 		},
 		clientFile: {Subject: pkix.Name{CommonName: "client"}, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}, KeyUsage: x509.KeyUsageDigitalSignature},
 	} {
@@ -132,7 +137,11 @@ func loadTLS(dir, certFile string) (*tls.Config, error) {
 	}
 
 	return &tls.Config{
-		MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{cert}, RootCAs: pool, ClientCAs: pool, ClientAuth: tls.VerifyClientCertIfGiven,
+		MinVersion:   tls.VersionTLS12,
+		Certificates: []tls.Certificate{cert},
+		RootCAs:      pool,
+		ClientCAs:    pool,
+		ClientAuth:   tls.VerifyClientCertIfGiven,
 	}, nil
 }
 

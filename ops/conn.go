@@ -187,10 +187,17 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	}
 
 	c := &Conn{
-		cfg: cfg, changed: make(chan struct{}), lost: make(chan struct{}), pendingCalls: make(map[int32]*call),
-		nextServer: rand.IntN(1 << 30), serverErrs: make(map[string]error),
-		features: newServerFeatures(), budget: newReadBudget(cfg.MaxBuffer), kerberos: cfg.Kerberos.client(ctx, cfg.OnMessage),
-		reloader: reloaderFor(cfg.TLS, cfg.Auth), rotation: newPasswordRotation(cfg.Auth),
+		cfg:          cfg,
+		changed:      make(chan struct{}),
+		lost:         make(chan struct{}),
+		pendingCalls: make(map[int32]*call),
+		nextServer:   rand.IntN(1 << 30),
+		serverErrs:   make(map[string]error),
+		features:     newServerFeatures(),
+		budget:       newReadBudget(cfg.MaxBuffer),
+		kerberos:     cfg.Kerberos.client(ctx, cfg.OnMessage),
+		reloader:     reloaderFor(cfg.TLS, cfg.Auth),
+		rotation:     newPasswordRotation(cfg.Auth),
 		recipeWarner: session.NewWarner(cfg.OnMessage),
 	}
 

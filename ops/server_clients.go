@@ -168,9 +168,16 @@ func parseConnections(answer []byte) ([]Client, error) {
 	all := []Client{}
 	for _, c := range append(listed.Plain, listed.Secure...) {
 		all = append(all, Client{
-			Address: strings.TrimPrefix(c.Address, "/"), Session: c.Session, Since: time.UnixMilli(c.Established), Timeout: millis(c.Timeout),
-			Received: c.Received, Sent: c.Sent, Outstanding: c.Outstanding, LastOp: c.LastOp,
-			AvgLatency: time.Duration(c.Average * float64(time.Millisecond)), MaxLatency: millis(c.Longest),
+			Address:     strings.TrimPrefix(c.Address, "/"),
+			Session:     c.Session,
+			Since:       time.UnixMilli(c.Established),
+			Timeout:     millis(c.Timeout),
+			Received:    c.Received,
+			Sent:        c.Sent,
+			Outstanding: c.Outstanding,
+			LastOp:      c.LastOp,
+			AvgLatency:  time.Duration(c.Average * float64(time.Millisecond)),
+			MaxLatency:  millis(c.Longest),
 		})
 	}
 	return all, nil

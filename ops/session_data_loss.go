@@ -49,8 +49,12 @@ func (s *serverSearch) checkDataLoss(server string, standalone bool) {
 	ctx, cancel := context.WithTimeout(s.ctx, 2*s.stepTimeout())
 	defer cancel()
 	probe, err := Dial(ctx, Config{
-		Servers: []string{server}, Auth: c.currentAuth(), Kerberos: c.cfg.Kerberos, TLS: c.cfg.TLS,
-		ConnectTimeout: s.stepTimeout(), SessionTimeout: longestUsualTimeout,
+		Servers:        []string{server},
+		Auth:           c.currentAuth(),
+		Kerberos:       c.cfg.Kerberos,
+		TLS:            c.cfg.TLS,
+		ConnectTimeout: s.stepTimeout(),
+		SessionTimeout: longestUsualTimeout,
 	})
 	if err != nil {
 		return // the next diagnosis tries again

@@ -103,7 +103,8 @@ func (t *TLS) handshake(ctx context.Context, conn net.Conn, server string) (net.
 	}
 
 	cfg := &tls.Config{
-		MinVersion: tls.VersionTLS12, ServerName: strings.Trim(name, "*"),
+		MinVersion:         tls.VersionTLS12,
+		ServerName:         strings.Trim(name, "*"),
 		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection verifies the certificate instead, and also accepts common names
 		VerifyConnection: func(s tls.ConnectionState) error {
 			return cmp.Or(t.verifyServerChain(s.PeerCertificates, name), t.checkCipher(s.CipherSuite))

@@ -71,8 +71,13 @@ func (c *Conn) Tail(ctx context.Context, paths []string, recursive bool) (*Tail,
 	var t *Tail
 	err := c.withRetry(ctx, func(s *zkTransport) error {
 		t = &Tail{
-			c: c, transport: s, paths: paths, recursive: recursive,
-			ended: make(chan struct{}), hasNotices: make(chan struct{}, 1), index: make(map[string]int),
+			c:          c,
+			transport:  s,
+			paths:      paths,
+			recursive:  recursive,
+			ended:      make(chan struct{}),
+			hasNotices: make(chan struct{}, 1),
+			index:      make(map[string]int),
 		}
 		t.catchUpHook = catchup.NewHook[Notice, Visit](catchUpTail{t})
 

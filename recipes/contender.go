@@ -48,8 +48,12 @@ func parseContenders(path string, children []string) ([]contender, error) {
 				which = "the last"
 			}
 			// The output of lock doctor includes this text, so scripts can match it.
-			return nil, &ops.Error{Op: "lock", Path: path, Err: fmt.Errorf("%w: the znode %q has %s sequence number: the numbers under this path are used up, and the order of the queue is lost; "+
-				"delete the path when it is not in use, and they start again at 0", ErrBadLock, name, which)}
+			return nil, &ops.Error{
+				Op:   "lock",
+				Path: path,
+				Err: fmt.Errorf("%w: the znode %q has %s sequence number: the numbers under this path are used up, and the order of the queue is lost; "+
+					"delete the path when it is not in use, and they start again at 0", ErrBadLock, name, which),
+			}
 		}
 
 		queue = append(queue, contender{name: name, sequence: n, marker: mark, clientID: recipelayout.ContenderID(name, mark, number)})

@@ -356,9 +356,20 @@ func (p *Place) Hold(ctx context.Context) (*Held, error) {
 		l.Stop()
 		return nil, err
 	}
-	return &Held{Lease: l, conn: p.conn.Conn, paths: p.paths(), firstNodePerPath: p.firstNodePerPath(), kind: p.opts.Kind, layout: p.opts.Layout,
-		clientName: cmp.Or(recipelayout.ClientName(string(p.opts.Data)), Who()), fence: p.fence, clock: p.clock, runPolicy: p.opts.Terms,
-		onMessage: p.opts.OnMessage, onWarning: p.opts.OnWarning}, nil
+	return &Held{
+		Lease:            l,
+		conn:             p.conn.Conn,
+		paths:            p.paths(),
+		firstNodePerPath: p.firstNodePerPath(),
+		kind:             p.opts.Kind,
+		layout:           p.opts.Layout,
+		clientName:       cmp.Or(recipelayout.ClientName(string(p.opts.Data)), Who()),
+		fence:            p.fence,
+		clock:            p.clock,
+		runPolicy:        p.opts.Terms,
+		onMessage:        p.opts.OnMessage,
+		onWarning:        p.opts.OnWarning,
+	}, nil
 }
 
 // Leave deletes the znodes, even if their create request got no answer. It takes at most the session timeout.

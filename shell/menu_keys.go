@@ -21,13 +21,16 @@ var menuMoves = map[string]func(*menu){
 // menuKeys returns the bindings for menuMoves and for Enter.
 func (e *editor) menuKeys() (binds []prompt.ASCIICodeBind) {
 	for key, move := range menuMoves {
-		binds = append(binds, prompt.ASCIICodeBind{ASCIICode: []byte(key), Fn: func(b *prompt.Buffer) {
-			if e.search != nil {
-				move(&e.search.menu)
-			} else if e.awaitMenu(b) {
-				e.moveSelection(b, move)
-			}
-		}})
+		binds = append(binds, prompt.ASCIICodeBind{
+			ASCIICode: []byte(key),
+			Fn: func(b *prompt.Buffer) {
+				if e.search != nil {
+					move(&e.search.menu)
+				} else if e.awaitMenu(b) {
+					e.moveSelection(b, move)
+				}
+			},
+		})
 	}
 	return append(binds, prompt.ASCIICodeBind{ASCIICode: []byte(acceptEntryKey), Fn: e.acceptSelection})
 }

@@ -108,22 +108,28 @@ func (s *search) draw(columns, rows, pageSize int) []string {
 // searchKeys returns the bindings for Ctrl-R and for the keys that end a search.
 func (e *editor) searchKeys() []prompt.KeyBind {
 	keys := []prompt.KeyBind{
-		{Key: prompt.ControlR, Fn: func(b *prompt.Buffer) {
-			if e.search == nil {
-				e.search, e.prefix = &search{lines: e.history.lines, originalLine: b.Text()}, searchPrompt
-				e.search.update(fromEditor(b.Text()))
-			} else {
-				e.search.move(1)
-			}
-		}},
+		{
+			Key: prompt.ControlR,
+			Fn: func(b *prompt.Buffer) {
+				if e.search == nil {
+					e.search, e.prefix = &search{lines: e.history.lines, originalLine: b.Text()}, searchPrompt
+					e.search.update(fromEditor(b.Text()))
+				} else {
+					e.search.move(1)
+				}
+			},
+		},
 		{Key: prompt.F22, Fn: e.runMatch},
 		{Key: prompt.ControlC, Fn: func(*prompt.Buffer) { e.endSearch() }},
-		{Key: prompt.ControlG, Fn: func(b *prompt.Buffer) {
-			if e.search != nil {
-				replaceLine(b, e.search.originalLine)
-				e.endSearch()
-			}
-		}},
+		{
+			Key: prompt.ControlG,
+			Fn: func(b *prompt.Buffer) {
+				if e.search != nil {
+					replaceLine(b, e.search.originalLine)
+					e.endSearch()
+				}
+			},
+		},
 	}
 
 	for _, key := range []prompt.Key{prompt.Escape, prompt.Left, prompt.Right, prompt.Home, prompt.End, prompt.ControlA, prompt.ControlE} {

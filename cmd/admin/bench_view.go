@@ -74,12 +74,15 @@ var (
 )
 
 func (c benchColumn) column() render.Column[load.Requests] {
-	return render.Column[load.Requests]{Name: c.name, Cell: func(r load.Requests) any {
-		if c.isLatency {
-			return latencyCell(c.value(r))
-		}
-		return int64(c.value(r) + 0.5)
-	}}
+	return render.Column[load.Requests]{
+		Name: c.name,
+		Cell: func(r load.Requests) any {
+			if c.isLatency {
+				return latencyCell(c.value(r))
+			}
+			return int64(c.value(r) + 0.5)
+		},
+	}
 }
 
 // latencyCell converts a latency in milliseconds to a table cell, rounded to microseconds.
@@ -109,9 +112,12 @@ func comparedColumns(before *load.Result) []render.Column[load.Requests] {
 	}
 	columns := []render.Column[load.Requests]{{Name: "request", Cell: func(r load.Requests) any { return string(r.Op) }}}
 	for _, c := range append([]benchColumn{rateColumn}, latencyColumns[0], latencyColumns[2], latencyColumns[3]) {
-		columns = append(columns, c.column(), render.Column[load.Requests]{Name: "change", Cell: func(r load.Requests) any {
-			return percentChange(c.value(was[r.Op]), c.value(r))
-		}})
+		columns = append(columns, c.column(), render.Column[load.Requests]{
+			Name: "change",
+			Cell: func(r load.Requests) any {
+				return percentChange(c.value(was[r.Op]), c.value(r))
+			},
+		})
 	}
 	return columns
 }
@@ -133,9 +139,12 @@ func histogramView(result *load.Result) render.View {
 	for _, b := range buckets {
 		most = max(most, b.Count)
 	}
-	return render.Table[load.Bucket]{Rows: render.Rows(buckets), Columns: []render.Column[load.Bucket]{
-		{Name: "up to", Cell: func(b load.Bucket) any { return latencyCell(b.UpTo) }},
-		{Name: "requests", Cell: func(b load.Bucket) any { return b.Count }},
-		{Name: "", Cell: func(b load.Bucket) any { return strings.Repeat("#", int((b.Count*barWidth+most-1)/most)) }},
-	}}
+	return render.Table[load.Bucket]{
+		Rows: render.Rows(buckets),
+		Columns: []render.Column[load.Bucket]{
+			{Name: "up to", Cell: func(b load.Bucket) any { return latencyCell(b.UpTo) }},
+			{Name: "requests", Cell: func(b load.Bucket) any { return b.Count }},
+			{Name: "", Cell: func(b load.Bucket) any { return strings.Repeat("#", int((b.Count*barWidth+most-1)/most)) }},
+		},
+	}
 }

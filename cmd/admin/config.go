@@ -20,7 +20,8 @@ import (
 // standaloneError returns the error for a membership command that was run against a standalone server.
 func standaloneError(cmd *cobra.Command) error {
 	return &cli.Failure{
-		Op: cli.CommandName(cmd), Err: errtext.New(ops.ErrUnsupported, "the server is standalone: it has no other members"),
+		Op:   cli.CommandName(cmd),
+		Err:  errtext.New(ops.ErrUnsupported, "the server is standalone: it has no other members"),
 		Hint: "to form an ensemble, list its servers in zoo.cfg",
 	}
 }
@@ -122,10 +123,16 @@ func membersView(m *health.Members) render.View {
 		all.Servers = append(all.Servers, memberJSON{s.ID, role, s.Peer, s.Client})
 	}
 
-	return render.Listed[memberJSON]{Value: all, Table: render.Table[memberJSON]{Rows: render.Rows(all.Servers), Columns: []render.Column[memberJSON]{
-		{Name: "id", Cell: func(s memberJSON) any { return s.ID }},
-		{Name: "type", Cell: func(s memberJSON) any { return s.Role }},
-		{Name: "peer", Cell: func(s memberJSON) any { return s.Peer }},
-		{Name: "client", Cell: func(s memberJSON) any { return orDash(s.Client) }},
-	}}}
+	return render.Listed[memberJSON]{
+		Value: all,
+		Table: render.Table[memberJSON]{
+			Rows: render.Rows(all.Servers),
+			Columns: []render.Column[memberJSON]{
+				{Name: "id", Cell: func(s memberJSON) any { return s.ID }},
+				{Name: "type", Cell: func(s memberJSON) any { return s.Role }},
+				{Name: "peer", Cell: func(s memberJSON) any { return s.Peer }},
+				{Name: "client", Cell: func(s memberJSON) any { return orDash(s.Client) }},
+			},
+		},
+	}
 }

@@ -50,17 +50,23 @@ If an environment variable overrides that context, zooctl says so on stderr.`,
 				rows[i] = listedContext{name, name == used, newContextJSON(all[name])}
 			}
 
-			return a.Print(render.Table[listedContext]{Rows: render.Rows(rows), Columns: []render.Column[listedContext]{
-				{Name: "name", Cell: func(c listedContext) any { return c.Name }},
-				{Name: "used", Cell: func(c listedContext) any {
-					if c.Used {
-						return "*"
-					}
-					return "-"
-				}},
-				{Name: "servers", Cell: func(c listedContext) any { return formatServers(all[c.Name]) }},
-				{Name: "options", Cell: func(c listedContext) any { return formatContextOptions(all[c.Name]) }},
-			}})
+			return a.Print(render.Table[listedContext]{
+				Rows: render.Rows(rows),
+				Columns: []render.Column[listedContext]{
+					{Name: "name", Cell: func(c listedContext) any { return c.Name }},
+					{
+						Name: "used",
+						Cell: func(c listedContext) any {
+							if c.Used {
+								return "*"
+							}
+							return "-"
+						},
+					},
+					{Name: "servers", Cell: func(c listedContext) any { return formatServers(all[c.Name]) }},
+					{Name: "options", Cell: func(c listedContext) any { return formatContextOptions(all[c.Name]) }},
+				},
+			})
 		},
 	}
 }

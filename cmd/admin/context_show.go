@@ -79,10 +79,13 @@ func runContextShow(a *cli.App, cmd *cobra.Command, args []string) (err error) {
 	}
 
 	if name == "" {
-		return &cli.Failure{Op: cli.CommandName(cmd), Err: &cli.UsageError{
-			Reason: "no context (saved connection) is selected: specify a context name as the argument",
-			Hint:   findDefaultEnsemble.With(),
-		}}
+		return &cli.Failure{
+			Op: cli.CommandName(cmd),
+			Err: &cli.UsageError{
+				Reason: "no context (saved connection) is selected: specify a context name as the argument",
+				Hint:   findDefaultEnsemble.With(),
+			},
+		}
 	}
 
 	c, err := loadContext(a, cmd, name)
@@ -117,12 +120,30 @@ func newContextJSON(c config.Context) contextJSON {
 		return time.Duration(d).String()
 	}
 	return contextJSON{
-		Servers: c.Servers, Chroot: c.Chroot, SessionTimeout: span(c.SessionTimeout), ConnectTimeout: span(c.ConnectTimeout), Auth: c.Auth,
-		TLS: target.UsesTLS(c.TLS), TLSCA: c.CA, TLSCert: c.Cert, TLSKey: c.Key, TLSPassword: c.Password, TLSName: c.Name,
-		TLSCAPassword: c.CAPassword, TLSVersions: c.Versions, TLSCiphers: c.Ciphers,
-		KerberosPrincipal: c.Principal, KerberosService: c.Service, KerberosServerRealm: c.ServerRealm,
-		KerberosCanonicalize: c.Canonicalize, KerberosConfig: c.Krb5Conf, KerberosCache: c.Cache,
-		DefaultACL: c.DefaultACL, MaxBuffer: int(c.MaxBuffer), ReadOnly: c.ReadOnly, Protected: c.Protected,
+		Servers:              c.Servers,
+		Chroot:               c.Chroot,
+		SessionTimeout:       span(c.SessionTimeout),
+		ConnectTimeout:       span(c.ConnectTimeout),
+		Auth:                 c.Auth,
+		TLS:                  target.UsesTLS(c.TLS),
+		TLSCA:                c.CA,
+		TLSCert:              c.Cert,
+		TLSKey:               c.Key,
+		TLSPassword:          c.Password,
+		TLSName:              c.Name,
+		TLSCAPassword:        c.CAPassword,
+		TLSVersions:          c.Versions,
+		TLSCiphers:           c.Ciphers,
+		KerberosPrincipal:    c.Principal,
+		KerberosService:      c.Service,
+		KerberosServerRealm:  c.ServerRealm,
+		KerberosCanonicalize: c.Canonicalize,
+		KerberosConfig:       c.Krb5Conf,
+		KerberosCache:        c.Cache,
+		DefaultACL:           c.DefaultACL,
+		MaxBuffer:            int(c.MaxBuffer),
+		ReadOnly:             c.ReadOnly,
+		Protected:            c.Protected,
 	}
 }
 

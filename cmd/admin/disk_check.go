@@ -106,9 +106,19 @@ func runDiskCheck(a *cli.App, cmd *cobra.Command, args []string) error {
 
 func diskReportOf(r *datadir.Report) diskReport {
 	v := diskReport{
-		Sound: r.Healthy(), Zxid: r.At.Zxid, Time: r.At.Time.UTC(), Snapshot: r.Snapshot, DataDir: r.DataDir, Znodes: r.Znodes, Replayed: r.Replayed,
-		Digests: r.Digests, Snapshots: r.Snapshots, Logs: r.Logs, Transactions: r.Transactions,
-		Findings: append([]datadir.Finding{}, r.Findings...), Spare: []string{},
+		Sound:        r.Healthy(),
+		Zxid:         r.At.Zxid,
+		Time:         r.At.Time.UTC(),
+		Snapshot:     r.Snapshot,
+		DataDir:      r.DataDir,
+		Znodes:       r.Znodes,
+		Replayed:     r.Replayed,
+		Digests:      r.Digests,
+		Snapshots:    r.Snapshots,
+		Logs:         r.Logs,
+		Transactions: r.Transactions,
+		Findings:     append([]datadir.Finding{}, r.Findings...),
+		Spare:        []string{},
 	}
 
 	if !r.OneFile {
@@ -144,13 +154,19 @@ func diskReportView(a *cli.App, r *datadir.Report) render.View {
 	rows = append(rows, datadir.Finding{Severity: "verdict", File: "-", Problem: diskVerdict(r), Remedy: "-"})
 
 	type row = datadir.Finding
-	return render.Listed[row]{Value: value, Table: render.Table[row]{Rows: render.Rows(rows), Columns: []render.Column[row]{
-		{Name: "severity", Cell: func(f row) any { return string(f.Severity) }},
-		{Name: "file", Cell: func(f row) any { return f.File }},
-		{Name: "offset", Cell: func(f row) any { return f.Offset }},
-		{Name: "problem", Cell: func(f row) any { return f.Problem }},
-		{Name: "remedy", Cell: func(f row) any { return f.Remedy }},
-	}}}
+	return render.Listed[row]{
+		Value: value,
+		Table: render.Table[row]{
+			Rows: render.Rows(rows),
+			Columns: []render.Column[row]{
+				{Name: "severity", Cell: func(f row) any { return string(f.Severity) }},
+				{Name: "file", Cell: func(f row) any { return f.File }},
+				{Name: "offset", Cell: func(f row) any { return f.Offset }},
+				{Name: "problem", Cell: func(f row) any { return f.Problem }},
+				{Name: "remedy", Cell: func(f row) any { return f.Remedy }},
+			},
+		},
+	}
 }
 
 func formatDiskReport(a *cli.App, r *datadir.Report, value diskReport) string {

@@ -45,12 +45,15 @@ func summaryView(s *datadir.Summary) render.View {
 }
 
 func writesTable(source string, rows []writesRow) render.View {
-	return render.Table[writesRow]{Rows: render.Rows(rows), Columns: []render.Column[writesRow]{
-		{Name: "writes", Cell: func(r writesRow) any { return r.Total }},
-		{Name: "creates", Cell: func(r writesRow) any { return r.Creates }},
-		{Name: "sets", Cell: func(r writesRow) any { return r.Sets }},
-		{Name: "deletes", Cell: func(r writesRow) any { return r.Deletes }},
-		{Name: "data", Cell: func(r writesRow) any { return render.Size(r.Bytes) }},
-		{Name: source, Cell: func(r writesRow) any { return r.source }},
-	}}
+	return render.Table[writesRow]{
+		Rows: render.Rows(rows),
+		Columns: []render.Column[writesRow]{
+			{Name: "writes", Cell: func(r writesRow) any { return r.Total }},
+			{Name: "creates", Cell: func(r writesRow) any { return r.Creates }},
+			{Name: "sets", Cell: func(r writesRow) any { return r.Sets }},
+			{Name: "deletes", Cell: func(r writesRow) any { return r.Deletes }},
+			{Name: "data", Cell: func(r writesRow) any { return render.Size(r.Bytes) }},
+			{Name: source, Cell: func(r writesRow) any { return r.source }},
+		},
+	}
 }

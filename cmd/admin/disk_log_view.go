@@ -75,12 +75,15 @@ func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.V
 		timeColumn    = column{Name: "time", Cell: func(c change) any { return when(c.Millis) }}
 		zxidColumn    = column{Name: "zxid", Cell: func(c change) any { return render.Hex(c.Zxid) }}
 		sessionColumn = column{Name: "session", Cell: func(c change) any { return session(c.Session) }}
-		opColumn      = column{Name: "op", Cell: func(c change) any {
-			if c.Subtree != nil && narrow {
-				return fmt.Sprintf("%v ×%d", c.Op, c.Subtree.Znodes)
-			}
-			return op(c.Op)
-		}}
+		opColumn      = column{
+			Name: "op",
+			Cell: func(c change) any {
+				if c.Subtree != nil && narrow {
+					return fmt.Sprintf("%v ×%d", c.Op, c.Subtree.Znodes)
+				}
+				return op(c.Op)
+			},
+		}
 		pathColumn = column{Name: "path", Cell: func(c change) any { return termview.Path(orDash(string(c.Path))) }}
 	)
 
@@ -89,14 +92,21 @@ func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.V
 		return render.Table[change]{Rows: changes, Columns: []column{timeColumn, opColumn, pathColumn, sessionColumn, zxidColumn}}
 	}
 
-	return render.Table[change]{Rows: changes, Columns: []column{
-		timeColumn, zxidColumn, sessionColumn, opColumn, pathColumn,
-		{Name: "details", Cell: func(c change) any { return details(detailsOf(c)) }},
-		{Name: "acl", Wide: true, Cell: func(c change) any { return strings.Join(aclOf(c), ",") }},
-		{Name: "value", Wide: true, Cell: func(c change) any {
-			return valuetext.Cell{Bytes: c.Data, Piped: render.Preview(c.Data, valuePreviewWidth)}
-		}},
-	}}
+	return render.Table[change]{
+		Rows: changes,
+		Columns: []column{
+			timeColumn, zxidColumn, sessionColumn, opColumn, pathColumn,
+			{Name: "details", Cell: func(c change) any { return details(detailsOf(c)) }},
+			{Name: "acl", Wide: true, Cell: func(c change) any { return strings.Join(aclOf(c), ",") }},
+			{
+				Name: "value",
+				Wide: true,
+				Cell: func(c change) any {
+					return valuetext.Cell{Bytes: c.Data, Piped: render.Preview(c.Data, valuePreviewWidth)}
+				},
+			},
+		},
+	}
 }
 
 // allColumnsWidth is the minimum terminal width at which the "details" column is shown.
@@ -118,8 +128,15 @@ func memoize[K comparable](format func(K) any) func(K) any {
 
 func loggedChangeOf(c *datadir.Change) loggedChange {
 	line := loggedChange{
-		Time: time.UnixMilli(c.Millis).UTC(), Zxid: c.Zxid, Session: formatSessionID(c.Session), Op: c.Op.String(),
-		Path: string(c.Path), ACL: aclOf(c), Ephemeral: c.Ephemeral, TTL: c.TTL, Timeout: c.Timeout,
+		Time:      time.UnixMilli(c.Millis).UTC(),
+		Zxid:      c.Zxid,
+		Session:   formatSessionID(c.Session),
+		Op:        c.Op.String(),
+		Path:      string(c.Path),
+		ACL:       aclOf(c),
+		Ephemeral: c.Ephemeral,
+		TTL:       c.TTL,
+		Timeout:   c.Timeout,
 	}
 
 	if c.Data != nil {

@@ -136,9 +136,12 @@ func summarizeReport(r *doctor.Report, scope reportScope, complete bool) string 
 }
 
 var findingColumns = []render.Column[doctor.Finding]{
-	{Name: "severity", Cell: func(f doctor.Finding) any {
-		return render.State{Word: f.Severity.String(), Bad: f.Severity > doctor.Info}
-	}},
+	{
+		Name: "severity",
+		Cell: func(f doctor.Finding) any {
+			return render.State{Word: f.Severity.String(), Bad: f.Severity > doctor.Info}
+		},
+	},
 	{Name: "rule", Cell: func(f doctor.Finding) any { return f.Rule }},
 	{Name: "where", Cell: func(f doctor.Finding) any { return cmp.Or(f.Where, "the ensemble") }},
 	{Name: "evidence", Cell: func(f doctor.Finding) any { return f.Evidence }},
@@ -164,8 +167,11 @@ func explainRule(a *cli.App, cmd *cobra.Command, id string) error {
 		Deep      bool   `json:"deep"`
 	}
 	e := explained{r.ID, r.Severity.String(), r.Looks, r.Threshold(), r.Source, a.Addressed(r.Advice), r.Deep}
-	return a.Print(render.Record{Value: e, Fields: []render.Field{
-		{Name: "rule", Value: e.Rule}, {Name: "severity", Value: e.Severity}, {Name: "looks at", Value: e.Looks}, {Name: "fires when", Value: e.Threshold},
-		{Name: "source", Value: e.Source}, {Name: "advice", Value: e.Advice}, {Name: "needs --deep", Value: e.Deep},
-	}})
+	return a.Print(render.Record{
+		Value: e,
+		Fields: []render.Field{
+			{Name: "rule", Value: e.Rule}, {Name: "severity", Value: e.Severity}, {Name: "looks at", Value: e.Looks}, {Name: "fires when", Value: e.Threshold},
+			{Name: "source", Value: e.Source}, {Name: "advice", Value: e.Advice}, {Name: "needs --deep", Value: e.Deep},
+		},
+	})
 }

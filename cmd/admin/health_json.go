@@ -58,8 +58,15 @@ func newHealthJSON(s *health.Picture, v health.Verdict) healthJSON {
 
 	for _, x := range s.Servers {
 		j := serverJSON{
-			Server: x.Address, Serves: x.Err == nil, Role: string(x.Role), Version: x.Version,
-			Opened: millis(x.Opened), Synced: millis(x.Synced), Metrics: x.Metrics, Aliases: x.Aliases, Behind: x.Behind,
+			Server:  x.Address,
+			Serves:  x.Err == nil,
+			Role:    string(x.Role),
+			Version: x.Version,
+			Opened:  millis(x.Opened),
+			Synced:  millis(x.Synced),
+			Metrics: x.Metrics,
+			Aliases: x.Aliases,
+			Behind:  x.Behind,
 		}
 		if id, known := knownServerID(x); known {
 			j.ID = &id

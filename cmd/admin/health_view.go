@@ -273,9 +273,12 @@ func votersInSync(p *health.Picture) (n int, known bool) {
 }
 
 var troubleColumns = []render.Column[health.Trouble]{
-	{Name: "verdict", Cell: func(t health.Trouble) any {
-		return render.State{Word: t.Level.String(), Good: t.Level == health.Healthy, Bad: t.Level != health.Healthy}
-	}},
+	{
+		Name: "verdict",
+		Cell: func(t health.Trouble) any {
+			return render.State{Word: t.Level.String(), Good: t.Level == health.Healthy, Bad: t.Level != health.Healthy}
+		},
+	},
 	{Name: "server", Cell: func(t health.Trouble) any { return orDash(t.Server) }},
 	{Name: "reason", Cell: func(t health.Trouble) any { return orDash(t.What) }},
 }
@@ -294,46 +297,60 @@ func orDash(s string) string { return cmp.Or(s, "-") }
 var serverColumns = []render.Column[health.Server]{
 	{Name: "server", Cell: func(s health.Server) any { return s.Address }},
 	{Name: "role", Cell: func(s health.Server) any { return roleCell(s) }},
-	{Name: "zxid", Cell: func(s health.Server) any {
-		if s.Zxid == 0 {
-			return "-"
-		}
-		return render.Hex(s.Zxid)
-	}},
+	{
+		Name: "zxid",
+		Cell: func(s health.Server) any {
+			if s.Zxid == 0 {
+				return "-"
+			}
+			return render.Hex(s.Zxid)
+		},
+	},
 	metricColumn("latency", health.AvgLatency),
 	metricColumn("outstanding", health.Outstanding),
 	metricColumn("connections", health.Connections),
 	metricColumn("watches", health.Watches),
 	metricColumn("znodes", health.Znodes),
-	{Name: "size", Cell: func(s health.Server) any {
-		if size, ok := s.Metrics[health.DataSize]; ok {
-			return render.Size(size)
-		}
-		return "-"
-	}},
+	{
+		Name: "size",
+		Cell: func(s health.Server) any {
+			if size, ok := s.Metrics[health.DataSize]; ok {
+				return render.Size(size)
+			}
+			return "-"
+		},
+	},
 	metricColumn("fsync", health.AvgFsync),
 	wideOnly(metricColumn("requests", health.Received)),
-	{Name: "session", Wide: true, Cell: func(s health.Server) any {
-		if s.Err != nil {
-			return "-"
-		}
-		return render.Span(s.Opened)
-	}},
-	{Name: "version", Wide: true, Cell: func(s health.Server) any { return orDash(s.Version) }},
-	{Name: "id", Wide: true, Cell: func(s health.Server) any {
-		id, known := knownServerID(s)
-		switch {
-		case len(s.Behind) > 0:
-			ids := make([]string, len(s.Behind))
-			for i, id := range s.Behind {
-				ids[i] = strconv.FormatInt(id, 10)
+	{
+		Name: "session",
+		Wide: true,
+		Cell: func(s health.Server) any {
+			if s.Err != nil {
+				return "-"
 			}
-			return strings.Join(ids, ",")
-		case !known:
-			return "-"
-		}
-		return id
-	}},
+			return render.Span(s.Opened)
+		},
+	},
+	{Name: "version", Wide: true, Cell: func(s health.Server) any { return orDash(s.Version) }},
+	{
+		Name: "id",
+		Wide: true,
+		Cell: func(s health.Server) any {
+			id, known := knownServerID(s)
+			switch {
+			case len(s.Behind) > 0:
+				ids := make([]string, len(s.Behind))
+				for i, id := range s.Behind {
+					ids[i] = strconv.FormatInt(id, 10)
+				}
+				return strings.Join(ids, ",")
+			case !known:
+				return "-"
+			}
+			return id
+		},
+	},
 	{Name: "aliases", Wide: true, Cell: func(s health.Server) any { return orDash(strings.Join(s.Aliases, ",")) }},
 }
 
@@ -344,16 +361,19 @@ func wideOnly(c render.Column[health.Server]) render.Column[health.Server] {
 
 // metricColumn returns a table column that shows the given metric, or "-" if the server did not report it.
 func metricColumn(name, metric string) render.Column[health.Server] {
-	return render.Column[health.Server]{Name: name, Cell: func(s health.Server) any {
-		v, ok := s.Metrics[metric]
-		switch {
-		case !ok:
-			return "-"
-		case slices.Contains([]string{health.AvgLatency, health.AvgFsync}, metric):
-			return fmt.Sprintf("%.1fms", v)
-		}
-		return int64(v)
-	}}
+	return render.Column[health.Server]{
+		Name: name,
+		Cell: func(s health.Server) any {
+			v, ok := s.Metrics[metric]
+			switch {
+			case !ok:
+				return "-"
+			case slices.Contains([]string{health.AvgLatency, health.AvgFsync}, metric):
+				return fmt.Sprintf("%.1fms", v)
+			}
+			return int64(v)
+		},
+	}
 }
 
 // knownServerID returns a server's ID. known is false if the ID is unknown or the address balances across several

@@ -120,8 +120,13 @@ func findSessions(ctx context.Context, a *cli.App, p sourceFlags) (all []session
 
 func newSessionJSON(s sessions.Session) sessionJSON {
 	shown := sessionJSON{
-		Session: formatSessionID(s.ID), Server: s.Server, Ephemerals: s.Ephemerals, Watches: s.Watches,
-		Requests: unreported, Outstanding: unreported, Latency: unreported,
+		Session:     formatSessionID(s.ID),
+		Server:      s.Server,
+		Ephemerals:  s.Ephemerals,
+		Watches:     s.Watches,
+		Requests:    unreported,
+		Outstanding: unreported,
+		Latency:     unreported,
 	}
 	if c := s.Client; c != nil {
 		shown.Client, shown.Since, shown.Timeout, shown.LastOp = c.Address, new(c.Since.UTC()), c.Timeout.Milliseconds(), c.LastOp
@@ -135,37 +140,54 @@ var sessionColumns = []render.Column[sessionJSON]{
 	{Name: "client", Cell: func(s sessionJSON) any { return orDash(s.Client) }},
 	{Name: "server", Cell: func(s sessionJSON) any { return orDash(s.Server) }},
 	{Name: "ephemerals", Cell: func(s sessionJSON) any { return len(s.Ephemerals) }},
-	{Name: "watches", Cell: func(s sessionJSON) any {
-		if s.Watches == nil {
-			return "-"
-		}
-		return len(s.Watches)
-	}},
-	{Name: "since", Cell: func(s sessionJSON) any {
-		if s.Since == nil {
-			return "-"
-		}
-		return *s.Since
-	}},
-	{Name: "timeout", Cell: func(s sessionJSON) any {
-		if s.Timeout == 0 {
-			return "-"
-		}
-		return render.Span(time.Duration(s.Timeout) * time.Millisecond)
-	}},
-	{Name: "requests", Wide: true, Cell: func(s sessionJSON) any {
-		if s.Client == "" {
-			return "-"
-		}
-		return int64(s.Requests)
-	}},
+	{
+		Name: "watches",
+		Cell: func(s sessionJSON) any {
+			if s.Watches == nil {
+				return "-"
+			}
+			return len(s.Watches)
+		},
+	},
+	{
+		Name: "since",
+		Cell: func(s sessionJSON) any {
+			if s.Since == nil {
+				return "-"
+			}
+			return *s.Since
+		},
+	},
+	{
+		Name: "timeout",
+		Cell: func(s sessionJSON) any {
+			if s.Timeout == 0 {
+				return "-"
+			}
+			return render.Span(time.Duration(s.Timeout) * time.Millisecond)
+		},
+	},
+	{
+		Name: "requests",
+		Wide: true,
+		Cell: func(s sessionJSON) any {
+			if s.Client == "" {
+				return "-"
+			}
+			return int64(s.Requests)
+		},
+	},
 	{Name: "last", Wide: true, Cell: func(s sessionJSON) any { return orDash(s.LastOp) }},
-	{Name: "latency", Wide: true, Cell: func(s sessionJSON) any {
-		if s.Client == "" {
-			return "-"
-		}
-		return fmt.Sprintf("%.1fms", float64(s.Latency))
-	}},
+	{
+		Name: "latency",
+		Wide: true,
+		Cell: func(s sessionJSON) any {
+			if s.Client == "" {
+				return "-"
+			}
+			return fmt.Sprintf("%.1fms", float64(s.Latency))
+		},
+	},
 }
 
 // sessionPathsView lists a session's ephemeral znodes and watches.
@@ -179,8 +201,14 @@ func sessionPathsView(s sessionJSON) render.View {
 		rows = append(rows, row{"watch", path})
 	}
 
-	return render.Listed[row]{Value: s, Table: render.Table[row]{Rows: render.Rows(rows), Columns: []render.Column[row]{
-		{Name: "held", Cell: func(r row) any { return r.kind }},
-		{Name: "path", Cell: func(r row) any { return termview.Path(r.path) }},
-	}}}
+	return render.Listed[row]{
+		Value: s,
+		Table: render.Table[row]{
+			Rows: render.Rows(rows),
+			Columns: []render.Column[row]{
+				{Name: "held", Cell: func(r row) any { return r.kind }},
+				{Name: "path", Cell: func(r row) any { return termview.Path(r.path) }},
+			},
+		},
+	}
 }

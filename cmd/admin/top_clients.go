@@ -63,7 +63,8 @@ var opDisplayNames = map[string]string{
 func clientTable() screen.Table[clientRow] {
 	text := func(name string, width int, of func(clientRow) string) screen.Column[clientRow] {
 		return screen.Column[clientRow]{
-			Name: name, Width: width,
+			Name:    name,
+			Width:   width,
 			Cell:    func(c clientRow) screen.Span { return screen.Span{Text: of(c)} },
 			Compare: func(a, b clientRow) int { return cmp.Compare(of(a), of(b)) },
 		}
@@ -84,11 +85,14 @@ func clientTable() screen.Table[clientRow] {
 		return cmp.Compare(len(b.holdings.Ephemerals)+len(b.holdings.Watches), len(a.holdings.Ephemerals)+len(a.holdings.Watches))
 	}
 
-	return screen.Table[clientRow]{By: 2, Columns: []screen.Column[clientRow]{
-		text("CLIENT", 21, func(c clientRow) string { return c.Address }),
-		text("LAST", 7, func(c clientRow) string { return cmp.Or(opDisplayNames[c.LastOp], c.LastOp) }),
-		requests, latency, holds,
-	}}
+	return screen.Table[clientRow]{
+		By: 2,
+		Columns: []screen.Column[clientRow]{
+			text("CLIENT", 21, func(c clientRow) string { return c.Address }),
+			text("LAST", 7, func(c clientRow) string { return cmp.Or(opDisplayNames[c.LastOp], c.LastOp) }),
+			requests, latency, holds,
+		},
+	}
 }
 
 func formatMillis(d time.Duration) string {

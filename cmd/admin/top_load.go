@@ -97,8 +97,14 @@ func serverLoads(s, earlier *health.Picture) []serverLoad {
 		}
 
 		l := serverLoad{
-			Time: s.Time, Server: x.Address, Role: string(x.Role), Outstanding: metric(health.Outstanding),
-			Connections: metric(health.Connections), Watches: metric(health.Watches), Behind: unreported, Unasked: unasked,
+			Time:        s.Time,
+			Server:      x.Address,
+			Role:        string(x.Role),
+			Outstanding: metric(health.Outstanding),
+			Connections: metric(health.Connections),
+			Watches:     metric(health.Watches),
+			Behind:      unreported,
+			Unasked:     unasked,
 		}
 
 		l.Requests = metricIfKnown(x.Rate(before, health.Received))
@@ -125,21 +131,27 @@ func serverLoads(s, earlier *health.Picture) []serverLoad {
 // loadColumns returns the columns of top's non-interactive output.
 func loadColumns(terminal bool) []render.Column[serverLoad] {
 	return []render.Column[serverLoad]{
-		{Name: "time", Cell: func(l serverLoad) any {
-			if terminal { // a relative time is useless in a stream
-				return l.Time.Local().Format(time.TimeOnly)
-			}
-			return l.Time
-		}},
+		{
+			Name: "time",
+			Cell: func(l serverLoad) any {
+				if terminal { // a relative time is useless in a stream
+					return l.Time.Local().Format(time.TimeOnly)
+				}
+				return l.Time
+			},
+		},
 		{Name: "server", Cell: func(l serverLoad) any { return l.Server }},
 		{Name: "role", Cell: func(l serverLoad) any { return cmp.Or(l.Role, "-") }},
 		{Name: "requests", Cell: func(l serverLoad) any { return l.Requests }},
-		{Name: "latency", Cell: func(l serverLoad) any {
-			if terminal {
-				return l.Latency.milliseconds()
-			}
-			return l.Latency
-		}},
+		{
+			Name: "latency",
+			Cell: func(l serverLoad) any {
+				if terminal {
+					return l.Latency.milliseconds()
+				}
+				return l.Latency
+			},
+		},
 		{Name: "outstanding", Cell: func(l serverLoad) any { return l.Outstanding }},
 		{Name: "connections", Cell: func(l serverLoad) any { return l.Connections }},
 		{Name: "watches", Cell: func(l serverLoad) any { return l.Watches }},

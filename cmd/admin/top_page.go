@@ -43,8 +43,14 @@ type topPage struct {
 
 func newTopPage(w *screen.Window, m *health.Monitor, name string, every, timeout time.Duration) *topPage {
 	p := &topPage{
-		window: w, monitor: m, ensembleName: name, interval: every, answerTimeout: timeout, history: make(map[string][]serverLoad),
-		serverTable: screen.Table[serverLoad]{Columns: serverColumnsForWidth(0)}, clientTable: clientTable(),
+		window:        w,
+		monitor:       m,
+		ensembleName:  name,
+		interval:      every,
+		answerTimeout: timeout,
+		history:       make(map[string][]serverLoad),
+		serverTable:   screen.Table[serverLoad]{Columns: serverColumnsForWidth(0)},
+		clientTable:   clientTable(),
 	}
 	p.scheduleSample(0)
 	return p
@@ -250,7 +256,9 @@ func serverColumnsForWidth(window int) []screen.Column[serverLoad] {
 
 	numberColumn := func(name string, width int, of func(serverLoad) metricValue) screen.Column[serverLoad] {
 		return screen.Column[serverLoad]{
-			Name: name, Width: width, Number: true,
+			Name:    name,
+			Width:   width,
+			Number:  true,
 			Cell:    func(u serverLoad) screen.Span { return screen.Span{Text: of(u).String()} },
 			Compare: func(a, b serverLoad) int { return of(a).compare(of(b)) },
 		}
@@ -260,7 +268,8 @@ func serverColumnsForWidth(window int) []screen.Column[serverLoad] {
 
 	return []screen.Column[serverLoad]{
 		{
-			Name: "SERVER", Width: 20,
+			Name:    "SERVER",
+			Width:   20,
 			Cell:    func(u serverLoad) screen.Span { return screen.Span{Text: u.Server} },
 			Compare: func(a, b serverLoad) int { return cmp.Compare(a.Server, b.Server) },
 		},

@@ -33,29 +33,39 @@ func (p *page) mayBeAccidental(lines ...string) bool {
 // relative destination starts at the selected znode's parent.
 func (p *page) promptCopy() {
 	from := p.selected
-	p.prompt = &prompt{question: "Copy " + from + " to: ", input: from, onSubmit: func(to string) {
-		if to != "" && to != from {
-			added, extends := strings.CutPrefix(to, from) // stray typing only appends to the prefilled path
-			p.confirmIf(p.keyInWord || (extends && p.mayBeAccidental(added)), "Copy "+from+" to "+to+"?", func() { p.runIn(ops.Parent(from), "cp", "--", from, to) })
-		}
-	}}
+	p.prompt = &prompt{
+		question: "Copy " + from + " to: ",
+		input:    from,
+		onSubmit: func(to string) {
+			if to != "" && to != from {
+				added, extends := strings.CutPrefix(to, from) // stray typing only appends to the prefilled path
+				p.confirmIf(p.keyInWord || (extends && p.mayBeAccidental(added)), "Copy "+from+" to "+to+"?", func() { p.runIn(ops.Parent(from), "cp", "--", from, to) })
+			}
+		},
+	}
 }
 
 // promptCreate asks for a name and a value, and creates a child of the selected znode.
 func (p *page) promptCreate() {
 	parent := p.selected
-	p.prompt = &prompt{question: "Name of the new znode below " + parent + ": ", onSubmit: func(name string) {
-		if name == "" {
-			return
-		}
-		p.prompt = &prompt{question: "Value of " + name + ": ", onSubmit: func(value string) {
-			if value == "-" {
-				p.addMessage(`"-" stands for stdin: create the znode without a value, then edit it`)
+	p.prompt = &prompt{
+		question: "Name of the new znode below " + parent + ": ",
+		onSubmit: func(name string) {
+			if name == "" {
 				return
 			}
-			p.confirmIf(p.mayBeAccidental(name, value), "Create "+argument.Absolute(parent, name)+"?", func() { p.create(parent, name, value) })
-		}}
-	}}
+			p.prompt = &prompt{
+				question: "Value of " + name + ": ",
+				onSubmit: func(value string) {
+					if value == "-" {
+						p.addMessage(`"-" stands for stdin: create the znode without a value, then edit it`)
+						return
+					}
+					p.confirmIf(p.mayBeAccidental(name, value), "Create "+argument.Absolute(parent, name)+"?", func() { p.create(parent, name, value) })
+				},
+			}
+		},
+	}
 }
 
 // create creates a znode and expands its parent, so that the new znode is visible.

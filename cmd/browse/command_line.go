@@ -62,14 +62,18 @@ func (c *commandIO) Write(b []byte) (int, error) {
 
 		// If more keys followed the command key, it may have been the start of a word such as "deploy".
 		strict := c.keyInWord || c.page.keyCount != c.keyCount
-		c.lastQuestion = &question{text: strings.TrimSuffix(text, " [y/N] "), strict: strict, onAnswer: func(yes bool) {
-			c.keyCount = c.page.keyCount
-			answer := "n\n"
-			if yes {
-				answer = "y\n"
-			}
-			c.answers <- answer
-		}}
+		c.lastQuestion = &question{
+			text:   strings.TrimSuffix(text, " [y/N] "),
+			strict: strict,
+			onAnswer: func(yes bool) {
+				c.keyCount = c.page.keyCount
+				answer := "n\n"
+				if yes {
+					answer = "y\n"
+				}
+				c.answers <- answer
+			},
+		}
 		c.page.question = c.lastQuestion
 	}
 

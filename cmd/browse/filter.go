@@ -32,8 +32,11 @@ func (p *page) promptFilter() {
 	}
 
 	p.prompt = &prompt{
-		question: "Filter the children of " + d.path + ": ", input: d.filter,
-		onChange: narrow, onCancel: func() { narrow("") }, onSubmit: func(string) {},
+		question: "Filter the children of " + d.path + ": ",
+		input:    d.filter,
+		onChange: narrow,
+		onCancel: func() { narrow("") },
+		onSubmit: func(string) {},
 	}
 }
 

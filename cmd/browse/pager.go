@@ -111,18 +111,21 @@ func (p *page) pagerRows() (rows []screen.Row, position string) {
 
 // promptPagerSearch prompts for a search text and shows the first match at or below the top of the window.
 func (p *page) promptPagerSearch() {
-	p.prompt = &prompt{question: "/", onSubmit: func(typed string) {
-		if typed == "" { // repeat the previous search, as less does
-			p.showMatch(p.pager.match + 1)
-			return
-		}
-		p.pager.query = typed
-		d, from := p.document(), 0
-		if n := d.text.countRows(max(0, p.pager.top-len(d.head))); n > 0 {
-			from = d.text.rows[n-1].to
-		}
-		p.showMatch(sort.Search(len(d.text.matches), func(i int) bool { return d.text.matches[i].From >= from }))
-	}}
+	p.prompt = &prompt{
+		question: "/",
+		onSubmit: func(typed string) {
+			if typed == "" { // repeat the previous search, as less does
+				p.showMatch(p.pager.match + 1)
+				return
+			}
+			p.pager.query = typed
+			d, from := p.document(), 0
+			if n := d.text.countRows(max(0, p.pager.top-len(d.head))); n > 0 {
+				from = d.text.rows[n-1].to
+			}
+			p.showMatch(sort.Search(len(d.text.matches), func(i int) bool { return d.text.matches[i].From >= from }))
+		},
+	}
 }
 
 // showMatch selects a match and scrolls to it. The index wraps around.

@@ -20,13 +20,17 @@ type question struct {
 
 // confirm shows text as a yes/no question and calls write if the user confirms.
 func (p *page) confirm(text string, strict bool, write func()) {
-	p.question = &question{text: text, strict: strict, onAnswer: func(yes bool) {
-		if yes {
-			write()
-		} else {
-			p.addMessage("not confirmed; nothing was written")
-		}
-	}}
+	p.question = &question{
+		text:   text,
+		strict: strict,
+		onAnswer: func(yes bool) {
+			if yes {
+				write()
+			} else {
+				p.addMessage("not confirmed; nothing was written")
+			}
+		},
+	}
 }
 
 // confirmIf asks a strict question before write if accidental is set. Otherwise it calls write immediately.

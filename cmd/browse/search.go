@@ -31,11 +31,14 @@ type search struct {
 }
 
 func (p *page) promptSearch() {
-	p.prompt = &prompt{question: "Search for names with: ", onSubmit: func(text string) {
-		if text != "" {
-			p.startSearch(text)
-		}
-	}}
+	p.prompt = &prompt{
+		question: "Search for names with: ",
+		onSubmit: func(text string) {
+			if text != "" {
+				p.startSearch(text)
+			}
+		},
+	}
 }
 
 // startSearch searches the whole tree and selects the first match.

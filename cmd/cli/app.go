@@ -105,7 +105,9 @@ type invocation struct {
 // New returns a top-level App with default settings. newRoot builds the command tree for each invocation.
 func New(in io.Reader, out, err io.Writer, getenv func(string) string, newRoot func(*App) *cobra.Command) App {
 	return App{
-		In: in, Out: out, Err: err,
+		In:       in,
+		Out:      out,
+		Err:      err,
 		settings: settings{Output: "text", connectTimeout: Duration(5 * time.Second)},
 		Line:     invocation{outages: &session.OutageLimiter{}},
 		Shell:    &ShellState{Getenv: getenv, newRoot: newRoot, Dir: "/"},
@@ -267,8 +269,11 @@ func (a *App) printTo(w io.Writer, v render.View) error {
 	out := newlineTracker{w: w}
 	columns, _ := a.Window()
 	err := render.Printer{
-		Out: &out, Format: a.Output, Terminal: a.Terminal, Width: columns,
-		Colour: palette.Enabled(a.Shell.Getenv),
+		Out:      &out,
+		Format:   a.Output,
+		Terminal: a.Terminal,
+		Width:    columns,
+		Colour:   palette.Enabled(a.Shell.Getenv),
 	}.Print(v)
 
 	a.Shell.MidLine = out.midLine

@@ -28,8 +28,12 @@ type argumentResolver struct {
 // location. For example, the znode argument prod:/app becomes /app, and selects the context prod as --context would.
 func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 	l := argumentResolver{Reader: argument.Reader{
-		Getenv: a.Shell.Getenv, Dir: a.Shell.Dir, AfterCd: a.Shell.Dir != "/" || a.Shell.PreviousDir != "",
-		AtPrompt: a.atPrompt(), OnlyReads: spec.OnlyReads(cmd), KeepSlash: cmd.Flags().Changed("sequential"),
+		Getenv:    a.Shell.Getenv,
+		Dir:       a.Shell.Dir,
+		AfterCd:   a.Shell.Dir != "/" || a.Shell.PreviousDir != "",
+		AtPrompt:  a.atPrompt(),
+		OnlyReads: spec.OnlyReads(cmd),
+		KeepSlash: cmd.Flags().Changed("sequential"),
 	}}
 
 	args := ownArguments(cmd) // modified in place: cobra later passes this same slice to the command

@@ -34,9 +34,12 @@ func (a *App) withExitCleanup(cmd *cobra.Command) context.Context {
 	if !session.IsOneShot(Disposable(ctx, a)) { // the process outlives the command
 		return cleanup.WithExit(ctx, nil)
 	}
-	exit := &cleanup.Exit{Interrupted: ctx.Done(), OnAbandon: func(path string, sessionTimeout time.Duration) {
-		a.ErrorNotice(fmt.Sprintf("no server answers, so this process's znode under %s may remain until its session expires (session timeout %v)", path, sessionTimeout))
-	}}
+	exit := &cleanup.Exit{
+		Interrupted: ctx.Done(),
+		OnAbandon: func(path string, sessionTimeout time.Duration) {
+			a.ErrorNotice(fmt.Sprintf("no server answers, so this process's znode under %s may remain until its session expires (session timeout %v)", path, sessionTimeout))
+		},
+	}
 	if wait := spec.WaitOf(cmd); wait.Given {
 		exit.Deadline = a.Line.startedAt.Add(wait.Limit)
 	}

@@ -55,9 +55,13 @@ func (a *App) applyFencing(cmd *cobra.Command) error {
 
 	nodes := a.EnclosingLocks()
 	if len(nodes) == 0 {
-		return &Failure{Op: CommandName(cmd), Err: &UsageError{
-			Reason: "--fenced: this process is not running under a lock", Hint: runUnderLock.With(),
-		}}
+		return &Failure{
+			Op: CommandName(cmd),
+			Err: &UsageError{
+				Reason: "--fenced: this process is not running under a lock",
+				Hint:   runUnderLock.With(),
+			},
+		}
 	}
 
 	ctx := cmd.Context()

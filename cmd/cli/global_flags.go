@@ -49,10 +49,13 @@ func (a *App) resolveSettings(cmd *cobra.Command) error {
 
 	if a.Line.Ensemble.Count() > 1 {
 		// This text is part of the Nagios output, which scripts match.
-		return &Failure{Op: CommandName(cmd), Err: &UsageError{
-			Reason: "--servers, --cluster and --context name one ensemble each: give one of them",
-			Hint:   "these flags cannot be used together; remove all but one of them",
-		}}
+		return &Failure{
+			Op: CommandName(cmd),
+			Err: &UsageError{
+				Reason: "--servers, --cluster and --context name one ensemble each: give one of them",
+				Hint:   "these flags cannot be used together; remove all but one of them",
+			},
+		}
 	}
 
 	for _, s := range []struct{ flag, value string }{{"servers", a.Line.Ensemble.Servers}, {"cluster", a.Line.Ensemble.Cluster}, {"context", a.Line.Ensemble.Context}, {"default-acl", a.defaultACL}} {

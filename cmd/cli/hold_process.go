@@ -77,7 +77,11 @@ func startHolder(a *App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 	return subprocess.Holder{
-		Words: holderArgs(a, cmd, args), Env: resolverOf(a).BackgroundEnvironment(t), Secrets: a.Shell.TypedSecrets(), Out: a.Out, Err: a.Err,
+		Words:   holderArgs(a, cmd, args),
+		Env:     resolverOf(a).BackgroundEnvironment(t),
+		Secrets: a.Shell.TypedSecrets(),
+		Out:     a.Out,
+		Err:     a.Err,
 	}.Start(cmd.Context())
 }
 

@@ -107,10 +107,19 @@ func Child(a *App, argv, env []string) runner.Command {
 	env = a.limitPromptDir(env, argv)
 
 	run := runner.Command{
-		Argv: argv, Env: subprocess.WithZooctlOnPath(env), Stdout: a.Out, Stderr: a.Err, Grace: time.Duration(a.Line.Running.Grace),
-		SuspendSignals: a.Shell.signals.Suspend, IgnoreSignals: a.Shell.isBackgroundJob, JobControl: !a.Shell.InShell,
-		OnMessage: a.Notice, OnWarning: a.Warn, SurvivorsHint: keepLeftovers.With(), Interrupted: a.Shell.signals.OnJobInterrupted,
-		OnGuardKilled: subprocess.KillSelf, // a job's 'kill -9 $PPID' hits the watchdog but is meant for zooctl
+		Argv:           argv,
+		Env:            subprocess.WithZooctlOnPath(env),
+		Stdout:         a.Out,
+		Stderr:         a.Err,
+		Grace:          time.Duration(a.Line.Running.Grace),
+		SuspendSignals: a.Shell.signals.Suspend,
+		IgnoreSignals:  a.Shell.isBackgroundJob,
+		JobControl:     !a.Shell.InShell,
+		OnMessage:      a.Notice,
+		OnWarning:      a.Warn,
+		SurvivorsHint:  keepLeftovers.With(),
+		Interrupted:    a.Shell.signals.OnJobInterrupted,
+		OnGuardKilled:  subprocess.KillSelf, // a job's 'kill -9 $PPID' hits the watchdog but is meant for zooctl
 	}
 
 	if a.Line.cmd != nil && a.Line.cmd.Flags().Lookup("grace") != nil {

@@ -35,7 +35,10 @@ func (a *App) Keep(ctx context.Context, service bool) *target.Sessions {
 func (a *App) newSessions() *target.Sessions {
 	s := &target.Sessions{
 		Config:         func(ctx context.Context) (ops.Config, error) { return a.DialConfig(ctx, ops.DefaultSessionTimeout) },
-		AllowDeparture: a.allowOfflineExit, WaitLeft: a.WaitLeft, OnOutage: a.reportOutage, Loop: session.Loop[*ops.Conn]{Outages: a.Line.outages},
+		AllowDeparture: a.allowOfflineExit,
+		WaitLeft:       a.WaitLeft,
+		OnOutage:       a.reportOutage,
+		Loop:           session.Loop[*ops.Conn]{Outages: a.Line.outages},
 	}
 	s.Dial, s.OnChange = s.OpenForLoop, func(c session.Change) {
 		stderrIsQueued.Store(true)

@@ -36,9 +36,19 @@ func (a App) startJob(ctx context.Context, out io.Writer, words []string, line t
 	}
 	job, shared := a.Nested(streams), a.Shell
 	job.Shell = &ShellState{
-		isBackgroundJob: true, InShell: true, Script: true, Interactive: a.atPrompt(), Getenv: shared.Getenv, newRoot: shared.newRoot,
-		Dir: shared.Dir, Ensemble: shared.Ensemble, pinnedEnsemble: shared.pinnedEnsemble, Demo: shared.Demo, Secrets: shared.TypedSecrets(),
-		RunningLine: shared.RunningLine, OnWatchSet: onWatchSet,
+		isBackgroundJob: true,
+		InShell:         true,
+		Script:          true,
+		Interactive:     a.atPrompt(),
+		Getenv:          shared.Getenv,
+		newRoot:         shared.newRoot,
+		Dir:             shared.Dir,
+		Ensemble:        shared.Ensemble,
+		pinnedEnsemble:  shared.pinnedEnsemble,
+		Demo:            shared.Demo,
+		Secrets:         shared.TypedSecrets(),
+		RunningLine:     shared.RunningLine,
+		OnWatchSet:      onWatchSet,
 	}
 
 	text := shell.Quote(words)

@@ -27,8 +27,16 @@ func (a *App) CanPrompt() bool { return a.Answerable }
 // settings and uses the streams s.
 func (a *App) Nested(s Streams) *App {
 	return &App{
-		In: s.In, Out: s.Out, Err: s.Err, Terminal: s.Terminal, Answerable: s.CanPrompt, NoPager: a.NoPager,
-		InRedirected: a.InRedirected, settings: a.settings, Line: a.Line, Shell: a.Shell,
+		In:           s.In,
+		Out:          s.Out,
+		Err:          s.Err,
+		Terminal:     s.Terminal,
+		Answerable:   s.CanPrompt,
+		NoPager:      a.NoPager,
+		InRedirected: a.InRedirected,
+		settings:     a.settings,
+		Line:         a.Line,
+		Shell:        a.Shell,
 	}
 }
 

@@ -21,11 +21,16 @@ type (
 // resolverOf returns an ensemble resolver configured from the invocation's flags and shell state.
 func resolverOf(a *App) *target.Resolver {
 	return &target.Resolver{
-		Getenv: a.Shell.Getenv, Named: a.Line.Ensemble, Shell: a.Shell.Ensemble, Pinned: a.Shell.pinnedEnsemble,
+		Getenv:         a.Shell.Getenv,
+		Named:          a.Line.Ensemble,
+		Shell:          a.Shell.Ensemble,
+		Pinned:         a.Shell.pinnedEnsemble,
 		Flags:          append(slices.Clip(a.outerFlags), a.Line.boundFlags()),
 		ConnectTimeout: target.Timeout{Value: time.Duration(a.connectTimeout), Given: a.IsSet["connect-timeout"]},
 		SessionTimeout: target.Timeout{Value: time.Duration(a.sessionTimeout), Given: a.IsSet["session-timeout"]},
-		ReadOnly:       a.readOnly, Confirmed: a.Yes || a.Line.writesConfirmed, PromptDir: a.promptDir,
+		ReadOnly:       a.readOnly,
+		Confirmed:      a.Yes || a.Line.writesConfirmed,
+		PromptDir:      a.promptDir,
 	}
 }
 

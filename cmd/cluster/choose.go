@@ -196,7 +196,8 @@ func onUnambiguousCluster(a *cli.App, cmd *cobra.Command, args []string, f clust
 
 	if chosen.guessReason != "" {
 		return &cli.Failure{
-			Op: cli.CommandName(cmd), Err: errtext.New(localcluster.ErrNoCluster, "%s", chosen.guessReason),
+			Op:   cli.CommandName(cmd),
+			Err:  errtext.New(localcluster.ErrNoCluster, "%s", chosen.guessReason),
 			Hint: nameCluster.With(),
 		}
 	}

@@ -47,7 +47,9 @@ docs/reference/control-protocol.md describes their replies.`,
 			}
 
 			return control.Serve(cmd.Context(), a.Input(), out, control.Options{
-				Getenv: a.Shell.Getenv, Records: trace.JSON, Variables: append([]string{"ZOOCTL_SERVERS"}, connectionStringEnvVars...),
+				Getenv:    a.Shell.Getenv,
+				Records:   trace.JSON,
+				Variables: append([]string{"ZOOCTL_SERVERS"}, connectionStringEnvVars...),
 				OpenSeed: func(ctx context.Context, location string, clusterSpec *localcluster.Spec) (*seed.Seed, error) {
 					return seed.Open(ctx, seeds, location, clusterSpec)
 				},

@@ -50,10 +50,13 @@ or all, use --cluster.`,
 			}
 
 			type line = localcluster.LogLine
-			return a.Print(render.Stream[line]{Events: c.Logs(cmd.Context(), ids, follow), Columns: []render.Column[line]{
-				{Name: "server", Cell: func(l line) any { return l.Server }},
-				{Name: "line", Cell: func(l line) any { return l.Line }},
-			}})
+			return a.Print(render.Stream[line]{
+				Events: c.Logs(cmd.Context(), ids, follow),
+				Columns: []render.Column[line]{
+					{Name: "server", Cell: func(l line) any { return l.Server }},
+					{Name: "line", Cell: func(l line) any { return l.Line }},
+				},
+			})
 		},
 	}
 

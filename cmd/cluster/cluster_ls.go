@@ -71,19 +71,25 @@ func runClusterLs(a *cli.App, cmd *cobra.Command) error {
 		rows[i] = status{s, clusterStateCell(s).Word}
 	}
 
-	return a.Print(render.Table[status]{Rows: render.Rows(rows), Columns: []render.Column[status]{
-		{Name: "name", Cell: func(s status) any { return s.Name }},
-		{Name: "used", Cell: func(s status) any {
-			if s.Name == current.Cluster {
-				return "*"
-			}
-			return "-"
-		}},
-		{Name: "engine", Cell: func(s status) any { return cmp.Or(s.Engine, "-") }},
-		{Name: "state", Cell: func(s status) any { return clusterStateCell(s.Status) }},
-		{Name: "servers", Cell: func(s status) any { return cmp.Or(strings.Join(s.Servers, ","), s.Problem) }},
-		// Hide the age in piped output unless -o wide is given, because scripts expect the servers in
-		// the last column.
-		{Name: "age", Wide: !a.Terminal, Cell: func(s status) any { return render.Age(s.Created) }},
-	}})
+	return a.Print(render.Table[status]{
+		Rows: render.Rows(rows),
+		Columns: []render.Column[status]{
+			{Name: "name", Cell: func(s status) any { return s.Name }},
+			{
+				Name: "used",
+				Cell: func(s status) any {
+					if s.Name == current.Cluster {
+						return "*"
+					}
+					return "-"
+				},
+			},
+			{Name: "engine", Cell: func(s status) any { return cmp.Or(s.Engine, "-") }},
+			{Name: "state", Cell: func(s status) any { return clusterStateCell(s.Status) }},
+			{Name: "servers", Cell: func(s status) any { return cmp.Or(strings.Join(s.Servers, ","), s.Problem) }},
+			// Hide the age in piped output unless -o wide is given, because scripts expect the servers in
+			// the last column.
+			{Name: "age", Wide: !a.Terminal, Cell: func(s status) any { return render.Age(s.Created) }},
+		},
+	})
 }

@@ -64,7 +64,9 @@ func listenFailure(err error) error {
 		return &failure.UsageError{Reason: "--listen: " + e.Address + " is the address of a server", Hint: "choose other ports for the proxy"}
 	case tcp.IsAddrInUse(e):
 		return &failure.Failure{
-			Op: "--listen", Path: e.Address, Err: errtext.New(localcluster.ErrPortInUse, "the port is in use"),
+			Op:   "--listen",
+			Path: e.Address,
+			Err:  errtext.New(localcluster.ErrPortInUse, "the port is in use"),
 			Hint: "omit --listen to use free ports",
 		}
 	}

@@ -85,9 +85,14 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 		return err
 	}
 	r.cfg = proxy.Config{
-		Servers: t.Servers, TLS: dial.TLS, ConnectTimeout: t.ConnectTimeout, MaxBuffer: t.MaxBuffer(),
-		ReadOnly: t.ReadOnly || (t.Protected && !a.Yes), KeepValues: r.flags.showValues, Faults: fault.NewInjector(r.flags.rules, r.flags.seed),
-		CheckServer: func(ctx context.Context) error { return session.CheckServer(ctx, &dial) },
+		Servers:        t.Servers,
+		TLS:            dial.TLS,
+		ConnectTimeout: t.ConnectTimeout,
+		MaxBuffer:      t.MaxBuffer(),
+		ReadOnly:       t.ReadOnly || (t.Protected && !a.Yes),
+		KeepValues:     r.flags.showValues,
+		Faults:         fault.NewInjector(r.flags.rules, r.flags.seed),
+		CheckServer:    func(ctx context.Context) error { return session.CheckServer(ctx, &dial) },
 	}
 
 	if err := r.cfg.AwaitServer(ctx, dial.StartTimeout); err != nil {

@@ -41,21 +41,30 @@ leader is always printed.`,
 			defer stop()
 
 			dial := a.Keep(ctx, false).OpenForWatch
-			err := a.Print(render.Stream[leaderChange]{Events: leaderChanges(election.Follow(ctx, dial, a.Path(args[0]), a.Notice)), Columns: []render.Column[leaderChange]{
-				{Name: "leader", Cell: func(r leaderChange) any {
-					if r.Leader == nil {
-						return "-"
-					}
-					return r.Leader.ID
-				}},
-				{Name: "fence", Cell: func(r leaderChange) any {
-					if r.Leader == nil {
-						return 0
-					}
-					return r.Leader.Fence
-				}},
-				{Name: "time", Cell: func(r leaderChange) any { return r.Time }, Wide: true},
-			}})
+			err := a.Print(render.Stream[leaderChange]{
+				Events: leaderChanges(election.Follow(ctx, dial, a.Path(args[0]), a.Notice)),
+				Columns: []render.Column[leaderChange]{
+					{
+						Name: "leader",
+						Cell: func(r leaderChange) any {
+							if r.Leader == nil {
+								return "-"
+							}
+							return r.Leader.ID
+						},
+					},
+					{
+						Name: "fence",
+						Cell: func(r leaderChange) any {
+							if r.Leader == nil {
+								return 0
+							}
+							return r.Leader.Fence
+						},
+					},
+					{Name: "time", Cell: func(r leaderChange) any { return r.Time }, Wide: true},
+				},
+			})
 			return cmp.Or(err, context.Cause(ctx)) // the stream stops only on an error or cancellation
 		},
 	}

@@ -50,11 +50,14 @@ not be reported.`,
 
 			dial := a.Keep(ctx, false).OpenForWatch
 			changes := memberChanges(members.Follow(ctx, dial, a.Path(args[0]), a.Notice))
-			err := a.Print(render.Stream[memberChange]{Events: changes, Columns: []render.Column[memberChange]{
-				{Name: "member", Cell: func(m memberChange) any { return termview.Path(m.sign() + m.ID) }},
-				{Name: "time", Cell: func(m memberChange) any { return m.Time }, Wide: true},
-				{Name: "data", Cell: func(m memberChange) any { return m.dataCell() }, Wide: true},
-			}})
+			err := a.Print(render.Stream[memberChange]{
+				Events: changes,
+				Columns: []render.Column[memberChange]{
+					{Name: "member", Cell: func(m memberChange) any { return termview.Path(m.sign() + m.ID) }},
+					{Name: "time", Cell: func(m memberChange) any { return m.Time }, Wide: true},
+					{Name: "data", Cell: func(m memberChange) any { return m.dataCell() }, Wide: true},
+				},
+			})
 			return cmp.Or(err, context.Cause(ctx)) // the stream stops only on an error or cancellation
 		},
 	}

@@ -95,15 +95,21 @@ func checkSessionTimeout(ctx context.Context, a *cli.App) (string, error) {
 }
 
 func findingsView(rows []finding) render.View {
-	return render.Table[finding]{Rows: render.Rows(rows), Columns: []render.Column[finding]{
-		{Name: "state", Cell: func(f finding) any {
-			if f.Bad {
-				return render.State{Word: "bad", Bad: true}
-			}
-			return "note"
-		}},
-		{Name: "path", Cell: func(f finding) any { return termview.Path(f.Path) }},
-		{Name: "what", Cell: func(f finding) any { return f.What }},
-		{Name: "cure", Cell: func(f finding) any { return f.Cure }},
-	}}
+	return render.Table[finding]{
+		Rows: render.Rows(rows),
+		Columns: []render.Column[finding]{
+			{
+				Name: "state",
+				Cell: func(f finding) any {
+					if f.Bad {
+						return render.State{Word: "bad", Bad: true}
+					}
+					return "note"
+				},
+			},
+			{Name: "path", Cell: func(f finding) any { return termview.Path(f.Path) }},
+			{Name: "what", Cell: func(f finding) any { return f.What }},
+			{Name: "cure", Cell: func(f finding) any { return f.Cure }},
+		},
+	}
 }

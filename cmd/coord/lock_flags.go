@@ -97,8 +97,11 @@ func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, ho
 func (f *lockFlags) newClient(ctx context.Context, a *cli.App) holding.Client {
 	sessions := a.Keep(ctx, f.isService)
 	c := holding.Client{
-		Sessions: sessions, AskedTimeout: a.Line.Target.SessionTimeout,
-		Notice: a.Notice, OnEvent: a.NotifyStatus, SpeaksForUnit: cli.SpeaksForUnit(a),
+		Sessions:      sessions,
+		AskedTimeout:  a.Line.Target.SessionTimeout,
+		Notice:        a.Notice,
+		OnEvent:       a.NotifyStatus,
+		SpeaksForUnit: cli.SpeaksForUnit(a),
 	}
 
 	var warned sync.Map // a lasting condition is found again on every acquisition
@@ -179,10 +182,14 @@ func commandUnderLocks(a *cli.App, cmd *cobra.Command, argv []string, paths ...s
 			}
 		}
 		if wouldDeadlock {
-			return runner.Command{}, &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: &cli.UsageError{
-				Reason: "a parent zooctl command or script is already using this path and will not release it before this command exits, so waiting could deadlock",
-				Hint:   "remove the nested request, move it outside the command that holds the path, or use another path",
-			}}
+			return runner.Command{}, &cli.Failure{
+				Op:   cli.CommandName(cmd),
+				Path: path,
+				Err: &cli.UsageError{
+					Reason: "a parent zooctl command or script is already using this path and will not release it before this command exits, so waiting could deadlock",
+					Hint:   "remove the nested request, move it outside the command that holds the path, or use another path",
+				},
+			}
 		}
 		inherited += "\n" + entry
 	}

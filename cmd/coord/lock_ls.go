@@ -76,32 +76,47 @@ was lost or the machine failed).`,
 var errNoHistory = errtext.New(ops.ErrNoNode, "the lock has no history")
 
 func historyView(runs []status.Run, terminal bool) render.View {
-	return render.Table[status.Run]{Rows: render.Rows(runs), Columns: []render.Column[status.Run]{
-		{Name: "began", Cell: func(r status.Run) any { return r.Began }},
-		{Name: "who", Cell: func(r status.Run) any {
-			if terminal && r.Process != "" {
-				return r.Who + " on " + r.Process
-			}
-			return r.Who
-		}},
-		{Name: "took", Cell: func(r status.Run) any {
-			if r.Seconds == nil {
-				return "-"
-			}
-			return render.Span(*r.Seconds * float64(time.Second))
-		}},
-		{Name: "status", Cell: func(r status.Run) any {
-			good := r.Status == recipelayout.RunSucceeded
-			return render.State{Word: string(r.Status), Good: good, Bad: !good && r.Status != status.RunRunning}
-		}},
-		{Name: "code", Cell: func(r status.Run) any {
-			if r.Code == nil {
-				return "-"
-			}
-			return *r.Code
-		}},
-		{Name: "fence", Cell: func(r status.Run) any { return r.Fence }, Wide: true},
-	}}
+	return render.Table[status.Run]{
+		Rows: render.Rows(runs),
+		Columns: []render.Column[status.Run]{
+			{Name: "began", Cell: func(r status.Run) any { return r.Began }},
+			{
+				Name: "who",
+				Cell: func(r status.Run) any {
+					if terminal && r.Process != "" {
+						return r.Who + " on " + r.Process
+					}
+					return r.Who
+				},
+			},
+			{
+				Name: "took",
+				Cell: func(r status.Run) any {
+					if r.Seconds == nil {
+						return "-"
+					}
+					return render.Span(*r.Seconds * float64(time.Second))
+				},
+			},
+			{
+				Name: "status",
+				Cell: func(r status.Run) any {
+					good := r.Status == recipelayout.RunSucceeded
+					return render.State{Word: string(r.Status), Good: good, Bad: !good && r.Status != status.RunRunning}
+				},
+			},
+			{
+				Name: "code",
+				Cell: func(r status.Run) any {
+					if r.Code == nil {
+						return "-"
+					}
+					return *r.Code
+				},
+			},
+			{Name: "fence", Cell: func(r status.Run) any { return r.Fence }, Wide: true},
+		},
+	}
 }
 
 // queueView returns a table of a lock's holders and waiters.

@@ -67,9 +67,13 @@ Exit codes:
 func scriptLockFiles(a *cli.App, cmd *cobra.Command) ([]string, error) {
 	files := a.Shell.Getenv(hold.EnvHold)
 	if files == "" {
-		return nil, &cli.Failure{Op: cli.CommandName(cmd), Err: &cli.UsageError{
-			Reason: "the calling shell or script holds no lock", Hint: holdLock.With(),
-		}}
+		return nil, &cli.Failure{
+			Op: cli.CommandName(cmd),
+			Err: &cli.UsageError{
+				Reason: "the calling shell or script holds no lock",
+				Hint:   holdLock.With(),
+			},
+		}
 	}
 	return strings.Split(files, ":"), nil
 }

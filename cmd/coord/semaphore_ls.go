@@ -36,13 +36,16 @@ func contenderRows(state string, all []recipes.Queued) []contenderRow {
 
 // contenderTable returns a table of holders and waiters.
 func contenderTable(rows []contenderRow) render.Table[contenderRow] {
-	return render.Table[contenderRow]{Rows: render.Rows(rows), Columns: []render.Column[contenderRow]{
-		{Name: "who", Cell: func(q contenderRow) any { return q.Who }},
-		{Name: "state", Cell: func(q contenderRow) any { return q.State }},
-		{Name: "since", Cell: func(q contenderRow) any { return q.Since }},
-		{Name: "node", Cell: func(q contenderRow) any { return q.Node }, Wide: true},
-		{Name: "session", Cell: func(q contenderRow) any { return q.Owner }, Wide: true},
-	}}
+	return render.Table[contenderRow]{
+		Rows: render.Rows(rows),
+		Columns: []render.Column[contenderRow]{
+			{Name: "who", Cell: func(q contenderRow) any { return q.Who }},
+			{Name: "state", Cell: func(q contenderRow) any { return q.State }},
+			{Name: "since", Cell: func(q contenderRow) any { return q.Since }},
+			{Name: "node", Cell: func(q contenderRow) any { return q.Node }, Wide: true},
+			{Name: "session", Cell: func(q contenderRow) any { return q.Owner }, Wide: true},
+		},
+	}
 }
 
 // semaphoreStatus is the JSON output of 'semaphore ls'.

@@ -48,9 +48,12 @@ This command requires ZooKeeper 3.6 or later. To list another session's ephemera
 					}
 				}
 
-				return a.Print(render.Table[ephemeralRow]{Rows: render.Rows(all), Columns: []render.Column[ephemeralRow]{
-					{Name: "path", Cell: func(e ephemeralRow) any { return termview.Path(e.Path) }},
-				}})
+				return a.Print(render.Table[ephemeralRow]{
+					Rows: render.Rows(all),
+					Columns: []render.Column[ephemeralRow]{
+						{Name: "path", Cell: func(e ephemeralRow) any { return termview.Path(e.Path) }},
+					},
+				})
 			})
 		},
 	})

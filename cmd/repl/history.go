@@ -44,10 +44,13 @@ command N for editing, or !! to recall the last command.`,
 				all = all[max(0, len(all)-n):]
 			}
 
-			return a.Print(render.Table[historyEntry]{Rows: render.Rows(all), Columns: []render.Column[historyEntry]{
-				{Name: "number", Cell: func(t historyEntry) any { return t.Number }},
-				{Name: "line", Cell: func(t historyEntry) any { return t.Line }},
-			}})
+			return a.Print(render.Table[historyEntry]{
+				Rows: render.Rows(all),
+				Columns: []render.Column[historyEntry]{
+					{Name: "number", Cell: func(t historyEntry) any { return t.Number }},
+					{Name: "line", Cell: func(t historyEntry) any { return t.Line }},
+				},
+			})
 		},
 	}
 }

@@ -214,7 +214,9 @@ func newCommandShell(ctx context.Context, a *cli.App) *shell.Shell {
 
 	atPrompt := func() bool { return a.Shell.Interactive && a.Shell.Sources == 0 }
 	s = &shell.Shell{
-		In: a.In, Out: a.Out, Err: a.Err,
+		In:         a.In,
+		Out:        a.Out,
+		Err:        a.Err,
 		Prompt:     func() string { return prompt(a) },
 		Warn:       func() bool { return a.PromptState().Protected },
 		Run:        func(ctx context.Context, words []string) int { return redirect(ctx, words, nil, nil) },

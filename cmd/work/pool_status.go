@@ -59,33 +59,42 @@ paused because its --health check fails. A paused worker has 0 slots.`,
 
 func poolView(s pool.Status, more ...render.Field) render.View {
 	type worker = pool.WorkerStatus
-	return render.Parts{Value: s, Views: []render.View{
-		render.Record{Fields: append([]render.Field{
-			{Name: "leader", Value: s.Leader},
-			{Name: "waiting", Value: s.Waiting}, {Name: "ready", Value: s.Ready}, {Name: "running", Value: s.Running},
-			{Name: "done", Value: s.Done}, {Name: "dead", Value: s.Dead},
-		}, more...)},
-		render.Table[worker]{Rows: render.Rows(s.Workers), Columns: []render.Column[worker]{
-			{Name: "worker", Cell: func(w worker) any { return w.Name }},
-			{Name: "state", Cell: func(w worker) any {
-				if w.Drain {
-					return "drains"
-				}
-				if w.Failing {
-					return "failing"
-				}
-				return "works"
-			}},
-			{Name: "running", Cell: func(w worker) any { return w.Running }},
-			{Name: "slots", Cell: func(w worker) any { return w.Slots }},
-			{Name: "ready", Cell: func(w worker) any { return w.Ready }},
-			{Name: "load", Cell: func(w worker) any { return fmt.Sprintf("%d%%", 100*w.Running/max(w.Slots, 1)) }},
-			{Name: "tags", Cell: func(w worker) any { return strings.Join(w.Tags, ",") }},
-			{Name: "since", Cell: func(w worker) any { return w.Since }},
-			{Name: "host", Cell: func(w worker) any { return w.Host }, Wide: true},
-			{Name: "pid", Cell: func(w worker) any { return w.Pid }, Wide: true},
-		}},
-	}}
+	return render.Parts{
+		Value: s,
+		Views: []render.View{
+			render.Record{Fields: append([]render.Field{
+				{Name: "leader", Value: s.Leader},
+				{Name: "waiting", Value: s.Waiting}, {Name: "ready", Value: s.Ready}, {Name: "running", Value: s.Running},
+				{Name: "done", Value: s.Done}, {Name: "dead", Value: s.Dead},
+			}, more...)},
+			render.Table[worker]{
+				Rows: render.Rows(s.Workers),
+				Columns: []render.Column[worker]{
+					{Name: "worker", Cell: func(w worker) any { return w.Name }},
+					{
+						Name: "state",
+						Cell: func(w worker) any {
+							if w.Drain {
+								return "drains"
+							}
+							if w.Failing {
+								return "failing"
+							}
+							return "works"
+						},
+					},
+					{Name: "running", Cell: func(w worker) any { return w.Running }},
+					{Name: "slots", Cell: func(w worker) any { return w.Slots }},
+					{Name: "ready", Cell: func(w worker) any { return w.Ready }},
+					{Name: "load", Cell: func(w worker) any { return fmt.Sprintf("%d%%", 100*w.Running/max(w.Slots, 1)) }},
+					{Name: "tags", Cell: func(w worker) any { return strings.Join(w.Tags, ",") }},
+					{Name: "since", Cell: func(w worker) any { return w.Since }},
+					{Name: "host", Cell: func(w worker) any { return w.Host }, Wide: true},
+					{Name: "pid", Cell: func(w worker) any { return w.Pid }, Wide: true},
+				},
+			},
+		},
+	}
 }
 
 // poolSample is one update of 'pool status -f': the pool's status and its throughput since the previous
@@ -149,16 +158,19 @@ func followPool(ctx context.Context, a *cli.App, path string) error {
 	}
 
 	if !a.Terminal || !display.IsText(a.Output) {
-		return a.Print(render.Stream[poolSample]{Events: samples, Columns: []render.Column[poolSample]{
-			{Name: "time", Cell: func(s poolSample) any { return s.Time }},
-			{Name: "workers", Cell: func(s poolSample) any { return len(s.Workers) }},
-			{Name: "waiting", Cell: func(s poolSample) any { return s.Waiting }},
-			{Name: "ready", Cell: func(s poolSample) any { return s.Ready }},
-			{Name: "running", Cell: func(s poolSample) any { return s.Running }},
-			{Name: "done", Cell: func(s poolSample) any { return s.Done }},
-			{Name: "dead", Cell: func(s poolSample) any { return s.Dead }},
-			{Name: "rate", Cell: func(s poolSample) any { return fmt.Sprintf("%.1f", s.Rate) }},
-		}})
+		return a.Print(render.Stream[poolSample]{
+			Events: samples,
+			Columns: []render.Column[poolSample]{
+				{Name: "time", Cell: func(s poolSample) any { return s.Time }},
+				{Name: "workers", Cell: func(s poolSample) any { return len(s.Workers) }},
+				{Name: "waiting", Cell: func(s poolSample) any { return s.Waiting }},
+				{Name: "ready", Cell: func(s poolSample) any { return s.Ready }},
+				{Name: "running", Cell: func(s poolSample) any { return s.Running }},
+				{Name: "done", Cell: func(s poolSample) any { return s.Done }},
+				{Name: "dead", Cell: func(s poolSample) any { return s.Dead }},
+				{Name: "rate", Cell: func(s poolSample) any { return fmt.Sprintf("%.1f", s.Rate) }},
+			},
+		})
 	}
 
 	defer a.HoldNotices()()

@@ -85,9 +85,12 @@ Exit codes:
 					return err
 				}
 
-				err = a.Print(render.Stream[submittedTask]{Events: ids, Columns: []render.Column[submittedTask]{
-					{Name: "task", Cell: func(t submittedTask) any { return t.Task }},
-				}})
+				err = a.Print(render.Stream[submittedTask]{
+					Events: ids,
+					Columns: []render.Column[submittedTask]{
+						{Name: "task", Cell: func(t submittedTask) any { return t.Task }},
+					},
+				})
 				if !isReaderGone(err) {
 					reportPartialProgress(ctx, a, cmd, err, s.submitted, "task", "submitted")
 				}
@@ -351,7 +354,12 @@ func (s *submission) readJSONTasks(in io.Reader) ([]pool.Task, error) {
 		}
 
 		list = append(list, pool.Task{
-			ID: t.ID, Payload: bytes.Join([][]byte{[]byte(payload), t.Bytes}, nil), Priority: t.Priority, Tags: t.Tags, After: t.After, Tries: t.Tries,
+			ID:       t.ID,
+			Payload:  bytes.Join([][]byte{[]byte(payload), t.Bytes}, nil),
+			Priority: t.Priority,
+			Tags:     t.Tags,
+			After:    t.After,
+			Tries:    t.Tries,
 		})
 	}
 }

@@ -76,12 +76,15 @@ func deadItemsPhrase(n int) string {
 func queueItemsView(all []queue.Entry, long bool) render.View {
 	columns := []render.Column[queue.Entry]{
 		{Name: "item", Cell: func(e queue.Entry) any { return e.Name }},
-		{Name: "priority", Cell: func(e queue.Entry) any {
-			if e.Priority == nil {
-				return "-"
-			}
-			return *e.Priority
-		}},
+		{
+			Name: "priority",
+			Cell: func(e queue.Entry) any {
+				if e.Priority == nil {
+					return "-"
+				}
+				return *e.Priority
+			},
+		},
 		{Name: "state", Cell: func(e queue.Entry) any { return render.State{Word: e.State, Good: e.State == queue.Taken} }},
 	}
 	if long {

@@ -71,9 +71,12 @@ func (r recipeFormatter) columns() []render.Column[status.Recipe] {
 	return []render.Column[status.Recipe]{
 		{Name: "path", Cell: func(j status.Recipe) any { return termview.Path(j.Path) }},
 		{Name: "kind", Cell: func(j status.Recipe) any { return string(j.Kind) }},
-		{Name: "state", Cell: func(j status.Recipe) any {
-			return render.State{Word: string(j.State), Bad: j.Trouble != "" || j.State == status.Unknown}
-		}},
+		{
+			Name: "state",
+			Cell: func(j status.Recipe) any {
+				return render.State{Word: string(j.State), Bad: j.Trouble != "" || j.State == status.Unknown}
+			},
+		},
 		{Name: "details", Cell: func(j status.Recipe) any { return r.details(j) }},
 	}
 }

@@ -119,14 +119,20 @@ func printNewACLs(a *cli.App, changed []acl.Changed) error {
 		}
 	}
 
-	return a.Print(render.Table[znodeACL]{Rows: render.Rows(all), Columns: []render.Column[znodeACL]{
-		{Name: "path", Cell: func(c znodeACL) any { return termview.Path(c.Path) }},
-		{Name: "acl", Cell: func(c znodeACL) any {
-			var entries []string
-			for _, e := range c.ACL {
-				entries = append(entries, e.Scheme+":"+e.ID+":"+e.Perms)
-			}
-			return strings.Join(entries, ",")
-		}},
-	}})
+	return a.Print(render.Table[znodeACL]{
+		Rows: render.Rows(all),
+		Columns: []render.Column[znodeACL]{
+			{Name: "path", Cell: func(c znodeACL) any { return termview.Path(c.Path) }},
+			{
+				Name: "acl",
+				Cell: func(c znodeACL) any {
+					var entries []string
+					for _, e := range c.ACL {
+						entries = append(entries, e.Scheme+":"+e.ID+":"+e.Perms)
+					}
+					return strings.Join(entries, ",")
+				},
+			},
+		},
+	})
 }

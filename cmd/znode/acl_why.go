@@ -93,12 +93,15 @@ func explainUnreadableACL(ctx context.Context, conn *ops.Conn, path string, err 
 }
 
 func permissionsTable(all []acl.Permit) render.View {
-	return render.Table[acl.Permit]{Rows: render.Rows(all), Columns: []render.Column[acl.Permit]{
-		{Name: "action", Cell: func(p acl.Permit) any { return p.Action }},
-		{Name: "allowed", Cell: func(p acl.Permit) any { return yesOrNo(p.Allowed) }},
-		{Name: "znode", Cell: func(p acl.Permit) any { return termview.Path(p.Znode) }},
-		{Name: "entry", Cell: func(p acl.Permit) any { return cmp.Or(p.Entry, "-") }},
-	}}
+	return render.Table[acl.Permit]{
+		Rows: render.Rows(all),
+		Columns: []render.Column[acl.Permit]{
+			{Name: "action", Cell: func(p acl.Permit) any { return p.Action }},
+			{Name: "allowed", Cell: func(p acl.Permit) any { return yesOrNo(p.Allowed) }},
+			{Name: "znode", Cell: func(p acl.Permit) any { return termview.Path(p.Znode) }},
+			{Name: "entry", Cell: func(p acl.Permit) any { return cmp.Or(p.Entry, "-") }},
+		},
+	}
 }
 
 // recordIdentityMatches records which of ids appear in the ACL of a znode or its parent. tally later warns

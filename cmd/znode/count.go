@@ -65,10 +65,13 @@ that it can count the small subtrees together.`,
 				if !isList(a, args, paths) && len(all) == 1 {
 					return a.Print(render.Text{Text: strconv.Itoa(all[0].Znodes), Value: all[0]})
 				}
-				return cmp.Or(a.Print(render.Table[znodeCount]{Rows: rowsOrFailures(render.Rows(all), &failures), Columns: []render.Column[znodeCount]{
-					{Name: "znodes", Cell: func(p znodeCount) any { return p.Znodes }},
-					{Name: "path", Cell: func(p znodeCount) any { return termview.Path(p.Path) }},
-				}}), failures.OrNil())
+				return cmp.Or(a.Print(render.Table[znodeCount]{
+					Rows: rowsOrFailures(render.Rows(all), &failures),
+					Columns: []render.Column[znodeCount]{
+						{Name: "znodes", Cell: func(p znodeCount) any { return p.Znodes }},
+						{Name: "path", Cell: func(p znodeCount) any { return termview.Path(p.Path) }},
+					},
+				}), failures.OrNil())
 			})
 		},
 	}

@@ -48,10 +48,13 @@ func printDryRun(ctx context.Context, a *cli.App, run func(report func(backup.St
 			yield(plannedStep{}, failed)
 		}
 	}
-	return a.Print(render.Stream[plannedStep]{Events: steps, Columns: []render.Column[plannedStep]{
-		{Name: "action", Cell: func(s plannedStep) any { return s.Action }},
-		{Name: "path", Cell: func(s plannedStep) any { return termview.Path(s.Path) }},
-	}})
+	return a.Print(render.Stream[plannedStep]{
+		Events: steps,
+		Columns: []render.Column[plannedStep]{
+			{Name: "action", Cell: func(s plannedStep) any { return s.Action }},
+			{Name: "path", Cell: func(s plannedStep) any { return termview.Path(s.Path) }},
+		},
+	})
 }
 
 // inPlannedOrder returns the writes in log, plus the planned changes to local files (paths that start with

@@ -91,11 +91,14 @@ func (f *duFlags) printBySubtree(ctx context.Context, a *cli.App, conn *ops.Conn
 	}
 
 	rows := rowsOrFailures(limitRows(f.limit, render.Rows(all)), &failures)
-	err = a.Print(render.Table[find.Usage]{Rows: rows, Columns: []render.Column[find.Usage]{
-		{Name: "size", Cell: func(u find.Usage) any { return f.sizeCell(a, u.Size) }},
-		{Name: "znodes", Cell: func(u find.Usage) any { return u.Znodes }},
-		{Name: "path", Cell: func(u find.Usage) any { return termview.Path(u.Path) }},
-	}})
+	err = a.Print(render.Table[find.Usage]{
+		Rows: rows,
+		Columns: []render.Column[find.Usage]{
+			{Name: "size", Cell: func(u find.Usage) any { return f.sizeCell(a, u.Size) }},
+			{Name: "znodes", Cell: func(u find.Usage) any { return u.Znodes }},
+			{Name: "path", Cell: func(u find.Usage) any { return termview.Path(u.Path) }},
+		},
+	})
 	return cmp.Or(err, failures.OrNil())
 }
 
@@ -123,9 +126,12 @@ func (f *duFlags) sizeCell(a *cli.App, bytes int64) any {
 }
 
 func patternsTable(rows iter.Seq2[pathstats.Usage, error], size func(int64) any) render.View {
-	return render.Table[pathstats.Usage]{Rows: rows, Columns: []render.Column[pathstats.Usage]{
-		{Name: "size", Cell: func(u pathstats.Usage) any { return size(u.Size) }},
-		{Name: "znodes", Cell: func(u pathstats.Usage) any { return u.Znodes }},
-		{Name: "pattern", Cell: func(u pathstats.Usage) any { return u.Pattern }},
-	}}
+	return render.Table[pathstats.Usage]{
+		Rows: rows,
+		Columns: []render.Column[pathstats.Usage]{
+			{Name: "size", Cell: func(u pathstats.Usage) any { return size(u.Size) }},
+			{Name: "znodes", Cell: func(u pathstats.Usage) any { return u.Znodes }},
+			{Name: "pattern", Cell: func(u pathstats.Usage) any { return u.Pattern }},
+		},
+	}
 }

@@ -67,10 +67,13 @@ func existsView(a *cli.App, all []existsResult) render.View {
 	if !a.Terminal && display.IsText(a.Output) {
 		return render.Silent{}
 	}
-	return render.Table[existsResult]{Rows: render.Rows(all), Columns: []render.Column[existsResult]{
-		{Name: "path", Cell: func(p existsResult) any { return termview.Path(p.Path) }},
-		{Name: "exists", Cell: func(p existsResult) any { return yesOrNo(p.Exists) }},
-	}}
+	return render.Table[existsResult]{
+		Rows: render.Rows(all),
+		Columns: []render.Column[existsResult]{
+			{Name: "path", Cell: func(p existsResult) any { return termview.Path(p.Path) }},
+			{Name: "exists", Cell: func(p existsResult) any { return yesOrNo(p.Exists) }},
+		},
+	}
 }
 
 func yesOrNo(yes bool) render.State {

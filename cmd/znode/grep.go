@@ -168,12 +168,15 @@ func (g *grepFlags) matchView(matcher *grep.Matcher, found iter.Seq2[grep.Match,
 	columns := []render.Column[grep.Match]{
 		{Name: "path", Cell: func(m grep.Match) any { return termview.Path(m.Path) }},
 		{Name: "line", Cell: func(m grep.Match) any { return m.Line }},
-		{Name: "text", Cell: func(m grep.Match) any {
-			if terminal {
-				return matcher.Excerpt(m)
-			}
-			return m.Text
-		}},
+		{
+			Name: "text",
+			Cell: func(m grep.Match) any {
+				if terminal {
+					return matcher.Excerpt(m)
+				}
+				return m.Text
+			},
+		},
 	}
 
 	switch {

@@ -245,29 +245,35 @@ func btoi(b bool) int {
 
 // listingTable returns the table for a list of znodes.
 func listingTable(entries iter.Seq2[ops.Entry, error], style listStyle) render.View {
-	columns := []render.Column[ops.Entry]{{Name: "path", Cell: func(e ops.Entry) any {
-		name := e.Name
-		if style.fullPaths {
-			name = e.Path
-		}
-		if colour := znodeNameStyle(e.Stat); colour != palette.Plain {
-			return termview.StyledPath{Path: name, Style: colour}
-		}
-		return termview.Path(name)
-	}}}
+	columns := []render.Column[ops.Entry]{{
+		Name: "path",
+		Cell: func(e ops.Entry) any {
+			name := e.Name
+			if style.fullPaths {
+				name = e.Path
+			}
+			if colour := znodeNameStyle(e.Stat); colour != palette.Plain {
+				return termview.StyledPath{Path: name, Style: colour}
+			}
+			return termview.Path(name)
+		},
+	}}
 
 	if style.long {
 		for _, c := range statColumns {
-			columns = append(columns, render.Column[ops.Entry]{Name: c.name, Cell: func(e ops.Entry) any {
-				if e.Stat == nil {
-					return "-" // the znode is unreadable
-				}
-				cell := c.cell(e.Stat)
-				if size, ok := cell.(render.Size); ok && style.withUnits {
-					return size.Text(true)
-				}
-				return cell
-			}})
+			columns = append(columns, render.Column[ops.Entry]{
+				Name: c.name,
+				Cell: func(e ops.Entry) any {
+					if e.Stat == nil {
+						return "-" // the znode is unreadable
+					}
+					cell := c.cell(e.Stat)
+					if size, ok := cell.(render.Size); ok && style.withUnits {
+						return size.Text(true)
+					}
+					return cell
+				},
+			})
 		}
 	}
 

@@ -24,20 +24,24 @@ func isHumanOutput(a *cli.App) bool { return a.Terminal && a.Output == "text" }
 // znode.
 func namesView(found iter.Seq2[ops.Entry, error], full bool) render.View {
 	style := func(e ops.Entry) palette.Style { return znodeNameStyle(e.Stat) }
-	return render.Names[ops.Entry]{Table: render.Table[ops.Entry]{Rows: found}, Style: style, Label: func(e ops.Entry) (name, mark string) {
-		name = e.Name
-		if full {
-			name = e.Path
-		}
-		switch {
-		case e.Stat == nil:
-		case e.Stat.NumChildren > 0:
-			mark = "/"
-		case e.Stat.EphemeralOwner != 0:
-			mark = "*"
-		}
-		return name, mark
-	}}
+	return render.Names[ops.Entry]{
+		Table: render.Table[ops.Entry]{Rows: found},
+		Style: style,
+		Label: func(e ops.Entry) (name, mark string) {
+			name = e.Name
+			if full {
+				name = e.Path
+			}
+			switch {
+			case e.Stat == nil:
+			case e.Stat.NumChildren > 0:
+				mark = "/"
+			case e.Stat.EphemeralOwner != 0:
+				mark = "*"
+			}
+			return name, mark
+		},
+	}
 }
 
 // withIndicators adds the Stats that namesView needs for its indicators, unless the list is too long.

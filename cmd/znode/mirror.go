@@ -279,10 +279,13 @@ func (m *mirrorFlags) printDryRun(a *cli.App, cmd *cobra.Command, w *watch.Watch
 		return m.wrapWriteError(cmd, err)
 	}
 
-	err = a.Print(render.Table[mirror.Change]{Rows: render.Rows(changes), Columns: []render.Column[mirror.Change]{
-		{Name: "action", Cell: func(c mirror.Change) any { return c.Action }},
-		{Name: "file", Cell: func(c mirror.Change) any { return c.File }},
-	}})
+	err = a.Print(render.Table[mirror.Change]{
+		Rows: render.Rows(changes),
+		Columns: []render.Column[mirror.Change]{
+			{Name: "action", Cell: func(c mirror.Change) any { return c.Action }},
+			{Name: "file", Cell: func(c mirror.Change) any { return c.File }},
+		},
+	})
 
 	var failures ops.Failures
 	for znode := range w.Denied() {

@@ -69,13 +69,16 @@ func quotaTable(all []ops.Quota) render.View {
 		return render.Size(n)
 	}
 
-	return render.Table[ops.Quota]{Rows: render.Rows(all), Columns: []render.Column[ops.Quota]{
-		{Name: "path", Cell: func(q ops.Quota) any { return termview.Path(q.Path) }},
-		{Name: "znodes", Cell: func(q ops.Quota) any { return number(q.Znodes) }},
-		{Name: "soft", Cell: func(q ops.Quota) any { return number(q.SoftZnodes) }},
-		{Name: "hard", Cell: func(q ops.Quota) any { return number(q.HardZnodes) }},
-		{Name: "size", Cell: func(q ops.Quota) any { return size(q.Bytes) }},
-		{Name: "soft", Cell: func(q ops.Quota) any { return size(q.SoftBytes) }},
-		{Name: "hard", Cell: func(q ops.Quota) any { return size(q.HardBytes) }},
-	}}
+	return render.Table[ops.Quota]{
+		Rows: render.Rows(all),
+		Columns: []render.Column[ops.Quota]{
+			{Name: "path", Cell: func(q ops.Quota) any { return termview.Path(q.Path) }},
+			{Name: "znodes", Cell: func(q ops.Quota) any { return number(q.Znodes) }},
+			{Name: "soft", Cell: func(q ops.Quota) any { return number(q.SoftZnodes) }},
+			{Name: "hard", Cell: func(q ops.Quota) any { return number(q.HardZnodes) }},
+			{Name: "size", Cell: func(q ops.Quota) any { return size(q.Bytes) }},
+			{Name: "soft", Cell: func(q ops.Quota) any { return size(q.SoftBytes) }},
+			{Name: "hard", Cell: func(q ops.Quota) any { return size(q.HardBytes) }},
+		},
+	}
 }

@@ -212,7 +212,11 @@ func transactionView(steps []txnStep, results []wire.MultiResult) render.View {
 			steps[i].Version = &r.Stat.Version
 		}
 	}
-	return render.Listed[txnStep]{Value: steps, Table: render.Table[txnStep]{
-		Rows: render.Rows(created), Columns: []render.Column[txnStep]{{Name: "path", Cell: func(s txnStep) any { return s.Path }}},
-	}}
+	return render.Listed[txnStep]{
+		Value: steps,
+		Table: render.Table[txnStep]{
+			Rows:    render.Rows(created),
+			Columns: []render.Column[txnStep]{{Name: "path", Cell: func(s txnStep) any { return s.Path }}},
+		},
+	}
 }

@@ -143,10 +143,13 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 		if a.Terminal {
 			a.Notice("would undo: " + what)
 		}
-		return a.Print(render.Table[journal.Step]{Rows: render.Rows(steps), Columns: []render.Column[journal.Step]{
-			{Name: "action", Cell: func(s journal.Step) any { return s.Action }},
-			{Name: "path", Cell: func(s journal.Step) any { return termview.Path(s.Path) }},
-		}})
+		return a.Print(render.Table[journal.Step]{
+			Rows: render.Rows(steps),
+			Columns: []render.Column[journal.Step]{
+				{Name: "action", Cell: func(s journal.Step) any { return s.Action }},
+				{Name: "path", Cell: func(s journal.Step) any { return termview.Path(s.Path) }},
+			},
+		})
 	}
 
 	n := make(map[string]int)

@@ -28,24 +28,33 @@ cluster that the command used. Use -o wide to see the server addresses instead.`
 				return &cli.Failure{Op: "undo ls", Err: err}
 			}
 
-			return a.Print(render.Table[journal.Entry]{Rows: render.Rows(all), Columns: []render.Column[journal.Entry]{
-				{Name: "number", Cell: func(e journal.Entry) any { return e.ID }},
-				{Name: "time", Cell: func(e journal.Entry) any { return e.Time }},
-				{Name: "undone", Cell: func(e journal.Entry) any {
-					if e.Undone {
-						return "*"
-					}
-					return "-"
-				}},
-				{Name: "znodes", Cell: func(e journal.Entry) any { return e.Znodes }},
-				{Name: "command", Cell: func(e journal.Entry) any { return e.Command }},
-				{Name: "ensemble", Cell: func(e journal.Entry) any {
-					if a.Terminal && a.Output == "text" && e.EnsembleName != "" {
-						return e.EnsembleName
-					}
-					return e.Ensemble
-				}},
-			}})
+			return a.Print(render.Table[journal.Entry]{
+				Rows: render.Rows(all),
+				Columns: []render.Column[journal.Entry]{
+					{Name: "number", Cell: func(e journal.Entry) any { return e.ID }},
+					{Name: "time", Cell: func(e journal.Entry) any { return e.Time }},
+					{
+						Name: "undone",
+						Cell: func(e journal.Entry) any {
+							if e.Undone {
+								return "*"
+							}
+							return "-"
+						},
+					},
+					{Name: "znodes", Cell: func(e journal.Entry) any { return e.Znodes }},
+					{Name: "command", Cell: func(e journal.Entry) any { return e.Command }},
+					{
+						Name: "ensemble",
+						Cell: func(e journal.Entry) any {
+							if a.Terminal && a.Output == "text" && e.EnsembleName != "" {
+								return e.EnsembleName
+							}
+							return e.Ensemble
+						},
+					},
+				},
+			})
 		},
 	}
 }

@@ -51,14 +51,21 @@ previous data and ACL.`,
 				rows[i] = savedChangeOf(c)
 			}
 
-			return a.Print(render.Table[savedChange]{Rows: render.Rows(rows), Columns: []render.Column[savedChange]{
-				{Name: "action", Cell: func(c savedChange) any { return c.Action }},
-				{Name: "path", Cell: func(c savedChange) any { return termview.Path(c.Path) }},
-				{Name: "acl", Wide: true, Cell: func(c savedChange) any { return strings.Join(c.ACL, ",") }},
-				{Name: "value", Wide: true, Cell: func(c savedChange) any {
-					return valuetext.Cell{Bytes: c.oldData, Piped: render.Preview(c.oldData, oldValueWidth)}
-				}},
-			}})
+			return a.Print(render.Table[savedChange]{
+				Rows: render.Rows(rows),
+				Columns: []render.Column[savedChange]{
+					{Name: "action", Cell: func(c savedChange) any { return c.Action }},
+					{Name: "path", Cell: func(c savedChange) any { return termview.Path(c.Path) }},
+					{Name: "acl", Wide: true, Cell: func(c savedChange) any { return strings.Join(c.ACL, ",") }},
+					{
+						Name: "value",
+						Wide: true,
+						Cell: func(c savedChange) any {
+							return valuetext.Cell{Bytes: c.oldData, Piped: render.Preview(c.oldData, oldValueWidth)}
+						},
+					},
+				},
+			})
 		},
 	}
 }

@@ -45,8 +45,16 @@ type eventOutput struct {
 // newEventOutput converts an event for output, optionally including the value and a diff.
 func newEventOutput(e watch.Event, values, diff bool) eventOutput {
 	c := eventOutput{
-		Time: e.Time, Event: string(e.Kind), Path: e.Path, Zxid: e.Zxid, Added: e.Added, Removed: e.Removed,
-		Synthetic: e.Synthetic, Coalesced: e.Coalesced, oldValue: e.Before, value: e.Data,
+		Time:      e.Time,
+		Event:     string(e.Kind),
+		Path:      e.Path,
+		Zxid:      e.Zxid,
+		Added:     e.Added,
+		Removed:   e.Removed,
+		Synthetic: e.Synthetic,
+		Coalesced: e.Coalesced,
+		oldValue:  e.Before,
+		value:     e.Data,
 	}
 
 	if e.Kind == watch.Gap {
@@ -164,15 +172,18 @@ func eventColumns(values bool) []render.Column[eventOutput] {
 		return columns
 	}
 
-	return append(columns, render.Column[eventOutput]{Name: "value", Cell: func(c eventOutput) any {
-		switch {
-		case c.Data != nil:
-			return *c.Data
-		case c.DataB64 != nil:
-			return "base64:" + *c.DataB64
-		}
-		return ""
-	}})
+	return append(columns, render.Column[eventOutput]{
+		Name: "value",
+		Cell: func(c eventOutput) any {
+			switch {
+			case c.Data != nil:
+				return *c.Data
+			case c.DataB64 != nil:
+				return "base64:" + *c.DataB64
+			}
+			return ""
+		},
+	})
 }
 
 // pipedLines returns the lines below the event's row in piped output.
@@ -191,9 +202,13 @@ func (o eventOutput) pipedLines() []string {
 func (o eventOutput) logEntry(a *cli.App, values bool) termview.LogEntry {
 	kind := watch.Kind(o.Event)
 	entry := termview.LogEntry{
-		Time: o.Time, Kind: eventStyle(kind).Text(o.Event), Path: o.Path,
-		Details: o.details(a.Output == "wide"), Note: o.note(true),
-		Removed: o.Removed, Added: o.Added,
+		Time:    o.Time,
+		Kind:    eventStyle(kind).Text(o.Event),
+		Path:    o.Path,
+		Details: o.details(a.Output == "wide"),
+		Note:    o.note(true),
+		Removed: o.Removed,
+		Added:   o.Added,
 	}
 
 	if values && (kind == watch.Created || kind == watch.Changed) {

@@ -40,10 +40,13 @@ through --auth or the context. This command requires ZooKeeper 3.7 or later.`,
 				for i, f := range found {
 					all[i] = identity(f)
 				}
-				return a.Print(render.Table[identity]{Rows: render.Rows(all), Columns: []render.Column[identity]{
-					{Name: "scheme", Cell: func(i identity) any { return i.Scheme }},
-					{Name: "id", Cell: func(i identity) any { return i.ID }},
-				}})
+				return a.Print(render.Table[identity]{
+					Rows: render.Rows(all),
+					Columns: []render.Column[identity]{
+						{Name: "scheme", Cell: func(i identity) any { return i.Scheme }},
+						{Name: "id", Cell: func(i identity) any { return i.ID }},
+					},
+				})
 			})
 		},
 	}

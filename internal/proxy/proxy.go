@@ -73,7 +73,12 @@ func Start(listeners []net.Listener, cfg Config) *Proxy {
 // It must be closed separately.
 func (p *Proxy) StartSibling(listeners []net.Listener, servers []string, chroot string) *Proxy {
 	return start(listeners, Config{
-		Servers: servers, Chroot: chroot, KeepValues: p.cfg.KeepValues, Faults: p.cfg.Faults, Observe: p.cfg.Observe, Problem: p.cfg.Problem,
+		Servers:       servers,
+		Chroot:        chroot,
+		KeepValues:    p.cfg.KeepValues,
+		Faults:        p.cfg.Faults,
+		Observe:       p.cfg.Observe,
+		Problem:       p.cfg.Problem,
 		behindFixture: true,
 	}, p.lastConnectionID)
 }

@@ -84,8 +84,14 @@ func Embedded(t testing.TB, n int, configure func(*server.Config)) string {
 
 	for i := range n {
 		cfg := server.Config{
-			ID: uint64(i + 1), Peers: peers, DataDir: dir + "/" + string(rune('1'+i)), Client: clients[i], Peer: peerListeners[i], Secret: secret,
-			PeerTick: sharedProcessTick, NoSync: true,
+			ID:       uint64(i + 1),
+			Peers:    peers,
+			DataDir:  dir + "/" + string(rune('1'+i)),
+			Client:   clients[i],
+			Peer:     peerListeners[i],
+			Secret:   secret,
+			PeerTick: sharedProcessTick,
+			NoSync:   true,
 		}
 		configure(&cfg)
 		s, err := server.Start(cfg)

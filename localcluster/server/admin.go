@@ -42,8 +42,13 @@ type adminHandler struct {
 // newHTTPServer returns an HTTP server for h that applies the limits above.
 func (s *Server) newHTTPServer(h http.Handler) *http.Server {
 	return &http.Server{
-		Handler: h, ReadHeaderTimeout: adminHeaderTimeout, ReadTimeout: adminIdleTimeout, WriteTimeout: adminIdleTimeout, IdleTimeout: adminIdleTimeout, MaxHeaderBytes: adminMaxHeaderSize,
-		ErrorLog: log.New(logWriter(s.cfg.logf), "", 0),
+		Handler:           h,
+		ReadHeaderTimeout: adminHeaderTimeout,
+		ReadTimeout:       adminIdleTimeout,
+		WriteTimeout:      adminIdleTimeout,
+		IdleTimeout:       adminIdleTimeout,
+		MaxHeaderBytes:    adminMaxHeaderSize,
+		ErrorLog:          log.New(logWriter(s.cfg.logf), "", 0),
 	}
 }
 

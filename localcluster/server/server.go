@@ -217,9 +217,21 @@ func Start(cfg Config) (*Server, error) {
 
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &Server{
-		cfg: cfg, rules: cfg.rules(), startedAt: time.Now(), ctx: ctx, cancel: cancel, statusChanged: make(chan struct{}), sweepSoon: make(chan struct{}, 1),
-		plaintextListener: cfg.Client, tree: tree.New(), watches: watch.New[*conn](), sessionClock: session.NewClock(),
-		refusals: socket.Refusals{OnMessage: cfg.OnMessage}, conns: make(map[uint64]*conn), pendingRestores: make(map[uint64]*pendingRestore), limits: limitCounters{connsPerAddr: make(map[netip.Addr]int)},
+		cfg:               cfg,
+		rules:             cfg.rules(),
+		startedAt:         time.Now(),
+		ctx:               ctx,
+		cancel:            cancel,
+		statusChanged:     make(chan struct{}),
+		sweepSoon:         make(chan struct{}, 1),
+		plaintextListener: cfg.Client,
+		tree:              tree.New(),
+		watches:           watch.New[*conn](),
+		sessionClock:      session.NewClock(),
+		refusals:          socket.Refusals{OnMessage: cfg.OnMessage},
+		conns:             make(map[uint64]*conn),
+		pendingRestores:   make(map[uint64]*pendingRestore),
+		limits:            limitCounters{connsPerAddr: make(map[netip.Addr]int)},
 	}
 	s.lastNonce.Store(binary.BigEndian.Uint64(seed[:]))
 	s.status.Store(&consensus.Status{ID: cfg.ID})
@@ -231,9 +243,21 @@ func Start(cfg Config) (*Server, error) {
 	s.lastSessionID.Store(int64(cfg.ID)<<56 | time.Now().UnixMilli()<<24>>8&(1<<56-1))
 
 	node, err := consensus.Start(consensus.Config{
-		ID: cfg.ID, Peers: cfg.Peers, Join: cfg.Join, Dir: cfg.DataDir, LogDir: cfg.LogDir, Listener: cfg.Peer, Secret: cfg.Secret,
-		Tick: cfg.PeerTick, NoSync: cfg.NoSync, SnapshotCount: cfg.SnapCount, Links: cfg.Links, Machine: (*stateMachine)(s), Meter: s.diskMeter(), OnMessage: cfg.OnMessage,
-		CheckMembers: cfg.CheckMembers,
+		ID:            cfg.ID,
+		Peers:         cfg.Peers,
+		Join:          cfg.Join,
+		Dir:           cfg.DataDir,
+		LogDir:        cfg.LogDir,
+		Listener:      cfg.Peer,
+		Secret:        cfg.Secret,
+		Tick:          cfg.PeerTick,
+		NoSync:        cfg.NoSync,
+		SnapshotCount: cfg.SnapCount,
+		Links:         cfg.Links,
+		Machine:       (*stateMachine)(s),
+		Meter:         s.diskMeter(),
+		OnMessage:     cfg.OnMessage,
+		CheckMembers:  cfg.CheckMembers,
 	})
 	if err != nil {
 		cancel()

@@ -92,9 +92,13 @@ func (i *importer) compareNode(ctx context.Context, n Node, f ops.Found, acl ops
 	anyACL := i.acceptsAnyACL(n)
 	old := Node{Path: n.Path, Data: f.Data, AnyACL: anyACL, Ephemeral: f.Stat.EphemeralOwner != 0, Null: f.Data == nil}
 	t := task{
-		version: f.Stat.Version, aversion: f.Stat.Aversion, czxid: f.Stat.Czxid,
-		accessible: true, sequence: uint32(sequence.Next(f.Stat)),
-		writeData: !i.Ignore.sameData(f.Data, n.Data), trimNewline: i.Ignore.Newline && !endsWithNewline(f.Data),
+		version:     f.Stat.Version,
+		aversion:    f.Stat.Aversion,
+		czxid:       f.Stat.Czxid,
+		accessible:  true,
+		sequence:    uint32(sequence.Next(f.Stat)),
+		writeData:   !i.Ignore.sameData(f.Data, n.Data),
+		trimNewline: i.Ignore.Newline && !endsWithNewline(f.Data),
 	}
 	if i.keepsData(n) {
 		t.writeData, t.trimNewline = false, false

@@ -35,16 +35,20 @@ func NewMove(ctx context.Context, c *ops.Conn, path string, file io.ReadWriteSee
 	ctx, refuse := context.WithCancelCause(ctx)
 	defer refuse(nil)
 	m := &Move{conn: c}
-	tree := &Subtree{Conn: c, Path: path, onVisit: func(v ops.Visit) {
-		switch {
-		case v.Stat.EphemeralOwner != 0:
-			refuse(&ops.Error{Op: "mv", Path: v.Path, Err: fmt.Errorf("%w: it is ephemeral, and only the session that owns it could recreate it at the new path", ErrImmovable)})
-		case slices.ContainsFunc(v.ACL, IsHidden):
-			refuse(&ops.Error{Op: "mv", Path: v.Path, Err: ErrHidden})
-		}
-		m.sourceEntries = append(m.sourceEntries, ops.Entry{Path: v.Path, Stat: new(v.Stat)})
-		m.dataBytes += len(v.Data)
-	}}
+	tree := &Subtree{
+		Conn: c,
+		Path: path,
+		onVisit: func(v ops.Visit) {
+			switch {
+			case v.Stat.EphemeralOwner != 0:
+				refuse(&ops.Error{Op: "mv", Path: v.Path, Err: fmt.Errorf("%w: it is ephemeral, and only the session that owns it could recreate it at the new path", ErrImmovable)})
+			case slices.ContainsFunc(v.ACL, IsHidden):
+				refuse(&ops.Error{Op: "mv", Path: v.Path, Err: ErrHidden})
+			}
+			m.sourceEntries = append(m.sourceEntries, ops.Entry{Path: v.Path, Stat: new(v.Stat)})
+			m.dataBytes += len(v.Data)
+		},
+	}
 
 	var err error
 	if m.File, err = tree.Snapshot(ctx, file, p); ctx.Err() != nil {

@@ -76,8 +76,12 @@ func (i *importer) collectCounters(known pathIndex, n sourceNode, t task) {
 	}
 	if n.Counters != (Counters{}) && (t.accessible || t.action == Unread) {
 		i.counterLags[n.index] = &counterLag{
-			path: n.Path, want: n.Counters, dataBytes: len(n.Data),
-			sequenceRecorded: n.Sequence > 0, required: n.Version > 0, temporaryAccess: i.hasTemporaryACL(n.Node, t),
+			path:             n.Path,
+			want:             n.Counters,
+			dataBytes:        len(n.Data),
+			sequenceRecorded: n.Sequence > 0,
+			required:         n.Version > 0,
+			temporaryAccess:  i.hasTemporaryACL(n.Node, t),
 		}
 	}
 

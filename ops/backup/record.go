@@ -118,8 +118,13 @@ func isUnrestricted(acl []wire.ACL) bool { return acl == nil || slices.Equal(acl
 // toNode validates a znode record and converts it to a Node.
 func (r *record) toNode(maxValue int) (Node, error) {
 	n := Node{
-		Path: r.Path, Data: []byte(r.Data), Counters: r.Counters,
-		Ephemeral: r.Ephemeral, Denied: r.Denied, Omitted: r.Omitted, ignoredPatterns: r.Ignored,
+		Path:            r.Path,
+		Data:            []byte(r.Data),
+		Counters:        r.Counters,
+		Ephemeral:       r.Ephemeral,
+		Denied:          r.Denied,
+		Omitted:         r.Omitted,
+		ignoredPatterns: r.Ignored,
 	}
 	if err := ops.CheckPath(r.Path); err != nil {
 		return n, fmt.Errorf("path %q: %w", r.Path, err)

@@ -114,8 +114,13 @@ func (s *Subtree) toNode(v ops.Visit) Node {
 		return Node{Path: v.Path, Denied: true}
 	}
 	return Node{
-		Path: v.Path, Data: v.Data, ACL: v.ACL, Ephemeral: v.Stat.EphemeralOwner != 0, AnyACL: s.NoACL,
-		Null: v.Data == nil, Counters: CountersOf(v.Path, v.Found),
+		Path:      v.Path,
+		Data:      v.Data,
+		ACL:       v.ACL,
+		Ephemeral: v.Stat.EphemeralOwner != 0,
+		AnyACL:    s.NoACL,
+		Null:      v.Data == nil,
+		Counters:  CountersOf(v.Path, v.Found),
 	}
 }
 

@@ -16,15 +16,25 @@ const forgetResults hints.Hint = "the servers keep every result in memory; `zooc
 
 var capacityRules = []Rule{
 	{
-		ID: "quota-nearly-full", Severity: Warning, Looks: "the usage of each hard quota",
-		condition: "%s of a hard limit", limit: 90, formatLimit: formatPercent, Source: adminGuide + ", enforceQuota: servers reject writes that exceed a hard limit",
+		ID:            "quota-nearly-full",
+		Severity:      Warning,
+		Looks:         "the usage of each hard quota",
+		condition:     "%s of a hard limit",
+		limit:         90,
+		formatLimit:   formatPercent,
+		Source:        adminGuide + ", enforceQuota: servers reject writes that exceed a hard limit",
 		Advice:        "raise the quota, or delete znodes that are no longer needed; locks, queues and pools need spare room, even to finish their work",
 		checkEnsemble: nearlyFullQuotas,
 	},
 	{
-		ID: "pool-results", Severity: Warning, Looks: "the number of results that each pool has stored",
-		condition: "more than %s", limit: 10_000, formatLimit: formatNumber, Source: programmersGuide + ", Data Access: ZooKeeper is not designed to be a large object store",
-		hint: forgetResults,
+		ID:          "pool-results",
+		Severity:    Warning,
+		Looks:       "the number of results that each pool has stored",
+		condition:   "more than %s",
+		limit:       10_000,
+		formatLimit: formatNumber,
+		Source:      programmersGuide + ", Data Access: ZooKeeper is not designed to be a large object store",
+		hint:        forgetResults,
 		checkParent: func(_ *examination, f *parentZnode, limit int64) string {
 			if f.results <= limit || !slices.Contains(recipelayout.Recognize(f.children), recipelayout.Pool) {
 				return ""

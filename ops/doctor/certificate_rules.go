@@ -12,8 +12,13 @@ import (
 )
 
 var certificateRules = []Rule{{
-	ID: "certificate-ends", Severity: Warning, Looks: "the validity period of each client, server and issuer TLS certificate",
-	condition: "it ends within %s days", limit: 14, formatLimit: formatNumber, Source: "after its end, no new connection is accepted; two weeks leave time to renew it",
+	ID:            "certificate-ends",
+	Severity:      Warning,
+	Looks:         "the validity period of each client, server and issuer TLS certificate",
+	condition:     "it ends within %s days",
+	limit:         14,
+	formatLimit:   formatNumber,
+	Source:        "after its end, no new connection is accepted; two weeks leave time to renew it",
 	Advice:        "renew it; running commands of zooctl read the new file for their next connection",
 	checkEnsemble: (*examination).expiringCertificates,
 }}

@@ -88,8 +88,13 @@ func newExamination(servers *Servers, o Options) *examination {
 	o.MaxBuffer = cmp.Or(o.MaxBuffer, ops.MaxRequest)
 
 	s := &examination{
-		Options: o, servers: servers, rules: Rules(), findingsByRule: make(map[string][]Finding),
-		baseline: make(map[[2]string]bool), truncatedInBaseline: make(map[string]bool), sessions: make(map[int64]*sessionEphemerals),
+		Options:             o,
+		servers:             servers,
+		rules:               Rules(),
+		findingsByRule:      make(map[string][]Finding),
+		baseline:            make(map[[2]string]bool),
+		truncatedInBaseline: make(map[string]bool),
+		sessions:            make(map[int64]*sessionEphemerals),
 	}
 	for _, f := range o.Known {
 		s.baseline[[2]string{f.Rule, f.Where}] = true
@@ -153,7 +158,13 @@ func (exam *examination) addFinding(r *Rule, subject, what string) {
 		advice = cmp.Or(r.adviseOn(exam.servers, subject), advice)
 	}
 	exam.findingsByRule[r.ID] = append(found, Finding{
-		Rule: r.ID, Severity: r.Severity, Where: subject, Evidence: what, Threshold: r.Threshold(), Source: r.Source, Advice: advice,
+		Rule:      r.ID,
+		Severity:  r.Severity,
+		Where:     subject,
+		Evidence:  what,
+		Threshold: r.Threshold(),
+		Source:    r.Source,
+		Advice:    advice,
 	})
 }
 

@@ -21,9 +21,12 @@ const recipeGuide = "ZooKeeper Recipes, Locks"
 
 var lockRules = []Rule{
 	{
-		ID: "blocked-lock", Severity: Critical, Looks: "the first znode in the queue of each lock and election",
-		condition: "it belongs to no session, and clients wait behind it", Source: recipeGuide + ": a client holds the lock by an ephemeral znode",
-		hint: examineLock,
+		ID:        "blocked-lock",
+		Severity:  Critical,
+		Looks:     "the first znode in the queue of each lock and election",
+		condition: "it belongs to no session, and clients wait behind it",
+		Source:    recipeGuide + ": a client holds the lock by an ephemeral znode",
+		hint:      examineLock,
 		checkParent: func(_ *examination, f *parentZnode, _ int64) string {
 			if q := &f.queue; q.isShared || q.first == "" || q.firstOwner != 0 || len(q.owners) == 0 {
 				return ""
@@ -32,15 +35,23 @@ var lockRules = []Rule{
 		},
 	},
 	{
-		ID: "lock-cycle", Severity: Warning, Looks: "deadlocks between sessions that hold one lock and wait for another",
-		condition: "they wait for each other", Source: "as a deadlock: no client can continue",
+		ID:            "lock-cycle",
+		Severity:      Warning,
+		Looks:         "deadlocks between sessions that hold one lock and wait for another",
+		condition:     "they wait for each other",
+		Source:        "as a deadlock: no client can continue",
 		hint:          lockAtOnce,
 		checkEnsemble: func(s *examination, _ int64) []evidence { return s.findDeadlocks() },
 	},
 	{
-		ID: "long-queue", Severity: Warning, Looks: "the number of clients in each lock's queue",
-		condition: "more than %s", limit: 50, formatLimit: formatNumber, Source: "a lock serves one client after the other: the last one waits for all",
-		Advice: "hold the lock for less time, or give each part of the work a lock of its own",
+		ID:          "long-queue",
+		Severity:    Warning,
+		Looks:       "the number of clients in each lock's queue",
+		condition:   "more than %s",
+		limit:       50,
+		formatLimit: formatNumber,
+		Source:      "a lock serves one client after the other: the last one waits for all",
+		Advice:      "hold the lock for less time, or give each part of the work a lock of its own",
 		checkParent: func(_ *examination, f *parentZnode, limit int64) string {
 			if f.queue.isShared || f.queue.isElection || int64(len(f.queue.owners)) <= limit {
 				return ""
@@ -49,9 +60,14 @@ var lockRules = []Rule{
 		},
 	},
 	{
-		ID: "long-held-lock", Severity: Info, Looks: "the age of the holder's znode, for each lock that has waiters",
-		condition: "more than %s", limit: 3600, formatLimit: formatAge, Source: "few jobs take so long; leaders of elections do",
-		hint: showHolder,
+		ID:          "long-held-lock",
+		Severity:    Info,
+		Looks:       "the age of the holder's znode, for each lock that has waiters",
+		condition:   "more than %s",
+		limit:       3600,
+		formatLimit: formatAge,
+		Source:      "few jobs take so long; leaders of elections do",
+		hint:        showHolder,
 		checkParent: func(s *examination, f *parentZnode, limit int64) string {
 			held := int64(s.Now.Sub(f.queue.firstStat.Created()).Seconds())
 			if f.queue.isShared || f.queue.isElection || f.queue.firstOwner == 0 || len(f.queue.owners) < 2 || held <= limit {

@@ -17,9 +17,12 @@ const closeRecipe hints.Hint = "give its clients an identity and --default-acl, 
 // openRecipeRule reports world-writable locks, queues and other recipes below a restricted znode. It has no
 // check function, because recipeACLChecker applies it during the tree scan.
 var openRecipeRule = Rule{
-	ID: "open-recipe", Severity: Warning, Looks: "the ACLs of locks, queues and other recipes, and of the znodes above them",
-	condition: "a recipe is open to every client below a znode that is not", Source: programmersGuide + ", Access Control using ACLs: a child inherits nothing",
-	hint: closeRecipe,
+	ID:        "open-recipe",
+	Severity:  Warning,
+	Looks:     "the ACLs of locks, queues and other recipes, and of the znodes above them",
+	condition: "a recipe is open to every client below a znode that is not",
+	Source:    programmersGuide + ", Access Control using ACLs: a child inherits nothing",
+	hint:      closeRecipe,
 }
 
 // recipeACLChecker applies openRecipeRule. It reads ACLs in batches, and only for recipe znodes and their

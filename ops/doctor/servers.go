@@ -100,8 +100,14 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 
 func newServers(sample *health.Sample, verdict health.Verdict) *Servers {
 	return &Servers{
-		Sample: sample, cachedPicture: sample.Picture(), Verdict: verdict, sampleStart: sample.Time, listedWatchCounts: make(map[string]int),
-		watches: make(map[string]map[int64]bool), digests: make(map[string]map[int64]string), unanswered: make(map[string][]health.Unseen),
+		Sample:            sample,
+		cachedPicture:     sample.Picture(),
+		Verdict:           verdict,
+		sampleStart:       sample.Time,
+		listedWatchCounts: make(map[string]int),
+		watches:           make(map[string]map[int64]bool),
+		digests:           make(map[string]map[int64]string),
+		unanswered:        make(map[string][]health.Unseen),
 	}
 }
 

@@ -138,7 +138,9 @@ func (w *writeTiming) unfinished() []Unchecked {
 		return nil
 	}
 	return []Unchecked{{
-		Rules: []string{"slow-writes"}, Servers: []string{w.server}, Words: []string{},
-		Why: "a write was slow, and the measurement did not finish; a longer --connect-timeout or --timeout allows more time",
+		Rules:   []string{"slow-writes"},
+		Servers: []string{w.server},
+		Words:   []string{},
+		Why:     "a write was slow, and the measurement did not finish; a longer --connect-timeout or --timeout allows more time",
 	}}
 }

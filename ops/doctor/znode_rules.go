@@ -34,9 +34,14 @@ const leakedSequentialAge = 7 * 24 * time.Hour
 
 var znodeRules = []Rule{
 	{
-		ID: "large-znode", Severity: Warning, Looks: "the data size of each znode",
-		condition: "more than %s", limit: 100_000, formatLimit: formatBytes, Source: programmersGuide + ", Data Access: znodes are for kilobytes",
-		Advice: "keep the data elsewhere, and its address in the znode",
+		ID:          "large-znode",
+		Severity:    Warning,
+		Looks:       "the data size of each znode",
+		condition:   "more than %s",
+		limit:       100_000,
+		formatLimit: formatBytes,
+		Source:      programmersGuide + ", Data Access: znodes are for kilobytes",
+		Advice:      "keep the data elsewhere, and its address in the znode",
 		checkZnode: func(_ *examination, z *znode, limit int64) string {
 			if int64(z.stat.DataLength) <= limit {
 				return ""
@@ -45,15 +50,25 @@ var znodeRules = []Rule{
 		},
 	},
 	{
-		ID: "near-maxbuffer", Severity: Critical, Looks: "the size of each znode's data and of its list of children",
-		condition: "%s of jute.maxbuffer", limit: 80, formatLimit: formatPercent, Source: adminGuide + ", jute.maxbuffer: clients and servers refuse longer messages",
-		Advice:     "divide the znode, or keep its data elsewhere, before it cannot be read any more; a higher jute.maxbuffer must be the same on all servers and clients",
-		checkZnode: nearMaxBuffer,
+		ID:          "near-maxbuffer",
+		Severity:    Critical,
+		Looks:       "the size of each znode's data and of its list of children",
+		condition:   "%s of jute.maxbuffer",
+		limit:       80,
+		formatLimit: formatPercent,
+		Source:      adminGuide + ", jute.maxbuffer: clients and servers refuse longer messages",
+		Advice:      "divide the znode, or keep its data elsewhere, before it cannot be read any more; a higher jute.maxbuffer must be the same on all servers and clients",
+		checkZnode:  nearMaxBuffer,
 	},
 	{
-		ID: "many-children", Severity: Warning, Looks: "the number of children of each znode",
-		condition: "more than %s", limit: 10_000, formatLimit: formatNumber, Source: adminGuide + ", jute.maxbuffer: the list of children is one message",
-		Advice: "spread them over several parents",
+		ID:          "many-children",
+		Severity:    Warning,
+		Looks:       "the number of children of each znode",
+		condition:   "more than %s",
+		limit:       10_000,
+		formatLimit: formatNumber,
+		Source:      adminGuide + ", jute.maxbuffer: the list of children is one message",
+		Advice:      "spread them over several parents",
 		checkZnode: func(_ *examination, z *znode, limit int64) string {
 			if int64(z.stat.NumChildren) <= limit {
 				return ""
@@ -62,9 +77,14 @@ var znodeRules = []Rule{
 		},
 	},
 	{
-		ID: "leaked-sequentials", Severity: Warning, Looks: "the number of persistent sequential znodes older than 7 days",
-		condition: "more than %s below one parent", limit: 100, formatLimit: formatNumber, Source: programmersGuide + ", Sequence Nodes: no server deletes persistent ones",
-		hint: listOld,
+		ID:          "leaked-sequentials",
+		Severity:    Warning,
+		Looks:       "the number of persistent sequential znodes older than 7 days",
+		condition:   "more than %s below one parent",
+		limit:       100,
+		formatLimit: formatNumber,
+		Source:      programmersGuide + ", Sequence Nodes: no server deletes persistent ones",
+		hint:        listOld,
 		checkParent: func(_ *examination, f *parentZnode, limit int64) string {
 			if int64(f.oldSequentials) <= limit {
 				return ""
@@ -73,21 +93,34 @@ var znodeRules = []Rule{
 		},
 	},
 	{
-		ID: "counter-overflow", Severity: Warning, Looks: "each znode's sequence counter and data version",
-		condition: "%s of 2^31", limit: 80, formatLimit: formatPercent, Source: programmersGuide + ", Sequence Nodes: the counter is a signed int of 4 bytes",
-		Advice:     "when it is not in use, save its value and children, and create it anew: its counters start again at 0",
-		checkZnode: nearOverflow,
+		ID:          "counter-overflow",
+		Severity:    Warning,
+		Looks:       "each znode's sequence counter and data version",
+		condition:   "%s of 2^31",
+		limit:       80,
+		formatLimit: formatPercent,
+		Source:      programmersGuide + ", Sequence Nodes: the counter is a signed int of 4 bytes",
+		Advice:      "when it is not in use, save its value and children, and create it anew: its counters start again at 0",
+		checkZnode:  nearOverflow,
 	},
 	{
-		ID: "counter-behind", Severity: Warning, Looks: "each znode's sequence counter, compared with the sequence numbers of its persistent children",
-		condition: "a new child would not get the highest number", Source: programmersGuide + ", Sequence Nodes: the parent counts, and a new parent starts at 0",
+		ID:          "counter-behind",
+		Severity:    Warning,
+		Looks:       "each znode's sequence counter, compared with the sequence numbers of its persistent children",
+		condition:   "a new child would not get the highest number",
+		Source:      programmersGuide + ", Sequence Nodes: the parent counts, and a new parent starts at 0",
 		hint:        advanceCounter,
 		checkParent: counterBehind,
 	},
 	{
-		ID: "heavy-session", Severity: Critical, Looks: "the total path length of each session's ephemeral znodes",
-		condition: "%s of jute.maxbuffer", limit: 80, formatLimit: formatPercent, Source: "Apache ZooKeeper 3.6 and later: the end of a session is one transaction that names them all",
-		hint: emptySession,
+		ID:          "heavy-session",
+		Severity:    Critical,
+		Looks:       "the total path length of each session's ephemeral znodes",
+		condition:   "%s of jute.maxbuffer",
+		limit:       80,
+		formatLimit: formatPercent,
+		Source:      "Apache ZooKeeper 3.6 and later: the end of a session is one transaction that names them all",
+		hint:        emptySession,
 		adviseOn: func(_ *Servers, subject string) string {
 			return emptySession.With(strings.TrimPrefix(subject, "session "))
 		},
@@ -101,9 +134,13 @@ var znodeRules = []Rule{
 		},
 	},
 	{
-		ID: "open-acl", Severity: Info, Looks: "the ACL of each znode", Deep: true,
-		condition: "every client may change the znode", Source: programmersGuide + ", Access Control using ACLs",
-		hint: restrictZnode,
+		ID:        "open-acl",
+		Severity:  Info,
+		Looks:     "the ACL of each znode",
+		Deep:      true,
+		condition: "every client may change the znode",
+		Source:    programmersGuide + ", Access Control using ACLs",
+		hint:      restrictZnode,
 		checkACL: func(acl []wire.ACL) string {
 			for _, e := range acl {
 				if e.Scheme == "world" && e.Perms&^wire.PermRead != 0 {

@@ -129,10 +129,19 @@ func (r *recorder) result(plan *Plan, took time.Duration) *Result {
 func (s *opStats) summarize(op Op, took time.Duration) Requests {
 	at := func(percentile float64) float64 { return millis(s.latencies.ValueAtPercentile(percentile)) }
 	return Requests{
-		Op: op, Answered: s.succeeded, Failed: s.failed, Unsent: s.unsent, Why: s.firstFailure,
-		Rate: float64(s.succeeded) / took.Seconds(), Mean: s.latencies.Mean() / 1000,
-		P50: at(50), P90: at(90), P99: at(99), P999: at(99.9), Max: millis(s.latencies.Max()),
-		Spread: s.histogram(),
+		Op:       op,
+		Answered: s.succeeded,
+		Failed:   s.failed,
+		Unsent:   s.unsent,
+		Why:      s.firstFailure,
+		Rate:     float64(s.succeeded) / took.Seconds(),
+		Mean:     s.latencies.Mean() / 1000,
+		P50:      at(50),
+		P90:      at(90),
+		P99:      at(99),
+		P999:     at(99.9),
+		Max:      millis(s.latencies.Max()),
+		Spread:   s.histogram(),
 	}
 }
 

@@ -111,8 +111,12 @@ func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
 
 func newMirror(w *watch.Watcher, top string, opts Options) *Mirror {
 	return &Mirror{
-		watcher: w, rootZnode: top, opts: opts, written: &manifest{names: make(map[string]bool)},
-		problems: make(map[string]Problem), unreported: make(map[string]bool),
+		watcher:    w,
+		rootZnode:  top,
+		opts:       opts,
+		written:    &manifest{names: make(map[string]bool)},
+		problems:   make(map[string]Problem),
+		unreported: make(map[string]bool),
 	}
 }
 

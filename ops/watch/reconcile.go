@@ -88,8 +88,12 @@ func (r *reconciler) eventCounts(path string) ops.Notice {
 	}
 	more := r.tail.Pending(path)
 	return ops.Notice{
-		Path: path, Created: n.Created + more.Created, Changed: n.Changed + more.Changed, Deleted: n.Deleted + more.Deleted,
-		Children: n.Children + more.Children, Zxid: max(n.Zxid, more.Zxid),
+		Path:     path,
+		Created:  n.Created + more.Created,
+		Changed:  n.Changed + more.Changed,
+		Deleted:  n.Deleted + more.Deleted,
+		Children: n.Children + more.Children,
+		Zxid:     max(n.Zxid, more.Zxid),
 	}
 }
 
@@ -157,7 +161,13 @@ func (r *reconciler) applyChange(s readResult, old *cacheEntry) {
 	if was.Mzxid != s.Stat.Mzxid {
 		old.data = bytes.Clone(s.Data)
 		r.emit(Event{
-			Kind: Changed, Path: s.path, Zxid: s.Stat.Mzxid, Stat: s.Stat, Data: old.data, Before: before, Coalesced: s.Stat.Version != was.Version+1,
+			Kind:      Changed,
+			Path:      s.path,
+			Zxid:      s.Stat.Mzxid,
+			Stat:      s.Stat,
+			Data:      old.data,
+			Before:    before,
+			Coalesced: s.Stat.Version != was.Version+1,
 		})
 	}
 
@@ -186,7 +196,14 @@ func (r *reconciler) applyChange(s readResult, old *cacheEntry) {
 		return // the children have events of their own
 	}
 	r.emit(Event{
-		Kind: Children, Path: s.path, Zxid: s.Stat.Pzxid, Stat: s.Stat, Data: old.data, Added: added, Removed: removed, Coalesced: missed,
+		Kind:      Children,
+		Path:      s.path,
+		Zxid:      s.Stat.Pzxid,
+		Stat:      s.Stat,
+		Data:      old.data,
+		Added:     added,
+		Removed:   removed,
+		Coalesced: missed,
 	})
 }
 
@@ -221,7 +238,11 @@ func (r *reconciler) remove(path string, recreated ops.Stat) {
 		creations = 1
 	}
 	r.emit(Event{
-		Kind: Deleted, Path: path, Zxid: max(n.Zxid, 0), Stat: old.stat, Before: old.data,
+		Kind:      Deleted,
+		Path:      path,
+		Zxid:      max(n.Zxid, 0),
+		Stat:      old.stat,
+		Before:    old.data,
 		Coalesced: !r.synthetic && (n.Created > creations || n.Changed > changes),
 	})
 }

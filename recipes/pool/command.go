@@ -35,9 +35,18 @@ func CommandWithStreams(c runner.Command, placeholder string, s runner.Streams) 
 	return func(ctx context.Context, j Job) Ending {
 		out, messages := &tailBuffer{limit: j.Output}, &tailBuffer{limit: 1 << 10}
 		try := job.Attempt{
-			Command: c, Number: j.Try, Slot: j.Slot, Item: &runner.Item{Data: j.Payload, Line: j.Line}, Placeholder: placeholder, NoStdin: s.NoStdin,
-			Output: output, Label: j.Payload, Result: out, Messages: messages,
-			Lock: job.Lock{Node: j.Node, Fence: j.Fence}, Env: []string{EnvTask + "=" + j.Task},
+			Command:     c,
+			Number:      j.Try,
+			Slot:        j.Slot,
+			Item:        &runner.Item{Data: j.Payload, Line: j.Line},
+			Placeholder: placeholder,
+			NoStdin:     s.NoStdin,
+			Output:      output,
+			Label:       j.Payload,
+			Result:      out,
+			Messages:    messages,
+			Lock:        job.Lock{Node: j.Node, Fence: j.Fence},
+			Env:         []string{EnvTask + "=" + j.Task},
 		}
 		if len(j.Payload) == 0 {
 			try.Label = []byte(j.Task)

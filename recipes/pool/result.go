@@ -73,9 +73,18 @@ func parseResult(path string, f ops.Found) (Result, error) {
 	}
 
 	r := Result{
-		Task: ops.Base(path), State: ops.Base(ops.Parent(path)), Code: e.Code, Tries: e.Order.Failed, Worker: recipelayout.WorkerName(e.Worker),
-		Ended: f.Stat.Created(), Took: e.Took, Cut: e.Cut, Output: body[e.Payload:], Payload: body[:e.Payload], desc: e.Order,
-		zxid: f.Stat.Czxid,
+		Task:    ops.Base(path),
+		State:   ops.Base(ops.Parent(path)),
+		Code:    e.Code,
+		Tries:   e.Order.Failed,
+		Worker:  recipelayout.WorkerName(e.Worker),
+		Ended:   f.Stat.Created(),
+		Took:    e.Took,
+		Cut:     e.Cut,
+		Output:  body[e.Payload:],
+		Payload: body[:e.Payload],
+		desc:    e.Order,
+		zxid:    f.Stat.Czxid,
 	}
 	if r.State == doneDir {
 		r.Tries++

@@ -98,8 +98,16 @@ func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 			continue // the worker has just exited
 		}
 		s.Workers = append(s.Workers, WorkerStatus{
-			Name: recipelayout.WorkerName(names[i]), Host: profile.Host, Pid: profile.Pid, Slots: profile.Slots, Tags: profile.Tags, Drain: profile.Drain, Failing: profile.Failing,
-			Running: running[names[i]], Ready: ready[names[i]], Since: f.Stat.Created(),
+			Name:    recipelayout.WorkerName(names[i]),
+			Host:    profile.Host,
+			Pid:     profile.Pid,
+			Slots:   profile.Slots,
+			Tags:    profile.Tags,
+			Drain:   profile.Drain,
+			Failing: profile.Failing,
+			Running: running[names[i]],
+			Ready:   ready[names[i]],
+			Since:   f.Stat.Created(),
 		})
 	}
 	return s, err

@@ -64,7 +64,10 @@ type workerState struct {
 
 func newView(p pool) *view {
 	return &view{
-		pool: p, wake: make(chan struct{}, 1), workers: make(map[string]*workerState), backlog: newBacklog(),
+		pool:           p,
+		wake:           make(chan struct{}, 1),
+		workers:        make(map[string]*workerState),
+		backlog:        newBacklog(),
 		assigneesCache: cacheState{eventDelay: assigneesDelay},
 	}
 }

@@ -398,9 +398,17 @@ func (w *worker) processItem(ctx, claimCtx context.Context, held *lease.Lease, i
 	slot, release := w.slots.Acquire()
 	began := time.Now()
 	r := job.Attempt{
-		Command: w.cmd, Lease: held, Limit: w.Limit, Number: i.Runs, Slot: slot,
-		Item: &runner.Item{Data: i.Data, Line: line}, Placeholder: w.Placeholder, NoStdin: w.Streams.NoStdin,
-		Output: w.output, Label: i.Data, Backlog: &w.slots.Backlog,
+		Command:     w.cmd,
+		Lease:       held,
+		Limit:       w.Limit,
+		Number:      i.Runs,
+		Slot:        slot,
+		Item:        &runner.Item{Data: i.Data, Line: line},
+		Placeholder: w.Placeholder,
+		NoStdin:     w.Streams.NoStdin,
+		Output:      w.output,
+		Label:       i.Data,
+		Backlog:     &w.slots.Backlog,
 		// The claim alone is not enough as a fence, because the next worker creates a claim at the same path.
 		FenceNodes: []string{w.node, w.q.claimPath(i.Name)},
 		Env:        []string{EnvPath + "=" + w.q.path, EnvNode + "=" + i.Path()},

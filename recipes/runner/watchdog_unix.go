@@ -71,7 +71,9 @@ func startWatchdog(handle string, files [2]*os.File) (*watchdogProcess, error) {
 			// A separate process group shields the watchdog from signals to this program's group. It stays in
 			// the same Unix session so that the job can use the terminal.
 			return forkAsSubreaper(cmd.Path, cmd.Args, &syscall.ProcAttr{
-				Env: cmd.Env, Files: []uintptr{uintptr(childEnd), files[0].Fd(), files[1].Fd()}, Sys: &syscall.SysProcAttr{Setpgid: true},
+				Env:   cmd.Env,
+				Files: []uintptr{uintptr(childEnd), files[0].Fd(), files[1].Fd()},
+				Sys:   &syscall.SysProcAttr{Setpgid: true},
 			})
 		})
 	}

@@ -34,8 +34,11 @@ func Command(c runner.Command) func(ctx context.Context, key string, lock *recip
 		}
 
 		r := job.Attempt{
-			Command: cmd, Lease: lock, Env: []string{envKey + "=" + key},
-			Lock: job.Lock{Path: lock.Path(), Node: lock.Node(), Fence: lock.Fence()}, FenceNodes: []string{lock.Node()},
+			Command:    cmd,
+			Lease:      lock,
+			Env:        []string{envKey + "=" + key},
+			Lock:       job.Lock{Path: lock.Path(), Node: lock.Node(), Fence: lock.Fence()},
+			FenceNodes: []string{lock.Node()},
 		}.Run(ctx)
 
 		cannotRun := r.Verdict == job.WorkerFault && !errors.Is(r.Err, runner.ErrGuardKilled)

@@ -26,8 +26,9 @@ func (l Login) IsKerberos() bool { return l.UseCache || l.Keytab != "" }
 // Login returns the login that the client's section of the JAAS file describes.
 func (c *Client) Login() (Login, error) {
 	login := Login{
-		Service: c.firstSet("server.principal", "sasl.client.username").Value, ServerRealm: c.byName["server.realm"].Value,
-		Krb5Conf: c.byName["java.security.krb5.conf"].Value,
+		Service:     c.firstSet("server.principal", "sasl.client.username").Value,
+		ServerRealm: c.byName["server.realm"].Value,
+		Krb5Conf:    c.byName["java.security.krb5.conf"].Value,
 	}
 	if s, found := c.byName["sasl.client.canonicalize.hostname"]; found {
 		on, err := s.boolean()

@@ -114,8 +114,10 @@ func (c *Client) storeFromKeys(file, kind, password, passwordFile string) (Store
 		return Store{}, nil
 	}
 	s := Store{
-		File: c.byName[file].Value, Type: c.byName[kind].Value,
-		Password: c.byName[password].Value, PasswordFile: c.byName[passwordFile].Value,
+		File:         c.byName[file].Value,
+		Type:         c.byName[kind].Value,
+		Password:     c.byName[password].Value,
+		PasswordFile: c.byName[passwordFile].Value,
 	}
 	if !slices.Contains([]string{"PEM", "PKCS12", "JKS"}, strings.ToUpper(cmp.Or(s.Type, "PEM"))) {
 		return s, c.byName[kind].errorf("%.20q is not supported: %s", s.Type, keystore.ConvertHint(s.File))

@@ -47,9 +47,15 @@ type scriptParser struct {
 
 // addScript adds the client JVM flags that a shell script assigns to variables such as CLIENT_JVMFLAGS.
 func (l *Loader) addScript(file, text string) error {
-	s := scriptParser{text: text, line: 1, expansionBudget: MaxFile, getenv: l.Getenv, variables: map[string]variable{
-		"ZOOCFGDIR": {value: filepath.Dir(file)}, // Apache's scripts read java.env from this directory
-	}}
+	s := scriptParser{
+		text:            text,
+		line:            1,
+		expansionBudget: MaxFile,
+		getenv:          l.Getenv,
+		variables: map[string]variable{
+			"ZOOCFGDIR": {value: filepath.Dir(file)}, // Apache's scripts read java.env from this directory
+		},
+	}
 	for s.text != "" {
 		if err := s.parseStatement(); err != nil {
 			return needsShellError(s.line, err)

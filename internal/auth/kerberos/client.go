@@ -71,9 +71,16 @@ func New(s Settings) *Client {
 }
 
 func newClient(s Settings, clientKeytab string, identity principal) *Client {
-	return &Client{createdAt: time.Now(), ticketStore: &ticketStore{
-		settings: s, clientKeytab: clientKeytab, identity: identity, tickets: map[Server]*ticket{}, requests: map[Server]*ticketRequest{},
-	}}
+	return &Client{
+		createdAt: time.Now(),
+		ticketStore: &ticketStore{
+			settings:     s,
+			clientKeytab: clientKeytab,
+			identity:     identity,
+			tickets:      map[Server]*ticket{},
+			requests:     map[Server]*ticketRequest{},
+		},
+	}
 }
 
 // renewTimeout is how long a login waits for a new ticket if it can fall back to an old one.

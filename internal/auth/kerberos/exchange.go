@@ -274,7 +274,9 @@ func (r *kdcReply) credential(g encKDCRepPart, client principal, request request
 	c := credential{
 		Client:  principal{r.Client.PrincipalNameString(), r.ClientRealm},
 		Service: principal{g.Service.PrincipalNameString(), g.Realm},
-		Key:     g.Key, End: g.End, Ticket: r.Ticket.Bytes,
+		Key:     g.Key,
+		End:     g.End,
+		Ticket:  r.Ticket.Bytes,
 	}
 
 	// Active Directory does not keep the case of names.

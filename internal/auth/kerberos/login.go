@@ -160,8 +160,10 @@ func (h *handshake) chooseLayer(token []byte) ([]byte, error) {
 		return nil, err
 	}
 	choice := gssapi.WrapToken{
-		Flags: h.wrapFlags, EC: uint16(enctype.GetHMACBitLength() / 8),
-		SndSeqNum: uint64(h.authenticator.SeqNumber), Payload: []byte{noSecurityLayer, 0, 0, 0},
+		Flags:     h.wrapFlags,
+		EC:        uint16(enctype.GetHMACBitLength() / 8),
+		SndSeqNum: uint64(h.authenticator.SeqNumber),
+		Payload:   []byte{noSecurityLayer, 0, 0, 0},
 	}
 	if err := choice.SetCheckSum(h.Key, keyusage.GSSAPI_INITIATOR_SEAL); err != nil {
 		return nil, err

@@ -141,12 +141,19 @@ func decrypt(sealed types.EncryptedData, key types.EncryptionKey, usage uint32) 
 func newRequest(k messageType, service principal, enctypes []int32) kdcRequest {
 	var nonce [4]byte
 	_, _ = rand.Read(nonce[:]) // it never fails
-	return kdcRequest{Version: protocolVersion, Kind: int(k), Body: requestBody{
-		Options: types.NewKrbFlags(), Realm: service.Realm, Service: service.wireName(), Enctypes: enctypes,
-		Until: time.Now().UTC().Add(24 * time.Hour),
-		// The nonce has 31 bits, since KDCs disagree on whether it is signed.
-		Nonce: int64(binary.BigEndian.Uint32(nonce[:]) >> 1),
-	}}
+	return kdcRequest{
+		Version: protocolVersion,
+		Kind:    int(k),
+		Body: requestBody{
+			Options:  types.NewKrbFlags(),
+			Realm:    service.Realm,
+			Service:  service.wireName(),
+			Enctypes: enctypes,
+			Until:    time.Now().UTC().Add(24 * time.Hour),
+			// The nonce has 31 bits, since KDCs disagree on whether it is signed.
+			Nonce: int64(binary.BigEndian.Uint32(nonce[:]) >> 1),
+		},
+	}
 }
 
 // apRequest returns an encoded AP-REQ that presents the ticket.

@@ -52,7 +52,9 @@ func maskWithout(signals ...syscall.Signal) signalMask {
 
 func startFork(o Options) (*Sentinel, error) {
 	f := &forkArgs{
-		parent: uintptr(syscall.Getpid()), all: maskWithout(), marker: maskOf(relayMarker),
+		parent:      uintptr(syscall.Getpid()),
+		all:         maskWithout(),
+		marker:      maskOf(relayMarker),
 		allButStops: maskWithout(syscall.SIGTSTP, syscall.SIGTTIN, syscall.SIGTTOU),
 		awaited:     maskOf(syscall.SIGINT, syscall.SIGQUIT, dismissSignal),
 	}

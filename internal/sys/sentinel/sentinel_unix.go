@@ -64,7 +64,10 @@ func startShell(o Options) (*Sentinel, error) {
 	}
 	const closed = ^uintptr(0)
 	pid, err := syscall.ForkExec("/bin/sh", []string{"sh", "-c", shellScript}, &syscall.ProcAttr{
-		Dir: "/", Env: o.Env, Files: []uintptr{uintptr(ends[0]), closed, closed}, Sys: sys,
+		Dir:   "/",
+		Env:   o.Env,
+		Files: []uintptr{uintptr(ends[0]), closed, closed},
+		Sys:   sys,
 	})
 	if err != nil {
 		_ = syscall.Close(ends[1])

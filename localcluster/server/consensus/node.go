@@ -115,9 +115,14 @@ func Start(cfg Config) (n *Node, err error) {
 	}
 
 	n = &Node{
-		cfg: cfg, inbounds: make(map[*inboundConn]struct{}), wakeLoop: make(chan struct{}, 1), wakeAppender: make(chan struct{}, 1),
-		failed: make(chan struct{}), refusals: socket.Refusals{OnMessage: cfg.OnMessage},
-		mailbox: mailbox{statusChanged: make(chan struct{})}, loopState: loopState{leaderLostAt: -1},
+		cfg:          cfg,
+		inbounds:     make(map[*inboundConn]struct{}),
+		wakeLoop:     make(chan struct{}, 1),
+		wakeAppender: make(chan struct{}, 1),
+		failed:       make(chan struct{}),
+		refusals:     socket.Refusals{OnMessage: cfg.OnMessage},
+		mailbox:      mailbox{statusChanged: make(chan struct{})},
+		loopState:    loopState{leaderLostAt: -1},
 	}
 	if _, err := os.Stat(rejoinMarkerFile(cfg.Dir)); err == nil {
 		cfg.Join = true // the node has lost its data before, and must not bootstrap even if it crashed before rejoining
@@ -144,9 +149,19 @@ func Start(cfg Config) (n *Node, err error) {
 	n.applied, n.appliedTerm = st.startSnapshot.GetIndex(), st.startSnapshot.GetTerm()
 	n.log.requestSnapshot = n.requestSnapshot
 	n.rawNode, err = raft.NewRawNode(&raft.Config{
-		ID: cfg.ID, ElectionTick: electionTicks, HeartbeatTick: heartbeatTicks, Storage: st, Applied: n.applied, AsyncStorageWrites: true,
-		MaxSizePerMsg: maxBatch, MaxInflightMsgs: 256, CheckQuorum: true, PreVote: true, DisableProposalForwarding: true,
-		StepDownOnRemoval: true, Logger: raftLogger{cfg.logf},
+		ID:                        cfg.ID,
+		ElectionTick:              electionTicks,
+		HeartbeatTick:             heartbeatTicks,
+		Storage:                   st,
+		Applied:                   n.applied,
+		AsyncStorageWrites:        true,
+		MaxSizePerMsg:             maxBatch,
+		MaxInflightMsgs:           256,
+		CheckQuorum:               true,
+		PreVote:                   true,
+		DisableProposalForwarding: true,
+		StepDownOnRemoval:         true,
+		Logger:                    raftLogger{cfg.logf},
 	})
 	if err != nil {
 		return nil, errors.Join(err, d.close())

@@ -198,8 +198,16 @@ func (n *Node) Stat() wire.Stat {
 		owner = 0
 	}
 	return wire.Stat{
-		Czxid: n.czxid, Mzxid: n.mzxid, Pzxid: n.pzxid, Ctime: n.ctime, Mtime: n.mtime,
-		Version: n.version, Cversion: 2*n.childrenCreated - int32(len(n.children)), Aversion: n.aversion,
-		EphemeralOwner: owner, DataLength: int32(len(n.data)), NumChildren: int32(len(n.children)),
+		Czxid:          n.czxid,
+		Mzxid:          n.mzxid,
+		Pzxid:          n.pzxid,
+		Ctime:          n.ctime,
+		Mtime:          n.mtime,
+		Version:        n.version,
+		Cversion:       2*n.childrenCreated - int32(len(n.children)),
+		Aversion:       n.aversion,
+		EphemeralOwner: owner,
+		DataLength:     int32(len(n.data)),
+		NumChildren:    int32(len(n.children)),
 	}
 }

@@ -185,9 +185,17 @@ func Parse(in Input) (*Config, []Warning, error) {
 
 func (p *parser) setDefaults() {
 	p.cfg = Config{
-		TickTime: 3 * time.Second, MaxConns: 60, MaxFrame: 0xfffff, MaxOutstanding: 1000, SnapCount: 100_000,
-		Standalone: true, Words: []string{"srvr"}, Admin: Admin{Enabled: true, Address: Address{Port: 8080}, Path: "/commands"},
-		TLS: TLS{Auth: "need"}, ContainerInterval: time.Minute, Text: p.in.Text,
+		TickTime:          3 * time.Second,
+		MaxConns:          60,
+		MaxFrame:          0xfffff,
+		MaxOutstanding:    1000,
+		SnapCount:         100_000,
+		Standalone:        true,
+		Words:             []string{"srvr"},
+		Admin:             Admin{Enabled: true, Address: Address{Port: 8080}, Path: "/commands"},
+		TLS:               TLS{Auth: "need"},
+		ContainerInterval: time.Minute,
+		Text:              p.in.Text,
 	}
 	p.sessionTimeouts.min, p.sessionTimeouts.max = -1, -1
 	p.ports.client, p.ports.secure = -1, -1

@@ -73,10 +73,14 @@ var serverKeys = []keyDef{
 	{name: "globalOutstandingLimit", from: fileOrFlag, set: func(p *parser, v string) error { return parseInt(&p.cfg.MaxOutstanding, v) }},
 	{name: "4lw.commands.whitelist", from: fileOrFlag, set: setFourLetterWords},
 	{name: "admin.enableServer", from: fileOrFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.Admin.Enabled, v) }},
-	{name: "admin.serverPort", from: fileOrFlag, set: func(p *parser, v string) error {
-		p.cfg.Admin.Given = true
-		return parsePort(&p.cfg.Admin.Address.Port, v)
-	}},
+	{
+		name: "admin.serverPort",
+		from: fileOrFlag,
+		set: func(p *parser, v string) error {
+			p.cfg.Admin.Given = true
+			return parsePort(&p.cfg.Admin.Address.Port, v)
+		},
+	},
 	{name: "admin.serverAddress", from: fileOrFlag, set: func(p *parser, v string) error { return parseHost(&p.cfg.Admin.Address.Host, v) }},
 	{name: "admin.commandURL", from: fileOrFlag, set: setAdminPath},
 	{name: "admin.snapshot.enabled", from: fileOrFlag, set: func(p *parser, v string) error { return parseNegatedJavaBool(&p.cfg.Admin.NoSnapshot, v) }},
@@ -87,27 +91,42 @@ var serverKeys = []keyDef{
 	{name: "metricsProvider.httpHost", set: func(p *parser, v string) error { return parseHost(&p.metrics.host, v) }},
 	{name: "extendedTypesEnabled", from: fileOrFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.ExtendedTypes, v) }},
 	{name: "enforceQuota", from: fileOrFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.EnforceQuota, v) }},
-	{name: "forceSync", from: fileOrFlag, set: func(p *parser, v string) error {
-		p.cfg.NoSync = v == "no" // any other value keeps fsync enabled
-		return nil
-	}},
+	{
+		name: "forceSync",
+		from: fileOrFlag,
+		set: func(p *parser, v string) error {
+			p.cfg.NoSync = v == "no" // any other value keeps fsync enabled
+			return nil
+		},
+	},
 	{name: "jute.maxbuffer", from: unprefixedFlag, set: setMaxFrame},
 	{name: "readonlymode.enabled", from: unprefixedFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.ReadOnly, v) }},
 	{name: "zooctl.oldDates", from: unprefixedFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.OldDates, v) }},
 	{name: "znode.container.checkIntervalMs", from: unprefixedFlag, set: func(p *parser, v string) error { return parseMillis(&p.cfg.ContainerInterval, v) }},
 	{name: "znode.container.maxNeverUsedIntervalMs", from: unprefixedFlag, set: setUnusedContainerAge},
-	{name: "multiRead.maxOps", from: fileOrFlag, set: func(p *parser, v string) error {
-		n, err := parseJavaLimit(v, 32)
-		p.cfg.MaxMultiReadOps = int(n)
-		return err
-	}},
-	{name: "multiRead.maxResponseBytes", from: fileOrFlag, set: func(p *parser, v string) (err error) {
-		p.cfg.MaxMultiReadBytes, err = parseJavaLimit(v, 64)
-		return err
-	}},
-	{name: "electionAlg", set: func(_ *parser, v string) error {
-		return requireValue(v, "3", "Apache ZooKeeper has no other election algorithm either")
-	}},
+	{
+		name: "multiRead.maxOps",
+		from: fileOrFlag,
+		set: func(p *parser, v string) error {
+			n, err := parseJavaLimit(v, 32)
+			p.cfg.MaxMultiReadOps = int(n)
+			return err
+		},
+	},
+	{
+		name: "multiRead.maxResponseBytes",
+		from: fileOrFlag,
+		set: func(p *parser, v string) (err error) {
+			p.cfg.MaxMultiReadBytes, err = parseJavaLimit(v, 64)
+			return err
+		},
+	},
+	{
+		name: "electionAlg",
+		set: func(_ *parser, v string) error {
+			return requireValue(v, "3", "Apache ZooKeeper has no other election algorithm either")
+		},
+	},
 }
 
 const noQuorumSASL = "SASL between servers is not supported; they authenticate with a shared secret, see zooctl.secretFile"
@@ -133,21 +152,33 @@ var securityKeys = []keyDef{
 	{name: "client.certReload", from: fileOrFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.TLS.Reload, v) }},
 	{name: "fips-mode", from: fileOrFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.fips, v) }},
 	{name: "allowSaslFailedClients", from: fileOrFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.SASLOptional, v) }},
-	{name: "ssl.enabledProtocols", from: fileOrFlag, set: func(p *parser, v string) error {
-		p.cfg.TLS.Protocols = splitList(v)
-		return nil
-	}},
-	{name: "ssl.ciphersuites", from: fileOrFlag, set: func(p *parser, v string) error {
-		p.cfg.TLS.Ciphers = splitList(v)
-		return nil
-	}},
+	{
+		name: "ssl.enabledProtocols",
+		from: fileOrFlag,
+		set: func(p *parser, v string) error {
+			p.cfg.TLS.Protocols = splitList(v)
+			return nil
+		},
+	},
+	{
+		name: "ssl.ciphersuites",
+		from: fileOrFlag,
+		set: func(p *parser, v string) error {
+			p.cfg.TLS.Ciphers = splitList(v)
+			return nil
+		},
+	},
 	{name: "ssl.crl", from: fileOrFlag, set: rejectIfTrue("revocation lists are not supported")},
 	{name: "com.sun.net.ssl.checkRevocation", from: unprefixedFlag, set: rejectIfTrue("revocation lists are not supported")},
 	{name: "ssl.ocsp", from: fileOrFlag, set: rejectIfTrue("OCSP is not supported")},
 	{name: "ssl.clientHostnameVerification", from: fileOrFlag, set: rejectIfTrue("verifying the host names of clients is not supported")},
-	{name: "ssl.authProvider", from: fileOrFlag, set: func(_ *parser, v string) error {
-		return requireValue(v, "x509", "only the subject of a certificate can be the identity")
-	}},
+	{
+		name: "ssl.authProvider",
+		from: fileOrFlag,
+		set: func(_ *parser, v string) error {
+			return requireValue(v, "x509", "only the subject of a certificate can be the identity")
+		},
+	},
 	{name: "ssl.context.supplier.class", from: fileOrFlag, set: rejectAlways("Java classes are not supported")},
 	{name: "client.portUnification", from: fileOrFlag, set: rejectIfTrue("a port serves clients either with or without TLS: use secureClientPort for TLS")},
 	{name: "sslQuorum", set: rejectIfTrue("TLS between servers is not supported; they authenticate with a shared secret, see zooctl.secretFile")},
@@ -159,28 +190,40 @@ var securityKeys = []keyDef{
 	{name: "authProvider.*", from: fileOrFlag, set: setAuthProvider},
 	{name: "DigestAuthenticationProvider.superDigest", from: fileOrFlag, set: setSuperDigest},
 	{name: "DigestAuthenticationProvider.enabled", from: fileOrFlag, set: rejectIfFalse("the digest scheme is always enabled")},
-	{name: "DigestAuthenticationProvider.digestAlg", from: fileOrFlag, set: func(_ *parser, v string) error {
-		return requireValue(v, "SHA1", "it is the default")
-	}},
+	{
+		name: "DigestAuthenticationProvider.digestAlg",
+		from: fileOrFlag,
+		set: func(_ *parser, v string) error {
+			return requireValue(v, "SHA1", "it is the default")
+		},
+	},
 	{name: "SASLAuthenticationProvider.superPassword", from: fileOrFlag, set: rejectAlways("set the superuser in DigestAuthenticationProvider.superDigest")},
 	{name: "X509AuthenticationProvider.superUser", from: fileOrFlag, set: rejectAlways("set the superuser in DigestAuthenticationProvider.superDigest")},
 	{name: "superUser", from: fileOrFlag, set: addSuperUser},
 	{name: "superUser.*", from: fileOrFlag, set: addSuperUser},
 	{name: "letAnySaslUserDoX", from: fileOrFlag, set: rejectAlways("set the superuser in DigestAuthenticationProvider.superDigest")},
 	{name: "IPAuthenticationProvider.usexforwardedfor", from: fileOrFlag, set: rejectIfTrue("the AdminServer's commands do not check the ip identity")},
-	{name: "skipACL", from: fileOrFlag, set: func(p *parser, v string) error {
-		p.cfg.SkipACL = v == "yes" // any other value keeps ACL checks enabled
-		return nil
-	}},
+	{
+		name: "skipACL",
+		from: fileOrFlag,
+		set: func(p *parser, v string) error {
+			p.cfg.SkipACL = v == "yes" // any other value keeps ACL checks enabled
+			return nil
+		},
+	},
 	{name: "enforce.auth.enabled", from: fileOrFlag, set: rejectIfTrue("refusing sessions without an identity is not supported")},
 	{name: "sessionRequireClientSASLAuth", from: fileOrFlag, set: rejectIfTrue("refusing sessions without SASL is not supported")},
 	{name: "ensembleAuthName", from: fileOrFlag, set: rejectAlways("the ensemble authentication scheme is not supported")},
 	{name: "sasl.serverconfig", from: fileOrFlag, set: func(p *parser, v string) error { return parseString(&p.jaasSection, v) }},
 	{name: "requireKerberosConfig", from: fileOrFlag, set: rejectIfTrue("Kerberos is not supported")},
-	{name: "java.security.auth.login.config", from: unprefixedFlag, set: func(p *parser, v string) (err error) {
-		p.jaasFile, err = javaconf.JAASFile(v)
-		return err
-	}},
+	{
+		name: "java.security.auth.login.config",
+		from: unprefixedFlag,
+		set: func(p *parser, v string) (err error) {
+			p.jaasFile, err = javaconf.JAASFile(v)
+			return err
+		},
+	},
 	{name: "snapshot.trust.empty", from: fileOrFlag, ignoreReason: "a log without its snapshot is never trusted"},
 }
 

@@ -41,8 +41,13 @@ func NewProxy(t testing.TB, addr string) *Proxy {
 	t.Helper()
 	l := testport.Listen(t)
 	p := &Proxy{
-		Addr: l.Addr().String(), muted: make(map[*relay.Link]bool), counts: make(Counts),
-		requestsToCut: make(map[wire.Op]bool), repliesToCut: make(map[wire.Op]int), refusalCodes: make(map[wire.Op]wire.Code), traps: make(map[wire.Op]*trap),
+		Addr:          l.Addr().String(),
+		muted:         make(map[*relay.Link]bool),
+		counts:        make(Counts),
+		requestsToCut: make(map[wire.Op]bool),
+		repliesToCut:  make(map[wire.Op]int),
+		refusalCodes:  make(map[wire.Op]wire.Code),
+		traps:         make(map[wire.Op]*trap),
 	}
 	p.changed = sync.NewCond(&p.mu)
 

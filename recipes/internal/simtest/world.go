@@ -80,8 +80,15 @@ func (w *World) start(dir string) (err error) {
 	digest := sha1.Sum([]byte(super)) //nolint:gosec // as above
 	w.listener = &listener{sockets: make(chan net.Conn), closed: make(chan struct{})}
 	w.server, err = server.Start(server.Config{
-		ID: 1, Peers: []server.Peer{{ID: 1}}, DataDir: dir, Client: w.listener, NoSync: true, PeerTick: 5 * time.Second,
-		SuperDigest: "super:" + base64.StdEncoding.EncodeToString(digest[:]), ContainerInterval: time.Second + w.Duration(2*time.Second), MaxTimeout: time.Hour,
+		ID:                1,
+		Peers:             []server.Peer{{ID: 1}},
+		DataDir:           dir,
+		Client:            w.listener,
+		NoSync:            true,
+		PeerTick:          5 * time.Second,
+		SuperDigest:       "super:" + base64.StdEncoding.EncodeToString(digest[:]),
+		ContainerInterval: time.Second + w.Duration(2*time.Second),
+		MaxTimeout:        time.Hour,
 	})
 	if err != nil {
 		return err

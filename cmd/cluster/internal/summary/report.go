@@ -76,8 +76,14 @@ func (s *Summary) Report() Report {
 	defer s.mu.Unlock()
 
 	r := Report{
-		Type: "summary", Seconds: float64(time.Since(s.startedAt).Milliseconds()) / 1000, Sessions: s.sessions, Events: s.events,
-		Total: s.total.metrics(), Rows: []Row{}, Polling: []Polling{}, Herds: []ThunderingHerd{},
+		Type:     "summary",
+		Seconds:  float64(time.Since(s.startedAt).Milliseconds()) / 1000,
+		Sessions: s.sessions,
+		Events:   s.events,
+		Total:    s.total.metrics(),
+		Rows:     []Row{},
+		Polling:  []Polling{},
+		Herds:    []ThunderingHerd{},
 	}
 	for pattern, rows := range s.patterns.All() {
 		r.add(pattern, *rows)

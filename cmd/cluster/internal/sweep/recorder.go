@@ -37,8 +37,10 @@ type recorder struct {
 
 func newRecorder(selections []selection) *recorder {
 	return &recorder{
-		selections: selections, sessionTimeouts: make(map[int64]time.Duration),
-		holdings: make(map[int64]holdings), byHolder: make(map[*traffic.Request]bool),
+		selections:      selections,
+		sessionTimeouts: make(map[int64]time.Duration),
+		holdings:        make(map[int64]holdings),
+		byHolder:        make(map[*traffic.Request]bool),
 	}
 }
 

@@ -84,7 +84,9 @@ func (s *Sweep) runOnce(ctx context.Context, recorded *recorder, timeout time.Du
 
 	var output tailBuffer
 	p := proxy.Start(listeners, proxy.Config{
-		Servers: servers, Faults: fault.NewInjector(rules, 0), Observe: recorded.observe,
+		Servers: servers,
+		Faults:  fault.NewInjector(rules, 0),
+		Observe: recorded.observe,
 		Problem: func(message string) { fmt.Fprintln(&output, "zooctl:", message) },
 	})
 	host, err := fixture.StartHost(ctx, p)

@@ -16,15 +16,18 @@ func formatSize(n int) string { return render.Size(n).Text(true) }
 // textView formats proxy events as text: one preformatted line each on a terminal, and separate columns
 // otherwise.
 func textView(events iter.Seq[traffic.Event], terminal bool) render.View {
-	view := render.Stream[line]{Columns: pipedColumns, Events: func(yield func(line, error) bool) {
-		for e := range events {
-			for _, l := range traffic.Lines(e, formatSize) {
-				if !yield(l, nil) {
-					return
+	view := render.Stream[line]{
+		Columns: pipedColumns,
+		Events: func(yield func(line, error) bool) {
+			for e := range events {
+				for _, l := range traffic.Lines(e, formatSize) {
+					if !yield(l, nil) {
+						return
+					}
 				}
 			}
-		}
-	}}
+		},
+	}
 
 	if terminal {
 		view.Columns = []render.Column[line]{{Name: "event", Cell: func(l line) any { return l.String() }}}

@@ -111,8 +111,15 @@ func recordOf(event traffic.Event) any {
 	switch e := event.(type) {
 	case *traffic.Request:
 		r := requestRecord{
-			recordHeader: headOf("request"), operationRecord: newOperationRecord(e, &e.Step), Latency: float64(e.Latency.Microseconds()) / 1000,
-			Xid: e.Xid, Zxid: max(e.Zxid, 0), Sent: e.Sent, Received: e.Received, Fault: e.Fault, Refused: e.Refused,
+			recordHeader:    headOf("request"),
+			operationRecord: newOperationRecord(e, &e.Step),
+			Latency:         float64(e.Latency.Microseconds()) / 1000,
+			Xid:             e.Xid,
+			Zxid:            max(e.Zxid, 0),
+			Sent:            e.Sent,
+			Received:        e.Received,
+			Fault:           e.Fault,
+			Refused:         e.Refused,
 		}
 		if e.Lost && e.Answered {
 			r.ServerResult = traffic.CodeName(e.Code)
@@ -138,8 +145,15 @@ func recordOf(event traffic.Event) any {
 
 func newOperationRecord(r *traffic.Request, s *traffic.Step) operationRecord {
 	record := operationRecord{
-		Op: traffic.OpName(s.Op), Path: s.Path, Result: r.Result(s), Watch: s.Watch, Mode: s.Mode, Version: s.Version,
-		Created: s.Created, Count: s.Count, Size: s.ValueSize,
+		Op:      traffic.OpName(s.Op),
+		Path:    s.Path,
+		Result:  r.Result(s),
+		Watch:   s.Watch,
+		Mode:    s.Mode,
+		Version: s.Version,
+		Created: s.Created,
+		Count:   s.Count,
+		Size:    s.ValueSize,
 	}
 	if s.Value != nil {
 		record.Payload = render.Bytes(s.Value)

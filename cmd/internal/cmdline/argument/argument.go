@@ -157,7 +157,8 @@ func znodeHint(arg string) string {
 func (r Reader) File(arg string) (string, error) {
 	if prefix, _, found := CutEnsemble(arg); found && !exists(prefix) && r.isContext(strings.TrimSuffix(prefix, ":")) {
 		return "", &failure.UsageError{
-			Reason: arg + ": expected a local file, but an argument of the form CONTEXT:/PATH is a znode", Hint: copyInstead.With(),
+			Reason: arg + ": expected a local file, but an argument of the form CONTEXT:/PATH is a znode",
+			Hint:   copyInstead.With(),
 		}
 	}
 	if name, hasAt := strings.CutPrefix(arg, "@"); hasAt && name != "" && name != "-" && (r.AtPrompt || !exists(arg)) {

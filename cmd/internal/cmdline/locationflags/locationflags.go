@@ -18,7 +18,10 @@ func AddAtFlag(cmd *cobra.Command) {
 // Env returns the environment for opening cmd's location arguments. Call it after flag parsing.
 func Env(a *cli.App, cmd *cobra.Command) *location.Env {
 	e := &location.Env{
-		Names: appAdapter{a, cmd}, Home: appAdapter{a, cmd}, Command: cli.CommandName(cmd), In: input.Reader(cmd.Context(), a.In),
+		Names:    appAdapter{a, cmd},
+		Home:     appAdapter{a, cmd},
+		Command:  cli.CommandName(cmd),
+		In:       input.Reader(cmd.Context(), a.In),
 		StateDir: a.Dirs().State,
 		Notice:   func(message string) { a.Notice(a.Addressed(message)) },
 		Warn:     a.Warn,

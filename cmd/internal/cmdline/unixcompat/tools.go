@@ -27,8 +27,9 @@ var tools = sync.OnceValue(func() map[string]*tool {
 				"-s --no-messages":                          "in sh, '2>/dev/null' hides the znodes that may not be read",
 				"-a --text":                                 grepBinary,
 			},
-			unsupportedLetters: "bdDITuUVZ0123456789", fallbackHint: useOwnTool,
-			finish: finishGrep,
+			unsupportedLetters: "bdDITuUVZ0123456789",
+			fallbackHint:       useOwnTool,
+			finish:             finishGrep,
 		},
 		"ls": {
 			equivalents: map[string]string{
@@ -40,8 +41,9 @@ var tools = sync.OnceValue(func() map[string]*tool {
 				"-i --inode":            showCzxid,
 				"-g -n -Z":              showACL,
 			},
-			unsupportedLetters: "bBDfGHIkLmNqQTx", fallbackHint: listAsJSON,
-			finish: finishLs,
+			unsupportedLetters: "bBDfGHIkLmNqQTx",
+			fallbackHint:       listAsJSON,
+			finish:             finishLs,
 		},
 		"du": {
 			equivalents: map[string]string{
@@ -52,8 +54,9 @@ var tools = sync.OnceValue(func() map[string]*tool {
 				"-c --total":     "the row of PATH is the total",
 				"-t --threshold": "--limit N shows the largest subtrees",
 			},
-			unsupportedLetters: "0BDHkLlmPSX", fallbackHint: "piped output shows sizes in bytes; add -h for units",
-			finish: finishDu,
+			unsupportedLetters: "0BDHkLlmPSX",
+			fallbackHint:       "piped output shows sizes in bytes; add -h for units",
+			finish:             finishDu,
 		},
 		"tree": {
 			equivalents: map[string]string{"-a -C -n --noreport": "", "-L": "-L=", "-s": "--long", "-h": "--human-readable"},
@@ -64,8 +67,9 @@ var tools = sync.OnceValue(func() map[string]*tool {
 				"-J":    "-o json prints the tree as JSON",
 				"--du":  addUpSizes,
 			},
-			unsupportedLetters: "AcDFgHNpqQrRStTuUvxX", fallbackHint: listTimes,
-			finish: finishTree,
+			unsupportedLetters: "AcDFgHNpqQrRStTuUvxX",
+			fallbackHint:       listTimes,
+			finish:             finishTree,
 		},
 		"rm": {
 			equivalents: map[string]string{"-R": "-r", "-d --dir --preserve-root": ""},
@@ -79,7 +83,8 @@ var tools = sync.OnceValue(func() map[string]*tool {
 				"-i -n --no-clobber":     showDifferences,
 				"-a -p --archive":        "cp always takes the whole subtree; the servers set times and versions",
 			},
-			unsupportedLetters: "bdHlLPsStxZ", fallbackHint: copyOneSubtree,
+			unsupportedLetters: "bdHlLPsStxZ",
+			fallbackHint:       copyOneSubtree,
 		},
 		"mv": {
 			equivalents: map[string]string{"-v --verbose -T --no-target-directory": ""},
@@ -87,7 +92,8 @@ var tools = sync.OnceValue(func() map[string]*tool {
 				"-f --force -i -u": overwriteInstead,
 				"-n --no-clobber":  checkDestination,
 			},
-			unsupportedLetters: "bStZ", fallbackHint: moveOneSubtree,
+			unsupportedLetters: "bStZ",
+			fallbackHint:       moveOneSubtree,
 		},
 		"diff": {
 			equivalents: map[string]string{"-u --unified -N --new-file --color": ""},
@@ -95,7 +101,8 @@ var tools = sync.OnceValue(func() map[string]*tool {
 				"-q --brief -s":   diffQuietly,
 				"-x -X --exclude": "--ignore PATTERN leaves out znodes, --ignore .FIELD a field of JSON",
 			},
-			unsupportedLetters: "abBcCdDeEFiIlnpStTUwWZ", fallbackHint: useOwnTool,
+			unsupportedLetters: "abBcCdDeEFiIlnpStTUwWZ",
+			fallbackHint:       useOwnTool,
 		},
 	}
 })

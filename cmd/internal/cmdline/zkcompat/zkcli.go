@@ -46,8 +46,14 @@ var ZkCli = sync.OnceValue(func() []ZkCliCommand {
 		{Name: "get", Usage: "[-s] [-w] [-b] [-x] path", Letters: "swbx", MinArgs: 1, ShellFlags: "wbx"},
 		{Name: "stat", Usage: "[-w] path", Letters: "w", MinArgs: 1, ShellFlags: "w"},
 		{
-			Name: "create", Usage: "[-s] [-e] [-c] [-t ttl] path [data] [acl]", Letters: "sect:", MinArgs: 1, Remark: "`--ttl`, `--acl`",
-			flagTranslators: translatorMap{"-t": toTTLFlag}, maxArgs: 2, extraArgToFlag: toACLFlag,
+			Name:            "create",
+			Usage:           "[-s] [-e] [-c] [-t ttl] path [data] [acl]",
+			Letters:         "sect:",
+			MinArgs:         1,
+			Remark:          "`--ttl`, `--acl`",
+			flagTranslators: translatorMap{"-t": toTTLFlag},
+			maxArgs:         2,
+			extraArgToFlag:  toACLFlag,
 		},
 		{Name: "set", Usage: "[-s] [-v version] [-b] path data", Letters: "sv:b", MinArgs: 2, ShellFlags: "b"},
 		{Name: "delete", Usage: "[-v version] path", Letters: "v:", MinArgs: 1, nativeCommand: "rm", Form: "rm PATH", maxArgs: 1, extraArgToFlag: toVersionFlag},
@@ -71,9 +77,13 @@ var ZkCli = sync.OnceValue(func() []ZkCliCommand {
 
 		{Name: "config", Usage: "[-c] [-w] [-s]", Letters: "cws", ShellFlags: "cws"},
 		{
-			Name: "reconfig", Usage: "[-s] [-v version] [-add servers] [-remove ids] [-members servers] [-file path]",
-			Letters: "sv:a:r:m:f:", Words: []string{"-add", "-remove", "-members", "-file"}, ShellFlags: "svarmf", longFlagCommand: "reconfig change",
-			Remark: "`reconfig add`, `reconfig rm`",
+			Name:            "reconfig",
+			Usage:           "[-s] [-v version] [-add servers] [-remove ids] [-members servers] [-file path]",
+			Letters:         "sv:a:r:m:f:",
+			Words:           []string{"-add", "-remove", "-members", "-file"},
+			ShellFlags:      "svarmf",
+			longFlagCommand: "reconfig change",
+			Remark:          "`reconfig add`, `reconfig rm`",
 		},
 
 		{Name: "connect", Usage: "[host:port]", ShellOnly: true, Remark: "`use`, `--servers`"},

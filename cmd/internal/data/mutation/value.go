@@ -74,8 +74,11 @@ func (g *Gate) Set(path string, data []byte, version int32, create bool) (stat o
 func StatAtCreation(ctx context.Context, conn *ops.Conn, path string, size int) ops.Stat {
 	now, _ := conn.Stat(ctx, path)
 	return ops.Stat{
-		Czxid: now.Czxid, Mzxid: now.Czxid, Pzxid: now.Czxid,
-		Ctime: now.Ctime, Mtime: now.Ctime,
+		Czxid:      now.Czxid,
+		Mzxid:      now.Czxid,
+		Pzxid:      now.Czxid,
+		Ctime:      now.Ctime,
+		Mtime:      now.Ctime,
 		DataLength: int32(size),
 	}
 }

@@ -33,8 +33,13 @@ func (cr *Credentials) Config(ctx context.Context, t *Target) (c ops.Config, err
 	}
 
 	c = ops.Config{
-		Servers: t.Servers, Chroot: t.Chroot, Name: t.Label(), ReadOnly: t.ReadOnly,
-		ConnectTimeout: t.ConnectTimeout, SessionTimeout: t.SessionTimeout, MaxBuffer: t.MaxBuffer(),
+		Servers:        t.Servers,
+		Chroot:         t.Chroot,
+		Name:           t.Label(),
+		ReadOnly:       t.ReadOnly,
+		ConnectTimeout: t.ConnectTimeout,
+		SessionTimeout: t.SessionTimeout,
+		MaxBuffer:      t.MaxBuffer(),
 	}
 	if t.localServers != nil {
 		session.SetServerCheck(&c, t.checkStillLocal)

@@ -65,10 +65,13 @@ func (cr *Credentials) JavaTLS(file string, fallback *ops.TLS) (*ops.TLS, error)
 }
 
 func (cr *Credentials) javaClient(files []string) (*javaconf.Client, error) {
-	loader := javaconf.Loader{Getenv: cr.Getenv, Read: func(name string) (string, error) {
-		data, err := readSmallFile(name)
-		return string(data), err
-	}}
+	loader := javaconf.Loader{
+		Getenv: cr.Getenv,
+		Read: func(name string) (string, error) {
+			data, err := readSmallFile(name)
+			return string(data), err
+		},
+	}
 
 	if err := loader.AddEnvironment(javaconf.ClientFlags); err != nil {
 		return nil, err
@@ -185,7 +188,10 @@ func applyLogin(cfg *ops.Config, login javaconf.Login) {
 	}
 	if login.IsKerberos() {
 		cfg.Kerberos = &ops.Kerberos{
-			Keytab: login.Keytab, CacheFirst: login.UseCache && login.Keytab != "", Cache: login.Cache, Principal: login.Principal,
+			Keytab:       login.Keytab,
+			CacheFirst:   login.UseCache && login.Keytab != "",
+			Cache:        login.Cache,
+			Principal:    login.Principal,
 			Canonicalize: new(true), // Java's default, regardless of krb5.conf
 		}
 	}

@@ -27,8 +27,14 @@ func KerberosLogin(auth []string, k config.Kerberos) *ops.Kerberos {
 		return nil
 	}
 	return &ops.Kerberos{
-		Keytab: keytab, CacheFirst: cache && keytab != "", Cache: k.Cache, Principal: k.Principal, Config: k.Krb5Conf,
-		Service: k.Service, ServerRealm: k.ServerRealm, Canonicalize: k.Canonicalize,
+		Keytab:       keytab,
+		CacheFirst:   cache && keytab != "",
+		Cache:        k.Cache,
+		Principal:    k.Principal,
+		Config:       k.Krb5Conf,
+		Service:      k.Service,
+		ServerRealm:  k.ServerRealm,
+		Canonicalize: k.Canonicalize,
 	}
 }
 

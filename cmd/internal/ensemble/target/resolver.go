@@ -82,7 +82,9 @@ func (r *Resolver) defaultTarget(ctx context.Context) (*Target, error) {
 	}
 
 	return nil, &failure.Failure{
-		Op: "cluster", Path: former, Err: fmt.Errorf("%w, and no other ensemble is selected; %s", localcluster.ErrNotRunning, others),
+		Op:   "cluster",
+		Path: former,
+		Err:  fmt.Errorf("%w, and no other ensemble is selected; %s", localcluster.ErrNotRunning, others),
 		Hint: chooseCluster.With(former, defaultEnsemble),
 	}
 }
@@ -139,9 +141,14 @@ func contextTarget(name string, c config.Context) (*Target, error) {
 		return nil, &failure.Failure{Op: "context", Path: name, Err: &failure.UsageError{Reason: err.Error()}}
 	}
 	return &Target{
-		Servers: servers, Chroot: chroot, Context: name,
-		ReadOnly: c.ReadOnly, Protected: c.Protected, settings: settingsOf(c),
-		ConnectTimeout: time.Duration(c.ConnectTimeout), SessionTimeout: time.Duration(c.SessionTimeout),
+		Servers:        servers,
+		Chroot:         chroot,
+		Context:        name,
+		ReadOnly:       c.ReadOnly,
+		Protected:      c.Protected,
+		settings:       settingsOf(c),
+		ConnectTimeout: time.Duration(c.ConnectTimeout),
+		SessionTimeout: time.Duration(c.SessionTimeout),
 	}, nil
 }
 

@@ -71,8 +71,9 @@ func New(t testing.TB, server string, rules Rules) *Proxy {
 	l := testport.Listen(t)
 	p := &Proxy{Addr: l.Addr().String(), rules: rules}
 	p.relay = relay.Start(l, relay.Config[*pendingRequest]{
-		Dial: relay.TCP(server), MaxRequest: maxRequest,
-		Accept: func(*relay.Link) relay.Handler[*pendingRequest] { return &connection{proxy: p} },
+		Dial:       relay.TCP(server),
+		MaxRequest: maxRequest,
+		Accept:     func(*relay.Link) relay.Handler[*pendingRequest] { return &connection{proxy: p} },
 	})
 	t.Cleanup(func() { p.relay.Close(0) })
 	return p

@@ -61,8 +61,11 @@ func startSubreaper(job Job) (*subreaper, error) {
 	_ = syscall.SetNonblock(ends[0], true) // cannot fail for an open descriptor
 
 	k := &subreaper{
-		memory: memory, shared: (*sharedState)(unsafe.Pointer(&memory[0])),
-		pipe: os.NewFile(uintptr(ends[0]), "keeper"), pipeWriteFD: ends[1], events: make(chan subreaperEvent, 1),
+		memory:      memory,
+		shared:      (*sharedState)(unsafe.Pointer(&memory[0])),
+		pipe:        os.NewFile(uintptr(ends[0]), "keeper"),
+		pipeWriteFD: ends[1],
+		events:      make(chan subreaperEvent, 1),
 	}
 	go k.receive() // runs until stop is called
 
