@@ -72,7 +72,9 @@ func (s *supervisor) tryStartAll(ctx context.Context) error {
 		closeAll(clients)
 		closeAll(peerListeners)
 		closeAll(secure)
-		clients, peerListeners, secure = nil, nil, nil
+		clients = nil
+		peerListeners = nil
+		secure = nil
 	}
 
 	for i, n := range s.nodes {

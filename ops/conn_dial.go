@@ -77,7 +77,9 @@ func raceConnects(ctx context.Context, addrs []string, interval func() time.Dura
 
 	var firstErr error
 	for started, failures := 0, 0; failures < len(addrs); started++ {
-		addr, wait, isRedial := addrs[started%len(addrs)], interval(), started >= len(addrs)
+		addr := addrs[started%len(addrs)]
+		wait := interval()
+		isRedial := started >= len(addrs)
 		go func() {
 			if isRedial {
 				ctx, cancel := context.WithTimeout(ctx, maxRedials*wait)

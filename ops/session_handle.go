@@ -90,7 +90,9 @@ func (s SessionHandle) currentServers(ctx context.Context) []string {
 }
 
 func (s SessionHandle) withCredentials(c credentials) SessionHandle {
-	s.TLS, s.SASL, s.Auth = c.tls, c.identities(s.SASL), c.identities(s.Auth)
+	s.TLS = c.tls
+	s.SASL = c.identities(s.SASL)
+	s.Auth = c.identities(s.Auth)
 	return s
 }
 

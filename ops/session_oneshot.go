@@ -79,7 +79,9 @@ func (c *Conn) awaitSessionNeeded() bool {
 // awaitEarlyClose reports whether a closeSession request was pipelined on s, and if so waits for the reply.
 func (c *Conn) awaitEarlyClose(ctx context.Context, s *zkTransport) bool {
 	c.mu.Lock()
-	sent, pending, changed := c.oneShot.closeSentOn == s, c.liveTransport == s, c.changed
+	sent := c.oneShot.closeSentOn == s
+	pending := c.liveTransport == s
+	changed := c.changed
 	c.mu.Unlock()
 	if sent && pending {
 		select {

@@ -67,7 +67,9 @@ func normalizeCreate(op wire.MultiOp) wire.MultiOp {
 // chroot.
 func checkOps(ops []Op) error {
 	for i, op := range ops {
-		name, path, number := op.Op.String(), op.Path, ""
+		name := op.Op.String()
+		path := op.Path
+		number := ""
 		if isCreate(op.Op) {
 			name, path = "create", normalizeCreate(op).Create.Path
 			if op.Create.Flags == invalidCreateFlags {

@@ -172,7 +172,9 @@ func (s *semaphore) waitInQueue(ctx context.Context) (*Held, error) {
 	opts := s.opts
 	// Create a single znode, named as in Curator's mutex, because only Curator shares this queue.
 	opts.Kind, opts.Layout = Selector, Curator
-	opts.OnMessage, opts.OnWarning, opts.Strict = nil, nil, false
+	opts.OnMessage = nil
+	opts.OnWarning = nil
+	opts.Strict = false
 	opts.Within = cmp.Or(opts.Within, s.path)
 
 	p, err := Enter(ctx, s.conn, []string{ops.Join(s.path, recipelayout.PermitWaiters)}, opts)

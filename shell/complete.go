@@ -70,7 +70,10 @@ func newCompleter(ctx context.Context, ask func(context.Context, []string) []Sug
 // them.
 func (c *completer) reset() {
 	c.cancelPending()
-	c.shownFor, c.shown, c.sourceSuggestions, c.tabPressed = "", nil, nil, false
+	c.shownFor = ""
+	c.shown = nil
+	c.sourceSuggestions = nil
+	c.tabPressed = false
 }
 
 // invalidate triggers a recomputation of the suggestions. The old ones stay visible until it finishes.
@@ -111,7 +114,10 @@ func (c *completer) cancelPending() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.cancel()
-	c.pendingLine, c.lateResult, c.suggestionsOutdated, c.hiddenUntilNextKey = "", nil, false, false
+	c.pendingLine = ""
+	c.lateResult = nil
+	c.suggestionsOutdated = false
+	c.hiddenUntilNextKey = false
 }
 
 // awaitIdle waits until no call to Complete is running. It returns false if ctx is done.
@@ -135,7 +141,10 @@ func (c *completer) close() {
 func (c *completer) suggest(doc prompt.Document) []prompt.Suggest {
 	line := lastLine(doc.TextBeforeCursor())
 	if line != c.shownFor {
-		c.shownFor, c.shown, c.sourceSuggestions, c.tabPressed = line, nil, nil, false
+		c.shownFor = line
+		c.shown = nil
+		c.sourceSuggestions = nil
+		c.tabPressed = false
 		c.status = completion.Pending
 	} else if c.shown != nil && !c.isOutdated() {
 		return c.shown

@@ -43,7 +43,9 @@ type display struct {
 // draw shows f, scrolled so that the cursor is visible.
 func (d *display) draw(f frame) {
 	rows := splitRows(f.text.Plain, d.columns)
-	cursorRow, height, below := rowAt(rows, f.cursor), len(rows), f.menu
+	cursorRow := rowAt(rows, f.cursor)
+	height := len(rows)
+	below := f.menu
 	if height > d.rows {
 		height = max(1, d.rows-1)
 	}

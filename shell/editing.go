@@ -167,7 +167,10 @@ func (e *editor) trackChange(doc prompt.Document) {
 
 // closeMenu hides the suggestions until the line changes or Tab asks for them.
 func (e *editor) closeMenu(b *prompt.Buffer) {
-	e.previousText, e.menuClosed, e.menuExpanded, e.menu = b.Text(), true, false, nil
+	e.previousText = b.Text()
+	e.menuClosed = true
+	e.menuExpanded = false
+	e.menu = nil
 }
 
 // wordAfterCursor returns the part of the current word or path component after the cursor. Completing there would

@@ -85,7 +85,9 @@ func (m *menu) arrange(areaWidth, areaHeight int) {
 	long := len(m.entries) > areaHeight
 	list := stripTypedPrefix(m.readableEntries(), m.typed, room, long)
 
-	m.labels, m.labelWidth, m.descriptionWidth = nil, 0, 0
+	m.labels = nil
+	m.labelWidth = 0
+	m.descriptionWidth = 0
 	for _, entry := range list {
 		m.labels = append(m.labels, entry.Text)
 		m.labelWidth = max(m.labelWidth, min(displayWidth(entry.Text), room))

@@ -46,7 +46,9 @@ func (e *editor) moveSelection(b *prompt.Buffer, move func(*menu)) bool {
 	move(m)
 	b.DeleteBeforeCursor(utf8.RuneCountInString(line))
 	b.InsertText(m.line(), false, true)
-	e.menuExpanded, e.expandedFor, e.tabInserted = true, m.typed, false
+	e.menuExpanded = true
+	e.expandedFor = m.typed
+	e.tabInserted = false
 	e.justSelected = m.selected != noSelection
 	return true
 }

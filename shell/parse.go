@@ -206,7 +206,9 @@ func (s *statement) add(line string) bool {
 	if bad, ok := errors.AsType[*SyntaxError](err); ok {
 		s.terminator, s.openBrackets = bad.terminator, bad.openBrackets
 		if bad.Column != s.jsonColumn {
-			s.jsonColumn, s.jsonLines, s.firstLineEnd = bad.Column, 0, s.text.Len()
+			s.jsonColumn = bad.Column
+			s.jsonLines = 0
+			s.firstLineEnd = s.text.Len()
 		}
 	}
 	return s.terminator == ""

@@ -55,7 +55,9 @@ func (e *editor) handleFirstTab(b *prompt.Buffer) {
 		e.selectNext(b)
 	default:
 		b.InsertText(rest, false, true)
-		e.menuExpanded, e.expandedFor, e.tabInserted = true, line+rest, rest != ""
+		e.menuExpanded = true
+		e.expandedFor = line + rest
+		e.tabInserted = rest != ""
 	}
 }
 

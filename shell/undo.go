@@ -64,7 +64,9 @@ func (u *undoStack) push(state lineState, char string) {
 // undo restores the line before its last change.
 func (u *undoStack) undo(b *prompt.Buffer) {
 	if n := len(u.earlier); n > 0 {
-		u.current, u.earlier, u.lastChangeAddedChar = u.earlier[n-1], u.earlier[:n-1], false
+		u.current = u.earlier[n-1]
+		u.earlier = u.earlier[:n-1]
+		u.lastChangeAddedChar = false
 		replaceLine(b, u.current.before)
 		b.InsertText(u.current.after, false, false)
 	}

@@ -45,7 +45,9 @@ func (s *Shell) unspacedOperator(line string, t token, later []string) (from, to
 			continue
 		}
 		to = t.to - len(strings.TrimLeft(line[from:t.to], operatorBytes))
-		operator, next, arguments := line[from:to], line[to:t.to], later
+		operator := line[from:to]
+		next := line[to:t.to]
+		arguments := later
 		if end := strings.IndexAny(next, operatorBytes); end >= 0 {
 			next = next[:end]
 		}

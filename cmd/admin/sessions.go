@@ -129,8 +129,13 @@ func newSessionJSON(s sessions.Session) sessionJSON {
 		Latency:     unreported,
 	}
 	if c := s.Client; c != nil {
-		shown.Client, shown.Since, shown.Timeout, shown.LastOp = c.Address, new(c.Since.UTC()), c.Timeout.Milliseconds(), c.LastOp
-		shown.Requests, shown.Outstanding, shown.Latency = metricValue(c.Received), metricValue(c.Outstanding), metricValue(millis(c.AvgLatency))
+		shown.Client = c.Address
+		shown.Since = new(c.Since.UTC())
+		shown.Timeout = c.Timeout.Milliseconds()
+		shown.LastOp = c.LastOp
+		shown.Requests = metricValue(c.Received)
+		shown.Outstanding = metricValue(c.Outstanding)
+		shown.Latency = metricValue(millis(c.AvgLatency))
 	}
 	return shown
 }

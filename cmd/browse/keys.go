@@ -63,7 +63,9 @@ func (p *page) bindings() []binding {
 // Key passes a key press to the open question or prompt, or else runs the key's binding. Any key clears the
 // messages.
 func (p *page) Key(key string) {
-	p.messages, p.commandFailed, p.pendingSelection = nil, false, ""
+	p.messages = nil
+	p.commandFailed = false
+	p.pendingSelection = ""
 	p.keyCount++
 	word := p.typedWord
 	p.typedWord = ""

@@ -265,7 +265,9 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 // sortFlags orders flag suggestions by how likely they are to be wanted: those in cmd's usage line and examples,
 // its other flags, the global flags, and --help. Within a group, flags that have a shorthand come first.
 func sortFlags(cmd *cobra.Command, list []shell.Suggestion) {
-	common, lookup, global := spec.CommonFlags(cmd), token.FlagsOf(cmd), token.LookupIn(cmd.Root().PersistentFlags())
+	common := spec.CommonFlags(cmd)
+	lookup := token.FlagsOf(cmd)
+	global := token.LookupIn(cmd.Root().PersistentFlags())
 
 	ranks := make(map[string]int, len(list))
 	for _, s := range list {

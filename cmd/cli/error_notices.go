@@ -65,6 +65,8 @@ func (p *pendingNotices) close() (lines []string) {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	lines, p.lines, p.closed = p.lines, nil, true
+	lines = p.lines
+	p.lines = nil
+	p.closed = true
 	return lines
 }

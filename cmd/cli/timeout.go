@@ -62,7 +62,9 @@ func (a *App) warnIfTimeoutExceeded() {
 
 // warnOfIgnoredTimeout prints the notice at most once, with the flag that the user probably meant.
 func (a *App) warnOfIgnoredTimeout() {
-	cmd, use, limit := a.Line.cmd, a.Line.timeoutUse, time.Duration(a.timeout)
+	cmd := a.Line.cmd
+	use := a.Line.timeoutUse
+	limit := time.Duration(a.timeout)
 	isShell := a.Shell.InShell && !use.inShell // a shell applies the timeout to each of its lines
 	if isShell || use.warned.Swap(true) {
 		return

@@ -57,7 +57,9 @@ func runSweep(cmd *cobra.Command, a *cli.App, clusterSpec localcluster.Spec, fla
 	defer source.Close()
 
 	s.Env, s.Stderr = withContainerInterval(r.command.Env, clusterSpec), a.Err
-	s.StartEnsemble, s.RunCommand, s.ReproCommand = r.startEnsemble, r.runCommand, r.reproCommand
+	s.StartEnsemble = r.startEnsemble
+	s.RunCommand = r.runCommand
+	s.ReproCommand = r.reproCommand
 
 	a.Notice("running the command without faults")
 	plan, err := s.Plan(ctx)

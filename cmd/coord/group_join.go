@@ -126,7 +126,9 @@ func (j *joinFlags) join(ctx context.Context, a *cli.App, cmd *cobra.Command, ar
 	}
 
 	run := a.ChildCommand(t, argv)
-	j.Data, j.OnMessage, j.Joined = []byte(j.data), a.Notice, func(*ops.Conn) { joined() }
+	j.Data = []byte(j.data)
+	j.OnMessage = a.Notice
+	j.Joined = func(*ops.Conn) { joined() }
 	if j.healthCommand != "" {
 		j.Health = membership.HealthCheck(j.healthCommand, run.Env, run.NoGuard, max(j.Every, defaultHealthInterval))
 	}

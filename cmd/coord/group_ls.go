@@ -59,7 +59,9 @@ in JSON output.`,
 // setDetails fills in the member's data and join time.
 func (m *member) setDetails(e members.Entry) {
 	data := render.Bytes(e.Data)
-	m.Payload, m.Since, m.value = &data, &e.Since, e.Data
+	m.Payload = &data
+	m.Since = &e.Since
+	m.value = e.Data
 }
 
 // dataCell returns the member's data as a table cell.

@@ -76,7 +76,9 @@ func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, ho
 		return f.exitError(a, cmd, paths[0], holding.Result{}, err)
 	}
 
-	f.Paths, f.Try, f.Verbose = paths, f.Try || wait.IsNonBlocking(), f.Verbose && !a.Quiet
+	f.Paths = paths
+	f.Try = f.Try || wait.IsNonBlocking()
+	f.Verbose = f.Verbose && !a.Quiet
 	if cmd.Flags().Changed("grace") {
 		f.Grace = job.Grace
 	}

@@ -52,7 +52,9 @@ func envAfterRelease(getenv func(string) string, files, released []string) envVa
 	}
 
 	if last, err := hold.Read(files[len(files)-1]); err == nil {
-		env[recipes.EnvLockPath], env[recipes.EnvLockNode], env[recipes.EnvFence] = last.Path, last.Node, formatFencingToken(last.Fence)
+		env[recipes.EnvLockPath] = last.Path
+		env[recipes.EnvLockNode] = last.Node
+		env[recipes.EnvFence] = formatFencingToken(last.Fence)
 	}
 	env[lockenv.LocksVariable] = remainingLockEnv(getenv, files)
 

@@ -222,7 +222,9 @@ func (cc *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, s
 		if typed == "" {
 			s.Text = argument.EscapeRelative(name, locations)
 		}
-		s.Description, s.Parent, s.Ephemeral = about[i].text, about[i].hasChildren, about[i].ephemeral
+		s.Description = about[i].text
+		s.Parent = about[i].hasChildren
+		s.Ephemeral = about[i].ephemeral
 		// Append no space if the user may continue with a child's name.
 		s.Open = !about[i].isLeaf() || spec.Has(cmd, spec.NamesNewZnodes)
 		if strings.HasSuffix(name, " ") {

@@ -84,7 +84,9 @@ func (s *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
 			return nil
 		}
 		err := nameOversizedItem(f(batch), batch, positions)
-		batch, positions, size = nil, nil, 0
+		batch = nil
+		positions = nil
+		size = 0
 		return err
 	}
 
@@ -117,7 +119,9 @@ func (s *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
 				return err
 			}
 		}
-		batch, size, hasItems = append(batch, item), size+len(item), true
+		batch = append(batch, item)
+		size = size + len(item)
+		hasItems = true
 		positions = append(positions, from.position())
 		if len(batch) == maxBatchItems || from.mayBlock() {
 			if err := flush(); err != nil {

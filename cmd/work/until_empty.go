@@ -21,7 +21,12 @@ func interruptedBatchResult(ctx context.Context, a *cli.App, sessions *target.Se
 	defer cancel()
 
 	if sessions.HasConnected() {
-		if conn, err := sessions.OpenWith(ctx, func(c *ops.Config) { c.StartTimeout, c.Starting, c.NoServer = 0, nil, nil }); err == nil {
+		conn, err := sessions.OpenWith(ctx, func(c *ops.Config) {
+			c.StartTimeout = 0
+			c.Starting = nil
+			c.NoServer = nil
+		})
+		if err == nil {
 			defer func() { _ = conn.Close() }() // if Close fails, the session expires
 			if isDone(ctx, conn) {
 				return nil

@@ -73,7 +73,9 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *pendingRequest) 
 		return relay.Fate{Action: relay.Cut}, nil
 	}
 
-	request.Origin, request.Sent, request.FromFixture = c.origin(), frame.Size, c.proxy.cfg.behindFixture
+	request.Origin = c.origin()
+	request.Sent = frame.Size
+	request.FromFixture = c.proxy.cfg.behindFixture
 	pending := &pendingRequest{Request: request, startedAt: request.Time, tracksConfig: tracksConfig(request)}
 	c.proxy.cfg.removeChroot(request, requestedPath)
 
@@ -167,7 +169,9 @@ func (c *connection) Reply(frame *relay.Reply, pending *pendingRequest) relay.Ac
 	if pending.tracksConfig {
 		c.proxy.replaceClientAddresses(frame)
 	}
-	pending.Answered, pending.Lost, pending.Received = true, action != relay.Pass, frame.Size
+	pending.Answered = true
+	pending.Lost = action != relay.Pass
+	pending.Received = frame.Size
 	if pending.Op == wire.OpCreateSession {
 		c.reportConnect(frame, pending)
 		return action
@@ -281,6 +285,8 @@ func (c *connection) reportEndOfSession(state traffic.State, reason string) {
 }
 
 func (c *connection) reportChange(change traffic.SessionChange) {
-	change.Origin, change.Client, change.Server = c.origin(), c.link.Client(), c.server.address
+	change.Origin = c.origin()
+	change.Client = c.link.Client()
+	change.Server = c.server.address
 	c.proxy.cfg.Observe(&change)
 }

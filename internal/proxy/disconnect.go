@@ -16,7 +16,9 @@ const settleTime = 100 * time.Millisecond
 // disconnectAfterReply closes the connection once the current reply has been delivered. If the rule has a
 // duration, the proxy also refuses new connections for that long.
 func (c *connection) disconnectAfterReply(rule *fault.ActiveRule) {
-	p, session, outage := c.proxy, c.granted, rule.Rule.Time
+	p := c.proxy
+	session := c.granted
+	outage := rule.Rule.Time
 	c.muted.Store(true)
 	var over <-chan struct{}
 	if outage > 0 {

@@ -112,7 +112,10 @@ func (i *importer) compareNode(ctx context.Context, n Node, f ops.Found, acl ops
 
 	switch differs := t.writeData || t.writeACL || old.Ephemeral; {
 	case differs && i.KeepExisting && !i.Overwrite:
-		t.keepExisting, t.writeData, t.writeACL, t.needsFinalACL = true, false, false, false
+		t.keepExisting = true
+		t.writeData = false
+		t.writeACL = false
+		t.needsFinalACL = false
 	case differs:
 		t.action = Change
 	case t.needsFinalACL:

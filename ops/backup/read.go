@@ -103,7 +103,9 @@ func (rd *Reader) readHeader() error {
 	if _, ok := errors.AsType[*fieldError](err); err != nil && !ok {
 		return err
 	}
-	rd.root, rd.chroot, rd.noACL = first.Root, first.chroot(), first.NoACL
+	rd.root = first.Root
+	rd.chroot = first.chroot()
+	rd.noACL = first.NoACL
 	return first.checkHeader(err)
 }
 

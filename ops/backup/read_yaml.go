@@ -197,7 +197,9 @@ func (y *yamlLineChecker) Read(p []byte) (int, error) {
 func (y *yamlLineChecker) checkLine(line []byte) error {
 	switch {
 	case bytes.HasPrefix(line, []byte("---")):
-		y.hasPath, y.items, y.aclItems = false, 0, 0
+		y.hasPath = false
+		y.items = 0
+		y.aclItems = 0
 	case bytes.HasPrefix(line, []byte("path: ")):
 		if y.hasPath {
 			return duplicateFieldError("path")

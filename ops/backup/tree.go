@@ -56,7 +56,9 @@ func OpenFileLimit(r io.ReadSeeker, maxValue int) (*File, error) {
 		return nil, err
 	}
 	defer in.Close()
-	f.root, f.chroot, f.noACL = in.root, in.chroot, in.noACL
+	f.root = in.root
+	f.chroot = in.chroot
+	f.noACL = in.noACL
 	return f, nil
 }
 
@@ -141,7 +143,9 @@ func (f *Folder) toNode(z folder.Znode) (Node, error) {
 		return n, &folder.Error{File: folder.ACLs, Err: err}
 	}
 
-	n.Data, n.Null, n.Ephemeral = z.Data, z.Null, z.Ephemeral
+	n.Data = z.Data
+	n.Null = z.Null
+	n.Ephemeral = z.Ephemeral
 	if z.Path == "" {
 		n.ignoredPatterns = pattern.Rebase(z.Ignored, cmp.Or(f.dir.Origin(), f.root), f.root)
 	} else if len(z.Ignored) > 0 {

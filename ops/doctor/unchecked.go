@@ -36,7 +36,9 @@ func (exam *examination) unansweredRules() []Unchecked {
 					i = len(all)
 					all = append(all, Unchecked{Why: u.Why})
 				}
-				all[i].Rules, all[i].Servers, all[i].Words = add(all[i].Rules, r.ID), add(all[i].Servers, x.Address), add(all[i].Words, u.What)
+				all[i].Rules = add(all[i].Rules, r.ID)
+				all[i].Servers = add(all[i].Servers, x.Address)
+				all[i].Words = add(all[i].Words, u.What)
 			}
 		}
 	}

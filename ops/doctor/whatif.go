@@ -100,7 +100,9 @@ func (s *Servers) Lost(names string) (*Loss, error) {
 	l.Lost = v.names
 	l.setVoteCounts(p.Census, p.Census.Lose(v.members, v.includesUnknownLeader))
 	if doubt := s.voteCountCaveat(p); doubt != "" {
-		l.Answer, l.Why, l.Serves = CannotTell, doubt, false
+		l.Answer = CannotTell
+		l.Why = doubt
+		l.Serves = false
 	}
 
 	l.countClients(p, v)
@@ -131,7 +133,9 @@ func (s *Servers) voteCountCaveat(p *health.Picture) string {
 
 // setVoteCounts fills in the vote counts and the answer from o, the state of the quorum after the loss.
 func (l *Loss) setVoteCounts(c *quorum.Census, o quorum.Outcome) {
-	l.Voters, l.Left, l.Spare = len(c.Voters), o.Left.Min, o.Spare.Min
+	l.Voters = len(c.Voters)
+	l.Left = o.Left.Min
+	l.Spare = o.Spare.Min
 	l.Serves, l.Elects = o.Commits == quorum.Yes, o.Elects == quorum.Yes
 	l.markUnknownIf(o.Left.Min != o.Left.Max, "left")
 	l.markUnknownIf(o.Spare.Min != o.Spare.Max, "spare")

@@ -44,7 +44,10 @@ func (t *target) detectBalancer(ctx context.Context, a *replyCollector, members 
 // data, because each four-letter word used a separate connection, which may have reached any backend.
 func (s *Server) markBalancer(backendIDs []int64) {
 	s.Behind = backendIDs
-	s.Role, s.Zxid, s.Version, s.Metrics = "", 0, "", make(Metrics)
+	s.Role = ""
+	s.Zxid = 0
+	s.Version = ""
+	s.Metrics = make(Metrics)
 	s.markUnseen(errLoadBalanced, "srvr", "mntr", "conf", "cons", "wchc")
 }
 

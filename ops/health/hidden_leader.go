@@ -50,7 +50,9 @@ func (p *Picture) findHiddenLeader() {
 	for _, x := range idle {
 		id := p.memberOf(x, seen)
 		if (id != nil && *id == candidates[0]) || (id == nil && len(idle) == 1 && !p.clientAddressesComplete()) {
-			x.Err, x.Role, x.ID = errLeaderNotServing, Leader, candidates[0]
+			x.Err = errLeaderNotServing
+			x.Role = Leader
+			x.ID = candidates[0]
 			x.Unseen = []Unseen{{"srvr", errLeaderNotServing.Error()}}
 			return
 		}

@@ -86,7 +86,9 @@ func NewMonitor(cfg Config) *Monitor {
 	e.ConnectTimeout = cmp.Or(max(e.ConnectTimeout, 0), ops.DefaultConnectTimeout)
 
 	// Report on the servers as they are, without waiting for them to start.
-	e.Chroot, e.StartTimeout, e.Starting = "", 0, nil
+	e.Chroot = ""
+	e.StartTimeout = 0
+	e.Starting = nil
 
 	// Allow commitNoop, which changes nothing.
 	e.ReadOnly = false

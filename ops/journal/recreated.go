@@ -25,7 +25,9 @@ type recreatedZnode struct {
 // counters either. A znode is returned if its version or its sequence counter would still be below the saved value
 // after the given steps have restored its children.
 func (e *ensembleChanges) findRecreated(ctx context.Context, steps []Step) ([]recreatedZnode, error) {
-	toCreate, newChildren, hasSequential := make(map[string]bool), make(map[string]int64), make(map[string]bool)
+	toCreate := make(map[string]bool)
+	newChildren := make(map[string]int64)
+	hasSequential := make(map[string]bool)
 	for _, step := range steps {
 		if step.current == nil {
 			toCreate[step.Path] = true

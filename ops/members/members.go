@@ -74,7 +74,10 @@ func (c *Change) Replace(lines []string) error {
 		return errtext.New(ops.ErrBadArguments, "the list of servers is empty")
 	}
 
-	c.lines, c.joining, c.leaving, c.replacesAll = lines, m.Servers, nil, true
+	c.lines = lines
+	c.joining = m.Servers
+	c.leaving = nil
+	c.replacesAll = true
 	return nil
 }
 

@@ -127,7 +127,9 @@ func (w *Watcher) cachedPzxid(path string) int64 {
 // acceptDataLoss makes the Watcher continue from the servers' older state.
 func (w *Watcher) acceptDataLoss() {
 	w.report("the servers have lost their data or belong to a different ensemble; comparing with their current state")
-	w.reportedUpTo.Zxid, w.readUpTo, w.dataLost = 1, 0, true
+	w.reportedUpTo.Zxid = 1
+	w.readUpTo = 0
+	w.dataLost = true
 }
 
 // openTail opens a Tail that outlives ctx, since ctx covers only one call to Next.

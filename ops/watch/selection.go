@@ -211,7 +211,11 @@ func (w *Watcher) childrenEvents(events []Event) (all []Event) {
 		}
 
 		c := parents[parent.Path]
-		c.Time, c.Kind, c.Path, c.Stat, c.Data = time.Now(), Children, parent.Path, parent.Stat, parent.Data
+		c.Time = time.Now()
+		c.Kind = Children
+		c.Path = parent.Path
+		c.Stat = parent.Stat
+		c.Data = parent.Data
 		c.Zxid, c.Synthetic = max(c.Zxid, e.Zxid), e.Synthetic
 		if e.Kind == Created {
 			c.Added = append(c.Added, ops.Base(e.Path))

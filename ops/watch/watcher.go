@@ -103,7 +103,9 @@ func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 	}
 
 	w := &Watcher{dial: dial, opts: opts, selection: selection, nodes: make(map[string]*cacheEntry)}
-	w.sessions.Dial, w.sessions.OnChange, w.sessions.HoldsNothing = w.dialUpToDate, w.sessionChanged, true
+	w.sessions.Dial = w.dialUpToDate
+	w.sessions.OnChange = w.sessionChanged
+	w.sessions.HoldsNothing = true
 	if opts.Recursive {
 		w.opts.Paths = zpath.Outermost(opts.Paths)
 	}

@@ -57,7 +57,11 @@ type ACL struct {
 }
 
 // Decode reads the record.
-func (a *ACL) Decode(d *Decoder) { a.Perms, a.Scheme, a.ID = Perm(d.Int32()), d.String(), d.String() }
+func (a *ACL) Decode(d *Decoder) {
+	a.Perms = Perm(d.Int32())
+	a.Scheme = d.String()
+	a.ID = d.String()
+}
 
 // Append encodes the record.
 func (a *ACL) Append(b []byte) []byte {

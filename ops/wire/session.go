@@ -237,7 +237,11 @@ type AuthRequest struct {
 }
 
 // Decode reads the record. Auth aliases the frame.
-func (r *AuthRequest) Decode(d *Decoder) { r.Type, r.Scheme, r.Auth = d.Int32(), d.String(), d.Bytes() }
+func (r *AuthRequest) Decode(d *Decoder) {
+	r.Type = d.Int32()
+	r.Scheme = d.String()
+	r.Auth = d.Bytes()
+}
 
 // Append encodes the record.
 func (r *AuthRequest) Append(b []byte) []byte {

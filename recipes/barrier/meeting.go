@@ -71,7 +71,9 @@ func (m *Meeting) Join(ctx context.Context, c *ops.Conn) error {
 	}
 
 	// Forget the admission, which would otherwise let the next call pass alone.
-	m.node, m.sequence, m.unackedSession = "", -1, 0
+	m.node = ""
+	m.sequence = -1
+	m.unackedSession = 0
 	return nil
 }
 
@@ -232,7 +234,10 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 	if m.unackedSession != current {
 		m.guid = newGUID(m.n, m.ID)
 	}
-	m.node, m.sequence, m.parentCzxid, m.unackedSession = "", -1, parent.Czxid, 0
+	m.node = ""
+	m.sequence = -1
+	m.parentCzxid = parent.Czxid
+	m.unackedSession = 0
 	m.lastAdmittedAtArrival, m.versionAtArrival = last, parent.Version
 
 	create := ops.CreateOp(ops.Join(m.path, m.guid+"-"), []byte(displayName(m.ID)), ops.CreateOptions{Ephemeral: true, Sequential: true})

@@ -17,7 +17,9 @@ const maxFailedOn = 8
 func (d *descriptor) recordFailure(worker, why string) {
 	name := recipelayout.WorkerName(worker)
 	others := slices.DeleteFunc(slices.Clone(d.FailedOn), func(n string) bool { return n == name })
-	d.Failed, d.Why, d.FailedOn = d.Failed+1, why, append(others[max(len(others)+1-maxFailedOn, 0):], name)
+	d.Failed++
+	d.Why = why
+	d.FailedOn = append(others[max(len(others)+1-maxFailedOn, 0):], name)
 }
 
 func (d *descriptor) tries() job.Tries { return job.Tries{Failed: d.Failed, Limit: d.Tries} }

@@ -160,8 +160,12 @@ func (r *run) requestStart(job watchdog.Job) error {
 	}
 
 	g.subreaperPID = report.Keeper
-	r.supervisor, r.pool, r.watchdog = g, pool, g // if the watchdog has been killed, eventLoop detects that
-	r.mainPID, r.group, r.seesAllKeySignals = report.First, report.Group, report.ChecksSender
+	r.supervisor = g // if the watchdog has been killed, eventLoop detects that
+	r.pool = pool
+	r.watchdog = g
+	r.mainPID = report.First
+	r.group = report.Group
+	r.seesAllKeySignals = report.ChecksSender
 	return nil
 }
 
@@ -219,7 +223,10 @@ func (r *run) terminateOrphans() {
 	if r.mainExited { // its PID may have been reused
 		mainPID = 0
 	}
-	group, requested, rules, lease := r.group, r.startRequestedAt, r.rules(), r.leaseDeadlines()
+	group := r.group
+	requested := r.startRequestedAt
+	rules := r.rules()
+	lease := r.leaseDeadlines()
 	r.supervisor = superviseInProcess(r.orphans, func(s *watchdog.Supervisor) { s.TerminateOrphans(mainPID, group, requested, rules, lease) })
 }
 

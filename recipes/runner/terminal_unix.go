@@ -54,7 +54,9 @@ func (t *terminal) addIfForeground(files []*os.File, stdin, stdout any) []*os.Fi
 	if t == nil || !t.inForeground() || !isTerminalFile(stdin) || !isTerminalFile(stdout) {
 		return files
 	}
-	t.givenToJob, t.givenAtStart, t.modes = true, true, t.readModes()
+	t.givenToJob = true
+	t.givenAtStart = true
+	t.modes = t.readModes()
 	return append(files, t.file)
 }
 

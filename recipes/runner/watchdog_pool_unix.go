@@ -356,7 +356,9 @@ func (p *watchdogPool) update(change func()) {
 	change()
 	var toStop []*watchdogProcess
 	if p.sessionEnded {
-		toStop, p.idle, p.exiting = append(p.idle, p.exiting...), nil, nil
+		toStop = append(p.idle, p.exiting...)
+		p.idle = nil
+		p.exiting = nil
 	}
 	last := p.sessionEnded && p.borrowed == 0 && pools.all[p.conn] == p
 	if last {

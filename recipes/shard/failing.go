@@ -160,7 +160,9 @@ func (m *member) publishFailures(ctx context.Context) {
 			// Strings and numbers always encode, so Marshal cannot fail.
 			data, _ := json.Marshal(recipelayout.ShardMember{Keys: m.digest, Failing: failing})
 			_, err := m.conn.Set(ctx, m.node(), data, ops.Any)
-			published, inDoubt, pause = failing, err != nil, restartPause
+			published = failing
+			inDoubt = err != nil
+			pause = restartPause
 			if inDoubt {
 				pause = m.conn.SessionTimeout()
 			}

@@ -90,7 +90,9 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	m := &member{Options: opts, conn: c, path: path, keys: slices.Compact(slices.Sorted(slices.Values(keys)))}
-	m.ownsSession, m.states, m.failed = session.IsOwnedByProgram(ctx), make(map[*keyState]bool), make(chan struct{}, 1)
+	m.ownsSession = session.IsOwnedByProgram(ctx)
+	m.states = make(map[*keyState]bool)
+	m.failed = make(chan struct{}, 1)
 	sum := sha256.Sum256([]byte(strings.Join(m.keys, "\x00")))
 	m.digest = hex.EncodeToString(sum[:8])
 

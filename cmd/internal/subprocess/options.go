@@ -31,7 +31,9 @@ const (
 
 // Apply copies the options to run.
 func (o *Options) Apply(run *runner.Command) {
-	run.OnSuspend, run.Survivors, run.NoGuard = o.OnSuspend, o.Survivors, o.NoGuard
+	run.OnSuspend = o.OnSuspend
+	run.Survivors = o.Survivors
+	run.NoGuard = o.NoGuard
 	run.SignalCommandOnly = o.SignalScope == ScopeCommand
 	if o.Status.file != nil {
 		run.Notify = o.Status.Write

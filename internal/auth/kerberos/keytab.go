@@ -111,7 +111,9 @@ func (l *LastKeytab) rememberKeys(file string, k *clientKeys) {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.file, l.keys, l.problem = file, k, ""
+	l.file = file
+	l.keys = k
+	l.problem = ""
 }
 
 // isNewProblem records err and reports whether its message differs from the previously recorded one.

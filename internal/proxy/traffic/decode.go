@@ -106,7 +106,9 @@ func (dec Decoder) decodeArguments(s *Step, d *wire.Decoder) bool {
 	case wire.OpGetACL, wire.OpSync, wire.OpGetEphemerals, wire.OpGetAllChildrenNumber, wire.OpCheckWatches, wire.OpRemoveWatches:
 		s.Path = d.String()
 	case wire.OpAddWatch:
-		s.Path, s.Watch, s.Mode = d.String(), true, "persistent"
+		s.Path = d.String()
+		s.Watch = true
+		s.Mode = "persistent"
 		if wire.AddWatchMode(d.Int32()) == wire.WatchRecursive {
 			s.Mode = "persistent recursive"
 		}

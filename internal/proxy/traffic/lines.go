@@ -41,7 +41,9 @@ func Lines(event Event, size func(int) string) []Line {
 	case *Request:
 		return requestLines(e, size)
 	case *Notification:
-		l.Op, l.Path, l.Result = "event", e.Path, EventName(e.Type)
+		l.Op = "event"
+		l.Path = e.Path
+		l.Result = EventName(e.Type)
 	case *SessionChange:
 		l.Op, l.Result = "session", string(e.State)
 		if e.Timeout > 0 {

@@ -125,7 +125,9 @@ func query(r *net.Resolver, host string, old entry) {
 	defer mu.Unlock()
 	e := entries[host]
 	close(e.pending)
-	e.pending, e.err, e.removed = nil, err, e.removed || IsNotFound(err)
+	e.pending = nil
+	e.err = err
+	e.removed = e.removed || IsNotFound(err)
 	if err == nil {
 		e = entry{addrs: addrs, answeredAt: time.Now()}
 	}

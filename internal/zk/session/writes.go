@@ -37,7 +37,9 @@ func (w *WriteTracker) Record(sent, finished time.Duration, answered bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if !answered {
-		w.unanswered, w.unansweredAt, w.laterWriteAnswered = true, max(w.unansweredAt, finished), false
+		w.unanswered = true
+		w.unansweredAt = max(w.unansweredAt, finished)
+		w.laterWriteAnswered = false
 	} else if sent > w.unansweredAt {
 		w.laterWriteAnswered = true
 	}

@@ -229,7 +229,9 @@ func (n *Node) mayCatchUp(id uint64, pr tracker.Progress) bool {
 
 	j.ticksWithoutProgress++
 	if pr.Match > j.matchIndex {
-		j.matchIndex, j.ticksWithoutProgress, j.ticksDisconnected = pr.Match, 0, 0
+		j.matchIndex = pr.Match
+		j.ticksWithoutProgress = 0
+		j.ticksDisconnected = 0
 	}
 
 	j.ticksDisconnected++

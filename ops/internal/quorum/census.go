@@ -60,7 +60,9 @@ func (c Census) possibleLiveSets() []Set {
 		{Synced: c.Synced},
 		{},
 	} {
-		facts.Quorum, facts.Members, facts.Up = c.Quorum, c.Members, c.Up
+		facts.Quorum = c.Quorum
+		facts.Members = c.Members
+		facts.Up = c.Up
 		all = facts.consistentStates()
 		if len(all) > 0 {
 			return all

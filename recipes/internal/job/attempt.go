@@ -112,7 +112,9 @@ func (a Attempt) Run(ctx context.Context) Result {
 	defer context.AfterFunc(ctx, func() { abandon(context.Cause(ctx)) })()
 	if a.Output != nil {
 		p := a.Output.newPrinter(printing, a.Label, stop)
-		cmd.Stdout, cmd.Stderr, finish = &p.stdout, &p.stderr, p.finish
+		cmd.Stdout = &p.stdout
+		cmd.Stderr = &p.stderr
+		finish = p.finish
 	}
 	if a.Limit > 0 && a.Backlog != nil {
 		finish = a.limitPrinting(printing, &cmd, finish)

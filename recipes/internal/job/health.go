@@ -57,7 +57,9 @@ func (h *Health) Record(id string, v Verdict) {
 
 	switch {
 	case v == Done && len(h.streak) > 0:
-		h.streak, h.tracked, h.doneElsewhere = nil, nil, 0
+		h.streak = nil
+		h.tracked = nil
+		h.doneElsewhere = 0
 	case v == Failed && h.doneElsewhere < evidenceThreshold && len(h.tracked) < maxTracked && !slices.Contains(h.tracked, id):
 		h.tracked = append(h.tracked, id)
 		if len(h.streak) < evidenceThreshold && !slices.Contains(h.streak, id) {

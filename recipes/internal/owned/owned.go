@@ -73,7 +73,9 @@ func (n *Node) Free() {
 	if n.name != nil {
 		n.name.Free()
 	}
-	n.name, n.mayExist, n.inDoubt = nil, false, false
+	n.name = nil
+	n.mayExist = false
+	n.inDoubt = false
 }
 
 // Delete deletes the znode at path if the session owns it, regardless of any fence in ctx. An earlier write to the

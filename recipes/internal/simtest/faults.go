@@ -57,7 +57,10 @@ func (l *link) chooseFault(write bool) (fault, time.Duration) {
 // scheduleFaults schedules the faults that are not triggered by a request, and so also affect idle clients.
 func (w *World) scheduleFaults() {
 	for range w.Rand.IntN(4) {
-		at, d, kind, victim := w.Duration(FaultWindow), faultDuration(w.Rand), w.Rand.IntN(6), w.Rand.Int()
+		at := w.Duration(FaultWindow)
+		d := faultDuration(w.Rand)
+		kind := w.Rand.IntN(6)
+		victim := w.Rand.Int()
 		w.Schedule(at, func(ctx context.Context) {
 			all := w.allProcesses()
 			if len(all) == 0 {

@@ -71,7 +71,9 @@ func runSeeds(t *testing.T, faults bool, scenario Scenario) {
 	}
 	first, count := numberFromEnv(t, "SIM_SEED", 1), numberFromEnv(t, "SIM_SEEDS", count)
 
-	began, failures, seed := time.Now(), 0, first
+	began := time.Now()
+	failures := 0
+	seed := first
 	for ; seed < first+count && failures < maxFailures; seed++ {
 		if report := runSeed(t, seed, count == 1, faults, scenario); report != "" {
 			failures++

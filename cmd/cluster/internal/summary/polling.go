@@ -47,7 +47,9 @@ func (d *pollDetector) add(session int64, s *traffic.Step, at time.Duration) (fo
 
 	switch {
 	case e.key != key:
-		e.key, e.repeats, e.held = key, 0, pollStats{}
+		e.key = key
+		e.repeats = 0
+		e.held = pollStats{}
 	case e.digest == s.Digest:
 		e.held.merge(pollStats{1, at - e.last})
 		e.repeats++

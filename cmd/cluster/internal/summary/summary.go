@@ -105,7 +105,9 @@ func (c *counters) addErrors(result string, n int64) {
 }
 
 func (c *counters) merge(from *counters) {
-	c.count, c.sentBytes, c.receivedBytes = c.count+from.count, c.sentBytes+from.sentBytes, c.receivedBytes+from.receivedBytes
+	c.count += from.count
+	c.sentBytes += from.sentBytes
+	c.receivedBytes += from.receivedBytes
 	for result, n := range from.errors {
 		c.addErrors(result, n)
 	}
@@ -116,7 +118,9 @@ func (c *counters) merge(from *counters) {
 
 // addStep counts one operation of r, which is either the request itself or an operation inside a multi.
 func (c *counters) addStep(r *traffic.Request, s *traffic.Step, sent, received int) {
-	c.count, c.sentBytes, c.receivedBytes = c.count+1, c.sentBytes+int64(sent), c.receivedBytes+int64(received)
+	c.count++
+	c.sentBytes += int64(sent)
+	c.receivedBytes += int64(received)
 	if r.Lost || r.Code != wire.CodeOK || s.Code != wire.CodeOK {
 		c.addErrors(r.Result(s), 1)
 	}
@@ -155,7 +159,9 @@ func (s *Summary) addRequest(r *traffic.Request) {
 	s.total.addStep(r, &r.Step, r.Sent, r.Received)
 	s.addStep(r, &r.Step, operation{kind: kindRequest, op: r.Op}, r.Sent, r.Received)
 	for i := range r.Parts {
-		part, sent, received := &r.Parts[i], 0, 0
+		part := &r.Parts[i]
+		sent := 0
+		received := 0
 		if part.ValueSize != nil && traffic.IsRead(part.Op) {
 			received = *part.ValueSize
 		} else if part.ValueSize != nil {

@@ -48,7 +48,9 @@ func (p *Plan) String() string {
 // timeLeft estimates the duration of the remaining runs, given the durations of the finished runs by index. A run
 // is expected to last as long as its fault, plus the average time that runs have needed beyond their faults.
 func (p *Plan) timeLeft(finished map[int]time.Duration) time.Duration {
-	beyondFaults, faultsLeft, longest := p.runTime, time.Duration(0), time.Duration(0)
+	beyondFaults := p.runTime
+	faultsLeft := time.Duration(0)
+	longest := time.Duration(0)
 	for i, run := range p.runs {
 		if elapsed, ok := finished[i]; ok {
 			beyondFaults += max(0, elapsed-run.rule.Time)

@@ -103,7 +103,9 @@ func (s *Sweep) runOnce(ctx context.Context, recorded *recorder, timeout time.Du
 
 	p.Close(drainTimeout)
 	host.Close()
-	outcome.Output, outcome.usedFixtures, outcome.unsweptTests = output.String(), host.Used(), host.TestsWithoutProxy()
+	outcome.Output = output.String()
+	outcome.usedFixtures = host.Used()
+	outcome.unsweptTests = host.TestsWithoutProxy()
 	outcome.NeverConnected = recorded.neverConnected()
 	if err != nil && !outcome.TimedOut {
 		return outcome, err

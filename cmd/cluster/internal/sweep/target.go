@@ -108,7 +108,9 @@ func (t *target) is(hit *traffic.Request) bool {
 	}
 
 	// Compare sets of operations, because the size and order of a batch may vary.
-	wanted, found, before := operations(t.request), make(map[operation]bool), operations(t.baseline.requests...)
+	wanted := operations(t.request)
+	found := make(map[operation]bool)
+	before := operations(t.baseline.requests...)
 	for got, step := range operations(hit) {
 		_, expected := wanted[got]
 		_, existed := before[got]
@@ -186,7 +188,9 @@ func mergePatterns(a, b string) string {
 		}
 
 		const separators = "-_.:@"
-		other, prefix, suffix := others[i], "", ""
+		other := others[i]
+		prefix := ""
+		suffix := ""
 		for j, r := range name {
 			if strings.ContainsRune(separators, r) && strings.HasPrefix(other, name[:j+1]) {
 				prefix = name[:j+1]

@@ -113,7 +113,9 @@ const maxTrySessions = 3
 // whileHeld rejoins the wait queue with a new session. It calls onWait before each attempt.
 func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work func(*ops.Conn, *recipes.Held) error) (wasHeld bool, err error) {
 	opts := r.LockOptions
-	opts.Wait, opts.OnMessage, opts.OnWarning = 0, c.Notice, c.Warn
+	opts.Wait = 0
+	opts.OnMessage = c.Notice
+	opts.OnWarning = c.Warn
 	asked := ops.MonotonicNow() // includes sleep, and ignores steps of the wall clock
 	c.OnEvent(runner.EventWaiting, r.Paths[0])
 	timeout := errtext.New(recipes.ErrWaitTimeout, "%s did not become free in time", r.Resource.Name)

@@ -34,7 +34,9 @@ func Read(root *cobra.Command, words []string) Line {
 		if sub == parent {
 			break
 		}
-		parent, names, rest = sub, append(names, rest[at]), slices.Concat(rest[:at], rest[at+1:])
+		parent = sub
+		names = append(names, rest[at])
+		rest = slices.Concat(rest[:at], rest[at+1:])
 	}
 
 	l := Line{Words: words, reorderedWords: append(names, rest...)}

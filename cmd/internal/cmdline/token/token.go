@@ -103,7 +103,9 @@ func Next(flags FlagLookup, words []string) (tokens []Token, rest []string) {
 			t.Name, t.Value, t.HasValue = strings.Cut(word, "=")
 			letters = ""
 		} else if len(letters) > 1 && letters[0] == '=' {
-			t.Value, t.HasValue, letters = letters[1:], true, ""
+			t.Value = letters[1:]
+			t.HasValue = true
+			letters = ""
 		}
 
 		t.Declared = flags(t.Name)
@@ -112,9 +114,13 @@ func Next(flags FlagLookup, words []string) (tokens []Token, rest []string) {
 			return []Token{{Kind: Unknown, Name: t.Name, Word: word}}, rest
 		case !t.LacksValue():
 		case letters != "":
-			t.Value, t.HasValue, letters = letters, true, ""
+			t.Value = letters
+			t.HasValue = true
+			letters = ""
 		case len(rest) > 0:
-			t.Value, t.HasValue, rest = rest[0], true, rest[1:]
+			t.Value = rest[0]
+			t.HasValue = true
+			rest = rest[1:]
 		}
 		tokens = append(tokens, t)
 	}

@@ -176,8 +176,13 @@ func (l *changeLister) emit(t *txn) bool {
 			continue
 		}
 
-		c.Op, c.Path, c.Data, c.acl = s.op, s.path, s.data, s.acl
-		c.Version, c.Ephemeral, c.TTL = s.version, s.ephemeral, s.ttl
+		c.Op = s.op
+		c.Path = s.path
+		c.Data = s.data
+		c.acl = s.acl
+		c.Version = s.version
+		c.Ephemeral = s.ephemeral
+		c.TTL = s.ttl
 		if !l.yield(c, nil) {
 			return false
 		}

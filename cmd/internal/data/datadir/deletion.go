@@ -178,7 +178,10 @@ func (d *Dir) findDeletion(ctx context.Context, root string, until Point) (found
 			if s.rootDeletion.Znodes >= s.earlierRootDeletion.Znodes {
 				s.earlierRootDeletion = s.rootDeletion
 			}
-			s.rootDeletion, s.largestPartial, s.deletesBeforeRootDeletion, s.recent = whole, partialRun{}, s.sumBefore(whole), nil
+			s.rootDeletion = whole
+			s.largestPartial = partialRun{}
+			s.deletesBeforeRootDeletion = s.sumBefore(whole)
+			s.recent = nil
 		}
 	}
 	runs.endAll()

@@ -53,11 +53,15 @@ func (e *Env) Parse(arg string) Location {
 	} else if strings.HasPrefix(arg, "/") || strings.HasPrefix(arg, ":/") {
 		s.Znode, s.Path = true, strings.TrimPrefix(arg, ":")
 	} else if m := hostPortPath().FindStringSubmatch(arg); m != nil && !isDirectory(m[1]) {
-		s.Znode, s.Ensemble, s.Path = true, e.OnServers(m[1]), m[2]
+		s.Znode = true
+		s.Ensemble = e.OnServers(m[1])
+		s.Path = m[2]
 	} else if dir, path, ok := e.DiskSide(arg); ok {
 		s.Disk, s.Path = dir, path
 	} else if name, path, ok := strings.Cut(arg, ":/"); ok && name != "" {
-		s.Znode, s.Ensemble, s.Path = true, e.InContext(name), "/"+path
+		s.Znode = true
+		s.Ensemble = e.InContext(name)
+		s.Path = "/" + path
 	}
 	return s
 }

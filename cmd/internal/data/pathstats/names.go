@@ -17,13 +17,17 @@ func isGenerated(name string) bool {
 	for i := range len(name) {
 		switch c := name[i]; {
 		case isDigit(c):
-			decimal, hex, hasDigit = decimal+1, hex+1, true
+			decimal++
+			hex++
+			hasDigit = true
 		case ('a' <= c && c <= 'f') || ('A' <= c && c <= 'F'):
 			decimal, hex = 0, hex+1
 		case c == '-': // separates the groups of a UUID
 			decimal = 0
 		default:
-			decimal, hex, hasDigit = 0, 0, false
+			decimal = 0
+			hex = 0
+			hasDigit = false
 		}
 
 		if decimal >= sequenceDigits || (hex >= idDigits && hasDigit) {

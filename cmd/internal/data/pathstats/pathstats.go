@@ -182,7 +182,9 @@ func (a *Aggregator[C]) foldStem(n *node[C], stem string) {
 // foldAll merges all children of n into the wildcard child. Future names go there too.
 func (a *Aggregator[C]) foldAll(n *node[C]) {
 	children := n.literalChildren
-	n.literalChildren, n.stemCounts, n.allFolded = nil, nil, true
+	n.literalChildren = nil
+	n.stemCounts = nil
+	n.allFolded = true
 	for _, child := range children {
 		a.mergeSubtree(a.wildcardChild(n), child)
 	}

@@ -55,7 +55,9 @@ func History(ctx context.Context, conn *ops.Conn, lock string) ([]Run, error) {
 	for i, past := range history.Runs {
 		runs[i] = Run{Began: past.Began.UTC(), Who: sanitizeName(past.Who), Process: sanitizeName(past.Process), Status: recipelayout.RunLost, Fence: past.Fence}
 		if end := past.End; end != nil {
-			runs[i].Status, runs[i].Code, runs[i].Seconds = end.Status, &end.Code, new(end.Took.Seconds())
+			runs[i].Status = end.Status
+			runs[i].Code = &end.Code
+			runs[i].Seconds = new(end.Took.Seconds())
 		} else if holders[past.Node] || past.Fence > listed {
 			runs[i].Status = RunRunning
 		}

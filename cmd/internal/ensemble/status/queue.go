@@ -14,7 +14,9 @@ import (
 // Stat of only a few of them.
 func (r *reader) readQueue(path string) *Recipe {
 	children, listed := r.listChildren(path)
-	dir, metaPath, dirs := path, path, children
+	dir := path
+	metaPath := path
+	dirs := children
 	items := filterNames(children, recipelayout.IsItem)
 	if len(items) == 0 && slices.ContainsFunc(children, isQueueDir) {
 		dir = ops.Join(path, recipelayout.QueueEntries)

@@ -13,7 +13,10 @@ import (
 // disabled.
 func (t *Target) Through(addresses []string, readOnly bool) *Target {
 	through := *t
-	through.Servers, through.Cluster, through.Context, through.ReadOnly = addresses, "", "", readOnly
+	through.Servers = addresses
+	through.Cluster = ""
+	through.Context = ""
+	through.ReadOnly = readOnly
 	through.rawServers = through.String()
 	through.settings.TLS = config.TLS{On: new(false)}
 	through.childSettings.TLS = through.settings.TLS

@@ -114,7 +114,12 @@ func (s *Sessions) OpenForWatch(ctx context.Context, seen int64) (*ops.Conn, err
 	if seen == 0 {
 		return s.openWaiting(ctx, s.OnOutage)
 	}
-	conn, err := s.OpenWith(ctx, func(c *ops.Config) { c.Seen, c.StartTimeout, c.Starting, c.NoServer = seen, 0, nil, s.OnOutage })
+	conn, err := s.OpenWith(ctx, func(c *ops.Config) {
+		c.Seen = seen
+		c.StartTimeout = 0
+		c.Starting = nil
+		c.NoServer = s.OnOutage
+	})
 	if err == nil {
 		s.OnOutage(nil)
 	}

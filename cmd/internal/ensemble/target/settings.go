@@ -29,7 +29,11 @@ func settingsOf(c config.Context) Settings {
 }
 
 func (s Settings) copyToContext(c *config.Context) {
-	c.Auth, c.DefaultACL, c.MaxBuffer, c.TLS, c.Kerberos = s.Auth, s.DefaultACL, s.MaxBuffer, s.TLS, s.Kerberos
+	c.Auth = s.Auth
+	c.DefaultACL = s.DefaultACL
+	c.MaxBuffer = s.MaxBuffer
+	c.TLS = s.TLS
+	c.Kerberos = s.Kerberos
 }
 
 // fields yields the name of each setting's flag, and a pointer to its value.

@@ -97,7 +97,9 @@ func (s *Supervisor) startInSubreaper(job Job, f *processTree) Report {
 				s.stopSubreaper() // free a process in case the process limit was reached
 				return failureReport(StartFailed, e.errno)
 			}
-			f.subreaper, f.mainPID, f.group = s.subreaper, int(e.mainPID), int(e.group)
+			f.subreaper = s.subreaper
+			f.mainPID = int(e.mainPID)
+			f.group = int(e.group)
 			return Report{Kind: Started, First: f.mainPID, Group: f.group, Keeper: s.subreaper.pid}
 		case <-s.sigchld:
 			s.subreaperKilled = !s.subreaper.isAlive()

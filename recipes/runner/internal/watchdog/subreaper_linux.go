@@ -70,7 +70,9 @@ func startSubreaper(job Job) (*subreaper, error) {
 	go k.receive() // runs until stop is called
 
 	o := k.shared
-	o.watchdogPID, o.eventFD, o.fileLimit = uintptr(os.Getpid()), uintptr(k.pipeWriteFD), jobsFileLimit()
+	o.watchdogPID = uintptr(os.Getpid())
+	o.eventFD = uintptr(k.pipeWriteFD)
+	o.fileLimit = jobsFileLimit()
 	o.pageSize = uintptr(syscall.Getpagesize())
 	copy(o.name[:], processName)
 	for _, s := range append([]syscall.Signal{syscall.SIGCHLD, syscall.SIGCONT}, relayedSignals...) {

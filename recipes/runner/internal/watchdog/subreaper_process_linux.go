@@ -142,7 +142,9 @@ func (ss *sharedState) serve() {
 //go:norace
 func (ss *sharedState) start() {
 	e := &ss.event
-	e.mainPID, e.statusChanged, e.childless = 0, false, false
+	e.mainPID = 0
+	e.statusChanged = false
+	e.childless = false
 	leader := ss.vfork(&ss.leaderCalls[0])
 	if leader > 0 {
 		rawSyscallNoError(syscall.SYS_SETPGID, leader, leader, 0, 0)

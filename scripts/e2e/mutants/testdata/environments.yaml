@@ -87,8 +87,8 @@
 
 - promise: The embedded server honours multiRead.maxOps.
   file: localcluster/serve.go
-  old: 'MaxMultiReadOps: zoo.MaxMultiReadOps, '
-  new: ''
+  old: zoo.MaxMultiReadOps,
+  new: 0,
   package: ./localcluster
   test: TestServerRefusesMultiReadBeyondConfiguredLimits
 

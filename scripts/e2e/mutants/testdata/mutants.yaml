@@ -61,8 +61,8 @@
 
 - promise: A shard's job runs under the lease of its key.
   file: recipes/shard/command.go
-  old: 'Lease: lock,'
-  new: 'Lease: nil,'
+  old: 'Lease:      lock,'
+  new: 'Lease:      nil,'
   package: ./cmd/internal/e2e
   test: TestEveryJobExitsBeforeSessionOfItsKilledOwnerIsClosed
 
@@ -89,8 +89,8 @@
 
 - promise: A second Join does not pass a barrier alone.
   file: recipes/barrier/meeting.go
-  old: "pass alone.\n\tm.node, m.sequence, m.unackedSession ="
-  new: "pass alone.\n\t_, _, _ ="
+  old: "pass alone.\n\tm.node = \"\"\n\tm.sequence = -1\n\tm.unackedSession = 0"
+  new: "pass alone."
   package: ./recipes/internal/simtest
   test: TestMeetingJoinsNextRoundAfterSuccess
 
@@ -133,8 +133,8 @@
 
 - promise: A server syncs its log before it acknowledges a write.
   file: localcluster/serve.go
-  old: 'NoSync: zoo.NoSync'
-  new: 'NoSync: !zoo.NoSync'
+  old: zoo.NoSync,
+  new: '!zoo.NoSync,'
   package: ./localcluster
   test: TestServerUsesFsyncUnlessForceSyncIsOff
 
