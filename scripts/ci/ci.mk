@@ -67,7 +67,10 @@ histories: ## check linearizability under faults for a minute
 soak-recipes: ## run the recipes in the simulator: SIM_SEEDS (5000) of each scenario, beginning with SIM_SEED
 	SIM_SEEDS=$${SIM_SEEDS:-5000} SIM_SEED=$${SIM_SEED:-$$(date +%s)} go test -count=1 -timeout 0 -v ./recipes/internal/simtest
 
-soak: soak-recipes ## run 'soak-recipes' and 'histories' for hours: SIM_SEEDS, HISTORY_SECONDS, HISTORY_SEED, HISTORY_KILLS, WATCH_CHANGES, SOAK (repetitions)
+soak-services: ## run workers, a leader and stable exports under server faults for SOAK_SECONDS (3600); needs Linux
+	ZOOCTL_TEST_SOAK_SERVICES=required go test -count=1 -timeout 0 -v ./scripts/e2e/soak
+
+soak: soak-recipes soak-services ## run 'soak-recipes', 'soak-services' and 'histories' for hours: SIM_SEEDS, HISTORY_SECONDS, HISTORY_SEED, HISTORY_KILLS, WATCH_CHANGES, SOAK (repetitions)
 	HISTORY_SECONDS=$${HISTORY_SECONDS:-14400} HISTORY_SEED=$${HISTORY_SEED:-$$(date +%s)} HISTORY_KILLS=$${HISTORY_KILLS:-500} \
 		go test -count=1 -timeout 0 -v ./scripts/histories
 	WATCH_CHANGES=$${WATCH_CHANGES:-50000} go test -count=1 -timeout 0 -run TestWatcherNeverSilentlyMissesChangesWhileServersFail ./ops/watch
