@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 
-	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/subprocess"
 	"github.com/zooctl/zooctl/internal/sys/sdnotify"
@@ -13,8 +12,7 @@ import (
 
 // Keep returns a source of sessions for work that must survive session expiry, such as a wait, a watch or a
 // job. Use [App.Do] for a single operation. If service is set, the first connection is retried indefinitely,
-// since a service may start before ZooKeeper. Once connected, a service or 'watch' also waits for a new Kerberos
-// ticket.
+// since a service may start before ZooKeeper. Once connected, a service also waits for a new Kerberos ticket.
 //
 // In a script, Keep prints a notice if the ensemble was selected only by 'context use'.
 func (a *App) Keep(ctx context.Context, service bool) *target.Sessions {
@@ -26,9 +24,8 @@ func (a *App) Keep(ctx context.Context, service bool) *target.Sessions {
 		a.noticeSavedContext()
 	}
 
-	isWatch := a.Line.cmd != nil && spec.Has(a.Line.cmd, spec.Watches)
 	s := a.newSessions()
-	s.WaitsForTicket = service || isWatch
+	s.WaitsForTicket = service
 	return s
 }
 

@@ -250,7 +250,12 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 	ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
 	defer stop()
 
-	dial := a.Keep(ctx, argv != nil).OpenForWatch
+	// A watch with a time limit is a step of a batch job. If it waited for a ticket until the end, it would succeed
+	// without having seen the changes.
+	sessions := a.Keep(ctx, argv != nil)
+	sessions.WaitsForTicket = w.limits.For == 0
+
+	dial := sessions.OpenForWatch
 	w.opts.OnMessage = a.Notice
 	source, err := sourceConnString(ctx, a)
 	if err != nil {

@@ -47,6 +47,7 @@ func TestOnlyServicesWaitForANewKerberosTicket(t *testing.T) {
 		{name: "group join", args: "group join /group me --no-guard", isService: true},
 		{name: "pool worker", args: "pool worker /idle --no-guard -- true", isService: true},
 		{name: "pool shard", args: "pool shard /shards a -- sleep 600", isService: true},
+		{name: "watch with a time limit", args: "watch /app --initial --for 1h", started: "/app"},
 		{name: "lock run", args: "lock run /lock --no-guard -- true"},
 		{name: "queue pop", args: "queue pop /queue -w 1h"},
 		{name: "pool wait", args: "pool wait /busy"},
