@@ -60,6 +60,11 @@ Exit codes:
 
 		defer cli.Signals(a).OutlastReloads()()
 		return electionFlags.run(a, cmd, paths, argv, func(ctx context.Context, c holding.Client, child runner.Command) (holding.Result, error) {
+			// A single term with a wait limit may be a batch job, which must not mistake a failed login for a rival.
+			if electionFlags.Wait > 0 && !candidate.Rejoin {
+				c.Sessions.WaitsForTicket = false
+			}
+
 			if onLost != "" {
 				candidate.OnLost = new(a.ChildCommand(a.Line.Target, []string{"sh", "-c", onLost}))
 			}

@@ -51,6 +51,7 @@ func TestOnlyServicesWaitForANewKerberosTicket(t *testing.T) {
 		{name: "lock run", args: "lock run /lock --no-guard -- true"},
 		{name: "queue pop", args: "queue pop /queue -w 1h"},
 		{name: "pool wait", args: "pool wait /busy"},
+		{name: "elect run with a time limit", args: "elect run /election -w 1h --no-guard -- true"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			testwait.Until(t, "the previous command is gone", func() bool { return clustertest.Watches(t, addr) == 0 })
