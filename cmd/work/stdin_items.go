@@ -120,7 +120,7 @@ func (s *stdinFlags) forEachBatch(a *cli.App, f func([][]byte) error) error {
 			}
 		}
 		batch = append(batch, item)
-		size = size + len(item)
+		size += len(item)
 		hasItems = true
 		positions = append(positions, from.position())
 		if len(batch) == maxBatchItems || from.mayBlock() {
