@@ -75,9 +75,11 @@ func TestPauseDuringABatchOfClaimsStrandsNoItem(t *testing.T) {
 	})
 }
 
+// After an outage, one pool worker may dispatch and run all items while its check flaps, at about 25 requests each.
+// The total must stay below the simulator's limit for a process that loops without a pause.
 const (
 	flappingPushes = 5
-	itemsPerPush   = 8
+	itemsPerPush   = 5
 	flappingItems  = flappingPushes * itemsPerPush
 )
 
