@@ -138,6 +138,10 @@ func TestWaitForRoomTimesOutDuringAnOutage(t *testing.T) {
 
 		await.Sleep(ctx, 5*time.Second)
 		producer.Disconnect(4 * time.Minute)
+		await.Sleep(ctx, 95*time.Second)
+		if !producer.Done() {
+			w.Failf("the producer still runs after %v, want it to exit after 90 s", w.Now())
+		}
 		wantChildren(ctx, w, producer, queueEntries, queue.MaxEntries)
 	})
 }

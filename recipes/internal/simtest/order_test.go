@@ -102,7 +102,7 @@ func TestLongJobsKeepTheirOrderAfterAWaveOfShortOnes(t *testing.T) {
 		w.AllowBursts = true
 		f := newIdleFleet(ctx, t, w)
 		order := newOrderLog()
-		long := order.command(lasting(3))
+		long := order.command(lasting(1.2))
 		f.addBusy(workers, 1, func(item int) (float64, int) {
 			if item < 0 {
 				return 0, 0
@@ -160,7 +160,10 @@ func TestWorkersThatMayNotDrawTicketsSpreadOut(t *testing.T) {
 				_, err := w.Operator.Set(ctx, "/q/taken", []byte(c.value), ops.Any)
 				w.Must(err)
 				replaceACL(ctx, w, "/q/taken", []wire.ACL{{Perms: c.perms, Scheme: "world", ID: "anyone"}})
-				f.addBusy(workers, 1, newOrderLog().command(lasting(2)))
+
+				// The jobs end together, so that the workers collide.
+				untilNextTick := func(int) float64 { return (4*time.Second - w.Now()%(2*time.Second)).Seconds() }
+				f.addBusy(workers, 1, newOrderLog().command(untilNextTick))
 				f.takeLoad()
 
 				f.push(0, items)

@@ -21,10 +21,10 @@
   package: ./recipes/internal/simtest
   test: TestBlockedProducerPollsOnceASecondUntilCanceled
 
-- promise: An outage does not restart the wait for room.
+- promise: An outage does not extend the wait for room.
   file: recipes/queue/push_wait.go
-  old: errors.Is(err, ErrFull) || ops.Transient(err)
-  new: errors.Is(err, ErrFull)
+  old: deadline.Add(roomPollInterval)
+  new: deadline.Add(time.Hour)
   package: ./recipes/internal/costtest
   test: TestWaitForRoomTimesOutDuringAnOutage
 
