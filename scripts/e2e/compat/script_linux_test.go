@@ -56,6 +56,7 @@ func (s *scriptRun) run() (log string, passed bool) {
 			return name == "embedded" || name == "netns" && exec.Command("unshare", "-rn", "ip", "link", "add", "type", "veth").Run() == nil, nil
 		},
 		Setup: func(env *testscript.Env) error {
+			env.Setenv("LONG_TIMEOUT", "30s") // the scripts expect it from package scripttest
 			for name, value := range s.variables {
 				env.Setenv(name, value)
 			}
