@@ -166,3 +166,14 @@ func TestBlockedProducerPollsOnceASecondUntilCanceled(t *testing.T) {
 		}
 	})
 }
+
+// A single poll gives up after one session timeout, which must not end a longer wait.
+func TestBlockedProducerKeepsWaitingDuringALongOutage(t *testing.T) {
+	withFullQueue(t, func(f *fullQueue, p *sim.Process, q *queue.Queue) {
+		outage := time.AfterFunc(2*time.Second, func() { p.Disconnect(10 * sim.SessionTimeout) })
+		defer outage.Stop()
+
+		n, err := q.Push(f.ctx, distinctItems(1), queue.PushOptions{Wait: 6 * sim.SessionTimeout})
+		f.wantResult(n, err, nil, queue.ErrFull)
+	})
+}

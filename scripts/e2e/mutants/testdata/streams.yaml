@@ -41,3 +41,10 @@
   new: n < 0 && wroteNothing(err)
   package: ./recipes/internal/costtest
   test: TestWaitingProducerSurvivesSessionExpiryAfterALongBatch
+
+- promise: An outage does not shorten the wait for room.
+  file: recipes/queue/push_wait.go
+  old: errors.Is(err, ErrFull) || ops.Transient(err)
+  new: errors.Is(err, ErrFull)
+  package: ./recipes/internal/simtest
+  test: TestBlockedProducerKeepsWaitingDuringALongOutage
