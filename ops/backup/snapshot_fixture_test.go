@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 
@@ -22,7 +23,7 @@ import (
 // heldRequest is a request that has not reached the server yet.
 type heldRequest struct {
 	op   wire.Op
-	path string // empty for a multiRead
+	path string // a multiRead has several, separated by spaces
 }
 
 // steppedExport runs a stable export with a spool, and lets the test act before each request. A write in that gap is
@@ -140,6 +141,7 @@ func (e *steppedExport) hold(frame []byte) {
 	case wire.OpExists, wire.OpGetData, wire.OpGetACL, wire.OpGetChildren2, wire.OpAddWatch:
 		r.path = d.String()
 	case wire.OpMultiRead:
+		r.path = strings.Join(multiReadPaths(&d), " ")
 	default:
 		return
 	}
@@ -151,5 +153,20 @@ func (e *steppedExport) hold(frame []byte) {
 		case <-e.finished:
 		}
 	case <-e.finished:
+	}
+}
+
+// multiReadPaths decodes the body of a multiRead request.
+func multiReadPaths(d *wire.Decoder) (paths []string) {
+	for {
+		d.Int32() // the operation
+		done := d.Bool()
+		d.Int32() // the error code
+		if done || d.Err() != nil {
+			return paths
+		}
+
+		paths = append(paths, d.String())
+		d.Bool() // the watch flag
 	}
 }

@@ -55,3 +55,10 @@
   new: if false {
   package: ./ops/backup
   test: TestStableExportFailsIfTooManyZnodesHaveEvents
+
+- promise: A stable export does not take a znode's second deletion for its first.
+  file: ops/backup/snapshot.go
+  old: later.Created+later.Deleted > 0 {
+  new: later.Created+later.Deleted < 0 {
+  package: ./ops/backup
+  test: TestStableExportNeverMisdatesTheSecondDeletionOfAZnode
