@@ -29,9 +29,10 @@ type heldRequest struct {
 // steppedExport runs a stable export with a spool, and lets the test act before each request. A write in that gap is
 // later than every reply that the export has seen, and earlier than the read. That makes its races reproducible.
 type steppedExport struct {
-	proxy  *wiretest.Proxy // between the export and the server
-	chroot string
-	opts   backup.ExportOptions
+	proxy    *wiretest.Proxy // between the export and the server
+	upstream string          // where requests are sent; the proxy by default
+	chroot   string
+	opts     backup.ExportOptions
 
 	requests chan heldRequest
 	proceed  chan struct{}
@@ -39,8 +40,10 @@ type steppedExport struct {
 }
 
 func newSteppedExport(t *testing.T, server string) *steppedExport {
+	proxy := wiretest.NewProxy(t, server)
 	return &steppedExport{
-		proxy:    wiretest.NewProxy(t, server),
+		proxy:    proxy,
+		upstream: proxy.Addr,
 		requests: make(chan heldRequest),
 		proceed:  make(chan struct{}),
 		finished: make(chan struct{}),
@@ -89,14 +92,14 @@ func (e *steppedExport) run(t *testing.T, root string, zxid int64, before func(h
 	}
 }
 
-// accept relays connections to the proxy until the listener is closed.
+// accept relays connections to e.upstream until the listener is closed.
 func (e *steppedExport) accept(listener net.Listener) {
 	for {
 		client, err := listener.Accept()
 		if err != nil {
 			return
 		}
-		server, err := net.Dial("tcp", e.proxy.Addr)
+		server, err := net.Dial("tcp", e.upstream)
 		if err != nil {
 			client.Close()
 			continue

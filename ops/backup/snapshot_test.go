@@ -116,7 +116,8 @@ func (b *busyTree) export() (file, want []byte, summary backup.Summary, err erro
 		}
 	})
 
-	require.True(b.t, b.afterScan == nil && b.beforeReread == nil && b.beforeVerify == nil, "whether every hook has run")
+	allHooksRan := b.afterScan == nil && b.beforeReread == nil && b.beforeVerify == nil
+	require.True(b.t, allHooksRan, "whether every hook has run; Export returned %v", err)
 	return file, want, summary, err
 }
 
@@ -265,7 +266,11 @@ func TestStableExportFailsIfTooManyZnodesHaveEvents(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 
-	b := newBusyTree(t, clustertest.Start(t, 1))
+	// The proxy writes each event separately. Where that is slow, the replies to pings would arrive too late.
+	server := clustertest.Start(t, 1)
+	b := newBusyTree(t, server)
+	b.upstream = server
+
 	b.afterScan = func() {
 		for batch := range 70 {
 			var txn []ops.Op
