@@ -68,10 +68,16 @@ func TestClientNeverOverestimatesSessionLifetimeWhenFollowerDies(t *testing.T) {
 	for i := range sessions {
 		sessions[i] = dial(t, "127.0.0.1:"+client[follower], 2*tick+time.Duration(i)*tick/many)
 		nodes[i] = create(t, sessions[i], fmt.Sprintf("/n%d", i), ops.CreateOptions{Ephemeral: true})
-		require.NoError(t, observer.Sync(t.Context(), "/"))
-		_, ok, events, err := observer.ExistsW(t.Context(), nodes[i])
+
+		// A follower can apply a write before the leader does, and a sync on the leader does not wait for that.
+		testwait.Until(t, "the leader has "+nodes[i], func() bool {
+			_, exists, err := observer.Exists(t.Context(), nodes[i])
+			require.NoError(t, err, "Exists")
+			return exists
+		})
+
+		_, _, events, err := observer.ExistsW(t.Context(), nodes[i])
 		require.NoError(t, err, "ExistsW")
-		require.True(t, ok, "%v must exist", nodes[i])
 		gone[i] = events
 
 		write.Go(func() {
