@@ -54,7 +54,16 @@ func TestStableExportNeverMisdatesTheDeletionOfAnUnreadableZnode(t *testing.T) {
 // TestStableExportNeverMisdatesTheSecondDeletionOfAZnode deletes a re-created znode after its parent was reread, and
 // before its own reread. The first delete event then seems to explain why the znode is missing.
 func TestStableExportNeverMisdatesTheSecondDeletionOfAZnode(t *testing.T) {
-	b := newBusyTree(t, clustertest.Start(t, 1))
+	servers := clustertest.Start(t, 1)
+
+	// Reads are pipelined, so the deletion sometimes overtakes the reread of the parent, which then reveals it.
+	for i := range 5 {
+		t.Run(fmt.Sprint(i), func(t *testing.T) { testSecondDeletion(t, servers) })
+	}
+}
+
+func testSecondDeletion(t *testing.T, servers string) {
+	b := newBusyTree(t, servers)
 	b.opts.NoACL = true // so that each znode is reread with one request
 
 	// A round reads in random order and in batches, so there are many pairs of a parent and a child.

@@ -2,6 +2,7 @@ package queue
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -34,4 +35,17 @@ func TestUnansweredTicketLeavesNoOutcomeInDoubt(t *testing.T) {
 
 	assert.Empty(t, items, "items claimed without a ticket")
 	assert.False(t, session.WriteTrackerOf(ctx).OutcomeUnknown(), "the outcome is unknown")
+}
+
+// Jobs vary in length, so a first job that is slightly too short says little about the others.
+func TestOnlyAClearlyShortFirstJobEndsTheDrawingOfTickets(t *testing.T) {
+	for job, want := range map[time.Duration]bool{
+		1500 * time.Millisecond: true,
+		750 * time.Millisecond:  true,
+		650 * time.Millisecond:  false,
+	} {
+		var budget ticketBudget
+		budget.addJob(job, time.Millisecond)
+		assert.Equal(t, want, budget.hasLongJobs(), "hasLongJobs after a first job of %v", job)
+	}
 }

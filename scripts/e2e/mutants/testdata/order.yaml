@@ -11,8 +11,8 @@
   file: recipes/queue/ticket.go
   old: b.balance > shortJobsBalance
   new: b.balance >= 0
-  package: ./recipes/internal/simtest
-  test: TestBusyWorkersKeepTheOrderOfABacklog
+  package: ./recipes/queue
+  test: TestOnlyAClearlyShortFirstJobEndsTheDrawingOfTickets
 
 - promise: Short jobs do not break the order of a later wave.
   file: recipes/queue/consumer.go
