@@ -2,6 +2,7 @@ package queue
 
 import (
 	"context"
+	"sync"
 	"testing"
 	"time"
 
@@ -12,6 +13,9 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
 // TestPushWaitsOnlyIfAllMarkersAreInUse takes markers as pushes in flight would, each through its own Queue value.
@@ -40,4 +44,42 @@ func TestPushWaitsOnlyIfAllMarkersAreInUse(t *testing.T) {
 	_, err = open().Push(ctx, [][]byte{nil}, PushOptions{})
 	require.NoError(t, err, "Push after its marker was deleted")
 	assert.Len(t, clustertest.Children(t, c, "/q/entries"), 2, "items")
+}
+
+// TestLaterPushKeepsTheProofOfAnUnansweredOne lets the server apply two pushes before either reads its marker back.
+// If they shared a marker, the first would find the second one's push ID there, and add its item again.
+func TestLaterPushKeepsTheProofOfAnUnansweredOne(t *testing.T) {
+	t.Parallel()
+	server := clustertest.First(clustertest.Start(t, 1))
+	direct := clustertest.Dial(t, server)
+	proxy := wiretest.NewProxy(t, server)
+	c := clustertest.Dial(t, proxy.Addr)
+
+	q := must.Get(Open(c, Place{Path: "/q"}))(t)
+	_, err := q.Push(t.Context(), [][]byte{nil}, PushOptions{})
+	require.NoError(t, err, "Push to the new queue")
+
+	// Use a second marker too, so that neither of the following pushes has to create one.
+	first := must.Get(q.takeMarker(t.Context()))(t)
+	_, err = q.Push(t.Context(), [][]byte{nil}, PushOptions{})
+	require.NoError(t, err, "Push while the first marker is in use")
+	first.free()
+
+	// No reply arrives from here on, so the pushes must not read first. A recipe without paths reads no ACL to inherit.
+	q.conn = c.Recipe()
+	proxy.Mute()
+
+	var pushing sync.WaitGroup
+	for _, items := range []int{3, 4} {
+		pushing.Go(func() {
+			addItem := []wire.MultiOp{txn.CreateSequential(q.entryPath("entry-100-"), nil)}
+			_, err := q.pushOnce(t.Context(), addItem, "")
+			assert.NoError(t, err, "pushOnce")
+		})
+		testwait.Until(t, "the push is applied", func() bool { return len(clustertest.Children(t, direct, "/q/entries")) == items })
+	}
+
+	proxy.Sever()
+	pushing.Wait()
+	assert.Len(t, clustertest.Children(t, direct, "/q/entries"), 4, "items after four pushes")
 }

@@ -1,12 +1,15 @@
 package queue
 
 import (
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -48,4 +51,35 @@ func TestOnlyAClearlyShortFirstJobEndsTheDrawingOfTickets(t *testing.T) {
 		budget.addJob(job, time.Millisecond)
 		assert.Equal(t, want, budget.hasLongJobs(), "hasLongJobs after a first job of %v", job)
 	}
+}
+
+// The items that end a wait may be unlike the earlier ones.
+func TestConsumerDrawsTicketsAgainAfterAWait(t *testing.T) {
+	t.Parallel()
+
+	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	q := must.Get(Open(c, Place{Path: "/q"}))(t)
+	_, err := q.Push(t.Context(), [][]byte{nil}, PushOptions{})
+	require.NoError(t, err, "Push to the new queue")
+	item := must.Get(q.NewConsumer().TryNext(t.Context()))(t)
+	require.NoError(t, item.Done(t.Context()), "Done")
+
+	q.tickets.addJob(0, time.Millisecond)
+	require.False(t, q.tickets.hasLongJobs(), "hasLongJobs after a short job")
+
+	var waiting sync.WaitGroup
+	waiting.Go(func() {
+		_, err := q.NewConsumer().Next(t.Context(), false)
+		assert.NoError(t, err, "Next")
+	})
+	testwait.Until(t, "the consumer is idle", func() bool {
+		stat, exists, err := c.Exists(t.Context(), "/q/idle")
+		return err == nil && exists && stat.NumChildren == 1
+	})
+
+	_, err = q.Push(t.Context(), [][]byte{nil}, PushOptions{})
+	require.NoError(t, err, "Push to the idle consumer")
+	waiting.Wait()
+
+	assert.True(t, q.tickets.hasLongJobs(), "hasLongJobs after the wait")
 }

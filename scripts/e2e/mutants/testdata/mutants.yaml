@@ -411,7 +411,7 @@
   old: if p.size > 0 {
   new: if p.size < 0 {
   package: ./recipes/queue
-  test: TestOverlappingPushesAddEachItemOnceDespiteLostReplies
+  test: TestLaterPushKeepsTheProofOfAnUnansweredOne
 
 - promise: A queue command does not delete the dead tasks of a pool.
   file: recipes/queue/dead.go
@@ -509,7 +509,7 @@
   old: defer m.free()
   new: m.free()
   package: ./recipes/queue
-  test: TestOverlappingPushesAddEachItemOnceDespiteLostReplies
+  test: TestLaterPushKeepsTheProofOfAnUnansweredOne
 
 - promise: A status message that cannot be redrawn does not block on a paused terminal.
   file: cmd/internal/report/statusline/statusline.go

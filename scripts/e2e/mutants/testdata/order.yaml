@@ -18,8 +18,8 @@
   file: recipes/queue/consumer.go
   old: c.q.tickets.forgetShortJobs()
   new: ''
-  package: ./recipes/internal/simtest
-  test: TestLongJobsKeepTheirOrderAfterAWaveOfShortOnes
+  package: ./recipes/queue
+  test: TestConsumerDrawsTicketsAgainAfterAWait
 
 - promise: Short jobs draw no tickets after a collision.
   file: recipes/queue/ticket.go
