@@ -21,6 +21,23 @@ znodes() {
   run zooctl get -o json "${paths[@]}"
 }
 
+# burst QUEUE pushes items for idle workers, whose tickets continue from the stored ones. It prints the items that ran.
+burst() (
+  local workers=()
+  for _ in 1 2 3 4; do
+    zooctl queue work "$1" -- cat &
+    workers+=($!)
+  done
+  until [ "$(zooctl ls "$1/idle" 2>/dev/null | wc -l)" = 4 ]; do sleep 0.05; done
+
+  seq 11 18 | zooctl queue push "$1" --lines
+  until [ -z "$(zooctl ls "$1/entries")" ]; do sleep 0.05; done
+  kill "${workers[@]}"
+  wait "${workers[@]}"
+)
+
+sorted() { "$@" | sort; }
+
 recipes() {
   for layout in kazoo kazoo-queue curator qn; do
     run zooctl queue pop "/queues/$layout" --layout "$layout"
@@ -77,6 +94,7 @@ recipes() {
   fi
   if since b90323e4; then run zooctl queue len /queues/empty; fi
   if since 510a6378; then run zooctl queue work /queues/invited --until-empty -- sh -c 'cat; echo "|"'; fi
+  if since e130dd73; then run sorted burst /queues/invited; fi
   run zooctl semaphore run /semaphore --permits 2 --try -- echo permitted
 }
 

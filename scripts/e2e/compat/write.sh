@@ -22,7 +22,7 @@ kill_a_push() {
   rm trace
 }
 
-# invite_workers QUEUE pushes a burst for idle workers. Their tickets remain in the version of idle/.
+# invite_workers QUEUE pushes a burst for idle workers. Their tickets remain in the version of taken/.
 invite_workers() {
   local workers=()
   zooctl queue push "$1" --lines </dev/null
@@ -36,6 +36,7 @@ invite_workers() {
   until [ -z "$(zooctl ls "$1/entries")" ]; do sleep 0.05; done
   kill "${workers[@]}"
   wait "${workers[@]}" || true
+  [[ $(zooctl stat "$1/taken" -o json) != *'"version":0,'* ]] # otherwise no ticket was drawn
   seq 9 10 | zooctl queue push "$1" --lines
 }
 
