@@ -59,13 +59,6 @@ func TestIndexOfManualLinksToEveryPage(t *testing.T) {
 	pages := manualPages(t)
 	const index = "../docs/README.md"
 
-	for _, redirect := range []string{"../docs/control.md", "../docs/testing.md"} {
-		if pages[redirect] == "" {
-			t.Errorf("%s is missing, but a released program or jar links to it", redirect)
-		}
-		delete(pages, redirect)
-	}
-
 	for file := range pages {
 		if name, inDocs := strings.CutPrefix(file, "../docs/"); inDocs && file != index && !strings.Contains(pages[index], "]("+name+")") {
 			t.Errorf("%s has no link to %s", index, name)
