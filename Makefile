@@ -55,9 +55,8 @@ lint: ## check formatting, and lint the Go code, the Python and shell scripts, a
 	git ls-files 'scripts/*.sh' .ci/run scripts/ci/gotest | xargs grep -l '^#!' | xargs shellcheck --exclude=SC2001,SC2015,SC2016
 	scripts/ci/lint.sh
 
-compat: ## check backward compatibility: Go API, scripts, stored data, fixtures and mixed versions
-	@test "$$(git rev-parse --is-shallow-repository)" = false || echo "NOT CHECKED: scripts and mixed fleets need 'git fetch --unshallow'"
-	scripts/ci/install.sh apidiff fixture-jars fixture-python
+compat: ## check stored data, the documented Go names, the control protocol, and recipes beside the last release
+	@test "$$(git rev-parse --is-shallow-repository)" = false || echo "NOT CHECKED: the recipes beside the last release need 'git fetch --unshallow'"
 	ZOOCTL_TEST_COMPAT=required $(gotest) -count=1 ./scripts/e2e/compat
 
 # Without the parentheses, 'go test' would read a|b as TestMutants/a or a top-level test b.
@@ -73,9 +72,6 @@ update: ## rewrite the expected output of the scripts, transcripts and screens; 
 	go test $(scripted) -run TestScript -update
 	go test ./scripts/e2e/manual -run TestTranscripts -update
 	ZOOCTL_UPDATE_SCREENS=yes go test -count=1 -skip '^TestScript$$' ./cmd/admin ./cmd/browse ./cmd/repl ./cmd/work
-
-exports: ## rewrite the list of exported names that no release has yet; look at what changed
-	ZOOCTL_TEST_COMPAT=required go test -count=1 ./scripts/e2e/compat -run 'TestAPI/new_names' -rewrite
 
 tools: ## install what CI needs: Apache ZooKeeper, other clients, linters
 	scripts/ci/install.sh

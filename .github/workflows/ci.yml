@@ -101,9 +101,6 @@ jobs:
           - { cache: platforms, targets: nightly hosts }
           - { cache: platforms, targets: nightly builds }
           - { cache: tests, targets: nightly mutants }
-          - { cache: compat, targets: nightly compat-1 }
-          - { cache: compat, targets: nightly compat-2 }
-          - { cache: compat, targets: nightly compat-3 }
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container: *debian

@@ -32,7 +32,7 @@ gotest() { go test -timeout 5m -parallel 8 "$@"; }
 go build -o /dev/null ./cmd/zooctl || exit
 
 # These tests of package cmd cover the manual, other commands, or the code that all commands share.
-unrelated='^(TestScript$|TestKeeperScripts|TestCommandsSuggestedBy|TestZnodeCommandsPassTheir|TestDeprecated|TestLinksInManual'
+unrelated='^(TestScript$|TestKeeperScripts|TestCommandsSuggestedBy|TestZnodeCommandsPassTheir|TestLinksInManual'
 unrelated+='|TestIndexOfManual|TestFlagsParseIdentically|TestAllCommandsParsePath|TestNoCommandSilently)'
 
 step "declaration, help and generated tables" \
@@ -45,8 +45,6 @@ step "help examples" \
   gotest ./scripts/e2e/manual -run "^TestHelpExamplesRunAsDocumented/^$id\$"
 step "hints and script conventions" \
   gotest -run '^TestEveryCommandSuggested|^TestMessagesThatSuggest|^TestAllTxtarScripts|^TestScriptNames' ./internal/testutil/hinttest ./scripts/scripttest
-ZOOCTL_TEST_COMPAT=required step "exported names" \
-  gotest -count=1 ./scripts/e2e/compat -run '^TestAPI/new_names'
 
 # The first step reports a missing script.
 for script in cmd/testdata/script/"$id".txtar cmd/*/testdata/script/"$id".txtar; do

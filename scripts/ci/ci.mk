@@ -21,15 +21,6 @@ test-shell: ## run the scripts again, with each command sent through 'zooctl she
 test-clickhouse: ## run the scripts again, through a proxy that imitates ClickHouse Keeper
 	ZOOCTL_TEST_CLICKHOUSE=required $(gotest) -count=1 -run '^TestKeeperScripts$$' ./cmd
 
-compat-all: ## compare all inputs and all their variants with the last release; 'compat-all-N' runs shard N of 3
-	$(MAKE) -j 1 -k compat-all-1 compat-all-2 compat-all-3
-
-compat-all-%:
-	ZOOCTL_TEST_COMPAT=required ZOOCTL_TEST_NIGHTLY=1 COMPAT_SHARD=$* $(gotest) -count=1 -timeout 1h -run '^TestBehaviour$$' ./scripts/e2e/compat
-
-compat-fixtures: ## run the fixture tests of all releases, with both the released and the current plugins; needs 'make tools'
-	ZOOCTL_TEST_COMPAT=required ZOOCTL_TEST_NIGHTLY=1 $(gotest) -count=1 -run '^(TestReleasedPytestAndJUnitSuitesPassWithCurrentZooctl|TestClusterControlProtocolIsBackwardCompatible)$$' ./scripts/e2e/compat
-
 test-default-flags: ## check that jobs finish, with default flags and many processes; sleeps for two minutes
 	ZOOCTL_TEST_DEFAULT_FLAGS=required $(gotest) -count=1 -v ./scripts/e2e/everyday
 

@@ -40,7 +40,6 @@ provide() {
 # The package and version of each Go tool.
 declare -A tools=(
   [actionlint]=github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
-  [apidiff]=golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
   [golangci-lint]=github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.12.2
   [goreleaser]=github.com/goreleaser/goreleaser/v2@v2.11.2
 )

@@ -24,11 +24,8 @@ macos        macos
 windows      windows
 guests       systemd images
 hosts        hosts
-builds       test-readme reproduce compat-fixtures
-mutants      mutants
-compat-1     compat-all-1
-compat-2     compat-all-2
-compat-3     compat-all-3'
+builds       test-readme reproduce
+mutants      mutants'
 
 group_names() { awk 'NF { print $1 }' <<<"$nightly_groups"; }
 targets_of() { awk -v group="$1" '$1 == group { for (i = 2; i <= NF; i++) print $i }' <<<"$nightly_groups"; }

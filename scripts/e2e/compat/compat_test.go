@@ -40,8 +40,8 @@ func releases(t *testing.T) []release {
 	return all
 }
 
-// releasesUpTo returns r and all earlier releases as a comma-separated list. Shell scripts read it from $RELEASES to
-// find out which features r supports.
+// releasesUpTo returns r and all earlier releases as a comma-separated list. read.sh reads it from $RELEASES to find
+// out which formats r wrote.
 func releasesUpTo(t *testing.T, r release) string {
 	t.Helper()
 	all := releases(t)
@@ -56,7 +56,7 @@ func releasesUpTo(t *testing.T, r release) string {
 func needHistory(t *testing.T) {
 	t.Helper()
 	if output(t, root, "git", "rev-parse", "--is-shallow-repository") == "true\n" {
-		t.Skip("needs the commits of the releases: run 'git fetch --unshallow'")
+		t.Skip("needs the commit of the last release: run 'git fetch --unshallow'")
 	}
 }
 
@@ -71,13 +71,6 @@ func output(t *testing.T, dir, program string, args ...string) string {
 		t.Fatalf("%s %s: %v\n%s", program, strings.Join(args, " "), err, failure.String())
 	}
 	return string(out)
-}
-
-func absolute(t *testing.T, name string) string {
-	t.Helper()
-	name, err := filepath.Abs(name)
-	require.NoError(t, err)
-	return name
 }
 
 func readFile(t *testing.T, name string) string {

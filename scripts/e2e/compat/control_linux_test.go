@@ -8,18 +8,17 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 // A release's control.txt file records requests to "zooctl cluster control" and their replies. The current build must
-// give the same replies. Nightly runs replay the file against the released binary too, to verify the recording.
+// give the same replies.
 func TestClusterControlProtocolIsBackwardCompatible(t *testing.T) {
 	all := releases(t)
 	t.Parallel()
@@ -29,22 +28,16 @@ func TestClusterControlProtocolIsBackwardCompatible(t *testing.T) {
 		if _, err := os.Stat(file); os.IsNotExist(err) {
 			continue // the release added nothing to the protocol
 		}
-		t.Run(string(r)+"/current", func(t *testing.T) { replay(t, "zooctl", file) })
-		if testkind.Nightly() {
-			t.Run(string(r)+"/released", func(t *testing.T) {
-				needHistory(t)
-				replay(t, buildCommit(t, string(r)), file)
-			})
-		}
+		t.Run(string(r), func(t *testing.T) { replay(t, file) })
 	}
 }
 
 // replay sends the requests recorded in file to 'cluster control' and checks the replies. The file's header documents
 // its format.
-func replay(t *testing.T, program, file string) {
+func replay(t *testing.T, file string) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
-	control := exec.CommandContext(ctx, program, "cluster", "control")
+	control := exec.CommandContext(ctx, "zooctl", "cluster", "control")
 	control.Dir, control.Env, control.Stderr = t.TempDir(), isolatedEnv(t), t.Output()
 	requests, err := control.StdinPipe()
 	require.NoError(t, err)
@@ -98,4 +91,11 @@ func matchesReply(want, got any) bool {
 		return err == nil && regexp.MustCompile(text[1:]).Match(encoded)
 	}
 	return want == got
+}
+
+// isolatedEnv returns an environment without the user's settings and files.
+func isolatedEnv(t *testing.T) []string {
+	env := slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "ZOOCTL_") })
+	dir := t.TempDir()
+	return append(env, "XDG_CONFIG_HOME="+dir, "XDG_STATE_HOME="+dir, "XDG_CACHE_HOME="+dir)
 }

@@ -29,7 +29,7 @@ func TestTranscriptsInTheManualMatchActualOutput(t *testing.T) {
 
 	files, _ := filepath.Glob("../../../docs/*/*.md")
 	total := 0
-	for _, file := range append(files, "../../../README.md", "testdata/upgrading.md") {
+	for _, file := range append(files, "../../../README.md") {
 		page, err := os.ReadFile(file)
 		require.NoError(t, err)
 		run, _, err := transcript.Count(string(page))

@@ -17,6 +17,9 @@ type Difference struct {
 	indent       string
 }
 
+// stubFunction defines the shell function "stub FILE [LINE]", with which setup scripts create fake programs.
+const stubFunction = `stub() { printf '#!/bin/sh\n%s\n' "${2-}" > "$1"; chmod +x "$1"; }; `
+
 func (d Difference) String() string {
 	return fmt.Sprintf("%d: the page has\n\t%s\nbut the screen has\n\t%s", d.Line, strings.Join(d.Page, "\n\t"), strings.Join(d.Screen, "\n\t"))
 }

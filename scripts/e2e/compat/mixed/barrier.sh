@@ -24,27 +24,23 @@ wait "$other"
 [ -e b.done ]
 
 # The count of halting members in the ready znode does not fail a round in which only one member halts.
-if since 5bf8e039; then
-  "$A" barrier run /partly -n 2 -w 90s --halt -- true & other=$!
-  "$B" barrier run /partly -n 2 -w 90s -- true
-  wait "$other"
-fi
+"$A" barrier run /partly -n 2 -w 90s --halt -- true & other=$!
+"$B" barrier run /partly -n 2 -w 90s -- true
+wait "$other"
 
 # A large halting round reaches the same verdict in both versions, whichever version finishes last.
-if since 5bf8e039; then
-  for ending in succeeds crashes; do
-    members=()
-    for i in {1..7}; do
-      "$A" barrier run "/$ending" -n 8 -w 90s --halt -- touch "$ending.$i.done" & members+=($!)
-    done
-    "$B" barrier run "/$ending" -n 8 -w 90s --halt -- "${busy[@]}" "$ending" & last=$!
-    await '[ -s "$ending.began" ] && [ "$(find . -name "$ending.*.done" | wc -l)" = 7 ]'
-    if [ "$ending" = succeeds ]; then
-      touch "$ending.go"
-      for member in "${members[@]}" "$last"; do wait "$member"; done
-    else
-      kill -9 "$last"
-      for member in "${members[@]}"; do exits 1 wait "$member"; done
-    fi
+for ending in succeeds crashes; do
+  members=()
+  for i in {1..7}; do
+    "$A" barrier run "/$ending" -n 8 -w 90s --halt -- touch "$ending.$i.done" & members+=($!)
   done
-fi
+  "$B" barrier run "/$ending" -n 8 -w 90s --halt -- "${busy[@]}" "$ending" & last=$!
+  await '[ -s "$ending.began" ] && [ "$(find . -name "$ending.*.done" | wc -l)" = 7 ]'
+  if [ "$ending" = succeeds ]; then
+    touch "$ending.go"
+    for member in "${members[@]}" "$last"; do wait "$member"; done
+  else
+    kill -9 "$last"
+    for member in "${members[@]}"; do exits 1 wait "$member"; done
+  fi
+done

@@ -1,5 +1,4 @@
-# Each version imports what the other exported under a chroot. Only some releases record the chroot.
-since 5b216d0 || exit 0
+# Each version imports what the other exported under a chroot.
 "$A" create -p /app/db $'x\xe2\x80\xaey'
 for copy in app.yaml app.json; do
   "$A" export /app "$copy"

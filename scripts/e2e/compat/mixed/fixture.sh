@@ -1,5 +1,3 @@
-since b90323e4 || exit 0
-
 # One version reads the state of a cluster with a container interval that the other has started.
 "$A" cluster run -n 1 --container-interval 1h -- "$B" cluster status
 

@@ -1,6 +1,5 @@
 # A release's workers share a queue and a pool with paused workers of this version. $A's workers start first, so either
 # version gets to be the dispatcher.
-since 510a6378 || exit 0
 
 joined() { [ "$(zooctl ls "$1/workers" 2>/dev/null | wc -l)" = "$2" ]; }
 

@@ -1,10 +1,7 @@
-# Functions for the scripts in this directory. $A and $B are a release and the current build, in either order.
+# Functions for the scripts in this directory. $A and $B are the last release and the current build, in either order.
 set -eEuo pipefail
 trap 'echo "${BASH_SOURCE[0]}:$LINENO failed: $BASH_COMMAND" >&2' ERR
 trap 'touch ended; for job in $(jobs -p); do kill "$job" 2>/dev/null || true; done; wait' EXIT
-
-# since COMMIT succeeds if the release is COMMIT or later.
-since() { [[ $RELEASES == *$1* ]]; }
 
 # prints TEXT CMD… asserts that CMD succeeds and prints TEXT.
 prints() {

@@ -18,35 +18,29 @@ wait "$holder"
 # Readers share the lock and exclude a writer.
 "$A" lock run /r --shared -- "${busy[@]}" reader &
 await '[ -s reader.began ]'
-if since 5b216d0 || [ "$B" = zooctl ]; then # the first release mistakes the kazoo marker for a writer, and waits
-  "$B" lock run /r --shared --try -- true
-fi
+"$B" lock run /r --shared --try -- true
 exits 75 "$B" lock run /r --try -- true
 
 # A job may call a different zooctl version than the one that holds its lock.
-if since 5b216d0; then "$A" lock run /fenced -- "$B" lock check; fi
+"$A" lock run /fenced -- "$B" lock check
 "$A" lock run /fenced -- "$B" create --fenced /written
 
-if since 37b91ebb; then
-  # Both versions append to the same history and read all of it.
-  "$A" lock run /h --history 2 -- true
-  exits 4 "$B" lock run /h --history 2 -- sh -c 'exit 4'
-  prints $'"ok"\n"failed"' eval '"$A" lock ls /h --history -o json | grep -oE "\"(ok|failed)\""'
-  exits 5 "$A" lock run /h --history 2 -- sh -c 'exit 5'
-  prints $'"failed"\n"failed"' eval '"$B" lock ls /h --history -o json | grep -oE "\"(ok|failed)\""'
+# Both versions append to the same history and read all of it.
+"$A" lock run /h --history 2 -- true
+exits 4 "$B" lock run /h --history 2 -- sh -c 'exit 4'
+prints $'"ok"\n"failed"' eval '"$A" lock ls /h --history -o json | grep -oE "\"(ok|failed)\""'
+exits 5 "$A" lock run /h --history 2 -- sh -c 'exit 5'
+prints $'"failed"\n"failed"' eval '"$B" lock ls /h --history -o json | grep -oE "\"(ok|failed)\""'
 
-  # A value that one version stores in the lock's znode survives when the other takes the lock.
-  "$A" lock run /kept -- "$A" set /kept value
-  "$B" lock run /kept --try -- true
-  prints value "$B" get /kept
-fi
+# A value that one version stores in the lock's znode survives when the other takes the lock.
+"$A" lock run /kept -- "$A" set /kept value
+"$B" lock run /kept --try -- true
+prints value "$B" get /kept
 
-if since 5b216d0; then
-  # One version checks and releases a lock that the other holds for a script.
-  lock=$("$A" lock hold /held --pid $$)
-  eval "$lock"
-  "$B" lock check
-  lock=$("$B" lock release)
-  eval "$lock"
-  "$A" lock run /held --try -- true
-fi
+# One version checks and releases a lock that the other holds for a script.
+lock=$("$A" lock hold /held --pid $$)
+eval "$lock"
+"$B" lock check
+lock=$("$B" lock release)
+eval "$lock"
+"$A" lock run /held --try -- true

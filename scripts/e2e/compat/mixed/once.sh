@@ -6,19 +6,15 @@ check() {
 }
 check /daily --once-per 24h
 check /daily-a /daily-b --once-per 24h
-if since 5b216d0; then
-  check /once --once
-  check /once-b /once-a --once
-fi
+check /once --once
+check /once-b /once-a --once
 
 # A record from an earlier period does not block the job, whichever release wrote it.
 "$A" create /late-a.done '{"began":"2001-02-03T04:05:06Z","who":"db1:7"}'
 check /late-a /late-b --once-per 24h
 
-# Jobs that share their first lock have separate records if both versions support that.
-if since 44c269e; then
-  check /shared /x --once-per 24h
-  check /shared --once-per 24h
-  check /shared /y --once-per 24h
-  prints '' "$B" lock run /shared --once-per 24h -- echo again
-fi
+# Jobs that share their first lock have separate records.
+check /shared /x --once-per 24h
+check /shared --once-per 24h
+check /shared /y --once-per 24h
+prints '' "$B" lock run /shared --once-per 24h -- echo again

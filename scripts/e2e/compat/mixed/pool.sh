@@ -1,6 +1,4 @@
 # One version's dispatcher assigns tasks to the other's worker, which receives the submitted payloads.
-line='$'
-since 5b216d0 || line='' # the first release does not preserve line endings
 
 "$A" pool init /p --tries 2
 "$A" pool submit /p second --id second --tags b --priority 1 --after "$("$B" pool submit /p first --tags b)"
@@ -8,7 +6,7 @@ echo third | "$A" pool submit /p --lines --tags b --after second
 "$A" pool worker /p --name a -- sh -c 'echo "$ZOOCTL_TRY" >>tries; exit 3' & a=$!
 "$B" pool worker /p --name b --tags b --may-lead=false -- "${record[@]}" & b=$!
 "$A" pool wait /p -w 90s
-prints $'first|\nsecond|\n'"third$line|" cat got
+prints $'first|\nsecond|\n'"third\$|" cat got
 "$A" pool drain /p b
 wait "$b"
 
@@ -29,26 +27,24 @@ seq 6 | "$A" pool submit /u --lines --tags b >/dev/null
 "$B" pool worker /u --name b --tags b --may-lead=false -- sh -c 'echo "$ZOOCTL_TASK" >>order; until [ -e go ] || [ -e ended ]; do sleep 0.05; done' & b=$!
 await '[ -s order ]'
 "$B" pool submit /u x --id urgent --tags b --priority 0
-if [ "$A" = zooctl ]; then await 'zooctl pool ls /u --state ready | grep ^urgent'; fi
+await 'zooctl pool ls /u --state ready | grep ^urgent'
 touch go
 "$A" pool wait /u -w 90s
 "$A" pool drain /u
 wait "$a" "$b"
 prints 7 eval 'sort -u order | wc -l'
 prints 7 eval 'wc -l <order'
-if [ "$A" = zooctl ]; then prints urgent sed -n 2p order; fi
+prints urgent sed -n 2p order
 
 # A worker with blocked output advertises no slots, and the other version's dispatcher moves its tasks.
-if [ "$B" = zooctl ]; then
-  mkfifo log
-  exec 7<>log
-  seq 4 | "$A" pool submit /blocked --lines --tags b >/dev/null
-  "$A" pool worker /blocked -- false & a=$!
-  "$B" pool worker /blocked --tags b --may-lead=false --limit 1s -- sh -c 'seq 100000 >&2' 2>log 7<&- & b=$!
-  await 'zooctl pool status /blocked -o json | grep -Eq "\"slots\": ?0"'
-  "$A" pool status /blocked
-  "$A" pool worker /blocked --tags b -- true & healthy=$!
-  "$A" pool wait /blocked -w 90s
-  kill -9 "$b"
-  kill "$a" "$healthy"
-fi
+mkfifo log
+exec 7<>log
+seq 4 | "$A" pool submit /blocked --lines --tags b >/dev/null
+"$A" pool worker /blocked -- false & a=$!
+"$B" pool worker /blocked --tags b --may-lead=false --limit 1s -- sh -c 'seq 100000 >&2' 2>log 7<&- & b=$!
+await 'zooctl pool status /blocked -o json | grep -Eq "\"slots\": ?0"'
+"$A" pool status /blocked
+"$A" pool worker /blocked --tags b -- true & healthy=$!
+"$A" pool wait /blocked -w 90s
+kill -9 "$b"
+kill "$a" "$healthy"

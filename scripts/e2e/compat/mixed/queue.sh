@@ -1,13 +1,11 @@
 # A worker receives exactly what the other version pushed, in order. A line keeps its newline.
-line='$'
-since 5b216d0 || line='' # the first release does not preserve line endings
 
 for layout in kazoo kazoo-queue curator qn; do
   printf 'one\ntwo\n' | "$A" queue push "/$layout" --layout "$layout" --lines
   "$A" queue push "/$layout" --layout "$layout" bytes
   prints 3 "$B" queue len "/$layout" --layout "$layout"
   "$B" queue work "/$layout" --layout "$layout" --until-empty -- "${record[@]}"
-  prints "one$line|"$'\n'"two$line|"$'\n'"bytes|" cat got
+  prints "one\$|"$'\n'"two\$|"$'\n'"bytes|" cat got
   rm got
 done
 
@@ -19,7 +17,7 @@ done
 exits 75 "$B" queue pop /later -w 200ms
 echo delayed | "$A" queue push /q --lines --delay 100ms
 "$B" queue work /q --until-empty -- "${record[@]}"
-prints $'urgent|\nonce|\n'"delayed$line|" cat got
+prints $'urgent|\nonce|\n'"delayed\$|" cat got
 rm got
 
 # The ticket of a killed push blocks neither version.
@@ -28,15 +26,13 @@ rm got
 prints after "$A" queue pop /q
 
 # A push whose reply was lost detects that it was applied, while the other version pushes and pops.
-if since 37b91ebb; then
-  "$A" queue push /lost first
-  zooctl proxy --log trace --fault 'lose-reply create /**/lost/entries/* once' -- "$A" queue push /lost second & pusher=$!
-  await 'grep -qs lose-reply trace'
-  "$B" queue push /lost third
-  prints first "$B" queue pop /lost
-  wait "$pusher"
-  prints 2 "$B" queue len /lost
-fi
+"$A" queue push /lost first
+zooctl proxy --log trace --fault 'lose-reply create /**/lost/entries/* once' -- "$A" queue push /lost second & pusher=$!
+await 'grep -qs lose-reply trace'
+"$B" queue push /lost third
+prints first "$B" queue pop /lost
+wait "$pusher"
+prints 2 "$B" queue len /lost
 
 # Each version respects the other's claims. A retried dead letter keeps its content.
 "$A" queue push /claimed item
@@ -47,7 +43,7 @@ echo dead | "$A" queue push /d --lines
 "$B" queue work /d --tries 1 --until-empty -- false || true
 "$A" queue dead /d --retry
 "$B" queue work /d --until-empty -- "${record[@]}"
-prints "dead$line|" cat got
+prints "dead\$|" cat got
 
 # Idle consumers of both versions share one wait queue, and each gets an item.
 "$A" queue push /idle first

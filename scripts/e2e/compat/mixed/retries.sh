@@ -1,4 +1,4 @@
-# Workers of this version mark themselves as suspect or stopping. The marks neither block nor confuse a release.
+# Workers mark themselves as suspect or stopping. The marks neither block nor confuse the other version.
 marked() { # marked PATH TEXT succeeds if the value of a worker's znode contains TEXT
   local worker
   for worker in $(zooctl ls "$1/workers"); do
@@ -8,7 +8,7 @@ marked() { # marked PATH TEXT succeeds if the value of a worker's znode contains
 }
 joined() { [ "$(zooctl ls "$1/workers" 2>/dev/null | wc -l)" = "$2" ]; }
 
-# A release never looks suspect. It must not wait forever for the turn of a suspect worker.
+# No worker waits forever for the turn of a suspect worker.
 zooctl create -p /q/entries
 "$A" pool init /p --tries 2
 workers=()
@@ -22,10 +22,8 @@ seq 12 | "$A" pool submit /p --lines >/dev/null
 await '[ "$(zooctl ls /q/dead 2>/dev/null | wc -l)" = 12 ]'
 exits 1 "$B" pool wait /p -w 90s
 "$A" pool status /p
-if since 478c3a99; then # some earlier releases do not rotate retries, and may run all of them
-  await 'marked /q suspect && marked /p suspect'
-  for path in /q /p; do prints '' eval '"$A" status $path | sed -n /suspect/p'; done
-fi
+await 'marked /q suspect && marked /p suspect'
+for path in /q /p; do prints '' eval '"$A" status $path | sed -n /suspect/p'; done
 kill "${workers[@]}"
 
 # The other version works beside a stopping worker.
@@ -33,7 +31,7 @@ kill "${workers[@]}"
 "$A" queue work /s -- "${busy[@]}" a & stopping=$!
 await '[ -s a.began ]'
 kill "$stopping"
-if [ "$A" = zooctl ]; then await 'marked /s stopping'; fi
+await 'marked /s stopping'
 "$B" queue push /s flaky
 "$B" queue work /s --pause 10ms --until-empty -- sh -c 'echo >>runs; [ "$(wc -l <runs)" -gt 1 ]' & replacement=$!
 await '[ -s runs ]'

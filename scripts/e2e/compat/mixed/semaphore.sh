@@ -8,11 +8,9 @@ await '[ "$("$A" semaphore ls /s | grep -cE "holds|waits")" = 3 ]'
 touch a.go
 wait "$waiter"
 
-# Every release respects a permit that is not tied to a process.
-zooctl semaphore take /taken --id web1 --permits 1
+# Each version respects a permit that is not tied to a process.
+"$A" semaphore take /taken --id web1 --permits 1
 exits 75 "$B" semaphore run /taken --permits 1 --try -- true
-if since 44c269e; then
-  "$B" semaphore give /taken --id web1
-  "$A" semaphore take /taken --id web2 --try
-  exits 75 "$B" semaphore take /taken --id web3 --try
-fi
+"$B" semaphore give /taken --id web1
+"$A" semaphore take /taken --id web2 --try
+exits 75 "$B" semaphore take /taken --id web3 --try

@@ -20,5 +20,5 @@ await '[ "$(owned two)" = 4 ]'
 await '[ -e crashes.k1 ] && [ "$(wc -l <crashes.k1)" -ge 4 ]'
 "$B" pool shard /f k1 k2 k3 k4 --name two -- sh -c 'touch "ran.$ZOOCTL_KEY"' 2>/dev/null &
 await 'compgen -G "ran.*" >/dev/null'
-if since b90323e4; then "$B" status /f >/dev/null; fi
+"$B" status /f >/dev/null
 [ "$(compgen -G "ran.*" | wc -l)" -lt 4 ]
