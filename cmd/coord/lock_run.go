@@ -1,8 +1,6 @@
 package coord
 
 import (
-	"fmt"
-
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
@@ -84,22 +82,18 @@ Exit codes:
 	return cmd
 }
 
-// checkDurationAfterTryFlag warns about "--try 5", where 5 looks like a timeout but is parsed as another lock path.
-// Only "PATH -n 5" is rejected, because scripts may rely on the other spellings.
+// checkDurationAfterTryFlag rejects "--try 5", where 5 looks like a timeout but would be parsed as another lock path.
 func checkDurationAfterTryFlag(a *cli.App, cmd *cobra.Command, paths []string) error {
 	var try token.Token // set if the previous word contained --try or -n
-	afterPath := false
 	for _, t := range a.ParsedLine().Tokens {
 		if t.Kind == token.DoubleDash || len(paths) == 1 {
 			break
 		}
 
-		if _, err := config.ParseDuration(t.Value); try.Word != "" && t.Kind == token.Argument && (err == nil || token.IsNumber(t.Value)) {
-			reason := fmt.Sprintf("%s means \"do not wait\" and takes no number: use '-w %[2]s' to set a timeout; to acquire a second lock named %[2]s, specify its absolute path", try.Name, t.Value)
-			if try.Word == "-n" && afterPath && token.IsNumber(t.Value) {
-				return cli.UsageErrorf(cmd, "%s", reason)
-			}
-			a.ErrorWarning(cli.Label(cli.CommandName(cmd), a.Path(t.Value)) + "treated as another lock path, because " + reason)
+		_, err := config.ParseDuration(t.Value)
+		isDuration := t.Kind == token.Argument && (err == nil || token.IsNumber(t.Value))
+		if try.Word != "" && isDuration {
+			return cli.UsageErrorf(cmd, "%s means \"do not wait\" and takes no number: use '-w %[2]s' to set a timeout; to acquire a second lock named %[2]s, specify its absolute path", try.Name, t.Value)
 		}
 
 		if t.Is("try") {
@@ -107,7 +101,6 @@ func checkDurationAfterTryFlag(a *cli.App, cmd *cobra.Command, paths []string) e
 		} else if t.Word != try.Word || t.HasValue {
 			try = token.Token{}
 		}
-		afterPath = afterPath || t.Kind == token.Argument
 	}
 	return nil
 }
