@@ -9,6 +9,19 @@ import (
 // ACL is one entry of a znode's access control list. [ParseACL] reads one from text.
 type ACL = wire.ACL
 
+// Perm is the set of permissions that an [ACL] entry grants.
+type Perm = wire.Perm
+
+// The permissions. Combine them with |.
+const (
+	PermRead   = wire.PermRead   // read the value and list the children
+	PermWrite  = wire.PermWrite  // set the value
+	PermCreate = wire.PermCreate // create children
+	PermDelete = wire.PermDelete // delete children
+	PermAdmin  = wire.PermAdmin  // set the ACL
+	PermAll    = wire.PermAll
+)
+
 // aclReply decodes every getACL reply. ClickHouse Keeper reports an empty list for an open znode, which
 // aclReply turns into the equivalent ZooKeeper entry.
 type aclReply struct{ wire.GetACLResponse }

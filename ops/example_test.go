@@ -8,7 +8,6 @@ import (
 
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // A write that specifies a version fails if the znode has changed since it was read.
@@ -43,7 +42,7 @@ func ExampleConn_Multi() {
 	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
 	defer stop()
 
-	_, err := conn.Multi(ctx, []wire.MultiOp{
+	_, err := conn.Multi(ctx, []ops.Op{
 		ops.CreateOp("/release", []byte("1.4"), ops.CreateOptions{}),
 		ops.CheckOp("/approved", ops.Any),
 	})
@@ -59,6 +58,26 @@ func ExampleConn_Multi() {
 	// Output:
 	// failed at /approved
 	// created: false
+}
+
+// An ACL entry grants a set of permissions to one identity.
+func ExampleConn_SetACL() {
+	ctx := context.Background()
+	conn, stop := clustertest.Sandbox() // a real program would call ops.Dial
+	defer stop()
+
+	if _, err := conn.Create(ctx, "/release", []byte("1.4"), ops.CreateOptions{}); err != nil {
+		log.Fatal(err)
+	}
+
+	readOnly := []ops.ACL{{Scheme: "world", ID: "anyone", Perms: ops.PermRead | ops.PermAdmin}}
+	if _, err := conn.SetACL(ctx, "/release", readOnly, ops.Any); err != nil {
+		log.Fatal(err)
+	}
+
+	_, err := conn.Set(ctx, "/release", []byte("1.5"), ops.Any)
+	fmt.Println("denied:", errors.Is(err, ops.ErrNoAuth))
+	// Output: denied: true
 }
 
 // A watch delivers one event. Use package watch for a continuous stream of changes.

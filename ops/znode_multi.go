@@ -9,6 +9,10 @@ import (
 // Op is one operation of [Conn.Multi].
 type Op = wire.MultiOp
 
+// OpResult is the result of one operation of [Conn.Multi]. Its field Path is the path that a [CreateOp] created, and
+// Stat is the znode's state after a [SetOp].
+type OpResult = wire.MultiResult
+
 // CreateOp returns an operation that creates a znode. A transaction cannot create missing parents, so
 // opts.Parents has no effect. [Conn.Multi] refuses the operation if opts fail [CreateOptions.Check].
 func CreateOp(path string, data []byte, opts CreateOptions) Op {
@@ -101,7 +105,7 @@ func (e *RefusedError) Unwrap() error { return e.Err }
 
 // Multi applies all operations or none. [CreateOp], [SetOp], [DeleteOp] and [CheckOp] build them. If the
 // transaction is refused, the error contains a [RefusedError].
-func (c *Conn) Multi(ctx context.Context, ops []Op) ([]wire.MultiResult, error) {
+func (c *Conn) Multi(ctx context.Context, ops []Op) ([]OpResult, error) {
 	return c.multi(ctx, nil, ops)
 }
 

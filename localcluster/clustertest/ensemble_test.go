@@ -1,6 +1,7 @@
 package clustertest_test
 
 import (
+	"context"
 	"crypto/tls"
 	"io"
 	"testing"
@@ -63,6 +64,23 @@ func TestEnsembleSurvivesSingleServerFaults(t *testing.T) {
 		zk.Expire(expired.SessionID())
 		<-expired.Lost()
 	}
+}
+
+// A single server shows that Resume reaches the paused process, because no other server can answer.
+func TestResumeContinuesPausedServer(t *testing.T) {
+	t.Parallel()
+	zk := clustertest.New(t, clustertest.Size(1))
+	conn := zk.Connect()
+
+	zk.Pause("1")
+	paused, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+	defer cancel()
+	_, _, err := conn.Exists(paused, "/")
+	require.Error(t, err, "Exists while the server is paused")
+
+	zk.Resume("1")
+	_, err = conn.Create(t.Context(), "/resumed", nil, ops.CreateOptions{})
+	require.NoError(t, err, "Create after Resume")
 }
 
 // TestEnsembleAcceptsTLSClients connects with the ensemble's generated certificates, before and after a restart.
