@@ -149,9 +149,6 @@ func missingCommandError(a *cli.App, root *cobra.Command) error {
 	return &cli.UsageError{Reason: "this line has flags but no command; flags do not carry over to later lines", Hint: hint}
 }
 
-// App holds the streams and settings of one invocation.
-type App = cli.App
-
 // Tree returns the complete command tree for documentation generators. The commands must not be run.
 func Tree() *cobra.Command {
 	a := cli.New(nil, nil, nil, func(string) string { return "" }, newRoot)

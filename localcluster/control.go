@@ -14,6 +14,9 @@ import (
 
 // controlRequest is a JSON message sent to the supervisor's control socket. The response is one supervisorReport.
 // After a request that shuts the cluster down, the connection stays open until the supervisor exits.
+//
+// The operations status, down and keep must not change, because an upgrade stops a running supervisor of the last
+// release with the new binary.
 type controlRequest struct {
 	Op     string     `json:"op"` // see supervisor.handle; "keep" is like "down" but keeps the data
 	Nodes  []string   `json:"nodes,omitempty"`

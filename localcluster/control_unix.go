@@ -4,8 +4,6 @@ package localcluster
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"net"
@@ -82,9 +80,6 @@ func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 		return err
 	})
 
-	if isSupervisorAbsent(err) {
-		c, err = dialLegacy(ctx, dir)
-	}
 	switch {
 	case isSupervisorAbsent(err):
 		return nil, ErrNotRunning
@@ -107,24 +102,4 @@ func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 // isSupervisorAbsent reports whether connecting failed because there is no supervisor.
 func isSupervisorAbsent(err error) bool {
 	return errors.Is(err, os.ErrNotExist) || tcp.IsRefused(err) || errors.Is(err, syscall.ENOTDIR)
-}
-
-// dialLegacy connects to a supervisor started by an earlier release. If the cluster directory has a long
-// path, such a supervisor listens in the runtime directory of its login session.
-func dialLegacy(ctx context.Context, dir string) (c net.Conn, err error) {
-	err = os.ErrNotExist
-	if len(controlFile(dir)) <= maxSocketPath {
-		return nil, err
-	}
-
-	sum := sha256.Sum256([]byte(dir))
-	for _, base := range []string{os.Getenv("XDG_RUNTIME_DIR"), fmt.Sprintf("/tmp/zooctl-%d", os.Getuid())} {
-		if base == "" || checkOwner(base) != nil {
-			continue
-		}
-		if c, err = new(net.Dialer).DialContext(ctx, "unix", filepath.Join(base, "zooctl-"+hex.EncodeToString(sum[:8]))); err == nil {
-			return c, nil
-		}
-	}
-	return nil, err
 }

@@ -4,8 +4,6 @@ package localcluster_test
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,7 +12,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
 )
@@ -26,7 +23,7 @@ func TestClusterIsReachableDespiteOverlongSocketPath(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", filepath.Join(os.Getenv("XDG_STATE_HOME"), strings.Repeat("long/", 20)))
 	t.Setenv("TMPDIR", t.TempDir())
 	t.Setenv("XDG_RUNTIME_DIR", t.TempDir())
-	c, st := startCluster(t, ctx, localcluster.Spec{Name: "far", Size: 1})
+	c, _ := startCluster(t, ctx, localcluster.Spec{Name: "far", Size: 1})
 	t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 		defer cancel()
@@ -44,15 +41,4 @@ func TestClusterIsReachableDespiteOverlongSocketPath(t *testing.T) {
 	isUp()
 	left, _ := filepath.Glob(os.TempDir() + "/*")
 	assert.Empty(t, left, "leftover temporary files")
-
-	// Earlier zooctl releases put the cluster's Unix socket in XDG_RUNTIME_DIR, so a socket there must be found.
-	runtime := must.Get(os.MkdirTemp("/tmp", "zr-"))(t) // use /tmp, because Unix socket paths must be short
-	defer os.RemoveAll(runtime)
-	t.Setenv("XDG_RUNTIME_DIR", runtime)
-	sum := sha256.Sum256([]byte(st.Dir))
-	now, old := filepath.Join(st.Dir, "control"), filepath.Join(runtime, "zooctl-"+hex.EncodeToString(sum[:8]))
-
-	require.NoError(t, os.Rename(now, old))
-	isUp()
-	require.NoError(t, os.Rename(old, now))
 }

@@ -2,7 +2,6 @@ package ops
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -77,13 +76,6 @@ func (a *aclResolver) assignACLs(ctx context.Context, txn []wire.MultiOp) ([]wir
 		if lacksACL(*op) {
 			if err := a.assignACL(ctx, op); err != nil {
 				return nil, err
-			}
-			if op.OpenACL != nil && slices.Equal(op.Create.ACL, wire.WorldACL()) {
-				if err := a.c.CheckACL(ctx, op.OpenACL); err == nil {
-					op.Create.ACL = op.OpenACL
-				} else if !errors.Is(err, ErrInvalidACL) {
-					return nil, err
-				}
 			}
 		}
 

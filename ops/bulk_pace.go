@@ -13,10 +13,6 @@ import (
 type Pace struct {
 	// Rate is the maximum number of znodes per second; 0 is no limit.
 	Rate int
-	// SmallValues has no effect.
-	//
-	// Deprecated: bulk reads find out from a random sample whether values are small.
-	SmallValues bool
 }
 
 type paceKey struct{}

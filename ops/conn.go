@@ -17,7 +17,6 @@ import (
 
 	"github.com/zooctl/zooctl/internal/auth/kerberos"
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/sys/dns"
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/internal/zk/reserve"
@@ -84,8 +83,6 @@ type Config struct {
 	// OnMessage, if set, receives warnings, for example about the ACLs of new znodes or about Kerberos
 	// tickets. It may be called from any goroutine, and more than once with the same warning.
 	OnMessage func(string)
-	// Deprecated: use OnMessage.
-	Warn func(string)
 
 	serverCheck //nolint:unused // package session calls its unexported method
 }
@@ -159,8 +156,6 @@ type recipeWarner = session.Warner
 // retrying refused connections until the longer of the two timeouts has passed. The default ConnectTimeout
 // starts once a DNS lookup has finished, or after 15 seconds.
 func Dial(ctx context.Context, cfg Config) (*Conn, error) {
-	cfg.OnMessage = callback.Or(cfg.OnMessage, cfg.Warn)
-
 	if len(cfg.Servers) == 0 {
 		return nil, &Error{"connect", "", errors.New("no servers specified")}
 	}

@@ -28,7 +28,7 @@ var (
 	// ErrBadLock means that there is unexpected data under the path of a lock.
 	ErrBadLock = errors.New("unexpected data under the lock path")
 	// ErrBadData means that data is invalid for the recipe, for example a counter whose value is not a
-	// number. For backward compatibility, it also matches ErrBadLock.
+	// number. It also matches ErrBadLock.
 	ErrBadData = errtext.New(ErrBadLock, "unexpected data")
 )
 
@@ -59,8 +59,6 @@ type LockOptions struct {
 	// OnWarning, if set, replaces OnMessage if another library's client ignores this lock, or if an interrupted
 	// command is not recorded as done.
 	OnWarning func(line string)
-	// Deprecated: use OnMessage.
-	Tell func(line string)
 }
 
 // Acquire blocks until it holds the lock at path. It creates the path and any missing parents as container

@@ -26,7 +26,7 @@ type recordNode struct {
 	recipelayout.RunRecord
 	path     string
 	exists   bool
-	copyOnly bool // the znode contains only a copy of another job's record; see copyToFirstLock
+	copyOnly bool // the znode contains only a copy of another job's record; see RunRecord.Copy
 	version  int32
 }
 
@@ -246,9 +246,6 @@ func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 		switch {
 		case err == nil, errors.Is(err, ops.ErrBadVersion), errors.Is(err, ops.ErrNodeExists):
 			// A conflict means that an earlier attempt or a later holder wrote the record.
-			if err := h.copyToFirstLock(ctx, run.record); err != nil && h.onMessage != nil {
-				h.onMessage(fmt.Sprintf("the success is recorded, but an older zooctl will run the command again: %v", err))
-			}
 			if run.recordsAttempts {
 				// If the deletion fails, the stale record is ignored in the next period.
 				_ = h.conn.DeleteSurely(ctx, h.recordPath(recipelayout.TriedSuffix))
@@ -263,29 +260,4 @@ func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 		}
 		return fmt.Errorf("the command has succeeded, but will run again, because %s cannot be written: %w", run.lastSuccess.path, err)
 	})
-}
-
-// copyToFirstLock copies the success record of a multi-lock job to the first lock's PATH.done, where older
-// zooctl releases look for it.
-func (h *Held) copyToFirstLock(ctx context.Context, run recipelayout.RunRecord) error {
-	if len(h.paths) == 1 {
-		return nil
-	}
-
-	first, err := h.readRecord(ctx, h.Path()+recipelayout.DoneSuffix)
-	if err != nil {
-		return err
-	}
-
-	data, err := json.Marshal(run.CompatibilityCopy(first.RunRecord))
-	if err != nil {
-		return err
-	}
-
-	_, err = retry(ctx, func() (any, error) { return h.siblingConn(first.path).Multi(ctx, []wire.MultiOp{first.writeOp(data)}) })
-	// A conflict means that an earlier attempt or a later holder wrote the record.
-	if errors.Is(err, ops.ErrBadVersion) || errors.Is(err, ops.ErrNodeExists) {
-		return nil
-	}
-	return err
 }

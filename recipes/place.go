@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
@@ -93,8 +92,9 @@ func enterWithRoot(ctx context.Context, c *ops.Conn, paths []string, opts LockOp
 		recipePaths = []string{opts.Within}
 	}
 
-	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
-	opts.OnWarning = callback.Or(opts.OnWarning, opts.OnMessage)
+	if opts.OnWarning == nil {
+		opts.OnWarning = opts.OnMessage
+	}
 
 	// The GUID always starts with "f". If a name lacks Curator's marker, Curator compares the whole name with its
 	// sequence numbers. A name that starts with a letter sorts after any number, so Curator never waits for it.

@@ -10,7 +10,6 @@ import (
 	"sync"
 
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
@@ -93,7 +92,6 @@ type semaphore struct {
 }
 
 func (s *semaphore) acquire(ctx context.Context) (*Held, error) {
-	s.opts.OnMessage, s.opts.Tell = callback.Or(s.opts.OnMessage, s.opts.Tell), nil
 	retryable := func(err error) bool { return !s.opts.Try && shouldWaitForServer(ctx, err) }
 	if err := ops.Retry(ctx, retryable, func() error { return s.checkAvailable(ctx) }); err != nil {
 		return nil, err

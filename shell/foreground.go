@@ -6,8 +6,6 @@ import (
 	"os/signal"
 	"sync"
 	"syscall"
-
-	"github.com/zooctl/zooctl/internal/callback"
 )
 
 // foreground routes an interactive shell's signals to the foreground activity: the running command, or the
@@ -72,8 +70,8 @@ func (s *Shell) listenForSignals(ctx context.Context, handle func(syscall.Signal
 	signals := make(chan os.Signal, 8)
 	signal.Notify(signals, append(terminalSignals(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)...)
 	restore := func() {}
-	if suspend := callback.Or(s.SuspendSignals, s.Muffle); suspend != nil {
-		restore = suspend()
+	if s.SuspendSignals != nil {
+		restore = s.SuspendSignals()
 	}
 
 	done := make(chan struct{})

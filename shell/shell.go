@@ -14,8 +14,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/zooctl/zooctl/internal/callback"
 )
 
 // Suggestion is a possible completion of the word that is being typed.
@@ -86,8 +84,6 @@ type Shell struct {
 
 	// OnMessage shows a message to the user that is not an error; nil writes it to Err.
 	OnMessage func(text string)
-	// Deprecated: use OnMessage.
-	Notice func(text string)
 
 	// Fail reports a read error, syntax error or cancellation, and returns the exit code.
 	Fail func(err error) int
@@ -99,8 +95,6 @@ type Shell struct {
 	// SuspendSignals suspends the rest of the program's signal handling until restore is called, so that
 	// Interactive can handle signals itself.
 	SuspendSignals func() (restore func())
-	// Deprecated: use SuspendSignals.
-	Muffle func() (restore func())
 	// Busy reports whether the running command handles signals.
 	Busy func() bool
 	// Interrupted returns an error once a signal has asked a script to stop, even if the running command has
@@ -565,12 +559,11 @@ func (s *Shell) warnNoHistory(err error) {
 }
 
 func (s *Shell) notice(text string) {
-	onMessage := callback.Or(s.OnMessage, s.Notice)
-	if onMessage == nil {
+	if s.OnMessage == nil {
 		fmt.Fprintln(s.Err, text)
 		return
 	}
-	onMessage(text)
+	s.OnMessage(text)
 }
 
 // Typed returns the lines of the history, oldest first.

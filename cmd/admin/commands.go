@@ -3,9 +3,6 @@
 package admin
 
 import (
-	"github.com/spf13/cobra"
-
-	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/catalog"
 )
 
@@ -22,6 +19,3 @@ var Catalog = catalog.List{
 	{Name: "config", New: newConfig},
 	{Name: "reconfig", New: newReconfig},
 }
-
-// Commands returns the commands of this package.
-func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }

@@ -20,9 +20,6 @@ import (
 
 const printTree hints.Hint = "run `zooctl tree {path}` to print the tree instead"
 
-// Commands returns the commands of this package.
-func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }
-
 // Catalog lists the commands of this package.
 var Catalog = catalog.List{{Name: "browse", New: newBrowse}}
 

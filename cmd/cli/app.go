@@ -95,11 +95,10 @@ type invocation struct {
 	outages *session.OutageLimiter // shared by all sessions on the Target
 
 	offlineExit      *subprocess.OfflineExit
-	lastSession      *ops.Conn // the previous session, for the dialer in deprecated.go
-	isService        bool      // the command is a long-running service, so it waits for servers indefinitely
-	reportsOutages   bool      // see [ReportOutages]
-	usesSavedContext bool      // the ensemble comes from 'context use', not from a flag or environment variable
-	Running          runFlags  // flags for running a child command under a lock
+	isService        bool     // the command is a long-running service, so it waits for servers indefinitely
+	reportsOutages   bool     // see [ReportOutages]
+	usesSavedContext bool     // the ensemble comes from 'context use', not from a flag or environment variable
+	Running          runFlags // flags for running a child command under a lock
 }
 
 // New returns a top-level App with default settings. newRoot builds the command tree for each invocation.

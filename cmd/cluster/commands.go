@@ -3,9 +3,6 @@
 package cluster
 
 import (
-	"github.com/spf13/cobra"
-
-	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/catalog"
 )
 
@@ -15,6 +12,3 @@ var Catalog = catalog.List{
 	{Name: "proxy", New: newProxy},
 	{Name: "server", New: newServer},
 }
-
-// Commands returns the commands of this package.
-func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }

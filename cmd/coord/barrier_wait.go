@@ -32,7 +32,7 @@ If zooctl detects that the servers have lost data, as after a restore, it exits 
 	}, "the barrier is still closed", func(w *barrier.Waiter, ctx context.Context, conn *ops.Conn, try bool) error {
 		notice := func(line string) { a.ErrorNotice(line + "; " + a.Addressed(showArrivals.With(w.Path))) }
 		hide := waitreason.Show(a.Err, a.Quiet, waitreason.Closed(conn, w.Path))
-		err := w.PassGateWith(ctx, conn, try, notice)
+		err := w.PassGate(ctx, conn, try, notice)
 		hide()
 
 		// A mistyped chroot makes every barrier look open. Warn only on a terminal: the chroot may just be new,

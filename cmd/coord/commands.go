@@ -3,9 +3,6 @@
 package coord
 
 import (
-	"github.com/spf13/cobra"
-
-	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/catalog"
 )
 
@@ -19,6 +16,3 @@ var Catalog = catalog.List{
 	{Name: "group", New: newGroup},
 	{Name: "counter", New: newCounter},
 }
-
-// Commands returns the commands of this package.
-func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }

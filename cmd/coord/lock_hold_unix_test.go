@@ -122,8 +122,8 @@ func TestTerminatingOwnerProcessDeletesEphemeralZnode(t *testing.T) {
 }
 
 // "zooctl lock hold" leaves a background process that holds the lock. SIGTERM alone must not make that process release
-// the lock. Older versions of "zooctl lock release" send SIGTERM and then call flock on the process's lock file, so
-// that combination must release the lock.
+// the lock. If "zooctl lock release" cannot write its request, it only sends SIGTERM and calls flock on the process's
+// lock file, so that combination must release the lock.
 func TestSIGTERMAloneDoesNotReleaseBackgroundLock(t *testing.T) {
 	testkind.Slow(t)
 	testkind.Linux(t, "flock(1) and /proc")
@@ -133,8 +133,8 @@ func TestSIGTERMAloneDoesNotReleaseBackgroundLock(t *testing.T) {
 	servers := clustertest.Start(t, 3)
 
 	for name, release := range map[string]string{
-		"current version": `zooctl lock release >/dev/null`,
-		"older version":   `{ kill $holder; flock -s 4; } 4<"$ZOOCTL_HOLD"`,
+		"with a request":    `zooctl lock release >/dev/null`,
+		"without a request": `{ kill $holder; flock -s 4; } 4<"$ZOOCTL_HOLD"`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

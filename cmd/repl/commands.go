@@ -1,4 +1,4 @@
-// Package repl (not for other programs) implements the shell and demo commands ([Commands]) and the shell built-ins
+// Package repl (not for other programs) implements the shell and demo commands ([Catalog]) and the shell built-ins
 // such as cd and jobs ([ShellCommands]). The line editor is in package shell.
 package repl
 
@@ -15,9 +15,6 @@ var Catalog = catalog.List{
 	{Name: "demo", New: newDemo},
 	{Name: "shell", New: newShell},
 }
-
-// Commands returns the commands of this package.
-func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }
 
 // ShellCommands returns the built-in commands that are available only in the shell.
 func ShellCommands(a *cli.App) []*cobra.Command {

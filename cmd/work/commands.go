@@ -2,9 +2,6 @@
 package work
 
 import (
-	"github.com/spf13/cobra"
-
-	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/catalog"
 )
 
@@ -14,6 +11,3 @@ var Catalog = catalog.List{
 	{Name: "pool", New: newPool},
 	{Name: "status", New: newStatus},
 }
-
-// Commands returns the commands of this package.
-func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }

@@ -69,7 +69,7 @@ func TestDeletingTaskResultDoesNotChangeCountOfFinishedTasks(t *testing.T) {
 	require.NoError(t, err)
 
 	require.NoError(t, pool.Cancel(ctx, conn, "/pool", ids))
-	require.NoError(t, pool.Forget(ctx, conn, "/pool", []pool.Result{{Task: "job", State: "dead"}}))
+	must.Get(pool.Forget(ctx, conn, "/pool", []pool.Result{{Task: "job", State: "dead"}}))(t)
 
 	after := must.Get(pool.Look(ctx, conn, "/pool"))(t)
 	assert.Zero(t, after.Dead, "dead tasks after Forget")

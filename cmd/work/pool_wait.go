@@ -142,7 +142,7 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn
 	halted := failed && w.Halt // after --halt, keep the results, because unfinished tasks may depend on them
 	forget := w.forget && !halted
 	if forget {
-		if n, err := pool.ForgetInBatches(ctx, sessions.Current(), w.Path, list); err != nil {
+		if n, err := pool.Forget(ctx, sessions.Current(), w.Path, list); err != nil {
 			reportPartialProgress(ctx, a, cmd, err, n, "result", "removed")
 			return err
 		}

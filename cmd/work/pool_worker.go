@@ -85,7 +85,8 @@ func runPoolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.Worker
 	defer stop()
 	idle := waitreason.IdleInPool(path)
 	defer idle.Report(a.Err, a.Quiet, &run, a.Notice)()
-	opts.Do, opts.Drain = pool.CommandWithStreams(run, replace, streams), acceptCtx.Done()
+	opts.Do = pool.Command(run, pool.WithPlaceholder(replace), pool.WithStreams(streams))
+	opts.Drain = acceptCtx.Done()
 	opts.Health, opts.Every = health.ForWorker(run)
 	opts.OnMessage, opts.OnWarning = a.Notice, a.Warn
 

@@ -14,9 +14,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 )
 
-// Commands returns the hidden zkcli command, which the scripts written by 'zooctl server shim' invoke.
-func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }
-
 // Catalog lists the commands of this package.
 var Catalog = catalog.List{{Name: "zkcli", New: newZkCli}}
 

@@ -2,9 +2,6 @@
 package znode
 
 import (
-	"github.com/spf13/cobra"
-
-	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/catalog"
 )
 
@@ -43,6 +40,3 @@ var Catalog = catalog.List{
 	{Name: "cp", New: newCp},
 	{Name: "mv", New: newMv},
 }
-
-// Commands returns the commands of this package.
-func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }

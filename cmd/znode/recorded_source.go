@@ -66,8 +66,7 @@ func warnOfReplacedDirectory(a *cli.App, from, to location.Location, overwrite b
 }
 
 // mayBeSameTree reports whether two connection strings have the same chroot and share a server. One server
-// suffices because membership changes. Files from older zooctl versions record no source, which matches any
-// source.
+// suffices because membership changes. A stored file may record no source, which matches any source.
 func mayBeSameTree(a, b string) bool {
 	serversA, chrootA, errA := ops.ParseServers(a)
 	serversB, chrootB, errB := ops.ParseServers(b)

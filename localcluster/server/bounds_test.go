@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -130,15 +129,4 @@ func TestContainerCleanupDeletesThousandsOfEmptyContainersInOneRun(t *testing.T)
 	c.Must(wire.OpSync, &wire.PathRequest{Path: "/"})
 	_, stat := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read("/locks")))
 	assert.Zero(t, stat.NumChildren, "containers left after garbage collection")
-}
-
-func TestServerSendsLogMessagesToDeprecatedLogfCallback(t *testing.T) {
-	t.Parallel()
-	var lines atomic.Int32
-	e := startWith(t, 1, 0, func(_ int, cfg *server.Config) {
-		cfg.OnMessage, cfg.Logf = nil, func(string, ...any) { lines.Add(1) }
-	})
-	wiretest.Connect(t, e.clients[0], sessionMillis)
-	e.stop(0)
-	assert.NotZero(t, lines.Load(), "number of Logf calls")
 }

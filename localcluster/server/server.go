@@ -15,7 +15,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/localcluster/server/consensus"
 	"github.com/zooctl/zooctl/localcluster/server/session"
 	"github.com/zooctl/zooctl/localcluster/server/socket"
@@ -71,8 +70,6 @@ type Config struct {
 
 	// OnMessage, if set, receives log messages. It may be called from any goroutine.
 	OnMessage func(line string)
-	// Deprecated: use OnMessage.
-	Logf func(format string, args ...any)
 
 	Secure      net.Listener      // for TLS clients; nil for none
 	TLS         *tls.Config       // required if Secure is set
@@ -317,7 +314,9 @@ func (cfg *Config) validateAndDefault() error {
 		cfg.AdminInterval = DefaultAdminInterval
 	}
 
-	cfg.OnMessage = callback.OrLogf(cfg.OnMessage, cfg.Logf)
+	if cfg.OnMessage == nil {
+		cfg.OnMessage = func(string) {}
+	}
 	return nil
 }
 

@@ -7,8 +7,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// chrootPrefix marks the chroot in a header's data field. Older zooctl versions would reject a dedicated
-// field as unknown.
+// chrootPrefix marks the chroot in a header's data field. It is part of the stored format of exports.
 const chrootPrefix = "chroot="
 
 func headerRecord(t Tree, chroot string) record {

@@ -97,7 +97,7 @@ func TestUndoRestoresTheTreeWhileLeaderIsRepeatedlyKilled(t *testing.T) {
 		undone := make(chan error, 1)
 		go func() {
 			for { // retry Undo after connection errors, as a user would
-				_, err := j.Undo(ctx, c, entry.ID, false)
+				_, err := j.Undo(ctx, c, entry.ID, journal.UndoOptions{})
 				if err == nil || (!errors.Is(err, ops.ErrOutcomeUnknown) && !ops.Transient(err)) {
 					undone <- err
 					return
@@ -197,7 +197,7 @@ func TestRepeatedlyInterruptedUndoEventuallyRestoresTheTree(t *testing.T) {
 			Servers: []string{c.Server()}, ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("alice:secret")}}, Trace: afterWrite(interrupt),
 		}))(t)
 
-		_, err := j.Undo(interrupted, undoer, entry.ID, false)
+		_, err := j.Undo(interrupted, undoer, entry.ID, journal.UndoOptions{})
 		interrupt()
 		_ = undoer.Close()
 

@@ -74,8 +74,8 @@ func canonicalEnsemble(ensemble string) string {
 // per change follows.
 const formatName = "zooctl-undo/1"
 
-// moveFormatName is the format of entries with a Source. It differs so that an older zooctl does not apply
-// both halves of a move to one ensemble.
+// moveFormatName is the format of entries with a Source. Its changes belong to two ensembles, so stored
+// entries of this kind have a format name of their own.
 const moveFormatName = "zooctl-undo/2"
 
 type header struct {

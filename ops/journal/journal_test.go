@@ -122,14 +122,14 @@ func TestUndoRestoresZnodeDataAndACLsAfterRandomChanges(t *testing.T) {
 	last := export(t, c)
 
 	for i := len(entries) - 1; i >= 0; i-- {
-		steps := must.Get(j.Undo(ctx, c, entries[i].ID, false))(t)
+		steps := must.Get(j.Undo(ctx, c, entries[i].ID, journal.UndoOptions{}))(t)
 		require.Equal(t, before[i], export(t, c), "tree after undoing entry %d with %v, seed %d", entries[i].ID, steps, seed)
 	}
 
 	// An undo can itself be undone.
 	for _, e := range must.Get(j.List())(t) {
 		if e.Undoes != 0 {
-			must.Get(j.Undo(ctx, c, e.ID, false))(t)
+			must.Get(j.Undo(ctx, c, e.ID, journal.UndoOptions{}))(t)
 		}
 	}
 	assert.Equal(t, last, export(t, c), "tree after undoing every undo, seed %d", seed)
@@ -166,7 +166,7 @@ func TestUndoRefusesToOverwriteLaterChanges(t *testing.T) {
 		require.NoError(t, other.do())
 
 		before := c.Seen()
-		_, err := j.Undo(ctx, c, e.ID, false)
+		_, err := j.Undo(ctx, c, e.ID, journal.UndoOptions{})
 		var changed *journal.ChangedError
 		require.ErrorAs(t, err, &changed, "Undo, %s", other.path)
 		assert.Equal(t, other.path, changed.Path, "Undo, %s: Path", other.path)
@@ -178,7 +178,7 @@ func TestUndoRefusesToOverwriteLaterChanges(t *testing.T) {
 
 	// Undo skips a znode that is already back in its original state.
 	require.NoError(t, c.Delete(ctx, "/t/new", ops.Any))
-	steps, err := j.Undo(ctx, c, e.ID, false)
+	steps, err := j.Undo(ctx, c, e.ID, journal.UndoOptions{})
 	assert.NoError(t, err, "Undo")
 	assert.Len(t, steps, 2, "Undo: steps performed")
 }
@@ -218,7 +218,7 @@ func TestUndoRestoresDataAndReadOnlyACL(t *testing.T) {
 	must.Get(c.SetACL(ctx, "/t", wire.WorldACL(), ops.Any))(t)
 	must.Get(c.Set(ctx, "/t", []byte("new"), ops.Any))(t)
 
-	must.Get(j.Undo(ctx, c, entry.ID, false))(t)
+	must.Get(j.Undo(ctx, c, entry.ID, journal.UndoOptions{}))(t)
 	assert.Equal(t, before, export(t, c), "tree after Undo")
 }
 
@@ -231,7 +231,7 @@ func TestInterruptedImportCanBeUndone(t *testing.T) {
 
 	must.Get(c.Create(ctx, "/t", nil, ops.CreateOptions{ACL: backup.Temporary(c.Identities(), final)}))(t)
 
-	must.Get(j.Undo(ctx, c, entry.ID, false))(t)
+	must.Get(j.Undo(ctx, c, entry.ID, journal.UndoOptions{}))(t)
 	_, exists, err := c.Exists(ctx, "/t")
 	assert.NoError(t, err, "Exists /t")
 	assert.False(t, exists, "Exists /t")

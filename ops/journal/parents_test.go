@@ -38,7 +38,7 @@ func TestUndoRetriesPermissionCheckAfterLostReply(t *testing.T) {
 		return faultproxy.Fate{CutReply: isCheck && checks.Add(1) == 1}
 	}})
 
-	_, err := j.Undo(ctx, clustertest.Dial(t, p.Addr), entry.ID, false)
+	_, err := j.Undo(ctx, clustertest.Dial(t, p.Addr), entry.ID, journal.UndoOptions{})
 	assert.ErrorIs(t, err, ops.ErrNoAuth, "Undo")
 	assert.Equal(t, int32(2), checks.Load(), "number of permission checks sent by Undo")
 	assert.Equal(t, before, export(t, c), "tree after the rejected Undo")

@@ -39,7 +39,7 @@ func TestUndoRestoresSequenceCounterOfRecreatedParent(t *testing.T) {
 			}
 			entry := must.Get(j.Save(journal.Entry{}, &d))(t)
 
-			must.Get(j.Undo(ctx, c, entry.ID, false))(t)
+			must.Get(j.Undo(ctx, c, entry.ID, journal.UndoOptions{}))(t)
 			assert.Equal(t, []string{ops.Base(item)}, clustertest.Children(t, c, "/t"), "children after Undo")
 			assert.Greater(t, push(), consumed, "the first item created after Undo must have an unused number")
 		})

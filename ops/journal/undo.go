@@ -19,14 +19,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Undo restores the znodes of an entry to their state before the command, and returns the steps it took. If
-// any znode has been modified since, it changes nothing and returns a [ChangedError]. After an interruption,
-// call Undo again to resume. The undo is itself saved as an entry and can be undone.
-func (j Journal) Undo(ctx context.Context, c *ops.Conn, id int, dryRun bool) ([]Step, error) {
-	return j.UndoWith(ctx, c, id, UndoOptions{DryRun: dryRun})
-}
-
-// UndoOptions are the options of UndoWith.
+// UndoOptions are the options of [Journal.Undo].
 type UndoOptions struct {
 	Source *ops.Conn // a session on [Entry.Source], if the entry has one
 	DryRun bool
@@ -42,12 +35,16 @@ type UndoOptions struct {
 	OnCounters func(backup.CounterReport)
 }
 
-// UndoWith is like [Journal.Undo] but takes options. For a move between ensembles, it checks both ensembles
-// for conflicts first. It deletes the znodes on one only after it has recreated them on the other.
+// Undo restores the znodes of an entry to their state before the command, and returns the steps it took. If
+// any znode has been modified since, it changes nothing and returns a [ChangedError]. After an interruption,
+// call Undo again to resume. The undo is itself saved as an entry and can be undone.
 //
-// Writes compare only versions. Between the check for conflicts and the last write, UndoWith therefore misses a znode
+// For a move between ensembles, Undo checks both ensembles for conflicts first. It deletes the znodes on one only
+// after it has recreated them on the other.
+//
+// Writes compare only versions. Between the check for conflicts and the last write, Undo therefore misses a znode
 // that is recreated with the same version, and a new ACL on a znode that it deletes.
-func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoOptions) ([]Step, error) {
+func (j Journal) Undo(ctx context.Context, target *ops.Conn, id int, o UndoOptions) ([]Step, error) {
 	if o.OnRevert == nil {
 		o.OnRevert = func(int) {}
 	}

@@ -66,9 +66,6 @@ type Mirror struct {
 	missing map[string]folder.Absence
 }
 
-// Open is [New] without options.
-func Open(w *watch.Watcher, top, dir string) (*Mirror, error) { return New(w, top, dir, Options{}) }
-
 // New creates dir if necessary and synchronizes it with the subtree at top. w must watch that subtree
 // recursively and with values.
 func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {

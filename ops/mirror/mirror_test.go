@@ -76,7 +76,7 @@ func TestMirrorUpdatesFilesAsZnodesAreCreatedAndDeleted(t *testing.T) {
 	defer w.Close()
 
 	dir := filepath.Join(t.TempDir(), "new", "dir")
-	m, err := mirror.Open(w, "/m", dir)
+	m, err := mirror.New(w, "/m", dir, mirror.Options{})
 	require.NoError(t, err)
 	defer m.Close()
 
@@ -116,7 +116,7 @@ func TestMirrorUpdatesFilesAsZnodesAreCreatedAndDeleted(t *testing.T) {
 	bystander := filepath.Join(filepath.Dir(dir), "bystander")
 	require.NoError(t, os.WriteFile(bystander, nil, 0o600))
 	for top, dir := range map[string]string{"/other": dir, "/m": filepath.Dir(dir)} {
-		_, err := mirror.Open(w, top, dir)
+		_, err := mirror.New(w, top, dir, mirror.Options{})
 		assert.ErrorIs(t, err, mirror.ErrForeign, "Open, %s in %s", top, dir)
 	}
 

@@ -171,7 +171,7 @@ func TestMirrorKeepsFilesOfUnreadableZnodes(t *testing.T) {
 	k.expect(map[string]string{".value": "/m", "z": "/m/z"})
 }
 
-// Older zooctl releases did not record which files they wrote. The mirror must accept a directory without that record.
+// A stored mirror may have no record of the files that zooctl wrote. The mirror must accept such a directory.
 func TestMirrorAcceptsDirectoryWrittenByAnOlderRelease(t *testing.T) {
 	k := start(t, "/m/a", "/m/b", "/m/sub", "/m/sub/c")
 	require.NoError(t, os.MkdirAll(filepath.Join(k.dir, "sub"), 0o700))
@@ -234,7 +234,7 @@ func TestMirrorStartsEvenIfACrashLeftItsMetadataFileEmpty(t *testing.T) {
 	k.expect(map[string]string{".value": "/m", "a": "/m/a"})
 
 	k.write(".zooctl-mirror", "")
-	_, err := mirror.Open(w, "/m", k.dir)
+	_, err := mirror.New(w, "/m", k.dir, mirror.Options{})
 	assert.ErrorIs(t, err, mirror.ErrForeign, "Open with an empty owner file next to other files")
 }
 

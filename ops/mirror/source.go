@@ -8,8 +8,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// sourceEntryPrefix is the prefix of the manifest entry that stores [Options.Source]. Older releases preserve such
-// an entry, and it cannot collide with a file name.
+// sourceEntryPrefix is the prefix of the manifest entry that stores [Options.Source]. It is part of the stored
+// format, and cannot collide with a file name.
 const sourceEntryPrefix = "/source/"
 
 // SourceOf returns the [Options.Source] recorded in dir. It returns "" if dir is not a mirror of top or has

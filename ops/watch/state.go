@@ -44,7 +44,7 @@ func (w *Watcher) State() *State {
 	s := &State{Paths: w.opts.Paths, Recursive: w.opts.Recursive, Values: w.opts.Values, Zxid: w.reportedUpTo.Zxid, Time: w.reportedUpTo.Time}
 	s.Patterns, s.Rest = w.selection.targetTexts, slices.Concat(w.queued, w.debounce.events)
 	if s.Patterns != nil {
-		s.Paths = w.selection.stateRoots // older versions compare these, and know no anchors
+		s.Paths = w.selection.stateRoots // callers compare these with the paths in a saved file
 	}
 
 	for _, p := range slices.Sorted(maps.Keys(w.nodes)) {

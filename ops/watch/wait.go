@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -35,8 +34,6 @@ type WaitOptions struct {
 	OnUnmet func(condition string)
 	// OnMessage is as in [Options].
 	OnMessage func(line string)
-	// Deprecated: use OnMessage.
-	Tell func(line string)
 }
 
 // Wait blocks until the conditions in opts hold. If the deadline of ctx passes first, it returns an
@@ -44,7 +41,7 @@ type WaitOptions struct {
 // fails if the conditions may hold only because the servers have lost znodes, as in a restore from a backup.
 func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 	values := slices.ContainsFunc(opts.All, Condition.Valued)
-	w, err := Open(ctx, dial, Options{Paths: opts.Paths, Patterns: opts.Patterns, Values: values, HideKeepers: true, OnMessage: callback.Or(opts.OnMessage, opts.Tell)})
+	w, err := Open(ctx, dial, Options{Paths: opts.Paths, Patterns: opts.Patterns, Values: values, HideKeepers: true, OnMessage: opts.OnMessage})
 	if err != nil {
 		return opts.timeoutError(ctx, err, "")
 	}

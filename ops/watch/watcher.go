@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
@@ -60,8 +59,6 @@ type Options struct {
 	// OnMessage, if set, receives a message for the user when the servers become unreachable and when they
 	// recover. It runs on the goroutine that calls Next.
 	OnMessage func(line string)
-	// Deprecated: use OnMessage.
-	Tell func(line string)
 }
 
 // Watcher tracks changes to znodes. It makes progress only during calls to Next, and is not safe for
@@ -96,7 +93,6 @@ type Watcher struct {
 // Open opens a session, sets the watch and reads the znodes. It fails if no server is reachable, or if a path
 // may not be read.
 func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
-	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	selection, err := newSelection(&opts)
 	if err != nil {
 		return nil, err

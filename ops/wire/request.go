@@ -168,9 +168,6 @@ type MultiOp struct {
 	// DefaultACL is used only by package ops and is not sent. It means that the caller specified no ACL, so
 	// the session may replace the open ACL in Create with its configured default.
 	DefaultACL bool
-	// OpenACL is used only by package ops and is not sent. If it is set and the default ACL for a recipe's
-	// znode turns out to be [WorldACL], the znode gets OpenACL instead.
-	OpenACL []ACL
 }
 
 // MultiRequest is a list of operations. A multi applies them atomically, whereas each read in a multiRead

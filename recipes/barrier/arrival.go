@@ -44,9 +44,9 @@ func (a arrival) barrierSize() int {
 	return int(n)
 }
 
-// isLegacyClient reports whether the process uses an older zooctl release or another library. Such clients
-// assume that every process that arrived before the barrier opened has been admitted.
-func (a arrival) isLegacyClient() bool { return a.barrierSize() == 0 }
+// isForeign reports whether the process uses another library, such as Curator or kazoo. Such clients assume that
+// every process that arrived before the barrier opened has been admitted.
+func (a arrival) isForeign() bool { return a.barrierSize() == 0 }
 
 // acceptsSize reports whether the process can take part in a barrier of size n.
 func (a arrival) acceptsSize(n int) bool { return a.barrierSize() == 0 || a.barrierSize() == n }

@@ -1,19 +1,14 @@
 package barrier_test
 
 import (
-	"context"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
-	"github.com/zooctl/zooctl/internal/testutil/testkind"
-	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
@@ -58,46 +53,6 @@ func TestBarrierNeedsNoCreatePermissionOnParent(t *testing.T) {
 	_, err = c.SetACL(t.Context(), "/job", []ops.ACL{acl}, ops.Any)
 	require.NoError(t, err)
 	completeRoundWithGap(t, s, "/job/b")
-}
-
-// When more clients arrive than the barrier admits, the extra clients normally delete their znodes and try again later.
-// Older zooctl versions would mistake such a deletion for a crash, so all clients enter if any of them runs an older
-// version.
-func TestBarrierIgnoresParticipantLimitIfAnyClientRunsOlderZooctl(t *testing.T) {
-	testkind.Slow(t)
-	t.Parallel()
-
-	for name, op := range map[string]wire.Op{"old member arrives before the count": wire.OpGetData, "old member arrives after the count": wire.OpMulti} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			s := clustertest.Start(t, 1)
-
-			var done []<-chan error
-			var frees []func()
-			enter := func(stopAt wire.Op) {
-				proxy := wiretest.NewProxy(t, s)
-				c := clustertest.Dial(t, proxy.Addr)
-				caught, free := proxy.Catch(stopAt)
-				done = append(done, runAsync(t, func(ctx context.Context) error {
-					_, err := barrier.EnterHalting(ctx, c, "/b", 1)
-					return err
-				}))
-				<-caught
-				frees = append(frees, free)
-			}
-
-			observer := clustertest.Dial(t, s)
-			mustCreate(t, observer, "/b", "")
-			enter(op)
-			mustCreate(t, observer, "/b/"+recipelayout.NewID(), "old"+recipelayout.HaltOnFailureSuffix)
-			enter(wire.OpGetData)
-
-			for i, free := range frees {
-				free()
-				require.NoError(t, <-done[i])
-			}
-		})
-	}
 }
 
 // A barrier may use the parent of a lock's path, but not the lock's path itself.

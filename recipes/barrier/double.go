@@ -34,8 +34,11 @@ type Member struct {
 
 // Options configure a member of a double barrier.
 type Options struct {
-	ID   string // processes with the same ID count once, so that a restarted one takes the place of the dead one
-	Halt bool   // stop this member's command if another member fails; see [EnterHalting]
+	ID string // processes with the same ID count once, so that a restarted one takes the place of the dead one
+
+	// Halt makes the member fail fast. If any member's command fails, or another halting member crashes,
+	// [Member.Run] terminates its own command and fails with [recipes.ErrHalted].
+	Halt bool
 
 	// NamedRound declares that the barrier's path is one of several rounds under a common parent, such as
 	// /phases/map. A new round then inherits the parent's ACL, if that ACL restricts who can create rounds and
@@ -45,8 +48,7 @@ type Options struct {
 
 // Enter blocks until n processes have entered the double barrier at path. The first n form a round. Later
 // arrivals wait until the round's last member has left, and count towards the next round. If one of the
-// waiting processes uses an older zooctl release or another library, the round includes all waiting
-// processes.
+// waiting processes uses another library, the round includes all waiting processes.
 //
 // If ctx is done first, this process is not counted, and the error is the cause of ctx. If the session is
 // lost, Enter can be called again with a new session. The error is [ErrOther] if other processes at the path
@@ -147,7 +149,7 @@ func (m *Member) isReadyInUse(ctx context.Context, children []string) (bool, err
 	}
 
 	// The other children suggest that the path is an application's. A round leaves a persistent znode without
-	// children, which is empty if the round included kazoo or an older release.
+	// children, which is empty if the round included another library.
 	data, stat, err := m.conn.Get(ctx, m.readyPath())
 	if errors.Is(err, ops.ErrNoNode) {
 		return false, nil

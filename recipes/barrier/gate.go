@@ -67,17 +67,12 @@ func Open(ctx context.Context, c *ops.Conn, path string) error {
 // Pass blocks until the gate at path is open. If try is set, it fails with [recipes.ErrBusy] instead of
 // blocking.
 func Pass(ctx context.Context, c *ops.Conn, path string, try bool) error {
-	return (&Waiter{Path: path}).PassGate(ctx, c, try)
+	return (&Waiter{Path: path}).PassGate(ctx, c, try, nil)
 }
 
 // PassGate is like [Pass], but also returns if the gate has been open at any time since the first call on w.
-func (w *Waiter) PassGate(ctx context.Context, c *ops.Conn, try bool) error {
-	return w.PassGateWith(ctx, c, try, nil)
-}
-
-// PassGateWith is like [Waiter.PassGate]. If the path belongs to a [Meeting] instead of a gate, it passes one explanation to
-// onMessage, which may be nil.
-func (w *Waiter) PassGateWith(ctx context.Context, c *ops.Conn, try bool, onMessage func(line string)) error {
+// If the path belongs to a [Meeting] instead of a gate, it passes one explanation to onMessage, which may be nil.
+func (w *Waiter) PassGate(ctx context.Context, c *ops.Conn, try bool, onMessage func(line string)) error {
 	// Sync first, because a lagging server could show a closed gate as open.
 	if err := syncWithRetry(ctx, c, w.Path); err != nil {
 		return err

@@ -25,12 +25,6 @@ const verdictSucceeded = recipelayout.ReadySucceeded // any other verdict descri
 // leftEarly follows a member's name in a verdict.
 const leftEarly = " has left before the end of the round"
 
-// EnterHalting is like [Enter], but the member fails fast. If any member's command fails, or another halting
-// member crashes, [Member.Run] terminates its own command and fails with [recipes.ErrHalted].
-func EnterHalting(ctx context.Context, c *ops.Conn, path string, n int) (*Member, error) {
-	return EnterWith(ctx, c, path, n, Options{Halt: true})
-}
-
 func (m *Member) isHalting() bool { return m.peers != nil }
 
 // displayName returns the name under which other members see this process. id may be "".
@@ -72,51 +66,22 @@ func (m *Member) watchVerdict(ctx context.Context) (_ context.Context, stop func
 
 var errRoundSucceeded = errors.New(verdictSucceeded)
 
-// readMembers returns the members' znodes by name, and the highest czxid that belongs to the round.
-//
-// That czxid is normally m.admittedZxid. The exception is a halting member from an older zooctl release that
-// arrived just before the barrier opened. It assumes that every process that arrived before the opening is in
-// the round, and would report a crash if one of them withdrew to wait for the next round. If there is such a
-// member, the round is therefore extended to m.openedZxid. The older member keeps its znode until the
-// verdict, so all members reach the same conclusion.
-func (m *Member) readMembers(ctx context.Context) (all map[string]ops.Found, admitted int64, err error) {
-	names, _, err := m.conn.Children(ctx, m.path)
-	if err != nil {
-		return nil, 0, err
-	}
-	return m.readNamedMembers(ctx, names)
-}
-
-// readNamedMembers is like readMembers, but reads only the given children.
-func (m *Member) readNamedMembers(ctx context.Context, names []string) (all map[string]ops.Found, admitted int64, err error) {
+// haltingMembers returns the round's halting members among names, as a map from znode name to display name.
+// It also counts the round's members in the same way as formatHaltingCount.
+func (m *Member) haltingMembers(ctx context.Context, names []string) (round map[string]string, count int, err error) {
 	var nodes []string
 	for _, name := range memberNames(names) {
 		nodes = append(nodes, ops.Join(m.path, name))
 	}
 
 	found, err := m.conn.ReadAll(ctx, nodes, ops.Want{Data: true})
-	all, admitted = make(map[string]ops.Found), m.admittedZxid
-	for i, f := range found {
-		a := arrival{ops.Base(nodes[i]), f.Stat.Czxid}
-		all[a.name] = f
-		if a.isLegacyClient() && a.order < m.openedZxid && strings.HasSuffix(string(f.Data), recipelayout.HaltOnFailureSuffix) {
-			admitted = m.openedZxid
-		}
-	}
-
-	return all, admitted, err
-}
-
-// haltingMembers returns the round's halting members among names, as a map from znode name to display name.
-// It also counts the round's members in the same way as formatHaltingCount.
-func (m *Member) haltingMembers(ctx context.Context, names []string) (round map[string]string, count int, err error) {
-	all, admitted, err := m.readNamedMembers(ctx, names)
 	round = make(map[string]string)
-	for name, f := range all {
-		if who, halts := strings.CutSuffix(string(f.Data), recipelayout.HaltOnFailureSuffix); halts && f.Stat.Czxid <= admitted {
+	for i, f := range found {
+		name := ops.Base(nodes[i])
+		if who, halts := strings.CutSuffix(string(f.Data), recipelayout.HaltOnFailureSuffix); halts && f.Stat.Czxid <= m.admittedZxid {
 			round[name] = who
 		}
-		if isHaltingName(name) && !errors.Is(f.Err, ops.ErrNoNode) && f.Stat.Czxid <= admitted {
+		if isHaltingName(name) && !errors.Is(f.Err, ops.ErrNoNode) && f.Stat.Czxid <= m.admittedZxid {
 			count++
 		}
 	}
@@ -175,7 +140,7 @@ func (m *Member) checkVerdict(ctx context.Context) error {
 func (m *Member) writeVerdict(ctx context.Context, verdict string) error {
 	data := formatReady(verdict, m.admittedZxid)
 	if verdict == verdictSucceeded {
-		data = []byte(verdictSucceeded) // older zooctl releases compare the whole value
+		data = []byte(verdictSucceeded) // readers compare the whole value
 	}
 	_, err := m.conn.Set(ctx, m.readyPath(), data, 0)
 	if isConflict(err) {

@@ -19,7 +19,7 @@ import (
 // gap record.
 //
 // The gap record is a sibling of the barrier's znode. A child would count as a member of a double barrier and
-// would prevent deleting the path, and older zooctl releases reject extra data in the barrier's own znode.
+// would prevent deleting the path, and the value of the barrier's own znode has a fixed format.
 
 // gap is an inclusive range of skipped sequence numbers.
 type gap struct{ first, last int64 }
@@ -109,6 +109,7 @@ func (m *Meeting) recordGapsOp(ctx context.Context, c *ops.Conn, more []gap) (wi
 	return ops.CreateOp(gapRecordPath(m.path), data, ops.CreateOptions{}), err
 }
 
+// errMayBeSkipped means that a round left no gap record, because its members may not write that znode.
 var errMayBeSkipped = errtext.New(errMayBeCounted, "cannot tell whether this process passed the barrier: the barrier opened, but there is no record of which waiting processes it admitted")
 
 // wasCounted reports whether a round counted this process's znode. It is called when the znode is gone and

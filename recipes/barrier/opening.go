@@ -101,12 +101,6 @@ func (m *Member) checkOpened(ctx context.Context, own ops.Stat, created bool) (o
 		m.peers.admitted = parseHaltingCount(verdict)
 	}
 
-	if admitted < own.Czxid && own.Czxid < m.openedZxid {
-		if _, admitted, err = m.readMembers(ctx); err != nil {
-			return false, false, nil, err
-		}
-	}
-
 	// Success requires every halting member, so a halting member that finds this verdict was not in the round.
 	finished := verdict == verdictSucceeded && m.isHalting()
 	return true, own.Czxid <= admitted && !finished, nil, nil
@@ -140,7 +134,7 @@ func (m *Member) tryOpen(ctx context.Context, change <-chan ops.Event) (<-chan o
 	}
 
 	var ready []byte
-	if !slices.ContainsFunc(round, arrival.isLegacyClient) {
+	if !slices.ContainsFunc(round, arrival.isForeign) {
 		round = round[:m.n]
 		ready = formatReady(formatHaltingCount(round), round[m.n-1].order)
 	}

@@ -63,7 +63,7 @@ func TestParticipantThatMissedBarrierOpeningWaitsForNextOpening(t *testing.T) {
 	require.NoError(t, <-again)
 }
 
-// A participant's session expires, and an older zooctl version then opens the barrier. That version records only the
+// A participant's session expires, and the barrier then opens without a gap record, which leaves only the
 // highest sequence number that it let through. If that number does not show whether the participant was counted,
 // calling Join on a new session must return ErrOutcomeUnknown.
 func TestJoinReportsUnknownOutcomeIfBarrierMayHaveCountedExpiredSession(t *testing.T) {
@@ -142,7 +142,7 @@ func TestWaitingClientDetectsThatBarrierOpenedWhileItHadNoSession(t *testing.T) 
 	require.NoError(t, barrier.Close(ctx, after, "/gate"))
 
 	gate, latch := barrier.Waiter{Path: "/gate"}, barrier.Waiter{Path: "/latch"}
-	g, l := gate.PassGate(ctx, before, true), latch.PassLatch(ctx, before, true)
+	g, l := gate.PassGate(ctx, before, true, nil), latch.PassLatch(ctx, before, true)
 	require.ErrorIs(t, g, recipes.ErrBusy, "PassGate on a closed gate")
 	require.ErrorIs(t, l, recipes.ErrBusy, "PassLatch on a closed latch")
 
@@ -150,7 +150,7 @@ func TestWaitingClientDetectsThatBarrierOpenedWhileItHadNoSession(t *testing.T) 
 	require.NoError(t, barrier.Close(ctx, after, "/gate"))
 	require.NoError(t, after.Delete(ctx, "/latch", ops.Any))
 
-	assert.NoError(t, gate.PassGate(ctx, after, true), "PassGate after the gate was opened and closed again")
+	assert.NoError(t, gate.PassGate(ctx, after, true, nil), "PassGate after the gate was opened and closed again")
 	assert.ErrorIs(t, latch.PassLatch(ctx, after, true), ops.ErrNoNode, "PassLatch after the latch was deleted")
 }
 

@@ -15,9 +15,8 @@ import (
 // Only a few members, the supervisors, therefore read them all. They report crashes and declare success. The
 // other members only check that the supervisors do not crash.
 //
-// The supervisors are the first members, by name, that have supervisorPrefix. Older releases cannot supervise,
-// because they check for success only when their own command exits. One of their random names may have the
-// prefix by chance, which is harmless because a member relies on at least minSupervisors.
+// The supervisors are the first members, by name, that have supervisorPrefix. The random name of a member that
+// does not halt may have the prefix by chance, which is harmless because a member relies on at least minSupervisors.
 const (
 	supervisorPrefix = "5afe" // replaces the first random digits of a halting member's UUID
 	maxSupervisors   = 5
@@ -36,7 +35,8 @@ type haltingPeers struct {
 func isHaltingName(name string) bool { return strings.HasPrefix(name, supervisorPrefix) }
 
 // haltingCountPrefix starts the first line of a ready znode that has no verdict yet. The count lets a supervisor
-// notice a member that crashed right after the opening. Older releases ignore the line at version 0.
+// notice a member that crashed right after the opening.
+// The line is no verdict, because the znode is at version 0.
 const haltingCountPrefix = "halting members: "
 
 // formatHaltingCount returns the first line of a new ready znode, which is empty if no member halts.

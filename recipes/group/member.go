@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/ops"
@@ -31,8 +30,6 @@ type Member struct {
 
 	// OnMessage, if set, receives status messages and warnings for the user.
 	OnMessage func(line string)
-	// Deprecated: use OnMessage.
-	Tell func(line string)
 }
 
 func (m *Member) id() string { return cmp.Or(m.ID, recipes.Who()) }
@@ -85,8 +82,8 @@ func (m *Member) Stay(ctx context.Context, c *ops.Conn, path string) error {
 }
 
 func (m *Member) notify(format string, args ...any) {
-	if onMessage := callback.Or(m.OnMessage, m.Tell); onMessage != nil {
-		onMessage(fmt.Sprintf(format, args...))
+	if m.OnMessage != nil {
+		m.OnMessage(fmt.Sprintf(format, args...))
 	}
 }
 

@@ -12,8 +12,8 @@ import (
 // releaseRequest is the line that [Release] appends to the lock file to ask the holder, the background
 // process that keeps the lock, to release it. The holder cannot treat SIGTERM alone as a request, because
 // systemd sends it to every process in a unit that it stops. The SIGTERM from Release only prompts the holder
-// to look for this line. Older zooctl versions append nothing, so the holder also accepts a process that is
-// waiting for the file's flock as a request.
+// to look for this line. Release may be unable to append it, for example on a full disk, so the holder also
+// accepts a process that is waiting for the file's flock as a request.
 const releaseRequest = "\nrelease\n"
 
 // After a SIGTERM, the holder polls for a request with exponential backoff, because the sender starts waiting

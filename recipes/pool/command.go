@@ -18,20 +18,35 @@ const (
 	EnvSlot = job.EnvSlot   // the worker's slot number; see Job.Slot
 )
 
+// A CommandOption changes how [Command] passes a task to its command.
+type CommandOption func(*commandOptions)
+
+type commandOptions struct {
+	placeholder string
+	streams     runner.Streams
+}
+
+// WithPlaceholder replaces placeholder in the command's arguments with the payload.
+func WithPlaceholder(placeholder string) CommandOption {
+	return func(o *commandOptions) { o.placeholder = placeholder }
+}
+
+// WithStreams sets the options for stdin and stderr. They do not affect the stored result. If a task has no payload,
+// its ID is used as the line prefix.
+func WithStreams(s runner.Streams) CommandOption {
+	return func(o *commandOptions) { o.streams = s }
+}
+
 // Command returns a function for [WorkerOptions.Do] that runs a command for each task, with the payload on
 // stdin. The tail of stdout becomes the task's output, and the last line of stderr becomes part of the
 // failure reason. The command is terminated if the task is canceled or the lease is lost.
-func Command(c runner.Command) func(context.Context, Job) Ending { return CommandWith(c, "") }
+func Command(c runner.Command, opts ...CommandOption) func(context.Context, Job) Ending {
+	var o commandOptions
+	for _, apply := range opts {
+		apply(&o)
+	}
 
-// CommandWith is like [Command], but also replaces placeholder in the arguments with the payload.
-func CommandWith(c runner.Command, placeholder string) func(context.Context, Job) Ending {
-	return CommandWithStreams(c, placeholder, runner.Streams{})
-}
-
-// CommandWithStreams is like [CommandWith], with options for stdin and stderr. The options do not affect the
-// stored result. If a task has no payload, its ID is used as the line prefix.
-func CommandWithStreams(c runner.Command, placeholder string, s runner.Streams) func(context.Context, Job) Ending {
-	output := job.NewOutput(c, s)
+	output := job.NewOutput(c, o.streams)
 	return func(ctx context.Context, j Job) Ending {
 		out, messages := &tailBuffer{limit: j.Output}, &tailBuffer{limit: 1 << 10}
 		try := job.Attempt{
@@ -39,8 +54,8 @@ func CommandWithStreams(c runner.Command, placeholder string, s runner.Streams) 
 			Number:      j.Try,
 			Slot:        j.Slot,
 			Item:        &runner.Item{Data: j.Payload, Line: j.Line},
-			Placeholder: placeholder,
-			NoStdin:     s.NoStdin,
+			Placeholder: o.placeholder,
+			NoStdin:     o.streams.NoStdin,
 			Output:      output,
 			Label:       j.Payload,
 			Result:      out,

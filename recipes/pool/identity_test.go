@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -46,10 +47,10 @@ func TestDeletingOldTaskResultKeepsNewerResultWithSameID(t *testing.T) {
 
 	old := cancelled()
 	proxy.CutReply(wire.OpMulti)
-	require.NoError(t, pool.Forget(ctx, c, "/pool", old))
+	must.Get(pool.Forget(ctx, c, "/pool", old))(t)
 
 	cancelled()
-	assert.NoError(t, pool.Forget(ctx, c, "/pool", old), "Forget")
+	must.Get(pool.Forget(ctx, c, "/pool", old))(t)
 	assert.Len(t, awaitResults(t, c), 1, "results after the old result was deleted again")
 }
 
@@ -76,7 +77,8 @@ func TestWorkerUsesNewPayloadIfTaskIsResubmittedDuringNetworkStall(t *testing.T)
 	<-started
 
 	proxy.Hold()
-	require.NoError(t, errors.Join(pool.Cancel(ctx, c, "/pool", ids), pool.Forget(ctx, c, "/pool", []pool.Result{{Task: "job", State: "dead"}})))
+	require.NoError(t, pool.Cancel(ctx, c, "/pool", ids))
+	must.Get(pool.Forget(ctx, c, "/pool", []pool.Result{{Task: "job", State: "dead"}}))(t)
 	submit(t, c, pool.Task{ID: "job", Payload: []byte("new"), Tags: []string{"t"}})
 	testwait.Until(t, "the worker has the new task", func() bool {
 		s, err := pool.Look(ctx, c, "/pool")
@@ -108,7 +110,7 @@ func TestResubmittedTaskDoesNotGetResultOfOldTaskWithSameID(t *testing.T) {
 	startWorker(t, front.Addr, pool.WorkerOptions{Name: "cut", Tags: []string{"t"}, NeverLead: true, Do: echo})
 
 	submit(t, c, pool.Task{ID: "job", Payload: []byte("old"), Tags: []string{"t"}})
-	require.NoError(t, pool.Forget(ctx, c, "/pool", []pool.Result{awaitResults(t, c)["job"]}))
+	must.Get(pool.Forget(ctx, c, "/pool", []pool.Result{awaitResults(t, c)["job"]}))(t)
 
 	submit(t, c, pool.Task{ID: "job", Payload: []byte("new"), Tags: []string{"t"}})
 	testwait.Until(t, "the worker has the new task", func() bool {

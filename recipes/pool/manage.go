@@ -15,23 +15,17 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
-// Drain asks workers to stop taking tasks and to exit once their running tasks have finished. names selects
-// workers by their names in [Status]; if it is empty, all workers are drained. Drain blocks until they have
-// exited. If wait is not 0, it fails with [recipes.ErrWaitTimeout] after that time.
-func Drain(ctx context.Context, c *ops.Conn, path string, names []string, wait time.Duration) error {
-	d := Drainer{Path: path, Workers: names}
-	return d.Drain(ctx, c, wait)
-}
-
-// Drainer is a [Drain] operation that can be resumed on a new session.
+// Drainer asks workers to stop taking tasks and to exit once their running tasks have finished. It can resume on a
+// new session.
 type Drainer struct {
 	Path    string
-	Workers []string // if empty, all workers in the pool
+	Workers []string // names as in [Status]; if empty, all workers in the pool
 
 	selectedWorkers []string // znode names of the workers selected by the first call
 }
 
-// Drain is like the function [Drain]. Later calls wait for the workers selected by the first call and ignore
+// Drain sends the request, and blocks until the workers have exited. If wait is not 0, it fails with
+// [recipes.ErrWaitTimeout] after that time. Later calls wait for the workers selected by the first call and ignore
 // newer ones.
 func (d *Drainer) Drain(ctx context.Context, c *ops.Conn, wait time.Duration) error {
 	p, _, err := openPool(ctx, c, d.Path, mustExist)

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -219,7 +220,7 @@ func TestDeletingTaskResultsSucceedsIfSomeAreAlreadyDeleted(t *testing.T) {
 	require.NoError(t, pool.Cancel(t.Context(), c, "/pool", submit(t, c, pool.Task{ID: "a"}, pool.Task{ID: "b"})))
 	r := awaitResults(t, c)
 	for _, list := range [][]pool.Result{{r["a"]}, {r["a"], r["b"]}} {
-		require.NoError(t, pool.Forget(t.Context(), c, "/pool", list))
+		must.Get(pool.Forget(t.Context(), c, "/pool", list))(t)
 	}
 	assert.Empty(t, awaitResults(t, c), "results after Forget")
 }

@@ -38,7 +38,7 @@ func (w *worker) followChecks(ctx context.Context, changed <-chan struct{}) {
 		case <-changed:
 			w.publishReadiness(ctx) // first, so that the returned tasks are not assigned to this worker again
 		case <-w.assignments.addedWhilePaused:
-			// The dispatcher has not seen the new profile yet. That of an old release may even ignore it.
+			// The dispatcher has not seen the new profile yet.
 			await.Sleep(ctx, pause.Next())
 		case <-ctx.Done():
 			return

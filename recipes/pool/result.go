@@ -151,15 +151,9 @@ func (p pool) allResults(ctx context.Context, dirs ...string) ([]Result, error) 
 }
 
 // Forget deletes results. It skips results that are already gone, and leaves a newer result with the same
-// task ID alone. After a connection loss, it retries for up to the session timeout.
-func Forget(ctx context.Context, c *ops.Conn, path string, list []Result) error {
-	_, err := ForgetInBatches(ctx, c, path, list)
-	return err
-}
-
-// ForgetInBatches is like [Forget], but also reports its progress: the first n results in list are gone,
-// even if err is not nil.
-func ForgetInBatches(ctx context.Context, c *ops.Conn, path string, list []Result) (n int, err error) {
+// task ID alone. After a connection loss, it retries for up to the session timeout. The first n results in list are
+// gone, even if err is not nil.
+func Forget(ctx context.Context, c *ops.Conn, path string, list []Result) (n int, err error) {
 	p := newPool(c, path)
 	for batch := range slices.Chunk(list, 2*assignBatchSize) {
 		isBriefOutage := reread.ForOneSessionTimeout(c, ops.Unanswered)

@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/probe"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/cleanup"
@@ -57,14 +56,9 @@ type WorkerOptions struct {
 
 	// OnMessage, if set, receives status messages and warnings for the user.
 	OnMessage func(line string)
-	// Deprecated: use OnMessage.
-	Tell func(line string)
 	// OnWarning, if set, replaces OnMessage for the messages that a task is dead, and that the first health check
 	// has failed.
 	OnWarning func(line string)
-
-	// Deprecated: a worker may lead unless NeverLead is set.
-	MayLead bool
 }
 
 // Job describes one attempt at a task. It is passed to [WorkerOptions.Do].
@@ -142,7 +136,6 @@ type worker struct {
 // ops.ErrSessionExpired if the session is lost. All calls to Do have returned by then. Close c, and call
 // Work again with a new session. Work closes c itself if it cannot delete the worker's znodes.
 func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) error {
-	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	if opts.Do == nil {
 		return errtext.New(recipes.ErrBadData, "WorkerOptions.Do is not set")
 	}
@@ -266,7 +259,11 @@ func (w *worker) notify(format string, args ...any) {
 }
 
 func (w *worker) warn(format string, args ...any) {
-	if warn := callback.Or(w.OnWarning, w.OnMessage); warn != nil {
+	warn := w.OnWarning
+	if warn == nil {
+		warn = w.OnMessage
+	}
+	if warn != nil {
 		warn(fmt.Sprintf(format, args...))
 	}
 }

@@ -101,20 +101,11 @@ func (q *Queue) Letters(ctx context.Context, names []string) ([]Letter, error) {
 	return letters, err
 }
 
-// Revive puts the item of a dead letter back into the queue, as if it had just been pushed.
-func (q *Queue) Revive(ctx context.Context, l Letter) error {
-	return q.revive(ctx, []Letter{l})
-}
-
-// ReviveAll is like calling [Queue.Revive] for each letter in order, but sends many letters per transaction. It
-// continues after a failure unless ctx is done. It returns the number of revived letters and the joined errors.
+// ReviveAll puts the items of dead letters back into the queue in order, as if they had just been pushed. It sends
+// many letters per transaction, and continues after a failure unless ctx is done. It returns the number of revived
+// letters and the joined errors.
 func (q *Queue) ReviveAll(ctx context.Context, letters []Letter) (int, error) {
 	return applyInBatches(ctx, letters, q.reviveBatchLength, q.revive)
-}
-
-// Forget deletes a dead letter.
-func (q *Queue) Forget(ctx context.Context, l Letter) error {
-	return q.forget(ctx, []Letter{l})
 }
 
 // ForgetAll is like [Queue.ReviveAll], but deletes the letters.

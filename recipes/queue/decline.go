@@ -15,18 +15,12 @@ import (
 // rewrites the item's ACL unchanged. That increments the ACL version, the only counter that is not part of the
 // attempt number.
 
-// passingPrefix starts the znode name of a worker that counts passed turns. The name of an older version's worker is
-// entirely random. Such a worker would wait forever after a pass.
-const passingPrefix = "passes"
+// workerPrefix starts the name of a worker's znode. A suspect worker of the last release passes its turn only if all
+// its peers have this prefix. Otherwise it would use up the last attempts of items during an upgrade.
+const workerPrefix = "passes"
 
 // turnCount returns the number of times that an entry was claimed or passed on.
 func turnCount(stat ops.Stat) int { return claimCount(stat) + int(stat.Aversion) }
-
-// mustDecline applies [job.Standing.MustDecline]. No peer waits for a failing worker, so only a suspect worker
-// depends on passing its turn.
-func (f fleet) mustDecline(own job.Standing, tries job.Tries) bool {
-	return own.MustDecline(tries, f.Fleet) && (own == job.Failing || !f.ignoresPasses)
-}
 
 // decline reports whether this worker must leave an entry unclaimed, and passes its turn if so.
 func (w *worker) decline(ctx context.Context, name string) bool {
@@ -45,7 +39,7 @@ func (w *worker) decline(ctx context.Context, name string) bool {
 	if _, claimed, err := w.q.conn.Exists(ctx, w.q.claimPath(name)); claimed || err != nil {
 		return claimed || ops.Transient(err)
 	}
-	if all, err := w.readFleet(ctx, standing); err != nil || !all.mustDecline(standing, tries) {
+	if all, err := w.readFleet(ctx, standing); err != nil || !standing.MustDecline(tries, all) {
 		return ops.Transient(err)
 	}
 

@@ -27,7 +27,7 @@ func newDecliningFleet(t *testing.T, conn *ops.Conn) (workers [3]*worker, item *
 	ctx, q := t.Context(), must.Get(Open(conn, Place{Path: "/q"}))(t)
 	for i := range workers {
 		w := &worker{q: q, WorkOptions: WorkOptions{Tries: 4}, health: job.NewHealth()}
-		w.node, workers[i] = must.Get(q.register(ctx, recipelayout.QueueWorkers, passingPrefix))(t), w
+		w.node, workers[i] = must.Get(q.register(ctx, recipelayout.QueueWorkers, ""))(t), w
 		if i > 0 {
 			makeSuspect(t, w)
 		}

@@ -23,11 +23,10 @@ func TestDeclinedAttemptKeepsItsNumber(t *testing.T) {
 	t.Parallel()
 
 	for name, c := range map[string]struct {
-		acl              []ops.ACL
-		olderPeer, waits bool
+		acl   []ops.ACL
+		waits bool
 	}{
 		"left to the busy worker":  {waits: true},
-		"beside an older version":  {olderPeer: true},
 		"without admin permission": {acl: []ops.ACL{{Perms: wire.PermAll &^ wire.PermAdmin, Scheme: "world", ID: "anyone"}}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -69,10 +68,6 @@ func TestDeclinedAttemptKeepsItsNumber(t *testing.T) {
 				}
 				return strings.Count(string(values), "suspect") == 2
 			})
-
-			if c.olderPeer {
-				must.Get(conn.Create(ctx, "/q/workers/older", nil, ops.CreateOptions{Ephemeral: true}))(t)
-			}
 
 			before := stat(last)
 			assert.NoError(t, held.Retry(ctx, 0), "Retry")

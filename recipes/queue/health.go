@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -73,7 +72,7 @@ func (w *worker) entriesToSkip(ctx context.Context, list []entry) (skipped map[s
 
 	standing := w.health.Standing()
 	all, err := w.readFleet(ctx, standing)
-	peers := all.Fleet
+	peers := all
 	peers[standing]--
 	if err != nil || peers.Healthy() == 0 {
 		return nil, 0, err
@@ -87,9 +86,9 @@ func (w *worker) entriesToSkip(ctx context.Context, list []entry) (skipped map[s
 		name, tries := ops.Base(paths[i]), job.Tries{Failed: attemptCount(f.Stat), Limit: w.Tries}
 		last, _ := w.failures.get(name)
 		// A failing worker declines without passing its turn, so it must decide again once its peers wait for it.
-		mustReconsider := last.declinedAs != job.Trusted && (last.declinedAs != standing || !all.mustDecline(standing, tries))
+		mustReconsider := last.declinedAs != job.Trusted && (last.declinedAs != standing || !standing.MustDecline(tries, all))
 		hasTurn := turnCount(f.Stat)-last.turnCount >= peers.Healthy() || mustReconsider
-		if f.Err != nil || f.Stat.Czxid != last.czxid || hasTurn || standing.MayRunOutOfTurn(tries, all.Fleet) {
+		if f.Err != nil || f.Stat.Czxid != last.czxid || hasTurn || standing.MayRunOutOfTurn(tries, all) {
 			delete(skipped, name)
 		}
 	}
@@ -97,22 +96,14 @@ func (w *worker) entriesToSkip(ctx context.Context, list []entry) (skipped map[s
 	return skipped, recheck, err
 }
 
-// fleet describes a queue's workers.
-type fleet struct {
-	job.Fleet
-
-	ignoresPasses bool // a worker's name lacks passingPrefix
-}
-
 // readFleet counts the queue's workers, including this one, which has the given standing.
-func (w *worker) readFleet(ctx context.Context, own job.Standing) (all fleet, err error) {
-	all.Fleet[own]++
+func (w *worker) readFleet(ctx context.Context, own job.Standing) (all job.Fleet, err error) {
+	all[own]++
 	dir := ops.Parent(w.node)
 	names, err := w.q.children(ctx, dir)
 	if err != nil {
 		return all, err
 	}
-	all.ignoresPasses = slices.ContainsFunc(names, func(name string) bool { return !strings.HasPrefix(name, passingPrefix) })
 
 	var paths []string
 	for _, name := range names {
@@ -126,11 +117,11 @@ func (w *worker) readFleet(ctx context.Context, own job.Standing) (all fleet, er
 		switch peer := recipelayout.ParseQueueWorker(f.Data); {
 		case f.Err != nil, f.Stat.EphemeralOwner == 0, peer.Stopping && !own.CountsStoppingPeers():
 		case peer.Failing:
-			all.Fleet[job.Failing]++
+			all[job.Failing]++
 		case peer.Suspect:
-			all.Fleet[job.Suspect]++
+			all[job.Suspect]++
 		default:
-			all.Fleet[job.Trusted]++
+			all[job.Trusted]++
 		}
 	}
 	return all, err
@@ -253,11 +244,11 @@ func (w *worker) failsQuickly() bool { return w.quickFailures.Load() >= quickFai
 // mustBackOff reports whether the worker must pause before each item.
 func (w *worker) mustBackOff(ctx context.Context) bool {
 	standing, failsQuickly := w.health.Standing(), w.failsQuickly()
-	var all fleet
+	var all job.Fleet
 	if standing == job.Suspect && w.Tries == 1 && failsQuickly { // otherwise the fleet does not matter
 		all, _ = w.readFleet(ctx, standing) // an unreadable peer is not trusted
 	}
-	return standing.MustBackOff(w.Tries, failsQuickly, all.Fleet)
+	return standing.MustBackOff(w.Tries, failsQuickly, all)
 }
 
 // backOff makes a broken worker wait before its next item, with exponential backoff. In drain mode the wait

@@ -19,7 +19,7 @@ func TestWorkerDistinguishesDeletedItemsFromCompletedItems(t *testing.T) {
 
 	ctx := t.Context()
 	q := must.Get(Open(clustertest.Dial(t, clustertest.Start(t, 1)), Place{Path: "/q"}))(t)
-	must.Get(q.register(ctx, recipelayout.QueueWorkers, passingPrefix))(t)
+	must.Get(q.register(ctx, recipelayout.QueueWorkers, ""))(t)
 	r := finalStateReader{q: q, failures: &failureLog{}}
 
 	for _, want := range []job.FinalState{job.Inconclusive, job.DoneElsewhere} { // Clear deletes the first item; the second item is pushed afterwards and completes normally

@@ -31,7 +31,7 @@ import (
 
 const (
 	// invitableFormat starts the znode name of an idle consumer that draws tickets, and includes its number of free
-	// slots. Older versions draw no tickets or draw them from idle/, and their names start differently.
+	// slots. A consumer that may not draw tickets has another name.
 	invitableFormat = "ticket%02d"
 
 	minInvitations = 2   // a departure wakes one consumer anyway

@@ -48,12 +48,6 @@ func (q *Queue) createEntries(ctx context.Context, all []wire.MultiOp, lines boo
 		return err
 	}
 
-	for i := range all {
-		if ops.Parent(all[i].Create.Path) == q.entriesDir && all[i].Create.Flags == wire.FlagSequential {
-			all[i].OpenACL = lineACL()
-		}
-	}
-
 	// The sequence numbers are not known yet, so the transaction creates a provisional mark, which is replaced below.
 	provisional := q.lineMarkPath(provisionalMarkPrefix + rand.Text())
 	results, err := send(append(all, txn.Create(provisional, nil)))
@@ -216,9 +210,8 @@ func (i *Item) isLine(ctx context.Context) (bool, error) {
 	return marks.covers(i) || slices.Equal(acl, lineACL()), cmp.Or(readErr, err)
 }
 
-// lineACL returns an open ACL with a redundant element, which older zooctl releases (up to commit 5b216d0)
-// use to recognize a line. They do not read lines/. Without this ACL, their workers would pass a line without
-// its newline, and a shell's "while read" loop would drop it.
+// lineACL returns an open ACL with a redundant element. A stored queue can have lines that only this ACL marks,
+// so consumers must recognize it.
 func lineACL() []wire.ACL {
 	return append(wire.WorldACL(), wire.ACL{Perms: wire.PermRead, Scheme: "world", ID: "anyone"})
 }

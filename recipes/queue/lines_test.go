@@ -1,7 +1,6 @@
 package queue_test
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -54,9 +53,8 @@ func TestPushStoresItemMetadataEvenIfReplyIsLost(t *testing.T) {
 	assert.Empty(t, children(t, c, "/q/lines"), "line markers of the empty queue")
 }
 
-// Each queue item has a flag that tells workers to append a newline to its data. Older zooctl releases encode that flag
-// as an extra ACL entry, which the consumer must recognize.
-func TestConsumerReadsItemMetadataWrittenByOlderReleases(t *testing.T) {
+// A mark tells workers to append a newline to an item. In a stored queue, the mark can be an extra ACL entry.
+func TestConsumerRecognizesLineMarkedByItsACL(t *testing.T) {
 	t.Parallel()
 	c := dial(t, startEnsemble(t))
 	q := openQueue(t, c, queue.Kazoo)
@@ -101,9 +99,7 @@ func TestPushCleansUpMetadataOfDeletedItems(t *testing.T) {
 	}
 }
 
-// With the Lines option, Push normally adds the ACL entry world:anyone:r to an item as a marker for consumers. If the
-// queue has a restricted ACL, Push must omit the entry, which could expose the item to everyone.
-func TestPushedItemGetsSameRestrictedACLAsItsQueue(t *testing.T) {
+func TestLinesGetTheACLOfTheirQueue(t *testing.T) {
 	t.Parallel()
 
 	c := dial(t, startEnsemble(t))
@@ -111,26 +107,23 @@ func TestPushedItemGetsSameRestrictedACLAsItsQueue(t *testing.T) {
 
 	push(t, q, queue.PushOptions{Lines: true}, "revived")
 	require.NoError(t, claimNext(t, q.NewConsumer()).Bury(t.Context(), "test"))
-	letters := must.Get(q.Letters(t.Context(), nil))(t)
-	require.NoError(t, q.Revive(t.Context(), letters[0]))
+	must.Get(q.ReviveAll(t.Context(), must.Get(q.Letters(t.Context(), nil))(t)))(t)
 
 	push(t, q, queue.PushOptions{Lines: true}, "pushed")
 	push(t, q, queue.PushOptions{Lines: true, Delay: time.Hour}, "delayed")
-	push(t, q, queue.PushOptions{}, "no line")
 
-	restricted := []wire.ACL{{Perms: wire.PermAll &^ wire.PermWrite, Scheme: "world", ID: "anyone"}}
-	_, err := c.SetACL(t.Context(), "/q", restricted, ops.Any)
-	require.NoError(t, err, "SetACL")
+	restricted := []ops.ACL{{Perms: ops.PermAll &^ ops.PermWrite, Scheme: "world", ID: "anyone"}}
+	must.Get(c.SetACL(t.Context(), "/q", restricted, ops.Any))(t)
 	push(t, openQueue(t, c, queue.Kazoo), queue.PushOptions{Lines: true}, "closed")
 
-	marked := append(wire.WorldACL(), wire.ACL{Perms: wire.PermRead, Scheme: "world", ID: "anyone"})
-	want := map[string][]wire.ACL{"revived": marked, "pushed": marked, "delayed": marked, "no line": wire.WorldACL(), "closed": restricted}
-	names := children(t, c, "/q/entries")
-	require.Len(t, names, len(want), "items in the queue")
-	for _, name := range names {
-		data, _, _ := c.Get(t.Context(), "/q/entries/"+name)
-		if acl, _, err := c.ACL(t.Context(), "/q/entries/"+name); !slices.Equal(acl, want[string(data)]) {
-			t.Errorf("%q has the ACL %v, want %v: %v", data, acl, want[string(data)], err)
-		}
+	got := make(map[string][]ops.ACL)
+	for _, name := range children(t, c, "/q/entries") {
+		data, _, err := c.Get(t.Context(), "/q/entries/"+name)
+		require.NoError(t, err, "Get")
+		got[string(data)], _, err = c.ACL(t.Context(), "/q/entries/"+name)
+		require.NoError(t, err, "ACL")
 	}
+
+	open := wire.WorldACL()
+	assert.Equal(t, map[string][]ops.ACL{"revived": open, "pushed": open, "delayed": open, "closed": restricted}, got, "ACLs of the items")
 }

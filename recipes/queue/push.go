@@ -94,10 +94,6 @@ func (q *Queue) push(ctx context.Context, items [][]byte, o PushOptions, atomic 
 	var t *pushToken
 	var preparing sync.WaitGroup // concurrent with checkCapacity, to save round trips
 	preparing.Go(func() { q.conn.Prepare(ctx) })
-	if o.Lines {
-		// The write must know the server type, because ClickHouse Keeper cannot store lineACL.
-		preparing.Go(func() { q.conn.DetectServers(ctx) })
-	}
 	// A push with an ID needs no pushToken, because the ID's persistent znode serves the same purpose.
 	if session.IsOneShot(ctx) && !o.Lines && o.ID == "" {
 		// This write is tracked separately, because an unanswered token leaves no doubt about the item.
@@ -195,13 +191,11 @@ func (q *Queue) errSequenceExhausted() error {
 // name itself, from the sequence number that the server would assign, so that the item sorts in push order.
 func (q *Queue) delayedPushOps(name string, number int64, item []byte, o PushOptions) []wire.MultiOp {
 	name = fmt.Sprintf("%s%010d-%s", name, number, rand.Text()[:8])
-	var acl []wire.ACL
 	if o.Lines {
 		name += lineSuffix
-		acl = lineACL()
 	}
+
 	create := txn.Create(q.entryPath(name), q.layout.encodeItem(item))
-	create.OpenACL = acl
 	return append([]wire.MultiOp{create}, q.delayOps(name, o.Delay)...)
 }
 

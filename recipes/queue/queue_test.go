@@ -184,7 +184,7 @@ func TestItemDataRoundTripsInEveryQueueFormat(t *testing.T) {
 		require.Equal(t, "no use", letters[0].Reason, "layout %v: reason of the dead letter", name)
 		require.Equal(t, "b\n\x00\xff", string(q.Data(letters[0])), "layout %v: data of the dead letter", name)
 
-		require.NoError(t, q.Revive(t.Context(), letters[0]), "layout %v: Revive", name)
+		must.Get(q.ReviveAll(t.Context(), letters[:1]))(t)
 		i := claimNext(t, k)
 		assert.Equal(t, 1, i.Try, "layout %v, revived item: attempt number", name)
 		assert.Equal(t, "b\n\x00\xff", complete(t, i), "layout %v, revived item: data", name)

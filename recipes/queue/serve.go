@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
@@ -17,7 +16,6 @@ import (
 // first call to dial fails, Serve returns the error; later calls are retried until they succeed. Serve closes every
 // connection that dial returns, so dial must not return a Conn that the program uses elsewhere.
 func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), at Place, cmd runner.Command, o WorkOptions) error {
-	o.OnMessage = callback.Or(o.OnMessage, o.Tell)
 	if o.Drain {
 		ctx = rollback.WithDetector(ctx)
 	}

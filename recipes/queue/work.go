@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/probe"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/cleanup"
@@ -63,8 +62,6 @@ type WorkOptions struct {
 
 	// OnMessage, if set, receives status messages and warnings for the user.
 	OnMessage func(string)
-	// Deprecated: use OnMessage.
-	Tell func(string)
 	// OnWarning, if set, replaces OnMessage for the messages that an item has become a dead letter, and that the
 	// first health check has failed.
 	OnWarning func(string)
@@ -91,8 +88,6 @@ type WorkOptions struct {
 // terminates the commands and returns the reason, and the items pass to other workers. Close the Conn then, and
 // dial again, or use [Serve]. Work closes the Conn itself if it cannot delete the worker's znodes.
 func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) error {
-	o.OnMessage = callback.Or(o.OnMessage, o.Tell)
-
 	if !runner.Supported() {
 		return runner.ErrUnsupported
 	}
@@ -151,7 +146,7 @@ func (q *Queue) runWorker(ctx context.Context, cmd runner.Command, o WorkOptions
 	}
 
 	began := time.Now()
-	node, err := q.register(ctx, recipelayout.QueueWorkers, passingPrefix)
+	node, err := q.register(ctx, recipelayout.QueueWorkers, workerPrefix)
 	if err != nil {
 		return err
 	}
@@ -509,7 +504,11 @@ func (w *worker) notify(format string, args ...any) {
 }
 
 func (w *worker) warn(format string, args ...any) {
-	if warn := callback.Or(w.OnWarning, w.OnMessage); warn != nil {
+	warn := w.OnWarning
+	if warn == nil {
+		warn = w.OnMessage
+	}
+	if warn != nil {
 		warn(fmt.Sprintf(format, args...))
 	}
 }

@@ -43,7 +43,7 @@ func TestRequeuedDeadLetterKeepsItsTrailingNewline(t *testing.T) {
 			letters, err := q.Letters(t.Context(), nil)
 			require.NoError(t, err, "Letters")
 			require.Len(t, letters, 1, "layout %v: dead letters", layout)
-			require.NoError(t, q.Revive(t.Context(), letters[0]))
+			must.Get(q.ReviveAll(t.Context(), letters[:1]))(t)
 
 			i := claimNext(t, k)
 			is, err := i.IsLine(t.Context())

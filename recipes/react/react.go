@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/ops/watch"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -53,8 +52,6 @@ type Options struct {
 	// OnWarning, if set, replaces OnMessage when the command fails with no retries left. Further failures go to
 	// OnMessage until the command has succeeded again.
 	OnWarning func(line string)
-	// Deprecated: use OnMessage.
-	Tell func(line string)
 }
 
 // The initial and maximum delay of the exponential backoff between retries.
@@ -65,7 +62,6 @@ const initialRetryDelay, maxRetryDelay = time.Second, time.Minute
 // or the cause of ctx. A batch that contains only [watch.Gap] events, which report a reconnection, is
 // ignored.
 func Run(ctx context.Context, batches iter.Seq2[[]watch.Event, error], opts Options) (int, error) {
-	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	if opts.OnMessage == nil {
 		opts.OnMessage = func(string) {}
 	}

@@ -12,11 +12,6 @@ import (
 // DefaultGrace is the default of [Command].Grace.
 const DefaultGrace = 5 * time.Second
 
-// DefaultLeftovers is a possible value for [Command].Leftovers.
-//
-// Deprecated: [Command].Leftovers defaults to [Command].Grace.
-const DefaultLeftovers = 2 * time.Second
-
 // Command describes a command to run and how to terminate it. The command and all its descendants are called
 // a job.
 type Command struct {
@@ -95,26 +90,12 @@ type Command struct {
 	// because a full pipe must not delay the termination of a command. Messages that have not been written
 	// when Run returns may be lost.
 	Notify func(Event)
-
-	// Deprecated: use IgnoreSignals.
-	Deaf bool
-	// Deprecated: use SuspendSignals.
-	Muffle func() (restore func())
-	// Deprecated: use OnMessage.
-	Tell func(line string)
 }
 
-// withDefaults fills in unset fields. A deprecated field applies only if its replacement is unset.
+// withDefaults fills in unset fields.
 func (c Command) withDefaults() Command {
 	c.Grace = cmp.Or(c.Grace, DefaultGrace)
 	c.Leftovers = cmp.Or(c.Leftovers, c.Grace)
-	c.IgnoreSignals = c.IgnoreSignals || c.Deaf
-	if c.SuspendSignals == nil {
-		c.SuspendSignals = c.Muffle
-	}
-	if c.OnMessage == nil {
-		c.OnMessage = c.Tell
-	}
 	if c.OnWarning == nil {
 		c.OnWarning = c.OnMessage
 	}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"syscall"
 
-	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -24,7 +23,6 @@ const envKey = "ZOOCTL_KEY"
 // command is restarted on the same member. If no command can start for a session timeout, the member leaves its keys
 // to the other members until the fault is over.
 func Command(c runner.Command) func(ctx context.Context, key string, lock *recipes.Held) {
-	onMessage := callback.Or(c.OnMessage, c.Tell) //nolint:staticcheck // callers may still set it
 	return func(ctx context.Context, key string, lock *recipes.Held) {
 		report, isMember := ctx.Value(resultKey{}).(*result)
 
@@ -49,12 +47,12 @@ func Command(c runner.Command) func(ctx context.Context, key string, lock *recip
 			}
 		}
 
-		if ctx.Err() == nil && lock.Err() == nil && onMessage != nil {
+		if ctx.Err() == nil && lock.Err() == nil && c.OnMessage != nil {
 			event := "has ended; starting it again"
 			if cannotRun {
 				event = "cannot run; trying again"
 			}
-			onMessage(fmt.Sprintf("the command for %s %s: %s", key, event, cmp.Or(r.Why, "exit code 0")))
+			c.OnMessage(fmt.Sprintf("the command for %s %s: %s", key, event, cmp.Or(r.Why, "exit code 0")))
 		}
 	}
 }

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
@@ -41,8 +40,6 @@ type Options struct {
 
 	// OnMessage, if set, receives status messages and warnings for the user.
 	OnMessage func(line string)
-	// Deprecated: use OnMessage.
-	Tell func(line string)
 }
 
 // member is this process's membership in a shard group.
@@ -88,7 +85,6 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 		return errtext.New(recipes.ErrBadData, "Options.Do is not set")
 	}
 
-	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	m := &member{Options: opts, conn: c, path: path, keys: slices.Compact(slices.Sorted(slices.Values(keys)))}
 	m.ownsSession = session.IsOwnedByProgram(ctx)
 	m.states = make(map[*keyState]bool)
@@ -195,8 +191,8 @@ func (m *member) register(ctx context.Context, node string) error {
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		names, _, err := m.conn.Children(ctx, membersPath(m.path))
 		names = recipelayout.WithoutPlaceholders(names)
-		// Check the key set before joining, because older zooctl releases would assign keys even to a member with a
-		// different set.
+		// Check the key set before joining, so that a member with a different set fails without making the
+		// others rebalance.
 		if err == nil {
 			_, err = m.membersWithSameKeys(ctx, slices.DeleteFunc(names, func(name string) bool { return name == m.name }), nil)
 		}

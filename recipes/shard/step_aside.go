@@ -126,7 +126,7 @@ func (m *member) stayIfShared(ctx context.Context, peers []string, reason string
 	isShared := err == nil && !slices.ContainsFunc(found, func(f ops.Found) bool {
 		var peer recipelayout.ShardMember
 		_ = json.Unmarshal(f.Data, &peer) // an unreadable peer may be healthy
-		// Release 478c3a99 publishes only the reason.
+		// A peer that fails for the same reason has the same fault.
 		return !slices.ContainsFunc(peer.Failing, func(k recipelayout.FailingKey) bool { return k.CannotStart || k.Reason == reason })
 	})
 

@@ -13,14 +13,11 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
-	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
 func TestSIGHUPDoesNotTerminateElectionCandidateOrLeader(t *testing.T) {
@@ -76,27 +73,4 @@ func TestLongRunningCommandsNotifySystemdWhenReady(t *testing.T) {
 		l.Signal(syscall.SIGTERM)
 		l.Wait()
 	}
-}
-
-func TestOpeningAReplacementSessionClosesThePreviousSession(t *testing.T) {
-	t.Parallel()
-	servers := clustertest.Start(t, 1)
-	proxy := wiretest.NewProxy(t, clustertest.First(servers))
-
-	var a cli.App
-	cfg := ops.Config{Servers: []string{proxy.Addr}, ConnectTimeout: testwait.Timeout}
-	old, err := a.DialAfter(t.Context(), cfg) //nolint:staticcheck // the deprecated method must keep working
-	require.NoError(t, err)
-	cmdtest.AcquireLock(t, old, "/l").Stop()
-
-	proxy.Close()
-	proxy.Sever()
-	old.Close() // the close request cannot reach the server
-
-	cfg.Servers = []string{clustertest.First(servers)}
-	next, err := a.DialAfter(t.Context(), cfg) //nolint:staticcheck // the deprecated method must keep working
-	require.NoError(t, err)
-	defer next.Close()
-
-	assert.Empty(t, clustertest.Children(t, next, "/l"), "ephemeral znodes of the abandoned session")
 }

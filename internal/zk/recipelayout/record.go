@@ -1,7 +1,6 @@
 package recipelayout
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"strings"
@@ -33,14 +32,14 @@ type RunRecord struct {
 
 	Failure *RunResult `json:"failure,omitempty"` // in PATH.tried, the outcome of the last finished attempt
 
-	// Copy marks a compatibility record. A job with several locks also records its success in the .done znode
-	// of its first lock, because releases up to 5b216d0 read only that znode. Covered preserves the record
-	// that the copy replaced, if any.
+	// Copy marks a record that a job with several locks left in the .done znode of its first lock. Covered is the
+	// record that the copy replaced, if any. Both are only read: a stored copy must not make zooctl skip or repeat
+	// the job that has this lock alone.
 	Copy    bool       `json:"copy,omitempty"`
 	Covered *RunRecord `json:"covered,omitempty"`
 }
 
-// Original returns r itself or, if r is a compatibility copy (see the Copy field), the record that the copy
+// Original returns r itself or, if r is a copy (see the Copy field), the record that the copy
 // replaced. The result is zero if the copy replaced nothing.
 func (r RunRecord) Original() RunRecord {
 	switch {
@@ -50,16 +49,6 @@ func (r RunRecord) Original() RunRecord {
 		return *r.Covered
 	}
 	return RunRecord{}
-}
-
-// CompatibilityCopy returns a copy of r to store in the .done znode of the job's first lock. own is the
-// record that is stored there now, or zero. Release 44c269e does not recognize copies and relies on Tick and
-// Paths, so these fields keep their values from own.
-func (r RunRecord) CompatibilityCopy(own RunRecord) RunRecord {
-	if own.Began.IsZero() {
-		return RunRecord{Began: r.Began, Who: r.Who, Tick: time.Time{}.AddDate(0, 0, 1), Paths: r.Paths, Copy: true}
-	}
-	return RunRecord{Began: r.Began, Who: r.Who, Tick: cmp.Or(own.Tick, own.Began), Paths: own.Paths, Once: own.Once, Copy: true, Covered: &own}
 }
 
 const lockSetHashBytes = 6

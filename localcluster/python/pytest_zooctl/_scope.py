@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import closing, contextmanager
 
 from pytest_zooctl import _options
-from pytest_zooctl._control import USAGE, Control, ZooctlError
+from pytest_zooctl._control import Control
 from pytest_zooctl._zookeeper import ZooKeeper
 
 
@@ -35,21 +35,14 @@ class Scope:
         self._id = reply["scope"]
         self.zookeeper = ZooKeeper(self._control, reply)
         self.report = ""
-        self._has_lifecycle = True
-        try:
-            self._control.call("begin", scope=self._id, restore=restore)
-        except ZooctlError as error:
-            if error.code != USAGE:
-                raise
-            self._has_lifecycle = False  # ZOOCTL_BIN is an older zooctl without begin and finish
+        self._control.call("begin", scope=self._id, restore=restore)
 
     def begin_test(self) -> None:
-        if self._has_lifecycle:
-            self._control.call("begin", scope=self._id)
+        self._control.call("begin", scope=self._id)
 
     def finish_test(self) -> list[str]:
         """Remove all rules and undo all faults. Return a message for each rule that never fired."""
-        return self.check("finish" if self._has_lifecycle else "verdict")
+        return self.check("finish")
 
     def check(self, op: str) -> list[str]:
         """Send a request that checks the rules, save its report, and return the failure messages."""

@@ -8,8 +8,6 @@ import (
 	"os"
 	"slices"
 	"time"
-
-	"github.com/zooctl/zooctl/internal/callback"
 )
 
 // Peer is one member of the ensemble.
@@ -57,8 +55,6 @@ type Config struct {
 
 	// OnMessage, if set, receives log messages. It may be called from any goroutine.
 	OnMessage func(line string)
-	// Deprecated: use OnMessage.
-	Logf func(format string, args ...any)
 
 	sync func(*os.File) error // replaces fsync in tests
 	now  func() time.Time     // replaces time.Now for counting ticks in tests
@@ -82,7 +78,6 @@ type Entry struct {
 type Status struct {
 	ID, Leader      uint64 // Leader is 0 if no leader is known
 	NoLeader        bool   // there has been no leader for longer than an election takes, or this node is not a member
-	Adrift          bool   // Deprecated: NoLeader.
 	Term            uint64
 	Commit, Applied uint64
 	Role            string // "leader", "follower", "observer", "candidate", or "none" for a non-member
@@ -176,7 +171,9 @@ func (cfg *Config) validateAndDefault() error {
 	if cfg.now == nil {
 		cfg.now = time.Now
 	}
-	cfg.OnMessage = callback.OrLogf(cfg.OnMessage, cfg.Logf)
+	if cfg.OnMessage == nil {
+		cfg.OnMessage = func(string) {}
+	}
 	return nil
 }
 

@@ -161,7 +161,6 @@ func (n *Node) leaderReachable(leader uint64) bool {
 // changed.
 func (n *Node) publishStatus(st Status) {
 	old := n.status.Load()
-	st.Adrift = st.NoLeader
 	n.status.Store(&st)
 
 	if old.Leader == st.Leader && old.Term == st.Term && old.Role == st.Role && old.NoLeader == st.NoLeader {

@@ -5,8 +5,6 @@ import (
 	"net"
 	"sync"
 	"time"
-
-	"github.com/zooctl/zooctl/internal/callback"
 )
 
 // RefusalEvery is the minimum interval between two log lines with the same reason for the same host.
@@ -20,8 +18,6 @@ const maxReasons = 100
 type Refusals struct {
 	// OnMessage, if set, receives log messages. It may be called from any goroutine.
 	OnMessage func(line string)
-	// Deprecated: use OnMessage.
-	Logf func(format string, args ...any)
 
 	mu       sync.Mutex
 	loggedAt map[string]time.Time // by host and reason
@@ -30,8 +26,8 @@ type Refusals struct {
 // Log logs that a connection from addr was refused because of err.
 func (r *Refusals) Log(addr net.Addr, err error) {
 	host, _, _ := net.SplitHostPort(addr.String()) // "" for an address without a port
-	if r.shouldLog(host+" "+err.Error(), time.Now()) {
-		callback.OrLogf(r.OnMessage, r.Logf)(fmt.Sprintf("connection from %v refused: %v", addr, err))
+	if r.OnMessage != nil && r.shouldLog(host+" "+err.Error(), time.Now()) {
+		r.OnMessage(fmt.Sprintf("connection from %v refused: %v", addr, err))
 	}
 }
 

@@ -173,7 +173,7 @@ func leaveBarrier(ctx context.Context, m member, c *ops.Conn) error {
 var anyCommand = runner.Command{Argv: []string{"true"}, NoGuard: true}
 
 func runHaltingRound(ctx context.Context, m member, c *ops.Conn) error {
-	entered, err := barrier.EnterHalting(ctx, c, root, m.size)
+	entered, err := barrier.EnterWith(ctx, c, root, m.size, barrier.Options{Halt: true})
 	if err != nil {
 		return err
 	}

@@ -135,7 +135,7 @@ func TestWaitingClientPassesBarrierThatOpensOnlyBriefly(t *testing.T) {
 		opened := false
 		waiter := w.StartClient("waiter", 0, func(ctx context.Context, p *sim.Process) {
 			gate := barrier.Waiter{Path: "/gate"}
-			allowErrors(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error { return gate.PassGate(ctx, c, false) }))
+			allowErrors(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error { return gate.PassGate(ctx, c, false, nil) }))
 			w.WithCheckLock(func() {
 				if !opened {
 					w.Failf("the waiter has passed a closed gate")

@@ -237,7 +237,7 @@ func TestBurstStartsInOrderWithoutInvitations(t *testing.T) {
 		prepare   func(*idleFleet)
 		lastSlots int
 	}{
-		{name: "an older version waits", lastSlots: 1, prepare: func(f *idleFleet) {
+		{name: "a consumer without tickets waits", lastSlots: 1, prepare: func(f *idleFleet) {
 			_, err := f.w.Operator.Create(f.ctx, "/q/idle/older-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true})
 			f.w.Must(err)
 		}},

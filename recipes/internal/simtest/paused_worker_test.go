@@ -360,7 +360,7 @@ func TestPausedPoolWorkerCanBeDrained(t *testing.T) {
 		b.push(0, 1)
 		k := b.startChecked(true, 1, healthy(0))
 
-		b.w.Must(pool.Drain(b.ctx, b.w.Operator, "/q", nil, time.Second))
+		b.w.Must((&pool.Drainer{Path: "/q"}).Drain(b.ctx, b.w.Operator, time.Second))
 		b.until("the worker has exited", k.Done)
 	})
 }

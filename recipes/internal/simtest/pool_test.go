@@ -166,7 +166,9 @@ func TestPoolDistinguishesResubmittedTaskWithSameID(t *testing.T) {
 			w.Must(err)
 		}
 		results, err := pool.Wait(ctx, w.Operator, "/p", nil, 0)
-		w.Must(errors.Join(err, pool.Forget(ctx, w.Operator, "/p", results)))
+		w.Must(err)
+		_, err = pool.Forget(ctx, w.Operator, "/p", results)
+		w.Must(err)
 
 		submit(ctx, w, pool.Task{ID: "job", Payload: []byte("new"), Tags: []string{"t"}})
 		awaitResult(ctx, w, "job", "new")
@@ -225,6 +227,7 @@ func TestWaitingForTaskReturnsResultOrErrorIfTaskIsCanceledAndDeleted(t *testing
 		w.Logf("the operator cancels the task, and soon forgets it")
 		w.Must(pool.Cancel(ctx, w.Operator, "/p", []string{"job"}))
 		await.Sleep(ctx, w.Duration(time.Second))
-		w.Must(pool.Forget(ctx, w.Operator, "/p", []pool.Result{{Task: "job", State: "dead"}}))
+		_, err := pool.Forget(ctx, w.Operator, "/p", []pool.Result{{Task: "job", State: "dead"}})
+		w.Must(err)
 	})
 }

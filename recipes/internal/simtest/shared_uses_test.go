@@ -150,7 +150,7 @@ var sharedUses = []sharedUse{
 		var members sync.WaitGroup
 		for range 2 {
 			members.Go(func() {
-				if m, err := barrier.EnterHalting(ctx, r.conn, r.path, 2); err == nil {
+				if m, err := barrier.EnterWith(ctx, r.conn, r.path, 2, barrier.Options{Halt: true}); err == nil {
 					_ = m.Leave(ctx)
 				}
 			})
@@ -158,7 +158,7 @@ var sharedUses = []sharedUse{
 		members.Wait()
 	}},
 	{"halting barrier command", true, func(ctx context.Context, r *recipeCall) {
-		if m, err := barrier.EnterHalting(ctx, r.conn, r.path, 1); err == nil {
+		if m, err := barrier.EnterWith(ctx, r.conn, r.path, 1, barrier.Options{Halt: true}); err == nil {
 			_, _ = m.Run(ctx, runner.Command{Argv: []string{"/missing"}, NoGuard: true}, 0) // no subprocess can run here
 		}
 	}},

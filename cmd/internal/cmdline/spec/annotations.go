@@ -135,12 +135,6 @@ func DeclaresArgs(cmd *cobra.Command) bool {
 	return ok
 }
 
-// WithoutArgs removes the argument declaration from annotations, for commands defined by other programs.
-func WithoutArgs(annotations map[string]string) map[string]string {
-	delete(annotations, argsKey)
-	return annotations
-}
-
 func encodeArgs(args []Arg) string {
 	var text []byte
 	for _, arg := range args {

@@ -66,7 +66,7 @@ func ChoicesOf(flag *pflag.Flag) []string {
 	return flag.Annotations[choicesKey]
 }
 
-// IgnoredFlag declares a hidden no-op flag, for compatibility with existing scripts and other tools.
+// IgnoredFlag declares a hidden no-op flag, which users type because a similar tool has it.
 func IgnoredFlag(flags *pflag.FlagSet, name, letter string) {
 	flags.BoolP(name, letter, false, "")
 	flags.Lookup(name).Hidden = true

@@ -7,7 +7,6 @@ import "github.com/spf13/cobra"
 func RateFlag(cmd *cobra.Command) {
 	Add(cmd, rateLimited)
 	cmd.Flags().Int("rate", 0, "read at most `N` znodes per second")
-	IgnoredFlag(cmd.Flags(), "small-values", "")
 }
 
 // RateOf returns the value of --rate and whether it was given.

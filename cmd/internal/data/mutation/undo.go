@@ -46,12 +46,12 @@ func (g *Gate) undo(e journal.Entry, source *Gate, reasonToAsk string, opts jour
 	opts.OnMessage = g.Notice
 	undo := func(ctx context.Context, conn *ops.Conn) (err error) {
 		if source == nil {
-			steps, err = g.Journal.UndoWith(ctx, conn, e.ID, opts)
+			steps, err = g.Journal.Undo(ctx, conn, e.ID, opts)
 			return err
 		}
 		return source.Do(func(ctx context.Context, from *ops.Conn) (err error) {
 			opts.Source = from
-			steps, err = g.Journal.UndoWith(ctx, conn, e.ID, opts)
+			steps, err = g.Journal.Undo(ctx, conn, e.ID, opts)
 			return err
 		})
 	}
@@ -66,7 +66,7 @@ func (g *Gate) undo(e journal.Entry, source *Gate, reasonToAsk string, opts jour
 		return err
 	}
 
-	c := &change{sourceGate: source, write: write, draft: &journal.Draft{}} // UndoWith saves its own journal entry
+	c := &change{sourceGate: source, write: write, draft: &journal.Draft{}} // Undo saves its own journal entry
 
 	// If restoring the ACLs would lock the session out, report that before anything is changed.
 	if changed := g.changedACLs(e); len(changed) > 0 {

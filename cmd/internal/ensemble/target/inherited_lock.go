@@ -40,7 +40,8 @@ func (r *Resolver) LockTarget(ctx context.Context, e lockenv.Ensemble, own *Targ
 	h, _ := r.readInheritedSettings() // CheckEnvironment reports the error
 	if fromParent, ok := h.settingsFor(t); ok {
 		t.settings.override(r.acceptableTo(ctx, t, fromParent.Settings))
-	} else if t.Context == "" && r.Getenv("ZOOCTL_SERVERS") == e.Servers { // the parent is an older zooctl
+	} else if t.Context == "" && r.Getenv("ZOOCTL_SERVERS") == e.Servers {
+		// The parent passed no settings for this ensemble, so the exported variables are the only ones.
 		t.settings.override(r.acceptableTo(ctx, t, r.envSettingsFor(t)))
 	}
 	return t, nil

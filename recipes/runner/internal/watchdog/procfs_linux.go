@@ -116,7 +116,7 @@ func (t *processTree) rootPIDs(children func(int) []int) []int {
 }
 
 // holderVariable is the environment entry that marks the background process of 'lock hold'. It must not
-// change, because a job may run an older zooctl that sets the same entry.
+// change, because a job may run the last release of zooctl, which sets the same entry.
 const holderVariable = "ZOOCTL_CHILD=background"
 
 func helperKindOf(p Process) helperKind {

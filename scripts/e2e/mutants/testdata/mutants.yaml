@@ -427,7 +427,7 @@
   package: ./recipes/internal/simtest
   test: TestFrozenIdleWorkerDoesNotStrandAnEarlyItem
 
-- promise: A queue burst invites nobody while an older version waits.
+- promise: A queue burst invites nobody while a consumer without tickets waits.
   file: recipes/queue/invite.go
   old: ' || !allInvitable(names)'
   new: ''

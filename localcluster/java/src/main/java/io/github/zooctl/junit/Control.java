@@ -30,7 +30,6 @@ final class Control {
   private final CompletableFuture<Map<String, Object>> ensemble;
   private volatile CompletableFuture<Map<String, Object>> nextScope;
   private volatile CompletableFuture<Map<String, Object>> nextBegin;
-  private volatile boolean hasLifecycle = true;
   private volatile boolean ended;
 
   Control(Map<String, Object> up, Map<String, Object> open) {
@@ -63,17 +62,9 @@ final class Control {
   Map<String, Object> preparedScope() {
     replyTo("up", ensemble);
     var scope = replyTo("open", nextScope);
-    try {
-      replyTo("begin", nextBegin);
-    } catch (ZooctlException e) {
-      if (e.code() != USAGE) throw e;
-      hasLifecycle = false;
-    }
+    replyTo("begin", nextBegin);
     return scope;
   }
-
-  /** Returns false if ZOOCTL_BIN is an older zooctl without the operations begin and finish. */
-  boolean hasLifecycle() { return hasLifecycle; }
 
   /** Sends a request and returns its reply. This method is thread-safe. */
   Map<String, Object> call(String op, Map<String, ?> fields) { return replyTo(op, send(op, fields)); }

@@ -130,12 +130,12 @@ public class TestZooKeeper implements AutoCloseable {
 
   /** Starts a new trace and report. Outside JUnit 5, call it before each test that shares this instance. */
   public void beginTest() {
-    if (!closed.get() && control.hasLifecycle()) call("begin", Map.of());
+    if (!closed.get()) call("begin", Map.of());
   }
 
   /** Like {@link #judge}, but also undoes all faults. Outside JUnit 5, call it between a test and its teardown. */
   public void finishTest(Throwable failure) {
-    if (!closed.get()) judge(call(control.hasLifecycle() ? "finish" : "verdict", Map.of()), failure);
+    if (!closed.get()) judge(call("finish", Map.of()), failure);
   }
 
   /** Removes all rules and attaches a report to the failure. If failure is null, throws if a required rule never fired. */

@@ -1,6 +1,0 @@
-package reexec
-
-// ErrNoDoor is the old name of [ErrChildNotCalled].
-//
-// Deprecated: use ErrChildNotCalled.
-var ErrNoDoor = ErrChildNotCalled
