@@ -2,7 +2,7 @@
 # Installs the tools that .ci/run needs besides Go: several versions of Apache ZooKeeper, other ZooKeeper clients,
 # MIT Kerberos, Wine and the linters. The script is idempotent.
 #
-# Usage: install.sh [PART…], where PART is wine, fixture-jars, fixture-python, packages (the tools that check
+# Usage: install.sh [PART…], where PART is wine, fixture-jars, packages (the tools that check
 # a release), image-programs (the Debian packages in the server image), systemd-guest, hosts, or the name of a Go tool.
 # The default is everything except systemd-guest and hosts.
 #
@@ -200,7 +200,6 @@ if [ $# -gt 0 ]; then
     case $name in
       wine) need_wine; install_needed ;;
       fixture-jars) need_java; install_needed; fixture_jars ;;
-      fixture-python) need_python; install_needed; fixture_python ;;
       packages) need_for_packages; install_needed; fixture_python ;;
       image-programs) need_for_image; install_needed; foreign_image_programs ;;
       locales) [ -f /usr/share/i18n/locales/de_DE ] || need+=(locales); install_needed ;;

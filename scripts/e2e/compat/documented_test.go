@@ -31,6 +31,8 @@ import (
 func _() {
 	var _ ops.ACL
 	var _ *ops.Perm = &new(ops.ACL).Perms
+	var _ *string = &new(ops.ACL).Scheme
+	var _ *string = &new(ops.ACL).ID
 	const _ = ops.Any
 	var _ func(path string, version int32) ops.Op = ops.CheckOp
 	var _ ops.Config
@@ -40,6 +42,8 @@ func _() {
 	var _ *time.Duration = &new(ops.Config).ConnectTimeout
 	var _ *int64 = &new(ops.Config).Seen
 	var _ ops.Conn
+	var _ func(ctx context.Context, path string) ([]ops.ACL, ops.Stat, error) = new(ops.Conn).ACL
+	var _ func(ctx context.Context, path string, acl []ops.ACL, version int32) (ops.Stat, error) = new(ops.Conn).SetACL
 	var _ func(ctx context.Context, path string) ([]string, ops.Stat, error) = new(ops.Conn).Children
 	var _ func() error = new(ops.Conn).Close
 	var _ func(ctx context.Context, path string, data []byte, opts ops.CreateOptions) (string, error) = new(ops.Conn).Create
@@ -65,6 +69,7 @@ func _() {
 	var _ func(ctx context.Context, cfg ops.Config) (*ops.Conn, error) = ops.Dial
 	_ = &ops.ErrBadVersion
 	_ = &ops.ErrFenced
+	_ = &ops.ErrNoAuth
 	_ = &ops.ErrNodeExists
 	_ = &ops.ErrOutcomeUnknown
 	var _ ops.Error
