@@ -140,7 +140,7 @@ func (m *Member) checkVerdict(ctx context.Context) error {
 func (m *Member) writeVerdict(ctx context.Context, verdict string) error {
 	data := formatReady(verdict, m.admittedZxid)
 	if verdict == verdictSucceeded {
-		data = []byte(verdictSucceeded) // readers compare the whole value
+		data = []byte(verdictSucceeded) // success is stored without the admitted zxid
 	}
 	_, err := m.conn.Set(ctx, m.readyPath(), data, 0)
 	if isConflict(err) {

@@ -109,7 +109,8 @@ func (m *Meeting) recordGapsOp(ctx context.Context, c *ops.Conn, more []gap) (wi
 	return ops.CreateOp(gapRecordPath(m.path), data, ops.CreateOptions{}), err
 }
 
-// errMayBeSkipped means that a round left no gap record, because its members may not write that znode.
+// errMayBeSkipped means that a round left no gap record, for example because the member that opened it lacked
+// the permission.
 var errMayBeSkipped = errtext.New(errMayBeCounted, "cannot tell whether this process passed the barrier: the barrier opened, but there is no record of which waiting processes it admitted")
 
 // wasCounted reports whether a round counted this process's znode. It is called when the znode is gone and

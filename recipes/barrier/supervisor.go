@@ -15,8 +15,8 @@ import (
 // Only a few members, the supervisors, therefore read them all. They report crashes and declare success. The
 // other members only check that the supervisors do not crash.
 //
-// The supervisors are the first members, by name, that have supervisorPrefix. The random name of a member that
-// does not halt may have the prefix by chance, which is harmless because a member relies on at least minSupervisors.
+// The supervisors are the first members, by name, that have supervisorPrefix. The random name of another
+// library's member may have the prefix by chance, which is harmless because a member relies on at least minSupervisors.
 const (
 	supervisorPrefix = "5afe" // replaces the first random digits of a halting member's UUID
 	maxSupervisors   = 5

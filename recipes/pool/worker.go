@@ -424,7 +424,7 @@ func (w *worker) requeueTasks(ctx context.Context, filter func(*taskEntry) bool,
 	return false
 }
 
-// watchRemoteDrain watches the worker's znode until its Drain flag is set, for example by [Drain] in another
+// watchRemoteDrain watches the worker's znode until its Drain flag is set, for example by a [Drainer] in another
 // process. It then stops taking tasks and requeues the unstarted ones. It calls stop if the znode is deleted
 // first.
 func (w *worker) watchRemoteDrain(ctx context.Context, stop context.CancelCauseFunc) {

@@ -91,8 +91,8 @@ type QueueWorker struct {
 // The lines that can follow a queue worker's name.
 const suspectSuffix, stoppingSuffix, failingSuffix = "\nsuspect", "\nstopping", "\nfailing"
 
-// Format returns the znode's value. A failing worker gets no other suffix, because it takes no items, whether it is
-// suspect or stopping.
+// Format returns the znode's value. A failing worker gets no other suffix, because readers ignore the other states
+// of a failing worker.
 func (w QueueWorker) Format() []byte {
 	value := []byte(w.Name)
 	if w.Failing {
