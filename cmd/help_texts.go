@@ -96,10 +96,14 @@ started by 'group join' holds no lock, so it keeps running after a lost session.
 
 --leftovers controls what happens to processes that are still running after CMD exits:
 
-  warn   terminate CMD's process group after --grace; report daemons but leave them running
+  fail   terminate them after --grace, and change exit code 0 to 1; leave daemons running
+  warn   like fail, but keep the exit code
   kill   like warn, but also terminate daemons
   wait   wait for all remaining processes to exit
   leave  leave all remaining processes running
+
+A daemon is a process that has left CMD's process group or, if CMD has failed, its session. With
+fail, 'elect run' and 'pool shard' terminate daemons too, which does not change the exit code.
 
 --on-suspend controls what happens while zooctl has no contact with ZooKeeper but the session may
 still be alive:
@@ -111,8 +115,8 @@ still be alive:
 --signal-scope controls who receives a forwarded SIGHUP, SIGUSR1 or SIGUSR2. It has no effect on
 queue and pool commands, which do not forward these signals.
 
-  group    CMD's process group
-  command  only CMD, so that a reload does not kill its child processes`
+  command  only CMD, so that a reload does not kill its child processes
+  group    CMD's process group`
 
 const manualURL = "https://github.com/zooctl/zooctl/tree/main/docs"
 
@@ -187,13 +191,15 @@ can finish. Every client of the lock must pass the flag. zooctl uses the znode P
 lost lock.`
 
 const workersHelp = `'queue work' and 'pool worker' run CMD for each item or task, and pass the item
-on stdin. With -I {}, the item also replaces {} in the arguments, as in xargs. With --no-stdin,
-CMD's stdin is /dev/null. CMD's exit code determines what happens to the item:
+on stdin. With -I {}, the item replaces {} in the arguments instead, and stdin is empty, as in xargs.
+CMD's exit code determines what happens to the item:
 
   0      success: the item is done
   75     temporary failure: the item is retried later
   65     bad input: the item is marked dead and is not retried
   other  failure or signal: the item is retried up to the attempt limit
+
+If CMD exits with code 0 but leaves processes that zooctl has to terminate, the item is marked dead.
 
 CMD receives these environment variables:
 
@@ -220,12 +226,13 @@ With --health, a worker takes new items only while its last check has passed. Ru
 continue. 'zooctl status' shows a paused worker as failing, and no retry waits for it.
 
 With --line-buffer, --group or --prefix, buffered output beyond 256 KiB is stored in a temporary
-file. --prefix shows at most the first KiB of the item.
+file. --prefix shows at most the first KiB of the item. --group omits the stdout of an attempt whose
+item runs again.
 
 On the first SIGTERM or SIGINT, a worker stops taking items, waits for its running commands, and
-exits with code 0. A second signal terminates the commands. If the signal also reaches CMD and makes
-it fail, for example when systemd stops a whole unit, the attempt is not counted. An attempt that
-ends in SIGKILL does count, unless zooctl sent that signal.
+exits with code 0. A second signal terminates the commands. If the signal also reaches CMD, for
+example when systemd stops a whole unit, the item is returned whatever CMD's exit code, and the
+attempt is not counted. An attempt that ends in SIGKILL does count, unless zooctl sent that signal.
 
 With --until-empty, a signalled worker exits with code 0 only if no work remains. Otherwise it
 terminates itself with the signal, which a shell reports as 128 plus the signal number.`

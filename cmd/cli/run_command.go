@@ -36,7 +36,7 @@ func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Comm
 		return run(cmd, a.Paths(paths), argv)
 	}
 
-	a.RunFlags(cmd)
+	a.RunFlags(cmd, runner.SurvivorsFail)
 	return cmd
 }
 
@@ -97,6 +97,7 @@ func CutAtDash(cmd *cobra.Command, args []string) (before, argv []string, err er
 
 const (
 	keepLeftovers hints.Hint = "use --leftovers wait if they are part of the job, or --leftovers leave if they should outlive it"
+	avoidCutShort hints.Hint = "instead of --leftovers fail, use --leftovers wait if they are part of the job, or --leftovers warn if they are only helpers"
 	extendGrace   hints.Hint = "if its cleanup needs more time, increase --grace"
 )
 
@@ -118,6 +119,7 @@ func Child(a *App, argv, env []string) runner.Command {
 		OnMessage:      a.Notice,
 		OnWarning:      a.Warn,
 		SurvivorsHint:  keepLeftovers.With(),
+		CutShortHint:   avoidCutShort.With(),
 		Interrupted:    a.Shell.signals.OnJobInterrupted,
 		OnGuardKilled:  subprocess.KillSelf, // a job's 'kill -9 $PPID' hits the watchdog but is meant for zooctl
 	}
@@ -133,6 +135,9 @@ func Child(a *App, argv, env []string) runner.Command {
 	}
 
 	a.Line.Running.options.Apply(&run)
+	if a.Line.cmd != nil {
+		applyProcessFlags(a.Line.cmd, &run)
+	}
 	return run
 }
 

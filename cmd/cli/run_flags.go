@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"slices"
+
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
@@ -14,21 +16,41 @@ type runFlags struct {
 	options subprocess.Options
 }
 
-// RunFlags adds the flags of commands that run a child under a lease. [App.ChildCommand] applies them.
-func (a *App) RunFlags(cmd *cobra.Command) {
+// leftoversValues holds the values of --leftovers, in the order of the runner.Survivors constants.
+var leftoversValues = []string{"warn", "wait", "kill", "leave", "fail"}
+
+// signalScope is the value of --signal-scope.
+type signalScope int
+
+// RunFlags adds the flags of commands that run a child under a lease. leftovers is the default of --leftovers.
+// [App.ChildCommand] applies the flags.
+func (a *App) RunFlags(cmd *cobra.Command, leftovers runner.Survivors) {
 	r, flags := &a.Line.Running, cmd.Flags()
 	r.Grace = Duration(runner.DefaultGrace)
 	flags.Var(&r.Grace, "grace", "`TIME`: the grace period between SIGTERM and SIGKILL; leftover processes also get this long to finish")
 	flags.Var(spec.OneOf(&r.options.OnSuspend, "wait", "stop", "term"), "on-suspend", "`wait|stop|term`: what to do with the job while zooctl cannot confirm that its session is alive")
-	LeftoversFlag(a, cmd)
-	flags.Var(spec.OneOf(&r.options.SignalScope, "group", "command"), "signal-scope", "`group|command`: which processes receive a forwarded SIGHUP, SIGUSR1 or SIGUSR2")
+	addLeftoversFlag(cmd, leftovers)
+	flags.Var(spec.OneOf(new(signalScope), "command", "group"), "signal-scope", "`command|group`: which processes receive a forwarded SIGHUP, SIGUSR1 or SIGUSR2")
 	flags.BoolVar(&r.options.NoGuard, "no-guard", false, "do not start the watchdog process that stops the job if zooctl is killed")
 	flags.Var(&r.options.Status, "status-fd", "write a line of JSON to file descriptor `N` for each event: waiting, acquired, suspended, resumed, lost, released")
 }
 
 // LeftoversFlag adds --leftovers to a command that runs a program. [Child] applies it.
-func LeftoversFlag(a *App, cmd *cobra.Command) {
-	cmd.Flags().Var(spec.OneOf(&a.Line.Running.options.Survivors, "warn", "wait", "kill", "leave"), "leftovers", "`warn|wait|kill|leave`: what happens to processes that outlive the command")
+func LeftoversFlag(_ *App, cmd *cobra.Command) { addLeftoversFlag(cmd, runner.SurvivorsWarn) }
+
+func addLeftoversFlag(cmd *cobra.Command, byDefault runner.Survivors) {
+	cmd.Flags().Var(spec.OneOf(&byDefault, leftoversValues...), "leftovers", "`fail|warn|wait|kill|leave`: what happens to processes that outlive the command")
+}
+
+// applyProcessFlags applies --leftovers and --signal-scope, if cmd has them. Their defaults differ between commands,
+// so they cannot be stored in runFlags, which all commands of the tree share.
+func applyProcessFlags(cmd *cobra.Command, run *runner.Command) {
+	if f := cmd.Flags().Lookup("leftovers"); f != nil {
+		run.Survivors = runner.Survivors(slices.Index(leftoversValues, f.Value.String()))
+	}
+	if f := cmd.Flags().Lookup("signal-scope"); f != nil {
+		run.SignalCommandOnly = f.Value.String() == "command"
+	}
 }
 
 // NotifyStatus writes an event about path to --status-fd.

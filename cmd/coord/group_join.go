@@ -57,7 +57,7 @@ Exit codes:
 	j.Every = defaultHealthInterval
 	cmd.Flags().Var((*cli.Duration)(&j.Every), "every", "`TIME`: how often to run the health check")
 	spec.AliasFlag(cmd.Flags(), "every", "interval")
-	a.RunFlags(cmd)
+	a.RunFlags(cmd, runner.SurvivorsWarn)
 
 	return cmd
 }

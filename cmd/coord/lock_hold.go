@@ -1,13 +1,13 @@
 package coord
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -24,11 +24,10 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/lockenv"
 	"github.com/zooctl/zooctl/recipes"
-	"github.com/zooctl/zooctl/recipes/hold"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-const trapTerm hints.Hint = "--term cannot stop the script, because PID 1 ignores SIGTERM unless it has a handler; begin the script with: trap 'exit 143' TERM"
+const trapTerm hints.Hint = "zooctl cannot stop the script if the lock is lost, because PID 1 ignores SIGTERM unless it has a handler; begin the script with: trap 'exit 143' TERM"
 
 // heldLock is the JSON output of 'lock hold'.
 type heldLock struct {
@@ -57,15 +56,18 @@ func newLockHold(a *cli.App) *cobra.Command {
 
 A background process holds the lock until process PID exits for any reason, or until you run 'lock
 release'. The background process ignores SIGTERM, so the lock is still held while the script's trap
-handlers run. For a lock that outlasts the script, use 'semaphore take'.
+handlers run. If commands that the script started under the lock outlive it, the lock is kept until
+they exit, for at most --grace. For a lock that outlasts the script, use 'semaphore take'.
 
 In a subshell, set me=$BASHPID first and pass $me as the PID, because $BASHPID refers to a different
 process inside $(…). If your shell has no BASHPID, as on macOS, use me=$(exec sh -c 'echo $PPID').
 
 The output is shell code for eval. Assign it to a variable first, as in the examples, because a
-direct eval would succeed even if zooctl were not installed. The lock can be lost while the script
-runs. To handle that, run 'lock check' before each step, pass --term to terminate the script, or
-write with --fenced.
+direct eval would succeed even if zooctl were not installed.
+
+If the lock is lost, the script has --grace to exit or to run 'lock release'. After that, the script
+and the commands that it started under the lock receive SIGTERM. To stop between two steps instead,
+run 'lock check' before each step.
 
 Exit codes:
   75  the lock is busy (with --try), or the -w timeout expired`,
@@ -80,7 +82,7 @@ Exit codes:
 	f.lock.addFlags(cmd, holding.Lock())
 	f.script.Flag(cmd)
 	cmd.Flags().Var((*cli.Duration)(&f.lock.Terms.Delay), "lock-delay", "`TIME`: wait this long before starting if the previous holder lost the lock instead of releasing it")
-	cmd.Flags().BoolVar(&f.term, "term", false, "send SIGTERM to the script if the lock is lost")
+	cmd.Flags().BoolVar(&f.term, "term", false, "send SIGTERM to the script as soon as the lock is lost; with --term=false, never send a signal")
 	cmd.Flags().Var(&a.Line.Running.Grace, "grace", "`TIME`: the duration of the script's longest step; the lock is reported as lost this long before another client can acquire it, if the session timeout allows")
 
 	return cmd
@@ -105,7 +107,8 @@ func (f *lockHoldFlags) run(a *cli.App, cmd *cobra.Command, args []string) error
 // holdLock runs in the background process. It acquires the lock, prints its variables, calls answer to let the
 // script continue, and keeps the lock until it is released or lost.
 func (f *lockHoldFlags) holdLock(a *cli.App, cmd *cobra.Command, path string, answer func()) error {
-	if f.term && holding.IsInitWithoutTermHandler(f.script.PID) {
+	script := f.heldScript(a, cmd)
+	if script.Term != holding.TermNever && holding.IsInitWithoutTermHandler(f.script.PID) {
 		a.Notice("warning: " + trapTerm.With())
 	}
 
@@ -122,21 +125,26 @@ func (f *lockHoldFlags) holdLock(a *cli.App, cmd *cobra.Command, path string, an
 
 		return f.lock.Hold(ctx, c, func(held *recipes.Held) error {
 			warnOfShortGrace(a, f.lock.Grace, held)
-			return hold.KeepUntilReleased(ctx, held, func(file string) error {
+			return script.Keep(ctx, held, func(file string) error {
 				defer answer()
 				_ = owner.Record(file) // only the warning above depends on it
 				subprocess.Detach()
 				return printLockVariables(a, held, file, run.Env)
-			}, f.onLost)
+			})
 		})
 	})
 }
 
-// onLost terminates the script if --term asks for that.
-func (f *lockHoldFlags) onLost() {
-	if p, err := os.FindProcess(f.script.PID); f.term && err == nil {
-		_ = p.Signal(syscall.SIGTERM) // the script may have exited
+// heldScript describes the script and how to stop it.
+func (f *lockHoldFlags) heldScript(a *cli.App, cmd *cobra.Command) holding.Script {
+	script := holding.Script{PID: f.script.PID, Grace: cmp.Or(time.Duration(a.Line.Running.Grace), runner.DefaultGrace)}
+	switch {
+	case f.term:
+		script.Term = holding.TermAtOnce
+	case cmd.Flags().Changed("term"):
+		script.Term = holding.TermNever
 	}
+	return script
 }
 
 // warnOfShortGrace warns if the session timeout is too short for the grace period that the user requested.

@@ -52,10 +52,10 @@ func TestSignalScopeFlagControlsWhetherChildProcessesGetSignals(t *testing.T) {
 		signal syscall.Signal
 		want   string
 	}{
-		"default":     {"", syscall.SIGHUP, "HUP"},
-		"SIGHUP":      {"--signal-scope command", syscall.SIGHUP, "TERM"},
+		"group":       {"--signal-scope group", syscall.SIGHUP, "HUP"},
+		"SIGHUP":      {"", syscall.SIGHUP, "TERM"},
 		"SIGUSR1":     {"--signal-scope command", syscall.SIGUSR1, "TERM"},
-		"no watchdog": {"--signal-scope command --no-guard", syscall.SIGUSR2, "TERM"},
+		"no watchdog": {"--no-guard", syscall.SIGUSR2, "TERM"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "signals")
@@ -78,7 +78,7 @@ func TestLockRunTerminatesLeftoverProcessesAfterSIGHUPKillsCommand(t *testing.T)
 	restoreSIGHUP(t)
 	file := filepath.Join(t.TempDir(), "signals")
 	_, withoutTrap, _ := strings.Cut(reloadingService, "\n")
-	p := cmdtest.Start(t, clustertest.Start(t, 1), "lock", "run", "/l", "--signal-scope", "command", "--", "sh", "-c", withoutTrap, file)
+	p := cmdtest.Start(t, clustertest.Start(t, 1), "lock", "run", "/l", "--", "sh", "-c", withoutTrap, file)
 	testwait.Until(t, "the service starts", func() bool { return strings.Contains(p.OutputSoFar(), "started") })
 
 	p.Signal(syscall.SIGHUP)
@@ -89,13 +89,13 @@ func TestLockRunTerminatesLeftoverProcessesAfterSIGHUPKillsCommand(t *testing.T)
 	}
 }
 
-// With "--signal-scope command", zooctl forwards SIGHUP only to the user's command. Closing the terminal must
+// By default, zooctl forwards SIGHUP only to the user's command. Closing the terminal must
 // nevertheless send SIGHUP to that command's child processes.
 func TestClosingTerminalSendsSIGHUPToChildProcesses(t *testing.T) {
 	restoreSIGHUP(t)
 	file := filepath.Join(t.TempDir(), "signals")
 	terminal := ptytest.Start(t, cmdtest.Command(t.TempDir(), "elect", "run", "/e", "-z", clustertest.Start(t, 1),
-		"--signal-scope", "command", "--", "sh", "-c", reloadingService, file))
+		"--", "sh", "-c", reloadingService, file))
 	terminal.Expect("started")
 	terminal.Close()
 	expectChildSignal(t, file, "HUP")

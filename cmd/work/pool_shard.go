@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/internal/sys/sdnotify"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/runner"
 	"github.com/zooctl/zooctl/recipes/shard"
 )
 
@@ -67,7 +68,7 @@ other processes until the fault is over.`,
 	cmd.Flags().StringVar(&opts.Name, "name", "", "`NAME`: the name of this process (default: host name and PID; alias: --id)")
 	spec.AliasFlag(cmd.Flags(), "name", "id")
 	health.Add(cmd, "once it has passed, three failures in a row restart the key's command on the same host")
-	a.RunFlags(cmd)
+	a.RunFlags(cmd, runner.SurvivorsFail)
 
 	return cmd
 }
@@ -79,6 +80,7 @@ func runPoolShard(a *cli.App, cmd *cobra.Command, path string, keys []string, op
 		return err
 	}
 
+	run.Survivors = run.Survivors.ForService()
 	run.Liveness = health.ForJob(run)
 	opts.OnMessage = a.Notice
 	opts.Do = shard.Command(run)

@@ -35,11 +35,12 @@ func newPoolWorker(a *cli.App) *cobra.Command {
 		Short:      "Run a command for each task in a pool",
 		Long: `Join a pool as a worker, and run a command for each task assigned to this worker.
 
-CMD receives the task's payload on stdin. The last part of CMD's output is stored as the result. A
-failed task is retried up to the pool's attempt limit. If a worker dies, each task that it was
-running uses up one attempt, so a task that crashes workers is not retried forever.`,
+CMD receives the task's payload on stdin, or with -I as an argument. The last part of CMD's output
+is stored as the result. A failed task is retried up to the pool's attempt limit. If a worker dies,
+each task that it was running uses up one attempt, so a task that crashes workers is not retried
+forever.`,
 		Example: `  zooctl pool worker /jobs -j 4 -- ./job.sh
-  zooctl pool worker /jobs --tags gpu --no-stdin -I {} -- ./render --input {}`,
+  zooctl pool worker /jobs --tags gpu -I {} -- ./render --input {}`,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.HelpTopic("fencing")),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		if opts.Slots < 1 {
@@ -47,8 +48,7 @@ running uses up one attempt, so a task that crashes workers is not retried forev
 		}
 
 		warnOfPlaceholders(a, argv, replace, `"$ZOOCTL_TASK"`)
-		warnOfFFmpegStdin(a, argv, replace, streams)
-		if err := cmp.Or(validateReplaceFlag(a, cmd, replace, argv), validateStreamFlags(cmd, streams)); err != nil {
+		if err := cmp.Or(validateReplaceFlag(cmd, replace, argv), resolveStreamFlags(cmd, &streams)); err != nil {
 			return err
 		}
 		if err := health.Validate(cmd); err != nil {

@@ -29,8 +29,8 @@ func newQueueWork(a *cli.App) *cobra.Command {
 		Short:      "Run a command for each item of a queue",
 		Long: `Run a command for each item of a queue, on as many machines as you like.
 
-CMD receives the item on stdin. A failed item is retried after a pause. After --tries failures, the
-item becomes a dead letter, which you can list with 'queue dead'.
+CMD receives the item on stdin, or with -I as an argument. A failed item is retried after a pause.
+After --tries failures, the item becomes a dead letter, which you can list with 'queue dead'.
 
 An attempt does not count as a failure if CMD exits with code 75 (try again later), or if you
 terminate CMD by signalling the worker twice. With -I, an item that cannot be passed as a
@@ -42,7 +42,7 @@ Exit codes:
   1    with --halt, the queue has a dead letter, even one from another worker or an earlier run
   141  the output pipe was closed, and CMD failed or its output was lost; the item is requeued without counting an attempt, unless --limit has passed`,
 		Example: `  zooctl queue work /todo -j 4 --prefix --until-empty -- ./convert.sh
-  zooctl queue work /videos --no-stdin -I {} -- ffmpeg -i {} {}.webm`,
+  zooctl queue work /videos -I {} -- ffmpeg -i {} {}.webm`,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.ExitCodes(exit.No)),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		switch {
@@ -53,8 +53,7 @@ Exit codes:
 		}
 
 		warnOfPlaceholders(a, argv, opts.Placeholder, `"${ZOOCTL_QUEUE_NODE##*/}"`)
-		warnOfFFmpegStdin(a, argv, opts.Placeholder, opts.Streams)
-		if err := cmp.Or(validateReplaceFlag(a, cmd, opts.Placeholder, argv), validateStreamFlags(cmd, opts.Streams)); err != nil {
+		if err := cmp.Or(validateReplaceFlag(cmd, opts.Placeholder, argv), resolveStreamFlags(cmd, &opts.Streams)); err != nil {
 			return err
 		}
 		if err := health.Validate(cmd); err != nil {

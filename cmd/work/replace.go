@@ -13,19 +13,19 @@ import (
 
 // addReplaceFlag adds -I, which substitutes the item into the command's arguments as in xargs.
 func addReplaceFlag(cmd *cobra.Command, placeholder *string) {
-	cmd.Flags().StringVarP(placeholder, "replace", "I", "", "replace `TEXT` (usually {}) in CMD's arguments with the item; unlike in xargs, the item is also passed on stdin")
+	cmd.Flags().StringVarP(placeholder, "replace", "I", "", "replace `TEXT` (usually {}) in CMD's arguments with the item, and give CMD an empty stdin, as xargs does")
 }
 
 // validateReplaceFlag rejects -I if no argument contains the placeholder, or if the item would be substituted
 // into a shell script and so be executed as code.
-func validateReplaceFlag(a *cli.App, cmd *cobra.Command, placeholder string, argv []string) error {
+func validateReplaceFlag(cmd *cobra.Command, placeholder string, argv []string) error {
 	if !cmd.Flags().Changed("replace") {
 		return nil
 	}
 	if placeholder == "" {
 		return cli.UsageErrorf(cmd, "-I needs a placeholder, such as {}, that marks where the item goes in the command")
 	}
-	if err := (runner.Command{Argv: argv, OnWarning: a.Warn}).CheckPlaceholder(placeholder); err != nil {
+	if err := (runner.Command{Argv: argv}).CheckPlaceholder(placeholder); err != nil {
 		return cli.UsageErrorf(cmd, "%v", err)
 	}
 	return nil

@@ -1,13 +1,12 @@
 // Package hold keeps a lock on behalf of a shell script, which acquires the lock with one command and then
 // continues.
 //
-// A background process, the holder, calls [Keep] or [KeepUntilReleased] to hold the lock until the script
+// A background process, the holder, calls [Keep] to hold the lock until the script
 // exits. It periodically writes the lease deadline to a local lock file, so [Check] only has to read that
 // file. [Release] releases the lock early. If the holder is killed, Check reports the lock as lost, although
 // the servers keep it until the session expires.
 //
-// The holder does not stop a script that has lost its lock; the script has to check. Use package runner to
-// stop a command automatically.
+// This package does not stop a script that has lost its lock. That is up to the holder's callback.
 package hold
 
 import (

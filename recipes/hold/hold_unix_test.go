@@ -34,7 +34,7 @@ func TestStatusFileShowsWhetherLockIsHeld(t *testing.T) {
 	defer end()
 	files, lost, kept := make(chan string, 1), make(chan struct{}), make(chan error, 1)
 	go func() {
-		kept <- hold.Keep(ctx, held, func(file string) error { files <- file; return nil }, func() { close(lost) })
+		kept <- hold.Keep(ctx, held, func(file string) error { files <- file; return nil }, func(context.Context) { close(lost) })
 	}()
 	file := <-files
 
@@ -87,5 +87,5 @@ func TestCheckFailsOneGracePeriodBeforeLeaseOfPausedHolderEnds(t *testing.T) {
 		return nil
 	}
 
-	assert.NoError(t, hold.Keep(ctx, held, whilePaused, func() {}), "Keep")
+	assert.NoError(t, hold.Keep(ctx, held, whilePaused, func(context.Context) {}), "Keep")
 }

@@ -8,12 +8,7 @@ import (
 )
 
 // Keep returns runner.ErrUnsupported.
-func Keep(context.Context, *recipes.Held, func(file string) error, func()) error {
-	return runner.ErrUnsupported
-}
-
-// KeepUntilReleased returns runner.ErrUnsupported.
-func KeepUntilReleased(context.Context, *recipes.Held, func(file string) error, func()) error {
+func Keep(context.Context, *recipes.Held, func(file string) error, func(context.Context)) error {
 	return runner.ErrUnsupported
 }
 

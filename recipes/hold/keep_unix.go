@@ -19,18 +19,16 @@ import (
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
-// Keep holds a lock until ctx is done, and then releases it. It creates a local lock file and calls onReady
-// with the file's name, which other processes can pass to [Check]. It calls lost if the lock is lost. The
-// file exists until ctx is done, even after a loss, so that the script can still check it.
+// Keep holds a lock until ctx is done or another process calls [Release], and then releases it. It creates a local
+// lock file and calls onReady with the file's name, which other processes can pass to [Check] and Release. It
+// intercepts SIGTERM while it runs; the signal alone does not release the lock.
+//
+// If the lock is lost, Keep calls lost with a context that is done when the lock is no longer needed. The lock's
+// znode may still exist, and is deleted only after lost has returned. The file exists until Keep returns, so that
+// the script can still check it.
 //
 // If Keep cannot write the file, or onReady fails, it returns the error, and the caller must release the lock.
-func Keep(ctx context.Context, held *recipes.Held, onReady func(file string) error, lost func()) error {
-	return keep(ctx, held, func(f *os.File) error { return onReady(f.Name()) }, lost)
-}
-
-// KeepUntilReleased is like [Keep], but also returns when another process calls [Release]. It intercepts
-// SIGTERM while it runs; the signal alone does not release the lock.
-func KeepUntilReleased(ctx context.Context, held *recipes.Held, onReady func(file string) error, lost func()) error {
+func Keep(ctx context.Context, held *recipes.Held, onReady func(file string) error, lost func(context.Context)) error {
 	sigterm := make(chan os.Signal, 1)
 	signal.Notify(sigterm, unix.SIGTERM)
 	defer signal.Stop(sigterm)
@@ -46,7 +44,7 @@ func KeepUntilReleased(ctx context.Context, held *recipes.Held, onReady func(fil
 			release()
 		})
 		return onReady(f.Name())
-	}, lost)
+	}, func() { lost(ctx) })
 }
 
 func keep(ctx context.Context, held *recipes.Held, onReady func(*os.File) error, lost func()) error {

@@ -26,7 +26,7 @@ type commandOptions struct {
 	streams     runner.Streams
 }
 
-// WithPlaceholder replaces placeholder in the command's arguments with the payload.
+// WithPlaceholder replaces placeholder in the command's arguments with the payload. Stdin is then empty.
 func WithPlaceholder(placeholder string) CommandOption {
 	return func(o *commandOptions) { o.placeholder = placeholder }
 }
@@ -56,6 +56,7 @@ func Command(c runner.Command, opts ...CommandOption) func(context.Context, Job)
 			Item:        &runner.Item{Data: j.Payload, Line: j.Line},
 			Placeholder: o.placeholder,
 			NoStdin:     o.streams.NoStdin,
+			KeepStdin:   o.streams.KeepStdin,
 			Output:      output,
 			Label:       j.Payload,
 			Result:      out,

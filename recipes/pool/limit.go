@@ -23,16 +23,17 @@ type doCall struct {
 
 	commands   atomic.Int32 // number of commands; only the first applies the timeout itself
 	notStarted atomic.Bool
+	cutShort   atomic.Bool // see runner.Outcome.CutShort
 }
 
 type doCallKey struct{}
 
 // callDo calls WorkerOptions.Do with a slot number and the per-task timeout. A failure after the timeout is
 // reported as a timeout. started is false if the lease or the health check did not allow the task's command to start.
-func (w *worker) callDo(ctx context.Context, j Job) (e Ending, started bool) {
+func (w *worker) callDo(ctx context.Context, j Job) (e Ending, verdict job.Verdict, started bool) {
 	// A check may have failed while slow servers marked the task as started.
 	if w.assignments.isPaused() {
-		return Ending{}, false
+		return Ending{}, job.Cancelled, false
 	}
 
 	call := &doCall{task: ctx, limit: w.Limit, backlog: &w.slots.Backlog}
@@ -48,7 +49,12 @@ func (w *worker) callDo(ctx context.Context, j Job) (e Ending, started bool) {
 		timedOut := job.TimedOut(w.Limit)
 		e.Code, e.Why = timedOut.Code, timedOut.Why
 	}
-	return e, e.Code == 0 || !call.notStarted.Load()
+
+	verdict = job.VerdictOf(e.Code)
+	if verdict == job.Failed && call.cutShort.Load() {
+		verdict = job.BadInput
+	}
+	return e, verdict, e.Code == 0 || !call.notStarted.Load()
 }
 
 // runAttempt runs try. If ctx comes from callDo, the timeout of ctx becomes the timeout of try.
@@ -70,5 +76,6 @@ func runAttempt(ctx context.Context, try job.Attempt) job.Result {
 	try.Limit, try.Backlog = call.limit, call.backlog
 	r := try.Run(unlimited)
 	call.notStarted.Store(r.NoStart)
+	call.cutShort.Store(r.CutShort)
 	return r
 }

@@ -41,7 +41,7 @@ func TestLimitCountsFromTheStartOfTheCommand(t *testing.T) {
 			return Command(cmd)(ctx, j)
 		}
 
-		e, _ := w.callDo(t.Context(), Job{})
+		e, _, _ := w.callDo(t.Context(), Job{})
 		assert.Equal(t, test.want, e.Why, "%s: failure reason", name)
 	}
 }
@@ -64,7 +64,7 @@ func TestLaterCommandsOfATaskShareItsLimit(t *testing.T) {
 		return Command(cmd)(ctx, j)
 	}
 
-	e, _ := w.callDo(t.Context(), Job{})
+	e, _, _ := w.callDo(t.Context(), Job{})
 	assert.NotZero(t, e.Code, "exit code of the third command, which starts after the timeout")
 }
 

@@ -247,7 +247,7 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 	w.assignments.setCancel(j, cancel)
 
 	began := time.Now()
-	e, started := w.callDo(ctx, j.Job)
+	e, verdict, started := w.callDo(ctx, j.Job)
 
 	// Remove the assignment before storing the result, because a failed task may be assigned to this worker again
 	// immediately.
@@ -273,7 +273,6 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 		return last
 	}
 
-	verdict := job.VerdictOf(e.Code)
 	w.health.Record(j.Task, verdict)
 	switch verdict {
 	case job.Done:

@@ -68,7 +68,7 @@ type WorkOptions struct {
 
 	// ID is the worker name that other clients see. It defaults to "host:pid".
 	ID string
-	// Placeholder, if set, is replaced by the item in the command's arguments.
+	// Placeholder, if set, is replaced by the item in the command's arguments. The command's stdin is then empty.
 	Placeholder string
 	// Streams configures the commands' stdin and the buffering and prefixing of their output.
 	Streams runner.Streams
@@ -77,8 +77,8 @@ type WorkOptions struct {
 // Work runs a command for each item, with the item on stdin, until the queue is drained or WorkOptions.Stop
 // is closed. The command's exit code determines what happens to the item: 0 deletes it, 75 postpones it, 65
 // makes it a dead letter, and any other code is a failed attempt. When ctx is done, Work terminates the
-// commands and releases their items. An attempt does not count if Stop is closed because of a signal that
-// also made the command fail.
+// commands and releases their items. If Stop is closed because of a signal that also reached the command, the
+// item is released whatever the exit code, and the attempt does not count.
 //
 // The retries of an item rotate among the workers, and a worker backs off if its failed items succeed
 // elsewhere. If the command cannot start, or fails after the reader of its output has gone away, Work releases
@@ -397,10 +397,12 @@ func (w *worker) processItem(ctx, claimCtx context.Context, held *lease.Lease, i
 		Lease:       held,
 		Limit:       w.Limit,
 		Number:      i.Runs,
+		IsLast:      i.Try >= w.Tries,
 		Slot:        slot,
 		Item:        &runner.Item{Data: i.Data, Line: line},
 		Placeholder: w.Placeholder,
 		NoStdin:     w.Streams.NoStdin,
+		KeepStdin:   w.Streams.KeepStdin,
 		Output:      w.output,
 		Label:       i.Data,
 		Backlog:     &w.slots.Backlog,

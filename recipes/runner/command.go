@@ -33,7 +33,7 @@ type Command struct {
 	// GraceHint, if set, is appended to the warning that the job is killed after the grace period. It tells the
 	// user how to allow more time.
 	GraceHint string
-	// Leftovers is the grace period for processes that remain in the command's process group after the
+	// Leftovers is the grace period for processes other than daemons that remain after the
 	// command exits on its own. They have this long to finish, and as long again after SIGTERM. Zero means
 	// Grace.
 	Leftovers time.Duration
@@ -43,6 +43,8 @@ type Command struct {
 	// SurvivorsHint, if set, is appended to the messages that such processes are being terminated or are still
 	// running. It tells the user how to change that.
 	SurvivorsHint string
+	// CutShortHint replaces SurvivorsHint if terminating such processes makes the job fail.
+	CutShortHint string
 	// OnSuspend selects what happens while the session is suspended, that is, while a quorum of the servers
 	// has not confirmed it for longer than [ops.Conn.SuspectAfter].
 	OnSuspend OnSuspend
@@ -129,11 +131,12 @@ type Event struct {
 }
 
 // Survivors selects what happens to processes that remain after the command exits on its own. A daemon is a
-// process that has left the command's process group.
+// process that has left the command's process group. If the command has failed, only a process that has called
+// setsid is a daemon.
 type Survivors int
 
 const (
-	// SurvivorsWarn terminates the process group after the grace period. It reports daemons and lets them run.
+	// SurvivorsWarn reports daemons and lets them run. It terminates the other processes after the grace period.
 	SurvivorsWarn Survivors = iota
 	// SurvivorsWait waits for all processes.
 	SurvivorsWait
@@ -141,7 +144,29 @@ const (
 	SurvivorsKill
 	// SurvivorsLeave lets all processes run, without a message.
 	SurvivorsLeave
+	// SurvivorsFail is like SurvivorsWarn, but the job fails if a process has to be terminated. See
+	// [Outcome].CutShort.
+	SurvivorsFail
+	// SurvivorsFailAndKill is like SurvivorsFail, but terminates daemons too. A daemon does not make the job fail,
+	// because it may be only a helper such as gpg-agent.
+	SurvivorsFailAndKill
 )
+
+// codeCutShort is the exit code of a job that was cut short. It is neither 75 nor 143, which systemd units often
+// accept as a success.
+const codeCutShort = 1
+
+// cutShortMessage is appended to the warning about terminated processes if they make the job fail.
+const cutShortMessage = "the job has failed, because they may not have finished its work"
+
+// ForService returns the policy to use instead of s if the command is a service that must run on only one machine. A
+// service that puts itself in the background would otherwise keep running beside its successor.
+func (s Survivors) ForService() Survivors {
+	if s == SurvivorsFail {
+		return SurvivorsFailAndKill
+	}
+	return s
+}
 
 // OnSuspend selects what happens to the job while no quorum of the servers confirms the session, as during a
 // network outage. With every setting, the job is terminated before another client can acquire the lock.
@@ -174,6 +199,10 @@ type Outcome struct {
 	Typed   bool           // Signal came from the keyboard and reached only the command
 	Lost    bool           // the lease was lost before the job exited
 	LostErr error          // why the lease was lost, or nil
+
+	// CutShort reports that the command exited with code 0, but Run had to terminate processes that it left behind.
+	// Code is then 1. It is set only with SurvivorsFail and SurvivorsFailAndKill.
+	CutShort bool
 
 	Forwarded   bool // the command died of a SIGINT or SIGQUIT that this program had passed on
 	Unsignalled bool // Run was not allowed to signal a process, which may have run past the lease

@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // EnvItem is the environment variable that passes a work item to a command.
@@ -28,11 +29,15 @@ type Item struct {
 }
 
 // Streams configures the stdin and output of the commands that a worker runs in parallel. With the zero
-// value, a command reads its item from stdin and its output is unbuffered.
+// value, a command reads its item from stdin unless the item replaces a placeholder, and its output is unbuffered.
 type Streams struct {
 	NoStdin    bool // stdin is empty, as under xargs
+	KeepStdin  bool // the item is on stdin even if it replaces a placeholder; NoStdin takes precedence
 	LineBuffer bool // output appears in whole lines
-	Group      bool // hold a command's output until it exits, then print its stdout followed by its stderr
+
+	// Group holds a command's output until it exits, and then prints its stdout followed by its stderr. The stdout is
+	// omitted if the item will run again.
+	Group bool
 
 	// Prefix makes each line begin with the item and a tab. Without Group, it implies LineBuffer, except for progress
 	// lines on a terminal.
@@ -80,25 +85,23 @@ func (c Command) WithItem(item Item, placeholder string) (Command, error) {
 	return c, nil
 }
 
-// CheckPlaceholder returns an error if no argument contains placeholder, or if it is inside a shell script: a
-// shell would execute the item. If the script does not directly follow -c, as in "sh -ce SCRIPT", the command
-// is accepted for backward compatibility, and the problem is reported to c.OnWarning instead.
+// CheckPlaceholder returns an error if no argument contains placeholder, or if the item would be executed as code.
+// That is the case inside a shell's script. For any other program, it is assumed if the argument after -c or --command
+// also contains whitespace, a quote or a shell operator.
 func (c Command) CheckPlaceholder(placeholder string) error {
 	found, shell := false, false
 	var scripts []int // indexes in c.Argv
 	for i, arg := range c.Argv {
-		switch programName(arg) {
-		case "sh", "bash", "dash", "ksh", "zsh", "ash":
-			shell = true
-			if n, ok := shellScriptIndex(c.Argv[i:]); ok {
-				scripts = append(scripts, i+n)
+		if i == 0 || !strings.Contains(arg, placeholder) {
+			if isShell(arg) {
+				shell = true
+				if n, ok := shellScriptIndex(c.Argv[i:]); ok {
+					scripts = append(scripts, i+n)
+				}
 			}
 			continue
 		}
 
-		if i == 0 || !strings.Contains(arg, placeholder) {
-			continue
-		}
 		found = true
 		if name := windowsShell(c.Argv[:i]); name != "" {
 			return fmt.Errorf("the placeholder %s is part of a command line for %s, which would execute the item as code: pass the item as an argument to a batch file or to 'powershell -File SCRIPT'", placeholder, name)
@@ -106,12 +109,13 @@ func (c Command) CheckPlaceholder(placeholder string) error {
 
 		option := c.Argv[i-1] // it may belong to a wrapper, as in 'su -s /bin/sh USER -c SCRIPT'
 		followsC := strings.HasPrefix(option, "-") && !strings.HasPrefix(option, "--") && strings.HasSuffix(option, "c")
-		const inScript = `%s is not allowed in a shell script, because the shell would execute the substituted text as code: use "$%s" there`
-		if shell && followsC {
-			return fmt.Errorf(inScript, placeholder, EnvItem)
+		if (shell && followsC) || slices.Contains(scripts, i) {
+			return fmt.Errorf(`%s is not allowed in a shell script, because the shell would execute the substituted text as code: use "$%s" there`, placeholder, EnvItem)
 		}
-		if slices.Contains(scripts, i) && c.OnWarning != nil {
-			c.OnWarning(fmt.Sprintf(inScript, placeholder, EnvItem))
+
+		isCommandLine := followsC || option == "--command" || strings.HasPrefix(arg, "--command=")
+		if isCommandLine && hasShellSyntax(strings.ReplaceAll(arg, placeholder, "")) {
+			return fmt.Errorf(`%s is not allowed in the command line after -c or --command, because the substituted text would be executed as code: use "$%s" there; if the argument is not code, put -- or another option before it`, placeholder, EnvItem)
 		}
 	}
 
@@ -122,6 +126,15 @@ func (c Command) CheckPlaceholder(placeholder string) error {
 		return fmt.Errorf("no argument of the command contains the placeholder %s", placeholder)
 	}
 	return nil
+}
+
+func isShell(file string) bool {
+	return slices.Contains([]string{"sh", "bash", "rbash", "dash", "ksh", "mksh", "zsh", "ash"}, programName(file))
+}
+
+// hasShellSyntax reports whether text contains whitespace, a quote or a shell operator.
+func hasShellSyntax(text string) bool {
+	return strings.ContainsFunc(text, unicode.IsSpace) || strings.ContainsAny(text, "'\"`$;&|<>()")
 }
 
 // shellScriptIndex returns the index of the script in the argv of a POSIX shell, and whether there is one. The

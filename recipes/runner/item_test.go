@@ -68,6 +68,13 @@ func TestSubstitutingWorkItemsIntoShellCodeIsRejected(t *testing.T) {
 		{"sh -c rm|{}", false},
 		{"env A=1 /bin/bash -ec rm|{}", false},
 		{"su -s /bin/sh user -c rm|{}", false},
+		{"sh -c -- {}", false},
+		{"sh -c - {}", false},
+		{"sh -ce {}", false},
+		{"sh -c -e +x {}", false},
+		{"bash -c -euo pipefail -O extglob {}", false},
+		{"bash --norc --rcfile file -cx {}", false},
+		{"sh -c {}|/bin/sh name {}", false},
 		{"sh -c -- script name {}", true},
 		{"bash --norc -o noclobber {}", true},
 		{"sh -e -- {}", true},
@@ -75,39 +82,48 @@ func TestSubstitutingWorkItemsIntoShellCodeIsRejected(t *testing.T) {
 		{"convert", false},
 		{"{}", false},
 	} {
-		c := runner.Command{Argv: strings.Fields(test.argv), OnWarning: func(text string) { t.Errorf("CheckPlaceholder(%q) warned %q, want no warning", test.argv, text) }}
-		err := c.CheckPlaceholder("{}")
+		err := runner.Command{Argv: strings.Fields(test.argv)}.CheckPlaceholder("{}")
 		assert.Equal(t, test.ok, err == nil, "whether CheckPlaceholder accepts %q (error %v)", test.argv, err)
 	}
 }
 
-// Replacing {} with a queue item inside an "sh -c" script allows shell injection. CheckPlaceholder must warn about the
-// script even if other shell options follow -c.
-func TestShellInjectionRiskIsDetectedWhenShellHasExtraOptions(t *testing.T) {
-	t.Parallel()
-	for _, argv := range []string{
-		"sh -c -- rm|{}",
-		"sh -c - rm|{}",
-		"sh -ce rm|{}",
-		"sh -c -e +x rm|{}",
-		"bash -c -euo pipefail -O extglob rm|{}",
-		"bash --norc --rcfile file -cx rm|{}",
+// Many programs other than shells execute the argument after -c.
+func TestSubstitutingWorkItemsIntoCommandLineIsRejected(t *testing.T) {
+	for _, test := range []struct {
+		argv []string
+		ok   bool
+	}{
+		{[]string{"zooctl", "lock", "run", "/l", "-c", "convert {}"}, false},
+		{[]string{"flock", "file", "--command", "convert\t{}"}, false},
+		{[]string{"runuser", "--command=convert {}"}, false},
+		{[]string{"su", "app", "-lc", "true;{}"}, false},
+		{[]string{"script", "-qec", "cat<{}"}, false},
+		{[]string{"fish", "-c", "cat|{}"}, false},
+		{[]string{"python3", "-c", "open('{}')"}, false},
+		{[]string{"grep", "-c", "error {}"}, false},
+		{[]string{"grep", "-c", "-e", "error {}"}, true},
+		{[]string{"gzip", "-c", "--", "My Files/{}"}, true},
+		{[]string{"gzip", "-c", "logs/{}"}, true},
+		{[]string{"wc", "-c", "{}"}, true},
+		{[]string{"flock", "file", "-c", "{}"}, true},
+		{[]string{"python3", "-c", "import sys", "{}"}, true},
+		{[]string{"rsync", "--sync", "My Files/{}"}, true},
+		{[]string{"echo", "done with {}"}, true},
 	} {
-		warned := false
-		c := runner.Command{Argv: strings.Fields(argv), OnWarning: func(string) { warned = true }}
-		assert.NoError(t, c.CheckPlaceholder("{}"), "CheckPlaceholder(%q)", argv)
-		assert.True(t, warned, "CheckPlaceholder(%q) must warn", argv)
+		err := runner.Command{Argv: test.argv}.CheckPlaceholder("{}")
+		assert.Equal(t, test.ok, err == nil, "whether CheckPlaceholder accepts %q (error %v)", test.argv, err)
 	}
+
+	err := runner.Command{Argv: []string{"wc", "-c", "<item>"}}.CheckPlaceholder("<item>")
+	assert.NoError(t, err, "CheckPlaceholder with shell operators in the placeholder itself")
 }
 
 func FuzzCheckPlaceholder(f *testing.F) {
 	f.Add("bash --rcfile x -co pipefail --")
 	f.Fuzz(func(t *testing.T, before string) {
 		c := runner.Command{Argv: append(strings.Split(before, " "), "sh", "-c", "--", "echo {}")}
-		warned := false
-		c.OnWarning = func(string) { warned = true }
-		if c.CheckPlaceholder("{}") == nil && !warned {
-			t.Errorf("CheckPlaceholder accepted %q silently, want an error or a warning", c.Argv)
+		if c.CheckPlaceholder("{}") == nil {
+			t.Errorf("CheckPlaceholder accepted %q, want an error", c.Argv)
 		}
 	})
 }

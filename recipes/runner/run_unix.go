@@ -258,16 +258,30 @@ func (r *run) handleNotice(notice shutdown.Notice, processes string) {
 		r.warn("%s", withHint("killing the job with SIGKILL, because it is still running after the grace period", r.GraceHint))
 	case shutdown.KilledAtLeaseEnd:
 		r.warn("killing the job with SIGKILL, because it is still running at the end of its lease")
-	case shutdown.TerminatingLeftovers:
-		if !r.wasInterrupted && !isKeySignal(r.outcome.Signal) { // Survivors does not apply after a signal
-			processes = withHint(processes, r.SurvivorsHint)
-		}
-		r.warn("the command has exited; terminating its remaining processes: %s", processes)
+	case shutdown.TerminatingLeftovers, shutdown.CutShort:
+		r.handleLeftovers(notice, processes)
 	case shutdown.Waiting:
 		r.message("the command has exited; waiting for its remaining processes: %s", processes)
 	case shutdown.DaemonsLeftRunning:
 		r.message("still running after the command: %s", withHint(processes, r.SurvivorsHint))
 	}
+}
+
+// handleLeftovers reports that processes which outlived the command are being terminated, and fails the job if the
+// notice says so.
+func (r *run) handleLeftovers(notice shutdown.Notice, processes string) {
+	hint := r.SurvivorsHint
+	if notice == shutdown.CutShort && r.outcome.Code == 0 {
+		r.outcome.Code = codeCutShort
+		r.outcome.CutShort = true
+		processes += "; " + cutShortMessage
+		hint = r.CutShortHint
+	}
+
+	if r.wasInterrupted || r.outcome.Lost || isKeySignal(r.outcome.Signal) {
+		hint = "" // no value of Survivors would have spared the processes
+	}
+	r.warn("the command has exited; terminating its remaining processes: %s", withHint(processes, hint))
 }
 
 // recordStatus records the exit status of the main process.

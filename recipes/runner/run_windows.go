@@ -68,6 +68,10 @@ func Run(ctx context.Context, c Command, lease Lease) (o Outcome, err error) {
 	err = r.eventLoop(ctx, cmd.Process)
 	_ = cmd.Wait() // waits for the remaining output; the exit code is read below
 	o.Code = cmd.ProcessState.ExitCode()
+	if r.isCutShort {
+		o.Code = codeCutShort
+		o.CutShort = true
+	}
 	if uint32(o.Code) == uint32(windows.STATUS_CONTROL_C_EXIT) {
 		o.Code, o.Signal = 128+int(syscall.SIGINT), syscall.SIGINT
 	}
@@ -83,6 +87,7 @@ type run struct {
 	job            winproc.Job
 	signals        chan os.Signal
 	wasInterrupted bool
+	isCutShort     bool // see Outcome.CutShort
 }
 
 // handleSignals installs handlers for Ctrl-C and for the console being closed, which Go reports as SIGTERM.
@@ -177,10 +182,7 @@ func (r *run) eventLoop(ctx context.Context, mainProcess *os.Process) (cause err
 			}
 		case <-check:
 		case <-graceExpired:
-			if r.OnWarning != nil {
-				r.OnWarning(withHint("the command has exited; terminating its remaining processes", r.SurvivorsHint))
-			}
-			r.job.Kill(killedExitCode)
+			r.killLeftovers(mainProcess)
 		case <-done:
 			done, cause = nil, context.Cause(ctx)
 			r.job.Kill(killedExitCode)
@@ -192,6 +194,25 @@ func (r *run) eventLoop(ctx context.Context, mainProcess *os.Process) (cause err
 			return cause
 		}
 	}
+}
+
+// killLeftovers kills the processes that have outlived the command, and records whether that fails the job.
+func (r *run) killLeftovers(mainProcess *os.Process) {
+	var code uint32
+	_ = mainProcess.WithHandle(func(h uintptr) { _ = windows.GetExitCodeProcess(windows.Handle(h), &code) }) // the handle is open
+	r.isCutShort = code == 0 && (r.Survivors == SurvivorsFail || r.Survivors == SurvivorsFailAndKill)
+
+	warning := "the command has exited; terminating its remaining processes"
+	hint := r.SurvivorsHint
+	if r.isCutShort {
+		warning += "; " + cutShortMessage
+		hint = r.CutShortHint
+	}
+	if r.OnWarning != nil {
+		r.OnWarning(withHint(warning, hint))
+	}
+
+	r.job.Kill(killedExitCode)
 }
 
 // interrupt records the first Ctrl-C, which the console also delivers to the command. A second Ctrl-C kills

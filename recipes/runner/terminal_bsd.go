@@ -24,6 +24,9 @@ func restoreDefault(syscall.Signal) {}
 // stopSelf suspends this program, and returns when it is resumed.
 func stopSelf() { _ = syscall.Kill(os.Getpid(), syscall.SIGSTOP) }
 
+// callersWait returns true, because the answer needs Linux's /proc.
+func callersWait() bool { return true }
+
 // These functions do nothing because they need Linux's /proc.
 func isStopped(int) bool            { return false }
 func continueStopped(_, _ int)      {}

@@ -50,8 +50,11 @@ func (t *terminal) readModes() *unix.Termios {
 // addIfForeground appends the terminal to files if the command should start in the foreground. That requires
 // this program to be in the foreground, and the command's stdin and stdout to be the terminal. In a pipeline
 // other programs may need the terminal, so the command gets it only when it tries to use it.
+//
+// The same goes for a caller that does not wait for this program. Its next read would suspend it. Resuming it at once
+// is no remedy, because the user's shell may already have seen it stop, and taken the terminal.
 func (t *terminal) addIfForeground(files []*os.File, stdin, stdout any) []*os.File {
-	if t == nil || !t.inForeground() || !isTerminalFile(stdin) || !isTerminalFile(stdout) {
+	if t == nil || !t.inForeground() || !isTerminalFile(stdin) || !isTerminalFile(stdout) || !callersWait() {
 		return files
 	}
 	t.givenToJob = true

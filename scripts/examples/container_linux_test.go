@@ -128,7 +128,8 @@ func TestLockHoldWarnsOnlyIfTermCannotStopTheScript(t *testing.T) {
 			code         int
 		}{
 			{hold, "--term", true, 0},
-			{hold, "", false, 0},
+			{hold, "", true, 0},
+			{hold, "--term=false", false, 0},
 			{"child $1; exit", "--term", false, 0},
 			{trap + ";" + hold + `; zooctl rm "$ZOOCTL_LOCK_NODE"; while :; do sleep 0.05; done`, "--term", false, 143},
 		} {

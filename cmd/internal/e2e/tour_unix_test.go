@@ -91,7 +91,7 @@ latch hit /latch
 latch * /latch
 latch wait /latch -w 10ms
 lock run /lock -- true
-lock hold /lock --pid PID
+lock hold /lock --pid PID --term=false
 lock * /lock
 lock ask /lock
 sessions

@@ -13,28 +13,15 @@ import (
 // Options holds the command-line settings for supervising a job, such as the command of 'lock run'. The grace
 // period is configured separately.
 type Options struct {
-	OnSuspend   runner.OnSuspend
-	Survivors   runner.Survivors
-	NoGuard     bool // run the job without a watchdog process
-	Status      StatusFile
-	SignalScope SignalScope
+	OnSuspend runner.OnSuspend
+	NoGuard   bool // run the job without a watchdog process
+	Status    StatusFile
 }
-
-// SignalScope is the value of --signal-scope.
-type SignalScope int
-
-// The possible recipients of a forwarded reload signal.
-const (
-	ScopeGroup SignalScope = iota
-	ScopeCommand
-)
 
 // Apply copies the options to run.
 func (o *Options) Apply(run *runner.Command) {
 	run.OnSuspend = o.OnSuspend
-	run.Survivors = o.Survivors
 	run.NoGuard = o.NoGuard
-	run.SignalCommandOnly = o.SignalScope == ScopeCommand
 	if o.Status.file != nil {
 		run.Notify = o.Status.Write
 	}

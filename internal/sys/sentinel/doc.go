@@ -29,4 +29,6 @@ type Options struct {
 	// SIGQUIT sent with kill. Such a sentinel is a fork of the caller with this process name. It keeps a
 	// copy-on-write snapshot of the caller's memory. Only Linux supports it; see [Sentinel.ChecksSender].
 	ForkName string
+	// Answers makes a shell sentinel support [Sentinel.IsUnsignalled].
+	Answers bool
 }

@@ -65,7 +65,7 @@ func startFork(o Options) (*Sentinel, error) {
 		return nil, errno
 	}
 
-	s := &Sentinel{PID: int(pid), stdinFD: -1}
+	s := &Sentinel{PID: int(pid), stdinFD: -1, stdoutFD: -1}
 	if err := syscall.Setpgid(s.PID, o.Group); err != nil {
 		_ = syscall.Kill(s.PID, syscall.SIGKILL) // signalling our own child cannot fail
 		_, _ = syscall.Wait4(s.PID, nil, 0, nil) // no EINTR, because Go's signal handlers use SA_RESTART

@@ -9,15 +9,19 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/rawpipe"
 )
 
-// shellScript waits for a line on stdin. It clears TMOUT so that bash does not time out, and traps SIGQUIT to
-// avoid a core file.
-const shellScript = `trap 'exit 131' QUIT; TMOUT=; read witness` // not advice: a shell runs it
+// shellScript waits for an empty line on stdin, and answers every other line with a newline. It clears TMOUT so that
+// bash does not time out, and traps SIGQUIT to avoid a core file.
+const shellScript = `trap 'exit 131' QUIT; TMOUT=; while read witness && [ "$witness" ]; do echo; done` // not advice: a shell runs it
+
+// IsShell reports whether argv is the command line of a shell sentinel.
+func IsShell(argv []string) bool { return len(argv) == 3 && argv[2] == shellScript }
 
 // Sentinel is an idle child process whose wait status reveals the signals that it receives. It exits with its
 // parent.
 type Sentinel struct {
 	PID       int
 	stdinFD   int // the write end of a shell sentinel's stdin, or -1 for a forked sentinel
+	stdoutFD  int // the read end of its stdout with Options.Answers, or else -1
 	dismissed bool
 }
 
@@ -56,7 +60,16 @@ func startShell(o Options) (*Sentinel, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = syscall.Close(ends[0]) }()
+	defer closeFDs(ends[0])
+
+	answers := [2]int{-1, -1} // -1 closes the sentinel's stdout
+	if o.Answers {
+		if answers, err = rawpipe.New(); err != nil {
+			closeFDs(ends[1])
+			return nil, err
+		}
+		defer closeFDs(answers[1])
+	}
 
 	sys := &syscall.SysProcAttr{Setsid: o.Group == OwnSession}
 	if !sys.Setsid && o.Group != syscall.Getpgrp() {
@@ -66,14 +79,40 @@ func startShell(o Options) (*Sentinel, error) {
 	pid, err := syscall.ForkExec("/bin/sh", []string{"sh", "-c", shellScript}, &syscall.ProcAttr{
 		Dir:   "/",
 		Env:   o.Env,
-		Files: []uintptr{uintptr(ends[0]), closed, closed},
+		Files: []uintptr{uintptr(ends[0]), uintptr(answers[1]), closed},
 		Sys:   sys,
 	})
 	if err != nil {
-		_ = syscall.Close(ends[1])
+		closeFDs(ends[1], answers[0])
 		return nil, err
 	}
-	return &Sentinel{PID: pid, stdinFD: ends[1]}, nil
+	return &Sentinel{PID: pid, stdinFD: ends[1], stdoutFD: answers[0]}, nil
+}
+
+// closeFDs closes the descriptors that are not -1.
+func closeFDs(fds ...int) {
+	for _, fd := range fds {
+		if fd >= 0 {
+			_ = syscall.Close(fd) // there is no buffered data to lose
+		}
+	}
+}
+
+// IsUnsignalled reports whether no terminating signal has been sent to a sentinel that was started with
+// [Options].Answers. The wait status cannot tell, because a signalled process can take long to exit on a busy
+// machine. The sentinel is therefore asked for an answer, which it cannot give while such a signal is pending.
+func (s *Sentinel) IsUnsignalled() bool {
+	_ = syscall.Kill(s.PID, syscall.SIGCONT) // a stopped sentinel would never answer
+	if _, err := syscall.Write(s.stdinFD, []byte("?\n")); err != nil {
+		return false
+	}
+
+	var answer [1]byte
+	for {
+		if n, err := syscall.Read(s.stdoutFD, answer[:]); err != syscall.EINTR {
+			return n == 1
+		}
+	}
 }
 
 // ChecksSender reports whether the sentinel can tell a keyboard signal from one sent with kill.
@@ -129,9 +168,7 @@ func (s *Sentinel) HandleWaitStatus(status syscall.WaitStatus) (seen syscall.Sig
 		return by, false
 	}
 
-	if s.stdinFD >= 0 {
-		_ = syscall.Close(s.stdinFD)
-	}
+	closeFDs(s.stdinFD, s.stdoutFD)
 	running.Lock()
 	delete(running.pids, s.PID)
 	running.Unlock()

@@ -36,6 +36,7 @@ type Attempt struct {
 	Item        *runner.Item // the queue item or task payload to process; nil if there is none
 	Placeholder string       // if not empty, replaced by the item in the arguments
 	NoStdin     bool         // do not pass the item on stdin
+	KeepStdin   bool         // pass the item on stdin even if it replaces Placeholder
 
 	Output *Output // if set, the command's stdout and stderr are printed through it
 	Label  []byte  // the line prefix that Output uses for this attempt
@@ -49,6 +50,7 @@ type Attempt struct {
 
 	Slot       int      // the worker's slot number, starting at 1; 0 if slots are not used
 	Number     int      // 1 for the first run; 0 if runs are not counted
+	IsLast     bool     // the item is not retried if this attempt fails
 	Lock       Lock     // zero if the attempt has no fencing token
 	FenceNodes []string // the command's "zooctl --fenced" writes succeed only while these znodes exist
 	Env        []string // additional environment variables, as NAME=VALUE
@@ -69,6 +71,8 @@ type Result struct {
 	Ran     bool   // the command ran and exited without being stopped by the worker
 	Err     error  // the cause, if Verdict is WorkerFault
 	NoStart bool   // the lease was lost before the command started
+
+	CutShort bool // Verdict is BadInput because of runner.Outcome.CutShort
 }
 
 var (
@@ -99,7 +103,7 @@ func (a Attempt) Run(ctx context.Context) Result {
 		}
 	}
 	cmd.Env = a.environment(cmd.Env)
-	if a.NoStdin {
+	if a.NoStdin || (a.Placeholder != "" && !a.KeepStdin) {
 		cmd.Stdin = nil
 	}
 
@@ -107,6 +111,7 @@ func (a Attempt) Run(ctx context.Context) Result {
 	running, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 
+	var r Result
 	finish := func() error { return nil }
 	printing, abandon := context.WithCancelCause(context.WithoutCancel(ctx)) // output in the Backlog outlives ctx
 	defer context.AfterFunc(ctx, func() { abandon(context.Cause(ctx)) })()
@@ -114,13 +119,13 @@ func (a Attempt) Run(ctx context.Context) Result {
 		p := a.Output.newPrinter(printing, a.Label, stop)
 		cmd.Stdout = &p.stdout
 		cmd.Stderr = &p.stderr
-		finish = p.finish
+		finish = func() error { return p.finish(a.runsAgain(r)) }
 	}
 	if a.Limit > 0 && a.Backlog != nil {
 		finish = a.limitPrinting(printing, &cmd, finish)
 	}
 
-	r := a.execute(running, cmd)
+	r = a.execute(running, cmd)
 	switch err := finish(); {
 	case err == nil, r.Verdict == LeaseLost:
 		return r
@@ -129,6 +134,20 @@ func (a Attempt) Run(ctx context.Context) Result {
 	default:
 		err = printError(err)
 		return Result{Verdict: WorkerFault, Code: max(r.Code, 1), Why: err.Error(), Err: err}
+	}
+}
+
+// runsAgain reports whether the item returns to the queue after an attempt with result r.
+func (a Attempt) runsAgain(r Result) bool {
+	switch r.Verdict {
+	case Done, BadInput:
+		return false
+	case Failed:
+		return !a.IsLast
+	case LeaseLost: // the attempt counts, so the next worker sets the item aside if it was the last
+		return !a.IsLast || r.NoStart
+	default:
+		return true
 	}
 }
 
@@ -208,10 +227,13 @@ func (a Attempt) execute(ctx context.Context, cmd runner.Command) Result {
 		return Result{Verdict: WorkerFault, Code: codeNotFound, Why: err.Error(), Err: err}
 	case err != nil:
 		return Result{Verdict: WorkerFault, Code: codeCannotRun, Why: err.Error(), Err: err}
+	case out.Code != CodeRetryLater && stop.wasInterrupted(ctx, out, time.Since(began)):
+		return Result{Verdict: Interrupted, Code: max(out.Code, 1), Why: "the command was stopped together with the worker"}
 	case out.Code == 0:
 		return Result{Verdict: Done, Ran: true}
-	case out.Code != CodeRetryLater && stop.wasInterrupted(ctx, out, time.Since(began)):
-		return Result{Verdict: Interrupted, Code: out.Code, Why: "the command was stopped together with the worker"}
+	case out.CutShort:
+		// A retry would repeat the work, and leave the same processes behind.
+		return Result{Verdict: BadInput, Code: out.Code, CutShort: true, Why: "the command left processes behind that had to be terminated"}
 	case VerdictOf(out.Code) == Failed && (pipe.ReaderIsGone(cmd.Stdout) || pipe.ReaderIsGone(a.Command.Stderr)):
 		return Result{Verdict: WorkerFault, Code: out.Code, Why: errNoReader.Error(), Err: errNoReader}
 	case out.Signal != 0:

@@ -61,7 +61,7 @@ func TestCommandReceivesAttemptNumberAndLockDetailsInEnvironment(t *testing.T) {
 	var out strings.Builder
 	attempt := job.Attempt{
 		Command: shell(`echo "$(cat) $1 $ZOOCTL_ITEM $ZOOCTL_TRY $ZOOCTL_LOCK_PATH $ZOOCTL_LOCK_NODE $ZOOCTL_FENCE $ZOOCTL_FENCE_NODES $OWN"`),
-		Item:    &runner.Item{Data: []byte("x")}, Placeholder: "{}", Number: 2,
+		Item:    &runner.Item{Data: []byte("x")}, Placeholder: "{}", KeepStdin: true, Number: 2,
 		Lock: job.Lock{Path: "/l", Node: "/l/n", Fence: 7}, FenceNodes: []string{"/w"}, Env: []string{"OWN=own"},
 	}
 	attempt.Command.Stdout = &out

@@ -41,7 +41,7 @@ func TestBlockedOutputDoesNotDelayTheResultPastTheLimit(t *testing.T) {
 			cmd.Stderr = cmd.Stdout
 
 			ctx, cancel := context.WithCancel(t.Context())
-			r := job.Attempt{Command: cmd, Limit: 2 * time.Second, Backlog: &backlog, Messages: io.Discard, Output: job.NewOutput(cmd, test.streams)}.Run(ctx)
+			r := job.Attempt{Command: cmd, IsLast: true, Limit: 2 * time.Second, Backlog: &backlog, Messages: io.Discard, Output: job.NewOutput(cmd, test.streams)}.Run(ctx)
 			cancel()
 			assert.Equal(t, test.code, r.Code, "exit code in %+v", r)
 			assert.True(t, backlog.IsBlocked(), "IsBlocked before the output is read")

@@ -58,7 +58,7 @@ func TestTerminalOutputRepeatsJobPrefixAfterCarriageReturn(t *testing.T) {
 			}
 			expect(c.running)
 
-			assert.NoError(t, a.finish(), "finish")
+			assert.NoError(t, a.finish(false), "finish")
 			expect(c.running + c.atExit)
 		})
 	}

@@ -42,6 +42,14 @@ func (s *spool) add(b []byte) (err error) {
 
 func (s *spool) isEmpty() bool { return s.fileSize == 0 && len(s.inMemory) == 0 }
 
+// discard empties the spool, and returns the number of bytes that it held.
+func (s *spool) discard() int64 {
+	size := s.fileSize + int64(len(s.inMemory))
+	s.close()
+	*s = spool{}
+	return size
+}
+
 func (s *spool) close() {
 	if s.file != nil {
 		_ = s.file.Close()

@@ -20,7 +20,7 @@ const signalDeliveryWindow = 200 * time.Millisecond
 const stopReactionTime = time.Second
 
 // stopDetector determines whether the signal that stops a worker also reached its commands, as happens when
-// systemd stops a unit. Such an attempt should not count as a failure.
+// systemd stops a unit. Such an attempt counts neither as a failure nor as a success.
 //
 // The exit code is not enough to tell, because a command may catch the signal and exit with any code. The
 // detector therefore runs a signal sentinel: an idle child process that such a signal terminates too. The
@@ -37,8 +37,8 @@ type stopDetector struct {
 type stopDetectorKey struct{}
 
 // WithStopDetector returns a context that carries a stop detector, to be passed to [Attempt.Run]. stopping
-// must be closed when the worker is asked to stop. If an attempt fails because the same signal reached its
-// command, its verdict is [Interrupted]. The worker must call release after its last attempt.
+// must be closed when the worker is asked to stop. If the same signal reaches an attempt's command, the
+// verdict is [Interrupted]. The worker must call release after its last attempt.
 func WithStopDetector(ctx context.Context, stopping <-chan struct{}) (_ context.Context, release func()) {
 	if stopping == nil {
 		return ctx, func() {}
@@ -75,20 +75,19 @@ func (d *stopDetector) close() {
 	d.replaceSentinel()
 }
 
-// replaceSentinel stops the current sentinel and sets d.signalled if a signal had terminated it. Checking
-// whether the sentinel is still running would not be conclusive, because a signaled process can take long to
-// exit on a busy machine. Unless d is closed, a new sentinel is started first, so that no signal is missed.
+// replaceSentinel stops the current sentinel and sets d.signalled if a signal had terminated it. Unless d is
+// closed, a new sentinel is started first, so that no signal is missed.
 func (d *stopDetector) replaceSentinel() {
 	old := d.sentinel
 	d.sentinel = nil
 	if !d.closed {
-		d.sentinel, _ = sentinel.Start(sentinel.Options{Group: sentinel.OwnSession, Env: os.Environ()})
+		d.sentinel, _ = sentinel.Start(sentinel.Options{Group: sentinel.OwnSession, Env: os.Environ(), Answers: true})
 		d.closed = d.sentinel == nil
 	}
 	d.signalled = old.Finish() != 0 || d.signalled
 }
 
-// wasInterrupted reports whether the worker's stop signal reached a command that failed after running for the
+// wasInterrupted reports whether the worker's stop signal reached a command that exited after running for the
 // given time. The sender may signal the worker, the sentinel and the command in any order.
 //
 // SIGKILL is never the stop signal. It usually means that the command ran out of memory, and systemd reacts by
@@ -102,14 +101,20 @@ func (d *stopDetector) wasInterrupted(ctx context.Context, out runner.Outcome, r
 		return d.stopsWithin(stopReactionTime)
 	}
 
-	// Waiting for 1/20 of the run time slows ordinary failures down by at most 5%.
-	if d.stopsWithin(min(runTime/20, signalDeliveryWindow)) {
+	// Waiting for 1/20 of the run time slows ordinary failures down by at most 5%. An ordinary success does not wait.
+	var patience time.Duration
+	if out.Code != 0 {
+		patience = min(runTime/20, signalDeliveryWindow)
+	}
+	if d.stopsWithin(patience) {
 		await.Sleep(ctx, signalDeliveryWindow)
 	}
 
+	// A command can exit before the worker has reacted to the signal, so the sentinel is asked in any case. It is kept
+	// if it answers. That makes it older than all commands, so a sender that goes by age or PID signals it first.
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if !d.signalled {
+	if !d.signalled && d.sentinel != nil && !d.sentinel.IsUnsignalled() {
 		d.replaceSentinel()
 	}
 
@@ -120,6 +125,10 @@ func (d *stopDetector) wasInterrupted(ctx context.Context, out runner.Outcome, r
 
 // stopsWithin waits up to limit for the worker to be asked to stop, and reports whether it was.
 func (d *stopDetector) stopsWithin(limit time.Duration) bool {
+	if isStopping := await.IsClosed(d.stopping); isStopping || limit <= 0 {
+		return isStopping
+	}
+
 	select {
 	case <-d.stopping:
 		return true

@@ -7,7 +7,7 @@ type Verdict int
 const (
 	Done        Verdict = iota // the command succeeded
 	RetryLater                 // retry later without counting this attempt
-	BadInput                   // the input is invalid; give up without retrying
+	BadInput                   // give up without retrying, usually because the input is invalid
 	Failed                     // retry until the attempt limit is reached
 	LeaseLost                  // the worker may have lost its session, so the work passes to another worker
 	Cancelled                  // the caller canceled the command

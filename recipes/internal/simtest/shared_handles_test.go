@@ -250,7 +250,7 @@ func TestHoldKeepsConnAfterLosingItsLock(t *testing.T) {
 
 		keeping, cancel := context.WithCancel(ctx)
 		defer cancel()
-		s.want("Keep", hold.Keep(keeping, held, func(string) error { return nil }, cancel), nil)
+		s.want("Keep", hold.Keep(keeping, held, func(string) error { return nil }, func(context.Context) { cancel() }), nil)
 		checkNotClosed(s.World, s.conn)
 	})
 }

@@ -119,7 +119,7 @@ var sharedUses = []sharedUse{
 			return
 		}
 
-		if err := hold.Keep(ctx, held, func(string) error { return nil }, func() {}); err != nil {
+		if err := hold.Keep(ctx, held, func(string) error { return nil }, func(context.Context) {}); err != nil {
 			r.release(ctx, held)
 		}
 	}},

@@ -30,6 +30,12 @@ whoami >>"$ZOOCTL_ITEM"
 [ "$ZOOCTL_ITEM" != huge ] || exec dd if=/dev/zero of=/dev/null bs=300M count=1
 until [ -e finish ]; do sleep 0.5; done
 touch finished'
+# This unit has systemd's default KillMode and no ExecStop, so a stop signals the jobs too.
+sed '/^ExecStop=/d; s#/usr/local/bin/thumbnail#/usr/local/bin/graceful#' /mnt/worker.service >/etc/systemd/system/plain.service
+program /usr/local/bin/graceful 'cd /run/test
+trap "exit 0" TERM
+whoami >>started
+sleep infinity & wait'
 systemctl -q enable "${units[@]}"
 systemctl set-property worker MemoryMax=100M
 
@@ -89,6 +95,27 @@ check_stop_lets_jobs_finish() {
   await test -e finished
 }
 
+check_stop_of_whole_unit_returns_items() {
+  seq 4 | zooctl queue push $queue --lines
+  for round in 1 2 3; do
+    systemctl start plain
+    await has_lines started $((round * 4))
+    stop_cleanly plain
+    same "items after stop $round" "$(zooctl queue len $queue)" 4
+  done
+}
+
+# systemd signals a unit's main process first, so the opposite order needs kill.
+check_items_return_if_jobs_are_signalled_first() {
+  seq 4 | zooctl queue push $queue --lines
+  systemctl start plain
+  await has_lines started 4
+  # shellcheck disable=SC2046 # one argument for each process
+  kill $(grep -vx "$(property plain MainPID)" /sys/fs/cgroup/system.slice/plain.service/cgroup.procs | grep -vxFf <(pgrep -x guard) | sort -n)
+  stop_cleanly plain
+  same 'items after the stop' "$(zooctl queue len $queue)" 4
+}
+
 check_reload_spares_child_processes() {
   start_election
   systemctl reload standby leader
@@ -130,7 +157,7 @@ for check in $(compgen -A function check_); do
   [ $code = 0 ] || journalctl --after-cursor "$cursor" "${units[@]/#/-u}" | tail -n 30
   echo "@exit $code"
   touch /run/test/finish
-  systemctl stop "${units[@]}"
+  systemctl stop plain "${units[@]}"
   systemctl stop zk
   systemctl reset-failed
   rm -rf /run/test /var/zk /etc/nginx/zk.d

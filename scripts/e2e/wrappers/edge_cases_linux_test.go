@@ -42,7 +42,7 @@ func TestResigningLeadershipTerminatesLeadersDescendantProcesses(t *testing.T) {
 
 func TestSighupAndSigusr1AreNotForwardedToDaemonizedChildren(t *testing.T) {
 	c := newPipelineScenario(t, `trap 'echo >> reloads' HUP USR1; setsid ./work "$slot" & while :; do wait; done`)
-	c.launch("zooctl elect run $P --")
+	c.launch("zooctl elect run $P --signal-scope group --")
 	for i, sig := range []syscall.Signal{syscall.SIGHUP, syscall.SIGUSR1} {
 		c.signalHolder(sig)
 		c.until("the reload", func() bool { return len(c.read("reloads")) > i })

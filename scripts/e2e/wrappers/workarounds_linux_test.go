@@ -50,7 +50,7 @@ func TestSigtermToZooctlLetsJobRunItsExitTrap(t *testing.T) {
 }
 
 // With flock, a script that receives SIGTERM keeps its lock until its child process exits. A zooctl user must be able
-// to get the same behaviour with "lock run --grace", or by trapping SIGTERM in the script.
+// to get the same behaviour with --grace, or by trapping SIGTERM in the script.
 func TestScriptThatGetsSigtermCanKeepLockUntilItsChildExits(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
@@ -58,9 +58,10 @@ func TestScriptThatGetsSigtermCanKeepLockUntilItsChildExits(t *testing.T) {
 		line, take string
 		withFlock  bool
 	}{
-		"flock":    {"./script", "exec 9> lockfile; flock 9", true},
-		"lock run": {"zooctl lock run $P --grace 1m -- ./script", ":", false},
-		"trap":     {"./script", "trap 'exit 143' TERM; zooctl lock hold $P --pid $$", false},
+		"flock":     {"./script", "exec 9> lockfile; flock 9", true},
+		"lock run":  {"zooctl lock run $P --grace 1m -- ./script", ":", false},
+		"lock hold": {"./script", `eval "$(zooctl lock hold $P --pid $$ --grace 1m)"`, false},
+		"trap":      {"./script", "trap 'exit 143' TERM; zooctl lock hold $P --pid $$", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -49,7 +49,8 @@ func TestOnlyInterruptedJobsAreRetriedAfterWorkerShutdown(t *testing.T) {
 			{"killed", "-", stopUnit, true},
 			{"fails in its trap", "exit 1", stopUnit, true},
 			{"signalled before the worker", "exit 1", (*fixture).stopUnit, true},
-			{"succeeds in its trap", "exit 0", stopUnit, false},
+			{"succeeds in its trap", "exit 0", stopUnit, true},
+			{"succeeds before the worker is signalled", "exit 0", (*fixture).stopUnit, true},
 			{"fails during a drain", "-", drain, false},
 		} {
 			t.Run(w.work+","+c.name, func(t *testing.T) {

@@ -32,6 +32,8 @@ type Candidate struct {
 // Run waits for leadership and runs cmd while leading. With Rejoin, it repeats until an error or a signal
 // occurs.
 func (cand Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.Command) (Result, error) {
+	cmd.Survivors = cmd.Survivors.ForService()
+
 	restarts := restartLog{notice: c.Notice}
 	if cand.Rejoin || r.Verbose {
 		r.onAcquired = restarts.reportTakeover
@@ -85,6 +87,10 @@ func (cand Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.
 func (cand Candidate) runOnLost(ctx context.Context, path string, why error) error {
 	cmd := *cand.OnLost
 	cmd.Env = append(slices.Clip(cmd.Env), recipes.EnvLockPath+"="+path, fmt.Sprintf("ZOOCTL_LOST=%v", why))
+	if cmd.Survivors == runner.SurvivorsFail {
+		cmd.Survivors = runner.SurvivorsWarn // nothing depends on the hook's success
+	}
+
 	out, err := runner.Run(ctx, cmd, nil)
 	if err == nil && out.Code != 0 {
 		err = fmt.Errorf("exit status %d", out.Code)

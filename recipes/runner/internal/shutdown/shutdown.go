@@ -18,10 +18,12 @@ type LeftoverPolicy int
 
 // The policies for leftover processes. Their values must match those of runner.Survivors.
 const (
-	ReportDaemons LeftoverPolicy = iota // terminate the process group; report daemons and let them run
+	ReportDaemons LeftoverPolicy = iota // terminate all but the daemons; report those and let them run
 	WaitForAll
 	TerminateDaemons
 	LeaveAll
+	FailAndReportDaemons    // like ReportDaemons, with the notice CutShort
+	FailAndTerminateDaemons // like TerminateDaemons, with the notice CutShort
 )
 
 // Rules holds a job's grace periods and its policy for leftover processes.
@@ -39,12 +41,13 @@ type Target int
 
 // The sets of processes that a signal can be sent to.
 const (
-	Nobody     Target = iota
-	Group             // processes in the command's process group
-	Daemons           // processes outside the command's process group
-	Background        // processes that ignore SIGINT and SIGQUIT, as a script's "cmd &" does
-	Nohup             // processes that ignore SIGHUP
-	Main              // the main process
+	Nobody      Target = iota
+	Group              // processes in the command's process group
+	OtherGroups        // processes outside the command's process group
+	NonDaemons         // processes that are not daemons
+	Background         // processes that ignore SIGINT and SIGQUIT, as a script's "cmd &" does
+	Nohup              // processes that ignore SIGHUP
+	Main               // the main process
 	Everyone
 )
 
@@ -67,15 +70,16 @@ const (
 	KilledOnRequest                        // a second signal asked to kill the job
 	TerminatingLeftovers                   // processes that outlived the command are being terminated
 	Waiting                                // processes that outlived the command are awaited without a timeout
-	DaemonsLeftRunning                     // the job is over, but processes outside its process group keep running
+	DaemonsLeftRunning                     // the job is over, but its daemons keep running
 	KilledAfterGrace                       // the job gets SIGKILL because its grace period is over
 	KilledAtLeaseEnd                       // the job gets SIGKILL because its lease ends before the grace period does
+	CutShort                               // like TerminatingLeftovers, but the job fails because they are not all daemons
 )
 
 // Remaining describes the processes that still run after the main process has exited.
 type Remaining struct {
-	Group bool // at least one process remains in the command's process group
-	Any   bool // at least one process remains, in any process group
+	NonDaemon bool // at least one process remains that is not a daemon
+	Any       bool // at least one process remains
 }
 
 // Step lists the actions that the caller must perform now.
@@ -106,6 +110,7 @@ type Machine struct {
 	stageDeadline  time.Duration
 	mustExit       Target // processes that must exit; Everyone unless the command exits on its own
 	exitedOnItsOwn bool   // the command exited without being asked to, so Rules.Leftovers applies
+	failsIfCut     bool   // terminating the leftover processes makes the job fail, and they have not been terminated yet
 	mainExited     bool
 	leaseExpired   bool
 
@@ -242,7 +247,7 @@ func (m *Machine) terminateUnreached() {
 	// Neither a terminal's signals nor a forwarded SIGHUP go beyond the process group, so the daemons missed such a
 	// signal.
 	if _, ok := m.forwarded[m.exitSignal]; !ok || m.exitSignal == syscall.SIGHUP {
-		m.send(syscall.SIGTERM, Daemons)
+		m.send(syscall.SIGTERM, OtherGroups)
 	}
 	if m.exitSignal == syscall.SIGHUP {
 		m.send(syscall.SIGTERM, Nohup)
@@ -253,15 +258,17 @@ func (m *Machine) terminateUnreached() {
 
 func (m *Machine) applyLeftovers(now time.Duration) {
 	m.exitedOnItsOwn = true
+	m.failsIfCut = m.Leftovers == FailAndReportDaemons || m.Leftovers == FailAndTerminateDaemons
+
 	switch m.Leftovers {
 	case LeaveAll:
 		m.mustExit = Nobody
 	case WaitForAll:
 		m.addNotice(Waiting)
-	case ReportDaemons:
-		m.mustExit = Group
+	case ReportDaemons, FailAndReportDaemons:
+		m.mustExit = NonDaemons
 		fallthrough
-	case TerminateDaemons:
+	case TerminateDaemons, FailAndTerminateDaemons:
 		m.stage, m.stageDeadline = finishing, now+m.LeftoverGrace
 	}
 }
@@ -270,7 +277,7 @@ func (m *Machine) applyLeftovers(now time.Duration) {
 func (m *Machine) Step(now time.Duration, remainingProcs Remaining) Step {
 	if m.isOver(remainingProcs) {
 		m.step.Sends, m.step.Over = nil, true
-		if remainingProcs.Any && m.mustExit == Group {
+		if remainingProcs.Any && m.mustExit == NonDaemons {
 			m.addNotice(DaemonsLeftRunning)
 		}
 	} else {
@@ -286,7 +293,7 @@ func (m *Machine) Step(now time.Duration, remainingProcs Remaining) Step {
 }
 
 func (m *Machine) isOver(remainingProcs Remaining) bool {
-	return m.mainExited && (m.mustExit == Nobody || (m.mustExit == Group && !remainingProcs.Group) || !remainingProcs.Any)
+	return m.mainExited && (m.mustExit == Nobody || (m.mustExit == NonDaemons && !remainingProcs.NonDaemon) || !remainingProcs.Any)
 }
 
 func (m *Machine) applyLease(now time.Duration) {
@@ -304,10 +311,23 @@ func (m *Machine) applyLease(now time.Duration) {
 }
 
 func (m *Machine) advance(now time.Duration, remainingProcs Remaining) {
-	onlyDaemons := m.exitedOnItsOwn && !remainingProcs.Group // daemons are not expected to finish on their own
+	onlyDaemons := m.exitedOnItsOwn && !remainingProcs.NonDaemon // daemons are not expected to finish on their own
+	mustTerminate := m.stage == finishing && (now >= m.stageDeadline || onlyDaemons)
+
+	// A signal or the loss of the lease can terminate the leftover processes before their time is up.
+	isCut := mustTerminate || m.stage >= terminating
 	switch {
-	case m.stage == finishing && (now >= m.stageDeadline || onlyDaemons):
+	case isCut && m.failsIfCut && remainingProcs.NonDaemon:
+		m.addNotice(CutShort)
+	case mustTerminate:
 		m.addNotice(TerminatingLeftovers)
+	}
+	if isCut {
+		m.failsIfCut = false
+	}
+
+	switch {
+	case mustTerminate:
 		if m.exitedOnItsOwn {
 			m.terminate(now + m.LeftoverGrace)
 		} else {

@@ -88,6 +88,9 @@ func (s *simulation) run(t *testing.T) {
 			s.record(now, "over")
 			return
 		}
+		if slices.Contains(step.Notices, CutShort) {
+			s.record(now, "cut short")
+		}
 		for _, send := range step.Sends {
 			s.deliver(now, send)
 		}
@@ -98,7 +101,7 @@ func (s *simulation) run(t *testing.T) {
 func (s *simulation) remaining(now time.Duration) (left Remaining) {
 	for _, p := range s.all {
 		if p.dead = p.dead || (p.exitAt != never && p.exitAt <= now); !p.dead {
-			left = Remaining{Group: left.Group || !p.daemon, Any: true}
+			left = Remaining{NonDaemon: left.NonDaemon || !p.daemon, Any: true}
 		}
 	}
 	return left
@@ -129,7 +132,7 @@ var signalNames = map[syscall.Signal]string{syscall.SIGTERM: "TERM", syscall.SIG
 
 func (s *simulation) deliver(now time.Duration, send SignalRequest) {
 	for _, p := range s.all {
-		selected := map[Target]bool{Everyone: true, Group: !p.daemon, Daemons: p.daemon, Background: p.background}[send.To]
+		selected := map[Target]bool{Everyone: true, Group: !p.daemon, NonDaemons: !p.daemon, OtherGroups: p.daemon, Background: p.background}[send.To]
 		if p.dead || !selected || (send.Signal == syscall.SIGTERM && len(p.terms) > 0) {
 			continue
 		}
@@ -228,6 +231,22 @@ func TestShutdownSendsSIGTERMAndThenSIGKILLAfterGracePeriod(t *testing.T) {
 			simulation{leftovers: TerminateDaemons, all: finished(&process{name: "tee", exitAt: 4 * s}, daemon())},
 			"4 TERM daemon; 4 over",
 		},
+		"terminating a leftover process fails the job once": {
+			simulation{leftovers: FailAndReportDaemons, all: finished(stubborn(), daemon())},
+			"11 cut short; 11 TERM stubborn; 21 KILL stubborn; 21 over",
+		},
+		"terminating a leftover process early fails the job too": {
+			simulation{leftovers: FailAndReportDaemons, events: []event{{5 * s, interrupt}}, all: finished(stubborn())},
+			"5 cut short; 5 TERM stubborn; 15 KILL stubborn; 15 over",
+		},
+		"leftover process that finishes in time does not fail the job": {
+			simulation{leftovers: FailAndReportDaemons, all: finished(&process{name: "tee", exitAt: 9 * s}, daemon())},
+			"9 over",
+		},
+		"terminating a daemon does not fail the job": {
+			simulation{leftovers: FailAndTerminateDaemons, all: finished(daemon())},
+			"1 TERM daemon; 1 over",
+		},
 		"signal interrupts the wait for leftover processes": {
 			simulation{leftovers: WaitForAll, events: []event{{5 * s, interrupt}}, all: finished(daemon())},
 			"5 TERM daemon; 5 over",
@@ -242,7 +261,7 @@ func TestShutdownSendsSIGTERMAndThenSIGKILLAfterGracePeriod(t *testing.T) {
 
 func randomSimulation(r *rand.Rand) *simulation {
 	moment := func() time.Duration { return time.Duration(1+r.IntN(80)) * s / 2 }
-	w := &simulation{leftovers: LeftoverPolicy(r.IntN(4)), lease: Lease{Term: 2 * moment()}}
+	w := &simulation{leftovers: LeftoverPolicy(r.IntN(6)), lease: Lease{Term: 2 * moment()}}
 	w.lease.Kill = w.lease.Term + moment()/2
 
 	for i := range 1 + r.IntN(4) {
@@ -283,7 +302,7 @@ func TestRandomizedShutdownsKillProcessesBeforeTheirLockExpires(t *testing.T) {
 		for _, p := range w.all {
 			killedEarly := p.exitAt == w.lease.Kill || (stops > 0 && len(w.events) > 1)
 			switch {
-			case !p.dead && (stopRequested || w.leftovers == WaitForAll || w.leftovers == TerminateDaemons || (!p.daemon && w.leftovers != LeaveAll)):
+			case !p.dead && (stopRequested || w.leftovers == WaitForAll || w.leftovers == TerminateDaemons || w.leftovers == FailAndTerminateDaemons || (!p.daemon && w.leftovers != LeaveAll)):
 				fail("the job is over while " + p.name + " runs")
 			case p.killedBy == syscall.SIGKILL && !killedEarly && (len(p.terms) == 0 || p.exitAt < p.terms[0]+grace):
 				fail(p.name + " was killed without SIGTERM and a full grace period")

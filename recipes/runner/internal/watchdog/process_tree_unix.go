@@ -25,6 +25,9 @@ type Process struct {
 	isZombie       bool   // the process is a zombie and has no running threads
 	helper         helperKind
 	nested         bool // a descendant of a nested zooctl's watchdog
+
+	isFork bool   // it has not called exec since it was forked, as is true of a subshell
+	stack  uint64 // the address of its stack, which a fork shares with its parent; 0 if unknown
 }
 
 // helperKind classifies the support processes of a nested zooctl, that is, a zooctl that runs inside the job.
@@ -66,7 +69,7 @@ type processTree struct {
 	abandoned       bool                // the job's watchdog was killed, and this process could not adopt the job
 
 	ownerGroup    int              // the owner's process group
-	terminalModes *syscall.Termios // terminal modes saved before the job started in the foreground, or nil
+	terminalModes *syscall.Termios // terminal modes saved before the job first got the terminal, or nil
 
 	terminalObserver observer // sentinel in the command's process group; detects signals from the terminal
 	unitObserver     observer // sentinel in its own Unix session; detects a SIGTERM to the whole systemd unit
@@ -168,11 +171,28 @@ func (t *processTree) inGroup(p Process) bool {
 	return p.Group == t.group || p.Group == t.mainPID || slices.Contains(t.candidateGroups, p.Group)
 }
 
+// isDaemon reports whether p may outlive the command.
+//
+// A command that succeeds may have started a server with setpgid alone, as 'set -m' does. A command that fails may
+// instead have orphaned a step that runs in its own process group, as under timeout(1), so only setsid counts then.
+func (t *processTree) isDaemon(p Process) bool {
+	if t.inGroup(p) {
+		return false
+	}
+
+	failed := t.mainStatus != nil && *t.mainStatus != 0
+	if !failed {
+		return true
+	}
+	session := sessionOf(p.PID)
+	return session != sessionOf(os.Getpid()) && session != t.mainPID
+}
+
 // remaining reports which processes still run after the main process. A walk of the process tree can miss a
 // concurrent fork, so the results of wait4 and kill take precedence where available.
 func (t *processTree) remaining() shutdown.Remaining {
 	if t.mainStatus == nil || t.awaitsSentinel() {
-		return shutdown.Remaining{Group: true, Any: true}
+		return shutdown.Remaining{NonDaemon: true, Any: true}
 	}
 	if t.isKnownEmpty() {
 		return shutdown.Remaining{}
@@ -189,15 +209,15 @@ func (t *processTree) remaining() shutdown.Remaining {
 			zombies = zombies || t.inGroup(p)
 		default:
 			left.Any = true
-			left.Group = left.Group || t.inGroup(p)
+			left.NonDaemon = left.NonDaemon || !t.isDaemon(p)
 		}
 	}
 
 	if !zombies && len(t.liveGroups()) > 0 {
-		left.Group = true
+		left.NonDaemon = true
 	}
 	hasChild := adoptsOrphans() && t.roots == nil
-	left.Any = left.Any || left.Group || (hasChild && !helpers)
+	left.Any = left.Any || left.NonDaemon || (hasChild && !helpers)
 	return left
 }
 
@@ -240,8 +260,10 @@ func (t *processTree) matchesTarget(to shutdown.Target, p Process) bool {
 	switch to {
 	case shutdown.Group:
 		return t.inGroup(p)
-	case shutdown.Daemons:
+	case shutdown.OtherGroups:
 		return !t.inGroup(p)
+	case shutdown.NonDaemons:
+		return !t.isDaemon(p)
 	case shutdown.Background:
 		return p.ignores(syscall.SIGINT) && p.ignores(syscall.SIGQUIT)
 	case shutdown.Nohup:
@@ -301,11 +323,23 @@ func (t *processTree) signal(send shutdown.SignalRequest) (denied []string) {
 	}
 
 	for _, p := range members {
-		if p.helper == nestedWatchdog && !p.nested && send.Final && send.To == shutdown.Everyone && !t.unitGotSigterm {
+		if p.helper == nestedWatchdog && !p.nested && reachesNestedJobs(send) && !t.unitGotSigterm {
 			_ = syscall.Kill(p.PID, outerShutdownSignal) // it may have exited
 		}
 	}
 	return denied
+}
+
+// reachesNestedJobs reports whether send also goes to the jobs of a nested zooctl, through their watchdog.
+func reachesNestedJobs(send shutdown.SignalRequest) bool {
+	return send.Final && send.To == shutdown.Everyone
+}
+
+// isNestedWorkersSentinel reports whether p is the sentinel from which a nested worker learns that a signal has
+// reached its jobs. It must be spared whenever those jobs are, or the worker would run finished items again.
+func isNestedWorkersSentinel(p Process, members []Process) bool {
+	isSiblingWatchdog := func(other Process) bool { return other.helper == nestedWatchdog && other.Parent == p.Parent }
+	return p.PID == p.Group && slices.ContainsFunc(members, isSiblingWatchdog) && isShellSentinel(p.PID)
 }
 
 func isFatal(s syscall.Signal) bool { return s == syscall.SIGKILL || shutdown.IsTermination(s) }
@@ -321,6 +355,8 @@ func (t *processTree) targets(send shutdown.SignalRequest, members []Process) (t
 		}
 		switch {
 		case p.isZombie:
+		case forwardable && !reachesNestedJobs(send) && isNestedWorkersSentinel(p, members):
+			spared = append(spared, p.Group)
 		case p.helper != noHelper, !t.matchesTarget(send.To, p), p.nested && forwardable,
 			send.Signal == syscall.SIGTERM && t.sigtermSent[p.identity()]:
 			// A nested process is spared because the nested zooctl forwards the signal.

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/sys/sentinel"
 )
 
 // ClockTick is the unit of times in /proc.
@@ -141,6 +143,8 @@ func IsWatchdog(p Process) bool {
 	return len(words) == 3 && words[0]+" "+words[1]+" " == titlePrefix
 }
 
+func isShellSentinel(pid int) bool { return sentinel.IsShell(splitFields(readProc(pid, "cmdline"), 0)) }
+
 // Children returns the children of a process, including zombies.
 func Children(pid int) []int { return childLister()(pid) }
 
@@ -202,7 +206,7 @@ func parseStat(text []byte) (p Process, ok bool) {
 		return p, false
 	}
 
-	const state, parent, group, threads, startTime, blocked, ignored, caught = 0, 1, 2, 17, 19, 29, 30, 31
+	const state, parent, group, flags, threads, startTime, stack, blocked, ignored, caught = 0, 1, 2, 6, 17, 19, 25, 29, 30, 31
 	fields := splitFields(text[end+1:], ' ')
 	if len(fields) <= caught {
 		return p, false
@@ -217,6 +221,10 @@ func parseStat(text []byte) (p Process, ok bool) {
 	p.Began, p.ignoredSignals = time.Duration(field(startTime))*ClockTick, field(ignored)
 	p.handlesStops = (field(blocked)|field(ignored)|field(caught))&(1<<(syscall.SIGTTIN-1)|1<<(syscall.SIGTTOU-1)) != 0
 	p.isZombie = (p.State == 'Z' || p.State == 'X') && field(threads) <= 1 // other threads can outlive the main one
+
+	const forkedWithoutExec = 0x40 // PF_FORKNOEXEC
+	p.isFork = field(flags)&forkedWithoutExec != 0
+	p.stack = field(stack)
 
 	var err error
 	p.PID, err = strconv.Atoi(string(text[:open-1]))
@@ -258,9 +266,11 @@ func readProc(pid int, name string) []byte {
 	if !hasProcfs() {
 		return nil
 	}
-	text, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/" + name) // the process may have exited
+	text, _ := os.ReadFile(procPath(pid, name)) // the process may have exited
 	return text
 }
+
+func procPath(pid int, name string) string { return "/proc/" + strconv.Itoa(pid) + "/" + name }
 
 // numericEntries returns the numeric entry names of a directory.
 func numericEntries(path string) []int {

@@ -283,7 +283,10 @@ func (s *Supervisor) reportSignals(f *processTree) {
 		switch seen {
 		case syscall.SIGTERM:
 			s.sigtermSeenAt = Now()
-		case syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTSTP, syscall.SIGTTIN, syscall.SIGTTOU:
+		case syscall.SIGTTIN, syscall.SIGTTOU:
+			f.saveModesOnRequest()
+			fallthrough
+		case syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTSTP:
 			s.report(Report{Kind: SignalObserved, Signal: seen, At: Now()})
 		}
 	}
@@ -312,7 +315,7 @@ func (s *Supervisor) performStep(f *processTree, step shutdown.Step) {
 	for _, notice := range step.Notices {
 		r := Report{Kind: ShutdownNotice, Notice: notice}
 		switch notice {
-		case shutdown.TerminatingLeftovers:
+		case shutdown.TerminatingLeftovers, shutdown.CutShort:
 			r.Names = f.names(step.Sends[len(step.Sends)-1].To)
 		case shutdown.Waiting, shutdown.DaemonsLeftRunning:
 			r.Names = f.names(shutdown.Everyone)

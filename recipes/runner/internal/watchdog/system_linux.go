@@ -43,6 +43,16 @@ func Now() time.Duration {
 	return time.Duration(t.Nano())
 }
 
+// sessionOf returns the session ID of a process, or -1 if the process does not exist. The ID is 0 if the session's
+// leader is in an outer PID namespace.
+func sessionOf(pid int) int {
+	session, _, errno := syscall.RawSyscall(syscall.SYS_GETSID, uintptr(pid), 0, 0)
+	if errno != 0 {
+		return -1
+	}
+	return int(session)
+}
+
 // setProcessName gives this process the name of a watchdog.
 func setProcessName() {
 	name := []byte(processName + "\x00")

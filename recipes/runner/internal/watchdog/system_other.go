@@ -28,6 +28,15 @@ func Now() time.Duration {
 	return time.Duration(t.Nano())
 }
 
+// sessionOf returns the session ID of a process, or -1 if the process does not exist.
+func sessionOf(pid int) int {
+	session, err := unix.Getsid(pid)
+	if err != nil {
+		return -1
+	}
+	return session
+}
+
 func setProcessName() {}
 
 func dieWithParent(*syscall.SysProcAttr, syscall.Signal) {}
@@ -42,6 +51,8 @@ func reapClone(int) {}
 func StopsOnTTYAccess(int) bool { return false }
 
 func isInOwnUnit(int) bool { return true }
+
+func isShellSentinel(int) bool { return false }
 
 func (t *processTree) members() (all []Process) {
 	for _, group := range append([]int{t.group}, t.candidateGroups...) {

@@ -1,0 +1,99 @@
+package wrappers
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/hinttest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+)
+
+// git's credential cache keeps running without calling setsid, so zooctl cannot tell it from unfinished work.
+func TestHelperOfGitFailsJobUntilUserFollowsHint(t *testing.T) {
+	f := newFixture(t, ensemble(t))
+	testkind.Program(t, "git")
+	t.Parallel()
+	f.script("login", `printf 'protocol=https\nhost=example.invalid\nusername=u\npassword=p\n\n' | git credential-cache store`)
+
+	f.run("zooctl lock run $P --grace 1s -- ./login 2> stderr || echo $? > status")
+	assert.Equal(t, "1\n", f.read("status"), "exit code of lock run")
+	hinttest.Values(t, "cli.avoidCutShort", f.read("stderr"))
+
+	f.run("zooctl lock run $P --try --grace 1s --leftovers warn -- ./login")
+}
+
+func TestServerThatDaemonizesOutlivesLockButNotLeadership(t *testing.T) {
+	servers := ensemble(t)
+	testkind.Program(t, "redis-server")
+	t.Parallel()
+
+	for command, want := range map[string]string{"lock run": "running\n", "elect run": "gone\n"} {
+		t.Run(command, func(t *testing.T) {
+			t.Parallel()
+			f := newFixture(t, servers)
+			f.script("service", `redis-server --daemonize yes --port 0 --unixsocket $PWD/socket --pidfile $PWD/pid --save '' --set-proc-title no
+				until [ -s pid ]; do sleep 0.1; done; cp pid server`)
+
+			f.run("zooctl " + command + " $P -- ./service")
+			f.run(`if kill $(< server); then echo running; else echo gone; fi > state`)
+			assert.Equal(t, want, f.read("state"), "state of the server after %s", command)
+		})
+	}
+}
+
+// ffmpeg reads keyboard commands from stdin, and exits with code 0 after a "q".
+func TestFFmpegConvertsWholeItem(t *testing.T) {
+	f := newFixture(t, ensemble(t))
+	testkind.Program(t, "ffmpeg")
+	t.Parallel()
+	f.run("ffmpeg -v error -f lavfi -i sine=d=2 quiz.wav < /dev/null; zooctl queue push $P quiz.wav")
+
+	f.run("zooctl queue work $P --until-empty -I {} -- ffmpeg -v error -re -i {} out.wav")
+	info, err := os.Stat(f.path("out.wav"))
+	require.NoError(t, err)
+	assert.GreaterOrEqual(t, info.Size(), int64(2*44100*2), "size of two seconds of sound")
+}
+
+// Each program is first shown to execute its argument, so that the refusal is known to be needed.
+func TestItemIsNotPastedIntoCommandLineOfOtherPrograms(t *testing.T) {
+	servers := ensemble(t)
+	testkind.Program(t, "fish")
+	t.Parallel()
+
+	for _, program := range []string{"flock file -c", "su root -c", "runuser root --command", "fish -c", "script /dev/null -qc", "zooctl lock run $P-inner -c"} {
+		t.Run(program, func(t *testing.T) {
+			t.Parallel()
+			f := newFixture(t, servers)
+			f.run(program + " 'echo a; touch executed'; rm executed; zooctl queue push $P 'a; touch executed'")
+
+			f.run("zooctl queue work $P --until-empty -I {} -- " + program + " 'echo {}' || echo $? > status")
+			assert.Equal(t, "64\n", f.read("status"), "exit code of the worker")
+
+			f.run("zooctl queue work $P --until-empty -- " + program + ` 'echo "$ZOOCTL_ITEM" > item'`)
+			assert.Equal(t, "a; touch executed\n", f.read("item"), "the item that the command received")
+			assert.NoFileExists(t, f.path("executed"), "the item was executed")
+		})
+	}
+}
+
+func TestCallerCanReadTerminalWhileJobRuns(t *testing.T) {
+	f := newLockFixture(t, ensemble(t), false)
+	testkind.Program(t, "python3")
+	t.Parallel()
+	f.script("caller", `#!/usr/bin/env python3
+import os, subprocess, time
+job = subprocess.Popen(["HOLD", "./slow"])
+while not os.path.exists("ready"):
+    time.sleep(0.1)
+open("asked", "w")
+open("finish", "w").write(input())
+exit(job.wait())`)
+
+	statuses := f.runInteractively("./caller", answer)
+	assert.Equal(t, "0 7", strings.Join(statuses, " "), "exit codes at the prompts")
+	assert.NotContains(t, f.output(), "Stopped", "terminal output")
+}
