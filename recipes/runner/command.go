@@ -157,7 +157,7 @@ const (
 const codeCutShort = 1
 
 // cutShortMessage is appended to the warning about terminated processes if they make the job fail.
-const cutShortMessage = "the job has failed, because they may not have finished its work"
+const cutShortMessage = "the job has failed, because their work may be unfinished"
 
 // ForService returns the policy to use instead of s if the command is a service that must run on only one machine. A
 // service that puts itself in the background would otherwise keep running beside its successor.

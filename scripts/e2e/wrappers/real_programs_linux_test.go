@@ -3,6 +3,7 @@ package wrappers
 import (
 	"os"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -43,6 +44,73 @@ func TestServerThatDaemonizesOutlivesLockButNotLeadership(t *testing.T) {
 			assert.Equal(t, want, f.read("state"), "state of the server after %s", command)
 		})
 	}
+}
+
+// Each of these processes leaves the command's process group, so it is a daemon and does not fail the job.
+func TestDaemonsDoNotChangeExitCode(t *testing.T) {
+	servers := ensemble(t)
+	testkind.Program(t, "ssh-agent")
+	testkind.Program(t, "python3")
+	t.Parallel()
+
+	for name, script := range map[string]string{
+		"ssh-agent": `eval "$(ssh-agent -s)"; echo $SSH_AGENT_PID > pid`,
+		"set -m":    `set -m; nohup sleep 600 &> /dev/null & echo $! > pid`,
+		"setpgrp":   `python3 -c 'import os, subprocess as s; print(s.Popen(["sleep", "600"], preexec_fn=os.setpgrp, stderr=s.DEVNULL).pid)' > pid`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := newFixture(t, servers)
+			f.script("job", script)
+
+			f.run("zooctl lock run $P -- ./job; kill $(< pid)")
+			f.run("zooctl elect run $P-leader -- ./job; test ! -e /proc/$(< pid)")
+		})
+	}
+}
+
+func TestReloadReachesServiceBehindWrappers(t *testing.T) {
+	servers := ensemble(t)
+	t.Parallel()
+
+	for _, arguments := range []string{
+		"-- setpriv --reuid root ./service",
+		"-- timeout 600 ./service",
+		"-- zooctl lock run $P-inner -- ./service",
+		"--signal-scope group -- runuser -u root -- ./service",
+	} {
+		t.Run(arguments, func(t *testing.T) {
+			t.Parallel()
+			f := newFixture(t, servers)
+			f.script("service", `trap 'touch reloaded' HUP; touch ready; while :; do sleep 0.1; done`)
+			f.writeHolder("zooctl elect run $P " + arguments)
+			f.start("./line")
+			f.await("ready")
+
+			f.signalHolder(syscall.SIGHUP)
+			f.await("reloaded")
+		})
+	}
+}
+
+func TestLostLockTerminatesCommandAtPromptButNotShell(t *testing.T) {
+	f := newFixture(t, ensemble(t))
+	t.Parallel()
+	f.script("step", `zooctl rm "$ZOOCTL_LOCK_NODE"; exec sleep 600`)
+
+	statuses := f.runInteractively(`eval "$(zooctl lock hold $P --pid $$ --grace 1s)"; ./step`, nil)
+	assert.Equal(t, []string{"0", "143"}, statuses, "exit codes at the prompts")
+}
+
+func TestGroupedOutputOfRetriesMatchesGNUParallel(t *testing.T) {
+	f := newFixture(t, ensemble(t))
+	testkind.Program(t, "parallel")
+	t.Parallel()
+	f.script("flaky", `if mkdir "$1" 2> /dev/null; then echo partial; exit 1; fi; echo complete`)
+
+	f.run("parallel --will-cite --retries 2 ./flaky ::: first > want")
+	f.run("zooctl queue push $P second; zooctl queue work $P --until-empty --group -I {} -- ./flaky {} > got")
+	assert.Equal(t, f.read("want"), f.read("got"), "stdout of GNU parallel (expected) and zooctl (actual)")
 }
 
 // ffmpeg reads keyboard commands from stdin, and exits with code 0 after a "q".
