@@ -34,14 +34,17 @@ func TestLostLockTerminatesStepsOfScript(t *testing.T) {
 	const step = `sh -c 'echo $$ > step; exec sleep 60'`
 	const loseLater = `(await '[ -s step ]'; lose) & `
 	for name, script := range map[string]string{
-		"foreground":             loseLater + step + "; true",
-		"under timeout":          loseLater + "timeout 60 " + step + "; true",
-		"without environment":    loseLater + "env -i " + step + "; true",
-		"under a nested lock":    loseLater + "zooctl lock run $P-inner -- " + step + "; true",
-		"loop in a pipeline":     loseLater + `seq 600 | while read -r; do [ -s step ] || echo $BASHPID > step; sleep 0.1; done`,
-		"orphan":                 "(" + step + " &); " + loseLater + "sleep 60",
-		"orphaned subshell":      `( (echo $BASHPID > step; for i in {1..600}; do sleep 0.1; done) & ); ` + loseLater + "sleep 60",
-		"script exits after all": step + ` & await '[ -s step ]'; lose; while zooctl lock check; do sleep 0.02; done`,
+		"foreground":                    loseLater + step + "; true",
+		"under timeout":                 loseLater + "timeout 60 " + step + "; true",
+		"without environment":           loseLater + "env -i " + step + "; true",
+		"under a nested lock":           loseLater + "zooctl lock run $P-inner -- " + step + "; true",
+		"loop in a pipeline":            loseLater + `seq 600 | while read -r; do [ -s step ] || echo $BASHPID > step; sleep 0.1; done`,
+		"orphan":                        "(" + step + " &); " + loseLater + "sleep 60",
+		"orphaned subshell":             `( (echo $BASHPID > step; for i in {1..600}; do sleep 0.1; done) & ); ` + loseLater + "sleep 60",
+		"release in an EXIT trap":       "trap 'zooctl lock release' EXIT; " + step + ` & await '[ -s step ]'; lose; while zooctl lock check; do sleep 0.02; done`,
+		"fenced write reveals the loss": step + ` & await '[ -s step ]'; lose; zooctl create --fenced $P-data || exit`,
+		"release reveals the loss":      step + ` & await '[ -s step ]'; lose; zooctl lock release`,
+		"script exits after all":        step + ` & await '[ -s step ]'; lose; while zooctl lock check; do sleep 0.02; done`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -66,6 +69,58 @@ func TestLostLockSparesProcessesThatAreNoSteps(t *testing.T) {
 		lose; sleep 60`,
 		`await '[ -s log ]'; echo $code $(< log); state earlier; state daemon`)
 	assert.Equal(t, "143 cleaned\nearlier runs\ndaemon runs\n", got, "output of the observer")
+}
+
+// With --term, bash dies at once and its EXIT trap releases the lock. That must not spare the current step.
+func TestReleaseAfterSIGTERMDoesNotSpareStep(t *testing.T) {
+	testkind.Slow(t)
+	testkind.SkipIfShort(t)
+	t.Parallel()
+
+	got := runWithSteps(t, clustertest.Start(t, 1), `
+		hold --term --grace 1s; trap 'zooctl lock release' EXIT
+		bash -c 'echo $$ > step; lose; exec sleep 60'; true`,
+		`await '! alive step'; state step`)
+	assert.Equal(t, "step is gone\n", got, "output of the observer")
+}
+
+func TestLossSparesProcessesThatDoNotDependOnTheLock(t *testing.T) {
+	testkind.Slow(t)
+	testkind.SkipIfShort(t)
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+
+	// The observer waits for the holder, which exits after it has sent its last signal.
+	const outlastHolder = `await '[ -z "$(helpers)" ]'; state server`
+	for name, c := range map[string]struct{ script, observer string }{
+		"started after the release": {
+			`hold --grace 3s; sleep 2 & lose; zooctl lock release; sleep 60 & echo $! > server`, outlastHolder,
+		},
+		"lost after the script's exit": {
+			`hold --grace 5s; echo $ZOOCTL_LOCK_NODE > node; sleep 60 & echo $! > server`, `sleep 2; zooctl rm -f $(< node) > /dev/null; ` + outlastHolder,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			assert.Equal(t, "server runs\n", runWithSteps(t, servers, c.script, c.observer), "output of the observer")
+		})
+	}
+}
+
+// However long the grace period is, a script that cannot reach the servers stops before the next holder starts.
+func TestScriptStopsAtEndOfLeaseDuringOutage(t *testing.T) {
+	testkind.Timed(t)
+	testkind.SkipIfShort(t)
+	t.Parallel()
+
+	// The proxy's command runs with ZOOCTL_SERVERS set to the proxy, which is then suspended.
+	got := runHoldScript(t, clustertest.Start(t, 1), stepFunctions+`
+		zooctl proxy --quiet -- bash -c 'hold --grace 1h --session-timeout 8s; sh -c "echo \$\$ > step; exec sleep 60"; true' &> output &
+		proxy=$!
+		await '[ -s step ]'; kill -STOP $proxy
+		zooctl lock run $P --quiet -w 50s -- bash -c 'state step'
+		kill -CONT $proxy; wait $proxy || true`)
+	assert.Equal(t, "step is gone\n", got, "what the next holder saw")
 }
 
 // A worker that is a step must notice that its job was terminated, although the job exits with code 0.

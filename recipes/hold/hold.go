@@ -1,10 +1,10 @@
 // Package hold keeps a lock on behalf of a shell script, which acquires the lock with one command and then
 // continues.
 //
-// A background process, the holder, calls [Keep] to hold the lock until the script
-// exits. It periodically writes the lease deadline to a local lock file, so [Check] only has to read that
-// file. [Release] releases the lock early. If the holder is killed, Check reports the lock as lost, although
-// the servers keep it until the session expires.
+// A background process, the holder, calls [Keep] to hold the lock until the script exits. It periodically writes
+// the lease deadline to a local lock file, so [Check] only has to read that file. [Release] releases the lock
+// early. If the holder is killed, Check reports the lock as lost, although the servers keep it until the session
+// expires.
 //
 // This package does not stop a script that has lost its lock. That is up to the holder's callback.
 package hold

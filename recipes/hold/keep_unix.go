@@ -23,9 +23,9 @@ import (
 // lock file and calls onReady with the file's name, which other processes can pass to [Check] and Release. It
 // intercepts SIGTERM while it runs; the signal alone does not release the lock.
 //
-// If the lock is lost, Keep calls lost with a context that is done when the lock is no longer needed. The lock's
-// znode may still exist, and is deleted only after lost has returned. The file exists until Keep returns, so that
-// the script can still check it.
+// If the lock is lost, Keep calls lost with a context that is done when the lock is no longer needed. It is done
+// already if Keep finds the loss only while it releases the lock. The lock's znode may still exist, and is deleted
+// only after lost has returned. The file exists until Keep returns, so that the script can still check it.
 //
 // If Keep cannot write the file, or onReady fails, it returns the error, and the caller must release the lock.
 func Keep(ctx context.Context, held *recipes.Held, onReady func(file string) error, lost func(context.Context)) error {
@@ -87,14 +87,18 @@ func keep(ctx context.Context, held *recipes.Held, onReady func(*os.File) error,
 			<-ctx.Done()
 			return nil
 		case <-ctx.Done():
-			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
+			releasing, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 			defer cancel()
 
 			// The lock znode may have been deleted after the last heartbeat.
-			if err := held.Conn().Confirm(ctx, held.Nodes()...); errors.Is(err, ops.ErrNoNode) {
+			isDeleted := errors.Is(held.Conn().Confirm(releasing, held.Nodes()...), ops.ErrNoNode)
+			if isDeleted {
 				_ = writeStatus(f, lease.ErrDeleted.Error())
 			}
-			return held.Release(ctx)
+			if isDeleted || held.Err() != nil {
+				lost()
+			}
+			return held.Release(releasing)
 		}
 	}
 }

@@ -33,9 +33,8 @@ type Command struct {
 	// GraceHint, if set, is appended to the warning that the job is killed after the grace period. It tells the
 	// user how to allow more time.
 	GraceHint string
-	// Leftovers is the grace period for processes other than daemons that remain after the
-	// command exits on its own. They have this long to finish, and as long again after SIGTERM. Zero means
-	// Grace.
+	// Leftovers is the grace period for processes other than daemons that remain after the command exits on its
+	// own. They have this long to finish, and as long again after SIGTERM. Zero means Grace.
 	Leftovers time.Duration
 	// Survivors selects what happens to processes that remain after the command exits on its own. After a
 	// signal or the loss of the lease, Run terminates all of them.

@@ -115,7 +115,7 @@ func (c Command) CheckPlaceholder(placeholder string) error {
 
 		isCommandLine := followsC || option == "--command" || strings.HasPrefix(arg, "--command=")
 		if isCommandLine && hasShellSyntax(strings.ReplaceAll(arg, placeholder, "")) {
-			return fmt.Errorf(`%s is not allowed in the command line after -c or --command, because the substituted text would be executed as code: use "$%s" there; if the argument is not code, put -- or another option before it`, placeholder, EnvItem)
+			return fmt.Errorf(`%s is not allowed in the command line after -c or --command, because the substituted text would be executed as code: use "$%s" there; if the argument is not code, put -- or another option before it, or use the variable inside sh -c '…'`, placeholder, EnvItem)
 		}
 	}
 

@@ -7,6 +7,8 @@ type Steps interface {
 	Running() bool
 	// OutliveScript reports whether the script has exited and any step is running.
 	OutliveScript() bool
+	// Freeze limits later searches to the steps that are running now, and their descendants.
+	Freeze()
 	// Terminate sends SIGTERM to the steps that have not received it yet. It calls first after it has found them, and
 	// before it signals them.
 	Terminate(first func())

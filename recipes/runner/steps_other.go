@@ -9,4 +9,5 @@ type noSteps struct{}
 
 func (noSteps) Running() bool          { return false }
 func (noSteps) OutliveScript() bool    { return false }
+func (noSteps) Freeze()                {}
 func (noSteps) Terminate(first func()) { first() }

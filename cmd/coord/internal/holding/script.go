@@ -7,10 +7,12 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/hold"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -29,9 +31,6 @@ const (
 // stepPollInterval is how often the process table is searched while zooctl waits for a script's steps.
 const stepPollInterval = 50 * time.Millisecond
 
-// errScriptExited distinguishes the end of a script from 'lock release'.
-var errScriptExited = errors.New("the script has exited")
-
 // Script is a process for which 'lock hold' keeps a lock.
 type Script struct {
 	PID   int
@@ -42,64 +41,113 @@ type Script struct {
 // Keep holds a lock until the script releases it, or until the script and its steps have exited. ctx must be canceled
 // when the script exits. onReady is as for [hold.Keep]. If the lock is lost, Keep stops the script.
 func (s Script) Keep(ctx context.Context, held *recipes.Held, onReady func(file string) error) error {
-	var outlasting sync.WaitGroup
-	defer outlasting.Wait()
+	k := &scriptKeeper{Script: s, held: held, isRunning: func() bool { return ctx.Err() == nil }}
 
 	// The lock outlasts ctx, because steps may still be running when the script exits.
-	keeping, release := context.WithCancelCause(context.WithoutCancel(ctx))
-	defer release(nil)
+	keeping, release := context.WithCancel(context.WithoutCancel(ctx))
+	var outlasting sync.WaitGroup
 
-	var steps runner.Steps
-	return hold.Keep(keeping, held, func(file string) error {
-		steps = runner.TrackSteps(s.PID, func(env []string) bool { return namesLockFile(env, file) })
+	err := hold.Keep(keeping, held, func(file string) error {
+		k.steps = runner.TrackSteps(s.PID, func(env []string) bool { return namesLockFile(env, file) })
 		outlasting.Go(func() { // exits when keeping is done, or makes it so
 			select {
 			case <-keeping.Done():
 			case <-ctx.Done():
-				pollWhile(keeping, s.Grace, steps.OutliveScript)
-				release(errScriptExited)
+				k.outlastSteps(keeping)
+				release()
 			}
 		})
 		return onReady(file)
-	}, func(kept context.Context) {
-		// What a finished script has left running may be a server, which a later loss must not terminate.
-		if s.Term != TermNever && ctx.Err() == nil {
-			s.stop(ctx, kept, held, steps)
-		}
-	})
+	}, k.onLost)
+
+	release()
+	outlasting.Wait()
+	k.terminateOrphans(context.WithoutCancel(ctx))
+	return err
 }
 
-// stop terminates a script that has lost its lock, unless the script exits or releases the lock in time. running is
-// done when the script has exited, and kept when the lock is no longer needed.
-func (s Script) stop(running, kept context.Context, held *recipes.Held, steps runner.Steps) {
-	isRunning := func() bool { return running.Err() == nil }
-	isReleased := func() bool { return kept.Err() != nil && !errors.Is(context.Cause(kept), errScriptExited) }
+// scriptKeeper is the state of one call of [Script.Keep].
+type scriptKeeper struct {
+	Script
+	held      *recipes.Held
+	steps     runner.Steps
+	isRunning func() bool // reports whether the script has not exited yet
+
+	heldAtExit atomic.Bool // the servers have confirmed the lock after the script's exit
+	graceEnd   time.Time   // when the steps are due for SIGTERM; zero unless they have lost the lock
+}
+
+// outlastSteps waits for the steps of a script that has exited, for at most the grace period.
+func (k *scriptKeeper) outlastSteps(ctx context.Context) {
+	if !k.steps.OutliveScript() {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, k.Grace)
+	defer cancel()
+
+	// The script may have exited because a fenced write has revealed a loss that this process has not seen yet.
+	err := k.held.Conn().Confirm(ctx, k.held.Nodes()...)
+	if errors.Is(err, ops.ErrNoNode) {
+		return
+	}
+	k.heldAtExit.Store(err == nil && k.held.Err() == nil)
+
+	pollWhile(ctx, k.Grace, k.steps.Running)
+}
+
+// onLost terminates a script that has lost its lock, unless the script exits or releases the lock in time. kept is
+// done when the lock is no longer needed.
+func (k *scriptKeeper) onLost(kept context.Context) {
+	// What a finished script has left running may be a server, which a later loss must not terminate.
+	if k.Term == TermNever || k.heldAtExit.Load() {
+		return
+	}
+
+	// What the script starts afterwards, perhaps under a new lock, is no step of this one.
+	defer k.steps.Freeze()
+	k.graceEnd = time.Now().Add(min(k.Grace, time.Until(k.held.Deadline())))
+
 	terminateScript := sync.OnceFunc(func() {
-		if p, err := os.FindProcess(s.PID); err == nil && isRunning() {
+		if p, err := os.FindProcess(k.PID); err == nil && k.isRunning() {
 			_ = p.Signal(syscall.SIGTERM) // the script may have exited
 		}
 	})
-
-	if s.Term == TermAtOnce {
-		steps.Running() // note the steps while the script is still their parent
+	if k.Term == TermAtOnce && kept.Err() == nil {
+		k.steps.Running() // note the steps while the script is still their parent
 		terminateScript()
 	}
 
 	// A script that checks its lock can finish its step and exit.
-	pollWhile(kept, min(s.Grace, time.Until(held.Deadline())), func() bool { return steps.Running() || isRunning() })
+	pollWhile(kept, time.Until(k.graceEnd), func() bool { return k.steps.Running() || k.isRunning() })
 
 	// PID 1 would survive the signal, and continue after a half-finished step.
-	if isReleased() || IsInitWithoutTermHandler(s.PID) {
+	if kept.Err() != nil || IsInitWithoutTermHandler(k.PID) {
 		return
 	}
-	steps.Terminate(terminateScript)
+	k.steps.Terminate(terminateScript)
 
-	// The lock's znode may still exist, and keeps the next holder out until this function returns. Meanwhile, terminate
-	// what the script has started since the search, but only after its traps have run.
-	pollWhile(kept, s.Grace, isRunning)
-	if !isReleased() && !isRunning() {
-		steps.Terminate(func() {})
-		pollWhile(kept, s.Grace, steps.Running)
+	// The lock's znode may still exist, and keeps the next holder out during the cleanup. The script may be a shell that
+	// ignores the signal, so the wait is limited to the lease's grace period, which is shorter than the session timeout.
+	pollWhile(kept, k.held.Grace(), func() bool {
+		if k.isRunning() {
+			return true
+		}
+		k.steps.Terminate(func() {}) // the script's traps have run, so what it has started since the search can go too
+		return k.steps.Running()
+	})
+}
+
+// terminateOrphans terminates the steps that have outlived the script at the end of the grace period after a loss. That
+// is necessary although the lock has been released, because a script's EXIT trap may have done that.
+func (k *scriptKeeper) terminateOrphans(ctx context.Context) {
+	if k.graceEnd.IsZero() {
+		return
+	}
+
+	pollWhile(ctx, time.Until(k.graceEnd), k.steps.Running)
+	if k.steps.OutliveScript() {
+		k.steps.Terminate(func() {})
 	}
 }
 

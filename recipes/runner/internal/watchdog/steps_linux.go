@@ -21,6 +21,7 @@ type Steps struct {
 	mu          sync.Mutex
 	roles       map[identity]role // the results of earlier searches
 	sigtermSent map[identity]bool
+	isFrozen    bool
 }
 
 // role says what a process is to a script.
@@ -62,6 +63,14 @@ func (s *Steps) OutliveScript() bool {
 	p, exists := Inspect(s.script.PID)
 	isAlive := exists && p.identity() == s.script.identity() && !p.isZombie
 	return !isAlive && s.Running()
+}
+
+// Freeze limits later searches to the steps that are running now, and their descendants.
+func (s *Steps) Freeze() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.find()
+	s.isFrozen = true
 }
 
 // Terminate sends SIGTERM to the steps that have not received it yet. It calls first after the search and before the
@@ -149,6 +158,8 @@ func (s *Steps) roleOf(p, parent Process, parentRole role) role {
 		return nestedJob
 	case parentRole != unrelated:
 		return parentRole
+	case s.isFrozen:
+		return unrelated
 	case parent.identity() == s.script.identity(), s.isOrphanedSubshell(p, parent), s.isMarked(environAfterExec(p.PID)):
 		return step
 	}

@@ -30,15 +30,22 @@
 
 - promise: A script that ignores the loss of its lock is terminated.
   file: cmd/coord/internal/holding/script.go
-  old: s.Term != TermNever &&
-  new: s.Term == TermAtOnce &&
+  old: k.Term == TermNever ||
+  new: k.Term != TermAtOnce ||
   package: ./cmd/coord
   test: TestScript/cli/lock_hold_loss
 
+- promise: A script is terminated at the end of its lease, whatever its grace period.
+  file: cmd/coord/internal/holding/script.go
+  old: min(k.Grace, time.Until(k.held.Deadline()))
+  new: k.Grace
+  package: ./cmd/coord
+  test: TestScriptStopsAtEndOfLeaseDuringOutage
+
 - promise: A held lock outlasts the steps of its script.
   file: cmd/coord/internal/holding/script.go
-  old: pollWhile(keeping, s.Grace, steps.OutliveScript)
-  new: pollWhile(keeping, 0, steps.OutliveScript)
+  old: pollWhile(ctx, k.Grace, k.steps.Running)
+  new: pollWhile(ctx, 0, k.steps.Running)
   package: ./cmd/coord
   test: TestHeldLockOutlastsStepsOfScript
 
