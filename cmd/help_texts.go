@@ -230,9 +230,10 @@ file. --prefix shows at most the first KiB of the item. --group omits the stdout
 item runs again.
 
 On the first SIGTERM or SIGINT, a worker stops taking items, waits for its running commands, and
-exits with code 0. A second signal terminates the commands. If the signal also reaches CMD, for
-example when systemd stops a whole unit, the item is returned whatever CMD's exit code, and the
-attempt is not counted. An attempt that ends in SIGKILL does count, unless zooctl sent that signal.
+exits with code 0. A second signal terminates the commands. If the signal goes to all of the
+worker's processes, as when systemd stops a whole unit, the item is returned whatever CMD's exit
+code, and the attempt is not counted. An attempt that ends in SIGKILL does count, unless zooctl sent
+that signal.
 
 With --until-empty, a signalled worker exits with code 0 only if no work remains. Otherwise it
 terminates itself with the signal, which a shell reports as 128 plus the signal number.`

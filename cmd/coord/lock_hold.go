@@ -66,8 +66,8 @@ The output is shell code for eval. Assign it to a variable first, as in the exam
 direct eval would succeed even if zooctl were not installed.
 
 If the lock is lost, the script has --grace to exit or to run 'lock release'. After that, the script
-and the commands that it started under the lock receive SIGTERM. To stop between two steps instead,
-run 'lock check' before each step.
+and the commands that it started under the lock receive SIGTERM, so the script exits with code 143
+and no message. To stop between two steps instead, run 'lock check' before each step.
 
 Exit codes:
   75  the lock is busy (with --try), or the -w timeout expired`,

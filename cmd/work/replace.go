@@ -25,10 +25,16 @@ func validateReplaceFlag(cmd *cobra.Command, placeholder string, argv []string) 
 	if placeholder == "" {
 		return cli.UsageErrorf(cmd, "-I needs a placeholder, such as {}, that marks where the item goes in the command")
 	}
-	if err := (runner.Command{Argv: argv}).CheckPlaceholder(placeholder); err != nil {
+
+	err := runner.Command{Argv: argv}.CheckPlaceholder(placeholder)
+	switch {
+	case err == nil:
+		return nil
+	case hasPlaceholder(argv, placeholder):
+		return cli.UsageErrorf(cmd, "%v; with the variable, remove -I", err)
+	default:
 		return cli.UsageErrorf(cmd, "%v", err)
 	}
-	return nil
 }
 
 // warnOfPlaceholders warns about placeholders in argv that will not be replaced, because the command would
