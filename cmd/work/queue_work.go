@@ -29,8 +29,8 @@ func newQueueWork(a *cli.App) *cobra.Command {
 		Short:      "Run a command for each item of a queue",
 		Long: `Run a command for each item of a queue, on as many machines as you like.
 
-CMD receives the item on stdin, or with -I as an argument. A failed item is retried after a pause.
-After --tries failures, the item becomes a dead letter, which you can list with 'queue dead'.
+CMD receives the item on stdin, or with -I as an argument instead. A failed item is retried after a
+pause. After --tries failures, the item becomes a dead letter, which 'queue dead' lists.
 
 An attempt does not count as a failure if CMD exits with code 75 (try again later), or if you
 terminate CMD by signalling the worker twice. With -I, an item that cannot be passed as a

@@ -13,7 +13,7 @@ import (
 
 // addReplaceFlag adds -I, which substitutes the item into the command's arguments as in xargs.
 func addReplaceFlag(cmd *cobra.Command, placeholder *string) {
-	cmd.Flags().StringVarP(placeholder, "replace", "I", "", "replace `TEXT` (usually {}) in CMD's arguments with the item, and give CMD an empty stdin, as xargs does")
+	cmd.Flags().StringVarP(placeholder, "replace", "I", "", "replace `TEXT` (usually {}) in CMD's arguments with the item; stdin is then empty")
 }
 
 // validateReplaceFlag rejects -I if no argument contains the placeholder, or if the item would be substituted

@@ -11,7 +11,7 @@ import (
 // printed streams in the help text.
 func addStreamFlags(cmd *cobra.Command, s *runner.Streams, output string) {
 	f := cmd.Flags()
-	f.BoolVar(&s.NoStdin, "no-stdin", false, "give CMD /dev/null as stdin, which is the default with -I")
+	f.BoolVar(&s.NoStdin, "no-stdin", false, "give CMD /dev/null as stdin (default with -I)")
 	f.BoolVar(&s.LineBuffer, "line-buffer", false, "print "+output+" of the commands one complete line at a time")
 	f.BoolVar(&s.Group, "group", false, "print "+output+" of each command all at once, after the command exits")
 	f.BoolVar(&s.Prefix, "prefix", false, "begin each line of "+output+" with the command's input and a tab")

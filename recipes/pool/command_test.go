@@ -26,7 +26,7 @@ func TestWorkerPassesTaskPayloadToChildProcess(t *testing.T) {
 	script := runner.Command{Argv: []string{
 		"sh", "-c", `while read -r f; do printf '%s' "read $f,"; done; printf '%s' "$f,$ZOOCTL_ITEM,$1,$ZOOCTL_TRY"; test "$ZOOCTL_TRY" -gt 2 || exit 75`, "sh", "<{}>",
 	}}
-	startWorker(t, servers, pool.WorkerOptions{Do: pool.Command(script, pool.WithPlaceholder("{}"))})
+	startWorker(t, servers, pool.WorkerOptions{Do: pool.Command(script, pool.WithPlaceholder("{}"), pool.WithStreams(runner.Streams{KeepStdin: true}))})
 
 	results := awaitResults(t, c)
 	for id, want := range map[string]string{"line": "read a line,,a line,<a line>,3", "exact": "exact,exact,<exact>,3"} {
