@@ -224,12 +224,14 @@ func (z *zkTransport) skipOversized(long *wire.FrameTooLongError) error {
 	return nil
 }
 
-// disconnect closes this connection. Its pending requests fail.
+// disconnect closes this connection. Its pending requests fail, and a session that cannot be resumed ends.
 func (z *zkTransport) disconnect() {
 	c := z.c
 	c.mu.Lock()
 	var calls map[int32]*call
+	endsSession := false
 	if c.liveTransport == z {
+		endsSession = endsWithConnection(c.session) && !c.closing.Load() // Keeper hangs up after closeSession
 		c.liveTransport = nil
 		close(c.changed)
 		c.changed = make(chan struct{})
@@ -238,6 +240,9 @@ func (z *zkTransport) disconnect() {
 	c.mu.Unlock()
 
 	z.closeSocket()
+	if endsSession {
+		c.endUnresumableSession()
+	}
 	for _, k := range calls {
 		k.done <- callOutcome{err: errDisconnected}
 	}

@@ -74,8 +74,8 @@ func newServerFeatures() *serverFeatures {
 	return a
 }
 
-// lastUnresumedSession is the most recent Conn in this process for which a server opened a new session
-// instead of resuming the existing one.
+// lastUnresumedSession is the most recent Conn in this process whose session ended because the servers cannot
+// resume sessions.
 var lastUnresumedSession atomic.Pointer[Conn]
 
 // inheritFromLastSession copies the feature state from lastUnresumedSession if that session used the same

@@ -15,6 +15,27 @@ import (
 // Keeper always does.
 var errSessionReplaced = fmt.Errorf("%w: the server responded with a different session ID", ErrSessionExpired)
 
+// errNotResumable is the reason for the end of a session whose connection was lost; see endsWithConnection.
+var errNotResumable = fmt.Errorf("%w: the connection was lost, and these servers cannot resume a session", ErrSessionExpired)
+
+// endsWithConnection reports whether s is a session without a password, which no new connection can resume.
+//
+// ClickHouse Keeper grants only such sessions. A Keeper server closes its sessions as soon as it shuts down, so a
+// lock holder cannot count on the session timeout. The password reveals that without a request, and unlike the
+// znodes under /keeper, it cannot be copied to a ZooKeeper ensemble.
+func endsWithConnection(s wire.ConnectResponse) bool {
+	hasPassword := slices.ContainsFunc(s.Password, func(b byte) bool { return b != 0 })
+	return s.SessionID != 0 && !hasPassword // forgetSession clears both
+}
+
+// endUnresumableSession ends the session after the loss of its connection. A one-shot session is replaced.
+func (c *Conn) endUnresumableSession() {
+	lastUnresumedSession.Store(c)
+	if !c.forgetSession() {
+		c.markEnded(errNotResumable)
+	}
+}
+
 // checkSession verifies that resp grants the session with the given ID. An ID of 0 accepts any new session.
 func checkSession(resp wire.ConnectResponse, id int64) error {
 	switch {

@@ -2,9 +2,12 @@ package faultproxy
 
 import (
 	"bytes"
+	"maps"
 	"slices"
+	"testing"
 
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
 // IsOld reports whether ZooKeeper 3.4 supports all operations in the request.
@@ -27,12 +30,13 @@ func Keeper(multiRead bool) Rules {
 
 	store := &keeperStore{childWrites: make(map[string]int32)}
 	return Rules{
-		// Always open a new session instead of resuming one.
+		// Always open a new session instead of resuming one, and do not reveal its password.
 		Connect: func(hello *wire.ConnectRequest) *wire.ConnectResponse {
 			*hello = wire.ConnectRequest{Timeout: hello.Timeout, Password: make([]byte, wire.PasswordLen)}
 			return nil
 		},
-		Word: func(word string) string { return keeperWords[word] },
+		Granted: func(session *wire.ConnectResponse) { session.Password = make([]byte, wire.PasswordLen) },
+		Word:    func(word string) string { return keeperWords[word] },
 		Request: func(r Request) Fate {
 			switch value, isOwn := own[r.Path]; {
 			case r.Op == wire.OpMultiRead && multiRead:
@@ -50,6 +54,28 @@ func Keeper(multiRead bool) Rules {
 			}
 			return store.rewriteRequest(r)
 		},
+	}
+}
+
+// Restart imitates the restart of a ClickHouse Keeper server, which closes its clients' sessions when it shuts down.
+func (p *Proxy) Restart(t testing.TB) {
+	t.Helper()
+	p.mu.Lock()
+	sessions := slices.Collect(maps.Values(p.sessions))
+	p.mu.Unlock()
+	p.Sever()
+
+	for _, s := range sessions {
+		c, err := wiretest.Dial(t, p.server)
+		if err == nil {
+			err = c.Hello(wire.ConnectRequest{Timeout: s.Timeout, SessionID: s.SessionID, Password: s.Password})
+		}
+		if err != nil {
+			t.Fatalf("resume session %#x: %v", s.SessionID, err)
+		}
+
+		c.Send(wire.OpCloseSession, nil)
+		_, _ = c.TryRecv() // fails if the session had already ended
 	}
 }
 

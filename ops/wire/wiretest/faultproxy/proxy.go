@@ -44,6 +44,8 @@ type Rules struct {
 	// Connect may modify a connect request. If it returns a response, the proxy sends that and closes the
 	// connection.
 	Connect func(*wire.ConnectRequest) *wire.ConnectResponse
+	// Granted may modify the server's response to a connect request.
+	Granted func(*wire.ConnectResponse)
 	// Word answers four-letter words.
 	Word func(word string) string
 }
@@ -56,11 +58,13 @@ type Proxy struct {
 	Longest     atomic.Int64 // size of the longest reply in bytes
 	ReplyBytes  atomic.Int64
 
-	relay *relay.Relay
+	server string
+	relay  *relay.Relay
 
 	mu             sync.Mutex
 	rules          Rules
 	peakReplyBytes int
+	sessions       map[*connection]wire.ConnectResponse // of the open connections
 }
 
 const maxRequest = 128 << 20
@@ -69,7 +73,7 @@ const maxRequest = 128 << 20
 func New(t testing.TB, server string, rules Rules) *Proxy {
 	t.Helper()
 	l := testport.Listen(t)
-	p := &Proxy{Addr: l.Addr().String(), rules: rules}
+	p := &Proxy{Addr: l.Addr().String(), server: server, rules: rules, sessions: make(map[*connection]wire.ConnectResponse)}
 	p.relay = relay.Start(l, relay.Config[*pendingRequest]{
 		Dial:       relay.TCP(server),
 		MaxRequest: maxRequest,
@@ -189,6 +193,7 @@ func (c *connection) Reply(r *relay.Reply, request *pendingRequest) relay.Action
 	defer p.mu.Unlock()
 	if !c.connected {
 		c.connected = true
+		c.recordSession(r)
 		return relay.Pass
 	}
 
@@ -211,4 +216,22 @@ func (c *connection) Reply(r *relay.Reply, request *pendingRequest) relay.Action
 	return relay.Pass
 }
 
-func (*connection) End(error, []*pendingRequest) {}
+// recordSession remembers the session in the response to a connect request, and applies Rules.Granted.
+func (c *connection) recordSession(r *relay.Reply) {
+	p := c.proxy
+	var granted wire.ConnectResponse
+	d := wire.NewDecoder(slices.Clone(r.Body))
+	granted.Decode(&d)
+	p.sessions[c] = granted
+
+	if p.rules.Granted != nil {
+		p.rules.Granted(&granted)
+		r.SetBody(wire.Frame(&granted)[4:]) // without the length
+	}
+}
+
+func (c *connection) End(error, []*pendingRequest) {
+	c.proxy.mu.Lock()
+	defer c.proxy.mu.Unlock()
+	delete(c.proxy.sessions, c)
+}
