@@ -23,4 +23,4 @@ OPERATION is read, write, or an operation name shown in the proxy's trace. The n
 all variants of the create request. Rules also match the operations inside a multi request.
 
 By default, a rule fires on every matching request. With "at N", it fires only on the Nth match. A
-lose-reply rule with "once" stays active if the server rejects the matching write.`
+lose-reply rule with "once" lets the replies to rejected writes pass.`

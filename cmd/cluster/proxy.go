@@ -51,10 +51,10 @@ A RULE is ` + fault.Grammar + `.
 'zooctl help faults' lists the faults, such as lose-reply and expire.
 
 Exit codes:
-  1   with --require-faults, a rule has never fired`,
+  1   a --fault rule has never fired; see --require-faults`,
 		Example: `  zooctl proxy -- ./app
   zooctl proxy --listen 3181 --summary
-  zooctl proxy --require-faults --fault 'lose-reply create /locks/** at 1' -- pytest`,
+  zooctl proxy --fault 'lose-reply create /locks/** at 1' -- pytest`,
 		GroupID:     cli.GroupHealth,
 		Annotations: spec.MayWrite(spec.Program, spec.ExitCodes(exit.No, exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -76,7 +76,7 @@ Exit codes:
 	spec.FileVar(f, &p.logFile, "log", "", "`FILE`: append the trace to this file, even with --summary")
 	f.StringArrayVar(&p.ruleTexts, "fault", nil, "`RULE`: inject a fault into matching requests; may be repeated")
 	f.Uint64Var(&p.seed, "fault-seed", 0, "`N`: the random seed for fault rules that have a probability (default: $"+fault.SeedEnvVar+", or random)")
-	f.BoolVar(&p.requireFaults, "require-faults", false, "fail if any fault rule was never triggered")
+	f.BoolVar(&p.requireFaults, "require-faults", false, "fail if a fault rule never fired (default with CMD, except for P% rules and inside a sweep or another proxy)")
 	f.BoolVar(&p.includeFixtures, "fixtures", false, "apply the trace and the fault rules to CMD's pytest, JUnit and Go fixtures too")
 	cli.LeftoversFlag(a, cmd)
 

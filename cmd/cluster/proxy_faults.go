@@ -5,14 +5,15 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/proxy/fault"
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
 )
 
-// reportFaults prints how often each --fault rule fired. With --require-faults, it returns an error if a rule
-// never fired. If the user's command failed, the caller passes its argv, and reportFaults also prints the
+// reportFaults prints how often each --fault rule fired. It returns an error if a rule that must fire
+// never did. If the user's command failed, the caller passes its argv, and reportFaults also prints the
 // injected faults and a command that reproduces them.
 func (r *proxyRun) reportFaults(failed []string) (unfiredErr error) {
 	report := r.cfg.Faults.Report()
@@ -26,11 +27,8 @@ func (r *proxyRun) reportFaults(failed []string) (unfiredErr error) {
 		if t.Matched == 0 {
 			text += r.whyNoMatch(t.Rule)
 		}
-		if t.Refused > 0 {
-			text += "; the rule does not count as fired, because it is meant to test a write that succeeds"
-		}
 		r.app.Warn(text) // warn, because the run has not tested this fault even if it passed
-		if r.flags.requireFaults {
+		if r.mustFire(t.Rule) {
 			unfiredErr = cli.Exit(exit.No)
 		}
 	}
@@ -40,9 +38,21 @@ func (r *proxyRun) reportFaults(failed []string) (unfiredErr error) {
 		fmt.Fprintf(r.app.Err, "%sto repeat them:\n  %s\n", formatFaults(report), r.reproCommand(failed))
 	}
 	if failed == nil && unfiredErr != nil {
-		r.app.Warn("--require-faults: the run fails, because at least one --fault rule has never fired")
+		r.app.Warn("the run fails, because at least one --fault rule has never fired; to allow that, pass --require-faults=false")
 	}
 	return unfiredErr
+}
+
+// mustFire reports whether the run fails if rule never fires.
+func (r *proxyRun) mustFire(rule *fault.Rule) bool {
+	if r.cmd.Flags().Changed("require-faults") {
+		return r.flags.requireFaults
+	}
+
+	// The faults of an outer sweep or proxy can keep a rule from firing, and so can chance.
+	isNested := r.app.Shell.Getenv(target.EnvDirect) != ""
+	hasCommand := r.cmd.ArgsLenAtDash() >= 0
+	return hasCommand && !isNested && !rule.IsRandom()
 }
 
 // whyNoMatch returns possible reasons why a rule matched no request, as a message suffix.

@@ -72,12 +72,9 @@ func TestRejectedWriteDoesNotUseUpOneShotFaultRule(t *testing.T) {
 		}
 
 		c := f.connect()
-		c.Send(op, write)
-		requireClosed(t, c)
+		c.Call(op, write) // the error reply is delivered
 
 		c = f.connect()
-		c.Call(op, write) // the second error reply must be delivered, or a client would retry forever
-
 		f.pipelineCreates(c, "/dir/none/a", "/dir", "/dir/b", "/behind")
 		assertReply(t, c, 1, wire.CodeNoNode)
 		assertReply(t, c, 2, wire.CodeOK)
@@ -94,7 +91,7 @@ func TestProxyKeepsForwardingPipelinedRequestsAfterAnErrorReply(t *testing.T) {
 	c := f.connect()
 
 	f.pipelineCreates(c, "/dir/a")
-	requireClosed(t, c)
+	assertReply(t, c, 1, wire.CodeNoNode)
 
 	c = f.connect()
 	f.pipelineCreates(c, "/dir/a", "/dir", "/dir/b")

@@ -37,10 +37,11 @@ type ActiveRule struct {
 	markEffect func()
 
 	// The following fields are guarded by Injector.mu.
-	tally   Tally
-	recent  []Fault
-	removed bool
-	random  *rand.Rand // one generator per rule, so that the nth match has the same outcome in every run
+	tally        Tally
+	recent       []Fault
+	removed      bool
+	sawRejection bool       // a "lose-reply … once" rule has let the reply to a rejected write pass
+	random       *rand.Rand // one generator per rule, so that the nth match has the same outcome in every run
 }
 
 // TookEffect returns a channel that is closed when the proxy has first carried out the rule's fault.
@@ -171,8 +172,8 @@ func (in *Injector) countMatch(c *Choice, a *ActiveRule, request *traffic.Reques
 	m := match{a, Fault{request.Origin, r, t.Matched, step.Op, step.Path}}
 	if r.once && r.Action == LoseReply && request.Writes() {
 		c.awaitingReply = append(c.awaitingReply, m)
-		// After dropping the reply to one rejected write, the rule may let this reply pass, so try later rules too.
-		return t.Fired == 0
+		// A rule that waits through rejected writes must not hide them from the later rules for ever.
+		return !a.sawRejection
 	}
 
 	in.fire(m)
@@ -182,24 +183,19 @@ func (in *Injector) countMatch(c *Choice, a *ActiveRule, request *traffic.Reques
 
 // ChooseAtReply returns the "lose-reply … once" rule that drops the reply to a write, or nil.
 //
-// Such a rule is meant to lose the reply to a write that was applied, so a write that the server rejected
-// does not use it up. The rule also drops the reply to the first rejected write, but not to later ones,
-// because a client that retries must eventually see the error.
+// Such a rule is meant to lose the reply to a write that was applied, so it lets the reply to a rejected
+// write pass.
 func (in *Injector) ChooseAtReply(c *Choice, rejected bool) *ActiveRule {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 
 	for _, m := range c.awaitingReply {
-		t := &m.active.tally
-		if m.active.removed || t.HasFired() || (rejected && t.Refused > 0) {
-			continue
-		}
-
 		if rejected {
-			t.Refused++
+			m.active.sawRejection = true
+		} else if !m.active.removed && !m.active.tally.HasFired() {
+			in.fire(m)
+			return m.active
 		}
-		in.fire(m)
-		return m.active
 	}
 	return nil
 }

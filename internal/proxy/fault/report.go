@@ -13,27 +13,20 @@ type Report struct {
 type Tally struct {
 	Rule           *Rule
 	Matched, Fired int64
-
-	// Refused counts the firings on writes that the server rejected. They are included in Fired, but do not use up a
-	// "once" rule.
-	Refused int64
 }
 
-// HasFired reports whether the rule has fired, ignoring the rejected writes counted in Refused. If it has not
-// fired, the fault has not been tested.
-func (t Tally) HasFired() bool { return t.Fired > t.Refused }
+// HasFired reports whether the rule has fired. If it has not, the fault has not been tested.
+func (t Tally) HasFired() bool { return t.Fired > 0 }
 
 // String describes the counters in a phrase to print after the rule, such as "matched no request".
 func (t Tally) String() string {
 	switch {
 	case t.Matched == 0:
 		return "matched no request"
+	case t.Fired == 0 && t.Rule.once && t.Rule.Action == LoseReply:
+		return fmt.Sprintf("disturbed none of %d matching requests, because it waits for a write that succeeds", t.Matched)
 	case t.Fired == 0:
 		return fmt.Sprintf("disturbed none of %d matching requests", t.Matched)
-	case !t.HasFired():
-		return fmt.Sprintf("disturbed 1 of %d matching requests, but the server had refused that write", t.Matched)
-	case t.Refused > 0:
-		return fmt.Sprintf("disturbed 1 of %d matching requests, and before it a write that the server had refused", t.Matched)
 	}
 	return fmt.Sprintf("disturbed %d of %d matching requests", t.Fired, t.Matched)
 }

@@ -78,5 +78,5 @@ func (c *controller) removeRule(_ context.Context, r *request) (jsonObject, erro
 
 func (r *scopeRule) counts() jsonObject {
 	tally := r.Tally()
-	return jsonObject{"matched": tally.Matched, "fired": tally.Fired - tally.Refused}
+	return jsonObject{"matched": tally.Matched, "fired": tally.Fired}
 }
