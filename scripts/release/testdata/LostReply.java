@@ -7,7 +7,7 @@ import org.apache.zookeeper.ZooKeeper;
 /** Loses the reply to a write. Prints the version of the jar, and what the write has stored. */
 class LostReply {
   public static void main(String[] args) throws Exception {
-    try (var zk = TestZooKeeper.start();
+    try (var zk = TestZooKeeper.create();
         var client = new ZooKeeper(zk.connectString(), 30_000, event -> {});
         var direct = new ZooKeeper(zk.directString(), 30_000, event -> {})) {
       zk.fault("lose-reply create /job once");

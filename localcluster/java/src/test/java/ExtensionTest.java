@@ -92,7 +92,7 @@ class ExtensionTest {
 
   @Test
   void anInterruptedThreadCleansUp() {
-    try (var zk = TestZooKeeper.start()) {
+    try (var zk = TestZooKeeper.create()) {
       zk.optionalFault("expire");
       Thread.currentThread().interrupt();
     }

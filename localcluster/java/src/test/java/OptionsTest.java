@@ -48,6 +48,8 @@ class OptionsTest {
   void noArgumentMeansAllServers(TestZooKeeper zk) {
     assertEquals(List.of(1), zk.kill());
     assertEquals(List.of(1), zk.startAll());
+    zk.kill(1);
+    assertEquals(List.of(1), zk.start());
   }
 
   @Test

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  *
  * <p>Select servers by ID, starting at 1, or as leader, followers, one, minority, majority or all. Methods that
  * act on servers wait for the change to take effect and return the IDs of the affected servers. You can pass that
- * list to another method. Without an argument they act on all servers, except for start; use {@link #startAll}.
+ * list to another method. Without an argument they act on all servers.
  */
 public class TestZooKeeper implements AutoCloseable {
   private static final Map<Object, Queue<Control>> IDLE = new ConcurrentHashMap<>();
@@ -70,9 +70,6 @@ public class TestZooKeeper implements AutoCloseable {
   /** Returns an ensemble with the default options for one test. To share one between tests, see {@link SharedZooKeeper}. */
   public static TestZooKeeper create() { return builder().start(); }
 
-  /** An alias of {@link #create}. It does not start killed servers; use {@link #startAll} for that. */
-  public static TestZooKeeper start() { return create(); }
-
   /** Returns the connection string for the code under test. */
   public String connectString() { return (String) scope.get("connect"); }
 
@@ -98,7 +95,10 @@ public class TestZooKeeper implements AutoCloseable {
   public List<Integer> start(Object server, Object... more) { return change("start", server, List.of(more)); }
 
   /** Starts all killed servers with their data. */
-  public List<Integer> startAll() { return change("start"); }
+  public List<Integer> start() { return change("start"); }
+
+  /** The same as {@link #start()}. */
+  public List<Integer> startAll() { return start(); }
 
   /** Restarts servers one after the other. */
   public List<Integer> restart(Object... servers) { return change("restart", servers); }
