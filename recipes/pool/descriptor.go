@@ -39,6 +39,7 @@ type taskEntry struct {
 	stat   ops.Stat // stat of the descriptor znode
 
 	// The remaining fields are used only by the dispatcher.
+	hasUnsaved     bool         // the stored descriptor lists dependencies that have been removed from desc
 	readyAt        time.Time    // when the retry backoff ends
 	chosenWorker   *workerState // the worker that the task is about to be assigned to
 	deadDependency string       // ID of the dead dependency, if that is why this task is being marked dead

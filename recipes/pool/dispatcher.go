@@ -111,6 +111,9 @@ type dispatcher struct {
 	electionNode string // path of this dispatcher's election znode
 	notify, warn func(string, ...any)
 	failedRounds int // number of failed scheduling rounds since the last successful round or transaction
+
+	nextSave  time.Time // the earliest time of the next saveProgress
+	needsSave bool      // a round has run since the last saveProgress, while tasks had dependencies
 }
 
 func newDispatcher(p pool, election string, notify, warn func(string, ...any)) *dispatcher {
@@ -164,6 +167,8 @@ func (d *dispatcher) serve(ctx context.Context) error {
 			d.invalidate()
 		}
 	}
+
+	d.saveBeforeExit(ctx)
 	return nil
 }
 
@@ -206,9 +211,16 @@ func (d *dispatcher) runRound(ctx context.Context) error {
 
 		batch := d.planAssignments(assignBatchSize)
 		if len(batch) == 0 {
-			return d.rebalance(ctx)
+			if err := d.rebalance(ctx); err != nil {
+				return err
+			}
+			return d.saveProgressIfDue(ctx)
 		}
+
 		if err := d.assign(ctx, batch); err != nil {
+			return err
+		}
+		if err := d.saveProgressIfDue(ctx); err != nil { // a round in a busy pool may never end
 			return err
 		}
 	}
@@ -350,10 +362,14 @@ func (d *dispatcher) rebalance(ctx context.Context) error {
 	return nil
 }
 
-// wait blocks until a watch fires, the time from nextWakeup elapses, or ctx is done. After maxIdleWait
-// without an event, it checks for changes that no watch reported.
+// wait blocks until a watch fires, the time from nextWakeup elapses, a save is due, or ctx is done. After
+// maxIdleWait without an event, it checks for changes that no watch reported.
 func (d *dispatcher) wait(ctx context.Context) {
 	pause := d.nextWakeup()
+	if d.needsSave {
+		pause = min(pause, time.Until(d.nextSave))
+	}
+
 	t := time.NewTimer(pause)
 	defer t.Stop()
 	select {

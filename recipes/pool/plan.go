@@ -106,15 +106,16 @@ func (v *view) dropFinishedDependencies(ctx context.Context) (unrunnable []*task
 	}
 
 	for _, e := range blocked {
-		e.desc.After = slices.DeleteFunc(e.desc.After, func(dep string) bool { return states[dep] == doneDir })
+		v.dropDone(e, states)
 		v.backlog.index(e, time.Now())
 
 		i := slices.IndexFunc(e.desc.After, func(dep string) bool { return unknown[dep] && states[dep] != tasksDir })
 		if i >= 0 {
 			dep := e.desc.After[i]
 			dying := *e // leave e unchanged in the view, in case the dependency is revived first
-			dying.desc.Why = deadDependencyReason(dep)
+			dying.desc.Why = "it needs " + dep + ", whose result has been removed"
 			if states[dep] == deadDir {
+				dying.desc.Why = deadDependencyReason(dep)
 				dying.deadDependency = dep
 			}
 			unrunnable = append(unrunnable, &dying)
@@ -122,6 +123,20 @@ func (v *view) dropFinishedDependencies(ctx context.Context) (unrunnable []*task
 	}
 
 	return unrunnable, nil
+}
+
+// dropDone removes the successful tasks from the dependencies of e, and reports whether there were any. states is
+// the result of readStates. The caller must index e again.
+func (v *view) dropDone(e *taskEntry, states map[string]string) bool {
+	before := len(e.desc.After)
+	e.desc.After = slices.DeleteFunc(e.desc.After, func(dep string) bool { return states[dep] == doneDir })
+	if len(e.desc.After) == before {
+		return false
+	}
+
+	e.hasUnsaved = true
+	v.hasUnsaved = true
+	return true
 }
 
 // isUnfinished reports whether the view lists a task as waiting or assigned.

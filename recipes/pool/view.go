@@ -34,6 +34,7 @@ type view struct {
 
 	waitingCache cacheState // whether the children of waiting/ must be reread into backlog
 	backlog      *backlog
+	hasUnsaved   bool // a task in backlog may have taskEntry.hasUnsaved set
 
 	waitingCreateCount uint32 // number of children ever created under waiting/, as of the last read
 }
@@ -260,12 +261,17 @@ func (v *view) markStaleOnEvent(s *cacheState, events <-chan ops.Event, err erro
 		}
 
 		s.stale.Store(true)
-		select {
-		case v.wake <- struct{}{}:
-		default:
-		}
+		v.wakeUp()
 	})
 	return nil
+}
+
+// wakeUp makes the dispatcher run another round.
+func (v *view) wakeUp() {
+	select {
+	case v.wake <- struct{}{}:
+	default:
+	}
 }
 
 func (v *view) readProfile(ctx context.Context, m *workerState) error {

@@ -48,3 +48,14 @@ await 'zooctl pool status /blocked -o json | grep -Eq "\"slots\": ?0"'
 "$A" pool wait /blocked -w 90s
 kill -9 "$b"
 kill "$a" "$healthy"
+
+# One version's dispatcher continues with the dependencies that the other's has left.
+"$A" pool submit /join x --id slow --tags b
+"$A" pool submit /join x --id fast
+"$A" pool submit /join x --id join --after slow,fast
+"$A" pool worker /join --name a -- true & a=$!
+"$B" pool wait /join fast -w 90s
+"$B" pool drain /join a
+wait "$a"
+"$B" pool worker /join --tags b --until-empty -- true
+"$A" pool wait /join join -w 90s
