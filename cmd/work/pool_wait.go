@@ -48,6 +48,8 @@ func newTaskResult(r pool.Result) taskResult {
 
 func isDead(r pool.Result) bool { return r.State == "dead" }
 
+func isCut(r pool.Result) bool { return r.Cut > 0 }
+
 func deadResults(list []pool.Result) []pool.Result {
 	return slices.DeleteFunc(slices.Clone(list), func(r pool.Result) bool { return !isDead(r) })
 }
@@ -80,11 +82,12 @@ its session expires.
 JSON and YAML output include the input of each dead task. With --text or --forget, other formats
 show it on stderr, unless you pass --quiet.
 
---forget removes the results only at the end, also with --follow. It does so even if the reader of a
-pipe fails, so redirect the output to a file.
+--forget removes the results only at the end, also with --follow. It does so even if the exit code
+is 1 or 65, or the reader of a pipe fails, so redirect the output to a file.
 
 Exit codes:
-  1   at least one task is dead (permanently failed)`,
+  1   at least one task is dead (permanently failed)
+  65  with --text, a task's output was truncated, and no task is dead`,
 		Example: `  zooctl pool wait /jobs -w 1h
   # Add up the results of one run, in a pool of its own.
   run=/counts/$(zooctl counter next /runs)
@@ -92,7 +95,7 @@ Exit codes:
   zooctl pool worker "$run" --until-empty -- cat
   zooctl pool wait "$run" -w 1h --text --forget > counts.txt
   awk '{ n += $1 } END { print n+0 }' counts.txt`,
-		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore(), spec.ExitCodes(exit.No)),
+		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore(), spec.ExitCodes(exit.No, exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if w.forget && len(args) > 1 {
 				return cli.UsageErrorf(cmd, "--forget cannot be used with task names: another process may be waiting for those tasks")
@@ -131,7 +134,7 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn
 		return err
 	}
 
-	if w.outputOnly && a.Output == "text" && !a.Terminal && w.separators.Missing() {
+	if w.printsRawText(a) && !a.Terminal && w.separators.Missing() {
 		a.Notice("pool wait: the results were printed without a separator; end each task's output with a newline, or use -o json")
 	}
 	if err := w.reportDeadTasks(a, list); err != nil {
@@ -148,6 +151,9 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn
 		}
 	}
 
+	if !failed && w.printsRawText(a) && slices.ContainsFunc(list, isCut) {
+		return cli.Exit(exit.BadData) // warnOfTruncation has named the task
+	}
 	if !failed {
 		return nil
 	}
@@ -156,6 +162,9 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn
 	}
 	return cli.Exit(exit.No)
 }
+
+// printsRawText reports whether stdout carries only the tasks' output, and so cannot show that some of it is missing.
+func (w *poolWait) printsRawText(a *cli.App) bool { return w.outputOnly && a.Output == "text" }
 
 // summary returns a message that counts the dead tasks in list. removed says whether their results have been deleted.
 func (w *poolWait) summary(a *cli.App, cmd *cobra.Command, list []pool.Result, removed bool) string {
@@ -269,7 +278,7 @@ func (w *poolWait) printAsCompleted(ctx context.Context, a *cli.App, sessions *t
 		}
 	}
 
-	if !w.outputOnly || a.Output != "text" {
+	if !w.printsRawText(a) {
 		columns := taskResultColumns()
 		if a.Terminal {
 			columns = withInputColumn(a, maxInputInStream, taskInput, columns)

@@ -37,6 +37,12 @@ waiter=$!
 wait $waiter
 status=$?
 waiter=
+
+# Exit code 65 can mean that a long log was cut, which is no failure of the step. Without --text, it cannot.
+if [ $status = 65 ]; then
+  zooctl pool wait "$pool" "$task" > /dev/null
+  status=$?
+fi
 [ $status -le 1 ] || cancel $status
 
 trap - HUP INT TERM

@@ -25,6 +25,8 @@ sum: a b
 	@cat a b > sum; echo "it's $${ZOOCTL_TASK%%-*} three"
 a b:
 	@echo $@ "$${ZOOCTL_TASK%%-*}" > $@
+chatty:
+	@seq 20000
 postponed:
 	@echo run >> runs; echo no luck >&2; exit 75
 endless:
@@ -64,6 +66,10 @@ func TestPoolStepRunsTheRecipesOfMake(t *testing.T) {
 	require.NoError(t, err, "make sum: %s", out)
 	assert.Contains(t, string(out), "it's step three\n", "output of make")
 	assert.Equal(t, "a step\nb step\n", ws.read("sum"), "the target")
+
+	out, err = ws.makeOnPool("chatty").CombinedOutput()
+	assert.NoError(t, err, "make with a recipe whose output is cut")
+	assert.Contains(t, string(out), "\n20000\n", "output of make")
 
 	out, err = ws.makeOnPool("postponed").CombinedOutput()
 	assert.Error(t, err, "make with a recipe that exits with 75: %s", out)
