@@ -31,12 +31,14 @@ func TestLockHolderWarnsWhenIncompatibleClientLibraryUsesSamePath(t *testing.T) 
 		newcomer string
 		warning  string
 	}{
-		{"/elect", recipes.LockOptions{Kind: recipes.Latch}, "/elect/" + kazoo, "use --layout both to make it wait"},
-		{"/selector", recipes.LockOptions{Kind: recipes.Selector}, "/selector/" + kazoo, "use --layout both to make it wait"},
-		{"/latch", recipes.LockOptions{Kind: recipes.Latch}, "/latch/" + curator, "use --layout both to make it wait"},
+		{"/elect", recipes.LockOptions{Kind: recipes.Latch, Layout: recipes.Curator}, "/elect/" + kazoo, "omit --layout to make it wait"},
+		{"/selector", recipes.LockOptions{Kind: recipes.Selector, Layout: recipes.Curator}, "/selector/" + kazoo, "omit --layout to make it wait"},
+		{"/latch", recipes.LockOptions{Kind: recipes.Latch, Layout: recipes.Curator}, "/latch/" + curator, "omit --layout to make it wait"},
 		{"/shared", recipes.LockOptions{Kind: recipes.Reader, Layout: recipes.Both}, "/shared/" + kazoo, "omit --layout, or use kazoo's WriteLock in the other client"},
 		{"/permits", recipes.LockOptions{Kind: recipes.Permit}, "/permits/0123456789abcdef0123456789abcdef", "use a different path for each client library"},
 		{"/seen/elect", recipes.LockOptions{Kind: recipes.Latch, Layout: recipes.Both}, "/seen/elect/" + kazoo, ""},
+		{"/seen/latch", recipes.LockOptions{Kind: recipes.Latch}, "/seen/latch/" + curator, ""},
+		{"/seen/selector", recipes.LockOptions{Kind: recipes.Selector}, "/seen/selector/" + kazoo, ""},
 		{"/seen/shared", recipes.LockOptions{Kind: recipes.Reader}, "/seen/shared/" + kazoo, ""},
 		{"/seen/lock", recipes.LockOptions{}, "/seen/lock/" + kazoo, ""},
 	} {

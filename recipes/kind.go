@@ -20,12 +20,12 @@ const (
 	Selector             // leadership, compatible with Curator's LeaderSelector
 )
 
-// Layout selects the znode naming scheme, which determines the client libraries that recognize the lock. The
-// zero value is Curator. This package waits for the clients of all libraries regardless of layout.
+// Layout selects the znode naming scheme, which determines the client libraries that recognize the lock. This
+// package waits for the clients of all libraries regardless of layout.
 //
-// All libraries respect an exclusive lock in every layout. The layouts differ in two cases. A [Reader] shares
-// the lock with kazoo's ReadLock only under Kazoo and Both, but kazoo's Lock then does not wait for the
-// reader. Elections in all other libraries recognize a leader only under Kazoo and Both.
+// With the zero value, all libraries respect a lock or a leader. Under Kazoo and Both, a [Reader] shares the lock
+// with kazoo's ReadLock, but kazoo's Lock does not wait for the reader. Under Curator, a candidate has a single
+// znode, which only the Curator class that matches its [Kind] recognizes.
 type Layout string
 
 // The supported layouts.
@@ -80,14 +80,14 @@ func namePatterns(k Kind, l Layout) []string {
 		return []string{curatorRead, readerForCuratorLock, kazooRead}
 	case k == Reader:
 		return []string{curatorRead, readerForCuratorLock, readerForKazooLock}
-	case k == Latch && kazoo:
-		return []string{curatorLatch, curatorLock, kazooLock}
-	case k == Latch:
+	case k == Latch && l == Curator:
 		return []string{curatorLatch}
-	case k == Selector && kazoo:
-		return []string{curatorLock, curatorLatch, kazooLock}
-	case k == Selector:
+	case k == Latch:
+		return []string{curatorLatch, curatorLock, kazooLock}
+	case k == Selector && l == Curator:
 		return []string{curatorLock}
+	case k == Selector:
+		return []string{curatorLock, curatorLatch, kazooLock}
 	case k == Permit:
 		return []string{curatorLease}
 	case kazoo:

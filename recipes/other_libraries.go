@@ -83,7 +83,7 @@ func incompatibleClientWarning(path string, children []string, k Kind, l Layout)
 		case k == Reader:
 			return "kazoo's Lock is in use at this path and does not recognize the shared locks that this --layout creates, so two clients may hold the lock at once; omit --layout, or use kazoo's WriteLock in the other client"
 		default:
-			return "a candidate that uses another library does not wait for this leader: there may be two leaders at once; use --layout both to make it wait"
+			return "a candidate that uses another library does not wait for this leader: there may be two leaders at once; omit --layout to make it wait"
 		}
 	}
 
@@ -93,12 +93,11 @@ func incompatibleClientWarning(path string, children []string, k Kind, l Layout)
 // canBeOverlooked reports whether typical clients of another library would fail to wait for a holder of kind
 // k and layout l.
 func canBeOverlooked(k Kind, l Layout) bool {
-	kazoo := l == Kazoo || l == Both
 	switch k {
 	case Reader:
-		return kazoo
+		return l == Kazoo || l == Both
 	case Latch, Selector:
-		return !kazoo
+		return l == Curator
 	}
 	return k == Permit
 }

@@ -20,7 +20,6 @@ func newElectRun(a *cli.App) *cobra.Command {
 		selector      bool
 		health        healthflags.Flags
 	)
-	electionFlags.Layout = recipes.Curator
 	candidate := holding.Candidate{WasSignalled: func() bool { return a.Shell.LastSignal.Swap(0) != 0 }}
 
 	cmd := a.RunsCommand(&cobra.Command{
@@ -37,9 +36,9 @@ resign', zooctl terminates the job before the next candidate takes over. The lea
 as a reload signal to CMD's process group, or only to CMD with --signal-scope command. Standbys
 ignore SIGHUP.
 
-Clients that use Curator's LeaderLatch can join the same election. Curator's LeaderSelector and
-kazoo's Election recognize a zooctl leader only if you pass --layout both. Without that flag, zooctl
-prints a warning when such a client joins.
+Curator's LeaderLatch and LeaderSelector, and kazoo's Election, can join the same election. A
+candidate creates a znode for each of them, so Curator counts it as three participants. 'lock ls'
+lists each candidate once.
 
 Exit codes:
   79  leadership was lost, or the job failed its health check`,
@@ -77,9 +76,9 @@ Exit codes:
 	health.Add(cmd, "once it has passed, three failures in a row terminate the job and end the leadership")
 	cmd.Flags().BoolVar(&candidate.Rejoin, "rejoin", false, "rejoin the election after CMD exits or leadership is lost")
 	cmd.Flags().StringVar(&onLost, "on-lost", "", "`CMD`: a shell command to run after leadership is lost and the job has stopped; it receives the reason in ZOOCTL_LOST and the election path in ZOOCTL_LOCK_PATH")
-	cmd.Flags().Var(&electionFlags.Layout, "layout", "`LAYOUT`: the client libraries to be compatible with: curator, or both (Curator and kazoo)")
+	cmd.Flags().Var(&electionFlags.Layout, "layout", "`LAYOUT`: curator creates one znode, which only LeaderLatch recognizes; both keeps PATH when it is empty, as kazoo requires")
 	spec.Choices(cmd.Flags(), "layout", recipes.Curator, recipes.Both)
-	cmd.Flags().BoolVar(&selector, "selector", false, "join a Curator LeaderSelector election instead of a LeaderLatch election")
+	cmd.Flags().BoolVar(&selector, "selector", false, "with --layout curator, create the znode for LeaderSelector instead of LeaderLatch")
 
 	return cmd
 }

@@ -222,8 +222,8 @@ func TestClientKilledWhileWaitingForLockDoesNotBlockOthers(t *testing.T) {
 	}{
 		"lock while waiting":           {words: lock, create: wire.OpMulti},
 		"lock before first reply":      {words: lock, create: wire.OpMulti, unanswered: true},
-		"elect while waiting":          {words: elect, create: wire.OpCreate2},
-		"elect before first reply":     {words: elect, create: wire.OpCreate2, unanswered: true},
+		"elect while waiting":          {words: elect, create: wire.OpMulti},
+		"elect before first reply":     {words: elect, create: wire.OpMulti, unanswered: true},
 		"semaphore while waiting":      {words: semaphore, create: wire.OpCreate2, queue: "/" + recipelayout.PermitWaiters},
 		"semaphore before first reply": {words: semaphore, create: wire.OpCreate2, unanswered: true, queue: "/" + recipelayout.Permits},
 	} {

@@ -121,6 +121,9 @@ func (w *Watcher) read(ctx context.Context, paths []string, wholeSubtree bool) (
 		}
 
 		if !w.opts.Recursive {
+			if err := w.reportLists(ctx, all); err != nil {
+				return nil, err
+			}
 			break
 		}
 
@@ -145,6 +148,19 @@ func (w *Watcher) read(ctx context.Context, paths []string, wholeSubtree bool) (
 
 	w.readUpTo = w.conn.Seen()
 	return all, nil
+}
+
+// reportLists passes the successful reads to Options.OnList.
+func (w *Watcher) reportLists(ctx context.Context, reads []readResult) error {
+	for _, r := range reads {
+		if w.opts.OnList == nil || r.Err != nil {
+			continue
+		}
+		if err := w.opts.OnList(ctx, w.conn, r.Stat, r.Children); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // processBatch reads the znodes for which w.batch has watch notifications, updates the cache, and returns an

@@ -55,6 +55,9 @@ type Options struct {
 	// known to have lost data since the previous one. If OnEmpty fails, the read is discarded;
 	// [ops.ErrMissed] makes the Watcher read again.
 	OnEmpty func(ctx context.Context, c *ops.Conn, dataLost bool) error
+	// OnList, if set, is called whenever a watch that is not recursive has listed the children of one of Paths. It
+	// lets the caller read a few of them on the Watcher's session. An error is handled like one from OnEmpty.
+	OnList func(ctx context.Context, c *ops.Conn, parent ops.Stat, children []string) error
 
 	// OnMessage, if set, receives a message for the user when the servers become unreachable and when they
 	// recover. It runs on the goroutine that calls Next.

@@ -2,7 +2,7 @@
 // function while the candidate is the leader. [Current] returns the leader, and [Follow] reports changes.
 //
 // The leader is the first candidate in the wait queue at a path.
-// There is at most one leader at a time, even if some candidates use Curator's LeaderLatch. A leader learns
+// There is at most one leader at a time, even if some candidates use Curator or kazoo. A leader learns
 // that it has lost leadership before another candidate can take over, unless its process is paused or another
 // client ends its session.
 //

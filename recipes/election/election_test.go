@@ -253,6 +253,46 @@ func TestWatchingElectionReportsEachLeaderOnce(t *testing.T) {
 
 // TestWatchingElectionContinuesAfterSessionExpiryAndOutage checks that Follow continues after a session expiry and a
 // full outage, and that it reports the outage only once.
+// The followed candidates have a single znode each, and their names repeat when the path is recreated.
+func TestWatchingElectionSurvivesRecreatedPathAndUnreadableLeader(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	c, ctx := clustertest.Dial(t, servers), t.Context()
+	join := func(id, acl string) string {
+		entries := []ops.ACL{must.Get(ops.ParseACL(acl))(t)}
+		return must.Get(c.Create(ctx, "/e/x-latch-", []byte(id), ops.CreateOptions{Sequential: true, ACL: entries}))(t)
+	}
+	must.Get(c.Create(ctx, "/e", nil, ops.CreateOptions{}))(t)
+	first := join("a", "world:anyone:cdrwa")
+
+	next, stop := iter.Pull2(leaderIDs(election.Follow(ctx, dialer(servers), "/e", nil)))
+	defer stop()
+	expect := func(want string) {
+		t.Helper()
+		id, err, _ := next()
+		require.NoError(t, err, "Follow")
+		require.Equal(t, want, id, "leader")
+	}
+	expect("a")
+
+	must.Get(c.Multi(ctx, []ops.Op{
+		ops.DeleteOp(first, ops.Any), ops.DeleteOp("/e", ops.Any),
+		ops.CreateOp("/e", nil, ops.CreateOptions{}), ops.CreateOp("/e/x-latch-", []byte("b"), ops.CreateOptions{Sequential: true}),
+	}))(t)
+	expect("b")
+
+	// An unreadable leader is not passed over in favor of the next candidate.
+	hidden := join("c", "world:anyone:cda")
+	join("d", "world:anyone:cdrwa")
+	require.NoError(t, c.Delete(ctx, first, ops.Any))
+	repair := time.AfterFunc(200*time.Millisecond, func() {
+		_, err := c.SetACL(ctx, hidden, []ops.ACL{must.Get(ops.ParseACL("world:anyone:cdrwa"))(t)}, ops.Any)
+		assert.NoError(t, err, "SetACL")
+	})
+	defer repair.Stop()
+	expect("c")
+}
+
 func TestWatchingElectionContinuesAfterSessionExpiryAndOutage(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

@@ -2,8 +2,13 @@ package election
 
 import (
 	"context"
+	"errors"
 	"iter"
+	"slices"
+	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
 	"github.com/zooctl/zooctl/recipes"
@@ -18,19 +23,20 @@ import (
 // program uses elsewhere.
 func Follow(ctx context.Context, dial watch.Dial, path string, onMessage func(line string)) iter.Seq2[*Leader, error] {
 	return func(yield func(*Leader, error) bool) {
-		w, err := watch.Open(ctx, withSync(dial, path), watch.Options{Paths: []string{path}, Recursive: true, Values: true, OnMessage: onMessage})
+		line := &frontOfLine{path: path}
+		w, err := watch.Open(ctx, withSync(dial, path), watch.Options{Paths: []string{path}, OnList: line.update, Pause: eventPause, OnMessage: onMessage})
 		if err != nil {
 			yield(nil, err)
 			return
 		}
 		defer w.Close()
+		line.isFollowed = true
 
 		var last *Leader
 		for first := true; ; first = false {
-			l, err := cachedLeader(w, path)
-			if err != nil {
-				yield(nil, err)
-				return
+			l := line.leader
+			if _, exists := w.Get(path); !exists && !w.IsDenied(path) {
+				l = nil
 			}
 
 			if (first || !sameLeader(l, last)) && !yield(l, nil) {
@@ -63,21 +69,93 @@ func withSync(dial watch.Dial, path string) watch.Dial {
 	}
 }
 
-// cachedLeader returns the leader at path according to w's cached znodes, or nil if there are no candidates.
-func cachedLeader(w *watch.Watcher, path string) (*Leader, error) {
-	var names []string
-	for z := range w.All() {
-		if z.Path != path && ops.Parent(z.Path) == path {
-			names = append(names, ops.Base(z.Path))
+const (
+	eventPause  = time.Millisecond // lets one listing cover the events for all znodes of a candidate
+	deniedPause = 2 * time.Second  // between attempts to read a leader's znode that an ACL hides
+)
+
+// frontOfLine tracks the first two candidates of an election. A candidate has up to three znodes, so following every
+// znode would cost several times as much. Knowing the successor in advance saves a round trip at a handover.
+type frontOfLine struct {
+	path       string
+	isFollowed bool // the watch has been opened
+
+	leader, successor *Leader
+
+	// Names can repeat after the path has been recreated, or the servers have lost data.
+	conn  *ops.Conn
+	czxid int64
+}
+
+// update finds the leader among children. It implements [watch.Options.OnList].
+func (f *frontOfLine) update(ctx context.Context, c *ops.Conn, parent ops.Stat, children []string) error {
+	names, err := recipes.InLine(f.path, children)
+	if err != nil {
+		return err
+	}
+	names = slices.CompactFunc(names, isSameCandidate)
+
+	known := make(map[string]*Leader)
+	for _, l := range []*Leader{f.leader, f.successor} {
+		if l != nil && c == f.conn && parent.Czxid == f.czxid {
+			known[ops.Base(l.Node)] = l
 		}
 	}
 
-	names, err := recipes.InLine(path, names)
-	if err != nil || len(names) == 0 {
-		return nil, err
+	// Report a handover at once. The next successor is read at the next change.
+	if len(names) > 0 && f.successor != nil && known[names[0]] == f.successor {
+		f.leader, f.successor = f.successor, nil
+		return nil
 	}
-	z, _ := w.Get(ops.Join(path, names[0])) // always found, because the name came from w.All
-	return newLeader(z.Path, z.Data, z.Stat), nil
+
+	leader, successor, err := f.readFront(ctx, c, names, known)
+	if errors.Is(err, ops.ErrNoAuth) && f.isFollowed {
+		await.Sleep(ctx, deniedPause) // no event reports the repair of an ACL
+		return ops.ErrMissed
+	}
+	if err != nil {
+		return err
+	}
+
+	f.leader, f.successor = leader, successor
+	f.conn, f.czxid = c, parent.Czxid
+	return nil
+}
+
+// readFront returns the first two of the named candidates that still exist, or nil in their place. It reads only
+// those that are not known.
+func (f *frontOfLine) readFront(ctx context.Context, c *ops.Conn, names []string, known map[string]*Leader) (leader, successor *Leader, _ error) {
+	for _, name := range names {
+		l := known[name]
+		if l == nil {
+			node := ops.Join(f.path, name)
+			data, stat, err := c.Get(ctx, node)
+			switch {
+			case errors.Is(err, ops.ErrNoNode):
+				continue // this candidate has just left
+			case errors.Is(err, ops.ErrNoAuth) && leader != nil:
+				return leader, nil, nil
+			case err != nil:
+				return nil, nil, err
+			}
+			l = newLeader(node, data, stat)
+		}
+
+		if leader != nil {
+			return leader, l, nil
+		}
+		leader = l
+	}
+	return leader, nil, nil
+}
+
+// isSameCandidate reports whether one candidate has created both of the named znodes.
+func isSameCandidate(a, b string) bool {
+	id := func(name string) string {
+		mark, number, _ := recipelayout.SplitLockName(name)
+		return recipelayout.ContenderID(name, mark, number)
+	}
+	return id(a) == id(b)
 }
 
 func sameLeader(a, b *Leader) bool { return a == b || (a != nil && b != nil && *a == *b) }

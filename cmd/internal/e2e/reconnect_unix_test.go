@@ -158,7 +158,7 @@ func startServices(t *testing.T, servers, plain, dir string, flags ...string) ma
 
 	start("standby", "elect run /e", "touch standby; exec sleep 1000")
 	c := clustertest.Dial(t, plain)
-	awaitWithRestarts(t, "the standby waits", func() bool { return len(clustertest.Children(t, c, "/e")) >= 2 })
+	awaitWithRestarts(t, "the standby waits", func() bool { return len(clustertest.Children(t, c, "/e")) >= 2*znodesPerCandidate })
 
 	publishAndAwait(t, plain, dir, "start", awaitWithRestarts)
 	return all
@@ -322,3 +322,6 @@ func TestWorkerSavesResultDespiteSIGTERMDuringOutage(t *testing.T) {
 	worker.ExpectExit(0)
 	assert.Equal(t, "result\n", cmdtest.Run(t, 0, server, "pool", "wait", "/p", "--text", "-w", "0"), "stored result of the task")
 }
+
+// znodesPerCandidate is the number of znodes that 'elect run' creates by default.
+const znodesPerCandidate = 3

@@ -87,14 +87,14 @@ var table = []row{
 		{anyConn, []cost{{4, 140, 8, 4}, {32, 370, 5, 4}}, ""},
 	}},
 	{"election.Follow", followLeader, leaderIsReplaced, []budget{
-		{ownSessions, []cost{{4, 40, 6, 2}, {32, 320, 40, 2}}, ""},
+		{ownSessions, []cost{{4, 14, 6, 2}, {32, 110, 40, 2}}, ""},
 	}},
 	{"elect run", startsJob("elect run /r --no-guard"), leaderLeaves, []budget{
 		{unattended, []cost{{4, 140, 10, 4}, {32, 370, 6, 4}}, ""},
 		{typed, []cost{{4, 270, 20, 4}, {32, 1400, 45, 4}}, positionIsPolled},
 	}},
 	{"elect watch", prints("elect watch /r"), leaderIsReplaced, []budget{
-		{anyStreams, []cost{{4, 40, 6, 2}, {32, 320, 40, 2}}, ""},
+		{anyStreams, []cost{{4, 14, 6, 2}, {32, 110, 40, 2}}, ""},
 	}},
 	{"elect resign", exits("elect resign /r"), leaderIsReplaced, []budget{
 		{anyStreams, []cost{{4, 5, 11, 3}, {32, 40, 75, 3}}, ""},
@@ -192,7 +192,7 @@ var table = []row{
 		{ownSessions, []cost{{4, 0, 95, 6}, {32, 0, 740, 6}}, allWorkersResume},
 	}},
 	{"Queue.Work, paused until empty", calls(awaitDrainWhilePaused), backlogIsDrained, []budget{
-		{ownSessions, []cost{{4, 36, 31, 135}, {32, 288, 250, 135}}, ""},
+		{ownSessions, []cost{{4, 36, 35, 135}, {32, 288, 282, 135}}, ""},
 	}},
 	{"queue work, one item", startsJob("queue work /r"), oneItemIsPushed, []budget{
 		{anyStreams, []cost{{4, 58, 28, 7}, {32, 323, 40, 7}}, ""},

@@ -136,7 +136,7 @@ func (f *fleet) awaitJob(resource, host string, handOver bool) (found job) {
 // item that contains tag, and waits for a worker to process the item. On return, host web1 is the elected leader and
 // holds the test's lock and semaphore permit.
 func (f *fleet) checkServicesWork(tag string) {
-	f.awaitScript(`test "$(zooctl ls /leader | wc -l)" = 2 && zooctl exists /members/web1 && zooctl exists /members/web2`)
+	f.awaitScript(`test "$(zooctl lock ls /leader | wc -l)" = 2 && zooctl exists /members/web1 && zooctl exists /members/web2`)
 	f.sh(strings.ReplaceAll(`zooctl exists /app/config/version || zooctl create -p /app/config/version
 		zooctl set /app/config/version TAG; zooctl create /members/TAG; printf TAG >source/version
 		zooctl elect run /observed --id TAG -- sh -c 'until [ -e TAG.seen ]; do sleep 1; done' >/dev/null 2>&1 &`, "TAG", tag))

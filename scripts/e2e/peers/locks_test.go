@@ -105,6 +105,8 @@ func exclusionTables(t *testing.T, e ensemble, c *ops.Conn, kazoo, curator *part
 		zooctlLock(c, "`elect run`", recipes.LockOptions{Kind: recipes.Latch}),
 		zooctlLock(c, "`elect run --selector`", recipes.LockOptions{Kind: recipes.Selector}),
 		zooctlLock(c, "`elect run --layout both`", recipes.LockOptions{Kind: recipes.Latch, Layout: recipes.Both}),
+		zooctlLock(c, "`elect run --layout curator`", recipes.LockOptions{Kind: recipes.Latch, Layout: recipes.Curator}),
+		zooctlLock(c, "`elect run --layout curator --selector`", recipes.LockOptions{Kind: recipes.Selector, Layout: recipes.Curator}),
 		curator.latch(e),
 		curator.lock("Curator's LeaderSelector", "mutex"), // LeaderSelector uses InterProcessMutex internally
 		kazoo.lock("kazoo's Election", "Election"),
