@@ -63,7 +63,7 @@ func TestCommandAndFlagAliasesAreParsedLikeTheirStandardSpellings(t *testing.T) 
 		"lock /l -timeout=5s -- job":             "lock run /l -w 5s -- job",
 		"lock /l --timeout 5 -- job --timeout 1": "lock run /l -w 5 -- job --timeout 1",
 		"lock /l --timeout 5 -w 1 -- job":        "lock run /l --timeout 5 -w 1 -- job",
-		"--server h wait /x --timeout 5":         "wait /x -z h --timeout 5",
+		"--server h wait /x --timeout 5":         "wait /x -z h -w 5",
 		"queue push /q x --name a --timeout 5":   "queue push /q x --id a --timeout 5",
 		"enqueue /q x --timeout 5":               "queue push /q x --timeout 5",
 	} {

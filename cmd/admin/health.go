@@ -2,6 +2,7 @@ package admin
 
 import (
 	"io"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -73,7 +74,7 @@ Exit codes:
 
 	p.register(cmd.Flags())
 	cmd.Flags().BoolVar(&alone, "alone", false, "check only that the specified server is serving and can commit, for example in a readiness probe")
-	spec.WaitFlag(cmd)
+	spec.OptionalWaitVar(cmd, new(time.Duration))
 	token.OnRejected(cmd, func(err error) error { return printUnknownHealth(a, a.ParsedLine().Value("output"), err) })
 
 	return cmd

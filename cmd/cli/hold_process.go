@@ -88,6 +88,7 @@ func startHolder(a *App, cmd *cobra.Command, args []string) error {
 // holderArgs rebuilds the command line from cmd's flags, the flags inherited from the shell, and args. It
 // adds --yes because the user has already answered any prompts.
 func holderArgs(a *App, cmd *cobra.Command, args []string) []string {
+	var before []string
 	words := strings.Fields(CommandName(cmd))
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		// The shell's ensemble and connection settings are passed through the environment.
@@ -98,8 +99,14 @@ func holderArgs(a *App, cmd *cobra.Command, args []string) []string {
 			if _, isTime := f.Value.(*Duration); isTime && v == "" {
 				v = "0"
 			}
-			words = append(words, "--"+f.Name+"="+v)
+
+			word := "--" + f.Name + "=" + v
+			if f.Name == "timeout" { // after the command's name, it would limit the wait
+				before = append(before, word)
+			} else {
+				words = append(words, word)
+			}
 		}
 	})
-	return slices.Concat(words, []string{"--yes"}, args)
+	return slices.Concat(before, words, []string{"--yes"}, args)
 }

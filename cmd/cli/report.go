@@ -201,9 +201,6 @@ func (a *App) chooseHint(err error, p Problem, standard outcome.Hint) string {
 		ranked = append(ranked, target.DeniedHint(t))
 	}
 	ranked = append(ranked, hintForCommand(a.Line.cmd, own, cmp.Or(subject, p.Path)))
-	if p.busyOrTimedOut && guess.TimeoutLimitsWait(a.Line.parsed) {
-		ranked = append(ranked, "in this form of the command, --timeout limits the wait, as -w does")
-	}
 	if missing {
 		ranked = append(ranked, argument.DiskHint(p.Path))
 	}

@@ -6,7 +6,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
@@ -34,13 +33,6 @@ The Nth hit opens the latch, and later hits have no effect.`,
 			}
 
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				if guess.SynonymUsed(a.ParsedLine(), "id") != "" {
-					hit := ops.Join(a.Path(args[0]), recipelayout.LatchHitPrefix+id)
-					if _, exists, _ := conn.Exists(ctx, hit); exists { // Hit reports any error
-						guess.WarnOfDuplicateID(a.ParsedLine(), a.Notice, "the hit is not counted")
-					}
-				}
-
 				// Disposable lets the hit be retried on a new session. The user could not retry it safely,
 				// because another invocation would choose a different random ID and be counted again.
 				l, err := barrier.Hit(cli.Disposable(ctx, a), conn, a.Path(args[0]), id)

@@ -37,7 +37,6 @@ Exit codes:
 			return cli.UsageErrorf(cmd, "--permits N is required and must be at least 1")
 		}
 
-		permit.CheckResize = protectStoredPermits(a)
 		permit.Resource = holding.Permit(permits)
 		return permit.run(a, cmd, paths, argv, permit.Run)
 	})

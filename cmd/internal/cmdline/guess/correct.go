@@ -30,7 +30,7 @@ func accept(root *cobra.Command, words []string) (token.Line, bool) {
 	c := corrector{root: root}
 	globals, rest := c.cutGlobalFlags(words)
 	if line := token.Read(root, slices.Concat(globals, rest)); !IsMalformed(line) {
-		return line, true // only a global flag was spelled differently
+		return ownTimeoutAsWait(line), true // only a global flag was spelled differently
 	}
 	if found := c.search(globals, translation{words: rest}, 0); len(found) == 1 && !isDestructive(found[0]) {
 		return timeoutAsWait(found[0]), true

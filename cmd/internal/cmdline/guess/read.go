@@ -16,8 +16,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 )
 
-// Read is like [token.Read], but it also accepts guesses that are unambiguous and harmless. It changes only
-// lines that would otherwise be usage errors.
+// Read is like [token.Read], but it also accepts guesses that are unambiguous and harmless. Apart from
+// taking --timeout for -w, it changes only lines that would otherwise be usage errors.
 func Read(root *cobra.Command, words []string) token.Line {
 	line := readGuesses(root, words)
 	line.Typed = words
@@ -31,7 +31,7 @@ func readGuesses(root *cobra.Command, words []string) token.Line {
 		return line
 	case IsMalformed(line):
 	case slices.Equal(line.Words, words), slices.Equal(line.Words, replaceSynonyms(root, words)):
-		return line // at most a global flag was spelled differently
+		return ownTimeoutAsWait(line) // at most a global flag was spelled differently
 	default:
 		return timeoutAsWait(line)
 	}

@@ -15,7 +15,7 @@ var correctedFlags = map[string]string{
 	"--json": "--output=json", "--yaml": "--output=yaml", "--format": "--output", "--write-out": "--output", "--once": "--count=1",
 }
 
-// Spellings returns the distinct names under which the user typed a flag, such as "--permits" and "--limit" for
+// Spellings returns the distinct names under which the user typed a flag, such as "--permits" and "--slots" for
 // "permits". A shorthand counts as the flag's own name. line must come from [Read].
 func Spellings(line token.Line, flag string) (names []string) {
 	for rest := slices.Clone(line.Typed); len(rest) > 0 && rest[0] != "--"; {
@@ -51,21 +51,4 @@ func resolveLongFlag(cmd *cobra.Command, word string) (typed, meant string) {
 		return typed, flag
 	}
 	return "", ""
-}
-
-// SynonymUsed returns the synonym that the user typed instead of a flag, or "".
-func SynonymUsed(line token.Line, flag string) string {
-	names := Spellings(line, flag)
-	if len(names) == 0 || slices.Contains(names, "--"+flag) {
-		return ""
-	}
-	return names[0]
-}
-
-// WarnOfDuplicateID is called when a command did nothing because its --id had been used before. It warns if
-// the ID came from a synonym such as --name, which the user may have meant as a mere label.
-func WarnOfDuplicateID(line token.Line, warn func(string), consequence string) {
-	if synonym := SynonymUsed(line, "id"); synonym != "" {
-		warn(fullName(line.Command) + ": " + consequence + ", because " + synonym + " stands for --id, and this ID has already been used; write --id if that is intended")
-	}
 }

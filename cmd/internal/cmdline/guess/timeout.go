@@ -6,6 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 )
 
@@ -14,16 +16,41 @@ func hasWaitFlag(cmd *cobra.Command) bool {
 	return flag != nil && flag.Name == "wait"
 }
 
-// timeoutAsWait replaces --timeout with -w in a guessed line, because that is what --timeout means in tools such
-// as kubectl and flock. It does not change a line that already says how long to wait.
-func timeoutAsWait(line token.Line) token.Line {
-	cmd, tokens := line.Command, slices.Clone(line.Tokens)
-	if !hasWaitFlag(cmd) || !hasFlag(tokens, "timeout") || hasFlag(tokens, "wait") || hasFlag(tokens, "try") {
+// mayReplaceTimeout reports whether line has --timeout, and does not say otherwise how long to wait.
+func mayReplaceTimeout(line token.Line) bool {
+	saysHowLong := hasFlag(line.Tokens, "wait") || hasFlag(line.Tokens, "try")
+	return hasWaitFlag(line.Command) && hasFlag(line.Tokens, "timeout") && !saysHowLong
+}
+
+// ownTimeoutAsWait replaces --timeout with -w after the name of a command that waits by default. Aliases and wrappers
+// put --timeout before the name for all commands, where it must not make a standby give up.
+func ownTimeoutAsWait(line token.Line) token.Line {
+	if !spec.WaitsByDefault(line.Command) || !mayReplaceTimeout(line) {
 		return line
 	}
 
-	// A push rarely waits for room, and scripts rely on --timeout to limit the write, which -w does not.
-	if fullName(cmd) == "queue push" {
+	root, words := line.Command.Root(), slices.Clone(line.Words)
+	for rest := words[token.CommandWordIndex(root, words)+1:]; len(rest) > 0; {
+		tokens, next := token.Next(token.FlagsOf(line.Command), rest)
+		if t := tokens[0]; t.Is("timeout") && isLimit(t.Value) {
+			rest[0] = renameFlag(rest[0], "--wait")
+		}
+		rest = next
+	}
+	return token.Read(root, words)
+}
+
+// isLimit reports whether a value of --timeout is valid and sets a limit. Unlike -w 0, --timeout 0 means no limit.
+func isLimit(value string) bool {
+	limit, err := config.ParseDuration(value)
+	return err == nil && limit > 0
+}
+
+// timeoutAsWait replaces every --timeout with -w in a line that is written in the style of another tool, because that
+// is what --timeout means in tools such as kubectl and flock.
+func timeoutAsWait(line token.Line) token.Line {
+	cmd, tokens := line.Command, slices.Clone(line.Tokens)
+	if !mayReplaceTimeout(line) || spec.WaitsForRoom(cmd) {
 		return line
 	}
 
@@ -33,9 +60,4 @@ func timeoutAsWait(line token.Line) token.Line {
 		}
 	}
 	return token.Read(cmd.Root(), append(strings.Fields(fullName(cmd)), spell(tokens)...))
-}
-
-// TimeoutLimitsWait reports whether [Read] has replaced --timeout with -w in line.
-func TimeoutLimitsWait(line token.Line) bool {
-	return hasFlag(line.Tokens, "wait") && len(Spellings(line, "wait")) == 0 && len(Spellings(line, "timeout")) > 0
 }

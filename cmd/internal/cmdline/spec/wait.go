@@ -34,16 +34,46 @@ func WaitFlag(cmd *cobra.Command) { WaitVar(cmd, new(time.Duration)) }
 // WaitVar is like [WaitFlag], but also stores the flag's value in limit.
 func WaitVar(cmd *cobra.Command, limit *time.Duration) {
 	cmd.Flags().VarP((*waitValue)(limit), "wait", "w", "`TIME`: wait at most this long, then exit with code 75 (timed out); 0 checks once without waiting")
+	annotate(cmd.Flags(), "wait", waitKey, waitsByDefault)
 }
 
-// optionalWaitKey is the annotation on the -w flag of a command that waits only if -w is given.
-const optionalWaitKey = "optional"
+// waitKey is the annotation on the -w flag that says when the command waits.
+const waitKey = "zooctl-waits"
+
+// Values of the waitKey annotation.
+const (
+	waitsByDefault = "by default"
+	waitsOnRequest = "on request"
+	waitsForRoom   = "for room"
+)
+
+// waitTrait returns the waitKey annotation of cmd's -w flag, or "".
+func waitTrait(cmd *cobra.Command) string {
+	flag := cmd.Flags().Lookup("wait")
+	if flag == nil || flag.Annotations[waitKey] == nil {
+		return ""
+	}
+	return flag.Annotations[waitKey][0]
+}
 
 // OptionalWaitVar is [WaitVar] for a command that waits only with -w.
 func OptionalWaitVar(cmd *cobra.Command, limit *time.Duration) {
 	WaitVar(cmd, limit)
-	cmd.Flags().Lookup("wait").Annotations = map[string][]string{optionalWaitKey: nil}
+	annotate(cmd.Flags(), "wait", waitKey, waitsOnRequest)
 }
+
+// WaitForRoomVar is [OptionalWaitVar] for a command that writes, and only rarely has to wait before it can. Its -w
+// does not limit the write, so --timeout never stands for it.
+func WaitForRoomVar(cmd *cobra.Command, limit *time.Duration) {
+	WaitVar(cmd, limit)
+	annotate(cmd.Flags(), "wait", waitKey, waitsForRoom)
+}
+
+// WaitsForRoom reports whether cmd has the -w flag that [WaitForRoomVar] registers.
+func WaitsForRoom(cmd *cobra.Command) bool { return waitTrait(cmd) == waitsForRoom }
+
+// WaitsByDefault reports whether cmd has -w, and waits without a limit if that flag is absent.
+func WaitsByDefault(cmd *cobra.Command) bool { return waitTrait(cmd) == waitsByDefault }
 
 // TryVar registers --try on a command that has -w. when completes the help text "exit with 75 if …".
 func TryVar(cmd *cobra.Command, try *bool, when string) {
@@ -73,8 +103,7 @@ func WaitsForOthers(cmd *cobra.Command) bool {
 	if !HasWaitFlag(cmd) {
 		return isOn("until-empty")
 	}
-	_, optional := cmd.Flags().Lookup("wait").Annotations[optionalWaitKey]
-	return !optional && !isOn("try")
+	return WaitsByDefault(cmd) && !isOn("try")
 }
 
 // WaitOf returns the parsed value of cmd's -w flag.
@@ -88,14 +117,7 @@ func WaitOf(cmd *cobra.Command) Wait {
 }
 
 // HasWaitFlag reports whether cmd has the -w flag that [WaitFlag] registers.
-func HasWaitFlag(cmd *cobra.Command) bool {
-	flag := cmd.Flags().Lookup("wait")
-	if flag == nil {
-		return false
-	}
-	_, ok := flag.Value.(*waitValue)
-	return ok
-}
+func HasWaitFlag(cmd *cobra.Command) bool { return waitTrait(cmd) != "" }
 
 type waitValue time.Duration
 
