@@ -48,10 +48,9 @@ type LockOptions struct {
 
 	Within string // the path of an enclosing recipe, whose ACL the lock inherits
 
-	// CheckResize, if set, is called before a semaphore request replaces the stored number of permits with a
-	// different number. If it returns an error, the request fails and the stored number is kept. It is not called
-	// for a new semaphore.
-	CheckResize func(stored int) error
+	// KeepParents creates the missing ancestors of the path as persistent znodes, so that their values and ACLs
+	// outlast the locks. Nothing deletes them, so put the changing part of a path last, as in /locks/order-17.
+	KeepParents bool
 
 	// OnMessage, if set, receives warnings for the user. It may be called from any goroutine until Acquire or
 	// [Held.Run] returns.
@@ -64,7 +63,7 @@ type LockOptions struct {
 // Acquire blocks until it holds the lock at path. It creates the path and any missing parents as container
 // znodes, which the servers delete some time after the last lock is released. They are persistent instead
 // with a kazoo-compatible [Layout], or if they have a restricted ACL and any client could recreate them after
-// their deletion. The lock znodes inherit the ACL of the path; see [ops.Recipe].
+// their deletion. See also opts.KeepParents. The lock znodes inherit the ACL of the path; see [ops.Recipe].
 //
 // The error is ErrBusy, ErrWaitTimeout, ErrBadLock, the cause of ctx, or an error from package ops. If the
 // session expires, the error matches ops.ErrSessionExpired and the position in the queue is lost. Acquire

@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/internal/zk/rollback"
+	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/lockout"
@@ -59,7 +60,7 @@ type queueEntry struct {
 
 // Enter joins the wait queues at one or more paths in a single transaction. Two clients that join the same
 // queues therefore have the same order in all of them and cannot deadlock. Missing parents are created as
-// container znodes or, with a kazoo-compatible layout, as persistent znodes.
+// [Acquire] describes.
 //
 // The error is the cause of ctx or an error from package ops. Enter retries while no server is reachable.
 // After a failure it cleans up with [Place.Leave].
@@ -199,7 +200,9 @@ func (p *Place) createOps(parent, node wire.Op, missing []string) (txn []wire.Mu
 		if p.root != nil && m == p.root.path {
 			data = p.root.data
 		}
-		txn = append(txn, ops.CreateOp(m, data, ops.CreateOptions{Container: parent == wire.OpCreateContainer}))
+
+		isKept := p.opts.KeepParents && !p.belongsToRecipe(m)
+		txn = append(txn, ops.CreateOp(m, data, ops.CreateOptions{Container: parent == wire.OpCreateContainer && !isKept}))
 	}
 
 	for _, s := range p.entries {
@@ -210,6 +213,13 @@ func (p *Place) createOps(parent, node wire.Op, missing []string) (txn []wire.Mu
 		}
 	}
 	return txn
+}
+
+// belongsToRecipe reports whether path, a parent of the client's znodes, is part of the lock, election or semaphore
+// rather than one of its ancestors.
+func (p *Place) belongsToRecipe(path string) bool {
+	isEnclosed := p.opts.Within != "" && zpath.Within(path, p.opts.Within)
+	return isEnclosed || slices.Contains(p.paths(), path)
 }
 
 // recordCreated stores the results of the create transaction. They list the parents first, followed by an

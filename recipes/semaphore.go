@@ -260,11 +260,6 @@ func (s *semaphore) syncLimit(ctx context.Context, prefetched ops.Found, checkFo
 				return nil
 			}
 
-			if n > 0 && s.opts.CheckResize != nil {
-				if err := s.opts.CheckResize(n); err != nil {
-					return err
-				}
-			}
 			if _, err = s.conn.Set(ctx, s.path, []byte(strconv.Itoa(s.limit)), stat.Version); err == nil {
 				s.useStoredLimit = true
 				if n > 0 && s.opts.OnMessage != nil {

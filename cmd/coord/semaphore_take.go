@@ -7,7 +7,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/cmd/render"
@@ -74,7 +73,7 @@ Exit codes:
 			p.Path = a.Path(args[0])
 			err := a.Await(cmd, w, p.Path, "no permit is free; "+a.Addressed(listHolders.With(p.Path)), func(ctx context.Context, conn *ops.Conn, now bool) (err error) {
 				defer waitreason.Report(waitreason.PermitHolders(conn, p.Path), a.Notice)()
-				opts := recipes.LockOptions{Try: try || now, Guard: true, CheckResize: protectStoredPermits(a), OnMessage: a.Notice}
+				opts := recipes.LockOptions{Try: try || now, Guard: true, KeepParents: true, OnMessage: a.Notice}
 				p.Changed, err = request.Take(ctx, conn, p.Path, p.ID, opts)
 				return err
 			})
@@ -82,9 +81,6 @@ Exit codes:
 				return err
 			}
 
-			if !p.Changed {
-				guess.WarnOfDuplicateID(a.ParsedLine(), a.Notice, "no further permit was taken")
-			}
 			return a.Print(render.Silent{Value: p})
 		},
 	}

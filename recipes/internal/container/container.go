@@ -70,19 +70,24 @@ func MayBeContainer(ctx context.Context, c *ops.Conn, path string) (bool, error)
 }
 
 // PreventDeletion adds a persistent placeholder child, so that the servers do not delete the znode if it is a
-// container. It does so if a limited walk of the subtree finds nothing but active locks, and the ACL permits
-// it. It sends no request if stat shows no children.
+// container. It does so if the znode has been emptied or a limited walk of the subtree finds nothing but active
+// locks, and the ACL permits it. It sends no request if stat shows that the znode has never had a child.
+//
+// An emptied znode need not be a container. The caller must know that no other client counts its children.
 func PreventDeletion(ctx context.Context, c *ops.Conn, path string, stat ops.Stat) error {
-	if stat.NumChildren == 0 || path == "/" {
+	if stat.Cversion == 0 || path == "/" {
 		return nil
 	}
 
 	err := ops.Retry(ctx, ops.Unanswered, func() error {
 		s := subtreeWalk{conn: c}
-		if isContainer, err := s.looksLikeContainer(ctx, path, true); !isContainer || s.lockCount == 0 {
+		isContainer, err := s.looksLikeContainer(ctx, path, true)
+		isEmpty := s.reads == 1 && s.lockCount == 0
+		if !isContainer || (s.lockCount == 0 && !isEmpty) {
 			return err
 		}
-		_, err := c.Recipe(path).Create(ctx, ops.Join(path, recipelayout.Placeholder), nil, ops.CreateOptions{})
+
+		_, err = c.Recipe(path).Create(ctx, ops.Join(path, recipelayout.Placeholder), nil, ops.CreateOptions{})
 		return err
 	})
 

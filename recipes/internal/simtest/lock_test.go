@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -78,7 +80,7 @@ func TestLockIsExclusiveAndFencingTokensIncrease(t *testing.T) {
 		for i := range w.Between(2, 5) {
 			w.StartClient(fmt.Sprint("client", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
 				for range 2 {
-					paths, opts := randomLockPaths(p), recipes.LockOptions{Try: p.Chance(0.1)}
+					paths, opts := randomLockPaths(p), recipes.LockOptions{Try: p.Chance(0.1), KeepParents: p.Chance(0.5)}
 					if p.Chance(0.3) {
 						opts.Kind = recipes.Reader
 					}
@@ -126,15 +128,36 @@ func TestLockIsExclusiveAndFencingTokensIncrease(t *testing.T) {
 	})
 }
 
-// An election must never have two leaders, and election.Current must return the current leader.
+// checkVisibleToLibraries fails the simulation unless the first znode that each library recognizes belongs to leader.
+func checkVisibleToLibraries(ctx context.Context, w *sim.World, leader *ops.Conn) {
+	names, _, err := w.Operator.Children(ctx, "/e")
+	slices.SortFunc(names, ops.BySequence)
+	for _, mark := range []string{"-latch-", "-lock-", "__lock__"} {
+		var first ops.Stat
+		if i := slices.IndexFunc(names, func(name string) bool { return strings.Contains(name, mark) }); i >= 0 {
+			first, _, err = w.Operator.Exists(ctx, "/e/"+names[i])
+		}
+		if first.EphemeralOwner != leader.SessionID() && !w.Expired(leader) {
+			w.Failf("the first %s znode of %v does not belong to the leader (error: %v)", mark, names, err)
+		}
+	}
+}
+
+// An election must never have two leaders, and election.Current must return the current leader. Some candidates have a
+// single znode, like those of Curator. The others must be visible to every library.
 func TestElectionHasOneLeaderAndCurrentReportsIt(t *testing.T) {
 	testkind.Slow(t)
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		leaders := holders{}
 		for i := range w.Between(2, 4) {
 			w.StartClient(fmt.Sprint("candidate", i), w.Duration(3*time.Second), func(ctx context.Context, p *sim.Process) {
+				opts := recipes.LockOptions{Kind: recipes.Latch, Data: []byte(p.Name)}
+				if p.Chance(0.3) {
+					opts.Layout = recipes.Curator
+				}
+
 				allowErrors(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
-					held, err := recipes.Acquire(ctx, c, "/e", recipes.LockOptions{Kind: recipes.Latch, Data: []byte(p.Name)})
+					held, err := recipes.Acquire(ctx, c, "/e", opts)
 					if err != nil {
 						return err
 					}
@@ -148,6 +171,9 @@ func TestElectionHasOneLeaderAndCurrentReportsIt(t *testing.T) {
 					})
 					if l, err := election.Current(ctx, w.Operator, "/e"); !w.Expired(c) && (err != nil || l == nil || l.ID != p.Name) {
 						w.Failf("Current() = %v, %v; want %v", l, err, p.Name)
+					}
+					if opts.Layout == "" {
+						checkVisibleToLibraries(ctx, w, c)
 					}
 
 					term, end := election.Term(ctx, c, held.Node())

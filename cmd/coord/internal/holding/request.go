@@ -114,6 +114,7 @@ const maxTrySessions = 3
 func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work func(*ops.Conn, *recipes.Held) error) (wasHeld bool, err error) {
 	opts := r.LockOptions
 	opts.Wait = 0
+	opts.KeepParents = true
 	opts.OnMessage = c.Notice
 	opts.OnWarning = c.Warn
 	asked := ops.MonotonicNow() // includes sleep, and ignores steps of the wall clock

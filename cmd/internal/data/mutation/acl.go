@@ -60,6 +60,8 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 
 	c.promptDescription = fmt.Sprintf("changes the ACLs of %s (%s) in %s", listPaths(roots, maxPromptPaths), FormatZnodeCount(len(selected)), g.Ensemble)
 	c.write = func(ctx context.Context, conn *ops.Conn) (err error) {
+		known := keepLocksInUse(ctx, conn, restrictedRoots(roots, plannedChanges(lists, version, edit)))
+
 		bar := g.newWriteProgressBar("changed", len(selected))
 		changed, err = acl.Change(ctx, conn, selected, version, edit, bar)
 		bar.Stop()
@@ -80,7 +82,7 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 			recordACLChange(c.draft, l.Path, l.Old, l.Entries)
 		}
 		g.saveUndo(c)
-		g.warnIfRecipeUnprotected(ctx, conn, roots, recursive, changed)
+		g.warnIfRecipeUnprotected(ctx, conn, roots, recursive, changed, known)
 		return failures.OrNil()
 	}
 

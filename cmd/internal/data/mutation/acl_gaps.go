@@ -12,25 +12,16 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-const keepACL hints.Hint = "if a lock has created {path}, it is a container znode, and the servers delete it and its ACL when it has no children: run `zooctl create {keeper} --default-acl parent` to prevent that; do this only for a lock, because other libraries count that child as a member of a barrier, group, semaphore or queue"
+const keepACL hints.Hint = "if {path} is the path of a lock, or a library has created it above one, it may be a container znode, and the servers delete it and its ACL when it has no children: run `zooctl create {keeper} --default-acl parent` to prevent that; do this only for a lock, because other libraries count that child as a member of a barrier, group, semaphore or queue"
 
 // warnIfRecipeUnprotected warns when a newly restricted ACL on one of roots does not fully protect a recipe. The znode may
 // be a container that is deleted together with its ACL, or the recipe's children or sibling znodes may still
-// be unrestricted.
-func (g *Gate) warnIfRecipeUnprotected(ctx context.Context, conn *ops.Conn, roots []string, recursive bool, changed []acl.Changed) {
+// be unrestricted. known is the result of keepLocksInUse.
+func (g *Gate) warnIfRecipeUnprotected(ctx context.Context, conn *ops.Conn, roots []string, recursive bool, changed []acl.Changed, known map[string]ops.Found) {
 	restricted := restrictedRoots(roots, changed)
-	paths := make([]string, len(restricted))
-	for i, c := range restricted {
-		paths[i] = c.Path
-	}
-
-	search := containerDetector{conn: conn, readsLeft: maxContainerReads}
-	levels := maxPrefetchLevels
-	if len(paths) == 1 { // reading ahead would cost more round trips than it saves
-		levels = 1
-	}
-	search.prefetch(ctx, paths, levels)
-	openSiblings := unrestrictedSiblings(ctx, conn, paths)
+	restricted = restricted[:min(len(restricted), maxContainerReads)]
+	search := containerDetector{conn: conn, readsLeft: maxContainerReads, prefetched: known}
+	openSiblings := unrestrictedSiblings(ctx, conn, pathsOfChanges(restricted))
 
 	for _, c := range restricted {
 		if search.readsLeft == 0 {
@@ -49,8 +40,7 @@ func (g *Gate) warnIfRecipeUnprotected(ctx context.Context, conn *ops.Conn, root
 	}
 }
 
-// restrictedRoots returns the changes to roots whose new ACL does not grant everyone all permissions. It returns at
-// most as many as a containerDetector can examine.
+// restrictedRoots returns the changes to roots whose new ACL does not grant everyone all permissions.
 func restrictedRoots(roots []string, changed []acl.Changed) (restricted []acl.Changed) {
 	isRoot := make(map[string]bool, len(roots))
 	for _, root := range roots {
@@ -58,11 +48,19 @@ func restrictedRoots(roots []string, changed []acl.Changed) (restricted []acl.Ch
 	}
 
 	for _, c := range changed {
-		if isRoot[c.Path] && ops.WorldPerms(c.Entries) != wire.PermAll && len(restricted) < maxContainerReads {
+		if isRoot[c.Path] && ops.WorldPerms(c.Entries) != wire.PermAll {
 			restricted = append(restricted, c)
 		}
 	}
 	return restricted
+}
+
+func pathsOfChanges(changes []acl.Changed) []string {
+	paths := make([]string, len(changes))
+	for i, c := range changes {
+		paths[i] = c.Path
+	}
+	return paths
 }
 
 // unrestrictedSiblings returns, for the recipe at each of paths, the sibling znodes that grant everyone all
@@ -97,7 +95,7 @@ func hasRecipeChildren(names []string) bool {
 	})
 }
 
-// Limits on the reads made only to produce warnings.
+// Limits on the reads that look for containers.
 const (
 	maxContainerReads = 100
 	maxChildrenToList = 1000 // znodes with more children are skipped, since the reply might be too large
@@ -177,6 +175,9 @@ func (d *containerDetector) looksLikeContainer(ctx context.Context, path string)
 	found, ok := d.prefetched[path]
 	if !ok {
 		found = d.read(ctx, []string{path})[0]
+		if d.prefetched != nil {
+			d.prefetched[path] = found
+		}
 	}
 	stat, names := found.Stat, found.Children
 	if found.Err != nil || stat.Cversion == 0 || stat.NumChildren > maxChildrenToList || path == "/" {

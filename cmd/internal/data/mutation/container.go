@@ -10,11 +10,11 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-const keepContainer hints.Hint = "if a lock has created {path}, it is a container znode, and the servers delete it and its value when it has no children: run `zooctl create {keeper}` to prevent that; do this only for a lock, because other libraries count that child as a member of a barrier, group, semaphore or queue"
+const keepContainer hints.Hint = "if {path} is the path of a lock, or a library has created it above one, it may be a container znode, and the servers delete it and its value when it has no children: run `zooctl create {keeper}` to prevent that; do this only for a lock, because other libraries count that child as a member of a barrier, group, semaphore or queue"
 
 // preserveContainerValue protects a value that was just written to path. stat is the result of that write.
 //
-// Locks create their parent znodes as containers, which the servers delete, value included, once they are
+// Locks create their paths as containers, which the servers delete, value included, once they are
 // empty. After the first write to a znode that looks like such a container, this function adds a placeholder
 // child to keep it non-empty. If no lock is currently in use there, it only prints a notice.
 func (g *Gate) preserveContainerValue(ctx context.Context, conn *ops.Conn, path string, stat ops.Stat) {
@@ -24,14 +24,10 @@ func (g *Gate) preserveContainerValue(ctx context.Context, conn *ops.Conn, path 
 
 	names, _, err := conn.Children(ctx, path)
 	search := containerDetector{conn: conn, readsLeft: maxContainerReads}
-	isPermanent := func(name string) bool {
-		_, _, isClient := recipelayout.SplitLockName(name)
-		return !isClient && !search.looksLikeContainer(ctx, ops.Join(path, name))
-	}
 
 	// A semaphore's value is meant to be deleted with the container.
 	isSemaphore := slices.Contains(names, recipelayout.Permits)
-	if err != nil || isSemaphore || slices.ContainsFunc(names, isPermanent) {
+	if err != nil || isSemaphore || search.hasPermanentChild(ctx, path, names) {
 		return
 	}
 
