@@ -214,7 +214,7 @@ func TestLockIsReleasedEvenIfReplyToDeleteIsLost(t *testing.T) {
 
 	s := startEnsemble(t)
 	p := wiretest.NewProxy(t, firstServer(s))
-	h := acquireWith(t, dial(t, p.Addr), "/l", recipes.LockOptions{Kind: recipes.Selector}) // a Selector has one znode, so it is released with a plain delete request
+	h := acquireWith(t, dial(t, p.Addr), "/l", recipes.LockOptions{Kind: recipes.Selector, Layout: recipes.Curator}) // this lock has one znode, so it is released with a plain delete request
 
 	p.CutReply(wire.OpDelete)
 	o, err := h.Run(t.Context(), runner.Command{Argv: []string{"sh", "-c", "exit 7"}})

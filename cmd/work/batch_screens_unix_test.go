@@ -162,7 +162,7 @@ func TestListsKeepTheEndOfALongInput(t *testing.T) {
 		e.piped("queue push /q "+input, 0)
 		e.piped("pool submit /p --tries 1 "+input, 0)
 	}
-	e.piped("queue work /q --tries 1 --until-empty -- false", 0)
+	e.piped("queue work /q --tries 1 --until-empty -- false", 1)
 	e.piped("pool worker /p --until-empty -- false", 0)
 
 	for _, line := range []string{"queue dead /q", "pool ls /p", "pool wait /p", "pool wait /p -f"} {
@@ -194,7 +194,7 @@ func TestQueueLsMentionsDeadItemsOnlyOnATerminal(t *testing.T) {
 		e.piped("queue push "+queue+" broken.wav", 0)
 		assert.NotContains(t, e.onTerminal("queue ls "+queue, 200), "zooctl:", "output without dead items")
 
-		e.piped("queue work "+queue+" --tries 1 --until-empty -- false", 0)
+		e.piped("queue work "+queue+" --tries 1 --until-empty -- false", 1)
 		output := e.onTerminal("queue ls "+queue, 200)
 		assert.Contains(t, output, "no items are left, but 1 item has failed permanently", "output for an empty queue")
 		assert.Equal(t, 1, strings.Count(output, "zooctl:"), "number of notices in %q", output)

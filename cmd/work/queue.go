@@ -26,6 +26,7 @@ const (
 	countPoolTasks    hints.Hint = "run `zooctl pool status {pool}` to count its tasks"
 	listDeadPoolTasks hints.Hint = "run `zooctl pool ls {pool} --state dead` to list its dead tasks"
 	cancelPoolTasks   hints.Hint = "run `zooctl pool ls {pool}` to list its tasks, and `zooctl pool cancel {pool} --all` to cancel the unfinished ones"
+	submitPoolTask    hints.Hint = "run `zooctl pool submit {pool} VALUE` to add a task"
 	runPoolTasks      hints.Hint = "run `zooctl pool worker {pool} --until-empty -- COMMAND` to process its tasks"
 )
 
@@ -92,7 +93,7 @@ func hintIfPool(cmd *cobra.Command, path string, err error, counterpart hints.Hi
 // wrapQueueError adds the queue's path and, where possible, a hint to queue-specific errors. Other errors are
 // returned unchanged.
 func wrapQueueError(cmd *cobra.Command, path string, err error) error {
-	if errors.Is(err, recipes.ErrHalted) {
+	if errors.Is(err, recipes.ErrHalted) || errors.Is(err, queue.ErrDeadLetter) {
 		return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: cli.TrimPath(err, path), Hint: listDeadLetters.With(path)}
 	}
 	if errors.Is(err, queue.ErrClaimUnconfirmed) {

@@ -73,9 +73,10 @@ Exit codes:
 			}
 
 			path := a.Path(args[0])
-			return wrapQueueError(cmd, path, a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+			err := wrapQueueError(cmd, path, a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				return pop(ctx, a, cmd, conn, flags.location(path), opts)
 			}))
+			return hintIfPool(cmd, path, err, countPoolTasks)
 		},
 	}
 

@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/hints"
@@ -65,7 +64,7 @@ items.`,
 	f.queue.addFlags(cmd)
 	f.value.Flag(cmd)
 	f.stdinItems.addFlags(cmd)
-	spec.OptionalWaitVar(cmd, &f.opts.Wait)
+	spec.WaitForRoomVar(cmd, &f.opts.Wait)
 	cmd.Flags().Lookup("wait").Usage = "`TIME`: each time the queue is full, wait at most this long for room, then exit with code 75 (timed out)"
 	cmd.Flags().IntVarP(&f.opts.Priority, "priority", "p", queue.DefaultPriority, "`N`: the priority, from 0 to 999; lower numbers are processed first")
 	cmd.Flags().StringVar(&f.opts.ID, "id", "", "skip the push if an item with this `ID` was pushed today or yesterday, even if it has been processed")
@@ -126,17 +125,15 @@ func (f *queuePushFlags) run(a *cli.App, cmd *cobra.Command, args []string) erro
 		}
 		return a.Print(render.Silent{Value: pushResult{path, n}})
 	})
-	return hintIfOutcomeUnknown(cmd, path, err, listItems)
+	return hintForPush(cmd, path, err)
 }
 
-// reportDuplicate explains that a push was skipped because of its ID. Scripts rely on such skips, so a log gets a
-// message only if the ID may have been meant as a mere label.
+// reportDuplicate explains that a push was skipped because of its ID. Scripts rely on such skips, so a log gets no
+// message.
 func reportDuplicate(a *cli.App, cmd *cobra.Command, path, id string) {
-	if userSeesNotices(a) && guess.SynonymUsed(a.ParsedLine(), "id") == "" {
+	if userSeesNotices(a) {
 		a.Notice(cli.Label(cli.CommandName(cmd), path) + fmt.Sprintf("skipped, because an item with the ID %q was already pushed today or yesterday", id))
-		return
 	}
-	guess.WarnOfDuplicateID(a.ParsedLine(), a.Notice, "the item was dropped")
 }
 
 // produce calls feed with a producer for the queue at path, and reports how many items it has pushed.
@@ -158,7 +155,12 @@ func (f *queuePushFlags) produce(a *cli.App, cmd *cobra.Command, path string, fe
 		}
 		return a.Print(render.Silent{Value: pushResult{path, p.pushed}})
 	})
-	return hintIfOutcomeUnknown(cmd, path, wrapQueueError(cmd, path, err), listItems)
+	return hintForPush(cmd, path, wrapQueueError(cmd, path, err))
+}
+
+// hintForPush adds the next step to the error of a push.
+func hintForPush(cmd *cobra.Command, path string, err error) error {
+	return hintIfOutcomeUnknown(cmd, path, hintIfPool(cmd, path, err, submitPoolTask), listItems)
 }
 
 // hintIfOutcomeUnknown adds a hint to an "outcome unknown" error that explains how to check which items were added.

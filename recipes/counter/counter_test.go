@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -273,15 +274,20 @@ func TestSetNeedsNoReadOrCreatePermission(t *testing.T) {
 	}
 }
 
-// The test creates and deletes a child of a znode, and then uses that znode as a counter. A non-recursive delete of the
-// counter must succeed.
-func TestAddCreatesNoChildrenUnderCounterZnode(t *testing.T) {
+// An emptied znode may be the container of a released lock, which the servers would delete with the counter's value.
+func TestAddKeepsOnlyAnEmptiedZnodeWithAPlaceholder(t *testing.T) {
 	t.Parallel()
 	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
-	_, err := c.Create(ctx, "/d/x", nil, ops.CreateOptions{Parents: true})
-	require.NoError(t, errors.Join(err, c.Delete(ctx, "/d/x", ops.Any)))
-	requireAdd(t, counter.New(c, "/d", counter.Text), 1, 1)
-	assert.NoError(t, c.Delete(ctx, "/d", ops.Any), "deleting the counter, which must have no children")
+	for _, path := range []string{"/emptied/x", "/parent/x", "/unused"} {
+		_, err := c.Create(ctx, path, nil, ops.CreateOptions{Parents: true})
+		require.NoError(t, err, "Create(%s)", path)
+	}
+	require.NoError(t, c.Delete(ctx, "/emptied/x", ops.Any))
+
+	for path, want := range map[string][]string{"/emptied": {recipelayout.Placeholder}, "/parent": {"x"}, "/unused": nil} {
+		requireAdd(t, counter.New(c, path, counter.Text), 1, 1)
+		assert.ElementsMatch(t, want, clustertest.Children(t, c, path), "children of %s", path)
+	}
 }
 
 func TestAddIsNotRepeatedAfterLostReply(t *testing.T) {

@@ -12,7 +12,6 @@ import (
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
-	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -81,8 +80,8 @@ func (p pool) subpaths(dir string, names []string) []string {
 }
 
 // Init creates a pool, or applies the non-zero fields of s to an existing one. An existing znode without data
-// becomes a pool. If the znode has unrelated data, or children that conflict with those of a pool, Init fails
-// with [recipes.ErrBadData] and changes nothing.
+// becomes a pool. If the znode is a queue, or has unrelated data or children that conflict with those of a pool,
+// Init fails with [recipes.ErrBadData] and changes nothing.
 func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 	if err := ops.CheckPath(path); err != nil {
 		return &ops.Error{Op: "pool", Path: path, Err: err}
@@ -90,7 +89,7 @@ func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 	if created, err := newPool(c, path).create(ctx, s); created || err != nil {
 		return err
 	}
-	if _, _, err := openPool(ctx, c, path, createOrWarn); err != nil {
+	if _, _, err := openPool(ctx, c, path, mayCreate); err != nil {
 		return err
 	}
 
@@ -150,9 +149,8 @@ func parseSettings(path string, data []byte) (s Settings, err error) {
 type openMode int
 
 const (
-	mustExist     openMode = iota // fail with ops.ErrNoNode
-	createQuietly                 // create the pool
-	createOrWarn                  // create the pool, and warn if the path is a queue
+	mustExist openMode = iota // fail with ops.ErrNoNode
+	mayCreate                 // create the pool
 )
 
 // openPool returns a handle for the pool at path, and the pool's settings.
@@ -172,7 +170,7 @@ func inspectPool(ctx context.Context, c *ops.Conn, path string) (pool, error) {
 // open reads the pool's settings, recreates any missing children, and creates a missing pool if mode allows it.
 // It takes one round trip if the pool is intact.
 func (p pool) open(ctx context.Context, mode openMode) (Settings, error) {
-	create := mode != mustExist
+	create := mode == mayCreate
 	s, children, err := p.read(ctx, create)
 	if errors.Is(err, ops.ErrNoNode) && create {
 		if created, err := p.create(ctx, Settings{}); created || err != nil {
@@ -186,13 +184,15 @@ func (p pool) open(ctx context.Context, mode openMode) (Settings, error) {
 
 	missing := recipelayout.MissingFromPool(children)
 	isNew := len(missing) == len(allDirs())
+	if isNew {
+		if err := p.rejectDrainedQueue(ctx); err != nil {
+			return s, err
+		}
+	}
+
 	err = p.createDirs(ctx, missing)
 	if errors.Is(err, ops.ErrNoAuth) && !isNew {
 		err = nil // the caller may not need the missing znodes
-	}
-
-	if err == nil && isNew && mode == createOrWarn && isQueue(children) {
-		session.Warn(p.conn.Conn, pushToQueue.With(p.path))
 	}
 	return s.withDefaults(), err
 }
@@ -212,13 +212,14 @@ func (p pool) read(ctx context.Context, mayAdopt bool) (s Settings, children []s
 	s, err = parseSettings(p.path, data)
 	hasConflict := len(recipelayout.MissingFromPool(children)) < len(allDirs())
 	switch {
-	case err != nil, recipelayout.IsPool(data, children):
-	case !mayAdopt && isQueue(children):
+	case err != nil:
+	case isOnlyQueue(data, children) && mayAdopt:
+		err = p.errIsQueue(recipes.ErrBadData)
+	case isOnlyQueue(data, children):
 		err = p.errIsQueue(ops.ErrNoNode)
+	case recipelayout.IsPool(data, children):
 	case !mayAdopt:
 		err = errtext.New(ops.ErrNoNode, "%s is not a pool", p.path)
-	case hasConflict && isQueue(children):
-		err = p.errIsQueue(recipes.ErrBadData)
 	case hasConflict:
 		err = errtext.New(recipes.ErrBadData, "%s is not a pool: the znode has unrelated children", p.path)
 	}

@@ -73,7 +73,7 @@ func (s *Submitter) Submit(ctx context.Context, c *ops.Conn, path string, list [
 	reads.Go(func() { p.conn.Prepare(ctx) })
 	// Errors are ignored, because the count is only used for a warning.
 	reads.Go(func() { unfinished, _, _ = c.Exists(ctx, p.subpath(tasksDir)) })
-	settings, err := p.open(ctx, createOrWarn)
+	settings, err := p.open(ctx, mayCreate)
 	reads.Wait()
 	if err != nil {
 		return nil, err

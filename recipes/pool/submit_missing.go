@@ -30,7 +30,7 @@ func (s *Submitter) SubmitMissing(ctx context.Context, c *ops.Conn, path string,
 		return nil, err
 	}
 
-	p, _, err := openPool(ctx, c, path, createOrWarn)
+	p, _, err := openPool(ctx, c, path, mayCreate)
 	if err != nil {
 		return nil, err
 	}

@@ -130,7 +130,7 @@ type worker struct {
 // has been drained, when ctx is done or, with opts.UntilEmpty, when all tasks have finished. The worker's
 // unfinished tasks are reassigned to other workers.
 //
-// With opts.UntilEmpty, Work fails with recipes.ErrBadData if path is a queue that is not yet a pool.
+// Work fails with recipes.ErrBadData if path is a queue.
 //
 // The error is recipes.ErrBusy if another process has a worker with the same name. It is
 // ops.ErrSessionExpired if the session is lost. All calls to Do have returned by then. Close c, and call
@@ -280,12 +280,9 @@ func (w *worker) join(ctx context.Context) (err error) {
 	}
 
 	_, w.settings, err = openPool(ctx, w.conn.Conn, w.path, mustExist)
-	if errors.Is(err, recipelayout.ErrIsQueue) && w.UntilEmpty {
-		return w.errIsQueue(recipes.ErrBadData) // a new pool would be empty, although the queue's items have not run
-	}
 	if errors.Is(err, ops.ErrNoNode) {
 		// Create the pool. With UntilEmpty, warn about it, because the path may be a typo.
-		if _, w.settings, err = openPool(ctx, w.conn.Conn, w.path, createQuietly); err == nil && w.UntilEmpty {
+		if _, w.settings, err = openPool(ctx, w.conn.Conn, w.path, mayCreate); err == nil && w.UntilEmpty {
 			w.notify("there was no pool %s yet, so it has no tasks", w.path)
 		}
 	}

@@ -15,6 +15,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
+// letterPrefix is the name of a dead letter's znode without its sequence number.
+const letterPrefix = "letter-"
+
 // Letter is a dead letter: an item that failed permanently and was moved out of the queue.
 type Letter struct {
 	Name   string    `json:"-"`              // name of the letter's znode

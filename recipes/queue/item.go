@@ -236,7 +236,9 @@ func (i *Item) Bury(ctx context.Context, reason string) error {
 	if err != nil {
 		return err
 	}
-	return i.releaseClaim(ctx, txn.Delete(i.Path()), txn.CreateSequential(i.q.metaPath(recipelayout.QueueDead, "letter-"), letter))
+
+	i.q.batch.noteLetter() // before the write, whose reply may be lost
+	return i.releaseClaim(ctx, txn.Delete(i.Path()), txn.CreateSequential(i.q.metaPath(recipelayout.QueueDead, letterPrefix), letter))
 }
 
 // uncountClaimOp returns an operation that excludes the current claim from the attempt count. It rewrites the

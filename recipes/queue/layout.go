@@ -62,6 +62,11 @@ const (
 
 // newEntryPrefix returns the name of a new entry without its sequence number.
 func (l Layout) newEntryPrefix(o PushOptions, now time.Time) (string, error) {
+	// Passing DefaultPriority does not ask for a priority, which some layouts lack and others put in the name.
+	if o.Priority != 0 && o.Priority != DefaultPriority {
+		o.Prioritized = true
+	}
+
 	switch {
 	case o.Delay > 0 && l != Kazoo && l != CuratorDelay:
 		return "", newError(ErrOptions, "the %s queue layout does not support delayed items", l)

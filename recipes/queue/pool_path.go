@@ -6,16 +6,14 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
-	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 )
 
 // A pool is easily mistaken for a queue. It would look like an empty queue whose dead letters are the pool's dead
-// tasks. One path may serve as both, so a pool is rejected only until an item has been pushed to it.
+// tasks, and its workers would never run the items. A stored path that already has the znodes of both is accepted.
 
-const submitToPool hints.Hint = "{pool} is a pool, and its workers do not run queue items; to add a task, run `zooctl pool submit {pool} VALUE`"
+var errIsPool = &queueError{recipelayout.ErrIsPool.Error(), fmt.Errorf("%w: %w", ErrBad, recipelayout.ErrIsPool)}
 
 // rejectPool fails with recipelayout.ErrIsPool if the queue's path is only a pool. It returns nil if the path is
 // missing or the client may not list it.
@@ -40,8 +38,10 @@ func (q *Queue) rejectListedPool(ctx context.Context, names []string, stat ops.S
 		return nil
 	}
 
-	// A former pool keeps its settings, and the queue itself may have created "workers" and "dead" beside them.
-	if !recipelayout.HasPoolOnlyChild(names) {
+	// A former pool keeps its settings, and the queue itself may have created "workers" and "dead" beside them. A new
+	// pool gets its children one write after its settings, and a waiting worker may look in between.
+	mayBeNewPool := stat.Cversion == 0
+	if !recipelayout.HasPoolOnlyChild(names) && !mayBeNewPool {
 		return nil
 	}
 
@@ -57,15 +57,37 @@ func (q *Queue) rejectListedPool(ctx context.Context, names []string, stat ops.S
 		}
 	}
 
-	if recipelayout.IsPool(data, names) {
-		return &queueError{recipelayout.ErrIsPool.Error(), fmt.Errorf("%w: %w", ErrBad, recipelayout.ErrIsPool)}
+	if recipelayout.IsPool(data, names) || (mayBeNewPool && recipelayout.HasPoolSettings(data)) {
+		return errIsPool
 	}
 	return nil
 }
 
-// warnOfPool warns if the queue's path is only a pool. It is called before the first item is added.
-func (q *Queue) warnOfPool(ctx context.Context) {
-	if errors.Is(q.rejectPool(ctx), recipelayout.ErrIsPool) {
-		session.Warn(q.conn.Conn, submitToPool.With(q.path))
+// rejectPoolInAnyLayout is like rejectPool, but also covers the layouts that keep their items directly below the
+// queue's path. Such a queue has its bookkeeping znodes in a sibling, and does not exist without it.
+func (q *Queue) rejectPoolInAnyLayout(ctx context.Context) error {
+	if q.layout.hasEntriesDir() {
+		return q.rejectPool(ctx)
 	}
+
+	// Look for one child of a pool first, because a listing would include every item.
+	paths := []string{ops.Join(q.path, recipelayout.PoolAssigned), q.path + recipelayout.QueueSiblingSuffix}
+	var found []ops.Found
+	err := q.retryRead(ctx, func() (err error) {
+		found, err = q.conn.ReadAll(ctx, paths, ops.Want{Stat: true})
+		return err
+	})
+	if err != nil || found[0].Err != nil || !errors.Is(found[1].Err, ops.ErrNoNode) {
+		return err
+	}
+
+	names, err := q.children(ctx, q.path)
+	isOnlyPool := slices.Equal(recipelayout.Recognize(names), []recipelayout.Kind{recipelayout.Pool})
+	switch {
+	case isOnlyPool:
+		return errIsPool
+	case errors.Is(err, ops.ErrNoAuth):
+		return nil
+	}
+	return err
 }

@@ -32,7 +32,8 @@ const maxForcedItemBytes = ops.MaxRequest - 4<<10
 
 // PushOptions configure [Queue.Push].
 type PushOptions struct {
-	// Priority is ignored unless Prioritized is set. Lower numbers come first, and the range depends on the layout.
+	// Priority orders the items: lower numbers come first, and the range depends on the layout. Unless Prioritized is
+	// set, 0 and DefaultPriority mean that the items have no priority of their own.
 	Priority int
 
 	// ID is a deduplication key: nothing is pushed if this ID was pushed today or yesterday. It makes a retry safe
@@ -44,7 +45,7 @@ type PushOptions struct {
 	// once. A waiting producer polls about once a second, and producers have no order among themselves.
 	Wait time.Duration
 
-	Prioritized bool          // use Priority; otherwise the items have DefaultPriority
+	Prioritized bool          // use Priority even if it is 0 or DefaultPriority
 	Delay       time.Duration // hide the items from consumers for this long
 	Force       bool          // ignore MaxEntries and MaxBytes
 	Lines       bool          // the items are lines of text: commands read them with a newline at the end

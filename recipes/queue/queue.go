@@ -26,7 +26,8 @@ type Queue struct {
 	metaPrefix string // path prefix of the bookkeeping znodes
 	clientName string // the client's name in its claims and registrations
 
-	ownsSession bool // Serve has dialed the session, and closes it when the worker returns
+	ownsSession bool   // Serve has dialed the session, and closes it when the worker returns
+	batch       *batch // nil unless the handle belongs to a worker with WorkOptions.Drain
 
 	lineCache *lineCache // records which items are lines of text; see lines.go
 	finished  *finishedLog
@@ -119,9 +120,6 @@ func (q *Queue) writeFunc(ctx context.Context, all []wire.MultiOp, applied func(
 		}
 
 		if dir, ok := q.missingParent(all, err); ok {
-			if dir == q.entriesDir { // the transaction adds the queue's first item
-				q.warnOfPool(ctx)
-			}
 			if err := q.createParent(ctx, dir); err != nil {
 				return err
 			}
@@ -192,7 +190,12 @@ func (q *Queue) missingParent(all []wire.MultiOp, err error) (dir string, ok boo
 	return "", false
 }
 
+// createParent creates one of the queue's structural znodes, unless that would make a pool a queue.
 func (q *Queue) createParent(ctx context.Context, dir string) error {
+	if err := q.rejectPoolInAnyLayout(ctx); err != nil {
+		return err
+	}
+
 	if dir == q.entriesDir { // sequence numbers will restart at 0, so old marks under lines/ would match new items
 		q.removeOldLineMarks(ctx)
 	}

@@ -33,6 +33,33 @@ func TestItemsAreOrderedByPriorityThenFIFO(t *testing.T) {
 	assertNothingToClaim(t, k)
 }
 
+func TestPriorityAppliesWithoutPrioritized(t *testing.T) {
+	t.Parallel()
+
+	c := dial(t, startEnsemble(t))
+	q := openQueue(t, c, queue.Kazoo)
+	push(t, q, queue.PushOptions{Priority: 999}, "last")
+	push(t, q, queue.PushOptions{}, "default")
+	push(t, q, queue.PushOptions{Priority: 5}, "urgent")
+	push(t, q, queue.PushOptions{Prioritized: true}, "first")
+
+	k := q.NewConsumer()
+	var got []string
+	for range 4 {
+		got = append(got, complete(t, claimNext(t, k)))
+	}
+	assert.Equal(t, "first urgent default last", strings.Join(got, " "), "delivery order")
+
+	// DefaultPriority asks for no priority, so it works in every layout, and stays out of Curator's names.
+	for _, layout := range queue.Layouts() {
+		q := must.Get(queue.Open(c, queue.Place{Path: "/" + layout, Layout: queue.Layout(layout)}))(t)
+		push(t, q, queue.PushOptions{Priority: queue.DefaultPriority}, "x")
+	}
+	names, _, err := c.Children(t.Context(), "/curator")
+	require.NoError(t, err, "Children")
+	assert.Equal(t, []string{"queue-0000000000"}, names, "items in the curator layout")
+}
+
 func TestReleasingOrPostponingItemDoesNotIncreaseItsAttemptCount(t *testing.T) {
 	t.Parallel()
 

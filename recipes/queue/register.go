@@ -30,6 +30,9 @@ func (q *Queue) register(ctx context.Context, dir, prefix string) (string, error
 	r := registration{q: q, dir: q.metaPath(dir), guid: guid}
 
 	node, err := r.create(ctx)
+	if err == nil {
+		q.batch.begin(q.conn.Seen())
+	}
 	if err != nil && r.mayExist {
 		_ = cleanup.Run(q.conn, cleanup.ExitOf(ctx), q.path, r.undo) // a failure closes the session
 	}

@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,9 +16,12 @@ import (
 // Serve runs [Queue.Work] and continues on a new session whenever one is lost. dial opens a session. If the
 // first call to dial fails, Serve returns the error; later calls are retried until they succeed. Serve closes every
 // connection that dial returns, so dial must not return a Conn that the program uses elsewhere.
+// [ErrDeadLetter] covers the dead letters of all its sessions.
 func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), at Place, cmd runner.Command, o WorkOptions) error {
+	var b *batch
 	if o.Drain {
 		ctx = rollback.WithDetector(ctx)
+		b = new(batch)
 	}
 
 	// Closing o.Stop cancels dialing but not ctx, so that the running commands can finish.
@@ -61,7 +65,7 @@ func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), a
 
 	var failed error // Work's error, unless it was a session loss; returned if o.Stop is closed
 	err := sessions.Run(dialing, func(c *ops.Conn) error {
-		err := workOnSession(ctx, dialing, c, at, cmd, o)
+		err := workOnSession(ctx, dialing, c, at, cmd, o, b)
 		if !sessions.IsLost(c, err) {
 			failed = err
 		}
@@ -72,19 +76,20 @@ func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), a
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	case dialing.Err() != nil:
-		return failed
+		return cmp.Or(failed, b.err())
 	}
 	return err
 }
 
 // workOnSession waits for the queue to exist, and then runs [Queue.Work] on the session c. Canceling waitCtx
 // aborts only the wait.
-func workOnSession(ctx, waitCtx context.Context, c *ops.Conn, at Place, cmd runner.Command, o WorkOptions) error {
+func workOnSession(ctx, waitCtx context.Context, c *ops.Conn, at Place, cmd runner.Command, o WorkOptions, b *batch) error {
 	q, err := Open(c, at)
 	if err != nil {
 		return err
 	}
 	q.ownsSession = true
+	q.batch = b
 
 	if exists, err := q.awaitQueue(waitCtx, o); !exists {
 		return err
@@ -92,8 +97,8 @@ func workOnSession(ctx, waitCtx context.Context, c *ops.Conn, at Place, cmd runn
 	return q.Work(ctx, cmd, o)
 }
 
-// awaitQueue blocks until the queue exists and returns true. If o.Drain is set, it does not wait, and rejects a
-// pool. It returns false without an error if the worker should exit.
+// awaitQueue blocks until the queue exists and returns true. It rejects a pool. If o.Drain is set, it does not
+// wait. It returns false without an error if the worker should exit.
 func (q *Queue) awaitQueue(ctx context.Context, o WorkOptions) (exists bool, err error) {
 	err = q.retryRead(ctx, func() (err error) {
 		if err = q.conn.Sync(ctx, q.path); err == nil {
@@ -104,7 +109,7 @@ func (q *Queue) awaitQueue(ctx context.Context, o WorkOptions) (exists bool, err
 		}
 		return err
 	})
-	if err == nil && exists && o.Drain {
+	if err == nil && exists {
 		err = q.rejectPool(ctx)
 		exists = err == nil
 	}
@@ -122,7 +127,9 @@ func (q *Queue) awaitQueue(ctx context.Context, o WorkOptions) (exists bool, err
 		return false, nil
 	}
 
-	err = q.awaitCreation(ctx)
+	if err = q.awaitCreation(ctx); err == nil {
+		err = q.rejectPool(ctx)
+	}
 	if ctx.Err() != nil {
 		return false, nil
 	}

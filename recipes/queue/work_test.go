@@ -15,15 +15,15 @@ import (
 )
 
 // drainWithCommand runs argv for each item until the queue is empty, and returns the text that the commands wrote
-// to the file $OUT.
-func drainWithCommand(t *testing.T, q *queue.Queue, o queue.WorkOptions, argv ...string) string {
+// to the file $OUT. want is the expected error.
+func drainWithCommand(t *testing.T, q *queue.Queue, o queue.WorkOptions, want error, argv ...string) string {
 	t.Helper()
 	if !runner.Supported() {
 		t.Skip("this platform cannot run commands")
 	}
 	log := newLog(t)
 	o.Drain, o.OnMessage = true, func(s string) { t.Log(s) }
-	require.NoError(t, q.Work(t.Context(), runner.Command{Argv: argv, Env: append(os.Environ(), "OUT="+log)}, o))
+	require.ErrorIs(t, q.Work(t.Context(), runner.Command{Argv: argv, Env: append(os.Environ(), "OUT="+log)}, o), want, "Work")
 	b := must.Get(os.ReadFile(log))(t)
 	return string(b)
 }
@@ -61,7 +61,7 @@ func TestWorkerAppendsNewlineToItemPushedWithLinesOption(t *testing.T) {
 	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{Lines: true}, "a line")
 	push(t, q, queue.PushOptions{}, "exact")
-	got := drainWithCommand(t, q, queue.WorkOptions{}, "sh", "-c", `{ while read -r f; do echo "read $f"; done; printf '%s' "$f|$ZOOCTL_ITEM|"; } >> "$OUT"`)
+	got := drainWithCommand(t, q, queue.WorkOptions{}, nil, "sh", "-c", `{ while read -r f; do echo "read $f"; done; printf '%s' "$f|$ZOOCTL_ITEM|"; } >> "$OUT"`)
 	assert.Equal(t, "read a line\n|a line|exact|exact|", got, "output of the commands")
 }
 
@@ -71,7 +71,7 @@ func TestWorkerReplacesPlaceholderInCommandArgumentsWithItemData(t *testing.T) {
 	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "a  b;$(exit)", "with a NUL \x00")
 
-	got := drainWithCommand(t, q, queue.WorkOptions{Placeholder: "{}"}, "sh", "-c", `printf '%s|' "$@" >> "$OUT"`, "sh", "{}", "--file={}.txt")
+	got := drainWithCommand(t, q, queue.WorkOptions{Placeholder: "{}"}, queue.ErrDeadLetter, "sh", "-c", `printf '%s|' "$@" >> "$OUT"`, "sh", "{}", "--file={}.txt")
 	assert.Equal(t, "a  b;$(exit)|--file=a  b;$(exit).txt|", got, "arguments of the command")
 
 	letters, err := q.Letters(t.Context(), nil)
@@ -85,6 +85,6 @@ func TestWorkerPassesDeliveryCountInEnvironmentVariable(t *testing.T) {
 	q := openQueue(t, dial(t, startEnsemble(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")
 	// Exit code 75 means "retry later" and does not count toward the three attempts.
-	got := drainWithCommand(t, q, queue.WorkOptions{Tries: 3, Pause: time.Millisecond}, "sh", "-c", `echo "$ZOOCTL_TRY" >> "$OUT"; case $ZOOCTL_TRY in 1|3) exit 75;; 2|4) exit 1;; esac`)
+	got := drainWithCommand(t, q, queue.WorkOptions{Tries: 3, Pause: time.Millisecond}, nil, "sh", "-c", `echo "$ZOOCTL_TRY" >> "$OUT"; case $ZOOCTL_TRY in 1|3) exit 75;; 2|4) exit 1;; esac`)
 	assert.Equal(t, "1\n2\n3\n4\n5\n", got, "values of ZOOCTL_TRY")
 }

@@ -24,7 +24,7 @@ func IsPool(data []byte, children []string) bool {
 	if missing <= maxMissingWithoutSettings {
 		return true
 	}
-	return missing < len(ParentZnodes(Pool)) && hasPoolSettings(data)
+	return missing < len(ParentZnodes(Pool)) && HasPoolSettings(data)
 }
 
 // HasPoolOnlyChild reports whether children include a fixed child of a pool that a queue never creates.
@@ -39,7 +39,8 @@ func MissingFromPool(children []string) []string {
 	return slices.DeleteFunc(ParentZnodes(Pool), func(name string) bool { return slices.Contains(children, name) })
 }
 
-func hasPoolSettings(data []byte) bool {
+// HasPoolSettings reports whether data is the value that a pool is created with.
+func HasPoolSettings(data []byte) bool {
 	var settings struct {
 		Tries  int `json:"tries"`
 		Output int `json:"output"`

@@ -2,6 +2,7 @@ package simtest_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -89,7 +90,7 @@ func (b *batch) launch(k *batchWorker) *batchWorker {
 
 	k.Process = b.w.StartService(fmt.Sprint("worker", len(b.workers)), 0, func(ctx context.Context, p *sim.Process) {
 		err := p.WithSession(ctx, func(c *ops.Conn) error { return k.work(ctx, c, p.Name) })
-		if err != nil {
+		if err != nil && !errors.Is(err, queue.ErrDeadLetter) { // the scenarios count the dead letters themselves
 			b.w.Failf("%s: Work returned %v, want no error", p.Name, err)
 		}
 	})

@@ -257,7 +257,7 @@ check_worker_runs_each_item() {
 
 check_worker_kills_jobs_at_their_limit() {
   seq 4 | zooctl queue push /limit --lines
-  zooctl queue work /limit -j 4 --until-empty --tries 1 --limit 5s --grace 1s -I {} -- sh job {}
+  exits 1 zooctl queue work /limit -j 4 --until-empty --tries 1 --limit 5s --grace 1s -I {} -- sh job {}
   await_job 4
   job_is_gone
 }

@@ -31,6 +31,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/lease"
+	"github.com/zooctl/zooctl/recipes/queue"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
@@ -125,6 +126,7 @@ var outcomes = []struct {
 	{failure.ErrNoFile, exit.NotFound, Hint{}},
 	{failure.ErrExpired, exit.Lost, Hint{Text: "the servers have ended the session and deleted any ephemeral znodes that it owned"}},
 	{recipes.ErrHalted, exit.No, Hint{}},
+	{queue.ErrDeadLetter, exit.No, Hint{}},
 	{recipes.ErrHeldLong, exit.NotNow, Hint{Text: "the command was terminated when the time given with --max-hold ran out"}},
 	{recipes.ErrBusy, exit.NotNow, Hint{Text: "use -w TIME to wait instead of failing", Flag: "wait"}},
 	{recipes.ErrWaitTimeout, exit.NotNow, Hint{}},

@@ -4,8 +4,8 @@
 
 - promise: A pool is not reported as an empty queue.
   file: recipes/queue/pool_path.go
-  old: if recipelayout.IsPool(data, names) {
-  new: if recipelayout.IsPool(data, nil) {
+  old: if recipelayout.IsPool(data, names) ||
+  new: if recipelayout.IsPool(data, nil) ||
   package: ./cmd/work
   test: TestScript/cli/queue_or_pool
 
@@ -20,20 +20,6 @@
   file: recipes/queue/pool_path.go
   old: ' || errors.Is(err, ops.ErrNoAuth)'
   new: ''
-  package: ./cmd/work
-  test: TestScript/cli/queue_or_pool
-
-- promise: A pool worker does not take a queue for an empty pool.
-  file: recipes/pool/worker.go
-  old: errors.Is(err, recipelayout.ErrIsQueue) && w.UntilEmpty
-  new: errors.Is(err, recipelayout.ErrIsPool) && w.UntilEmpty
-  package: ./cmd/work
-  test: TestScript/cli/queue_or_pool
-
-- promise: Only the command that makes a queue's path a pool warns.
-  file: recipes/pool/pool.go
-  old: isNew && mode == createOrWarn
-  new: mode == createOrWarn
   package: ./cmd/work
   test: TestScript/cli/queue_or_pool
 
