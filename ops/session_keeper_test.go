@@ -44,7 +44,7 @@ func TestSessionEndsWithItsConnectionOnClickHouseKeeper(t *testing.T) {
 	_, exists, err := direct.Exists(t.Context(), "/held")
 	require.NoError(t, err, "Exists")
 	assert.False(t, exists, "the ephemeral znode exists after the restart")
-	testwait.Until(t, "the session ends", func() bool { return c.Err() != nil })
+	testwait.Until(t, "the session ends or tries to reconnect", func() bool { return c.Err() != nil || keeper.Connections.Load() > 1 })
 	assert.ErrorIs(t, c.Err(), ops.ErrSessionExpired, "state of the session")
 	assert.ErrorContains(t, c.Err(), "cannot resume", "state of the session")
 }
