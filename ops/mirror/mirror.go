@@ -19,6 +19,7 @@ import (
 	"slices"
 	"syscall"
 
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/folder"
 	"github.com/zooctl/zooctl/ops/internal/filetree"
@@ -67,7 +68,8 @@ type Mirror struct {
 }
 
 // New creates dir if necessary and synchronizes it with the subtree at top. w must watch that subtree
-// recursively and with values.
+// recursively and with values. With [watch.Options.HideKeepers], a znode whose only child is a placeholder is a file.
+// The placeholder itself is never copied.
 func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
 	if err := opts.checkExists(w, top, dir); err != nil {
 		return nil, err
@@ -166,6 +168,10 @@ func (m *Mirror) claim() error {
 func (m *Mirror) syncAll() error {
 	c := cleaner{Mirror: m, wanted: map[string]bool{".": true, folder.Value: true}, denied: make(map[string]bool)}
 	for z := range m.watcher.All() {
+		if m.isPlaceholder(z.Path) {
+			continue
+		}
+
 		name := m.fileName(z.Path)
 		c.wanted[name] = true
 		if z.Stat.NumChildren > 0 {
@@ -269,6 +275,10 @@ func (m *Mirror) retryCollisions() error {
 // update synchronizes the file or directory of one znode. A failure that affects only this znode is recorded
 // as a Problem instead of being returned.
 func (m *Mirror) update(znode string) error {
+	if m.isPlaceholder(znode) {
+		return nil
+	}
+
 	name := m.fileName(znode)
 	err := m.syncZnode(znode, name)
 
@@ -284,6 +294,11 @@ func (m *Mirror) update(znode string) error {
 	}
 	m.setProblem(Problem{Znode: znode, File: name, Err: err})
 	return nil
+}
+
+// isPlaceholder reports whether znode only keeps the servers from deleting its parent, and so gets no file.
+func (m *Mirror) isPlaceholder(znode string) bool {
+	return znode != m.rootZnode && recipelayout.IsPlaceholder(znode)
 }
 
 // syncZnode creates, updates or removes the file or directory name so that it matches the znode's cached
