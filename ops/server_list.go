@@ -32,6 +32,14 @@ var errSRVInList = errors.New(dns.SRVPrefix + "NAME stands for all servers, so i
 // repeated after every server. A chroot after an earlier server must also follow the last server. Otherwise,
 // clients that list the servers in a different order would use different znodes.
 func ParseServers(s string) (servers []string, chroot string, err error) {
+	servers, chroot, err = parseServers(s)
+	if err != nil && strings.Contains(s, "@") {
+		err = errCredentialsInAddress // another error could quote part of a password that contains a comma or a slash
+	}
+	return servers, chroot, err
+}
+
+func parseServers(s string) (servers []string, chroot string, err error) {
 	parts := strings.Split(strings.ReplaceAll(s, ";", ","), ",")
 	if len(parts) > 1 && slices.ContainsFunc(parts, hasSRVScheme) {
 		return nil, "", errSRVInList

@@ -66,6 +66,9 @@ func runBrowse(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 
+	if err := a.CheckEnsembleConflict(); err != nil {
+		return err
+	}
 	defer a.KeepEnsemble()()
 	defer a.HoldNotices()()
 	dir, interactive := a.Shell.Dir, a.Shell.Interactive

@@ -145,7 +145,6 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	cmd, err := root.ExecuteContextC(rollback.WithNotice(ctx, a.Notice))
 	a.Line.cmd = cmd
 
-	a.restoreSafeguards()
 	a.warnIfTimeoutExceeded()
 	a.reportUnmatched(err)
 	a.explainEmptyResult(err)

@@ -133,7 +133,6 @@ func (a *App) DialConfig(ctx context.Context, fallback time.Duration) (ops.Confi
 		return ops.Config{}, err
 	}
 
-	a.warnOfEnsembleConflict()
 	c, err := credentialsOf(a).Config(ctx, t)
 	if err != nil {
 		return c, err

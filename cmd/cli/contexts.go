@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -18,7 +19,7 @@ func (a *App) ContextOfFlags(cmd *cobra.Command) (config.Context, error) {
 	}
 	servers, chroot, err := ops.ParseServers(a.Line.Ensemble.Servers)
 	if err != nil {
-		return config.Context{}, UsageErrorf(cmd, "--servers %s: %v", a.Line.Ensemble.Servers, err)
+		return config.Context{}, UsageErrorf(cmd, "--servers %s: %v", target.RedactServers(a.Line.Ensemble.Servers), err)
 	}
 
 	c := config.Context{Servers: servers, Chroot: chroot, ReadOnly: flags.Changed("read-only") && a.readOnly}

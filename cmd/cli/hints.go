@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/argument"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
@@ -30,7 +31,7 @@ func (a *App) Addressed(hint string) string {
 
 	switch {
 	case e.Servers != "":
-		flags = []string{"--servers", e.Servers}
+		flags = []string{"--servers", target.RedactServers(e.Servers)}
 	case e.Cluster != "":
 		flags = []string{"--cluster", e.Cluster}
 	case e.Context != "":
@@ -83,7 +84,7 @@ func destinationFlags(cmd *cobra.Command) []string {
 	case isContext:
 		return []string{"--context", name}
 	}
-	return []string{"--servers", prefix}
+	return []string{"--servers", target.RedactServers(prefix)}
 }
 
 // hintApplies reports whether the flag that a hint suggests can be added to cmd. That flag is onlyFlag if

@@ -41,11 +41,8 @@ type ShellState struct {
 	LastErrorIsJSON atomic.Bool // the latest error was printed as JSON
 
 	// pinnedEnsemble is the ensemble fixed by [App.KeepEnsemble]. It is nil outside a shell and browse.
-	pinnedEnsemble   *target.PinnedEnsemble
-	checkedVariables atomic.Bool // the variables that select the ensemble were checked for a conflict
-
-	// originIgnored is set if a script selected the servers of a context without that context's safeguards.
-	originIgnored bool
+	pinnedEnsemble    *target.PinnedEnsemble
+	reportedFailedEnv atomic.Bool // the user was told that a failed 'cluster env' has selected the ensemble
 
 	Interactive      bool                      // a user enters the commands, at a prompt or in browse
 	Background       bool                      // this is a holder process; see [App.InBackground]

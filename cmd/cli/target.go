@@ -51,8 +51,15 @@ func (a *App) Target(ctx context.Context) (*Target, error) {
 			return nil, err
 		}
 
+		// A shell has checked the variables at its start.
+		if !a.Shell.InShell {
+			if err := r.CheckConflict(); err != nil {
+				return nil, err
+			}
+		}
+
 		if a.Line.Target, err = r.Resolve(ctx, chosen.Ensemble); err != nil {
-			if chosen.Cluster != "" && chosen.Variable == "ZOOCTL_SERVERS" && !a.Shell.checkedVariables.Swap(true) {
+			if chosen.Cluster != "" && chosen.Variable == "ZOOCTL_SERVERS" && !a.Shell.reportedFailedEnv.Swap(true) {
 				a.Notice("a failed cluster env command has selected cluster " + chosen.Cluster + "; unset ZOOCTL_SERVERS to undo that")
 			}
 			return nil, err
@@ -74,16 +81,8 @@ func (a *App) ChosenEnsemble() (Ensemble, error) {
 // returns "" if they agree, or if a flag selects the ensemble.
 func (a *App) EnsembleConflict() string { return resolverOf(a).Conflict() }
 
-// warnOfEnsembleConflict checks the environment variables the first time that they select an ensemble. Shells
-// and the parents of holder processes have done so at their start.
-func (a *App) warnOfEnsembleConflict() {
-	if a.Line.Ensemble.Count() > 0 || a.Shell.InShell || a.Shell.Background || a.Shell.checkedVariables.Swap(true) {
-		return
-	}
-	if conflict := a.EnsembleConflict(); conflict != "" {
-		a.ErrorWarning(conflict + "; unset one of the variables, or select the ensemble with a flag")
-	}
-}
+// CheckEnsembleConflict returns a usage error if there is an [App.EnsembleConflict].
+func (a *App) CheckEnsembleConflict() error { return resolverOf(a).CheckConflict() }
 
 // NamedEnsemble resolves name as a stored context or, if there is no such context, as a local cluster.
 func (a *App) NamedEnsemble(name string) (Ensemble, error) { return resolverOf(a).NamedEnsemble(name) }
@@ -91,7 +90,6 @@ func (a *App) NamedEnsemble(name string) (Ensemble, error) { return resolverOf(a
 // KeepEnsemble pins the current ensemble for subsequent commands, even if another process changes the
 // default. restore undoes this.
 func (a *App) KeepEnsemble() (restore func()) {
-	a.warnOfEnsembleConflict()
 	ensemble, before := a.Shell.Ensemble, a.Shell.pinnedEnsemble
 	if pinned, named := resolverOf(a).PinChosen(); pinned != nil {
 		a.Shell.pinEnsemble(pinned)
@@ -104,17 +102,12 @@ func (a *App) KeepEnsemble() (restore func()) {
 }
 
 // UseEnsemble switches the shell's subsequent commands to e. If e names servers of a context that the shell has
-// used, an interactive shell keeps that context's safeguards and credentials. A script drops them with a warning.
+// used, the shell keeps that context's safeguards and credentials.
 func (a *App) UseEnsemble(e Ensemble) {
-	r := resolverOf(a)
-	pinned, origin := r.PinAsMember(e)
-	a.Shell.originIgnored = origin != nil && !a.atPrompt()
-	if a.Shell.originIgnored {
-		pinned = r.Pin(e)
-	}
+	pinned, origin := resolverOf(a).PinAsMember(e)
 	a.Shell.pinEnsemble(pinned)
 
-	if origin == nil || (!origin.ReadOnly && !origin.Protected) {
+	if origin == nil || !a.atPrompt() || (!origin.ReadOnly && !origin.Protected) {
 		return
 	}
 
@@ -122,18 +115,7 @@ func (a *App) UseEnsemble(e Ensemble) {
 	if origin.ReadOnly {
 		safeguard = "read-only"
 	}
-	if a.atPrompt() {
-		a.Notice(fmt.Sprintf("%s belongs to %s and stays %s", e.Servers, origin.Label(), safeguard))
-	} else {
-		a.Warn(fmt.Sprintf("%s belongs to the %s %s, but that safeguard does not apply to the following commands", e.Servers, safeguard, origin.Label()))
-	}
-}
-
-// restoreSafeguards applies the safeguards that a sourced script dropped, once the shell is back at the prompt.
-func (a *App) restoreSafeguards() {
-	if a.atPrompt() && a.Shell.originIgnored {
-		a.UseEnsemble(a.Shell.Ensemble)
-	}
+	a.Notice(fmt.Sprintf("%s belongs to %s and stays %s", e.Servers, origin.Label(), safeguard))
 }
 
 func (s *ShellState) pinEnsemble(pinned *target.PinnedEnsemble) {

@@ -132,7 +132,7 @@ func selectClusterByServers(a *cli.App, servers string) (clusterSelection, error
 			err = localcluster.ErrNoCluster
 		}
 		if err != nil {
-			return clusterSelection{}, &cli.Failure{Op: "--servers", Path: servers, Err: err, Hint: listClusterServers.With()}
+			return clusterSelection{}, &cli.Failure{Op: "--servers", Path: target.RedactServers(servers), Err: err, Hint: listClusterServers.With()}
 		}
 		return clusterSelection{name: name}, nil
 	}

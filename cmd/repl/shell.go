@@ -72,6 +72,10 @@ between commands if a value does not end with one.`,
 				return cli.UsageErrorf(cmd, "cannot start a shell inside a shell")
 			}
 
+			if err := a.CheckEnsembleConflict(); err != nil {
+				return err
+			}
+
 			a.KeepEnsemble()
 			a.Line.Ensemble = cli.Ensemble{} // clear the flags' selection, so that 'use' can switch ensembles
 
@@ -104,6 +108,7 @@ func runShell(ctx context.Context, a *cli.App, history string) int {
 
 	script := plaintext.NewReader(s.In)
 	script.MaxLine = maxSourceLine
+	script.UTF8 = true
 	s.In = script
 	s.OnStop = func(line int) { reportStoppedScript(a, "", line) }
 	return awaitLastWatch(ctx, a, s.Lines(ctx))

@@ -56,7 +56,7 @@ func run(ctx context.Context, a *cli.App, o options) int {
 	c := &client{app: a, opts: o, out: bufio.NewWriter(a.Out), printsEvents: true, watches: make(map[string][]watch)}
 	defer c.close()
 
-	c.printf("Connecting to %s\n", o.server)
+	c.printf("Connecting to %s\n", target.RedactServers(o.server))
 	if len(o.command) == 0 {
 		c.printf("Welcome to ZooKeeper!\nJLine support is disabled\n")
 	}
@@ -83,7 +83,7 @@ func (c *client) runStdin(ctx context.Context) int {
 	var err error
 	for !c.exited {
 		if c.app.CanPrompt() {
-			c.printf("[zk: %s(%s) %d] ", c.opts.server, c.state(), len(c.history))
+			c.printf("[zk: %s(%s) %d] ", target.RedactServers(c.opts.server), c.state(), len(c.history))
 			c.flush()
 		}
 

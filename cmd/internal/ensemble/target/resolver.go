@@ -97,7 +97,7 @@ func (r *Resolver) lookupTarget(ctx context.Context, c Ensemble) (*Target, error
 	case c.Servers != "":
 		servers, chroot, err := ops.ParseServers(c.Servers)
 		if err != nil {
-			return nil, &failure.Failure{Op: "--servers", Path: c.Servers, Err: &failure.UsageError{Reason: err.Error()}}
+			return nil, &failure.Failure{Op: "--servers", Path: RedactServers(c.Servers), Err: &failure.UsageError{Reason: err.Error()}}
 		}
 		t := &Target{Servers: servers, Chroot: chroot, rawServers: c.Servers}
 		if origin := r.Origin(c); origin != nil {

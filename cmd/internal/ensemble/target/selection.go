@@ -4,9 +4,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 )
+
+const unsetVariable hints.Hint = "run `unset {first}` or `unset {others}`, or select the ensemble with --servers, --cluster or --context"
 
 // Selection is the selected ensemble, with the setting that selected it.
 type Selection struct {
@@ -91,7 +95,14 @@ func (r *Resolver) selectByEnv() Selection {
 	if len(set) == 0 {
 		return Selection{}
 	}
-	return Selection{Ensemble: set[0].ensemble, Variable: set[0].name, overridden: set[1:]}
+	s := Selection{Ensemble: set[0].ensemble, Variable: set[0].name, overridden: set[1:]}
+
+	// If the variables agree, select the context, because only it has the credentials and safeguards.
+	last := set[len(set)-1]
+	if len(set) > 1 && last.ensemble.Context != "" && !r.isOverriddenByZooctl(last) && len(r.conflicts(s)) == 0 {
+		return Selection{Ensemble: last.ensemble, Variable: last.name}
+	}
+	return s
 }
 
 // changedSince returns e without the cluster and the context that it shares with old.
@@ -115,10 +126,10 @@ func SelectionEnv(e Ensemble) []string {
 	return []string{"ZOOCTL_SERVERS=" + e.Servers, "ZOOCTL_CLUSTER=" + e.Cluster, "ZOOCTL_CONTEXT=" + e.Context, envRequested + "="}
 }
 
-// conflicts returns the variables that s overrides although the user set them to other servers.
+// conflicts returns the variables that s overrides although the user set them to other servers or another chroot.
 func (r *Resolver) conflicts(s Selection) []ensembleVariable {
 	return slices.DeleteFunc(slices.Clone(s.overridden), func(v ensembleVariable) bool {
-		return r.sameServers(s.Ensemble, v.ensemble) || r.isOverriddenByZooctl(v)
+		return r.isOverriddenByZooctl(v) || r.samePlace(s.Ensemble, v.ensemble)
 	})
 }
 
@@ -128,8 +139,8 @@ func ConflictsWithLocalCluster(getenv func(string) string) bool {
 	return slices.ContainsFunc(r.conflicts(r.selectByEnv()), func(v ensembleVariable) bool { return r.localCluster(v.ensemble) != nil })
 }
 
-// Conflict describes the overridden environment variables that name other servers than the selected ones. It
-// returns "" if there are none.
+// Conflict describes the overridden environment variables that name other servers or another chroot than the
+// selected one. It returns "" if there are none.
 func (r *Resolver) Conflict() string {
 	s, _ := r.Choose() // only the stored choice can fail, and it overrides nothing
 	var ignored []string
@@ -139,7 +150,23 @@ func (r *Resolver) Conflict() string {
 	if len(ignored) == 0 {
 		return ""
 	}
-	return s.Variable + "=" + r.Getenv(s.Variable) + " takes precedence over " + strings.Join(ignored, " and ") + ", but they name different ensembles"
+	return s.Variable + "=" + RedactServers(r.Getenv(s.Variable)) + " and " + strings.Join(ignored, " and ") + " name different ensembles or chroots"
+}
+
+// CheckConflict returns a usage error if there is a [Resolver.Conflict]. One of the variables is probably forgotten,
+// and there is no telling which.
+func (r *Resolver) CheckConflict() error {
+	conflict := r.Conflict()
+	if conflict == "" {
+		return nil
+	}
+
+	s, _ := r.Choose()
+	var others []string
+	for _, v := range r.conflicts(s) {
+		others = append(others, v.name)
+	}
+	return &failure.UsageError{Reason: conflict, Hint: unsetVariable.With(s.Variable, others)}
 }
 
 // DefaultOverride returns the end of a message about saved, the default ensemble, if an environment variable
@@ -157,6 +184,22 @@ func DefaultOverride(getenv func(string) string, inShell bool, saved Ensemble) s
 		}
 	}
 	return ", but " + s.Variable + " takes precedence while it is set"
+}
+
+// samePlace reports whether selected and other lead to the same servers and the same chroot. A cluster has no chroot
+// of its own, so it allows any in ZOOCTL_SERVERS.
+func (r *Resolver) samePlace(selected, other Ensemble) bool {
+	return r.sameServers(selected, other) && (other.Cluster != "" || r.chrootOf(selected) == r.chrootOf(other))
+}
+
+// chrootOf returns the chroot of e, or "" if it has none or is invalid.
+func (r *Resolver) chrootOf(e Ensemble) string {
+	if e.Context != "" {
+		c, _ := r.ContextNamed(e.Context)
+		e.Servers = strings.Join(c.Servers, ",") + c.Chroot
+	}
+	_, chroot, _ := ops.ParseServers(e.Servers)
+	return chroot
 }
 
 // sameServers reports whether a and b lead to the same servers, regardless of chroots. It contacts no server, so

@@ -21,12 +21,12 @@ var errLiteralPassword = &failure.UsageError{
 }
 
 // UsesTLS reports whether connections are encrypted. An explicit "tls" setting takes precedence. Otherwise,
-// setting a CA, certificate, server name, version list or cipher list enables TLS.
+// setting a CA, certificate, key, server name, version list or cipher list enables TLS.
 func UsesTLS(t config.TLS) bool {
 	if t.On != nil {
 		return *t.On
 	}
-	return t.CA != "" || t.Cert != "" || t.Name != "" || t.Versions != "" || t.Ciphers != ""
+	return t.CA != "" || t.Cert != "" || t.Key != "" || t.Name != "" || t.Versions != "" || t.Ciphers != ""
 }
 
 // CheckTLS validates the TLS settings without reading any files.
