@@ -5,16 +5,17 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/internal/zk/session"
+	"github.com/zooctl/zooctl/ops/internal/inherit"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
 const closeOthers hints.Hint = "{path} is open to every client: --default-acl applies only to new znodes; `zooctl acl set -r {path} ENTRY` restricts existing ones"
 
 // DefaultACL returns the ACL that a znode at path, and any missing parents, would get if created without an
-// explicit ACL. It contacts the server only if [Config.ParentACL] is set.
+// explicit ACL. It reads the ACL of the parent, unless [Config.DefaultACL] decides the result.
 func (c *Conn) DefaultACL(ctx context.Context, path string) ([]wire.ACL, error) {
 	if err := CheckPath(path + "0"); err != nil { // path may be the prefix of a sequential znode
 		return nil, wrapError("create", path, err)
@@ -25,6 +26,10 @@ func (c *Conn) DefaultACL(ctx context.Context, path string) ([]wire.ACL, error) 
 
 // CopiesParentACL reports whether [Config.ParentACL] is set.
 func (c *Conn) CopiesParentACL() bool { return c.cfg.ParentACL }
+
+// InheritsACL reports whether neither [Config.ParentACL] nor [Config.DefaultACL] is set. A new znode then gets
+// the ACL of its parent. If every client may list and create znodes there, the new znode is open instead.
+func (c *Conn) InheritsACL() bool { return !c.hasACLSetting() }
 
 // lacksACL reports whether op creates a znode without an explicit ACL.
 func lacksACL(op wire.MultiOp) bool {
@@ -37,17 +42,22 @@ func lacksACL(op wire.MultiOp) bool {
 //   - For a znode of a lock, queue or other [Recipe], use the ACL of the recipe's root znode, unless that ACL
 //     is open or cannot be copied.
 //   - Use [Config.ParentACL] or [Config.DefaultACL].
+//   - Use the ACL of the parent, unless every client may list and create znodes there.
 //   - Grant all permissions to every client.
 type aclResolver struct {
 	c          *Conn
 	recipe     *recipeScope // nil for writes outside a recipe
 	assumeOpen bool         // assume that unknown ACLs are open, and verify them after the write
 
+	// stopsAtMissing makes the resolver fail with errMissingAncestor, instead of searching further up for an ACL.
+	stopsAtMissing bool
+
 	aclByPath     map[string]pathACL
 	created       map[string]bool // keys of aclByPath that this transaction creates
 	pathsToVerify []string        // paths whose ACL is read right after the transaction
-	createdOpen   []string        // topmost znodes that a recipe creates with an open ACL
 	warnings      []string
+
+	serverIDs []wire.Identity // the result of WhoAmI; nil until it is needed
 }
 
 func (c *Conn) newACLResolver(recipe *recipeScope) *aclResolver {
@@ -56,7 +66,7 @@ func (c *Conn) newACLResolver(recipe *recipeScope) *aclResolver {
 
 func (c *Conn) hasACLSetting() bool { return c.cfg.ParentACL || len(c.cfg.DefaultACL) > 0 }
 
-// mayAssumeOpenACL reports whether a transaction may skip the round trip that reads an ACL first. An
+// mayAssumeOpenACL reports whether a recipe's transaction may skip the round trip that reads an ACL first. An
 // unauthenticated session can rarely write below a restricted path, so the assumption is almost always right.
 // It is made only for znodes that hold nothing sensitive, such as those in a lock's queue.
 func (c *Conn) mayAssumeOpenACL(ctx context.Context, txn []wire.MultiOp) bool {
@@ -95,18 +105,12 @@ func isSequential(op wire.MultiOp) bool {
 func (a *aclResolver) assignACL(ctx context.Context, op *wire.MultiOp) (err error) {
 	path := op.Create.Path
 	if recipePath := a.recipe.aclSource(path); recipePath != "" {
-		op.Create.ACL, err = a.recipeACL(ctx, recipePath, path)
+		op.Create.ACL, err = a.recipeACL(ctx, recipePath, *op)
 		return err
 	}
 
 	if op.Create.ACL, err = a.configuredACL(ctx, path); err != nil || a.recipe == nil {
 		return err
-	}
-
-	parent := Parent(path)
-	if !a.c.hasACLSetting() && !a.created[parent] {
-		a.createdOpen = appendUnique(a.createdOpen, path)
-		a.pathsToVerify = appendUnique(a.pathsToVerify, parent)
 	}
 
 	if op.Op != wire.OpCreateContainer || isOpenACL(op.Create.ACL) {
@@ -115,7 +119,7 @@ func (a *aclResolver) assignACL(ctx context.Context, op *wire.MultiOp) (err erro
 
 	// The servers delete empty containers. If any client may create znodes in the parent, it could then
 	// recreate this restricted znode with its own ACL. Prevent that by making the znode persistent.
-	above, err := a.lookUp(ctx, parent)
+	above, err := a.lookUp(ctx, Parent(path))
 	if above.entries == nil || WorldPerms(above.entries)&wire.PermCreate != 0 {
 		op.Op = wire.OpCreate
 		op.Create.Flags = 0
@@ -124,13 +128,18 @@ func (a *aclResolver) assignACL(ctx context.Context, op *wire.MultiOp) (err erro
 }
 
 // recipeACL returns the ACL for a znode that belongs to the recipe at recipePath.
-func (a *aclResolver) recipeACL(ctx context.Context, recipePath, path string) ([]wire.ACL, error) {
+func (a *aclResolver) recipeACL(ctx context.Context, recipePath string, op wire.MultiOp) ([]wire.ACL, error) {
+	path := op.Create.Path
 	found, err := a.lookUp(ctx, recipePath)
 	switch {
 	case err != nil:
 		return nil, err
+	case found.missing && a.stopsAtMissing && pathCovers(recipePath, path, true):
+		return nil, errMissingAncestor
 	case found.missing:
 		return a.configuredACL(ctx, recipePath)
+	case isOpenACL(found.entries) && a.c.InheritsACL():
+		return wire.WorldACL(), nil
 	case isOpenACL(found.entries):
 		acl, err := a.configuredACL(ctx, path)
 		if !isOpenACL(acl) && !a.created[recipePath] {
@@ -143,21 +152,26 @@ func (a *aclResolver) recipeACL(ctx context.Context, recipePath, path string) ([
 		return nil, a.cannotCopyError(recipePath)
 	case a.c.hasACLSetting():
 		a.addWarning("new znodes of %s get the ACL of --default-acl, because "+hiddenACLReason+"; clients that the ACL does not list cannot use them", recipePath)
-	default:
+		return a.c.cfg.DefaultACL, nil
+	case isLockEntry(recipePath, op), inherit.IsPublic(found.entries):
 		a.addWarning("new znodes of %s are open to every client, because "+hiddenACLReason+"; grant it ADMIN permission there, or set --default-acl", recipePath)
+		return wire.WorldACL(), nil
 	}
-	return a.configuredACL(ctx, path)
+	return nil, a.cannotCopyError(recipePath)
+}
+
+// isLockEntry reports whether op creates a place in the wait queue of a lock or election, or a placeholder. These
+// znodes may be open: they hold no secret, and only the ACL of their parent decides who may delete them.
+func isLockEntry(recipePath string, op wire.MultiOp) bool {
+	isPlace := op.Create.Flags == wire.FlagEphemeral|wire.FlagSequential && Parent(op.Create.Path) == recipePath
+	return isPlace || recipelayout.IsPlaceholder(op.Create.Path)
 }
 
 const hiddenACLReason = "the servers hide the ACL of that path, or its password hashes, from this session"
 
-// configuredACL returns the ACL that Config.ParentACL or Config.DefaultACL gives a new znode at path. If
-// neither is set, it returns the open ACL.
+// configuredACL returns the ACL of a new znode at path that does not get the ACL of a recipe.
 func (a *aclResolver) configuredACL(ctx context.Context, path string) ([]wire.ACL, error) {
-	if !a.c.hasACLSetting() {
-		return wire.WorldACL(), nil
-	}
-	if !a.c.cfg.ParentACL {
+	if a.c.hasACLSetting() && !a.c.cfg.ParentACL {
 		return a.c.cfg.DefaultACL, nil
 	}
 
@@ -166,16 +180,12 @@ func (a *aclResolver) configuredACL(ctx context.Context, path string) ([]wire.AC
 	switch {
 	case err != nil:
 		return nil, err
+	case found.missing && a.stopsAtMissing:
+		return nil, errMissingAncestor
 	case found.missing && parent != "/":
 		return a.configuredACL(ctx, parent)
-	case found.redacted:
-		return nil, a.cannotCopyError(parent)
 	}
-	return found.entries, nil
-}
-
-func (a *aclResolver) cannotCopyError(path string) error {
-	return errtext.New(ErrNoAuth, "the ACL of %s cannot be copied, because "+hiddenACLReason+"; --default-acl parent needs ADMIN permission on that path; alternatively, pass explicit ACL entries to --default-acl", a.displayPath(path))
+	return a.childACL(ctx, parent, found)
 }
 
 // lookUp returns the ACL of a znode. If the result is cached or assumed, or the znode is missing, the result
@@ -192,7 +202,7 @@ func (a *aclResolver) lookUp(ctx context.Context, path string) (pathACL, error) 
 		found = pathACL{entries: wire.WorldACL()}
 	default:
 		var err error
-		if found, err = a.c.parsePathACL(a.c.roundTripWithRetry(ctx, aclRequest(path))); err != nil {
+		if found, err = a.c.readPathACL(ctx, path); err != nil {
 			return found, err
 		}
 		a.recipe.cacheACL(path, found)
@@ -207,13 +217,6 @@ func (a *aclResolver) lookUp(ctx context.Context, path string) (pathACL, error) 
 
 // emitWarnings emits the ACL warnings after the transaction has been applied.
 func (a *aclResolver) emitWarnings() {
-	const use = wire.PermAll &^ wire.PermAdmin
-	for _, path := range a.createdOpen {
-		above, ok := a.aclByPath[Parent(path)]
-		if ok && !above.missing && WorldPerms(above.entries)&use != use {
-			a.addWarning("the new znode %s is open to every client, although its parent is not; --default-acl parent copies the parent's ACL", path)
-		}
-	}
 	for _, line := range a.warnings {
 		a.c.warn(line)
 	}

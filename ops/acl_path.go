@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"strings"
@@ -34,6 +35,11 @@ func WorldPerms(acl []wire.ACL) (perms wire.Perm) {
 
 func aclRequest(fullPath string) request {
 	return request{op: wire.OpGetACL, path: fullPath, body: &wire.PathRequest{Path: fullPath}}
+}
+
+// readPathACL reads the ACL of a znode. The path includes the chroot.
+func (c *Conn) readPathACL(ctx context.Context, fullPath string) (pathACL, error) {
+	return c.parsePathACL(c.roundTripWithRetry(ctx, aclRequest(fullPath)))
 }
 
 // parsePathACL converts the reply to an aclRequest into a pathACL.

@@ -77,8 +77,8 @@ type Config struct {
 	Trace      io.Writer  // receives a line per request: operation, path, duration and outcome, but no values
 	Seen       int64      // if not 0, use only servers that have applied this zxid
 	MaxBuffer  int        // the servers' jute.maxbuffer in bytes; defaults to [MaxRequest]
-	DefaultACL []wire.ACL // for znodes created without an ACL; nil gives every client all permissions
-	ParentACL  bool       // copy the parent's ACL instead of using DefaultACL
+	DefaultACL []wire.ACL // for znodes created without an ACL; for nil, see [Conn.InheritsACL]
+	ParentACL  bool       // always copy the parent's ACL, even a public one, instead of using DefaultACL
 
 	// OnMessage, if set, receives warnings, for example about the ACLs of new znodes or about Kerberos
 	// tickets. It may be called from any goroutine, and more than once with the same warning.

@@ -70,11 +70,17 @@ func TestVersionCheckIsOptionalWhenRemovingZnode(t *testing.T) {
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	must.Get(c.Create(ctx, "/a", nil, ops.CreateOptions{}))(t)
 	must.Get(c.Set(ctx, "/a", nil, ops.Any))(t)
-	for _, opts := range []ops.RemoveOptions{{Version: 2}, {ExactVersion: true}} {
+	for _, opts := range []ops.RemoveOptions{{IfVersion: new(int32(2))}, {IfVersion: new(int32(0))}} {
 		_, err := c.Remove(ctx, "/a", opts)
 		assert.ErrorIs(t, err, ops.ErrBadVersion, "Remove /a, %+v", opts)
 	}
+
+	_, err := c.Remove(ctx, "/a", ops.RemoveOptions{Recursive: true, IfVersion: new(int32(1))})
+	assert.ErrorIs(t, err, ops.ErrBadArguments, "recursive Remove with IfVersion")
 	must.Get(c.Remove(ctx, "/a", ops.RemoveOptions{}))(t)
+
+	must.Get(c.Create(ctx, "/a", nil, ops.CreateOptions{}))(t)
+	must.Get(c.Remove(ctx, "/a", ops.RemoveOptions{IfVersion: new(int32(0))}))(t)
 }
 
 func TestPersistentWatchStopsDeliveringEventsAfterCancelOrClose(t *testing.T) {

@@ -80,7 +80,7 @@ func TestLocksDoNotUseContainerZnodesUnderWorldWritableParent(t *testing.T) {
 	assert.Equal(t, 1, p.Counts()[wire.OpCreateContainer], "containers created under a restricted parent")
 }
 
-func TestCreateWarnsIfItCannotReadTheParentACLToInherit(t *testing.T) {
+func TestOnlyLockZnodesAreCreatedIfTheRecipesACLIsUnreadable(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
 	var warnings []string
@@ -90,11 +90,14 @@ func TestCreateWarnsIfItCannotReadTheParentACLToInherit(t *testing.T) {
 	defer func() { _ = c.Close() }()
 
 	must.Get(c.Create(t.Context(), "/drop", nil, ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermCreate | wire.PermDelete, Scheme: "world", ID: "anyone"}}}))(t)
-	createWithACL(t, c.Recipe("/drop"), "/drop/a", ops.CreateOptions{Ephemeral: true}, wire.WorldACL())
+	_, err = c.Recipe("/drop").Create(t.Context(), "/drop/member", nil, ops.CreateOptions{Ephemeral: true})
+	assert.ErrorIs(t, err, ops.ErrNoAuth, "Create of a group member")
+
+	createWithACL(t, c.Recipe("/drop"), "/drop/a", ops.CreateOptions{Ephemeral: true, Sequential: true}, wire.WorldACL())
 	assert.Len(t, warnings, 1, "warnings from Create")
 
 	// Delete /drop here, because the automatic test cleanup lacks the permission to list it.
-	_, err = c.Multi(t.Context(), []wire.MultiOp{ops.DeleteOp("/drop/a", ops.Any), ops.DeleteOp("/drop", ops.Any)})
+	_, err = c.Multi(t.Context(), []wire.MultiOp{ops.DeleteOp("/drop/a0000000000", ops.Any), ops.DeleteOp("/drop", ops.Any)})
 	assert.NoError(t, err, "deleting /drop and its child")
 }
 

@@ -57,17 +57,34 @@ func (c *Conn) submitOnce(ctx context.Context, s *txnWithReads) error {
 		return c.submitEmpty(ctx, s)
 	}
 
-	plain := s.scope == nil && !c.hasACLSetting()
-	if plain || c.cfg.ReadOnly || dryrun.From(ctx) != nil || !slices.ContainsFunc(s.txn, lacksACL) {
+	if !c.sendsWrites(ctx) || !slices.ContainsFunc(s.txn, lacksACL) {
 		return c.sendTxnAndReads(ctx, s, s.txn, s.reads)
 	}
 
 	resolver := c.newACLResolver(s.scope)
-	resolver.assumeOpen = c.mayAssumeOpenACL(ctx, s.txn)
+	resolver.assumeOpen = s.scope != nil && c.mayAssumeOpenACL(ctx, s.txn)
 	if session.AssumesOpenACL(ctx) && !resolver.assumeOpen {
 		return session.ErrACLNeeded
 	}
+	if s.scope == nil && (c.InheritsACL() || c.cfg.ParentACL) {
+		resolver.prefetchParents(ctx, s.txn)
+	}
+
+	// A recipe creates its parents only after a write has failed. That write needs no search for an ACL.
+	resolver.stopsAtMissing = s.scope != nil && c.InheritsACL()
 	sent, err := resolver.assignACLs(ctx, s.txn)
+	resolver.stopsAtMissing = false
+
+	// Callers rely on the reason that the servers give, such as ErrNodeExists.
+	if _, refused := errors.AsType[inheritError](err); refused || errors.Is(err, errMissingAncestor) {
+		if rejected, err := c.probe(ctx, s); rejected {
+			return err
+		}
+	}
+	if errors.Is(err, errMissingAncestor) { // another client has just created it
+		resolver = c.newACLResolver(s.scope)
+		sent, err = resolver.assignACLs(ctx, s.txn)
+	}
 	if err != nil {
 		return err
 	}
@@ -89,6 +106,11 @@ func (c *Conn) submitOnce(ctx context.Context, s *txnWithReads) error {
 	}
 	resolver.emitWarnings()
 	return nil
+}
+
+// sendsWrites reports whether a write with ctx would reach the servers.
+func (c *Conn) sendsWrites(ctx context.Context) bool {
+	return !c.cfg.ReadOnly && dryrun.From(ctx) == nil
 }
 
 // emptyTxnPath is checked in place of an empty transaction. It should not exist: a server then answers through

@@ -81,6 +81,9 @@ func (o CreateOptions) opAndFlags() (wire.Op, int32) {
 // Create creates a znode and returns its path, which includes the sequence number of a sequential znode. It
 // rejects options that fail [CreateOptions.Check].
 //
+// Without opts.ACL, the znode inherits the ACL of a restricted parent; see [Conn.InheritsACL]. If the servers hide
+// that ACL, or if it would not let the session use the znode, nothing is created and the error is [ErrNoAuth].
+//
 // With opts.Parents, missing parents are created with opts.ACL. If that ACL would prevent the session from
 // creating their children, nothing is created. Also with opts.Parents, if a persistent znode already exists
 // but its parent denies CREATE permission, the error is [ErrExistsBelowClosed].
@@ -99,7 +102,12 @@ func (c *Conn) create(ctx context.Context, scope *recipeScope, path string, data
 	}
 
 	op := c.withChroot([]Op{CreateOp(path, data, opts)})[0]
-	made, err := c.createOne(ctx, scope, path, op)
+	createFirst := c.createOne
+	if opts.Parents && scope == nil && lacksACL(op) && c.InheritsACL() && c.sendsWrites(ctx) {
+		createFirst = c.createInheriting
+	}
+
+	made, err := createFirst(ctx, scope, path, op)
 	switch {
 	case !opts.Parents:
 	case errors.Is(err, ErrNoNode) && (Parent(path) != "/" || c.cfg.Chroot != ""):

@@ -38,6 +38,54 @@ func (c *Conn) createWithParents(ctx context.Context, scope *recipeScope, displa
 	return "", wrapError("create", displayPath, err)
 }
 
+// createInheriting is like createOne, but first creates the missing parents. It finds them while it looks for the
+// ACL to inherit, so it reads no ACL twice.
+func (c *Conn) createInheriting(ctx context.Context, _ *recipeScope, displayPath string, op wire.MultiOp) (string, error) {
+	acl, err := c.prepareParent(ctx, Parent(op.Create.Path))
+	_, refused := errors.AsType[inheritError](err)
+	switch {
+	case refused: // createOne finds out whether the znode exists
+	case err != nil:
+		return "", wrapError("create", displayPath, err)
+	default:
+		op.Create.ACL = acl
+		op.DefaultACL = false
+	}
+	return c.createOne(ctx, nil, displayPath, op)
+}
+
+// prepareParent creates the znode at path and its parents, unless they exist. It returns the ACL that the children of
+// that znode inherit. The path includes the chroot.
+func (c *Conn) prepareParent(ctx context.Context, path string) ([]wire.ACL, error) {
+	resolver := c.newACLResolver(nil)
+	found, err := c.readPathACL(ctx, path)
+	if err != nil {
+		return nil, err
+	}
+	if !found.missing || path == "/" {
+		return resolver.childACL(ctx, path, found)
+	}
+
+	acl, err := c.prepareParent(ctx, Parent(path))
+	if err != nil {
+		return nil, err
+	}
+	_, err = c.createOne(ctx, nil, resolver.displayPath(path), CreateOp(path, nil, CreateOptions{ACL: acl}))
+	if !errors.Is(err, ErrNodeExists) {
+		return acl, err
+	}
+
+	// Another client was faster, and may have chosen another ACL.
+	found, err = c.readPathACL(ctx, path)
+	if err != nil {
+		return nil, err
+	}
+	if found.missing {
+		return nil, errParentsChanged
+	}
+	return resolver.childACL(ctx, path, found)
+}
+
 var errParentsChanged = errtext.New(ErrNoNode, "other clients keep creating and deleting its parent znodes")
 
 // createAtomically creates a znode and its missing parents in one transaction. The paths include the chroot.

@@ -189,7 +189,7 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 		name string
 		data []byte
 	}{{limitsName, limits}, {statsName, []byte("count=0,bytes=0")}} {
-		op := CreateOp(quotaRoot+fullPath+part.name, part.data, CreateOptions{})
+		op := CreateOp(quotaRoot+fullPath+part.name, part.data, CreateOptions{ACL: c.quotaACL()})
 		err := c.submit(ctx, &txnWithReads{txn: []wire.MultiOp{op}, plainCreatePath: q.Path})
 		if err != nil && !errors.Is(err, ErrNodeExists) {
 			return wrapError("quota set", q.Path, err)
@@ -205,7 +205,7 @@ func (c *Conn) ensureQuotaPath(ctx context.Context, path string) (err error) {
 	ancestor, found := path, pathACL{missing: true}
 	for found.missing && ancestor != "/" {
 		ancestor = Parent(ancestor)
-		if found, err = c.parsePathACL(c.roundTripWithRetry(ctx, aclRequest(ancestor))); err != nil {
+		if found, err = c.readPathACL(ctx, ancestor); err != nil {
 			return err
 		}
 	}
@@ -221,7 +221,16 @@ func (c *Conn) ensureQuotaPath(ctx context.Context, path string) (err error) {
 			return err
 		}
 	}
-	return c.ensurePath(ctx, nil, path, nil)
+	return c.ensurePath(ctx, nil, path, c.quotaACL())
+}
+
+// quotaACL returns the ACL for a znode of a quota, or nil for the configured ACL. Such a znode inherits no ACL,
+// because a user who may only add quotas must be able to change them.
+func (c *Conn) quotaACL() []wire.ACL {
+	if c.InheritsACL() {
+		return wire.WorldACL()
+	}
+	return nil
 }
 
 // RemoveQuota removes the quota of the subtree at path.

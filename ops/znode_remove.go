@@ -7,6 +7,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
 )
 
@@ -15,15 +16,8 @@ type RemoveOptions struct {
 	Recursive      bool
 	NoPreserveRoot bool // also delete / and /zookeeper, as far as the servers allow it
 
-	// Version is the version that the znode must have. It is ignored with Recursive. [Any] matches any
-	// version, and so does 0 unless ExactVersion is set.
-	//
-	// Beware that an unmodified znode has version 0. Setting only Version would skip the check for such a
-	// znode, and Remove could delete data that another client has written since. Always set both fields:
-	//
-	//	ops.RemoveOptions{Version: stat.Version, ExactVersion: true}
-	Version      int32
-	ExactVersion bool
+	// IfVersion, if not nil, is the version that the znode must have. It cannot be combined with Recursive.
+	IfVersion *int32
 
 	Rate     int      // maximum number of znodes per second, with Recursive; 0 is no limit
 	Progress Progress // gets the number of deleted znodes from time to time; may be nil
@@ -44,13 +38,19 @@ func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int
 		return 0, wrapError("rm", path, ErrPreserved)
 	}
 
+	if opts.Recursive && opts.IfVersion != nil {
+		return 0, wrapError("rm", path, errtext.New(ErrBadArguments, "IfVersion applies to a single znode and cannot be used with Recursive"))
+	}
+
 	if !opts.Recursive {
-		if opts.Version == 0 && !opts.ExactVersion {
-			opts.Version = Any
+		version := int32(Any)
+		if opts.IfVersion != nil {
+			version = *opts.IfVersion
 		}
-		err := c.Delete(ctx, path, opts.Version)
+
+		err := c.Delete(ctx, path, version)
 		if errors.Is(err, ErrNotEmpty) {
-			err = wrapError("rm", path, c.deleteWithPlaceholder(ctx, path, opts.Version))
+			err = wrapError("rm", path, c.deleteWithPlaceholder(ctx, path, version))
 		}
 		if err != nil {
 			return 0, err

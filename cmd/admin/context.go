@@ -22,7 +22,7 @@ settings under a name.
 
 Pass --context NAME to use a context for one command. Run 'context use NAME' to make it the default
 for all later commands, including those in scripts.`,
-		Example: `  zooctl context add prod -z zk1,zk2,zk3/app --auth digest:@~/.zk --default-acl parent
+		Example: `  zooctl context add prod -z zk1,zk2,zk3/app --auth digest:@~/.zk
   zooctl context use prod`,
 		GroupID:     cli.GroupMore,
 		Annotations: spec.Parent(spec.HelpTopic("contexts")),

@@ -34,16 +34,13 @@ func newContextAdd(a *cli.App) *cobra.Command {
 A context stores only references to secrets, such as digest:@FILE, and never the secrets themselves.
 A context saved with --read-only rejects commands that write.
 
-With a login, add --default-acl parent. Otherwise new znodes are open to every client, even below a
-private parent.
-
 --from imports settings from a Java client's files: ZooKeeper or Kafka properties, JAAS
 configuration, JVM flags and java.env. Flags override the imported settings. If the files set
 zookeeper.connect, you can omit --servers. Passwords are copied to files that only you can read. An
 unsupported security setting causes an error.`,
 		Example: `  zooctl context add dev -z localhost:2181
-  zooctl context add prod -z zk1,zk2,zk3/app --auth digest:@~/.zk --default-acl parent --protected
-  zooctl context add kafka --from server.properties jaas.conf --default-acl parent`,
+  zooctl context add prod -z zk1,zk2,zk3/app --auth digest:@~/.zk --protected
+  zooctl context add kafka --from server.properties jaas.conf`,
 		Annotations: spec.Local(spec.Word, spec.ExitCodes(exit.BadData, exit.NotFound, exit.CannotCreate), spec.HelpTopic("contexts")),
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(o.from.files) > 0 {

@@ -44,7 +44,7 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 
 	for i := 0; i < len(args) && err == nil; i++ {
 		if args[i] == "!" && declared.KindAt(i) == spec.Pattern && len(args) > 1 && !l.OnlyReads {
-			return UsageErrorf(cmd, "this command cannot exclude paths with an exclamation mark, which only the find command supports; use ./! for a znode of that name")
+			return UsageErrorf(cmd, "this command cannot exclude paths with an exclamation mark, which only the find command supports; use an absolute path for a znode of that name")
 		}
 		args[i], err = l.resolve(declared.KindAt(i), args[i])
 	}
@@ -62,7 +62,7 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 	a.tls.Password = userdir.ExpandReference(a.Shell.Getenv, a.tls.Password)
 	a.tls.CAPassword = userdir.ExpandReference(a.Shell.Getenv, a.tls.CAPassword)
 
-	if err := cmp.Or(err, a.checkNestedPaths(cmd, args)); err != nil {
+	if err := cmp.Or(err, a.checkRelativePaths(cmd, args)); err != nil {
 		return err
 	}
 	return l.chooseEnsemble(cmd, a.Line.Ensemble)
@@ -125,14 +125,14 @@ func (r *argumentResolver) chooseEnsemble(cmd *cobra.Command, byFlag Ensemble) e
 	on := r.ensembles[i]
 	switch name := on.Context; {
 	case spec.Of(cmd).Access == spec.AccessLocal, spec.Has(cmd, spec.ShellOnly):
-		return UsageErrorf(cmd, "this command does not accept an ensemble prefix: remove '%[1]s:', or type ./%[1]s:/PATH if the prefix is really a znode name", name)
+		return UsageErrorf(cmd, "this command does not accept an ensemble prefix: remove '%[1]s:', or use an absolute path if the prefix is really a znode name", name)
 	case byFlag == on && !slices.ContainsFunc(r.ensembles, func(e Ensemble) bool { return e != on && e.Count() > 0 }):
 		return nil
 	case byFlag.Count() > 0, slices.ContainsFunc(r.ensembles, func(e Ensemble) bool { return e != on }):
 		if byFlag.Count() == 0 {
-			return UsageErrorf(cmd, "all paths must be on one ensemble, but only some of them have the prefix '%[1]s:', which selects the context (saved connection) %[1]s: put '%[1]s:' before every path, or run a separate command for each ensemble; if the prefix is part of a znode name, type ./%[1]s:/PATH", name)
+			return UsageErrorf(cmd, "all paths must be on one ensemble, but only some of them have the prefix '%[1]s:', which selects the context (saved connection) %[1]s: put '%[1]s:' before every path, or run a separate command for each ensemble; if the prefix is part of a znode name, use an absolute path", name)
 		}
-		return UsageErrorf(cmd, "this command works on one ensemble, but '%[1]s:' conflicts with another path or flag: put '%[1]s:' before every path, and omit flags that select an ensemble; if the prefix is part of a znode name, type ./%[1]s:/PATH", name)
+		return UsageErrorf(cmd, "this command works on one ensemble, but '%[1]s:' conflicts with another path or flag: put '%[1]s:' before every path, and omit flags that select an ensemble; if the prefix is part of a znode name, use an absolute path", name)
 	}
 	return cmd.Flags().Set("context", on.Context)
 }

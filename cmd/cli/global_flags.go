@@ -22,7 +22,7 @@ func (a *App) GlobalFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&a.Line.Ensemble.Cluster, "cluster", "", "use the local cluster `NAME`")
 	flags.StringVar(&a.Line.Ensemble.Context, "context", "", "use the stored context `NAME`")
 	flags.StringArrayVar(&a.auth, "auth", a.auth, "`SCHEME:@FILE`: authenticate with these credentials; may be repeated")
-	flags.StringVar(&a.defaultACL, "default-acl", a.defaultACL, "`ACL`: the ACL for new znodes, including locks and queues, such as auth::cdrwa; \"parent\" copies the parent znode's ACL")
+	flags.StringVar(&a.defaultACL, "default-acl", a.defaultACL, "`ACL`: the ACL for new znodes, including locks and queues, such as auth::cdrwa; by default, they inherit the ACL of a restricted parent; \"parent\" also copies that of a public one")
 	a.tls.register(flags)
 	a.kerberos.register(flags)
 	flags.Var(&a.maxBuffer, "maxbuffer", "`BYTES`: the servers' jute.maxbuffer, such as 4m")

@@ -19,6 +19,8 @@ func (a *App) parseLine(root *cobra.Command, words []string) token.Line {
 	rewritten, err := zkcompat.Rewrite(root, words)
 	a.showEquivalent(rewritten)
 	read := guess.Read(root, rewritten.Words)
+	read.LiteralPaths = rewritten.LiteralPaths
+
 	if refusal, ok := errors.AsType[*unixcompat.UnsupportedError](err); ok {
 		read.Tokens = token.Read(root, words).Tokens // still needed to honour -o and to complete flag values
 		read.Command.Args = func(cmd *cobra.Command, _ []string) error {

@@ -45,59 +45,13 @@ func (a *App) limitPromptDir(env, argv []string) []string {
 	})
 }
 
-// checkNestedPaths handles the relative paths of a znode command that was typed at the shell's prompt, but runs in
-// its own process. It rejects a write, and prints a notice for a read. Recipes are exempt, because a lock's name must
-// mean the same for all of its users.
-func (a *App) checkNestedPaths(cmd *cobra.Command, args []string) error {
-	if a.Shell.InShell || a.promptDir() == "" {
-		return nil
-	}
-
-	top := cmd
-	for top.GroupID == "" && top.HasParent() {
-		top = top.Parent()
-	}
-	if top.GroupID != GroupZnode {
-		return nil
-	}
-
-	declared := spec.Of(cmd)
-	writesByFlag := slices.ContainsFunc(declared.WriteFlags, cmd.Flags().Changed)
-	writes := declared.Access >= spec.AccessMayWrite && (len(declared.WriteFlags) == 0 || writesByFlag)
-	if !writes {
-		a.noticeNestedRead(cmd, args)
-		return nil
-	}
-
-	// Without a path, 'find --delete' starts at the current znode.
-	if writesByFlag && len(args) == 0 {
-		args = []string{"."}
-	}
-	return a.checkNestedWrite(cmd, args)
-}
-
-// checkNestedWrite applies [argument.CheckNestedWrite] to the paths that cmd writes.
-func (a *App) checkNestedWrite(cmd *cobra.Command, args []string) error {
-	declared := spec.Of(cmd)
-	for i, arg := range args {
-		var err error
-		switch kind := declared.KindAt(i); {
-		case kind == spec.Znode, kind == spec.Pattern:
-			err = argument.CheckNestedWrite(a.Shell.Getenv, arg)
-		// The source of a copy is only read, so it is not checked.
-		case kind == spec.Location && (i > 0 || declared.Access == spec.AccessWrite):
-			_, err = argument.Reader{Getenv: a.Shell.Getenv, Dir: a.promptDir(), AfterCd: a.promptDir() != "/"}.Location(arg)
-		}
-		if err != nil {
-			return &Failure{Op: CommandName(cmd), Err: err}
-		}
-	}
-	return nil
-}
-
 // noticeNestedRead names the znode that a nested zooctl reads for a relative path. It reports only the first such
 // path, because xargs may pass thousands.
 func (a *App) noticeNestedRead(cmd *cobra.Command, args []string) {
+	if a.promptDir() == "" {
+		return
+	}
+
 	for _, arg := range znodeArguments(spec.Of(cmd), args) {
 		used := a.Path(arg)
 		meant := argument.Absolute(a.promptDir(), arg)
@@ -120,7 +74,8 @@ func znodeArguments(declared spec.Command, args []string) []string {
 	// A command that loads a tree, such as plan, takes its default path from that tree.
 	least, _ := declared.ArgRange()
 	omitsPath := len(paths) == 0 && len(args) >= least && declared.KindAt(len(args)).IsZnode()
-	if omitsPath && !declared.Takes(spec.Source) {
+	needsPath := len(declared.WriteFlags) > 0 // find, which rejects the command line
+	if omitsPath && !needsPath && !declared.Takes(spec.Source) {
 		return []string{"."}
 	}
 	return paths

@@ -46,6 +46,7 @@ after ; runs even after a failure, so use && if it depends on success.`,
 			text := plaintext.NewReader(f)
 			text.MaxLine = maxSourceLine
 			text.RefuseCR = true
+			text.UTF8 = true
 			s.In = text
 			s.OnStop = func(line int) { reportStoppedScript(a, "source "+args[0]+": ", line) }
 			return cli.Exit(s.Lines(cmd.Context()))

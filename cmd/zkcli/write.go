@@ -54,6 +54,11 @@ func create(ctx context.Context, c *client, line parsedArgs) error {
 		g.WarnOfNewACL(ctx, c.conn, path, o.ACL)
 	}
 
+	// As in zkCli.sh, the znode is open regardless of its parent.
+	if o.ACL == nil && c.conn.InheritsACL() {
+		o.ACL = wire.WorldACL()
+	}
+
 	path, err := c.conn.Create(ctx, path, data, o)
 	if err == nil {
 		c.printError("Created " + path)
@@ -88,7 +93,7 @@ func remove(ctx context.Context, c *client, line parsedArgs) error {
 	if err := cmp.Or(err, checkPath(line.args[0])); err != nil {
 		return err
 	}
-	_, err = c.conn.Remove(ctx, line.args[0], ops.RemoveOptions{Version: int32(version), ExactVersion: true, NoPreserveRoot: true})
+	_, err = c.conn.Remove(ctx, line.args[0], ops.RemoveOptions{IfVersion: new(int32(version)), NoPreserveRoot: true})
 	return err
 }
 

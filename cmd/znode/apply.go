@@ -13,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -44,15 +45,17 @@ confirmation. If the command is interrupted, run it again to finish. Use 'undo' 
 previous state.
 
 apply also restores the ACLs that the source records, including passwords that you have revoked
-since. A znode that is open to every client in the source becomes open too. Pass --ignore acl to
-keep the current ACLs.
+since. It refuses to open a restricted znode to every client. Pass --ignore acl to keep the current
+ACLs.
 
 With --watch, zooctl keeps running, applies changes from the source as they happen, and reverts
-changes made by other clients. Outages and invalid source files do not make it exit.
+changes made by other clients. Outages and invalid source files do not make it exit. A restricted
+znode that is open in the source keeps its ACL, with a warning.
 
 Exit codes:
   1   with --dry-run, changes are needed
-  65  another client changed a znode after the comparison; that znode was not overwritten`,
+  65  another client changed a znode after the comparison; that znode was not overwritten
+  73  a restricted znode would be opened, or --prune found a value without a .value file; nothing was changed`,
 		Example: `  zooctl apply conf/ /app --prune
   zooctl apply app.yaml --watch --yes`,
 		GroupID:     cli.GroupZnode,
@@ -131,10 +134,15 @@ func (f *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *mutation.Gate) (ap
 		err = plan.PreserveRoot()
 	}
 	if err != nil {
+		return applyCounts{}, f.explainMissingValue(err)
+	}
+
+	if f.watch {
+		f.warnOfKeptACLs(g, plan)
+	} else if err := plan.RejectOpening(); err != nil {
 		return applyCounts{}, err
 	}
 
-	plan.WarnedOpen = f.warnedOpen
 	err = plan.Run(ask)
 	if !hasResult(err) {
 		return applyCounts{}, err
@@ -142,6 +150,21 @@ func (f *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *mutation.Gate) (ap
 
 	warnOfCounters(a, g.Warn, cmd, f.newlyLost(plan.LostCounters))
 	return toApplyCounts(plan.Counts()), cmp.Or(err, f.sourceReadErr)
+}
+
+// warnOfKeptACLs names the restricted znodes that --watch does not open, unless an earlier call has named them.
+func (f *applyFlags) warnOfKeptACLs(g *mutation.Gate, plan *mutation.Plan) {
+	var paths []string
+	for _, path := range plan.Opened() {
+		if !f.warnedOpen[path] {
+			paths = append(paths, path)
+			f.warnedOpen[path] = true
+		}
+	}
+
+	if len(paths) > 0 {
+		g.Warn("warning: apply keeps the restricted ACL of " + zpath.Summarize(paths) + ", although the source is open to every client")
+	}
 }
 
 // newlyLost removes the counters that an earlier call has returned.

@@ -44,7 +44,7 @@ dotfiles are deleted. An incomplete copy never replaces an existing file or dire
 
 Exit codes:
   65  the input is invalid, or the sequence counters need a higher --max-advance; the message says if znodes were written
-  73  existing znodes at TO differ from the source; nothing was changed`,
+  73  existing znodes at TO differ from the source, or --overwrite would open a restricted znode; nothing was changed`,
 		Example: `  zooctl cp /app /copies/app
   zooctl cp prod:/app conf/
   zooctl cp disk:/var/lib/zookeeper:/app /app --at before-delete`,

@@ -3,15 +3,12 @@ package znode
 import (
 	"context"
 	"errors"
-	"os"
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
-	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/subprocess"
 	"github.com/zooctl/zooctl/internal/sys/input"
@@ -41,9 +38,9 @@ func newCreate(a *cli.App) *cobra.Command {
 		Long: `Create a znode and print its path.
 
 Pass the value as an argument, on stdin with "-", or in a file with --file. The default value is
-empty, and a pipe is ignored without "-". The ACL comes from --acl or the default ACL
-(--default-acl). If neither is configured, the znode is world-writable. See 'zooctl help acl' for
-the ENTRY syntax.
+empty, and a pipe is ignored without "-". Without --acl or --default-acl, the znode gets the ACL of its
+parent. If every client may list and create znodes there, it is world-writable instead. See 'zooctl
+help acl' for the ENTRY syntax.
 
 An ephemeral znode exists only as long as its session. In the zooctl shell, the session lasts until
 the shell exits. On the command line, zooctl keeps running to hold the session open until it
@@ -140,11 +137,11 @@ func (c *createFlags) create(a *cli.App, cmd *cobra.Command, path string, value 
 
 	parent := ops.Parent(path)
 	err = a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-		if err := c.warnOfACL(ctx, a, cmd, conn, path); err != nil {
+		if err := c.checkACL(ctx, a, cmd, conn, path); err != nil {
 			return err
 		}
 
-		path, err = createZnode(ctx, a, conn, path, data, c.CreateOptions)
+		path, err = conn.Create(ctx, path, data, c.CreateOptions)
 		_, byNewParent := errors.AsType[*ops.RefusedError](err)
 		switch {
 		case byNewParent && errors.Is(err, ops.ErrNoAuth) && c.ACL != nil:
@@ -167,27 +164,6 @@ func (c *createFlags) create(a *cli.App, cmd *cobra.Command, path string, value 
 	return path, err
 }
 
-// createZnode creates a znode for create or mkdir. If a user with a login has chosen no ACL, it prints a notice
-// about an open znode below a restricted parent. That check costs a request, so it is made only if stderr is a
-// terminal.
-func createZnode(ctx context.Context, a *cli.App, conn *ops.Conn, path string, data []byte, opts ops.CreateOptions) (string, error) {
-	t, err := a.Target(ctx)
-	if err != nil {
-		return "", err
-	}
-
-	stderr, isFile := a.Err.(*os.File)
-	showsNotices := isFile && !a.Quiet && term.IsTerminal(int(stderr.Fd()))
-	loggedIn := target.HasLogin(t) || len(conn.Identities()) > 0 // the shell's addauth changes only the session
-	choseACL := opts.ACL != nil || target.HasDefaultACL(t)
-	if !showsNotices || !loggedIn || choseACL {
-		return conn.Create(ctx, path, data, opts)
-	}
-
-	// A recipe without paths passes on no ACL, but reports open znodes like any other recipe.
-	return conn.Recipe().Create(ctx, path, data, opts)
-}
-
 // missingParentError adds a hint to the ops.ErrNoNode of a failed create. The error itself keeps ZooKeeper's
 // wording, which scripts match.
 func missingParentError(err error, parent string) error {
@@ -206,23 +182,23 @@ func warnOfUnreadStdin(a *cli.App, path string) {
 	}
 }
 
-// warnOfACL warns about a probably mistyped password: the new ACL lists the session's user, but with a
+// checkACL rejects a probably mistyped password: the new ACL lists the session's user, but with a
 // different password hash. It does nothing if the session has no digest identity.
-func (c *createFlags) warnOfACL(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, path string) error {
+func (c *createFlags) checkACL(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, path string) error {
 	if len(conn.Identities()) == 0 {
 		return nil
 	}
 
 	entries := c.ACL
-	if entries == nil && !conn.CopiesParentACL() {
+	if entries == nil && !conn.InheritsACL() && !conn.CopiesParentACL() {
 		entries, _ = conn.DefaultACL(ctx, path) // Create will report an invalid path
 	}
 
 	g, err := a.Gate(cmd)
-	if err == nil {
-		g.WarnOfNewACL(ctx, conn, path, entries)
+	if err != nil {
+		return err
 	}
-	return err
+	return g.CheckNewACL(ctx, conn, path, entries)
 }
 
 // maxTTL is the longest TTL that servers accept. They store it as milliseconds in 40 bits.

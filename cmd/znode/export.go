@@ -50,16 +50,16 @@ changes with a watch. They need ZooKeeper 3.6 or later, and a temporary file as 
 The export records which znodes were omitted, so that 'apply --prune' does not delete them. To
 export the password hashes in ACLs, use --auth with an identity that has the admin permission.
 Container and TTL znodes are restored as persistent znodes. Quotas are reported but not exported. An
-export to FILE (but not to stdout) records the chroot, and 'import' warns if you restore under a
-different chroot.
+export records the chroot. To restore it without a chroot, give 'import' the destination PATH.
 
 Exit codes:
   1   with --stable, no attempt found a consistent state
+  65  PATH has no children, but the existing FILE has; FILE is not replaced
   77  some znodes are unreadable; the rest is exported, but an existing FILE is not replaced`,
 		Example: `  zooctl export /app app.yaml --stable
-  zooctl export / -o json | zstd > everything.jsonl.zst`,
+  zooctl export / -o json | zstd > "all-$(date +%F).jsonl.zst"`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Znode, spec.File.Optional(), spec.ExitCodes(exit.No, exit.CannotCreate)),
+		Annotations: spec.Reads(spec.Znode, spec.File.Optional(), spec.ExitCodes(exit.No, exit.BadData, exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			opts.Format.YAML = a.Output != "json"

@@ -129,23 +129,6 @@ func (f *filterFlags) resolveACLEntries(a *cli.App, cmd *cobra.Command) {
 	}
 }
 
-// selectsByName reports whether there is a condition on names or paths, other than a catch-all such as "*".
-func (f *filterFlags) selectsByName() bool {
-	var names find.Filter
-	for _, c := range findConditions {
-		if !slices.Contains([]string{"name", "iname", "path", "regex"}, c.flag) {
-			continue
-		}
-		if slices.ContainsFunc(f.negated, func(text string) bool { return strings.HasPrefix(text, c.flag+"=") }) {
-			return true
-		}
-		for _, text := range *f.values[c.flag] {
-			_ = c.applyValue(&names, text) // parse has reported any error
-		}
-	}
-	return !names.SelectsAll() || *f.switches["sequential"]
-}
-
 func (f *filterFlags) parse(cmd *cobra.Command) (*find.Filter, error) {
 	filter := &find.Filter{AdminPort: int(f.adminPort)}
 	if f.depth < 0 || f.minDepth < 0 {

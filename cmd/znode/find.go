@@ -15,7 +15,6 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
-	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/hints"
@@ -24,7 +23,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-const undoFind hints.Hint = "find: no PATH was given, so --delete searched the whole ensemble and deleted {znodes}; run `zooctl undo` if that was a mistake, or pass / as PATH to avoid this warning"
+const findEverywhere hints.Hint = "to search the whole ensemble, start with `zooctl find /`"
 
 // findFlags holds the flags of find.
 type findFlags struct {
@@ -39,13 +38,13 @@ type findFlags struct {
 func newFind(a *cli.App) *cobra.Command {
 	var f findFlags
 	cmd := &cobra.Command{
-		Use:        "find [PATH…] [-- CMD [ARG…]]",
+		Use:        "find PATH… [-- CMD [ARG…]]",
 		SuggestFor: []string{"search", "keys", "scan", "ephemerals"},
 		Short:      "Find znodes by name, age, size, owner or ACL",
 		Long: `Find the znodes at and below PATH that meet all conditions, and list them, delete them
 or run a command for each.
 
-PATH defaults to the root, or to the current znode in the shell. You can repeat conditions, and
+In the zooctl shell, PATH is optional and defaults to the current znode. You can repeat conditions, and
 negate a condition by putting ! before it. These find(1) options also work: -name, -iname, -path,
 -type, -empty, -size, -mtime, -mmin, -maxdepth, -mindepth, -not, -print, -print0, -ls, -delete and
 -exec.
@@ -97,6 +96,8 @@ func (f *findFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	switch {
 	case err != nil:
 		return err
+	case len(roots) == 0 && !a.Shell.InShell: // the path may come from an unset variable
+		return &cli.Failure{Op: "find", Err: &cli.UsageError{Reason: "specify the PATH to search", Hint: findEverywhere.With()}}
 	case f.delete && argv != nil:
 		return cli.UsageErrorf(cmd, "--delete and a command cannot be used together")
 	case f.dryRun && !f.delete:
@@ -167,15 +168,7 @@ func (f *findFlags) deleteFound(a *cli.App, cmd *cobra.Command, roots []string, 
 		return printDeletions(a, targets, err)
 	}
 
-	asks := g.Ask != nil && !g.Confirmed
 	n, err := g.DeleteFound(patternsOf(a, roots), filter, f.noPreserveRoot)
-
-	// A script's PATH disappears if it comes from an unset variable.
-	impliedRoot := len(roots) == 0 && a.Shell.Dir == "/" && a.Line.Target.Chroot == "" && !f.noPreserveRoot
-	if n > 0 && impliedRoot && !asks && !f.filter.selectsByName() {
-		a.ErrorWarning(a.Addressed(undoFind.With(mutation.FormatZnodeCount(n))))
-	}
-
 	if !hasResult(err) {
 		return err
 	}

@@ -35,6 +35,7 @@ type importResult struct {
 type importFlags struct {
 	opts        backup.ImportOptions
 	aclMappings []string
+	ignore      []string
 }
 
 func newImport(a *cli.App) *cobra.Command {
@@ -55,7 +56,7 @@ export lacks a password hash, use --map-acl to supply a replacement identity.
 
 Exit codes:
   65  the input is invalid, or the sequence counters need a higher --max-advance; the message says if znodes were written
-  73  existing znodes differ from the file; nothing was changed
+  73  existing znodes differ from the file, or --overwrite would open a restricted znode; nothing was changed
   77  an existing znode is unreadable and cannot be compared; zooctl reports it and leaves it unchanged`,
 		Example: `  zooctl import app.yaml --dry-run
   zooctl import app.yaml --overwrite
@@ -68,6 +69,7 @@ Exit codes:
 	}
 
 	cmd.Flags().BoolVar(&f.opts.Overwrite, "overwrite", false, "overwrite existing znodes that differ from the file")
+	cmd.Flags().StringArrayVar(&f.ignore, "ignore", nil, "`WHAT`: with \"acl\", keep the ACLs of existing znodes")
 	addKeepExistingFlag(cmd, &f.opts.KeepExisting)
 	addDryRunFlag(cmd, &f.opts.DryRun)
 	addMapACLFlag(cmd, &f.aclMappings)
@@ -87,6 +89,13 @@ func (f *importFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		f.opts.Path = a.Path(args[1])
 	}
 
+	for _, what := range f.ignore {
+		if what != "acl" {
+			return cli.UsageErrorf(cmd, "--ignore %s: expected acl; apply can also ignore paths", what)
+		}
+		f.opts.Ignore.ACL = true
+	}
+
 	g, err := a.OpenGate(cmd)
 	if err != nil {
 		return err
@@ -101,6 +110,10 @@ func (f *importFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	}
 	defer closeTree()
 
+	if err := requirePathForChroot(a, cmd, tree, f.opts.Path); err != nil {
+		return err
+	}
+
 	// The root is empty if neither the export directory nor the arguments specify a path.
 	if tree.Root() == "" {
 		return cli.UsageErrorf(cmd, "%s does not record which znode it was exported from: specify a destination path after the directory", args[0])
@@ -110,7 +123,10 @@ func (f *importFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	compare := func(report func(backup.Step)) error {
 		return g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
 			plan, err = g.NewPlan(ctx, conn, tree, f.opts, report)
-			return importFailure(args[0], err)
+			if err != nil {
+				return importFailure(args[0], err)
+			}
+			return plan.RejectOpening()
 		})
 	}
 

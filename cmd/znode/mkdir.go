@@ -28,7 +28,7 @@ Every znode can have both a value and children. To create a znode with a value, 
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				for _, path := range a.Paths(args) {
-					_, err := createZnode(ctx, a, conn, path, nil, opts)
+					_, err := conn.Create(ctx, path, nil, opts)
 					if errors.Is(err, ops.ErrNoNode) {
 						return missingParentError(err, ops.Parent(path))
 					}

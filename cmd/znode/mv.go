@@ -1,8 +1,6 @@
 package znode
 
 import (
-	"fmt"
-
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
@@ -25,9 +23,9 @@ func newMv(a *cli.App) *cobra.Command {
 		Long: `Move or rename a subtree, with its data and ACLs.
 
 TO is the new path, not the parent to move into, and must not overlap FROM. FROM must be a subtree
-in a running ensemble. zooctl refuses to move a subtree that contains ephemeral znodes, unreadable
-znodes or ACLs with hidden password hashes, because the copy would be incomplete. It also refuses if
-the sequence counters need a higher --max-advance.
+in a running ensemble. Write a local destination as @FILE or @DIR/. zooctl refuses to move a subtree
+that contains ephemeral znodes, unreadable znodes or ACLs with hidden password hashes, because the
+copy would be incomplete. It also refuses if the sequence counters need a higher --max-advance.
 
 Within one ensemble, a small subtree is moved in one transaction. The subtree must be smaller than
 256 KiB and 1000 znodes, and restoring its sequence counters and versions must take fewer than 1000
@@ -66,10 +64,6 @@ Exit codes:
 				return err
 			}
 
-			// Warn even with --quiet, because the user may have meant a znode and forgotten the leading "/".
-			if to.IsLocal() {
-				a.Warn(fmt.Sprintf("moved %s out of the ensemble to the local file or directory %s", mutation.FormatZnodeCount(n), to.Path))
-			}
 			return a.Print(render.Silent{Value: mutation.Removed{Path: from.Path, Removed: n}})
 		},
 	}

@@ -5,11 +5,16 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 )
 
-// patternsOf applies [cli.App.Pattern] to each argument. If args is empty, it returns the current znode.
+// patternsOf applies [cli.App.Pattern] to each argument. If args is empty, it returns the current znode. For the
+// commands of zkCli.sh, each pattern matches only its own text.
 func patternsOf(a *cli.App, args []string) []string {
 	patterns := a.Paths(args)
 	for i, path := range patterns {
-		patterns[i] = a.Pattern(path)
+		if a.ParsedLine().LiteralPaths {
+			patterns[i] = pattern.Anchor(path, path)
+		} else {
+			patterns[i] = a.Pattern(path)
+		}
 	}
 	return patterns
 }

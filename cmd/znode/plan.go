@@ -3,7 +3,9 @@ package znode
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -14,7 +16,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/data/location"
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -31,7 +35,7 @@ type applyFlags struct {
 	watch, dryRun  bool
 	noPreserveRoot bool
 	warnedCounters map[string]bool // znodes whose lost counters were reported, so that --watch warns once
-	warnedOpen     map[string]bool // the same for restricted znodes that were opened
+	warnedOpen     map[string]bool // the same for restricted znodes that are open in the source
 }
 
 func (f *applyFlags) register(cmd *cobra.Command) {
@@ -45,6 +49,7 @@ func (f *applyFlags) register(cmd *cobra.Command) {
 // parse validates the arguments and flags, and fills in f.source and f.opts.
 func (f *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error {
 	f.opts.Overwrite = true
+	f.opts.KeepRestricted = f.watch // a refusal would stop all other changes
 	f.warnedCounters = make(map[string]bool)
 	f.warnedOpen = make(map[string]bool)
 
@@ -87,12 +92,30 @@ func (f *applyFlags) open(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), 
 	if err != nil {
 		return nil, nil, err
 	}
+	if err := requirePathForChroot(a, cmd, tree, f.opts.Path); err != nil {
+		closeTree()
+		return nil, nil, err
+	}
+
 	f.opts.Path = cmp.Or(f.opts.Path, tree.Root())
 	if f.opts.Path == "" {
 		closeTree()
 		return nil, nil, cli.UsageErrorf(cmd, "%s does not record which znode it was exported from: specify a destination path after the directory", f.file)
 	}
 	return tree, closeTree, nil
+}
+
+const addValueFile hints.Hint = "run `zooctl get {path} > {file}` to keep the value, or `touch {file}` to erase it, and try again"
+
+// explainMissingValue adds a hint to a [backup.MissingValueError]. It returns other errors unchanged.
+func (f *applyFlags) explainMissingValue(err error) error {
+	missing, ok := errors.AsType[*backup.MissingValueError](err)
+	if !ok {
+		return err
+	}
+
+	file := hints.File(filepath.Join(f.file, missing.File))
+	return &cli.Failure{Err: err, Hint: addValueFile.With(pattern.Escape(missing.Path), file)}
 }
 
 // compareAndPrint compares the tree with the ensemble, and prints what would change.
@@ -140,10 +163,9 @@ func (f *applyFlags) runPlan(a *cli.App, cmd *cobra.Command) error {
 		return err
 	})
 	if err != nil {
-		return err
+		return f.explainMissingValue(err)
 	}
 
-	plan.ACLsShown = true
 	differs := plan.Changes() > 0
 	if err := cmp.Or(plan.Run(false), f.sourceReadErr); err != nil {
 		return err

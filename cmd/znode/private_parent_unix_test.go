@@ -3,10 +3,7 @@
 package znode_test
 
 import (
-	"strings"
 	"testing"
-
-	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -29,50 +26,12 @@ func startTenant(t *testing.T) *ptytest.Terminal {
 	return term
 }
 
-func TestCreateReportsOpenZnodeBelowPrivateParentOnlyOnTerminal(t *testing.T) {
-	t.Parallel()
-	term := startTenant(t)
-	for _, c := range []struct {
-		line     string
-		reported string // the znode in the notice, or ""
-		readsACL bool
-	}{
-		{"z create /team/a secret", "/team/a", true},
-		{"z mkdir -p /team/b/c/d", "/team/b", true},
-		{"z -z $ZOOCTL_SERVERS/team create /e", "/e", true},
-		{"ZOOCTL_AUTH= z shell -c 'addauth digest team:example; create /team/f'", "/team/f", true},
-		{"z create /public", "", true},
-		{"z create /team/g --default-acl parent", "", true},
-		{"z create /team/h --default-acl world:anyone", "", false},
-		{"z create /team/i --acl world:anyone", "", false},
-		{"z create /team/j --quiet", "", false},
-		{"z create /team/k 2>&1 | cat", "", false},
-		{"z mkdir /team/l 2>&1 | cat", "", false},
-		{"ZOOCTL_AUTH= z create /team/m", "", false},
-	} {
-		term.Send("ZOOCTL_TRACE=true " + c.line + "; echo status=$?.\n")
-		term.Until("the success of "+c.line, func() bool { return strings.Contains(term.Seen(), "status=0.") })
-		output := strings.Join(strings.Fields(term.Seen()), " ")
-		term.Expect("status=0.")
-
-		assert.Equal(t, c.readsACL, strings.Contains(output, "getACL"), "whether %q reads an ACL; output: %s", c.line, output)
-		if c.reported == "" {
-			assert.NotContains(t, output, "every client", "output of %q", c.line)
-			continue
-		}
-		assert.Contains(t, output, "the new znode "+c.reported+" is open to every client", "output of %q", c.line)
-		assert.Equal(t, 1, strings.Count(output, "every client"), "number of notices from %q", c.line)
-	}
-}
-
-func TestConfirmationSaysThatApplyOpensRestrictedZnode(t *testing.T) {
+func TestApplyRefusesToOpenRestrictedZnodeWithoutAsking(t *testing.T) {
 	t.Parallel()
 	term := startTenant(t)
 
 	term.Send("z create /stage && z apply /stage /team\n")
-	term.Expect("This opens the restricted znode /team to every client.")
-	term.Expect("[y/N]")
-	term.Send("n\n")
+	term.Expect("refused: this would open the restricted znode /team")
 	term.Expect("ready> ")
 
 	term.Send("z acl get /team | cat\n")

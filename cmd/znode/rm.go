@@ -11,18 +11,15 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
-	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
-const undoBareName hints.Hint = "rm: a name without a slash refers to a top-level znode, so rm deleted {paths}; run `zooctl undo` if that was a mistake"
-
 func newRm(a *cli.App) *cobra.Command {
-	opts := ops.RemoveOptions{Version: ops.Any, ExactVersion: true}
+	var opts ops.RemoveOptions
+	var version int32
 	var force, dryRun bool
 
 	cmd := &cobra.Command{
@@ -44,12 +41,16 @@ To clean up regardless of other clients, use -f.`,
 		Annotations: spec.Writes(spec.Pattern.OneOrMore(), spec.LikeUnixTool("rm"), spec.UsesMutationPipeline, spec.IfEmpty("there is nothing to delete"), spec.Deletes, spec.ChecksVersion),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
-			case opts.Recursive && opts.Version != ops.Any:
+			case opts.Recursive && version != ops.Any:
 				return cli.UsageErrorf(cmd, "-v (expected version) applies to a single znode and cannot be used with -r")
 			case cmd.Flags().Changed("rate") && opts.Rate <= 0:
 				return cli.UsageErrorf(cmd, "--rate must be at least 1")
 			case cmd.Flags().Changed("rate") && !opts.Recursive:
 				return cli.UsageErrorf(cmd, "--rate requires -r")
+			}
+
+			if version != ops.Any {
+				opts.IfVersion = &version
 			}
 
 			g, err := a.OpenGate(cmd)
@@ -61,11 +62,7 @@ To clean up regardless of other clients, use -f.`,
 				return printDeletions(a, targets, ignoreMissing(force, err))
 			}
 
-			asks := g.Ask != nil && !g.Confirmed
 			all, err := g.Remove(pathsToRemove(a, args), opts)
-			if opts.Recursive && !asks && !a.Shell.InShell && a.Line.Target.Chroot == "" {
-				reportBareNames(a, args, all)
-			}
 			if !hasResult(err) {
 				return err
 			}
@@ -76,7 +73,7 @@ To clean up regardless of other clients, use -f.`,
 	cmd.Flags().BoolVarP(&opts.Recursive, "recursive", "r", false, "also delete all descendants (alias: -R)")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the znodes that would be deleted, without deleting them")
 	cmd.Flags().BoolVarP(&force, "force", "f", false, "ignore missing znodes")
-	cmd.Flags().Int32VarP(&opts.Version, "version", "v", ops.Any, "make the change only if the znode's data version is `N`; -1 matches any version")
+	cmd.Flags().Int32VarP(&version, "version", "v", ops.Any, "make the change only if the znode's data version is `N`; -1 matches any version")
 	cmd.Flags().BoolVar(&opts.NoPreserveRoot, "no-preserve-root", false, "allow deleting /, /* and /zookeeper")
 	cmd.Flags().IntVar(&opts.Rate, "rate", 0, "with -r, delete at most `N` znodes per second")
 
@@ -93,20 +90,6 @@ func pathsToRemove(a *cli.App, args []string) []string {
 		}
 	}
 	return paths
-}
-
-// reportBareNames names the top-level znodes that were deleted through an argument without a slash. Such
-// arguments often come from the listing of another znode.
-func reportBareNames(a *cli.App, args []string, all []mutation.Removed) {
-	var paths []string
-	for _, r := range all {
-		if r.Removed > 0 && r.Path != "/" && ops.Parent(r.Path) == "/" && slices.Contains(args, ops.Base(r.Path)) {
-			paths = append(paths, r.Path)
-		}
-	}
-	if len(paths) > 0 {
-		a.ErrorNotice(a.Addressed(undoBareName.With(strings.Join(paths, ", "))))
-	}
 }
 
 // ignoreMissing removes the znodes that do not exist from the failures in err, if force is set.

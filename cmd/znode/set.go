@@ -12,9 +12,13 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
+	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 )
+
+const eraseValue hints.Hint = "the command before the pipe may have failed; run `zooctl set {path} \"\"` to erase the value, or use --file /dev/stdin if the input may be empty"
 
 // setFlags holds the flags of set.
 type setFlags struct {
@@ -35,11 +39,12 @@ Pass the value as an argument, on stdin with "-", or in a file with --file. The 
 for byte. To change one field of a JSON value and keep the others, use 'update'.
 
 Exit codes:
+  1   the value is "-" and stdin is empty, which would erase the znode's value; nothing was written
   65  the znode's version does not match -v`,
 		Example: `  zooctl set /app/config '{"replicas":5}'
   zooctl set -v 3 /app/config - < config.json`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.UsesMutationPipeline, spec.ReadsInput, spec.ChecksVersion),
+		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.UsesMutationPipeline, spec.ExitCodes(exit.No), spec.ReadsInput, spec.ChecksVersion),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return f.run(a, cmd, args)
 		},
@@ -79,10 +84,8 @@ func (f *setFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	// If stdin was empty, the program that feeds it may have failed. The old size shows whether to warn.
-	var oldSize int32
 	if len(data) == 0 && len(args) > 1 && args[1] == "-" {
-		if oldSize, err = currentSize(g, path); err != nil {
+		if err := rejectErasure(a, g, path); err != nil {
 			return err
 		}
 	}
@@ -95,22 +98,28 @@ func (f *setFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	if oldSize > 0 {
-		a.Notice(cli.Label("set", path) + "stdin was empty, so the value is now empty")
-	}
 	now := statResult{Path: path, Stat: stat}
 	return cmp.Or(a.Print(render.Silent{Value: now}), printStatsIfRequested(a, cmd, []statResult{now}))
 }
 
-// currentSize returns the length of a znode's value, or 0 if the znode is missing or unreadable.
-func currentSize(g *mutation.Gate, path string) (size int32, err error) {
-	err = g.Do(func(ctx context.Context, conn *ops.Conn) error {
+// rejectErasure fails unless the znode is missing or has an empty value. It is for an empty stdin, which is what a
+// failed program leaves in a pipe.
+func rejectErasure(a *cli.App, g *mutation.Gate, path string) error {
+	var mayHaveValue bool
+	err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
 		stat, _, err := conn.Exists(ctx, path)
-		size = stat.DataLength
-		if errors.Is(err, ops.ErrNoAuth) { // writing needs no read permission
+		if errors.Is(err, ops.ErrNoAuth) { // a session may be allowed to write a value that it cannot read
+			mayHaveValue = true
 			return nil
 		}
+		mayHaveValue = stat.DataLength > 0
 		return err
 	})
-	return size, err
+	if err != nil || !mayHaveValue {
+		return err
+	}
+
+	// The exit code is not that of bad data, which would keep a worker from retrying the failed program.
+	a.ShowProblem(cli.Problem{Op: "set", Path: path, Reason: "stdin is empty, so the value was not replaced", Code: exit.No, Hint: a.Addressed(eraseValue.With(path))})
+	return cli.Reported(exit.No)
 }

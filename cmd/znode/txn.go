@@ -45,9 +45,9 @@ zooctl reads one operation per line from FILE or stdin:
   rm [-v N] PATH
   check -v N PATH              fail unless the znode has version N
 
-Quoting works as in the zooctl shell, including $'a\nb'. JSON values do not need quotes, and #
-starts a comment. On success, zooctl prints the created paths. On failure, it reports which line
-failed.`,
+Outside the zooctl shell, each PATH must begin with /. Quoting works as in that shell, including
+$'a\nb' and $'\xe9' for a byte that is not UTF-8. JSON values do not need quotes, and # starts a
+comment. On success, zooctl prints the created paths. On failure, it reports which line failed.`,
 		Example: `  zooctl txn changes.txt
   printf 'check -v 3 /app/config\nset /app/state ready\n' | zooctl txn`,
 		GroupID:     cli.GroupZnode,
@@ -103,6 +103,7 @@ func readTxn(a *cli.App, in io.Reader, maxValue int) (txn []wire.MultiOp, steps 
 	if err == nil {
 		lines := plaintext.NewReader(bytes.NewReader(text))
 		lines.RefuseCR = true
+		lines.UTF8 = true
 		text, err = io.ReadAll(lines)
 	}
 	if err != nil {
@@ -116,7 +117,11 @@ func readTxn(a *cli.App, in io.Reader, maxValue int) (txn []wire.MultiOp, steps 
 		return err
 	})
 	if err != nil {
-		return nil, nil, &cli.UsageError{Reason: fmt.Sprintf("line %d: %v", line, err), Hint: "nothing was applied; " + failure.HelpHint("txn")}
+		hint := failure.HelpHint("txn")
+		if bad, ok := errors.AsType[*cli.UsageError](err); ok {
+			hint = bad.Hint
+		}
+		return nil, nil, &cli.UsageError{Reason: fmt.Sprintf("line %d: %v", line, err), Hint: "nothing was applied; " + hint}
 	}
 	return txn, steps, nil
 }
@@ -159,7 +164,7 @@ func parseTxnOp(a *cli.App, words []string) (wire.MultiOp, error) {
 		return wire.MultiOp{}, errors.New("-s and -c cannot be used together")
 	}
 
-	if err := argument.CheckNestedWrite(a.Shell.Getenv, args[0]); err != nil && !a.Shell.InShell {
+	if err := argument.RequireAbsolute(a.Shell.Getenv, args[0]); err != nil && !a.Shell.InShell {
 		return wire.MultiOp{}, err
 	}
 

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -27,7 +28,11 @@ import (
 // written.
 var errFilterFailed = errors.New("the command failed; the znode is unchanged")
 
-const changeCompressed hints.Hint = "run `zooctl help update` to see how to change a compressed value"
+const (
+	changeCompressed hints.Hint = "run `zooctl help update` to see how to change a compressed value"
+	quoteValue       hints.Hint = "to store a string, run `zooctl update {path} {quoted}`; to change the type instead, run `zooctl update {path} {cleared}`"
+	changeType       hints.Hint = "to change the type, run `zooctl update {path} {cleared}`"
+)
 
 // rejectCompressed returns err with the compression format of data, or nil if data is not compressed. On a
 // terminal, get decompresses such a value, so the user may take it for text.
@@ -58,8 +63,9 @@ zooctl reads the value, changes it and writes it back. If another client has wri
 starts over.
 
 Protect double quotes from your shell, as in --field '.config."retention.ms"="5000"'. zooctl rejects
-a NAME that splits an existing key at its dots. It warns if a VALUE changes the type of a field,
-unless VALUE is a JSON string, array, object or null.
+a NAME that splits an existing key at its dots. It also rejects a VALUE that would change the type of
+a field, unless VALUE is a JSON string, array, object or null. To turn a string into a number, write
+--field .n=null --field .n=5.
 
 CMD receives the current value on stdin and must print the new value. CMD may run more than once. If
 CMD fails, nothing is written and zooctl returns CMD's exit code. If the output exceeds the maximum
@@ -97,8 +103,7 @@ func (f *updateFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 
 	path := a.Path(args[0])
 	code := 0
-	var warnings []string
-	edit, err := setFields(cmd, f.fields, &warnings)
+	edit, err := setFields(cmd, path, f.fields)
 	if err == nil && argv != nil {
 		edit, err = filterThrough(a, cmd, argv, path, &code)
 	}
@@ -119,15 +124,11 @@ func (f *updateFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	for _, warning := range warnings {
-		a.Notice("update " + path + ": " + warning)
-	}
 	return a.Print(render.Silent{Value: statResult{Path: path, Stat: stat}})
 }
 
-// setFields returns a function that sets fields of a JSON value. The function may be retried, so each call
-// replaces *warnings.
-func setFields(cmd *cobra.Command, assignments []string, warnings *[]string) (func([]byte) ([]byte, error), error) {
+// setFields returns a function that sets fields of a JSON value.
+func setFields(cmd *cobra.Command, path string, assignments []string) (func([]byte) ([]byte, error), error) {
 	type assignment struct {
 		field       content.FieldPath
 		name, value string
@@ -153,14 +154,13 @@ func setFields(cmd *cobra.Command, assignments []string, warnings *[]string) (fu
 	}
 
 	return func(data []byte) ([]byte, error) {
-		*warnings = nil
-		for _, f := range all {
-			warning, err := mutation.CheckField(data, f.field, f.name, f.value)
+		for i, f := range all {
+			err := mutation.CheckField(data, f.field, f.name, f.value)
+			if change, ok := errors.AsType[*mutation.TypeChangeError](err); ok {
+				return nil, &cli.Failure{Err: err, Hint: typeChangeHint(path, assignments, i, change)}
+			}
 			if err != nil {
 				return nil, &cli.UsageError{Reason: err.Error(), Hint: failure.HelpHint(cli.CommandName(cmd))}
-			}
-			if warning != "" {
-				*warnings = append(*warnings, warning)
 			}
 
 			changed, err := content.SetField(data, f.field, f.value)
@@ -171,6 +171,24 @@ func setFields(cmd *cobra.Command, assignments []string, warnings *[]string) (fu
 		}
 		return data, nil
 	}, nil
+}
+
+// typeChangeHint returns the commands that repeat an update whose assignment at the given index was rejected.
+func typeChangeHint(path string, assignments []string, index int, change *mutation.TypeChangeError) string {
+	replacedWith := func(replacements ...string) (flags []string) {
+		for _, text := range slices.Concat(assignments[:index], replacements, assignments[index+1:]) {
+			flags = append(flags, "--field", text)
+		}
+		return flags
+	}
+
+	cleared := replacedWith(change.Field+"=null", assignments[index])
+	if !change.NeedsQuotes {
+		return changeType.With(path, cleared)
+	}
+
+	name, value, _ := cutAssignment(assignments[index])
+	return quoteValue.With(path, replacedWith(name+`="`+strings.TrimSpace(value)+`"`), cleared)
 }
 
 // operatorAtEnd matches the end of a field name if it is whitespace or the start of a jq operator such as +=

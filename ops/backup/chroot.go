@@ -7,23 +7,33 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// chrootPrefix marks the chroot in a header's data field. It is part of the stored format of exports.
+// chrootPrefix marks the chroot in the data field of a header that has no chroot field.
 const chrootPrefix = "chroot="
 
 func headerRecord(t Tree, chroot string) record {
-	r := record{Format: formatName + "1", Root: t.Root(), NoACL: omitsACLs(t)}
-	if chroot != "" {
-		r.Data = text(chrootPrefix + chroot)
-	}
-	return r
+	return record{Format: formatName + "1", Root: t.Root(), Chroot: chroot, NoACL: omitsACLs(t)}
 }
 
 // chroot returns the chroot stored in a header record, or "".
 func (r *record) chroot() string {
-	if chroot, ok := strings.CutPrefix(string(r.Data), chrootPrefix); ok && ops.CheckPath(chroot) == nil {
-		return chroot
+	chroot := r.Chroot
+	if inData, ok := strings.CutPrefix(string(r.Data), chrootPrefix); ok && chroot == "" {
+		chroot = inData
 	}
-	return ""
+
+	if chroot == "/" || ops.CheckPath(chroot) != nil {
+		return ""
+	}
+	return chroot
+}
+
+// RecordedChroot returns the chroot under which an export file or directory was written, or "". It also returns ""
+// for a tree that this process has read from an ensemble.
+func RecordedChroot(t Tree) string {
+	if isLive(t) {
+		return ""
+	}
+	return chrootOf(t)
 }
 
 // chrootOf returns the chroot that a tree's paths are relative to, or "" if there is none or it is unknown.
@@ -62,8 +72,8 @@ func isLive(t Tree) bool {
 // warnOfOtherChroot warns if a copy is restored to its recorded path under a different chroot, and so ends up
 // at a different absolute path.
 func (i *importer) warnOfOtherChroot(t Tree) {
-	chroot := chrootOf(t)
-	if chroot == "" || i.root != t.Root() || isLive(t) {
+	chroot := RecordedChroot(t)
+	if chroot == "" || i.root != t.Root() {
 		return
 	}
 	if was, now := absolutePath(relativePath(i.root, "/"), chroot), i.conn.Absolute(i.root); was != now {

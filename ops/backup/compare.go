@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path"
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/folder"
 	"github.com/zooctl/zooctl/ops/internal/sequence"
 )
 
@@ -17,6 +19,7 @@ type comparison struct {
 
 	old   *Node
 	mzxid int64 // mzxid of an unreadable znode, or 0 if unknown
+	opens bool  // see [Step.Opens]
 }
 
 // compare compares a batch of source znodes with the ensemble.
@@ -37,7 +40,7 @@ func (i *importer) compare(ctx context.Context, batch []sourceNode) ([]compariso
 
 	all := make([]comparison, len(batch))
 	err = await.ForEach(ctx, len(batch), func(ctx context.Context, k int) (err error) {
-		all[k], err = i.compareNode(ctx, batch[k].Node, found[k], acls[k])
+		all[k], err = i.compareNode(ctx, batch[k], found[k], acls[k])
 		return err
 	})
 	return all, err
@@ -65,11 +68,8 @@ func (i *importer) readACLs(ctx context.Context, batch []sourceNode, found []ops
 // acceptsAnyACL reports whether any existing ACL is acceptable for n.
 func (i *importer) acceptsAnyACL(n Node) bool { return n.AnyACL || i.Ignore.ACL }
 
-// keepsData reports whether any existing value is acceptable for n.
-func (i *importer) keepsData(n Node) bool { return n.anyData && !i.Prune }
-
 // compareNode decides what to do with the source znode n, given the data and ACL read from the destination.
-func (i *importer) compareNode(ctx context.Context, n Node, f ops.Found, acl ops.FoundACL) (comparison, error) {
+func (i *importer) compareNode(ctx context.Context, n sourceNode, f ops.Found, acl ops.FoundACL) (comparison, error) {
 	f.Err = cmp.Or(f.Err, acl.Err)
 	actionOnly := func(a Action) (comparison, error) { return comparison{task: task{action: a}}, nil }
 	switch {
@@ -82,14 +82,17 @@ func (i *importer) compareNode(ctx context.Context, n Node, f ops.Found, acl ops
 	case errors.Is(f.Err, ops.ErrNoNode):
 		return comparison{task: task{action: Create, accessible: true, trimNewline: i.Ignore.Newline}}, nil
 	case errors.Is(f.Err, ops.ErrNoAuth):
-		return i.compareUnreadable(ctx, n)
+		return i.compareUnreadable(ctx, n.Node)
 	case f.Err != nil:
 		return comparison{}, &ops.Error{Op: "import", Path: n.Path, Err: f.Err}
 	case f.Stat.EphemeralOwner != 0 && i.Overwrite:
 		return comparison{}, &ops.Error{Op: "import", Path: n.Path, Err: fmt.Errorf("%w: an ephemeral znode cannot be overwritten with a persistent one", ops.ErrNodeExists)}
+	case n.anyData && i.Prune && len(f.Data) > 0:
+		return comparison{}, &MissingValueError{Path: n.Path, File: path.Join(folder.Name(relativePath(n.Path, i.root)), folder.Value)}
 	}
 
-	anyACL := i.acceptsAnyACL(n)
+	opens := !i.acceptsAnyACL(n.Node) && isRestricted(acl.ACL) && n.isOpen && !isRestricted(n.ACL)
+	anyACL := i.acceptsAnyACL(n.Node) || (opens && i.KeepRestricted)
 	old := Node{Path: n.Path, Data: f.Data, AnyACL: anyACL, Ephemeral: f.Stat.EphemeralOwner != 0, Null: f.Data == nil}
 	t := task{
 		version:     f.Stat.Version,
@@ -100,7 +103,7 @@ func (i *importer) compareNode(ctx context.Context, n Node, f ops.Found, acl ops
 		writeData:   !i.Ignore.sameData(f.Data, n.Data),
 		trimNewline: i.Ignore.Newline && !endsWithNewline(f.Data),
 	}
-	if i.keepsData(n) {
+	if n.anyData {
 		t.writeData, t.trimNewline = false, false
 	}
 
@@ -112,6 +115,7 @@ func (i *importer) compareNode(ctx context.Context, n Node, f ops.Found, acl ops
 
 	switch differs := t.writeData || t.writeACL || old.Ephemeral; {
 	case differs && i.KeepExisting && !i.Overwrite:
+		opens = false
 		t.keepExisting = true
 		t.writeData = false
 		t.writeACL = false
@@ -121,7 +125,7 @@ func (i *importer) compareNode(ctx context.Context, n Node, f ops.Found, acl ops
 	case t.needsFinalACL:
 		t.action = Finish
 	}
-	return comparison{task: t, old: &old}, nil
+	return comparison{task: t, old: &old, opens: opens}, nil
 }
 
 // compareUnreadable returns the comparison for a znode that the session may not read, including its mzxid if

@@ -2,38 +2,42 @@ package backup
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/internal/inherit"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// withResolvedACL returns n with the ACL that the import would create it with. The plan needs this ACL before the
-// parents exist, and the result must be the same in every pass over the tree.
-func (i *importer) withResolvedACL(ctx context.Context, n Node) (_ Node, err error) {
-	if n.ACL != nil || !i.acceptsAnyACL(n) {
-		n.ACL = i.expandAuthScheme(i.mappedACL(n, n.effectiveACL()))
-		i.recordInheritance(n.Path, inheritance{acl: n.ACL})
+// withMappedACL returns n with the ACL that the source or the connection's settings give it. If that depends on the
+// parent, the ACL is provisional, and [importer.inheritACL] replaces it for a znode that has to be created.
+func (i *importer) withMappedACL(ctx context.Context, n sourceNode) (_ sourceNode, err error) {
+	n.isOpen = !isRestricted(n.ACL)
+	if n.ACL != nil || !i.acceptsAnyACL(n.Node) {
+		n.ACL = i.expandAuthScheme(i.mappedACL(n.Node, n.effectiveACL()))
 		return n, nil
 	}
 
 	n.usesDefaultACL = true
-	if !i.conn.CopiesParentACL() {
-		n.ACL, err = i.conn.DefaultACL(ctx, n.Path)
-	} else {
-		from := i.inheritedACL(ctx, n.Path)
-		n.ACL, err = from.acl, from.err
+	n.inherits = i.conn.InheritsACL() || i.conn.CopiesParentACL()
+	if n.inherits {
+		n.ACL = wire.WorldACL()
+	} else if n.ACL, err = i.conn.DefaultACL(ctx, n.Path); err != nil {
+		return n, err
 	}
 
 	// An export directory does not list unrestricted ACLs, but MapACL must still apply to them.
-	if err == nil && isUnrestricted(n.ACL) {
-		if mapped := i.mappedACL(n, wire.WorldACL()); !isUnrestricted(mapped) {
+	if isUnrestricted(n.ACL) {
+		if mapped := i.mappedACL(n.Node, wire.WorldACL()); !isUnrestricted(mapped) {
 			n.ACL, n.usesDefaultACL = i.expandAuthScheme(mapped), false
+			n.inherits = i.conn.CopiesParentACL()
 		}
 	}
-	return n, err
+	return n, nil
 }
+
+// isRestricted reports whether acl is known, and withholds a permission from some clients.
+func isRestricted(acl []wire.ACL) bool { return acl != nil && ops.WorldPerms(acl) != wire.PermAll }
 
 // mappedACL applies MapACL to acl, unless n was omitted or unreadable.
 func (i *importer) mappedACL(n Node, acl []wire.ACL) []wire.ACL {
@@ -57,25 +61,58 @@ func (i *importer) warnIfStaysUnrestricted(n Node, old *Node) {
 	}
 }
 
-// inheritance holds the ACL that new children of a znode inherit when the connection copies parent ACLs; see
-// [ops.Conn.CopiesParentACL].
+// inheritance is the ACL that the new children of a znode inherit, or the reason why they cannot.
 type inheritance struct {
-	acl     []wire.ACL
-	err     error
-	missing bool // the znode does not exist, so no znode below it does
+	acl []wire.ACL
+	err error
 }
 
-func (i *importer) recordInheritance(parent string, inherited inheritance) {
-	if !i.conn.CopiesParentACL() {
+// inheritACL gives a znode that has to be created the ACL that it inherits, if any. The plan needs this ACL before the
+// parents exist, and the result must be the same in every pass over the tree.
+func (i *importer) inheritACL(ctx context.Context, n *sourceNode) error {
+	if !n.inherits {
+		return nil
+	}
+
+	from := i.inheritedACL(ctx, n.Path)
+	if !isUnrestricted(from.acl) {
+		n.ACL, n.usesDefaultACL = from.acl, true
+	}
+	return from.err
+}
+
+// recordWrittenACL remembers the ACL that the import gives a znode, if its children may inherit that ACL.
+func (i *importer) recordWrittenACL(n sourceNode, t task) {
+	writesOwnACL := !n.usesDefaultACL && (t.action == Create || t.needsFinalACL)
+	if !writesOwnACL {
 		return
 	}
-	if i.inheritances == nil {
-		i.inheritances = make(map[string]inheritance)
+
+	switch {
+	case i.conn.CopiesParentACL():
+		i.inheritances[n.Path] = inheritance{acl: n.ACL}
+	case !i.conn.InheritsACL():
+	case isFile(i.tree) && !i.Ignore.ACL && !n.AnyACL: // the children have their own ACLs, so save the memory
+	case inherit.IsPublic(n.ACL):
+		i.inheritances[n.Path] = inheritance{acl: wire.WorldACL()}
+	default:
+		i.inheritances[n.Path] = inheritance{acl: n.ACL}
 	}
-	i.inheritances[parent] = inherited
 }
 
-// inheritedACL returns the ACL that the parent of path has after the import.
+// isFile reports whether t is stored in the format of an export file, which has the ACLs of all znodes or of none.
+func isFile(t Tree) bool {
+	switch t := t.(type) {
+	case *File, *cachedTree, *Move:
+		return true
+	case *filteredTree:
+		return isFile(t.Tree)
+	}
+	return false
+}
+
+// inheritedACL returns what a new znode at path inherits from its parent after the import. It sends a request only
+// for a parent that the import does not create.
 func (i *importer) inheritedACL(ctx context.Context, path string) inheritance {
 	parent := ops.Parent(path)
 	inherited, known := i.inheritances[parent]
@@ -83,32 +120,21 @@ func (i *importer) inheritedACL(ctx context.Context, path string) inheritance {
 		return inherited
 	}
 
-	if path != i.root && parent != path {
+	if at, inTree := i.positions.find(parent); inTree && parent != path && i.tasks[at].action == Create {
 		inherited = i.inheritedACL(ctx, parent)
-		if !inherited.missing {
-			_, exists, err := i.conn.Exists(ctx, parent)
-			if err != nil && !errors.Is(err, ops.ErrNoAuth) {
-				return inheritance{err: err}
-			}
-			inherited.missing = !exists && err == nil
-		}
-	}
-
-	if !inherited.missing {
+	} else {
 		inherited.acl, inherited.err = i.conn.DefaultACL(ctx, path)
 	}
-	i.recordInheritance(parent, inherited)
+	i.inheritances[parent] = inherited
 	return inherited
 }
 
-// checkNewACL fails if the default ACL of a new znode could not be determined. It also records the first new
-// znode that the source leaves unrestricted although the default ACL is restricted.
-func (i *importer) checkNewACL(ctx context.Context, n sourceNode, t task) error {
-	if t.action != Create {
-		return nil
-	}
-	if n.usesDefaultACL || i.firstUnrestricted != "" || !isUnrestricted(n.ACL) {
-		return n.aclErr
+// checkNewACL records the first new znode that the source leaves unrestricted although the configured default ACL is
+// restricted.
+func (i *importer) checkNewACL(ctx context.Context, n sourceNode, t task) {
+	isOpenCopy := t.action == Create && !n.usesDefaultACL && isUnrestricted(n.ACL)
+	if !isOpenCopy || i.firstUnrestricted != "" || i.conn.InheritsACL() {
+		return
 	}
 
 	if !i.conn.CopiesParentACL() {
@@ -118,5 +144,4 @@ func (i *importer) checkNewACL(ctx context.Context, n sourceNode, t task) error 
 	} else if from := i.inheritedACL(ctx, n.Path); from.err != nil || !isUnrestricted(from.acl) {
 		i.firstUnrestricted = n.Path
 	}
-	return nil
 }

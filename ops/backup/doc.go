@@ -37,7 +37,8 @@
 //     instead.
 //   - denied marks a znode that the exporter could not read, and omitted marks a znode that it excluded.
 //   - sequence and version hold the [Counters].
-//   - In the header, data of the form "chroot=/PATH" records the chroot of the exporting session.
+//   - In the header, chroot is the chroot of the exporting session, if it has one. A reader also accepts it as data
+//     of the form "chroot=/PATH".
 //
 // A [Reader] also reads the JSON files of zk_shell and zoocreeper.
 package backup

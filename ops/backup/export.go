@@ -20,7 +20,6 @@ type ExportOptions struct {
 	Ephemerals bool     // include ephemeral znodes
 	NoACL      bool     // omit ACLs; on import, existing znodes keep theirs and new znodes get the default ACL
 	NoCounters bool     // omit [Counters]
-	Chroot     bool     // record the session's chroot, so that an import under a different chroot warns
 	Stable     bool     // read the subtree twice to detect concurrent changes
 	Omit       []string // see [Subtree.Omit]
 
@@ -61,9 +60,7 @@ func (s *Summary) add(n Node) {
 func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o ExportOptions) (Summary, error) {
 	e := &exporter{conn: c, root: root, firstScan: newFingerprint(), progress: o.Progress}
 	tree := &Subtree{Conn: c, Path: root, Ephemerals: o.Ephemerals, NoACL: o.NoACL, Omit: o.Omit}
-	if o.Chroot {
-		e.chroot = chrootOf(tree)
-	}
+	e.chroot = chrootOf(tree)
 
 	if o.Stable && o.Spool != nil {
 		// Without a snapshot, the two scans below decide the result and report any error.

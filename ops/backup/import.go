@@ -42,6 +42,9 @@ type ImportOptions struct {
 	// KeepExisting leaves znodes that differ as they are, and creates the missing ones. Overwrite takes precedence.
 	KeepExisting bool
 
+	// KeepRestricted keeps the restricted ACL of an existing znode that is open in the tree. See [Step.Opens].
+	KeepRestricted bool
+
 	Memory   Memory // used to recognize znodes written by an interrupted import; may be nil
 	Progress Progress
 
@@ -87,7 +90,24 @@ type Step struct {
 	Path   string
 	Old    *Node // the current znode; nil if it is missing, unreadable, skipped or to be deleted
 	New    *Node // the source znode; nil for a deletion
+
+	// Opens is true if the existing znode is restricted and the source znode is open to every client. The step then
+	// opens the znode, unless KeepRestricted is set. It is false if MapACL has made the source znode open.
+	Opens bool
 }
+
+// MissingValueError reports that Prune found a value for which a hand-made directory has no value file. The file may
+// have been deleted in order to erase the value, or it may never have existed. The error wraps [ops.ErrNodeExists].
+type MissingValueError struct {
+	Path string // the znode
+	File string // the missing file, relative to the directory
+}
+
+func (e *MissingValueError) Error() string {
+	return e.Path + " has a value, but the directory has no file " + e.File + " for it"
+}
+
+func (e *MissingValueError) Unwrap() error { return ops.ErrNodeExists }
 
 // DiffersError reports that existing znodes differ from the tree. It wraps [ops.ErrNodeExists].
 type DiffersError struct {

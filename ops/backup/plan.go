@@ -2,7 +2,6 @@ package backup
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"hash/maphash"
 	"slices"
@@ -29,7 +28,8 @@ type importer struct {
 	root             string          // destination path
 	hashSeed         maphash.Seed
 	tasks            []task // indexed by the znode's position in the tree
-	planned          bool   // planning has finished, so tasks is complete
+	positions        pathIndex
+	planned          bool // planning has finished, so tasks is complete
 
 	hasTemporaryACLs  bool // some znodes have a temporary ACL that must be finalized
 	toPrune           []ops.Entry
@@ -69,8 +69,9 @@ type task struct {
 type sourceNode struct {
 	Node
 
-	index  int   // position in the tree, and index into importer.tasks
-	aclErr error // error from determining the default ACL
+	index    int  // position in the tree, and index into importer.tasks
+	isOpen   bool // the source does not restrict the znode, regardless of MapACL
+	inherits bool // if the znode is created, its ACL depends on its parent
 }
 
 // forEachBatch reads the source tree and calls f with each batch of znodes. phase is passed to [Progress].
@@ -84,16 +85,18 @@ func (i *importer) forEachBatch(ctx context.Context, phase string, f func(contex
 		}
 
 		n.Path = absolutePath(relativePath(n.Path, i.tree.Root()), i.root)
-		e := sourceNode{index: at}
-		if e.Node, err = i.withResolvedACL(ctx, n); errors.Is(err, ops.ErrNoAuth) {
-			e.aclErr = err
-		} else if err != nil {
+		e, err := i.withMappedACL(ctx, sourceNode{Node: n, index: at})
+		if err != nil {
 			return err
 		}
-		n = e.Node
 
-		if i.planned && (at >= len(i.tasks) || i.tasks[at].checksum != i.sourceChecksum(n)) {
+		if i.planned && (at >= len(i.tasks) || i.tasks[at].checksum != i.sourceChecksum(e.Node)) {
 			return &ops.Error{Op: "import", Path: n.Path, Err: ErrEdited}
+		}
+		if i.planned && i.tasks[at].action == Create {
+			if err := i.inheritACL(ctx, &e); err != nil {
+				return err
+			}
 		}
 
 		batch, bytes = append(batch, e), bytes+len(n.Data)
@@ -130,6 +133,9 @@ func (i *importer) sourceChecksum(n Node) uint64 {
 // plan decides the action for each znode. It rejects a tree that could not be imported completely.
 func (i *importer) plan(ctx context.Context) error {
 	known := pathIndex{i.hashSeed, make(map[uint64]int)}
+	i.positions = known
+	i.inheritances = make(map[string]inheritance)
+
 	var unknown []string // roots of subtrees whose contents are unknown
 	var lacking []string
 	atTarget, _ := parseSubtrees(i.Ignore.Paths) // already validated by NewPlan
@@ -145,16 +151,20 @@ func (i *importer) plan(ctx context.Context) error {
 			t.checksum = i.sourceChecksum(n.Node)
 			i.hashNode(n.Node, found[k])
 			// The report and the undo journal need the resulting value.
-			if old := found[k].old; old != nil && i.keepsData(n.Node) {
+			if old := found[k].old; old != nil && n.anyData {
 				n.Data, n.Null = old.Data, old.Null
 			}
 
+			if t.action == Create {
+				if err := i.inheritACL(ctx, &n); err != nil {
+					return err
+				}
+			}
 			if err := i.validateNode(ctx, known, n, &t); err != nil {
 				return err
 			}
-			if err := i.checkNewACL(ctx, n, t); err != nil {
-				return err
-			}
+			i.checkNewACL(ctx, n, t)
+			i.recordWrittenACL(n, t)
 			i.warnIfStaysUnrestricted(n.Node, found[k].old)
 
 			if t.action == Denied || t.action == Unread || n.Omitted {
@@ -171,7 +181,7 @@ func (i *importer) plan(ctx context.Context) error {
 			if t.trimNewline {
 				n.Data = withoutNewline(n.Data)
 			}
-			i.reportAction(t.action, n.Node, found[k].old)
+			i.reportAction(n.Node, found[k])
 			if (t.action == Create || t.writeACL) && slices.ContainsFunc(n.ACL, IsHidden) {
 				return &ops.Error{Op: "import", Path: n.Path, Err: ErrHidden}
 			}
@@ -184,7 +194,7 @@ func (i *importer) plan(ctx context.Context) error {
 	}
 
 	if i.firstUnrestricted != "" {
-		i.warn("%s is open to every client in the source, and so is its copy; with --ignore acl, cp and apply give new znodes the ACL of --default-acl", i.firstUnrestricted)
+		i.warn("%s is open to every client in the source, and so is its copy; with --ignore acl, new znodes get the ACL of --default-acl", i.firstUnrestricted)
 	}
 	if len(lacking) > 0 {
 		// Scripts match the word "lacks".
@@ -263,11 +273,12 @@ func (i *importer) validateNode(ctx context.Context, known pathIndex, n sourceNo
 }
 
 // reportAction adds a znode's planned action to the counts and passes it to the Report callback.
-func (i *importer) reportAction(a Action, n Node, old *Node) {
+func (i *importer) reportAction(n Node, found comparison) {
 	if n.Omitted {
 		return
 	}
 
+	a := found.action
 	i.counts[a]++
 	switch {
 	case a == Change && i.firstDifferent == "":
@@ -277,6 +288,6 @@ func (i *importer) reportAction(a Action, n Node, old *Node) {
 	}
 
 	if i.Report != nil {
-		i.Report(Step{a, n.Path, old, &n})
+		i.Report(Step{Action: a, Path: n.Path, Old: found.old, New: &n, Opens: found.opens})
 	}
 }

@@ -45,7 +45,7 @@ func yamlRecordDecoder(in *bufio.Reader, limit *limitedReader, maxValue int) fun
 
 // yamlFields are the names of the fields of a record.
 var yamlFields = []string{
-	"format", "root", "no_acl", "path", "data", "data_b64", "no_data", "acl", "sequence", "version",
+	"format", "root", "chroot", "no_acl", "path", "data", "data_b64", "no_data", "acl", "sequence", "version",
 	"ephemeral", "denied", "omitted", "ignored", "end", "stable", "<<",
 }
 

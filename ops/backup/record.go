@@ -63,6 +63,7 @@ func (n *Node) effectiveACL() []wire.ACL {
 type record struct {
 	Format string `json:"format,omitempty" yaml:"format,omitempty"`
 	Root   string `json:"root,omitempty" yaml:"root,omitempty"`
+	Chroot string `json:"chroot,omitempty" yaml:"chroot,omitempty"`
 	NoACL  bool   `json:"no_acl,omitempty" yaml:"no_acl,omitempty"` // a znode without acl has an unknown ACL
 
 	Path      string   `json:"path,omitempty" yaml:"path,omitempty"`
@@ -193,6 +194,8 @@ func (r *record) checkHeader(badField error) error {
 		return fmt.Errorf("%w: the header record contains a 'path' field: put each znode in its own record; in YAML, separate records with a '---' line", ErrFormat)
 	case ops.CheckPath(r.Root) != nil:
 		return fmt.Errorf("%w: root %q: %w", ErrFormat, r.Root, ops.CheckPath(r.Root))
+	case r.Chroot != "" && ops.CheckPath(r.Chroot) != nil:
+		return fmt.Errorf("%w: chroot %q: %w", ErrFormat, r.Chroot, ops.CheckPath(r.Chroot))
 	}
 	return nil
 }

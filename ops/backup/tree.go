@@ -11,8 +11,11 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/zk/pattern"
+	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/folder"
+	"github.com/zooctl/zooctl/ops/internal/inherit"
+	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // Tree is a subtree that can be read several times: a [Subtree] of an ensemble, a [File] or a [Folder].
@@ -294,6 +297,22 @@ func PreviewFolder(ctx context.Context, dir string, t Tree, refresh bool) (chang
 	return changes, err
 }
 
+// restrictedAncestors is the stack of the ancestors whose ACL a new znode would inherit.
+type restrictedAncestors []string
+
+// visit must be called for each znode in depth-first order. It reports whether n is open although its parent is
+// restricted. An export directory has to list the ACL of such a znode, or a restore would let it inherit the parent's.
+func (r *restrictedAncestors) visit(n Node) bool {
+	*r = slices.DeleteFunc(*r, func(ancestor string) bool { return !zpath.Within(n.Path, ancestor) })
+	if !inherit.IsPublic(n.effectiveACL()) {
+		*r = append(*r, n.Path)
+		return false
+	}
+
+	hasKnownACL := !n.AnyACL && !n.Denied && !n.Omitted
+	return hasKnownACL && isUnrestricted(n.ACL) && slices.Contains(*r, ops.Parent(n.Path))
+}
+
 type folderWriter func(dir, znode string, znodes iter.Seq2[folder.Znode, error]) (int, error)
 
 func writeFolder(ctx context.Context, dir string, t Tree, p Progress, write folderWriter) (s Summary, err error) {
@@ -303,6 +322,7 @@ func writeFolder(ctx context.Context, dir string, t Tree, p Progress, write fold
 	}
 
 	_, err = write(dir, t.Root(), func(yield func(folder.Znode, error) bool) {
+		var restricted restrictedAncestors
 		for n, err := range withProgress(nodes, p, "written") {
 			if err != nil {
 				yield(folder.Znode{}, err)
@@ -314,6 +334,9 @@ func writeFolder(ctx context.Context, dir string, t Tree, p Progress, write fold
 
 			s.add(n)
 			z := toFolderZnode(n, t.Root())
+			if restricted.visit(n) {
+				z.ACL = []string{ops.FormatACL(wire.WorldACL()[0])}
+			}
 			if z.Path == "" {
 				z.Chroot = chrootOf(t)
 			}

@@ -52,7 +52,7 @@ func MayOpenByItself(ctx context.Context, c *ops.Conn, path string) (bool, error
 // does nothing.
 func Open(ctx context.Context, c *ops.Conn, path string) error {
 	for {
-		_, err := c.Remove(ctx, path, ops.RemoveOptions{Version: ops.Any, ExactVersion: true, NoPreserveRoot: true})
+		_, err := c.Remove(ctx, path, ops.RemoveOptions{NoPreserveRoot: true})
 		if reread.ShouldRetry(ctx, err) {
 			continue
 		}

@@ -66,6 +66,8 @@ func wrapInShell(args []string) []string {
 // 'zooctl shell -c', and the working, home and temporary directories have names with spaces and glob
 // characters.
 //
+// $CHROOT is the chroot in $ZOOCTL_SERVERS.
+//
 // The file names must be unique and end in .txtar. The scripts run in parallel. On the embedded engine, a
 // script gets one server unless it contains the line "# servers: 3". On Apache ZooKeeper, a script with the line
 // "# ensemble: exclusive" runs alone.
@@ -130,6 +132,7 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 			}
 
 			env.Setenv("ENSEMBLE", servers)
+			env.Setenv("CHROOT", root)
 			env.Setenv("ZOOCTL_SERVERS", servers+root)
 			env.Setenv("ZOOCTL_CONNECT_TIMEOUT", testwait.Timeout.String())
 			env.Setenv("LONG_TIMEOUT", testwait.Timeout.String())

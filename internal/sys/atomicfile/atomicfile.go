@@ -4,6 +4,7 @@ package atomicfile
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -26,10 +27,16 @@ func writeBytesFunc(data []byte) func(*os.File) error {
 }
 
 // Replace calls write to fill a temporary file, syncs that file, and renames it to name. If write fails, the
-// old file is unchanged. If name is a symbolic link to a file, the link's target is replaced.
+// old file is unchanged. If name is a symbolic link to a file, the link's target is replaced. If that
+// target is missing, Replace fails: it may be on a volume that is not mounted.
 func Replace(name string, write func(*os.File) error) error {
 	if target, err := filepath.EvalSymlinks(name); err == nil {
-		name = target
+		return replace(target, write)
+	}
+
+	if target, err := os.Readlink(name); err == nil {
+		reason := fmt.Errorf("it is a symbolic link to %s, which cannot be found; create that file, or remove the link", target)
+		return &fs.PathError{Op: "write", Path: name, Err: reason}
 	}
 	return replace(name, write)
 }

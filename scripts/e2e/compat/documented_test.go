@@ -84,8 +84,7 @@ func _() {
 	const _ = ops.PermAdmin | ops.PermAll | ops.PermCreate | ops.PermDelete | ops.PermRead | ops.PermWrite
 	var _ ops.RemoveOptions
 	var _ *bool = &new(ops.RemoveOptions).Recursive
-	var _ *int32 = &new(ops.RemoveOptions).Version
-	var _ *bool = &new(ops.RemoveOptions).ExactVersion
+	var _ **int32 = &new(ops.RemoveOptions).IfVersion
 	var _ ops.Stat
 	var _ *int32 = &new(ops.Stat).Version
 	var _ *int64 = &new(ops.Stat).EphemeralOwner

@@ -23,9 +23,9 @@ import (
 )
 
 const (
-	listContexts hints.Hint = "run `zooctl context ls` to list the contexts"
-	typeAbsolute hints.Hint = "the relative path {arg} is ambiguous: type {absolute}"
-	copyInstead  hints.Hint = "use `zooctl cp FROM TO` to copy between ensembles, or between an ensemble and a file"
+	listContexts  hints.Hint = "run `zooctl context ls` to list the contexts"
+	listFullPaths hints.Hint = "write {absolute} if you mean that znode; to get the full paths of a znode's children, run `zooctl find PARENT --min-depth 1 --depth 1`"
+	copyInstead   hints.Hint = "use `zooctl cp FROM TO` to copy between ensembles, or between an ensemble and a file"
 )
 
 // Reader parses the arguments of one invocation.
@@ -70,17 +70,25 @@ func Absolute(dir, arg string) string {
 	return dir
 }
 
-// CheckNestedWrite rejects a relative path in a zooctl process that was typed at the shell's prompt after cd. The
-// user means the shell's current znode, but the path would start at the root.
-func CheckNestedWrite(getenv func(string) string, arg string) error {
-	dir := getenv(target.EnvPromptDir)
-	if dir == "" || Absolute(dir, arg) == Absolute("/", arg) {
+// RequireAbsolute rejects a relative path for a write outside the shell. Such a path would start at the root, but it
+// is usually a name from the listing of another znode.
+func RequireAbsolute(getenv func(string) string, arg string) error {
+	if arg == "" || arg[0] == '/' { // an empty path has its own error
 		return nil
 	}
-	return &failure.UsageError{
-		Reason: typeAbsolute.With(shellquote.Word(arg), shellquote.Word(Absolute(dir, arg))),
-		Hint:   "a nested zooctl process does not share the shell's current znode",
+
+	err := &failure.UsageError{Reason: shellquote.Word(arg) + ": the path of a znode must begin with /"}
+	promptDir := getenv(target.EnvPromptDir)
+	address, path, hasAddress := CutEnsemble(arg)
+	switch {
+	case hasAddress:
+		err.Hint = "to use the server " + address + ", write -z " + address + " " + path + "; " + znodeHint("/", arg)
+	case promptDir != "" && promptDir != "/":
+		err.Hint = "a nested zooctl process does not share the shell's current znode; type " + shellquote.Word(Absolute(promptDir, arg))
+	default:
+		err.Hint = listFullPaths.With(shellquote.Word(Absolute("/", arg)))
 	}
+	return err
 }
 
 // Znode splits arg into a path and an optional context.
@@ -110,9 +118,9 @@ func (r Reader) Znode(arg string) (string, target.Ensemble, error) {
 	case r.OnlyReads && (name == "" || !r.mayBeContext(name)):
 		return r.trimTrailingSlash(arg), target.Ensemble{}, nil
 	case name == "":
-		return "", target.Ensemble{}, rejectArgument(arg, "the name of a context is missing before the colon: expected CONTEXT:/PATH", "put the name of a context (a saved connection) before the colon; ")
+		return "", target.Ensemble{}, r.rejectArgument(arg, "the name of a context is missing before the colon: expected CONTEXT:/PATH", "put the name of a context (a saved connection) before the colon; ")
 	}
-	return "", target.Ensemble{}, &failure.Failure{Op: "context", Path: name, Err: err, Hint: listContexts.With() + "; " + znodeHint(arg)}
+	return "", target.Ensemble{}, &failure.Failure{Op: "context", Path: name, Err: err, Hint: listContexts.With() + "; " + znodeHint(r.Dir, arg)}
 }
 
 // checkRelative rejects a relative path that was clearly meant as a data directory, a local file or a
@@ -126,11 +134,11 @@ func (r Reader) checkRelative(arg string) error {
 	switch {
 	case onDisk && !r.OnlyReads && (looksLikeFilePath(arg[len(diskPrefix):]) || (arg != diskPrefix && exists(dir))):
 		// A command that only reads fails with DiskHint instead.
-		return rejectArgument(arg, "this command cannot work on a data directory", "the prefix 'disk:' selects the files of a ZooKeeper server; ")
+		return r.rejectArgument(arg, "this command cannot work on a data directory", "the prefix 'disk:' selects the files of a ZooKeeper server; ")
 	case hasAt && looksLikeFilePath(file) && exists(userdir.Expand(r.Getenv, file)):
-		return rejectArgument(arg, "expected a znode, got a local file", "the prefix '@' selects a local file; ")
+		return r.rejectArgument(arg, "expected a znode, got a local file", "the prefix '@' selects a local file; ")
 	case endsWithColon && name != "" && !strings.Contains(name, "/") && r.isContext(name):
-		return rejectArgument(arg, "a context must be followed by an absolute path", "'"+name+"' is the name of a context (a saved connection); write '"+name+":/' for its root znode; ")
+		return r.rejectArgument(arg, "a context must be followed by an absolute path", "'"+name+"' is the name of a context (a saved connection); write '"+name+":/' for its root znode; ")
 	}
 	return nil
 }
@@ -144,12 +152,12 @@ func looksLikeFilePath(name string) bool {
 	return found && slices.Contains([]string{"", ".", "..", "~"}, first)
 }
 
-func rejectArgument(arg, reason, hint string) error {
-	return &failure.UsageError{Reason: arg + ": " + reason, Hint: hint + znodeHint(arg)}
+func (r Reader) rejectArgument(arg, reason, hint string) error {
+	return &failure.UsageError{Reason: arg + ": " + reason, Hint: hint + znodeHint(r.Dir, arg)}
 }
 
-func znodeHint(arg string) string {
-	return "if you mean a znode with that name, write './" + arg + "' (a relative znode path)"
+func znodeHint(dir, arg string) string {
+	return "if you mean a znode with that name, write " + shellquote.Quote(Absolute(dir, arg))
 }
 
 // File returns the local path for FILE or @FILE. In a script, an existing file whose name starts with "@"

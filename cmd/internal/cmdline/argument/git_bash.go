@@ -40,7 +40,7 @@ func (r Reader) CheckGitBash(word string, kind spec.Kind) (warning string, err e
 	if refused {
 		err = &failure.UsageError{
 			Reason: word + ": Git Bash has rewritten an argument that began with /",
-			Hint:   disableConversionHint + ", or type the path of a znode without its first /",
+			Hint:   disableConversionHint,
 		}
 	}
 	return warning, err

@@ -17,6 +17,9 @@ type Line struct {
 	Tokens  []Token  // all words except the command path
 	Typed   []string // the words before package guess replaced any synonyms; nil if it has not read the line
 
+	// LiteralPaths is set if the command was typed under a name that does not expand wildcards, such as deleteall.
+	LiteralPaths bool
+
 	// reorderedWords is Words with the command path moved to the front.
 	reorderedWords []string
 }

@@ -16,9 +16,10 @@ import (
 
 // Rewritten is a command line translated into zooctl's syntax.
 type Rewritten struct {
-	Words       []string
-	Typed, Form string // the command name as typed, and its zooctl equivalent if the name differs
-	Lasts       bool   // in zkCli.sh, the command returns immediately and leaves a persistent watch
+	Words        []string
+	Typed, Form  string // the command name as typed, and its zooctl equivalent if the name differs
+	Lasts        bool   // in zkCli.sh, the command returns immediately and leaves a persistent watch
+	LiteralPaths bool   // wildcards in the paths are part of the names
 }
 
 // Rewrite translates a zkCli.sh command, or the flags of the Unix tool that a command resembles. Any error is
@@ -62,7 +63,7 @@ func Rewrite(root *cobra.Command, words []string) (Rewritten, error) {
 		cmd.InitDefaultHelpFlag()
 		after, err = unixcompat.Translate(tool, flags, after)
 	}
-	return Rewritten{Words: slices.Concat(before, native, after), Typed: name, Form: zk.Form, Lasts: lasts}, err
+	return Rewritten{Words: slices.Concat(before, native, after), Typed: name, Form: zk.Form, Lasts: lasts, LiteralPaths: zk.literalPaths}, err
 }
 
 // InShell reports whether cmd belongs to a command tree built for the shell.

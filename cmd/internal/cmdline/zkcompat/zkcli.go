@@ -26,6 +26,7 @@ type ZkCliCommand struct {
 	ShellFlags      string // short flags accepted only in the shell
 	nativeCommand   string // the zooctl command to run if the name differs, such as "rm -r"
 	longFlagCommand string // replaces nativeCommand if one of the flags in Words is given
+	literalPaths    bool   // does not expand wildcards, although nativeCommand does
 	persistent      bool   // leaves a persistent watch in the background
 	// flagTranslators translate the value flags that zooctl lacks. A translator returns "" to drop the flag.
 	flagTranslators map[string]func(string) string
@@ -56,14 +57,14 @@ var ZkCli = sync.OnceValue(func() []ZkCliCommand {
 			extraArgToFlag:  toACLFlag,
 		},
 		{Name: "set", Usage: "[-s] [-v version] [-b] path data", Letters: "sv:b", MinArgs: 2, ShellFlags: "b"},
-		{Name: "delete", Usage: "[-v version] path", Letters: "v:", MinArgs: 1, nativeCommand: "rm", Form: "rm PATH", maxArgs: 1, extraArgToFlag: toVersionFlag},
-		{Name: "deleteall", Usage: "path [-b batch size]", Letters: "b:", MinArgs: 1, nativeCommand: "rm -r", Form: "rm -r PATH", flagTranslators: translatorMap{"-b": dropFlag}},
+		{Name: "delete", Usage: "[-v version] path", Letters: "v:", MinArgs: 1, nativeCommand: "rm", literalPaths: true, Form: "rm PATH", maxArgs: 1, extraArgToFlag: toVersionFlag},
+		{Name: "deleteall", Usage: "path [-b batch size]", Letters: "b:", MinArgs: 1, nativeCommand: "rm -r", literalPaths: true, Form: "rm -r PATH", flagTranslators: translatorMap{"-b": dropFlag}},
 		{Name: "getAllChildrenNumber", Usage: "path", MinArgs: 1, nativeCommand: "count", Form: "count PATH"},
 		{Name: "getEphemerals", Usage: "[path]", ShellOnly: true},
 		{Name: "sync", Usage: "path", MinArgs: 1},
 
 		{Name: "getAcl", Usage: "[-s] path", Letters: "s", MinArgs: 1, nativeCommand: "acl get", Form: "acl get PATH"},
-		{Name: "setAcl", Usage: "[-s] [-v version] [-R] path acl", Letters: "sv:R", MinArgs: 2, nativeCommand: "acl set", Form: "acl set PATH ENTRY…"},
+		{Name: "setAcl", Usage: "[-s] [-v version] [-R] path acl", Letters: "sv:R", MinArgs: 2, nativeCommand: "acl set", literalPaths: true, Form: "acl set PATH ENTRY…"},
 		{Name: "addauth", Usage: "scheme auth", MinArgs: 1, ShellOnly: true, Remark: "`--auth`"},
 		{Name: "whoami"},
 
@@ -94,7 +95,7 @@ var ZkCli = sync.OnceValue(func() []ZkCliCommand {
 		{Name: "quit", ShellOnly: true, Remark: "`exit`"},
 		{Name: "exit", ShellOnly: true},
 
-		{Name: "rmr", Old: true, nativeCommand: "rm -r", Form: "rm -r PATH"},
+		{Name: "rmr", Old: true, nativeCommand: "rm -r", literalPaths: true, Form: "rm -r PATH"},
 		{Name: "ls2", Old: true, nativeCommand: "ls -s", Form: "ls -s PATH"},
 	}
 })

@@ -38,7 +38,7 @@ func (g *Gate) PreviewRemove(patterns []string, opts ops.RemoveOptions) (targets
 
 		deletedChildren := make(map[string]int32)
 		for i, path := range r.roots { // children come first
-			if err := predictDeleteError(found[i], opts.Version, deletedChildren[path]); err != nil {
+			if err := predictDeleteError(found[i], r.version(), deletedChildren[path]); err != nil {
 				r.failures = append(r.failures, &ops.Error{Op: "rm", Path: path, Err: err})
 				continue
 			}

@@ -12,15 +12,30 @@ import (
 	"github.com/zooctl/zooctl/ops/content"
 )
 
+// TypeChangeError reports that a bare value would change the JSON type of a field. It wraps [content.ErrBadField].
+type TypeChangeError struct {
+	Field    string // the field whose type would change; it may be a parent of the assigned field
+	Old, New string // the types, such as "a string"
+
+	// NeedsQuotes is true if the field keeps its type when the value is quoted.
+	NeedsQuotes bool
+}
+
+func (e *TypeChangeError) Error() string {
+	return fmt.Sprintf("%s would change from %s to %s; the znode is unchanged", e.Field, e.Old, e.New)
+}
+
+func (e *TypeChangeError) Unwrap() error { return content.ErrBadField }
+
 // CheckField looks for missing quotes in the arguments of a call to [content.SetField].
 //
 // It fails if field would create nested objects beside an existing key that contains dots, unless quotes in typed
-// separate the parts of that key. typed is the field as the user wrote it. CheckField returns a warning if a field
-// that is not null would change its JSON type, unless value is a JSON string, array, object or null.
-func CheckField(data []byte, field content.FieldPath, typed, value string) (warning string, err error) {
+// separate the parts of that key. typed is the field as the user wrote it. CheckField returns a [TypeChangeError]
+// if a field that is not null would change its JSON type, unless value is a JSON string, array, object or null.
+func CheckField(data []byte, field content.FieldPath, typed, value string) error {
 	keys := fieldKeys(field)
 	if quoted, ok := QuoteSplitKey(data, field, typed); ok {
-		return "", fmt.Errorf("%w %s: %s", content.ErrBadField, fieldName(keys...), SplitKeyAdvice(quoted+"=VALUE"))
+		return fmt.Errorf("%w %s: %s", content.ErrBadField, fieldName(keys...), SplitKeyAdvice(quoted+"=VALUE"))
 	}
 
 	old, newType := decodeJSON(data), impliedType(value)
@@ -35,19 +50,18 @@ func CheckField(data []byte, field content.FieldPath, typed, value string) (warn
 			}
 		default:
 			if old == nil || newType == "" || i == 0 {
-				return "", nil
+				return nil
 			}
-			return fmt.Sprintf("%s was %s and is replaced to hold %s", fieldName(keys[:i]...), typeOf(old), fieldName(keys...)), nil
+			return &TypeChangeError{Field: fieldName(keys[:i]...), Old: typeOf(old), New: "an object"}
 		}
 	}
 
 	if old == nil || newType == "" || newType == typeOf(old) {
-		return "", nil
+		return nil
 	}
 
-	name := fieldName(keys...)
-	example := map[string]string{"a string": `"VALUE"`, "a number": "1", "a boolean": "true", "an array": `["VALUE"]`, "an object": `{"KEY":"VALUE"}`}[typeOf(old)]
-	return fmt.Sprintf("%s changes from %s to %s; to keep its type, write the value as in %s", name, typeOf(old), newType, shellquote.Quote(name+"="+example)), nil
+	_, isString := old.(string)
+	return &TypeChangeError{Field: fieldName(keys...), Old: typeOf(old), New: newType, NeedsQuotes: isString}
 }
 
 // QuoteSplitKey reports whether field is missing from data because its name splits an existing key at the key's dots.

@@ -11,7 +11,7 @@ import (
 
 func TestCheckFieldReportsOnlyLikelyMistakes(t *testing.T) {
 	const data = `{"s":"x","n":1,"b":true,"z":null,"list":[{"a.b.c":{}}],"server.1":"h","o":{"k":1},"o.k":2}`
-	for _, c := range []struct{ name, value, warning, err string }{
+	for _, c := range []struct{ name, value, err string }{
 		{name: ".list[0].a.b.c.d", value: "1", err: `'.list.0."a.b.c".d=VALUE'`},
 		{name: ".server.1", value: `"h"`, err: `'."server.1"=VALUE'`},
 		{name: ".list[0].a.b", value: "1"},
@@ -20,11 +20,11 @@ func TestCheckFieldReportsOnlyLikelyMistakes(t *testing.T) {
 		{name: `.server."1"`, value: "h"},
 		{name: ".server.2", value: "h"},
 		{name: ".o.k", value: "3"},
-		{name: ".s", value: "12e4567", warning: "from a string to a number"},
-		{name: ".list", value: "[a,b]", warning: "from an array to a string"},
-		{name: ".b", value: "False", warning: "from a boolean to a string"},
-		{name: ".n", value: "", warning: "from a number to a string"},
-		{name: ".s.inner", value: "1", warning: ".s was a string"},
+		{name: ".s", value: "12e4567", err: "from a string to a number"},
+		{name: ".list", value: "[a,b]", err: "from an array to a string"},
+		{name: ".b", value: "False", err: "from a boolean to a string"},
+		{name: ".n", value: "", err: "from a number to a string"},
+		{name: ".s.inner", value: "1", err: ".s would change from a string to an object"},
 		{name: ".s", value: "y"},
 		{name: ".b", value: "false"},
 		{name: ".n", value: "1.5"},
@@ -39,16 +39,12 @@ func TestCheckFieldReportsOnlyLikelyMistakes(t *testing.T) {
 			field, err := content.ParseField(c.name)
 			require.NoError(t, err)
 
-			warning, err := CheckField([]byte(data), field, c.name, c.value)
+			err = CheckField([]byte(data), field, c.name, c.value)
 			if c.err != "" {
 				assert.ErrorContains(t, err, c.err)
 				return
 			}
-			require.NoError(t, err)
-			if c.warning == "" {
-				assert.Empty(t, warning, "warning")
-			}
-			assert.Contains(t, warning, c.warning, "warning")
+			assert.NoError(t, err)
 		})
 	}
 }

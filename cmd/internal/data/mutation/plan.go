@@ -21,18 +21,12 @@ type Plan struct {
 	// LostCounters is for the command to report. It is empty if the user has waived the counters with a limit of 0.
 	LostCounters LostCounters
 
-	// ACLsShown tells a dry run that the command has printed the ACL changes, so they need no warning.
-	ACLsShown bool
-
-	// WarnedOpen holds the znodes that earlier plans have warned about opening, so that the warning is not
-	// repeated. Run adds to it. It may be nil.
-	WarnedOpen map[string]bool
-
 	counterSteps  int64
 	gate          *Gate
 	plan          *backup.Plan
 	conn          *ops.Conn
 	pathsToDelete []string
+	opened        []string
 	pruned        int // number of znodes deleted so far
 	started       bool
 	bar           Bar // progress bar of the current phase
@@ -83,14 +77,7 @@ func (p *Plan) compare(ctx context.Context, tree backup.Tree, opts backup.Import
 
 	var err error
 	p.plan, err = backup.NewPlan(ctx, p.conn, tree, opts)
-	if err != nil {
-		return err
-	}
-
-	if opts.MapACL != nil && len(p.opened) > 0 {
-		return p.forgetOpenedByMapping(ctx, tree)
-	}
-	return nil
+	return err
 }
 
 // showProgress updates the progress bar, and remembers how many znodes have been deleted.
@@ -149,7 +136,7 @@ func (p *Plan) Unread() error { return p.plan.Unread() }
 
 // recordStep records the undo data for one step of the plan, and whether the step opens a restricted znode.
 func (p *Plan) recordStep(s backup.Step) {
-	if opensZnode(s) {
+	if s.Opens {
 		p.opened = append(p.opened, s.Path)
 	}
 
@@ -247,7 +234,6 @@ func (p *Plan) run(ctx context.Context, conn *ops.Conn) error {
 
 	p.gate.forgetUndeleted(&p.change, p.draft, err)
 	p.discardIfRejected(ctx, conn, err)
-	p.warnOfOpened(err)
 	return err
 }
 

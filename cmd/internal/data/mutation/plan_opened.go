@@ -1,88 +1,46 @@
 package mutation
 
 import (
-	"context"
 	"fmt"
-	"path"
-	"slices"
-	"strings"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/backup"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
-const undoOpening hints.Hint = "run `zooctl undo {id}` to restore the old values and ACLs"
+const openFirst hints.Hint = "add --ignore acl to keep the ACLs of the destination, or open the znode first with `zooctl acl set {path} world:anyone:cdrwa`"
 
-// keepACLs names the commands, because import and mv have no --ignore flag.
-const keepACLs = "with --ignore acl, cp and apply keep the destination's ACLs"
+// Opened returns the restricted znodes that are open to every client in the source. See [backup.Step.Opens].
+func (p *Plan) Opened() []string { return p.opened }
 
-// isRestricted reports whether acl is known, and withholds a permission from some clients.
-func isRestricted(acl []wire.ACL) bool { return acl != nil && ops.WorldPerms(acl) != wire.PermAll }
-
-// opensZnode reports whether s replaces the restricted ACL of an existing znode with an open one.
-func opensZnode(s backup.Step) bool {
-	replacesACL := s.Action == backup.Change && s.Old != nil && !s.Old.AnyACL
-	return replacesACL && isRestricted(s.Old.ACL) && !isRestricted(s.New.ACL)
-}
-
-// forgetOpenedByMapping removes the znodes that are restricted in source from p.opened. Only --map-acl can have
-// opened them, so the user has asked for it.
-func (p *Plan) forgetOpenedByMapping(ctx context.Context, source backup.Tree) error {
-	restricted := make(map[string]bool)
-	for n, err := range source.Nodes(ctx) {
-		if err != nil {
-			return err
-		}
-		if isRestricted(n.ACL) {
-			restricted[path.Join(p.subject, strings.TrimPrefix(n.Path, source.Root()))] = true
-		}
-	}
-
-	p.opened = slices.DeleteFunc(p.opened, func(path string) bool { return restricted[path] })
-	return nil
-}
-
-// describeOpened returns the object of a sentence about opening c.opened, which must not be empty.
-func (c *change) describeOpened() string {
-	znodes := "znode " + c.opened[0]
-	if len(c.opened) > 1 {
-		znodes = fmt.Sprintf("znodes %s and %d more", c.opened[0], len(c.opened)-1)
-	}
-	return "the restricted " + znodes + " to every client"
-}
-
-// warnOfOpened warns about the restricted znodes that the plan has opened. err is the result of its writes.
+// RejectOpening fails if the plan would open a restricted znode to every client. An export of open znodes does not
+// mention ACLs at all, so users do not expect it to change any.
 //
-// An export of open znodes does not mention ACLs at all, so users do not expect it to change any.
-func (p *Plan) warnOfOpened(err error) {
-	_, changed := p.plan.Written()
-	wroteNothing := err != nil && changed == 0 && !mayBeApplied(err)
-	p.opened = slices.DeleteFunc(p.opened, func(path string) bool { return p.WarnedOpen[path] })
-	if len(p.opened) == 0 || wroteNothing {
-		return
+// ensembleFlags select the destination in the hint, if that is not the ensemble of the command line.
+func (p *Plan) RejectOpening(ensembleFlags ...string) error {
+	if len(p.opened) == 0 {
+		return nil
 	}
 
-	if p.WarnedOpen != nil {
-		for _, path := range p.opened {
-			p.WarnedOpen[path] = true
-		}
-	}
+	err := errtext.New(ops.ErrNodeExists, "refused: this would open %s, as in the source; nothing was changed", p.describeOpened())
+	hint := hints.WithTargetFlags(openFirst.With(pattern.Escape(p.opened[0])), ensembleFlags)
+	return &failure.Failure{Op: p.gate.Command, Path: p.subject, Err: err, Hint: hint}
+}
 
-	verb := "has opened"
-	switch {
-	case p.gate.DryRun != nil && p.ACLsShown:
-		return
-	case p.gate.DryRun != nil:
-		verb = "would open"
-	case err != nil:
-		verb = "may have opened"
+// warnOfOpening is for a move that has to be finished, although that opens restricted znodes.
+func (p *Plan) warnOfOpening() {
+	if len(p.opened) > 0 {
+		p.gate.Warn(fmt.Sprintf("warning: %s opens %s, as in the source", p.gate.Command, p.describeOpened()))
 	}
+}
 
-	advice := keepACLs
-	if p.savedEntry.ID != 0 {
-		advice = undoOpening.With(p.savedEntry.ID) + "; " + keepACLs
+// describeOpened returns the object of a sentence about opening p.opened, which must not be empty.
+func (p *Plan) describeOpened() string {
+	znodes := "znode "
+	if len(p.opened) > 1 {
+		znodes = "znodes "
 	}
-	p.gate.Warn(fmt.Sprintf("warning: %s %s %s, as in the source; %s", p.gate.Command, verb, p.describeOpened(), advice))
+	return "the restricted " + znodes + summarizePaths(p.opened) + " to every client"
 }

@@ -46,7 +46,6 @@ type removal struct {
 func (g *Gate) Remove(patterns []string, opts ops.RemoveOptions) ([]Removed, error) {
 	r := &removal{gate: g, opts: opts, isLiteral: literalPaths(patterns), deletedBelow: make(map[string]bool)}
 	r.opts.Progress = r
-	r.opts.ExactVersion = true // version 0 is a real version, as in rm -v 0
 	r.refresh = r.readAllUndoState
 	r.write = r.deleteAll
 
@@ -63,6 +62,14 @@ func (g *Gate) Remove(patterns []string, opts ops.RemoveOptions) ([]Removed, err
 		err = g.confirmAndApply(&r.change)
 	}
 	return r.results, err
+}
+
+// version returns the version that the roots must have, or [ops.Any].
+func (r *removal) version() int32 {
+	if r.opts.IfVersion == nil {
+		return ops.Any
+	}
+	return *r.opts.IfVersion
 }
 
 // selectRoots expands patterns into r.roots. Unless NoPreserveRoot is set, it rejects a selection that would

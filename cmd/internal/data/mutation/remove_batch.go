@@ -26,7 +26,7 @@ func (r *removal) deleteTogether(ctx context.Context, conn *ops.Conn) (*sharedPa
 	p := &sharedPass{removal: r, removed: make(map[string]int), gone: make(map[string]bool)}
 
 	// A version conflict or an internal znode can stop the command, which must then spare the later roots.
-	mayStop := r.opts.Version != ops.Any || slices.ContainsFunc(r.roots, conn.IsInternal)
+	mayStop := r.version() != ops.Any || slices.ContainsFunc(r.roots, conn.IsInternal)
 	if len(r.roots) < 2 || mayStop {
 		return p, nil
 	}
@@ -54,14 +54,14 @@ func (p *sharedPass) deleteZnodes(ctx context.Context, conn *ops.Conn) error {
 	var targets []ops.Entry
 	deletedChildren := make(map[string]int32)
 	for _, e := range candidates { // children come first
-		if predictDeleteError(ops.Found{Stat: *e.Stat}, p.opts.Version, deletedChildren[e.Path]) != nil {
+		if predictDeleteError(ops.Found{Stat: *e.Stat}, p.version(), deletedChildren[e.Path]) != nil {
 			continue
 		}
 		deletedChildren[ops.Parent(e.Path)]++
 
 		// Without undo data, a concurrent write is no conflict.
 		if !p.hasUndoData() {
-			e.Stat = &ops.Stat{Version: p.opts.Version}
+			e.Stat = &ops.Stat{Version: p.version()}
 		}
 		targets = append(targets, e)
 	}

@@ -132,7 +132,7 @@ func (r *removal) deleteSavedVersions(ctx context.Context, conn *ops.Conn, root 
 	switch {
 	case !exists:
 		return false, &ops.Error{Op: "rm", Path: root, Err: ops.ErrNoNode}
-	case !r.opts.Recursive && r.opts.Version != ops.Any && r.opts.Version != targets[0].Stat.Version:
+	case r.version() != ops.Any && r.version() != targets[0].Stat.Version:
 		r.draft.CancelDeletion(root)
 		return false, &ops.Error{Op: "rm", Path: root, Err: ops.ErrBadVersion}
 	}

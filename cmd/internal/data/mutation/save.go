@@ -168,11 +168,17 @@ func missingParents(ctx context.Context, conn *ops.Conn, path string) (missing [
 // addMissingParents records in d that the missing ancestors of a path will be created, so that undo deletes
 // them.
 func addMissingParents(ctx context.Context, conn *ops.Conn, d *journal.Draft, below string) {
-	for _, path := range missingParents(ctx, conn, below) {
-		acl, err := conn.DefaultACL(ctx, path)
-		if err != nil {
-			return
-		}
+	missing := missingParents(ctx, conn, below)
+	if len(missing) == 0 {
+		return
+	}
+
+	// All of them get the same ACL as the topmost one.
+	acl, err := conn.DefaultACL(ctx, missing[len(missing)-1])
+	if err != nil {
+		return
+	}
+	for _, path := range missing {
 		d.Add(journal.Change{Path: path, New: &journal.State{ACL: acl}, Parent: true})
 	}
 }

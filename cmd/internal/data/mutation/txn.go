@@ -48,11 +48,12 @@ func (g *Gate) Multi(writes []wire.MultiOp) (results []wire.MultiResult, err err
 		t.draft.Fail(err)
 	}
 	unread := g.Do(func(ctx context.Context, conn *ops.Conn) error {
+		acls := newDefaultACLs(conn)
 		for i, r := range results {
 			if !isSequential(writes[i]) {
 				continue
 			}
-			state, err := stateAfter(ctx, conn, writes[i], r.Path, nil)
+			state, err := stateAfter(ctx, acls, writes[i], r.Path, nil)
 			if err != nil {
 				return err
 			}
@@ -155,6 +156,7 @@ func (t *transaction) readAndPin(ctx context.Context, conn *ops.Conn) ([]wire.Mu
 
 	pinned := slices.Clone(t.writes)
 	written := make(map[string]bool)
+	acls := newDefaultACLs(conn)
 	for i, w := range t.writes {
 		if needsNoState(w) {
 			continue
@@ -169,7 +171,7 @@ func (t *transaction) readAndPin(ctx context.Context, conn *ops.Conn) ([]wire.Mu
 		}
 
 		written[path] = true
-		if now[path], err = stateAfter(ctx, conn, w, path, now[path]); err != nil {
+		if now[path], err = stateAfter(ctx, acls, w, path, now[path]); err != nil {
 			return nil, err
 		}
 	}
@@ -184,7 +186,7 @@ func (t *transaction) readAndPin(ctx context.Context, conn *ops.Conn) ([]wire.Mu
 }
 
 // stateAfter returns the state of the znode at path after w is applied.
-func stateAfter(ctx context.Context, conn *ops.Conn, w wire.MultiOp, path string, before *journal.State) (*journal.State, error) {
+func stateAfter(ctx context.Context, acls defaultACLs, w wire.MultiOp, path string, before *journal.State) (*journal.State, error) {
 	data := w.Create.Data
 	switch {
 	case w.Op == wire.OpDelete:
@@ -196,6 +198,32 @@ func stateAfter(ctx context.Context, conn *ops.Conn, w wire.MultiOp, path string
 	case !w.DefaultACL:
 		return &journal.State{Data: data, ACL: w.Create.ACL}, nil
 	}
-	acl, err := conn.DefaultACL(ctx, path)
+	acl, err := acls.of(ctx, path)
 	return &journal.State{Data: data, ACL: acl}, err
+}
+
+// defaultACLs caches the results of [ops.Conn.DefaultACL], which are the same for all children of a znode.
+type defaultACLs struct {
+	conn     *ops.Conn
+	byParent map[string][]wire.ACL
+}
+
+func newDefaultACLs(conn *ops.Conn) defaultACLs {
+	return defaultACLs{conn, make(map[string][]wire.ACL)}
+}
+
+// of returns the ACL that a new znode at path gets.
+func (d defaultACLs) of(ctx context.Context, path string) ([]wire.ACL, error) {
+	acl, known := d.byParent[ops.Parent(path)]
+	if !known {
+		var err error
+		if acl, err = d.conn.DefaultACL(ctx, path); err != nil {
+			return nil, err
+		}
+	}
+
+	// A new znode passes on the ACL that it has inherited.
+	d.byParent[ops.Parent(path)] = acl
+	d.byParent[path] = acl
+	return acl, nil
 }

@@ -76,14 +76,6 @@ func (t *Target) Name() string {
 // MaxBuffer returns the servers' jute.maxbuffer, or 0 for the default.
 func (t *Target) MaxBuffer() int { return int(t.settings.MaxBuffer) }
 
-// HasLogin reports whether t's settings authenticate the session, with --auth or a client certificate.
-func HasLogin(t *Target) bool {
-	return len(t.settings.Auth) > 0 || (UsesTLS(t.settings.TLS) && t.settings.Cert != "")
-}
-
-// HasDefaultACL reports whether the user has chosen an ACL for new znodes on t.
-func HasDefaultACL(t *Target) bool { return t.settings.DefaultACL != "" }
-
 // String returns the target's connection string.
 func (t *Target) String() string { return strings.Join(t.Servers, ",") + t.Chroot }
 

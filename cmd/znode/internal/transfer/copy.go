@@ -180,6 +180,10 @@ func copyToSubtree(ctx context.Context, to location.Location, tree backup.Tree, 
 	if err != nil {
 		return CopyResult{}, addParentHint(ctx, to, tree, err)
 	}
+	if err := plan.RejectOpening(ensembleFlags(to)...); err != nil {
+		return CopyResult{}, err
+	}
+
 	n := plan.Counts()
 	err = plan.Run(false)
 	return CopyResult{Created: n[backup.Create], Changed: n[backup.Change], Unchanged: n[backup.Keep] + n[backup.Finish], LostCounters: plan.LostCounters}, err

@@ -22,6 +22,8 @@ import (
 // KeepEarlierCopy is the hint shown when a copy with unreadable znodes would replace an earlier copy.
 const KeepEarlierCopy hints.Hint = "export to a new name, or use --auth to get read access; do not delete {file}, because it may be the only backup of the unreadable data"
 
+const restoreEarlierCopy hints.Hint = "if the znodes were lost, run `zooctl import {file}` to restore them; if the subtree is meant to be empty, specify a new name or delete the export first"
+
 // openExistingExport opens an existing export file or directory. It returns a nil tree for anything else, including
 // pipes and devices.
 func openExistingExport(name string) (tree backup.Tree, closeTree func()) {
@@ -101,9 +103,33 @@ func hashLossError(command, name string) error {
 	return &failure.Failure{Op: command, Path: name, Err: err, Hint: "specify a new file, or use --auth with an identity that has ADMIN permission"}
 }
 
+// hasChildren reports whether tree has a znode below its root that an import would restore.
+func hasChildren(ctx context.Context, tree backup.Tree) bool {
+	for n, err := range tree.Nodes(ctx) {
+		if err == nil && n.Path != tree.Root() && !n.Omitted && !n.Ephemeral {
+			return true
+		}
+	}
+	return false
+}
+
+// storesChildren reports whether name is an existing export for which hasChildren is true.
+func storesChildren(ctx context.Context, name string) bool {
+	tree, closeTree := openExistingExport(name)
+	defer closeTree()
+	return tree != nil && hasChildren(ctx, tree)
+}
+
+// childLossError returns the error for replacing a copy that has children with a copy that has none. The servers may
+// have lost their data, and the old copy may be the only backup.
+func childLossError(command, name string) error {
+	err := errtext.New(failure.ErrInput, "the existing export was not replaced, because the source has no children")
+	return &failure.Failure{Op: command, Path: name, Err: err, Hint: restoreEarlierCopy.With(hints.File(name))}
+}
+
 // checkReplacement prevents an existing export from being replaced by a worse one. It returns an error if
-// tree has unreadable znodes or would lose password hashes. It also fails if diverged is set, which means
-// that tree came from a data directory and does not match its digests.
+// tree has unreadable znodes, or would lose all children or the password hashes. It also fails if diverged is set, which
+// means that tree came from a data directory and does not match its digests.
 func checkReplacement(ctx context.Context, to location.Location, tree backup.Tree, diverged error) error {
 	if !hasContent(to.Path) {
 		return nil
@@ -119,6 +145,8 @@ func checkReplacement(ctx context.Context, to location.Location, tree backup.Tre
 	case denied > 0:
 		err := errtext.New(ops.ErrNoAuth, "the existing export was not replaced, because %s of the source could not be read", mutation.FormatZnodeCount(denied))
 		return to.Fail(to.Path, err, KeepEarlierCopy.With(to.Path))
+	case !hasChildren(ctx, tree) && storesChildren(ctx, to.Path):
+		return childLossError(to.Command, to.Path)
 	case hidden > 0 && hasAllHashes(ctx, to.Path):
 		return hashLossError(to.Command, to.Path)
 	}

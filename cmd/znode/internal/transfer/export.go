@@ -39,8 +39,6 @@ func ExportFile(ctx context.Context, conn *ops.Conn, apart SessionFunc, path, na
 	_, isStream := localfile.Descriptor(name) // treat an inherited descriptor as a pipe, even if it is a regular file
 
 	e.Kept, err = localfile.ReplaceBackup(ctx, name, func(f *os.File) (complete bool, err error) {
-		opts.Chroot = localfile.IsRegular(f) && !isStream
-
 		// Only a subtree that has changed during an attempt is worth a watch and a temporary file.
 		isRetry := false
 		e.Summary, err = retryUntilStable(f, opts.Stable && !isStream, func(w io.Writer) (backup.Summary, error) {
@@ -53,6 +51,9 @@ func ExportFile(ctx context.Context, conn *ops.Conn, apart SessionFunc, path, na
 		if failures, partial := errors.AsType[ops.Failures](err); partial {
 			e.Unread = failures
 			return false, nil
+		}
+		if err == nil && e.Znodes <= 1 && !isStream && storesChildren(ctx, name) {
+			return false, childLossError("export", name)
 		}
 		if err == nil && e.Hidden > 0 && hasAllHashes(ctx, name) {
 			return false, hashLossError("export", name)

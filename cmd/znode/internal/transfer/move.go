@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
 	"github.com/zooctl/zooctl/cmd/internal/data/location"
@@ -20,6 +22,7 @@ import (
 
 const (
 	copyLocal  hints.Hint = "run `zooctl cp {from} {to}` to copy it into ZooKeeper instead"
+	markTarget hints.Hint = "run `zooctl mv {from} {znode}` to rename the znode, or `zooctl mv {from} {directory}` to move it out of the ensemble into a local directory"
 	finishMove hints.Hint = "a move to this destination is unfinished: run `zooctl mv {arguments}` to resume it"
 )
 
@@ -203,10 +206,22 @@ func moveArguments(from, to location.Location, opts backup.ImportOptions) []stri
 	return args
 }
 
+// unmarkedTargetError rejects a bare name as the destination, which would remove the znodes from the ensemble.
+func unmarkedTargetError(from, to location.Location) error {
+	name := strings.TrimSuffix(to.Arg, "/")
+	sibling := strings.TrimSuffix(from.Arg, from.Path) + path.Join(ops.Parent(from.Path), name)
+	return &failure.Failure{Op: to.Command, Path: from.Path, Err: &failure.UsageError{
+		Reason: "the destination " + to.Arg + " must begin with / for a znode, or with @ for a local file or directory",
+		Hint:   markTarget.With(from.Arg, sibling, "@"+name+"/"),
+	}}
+}
+
 func checkMove(from, to location.Location) error {
 	switch {
 	case from.IsLocal():
 		return from.UsageErrorf("the source %s is a local path, not a znode: %s", from.Arg, copyLocal.With(from.Arg, to.Arg))
+	case to.IsLocal() && !to.Marked:
+		return unmarkedTargetError(from, to)
 	case from.Znode && to.Znode && from.Ensemble == to.Ensemble && zpath.Within(to.Path, from.Path):
 		return from.UsageErrorf("%s cannot be moved into itself", from.Path)
 	}

@@ -1,0 +1,47 @@
+package cli
+
+import (
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/argument"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+)
+
+// checkRelativePaths handles the relative paths of a znode command outside the shell, where there is no current
+// znode. It rejects them if the command writes. Recipes are exempt, because the name of a lock means the same for all
+// of its users.
+func (a *App) checkRelativePaths(cmd *cobra.Command, args []string) error {
+	top := cmd
+	for top.GroupID == "" && top.HasParent() {
+		top = top.Parent()
+	}
+	if a.Shell.InShell || top.GroupID != GroupZnode {
+		return nil
+	}
+
+	declared := spec.Of(cmd)
+	writesByFlag := slices.ContainsFunc(declared.WriteFlags, cmd.Flags().Changed)
+	writes := declared.Access >= spec.AccessMayWrite && (len(declared.WriteFlags) == 0 || writesByFlag)
+	if !writes {
+		a.noticeNestedRead(cmd, args)
+		return nil
+	}
+
+	afterCd := a.promptDir() != "" && a.promptDir() != "/"
+	for i, arg := range args {
+		var err error
+		switch kind := declared.KindAt(i); {
+		case kind == spec.Znode, kind == spec.Pattern:
+			err = argument.RequireAbsolute(a.Shell.Getenv, arg)
+		// A bare location is a local path, but at the shell's prompt it would be a znode. The source of a copy is only read.
+		case kind == spec.Location && afterCd && (i > 0 || declared.Access == spec.AccessWrite):
+			_, err = argument.Reader{Getenv: a.Shell.Getenv, Dir: a.promptDir(), AfterCd: true}.Location(arg)
+		}
+		if err != nil {
+			return &Failure{Op: CommandName(cmd), Err: err}
+		}
+	}
+	return nil
+}

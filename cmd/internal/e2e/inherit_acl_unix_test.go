@@ -1,0 +1,66 @@
+//go:build linux || darwin
+
+package e2e_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/kdctest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+)
+
+// checkInheritance creates znodes in several ways below a parent that grants everything to identity, and checks that
+// they have the same ACL. It also checks that nothing is created if identity may only create. flags log in.
+func checkInheritance(t *testing.T, servers, identity string, flags ...string) {
+	t.Helper()
+	run := func(status int, args ...string) string {
+		t.Helper()
+		return cmdtest.Run(t, status, servers, append(flags[:len(flags):len(flags)], args...)...)
+	}
+	scheme, _, _ := strings.Cut(identity, ":")
+	private, limited := "/private-"+scheme, "/limited-"+scheme
+
+	run(0, "create", private, "--acl", identity+":cdrwa")
+	run(0, "create", "-p", private+"/db/password", "secret")
+	run(0, "set", "--create", private+"/token", "secret")
+	run(0, "queue", "push", private+"/queues/mail", "secret")
+	run(0, "lock", "run", private+"/locks/job", "--once", "--", "true")
+
+	want := run(0, "acl", "get", private)
+	for path := range strings.FieldsSeq(run(0, "find", private)) {
+		if !strings.HasSuffix(path, "/locks/job") { // the servers may have deleted this container
+			assert.Equal(t, want, run(0, "acl", "get", path), "ACL of %s", path)
+		}
+	}
+
+	run(0, "create", limited, "--acl", identity+":cr")
+	assert.Contains(t, run(77, "create", limited+"/child"), "would not let this session", "error from create")
+	assert.Empty(t, run(0, "ls", limited), "children of %s", limited)
+}
+
+func TestNewZnodesInheritEntriesOfEverySchemeOnApache(t *testing.T) {
+	testkind.ApacheJars(t, "the embedded servers have no Kerberos")
+	t.Parallel()
+
+	realm := kdctest.Start(t)
+	server := strings.Replace(securedApache(t, realm.ServerFlags()...), "127.0.0.1", "localhost", 1)
+
+	t.Run("Kerberos", func(t *testing.T) {
+		checkInheritance(t, server, "sasl:alice@ZOO.TEST", "--kerberos-config", realm.Config, "--auth", "kerberos:@"+realm.Keytab("alice"))
+		cmdtest.Run(t, 77, server, "get", "/private-sasl/db/password")
+	})
+
+	t.Run("digest", func(t *testing.T) {
+		login := filepath.Join(t.TempDir(), "login")
+		cmdtest.WriteFile(t, login, "app:example")
+		checkInheritance(t, server, "digest:app:@"+login, "--auth", "digest:@"+login)
+		cmdtest.Run(t, 77, server, "get", "/private-digest/db/password")
+	})
+
+	t.Run("ip", func(t *testing.T) { checkInheritance(t, server, "ip:127.0.0.0/8") })
+}

@@ -1,0 +1,139 @@
+package ops
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/ops/internal/inherit"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+const chooseACL = "choose an ACL, as with --default-acl auth::cdrwa"
+
+// inheritError reports that a new znode cannot get the ACL of its parent or recipe. It matches [ErrNoAuth].
+type inheritError string
+
+func (e inheritError) Error() string { return string(e) }
+
+// Is reports whether target is [ErrNoAuth].
+func (inheritError) Is(target error) bool { return target == ErrNoAuth }
+
+func (a *aclResolver) cannotCopyError(path string) error {
+	return inheritError(fmt.Sprintf("the ACL of %s cannot be copied, because %s; get ADMIN permission on that path, or %s",
+		a.displayPath(path), hiddenACLReason, chooseACL))
+}
+
+// childACL returns the ACL that a new child of parent inherits. found is the ACL of parent.
+func (a *aclResolver) childACL(ctx context.Context, parent string, found pathACL) ([]wire.ACL, error) {
+	copiesAlways := a.c.cfg.ParentACL
+	switch {
+	case !copiesAlways && (found.missing || inherit.IsPublic(found.entries)):
+		return wire.WorldACL(), nil
+	case found.redacted:
+		return nil, a.cannotCopyError(parent)
+	case copiesAlways:
+		return found.entries, nil
+	}
+
+	lockedOut, err := a.locksOutCreator(ctx, found.entries)
+	if err != nil {
+		return nil, err
+	}
+	if lockedOut {
+		return nil, inheritError(fmt.Sprintf("the ACL of %s would not let this session read, write and delete what it creates there; get the permissions cdrw on that path, or %s",
+			a.displayPath(parent), chooseACL))
+	}
+	return found.entries, nil
+}
+
+// locksOutCreator reports whether acl lets the session create a znode, but not use a znode that has the same ACL.
+func (a *aclResolver) locksOutCreator(ctx context.Context, acl []wire.ACL) (bool, error) {
+	const use = wire.PermAll &^ wire.PermAdmin
+	onlyCreates := func(p wire.Perm) bool { return p&wire.PermCreate != 0 && p&use != use }
+
+	// Most ACLs have no such entry, which saves the request for the session's identities.
+	if !slices.ContainsFunc(acl, func(e wire.ACL) bool { return onlyCreates(e.Perms) }) {
+		return false, nil
+	}
+
+	if a.serverIDs == nil {
+		ids, err := a.c.WhoAmI(ctx)
+		if err != nil && !errors.Is(err, ErrUnsupported) { // before 3.7, only the digest identities are known
+			return false, err
+		}
+		a.serverIDs = append([]wire.Identity{}, ids...)
+	}
+	return onlyCreates(GrantedPerms(acl, a.c.Identities(), a.serverIDs)), nil
+}
+
+// prefetchParents reads the ACLs of the parents in txn concurrently, so that a large transaction does not take a
+// round trip for each. It leaves missing parents and errors to lookUp.
+func (a *aclResolver) prefetchParents(ctx context.Context, txn []wire.MultiOp) {
+	var parents []string
+	seen := make(map[string]bool)
+	for _, op := range txn {
+		if parent := Parent(op.Create.Path); lacksACL(op) && !seen[parent] {
+			parents = append(parents, parent)
+			seen[parent] = true
+		}
+		seen[op.Create.Path] = true
+	}
+	if len(parents) < 2 {
+		return
+	}
+
+	found := make([]*pathACL, len(parents))
+	_ = await.ForEach(ctx, len(parents), func(ctx context.Context, i int) error {
+		acl, err := a.c.readPathACL(ctx, parents[i])
+		if err == nil && !acl.missing {
+			found[i] = &acl
+		}
+		return err
+	})
+
+	for i, acl := range found {
+		if acl != nil {
+			a.aclByPath[parents[i]] = *acl
+		}
+	}
+}
+
+// errMissingAncestor means that a new znode has no parent yet, so its transaction will almost certainly fail.
+var errMissingAncestor = errors.New("an ancestor of the znode is missing")
+
+// probe finds out whether the servers would reject a transaction whose ACLs are unknown, for example because a znode
+// exists or a parent is missing. It sends the transaction without data, and with a final check that always fails. If
+// rejected is true, s or err has the result that the transaction itself would have had.
+func (c *Conn) probe(ctx context.Context, s *txnWithReads) (rejected bool, err error) {
+	txn := slices.Clone(s.txn)
+	for i, op := range txn {
+		if isCreate(op.Op) { // of a kind that all servers support
+			txn[i] = CreateOp(op.Create.Path, nil, CreateOptions{Sequential: isSequential(op)})
+		}
+		txn[i].Data = nil
+	}
+	txn = append(txn, CheckOp(emptyTxnPath, math.MaxInt32))
+
+	var sent txnWithReads
+	if err := c.sendTxnAndReads(ctx, &sent, txn, s.reads); err != nil {
+		return true, err
+	}
+	if len(sent.results) != len(txn) {
+		return true, wire.ErrLength
+	}
+
+	results := sent.results[:len(s.txn)]
+	switch {
+	case !slices.ContainsFunc(results, func(r wire.MultiResult) bool { return r.Err != wire.CodeOK }):
+		return false, nil
+	case s.plainCreatePath != "":
+		return true, codeError(results[0].Err)
+	}
+
+	s.results, s.replies = results, sent.replies
+	return true, nil
+}

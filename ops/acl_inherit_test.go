@@ -1,0 +1,82 @@
+package ops_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
+)
+
+func assertSubtreeHasACL(t *testing.T, c *ops.Conn, root string, want []ops.ACL) {
+	t.Helper()
+	for v, err := range c.Scan(t.Context(), root, ops.ScanOptions{ACL: true}) {
+		require.NoError(t, err, "Scan")
+		assert.Equal(t, want, v.ACL, "ACL of %s", v.Path)
+	}
+}
+
+func TestNewZnodesInheritTheACLOfARestrictedParent(t *testing.T) {
+	t.Parallel()
+	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
+	c, ctx := clustertest.Dial(t, p.Addr), t.Context()
+	must.Get(c.Create(ctx, "/private", nil, ops.CreateOptions{ACL: loopbackACL}))(t)
+	must.Get(c.Create(ctx, "/open", nil, ops.CreateOptions{}))(t)
+	create := func(path string) ops.Op { return ops.CreateOp(path, nil, ops.CreateOptions{}) }
+
+	p.Counts()
+	must.Get(c.Create(ctx, "/private/plain", nil, ops.CreateOptions{}))(t)
+	must.Get(c.Create(ctx, "/private/a/b/c", nil, ops.CreateOptions{Parents: true}))(t)
+	must.Get(c.Create(ctx, "/private/e-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}))(t)
+	must.Get(c.Multi(ctx, []ops.Op{create("/open/m"), create("/private/m"), create("/private/m/child")}))(t)
+	assert.Zero(t, p.Counts()[wire.OpSetACL], "ACLs that were corrected after the value was stored")
+
+	assertSubtreeHasACL(t, c, "/private", loopbackACL)
+	assertSubtreeHasACL(t, c, "/open", wire.WorldACL())
+}
+
+func TestCreateReadsEachParentACLOnce(t *testing.T) {
+	t.Parallel()
+	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
+	c, ctx := clustertest.Dial(t, p.Addr), t.Context()
+
+	p.Counts()
+	must.Get(c.Create(ctx, "/a/b/c/d", nil, ops.CreateOptions{Parents: true}))(t)
+	counts := p.Counts()
+	assert.Equal(t, 4, counts[wire.OpGetACL], "ACLs read for three missing parents")
+	assert.Equal(t, 4, counts[wire.OpCreate], "creates for three missing parents")
+
+	must.Get(c.Create(ctx, "/a/e", nil, ops.CreateOptions{Parents: true}))(t)
+	assert.Equal(t, 1, p.Counts()[wire.OpGetACL], "ACLs read for an existing parent")
+
+	must.Get(c.Create(ctx, "/a/f", nil, ops.CreateOptions{ACL: wire.WorldACL()}))(t)
+	assert.Zero(t, p.Counts()[wire.OpGetACL], "ACLs read for an explicit ACL")
+}
+
+// A rival creates the missing parent with a restricted ACL, after the client has found it missing.
+func TestCreateInheritsFromAParentThatARivalHasJustCreated(t *testing.T) {
+	t.Parallel()
+	server := clustertest.First(clustertest.Start(t, 1))
+	p := wiretest.NewProxy(t, server)
+	c, rival, ctx := clustertest.Dial(t, p.Addr), clustertest.Dial(t, server), t.Context()
+
+	p.Counts()
+	p.Hold()
+	done := make(chan error, 1)
+	go func() {
+		_, err := c.Create(ctx, "/parent/child", nil, ops.CreateOptions{Parents: true})
+		done <- err
+	}()
+	testwait.Until(t, "the parent's ACL is requested", func() bool { return p.Peek()[wire.OpGetACL] == 1 })
+
+	must.Get(rival.Create(ctx, "/parent", nil, ops.CreateOptions{ACL: loopbackACL}))(t)
+	p.Release()
+	require.NoError(t, <-done, "Create")
+	assertSubtreeHasACL(t, c, "/parent", loopbackACL)
+}

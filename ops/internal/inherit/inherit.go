@@ -1,0 +1,18 @@
+// Package inherit holds the rule that decides whether a new znode inherits the ACL of its parent.
+package inherit
+
+import "github.com/zooctl/zooctl/ops/wire"
+
+// IsPublic reports whether every client may list and create the children of a znode with this ACL. Such a znode
+// is shared on purpose, like a root that only an administrator may change, so its children do not inherit the ACL.
+func IsPublic(acl []wire.ACL) bool {
+	const public = wire.PermCreate | wire.PermRead
+
+	var perms wire.Perm
+	for _, e := range acl {
+		if e.Scheme == "world" {
+			perms |= e.Perms
+		}
+	}
+	return perms&public == public
+}

@@ -1,0 +1,190 @@
+# By default, a data command neither leaks nor destroys.
+
+- promise: A new znode inherits the ACL of a restricted parent.
+  file: ops/acl_inherit.go
+  old: 'found.missing || inherit.IsPublic(found.entries)'
+  new: 'true || inherit.IsPublic(found.entries)'
+  package: ./ops
+  test: TestNewZnodesInheritTheACLOfARestrictedParent
+
+- promise: A new znode below a public parent is open.
+  file: ops/internal/inherit/inherit.go
+  old: 'wire.PermCreate | wire.PermRead'
+  new: 'wire.PermAll'
+  package: ./cmd/znode
+  test: TestScript/cli/inherit_acl
+
+- promise: An inherited ACL never locks out the creator.
+  file: ops/acl_inherit.go
+  old: 'if lockedOut {'
+  new: 'if false && lockedOut {'
+  package: ./cmd/znode
+  test: TestScript/cli/inherit_acl
+
+- promise: An export directory keeps an open child of a private parent open.
+  file: ops/backup/tree.go
+  old: 'if restricted.visit(n) {'
+  new: 'if restricted.visit(n) && false {'
+  package: ./cmd/znode
+  test: TestScript/cli/inherit_acl
+
+- promise: An import reads no ACL for a directory that it leaves unchanged.
+  file: ops/backup/plan.go
+  old: '			if t.action == Create {'
+  new: '			if true {'
+  package: ./ops/backup
+  test: TestApplyOfDirectoryReadsOnlyTheACLsThatNewZnodesInherit
+
+- promise: A write outside the shell needs an absolute path.
+  file: cmd/cli/relative_paths.go
+  old: 'err = argument.RequireAbsolute(a.Shell.Getenv, arg)'
+  new: 'err = nil'
+  package: ./cmd
+  test: TestCommandsSuggestedByErrorMessagesCanBeRun/relative_paths
+
+- promise: A transaction outside the shell needs absolute paths.
+  file: cmd/znode/txn.go
+  old: 'err != nil && !a.Shell.InShell'
+  new: 'err != nil && false'
+  package: ./cmd
+  test: TestCommandsSuggestedByErrorMessagesCanBeRun/relative_paths
+
+- promise: A move to a bare name is rejected.
+  file: cmd/znode/internal/transfer/move.go
+  old: 'to.IsLocal() && !to.Marked'
+  new: 'false'
+  package: ./cmd
+  test: TestCommandsSuggestedByErrorMessagesCanBeRun/relative_paths
+
+- promise: find needs a path outside the shell.
+  file: cmd/znode/find.go
+  old: 'len(roots) == 0 && !a.Shell.InShell'
+  new: 'false'
+  package: ./cmd
+  test: TestCommandsSuggestedByErrorMessagesCanBeRun/relative_paths
+
+- promise: A copy does not open a restricted znode.
+  file: cmd/internal/data/mutation/plan.go
+  old: 'if s.Opens {'
+  new: 'if false {'
+  package: ./cmd/znode
+  test: TestScript/cli/copy_opens_znode
+
+- promise: apply --watch keeps a restricted ACL.
+  file: ops/backup/compare.go
+  old: 'opens && i.KeepRestricted'
+  new: 'false'
+  package: ./cmd/znode
+  test: TestScript/cli/copy_opens_znode
+
+- promise: Variables with different chroots are rejected.
+  file: cmd/internal/ensemble/target/selection.go
+  old: 'r.chrootOf(selected) == r.chrootOf(other)'
+  new: 'true'
+  package: ./cmd
+  test: TestCommandsSuggestedByErrorMessagesCanBeRun/wrong_ensemble
+
+- promise: Variables that agree select the context.
+  file: cmd/internal/ensemble/target/selection.go
+  old: 'len(r.conflicts(s)) == 0 {'
+  new: 'false {'
+  package: ./cmd
+  test: TestCommandsSuggestedByErrorMessagesCanBeRun/wrong_ensemble
+
+- promise: An empty stdin does not erase a value.
+  file: cmd/znode/set.go
+  old: 'stat.DataLength > 0'
+  new: 'stat.DataLength < 0'
+  package: ./cmd
+  test: TestCommandsSuggestedByErrorMessagesCanBeRun/erased_data
+
+- promise: Remove checks version 0.
+  file: ops/znode_remove.go
+  old: '		if opts.IfVersion != nil {'
+  new: '		if opts.IfVersion != nil && *opts.IfVersion != 0 {'
+  package: ./ops
+  test: TestVersionCheckIsOptionalWhenRemovingZnode
+
+- promise: A bare value does not change the type of a field.
+  file: cmd/internal/data/mutation/field_check.go
+  old: 'newType == typeOf(old) {'
+  new: 'true {'
+  package: ./cmd/znode
+  test: TestScript/cli/update_field_checks
+
+- promise: Pruning does not ignore a value that has no file.
+  file: ops/backup/compare.go
+  old: 'n.anyData && i.Prune && len(f.Data) > 0'
+  new: 'false'
+  package: ./cmd/znode
+  test: TestScript/cli/hand_made_directory
+
+- promise: The commands of zkCli.sh take paths literally.
+  file: cmd/znode/patterns.go
+  old: 'a.ParsedLine().LiteralPaths'
+  new: 'false'
+  package: ./cmd/znode
+  test: TestScript/cli/zkcli_literal_paths
+
+- promise: A restore without its chroot needs a path.
+  file: cmd/znode/source_chroot.go
+  old: 't.Chroot != ""'
+  new: 't != nil'
+  package: ./cmd
+  test: TestCommandsSuggestedByErrorMessagesCanBeRun/wrong_ensemble
+
+- promise: A wrong password in an ACL is rejected.
+  file: cmd/internal/data/mutation/acl_check.go
+  old: 'k.wrongPasswordUser != "" && !k.lockoutUncertain'
+  new: 'false'
+  package: ./cmd/znode
+  test: TestScript/cli/wrong_password
+
+- promise: A mirror hides placeholders.
+  file: cmd/znode/mirror.go
+  old: 'm.watchOpts.HideKeepers = true'
+  new: 'm.watchOpts.HideKeepers = false'
+  package: ./cmd/znode
+  test: TestScript/cli/mirror_placeholder
+
+- promise: An export without children replaces no backup that has some.
+  file: cmd/znode/internal/transfer/export.go
+  old: 'e.Znodes <= 1'
+  new: 'false'
+  package: ./cmd
+  test: TestCommandsSuggestedByErrorMessagesCanBeRun/erased_data
+
+- promise: A copy without children replaces no backup that has some.
+  file: cmd/znode/internal/transfer/existing_export.go
+  old: '!hasChildren(ctx, tree) &&'
+  new: 'false &&'
+  package: ./cmd
+  test: TestCommandsSuggestedByErrorMessagesCanBeRun/erased_data
+
+- promise: A password in a connection string is not printed.
+  file: cmd/internal/ensemble/target/redact.go
+  old: '"***" + text[at:]'
+  new: 'text'
+  package: ./cmd/znode
+  test: TestScript/cli/password_in_servers
+
+- promise: An export does not replace a dangling symbolic link.
+  file: internal/sys/atomicfile/atomicfile.go
+  old: 'os.Readlink(name); err == nil'
+  new: 'os.Readlink(name); false && err == nil'
+  package: ./cmd
+  test: TestCommandsSuggestedByErrorMessagesCanBeRun/erased_data
+
+- promise: A TLS key alone enables TLS.
+  file: cmd/internal/ensemble/target/tls.go
+  old: ' || t.Key != ""'
+  new: ''
+  package: ./cmd/znode
+  test: TestScript/cli/password_in_servers
+
+- promise: A transaction must be UTF-8.
+  file: cmd/znode/txn.go
+  old: 'lines.UTF8 = true'
+  new: 'lines.UTF8 = false'
+  package: ./cmd
+  test: TestCommandsSuggestedByErrorMessagesCanBeRun/text_encodings
