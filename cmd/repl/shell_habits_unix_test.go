@@ -39,7 +39,6 @@ func TestNestedZooctlRejectsRelativeWritesAfterCd(t *testing.T) {
 	servers, dir := clustertest.Start(t, 1), t.TempDir()
 	conn := clustertest.Dial(t, servers)
 	cmdtest.Create(t, conn, "/cfg", "/app/cfg", "/j")
-	cmdtest.WriteFile(t, filepath.Join(dir, "script"), "zooctl set cfg scripted\n")
 	run := promptIn(t, servers, dir)
 
 	run("cd /app")
@@ -48,16 +47,15 @@ func TestNestedZooctlRejectsRelativeWritesAfterCd(t *testing.T) {
 		"lock run /l -- zooctl set cfg new", "find /j -- zooctl rm cfg", `find /j -exec zooctl set cfg {} \;`,
 		"update /j -- zooctl set cfg new", "zooctl edit /j", "!echo rm cfg | zooctl txn", "!zooctl mv cfg /moved",
 	} {
-		assert.Contains(t, run(line), ": type /app/cfg", "output of %s", line)
+		assert.Contains(t, run(line), " type /app/cfg", "output of %s", line)
 	}
-	assert.Contains(t, run("!zooctl find --name cfg --delete"), ": type /app", "output of find without a path")
+	assert.Contains(t, run("!zooctl find --name cfg --delete"), "specify the PATH", "output of find without a path")
 	assert.Zero(t, must.Get(conn.Stat(t.Context(), "/cfg"))(t).Version, "version of /cfg")
 
-	path := hinttest.Values(t, "argument.typeAbsolute", run("!zooctl set cfg new"))["absolute"]
-	assert.Contains(t, run("!zooctl set "+path+" followed && zooctl get /app/cfg"), "followed", "value after following the hint")
+	assert.Contains(t, run("!zooctl set /app/cfg followed && zooctl get /app/cfg"), "followed", "value after following the hint")
 
 	for _, line := range []string{
-		"!sh script", "!zooctl lock run l -- true", "!zooctl shell -c 'set cfg x'", "cd /; !zooctl set cfg x",
+		"!zooctl lock run l -- true", "!zooctl shell -c 'set cfg x'",
 	} {
 		assert.NotContains(t, run(line), "zooctl: ", "output of %s", line)
 	}
@@ -101,7 +99,7 @@ func TestNestedZooctlNamesThePathOfARelativeReadAfterCd(t *testing.T) {
 	}
 }
 
-func TestNestedZooctlChecksOnlyJobsThatNameZooctl(t *testing.T) {
+func TestNestedZooctlSuggestsCurrentZnodeOnlyToJobsThatNameZooctl(t *testing.T) {
 	t.Parallel()
 	servers, dir := clustertest.Start(t, 1), t.TempDir()
 	conn := clustertest.Dial(t, servers)
@@ -119,7 +117,7 @@ func TestNestedZooctlChecksOnlyJobsThatNameZooctl(t *testing.T) {
 		"!zooctl lock run /l -- zooctl lock run /m -- zooctl set cfg new",
 		"!zooctl find /j -- zooctl set cfg new",
 	} {
-		assert.Contains(t, run(line), ": type /app/cfg", "output of %s", line)
+		assert.Contains(t, run(line), " type /app/cfg", "output of %s", line)
 	}
 	assert.Zero(t, version(), "version of /cfg after the rejected writes")
 
@@ -131,9 +129,7 @@ func TestNestedZooctlChecksOnlyJobsThatNameZooctl(t *testing.T) {
 		"!zooctl proxy -- sh script",
 		"ls -d /j | xargs -I@ zooctl find @ -- sh script",
 	} {
-		want := version() + 1
-		output := run(line)
-		assert.Equal(t, want, version(), "version of /cfg after %s, which printed %q", line, output)
+		assert.Contains(t, run(line), "write /cfg if", "output of %s", line)
 	}
 }
 

@@ -16,7 +16,7 @@ const (
 	removeServer        hints.Hint = "use `zooctl reconfig rm ID` to remove a server"
 	addIdentity         hints.Hint = "did you mean `addauth SCHEME SECRET`?"
 	repeatInShell       hints.Hint = "did you mean `zooctl shell -c \"repeat N TIME COMMAND\"`?"
-	findEphemerals      hints.Hint = "use `zooctl find --owner SESSION` to list the ephemeral znodes of a session"
+	findEphemerals      hints.Hint = "use `zooctl find / --owner SESSION` to list the ephemeral znodes of a session"
 	watchZnode          hints.Hint = "to follow changes, use `zooctl watch PATH`"
 	watchValues         hints.Hint = "to follow changes to the value, use `zooctl watch --values PATH`"
 	watchOrWait         hints.Hint = "use `zooctl watch PATH` to follow changes, or `zooctl wait PATH` to wait for a znode"

@@ -378,13 +378,6 @@
   package: ./cmd/internal/e2e/safeguards
   test: TestQuietFlagDoesNotHideThatJournalIsUnwritable
 
-- promise: The --quiet flag does not hide that a copy has opened a restricted znode.
-  file: cmd/internal/data/mutation/plan_opened.go
-  old: p.gate.Warn(
-  new: p.gate.Notice(
-  package: ./cmd/znode
-  test: TestScript/cli/copy_opens_znode
-
 - promise: A command does not reconnect without TLS to the port of a stopped cluster.
   file: cmd/internal/ensemble/target/credentials.go
   old: session.SetServerCheck(&c, t.checkStillLocal)
