@@ -36,7 +36,7 @@ func TestPollingDetectsChangesThatWatchesMissed(t *testing.T) {
 	require.NoError(t, err)
 
 	must.Get(c.Create(ctx, "/created", nil, ops.CreateOptions{ACL: hidden}))(t)
-	must.Get(c.Create(ctx, "/children/a", nil, ops.CreateOptions{}))(t)
+	must.Get(c.Create(ctx, "/children/a", nil, ops.CreateOptions{ACL: open}))(t)
 	must.Get(c.Set(ctx, "/changed", nil, ops.Any))(t)
 	require.NoError(t, c.Delete(ctx, "/deleted", ops.Any))
 

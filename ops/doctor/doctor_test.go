@@ -148,7 +148,7 @@ func TestDoctorReportsWorldWritableLocksAndQueues(t *testing.T) {
 	for _, path := range []string{
 		"/team/a/q/entries/entry-100-0000000000", "/team/a/q/taken", "/team/half/workers", "/team/job.done", "/team/config/x", "/open/lock-0000000001",
 	} {
-		create(t, c, path, 0, ops.CreateOptions{})
+		create(t, c, path, 0, ops.CreateOptions{ACL: wire.WorldACL()})
 	}
 
 	var found []string

@@ -73,7 +73,7 @@ func (e *ensemble) move(from, to string) error {
 
 func TestResumingMoveFailsIfSourceHasNewZnodes(t *testing.T) {
 	e := newEnsemble(t)
-	for i, to := range []string{"@app.json", "dir", "/copy"} {
+	for i, to := range []string{"@app.json", "@dir/", "/copy"} {
 		e.create("/app/a", "/app/b/c")
 		_, err := e.copy("/app", to)
 		require.NoError(t, err)
@@ -101,7 +101,7 @@ func TestResumingMoveFailsIfSourceHasNewZnodes(t *testing.T) {
 func TestBackupWithPasswordHashesIsNotOverwrittenByBackupWithoutThem(t *testing.T) {
 	e := newEnsemble(t)
 	e.create("/app/secret")
-	for _, to := range []string{"@app.json", "dir"} {
+	for _, to := range []string{"@app.json", "@dir/"} {
 		_, err := e.copy("/app", to)
 		require.NoError(t, err)
 	}
@@ -110,7 +110,7 @@ func TestBackupWithPasswordHashesIsNotOverwrittenByBackupWithoutThem(t *testing.
 	_, err := e.conn.SetACL(t.Context(), "/app/secret", acl, ops.Any)
 	require.NoError(t, err)
 
-	for _, to := range []string{"@app.json", "dir"} {
+	for _, to := range []string{"@app.json", "@dir/"} {
 		_, err := e.copy("/app", to)
 		assert.ErrorIs(t, err, ops.ErrNoAuth, "Copy to %s", to)
 	}
