@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/report/monitoring"
 	"github.com/zooctl/zooctl/ops/health"
 )
@@ -45,12 +44,12 @@ func verdictMetrics(ensemble string, level health.Level) string {
 // that a check with an invalid flag or a missing context keeps its label.
 func ensembleLabel(a *cli.App) string {
 	chosen, _ := a.ChosenEnsemble() // the check reports this error
-	label := cmp.Or(chosen.Context, chosen.Cluster, target.RedactServers(chosen.Servers), "default")
+	label := cmp.Or(chosen.Context, chosen.Cluster, chosen.Servers, "default")
 	if a.Line.Ensemble.Count() > 0 {
 		return label
 	}
 	line := a.ParsedLine() // cobra does not parse the flags after an invalid one
-	return cmp.Or(line.Value("context"), line.Value("cluster"), target.RedactServers(line.Value("servers")), label)
+	return cmp.Or(line.Value("context"), line.Value("cluster"), line.Value("servers"), label)
 }
 
 // serverMetrics formats the state of the servers. Unknown metrics are omitted.

@@ -39,6 +39,7 @@ func TestNestedZooctlRejectsRelativeWritesAfterCd(t *testing.T) {
 	servers, dir := clustertest.Start(t, 1), t.TempDir()
 	conn := clustertest.Dial(t, servers)
 	cmdtest.Create(t, conn, "/cfg", "/app/cfg", "/j")
+	cmdtest.WriteFile(t, filepath.Join(dir, "script"), "zooctl set cfg scripted\n") // the editor
 	run := promptIn(t, servers, dir)
 
 	run("cd /app")
@@ -167,7 +168,7 @@ func TestErrorsForBashHabitsShowAWorkingForm(t *testing.T) {
 
 	const pipeline = "ls | grep config | xargs "
 	forms := hinttest.Values(t, "repl.chooseRemoval", run(pipeline+"rm"))
-	assert.Contains(t, run(pipeline+forms["znodes"]+" && get /config"), "no such znode", "output after deleting the znode")
+	assert.Contains(t, run("find / --name config | xargs "+forms["znodes"]+" && get /config"), "no such znode", "output after deleting the znode")
 	assert.FileExists(t, file)
 	run("undo; " + pipeline + forms["files"])
 	assert.NoFileExists(t, file)

@@ -70,11 +70,10 @@ func TestReadOnlySettingForLoopbackIPAppliesToLocalhost(t *testing.T) {
 	w.Send(fmt.Sprintf("context add ro -z %[1]s --read-only; context add rw -z %[1]s; use ro; use rw; use %s\r", server, alias))
 	w.Shows("(read-only) " + alias + " />")
 
-	// A sourced script that runs "connect HOST:PORT" may write to the server, even though the interactive shell is
-	// read-only. When the script finishes, the shell must return to read-only mode.
+	// The setting also applies in a sourced script that runs "connect HOST:PORT".
 	cmdtest.WriteFile(t, script, "connect "+server+"\ncreate /scripted\n")
 	w.Send("source " + script + "\r")
-	w.Shows("\n/scripted\n")
+	w.Shows("create /scripted: the connection is read-only")
 	w.Shows("(read-only) " + server + " />")
 }
 

@@ -22,10 +22,10 @@ import (
 // The value is nil if the command cannot change an ACL. The znodes must remain deletable, so that the test can clean up
 // a shared ensemble.
 var lockouts = map[string][]string{
-	"acl set": {"-r /app world:anyone:dr digest:bob:@~/wrong", "/app/x world:anyone:r ip:10.0.0.0/8"},
+	"acl set": {"-r /app world:anyone:dr digest:ann:@~/right", "/app/x world:anyone:r ip:10.0.0.0/8"},
 	"acl add": {"/app/x digest:bob:@~/right:r"},
 	"acl rm":  {"/app/x digest:bob"},
-	"import":  {"~/closed.yaml /app --overwrite", "~/app.yaml --overwrite --map-acl digest:bob=digest:bob:@~/wrong"},
+	"import":  {"~/closed.yaml /app --overwrite", "~/app.yaml --overwrite --map-acl digest:bob=digest:ann:@~/right"},
 	"apply":   {"~/closed.yaml /app"},
 	"cp":      {"@~/closed.yaml /app --overwrite"},
 	"undo":    {""},
@@ -107,7 +107,7 @@ func checkLockoutWarning(o *operator, line string) {
 	o.expectExit(77, "acl set /app/x world:anyone"+asBob, &dialog{})
 }
 
-func TestMistypedPasswordInNewACLCausesWarning(t *testing.T) {
+func TestMistypedPasswordInNewACLIsRejected(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -125,11 +125,14 @@ func TestMistypedPasswordInNewACLCausesWarning(t *testing.T) {
 		o.mustRun("mkdir /open")
 		o.mustRun("export /open ~/open.yaml")
 
-		for entry, warns := range map[string]bool{"digest:bob:@~/wrong": true, "digest:bob:@~/right": false, "digest:ann:@~/wrong": false} {
+		for entry, rejected := range map[string]bool{"digest:bob:@~/wrong": true, "digest:bob:@~/right": false, "digest:ann:@~/wrong": false} {
 			line, d := strings.Replace(line, "%", entry, 1)+asBob, &dialog{}
 			status := o.run(line, d)
-			assert.LessOrEqual(t, status, 1, "exit code of %q:\n%s", line, &d.output)
-			assert.Equal(t, warns, strings.Contains(d.output.String(), "another password for bob"), "whether %q warns about the password:\n%s", line, &d.output)
+			assert.Equal(t, rejected, status == 77, "whether %q exits with 77; the code is %d:\n%s", line, status, &d.output)
+			assert.Equal(t, rejected, strings.Contains(d.output.String(), "another password for bob"), "whether %q names the password:\n%s", line, &d.output)
+			if !rejected {
+				assert.LessOrEqual(t, status, 1, "exit code of %q:\n%s", line, &d.output)
+			}
 			o.mustRun("rm -f /new")
 		}
 	}

@@ -215,6 +215,7 @@ func changesBetween(before, after map[string]string) (changes []string) {
 func (m dryRunModel) compare(line dryRunCase, afterRun func()) (text string, listed, changed []string) {
 	m.values++
 	fill := strings.NewReplacer("P", m.oneOf(m.existing()...), "Q", m.oneOf(m.existing()...), "N", m.anyPath(), "V", fmt.Sprint(m.values)).Replace
+	m.writeFile("tree.json", "") // an export without children would not replace the previous one
 	for setup := range strings.SplitSeq(fill(line.setup), ";") {
 		if strings.Contains(setup, " -- ") {
 			m.runProcess(setup, &dialog{})

@@ -129,6 +129,7 @@ func (m *model) step() {
 	fill := strings.NewReplacer("P", p, "Q", m.oneOf(m.existing()...), "N", n, "V", m.value()).Replace
 	m.writeFile("txn", fill("set P 'V'\ncreate -s P/s-\nrm Q\n"))
 	if strings.Contains(command.line, "tree.json") {
+		m.writeFile("tree.json", "") // an export without children would not replace the previous one
 		m.mustRun(fill("export Q ~/tree.json"))
 	}
 
