@@ -168,7 +168,7 @@ func TestErrorsForBashHabitsShowAWorkingForm(t *testing.T) {
 
 	const pipeline = "ls | grep config | xargs "
 	forms := hinttest.Values(t, "repl.chooseRemoval", run(pipeline+"rm"))
-	assert.Contains(t, run("find / --name config | xargs "+forms["znodes"]+" && get /config"), "no such znode", "output after deleting the znode")
+	assert.Contains(t, run("ls -d /config | xargs "+forms["znodes"]+" && get /config"), "no such znode", "output after deleting the znode")
 	assert.FileExists(t, file)
 	run("undo; " + pipeline + forms["files"])
 	assert.NoFileExists(t, file)
