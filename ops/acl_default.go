@@ -79,13 +79,14 @@ func (c *Conn) mayAssumeOpenACL(ctx context.Context, txn []wire.MultiOp) bool {
 }
 
 // assignACLs returns a copy of txn in which each create operation without an explicit ACL has been given one.
+// After an error, it returns the operations up to the one that has caused it.
 func (a *aclResolver) assignACLs(ctx context.Context, txn []wire.MultiOp) ([]wire.MultiOp, error) {
 	txn = slices.Clone(txn)
 	for i := range txn {
 		op := &txn[i]
 		if lacksACL(*op) {
 			if err := a.assignACL(ctx, op); err != nil {
-				return nil, err
+				return txn[:i+1], err
 			}
 		}
 

@@ -3,28 +3,26 @@ package ops
 import (
 	"context"
 	"errors"
-	"fmt"
 	"math"
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops/internal/inherit"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-const chooseACL = "choose an ACL, as with --default-acl auth::cdrwa"
+func (a *aclResolver) inheritError(path, reason string) error {
+	return &session.InheritError{Path: a.displayPath(path), Reason: reason, Err: ErrNoAuth}
+}
 
-// inheritError reports that a new znode cannot get the ACL of its parent or recipe. It matches [ErrNoAuth].
-type inheritError string
-
-func (e inheritError) Error() string { return string(e) }
-
-// Is reports whether target is [ErrNoAuth].
-func (inheritError) Is(target error) bool { return target == ErrNoAuth }
+func isInheritError(err error) bool {
+	_, ok := errors.AsType[*session.InheritError](err)
+	return ok
+}
 
 func (a *aclResolver) cannotCopyError(path string) error {
-	return inheritError(fmt.Sprintf("the ACL of %s cannot be copied, because %s; get ADMIN permission on that path, or %s",
-		a.displayPath(path), hiddenACLReason, chooseACL))
+	return a.inheritError(path, "cannot be copied, because "+hiddenACLReason)
 }
 
 // childACL returns the ACL that a new child of parent inherits. found is the ACL of parent.
@@ -44,8 +42,7 @@ func (a *aclResolver) childACL(ctx context.Context, parent string, found pathACL
 		return nil, err
 	}
 	if lockedOut {
-		return nil, inheritError(fmt.Sprintf("the ACL of %s would not let this session read, write and delete what it creates there; get the permissions cdrw on that path, or %s",
-			a.displayPath(parent), chooseACL))
+		return nil, a.inheritError(parent, "would not let this session read, write and delete what it creates there")
 	}
 	return found.entries, nil
 }
@@ -105,11 +102,11 @@ func (a *aclResolver) prefetchParents(ctx context.Context, txn []wire.MultiOp) {
 // errMissingAncestor means that a new znode has no parent yet, so its transaction will almost certainly fail.
 var errMissingAncestor = errors.New("an ancestor of the znode is missing")
 
-// probe finds out whether the servers would reject a transaction whose ACLs are unknown, for example because a znode
-// exists or a parent is missing. It sends the transaction without data, and with a final check that always fails. If
-// rejected is true, s or err has the result that the transaction itself would have had.
-func (c *Conn) probe(ctx context.Context, s *txnWithReads) (rejected bool, err error) {
-	txn := slices.Clone(s.txn)
+// probe finds out whether the servers would reject one of the first n operations of a transaction whose ACLs are
+// unknown, for example because a znode exists or a parent is missing. It sends those operations without data, and with
+// a final check that always fails. If rejected is true, s or err has the result that the transaction would have had.
+func (c *Conn) probe(ctx context.Context, s *txnWithReads, n int) (rejected bool, err error) {
+	txn := slices.Clone(s.txn[:n])
 	for i, op := range txn {
 		if isCreate(op.Op) { // of a kind that all servers support
 			txn[i] = CreateOp(op.Create.Path, nil, CreateOptions{Sequential: isSequential(op)})
@@ -126,7 +123,7 @@ func (c *Conn) probe(ctx context.Context, s *txnWithReads) (rejected bool, err e
 		return true, wire.ErrLength
 	}
 
-	results := sent.results[:len(s.txn)]
+	results := sent.results[:n]
 	switch {
 	case !slices.ContainsFunc(results, func(r wire.MultiResult) bool { return r.Err != wire.CodeOK }):
 		return false, nil
@@ -134,6 +131,9 @@ func (c *Conn) probe(ctx context.Context, s *txnWithReads) (rejected bool, err e
 		return true, codeError(results[0].Err)
 	}
 
+	for range s.txn[n:] {
+		results = append(results, wire.MultiResult{Op: wire.OpError, Err: wire.CodeRuntimeInconsistency})
+	}
 	s.results, s.replies = results, sent.replies
 	return true, nil
 }

@@ -76,8 +76,8 @@ func (c *Conn) submitOnce(ctx context.Context, s *txnWithReads) error {
 	resolver.stopsAtMissing = false
 
 	// Callers rely on the reason that the servers give, such as ErrNodeExists.
-	if _, refused := errors.AsType[inheritError](err); refused || errors.Is(err, errMissingAncestor) {
-		if rejected, err := c.probe(ctx, s); rejected {
+	if isInheritError(err) || errors.Is(err, errMissingAncestor) {
+		if rejected, err := c.probe(ctx, s, len(sent)); rejected {
 			return err
 		}
 	}

@@ -42,9 +42,8 @@ func (c *Conn) createWithParents(ctx context.Context, scope *recipeScope, displa
 // ACL to inherit, so it reads no ACL twice.
 func (c *Conn) createInheriting(ctx context.Context, _ *recipeScope, displayPath string, op wire.MultiOp) (string, error) {
 	acl, err := c.prepareParent(ctx, Parent(op.Create.Path))
-	_, refused := errors.AsType[inheritError](err)
 	switch {
-	case refused: // createOne finds out whether the znode exists
+	case isInheritError(err): // createOne finds out whether the znode exists
 	case err != nil:
 		return "", wrapError("create", displayPath, err)
 	default:

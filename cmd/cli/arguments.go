@@ -74,6 +74,9 @@ func rejectDashAsOutput(cmd *cobra.Command, declared spec.Command, args []string
 
 	if last := len(declared.Args) - 1; declared.Traits&spec.WritesLastArgument != 0 && last < len(args) {
 		if args[last] == "-" || (args[last] == "@-" && declared.KindAt(last) == spec.Location) {
+			if declared.KindAt(last) == spec.Location {
+				return UsageErrorf(cmd, "%s: %s", args[last], strings.Replace(reason, "./-", "@./-", 1))
+			}
 			return UsageErrorf(cmd, "%s: %s", args[last], reason)
 		}
 	}

@@ -39,6 +39,7 @@ func (a *App) correctionFor(err error, p Problem) string {
 	case line.FirstUnknownFlag() != "" && a.lacksZnodeValue(cmd): // the flag may be the value, which must not be echoed
 		return ""
 	case p.Code == exit.Usage && (lacksHint || guess.IsMalformed(line)):
+	case p.Code == exit.Usage && guess.TakesFileAndPath(cmd) && cmd.Flags().NArg() == 2: // the file is taken for a relative path
 	case p.Code == exit.NotFound && lacksHint && guess.TakesFileAndPath(cmd):
 	default:
 		return ""

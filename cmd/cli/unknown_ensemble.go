@@ -7,6 +7,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/argument"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 )
 
 // checkUnknownEnsembles questions NAME:/PATH and HOST:PORT/PATH arguments that are being treated as relative
@@ -20,7 +21,8 @@ func (a *App) checkUnknownEnsembles(cmd *cobra.Command) (err error) {
 	for i, arg := range ownArguments(cmd) {
 		prefix, path, found := argument.CutEnsemble(arg)
 		switch {
-		case err != nil, !found, !declared.KindAt(i).IsZnode(), strings.Contains(prefix, "*"), a.Shell.Background:
+		case err != nil, !found, target.RedactServers(prefix) != prefix: // a warning would repeat a password
+		case !declared.KindAt(i).IsZnode(), strings.Contains(prefix, "*"), a.Shell.Background:
 		case (loadsTree || writes) && a.Shell.Dir == "/" && !strings.HasSuffix(prefix, ":"):
 			err = a.checkAddressAsTarget(cmd, prefix, path, loadsTree)
 		case declared.Access == spec.AccessRead && a.isMissing(cmd, a.Path(prefix)):

@@ -129,6 +129,25 @@ func (i *importer) inheritedACL(ctx context.Context, path string) inheritance {
 	return inherited
 }
 
+// checkMissingParents fails if the import has to create the parents of its root, and they cannot inherit an ACL. A dry
+// run would not notice that otherwise.
+func (i *importer) checkMissingParents(ctx context.Context) error {
+	createsRoot := len(i.tasks) > 0 && i.tasks[0].action == Create
+	if !createsRoot || ops.Parent(i.root) == "/" {
+		return nil
+	}
+
+	// Missing parents get the ACL that the root would inherit.
+	refusal := i.inheritedACL(ctx, i.root).err
+	if refusal == nil {
+		return nil
+	}
+	if _, exists, err := i.conn.Exists(ctx, ops.Parent(i.root)); exists || err != nil {
+		return nil // the write reports any error
+	}
+	return refusal
+}
+
 // checkNewACL records the first new znode that the source leaves unrestricted although the configured default ACL is
 // restricted.
 func (i *importer) checkNewACL(ctx context.Context, n sourceNode, t task) {

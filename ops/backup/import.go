@@ -173,6 +173,10 @@ func NewPlan(ctx context.Context, c *ops.Conn, tree Tree, o ImportOptions) (*Pla
 		return p, &DiffersError{i.firstDifferent, i.counts[Change]}
 	}
 
+	if err := i.checkMissingParents(ctx); err != nil {
+		return p, err
+	}
+
 	i.matchEarlierImport()
 	return p, nil
 }

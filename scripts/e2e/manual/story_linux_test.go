@@ -109,6 +109,7 @@ func TestDocumentedPermissionsAreSufficient(t *testing.T) {
 		{"barrier enter", "1 -1", "barrier enter $P -n 1"},
 		{"--layout", "", "queue push $P a --layout qn; zooctl queue work $P --layout qn --until-empty -- true"},
 		{"barrier set", "", "barrier clear $P; zooctl barrier set $P"},
+		{"barrier clear", "", "barrier clear $P"},
 		{"latch hit", "1", "latch hit $P"},
 		{"counter", "", "counter add $P 1"},
 		{"status", "", "status $P; zooctl mirror $P mirrored --once"},

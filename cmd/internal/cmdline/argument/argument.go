@@ -70,6 +70,8 @@ func Absolute(dir, arg string) string {
 	return dir
 }
 
+const notAbsolute = ": the path of a znode must begin with /"
+
 // RequireAbsolute rejects a relative path for a write outside the shell. Such a path would start at the root, but it
 // is usually a name from the listing of another znode.
 func RequireAbsolute(getenv func(string) string, arg string) error {
@@ -77,9 +79,13 @@ func RequireAbsolute(getenv func(string) string, arg string) error {
 		return nil
 	}
 
-	err := &failure.UsageError{Reason: shellquote.Word(arg) + ": the path of a znode must begin with /"}
-	promptDir := getenv(target.EnvPromptDir)
 	address, path, hasAddress := CutEnsemble(arg)
+	if redacted := target.RedactServers(address); redacted != address {
+		return &failure.UsageError{Reason: redacted + path + notAbsolute, Hint: "select the servers with -z HOST:PORT, and log in with --auth"}
+	}
+
+	err := &failure.UsageError{Reason: shellquote.Word(arg) + notAbsolute}
+	promptDir := getenv(target.EnvPromptDir)
 	switch {
 	case hasAddress:
 		err.Hint = "to use the server " + address + ", write -z " + address + " " + path + "; " + znodeHint("/", arg)
@@ -119,6 +125,8 @@ func (r Reader) Znode(arg string) (string, target.Ensemble, error) {
 		return r.trimTrailingSlash(arg), target.Ensemble{}, nil
 	case name == "":
 		return "", target.Ensemble{}, r.rejectArgument(arg, "the name of a context is missing before the colon: expected CONTEXT:/PATH", "put the name of a context (a saved connection) before the colon; ")
+	case target.RedactServers(name) != name:
+		return "", target.Ensemble{}, &failure.Failure{Op: "context", Path: target.RedactServers(name), Err: err, Hint: listContexts.With()}
 	}
 	return "", target.Ensemble{}, &failure.Failure{Op: "context", Path: name, Err: err, Hint: listContexts.With() + "; " + znodeHint(r.Dir, arg)}
 }

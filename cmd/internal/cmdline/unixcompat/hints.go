@@ -9,7 +9,7 @@ const (
 	grepBinary       hints.Hint = "to search binary data as text, run `zooctl get PATH | grep -a RE`"
 	showCzxid        hints.Hint = "znodes have no inode number; the closest equivalent is the czxid, which `zooctl stat PATH` shows"
 	showACL          hints.Hint = "to see who may access a znode, run `zooctl acl get PATH`"
-	listAsJSON       hints.Hint = "this flag of Unix ls is not supported; use `zooctl ls -l -o json` to print all metadata of each child, or `zooctl find` to filter znodes"
+	listAsJSON       hints.Hint = "this flag of Unix ls is not supported; use `zooctl ls -l -o json` to print all metadata of each child, or `zooctl find PATH` to filter znodes"
 	findParents      hints.Hint = "to list only the znodes that have children, run `zooctl find PATH -type d`"
 	findPaths        hints.Hint = "to print full paths, run `zooctl find PATH`"
 	findByName       hints.Hint = "to select znodes by name, run `zooctl find PATH -name PATTERN`; to exclude them instead, put ! before -name"

@@ -114,7 +114,7 @@ func (r *Resolver) lookupTarget(ctx context.Context, c Ensemble) (*Target, error
 		if named, _ := r.NamedEnsemble(c.Context); named.Cluster != "" {
 			return findCluster(ctx, named.Cluster)
 		}
-		return nil, &failure.Failure{Op: "context", Path: c.Context, Err: err}
+		return nil, &failure.Failure{Op: "context", Path: RedactServers(c.Context), Err: err}
 	}
 	return contextTarget(c.Context, found)
 }

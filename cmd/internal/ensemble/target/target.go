@@ -7,13 +7,15 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 )
 
 const (
-	startServers hints.Hint = "run `zooctl cluster status {name}` to check the servers, `zooctl cluster heal {name}` to end pauses and partitions, or `zooctl cluster up {name}` to start those that are down"
-	createChroot hints.Hint = "the chroot {chroot} is missing: `zooctl create -p PATH` creates it with its first znode"
+	startServers    hints.Hint = "run `zooctl cluster status {name}` to check the servers, `zooctl cluster heal {name}` to end pauses and partitions, or `zooctl cluster up {name}` to start those that are down"
+	allowInheriting hints.Hint = "ask an administrator to run `zooctl acl add {path} SCHEME:ID:cdrwa` for your identity, or choose an ACL for the new znodes with --default-acl ENTRY,…"
+	createChroot    hints.Hint = "the chroot {chroot} is missing: `zooctl create -p PATH` creates it with its first znode"
 )
 
 // Ensemble identifies an ensemble by connection string, local cluster name or context name.
@@ -81,6 +83,10 @@ func (t *Target) String() string { return strings.Join(t.Servers, ",") + t.Chroo
 
 // Hint returns a target-specific hint for err, or "" if there is none.
 func (t *Target) Hint(err error, path string) string {
+	if bad, ok := errors.AsType[*session.InheritError](err); ok {
+		return allowInheriting.With(pattern.Escape(bad.Path))
+	}
+
 	switch {
 	case t.Cluster != "" && errors.Is(err, ops.ErrNoServer) && !errors.Is(err, session.ErrWriteKeepsDisconnecting):
 		return startServers.With(t.Cluster)

@@ -22,7 +22,7 @@ import (
 
 const (
 	copyLocal  hints.Hint = "run `zooctl cp {from} {to}` to copy it into ZooKeeper instead"
-	markTarget hints.Hint = "run `zooctl mv {from} {znode}` to rename the znode, or `zooctl mv {from} {directory}` to move it out of the ensemble into a local directory"
+	markTarget hints.Hint = "run `zooctl mv {from} {znode}` to rename the znode, or `zooctl mv {from} {local}` to move it out of the ensemble into a local file or directory"
 	finishMove hints.Hint = "a move to this destination is unfinished: run `zooctl mv {arguments}` to resume it"
 )
 
@@ -210,9 +210,15 @@ func moveArguments(from, to location.Location, opts backup.ImportOptions) []stri
 func unmarkedTargetError(from, to location.Location) error {
 	name := strings.TrimSuffix(to.Arg, "/")
 	sibling := strings.TrimSuffix(from.Arg, from.Path) + path.Join(ops.Parent(from.Path), name)
+
+	local := "@" + name + "/"
+	if slices.Contains([]string{".yaml", ".yml", ".json", ".jsonl", ".ndjson", ".gz", ".zst"}, path.Ext(to.Arg)) {
+		local = "@" + name
+	}
+
 	return &failure.Failure{Op: to.Command, Path: from.Path, Err: &failure.UsageError{
 		Reason: "the destination " + to.Arg + " must begin with / for a znode, or with @ for a local file or directory",
-		Hint:   markTarget.With(from.Arg, sibling, "@"+name+"/"),
+		Hint:   markTarget.With(from.Arg, sibling, local),
 	}}
 }
 

@@ -188,3 +188,38 @@
   new: 'lines.UTF8 = false'
   package: ./cmd
   test: TestCommandsSuggestedByErrorMessagesCanBeRun/text_encodings
+
+- promise: A script keeps the safeguards of a context after connect.
+  file: cmd/internal/ensemble/target/member.go
+  old: 'pinned.origins = append(pinned.origins, used)'
+  new: '_ = used'
+  package: ./cmd/repl
+  test: TestScript/cli/shell_line_state
+
+- promise: A script on stdin must be UTF-8.
+  file: cmd/repl/shell.go
+  old: 'script.UTF8 = true'
+  new: 'script.UTF8 = false'
+  package: ./cmd
+  test: TestCommandsSuggestedByErrorMessagesCanBeRun/text_encodings
+
+- promise: A sourced script must be UTF-8.
+  file: cmd/repl/source.go
+  old: 'text.UTF8 = true'
+  new: 'text.UTF8 = false'
+  package: ./cmd
+  test: TestCommandsSuggestedByErrorMessagesCanBeRun/text_encodings
+
+- promise: The znodes of a quota inherit no ACL.
+  file: ops/znode_quota.go
+  old: 'if c.InheritsACL() {'
+  new: 'if false {'
+  package: ./cmd/znode
+  test: TestScript/cli/quota_parents
+
+- promise: A job does not start if its record cannot inherit an ACL.
+  file: ops/request_submit.go
+  old: 'c.probe(ctx, s, len(sent))'
+  new: 'c.probe(ctx, s, len(s.txn))'
+  package: ./cmd/znode
+  test: TestScript/cli/inherit_acl
