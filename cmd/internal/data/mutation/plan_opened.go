@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-const openFirst hints.Hint = "add --ignore acl to keep the ACLs of the destination, or open the znode first with `zooctl acl set {path} world:anyone:cdrwa`"
+const openFirst hints.Hint = "add --ignore acl to keep the ACLs of the destination, or first open each such znode, as with `zooctl acl set {path} world:anyone:cdrwa`; the plan command lists them"
 
 // Opened returns the restricted znodes that are open to every client in the source. See [backup.Step.Opens].
 func (p *Plan) Opened() []string { return p.opened }
