@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/kdctest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
 // checkInheritance creates znodes in several ways below a parent that grants everything to identity, and checks that
@@ -63,4 +64,15 @@ func TestNewZnodesInheritEntriesOfEverySchemeOnApache(t *testing.T) {
 	})
 
 	t.Run("ip", func(t *testing.T) { checkInheritance(t, server, "ip:127.0.0.0/8") })
+}
+
+func TestNewZnodesInheritCertificateEntries(t *testing.T) {
+	testkind.ApacheJars(t, "the test needs a server with a TLS port")
+	t.Parallel()
+
+	dir := wiretest.Certificates(t)
+	secure, plain := tlsServer(t, dir)
+
+	checkInheritance(t, secure, "auth:", "--tls-ca", dir+"/ca.pem", "--tls-cert", dir+"/client.pem")
+	cmdtest.Run(t, 77, plain, "get", "/private-auth/db/password")
 }
