@@ -60,7 +60,7 @@ var faultCases = []faultCase{
 	{text: "mv /t /u", idempotent: true},
 	{text: "txn<create /n v\nset /t/a w\n", mayBeUnknown: true},
 	{text: "import e.yaml /u", before: "zooctl export /t e.yaml", idempotent: true},
-	{text: "apply conf /t --prune", before: "mkdir conf; cp w conf/a; cp w conf/c", idempotent: true},
+	{text: "apply conf /t --prune", before: "mkdir conf; touch conf/.value; cp w conf/a; cp w conf/c", idempotent: true},
 	{text: "undo", before: "zooctl rm -r /t", idempotent: true},
 	// The setup command reduces the permissions of world:anyone, because ClickHouse Keeper cannot combine
 	// world:anyone:cdrwa with another entry. The new entry uses the "digest" scheme, because Keeper has no "ip" scheme.
