@@ -36,10 +36,8 @@ An attempt does not count as a failure if CMD exits with code 75 (try again late
 terminate CMD by signalling the worker twice. With -I, an item that cannot be passed as a
 command-line argument becomes a dead letter immediately.
 
-Without --halt, the worker exits with code 0 even if items have become dead letters.
-
 Exit codes:
-  1    with --halt, the queue has a dead letter, even one from another worker or an earlier run
+  1    with --until-empty, the queue has a dead letter that is newer than this worker; with --halt, it has any dead letter
   141  the output pipe was closed, and CMD failed or its output was lost; the item is requeued without counting an attempt, unless --limit has passed`,
 		Example: `  zooctl queue work /todo -j 4 --prefix --until-empty -- ./convert.sh
   zooctl queue work /videos -I {} -- ffmpeg -i {} {}.webm`,
