@@ -8,7 +8,7 @@ const flagsHelp = `Every command accepts these flags, before or after the comman
 connects to the ensemble given by the first of these that is set:
 
   1. --servers, --cluster or --context
-  2. ZOOCTL_SERVERS, ZOOCTL_CLUSTER or ZOOCTL_CONTEXT, in this order
+  2. ZOOCTL_SERVERS, ZOOCTL_CLUSTER or ZOOCTL_CONTEXT; if several are set, they must agree
   3. your last 'context use', 'cluster use' or 'cluster up'
   4. 127.0.0.1:2181
 
@@ -28,8 +28,8 @@ to save them under a name.
   --auth kerberos          use your ticket cache
   --auth kerberos:@KEYTAB  use a keytab
 
-zooctl does not accept passwords on the command line. Any --tls-… flag enables TLS, except the key
-and password flags. Certificates may be in PEM, PKCS12 or JKS format.`
+zooctl does not accept passwords on the command line. Any --tls-… flag enables TLS, except the
+password flags. Certificates may be in PEM, PKCS12 or JKS format.`
 
 const patternsHelp = `A glob pattern is a PATH with wildcards that matches multiple znodes. Quote the
 pattern so that your shell does not expand it to local file names.
@@ -235,8 +235,9 @@ worker's processes, as when systemd stops a whole unit, the item is returned wha
 code, and the attempt is not counted. An attempt that ends in SIGKILL does count, unless zooctl sent
 that signal.
 
-With --until-empty, a signalled worker exits with code 0 only if no work remains. Otherwise it
-terminates itself with the signal, which a shell reports as 128 plus the signal number.`
+With --until-empty, a signalled worker exits with code 1 if its queue has a new dead letter, and
+with code 0 if no work remains. Otherwise it terminates itself with the signal, which a shell
+reports as 128 plus the signal number.`
 
 const outputHelp = `Output is formatted for people on a terminal, and for scripts when piped. Use -o
 to get JSON or YAML.

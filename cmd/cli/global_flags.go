@@ -30,7 +30,7 @@ func (a *App) GlobalFlags(flags *pflag.FlagSet) {
 	flags.BoolVarP(&a.Yes, "yes", "y", a.Yes, "answer yes to all confirmation prompts")
 	flags.Var(&a.connectTimeout, "connect-timeout", "`TIME`: how long to wait for a connection; setting this flag also makes zooctl retry refused connections")
 	flags.Var(&a.sessionTimeout, "session-timeout", "`TIME`: how long the session survives without contact with a server")
-	flags.Var(&a.timeout, "timeout", "`TIME`: time limit for the command's ZooKeeper operations; does not apply to jobs, watches or the shell; use -w to limit a wait")
+	flags.Var(&a.timeout, "timeout", "`TIME`: time limit for the command's ZooKeeper operations; does not apply to jobs, watches or the shell; after the name of a command that waits by default, a time other than 0 means -w")
 	flags.BoolVar(&a.readOnly, "read-only", a.readOnly, "reject commands that write")
 	flags.BoolVar(&a.fenced, "fenced", a.fenced, "write only if the calling script still holds its locks; otherwise exit with code 79 (lost)")
 	flags.BoolVar(&a.Quiet, "quiet", a.Quiet, "print only errors and warnings, as for cron; a busy lock or a timeout is reported only by the exit code")

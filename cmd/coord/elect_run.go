@@ -33,8 +33,8 @@ leader.
 When CMD exits, zooctl resigns and returns CMD's exit code. With --rejoin, zooctl keeps rejoining
 the election until it receives SIGTERM or SIGINT. If leadership is lost or someone runs 'elect
 resign', zooctl terminates the job before the next candidate takes over. The leader forwards SIGHUP
-as a reload signal to CMD's process group, or only to CMD with --signal-scope command. Standbys
-ignore SIGHUP.
+to CMD as a reload signal. Standbys ignore SIGHUP. CMD must stay in the foreground, because its
+daemons are terminated when it exits.
 
 Curator's LeaderLatch and LeaderSelector, and kazoo's Election, can join the same election. A
 candidate creates a znode for each of them, so Curator counts it as three participants. 'lock ls'
