@@ -141,3 +141,29 @@ func TestImportRestoresSequenceNumberEvenIfItSkipsAHugeDataVersion(t *testing.T)
 	assert.NoError(t, err, "Create /app/q/item-")
 	assert.Equal(t, "/app/q/item-0000000005", made, "Create /app/q/item-: created path")
 }
+
+func TestImportSkipsOnlyTheCountersThatQueuesAndPoolsDoNotUse(t *testing.T) {
+	const huge = "\nno_data: true\nsequence: 2000000\nversion: 2000000"
+	queue := func(records ...string) []string {
+		return append([]string{"path: /r", "path: /r/entries"}, records...)
+	}
+	pool := func(records ...string) []string {
+		return append([]string{"path: /r", "path: /r/dead", "path: /r/done", "path: /r/leader", "path: /r/tasks", "path: /r/waiting", "path: /r/workers"}, records...)
+	}
+
+	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	for name, test := range map[string]struct {
+		records []string
+		want    error
+	}{
+		"tickets":           {queue("path: /r/taken" + huge), nil},
+		"delayed item":      {queue("path: /r/taken"+huge, "path: /r/taken/entry-100-0000000007"), nil},
+		"tasks of a worker": {pool("path: /r/given", "path: /r/given/w"+huge, "path: /r/given/w/task-0000000007"), nil},
+		"dead letters":      {queue("path: /r/taken", "path: /r/dead"+huge, "path: /r/dead/letter-0001999999"), backup.ErrCounters},
+		"no queue":          {[]string{"path: /r", "path: /r/taken" + huge}, backup.ErrCounters},
+	} {
+		opts := backup.ImportOptions{Path: "/" + name, OnMessage: func(text string) { t.Errorf("%s: warning %q", name, text) }}
+		_, err := backup.Apply(t.Context(), c, treeOf(t, test.records...), opts)
+		assert.ErrorIs(t, err, test.want, "Apply, %s", name)
+	}
+}

@@ -13,6 +13,12 @@ func IsCounterUnused(znode string, exists func(path string) bool) bool {
 	return hasRunRecord(znode, exists) || isWorkBookkeeping(znode, exists)
 }
 
+// NamesItsChildren reports whether znode is a part of a queue or pool whose persistent children are named after items
+// or tasks. Such a name may end in a sequence number, but that does not come from the counter of znode.
+func NamesItsChildren(znode string, exists func(path string) bool) bool {
+	return path.Base(znode) != QueueDead && isWorkBookkeeping(znode, exists)
+}
+
 // hasRunRecord reports whether znode has a record of the jobs that ran under it as a lock. Without one, an idle lock
 // cannot be told from an ID generator.
 func hasRunRecord(znode string, exists func(path string) bool) bool {
