@@ -29,6 +29,9 @@ type request struct {
 	body  wire.Record
 	watch *watcher // the watch that the request sets, or nil
 
+	// onReply, if set, is called by the goroutine that reads the reply, before it reads the next frame.
+	onReply func(wire.Code)
+
 	unfenced bool // ignore the locks from [Fence] and [FenceAt]
 }
 
@@ -286,6 +289,9 @@ func (c *Conn) completeCall(xid int32, out callOutcome) {
 		k.transport.noteRoundTrip(time.Since(k.startedAt))
 		if k.watch != nil { // register it before reading the next frame, which may be its event
 			c.watches.add(k.watch, k.op, out.code, c.Seen())
+		}
+		if k.onReply != nil {
+			k.onReply(out.code)
 		}
 	}
 

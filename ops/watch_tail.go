@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/zk/zpath"
-	"github.com/zooctl/zooctl/ops/internal/catchup"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -46,6 +45,7 @@ type Tail struct {
 
 	mu          sync.Mutex
 	notices     []Notice
+	gone        []bool         // for each notice, whether its last event is a deletion
 	index       map[string]int // position in notices, by path
 	overflowed  bool
 	seenAtClose *Mark       // value of Seen when Close was called
@@ -55,7 +55,7 @@ type Tail struct {
 // Tail watches the znodes at paths and their child lists or, if recursive is set, their whole subtrees. The
 // znodes need not exist yet. Every change after Tail returns is reported, until ctx is done or [Tail.Close]
 // is called. The servers keep the watches for as long as the connection lasts, so a Tail should have its own
-// session.
+// session; see [Conn.Clone].
 //
 // Most programs should use Changes in package ops/watch instead.
 func (c *Conn) Tail(ctx context.Context, paths []string, recursive bool) (*Tail, error) {
@@ -79,7 +79,7 @@ func (c *Conn) Tail(ctx context.Context, paths []string, recursive bool) (*Tail,
 			hasNotices: make(chan struct{}, 1),
 			index:      make(map[string]int),
 		}
-		t.catchUpHook = catchup.NewHook[Notice, Visit](catchUpTail{t})
+		t.catchUpHook = newCatchUpHook(t)
 
 		if err := s.addTail(t); err != nil {
 			return err
@@ -134,6 +134,8 @@ func (t *Tail) setPersistentWatches(ctx context.Context) error {
 		case t.transport.hitUnsupportedOp.Load():
 			return errDisconnected
 		case errors.Is(err, ErrUnsupported):
+			return nil
+		case errors.Is(err, wire.CodeMarshallingError): // the answer of a server with WatchManagerOptimized
 			return nil
 		case err != nil:
 			return err
@@ -229,9 +231,15 @@ func (t *Tail) takeNotices() ([]Notice, Mark, error) {
 	}
 
 	all := t.notices
-	t.notices = nil
-	clear(t.index)
+	t.clearNotices()
 	return all, seen, nil
+}
+
+// clearNotices drops the pending notices. The caller must hold t.mu.
+func (t *Tail) clearNotices() {
+	t.notices = nil
+	t.gone = nil
+	clear(t.index)
 }
 
 // takeAfterEnd returns the result of Take for a Tail that was closed or has lost its connection.
@@ -284,16 +292,18 @@ func (t *Tail) addEvent(typ wire.EventType, path string, zxid int64) bool {
 	case ok:
 	case len(t.notices) == maxNotices:
 		t.overflowed = true
-		t.notices = nil
+		t.clearNotices()
 		t.index = nil
 	default:
 		i = len(t.notices)
 		t.index[path] = i
 		t.notices = append(t.notices, Notice{Path: path})
+		t.gone = append(t.gone, false)
 	}
 
 	if !t.overflowed {
 		t.notices[i].add(typ, zxid)
+		t.gone[i] = typ == wire.EventNodeDeleted
 	}
 	t.wakeReader()
 	return !t.overflowed

@@ -53,7 +53,7 @@ changes made by other clients. Outages and invalid source files do not make it e
 znode that is open in the source keeps its ACL, with a warning.
 
 Exit codes:
-  1   with --dry-run, changes are needed
+  1   a live source had no consistent state, and nothing was changed; with --dry-run, changes are needed
   65  another client changed a znode after the comparison; that znode was not overwritten
   73  a restricted znode would be opened, or --prune found a value without a .value file; nothing was changed`,
 		Example: `  zooctl apply conf/ /app --prune

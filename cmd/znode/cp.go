@@ -22,6 +22,7 @@ type cpFlags struct {
 	aclMappings []string
 	ignore      []string
 	noCounters  bool
+	stable      bool
 }
 
 func newCp(a *cli.App) *cobra.Command {
@@ -42,14 +43,17 @@ A destination directory must be new or empty. With --overwrite, it may also cont
 of the same subtree. In that case, the earlier files are replaced, and all other files except
 dotfiles are deleted. An incomplete copy never replaces an existing file or directory.
 
+A live subtree is copied as it was at one moment, as by 'export'.
+
 Exit codes:
+  1   no consistent state was found; no znodes were written; a local copy is written, to TO.unstable if TO exists
   65  the input is invalid, or the sequence counters need a higher --max-advance; the message says if znodes were written
   73  existing znodes at TO differ from the source, or --overwrite would open a restricted znode; nothing was changed`,
 		Example: `  zooctl cp /app /copies/app
   zooctl cp prod:/app conf/
   zooctl cp disk:/var/lib/zookeeper:/app /app --at before-delete`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.MayWrite(spec.Location, spec.Location, spec.WritesLastArgument, spec.LikeUnixTool("cp"), spec.UsesMutationPipeline, spec.ExitCodes(exit.CannotCreate), spec.IfEmpty("nothing would change")),
+		Annotations: spec.MayWrite(spec.Location, spec.Location, spec.WritesLastArgument, spec.LikeUnixTool("cp"), spec.UsesMutationPipeline, spec.ExitCodes(exit.No, exit.CannotCreate), spec.IfEmpty("nothing would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return f.run(a, cmd, args)
 		},
@@ -58,6 +62,7 @@ Exit codes:
 	cmd.Flags().BoolVar(&f.opts.Overwrite, "overwrite", false, "overwrite znodes that differ, or replace an existing file or directory")
 	cmd.Flags().BoolVar(&f.noCounters, "no-counters", false, noCountersHelp)
 	cmd.Flags().StringArrayVar(&f.ignore, "ignore", nil, copyIgnoreHelp)
+	cmd.Flags().BoolVar(&f.stable, "stable", true, stableHelp)
 	addKeepExistingFlag(cmd, &f.opts.KeepExisting)
 	addDryRunFlag(cmd, &f.opts.DryRun)
 	addMapACLFlag(cmd, &f.aclMappings)
@@ -77,6 +82,7 @@ func (f *cpFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	}
 
 	env := locationflags.Env(a, cmd)
+	env.SinglePass = !f.stable
 	from, to := env.Parse(args[0]), env.Parse(args[1])
 	if len(f.aclMappings) > 0 && to.IsLocal() {
 		return cli.UsageErrorf(cmd, "--map-acl requires a znode path as the destination")
@@ -111,7 +117,7 @@ func (f *cpFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	}
 
 	n, err := transfer.Copy(ctx, from, to, ignore, f.opts)
-	if err == nil && source != "" {
+	if err == nil && source != "" && !n.Kept {
 		err = localfile.WriteError(to.Path, mirror.SetSource(to.Path, source))
 	}
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/locationflags"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
+	"github.com/zooctl/zooctl/cmd/internal/data/location"
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
@@ -20,6 +21,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
+
+const stableHelp = "read a live subtree as it was at one moment, or fail; --stable=false streams it in one pass, which can mix states"
 
 // exportResult is the JSON and YAML output of export.
 type exportResult struct {
@@ -31,6 +34,7 @@ type exportResult struct {
 func newExport(a *cli.App) *cobra.Command {
 	var opts backup.ExportOptions
 	var ignore []string
+	var stable bool
 	cmd := &cobra.Command{
 		Use:        "export PATH [FILE]",
 		SuggestFor: []string{"backup", "dump", "save"},
@@ -43,9 +47,8 @@ per znode), which suits large subtrees. Select the format with -o or with the fi
 .json or .jsonl. Append .zst or .gz to compress the file. An existing FILE is replaced only if the
 export is complete. Only you can read the file.
 
-Concurrent writes can make an export inconsistent. --stable reads the subtree twice, and records
-'stable: true' if nothing changed. For a FILE, it then makes up to two more attempts that follow the
-changes with a watch. They need ZooKeeper 3.6 or later, and a temporary file as large as the data.
+The export has the subtree as it was at one moment, even if clients write meanwhile. It needs a
+temporary file as large as the uncompressed data, and its output starts after the subtree is read.
 
 The export records which znodes were omitted, so that 'apply --prune' does not delete them. To
 export the password hashes in ACLs, use --auth with an identity that has the admin permission.
@@ -53,10 +56,10 @@ Container and TTL znodes are restored as persistent znodes. Quotas are reported 
 export records the chroot. To restore it without a chroot, give 'import' the destination PATH.
 
 Exit codes:
-  1   with --stable, no attempt found a consistent state
+  1   no consistent state was found; the export is marked as mixed, and goes to FILE.unstable if FILE exists
   65  PATH has no children, but the existing FILE has; FILE is not replaced
   77  some znodes are unreadable; the rest is exported, but an existing FILE is not replaced`,
-		Example: `  zooctl export /app app.yaml --stable
+		Example: `  zooctl export /app app.yaml
   zooctl export / -o json | zstd > "all-$(date +%F).jsonl.zst"`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Znode, spec.File.Optional(), spec.ExitCodes(exit.No, exit.BadData, exit.CannotCreate)),
@@ -70,20 +73,22 @@ Exit codes:
 			}
 			a.Selectors(cmd).CheckReach(path)
 
+			opts.SinglePass = !stable
 			opts.Omit = ignore.Paths
 			opts.NoACL = opts.NoACL || ignore.ACL
 
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				locationflags.Env(a, cmd).WarnOfQuotas(ctx, conn, path)
+				env := locationflags.Env(a, cmd)
+				env.WarnOfQuotas(ctx, conn, path)
 				if len(args) == 1 || localfile.IsStdout(args[1]) {
-					return exportToStdout(ctx, a, conn, path, opts)
+					return exportToStdout(ctx, a, env, conn, path, opts)
 				}
-				return exportFile(ctx, a, conn, path, args[1], opts)
+				return exportFile(ctx, a, env, conn, path, args[1], opts)
 			})
 		},
 	}
 
-	cmd.Flags().BoolVar(&opts.Stable, "stable", false, "export the subtree as it was at one moment, or fail")
+	cmd.Flags().BoolVar(&stable, "stable", true, stableHelp)
 	cmd.Flags().BoolVar(&opts.Ephemerals, "ephemerals", false, "include ephemeral znodes, which 'import' skips")
 	cmd.Flags().BoolVar(&opts.NoACL, "no-acl", false, "omit ACLs; on import, existing znodes keep their ACLs and new znodes get the default ACL")
 	cmd.Flags().BoolVar(&opts.NoCounters, "no-counters", false, noCountersHelp)
@@ -94,25 +99,21 @@ Exit codes:
 }
 
 // exportFile exports the subtree at path to the named file and prints the result.
-func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name string, opts backup.ExportOptions) error {
+func exportFile(ctx context.Context, a *cli.App, env *location.Env, conn *ops.Conn, path, name string, opts backup.ExportOptions) error {
 	bar := a.Progress("exported", 0)
 	opts.Progress = bar.Show
-	e, err := transfer.ExportFile(ctx, conn, sessionForWatch(a, conn), path, name, opts)
+	e, err := transfer.ExportFile(ctx, conn, path, name, opts)
 	bar.Stop()
 	if err != nil {
 		return err
 	}
 
-	if e.TempErr != nil && !e.Stable {
-		a.ErrorWarning("the export could not follow the changes: " + e.TempErr.Error())
-	}
-
-	switch unread := mutation.FormatZnodeCount(len(e.Unread)); {
-	case e.Kept && len(e.Unread) > 0:
-		a.ErrorWarning(name + " was not replaced, because " + unread + " could not be read; " + transfer.KeepEarlierCopy.With(name))
+	switch unread := mutation.FormatZnodeCount(e.Denied); {
+	case e.Kept && e.Mixed:
+		a.ErrorWarning(transfer.DescribeKept(name))
 	case e.Kept:
-		a.ErrorWarning(name + " was not replaced, because this export is not stable: name a new file")
-	case len(e.Unread) > 0:
+		a.ErrorWarning(name + " was not replaced, because " + unread + " could not be read; " + transfer.KeepEarlierCopy.With(name))
+	case e.Denied > 0:
 		a.ErrorNotice(name + " is written, but lacks " + unread + " that could not be read; any descendants are missing too")
 	}
 
@@ -126,23 +127,10 @@ func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name stri
 		}
 	}
 
-	return reportExportProblems(a, path, opts.Stable, e.Summary, e.Unread.OrNil())
+	return reportExportProblems(a, env, e.Summary, e.Flaws)
 }
 
-// sessionForWatch returns a source of separate sessions in a shell, whose own session would keep an export's watch.
-// Elsewhere it returns nil.
-func sessionForWatch(a *cli.App, shared *ops.Conn) transfer.SessionFunc {
-	if !a.Shell.InShell {
-		return nil
-	}
-
-	return func(ctx context.Context, f func(context.Context, *ops.Conn) error) error {
-		// The export must include the writes of earlier lines, even if it connects to another server.
-		return a.DoApart(ctx, func(c *ops.Config) { c.Seen = shared.Seen() }, f)
-	}
-}
-
-func exportToStdout(ctx context.Context, a *cli.App, conn *ops.Conn, path string, opts backup.ExportOptions) error {
+func exportToStdout(ctx context.Context, a *cli.App, env *location.Env, conn *ops.Conn, path string, opts backup.ExportOptions) error {
 	bar := a.Progress("exported", 0)
 	if localfile.IsRegular(a.Out) { // no progress bar for a pipe, whose reader may also write to the terminal
 		opts.Progress = bar.Show
@@ -160,15 +148,12 @@ func exportToStdout(ctx context.Context, a *cli.App, conn *ops.Conn, path string
 		err = localfile.WriteError("stdout", full)
 	}
 
-	return reportExportProblems(a, path, opts.Stable, s, err)
+	return reportExportProblems(a, env, s, err)
 }
 
-// reportExportProblems reports hidden password hashes and a failed --stable check.
-func reportExportProblems(a *cli.App, path string, stable bool, s backup.Summary, err error) error {
+// reportExportProblems warns of hidden password hashes, and returns the error to report for an export.
+func reportExportProblems(a *cli.App, env *location.Env, s backup.Summary, err error) error {
 	transfer.WarnOfHiddenHashes(a.ErrorWarning, s)
-	if err != nil || !stable || s.Stable {
-		return err
-	}
-	a.ShowProblem(cli.Problem{Op: "export", Path: path, Reason: "the subtree has changed during the export, so the file may mix two states", Code: exit.No})
-	return cli.Reported(exit.No)
+	mixed, rest := env.SplitUnstable(err)
+	return transfer.WorstFlaw(a.ErrorWarning, mixed, rest)
 }

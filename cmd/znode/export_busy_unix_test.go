@@ -22,12 +22,12 @@ func TestStableExportSaysThatItsTemporaryFileDidNotFit(t *testing.T) {
 		cmd.Args = append([]string{"sh", "-c", `ulimit -f 100 && exec "$@"`, "sh"}, cmd.Args...)
 	}
 
-	export := []string{"export", "/app", "app.jsonl.gz", "--stable", "--quiet"}
-	assert.Empty(t, f.run(0, "", export...), "output for a quiet subtree")
+	const export = "export /app app.jsonl.gz --quiet"
+	assert.Empty(t, f.messages(0, export), "messages for a quiet subtree")
 
-	f.busy = true
-	assert.Regexp(t, "could not follow the changes: cannot write a temporary file in .*; set TMPDIR", f.run(1, "", export...), "output")
+	f.makeBusy()
+	assert.Regexp(t, "cannot write a temporary file in .*; set TMPDIR", f.messages(1, export), "messages")
 
 	f.prepare = nil
-	assert.Empty(t, f.run(0, "", export...), "output with enough space")
+	assert.Empty(t, f.messages(0, export), "messages with enough space")
 }

@@ -54,6 +54,7 @@ func (f *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error 
 	f.warnedOpen = make(map[string]bool)
 
 	env := locationflags.Env(a, cmd)
+	env.SinglePass = f.watch // the next round corrects a mix of states
 	f.source = parseSource(env, args)
 	if f.source.IsLocal() {
 		f.file = f.source.Path
@@ -145,6 +146,7 @@ func (f *applyFlags) compareAndPrint(ctx context.Context, a *cli.App, g *mutatio
 
 // runPlan prints the changes that apply would make. The exit code is 1 if there are any.
 func (f *applyFlags) runPlan(a *cli.App, cmd *cobra.Command) error {
+	f.source.SinglePass = true // a plan writes nothing, and its exit code 1 must mean only that there are changes
 	cmd.SetContext(dryrun.With(cmd.Context(), &dryrun.Log{}))
 	g, err := a.Gate(cmd)
 	if err != nil {

@@ -298,6 +298,7 @@ func (w *hookWriter) Write(p []byte) (int, error) {
 	return w.Buffer.Write(p)
 }
 
+// Without a usable spool, an export streams the znodes, and then compares them with a second scan.
 func TestExportRecordsWhetherSubtreeChangedWhileBeingRead(t *testing.T) {
 	_, c := startWithAuth(t, alice)
 	for _, path := range []string{"/s", "/s/a", "/s/b"} {
@@ -305,22 +306,29 @@ func TestExportRecordsWhetherSubtreeChangedWhileBeingRead(t *testing.T) {
 	}
 
 	ctx := t.Context()
+	setACL := func() error { _, err := c.SetACL(ctx, "/s/b", wire.WorldACL(), ops.Any); return err }
 	for name, change := range map[string]func() error{
-		"nothing":  func() error { return nil },
-		"data":     func() error { _, err := c.Set(ctx, "/s/b", []byte("old"), ops.Any); return err },
-		"ACL":      func() error { _, err := c.SetACL(ctx, "/s/b", wire.WorldACL(), ops.Any); return err },
-		"children": func() error { _, err := c.Create(ctx, "/s/c", nil, ops.CreateOptions{}); return err },
-		"outside":  func() error { _, err := c.Create(ctx, "/other", nil, ops.CreateOptions{}); return err },
+		"nothing":     func() error { return nil },
+		"data":        func() error { _, err := c.Set(ctx, "/s/b", []byte("old"), ops.Any); return err },
+		"ACL":         setACL,
+		"omitted ACL": setACL,
+		"children":    func() error { _, err := c.Create(ctx, "/s/c", nil, ops.CreateOptions{}); return err },
+		"outside":     func() error { _, err := c.Create(ctx, "/other", nil, ops.CreateOptions{}); return err },
 	} {
 		w := &hookWriter{once: func() {
 			assert.NoError(t, change(), "changing a znode during the export")
 		}}
 
-		want := name == "nothing" || name == "outside"
-		s, err := backup.Export(ctx, c, "/s", w, backup.ExportOptions{Stable: true})
-		require.NoError(t, err, "Export /s, %s", name)
+		want := name == "nothing" || name == "outside" || name == "omitted ACL"
+		s, err := backup.Export(ctx, c, "/s", w, backup.ExportOptions{Spool: fullDisk{}, NoACL: name == "omitted ACL"})
+		if want {
+			require.NoError(t, err, "Export /s, %s", name)
+		} else {
+			require.ErrorIs(t, err, backup.ErrUnstable, "Export /s, %s", name)
+		}
 		assert.Equal(t, want, s.Stable, "Export /s, %s: Stable", name)
 		assert.Equal(t, want, strings.Contains(w.String(), `"stable":true`), "Export /s, %s: whether the file is marked stable", name)
+		assert.Equal(t, !want, strings.Contains(w.String(), `"mixed":true`), "Export /s, %s: whether the file is marked mixed", name)
 	}
 }
 

@@ -6,6 +6,8 @@
 //
 // # Guarantees
 //
+// An Export has the subtree of one moment, even if clients write meanwhile, or it fails with [ErrUnstable].
+//
 // An Export followed by an Import preserves persistent znodes, their data and their ACLs. Import changes
 // nothing if an existing znode differs from the file, unless overwriting is enabled. It can be interrupted at
 // any time and run again. While it runs, only the importing session's identity has access beyond the ACLs in
@@ -37,6 +39,8 @@
 //     instead.
 //   - denied marks a znode that the exporter could not read, and omitted marks a znode that it excluded.
 //   - sequence and version hold the [Counters].
+//   - In the end record, stable marks the subtree of one moment. mixed marks an export that looked for such a
+//     state, but found none.
 //   - In the header, chroot is the chroot of the exporting session, if it has one. A reader also accepts it as data
 //     of the form "chroot=/PATH".
 //

@@ -1,6 +1,8 @@
 package backup
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -9,10 +11,15 @@ import (
 	"io"
 	"iter"
 	"strings"
+	"time"
 
+	"github.com/zooctl/zooctl/internal/zk/unstable"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
+
+// ErrUnstable reports that an export found no consistent state, because clients kept changing the subtree.
+var ErrUnstable = unstable.Err
 
 // ExportOptions selects what Export writes.
 type ExportOptions struct {
@@ -20,22 +27,26 @@ type ExportOptions struct {
 	Ephemerals bool     // include ephemeral znodes
 	NoACL      bool     // omit ACLs; on import, existing znodes keep theirs and new znodes get the default ACL
 	NoCounters bool     // omit [Counters]
-	Stable     bool     // read the subtree twice to detect concurrent changes
 	Omit       []string // see [Subtree.Omit]
 
-	// Spool is an optional empty file that lets a Stable export succeed while clients write. The export stores
-	// the uncompressed subtree in the file, and follows the changes with a recursive watch. That needs ZooKeeper
-	// 3.6 or later. The watch lasts as long as the connection, so the export should have its own session.
-	// If the export cannot use the file and the file has a Truncate method, the export empties it.
+	// SinglePass streams the znodes as they are read, without a second session or a temporary file. Concurrent
+	// writes can then leave a mix of states, which Export does not notice.
+	SinglePass bool
+
+	// Spool is an optional empty file to use instead of a temporary file. If the export cannot use the file and the
+	// file has a Truncate method, the export empties it.
 	Spool io.ReadWriteSeeker
 
 	Progress Progress
+
+	searchTime time.Duration // replaces maxSearchTime in tests
 }
 
 // Summary describes a file that was written.
 type Summary struct {
 	Znodes int  `json:"znodes"`
 	Stable bool `json:"stable"`           // the file is a consistent point-in-time snapshot
+	Mixed  bool `json:"mixed,omitempty"`  // the export looked for a consistent state, but found none
 	Hidden int  `json:"hidden"`           // ACL entries without their password hash, see [IsHidden]
 	Denied int  `json:"denied,omitempty"` // znodes that could not be read
 }
@@ -55,46 +66,77 @@ func (s *Summary) add(n Node) {
 	}
 }
 
-// Export writes the subtree at root to w. If some znodes cannot be read, the error is an [ops.Failures] and
-// the file contains the rest.
+// Export writes the subtree at root to w, as it was at one moment. To follow concurrent writes, it opens a second
+// session with a recursive watch, and stores the uncompressed subtree in a temporary file. It writes to w only
+// afterwards.
+//
+// Two errors leave a complete file, and can occur together. If no consistent state is found, the error matches
+// [ErrUnstable], and the file is marked as mixed. If some znodes cannot be read, the error contains an
+// [ops.Failures], and the file has the rest.
 func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o ExportOptions) (Summary, error) {
-	e := &exporter{conn: c, root: root, firstScan: newFingerprint(), progress: o.Progress}
+	if err := ops.CheckPath(root); err != nil {
+		return Summary{}, &ops.Error{Op: "export", Path: root, Err: err}
+	}
+
 	tree := &Subtree{Conn: c, Path: root, Ephemerals: o.Ephemerals, NoACL: o.NoACL, Omit: o.Omit}
-	e.chroot = chrootOf(tree)
+	e := &exporter{chroot: chrootOf(tree), progress: o.Progress}
 
-	if o.Stable && o.Spool != nil {
-		// Without a snapshot, the two scans below decide the result and report any error.
-		if s, err := takeSnapshot(ctx, tree, o.Spool, o.Progress); err == nil {
-			tree.snapshot = s
-		} else {
-			freeSpool(o.Spool)
+	file := &spool{file: o.Spool}
+	defer file.close()
+
+	var cause *unstable.Error
+	if !o.SinglePass {
+		taker := snapshotTaker{tree: tree, spool: file, progress: o.Progress, searchTime: cmp.Or(o.searchTime, maxSearchTime)}
+		var err error
+		if tree.snapshot, err = taker.take(ctx); err != nil && !errors.As(err, &cause) {
+			return Summary{}, err
 		}
 	}
 
-	needsSecondScan := o.Stable && tree.snapshot == nil
-	if needsSecondScan {
-		tree.onVisit = e.firstScan.add
+	// Without a snapshot, the export is still consistent if a second scan agrees with it.
+	firstScan := newFingerprint(o.NoACL)
+	if cause != nil {
+		file.empty()
+		tree.onVisit = firstScan.add
 	}
 
-	err := e.writeFile(ctx, Without(tree, Ignore{Counters: o.NoCounters}), w, o.Format, func() error {
-		e.denied = tree.Denied
-		if !needsSecondScan {
-			e.Stable = tree.snapshot != nil
-			return nil
+	err := e.writeFile(ctx, Without(tree, Ignore{Counters: o.NoCounters}), w, o.Format, func() (err error) {
+		if cause != nil {
+			e.Mixed, err = hasChanged(ctx, tree, firstScan, o.Progress)
 		}
-		return e.checkStable(ctx, o.Omit)
+		e.Stable = err == nil && !o.SinglePass && !e.Mixed && len(tree.Denied) == 0
+		return err
 	})
 	if err != nil {
 		return e.Summary, err
 	}
-	return e.Summary, e.denied.OrNil()
+
+	if !e.Mixed {
+		return e.Summary, tree.Denied.OrNil()
+	}
+	cause.Root = root
+	return e.Summary, errors.Join(&ops.Error{Op: "export", Path: root, Err: cause}, tree.Denied.OrNil())
 }
 
-// Write writes a tree to w.
+// Write writes a tree to w. The copy of a [File] is marked as stable or mixed if the file is.
 func Write(ctx context.Context, t Tree, w io.Writer, f Format, p Progress) (Summary, error) {
 	e := exporter{chroot: chrootOf(t), progress: p}
-	err := e.writeFile(ctx, t, w, f, func() error { return nil })
+	err := e.writeFile(ctx, t, w, f, func() error {
+		e.Stable, e.Mixed = marksOf(t)
+		return nil
+	})
 	return e.Summary, err
+}
+
+// marksOf returns the marks in the end record of a tree that has been read completely.
+func marksOf(t Tree) (stable, mixed bool) {
+	switch t := t.(type) {
+	case *File:
+		return t.stable, t.mixed
+	case *filteredTree:
+		return marksOf(t.Tree)
+	}
+	return false, false
 }
 
 // writeFile writes a complete export. It calls check just before writing the end record.
@@ -112,7 +154,7 @@ func (e *exporter) writeFile(ctx context.Context, t Tree, w io.Writer, f Format,
 		err = check()
 	}
 	if err == nil {
-		err = out.writeRecord(record{End: &e.Znodes, Stable: &e.Summary.Stable})
+		err = out.writeRecord(record{End: &e.Znodes, Stable: &e.Stable, Mixed: e.Mixed})
 	}
 	return errors.Join(err, out.finish())
 }
@@ -121,12 +163,8 @@ func (e *exporter) writeFile(ctx context.Context, t Tree, w io.Writer, f Format,
 type exporter struct {
 	Summary
 
-	conn      *ops.Conn
-	root      string
-	chroot    string // chroot to record in the header
-	firstScan fingerprint
-	denied    ops.Failures
-	progress  Progress
+	chroot   string // chroot to record in the header
+	progress Progress
 }
 
 func (e *exporter) writeNodes(out *writer, nodes iter.Seq2[Node, error]) error {
@@ -142,40 +180,47 @@ func (e *exporter) writeNodes(out *writer, nodes iter.Seq2[Node, error]) error {
 	return nil
 }
 
-// checkStable scans the subtree a second time and sets Summary.Stable. If no znode has changed, the export is
-// a consistent snapshot of the moment between the two scans.
-func (e *exporter) checkStable(ctx context.Context, patterns []string) error {
-	omit, err := parseSubtrees(patterns)
+// hasChanged scans the subtree a second time. If no znode has changed, the first scan is the state of the moment
+// between the two.
+func hasChanged(ctx context.Context, tree *Subtree, first fingerprint, p Progress) (bool, error) {
+	omit, err := parseSubtrees(tree.Omit)
 	if err != nil {
-		return err
+		return false, err
 	}
 
-	second := newFingerprint()
-	for v, err := range withProgress(e.conn.Scan(ctx, e.root, ops.ScanOptions{Stat: true}), e.progress, "verified") {
+	second := newFingerprint(tree.NoACL)
+	for v, err := range withProgress(tree.Conn.Scan(ctx, tree.Path, ops.ScanOptions{Stat: true}), p, "verified") {
 		if errors.Is(err, ops.ErrNoNode) {
-			return nil // the root was deleted
+			return true, nil // the root was deleted
 		}
 		if err != nil {
-			return err
+			return false, err
 		}
-		reserved := e.conn.IsReserved(v.Path) && !e.conn.IsReserved(e.root)
+
+		reserved := tree.Conn.IsReserved(v.Path) && !tree.Conn.IsReserved(tree.Path)
 		if !reserved && !omit.covers(v.Path) {
 			second.add(v)
 		}
 	}
-
-	e.Summary.Stable = string(second.Sum(nil)) == string(e.firstScan.Sum(nil)) && len(e.denied) == 0
-	return nil
+	return !bytes.Equal(first.Sum(nil), second.Sum(nil)), nil
 }
 
 // fingerprint hashes the paths of znodes and the Stat fields that reveal any modification.
-type fingerprint struct{ hash.Hash }
+type fingerprint struct {
+	hash.Hash
 
-func newFingerprint() fingerprint { return fingerprint{fnv.New128a()} }
+	ignoresACLs bool
+}
+
+func newFingerprint(ignoreACLs bool) fingerprint { return fingerprint{fnv.New128a(), ignoreACLs} }
 
 func (f fingerprint) add(v ops.Visit) {
-	b := append([]byte(v.Path), 0)
 	s := v.Stat
+	if f.ignoresACLs {
+		s.Aversion = 0
+	}
+
+	b := append([]byte(v.Path), 0)
 	for _, n := range []int64{s.Czxid, s.Mzxid, s.Pzxid, int64(s.Cversion), int64(s.Aversion)} {
 		b = binary.BigEndian.AppendUint64(b, uint64(n))
 	}

@@ -37,7 +37,7 @@ func TestExportAndImportRestoreTheTreeDespiteServerCrashes(t *testing.T) {
 
 	var file bytes.Buffer
 	withCrash(t, zk, "multiRead", func(c *ops.Conn) error {
-		s, err := backup.Export(ctx, c, "/r", &file, backup.ExportOptions{Stable: true, Format: backup.Format{Zstd: true}})
+		s, err := backup.Export(ctx, c, "/r", &file, backup.ExportOptions{Format: backup.Format{Zstd: true}})
 		if err == nil {
 			assert.True(t, s.Stable, "whether Export reports a stable snapshot")
 		}

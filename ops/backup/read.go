@@ -45,6 +45,7 @@ type Reader struct {
 	recordsRead  int
 	lastPath     string // path of the last record
 	stable       bool
+	mixed        bool
 	sawEndRecord bool
 }
 
@@ -185,7 +186,9 @@ func (rd *Reader) Next() (Node, error) {
 	case err != nil:
 		return Node{}, err
 	case r.End != nil:
-		rd.sawEndRecord, rd.stable = true, r.Stable != nil && *r.Stable
+		rd.sawEndRecord = true
+		rd.stable = r.Stable != nil && *r.Stable
+		rd.mixed = r.Mixed
 		return Node{}, rd.checkEnd(r)
 	case r.Format != "":
 		return Node{}, rd.errorAtPosition(errors.New("found the header of a second export before the end of the first: the first export is truncated here"))

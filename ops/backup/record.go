@@ -79,6 +79,7 @@ type record struct {
 
 	End    *int  `json:"end,omitempty" yaml:"end,omitempty"` // the number of znodes
 	Stable *bool `json:"stable,omitempty" yaml:"stable,omitempty"`
+	Mixed  bool  `json:"mixed,omitempty" yaml:"mixed,omitempty"`
 }
 
 // wrongTypeError reports that a field of a record has a value of the type got.
@@ -87,7 +88,7 @@ func wrongTypeError(field, got string) error {
 	switch field {
 	case "end", "sequence", "version":
 		want = "an integer"
-	case "no_acl", "no_data", "ephemeral", "denied", "omitted", "stable":
+	case "no_acl", "no_data", "ephemeral", "denied", "omitted", "stable", "mixed":
 		want = "true or false"
 	case "acl", "ignored":
 		want = "a list of strings"

@@ -2,14 +2,11 @@ package backup_test
 
 import (
 	"context"
-	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -26,13 +23,11 @@ func (f onWrite) Write(p []byte) (int, error) {
 func TestStableExportCanBeCanceledWhileItCopiesTheSpool(t *testing.T) {
 	c := dial(t, clustertest.Start(t, 1))
 	create(t, c, "/canceled", "value")
-	spool := must.Get(os.Create(filepath.Join(t.TempDir(), "spool")))(t)
-	defer spool.Close()
 
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 
-	summary, err := backup.Export(ctx, c, "/canceled", onWrite(cancel), backup.ExportOptions{Stable: true, Spool: spool})
+	summary, err := backup.Export(ctx, c, "/canceled", onWrite(cancel), backup.ExportOptions{})
 	require.ErrorIs(t, err, context.Canceled, "Export")
 	assert.False(t, summary.Stable, "Summary.Stable of an incomplete file")
 }

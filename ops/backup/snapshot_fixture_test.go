@@ -4,15 +4,12 @@ import (
 	"bytes"
 	"io"
 	"net"
-	"os"
-	"path/filepath"
+	"slices"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -26,7 +23,12 @@ type heldRequest struct {
 	path string // a multiRead has several, separated by spaces
 }
 
-// steppedExport runs a stable export with a spool, and lets the test act before each request. A write in that gap is
+// reads reports whether r reads the value at path.
+func (r heldRequest) reads(path string) bool {
+	return (r.op == wire.OpGetData || r.op == wire.OpMultiRead) && slices.Contains(strings.Fields(r.path), path)
+}
+
+// steppedExport runs an export, and lets the test act before each request. A write in that gap is
 // later than every reply that the export has seen, and earlier than the read. That makes its races reproducible.
 type steppedExport struct {
 	proxy    *wiretest.Proxy // between the export and the server
@@ -52,14 +54,15 @@ func newSteppedExport(t *testing.T, server string) *steppedExport {
 
 // run exports root from a server that has applied zxid. It calls before on the test's goroutine.
 func (e *steppedExport) run(t *testing.T, root string, zxid int64, before func(heldRequest)) ([]byte, backup.Summary, error) {
-	spool := must.Get(os.Create(filepath.Join(t.TempDir(), "spool")))(t)
-	defer spool.Close()
-	e.opts.Stable = true
-	e.opts.Spool = spool
-
 	listener := wiretest.Listen(t)
 	defer listener.Close()
-	go e.accept(listener)
+	go relayTo(listener, e.upstream, func(client, server net.Conn) {
+		go func() {
+			defer client.Close()
+			io.Copy(client, server)
+		}()
+		e.forwardRequests(server, client)
+	})
 
 	c, err := ops.Dial(t.Context(), ops.Config{
 		Servers:        []string{listener.Addr().String()},
@@ -92,30 +95,23 @@ func (e *steppedExport) run(t *testing.T, root string, zxid int64, before func(h
 	}
 }
 
-// accept relays connections to e.upstream until the listener is closed.
-func (e *steppedExport) accept(listener net.Listener) {
+// relayTo connects each client to upstream and calls relay, until the listener is closed.
+func relayTo(listener net.Listener, upstream string, relay func(client, server net.Conn)) {
 	for {
 		client, err := listener.Accept()
 		if err != nil {
 			return
 		}
-		server, err := net.Dial("tcp", e.upstream)
+		server, err := net.Dial("tcp", upstream)
 		if err != nil {
 			client.Close()
 			continue
 		}
 
-		closeBoth := sync.OnceFunc(func() {
-			client.Close()
-			server.Close()
-		})
 		go func() {
-			defer closeBoth()
-			io.Copy(client, server)
-		}()
-		go func() {
-			defer closeBoth()
-			e.forwardRequests(server, client)
+			defer client.Close()
+			defer server.Close()
+			relay(client, server)
 		}()
 	}
 }

@@ -1,7 +1,9 @@
 package backup_test
 
 import (
+	"context"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -15,65 +17,90 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
-	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/internal/sequence"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-// TestStableExportIsAStateOfTheWritersHistory exports a subtree while a seeded writer changes it, from a server with a
-// low multiRead limit. A file that is called stable must equal the subtree after one of the writer's transactions.
-// BACKUP_SEEDS sets the number of seeds.
+// TestStableExportIsAStateOfTheWritersHistory exports a subtree while a seeded workload changes it. A file that is
+// called stable must equal the subtree after one of the workload's transactions. BACKUP_SEEDS sets the number of seeds.
 func TestStableExportIsAStateOfTheWritersHistory(t *testing.T) {
-	testkind.Embedded(t, "it configures the server's multiRead limit")
-
-	addr := clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxMultiReadOps = 3 })
-	checkSeeds(t, clustertest.EnvInt(t, "BACKUP_SEEDS", 60), []string{addr}, nil)
+	server := clustertest.First(clustertest.Start(t, 1))
+	checkSeeds(t, clustertest.EnvInt(t, "BACKUP_SEEDS", 120), []string{server}, clientFaults)
 }
 
-// TestStableExportIsAStateOfTheWritersHistoryOnThreeServers adds followers and leader changes to the test above.
+// TestStableExportIsAStateOfTheWritersHistoryOnThreeServers adds followers and server faults to the test above.
 func TestStableExportIsAStateOfTheWritersHistoryOnThreeServers(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 
 	zk := clustertest.New(t, clustertest.Size(3))
-	checkSeeds(t, clustertest.EnvInt(t, "BACKUP_SEEDS", 24), zk.Addresses(), func(t *testing.T) { zk.For(t).Restart("leader") })
+	checkSeeds(t, clustertest.EnvInt(t, "BACKUP_SEEDS", 48), zk.Addresses(), slices.Concat(clientFaults, serverFaults(zk)))
+}
+
+// seededExport is the export of one seed.
+type seededExport struct {
+	*steppedExport
+
+	t      *testing.T
+	server int // the index of the server that the export reads from
+	writer *historyWriter
 }
 
 // disturbance is a rare event that happens once during the export of a seed.
 type disturbance struct {
 	name string
-	do   func(*testing.T, *historyWriter, *steppedExport)
+	do   func(*seededExport)
 }
 
-func disturbances(changeLeader func(*testing.T)) []disturbance {
-	all := []disturbance{
-		{"only writes", func(*testing.T, *historyWriter, *steppedExport) {}},
-		{"ACL change", func(_ *testing.T, w *historyWriter, _ *steppedExport) { w.changeACL() }},
-		{"hidden write", func(_ *testing.T, w *historyWriter, _ *steppedExport) { w.writeWhileUnreadable() }},
-		{"closed session", func(_ *testing.T, w *historyWriter, _ *steppedExport) { w.closeGuestSession() }},
-		{"disconnection", func(_ *testing.T, _ *historyWriter, e *steppedExport) { e.proxy.Sever() }},
-		{"refused multiRead", func(_ *testing.T, _ *historyWriter, e *steppedExport) {
-			e.proxy.Refuse(wire.OpMultiRead, wire.CodeBadArguments)
-		}},
-	}
-	if changeLeader == nil {
-		return all
-	}
-
-	return append(all, disturbance{"leader change", func(t *testing.T, w *historyWriter, _ *steppedExport) {
-		changeLeader(t)
-		testwait.Until(t, "the writer has reconnected", func() bool { return w.conn.Sync(t.Context(), "/") == nil })
-	}})
+var clientFaults = []disturbance{
+	{"only writes", func(*seededExport) {}},
+	{"ACL change", func(e *seededExport) { e.writer.changeACL() }},
+	{"hidden write", func(e *seededExport) { e.writer.writeWhileUnreadable() }},
+	{"closed session", func(e *seededExport) { e.writer.closeGuestSession() }},
+	{"disconnection", func(e *seededExport) { e.proxy.Sever() }},
+	{"refused multiRead", func(e *seededExport) { e.proxy.Refuse(wire.OpMultiRead, wire.CodeBadArguments) }},
+	{"throttled multiRead", func(e *seededExport) { e.proxy.Refuse(wire.OpMultiRead, wire.CodeThrottled) }},
 }
 
-// checkSeeds runs one export for each seed. changeLeader may be nil.
-func checkSeeds(t *testing.T, seeds int, servers []string, changeLeader func(*testing.T)) {
-	all := disturbances(changeLeader)
+func serverFaults(zk *clustertest.Ensemble) []disturbance {
+	fault := func(name string, inject func(zk *clustertest.Ensemble, server string)) disturbance {
+		return disturbance{name, func(e *seededExport) {
+			inject(zk.For(e.t), strconv.Itoa(e.server+1))
+			testwait.Until(e.t, "the writer has reconnected", func() bool { return e.writer.conn.Sync(e.t.Context(), "/") == nil })
+		}}
+	}
+
+	return []disturbance{
+		fault("leader change", func(zk *clustertest.Ensemble, _ string) { zk.Restart("leader") }),
+		fault("server crash", func(zk *clustertest.Ensemble, server string) {
+			zk.Kill(server)
+			zk.Start(server)
+		}),
+		fault("server pause", func(zk *clustertest.Ensemble, server string) {
+			zk.Pause(server)
+			zk.Resume(server)
+		}),
+		fault("ensemble crash", func(zk *clustertest.Ensemble, _ string) {
+			zk.Kill("all")
+			zk.Start("all")
+		}),
+	}
+}
+
+// workload changes a subtree one transaction at a time, and remembers each state.
+type workload interface {
+	write()
+	hadState(description string) bool
+}
+
+// checkSeeds runs one export for each seed.
+func checkSeeds(t *testing.T, seeds int, servers []string, disturbances []disturbance) {
 	ran, stable := 0, 0
 	for seed := range seeds {
-		d := all[seed%len(all)]
+		d := disturbances[seed%len(disturbances)]
 		t.Run(fmt.Sprintf("seed %d, %s", seed, d.name), func(t *testing.T) {
 			ran++
 			if checkSeed(t, seed, servers, d) {
@@ -83,38 +110,67 @@ func checkSeeds(t *testing.T, seeds int, servers []string, changeLeader func(*te
 	}
 
 	t.Logf("%d of %d exports were stable", stable, ran)
-	assert.GreaterOrEqual(t, stable, ran/3, "stable exports among %d", ran)
+	assert.GreaterOrEqual(t, stable, ran*2/3, "stable exports among %d", ran)
 }
 
 // checkSeed exports a new subtree, compares the file with the history, and reports whether the file is stable.
 func checkSeed(t *testing.T, seed int, servers []string, d disturbance) bool {
 	random := rand.New(rand.NewPCG(uint64(seed), 0))
-	e := newSteppedExport(t, servers[random.IntN(len(servers))])
+	e := &seededExport{t: t, server: random.IntN(len(servers))}
+	e.steppedExport = newSteppedExport(t, servers[e.server])
 	e.opts.Ephemerals = random.IntN(2) == 0
-	w := newHistoryWriter(t, random, strings.Join(servers, ","), fmt.Sprint("/seed", seed), e.opts.Ephemerals)
+	e.imitateRandomServer(t, random)
 
-	// A write causes about six more reads, so the export can catch up with one write in eight requests.
-	const requestsPerWrite = 8
-	untilDisturbance := 1 + random.IntN(3*len(w.znodes))
-	file, summary, err := e.run(t, w.root, w.conn.Seen(), func(heldRequest) {
+	w := newHistoryWriter(t, random, strings.Join(servers, ","), fmt.Sprint("/seed", seed), e.opts.Ephemerals)
+	w.chooseHabits()
+	e.writer = w
+
+	untilDisturbance := 1 + random.IntN(2*len(w.znodes))
+	return e.checkHistory(t, random, w.root, w.conn.Seen(), w, func() {
 		untilDisturbance--
 		if untilDisturbance == 0 {
-			d.do(t, w, e)
+			d.do(e)
 		}
-		if random.IntN(requestsPerWrite) == 0 {
+	})
+}
+
+// imitateRandomServer may give the server a limit for multiRead, or take its persistent watches away.
+func (e *steppedExport) imitateRandomServer(t *testing.T, random *rand.Rand) {
+	maxOps := []int{math.MaxInt, math.MaxInt, math.MaxInt, 20, 3, 0}[random.IntN(6)]
+	hasWatches := random.IntN(5) > 0
+
+	e.upstream = faultproxy.New(t, e.upstream, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		switch {
+		case r.Op == wire.OpMultiRead && len(r.Ops) > maxOps:
+			return faultproxy.Fate{Code: wire.CodeBadArguments}
+		case r.Op == wire.OpAddWatch && !hasWatches:
+			return faultproxy.Fate{Code: wire.CodeMarshallingError}
+		}
+		return faultproxy.Fate{}
+	}}).Addr
+}
+
+// checkHistory exports root while w writes, and reports whether the file is stable. It calls before for each request.
+func (e *steppedExport) checkHistory(t *testing.T, random *rand.Rand, root string, zxid int64, w workload, before func()) bool {
+	// A steady workload writes before every multiRead. It stops in the end, so that a hopeless search is short.
+	isSteady := random.IntN(2) == 0
+	writesLeft := 150
+
+	file, summary, err := e.run(t, root, zxid, func(r heldRequest) {
+		before()
+		if writesLeft > 0 && (random.IntN(8) == 0 || (isSteady && r.op == wire.OpMultiRead)) {
+			writesLeft--
 			w.write()
 		}
 	})
 
-	// A read may reach the server just as the writer has made its znode unreadable.
-	if d.name == "hidden write" && summary.Denied > 0 {
-		assert.False(t, summary.Stable, "whether an export with an unreadable znode is stable")
-		return false
+	// A read may reach the server just as the workload has made its znode unreadable.
+	if !summary.Mixed && summary.Denied == 0 {
+		require.NoError(t, err, "Export")
+		require.True(t, summary.Stable, "Summary.Stable")
 	}
-	require.NoError(t, err, "Export")
-
-	if got := describeNodes(nodes(t, file)); summary.Stable && !w.history[got] {
-		t.Errorf("the file is marked stable, but equals none of the writer's %d states:\n%s", len(w.history), got)
+	if got := describeNodes(nodes(t, file)); summary.Stable && !w.hadState(got) {
+		t.Errorf("the file is marked stable, but equals none of the workload's states:\n%s", got)
 	}
 	return summary.Stable
 }
@@ -123,10 +179,16 @@ func checkSeed(t *testing.T, seed int, servers []string, d disturbance) bool {
 func describeNodes(all []backup.Node) string {
 	var lines []string
 	for _, n := range all {
-		lines = append(lines, fmt.Sprintf("%s %q acl=%v ephemeral=%t %+v", n.Path, n.Data, n.ACL, n.Ephemeral, n.Counters))
+		lines = append(lines, fmt.Sprintf("%s %.80q (%d bytes) acl=%v ephemeral=%t %+v", n.Path, n.Data, len(n.Data), n.ACL, n.Ephemeral, n.Counters))
 	}
 	slices.Sort(lines)
 	return strings.Join(lines, "\n")
+}
+
+// removeSubtree frees the servers of a finished seed's znodes.
+func removeSubtree(t *testing.T, c *ops.Conn, root string) {
+	_, err := c.Remove(context.Background(), root, ops.RemoveOptions{Recursive: true}) // t.Context is canceled by now
+	assert.NoError(t, err, "deleting %s", root)
 }
 
 // Sizes of a historyWriter's subtree. They are small, so that writes often hit the znodes that are being reread.
@@ -150,6 +212,7 @@ type historyWriter struct {
 	tokens  []string
 	items   []string
 	history map[string]bool // keys are results of describeNodes
+	habits  []func()        // the kinds of transaction that write chooses from
 }
 
 func newHistoryWriter(t *testing.T, random *rand.Rand, servers, root string, ephemerals bool) *historyWriter {
@@ -164,9 +227,10 @@ func newHistoryWriter(t *testing.T, random *rand.Rand, servers, root string, eph
 		created:    make(map[string]int64),
 		history:    make(map[string]bool),
 	}
+	t.Cleanup(func() { removeSubtree(t, w.conn, root) })
 
 	txn := []ops.Op{w.create(root, false), w.create(root+"/queue", false), w.create(root+"/members", false)}
-	txn = append(txn, w.create(root+"/reserve", false))
+	txn = append(txn, w.create(root+"/reserve", false), w.create(root+"/ids", false), w.create(root+"/blob", false))
 	for i := range dirCount {
 		txn = append(txn, w.create(w.dir(i), false))
 	}
@@ -185,10 +249,36 @@ func newHistoryWriter(t *testing.T, random *rand.Rand, servers, root string, eph
 func (w *historyWriter) dir(i int) string     { return fmt.Sprintf("%s/dir%d", w.root, i%dirCount) }
 func (w *historyWriter) account(i int) string { return fmt.Sprintf("%s/account%d", w.dir(i), i) }
 
+// chooseHabits selects the kinds of transaction that the writer makes.
+func (w *historyWriter) chooseHabits() {
+	w.habits = []func(){w.transfer, w.transfer, w.moveToken, w.pushOrPop, w.joinOrLeave}
+	switch w.random.IntN(6) {
+	case 0:
+		w.habits = []func(){w.transfer}
+	case 1:
+		w.habits = append(w.habits, w.drawUnreadableID)
+	case 2:
+		w.habits = append(w.habits, w.writeLargeValue)
+	}
+}
+
 // write commits one random transaction.
-func (w *historyWriter) write() {
-	writes := []func(){w.transfer, w.transfer, w.moveToken, w.pushOrPop, w.joinOrLeave}
-	writes[w.random.IntN(len(writes))]()
+func (w *historyWriter) write() { w.habits[w.random.IntN(len(w.habits))]() }
+
+func (w *historyWriter) hadState(description string) bool { return w.history[description] }
+
+// drawUnreadableID advances a sequence counter without a watch event, together with a value.
+func (w *historyWriter) drawUnreadableID() {
+	child := w.root + "/ids/id"
+	w.create(child, false)
+	w.commit(w.conn, ops.CreateOp(child, nil, ops.CreateOptions{ACL: unreadable}), w.remove(child), w.add(w.account(0), 1))
+}
+
+func (w *historyWriter) writeLargeValue() {
+	blob := w.znodes[w.root+"/blob"]
+	blob.Data = fmt.Appendf(nil, "%-*d", w.random.IntN(100_000), len(w.history))
+	w.znodes[blob.Path] = blob
+	w.commit(w.conn, ops.SetOp(blob.Path, blob.Data, ops.Any), w.add(w.account(0), 1))
 }
 
 func (w *historyWriter) transfer() {

@@ -31,7 +31,7 @@ func TestStableExportFreesAFailedSpoolBeforeItWritesTheFile(t *testing.T) {
 	out := onWrite(func() {
 		assert.Zero(t, must.Get(spool.Stat())(t).Size(), "size of the spool while the file is written")
 	})
-	summary, err := backup.Export(t.Context(), c, "/full", out, backup.ExportOptions{Stable: true, Spool: fillingDisk{spool}})
+	summary, err := backup.Export(t.Context(), c, "/full", out, backup.ExportOptions{Spool: fillingDisk{spool}})
 	require.NoError(t, err, "Export")
 	assert.True(t, summary.Stable, "Summary.Stable")
 }

@@ -7,8 +7,11 @@ import (
 	"io"
 	"iter"
 	"math"
+	"os"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/sys/userdir"
+	"github.com/zooctl/zooctl/internal/zk/unstable"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/sequence"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -16,9 +19,39 @@ import (
 
 const spoolBufferBytes = 64 << 10
 
-// writeSpool writes a scan to an empty file, with one length-prefixed frame per znode.
-func writeSpool(w io.Writer, scan iter.Seq2[ops.Visit, error]) error {
-	out := bufio.NewWriterSize(w, spoolBufferBytes)
+// spool holds a scan in a file, with one length-prefixed frame per znode.
+type spool struct {
+	file io.ReadWriteSeeker // nil until open has created a temporary file
+	temp *os.File           // the same file, if the spool owns it
+	size int64              // of the current scan, which may be followed by the rest of an earlier one
+}
+
+// open creates a temporary file, unless the spool has a file.
+func (s *spool) open() error {
+	if s.file != nil {
+		return nil
+	}
+
+	f, err := userdir.CreateUnlinked()
+	if err != nil {
+		return spoolError(err)
+	}
+	s.file, s.temp = f, f
+	return nil
+}
+
+func spoolError(err error) error {
+	return &unstable.Error{Cause: unstable.NoTempFile, Detail: userdir.TempError(ErrUnstable, err)}
+}
+
+// write replaces the content of the spool with a scan.
+func (s *spool) write(scan iter.Seq2[ops.Visit, error]) error {
+	s.empty()
+	if _, err := s.file.Seek(0, io.SeekStart); err != nil {
+		return spoolError(err)
+	}
+
+	out := bufio.NewWriterSize(s.file, spoolBufferBytes)
 	var frame []byte
 	for v, err := range scan {
 		if err != nil {
@@ -27,40 +60,51 @@ func writeSpool(w io.Writer, scan iter.Seq2[ops.Visit, error]) error {
 
 		frame = appendVisit(wire.AppendInt32(frame[:0], 0), v)
 		if _, err := out.Write(wire.PutLength(frame, 0)); err != nil {
-			return err
+			return spoolError(err)
 		}
+		s.size += int64(len(frame))
 	}
-	return out.Flush()
+
+	if err := out.Flush(); err != nil {
+		return spoolError(err)
+	}
+	return nil
 }
 
-// readSpool yields the znodes that [writeSpool] has written.
-func readSpool(r io.ReadSeeker) iter.Seq2[ops.Visit, error] {
-	return func(yield func(ops.Visit, error) bool) {
-		if _, err := r.Seek(0, io.SeekStart); err != nil {
-			yield(ops.Visit{}, err)
+// read yields the znodes in the spool.
+func (s *spool) read(yield func(ops.Visit, error) bool) {
+	if _, err := s.file.Seek(0, io.SeekStart); err != nil {
+		yield(ops.Visit{}, err)
+		return
+	}
+
+	in := bufio.NewReaderSize(io.LimitReader(s.file, s.size), spoolBufferBytes)
+	for {
+		frame, err := wire.ReadFrame(in, math.MaxInt32, nil)
+		if errors.Is(err, io.EOF) {
 			return
 		}
 
-		in := bufio.NewReaderSize(r, spoolBufferBytes)
-		for {
-			frame, err := wire.ReadFrame(in, math.MaxInt32, nil)
-			if errors.Is(err, io.EOF) {
-				return
-			}
-
-			v, decodeErr := decodeVisit(frame)
-			err = cmp.Or(err, decodeErr)
-			if !yield(v, err) || err != nil {
-				return
-			}
+		v, decodeErr := decodeVisit(frame)
+		err = cmp.Or(err, decodeErr)
+		if !yield(v, err) || err != nil {
+			return
 		}
 	}
 }
 
-// freeSpool empties a spool that is no longer needed. It may have filled the disk that the export is written to.
-func freeSpool(spool io.Writer) {
-	if f, ok := spool.(interface{ Truncate(size int64) error }); ok {
+// empty drops the content of the spool. That may have filled the disk that the export is written to.
+func (s *spool) empty() {
+	s.size = 0
+	if f, ok := s.file.(interface{ Truncate(size int64) error }); ok {
 		_ = f.Truncate(0) // if the disk stays full, the export reports that
+	}
+}
+
+// close removes the temporary file.
+func (s *spool) close() {
+	if s.temp != nil {
+		_ = s.temp.Close() // the content is no longer needed
 	}
 }
 
@@ -80,7 +124,7 @@ func appendVisit(b []byte, v ops.Visit) []byte {
 	for _, n := range [...]int32{v.Stat.Version, v.Stat.Cversion, v.Stat.Aversion, v.Stat.NumChildren} {
 		b = wire.AppendInt32(b, n)
 	}
-	return b
+	return wire.AppendBool(b, v.Err != nil)
 }
 
 // decodeVisit is the inverse of [appendVisit].
@@ -99,6 +143,9 @@ func decodeVisit(frame []byte) (ops.Visit, error) {
 	}
 	for _, n := range [...]*int32{&v.Stat.Version, &v.Stat.Cversion, &v.Stat.Aversion, &v.Stat.NumChildren} {
 		*n = d.Int32()
+	}
+	if d.Bool() {
+		v.Err = ops.ErrNoAuth // a scan yields no other error for a znode
 	}
 	return v, d.Err()
 }

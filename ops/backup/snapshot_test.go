@@ -2,20 +2,28 @@ package backup_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/zk/unstable"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
 var (
@@ -33,8 +41,13 @@ type busyTree struct {
 
 	// Each hook runs once, and may be nil.
 	afterScan    func() // before the last read of the first scan
-	beforeReread func() // after the export has chosen its zxid, before it rereads /a
+	beforeReread func() // after the export has a candidate, before it rereads /a
 	beforeVerify func() // before the second scan
+
+	beforeEach func(heldRequest) // runs before every request after the first scan; may be nil
+
+	states   [][]backup.Node // the subtree at the start and after each hook
+	attempts int             // how often the export has set its watch
 }
 
 func newBusyTree(t *testing.T, servers string) *busyTree {
@@ -78,10 +91,9 @@ func (b *busyTree) changeEverything() {
 	must.Get(b.conn.Create(b.t.Context(), b.root+"/e/l", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}))(b.t)
 }
 
-// export runs the export with the hooks. It returns the file, and a plain export from just before the second scan.
-// /z changes before every later scan, so only the watch can make the file stable.
-func (b *busyTree) export() (file, want []byte, summary backup.Summary, err error) {
-	plain := b.opts
+// export runs the export with the hooks. /z changes before every second scan, so only the watch can make the file
+// stable. If the file is not mixed, it must equal the subtree before or after one of the hooks.
+func (b *busyTree) export() (backup.Summary, error) {
 	root := b.root
 	reader := b.conn
 	if b.chroot != "" {
@@ -90,42 +102,120 @@ func (b *busyTree) export() (file, want []byte, summary backup.Summary, err erro
 		defer reader.Close()
 	}
 
+	plain := b.opts
+	plain.SinglePass = true
+	recordState := func() {
+		var out bytes.Buffer
+		backup.Export(b.t.Context(), reader, root, &out, plain) // may report unreadable znodes
+		b.states = append(b.states, nodes(b.t, out.Bytes()))
+	}
 	runOnce := func(hook *func()) {
 		if f := *hook; f != nil {
 			*hook = nil
 			f()
+			recordState()
 		}
 	}
 
+	recordState()
 	scanned := false
-	file, summary, err = b.run(b.t, root, b.conn.Seen(), func(r heldRequest) {
+	file, summary, err := b.run(b.t, root, b.conn.Seen(), func(r heldRequest) {
 		switch {
-		case r == heldRequest{wire.OpGetACL, b.root + "/z/z/z"}:
+		case r.op == wire.OpAddWatch:
+			b.attempts++
+		case strings.HasSuffix(r.path, "/z/z/z") && !scanned:
 			scanned = true
 			runOnce(&b.afterScan)
-		case r == heldRequest{wire.OpGetData, b.root + "/a"} && scanned:
+		case r.reads(b.root+"/a") && scanned:
 			runOnce(&b.beforeReread)
 		case r == heldRequest{wire.OpExists, b.root}:
-			if want == nil {
-				var out bytes.Buffer
-				backup.Export(b.t.Context(), reader, root, &out, plain) // may report unreadable znodes
-				want = out.Bytes()
-			}
 			runOnce(&b.beforeVerify)
 			b.set("/z", []byte("later"))
+			recordState()
+		}
+
+		if scanned && b.beforeEach != nil {
+			b.beforeEach(r)
+			recordState()
 		}
 	})
 
 	allHooksRan := b.afterScan == nil && b.beforeReread == nil && b.beforeVerify == nil
 	require.True(b.t, allHooksRan, "whether every hook has run; Export returned %v", err)
-	return file, want, summary, err
+	if !summary.Mixed {
+		got := nodes(b.t, file)
+		isState := slices.ContainsFunc(b.states, func(state []backup.Node) bool { return assert.ObjectsAreEqual(state, got) })
+		assert.True(b.t, isState, "whether the file is one of the %d states:\n%.2000s", len(b.states), file)
+	}
+	return summary, err
+}
+
+// requireStable runs the export, which must succeed.
+func (b *busyTree) requireStable() {
+	summary, err := b.export()
+	require.NoError(b.t, err, "Export")
+	assert.True(b.t, summary.Stable, "Summary.Stable")
+}
+
+// requireMixed runs the export, which must find no consistent state.
+func (b *busyTree) requireMixed(cause unstable.Cause, path string) {
+	summary, err := b.export()
+	require.ErrorIs(b.t, err, backup.ErrUnstable, "Export")
+	assert.True(b.t, summary.Mixed, "Summary.Mixed")
+	assert.False(b.t, summary.Stable, "Summary.Stable")
+
+	bad, _ := errors.AsType[*unstable.Error](err)
+	assert.Equal(b.t, cause, bad.Cause, "cause of %q", err)
+	assert.Equal(b.t, path, strings.TrimPrefix(bad.Path, b.root), "path in %q", err)
+}
+
+// onRead returns a beforeEach hook that calls f before each read of values, with a new number each time.
+func onRead(f func(n int)) func(heldRequest) {
+	n := 0
+	return func(r heldRequest) {
+		if r.op == wire.OpMultiRead || r.op == wire.OpGetData {
+			n++
+			f(n)
+		}
+	}
+}
+
+// commit applies a transaction.
+func (b *busyTree) commit(txn ...ops.Op) { must.Get(b.conn.Multi(b.t.Context(), txn))(b.t) }
+
+// setBoth writes n to a shallow and a deep znode.
+func (b *busyTree) setBoth(n int) {
+	value := []byte(strconv.Itoa(n))
+	b.commit(ops.SetOp(b.root+"/a", value, ops.Any), ops.SetOp(b.root+"/c/d", value, ops.Any))
+}
+
+// rotate replaces the only child of /b by one whose name has the number n.
+func (b *busyTree) rotate(format string, n int) {
+	txn := []ops.Op{ops.CreateOp(b.root+fmt.Sprintf(format, n), nil, ops.CreateOptions{})}
+	if n > 1 {
+		txn = append(txn, ops.DeleteOp(b.root+fmt.Sprintf(format, n-1), ops.Any))
+	}
+	b.commit(txn...)
+}
+
+// refuseAlways makes the server answer every request for op with code.
+func (b *busyTree) refuseAlways(op wire.Op, code wire.Code) {
+	b.upstream = faultproxy.New(b.t, b.upstream, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		if r.Op == op {
+			return faultproxy.Fate{Code: code}
+		}
+		return faultproxy.Fate{}
+	}}).Addr
 }
 
 func TestStableExportFollowsChanges(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	for name, prepare := range map[string]func(*busyTree){
-		"during the first scan":  func(b *busyTree) { b.afterScan = b.changeEverything },
-		"during the second scan": func(b *busyTree) { b.beforeVerify = b.changeEverything },
+		"during the first scan": func(b *busyTree) { b.afterScan = b.changeEverything },
+		"during the second scan": func(b *busyTree) {
+			b.afterScan = func() { b.set("/z", nil) } // without a transaction, there would be no second scan
+			b.beforeVerify = b.changeEverything
+		},
 		"while rereading": func(b *busyTree) {
 			b.afterScan = func() { b.set("/a", []byte("new")) }
 			b.beforeReread = b.changeEverything
@@ -156,6 +246,19 @@ func TestStableExportFollowsChanges(t *testing.T) {
 				must.Get(b.conn.Multi(b.t.Context(), txn))(b.t)
 			}
 		},
+		"to more znodes than a round holds": func(b *busyTree) {
+			b.afterScan = func() {
+				var txn []ops.Op
+				for i := range 1100 {
+					txn = append(txn, ops.CreateOp(fmt.Sprintf("%s/b/%d", b.root, i), nil, ops.CreateOptions{}))
+				}
+				b.commit(txn...)
+				b.set("/a", []byte("new"))
+			}
+			b.beforeReread = func() {
+				b.commit(ops.SetOp(b.root+"/b/999", []byte("new"), ops.Any), ops.DeleteOp(b.root+"/b/998", ops.Any))
+			}
+		},
 		"in a subtree with a large value": func(b *busyTree) {
 			b.set("/e", make([]byte, 500_000))
 			b.afterScan = func() { b.set("/a", []byte("new")) }
@@ -166,15 +269,82 @@ func TestStableExportFollowsChanges(t *testing.T) {
 			b := newBusyTree(t, servers)
 			prepare(b)
 
-			file, want, summary, err := b.export()
-			require.NoError(t, err, "Export")
-			assert.True(t, summary.Stable, "Summary.Stable")
-			assert.Equal(t, strings.Replace(string(want), `"stable":false`, `"stable":true`, 1), string(file), "exported file")
+			b.requireStable()
+			assert.Equal(t, 1, b.attempts, "attempts")
 		})
 	}
 }
 
-func TestStableExportFailsIfTheWatchMayHaveMissedAChange(t *testing.T) {
+func TestStableExportSucceedsAlthoughEveryRoundTripHasAWrite(t *testing.T) {
+	servers := clustertest.Start(t, 1)
+	steadyWriter := func(b *busyTree) { b.beforeEach = onRead(b.setBoth) }
+	for name, prepare := range map[string]func(*busyTree){
+		"same znodes": steadyWriter,
+		"alternating znodes": func(b *busyTree) {
+			// Each znode changes in two rounds out of three, so a round must also read the one that is not owed.
+			paths := []string{b.root + "/a", b.root + "/b", b.root + "/e"}
+			b.beforeEach = onRead(func(n int) {
+				b.commit(ops.SetOp(paths[n%3], nil, ops.Any), ops.SetOp(paths[(n+1)%3], nil, ops.Any))
+			})
+		},
+		"numbered names": func(b *busyTree) { b.beforeEach = onRead(func(n int) { b.rotate("/b/item-%06d", n) }) },
+		"reused names": func(b *busyTree) {
+			b.beforeEach = onRead(func(int) {
+				b.commit(ops.DeleteOp(b.root+"/c/d", ops.Any), ops.CreateOp(b.root+"/c/d", nil, ops.CreateOptions{}))
+			})
+		},
+		"omitted names": func(b *busyTree) {
+			b.opts.Omit = []string{b.root + "/b/*"}
+			b.beforeEach = onRead(func(n int) { b.rotate("/b/%d-x", n) })
+		},
+		"ACL changes": func(b *busyTree) { b.beforeEach = onRead(func(int) { b.setACL("/a", noCreate) }) },
+		"unreadable short-lived children": func(b *busyTree) {
+			child := b.root + "/b/hidden"
+			b.beforeEach = onRead(func(n int) {
+				b.commit(
+					ops.CreateOp(child, nil, ops.CreateOptions{ACL: unreadable}),
+					ops.DeleteOp(child, ops.Any),
+					ops.SetOp(b.root+"/a", []byte(strconv.Itoa(n)), ops.Any),
+				)
+			})
+		},
+		"no persistent watches": func(b *busyTree) {
+			b.refuseAlways(wire.OpAddWatch, wire.CodeMarshallingError)
+			b.afterScan = func() {
+				b.create("/b/s0000000000", noCreate)
+				b.remove("/e")
+			}
+			steadyWriter(b)
+		},
+		"ClickHouse Keeper": func(b *busyTree) {
+			b.upstream = faultproxy.New(b.t, b.upstream, faultproxy.Keeper(true)).Addr
+			b.opts.NoCounters = true // Keeper counts differently
+			steadyWriter(b)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := newBusyTree(t, servers)
+			prepare(b)
+			b.requireStable()
+		})
+	}
+}
+
+func TestStableExportWithoutAWatchDatesNewChildren(t *testing.T) {
+	b := newBusyTree(t, clustertest.Start(t, 1))
+	b.refuseAlways(wire.OpAddWatch, wire.CodeMarshallingError)
+	b.afterScan = func() { b.create("/c/new", nil) }
+
+	// The first multiRead lists the child, and the second finds it changed.
+	b.beforeEach = func(r heldRequest) {
+		if r.reads(b.root + "/c/new") {
+			b.commit(ops.SetOp(b.root+"/c/new", []byte("new"), ops.Any), ops.SetOp(b.root+"/a", []byte("new"), ops.Any))
+		}
+	}
+	b.requireStable()
+}
+
+func TestStableExportTriesAgainIfTheWatchMayHaveMissedAChange(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	for name, prepare := range map[string]func(*busyTree){
 		"ACL change": func(b *busyTree) { b.afterScan = func() { b.setACL("/a", noCreate) } },
@@ -198,21 +368,142 @@ func TestStableExportFailsIfTheWatchMayHaveMissedAChange(t *testing.T) {
 				b.changeEverything()
 			}
 		},
-		"server without addWatch": func(b *busyTree) { b.proxy.Refuse(wire.OpAddWatch, wire.CodeUnimplemented) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := newBusyTree(t, servers)
 			prepare(b)
 
-			_, _, summary, err := b.export()
-			require.NoError(t, err, "Export")
-			assert.False(t, summary.Stable, "Summary.Stable")
+			b.requireStable()
+			assert.Equal(t, 2, b.attempts, "attempts")
 		})
 	}
 }
 
-// TestStableExportNeverMissesAWriteToAnUnreadableZnode accepts a correct file too, because some servers send events
-// for unreadable znodes.
+func TestStableExportRepeatsARefusedRead(t *testing.T) {
+	servers := clustertest.Start(t, 1)
+	for _, code := range []wire.Code{wire.CodeBadArguments, wire.CodeThrottled} {
+		t.Run(fmt.Sprint(int(code)), func(t *testing.T) {
+			b := newBusyTree(t, servers)
+			b.afterScan = b.changeEverything
+			b.beforeReread = func() { b.proxy.Refuse(wire.OpMultiRead, code) }
+
+			b.requireStable()
+			assert.Equal(t, 1, b.attempts, "attempts")
+		})
+	}
+}
+
+func TestMixedExportNamesItsCause(t *testing.T) {
+	servers := clustertest.Start(t, 1)
+	shortSearch := backup.WithSearchTime(backup.ExportOptions{}, time.Nanosecond)
+
+	t.Run("short-lived znodes", func(t *testing.T) {
+		b := newBusyTree(t, servers)
+		b.opts = shortSearch
+		b.beforeEach = onRead(func(n int) { b.rotate("/b/%d-x", n) })
+
+		b.requireMixed(unstable.Busy, "/b")
+		assert.Equal(t, 1, b.attempts, "attempts")
+	})
+
+	t.Run("lost connections", func(t *testing.T) {
+		b := newBusyTree(t, servers)
+
+		// Cut the connection once in each attempt.
+		watched := false
+		b.upstream = faultproxy.New(t, b.upstream, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+			cut := watched && r.Op == wire.OpGetACL
+			watched = (watched && !cut) || r.Op == wire.OpAddWatch
+			return faultproxy.Fate{Cut: cut}
+		}}).Addr
+
+		b.requireMixed(unstable.LostConnection, "")
+		assert.Equal(t, 3, b.attempts, "attempts")
+	})
+
+	t.Run("old servers", func(t *testing.T) {
+		b := newBusyTree(t, servers)
+		b.refuseAlways(wire.OpAddWatch, wire.CodeUnimplemented)
+		b.requireMixed(unstable.NoWatches, "/z")
+	})
+
+	t.Run("full disk", func(t *testing.T) {
+		b := newBusyTree(t, servers)
+		b.opts.Spool = fullDisk{}
+		b.requireMixed(unstable.NoTempFile, "")
+	})
+
+	t.Run("ACL changes", func(t *testing.T) {
+		b := newBusyTree(t, servers)
+		victims := []string{"/a", "/b", "/c", "/e"}
+		b.beforeEach = func(r heldRequest) {
+			b.set("/z/z", nil) // without a transaction, an attempt would need no second scan
+			if r == (heldRequest{wire.OpExists, b.root}) {
+				b.setACL(victims[0], noCreate)
+				victims = victims[1:]
+			}
+		}
+		b.requireMixed(unstable.ACLChanged, "/c")
+	})
+}
+
+func TestStableExportWithoutACLsIgnoresAnACLChange(t *testing.T) {
+	b := newBusyTree(t, clustertest.Start(t, 1))
+	b.opts.NoACL = true
+	b.afterScan = func() { b.setACL("/a", noCreate) }
+
+	b.requireStable()
+	assert.Equal(t, 1, b.attempts, "attempts")
+}
+
+func TestExportWithUnreadableZnodesHasOneStateOfTheRest(t *testing.T) {
+	b := newBusyTree(t, clustertest.Start(t, 1))
+	b.create("/e/child", nil)
+	b.setACL("/e", unreadable)
+	defer b.setACL("/e", wire.WorldACL())
+	b.beforeEach = onRead(func(n int) {
+		b.setBoth(n)
+		b.set("/e/child", nil)
+	})
+
+	summary, err := b.export()
+	require.ErrorIs(t, err, ops.ErrNoAuth, "Export")
+	assert.NotErrorIs(t, err, backup.ErrUnstable, "Export")
+	assert.Equal(t, backup.Summary{Znodes: 9, Denied: 1}, summary, "Summary")
+}
+
+func TestExportLeavesTheWatchesOfItsCallerAlone(t *testing.T) {
+	servers := clustertest.Start(t, 1)
+	proxy := wiretest.NewProxy(t, clustertest.First(servers))
+	c := dial(t, proxy.Addr)
+	create(t, c, "/watched", "old")
+	_, _, changed, err := c.GetW(t.Context(), "/watched")
+	require.NoError(t, err, "GetW")
+
+	export(t, c, "/watched", backup.ExportOptions{})
+	require.Equal(t, 1, proxy.Peek()[wire.OpAddWatch], "addWatch requests")
+
+	must.Get(c.Set(t.Context(), "/watched", nil, ops.Any))(t)
+	assert.Equal(t, "changed", (<-changed).Type, "event of the caller's watch")
+	testwait.Until(t, "the servers have no watch", func() bool { return clustertest.Watches(t, servers) == 0 })
+}
+
+func TestExportOfAnIdleEnsembleScansOnce(t *testing.T) {
+	testkind.Embedded(t, "other tests may write to a shared ensemble")
+
+	proxy := wiretest.NewProxy(t, clustertest.Start(t, 1))
+	c := dial(t, proxy.Addr)
+	create(t, c, "/idle", "")
+	create(t, c, "/idle/n0000000000", "")
+
+	want := export(t, c, "/idle", backup.ExportOptions{SinglePass: true})
+	assert.Zero(t, proxy.Counts()[wire.OpAddWatch], "addWatch requests of a single pass")
+
+	got := export(t, c, "/idle", backup.ExportOptions{})
+	assert.Zero(t, proxy.Counts()[wire.OpExists], "requests of a second scan")
+	assert.Equal(t, nodes(t, want), nodes(t, got), "znodes")
+}
+
 func TestStableExportNeverMissesAWriteToAnUnreadableZnode(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	for name, write := range map[string]func(*busyTree){
@@ -234,14 +525,13 @@ func TestStableExportNeverMissesAWriteToAnUnreadableZnode(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			b := newBusyTree(t, servers)
 			b.opts.Omit = []string{b.root + "/c/omitted*"}
-			b.afterScan = func() { write(b) }
+			b.afterScan = func() {
+				write(b)
+				b.set("/e", []byte("new")) // so that a file without the write is a mix of states
+			}
 			b.beforeVerify = func() { b.create("/c/later", nil) } // so that the Pzxid of /c reveals nothing
 
-			file, want, summary, err := b.export()
-			require.NoError(t, err, "Export")
-			if summary.Stable {
-				assert.Equal(t, nodes(t, want), nodes(t, file), "znodes of the stable file")
-			}
+			b.requireStable()
 		})
 	}
 }
@@ -257,12 +547,10 @@ func TestStableExportLimitsTheMemoryForRereadZnodes(t *testing.T) {
 		}
 	}
 
-	_, _, summary, err := b.export()
-	require.NoError(t, err, "Export")
-	assert.False(t, summary.Stable, "Summary.Stable after 70 MB of new values")
+	b.requireMixed(unstable.TooManyChanges, "")
 }
 
-func TestStableExportFailsIfTooManyZnodesHaveEvents(t *testing.T) {
+func TestStableExportTriesAgainIfTooManyZnodesHaveEvents(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 
@@ -281,23 +569,22 @@ func TestStableExportFailsIfTooManyZnodesHaveEvents(t *testing.T) {
 			must.Get(b.conn.Multi(t.Context(), txn))(t)
 		}
 	}
-	b.beforeVerify = func() { b.create("/b/later", nil) } // so that the Pzxid of /b reveals nothing
 
-	_, _, summary, err := b.export()
-	require.NoError(t, err, "Export")
-	assert.False(t, summary.Stable, "Summary.Stable after events for 140,000 znodes")
+	b.requireStable()
+	assert.Equal(t, 2, b.attempts, "attempts after events for 140,000 znodes")
 }
 
 // fullDisk is a spool that accepts no data.
-type fullDisk struct{ io.ReadSeeker }
+type fullDisk struct{ io.Reader }
 
-func (fullDisk) Write([]byte) (int, error) { return 0, io.ErrShortWrite }
+func (fullDisk) Seek(int64, int) (int64, error) { return 0, nil }
+func (fullDisk) Write([]byte) (int, error)      { return 0, io.ErrShortWrite }
 
 func TestStableExportOfAQuietTreeSucceedsIfTheSpoolFails(t *testing.T) {
 	c := dial(t, clustertest.Start(t, 1))
 	create(t, c, "/quiet", "value")
 
-	want := export(t, c, "/quiet", backup.ExportOptions{Stable: true})
-	got := export(t, c, "/quiet", backup.ExportOptions{Stable: true, Spool: fullDisk{}})
+	want := export(t, c, "/quiet", backup.ExportOptions{})
+	got := export(t, c, "/quiet", backup.ExportOptions{Spool: fullDisk{}})
 	assert.Equal(t, string(want), string(got), "export with a full spool")
 }

@@ -92,20 +92,39 @@ func (s *Subtree) visits(ctx context.Context) iter.Seq2[ops.Visit, error] {
 	}
 }
 
-// Snapshot copies the subtree to an empty file and returns a tree that later changes do not affect. If some
-// znodes cannot be read, the error is an [ops.Failures] and the file contains the rest.
+// Snapshot copies the subtree to an empty file in a single pass, and returns a tree that later changes do not affect.
+// If some znodes cannot be read, the error is an [ops.Failures] and the file contains the rest.
 func (s *Subtree) Snapshot(ctx context.Context, file io.ReadWriteSeeker, p Progress) (*File, error) {
 	out := bufio.NewWriterSize(file, 64<<10)
 	_, err := Write(ctx, s, out, Format{}, p)
 	if err = errors.Join(err, out.Flush()); err != nil {
 		return nil, err
 	}
+	return openSnapshot(file, s.Denied.OrNil())
+}
+
+// StableSnapshot is like Snapshot, but copies the subtree as it was at one moment, as [Export] does. It returns a tree
+// together with those errors of Export that leave a complete file.
+func (s *Subtree) StableSnapshot(ctx context.Context, file io.ReadWriteSeeker, p Progress) (*File, error) {
+	out := bufio.NewWriterSize(file, 64<<10)
+	_, flaws := Export(ctx, s.Conn, s.Path, out, ExportOptions{Ephemerals: s.Ephemerals, NoACL: s.NoACL, Omit: s.Omit, Progress: p})
+	if _, partial := errors.AsType[ops.Failures](flaws); flaws != nil && !partial && !errors.Is(flaws, ErrUnstable) {
+		return nil, flaws
+	}
+	if err := out.Flush(); err != nil {
+		return nil, err
+	}
+	return openSnapshot(file, flaws)
+}
+
+// openSnapshot opens the copy of a live subtree, and returns it together with flaws.
+func openSnapshot(file io.ReadSeeker, flaws error) (*File, error) {
 	f, err := OpenFileLimit(file, math.MaxInt32) // the servers already enforce a size limit
 	if err != nil {
 		return nil, err
 	}
 	f.live = true
-	return f, s.Denied.OrNil()
+	return f, flaws
 }
 
 func (s *Subtree) toNode(v ops.Visit) Node {

@@ -40,12 +40,18 @@ func (e Explain) wrap(err error) error {
 type File struct {
 	Explain Explain
 
+	// OnMixed, if set, is called whenever an iteration reaches the end of a file that is marked as mixed; see
+	// [Summary.Mixed]. If it returns an error, the iteration yields that. An import reads the whole file before it writes.
+	OnMixed func() error
+
 	r        io.ReadSeeker
 	root     string
 	chroot   string
 	live     bool // created by [Subtree.Snapshot]
 	noACL    bool
 	maxValue int
+
+	stable, mixed bool // from the end record, once an iteration has reached it
 }
 
 // OpenFile returns the tree in an export file. It fails with [ErrFormat] if r is not an export.
@@ -87,8 +93,18 @@ func (f *File) Nodes(context.Context) iter.Seq2[Node, error] {
 
 		for {
 			n, err := in.Next()
-			if errors.Is(err, io.EOF) || !yield(n, f.Explain.wrap(err)) || err != nil {
+			if errors.Is(err, io.EOF) {
+				break
+			}
+			if !yield(n, f.Explain.wrap(err)) || err != nil {
 				return
+			}
+		}
+
+		f.stable, f.mixed = in.stable, in.mixed
+		if f.mixed && f.OnMixed != nil {
+			if err := f.OnMixed(); err != nil {
+				yield(Node{}, err)
 			}
 		}
 	}

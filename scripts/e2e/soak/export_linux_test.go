@@ -92,7 +92,7 @@ func (tr *tree) write(ctx context.Context) {
 // export makes a stable export and compares it with the writer's history. The rate limit makes each scan overlap
 // several writes.
 func (tr *tree) export() {
-	_, err := tr.run("", "export", "/tree", "tree.jsonl", "--stable", "--rate", "200")
+	_, err := tr.run("", "export", "/tree", "tree.jsonl", "--rate", "200")
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == 1 {
 		tr.t.Log(err)
 		tr.busy++

@@ -26,6 +26,9 @@ func Env(a *cli.App, cmd *cobra.Command) *location.Env {
 		Notice:   func(message string) { a.Notice(a.Addressed(message)) },
 		Warn:     a.Warn,
 		Progress: func(phase string, total int) mutation.Bar { return a.Progress(phase, total) },
+
+		HasIgnoreFlag: cmd.Flags().Lookup("ignore") != nil,
+		HasStableFlag: cmd.Flags().Lookup("stable") != nil,
 	}
 	if flag := cmd.Flags().Lookup("at"); flag != nil {
 		e.At = flag.Value.(*location.At).Point.Point

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"runtime"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/sys/pipe"
@@ -37,22 +36,6 @@ func TempError(err error) error { return userdir.TempError(failure.ErrNotWritten
 
 // CreateTemp returns a temporary file that disappears when it is closed or the process exits.
 func CreateTemp() (*os.File, error) {
-	f, err := userdir.CreateTemp("zooctl.*") // mode 0600: values may be secrets
-	if err != nil {
-		return nil, TempError(err)
-	}
-
-	if runtime.GOOS != "windows" {
-		_ = os.Remove(f.Name()) // the file is usable even if this fails
-		return f, nil
-	}
-
-	// Windows cannot remove an open file, but can open one for deletion on close.
-	const deleteOnClose = 0x04000000 // FILE_FLAG_DELETE_ON_CLOSE
-	name := f.Name()
-	_ = f.Close() // nothing was written
-	if f, err = os.OpenFile(name, os.O_RDWR|deleteOnClose, 0o600); err != nil {
-		_ = os.Remove(name)
-	}
-	return f, err
+	f, err := userdir.CreateUnlinked()
+	return f, TempError(err)
 }

@@ -49,6 +49,10 @@ type Env struct {
 
 	At         datadir.Point // point in time at which data directories are read
 	SkipQuotas bool          // suppresses the warning that quotas are not copied
+	SinglePass bool          // read a live subtree in one pass, which may mix states
+
+	// HasIgnoreFlag and HasStableFlag tell which flags a hint may suggest.
+	HasIgnoreFlag, HasStableFlag bool
 }
 
 // Fail returns err as a failure of the command at a path or file. hint may be "".

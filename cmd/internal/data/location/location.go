@@ -123,7 +123,7 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 		return t, f.Close, nil
 	}
 
-	file, err := e.openSeekable(ctx, name, maxValue)
+	file, isStream, err := e.openSeekable(ctx, name, maxValue)
 	if file == nil {
 		return nil, nil, e.Fail("", err, "")
 	}
@@ -147,6 +147,7 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 
 	e.warnOfUTF16(name, file)
 	t.Explain = explain
+	t.OnMixed = e.onMixedExport(name, isStream)
 	return t, func() { _ = file.Close() }, nil
 }
 
@@ -178,25 +179,30 @@ func (e *Env) wrapFormatError(name string, err error) error {
 
 // openSeekable opens an input file. It spools stdin or a named pipe to a temporary file, because an import
 // reads its input several times. Like [spool], it may return a file together with a format error.
-func (e *Env) openSeekable(ctx context.Context, name string, maxValue int) (*os.File, error) {
+func (e *Env) openSeekable(ctx context.Context, name string, maxValue int) (file *os.File, isStream bool, err error) {
 	if name == "-" {
-		return spool(e.In, "stdin", maxValue, maxForeignStream)
+		file, err = spool(e.In, "stdin", maxValue, maxForeignStream)
+		return file, true, err
 	}
 
 	f, err := input.Open(ctx, name)
 	if err != nil {
-		return nil, failure.InputFileError(name, err)
+		return nil, false, failure.InputFileError(name, err)
 	}
 	if _, err := f.Seek(0, io.SeekStart); err == nil {
-		return f, nil
+		return f, false, nil
 	}
 
 	defer f.Close()
-	return spool(input.Reader(ctx, f), name, maxValue, maxForeignStream)
+	file, err = spool(input.Reader(ctx, f), name, maxValue, maxForeignStream)
+	return file, true, err
 }
 
-// Snapshot returns a stable view of the tree at l. A live subtree is first copied to a temporary file,
+// Snapshot returns an unchanging view of the tree at l. A live subtree is first copied to a temporary file,
 // because other clients may change it and the other location may lie inside it.
+//
+// If that finds no consistent state, Snapshot fails for a live destination. For a local one, it also returns the
+// tree; see [Env.SplitUnstable].
 func (l Location) Snapshot(ctx context.Context, other Location, ignore backup.Ignore) (backup.Tree, func(), error) {
 	tree, closeTree, err := l.Open(ctx, other)
 	if err != nil && !IsDiverged(err) {
@@ -235,10 +241,19 @@ func (l Location) Snapshot(ctx context.Context, other Location, ignore backup.Ig
 
 	bar := l.Progress("exported", 0)
 	defer bar.Stop()
-	c, err := live.Snapshot(ctx, f, bar.Show)
+	takeSnapshot := live.StableSnapshot
+	if l.SinglePass {
+		takeSnapshot = live.Snapshot
+	}
+
+	c, err := takeSnapshot(ctx, f, bar.Show)
 	if c == nil {
 		_ = f.Close()
 		return nil, nil, localfile.TempError(err)
+	}
+	if mixed, _ := l.SplitUnstable(err); mixed != nil && other.Znode {
+		_ = f.Close()
+		return nil, nil, mixed
 	}
 	return backup.Without(c, backup.Ignore{Counters: ignore.Counters}), func() { _ = f.Close() }, err
 }

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
 	"github.com/zooctl/zooctl/cmd/internal/data/location"
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
@@ -33,8 +34,12 @@ type CopyResult struct {
 	// DeletedFiles is the number of files deleted from an export directory, including unrelated files.
 	DeletedFiles int `json:"deleted_files,omitempty"`
 
-	// Flaw is a non-fatal error: some znodes were unreadable, or the source does not match its digests.
+	// Flaw is a non-fatal error: some znodes were unreadable, the source had no consistent state, or it does not match
+	// its digests.
 	Flaw error `json:"-"`
+
+	// Kept is set if the copy is mixed, and was therefore saved beside an existing destination.
+	Kept bool `json:"-"`
 
 	LostCounters mutation.LostCounters `json:"-"`
 }
@@ -51,7 +56,12 @@ func Copy(ctx context.Context, from, to location.Location, ignore backup.Ignore,
 	}
 
 	tree, closeTree, err := from.Snapshot(ctx, to, ignore)
-	var diverged error
+
+	var mixed, diverged error
+	if to.IsLocal() {
+		mixed, err = from.SplitUnstable(err)
+	}
+
 	// Accept a diverged source for a local copy. Writing a new file is harmless, and this may be the only data left.
 	if location.IsDiverged(err) && to.IsLocal() {
 		diverged, err = err, nil
@@ -64,10 +74,19 @@ func Copy(ctx context.Context, from, to location.Location, ignore backup.Ignore,
 	defer closeTree()
 
 	var n CopyResult
-	if to.Znode {
+	switch {
+	case to.Znode:
 		n, err = copyToSubtree(ctx, to, tree, opts)
-	} else {
-		n, err = copyToLocal(ctx, to, tree, opts, diverged)
+	case mixed != nil && opts.Overwrite && holdsBackup(to.Path):
+		to.Warn(DescribeKept(to.Path))
+		to.Marked = !isDirectory(to)
+		to.Path = unstableName(to.Path)
+		n, err = copyToLocal(ctx, to, tree, opts)
+		n.Kept = true
+	default:
+		if err = checkLocalCopy(ctx, from, to, tree, opts.Overwrite, diverged); err == nil {
+			n, err = copyToLocal(ctx, to, tree, opts)
+		}
 		err = explainUnfinishedMove(from, to, err)
 	}
 	if more, partial := errors.AsType[ops.Failures](err); partial {
@@ -90,7 +109,7 @@ func Copy(ctx context.Context, from, to location.Location, ignore backup.Ignore,
 		to.Notice(copied)
 	}
 
-	n.Flaw = cmp.Or(diverged, unread.OrNil())
+	n.Flaw = WorstFlaw(to.Warn, mixed, cmp.Or(diverged, unread.OrNil()))
 	return n, nil
 }
 
@@ -140,12 +159,22 @@ func checkWritable(s location.Location) error {
 	return nil
 }
 
-func copyToLocal(ctx context.Context, to location.Location, tree backup.Tree, opts backup.ImportOptions, diverged error) (CopyResult, error) {
-	if opts.Overwrite {
-		if err := checkReplacement(ctx, to, tree, diverged); err != nil {
-			return CopyResult{}, err
+// checkLocalCopy returns an error if tree must not be written to the local destination.
+func checkLocalCopy(ctx context.Context, from, to location.Location, tree backup.Tree, overwrite bool, diverged error) error {
+	// Output to a stream cannot be taken back, and only the end of an export shows that it is mixed.
+	if _, isStream := localfile.Descriptor(to.Path); isStream && from.IsLocal() {
+		if _, _, err := countIncompleteZnodes(ctx, tree); err != nil {
+			return err
 		}
 	}
+
+	if overwrite {
+		return checkReplacement(ctx, to, tree, diverged)
+	}
+	return nil
+}
+
+func copyToLocal(ctx context.Context, to location.Location, tree backup.Tree, opts backup.ImportOptions) (CopyResult, error) {
 	if opts.DryRun {
 		return CopyResult{}, dryRunLocal(ctx, to, tree, opts.Overwrite, opts.Report)
 	}

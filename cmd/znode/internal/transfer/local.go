@@ -67,6 +67,7 @@ func fileExistsError(s location.Location) error {
 // FormatOf returns the format implied by a file's extensions. format.YAML applies if they indicate neither
 // YAML nor JSON.
 func FormatOf(name string, format backup.Format) backup.Format {
+	name = strings.TrimSuffix(name, unstableSuffix)
 	name, format.Zstd = strings.CutSuffix(name, ".zst")
 	name, format.Gzip = strings.CutSuffix(name, ".gz")
 	switch filepath.Ext(name) {

@@ -115,12 +115,12 @@ func TestBackupWithPasswordHashesIsNotOverwrittenByBackupWithoutThem(t *testing.
 		assert.ErrorIs(t, err, ops.ErrNoAuth, "Copy to %s", to)
 	}
 
-	_, err = ExportFile(t.Context(), e.conn, nil, "/app", "app.json", backup.ExportOptions{})
+	_, err = ExportFile(t.Context(), e.conn, "/app", "app.json", backup.ExportOptions{})
 	assert.ErrorIs(t, err, ops.ErrNoAuth, "ExportFile over a complete export")
 	assert.True(t, hasAllHashes(t.Context(), "app.json"), "app.json should keep its ACL hashes")
 
 	for range 2 { // an export that already lacks the hashes may be overwritten
-		_, err := ExportFile(t.Context(), e.conn, nil, "/app", "new.json", backup.ExportOptions{})
+		_, err := ExportFile(t.Context(), e.conn, "/app", "new.json", backup.ExportOptions{})
 		require.NoError(t, err)
 	}
 }

@@ -1,64 +1,134 @@
-# These mistakes make export --stable call a file stable although it mixes states, or hide that there is no backup.
+# These mistakes make an export or copy mix states unnoticed, fail without need, or hide that there is no backup.
 
 - promise: A stable export contains no znode that was read after a later write.
-  file: ops/backup/snapshot.go
-  old: consistent = consistent && s.isUnchangedSinceZxid(v.Path, wasDeleted[v.Path])
-  new: consistent = true
+  file: ops/backup/snapshot_rounds.go
+  old: v.Err == nil && lastZxid(v.Stat) <= s.zxid &&
+  new: v.Err == nil &&
   package: ./ops/backup
   test: TestStableExportIsAStateOfTheWritersHistory
 
+- promise: A stable export rereads the parent of a znode that came or went.
+  file: ops/backup/snapshot_rounds.go
+  old: s.owed[parent] = true
+  new: delete(s.owed, "")
+  package: ./ops/backup
+  test: TestStableExportFollowsChanges
+
 - promise: A stable export finds the changes that send no watch event.
   file: ops/backup/snapshot.go
-  old: if err := s.verify(ctx, p); err != nil {
-  new: if err := ctx.Err(); err != nil {
+  old: return s, s.verify(ctx, t.progress)
+  new: return s, s.reconcile()
   package: ./ops/backup
   test: TestStableExportIsAStateOfTheWritersHistory
 
 - promise: A stable export contains no ACL that is newer than its values.
-  file: ops/backup/snapshot_verify.go
-  old: if v.Stat.Aversion != firstACLVersion[path] {
-  new: if v.Stat.Aversion < firstACLVersion[path] {
+  file: ops/backup/snapshot_rounds.go
+  old: s.undatedACLs[v.Path] = true
+  new: s.undatedACLs[v.Path] = false
   package: ./ops/backup
-  test: TestStableExportFailsIfTheWatchMayHaveMissedAChange
-
-- promise: A stable export finds a znode that was created without a watch event.
-  file: ops/backup/snapshot_verify.go
-  old: if isNew && live.Stat.Czxid <= s.zxid {
-  new: if isNew && live.Stat.Czxid < 0 {
-  package: ./ops/backup
-  test: TestStableExportNeverMissesAWriteToAnUnreadableZnode
+  test: TestStableExportTriesAgainIfTheWatchMayHaveMissedAChange
 
 - promise: A stable export finds a znode that was deleted without a watch event.
   file: ops/backup/snapshot_verify.go
-  old: s.tail.Pending(path).Deleted > 0
-  new: s.tail.Pending(path).Deleted >= 0
+  old: s.hasContent(path) && v.Stat.NumChildren != children[path]
+  new: s.hasContent(path) && v.Stat.NumChildren > children[path]
   package: ./ops/backup
-  test: TestStableExportNeverMissesAWriteToAnUnreadableZnode
+  test: TestStableExportNeverMisdatesTheDeletionOfAnUnreadableZnode
 
-- promise: A stable export leaves no watch on a shell's session.
-  file: cmd/znode/export.go
-  old: if !a.Shell.InShell {
-  new: if true {
-  package: ./cmd/znode
-  test: TestStableExportInAShellWatchesOnASeparateSession
+- promise: A stable export counts unreadable short-lived children.
+  file: ops/backup/snapshot_verify.go
+  old: v.Stat.Cversion == was.Cversion+
+  new: v.Stat.Cversion >= was.Cversion+
+  package: ./ops/backup
+  test: TestStableExportNeverMisdatesTheDeletionOfAnUnreadableZnode
 
-- promise: A failed export says that it kept the old file, even with --quiet.
-  file: cmd/znode/export.go
-  old: a.ErrorWarning(name + " was not replaced, because this
-  new: a.ErrorNotice(name + " was not replaced, because this
-  package: ./cmd/znode
-  test: TestQuietExportSaysThatItKeptTheOldFile
+- promise: A stable export does not take a znode's deletion for its last event.
+  file: ops/watch_tail.go
+  old: t.gone[i] = typ == wire.EventNodeDeleted
+  new: t.gone[i] = t.notices[i].Deleted > 0
+  package: ./ops/backup
+  test: TestStableExportIsAStateOfTheWritersHistory
 
-- promise: A stable export fails if its watch has dropped events.
+- promise: A stable export starts again if its watch has dropped events.
   file: ops/watch_tail_catch_up.go
   old: if c.tail.overflowed {
   new: if false {
   package: ./ops/backup
-  test: TestStableExportFailsIfTooManyZnodesHaveEvents
+  test: TestStableExportTriesAgainIfTooManyZnodesHaveEvents
 
-- promise: A stable export does not take a znode's second deletion for its first.
-  file: ops/backup/snapshot.go
-  old: later.Created+later.Deleted > 0 {
-  new: later.Created+later.Deleted < 0 {
+- promise: Without a watch, a stable export contains no child that is newer than its parent.
+  file: ops/backup/snapshot_unwatched.go
+  old: lastZxid(v.Stat) > state.zxid ||
+  new: ''
   package: ./ops/backup
-  test: TestStableExportNeverMisdatesTheSecondDeletionOfAZnode
+  test: TestStableExportWithoutAWatchDatesNewChildren
+
+- promise: A steady writer does not defeat an export.
+  file: ops/backup/snapshot_plan.go
+  old: 'case !isDeleted || h.creations > 1:'
+  new: 'case isDeleted && h.creations > 1:'
+  package: ./ops/backup
+  test: TestStableExportSucceedsAlthoughEveryRoundTripHasAWrite/alternating_znodes
+
+- promise: The short-lived items of a queue do not defeat an export.
+  file: ops/backup/snapshot_guess.go
+  old: if s.rounds < 2 {
+  new: if s.rounds > 0 {
+  package: ./ops/backup
+  test: TestStableExportSucceedsAlthoughEveryRoundTripHasAWrite/numbered_names
+
+- promise: A later attempt reads the znodes that have changed without an event.
+  file: ops/backup/snapshot_plan.go
+  old: p.pinned[path] = true
+  new: delete(p.pinned, path)
+  package: ./ops/backup
+  test: TestStableExportSucceedsAlthoughEveryRoundTripHasAWrite/ACL_changes
+
+- promise: An export leaves no watch on its caller's connection.
+  file: ops/backup/snapshot.go
+  old: 'tail, err := t.conn.Tail('
+  new: 'tail, err := t.tree.Conn.Tail('
+  package: ./ops/backup
+  test: TestExportLeavesTheWatchesOfItsCallerAlone
+
+- promise: cp reads one state by default.
+  file: cmd/znode/cp.go
+  old: '"stable", true'
+  new: '"stable", false'
+  package: ./cmd/znode
+  test: TestCopiesOfABusySubtreeHaveOneState
+
+- promise: A mixed read writes no znodes.
+  file: cmd/internal/data/location/location.go
+  old: 'takeSnapshot := live.StableSnapshot'
+  new: 'takeSnapshot := live.Snapshot'
+  package: ./cmd/znode
+  test: TestMixedReadWritesNoZnodes
+
+- promise: A mixed copy does not replace an earlier one.
+  file: cmd/znode/internal/transfer/copy.go
+  old: to.Path = unstableName(to.Path)
+  new: '_ = unstableName(to.Path)'
+  package: ./cmd/znode
+  test: TestMixedCopyNeverReplacesAnEarlierOne
+
+- promise: A failed export says that it kept the old file, even with --quiet.
+  file: cmd/znode/export.go
+  old: a.ErrorWarning(transfer.DescribeKept(name))
+  new: a.ErrorNotice(transfer.DescribeKept(name))
+  package: ./cmd/znode
+  test: TestMixedCopyNeverReplacesAnEarlierOne
+
+- promise: A mixed export is no success in a pipeline.
+  file: cmd/internal/data/location/unstable.go
+  old: if !isStream {
+  new: if true {
+  package: ./cmd/znode
+  test: TestMixedExportIsRejectedOnlyFromStdin
+
+- promise: A queue's ticket counter does not block an import.
+  file: ops/backup/plan_counters.go
+  old: l.want.Version = 0
+  new: l.want.Version += 0
+  package: ./ops/backup
+  test: TestImportSkipsOnlyTheCountersThatQueuesAndPoolsDoNotUse
