@@ -113,6 +113,8 @@ func exportFile(ctx context.Context, a *cli.App, env *location.Env, conn *ops.Co
 		a.ErrorWarning(transfer.DescribeKept(name))
 	case e.Kept:
 		a.ErrorWarning(name + " was not replaced, because " + unread + " could not be read; " + transfer.KeepEarlierCopy.With(name))
+	case e.Mixed:
+		a.ErrorWarning(name + " is written, but may mix several states")
 	case e.Denied > 0:
 		a.ErrorNotice(name + " is written, but lacks " + unread + " that could not be read; any descendants are missing too")
 	}

@@ -179,6 +179,9 @@ func TestMixedCopyNeverReplacesAnEarlierOne(t *testing.T) {
 			first := f.messages(1, test.line)
 			assert.Contains(t, first, "/app/a has changed, and the servers have no persistent watches", "messages")
 			assert.NotContains(t, first, "was not replaced", "messages without an earlier copy")
+			if strings.HasPrefix(test.line, "export") {
+				assert.Contains(t, first, "app.jsonl is written, but may mix several states", "messages")
+			}
 			earlier := f.file(test.name + test.file)
 
 			var beside string
