@@ -51,8 +51,8 @@ func TestRecursiveCommandsShowProgress(t *testing.T) {
 
 	config := "{servers: [" + wiretest.Distant(t, server, 20*time.Millisecond) + "]}"
 	for line, want := range map[string]string{
-		"export /t > out":          "exported ",
-		"cp /t @out":               "exported ",
+		"export /t > out":          "read ",
+		"cp /t @out":               "read ",
 		"diff /t @t.jsonl":         "compared ",
 		"plan t.jsonl":             "compared ",
 		"import t.jsonl --dry-run": "compared ",

@@ -59,10 +59,10 @@ func measureWalks(ctx context.Context, o *options, stderr io.Writer) (string, er
 
 		// This command comes last, because it adds a baseline row of its own.
 		export := treeCommand{
-			title:           "`zooctl export`, JSON with ACLs, one run",
+			title:           "`zooctl export --stable=false`, JSON with ACLs, one run",
 			znodes:          walkZnodes,
 			tree:            zooctlTree,
-			argv:            slices.Concat(ours, []string{"export", "-o", "json", zooctlTree}),
+			argv:            slices.Concat(ours, []string{"export", "--stable=false", "-o", "json", zooctlTree}),
 			isZooctl:        true,
 			printsEachZnode: true,
 			readsACLs:       true,
@@ -98,8 +98,8 @@ func walkCommands(zooctl []string) []treeCommand {
 		{title: "`zooctl find --name`", argv: []string{"find", "--name", "*99"}},
 		{title: "`zooctl du`", argv: []string{"du"}},
 		{title: "`zooctl grep`", wantExitCode: 1, argv: []string{"grep", "nowhere"}},
-		{title: "`zooctl export --no-acl`, JSON", printsEachZnode: true, argv: []string{"export", "--no-acl", "-o", "json"}},
-		{title: "`zooctl export --no-acl`, YAML", printsEachZnode: true, argv: []string{"export", "--no-acl"}},
+		{title: "`zooctl export --no-acl --stable=false`, JSON", printsEachZnode: true, argv: []string{"export", "--no-acl", "--stable=false", "-o", "json"}},
+		{title: "`zooctl export --no-acl --stable=false`, YAML", printsEachZnode: true, argv: []string{"export", "--no-acl", "--stable=false"}},
 	}
 
 	for i := range all {
