@@ -3,6 +3,7 @@ package ops
 import (
 	"context"
 	"io"
+	"slices"
 	"sync"
 )
 
@@ -14,7 +15,11 @@ func (c *Conn) Clone(ctx context.Context) (*Conn, error) {
 		return nil, wrapError("connect", "", err)
 	}
 
+	c.mu.Lock() // AddAuth changes the settings
 	cfg := c.cfg
+	cfg.Auth = slices.Clone(cfg.Auth)
+	c.mu.Unlock()
+
 	cfg.Seen = c.Seen()
 	if cfg.Trace != nil {
 		cfg.Trace = lockedWriter{&c.traceMu, cfg.Trace}

@@ -23,6 +23,9 @@ func TestCloneIsAnIndependentSessionWithTheSameSettings(t *testing.T) {
 	c := must.Get(ops.Dial(ctx, cfg))(t)
 	defer c.Close()
 
+	require.NoError(t, c.AddAuth(ctx, ops.Auth{Scheme: "digest", Data: []byte("ann:secret")}), "AddAuth")
+	must.Get(c.Create(ctx, "/private", nil, ops.CreateOptions{ACL: c.Identities()}))(t)
+
 	clone, err := c.Clone(ctx)
 	require.NoError(t, err, "Clone")
 	defer clone.Close()
@@ -33,6 +36,10 @@ func TestCloneIsAnIndependentSessionWithTheSameSettings(t *testing.T) {
 	require.NoError(t, err, "Get")
 	assert.Equal(t, "value", string(data), "value at the chroot")
 	assert.Contains(t, trace.String(), `getData "/"`, "trace")
+
+	_, _, err = clone.Get(ctx, "/private")
+	assert.NoError(t, err, "Get of a znode that needs the added login")
+	require.NoError(t, clone.Delete(ctx, "/private", ops.Any), "Delete") // other tests may reuse the server
 
 	_, err = c.Clone(ctx)
 	assert.ErrorIs(t, err, ops.ErrClosed, "Clone of a closed session")

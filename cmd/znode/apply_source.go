@@ -48,7 +48,7 @@ func (f *applyFlags) openSource(a *cli.App, cmd *cobra.Command) (backup.Tree, fu
 		return nil, nil, err
 	}
 
-	tree, closeTree, err := f.source.Snapshot(ctx, target, backup.Ignore{Paths: f.opts.Ignore.Paths, ACL: f.opts.Ignore.ACL})
+	tree, closeTree, err := f.source.Snapshot(ctx, target, backup.Ignore{Paths: f.opts.Ignore.Paths})
 	if !hasResult(err) {
 		return nil, nil, err
 	}

@@ -46,7 +46,7 @@ dotfiles are deleted. An incomplete copy never replaces an existing file or dire
 A live subtree is copied as it was at one moment, as by 'export'.
 
 Exit codes:
-  1   no consistent state was found; no znodes were written; a local copy is written, to TO.unstable if TO exists
+  1   no consistent state was found; no znodes were written; a local copy is written, but goes to TO.unstable rather than overwrite TO
   65  the input is invalid, or the sequence counters need a higher --max-advance; the message says if znodes were written
   73  existing znodes at TO differ from the source, or --overwrite would open a restricted znode; nothing was changed`,
 		Example: `  zooctl cp /app /copies/app

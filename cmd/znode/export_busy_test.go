@@ -302,7 +302,17 @@ func TestFailedCopySuggestsToIgnoreChangingACLs(t *testing.T) {
 	f.beforeRequest.Store(&change)
 
 	assert.Regexp(t, "(?s)the ACL of /app/b/[0-9]+ has changed.*add --ignore acl;", f.messages(1, "export /app"), "messages")
-	for _, line := range []string{"cp /app /copy", "apply /app /applied", "export /app"} {
+	for _, line := range []string{"cp /app /copy", "export /app"} {
 		f.messages(0, line+" --ignore acl")
 	}
+	assert.NotContains(t, f.messages(1, "apply /app /applied"), "--ignore acl", "messages of apply")
+}
+
+func TestApplyThatIgnoresACLsCopiesARestrictedZnodeWithItsACL(t *testing.T) {
+	f := newExportFixture(t)
+	f.messages(0, "create /app/restricted --acl world:anyone:ra")
+	f.messages(0, "apply /app /applied --ignore acl")
+
+	acl, _ := f.run(0, "", "acl", "get", "/applied/restricted")
+	assert.Regexp(t, "anyone.ra\n$", acl, "ACL of the copy")
 }

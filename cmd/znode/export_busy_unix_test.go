@@ -3,12 +3,16 @@
 package znode_test
 
 import (
+	"os"
 	"os/exec"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -30,4 +34,21 @@ func TestStableExportSaysThatItsTemporaryFileDidNotFit(t *testing.T) {
 
 	f.prepare = nil
 	assert.Empty(t, f.messages(0, export), "messages with enough space")
+}
+
+func TestMixedExportIsRejectedThroughDescriptorNames(t *testing.T) {
+	const mixed = "format: zooctl-export/1\nroot: /app\n---\npath: /app\n---\nend: 1\nmixed: true\n"
+	f := newExportFixture(t)
+
+	stdout, _ := f.run(65, mixed, "cp", "@-", "@/dev/stdout", "--overwrite")
+	assert.Empty(t, stdout, "output of cp")
+
+	testkind.Linux(t, "/dev/stdin is a link to a descriptor")
+	name := filepath.Join(f.dir, "mixed.yaml")
+	require.NoError(t, os.WriteFile(name, []byte(mixed), 0o600))
+	file := must.Get(os.Open(name))(t)
+	defer file.Close()
+
+	f.prepare = func(cmd *exec.Cmd) { cmd.Stdin = file }
+	f.messages(65, "import /dev/stdin /copy")
 }

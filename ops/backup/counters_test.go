@@ -160,6 +160,7 @@ func TestImportSkipsOnlyTheCountersThatQueuesAndPoolsDoNotUse(t *testing.T) {
 		"delayed item":      {queue("path: /r/taken"+huge, "path: /r/taken/entry-100-0000000007"), nil},
 		"tasks of a worker": {pool("path: /r/given", "path: /r/given/w"+huge, "path: /r/given/w/task-0000000007"), nil},
 		"dead letters":      {queue("path: /r/taken", "path: /r/dead"+huge, "path: /r/dead/letter-0001999999"), backup.ErrCounters},
+		"locked counter":    {[]string{"path: /r", "path: /r/ids" + huge, "path: /r/ids.history"}, backup.ErrCounters},
 		"no queue":          {[]string{"path: /r", "path: /r/taken" + huge}, backup.ErrCounters},
 	} {
 		opts := backup.ImportOptions{Path: "/" + name, OnMessage: func(text string) { t.Errorf("%s: warning %q", name, text) }}

@@ -42,8 +42,7 @@ type counterLag struct {
 
 	// required is set if the source records a version, or a sequence counter and sequential children. The copy would
 	// misbehave without those counters.
-	required              bool
-	hasSequentialChildren bool
+	required bool
 
 	unused          bool // see [recipelayout.IsCounterUnused]
 	temporaryAccess bool // the session may lose access to the znode when the import sets the final ACL
@@ -81,6 +80,7 @@ func (i *importer) collectCounters(known pathIndex, n sourceNode, t task) {
 			want:             n.Counters,
 			dataBytes:        len(n.Data),
 			sequenceRecorded: n.Sequence > 0,
+			required:         n.Version > 0,
 			temporaryAccess:  i.hasTemporaryACL(n.Node, t),
 		}
 	}
@@ -103,7 +103,7 @@ func (i *importer) collectCounters(known pathIndex, n sourceNode, t task) {
 		i.counterLags[at] = &counterLag{path: ops.Parent(n.Path)}
 	}
 	if parent := i.counterLags[at]; parent.sequenceRecorded {
-		parent.hasSequentialChildren = true
+		parent.required = true
 	} else {
 		parent.want.Sequence = max(parent.want.Sequence, sequence.NextAfterName(n.Path))
 	}
@@ -118,16 +118,15 @@ func (i *importer) laggingCounters(known pathIndex) (lags []*counterLag) {
 			continue
 		}
 
-		// Queues and pools write null data to their bookkeeping znodes, which then look like shared counters.
-		l.unused = recipelayout.IsCounterUnused(l.path, known.contains)
-		if l.unused {
+		if recipelayout.HasNoCounters(l.path, known.contains) {
 			l.want.Version = 0
+			l.required = false
 		}
-		l.required = l.want.Version > 0 || (l.hasSequentialChildren && !recipelayout.NamesItsChildren(l.path, known.contains))
 
 		have := Counters{Sequence: int64(t.sequence), Version: int64(uint32(t.version))}
 		l.cost = l.want.minus(have).cost(l.dataBytes)
 		if l.cost > 0 {
+			l.unused = recipelayout.IsCounterUnused(l.path, known.contains)
 			lags = append(lags, l)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/zk/unstable"
+	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/catchup"
 )
@@ -276,6 +277,9 @@ func (s *snapshot) isReserved(path string) bool {
 // hasRecord reports whether the export has a record for path, if that znode exists. An omitted or unreadable subtree
 // has a record only for its root.
 func (s *snapshot) hasRecord(path string) bool {
+	if !zpath.Within(path, s.tree.Path) { // a name that was guessed from that of the root
+		return false
+	}
 	if s.isReserved(path) || (s.omit.covers(path) && !s.omit.isTopmostMatch(path, s.tree.Path)) {
 		return false
 	}

@@ -3,8 +3,11 @@ package backup_test
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -39,6 +42,9 @@ func TestStableExportIsAStateOfTheWritersHistoryOnThreeServers(t *testing.T) {
 	zk := clustertest.New(t, clustertest.Size(3))
 	checkSeeds(t, clustertest.EnvInt(t, "BACKUP_SEEDS", 48), zk.Addresses(), slices.Concat(clientFaults, serverFaults(zk)))
 }
+
+// rejectedDir outlives the tests, and git ignores it.
+const rejectedDir = "../../.cache/rejected"
 
 // seededExport is the export of one seed.
 type seededExport struct {
@@ -93,7 +99,7 @@ func serverFaults(zk *clustertest.Ensemble) []disturbance {
 // workload changes a subtree one transaction at a time, and remembers each state.
 type workload interface {
 	write()
-	hadState(description string) bool
+	states() map[string]bool // the keys are results of describeNodes
 }
 
 // checkSeeds runs one export for each seed.
@@ -169,10 +175,22 @@ func (e *steppedExport) checkHistory(t *testing.T, random *rand.Rand, root strin
 		require.NoError(t, err, "Export")
 		require.True(t, summary.Stable, "Summary.Stable")
 	}
-	if got := describeNodes(nodes(t, file)); summary.Stable && !w.hadState(got) {
+	if got := describeNodes(nodes(t, file)); summary.Stable && !w.states()[got] {
 		t.Errorf("the file is marked stable, but equals none of the workload's states:\n%s", got)
+		keepRejected(t, file, w)
 	}
 	return summary.Stable
+}
+
+// keepRejected saves a wrong file and the history, because timing makes a seed hard to replay.
+func keepRejected(t *testing.T, file []byte, w workload) {
+	require.NoError(t, os.MkdirAll(rejectedDir, 0o700))
+	dir := must.Get(os.MkdirTemp(rejectedDir, "export-"))(t)
+	states := strings.Join(slices.Sorted(maps.Keys(w.states())), "\n\n")
+
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "export.jsonl"), file, 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "states.txt"), []byte(states), 0o600))
+	t.Logf("the file and the states are in %s", must.Get(filepath.Abs(dir))(t))
 }
 
 // describeNodes returns everything that an export records about its znodes, as comparable text.
@@ -265,7 +283,7 @@ func (w *historyWriter) chooseHabits() {
 // write commits one random transaction.
 func (w *historyWriter) write() { w.habits[w.random.IntN(len(w.habits))]() }
 
-func (w *historyWriter) hadState(description string) bool { return w.history[description] }
+func (w *historyWriter) states() map[string]bool { return w.history }
 
 // drawUnreadableID advances a sequence counter without a watch event, together with a value.
 func (w *historyWriter) drawUnreadableID() {

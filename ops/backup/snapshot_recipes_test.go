@@ -181,7 +181,7 @@ func (r *recipeClients) write() {
 	r.history[describeNodes(nodes(r.t, export(r.t, r.reader, r.root, r.opts)))] = true
 }
 
-func (r *recipeClients) hadState(description string) bool { return r.history[description] }
+func (r *recipeClients) states() map[string]bool { return r.history }
 
 // relay forwards one connection.
 func (r *recipeClients) relay(client, server net.Conn) {

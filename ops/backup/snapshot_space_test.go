@@ -35,3 +35,33 @@ func TestStableExportFreesAFailedSpoolBeforeItWritesTheFile(t *testing.T) {
 	require.NoError(t, err, "Export")
 	assert.True(t, summary.Stable, "Summary.Stable")
 }
+
+// tightDisk is a file on a disk that is full during the first write.
+type tightDisk struct {
+	*os.File
+
+	wasFull bool
+}
+
+func (f *tightDisk) Write(p []byte) (int, error) {
+	if f.wasFull {
+		return f.File.Write(p)
+	}
+	f.wasFull = true
+	return fillingDisk{f.File}.Write(p)
+}
+
+func TestStableSnapshotOfAQuietTreeNeedsRoomForOnlyOneCopy(t *testing.T) {
+	c := dial(t, clustertest.Start(t, 1))
+	create(t, c, "/tight", "value")
+	file := must.Get(os.Create(filepath.Join(t.TempDir(), "copy")))(t)
+	defer file.Close()
+	tree := &backup.Subtree{Conn: c, Path: "/tight"}
+
+	_, err := tree.StableSnapshot(t.Context(), &tightDisk{File: file}, nil)
+	require.NoError(t, err, "StableSnapshot")
+	assert.Equal(t, export(t, c, "/tight", backup.ExportOptions{}), must.Get(os.ReadFile(file.Name()))(t), "content of the file")
+
+	_, err = tree.StableSnapshot(t.Context(), fillingDisk{file}, nil)
+	assert.ErrorIs(t, err, syscall.ENOSPC, "StableSnapshot on a disk that stays full")
+}

@@ -96,10 +96,21 @@ func (s *spool) read(yield func(ops.Visit, error) bool) {
 // empty drops the content of the spool. That may have filled the disk that the export is written to.
 func (s *spool) empty() {
 	s.size = 0
-	if f, ok := s.file.(interface{ Truncate(size int64) error }); ok {
-		_ = f.Truncate(0) // if the disk stays full, the export reports that
-	}
+	truncate(s.file) // if the disk stays full, the export reports that
 }
+
+// truncate empties a file, and reports whether that was possible.
+func truncate(file io.Writer) bool {
+	f, ok := file.(interface{ Truncate(size int64) error })
+	return ok && f.Truncate(0) == nil
+}
+
+// unusableFile is a file on which every operation fails.
+type unusableFile struct{ err error }
+
+func (f unusableFile) Read([]byte) (int, error)       { return 0, f.err }
+func (f unusableFile) Write([]byte) (int, error)      { return 0, f.err }
+func (f unusableFile) Seek(int64, int) (int64, error) { return 0, f.err }
 
 // close removes the temporary file.
 func (s *spool) close() {

@@ -447,6 +447,56 @@ func TestMixedExportNamesItsCause(t *testing.T) {
 	})
 }
 
+func TestExportWithoutASecondSessionNeedsAQuietSubtree(t *testing.T) {
+	testkind.Slow(t) // each export waits for the connect timeout
+
+	servers := clustertest.Start(t, 1)
+	writer := dial(t, servers)
+	create(t, writer, "/crowded", "old")
+
+	// Like a server at its maxClientCnxns, the proxy closes every further connection.
+	proxy := wiretest.NewProxy(t, clustertest.First(servers))
+	c := must.Get(ops.Dial(t.Context(), ops.Config{Servers: []string{proxy.Addr}, SessionTimeout: testwait.SessionTimeout}))(t)
+	defer c.Close()
+	proxy.Close()
+
+	t.Run("quiet", func(t *testing.T) {
+		assert.Contains(t, string(export(t, c, "/crowded", backup.ExportOptions{})), `"stable":true`, "exported file")
+	})
+
+	t.Run("busy", func(t *testing.T) {
+		change := onWrite(func() { must.Get(writer.Set(t.Context(), "/crowded", nil, ops.Any))(t) })
+		_, err := backup.Export(t.Context(), c, "/crowded", change, backup.ExportOptions{})
+		require.ErrorIs(t, err, backup.ErrUnstable, "Export")
+		assert.ErrorContains(t, err, "no second session", "Export")
+	})
+}
+
+func TestStableExportGuessesNoNameOutsideItsRoot(t *testing.T) {
+	b := newBusyTree(t, clustertest.Start(t, 1))
+	root := b.root + "/b/1"
+	b.create("/b/1", nil)
+	b.create("/b/2", nil)
+
+	// The child spoils the first candidates, while the root is created again and again.
+	child := root + "/0-x"
+	b.create("/b/1/0-x", nil)
+	recreate := onRead(func(n int) {
+		if n < 12 {
+			old := child
+			child = fmt.Sprintf("%s/%d-x", root, n)
+			b.commit(
+				ops.DeleteOp(old, ops.Any), ops.DeleteOp(root, ops.Any),
+				ops.CreateOp(root, nil, ops.CreateOptions{}), ops.CreateOp(child, nil, ops.CreateOptions{}),
+			)
+		}
+	})
+
+	file, _, err := b.run(t, root, b.conn.Seen(), recreate)
+	require.NoError(t, err, "Export")
+	assert.NotContains(t, string(file), "/b/2", "exported file")
+}
+
 func TestStableExportWithoutACLsIgnoresAnACLChange(t *testing.T) {
 	b := newBusyTree(t, clustertest.Start(t, 1))
 	b.opts.NoACL = true

@@ -106,8 +106,20 @@ func (s *Subtree) Snapshot(ctx context.Context, file io.ReadWriteSeeker, p Progr
 // StableSnapshot is like Snapshot, but copies the subtree as it was at one moment, as [Export] does. It returns a tree
 // together with those errors of Export that leave a complete file.
 func (s *Subtree) StableSnapshot(ctx context.Context, file io.ReadWriteSeeker, p Progress) (*File, error) {
+	opts := ExportOptions{Ephemerals: s.Ephemerals, NoACL: s.NoACL, Omit: s.Omit, Progress: p}
 	out := bufio.NewWriterSize(file, 64<<10)
-	_, flaws := Export(ctx, s.Conn, s.Path, out, ExportOptions{Ephemerals: s.Ephemerals, NoACL: s.NoACL, Omit: s.Omit, Progress: p})
+	_, flaws := Export(ctx, s.Conn, s.Path, out, opts)
+
+	// The disk may have room for the file, but not for the spool as well. A quiet subtree needs no spool.
+	if full := out.Flush(); full != nil {
+		if _, err := file.Seek(0, io.SeekStart); err != nil || !truncate(file) {
+			return nil, full
+		}
+		opts.Spool = unusableFile{full}
+		out.Reset(file)
+		_, flaws = Export(ctx, s.Conn, s.Path, out, opts)
+	}
+
 	if _, partial := errors.AsType[ops.Failures](flaws); flaws != nil && !partial && !errors.Is(flaws, ErrUnstable) {
 		return nil, flaws
 	}

@@ -13,9 +13,10 @@ func IsCounterUnused(znode string, exists func(path string) bool) bool {
 	return hasRunRecord(znode, exists) || isWorkBookkeeping(znode, exists)
 }
 
-// NamesItsChildren reports whether znode is a part of a queue or pool whose persistent children are named after items
-// or tasks. Such a name may end in a sequence number, but that does not come from the counter of znode.
-func NamesItsChildren(znode string, exists func(path string) bool) bool {
+// HasNoCounters reports whether znode is a part of a queue or pool that only seems to have counters. Its version rises
+// because the recipe writes null data to it. Its persistent children are named after items or tasks, so a name may end
+// in a sequence number that does not come from the counter of znode.
+func HasNoCounters(znode string, exists func(path string) bool) bool {
 	return path.Base(znode) != QueueDead && isWorkBookkeeping(znode, exists)
 }
 

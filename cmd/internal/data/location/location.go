@@ -190,7 +190,8 @@ func (e *Env) openSeekable(ctx context.Context, name string, maxValue int) (file
 		return nil, false, failure.InputFileError(name, err)
 	}
 	if _, err := f.Seek(0, io.SeekStart); err == nil {
-		return f, false, nil
+		fd, isDescriptor := localfile.Descriptor(name)
+		return f, isDescriptor && fd == 0, nil
 	}
 
 	defer f.Close()

@@ -38,7 +38,12 @@ func (e *Env) remedies(cause *unstable.Error) (all []string) {
 		}
 		all = append(all, "to read the whole subtree, run the command nearer to the servers, or "+copyFromDisk)
 	case unstable.ACLChanged:
-		all = append(all, "try again when the ACLs no longer change", "if you do not need the ACLs, "+e.useFlag("--ignore acl", e.HasIgnoreFlag))
+		all = append(all, "try again when the ACLs no longer change")
+
+		// Only in export and cp, which have --stable too, does --ignore acl leave the source's ACLs unread.
+		if e.HasStableFlag {
+			all = append(all, "if you do not need the ACLs, add --ignore acl")
+		}
 	case unstable.NoEvent:
 		all = append(all, "authenticate as a user who may read these znodes")
 		if isBelowRoot {
