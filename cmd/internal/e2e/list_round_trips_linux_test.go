@@ -335,6 +335,11 @@ func (r listRunner) run(t *testing.T, c listCase) int {
 	// On a busy machine, the proxy can hold requests for seconds, so the timeouts must be long.
 	process.Env = append(cmdtest.Env(r.home), "ZOOCTL_SERVERS="+servers, "ZOOCTL_SESSION_TIMEOUT=10m", "PAGER=cat")
 
+	r.proxy.extraSessions = 0
+	if args[0] == "export" || args[0] == "cp" {
+		r.proxy.extraSessions = 1 // for the watch
+	}
+
 	start := startWithFiles
 	if c.terminal {
 		start = startOnTerminal

@@ -68,6 +68,8 @@ type roundTripProxy struct {
 	listener *net.TCPListener
 	wg       sync.WaitGroup
 
+	extraSessions int32 // how many sessions the process may have besides its first
+
 	beforeLoss     func()          // if set, called before the round trip selected by lossAt is forwarded
 	afterLoss      func()          // if set, called after the round trip selected by lossAt, before the client is disconnected
 	afterRoundTrip func(count int) // if set, called after each round trip's replies have been sent to the client
@@ -84,10 +86,11 @@ func newRoundTripProxy(t *testing.T, server string) *roundTripProxy {
 	return &roundTripProxy{server: server, listener: testport.Listen(t).(*net.TCPListener)}
 }
 
-// serve relays the connections of process pid, one at a time, until stop is called. On a slow machine, the process may
-// connect while its previous connection is being relayed. serve closes such extra connections.
+// serve relays the connections of process pid, one for each session, until stop is called. On a slow machine, the process
+// may connect while its previous connection is being relayed. serve closes such extra connections.
 func (r *roundTripProxy) serve(pid int) {
-	var relaying atomic.Bool
+	var relaying atomic.Int32
+	limit := 1 + r.extraSessions
 	r.wg.Go(func() {
 		for {
 			client, err := r.listener.AcceptTCP()
@@ -95,13 +98,14 @@ func (r *roundTripProxy) serve(pid int) {
 				return
 			}
 
-			if relaying.Swap(true) {
+			if relaying.Add(1) > limit {
+				relaying.Add(-1)
 				_ = client.Close()
 				continue
 			}
 			r.wg.Go(func() {
 				defer client.Close()
-				defer relaying.Store(false)
+				defer relaying.Add(-1)
 				r.relayConnection(client, pid)
 			})
 		}
