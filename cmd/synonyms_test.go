@@ -18,7 +18,7 @@ import (
 // defines one of these flags gets its aliases automatically. Before adding a command to this table, check that every
 // alias makes sense for that command.
 var checkedSynonyms = []struct{ flag, synonyms, commands string }{
-	{"--permits", "--limit --max --count --size --slots --leases --max-leases --concurrency", "semaphore run,semaphore take"},
+	{"--permits", "--slots --max-leases --concurrency", "semaphore run,semaphore take"},
 	{"--members", "--count --size --parties --participants", "barrier enter,barrier run,group wait,reconfig change"},
 	{"--jobs", "--concurrency --parallel --workers", "pool worker,queue work"},
 	{"--connections", "--clients", "bench"},
@@ -73,8 +73,8 @@ func TestFlagAliasesAreAcceptedOnlyByAllowlistedCommands(t *testing.T) {
 func TestFlagCombinedWithItsSynonymIsRejected(t *testing.T) {
 	t.Parallel()
 	for _, line := range []string{
-		"semaphore run /s --permits 1 --limit 600 -- true", "semaphore /s --limit=600 --slots 1 -- true",
-		"semaphore run /s -limit 600 --permits 1 -- true", "barrier enter /b -n2 --count 3", "queue push /q x --id 1 --name resize",
+		"semaphore run /s --permits 1 --slots 600 -- true", "semaphore /s --concurrency=600 --slots 1 -- true",
+		"semaphore run /s -slots 600 --permits 1 -- true", "barrier enter /b -n2 --count 3", "queue push /q x --id 1 --identity resize",
 		"lock run /l --try=false --nowait -- true", "watch /a --once --count 2",
 	} {
 		status, out := runLine(t, noEnsemble, strings.Fields(line)...)

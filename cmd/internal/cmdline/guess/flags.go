@@ -15,10 +15,10 @@ import (
 // with one exception that FlagSynonym explains. A suggested synonym is rejected with a "did you mean" hint. A
 // row applies to each command that has the flag and lacks the synonym, and the first such row wins.
 //
-// Add new guesses only as suggestions. An accepted synonym can never be withdrawn, and it may mean something
-// else to the user than it does here.
+// Add new guesses only as suggestions. An accepted synonym may mean something else to the user than it does here:
+// --limit 600 on a semaphore may be a timeout.
 var flagSynonyms = []struct{ flag, accepted, suggested string }{
-	{"--permits", "--limit --max --count --size --slots --leases --max-leases --concurrency", "-j --jobs --parallel --holders --max-holders"},
+	{"--permits", "--slots --max-leases --concurrency", "--limit --max --count --size --leases -j --jobs --parallel --holders --max-holders"},
 	{"--members", "--count --size --parties --participants", "--min --nodes"},
 	{"--jobs", "--concurrency --parallel --workers", "--threads"},
 	{"--connections", "--clients", "--concurrency --threads -c"},
@@ -67,11 +67,12 @@ var flagSynonyms = []struct{ flag, accepted, suggested string }{
 var commandSuggestions = []struct{ commands, words, flag string }{
 	{"lock run|lock hold|elect run|semaphore run|group join", "--ttl|--lease", "--session-timeout"}, // as in etcdctl
 	{"lock run|lock hold|elect run|semaphore run", "--value|--data|--proposal", "--id"},
+	{"queue push|latch hit|semaphore take", "--name", "--id"}, // a name may be a label, but a repeated ID is skipped
 	{"group join", "--value", "--data"},
 	{"queue work|pool worker", "--top|--head|--max|--count", ""}, // --limit is a duration
 	{"bench", "--members|--replicas|--count|--limit", ""},        // --size is the size of a value
-	{"find", "--count", ""},                                      // --children and --size are conditions
-	{"grep|top", "--limit|--max", ""},                            // --count does not limit the rows
+	{"find", "--count", ""},           // --children and --size are conditions
+	{"grep|top", "--limit|--max", ""}, // --count does not limit the rows
 	{"grep", "--once", ""},
 	{"queue dead", "--again|--requeue|--redrive", "--retry"},
 	{"queue dead", "--clear|--purge|--delete", "--remove"},
