@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -121,7 +122,7 @@ func TestNoCommandSilentlyTreatsGlobAsLiteralName(t *testing.T) {
 	t.Parallel()
 
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	for _, path := range []string{"/app/one", "/certs/www.org", "/certs/*.org"} {
 		must.Get(conn.Create(t.Context(), path, nil, ops.CreateOptions{Parents: true}))(t)
 	}

@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -31,7 +31,7 @@ func TestStandaloneServerRefusesToStartWithoutItsLog(t *testing.T) {
 		defer stop()
 		create := func(s localcluster.Served) {
 			defer stop()
-			c := clustertest.Dial(t, s.Address)
+			c := testzk.Dial(t, s.Address)
 			defer c.Close()
 			_, err = c.Create(ctx, "/a", nil, ops.CreateOptions{})
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -24,8 +25,8 @@ func assertSubtreeHasACL(t *testing.T, c *ops.Conn, root string, want []ops.ACL)
 
 func TestNewZnodesInheritTheACLOfARestrictedParent(t *testing.T) {
 	t.Parallel()
-	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
-	c, ctx := clustertest.Dial(t, p.Addr), t.Context()
+	p := wiretest.NewProxy(t, testzk.First(clustertest.Start(t, 1)))
+	c, ctx := testzk.Dial(t, p.Addr), t.Context()
 	must.Get(c.Create(ctx, "/private", nil, ops.CreateOptions{ACL: loopbackACL}))(t)
 	must.Get(c.Create(ctx, "/open", nil, ops.CreateOptions{}))(t)
 	create := func(path string) ops.Op { return ops.CreateOp(path, nil, ops.CreateOptions{}) }
@@ -43,8 +44,8 @@ func TestNewZnodesInheritTheACLOfARestrictedParent(t *testing.T) {
 
 func TestCreateReadsEachParentACLOnce(t *testing.T) {
 	t.Parallel()
-	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
-	c, ctx := clustertest.Dial(t, p.Addr), t.Context()
+	p := wiretest.NewProxy(t, testzk.First(clustertest.Start(t, 1)))
+	c, ctx := testzk.Dial(t, p.Addr), t.Context()
 
 	p.Counts()
 	must.Get(c.Create(ctx, "/a/b/c/d", nil, ops.CreateOptions{Parents: true}))(t)
@@ -62,9 +63,9 @@ func TestCreateReadsEachParentACLOnce(t *testing.T) {
 // A rival creates the missing parent with a restricted ACL, after the client has found it missing.
 func TestCreateInheritsFromAParentThatARivalHasJustCreated(t *testing.T) {
 	t.Parallel()
-	server := clustertest.First(clustertest.Start(t, 1))
+	server := testzk.First(clustertest.Start(t, 1))
 	p := wiretest.NewProxy(t, server)
-	c, rival, ctx := clustertest.Dial(t, p.Addr), clustertest.Dial(t, server), t.Context()
+	c, rival, ctx := testzk.Dial(t, p.Addr), testzk.Dial(t, server), t.Context()
 
 	p.Counts()
 	p.Hold()

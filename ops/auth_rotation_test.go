@@ -13,6 +13,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -43,7 +44,7 @@ func dialAndReplacePassword(t *testing.T, servers, password string, onMessage ..
 func TestDeniedRequestSwitchesToTheRotatedPassword(t *testing.T) {
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
-	must.Get(clustertest.Dial(t, servers).Create(ctx, "/app", nil, ops.CreateOptions{ACL: aclForPassword("new")}))(t)
+	must.Get(testzk.Dial(t, servers).Create(ctx, "/app", nil, ops.CreateOptions{ACL: aclForPassword("new")}))(t)
 
 	ephemeral := ops.CreateOptions{Ephemeral: true} // the next test on a shared ensemble could not delete a child of /app
 	get := func(c *ops.Conn) error { _, _, err := c.Get(ctx, "/app"); return err }
@@ -115,7 +116,7 @@ func TestSessionKeepsItsPasswordIfTheNewOneIsDeniedToo(t *testing.T) {
 
 func TestDeniedRequestKeepsTheSessionOnClickHouseKeeper(t *testing.T) {
 	t.Parallel()
-	keeper, ctx := faultproxy.New(t, clustertest.Dial(t, clustertest.Start(t, 1)).Server(), faultproxy.Keeper(false)), t.Context()
+	keeper, ctx := faultproxy.New(t, testzk.Dial(t, clustertest.Start(t, 1)).Server(), faultproxy.Keeper(false)), t.Context()
 	c := dialAndReplacePassword(t, keeper.Addr, "new")
 	must.Get(c.Create(ctx, "/other", nil, ops.CreateOptions{ACL: aclForPassword("other")}))(t)
 	_, _, err := c.Get(ctx, "/other")

@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -62,7 +62,7 @@ func (f loginFault) forward(client net.Conn, addr string) {
 func TestClosedConnectionIsBlamedOnlyOnAnUnprovenSASLPassword(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	addr := clustertest.Embedded(t, 1, func(c *server.Config) { c.SASLUsers = map[string]string{"app": "old"} })
+	addr := testzk.Embedded(t, 1, func(c *server.Config) { c.SASLUsers = map[string]string{"app": "old"} })
 
 	const closed, refused, unsupported = "closed the connection during the SASL login", "refused the SASL user or password", "offers no SASL"
 

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -15,7 +16,7 @@ import (
 
 func TestListingEphemeralZnodesOmitsThoseOutsideTheChroot(t *testing.T) {
 	t.Parallel()
-	server := clustertest.Dial(t, clustertest.Start(t, 1)).Server()
+	server := testzk.Dial(t, clustertest.Start(t, 1)).Server()
 	p := faultproxy.New(t, server, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.Op != wire.OpGetEphemerals {
 			return faultproxy.Fate{}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -16,7 +17,7 @@ import (
 func TestCloneIsAnIndependentSessionWithTheSameSettings(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	ctx := t.Context()
-	must.Get(clustertest.Dial(t, servers).Create(ctx, "/cloned", []byte("value"), ops.CreateOptions{}))(t)
+	must.Get(testzk.Dial(t, servers).Create(ctx, "/cloned", []byte("value"), ops.CreateOptions{}))(t)
 
 	var trace strings.Builder
 	cfg := ops.Config{Servers: strings.Split(servers, ","), Chroot: "/cloned", Trace: &trace, ConnectTimeout: testwait.Timeout}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/tcptest"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -31,7 +32,7 @@ func TestCloseDoesNotReconnect(t *testing.T) {
 
 	var sessions []*ops.Conn
 	for range 100 {
-		sessions = append(sessions, clustertest.Dial(t, addr))
+		sessions = append(sessions, testzk.Dial(t, addr))
 	}
 
 	before := askedAgain.Load()
@@ -41,7 +42,7 @@ func TestCloseDoesNotReconnect(t *testing.T) {
 	}
 	wg.Wait()
 
-	clustertest.Dial(t, addr) // the listener accepts this connection only after any pending reconnect attempts
+	testzk.Dial(t, addr) // the listener accepts this connection only after any pending reconnect attempts
 	assert.Zero(t, askedAgain.Load()-before, "attempts to resume a closed session")
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -72,14 +73,14 @@ func TestOnlyAddressCanExpireSessionAfterItsNameIsRemoved(t *testing.T) {
 
 	server := clustertest.Start(t, 1)
 	name, remove := removableName(t, server)
-	c := clustertest.Dial(t, name)
+	c := testzk.Dial(t, name)
 	remove()
 
 	lost, err := c.RolledBack(t.Context(), "", 1<<60+1)
 	assert.False(t, lost, "whether a remembered address counts as evidence of a data loss")
 	assert.ErrorIs(t, err, ops.ErrNoServer, "RolledBack at a remembered address")
 
-	require.NoError(t, clustertest.Dial(t, server).EndPrevious(t.Context(), c))
+	require.NoError(t, testzk.Dial(t, server).EndPrevious(t.Context(), c))
 	testwait.Until(t, "the session ends", func() bool { return c.Err() != nil })
 	assert.ErrorIs(t, c.Err(), ops.ErrSessionExpired, "session error")
 }

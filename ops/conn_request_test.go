@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
@@ -21,6 +22,6 @@ func TestConnectRequestIncludesReadOnlyFlag(t *testing.T) {
 		assert.False(t, hello.ReadOnly, "value of the read-only flag")
 		return nil
 	}})
-	clustertest.Dial(t, p.Addr)
+	testzk.Dial(t, p.Addr)
 	assert.NotZero(t, requests.Load(), "number of connect requests")
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -127,7 +128,7 @@ func TestDialErrorMentionsLostQuorum(t *testing.T) {
 	cluster, servers := clustertest.Cluster(t, 3)
 	must.Get(cluster.Kill(t.Context(), []string{"2", "3"}))(t)
 	testwait.Until(t, "Dial reports the lost quorum", func() bool {
-		c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{clustertest.First(servers)}, ConnectTimeout: time.Second})
+		c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{testzk.First(servers)}, ConnectTimeout: time.Second})
 		if err == nil {
 			_ = c.Close()
 		}

@@ -22,6 +22,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/tcptest"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -163,7 +164,7 @@ func TestSessionHandleClosesSessionBehindSRVRecords(t *testing.T) {
 			defer cancel()
 			require.NoError(t, handle.End(ctx), "End")
 
-			_, exists, err := clustertest.Dial(t, server).Exists(ctx, path)
+			_, exists, err := testzk.Dial(t, server).Exists(ctx, path)
 			require.NoError(t, err, "Exists")
 			assert.False(t, exists, "the ephemeral znode exists after End")
 		})

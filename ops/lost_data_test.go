@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
 func TestDialReportsDataLossIfClientHasSeenANewerZxidThanTheServer(t *testing.T) {
 	t.Parallel()
-	config := ops.Config{Servers: []string{clustertest.First(clustertest.Start(t, 1))}, Seen: 1 << 60, ConnectTimeout: 500 * time.Millisecond}
+	config := ops.Config{Servers: []string{testzk.First(clustertest.Start(t, 1))}, Seen: 1 << 60, ConnectTimeout: 500 * time.Millisecond}
 	testwait.Until(t, "Dial reports the data loss", func() bool { // a busy server may not reply before the timeout
 		conn, err := ops.Dial(t.Context(), config)
 		if err == nil {

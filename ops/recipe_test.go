@@ -8,6 +8,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -28,7 +29,7 @@ func createWithACL(t *testing.T, r *ops.Recipe, path string, opts ops.CreateOpti
 
 func TestNewQueueZnodesInheritTheCurrentACLOfTheQueue(t *testing.T) {
 	t.Parallel()
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	r := c.Recipe("/q").Beside("/q.done")
 	createWithACL(t, r, "/q/items/a", ops.CreateOptions{Parents: true}, wire.WorldACL())
 
@@ -43,8 +44,8 @@ func TestNewQueueZnodesInheritTheCurrentACLOfTheQueue(t *testing.T) {
 // ACL. The lock znode must nevertheless end up with the same ACL as its parent.
 func TestLockZnodeIsCreatedWithoutWaitingToReadParentACL(t *testing.T) {
 	t.Parallel()
-	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
-	c := clustertest.Dial(t, p.Addr)
+	p := wiretest.NewProxy(t, testzk.First(clustertest.Start(t, 1)))
+	c := testzk.Dial(t, p.Addr)
 	createWithACL(t, c.Recipe("/l"), "/l", ops.CreateOptions{ACL: loopbackACL}, loopbackACL)
 
 	p.Counts()
@@ -67,7 +68,7 @@ func TestLockZnodeIsCreatedWithoutWaitingToReadParentACL(t *testing.T) {
 // with another ACL, so zooctl creates a persistent znode instead.
 func TestLocksDoNotUseContainerZnodesUnderWorldWritableParent(t *testing.T) {
 	t.Parallel()
-	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
+	p := wiretest.NewProxy(t, testzk.First(clustertest.Start(t, 1)))
 	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{p.Addr}, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout, DefaultACL: loopbackACL})
 	require.NoError(t, err)
 	defer func() { _ = c.Close() }()
@@ -82,7 +83,7 @@ func TestLocksDoNotUseContainerZnodesUnderWorldWritableParent(t *testing.T) {
 
 func TestOnlyLockZnodesAreCreatedIfTheRecipesACLIsUnreadable(t *testing.T) {
 	t.Parallel()
-	server := clustertest.First(clustertest.Start(t, 1))
+	server := testzk.First(clustertest.Start(t, 1))
 	var warnings []string
 	warn := func(line string) { warnings = append(warnings, line) }
 	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{server}, SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout, OnMessage: warn})
@@ -103,7 +104,7 @@ func TestOnlyLockZnodesAreCreatedIfTheRecipesACLIsUnreadable(t *testing.T) {
 
 func TestEveryRecipeWriteInheritsTheACL(t *testing.T) {
 	t.Parallel()
-	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
+	c, ctx := testzk.Dial(t, clustertest.Start(t, 1)), t.Context()
 	must.Get(c.Create(ctx, "/r", nil, ops.CreateOptions{ACL: loopbackACL}))(t)
 	create := func(name string) []ops.Op { return []ops.Op{ops.CreateOp("/r/"+name, nil, ops.CreateOptions{})} }
 	r := c.Recipe("/r")

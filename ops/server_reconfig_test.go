@@ -9,7 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -18,7 +18,7 @@ func TestReconfigRequiresCurrentConfigVersion(t *testing.T) {
 	t.Parallel()
 	testkind.Embedded(t, "the Apache test servers do not allow reconfiguration")
 
-	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Reconfig, c.SkipACL = true, true })
+	servers := testzk.Embedded(t, 3, func(c *server.Config) { c.Reconfig, c.SkipACL = true, true })
 	c, err := ops.Dial(t.Context(), ops.Config{Servers: strings.Split(servers, ",")[:1], ConnectTimeout: testwait.Timeout, SessionTimeout: testwait.SessionTimeout})
 	require.NoError(t, err)
 	defer c.Close()

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -19,13 +20,13 @@ import (
 func TestLeaseAllowsForObserversUnlessConfigurationRulesThemOut(t *testing.T) {
 	t.Parallel()
 	var answer atomic.Pointer[faultproxy.Fate]
-	p := faultproxy.New(t, clustertest.First(clustertest.Start(t, 1)), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+	p := faultproxy.New(t, testzk.First(clustertest.Start(t, 1)), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.Op == wire.OpGetData && r.Path == "/zookeeper/config" {
 			return *answer.Load()
 		}
 		return faultproxy.Fate{}
 	}})
-	c := clustertest.Dial(t, p.Addr, time.Hour) // the lease must use the shorter timeout that the server grants
+	c := testzk.Dial(t, p.Addr, time.Hour) // the lease must use the shorter timeout that the server grants
 
 	withRole := func(role string) faultproxy.Fate {
 		return faultproxy.Fate{Body: &wire.GetDataResponse{Data: []byte("server.1=a:1:2:participant\nserver.2=b:1:2:" + role)}}

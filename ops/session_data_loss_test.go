@@ -17,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/rollback"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -28,7 +29,7 @@ func TestSessionExpiresAfterEnsembleLosesData(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 
-	c := clustertest.Dial(t, clustertest.Start(t, 1), 5*time.Second)
+	c := testzk.Dial(t, clustertest.Start(t, 1), 5*time.Second)
 	defer rollback.RecordOldLeases([]string{c.Server()}, 0) // later tests may use this address
 
 	began := time.Now()
@@ -76,7 +77,7 @@ func TestOneLaggingServerDoesNotExpireSession(t *testing.T) {
 
 func TestClientDistinguishesServerDataLossFromOrdinaryDeletion(t *testing.T) {
 	t.Parallel()
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	for _, path := range []string{"/lost", "/deleted/parent/gate"} {
 		if _, err := c.Create(t.Context(), path, nil, ops.CreateOptions{Parents: true}); err != nil {
 			t.Fatalf("Create(%s): %v", path, err)
@@ -101,7 +102,7 @@ func TestDetectedDataLossEndsSessionAndDelaysLocks(t *testing.T) {
 
 	server := clustertest.Start(t, 1)
 	gate := startGate(t, server, func(net.Conn, net.Conn) bool { return true })
-	c := clustertest.Dial(t, gate, 5*time.Second)
+	c := testzk.Dial(t, gate, 5*time.Second)
 	defer rollback.RecordOldLeases([]string{gate}, 0)
 
 	cancelled, cancel := context.WithCancel(t.Context())
@@ -113,9 +114,9 @@ func TestDetectedDataLossEndsSessionAndDelaysLocks(t *testing.T) {
 	testwait.Until(t, "the session ends", func() bool { return c.Err() != nil })
 	assert.ErrorIs(t, c.Err(), ops.ErrDataLost, "session error")
 
-	_, err := recipes.Acquire(t.Context(), clustertest.Dial(t, gate), "/lock", recipes.LockOptions{Wait: time.Second})
+	_, err := recipes.Acquire(t.Context(), testzk.Dial(t, gate), "/lock", recipes.LockOptions{Wait: time.Second})
 	assert.ErrorIs(t, err, recipes.ErrWaitTimeout, "Acquire while a lease with a longer timeout may still be valid")
-	_, err = recipes.Acquire(t.Context(), clustertest.Dial(t, gate), "/lock", recipes.LockOptions{Try: true})
+	_, err = recipes.Acquire(t.Context(), testzk.Dial(t, gate), "/lock", recipes.LockOptions{Try: true})
 	assert.ErrorIs(t, err, recipes.ErrBusy, "Acquire with Try")
 	assert.NoError(t, rollback.AwaitOldLeases(cancelled, server), "wait for servers that have lost nothing")
 }
@@ -137,7 +138,7 @@ func TestElectionWithLocalSessionsIsNotADataLoss(t *testing.T) {
 		leader, follower = follower, leader
 	}
 
-	onLeader := clustertest.Dial(t, leader.Address)
+	onLeader := testzk.Dial(t, leader.Address)
 	require.NoError(t, onLeader.Sync(t.Context(), "/"))
 	epochStart := onLeader.Seen()
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -25,7 +26,7 @@ func dialProxy(t *testing.T, p *faultproxy.Proxy) *ops.Conn {
 // server either.
 func TestSessionEndsWithItsConnectionOnClickHouseKeeper(t *testing.T) {
 	t.Parallel()
-	direct := clustertest.Dial(t, clustertest.Start(t, 1))
+	direct := testzk.Dial(t, clustertest.Start(t, 1))
 	rules := faultproxy.Keeper(false)
 	connect, isDown := rules.Connect, false
 	rules.Connect = func(hello *wire.ConnectRequest) *wire.ConnectResponse {
@@ -51,7 +52,7 @@ func TestSessionEndsWithItsConnectionOnClickHouseKeeper(t *testing.T) {
 
 func TestClosedSessionIsNotReportedAsExpiredOnClickHouseKeeper(t *testing.T) {
 	t.Parallel()
-	direct := clustertest.Dial(t, clustertest.Start(t, 1))
+	direct := testzk.Dial(t, clustertest.Start(t, 1))
 	c := dialProxy(t, faultproxy.New(t, direct.Server(), faultproxy.Keeper(false)))
 	c.DetectServers(t.Context())
 
@@ -61,7 +62,7 @@ func TestClosedSessionIsNotReportedAsExpiredOnClickHouseKeeper(t *testing.T) {
 
 func TestSessionSurvivesReconnectOnZooKeeperWithCopyOfKeeperZnodes(t *testing.T) {
 	t.Parallel()
-	direct := clustertest.Dial(t, clustertest.Start(t, 1))
+	direct := testzk.Dial(t, clustertest.Start(t, 1))
 	rules := faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.Path == "/keeper/api_version" {
 			return faultproxy.Fate{Body: &wire.Stat{}}

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -15,7 +16,7 @@ import (
 // and generate the missing events.
 func TestPollingDetectsChangesThatWatchesMissed(t *testing.T) {
 	t.Parallel()
-	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
+	c, ctx := testzk.Dial(t, clustertest.Start(t, 1)), t.Context()
 	open := []wire.ACL{{Perms: wire.PermAll, Scheme: "world", ID: "anyone"}}
 	hidden := []wire.ACL{{Perms: wire.PermAll &^ wire.PermRead, Scheme: "world", ID: "anyone"}}
 

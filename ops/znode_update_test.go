@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -25,7 +26,7 @@ func recreate(t *testing.T, c *ops.Conn, path, data string) ops.Stat {
 
 func TestUpdateRetriesWithNewValueIfZnodeIsRecreatedConcurrently(t *testing.T) {
 	t.Parallel()
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	recreate(t, c, "/updated", "old")
 
 	_, err := c.Update(t.Context(), "/updated", func(data []byte, _ ops.Stat) ([]byte, error) {
@@ -42,7 +43,7 @@ func TestUpdateRetriesWithNewValueIfZnodeIsRecreatedConcurrently(t *testing.T) {
 
 func TestConditionalDeleteKeepsZnodeRecreatedAfterItWasRead(t *testing.T) {
 	t.Parallel()
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	seen := recreate(t, c, "/replaced", "old")
 	recreate(t, c, "/replaced", "new")
 	n, err := c.DeleteUnchanged(t.Context(), []ops.Entry{{Path: "/replaced", Stat: &seen}}, ops.RemoveOptions{})

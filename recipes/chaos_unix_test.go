@@ -20,6 +20,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -41,7 +42,7 @@ func TestLockPreventsLostUpdatesWhileServersFail(t *testing.T) {
 	t.Parallel()
 
 	const contenders = 4
-	rounds, seed := clustertest.EnvInt(t, "LOCK_TURNS", 60), uint64(clustertest.EnvInt(t, "LOCK_SEED", 1))
+	rounds, seed := testzk.EnvInt(t, "LOCK_TURNS", 60), uint64(testzk.EnvInt(t, "LOCK_SEED", 1))
 	cluster, servers := clustertest.Cluster(t, 3)
 	file := filepath.Join(t.TempDir(), "counter")
 	require.NoError(t, os.WriteFile(file, []byte("0\n"), 0o600))

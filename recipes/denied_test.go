@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -19,15 +20,15 @@ func TestDeniedLockKeepsConnIfServerCannotListEphemerals(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	adminOnly := []ops.ACL{{Perms: wire.PermAdmin, Scheme: "world", ID: "anyone"}}
-	must.Get(clustertest.Dial(t, servers).Create(t.Context(), "/l", nil, ops.CreateOptions{ACL: adminOnly}))(t)
+	must.Get(testzk.Dial(t, servers).Create(t.Context(), "/l", nil, ops.CreateOptions{ACL: adminOnly}))(t)
 
-	p := faultproxy.New(t, clustertest.First(servers), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+	p := faultproxy.New(t, testzk.First(servers), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.Op == wire.OpGetEphemerals {
 			return faultproxy.Fate{Code: wire.CodeUnimplemented}
 		}
 		return faultproxy.Fate{}
 	}})
-	c := clustertest.Dial(t, p.Addr)
+	c := testzk.Dial(t, p.Addr)
 
 	_, err := recipes.Enter(t.Context(), c, []string{"/l"}, recipes.LockOptions{})
 	require.ErrorIs(t, err, ops.ErrNoAuth, "Enter")

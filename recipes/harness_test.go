@@ -10,19 +10,20 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
 
 // minSessionTimeout makes the servers grant their shortest session timeout.
-const minSessionTimeout = clustertest.Shortest
+const minSessionTimeout = testzk.Shortest
 
 var (
-	dial        = clustertest.Dial
-	firstServer = clustertest.First
+	dial        = testzk.Dial
+	firstServer = testzk.First
 	children    = clustertest.Children
-	watchCount  = clustertest.Watches
+	watchCount  = testzk.Watches
 )
 
 // startEnsemble starts three servers and returns their connection string.

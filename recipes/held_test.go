@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -30,7 +31,7 @@ func TestLockIsEventuallyFreedAfterReleaseTimesOut(t *testing.T) {
 	t.Parallel()
 
 	ensemble := clustertest.Start(t, 1)
-	p := wiretest.NewProxy(t, clustertest.First(ensemble))
+	p := wiretest.NewProxy(t, testzk.First(ensemble))
 	h := acquire(t, dial(t, p.Addr), "/l")
 	next := startWaiter(t, dial(t, ensemble), "/l", 2)
 

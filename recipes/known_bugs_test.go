@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -235,7 +235,7 @@ func TestAcquireSucceedsWhileAnotherClientDeletesParentZnodes(t *testing.T) {
 		}
 	})
 
-	for range clustertest.EnvInt(t, "RECIPES_TURNS", 50) {
+	for range testzk.EnvInt(t, "RECIPES_TURNS", 50) {
 		release(t, acquire(t, c, "/a/l"))
 	}
 
@@ -296,7 +296,7 @@ func TestRepeatedNonBlockingLockAttemptsLeaveNoZnode(t *testing.T) {
 	t.Parallel()
 
 	s := startEnsemble(t)
-	n := clustertest.EnvInt(t, "RECIPES_TURNS", 40)
+	n := testzk.EnvInt(t, "RECIPES_TURNS", 40)
 
 	var wg sync.WaitGroup
 	var mu sync.Mutex

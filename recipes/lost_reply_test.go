@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -31,7 +32,7 @@ func TestRetriedReleaseDoesNotDeleteZnodesOfNextLockHolder(t *testing.T) {
 
 	s := clustertest.Start(t, 1)
 	proxy := wiretest.NewProxy(t, s)
-	first, other := acquireWithDelay(t, clustertest.Dial(t, proxy.Addr), "/a", "/b"), clustertest.Dial(t, s)
+	first, other := acquireWithDelay(t, testzk.Dial(t, proxy.Addr), "/a", "/b"), testzk.Dial(t, s)
 
 	proxy.Close()
 	proxy.CutReply(wire.OpMulti)
@@ -52,13 +53,13 @@ func TestConcurrentSemaphoreRequestsWithSameIDShareOnePermit(t *testing.T) {
 	t.Parallel()
 
 	s := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, s)
+	c := testzk.Dial(t, s)
 	_, err := recipes.TakePermit(t.Context(), c, "/s", "a", 1, recipes.LockOptions{})
 	require.NoError(t, err, "TakePermit")
 
 	var taken []chan error
 	for i, id := range []string{"b", "c", "b"} {
-		own, done := clustertest.Dial(t, s), make(chan error, 1)
+		own, done := testzk.Dial(t, s), make(chan error, 1)
 		taken = append(taken, done)
 		go func() { // this goroutine exits when the test's context is canceled
 			_, err := recipes.TakePermit(t.Context(), own, "/s", id, 0, recipes.LockOptions{Wait: testwait.Timeout})

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes"
@@ -64,7 +64,7 @@ func TestWriterExcludesAllOtherHolders(t *testing.T) {
 	var readers, writers atomic.Int32
 	var wg sync.WaitGroup
 	var most atomic.Int32
-	rounds := clustertest.EnvInt(t, "RECIPES_TURNS", 5)
+	rounds := testzk.EnvInt(t, "RECIPES_TURNS", 5)
 	for i := range clients {
 		c := dial(t, s)
 		wg.Go(func() {
@@ -117,7 +117,7 @@ func TestAcquireAllNeverDeadlocks(t *testing.T) {
 	for i := range 6 {
 		c := dial(t, s)
 		wg.Go(func() {
-			for round := range clustertest.EnvInt(t, "RECIPES_TURNS", 5) {
+			for round := range testzk.EnvInt(t, "RECIPES_TURNS", 5) {
 				x, y := (i+round)%3, (i+round+1+i%2)%3
 				h, err := recipes.AcquireAll(t.Context(), c, []string{paths[x], paths[y]}, recipes.LockOptions{})
 				if !assert.NoError(t, err, "AcquireAll") {

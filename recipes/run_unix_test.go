@@ -21,6 +21,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -231,7 +232,7 @@ func TestLockIsReleasedEvenIfReplyToDeleteIsLost(t *testing.T) {
 func TestOverlappingRunsKeepLockUntilLastCommandExits(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, servers, testwait.SessionTimeout)
+	c := testzk.Dial(t, servers, testwait.SessionTimeout)
 	held := must.Get(recipes.Acquire(t.Context(), c, "/l", recipes.LockOptions{}))(t)
 
 	started := filepath.Join(t.TempDir(), "started")

@@ -17,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -261,7 +262,7 @@ func TestSemaphoreNeverExceedsItsLimitWhileConnectionsFail(t *testing.T) {
 	t.Parallel()
 
 	const contenders, permits = 6, 2
-	rounds := clustertest.EnvInt(t, "RECIPES_TURNS", 5)
+	rounds := testzk.EnvInt(t, "RECIPES_TURNS", 5)
 	s := startEnsemble(t)
 	observer := dial(t, s)
 

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -28,7 +29,7 @@ func TestRecipesSyncBeforeCheckingWriteWithLostReply(t *testing.T) {
 	t.Parallel()
 
 	servers := clustertest.Start(t, 1)
-	direct, ctx := clustertest.Dial(t, servers), t.Context()
+	direct, ctx := testzk.Dial(t, servers), t.Context()
 	for _, k := range []struct {
 		name    string
 		written string // the reply is lost for the first write to a path with this prefix
@@ -69,7 +70,7 @@ func TestRecipesSyncBeforeCheckingWriteWithLostReply(t *testing.T) {
 				return faultproxy.Fate{CutReply: matches && !lost.Swap(true)}
 			}})
 
-			k.run(t, clustertest.Dial(t, p.Addr))
+			k.run(t, testzk.Dial(t, p.Addr))
 			assert.True(t, synced.Load(), "the client must sync after the lost reply")
 		})
 	}
@@ -79,7 +80,7 @@ func TestRecipesSyncBeforeCheckingWriteWithLostReply(t *testing.T) {
 func TestRecipesReportWriteThatTheyCannotVerify(t *testing.T) {
 	t.Parallel()
 
-	direct, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
+	direct, ctx := testzk.Dial(t, clustertest.Start(t, 1)), t.Context()
 	must.Get(barrier.MakeLatch(ctx, direct, "/latch", 2))(t)
 	must.Get(counter.New(direct, "/counter", counter.Text).Add(ctx, 1))(t)
 	must.Get(recipes.TakePermit(ctx, direct, "/give", "id", 1, recipes.LockOptions{}))(t)
@@ -89,7 +90,7 @@ func TestRecipesReportWriteThatTheyCannotVerify(t *testing.T) {
 	dialUntil := func(prefix string, onExpiry func()) *ops.Conn {
 		timedOut := false
 		matches := func(op wire.MultiOp) bool { return strings.HasPrefix(op.Path+op.Create.Path, prefix) }
-		return clustertest.Dial(t, faultproxy.New(t, direct.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		return testzk.Dial(t, faultproxy.New(t, direct.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 			if timedOut && r.Op != wire.OpCloseSession {
 				onExpiry()
 				return faultproxy.Fate{Code: wire.CodeSessionExpired}

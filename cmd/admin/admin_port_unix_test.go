@@ -12,14 +12,14 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/server"
 )
 
 func TestAdminSendsOnlyRefusedWordsToTheAdminServer(t *testing.T) {
 	t.Parallel()
 	admin := testport.Listen(t)
-	address := clustertest.Embedded(t, 1, func(c *server.Config) {
+	address := testzk.Embedded(t, 1, func(c *server.Config) {
 		allowOnlySrvr(c)
 		c.Admin = admin
 	})
@@ -36,7 +36,7 @@ func TestAdminSendsOnlyRefusedWordsToTheAdminServer(t *testing.T) {
 // ZooKeeper 3.10 starts no AdminServer by default.
 func TestClosedAdminPortIsExplained(t *testing.T) {
 	t.Parallel()
-	address := clustertest.Embedded(t, 1, allowOnlySrvr)
+	address := testzk.Embedded(t, 1, allowOnlySrvr)
 	port := cmdtest.FreePorts(t, 1)[0]
 
 	for command, code := range map[string]int{

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -31,7 +32,7 @@ func checkOnTerminal(t *testing.T, servers string, contextFlags ...string) *ptyt
 
 func TestContextCheckShowsGrantedSessionTimeoutOnTerminal(t *testing.T) {
 	t.Parallel()
-	servers := clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = 15 * time.Second })
+	servers := testzk.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = 15 * time.Second })
 
 	for requested, want := range map[string]string{"45s": " 15s (requested 45s)\r\n", "10s": " 10s\r\n"} {
 		w := checkOnTerminal(t, servers, "--session-timeout", requested)
@@ -44,7 +45,7 @@ func TestContextCheckShowsGrantedSessionTimeoutOnTerminal(t *testing.T) {
 func TestContextCheckMentionsClosedRootOnTerminal(t *testing.T) {
 	t.Parallel()
 	const notice = "may not read the root znode"
-	servers := clustertest.Embedded(t, 1, func(*server.Config) {})
+	servers := testzk.Embedded(t, 1, func(*server.Config) {})
 
 	w := checkOnTerminal(t, servers)
 	w.Until("the table", func() bool { return strings.Contains(w.Seen(), "SERVER") })

@@ -22,8 +22,9 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/tcptest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/text/palette"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
@@ -45,7 +46,7 @@ func allowOnlySrvr(c *server.Config) { c.Words = []string{"srvr"} }
 func TestDoctorSummaryCountsOnlyAskedServers(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	one := clustertest.First(clustertest.Embedded(t, 3, allowOnlySrvr))
+	one := testzk.First(testzk.Embedded(t, 3, allowOnlySrvr))
 
 	out := onTerminal(t, one, "doctor", "not asked")
 	assert.Regexp(t, `^Doctor found no problems in 1 of 3 servers and \d+ znodes; add --discover`, out, "summary")
@@ -55,7 +56,7 @@ func TestWhitelistNoteSuggestsAdminPort(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	admin := testport.Listen(t)
-	address := clustertest.Embedded(t, 1, func(c *server.Config) { c.Words, c.Admin = []string{"srvr"}, admin })
+	address := testzk.Embedded(t, 1, func(c *server.Config) { c.Words, c.Admin = []string{"srvr"}, admin })
 	port := strconv.Itoa(admin.Addr().(*net.TCPAddr).Port)
 
 	for _, command := range []string{"health", "doctor"} {
@@ -67,8 +68,8 @@ func TestWhitelistNoteSuggestsAdminPort(t *testing.T) {
 func TestHealthExplainsConnectionLimitOfThisHost(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	address := clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxConns = 1 })
-	clustertest.Dial(t, address)
+	address := testzk.Embedded(t, 1, func(c *server.Config) { c.MaxConns = 1 })
+	testzk.Dial(t, address)
 
 	out := onTerminal(t, address, "health --connect-timeout 5s", "follow its advice")
 	assert.Contains(t, out, "The ensemble is down", "verdict")
@@ -80,7 +81,7 @@ func TestHealthSuggestsDoctorOnlyForAProblem(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 
-	address := clustertest.Embedded(t, 1, allowOnlySrvr)
+	address := testzk.Embedded(t, 1, allowOnlySrvr)
 	var repaired atomic.Bool
 	gate := tcptest.Serve(t, testport.Listen(t), func(c net.Conn) {
 		if repaired.Load() {
@@ -109,7 +110,7 @@ func TestHealthSuggestsDoctorOnlyForAProblem(t *testing.T) {
 func TestDoctorSuggestsATimeoutThatRevealsSlowWrites(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
-	member := clustertest.First(clustertest.Embedded(t, 3, allowOnlySrvr))
+	member := testzk.First(testzk.Embedded(t, 3, allowOnlySrvr))
 	slow := faultproxy.New(t, member, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.Op == wire.OpMulti {
 			await.Sleep(t.Context(), 2500*time.Millisecond)
@@ -126,8 +127,8 @@ func TestDoctorSuggestsATimeoutThatRevealsSlowWrites(t *testing.T) {
 func TestDoctorSummarySuggestsDiscoverDespiteFindings(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	all := clustertest.Embedded(t, 3, allowOnlySrvr)
-	one := clustertest.First(all)
+	all := testzk.Embedded(t, 3, allowOnlySrvr)
+	one := testzk.First(all)
 
 	expectExit(t, 0, one, "create -p /full/a/b")
 	expectExit(t, 0, one, "quota set /full --hard-znodes 3")
@@ -152,7 +153,7 @@ func TestHintsLeadFromTheLeaderToADeadMember(t *testing.T) {
 	leader, dead := e.clients[leaderID-1], e.clients[deadID-1]
 
 	e.kill(deadID)
-	clustertest.Until(t, "the leader notices the loss", func() bool {
+	testwait.Until(t, "the leader notices the loss", func() bool {
 		_, out := zooctl(t, leader, "health")
 		return strings.Contains(out, "degraded")
 	})
@@ -200,7 +201,7 @@ func TestHealthColoursABadVerdictAndKeepsItsHintOnOneLine(t *testing.T) {
 
 func TestDoctorDoesNotPresentMissingChecksumsAsAFault(t *testing.T) {
 	t.Parallel()
-	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Words = []string{"*"} })
+	servers := testzk.Embedded(t, 3, func(c *server.Config) { c.Words = []string{"*"} })
 
 	out := onTerminal(t, servers, "doctor", "replicas-differ")
 	assert.Contains(t, out, ": the server has no checksums of its tree, which is normal", "note")

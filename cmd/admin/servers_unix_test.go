@@ -24,8 +24,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -144,7 +144,7 @@ func TestReconfigAddsANewServer(t *testing.T) {
 
 func TestReconfigReportsMissingPermission(t *testing.T) {
 	t.Parallel()
-	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Reconfig = true })
+	servers := testzk.Embedded(t, 3, func(c *server.Config) { c.Reconfig = true })
 	assert.Contains(t, expectExit(t, 77, servers, "reconfig rm 3 --force"), "reconfig requires write permission on /zookeeper/config", "error from reconfig")
 }
 
@@ -153,7 +153,7 @@ func TestReconfigReportsMissingPermission(t *testing.T) {
 func TestReconfigReportsWhetherChangeWasAppliedAfterConnectionLoss(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
-	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Reconfig, c.SkipACL, c.TickTime = true, true, 100*time.Millisecond })
+	servers := testzk.Embedded(t, 3, func(c *server.Config) { c.Reconfig, c.SkipACL, c.TickTime = true, true, 100*time.Millisecond })
 	one, _, _ := strings.Cut(servers, ",")
 
 	// Make "reconfig add" outlast its 300ms session timeout by adding a server that is not running. The leader waits
@@ -182,9 +182,9 @@ func TestReconfigReportsWhetherChangeWasAppliedAfterConnectionLoss(t *testing.T)
 // SessionExpired. zooctl must report that the ensemble's membership has not changed.
 func TestFailedReconfigReportsThatMembersAreUnchanged(t *testing.T) {
 	t.Parallel()
-	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Reconfig, c.SkipACL = true, true })
+	servers := testzk.Embedded(t, 3, func(c *server.Config) { c.Reconfig, c.SkipACL = true, true })
 	var reconfigs atomic.Int32
-	proxy := faultproxy.New(t, clustertest.First(servers), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+	proxy := faultproxy.New(t, testzk.First(servers), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.Op != wire.OpReconfig {
 			return faultproxy.Fate{}
 		}

@@ -21,6 +21,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -73,7 +74,7 @@ func keepReading(t *testing.T, conn *ops.Conn) {
 func TestTopRendersServerAndClientPagesAtThreeTerminalSizes(t *testing.T) {
 	testkind.Slow(t)
 	servers := clustertest.Start(t, 3)
-	worker, watcher := clustertest.Dial(t, clustertest.First(servers)), clustertest.Dial(t, clustertest.First(servers))
+	worker, watcher := testzk.Dial(t, testzk.First(servers)), testzk.Dial(t, testzk.First(servers))
 	_, err := worker.Create(t.Context(), "/worker", nil, ops.CreateOptions{Ephemeral: true})
 	for _, path := range []string{"/", "/worker"} {
 		_, _, _, failure := watcher.GetW(t.Context(), path)

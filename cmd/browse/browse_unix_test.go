@@ -18,6 +18,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -63,7 +64,7 @@ func createZnodes(t *testing.T, conn *ops.Conn, values map[string]string) {
 // characters and terminal escape sequences.
 func TestBrowseScreensMatchGoldenFiles(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{
 		"/app/config": `{"replicas":3,"image":"web:1.4","greeting":"\u4f60\u597d"}`,
 		"/app/evil":   "\x1b[2J\x1b]0;title\a\x00\nsecond line",
@@ -92,7 +93,7 @@ func TestBrowseScreensMatchGoldenFiles(t *testing.T) {
 
 func TestBrowseShowsChangesByOtherClients(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/app/config": "before"})
 
 	s := browse(t, 80, 24, servers, "", "/app/config")
@@ -116,7 +117,7 @@ func TestBrowseShowsChangesByOtherClients(t *testing.T) {
 
 func TestBrowseCanDeleteRestoreEditAndCopyZnodes(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/app/config/deep": "", "/text": "original"})
 	s := browse(t, 80, 24, servers, "", "/app")
 	s.Shows("▸ config") // browse expands the znode given on the command line
@@ -164,7 +165,7 @@ func assertValue(t *testing.T, conn *ops.Conn, path, want string) {
 
 func TestEnterKeyExpandsZnodeThatHasChildrenButNoValue(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/app/inner": ""})
+	createZnodes(t, testzk.Dial(t, servers), map[string]string{"/app/inner": ""})
 	s := browse(t, 80, 24, servers, "")
 	s.Shows("▸ app")
 	s.Shows("1 child")
@@ -176,7 +177,7 @@ func TestEnterKeyExpandsZnodeThatHasChildrenButNoValue(t *testing.T) {
 
 func TestBrowseAcceptsRelativePathsWhenCreatingAndCopyingZnodes(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/app/config": "x"})
 	s := browse(t, 80, 24, servers, "", "/app/config")
 	s.Shows("world:anyone:cdrwa")
@@ -193,7 +194,7 @@ func TestBrowseAcceptsRelativePathsWhenCreatingAndCopyingZnodes(t *testing.T) {
 func TestBrowseDecodesURLEncodedNames(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	name := "/dubbo%3A%2F%2Fhost%2F" + strings.Repeat("a", 250) + "%3Fside%3Dprovider"
-	createZnodes(t, clustertest.Dial(t, servers), map[string]string{name: ""})
+	createZnodes(t, testzk.Dial(t, servers), map[string]string{name: ""})
 	s := browse(t, 80, 24, servers, "", name)
 	s.Shows("  dubbo://host/a…side=provider 0 B")
 	s.Send("\r")
@@ -203,7 +204,7 @@ func TestBrowseDecodesURLEncodedNames(t *testing.T) {
 // The "y" key must copy the znode's value, unless the value is too long. The "Y" key must copy the znode's path.
 func TestBrowseCopiesValueOrPathToClipboard(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/long": strings.Repeat("x", 70_001), "/text": "line 1\nline 2"})
+	createZnodes(t, testzk.Dial(t, servers), map[string]string{"/long": strings.Repeat("x", 70_001), "/text": "line 1\nline 2"})
 	s := browse(t, 80, 24, servers, "", "/text")
 	s.Shows("│ line 2")
 
@@ -230,7 +231,7 @@ func TestBrowseCopiesValueOrPathToClipboard(t *testing.T) {
 // TestCtrlZSuspendsBrowse checks that suspending restores the terminal settings, and that fg shows current data.
 func TestCtrlZSuspendsBrowse(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/text": "before"})
 
 	cmd := exec.Command("bash", "--norc", "--noprofile", "-i")
@@ -275,7 +276,7 @@ func TestBrowseSurvivesCtrlZWithoutJobControl(t *testing.T) {
 // the context has "read_only: true".
 func TestBrowseConfirmsOrRefusesWritesIfProfileRestrictsThem(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/text": "original"})
 
 	s := browse(t, 80, 24, servers, ", protected: true", "/text")
@@ -307,7 +308,7 @@ func TestBrowseConfirmsOrRefusesWritesIfProfileRestrictsThem(t *testing.T) {
 
 func TestSearchFindsZnodesInCollapsedSubtrees(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/a/b/Needle-1": "found", "/c/needle-2": "as well", "/d": ""})
+	createZnodes(t, testzk.Dial(t, servers), map[string]string{"/a/b/Needle-1": "found", "/c/needle-2": "as well", "/d": ""})
 	s := browse(t, 80, 24, servers, "")
 	s.Shows("1 child")
 
@@ -328,7 +329,7 @@ func TestSearchFindsZnodesInCollapsedSubtrees(t *testing.T) {
 // cursor (TERM=dumb).
 func TestBrowseRunsInTinyWindow(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/app": "", "/text": ""})
+	createZnodes(t, testzk.Dial(t, servers), map[string]string{"/app": "", "/text": ""})
 	s := browse(t, 40, 3, servers, "", "/text")
 	s.Shows("▾ /")
 	s.Shows("text ")
@@ -388,7 +389,7 @@ func TestBrowseRespondsToKeysWhileServerIsPaused(t *testing.T) {
 
 func TestBrowseMarksUnreadableZnodes(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/secret/inner": "hidden"})
 	for _, path := range []string{"/secret/inner", "/secret"} {
 		must.Get(conn.SetACL(t.Context(), path, []wire.ACL{{Perms: wire.PermAdmin, Scheme: "world", ID: "anyone"}}, ops.Any))(t)

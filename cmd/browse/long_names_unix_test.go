@@ -5,13 +5,14 @@ package browse_test
 import (
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
 func TestBrowseShowsTheDifferingPartsOfLongSiblingNames(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	createZnodes(t, clustertest.Dial(t, servers), map[string]string{
+	createZnodes(t, testzk.Dial(t, servers), map[string]string{
 		"/topics/prod.billing.invoices.east.customer-events.v1": "",
 		"/topics/prod.billing.invoices.east.customer-events.v2": "",
 		"/topics/prod.billing.invoices.west.customer-events.v1": "",

@@ -14,6 +14,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -49,7 +50,7 @@ var deliberateWrite = regexp.MustCompile(`(?s)(^|[^a-zA-Z ]|[hjklgGnNy])[du]([^ 
 func TestAccidentalKeystrokesInBrowseChangeNoZnodes(t *testing.T) {
 	testkind.Slow(t)
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/app/config": `{"body":"needle"}`})
 
 	rounds := 2
@@ -103,7 +104,7 @@ func TestAccidentalKeystrokesInBrowseChangeNoZnodes(t *testing.T) {
 
 func TestAccidentalKeystrokesChangeNoZnodesWhenConfirmationIsDisabled(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/app/config": `{"body":"needle"}`})
 	s, check := browseWithUndo(t, servers, conn, "--yes")
 
@@ -180,7 +181,7 @@ func statsOf(t *testing.T, conn *ops.Conn) map[string]ops.Stat {
 
 func TestBrowseDoesNotTakeAVanishedNameForAPattern(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/certs/*": "", "/certs/sibling": ""})
 	s := browse(t, 80, 24, servers, "", "--yes", "/certs/*")
 	s.Shows("│ /certs/*")

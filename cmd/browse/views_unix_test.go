@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
@@ -19,7 +20,7 @@ func TestSearchingAZnodeValueScrollsToEachMatch(t *testing.T) {
 	for line := 1; line <= 900; line++ {
 		fmt.Fprintf(&value, "line %d%s\n", line, map[int]string{40: " has a Needle", 800: " has a needle, and a needle"}[line])
 	}
-	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/text": value.String()})
+	createZnodes(t, testzk.Dial(t, servers), map[string]string{"/text": value.String()})
 
 	s := browse(t, 80, 24, servers, "", "/text")
 	s.Shows("│ line 1")
@@ -54,7 +55,7 @@ func TestSearchingAZnodeValueScrollsToEachMatch(t *testing.T) {
 
 func TestBrowseSortsAndFiltersChildren(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	createZnodes(t, conn, map[string]string{"/ids/node-1": "", "/ids/node-2/a": "", "/ids/node-10/b": "", "/ids/node-11": ""})
 	s := browse(t, 60, 24, servers, "", "/ids")
 
@@ -97,7 +98,7 @@ func TestBrowseSortsAndFiltersChildren(t *testing.T) {
 
 func TestNoColorVariableDisablesJSONHighlighting(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	createZnodes(t, clustertest.Dial(t, servers), map[string]string{"/json": `{"port":8080}`})
+	createZnodes(t, testzk.Dial(t, servers), map[string]string{"/json": `{"port":8080}`})
 	for noColor, want := range map[string]bool{"": true, "yes": false} {
 		t.Setenv("NO_COLOR", noColor)
 		s := browse(t, 80, 24, servers, "", "/json")
@@ -112,6 +113,6 @@ func TestBrowseScrollsToTheChildrenOfItsArgument(t *testing.T) {
 	for name := 'a'; name < 'z'; name++ {
 		znodes["/"+string(name)] = ""
 	}
-	createZnodes(t, clustertest.Dial(t, servers), znodes)
+	createZnodes(t, testzk.Dial(t, servers), znodes)
 	browse(t, 60, 12, servers, "", "/z").Shows("last-child")
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes/election"
 )
@@ -19,7 +20,7 @@ import (
 func TestElectSharesElectionWithGoCandidate(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, servers, testwait.SessionTimeout)
+	c := testzk.Dial(t, servers, testwait.SessionTimeout)
 	started := filepath.Join(t.TempDir(), "started")
 	var rival, resign *cmdtest.Process
 	err := election.Run(t.Context(), c, "/e", "library", func(term context.Context, _ int64) error {

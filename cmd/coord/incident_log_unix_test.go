@@ -17,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -59,12 +60,12 @@ func TestLongRunningCommandsLogTheStartAndEndOfAnOutage(t *testing.T) {
 func TestErrorExplainsWhyLockWasLost(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	servers := clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = 10 * time.Second })
+	servers := testzk.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = 10 * time.Second })
 	p := cmdtest.Start(t, servers, "lock", "run", "/l", "--", "sh", "-c", "echo started; sleep 600")
 	awaitLog(t, p, "started")
 
 	p.Signal(syscall.SIGSTOP)
-	cmdtest.AwaitContenders(t, clustertest.Dial(t, servers), "/l", 0)
+	cmdtest.AwaitContenders(t, testzk.Dial(t, servers), "/l", 0)
 	p.Signal(syscall.SIGCONT)
 
 	p.ExpectExit(79)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
@@ -33,7 +34,7 @@ func TestBackgroundCommandCanReadTerminalAfterMovingToForeground(t *testing.T) {
 func TestCtrlCStopsTheScriptThatCalledZooctl(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
-	cmdtest.AcquireLock(t, clustertest.Dial(t, servers), "/held")
+	cmdtest.AcquireLock(t, testzk.Dial(t, servers), "/held")
 	w := cmdtest.Bash(t, servers)
 
 	for _, run := range []struct{ line, output string }{

@@ -22,6 +22,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -38,13 +39,13 @@ func TestSuspendedLockWaiterRejoinsQueueAfterSessionExpiry(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	h := cmdtest.AcquireLock(t, c, "/l")
 	free := filepath.Join(t.TempDir(), "free")
 
 	l := cmdtest.Start(t, servers, "lock", "run", "/l", "--session-timeout", "1ms", "--", "test", "-e", free)
 	cmdtest.AwaitContenders(t, c, "/l", 2)
-	testwait.Until(t, "the waiter watches the holder's znode", func() bool { return clustertest.Watches(t, servers) > 0 })
+	testwait.Until(t, "the waiter watches the holder's znode", func() bool { return testzk.Watches(t, servers) > 0 })
 
 	l.Signal(syscall.SIGSTOP)
 	testwait.Until(t, "the waiter is suspended", func() bool { return testproc.IsStopped(l.Process.Pid) })
@@ -62,7 +63,7 @@ func TestLockIsReacquiredIfLostBeforeCommandStarts(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	const mark = "/l.held" // a crashed lock holder leaves this znode behind, which makes the next holder wait for --lock-delay
 	must.Get(c.Create(t.Context(), mark, nil, ops.CreateOptions{}))(t)
 
@@ -80,7 +81,7 @@ func TestLosingLockBeforeCommandStartsIsReportedAsWaitTimeout(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	must.Get(c.Create(t.Context(), "/l.held", nil, ops.CreateOptions{}))(t)
 
 	const wait = 3 * time.Second
@@ -109,9 +110,9 @@ func deleteChildren(t *testing.T, c *ops.Conn, path string) {
 func TestSIGTERMDuringLockAcquisitionReleasesLock(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	turns := clustertest.EnvInt(t, "LOCK_TURNS", 10)
+	turns := testzk.EnvInt(t, "LOCK_TURNS", 10)
 	servers := clustertest.Start(t, 3)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 
 	for turn := range turns {
 		h := cmdtest.AcquireLock(t, c, "/l")
@@ -133,7 +134,7 @@ func TestSIGTERMDuringLockAcquisitionReleasesLock(t *testing.T) {
 func TestSignalCancelsWaitForLock(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	h := cmdtest.AcquireLock(t, c, "/l")
 
 	for _, s := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT} {
@@ -183,7 +184,7 @@ func TestBusyLockCausesConfigurableExitCode(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	h := cmdtest.AcquireLock(t, c, "/l")
 
 	for _, run := range []struct {
@@ -211,7 +212,7 @@ func TestClientKilledWhileWaitingForLockDoesNotBlockOthers(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	server, _, _ := strings.Cut(servers, ",")
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 
 	lock, elect, semaphore := []string{"lock", "run"}, []string{"elect", "run"}, []string{"semaphore", "run", "--permits", "1"}
 	for name, run := range map[string]struct {
@@ -273,7 +274,7 @@ func TestClientKilledWhileWaitingForLockDoesNotBlockOthers(t *testing.T) {
 func TestKillingZooctlStopsItsBackgroundWaitForLock(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	server, _, _ := strings.Cut(servers, ",")
 	proxy := wiretest.NewProxy(t, server)
 	cmdtest.AcquireLock(t, c, "/l")

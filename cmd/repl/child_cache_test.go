@@ -13,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -37,14 +38,14 @@ func TestCacheOfChildZnodeNamesRemovesItsWatchesWhenIdle(t *testing.T) {
 		return names
 	}
 
-	before := clustertest.Watches(t, servers)
+	before := testzk.Watches(t, servers)
 	for range 3 {
 		read("/")
 		read("/zookeeper")
 	}
-	assert.Equal(t, 2, clustertest.Watches(t, servers)-before, "watches after listing two znodes")
+	assert.Equal(t, 2, testzk.Watches(t, servers)-before, "watches after listing two znodes")
 
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	must.Get(conn.Create(t.Context(), "/new", nil, ops.CreateOptions{}))(t)
 	testwait.Until(t, "the cache lists /new", func() bool { return slices.Contains(read("/"), "new") })
 
@@ -52,6 +53,6 @@ func TestCacheOfChildZnodeNamesRemovesItsWatchesWhenIdle(t *testing.T) {
 	z.idleTimeout = time.Millisecond
 	z.mu.Unlock()
 	read("/")
-	testwait.Until(t, "the watches are removed", func() bool { return clustertest.Watches(t, servers) == before })
+	testwait.Until(t, "the watches are removed", func() bool { return testzk.Watches(t, servers) == before })
 	testwait.Until(t, "the menu is hidden", func() bool { return screen.hidden.Load() > 0 })
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -51,7 +52,7 @@ var anyColour = regexp.MustCompile(`\x1b\[([0-9]+;)*([349][0-8]|10[0-7])[;m]`)
 func TestTheShellHasColoursUnlessNoColorIsSet(t *testing.T) {
 	testkind.Slow(t)
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	cmdtest.Create(t, conn, "/app/parent/child")
 	must.Get(conn.Create(t.Context(), "/app/worker", []byte(`{"host":"db1"}`), ops.CreateOptions{Ephemeral: true}))(t)
 
@@ -85,7 +86,7 @@ func TestZkCliCommandsAreHighlightedAsValid(t *testing.T) {
 
 func TestCompletionMenuUsesSameZnodeColoursAsLs(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	cmdtest.Create(t, conn, "/app/parent/child", "/app/simple")
 	must.Get(conn.Create(t.Context(), "/app/worker", nil, ops.CreateOptions{Ephemeral: true}))(t)
 
@@ -111,7 +112,7 @@ func TestCompletionMenuUsesSameZnodeColoursAsLs(t *testing.T) {
 
 func TestBackgroundJobOutputIsHeldUntilFullScreenCommandExits(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	w := shellOn(t, servers)
 
 	for _, page := range []string{"browse", "top"} {

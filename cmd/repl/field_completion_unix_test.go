@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -18,7 +19,7 @@ func TestTypingCanContinueAfterTabHasCompletedAField(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	value := []byte(`{"config":{"retention.ms":1},"log.dirs":{"first.one":"ssd"}}`)
-	must.Get(clustertest.Dial(t, servers).Create(t.Context(), "/t", value, ops.CreateOptions{}))(t)
+	must.Get(testzk.Dial(t, servers).Create(t.Context(), "/t", value, ops.CreateOptions{}))(t)
 	w := shellOn(t, servers)
 
 	const get = "\rget /t --field '.config.\"retention.ms\"'"
@@ -41,7 +42,7 @@ func TestTabCompletesAKeyAfterItsOwnDot(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	value := []byte(`{"config":{"retention.ms":1,"retention.bytes":2},"a":{"real":2001},"a.rival":2002,"a.b.c":2003}`)
-	must.Get(clustertest.Dial(t, servers).Create(t.Context(), "/t", value, ops.CreateOptions{}))(t)
+	must.Get(testzk.Dial(t, servers).Create(t.Context(), "/t", value, ops.CreateOptions{}))(t)
 	w := shellOn(t, servers)
 
 	const get = "\rget /t --field '.config.\"retention.ms\"'"
@@ -74,7 +75,7 @@ func TestManualShowsACompletedFieldThatCanBeTyped(t *testing.T) {
 
 	servers := clustertest.Start(t, 1)
 	value := []byte(`{"config":{"retention.ms":1001}}`)
-	must.Get(clustertest.Dial(t, servers).Create(t.Context(), "/t", value, ops.CreateOptions{}))(t)
+	must.Get(testzk.Dial(t, servers).Create(t.Context(), "/t", value, ops.CreateOptions{}))(t)
 	w := shellOn(t, servers)
 
 	for _, keys := range []string{typed + "\t", completed} {
@@ -89,7 +90,7 @@ func TestManualShowsACompletedFieldThatCanBeTyped(t *testing.T) {
 func TestTabTakesFieldsOnlyFromBelowTheCurrentZnode(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	must.Get(conn.Create(t.Context(), "/[a]/config", []byte(`{"own":1001}`), ops.CreateOptions{Parents: true}))(t)
 	must.Get(conn.Create(t.Context(), "/a/config", []byte(`{"other":2}`), ops.CreateOptions{Parents: true}))(t)
 	w := shellOn(t, servers)

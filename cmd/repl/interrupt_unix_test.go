@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/shell/ptytest"
@@ -27,7 +28,7 @@ func TestCtrlCInterruptsForegroundCommandButNotBackgroundJobs(t *testing.T) {
 		t.Run(term, func(t *testing.T) {
 			t.Parallel()
 			servers := clustertest.Start(t, 1)
-			conn := clustertest.Dial(t, servers)
+			conn := testzk.Dial(t, servers)
 			cmdtest.Create(t, conn, "/app/config")
 			cmd := shellCommand(t, servers)
 			cmd.Env = append(cmd.Env, "TERM="+term)
@@ -85,8 +86,8 @@ func TestCtrlCEndsWaitingPopDuringOutage(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
-	proxy := wiretest.NewProxy(t, clustertest.First(servers))
+	conn := testzk.Dial(t, servers)
+	proxy := wiretest.NewProxy(t, testzk.First(servers))
 
 	w := plainShell(t, proxy.Addr)
 	w.Send("create -e /mine; queue push /q x; queue pop /q --all; queue pop /q -w 1h\r")

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell/ptytest"
@@ -23,7 +24,7 @@ func TestPromptShowsTheFirstServerAndChroot(t *testing.T) {
 	cmd := exec.Command(os.Args[0], "shell")
 	cmd.Env = append(cmdtest.Env(t.TempDir()), "ZOOCTL_SERVERS="+servers+"/app")
 	w := ptytest.Start(t, cmd)
-	w.Expect(clustertest.First(servers) + "/app /> ")
+	w.Expect(testzk.First(servers) + "/app /> ")
 	w.Send("exit\r")
 	w.Ends()
 }
@@ -33,7 +34,7 @@ func TestPromptShowsTheFirstServerAndChroot(t *testing.T) {
 func TestPromptIsRedForWriteProtectedEnsemble(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	for _, path := range []string{"/app/config/one", "/app/other"} {
 		must.Get(conn.Create(t.Context(), path, []byte("12345"), ops.CreateOptions{Parents: true}))(t)
 	}
@@ -41,7 +42,7 @@ func TestPromptIsRedForWriteProtectedEnsemble(t *testing.T) {
 	home := t.TempDir()
 	config := filepath.Join(home, ".config", "zooctl")
 	require.NoError(t, os.MkdirAll(config, 0o700))
-	text := "contexts:\n  prod: {servers: ['" + clustertest.First(servers) + "'], read_only: true, protected: true}\n"
+	text := "contexts:\n  prod: {servers: ['" + testzk.First(servers) + "'], read_only: true, protected: true}\n"
 	require.NoError(t, os.WriteFile(filepath.Join(config, "config.yaml"), []byte(text), 0o600))
 
 	cmd := exec.Command(os.Args[0], "--context", "prod", "shell")

@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell/ptytest"
@@ -21,7 +22,7 @@ import (
 func startWithForeignZnodes(t *testing.T) string {
 	t.Helper()
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	cmdtest.Create(t, conn, "/hbase", "/idle/persistent")
 
 	checkpoint := "\xac\xed\x00\x1b" + strings.Repeat("\x00", 268)
@@ -36,7 +37,7 @@ func startWithForeignZnodes(t *testing.T) string {
 
 func TestBinaryValuesAreDecodedOnlyOnATerminal(t *testing.T) {
 	t.Parallel()
-	w := shellOn(t, clustertest.First(startWithForeignZnodes(t)))
+	w := shellOn(t, testzk.First(startWithForeignZnodes(t)))
 	for i, c := range [][2]string{
 		{"watch /hbase/master --values --initial --count 1", "master2"},
 		{"watch /hbase/master --values --initial --count 1 | cut -f 7", "base64:UEJVRg"},

@@ -18,6 +18,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -51,7 +52,7 @@ func TestTabCompletesZkCliCommands(t *testing.T) {
 func TestCompletionMenuUpdatesWhenAnotherClientCreatesOrDeletesZnodes(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	cmdtest.Create(t, conn, "/app/one", "/app/other/child")
 	w := shellOn(t, servers)
 
@@ -86,7 +87,7 @@ func TestCompletionMenuFiltersFiftyThousandChildren(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	cmdtest.Create(t, conn, "/big")
 
 	const children, batch = 50000, 1000
@@ -126,7 +127,7 @@ func TestCompletionMenuShowsOnlyChildNamesIfParentPathIsLong(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	const parent = "/applications/production/payment-service"
-	cmdtest.Create(t, clustertest.Dial(t, servers), parent+"/endpoints", parent+"/errors/latest")
+	cmdtest.Create(t, testzk.Dial(t, servers), parent+"/endpoints", parent+"/errors/latest")
 
 	cmd := exec.Command(os.Args[0], "-z", servers, "shell")
 	cmd.Env = cmdtest.Env(t.TempDir())
@@ -172,7 +173,7 @@ func TestCompletionMenuSuggestsFlagsAndLocalFiles(t *testing.T) {
 func TestTabCompletesAfterPipeOrRedirection(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	cmdtest.Create(t, clustertest.Dial(t, servers), "/app/config")
+	cmdtest.Create(t, testzk.Dial(t, servers), "/app/config")
 	home := t.TempDir()
 	cmdtest.WriteFile(t, filepath.Join(home, "saved.txt"), "")
 	w := shellIn(t, home, "-z", servers, "shell")
@@ -198,7 +199,7 @@ func TestTabCompletesAfterPipeOrRedirection(t *testing.T) {
 // A double-width character such as 日 does not fit into the last column, so the terminal moves it to the next row.
 func TestShellWrapsLineOfWideCharacters(t *testing.T) {
 	t.Parallel()
-	w := shellOn(t, clustertest.First(clustertest.Start(t, 1)))
+	w := shellOn(t, testzk.First(clustertest.Start(t, 1)))
 	w.Send("pwd\r")
 	w.Shows("pwd\n")
 	prompt, _, _ := strings.Cut(w.Text(), "pwd")
@@ -222,7 +223,7 @@ func TestShellWrapsLineOfWideCharacters(t *testing.T) {
 func TestTabCompletesAfterWildcard(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	cmdtest.Create(t, clustertest.Dial(t, servers), "/topics/a/partitions/0/state", "/topics/b/partitions/0/state", "/topics/b/x [1]", "/odd/[a]/inside/deep", "/odd/a/sibling/decoy")
+	cmdtest.Create(t, testzk.Dial(t, servers), "/topics/a/partitions/0/state", "/topics/b/partitions/0/state", "/topics/b/x [1]", "/odd/[a]/inside/deep", "/odd/a/sibling/decoy")
 	w := shellOn(t, servers)
 
 	for _, c := range []struct{ keys, want string }{
@@ -246,7 +247,7 @@ func TestTabCompletesAfterWildcard(t *testing.T) {
 func TestTabDoesNotReplaceANameAfterAWildcard(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	cmdtest.Create(t, clustertest.Dial(t, servers), "/topics/a/hold", "/topics/a/x*", "/topics/a/xy")
+	cmdtest.Create(t, testzk.Dial(t, servers), "/topics/a/hold", "/topics/a/x*", "/topics/a/xy")
 	w := shellOn(t, servers)
 
 	for _, c := range []struct{ keys, want string }{
@@ -265,7 +266,7 @@ func TestTabCompletesFields(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	value := []byte(`{"port":9092,"config":{"retention.ms":"week"},"servers":[{"host":"alpha"}]}`)
-	must.Get(clustertest.Dial(t, servers).Create(t.Context(), "/ids/1", value, ops.CreateOptions{Parents: true}))(t)
+	must.Get(testzk.Dial(t, servers).Create(t.Context(), "/ids/1", value, ops.CreateOptions{Parents: true}))(t)
 	w := shellOn(t, servers)
 
 	for _, c := range []struct{ keys, want string }{

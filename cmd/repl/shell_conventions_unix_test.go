@@ -10,13 +10,14 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
 func TestShellResolvesPathsRelativeToCurrentZnode(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	cmdtest.Create(t, clustertest.Dial(t, servers), "/w/n10/child", "/w/n9", "/w/old", "/w/x%3A%2F%2Fh")
+	cmdtest.Create(t, testzk.Dial(t, servers), "/w/n10/child", "/w/n9", "/w/old", "/w/x%3A%2F%2Fh")
 	home := t.TempDir()
 	w := shellIn(t, home, "-z", servers, "shell")
 
@@ -57,8 +58,8 @@ func TestCtrlZSuspendsShellAfterAPipelineHasRun(t *testing.T) {
 // The test runs the "help", "use", "clear" and "history" commands.
 func TestShellRunsBuiltinCommandsOnATerminal(t *testing.T) {
 	t.Parallel()
-	server := clustertest.First(clustertest.Start(t, 1))
-	cmdtest.Create(t, clustertest.Dial(t, server), "/app/n10", "/app/n9")
+	server := testzk.First(clustertest.Start(t, 1))
+	cmdtest.Create(t, testzk.Dial(t, server), "/app/n10", "/app/n9")
 	w := shellOn(t, server)
 
 	w.Send("help\r")
@@ -84,8 +85,8 @@ func TestShellRunsBuiltinCommandsOnATerminal(t *testing.T) {
 
 func TestShellPrintsAMessageWhenAListingIsEmpty(t *testing.T) {
 	t.Parallel()
-	server := clustertest.First(clustertest.Start(t, 1))
-	cmdtest.Create(t, clustertest.Dial(t, server), "/e", "/app/one")
+	server := testzk.First(clustertest.Start(t, 1))
+	cmdtest.Create(t, testzk.Dial(t, server), "/e", "/app/one")
 	w := shellOn(t, server)
 
 	for line, says := range map[string]string{

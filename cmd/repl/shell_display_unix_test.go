@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
@@ -36,7 +37,7 @@ func TestPastedValueTallerThanWindowScrollsAndIsStoredUnchanged(t *testing.T) {
 
 	w.Send("\r")
 	w.Shows("row50:⇥日本語'\n/doc\n")
-	stored, _, err := clustertest.Dial(t, servers).Get(t.Context(), "/doc")
+	stored, _, err := testzk.Dial(t, servers).Get(t.Context(), "/doc")
 	require.NoError(t, err)
 	assert.Equal(t, value, string(stored), "stored value")
 }
@@ -44,8 +45,8 @@ func TestPastedValueTallerThanWindowScrollsAndIsStoredUnchanged(t *testing.T) {
 // The prompt must abbreviate a long path. It must start on a new line if the previous output has no trailing newline.
 func TestPromptAbbreviatesLongPath(t *testing.T) {
 	t.Parallel()
-	server, deep := clustertest.First(clustertest.Start(t, 1)), strings.Repeat("/level", 20)+"/last"
-	cmdtest.Create(t, clustertest.Dial(t, server), deep)
+	server, deep := testzk.First(clustertest.Start(t, 1)), strings.Repeat("/level", 20)+"/last"
+	cmdtest.Create(t, testzk.Dial(t, server), deep)
 	w := shellOn(t, server)
 	w.Send("cd " + deep + "; lock run /l -- printf unfinished\r")
 	w.Shows("/last>")
@@ -55,7 +56,7 @@ func TestPromptAbbreviatesLongPath(t *testing.T) {
 func TestRmConfirmationPromptListsAtMostTenPaths(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	cmdtest.Create(t, clustertest.Dial(t, servers), strings.Fields("/a /b /c /d /e /f /g /h /i /j /k /l")...)
+	cmdtest.Create(t, testzk.Dial(t, servers), strings.Fields("/a /b /c /d /e /f /g /h /i /j /k /l")...)
 	w := plainShell(t, servers)
 
 	w.Send("rm -r /[a-l]\r")

@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
@@ -37,7 +38,7 @@ func promptIn(t *testing.T, servers, dir string) func(line string) string {
 func TestNestedZooctlRejectsRelativeWritesAfterCd(t *testing.T) {
 	t.Parallel()
 	servers, dir := clustertest.Start(t, 1), t.TempDir()
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	cmdtest.Create(t, conn, "/cfg", "/app/cfg", "/j")
 	cmdtest.WriteFile(t, filepath.Join(dir, "script"), "zooctl set cfg scripted\n") // the editor
 	run := promptIn(t, servers, dir)
@@ -66,7 +67,7 @@ func TestNestedZooctlNamesThePathOfARelativeReadAfterCd(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	dir := t.TempDir()
-	cmdtest.Create(t, clustertest.Dial(t, servers), "/cfg", "/app/cfg/inner")
+	cmdtest.Create(t, testzk.Dial(t, servers), "/cfg", "/app/cfg/inner")
 	cmdtest.WriteFile(t, filepath.Join(dir, "script"), "zooctl ls cfg\n")
 
 	run := promptIn(t, servers, dir)
@@ -103,7 +104,7 @@ func TestNestedZooctlNamesThePathOfARelativeReadAfterCd(t *testing.T) {
 func TestNestedZooctlSuggestsCurrentZnodeOnlyToJobsThatNameZooctl(t *testing.T) {
 	t.Parallel()
 	servers, dir := clustertest.Start(t, 1), t.TempDir()
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	cmdtest.Create(t, conn, "/cfg", "/app/cfg", "/j")
 	cmdtest.WriteFile(t, filepath.Join(dir, "script"), "zooctl set cfg scripted\n")
 	cmdtest.WriteFile(t, filepath.Join(dir, "zooctl-deploy.sh"), "sh script\n")
@@ -137,7 +138,7 @@ func TestNestedZooctlSuggestsCurrentZnodeOnlyToJobsThatNameZooctl(t *testing.T) 
 func TestPromptLeavesLocalRemovalAfterExclamationMarkToSh(t *testing.T) {
 	t.Parallel()
 	servers, dir := clustertest.Start(t, 1), t.TempDir()
-	cmdtest.Create(t, clustertest.Dial(t, servers), "/hosts/web")
+	cmdtest.Create(t, testzk.Dial(t, servers), "/hosts/web")
 	saved := filepath.Join(dir, "out", "web")
 	run := promptIn(t, servers, dir)
 
@@ -151,7 +152,7 @@ func TestPromptLeavesLocalRemovalAfterExclamationMarkToSh(t *testing.T) {
 func TestErrorsForBashHabitsShowAWorkingForm(t *testing.T) {
 	t.Parallel()
 	servers, dir := clustertest.Start(t, 1), t.TempDir()
-	cmdtest.Create(t, clustertest.Dial(t, servers), "/app/a", "/app/b", "/app/old1", "/config")
+	cmdtest.Create(t, testzk.Dial(t, servers), "/app/a", "/app/b", "/app/old1", "/config")
 	file := filepath.Join(dir, "config")
 	cmdtest.WriteFile(t, file, "local")
 	run := promptIn(t, servers, dir)
@@ -177,7 +178,7 @@ func TestErrorsForBashHabitsShowAWorkingForm(t *testing.T) {
 func TestPromptAllowsLocalRemovalInUnrelatedDirectory(t *testing.T) {
 	t.Parallel()
 	servers, dir := clustertest.Start(t, 1), t.TempDir()
-	cmdtest.Create(t, clustertest.Dial(t, servers), "/hosts/web")
+	cmdtest.Create(t, testzk.Dial(t, servers), "/hosts/web")
 	run := promptIn(t, servers, dir)
 	run("cd /hosts; !mkdir -p cache/web hosts/web")
 
@@ -210,7 +211,7 @@ func TestCtrlCStopsCommandWhoseReaderSurvives(t *testing.T) {
 func TestEnterOnMenuEntryAddsSlashOrSpace(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	cmdtest.Create(t, clustertest.Dial(t, servers), "/app/leaf", "/app/web/a", "/app/web2")
+	cmdtest.Create(t, testzk.Dial(t, servers), "/app/leaf", "/app/web/a", "/app/web2")
 	w := shellOn(t, servers)
 
 	w.Send("create /app/" + down + down + "\rapi\r")

@@ -17,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -34,7 +35,7 @@ func TestShellRejectsCommandsJoinedByOperatorWithoutSpaces(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	cmdtest.Create(t, conn, "/old", "/keep", "/was;ls")
 	w := shellOn(t, servers)
 	w.Send("alias del rm -f\r")
@@ -68,7 +69,7 @@ func TestTabEscapesSpecialZnodeNames(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 
 	paths := []string{"my app/key", "plain/key", "-x/-y", "#a b/it's ", "a;ls/b;", ">3/$?", "disk:/x", "@/tmp", "prod:/a", `\\a/{"a":1}`}
 	parts := strings.Split(`a,1,日, ,',",\,;,&,|,>,<,#,!,$,{,[,*,-,=,~,@,:`, ",")
@@ -118,7 +119,7 @@ func TestTabEscapesSpecialZnodeNames(t *testing.T) {
 func TestCommandsUseNaturalSortOrderOnATerminal(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	cmdtest.Create(t, clustertest.Dial(t, servers), "/a/n-10", "/a/n-2")
+	cmdtest.Create(t, testzk.Dial(t, servers), "/a/n-10", "/a/n-2")
 	w := shellOn(t, servers)
 	for _, line := range []string{"ls /a", "ls -R /a", "ls -o wide /a", "ls -d /a/*", "tree /a", "find /a", "grep -c x /a", "stat /a/*", "du /a", "acl get -r /a"} {
 		clearScreen(w)
@@ -165,7 +166,7 @@ func TestAddauthSecretIsNotSavedInTheHistory(t *testing.T) {
 func TestWatchEventsFromZkCliCommandsArePrintedAboveThePrompt(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	cmdtest.Create(t, conn, "/a", "/b")
 	w := shellOn(t, servers)
 

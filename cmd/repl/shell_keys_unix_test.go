@@ -13,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -60,7 +61,7 @@ func TestEditingKeysProduceSameLineAsInBashAndFish(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers, dir := clustertest.Start(t, 1), t.TempDir()
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	for _, path := range []string{"/api-key", "/old-flag", "/config-db", "/config-web", "/shop/db", "/shop/web"} {
 		must.Get(conn.Create(t.Context(), path, []byte("value of "+path+"\n"), ops.CreateOptions{Parents: true}))(t)
 		cmdtest.WriteFile(t, filepath.Join(dir, path), "value of "+path+"\n")
@@ -118,7 +119,7 @@ func awaitInput(w *screentest.Screen, line, menuText string) {
 func TestPressingTabAgainAfterCompletingAPathInsertsNothing(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	cmdtest.Create(t, clustertest.Dial(t, servers), "/api-key", "/old-flag")
+	cmdtest.Create(t, testzk.Dial(t, servers), "/api-key", "/old-flag")
 	w := shellOn(t, servers)
 
 	w.Send("rm ol")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -21,7 +22,7 @@ func TestArrowAndPageKeysMoveSelectionInCompletionMenu(t *testing.T) {
 	for i := 1; i <= 300; i++ {
 		creates = append(creates, ops.CreateOp(fmt.Sprintf("/big/node-%03d", i), nil, ops.CreateOptions{}))
 	}
-	must.Get(clustertest.Dial(t, servers).Multi(t.Context(), creates))(t)
+	must.Get(testzk.Dial(t, servers).Multi(t.Context(), creates))(t)
 
 	w := shellOn(t, servers)
 	w.Send("get /big/")
@@ -46,7 +47,7 @@ func TestArrowAndPageKeysMoveSelectionInCompletionMenu(t *testing.T) {
 func TestCompletionMenuStaysVisibleWhenLongEntryIsSelected(t *testing.T) {
 	t.Parallel()
 	servers, long := clustertest.Start(t, 1), strings.Repeat("-x", 50)
-	cmdtest.Create(t, clustertest.Dial(t, servers), "/p/a"+long+long, "/p/b"+long+"-east"+long, "/p/b"+long+"-west"+long)
+	cmdtest.Create(t, testzk.Dial(t, servers), "/p/a"+long+long, "/p/b"+long+"-east"+long, "/p/b"+long+"-west"+long)
 	w := shellOn(t, servers)
 
 	w.Send("get /p/")

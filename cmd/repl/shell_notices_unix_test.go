@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -18,7 +19,7 @@ import (
 func TestBackgroundJobsPrintAboveTheLineBeingEdited(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	cmdtest.Create(t, conn, "/app", "/release")
 	w := shellOn(t, servers)
 
@@ -32,7 +33,7 @@ func TestBackgroundJobsPrintAboveTheLineBeingEdited(t *testing.T) {
 
 	w.Send("say half")
 	w.Shows("> say half\n")
-	testwait.Until(t, "the watches are set", func() bool { return clustertest.Watches(t, servers) > 1 })
+	testwait.Until(t, "the watches are set", func() bool { return testzk.Watches(t, servers) > 1 })
 	must.Get(conn.Set(t.Context(), "/app", []byte("new"), ops.Any))(t)
 	w.Shows("changed  /app")
 	w.Shows("> say half\n")

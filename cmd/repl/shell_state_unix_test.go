@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -40,13 +41,13 @@ func TestShellStaysReadOnlyAfterSwitchingServers(t *testing.T) {
 	w.Send("context add careful -z " + servers + " --protected; use careful; connect " + members[2] + "; create /refused\r")
 	w.Shows("the protected " + members[2])
 
-	_, err := clustertest.Dial(t, members[2]).Stat(t.Context(), "/refused")
+	_, err := testzk.Dial(t, members[2]).Stat(t.Context(), "/refused")
 	assert.ErrorIs(t, err, ops.ErrNoNode, "/refused must not have been created")
 }
 
 func TestPromptShowsConnectionStateOfCurrentEnsembleOnly(t *testing.T) {
 	t.Parallel()
-	other, current := clustertest.New(t, clustertest.Size(1)), clustertest.First(clustertest.Start(t, 1))
+	other, current := clustertest.New(t, clustertest.Size(1)), testzk.First(clustertest.Start(t, 1))
 	w := shellOn(t, other.Servers())
 	w.Send("ls /\r")
 	w.Shows("zookeeper/\n")
@@ -64,7 +65,7 @@ func TestPromptShowsConnectionStateOfCurrentEnsembleOnly(t *testing.T) {
 
 func TestReadOnlySettingForLoopbackIPAppliesToLocalhost(t *testing.T) {
 	t.Parallel()
-	server, home := clustertest.First(clustertest.Start(t, 1)), t.TempDir()
+	server, home := testzk.First(clustertest.Start(t, 1)), t.TempDir()
 	alias, script := strings.Replace(server, "127.0.0.1", "localhost", 1), filepath.Join(home, "script")
 	w := shellIn(t, home, "-z", server, "shell")
 	w.Send(fmt.Sprintf("context add ro -z %[1]s --read-only; context add rw -z %[1]s; use ro; use rw; use %s\r", server, alias))
@@ -79,7 +80,7 @@ func TestReadOnlySettingForLoopbackIPAppliesToLocalhost(t *testing.T) {
 
 func TestPromptSaysNotConnectedAfterConnectFails(t *testing.T) {
 	t.Parallel()
-	server, down := clustertest.First(clustertest.Start(t, 1)), fmt.Sprint("127.0.0.1:", cmdtest.FreePorts(t, 1)[0])
+	server, down := testzk.First(clustertest.Start(t, 1)), fmt.Sprint("127.0.0.1:", cmdtest.FreePorts(t, 1)[0])
 	cmd := shellCommand(t, server)
 	cmd.Env = append(cmd.Env, cmdtest.DefaultConnectTimeout)
 	w := screentest.Start(t, cmd, 80, 24)

@@ -17,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell/ptytest"
@@ -27,12 +28,12 @@ import (
 func TestShellScreensMatchGoldenFiles(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	for _, name := range []string{"config", "jobs", "日本語"} {
 		must.Get(conn.Create(t.Context(), "/app/"+name, []byte(`{"replicas":3}`), ops.CreateOptions{Parents: true}))(t)
 	}
 	home := t.TempDir()
-	cmdtest.WriteFile(t, filepath.Join(home, ".config", "zooctl", "config.yaml"), "contexts:\n  prod: {servers: ['"+clustertest.First(servers)+"'], protected: true}\n")
+	cmdtest.WriteFile(t, filepath.Join(home, ".config", "zooctl", "config.yaml"), "contexts:\n  prod: {servers: ['"+testzk.First(servers)+"'], protected: true}\n")
 
 	for name, size := range map[string][2]int{"80x24": {80, 24}, "200x50": {200, 50}, "40x10": {40, 10}} {
 		t.Run(name, func(t *testing.T) {
@@ -146,7 +147,7 @@ func TestShellSetsZnodeToOneMegabyteValue(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	cmdtest.Create(t, conn, "/big")
 	w := shellOn(t, servers)
 

@@ -22,6 +22,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/delayproxy"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -97,8 +98,8 @@ func TestCommandsDependOnTheKeysAndNotOnTheirTiming(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	server := clustertest.First(clustertest.Start(t, 1))
-	conn := clustertest.Dial(t, server)
+	server := testzk.First(clustertest.Start(t, 1))
+	conn := testzk.Dial(t, server)
 	cmdtest.Create(t, conn, "/tick", "/app/services/web", "/jobs/job-a/x", "/jobs/job-b", "/jobs/job-c", "/日本/語")
 
 	var ticker sync.WaitGroup
@@ -144,7 +145,7 @@ func TestTabSeesTheResultOfThePreviousCommand(t *testing.T) {
 func TestTabTreatsAZnodeWithOnlyAPlaceholderAsALeaf(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	cmdtest.Create(t, clustertest.Dial(t, servers), "/lock/"+recipelayout.Placeholder, "/parent/child")
+	cmdtest.Create(t, testzk.Dial(t, servers), "/lock/"+recipelayout.Placeholder, "/parent/child")
 	w := plainShell(t, servers)
 	w.Send("get /l\t/p\tx")
 	w.Expect("get /lock /parent/x")
@@ -152,7 +153,7 @@ func TestTabTreatsAZnodeWithOnlyAPlaceholderAsALeaf(t *testing.T) {
 
 func TestEnterAfterTabRunsOnlyIfTheServerAnswered(t *testing.T) {
 	t.Parallel()
-	address, stop, err := delayproxy.Start(clustertest.First(clustertest.Start(t, 1)), 0)
+	address, stop, err := delayproxy.Start(testzk.First(clustertest.Start(t, 1)), 0)
 	require.NoError(t, err)
 	w := plainShell(t, address)
 

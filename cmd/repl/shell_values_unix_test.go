@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -21,7 +22,7 @@ import (
 // that is redirected to a file must keep the exact bytes.
 func TestShellFormatsValuesForTheTerminal(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -25,7 +25,7 @@ func TestBackgroundWatchPreservesTheTypedLine(t *testing.T) {
 		}
 		return m != nil
 	})
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	w.Expect("demo /> ")
 
 	w.Send("watch /app --initial --values &\r")

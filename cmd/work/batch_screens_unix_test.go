@@ -21,6 +21,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes/pool"
 	"github.com/zooctl/zooctl/shell/ptytest"
@@ -83,7 +84,7 @@ func TestPoolWaitShowsOneDeadTaskAmongAHundred(t *testing.T) {
 	for i := 1; i <= 100; i++ {
 		tasks = append(tasks, pool.Task{ID: fmt.Sprintf("convert-recording-%03d", i), Payload: fmt.Appendf(nil, "%stake-%d.wav", recordings, i), Tries: 1})
 	}
-	must.Get(pool.Submit(t.Context(), clustertest.Dial(t, e.servers), "/p", tasks))(t)
+	must.Get(pool.Submit(t.Context(), testzk.Dial(t, e.servers), "/p", tasks))(t)
 
 	// The last task runs until the test deletes the file that the task has created.
 	running := filepath.Join(t.TempDir(), "running")

@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes/pool"
 	"github.com/zooctl/zooctl/shell/ptytest"
@@ -62,7 +63,7 @@ func TestJobListsShowPayloadAndHostOnlyOnATerminal(t *testing.T) {
 
 func TestDeletingTaskResultDoesNotChangeCountOfFinishedTasks(t *testing.T) {
 	t.Parallel()
-	ctx, conn := t.Context(), clustertest.Dial(t, clustertest.Start(t, 1))
+	ctx, conn := t.Context(), testzk.Dial(t, clustertest.Start(t, 1))
 	ids, err := pool.Submit(ctx, conn, "/pool", []pool.Task{{ID: "job"}})
 	require.NoError(t, err)
 	before, err := pool.Look(ctx, conn, "/pool")

@@ -21,6 +21,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
@@ -35,7 +36,7 @@ func statusCommand(t *testing.T, servers string, args ...string) *exec.Cmd {
 
 func TestStatusCommandSuggestsHealthCommandIfThereAreNoZnodes(t *testing.T) {
 	t.Parallel()
-	conn := clustertest.Dial(t, clustertest.Embedded(t, 1, func(*server.Config) {}))
+	conn := testzk.Dial(t, testzk.Embedded(t, 1, func(*server.Config) {}))
 	w := ptytest.Start(t, statusCommand(t, conn.Server()))
 	w.Until("the hint", func() bool { return strings.Contains(w.Seen(), "health'") })
 	assert.Zero(t, w.Ends(), "exit code of status")
@@ -45,7 +46,7 @@ func TestStatusCommandSuggestsHealthCommandIfThereAreNoZnodes(t *testing.T) {
 func TestStatusInFollowModeTruncatesOutputToTerminalSize(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	conn := clustertest.Dial(t, clustertest.Embedded(t, 1, func(*server.Config) {}))
+	conn := testzk.Dial(t, testzk.Embedded(t, 1, func(*server.Config) {}))
 	hold := func(path, who string) {
 		must.Get(conn.Create(t.Context(), path+"/lock-0000000000", []byte(who), ops.CreateOptions{Parents: true, Ephemeral: true}))(t)
 	}
@@ -109,7 +110,7 @@ func TestStatusShowsTimeAtWhichLeaderJoinedElection(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	cmdtest.Start(t, servers, "elect", "run", "/leader", "--id", "one", "--", "sleep", "1000")
-	cmdtest.AwaitContenders(t, clustertest.Dial(t, servers), "/leader", 1)
+	cmdtest.AwaitContenders(t, testzk.Dial(t, servers), "/leader", 1)
 	ptytest.Start(t, statusCommand(t, servers, "/leader")).Expect("leader one (joined ")
 }
 
@@ -117,7 +118,7 @@ func TestGroupMembersAreDecodedOnlyOnATerminal(t *testing.T) {
 	t.Parallel()
 	const group, footer = "/dubbo/com.example.shop.OrderService/providers", "names are stored URL-encoded"
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 
 	var stored string
 	for _, host := range []string{"10.0.0.2", "10.0.0.1"} {

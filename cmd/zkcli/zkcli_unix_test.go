@@ -10,6 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -40,7 +41,7 @@ func TestShellSuggestsReplacementForZkCliCommandOnlyOnce(t *testing.T) {
 func TestInteractiveZkCliSanitizesItsOutput(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	must.Get(conn.Create(t.Context(), "/a", []byte("\x1b[31mred"), ops.CreateOptions{}))(t)
 
 	w := cmdtest.Bash(t, servers)

@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -37,10 +38,10 @@ type exportFixture struct {
 
 func newExportFixture(t *testing.T) *exportFixture {
 	servers := clustertest.Start(t, 1)
-	f := &exportFixture{t: t, dir: t.TempDir(), conn: clustertest.Dial(t, servers)}
+	f := &exportFixture{t: t, dir: t.TempDir(), conn: testzk.Dial(t, servers)}
 	cmdtest.Create(t, f.conn, "/app", "/app/a", "/app/b", "/app/b/c")
 
-	f.proxy = faultproxy.New(t, clustertest.First(servers), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+	f.proxy = faultproxy.New(t, testzk.First(servers), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if change := f.beforeRequest.Load(); change != nil {
 			(*change)(r.N)
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -34,7 +35,7 @@ func newGNUFixture(t *testing.T, program string) gnuFixture {
 	}
 
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	w := gnuFixture{rand.New(rand.NewPCG(42, 1)), t.TempDir(), servers, t.TempDir()}
 
 	for i := range 40 {

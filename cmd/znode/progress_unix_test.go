@@ -13,6 +13,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -42,7 +43,7 @@ func TestRecursiveCommandsShowProgress(t *testing.T) {
 	t.Parallel()
 
 	server := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, server)
+	c := testzk.Dial(t, server)
 	creates := []wire.MultiOp{{Op: wire.OpCreate, Create: wire.CreateRequest{Path: "/t", ACL: wire.WorldACL()}}}
 	for i := range 6000 {
 		creates = append(creates, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: fmt.Sprint("/t/", i), ACL: wire.WorldACL()}})

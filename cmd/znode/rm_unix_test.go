@@ -12,6 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -21,7 +22,7 @@ func TestInterruptedRemovalReportsNumberOfDeletedZnodes(t *testing.T) {
 	t.Parallel()
 	const all, batch = 10000, 1000
 	servers := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 
 	create := func(path string) wire.MultiOp {
 		return wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: path, ACL: wire.WorldACL()}}

@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -70,7 +71,7 @@ func TestWatchScreens(t *testing.T) {
 			name := fmt.Sprintf("watch-%s-%d", name, columns)
 			t.Run(name, func(t *testing.T) {
 				servers := clustertest.Start(t, 1)
-				conn := clustertest.Dial(t, servers)
+				conn := testzk.Dial(t, servers)
 				put(t, conn, partitionPath, partitionState(1))
 				put(t, conn, "/app/state.json", "{\n  \"state\": \"active\"\n}")
 				put(t, conn, "/app/providers", "")
@@ -101,7 +102,7 @@ func TestWatchScreens(t *testing.T) {
 func TestGrepScreens(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	put(t, conn, partitionPath, partitionState(1))
 	put(t, conn, "/app/notes", "the leader\n"+strings.Repeat("other\n", 10)+"\tanother leader\n")
 	put(t, conn, "/app/providers/"+providerName, "leader")
@@ -115,7 +116,7 @@ func TestGrepScreens(t *testing.T) {
 func TestWatchSaysWhatItIsWatching(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	put(t, clustertest.Dial(t, servers), "/a/b", "")
+	put(t, testzk.Dial(t, servers), "/a/b", "")
 
 	for args, want := range map[string]string{
 		"/a":                  "zooctl: watching /a\n",
@@ -135,7 +136,7 @@ func TestWatchSaysWhatItIsWatching(t *testing.T) {
 func TestEncodedNamesLookTheSameInEveryCommand(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	put(t, conn, "/p/"+providerName, "value")
 	put(t, conn, "/plain/100%25", "value")
 	put(t, conn, "/empty", "")

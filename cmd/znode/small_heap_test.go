@@ -17,8 +17,8 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -34,7 +34,7 @@ func TestRecursiveCommandsDoNotExhaustSmallServerHeap(t *testing.T) {
 	require.NoError(t, err)
 	t.Cleanup(func() { cluster.Down(context.Background(), false) })
 
-	other := clustertest.Dial(t, status.Servers[0])
+	other := testzk.Dial(t, status.Servers[0])
 	writes := []wire.MultiOp{ops.CreateOp("/t", nil, ops.CreateOptions{})}
 	value := []byte(strings.Repeat("v", 1_000_000))
 	for i := range 20_000 {
@@ -54,7 +54,7 @@ func TestRecursiveCommandsDoNotExhaustSmallServerHeap(t *testing.T) {
 	}
 
 	home := t.TempDir()
-	elsewhere := clustertest.Embedded(t, 1, func(*server.Config) {}) // cp writes to this server, because a second copy would not fit in the small heap
+	elsewhere := testzk.Embedded(t, 1, func(*server.Config) {}) // cp writes to this server, because a second copy would not fit in the small heap
 	for _, line := range []string{
 		"ls -R /t", "ls -l /t", "tree /t", "count /t", "find /t --name z1", "du /t", "grep nowhere /t", "get /t/*",
 		"acl get --recursive /t", "doctor /t --deep", "status /t", "export /t t.json -o json", "diff /t @t.json", "plan t.json", "apply t.json",

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 )
@@ -19,8 +20,8 @@ import (
 func TestUndoSuggestsMaxbufferIfServersRejectItsTransactions(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	servers := clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxFrame = 16 << 10 })
-	conn := clustertest.Dial(t, servers)
+	servers := testzk.Embedded(t, 1, func(c *server.Config) { c.MaxFrame = 16 << 10 })
+	conn := testzk.Dial(t, servers)
 	for i := range 10 {
 		put(t, conn, fmt.Sprintf("/u/%d/k", i), strings.Repeat("x", 3000))
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell/ptytest"
@@ -33,8 +34,8 @@ type undoUser struct {
 // newUndoUser creates a user. $STAGE is the connection string of stage, and $MEMBER is that of one server of prod.
 func newUndoUser(t *testing.T) undoUser {
 	t.Helper()
-	servers := clustertest.First(clustertest.Start(t, 1))
-	u := undoUser{t: t, home: t.TempDir(), conn: clustertest.Dial(t, servers)}
+	servers := testzk.First(clustertest.Start(t, 1))
+	u := undoUser{t: t, home: t.TempDir(), conn: testzk.Dial(t, servers)}
 	for _, path := range []string{"/prod/cfg", "/prod/tmp/a", "/stage/cfg"} {
 		must.Get(u.conn.Create(t.Context(), path, []byte("old"), ops.CreateOptions{Parents: true}))(t)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/journal"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -37,7 +38,7 @@ func TestPromptWarnsIfRemovalIsTooLargeToUndo(t *testing.T) {
 	t.Parallel()
 
 	servers := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	txn := []wire.MultiOp{}
 	for i := range journal.MaxZnodes + 1 {
 		path := "/many"
@@ -136,8 +137,8 @@ func TestSingleWriteIsSavedIfAnyStreamIsATerminal(t *testing.T) {
 
 func TestSetWithoutATerminalSendsOneRequest(t *testing.T) {
 	t.Parallel()
-	server := clustertest.First(clustertest.Start(t, 1))
-	cmdtest.Create(t, clustertest.Dial(t, server), "/a")
+	server := testzk.First(clustertest.Start(t, 1))
+	cmdtest.Create(t, testzk.Dial(t, server), "/a")
 	proxy := wiretest.NewProxy(t, server)
 	for _, script := range []string{`"$0" set /a new`, `echo new | "$0" set /a -`} {
 		must.Get(cmdtest.ScriptInContext(t, "{servers: ["+proxy.Addr+"]}", script).CombinedOutput())(t)

@@ -19,6 +19,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -40,13 +41,13 @@ func TestWatchAndMirrorCommandsCatchUpAfterRestart(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			servers, dir := clustertest.Start(t, 1), t.TempDir()
-			c := clustertest.Dial(t, servers)
+			c := testzk.Dial(t, servers)
 			job := map[bool]string{true: fromStdin, false: fromFiles}[strings.HasPrefix(name, "watch")]
 			start := func() *cmdtest.Process {
 				return cmdtest.Start(t, servers, append(strings.Fields(strings.ReplaceAll(args, "DIR", dir)), "--", "sh", "-c", job, dir)...)
 			}
 
-			seed := uint64(clustertest.EnvInt(t, "ZOOCTL_TEST_SEED", 1))
+			seed := uint64(testzk.EnvInt(t, "ZOOCTL_TEST_SEED", 1))
 			random, want := rand.New(rand.NewPCG(seed, uint64(len(name)))), map[string]string{}
 			change := func(step int) {
 				path := fmt.Sprint("/k/", random.IntN(4))

@@ -18,6 +18,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -190,7 +191,7 @@ func TestReadOnlyProxyRejectsWritesAndUnknownOperations(t *testing.T) {
 func TestProxyHidesServerAddressesFromClientsThatWatchTheConfigZnode(t *testing.T) {
 	testkind.Embedded(t, "a standalone Apache server has an empty configuration")
 	t.Parallel()
-	server := clustertest.First(clustertest.New(t, clustertest.Size(3)).Servers())
+	server := testzk.First(clustertest.New(t, clustertest.Size(3)).Servers())
 
 	for chroot, addresses := range map[string]int{"": 3, "/test": 0} {
 		f := startProxy(t, server, proxy.Config{Chroot: chroot})

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/internal/proxy/fixture"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -32,7 +33,7 @@ func specOfSize(n int) localcluster.Spec {
 func Cluster(t testing.TB, n int) (cluster *localcluster.Cluster, servers string) {
 	t.Helper()
 	fixture.ReportNoProxy(t)
-	ctx, cancel := context.WithTimeout(context.Background(), Patience)
+	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	defer cancel()
 
 	cluster, status, err := localcluster.Temporary(ctx, specOfSize(n))
@@ -40,7 +41,7 @@ func Cluster(t testing.TB, n int) (cluster *localcluster.Cluster, servers string
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), Patience)
+		ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 		defer cancel()
 		if err := cluster.Down(ctx, false); err != nil {
 			t.Error(err)
@@ -71,7 +72,7 @@ type poolKey struct {
 func borrowEnsemble(t testing.TB, n int) (servers string) {
 	t.Helper()
 	fixture.ReportNoProxy(t)
-	ctx, cancel := context.WithTimeout(context.Background(), Patience)
+	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	defer cancel()
 
 	key := poolKey{size: n, tempDir: os.TempDir()}
@@ -98,7 +99,7 @@ func borrowEnsemble(t testing.TB, n int) (servers string) {
 		idleEnsembles.all[key] = append(idleEnsembles.all[key], servers)
 	})
 
-	c, err := ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: Patience})
+	c, err := ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: testwait.Timeout})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/internal/proxy/fixture"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/text/duration"
 	"github.com/zooctl/zooctl/localcluster"
 )
@@ -14,7 +15,7 @@ import (
 // variables.
 func specFromEnv(t testing.TB) localcluster.Spec {
 	t.Helper()
-	s := specOfSize(EnvInt(t, "ZOOCTL_TEST_SIZE", 1))
+	s := specOfSize(testzk.EnvInt(t, "ZOOCTL_TEST_SIZE", 1))
 	s.ContainerInterval = fixture.ContainerInterval()
 
 	var err error

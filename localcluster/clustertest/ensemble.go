@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/proxy/fixture"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/reexec"
@@ -43,11 +45,6 @@ func Size(n int) Option { return func(s *localcluster.Spec) { s.Size = n } }
 // a short tick sessions expire within milliseconds.
 func Tick(d time.Duration) Option { return func(s *localcluster.Spec) { s.Tick = d } }
 
-// Super adds a superuser, who bypasses every ACL. Clients log in as the superuser with digest authentication.
-func Super(user, password string) Option {
-	return func(s *localcluster.Spec) { s.Super = user + ":" + password }
-}
-
 // TLS adds a TLS port for clients to each server; see [Ensemble.TLS].
 func TLS() Option { return func(s *localcluster.Spec) { s.TLS = true } }
 
@@ -66,7 +63,7 @@ func New(t testing.TB, opts ...Option) *Ensemble {
 		opt(&s)
 	}
 
-	ctx, cancel := context.WithTimeout(context.Background(), Patience)
+	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	defer cancel()
 	cluster, status, err := localcluster.Temporary(ctx, s)
 	if errors.Is(err, reexec.ErrChildNotCalled) {
@@ -81,7 +78,7 @@ func New(t testing.TB, opts ...Option) *Ensemble {
 		if !hasProxy.Load() {
 			fixture.ReportNoProxy(t)
 		}
-		ctx, cancel := context.WithTimeout(context.Background(), Patience)
+		ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 		defer cancel()
 		if err := cluster.Down(ctx, false); err != nil {
 			t.Error(err)
@@ -117,7 +114,7 @@ func (e *Ensemble) TLS() (servers string, config *tls.Config) {
 // Connect opens a session that is closed when the test finishes. The session timeout defaults to 30s.
 func (e *Ensemble) Connect(timeout ...time.Duration) *ops.Conn {
 	e.t.Helper()
-	return Dial(e.t, e.Servers(), timeout...)
+	return testzk.Dial(e.t, e.Servers(), timeout...)
 }
 
 // Kill terminates servers with SIGKILL.
@@ -185,7 +182,7 @@ func (e *Ensemble) injectFault(operation func(context.Context, []string) (localc
 // error.
 func (e *Ensemble) runOperation(operation func(context.Context, []string) (localcluster.Status, error), servers []string) {
 	e.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), Patience)
+	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	defer cancel()
 	if servers == nil {
 		servers = []string{"all"}

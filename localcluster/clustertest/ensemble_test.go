@@ -13,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -20,7 +21,7 @@ import (
 // TestEnsembleSurvivesSingleServerFaults pauses, isolates and kills one server at a time. After each fault, the client
 // must still be able to write with its original session.
 func TestEnsembleSurvivesSingleServerFaults(t *testing.T) {
-	zk := clustertest.New(t, clustertest.Size(3), clustertest.Super("root", "pw"))
+	zk := clustertest.New(t, clustertest.Size(3), func(s *localcluster.Spec) { s.Super = "root:pw" })
 	conn := zk.Connect()
 
 	writes := 0

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/proxy/fault"
 	"github.com/zooctl/zooctl/internal/proxy/fixture"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -76,7 +77,7 @@ func (p *Proxy) Addresses() []string { return p.proxy.Addresses() }
 // defaults to 30s.
 func (p *Proxy) Connect(timeout ...time.Duration) *ops.Conn {
 	p.t.Helper()
-	return Dial(p.t, p.Servers(), timeout...)
+	return testzk.Dial(p.t, p.Servers(), timeout...)
 }
 
 // TraceLine is a line that 'zooctl proxy' would print. A multi request produces one line, plus one for each

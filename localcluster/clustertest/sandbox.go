@@ -3,6 +3,7 @@ package clustertest
 import (
 	"context"
 
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -14,7 +15,7 @@ func Sandbox() (conn *ops.Conn, stop func()) {
 	ctx := context.Background()
 	cluster, status, err := localcluster.Temporary(ctx, localcluster.Spec{Size: 1})
 	if err == nil {
-		conn, err = ops.Dial(ctx, ops.Config{Servers: status.Servers, ConnectTimeout: Patience})
+		conn, err = ops.Dial(ctx, ops.Config{Servers: status.Servers, ConnectTimeout: testwait.Timeout})
 	}
 	if err != nil {
 		panic(err)

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/acl"
@@ -18,7 +19,7 @@ import (
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
 func TestEditingAnACLKeepsAnEntryThatWasAddedConcurrently(t *testing.T) {
-	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
+	c, ctx := testzk.Dial(t, clustertest.Start(t, 1)), t.Context()
 	must.Get(c.Create(ctx, "/a", nil, ops.CreateOptions{}))(t)
 
 	ours := wire.ACL{Perms: wire.PermRead, Scheme: "ip", ID: "127.0.0.1"}

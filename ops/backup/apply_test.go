@@ -17,6 +17,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -68,7 +69,7 @@ func assertMatchesTree(t *testing.T, c *ops.Conn, tree backup.Tree) {
 func TestRestoringBackupRevertsAllChanges(t *testing.T) {
 	testkind.Slow(t)
 
-	seed := uint64(clustertest.EnvInt(t, "BACKUP_SEED", 1))
+	seed := uint64(testzk.EnvInt(t, "BACKUP_SEED", 1))
 	rng := rand.New(rand.NewPCG(seed, 1))
 	_, c := startWithAuth(t, alice)
 	randomTree(t, c, rng, 300)

@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -123,7 +124,7 @@ func randomTree(t *testing.T, c *ops.Conn, rng *rand.Rand, n int) {
 }
 
 func TestExportImportRoundTrip(t *testing.T) {
-	seed := uint64(clustertest.EnvInt(t, "BACKUP_SEED", 1))
+	seed := uint64(testzk.EnvInt(t, "BACKUP_SEED", 1))
 	_, c := startWithAuth(t, alice)
 	randomTree(t, c, rand.New(rand.NewPCG(seed, 0)), 400)
 	want := nodes(t, export(t, c, "/r", backup.ExportOptions{}))

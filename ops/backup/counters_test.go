@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -125,7 +126,7 @@ func TestExportSavesSequenceAndVersionOnlyForZnodesThatGenerateIDs(t *testing.T)
 // Restoring the data version of /app/ids would take 1,500,000 writes, so Import skips that version. Import must restore
 // the sequence number of /app/q anyway.
 func TestImportRestoresSequenceNumberEvenIfItSkipsAHugeDataVersion(t *testing.T) {
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	file := `{"format":"zooctl-export/1","root":"/app"}
 {"path":"/app"}
 {"path":"/app/idle","sequence":3}
@@ -151,7 +152,7 @@ func TestImportSkipsOnlyTheCountersThatQueuesAndPoolsDoNotUse(t *testing.T) {
 		return append([]string{"path: /r", "path: /r/dead", "path: /r/done", "path: /r/leader", "path: /r/tasks", "path: /r/waiting", "path: /r/workers"}, records...)
 	}
 
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	for name, test := range map[string]struct {
 		records []string
 		want    error

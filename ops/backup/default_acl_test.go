@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/folder"
@@ -19,8 +20,8 @@ import (
 
 func TestApplyOfDirectoryReadsOnlyTheACLsThatNewZnodesInherit(t *testing.T) {
 	t.Parallel()
-	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
-	c, dir := clustertest.Dial(t, p.Addr), t.TempDir()
+	p := wiretest.NewProxy(t, testzk.First(clustertest.Start(t, 1)))
+	c, dir := testzk.Dial(t, p.Addr), t.TempDir()
 
 	addFile := func(subdirectory int, name string) {
 		parent := filepath.Join(dir, fmt.Sprint(subdirectory))

@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -32,7 +33,7 @@ func TestExportAndImportRestoreTheTreeDespiteServerCrashes(t *testing.T) {
 
 	zk, ctx := clustertest.New(t, clustertest.Size(3)), t.Context()
 	c := dial(t, zk.Servers(), alice)
-	original := binaryTree(t, clustertest.EnvInt(t, "BACKUP_ZNODES", 3000), ops.FormatACL(c.Identities()[0]))
+	original := binaryTree(t, testzk.EnvInt(t, "BACKUP_ZNODES", 3000), ops.FormatACL(c.Identities()[0]))
 	must.Get(backup.Apply(ctx, c, original, exact))(t)
 
 	var file bytes.Buffer

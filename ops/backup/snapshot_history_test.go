@@ -19,6 +19,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -30,8 +31,8 @@ import (
 // TestStableExportIsAStateOfTheWritersHistory exports a subtree while a seeded workload changes it. A file that is
 // called stable must equal the subtree after one of the workload's transactions. BACKUP_SEEDS sets the number of seeds.
 func TestStableExportIsAStateOfTheWritersHistory(t *testing.T) {
-	server := clustertest.First(clustertest.Start(t, 1))
-	checkSeeds(t, clustertest.EnvInt(t, "BACKUP_SEEDS", 120), []string{server}, clientFaults)
+	server := testzk.First(clustertest.Start(t, 1))
+	checkSeeds(t, testzk.EnvInt(t, "BACKUP_SEEDS", 120), []string{server}, clientFaults)
 }
 
 // TestStableExportIsAStateOfTheWritersHistoryOnThreeServers adds followers and server faults to the test above.
@@ -40,7 +41,7 @@ func TestStableExportIsAStateOfTheWritersHistoryOnThreeServers(t *testing.T) {
 	testkind.SlowOnApache(t)
 
 	zk := clustertest.New(t, clustertest.Size(3))
-	checkSeeds(t, clustertest.EnvInt(t, "BACKUP_SEEDS", 48), zk.Addresses(), slices.Concat(clientFaults, serverFaults(zk)))
+	checkSeeds(t, testzk.EnvInt(t, "BACKUP_SEEDS", 48), zk.Addresses(), slices.Concat(clientFaults, serverFaults(zk)))
 }
 
 // rejectedDir outlives the tests, and git ignores it.

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -26,11 +27,11 @@ import (
 // TestStableExportIsAStateOfARecipesHistory exports a real queue, pool or lock while its clients work. A file that is
 // called stable must equal the subtree after one of their writes. BACKUP_RECIPE_SEEDS sets the number of seeds for each.
 func TestStableExportIsAStateOfARecipesHistory(t *testing.T) {
-	server := clustertest.First(clustertest.Start(t, 1))
+	server := testzk.First(clustertest.Start(t, 1))
 	for name, start := range map[string]func(*recipeClients){"queue": startQueue, "pool": startPool, "lock": startLock} {
 		t.Run(name, func(t *testing.T) {
 			ran, stable := 0, 0
-			for seed := range clustertest.EnvInt(t, "BACKUP_RECIPE_SEEDS", 6) {
+			for seed := range testzk.EnvInt(t, "BACKUP_RECIPE_SEEDS", 6) {
 				t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 					ran++
 					if checkRecipeSeed(t, seed, server, fmt.Sprint("/", name, seed), start) {

@@ -17,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/unstable"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -52,7 +53,7 @@ type busyTree struct {
 
 func newBusyTree(t *testing.T, servers string) *busyTree {
 	b := &busyTree{
-		steppedExport: newSteppedExport(t, clustertest.First(servers)),
+		steppedExport: newSteppedExport(t, testzk.First(servers)),
 		t:             t,
 		conn:          dial(t, servers),
 		root:          "/" + strings.ReplaceAll(t.Name(), "/", "-"),
@@ -455,7 +456,7 @@ func TestExportWithoutASecondSessionNeedsAQuietSubtree(t *testing.T) {
 	create(t, writer, "/crowded", "old")
 
 	// Like a server at its maxClientCnxns, the proxy closes every further connection.
-	proxy := wiretest.NewProxy(t, clustertest.First(servers))
+	proxy := wiretest.NewProxy(t, testzk.First(servers))
 	c := must.Get(ops.Dial(t.Context(), ops.Config{Servers: []string{proxy.Addr}, SessionTimeout: testwait.SessionTimeout}))(t)
 	defer c.Close()
 	proxy.Close()
@@ -524,7 +525,7 @@ func TestExportWithUnreadableZnodesHasOneStateOfTheRest(t *testing.T) {
 
 func TestExportLeavesTheWatchesOfItsCallerAlone(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	proxy := wiretest.NewProxy(t, clustertest.First(servers))
+	proxy := wiretest.NewProxy(t, testzk.First(servers))
 	c := dial(t, proxy.Addr)
 	create(t, c, "/watched", "old")
 	_, _, changed, err := c.GetW(t.Context(), "/watched")
@@ -535,7 +536,7 @@ func TestExportLeavesTheWatchesOfItsCallerAlone(t *testing.T) {
 
 	must.Get(c.Set(t.Context(), "/watched", nil, ops.Any))(t)
 	assert.Equal(t, "changed", (<-changed).Type, "event of the caller's watch")
-	testwait.Until(t, "the servers have no watch", func() bool { return clustertest.Watches(t, servers) == 0 })
+	testwait.Until(t, "the servers have no watch", func() bool { return testzk.Watches(t, servers) == 0 })
 }
 
 func TestExportOfAnIdleEnsembleScansOnce(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -16,7 +17,7 @@ import (
 
 func TestDoctorReportsNoProblemsForZnodesOfTypicalApplications(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 
 	const table = "/clickhouse/tables/01/hits"
 	for _, name := range []string{"metadata", "columns", "block_numbers/all", "replicas/r1/log_pointer"} {
@@ -47,7 +48,7 @@ func TestDoctorReportsNoProblemsForZnodesOfTypicalApplications(t *testing.T) {
 	}
 
 	for i := range 51 {
-		candidate := clustertest.Dial(t, servers)
+		candidate := testzk.Dial(t, servers)
 		for _, path := range []string{"/solr/overseer_elect/election/%d-web:8983_solr-n_", "/leaders/api/_c_%d-latch-"} {
 			create(t, candidate, fmt.Sprintf(path, i), 0, ops.CreateOptions{Ephemeral: true, Sequential: true})
 		}
@@ -63,7 +64,7 @@ func TestDoctorReportsNoProblemsForZnodesOfTypicalApplications(t *testing.T) {
 
 func TestDoctorSuggestsListingRatherThanDeletingOldSequentialZnodes(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	create(t, c, "/a b", 0, ops.CreateOptions{})
 	createMany(t, c, "/a b/n", 101, wire.FlagSequential)
 

@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
@@ -27,7 +28,7 @@ func examine(t *testing.T, servers string, o Options) *Report {
 	cfg := ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: testwait.SessionTimeout, ConnectTimeout: testwait.Timeout}
 	o.InLine = recipes.InLine
 	reported := Ask(t.Context(), health.Config{Ensemble: cfg}, o.Deep)
-	report, err := Examine(t.Context(), clustertest.Dial(t, servers), reported, o)
+	report, err := Examine(t.Context(), testzk.Dial(t, servers), reported, o)
 	require.NoError(t, err)
 	return report
 }
@@ -80,7 +81,7 @@ func createMany(t *testing.T, c *ops.Conn, path string, n int, flags int32) {
 func TestDoctorReportsNoWarningsForHealthyEnsemble(t *testing.T) {
 	servers := clustertest.Start(t, 3)
 	for range 3 {
-		c := clustertest.Dial(t, servers)
+		c := testzk.Dial(t, servers)
 		create(t, c, "/locks/a/_c_5b7d64d4-4b5f-4a34-b2e6-3df5a2d0b1d6-lock-", 10, ops.CreateOptions{Ephemeral: true, Sequential: true})
 		create(t, c, "/tasks/qn-", 1000, ops.CreateOptions{Sequential: true})
 	}
@@ -100,7 +101,7 @@ func TestDoctorReportsNoWarningsForHealthyEnsemble(t *testing.T) {
 // The problems include oversized values, leaked sequential znodes and stuck locks.
 func TestDoctorReportsProblemsInZnodeTree(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	create(t, c, "/large", 150_000, ops.CreateOptions{})
 	create(t, c, "/largest", 900_000, ops.CreateOptions{})
 	create(t, c, "/many", 0, ops.CreateOptions{})
@@ -113,14 +114,14 @@ func TestDoctorReportsProblemsInZnodeTree(t *testing.T) {
 	create(t, c, "/blocked/lock-", 0, ops.CreateOptions{Sequential: true})
 	create(t, c, "/blocked/lock-", 0, lock)
 
-	other := clustertest.Dial(t, servers)
+	other := testzk.Dial(t, servers)
 	create(t, c, "/cycle/a/lock-", 0, lock)
 	create(t, other, "/cycle/b/lock-", 0, lock)
 	create(t, c, "/cycle/b/lock-", 0, lock)
 	create(t, other, "/cycle/a/lock-", 0, lock)
 
 	for range 51 {
-		create(t, clustertest.Dial(t, servers), "/queue/lock-", 0, lock)
+		create(t, testzk.Dial(t, servers), "/queue/lock-", 0, lock)
 	}
 
 	r := examine(t, servers, Options{Now: time.Now().Add(8 * 24 * time.Hour)})
@@ -140,7 +141,7 @@ func TestDoctorReportsProblemsInZnodeTree(t *testing.T) {
 // A world-writable lock or queue is reported once, and only if an ancestor has a restricted ACL.
 func TestDoctorReportsWorldWritableLocksAndQueues(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	closed := ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermAll, Scheme: "ip", ID: "127.0.0.0/8"}}}
 	for _, path := range []string{"/team/half/idle", "/team/closed/lock-0000000001"} {
 		create(t, c, path, 0, closed)
@@ -165,9 +166,9 @@ func TestDoctorReportsProblemsCausedByClients(t *testing.T) {
 	testkind.Timed(t) // timing-sensitive: the sessions use the minimum session timeout
 
 	servers := clustertest.Start(t, 3)
-	one := clustertest.First(servers)
+	one := testzk.First(servers)
 	for i := range 102 {
-		c := clustertest.Dial(t, one, clustertest.Shortest)
+		c := testzk.Dial(t, one, testzk.Shortest)
 		_, _, _, err := c.ExistsW(t.Context(), "/herd")
 		require.NoError(t, err)
 		if i > 0 {
@@ -211,7 +212,7 @@ func TestDoctorPredictsHowAServerFailureWouldAffectQuorumAndSessions(t *testing.
 
 	servers := clustertest.Start(t, 3)
 	all := strings.Split(servers, ",")
-	clustertest.Dial(t, all[0], clustertest.Shortest)
+	testzk.Dial(t, all[0], testzk.Shortest)
 	s := Ask(t.Context(), health.Config{Ensemble: ops.Config{Servers: all, ConnectTimeout: testwait.Timeout}}, false)
 
 	l, err := s.Lost(all[0])
@@ -234,7 +235,7 @@ func TestDoctorPredictsHowAServerFailureWouldAffectQuorumAndSessions(t *testing.
 
 func TestDoctorReportsZnodesThatItCannotRead(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	create(t, c, "/hidden/below", 0, ops.CreateOptions{})
 	create(t, c, "/seen", 200_000, ops.CreateOptions{})
 	must.Get(c.SetACL(t.Context(), "/hidden", []wire.ACL{{Perms: wire.PermWrite | wire.PermAdmin, Scheme: "world", ID: "anyone"}}, ops.Any))(t)
@@ -252,7 +253,7 @@ func TestDoctorReportsZnodesThatItCannotRead(t *testing.T) {
 // A znode's sequence counter is too low if a new sequential child could get the same number as an existing child.
 func TestDoctorReportsSequenceCounterThatCouldProduceDuplicateNumbers(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	create(t, c, "/healthy/n-", 0, ops.CreateOptions{Sequential: true})
 	for _, path := range []string{"/copied/n-0000000001", "/times/1700000000", "/q/taken/entry-100-0000000007", "/ledgers/urL0000000007"} {
 		create(t, c, path, 0, ops.CreateOptions{})
@@ -265,7 +266,7 @@ func TestDoctorReportsSequenceCounterThatCouldProduceDuplicateNumbers(t *testing
 
 func TestDoctorReportsOnlyNearlyFullHardQuotas(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	for _, q := range []ops.Quota{
 		{Path: "/teams/bytes", SoftZnodes: -1, SoftBytes: -1, HardZnodes: -1, HardBytes: 100},
 		{Path: "/teams/znodes", SoftZnodes: -1, SoftBytes: -1, HardZnodes: 2, HardBytes: -1},

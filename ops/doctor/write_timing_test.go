@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
@@ -48,7 +48,7 @@ func TestDoctorReportsWritesOnlyIfAllAreMuchSlowerThanReads(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			standalone := clustertest.Embedded(t, 1, func(c *server.Config) { c.Words = []string{"srvr"} })
+			standalone := testzk.Embedded(t, 1, func(c *server.Config) { c.Words = []string{"srvr"} })
 			proxy := faultproxy.New(t, standalone, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 				if r.Op != wire.OpMulti {
 					return faultproxy.Fate{}
@@ -63,7 +63,7 @@ func TestDoctorReportsWritesOnlyIfAllAreMuchSlowerThanReads(t *testing.T) {
 
 			servers := newServers(&health.Sample{}, health.Verdict{})
 			servers.ensemble = ops.Config{Servers: []string{address}, ConnectTimeout: testwait.Timeout, ReadOnly: c.readOnly}
-			conn := clustertest.Dial(t, address)
+			conn := testzk.Dial(t, address)
 			ctx, cancel := await.WithOptionalTimeout(t.Context(), c.timeout, context.DeadlineExceeded)
 			defer cancel()
 
@@ -81,10 +81,10 @@ func TestDoctorReportsWritesOnlyIfAllAreMuchSlowerThanReads(t *testing.T) {
 func TestDoctorTimesWritesOnlyUntilDeadlineOfAsk(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
-	proxy := faultproxy.New(t, clustertest.Embedded(t, 1, func(*server.Config) {}), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+	proxy := faultproxy.New(t, testzk.Embedded(t, 1, func(*server.Config) {}), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		return faultproxy.Fate{Drop: r.Op == wire.OpMulti}
 	}})
-	conn := clustertest.Dial(t, proxy.Addr)
+	conn := testzk.Dial(t, proxy.Addr)
 
 	ctx, cancel := context.WithTimeout(t.Context(), 6*time.Second)
 	defer cancel()

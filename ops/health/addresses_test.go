@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/tcptest"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
@@ -111,7 +112,7 @@ func TestHealthCheckQueriesEveryAddressOfAHostName(t *testing.T) {
 // With local sessions enabled, a leader can open sessions and reply to sync even though its followers hang. Only a
 // write reveals the problem.
 func TestServerIsReportedDownIfItCannotCommitWrites(t *testing.T) {
-	proxy := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 3)))
+	proxy := wiretest.NewProxy(t, testzk.First(clustertest.Start(t, 3)))
 	_, free := proxy.Catch(wire.OpMulti)
 	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: []string{proxy.Addr}, ConnectTimeout: time.Second}})
 	defer m.Close()

@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/tcptest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
@@ -86,7 +87,7 @@ func TestHealthCheckBlamesAHungLeaderRatherThanItsFollowers(t *testing.T) {
 func TestHealthCheckCanWaitUntilASingleServerBecomesHealthy(t *testing.T) {
 	testkind.Slow(t)
 
-	address := clustertest.First(clustertest.Start(t, 3))
+	address := testzk.First(clustertest.Start(t, 3))
 	var open atomic.Bool
 	gate := startMock(t, func(c net.Conn) {
 		if open.Load() {

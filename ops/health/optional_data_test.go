@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
@@ -35,7 +36,7 @@ func silentPort(t *testing.T) int {
 // startStock starts n servers that allow only srvr, as Apache ZooKeeper does by default.
 func startStock(t *testing.T, n int) []string {
 	t.Helper()
-	return strings.Split(clustertest.Embedded(t, n, func(c *server.Config) { c.Words = []string{"srvr"} }), ",")
+	return strings.Split(testzk.Embedded(t, n, func(c *server.Config) { c.Words = []string{"srvr"} }), ",")
 }
 
 func unseenQueries(s health.Server) []string {
@@ -117,7 +118,7 @@ func TestLateStatisticsLeaveTimeForDiscoveredServers(t *testing.T) {
 			hang(c)
 			return
 		}
-		forwardAfter(word, c, clustertest.First(list))
+		forwardAfter(word, c, testzk.First(list))
 	})
 	m := newMonitor(t, true, first)
 
@@ -173,7 +174,7 @@ func TestSilentAdminPortLeavesTimeForMetricsPort(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	metrics := testport.Listen(t)
-	address := clustertest.Embedded(t, 1, func(c *server.Config) { c.Words, c.Metrics = []string{"srvr"}, metrics })
+	address := testzk.Embedded(t, 1, func(c *server.Config) { c.Words, c.Metrics = []string{"srvr"}, metrics })
 	m := health.NewMonitor(health.Config{
 		Ensemble:  ops.Config{Servers: []string{address}, ConnectTimeout: 4 * time.Second},
 		AdminPort: silentPort(t), MetricsPort: metrics.Addr().(*net.TCPAddr).Port,

@@ -9,7 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
@@ -25,7 +25,7 @@ func TestHealthMonitorUsesHTTPEndpointsWhenFourLetterCommandsAreDisabled(t *test
 
 	admin, adminPort := listen()
 	metrics, metricsPort := listen()
-	address := clustertest.Embedded(t, 1, func(c *server.Config) {
+	address := testzk.Embedded(t, 1, func(c *server.Config) {
 		c.Words, c.Admin, c.AdminPath, c.Metrics = []string{"srvr"}, admin, server.DefaultAdminPath, metrics
 	})
 

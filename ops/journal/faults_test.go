@@ -17,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
@@ -29,7 +30,7 @@ func TestUndoRestoresTheTreeWhileLeaderIsRepeatedlyKilled(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 
-	seed := uint64(clustertest.EnvInt(t, "UNDO_SEED", 1))
+	seed := uint64(testzk.EnvInt(t, "UNDO_SEED", 1))
 	rng := rand.New(rand.NewPCG(seed, 0))
 	zk, ctx := clustertest.New(t, clustertest.Size(3)), t.Context()
 

@@ -17,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -106,7 +107,7 @@ func applyRandomChange(t *testing.T, c *ops.Conn, j journal.Journal, rng *rand.R
 }
 
 func TestUndoRestoresZnodeDataAndACLsAfterRandomChanges(t *testing.T) {
-	seed := uint64(clustertest.EnvInt(t, "UNDO_SEED", 1))
+	seed := uint64(testzk.EnvInt(t, "UNDO_SEED", 1))
 	rng := rand.New(rand.NewPCG(seed, 0))
 	c, j, ctx := start(t), journal.New(filepath.Join(t.TempDir(), "undo")), t.Context()
 	for _, path := range []string{"/t", "/t/a", "/t/b", "/t/a/c"} {

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -38,7 +38,7 @@ func TestUndoRetriesPermissionCheckAfterLostReply(t *testing.T) {
 		return faultproxy.Fate{CutReply: isCheck && checks.Add(1) == 1}
 	}})
 
-	_, err := j.Undo(ctx, clustertest.Dial(t, p.Addr), entry.ID, journal.UndoOptions{})
+	_, err := j.Undo(ctx, testzk.Dial(t, p.Addr), entry.ID, journal.UndoOptions{})
 	assert.ErrorIs(t, err, ops.ErrNoAuth, "Undo")
 	assert.Equal(t, int32(2), checks.Load(), "number of permission checks sent by Undo")
 	assert.Equal(t, before, export(t, c), "tree after the rejected Undo")

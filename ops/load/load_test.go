@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/load"
@@ -58,7 +59,7 @@ func TestLoadTestReportsAsManyRequestsAsTheServerReceived(t *testing.T) {
 				proxy := wiretest.NewProxy(t, server)
 				next := server // the first session bypasses the proxy, because it only creates and deletes the parent znode
 				result, err := load.Run(t.Context(), func(context.Context) (*ops.Conn, error) {
-					c := clustertest.Dial(t, next)
+					c := testzk.Dial(t, next)
 					next = proxy.Addr
 					return c, nil
 				}, "/", p)
@@ -136,14 +137,14 @@ func TestLoadTestDeletesItsZnodesEvenIfSessionsCloseSlowly(t *testing.T) {
 	testkind.Slow(t)
 
 	server := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, server)
+	conn := testzk.Dial(t, server)
 	before := clustertest.Children(t, conn, "/")
 	p := plan(t, "get")
 	p.Connections = 1
 	next, distant := server, wiretest.Distant(t, server, 1100*time.Millisecond)
 
 	_, err := load.Run(t.Context(), func(context.Context) (*ops.Conn, error) {
-		c := clustertest.Dial(t, next)
+		c := testzk.Dial(t, next)
 		next = distant // slow down only the second session, which owns the ephemeral znodes
 		return c, nil
 	}, "/", p)
@@ -155,7 +156,7 @@ func TestLoadTestDeletesItsZnodesEvenIfSessionsCloseSlowly(t *testing.T) {
 
 func TestInterruptedLoadTestDeletesItsZnodes(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	before := clustertest.Children(t, conn, "/")
 	why := errors.New("interrupted")
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/mirror"
@@ -35,7 +36,7 @@ func start(t *testing.T, znodes ...string) fixture {
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	t.Cleanup(cancel)
 	servers := clustertest.Start(t, 1)
-	k := fixture{t, ctx, servers, clustertest.Dial(t, servers), filepath.Join(t.TempDir(), "dir")}
+	k := fixture{t, ctx, servers, testzk.Dial(t, servers), filepath.Join(t.TempDir(), "dir")}
 	for _, z := range append([]string{"/m"}, znodes...) {
 		k.create(z)
 	}
@@ -208,7 +209,7 @@ func TestMirrorCreatesAndDeletesFilesForDeeplyNestedZnodes(t *testing.T) {
 	testkind.Slow(t)
 
 	k := start(t)
-	depth := clustertest.EnvInt(t, "MIRROR_DEPTH", 300)
+	depth := testzk.EnvInt(t, "MIRROR_DEPTH", 300)
 	p := "/m"
 	for range depth {
 		p += "/d"

@@ -19,6 +19,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -205,7 +206,7 @@ func TestWatcherNeverSilentlyMissesChangesWhileServersFail(t *testing.T) {
 	if clustertest.Engine() != "embedded" {
 		usual = 500 // Apache servers take seconds to restart
 	}
-	changes, seed := clustertest.EnvInt(t, "WATCH_CHANGES", usual), uint64(clustertest.EnvInt(t, "WATCH_SEED", 1))
+	changes, seed := testzk.EnvInt(t, "WATCH_CHANGES", usual), uint64(testzk.EnvInt(t, "WATCH_SEED", 1))
 	t.Logf("%d changes, seed %d", changes, seed)
 
 	cluster, servers := clustertest.Cluster(t, 3)

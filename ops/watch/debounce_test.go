@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -32,7 +33,7 @@ func TestMergeCoalescesWatchEventsForTheSameZnode(t *testing.T) {
 func TestDebouncedWatchDelaysEventsUntilChangesStop(t *testing.T) {
 	t.Parallel()
 	server := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, server)
+	c := testzk.Dial(t, server)
 	dial := func(ctx context.Context, seen int64) (*ops.Conn, error) {
 		return ops.Dial(ctx, ops.Config{Servers: []string{server}, SessionTimeout: testwait.SessionTimeout, Seen: seen, ConnectTimeout: testwait.Timeout})
 	}
@@ -59,7 +60,7 @@ func TestDebouncedWatchDelaysEventsUntilChangesStop(t *testing.T) {
 func TestDebouncedWatchDeliversPendingEventsBeforeStopping(t *testing.T) {
 	t.Parallel()
 	server := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, server)
+	c := testzk.Dial(t, server)
 	dial := func(ctx context.Context, seen int64) (*ops.Conn, error) {
 		return ops.Dial(ctx, ops.Config{Servers: []string{server}, SessionTimeout: testwait.SessionTimeout, Seen: seen, ConnectTimeout: testwait.Timeout})
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -19,10 +20,10 @@ import (
 func TestStaleReadDoesNotAddDeletedChildBackToWatcherCache(t *testing.T) {
 	t.Parallel()
 	ctx, servers := t.Context(), clustertest.Start(t, 1)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	must.Get(c.Create(ctx, "/t/parent/child", nil, ops.CreateOptions{Parents: true}))(t)
 
-	dial := func(context.Context, int64) (*ops.Conn, error) { return clustertest.Dial(t, servers), nil }
+	dial := func(context.Context, int64) (*ops.Conn, error) { return testzk.Dial(t, servers), nil }
 	w, err := Open(ctx, dial, Options{Paths: []string{"/t"}, Recursive: true})
 	require.NoError(t, err)
 	defer w.Close()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -89,7 +90,7 @@ func TestRecursiveWatchUsesOneServerWatch(t *testing.T) {
 	}
 	assert.Equal(t, znodes+1, n, "number of cached znodes")
 
-	got, most := clustertest.Watches(t, s.conn.Server()), 2
+	got, most := testzk.Watches(t, s.conn.Server()), 2
 	if !hasPersistentWatches(t, s.conn) {
 		most = 2 * (znodes + 1) // without persistent watches, each znode needs a data watch and a child watch
 	}

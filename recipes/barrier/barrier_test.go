@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -112,9 +113,9 @@ func TestConnectionLossDoesNotOpenBarrier(t *testing.T) {
 	t.Parallel()
 
 	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
-		k := wiretest.NewProxy(t, clustertest.First(s))
-		other := clustertest.Dial(t, s)
-		a := enter(clustertest.Dial(t, k.Addr), 2)
+		k := wiretest.NewProxy(t, testzk.First(s))
+		other := testzk.Dial(t, s)
+		a := enter(testzk.Dial(t, k.Addr), 2)
 		awaitChildren(t, other, path, 1)
 
 		for range 3 {
@@ -133,7 +134,7 @@ func TestBarrierDoesNotCountParticipantWhoseSessionExpired(t *testing.T) {
 	t.Parallel()
 
 	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
-		other, lost := clustertest.Dial(t, s), clustertest.Dial(t, s)
+		other, lost := testzk.Dial(t, s), testzk.Dial(t, s)
 		a := enter(lost, 2)
 		awaitChildren(t, other, path, 1)
 
@@ -142,7 +143,7 @@ func TestBarrierDoesNotCountParticipantWhoseSessionExpired(t *testing.T) {
 
 		b := enter(other, 2)
 		awaitChildren(t, other, path, 1)
-		c := enter(clustertest.Dial(t, s), 2)
+		c := enter(testzk.Dial(t, s), 2)
 		b.awaitPassed(t)
 		c.awaitPassed(t)
 		leaveAll(t, b, c)
@@ -153,15 +154,15 @@ func TestBarrierDoesNotCountCanceledParticipant(t *testing.T) {
 	t.Parallel()
 
 	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
-		c := clustertest.Dial(t, s)
-		a := enter(clustertest.Dial(t, s), 2)
+		c := testzk.Dial(t, s)
+		a := enter(testzk.Dial(t, s), 2)
 		awaitChildren(t, c, path, 1)
 
 		a.stop(errCanceled)
 		require.ErrorIs(t, <-a.done, errCanceled, "entering with a canceled context")
 		awaitChildren(t, c, path, 0)
 
-		b := enter(clustertest.Dial(t, s), 2)
+		b := enter(testzk.Dial(t, s), 2)
 		awaitChildren(t, c, path, 1)
 		d := enter(c, 2)
 		b.awaitPassed(t)
@@ -175,11 +176,11 @@ func TestParticipantArrivingAtFullBarrierWaitsForNextOpening(t *testing.T) {
 	t.Parallel()
 
 	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
-		a, b := enter(clustertest.Dial(t, s), 2), enter(clustertest.Dial(t, s), 2)
+		a, b := enter(testzk.Dial(t, s), 2), enter(testzk.Dial(t, s), 2)
 		a.awaitPassed(t)
 		b.awaitPassed(t)
 
-		late := enter(clustertest.Dial(t, s), 2)
+		late := enter(testzk.Dial(t, s), 2)
 
 		// Participant "a" leaves the barrier with a canceled context, so it does not wait for participant "b".
 		ctx, cancel := context.WithCancelCause(t.Context())
@@ -189,7 +190,7 @@ func TestParticipantArrivingAtFullBarrierWaitsForNextOpening(t *testing.T) {
 		}
 		leaveAll(t, b)
 
-		next := enter(clustertest.Dial(t, s), 2)
+		next := enter(testzk.Dial(t, s), 2)
 		late.awaitPassed(t)
 		next.awaitPassed(t)
 		leaveAll(t, late, next)
@@ -201,14 +202,14 @@ func TestSlowParticipantPassesBarrierAfterOthersStartLeaving(t *testing.T) {
 	t.Parallel()
 
 	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
-		k := wiretest.NewProxy(t, clustertest.First(s))
-		other := clustertest.Dial(t, s)
-		slow := enter(clustertest.Dial(t, k.Addr), 3)
+		k := wiretest.NewProxy(t, testzk.First(s))
+		other := testzk.Dial(t, s)
+		slow := enter(testzk.Dial(t, k.Addr), 3)
 		awaitChildren(t, other, path, 1)
 		k.Close()
 		k.Mute()
 
-		a, b := enter(other, 3), enter(clustertest.Dial(t, s), 3)
+		a, b := enter(other, 3), enter(testzk.Dial(t, s), 3)
 		a.awaitPassed(t)
 		b.awaitPassed(t)
 
@@ -230,7 +231,7 @@ func TestDoubleBarrierIsNotOpenedByZnodeLeftFromPreviousUse(t *testing.T) {
 	t.Parallel()
 
 	s := clustertest.Start(t, 3)
-	c, crashed := clustertest.Dial(t, s), clustertest.Dial(t, s)
+	c, crashed := testzk.Dial(t, s), testzk.Dial(t, s)
 	_, err := crashed.Create(t.Context(), "/b/0-crashed", nil, ops.CreateOptions{Ephemeral: true, Parents: true})
 	require.NoError(t, err, "Create")
 	_, err = c.Create(t.Context(), "/b/ready", nil, ops.CreateOptions{})
@@ -238,7 +239,7 @@ func TestDoubleBarrierIsNotOpenedByZnodeLeftFromPreviousUse(t *testing.T) {
 
 	enter := func() *participant {
 		e := &participant{}
-		own := clustertest.Dial(t, s)
+		own := testzk.Dial(t, s)
 		e.done = runAsync(t, func(ctx context.Context) error {
 			m, err := barrier.Enter(ctx, own, "/b", 2)
 			if err == nil {
@@ -277,7 +278,7 @@ func TestReusedBarrierWaitsForAllParticipantsDespiteDisconnects(t *testing.T) {
 		var arrived [rounds]atomic.Int32
 		var wg sync.WaitGroup
 		for range members {
-			c := clustertest.Dial(t, strings.Join(all, ","))
+			c := testzk.Dial(t, strings.Join(all, ","))
 			wg.Go(func() {
 				for round := range rounds {
 					arrived[round].Add(1)
@@ -308,7 +309,7 @@ func TestClientEntersDoubleBarrierThatIsResetConcurrently(t *testing.T) {
 
 	s := clustertest.Start(t, 1)
 	proxy := wiretest.NewProxy(t, s)
-	c := clustertest.Dial(t, s)
+	c := testzk.Dial(t, s)
 	_, err := c.Create(t.Context(), "/b/ready", nil, ops.CreateOptions{Parents: true})
 	require.NoError(t, err, "Create")
 
@@ -321,7 +322,7 @@ func TestClientEntersDoubleBarrierThatIsResetConcurrently(t *testing.T) {
 		})
 	}
 
-	slow := clustertest.Dial(t, proxy.Addr)
+	slow := testzk.Dial(t, proxy.Addr)
 	caught, free := proxy.Catch(wire.OpGetChildren2)
 	late := enter(slow)
 	<-caught

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/barrier"
@@ -22,7 +23,7 @@ func mustCreate(t *testing.T, c *ops.Conn, path, data string) {
 // barrier at path as the only participant, closes that session, and waits until path has no children.
 func completeRoundWithGap(t *testing.T, servers, path string) {
 	t.Helper()
-	c, member := clustertest.Dial(t, servers), clustertest.Dial(t, servers)
+	c, member := testzk.Dial(t, servers), testzk.Dial(t, servers)
 	mustCreate(t, c, path+"/gone", "")
 	require.NoError(t, c.Delete(t.Context(), path+"/gone", ops.Any))
 	require.NoError(t, barrier.NewMeeting(path, 1).Join(t.Context(), member))
@@ -34,7 +35,7 @@ func TestOpeningBarrierLeavesNoZnodesBehind(t *testing.T) {
 	t.Parallel()
 
 	s := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, s)
+	c := testzk.Dial(t, s)
 	mustCreate(t, c, "/job/b", "1 -1")
 	completeRoundWithGap(t, s, "/job/b")
 	awaitChildren(t, c, "/job", 2) // the children are the barrier znode and a znode that lists skipped sequence numbers
@@ -46,7 +47,7 @@ func TestOpeningBarrierLeavesNoZnodesBehind(t *testing.T) {
 func TestBarrierNeedsNoCreatePermissionOnParent(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, s)
+	c := testzk.Dial(t, s)
 	mustCreate(t, c, "/job/b", "1 -1")
 	acl, err := ops.ParseACL("world:anyone:rd") // allow deletion, so that reused servers can be cleaned up
 	require.NoError(t, err)
@@ -58,7 +59,7 @@ func TestBarrierNeedsNoCreatePermissionOnParent(t *testing.T) {
 // A barrier may use the parent of a lock's path, but not the lock's path itself.
 func TestBarrierCannotBeCreatedAtPathOfLock(t *testing.T) {
 	t.Parallel()
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	mustCreate(t, c, "/g/l/lock-0000000000", "")
 	require.NoError(t, barrier.Close(t.Context(), c, "/g"))
 	assert.ErrorIs(t, barrier.Close(t.Context(), c, "/g/l"), barrier.ErrOther, "Close at the path of a lock")

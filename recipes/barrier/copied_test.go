@@ -8,6 +8,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -18,7 +19,7 @@ func TestCopiedValueDoesNotAdmitWaitingProcess(t *testing.T) {
 	t.Parallel()
 
 	servers := clustertest.Start(t, 1)
-	c, waiter := clustertest.Dial(t, servers), clustertest.Dial(t, servers)
+	c, waiter := testzk.Dial(t, servers), testzk.Dial(t, servers)
 	joined := runAsync(t, func(ctx context.Context) error { return barrier.NewMeeting("/b", 2).Join(ctx, waiter) })
 	awaitWatches(t, servers, 2)
 

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -36,16 +37,16 @@ func runAsync(t *testing.T, f func(ctx context.Context) error) <-chan error {
 // awaitWatches waits until the servers have n watches.
 func awaitWatches(t *testing.T, servers string, n int) {
 	t.Helper()
-	testwait.Until(t, "the watches are set", func() bool { return clustertest.Watches(t, servers) == n })
+	testwait.Until(t, "the watches are set", func() bool { return testzk.Watches(t, servers) == n })
 }
 
 func TestChangingDataOfBarrierZnodeDoesNotUnblockWaiter(t *testing.T) {
 	t.Parallel()
 
 	s := clustertest.Start(t, 3)
-	c := clustertest.Dial(t, s)
+	c := testzk.Dial(t, s)
 	require.NoError(t, barrier.Close(t.Context(), c, "/a/b"))
-	waiter := clustertest.Dial(t, s)
+	waiter := testzk.Dial(t, s)
 	passed := runAsync(t, func(ctx context.Context) error { return barrier.Pass(ctx, waiter, "/a/b", false) })
 
 	for range 3 { // each change fires the watch, and the waiter must set it again
@@ -71,9 +72,9 @@ func TestWaiterPassesBarrierThatOpensOnlyBriefly(t *testing.T) {
 	t.Parallel()
 
 	s := clustertest.Start(t, 3)
-	c := clustertest.Dial(t, s)
-	k := wiretest.NewProxy(t, clustertest.First(s))
-	waiter := clustertest.Dial(t, k.Addr)
+	c := testzk.Dial(t, s)
+	k := wiretest.NewProxy(t, testzk.First(s))
+	waiter := testzk.Dial(t, k.Addr)
 	require.NoError(t, barrier.Close(t.Context(), c, "/b"))
 	passed := runAsync(t, func(ctx context.Context) error { return barrier.Pass(ctx, waiter, "/b", false) })
 	awaitWatches(t, s, 1)

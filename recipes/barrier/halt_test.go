@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -71,7 +72,7 @@ func finishRound(t *testing.T, all []runningMember) {
 
 func TestBarrierAllowsMembersWithAndWithoutCrashDetection(t *testing.T) {
 	t.Parallel()
-	finishRound(t, startRound(t, clustertest.Dial(t, clustertest.Start(t, 1)), "/b", 10, 10))
+	finishRound(t, startRound(t, testzk.Dial(t, clustertest.Start(t, 1)), "/b", 10, 10))
 }
 
 // Only a halting member must stay until the verdict. Any other member may finish and leave before the
@@ -79,7 +80,7 @@ func TestBarrierAllowsMembersWithAndWithoutCrashDetection(t *testing.T) {
 func TestMemberThatDisappearsAtTheOpeningFailsTheRoundOnlyIfItHalts(t *testing.T) {
 	t.Parallel()
 
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	for halts, want := range map[bool]error{true: recipes.ErrHalted, false: nil} {
 		var all [2]*Member
 		require.NoError(t, runConcurrently(t.Context(), len(all), func(ctx context.Context, i int) (err error) {
@@ -97,7 +98,7 @@ func TestMemberThatDisappearsAtTheOpeningFailsTheRoundOnlyIfItHalts(t *testing.T
 func TestMemberCrashIsReportedToAllOtherBarrierMembers(t *testing.T) {
 	t.Parallel()
 
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	for name, crashed := range map[string][2]int{"first": {0, 1}, "last": {11, 12}, "all-but-last": {0, 11}} {
 		t.Run(name, func(t *testing.T) {
 			all := startRound(t, c, "/"+name, 12, 0)

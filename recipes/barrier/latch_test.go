@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -21,7 +22,7 @@ func TestLatchOpensAfterRequiredNumberOfClientsCountDown(t *testing.T) {
 	t.Parallel()
 
 	s := clustertest.Start(t, 3)
-	c := clustertest.Dial(t, s)
+	c := testzk.Dial(t, s)
 	const n = 5
 	_, err := barrier.MakeLatch(t.Context(), c, "/a/latch", n)
 	require.NoError(t, err, "MakeLatch")
@@ -29,13 +30,13 @@ func TestLatchOpensAfterRequiredNumberOfClientsCountDown(t *testing.T) {
 
 	var passed []<-chan error
 	for range 3 {
-		w := clustertest.Dial(t, s)
+		w := testzk.Dial(t, s)
 		passed = append(passed, runAsync(t, func(ctx context.Context) error { return barrier.PassLatch(ctx, w, "/a/latch", false) }))
 	}
 
 	var wg sync.WaitGroup
 	for i := range n - 1 {
-		h := clustertest.Dial(t, s)
+		h := testzk.Dial(t, s)
 		wg.Go(func() {
 			for range 3 { // repeated hits with the same ID count once
 				_, err := barrier.Hit(t.Context(), h, "/a/latch", string(rune('a'+i)))
@@ -57,7 +58,7 @@ func TestLatchOpensAfterRequiredNumberOfClientsCountDown(t *testing.T) {
 
 func TestLatchOpensEvenIfLastClientDiesRightAfterCountingDown(t *testing.T) {
 	t.Parallel()
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	_, err := barrier.MakeLatch(t.Context(), c, "/latch", 1)
 	require.NoError(t, err, "MakeLatch")
 	_, err = c.Create(t.Context(), "/latch/h-killed", nil, ops.CreateOptions{})
@@ -67,7 +68,7 @@ func TestLatchOpensEvenIfLastClientDiesRightAfterCountingDown(t *testing.T) {
 
 func TestWaiterFailsIfItsLatchIsRecreated(t *testing.T) {
 	t.Parallel()
-	c, waiter := clustertest.Dial(t, clustertest.Start(t, 1)), barrier.Waiter{Path: "/latch"}
+	c, waiter := testzk.Dial(t, clustertest.Start(t, 1)), barrier.Waiter{Path: "/latch"}
 	for i, want := range []error{recipes.ErrBusy, ops.ErrNoNode} {
 		must.Get(barrier.MakeLatch(t.Context(), c, "/latch", 1))(t)
 		assert.ErrorIs(t, waiter.PassLatch(t.Context(), c, true), want, "PassLatch on latch number %d", i+1)
@@ -78,8 +79,8 @@ func TestWaiterFailsIfItsLatchIsRecreated(t *testing.T) {
 func TestHitDoesNotListALatchThatIsNotFull(t *testing.T) {
 	t.Parallel()
 
-	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
-	c := clustertest.Dial(t, p.Addr)
+	p := wiretest.NewProxy(t, testzk.First(clustertest.Start(t, 1)))
+	c := testzk.Dial(t, p.Addr)
 	must.Get(barrier.MakeLatch(t.Context(), c, "/latch", 3))(t)
 
 	must.Get(barrier.Hit(t.Context(), c, "/latch", "a"))(t)

@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -24,13 +25,13 @@ import (
 func TestDoubleBarrierCountsEphemeralChildWithAnyName(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	other := clustertest.Dial(t, servers)
+	other := testzk.Dial(t, servers)
 	must.Get(other.Create(t.Context(), "/b/notes", nil, ops.CreateOptions{Parents: true}))(t)
 	must.Get(other.Create(t.Context(), "/b/web1", nil, ops.CreateOptions{Ephemeral: true}))(t)
 
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
-	m, err := barrier.Enter(ctx, clustertest.Dial(t, servers), "/b", 2)
+	m, err := barrier.Enter(ctx, testzk.Dial(t, servers), "/b", 2)
 	require.NoError(t, err, "Enter")
 
 	short, cancelShort := context.WithTimeout(ctx, 200*time.Millisecond)
@@ -40,7 +41,7 @@ func TestDoubleBarrierCountsEphemeralChildWithAnyName(t *testing.T) {
 
 func TestDoubleBarrierDeletesLeftoverReadyBesideOtherChildren(t *testing.T) {
 	t.Parallel()
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 
@@ -69,7 +70,7 @@ func TestDoubleBarrierKeepsApplicationsReadyBesideOtherChildren(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			servers := clustertest.Start(t, 1)
-			app := clustertest.Dial(t, servers)
+			app := testzk.Dial(t, servers)
 			must.Get(app.Create(t.Context(), "/app/config", nil, ops.CreateOptions{Parents: true}))(t)
 			must.Get(app.Create(t.Context(), "/app/ready", []byte(tc.value), ops.CreateOptions{Ephemeral: tc.ephemeral}))(t)
 			if tc.hasChild {
@@ -77,7 +78,7 @@ func TestDoubleBarrierKeepsApplicationsReadyBesideOtherChildren(t *testing.T) {
 			}
 			before := must.Get(app.Stat(t.Context(), "/app/ready"))(t)
 
-			_, err := barrier.Enter(await.NonBlocking(t.Context(), recipes.ErrBusy), clustertest.Dial(t, servers), "/app", 1)
+			_, err := barrier.Enter(await.NonBlocking(t.Context(), recipes.ErrBusy), testzk.Dial(t, servers), "/app", 1)
 			require.ErrorIs(t, err, recipes.ErrBusy, "Enter")
 			assert.Equal(t, before, must.Get(app.Stat(t.Context(), "/app/ready"))(t), "Stat of the application's znode")
 		})
@@ -99,15 +100,15 @@ func TestWaitingForNextRoundDoesNotReadEveryChild(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			servers := clustertest.Start(t, 1)
-			other := clustertest.Dial(t, servers)
+			other := testzk.Dial(t, servers)
 			must.Get(other.Create(t.Context(), "/b/ready", nil, ops.CreateOptions{Parents: true}))(t)
 			for i := range children {
 				must.Get(other.Create(t.Context(), fmt.Sprint("/b/web", i), nil, ops.CreateOptions{Ephemeral: tc.areMembers}))(t)
 			}
 			must.Get(other.Create(t.Context(), "/b/"+tc.lastChild, nil, ops.CreateOptions{Ephemeral: true}))(t)
 
-			p := wiretest.NewProxy(t, clustertest.First(servers))
-			c := clustertest.Dial(t, p.Addr)
+			p := wiretest.NewProxy(t, testzk.First(servers))
+			c := testzk.Dial(t, p.Addr)
 			p.Counts()
 			_, err := barrier.Enter(await.NonBlocking(t.Context(), recipes.ErrBusy), c, "/b", 1)
 			require.ErrorIs(t, err, recipes.ErrBusy, "Enter during a round")

@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -23,7 +23,7 @@ func TestRefusedLoginEndsSessionOnlyBeforeAdmission(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 
-	addr := clustertest.Embedded(t, 1, func(c *server.Config) { c.SASLUsers = map[string]string{"user": "pw"} })
+	addr := testzk.Embedded(t, 1, func(c *server.Config) { c.SASLUsers = map[string]string{"user": "pw"} })
 	var refuses atomic.Bool
 	proxy := faultproxy.New(t, addr, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		return faultproxy.Fate{Cut: r.Op == wire.OpSASL && refuses.Load()}

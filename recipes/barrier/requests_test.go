@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -22,9 +23,9 @@ func TestWaitingAtBarrierSendsNoUnnecessaryRequests(t *testing.T) {
 	t.Parallel()
 
 	s := clustertest.Start(t, 3)
-	other := clustertest.Dial(t, s)
-	p := wiretest.NewProxy(t, clustertest.First(s))
-	c := clustertest.Dial(t, p.Addr)
+	other := testzk.Dial(t, s)
+	p := wiretest.NewProxy(t, testzk.First(s))
+	c := testzk.Dial(t, p.Addr)
 	assertRequests := func(what string, want wiretest.Counts) {
 		t.Helper()
 		if got := p.Counts(); !maps.Equal(got, want) {

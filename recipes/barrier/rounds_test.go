@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -47,17 +48,17 @@ func TestParticipantThatMissedBarrierOpeningWaitsForNextOpening(t *testing.T) {
 		return runAsync(t, func(ctx context.Context) error { return m.Join(ctx, c) })
 	}
 
-	observer, lost, first := clustertest.Dial(t, s), clustertest.Dial(t, s), barrier.NewMeeting("/b", 2)
+	observer, lost, first := testzk.Dial(t, s), testzk.Dial(t, s), barrier.NewMeeting("/b", 2)
 	ended := join(first, lost)
 	awaitWatches(t, s, 2)
 	expireSession(t, lost)
 	require.ErrorIs(t, <-ended, ops.ErrSessionExpired, "Join on an expired session")
 
-	second, third := join(barrier.NewMeeting("/b", 2), clustertest.Dial(t, s)), join(barrier.NewMeeting("/b", 2), clustertest.Dial(t, s))
+	second, third := join(barrier.NewMeeting("/b", 2), testzk.Dial(t, s)), join(barrier.NewMeeting("/b", 2), testzk.Dial(t, s))
 	require.NoError(t, <-second)
 	require.NoError(t, <-third)
 
-	again := join(first, clustertest.Dial(t, s))
+	again := join(first, testzk.Dial(t, s))
 	awaitChildren(t, observer, "/b", 3) // two znodes belong to the clients that have passed, and one to the client that has rejoined
 	require.NoError(t, <-join(barrier.NewMeeting("/b", 2), observer))
 	require.NoError(t, <-again)
@@ -71,7 +72,7 @@ func TestJoinReportsUnknownOutcomeIfBarrierMayHaveCountedExpiredSession(t *testi
 	t.Parallel()
 
 	s := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, s)
+	c := testzk.Dial(t, s)
 	for name, round := range map[string]struct {
 		gone int // sequence numbers used before the participant arrives
 		last int // highest sequence number that the round admits
@@ -87,7 +88,7 @@ func TestJoinReportsUnknownOutcomeIfBarrierMayHaveCountedExpiredSession(t *testi
 		useSequenceNumbers(t, c, path, round.gone)
 
 		proxy := wiretest.NewProxy(t, s)
-		lost, m := clustertest.Dial(t, proxy.Addr), barrier.NewMeeting(path, 2)
+		lost, m := testzk.Dial(t, proxy.Addr), barrier.NewMeeting(path, 2)
 		ended := runAsync(t, func(ctx context.Context) error { return m.Join(ctx, lost) })
 		testwait.Until(t, "the participant reads its znode", func() bool { return proxy.Peek()[wire.OpGetData] >= 2 })
 		expireSession(t, lost)
@@ -107,11 +108,11 @@ func TestJoinReportsUnknownOutcomeIfCanceledJustAsBarrierOpens(t *testing.T) {
 	t.Parallel()
 
 	s := clustertest.Start(t, 1)
-	c, proxy := clustertest.Dial(t, s), wiretest.NewProxy(t, s)
+	c, proxy := testzk.Dial(t, s), wiretest.NewProxy(t, s)
 	_, err := c.Create(t.Context(), "/b", recipelayout.FormatMeeting(2, -1), ops.CreateOptions{})
 	require.NoError(t, err)
 
-	own := clustertest.Dial(t, proxy.Addr)
+	own := testzk.Dial(t, proxy.Addr)
 	waits, giveUp := context.WithCancel(t.Context())
 	defer giveUp()
 	ended := runAsync(t, func(context.Context) error { return barrier.NewMeeting("/b", 2).Join(waits, own) })
@@ -136,7 +137,7 @@ func TestWaitingClientDetectsThatBarrierOpenedWhileItHadNoSession(t *testing.T) 
 	t.Parallel()
 
 	s, ctx := clustertest.Start(t, 1), t.Context()
-	before, after := clustertest.Dial(t, s), clustertest.Dial(t, s)
+	before, after := testzk.Dial(t, s), testzk.Dial(t, s)
 	_, err := barrier.MakeLatch(ctx, after, "/latch", 1)
 	require.NoError(t, err)
 	require.NoError(t, barrier.Close(ctx, after, "/gate"))
@@ -169,11 +170,11 @@ func TestParticipantsWithSameIDCountOnce(t *testing.T) {
 			return err
 		},
 	} {
-		observer := clustertest.Dial(t, s)
+		observer := testzk.Dial(t, s)
 		var done []<-chan error
 		for i, id := range []string{"a", "a", "b"} {
 			awaitChildren(t, observer, path, i)
-			c := clustertest.Dial(t, s)
+			c := testzk.Dial(t, s)
 			done = append(done, runAsync(t, func(ctx context.Context) error {
 				ctx, cancel := context.WithTimeout(ctx, testwait.Timeout)
 				defer cancel()
@@ -191,8 +192,8 @@ func TestEnteringBarrierFailsIfClientsDisagreeOnParticipantCount(t *testing.T) {
 	t.Parallel()
 
 	forEachBarrierKind(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *participant) {
-		c := clustertest.Dial(t, s)
-		a := enter(clustertest.Dial(t, s), 2)
+		c := testzk.Dial(t, s)
+		a := enter(testzk.Dial(t, s), 2)
 		awaitChildren(t, c, path, 1)
 
 		for _, n := range []int{1, 3} {
@@ -210,7 +211,7 @@ func TestConcurrentArrivalsDoNotOverfillDoubleBarrier(t *testing.T) {
 	t.Parallel()
 
 	s := clustertest.Start(t, 1)
-	observer := clustertest.Dial(t, s)
+	observer := testzk.Dial(t, s)
 
 	var done []<-chan error
 	var opens []func()
@@ -218,7 +219,7 @@ func TestConcurrentArrivalsDoNotOverfillDoubleBarrier(t *testing.T) {
 	inside, most := 0, 0
 	for range 6 {
 		proxy := wiretest.NewProxy(t, s)
-		c := clustertest.Dial(t, proxy.Addr)
+		c := testzk.Dial(t, proxy.Addr)
 		caught, free := proxy.Catch(wire.OpGetData) // pause the client after it creates its znode and before it counts the members
 		done = append(done, runAsync(t, func(ctx context.Context) error {
 			m, err := barrier.Enter(ctx, c, "/b", 2)

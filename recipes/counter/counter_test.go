@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -37,7 +38,7 @@ func requireAdd(t *testing.T, k *counter.Counter, delta, want int64) {
 func TestCounterStoresSameBytesAsKazooAndCurator(t *testing.T) {
 	t.Parallel()
 
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	for _, f := range []struct {
 		format   counter.Format
 		bytes    string
@@ -102,7 +103,7 @@ func TestDecodeIgnoresFinalNewlineOnlyInDecimalValue(t *testing.T) {
 func TestBinaryCounterRejectsZnodeThatHoldsDecimalText(t *testing.T) {
 	t.Parallel()
 
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	for _, text := range []string{"1234", "-999", "12345678", "-1234567"} {
 		_, err := c.Create(t.Context(), "/n", []byte(text), ops.CreateOptions{})
 		require.NoError(t, err, "Create")
@@ -133,10 +134,10 @@ func TestCounterLosesNoUpdateWhenZnodeVersionWrapsAround(t *testing.T) {
 
 	t.Run("version passes -1", func(t *testing.T) {
 		const adders, each = 4, 10
-		addr := startVersionOffsetProxy(t, clustertest.First(s), -adders*each/2)
+		addr := startVersionOffsetProxy(t, testzk.First(s), -adders*each/2)
 		var wg sync.WaitGroup
 		for range adders {
-			k := counter.New(clustertest.Dial(t, addr), "/past", counter.Text)
+			k := counter.New(testzk.Dial(t, addr), "/past", counter.Text)
 			wg.Go(func() {
 				for range each {
 					_, err := k.Add(t.Context(), 1)
@@ -146,13 +147,13 @@ func TestCounterLosesNoUpdateWhenZnodeVersionWrapsAround(t *testing.T) {
 		}
 		wg.Wait()
 
-		v, err := counter.New(clustertest.Dial(t, s), "/past", counter.Text).Get(t.Context())
+		v, err := counter.New(testzk.Dial(t, s), "/past", counter.Text).Get(t.Context())
 		assert.NoError(t, err, "Get")
 		assert.Equal(t, int64(adders*each), v, "final counter value")
 	})
 
 	t.Run("version is -1", func(t *testing.T) { // a write by another client library can leave the znode at version -1
-		k := counter.New(clustertest.Dial(t, startVersionOffsetProxy(t, clustertest.First(s), -1)), "/at", counter.Text)
+		k := counter.New(testzk.Dial(t, startVersionOffsetProxy(t, testzk.First(s), -1)), "/at", counter.Text)
 		v, err := k.Add(t.Context(), 1)
 		require.ErrorIs(t, err, counter.ErrRange, "Add at version -1 (result %v)", v)
 		require.NoError(t, k.Set(t.Context(), 5))
@@ -160,14 +161,14 @@ func TestCounterLosesNoUpdateWhenZnodeVersionWrapsAround(t *testing.T) {
 	})
 
 	t.Run("Next uses the full unsigned range", func(t *testing.T) {
-		c := clustertest.Dial(t, startVersionOffsetProxy(t, clustertest.First(s), math.MaxInt32-2))
+		c := testzk.Dial(t, startVersionOffsetProxy(t, testzk.First(s), math.MaxInt32-2))
 		for want := uint32(math.MaxInt32 - 1); want < math.MaxInt32+4; want++ {
 			n, err := counter.Next(t.Context(), c, "/next")
 			require.NoError(t, err, "Next")
 			require.Equal(t, want, n, "Next")
 		}
 
-		c = clustertest.Dial(t, startVersionOffsetProxy(t, clustertest.First(s), -2))
+		c = testzk.Dial(t, startVersionOffsetProxy(t, testzk.First(s), -2))
 		n, err := counter.Next(t.Context(), c, "/last")
 		assert.NoError(t, err, "Next")
 		assert.Equal(t, uint32(math.MaxUint32), n, "Next")
@@ -186,7 +187,7 @@ func TestConcurrentCallsToNextReturnUniqueNumbers(t *testing.T) {
 	got := make(map[uint32]bool)
 	var wg sync.WaitGroup
 	for range 5 {
-		c := clustertest.Dial(t, s)
+		c := testzk.Dial(t, s)
 		wg.Go(func() {
 			last := uint32(0)
 			for range 20 {
@@ -202,7 +203,7 @@ func TestConcurrentCallsToNextReturnUniqueNumbers(t *testing.T) {
 	}
 	wg.Wait()
 
-	c := clustertest.Dial(t, s)
+	c := testzk.Dial(t, s)
 	requireAdd(t, counter.New(c, "/value", counter.Text), 3, 3)
 	n, err := counter.Next(t.Context(), c, "/value")
 	assert.ErrorIs(t, err, counter.ErrFormat, "Next on a znode with data (result %v)", n)
@@ -224,7 +225,7 @@ func TestConnectionLossNeverDuplicatesAnAddition(t *testing.T) {
 	}
 
 	for range adders {
-		c := clustertest.Dial(t, links[0].Addr+","+links[1].Addr+","+links[2].Addr)
+		c := testzk.Dial(t, links[0].Addr+","+links[1].Addr+","+links[2].Addr)
 		k := counter.New(c, "/n", counter.Text)
 		wg.Go(func() {
 			for range each {
@@ -247,7 +248,7 @@ func TestConnectionLossNeverDuplicatesAnAddition(t *testing.T) {
 	}
 	wg.Wait()
 
-	c := clustertest.Dial(t, s)
+	c := testzk.Dial(t, s)
 	require.NoError(t, c.Sync(t.Context(), "/n"))
 	sum, err := counter.New(c, "/n", counter.Text).Get(t.Context())
 	t.Logf("%d confirmed, %d unknown, sum %d, %d lost connections", confirmed.Load(), unknown.Load(), sum, breaks)
@@ -259,7 +260,7 @@ func TestConnectionLossNeverDuplicatesAnAddition(t *testing.T) {
 func TestSetNeedsNoReadOrCreatePermission(t *testing.T) {
 	t.Parallel()
 
-	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
+	c, ctx := testzk.Dial(t, clustertest.Start(t, 1)), t.Context()
 	for _, perms := range []string{"wa", "rwa"} {
 		path := "/" + perms
 		acl, parseErr := ops.ParseACL("world:anyone:" + perms)
@@ -277,7 +278,7 @@ func TestSetNeedsNoReadOrCreatePermission(t *testing.T) {
 // An emptied znode may be the container of a released lock, which the servers would delete with the counter's value.
 func TestAddKeepsOnlyAnEmptiedZnodeWithAPlaceholder(t *testing.T) {
 	t.Parallel()
-	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
+	c, ctx := testzk.Dial(t, clustertest.Start(t, 1)), t.Context()
 	for _, path := range []string{"/emptied/x", "/parent/x", "/unused"} {
 		_, err := c.Create(ctx, path, nil, ops.CreateOptions{Parents: true})
 		require.NoError(t, err, "Create(%s)", path)
@@ -293,8 +294,8 @@ func TestAddKeepsOnlyAnEmptiedZnodeWithAPlaceholder(t *testing.T) {
 func TestAddIsNotRepeatedAfterLostReply(t *testing.T) {
 	t.Parallel()
 
-	proxy := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
-	k := counter.New(clustertest.Dial(t, proxy.Addr), "/n", counter.Text)
+	proxy := wiretest.NewProxy(t, testzk.First(clustertest.Start(t, 1)))
+	k := counter.New(testzk.Dial(t, proxy.Addr), "/n", counter.Text)
 	requireAdd(t, k, 10, 10)
 
 	proxy.CutReply(wire.OpSetData)
@@ -306,11 +307,11 @@ func TestAddIsNotRepeatedAfterLostReply(t *testing.T) {
 func TestAddDoesNotOverwriteConcurrentUpdate(t *testing.T) {
 	t.Parallel()
 
-	server := clustertest.First(clustertest.Start(t, 1))
-	other := counter.New(clustertest.Dial(t, server), "/n", counter.Text)
+	server := testzk.First(clustertest.Start(t, 1))
+	other := counter.New(testzk.Dial(t, server), "/n", counter.Text)
 	requireAdd(t, other, 10, 10)
 	proxy := wiretest.NewProxy(t, server)
-	slow := counter.New(clustertest.Dial(t, proxy.Addr), "/n", counter.Text)
+	slow := counter.New(testzk.Dial(t, proxy.Addr), "/n", counter.Text)
 
 	caught, free := proxy.Catch(wire.OpSetData)
 	defer free()
@@ -331,7 +332,7 @@ func TestAddDoesNotOverwriteConcurrentUpdate(t *testing.T) {
 func TestSwapFailsIfValueChangesAfterItWasRead(t *testing.T) {
 	t.Parallel()
 
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	other := counter.New(c, "/n", counter.Text)
 	requireAdd(t, other, 10, 10)
 
@@ -343,7 +344,7 @@ func TestSwapFailsIfValueChangesAfterItWasRead(t *testing.T) {
 		return fate
 	}})
 
-	now, _, err := counter.New(clustertest.Dial(t, p.Addr), "/n", counter.Text).Swap(t.Context(), 10, 11)
+	now, _, err := counter.New(testzk.Dial(t, p.Addr), "/n", counter.Text).Swap(t.Context(), 10, 11)
 	require.NoError(t, err, "Swap")
 	assert.Equal(t, int64(20), now, "value after Swap(10, 11)")
 }

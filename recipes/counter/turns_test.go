@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -21,8 +22,8 @@ import (
 func TestConcurrentAddsOnOneConnSendFewRequests(t *testing.T) {
 	t.Parallel()
 	const callers = 50
-	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
-	c := clustertest.Dial(t, p.Addr)
+	p := wiretest.NewProxy(t, testzk.First(clustertest.Start(t, 1)))
+	c := testzk.Dial(t, p.Addr)
 	shared := counter.New(c, "/n", counter.Text)
 
 	for name, handle := range map[string]func() *counter.Counter{
@@ -52,13 +53,13 @@ func TestConcurrentAddsOnOneConnSendFewRequests(t *testing.T) {
 // TestAddBehindStalledAdd delays the reply to one call's write, so that later calls have to wait for their turn.
 func TestAddBehindStalledAdd(t *testing.T) {
 	t.Parallel()
-	server := clustertest.First(clustertest.Start(t, 1))
-	direct := clustertest.Dial(t, server)
+	server := testzk.First(clustertest.Start(t, 1))
+	direct := testzk.Dial(t, server)
 	other := counter.New(direct, "/n", counter.Text)
 	require.NoError(t, other.Set(t.Context(), 0), "Set")
 
 	p := wiretest.NewProxy(t, server)
-	shared := counter.New(clustertest.Dial(t, p.Addr), "/n", counter.Text)
+	shared := counter.New(testzk.Dial(t, p.Addr), "/n", counter.Text)
 	var adding sync.WaitGroup
 	add := func(delta, want int64) {
 		got, err := shared.Add(t.Context(), delta)

@@ -17,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -39,7 +40,7 @@ func dialerWithTimeout(servers string, connect time.Duration) watch.Dial {
 
 func dial(t *testing.T, servers string) *ops.Conn {
 	t.Helper()
-	return clustertest.Dial(t, servers, testwait.SessionTimeout)
+	return testzk.Dial(t, servers, testwait.SessionTimeout)
 }
 
 // candidate is a participant in the election at /e.
@@ -257,7 +258,7 @@ func TestWatchingElectionReportsEachLeaderOnce(t *testing.T) {
 func TestWatchingElectionSurvivesRecreatedPathAndUnreadableLeader(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	c, ctx := clustertest.Dial(t, servers), t.Context()
+	c, ctx := testzk.Dial(t, servers), t.Context()
 	join := func(id, acl string) string {
 		entries := []ops.ACL{must.Get(ops.ParseACL(acl))(t)}
 		return must.Get(c.Create(ctx, "/e/x-latch-", []byte(id), ops.CreateOptions{Sequential: true, ACL: entries}))(t)

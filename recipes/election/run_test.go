@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -102,7 +103,7 @@ func TestRunLeavesElectionWhenCanceledWhileWaiting(t *testing.T) {
 }
 
 func TestRunCancelsAndFencesWorkAfterLoss(t *testing.T) {
-	server := clustertest.First(clustertest.Start(t, 1))
+	server := testzk.First(clustertest.Start(t, 1))
 	observer, proxy := dial(t, server), wiretest.NewProxy(t, server)
 	for loss, lose := range map[string]func(*ops.Conn){
 		"session expiry": func(c *ops.Conn) {
@@ -135,7 +136,7 @@ func TestRunReturnsWhileServersAreUnreachable(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
 	proxy := wiretest.NewProxy(t, clustertest.Start(t, 1))
-	c := clustertest.Dial(t, proxy.Addr, 4*time.Second)
+	c := testzk.Dial(t, proxy.Addr, 4*time.Second)
 	err := election.Run(t.Context(), c, "/e", "a", func(term context.Context, _ int64) error {
 		proxy.Close()
 		proxy.Sever()

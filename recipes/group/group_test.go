@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -66,7 +67,7 @@ func TestRestartedMemberJoinsOnlyAfterItsOldZnodeIsDeleted(t *testing.T) {
 	t.Parallel()
 
 	s := clustertest.Start(t, 3)
-	other, crashed, c := clustertest.Dial(t, s), clustertest.Dial(t, s), clustertest.Dial(t, s)
+	other, crashed, c := testzk.Dial(t, s), testzk.Dial(t, s), testzk.Dial(t, s)
 	_, err := crashed.Create(t.Context(), "/g/a", nil, ops.CreateOptions{Ephemeral: true, Parents: true})
 	require.NoError(t, err, "Create")
 
@@ -91,7 +92,7 @@ func TestRestartedMemberJoinsOnlyAfterItsOldZnodeIsDeleted(t *testing.T) {
 func TestMemberRejoinsGroupAfterItsZnodeIsDeleted(t *testing.T) {
 	t.Parallel()
 	s := clustertest.Start(t, 3)
-	other, c := clustertest.Dial(t, s), clustertest.Dial(t, s)
+	other, c := testzk.Dial(t, s), testzk.Dial(t, s)
 	m := startMember(t, c, &group.Member{ID: "a"})
 	for range 3 {
 		m.awaitJoined(t)
@@ -107,7 +108,7 @@ func TestMemberCanRejoinAfterSessionExpiry(t *testing.T) {
 	t.Parallel()
 
 	s := clustertest.Start(t, 3)
-	other, c := clustertest.Dial(t, s), clustertest.Dial(t, s)
+	other, c := testzk.Dial(t, s), testzk.Dial(t, s)
 	m := startMember(t, c, &group.Member{ID: "a"})
 	m.awaitJoined(t)
 
@@ -119,16 +120,16 @@ func TestMemberCanRejoinAfterSessionExpiry(t *testing.T) {
 	assert.ErrorIs(t, <-m.done, ops.ErrSessionExpired, "Stay on an expired session")
 	assert.Zero(t, ownerSession(t, other, "a"), "owner of the znode after the expiry")
 
-	startMember(t, clustertest.Dial(t, s), &group.Member{ID: "a"}).awaitJoined(t)
+	startMember(t, testzk.Dial(t, s), &group.Member{ID: "a"}).awaitJoined(t)
 }
 
 func TestOnlyHealthyMembersAreInTheGroup(t *testing.T) {
 	t.Parallel()
 
 	s := clustertest.Start(t, 1)
-	other := clustertest.Dial(t, s)
+	other := testzk.Dial(t, s)
 	var healthy atomic.Bool
-	m := startMember(t, clustertest.Dial(t, s), &group.Member{ID: "a", Every: time.Millisecond, Health: func(context.Context) error {
+	m := startMember(t, testzk.Dial(t, s), &group.Member{ID: "a", Every: time.Millisecond, Health: func(context.Context) error {
 		if !healthy.Load() {
 			return errors.New("unhealthy")
 		}
@@ -156,8 +157,8 @@ func TestWatchingGroupReportsEveryMembershipChangeDespiteSessionExpiry(t *testin
 	t.Parallel()
 
 	s := clustertest.Start(t, 3)
-	other := clustertest.Dial(t, s)
-	startMember(t, clustertest.Dial(t, s), &group.Member{ID: "a", Data: []byte("1")}).awaitJoined(t)
+	other := testzk.Dial(t, s)
+	startMember(t, testzk.Dial(t, s), &group.Member{ID: "a", Data: []byte("1")}).awaitJoined(t)
 
 	var last atomic.Pointer[ops.Conn]
 	dial := func(ctx context.Context, seen int64) (*ops.Conn, error) {
@@ -183,7 +184,7 @@ func TestWatchingGroupReportsEveryMembershipChangeDespiteSessionExpiry(t *testin
 		require.NoError(t, last.Load().SessionHandle().End(ctx)) // expire the session before the next change
 		switch len(got) {
 		case 1:
-			b = startMember(t, clustertest.Dial(t, s), &group.Member{ID: "b", Data: []byte("2")})
+			b = startMember(t, testzk.Dial(t, s), &group.Member{ID: "b", Data: []byte("2")})
 		case 2:
 			_, err := other.Set(ctx, "/g/a", []byte("3"), ops.Any)
 			require.NoError(t, err, "Set")
@@ -202,7 +203,7 @@ func TestWatchingGroupReportsEveryMembershipChangeDespiteSessionExpiry(t *testin
 
 func TestJoiningAGroupRequiresNoMemberIDOrHealthCheckInterval(t *testing.T) {
 	t.Parallel()
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	s := startMember(t, c, &group.Member{Health: func(context.Context) error { return nil }})
 	s.awaitJoined(t)
 	assert.Equal(t, c.SessionID(), ownerSession(t, c, recipes.Who()), "owner of the znode with the default ID")

@@ -15,6 +15,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -28,7 +29,7 @@ func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 // the lock is held.
 func TestStatusFileShowsWhetherLockIsHeld(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	held := must.Get(recipes.Acquire(t.Context(), clustertest.Dial(t, servers), "/l", recipes.LockOptions{}))(t)
+	held := must.Get(recipes.Acquire(t.Context(), testzk.Dial(t, servers), "/l", recipes.LockOptions{}))(t)
 
 	ctx, end := context.WithCancel(t.Context())
 	defer end()
@@ -43,7 +44,7 @@ func TestStatusFileShowsWhetherLockIsHeld(t *testing.T) {
 	assert.NoError(t, err, "Read")
 	assert.Equal(t, hold.Holder{PID: os.Getpid(), Path: "/l", Node: held.Node(), Fence: held.Fence()}, h, "Read")
 
-	require.NoError(t, clustertest.Dial(t, servers).Delete(t.Context(), held.Node(), ops.Any))
+	require.NoError(t, testzk.Dial(t, servers).Delete(t.Context(), held.Node(), ops.Any))
 	<-lost
 	err = hold.Check(file)
 	assert.ErrorIs(t, err, hold.ErrLost, "Check after the lock znode was deleted")
@@ -68,7 +69,7 @@ func TestCheckAndReleaseRejectFileThatDoesNotDescribeALock(t *testing.T) {
 // A holder that is paused cannot report the loss of its lock, so Check must rely on the deadline in the file.
 func TestCheckFailsOneGracePeriodBeforeLeaseOfPausedHolderEnds(t *testing.T) {
 	const grace = 10 * time.Second
-	c := clustertest.Dial(t, clustertest.Start(t, 1), testwait.SessionTimeout)
+	c := testzk.Dial(t, clustertest.Start(t, 1), testwait.SessionTimeout)
 	held := must.Get(recipes.Acquire(t.Context(), c, "/l", recipes.LockOptions{Grace: grace}))(t)
 
 	ctx, end := context.WithCancel(t.Context())

@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -57,7 +58,7 @@ type holder struct {
 func (h *holder) createNode(timeout time.Duration) string {
 	h.t.Helper()
 	if h.conn == nil {
-		h.conn = clustertest.Dial(h.t, h.proxy.Addr, timeout)
+		h.conn = testzk.Dial(h.t, h.proxy.Addr, timeout)
 	}
 	node := must.Get(h.conn.Create(h.t.Context(), "/held-", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}))(h.t)
 	return node
@@ -85,9 +86,9 @@ func assertLost(t *testing.T, l *lease.Lease, why error) {
 // testUnresponsiveServer checks that a client whose heartbeats get no reply reports its lease as lost before the
 // servers delete the lease's znode.
 func testUnresponsiveServer(t *testing.T, h *holder) {
-	node := h.createNode(clustertest.Shortest)
+	node := h.createNode(testzk.Shortest)
 	l := h.keep(node)
-	_, ok, events, err := clustertest.Dial(t, h.servers).ExistsW(t.Context(), node)
+	_, ok, events, err := testzk.Dial(t, h.servers).ExistsW(t.Context(), node)
 	require.NoError(t, err, "ExistsW")
 	require.True(t, ok, "the leased znode must exist")
 
@@ -146,7 +147,7 @@ func testDeletedZnode(t *testing.T, h *holder) {
 		t.Fatal("timed out waiting for a heartbeat")
 	}
 
-	require.NoError(t, clustertest.Dial(t, h.servers).Delete(t.Context(), node, ops.Any))
+	require.NoError(t, testzk.Dial(t, h.servers).Delete(t.Context(), node, ops.Any))
 	free()
 	assertLost(t, l, lease.ErrDeleted)
 	t.Logf("requests sent: %v", h.proxy.Counts())
@@ -156,7 +157,7 @@ func testDeletedZnode(t *testing.T, h *holder) {
 func testOneOfTwoZnodesDeleted(t *testing.T, h *holder) {
 	first, second := h.createNode(12*time.Second), h.createNode(12*time.Second)
 	l, other := h.keep(first, second), h.keep(first)
-	require.NoError(t, clustertest.Dial(t, h.servers).Delete(t.Context(), second, ops.Any))
+	require.NoError(t, testzk.Dial(t, h.servers).Delete(t.Context(), second, ops.Any))
 	assertLost(t, l, lease.ErrDeleted)
 	assert.NoError(t, other.Err(), "a lease on only the remaining znode must stay valid")
 }

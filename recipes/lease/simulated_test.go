@@ -14,8 +14,8 @@ import (
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -155,7 +155,7 @@ func (s *simulatedSession) start(t *testing.T, seed uint64) *Lease {
 // multiplies the number of seeds.
 func forEachSeed(t *testing.T, b leasetime.Budget, seeds uint64, f func(seed uint64, s *simulatedSession, l *Lease)) {
 	testkind.Embedded(t, "it needs no server")
-	for seed := range seeds * uint64(clustertest.EnvInt(t, "LEASE_ROUNDS", 1)) {
+	for seed := range seeds * uint64(testzk.EnvInt(t, "LEASE_ROUNDS", 1)) {
 		synctest.Test(t, func(t *testing.T) {
 			s := newSimulatedSession(t, seed, b)
 			f(seed, s, s.start(t, seed))

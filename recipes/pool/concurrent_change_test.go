@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -18,7 +19,7 @@ import (
 // racingPool returns a pool with the waiting task "t" and the worker "w.1". To simulate a race, a second client applies
 // the operations in "change" just before the server receives the first request for which "matches" returns true.
 func racingPool(t *testing.T, matches func(faultproxy.Request) bool, change ...wire.MultiOp) pool {
-	other := clustertest.Dial(t, clustertest.Start(t, 1))
+	other := testzk.Dial(t, clustertest.Start(t, 1))
 	apply := func(all ...wire.MultiOp) {
 		_, err := other.Multi(t.Context(), all)
 		assert.NoError(t, err, "applying the concurrent change")
@@ -35,7 +36,7 @@ func racingPool(t *testing.T, matches func(faultproxy.Request) bool, change ...w
 		}
 		return faultproxy.Fate{}
 	}})
-	return newPool(clustertest.Dial(t, proxy.Addr), "/pool")
+	return newPool(testzk.Dial(t, proxy.Addr), "/pool")
 }
 
 func TestListIncludesConcurrentlyAssignedTask(t *testing.T) {

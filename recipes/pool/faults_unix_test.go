@@ -23,6 +23,7 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -139,7 +140,7 @@ func TestEveryTaskIsDoneWhileWorkersAndServersFail(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 
-	count, seed := clustertest.EnvInt(t, "POOL_TASKS", 150), clustertest.EnvInt(t, "POOL_SEED", 1)
+	count, seed := testzk.EnvInt(t, "POOL_TASKS", 150), testzk.EnvInt(t, "POOL_SEED", 1)
 	cluster, servers := clustertest.Cluster(t, 3)
 	log := filepath.Join(t.TempDir(), "log")
 	c := dial(t, servers)
@@ -153,7 +154,7 @@ func TestEveryTaskIsDoneWhileWorkersAndServersFail(t *testing.T) {
 	started := 0
 	start := func(i int) {
 		started++ // a killed worker's name stays in use until its session expires
-		fleet[i] = workerProcess{Servers: servers, Name: fmt.Sprintf("%d-%d", i, started), Log: log, Took: 20 * time.Millisecond, Session: clustertest.Shortest, Lead: true}.start(t)
+		fleet[i] = workerProcess{Servers: servers, Name: fmt.Sprintf("%d-%d", i, started), Log: log, Took: 20 * time.Millisecond, Session: testzk.Shortest, Lead: true}.start(t)
 	}
 	for i := range fleet {
 		start(i)

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -76,7 +77,7 @@ func (expiringLease) Deadline() time.Time { return time.Now() }
 func TestTaskThatTheLeaseKeepsFromStartingUsesNoAttempt(t *testing.T) {
 	t.Parallel()
 
-	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
+	c, ctx := testzk.Dial(t, clustertest.Start(t, 1)), t.Context()
 	must.Get(Submit(ctx, c, "/pool", []Task{{Tries: 1}}))(t)
 
 	calls := 0

@@ -7,13 +7,14 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
 func TestSubmitWarnsOnlyOnceAboutLargePayloadsOrTooManyTasks(t *testing.T) {
 	t.Parallel()
 
-	c := clustertest.Dial(t, clustertest.Start(t, 3))
+	c := testzk.Dial(t, clustertest.Start(t, 3))
 	var warnings []string
 	s := Submitter{OnMessage: func(line string) { warnings = append(warnings, line) }}
 

@@ -16,6 +16,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -30,7 +31,7 @@ func TestNoItemIsLostWhenConsumersAndServersFail(t *testing.T) {
 	t.Parallel()
 
 	cluster, servers := clustertest.Cluster(t, 3)
-	n, seed := clustertest.EnvInt(t, "QUEUE_ITEMS", 60), clustertest.EnvInt(t, "QUEUE_SEED", 1)
+	n, seed := testzk.EnvInt(t, "QUEUE_ITEMS", 60), testzk.EnvInt(t, "QUEUE_SEED", 1)
 	h := &faultInjector{t: t, cluster: cluster, servers: servers, log: newLog(t), rng: rand.New(rand.NewPCG(uint64(seed), 0))}
 	for range 4 {
 		h.consumers = append(h.consumers, startConsumer(t, servers, h.log))

@@ -13,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -66,7 +67,7 @@ func assertReachesTrustedWorker(t *testing.T, workers [3]*worker) {
 
 func TestWorkerPassesItsTurnOnceItIsNoLongerFailing(t *testing.T) {
 	t.Parallel()
-	workers, item := newDecliningFleet(t, clustertest.Dial(t, clustertest.Start(t, 1)))
+	workers, item := newDecliningFleet(t, testzk.Dial(t, clustertest.Start(t, 1)))
 	workers[0].failures.add(item)
 	require.NoError(t, item.Retry(t.Context(), 0), "Retry")
 
@@ -86,7 +87,7 @@ func TestWorkerPassesItsTurnOnceItIsNoLongerFailing(t *testing.T) {
 // The trusted worker loses the reply to its claim, and reads the item only after a peer has considered it.
 func TestWorkerPassesNoTurnWhileTheItemIsClaimed(t *testing.T) {
 	t.Parallel()
-	ctx, conn := t.Context(), clustertest.Dial(t, clustertest.Start(t, 1))
+	ctx, conn := t.Context(), testzk.Dial(t, clustertest.Start(t, 1))
 	workers, item := newDecliningFleet(t, conn)
 	workers[1].decline(ctx, item.Name)
 	workers[0].failures.add(item.q.newClaimedItem(item.Name, item.Data, must.Get(conn.Stat(ctx, item.Path()))(t)))
@@ -98,7 +99,7 @@ func TestWorkerPassesNoTurnWhileTheItemIsClaimed(t *testing.T) {
 func TestWorkerDoesNotDeclineAnUnreadableItem(t *testing.T) {
 	testkind.Embedded(t, "older Apache servers let every client read a znode's stat")
 	t.Parallel()
-	ctx, conn := t.Context(), clustertest.Dial(t, clustertest.Start(t, 1))
+	ctx, conn := t.Context(), testzk.Dial(t, clustertest.Start(t, 1))
 	workers, item := newDecliningFleet(t, conn)
 	require.NoError(t, item.Retry(ctx, 0), "Retry")
 	must.Get(conn.SetACL(ctx, item.Path(), []ops.ACL{{Perms: wire.PermAdmin, Scheme: "world", ID: "anyone"}}, ops.Any))(t)

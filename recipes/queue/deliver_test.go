@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -55,7 +56,7 @@ func TestConsumerIncreasesBatchSizeEvenIfServerIsSlow(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 
-	server := clustertest.First(startEnsemble(t))
+	server := testzk.First(startEnsemble(t))
 	const n = 63 // 63 items fill six batches if the batch size starts at 1 and doubles each time
 	push(t, openQueue(t, dial(t, server), queue.Kazoo), queue.PushOptions{}, numberedItems(n)...)
 
@@ -181,7 +182,7 @@ func TestBatchingConsumersNeverGetTheSameItem(t *testing.T) {
 func TestDeliverFailsIfCorruptItemCannotBeMovedToDeadLetterQueue(t *testing.T) {
 	t.Parallel()
 
-	server := clustertest.First(startEnsemble(t))
+	server := testzk.First(startEnsemble(t))
 	c := dial(t, server)
 	push(t, openQueue(t, c, queue.Curator), queue.PushOptions{}, "a", "b", "damaged")
 	_, err := c.Set(t.Context(), "/q/"+slices.Max(children(t, c, "/q")), []byte("?"), ops.Any)

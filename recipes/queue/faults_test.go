@@ -14,6 +14,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -124,7 +125,7 @@ func TestRetriedItemKeepsItsZnodeName(t *testing.T) {
 
 	k := q.NewConsumer()
 	var name string
-	n := clustertest.EnvInt(t, "QUEUE_RETRIES", 100)
+	n := testzk.EnvInt(t, "QUEUE_RETRIES", 100)
 	for try := 1; try <= n; try++ {
 		i := claimNext(t, k)
 		if name != "" {
@@ -165,13 +166,13 @@ func TestRepeatedWaitsLeakNoWatchesGoroutinesOrMemory(t *testing.T) {
 	}
 
 	pops(20)
-	watches, goroutines, bytes := clustertest.Watches(t, s), runtime.NumGoroutine(), heapSize()
+	watches, goroutines, bytes := testzk.Watches(t, s), runtime.NumGoroutine(), heapSize()
 
-	n := clustertest.EnvInt(t, "QUEUE_POPS", 60)
+	n := testzk.EnvInt(t, "QUEUE_POPS", 60)
 	pops(n)
 	t.Logf("%d pops: watches %d, then %d; goroutines %d, then %d; heap %d kB, then %d kB",
-		n, watches, clustertest.Watches(t, s), goroutines, runtime.NumGoroutine(), bytes>>10, heapSize()>>10)
-	assert.LessOrEqual(t, clustertest.Watches(t, s), watches+20, "watches after %v pops", n)
+		n, watches, testzk.Watches(t, s), goroutines, runtime.NumGoroutine(), bytes>>10, heapSize()>>10)
+	assert.LessOrEqual(t, testzk.Watches(t, s), watches+20, "watches after %v pops", n)
 	assert.LessOrEqual(t, runtime.NumGoroutine(), goroutines+50, "goroutines after %v pops", n)
 	if clustertest.Engine() != "embedded" { // embedded servers would add to this process's heap
 		assert.LessOrEqual(t, heapSize(), bytes+16<<20, "heap size after %d pops", n)
@@ -198,7 +199,7 @@ func TestOnePushWakesOneConsumer(t *testing.T) {
 	got := make(chan error, waiting)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	watches := clustertest.Watches(t, s)
+	watches := testzk.Watches(t, s)
 	for n := 1; n <= waiting; n++ {
 		k := openQueue(t, dial(t, s), queue.Kazoo).NewConsumer()
 		go func() {
@@ -211,7 +212,7 @@ func TestOnePushWakesOneConsumer(t *testing.T) {
 		// The first waiting consumer watches the queue. Each later consumer watches the znodes of up to three consumers
 		// ahead of it.
 		watches += max(1, min(n-1, 3))
-		testwait.Until(t, "the new consumer is waiting", func() bool { return len(children(t, c, "/q/idle")) == n && clustertest.Watches(t, s) == watches })
+		testwait.Until(t, "the new consumer is waiting", func() bool { return len(children(t, c, "/q/idle")) == n && testzk.Watches(t, s) == watches })
 	}
 
 	for left := waiting - 1; left >= 0; left-- {
@@ -292,7 +293,7 @@ func TestItemIsRedeliveredIfBriefOutageInterruptsItsWorker(t *testing.T) {
 	}
 	t.Parallel()
 
-	server := clustertest.First(clustertest.Start(t, 1))
+	server := testzk.First(clustertest.Start(t, 1))
 	push(t, openQueue(t, dial(t, server), queue.Kazoo), queue.PushOptions{}, "x")
 
 	proxy, log := wiretest.NewProxy(t, server), newLog(t)

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes/internal/job"
@@ -18,7 +19,7 @@ func TestWorkerDistinguishesDeletedItemsFromCompletedItems(t *testing.T) {
 	t.Parallel()
 
 	ctx := t.Context()
-	q := must.Get(Open(clustertest.Dial(t, clustertest.Start(t, 1)), Place{Path: "/q"}))(t)
+	q := must.Get(Open(testzk.Dial(t, clustertest.Start(t, 1)), Place{Path: "/q"}))(t)
 	must.Get(q.register(ctx, recipelayout.QueueWorkers, ""))(t)
 	r := finalStateReader{q: q, failures: &failureLog{}}
 

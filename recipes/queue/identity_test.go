@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -21,7 +22,7 @@ import (
 func TestMarkingOldItemDoneDoesNotDeleteNewItemWithSameName(t *testing.T) {
 	t.Parallel()
 
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "old")
 	old := claimNext(t, q.NewConsumer())
@@ -36,7 +37,7 @@ func TestMarkingOldItemDoneDoesNotDeleteNewItemWithSameName(t *testing.T) {
 
 func TestConsumerCannotRetryItemAfterLosingOwnership(t *testing.T) {
 	t.Parallel()
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "item")
 	item := claimNext(t, q.NewConsumer())
@@ -48,7 +49,7 @@ func TestConsumingDeletedItemDoesNotDeleteNewItemWithSameName(t *testing.T) {
 	t.Parallel()
 
 	servers := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "old")
 
@@ -69,7 +70,7 @@ func TestConsumingDeletedItemDoesNotDeleteNewItemWithSameName(t *testing.T) {
 func TestDelayedItemsPushedTogetherKeepTheirOrder(t *testing.T) {
 	t.Parallel()
 
-	q := openQueue(t, clustertest.Dial(t, clustertest.Start(t, 1)), queue.Kazoo)
+	q := openQueue(t, testzk.Dial(t, clustertest.Start(t, 1)), queue.Kazoo)
 	items := numberedItems(12)
 	push(t, q, queue.PushOptions{Delay: time.Millisecond, Lines: true}, items...)
 
@@ -89,7 +90,7 @@ func TestDelayedItemsPushedTogetherKeepTheirOrder(t *testing.T) {
 func TestQueueIsEmptyAfterItsOnlyScheduledItemIsDeleted(t *testing.T) {
 	t.Parallel()
 
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{Delay: time.Millisecond}, "item")
 
@@ -108,7 +109,7 @@ func TestDeliveredItemsAreDeletedEvenIfOneIsAlreadyGone(t *testing.T) {
 	t.Parallel()
 
 	servers := clustertest.Start(t, 1)
-	c, popper := clustertest.Dial(t, servers), clustertest.Dial(t, servers)
+	c, popper := testzk.Dial(t, servers), testzk.Dial(t, servers)
 	q := openQueue(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "a", "b", "c")
 
@@ -132,7 +133,7 @@ func TestDeliveredItemsAreDeletedEvenIfOneIsAlreadyGone(t *testing.T) {
 func TestReconnectingConsumerDoesNotTakeItemClaimedByAnotherConsumer(t *testing.T) {
 	t.Parallel()
 
-	server := clustertest.First(clustertest.Start(t, 1))
+	server := testzk.First(clustertest.Start(t, 1))
 	q, proxy := openQueue(t, dial(t, server), queue.Kazoo), wiretest.NewProxy(t, server)
 	push(t, q, queue.PushOptions{}, "item")
 	interrupted := openQueue(t, dial(t, proxy.Addr), queue.Kazoo).NewConsumer()

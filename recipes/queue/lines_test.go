@@ -9,7 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -33,7 +33,7 @@ func assertLineFlags(t *testing.T, k *queue.Consumer, want ...bool) {
 func TestPushStoresItemMetadataEvenIfReplyIsLost(t *testing.T) {
 	t.Parallel()
 
-	p := wiretest.NewProxy(t, clustertest.First(startEnsemble(t)))
+	p := wiretest.NewProxy(t, testzk.First(startEnsemble(t)))
 	c := dial(t, p.Addr)
 	q := openQueue(t, c, queue.Kazoo)
 

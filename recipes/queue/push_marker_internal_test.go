@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -21,7 +22,7 @@ import (
 // TestPushWaitsOnlyIfAllMarkersAreInUse takes markers as pushes in flight would, each through its own Queue value.
 func TestPushWaitsOnlyIfAllMarkersAreInUse(t *testing.T) {
 	t.Parallel()
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	open := func() *Queue { return must.Get(Open(c, Place{Path: "/q"}))(t) }
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
@@ -50,10 +51,10 @@ func TestPushWaitsOnlyIfAllMarkersAreInUse(t *testing.T) {
 // If they shared a marker, the first would find the second one's push ID there, and add its item again.
 func TestLaterPushKeepsTheProofOfAnUnansweredOne(t *testing.T) {
 	t.Parallel()
-	server := clustertest.First(clustertest.Start(t, 1))
-	direct := clustertest.Dial(t, server)
+	server := testzk.First(clustertest.Start(t, 1))
+	direct := testzk.Dial(t, server)
 	proxy := wiretest.NewProxy(t, server)
-	c := clustertest.Dial(t, proxy.Addr)
+	c := testzk.Dial(t, proxy.Addr)
 
 	q := must.Get(Open(c, Place{Path: "/q"}))(t)
 	_, err := q.Push(t.Context(), [][]byte{nil}, PushOptions{})

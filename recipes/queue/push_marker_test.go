@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -26,7 +27,7 @@ func isPush(r faultproxy.Request) bool {
 // TestPushToEstablishedQueueSendsFewRequests also checks that a new Queue value costs no more than a reused one.
 func TestPushToEstablishedQueueSendsFewRequests(t *testing.T) {
 	t.Parallel()
-	server := clustertest.First(clustertest.Start(t, 1))
+	server := testzk.First(clustertest.Start(t, 1))
 	push(t, openQueue(t, dial(t, server), queue.Kazoo), queue.PushOptions{}, "first")
 
 	p := wiretest.NewProxy(t, server)
@@ -48,7 +49,7 @@ func TestPushToEstablishedQueueSendsFewRequests(t *testing.T) {
 // some have been applied and others have not.
 func TestOverlappingPushesAddEachItemOnceDespiteLostReplies(t *testing.T) {
 	t.Parallel()
-	server := clustertest.First(clustertest.Start(t, 1))
+	server := testzk.First(clustertest.Start(t, 1))
 	direct := dial(t, server)
 
 	// In a new queue the first transactions fail anyway, so losing their replies would prove nothing.

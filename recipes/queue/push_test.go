@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -20,7 +21,7 @@ import (
 // on a new session if the first one expires.
 func pushAsCommand(t *testing.T, servers string, items [][]byte, o queue.PushOptions) (int, error) {
 	t.Helper()
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	defer func() { _ = c.Close() }()
 	return openQueue(t, c, queue.Kazoo).Push(session.OneShot(session.OwnedByProgram(t.Context())), items, o)
 }
@@ -29,7 +30,7 @@ func TestPushLeavesNoTemporaryZnodes(t *testing.T) {
 	t.Parallel()
 
 	servers := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	one := [][]byte{[]byte("item")}
 
 	check := func(what string, items [][]byte, want error, entries int) {
@@ -62,8 +63,8 @@ func TestPushLeavesNoTemporaryZnodes(t *testing.T) {
 func TestPushDoesNotDuplicateItemAfterSessionExpiry(t *testing.T) {
 	t.Parallel()
 
-	server := clustertest.First(clustertest.Start(t, 1))
-	c, one := clustertest.Dial(t, server), [][]byte{[]byte("item")}
+	server := testzk.First(clustertest.Start(t, 1))
+	c, one := testzk.Dial(t, server), [][]byte{[]byte("item")}
 	_, err := pushAsCommand(t, server, one, queue.PushOptions{ID: "first"})
 	require.NoError(t, err)
 
@@ -115,8 +116,8 @@ func TestPushDoesNotDuplicateItemAfterSessionExpiry(t *testing.T) {
 func TestPushSucceedsEvenIfServerRejectsEphemeralZnodes(t *testing.T) {
 	t.Parallel()
 
-	server := clustertest.First(clustertest.Start(t, 1))
-	c := clustertest.Dial(t, server)
+	server := testzk.First(clustertest.Start(t, 1))
+	c := testzk.Dial(t, server)
 
 	pushes := 0
 	for _, code := range []wire.Code{wire.CodeEphemeralOnLocalSession, wire.CodeSessionExpired} {
@@ -148,7 +149,7 @@ func TestPushedItemInheritsQueueACL(t *testing.T) {
 	t.Parallel()
 
 	servers := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	restricted := []wire.ACL{{Perms: wire.PermAll, Scheme: "ip", ID: "127.0.0.0/8"}}
 	_, err := c.Create(t.Context(), "/q", nil, ops.CreateOptions{ACL: restricted})
 	require.NoError(t, err, "Create")

@@ -7,13 +7,14 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
 func queueWithTokens(t *testing.T, names ...string) *Queue {
 	t.Helper()
-	q, err := Open(clustertest.Dial(t, clustertest.Start(t, 1)), Place{Path: "/q"})
+	q, err := Open(testzk.Dial(t, clustertest.Start(t, 1)), Place{Path: "/q"})
 	for _, name := range names {
 		if err == nil {
 			_, err = q.conn.Create(t.Context(), "/q/pushing/"+name, nil, ops.CreateOptions{Parents: true})

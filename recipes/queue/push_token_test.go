@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -20,12 +21,12 @@ import (
 func TestPushReportsUnknownOutcomeIfItCannotVerifyItsWrite(t *testing.T) {
 	t.Parallel()
 
-	server := clustertest.First(clustertest.Start(t, 1))
-	c, proxy, one := clustertest.Dial(t, server), wiretest.NewProxy(t, server), [][]byte{[]byte("item")}
+	server := testzk.First(clustertest.Start(t, 1))
+	c, proxy, one := testzk.Dial(t, server), wiretest.NewProxy(t, server), [][]byte{[]byte("item")}
 	_, err := pushAsCommand(t, server, one, queue.PushOptions{}) // the first push to a queue uses no idempotency token
 	require.NoError(t, err)
 
-	q := openQueue(t, clustertest.Dial(t, proxy.Addr), queue.Kazoo)
+	q := openQueue(t, testzk.Dial(t, proxy.Addr), queue.Kazoo)
 	caught, free := proxy.Catch(wire.OpMulti) // pause the transaction that creates the idempotency token
 	defer free()
 	pushed := make(chan error, 1)

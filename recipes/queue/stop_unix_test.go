@@ -13,6 +13,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -71,7 +72,7 @@ func TestStoppedWorkerRunsOrKeepsItsItem(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 
-	server := clustertest.First(clustertest.Start(t, 1))
+	server := testzk.First(clustertest.Start(t, 1))
 	direct := dial(t, server)
 	push(t, openQueue(t, direct, queue.Kazoo), queue.PushOptions{}, "item")
 

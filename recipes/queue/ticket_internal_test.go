@@ -10,6 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -21,8 +22,8 @@ func TestUnansweredTicketLeavesNoOutcomeInDoubt(t *testing.T) {
 	t.Parallel()
 
 	_, servers := clustertest.Cluster(t, 1)
-	proxy := wiretest.NewProxy(t, clustertest.First(servers))
-	q, err := Open(clustertest.Dial(t, proxy.Addr), Place{Path: "/q"})
+	proxy := wiretest.NewProxy(t, testzk.First(servers))
+	q, err := Open(testzk.Dial(t, proxy.Addr), Place{Path: "/q"})
 	require.NoError(t, err)
 	_, err = q.Push(t.Context(), [][]byte{[]byte("first"), []byte("second")}, PushOptions{})
 	require.NoError(t, err)
@@ -57,7 +58,7 @@ func TestOnlyAClearlyShortFirstJobEndsTheDrawingOfTickets(t *testing.T) {
 func TestConsumerDrawsTicketsAgainAfterAWait(t *testing.T) {
 	t.Parallel()
 
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	q := must.Get(Open(c, Place{Path: "/q"}))(t)
 	_, err := q.Push(t.Context(), [][]byte{nil}, PushOptions{})
 	require.NoError(t, err, "Push to the new queue")

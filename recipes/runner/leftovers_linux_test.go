@@ -13,14 +13,14 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 // TestDaemonSurvivesCommandThatStartedIt checks that a daemon keeps running even if it has not called setsid yet
 // when the command exits. RUNNER_DAEMONS sets the number of repetitions.
 func TestDaemonSurvivesCommandThatStartedIt(t *testing.T) {
-	for range clustertest.EnvInt(t, "RUNNER_DAEMONS", 5) {
+	for range testzk.EnvInt(t, "RUNNER_DAEMONS", 5) {
 		k := start(t, t.Context(), `setsid sleep 1000 >&- 2>&- & echo $!`, runner.Command{}, nil)
 		pid := must.Get(strconv.Atoi(k.line()))(t)
 		o, err := k.wait()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -27,7 +28,7 @@ func (l scriptedLease) Deadline() time.Time { return l.deadline() }
 
 func keepLease(t *testing.T, servers string) *lease.Lease {
 	t.Helper()
-	l := lease.Keep(clustertest.Dial(t, servers, testwait.SessionTimeout), "/", 0)
+	l := lease.Keep(testzk.Dial(t, servers, testwait.SessionTimeout), "/", 0)
 	t.Cleanup(l.Stop)
 	return l
 }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -41,7 +42,7 @@ func TestParallelJobsCanBeTerminatedIndividually(t *testing.T) {
 		"command behaves the same as outside a slot":     testSlotMatchesStandaloneRun,
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := clustertest.Dial(t, servers)
+			c := testzk.Dial(t, servers)
 			node := must.Get(c.Create(t.Context(), "/worker", nil, ops.CreateOptions{Ephemeral: true, Sequential: true}))(t)
 			held := lease.Keep(c, node, 0)
 			t.Cleanup(held.Stop)

@@ -20,6 +20,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -110,7 +111,7 @@ func startHolder(t *testing.T, script string, env ...string) *holder {
 	exe, err := os.Executable()
 	require.NoError(t, err, "Executable")
 
-	h := &holder{Cmd: exec.Command(exe, "sh", "-c", script), proxy: wiretest.NewProxy(t, clustertest.First(servers))}
+	h := &holder{Cmd: exec.Command(exe, "sh", "-c", script), proxy: wiretest.NewProxy(t, testzk.First(servers))}
 	h.Env = append(append(os.Environ(), envHolder+"="+h.proxy.Addr), env...)
 	h.Stderr = os.Stderr
 	out, err := h.StdoutPipe()

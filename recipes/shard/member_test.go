@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -69,7 +70,7 @@ func TestKeysMoveWhenMembersJoinAndLeave(t *testing.T) {
 	l := &ownerTracker{t: t, owner: make(map[string]string), fence: make(map[string]int64)}
 
 	join := func(name string) (leave func()) {
-		c := clustertest.Dial(t, servers)
+		c := testzk.Dial(t, servers)
 		ctx, stop := context.WithCancel(context.WithoutCancel(t.Context()))
 		done := make(chan error, 1)
 		go func() { done <- shard.Join(ctx, c, "/shards", keys, shard.Options{Name: name, Do: l.handler(name)}) }()
@@ -105,13 +106,13 @@ func TestKeysMoveWhenMembersJoinAndLeave(t *testing.T) {
 	leave()
 	l.awaitAssignment(keys, "a", "b")
 
-	assert.ErrorIs(t, shard.Join(t.Context(), clustertest.Dial(t, servers), "/shards", []string{"other"}, shard.Options{Do: l.handler("other")}), recipes.ErrBadData, "Join with a different set of keys")
+	assert.ErrorIs(t, shard.Join(t.Context(), testzk.Dial(t, servers), "/shards", []string{"other"}, shard.Options{Do: l.handler("other")}), recipes.ErrBadData, "Join with a different set of keys")
 }
 
 func TestWorkOnKeyIsCanceledWhenItsLockIsLost(t *testing.T) {
 	t.Parallel()
 
-	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	c := testzk.Dial(t, clustertest.Start(t, 1))
 	ctx, leave := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer leave()
 

@@ -21,6 +21,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -35,7 +36,7 @@ func TestMemberLeavesAfterItsLastJobAndRejoinsAfterTheRepair(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 
-	c := clustertest.Dial(t, clustertest.Start(t, 1), 10*time.Second)
+	c := testzk.Dial(t, clustertest.Start(t, 1), 10*time.Second)
 	dir, keys := t.TempDir(), numberedNames("k", 6)
 	shell, program := filepath.Join(dir, "sh"), filepath.Join(dir, "job")
 	require.NoError(t, os.Symlink("/bin/sh", shell))
@@ -110,7 +111,7 @@ func TestSteppingAsideStopsNoJobOfAnotherMember(t *testing.T) {
 		t.Run(departure, func(t *testing.T) {
 			t.Parallel()
 
-			c := clustertest.Dial(t, clustertest.Start(t, 1), 10*time.Second)
+			c := testzk.Dial(t, clustertest.Start(t, 1), 10*time.Second)
 			var members sync.WaitGroup
 			t.Cleanup(members.Wait)
 
@@ -186,7 +187,7 @@ func TestMembersKeepTheirKeysOnlyIfNoPeerCanStartItsCommand(t *testing.T) {
 	t.Parallel()
 
 	const keys = 3
-	c := clustertest.Dial(t, clustertest.Start(t, 1), 10*time.Second)
+	c := testzk.Dial(t, clustertest.Start(t, 1), 10*time.Second)
 	var members sync.WaitGroup
 	t.Cleanup(members.Wait)
 	dir := t.TempDir()

@@ -17,6 +17,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
@@ -35,7 +36,7 @@ const (
 
 func startEmbedded(t *testing.T, name string, configure func(*server.Config)) *ensemble {
 	t.Helper()
-	addrs := clustertest.Embedded(t, serverCount, func(cfg *server.Config) {
+	addrs := testzk.Embedded(t, serverCount, func(cfg *server.Config) {
 		cfg.EnforceQuota, cfg.SuperDigest, cfg.ContainerInterval, cfg.NoSync = true, superDigest, noCleanupInterval, true
 		configure(cfg)
 	})
@@ -74,10 +75,10 @@ func TestApacheZooKeeperAndEmbeddedServerGiveSameRepliesToRandomRequests(t *test
 	p.first.isZK38 = p.second.isZK38
 	p.compareStates(t)
 
-	c := comparison{ensemblePair: p, seed: uint64(clustertest.EnvInt(t, "DIFFER_SEED", 1))}
-	from, n := 0, clustertest.EnvInt(t, "DIFFER_SEQUENCES", 500)
+	c := comparison{ensemblePair: p, seed: uint64(testzk.EnvInt(t, "DIFFER_SEED", 1))}
+	from, n := 0, testzk.EnvInt(t, "DIFFER_SEQUENCES", 500)
 	if os.Getenv("DIFFER_ONLY") != "" {
-		from, n = clustertest.EnvInt(t, "DIFFER_ONLY", 0), 1
+		from, n = testzk.EnvInt(t, "DIFFER_ONLY", 0), 1
 	}
 
 	began := time.Now()

@@ -17,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
@@ -102,8 +103,8 @@ func TestRedisBridgeDeliversEachEventOnceDespiteKillAndSessionExpiry(t *testing.
 	testkind.SkipIfShort(t)
 
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
-	link := wiretest.NewProxy(t, clustertest.First(servers))
+	conn := testzk.Dial(t, servers)
+	link := wiretest.NewProxy(t, testzk.First(servers))
 	ws := newWorkspaceOn(t, func(*testing.T, string) string { return link.Addr })
 	redis := startBroker(ws)
 

@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/chaos"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -35,7 +36,7 @@ const killsPerRound = 50
 
 func TestHistoriesAreLinearizableUnderFaults(t *testing.T) {
 	testkind.Slow(t)
-	length := time.Duration(clustertest.EnvInt(t, "HISTORY_SECONDS", 4)) * time.Second
+	length := time.Duration(testzk.EnvInt(t, "HISTORY_SECONDS", 4)) * time.Second
 	for _, size := range []int{3, 5} {
 		t.Run(fmt.Sprint(size, " servers"), func(t *testing.T) {
 			t.Parallel()
@@ -52,7 +53,7 @@ func TestHistoriesAreLinearizableUnderFaults(t *testing.T) {
 func TestAcknowledgedWritesSurviveServerKills(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	kills := clustertest.EnvInt(t, "HISTORY_KILLS", 4)
+	kills := testzk.EnvInt(t, "HISTORY_KILLS", 4)
 	s := newTestEnsemble(t, 3, killMix(3))
 	times, killed := 0, 0
 	for times < kills && !t.Failed() {
@@ -73,7 +74,7 @@ type testEnsemble struct {
 
 func newTestEnsemble(t *testing.T, size int, mix chaos.Mix) *testEnsemble {
 	t.Helper()
-	seed := uint64(clustertest.EnvInt(t, "HISTORY_SEED", 1))
+	seed := uint64(testzk.EnvInt(t, "HISTORY_SEED", 1))
 	t.Logf("HISTORY_SEED=%d", seed)
 
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)

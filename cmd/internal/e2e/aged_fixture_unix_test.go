@@ -17,8 +17,8 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -82,7 +82,7 @@ func agedZnodes(children int32) map[string]agedZnode {
 func startAgedEnsemble(t *testing.T) (servers string) {
 	t.Helper()
 	admin := testport.Listen(t)
-	servers = clustertest.Embedded(t, 1, func(cfg *server.Config) { cfg.Admin = admin })
+	servers = testzk.Embedded(t, 1, func(cfg *server.Config) { cfg.Admin = admin })
 
 	call := func(method, command string, body []byte) []byte {
 		url := fmt.Sprintf("http://%s/commands/%s", admin.Addr(), command)
@@ -94,7 +94,7 @@ func startAgedEnsemble(t *testing.T) (servers string) {
 		return must.Get(io.ReadAll(res.Body))(t)
 	}
 
-	znodes := agedZnodes(int32(clustertest.EnvInt(t, "AGED_CHILDREN", 1000)))
+	znodes := agedZnodes(int32(testzk.EnvInt(t, "AGED_CHILDREN", 1000)))
 	call(http.MethodPost, "restore", addToSnapshot(call(http.MethodGet, "snapshot", nil), znodes))
 	return servers
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -27,7 +27,7 @@ func (fixture roundTripFixture) join(ctx context.Context, t *testing.T, path str
 	must.Get(fixture.conn.Create(ctx, path, recipelayout.FormatMeeting(n, -1), ops.CreateOptions{Parents: true}))(t)
 
 	p := wiretest.NewProxy(t, fixture.server)
-	conn, done := clustertest.Dial(t, p.Addr), make(chan error, 1)
+	conn, done := testzk.Dial(t, p.Addr), make(chan error, 1)
 	go func() { done <- barrier.NewMeeting(path, n).Join(ctx, conn) }()
 
 	testwait.Until(t, "the first member has sent its three reads", func() bool { return p.Peek()[wire.OpGetData] == 3 })

@@ -17,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell/ptytest"
@@ -108,11 +109,11 @@ func TestCompletionQuotesSpecialCharacters(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 
-	seed := uint64(clustertest.EnvInt(t, "COMPLETION_SEED", 1))
-	count := clustertest.EnvInt(t, "COMPLETION_NAMES", 10)
+	seed := uint64(testzk.EnvInt(t, "COMPLETION_SEED", 1))
+	count := testzk.EnvInt(t, "COMPLETION_NAMES", 10)
 	random := rand.New(rand.NewPCG(seed, 0))
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 
 	names := []string{"10x`touch ran`", "11it's", `12"$(touch ran)`, `13a\b`}
 	for len(names) < count {
@@ -158,8 +159,8 @@ func TestTabCompletesZnodesLocalFilesAndProgramNames(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	servers := clustertest.First(clustertest.Start(t, 1))
-	cmdtest.Create(t, clustertest.Dial(t, servers), "/chroot/inner")
+	servers := testzk.First(clustertest.Start(t, 1))
+	cmdtest.Create(t, testzk.Dial(t, servers), "/chroot/inner")
 
 	for name, assign := range map[string]string{"bash": "ZK=", "zsh": "ZK=", "fish": "set ZK "} {
 		t.Run(name, func(t *testing.T) {
@@ -181,7 +182,7 @@ func TestTabCompletesNestedZnodePathsInBashZshAndFish(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	cmdtest.Create(t, clustertest.Dial(t, servers), "/shop/my app/key")
+	cmdtest.Create(t, testzk.Dial(t, servers), "/shop/my app/key")
 
 	for name := range shells {
 		t.Run(name, func(t *testing.T) {
@@ -199,7 +200,7 @@ func TestTabCompletesAfterWildcardInBash(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	cmdtest.Create(t, clustertest.Dial(t, servers), "/topics/a/partitions/0/state", "/topics/b/partitions/0/state", "/topics/b/x [1]")
+	cmdtest.Create(t, testzk.Dial(t, servers), "/topics/a/partitions/0/state", "/topics/b/partitions/0/state", "/topics/b/x [1]")
 	w := startSystemShell(t, "bash", servers)
 
 	for _, typed := range []string{`/topics/*/`, `/topics/\*/`, `'/topics/*/`, `"/topics/*/`, `$'/topics/*/`, `/topics/'*'/`, `'/topics/*'/`} {
@@ -216,9 +217,9 @@ func TestTabCompletesFieldsInBash(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 
-	servers := clustertest.First(clustertest.Start(t, 1))
+	servers := testzk.First(clustertest.Start(t, 1))
 	value := []byte(`{"port":1,"config":{"retention.ms":"5"},"servers":[{"host":"a"}],"log.ms":1,"log.bytes":2}`)
-	must.Get(clustertest.Dial(t, servers).Create(t.Context(), "/ids/1", value, ops.CreateOptions{Parents: true}))(t)
+	must.Get(testzk.Dial(t, servers).Create(t.Context(), "/ids/1", value, ops.CreateOptions{Parents: true}))(t)
 
 	w := startSystemShell(t, "bash", servers)
 	w.expectArgs(t, "ZK="+servers+"/ids; zooctl context add ids -z $ZK; show set", "set")

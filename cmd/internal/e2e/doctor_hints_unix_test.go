@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -29,11 +30,11 @@ func TestDoctorSuggestsCommandsToInspectOldZnodesAndLocks(t *testing.T) {
 	t.Parallel()
 
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	for range 101 {
 		must.Get(conn.Create(t.Context(), "/o l d/n-", nil, ops.CreateOptions{Parents: true, Sequential: true}))(t)
 	}
-	for _, client := range []*ops.Conn{conn, clustertest.Dial(t, servers)} {
+	for _, client := range []*ops.Conn{conn, testzk.Dial(t, servers)} {
 		must.Get(client.Create(t.Context(), "/l o c k/lock-", nil, ops.CreateOptions{Parents: true, Ephemeral: true, Sequential: true}))(t)
 	}
 
@@ -59,8 +60,8 @@ func TestDoctorSuggestsEmptyingAHeavySessionBeforeItEnds(t *testing.T) {
 	t.Parallel()
 
 	servers := clustertest.Start(t, 1)
-	heavy := clustertest.Dial(t, servers)
-	light := clustertest.Dial(t, servers)
+	heavy := testzk.Dial(t, servers)
+	light := testzk.Dial(t, servers)
 	ephemeral := ops.CreateOptions{Parents: true, Ephemeral: true}
 	must.Get(light.Create(t.Context(), "/app/light", nil, ephemeral))(t)
 

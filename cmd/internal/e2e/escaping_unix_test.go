@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell/ptytest"
@@ -55,7 +56,7 @@ func TestListingsAndMessagesEscapeNamesAndValues(t *testing.T) {
 	t.Parallel()
 
 	home, servers := t.TempDir(), clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	const path = "/a" + reverseText
 	for _, p := range []string{path, path + path} {
 		must.Get(conn.Create(t.Context(), p, []byte("value"+reverseText+setTitle), ops.CreateOptions{}))(t)
@@ -92,7 +93,7 @@ func TestStatusLinesEscapeNames(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	const path = "/a" + reverseText + "-end"
-	cmdtest.AcquireLock(t, clustertest.Dial(t, servers), path)
+	cmdtest.AcquireLock(t, testzk.Dial(t, servers), path)
 	for _, line := range []string{"lock run " + path + " -- true", "wait " + path + "/missing", "status --follow " + path} {
 		home := t.TempDir()
 		t.Cleanup(func() { cmdtest.StopOrphans(t, home) })
@@ -111,7 +112,7 @@ func TestEveryCommandEscapesZnodeNames(t *testing.T) {
 
 	for _, s := range stops(strings.ReplaceAll(tour(), "/", "/"+reverseText)) {
 		if s.name == "lock hold" { // its background process would outlive the test
-			cmdtest.AcquireLock(t, clustertest.Dial(t, servers), s.args[0])
+			cmdtest.AcquireLock(t, testzk.Dial(t, servers), s.args[0])
 		}
 
 		group, _, _ := strings.Cut(s.name, " ")

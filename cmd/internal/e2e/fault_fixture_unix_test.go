@@ -23,7 +23,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
@@ -66,7 +66,7 @@ type faultFixture struct {
 }
 
 func newFaultFixture(t *testing.T) *faultFixture {
-	return &faultFixture{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(*server.Config) {}))}
+	return &faultFixture{conn: testzk.Dial(t, testzk.Embedded(t, 1, func(*server.Config) {}))}
 }
 
 // stopOrphans terminates any processes that the test's commands left running. Call it with defer, so that it runs

@@ -17,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -67,7 +68,7 @@ func TestRecursiveDeleteSuggestsHowToFindConcurrentWriter(t *testing.T) {
 	t.Parallel()
 
 	servers := clustertest.Start(t, 1)
-	owner := clustertest.Dial(t, servers)
+	owner := testzk.Dial(t, servers)
 	createWithParents(t, owner, "/s v c", ops.CreateOptions{})
 
 	output := runWithOutputHook(t.Context(), t, func(line string) {
@@ -83,7 +84,7 @@ func TestReconfigSuggestsListingMembersIfItsOutcomeIsUnknown(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 
-	proxy := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 3)))
+	proxy := wiretest.NewProxy(t, testzk.First(clustertest.Start(t, 3)))
 	proxy.CutReply(wire.OpReconfig)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -103,7 +104,7 @@ func TestFailureToSetLockACLPrintsRepairCommand(t *testing.T) {
 	t.Parallel()
 
 	servers := clustertest.Start(t, 1)
-	admin, proxy := clustertest.Dial(t, servers), wiretest.NewProxy(t, servers)
+	admin, proxy := testzk.Dial(t, servers), wiretest.NewProxy(t, servers)
 	proxy.Refuse(wire.OpSetACL, wire.CodeNoAuth)
 	local := []wire.ACL{{Perms: wire.PermAll, Scheme: "ip", ID: "127.0.0.1"}}
 	createWithParents(t, admin, "/a b", ops.CreateOptions{ACL: local})

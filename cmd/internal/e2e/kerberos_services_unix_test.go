@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/kdctest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
@@ -54,7 +54,7 @@ func TestOnlyServicesWaitForANewKerberosTicket(t *testing.T) {
 		{name: "elect run with a time limit", args: "elect run /election -w 1h --no-guard -- true"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			testwait.Until(t, "the previous command is gone", func() bool { return clustertest.Watches(t, addr) == 0 })
+			testwait.Until(t, "the previous command is gone", func() bool { return testzk.Watches(t, addr) == 0 })
 
 			var isExpired atomic.Bool
 			proxy := faultproxy.New(t, addr, faultproxy.Rules{
@@ -75,7 +75,7 @@ func TestOnlyServicesWaitForANewKerberosTicket(t *testing.T) {
 			args = append(args, strings.Fields(strings.ReplaceAll(c.args, "DIR", t.TempDir()))...)
 			p := cmdtest.Start(t, strings.Replace(proxy.Addr, "127.0.0.1", "localhost", 1), args...)
 			testwait.Until(t, "the command waits", func() bool {
-				return clustertest.Watches(t, addr) > 0 && strings.Contains(p.OutputSoFar(), c.started)
+				return testzk.Watches(t, addr) > 0 && strings.Contains(p.OutputSoFar(), c.started)
 			})
 
 			require.NoError(t, os.Remove(strings.TrimPrefix(cache, "FILE:")), "remove the ticket cache")

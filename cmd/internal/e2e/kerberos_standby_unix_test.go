@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
@@ -34,7 +35,7 @@ func TestWaiterWithRefusedTicketStepsAsideUntilKinit(t *testing.T) {
 		return faultproxy.Fate{Cut: r.Op == wire.OpSASL && refuses.Load()}
 	}})
 
-	c, cache := clustertest.Dial(t, addr), realm.Cache("alice")
+	c, cache := testzk.Dial(t, addr), realm.Cache("alice")
 	held := must.Get(recipes.Acquire(t.Context(), c, "/l", recipes.LockOptions{}))(t)
 	waiter := cmdtest.Start(t, strings.Replace(proxy.Addr, "127.0.0.1", "localhost", 1), "--session-timeout", "10s",
 		"--auth", "kerberos", "--kerberos-config", realm.Config, "--kerberos-cache", cache, "lock", "run", "/l", "--", "true")

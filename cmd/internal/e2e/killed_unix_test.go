@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -46,8 +47,8 @@ func TestSessionIsClosedEvenIfCommandIsKilledDuringItsFirstWrite(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 
-	server := clustertest.First(clustertest.Start(t, 1))
-	c := clustertest.Dial(t, server)
+	server := testzk.First(clustertest.Start(t, 1))
+	c := testzk.Dial(t, server)
 	cmdtest.Create(t, c, "/queue-work") // 'queue work' sends no write until its queue exists
 
 	for name, rest := range watchdogCases {

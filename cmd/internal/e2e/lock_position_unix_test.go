@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -19,7 +20,7 @@ import (
 // waitBehind starts 'lock run' in a window of 80 columns, while web1 holds the lock.
 func waitBehind(t *testing.T, path string, flags ...string) *screentest.Screen {
 	servers := clustertest.Start(t, 1)
-	held := must.Get(recipes.Acquire(t.Context(), clustertest.Dial(t, servers), path, recipes.LockOptions{Data: []byte("web1")}))(t)
+	held := must.Get(recipes.Acquire(t.Context(), testzk.Dial(t, servers), path, recipes.LockOptions{Data: []byte("web1")}))(t)
 	t.Cleanup(held.Stop)
 
 	args := append([]string{"-z", servers, "lock", "run", path}, flags...)

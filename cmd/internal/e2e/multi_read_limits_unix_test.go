@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -39,7 +39,7 @@ func TestRecursiveCommandsWorkWithinMultiReadLimitsOfEmbeddedServer(t *testing.T
 	testkind.Embedded(t, "another test starts an Apache server with multiRead limits")
 	t.Parallel()
 
-	checkRecursiveCommands(t, clustertest.Embedded(t, 1, func(c *server.Config) {
+	checkRecursiveCommands(t, testzk.Embedded(t, 1, func(c *server.Config) {
 		c.MaxMultiReadOps = multiReadMaxOps
 		c.MaxMultiReadBytes = multiReadMaxBytes
 	}))
@@ -59,7 +59,7 @@ func checkRecursiveCommands(t *testing.T, servers string) {
 	for i := range children {
 		writes = append(writes, ops.CreateOp(fmt.Sprintf("/app/child-%020d", i), []byte("v"), ops.CreateOptions{}))
 	}
-	must.Get(clustertest.Dial(t, servers).Multi(t.Context(), writes))(t)
+	must.Get(testzk.Dial(t, servers).Multi(t.Context(), writes))(t)
 
 	listing := cmdtest.Run(t, 0, servers, "ls", "-R", "/app")
 	assert.Equal(t, children, strings.Count(listing, "child-"), "children in the output of ls -R")

@@ -26,6 +26,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -34,7 +35,7 @@ import (
 func newChroot(t *testing.T) (map[string]string, *ops.Conn) {
 	t.Helper()
 	servers := clustertest.Start(t, 1)
-	root := must.Get(clustertest.Dial(t, servers).Create(t.Context(), "/formats-", nil, ops.CreateOptions{Sequential: true}))(t)
+	root := must.Get(testzk.Dial(t, servers).Create(t.Context(), "/formats-", nil, ops.CreateOptions{Sequential: true}))(t)
 
 	conn := must.Get(ops.Dial(t.Context(), ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: testwait.Timeout, Chroot: root}))(t)
 	t.Cleanup(func() { _ = conn.Close() })

@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
@@ -56,7 +57,7 @@ func TestStatusLineIsNotErasedAfterTheJobHasStarted(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	held := cmdtest.AcquireLock(t, clustertest.Dial(t, servers), "/l")
+	held := cmdtest.AcquireLock(t, testzk.Dial(t, servers), "/l")
 
 	const job = `touch started; printf "migrating... "; read answer; echo ok`
 	cmd := cmdtest.Command(t.TempDir(), "-z", servers, "lock", "run", "/l", "--", "sh", "-c", job)

@@ -29,6 +29,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
@@ -157,7 +158,7 @@ func startServices(t *testing.T, servers, plain, dir string, flags ...string) ma
 	}
 
 	start("standby", "elect run /e", "touch standby; exec sleep 1000")
-	c := clustertest.Dial(t, plain)
+	c := testzk.Dial(t, plain)
 	awaitWithRestarts(t, "the standby waits", func() bool { return len(clustertest.Children(t, c, "/e")) >= 2*znodesPerCandidate })
 
 	publishAndAwait(t, plain, dir, "start", awaitWithRestarts)
@@ -229,7 +230,7 @@ func TestLongRunningCommandsReloadRenewedCertificates(t *testing.T) {
 	// Issue a valid certificate, which the zooctl processes load in the first iteration below. Later iterations make
 	// the certificate file invalid, and the processes must keep using the certificate that they loaded.
 	ca.issue(t, client, 24*time.Hour)
-	c := clustertest.Dial(t, plain)
+	c := testzk.Dial(t, plain)
 	for i, bad := range []struct {
 		replaceCert func()
 		warning     string
@@ -303,7 +304,7 @@ func TestWorkerSavesResultDespiteSIGTERMDuringOutage(t *testing.T) {
 	testkind.SkipIfShort(t)
 	t.Parallel()
 
-	server, dir := clustertest.First(clustertest.Start(t, 1)), t.TempDir()
+	server, dir := testzk.First(clustertest.Start(t, 1)), t.TempDir()
 	proxy := wiretest.NewProxy(t, server)
 	cmdtest.Run(t, 0, server, "pool", "submit", "/p", "x")
 	worker := cmdtest.StartWithDefaultConnectTimeout(t, proxy.Addr, "pool", "worker", "/p", "--session-timeout", testwait.SessionTimeout.String(), "--",

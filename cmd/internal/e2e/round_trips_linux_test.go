@@ -18,6 +18,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
@@ -39,13 +40,13 @@ func startWithLongSessions(t *testing.T) (servers string) {
 	if clustertest.Engine() != "embedded" {
 		return clustertest.Start(t, 3)
 	}
-	return clustertest.Embedded(t, 3, func(c *server.Config) { c.MaxTimeout = 10 * time.Minute })
+	return testzk.Embedded(t, 3, func(c *server.Config) { c.MaxTimeout = 10 * time.Minute })
 }
 
 func newRoundTripFixture(t *testing.T) roundTripFixture {
 	t.Helper()
-	first := clustertest.First(startWithLongSessions(t))
-	fixture := roundTripFixture{first, clustertest.Dial(t, first)}
+	first := testzk.First(startWithLongSessions(t))
+	fixture := roundTripFixture{first, testzk.Dial(t, first)}
 	txn := []ops.Op{ops.CreateOp("/app", []byte("value"), ops.CreateOptions{})}
 	for _, path := range []string{"/app/a", "/lock", "/counter"} {
 		txn = append(txn, ops.CreateOp(path, nil, ops.CreateOptions{}))

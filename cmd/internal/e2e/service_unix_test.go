@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
@@ -24,7 +25,7 @@ func TestSIGHUPDoesNotTerminateElectionCandidateOrLeader(t *testing.T) {
 	handleSignalsInChildren(t)
 
 	servers := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	leader := cmdtest.AcquireLock(t, c, "/e")
 	l := cmdtest.Start(t, servers, "elect", "run", "/e", "--rejoin", "--", "sh", "-c", "trap 'exit 0' HUP; echo leads; while :; do sleep 0.05; done")
 	cmdtest.AwaitContenders(t, c, "/e", 2)
@@ -44,7 +45,7 @@ func TestSIGHUPDoesNotTerminateElectionCandidateOrLeader(t *testing.T) {
 func TestLongRunningCommandsNotifySystemdWhenReady(t *testing.T) {
 	testkind.Linux(t, "systemd")
 	servers := clustertest.Start(t, 1)
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	defer cmdtest.ReleaseLock(t, cmdtest.AcquireLock(t, c, "/e"))
 
 	for line, status := range map[string]string{

@@ -21,6 +21,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
@@ -54,7 +55,7 @@ func TestCommandsAcceptSRVAddress(t *testing.T) {
 	root := "/" + rand.Text()
 	address, host := records.Address, records.Server(server)
 	expectLine(t, env, 0, "-z", address, "create", "-p", root+"/a", "hello")
-	clustertest.Dial(t, server) // gives the sessions command something to list
+	testzk.Dial(t, server) // gives the sessions command something to list
 
 	for _, c := range []struct {
 		words []string
@@ -179,6 +180,6 @@ func TestMonitorAndProxyFollowSRVRecords(t *testing.T) {
 	}
 	assert.Equal(t, []string{records.Server(server) + " <nil>"}, sampled, "second sample")
 
-	c := clustertest.Dial(t, listeners.Addresses()[0])
+	c := testzk.Dial(t, listeners.Addresses()[0])
 	assert.NoError(t, c.Sync(t.Context(), "/"), "Sync through the proxy")
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
@@ -33,7 +34,7 @@ var statusLineUsers = map[string]statusLineUser{
 // start runs a bash script on a screen. The script's %s stands for the command. finish lets a waiting command succeed.
 func (u statusLineUser) start(t *testing.T, script string, columns int) (screen *screentest.Screen, finish func()) {
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	cmdtest.Create(t, conn, "/tree")
 	for i := range 9 {
 		cmdtest.Create(t, conn, fmt.Sprint("/tree/", i))

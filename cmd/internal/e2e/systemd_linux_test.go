@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -69,7 +70,7 @@ func TestDaemonsExtendSystemdTimeoutWhileServerIsDown(t *testing.T) {
 		"mirror /zookeeper/quota " + filepath.Join(t.TempDir(), "copy"),
 	} {
 		t.Run(strings.Fields(line)[0], func(t *testing.T) {
-			proxy := wiretest.NewProxy(t, clustertest.First(servers))
+			proxy := wiretest.NewProxy(t, testzk.First(servers))
 			proxy.Close()
 
 			u := startUnit(t, proxy.Addr, "exec zooctl "+line+" -- sleep 1000", cmdtest.DefaultConnectTimeout)

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 	"github.com/zooctl/zooctl/recipes/queue"
@@ -36,7 +36,7 @@ func TestQueuePopDeliversEachItemOnceOnThrottlingServer(t *testing.T) {
 	for i := range 40 {
 		items = append(items, fmt.Appendf(nil, "%02d", i))
 	}
-	q, err := queue.Open(clustertest.Dial(t, server), queue.Place{Path: "/q"})
+	q, err := queue.Open(testzk.Dial(t, server), queue.Place{Path: "/q"})
 	if err == nil {
 		_, err = q.Push(t.Context(), items, queue.PushOptions{})
 	}

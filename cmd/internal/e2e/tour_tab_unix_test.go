@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
@@ -28,7 +29,7 @@ func TestEveryCommandAcceptsTabCompletedPath(t *testing.T) {
 
 	u := newTourRunner(t)
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	w := screentest.Start(t, u.zooctl("-z", servers, "shell"), 160, 50)
 
 	const more = "pool worker /p -- sh -c 'echo child > /dev/tty' …\npool shard /p child -- sh -c 'echo $ZOOCTL_KEY; sleep 600' …\nbrowse /p …"

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -25,7 +25,7 @@ import (
 func TestCommandStoppedBySignalOrTimeoutDoesNotClaimThatServersAreDown(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
-	address := clustertest.Dial(t, clustertest.Embedded(t, 3, func(*server.Config) {})).Server()
+	address := testzk.Dial(t, testzk.Embedded(t, 3, func(*server.Config) {})).Server()
 
 	for _, c := range []struct {
 		line       string
@@ -75,7 +75,7 @@ func TestTimeoutDuringHandshakeUsesTimeoutExitCode(t *testing.T) {
 func TestDoctorReportsTimeoutIfServerAnswersOnlySomeQueries(t *testing.T) {
 	testkind.Timed(t)
 	t.Parallel()
-	address := clustertest.Dial(t, clustertest.Embedded(t, 3, func(*server.Config) {})).Server()
+	address := testzk.Dial(t, testzk.Embedded(t, 3, func(*server.Config) {})).Server()
 
 	// The proxy answers every four-letter word except "cons", on which it hangs.
 	slow := faultproxy.New(t, address, faultproxy.Rules{Word: func(word string) string {

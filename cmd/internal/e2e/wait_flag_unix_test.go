@@ -17,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
@@ -49,7 +50,7 @@ var zeroWaitCases = map[string]struct {
 // fillQueue adds as many items as a queue accepts.
 func fillQueue(t *testing.T, servers, path string) {
 	t.Helper()
-	q := must.Get(queue.Open(clustertest.Dial(t, servers), queue.Place{Path: path}))(t)
+	q := must.Get(queue.Open(testzk.Dial(t, servers), queue.Place{Path: path}))(t)
 	must.Get(q.PushInBatches(t.Context(), make([][]byte, queue.MaxEntries), queue.PushOptions{}))(t)
 }
 

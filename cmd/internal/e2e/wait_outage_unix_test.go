@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
@@ -65,7 +65,7 @@ func TestEveryCommandIsListedInBlockingCases(t *testing.T) {
 func TestBlockingCommandsTimeOutEvenIfServerStopsReplying(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	fixture := &faultFixture{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
+	fixture := &faultFixture{conn: testzk.Dial(t, testzk.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
 	defer stopOrphans(t)
 
 	var lines sync.WaitGroup
@@ -104,7 +104,7 @@ func TestBlockingCommandsTimeOutEvenIfServerStopsReplying(t *testing.T) {
 func TestBlockingCommandsReportUnknownOutcomeIfWriteTimesOut(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	fixture := &faultFixture{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
+	fixture := &faultFixture{conn: testzk.Dial(t, testzk.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
 	createsTaken := func(op wire.MultiOp) bool { return strings.Contains(op.Create.Path, "/taken") }
 	defer stopOrphans(t)
 
@@ -144,7 +144,7 @@ func TestBlockingCommandsReportUnknownOutcomeIfWriteTimesOut(t *testing.T) {
 func TestLeavingBarrierTimesOutIfServerStopsReplying(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	fixture := &faultFixture{conn: clustertest.Dial(t, clustertest.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
+	fixture := &faultFixture{conn: testzk.Dial(t, testzk.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = time.Hour }))}
 	defer stopOrphans(t)
 
 	var lines sync.WaitGroup

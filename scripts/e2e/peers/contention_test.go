@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -48,7 +48,7 @@ func checkLockContention(t *testing.T, engines []ensemble, classes string) {
 func contend(t *testing.T, e ensemble, path, dir string, programs ...[]string) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	conn := clustertest.Dial(t, e.servers)
+	conn := testzk.Dial(t, e.servers)
 	must.Get(conn.Create(ctx, path, nil, ops.CreateOptions{}))(t) // Curator would create a container znode, whose automatic deletion kazoo does not handle
 
 	var running atomic.Int32

@@ -15,7 +15,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/election"
@@ -29,7 +29,7 @@ func checkSemaphoreAndElectionWithCurator(t *testing.T, engines []ensemble, clas
 			e.markRepeated(t)
 			ctx, cancel := context.WithTimeout(context.Background(), 2*patience)
 			t.Cleanup(cancel) // runs after the cleanup that waits for the client to exit
-			conn := clustertest.Dial(t, e.servers)
+			conn := testzk.Dial(t, e.servers)
 			c := startRemoteClient(t, exec.CommandContext(ctx, e.java[0], "-XX:TieredStopAtLevel=1", "-cp", classes, "Company", e.servers))
 			c.checkSemaphore(ctx, t, conn)
 			c.checkElection(ctx, t, conn)

@@ -16,7 +16,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes"
@@ -51,7 +51,7 @@ func checkLockCompatibility(t *testing.T, engines []ensemble, classes string) {
 			t.Cleanup(cancel) // runs after the cleanups that wait for the clients to exit
 			kazoo := &partner{"kazoo", startRemoteClient(t, exec.CommandContext(ctx, python, "-B", "kazoo/partner.py", e.servers))}
 			curator := &partner{"curator", startRemoteClient(t, exec.CommandContext(ctx, e.java[0], "-XX:TieredStopAtLevel=1", "-cp", classes, "Partner", e.servers))}
-			c := clustertest.Dial(t, e.servers)
+			c := testzk.Dial(t, e.servers)
 
 			t.Run("a waiter waits for a downgraded write lock", func(t *testing.T) { checkDowngrade(t, e, c, curator) })
 			t.Run("the path of a kazoo semaphore is rejected", func(t *testing.T) { checkKazooSemaphore(t, c, kazoo) })

@@ -15,8 +15,8 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
@@ -69,7 +69,7 @@ type sharedQueue struct {
 
 func openSharedQueue(t *testing.T, servers string, at queue.Place) *sharedQueue {
 	t.Helper()
-	c := clustertest.Dial(t, servers)
+	c := testzk.Dial(t, servers)
 	q, err := queue.Open(c, at)
 	require.NoError(t, err)
 	return &sharedQueue{t, q, c, q.NewConsumer()}

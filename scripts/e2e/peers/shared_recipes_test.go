@@ -13,7 +13,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/barrier"
@@ -34,7 +34,7 @@ func checkBarriersGroupsAndCounters(t *testing.T, engines []ensemble, classes st
 				{"kazoo", startRemoteClient(t, exec.CommandContext(ctx, python, "-B", "kazoo/partner.py", e.servers))},
 				{"curator", startRemoteClient(t, exec.CommandContext(ctx, e.java[0], "-XX:TieredStopAtLevel=1", "-cp", classes, "Partner", e.servers))},
 			}
-			c := clustertest.Dial(t, e.servers)
+			c := testzk.Dial(t, e.servers)
 
 			for _, p := range partners {
 				t.Run("barrier/"+p.name, func(t *testing.T) { checkBarrier(t, c, p) })

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/recipes"
 )
 
@@ -58,7 +58,7 @@ func checkStatusOfAllLibraries(t *testing.T, e ensemble, classes string) {
 	kazoo.expectReply(t, "busy")
 	curator.expectReply(t, "busy")
 
-	conn := clustertest.Dial(t, e.servers)
+	conn := testzk.Dial(t, e.servers)
 	for path, kind := range map[string]recipes.Kind{
 		"zooctl/lock": recipes.Mutex, "zooctl/election": recipes.Latch, "curator/rw": recipes.Reader, "kazoo/lock": recipes.Mutex,
 	} {

@@ -17,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -32,7 +33,7 @@ func TestMain(m *testing.M) {
 
 func TestServicesKeepWorkingWhileServersFail(t *testing.T) {
 	testkind.Target(t, "soak-services")
-	length := time.Duration(clustertest.EnvInt(t, "SOAK_SECONDS", 3600)) * time.Second
+	length := time.Duration(testzk.EnvInt(t, "SOAK_SECONDS", 3600)) * time.Second
 
 	cluster, status, err := localcluster.Temporary(t.Context(), localcluster.Spec{Size: 3, Fsync: true})
 	require.NoError(t, err, "start the servers")

@@ -18,6 +18,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
@@ -62,7 +63,7 @@ func TestBrokenHostDoesNotBlockHealthyHost(t *testing.T) {
 	program := filepath.Join(dir, "zooctl")
 	require.NoError(t, exec.Command("install", cmp.Or(os.Getenv("ZOOCTL_TEST_PROGRAM"), must.Get(os.Executable())(t)), program).Run(), "install zooctl")
 
-	addr := clustertest.Embedded(t, 1, func(c *server.Config) {
+	addr := testzk.Embedded(t, 1, func(c *server.Config) {
 		c.SASLUsers = map[string]string{"sick": "pw", "peer": "pw", "third": "pw"}
 	})
 	admin := must.Get(ops.Dial(t.Context(), ops.Config{

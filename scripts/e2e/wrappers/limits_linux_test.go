@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/internal/testutil/hinttest"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
@@ -136,7 +136,7 @@ func TestZooctlWarnsIfChildProcessesMayHaveRunAfterLockWasLost(t *testing.T) {
 		t.Run(wrapper, func(t *testing.T) {
 			t.Parallel()
 			f := newLockFixture(t, servers, false)
-			proxy := wiretest.NewProxy(t, clustertest.First(servers))
+			proxy := wiretest.NewProxy(t, testzk.First(servers))
 			f.start(wrapper + " zooctl -z " + proxy.Addr + " lock run $P --session-timeout 20s -- sh -c 'timeout 1h ./slow; exit' 2> stderr; touch ended")
 			f.await("ready")
 

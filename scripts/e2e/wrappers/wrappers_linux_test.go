@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/internal/testutil/hinttest"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes/runner"
 	"github.com/zooctl/zooctl/shell/ptytest"
@@ -89,7 +89,7 @@ func (s *scenario) checkStop(t *testing.T, servers string) {
 	s.run(s.command.setup)
 	line := "zooctl " + s.command.args + " " + s.stopReason.flags
 	if s.stopReason.name == leaseLost {
-		s.proxy = wiretest.NewProxy(t, clustertest.First(servers))
+		s.proxy = wiretest.NewProxy(t, testzk.First(servers))
 		line = "env ZOOCTL_SERVERS=" + s.proxy.Addr + " " + line
 	}
 
@@ -165,7 +165,7 @@ func TestWarningNamesProcessThatZooctlCannotKill(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	c := scenario{fixture: newFixture(t, servers), parent: parents[1], child: child{line: `setpriv --reuid nobody ./work "$slot"`}}
-	c.proxy = wiretest.NewProxy(t, clustertest.First(servers))
+	c.proxy = wiretest.NewProxy(t, testzk.First(servers))
 	c.launch("setpriv --bounding-set -kill zooctl -z " + c.proxy.Addr + " lock run $P --quiet --session-timeout 20s --")
 
 	c.proxy.Close()

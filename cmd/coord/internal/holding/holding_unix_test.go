@@ -16,6 +16,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -68,7 +69,7 @@ func shell(script string, args ...string) runner.Command {
 
 func holdLock(t *testing.T, servers string) *recipes.Held {
 	t.Helper()
-	held, err := recipes.Acquire(t.Context(), clustertest.Dial(t, servers), "/l", recipes.LockOptions{Data: []byte("other")})
+	held, err := recipes.Acquire(t.Context(), testzk.Dial(t, servers), "/l", recipes.LockOptions{Data: []byte("other")})
 	require.NoError(t, err)
 	t.Cleanup(held.Stop)
 	return held

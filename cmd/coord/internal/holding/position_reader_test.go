@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -37,7 +38,7 @@ func describe(t *testing.T, read positionReader) string {
 func TestLockPositionCountsClientsAhead(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	others, own := clustertest.Dial(t, servers), clustertest.Dial(t, servers)
+	others, own := testzk.Dial(t, servers), testzk.Dial(t, servers)
 
 	// A queue lists the client and the mark of each znode.
 	for name, c := range map[string]struct{ queue, want string }{
@@ -69,7 +70,7 @@ func TestLockPositionFollowsChangesWithoutReadingTheWaiters(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	proxy := wiretest.NewProxy(t, servers)
-	others, own := clustertest.Dial(t, servers), clustertest.Dial(t, proxy.Addr)
+	others, own := testzk.Dial(t, servers), testzk.Dial(t, proxy.Addr)
 
 	ann := enqueue(t, others, "/l", "ann", "-lock-")
 	enqueue(t, others, "/l", "bob", "-lock-")
@@ -99,8 +100,8 @@ func TestLockPositionIsRereadAfterAFailedRead(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	proxy := wiretest.NewProxy(t, servers)
-	own := clustertest.Dial(t, proxy.Addr)
-	enqueue(t, clustertest.Dial(t, servers), "/l", "ann", "-lock-")
+	own := testzk.Dial(t, proxy.Addr)
+	enqueue(t, testzk.Dial(t, servers), "/l", "ann", "-lock-")
 	enqueue(t, own, "/l", "me", "-lock-")
 	read := followLock(own, "/l")
 
@@ -115,7 +116,7 @@ func TestLockPositionSkipsAHolderThatLeavesDuringTheRead(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	proxy := wiretest.NewProxy(t, servers)
-	others, own := clustertest.Dial(t, servers), clustertest.Dial(t, proxy.Addr)
+	others, own := testzk.Dial(t, servers), testzk.Dial(t, proxy.Addr)
 
 	enqueue(t, others, "/l", "ann", "-lock-")
 	enqueue(t, others, "/l", "bob", "-lock-")
@@ -131,7 +132,7 @@ func TestLockPositionSkipsAHolderThatLeavesDuringTheRead(t *testing.T) {
 func TestSemaphorePositionNamesTheOldestHolder(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	others, own := clustertest.Dial(t, servers), clustertest.Dial(t, servers)
+	others, own := testzk.Dial(t, servers), testzk.Dial(t, servers)
 
 	ann := enqueue(t, others, "/s/leases", "ann", "-lease-")
 	bob := enqueue(t, others, "/s/leases", "bob", "-lease-")

@@ -16,6 +16,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -60,7 +61,7 @@ var occupy = ops.CreateOp("/g/m", nil, ops.CreateOptions{})
 func TestGroupMemberRejoinsAfterConflictingZnodeIsDeleted(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	c, messages, stopFile := clustertest.Dial(t, servers), make(chan string, 100), filepath.Join(t.TempDir(), "over")
+	c, messages, stopFile := testzk.Dial(t, servers), make(chan string, 100), filepath.Join(t.TempDir(), "over")
 
 	var wg sync.WaitGroup
 	wg.Go(func() {
@@ -87,7 +88,7 @@ func TestGroupMemberRejoinsAfterConflictingZnodeIsDeleted(t *testing.T) {
 func TestWrappedCommandIsStoppedIfJoiningGroupFails(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	must.Get(clustertest.Dial(t, servers).Multi(t.Context(), []ops.Op{ops.CreateOp("/g", nil, ops.CreateOptions{}), occupy}))(t)
+	must.Get(testzk.Dial(t, servers).Multi(t.Context(), []ops.Op{ops.CreateOp("/g", nil, ops.CreateOptions{}), occupy}))(t)
 	for _, health := range []func(context.Context) error{nil, func(context.Context) error { return nil }} {
 		m := newMembership(servers, make(chan string, 100))
 		m.Member.Health, m.Member.Every = health, time.Second

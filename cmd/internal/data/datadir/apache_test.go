@@ -20,7 +20,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -242,7 +242,7 @@ func underLoad(t *testing.T, servers []*apachetest.Server, steps func(progress f
 	}()
 
 	for range 4 {
-		c := clustertest.Dial(t, strings.Join(addresses, ","))
+		c := testzk.Dial(t, strings.Join(addresses, ","))
 		conns = append(conns, c)
 		for range 8 {
 			writers.Go(func() {

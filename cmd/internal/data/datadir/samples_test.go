@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/apachetest"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -126,7 +126,7 @@ type client struct {
 
 func dial(t *testing.T, s *apachetest.Server) client {
 	t.Helper()
-	c := clustertest.Dial(t, s.Address)
+	c := testzk.Dial(t, s.Address)
 	require.NoError(t, c.AddAuth(t.Context(), ops.Auth{Scheme: "digest", Data: []byte("ann:sample")}))
 	return client{c, t}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
@@ -29,7 +30,7 @@ type fixture struct {
 
 func newFixture(t *testing.T) *fixture {
 	servers := clustertest.Start(t, 1)
-	f := &fixture{t: t, conn: clustertest.Dial(t, servers)}
+	f := &fixture{t: t, conn: testzk.Dial(t, servers)}
 	f.Gate = &Gate{
 		Command: "rm", Ensemble: Ensemble{Servers: servers, Name: "context prod"}, Journal: journal.New(t.TempDir()),
 		Notice: func(string) {}, Warn: func(string) {}, Progress: NoProgress, Do: func(work Work) error { return work(t.Context(), f.conn) },

@@ -7,13 +7,14 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
 func newKeeperOperator(t *testing.T) *operator {
 	t.Helper()
-	server := clustertest.Dial(t, clustertest.Start(t, 1)).Server()
+	server := testzk.Dial(t, clustertest.Start(t, 1)).Server()
 	return newOperator(t, faultproxy.New(t, server, faultproxy.Keeper(true)).Addr)
 }
 

@@ -24,6 +24,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -90,7 +91,7 @@ func TestDryRunListsSameChangesAsRealRun(t *testing.T) {
 
 	m := newDryRunModel(t)
 	changing := make(map[dryRunCase]bool)
-	for round := range clustertest.EnvInt(t, "DRY_RUN_ROUNDS", rounds) {
+	for round := range testzk.EnvInt(t, "DRY_RUN_ROUNDS", rounds) {
 		for _, i := range m.random.Perm(len(dryRunCases)) {
 			line := dryRunCases[i]
 			if line.within != "" && round > 0 { // the queue commands use no random paths, so one round is enough
@@ -137,7 +138,7 @@ func TestComparisonWithRealRunFindsChangesThatDryRunOmitted(t *testing.T) {
 type dryRunModel struct{ *model }
 
 func newDryRunModel(t *testing.T) dryRunModel {
-	seed := clustertest.EnvInt(t, "DRY_RUN_SEED", 1)
+	seed := testzk.EnvInt(t, "DRY_RUN_SEED", 1)
 	m := dryRunModel{&model{operator: newOperator(t, clustertest.Start(t, 1)), random: rand.New(rand.NewPCG(uint64(seed), 0))}}
 	require.NoError(t, os.Mkdir(filepath.Join(m.home, "files"), 0o700))
 	return m

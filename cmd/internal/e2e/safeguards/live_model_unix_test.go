@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -33,13 +34,13 @@ type liveModel struct {
 // forEachLiveTree calls the check function several times for each command line, each time with a new random znode tree.
 // The perms argument of that function gives the ACL permissions of one parent znode in the tree, such as "rwa".
 func forEachLiveTree(t *testing.T, lines []string, check func(m *liveModel, line, perms string)) {
-	seed := uint64(clustertest.EnvInt(t, "LIVE_SEED", 1))
+	seed := uint64(testzk.EnvInt(t, "LIVE_SEED", 1))
 	m := &liveModel{
 		model:       &model{operator: newOperator(t, clustertest.Start(t, 1)), random: rand.New(rand.NewPCG(seed, 0))},
 		churnRandom: rand.New(rand.NewPCG(seed, 1)),
 	}
 
-	for round := range clustertest.EnvInt(t, "LIVE_ROUNDS", 4) {
+	for round := range testzk.EnvInt(t, "LIVE_ROUNDS", 4) {
 		perms := []string{"cdrwa", "rwa", "crwa", "drwa"}[round%4]
 		for i, line := range lines {
 			// To save time, each line meets only every second set of permissions, except in nightly runs.

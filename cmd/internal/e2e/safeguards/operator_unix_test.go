@@ -22,7 +22,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
@@ -40,7 +40,7 @@ type operator struct {
 
 func newOperator(t *testing.T, servers string) *operator {
 	t.Helper()
-	root, err := clustertest.Dial(t, servers).Create(t.Context(), "/gate-", nil, ops.CreateOptions{Sequential: true})
+	root, err := testzk.Dial(t, servers).Create(t.Context(), "/gate-", nil, ops.CreateOptions{Sequential: true})
 	require.NoError(t, err)
 	other, err := ops.Dial(t.Context(), ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: testwait.Timeout, Chroot: root})
 	require.NoError(t, err)

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -27,7 +28,7 @@ import (
 func TestRandomChangesCanBeUndone(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
-	seed := clustertest.EnvInt(t, "GATE_SEED", 1)
+	seed := testzk.EnvInt(t, "GATE_SEED", 1)
 	m := &model{operator: newOperator(t, clustertest.Start(t, 1)), random: rand.New(rand.NewPCG(uint64(seed), 0))}
 	defer func() {
 		t.Logf("GATE_SEED=%d: %d undone, %d refused; the last steps:\n%s", seed, m.undone, m.refused, strings.Join(m.log[max(0, len(m.log)-6):], "\n"))
@@ -37,7 +38,7 @@ func TestRandomChangesCanBeUndone(t *testing.T) {
 	if testkind.Nightly() {
 		steps = 150
 	}
-	steps = clustertest.EnvInt(t, "GATE_STEPS", steps)
+	steps = testzk.EnvInt(t, "GATE_STEPS", steps)
 	for range steps {
 		m.step()
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -22,7 +23,7 @@ func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 // cannot find them all, so it excludes only a placeholder that is a direct child of the subtree's root.
 func TestZnodeCountOmitsZnodesThatZooctlCreatesForItself(t *testing.T) {
 	t.Parallel()
-	conn := clustertest.Dial(t, clustertest.Start(t, 1))
+	conn := testzk.Dial(t, clustertest.Start(t, 1))
 
 	for root, c := range map[string]struct {
 		names, want int
@@ -49,7 +50,7 @@ func TestZnodeCountOmitsZnodesThatZooctlCreatesForItself(t *testing.T) {
 
 func TestPrefetchChangesNoCountAndNoError(t *testing.T) {
 	t.Parallel()
-	direct, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
+	direct, ctx := testzk.Dial(t, clustertest.Start(t, 1)), t.Context()
 	const keeper = "/" + recipelayout.Placeholder
 
 	created := []string{"/leaf", "/flat", "/flat/a", "/flat" + keeper, "/denied", "/part", "/part/denied", "/part/denied/a", "/wide", "/wide/a"}
@@ -84,7 +85,7 @@ func TestPrefetchChangesNoCountAndNoError(t *testing.T) {
 	want := countAll(&Counter{Walkable: budget}, direct)
 
 	proxy := wiretest.NewProxy(t, direct.Server())
-	conn := clustertest.Dial(t, proxy.Addr)
+	conn := testzk.Dial(t, proxy.Addr)
 	counter := &Counter{Walkable: budget}
 	require.NoError(t, counter.Prefetch(ctx, conn, paths), "Prefetch")
 

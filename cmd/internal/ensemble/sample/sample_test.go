@@ -14,6 +14,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -27,7 +28,7 @@ func create(t *testing.T, conn *ops.Conn, path, value string) {
 
 func TestChildrenReturnsTheNamesBelowAllMatches(t *testing.T) {
 	t.Parallel()
-	conn := clustertest.Dial(t, clustertest.Start(t, 1))
+	conn := testzk.Dial(t, clustertest.Start(t, 1))
 	for _, path := range []string{"/t/a/parts/0/state", "/t/b/parts/1", "/t/b/x[1]", "/t/leaf", "/t/private/hidden", "/literal/*/own", "/literal/b/other"} {
 		create(t, conn, path, "")
 	}
@@ -57,8 +58,8 @@ func TestRequestsDoNotGrowWithTheTree(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 
-	server := clustertest.First(clustertest.Start(t, 1))
-	direct := clustertest.Dial(t, server)
+	server := testzk.First(clustertest.Start(t, 1))
+	direct := testzk.Dial(t, server)
 
 	var writes []wire.MultiOp
 	add := func(value string, format string, args ...any) {
@@ -78,7 +79,7 @@ func TestRequestsDoNotGrowWithTheTree(t *testing.T) {
 	}
 
 	proxy := wiretest.NewProxy(t, server)
-	conn := clustertest.Dial(t, proxy.Addr)
+	conn := testzk.Dial(t, proxy.Addr)
 	check := func(what, want string, limit int, read func() ([]string, error)) {
 		proxy.Counts()
 		began := time.Now()
@@ -107,7 +108,7 @@ func TestRequestsDoNotGrowWithTheTree(t *testing.T) {
 
 func TestFieldsReadsPlainAndCompressedValues(t *testing.T) {
 	t.Parallel()
-	conn := clustertest.Dial(t, clustertest.Start(t, 1))
+	conn := testzk.Dial(t, clustertest.Start(t, 1))
 	compress := func(text string) string {
 		var b bytes.Buffer
 		w := gzip.NewWriter(&b)

@@ -17,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/must"
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
@@ -27,7 +28,7 @@ import (
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
 func connect(t *testing.T) *ops.Conn {
-	return clustertest.Dial(t, clustertest.Embedded(t, 1, func(*server.Config) {}))
+	return testzk.Dial(t, testzk.Embedded(t, 1, func(*server.Config) {}))
 }
 
 // ids expands the placeholders in test cases: H1 to H3 become UUIDs without hyphens, U1 to U3 become UUIDs with
@@ -206,7 +207,7 @@ func collectAndCountReads(t *testing.T, c *ops.Conn, root string) (report *statu
 		}
 		return faultproxy.Fate{}
 	}})
-	report = collect(t, clustertest.Dial(t, proxy.Addr), root, 0)
+	report = collect(t, testzk.Dial(t, proxy.Addr), root, 0)
 	return report, int(inMulti.Load()), int(alone.Load())
 }
 
@@ -277,5 +278,5 @@ func TestStatusReportsNewHolderAfterConcurrentLockHandover(t *testing.T) {
 		return faultproxy.Fate{}
 	}})
 
-	assert.Equal(t, "l lock held holders:[next] waiters:0", summarize(t, "", collect(t, clustertest.Dial(t, proxy.Addr), "/l", 0).Jobs), "lock status after the handover")
+	assert.Equal(t, "l lock held holders:[next] waiters:0", summarize(t, "", collect(t, testzk.Dial(t, proxy.Addr), "/l", 0).Jobs), "lock status after the handover")
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -17,7 +18,7 @@ func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
 func TestPermitHoldersNamesEveryHolderAndNoWaiter(t *testing.T) {
 	t.Parallel()
-	conn := clustertest.Dial(t, clustertest.Start(t, 1))
+	conn := testzk.Dial(t, clustertest.Start(t, 1))
 
 	// The clients in taken have persistent permits. Those in ephemeral follow them.
 	for name, c := range map[string]struct{ limit, taken, ephemeral, want string }{

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -20,13 +21,13 @@ func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 // yields those events without passing them to the Apply callback.
 func TestWatchCallbackCanBeSkippedForPreexistingZnodes(t *testing.T) {
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	create := func(path string) {
 		must.Get(conn.Create(t.Context(), path, nil, ops.CreateOptions{}))(t)
 	}
 	create("/a")
 
-	dial := func(context.Context, int64) (*ops.Conn, error) { return clustertest.Dial(t, servers), nil }
+	dial := func(context.Context, int64) (*ops.Conn, error) { return testzk.Dial(t, servers), nil }
 	w, err := watch.Open(t.Context(), dial, watch.Options{Paths: []string{"/a"}, Recursive: true, Initial: true})
 	require.NoError(t, err)
 	defer w.Close()

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -54,7 +55,7 @@ func TestReconcileLoopRunsAgainWhenFileOrZnodeChanges(t *testing.T) {
 	runSteps(t, Config{File: dir}, func() error { return os.WriteFile(filepath.Join(dir, "a"), nil, 0o600) }, succeed)
 
 	servers := clustertest.Start(t, 1)
-	conn := clustertest.Dial(t, servers)
+	conn := testzk.Dial(t, servers)
 	dial := func(ctx context.Context, seen int64) (*ops.Conn, error) {
 		return ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: testwait.Timeout, Seen: seen})
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/data/location"
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -45,7 +46,7 @@ func (e *ensemble) Gate() (*mutation.Gate, error) {
 
 func newEnsemble(t *testing.T) *ensemble {
 	t.Chdir(t.TempDir())
-	return &ensemble{t: t, conn: clustertest.Dial(t, clustertest.Start(t, 1))}
+	return &ensemble{t: t, conn: testzk.Dial(t, clustertest.Start(t, 1))}
 }
 
 func (e *ensemble) locations(from, to string) (_, _ location.Location) {

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -17,8 +18,8 @@ func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
 func TestClickHouseKeeperEmulatorIncrementsParentCversionOnSetData(t *testing.T) {
 	t.Parallel()
-	server := clustertest.Dial(t, clustertest.Start(t, 1)).Server()
-	conn := clustertest.Dial(t, faultproxy.New(t, server, faultproxy.Keeper(true)).Addr)
+	server := testzk.Dial(t, clustertest.Start(t, 1)).Server()
+	conn := testzk.Dial(t, faultproxy.New(t, server, faultproxy.Keeper(true)).Addr)
 	parent := must.Get(conn.Create(t.Context(), "/parent-", nil, ops.CreateOptions{Sequential: true}))(t)
 
 	child := must.Get(conn.Create(t.Context(), parent+"/a", nil, ops.CreateOptions{}))(t)

@@ -1,7 +1,8 @@
-package clustertest
+// Package testzk starts embedded servers and opens sessions for zooctl's own tests. Package clustertest has the
+// helpers that other programs need too.
+package testzk
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"strconv"
@@ -13,10 +14,6 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
-
-// Patience is the timeout for conditions that a test expects to become true. It is long enough for very slow
-// machines.
-const Patience = testwait.Timeout
 
 // Shortest is a session timeout below the minimum, so the servers grant their minimum.
 const Shortest = time.Millisecond
@@ -54,24 +51,6 @@ func Dial(t testing.TB, servers string, timeout ...time.Duration) *ops.Conn {
 	}
 	t.Cleanup(func() { _ = c.Close() }) // the session expires anyway
 	return c
-}
-
-// Until polls ok until it returns true, and fails the test after [Patience]. The what argument describes the
-// condition in the failure message.
-func Until(t testing.TB, what string, ok func() bool) {
-	t.Helper()
-	testwait.Until(t, what, ok)
-}
-
-// Children returns the children of a znode after a sync. A missing znode counts as having no children,
-// because the server may have deleted it as an empty container.
-func Children(t testing.TB, c *ops.Conn, path string) []string {
-	t.Helper()
-	names, err := c.FreshChildren(t.Context(), path)
-	if err != nil && !errors.Is(err, ops.ErrNoNode) {
-		t.Fatal(err)
-	}
-	return names
 }
 
 // Watches returns the number of watches on all servers.
