@@ -16,7 +16,7 @@ const closeOthers hints.Hint = "{path} is open to every client: --default-acl ap
 
 // DefaultACL returns the ACL that a znode at path, and any missing parents, would get if created without an
 // explicit ACL. It reads the ACL of the parent, unless [Config.DefaultACL] decides the result.
-func (c *Conn) DefaultACL(ctx context.Context, path string) ([]wire.ACL, error) {
+func (c *Conn) DefaultACL(ctx context.Context, path string) ([]ACL, error) {
 	if err := CheckPath(path + "0"); err != nil { // path may be the prefix of a sequential znode
 		return nil, wrapError("create", path, err)
 	}

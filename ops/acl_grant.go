@@ -33,7 +33,7 @@ func ACLNames(e ACL, id wire.Identity) bool {
 // GrantedPerms returns the permissions that an ACL gives to a session. own comes from [Conn.Identities] and
 // reported from [Conn.WhoAmI]; either may be nil. An auth entry counts as the session's own, because servers
 // replace it with the identities of the session that writes it.
-func GrantedPerms(acl, own []ACL, reported []wire.Identity) (perms wire.Perm) {
+func GrantedPerms(acl, own []ACL, reported []wire.Identity) (perms Perm) {
 	if slices.ContainsFunc(reported, func(id wire.Identity) bool { return id.Scheme == "super" }) {
 		return wire.PermAll
 	}

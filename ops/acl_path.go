@@ -24,7 +24,7 @@ func (p pathACL) equal(o pathACL) bool {
 func isOpenACL(acl []wire.ACL) bool { return WorldPerms(acl) == wire.PermAll }
 
 // WorldPerms returns the permissions that an ACL gives to every client.
-func WorldPerms(acl []wire.ACL) (perms wire.Perm) {
+func WorldPerms(acl []ACL) (perms Perm) {
 	for _, e := range acl {
 		if e.Scheme == "world" {
 			perms |= e.Perms

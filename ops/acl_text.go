@@ -17,7 +17,7 @@ var permLetters = []struct {
 }{{'c', wire.PermCreate}, {'d', wire.PermDelete}, {'r', wire.PermRead}, {'w', wire.PermWrite}, {'a', wire.PermAdmin}}
 
 // FormatPerms writes permissions as letters: "cdrwa" is all of them.
-func FormatPerms(perms wire.Perm) string {
+func FormatPerms(perms Perm) string {
 	var b []byte
 	for _, p := range permLetters {
 		if perms&p.perm != 0 {
@@ -44,11 +44,11 @@ letters:
 }
 
 // FormatACL formats an ACL entry, for example as "world:anyone:cdrwa".
-func FormatACL(e wire.ACL) string { return e.Scheme + ":" + e.ID + ":" + FormatPerms(e.Perms) }
+func FormatACL(e ACL) string { return e.Scheme + ":" + e.ID + ":" + FormatPerms(e.Perms) }
 
 // ParseACL parses the output of [FormatACL]. If the permissions are omitted, the entry grants all
 // permissions.
-func ParseACL(s string) (wire.ACL, error) {
+func ParseACL(s string) (ACL, error) {
 	scheme, id, ok := strings.Cut(s, ":")
 	if !ok || scheme == "" {
 		return wire.ACL{}, fmt.Errorf("%w: %q is not SCHEME:ID:PERMISSIONS", ErrInvalidACL, s)
@@ -76,7 +76,7 @@ func ParseACL(s string) (wire.ACL, error) {
 // ParseFormattedACL is like [ParseACL] for an entry that is expected to end with its permissions. It
 // therefore also accepts an empty permission list, and entries such as "ip:::1:a", whose permissions could be
 // the last group of an IPv6 address.
-func ParseFormattedACL(s string) (wire.ACL, error) {
+func ParseFormattedACL(s string) (ACL, error) {
 	scheme, rest, _ := strings.Cut(s, ":")
 	if i := strings.LastIndexByte(rest, ':'); scheme != "" && i >= 0 {
 		id, letters := rest[:i], rest[i+1:]

@@ -8,7 +8,7 @@ import (
 
 // Identities returns an ACL entry with all permissions for each digest identity of the session. For other
 // schemes, the client does not know the id.
-func (c *Conn) Identities() []wire.ACL {
+func (c *Conn) Identities() []ACL {
 	var all []wire.ACL
 	for _, a := range c.currentAuth() {
 		if user, password, ok := strings.Cut(string(a.Data), ":"); ok && a.Scheme == "digest" {

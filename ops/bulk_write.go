@@ -16,7 +16,7 @@ func (c *Conn) batchBytes() int { return min(maxBatchBytes, c.cfg.MaxBuffer/2) }
 
 // Batches splits writes into transactions of up to 256 KiB, preserving their order. A larger write gets its
 // own batch.
-func (c *Conn) Batches(writes []wire.MultiOp) [][]wire.MultiOp {
+func (c *Conn) Batches(writes []Op) [][]Op {
 	var batches [][]wire.MultiOp
 	for len(writes) > 0 {
 		n := c.batchLength(len(writes), func(i int) []wire.MultiOp { return c.withChroot(writes[i : i+1]) })
@@ -27,7 +27,7 @@ func (c *Conn) Batches(writes []wire.MultiOp) [][]wire.MultiOp {
 
 // BatchLength returns how many leading groups fit in one batch of the size that [Conn.Batches] uses. It never
 // splits a group, and it accounts for the ACLs that new znodes inherit from the recipe.
-func (r *Recipe) BatchLength(ctx context.Context, groups [][]wire.MultiOp) int {
+func (r *Recipe) BatchLength(ctx context.Context, groups [][]Op) int {
 	if len(groups) <= 1 {
 		return len(groups)
 	}
@@ -76,7 +76,7 @@ func maxEncodedSize(w wire.MultiOp) int {
 // Commit applies a batch of writes atomically. It sends a single set or persistent create as a plain request,
 // because the largest values do not fit in a multi. If a value and its ACL together are too large for a
 // create, Commit creates an empty znode and then sets the value. That case is not atomic.
-func (c *Conn) Commit(ctx context.Context, batch []wire.MultiOp) (err error) {
+func (c *Conn) Commit(ctx context.Context, batch []Op) (err error) {
 	return c.commit(ctx, nil, batch)
 }
 

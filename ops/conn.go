@@ -72,13 +72,13 @@ type Config struct {
 	// Dial calls it only if Starting is set, and later than that if ConnectTimeout is long.
 	NoServer func(error)
 
-	ReadOnly   bool       // reject writes locally, and let Dial fall back to a server in read-only mode
-	Name       string     // ensemble name for use in messages
-	Trace      io.Writer  // receives a line per request: operation, path, duration and outcome, but no values
-	Seen       int64      // if not 0, use only servers that have applied this zxid
-	MaxBuffer  int        // the servers' jute.maxbuffer in bytes; defaults to [MaxRequest]
-	DefaultACL []wire.ACL // for znodes created without an ACL; for nil, see [Conn.InheritsACL]
-	ParentACL  bool       // always copy the parent's ACL, even a public one, instead of using DefaultACL
+	ReadOnly   bool      // reject writes locally, and let Dial fall back to a server in read-only mode
+	Name       string    // ensemble name for use in messages
+	Trace      io.Writer // receives a line per request: operation, path, duration and outcome, but no values
+	Seen       int64     // if not 0, use only servers that have applied this zxid
+	MaxBuffer  int       // the servers' jute.maxbuffer in bytes; defaults to [MaxRequest]
+	DefaultACL []ACL     // for znodes created without an ACL; for nil, see [Conn.InheritsACL]
+	ParentACL  bool      // always copy the parent's ACL, even a public one, instead of using DefaultACL
 
 	// OnMessage, if set, receives warnings, for example about the ACLs of new znodes or about Kerberos
 	// tickets. It may be called from any goroutine, and more than once with the same warning.

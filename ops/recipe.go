@@ -4,8 +4,6 @@ import (
 	"context"
 	"sync"
 	"time"
-
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // Recipe wraps a session for use by a lock, queue or other recipe. Znodes that it creates below the recipe's
@@ -55,26 +53,26 @@ func (r *Recipe) CreateProtected(ctx context.Context, prefix, guid string, data 
 }
 
 // Commit is like [Conn.Commit], but applies the recipe's ACL.
-func (r *Recipe) Commit(ctx context.Context, batch []wire.MultiOp) error {
+func (r *Recipe) Commit(ctx context.Context, batch []Op) error {
 	return r.commit(ctx, r.scope, batch)
 }
 
 // Multi is like [Conn.Multi], but applies the recipe's ACL.
-func (r *Recipe) Multi(ctx context.Context, ops []wire.MultiOp) ([]wire.MultiResult, error) {
+func (r *Recipe) Multi(ctx context.Context, ops []Op) ([]OpResult, error) {
 	return r.multi(ctx, r.scope, ops)
 }
 
 // MultiThenChildren is like [Conn.MultiThenChildren], but applies the recipe's ACL.
 //
 // Most programs want [Recipe.Multi].
-func (r *Recipe) MultiThenChildren(ctx context.Context, ops []wire.MultiOp, paths ...string) ([]wire.MultiResult, [][]string, error) {
+func (r *Recipe) MultiThenChildren(ctx context.Context, ops []Op, paths ...string) ([]OpResult, [][]string, error) {
 	return r.multiThenChildren(ctx, r.scope, ops, paths...)
 }
 
 // MultiThenGet is like [Conn.MultiThenGet], but applies the recipe's ACL.
 //
 // Most programs want [Recipe.Multi].
-func (r *Recipe) MultiThenGet(ctx context.Context, ops []wire.MultiOp, path string) ([]wire.MultiResult, []byte, Stat, error) {
+func (r *Recipe) MultiThenGet(ctx context.Context, ops []Op, path string) ([]OpResult, []byte, Stat, error) {
 	return r.multiThenGet(ctx, r.scope, ops, path, nil)
 }
 

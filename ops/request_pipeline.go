@@ -36,7 +36,7 @@ func (c *Conn) FreshChildren(ctx context.Context, path string) ([]string, error)
 // create2 is sent as a plain request. The list is nil for a path that could not be read.
 //
 // Most programs want [Conn.Multi].
-func (c *Conn) MultiThenChildren(ctx context.Context, ops []wire.MultiOp, paths ...string) ([]wire.MultiResult, [][]string, error) {
+func (c *Conn) MultiThenChildren(ctx context.Context, ops []Op, paths ...string) ([]OpResult, [][]string, error) {
 	return c.multiThenChildren(ctx, nil, ops, paths...)
 }
 
@@ -53,7 +53,7 @@ func (c *Conn) multiThenChildren(ctx context.Context, scope *recipeScope, ops []
 // could not be read. Concurrent calls count towards the session's limit on bulk-read replies in flight.
 //
 // Most programs want [Conn.Multi].
-func (c *Conn) MultiThenGet(ctx context.Context, ops []wire.MultiOp, path string) ([]wire.MultiResult, []byte, Stat, error) {
+func (c *Conn) MultiThenGet(ctx context.Context, ops []Op, path string) ([]OpResult, []byte, Stat, error) {
 	return c.multiThenGet(ctx, nil, ops, path, nil)
 }
 
@@ -61,7 +61,7 @@ func (c *Conn) MultiThenGet(ctx context.Context, ops []wire.MultiOp, path string
 // zero, the channel may never receive an event.
 //
 // Most programs want [Recipe.Multi] and [Conn.GetW].
-func (r *Recipe) MultiThenGetW(ctx context.Context, ops []wire.MultiOp, path string) ([]byte, Stat, <-chan Event, error) {
+func (r *Recipe) MultiThenGetW(ctx context.Context, ops []Op, path string) ([]byte, Stat, <-chan Event, error) {
 	w := r.newWatcher(ctx, path)
 	_, data, stat, err := r.multiThenGet(ctx, r.scope, ops, path, w)
 	return data, stat, w.events, err
@@ -89,7 +89,7 @@ func (c *Conn) multiThenGet(ctx context.Context, scope *recipeScope, ops []wire.
 // only a Czxid, and only if the Pzxid of a parent in lists confirms it.
 //
 // Most programs want [Recipe.Multi].
-func (r *Recipe) CreateThenRead(ctx context.Context, creates []wire.MultiOp, lists, values []string) ([]wire.MultiResult, []Found, error) {
+func (r *Recipe) CreateThenRead(ctx context.Context, creates []Op, lists, values []string) ([]OpResult, []Found, error) {
 	if len(creates) > 1 && r.features.knownKind() == kindUnknown {
 		creates = slices.Clone(creates)
 		for i := range creates {

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/zk/zpath"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // ScanOptions selects the znodes of a scan and the data that it reads.
@@ -33,7 +32,7 @@ type Visit struct {
 	Path  string
 	Depth int // 0 is the root
 	Found
-	ACL []wire.ACL
+	ACL []ACL
 }
 
 // Scan visits the subtree at root, parents before children and siblings sorted by name (but see "Context

@@ -18,7 +18,7 @@ type CreateOptions struct {
 	// TTL is the time after which the servers delete the znode if it has no children and its data has not
 	// changed; 0 is never. The servers must have extendedTypesEnabled.
 	TTL time.Duration
-	ACL []wire.ACL // nil selects the default ACL; see [Config] and [Recipe]
+	ACL []ACL // nil selects the default ACL; see [Config] and [Recipe]
 
 	// NullData stores nil data as null, which ZooKeeper distinguishes from empty data.
 	NullData bool

@@ -40,7 +40,7 @@ func (r bulkReader) hidePlaceholders(ctx context.Context, all []*Visit) error {
 // MultiWithKeepers is like [Conn.Multi], but can delete a znode whose only child is a placeholder (a
 // "keeper"; see [ScanOptions.HideKeepers]). The placeholder is deleted in the same transaction. Indexes in
 // results and errors refer to txn.
-func (c *Conn) MultiWithKeepers(ctx context.Context, txn []Op) ([]wire.MultiResult, error) {
+func (c *Conn) MultiWithKeepers(ctx context.Context, txn []Op) ([]OpResult, error) {
 	sent, added := txn, make([]bool, len(txn))
 	for {
 		results, err := c.Multi(ctx, sent)
