@@ -102,6 +102,11 @@ func closeFDs(fds ...int) {
 // [Options].Answers. The wait status cannot tell, because a signalled process can take long to exit on a busy
 // machine. The sentinel is therefore asked for an answer, which it cannot give while such a signal is pending.
 func (s *Sentinel) IsUnsignalled() bool {
+	// Waking the sentinel would add about a tenth to the CPU time of a worker's short job.
+	if s.isAsleep() {
+		return true
+	}
+
 	_ = syscall.Kill(s.PID, syscall.SIGCONT) // a stopped sentinel would never answer
 	if _, err := syscall.Write(s.stdinFD, []byte("?\n")); err != nil {
 		return false
