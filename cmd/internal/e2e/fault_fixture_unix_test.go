@@ -80,8 +80,8 @@ type runResult struct {
 	ephemerals   int
 }
 
-// varying matches IDs, addresses and times, which differ between runs.
-var varying = regexp.MustCompile(`[0-9a-f-]{20,}|[A-Z2-7]{26}|(?m)^.*(zxid|time|127\.0\.0\.1|\d\d:\d\d:\d\d).*$`)
+// varying matches IDs, addresses, chroots and times, which differ between runs.
+var varying = regexp.MustCompile(`[0-9a-f-]{20,}|[A-Z2-7]{26}|(?m)^.*(zxid|time|chroot: |127\.0\.0\.1|\d\d:\d\d:\d\d).*$`)
 
 // zooctlOrScript returns a command that runs zooctl with the arguments in "words". If there are no arguments, the
 // command runs the given shell script instead.
