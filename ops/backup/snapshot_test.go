@@ -282,11 +282,11 @@ func TestStableExportSucceedsAlthoughEveryRoundTripHasAWrite(t *testing.T) {
 	for name, prepare := range map[string]func(*busyTree){
 		"same znodes": steadyWriter,
 		"alternating znodes": func(b *busyTree) {
-			// Each znode changes in two rounds out of three, so a round must also read the one that is not owed.
-			paths := []string{b.root + "/a", b.root + "/b", b.root + "/e"}
-			b.beforeEach = onRead(func(n int) {
-				b.commit(ops.SetOp(paths[n%3], nil, ops.Any), ops.SetOp(paths[(n+1)%3], nil, ops.Any))
-			})
+			// Each transaction writes the owed znode again, and makes the next one owed. So a round must also read
+			// znodes that are not owed.
+			paths := []string{"/a", "/b", "/c", "/c/d", "/e", "/z/z"}
+			write := func(n int) ops.Op { return ops.SetOp(b.root+paths[n%len(paths)], nil, ops.Any) }
+			b.beforeEach = onRead(func(n int) { b.commit(write(n), write(n+1)) })
 		},
 		"numbered names": func(b *busyTree) { b.beforeEach = onRead(func(n int) { b.rotate("/b/item-%06d", n) }) },
 		"reused names": func(b *busyTree) {
