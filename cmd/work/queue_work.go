@@ -3,6 +3,7 @@ package work
 import (
 	"cmp"
 	"context"
+	"errors"
 
 	"github.com/spf13/cobra"
 
@@ -108,12 +109,14 @@ func runQueueWorker(a *cli.App, cmd *cobra.Command, path string, flags queueFlag
 	}
 
 	err = queue.Serve(ctx, dial, flags.location(path), run, opts)
-	if err != nil || !opts.Drain || acceptCtx.Err() == nil {
-		return hintIfPool(cmd, path, wrapQueueError(cmd, path, err), runPoolTasks)
+	result := hintIfPool(cmd, path, wrapQueueError(cmd, path, err), runPoolTasks)
+	hasFailed := err != nil && !errors.Is(err, queue.ErrDeadLetter)
+	if hasFailed || !opts.Drain || acceptCtx.Err() == nil {
+		return result
 	}
 
 	// A signal has interrupted --until-empty. The result depends on whether the work was finished anyway.
-	return interruptedBatchResult(ctx, a, sessions, func(ctx context.Context, conn *ops.Conn) bool {
+	interruption := interruptedBatchResult(ctx, a, sessions, func(ctx context.Context, conn *ops.Conn) bool {
 		q, err := queue.Open(conn, flags.location(path))
 		if err != nil {
 			return false
@@ -126,4 +129,5 @@ func runQueueWorker(a *cli.App, cmd *cobra.Command, path string, flags queueFlag
 		halted := opts.Halt && n.Dead != 0
 		return n.Items == 0 && !halted
 	})
+	return cmp.Or(interruption, result)
 }
