@@ -28,7 +28,7 @@ func TestInterruptedFaultInjectionRunPrintsPartialResults(t *testing.T) {
 		zooctl create /a || exit 1
 		zooctl create /slow || sleep 0.5
 		zooctl create /b || { touch "$HOME/hanging"; sleep 1000; }`
-	w := cmdtest.StartOnTerminal(t, "cluster", "run", "--sweep=error NoAuth", "--timeout=1h", "--", "sh", "-ec", script)
+	w := cmdtest.StartOnTerminal(t, "cluster", "run", "--sweep=error NoAuth create", "--timeout=1h", "--", "sh", "-ec", script)
 	w.Expect("failed create /a")
 	w.Expect("left), runs to go: 1")
 	w.Until("the third run hangs", func() bool {
