@@ -533,6 +533,7 @@ func TestExportLeavesTheWatchesOfItsCallerAlone(t *testing.T) {
 
 	export(t, c, "/watched", backup.ExportOptions{})
 	require.Equal(t, 1, proxy.Peek()[wire.OpAddWatch], "addWatch requests")
+	require.Equal(t, 1, proxy.Peek()[wire.OpCloseSession], "closeSession requests")
 
 	must.Get(c.Set(t.Context(), "/watched", nil, ops.Any))(t)
 	assert.Equal(t, "changed", (<-changed).Type, "event of the caller's watch")
