@@ -36,7 +36,7 @@ func (a *App) RunFlags(cmd *cobra.Command, leftovers runner.Survivors) {
 }
 
 // LeftoversFlag adds --leftovers to a command that runs a program. [Child] applies it.
-func LeftoversFlag(_ *App, cmd *cobra.Command) { addLeftoversFlag(cmd, runner.SurvivorsWarn) }
+func LeftoversFlag(cmd *cobra.Command) { addLeftoversFlag(cmd, runner.SurvivorsWarn) }
 
 func addLeftoversFlag(cmd *cobra.Command, byDefault runner.Survivors) {
 	cmd.Flags().Var(spec.OneOf(&byDefault, leftoversValues...), "leftovers", "`fail|warn|wait|kill|leave`: what happens to processes that outlive the command")

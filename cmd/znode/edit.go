@@ -52,7 +52,7 @@ and prints the file name.`,
 		},
 	}
 
-	cli.LeftoversFlag(a, cmd)
+	cli.LeftoversFlag(cmd)
 
 	return cmd
 }

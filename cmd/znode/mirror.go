@@ -114,7 +114,7 @@ Exit codes:
 	cmd.Flags().Var((*fileMode)(&m.mirrorOpts.Mode), "mode", "set file permissions to the octal `MODE`, and give directories corresponding permissions")
 	m.onChange.register(cmd)
 	spec.RateFlag(cmd)
-	cli.LeftoversFlag(a, cmd)
+	cli.LeftoversFlag(cmd)
 
 	return cmd
 }

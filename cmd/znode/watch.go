@@ -102,7 +102,7 @@ Exit codes:
 	spec.IgnoredFlag(f, "follow", "f") // accepted for users who type "zooctl tail -f"
 	w.onChange.register(cmd)
 	spec.RateFlag(cmd)
-	cli.LeftoversFlag(a, cmd)
+	cli.LeftoversFlag(cmd)
 
 	return cmd
 }
