@@ -9,15 +9,18 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
-// checkRelativePaths handles the relative paths of a znode command outside the shell, where there is no current
-// znode. It rejects them if the command writes. Recipes are exempt, because the name of a lock means the same for all
+// HasCurrentZnode reports whether commands run in the shell or in browse, where relative paths have a known start.
+func (s *ShellState) HasCurrentZnode() bool { return s.InShell || s.Interactive }
+
+// checkRelativePaths handles the relative paths of a znode command if there is no current znode.
+// It rejects them if the command writes. Recipes are exempt, because the name of a lock means the same for all
 // of its users.
 func (a *App) checkRelativePaths(cmd *cobra.Command, args []string) error {
 	top := cmd
 	for top.GroupID == "" && top.HasParent() {
 		top = top.Parent()
 	}
-	if a.Shell.InShell || top.GroupID != GroupZnode {
+	if a.Shell.HasCurrentZnode() || top.GroupID != GroupZnode {
 		return nil
 	}
 

@@ -96,7 +96,7 @@ func (f *findFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	switch {
 	case err != nil:
 		return err
-	case len(roots) == 0 && !a.Shell.InShell: // the path may come from an unset variable
+	case len(roots) == 0 && !a.Shell.HasCurrentZnode(): // the path may come from an unset variable
 		return &cli.Failure{Op: "find", Err: &cli.UsageError{Reason: "specify the PATH to search", Hint: findEverywhere.With()}}
 	case f.delete && argv != nil:
 		return cli.UsageErrorf(cmd, "--delete and a command cannot be used together")

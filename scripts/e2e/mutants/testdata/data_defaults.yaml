@@ -44,7 +44,7 @@
 
 - promise: A transaction outside the shell needs absolute paths.
   file: cmd/znode/txn.go
-  old: 'err != nil && !a.Shell.InShell'
+  old: 'err != nil && !a.Shell.HasCurrentZnode()'
   new: 'err != nil && false'
   package: ./cmd
   test: TestCommandsSuggestedByErrorMessagesCanBeRun/relative_paths
@@ -58,7 +58,7 @@
 
 - promise: find needs a path outside the shell.
   file: cmd/znode/find.go
-  old: 'len(roots) == 0 && !a.Shell.InShell'
+  old: 'len(roots) == 0 && !a.Shell.HasCurrentZnode()'
   new: 'false'
   package: ./cmd
   test: TestCommandsSuggestedByErrorMessagesCanBeRun/relative_paths
