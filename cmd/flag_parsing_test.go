@@ -106,6 +106,7 @@ func (g lineGenerator) invocation() invocation {
 		}
 		switch {
 		case g.IntN(odds) > 0, f.Name == "regexp": // never pick grep's --regexp, which changes the number of arguments
+		case f.Name == "timeout" && spec.WaitsByDefault(g.cmd): // it means -w after the command's name, but not before
 		case f.NoOptDefVal != "":
 			m.flags[f.Name] = g.oneOf(f.NoOptDefVal, f.NoOptDefVal, f.NoOptDefVal, "false")
 		case f.Name == "output": // use a valid format, or grep and find would read -o as the GNU option
