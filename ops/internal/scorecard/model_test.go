@@ -188,7 +188,7 @@ func (e *ensemble) serve(conn net.Conn, frames <-chan []byte, server int, f faul
 func (e *ensemble) handshake(conn net.Conn, frame []byte, server int) *modelSession {
 	var req wire.ConnectRequest
 	req.Decode(new(wire.NewDecoder(frame)))
-	resp := wire.ConnectResponse{Timeout: req.Timeout, SessionID: req.SessionID, Password: make([]byte, 16)}
+	resp := wire.ConnectResponse{Timeout: req.Timeout, SessionID: req.SessionID, Password: []byte("sixteen bytes ok")}
 
 	s := &modelSession{conn: conn}
 	e.locked(func() {
