@@ -37,7 +37,7 @@ func TestCommandsConnectOverTLS(t *testing.T) {
 		"context":                            {"{servers: ['" + secure + "'], " + pair + "}", `"$0" exists /zookeeper && echo yes`, "yes"},
 		"under a lock":                       {"{servers: ['" + secure + "'], " + pair + "}", `"$0" lock run /l -- "$0" exists /zookeeper && echo yes`, "yes"},
 		"flags":                              {"{servers: [a]}", `"$0" -z ` + secure + ` --tls-ca ` + certs + `/ca.pem --tls-cert ` + certs + `/client.pem exists /zookeeper && echo yes`, "yes"},
-		"environment variables":              {"{servers: [a]}", `ZOOCTL_SERVERS=` + secure + ` ZOOCTL_TLS_CA=` + certs + `/ca.pem ZOOCTL_TLS_CERT=` + certs + `/client.pem "$0" exists /zookeeper && echo yes`, "yes"},
+		"environment variables":              {"{servers: [a]}", `ZOOCTL_CONTEXT= ZOOCTL_SERVERS=` + secure + ` ZOOCTL_TLS_CA=` + certs + `/ca.pem ZOOCTL_TLS_CERT=` + certs + `/client.pem "$0" exists /zookeeper && echo yes`, "yes"},
 		"from another directory":             {"{servers: [a]}", `cd ` + certs + `; "$0" -z ` + secure + ` --tls-ca ca.pem --tls-cert client.pem --tls-versions TLSv1.2 lock run /m -- sh -c 'cd /; "$0" exists /zookeeper && echo yes $ZOOCTL_TLS_VERSIONS' "$0"`, "yes TLSv1.2"},
 		"not inherited for another ensemble": {"{servers: ['" + secure + "'], " + pair + "}", `"$0" lock run /n -- "$0" -z ` + plain + ` exists /zookeeper && echo yes`, "yes"},
 		"shared cipher suite":                {"{servers: ['" + secure + "'], " + pair + ", tls_ciphers: TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384}", `"$0" exists /zookeeper && echo yes`, "yes"},
