@@ -74,7 +74,20 @@ func (c *Conn) mayAssumeOpenACL(ctx context.Context, txn []wire.MultiOp) bool {
 		return false
 	}
 	return session.AssumesOpenACL(ctx) || !slices.ContainsFunc(txn, func(op wire.MultiOp) bool {
-		return op.Create.Flags != wire.FlagEphemeral|wire.FlagSequential && op.Create.Flags != wire.FlagContainer
+		isQueueEntry := op.Create.Flags == wire.FlagEphemeral|wire.FlagSequential
+		return !isQueueEntry && !isContainerOrItsParent(op, txn)
+	})
+}
+
+// isContainerOrItsParent reports whether op creates a container, or an empty ancestor of a container in txn.
+func isContainerOrItsParent(op wire.MultiOp, txn []wire.MultiOp) bool {
+	if op.Create.Flags == wire.FlagContainer {
+		return true
+	}
+
+	isEmptyZnode := isCreate(op.Op) && len(op.Create.Data) == 0
+	return isEmptyZnode && slices.ContainsFunc(txn, func(other wire.MultiOp) bool {
+		return other.Create.Flags == wire.FlagContainer && pathCovers(op.Create.Path, other.Create.Path, true)
 	})
 }
 
