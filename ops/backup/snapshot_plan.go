@@ -22,6 +22,8 @@ const (
 	guessEvents     = 2                  // a guessed name ranks like a znode with so many events
 	smallZnodeBytes = 16 << 10           // assumed size of a znode that is not known to be larger
 	readHeaderBytes = 14                 // size of a read in a multiRead, without the path
+
+	backlogZnodeBytes = 512 << 10 // assumed size of a znode that was written during the scan
 )
 
 // roundPlanner chooses the znodes that each round of a [snapshot] reads. A znode that changes in every round trip
@@ -120,7 +122,7 @@ func (p *roundPlanner) next(owed map[string]bool, capacity int) roundPlan {
 	var requestBytes, replyBytes int
 	for _, c := range p.choices(owed) {
 		pathBytes := readHeaderBytes + len(p.tree.Conn.Absolute(c.path))
-		size := p.expectedBytes(c.path)
+		size := p.expectedBytes(c.path, owed[c.path])
 		needsACL := p.needsACL(c.path)
 
 		isFull := len(plan.paths) >= min(capacity, maxRoundZnodes) ||
@@ -199,10 +201,17 @@ func (p *roundPlanner) choices(owed map[string]bool) []choice {
 }
 
 // expectedBytes returns the room to leave for a znode in the reply.
-func (p *roundPlanner) expectedBytes(path string) int {
+func (p *roundPlanner) expectedBytes(path string, isOwed bool) int {
 	if v := p.stored[path]; v != nil && v.Err == nil {
 		return 2 * storedSize(v) // the value may have grown
 	}
+
+	// The second round owes all that was written during the scan, which may be any amount of data. Most of a long
+	// backlog therefore goes to the bulk read, which measures the values before it asks for them.
+	if isOwed && p.round == 2 {
+		return max(backlogZnodeBytes, p.largeZnodes[path])
+	}
+
 	if size, ok := p.largeZnodes[path]; ok {
 		return size
 	}
