@@ -43,7 +43,7 @@ func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int
 	}
 
 	if !opts.Recursive {
-		version := int32(Any)
+		version := Any
 		if opts.IfVersion != nil {
 			version = *opts.IfVersion
 		}

@@ -227,7 +227,7 @@ func forEachFrame(conn io.Reader, f func(xid int32, op wire.Op, frame []byte)) {
 			return
 		}
 
-		xid, op := int32(wire.XidPing), wire.OpPing
+		xid, op := wire.XidPing, wire.OpPing
 		if connected {
 			xid, op = int32(binary.BigEndian.Uint32(body)), wire.Op(binary.BigEndian.Uint32(body[4:]))
 		}

@@ -3,7 +3,9 @@ package simtest_test
 import (
 	"context"
 	"os"
+	"os/signal"
 	"runtime/debug"
+	"syscall"
 	"testing"
 
 	"github.com/zooctl/zooctl/recipes/internal/job"
@@ -17,5 +19,12 @@ func TestMain(m *testing.M) {
 		}
 		return runSimulatedCommand(ctx, a)
 	}
+
+	// hold.Keep listens for SIGTERM. The first listener starts goroutines of the runtime, which must not belong to a
+	// synctest bubble.
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, syscall.SIGTERM)
+	signal.Stop(signals)
+
 	os.Exit(m.Run())
 }

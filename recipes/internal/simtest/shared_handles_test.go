@@ -3,13 +3,10 @@ package simtest_test
 import (
 	"context"
 	"errors"
-	"os"
-	"os/signal"
 	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
 
@@ -457,12 +454,4 @@ func TestWorkerThatGivesUpDuringOutageClosesConn(t *testing.T) {
 			service{w, p, c}.want("Conn.Err after the worker has given up", c.Err(), ops.ErrClosed)
 		})
 	})
-}
-
-// hold.Keep listens for SIGTERM. The first listener starts goroutines of the runtime, which must not belong to a
-// synctest bubble.
-func init() {
-	signals := make(chan os.Signal, 1)
-	signal.Notify(signals, syscall.SIGTERM)
-	signal.Stop(signals)
 }
