@@ -46,12 +46,12 @@ func TestPlatform_ErrorExplainsThatGitBashRewroteTheZnodePath(t *testing.T) {
 
 	inGitBash(64, "MSYS_NO_PATHCONV=1", "create", "-p", root+"/app")
 	inGitBash(64, "has rewritten", "cp", "a", root+"/copy")
-	inGitBash(64, "has rewritten", "set", "a", root+"/data")
+	inGitBash(64, "has rewritten", "set", "/a", root+"/data")
 	inGitBash(64, "has rewritten", "export", "a", "--ignore", root+"/a/locks")
 
 	inGitBash(0, "kept", "get", "a")
-	inGitBash(0, "may have rewritten", "set", "a", root+"/value")
-	inGitBash(0, "", "set", "a", "--file", root+"/value")
+	inGitBash(0, "may have rewritten", "set", "/a", root+"/value")
+	inGitBash(0, "", "set", "/a", "--file", root+"/value")
 	u.assertContains(u.run(0, "", "get", "/a"), "of a file")
 }
 
