@@ -68,7 +68,7 @@ func (e *steppedExport) run(t *testing.T, root string, zxid int64, before func(h
 		Servers:        []string{listener.Addr().String()},
 		Chroot:         e.chroot,
 		Seen:           zxid,
-		SessionTimeout: testwait.SessionTimeout,
+		SessionTimeout: testwait.Timeout, // as long as the server allows
 		ConnectTimeout: testwait.Timeout,
 	})
 	require.NoError(t, err)

@@ -20,6 +20,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/internal/zk/unstable"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -592,7 +593,9 @@ func TestStableExportLimitsTheMemoryForRereadZnodes(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 
-	b := newBusyTree(t, clustertest.Start(t, 1))
+	// The export's pings are held while the hook writes and reads 70 MB. If it lost its connection meanwhile, its
+	// second attempt would find a quiet subtree.
+	b := newBusyTree(t, testzk.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = testwait.Timeout }))
 	b.afterScan = func() {
 		for i := range 70 {
 			create(t, b.conn, fmt.Sprintf("%s/b/%d", b.root, i), strings.Repeat("x", 1_000_000))
