@@ -220,6 +220,11 @@ func decodeReads(d *wire.Decoder, s *zkTransport, op wire.Op, paths []string) ([
 			return nil, cmp.Or(d.Err(), wire.ErrLength)
 		}
 
+		// An embedded server throttles the rest of a multiRead whose reply has become too large.
+		if m.Err == wire.CodeThrottled {
+			return nil, ErrTooLarge
+		}
+
 		v := &Visit{Path: path, Found: Found{Err: s.applyReplyCode(m.Err, false)}}
 		switch {
 		case v.Err != nil && !isZnodeError(v.Err):

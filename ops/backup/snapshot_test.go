@@ -605,6 +605,44 @@ func TestStableExportLimitsTheMemoryForRereadZnodes(t *testing.T) {
 	b.requireMixed(unstable.TooManyChanges, "")
 }
 
+// An embedded server throttles the reads of a multiRead that exceed 16 MiB. Repeating that request could never succeed.
+func TestStableExportSplitsARoundWhoseValuesHaveGrown(t *testing.T) {
+	testkind.Slow(t)
+	testkind.SkipIfShort(t)
+
+	const count = 20
+	b := newBusyTree(t, testzk.Embedded(t, 1, func(c *server.Config) { c.MaxTimeout = testwait.Timeout }))
+	b.afterScan = func() {
+		for i := range count {
+			b.create(fmt.Sprint("/b/", i), nil)
+		}
+	}
+
+	// Small writes spoil each candidate, until one round reads all these znodes.
+	b.beforeEach = func(r heldRequest) {
+		if r.op != wire.OpMultiRead {
+			return
+		}
+
+		readsAll := true
+		for i := range count {
+			readsAll = readsAll && r.reads(fmt.Sprint(b.root, "/b/", i))
+		}
+
+		value := []byte("small")
+		if readsAll {
+			value = bytes.Repeat([]byte("x"), 1_000_000)
+			b.beforeEach = nil
+		}
+		for i := range count {
+			b.set(fmt.Sprint("/b/", i), value)
+		}
+	}
+
+	b.requireStable()
+	assert.Nil(t, b.beforeEach, "the hook that waits for a round with all znodes")
+}
+
 func TestStableExportTriesAgainIfTooManyZnodesHaveEvents(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
