@@ -276,7 +276,7 @@ func TestFailedCopySuggestsToIgnoreTheBusyZnode(t *testing.T) {
 	child := "/app/b/c"
 	f.keepChanging(func(n int) []ops.Op {
 		old := child
-		child = fmt.Sprintf("/app/b/%d-x", n)
+		child = fmt.Sprintf("/app/b/%[1]d-%[1]d", n)
 		return []ops.Op{ops.DeleteOp(old, ops.Any), ops.CreateOp(child, nil, ops.CreateOptions{})}
 	})
 

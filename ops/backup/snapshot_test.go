@@ -200,6 +200,9 @@ func (b *busyTree) rotate(format string, n int) {
 	b.commit(txn...)
 }
 
+// unguessable is a format for rotate. Its names form no series, because both of their numbers change.
+const unguessable = "/b/%[1]d-%[1]d"
+
 // refuseAlways makes the server answer every request for op with code.
 func (b *busyTree) refuseAlways(op wire.Op, code wire.Code) {
 	b.upstream = faultproxy.New(b.t, b.upstream, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
@@ -290,6 +293,9 @@ func TestStableExportSucceedsAlthoughEveryRoundTripHasAWrite(t *testing.T) {
 			b.beforeEach = onRead(func(n int) { b.commit(write(n), write(n+1)) })
 		},
 		"numbered names": func(b *busyTree) { b.beforeEach = onRead(func(n int) { b.rotate("/b/item-%06d", n) }) },
+		"numbers before a suffix": func(b *busyTree) { // like the records of a queue's lines
+			b.beforeEach = onRead(func(n int) { b.rotate("/b/%d+1", n) })
+		},
 		"reused names": func(b *busyTree) {
 			b.beforeEach = onRead(func(int) {
 				b.commit(ops.DeleteOp(b.root+"/c/d", ops.Any), ops.CreateOp(b.root+"/c/d", nil, ops.CreateOptions{}))
@@ -297,7 +303,7 @@ func TestStableExportSucceedsAlthoughEveryRoundTripHasAWrite(t *testing.T) {
 		},
 		"omitted names": func(b *busyTree) {
 			b.opts.Omit = []string{b.root + "/b/*"}
-			b.beforeEach = onRead(func(n int) { b.rotate("/b/%d-x", n) })
+			b.beforeEach = onRead(func(n int) { b.rotate(unguessable, n) })
 		},
 		"ACL changes": func(b *busyTree) { b.beforeEach = onRead(func(int) { b.setACL("/a", noCreate) }) },
 		"unreadable short-lived children": func(b *busyTree) {
@@ -402,7 +408,7 @@ func TestMixedExportNamesItsCause(t *testing.T) {
 	t.Run("short-lived znodes", func(t *testing.T) {
 		b := newBusyTree(t, servers)
 		b.opts = shortSearch
-		b.beforeEach = onRead(func(n int) { b.rotate("/b/%d-x", n) })
+		b.beforeEach = onRead(func(n int) { b.rotate(unguessable, n) })
 
 		b.requireMixed(unstable.Busy, "/b")
 		assert.Equal(t, 1, b.attempts, "attempts")
@@ -486,7 +492,7 @@ func TestStableExportGuessesNoNameOutsideItsRoot(t *testing.T) {
 	recreate := onRead(func(n int) {
 		if n < 12 {
 			old := child
-			child = fmt.Sprintf("%s/%d-x", root, n)
+			child = fmt.Sprintf("%s/%[2]d-%[2]d", root, n)
 			b.commit(
 				ops.DeleteOp(old, ops.Any), ops.DeleteOp(root, ops.Any),
 				ops.CreateOp(root, nil, ops.CreateOptions{}), ops.CreateOp(child, nil, ops.CreateOptions{}),
