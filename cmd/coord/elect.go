@@ -22,5 +22,5 @@ Curator's LeaderLatch can join the same election.
   zooctl elect who /leaders/billing`,
 		GroupID:     cli.GroupRecipe,
 		Annotations: spec.Parent(spec.ImpliesRun),
-	}, newElectRun(a), newElectWho(a), newElectWatch(a), newElectResign(a))
+	}, newElectRun(a), newElectWho(a), newElectLs(a), newElectWatch(a), newElectResign(a))
 }

@@ -16,7 +16,7 @@ import (
 func newElectWho(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:     "who PATH",
-		Aliases: []string{"ls", "leader", "status", "list", "show", "get"},
+		Aliases: []string{"leader", "status", "show", "get"},
 		Short:   "Print the leader",
 		Long: `Print the ID of the current leader.
 
@@ -37,13 +37,18 @@ Exit codes:
 				}
 
 				if l == nil {
-					if !noticeUnknownLayout(ctx, a, cmd, conn, a.Path(args[0])) {
-						cli.AnswerIsEmpty(a)
-					}
-					return cli.Reported(exit.No)
+					return reportNoLeader(ctx, a, cmd, conn, a.Path(args[0]))
 				}
 				return a.Print(render.Text{Text: l.ID, Value: l})
 			})
 		},
 	}
+}
+
+// reportNoLeader explains an empty election to a user at a terminal, and returns the error for exit code 1.
+func reportNoLeader(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, path string) error {
+	if !noticeUnknownLayout(ctx, a, cmd, conn, path) {
+		cli.AnswerIsEmpty(a)
+	}
+	return cli.Reported(exit.No)
 }
