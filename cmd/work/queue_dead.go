@@ -42,8 +42,11 @@ func newQueueDead(a *cli.App) *cobra.Command {
 
 The list shows the number of attempts and the failure reason for each dead letter. Terminal output
 includes the item, which is shortened in the middle unless you pass -o wide. JSON output includes
-the whole item. Without a LETTER argument, --retry and --remove apply to all dead letters. An
-unreadable dead letter is listed with the error, and can be deleted but not retried.`,
+the whole item. JSON and -o wide also name the worker that gave up, whose log has the command's
+stderr.
+
+Without a LETTER argument, --retry and --remove apply to all dead letters. An unreadable dead letter
+is listed with the error, and can be deleted but not retried.`,
 		Example: `  zooctl queue dead /todo
   zooctl queue dead /todo --retry`,
 		Annotations: spec.MayWrite(spec.Znode, spec.Word.ZeroOrMore(), spec.WritesWith("retry", "remove"), spec.IfEmpty("no dead letters"), spec.CreatesNothing),
@@ -121,6 +124,7 @@ func deadLettersView(a *cli.App, q *queue.Queue, letters []queue.Letter) render.
 		{Name: "died", Cell: func(l deadLetter) any { return l.At }},
 		{Name: "why", Cell: func(l deadLetter) any { return l.Reason + l.Problem }},
 		{Name: "item", Wide: true, Cell: func(l deadLetter) any { return l.Entry }},
+		{Name: "worker", Wide: true, Cell: func(l deadLetter) any { return l.Worker }},
 	}
 	if a.Terminal {
 		input := func(l deadLetter) []byte { return q.Data(l.Letter) }

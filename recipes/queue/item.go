@@ -232,7 +232,15 @@ func (i *Item) Bury(ctx context.Context, reason string) error {
 	if err != nil {
 		return err
 	}
-	letter, err := encodeLetter(Letter{Entry: i.Name, Reason: reason, Tries: i.Try, At: time.Now().UTC(), Line: line, encodedItem: i.encodedItem})
+	letter, err := encodeLetter(Letter{
+		Entry:       i.Name,
+		Reason:      reason,
+		Tries:       i.Try,
+		At:          time.Now().UTC(),
+		Line:        line,
+		Worker:      i.q.clientName,
+		encodedItem: i.encodedItem,
+	})
 	if err != nil {
 		return err
 	}
