@@ -23,7 +23,8 @@ func newPoolCancel(a *cli.App) *cobra.Command {
 		Long: `Cancel waiting or running tasks.
 
 Cancelled tasks, and the tasks that depend on them, are marked dead (permanently failed). Running
-commands are terminated, starting with SIGTERM. Use 'pool submit --again' to retry cancelled tasks.
+commands are terminated, starting with SIGTERM. Once a command has exited, its output is in the
+task's result, which 'pool wait --text' prints. Use 'pool submit --again' to retry cancelled tasks.
 
 Exit codes:
   66  one of the tasks had already finished; the other tasks were cancelled`,

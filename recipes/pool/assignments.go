@@ -101,13 +101,15 @@ func (s *assignmentSet) setCancel(j *assignment, cancel context.CancelFunc) {
 	}
 }
 
-// remove forgets a task that has finished or was reassigned.
-func (s *assignmentSet) remove(j *assignment) {
+// remove forgets a task that has finished or was reassigned. It reports whether the task was still in the set.
+func (s *assignmentSet) remove(j *assignment) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.byID[j.Task] == j {
-		delete(s.byID, j.Task)
+	if s.byID[j.Task] != j {
+		return false
 	}
+	delete(s.byID, j.Task)
+	return true
 }
 
 // removeAndCancel forgets a task that the worker no longer owns, and cancels it if it is running.

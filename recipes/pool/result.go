@@ -36,6 +36,7 @@ type Result struct {
 	// Ended is when the result was stored, on the server clock.
 	Ended time.Time `json:"ended" yaml:"ended"`
 	// Took is the duration of the attempt that finished the task, or 0 if none did. JSON has it in nanoseconds.
+	// If a running task is canceled, its worker adds Took and Output after the command has exited.
 	Took time.Duration `json:"took" yaml:"took"`
 	// Cut is the number of output bytes discarded before Output.
 	Cut int64 `json:"cut,omitempty" yaml:"cut,omitempty"`

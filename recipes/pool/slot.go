@@ -23,6 +23,7 @@ type finishedAttempt struct {
 	node      string // path of the task's descriptor, which the first of resultOps deletes
 	job       *assignment
 	resultOps []wire.MultiOp // the operations that store the result or requeue the task
+	run       *commandRun    // nil if the command did not start
 
 	opsWithoutOutput []wire.MultiOp // replaces resultOps if a quota rejects them; nil if they store no output
 	quotaRetries     int
@@ -96,7 +97,11 @@ func (w *worker) finishAndStart(ctx context.Context, last *finishedAttempt, next
 		case ops.Transient(err):
 			// Send the same transaction again.
 		default:
+			rejected := last
 			last, next, err = w.handleRejection(ctx, last, next, all, err)
+			if rejected != nil && last == nil { // the task was canceled just as its command exited
+				w.recordCancelled(ctx, rejected)
+			}
 			if err != nil && !ops.Transient(err) {
 				return false, err
 			}
@@ -249,19 +254,29 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 	began := time.Now()
 	e, verdict, started := w.callDo(ctx, j.Job)
 
-	// Remove the assignment before storing the result, because a failed task may be assigned to this worker again
-	// immediately.
-	w.assignments.remove(j)
-	if ctx.Err() != nil || j.Lease.Err() != nil {
-		return nil
-	}
-
-	last := &finishedAttempt{node: j.Node, job: j, resultOps: []wire.MultiOp{txn.Delete(j.Node)}}
 	end := resultHeader{Order: j.entry.desc, Code: e.Code, Worker: w.name, Took: time.Since(began), Cut: e.Cut}
 	if extra := len(e.Output) - w.settings.Output; extra > 0 {
 		e.Output, end.Cut = e.Output[extra:], end.Cut+int64(extra)
 	}
 	o := &end.Order
+
+	last := &finishedAttempt{node: j.Node, job: j, resultOps: []wire.MultiOp{txn.Delete(j.Node)}}
+	if started {
+		last.run = &commandRun{output: e.Output, cut: end.Cut, took: end.Took}
+	}
+
+	// Remove the assignment before storing the result, because a failed task may be assigned to this worker again
+	// immediately.
+	wasAssigned := w.assignments.remove(j)
+	switch {
+	case j.Lease.Err() != nil:
+		return nil
+	case !wasAssigned:
+		w.recordCancelled(ctx, last)
+		return nil
+	case ctx.Err() != nil:
+		return nil
+	}
 
 	if e.Err != nil {
 		w.notify("task %q is returned to the pool, and this worker stops taking tasks: %v", j.Task, e.Err)

@@ -41,8 +41,8 @@ type WorkerOptions struct {
 	UntilEmpty bool          // return when all tasks in the pool have finished
 
 	// Do runs a task. It is called from Slots goroutines. ctx is canceled when the task is canceled or the
-	// worker must stop immediately; Work then waits for Do and ignores its result. ctx also expires after
-	// Limit, but in that case the attempt counts.
+	// worker must stop immediately; Work then waits for Do and ignores its result, except that a canceled task
+	// keeps its output. ctx also expires after Limit, but in that case the attempt counts.
 	Do func(ctx context.Context, j Job) Ending
 	// Closing Drain makes the worker stop taking tasks and return once the running ones have finished. It may
 	// be nil.

@@ -59,3 +59,14 @@ kill "$a" "$healthy"
 wait "$a"
 "$B" pool worker /join --tags b --until-empty -- true
 "$A" pool wait /join join -w 90s
+
+# Each version reads and retries a task that one version has cancelled while the other was running it.
+"$A" pool submit /cancel input --id hung
+"$A" pool worker /cancel --until-empty -- sh -c 'echo output; echo >hung; exec sleep 90' & a=$!
+await '[ -s hung ]'
+"$B" pool cancel /cancel hung
+wait "$a"
+exits 1 "$B" pool wait /cancel
+"$B" pool submit /cancel --again
+"$B" pool worker /cancel --until-empty -- grep -qx input
+"$A" pool wait /cancel
