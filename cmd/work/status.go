@@ -122,7 +122,10 @@ func (f statusFlags) validate(cmd *cobra.Command, format string) error {
 func collectStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) (report *status.Report, err error) {
 	err = a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 		report, err = status.Collect(ctx, conn, root, time.Duration(flags.maxAge))
-		return err
+		if err != nil || a.Output != monitoring.FormatPrometheus {
+			return err
+		}
+		return report.CountFinished(ctx, conn)
 	})
 	if errors.Is(err, ops.ErrNoNode) {
 		err = &cli.Failure{Op: "status", Path: root, Err: err, Hint: missingPathHint(root, a.Output)}

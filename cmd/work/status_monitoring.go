@@ -90,7 +90,28 @@ func statusMetrics(root string, r *status.Report) string {
 			}
 		}
 	}
+
+	writeFinishedCounter(&m, r.Jobs)
 	return m.String()
+}
+
+// writeFinishedCounter writes zooctl_recipe_finished_total, unless no recipe has a count.
+func writeFinishedCounter(m *monitoring.Metrics, recipes []status.Recipe) {
+	const name = "recipe_finished_total"
+
+	hasHeader := false
+	for _, j := range recipes {
+		n, known := j.Finished.Get()
+		if !known {
+			continue
+		}
+
+		if !hasHeader {
+			m.WriteHeader(name, "counter", "Items that have left the queue (done, dead or removed), or tasks of the pool that have become done or dead.")
+			hasHeader = true
+		}
+		m.WriteSample(name, float64(n), "path", j.Path, "kind", string(j.Kind))
+	}
 }
 
 // Limits on the size of the output, which Nagios truncates after a few kilobytes.

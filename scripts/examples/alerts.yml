@@ -18,6 +18,7 @@ groups:
         annotations:
           summary: "Ensemble {{ $labels.ensemble }} is degraded or down, or cannot be checked."
 
+      # This also covers a queue or pool that has stalled, if its check uses 'status --older'.
       - alert: ZooctlJobNotHealthy
         expr: zooctl_status != 0
         for: 5m

@@ -2,6 +2,7 @@ package status
 
 import (
 	"encoding/json"
+	"maps"
 	"slices"
 	"time"
 
@@ -30,25 +31,74 @@ func (r *reader) readPool(path string) *Recipe {
 	}
 	recipe.Holders = knownIf(leader, ok)
 
-	waiting, waitingRead := r.readChildren(ops.Join(path, recipelayout.PoolWaiting), wantStat)
+	waiting, waitingRead := r.listChildren(ops.Join(path, recipelayout.PoolWaiting))
 	assigned, assignedRead := r.assignedTasks(ops.Join(path, recipelayout.PoolAssigned))
-	running := 0
-	var firstStart time.Time
-	for _, task := range assigned {
-		if !recipelayout.TaskStarted(task.Stat.Version) {
-			waiting = append(waiting, task)
-			continue
-		}
-		running++
-		firstStart = earlier(firstStart, task.Stat.Modified())
+
+	// A task that was assigned between the two reads is in both lists.
+	descriptors := make(map[string]string)
+	for _, id := range waiting {
+		descriptors[id] = ops.Join(ops.Join(path, recipelayout.PoolWaiting), id)
 	}
 
-	recipe.Backlog = knownIf(len(waiting), waitingRead && assignedRead)
-	recipe.Oldest = knownTimeIf(oldestCreationTime(waiting), waitingRead && assignedRead)
-	recipe.Running = knownIf(running, assignedRead)
+	running := make(map[string]bool)
+	var firstStart time.Time
+	for _, task := range assigned {
+		descriptors[task.name] = task.path
+		if !recipelayout.TaskStarted(task.Stat.Version) {
+			continue
+		}
+
+		running[task.name] = true
+		firstStart = earlier(firstStart, task.Stat.Modified())
+
+		// A postponed task keeps its age while it tries again. Otherwise an alert would clear at each attempt.
+		if !wasPostponed(task) {
+			delete(descriptors, task.name)
+		}
+	}
+
+	aging, agesRead := r.readSubmissions(path, descriptors)
+	backlog := 0
+	for _, task := range aging {
+		if !running[task.name] {
+			backlog++
+		}
+	}
+
+	ok = waitingRead && assignedRead && agesRead
+	recipe.Backlog = knownIf(backlog, ok)
+	recipe.Oldest = knownTimeIf(oldestCreationTime(aging), ok)
+	recipe.Running = knownIf(len(running), assignedRead)
 	recipe.Since = knownTimeIf(firstStart, assignedRead)
-	recipe.State = workState(running, len(waiting))
+	recipe.State = workState(len(running), backlog)
+	recipe.itemsDir = ops.Join(path, recipelayout.PoolTasks)
 	return recipe
+}
+
+// wasPostponed reports whether a task's descriptor records an attempt that exited with code 75.
+func wasPostponed(task znode) bool {
+	var descriptor struct{ Later int }
+	return json.Unmarshal(task.Data, &descriptor) == nil && descriptor.Later > 0
+}
+
+// readSubmissions returns a znode for each task whose creation time is the time of its submission. descriptors maps
+// task IDs to the paths of their descriptors. Tasks that have finished in the meantime are omitted.
+//
+// Each assignment and each attempt recreates a task's descriptor, so only the payload's znode has the right age. The
+// descriptor stands in for a payload that someone has deleted.
+func (r *reader) readSubmissions(pool string, descriptors map[string]string) ([]znode, bool) {
+	ids := slices.Sorted(maps.Keys(descriptors))
+	payloads, ok := r.readZnodes(childPaths(ops.Join(pool, recipelayout.PoolTasks), ids), wantStat)
+	if !ok || len(payloads) == len(ids) {
+		return payloads, ok
+	}
+
+	missing := maps.Clone(descriptors)
+	for _, z := range payloads {
+		delete(missing, z.name)
+	}
+	others, ok := r.readZnodes(slices.Sorted(maps.Values(missing)), wantStat)
+	return append(payloads, others...), ok
 }
 
 // readChildren reads all children of a znode.
@@ -59,14 +109,14 @@ func (r *reader) readChildren(path string, want ops.Want) ([]znode, bool) {
 	return all, listed && read
 }
 
-// assignedTasks returns the tasks that are assigned to workers.
+// assignedTasks returns the descriptors of the tasks that are assigned to workers.
 func (r *reader) assignedTasks(path string) ([]znode, bool) {
 	workers, listed := r.readChildren(path, wantNames)
 	var paths []string
 	for _, w := range workers {
 		paths = append(paths, childPaths(ops.Join(path, w.name), w.Children)...)
 	}
-	tasks, read := r.readZnodes(paths, wantStat)
+	tasks, read := r.readZnodes(paths, wantValue)
 	return tasks, listed && read
 }
 

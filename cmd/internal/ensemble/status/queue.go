@@ -37,6 +37,7 @@ func (r *reader) readQueue(path string) *Recipe {
 	b := classifyItems(items, taken, delays, time.Now())
 	recipe := &Recipe{Backlog: knownIf(len(b.ready)+b.due, ok), Running: knownIf(len(b.claimed), ok), Delayed: knownIf(b.delayed, ok)}
 	recipe.State = workState(len(b.claimed), len(items))
+	recipe.itemsDir = dir
 
 	recipe.Oldest = unknown[time.Time]()
 	recipe.Since = unknown[time.Time]()

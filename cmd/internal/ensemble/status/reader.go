@@ -26,6 +26,7 @@ const maxConcurrentBatch = 8
 
 // znode is a znode that was read successfully.
 type znode struct {
+	path string
 	name string
 	ops.Found
 }
@@ -56,7 +57,7 @@ func (r *reader) readZnodes(paths []string, want ops.Want) (all []znode, ok bool
 	for i, path := range paths[:len(found)] {
 		switch f := found[i]; {
 		case f.Err == nil:
-			all = append(all, znode{ops.Base(path), f})
+			all = append(all, znode{path, ops.Base(path), f})
 		case !errors.Is(f.Err, ops.ErrNoNode):
 			r.recordUnreadable(path, f.Err)
 			ok = false

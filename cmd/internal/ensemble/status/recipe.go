@@ -69,6 +69,10 @@ type Recipe struct {
 	Locks   []string          `json:"locks,omitempty"`        // lock paths, if the run held several
 	Final   bool              `json:"final,omitempty"`        // a --once run has succeeded, so no further run is due
 
+	// Finished is the number of items or tasks that have ever left a queue or pool. Only [Report.CountFinished] sets it.
+	Finished Metric[int] `json:"-"`
+
+	itemsDir   string    // the parent of a queue's items, or of a pool's payloads
 	lastRecord time.Time // the latest start time in the --once or --once-per records
 }
 
