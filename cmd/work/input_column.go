@@ -17,7 +17,7 @@ const (
 )
 
 // withInputColumn adds a column that shows each row's queue item or task payload, in at most limit characters. Callers
-// add it only for terminals, because scripts select piped columns by position.
+// add it only for terminals or -o wide, because scripts select piped columns by position.
 //
 // With -o wide, the column has no limit. It then comes last, so that one long input does not widen every row.
 func withInputColumn[T any](a *cli.App, limit int, input func(T) []byte, columns []render.Column[T]) []render.Column[T] {

@@ -1,7 +1,9 @@
 package work
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -9,11 +11,13 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/status"
 	"github.com/zooctl/zooctl/cmd/internal/report/display"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
@@ -23,13 +27,17 @@ func newPoolLs(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "ls PATH [--state STATE,…]",
 		Aliases: []string{"list"},
-		Short:   "List the tasks of a pool",
+		Short:   "List the tasks of a pool, or the members of shard keys",
 		Long: `List the tasks of a pool that have not completed successfully, in scheduling order.
 
 A task's state is waiting (not assigned to a worker), ready (assigned but not started), running,
-done or dead (permanently failed). Terminal and JSON output also show each dead task's input,
-shortened if it is long. On a terminal, -o wide shows all of it, and the WHY column also says why a
-task cannot start. For example, "needs tags gpu" means that no worker has that tag.`,
+done or dead (permanently failed). -o wide adds each task's input, and JSON output has its first 200
+characters. A done task has no input any more. On a terminal, dead tasks always show their input,
+and the WHY column also says why a task cannot start. For example, "needs tags gpu" means that no
+worker has that tag.
+
+On the path of 'pool shard', list each key, the member that runs it, and since when. A key that has
+been without a member for more than a minute may be missing.`,
 		Example: `  zooctl pool ls /jobs
   zooctl pool ls /jobs --state dead -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData), spec.IfEmpty("no task in these states; use --state to select other states")),
@@ -37,8 +45,19 @@ task cannot start. For example, "needs tags gpu" means that no worker has that t
 			path := a.Path(args[0])
 			return runPoolOp(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
 				lines, err := pool.List(ctx, conn, path, states)
+				mayBeShards := errors.Is(err, ops.ErrNoNode) || errors.Is(err, recipes.ErrBadData)
+				if mayBeShards && !cmd.Flags().Changed("state") {
+					return listShardKeys(ctx, a, conn, path, err)
+				}
 				if err != nil {
 					return err
+				}
+
+				showsEveryInput := a.Output == "wide" || display.IsStructured(a.Output) || (a.Output == "table" && a.Terminal)
+				if showsEveryInput {
+					if err := pool.ReadInputs(ctx, conn, path, lines); err != nil {
+						return err
+					}
 				}
 
 				var backlog *waitreason.Backlog
@@ -60,7 +79,7 @@ task cannot start. For example, "needs tags gpu" means that no worker has that t
 
 // tasksView returns the result of 'pool ls'. backlog may be nil.
 //
-// On a terminal, dead tasks get a table of their own. Only they have an input, and its column would leave no room for
+// On a terminal, dead tasks get a table of their own. Only they show an input, and its column would leave no room for
 // the reasons of the other tasks.
 func tasksView(a *cli.App, lines []pool.Line, backlog *waitreason.Backlog) render.View {
 	// Dead tasks come last in the list.
@@ -90,7 +109,7 @@ func tasksTable(a *cli.App, lines []pool.Line, backlog *waitreason.Backlog) rend
 	}
 
 	hasInput := slices.ContainsFunc(lines, func(l pool.Line) bool { return l.Input != "" })
-	if a.Terminal && hasInput {
+	if a.Output == "wide" || (a.Terminal && hasInput) {
 		columns = withInputColumn(a, maxInputInTable, func(l pool.Line) []byte { return l.Payload }, columns)
 	}
 	return render.Table[pool.Line]{Rows: render.Rows(lines), Columns: columns}
@@ -104,4 +123,30 @@ func whyCell(backlog *waitreason.Backlog, task pool.Line) string {
 		}
 	}
 	return task.Why
+}
+
+// listShardKeys prints the keys of 'pool shard' at path. It returns notPool if path has another layout.
+func listShardKeys(ctx context.Context, a *cli.App, conn *ops.Conn, path string, notPool error) error {
+	keys, isShards, err := status.ShardKeys(ctx, conn, path)
+	if err != nil {
+		return err
+	}
+	if !isShards {
+		return notPool
+	}
+
+	// The usual notice for an empty result is about tasks.
+	if len(keys) == 0 && a.Terminal && display.IsText(a.Output) {
+		a.Notice(cli.Label("pool ls", path) + "no key has a member")
+		return nil
+	}
+
+	return a.Print(render.Table[status.ShardKey]{
+		Rows: render.Rows(keys),
+		Columns: []render.Column[status.ShardKey]{
+			{Name: "key", Cell: func(k status.ShardKey) any { return k.Key }},
+			{Name: "member", Cell: func(k status.ShardKey) any { return cmp.Or(k.Member, "-") }},
+			{Name: "since", Cell: func(k status.ShardKey) any { return k.Since }},
+		},
+	})
 }

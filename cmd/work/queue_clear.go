@@ -40,14 +40,15 @@ delete them with 'queue dead --remove'. 'undo' cannot restore cleared items.`,
 			c := clearResult{Path: a.Path(args[0])}
 			err := runQueueOp(a, cmd, c.Path, flags, func(ctx context.Context, q *queue.Queue) (err error) {
 				if dryRun {
-					all, err := q.List(ctx, false)
+					all, err := listQueueItems(ctx, a, q, false)
 					if err == nil && len(all) == 0 {
 						_, err = q.Count(ctx) // unlike List, it rejects a pool as Clear does
 					}
 					if err != nil {
 						return err
 					}
-					return a.Print(queueItemsView(slices.DeleteFunc(all, func(e queue.Entry) bool { return e.State == queue.Taken }), false))
+					all = slices.DeleteFunc(all, func(e listedItem) bool { return e.State == queue.Taken })
+					return a.Print(queueItemsView(a, all, false))
 				}
 
 				if c.Deleted, c.Kept, err = q.Clear(ctx); err != nil {

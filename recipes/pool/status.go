@@ -143,9 +143,9 @@ type Line struct {
 
 	// Changed is when the task last changed its state or its worker.
 	Changed time.Time `json:"changed" yaml:"changed"`
-	// Input is the start of a dead task's payload, as one line.
+	// Input is the start of Payload, as one line.
 	Input string `json:"input,omitempty" yaml:"input,omitempty"`
-	// Payload is the whole payload of a dead task.
+	// Payload is set for a dead task, and by [ReadInputs] for an unfinished one.
 	Payload []byte `json:"-" yaml:"-"`
 }
 
@@ -196,6 +196,35 @@ func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Lin
 	}
 
 	return slices.DeleteFunc(lines, func(l Line) bool { return !slices.Contains(states, l.State) }), nil
+}
+
+// ReadInputs sets Input and Payload for the unfinished tasks in lines, which is a result of [List]. It skips tasks
+// that have finished since then.
+func ReadInputs(ctx context.Context, c *ops.Conn, path string, lines []Line) error {
+	p := newPool(c, path)
+
+	var unfinished []*Line
+	var nodes []string
+	for i, l := range lines {
+		if l.State != doneDir && l.State != deadDir {
+			unfinished = append(unfinished, &lines[i])
+			nodes = append(nodes, p.subpath(tasksDir, l.Task))
+		}
+	}
+
+	found, err := p.conn.ReadAll(ctx, nodes, ops.Want{Data: true})
+	if err != nil {
+		return err
+	}
+
+	for i, f := range found {
+		if f.Err != nil && !errors.Is(f.Err, ops.ErrNoNode) {
+			return &ops.Error{Op: "get", Path: nodes[i], Err: f.Err}
+		}
+		unfinished[i].Input = elide.Preview(f.Data, maxInputPreview)
+		unfinished[i].Payload = f.Data
+	}
+	return nil
 }
 
 // withDescriptor returns l with the fields from a task's descriptor filled in.

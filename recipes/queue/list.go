@@ -23,6 +23,8 @@ type Entry struct {
 	Size   int        `json:"size,omitempty"`   // size of the znode's data in bytes
 	Pushed *time.Time `json:"pushed,omitempty"` // when it was pushed
 	By     string     `json:"by,omitempty"`     // name of the consumer that has claimed the item
+
+	Started *time.Time `json:"started,omitempty"` // when the consumer claimed the item
 }
 
 // The states of an entry.
@@ -56,33 +58,92 @@ func (q *Queue) List(ctx context.Context, long bool) ([]Entry, error) {
 		}
 	}
 
-	if !long {
-		return all, nil
+	if long {
+		_, err = q.fillDetails(ctx, all, ops.Want{Stat: true})
 	}
-	return all, forEachConcurrently(all, func(_ int, e *Entry) error { return q.fillDetails(ctx, e) })
+	return all, err
 }
 
-// fillDetails fills in the long-listing fields of e. It leaves e unchanged if the entry has been deleted.
-func (q *Queue) fillDetails(ctx context.Context, e *Entry) error {
-	stat, ok, err := q.conn.Exists(ctx, e.Path)
-	if err != nil || !ok {
+// ListWithData is like List with long set, but also returns the data of each item. The data is nil for an item
+// that was finished during the call, and is the znode's raw value if that does not hold exactly one item.
+func (q *Queue) ListWithData(ctx context.Context) ([]Entry, [][]byte, error) {
+	all, err := q.List(ctx, false)
+	if err != nil {
+		return nil, nil, err
+	}
+	found, err := q.fillDetails(ctx, all, ops.Want{Data: true})
+	if err != nil {
+		return nil, nil, err
+	}
+
+	data := make([][]byte, len(all))
+	for i, f := range found {
+		data[i] = f.Data
+		if items, err := q.layout.decodeItems(f.Data); err == nil && len(items) == 1 {
+			data[i] = items[0]
+		}
+	}
+	return all, data, nil
+}
+
+// fillDetails fills in the long-listing fields of the entries that still exist. It returns what it has read from
+// their znodes.
+func (q *Queue) fillDetails(ctx context.Context, all []Entry, want ops.Want) ([]ops.Found, error) {
+	paths := make([]string, len(all))
+	for i, e := range all {
+		paths[i] = e.Path
+	}
+	found, err := q.readUnlessDeleted(ctx, paths, want)
+	if err != nil {
+		return nil, err
+	}
+
+	var taken []*Entry
+	for i, f := range found {
+		if f.Err != nil {
+			continue
+		}
+
+		e := &all[i]
+		e.Tries = max(attemptCount(f.Stat), 0)
+		e.Size = int(f.Stat.DataLength)
+		e.Pushed = new(f.Stat.Created())
+		if e.State == Taken {
+			taken = append(taken, e)
+		}
+	}
+	return found, q.fillClaims(ctx, taken)
+}
+
+// fillClaims sets By and Started for the entries that are still claimed.
+func (q *Queue) fillClaims(ctx context.Context, taken []*Entry) error {
+	paths := make([]string, len(taken))
+	for i, e := range taken {
+		paths[i] = q.claimPath(e.Name)
+	}
+	claims, err := q.readUnlessDeleted(ctx, paths, ops.Want{Data: true})
+	if err != nil {
 		return err
 	}
 
-	pushed := stat.Created()
-	e.Tries = max(attemptCount(stat), 0)
-	e.Size = int(stat.DataLength)
-	e.Pushed = &pushed
-	if e.State != Taken {
-		return nil
+	for i, claim := range claims {
+		if claim.Err == nil {
+			taken[i].By = string(claim.Data)
+			taken[i].Started = new(claim.Stat.Created())
+		}
 	}
+	return nil
+}
 
-	by, _, err := q.conn.Get(ctx, q.claimPath(e.Name))
-	if errors.Is(err, ops.ErrNoNode) {
-		return nil
+// readUnlessDeleted is like readAll, but fails if a znode exists and cannot be read.
+func (q *Queue) readUnlessDeleted(ctx context.Context, paths []string, want ops.Want) ([]ops.Found, error) {
+	found, err := q.readAll(ctx, paths, want)
+	for i, f := range found {
+		if f.Err != nil && !errors.Is(f.Err, ops.ErrNoNode) {
+			return nil, &ops.Error{Op: "get", Path: paths[i], Err: f.Err}
+		}
 	}
-	e.By = string(by)
-	return err
+	return found, err
 }
 
 // Counts holds the number of items in each state.
