@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
@@ -13,7 +12,7 @@ import (
 // BarrierWaiters returns the members that are waiting at a barrier. ok is false if they cannot be read, or if a
 // round is in progress.
 func BarrierWaiters(ctx context.Context, conn *ops.Conn, path string) (members []Client, ok bool) {
-	r := reader{ctx: ctx, conn: conn, bulkMu: new(sync.Mutex)}
+	r := newLoneReader(ctx, conn)
 	recipe := r.readBarrier(path)
 	if recipe == nil || recipe.State != Waiting || r.err != nil {
 		return nil, recipe == nil && r.err == nil

@@ -23,7 +23,7 @@ type Report struct {
 }
 
 // parallelRecipes is the number of recipes that are read at a time.
-const parallelRecipes = 16
+const parallelRecipes = 1000
 
 // Collect reads the recipes at and below root. If limit is positive, a recipe is marked stuck or overdue when
 // a client, an item or its last success is older than limit.
@@ -33,7 +33,7 @@ func Collect(ctx context.Context, conn *ops.Conn, root string, limit time.Durati
 		return nil, err
 	}
 
-	f := finder{conn: conn, candidates: make(map[candidate]bool)}
+	f := finder{conn: conn, candidates: make(map[candidate]bool), queueDirs: make(map[string][]string)}
 	if err := f.checkSiblings(ctx, root); err != nil {
 		return nil, err
 	}
@@ -43,8 +43,10 @@ func Collect(ctx context.Context, conn *ops.Conn, root string, limit time.Durati
 	}
 
 	report := &Report{Unread: f.unreadable}
-	if err := report.addRecipes(ctx, conn, slices.Collect(maps.Keys(f.candidates))); err != nil {
-		return nil, err
+	for some := range slices.Chunk(slices.Collect(maps.Keys(f.candidates)), parallelRecipes) {
+		if err := report.addRecipes(ctx, conn, some, f.queueDirs); err != nil {
+			return nil, err
+		}
 	}
 
 	// The root itself may be missing if it is an idle lock whose --once records are in sibling znodes.
@@ -61,15 +63,17 @@ func Collect(ctx context.Context, conn *ops.Conn, root string, limit time.Durati
 }
 
 // addRecipes reads the candidates concurrently, and adds those that are confirmed as recipes to the report.
-func (r *Report) addRecipes(ctx context.Context, conn *ops.Conn, candidates []candidate) error {
-	var results, bulk sync.Mutex
+// queueDirs is [finder.queueDirs].
+func (r *Report) addRecipes(ctx context.Context, conn *ops.Conn, candidates []candidate, queueDirs map[string][]string) error {
+	var results sync.Mutex
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(parallelRecipes)
+	reads := newCombiner(ctx, conn, len(candidates))
 
 	for _, p := range candidates {
 		group.Go(func() error {
-			reader := reader{ctx: ctx, conn: conn, bulkMu: &bulk}
-			recipe := reader.readRecipe(p)
+			defer reads.leave()
+			reader := reader{reads: reads}
+			recipe := reader.readRecipe(p, queueDirs[p.path])
 
 			results.Lock()
 			defer results.Unlock()
@@ -84,8 +88,8 @@ func (r *Report) addRecipes(ctx context.Context, conn *ops.Conn, candidates []ca
 }
 
 // readRecipe reads the state of a candidate. It returns nil if the znodes turn out not to be a recipe, or if
-// the last client has left.
-func (r *reader) readRecipe(p candidate) *Recipe {
+// the last client has left. queueDirs is passed to readQueue.
+func (r *reader) readRecipe(p candidate, queueDirs []string) *Recipe {
 	var recipe *Recipe
 	switch p.kind {
 	case recipelayout.Lock, recipelayout.Election:
@@ -95,7 +99,7 @@ func (r *reader) readRecipe(p candidate) *Recipe {
 	case recipelayout.Once:
 		recipe = r.readOnce(p.path)
 	case recipelayout.Queue:
-		recipe = r.readQueue(p.path)
+		recipe = r.readQueue(p.path, queueDirs)
 	case recipelayout.Pool:
 		recipe = r.readPool(p.path)
 	case recipelayout.Shards:

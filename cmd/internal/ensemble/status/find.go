@@ -22,6 +22,9 @@ type finder struct {
 	conn       *ops.Conn
 	candidates map[candidate]bool
 	unreadable ops.Failures
+
+	// queueDirs holds the bookkeeping znodes of each queue that keeps no items beside them. It saves a second listing.
+	queueDirs map[string][]string
 }
 
 // walk finds the candidates in the subtree at root.
@@ -62,6 +65,11 @@ func (f *finder) addCandidates(path string, children []string) (recognized bool)
 	for _, kind := range recipelayout.Recognize(children) {
 		add(recipelayout.RecipeRoot(kind, path), kind)
 		recognized = recognized || kind != recipelayout.Latch // group members can be named like latch hits
+
+		if kind == recipelayout.Queue && !slices.ContainsFunc(children, recipelayout.IsItem) {
+			isChild := func(name string) bool { return slices.Contains(children, name) }
+			f.queueDirs[strings.Clone(path)] = filterNames(recipelayout.ParentZnodes(kind), isChild)
+		}
 	}
 	return recognized
 }

@@ -13,12 +13,13 @@ import (
 // readPool reads a worker pool. Task IDs are unordered, so finding the oldest takes a Stat of every unfinished
 // task.
 func (r *reader) readPool(path string) *Recipe {
+	workers, workersListed := r.listChildren(ops.Join(path, recipelayout.PoolWorkers))
 	recipe := &Recipe{
-		Workers: r.countChildren(ops.Join(path, recipelayout.PoolWorkers)),
+		Workers: knownIf(len(workers), workersListed),
 		Done:    r.countChildren(ops.Join(path, recipelayout.PoolDone)),
 		Dead:    r.countChildren(ops.Join(path, recipelayout.PoolDead)),
 	}
-	recipe.Failing = r.failingWorkers(ops.Join(path, recipelayout.PoolWorkers), recipe.Workers, func(z znode) (string, bool) {
+	recipe.Failing = r.failingWorkers(ops.Join(path, recipelayout.PoolWorkers), workers, func(z znode) (string, bool) {
 		var profile struct{ Failing bool }
 		_ = json.Unmarshal(z.Data, &profile) // a worker with an invalid value is not reported as failing
 		return recipelayout.WorkerName(z.name), profile.Failing

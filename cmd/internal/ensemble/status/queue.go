@@ -11,30 +11,36 @@ import (
 )
 
 // readQueue reads a queue in the layout of zooctl, Curator or kazoo. It lists the items once, and reads the
-// Stat of only a few of them.
-func (r *reader) readQueue(path string) *Recipe {
-	children, listed := r.listChildren(path)
-	dir := path
-	metaPath := path
-	dirs := children
-	items := filterNames(children, recipelayout.IsItem)
-	if len(items) == 0 && slices.ContainsFunc(children, isQueueDir) {
-		dir = ops.Join(path, recipelayout.QueueEntries)
-		items, listed = r.listChildren(dir)
-		items = filterNames(items, recipelayout.IsItem)
+// Stat of only a few of them. knownDirs names the bookkeeping znodes below path, or is nil if path must be listed.
+func (r *reader) readQueue(path string, knownDirs []string) *Recipe {
+	dirs, listed := knownDirs, true
+	if knownDirs == nil {
+		dirs, listed = r.listChildren(path)
 	}
+	items := filterNames(dirs, recipelayout.IsItem)
+	hasEntriesDir := len(items) == 0 && slices.ContainsFunc(dirs, isQueueDir)
 
-	metaListed := true
-	if dir == path {
+	dir, metaPath, metaListed := path, path, true
+	wanted := []string{recipelayout.QueueTaken, recipelayout.QueueDelayed, recipelayout.QueueWorkers}
+	if hasEntriesDir {
+		dir = ops.Join(path, recipelayout.QueueEntries)
+		wanted = slices.Insert(wanted, 0, recipelayout.QueueEntries)
+	} else {
 		metaPath = path + recipelayout.QueueSiblingSuffix
 		dirs, metaListed = r.listChildren(metaPath)
 	}
 
-	taken, takenListed := r.listChildrenIfPresent(metaPath, dirs, recipelayout.QueueTaken)
-	delays, delaysListed := r.listChildrenIfPresent(metaPath, dirs, recipelayout.QueueDelayed)
-	ok := listed && metaListed && takenListed && delaysListed
+	exists := func(name string) bool { return slices.Contains(dirs, name) }
+	listings := r.listEach(metaPath, filterNames(wanted, exists))
+	if hasEntriesDir {
+		entries := listings[recipelayout.QueueEntries]
+		items = filterNames(entries.names, recipelayout.IsItem)
+		listed = !entries.unreadable
+	}
+	taken, delays := listings[recipelayout.QueueTaken], listings[recipelayout.QueueDelayed]
+	ok := listed && metaListed && !taken.unreadable && !delays.unreadable
 
-	b := classifyItems(items, taken, delays, time.Now())
+	b := classifyItems(items, taken.names, delays.names, time.Now())
 	recipe := &Recipe{Backlog: knownIf(len(b.ready)+b.due, ok), Running: knownIf(len(b.claimed), ok), Delayed: knownIf(b.delayed, ok)}
 	recipe.State = workState(len(b.claimed), len(items))
 	recipe.itemsDir = dir
@@ -53,9 +59,14 @@ func (r *reader) readQueue(path string) *Recipe {
 		recipe.Dead = unknown[int]()
 		recipe.Workers = unknown[int]()
 	case slices.ContainsFunc(dirs, isZooctlQueueDir): // Curator and kazoo consumers create no znodes to count
-		recipe.Dead = r.countChildren(ops.Join(metaPath, recipelayout.QueueDead))
-		recipe.Workers = r.countChildren(ops.Join(metaPath, recipelayout.QueueWorkers))
-		recipe.Failing = r.failingWorkers(ops.Join(metaPath, recipelayout.QueueWorkers), recipe.Workers, func(z znode) (string, bool) {
+		recipe.Dead = KnownMetric(0)
+		if exists(recipelayout.QueueDead) {
+			recipe.Dead = r.countChildren(ops.Join(metaPath, recipelayout.QueueDead))
+		}
+
+		workers := listings[recipelayout.QueueWorkers]
+		recipe.Workers = knownIf(len(workers.names), !workers.unreadable)
+		recipe.Failing = r.failingWorkers(ops.Join(metaPath, recipelayout.QueueWorkers), workers.names, func(z znode) (string, bool) {
 			worker := recipelayout.ParseQueueWorker(z.Data)
 			return worker.Name, worker.Failing
 		})
@@ -63,14 +74,11 @@ func (r *reader) readQueue(path string) *Recipe {
 	return recipe
 }
 
-// failingWorkers returns the workers below dir that are marked as failing. parse decodes a worker's
+// failingWorkers returns those of the named workers below dir that are marked as failing. parse decodes a worker's
 // znode.
-func (r *reader) failingWorkers(dir string, count Metric[int], parse func(znode) (who string, failing bool)) Metric[[]Client] {
-	if n, _ := count.Get(); n == 0 {
-		return Metric[[]Client]{}
-	}
+func (r *reader) failingWorkers(dir string, names []string, parse func(znode) (who string, failing bool)) Metric[[]Client] {
+	workers, ok := r.readZnodes(childPaths(dir, slices.Sorted(slices.Values(names))), wantValue)
 
-	workers, ok := r.readChildren(dir, wantValue)
 	var failing []Client
 	for _, z := range workers {
 		if who, is := parse(z); is {
@@ -91,14 +99,6 @@ func isQueueDir(name string) bool {
 // isZooctlQueueDir reports whether name is a queue bookkeeping znode that only zooctl creates.
 func isZooctlQueueDir(name string) bool {
 	return isQueueDir(name) && name != recipelayout.QueueEntries && name != recipelayout.QueueTaken
-}
-
-// listChildrenIfPresent lists parent/name if name is among parent's children.
-func (r *reader) listChildrenIfPresent(parent string, children []string, name string) ([]string, bool) {
-	if !slices.Contains(children, name) {
-		return nil, true
-	}
-	return r.listChildren(ops.Join(parent, name))
 }
 
 func workState(running, all int) State {
@@ -154,8 +154,8 @@ func classifyItems(items, taken, delays []string, now time.Time) (b itemsByState
 	return b
 }
 
-// oldestPushTime returns when the oldest item was pushed. Consumers may be deleting the first items, so it reads
-// the 1st, 2nd, 4th, 8th and so on, and uses the first that still exists.
+// oldestPushTime returns when the oldest item was pushed. Consumers may be deleting the first items. If the first one
+// is gone, it therefore reads the 2nd, 4th, 8th and so on, and uses the first that still exists.
 func (r *reader) oldestPushTime(dir string, names []string) (time.Time, bool) {
 	type item struct{ number, name string }
 	items := make([]item, len(names))
@@ -170,13 +170,16 @@ func (r *reader) oldestPushTime(dir string, names []string) (time.Time, bool) {
 		paths = append(paths, ops.Join(dir, items[n-1].name))
 	}
 
-	for i, f := range r.fetch(paths, wantStat) {
-		switch {
-		case f.Err == nil:
-			return creationTime(f.Stat), true
-		case !errors.Is(f.Err, ops.ErrNoNode):
-			r.recordUnreadable(paths[i], f.Err)
-			return time.Time{}, false
+	first := min(1, len(paths))
+	for _, step := range [][]string{paths[:first], paths[first:]} {
+		for i, f := range r.fetch(step, wantStat) {
+			switch {
+			case f.Err == nil:
+				return creationTime(f.Stat), true
+			case !errors.Is(f.Err, ops.ErrNoNode):
+				r.recordUnreadable(step[i], f.Err)
+				return time.Time{}, false
+			}
 		}
 	}
 	return time.Time{}, true

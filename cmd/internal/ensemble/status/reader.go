@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 
 	"github.com/zooctl/zooctl/ops"
 )
@@ -12,17 +11,16 @@ import (
 // reader reads the znodes of one recipe. A missing znode counts as empty, because recipes create znodes
 // lazily and clients leave at any time. The methods return ok = false if a znode cannot be read.
 type reader struct {
-	ctx    context.Context
-	conn   *ops.Conn
-	bulkMu *sync.Mutex // shared by a session's readers to serialize large reads
+	reads *combiner
 
 	unreadable ops.Failures
 	err        error // a session error, which fails the whole report
 }
 
-// maxConcurrentBatch is the largest number of znodes that a reader fetches concurrently with other readers.
-// Larger reads are serialized, or their pending requests would exceed the server's limit.
-const maxConcurrentBatch = 8
+// newLoneReader returns a reader that does not combine its reads with those of others.
+func newLoneReader(ctx context.Context, conn *ops.Conn) *reader {
+	return &reader{reads: newCombiner(ctx, conn, 1)}
+}
 
 // znode is a znode that was read successfully.
 type znode struct {
@@ -36,12 +34,9 @@ func (r *reader) fetch(paths []string, want ops.Want) []ops.Found {
 	if r.err != nil || len(paths) == 0 {
 		return nil
 	}
-	if len(paths) > maxConcurrentBatch {
-		r.bulkMu.Lock()
-		defer r.bulkMu.Unlock()
-	}
+
 	var found []ops.Found
-	found, r.err = r.conn.ReadAll(r.ctx, paths, want)
+	found, r.err = r.reads.readAll(paths, want)
 	return found
 }
 
@@ -87,6 +82,26 @@ var (
 func (r *reader) listChildren(path string) (names []string, ok bool) {
 	z, ok := r.readZnode(path, wantNames)
 	return z.Children, ok
+}
+
+// listing holds the names of a znode's children, unsorted.
+type listing struct {
+	names      []string
+	unreadable bool
+}
+
+// listEach lists several children of parent in one step, and returns the listings by the children's names.
+func (r *reader) listEach(parent string, names []string) map[string]listing {
+	paths := childPaths(parent, names)
+	listings := make(map[string]listing)
+	for i, f := range r.fetch(paths, wantNames) {
+		unreadable := f.Err != nil && !errors.Is(f.Err, ops.ErrNoNode)
+		if unreadable {
+			r.recordUnreadable(paths[i], f.Err)
+		}
+		listings[names[i]] = listing{f.Children, unreadable}
+	}
+	return listings
 }
 
 // countChildren returns the number of children without listing them.

@@ -8,7 +8,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
@@ -27,7 +26,7 @@ type ShardKey struct {
 // The members store only a digest of their keys. A key without a member is therefore known only until the servers
 // delete its empty lock znode, or while a member reports it as failing.
 func ShardKeys(ctx context.Context, conn *ops.Conn, path string) (keys []ShardKey, isShards bool, err error) {
-	r := reader{ctx: ctx, conn: conn, bulkMu: new(sync.Mutex)}
+	r := newLoneReader(ctx, conn)
 	keys, isShards = r.readShardKeys(path)
 	if r.err == nil && isShards && len(r.unreadable) > 0 {
 		return nil, true, r.unreadable
