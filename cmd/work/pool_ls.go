@@ -45,8 +45,7 @@ been without a member for more than a minute may be missing.`,
 			path := a.Path(args[0])
 			return runPoolOp(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
 				lines, err := pool.List(ctx, conn, path, states)
-				mayBeShards := errors.Is(err, ops.ErrNoNode) || errors.Is(err, recipes.ErrBadData)
-				if mayBeShards && !cmd.Flags().Changed("state") {
+				if isOtherLayout(err) && !cmd.Flags().Changed("state") {
 					return listShardKeys(ctx, a, conn, path, err)
 				}
 				if err != nil {
@@ -123,6 +122,14 @@ func whyCell(backlog *waitreason.Backlog, task pool.Line) string {
 		}
 	}
 	return task.Why
+}
+
+// isOtherLayout reports whether err says that a znode exists, but is not a pool.
+func isOtherLayout(err error) bool {
+	if _, requestFailed := errors.AsType[*ops.Error](err); requestFailed {
+		return false
+	}
+	return errors.Is(err, ops.ErrNoNode) || errors.Is(err, recipes.ErrBadData)
 }
 
 // listShardKeys prints the keys of 'pool shard' at path. It returns notPool if path has another layout.
