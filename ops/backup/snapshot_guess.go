@@ -3,6 +3,7 @@ package backup
 import (
 	"fmt"
 	"iter"
+	"math"
 	"strconv"
 	"strings"
 )
@@ -22,14 +23,11 @@ type seriesName struct {
 	suffix string
 }
 
-// series describes the recent numbers of a seriesName.
+// series describes the numbers of a seriesName.
 type series struct {
-	last     int // the highest number
-	previous int // the highest number before the last round with a creation
-	step     int // how far the numbers have recently advanced in one round
-
-	rounds    int // how many rounds had a creation
-	lastRound int
+	first, last           int // the highest numbers after firstRound and after lastRound
+	firstRound, lastRound int // the first and the last round with a creation
+	creations             int // after firstRound
 }
 
 // noteCreation adds a new znode to the series of the last two numbers in its name. Usually the last number advances,
@@ -52,37 +50,62 @@ func (g nameGuesser) noteCreation(path string, round int) {
 
 // advance adds a number to a series.
 func (g nameGuesser) advance(name seriesName, number, round int) {
-	s := g[name]
-	if s.lastRound != round {
-		s.previous = s.last
-		s.step -= s.step / 4 // forget a burst gradually
-		s.rounds++
-		s.lastRound = round
+	s, ok := g[name]
+	if !ok {
+		s.firstRound = round
 	}
 
 	s.last = max(s.last, number)
-	if s.rounds > 1 {
-		s.step = min(max(s.step, s.last-s.previous), maxGuesses)
+	s.lastRound = round
+
+	// The first round may report a long backlog, which says nothing about the pace.
+	if round == s.firstRound {
+		s.first = s.last
+	} else {
+		s.creations++
 	}
 	g[name] = s
 }
 
-// guesses yields the next names of each series that has grown in several rounds. It forgets the idle series.
-func (g nameGuesser) guesses(round int) iter.Seq[string] {
-	return func(yield func(string) bool) {
+// guesses yields the names that each growing series may have reached when the server reads the given round. With each
+// name it yields how far-fetched the guess is. It forgets the idle series.
+func (g nameGuesser) guesses(round int) iter.Seq2[string, float64] {
+	return func(yield func(string, float64) bool) {
 		for name, s := range g {
 			if round-s.lastRound > hotRounds {
 				delete(g, name)
 				continue
 			}
-			if s.rounds < 2 {
-				continue
-			}
 
-			for i := range min(2*s.step+2, maxGuesses) {
-				if !yield(fmt.Sprintf("%s%0*d%s", name.prefix, name.digits, s.last+1+i, name.suffix)) {
+			for number, doubt := range s.guesses(round) {
+				if !yield(fmt.Sprintf("%s%0*d%s", name.prefix, name.digits, number, name.suffix), doubt) {
 					return
 				}
+			}
+		}
+	}
+}
+
+// guesses yields the numbers around the one that the series reaches if it keeps its average pace.
+func (s series) guesses(round int) iter.Seq2[int, float64] {
+	return func(yield func(int, float64) bool) {
+		if s.last == s.first {
+			return
+		}
+
+		advance := float64(s.last - s.first)
+		pace := advance / float64(s.lastRound-s.firstRound)
+		expected := pace * float64(round-s.lastRound)
+		count := int(min(2*pace+4, maxGuesses))
+
+		// Series that share a counter, such as the priorities of a queue, each use only some of its numbers.
+		spacing := advance / float64(s.creations)
+
+		start := max(1, int(expected)-count/2)
+		for i := range count {
+			step := start + i
+			if !yield(s.last+step, spacing*(1+math.Abs(float64(step)-expected))) {
+				return
 			}
 		}
 	}

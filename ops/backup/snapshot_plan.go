@@ -60,6 +60,7 @@ type choice struct {
 	path     string
 	priority int
 	events   int
+	doubt    float64 // how far-fetched a guessed name is
 }
 
 // The priorities of a choice.
@@ -157,9 +158,9 @@ func (p *roundPlanner) next(owed map[string]bool, capacity int) roundPlan {
 // choices returns the znodes that are worth reading, the most important first. It forgets those that have cooled down.
 func (p *roundPlanner) choices(owed map[string]bool) []choice {
 	chosen := make(map[string]choice)
-	for path := range p.names.guesses(p.round) {
+	for path, doubt := range p.names.guesses(p.round) {
 		if p.hasContent(path) {
-			chosen[path] = choice{path, hotPriority, guessEvents}
+			chosen[path] = choice{path: path, priority: hotPriority, events: guessEvents, doubt: doubt}
 		}
 	}
 
@@ -170,16 +171,16 @@ func (p *roundPlanner) choices(owed map[string]bool) []choice {
 		case p.round-h.lastRound > hotRounds:
 			delete(p.hot, path)
 		case !isDeleted || h.creations > 1: // a deleted znode is worth a read only if its name is reused
-			chosen[path] = choice{path, hotPriority, h.events}
+			chosen[path] = choice{path: path, priority: hotPriority, events: h.events}
 		}
 	}
 
 	for path := range owed {
-		chosen[path] = choice{path, owedPriority, p.hot[path].events}
+		chosen[path] = choice{path: path, priority: owedPriority, events: p.hot[path].events}
 	}
 	for path := range p.pinned {
 		if p.hasContent(path) {
-			chosen[path] = choice{path, pinnedPriority, p.hot[path].events}
+			chosen[path] = choice{path: path, priority: pinnedPriority, events: p.hot[path].events}
 		}
 	}
 
@@ -187,8 +188,11 @@ func (p *roundPlanner) choices(owed map[string]bool) []choice {
 	for _, c := range chosen {
 		all = append(all, c)
 	}
+
+	// The ACLs are read one by one after the multiRead, and a short-lived znode must still exist then. So the order
+	// of the guesses matters even if all of them fit.
 	slices.SortFunc(all, func(a, b choice) int {
-		if order := cmp.Or(b.priority-a.priority, b.events-a.events); order != 0 {
+		if order := cmp.Or(b.priority-a.priority, b.events-a.events, cmp.Compare(a.doubt, b.doubt)); order != 0 {
 			return order
 		}
 		return cmp.Compare(a.path, b.path)

@@ -30,7 +30,7 @@ type Tail[V any] interface {
 	ReadAtOnce(ctx context.Context, paths, listPaths, aclPaths []string) (cut Cut[V], acls []*V, err error)
 }
 
-// Cut is the result of one atomic read. Its reply divides the watch events into earlier and later ones.
+// Cut is the result of one atomic read, with the watch events that arrived before its reply.
 type Cut[V any] struct {
 	Zxid    int64    // the last transaction that the read reflects
 	Changes []Change // all events between the previous Cut and Zxid

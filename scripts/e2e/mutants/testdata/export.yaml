@@ -72,8 +72,8 @@
 
 - promise: The short-lived items of a queue do not defeat an export.
   file: ops/backup/snapshot_guess.go
-  old: if s.rounds < 2 {
-  new: if s.rounds > 0 {
+  old: if s.last == s.first {
+  new: if s.last >= s.first {
   package: ./ops/backup
   test: TestStableExportSucceedsAlthoughEveryRoundTripHasAWrite/numbered_names
 
