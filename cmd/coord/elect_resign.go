@@ -2,6 +2,7 @@ package coord
 
 import (
 	"context"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/election"
 )
 
@@ -27,7 +29,8 @@ func newElectResign(a *cli.App) *cobra.Command {
 		Use:        "resign PATH [--id ID] [-w TIME] [--now]",
 		SuggestFor: []string{"step-down", "stepdown", "leave", "failover"},
 		Short:      "Ask the leader to resign",
-		Long: `Ask the leader to resign, and wait until its job has stopped.
+		Long: `Ask the leader to resign, and wait until its job has stopped. If no standby is waiting,
+zooctl prints a warning, and the leader still resigns.
 
 A service that uses Curator's LeaderLatch ignores the request. With --now, zooctl deletes the
 leader's znode if the leader does not respond within 3 seconds. With --now -w 0, zooctl deletes the
@@ -58,6 +61,7 @@ func (f *resignFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 	// The leader is kept across retries, so that a retry does not ask the next leader to resign.
 	var leader *election.Leader
 	notResigned := ""
+	var checkStandby sync.Once
 	err := a.Await(cmd, f.wait, path, "the leader has not resigned in time", func(ctx context.Context, conn *ops.Conn, try bool) (err error) {
 		if leader == nil {
 			leader, err = election.Current(ctx, conn, path)
@@ -70,6 +74,7 @@ func (f *resignFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		case f.id != "" && leader.ID != f.id:
 			notResigned = leader.ID + " leads"
 		default:
+			checkStandby.Do(func() { warnIfNoStandby(ctx, a, conn, path) })
 			defer waitreason.Show(a.Err, a.Quiet, waitreason.Text("waiting for the leader "+leader.ID+" to resign from "+path))()
 			err = election.Resign(ctx, conn, leader, f.now, try)
 		}
@@ -84,4 +89,12 @@ func (f *resignFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return cli.Reported(exit.No)
 	}
 	return a.Print(render.Silent{Value: leader})
+}
+
+// warnIfNoStandby warns if the leader is the only candidate. A failed read must not prevent the resignation.
+func warnIfNoStandby(ctx context.Context, a *cli.App, conn *ops.Conn, path string) {
+	candidates, err := recipes.Contenders(ctx, conn, path)
+	if err == nil && len(candidates) == 1 {
+		a.Warn(path + " has no standby, so it will have no leader until a candidate joins or rejoins")
+	}
 }
