@@ -39,3 +39,30 @@ func TestHealthCheckLeavesTheTerminalToTheJob(t *testing.T) {
 	got := must.Get(os.ReadFile(filepath.Join(dir, "got")))(t)
 	assert.Equal(t, "first\n", string(got), "the line that the job read")
 }
+
+func TestJobThatSurvivesCtrlCIsCheckedAgain(t *testing.T) {
+	t.Parallel()
+
+	dir := t.TempDir()
+	cmd := cmdtest.ScriptInContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
+		`"$0" elect run /e --grace 1s --every 20ms --health 'test ! -e sick && { mkdir passed || touch passed/again; }' -- sh -c '
+			trap "touch sick" INT
+			read line
+			echo "got $line"
+			while :; do sleep 0.02; done'`)
+	cmd.Dir = dir
+	w := ptytest.Start(t, cmd)
+
+	w.Send("input\r")
+	w.Expect("got input")
+	testwait.Until(t, "a check has passed", cmdtest.FileExists(filepath.Join(dir, "passed", "again")))
+
+	w.Send("\x03")
+	w.Expect("has not passed its health check")
+
+	assert.NoError(t, os.Remove(filepath.Join(dir, "sick")), "repairing the job")
+	w.Expect("now passes its health check")
+
+	cmdtest.WriteFile(t, filepath.Join(dir, "sick"), "")
+	w.Expect("3 health checks in a row failed")
+}

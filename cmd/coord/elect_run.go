@@ -36,6 +36,9 @@ resign', zooctl terminates the job before the next candidate takes over. The lea
 to CMD as a reload signal. Standbys ignore SIGHUP. CMD must stay in the foreground, because its
 daemons are terminated when it exits.
 
+With --rejoin and --health, a leader that has passed no check after 5 minutes gives way if a standby
+is waiting. Each time that happens, this candidate allows four times as long.
+
 Curator's LeaderLatch and LeaderSelector, and kazoo's Election, can join the same election. A
 candidate creates a znode for each of them, so Curator counts it as three participants. 'lock ls'
 lists each candidate once.

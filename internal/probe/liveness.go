@@ -1,12 +1,19 @@
 package probe
 
-import "errors"
+import (
+	"errors"
+	"fmt"
+)
 
 // FailureLimit is the number of failed checks in a row after which a job is unhealthy.
 const FailureLimit = 3
 
 // ErrUnhealthy means that a job was terminated because its checks failed.
 var ErrUnhealthy = errors.New("the job is unhealthy")
+
+// ErrStartTooLong means that a job was terminated because it passed no check within its start limit. It matches
+// [ErrUnhealthy].
+var ErrStartTooLong = fmt.Errorf("%w: it has passed no check", ErrUnhealthy)
 
 // Verdict is a change in what the checks say about a job.
 type Verdict int

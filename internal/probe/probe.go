@@ -1,5 +1,5 @@
-// Package probe runs periodic health checks and decides what their results mean. [Repeat] produces the results.
-// [Liveness] uses them to judge a running job, and [Readiness] to judge a worker's host.
+// Package probe runs periodic health checks and decides what their results mean. [Liveness] judges a running job by
+// the results of a [Schedule], and [Readiness] judges a worker's host by the results of [Repeat].
 package probe
 
 import (
@@ -20,6 +20,9 @@ const (
 
 	// stopWait is how long a canceled check can delay the return of Repeat.
 	stopWait = 2 * time.Second
+
+	// lateWait is how long the report of a timeout waits for the canceled check, whose stderr may say where it hung.
+	lateWait = 500 * time.Millisecond
 )
 
 // ErrNotRun means that a check has no result, for example because the process limit kept it from starting.
@@ -44,35 +47,41 @@ func Timeout(every time.Duration) time.Duration { return max(every, minTimeout) 
 // after each further timeout.
 func Repeat(ctx context.Context, check func(context.Context) error, every time.Duration, report func(error)) {
 	every = Interval(every)
-	timeout := Timeout(every)
-	errSlow := fmt.Errorf("the check took longer than %v", timeout)
-
 	for ctx.Err() == nil {
-		began := time.Now()
-		limited, cancel := context.WithTimeoutCause(ctx, timeout, errSlow)
-		call := start(limited, check)
-
-		select {
-		case <-call.done:
-		case <-limited.Done():
-		}
-		result := call.resultOr(errSlow)
-		cancel()
-
-		pause := every - time.Since(began)
-		if ctx.Err() == nil {
-			report(result)
-		}
-
-		for !call.awaitReturn(ctx, timeout) {
-			if ctx.Err() != nil {
-				call.awaitReturn(context.WithoutCancel(ctx), stopWait)
-				return
-			}
-			report(errSlow)
-		}
-		await.Sleep(ctx, pause)
+		took := runOnce(ctx, check, Timeout(every), report)
+		await.Sleep(ctx, every-took)
 	}
+}
+
+// runOnce calls check and reports its result. It returns when the check has returned, or soon after ctx is done.
+// took is the time until the first result.
+func runOnce(ctx context.Context, check func(context.Context) error, timeout time.Duration, report func(error)) (took time.Duration) {
+	errSlow := fmt.Errorf("the check took longer than %v", timeout)
+	began := time.Now()
+	limited, cancel := context.WithTimeoutCause(ctx, timeout, errSlow)
+	call := start(limited, check)
+
+	select {
+	case <-call.done:
+	case <-limited.Done():
+		call.awaitReturn(ctx, lateWait)
+	}
+	result := call.resultOr(errSlow)
+	cancel()
+
+	took = time.Since(began)
+	if ctx.Err() == nil {
+		report(result)
+	}
+
+	for !call.awaitReturn(ctx, timeout) {
+		if ctx.Err() != nil {
+			call.awaitReturn(context.WithoutCancel(ctx), stopWait)
+			break
+		}
+		report(errSlow)
+	}
+	return took
 }
 
 // checkCall is one call of a check.
@@ -94,8 +103,11 @@ func start(ctx context.Context, check func(context.Context) error) *checkCall {
 
 // resultOr returns the result of a check that has returned in time, and otherwise errSlow.
 func (c *checkCall) resultOr(errSlow error) error {
-	if !c.hasReturned() || c.isLate {
+	switch {
+	case !c.hasReturned():
 		return errSlow
+	case c.isLate:
+		return withStderrOf(errSlow, c.result)
 	}
 	return c.result
 }

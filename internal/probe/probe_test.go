@@ -76,14 +76,14 @@ func TestRepeatFollowsTheIntervalAndTheTimeout(t *testing.T) {
 			check:  ignoresCancellation(15 * time.Second),
 			every:  time.Second,
 			stopAt: 16 * time.Second,
-			want:   []string{"0s start", "10s " + slow, "15s start", "18s return"},
+			want:   []string{"0s start", "10.5s " + slow, "15s start", "18s return"},
 		},
 		{
 			name:   "a check that cannot be stopped keeps failing, and delays the return by two seconds",
 			check:  ignoresCancellation(time.Minute),
 			every:  time.Second,
 			stopAt: 35 * time.Second,
-			want:   []string{"0s start", "10s " + slow, "20s " + slow, "30s " + slow, "37s return"},
+			want:   []string{"0s start", "10.5s " + slow, "20.5s " + slow, "30.5s " + slow, "37s return"},
 		},
 		{
 			name:       "the interval resumes after a report that blocks",

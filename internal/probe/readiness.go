@@ -28,8 +28,8 @@ func (r *Readiness) Record(result error, notify, warn func(format string, args .
 	case !isFailing:
 		notify("the health check passes; this worker takes work again")
 	case r.hasPassed:
-		notify(paused, result)
+		notify(paused, Describe(result))
 	default:
-		warn(paused, result)
+		warn(paused, Describe(result))
 	}
 }

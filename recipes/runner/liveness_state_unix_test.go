@@ -6,9 +6,11 @@ import (
 	"errors"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/zooctl/zooctl/internal/probe"
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
@@ -19,8 +21,8 @@ func (idleSupervisor) send(watchdog.Request) error     { return nil }
 func (idleSupervisor) reports() <-chan watchdog.Report { return nil }
 
 // TestChecksFollowTheStateOfTheJob plays events in orders that real processes and timers cannot guarantee. The
-// letters mean: pass, fail, the session is Suspended, it is Resumed, Ctrl-C, SIGHUP, SIGTERM, the command Exits,
-// the Watchdog is killed.
+// letters mean: pass, fail, the session is Suspended, it is Resumed, Ctrl-C, SIGHUP, SIGTERM, SIGQUIT, the Grace
+// period ends, the command Exits, the Watchdog is killed, an eXtra check fails, a check is Not run, the start Limit ends.
 func TestChecksFollowTheStateOfTheJob(t *testing.T) {
 	tests := []struct {
 		name        string
@@ -35,6 +37,21 @@ func TestChecksFollowTheStateOfTheJob(t *testing.T) {
 		{"a job that never recovers from the pause", SuspendStop, "pSfRffff", true},
 		{"a job that runs while the session is suspended", SuspendWait, "pSfff", true},
 		{"Ctrl-C", SuspendWait, "pffCfff", false},
+		{"a job that survives Ctrl-C", SuspendWait, "pCGpfff", true},
+		{"a job that survives SIGQUIT", SuspendWait, "pQGpfff", true},
+		{"a graceful shutdown", SuspendWait, "pffQfffGffffff", false},
+		{"a pass early in a graceful shutdown", SuspendWait, "pQpGffffff", false},
+		{"a graceful shutdown after a thread dump", SuspendWait, "pQGpQGfff", false},
+		{"SIGQUIT after SIGTERM", SuspendWait, "pTQGpfff", false},
+		{"SIGTERM after SIGQUIT", SuspendWait, "pQTGpfff", false},
+		{"the start limit", SuspendWait, "xL", true},
+		{"the start limit during the first check", SuspendWait, "L", true},
+		{"the start limit after a pass", SuspendWait, "xpfL", false},
+		{"the start limit after SIGQUIT", SuspendWait, "xQGfffL", false},
+		{"the start limit after SIGTERM", SuspendWait, "xTL", false},
+		{"the start limit during a pause", SuspendStop, "xSL", false},
+		{"the start limit while checks cannot run", SuspendWait, "xnL", false},
+		{"the start limit once checks run again", SuspendWait, "nLxL", true},
 		{"SIGTERM", SuspendWait, "pffTfff", false},
 		{"leftover processes", SuspendWait, "pffEfff", false},
 		{"a killed watchdog", SuspendWait, "pffWfff", false},
@@ -43,13 +60,19 @@ func TestChecksFollowTheStateOfTheJob(t *testing.T) {
 
 	for _, tt := range tests {
 		r := &run{
-			Command:    Command{OnSuspend: tt.onSuspend, Liveness: &Liveness{}},
+			Command:    Command{OnSuspend: tt.onSuspend, Grace: time.Hour, Liveness: &Liveness{}},
 			supervisor: idleSupervisor{},
 			forwarded:  map[syscall.Signal]bool{},
-			checks:     livenessChecks{results: make(chan error), cancel: func() {}},
+			checks: livenessChecks{
+				results:          make(chan probe.Result),
+				schedule:         probe.NewSchedule(0),
+				cancel:           func() {},
+				cancelStartLimit: func() {},
+			},
 		}
-		deliver := func(result error) {
+		deliver := func(result probe.Result) {
 			if r.checks.results != nil {
+				result.Began = time.Now()
 				r.handleCheck(t.Context(), result)
 			}
 		}
@@ -57,13 +80,23 @@ func TestChecksFollowTheStateOfTheJob(t *testing.T) {
 		for _, event := range tt.script {
 			switch event {
 			case 'p':
-				deliver(nil)
+				deliver(probe.Result{})
 			case 'f':
-				deliver(errors.New("refused"))
+				deliver(probe.Result{Err: errors.New("refused")})
+			case 'x':
+				deliver(probe.Result{Err: errors.New("refused"), IsExtra: true})
+			case 'n':
+				deliver(probe.Result{Err: probe.ErrNotRun})
+			case 'L':
+				deliver(probe.Result{Err: probe.ErrStartTooLong})
+			case 'Q':
+				r.forwardSignal(syscall.SIGQUIT)
+			case 'G':
+				r.checks.resumeAt = time.Now()
 			case 'S', 'R':
 				r.setSuspended(event == 'S')
 			case 'C':
-				r.keyboardSignal = syscall.SIGINT
+				r.excuseChecks(syscall.SIGINT)
 			case 'H':
 				r.forwardSignal(syscall.SIGHUP)
 			case 'T':

@@ -135,6 +135,47 @@ func TestFirstCheckFollowsAnIntervalAndGetsTheJobsEnvironment(t *testing.T) {
 	assert.Equal(t, 7, o.Code, "exit code of the command")
 }
 
+func TestStartingJobIsCheckedOftenWithoutAWarning(t *testing.T) {
+	t.Parallel()
+
+	c := checkedCommand(t, func(n int) error {
+		if n < probe.FailureLimit {
+			return errRefused
+		}
+		return nil
+	})
+	c.Liveness.Every = time.Hour
+	c.Liveness.OnStartup = func(error) { touch(t, c, "end") }
+	c.OnMessage = func(line string) { t.Errorf("Run printed %q", line) }
+
+	o := must.Get(start(t, t.Context(), awaitEnd, c, &fakeLease{}).wait())(t)
+	assert.Equal(t, 7, o.Code, "exit code of the command")
+}
+
+func TestStartLimitAppliesToAHangingCheck(t *testing.T) {
+	t.Parallel()
+
+	isHanging := make(chan struct{})
+	c := runner.Command{Dir: t.TempDir()}
+	c.Liveness = &runner.Liveness{
+		Every: time.Hour,
+		Check: func(ctx context.Context, _ []string) error {
+			close(isHanging)
+			<-ctx.Done()
+			return ctx.Err()
+		},
+		StartLimit: time.Millisecond,
+		AwaitStandby: func(context.Context) error {
+			<-isHanging
+			return nil
+		},
+	}
+
+	_, err := start(t, t.Context(), awaitEnd, c, &fakeLease{}).wait()
+	assert.ErrorIs(t, err, probe.ErrStartTooLong, "Run")
+	assert.ErrorIs(t, err, probe.ErrUnhealthy, "Run")
+}
+
 func TestJobWithoutLeaseIsNotChecked(t *testing.T) {
 	t.Parallel()
 

@@ -114,7 +114,12 @@ const timeoutExitCode = 124
 
 // recordKeySignal records a signal that the job's group received, if it may have come from the keyboard.
 func (r *run) recordKeySignal(s syscall.Signal) {
-	if r.tty.isGivenToJob() && !r.forwarded[s] {
+	if !r.tty.isGivenToJob() {
+		return
+	}
+
+	r.excuseChecks(s)
+	if !r.forwarded[s] {
 		r.keyboardSignal = s
 		if r.OnKeySignal != nil {
 			r.OnKeySignal(s)

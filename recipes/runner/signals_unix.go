@@ -90,6 +90,7 @@ func (r *run) signal(s syscall.Signal) {
 
 func (r *run) interrupt(s syscall.Signal) {
 	r.wasInterrupted = true
+	r.excuseChecks(s)
 	if r.Interrupted != nil {
 		r.Interrupted(s)
 	}

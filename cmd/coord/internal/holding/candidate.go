@@ -27,6 +27,8 @@ type Candidate struct {
 	// WasSignalled reports whether, since the last call, a termination signal arrived while signals were
 	// being forwarded to a command.
 	WasSignalled func() bool
+
+	startLimit time.Duration // replaces firstStartLimit in tests
 }
 
 // Run waits for leadership and runs cmd while leading. With Rejoin, it repeats until an error or a signal
@@ -39,13 +41,24 @@ func (cand Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.
 		r.onAcquired = restarts.reportTakeover
 	}
 
+	startLimit := cmp.Or(cand.startLimit, firstStartLimit)
 	for {
+		// Without Rejoin, the next process would not know that it must allow more time, so a slow service would
+		// never start.
+		if cand.Rejoin {
+			cmd = withStartLimit(cmd, c, r.Paths[0], startLimit)
+		}
+
 		began := time.Now()
 		cand.WasSignalled()
 		res, err := r.Run(ctx, c, cmd)
 		signalled := cand.WasSignalled()
 		if sig, ok := errors.AsType[*runner.SignalError](err); ok && sig.Signal == syscall.SIGHUP && !signalled {
 			continue // a reload signal arrived just before the command started
+		}
+
+		if errors.Is(err, probe.ErrStartTooLong) {
+			startLimit *= startLimitGrowth
 		}
 
 		// An unhealthy job costs the leadership, whatever its exit code. If the lease was also lost, that reason is

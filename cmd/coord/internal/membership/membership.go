@@ -5,9 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/probe"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/shellquote"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
@@ -117,17 +120,26 @@ func (m Membership) maintainWhileRunning(ctx context.Context, start func(*ops.Co
 	}
 }
 
-// HealthCheck returns a check for [group.Member] that runs a shell command, discards its output, and times
-// out after limit.
+// HealthCheck returns a check for [group.Member] that runs a shell command and times out after limit. Its error
+// ends with the last line of the command's stderr, because a member only logs it.
 func HealthCheck(line string, env []string, noGuard bool, limit time.Duration) func(context.Context) error {
-	cmd := runner.Command{Argv: shellquote.ShellCommand(line), Env: env, NoGuard: noGuard, Grace: time.Second}
-	return func(ctx context.Context) error {
+	run := func(ctx context.Context, stderr *os.File) error {
 		ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("%q took longer than %v", line, limit))
 		defer cancel()
+
+		cmd := runner.Command{Argv: shellquote.ShellCommand(line), Env: env, Stderr: stderr, NoGuard: noGuard, Grace: time.Second}
 		out, err := runner.Run(ctx, cmd, nil)
 		if err == nil && out.Code != 0 {
 			err = fmt.Errorf("%q exited with %d", line, out.Code)
 		}
 		return err
+	}
+
+	return func(ctx context.Context) error {
+		err := probe.CaptureStderr(func(stderr *os.File) error { return run(ctx, stderr) })
+		if err != nil {
+			return errtext.New(err, "%s", probe.Describe(err))
+		}
+		return nil
 	}
 }

@@ -3,6 +3,7 @@ package healthflags
 import (
 	"context"
 	"fmt"
+	"os"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/probe"
@@ -19,14 +20,20 @@ type shellCheck struct {
 	noGuard bool
 }
 
-// run runs the check once. Signals and the terminal are meant for the job, so the check gets neither.
+// run runs the check once.
+func (c shellCheck) run(ctx context.Context, env []string) error {
+	return probe.CaptureStderr(func(stderr *os.File) error { return c.execute(ctx, env, stderr) })
+}
+
+// execute runs the command. Signals and the terminal are meant for the job, so the check gets neither.
 //
 // The error never quotes the command line. It may contain a password, and shards publish the error in ZooKeeper.
-func (c shellCheck) run(ctx context.Context, env []string) error {
+func (c shellCheck) execute(ctx context.Context, env []string, stderr *os.File) error {
 	out, err := runner.Run(ctx, runner.Command{
 		Argv:          shellquote.ShellCommand(c.line),
 		Env:           env,
 		Stdin:         probe.NoInput{},
+		Stderr:        stderr,
 		Grace:         checkGrace,
 		Survivors:     runner.SurvivorsKill,
 		NoGuard:       c.noGuard,

@@ -1,6 +1,6 @@
 # Mistakes in the health checks of leaders and shards. A wrong verdict terminates a healthy service.
 
-- promise: A job that has not passed a health check yet is never terminated.
+- promise: Failed health checks do not terminate a job that has not passed one yet.
   file: internal/probe/liveness.go
   old: 'case l.hasPassed:'
   new: 'case true:'
@@ -16,8 +16,8 @@
 
 - promise: A job that is shutting down is not judged by its health check.
   file: recipes/runner/liveness_unix.go
-  old: r.wasInterrupted || r.keyboardSignal != 0
-  new: r.keyboardSignal != 0
+  old: r.checks.isStopping || r.outcome.Lost
+  new: r.outcome.Lost
   package: ./recipes/runner
   test: TestChecksFollowTheStateOfTheJob
 
@@ -30,7 +30,7 @@
 
 - promise: An outage of ZooKeeper counts as one failed health check.
   file: recipes/runner/liveness_unix.go
-  old: result != nil && conn != nil
+  old: countsAsFailure && conn != nil
   new: 'false'
   package: ./recipes/runner
   test: TestChecksWaitForTheEnsembleOnlyAfterAFailure
@@ -55,3 +55,38 @@
   new: other.noWatchdog
   package: ./recipes/runner
   test: TestJobKeepsItsDaemonDuringACheck
+
+- promise: A slow starter without a standby is never restarted.
+  file: cmd/coord/internal/holding/standby.go
+  old: 'len(candidates) > 1'
+  new: 'len(candidates) > 0'
+  package: ./cmd/coord/internal/holding
+  test: TestLeaderThatNeverPassesGivesWayOnlyToAStandby
+
+- promise: A slow starter gets more time on each attempt.
+  file: cmd/coord/internal/holding/candidate.go
+  old: 'startLimit *= startLimitGrowth'
+  new: 'startLimit *= 1'
+  package: ./cmd/coord/internal/holding
+  test: TestStartLimitGrowsWithEachAttempt
+
+- promise: The start limit spares a job that has passed a health check.
+  file: recipes/runner/liveness_unix.go
+  old: 'r.checks.cancelStartLimit == nil || isUnchecked'
+  new: 'isUnchecked'
+  package: ./recipes/runner
+  test: TestChecksFollowTheStateOfTheJob
+
+- promise: A graceful shutdown after SIGQUIT outlasts failing health checks.
+  file: recipes/runner/liveness_unix.go
+  old: 'r.checks.judge = probe.Liveness{}'
+  new: '_ = r.checks.judge'
+  package: ./recipes/runner
+  test: TestChecksFollowTheStateOfTheJob
+
+- promise: The stderr of a health check does not reach ZooKeeper.
+  file: recipes/runner/liveness_unix.go
+  old: '"%s: %v", verdict, failure)'
+  new: '"%s: %v", verdict, probe.Describe(failure))'
+  package: ./cmd/coord
+  test: TestScript/cli/elect_run_health
