@@ -48,6 +48,7 @@ type zkTransport struct {
 	closed          bool
 	tails           []*Tail
 	unansweredPings []time.Duration // send times (MonotonicNow) of the unanswered pings
+	refusedSince    time.Duration   // send time of the first ping in a series of refused ones, or 0
 	pingTimer       *time.Timer     // for the next ping; nil before the handshake
 
 	writeMu sync.Mutex // serializes frame writes
@@ -170,6 +171,9 @@ func (z *zkTransport) readFrame() error {
 	case h.Xid == wire.XidPing:
 		if replyCodes[h.Err].effect == effectReconnect || replyCodes[h.Err].effect == effectExpired {
 			return z.applyReplyCode(h.Err, false)
+		}
+		if h.Err == wire.CodeOperationTimeout {
+			return z.pingRefused()
 		}
 		z.pingAnswered()
 	default:

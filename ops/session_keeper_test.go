@@ -1,12 +1,15 @@
 package ops_test
 
 import (
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -77,5 +80,41 @@ func TestSessionSurvivesReconnectOnZooKeeperWithCopyOfKeeperZnodes(t *testing.T)
 	proxy.Sever()
 
 	testwait.Until(t, "the client reconnects", func() bool { return proxy.Connections.Load() > 1 && c.Connected() })
+	assert.NoError(t, c.Err(), "state of the session")
+}
+
+// leaderlessKeeper returns a proxy that refuses a ping like a ClickHouse Keeper server without a leader, if refuses
+// returns true for the ping's number.
+func leaderlessKeeper(t *testing.T, refuses func(ping int32) bool) (p *faultproxy.Proxy, pings *atomic.Int32) {
+	t.Helper()
+	pings = new(atomic.Int32)
+	rules := faultproxy.Keeper(false)
+	rules.Ping = func() wire.Code {
+		if refuses(pings.Add(1)) {
+			return wire.CodeOperationTimeout
+		}
+		return wire.CodeOK
+	}
+	return faultproxy.New(t, testzk.First(clustertest.Start(t, 1)), rules), pings
+}
+
+func TestSessionLeavesClickHouseKeeperThatHasNoLeader(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	keeper, _ := leaderlessKeeper(t, func(int32) bool { return true })
+	c := dialProxy(t, keeper)
+
+	testwait.Until(t, "the session ends", func() bool { return c.Err() != nil })
+	assert.ErrorIs(t, c.Err(), ops.ErrSessionExpired, "state of the session")
+}
+
+// The refusals are more than five seconds apart in all, but each election ends before the next ping.
+func TestSessionOutlastsBriefElectionsOfClickHouseKeeper(t *testing.T) {
+	testkind.Timed(t)
+	t.Parallel()
+	keeper, pings := leaderlessKeeper(t, func(ping int32) bool { return ping%2 == 1 })
+	c := testzk.Dial(t, keeper.Addr, 16*time.Second) // one ping a second
+
+	testwait.Until(t, "the client has sent ten pings", func() bool { return pings.Load() >= 10 || c.Err() != nil })
 	assert.NoError(t, c.Err(), "state of the session")
 }

@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/zooctl/zooctl/ops/wire"
@@ -61,8 +62,32 @@ func (z *zkTransport) pingSent() {
 func (z *zkTransport) pingAnswered() {
 	z.mu.Lock()
 	defer z.mu.Unlock()
+
+	z.refusedSince = 0
 	if len(z.unansweredPings) > 0 {
 		z.c.expiry.RecordReply(z.unansweredPings[0])
 		z.unansweredPings = z.unansweredPings[1:]
 	}
+}
+
+// pingRefused records that the oldest ping has failed with "operation timeout". It returns an error if the session
+// should leave the server.
+//
+// That is the answer of a ClickHouse Keeper server without a leader, which keeps its connections open but sends no
+// more watch events. Leaving Keeper ends the session and its jobs, so the client first waits out an ordinary election.
+func (z *zkTransport) pingRefused() error {
+	z.mu.Lock()
+	defer z.mu.Unlock()
+
+	sent := MonotonicNow()
+	if len(z.unansweredPings) > 0 {
+		sent = z.unansweredPings[0]
+		z.unansweredPings = z.unansweredPings[1:]
+	}
+
+	z.refusedSince = cmp.Or(z.refusedSince, sent)
+	if MonotonicNow()-z.refusedSince >= minPingTimeout {
+		return errDisconnected
+	}
+	return nil
 }

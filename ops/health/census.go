@@ -3,6 +3,7 @@ package health
 import (
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/zooctl/zooctl/internal/sys/tcp"
 	"github.com/zooctl/zooctl/ops"
@@ -125,6 +126,13 @@ func (p *Picture) addLeaderInfo(c *quorum.Census) {
 		nonVoting = float64(len(p.nonMemberFollowers()))
 	}
 	synced := int(followers-nonVoting) + 1
+
+	// The releases of ClickHouse Keeper that lack the metric also count learners, and they count a stopped follower
+	// until its log lags far enough. Their number is only an upper bound.
+	if !reported && strings.HasPrefix(leaders[i].Version, clickHousePrefix) {
+		c.Synced = &quorum.Range{Min: 1, Max: synced}
+		return
+	}
 
 	hung := 0 // the leader keeps counting hung followers for syncLimit ticks
 	for _, x := range p.Servers {

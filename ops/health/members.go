@@ -168,3 +168,8 @@ func (m *Members) memberHasAddress(id int64, address string, r *addressing) bool
 	own := m.exclusiveHost(member, r.hosts)
 	return own != "" && r.hosts.Same(own, host)
 }
+
+// isObserver reports whether the list has a member with this ID and without a vote. m may be nil.
+func (m *Members) isObserver(id int64) bool {
+	return m != nil && slices.ContainsFunc(m.Servers, func(x Member) bool { return x.ID == id && x.Observer })
+}

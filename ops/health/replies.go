@@ -153,6 +153,11 @@ func (c *replyCollector) fillSessionInfo(s *Server) {
 	s.ID = s.Members.serverIDOfSession(s.Session)
 	if id, err := strconv.ParseInt(s.Conf[clickHouseIDKey], 10, 64); err == nil {
 		s.ID = id
+
+		// A learner of ClickHouse Keeper reports the mode "standalone".
+		if s.Role == Standalone && s.Members.isObserver(id) {
+			s.Role = Observer
+		}
 	}
 
 	if len(c.test.backendIDs) > 1 {

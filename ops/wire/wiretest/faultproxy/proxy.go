@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/relay"
 )
 
-// Request describes a client request for [Rules]. Pings are not passed to the rules.
+// Request describes a client request for [Rules]. Pings go to Rules.Ping instead.
 type Request struct {
 	N    int // 1 for the first request that the proxy has seen
 	Op   wire.Op
@@ -46,6 +46,8 @@ type Rules struct {
 	Connect func(*wire.ConnectRequest) *wire.ConnectResponse
 	// Granted may modify the server's response to a connect request.
 	Granted func(*wire.ConnectResponse)
+	// Ping returns the code with which to answer a ping. With CodeOK, the server gets the ping.
+	Ping func() wire.Code
 	// Word answers four-letter words.
 	Word func(word string) string
 }
@@ -140,7 +142,11 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *pendingRequest) 
 	r.WithWrite = c.withWrite
 	c.withWrite = (c.withWrite || (r.Op.IsWrite() && r.Op != wire.OpSync)) && frame.Followed
 	if r.Op == wire.OpPing {
-		return relay.Fate{}, nil
+		var fate Fate
+		if p.rules.Ping != nil {
+			fate.Code = p.rules.Ping()
+		}
+		return fate.toRelayFate(), nil
 	}
 
 	r.N = int(p.Requests.Add(1))
