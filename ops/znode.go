@@ -101,7 +101,12 @@ func (s *childrenAndStat) Decode(d *wire.Decoder) {
 	s.stat.Decode(d)
 }
 
-// Sync waits until the connected server has applied all transactions that were committed before the call.
+// Sync waits until the connected server has caught up with the leader. Later reads see the session's own earlier
+// writes, even those whose replies were lost.
+//
+// Sync does not make reads linearizable. Apache ZooKeeper's leader treats a sync from one of its own clients as a read,
+// which can overtake a write that a follower has just acknowledged to another client. To be sure of seeing such a
+// write, send a transaction first, such as a [Conn.Multi] with one check.
 func (c *Conn) Sync(ctx context.Context, path string) error {
 	if err := CheckPath(path); err != nil {
 		return wrapError("sync", path, err)
