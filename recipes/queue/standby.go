@@ -118,10 +118,16 @@ func (w *idleWaiter) mayHaveItems(ctx context.Context, last *listing, due time.T
 	case !due.IsZero() && time.Now().After(due) && len(w.ahead) <= watchedPredecessors:
 		// Only the consumers at the front react, because a due item must not wake the whole fleet.
 		return true, nil
-	case entries.Pzxid == last.entriesStat.Pzxid && claims.Pzxid == last.claimsStat.Pzxid:
+	case haveSameChildren(entries, last.entriesStat) && haveSameChildren(claims, last.claimsStat):
 		return false, nil
 	}
 
 	// The counts do not reveal new delayed items, so consumers near the front reread the queue after any change.
 	return entries.NumChildren > claims.NumChildren || len(w.ahead) < watchedPredecessors, nil
+}
+
+// haveSameChildren reports whether no child was created or deleted between two Stats of a znode. On ClickHouse Keeper,
+// a deletion does not raise the Pzxid.
+func haveSameChildren(a, b ops.Stat) bool {
+	return a.Pzxid == b.Pzxid && a.NumChildren == b.NumChildren
 }

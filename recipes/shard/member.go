@@ -245,7 +245,7 @@ func (m *member) watchMembers(work context.Context) error {
 			return false, nil, err
 		}
 
-		m.rebalance(work, slices.Collect(maps.Keys(r.czxids)), parent.Mzxid >= parent.Pzxid) // see stepAside
+		m.rebalance(work, slices.Collect(maps.Keys(r.czxids)), r.followsStepAside(parent))
 
 		var quiet <-chan time.Time
 		if r.inDoubt {

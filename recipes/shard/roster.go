@@ -24,6 +24,9 @@ type roster struct {
 	listed   map[string]bool  // the names in the last listing
 	cversion int32            // the parent's Cversion in the last listing
 	inDoubt  bool             // a name may have been reused
+
+	mzxid           int64 // the parent's Mzxid in the last listing
+	childrenAtMzxid int32 // its number of children in the first listing with that Mzxid
 }
 
 // quietPeriod is how long the members must stay unchanged before a roster that is in doubt is reread.
@@ -46,6 +49,17 @@ func (r *roster) update(names []string, parent ops.Stat) {
 		r.inDoubt = true
 	}
 	r.listed, r.cversion = listed, parent.Cversion
+
+	if parent.Mzxid != r.mzxid {
+		r.mzxid, r.childrenAtMzxid = parent.Mzxid, parent.NumChildren
+	}
+}
+
+// followsStepAside reports whether the latest change of the members was a [member.stepAside], which writes to their
+// parent. parent is the Stat of the last update. On ClickHouse Keeper, a later departure does not raise the Pzxid,
+// and shows only in the number of children.
+func (r *roster) followsStepAside(parent ops.Stat) bool {
+	return parent.Mzxid >= parent.Pzxid && parent.NumChildren == r.childrenAtMzxid
 }
 
 // membersWithSameKeys returns the czxids of the members in names that use the same key set as this one. It
