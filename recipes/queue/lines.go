@@ -65,10 +65,17 @@ func (q *Queue) createEntries(ctx context.Context, all []wire.MultiOp, lines boo
 
 	replace := []wire.MultiOp{txn.Delete(provisional), txn.Create(q.lineMarkPath(span.String()), nil)}
 	_, _, dir, _ := q.conn.MultiThenGet(ctx, replace, q.linesPath()) // on failure, the provisional mark stays in effect
-	if created := (dir.Cversion + dir.NumChildren) / 2; created > 0 && created/2%pushesPerCleanup == 0 {
+	if isCleanupDue(dir) {
 		q.removeOldLineMarks(ctx)
 	}
 	return nil
+}
+
+// isCleanupDue reports whether a producer should delete obsolete marks, given the Stat of lines/ after its push.
+func isCleanupDue(dir ops.Stat) bool {
+	created := uint32(dir.Cversion+dir.NumChildren) / 2 // Cversion may have overflowed
+	pushes := created / 2                               // each push creates a provisional mark and a final one
+	return created > 0 && pushes%pushesPerCleanup == 0
 }
 
 // lineSpan is the range of sequence numbers created by one push.
