@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/internal/zk/zpath"
@@ -38,8 +40,13 @@ type foreignData struct {
 
 func (d *foreignData) UnmarshalJSON(text []byte) error {
 	d.present = true
-	return json.Unmarshal(text, &d.bytes)
+	if json.Unmarshal(text, &d.bytes) != nil {
+		return errNotBase64
+	}
+	return nil
 }
+
+var errNotBase64 = errors.New("the value must be a base64 string or null")
 
 // maxDecompressedBytes limits the decompressed size of a file held in memory, since a file may expand a thousandfold.
 const maxDecompressedBytes = 128 << 20
@@ -89,7 +96,7 @@ func readForeign(dec *json.Decoder, limit *limitedReader, compressed bool) ([]re
 			err = dec.Decode(&n)
 		}
 		if err != nil {
-			return nil, asTruncated(err)
+			return nil, rewordForeignError(fmt.Sprint(path), "", asTruncated(err))
 		}
 
 		r, err := n.record(path.(string)) // object keys are always strings
@@ -121,6 +128,37 @@ func asTruncated(err error) error {
 	return err
 }
 
+// rewordForeignError describes a value of the wrong type in the znode at path, without the names of Go types. within
+// names the field that was being decoded, or is "" for the whole znode. Other errors are returned unchanged.
+func rewordForeignError(path, within string, err error) error {
+	if errors.Is(err, errNotBase64) {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	bad, ok := errors.AsType[*json.UnmarshalTypeError](err)
+	if !ok {
+		return err
+	}
+
+	want := "an integer"
+	switch bad.Type.Kind() {
+	case reflect.String:
+		want = "a string"
+	case reflect.Slice:
+		want = "a list"
+	case reflect.Struct:
+		want = "an object"
+	}
+
+	// Depending on the version of Go, the field's path also has the embedded struct or a list index.
+	names := slices.DeleteFunc(strings.Split(within+"."+bad.Field, "."), func(name string) bool {
+		return name == "Stat" || strings.Trim(name, "0123456789") == ""
+	})
+	if len(names) == 0 {
+		return fmt.Errorf("%s has the wrong type: got %s, want %s", path, bad.Value, want)
+	}
+	return fmt.Errorf("%s: the field %q has the wrong type: got %s, want %s", path, strings.Join(names, "."), bad.Value, want)
+}
+
 func (n *foreignNode) record(path string) (record, error) {
 	if n.Content.present == n.Data.present {
 		return record{}, fmt.Errorf(`%s needs either a "content" field (zk_shell format) or a "data" field (zoocreeper format)`, path)
@@ -136,13 +174,16 @@ func (n *foreignNode) record(path string) (record, error) {
 	}
 
 	for _, a := range n.ACLs {
-		id := struct{ Scheme, ID string }{Scheme: a.Scheme}
+		id := struct {
+			Scheme string `json:"scheme"`
+			ID     string `json:"id"`
+		}{Scheme: a.Scheme}
 		into := any(&id)
 		if a.Scheme != "" {
 			into = &id.ID
 		}
 		if err := json.Unmarshal(a.ID, into); err != nil {
-			return record{}, err
+			return record{}, rewordForeignError(path, "acls.id", err)
 		}
 		node.ACL = append(node.ACL, wire.ACL{Perms: a.Perms, Scheme: id.Scheme, ID: id.ID})
 	}

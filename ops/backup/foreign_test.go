@@ -52,3 +52,22 @@ func TestReaderAcceptsExportsOfOtherTools(t *testing.T) {
 		assert.ErrorContains(t, err, "the file is truncated", "read, %s", cut)
 	}
 }
+
+func TestTypeErrorsInExportsOfOtherToolsNameNoGoTypes(t *testing.T) {
+	for node, want := range map[string]string{
+		`7`:                                    `/a has the wrong type: got number, want an object`,
+		`{"content": 7}`:                       `/a: the value must be a base64 string or null`,
+		`{"data": "not base64"}`:               `/a: the value must be a base64 string or null`,
+		`{"data": "", "version": "3"}`:         `/a: the field "version" has the wrong type: got string, want an integer`,
+		`{"content": "", "acls": "none"}`:      `/a: the field "acls" has the wrong type: got string, want a list`,
+		`{"content": "", "acls": [7]}`:         `/a: the field "acls" has the wrong type: got number, want an object`,
+		`{"content": "", "acls": [{"id": 7}]}`: `/a: the field "acls.id" has the wrong type: got number, want an object`,
+
+		`{"content": "", "acls": [{"perms": "all"}]}`:        `/a: the field "acls.perms" has the wrong type: got string, want an integer`,
+		`{"content": "", "acls": [{"id": {"scheme": 7}}]}`:   `/a: the field "acls.id.scheme" has the wrong type: got number, want a string`,
+		`{"data": "", "acls": [{"scheme": "ip", "id": []}]}`: `/a: the field "acls.id" has the wrong type: got array, want a string`,
+	} {
+		_, err := read(`{"/a": ` + node + `}`)
+		assert.ErrorContains(t, err, want, "read, %s", node)
+	}
+}
