@@ -20,6 +20,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/plaintext"
 	"github.com/zooctl/zooctl/recipes/pool"
@@ -172,7 +173,9 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	case s.stdinItems.enabled() && s.ID != "":
 		return nil, cli.UsageErrorf(cmd, "--id cannot be used with --lines or -0")
 	case s.stdinItems.enabled():
-		return s.submitFromStdin(ctx, a, conn, path), nil
+		// A batch finds out the outcome of a lost reply, or fails with an unknown outcome. Its writes are tracked
+		// separately, so that one that is settled leaves no doubt about the count.
+		return s.submitFromStdin(session.TrackWrites(ctx), a, conn, path), nil
 	}
 
 	data, given, err := s.value.Read(a, cmd, path, args)

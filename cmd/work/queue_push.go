@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
@@ -43,9 +44,10 @@ zooctl pushes items as they arrive on stdin, and reconnects if its session expir
 UTF-8 or UTF-16, with Unix or Windows line endings. Workers receive each line with a trailing
 newline, which the shell's read command requires.
 
-A queue is full at 10000 items. With -w, zooctl reads no more input until there is room. To outlast
-a long outage, raise --connect-timeout, and -w if you use it. If zooctl fails or is interrupted, it
-reports how many items it has pushed, and discards the others that it has read.
+A queue is full at 10000 items. With -w, zooctl reads no more input until there is room. Producers
+do not take turns, so one can time out while others keep pushing. To outlast a long outage, raise
+--connect-timeout, and -w if you use it. If zooctl fails or is interrupted, it reports how many
+items it has pushed, and discards the others that it has read.
 
 If a server fails, zooctl checks whether the items were stored, so no item is lost or duplicated. If
 the session expires during a write and zooctl cannot tell, it exits with code 74 (outcome unknown).
@@ -145,7 +147,9 @@ func (f *queuePushFlags) produce(a *cli.App, cmd *cobra.Command, path string, fe
 		}
 		defer p.close()
 
-		if err := feed(ctx, p); err != nil {
+		// A push finds out the outcome of a lost reply, or fails with an unknown outcome. Its writes are tracked
+		// separately, so that one that is settled leaves no doubt about the count.
+		if err := feed(session.TrackWrites(ctx), p); err != nil {
 			reportPartialProgress(ctx, a, cmd, err, p.pushed, "item", "pushed")
 			return err
 		}
