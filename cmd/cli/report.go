@@ -124,8 +124,7 @@ func (a *App) Explain(err error) Problem {
 	p := Problem{Code: code, Reason: err.Error(), Op: CommandName(a.Line.cmd)}
 	if bad, ok := errors.AsType[*Failure](err); ok {
 		p.Op = bad.Op
-		p.Path = bad.Path
-		p.Reason = bad.Err.Error()
+		p.Path, p.Reason = pathAndReason(bad)
 	}
 	if bad, ok := errors.AsType[*ops.Error](err); ok {
 		p.Op = displayOp(a.Line.cmd, bad)
@@ -169,6 +168,18 @@ func (a *App) Explain(err error) Problem {
 	}
 
 	return p
+}
+
+// pathAndReason returns the path and the message of f. If f only wraps another Failure of the same operation, the
+// inner one supplies them, so that the operation is not printed twice.
+func pathAndReason(f *Failure) (path, reason string) {
+	inner, ok := errors.AsType[*Failure](f.Err)
+	if !ok || inner.Op != f.Op || inner.Error() != f.Err.Error() {
+		return f.Path, f.Err.Error()
+	}
+
+	path, reason = pathAndReason(inner)
+	return cmp.Or(path, f.Path), reason
 }
 
 // hintOfFailures returns the outermost hint among the Failures in err, or else standard. It also returns the

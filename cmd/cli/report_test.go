@@ -75,3 +75,20 @@ func TestReportEscapesTheLogOfAServer(t *testing.T) {
 	a.Report(t.Context(), &localcluster.StartError{Node: 1, Log: []string{"a\x1b[2J"}})
 	assert.Contains(t, stderr.String(), `  a\x1b[2J`, "text printed by Report")
 }
+
+func TestOperationOfNestedFailuresIsPrintedOnce(t *testing.T) {
+	cause := errors.New("ended by signal")
+	for name, c := range map[string]struct {
+		inner        error
+		path, reason string
+	}{
+		"another path":      {&Failure{Op: "queue push", Path: "/q/entries", Err: cause}, "/q/entries", "ended by signal"},
+		"no path":           {&Failure{Op: "queue push", Err: cause}, "/q", "ended by signal"},
+		"another operation": {&Failure{Op: "cluster", Path: "dev", Err: cause}, "/q", "cluster dev: ended by signal"},
+		"with more text":    {fmt.Errorf("item 3: %w", &Failure{Op: "queue push", Err: cause}), "/q", "item 3: queue push: ended by signal"},
+	} {
+		path, reason := pathAndReason(&Failure{Op: "queue push", Path: "/q", Err: c.inner})
+		assert.Equal(t, c.path, path, "%s: path", name)
+		assert.Equal(t, c.reason, reason, "%s: reason", name)
+	}
+}
