@@ -21,7 +21,7 @@ import (
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-// Value reads znode data from an argument, from stdin ("-") or from --file.
+// Value reads znode data from an argument, from stdin ("-" or --file -) or from a file.
 type Value struct{ File string }
 
 // Flag registers --file on cmd.
@@ -41,6 +41,9 @@ func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (da
 	switch {
 	case byFile && len(args) > 0:
 		return nil, false, UsageErrorf(cmd, "the value is given twice: as an argument and by --file")
+	case byFile && v.File == "-", len(args) > 0 && args[0] == "-":
+		data, err = readLimited(input.Reader(cmd.Context(), a.In), limit)
+		return data, true, v.wrapError(cmd, path, err)
 	case byFile:
 		f, err := input.Open(cmd.Context(), v.File)
 		if err == nil {
@@ -51,9 +54,6 @@ func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (da
 		return data, true, v.wrapError(cmd, path, FileError("file", v.File, err))
 	case len(args) == 0:
 		return nil, false, nil
-	case args[0] == "-":
-		data, err = readLimited(input.Reader(cmd.Context(), a.In), limit)
-		return data, true, v.wrapError(cmd, path, err)
 	}
 	return []byte(args[0]), true, a.checkAtFileValue(cmd, path, args[0])
 }
