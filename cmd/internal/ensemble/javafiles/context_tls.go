@@ -2,6 +2,8 @@ package javafiles
 
 import (
 	"cmp"
+	"errors"
+	"strings"
 
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
@@ -52,6 +54,9 @@ func (im *Import) fillStores(c *config.TLS, key, trust javaconf.Store) {
 		trust = javaconf.Store{}
 	}
 
+	// Flags replace the passwords in the files, so zooctl does not judge those.
+	keyByFlag, trustByFlag := c.Password != "", c.CAPassword != ""
+
 	keyHasPassword := key.Password != "" || key.PasswordFile != ""
 	samePassword := key.File != "" && trust.Password == key.Password && trust.PasswordFile == key.PasswordFile
 	if key.File != "" {
@@ -59,7 +64,7 @@ func (im *Import) fillStores(c *config.TLS, key, trust javaconf.Store) {
 		if c.Password == "" && keyHasPassword {
 			c.Password = im.passwordReference("key-store", "the key store", key)
 		}
-		im.checkStore("the key store", key, func(s keystore.Store) error {
+		im.checkStore(storeCheck{"the key store", "--tls-password", keyByFlag}, key, func(s keystore.Store) error {
 			_, err := keystore.Key(s)
 			return err
 		})
@@ -70,8 +75,14 @@ func (im *Import) fillStores(c *config.TLS, key, trust javaconf.Store) {
 	}
 
 	c.CA = im.absolutePath(trust.File)
+	check := storeCheck{"the trust store", "--tls-ca-password", trustByFlag}
+	if samePassword {
+		check.passwordFlag = "--tls-password"
+		check.hasFlag = trustByFlag || keyByFlag
+	}
+
 	isPEM := false
-	im.checkStore("the trust store", trust, func(s keystore.Store) error {
+	im.checkStore(check, trust, func(s keystore.Store) error {
 		_, err := keystore.Certificates(s)
 		s.Type = "PEM"
 		_, notPEM := keystore.Certificates(s)
@@ -94,23 +105,48 @@ func (im *Import) passwordReference(kind, description string, store javaconf.Sto
 	return im.storeSecret(kind, "the password of "+description, store.Password)
 }
 
+// storeCheck describes a store for [Import.checkStore].
+type storeCheck struct {
+	description  string
+	passwordFlag string // the flag that overrides the store's password
+	hasFlag      bool   // the user has passed that flag
+}
+
 // checkStore tries to open a store, and adds a note if that fails.
-func (im *Import) checkStore(description string, store javaconf.Store, open func(keystore.Store) error) {
-	data, found := im.readNamedFile(description, store.File)
+func (im *Import) checkStore(check storeCheck, store javaconf.Store, open func(keystore.Store) error) {
+	data, found := im.readNamedFile(check.description, store.File)
 	if !found {
+		im.notePlaceholder(check, store)
 		return
 	}
 
 	s := keystore.Store{Name: store.File, Password: store.Password, Data: []byte(data)}
 	if store.PasswordFile != "" {
-		password, found := im.readNamedFile("the password of "+description, store.PasswordFile)
+		password, found := im.readNamedFile("the password of "+check.description, store.PasswordFile)
 		if !found {
 			return
 		}
 		s.Password = string(plaintext.Secret([]byte(password)))
 	}
 
-	if err := open(s); err != nil {
-		im.notes = append(im.notes, "cannot use "+description+" "+err.Error())
+	err := open(s)
+	if errors.Is(err, keystore.ErrPassword) && (check.hasFlag || im.notePlaceholder(check, store)) {
+		return
 	}
+	if err != nil {
+		im.notes = append(im.notes, "cannot use "+check.description+" "+err.Error())
+	}
+}
+
+// notePlaceholder adds a note if the password of a store that did not open has the form ${…}, and reports whether it
+// did. Kafka's config providers and deployment tools replace such text before Java uses it.
+func (im *Import) notePlaceholder(check storeCheck, store javaconf.Store) bool {
+	isPlaceholder := strings.HasPrefix(store.Password, "${") && strings.HasSuffix(store.Password, "}")
+	if !isPlaceholder || check.hasFlag {
+		return false
+	}
+
+	im.notes = append(im.notes, "the password of "+check.description+" is a ${…} placeholder, which zooctl does not resolve; "+
+		"repeat the command with --replace and "+check.passwordFlag+" env:VAR or "+check.passwordFlag+" @FILE")
+	return true
 }
