@@ -47,7 +47,7 @@ and epochs. It does not repair or delete any files. Each finding shows the file,
 suggested fix and one of these severities:
 
   fatal    the server cannot start
-  loss     the server starts with incorrect or outdated data
+  loss     if the server starts, it has incorrect or outdated data
   warning  the server starts, but a file is damaged
   info     a harmless result of a crash or of normal operation
 
@@ -198,6 +198,8 @@ func diskVerdict(r *datadir.Report) string {
 		return "the file is damaged; whether a server starts depends on its whole directory"
 	case r.Has(datadir.Fatal):
 		return "Apache ZooKeeper would not start"
+	case r.MayRefuse:
+		return fmt.Sprintf("Apache ZooKeeper may refuse to start; if it starts, it has a wrong tree at %v: it would lose data", r.At)
 	case r.Has(datadir.Loss):
 		return fmt.Sprintf("Apache ZooKeeper would start at %v, but with a wrong tree: it would lose data", r.At)
 	}

@@ -42,6 +42,9 @@ type Report struct {
 
 	Snapshots, Logs, Transactions int // totals read
 
+	// MayRefuse is set if the logs have a gap after the snapshot. Whether a server starts then depends on its release.
+	MayRefuse bool
+
 	Findings []Finding
 	Spare    []File // files that can be deleted; empty unless the report is healthy
 	OneFile  bool   // a single file was verified, so the report does not predict whether a server starts

@@ -82,6 +82,7 @@ func (l *logCheck) checkGap(t *txn) {
 
 	if t.zxid > base.Zxid {
 		if bad := l.gapBefore(max(l.prevZxid, base.Zxid), t); bad != nil {
+			l.MayRefuse = true
 			l.addDamage(Loss, bad, "; a recent server may refuse to start, and otherwise starts without them, so changes are undone and deleted znodes come back",
 				textRemedy("restore the missing log; or %s", resyncFromLeaderHint))
 			return
