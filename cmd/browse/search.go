@@ -41,7 +41,7 @@ func (p *page) promptSearch() {
 	}
 }
 
-// startSearch searches the whole tree and selects the first match.
+// startSearch searches the whole tree and selects the first match, or the znode whose path is text.
 func (p *page) startSearch(text string) {
 	p.endSearch()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -61,9 +61,17 @@ func (p *page) startSearch(text string) {
 			p.window.Update(func() { p.addMatches(s, n, more) })
 		}
 
+		// The scan can take minutes to reach a znode whose path the user has typed in full.
+		isPath := p.exists(ctx, text)
+		if isPath {
+			found = append(found, text)
+			reportMatches()
+		}
+
 		err := p.scan(ctx, func(path string) bool {
 			visited++
-			if nameMatches(path, text) || matchesDecoded(path, text) {
+			isReported := isPath && path == text
+			if !isReported && (nameMatches(path, text) || matchesDecoded(path, text)) {
 				found = append(found, path)
 			}
 			if time.Since(lastReport) > searchReportInterval || (len(found) == 1 && visited < maxSearchMatches) {
@@ -75,6 +83,20 @@ func (p *page) startSearch(text string) {
 		reportMatches()
 		return func() { s.finished, s.err = true, err }
 	})
+}
+
+// exists reports whether text is the absolute path of a znode. It leaves connection errors to the scan.
+func (p *page) exists(ctx context.Context, text string) bool {
+	if ops.CheckPath(text) != nil {
+		return false
+	}
+	conn, err := p.app.Conn(ctx)
+	if err != nil {
+		return false
+	}
+
+	_, exists, err := conn.Exists(ctx, text)
+	return err == nil && exists
 }
 
 // scan calls f for each znode until f returns false. It skips the descendants of unreadable znodes.
@@ -131,7 +153,8 @@ func (p *page) addMatches(s *search, visited int, found []string) {
 	}
 
 	slices.SortFunc(s.found, compareTreeOrder) // the scan yields byte order, which differs from display order
-	if current == "" || (s.selectedIndex == 0 && p.selected == current && p.pager == nil) {
+	followsFirst := s.selectedIndex == 0 && p.selected == current && p.pager == nil && current != s.text
+	if current == "" || followsFirst {
 		p.reveal(s.found[0])
 	} else {
 		s.selectedIndex = slices.Index(s.found, current)
