@@ -15,8 +15,15 @@ import (
 // Confirm asks on the terminal whether to continue. It returns nil only if the user answers yes; EOF and
 // cancellation of ctx count as no.
 func (a *App) Confirm(ctx context.Context, what string) error {
-	const question, placeholder = "Go on? [y/N] ", "Go_on?_[y/N]_yes" // the question and its answer stay on one row
+	return a.Ask(ctx, what, "Go on?")
+}
+
+// Ask is like [App.Confirm], with a question of the caller's choice.
+func (a *App) Ask(ctx context.Context, what, question string) error {
+	question += " [y/N] "
+	placeholder := strings.ReplaceAll(question, " ", "_") + "yes" // the question and its answer stay on one row
 	fmt.Fprint(a.Err, strings.TrimSuffix(a.wrapMessage(render.Escape(what)+" "+placeholder), placeholder)+question)
+
 	answer, _ := input.ReadLine(ctx, a.In)
 	if ctx.Err() != nil {
 		fmt.Fprintln(a.Err)

@@ -20,6 +20,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
 	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/text/hints"
@@ -41,8 +42,8 @@ as --wait. To change a value from a script, use 'update'.
 
 Single-line JSON is indented for editing. Nothing is written if the editor fails, or if another
 client changes the znode while you edit. If your edit makes a JSON value invalid, zooctl asks for
-confirmation. Whenever your edit is not written for one of these reasons, zooctl saves it in a file
-and prints the file name.`,
+confirmation, and offers to reopen the editor if you decline. Whenever your edit is not written for
+one of these reasons, zooctl saves it in a file and prints the file name.`,
 		Example: `  zooctl edit /app/config
   EDITOR='code --wait' zooctl edit /app/config`,
 		GroupID:     cli.GroupZnode,
@@ -175,45 +176,75 @@ func editorCommand(editor, file string) []string {
 
 // edit runs the editor and writes the result, unless the znode has changed by then.
 func edit(a *cli.App, cmd *cobra.Command, g *mutation.Gate, path string, seen ops.Stat, d editBuffer, file string) error {
+	for {
+		text, err := runEditor(a, cmd, path, file)
+		if err != nil {
+			return err
+		}
+
+		data := d.toZnodeData(text)
+		if bytes.Equal(data, d.toZnodeData(d.text)) {
+			a.Notice("edit " + path + ": nothing was changed")
+			return nil
+		}
+
+		if d.isJSON && !json.Valid(data) && !a.Yes {
+			editAgain, err := confirmInvalidJSON(cmd.Context(), a, path, string(text))
+			if err != nil {
+				return err
+			}
+			if editAgain {
+				continue
+			}
+		}
+
+		stat, err := g.Replace(path, data, seen)
+		if err != nil {
+			return err
+		}
+		return a.Print(render.Silent{Value: statResult{Path: path, Stat: stat}})
+	}
+}
+
+// runEditor has the user edit file, and returns its new content.
+func runEditor(a *cli.App, cmd *cobra.Command, path, file string) ([]byte, error) {
 	t, err := a.Target(cmd.Context())
 	if err != nil {
-		return err
+		return nil, err
 	}
 
 	run := a.ChildCommand(t, editorCommand(cmp.Or(a.Shell.Getenv("VISUAL"), a.Shell.Getenv("EDITOR")), file))
 	code, err := cli.RunStep(cmd.Context(), a, run)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if code != 0 {
 		a.Notice(fmt.Sprintf("edit %s: the editor exited with code %d; the znode is unchanged", path, code))
-		return cli.Exit(code)
+		return nil, cli.Exit(code)
 	}
 
 	text, err := os.ReadFile(file)
 	if err != nil {
-		return &cli.Failure{Op: "edit", Path: path, Err: fmt.Errorf("cannot read the edited file: %w", cli.FileError("", file, err))}
+		return nil, &cli.Failure{Op: "edit", Path: path, Err: fmt.Errorf("cannot read the edited file: %w", cli.FileError("", file, err))}
+	}
+	return text, nil
+}
+
+// confirmInvalidJSON asks whether to write text although it is invalid JSON, or else to edit it again. It returns an
+// error if the user wants neither.
+func confirmInvalidJSON(ctx context.Context, a *cli.App, path, text string) (editAgain bool, err error) {
+	offset, reason := errtext.JSON(text)
+	reason = errtext.Position(text, offset) + ": " + reason
+	if !a.CanPrompt() {
+		invalid := errtext.New(content.ErrNotJSON, "the text is no longer valid JSON: %s", reason)
+		return false, &cli.Failure{Op: "edit", Path: path, Err: invalid, Hint: "use --yes to write it anyway"}
 	}
 
-	data := d.toZnodeData(text)
-	switch {
-	case bytes.Equal(data, d.toZnodeData(d.text)):
-		a.Notice("edit " + path + ": nothing was changed")
-		return nil
-	case d.isJSON && !json.Valid(data) && !a.Yes:
-		offset, reason := errtext.JSON(string(text))
-		reason = errtext.Position(string(text), offset) + ": " + reason
-		if !a.CanPrompt() {
-			return &cli.Failure{Op: "edit", Path: path, Err: errtext.New(content.ErrNotJSON, "the text is no longer valid JSON: %s", reason), Hint: "use --yes to write it anyway"}
-		}
-		if err := a.Confirm(cmd.Context(), "The text is no longer valid JSON: "+reason+"."); err != nil {
-			return err
-		}
+	err = a.Confirm(ctx, "The text is no longer valid JSON: "+reason+".")
+	if !errors.Is(err, failure.ErrNotConfirmed) {
+		return false, err
 	}
 
-	stat, err := g.Replace(path, data, seen)
-	if err != nil {
-		return err
-	}
-	return a.Print(render.Silent{Value: statResult{Path: path, Stat: stat}})
+	err = a.Ask(ctx, "The znode is unchanged.", "Reopen the editor?")
+	return err == nil, err
 }
