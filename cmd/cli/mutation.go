@@ -85,9 +85,8 @@ func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 		DryRun:    dryrun.From(cmd.Context()),
 	}
 
-	isProxyAddress := servers != t.String() && t.Context == "" && t.Cluster == ""
-	if isProxyAddress {
-		g.Ensemble.Name = servers
+	if t.Context == "" && t.Cluster == "" {
+		g.Ensemble.Name = cmp.Or(briefServers(servers), servers)
 	}
 	if a.Shell.isDemo(t.String()) && t.Context == "" {
 		g.Ensemble.Name = "the demo" // its addresses mean nothing to the user

@@ -1,6 +1,10 @@
 package cli
 
-import "github.com/zooctl/zooctl/ops"
+import (
+	"cmp"
+
+	"github.com/zooctl/zooctl/ops"
+)
 
 // PromptState is the information about the ensemble that a shell prompt displays.
 type PromptState struct {
@@ -34,15 +38,22 @@ func (a *App) PromptState() PromptState {
 			s.ReadOnly, s.Protected = s.ReadOnly || c.ReadOnly, c.Protected
 		}
 	case chosen.Servers != "":
-		if servers, chroot, err := ops.ParseServers(chosen.Servers); err == nil { // the next command reports errors
-			s.Name = servers[0] + chroot
-		}
+		s.Name = cmp.Or(briefServers(chosen.Servers), s.Name) // the next command reports errors
 		if origin := resolverOf(a).Origin(chosen); origin != nil {
 			s.ReadOnly, s.Protected = s.ReadOnly || origin.ReadOnly, origin.Protected
 		}
 	}
 
 	return s
+}
+
+// briefServers shortens a connection string to its first server and its chroot. It returns "" if the string is invalid.
+func briefServers(connectionString string) string {
+	servers, chroot, err := ops.ParseServers(connectionString)
+	if err != nil {
+		return ""
+	}
+	return servers[0] + chroot
 }
 
 // recordSessionKey records which session a command uses for ensemble e. The prompt cannot compute the key itself,

@@ -18,7 +18,7 @@ func newUndoLs(a *cli.App) *cobra.Command {
 
 Each row shows the number to pass to 'undo N', the number of affected znodes, and the ensemble. An
 asterisk marks commands that have already been undone. A terminal shows the name of the context or
-cluster that the command used. Use -o wide to see the server addresses instead.`,
+cluster that the command used, or else its first server. Use -o wide to see all server addresses.`,
 		Example: `  zooctl undo ls
   zooctl undo ls -o json`,
 		Annotations: spec.Local(spec.IfEmpty("the undo journal is empty")),

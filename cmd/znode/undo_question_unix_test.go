@@ -219,3 +219,16 @@ func TestUndoListsTheRealServersOfAWriteThroughAProxy(t *testing.T) {
 
 	assert.Contains(t, typeLine(w, "zooctl undo ls", ""), "set /cfg "+u.conn.Server()+"/stage", "undo ls on a terminal")
 }
+
+func TestPromptsAndUndoNameOnlyTheFirstServerAndTheChroot(t *testing.T) {
+	testkind.Program(t, "bash")
+	t.Parallel()
+	u := newUndoUser(t)
+	w := u.openTerminal()
+	brief := strings.Replace(u.conn.Server(), "127.0.0.1", "localhost", 1) + "/prod"
+
+	assert.Contains(t, typeLine(w, "zooctl -z $PROD rm -r /tmp", "y"), "from "+brief+".", "question of rm")
+	assert.Contains(t, typeLine(w, "zooctl undo ls", ""), " "+brief+" ", "output of undo ls")
+	assert.Contains(t, typeLine(w, "zooctl -z $PROD undo", "y"), "("+brief+", ", "output of undo")
+	assert.Contains(t, u.cron("zooctl undo ls"), u.conn.Server(), "output of undo ls in a pipe")
+}
