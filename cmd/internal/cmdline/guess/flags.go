@@ -188,5 +188,9 @@ func SuggestFlagOwner(cmd *cobra.Command, typed string) Suggestion {
 		}
 	}
 
+	// Other tools have a flag such as --list where zooctl has a subcommand.
+	if sub := subcommand(cmd, strings.TrimPrefix(typed, "--")); sub != nil && !sub.Hidden {
+		return didYouMean(cmd.Root(), []*cobra.Command{sub})
+	}
 	return Suggestion{}
 }

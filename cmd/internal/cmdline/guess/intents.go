@@ -2,10 +2,12 @@ package guess
 
 import (
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
@@ -25,10 +27,12 @@ const (
 	resetBarrier     hints.Hint = "a counting barrier needs no reset, and `zooctl status {path}` shows who is waiting there; to open a barrier that was closed manually, run `zooctl barrier clear {path}`"
 	awaitValue       hints.Hint = "to wait for an exact value, use `zooctl wait {path} --value N -w 10m`; to wait for at least N events, see `zooctl help latch`"
 	awaitLeader      hints.Hint = "to wait until there is a leader, run `zooctl wait \"{path}/*\" -w 10m`"
+	listCandidates   hints.Hint = "to list the leader and the standbys, run `zooctl elect ls {path}`"
+	listUndoEntries  hints.Hint = "to list the commands that can be undone, run `zooctl undo ls`"
 	awaitEmptyQueue  hints.Hint = "to wait until the queue is empty, run `zooctl wait \"{path}/entries/*\" --gone --stable 1s -w 1h`; then `zooctl queue dead {path}` lists the items that failed"
 	popAtOnce        hints.Hint = "leave the flag out: without -w, `zooctl queue pop {path}` does not wait"
 	processItems     hints.Hint = "`zooctl queue work {path} --until-empty -- CMD` runs a command for each item, and removes the item if the command succeeds"
-	removeItems      hints.Hint = "items cannot be deleted by name; `zooctl queue clear {path} --dry-run` shows what clearing the whole queue would delete"
+	removeItems      hints.Hint = "to delete one item, find its name with `zooctl queue ls {path}` and run `zooctl rm {path}/entries/NAME`; `zooctl queue clear {path} --dry-run` shows what clearing the whole queue would delete"
 	handleDeadItems  hints.Hint = "`zooctl queue dead {path}` lists the items that failed; add --retry to retry them, or --remove to delete them"
 	pushLines        hints.Hint = "quote an item that contains spaces; to add several items, pass one per line on the stdin of `zooctl {command} {path} --lines`"
 	printResults     hints.Hint = "to print the output of the tasks, run `zooctl pool wait {path} --text -w 1h`; add task names to select only those"
@@ -67,6 +71,7 @@ var intents = []struct {
 	{"group", deleteWords, endsWithProcess},
 	{"elect", waitWords, awaitLeader},
 	{"elect who", "-w|--wait", awaitLeader},
+	{"elect", "candidates|standbys|standby|followers|members|participants|contenders|waiters", listCandidates},
 
 	{"barrier", "leave|exit|done|finish|depart", leaveBarrier},
 	{"barrier", resetWords, resetBarrier},
@@ -96,6 +101,8 @@ var intents = []struct {
 	{"pool", "forget|" + resetWords, emptyPool},
 	{recipeGroups, followWords, followRecipe},
 
+	{"undo", "-l|--list|--ls|--history|--log", listUndoEntries},
+
 	{"cluster", "shutdown|halt|off", stopCluster},
 	{"cluster stop", "--keep-data", stopCluster},
 	{"cluster stop|cluster start|cluster restart|cluster kill|cluster pause|cluster resume", "--all|-a", selectAllServers},
@@ -109,7 +116,33 @@ func IntentHint(line token.Line) string {
 			return fillHint(row.hint, line)
 		}
 	}
+
+	if asksForOutputFile(line) {
+		return "to save the result in a file, redirect stdout with > FILE; --output selects only the format"
+	}
 	return ""
+}
+
+// asksForOutputFile reports whether line has an unknown flag such as Terraform's --out FILE, for a command that only
+// prints its result. The similar --output would reject the file name.
+func asksForOutputFile(line token.Line) bool {
+	word := line.FirstUnknownFlag()
+	at := slices.Index(line.Words, word)
+	onlyPrints := spec.Of(line.Command).Access != spec.AccessWrite && !spec.Has(line.Command, spec.ChangesFiles|spec.Group)
+	if !strings.HasPrefix(word, "--out") || at < 0 || !onlyPrints {
+		return false
+	}
+
+	if _, argument, _ := cutArgumentFlag(line.Command, line.Words[at:]); argument != "" {
+		return false // the command takes the file as an argument
+	}
+
+	_, value, attached := strings.Cut(word, "=")
+	if !attached && at+1 < len(line.Words) {
+		value = line.Words[at+1]
+	}
+	isFormat := render.CheckFormat(value) == nil || spec.HasFormat(line.Command, value)
+	return value != "" && !isFormat
 }
 
 func mistakeIn(line token.Line) string {
