@@ -50,8 +50,9 @@ func (r Record) text(p *textWriter) error {
 
 // Text is a short plain-text result. JSON and YAML show Value.
 type Text struct {
-	Text  string // without the last newline
-	Value any
+	Text    string // without the last newline
+	Value   any
+	OneLine bool // Text is one field, whose tabs and line breaks are escaped as in a table
 }
 
 func (t Text) values() (shape, iter.Seq2[any, error]) { return singleValue(t.Value) }
@@ -61,7 +62,9 @@ func (t Text) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 
 func (t Text) text(p *textWriter) error {
 	s := t.Text
-	if p.terminal {
+	if t.OneLine {
+		s = p.sanitize(s)
+	} else if p.terminal {
 		s = valuetext.Escape(s, "\n\t")
 	}
 	p.WriteString(s)

@@ -82,6 +82,8 @@ func TestPrinterRendersTablesRecordsAndValuesAsTextJSONAndYAML(t *testing.T) {
 		{"stream as text", Printer{}, Stream[row]{Events: Rows([]row{a}), Columns: table().Columns}, "/a\t1\n"},
 		{"stream as yaml", Printer{Format: "yaml"}, Stream[int]{Events: Rows([]int{1, 2})}, "---\n1\n---\n2\n"},
 		{"text", Printer{}, Text{Text: "/a"}, "/a\n"},
+		{"text of several lines", Printer{}, Text{Text: "a\tb\nc"}, "a\tb\nc\n"},
+		{"text of one line", Printer{}, Text{Text: "a\tb\nc", OneLine: true}, `a\tb\nc` + "\n"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			assert.Equal(t, c.want, show(t, c.p, c.v), "printed output")
