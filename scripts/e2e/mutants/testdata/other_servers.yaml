@@ -1,9 +1,9 @@
-- promise: A session leaves a ClickHouse Keeper server that has no leader.
+- promise: A session outlasts a brief election of ClickHouse Keeper.
   file: ops/session_ping.go
-  old: z.refusedSince = cmp.Or(z.refusedSince, sent)
-  new: z.refusedSince = cmp.Or(sent, z.refusedSince)
+  old: MonotonicNow()-z.refusedSince >= minPingTimeout
+  new: MonotonicNow()-z.refusedSince >= 0
   package: ./ops
-  test: TestSessionLeavesClickHouseKeeperThatHasNoLeader
+  test: TestSessionOutlastsBriefElectionsOfClickHouseKeeper
 
 - promise: A stopped follower of ClickHouse Keeper does not count as a live voter.
   file: ops/health/census.go
