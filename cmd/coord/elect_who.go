@@ -39,7 +39,7 @@ Exit codes:
 				if l == nil {
 					return reportNoLeader(ctx, a, cmd, conn, a.Path(args[0]))
 				}
-				return a.Print(render.Text{Text: l.ID, Value: l})
+				return a.Print(render.Text{Text: l.ID, Value: l, OneLine: true})
 			})
 		},
 	}
