@@ -8,8 +8,11 @@ import (
 	"strings"
 )
 
-// maxGuesses limits the guessed names of one series in one round.
-const maxGuesses = 64
+// The guessed names of one series in one round.
+const (
+	maxPacedGuesses = 64 // around the number that its pace predicts
+	nextGuesses     = 8  // right after its last number, in case it has paused or slowed down
+)
 
 // nameGuesser predicts the next names of znodes whose paths differ only in one number, such as the items of a queue.
 // A znode that lives for less than a round trip can be read only if its name is guessed. A wrong guess costs one read
@@ -86,7 +89,7 @@ func (g nameGuesser) guesses(round int) iter.Seq2[string, float64] {
 	}
 }
 
-// guesses yields the numbers around the one that the series reaches if it keeps its average pace.
+// guesses yields the numbers that the series may have reached. The likeliest is the one that its average pace predicts.
 func (s series) guesses(round int) iter.Seq2[int, float64] {
 	return func(yield func(int, float64) bool) {
 		if s.last == s.first {
@@ -96,17 +99,24 @@ func (s series) guesses(round int) iter.Seq2[int, float64] {
 		advance := float64(s.last - s.first)
 		pace := advance / float64(s.lastRound-s.firstRound)
 		expected := pace * float64(round-s.lastRound)
-		count := int(min(2*pace+4, maxGuesses))
+		count := int(min(2*pace+4, maxPacedGuesses))
 
 		// Series that share a counter, such as the priorities of a queue, each use only some of its numbers.
 		spacing := advance / float64(s.creations)
 
-		start := max(1, int(expected)-count/2)
-		for i := range count {
-			step := start + i
-			if !yield(s.last+step, spacing*(1+math.Abs(float64(step)-expected))) {
-				return
+		guess := func(first, count int) bool {
+			for i := range count {
+				step := first + i
+				if !yield(s.last+step, spacing*(1+math.Abs(float64(step)-expected))) {
+					return false
+				}
 			}
+			return true
+		}
+
+		start := max(1, int(expected)-count/2)
+		if guess(1, min(start-1, nextGuesses)) {
+			guess(start, count)
 		}
 	}
 }

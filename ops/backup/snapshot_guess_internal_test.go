@@ -32,6 +32,17 @@ func TestGuessesStartWithTheNamesThatABusyQueueIsLikeliestToHave(t *testing.T) {
 	assert.Contains(t, names, "/q/entry-200-0061", "guesses")
 }
 
+func TestNextNameIsGuessedAfterABurstAndAPause(t *testing.T) {
+	g := make(nameGuesser)
+	for round := 1; round <= 3; round++ {
+		g.noteCreation(fmt.Sprintf("/q/item-%04d", 500*round), round)
+	}
+
+	for _, round := range []int{4, 30} {
+		assert.Contains(t, maps.Collect(g.guesses(round)), "/q/item-1501", "guesses for round %d", round)
+	}
+}
+
 func TestNamesWithoutAGrowingNumberAreNotGuessed(t *testing.T) {
 	g := make(nameGuesser)
 	for round := 1; round <= 5; round++ {
