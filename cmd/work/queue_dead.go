@@ -42,8 +42,8 @@ func newQueueDead(a *cli.App) *cobra.Command {
 
 The list shows the number of attempts and the failure reason for each dead letter. Terminal output
 includes the item, which is shortened in the middle unless you pass -o wide. JSON output includes
-the whole item. JSON and -o wide also name the worker that gave up, whose log has the command's
-stderr.
+the whole item. JSON and -o wide also name the worker of the last attempt, unless that worker died.
+Its log has the command's stderr.
 
 Without a LETTER argument, --retry and --remove apply to all dead letters. An unreadable dead letter
 is listed with the error, and can be deleted but not retried.`,

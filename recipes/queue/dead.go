@@ -27,7 +27,8 @@ type Letter struct {
 	At     time.Time `json:"at"`             // when the item became a dead letter
 	Line   bool      `json:"line,omitempty"` // the item is a line of text; see PushOptions.Lines
 
-	// Worker is the name of the consumer that gave up on the item. Some stored letters have none.
+	// Worker is the name of the consumer that made the last attempt. It is empty if that consumer died or lost its
+	// session, and in some stored letters.
 	Worker string `json:"worker,omitempty"`
 
 	encodedItem []byte // the data of the item's znode

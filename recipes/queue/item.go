@@ -224,6 +224,11 @@ func (i *Item) Postpone(ctx context.Context, after time.Duration) error {
 
 // Bury turns the item into a dead letter with the given reason.
 func (i *Item) Bury(ctx context.Context, reason string) error {
+	return i.bury(ctx, reason, i.q.clientName)
+}
+
+// bury is like Bury, but takes the name of the consumer that made the last attempt, or "" if that is unknown.
+func (i *Item) bury(ctx context.Context, reason, worker string) error {
 	if i.claim.ended.Load() { // IsLine may fail for an item that is gone
 		return i.errNotClaimed()
 	}
@@ -238,7 +243,7 @@ func (i *Item) Bury(ctx context.Context, reason string) error {
 		Tries:       i.Try,
 		At:          time.Now().UTC(),
 		Line:        line,
-		Worker:      i.q.clientName,
+		Worker:      worker,
 		encodedItem: i.encodedItem,
 	})
 	if err != nil {

@@ -377,7 +377,9 @@ func (w *worker) runLeased(ctx, claimCtx context.Context, i *Item) error {
 func (w *worker) processItem(ctx, claimCtx context.Context, held *lease.Lease, i *Item) error {
 	if i.Try > w.Tries {
 		i.Try-- // do not count this claim as an attempt
-		return w.deadLetter(i, "its last worker died, or lost its session")
+
+		// The name of the last worker has disappeared with its claim.
+		return w.deadLetter(i, "its last worker died, or lost its session", "")
 	}
 
 	line, err := i.IsLine(ctx)
@@ -432,7 +434,7 @@ func (w *worker) processItem(ctx, claimCtx context.Context, held *lease.Lease, i
 		if r.Ran {
 			r.Why = "the command says that it is bad data (" + r.Why + ")"
 		}
-		return w.deadLetter(i, r.Why)
+		return w.deadLetter(i, r.Why, w.q.clientName)
 	case job.Failed:
 		return w.handleFailure(i, r.Why)
 	case job.LeaseLost:
@@ -460,16 +462,16 @@ func (w *worker) processItem(ctx, claimCtx context.Context, held *lease.Lease, i
 // handleFailure requeues an item after a failed attempt, or makes it a dead letter after the last attempt.
 func (w *worker) handleFailure(i *Item, why string) error {
 	if i.Try >= w.Tries {
-		return w.deadLetter(i, why)
+		return w.deadLetter(i, why, w.q.clientName)
 	}
 	w.failures.add(i)
 	return w.finishItem(i, "given back", func(ctx context.Context) error { return i.Retry(ctx, w.retryDelay(i.Try)) })
 }
 
-func (w *worker) deadLetter(i *Item, why string) error {
+func (w *worker) deadLetter(i *Item, why, lastWorker string) error {
 	w.health.Forget(i.Name)
 	w.warn("the item %s will not be retried and is set aside as a dead letter after %d of %d tries: %s; %s", i.Name, i.Try, w.Tries, why, listDeadLetter.With(w.q.path))
-	return w.finishItem(i, "given up", func(ctx context.Context) error { return i.Bury(ctx, why) })
+	return w.finishItem(i, "given up", func(ctx context.Context) error { return i.bury(ctx, why, lastWorker) })
 }
 
 // finishItem calls f, which deletes or requeues the item, even if the worker is being stopped. newState
