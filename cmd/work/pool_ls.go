@@ -36,8 +36,8 @@ characters. A done task has no input any more. On a terminal, dead tasks always 
 and the WHY column also says why a task cannot start. For example, "needs tags gpu" means that no
 worker has that tag.
 
-On the path of 'pool shard', list each key, the member that runs it, and since when. A key that has
-been without a member for more than a minute may be missing.`,
+On the path of 'pool shard', list each key, the member that runs it, and since when. A key without
+a member may be missing from the list.`,
 		Example: `  zooctl pool ls /jobs
   zooctl pool ls /jobs --state dead -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData), spec.IfEmpty("no task in these states; use --state to select other states")),
