@@ -51,7 +51,7 @@ func startSlowStarter(t *testing.T, rejoin bool) *slowStarter {
 	}()
 	t.Cleanup(func() { <-done })
 
-	s.awaitChecks(t, 1)
+	s.awaitFailure(t)
 	return s
 }
 
@@ -68,6 +68,9 @@ func (s *slowStarter) awaitChecks(t *testing.T, n int32) {
 	want := s.checks.Load() + n
 	testwait.Until(t, "the job is checked", func() bool { return s.checks.Load() >= want })
 }
+
+// awaitFailure waits until the leader has seen a check fail, which is certain once the next check has begun.
+func (s *slowStarter) awaitFailure(t *testing.T) { s.awaitChecks(t, 2) }
 
 // takeOver joins the election as a standby, and returns when it has become the leader.
 func (s *slowStarter) takeOver(t *testing.T) *recipes.Held {
@@ -99,7 +102,7 @@ func TestStartLimitGrowsWithEachAttempt(t *testing.T) {
 		assert.Equal(t, 1, s.count("within "+limit+", "+gaveWay), "terminations after %s", limit)
 
 		assert.NoError(t, held.Release(t.Context()), "Release")
-		s.awaitChecks(t, 1)
+		s.awaitFailure(t)
 	}
 }
 
