@@ -51,8 +51,9 @@ func (cand Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.
 
 		began := time.Now()
 		cand.WasSignalled()
-		res, err := r.Run(ctx, c, cmd)
-		signalled := cand.WasSignalled()
+		dumps := threadDumps{wasSignalled: cand.WasSignalled}
+		res, err := r.Run(ctx, c, dumps.observe(cmd))
+		signalled := dumps.wasAskedToExit(err)
 		if sig, ok := errors.AsType[*runner.SignalError](err); ok && sig.Signal == syscall.SIGHUP && !signalled {
 			continue // a reload signal arrived just before the command started
 		}

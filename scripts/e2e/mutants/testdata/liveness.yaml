@@ -90,3 +90,10 @@
   new: '"%s: %v", verdict, probe.Describe(failure))'
   package: ./cmd/coord
   test: TestScript/cli/elect_run_health
+
+- promise: A graceful shutdown after SIGQUIT ends --rejoin, even if it passes a health check.
+  file: cmd/coord/internal/holding/thread_dump.go
+  old: '!d.gotOther && errors.Is(err, probe.ErrUnhealthy)'
+  new: '!d.gotOther && !errors.Is(err, probe.ErrNotRun)'
+  package: ./cmd/coord
+  test: TestScript/cli/elect_run_health
