@@ -16,7 +16,7 @@ type Severity string
 // Severity levels, from most to least severe.
 const (
 	Fatal   Severity = "fatal"   // the server does not start
-	Loss    Severity = "loss"    // the server starts with an incorrect or outdated tree
+	Loss    Severity = "loss"    // if the server starts, it has an incorrect or outdated tree
 	Warning Severity = "warning" // a file is damaged, misnamed, ignored or inaccessible, but no data loss was found
 	Info    Severity = "info"    // a harmless leftover of normal operation or a crash
 )
