@@ -29,6 +29,11 @@ func (v *Value) Flag(cmd *cobra.Command) {
 	spec.FileVar(cmd.Flags(), &v.File, "file", "", "read the value from `FILE`")
 }
 
+// IsStdin reports whether the value comes from stdin. args holds the VALUE argument, if there is one.
+func (v *Value) IsStdin(args []string) bool {
+	return v.File == "-" || (len(args) > 0 && args[0] == "-")
+}
+
 // Read returns the data and whether any source was given. It rejects a value above the request size limit
 // without reading all of it.
 func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (data []byte, given bool, err error) {
@@ -41,7 +46,7 @@ func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (da
 	switch {
 	case byFile && len(args) > 0:
 		return nil, false, UsageErrorf(cmd, "the value is given twice: as an argument and by --file")
-	case byFile && v.File == "-", len(args) > 0 && args[0] == "-":
+	case v.IsStdin(args):
 		data, err = readLimited(input.Reader(cmd.Context(), a.In), limit)
 		return data, true, v.wrapError(cmd, path, err)
 	case byFile:

@@ -216,8 +216,8 @@ func (c *createFlags) validate(cmd *cobra.Command, args []string) error {
 		return cli.UsageErrorf(cmd, "--ttl must be greater than 0 and at most %d days", maxTTL/(24*time.Hour))
 	case background && !c.Ephemeral:
 		return cli.UsageErrorf(cmd, "--pid requires an ephemeral znode: add -e")
-	case background && len(args) > 1 && args[1] == "-":
-		return cli.UsageErrorf(cmd, "--pid cannot be used with a value from stdin: pass the value as an argument or with --file")
+	case background && c.value.IsStdin(args[1:]):
+		return cli.UsageErrorf(cmd, "--pid cannot be used with a value from stdin: pass the value as an argument or in a file with --file")
 	}
 	return nil
 }

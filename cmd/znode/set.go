@@ -84,7 +84,7 @@ func (f *setFlags) run(a *cli.App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	if len(data) == 0 && len(args) > 1 && args[1] == "-" {
+	if len(data) == 0 && f.value.IsStdin(args[1:]) {
 		if err := rejectErasure(a, g, path); err != nil {
 			return err
 		}
