@@ -32,7 +32,7 @@
 //	ids/DAY/ID            the IDs of pushed items, for deduplication
 //	idle/                 the wait queue of idle consumers
 //	lines/FIRST+COUNT     the sequence numbers of items that are lines of text
-//	pushing/SESSION[-N]   a session's last push; overlapping pushes use up to 16 such markers
+//	pushing/SESSION[-N]   a session's last push; overlapping pushes have one such marker each
 //	pushing/ticket-…      the idempotency token of a push in progress
 //	workers/              the running workers
 //

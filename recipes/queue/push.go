@@ -21,6 +21,11 @@ import (
 
 // Limits that apply unless PushOptions.Force is set. ZooKeeper keeps everything in memory, and sends a znode
 // or a list of children in one response.
+//
+// MaxEntries is approximate, because a transaction cannot test the number of items. Concurrent pushes can each find
+// room, and together exceed the limit. A [Queue] also skips the check for up to 256 items in flight, if its last push
+// found the queue at most half full less than a second ago. Those items exceed the limit if other producers have
+// filled the queue since.
 const (
 	MaxEntries = 10_000    // items per queue
 	MaxBytes   = 256 << 10 // bytes per item
@@ -59,7 +64,9 @@ type PushOptions struct {
 // session is lost too, if it is a local session, which cannot own ephemeral znodes, or if ctx is done before
 // the reply arrives. That error does not match the context's error.
 //
-// Up to 16 pushes to one queue are in flight on a Conn at a time, each with its own marker. Further calls wait.
+// A push usually takes one round trip if it follows another on the same Queue within a second, and otherwise two.
+// Concurrent calls share their round trips, but each has its own transaction. Up to 256 pushes to one queue are in
+// flight on a Conn at a time, and further calls wait. Each of them has a marker, which counts towards a quota.
 func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, error) {
 	return q.pushOrWait(ctx, items, o, true)
 }
@@ -102,8 +109,15 @@ func (q *Queue) push(ctx context.Context, items [][]byte, o PushOptions, atomic 
 	}
 
 	var next int64
-	if !o.Force || clientChoosesName {
+	switch {
+	case clientChoosesName:
 		next, _, err = q.checkCapacity(ctx, len(items), o.Force)
+	case o.Force:
+		// No limit applies.
+	case q.headroom.take(len(items)):
+		defer q.headroom.giveBack(len(items))
+	default:
+		_, _, err = q.checkCapacity(ctx, len(items), false)
 	}
 	preparing.Wait()
 	if err != nil {
@@ -158,6 +172,9 @@ func (q *Queue) checkSizes(items [][]byte, force bool) error {
 func (q *Queue) checkCapacity(ctx context.Context, extra int, force bool) (next int64, room int, err error) {
 	next, count, err := q.statEntries(ctx)
 	room = MaxEntries - count
+	if err == nil {
+		q.headroom.recordCheck(next, count)
+	}
 
 	switch {
 	case err != nil, force:

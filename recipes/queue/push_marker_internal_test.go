@@ -19,6 +19,14 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
+func takeMarker(ctx context.Context, q *Queue) (*marker, error) {
+	markers, err := q.sharedMarkers(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return markers.take(ctx, q.conn.SessionID)
+}
+
 // TestPushWaitsOnlyIfAllMarkersAreInUse takes markers as pushes in flight would, each through its own Queue value.
 func TestPushWaitsOnlyIfAllMarkersAreInUse(t *testing.T) {
 	t.Parallel()
@@ -28,20 +36,20 @@ func TestPushWaitsOnlyIfAllMarkersAreInUse(t *testing.T) {
 	defer cancel()
 
 	for range maxMarkers - 1 {
-		must.Get(open().takeMarker(ctx))(t)
+		must.Get(takeMarker(ctx, open()))(t)
 	}
 	_, err := open().Push(ctx, [][]byte{nil}, PushOptions{})
 	require.NoError(t, err, "Push with one free marker")
 
-	last := must.Get(open().takeMarker(ctx))(t)
+	last := must.Get(takeMarker(ctx, open()))(t)
 	short, cancelShort := context.WithTimeout(ctx, time.Millisecond)
 	defer cancelShort()
-	_, err = open().takeMarker(short)
+	_, err = takeMarker(short, open())
 	require.ErrorIs(t, err, context.DeadlineExceeded, "takeMarker without a free marker")
 
 	// The next push must not rely on the marker that the previous one has created.
 	require.NoError(t, c.Delete(ctx, open().markerPath(last), ops.Any))
-	last.free()
+	open().freeMarker(ctx, last)
 	_, err = open().Push(ctx, [][]byte{nil}, PushOptions{})
 	require.NoError(t, err, "Push after its marker was deleted")
 	assert.Len(t, clustertest.Children(t, c, "/q/entries"), 2, "items")
@@ -61,10 +69,10 @@ func TestLaterPushKeepsTheProofOfAnUnansweredOne(t *testing.T) {
 	require.NoError(t, err, "Push to the new queue")
 
 	// Use a second marker too, so that neither of the following pushes has to create one.
-	first := must.Get(q.takeMarker(t.Context()))(t)
+	first := must.Get(takeMarker(t.Context(), q))(t)
 	_, err = q.Push(t.Context(), [][]byte{nil}, PushOptions{})
 	require.NoError(t, err, "Push while the first marker is in use")
-	first.free()
+	q.freeMarker(t.Context(), first)
 
 	// No reply arrives from here on, so the pushes must not read first. A recipe without paths reads no ACL to inherit.
 	q.conn = c.Recipe()

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/zooctl/zooctl/internal/testutil/must"
+	"github.com/zooctl/zooctl/internal/testutil/testwait"
 	"github.com/zooctl/zooctl/internal/testutil/testzk"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -24,7 +25,7 @@ func isPush(r faultproxy.Request) bool {
 	return slices.ContainsFunc(r.Ops, func(op wire.MultiOp) bool { return strings.HasPrefix(op.Create.Path, "/q/entries/") })
 }
 
-// TestPushToEstablishedQueueSendsFewRequests also checks that a new Queue value costs no more than a reused one.
+// TestPushToEstablishedQueueSendsFewRequests also checks that a new Queue value reuses the marker.
 func TestPushToEstablishedQueueSendsFewRequests(t *testing.T) {
 	t.Parallel()
 	server := testzk.First(clustertest.Start(t, 1))
@@ -40,7 +41,9 @@ func TestPushToEstablishedQueueSendsFewRequests(t *testing.T) {
 
 		got := p.Counts()
 		delete(got, wire.OpGetACL) // their number depends on the age of the cached ACL
-		assert.Equal(t, wiretest.Counts{wire.OpExists: 1, wire.OpMulti: 1}, got, "requests of push %d", n)
+		assert.LessOrEqual(t, got[wire.OpExists], 1, "capacity checks of push %d", n)
+		delete(got, wire.OpExists) // a push that closely follows another skips the check
+		assert.Equal(t, wiretest.Counts{wire.OpMulti: 1}, got, "requests of push %d", n)
 	}
 	assert.Len(t, must.Get(c.Ephemerals(t.Context()))(t), 1, "markers after sequential pushes")
 }
@@ -85,5 +88,5 @@ func TestOverlappingPushesAddEachItemOnceDespiteLostReplies(t *testing.T) {
 		got = append(got, string(data))
 	}
 	assert.ElementsMatch(t, want, got, "items in the queue")
-	assert.LessOrEqual(t, len(must.Get(c.Ephemerals(t.Context()))(t)), 16, "markers")
+	testwait.Until(t, "the surplus markers are deleted", func() bool { return len(must.Get(c.Ephemerals(t.Context()))(t)) <= 16 })
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
@@ -31,11 +32,32 @@ type markedPush struct {
 // and, if id is set, to the deduplication znode. After a lost reply, reading it back shows whether the
 // push was applied.
 func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([]wire.MultiResult, error) {
-	m, err := q.takeMarker(ctx)
+	markers, err := q.sharedMarkers(ctx)
 	if err != nil {
 		return nil, &ops.Error{Op: "queue", Path: q.path, Err: err}
 	}
-	defer m.free()
+
+	for {
+		deleted := markers.deleted.Load()
+		results, err := q.pushWithMarker(ctx, markers, push, id)
+		if !errors.Is(err, wire.CodeQuotaExceeded) {
+			return results, err
+		}
+
+		// The surplus markers of overlapping pushes may have used up the quota. Try again if any have been deleted.
+		if markers.settle(ctx) != nil || markers.deleted.Load() == deleted {
+			return nil, err
+		}
+	}
+}
+
+// pushWithMarker makes one attempt for pushOnce.
+func (q *Queue) pushWithMarker(ctx context.Context, markers *markerPool, push []wire.MultiOp, id string) ([]wire.MultiResult, error) {
+	m, err := markers.take(ctx, q.conn.SessionID)
+	if err != nil {
+		return nil, &ops.Error{Op: "queue", Path: q.path, Err: err}
+	}
+	defer q.freeMarker(ctx, m)
 
 	p := markedPush{
 		q:            q,
@@ -49,8 +71,11 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 
 	for {
 		results, err := p.send(ctx)
-		if err == nil {
+		if err == nil || isOutcomeUnknown(err) {
 			m.exists = true
+		}
+		if err == nil {
+			q.headroom.recordPush(p.lastItemPath(results))
 			return results, nil
 		}
 		if !p.correctMarker(err) {
@@ -75,6 +100,16 @@ func (p *markedPush) transaction() (all []wire.MultiOp, proofPath string) {
 
 	all = append(all, recordIDOps(p.q.metaPath(recipelayout.QueueIDs, ""), p.id, p.pushID, time.Now())...)
 	return all, all[len(all)-1].Create.Path
+}
+
+// lastItemPath returns the path of the last item that the transaction has added, or "" if its reply was lost.
+func (p *markedPush) lastItemPath(results []wire.MultiResult) string {
+	for _, r := range slices.Backward(results) {
+		if r.Path != "" && ops.Parent(r.Path) == p.q.entriesDir {
+			return r.Path
+		}
+	}
+	return ""
 }
 
 // markerOps returns the operations that write the push ID to the marker, if the session can own one.
@@ -130,7 +165,7 @@ func (p *markedPush) correctMarker(err error) bool {
 		// An earlier push has created the marker, but got no reply.
 		p.createMarker = false
 	case errors.Is(err, ops.ErrNoNode) && cause.Path == p.markerPath:
-		// Another client has deleted the marker.
+		// Another client has deleted the marker, or an unanswered push did not create it.
 		p.createMarker = true
 	default:
 		return false

@@ -32,6 +32,7 @@ type Queue struct {
 	lineCache *lineCache // records which items are lines of text; see lines.go
 	finished  *finishedLog
 	tickets   *ticketBudget
+	headroom  *headroom
 }
 
 // Place identifies a queue by its path and layout.
@@ -61,6 +62,7 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 		lineCache:  &lineCache{},
 		finished:   &finishedLog{},
 		tickets:    &ticketBudget{},
+		headroom:   &headroom{},
 	}
 	if l.hasEntriesDir() {
 		q.entriesDir, q.metaPrefix = ops.Join(at.Path, recipelayout.QueueEntries), strings.TrimSuffix(at.Path, "/")+"/"

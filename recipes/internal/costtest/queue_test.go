@@ -18,7 +18,7 @@ func TestOverlappingPushesDeleteOldIDsOnce(t *testing.T) {
 	const (
 		oldDay      = root + "/ids/1999-01-01"
 		oldIDs      = 1000
-		maxRequests = oldIDs + 550
+		maxRequests = oldIDs + 700
 	)
 
 	pushWithID := func(ctx context.Context, m member, c *ops.Conn) error {

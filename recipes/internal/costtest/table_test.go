@@ -169,6 +169,10 @@ var table = []row{
 	{"Queue.Push", onSignal(push), allUseQueue, []budget{
 		{anyConn, []cost{{4, 0, 20, 3}, {32, 0, 150, 4}}, ""},
 	}},
+	{"Queue.Push, steady", onSignal(pushTenTimes), allUseQueue, []budget{
+		{ownSessions, []cost{{4, 0, 100, 12}, {32, 0, 780, 12}}, ""},
+		{sharedConn, []cost{{4, 0, 100, 12}, {100, 0, 2600, 12}}, ""},
+	}},
 	{"Consumer.Next, backlog", onSignal(consumeItem), allUseQueue, []budget{
 		{ownSessions, []cost{{4, 0, 100, 14}, {32, 0, 800, 30}}, consumersCollide},
 		{sharedConn, []cost{{4, 0, 40, 4}, {32, 0, 300, 5}}, ""},

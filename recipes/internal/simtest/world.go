@@ -85,6 +85,7 @@ func (w *World) start(dir string) (err error) {
 		DataDir:           dir,
 		Client:            w.listener,
 		NoSync:            true,
+		EnforceQuota:      true,
 		PeerTick:          5 * time.Second,
 		SuperDigest:       "super:" + base64.StdEncoding.EncodeToString(digest[:]),
 		ContainerInterval: time.Second + w.Duration(2*time.Second),

@@ -2,8 +2,8 @@
 
 - promise: Pushes on one Conn overlap.
   file: recipes/queue/push_marker.go
-  old: make(chan struct{}, maxMarkers)
-  new: make(chan struct{}, 1)
+  old: semaphore.NewWeighted(maxMarkers)
+  new: semaphore.NewWeighted(1)
   package: ./recipes/internal/costtest
   test: TestCost/Queue.Push/one_Conn
 

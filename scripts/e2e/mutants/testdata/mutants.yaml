@@ -401,8 +401,8 @@
 
 - promise: Overlapping pushes never share a marker.
   file: recipes/queue/push_marker.go
-  old: if p.size > 0 {
-  new: if p.size < 0 {
+  old: if p.named > 0 {
+  new: if p.named < 0 {
   package: ./recipes/queue
   test: TestLaterPushKeepsTheProofOfAnUnansweredOne
 
@@ -499,8 +499,8 @@
 
 - promise: A push keeps its marker until its outcome is known.
   file: recipes/queue/push_once.go
-  old: defer m.free()
-  new: m.free()
+  old: defer q.freeMarker(ctx, m)
+  new: q.freeMarker(ctx, m)
   package: ./recipes/queue
   test: TestLaterPushKeepsTheProofOfAnUnansweredOne
 
