@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync"
 
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -16,11 +17,11 @@ func (c *Conn) FreshChildren(ctx context.Context, path string) ([]string, error)
 		return nil, wrapError("ls", path, err)
 	}
 
-	sync := request{op: wire.OpSync, path: path, body: &wire.PathRequest{Path: addChroot(c.cfg.Chroot, path)}}
+	syncRequest := request{op: wire.OpSync, path: path, body: &wire.PathRequest{Path: addChroot(c.cfg.Chroot, path)}}
 	var list childrenAndStat
 	err := c.withPasswordRotation(ctx, path, func(ctx context.Context) error {
 		return c.withRetry(ctx, func(s *zkTransport) error {
-			calls := s.send(ctx, sync, c.readRequest(wire.OpGetChildren2, path, false))
+			calls := s.send(ctx, syncRequest, c.readRequest(wire.OpGetChildren2, path, false))
 			_, syncErr := calls[0].receive(ctx)
 			body, listErr := calls[1].receive(ctx)
 			if err := cmp.Or(syncErr, listErr); err != nil {
@@ -50,7 +51,8 @@ func (c *Conn) multiThenChildren(ctx context.Context, scope *recipeScope, ops []
 }
 
 // MultiThenGet applies a transaction and then reads a znode, in one round trip. The Stat is zero if the znode
-// could not be read. Concurrent calls count towards the session's limit on bulk-read replies in flight.
+// could not be read. Concurrent calls count towards the session's limit on bulk-read replies in flight, and take a
+// second round trip once it is reached.
 //
 // Most programs want [Conn.Multi].
 func (c *Conn) MultiThenGet(ctx context.Context, ops []Op, path string) ([]OpResult, []byte, Stat, error) {
@@ -67,18 +69,110 @@ func (r *Recipe) MultiThenGetW(ctx context.Context, ops []Op, path string) ([]by
 	return data, stat, w.events, err
 }
 
+// MultiThenGetAllW is like [Recipe.MultiThenGetW], but reads several znodes, and watches only the first. The error is
+// that of the transaction. A failed read has its own in [Found.Err].
+//
+// Most programs want [Recipe.Multi] and [Conn.ReadAll].
+func (r *Recipe) MultiThenGetAllW(ctx context.Context, ops []Op, first string, more ...string) ([]Found, <-chan Event, error) {
+	w := r.newWatcher(ctx, first)
+	_, found, err := r.multiThenValues(ctx, r.scope, ops, append([]string{first}, more...), w)
+	return found, w.events, err
+}
+
 func (c *Conn) multiThenGet(ctx context.Context, scope *recipeScope, ops []wire.MultiOp, path string, w *watcher) ([]wire.MultiResult, []byte, Stat, error) {
-	release, err := c.budget.reserve(ctx, c.budget.worstCaseValueBytes())
-	if err != nil {
-		return nil, nil, Stat{}, wrapError("multi", "", err)
-	}
-	defer release()
-	results, found, err := c.multiThenRead(ctx, scope, ops, isSingleOp(ops, wire.OpCreate2), pipelinedReads{dataPaths: []string{path}, watch: w})
+	results, found, err := c.multiThenValues(ctx, scope, ops, []string{path}, w)
 	if err != nil {
 		return results, nil, Stat{}, err
 	}
-	c.budget.recordValueSize(len(found[0].Data))
 	return results, found[0].Data, found[0].Stat, nil
+}
+
+// multiThenValues applies a transaction and then reads the values of paths, within the reply budget. w, if set,
+// watches the first path. Once the transaction has been applied, errors are reported only in [Found.Err].
+func (c *Conn) multiThenValues(ctx context.Context, scope *recipeScope, ops []wire.MultiOp, paths []string, w *watcher) ([]wire.MultiResult, []Found, error) {
+	// Waiting for room for values of the worst-case size would allow only 16 of them in each round trip.
+	release, hasRoom := c.budget.tryReserve(len(paths), c.budget.worstCaseValueBytes())
+	if !hasRoom {
+		return c.multiThenSizedValues(ctx, scope, ops, paths, w)
+	}
+	defer release()
+
+	results, found, err := c.multiThenRead(ctx, scope, ops, isSingleOp(ops, wire.OpCreate2), pipelinedReads{dataPaths: paths, watch: w})
+	for _, f := range found {
+		c.budget.recordValueSize(len(f.Data))
+	}
+	return results, found, err
+}
+
+// tryReserve reserves room for n replies of the given size, if that is possible without waiting.
+func (b *readBudget) tryReserve(n, size int) (release func(), ok bool) {
+	total := int64(n) * int64(size)
+	if b.batchDivisor() > 1 || !b.bytes.TryAcquire(total) {
+		return nil, false
+	}
+	return func() { b.bytes.Release(total) }, true
+}
+
+// multiThenSizedValues is like multiThenValues, but sends only requests for Stats with the transaction. It takes a
+// second round trip for the values, and reserves only the bytes that they have.
+func (c *Conn) multiThenSizedValues(ctx context.Context, scope *recipeScope, ops []wire.MultiOp, paths []string, w *watcher) ([]wire.MultiResult, []Found, error) {
+	all, err := newVisits("read", paths)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	// On a fast link, a bulk read finds out the sizes more cheaply by sampling.
+	sized := paths
+	if c.minRoundTrip() < highLatency {
+		sized = paths[:1]
+	}
+
+	// The watch has to wait, because an exists request would also leave one on a missing znode.
+	results, stats, err := c.multiThenRead(ctx, scope, ops, isSingleOp(ops, wire.OpCreate2), pipelinedReads{statPaths: sized})
+	if err != nil {
+		return results, nil, err
+	}
+	for i, stat := range stats {
+		all[i].Found = stat
+	}
+
+	// A bulk read cannot watch just one of its znodes, so the first is read separately.
+	var bulk sync.WaitGroup
+	var bulkErr error
+	if len(all) > 1 {
+		bulk.Go(func() { bulkErr = bulkReader{c: c}.readEach(ctx, all[1:], wire.OpGetData) })
+	}
+	found := []Found{c.readSizedValue(ctx, all[0], w)}
+	bulk.Wait()
+
+	for _, v := range all[1:] {
+		if bulkErr != nil {
+			v.Found = Found{Err: bulkErr}
+		}
+		found = append(found, v.Found)
+	}
+	return results, found, nil
+}
+
+// readSizedValue reads the value of a znode whose Stat has been read, and sets the optional watch w.
+func (c *Conn) readSizedValue(ctx context.Context, v *Visit, w *watcher) Found {
+	if v.Err != nil {
+		return Found{Err: v.Err}
+	}
+
+	release, err := c.budget.reserve(ctx, statBytes+int(max(v.Stat.DataLength, 0)))
+	if err != nil {
+		return Found{Err: err}
+	}
+	defer release()
+
+	get := c.readRequest(wire.OpGetData, v.Path, w != nil)
+	get.watch = w
+	body, err := c.roundTripWithRetry(ctx, get)
+
+	found := decodeFound(get.op, callOutcome{body: body, err: err})
+	c.budget.recordValueSize(len(found.Data))
+	return found
 }
 
 // CreateThenRead creates znodes in one transaction, then reads the children of the paths in lists and the
@@ -106,7 +200,8 @@ func isSingleOp(ops []wire.MultiOp, op wire.Op) bool { return len(ops) == 1 && o
 // pipelinedReads describes the reads that are pipelined after a transaction.
 type pipelinedReads struct {
 	listPaths, dataPaths []string // paths to list, and paths whose data to read
-	watch                *watcher // optional; allowed only if there is a single read
+	statPaths            []string // paths whose Stat to read
+	watch                *watcher // optional; set by the first read
 }
 
 // multiThenRead applies a transaction and then reads znodes. A server answers in order, so the reads see the
@@ -123,16 +218,23 @@ func (c *Conn) multiThenRead(ctx context.Context, scope *recipeScope, ops []wire
 		s.plainCreatePath = normalizeCreate(ops[0]).Create.Path
 	}
 
-	for i, p := range slices.Concat(then.listPaths, then.dataPaths) {
-		read := wire.OpGetChildren2
-		if i >= len(then.listPaths) {
+	for i, p := range slices.Concat(then.listPaths, then.dataPaths, then.statPaths) {
+		read := wire.OpExists
+		switch {
+		case i < len(then.listPaths):
+			read = wire.OpGetChildren2
+		case i < len(then.listPaths)+len(then.dataPaths):
 			read = wire.OpGetData
 		}
 		if err := CheckPath(p); err != nil {
 			return nil, nil, wrapError(read.String(), p, err)
 		}
-		s.reads = append(s.reads, c.readRequest(read, p, then.watch != nil))
-		s.reads[i].watch = then.watch
+
+		watches := i == 0 && then.watch != nil
+		s.reads = append(s.reads, c.readRequest(read, p, watches))
+		if watches {
+			s.reads[i].watch = then.watch
+		}
 	}
 
 	if err := c.submit(ctx, &s); err != nil {

@@ -177,6 +177,9 @@ var table = []row{
 		{ownSessions, []cost{{4, 0, 100, 14}, {32, 0, 800, 30}}, consumersCollide},
 		{sharedConn, []cost{{4, 0, 40, 4}, {32, 0, 300, 5}}, ""},
 	}},
+	{"Consumer.Next, long backlog", onSignal(consumeTenItems), eachHasTenItems, []budget{
+		{sharedConn, []cost{{4, 0, 200, 23}, {100, 0, 5900, 34}}, ""},
+	}},
 	{"Consumer.Next, one item", calls(awaitItem), oneItemIsPushed, []budget{
 		{anyConn, []cost{{4, 58, 24, 3}, {32, 325, 35, 3}}, ""},
 	}},

@@ -3,21 +3,24 @@ package simtest_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/zooctl/zooctl/ops"
 	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// An item needs three requests. In a long backlog, the risk is that consumers try entries that the others have
-// finished. In a short one, it is that they keep rereading the list while the last claims are on their way.
+// An item needs three requests, or four if the reply budget is short. In a long backlog, the risk is that consumers
+// try entries that the others have finished. In a short one, it is that they keep rereading the list while the last
+// claims are on their way.
 func TestConsumersOnOneConnDrainABacklogCheaply(t *testing.T) {
 	t.Parallel()
 
-	for _, c := range []struct{ items, maxRequests int }{{200, 1750}, {1000, 5500}} {
+	for _, c := range []struct{ items, maxRequests int }{{200, 2200}, {1000, 6300}} {
 		t.Run(fmt.Sprint(c.items, " items"), func(t *testing.T) {
 			sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
 				w.AllowBursts = true
@@ -66,6 +69,48 @@ func requestsToDrain(ctx context.Context, w *sim.World, p *sim.Process, q *queue
 
 	consumers.Wait()
 	return requests
+}
+
+// A Conn has at most 16 MiB of replies in flight, however many consumers claim at once.
+func TestClaimsOfLargeItemsKeepTheReplyBudget(t *testing.T) {
+	const items, itemBytes = 24, 1_000_000
+
+	sim.RunWithoutFaults(t, func(ctx context.Context, w *sim.World) {
+		w.AllowBursts = true
+		large := slices.Repeat([][]byte{make([]byte, itemBytes)}, items)
+		_, err := openQueue(w, w.Operator).PushInBatches(ctx, large, queue.PushOptions{Force: true})
+		w.Must(err)
+		_, err = w.Operator.Create(ctx, "/q/taken", nil, ops.CreateOptions{})
+		w.Must(err)
+
+		w.StartClient("service", 0, func(ctx context.Context, p *sim.Process) {
+			w.Must(p.WithSession(ctx, func(conn *ops.Conn) error {
+				p.FixRoundTrip(burstRoundTrip)
+				q, began := openQueue(w, conn), time.Now()
+
+				var mu sync.Mutex
+				bytesByRoundTrip := make(map[time.Duration]int)
+				inGoroutines(items, func(int) {
+					item, err := q.NewConsumer().Next(ctx, false)
+					if w.Must(err); err != nil {
+						return
+					}
+					if len(item.Data) != itemBytes || item.Try != 1 {
+						w.Failf("Next = %d bytes, attempt %d; want %d bytes, attempt 1", len(item.Data), item.Try, itemBytes)
+					}
+
+					mu.Lock()
+					defer mu.Unlock()
+					bytesByRoundTrip[time.Since(began)/burstRoundTrip] += len(item.Data)
+				})
+
+				for _, bytes := range bytesByRoundTrip {
+					wantAtMost(w, "bytes in one round trip", bytes, 16<<20)
+				}
+				return nil
+			}))
+		})
+	})
 }
 
 // Entry names start again from zero when a queue is recreated.
