@@ -104,12 +104,26 @@ func (q *Queue) endBatch(ctx context.Context, batch []*Item, n int) error {
 // tryClaimBatch claims up to size items without waiting, or fails with ErrEmpty if there are none. If
 // decodeOrReplace fails for an item, tryClaimBatch returns that error together with the usable items.
 func (c *Consumer) tryClaimBatch(ctx context.Context, size int) ([]*Item, error) {
+	if size > 1 {
+		if batch, err := c.claimFromList(ctx, size); len(batch) > 0 || err != nil {
+			return batch, err
+		}
+	}
+
+	// TryNext rereads the list, competes with other consumers, and reports a persistent error.
 	first, err := c.TryNext(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	extra, err := c.q.claimAll(ctx, c.picker.pick(size-1))
+	rest, err := c.claimFromList(ctx, size-1)
+	return append([]*Item{first}, rest...), err
+}
+
+// claimFromList claims up to size entries of the cached list in one transaction. It returns no items if the list is
+// exhausted or stale, or if the transaction fails. The error comes from decodeOrReplace.
+func (c *Consumer) claimFromList(ctx context.Context, size int) (batch []*Item, openErr error) {
+	claimed, err := c.q.claimAll(ctx, c.picker.pick(size))
 	if err != nil {
 		// Another consumer has probably claimed one of the entries. The rest are still in the queue, so
 		// reread the list to take them in order. A persistent error will surface on the next claim.
@@ -117,12 +131,12 @@ func (c *Consumer) tryClaimBatch(ctx context.Context, size int) ([]*Item, error)
 		c.picker.invalidate()
 	}
 
-	batch := []*Item{first}
-	var openErr error
-	for _, i := range extra {
+	for _, i := range claimed {
 		ok, err := i.decodeOrReplace(ctx)
 		if ok {
 			batch = append(batch, i)
+		} else {
+			c.picker.invalidate() // the entry may have been split into new entries
 		}
 		openErr = errors.Join(openErr, err)
 	}
@@ -159,7 +173,16 @@ func (q *Queue) claimAll(ctx context.Context, names []string) ([]*Item, error) {
 		claims = append(claims, txn.CreateEphemeral(q.claimPath(name), clientName), txn.Create(mark, nil), txn.Delete(mark))
 	}
 
-	err := q.write(ctx, claims, func() (bool, error) { return q.holdsClaim(ctx, names[0]) })
+	var (
+		found []ops.Found
+		seen  entryWatch
+	)
+	err := q.writeFunc(ctx, claims, func() (bool, error) { return q.holdsClaim(ctx, names[0]) }, func() (err error) {
+		seen.reconnected = q.conn.Changed()
+		found, seen.change, err = q.conn.MultiThenGetAllW(ctx, claims, paths[0], paths[1:]...)
+		seen.setAt = time.Now()
+		return err
+	})
 	if isOutcomeUnknown(err) {
 		q.undoClaims(ctx, names...)
 	}
@@ -167,10 +190,13 @@ func (q *Queue) claimAll(ctx context.Context, names []string) ([]*Item, error) {
 		return nil, err
 	}
 
-	found, err := q.conn.ReadAll(ctx, paths, ops.Want{Data: true})
-	if err != nil {
-		q.undoClaims(ctx, names...)
-		return nil, err
+	// If the connection was lost, the reads that followed the claim have failed too.
+	if len(found) == 0 || slices.ContainsFunc(found, func(f ops.Found) bool { return f.Err != nil }) {
+		seen = entryWatch{}
+		if found, err = q.conn.ReadAll(ctx, paths, ops.Want{Data: true}); err != nil {
+			q.undoClaims(ctx, names...)
+			return nil, err
+		}
 	}
 
 	var items []*Item
@@ -181,6 +207,9 @@ func (q *Queue) claimAll(ctx context.Context, names []string) ([]*Item, error) {
 		}
 
 		item := q.newClaimedItem(names[i], f.Data, f.Stat)
+		if i == 0 {
+			item.watch = seen
+		}
 		reserved[i].Owner = item.claim
 		items = append(items, item)
 	}

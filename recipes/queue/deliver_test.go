@@ -75,6 +75,53 @@ func TestConsumerIncreasesBatchSizeEvenIfServerIsSlow(t *testing.T) {
 	assert.LessOrEqual(t, transactions.Load(), int32(n), "transactions for %v items", n)
 }
 
+// The reads of a batch follow its claim, so they are lost with the claim's reply.
+func TestDeliverSurvivesLostRepliesToBatchClaims(t *testing.T) {
+	t.Parallel()
+
+	server := testzk.First(startEnsemble(t))
+	c := dial(t, server)
+	const n = 80
+	push(t, openQueue(t, c, queue.Kazoo), queue.PushOptions{}, numberedItems(n)...)
+
+	var cuts atomic.Int32
+	proxy := faultproxy.New(t, server, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		isBatchClaim := len(r.Ops) > 3 && strings.HasPrefix(r.Ops[0].Create.Path, "/q/taken/")
+		return faultproxy.Fate{CutReply: isBatchClaim && cuts.Add(1) <= 2}
+	}})
+
+	var got []string
+	k := openQueue(t, dial(t, proxy.Addr), queue.Kazoo).NewConsumer()
+	err := k.Deliver(t.Context(), claimNext(t, k), 0, func(i *queue.Item) error {
+		assert.Equal(t, 1, i.Try, "attempt number of %s", i.Data)
+		got = append(got, string(i.Data))
+		return nil
+	})
+
+	require.NoError(t, err, "Deliver")
+	assert.Greater(t, cuts.Load(), int32(2), "batch claims")
+	assert.Equal(t, numberedItems(n), got, "delivered items")
+	assert.Empty(t, children(t, c, "/q/entries"), "items left in the queue")
+}
+
+// A batch whose first entry is gone fails as a whole, and its other entries must still be delivered.
+func TestDeliverContinuesIfARivalTakesTheNextItem(t *testing.T) {
+	t.Parallel()
+
+	s := startEnsemble(t)
+	q, rival := openQueue(t, dial(t, s), queue.Kazoo), openQueue(t, dial(t, s), queue.Kazoo)
+	push(t, q, queue.PushOptions{}, "a", "b", "c", "d")
+
+	got, err := deliver(t, q.NewConsumer(), 0, func(item string) error {
+		if item == "a" {
+			return claimNext(t, rival.NewConsumer()).Done(t.Context())
+		}
+		return nil
+	})
+	require.NoError(t, err, "Deliver")
+	assert.ElementsMatch(t, []string{"a", "c", "d"}, got, "delivered items")
+}
+
 func TestRemainingItemsStayInQueueIfConsumerStopsEarly(t *testing.T) {
 	t.Parallel()
 

@@ -218,6 +218,9 @@ var table = []row{
 		{noTerminal, []cost{{4, 58, 60, 15}, {32, 325, 450, 15}}, ""},
 		{anyTerminal, []cost{{4, 286, 65, 15}, {32, 2152, 480, 15}}, ""},
 	}},
+	{"queue pop, all items", runsOnSignal("queue pop /r --all"), queueHasThousandItems, []budget{
+		{noTerminal, []cost{{1, 0, 2200, 40}}, ""},
+	}},
 	{"queue push", exits("queue push /r item -w 1h"), consumersMakeRoom, []budget{
 		{anyStreams, []cost{{4, 225, 36, 32}, {32, 1800, 285, 32}}, ""},
 	}},
