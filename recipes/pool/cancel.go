@@ -9,7 +9,9 @@ import (
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // maxCancelAttempts limits how many times Cancel looks for a task that keeps moving between workers.
@@ -79,7 +81,7 @@ func (p pool) planCancellation(ctx context.Context, ids []string) (stages [][]in
 	// A task dies with its dependency, and can then no longer be canceled. The caller's order decides that.
 	dependent, err := p.dependOnEachOther(ctx, ids)
 	if err == nil && !dependent {
-		stages, err = p.sortIntoStages(ctx, ids)
+		stages, _, err = p.sortIntoStages(ctx, ids)
 	}
 
 	switch {
@@ -112,25 +114,25 @@ func CancelAll(ctx context.Context, c *ops.Conn, path string) (cancelled []strin
 		return nil, err
 	}
 
-	if err := p.conn.Sync(ctx, p.path); err != nil {
+	ids, err := p.conn.FreshChildren(ctx, p.subpath(tasksDir))
+	if err != nil && !errors.Is(err, ops.ErrNoNode) {
 		return nil, err
 	}
+	ids = recipelayout.WithoutPlaceholders(ids)
+	slices.Sort(ids)
 
-	ids, err := p.children(ctx, tasksDir)
+	stages, workerOf, err := p.sortIntoStages(ctx, ids)
 	if err != nil {
 		return nil, err
 	}
-	stages, err := p.sortIntoStages(ctx, ids)
-	if err != nil {
-		return nil, err
-	}
 
-	results, outage := p.cancelInStages(ctx, ids, stages, func(err error) bool { return p.affectsAllTasks(ctx, err) })
+	bulk := bulkCancel{pool: p, ids: ids, workerOf: workerOf, results: make([]cancelResult, len(ids))}
+	outage := bulk.run(ctx, stages)
 
 	cancelled = []string{}
 	var failures []error
 	for _, i := range slices.Concat(stages...) {
-		switch r := results[i]; {
+		switch r := bulk.results[i]; {
 		case !r.settled, errors.Is(r.err, ops.ErrNoNode):
 		case r.err == nil:
 			cancelled = append(cancelled, ids[i])
@@ -155,9 +157,9 @@ const (
 	stageCount
 )
 
-// sortIntoStages returns the indexes of ids for each stage. If it cannot read the assignments, it returns the error
-// and treats all tasks as waiting.
-func (p pool) sortIntoStages(ctx context.Context, ids []string) ([][]int, error) {
+// sortIntoStages returns the indexes of ids for each stage, and the worker of each assigned task. If it cannot read
+// the assignments, it returns the error and treats all tasks as waiting.
+func (p pool) sortIntoStages(ctx context.Context, ids []string) (stages [][]int, workerOf map[string]string, err error) {
 	assigned, err := p.listAssigned(ctx)
 	if err == nil {
 		requested := toSet(ids)
@@ -165,19 +167,21 @@ func (p pool) sortIntoStages(ctx context.Context, ids []string) ([][]int, error)
 	}
 
 	stageOf := make(map[string]int)
+	workerOf = make(map[string]string)
 	for _, e := range assigned {
+		workerOf[e.id] = e.worker
 		stageOf[e.id] = stageAssigned
 		if e.started() {
 			stageOf[e.id] = stageRunning
 		}
 	}
 
-	stages := make([][]int, stageCount)
+	stages = make([][]int, stageCount)
 	for i, id := range ids {
 		stages[stageOf[id]] = append(stages[stageOf[id]], i)
 		stageOf[id] = stageRepeated
 	}
-	return stages, err
+	return stages, workerOf, err
 }
 
 // cancelResult is the result of canceling one task.
@@ -191,25 +195,35 @@ type cancelResult struct {
 func (p pool) cancelInStages(ctx context.Context, ids []string, stages [][]int, isOutage func(error) bool) ([]cancelResult, error) {
 	results := make([]cancelResult, len(ids))
 	for _, stage := range stages {
-		before := p.conn.Seen()
-		outage := await.ForEach(ctx, len(stage), func(_ context.Context, n int) error {
-			i := stage[n]
-			err := p.cancel(ctx, ids[i]) // use the outer ctx, so that one failure does not abandon in-flight writes
-			if isOutage(err) {
-				return err
-			}
-			results[i] = cancelResult{settled: true, err: err}
-			return nil
-		})
-
-		if len(stage) > 1 && (outage == nil || p.isFlaky(ctx, outage)) {
-			outage = p.finishSequentially(ctx, ids, stage, results, before, isOutage)
-		}
-		if outage != nil {
+		if outage := p.cancelStage(ctx, ids, stage, results, p.conn.Seen(), isOutage); outage != nil {
 			return results, outage
 		}
 	}
 	return results, nil
+}
+
+// cancelStage cancels the tasks of a stage that are not settled, each in its own transaction, and updates their
+// results. before is a zxid from before the stage.
+func (p pool) cancelStage(ctx context.Context, ids []string, stage []int, results []cancelResult, before int64, isOutage func(error) bool) error {
+	open := slices.DeleteFunc(slices.Clone(stage), func(i int) bool { return results[i].settled })
+	if len(open) == 0 {
+		return nil
+	}
+
+	outage := await.ForEach(ctx, len(open), func(_ context.Context, n int) error {
+		i := open[n]
+		err := p.cancel(ctx, ids[i]) // use the outer ctx, so that one failure does not abandon in-flight writes
+		if isOutage(err) {
+			return err
+		}
+		results[i] = cancelResult{settled: true, err: err}
+		return nil
+	})
+
+	if len(stage) > 1 && (outage == nil || p.isFlaky(ctx, outage)) {
+		return p.finishSequentially(ctx, ids, stage, results, before, isOutage)
+	}
+	return outage
 }
 
 // finishSequentially cancels the tasks of a concurrent stage that are not settled or have an unknown outcome, and
@@ -241,8 +255,11 @@ func (p pool) confirmCancel(ctx context.Context, id string, before int64) bool {
 	}
 
 	dead, err := p.readResults(ctx, []string{p.subpath(deadDir, id)})
-	return err == nil && dead[0].Why == reasonCancelled && dead[0].zxid > before
+	return err == nil && dead[0].wasCancelledAfter(before)
 }
+
+// wasCancelledAfter reports whether r is the result of a cancellation that followed the given zxid.
+func (r Result) wasCancelledAfter(zxid int64) bool { return r.Why == reasonCancelled && r.zxid > zxid }
 
 // isFlaky reports whether err means that a request has lost its connection too often, although the session lives on.
 func (p pool) isFlaky(ctx context.Context, err error) bool {
@@ -289,8 +306,12 @@ func (p pool) tryCancel(ctx context.Context, id string) (moved bool, err error) 
 		return err == nil, cmp.Or(err, ops.ErrNoNode)
 	}
 
-	e := list[0]
-	e.desc.Why = reasonCancelled
-	_, err = p.commitResult(ctx, append(p.withdrawOps(e, ops.Any), p.markDeadOps(e, resultHeader{}, payload, nil)...))
+	_, err = p.commitResult(ctx, p.cancelOps(list[0], payload))
 	return errors.Is(err, ops.ErrNoNode), err
+}
+
+// cancelOps returns the operations that cancel a task. They fail if its descriptor has moved.
+func (p pool) cancelOps(e *taskEntry, payload []byte) []wire.MultiOp {
+	e.desc.Why = reasonCancelled
+	return append(p.withdrawOps(e, ops.Any), p.markDeadOps(e, resultHeader{}, payload, nil)...)
 }

@@ -82,17 +82,25 @@ func (p pool) readDescriptors(ctx context.Context, list []*taskEntry) ([]*taskEn
 			return nil, &ops.Error{Op: "get", Path: nodes[i], Err: err}
 		}
 
-		if json.Unmarshal(found[i].Data, &e.desc) != nil || e.desc.Tries == 0 {
-			continue // not a descriptor written by this package
+		if e.load(found[i]) {
+			present = append(present, e)
 		}
-		e.stat = found[i].Stat
-		if e.desc.Since == 0 {
-			e.desc.Since = e.stat.Czxid
-		}
-		present = append(present, e)
 	}
 
 	return present, nil
+}
+
+// load decodes the task's descriptor from its znode. It reports false if this package has not written the znode.
+func (e *taskEntry) load(znode ops.Found) bool {
+	if json.Unmarshal(znode.Data, &e.desc) != nil || e.desc.Tries == 0 {
+		return false
+	}
+
+	e.stat = znode.Stat
+	if e.desc.Since == 0 {
+		e.desc.Since = e.stat.Czxid
+	}
+	return true
 }
 
 // tasksOf returns the tasks assigned to a worker.

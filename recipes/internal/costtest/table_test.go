@@ -255,6 +255,9 @@ var table = []row{
 		{noTerminal, []cost{{4, 180, 27, 6}, {32, 1500, 200, 6}}, ""},
 		{anyTerminal, []cost{{4, 2700, 120, 6}, {32, 22000, 870, 6}}, ""},
 	}},
+	{"pool cancel, all tasks", runsOnSignal("pool cancel /r --all"), poolHasThousandTasks, []budget{
+		{noTerminal, []cost{{1, 0, 2250, 19}}, ""},
+	}},
 	{"pool drain", exits("pool drain /r"), lastTaskFinishes, []budget{
 		{anyStreams, []cost{{4, 5, 11, 3}, {32, 40, 75, 3}}, ""},
 	}},
