@@ -57,7 +57,8 @@ type PushOptions struct {
 }
 
 // Push atomically adds the items, in order. It returns the number of items added, which is 0 if o.ID has been
-// pushed before. With o.Wait, it waits until all items fit, unless there are more than MaxEntries.
+// pushed before, even if the queue is full. With o.Wait, it waits until all items fit, unless there are more than
+// MaxEntries.
 //
 // A lost reply never causes a duplicate. The push transaction also writes a random push ID to an ephemeral
 // marker znode, so Push can check whether it was applied. Push fails with [ops.ErrOutcomeUnknown] only if the
@@ -221,13 +222,17 @@ func (q *Queue) delayedPushOps(name string, number int64, item []byte, o PushOpt
 // record. They fail if id is already recorded for yesterday, today or tomorrow (another machine's clock may
 // be ahead). Creating and deleting a znode asserts that it does not exist.
 func recordIDOps(dir, id, push string, now time.Time) []wire.MultiOp {
-	name := "id-" + url.PathEscape(id)
 	var all []wire.MultiOp
 	for _, days := range []int{-1, 1} {
-		path := dir + utcDate(now, days) + "/" + name
+		path := idPath(dir, id, now, days)
 		all = append(all, txn.Create(path, nil), txn.Delete(path))
 	}
-	return append(all, txn.Create(dir+utcDate(now, 0)+"/"+name, []byte(push)))
+	return append(all, txn.Create(idPath(dir, id, now, 0), []byte(push)))
+}
+
+// idPath returns the path of the record of id for the day that is offsetDays after now.
+func idPath(dir, id string, now time.Time, offsetDays int) string {
+	return dir + utcDate(now, offsetDays) + "/id-" + url.PathEscape(id)
 }
 
 // utcDate returns the UTC date that is offsetDays after now, as YYYY-MM-DD.

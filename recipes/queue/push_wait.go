@@ -3,9 +3,11 @@ package queue
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -30,6 +32,10 @@ func (q *Queue) pushOrWait(ctx context.Context, items [][]byte, o PushOptions, a
 	}
 
 	n, err := q.push(ctx, items, o, atomic)
+	if errors.Is(err, ErrFull) && o.ID != "" && q.isRecordedID(ctx, o.ID) {
+		return 0, nil // a repeated push adds nothing, so it needs no room
+	}
+
 	mayWait := o.Wait > 0 && need <= MaxEntries
 	if !mayWait || !errors.Is(err, ErrFull) {
 		return n, err
@@ -43,6 +49,16 @@ func (q *Queue) pushOrWait(ctx context.Context, items [][]byte, o PushOptions, a
 	// The first attempt has checked the sizes, and awaitRoom has just checked the capacity.
 	o.Force = true
 	return q.push(ctx, items[:min(room, len(items))], o, atomic)
+}
+
+// isRecordedID reports whether a push with this ID is known to be a duplicate. After an error it reports false, because
+// the push's own transaction checks the ID again.
+func (q *Queue) isRecordedID(ctx context.Context, id string) bool {
+	dir, now := q.metaPath(recipelayout.QueueIDs, ""), time.Now()
+	paths := []string{idPath(dir, id, now, -1), idPath(dir, id, now, 0), idPath(dir, id, now, 1)}
+
+	found, err := q.conn.ReadAll(ctx, paths, ops.Want{Stat: true})
+	return err == nil && slices.ContainsFunc(found, func(f ops.Found) bool { return f.Err == nil })
 }
 
 // awaitRoom polls until the queue has room for at least need items, and returns for how many. It pauses before the
