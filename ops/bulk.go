@@ -143,6 +143,9 @@ func (r bulkReader) readSizes(ctx context.Context, all []*Visit) error {
 	if len(all) <= fewValues || len(all) > manyValues || r.c.minRoundTrip() < highLatency {
 		return nil
 	}
+
+	wait := r.c.detectMeanwhile(ctx) // for the values
+	defer wait()
 	return r.readEach(ctx, filterVisits(all, func(v *Visit) bool { return !v.hasStat() }), wire.OpExists)
 }
 

@@ -31,6 +31,8 @@ type readBudget struct {
 	lastLostConn  *zkTransport
 	maxValueBytes int // assumed size of a value that has not been read
 	multiReadSize int // most znodes in the next multiRead
+
+	acls valueSample // the ACLs that recent bulk reads have returned
 }
 
 func newReadBudget(maxBuffer int) *readBudget {
@@ -117,4 +119,27 @@ func (b *readBudget) recordValueSize(size int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.maxValueBytes = max(b.maxValueBytes, size)
+}
+
+// maxACLSample limits the session's sample of ACLs, so that old ACLs do not outweigh recent ones. A sample of this
+// size already allows full batches.
+const maxACLSample = 256
+
+// recordACLs adds count ACLs, with a total size of bytes, to the session's sample.
+func (b *readBudget) recordACLs(count, bytes int) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	b.acls.count += count
+	b.acls.bytes += bytes
+	if b.acls.count > maxACLSample {
+		b.acls = valueSample{count: maxACLSample, bytes: b.acls.bytes / b.acls.count * maxACLSample}
+	}
+}
+
+// aclSample returns the session's sample of ACLs.
+func (b *readBudget) aclSample() valueSample {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.acls
 }

@@ -97,7 +97,9 @@ func TestBulkReadUsesMultiReadEvenForASingleZnode(t *testing.T) {
 		found := must.Get(c.ReadAll(t.Context(), []string{path}, ops.Want{Data: true}))(t)
 		require.Len(t, found[0].Data, 10, "ReadAll, %s: Data", path)
 	}
-	assert.GreaterOrEqual(t, proxy.Counts()[wire.OpMultiRead], len(paths)-1, "number of multiRead requests")
+
+	// The first read may be the only one, and the second shares its round trip with the detection of the servers.
+	assert.GreaterOrEqual(t, proxy.Counts()[wire.OpMultiRead], len(paths)-2, "number of multiRead requests")
 }
 
 // The test reads 3000 empty child lists and then 50 lists of about 1 MB each. The client therefore cannot predict the

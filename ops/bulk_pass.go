@@ -20,6 +20,10 @@ const (
 	// maxPipelinedReads limits the separate requests in a batch. With 500 pending requests, a follower in a
 	// three-server ensemble stops reading from all clients.
 	maxPipelinedReads = 100
+
+	// maxReadsDuringDetection is the number of znodes that a pass reads with separate requests, rather than wait a
+	// round trip to learn whether the servers support multiRead.
+	maxReadsDuringDetection = 16
 )
 
 // Child lists and ACLs have no useful maximum size. A readPass starts with a pessimistic size estimate and
@@ -56,7 +60,14 @@ type readPass struct {
 // run reads the znodes.
 func (p *readPass) run(ctx context.Context) error {
 	single := func(op wire.Op) bool { return op != wire.OpGetData && op != wire.OpGetChildren }
-	if p.isPartOfBulkRead() && !p.watch && !slices.ContainsFunc(p.reads, single) {
+	prefersMultiRead := p.isPartOfBulkRead() && !p.watch && !slices.ContainsFunc(p.reads, single)
+
+	switch {
+	case !prefersMultiRead:
+	case len(p.unread) <= maxReadsDuringDetection && p.c.features.knownKind() == kindUnknown:
+		wait := p.c.detectMeanwhile(ctx)
+		defer wait()
+	default:
 		err := p.c.checkOpSupported(ctx, wire.OpMultiRead)
 		if err != nil && !errors.Is(err, ErrUnsupported) {
 			return wrapError("read", p.unread[0].Path, err)
@@ -95,10 +106,26 @@ func (p *readPass) run(ctx context.Context) error {
 func (p *readPass) prepare(random func() uint64) {
 	p.reservedBytes = initialSizeEstimate
 	p.typicalBytes = targetBatchBytes / 2
+
+	// ACLs come in few varieties, so the session's earlier ACLs count as a part of the sample. That is not true of
+	// values and child lists, which differ from one level of a tree to the next.
+	if earlier := p.c.budget.aclSample(); earlier.count > 0 && p.readsOnlyACLs() {
+		p.sampledCount, p.sampledBytes = earlier.count, earlier.bytes
+		p.typicalBytes = earlier.bytes / earlier.count
+		p.reservedBytes = min(p.estimateFromSample(), initialSizeEstimate)
+	}
+
 	p.shuffled = len(p.unread) > replyBudget/initialSizeEstimate && !p.knowsSize(p.unread[0])
 	if p.shuffled {
 		p.unread = stratifiedShuffle(p.unread, random)
 	}
+}
+
+func (p *readPass) readsOnlyACLs() bool { return len(p.reads) == 1 && p.reads[0] == wire.OpGetACL }
+
+// estimateFromSample returns the bytes to reserve for a child list or ACL. The sample must not be empty.
+func (p *readPass) estimateFromSample() int {
+	return max((samplePaddingBytes+2*p.sampledBytes)/p.sampledCount, minSizeEstimate)
 }
 
 // isPartOfBulkRead reports whether the session is reading many znodes, in this pass or in successive ones. If
@@ -327,7 +354,11 @@ func (p *readPass) updateEstimates(batch []*Visit, answered int) {
 		values += len(v.Data)
 		largest = max(largest, len(v.Data))
 	}
+
 	p.c.budget.recordValueSize(largest)
+	if p.readsOnlyACLs() {
+		p.c.budget.recordACLs(answered, lists)
+	}
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -338,5 +369,5 @@ func (p *readPass) updateEstimates(batch []*Visit, answered int) {
 	p.values.bytes += values
 
 	p.typicalBytes = max(p.receivedBytes/p.sampledCount, (lists+values)/answered)
-	p.reservedBytes = max((samplePaddingBytes+2*p.sampledBytes)/p.sampledCount, lists/answered, minSizeEstimate)
+	p.reservedBytes = max(p.estimateFromSample(), lists/answered)
 }

@@ -13,6 +13,12 @@ import (
 func (s *scan) readZnodes(ctx context.Context, all []*Visit) (filled []*Visit, err error) {
 	r := s.reader
 
+	// The levels below the roots will need to know whether the servers support multiRead.
+	if !s.opts.RootsOnly {
+		wait := r.c.detectMeanwhile(ctx)
+		defer wait()
+	}
+
 	// A lone znode needs no size estimate, so one round trip is enough. The ACL is read last, because it must not
 	// be older than the Stat.
 	if s.opts.RootsOnly && s.opts.Data && s.opts.ACL && len(s.stack) == 1 {

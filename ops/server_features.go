@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -141,8 +142,45 @@ func (c *Conn) serverKind(ctx context.Context) (serverKind, error) {
 	}
 
 	c.features.inheritFromLastSession(c.cfg.Servers)
-	err := c.withRetry(ctx, func(s *zkTransport) error { return c.features.probe(ctx, s) })
+	err := c.withRetry(ctx, func(s *zkTransport) error { return c.features.finishProbe(ctx, s, sendProbe(ctx, s)) })
 	return c.features.knownKind(), err
+}
+
+// detectMeanwhile starts to detect the kind of the servers, so that the detection shares a round trip with the
+// caller's next read. The caller must call wait after that read. There is only one attempt, because an operation
+// that needs the result repeats the detection.
+func (c *Conn) detectMeanwhile(ctx context.Context) (wait func()) {
+	var probe sync.WaitGroup
+	if c.features.knownKind() != kindUnknown || session.ClosesAfterRead(ctx) {
+		return probe.Wait
+	}
+
+	c.mu.Lock()
+	s := c.usableTransport()
+	c.mu.Unlock()
+	if s == nil {
+		return probe.Wait
+	}
+
+	select {
+	case c.features.probing <- struct{}{}:
+	default: // another goroutine is detecting it
+		return probe.Wait
+	}
+	if c.features.knownKind() != kindUnknown {
+		<-c.features.probing
+		return probe.Wait
+	}
+
+	// Sending here keeps the order of the requests the same in every run. The replies need a goroutine, because the
+	// caller's read may itself wait for the result.
+	c.features.inheritFromLastSession(c.cfg.Servers)
+	calls := sendProbe(ctx, s)
+	probe.Go(func() {
+		defer func() { <-c.features.probing }()
+		_ = c.features.finishProbe(ctx, s, calls)
+	})
+	return probe.Wait
 }
 
 // DetectServers determines the server implementation and caches the result. Calling it is optional, but
@@ -160,13 +198,19 @@ func (f *serverFeatures) knownKind() serverKind {
 	return f.kind
 }
 
-// probe detects the server kind from its built-in znodes. A four-letter word would need another connection.
-func (f *serverFeatures) probe(ctx context.Context, s *zkTransport) error {
-	read := func(op wire.Op, path string) request {
-		return request{op: op, path: path, body: &wire.PathWatchRequest{Path: path}}
-	}
+// sendProbe asks for the built-in znodes that reveal the server kind. A four-letter word would need another
+// connection.
+func sendProbe(ctx context.Context, s *zkTransport) []call {
+	return s.send(ctx, builtInRead(wire.OpExists, keeperVersionPath), builtInRead(wire.OpExists, ensembleConfigPath))
+}
 
-	calls := s.send(ctx, read(wire.OpExists, keeperVersionPath), read(wire.OpExists, ensembleConfigPath))
+// builtInRead returns a request that reads one of the servers' own znodes, regardless of the chroot.
+func builtInRead(op wire.Op, path string) request {
+	return request{op: op, path: path, body: &wire.PathWatchRequest{Path: path}}
+}
+
+// finishProbe receives the replies to the calls of sendProbe, and records the server kind.
+func (f *serverFeatures) finishProbe(ctx context.Context, s *zkTransport, calls []call) error {
 	_, keeperErr := calls[0].receive(ctx)
 	_, configErr := calls[1].receive(ctx)
 	if err := cmp.Or(ignoreZnodeError(keeperErr), ignoreZnodeError(configErr)); err != nil {
@@ -175,7 +219,7 @@ func (f *serverFeatures) probe(ctx context.Context, s *zkTransport) error {
 
 	var flags wire.GetDataResponse
 	if keeperErr == nil {
-		body, err := s.roundTrip(ctx, read(wire.OpGetData, keeperFlagsPath))
+		body, err := s.roundTrip(ctx, builtInRead(wire.OpGetData, keeperFlagsPath))
 		if err == nil {
 			err = decode(body, &flags)
 		}
