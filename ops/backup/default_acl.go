@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/zk/parentacl"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/inherit"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -122,11 +123,35 @@ func (i *importer) inheritedACL(ctx context.Context, path string) inheritance {
 
 	if at, inTree := i.positions.find(parent); inTree && parent != path && i.tasks[at].action == Create {
 		inherited = i.inheritedACL(ctx, parent)
+	} else if acl, prefetched := i.prefetchedACLs[parent]; prefetched {
+		inherited.acl = acl
 	} else {
 		inherited.acl, inherited.err = i.conn.DefaultACL(ctx, path)
 	}
 	i.inheritances[parent] = inherited
 	return inherited
+}
+
+// prefetchInheritedACLs reads what the new znodes of a batch inherit from existing parents, so that
+// [importer.inheritedACL] does not take a round trip for each parent. isNew takes an index into batch.
+func (i *importer) prefetchInheritedACLs(ctx context.Context, batch []sourceNode, isNew func(int) bool) {
+	var paths []string
+	created := make(map[string]bool)
+	for k, n := range batch {
+		if !isNew(k) {
+			continue
+		}
+		created[n.Path] = true
+
+		parent := ops.Parent(n.Path)
+		_, known := i.inheritances[parent]
+		at, inTree := i.positions.find(parent)
+		isParentNew := created[parent] || (inTree && i.tasks[at].action == Create)
+		if n.inherits && !known && !isParentNew {
+			paths = append(paths, n.Path)
+		}
+	}
+	i.prefetchedACLs = parentacl.Prefetch(ctx, paths, i.conn.DefaultACL)
 }
 
 // checkMissingParents fails if the import has to create the parents of its root, and they cannot inherit an ACL. A dry

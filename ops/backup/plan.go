@@ -43,6 +43,7 @@ type importer struct {
 	counterLags       map[int]*counterLag // keyed by the znode's position in the tree
 	countersToAdvance []*counterLag
 	inheritances      map[string]inheritance // keyed by parent path; used if new znodes inherit their parent's ACL
+	prefetchedACLs    map[string][]wire.ACL  // what the children of the current batch's existing parents inherit
 
 	// firstUnrestricted is the first new znode that is unrestricted although the default ACL is restricted.
 	firstUnrestricted string
@@ -145,6 +146,7 @@ func (i *importer) plan(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		i.prefetchInheritedACLs(ctx, batch, func(k int) bool { return found[k].task.action == Create })
 
 		for k, n := range batch {
 			t := found[k].task

@@ -8,6 +8,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/zk/parentacl"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/journal"
@@ -48,7 +49,14 @@ func (g *Gate) Multi(writes []wire.MultiOp) (results []wire.MultiResult, err err
 		t.draft.Fail(err)
 	}
 	unread := g.Do(func(ctx context.Context, conn *ops.Conn) error {
-		acls := newDefaultACLs(conn)
+		var inheriting []string
+		for i, r := range results {
+			if isSequential(writes[i]) && writes[i].DefaultACL {
+				inheriting = append(inheriting, r.Path)
+			}
+		}
+
+		acls := newDefaultACLs(ctx, conn, inheriting)
 		for i, r := range results {
 			if !isSequential(writes[i]) {
 				continue
@@ -154,9 +162,17 @@ func (t *transaction) readAndPin(ctx context.Context, conn *ops.Conn) ([]wire.Mu
 		now[path] = states[i]
 	}
 
+	var inheriting []string
+	for _, w := range t.writes {
+		setsMissingZnode := w.Op == wire.OpSetData && now[w.Path] == nil
+		if setsMissingZnode || (w.DefaultACL && !needsNoState(w)) {
+			inheriting = append(inheriting, pathOf(w))
+		}
+	}
+	acls := newDefaultACLs(ctx, conn, inheriting)
+
 	pinned := slices.Clone(t.writes)
 	written := make(map[string]bool)
-	acls := newDefaultACLs(conn)
 	for i, w := range t.writes {
 		if needsNoState(w) {
 			continue
@@ -208,8 +224,9 @@ type defaultACLs struct {
 	byParent map[string][]wire.ACL
 }
 
-func newDefaultACLs(conn *ops.Conn) defaultACLs {
-	return defaultACLs{conn, make(map[string][]wire.ACL)}
+// newDefaultACLs returns a cache that is prepared for new znodes at paths, which are in the order of their creation.
+func newDefaultACLs(ctx context.Context, conn *ops.Conn, paths []string) defaultACLs {
+	return defaultACLs{conn, parentacl.Prefetch(ctx, paths, conn.DefaultACL)}
 }
 
 // of returns the ACL that a new znode at path gets.
