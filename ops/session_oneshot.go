@@ -2,6 +2,7 @@ package ops
 
 import (
 	"context"
+	"slices"
 
 	"github.com/zooctl/zooctl/internal/zk/session"
 )
@@ -21,7 +22,7 @@ type oneShotState struct {
 // never pipelined after a write: a server may throttle the write but execute the close, releasing a lock that
 // the retry needs.
 func (c *Conn) shouldPipelineClose(ctx context.Context, requests []request) bool {
-	if !session.ClosesAfterRead(ctx) || len(requests) != 1 || isWriteOp(requests[0].op) {
+	if !session.ClosesAfterRead(ctx) || slices.ContainsFunc(requests, func(r request) bool { return isWriteOp(r.op) }) {
 		return false
 	}
 	c.mu.Lock()

@@ -25,6 +25,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/sample"
 	"github.com/zooctl/zooctl/internal/completion"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell"
@@ -139,21 +141,28 @@ func (a *App) namesBelow(ctx context.Context, cmd *cobra.Command, conn *ops.Conn
 		}
 	}
 
+	if !a.marksParents() {
+		ctx = session.CloseAfterRead(Disposable(ctx, a))
+	}
+
 	names, _, err = conn.Children(ctx, dir)
 	names = children.Visible(names)
 	slices.Sort(names)
 	return names, func(name string) string { return ops.Join(dir, name) }, err
 }
 
+// marksParents reports whether a 'zooctl completion' script has asked for a slash after the names that have children.
+func (a *App) marksParents() bool { return a.Shell.Getenv("ZOOCTL_COMPLETE_PARENTS") != "" }
+
 // addSlashToParents appends "/" to the names that have children, so that Tab can descend into them. It does so only
-// when a 'zooctl completion' script sets ZOOCTL_COMPLETE_PARENTS.
+// if [App.marksParents] is true.
 //
 // Write commands reject a trailing slash, so for them only a unique match gets one, on the second Tab. The
 // first Tab offers both forms, which makes the shell insert the name without a trailing space.
 func (a *App) addSlashToParents(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, pathOf func(name string) string, stem string, names []string) []string {
 	declared := spec.Of(cmd)
 	reads := declared.Access == spec.AccessRead && declared.Traits&(spec.Program|spec.ChangesFiles) == 0
-	if a.Shell.Getenv("ZOOCTL_COMPLETE_PARENTS") == "" || (!reads && len(names) != 1) {
+	if !a.marksParents() || (!reads && len(names) != 1) {
 		return names
 	}
 
@@ -162,7 +171,7 @@ func (a *App) addSlashToParents(ctx context.Context, cmd *cobra.Command, conn *o
 		paths[i] = pathOf(name)
 	}
 
-	found, _ := conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true}) // on error, offer the plain names
+	found, _ := readChildCounts(Disposable(ctx, a), conn, paths) // on error, offer the plain names
 	for i, f := range found {
 		switch {
 		case f.Stat.NumChildren == 0:
@@ -173,6 +182,35 @@ func (a *App) addSlashToParents(ctx context.Context, cmd *cobra.Command, conn *o
 		}
 	}
 	return names
+}
+
+// fewSuggestions is the number of znodes whose Stats and placeholders fit into one batch of reads.
+const fewSuggestions = 50
+
+// readChildCounts reads the Stats of znodes, without counting placeholders as children. It is the last read of a
+// completion. For a few znodes, it looks for all placeholders in advance, so that one round trip can also close the
+// session.
+func readChildCounts(ctx context.Context, conn *ops.Conn, paths []string) ([]ops.Found, error) {
+	if len(paths) > fewSuggestions {
+		return conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true})
+	}
+
+	all := slices.Clone(paths)
+	for _, path := range paths {
+		all = append(all, ops.Join(path, recipelayout.Placeholder))
+	}
+	found, err := conn.ReadAll(session.CloseAfterRead(ctx), all, ops.Want{Stat: true})
+	if err != nil {
+		return nil, err
+	}
+
+	found, placeholders := found[:len(paths)], found[len(paths):]
+	for i, placeholder := range placeholders {
+		if placeholder.Err == nil && found[i].Stat.NumChildren > 0 {
+			found[i].Stat.NumChildren--
+		}
+	}
+	return found, nil
 }
 
 // WithPrefix returns the elements of sorted that start with text. It uses binary search, because it may run

@@ -3,6 +3,9 @@ package cli
 import (
 	"context"
 	"errors"
+	"io"
+	"os"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -11,13 +14,13 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// findNearestPath looks for a similar path to suggest if err reports a missing znode. It never opens a new
-// session.
+// findNearestPath looks for a similar path to suggest if err reports a missing znode. If the command has
+// already closed its one-shot session, the search opens a second one.
 func (a *App) findNearestPath(ctx context.Context, err error) {
 	if failures, ok := errors.AsType[ops.Failures](err); ok && len(failures) > 0 {
 		err = failures[0]
 	}
-	if a.Quiet || a.Line.Target == nil || !errors.Is(err, ops.ErrNoNode) {
+	if a.Quiet || a.Line.Target == nil || !errors.Is(err, ops.ErrNoNode) || isNullDevice(a.Err) {
 		return
 	}
 
@@ -34,6 +37,21 @@ func (a *App) findNearestPath(ctx context.Context, err error) {
 	if near := nearestPath(ctx, conn, path); near != "" && near != path {
 		a.Line.missingPath, a.Line.suggestedPath = path, near
 	}
+}
+
+// isNullDevice reports whether w discards its output, as stderr does after "2>/dev/null".
+func isNullDevice(w io.Writer) bool {
+	f, ok := w.(*os.File)
+	if !ok || runtime.GOOS == "windows" { // there, os.SameFile cannot tell NUL from a console or a pipe
+		return false
+	}
+
+	info, err := f.Stat()
+	if err != nil {
+		return false
+	}
+	null, err := os.Stat(os.DevNull)
+	return err == nil && os.SameFile(info, null)
 }
 
 // These limits keep the search for a suggestion cheap for both the user and the server.

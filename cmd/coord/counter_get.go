@@ -8,6 +8,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/counter"
 )
@@ -28,6 +29,6 @@ Exit codes:
   zooctl counter get /stock/apples --format int64`,
 		Annotations: spec.Reads(spec.Znode, spec.ExitCodes(exit.BadData)),
 	}, func(ctx context.Context, _ *ops.Conn, k *counter.Counter, _ []int64) (int64, error) {
-		return k.Get(ctx)
+		return k.Get(session.CloseAfterRead(cli.Disposable(ctx, a)))
 	})
 }

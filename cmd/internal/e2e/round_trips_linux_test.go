@@ -31,6 +31,9 @@ import (
 type roundTripFixture struct {
 	server string
 	conn   *ops.Conn
+
+	env           []string // additional environment variables of the commands
+	discardStderr bool     // the commands' stderr is the null device
 }
 
 // startWithLongSessions starts an ensemble and, if the servers run in the test process, raises the maximum session
@@ -46,7 +49,7 @@ func startWithLongSessions(t *testing.T) (servers string) {
 func newRoundTripFixture(t *testing.T) roundTripFixture {
 	t.Helper()
 	first := testzk.First(startWithLongSessions(t))
-	fixture := roundTripFixture{first, testzk.Dial(t, first)}
+	fixture := roundTripFixture{server: first, conn: testzk.Dial(t, first)}
 	txn := []ops.Op{ops.CreateOp("/app", []byte("value"), ops.CreateOptions{})}
 	for _, path := range []string{"/app/a", "/lock", "/counter"} {
 		txn = append(txn, ops.CreateOp(path, nil, ops.CreateOptions{}))
@@ -115,7 +118,11 @@ func (fixture roundTripFixture) startWith(t *testing.T, line string, setUp func(
 	cmd := exec.CommandContext(ctx, os.Args[0], strings.Fields(line)...)
 	// On a busy machine, the proxy can hold requests for seconds, so the session timeout must be long.
 	cmd.Env = append(cmdtest.Env(home), "ZOOCTL_SERVERS="+r.listener.Addr().String(), "ZOOCTL_SESSION_TIMEOUT=10m")
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = stdin, stdout, &stderr
+	cmd.Env = append(cmd.Env, fixture.env...)
+	cmd.Stdin, cmd.Stdout = stdin, stdout
+	if !fixture.discardStderr {
+		cmd.Stderr = &stderr
+	}
 
 	require.NoError(t, cmd.Start())
 	r.serve(cmd.Process.Pid)
@@ -160,6 +167,10 @@ func TestCommandsMakeNoMoreNetworkRoundTripsThanExpected(t *testing.T) {
 		{"ls /app", 2},
 		{"exists /app", 2},
 		{"stat /app", 2},
+		{"get /app /app/a", 3},
+		{"counter get /counter", 2},
+		{"__complete get /app/", 2},
+		{"__complete lock run /", 2},
 		{"lock run /lock -- true", 4},
 		{"lock run /lock --try -- true", 5},
 		{"lock run /new -- true", 5},
@@ -215,7 +226,7 @@ func TestGetAndLsRetryTheirReadAfterConnectionLoss(t *testing.T) {
 	fixture := newRoundTripFixture(t)
 
 	for name, l := range map[string]loss{"requests": lostRequests, "close": lostClose, "replies": lostReplies} {
-		for line, stdout := range map[string]string{"get /app": "value", "ls /app": "a\n"} {
+		for line, stdout := range map[string]string{"get /app": "value", "ls /app": "a\n", "counter get /counter": "0\n"} {
 			t.Run(line+" with lost "+name, func(t *testing.T) {
 				res := fixture.start(t, line, l)()
 				res.checkExit(t, 0)

@@ -48,8 +48,8 @@ func OneShot(ctx context.Context) context.Context { return withLifetime(ctx, one
 // IsOneShot reports whether [OneShot] is in effect.
 func IsOneShot(ctx context.Context) bool { return lifetimeOf(ctx) >= oneShot }
 
-// CloseAfterRead saves a round trip by pipelining the close of a one-shot session after the first read with ctx.
-// There is no equivalent for writes, because a server may reject the write and still execute the close.
+// CloseAfterRead saves a round trip by pipelining the close of a one-shot session after the first batch of reads
+// with ctx. There is no equivalent for writes, because a server may reject the write and still execute the close.
 func CloseAfterRead(ctx context.Context) context.Context { return withLifetime(ctx, closeAfterRead) }
 
 // ClosesAfterRead reports whether [CloseAfterRead] is in effect.
