@@ -122,6 +122,30 @@ func TestDeliverContinuesIfARivalTakesTheNextItem(t *testing.T) {
 	assert.ElementsMatch(t, []string{"a", "c", "d"}, got, "delivered items")
 }
 
+// Small and large batches set the watch that detects a recreated queue in different ways.
+func TestBatchDoesNotDeleteNewItemsWithTheSameNames(t *testing.T) {
+	t.Parallel()
+
+	for _, n := range []int{7, 63} { // the last batch has 4 or 32 items
+		c := dial(t, startEnsemble(t))
+		q := openQueue(t, c, queue.Kazoo)
+		items := numberedItems(n)
+		push(t, q, queue.PushOptions{}, items...)
+
+		_, err := deliver(t, q.NewConsumer(), n, func(item string) error {
+			if item != items[n-1] {
+				return nil
+			}
+
+			_, err := c.Remove(t.Context(), "/q/entries", ops.RemoveOptions{Recursive: true})
+			push(t, q, queue.PushOptions{}, items...)
+			return err
+		})
+		assert.ErrorIs(t, err, queue.ErrBad, "Deliver of %d items", n)
+		assert.Len(t, children(t, c, "/q/entries"), n, "items in the recreated queue")
+	}
+}
+
 func TestRemainingItemsStayInQueueIfConsumerStopsEarly(t *testing.T) {
 	t.Parallel()
 
