@@ -16,7 +16,6 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
-	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
 func takeMarker(ctx context.Context, q *Queue) (*marker, error) {
@@ -74,14 +73,14 @@ func TestLaterPushKeepsTheProofOfAnUnansweredOne(t *testing.T) {
 	require.NoError(t, err, "Push while the first marker is in use")
 	q.freeMarker(t.Context(), first)
 
-	// No reply arrives from here on, so the pushes must not read first. A recipe without paths reads no ACL to inherit.
-	q.conn = c.Recipe()
+	// No reply arrives from here on, so the pushes must not read first. With an explicit ACL, they read none to inherit.
+	create := ops.CreateOptions{Sequential: true, ACL: wire.WorldACL()}
 	proxy.Mute()
 
 	var pushing sync.WaitGroup
 	for _, items := range []int{3, 4} {
 		pushing.Go(func() {
-			addItem := []wire.MultiOp{txn.CreateSequential(q.entryPath("entry-100-"), nil)}
+			addItem := []wire.MultiOp{ops.CreateOp(q.entryPath("entry-100-"), nil, create)}
 			_, err := q.pushOnce(t.Context(), addItem, "")
 			assert.NoError(t, err, "pushOnce")
 		})

@@ -500,7 +500,7 @@
 - promise: A push keeps its marker until its outcome is known.
   file: recipes/queue/push_once.go
   old: defer q.freeMarker(ctx, m)
-  new: q.freeMarker(ctx, m)
+  new: m.pool.keep(m, maxMarkers)
   package: ./recipes/queue
   test: TestLaterPushKeepsTheProofOfAnUnansweredOne
 
