@@ -265,6 +265,17 @@ var table = []row{
 		{anyStreams, []cost{{4, 140, 20, 4}, {32, 1100, 60, 4}}, membersAreListed},
 	}},
 
+	// Inspection
+	{"status, 1,000 locks", runsOnSignal("status /r"), thousandRecipes(heldLock), []budget{
+		{noTerminal, []cost{{1, 0, 4400, 32}}, ""},
+	}},
+	{"status, 1,000 queues", runsOnSignal("status /r"), thousandRecipes(waitingQueue), []budget{
+		{noTerminal, []cost{{1, 0, 4400, 32}}, ""},
+	}},
+	{"status, metrics of 1,000 busy queues", runsOnSignal("status /r -o prometheus"), thousandRecipes(busyQueue), []budget{
+		{noTerminal, []cost{{1, 0, 13200, 50}}, ""},
+	}},
+
 	// Watches
 	{"wait", exits("wait /r/news"), childIsCreated, []budget{
 		{anyStreams, []cost{{4, 14, 11, 3}, {32, 110, 75, 3}}, ""},

@@ -1,0 +1,48 @@
+//go:build linux || darwin
+
+package costtest
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/zooctl/zooctl/ops"
+)
+
+// This file has the client and the scenarios for commands that inspect many recipes.
+
+// runsOnSignal returns a client that starts a command line when the fleet gets its signal, and reacts by exiting.
+func runsOnSignal(line string) client {
+	return func(ctx context.Context, m member) error {
+		m.awaitSignal(ctx)
+		return exits(line)(ctx, m)
+	}
+}
+
+// thousandRecipes returns a scenario with 1,000 recipes below root. Each has the znodes in layout, which are
+// separated by spaces.
+func thousandRecipes(layout string) scenario {
+	return func(f *fleet) {
+		writes := []ops.Op{ops.CreateOp(root, nil, ops.CreateOptions{})}
+		for i := range 1000 {
+			path := fmt.Sprint(root, "/", i)
+			writes = append(writes, ops.CreateOp(path, nil, ops.CreateOptions{}))
+			for name := range strings.FieldsSeq(layout) {
+				writes = append(writes, ops.CreateOp(ops.Join(path, name), nil, ops.CreateOptions{}))
+			}
+		}
+
+		for _, batch := range f.w.Operator.Batches(writes) {
+			f.w.Must(f.w.Operator.Commit(f.ctx, batch))
+		}
+		allAtOnce(f)
+	}
+}
+
+// Layouts for thousandRecipes.
+const (
+	heldLock     = "lock-0000000000"
+	waitingQueue = "entries taken entries/entry-100-0000000000 entries/entry-100-0000000001"
+	busyQueue    = waitingQueue + " taken/entry-100-0000000000 delayed workers workers/w dead dead/letter-0000000000"
+)
